@@ -15,7 +15,7 @@ import (
 // is typed.
 func TestInterruptedQuestion(t *testing.T) {
 	t.Parallel()
-	w := cmdtest.Open(t, "--servers", "127.0.0.1:1", "--auth", "digest", "exists", "/")
+	w := cmdtest.StartOnTerminal(t, "--servers", "127.0.0.1:1", "--auth", "digest", "exists", "/")
 	w.Expect("digest secret: ")
 	w.Send("\x03")
 	w.ExpectCleanExit(130)
@@ -24,7 +24,7 @@ func TestInterruptedQuestion(t *testing.T) {
 // TestProtectedContextNeedsYes: off a terminal a protected context is written to with --yes, and not without.
 func TestProtectedContextNeedsYes(t *testing.T) {
 	t.Parallel()
-	cmd := cmdtest.InContext(t, "{servers: ["+clustertest.Start(t, 3)+"], protected: true}", `"$0" create /x; test $? = 77 && "$0" create /x --yes`)
+	cmd := cmdtest.ScriptInContext(t, "{servers: ["+clustertest.Start(t, 3)+"], protected: true}", `"$0" create /x; test $? = 77 && "$0" create /x --yes`)
 	if out, err := cmd.CombinedOutput(); err != nil || !strings.HasSuffix(string(out), "\n/x\n") {
 		t.Errorf("%v: %s", err, out)
 	}
@@ -34,7 +34,7 @@ func TestProtectedContextNeedsYes(t *testing.T) {
 // or the number of znodes.
 func TestProtectedQuestionShowsWhatIsWritten(t *testing.T) {
 	t.Parallel()
-	w := ptytest.Start(t, cmdtest.InContext(t, "{servers: ["+clustertest.Start(t, 3)+"], protected: true}",
+	w := ptytest.Start(t, cmdtest.ScriptInContext(t, "{servers: ["+clustertest.Start(t, 3)+"], protected: true}",
 		`"$0" create -p /p/x --yes; "$0" set /p old --yes; "$0" set /p new && "$0" rm -r /p; "$0" exists /p || echo "it is gone"`))
 	w.Expect(`set replaces "old" by "new" at /p in the protected context prod. Go on? [y/N] `)
 	w.Send("y\r")

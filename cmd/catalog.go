@@ -19,11 +19,11 @@ import (
 	"github.com/zooctl/zooctl/cmd/znode"
 )
 
-// ownCatalog lists the commands of this package, except help, which newRoot always adds.
-var ownCatalog = catalog.List{{Name: "completion", New: newCompletion}, {Name: "version", New: newVersion}}
+// builtinCatalog lists the commands of this package, except help, which newRoot always adds.
+var builtinCatalog = catalog.List{{Name: "completion", New: newCompletion}, {Name: "version", New: newVersion}}
 
 func allCommands() catalog.List {
-	return slices.Concat(znode.Catalog, coord.Catalog, work.Catalog, cluster.Catalog, admin.Catalog, repl.Catalog, browse.Catalog, zkcli.Catalog, ownCatalog)
+	return slices.Concat(znode.Catalog, coord.Catalog, work.Catalog, cluster.Catalog, admin.Catalog, repl.Catalog, browse.Catalog, zkcli.Catalog, builtinCatalog)
 }
 
 // commandsFor returns the top-level commands to build for the current command line. If the line starts with a
@@ -31,7 +31,7 @@ func allCommands() catalog.List {
 // returns all commands.
 func commandsFor(a *cli.App, root *cobra.Command) catalog.List {
 	all := allCommands()
-	at := token.CommandWord(root, a.Line.Words)
+	at := token.CommandWordIndex(root, a.Line.Words)
 	if at < 0 {
 		return all
 	}

@@ -48,7 +48,7 @@ func CompletionScript(root *cobra.Command, shell string, out io.Writer) (ok bool
 
 func newCompletion(a *cli.App) *cobra.Command {
 	shells := []string{"bash", "zsh", "fish", "powershell"}
-	var begun bashLine
+	var request bashCompletionRequest
 	cmd := &cobra.Command{
 		Use:   "completion bash|zsh|fish|powershell",
 		Short: "Set up Tab completion for your shell",
@@ -63,7 +63,7 @@ bash needs nothing else. zsh needs compinit first.`,
 		ValidArgs:   shells,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if args[0] == "bash" && cmd.Flags().Changed("line") {
-				return completeBash(a, cmd, begun)
+				return completeBash(a, cmd, request)
 			}
 			if ok, err := CompletionScript(cmd.Root(), args[0], a.Out); ok {
 				return err
@@ -71,15 +71,15 @@ bash needs nothing else. zsh needs compinit first.`,
 			return cli.UsageErrorf(cmd, "unknown shell %q: want bash, zsh, fish or powershell", args[0])
 		},
 	}
-	cmd.Flags().StringVar(&begun.line, "line", "", "")
-	cmd.Flags().StringVar(&begun.word, "word", "", "")
-	cmd.Flags().IntVar(&begun.width, "width", 0, "")
+	cmd.Flags().StringVar(&request.line, "line", "", "")
+	cmd.Flags().StringVar(&request.word, "word", "", "")
+	cmd.Flags().IntVar(&request.width, "width", 0, "")
 	cmd.Flags().VisitAll(func(f *pflag.Flag) { f.Hidden = true }) // only the completion script uses them
 	return cmd
 }
 
-// bashLine describes a bash command line at the moment Tab is pressed.
-type bashLine struct {
+// bashCompletionRequest describes a bash command line at the moment Tab is pressed.
+type bashCompletionRequest struct {
 	line  string // the text before the cursor
 	word  string // the suffix of line that bash replaces; bash also splits words at ":" and "="
 	width int    // the terminal width if bash is listing the suggestions, or 0 if it is inserting one
@@ -87,8 +87,8 @@ type bashLine struct {
 
 // completeBash prints one suggestion per line. If there are none and the word may be a file name, it fails so
 // that the script falls back to file completion.
-func completeBash(a *cli.App, cmd *cobra.Command, t bashLine) error {
-	words, raw := shell.Begun(t.line)
+func completeBash(a *cli.App, cmd *cobra.Command, t bashCompletionRequest) error {
+	words, rawWord := shell.Begun(t.line)
 	for i, word := range words[:len(words)-1] {
 		if name, ok := strings.CutPrefix(word, "$"); ok {
 			words[i] = cmp.Or(a.Shell.Getenv(strings.Trim(name, "{}")), word)
@@ -98,7 +98,7 @@ func completeBash(a *cli.App, cmd *cobra.Command, t bashLine) error {
 	if file && len(list) == 0 {
 		return cli.Reported(exit.No)
 	}
-	answer := strings.Join(t.candidates(raw, list), "\n")
+	answer := strings.Join(t.candidates(rawWord, list), "\n")
 	if answer != "" {
 		answer += "\n"
 	}
@@ -108,8 +108,8 @@ func completeBash(a *cli.App, cmd *cobra.Command, t bashLine) error {
 
 // candidates formats the suggestions for bash to insert or list. rawWord is the current word as typed,
 // including quotes and backslashes.
-func (t bashLine) candidates(raw string, list []shell.Suggestion) []string {
-	kept, ok := strings.CutSuffix(raw, t.word) // the prefix that bash does not replace
+func (t bashCompletionRequest) candidates(rawWord string, list []shell.Suggestion) []string {
+	kept, ok := strings.CutSuffix(rawWord, t.word) // the prefix that bash does not replace
 	if !ok {
 		return nil
 	}
@@ -119,7 +119,7 @@ func (t bashLine) candidates(raw string, list []shell.Suggestion) []string {
 	}
 	var texts, answers []string
 	for _, s := range list {
-		text, quote, ok := shell.Complete(raw, s.Text)
+		text, quote, ok := shell.Complete(rawWord, s.Text)
 		if !ok || strings.ContainsFunc(s.Text, unicode.IsControl) {
 			continue
 		}
@@ -138,7 +138,7 @@ func (t bashLine) candidates(raw string, list []shell.Suggestion) []string {
 	}
 	// bash inserts the common prefix of all suggestions, which could end in the middle of a backslash escape.
 	// Add the correctly escaped prefix as an extra suggestion to prevent that.
-	if common, _, ok := shell.Complete(raw, cli.CommonPrefix(texts...)); ok && len(answers) > 1 && t.width == 0 {
+	if common, _, ok := shell.Complete(rawWord, cli.CommonPrefix(texts...)); ok && len(answers) > 1 && t.width == 0 {
 		if common = strings.TrimPrefix(common, kept); cli.CommonPrefix(answers...) != common {
 			answers = append(answers, common)
 		}

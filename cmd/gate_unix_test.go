@@ -65,7 +65,7 @@ func TestEveryChangePassesTheGate(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
 	each(Tree(), func(c *cobra.Command) {
-		name, gated := cli.CommandName(c), spec.Has(c, spec.Gated)
+		name, gated := cli.CommandName(c), spec.Has(c, spec.UsesMutationPipeline)
 		byHand := c.GroupID == cli.GroupZnode && spec.Of(c).Access >= spec.AccessMayWrite
 		if (gated || byHand) && changingLines[name] == nil {
 			t.Errorf("%s changes znodes: add it to changingLines", name)
@@ -115,7 +115,7 @@ func TestCommandsDoNotWriteByThemselves(t *testing.T) {
 	guarded := make(map[string]bool) // by App.Begin
 	each(Tree(), func(c *cobra.Command) {
 		file := "znode/" + strings.ReplaceAll(cli.CommandName(c), " ", "_") + ".go"
-		guarded[file] = spec.Of(c).Access == spec.AccessWrite && !spec.Has(c, spec.Gated)
+		guarded[file] = spec.Of(c).Access == spec.AccessWrite && !spec.Has(c, spec.UsesMutationPipeline)
 	})
 	calls := 0
 	for _, name := range append(files, more...) {

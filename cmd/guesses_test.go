@@ -116,7 +116,7 @@ func TestAliasesAreUniqueAndHarmless(t *testing.T) {
 	for all := slices.Clone(Tree().Commands()); len(all) > 0; all = append(all[1:], all[0].Commands()...) {
 		c := all[0]
 		keepsData := c.Flags().Lookup("overwrite") != nil // unless that flag is given
-		if len(c.Aliases) > 0 && !keepsData && spec.Has(c, spec.Gated|spec.Deletes|spec.ChangesFiles) {
+		if len(c.Aliases) > 0 && !keepsData && spec.Has(c, spec.UsesMutationPipeline|spec.Deletes|spec.ChangesFiles) {
 			t.Errorf("%s can delete or overwrite data: move its aliases to SuggestFor", c.CommandPath())
 		}
 		for _, name := range append([]string{c.Name()}, c.Aliases...) {
@@ -136,7 +136,7 @@ func FuzzGuessesLeaveValidLinesAlone(f *testing.F) {
 	f.Fuzz(func(t *testing.T, line string) {
 		words := strings.Split(line, " ")
 		plain, got := token.Read(root, words), guess.Read(root, words)
-		if plain.UnknownWord() == "" && !spec.Has(plain.Command, spec.Group) && !slices.Equal(got.Words, words) {
+		if plain.FirstUnknownFlag() == "" && !spec.Has(plain.Command, spec.Group) && !slices.Equal(got.Words, words) {
 			t.Errorf("%q became %q", words, got.Words)
 		}
 	})

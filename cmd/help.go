@@ -71,7 +71,7 @@ word is looked up in all help pages.`,
 
 // showHelp prints the help page of cmd to stdout.
 func showHelp(ctx context.Context, a *cli.App, cmd *cobra.Command) error {
-	return showPage(ctx, a, func(p *helpPage) { p.command(cmd) })
+	return showPage(ctx, a, func(p *helpPage) { p.writeCommand(cmd) })
 }
 
 // showPage builds a help page with fill and prints it, through a pager if necessary.
@@ -86,44 +86,44 @@ func showPage(ctx context.Context, a *cli.App, fill func(*helpPage)) error {
 }
 
 // writeCommand writes the help page of cmd.
-func (p *helpPage) command(cmd *cobra.Command) {
+func (p *helpPage) writeCommand(cmd *cobra.Command) {
 	if !cmd.HasParent() {
-		p.overview(cmd)
+		p.writeOverview(cmd)
 		return
 	}
-	text := splitLong(cmd.Long)
-	p.prose(text.purpose + "\n\n" + synopsis(cmd))
+	text := splitDescription(cmd.Long)
+	p.writeProse(text.purpose + "\n\n" + synopsis(cmd))
 	if len(cmd.Aliases) > 0 {
-		p.hanging("Aliases: ", strings.Join(cmd.Aliases, ", "))
+		p.writeHangingIndent("Aliases: ", strings.Join(cmd.Aliases, ", "))
 	}
 	if cmd.HasExample() {
-		p.heading("Examples")
+		p.writeHeading("Examples")
 		for line := range strings.SplitSeq(cmd.Example, "\n") {
-			p.example(line)
+			p.writeExample(line)
 		}
 	}
 	if cmd.HasAvailableSubCommands() {
-		p.commands(cmd)
+		p.writeSubcommands(cmd)
 	}
 	if text.details != "" {
-		p.prose("\n" + text.details)
+		p.writeProse("\n" + text.details)
 	}
-	p.commandFlags(cmd)
+	p.writeCommandFlags(cmd)
 	if text.exitCodes != "" {
-		p.heading("Exit codes")
-		p.prose(text.exitCodes)
+		p.writeHeading("Exit codes")
+		p.writeProse(text.exitCodes)
 	}
-	p.prose("\nMore in 'zooctl help …': " + strings.Join(relatedPages(cmd), ", "))
+	p.writeProse("\nMore in 'zooctl help …': " + strings.Join(relatedPages(cmd), ", "))
 }
 
-// longText is a command's Long description, split into the sections of its help page.
-type longText struct {
+// descriptionSections is a command's Long description, split into the sections of its help page.
+type descriptionSections struct {
 	purpose   string // the first paragraph
 	details   string
 	exitCodes string // the lines after "Exit codes:", which give command-specific meanings
 }
 
-func splitLong(long string) (text longText) {
+func splitDescription(long string) (text descriptionSections) {
 	long, text.exitCodes, _ = strings.Cut(strings.TrimSpace(long), "\n\nExit codes:\n")
 	text.purpose, text.details, _ = strings.Cut(long, "\n\n")
 	return text
@@ -159,12 +159,12 @@ func synopsis(cmd *cobra.Command) string {
 }
 
 // writeSubcommands lists the subcommands of cmd, under group headings if cmd has groups.
-func (p *helpPage) commands(cmd *cobra.Command) {
+func (p *helpPage) writeSubcommands(cmd *cobra.Command) {
 	list := func(title, id string) {
-		p.heading(title)
+		p.writeHeading(title)
 		for _, sub := range cmd.Commands() {
 			if sub.IsAvailableCommand() && sub.GroupID == id {
-				p.item(sub.Name(), commandColumn, sub.Short)
+				p.writeItem(sub.Name(), commandColumn, sub.Short)
 			}
 		}
 	}
@@ -178,7 +178,7 @@ func (p *helpPage) commands(cmd *cobra.Command) {
 
 // writeExitCodes lists exit codes with their meanings. If only is not nil, it restricts the list to those
 // codes.
-func (p *helpPage) codes(only []int) {
+func (p *helpPage) writeExitCodes(only []int) {
 	const column = 9
 	for _, c := range exit.Meanings {
 		if only != nil && !slices.Contains(only, c.Code) {
@@ -189,9 +189,9 @@ func (p *helpPage) codes(only []int) {
 			if only != nil && !slices.Contains(only, exit.CannotRun) {
 				meaning, _, _ = strings.Cut(meaning, ";") // omit the part about child processes; this command runs none
 			}
-			p.item(number, column, meaning)
+			p.writeItem(number, column, meaning)
 			continue
 		}
-		p.item(strconv.Itoa(c.Code), column, c.Meaning)
+		p.writeItem(strconv.Itoa(c.Code), column, c.Meaning)
 	}
 }

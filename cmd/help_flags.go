@@ -10,8 +10,8 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 )
 
-// commandFlags adds the flags of cmd. Flags that appear in its usage line or examples are listed first.
-func (p *helpPage) commandFlags(cmd *cobra.Command) {
+// writeCommandFlags adds the flags of cmd. Flags that appear in its usage line or examples are listed first.
+func (p *helpPage) writeCommandFlags(cmd *cobra.Command) {
 	const shortList = 6 // up to this many flags share one heading
 	all, common := cmd.LocalFlags(), spec.CommonFlags(cmd)
 	var elsewhere []string
@@ -28,24 +28,24 @@ func (p *helpPage) commandFlags(cmd *cobra.Command) {
 	switch flags := slices.Concat(common, others); {
 	case len(flags) == 0:
 	case len(flags) <= shortList || len(common) == 0 || len(others) < 2:
-		p.heading("Flags")
-		p.flags(flags)
+		p.writeHeading("Flags")
+		p.writeFlags(flags)
 	default:
-		p.heading("Flags")
-		p.flagsInColumn(common, flagColumn(flags))
-		p.heading("More flags")
-		p.flagsInColumn(others, flagColumn(flags))
+		p.writeHeading("Flags")
+		p.writeFlagsAligned(common, flagColumn(flags))
+		p.writeHeading("More flags")
+		p.writeFlagsAligned(others, flagColumn(flags))
 	}
 	for _, t := range topicsOf(cmd) {
 		if t.flags != nil {
-			p.hanging("      ", "--"+strings.Join(t.flags, ", --")+": see 'zooctl help "+t.name+"'")
+			p.writeHangingIndent("      ", "--"+strings.Join(t.flags, ", --")+": see 'zooctl help "+t.name+"'")
 		}
 	}
 }
 
-// globalFlags adds the global authentication and TLS flags if auth is set, and the remaining global flags
+// writeGlobalFlags adds the global authentication and TLS flags if auth is set, and the remaining global flags
 // otherwise.
-func (p *helpPage) globalFlags(root *cobra.Command, auth bool) {
+func (p *helpPage) writeGlobalFlags(root *cobra.Command, auth bool) {
 	all := root.PersistentFlags()
 	flags := namedFlags(all, []string{"servers", "context", "cluster", "output", "yes", "auth", "tls"})
 	all.VisitAll(func(f *pflag.Flag) {
@@ -59,8 +59,8 @@ func (p *helpPage) globalFlags(root *cobra.Command, auth bool) {
 	}
 	flags = slices.DeleteFunc(flags, func(f *pflag.Flag) bool { return (family(f) >= 0) != auth })
 	slices.SortStableFunc(flags, func(a, b *pflag.Flag) int { return family(a) - family(b) })
-	p.heading("Flags")
-	p.flags(flags)
+	p.writeHeading("Flags")
+	p.writeFlags(flags)
 }
 
 func namedFlags(all *pflag.FlagSet, names []string) (flags []*pflag.Flag) {
@@ -70,12 +70,12 @@ func namedFlags(all *pflag.FlagSet, names []string) (flags []*pflag.Flag) {
 	return flags
 }
 
-func (p *helpPage) flags(flags []*pflag.Flag) { p.flagsInColumn(flags, flagColumn(flags)) }
+func (p *helpPage) writeFlags(flags []*pflag.Flag) { p.writeFlagsAligned(flags, flagColumn(flags)) }
 
-func (p *helpPage) flagsInColumn(flags []*pflag.Flag, column int) {
+func (p *helpPage) writeFlagsAligned(flags []*pflag.Flag, column int) {
 	for _, f := range flags {
 		term, meaning := describeFlag(f)
-		p.item(term, column, meaning)
+		p.writeItem(term, column, meaning)
 	}
 }
 

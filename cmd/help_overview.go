@@ -18,15 +18,15 @@ var mainCommands = []struct{ title, names string }{
 	{"Connections and administration", "context health doctor top sessions admin"},
 }
 
-// overview adds the page that 'zooctl --help' shows.
-func (p *helpPage) overview(root *cobra.Command) {
-	p.prose(root.Long + "\n\n" + synopsis(root))
+// writeOverview adds the page that 'zooctl --help' shows.
+func (p *helpPage) writeOverview(root *cobra.Command) {
+	p.writeProse(root.Long + "\n\n" + synopsis(root))
 	others := slices.DeleteFunc(slices.Clone(root.Commands()), func(c *cobra.Command) bool { return !c.IsAvailableCommand() })
 	for _, section := range mainCommands {
-		p.heading(section.title)
+		p.writeHeading(section.title)
 		for name := range strings.FieldsSeq(section.names) {
 			if i := slices.IndexFunc(others, func(c *cobra.Command) bool { return c.Name() == name }); i >= 0 {
-				p.item(name, commandColumn, others[i].Short)
+				p.writeItem(name, commandColumn, others[i].Short)
 				others = slices.Delete(others, i, i+1)
 			}
 		}
@@ -38,15 +38,15 @@ func (p *helpPage) overview(root *cobra.Command) {
 	for _, t := range topics {
 		topicNames = append(topicNames, t.name)
 	}
-	p.heading("Other commands")
-	p.hanging("  ", strings.Join(otherNames, ", "))
-	p.heading("Help topics")
-	p.hanging("  ", strings.Join(topicNames, ", "))
-	p.heading("Common flags")
-	p.flags(namedFlags(root.PersistentFlags(), []string{"servers", "context", "output"}))
-	p.heading("Examples")
+	p.writeHeading("Other commands")
+	p.writeHangingIndent("  ", strings.Join(otherNames, ", "))
+	p.writeHeading("Help topics")
+	p.writeHangingIndent("  ", strings.Join(topicNames, ", "))
+	p.writeHeading("Common flags")
+	p.writeFlags(namedFlags(root.PersistentFlags(), []string{"servers", "context", "output"}))
+	p.writeHeading("Examples")
 	for line := range strings.SplitSeq(root.Example, "\n") {
-		p.example(line)
+		p.writeExample(line)
 	}
-	p.prose("\nRun 'zooctl help COMMAND' for usage, or 'zooctl help WORD' to search the help.")
+	p.writeProse("\nRun 'zooctl help COMMAND' for usage, or 'zooctl help WORD' to search the help.")
 }

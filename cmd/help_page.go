@@ -13,12 +13,12 @@ type helpPage struct {
 	width int
 }
 
-// prose adds paragraphs. Indented lines, such as examples and lists, keep their line breaks.
-func (p *helpPage) prose(text string) {
+// writeProse adds paragraphs. Indented lines, such as examples and lists, keep their line breaks.
+func (p *helpPage) writeProse(text string) {
 	var paragraph []string
 	flush := func() {
 		if paragraph != nil {
-			p.hanging("", strings.Join(paragraph, " "))
+			p.writeHangingIndent("", strings.Join(paragraph, " "))
 		}
 		paragraph = nil
 	}
@@ -32,13 +32,13 @@ func (p *helpPage) prose(text string) {
 		if gap := strings.LastIndex(line, "  "); gap > label && gap < p.width/2 { // a two-column list item: indent continuation lines to the second column
 			label = gap + 2
 		}
-		p.hanging(line[:label], line[label:])
+		p.writeHangingIndent(line[:label], line[label:])
 	}
 	flush()
 }
 
-// hanging adds a label followed by text, wrapped with a hanging indent.
-func (p *helpPage) hanging(label, text string) {
+// writeHangingIndent adds a label followed by text, wrapped with a hanging indent.
+func (p *helpPage) writeHangingIndent(label, text string) {
 	indent := render.Width(label)
 	for _, line := range render.Wrap(text, p.width-indent) {
 		p.WriteString(label + line + "\n")
@@ -46,26 +46,26 @@ func (p *helpPage) hanging(label, text string) {
 	}
 }
 
-// item adds a term and its meaning, which starts at the given column. A term that does not fit gets its own
+// writeItem adds a term and its meaning, which starts at the given column. A term that does not fit gets its own
 // line.
-func (p *helpPage) item(term string, column int, meaning string) {
+func (p *helpPage) writeItem(term string, column int, meaning string) {
 	column = min(column, p.width/2)
 	if render.Width(term)+3 > column {
 		name := strings.TrimLeft(term, " ")
-		p.hanging("  "+strings.TrimSuffix(term, name), name)
+		p.writeHangingIndent("  "+strings.TrimSuffix(term, name), name)
 		term = ""
 	}
-	p.hanging(fmt.Sprintf("  %-*s", column-2, term), meaning)
+	p.writeHangingIndent(fmt.Sprintf("  %-*s", column-2, term), meaning)
 }
 
-func (p *helpPage) heading(title string) { p.WriteString("\n" + title + ":\n") }
+func (p *helpPage) writeHeading(title string) { p.WriteString("\n" + title + ":\n") }
 
 // writeExample writes an example command. A long command is split with backslash continuations, so that it
 // can still be pasted into sh.
-func (p *helpPage) example(line string) {
+func (p *helpPage) writeExample(line string) {
 	const indent = "    "
 	if text := strings.TrimSpace(line); strings.HasPrefix(text, "#") {
-		p.comment("  ", text)
+		p.writeComment("  ", text)
 		return
 	}
 	for render.Width(line) > p.width {
@@ -75,7 +75,7 @@ func (p *helpPage) example(line string) {
 			p.WriteString(line[:at] + " \\\n")
 			line = indent + line[at+1:]
 		case '#':
-			p.comment("  ", line[at:])
+			p.writeComment("  ", line[at:])
 			line = strings.TrimRight(line[:at], " ")
 		case 0:
 			p.WriteString(line[:at] + "\\\n")
@@ -88,8 +88,8 @@ func (p *helpPage) example(line string) {
 	p.WriteString(line + "\n")
 }
 
-// comment adds text as wrapped "#" comment lines.
-func (p *helpPage) comment(indent, text string) {
+// writeComment adds text as wrapped "#" comment lines.
+func (p *helpPage) writeComment(indent, text string) {
 	for _, line := range render.Wrap(strings.TrimLeft(text, "# "), p.width-len(indent)-2) {
 		p.WriteString(indent + "# " + line + "\n")
 	}

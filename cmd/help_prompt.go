@@ -20,15 +20,15 @@ var promptKeys = [][2]string{
 	{"Ctrl-D", "leave the shell"},
 }
 
-// prompt adds the page that "help" shows at the shell's prompt. It fits a window of 24 rows.
-func (p *helpPage) prompt(*cli.App, *cobra.Command) {
+// writeShellHelp adds the page that "help" shows at the shell's prompt. It fits a window of 24 rows.
+func (p *helpPage) writeShellHelp(*cli.App, *cobra.Command) {
 	const column = 18
-	p.prose(`Type commands without the word zooctl: ls, get, set, create, rm, watch, lock. cd changes the
+	p.writeProse(`Type commands without the word zooctl: ls, get, set, create, rm, watch, lock. cd changes the
 working znode, and use the ensemble. | and > work as in sh, & runs a line in the background, and !
 gives it to sh.`)
-	p.heading("Keys")
+	p.writeHeading("Keys")
 	for _, key := range promptKeys {
-		p.item(key[0], column, key[1])
+		p.writeItem(key[0], column, key[1])
 	}
-	p.prose("\n'help commands' lists all commands, 'help COMMAND' explains one, and 'help shell' explains quotes and pipes.")
+	p.writeProse("\n'help commands' lists all commands, 'help COMMAND' explains one, and 'help shell' explains quotes and pipes.")
 }

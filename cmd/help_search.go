@@ -17,7 +17,7 @@ import (
 func showNamedHelp(ctx context.Context, a *cli.App, root *cobra.Command, words []string) error {
 	for _, t := range topics {
 		if len(words) == 1 && words[0] == t.name {
-			return showPage(ctx, a, func(p *helpPage) { p.topic(t, a, root) })
+			return showPage(ctx, a, func(p *helpPage) { p.writeTopic(t, a, root) })
 		}
 	}
 	at := Tree() // includes the shell-only commands
@@ -41,22 +41,22 @@ func showNamedHelp(ctx context.Context, a *cli.App, root *cobra.Command, words [
 // Otherwise it lists the best matches.
 func showMatches(ctx context.Context, a *cli.App, root *cobra.Command, query string, matches []guess.Match) error {
 	const maxMatches, column = 12, 22
-	if best := matches[0]; len(matches) == 1 || (best.IsSubject() && !matches[1].IsSubject()) {
+	if best := matches[0]; len(matches) == 1 || (best.IsStrongMatch() && !matches[1].IsStrongMatch()) {
 		a.Notice(fmt.Sprintf("showing 'zooctl help %s', the best match for %q", best.Name, query))
 		return showNamedHelp(ctx, a, root, strings.Fields(best.Name))
 	}
 	return showPage(ctx, a, func(p *helpPage) {
-		p.prose(fmt.Sprintf("The best matches for %q:", query))
+		p.writeProse(fmt.Sprintf("The best matches for %q:", query))
 		for _, m := range matches[:min(len(matches), maxMatches)] {
-			p.item(m.Name, column, m.Title)
+			p.writeItem(m.Name, column, m.Title)
 		}
-		p.prose("\nTo read a page, run for example 'zooctl help " + matches[0].Name + "'.")
+		p.writeProse("\nTo read a page, run for example 'zooctl help " + matches[0].Name + "'.")
 	})
 }
 
 // unknownCommand is like [cli.UnknownCommand], but can also suggest a help topic.
 func unknownCommand(parent *cobra.Command, word string) error {
-	return guess.Command(parent, word, topicPages()...).UsageError(parent, fmt.Sprintf("unknown command %q", word))
+	return guess.SuggestCommand(parent, word, topicPages()...).UsageError(parent, fmt.Sprintf("unknown command %q", word))
 }
 
 // topicPages returns the help topics for searching.

@@ -31,14 +31,14 @@ func TestEveryHelpPageFitsTheWindow(t *testing.T) {
 	for all := []*cobra.Command{root}; len(all) > 0; all = append(all[1:], all[0].Commands()...) {
 		for _, width := range []int{minHelpWidth, defaultHelpWidth, maxHelpWidth} {
 			p := &helpPage{width: width}
-			p.command(all[0])
+			p.writeCommand(all[0])
 			checkWidth(t, all[0].CommandPath(), p)
 		}
 	}
 	a := cli.New(nil, nil, nil, func(string) string { return "/home/user" }, newRoot)
 	for _, topic := range topics {
 		p := &helpPage{width: defaultHelpWidth}
-		p.topic(topic, &a, root)
+		p.writeTopic(topic, &a, root)
 		checkWidth(t, topic.name, p)
 	}
 }
@@ -68,7 +68,7 @@ func TestWrappedExamplesKeepTheirWords(t *testing.T) {
 				continue
 			}
 			p := &helpPage{width: minHelpWidth}
-			p.example(line)
+			p.writeExample(line)
 			lines := slices.Collect(strings.Lines(strings.ReplaceAll(p.String(), "\\\n", "")))
 			got, _ := shell.Split(lines[len(lines)-1]) // comments come first
 			want, _ := shell.Split(line)
@@ -91,7 +91,7 @@ func allPages(t *testing.T) map[string]string {
 		if pages[name] != "" {
 			t.Errorf("the topic %s hides a command", name)
 		}
-		p.command(all[0])
+		p.writeCommand(all[0])
 		pages[name] = p.String()
 	}
 	return pages
@@ -144,7 +144,7 @@ func TestHelpListsOnlyExitCodesOfTheCommand(t *testing.T) {
 	each(Tree(), func(c *cobra.Command) {
 		declared := spec.Of(c).ExitCodes
 		var listed []int
-		for line := range strings.Lines(splitLong(c.Long).exitCodes) {
+		for line := range strings.Lines(splitDescription(c.Long).exitCodes) {
 			code, err := strconv.Atoi(strings.Fields(line)[0])
 			if err != nil || !slices.Contains(declared, min(code, exit.Signal)) {
 				t.Errorf("%s does not declare the code of %q", c.CommandPath(), line)
@@ -166,7 +166,7 @@ func TestHelpPutsTheFlagsOfExamplesFirst(t *testing.T) {
 	c.Flags().BoolP("brush", "b", false, "use a brush")
 	c.Flags().StringP("wait", "w", "", "`TIME`: wait this long")
 	p := helpPage{width: defaultHelpWidth}
-	p.command(c)
+	p.writeCommand(c)
 	const want = `Wash it.
 
 zooctl wash PATH [-w TIME]

@@ -63,7 +63,7 @@ directories. 'zooctl help disk' explains DIR. If the logs are complete, --at goe
 --seed fills a new ensemble from a location, which it only reads. It copies the ACLs, but the servers
 enforce them only with --super.`
 
-const runningHelp = `zooctl runs CMD no longer than it holds the lock, permit, leadership or item that CMD needs. The job
+const runningJobsHelp = `zooctl runs CMD no longer than it holds the lock, permit, leadership or item that CMD needs. The job
 is CMD and, on Linux, all its descendants. Signals to zooctl go to the job, and zooctl releases what it
 holds only after the job has ended.
 

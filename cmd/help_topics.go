@@ -23,35 +23,35 @@ type topic struct {
 
 var topics = []topic{
 	{name: "commands", title: "All commands, each in a line", text: "'zooctl help COMMAND' explains a command.",
-		write: func(p *helpPage, _ *cli.App, root *cobra.Command) { p.commands(root) }},
+		write: func(p *helpPage, _ *cli.App, root *cobra.Command) { p.writeSubcommands(root) }},
 	{name: "flags", title: "The flags of every command, and the choice of the ensemble", text: flagsHelp,
 		keywords: "options environment variables timeout",
-		write:    func(p *helpPage, _ *cli.App, root *cobra.Command) { p.globalFlags(root, false) }},
+		write:    func(p *helpPage, _ *cli.App, root *cobra.Command) { p.writeGlobalFlags(root, false) }},
 	{name: "auth", title: "Passwords, TLS and Kerberos", text: authHelp,
 		keywords: "authentication login credentials security ssl mtls sasl digest certificate keytab keystore",
-		write:    func(p *helpPage, _ *cli.App, root *cobra.Command) { p.globalFlags(root, true) }},
-	{name: "contexts", title: "The file of contexts, with an example", write: (*helpPage).contexts},
-	{name: "patterns", title: "Paths with * and **", keywords: "glob wildcard", text: patternsHelp, appliesTo: takes(spec.Pattern)},
+		write:    func(p *helpPage, _ *cli.App, root *cobra.Command) { p.writeGlobalFlags(root, true) }},
+	{name: "contexts", title: "The file of contexts, with an example", write: (*helpPage).writeContextsHelp},
+	{name: "patterns", title: "Paths with * and **", keywords: "glob wildcard", text: patternsHelp, appliesTo: takesArgKind(spec.Pattern)},
 	{name: "locations", title: "Subtrees, files, folders and data directories as arguments", text: locationsHelp,
-		appliesTo: func(c *cobra.Command) bool { return takes(spec.Location, spec.Source)(c) || hasFlag("at")(c) }},
-	{name: "running", title: "Signals, the watchdog, and how a job ends", text: runningHelp, appliesTo: hasFlag("no-guard"),
+		appliesTo: func(c *cobra.Command) bool { return takesArgKind(spec.Location, spec.Source)(c) || hasFlag("at")(c) }},
+	{name: "running", title: "Signals, the watchdog, and how a job ends", text: runningJobsHelp, appliesTo: hasFlag("no-guard"),
 		flags: []string{"grace", "leftovers", "on-suspend", "no-guard", "status-fd"}},
 	{name: "once", title: "Jobs that must succeed once, or once per period", keywords: "cron", text: onceHelp, appliesTo: hasFlag("once-per")},
 	{name: "fencing", title: "Fencing tokens and late writes", text: fencingHelp},
 	{name: "workers", title: "How workers of queues and pools run a command", text: workersHelp, appliesTo: hasFlag("until-empty")},
 	{name: "faults", title: "Rules that inject faults into requests", text: faultsHelp, appliesTo: hasFlag("fault")},
 	{name: "sweep", title: "Finding client bugs by disturbing each request", text: sweepHelp, appliesTo: hasFlag("sweep")},
-	{name: "keys", title: "The prompt of the shell, and its keys", write: (*helpPage).prompt},
+	{name: "keys", title: "The prompt of the shell, and its keys", write: (*helpPage).writeShellHelp},
 	{name: "output", title: "Terminals, pipes, JSON and YAML", keywords: "format", text: outputHelp},
 	{name: "exit-codes", title: "The exit codes of all commands", text: exitCodesHelp,
-		write: func(p *helpPage, _ *cli.App, _ *cobra.Command) { p.codes(nil) }},
+		write: func(p *helpPage, _ *cli.App, _ *cobra.Command) { p.writeExitCodes(nil) }},
 }
 
 func hasFlag(name string) func(*cobra.Command) bool {
 	return func(c *cobra.Command) bool { return c.Flags().Lookup(name) != nil }
 }
 
-func takes(kinds ...spec.Kind) func(*cobra.Command) bool {
+func takesArgKind(kinds ...spec.Kind) func(*cobra.Command) bool {
 	return func(c *cobra.Command) bool {
 		return slices.ContainsFunc(spec.Of(c).Args, func(arg spec.Arg) bool { return slices.Contains(kinds, arg.Kind) })
 	}
@@ -65,16 +65,16 @@ func topicsOf(cmd *cobra.Command) []topic {
 	})
 }
 
-func (p *helpPage) topic(t topic, a *cli.App, root *cobra.Command) {
+func (p *helpPage) writeTopic(t topic, a *cli.App, root *cobra.Command) {
 	if t.text != "" {
-		p.prose(t.text)
+		p.writeProse(t.text)
 	}
 	if t.write != nil {
 		t.write(p, a, root)
 	}
 	if t.flags != nil {
-		p.heading("Flags")
-		p.flags(namedFlags(firstCommand(root, t.appliesTo).Flags(), t.flags))
+		p.writeHeading("Flags")
+		p.writeFlags(namedFlags(firstCommand(root, t.appliesTo).Flags(), t.flags))
 	}
 }
 
@@ -91,15 +91,15 @@ func firstCommand(c *cobra.Command, matches func(*cobra.Command) bool) *cobra.Co
 	return nil
 }
 
-func (p *helpPage) contexts(a *cli.App, _ *cobra.Command) {
-	p.prose("A context stores the servers and settings of an ensemble under a name. 'zooctl context add' writes it to " +
+func (p *helpPage) writeContextsHelp(a *cli.App, _ *cobra.Command) {
+	p.writeProse("A context stores the servers and settings of an ensemble under a name. 'zooctl context add' writes it to " +
 		a.Dirs().ContextFile() + `, which you can also edit. Only servers is required, and flags and variables
 override the other fields. The file never holds a secret.
 `)
 	for line := range strings.Lines(config.Example) {
 		field, comment, ok := strings.Cut(line, "# ")
 		if ok && len(line) > p.width {
-			p.comment(strings.TrimSuffix(field, strings.TrimLeft(field, " ")), strings.TrimSpace(comment))
+			p.writeComment(strings.TrimSuffix(field, strings.TrimLeft(field, " ")), strings.TrimSpace(comment))
 			line = strings.TrimRight(field, " ") + "\n"
 		}
 		p.WriteString(line)

@@ -203,7 +203,7 @@ func TestRefusedTicketIsFinalThoughTheKDCIsSilent(t *testing.T) {
 	realm := kdctest.Start(t)
 	realm.Keytab("zookeeper/localhost")
 	cache := realm.Cache("alice")
-	realm.Client(cache, "kvno", "zookeeper/localhost")
+	realm.RunClient(cache, "kvno", "zookeeper/localhost")
 	defer realm.Pause()()
 	cmdtest.Run(t, 77, clustertest.Start(t, 1), "--auth", "kerberos", "--kerberos-config", realm.Config, "--kerberos-cache", cache,
 		"--kerberos-service", "zookeeper/localhost", "--connect-timeout", "1h", "ls", "/")

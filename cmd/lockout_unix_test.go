@@ -50,7 +50,7 @@ func TestEveryLockoutIsAnnounced(t *testing.T) {
 	servers := clustertest.Start(t, 1)
 	each(Tree(), func(c *cobra.Command) {
 		name := cli.CommandName(c)
-		if _, listed := lockouts[name]; spec.Has(c, spec.Gated) && !listed {
+		if _, listed := lockouts[name]; spec.Has(c, spec.UsesMutationPipeline) && !listed {
 			t.Errorf("%s passes the gate: add it to lockouts", name)
 		}
 		for _, args := range lockouts[name] {

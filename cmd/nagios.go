@@ -8,14 +8,14 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/report/monitoring"
 )
 
-// failAsPlugin makes usage errors exit as UNKNOWN under -o nagios. Nagios shows the first line of stdout and
+// reportUsageErrorsToNagios makes usage errors exit as UNKNOWN under -o nagios. Nagios shows the first line of stdout and
 // treats exit codes above 3 as a missing plugin.
-func failAsPlugin(a *cli.App, cmd *cobra.Command) {
+func reportUsageErrorsToNagios(a *cli.App, cmd *cobra.Command) {
 	explain := func(err error) error {
 		if err == nil || token.LineOf(cmd).Value("output") != monitoring.FormatNagios {
 			return err
 		}
-		return monitoring.Unknown(a.Out, a.Explain(err).Reason)
+		return monitoring.WriteNagiosUnknown(a.Out, a.Explain(err).Reason)
 	}
 	cmd.PersistentPreRunE = func(cmd *cobra.Command, words []string) error {
 		return explain(cmd.Root().PersistentPreRunE(cmd, words))

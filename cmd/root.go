@@ -47,7 +47,7 @@ machines, and runs local ensembles for tests.`,
 	root.AddCommand(commandsFor(a, root).Build(a)...)
 	for _, cmd := range root.Commands() {
 		if spec.HasFormat(cmd, monitoring.FormatNagios) {
-			failAsPlugin(a, cmd)
+			reportUsageErrorsToNagios(a, cmd)
 		}
 	}
 	if a.Shell.InShell {
@@ -71,7 +71,7 @@ machines, and runs local ensembles for tests.`,
 			return missingCommandError(a, cmd)
 		}
 		if a.Line.Ensemble.Count() > 0 {
-			return impliedShell(a, cmd)
+			return runWithoutCommand(a, cmd)
 		}
 		return showHelp(cmd.Context(), a, cmd)
 	}
@@ -83,7 +83,7 @@ const pipeToShell hints.Hint = "`zooctl shell` runs commands from stdin"
 // runWithoutCommand handles a command line that selects an ensemble but has no command, such as "zooctl -z
 // HOST". On a terminal it opens the shell, like zkCli.sh and psql. In a script, the command may be missing
 // because a variable is empty, so it prints help and a warning instead of executing stdin.
-func impliedShell(a *cli.App, root *cobra.Command) error {
+func runWithoutCommand(a *cli.App, root *cobra.Command) error {
 	if stdin, ok := a.In.(*os.File); !ok || !isTerminal(stdin) || !a.Terminal {
 		defer a.Warn("no command was given, so nothing was run; " + a.Addressed(pipeToShell.With()))
 		return showHelp(root.Context(), a, root)
@@ -132,7 +132,7 @@ func Topics() map[string]string {
 	root, pages := newRoot(&a), map[string]string{}
 	for _, t := range topics {
 		p := helpPage{width: defaultHelpWidth}
-		p.topic(t, &a, root)
+		p.writeTopic(t, &a, root)
 		pages[t.name] = p.String()
 	}
 	return pages
@@ -143,7 +143,7 @@ func Topics() map[string]string {
 func ExitCodes(cmd *cobra.Command) string {
 	b := helpPage{width: math.MaxInt}
 	if codes := spec.Of(cmd).ExitCodes; codes != nil || !cmd.HasParent() {
-		b.codes(codes)
+		b.writeExitCodes(codes)
 	}
 	return b.String()
 }

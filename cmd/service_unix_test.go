@@ -29,11 +29,11 @@ func TestReloadEndsNeitherStandbyNorRejoin(t *testing.T) {
 	}
 	servers := clustertest.Start(t, 1)
 	c := clustertest.Dial(t, servers)
-	leader := cmdtest.Hold(t, c, "/e")
+	leader := cmdtest.AcquireLock(t, c, "/e")
 	l := cmdtest.Start(t, servers, "elect", "run", "/e", "--rejoin", "--", "sh", "-c", "trap 'exit 0' HUP; echo leads; while :; do sleep 0.05; done")
 	cmdtest.AwaitContenders(t, c, "/e", 2)
 	l.Signal(syscall.SIGHUP)
-	cmdtest.Release(t, leader)
+	cmdtest.ReleaseLock(t, leader)
 	terms := func() int { return strings.Count(l.OutputSoFar(), "leads") }
 	clustertest.Until(t, "the standby leads", func() bool { return terms() >= 1 })
 	l.Signal(syscall.SIGHUP)
@@ -46,7 +46,7 @@ func TestServicesTellSystemdThatTheyAreReady(t *testing.T) {
 	testkind.Linux(t, "systemd")
 	servers := clustertest.Start(t, 1)
 	c := clustertest.Dial(t, servers)
-	defer cmdtest.Release(t, cmdtest.Hold(t, c, "/e"))
+	defer cmdtest.ReleaseLock(t, cmdtest.AcquireLock(t, c, "/e"))
 	for line, status := range map[string]string{
 		"elect run /e":    "waiting for leadership at /e",
 		"queue work /q":   "working on the queue /q",
@@ -80,7 +80,7 @@ func TestIdleWorkersAndStandbysWriteNothing(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
 	c := clustertest.Dial(t, servers)
-	defer cmdtest.Release(t, cmdtest.Hold(t, c, "/e"))
+	defer cmdtest.ReleaseLock(t, cmdtest.AcquireLock(t, c, "/e"))
 	if _, err := c.Create(t.Context(), "/q", nil, ops.CreateOptions{}); err != nil {
 		t.Fatal(err)
 	}
@@ -109,7 +109,7 @@ func TestNextSessionEndsTheOneThatWasGivenUp(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	cmdtest.Hold(t, old, "/l").Stop()
+	cmdtest.AcquireLock(t, old, "/l").Stop()
 	proxy.Close()
 	proxy.Sever()
 	old.Close()                                                                                      // reaches no server

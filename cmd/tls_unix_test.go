@@ -53,7 +53,7 @@ func TestCommandsUseTLS(t *testing.T) {
 		"password needed":             {"{servers: ['" + secure + "'], tls_ca: ../internal/auth/keystore/testdata/trust.p12}", `"$0" exists /; echo $?`, "trust.p12: there is no terminal to ask on\nhint: give @FILE "},
 	} {
 		t.Run(name, func(t *testing.T) {
-			out, _ := cmdtest.InContext(t, k.context, k.line).CombinedOutput() // the text tells
+			out, _ := cmdtest.ScriptInContext(t, k.context, k.line).CombinedOutput() // the text tells
 			if !strings.Contains(string(out), k.want) {
 				t.Errorf("%s; want %q", out, k.want)
 			}

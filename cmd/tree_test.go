@@ -25,7 +25,7 @@ func TestTree(t *testing.T) {
 			if r := []rune(c.Short); len(r) == 0 || !unicode.IsUpper(r[0]) || strings.HasSuffix(c.Short, ".") {
 				t.Errorf("Short = %q: want a capital first and no full stop last", c.Short)
 			}
-			if purpose := splitLong(c.Long).purpose; !strings.HasSuffix(purpose, ".") || len(purpose) > 2*defaultHelpWidth {
+			if purpose := splitDescription(c.Long).purpose; !strings.HasSuffix(purpose, ".") || len(purpose) > 2*defaultHelpWidth {
 				t.Error("Long must open with a paragraph of one or two lines on what the command is for")
 			}
 			if n := strings.Count(c.Example, "\n"); n < 1 {

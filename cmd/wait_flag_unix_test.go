@@ -54,7 +54,7 @@ func TestEveryCommandChecksOnceAtWaitZero(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			lines, ok := waitingLines[name]
-			if !ok || !spec.Waits(c) {
+			if !ok || !spec.HasWaitFlag(c) {
 				t.Fatal("declare -w with spec.WaitFlag, and add the command to waitingLines")
 			}
 			root := "/" + strings.ReplaceAll(name, " ", "-")

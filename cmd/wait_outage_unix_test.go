@@ -47,7 +47,7 @@ var waitingLines = []faultLine{
 
 func checkWaitingLines(t *testing.T, c *cobra.Command) {
 	name := strings.TrimPrefix(c.CommandPath(), "zooctl ")
-	if spec.Waits(c) && !slices.ContainsFunc(waitingLines, func(l faultLine) bool { return strings.HasPrefix(l.text, name) }) {
+	if spec.HasWaitFlag(c) && !slices.ContainsFunc(waitingLines, func(l faultLine) bool { return strings.HasPrefix(l.text, name) }) {
 		t.Errorf("%s has -w, and needs a line in waitingLines", name)
 	}
 	for _, sub := range c.Commands() {

@@ -15,18 +15,18 @@ import (
 	"github.com/zooctl/zooctl/localcluster/server"
 )
 
-// apache is the engine that runs Apache ZooKeeper on the locally installed Java.
-type apache struct{}
+// apacheEngine is the engine that runs Apache ZooKeeper on the locally installed Java.
+type apacheEngine struct{}
 
-func (apache) inheritsSockets() bool { return false }
+func (apacheEngine) inheritsSockets() bool { return false }
 
-func (apache) checkLinkFaults() error {
+func (apacheEngine) checkLinkFaults() error {
 	// Not advice: the quoted words name faults, so the check for commands suggested outside a hint does not
 	// apply.
 	return fmt.Errorf("%w: only the engine embedded can cut or delay links; 'pause' and 'kill' also work with Apache ZooKeeper", ErrNotForEngine)
 }
 
-func (apache) check(dist string) error {
+func (apacheEngine) checkInstalled(dist string) error {
 	if _, err := classpath(dist); err != nil { // checked before Java, so that a wrong --dist is always reported
 		return err
 	}
@@ -36,7 +36,7 @@ func (apache) check(dist string) error {
 
 // prepare writes the files that a server reads at startup: zoo.cfg, myid, and a configuration file for each
 // logging library that a distribution may include.
-func (apache) prepare(m nodeConfig) error {
+func (apacheEngine) prepare(m nodeConfig) error {
 	data := filepath.Join(m.dir, "data")
 	if err := os.MkdirAll(data, 0o700); err != nil {
 		return err
@@ -46,8 +46,8 @@ func (apache) prepare(m nodeConfig) error {
 		fmt.Sprintf("tickTime=%d", tick.Milliseconds()), fmt.Sprintf("initLimit=%d", 20*time.Second/tick+1), fmt.Sprintf("syncLimit=%d", 10*time.Second/tick+1), "dataDir=" + filepath.ToSlash(data), fmt.Sprintf("clientPort=%d", m.port), "clientPortAddress=" + m.host,
 		"admin.enableServer=false", "4lw.commands.whitelist=*", "maxClientCnxns=0", "extendedTypesEnabled=true", "",
 	}, "\n")
-	if m.super != "" {
-		cfg += "DigestAuthenticationProvider.superDigest=" + m.super + "\n"
+	if m.superDigest != "" {
+		cfg += "DigestAuthenticationProvider.superDigest=" + m.superDigest + "\n"
 	}
 	if m.seeded {
 		cfg += "authProvider.sasl=org.apache.zookeeper.server.auth.SASLAuthenticationProvider\n"
@@ -66,7 +66,7 @@ func (apache) prepare(m nodeConfig) error {
 				return err
 			}
 			cfg += fmt.Sprintf("server.%d=%s:%s", p.ID, p.Addr, election)
-			if p.Client != "" && !isRelease34(m.dist) {
+			if p.Client != "" && !isRelease34(m.distDir) {
 				cfg += ";" + p.Client
 			}
 			cfg += "\n"
@@ -107,12 +107,12 @@ log4j.appender.OUT.layout.ConversionPattern=%d %-5p %c{1} %m%n
 // The heap size is the default of those scripts. The system properties remove container and TTL znodes as
 // quickly as the embedded engine does, and make a server that missed an election result retry within a
 // second. By default that backoff doubles up to a minute.
-func (apache) command(m nodeConfig, _ []*os.File) (*exec.Cmd, []byte, error) {
+func (apacheEngine) command(m nodeConfig, _ []*os.File) (*exec.Cmd, []byte, error) {
 	java, err := javaPath()
 	if err != nil {
 		return nil, nil, err
 	}
-	cp, err := classpath(m.dist)
+	cp, err := classpath(m.distDir)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -144,7 +144,7 @@ func classpath(dist string) (string, error) {
 		if named.dir == "" {
 			continue
 		}
-		if cp, ok := jars(named.dir); ok {
+		if cp, ok := classpathInDir(named.dir); ok {
 			return cp, nil
 		}
 		return "", fmt.Errorf("%w: %s %s has no zookeeper-*.jar, neither itself nor in its lib", ErrNotHere, named.what, named.dir)
@@ -159,7 +159,7 @@ func classpath(dist string) (string, error) {
 	} {
 		found, _ := filepath.Glob(pattern) // fails only if the pattern is malformed
 		for i := len(found) - 1; i >= 0; i-- {
-			if cp, ok := jars(found[i]); ok {
+			if cp, ok := classpathInDir(found[i]); ok {
 				return cp, nil
 			}
 		}
@@ -168,9 +168,9 @@ func classpath(dist string) (string, error) {
 		"and name its folder with --dist or ZOOKEEPER_HOME if it is elsewhere", ErrNotHere)
 }
 
-// jars returns the classpath entry for the distribution in dir, which is either an unpacked release with its
+// classpathInDir returns the classpath entry for the distribution in dir, which is either an unpacked release with its
 // jars in lib or a plain directory of jars.
-func jars(dir string) (string, bool) {
+func classpathInDir(dir string) (string, bool) {
 	for _, d := range []string{filepath.Join(dir, "lib"), dir} {
 		found, _ := dirfiles.Match(d, "zookeeper-[0-9]*.jar") // an unreadable directory counts as no match
 		if len(found) > 0 {

@@ -10,20 +10,20 @@ import (
 // assignedPorts maps the client ports of this user's clusters, running or not, to the cluster names. It skips
 // the cluster whose directory is except.
 func assignedPorts(except string) map[int]string {
-	kept := map[int]string{}
+	clusterByPort := map[int]string{}
 	all, _ := clusterNames() // without a state directory there are no clusters
 	for _, name := range all {
-		dir, err := dirOf(name)
+		dir, err := clusterDir(name)
 		if err != nil || dir == except {
 			continue
 		}
 		if s, err := readState(dir); err == nil {
 			for _, port := range slices.Concat(s.Ports, s.SecurePorts) {
-				kept[port] = name
+				clusterByPort[port] = name
 			}
 		}
 	}
-	return kept
+	return clusterByPort
 }
 
 // portsToAvoid returns the client ports of all clusters except the cluster in dir. That cluster must not use
@@ -36,9 +36,9 @@ func withPortOwner(err error, dir string, wanted []int) error {
 	if !errors.Is(err, ErrPortInUse) {
 		return err
 	}
-	kept := assignedPorts(dir)
+	clusterByPort := assignedPorts(dir)
 	for _, port := range wanted {
-		if name, ok := kept[port]; ok {
+		if name, ok := clusterByPort[port]; ok {
 			return fmt.Errorf("%w; cluster %s has port %d too", err, name, port)
 		}
 	}
@@ -47,7 +47,7 @@ func withPortOwner(err error, dir string, wanted []int) error {
 
 // withAddresses returns a copy of the state with the ports and listen address from spec, and reports whether
 // they changed.
-func (s *state) withAddresses(spec Spec) (next state, moved bool, err error) {
+func (s *clusterState) withAddresses(spec Spec) (next clusterState, moved bool, err error) {
 	next = *s
 	if spec.Listen != "" {
 		if next.Listen, err = parseListen(spec.Listen); err != nil {

@@ -34,14 +34,14 @@ func Up(ctx context.Context, spec Spec) (status Status, already bool, err error)
 	if spec.Name == "" {
 		spec.Name = DefaultName
 	}
-	dir, err := dirOf(spec.Name)
+	dir, err := clusterDir(spec.Name)
 	if err != nil {
 		return Status{}, false, err
 	}
 	began := time.Now()
 	var st *Status
 	err = pollUntil(ctx, func() (bool, error) {
-		st, already, err = up(ctx, dir, spec)
+		st, already, err = tryUp(ctx, dir, spec)
 		if errors.Is(err, errClusterLocked) { // another process is starting or stopping the cluster
 			return false, nil
 		}
@@ -56,17 +56,17 @@ func Up(ctx context.Context, spec Spec) (status Status, already bool, err error)
 	return *st, already, nil
 }
 
-// up makes one attempt at [Up]. It returns errClusterLocked if another process is starting or stopping the
+// tryUp makes one attempt at [Up]. It returns errClusterLocked if another process is starting or stopping the
 // cluster.
-func up(ctx context.Context, dir string, spec Spec) (st *Status, already bool, err error) {
+func tryUp(ctx context.Context, dir string, spec Spec) (st *Status, already bool, err error) {
 	known, err := readState(dir)
 	if errors.Is(err, ErrNoCluster) {
-		if err := spec.withDefaults(); err != nil {
+		if err := spec.applyDefaultsAndValidate(); err != nil {
 			return nil, false, err
 		}
-		fresh := supervisorInput{Dir: dir, State: spec.state(), Fresh: true}
+		fresh := supervisorInput{Dir: dir, State: spec.initialState(), Fresh: true}
 		if spec.AnyPorts {
-			fresh.Avoid = []int{firstPort}
+			fresh.Avoid = []int{defaultClientPort}
 		}
 		st, err = launchPersistent(ctx, spec, fresh)
 		return st, false, err
@@ -74,17 +74,17 @@ func up(ctx context.Context, dir string, spec Spec) (st *Status, already bool, e
 	if err != nil {
 		return nil, false, err
 	}
-	if err := known.match(spec); err != nil {
+	if err := known.checkCompatible(spec); err != nil {
 		return nil, false, err
 	}
 	next, moved, err := known.withAddresses(spec)
 	if err != nil {
 		return nil, false, err
 	}
-	st, err = call(ctx, dir, request{Op: "status"})
+	st, err = sendControlRequest(ctx, dir, controlRequest{Op: "status"})
 	switch {
 	case errors.Is(err, ErrNotRunning):
-		next.Dist = cmp.Or(absolute(spec.Dist), next.Dist)
+		next.Dist = cmp.Or(absolutePath(spec.Dist), next.Dist)
 		st, err = launchPersistent(ctx, spec, supervisorInput{Dir: dir, State: next})
 		return st, false, err
 	case err != nil:
@@ -92,7 +92,7 @@ func up(ctx context.Context, dir string, spec Spec) (st *Status, already bool, e
 	case moved:
 		return nil, false, fmt.Errorf("%w: cluster %s is already running on %s; %s", ErrBadSpec, known.Name, strings.Join(st.Servers, ","), stopToMove.With(known.Name))
 	case slices.ContainsFunc(st.Nodes, func(n NodeStatus) bool { return n.PID == 0 }):
-		st, err = call(ctx, dir, request{Op: "start", Nodes: []string{"all"}})
+		st, err = sendControlRequest(ctx, dir, controlRequest{Op: "start", Nodes: []string{"all"}})
 		return st, false, err
 	}
 	return st, true, nil
@@ -100,7 +100,7 @@ func up(ctx context.Context, dir string, spec Spec) (st *Status, already bool, e
 
 // launchPersistent starts and seeds a cluster that outlives this process.
 func launchPersistent(ctx context.Context, spec Spec, o supervisorInput) (*Status, error) {
-	own, st, err := launch(ctx, o)
+	own, st, err := launchSupervisor(ctx, o)
 	if err != nil {
 		return nil, withPortOwner(err, o.Dir, o.State.Ports)
 	}
@@ -113,16 +113,16 @@ func launchPersistent(ctx context.Context, spec Spec, o supervisorInput) (*Statu
 
 // absolutePath makes dir absolute, because the supervisor runs in a different working directory. An empty dir
 // stays empty.
-func absolute(dir string) string {
+func absolutePath(dir string) string {
 	if abs, err := filepath.Abs(dir); err == nil && dir != "" {
 		return abs
 	}
 	return dir
 }
 
-func (s *Spec) state() state {
-	return state{
-		Format: stateFormat, Name: s.Name, Engine: s.Engine, Size: s.Size, Dist: absolute(s.Dist), Ports: s.Ports, Tick: s.Tick, SuperDigest: superDigest(s.Super), TLS: s.TLS,
+func (s *Spec) initialState() clusterState {
+	return clusterState{
+		Format: stateFormat, Name: s.Name, Engine: s.Engine, Size: s.Size, Dist: absolutePath(s.Dist), Ports: s.Ports, Tick: s.Tick, SuperDigest: superDigest(s.Super), TLS: s.TLS,
 		Listen: s.Listen, Seeded: s.Seed != nil, SkipACL: s.SkipACL,
 	}
 }
@@ -136,11 +136,11 @@ func Temporary(ctx context.Context, spec Spec) (*Cluster, Status, error) {
 	if spec.Name == "" {
 		spec.Name = "temporary"
 	}
-	if err := spec.withDefaults(); err != nil {
+	if err := spec.applyDefaultsAndValidate(); err != nil {
 		return nil, Status{}, err
 	}
 	began := time.Now()
-	own, st, err := launch(ctx, supervisorInput{State: spec.state(), Fresh: true, Temporary: true, NoSync: !spec.Fsync})
+	own, st, err := launchSupervisor(ctx, supervisorInput{State: spec.initialState(), Fresh: true, Temporary: true, NoSync: !spec.Fsync})
 	if err != nil {
 		return nil, Status{}, err
 	}
@@ -160,13 +160,13 @@ func Attached(ctx context.Context, spec Spec) (*Cluster, Status, error) {
 	if spec.Name == "" {
 		spec.Name = UniqueName()
 	}
-	if err := spec.withDefaults(); err != nil {
+	if err := spec.applyDefaultsAndValidate(); err != nil {
 		return nil, Status{}, err
 	}
 	if err := removeOrphaned(); err != nil {
 		return nil, Status{}, err
 	}
-	dir, err := dirOf(spec.Name)
+	dir, err := clusterDir(spec.Name)
 	if err != nil {
 		return nil, Status{}, err
 	}
@@ -174,9 +174,9 @@ func Attached(ctx context.Context, spec Spec) (*Cluster, Status, error) {
 		return nil, Status{}, cmp.Or(err, fmt.Errorf("%w: cluster %s exists", ErrBadSpec, spec.Name))
 	}
 	began := time.Now()
-	o := supervisorInput{Dir: dir, State: spec.state(), Fresh: true, Temporary: true, NoSync: !spec.Fsync}
+	o := supervisorInput{Dir: dir, State: spec.initialState(), Fresh: true, Temporary: true, NoSync: !spec.Fsync}
 	o.State.Attached = true
-	own, st, err := launch(ctx, o)
+	own, st, err := launchSupervisor(ctx, o)
 	if err != nil {
 		return nil, Status{}, withPortOwner(err, dir, spec.Ports)
 	}
@@ -192,7 +192,7 @@ func Attached(ctx context.Context, spec Spec) (*Cluster, Status, error) {
 func removeOrphaned() error {
 	all, err := clusterNames()
 	for _, name := range all {
-		dir, err := dirOf(name)
+		dir, err := clusterDir(name)
 		if err != nil {
 			return err
 		}
@@ -217,7 +217,7 @@ func Open(name string) (*Cluster, error) {
 	if name == "" {
 		name = DefaultName
 	}
-	dir, err := dirOf(name)
+	dir, err := clusterDir(name)
 	if err != nil {
 		return nil, err
 	}
@@ -238,7 +238,7 @@ func List(ctx context.Context) ([]Status, error) {
 	var wg sync.WaitGroup
 	for i, name := range all {
 		wg.Go(func() {
-			dir, err := dirOf(name)
+			dir, err := clusterDir(name)
 			if err == nil {
 				list[i], err = (&Cluster{name: name, dir: dir}).Status(ctx)
 			}
@@ -268,7 +268,7 @@ func (c *Cluster) Status(ctx context.Context) (Status, error) {
 	if err != nil {
 		return Status{}, err
 	}
-	st, err := call(ctx, c.dir, request{Op: "status"})
+	st, err := sendControlRequest(ctx, c.dir, controlRequest{Op: "status"})
 	if err == nil {
 		return *st, nil
 	}
@@ -288,24 +288,24 @@ func (c *Cluster) Status(ctx context.Context) (Status, error) {
 // Start starts stopped servers. It waits until they serve requests or, if there is no quorum, until they are
 // running. See [Selectors] for the syntax of nodes.
 func (c *Cluster) Start(ctx context.Context, nodes []string) (Status, error) {
-	return c.callSupervisor(ctx, request{Op: "start", Nodes: nodes})
+	return c.callSupervisor(ctx, controlRequest{Op: "start", Nodes: nodes})
 }
 
 // Stop sends SIGTERM to servers and waits for them to exit.
 func (c *Cluster) Stop(ctx context.Context, nodes []string) (Status, error) {
-	return c.callSupervisor(ctx, request{Op: "stop", Nodes: nodes})
+	return c.callSupervisor(ctx, controlRequest{Op: "stop", Nodes: nodes})
 }
 
 // Kill sends SIGKILL to servers and waits for them to exit.
 func (c *Cluster) Kill(ctx context.Context, nodes []string) (Status, error) {
-	return c.callSupervisor(ctx, request{Op: "kill", Nodes: nodes})
+	return c.callSupervisor(ctx, controlRequest{Op: "kill", Nodes: nodes})
 }
 
-func (c *Cluster) callSupervisor(ctx context.Context, r request) (Status, error) {
+func (c *Cluster) callSupervisor(ctx context.Context, r controlRequest) (Status, error) {
 	if _, err := readState(c.dir); err != nil {
 		return Status{}, err
 	}
-	st, err := call(ctx, c.dir, r)
+	st, err := sendControlRequest(ctx, c.dir, r)
 	if err != nil {
 		return Status{}, err
 	}
@@ -316,14 +316,14 @@ func (c *Cluster) callSupervisor(ctx context.Context, r request) (Status, error)
 // is set. The files of a Cluster returned by [Temporary] or [Attached] are always removed.
 func (c *Cluster) Down(ctx context.Context, keepData bool) error {
 	if c.owner != nil {
-		return errors.Join(c.owner.shutdown(ctx), removeDir(c.dir)) // removeDir cleans up if the supervisor was killed
+		return errors.Join(c.owner.shutdown(ctx), removeClusterDir(c.dir)) // removeClusterDir cleans up if the supervisor was killed
 	}
 	op := "down"
 	if keepData {
 		op = "keep"
 	}
 	return pollUntil(ctx, func() (bool, error) {
-		_, err := call(ctx, c.dir, request{Op: op})
+		_, err := sendControlRequest(ctx, c.dir, controlRequest{Op: op})
 		if !errors.Is(err, ErrNotRunning) || keepData {
 			if errors.Is(err, ErrNotRunning) {
 				err = nil

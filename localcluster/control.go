@@ -12,9 +12,9 @@ import (
 	"time"
 )
 
-// request is a JSON message sent to the supervisor's control socket. The response is one supervisorReport.
+// controlRequest is a JSON message sent to the supervisor's control socket. The response is one supervisorReport.
 // After a request that shuts the cluster down, the connection stays open until the supervisor exits.
-type request struct {
+type controlRequest struct {
 	Op     string     `json:"op"` // see supervisor.handle; "keep" is like "down" but keeps the data
 	Nodes  []string   `json:"nodes,omitempty"`
 	Groups [][]string `json:"groups,omitempty"`  // for partition
@@ -46,7 +46,7 @@ func (s *supervisor) serveRequest(ctx context.Context, c net.Conn) {
 		_ = c.Close() // other users get no answer
 		return
 	}
-	var r request
+	var r controlRequest
 	if err := json.NewDecoder(io.LimitReader(c, maxRequestSize)).Decode(&r); err != nil {
 		_ = c.Close() // the caller disconnected or is not zooctl
 		return
@@ -56,7 +56,7 @@ func (s *supervisor) serveRequest(ctx context.Context, c net.Conn) {
 	if down := r.Op == "down" || r.Op == "keep"; err == nil && !down {
 		rep.Status = s.status(ctx)
 	} else if down {
-		defer close(s.ended) // the kernel closes c when this process exits
+		defer close(s.shutdownDone) // the kernel closes c when this process exits
 		_ = json.NewEncoder(c).Encode(rep)
 		return
 	}
@@ -65,7 +65,7 @@ func (s *supervisor) serveRequest(ctx context.Context, c net.Conn) {
 }
 
 // handle executes a control request. All operations except status run one at a time.
-func (s *supervisor) handle(ctx context.Context, r request) error {
+func (s *supervisor) handle(ctx context.Context, r controlRequest) error {
 	switch r.Op {
 	case "status":
 		return nil
@@ -75,8 +75,8 @@ func (s *supervisor) handle(ctx context.Context, r request) error {
 		return s.shutdown(false)
 	}
 	select {
-	case s.operationToken <- struct{}{}:
-		defer func() { <-s.operationToken }()
+	case s.operationSemaphore <- struct{}{}:
+		defer func() { <-s.operationSemaphore }()
 	case <-ctx.Done():
 		return ErrNotRunning
 	}
@@ -84,9 +84,9 @@ func (s *supervisor) handle(ctx context.Context, r request) error {
 	case "start":
 		return s.start(ctx, r.Nodes)
 	case "stop":
-		return s.haltAll(ctx, r.Nodes, "stopped")
+		return s.stopNodes(ctx, r.Nodes, "stopped")
 	case "kill":
-		return s.haltAll(ctx, r.Nodes, "killed")
+		return s.stopNodes(ctx, r.Nodes, "killed")
 	case "restart":
 		return s.rollingRestart(ctx, r.Nodes)
 	case "expire":
@@ -94,7 +94,7 @@ func (s *supervisor) handle(ctx context.Context, r request) error {
 	case "disconnect":
 		return s.disconnect(ctx, r.Session)
 	case "latency":
-		return s.latency(ctx, r.Nodes, r.Delay)
+		return s.setLatency(ctx, r.Nodes, r.Delay)
 	case "pause":
 		return s.pause(ctx, r.Nodes)
 	case "resume":
@@ -113,23 +113,23 @@ func (s *supervisor) handle(ctx context.Context, r request) error {
 
 // start implements [Cluster.Start].
 func (s *supervisor) start(ctx context.Context, selectors []string) error {
-	nodes, err := s.chooseIdle(ctx, selectors, func(n *node) bool { return !s.running(n) }, "down")
+	nodes, err := s.selectIdleNodes(ctx, selectors, func(n *node) bool { return !s.isRunning(n) }, "down")
 	if err != nil {
 		return err
 	}
 	for _, n := range nodes {
-		if s.running(n) {
+		if s.isRunning(n) {
 			continue
 		}
-		if err := s.restart(n); err != nil {
+		if err := s.relaunchNode(n); err != nil {
 			return err
 		}
 	}
 	return s.awaitRecovery(ctx, nodes)
 }
 
-// restart starts one server on its previous ports.
-func (s *supervisor) restart(n *node) (err error) {
+// relaunchNode starts one server on its previous ports.
+func (s *supervisor) relaunchNode(n *node) (err error) {
 	s.releasePorts(n)
 	defer func() {
 		if err != nil {
@@ -137,7 +137,7 @@ func (s *supervisor) restart(n *node) (err error) {
 		}
 	}()
 	if !s.engine.inheritsSockets() {
-		return s.launch(n, nil)
+		return s.launchNode(n, nil)
 	}
 	addrs := []string{address(n.host, n.port), n.peers[n.id-1].Addr}
 	if n.securePort != 0 {
@@ -152,24 +152,24 @@ func (s *supervisor) restart(n *node) (err error) {
 		}
 		bound = append(bound, l)
 	}
-	return s.launch(n, bound)
+	return s.launchNode(n, bound)
 }
 
 // stopNodes stops the selected servers concurrently. state is "stopped" for a graceful shutdown, or "killed".
-func (s *supervisor) haltAll(ctx context.Context, selectors []string, state string) error {
-	nodes, err := s.choose(ctx, selectors, s.running)
+func (s *supervisor) stopNodes(ctx context.Context, selectors []string, state string) error {
+	nodes, err := s.selectNodes(ctx, selectors, s.isRunning)
 	if err != nil {
 		return err
 	}
 	return s.forEachNode(nodes, func(n *node) error {
-		s.halt(n, state)
+		s.stopNode(n, state)
 		return nil
 	})
 }
 
 // sendControlRequest sends a request to the supervisor of the cluster in dir and waits for the reply. It
 // returns ErrNotRunning if no supervisor is running.
-func call(ctx context.Context, dir string, r request) (*Status, error) {
+func sendControlRequest(ctx context.Context, dir string, r controlRequest) (*Status, error) {
 	c, err := dialControl(ctx, dir)
 	if err != nil {
 		return nil, err
@@ -187,7 +187,7 @@ func call(ctx context.Context, dir string, r request) (*Status, error) {
 	if r.Op == "down" || r.Op == "keep" {
 		_, _ = io.Copy(io.Discard, c) // blocks until the supervisor exits
 	}
-	return rep.Status, rep.Fault.err()
+	return rep.Status, rep.Fault.decode()
 }
 
 // controlFile returns the path of the supervisor's control socket or, on Windows, of the file that contains

@@ -78,18 +78,18 @@ func dialControl(ctx context.Context, dir string) (net.Conn, error) {
 		c, err = new(net.Dialer).DialContext(ctx, "unix", path)
 		return err
 	})
-	if isAbsent(err) {
+	if isSupervisorAbsent(err) {
 		c, err = dialLegacy(ctx, dir)
 	}
 	switch {
-	case isAbsent(err):
+	case isSupervisorAbsent(err):
 		return nil, ErrNotRunning
 	case err != nil:
 		return nil, err
 	}
 	u, _ := c.(*net.UnixConn) // the control socket is always a Unix socket
 	uid, err := peerUID(u)
-	if err == nil && !trusted(uid) {
+	if err == nil && !isTrustedUser(uid) {
 		err = fmt.Errorf("%w: user %d answers at %s", ErrUntrusted, uid, controlFile(dir))
 	}
 	if err != nil {
@@ -99,8 +99,8 @@ func dialControl(ctx context.Context, dir string) (net.Conn, error) {
 	return u, nil
 }
 
-// isAbsent reports whether connecting failed because there is no supervisor.
-func isAbsent(err error) bool {
+// isSupervisorAbsent reports whether connecting failed because there is no supervisor.
+func isSupervisorAbsent(err error) bool {
 	return errors.Is(err, os.ErrNotExist) || tcp.IsRefused(err) || errors.Is(err, syscall.ENOTDIR)
 }
 

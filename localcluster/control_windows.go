@@ -103,9 +103,9 @@ func dialControl(ctx context.Context, dir string) (net.Conn, error) {
 	if err != nil {
 		return nil, err
 	}
-	greeting, cancel := context.WithTimeout(ctx, handshakeTimeout)
+	handshakeCtx, cancel := context.WithTimeout(ctx, handshakeTimeout)
 	defer cancel()
-	defer context.AfterFunc(greeting, func() { _ = c.Close() })()
+	defer context.AfterFunc(handshakeCtx, func() { _ = c.Close() })()
 	if _, err = io.WriteString(c, r.Caller); err == nil {
 		err = readPassword(c, r.Supervisor)
 	}

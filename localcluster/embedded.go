@@ -17,13 +17,13 @@ import (
 	"github.com/zooctl/zooctl/localcluster/server"
 )
 
-// embedded is the engine that runs zooctl's built-in server.
-type embedded struct{}
+// embeddedEngine is the engine that runs zooctl's built-in server.
+type embeddedEngine struct{}
 
-func (embedded) check(string) error       { return nil }
-func (embedded) inheritsSockets() bool    { return inheritsFiles }
-func (embedded) checkLinkFaults() error   { return nil }
-func (embedded) prepare(nodeConfig) error { return nil }
+func (embeddedEngine) checkInstalled(string) error { return nil }
+func (embeddedEngine) inheritsSockets() bool       { return inheritsFiles }
+func (embeddedEngine) checkLinkFaults() error      { return nil }
+func (embeddedEngine) prepare(nodeConfig) error    { return nil }
 
 // serverInput is the configuration of a server process. It is sent as the first JSON value on stdin, which
 // keeps the secret out of the arguments and environment. EOF on stdin means that the supervisor has exited.
@@ -46,7 +46,7 @@ type serverInput struct {
 	Bind map[uintptr]string `json:"bind,omitempty"`
 }
 
-func (embedded) command(m nodeConfig, files []*os.File) (*exec.Cmd, []byte, error) {
+func (embeddedEngine) command(m nodeConfig, files []*os.File) (*exec.Cmd, []byte, error) {
 	cmd, err := reexecAs(roleServer, fmt.Sprint("server ", m.id))
 	if err != nil {
 		return nil, nil, err
@@ -65,7 +65,7 @@ func (embedded) command(m nodeConfig, files []*os.File) (*exec.Cmd, []byte, erro
 	//nolint:gosec // the secret goes to the server on its stdin
 	in, err := json.Marshal(serverInput{
 		Bind: bind, TLSDir: tlsDir, ID: m.id, Peers: m.peers, Data: filepath.Join(m.dir, "data"), Secret: m.secret,
-		Version: version(), Links: m.faults, Tick: m.tick, Super: m.super, Seeded: m.seeded, SkipACL: m.skipACL, NoSync: m.noSync,
+		Version: version(), Links: m.faults, Tick: m.tick, Super: m.superDigest, Seeded: m.seeded, SkipACL: m.skipACL, NoSync: m.noSync,
 	})
 	return cmd, append(in, '\n'), err
 }
@@ -86,7 +86,7 @@ func serverMain() int {
 	logf := func(format string, args ...any) {
 		fmt.Fprintf(os.Stderr, "%s "+format+"\n", append([]any{time.Now().Format("15:04:05.000")}, args...)...)
 	}
-	if err := serve(logf); err != nil {
+	if err := runEmbeddedServer(logf); err != nil {
 		logf("%v", err)
 		return 1
 	}
@@ -102,8 +102,8 @@ func (in *serverInput) isKnownToPeers() bool {
 	})
 }
 
-// serve reads the configuration from stdin and runs an embedded server until it fails or is told to stop.
-func serve(logf func(string, ...any)) error {
+// runEmbeddedServer reads the configuration from stdin and runs an embedded server until it fails or is told to stop.
+func runEmbeddedServer(logf func(string, ...any)) error {
 	var in serverInput
 	dec := json.NewDecoder(os.Stdin)
 	if err := dec.Decode(&in); err != nil {
@@ -114,11 +114,11 @@ func serve(logf func(string, ...any)) error {
 		return err
 	}
 	defer func() { _ = lock.Close() }() // on failure, the lock is still released at exit
-	client, err := in.socketAt(clientFD)
+	client, err := in.listenerForFD(clientFD)
 	if err != nil {
 		return err
 	}
-	peers, err := in.socketAt(peerFD)
+	peers, err := in.listenerForFD(peerFD)
 	if err != nil {
 		return err
 	}
@@ -130,7 +130,7 @@ func serve(logf func(string, ...any)) error {
 		cfg.SASLUsers = map[string]string{} // a non-nil map makes the server accept sasl ACLs in the seed data
 	}
 	if in.TLSDir != "" {
-		if cfg.Secure, err = in.socketAt(secureFD); err != nil {
+		if cfg.Secure, err = in.listenerForFD(secureFD); err != nil {
 			return err
 		}
 		if cfg.TLS, err = loadTLS(in.TLSDir, serverFile); err != nil {
@@ -181,9 +181,9 @@ func replyFile() *os.File {
 	return os.Stdout
 }
 
-// socketAt returns the listener inherited as descriptor fd. If sockets cannot be inherited, it listens on
+// listenerForFD returns the listener inherited as descriptor fd. If sockets cannot be inherited, it listens on
 // in.Bind[fd] instead.
-func (in *serverInput) socketAt(fd uintptr) (net.Listener, error) {
+func (in *serverInput) listenerForFD(fd uintptr) (net.Listener, error) {
 	if !inheritsFiles {
 		return rebindAddress(in.Bind[fd])
 	}

@@ -12,19 +12,19 @@ import (
 
 // nodeConfig is the configuration that an engine needs to run one server.
 type nodeConfig struct {
-	id         int
-	dir        string // this server's directory for configuration, data and log
-	host       string // bind address of the client ports
-	port       int    // client port
-	client     string // host:port that the supervisor dials to reach the client port
-	peers      []peer // all servers
-	secret     []byte
-	dist       string        // directory of the Apache distribution
-	faults     []server.Link // initial link faults
-	tick       time.Duration // ZooKeeper's tickTime, or 0 for the default
-	super      string        // USER:HASH of the super user, or ""
-	securePort int           // port for TLS clients, or 0
-	tlsDir     string        // directory that contains the certificates
+	id          int
+	dir         string // this server's directory for configuration, data and log
+	host        string // bind address of the client ports
+	port        int    // client port
+	clientAddr  string // host:port that the supervisor dials to reach the client port
+	peers       []peer // all servers
+	secret      []byte
+	distDir     string        // directory of the Apache distribution
+	faults      []server.Link // initial link faults
+	tick        time.Duration // ZooKeeper's tickTime, or 0 for the default
+	superDigest string        // USER:HASH of the super user, or ""
+	securePort  int           // port for TLS clients, or 0
+	tlsDir      string        // directory that contains the certificates
 
 	seeded  bool // the cluster is populated by Spec.Seed, so accept sasl and x509 ACLs even if no client can log in with them
 	skipACL bool
@@ -42,9 +42,9 @@ type peer struct {
 // An engine is a server implementation: zooctl's embedded server or Apache ZooKeeper. The supervisor manages
 // both through this interface.
 type engine interface {
-	// check returns nil if this machine can run the engine. Otherwise the error explains how to install the
+	// checkInstalled returns nil if this machine can run the engine. Otherwise the error explains how to install the
 	// missing software. dist is the distribution directory, or "".
-	check(dist string) error
+	checkInstalled(dist string) error
 	// inheritsSockets reports whether the servers inherit their sockets from the supervisor.
 	inheritsSockets() bool
 	// checkLinkFaults returns an error if the engine cannot inject faults into the links between servers.
@@ -56,12 +56,12 @@ type engine interface {
 	command(m nodeConfig, files []*os.File) (cmd *exec.Cmd, input []byte, err error)
 }
 
-func engineOf(name string) (engine, error) {
+func engineByName(name string) (engine, error) {
 	switch name {
 	case "embedded":
-		return embedded{}, nil
+		return embeddedEngine{}, nil
 	case "apache":
-		return apache{}, nil
+		return apacheEngine{}, nil
 	}
 	return nil, fmt.Errorf("%w: engine %q: want embedded or apache", ErrBadSpec, name)
 }

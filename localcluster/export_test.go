@@ -11,10 +11,10 @@ var AwaitCommit = awaitCommit
 // options of Java, whose log settings are in the folder of the configuration.
 func ApacheServer(cfg string, flags ...string) (*exec.Cmd, error) {
 	dir := filepath.Dir(cfg)
-	if err := (apache{}).prepare(nodeConfig{dir: dir, client: "127.0.0.1:1"}); err != nil {
+	if err := (apacheEngine{}).prepare(nodeConfig{dir: dir, clientAddr: "127.0.0.1:1"}); err != nil {
 		return nil, err
 	}
-	cmd, _, err := apache{}.command(nodeConfig{dir: dir}, nil)
+	cmd, _, err := apacheEngine{}.command(nodeConfig{dir: dir}, nil)
 	if err != nil {
 		return nil, err
 	}

@@ -29,34 +29,34 @@ type instructionResult struct {
 
 // instructionClient is the supervisor's end of the pipes to one embedded server. It sends instructions and
 // receives their results.
-type controller struct {
-	out  io.Writer                         // the server's stdin
-	last atomic.Pointer[instructionResult] // the most recent reply
-	seq  int64
+type instructionClient struct {
+	out        io.Writer                         // the server's stdin
+	lastResult atomic.Pointer[instructionResult] // the most recent reply
+	seq        int64
 }
 
 // readResults records the server's replies until the process exits.
-func (c *controller) readResults(answers io.Reader) {
+func (c *instructionClient) readResults(answers io.Reader) {
 	for dec := json.NewDecoder(answers); ; {
 		var o instructionResult
 		if dec.Decode(&o) != nil {
 			return
 		}
-		c.last.Store(&o)
+		c.lastResult.Store(&o)
 	}
 }
 
 // send sends an instruction and returns its sequence number, without waiting for the result. It must not be
 // called concurrently.
-func (c *controller) send(o instruction) (int64, error) {
+func (c *instructionClient) send(o instruction) (int64, error) {
 	c.seq++
 	o.Seq = c.seq
 	return c.seq, json.NewEncoder(c.out).Encode(o)
 }
 
 // result returns the server's latest reply if the server has executed instruction seq, and nil otherwise.
-func (c *controller) result(seq int64) *instructionResult {
-	if o := c.last.Load(); o != nil && o.Seq >= seq {
+func (c *instructionClient) result(seq int64) *instructionResult {
+	if o := c.lastResult.Load(); o != nil && o.Seq >= seq {
 		return o
 	}
 	return nil
@@ -100,18 +100,18 @@ func serveInstructions(in *json.Decoder, out io.Writer, s *server.Server) {
 
 // newInstructionClient returns an instructionClient for a server that is about to start, and the write end of
 // the reply pipe for the server to inherit. Both are nil for Apache ZooKeeper, which accepts no instructions.
-func (s *supervisor) newController() (*controller, *os.File, error) {
+func (s *supervisor) newInstructionClient() (*instructionClient, *os.File, error) {
 	if s.engine.checkLinkFaults() != nil {
 		return nil, nil, nil
 	}
-	answers, theirs, err := os.Pipe()
+	answers, serverEnd, err := os.Pipe()
 	if err != nil {
 		return nil, nil, err
 	}
-	c := new(controller)
+	c := new(instructionClient)
 	s.wg.Go(func() { // returns when the process exits or fails to start
 		c.readResults(answers)
 		_ = answers.Close() // closing the read end cannot lose data
 	})
-	return c, theirs, nil
+	return c, serverEnd, nil
 }

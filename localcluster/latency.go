@@ -14,10 +14,10 @@ const maxDelay = 10 * time.Second
 // Latency delays all traffic between the given servers and their peers, in both directions. It returns when
 // the delay is in effect. To remove the delay, call [Cluster.Heal] or pass a delay of 0.
 func (c *Cluster) Latency(ctx context.Context, nodes []string, delay time.Duration) (Status, error) {
-	return c.callSupervisor(ctx, request{Op: "latency", Nodes: nodes, Delay: delay})
+	return c.callSupervisor(ctx, controlRequest{Op: "latency", Nodes: nodes, Delay: delay})
 }
 
-func (s *supervisor) latency(ctx context.Context, selectors []string, delay time.Duration) error {
+func (s *supervisor) setLatency(ctx context.Context, selectors []string, delay time.Duration) error {
 	if err := s.engine.checkLinkFaults(); err != nil {
 		return err
 	}
@@ -27,7 +27,7 @@ func (s *supervisor) latency(ctx context.Context, selectors []string, delay time
 	case len(s.nodes) == 1:
 		return errtext.New(ErrBadSpec, "a single server has no links")
 	}
-	nodes, err := s.choose(ctx, selectors, anyNode)
+	nodes, err := s.selectNodes(ctx, selectors, anyNode)
 	if err != nil {
 		return err
 	}

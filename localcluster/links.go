@@ -24,27 +24,27 @@ type CutOptions struct {
 //
 // Cuts accumulate and survive server restarts until [Cluster.Heal] is called.
 func (c *Cluster) Isolate(ctx context.Context, nodes []string, opts CutOptions) (Status, error) {
-	return c.callSupervisor(ctx, request{Op: "isolate", Nodes: nodes, OneWay: opts.OneWay})
+	return c.callSupervisor(ctx, controlRequest{Op: "isolate", Nodes: nodes, OneWay: opts.OneWay})
 }
 
 // Partition cuts the links between groups of servers. Each group is a list of [Selectors], and the remaining
 // servers form a final group. With OneWay, only messages from an earlier group to a later group are dropped.
 // Partition returns when the cut is in effect.
 func (c *Cluster) Partition(ctx context.Context, groups [][]string, opts CutOptions) (Status, error) {
-	return c.callSupervisor(ctx, request{Op: "partition", Groups: groups, OneWay: opts.OneWay})
+	return c.callSupervisor(ctx, controlRequest{Op: "partition", Groups: groups, OneWay: opts.OneWay})
 }
 
 // Heal restores all links and resumes paused servers. Stopped servers stay stopped. It waits until the
 // running servers serve requests or, if there is no quorum, until they respond to probes.
 func (c *Cluster) Heal(ctx context.Context) (Status, error) {
-	return c.callSupervisor(ctx, request{Op: "heal"})
+	return c.callSupervisor(ctx, controlRequest{Op: "heal"})
 }
 
 // directedLink is one direction of the link between two servers, identified by their IDs.
 type directedLink struct{ from, to int }
 
 func (s *supervisor) isolate(ctx context.Context, selectors []string, oneWay bool) error {
-	nodes, err := s.choose(ctx, selectors, anyNode)
+	nodes, err := s.selectNodes(ctx, selectors, anyNode)
 	if err != nil {
 		return err
 	}
@@ -59,14 +59,14 @@ func (s *supervisor) isolate(ctx context.Context, selectors []string, oneWay boo
 			}
 		}
 	}
-	return s.cut(ctx, links)
+	return s.cutLinks(ctx, links)
 }
 
 // anyNode matches every server.
 func anyNode(*node) bool { return true }
 
 func (s *supervisor) partition(ctx context.Context, selectors [][]string, oneWay bool) error {
-	groups, err := s.groups(ctx, selectors)
+	groups, err := s.resolveGroups(ctx, selectors)
 	if err != nil {
 		return err
 	}
@@ -83,15 +83,15 @@ func (s *supervisor) partition(ctx context.Context, selectors [][]string, oneWay
 			}
 		}
 	}
-	return s.cut(ctx, links)
+	return s.cutLinks(ctx, links)
 }
 
-// groups resolves the selectors of each group. Any remaining servers form the last group.
-func (s *supervisor) groups(ctx context.Context, selectors [][]string) ([][]*node, error) {
+// resolveGroups resolves the selectors of each group. Any remaining servers form the last group.
+func (s *supervisor) resolveGroups(ctx context.Context, selectors [][]string) ([][]*node, error) {
 	var groups [][]*node
 	rest := slices.Clone(s.nodes)
 	for _, sel := range selectors {
-		group, err := s.choose(ctx, sel, anyNode)
+		group, err := s.selectNodes(ctx, sel, anyNode)
 		if err != nil {
 			return nil, err
 		}
@@ -115,7 +115,7 @@ func (s *supervisor) groups(ctx context.Context, selectors [][]string) ([][]*nod
 
 // cutLinks drops all messages on the given links. It waits until the running, unpaused servers have applied
 // the change.
-func (s *supervisor) cut(ctx context.Context, links []directedLink) error {
+func (s *supervisor) cutLinks(ctx context.Context, links []directedLink) error {
 	if err := s.engine.checkLinkFaults(); err != nil {
 		return err
 	}
@@ -162,11 +162,11 @@ func (s *supervisor) updateLinks(ctx context.Context, change func(linkFaults)) e
 		what := "links"
 		if have.isHealthy() {
 			what = "heal"
-		} else if len(have.to)+len(have.from) > 0 {
+		} else if len(have.cutTo)+len(have.cutFrom) > 0 {
 			what = "cut"
 		}
 		s.logEvent(what, n, have.String())
-		if !s.active(n) {
+		if !s.isActive(n) {
 			return nil
 		}
 		return s.applyFaults(ctx, n)
@@ -186,7 +186,7 @@ func (s *supervisor) applyFaults(ctx context.Context, n *node) error {
 // has applied them.
 func (s *supervisor) sendFaults(n *node) (wait func(context.Context) error, err error) {
 	s.mu.Lock()
-	p, table := n.proc, s.faults.forNode(n.id).table()
+	p, table := n.proc, s.faults.forNode(n.id).serverLinks()
 	s.mu.Unlock()
 	if p.control == nil {
 		return func(context.Context) error { return nil }, nil
@@ -213,7 +213,7 @@ func (s *supervisor) heal(ctx context.Context) error {
 	}
 	var up []*node
 	for _, n := range s.nodes {
-		if s.running(n) {
+		if s.isRunning(n) {
 			up = append(up, n)
 		}
 	}
@@ -226,13 +226,13 @@ func (s *supervisor) heal(ctx context.Context) error {
 //
 // It returns nil if there is no such group. Some servers may then still serve, depending on which is the
 // leader.
-func (s *supervisor) canServe() []*node {
+func (s *supervisor) servingQuorum() []*node {
 	s.mu.Lock()
 	cuts := s.faults.cuts
 	s.mu.Unlock()
 	reachableFrom := func(n *node) (all []*node) {
 		for _, m := range s.nodes {
-			if s.active(m) && !cuts[directedLink{n.id, m.id}] && !cuts[directedLink{m.id, n.id}] {
+			if s.isActive(m) && !cuts[directedLink{n.id, m.id}] && !cuts[directedLink{m.id, n.id}] {
 				all = append(all, m)
 			}
 		}
@@ -241,7 +241,7 @@ func (s *supervisor) canServe() []*node {
 	for _, n := range s.nodes {
 		all := reachableFrom(n)
 		same := func(m *node) bool { return slices.Equal(reachableFrom(m), all) }
-		if s.active(n) && len(all) > len(s.nodes)/2 && !slices.ContainsFunc(all, func(m *node) bool { return !same(m) }) {
+		if s.isActive(n) && len(all) > len(s.nodes)/2 && !slices.ContainsFunc(all, func(m *node) bool { return !same(m) }) {
 			return all
 		}
 	}
@@ -250,8 +250,8 @@ func (s *supervisor) canServe() []*node {
 
 // nodeLinks describes the cut and delayed links of one server.
 type nodeLinks struct {
-	to, from []int                 // peers to which, and from which, messages are dropped
-	delays   map[int]time.Duration // delay of outgoing messages, by peer ID
+	cutTo, cutFrom []int                 // peers to which, and from which, messages are dropped
+	delays         map[int]time.Duration // delay of outgoing messages, by peer ID
 }
 
 func (f linkFaults) forNode(id int) nodeLinks {
@@ -259,9 +259,9 @@ func (f linkFaults) forNode(id int) nodeLinks {
 	for w := range f.cuts {
 		switch id {
 		case w.from:
-			l.to = append(l.to, w.to)
+			l.cutTo = append(l.cutTo, w.to)
 		case w.to:
-			l.from = append(l.from, w.from)
+			l.cutFrom = append(l.cutFrom, w.from)
 		}
 	}
 	for w, delay := range f.delays {
@@ -269,12 +269,12 @@ func (f linkFaults) forNode(id int) nodeLinks {
 			l.delays[w.to] = delay
 		}
 	}
-	slices.Sort(l.to)
-	slices.Sort(l.from)
+	slices.Sort(l.cutTo)
+	slices.Sort(l.cutFrom)
 	return l
 }
 
-func (l nodeLinks) isHealthy() bool { return len(l.to)+len(l.from)+len(l.delays) == 0 }
+func (l nodeLinks) isHealthy() bool { return len(l.cutTo)+len(l.cutFrom)+len(l.delays) == 0 }
 
 // delayedPeers returns the servers to which messages are delayed.
 func (l nodeLinks) delayedPeers() []int { return slices.Sorted(maps.Keys(l.delays)) }
@@ -292,15 +292,15 @@ func (l nodeLinks) String() string {
 	list := func(ids []int) string { return strings.Trim(strings.ReplaceAll(fmt.Sprint(ids), " ", ","), "[]") }
 	var parts []string
 	switch {
-	case len(l.to)+len(l.from) == 0:
-	case slices.Equal(l.to, l.from):
-		parts = append(parts, "cut to and from "+list(l.to))
-	case len(l.to) == 0:
-		parts = append(parts, "cut from "+list(l.from))
-	case len(l.from) == 0:
-		parts = append(parts, "cut to "+list(l.to))
+	case len(l.cutTo)+len(l.cutFrom) == 0:
+	case slices.Equal(l.cutTo, l.cutFrom):
+		parts = append(parts, "cut to and from "+list(l.cutTo))
+	case len(l.cutTo) == 0:
+		parts = append(parts, "cut from "+list(l.cutFrom))
+	case len(l.cutFrom) == 0:
+		parts = append(parts, "cut to "+list(l.cutTo))
 	default:
-		parts = append(parts, "cut to "+list(l.to)+", from "+list(l.from))
+		parts = append(parts, "cut to "+list(l.cutTo)+", from "+list(l.cutFrom))
 	}
 	if len(l.delays) > 0 {
 		parts = append(parts, fmt.Sprintf("%v late to %s", l.longestDelay(), list(l.delayedPeers())))
@@ -308,14 +308,14 @@ func (l nodeLinks) String() string {
 	return strings.Join(parts, ", ")
 }
 
-// table converts the faults to the embedded server's format. Both ends of a cut link drop frames, so the cut
+// serverLinks converts the faults to the embedded server's format. Both ends of a cut link drop frames, so the cut
 // takes effect as soon as either end has received its table.
-func (l nodeLinks) table() []server.Link {
+func (l nodeLinks) serverLinks() []server.Link {
 	table := []server.Link{}
-	peers := slices.AppendSeq(slices.Concat(l.to, l.from), maps.Keys(l.delays))
+	peers := slices.AppendSeq(slices.Concat(l.cutTo, l.cutFrom), maps.Keys(l.delays))
 	slices.Sort(peers)
 	for _, id := range slices.Compact(peers) {
-		table = append(table, server.Link{Peer: uint64(id), Mute: slices.Contains(l.to, id), Deaf: slices.Contains(l.from, id), Delay: l.delays[id]})
+		table = append(table, server.Link{Peer: uint64(id), Mute: slices.Contains(l.cutTo, id), Deaf: slices.Contains(l.cutFrom, id), Delay: l.delays[id]})
 	}
 	return table
 }

@@ -18,7 +18,7 @@ const loopback = "127.0.0.1"
 
 // containerBridges lists the network interfaces through which containers reach this machine. They are
 // preferred because their addresses stay the same when a laptop moves to another network.
-var bridges = []string{"docker0", "podman0", "cni-podman0"}
+var containerBridges = []string{"docker0", "podman0", "cni-podman0"}
 
 // parseListen validates a [Spec.Listen] value and normalizes it for the state file. The default loopback
 // address becomes "".
@@ -34,7 +34,7 @@ func parseListen(text string) (string, error) {
 }
 
 // checkListen returns an error if this machine cannot listen on s.Listen.
-func (s *state) checkListen() error {
+func (s *clusterState) checkListen() error {
 	if s.Listen == "" {
 		return nil
 	}
@@ -46,13 +46,13 @@ func (s *state) checkListen() error {
 }
 
 // bindHost returns the host to which the client ports are bound.
-func (s *state) bindHost() string { return cmp.Or(s.Listen, loopback) }
+func (s *clusterState) bindHost() string { return cmp.Or(s.Listen, loopback) }
 
 // bindsAllAddresses reports whether the client ports are bound to all addresses.
-func (s *state) bindsAllAddresses() bool { return net.ParseIP(s.Listen).IsUnspecified() }
+func (s *clusterState) bindsAllAddresses() bool { return net.ParseIP(s.Listen).IsUnspecified() }
 
 // localHost returns the host at which the supervisor reaches the client ports.
-func (s *state) localHost() string {
+func (s *clusterState) localHost() string {
 	if s.bindsAllAddresses() {
 		return loopback
 	}
@@ -61,23 +61,23 @@ func (s *state) localHost() string {
 
 // announcedHost returns the host to use in connection strings. If the cluster listens on all addresses, it
 // prefers an address that works both on this machine and in its containers.
-func (s *state) announcedHost() string {
+func (s *clusterState) announcedHost() string {
 	if s.bindsAllAddresses() {
-		return s.hosts()[0]
+		return s.reachableHosts()[0]
 	}
 	return s.bindHost()
 }
 
-// hosts returns the addresses at which clients can currently reach the cluster. The best address for
+// reachableHosts returns the addresses at which clients can currently reach the cluster. The best address for
 // containers comes first.
-func (s *state) hosts() []string {
+func (s *clusterState) reachableHosts() []string {
 	if !s.bindsAllAddresses() {
 		return []string{s.bindHost()}
 	}
 	var first, others []string
 	interfaces, _ := net.Interfaces() // on error, only the loopback address is returned
 	for _, in := range interfaces {
-		if slices.Contains(bridges, in.Name) {
+		if slices.Contains(containerBridges, in.Name) {
 			first = append(first, addressesOf(in)...)
 		} else {
 			others = append(others, addressesOf(in)...)
@@ -101,7 +101,7 @@ func addressesOf(in net.Interface) (hosts []string) {
 }
 
 // hasClientAddress reports whether host:port is a client port of the cluster.
-func (s *state) hasClientAddress(addr string) bool {
+func (s *clusterState) hasClientAddress(addr string) bool {
 	host, digits, err := net.SplitHostPort(addr)
 	if err != nil {
 		return false
@@ -110,7 +110,7 @@ func (s *state) hasClientAddress(addr string) bool {
 		host = loopback
 	}
 	port, err := strconv.Atoi(digits)
-	return err == nil && slices.Contains(s.Ports, port) && slices.Contains(s.hosts(), host)
+	return err == nil && slices.Contains(s.Ports, port) && slices.Contains(s.reachableHosts(), host)
 }
 
 // listenAt listens on host and port. If port is 0, the system chooses a free port.

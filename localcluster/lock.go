@@ -69,19 +69,19 @@ func lockDataDir(dir string, wait time.Duration) (*flock.Flock, error) {
 	return l, err
 }
 
-// removeDir deletes the directory of a cluster. It deletes the lock file last, so that a process that waits
+// removeClusterDir deletes the directory of a cluster. It deletes the lock file last, so that a process that waits
 // for the lock finds either all files or none.
-func removeDir(dir string) error {
+func removeClusterDir(dir string) error {
 	if _, err := os.Stat(dir); errors.Is(err, os.ErrNotExist) {
 		return nil
 	}
 	return errors.Join(removeAllButLock(dir), removeAll(dir))
 }
 
-// removeLocked is like removeDir for a caller that holds the lock. It also releases the lock.
+// removeLocked is like removeClusterDir for a caller that holds the lock. It also releases the lock.
 func removeLocked(dir string, lock *flock.Flock) error {
 	if runtime.GOOS != "windows" {
-		return errors.Join(removeDir(dir), lock.Close())
+		return errors.Join(removeClusterDir(dir), lock.Close())
 	}
 	// Windows cannot delete an open file, so the lock is released first. If another process takes the lock in
 	// between, the last two steps fail and that process keeps the directory.

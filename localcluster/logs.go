@@ -42,7 +42,7 @@ func (c *Cluster) Logs(ctx context.Context, servers []int, follow bool) iter.Seq
 					return
 				}
 			}
-			if !follow || !await.Pause(ctx, logPollInterval) {
+			if !follow || !await.Sleep(ctx, logPollInterval) {
 				return
 			}
 		}

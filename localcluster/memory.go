@@ -16,12 +16,12 @@ import (
 const serverGCPercent = 50
 
 // The Go runtime takes minutes to return memory to the operating system. A server forces this when it becomes
-// idle after allocating more than busyBytes. It is idle if it allocates less than quietBytes in one
+// idle after allocating more than releaseAfterAllocBytes. It is idle if it allocates less than idleAllocBytes in one
 // idleInterval.
 const (
-	idleInterval = time.Second
-	quietBytes   = 1 << 20  // per idleInterval
-	busyBytes    = 16 << 20 // bytes, since memory was last returned
+	idleInterval           = time.Second
+	idleAllocBytes         = 1 << 20  // per idleInterval
+	releaseAfterAllocBytes = 16 << 20 // bytes, since memory was last returned
 )
 
 // reduceMemory makes this process collect garbage more often and return unused memory when it is idle. The
@@ -52,7 +52,7 @@ func freeMemoryWhenIdle(ctx context.Context) {
 		metrics.Read(sample)
 		return sample[0].Value.Uint64()
 	}
-	given := uint64(0)
+	allocatedAtLastRelease := uint64(0)
 	for {
 		select { // wait for a garbage collection, so that an idle process does not poll
 		case <-ctx.Done():
@@ -60,15 +60,15 @@ func freeMemoryWhenIdle(ctx context.Context) {
 		case <-nextCollection():
 		}
 		now, last := allocated(), uint64(0)
-		for now-last >= quietBytes {
-			if !await.Pause(ctx, idleInterval) {
+		for now-last >= idleAllocBytes {
+			if !await.Sleep(ctx, idleInterval) {
 				return
 			}
 			last, now = now, allocated()
 		}
-		if now-given > busyBytes {
+		if now-allocatedAtLastRelease > releaseAfterAllocBytes {
 			debug.FreeOSMemory()
-			given = now
+			allocatedAtLastRelease = now
 		}
 	}
 }

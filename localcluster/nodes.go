@@ -17,14 +17,14 @@ const maxBindAttempts = 3
 // startAll starts every server for the first time and returns when they are ready.
 func (s *supervisor) startAll(ctx context.Context) error {
 	wanted := s.State.Ports
-	for try := 1; ; try++ {
-		err := s.startOnce(ctx)
+	for attempt := 1; ; attempt++ {
+		err := s.tryStartAll(ctx)
 		bad, ok := errors.AsType[*StartError](err)
-		if !ok || wanted != nil || try == maxBindAttempts || !slices.ContainsFunc(bad.Log, isPortInUseMessage) {
+		if !ok || wanted != nil || attempt == maxBindAttempts || !slices.ContainsFunc(bad.Log, isPortInUseMessage) {
 			return err
 		}
 		for _, n := range s.nodes {
-			s.halt(n, "killed")
+			s.stopNode(n, "killed")
 			s.releasePorts(n)
 		}
 		s.State.Ports = nil
@@ -36,14 +36,14 @@ func isPortInUseMessage(line string) bool {
 	return strings.Contains(line, "Address already in use") || strings.Contains(line, ErrPortInUse.Error())
 }
 
-// startOnce chooses ports, starts every server and waits until all are ready.
-func (s *supervisor) startOnce(ctx context.Context) error {
+// tryStartAll chooses ports, starts every server and waits until all are ready.
+func (s *supervisor) tryStartAll(ctx context.Context) error {
 	ports, err := reserveBlock(slices.Concat(s.Avoid, s.State.Ports, s.State.SecurePorts)...)
 	if err != nil {
 		return err
 	}
-	s.ports = append(s.ports, ports.reservation)
-	clients, err := s.bind(ports)
+	s.portReservations = append(s.portReservations, ports.reservation)
+	clients, err := s.bindClientPorts(ports)
 	if err != nil {
 		return err
 	}
@@ -82,7 +82,7 @@ func (s *supervisor) startOnce(ctx context.Context) error {
 		if secure != nil {
 			listeners = append(listeners, secure[i])
 		}
-		if err := s.launch(n, listeners); err != nil {
+		if err := s.launchNode(n, listeners); err != nil {
 			return err
 		}
 	}
@@ -97,7 +97,7 @@ func (s *supervisor) bindSecure(ports *portBlock) (all []net.Listener, err error
 	if !s.State.TLS {
 		return nil, nil
 	}
-	if err := makeTLS(tlsDir(s.Dir), s.State.hosts()); err != nil {
+	if err := ensureCertificates(tlsDir(s.Dir), s.State.reachableHosts()); err != nil {
 		return nil, err
 	}
 	if s.State.SecurePorts != nil {
@@ -130,26 +130,26 @@ func (s *supervisor) configureMembers(peerListeners []net.Listener) []*node {
 			secure = s.State.SecurePorts[i]
 		}
 		all = append(all, &node{state: "stopped", nodeConfig: nodeConfig{
-			id: i + 1, dir: nodeDir(s.Dir, i+1), peers: peers, secret: s.secret, dist: s.State.Dist,
-			host: s.State.bindHost(), port: port, client: address(s.State.localHost(), port), seeded: s.State.Seeded, skipACL: s.State.SkipACL,
-			tick: s.State.Tick, super: s.State.SuperDigest, securePort: secure, tlsDir: tlsDir(s.Dir), noSync: s.NoSync,
+			id: i + 1, dir: nodeDir(s.Dir, i+1), peers: peers, secret: s.secret, distDir: s.State.Dist,
+			host: s.State.bindHost(), port: port, clientAddr: address(s.State.localHost(), port), seeded: s.State.Seeded, skipACL: s.State.SkipACL,
+			tick: s.State.Tick, superDigest: s.State.SuperDigest, securePort: secure, tlsDir: tlsDir(s.Dir), noSync: s.NoSync,
 		}})
 	}
 	return all
 }
 
-// launch starts one server. It passes the sockets to engines that inherit them.
-func (s *supervisor) launch(n *node, listeners []net.Listener) error {
+// launchNode starts one server. It passes the sockets to engines that inherit them.
+func (s *supervisor) launchNode(n *node, listeners []net.Listener) error {
 	var files []*os.File
 	for _, l := range listeners {
-		f, err := fileOf(l)
+		f, err := listenerFile(l)
 		if err != nil {
 			return err
 		}
 		defer f.Close() // the process has inherited it
 		files = append(files, f)
 	}
-	control, answers, err := s.newController()
+	control, answers, err := s.newInstructionClient()
 	if err != nil {
 		return err
 	}
@@ -159,7 +159,7 @@ func (s *supervisor) launch(n *node, listeners []net.Listener) error {
 	}
 	s.mu.Lock()
 	m := n.nodeConfig
-	m.faults = s.faults.forNode(n.id).table()
+	m.faults = s.faults.forNode(n.id).serverLinks()
 	s.mu.Unlock()
 	cmd, input, err := s.engine.command(m, files)
 	if err != nil {
@@ -231,7 +231,7 @@ func (n *node) addresses() []string {
 
 // stopNode stops a server, waits for it to exit, and records state as the reason. The shutdown is graceful
 // unless state is "killed".
-func (s *supervisor) halt(n *node, state string) {
+func (s *supervisor) stopNode(n *node, state string) {
 	s.mu.Lock()
 	p := n.proc
 	if p == nil || p.hasExited() {
@@ -247,8 +247,8 @@ func (s *supervisor) halt(n *node, state string) {
 	}
 }
 
-// running reports whether the server's process exists.
-func (s *supervisor) running(n *node) bool {
+// isRunning reports whether the server's process exists.
+func (s *supervisor) isRunning(n *node) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return n.proc != nil && !n.proc.hasExited()

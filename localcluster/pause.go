@@ -8,17 +8,17 @@ import (
 // Pause suspends servers with SIGSTOP. Their connections stay open but get no answers, as if the machine hung.
 // It returns when the processes have stopped.
 func (c *Cluster) Pause(ctx context.Context, nodes []string) (Status, error) {
-	return c.callSupervisor(ctx, request{Op: "pause", Nodes: nodes})
+	return c.callSupervisor(ctx, controlRequest{Op: "pause", Nodes: nodes})
 }
 
 // Resume resumes paused servers. It waits until they serve requests or, if there is no quorum, until they are
 // running.
 func (c *Cluster) Resume(ctx context.Context, nodes []string) (Status, error) {
-	return c.callSupervisor(ctx, request{Op: "resume", Nodes: nodes})
+	return c.callSupervisor(ctx, controlRequest{Op: "resume", Nodes: nodes})
 }
 
 func (s *supervisor) pause(ctx context.Context, selectors []string) error {
-	nodes, err := s.choose(ctx, selectors, s.active)
+	nodes, err := s.selectNodes(ctx, selectors, s.isActive)
 	if err != nil {
 		return err
 	}
@@ -40,7 +40,7 @@ func (s *supervisor) pause(ctx context.Context, selectors []string) error {
 }
 
 func (s *supervisor) resume(ctx context.Context, selectors []string) error {
-	nodes, err := s.chooseIdle(ctx, selectors, s.paused, "paused")
+	nodes, err := s.selectIdleNodes(ctx, selectors, s.isPaused, "paused")
 	if err != nil {
 		return err
 	}
@@ -49,9 +49,9 @@ func (s *supervisor) resume(ctx context.Context, selectors []string) error {
 
 // resumeNodes resumes any of nodes that are paused and waits for them to recover.
 func (s *supervisor) resumeNodes(ctx context.Context, nodes []*node) error {
-	var woken []*node
+	var resumed []*node
 	for _, n := range nodes {
-		if !s.paused(n) {
+		if !s.isPaused(n) {
 			continue
 		}
 		// Queue the current link faults before the server resumes and can send anything.
@@ -70,25 +70,25 @@ func (s *supervisor) resumeNodes(ctx context.Context, nodes []*node) error {
 		if err := wait(ctx); err != nil {
 			return err
 		}
-		woken = append(woken, n)
+		resumed = append(resumed, n)
 	}
-	return s.awaitRecovery(ctx, woken)
+	return s.awaitRecovery(ctx, resumed)
 }
 
-// paused reports whether the server is suspended.
-func (s *supervisor) paused(n *node) bool {
+// isPaused reports whether the server is suspended.
+func (s *supervisor) isPaused(n *node) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return n.state == "paused" && !n.proc.hasExited()
 }
 
 // isActive reports whether the server is running and not paused.
-func (s *supervisor) active(n *node) bool { return s.running(n) && !s.paused(n) }
+func (s *supervisor) isActive(n *node) bool { return s.isRunning(n) && !s.isPaused(n) }
 
 // awaitRecovery waits until every server that has a quorum is ready. The other servers in nodes only have to
 // respond to a probe, unless they are paused.
 func (s *supervisor) awaitRecovery(ctx context.Context, nodes []*node) error {
-	serving := s.canServe()
+	serving := s.servingQuorum()
 	if len(serving) > 0 {
 		if err := s.awaitReady(ctx, serving); err != nil {
 			return err
@@ -97,9 +97,9 @@ func (s *supervisor) awaitRecovery(ctx context.Context, nodes []*node) error {
 	ctx, cancel := context.WithTimeout(ctx, operationTimeout)
 	defer cancel()
 	return s.forEachNode(nodes, func(n *node) error {
-		if slices.Contains(serving, n) || s.paused(n) {
+		if slices.Contains(serving, n) || s.isPaused(n) {
 			return nil
 		}
-		return s.await(ctx, n, func(srvrAnswer) bool { return true })
+		return s.awaitSrvrAnswer(ctx, n, func(srvrAnswer) bool { return true })
 	})
 }

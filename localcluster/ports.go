@@ -12,7 +12,7 @@ import (
 
 // defaultClientPort is the client port of a cluster's first server, provided that enough consecutive ports
 // are free.
-const firstPort = 2181
+const defaultClientPort = 2181
 
 // The port range for clusters. It lies below the ephemeral port range (from 32768 on Linux, 49152 on macOS),
 // so that no outgoing connection takes the port of a stopped server.
@@ -21,9 +21,9 @@ const (
 	highPort = 32000
 )
 
-// blockSize is the number of ports that the largest cluster needs: a client, TLS, quorum and election port
+// portBlockSize is the number of ports that the largest cluster needs: a client, TLS, quorum and election port
 // for each server, plus one port that reserves the block.
-const blockSize = 4*maxSize + 1
+const portBlockSize = 4*maxServers + 1
 
 // maxBlockAttempts limits the search for a free block.
 const maxBlockAttempts = 200
@@ -33,15 +33,15 @@ const maxBlockAttempts = 200
 // quorum port only while it is the leader.
 type portBlock struct {
 	reservation net.Listener // bound to the first port; never accepts connections
-	next        int
+	nextPort    int
 }
 
 // reserveBlock reserves a free block that contains none of the ports in avoid.
 func reserveBlock(avoid ...int) (*portBlock, error) {
 	last := errors.New("stopped clusters keep them")
 	for range maxBlockAttempts {
-		first := lowPort + rand.IntN((highPort-lowPort)/blockSize)*blockSize
-		if overlap(portRange(first, blockSize), avoid) {
+		first := lowPort + rand.IntN((highPort-lowPort)/portBlockSize)*portBlockSize
+		if portsOverlap(portRange(first, portBlockSize), avoid) {
 			continue
 		}
 		reservation, err := listenAt(loopback, first)
@@ -53,7 +53,7 @@ func reserveBlock(avoid ...int) (*portBlock, error) {
 	return nil, fmt.Errorf("%w: no block of free ports between 127.0.0.1:%d and %d: %w", ErrPortInUse, lowPort, highPort, last)
 }
 
-func overlap(a, b []int) bool {
+func portsOverlap(a, b []int) bool {
 	return slices.ContainsFunc(a, func(port int) bool { return slices.Contains(b, port) })
 }
 
@@ -61,8 +61,8 @@ func overlap(a, b []int) bool {
 func (b *portBlock) listen(host string, n int) ([]net.Listener, error) {
 	var all []net.Listener
 	var last error
-	for end := portOf(b.reservation) + blockSize; len(all) < n && b.next < end; b.next++ {
-		l, err := listenAt(host, b.next)
+	for end := portOf(b.reservation) + portBlockSize; len(all) < n && b.nextPort < end; b.nextPort++ {
+		l, err := listenAt(host, b.nextPort)
 		if err != nil {
 			last = err
 			continue
@@ -136,8 +136,8 @@ func closeAll(ls []net.Listener) {
 	}
 }
 
-// fileOf returns the socket of l as a file for a child process.
-func fileOf(l net.Listener) (*os.File, error) {
+// listenerFile returns the socket of l as a file for a child process.
+func listenerFile(l net.Listener) (*os.File, error) {
 	t, ok := l.(*net.TCPListener)
 	if !ok {
 		return nil, fmt.Errorf("not a TCP socket: %v", l.Addr())

@@ -6,4 +6,4 @@ package localcluster
 func makePrivate(string) error { return nil }
 
 // checkWindowsOwner does nothing on this system, where file ownership is checked by user ID instead.
-func checkAccount(string) error { return nil }
+func checkWindowsOwner(string) error { return nil }

@@ -29,9 +29,9 @@ func makePrivate(dir string) error {
 	return nil
 }
 
-// checkAccount returns an error unless path is missing or is owned by this user, SYSTEM or the
+// checkWindowsOwner returns an error unless path is missing or is owned by this user, SYSTEM or the
 // administrators.
-func checkAccount(path string) error {
+func checkWindowsOwner(path string) error {
 	me, err := windows.GetCurrentProcessToken().GetTokenUser()
 	if err != nil {
 		return err

@@ -59,7 +59,7 @@ func pollUntil(ctx context.Context, f func() (bool, error)) error {
 		if ok || err != nil {
 			return err
 		}
-		if !await.Pause(ctx, pause) {
+		if !await.Sleep(ctx, pause) {
 			return ctx.Err()
 		}
 	}

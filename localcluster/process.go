@@ -13,19 +13,19 @@ import (
 type process struct {
 	cmd     *exec.Cmd
 	pid     int
-	stdin   io.WriteCloser // closed when the supervisor exits, which stops the server
-	control *controller    // nil for Apache ZooKeeper, which accepts no instructions
+	stdin   io.WriteCloser     // closed when the supervisor exits, which stops the server
+	control *instructionClient // nil for Apache ZooKeeper, which accepts no instructions
 	started time.Time
 	done    chan struct{} // closed when the process has been reaped
-	err     error         // exit status; valid once done is closed
+	exitErr error         // exit status; valid once done is closed
 }
 
-// starter starts all processes from one OS thread that lives as long as the supervisor. This is needed
+// processStarter starts all processes from one OS thread that lives as long as the supervisor. This is needed
 // because Linux sends the parent-death signal when the thread that started a process exits.
-type starter struct{ jobs chan func() }
+type processStarter struct{ jobs chan func() }
 
-func newStarter() *starter {
-	s := &starter{jobs: make(chan func())}
+func newProcessStarter() *processStarter {
+	s := &processStarter{jobs: make(chan func())}
 	go func() { // the goroutine and its thread run until the program exits
 		runtime.LockOSThread()
 		for job := range s.jobs {
@@ -37,7 +37,7 @@ func newStarter() *starter {
 
 // start starts cmd and appends its output to the file named log. It writes input to the process's stdin and
 // leaves stdin open. After the process exits, onExit is called and then the done channel is closed.
-func (s *starter) start(cmd *exec.Cmd, input []byte, log string, ended func()) (*process, error) {
+func (s *processStarter) start(cmd *exec.Cmd, input []byte, log string, onExit func()) (*process, error) {
 	out, err := os.OpenFile(log, os.O_WRONLY|os.O_CREATE|os.O_APPEND, 0o600)
 	if err != nil {
 		return nil, err
@@ -60,8 +60,8 @@ func (s *starter) start(cmd *exec.Cmd, input []byte, log string, ended func()) (
 	}
 	p := &process{cmd: cmd, pid: cmd.Process.Pid, stdin: stdin, started: time.Now(), done: make(chan struct{})}
 	go func() { // returns when the process exits
-		p.err = cmd.Wait()
-		ended()
+		p.exitErr = cmd.Wait()
+		onExit()
 		close(p.done)
 	}()
 	if _, err := stdin.Write(input); err != nil {

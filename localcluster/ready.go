@@ -17,17 +17,17 @@ func (s *supervisor) awaitReady(ctx context.Context, nodes []*node) error {
 	ctx, cancel := context.WithTimeout(ctx, operationTimeout)
 	defer cancel()
 	err := s.forEachNode(nodes, func(n *node) error {
-		return s.await(ctx, n, func(a srvrAnswer) bool { return a.mode != "" && s.isOwnServer(ctx, n) })
+		return s.awaitSrvrAnswer(ctx, n, func(a srvrAnswer) bool { return a.mode != "" && s.isOwnServer(ctx, n) })
 	})
 	if err != nil {
 		return err
 	}
 	var addrs []string
 	for _, n := range nodes {
-		addrs = append(addrs, n.client)
+		addrs = append(addrs, n.clientAddr)
 	}
-	allRun := func() bool { return !slices.ContainsFunc(nodes, func(n *node) bool { return !s.running(n) }) }
-	if err := awaitCommit(ctx, addrs, allRun); err != nil {
+	allRunning := func() bool { return !slices.ContainsFunc(nodes, func(n *node) bool { return !s.isRunning(n) }) }
+	if err := awaitCommit(ctx, addrs, allRunning); err != nil {
 		return s.startupError(nodes, err)
 	}
 	return nil
@@ -35,11 +35,11 @@ func (s *supervisor) awaitReady(ctx context.Context, nodes []*node) error {
 
 // awaitCommit retries [checkReplication] for as long as the servers are running, because an election can
 // interrupt it. Each attempt creates a different znode.
-func awaitCommit(ctx context.Context, addrs []string, allRun func() bool) error {
+func awaitCommit(ctx context.Context, addrs []string, allRunning func() bool) error {
 	retryable := func(err error) bool {
 		interrupted := ops.Transient(err) || errors.Is(err, ops.ErrOutcomeUnknown) || errors.Is(err, ops.ErrSessionExpired) ||
 			errors.Is(err, ops.ErrNoServer) || errors.Is(err, ops.ErrNoQuorum)
-		return interrupted && allRun()
+		return interrupted && allRunning()
 	}
 	return ops.Retry(ctx, retryable, func() error { return checkReplication(ctx, addrs) })
 }
@@ -51,7 +51,7 @@ func (s *supervisor) isOwnServer(ctx context.Context, n *node) bool {
 	if s.engine.inheritsSockets() {
 		return true
 	}
-	conf, err := sendFourLetterWord(ctx, n.client, "conf")
+	conf, err := sendFourLetterWord(ctx, n.clientAddr, "conf")
 	return err == nil && strings.Contains(conf, "dataDir="+filepath.Join(n.dir, "data"))
 }
 
@@ -59,24 +59,24 @@ func (s *supervisor) isOwnServer(ctx context.Context, n *node) bool {
 // err to the first server.
 func (s *supervisor) startupError(nodes []*node, err error) error {
 	for _, n := range nodes {
-		if !s.running(n) {
-			return &StartError{n.id, fmt.Sprintf("it ended (%v)", n.proc.cmd.ProcessState), tail(logFile(s.Dir, n.id), 10)}
+		if !s.isRunning(n) {
+			return &StartError{n.id, fmt.Sprintf("it ended (%v)", n.proc.cmd.ProcessState), tailLog(logFile(s.Dir, n.id), 10)}
 		}
 	}
-	return &StartError{nodes[0].id, err.Error(), tail(logFile(s.Dir, nodes[0].id), 10)}
+	return &StartError{nodes[0].id, err.Error(), tailLog(logFile(s.Dir, nodes[0].id), 10)}
 }
 
-// await polls the server with srvr until wanted accepts the reply. It fails if the process exits.
-func (s *supervisor) await(ctx context.Context, n *node, wanted func(srvrAnswer) bool) error {
+// awaitSrvrAnswer polls the server with srvr until wanted accepts the reply. It fails if the process exits.
+func (s *supervisor) awaitSrvrAnswer(ctx context.Context, n *node, wanted func(srvrAnswer) bool) error {
 	err := pollUntil(ctx, func() (bool, error) {
-		if !s.running(n) {
+		if !s.isRunning(n) {
 			return false, s.startupError([]*node{n}, errNotReady)
 		}
-		a, err := querySrvr(ctx, n.client)
+		a, err := querySrvr(ctx, n.clientAddr)
 		return err == nil && wanted(a), nil
 	})
 	if errors.Is(err, context.DeadlineExceeded) {
-		return &StartError{n.id, fmt.Sprintf("it is not ready after %v", operationTimeout), tail(logFile(s.Dir, n.id), 10)}
+		return &StartError{n.id, fmt.Sprintf("it is not ready after %v", operationTimeout), tailLog(logFile(s.Dir, n.id), 10)}
 	}
 	return err
 }
@@ -117,7 +117,7 @@ func (s *supervisor) status(ctx context.Context) *Status {
 			st.Nodes[i].PID = n.proc.pid
 		}
 		links := s.faults.forNode(n.id)
-		st.Nodes[i].CutTo, st.Nodes[i].CutFrom = links.to, links.from
+		st.Nodes[i].CutTo, st.Nodes[i].CutFrom = links.cutTo, links.cutFrom
 		st.Nodes[i].DelayTo, st.Nodes[i].Delay = links.delayedPeers(), links.longestDelay()
 	}
 	s.mu.Unlock()
@@ -128,7 +128,7 @@ func (s *supervisor) status(ctx context.Context) *Status {
 			continue
 		}
 		wg.Go(func() {
-			a, err := querySrvr(ctx, nodes[i].client)
+			a, err := querySrvr(ctx, nodes[i].clientAddr)
 			switch {
 			case err != nil:
 				n.State = "unreachable"

@@ -27,7 +27,7 @@ func runSeed(ctx context.Context, spec Spec, st *Status) (*Status, error) {
 	}
 	// Do not cancel this call: without the reply, we would not know whether the cluster was kept. The
 	// supervisor applies its own timeout.
-	return call(context.WithoutCancel(ctx), st.Dir, request{Op: "seeded"})
+	return sendControlRequest(context.WithoutCancel(ctx), st.Dir, controlRequest{Op: "seeded"})
 }
 
 // finishSeeding waits for the seed data to replicate and then persists the cluster state. awaitReady makes a

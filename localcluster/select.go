@@ -18,15 +18,15 @@ import (
 // isolate and partition.
 const Selectors = "1 2 … leader followers one minority majority all"
 
-// choose returns the selected servers, sorted by ID and without duplicates. eligible reports whether the
+// selectNodes returns the selected servers, sorted by ID and without duplicates. eligible reports whether the
 // operation can act on a server.
-func (s *supervisor) choose(ctx context.Context, selectors []string, eligible func(*node) bool) ([]*node, error) {
+func (s *supervisor) selectNodes(ctx context.Context, selectors []string, eligible func(*node) bool) ([]*node, error) {
 	if len(selectors) == 0 {
 		return nil, errtext.New(ErrBadSpec, "no server given: want %s", Selectors)
 	}
 	var chosen []*node
 	for _, sel := range selectors {
-		found, err := s.find(ctx, sel, eligible)
+		found, err := s.resolveSelector(ctx, sel, eligible)
 		if err != nil {
 			return nil, err
 		}
@@ -45,9 +45,9 @@ func (s *supervisor) choose(ctx context.Context, selectors []string, eligible fu
 // paused) servers, which have no role. A role selector therefore matches the idle servers that it last
 // selected, so "start leader" undoes "kill leader". If some servers are idle and a selection by role includes
 // none of them, it is rejected. state describes the idle servers in that error.
-func (s *supervisor) chooseIdle(ctx context.Context, selectors []string, isIdle func(*node) bool, state string) ([]*node, error) {
+func (s *supervisor) selectIdleNodes(ctx context.Context, selectors []string, isIdle func(*node) bool, state string) ([]*node, error) {
 	selectors = s.replaceFormerRoles(selectors, isIdle)
-	chosen, err := s.choose(ctx, selectors, isIdle)
+	chosen, err := s.selectNodes(ctx, selectors, isIdle)
 	idle := slices.IndexFunc(s.nodes, isIdle)
 	hasRole := slices.ContainsFunc(selectors, func(sel string) bool { return roleModes[sel] != nil })
 	if !hasRole || idle < 0 || slices.ContainsFunc(chosen, isIdle) || errors.Is(err, ErrBadSpec) {
@@ -76,8 +76,8 @@ func (s *supervisor) replaceFormerRoles(selectors []string, isIdle func(*node) b
 // roleModes maps each role selector to the modes, as reported by srvr, that it matches.
 var roleModes = map[string][]string{"leader": {"leader", "standalone"}, "followers": {"follower"}}
 
-// find returns the servers that one selector matches.
-func (s *supervisor) find(ctx context.Context, sel string, eligible func(*node) bool) ([]*node, error) {
+// resolveSelector returns the servers that one selector matches.
+func (s *supervisor) resolveSelector(ctx context.Context, sel string, eligible func(*node) bool) ([]*node, error) {
 	size := len(s.nodes)
 	if id, err := strconv.Atoi(sel); err == nil {
 		if id < 1 || id > size {
@@ -99,7 +99,7 @@ func (s *supervisor) find(ctx context.Context, sel string, eligible func(*node) 
 	if modes == nil {
 		return nil, errtext.New(ErrBadSpec, "%q names no server: want %s", sel, Selectors)
 	}
-	found = s.withRole(ctx, modes)
+	found = s.nodesWithRole(ctx, modes)
 	if len(found) == 0 {
 		return nil, fmt.Errorf("%w: none is %s now", ErrNoNode, strings.TrimSuffix(sel, "s"))
 	}
@@ -111,18 +111,18 @@ const electionWait = 30 * time.Second
 
 // nodesWithRole returns the servers whose mode, as reported by srvr, is in modes. If there is a quorum but no
 // leader yet, it waits for the election.
-func (s *supervisor) withRole(ctx context.Context, modes []string) (found []*node) {
+func (s *supervisor) nodesWithRole(ctx context.Context, modes []string) (found []*node) {
 	ctx, cancel := context.WithTimeout(ctx, electionWait)
 	defer cancel()
 	_ = pollUntil(ctx, func() (bool, error) { // on timeout, found stays empty
-		led := false
+		hasLeader := false
 		for i, st := range s.status(ctx).Nodes {
-			led = led || st.State == "leader" || st.State == "standalone"
+			hasLeader = hasLeader || st.State == "leader" || st.State == "standalone"
 			if slices.Contains(modes, st.State) {
 				found = append(found, s.nodes[i])
 			}
 		}
-		return found != nil || led || len(s.canServe()) == 0, nil
+		return found != nil || hasLeader || len(s.servingQuorum()) == 0, nil
 	})
 	return found
 }

@@ -100,11 +100,11 @@ func (s *serverRunner) serve(ctx context.Context, started func(Served)) error {
 	if err != nil {
 		return fmt.Errorf("%w: %w", ErrData, err)
 	}
-	s.handOver()
-	s.logf("binding to port /%s", s.served().Address) // test fixtures wait for this exact text
-	s.logf("server %d serves clients on %s; its data is in %s", s.cfg.ID, s.served().Address, s.cfg.DataDir)
+	s.handOverListeners()
+	s.logf("binding to port /%s", s.serverInfo().Address) // test fixtures wait for this exact text
+	s.logf("server %d serves clients on %s; its data is in %s", s.cfg.ID, s.serverInfo().Address, s.cfg.DataDir)
 	if started != nil {
-		started(s.served())
+		started(s.serverInfo())
 	}
 	select {
 	case <-ctx.Done():
@@ -115,7 +115,7 @@ func (s *serverRunner) serve(ctx context.Context, started func(Served)) error {
 	return srv.Stop()
 }
 
-func (s *serverRunner) served() Served {
+func (s *serverRunner) serverInfo() Served {
 	clients := s.cfg.Client
 	if clients == nil {
 		clients = s.cfg.Secure
@@ -135,25 +135,25 @@ func logger(w io.Writer) func(string, ...any) {
 
 // serverRunner holds the state of one call to Serve.
 type serverRunner struct {
-	logf  func(string, ...any)
-	file  string // path of zoo.cfg
-	zoo   *zoocfg.Config
-	cfg   server.Config
-	locks []*flock.Flock // locks on the data and log directories
-	open  []net.Listener // listeners not yet handed over to the server
-	tls   *tls.Config    // nil if there is no secure port
+	logf           func(string, ...any)
+	configPath     string // path of zoo.cfg
+	zooCfg         *zoocfg.Config
+	cfg            server.Config
+	locks          []*flock.Flock // locks on the data and log directories
+	ownedListeners []net.Listener // listeners not yet handed over to the server
+	tls            *tls.Config    // nil if there is no secure port
 }
 
 // close releases the directory locks and closes any listeners that were not handed over.
 func (s *serverRunner) close() {
-	closeAll(s.open)
+	closeAll(s.ownedListeners)
 	for _, l := range s.locks {
 		_ = l.Close() // on failure, the lock is still released at exit
 	}
 }
 
-// handOver transfers ownership of the listeners to the server, which will close them.
-func (s *serverRunner) handOver() { s.open = nil }
+// handOverListeners transfers ownership of the listeners to the server, which will close them.
+func (s *serverRunner) handOverListeners() { s.ownedListeners = nil }
 
 // configure reads zoo.cfg and builds the server's configuration from it.
 func (s *serverRunner) configure(o ServeOptions) error {
@@ -163,7 +163,7 @@ func (s *serverRunner) configure(o ServeOptions) error {
 	}
 	text, err := readConfigFile(o.Config)
 	if err != nil {
-		return fileError(err)
+		return configFileError(err)
 	}
 	zoo, warnings, err := zoocfg.Parse(zoocfg.Input{Name: o.Config, Text: text, Flags: flags, ID: o.ID, Read: readConfigFile})
 	for _, w := range warnings {
@@ -172,7 +172,7 @@ func (s *serverRunner) configure(o ServeOptions) error {
 	if err != nil {
 		return fmt.Errorf("%w: %w", ErrConfig, err)
 	}
-	s.file, s.zoo = o.Config, zoo
+	s.configPath, s.zooCfg = o.Config, zoo
 	s.cfg = server.Config{
 		ID: uint64(max(zoo.ID, 1)), DataDir: filepath.Join(zoo.DataDir, dataSubdir), TickTime: zoo.TickTime,
 		MaxFrame: zoo.MaxFrame, NoSync: zoo.NoSync, Version: version(), OnMessage: func(line string) { s.logf("%s", line) },
@@ -215,27 +215,27 @@ func parseProperties(words []string) ([]zoocfg.Property, error) {
 // listen opens all the configured ports.
 func (s *serverRunner) listen(ctx context.Context) error {
 	var err error
-	if s.zoo.Client != nil {
-		if s.cfg.Client, err = s.listenAt(ctx, "clients", *s.zoo.Client); err != nil {
+	if s.zooCfg.Client != nil {
+		if s.cfg.Client, err = s.listenAt(ctx, "clients", *s.zooCfg.Client); err != nil {
 			return err
 		}
 	}
 	if err := s.listenOptional(ctx); err != nil {
 		return err
 	}
-	if len(s.zoo.Members) == 0 {
+	if len(s.zooCfg.Members) == 0 {
 		s.cfg.Peers = []server.Peer{{ID: s.cfg.ID}}
 		return nil
 	}
 	var me zoocfg.Address
 	s.cfg.Peers = nil
-	for _, m := range s.zoo.Members {
+	for _, m := range s.zooCfg.Members {
 		s.cfg.Peers = append(s.cfg.Peers, peerOf(m))
-		if m.ID == s.zoo.ID {
+		if m.ID == s.zooCfg.ID {
 			me = zoocfg.Address{Host: m.Host, Port: m.Port}
 		}
 	}
-	if s.zoo.ListenAll {
+	if s.zooCfg.ListenAll {
 		me.Host = "0.0.0.0"
 	}
 	s.cfg.Peer, err = s.listenAt(ctx, "the other servers", me)
@@ -248,21 +248,21 @@ func (s *serverRunner) listen(ctx context.Context) error {
 func (s *serverRunner) listenOptional(ctx context.Context) error {
 	var err error
 	if s.tls != nil {
-		if s.cfg.Secure, err = s.listenAt(ctx, "clients with TLS", *s.zoo.Secure); err != nil {
+		if s.cfg.Secure, err = s.listenAt(ctx, "clients with TLS", *s.zooCfg.Secure); err != nil {
 			return err
 		}
 		s.cfg.TLS = s.tls
 	}
-	if s.zoo.Metrics != nil {
-		if s.cfg.Metrics, err = s.listenAt(ctx, "metrics", *s.zoo.Metrics); err != nil {
+	if s.zooCfg.Metrics != nil {
+		if s.cfg.Metrics, err = s.listenAt(ctx, "metrics", *s.zooCfg.Metrics); err != nil {
 			return err
 		}
 	}
-	if !s.zoo.Admin.Enabled {
+	if !s.zooCfg.Admin.Enabled {
 		return nil
 	}
-	s.cfg.Admin, err = s.listenAt(ctx, "the AdminServer", s.zoo.Admin.Address)
-	if err != nil && !s.zoo.Admin.Given {
+	s.cfg.Admin, err = s.listenAt(ctx, "the AdminServer", s.zooCfg.Admin.Address)
+	if err != nil && !s.zooCfg.Admin.Given {
 		s.logf("no AdminServer: %v", err)
 		s.cfg.Admin, err = nil, nil
 	}
@@ -289,6 +289,6 @@ func (s *serverRunner) listenAt(ctx context.Context, purpose string, a zoocfg.Ad
 	if err != nil {
 		return nil, listenError(joinHostPort(a.Host, a.Port), err)
 	}
-	s.open = append(s.open, l)
+	s.ownedListeners = append(s.ownedListeners, l)
 	return l, nil
 }

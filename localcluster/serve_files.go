@@ -46,7 +46,7 @@ func readConfigFile(name string) (string, error) {
 
 // configFileError converts an error from reading a configuration file to ErrNoFile if the file is missing,
 // and to ErrConfig otherwise.
-func fileError(err error) error {
+func configFileError(err error) error {
 	if bad, ok := errors.AsType[*fs.PathError](err); ok && errors.Is(err, fs.ErrNotExist) {
 		return fmt.Errorf("%w: %s", ErrNoFile, bad.Path)
 	}
@@ -69,7 +69,7 @@ func listenError(addr string, err error) error {
 // lockDataDirs creates and locks the data and log directories. It rejects a directory that contains Apache
 // ZooKeeper data, which this server cannot read and would appear to have lost.
 func (s *serverRunner) lockDataDirs() error {
-	for _, dir := range []string{s.zoo.DataDir, s.zoo.LogDir} {
+	for _, dir := range []string{s.zooCfg.DataDir, s.zooCfg.LogDir} {
 		if name := findApacheData(dir); name != "" {
 			return fmt.Errorf("%w: %s is data of Apache ZooKeeper, which this server does not read; %s", ErrData, name, importApacheData.With(s.apacheDirs()))
 		}
@@ -93,10 +93,10 @@ func (s *serverRunner) lockDataDirs() error {
 // apacheDirs returns dataDir and, if different, dataLogDir, separated by a comma. That is the syntax of the
 // import command's "disk:" argument.
 func (s *serverRunner) apacheDirs() string {
-	if s.zoo.LogDir == "" || s.zoo.LogDir == s.zoo.DataDir {
-		return s.zoo.DataDir
+	if s.zooCfg.LogDir == "" || s.zooCfg.LogDir == s.zooCfg.DataDir {
+		return s.zooCfg.DataDir
 	}
-	return s.zoo.DataDir + "," + s.zoo.LogDir
+	return s.zooCfg.DataDir + "," + s.zooCfg.LogDir
 }
 
 // findApacheData returns the first Apache ZooKeeper snapshot or log file under dir, or "".
@@ -122,13 +122,13 @@ func findApacheData(dir string) string {
 // must use loopback addresses, and they share a per-user secret that is created on first use. One user's
 // servers can then form an ensemble on one machine, and other users' servers cannot join it.
 func (s *serverRunner) loadSecret(ctx context.Context) error {
-	if len(s.zoo.Members) == 0 {
+	if len(s.zooCfg.Members) == 0 {
 		return nil
 	}
-	if name := s.zoo.SecretFile; name != "" {
+	if name := s.zooCfg.SecretFile; name != "" {
 		text, err := readConfigFile(name)
 		if err != nil {
-			return fileError(err)
+			return configFileError(err)
 		}
 		if text = strings.TrimSpace(text); len(text) < minSecretLen {
 			return fmt.Errorf("%w: %s has fewer than %d characters", ErrConfig, name, minSecretLen)
@@ -139,8 +139,8 @@ func (s *serverRunner) loadSecret(ctx context.Context) error {
 		s.cfg.Secret = []byte(text)
 		return nil
 	}
-	for _, m := range s.zoo.Members {
-		if s.zoo.ListenAll || !isLoopback(ctx, m.Host) {
+	for _, m := range s.zooCfg.Members {
+		if s.zooCfg.ListenAll || !isLoopback(ctx, m.Host) {
 			return fmt.Errorf("%w: server.%d is at %s, and servers on other than loopback addresses must authenticate each other: "+
 				"zooctl.secretFile=FILE names a file with the same %d characters or more on all of them", ErrConfig, m.ID, m.Host, minSecretLen)
 		}
@@ -177,7 +177,7 @@ func userSecret() ([]byte, error) {
 	for created := false; ; created = true {
 		var text string
 		err := atomicfile.RetryIfInUse(func() (err error) { // another server may be creating the file
-			if err = checkSecret(name); err == nil {
+			if err = checkSecretFile(name); err == nil {
 				text, err = readConfigFile(name)
 			}
 			return err
@@ -194,14 +194,14 @@ func userSecret() ([]byte, error) {
 		if created {
 			return nil, fmt.Errorf("%w: %s is a link to a missing file; restore that file, or remove the link while no server runs", ErrConfig, name)
 		}
-		if err := newSecret(name); err != nil && !errors.Is(err, fs.ErrExist) {
+		if err := createSecretFile(name); err != nil && !errors.Is(err, fs.ErrExist) {
 			return nil, err
 		}
 	}
 }
 
-// newSecret atomically creates a file with a random secret. If several calls race, only one creates the file.
-func newSecret(name string) error {
+// createSecretFile atomically creates a file with a random secret. If several calls race, only one creates the file.
+func createSecretFile(name string) error {
 	f, err := os.CreateTemp(filepath.Dir(name), "secret-")
 	if err != nil {
 		return err

@@ -35,7 +35,7 @@ func (s *serverRunner) checkMembers(stored server.StoredMembers) error {
 		only := stored.Peers[0].ID
 		if !canGrow && slices.ContainsFunc(s.cfg.Peers, func(p server.Peer) bool { return p.ID != only && !p.Observer }) && len(s.cfg.Peers) > 1 {
 			return fmt.Errorf("%s lists the members %s, but the data is that of a single server, which would serve a tree of its own; %s",
-				s.file, want, growStandalone.With(s.dataDirs()))
+				s.configPath, want, growStandalone.With(s.dataDirs()))
 		}
 		if len(s.cfg.Peers) == 1 && s.cfg.ID == only { // a single server has no peer that needs its address
 			return nil
@@ -47,7 +47,7 @@ func (s *serverRunner) checkMembers(stored server.StoredMembers) error {
 	} else if canGrow && stored.Peers[0].Addr != "" {
 		hint = addToSingle.With()
 	}
-	s.logf("%s lists the members %s, but the stored members %s stay in force; %s", s.file, want, have, hint)
+	s.logf("%s lists the members %s, but the stored members %s stay in force; %s", s.configPath, want, have, hint)
 	return nil
 }
 

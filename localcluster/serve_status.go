@@ -30,7 +30,7 @@ type Running struct {
 func ServerStatus(ctx context.Context, o ServeOptions) (Running, error) {
 	text, err := readConfigFile(o.Config)
 	if err != nil {
-		return Running{}, fileError(err)
+		return Running{}, configFileError(err)
 	}
 	flags, err := parseProperties(o.Properties)
 	if err != nil {
@@ -71,10 +71,10 @@ func ServerStatus(ctx context.Context, o ServeOptions) (Running, error) {
 	case err != nil:
 		return r, fmt.Errorf("%w: %s", ErrNotRunning, r.Address)
 	}
-	says := serverline.ParseSrvr(text)
-	r.Mode = says.Mode
-	r.Version = says.Version
-	r.Zxid = says.Zxid
+	srvr := serverline.ParseSrvr(text)
+	r.Mode = srvr.Mode
+	r.Version = srvr.Version
+	r.Zxid = srvr.Zxid
 	return r, nil
 }
 

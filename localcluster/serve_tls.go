@@ -42,7 +42,7 @@ func tlsConfig(z zoocfg.TLS) (*tls.Config, error) {
 func readStore(s zoocfg.Store) (keystore.Store, error) {
 	data, err := readConfigFile(s.Location)
 	if err != nil {
-		return keystore.Store{}, fileError(err)
+		return keystore.Store{}, configFileError(err)
 	}
 	return keystore.Store{Name: s.Location, Type: s.Type, Password: s.Password, Data: []byte(data)}, nil
 }

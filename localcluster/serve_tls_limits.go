@@ -11,7 +11,7 @@ import (
 
 // limitTLS restricts the secure port to the configured versions and cipher suites.
 func limitTLS(c *tls.Config, z zoocfg.TLS) error {
-	versions, err := serverVersions(z.Protocols)
+	versions, err := parseTLSVersions(z.Protocols)
 	if err != nil {
 		return err
 	}
@@ -40,9 +40,9 @@ func limitTLS(c *tls.Config, z zoocfg.TLS) error {
 	return nil
 }
 
-// serverVersions converts Java protocol names to TLS versions. An empty list or plain "TLS" means 1.2 and
+// parseTLSVersions converts Java protocol names to TLS versions. An empty list or plain "TLS" means 1.2 and
 // 1.3.
-func serverVersions(names []string) ([]uint16, error) {
+func parseTLSVersions(names []string) ([]uint16, error) {
 	var versions []uint16
 	for _, name := range names {
 		version, known := javaconf.TLSVersion(name)

@@ -15,13 +15,13 @@ var ErrNoSession = errors.New("no such session")
 // deleted, and the client learns that the session has expired. Expire waits until the running servers that
 // can reach a quorum have applied the expiry.
 func (c *Cluster) Expire(ctx context.Context, session int64) (Status, error) {
-	return c.callSupervisor(ctx, request{Op: "expire", Session: session})
+	return c.callSupervisor(ctx, controlRequest{Op: "expire", Session: session})
 }
 
 // Disconnect closes the connections of a session, or of all sessions if session is 0. The sessions remain
 // valid, so their clients can reconnect.
 func (c *Cluster) Disconnect(ctx context.Context, session int64) (Status, error) {
-	return c.callSupervisor(ctx, request{Op: "disconnect", Session: session})
+	return c.callSupervisor(ctx, controlRequest{Op: "disconnect", Session: session})
 }
 
 // OwnerOf returns the session that owns an ephemeral znode.
@@ -48,7 +48,7 @@ func (c *Cluster) OwnerOf(ctx context.Context, path string) (int64, error) {
 }
 
 func (s *supervisor) expire(ctx context.Context, session int64) error {
-	nodes := s.canServe() // servers outside the quorum would never apply the expiry
+	nodes := s.servingQuorum() // servers outside the quorum would never apply the expiry
 	if nodes == nil {
 		nodes = s.nodes
 	}
@@ -83,7 +83,7 @@ func (s *supervisor) sendSessionOp(ctx context.Context, nodes []*node, op string
 	defer cancel()
 	done := 0
 	for _, n := range nodes {
-		if !s.active(n) {
+		if !s.isActive(n) {
 			continue
 		}
 		s.mu.Lock()
@@ -92,11 +92,11 @@ func (s *supervisor) sendSessionOp(ctx context.Context, nodes []*node, op string
 		if p.control == nil {
 			return 0, fmt.Errorf("%w: %s, or use a cluster with the engine embedded", ErrNotForEngine, apacheAlternatives[op])
 		}
-		did, err := p.request(ctx, instruction{Op: op, Session: session})
+		affected, err := p.execute(ctx, instruction{Op: op, Session: session})
 		if err != nil && !p.hasExited() {
 			return done, fmt.Errorf("server %d: %w", n.id, err)
 		}
-		done += did
+		done += affected
 	}
 	s.logf("%s session 0x%x: the servers reported %d affected sessions or connections", op, uint64(session), done)
 	return done, nil
@@ -104,7 +104,7 @@ func (s *supervisor) sendSessionOp(ctx context.Context, nodes []*node, op string
 
 // execute sends an instruction to the server and waits for the result. It returns the number of expired
 // sessions or closed connections.
-func (p *process) request(ctx context.Context, o instruction) (done int, err error) {
+func (p *process) execute(ctx context.Context, o instruction) (done int, err error) {
 	seq, err := p.control.send(o)
 	if err != nil {
 		return 0, err

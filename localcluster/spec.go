@@ -14,8 +14,8 @@ import (
 // DefaultName is the name of the cluster if none is given.
 const DefaultName = "dev"
 
-// maxSize is the maximum number of servers.
-const maxSize = 9
+// maxServers is the maximum number of servers.
+const maxServers = 9
 
 // Spec describes the cluster to start. For an existing cluster, a zero field keeps the current setting. The
 // defaults below apply to new clusters.
@@ -89,7 +89,7 @@ type NodeStatus struct {
 
 // Faults describes the server's cut and delayed links. It returns "" if there are none.
 func (n NodeStatus) Faults() string {
-	links := nodeLinks{to: n.CutTo, from: n.CutFrom, delays: make(map[int]time.Duration)}
+	links := nodeLinks{cutTo: n.CutTo, cutFrom: n.CutFrom, delays: make(map[int]time.Duration)}
 	for _, id := range n.DelayTo {
 		links.delays[id] = n.Delay
 	}
@@ -142,17 +142,17 @@ func (e *StateError) Unwrap() error { return e.Err }
 
 // clusterNamePattern matches valid cluster names. It is compiled on first use, because most commands do not
 // need it.
-var validName = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9._-]{0,40}$`) })
+var clusterNamePattern = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9._-]{0,40}$`) })
 
 func checkName(name string) error {
-	if !validName().MatchString(name) {
+	if !clusterNamePattern().MatchString(name) {
 		return fmt.Errorf("%w: cluster name %q: must start with a letter or digit and contain at most 41 letters, digits, dots, dashes and underscores", ErrBadSpec, name)
 	}
 	return nil
 }
 
 // applyDefaultsAndValidate fills in the unset fields of s and returns an error if s is invalid.
-func (s *Spec) withDefaults() error {
+func (s *Spec) applyDefaultsAndValidate() error {
 	if s.Name == "" {
 		s.Name = DefaultName
 	}
@@ -168,8 +168,8 @@ func (s *Spec) withDefaults() error {
 	if err := checkName(s.Name); err != nil {
 		return err
 	}
-	if s.Size < 1 || s.Size > maxSize {
-		return fmt.Errorf("%w: %d servers: want 1 to %d", ErrBadSpec, s.Size, maxSize)
+	if s.Size < 1 || s.Size > maxServers {
+		return fmt.Errorf("%w: %d servers: want 1 to %d", ErrBadSpec, s.Size, maxServers)
 	}
 	if s.Tick != 0 && (s.Tick < time.Millisecond || s.Tick > maxTick) {
 		return fmt.Errorf("%w: a tick of %v: want 1ms to %v", ErrBadSpec, s.Tick, maxTick)
@@ -187,7 +187,7 @@ func (s *Spec) withDefaults() error {
 	if s.Listen, err = parseListen(s.Listen); err != nil {
 		return err
 	}
-	_, err = engineOf(s.Engine)
+	_, err = engineByName(s.Engine)
 	return err
 }
 

@@ -25,7 +25,7 @@ const stateFormat = 1
 
 // clusterState holds a cluster's persistent settings. It is stored as cluster.json in the cluster's
 // directory.
-type state struct {
+type clusterState struct {
 	Format int    `json:"format"`
 	Name   string `json:"name"`
 	Engine string `json:"engine"`
@@ -61,8 +61,8 @@ func clustersDir() (string, error) {
 	return dir, err
 }
 
-// dirOf returns the directory of a cluster, which may not exist.
-func dirOf(name string) (string, error) {
+// clusterDir returns the directory of a cluster, which may not exist.
+func clusterDir(name string) (string, error) {
 	if err := checkName(name); err != nil {
 		return "", err
 	}
@@ -93,7 +93,7 @@ func createdAt(dir string) time.Time {
 
 // readState reads the state of the cluster in dir. The error is ErrNoCluster if there is none, and a
 // StateError if the state is invalid.
-func readState(dir string) (*state, error) {
+func readState(dir string) (*clusterState, error) {
 	file := stateFile(dir)
 	b, err := os.ReadFile(file)
 	if errors.Is(err, os.ErrNotExist) {
@@ -102,24 +102,24 @@ func readState(dir string) (*state, error) {
 	if err != nil {
 		return nil, &StateError{file, err}
 	}
-	var s state
+	var s clusterState
 	if err := json.Unmarshal(b, &s); err != nil {
 		return nil, &StateError{file, fmt.Errorf("it is corrupt: %w", err)}
 	}
 	switch {
 	case s.Format != stateFormat:
 		return nil, &StateError{file, fmt.Errorf("its format is %d, this program reads %d", s.Format, stateFormat)}
-	case s.Size < 1 || s.Size > maxSize || len(s.Ports) != s.Size || checkName(s.Name) != nil || net.ParseIP(s.bindHost()) == nil:
+	case s.Size < 1 || s.Size > maxServers || len(s.Ports) != s.Size || checkName(s.Name) != nil || net.ParseIP(s.bindHost()) == nil:
 		return nil, &StateError{file, errors.New("it is corrupt: its values are invalid")}
 	}
-	if _, err := engineOf(s.Engine); err != nil {
+	if _, err := engineByName(s.Engine); err != nil {
 		return nil, &StateError{file, err}
 	}
 	return &s, nil
 }
 
 // write replaces the state on disk atomically.
-func (s *state) write(dir string) error {
+func (s *clusterState) write(dir string) error {
 	b, err := json.MarshalIndent(s, "", "  ")
 	if err != nil {
 		return err
@@ -128,16 +128,16 @@ func (s *state) write(dir string) error {
 }
 
 // superDigest converts USER:PASSWORD to the digest identity USER:HASH. It returns "" for empty credentials.
-func superDigest(listeners string) string {
-	if listeners == "" {
+func superDigest(credentials string) string {
+	if credentials == "" {
 		return ""
 	}
-	user, password, _ := strings.Cut(listeners, ":")
+	user, password, _ := strings.Cut(credentials, ":")
 	return ops.DigestID(user, password)
 }
 
-// match returns an error if spec conflicts with an immutable setting of the existing cluster.
-func (s *state) match(spec Spec) error {
+// checkCompatible returns an error if spec conflicts with an immutable setting of the existing cluster.
+func (s *clusterState) checkCompatible(spec Spec) error {
 	var difference string
 	switch {
 	case spec.Seed != nil:
@@ -168,7 +168,7 @@ func WithServer(addrs []string) (string, error) {
 		return "", err
 	}
 	for _, name := range all {
-		dir, err := dirOf(name)
+		dir, err := clusterDir(name)
 		if err != nil {
 			return "", err
 		}

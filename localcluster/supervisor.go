@@ -38,12 +38,12 @@ const dirCheckInterval = time.Second
 // (the owner). EOF on stdin shuts down a temporary cluster. It shuts down other clusters only while they are
 // starting or being seeded.
 type supervisorInput struct {
-	Dir       string `json:"dir"` // "" for a temporary cluster, which gets its own directory
-	State     state  `json:"state"`
-	Fresh     bool   `json:"fresh"` // the cluster does not exist yet
-	Temporary bool   `json:"temporary"`
-	NoSync    bool   `json:"no_sync,omitempty"` // not part of State, so that a cluster restarted by Up always syncs
-	Avoid     []int  `json:"avoid"`             // ports of other clusters, which may be stopped
+	Dir       string       `json:"dir"` // "" for a temporary cluster, which gets its own directory
+	State     clusterState `json:"state"`
+	Fresh     bool         `json:"fresh"` // the cluster does not exist yet
+	Temporary bool         `json:"temporary"`
+	NoSync    bool         `json:"no_sync,omitempty"` // not part of State, so that a cluster restarted by Up always syncs
+	Avoid     []int        `json:"avoid"`             // ports of other clusters, which may be stopped
 }
 
 // supervisorReport is the result of startup, written to stdout, or the reply to a control request.
@@ -55,18 +55,18 @@ type supervisorReport struct {
 // supervisor runs the servers of one cluster.
 type supervisor struct {
 	supervisorInput
-	engine         engine
-	secret         []byte
-	lock           *flock.Flock
-	log            *os.File
-	events         *os.File
-	control        net.Listener
-	starter        *starter
-	ports          []net.Listener // listeners that reserve port blocks
-	wg             sync.WaitGroup // the goroutines that wait for processes
-	operationToken chan struct{}  // semaphore that serializes operations
-	ended          chan struct{}  // closed by the request that shuts the cluster down
-	awaitingSeed   atomic.Bool    // Spec.Seed has not finished, so cluster.json has not been written yet
+	engine             engine
+	secret             []byte
+	lock               *flock.Flock
+	log                *os.File
+	eventLog           *os.File
+	control            net.Listener
+	starter            *processStarter
+	portReservations   []net.Listener // listeners that reserve port blocks
+	wg                 sync.WaitGroup // the goroutines that wait for processes
+	operationSemaphore chan struct{}  // semaphore that serializes operations
+	shutdownDone       chan struct{}  // closed by the request that shuts the cluster down
+	awaitingSeed       atomic.Bool    // Spec.Seed has not finished, so cluster.json has not been written yet
 
 	mu     sync.Mutex
 	nodes  []*node
@@ -77,7 +77,7 @@ type supervisor struct {
 type node struct {
 	nodeConfig
 	state         string // "running", "paused", "stopped", "killed", or "dead" after an unexpected exit
-	lastSelector  string // the selector that last matched this server; guarded by operationToken
+	lastSelector  string // the selector that last matched this server; guarded by operationSemaphore
 	proc          *process
 	reservedPorts []io.Closer // sockets that hold the server's ports while it is stopped
 }
@@ -104,7 +104,7 @@ func supervisorMain() int {
 			abort(errors.New("the owner is gone"))
 		}
 	}()
-	s, status, err := boot(ctx, o)
+	s, status, err := bootSupervisor(ctx, o)
 	if err != nil {
 		_ = reporter.Encode(supervisorReport{Fault: toWireError(err)}) // fails if the owner has exited
 		return 1
@@ -118,17 +118,17 @@ func supervisorMain() int {
 
 // bootSupervisor locks the cluster directory, starts the servers and waits until they are ready. On failure
 // it stops the servers and, if the cluster is new, removes its files.
-func boot(ctx context.Context, o supervisorInput) (_ *supervisor, _ *Status, err error) {
+func bootSupervisor(ctx context.Context, o supervisorInput) (_ *supervisor, _ *Status, err error) {
 	var lock *flock.Flock
 	if o.Dir == "" {
-		o.Dir, lock, err = newTemp("")
+		o.Dir, lock, err = createLockedTempDir("")
 	} else {
 		lock, err = lockDir(o.Dir)
 	}
 	if err != nil {
 		return nil, nil, err
 	}
-	s := &supervisor{supervisorInput: o, lock: lock, operationToken: make(chan struct{}, 1), ended: make(chan struct{}), starter: newStarter()}
+	s := &supervisor{supervisorInput: o, lock: lock, operationSemaphore: make(chan struct{}, 1), shutdownDone: make(chan struct{}), starter: newProcessStarter()}
 	if err := checkOwner(o.Dir); err != nil { // another user may have created it
 		return nil, nil, errors.Join(err, s.lock.Close())
 	}
@@ -140,7 +140,7 @@ func boot(ctx context.Context, o supervisorInput) (_ *supervisor, _ *Status, err
 	if err := makePrivate(o.Dir); err != nil {
 		return nil, nil, err
 	}
-	if err := s.open(); err != nil {
+	if err := s.initialize(); err != nil {
 		return nil, nil, err
 	}
 	if err := s.startAll(ctx); err != nil {
@@ -159,11 +159,11 @@ func boot(ctx context.Context, o supervisorInput) (_ *supervisor, _ *Status, err
 
 // initialize checks that this machine can run the cluster, opens the log files, and loads or creates the
 // servers' shared secret. The cluster directory must be locked.
-func (s *supervisor) open() (err error) {
-	if s.engine, err = engineOf(s.State.Engine); err != nil {
+func (s *supervisor) initialize() (err error) {
+	if s.engine, err = engineByName(s.State.Engine); err != nil {
 		return err
 	}
-	if err := s.engine.check(s.State.Dist); err != nil {
+	if err := s.engine.checkInstalled(s.State.Dist); err != nil {
 		return err
 	}
 	if err := s.State.checkListen(); err != nil {
@@ -174,11 +174,11 @@ func (s *supervisor) open() (err error) {
 			return err
 		}
 	}
-	if s.log, err = appendTo(filepath.Join(s.Dir, "supervisor.log")); err != nil {
+	if s.log, err = openForAppend(filepath.Join(s.Dir, "supervisor.log")); err != nil {
 		return err
 	}
 	_ = debug.SetCrashOutput(s.log, debug.CrashOptions{}) // the supervisor has no standard error
-	if s.events, err = appendTo(filepath.Join(s.Dir, "events.jsonl")); err != nil {
+	if s.eventLog, err = openForAppend(filepath.Join(s.Dir, "events.jsonl")); err != nil {
 		return err
 	}
 	file := secretFile(s.Dir)
@@ -191,7 +191,7 @@ func (s *supervisor) open() (err error) {
 	return err
 }
 
-func appendTo(file string) (*os.File, error) {
+func openForAppend(file string) (*os.File, error) {
 	return os.OpenFile(file, os.O_WRONLY|os.O_CREATE|os.O_APPEND, 0o600)
 }
 
@@ -201,29 +201,29 @@ func (s *supervisor) serve(ctx context.Context, ready func() error) int {
 	defer func() { _ = s.control.Close() }() // it may already be closed
 	if err := ready(); err != nil {
 		s.logf("cannot report readiness to the caller: %v", err)
-		return s.finish(s.Fresh)
+		return s.shutdownForExit(s.Fresh)
 	}
 	ticker := time.NewTicker(dirCheckInterval)
 	defer ticker.Stop()
 	for {
 		select {
-		case <-s.ended:
+		case <-s.shutdownDone:
 			return 0
 		case <-ctx.Done():
 			s.logf("shutting down: %v", context.Cause(ctx))
-			return s.finish(s.Temporary || s.awaitingSeed.Load())
+			return s.shutdownForExit(s.Temporary || s.awaitingSeed.Load())
 		case <-ticker.C:
 			if !isCurrentLock(s.lock, s.Dir) {
 				// The directory and its control socket have been removed, so no command could stop this
 				// cluster.
-				return s.finish(false)
+				return s.shutdownForExit(false)
 			}
 		}
 	}
 }
 
-// finish shuts the cluster down and returns the supervisor's exit code.
-func (s *supervisor) finish(remove bool) int {
+// shutdownForExit shuts the cluster down and returns the supervisor's exit code.
+func (s *supervisor) shutdownForExit(remove bool) int {
 	if err := s.shutdown(remove); err != nil {
 		return 1
 	}
@@ -233,8 +233,8 @@ func (s *supervisor) finish(remove bool) int {
 // shutdown stops the servers and releases the lock. With remove, it also deletes the files.
 func (s *supervisor) shutdown(remove bool) error {
 	select {
-	case s.operationToken <- struct{}{}: // wait for the current operation to finish
-	case <-s.ended: // another request has already shut the cluster down
+	case s.operationSemaphore <- struct{}{}: // wait for the current operation to finish
+	case <-s.shutdownDone: // another request has already shut the cluster down
 		return nil
 	}
 	s.mu.Lock()
@@ -243,9 +243,9 @@ func (s *supervisor) shutdown(remove bool) error {
 	var wg sync.WaitGroup
 	for _, n := range all {
 		if remove {
-			wg.Go(func() { s.halt(n, "killed") })
+			wg.Go(func() { s.stopNode(n, "killed") })
 		} else {
-			wg.Go(func() { s.halt(n, "stopped") })
+			wg.Go(func() { s.stopNode(n, "stopped") })
 		}
 	}
 	wg.Wait()
@@ -253,7 +253,7 @@ func (s *supervisor) shutdown(remove bool) error {
 	for _, n := range all {
 		s.releasePorts(n)
 	}
-	closeAll(s.ports)
+	closeAll(s.portReservations)
 	var err error
 	if s.control != nil {
 		_ = s.control.Close()             // it may already be closed
@@ -265,7 +265,7 @@ func (s *supervisor) shutdown(remove bool) error {
 		return errors.Join(err, s.lock.Close())
 	}
 	_ = debug.SetCrashOutput(nil, debug.CrashOptions{}) // Windows cannot delete an open file
-	_, _ = s.log.Close(), s.events.Close()
+	_, _ = s.log.Close(), s.eventLog.Close()
 	return errors.Join(err, removeLocked(s.Dir, s.lock))
 }
 
@@ -284,16 +284,16 @@ func (s *supervisor) logEvent(what string, n *node, more string) {
 		PID   int       `json:"pid,omitempty"`
 		More  string    `json:"detail,omitempty"`
 	}{time.Now(), what, n.id, pid, more})
-	_, _ = s.events.Write(append(line, '\n')) // a full disk must not stop the cluster
+	_, _ = s.eventLog.Write(append(line, '\n')) // a full disk must not stop the cluster
 }
 
 func (s *supervisor) logf(format string, args ...any) {
 	fmt.Fprintf(s.log, "%s "+format+"\n", append([]any{time.Now().Format("2006-01-02T15:04:05.000")}, args...)...)
 }
 
-// bind binds the configured client ports. If none are configured, it tries the default ports, unless the
+// bindClientPorts binds the configured client ports. If none are configured, it tries the default ports, unless the
 // cluster is temporary, and falls back to the reserved block.
-func (s *supervisor) bind(ports *portBlock) ([]net.Listener, error) {
+func (s *supervisor) bindClientPorts(ports *portBlock) ([]net.Listener, error) {
 	host := s.State.bindHost()
 	if s.State.Ports != nil && s.Fresh {
 		return listenAll(host, s.State.Ports)
@@ -301,17 +301,17 @@ func (s *supervisor) bind(ports *portBlock) ([]net.Listener, error) {
 	if s.State.Ports != nil {
 		return rebind(host, s.State.Ports)
 	}
-	if usual := portRange(firstPort, s.State.Size); !s.Temporary && !overlap(usual, s.Avoid) {
-		if all, err := listenAll(host, usual); err == nil {
+	if defaultPorts := portRange(defaultClientPort, s.State.Size); !s.Temporary && !portsOverlap(defaultPorts, s.Avoid) {
+		if all, err := listenAll(host, defaultPorts); err == nil {
 			return all, nil
 		}
 	}
 	return ports.listen(host, s.State.Size)
 }
 
-// tail returns the last lines of a server's log, without the lines of Java stack traces. It may contain
+// tailLog returns the last lines of a server's log, without the lines of Java stack traces. It may contain
 // terminal escape sequences, which the caller must remove.
-func tail(file string, lines int) []string {
+func tailLog(file string, lines int) []string {
 	const limit = 16 << 10
 	f, err := os.Open(file)
 	if err != nil {

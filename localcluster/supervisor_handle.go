@@ -17,9 +17,9 @@ type supervisorHandle struct {
 	done  chan struct{} // closed when the supervisor has exited
 }
 
-// launch starts a supervisor and waits until its cluster is ready. If ctx is done first, launch shuts the
+// launchSupervisor starts a supervisor and waits until its cluster is ready. If ctx is done first, launch shuts the
 // supervisor down.
-func launch(ctx context.Context, o supervisorInput) (*supervisorHandle, *Status, error) {
+func launchSupervisor(ctx context.Context, o supervisorInput) (*supervisorHandle, *Status, error) {
 	o.Avoid = append(o.Avoid, portsToAvoid(o.Dir)...)
 	cmd, err := reexecAs(roleSupervisor, "supervisor "+o.State.Name)
 	if err != nil {
@@ -41,7 +41,7 @@ func launch(ctx context.Context, o supervisorInput) (*supervisorHandle, *Status,
 	if e := json.NewDecoder(stdout).Decode(&rep); e != nil {
 		err = fmt.Errorf("the supervisor ended without an answer: %w", errors.Join(err, e))
 	} else if rep.Fault != nil {
-		err = rep.Fault.err()
+		err = rep.Fault.decode()
 	} else {
 		err = nil
 	}
@@ -66,8 +66,8 @@ func launch(ctx context.Context, o supervisorInput) (*supervisorHandle, *Status,
 // startDetached starts a copy of model as a detached process. It tries each of detachAttrs until the system
 // permits one.
 func startDetached(model *exec.Cmd) (cmd *exec.Cmd, stdin io.WriteCloser, stdout io.Reader, err error) {
-	for _, way := range detachAttrs() {
-		cmd = &exec.Cmd{Path: model.Path, Args: model.Args, Env: model.Env, Dir: model.Dir, SysProcAttr: way}
+	for _, attrs := range detachAttrs() {
+		cmd = &exec.Cmd{Path: model.Path, Args: model.Args, Env: model.Env, Dir: model.Dir, SysProcAttr: attrs}
 		var err1, err2 error
 		stdin, err1 = cmd.StdinPipe()
 		stdout, err2 = cmd.StdoutPipe()

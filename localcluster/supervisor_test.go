@@ -14,7 +14,7 @@ func TestEndWhileEnding(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	s := &supervisor{operationToken: make(chan struct{}, 1), ended: make(chan struct{}), lock: lock}
+	s := &supervisor{operationSemaphore: make(chan struct{}, 1), shutdownDone: make(chan struct{}), lock: lock}
 	s.Dir = dir
 	if err := s.shutdown(true); err != nil { // what 'down' does
 		t.Fatal(err)
@@ -24,7 +24,7 @@ func TestEndWhileEnding(t *testing.T) {
 	}
 	done := make(chan error, 1)
 	go func() { done <- s.shutdown(false) }() // what the look at the lock does; waited for below
-	close(s.ended)                            // 'down' has answered
+	close(s.shutdownDone)                     // 'down' has answered
 	select {
 	case err := <-done:
 		if err != nil {

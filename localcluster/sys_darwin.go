@@ -28,8 +28,8 @@ func reservePort(string) (io.Closer, error) { return io.NopCloser(nil), nil }
 // isSuspended returns true: this system suspends a process before kill(2) returns.
 func isSuspended(int) bool { return true }
 
-// socketUser returns the user ID of the process at the other end of the Unix socket fd.
-func socketUser(fd int) (int, error) {
+// socketPeerUID returns the user ID of the process at the other end of the Unix socket fd.
+func socketPeerUID(fd int) (int, error) {
 	cred, err := unix.GetsockoptXucred(fd, unix.SOL_LOCAL, unix.LOCAL_PEERCRED)
 	if err != nil {
 		return 0, err

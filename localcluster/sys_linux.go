@@ -8,7 +8,7 @@ import (
 )
 
 // exitWithSupervisor makes the kernel kill a server, even a suspended one, when its supervisor exits. The
-// signal is tied to the thread that started the server; see [starter].
+// signal is tied to the thread that started the server; see [processStarter].
 func exitWithSupervisor(cmd *exec.Cmd, _ bool) error {
 	cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
 	return nil
@@ -22,8 +22,8 @@ func isSuspended(pid int) bool {
 	return err == nil && info.Signo == int32(unix.SIGCHLD)
 }
 
-// socketUser returns the user ID of the process at the other end of the Unix socket fd.
-func socketUser(fd int) (int, error) {
+// socketPeerUID returns the user ID of the process at the other end of the Unix socket fd.
+func socketPeerUID(fd int) (int, error) {
 	cred, err := unix.GetsockoptUcred(fd, unix.SOL_SOCKET, unix.SO_PEERCRED)
 	if err != nil {
 		return 0, err

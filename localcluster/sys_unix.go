@@ -36,7 +36,7 @@ func peerUID(c *net.UnixConn) (uid int, err error) {
 	if err != nil {
 		return 0, err
 	}
-	if e := raw.Control(func(fd uintptr) { uid, err = socketUser(int(fd)) }); e != nil {
+	if e := raw.Control(func(fd uintptr) { uid, err = socketPeerUID(int(fd)) }); e != nil {
 		return 0, e
 	}
 	return uid, err

@@ -23,13 +23,13 @@ const inheritsFiles = false
 // first also breaks away from the caller's job object, which may forbid that. Terminals and CI runners kill
 // their job object when the window closes or the step finishes.
 func detachAttrs() []*syscall.SysProcAttr {
-	const apart = windows.CREATE_NO_WINDOW | windows.CREATE_NEW_PROCESS_GROUP
-	return []*syscall.SysProcAttr{{CreationFlags: apart | windows.CREATE_BREAKAWAY_FROM_JOB}, {CreationFlags: apart}}
+	const detachFlags = windows.CREATE_NO_WINDOW | windows.CREATE_NEW_PROCESS_GROUP
+	return []*syscall.SysProcAttr{{CreationFlags: detachFlags | windows.CREATE_BREAKAWAY_FROM_JOB}, {CreationFlags: detachFlags}}
 }
 
-// enterJob puts this process in a job object that its children inherit and that is terminated when this
+// enterJobObject puts this process in a job object that its children inherit and that is terminated when this
 // process exits.
-var enterJob = sync.OnceValue(func() error {
+var enterJobObject = sync.OnceValue(func() error {
 	job, err := winproc.NewJob()
 	if err != nil {
 		return err
@@ -38,7 +38,7 @@ var enterJob = sync.OnceValue(func() error {
 })
 
 // exitWithSupervisor makes Windows kill a server, even a suspended one, when its supervisor exits.
-func exitWithSupervisor(*exec.Cmd, bool) error { return enterJob() }
+func exitWithSupervisor(*exec.Cmd, bool) error { return enterJobObject() }
 
 // terminate stops an embedded server by closing its stdin. A Java server has no such mechanism and is killed.
 func terminate(p *process) error {

@@ -17,16 +17,16 @@ const tempPrefix = "zooctl-"
 // TempDir creates a temporary directory whose name starts with "zooctl-" followed by name, and returns a
 // function that removes it. If this process is killed first, the user's next call to TempDir removes it.
 func TempDir(name string) (dir string, remove func() error, err error) {
-	dir, lock, err := newTemp(name)
+	dir, lock, err := createLockedTempDir(name)
 	if err != nil {
 		return "", nil, err
 	}
 	return dir, func() error { return removeLocked(dir, lock) }, nil
 }
 
-// newTemp creates a temporary directory and takes the lock that marks it as in use.
-func newTemp(name string) (string, *flock.Flock, error) {
-	removeAbandoned()
+// createLockedTempDir creates a temporary directory and takes the lock that marks it as in use.
+func createLockedTempDir(name string) (string, *flock.Flock, error) {
+	removeAbandonedTempDirs()
 	for {
 		dir, err := os.MkdirTemp("", tempPrefix+name)
 		if err != nil {
@@ -43,9 +43,9 @@ func newTemp(name string) (string, *flock.Flock, error) {
 	}
 }
 
-// removeAbandoned removes temporary directories left by killed processes. It ignores errors.
-func removeAbandoned() {
-	found, _ := dirfiles.Match(os.TempDir(), tempPrefix+"*") // newTemp reports an unusable temporary directory
+// removeAbandonedTempDirs removes temporary directories left by killed processes. It ignores errors.
+func removeAbandonedTempDirs() {
+	found, _ := dirfiles.Match(os.TempDir(), tempPrefix+"*") // createLockedTempDir reports an unusable temporary directory
 	for _, dir := range found {
 		suffix := dir[strings.LastIndexByte(dir, '-')+1:]
 		info, err := os.Lstat(dir)

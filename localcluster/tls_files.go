@@ -34,9 +34,9 @@ const certificateValidity = 10 * 365 * 24 * time.Hour
 // tlsDir returns the directory of the TLS files.
 func tlsDir(dir string) string { return filepath.Join(dir, "tls") }
 
-// makeTLS creates a certificate authority, a server certificate for hosts, and a client certificate in dir.
+// ensureCertificates creates a certificate authority, a server certificate for hosts, and a client certificate in dir.
 // It keeps existing files if they are valid for the first host.
-func makeTLS(dir string, hosts []string) error {
+func ensureCertificates(dir string, hosts []string) error {
 	if hasCertificateFor(dir, hosts) {
 		return nil
 	}
@@ -50,7 +50,7 @@ func makeTLS(dir string, hosts []string) error {
 		Subject: pkix.Name{CommonName: "zooctl cluster"}, // not advice: this is a certificate name rather than a suggested command
 		IsCA:    true, BasicConstraintsValid: true, KeyUsage: x509.KeyUsageCertSign,
 	}
-	caKey, ca, err := sign(authority, authority, nil)
+	caKey, ca, err := issueCertificate(authority, authority, nil)
 	if err != nil {
 		return err
 	}
@@ -67,7 +67,7 @@ func makeTLS(dir string, hosts []string) error {
 		},
 		clientFile: {Subject: pkix.Name{CommonName: "client"}, ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageClientAuth}, KeyUsage: x509.KeyUsageDigitalSignature},
 	} {
-		key, cert, err := sign(c, authority, caKey)
+		key, cert, err := issueCertificate(c, authority, caKey)
 		if err != nil {
 			return err
 		}
@@ -89,9 +89,9 @@ func hasCertificateFor(dir string, hosts []string) bool {
 	return err == nil && cfg.Certificates[0].Leaf.VerifyHostname(hosts[0]) == nil
 }
 
-// sign generates a key and a PEM certificate for it, signed by parentKey. If parentKey is nil, the
+// issueCertificate generates a key and a PEM certificate for it, signed by parentKey. If parentKey is nil, the
 // certificate is self-signed.
-func sign(c, parent *x509.Certificate, parentKey *ecdsa.PrivateKey) (*ecdsa.PrivateKey, []byte, error) {
+func issueCertificate(c, parent *x509.Certificate, parentKey *ecdsa.PrivateKey) (*ecdsa.PrivateKey, []byte, error) {
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
 		return nil, nil, err

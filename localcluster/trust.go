@@ -18,7 +18,7 @@ var ErrUntrusted = errors.New("not trusted")
 
 // isTrustedUser reports whether files and sockets owned by uid can be trusted. The trusted users are the
 // current user, root and, when running as root under sudo, the user who ran sudo.
-func trusted(uid int) bool {
+func isTrustedUser(uid int) bool {
 	me := os.Getuid()
 	return uid == me || uid == 0 || (me == 0 && strconv.Itoa(uid) == os.Getenv("SUDO_UID"))
 }
@@ -27,8 +27,8 @@ func trusted(uid int) bool {
 // is not an error.
 func checkOwner(path string) error { return checkMode(path, 0o022, "go-w") }
 
-// checkSecret is checkOwner for a file that other users must not read either.
-func checkSecret(path string) error { return checkMode(path, 0o077, "600") }
+// checkSecretFile is checkOwner for a file that other users must not read either.
+func checkSecretFile(path string) error { return checkMode(path, 0o077, "600") }
 
 // checkMode returns ErrUntrusted if path has an untrusted owner or any of the forbidden permission bits.
 // chmod is the mode that the error suggests as a fix.
@@ -44,8 +44,8 @@ func checkMode(path string, forbidden fs.FileMode, chmod string) error {
 		uid, known := userdir.Owner(info)
 		switch {
 		case !known:
-			return checkAccount(path)
-		case !trusted(uid):
+			return checkWindowsOwner(path)
+		case !isTrustedUser(uid):
 			return fmt.Errorf("%w: %s belongs to user %d; set XDG_STATE_HOME to a folder of your own", ErrUntrusted, path, uid)
 		case info.Mode()&fs.ModeSymlink == 0 && info.Mode()&forbidden != 0:
 			return fmt.Errorf("%w: others have access to %s; %s", ErrUntrusted, path, closeToOthers.With(chmod, hints.File(path)))

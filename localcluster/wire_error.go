@@ -39,8 +39,8 @@ func toWireError(err error) *wireError {
 	return &wireError{Text: err.Error()}
 }
 
-// err decodes f. It returns nil if f is nil.
-func (f *wireError) err() error {
+// decode decodes f. It returns nil if f is nil.
+func (f *wireError) decode() error {
 	if f == nil {
 		return nil
 	}

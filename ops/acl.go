@@ -53,7 +53,7 @@ type FoundACL struct {
 
 // ACLs reads the access control lists of many znodes, and returns them in the order of paths.
 func (c *Conn) ACLs(ctx context.Context, paths []string) ([]FoundACL, error) {
-	all, err := visitsOf("acl get", paths)
+	all, err := newVisits("acl get", paths)
 	if err != nil {
 		return nil, err
 	}

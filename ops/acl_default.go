@@ -44,16 +44,16 @@ type aclResolver struct {
 	recipe     *recipeScope // nil for writes outside a recipe
 	assumeOpen bool         // assume that unknown ACLs are open, and verify them after the write
 
-	known    map[string]pathACL
-	created  map[string]bool // keys of aclByPath that this transaction creates
-	verify   []string        // paths whose ACL is read right after the transaction
-	exposed  []string        // topmost znodes that a recipe creates with an open ACL
-	warnings []string
+	aclByPath     map[string]pathACL
+	created       map[string]bool // keys of aclByPath that this transaction creates
+	pathsToVerify []string        // paths whose ACL is read right after the transaction
+	createdOpen   []string        // topmost znodes that a recipe creates with an open ACL
+	warnings      []string
 }
 
 func (c *Conn) newACLResolver(ctx context.Context) *aclResolver {
 	recipe, _ := ctx.Value(recipeKey{}).(*recipeScope)
-	return &aclResolver{c: c, recipe: recipe, known: make(map[string]pathACL), created: make(map[string]bool)}
+	return &aclResolver{c: c, recipe: recipe, aclByPath: make(map[string]pathACL), created: make(map[string]bool)}
 }
 
 func (c *Conn) hasACLSetting() bool { return c.cfg.ParentACL || len(c.cfg.DefaultACL) > 0 }
@@ -62,21 +62,21 @@ func (c *Conn) hasACLSetting() bool { return c.cfg.ParentACL || len(c.cfg.Defaul
 // unauthenticated session can rarely write below a restricted path, so the assumption is almost always right.
 // It is made only for znodes that hold nothing sensitive, such as those in a lock's queue.
 func (c *Conn) mayAssumeOpenACL(ctx context.Context, txn []wire.MultiOp) bool {
-	if c.hasACLSetting() || len(c.auth()) > 0 || c.cfg.TLS != nil || c.cfg.Kerberos != nil {
+	if c.hasACLSetting() || len(c.currentAuth()) > 0 || c.cfg.TLS != nil || c.cfg.Kerberos != nil {
 		return false
 	}
-	return session.GuessesACL(ctx) || !slices.ContainsFunc(txn, func(op wire.MultiOp) bool {
+	return session.AssumesOpenACL(ctx) || !slices.ContainsFunc(txn, func(op wire.MultiOp) bool {
 		return op.Create.Flags != wire.FlagEphemeral|wire.FlagSequential && op.Create.Flags != wire.FlagContainer
 	})
 }
 
 // assignACLs returns a copy of txn in which each create operation without an explicit ACL has been given one.
-func (a *aclResolver) fill(ctx context.Context, txn []wire.MultiOp) ([]wire.MultiOp, error) {
+func (a *aclResolver) assignACLs(ctx context.Context, txn []wire.MultiOp) ([]wire.MultiOp, error) {
 	txn = slices.Clone(txn)
 	for i := range txn {
 		op := &txn[i]
 		if lacksACL(*op) {
-			if err := a.fillOne(ctx, op); err != nil {
+			if err := a.assignACL(ctx, op); err != nil {
 				return nil, err
 			}
 			if op.OpenACL != nil && slices.Equal(op.Create.ACL, wire.WorldACL()) {
@@ -88,7 +88,7 @@ func (a *aclResolver) fill(ctx context.Context, txn []wire.MultiOp) ([]wire.Mult
 			}
 		}
 		if path := op.Create.Path; isCreate(op.Op) && !isSequential(*op) && a.recipe.aclSource(path) == "" {
-			a.known[path] = pathACL{entries: op.Create.ACL}
+			a.aclByPath[path] = pathACL{entries: op.Create.ACL}
 			a.created[path] = true
 		}
 	}
@@ -100,7 +100,7 @@ func isSequential(op wire.MultiOp) bool {
 	return flags == wire.FlagSequential || flags == wire.FlagEphemeral|wire.FlagSequential || flags == wire.FlagTTLSeq
 }
 
-func (a *aclResolver) fillOne(ctx context.Context, op *wire.MultiOp) (err error) {
+func (a *aclResolver) assignACL(ctx context.Context, op *wire.MultiOp) (err error) {
 	path := op.Create.Path
 	if recipePath := a.recipe.aclSource(path); recipePath != "" {
 		op.Create.ACL, err = a.recipeACL(ctx, recipePath, path)
@@ -111,10 +111,10 @@ func (a *aclResolver) fillOne(ctx context.Context, op *wire.MultiOp) (err error)
 	}
 	parent := Parent(path)
 	if !a.c.hasACLSetting() && !a.created[parent] {
-		a.exposed = appendUnique(a.exposed, path)
-		a.verify = appendUnique(a.verify, parent)
+		a.createdOpen = appendUnique(a.createdOpen, path)
+		a.pathsToVerify = appendUnique(a.pathsToVerify, parent)
 	}
-	if op.Op != wire.OpCreateContainer || isOpen(op.Create.ACL) {
+	if op.Op != wire.OpCreateContainer || isOpenACL(op.Create.ACL) {
 		return nil
 	}
 	// The servers delete empty containers. If any client may create znodes in the parent, it could then
@@ -135,25 +135,25 @@ func (a *aclResolver) recipeACL(ctx context.Context, recipePath, path string) ([
 		return nil, err
 	case found.missing:
 		return a.configuredACL(ctx, recipePath)
-	case isOpen(found.entries):
+	case isOpenACL(found.entries):
 		acl, err := a.configuredACL(ctx, path)
-		if !isOpen(acl) && !a.created[recipePath] {
+		if !isOpenACL(acl) && !a.created[recipePath] {
 			a.warnings = appendUnique(a.warnings, closeOthers.With(a.displayPath(recipePath)))
 		}
 		return acl, err
-	case !found.partial:
+	case !found.redacted:
 		return found.entries, nil
 	case a.c.cfg.ParentACL:
-		return nil, a.cannotCopy(recipePath)
+		return nil, a.cannotCopyError(recipePath)
 	case a.c.hasACLSetting():
-		a.warn("new znodes of %s get the ACL of --default-acl, because "+hiddenACL+"; clients that it does not name cannot use them", recipePath)
+		a.addWarning("new znodes of %s get the ACL of --default-acl, because "+hiddenACLReason+"; clients that it does not name cannot use them", recipePath)
 	default:
-		a.warn("new znodes of %s are open to every client, because "+hiddenACL+"; grant it the permission a there, or set --default-acl", recipePath)
+		a.addWarning("new znodes of %s are open to every client, because "+hiddenACLReason+"; grant it the permission a there, or set --default-acl", recipePath)
 	}
 	return a.configuredACL(ctx, path)
 }
 
-const hiddenACL = "the servers hide the ACL of that path, or its password hashes, from this session"
+const hiddenACLReason = "the servers hide the ACL of that path, or its password hashes, from this session"
 
 // configuredACL returns the ACL that Config.ParentACL or Config.DefaultACL gives a new znode at path. If
 // neither is set, it returns the open ACL.
@@ -171,20 +171,20 @@ func (a *aclResolver) configuredACL(ctx context.Context, path string) ([]wire.AC
 		return nil, err
 	case found.missing && parent != "/":
 		return a.configuredACL(ctx, parent)
-	case found.partial:
-		return nil, a.cannotCopy(parent)
+	case found.redacted:
+		return nil, a.cannotCopyError(parent)
 	}
 	return found.entries, nil
 }
 
-func (a *aclResolver) cannotCopy(path string) error {
-	return errtext.New(ErrNoAuth, "the ACL of %s cannot be copied, because "+hiddenACL+"; grant it the permission a there, or list the entries in --default-acl", a.displayPath(path))
+func (a *aclResolver) cannotCopyError(path string) error {
+	return errtext.New(ErrNoAuth, "the ACL of %s cannot be copied, because "+hiddenACLReason+"; grant it the permission a there, or list the entries in --default-acl", a.displayPath(path))
 }
 
 // lookUp returns the ACL of a znode. If the result is cached or assumed, or the znode is missing, the result
-// may be wrong by the time of the write, so lookUp adds the path to a.pathsToVerify.
+// may be wrong by the time of the write, so resolve adds the path to a.pathsToVerify.
 func (a *aclResolver) lookUp(ctx context.Context, path string) (pathACL, error) {
-	if found, ok := a.known[path]; ok {
+	if found, ok := a.aclByPath[path]; ok {
 		return found, nil
 	}
 	found, recent := a.recipe.cachedACL(path)
@@ -194,25 +194,25 @@ func (a *aclResolver) lookUp(ctx context.Context, path string) (pathACL, error) 
 		found = pathACL{entries: wire.WorldACL()}
 	default:
 		var err error
-		if found, err = a.c.pathACLOf(a.c.do(ctx, aclRequest(path))); err != nil {
+		if found, err = a.c.parsePathACL(a.c.roundTripWithRetry(ctx, aclRequest(path))); err != nil {
 			return found, err
 		}
 		a.recipe.cacheACL(path, found)
 	}
 	if recent || a.assumeOpen || found.missing {
-		a.verify = appendUnique(a.verify, path)
+		a.pathsToVerify = appendUnique(a.pathsToVerify, path)
 	}
-	a.known[path] = found
+	a.aclByPath[path] = found
 	return found, nil
 }
 
-// report emits the ACL warnings after the transaction has been applied.
-func (a *aclResolver) report() {
+// emitWarnings emits the ACL warnings after the transaction has been applied.
+func (a *aclResolver) emitWarnings() {
 	const use = wire.PermAll &^ wire.PermAdmin
-	for _, path := range a.exposed {
-		above, ok := a.known[Parent(path)]
+	for _, path := range a.createdOpen {
+		above, ok := a.aclByPath[Parent(path)]
 		if ok && !above.missing && WorldPerms(above.entries)&use != use {
-			a.warn("the new znode %s is open to every client, although its parent is not; --default-acl parent copies the parent's ACL", path)
+			a.addWarning("the new znode %s is open to every client, although its parent is not; --default-acl parent copies the parent's ACL", path)
 		}
 	}
 	for _, line := range a.warnings {
@@ -220,13 +220,13 @@ func (a *aclResolver) report() {
 	}
 }
 
-func (a *aclResolver) warn(format, path string) {
+func (a *aclResolver) addWarning(format, path string) {
 	a.warnings = appendUnique(a.warnings, fmt.Sprintf(format, a.displayPath(path)))
 }
 
 // displayPath strips the chroot from a path for use in a message. Paths outside the chroot are unchanged.
 func (a *aclResolver) displayPath(path string) string {
-	if chroot := a.c.cfg.Chroot; chroot != "" && covers(chroot, path, true) {
+	if chroot := a.c.cfg.Chroot; chroot != "" && pathCovers(chroot, path, true) {
 		return stripChroot(chroot, path)
 	}
 	return path

@@ -10,17 +10,17 @@ import (
 
 // pathACL is the ACL of a znode, as far as it is visible to the session.
 type pathACL struct {
-	entries []wire.ACL // nil if the znode is missing or its ACL is unreadable
-	missing bool
-	partial bool // the servers hide the entries, or a password hash in them, so they cannot be copied
+	entries  []wire.ACL // nil if the znode is missing or its ACL is unreadable
+	missing  bool
+	redacted bool // the servers hide the entries, or a password hash in them, so they cannot be copied
 }
 
 func (p pathACL) equal(o pathACL) bool {
-	return p.missing == o.missing && p.partial == o.partial && slices.Equal(p.entries, o.entries)
+	return p.missing == o.missing && p.redacted == o.redacted && slices.Equal(p.entries, o.entries)
 }
 
-// isOpen reports whether an ACL grants all permissions to every client.
-func isOpen(acl []wire.ACL) bool { return WorldPerms(acl) == wire.PermAll }
+// isOpenACL reports whether an ACL grants all permissions to every client.
+func isOpenACL(acl []wire.ACL) bool { return WorldPerms(acl) == wire.PermAll }
 
 // WorldPerms returns the permissions that an ACL gives to every client.
 func WorldPerms(acl []wire.ACL) (perms wire.Perm) {
@@ -32,12 +32,12 @@ func WorldPerms(acl []wire.ACL) (perms wire.Perm) {
 	return perms
 }
 
-func aclRequest(full string) request {
-	return request{op: wire.OpGetACL, path: full, body: &wire.PathRequest{Path: full}}
+func aclRequest(fullPath string) request {
+	return request{op: wire.OpGetACL, path: fullPath, body: &wire.PathRequest{Path: fullPath}}
 }
 
 // parsePathACL converts the reply to an aclRequest into a pathACL.
-func (c *Conn) pathACLOf(body []byte, err error) (pathACL, error) {
+func (c *Conn) parsePathACL(body []byte, err error) (pathACL, error) {
 	var r aclReply
 	if err == nil {
 		err = decode(body, &r)
@@ -46,19 +46,19 @@ func (c *Conn) pathACLOf(body []byte, err error) (pathACL, error) {
 	case errors.Is(err, ErrNoNode):
 		return pathACL{missing: true}, nil
 	case errors.Is(err, ErrNoAuth):
-		return pathACL{partial: true}, nil
+		return pathACL{redacted: true}, nil
 	case errors.Is(err, ErrUnsupported):
 		return pathACL{entries: wire.WorldACL()}, nil
 	case err != nil:
 		return pathACL{}, err
 	}
-	entries, complete := withHashes(r.ACL, slices.Concat(c.Identities(), c.cfg.DefaultACL))
-	return pathACL{entries: entries, partial: !complete}, nil
+	entries, complete := restorePasswordHashes(r.ACL, slices.Concat(c.Identities(), c.cfg.DefaultACL))
+	return pathACL{entries: entries, redacted: !complete}, nil
 }
 
-// withHashes restores the password hashes that servers hide from a session without ADMIN permission, taking
+// restorePasswordHashes restores the password hashes that servers hide from a session without ADMIN permission, taking
 // them from known. It gives up if a user has several entries, because they may be for different passwords.
-func withHashes(acl, known []wire.ACL) (entries []wire.ACL, complete bool) {
+func restorePasswordHashes(acl, known []wire.ACL) (entries []wire.ACL, complete bool) {
 	entries = slices.Clone(acl)
 	for i, e := range acl {
 		if e.Scheme != "digest" || !strings.HasSuffix(e.ID, ":x") {

@@ -59,8 +59,8 @@ func ParseACL(s string) (wire.ACL, error) {
 		return e, nil
 	}
 	perms := parsePerms(id[i+1:])
-	if scheme == "ip" && isAddress(id) {
-		if perms != 0 && isAddress(id[:i]) {
+	if scheme == "ip" && isIPOrCIDR(id) {
+		if perms != 0 && isIPOrCIDR(id[:i]) {
 			return wire.ACL{}, fmt.Errorf("%w: %q ends with a part of the address or with permissions: add all permissions, as in %s:cdrwa", ErrInvalidACL, s, s)
 		}
 		return e, nil
@@ -71,7 +71,7 @@ func ParseACL(s string) (wire.ACL, error) {
 	return e, nil
 }
 
-func isAddress(s string) bool {
+func isIPOrCIDR(s string) bool {
 	if _, err := netip.ParseAddr(s); err == nil {
 		return true
 	}

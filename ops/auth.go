@@ -28,7 +28,7 @@ func authFrame(id Auth) []byte {
 	return wire.Frame(&wire.RequestHeader{Xid: wire.XidAuth, Op: wire.OpAuth}, &wire.AuthRequest{Scheme: id.Scheme, Auth: id.Data})
 }
 
-func (c *Conn) auth() []Auth {
+func (c *Conn) currentAuth() []Auth {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.credentials.identities(c.cfg.Auth)

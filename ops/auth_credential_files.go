@@ -24,7 +24,7 @@ type KeyStore struct {
 }
 
 // maxCredentialFileBytes is the maximum size of a key store, trust store or password file.
-const maxCredentialFile = 1 << 20
+const maxCredentialFileBytes = 1 << 20
 
 // readCredentialFile reads a regular file. It rejects pipes, which could block the connection attempt.
 func readCredentialFile(name string) ([]byte, error) {
@@ -34,7 +34,7 @@ func readCredentialFile(name string) ([]byte, error) {
 	}
 	var data []byte
 	if err == nil {
-		data, err = plaintext.ReadFile(name, maxCredentialFile)
+		data, err = plaintext.ReadFile(name, maxCredentialFileBytes)
 	}
 	if bad, ok := errors.AsType[*fs.PathError](err); ok {
 		err = bad.Err
@@ -104,11 +104,11 @@ func readSecret(file string, previous []byte) ([]byte, error) {
 	case bytes.Equal(secret, previous):
 	case len(secret) == 0:
 		return nil, fmt.Errorf("%s: the file contains no secret", file)
-	case isPassword(previous) && !isPassword(secret):
+	case isUserPasswordPair(previous) && !isUserPasswordPair(secret):
 		return nil, fmt.Errorf("%s: the file must contain USER:PASSWORD", file)
 	case bytes.HasPrefix(previous, data):
 		return nil, fmt.Errorf("%s: the file is truncated", file)
-	case isPassword(previous) && !bytes.Equal(userOf(secret), userOf(previous)):
+	case isUserPasswordPair(previous) && !bytes.Equal(userOf(secret), userOf(previous)):
 		return nil, fmt.Errorf("%s: the user name has changed, which requires a restart", file)
 	}
 	return secret, nil
@@ -119,7 +119,7 @@ func userOf(secret []byte) []byte {
 	return user
 }
 
-func isPassword(secret []byte) bool {
+func isUserPasswordPair(secret []byte) bool {
 	user, password, _ := bytes.Cut(secret, []byte(":"))
 	return len(user) > 0 && len(password) > 0 && !bytes.ContainsAny(secret, "\x00\n")
 }

@@ -126,8 +126,8 @@ func (r *credentialReloader) isUsable(file string, err error, what string, warn 
 	return err == nil
 }
 
-// accept records that a server has opened a session with c.
-func (r *credentialReloader) accept(c credentials) {
+// recordAccepted records that a server has opened a session with c.
+func (r *credentialReloader) recordAccepted(c credentials) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.accepted = c
@@ -144,7 +144,7 @@ func (r *credentialReloader) lastAccepted() credentials {
 func (r *credentialReloader) fallback(refused credentials, err error) (old credentials, found bool) {
 	old = r.lastAccepted()
 	switch {
-	case errors.Is(err, errSASL) && !maps.EqualFunc(old.secrets, refused.secrets, bytes.Equal):
+	case errors.Is(err, errSASLRejected) && !maps.EqualFunc(old.secrets, refused.secrets, bytes.Equal):
 		return credentials{refused.tls, old.secrets}, true
 	case isClientCertRejection(err) && !bytes.Equal(old.certificate(), refused.certificate()) && !isCertExpired(old.tls.Certificate):
 		secure := *refused.tls

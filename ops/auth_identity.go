@@ -10,7 +10,7 @@ import (
 // schemes, the client does not know the id.
 func (c *Conn) Identities() []wire.ACL {
 	var all []wire.ACL
-	for _, a := range c.auth() {
+	for _, a := range c.currentAuth() {
 		if user, password, ok := strings.Cut(string(a.Data), ":"); ok && a.Scheme == "digest" {
 			all = append(all, wire.ACL{Perms: wire.PermAll, Scheme: "digest", ID: DigestID(user, password)})
 		}
@@ -21,9 +21,9 @@ func (c *Conn) Identities() []wire.ACL {
 // IsReserved reports whether a znode belongs to the servers: /zookeeper and everything below it, and on
 // ClickHouse Keeper also /keeper. The first call for a path in /keeper may take a round trip.
 func (c *Conn) IsReserved(path string) bool {
-	full := addChroot(c.cfg.Chroot, path)
-	if !covers(keeperRoot, full, true) {
-		return covers("/zookeeper", full, true)
+	fullPath := addChroot(c.cfg.Chroot, path)
+	if !pathCovers(keeperRoot, fullPath, true) {
+		return pathCovers("/zookeeper", fullPath, true)
 	}
 	kind, _ := c.serverKind(c.ctx) // without a server, the caller's next request fails
 	return kind == kindClickHouseKeeper

@@ -53,7 +53,7 @@ func (k *Kerberos) client(warn func(string)) *kerberos.Client {
 	return c
 }
 
-var errTwoSASL = errors.New("a session can have only one SASL identity: use either Kerberos or a SASL password")
+var errMultipleSASLIdentities = errors.New("a session can have only one SASL identity: use either Kerberos or a SASL password")
 
 // fetchTicket obtains the service ticket for the attempt's server, waiting at most limit. It runs before the
 // connect request, so that the session is not stuck, unauthenticated, on a server while the KDC is slow.
@@ -67,11 +67,11 @@ func (a *connectAttempt) fetchTicket(ctx context.Context, client *kerberos.Clien
 	return kerberosError(err)
 }
 
-// logIn authenticates with the prepared ticket.
-func (a *connectAttempt) logIn() error {
+// authenticateKerberos authenticates with the prepared ticket.
+func (a *connectAttempt) authenticateKerberos() error {
 	return kerberosError(a.login.Run(func(token []byte) ([]byte, error) {
-		reply, err := a.exchange(token)
-		if errors.Is(err, errSASL) {
+		reply, err := a.exchangeSASLToken(token)
+		if errors.Is(err, errSASLRejected) {
 			return nil, kerberos.ErrRefused
 		}
 		return reply, err
@@ -92,7 +92,7 @@ func kerberosError(err error) error {
 	return errtext.New(errors.Join(kind, failed), "%v", failed)
 }
 
-func isKerberos(err error) bool {
+func isKerberosError(err error) bool {
 	_, ok := errors.AsType[*kerberos.Error](err)
 	return ok
 }

@@ -18,24 +18,24 @@ const (
 	saslURI = "zookeeper/zk-sasl-md5"
 	// maxSASLReplyBytes is the maximum size of a server's SASL reply. RFC 2831 limits a challenge to 2048
 	// bytes.
-	maxToken = 4 << 10
+	maxSASLReplyBytes = 4 << 10
 )
 
-var errSASL = fmt.Errorf("%w: the server refused the SASL user or password", ErrNoAuth)
+var errSASLRejected = fmt.Errorf("%w: the server refused the SASL user or password", ErrNoAuth)
 
-var errNoSASL = fmt.Errorf("%w: the server offers no SASL DIGEST-MD5: ZooKeeper needs SASL users and, since 3.9.6, "+
+var errSASLUnsupported = fmt.Errorf("%w: the server offers no SASL DIGEST-MD5: ZooKeeper needs SASL users and, since 3.9.6, "+
 	"-Dzookeeper.fips-mode=false; ClickHouse Keeper has only the scheme digest", ErrNoAuth)
 
-// authenticate authenticates "user:password" with SASL DIGEST-MD5: the server sends a challenge, the client a
+// authenticateDigestMD5 authenticates "user:password" with SASL DIGEST-MD5: the server sends a challenge, the client a
 // response, and the server proves that it knows the password too.
-func (a *connectAttempt) authenticate(identity string) error {
+func (a *connectAttempt) authenticateDigestMD5(identity string) error {
 	user, password, ok := strings.Cut(identity, ":")
 	if !ok || user == "" {
 		return fmt.Errorf("%w: the secret of a SASL identity is USER:PASSWORD", ErrNoAuth)
 	}
-	challenge, err := a.exchange(nil)
-	if errors.Is(err, errSASL) { // no credentials were sent yet, so the server rejected the mechanism itself
-		return errNoSASL
+	challenge, err := a.exchangeSASLToken(nil)
+	if errors.Is(err, errSASLRejected) { // no credentials were sent yet, so the server rejected the mechanism itself
+		return errSASLUnsupported
 	}
 	if err != nil {
 		return err
@@ -47,7 +47,7 @@ func (a *connectAttempt) authenticate(identity string) error {
 	if err != nil {
 		return err
 	}
-	last, err := a.exchange([]byte(response))
+	last, err := a.exchangeSASLToken([]byte(response))
 	if err != nil {
 		return err
 	}
@@ -74,8 +74,8 @@ func answerDigest(challenge, cnonce, user, password string) (response, proof str
 		quoted.Replace(user), quoted.Replace(f["realm"]), quoted.Replace(f["nonce"]), cnonce, f["nc"], saslURI, f.Proof("AUTHENTICATE", password)), f.Proof("", password), nil
 }
 
-// exchange sends a token and returns the server's token.
-func (a *connectAttempt) exchange(token []byte) ([]byte, error) {
+// exchangeSASLToken sends a token and returns the server's token.
+func (a *connectAttempt) exchangeSASLToken(token []byte) ([]byte, error) {
 	h := wire.RequestHeader{Xid: 1, Op: wire.OpSASL}
 	if token == nil {
 		token = []byte{}
@@ -83,9 +83,9 @@ func (a *connectAttempt) exchange(token []byte) ([]byte, error) {
 	if _, err := a.conn.Write(wire.Frame(&h, &wire.SASLToken{Token: token})); err != nil {
 		return nil, err
 	}
-	frame, err := wire.ReadFrame(a.br, maxToken, nil)
+	frame, err := wire.ReadFrame(a.br, maxSASLReplyBytes, nil)
 	if errors.Is(err, io.EOF) {
-		return nil, errSASL
+		return nil, errSASLRejected
 	}
 	if err != nil {
 		return nil, err
@@ -95,7 +95,7 @@ func (a *connectAttempt) exchange(token []byte) ([]byte, error) {
 	d := wire.NewDecoder(frame)
 	reply.Decode(&d)
 	if reply.Err != wire.CodeOK {
-		return nil, errSASL
+		return nil, errSASLRejected
 	}
 	next.Decode(&d)
 	if d.Err() != nil {

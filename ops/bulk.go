@@ -40,12 +40,12 @@ func (c *Conn) ReadAll(ctx context.Context, paths []string, want Want) ([]Found,
 
 // readPaced calls read for successive chunks of paths, observing the rate limit in ctx.
 func readPaced(ctx context.Context, paths []string, read func([]*Visit) error) ([]Found, error) {
-	all, err := visitsOf("read", paths)
+	all, err := newVisits("read", paths)
 	if err != nil {
 		return nil, err
 	}
 	pace := pacerOf(ctx)
-	for some := range slices.Chunk(all, pace.step()) {
+	for some := range slices.Chunk(all, pace.chunkSize()) {
 		if err := pace.wait(ctx, len(some)); err != nil {
 			return nil, wrapError("read", some[0].Path, err)
 		}
@@ -61,7 +61,7 @@ func readPaced(ctx context.Context, paths []string, read func([]*Visit) error) (
 }
 
 // newVisits validates paths and returns an empty Visit for each. name is the operation name to use in errors.
-func visitsOf(name string, paths []string) ([]*Visit, error) {
+func newVisits(name string, paths []string) ([]*Visit, error) {
 	visits := make([]Visit, len(paths))
 	all := make([]*Visit, len(paths))
 	for i, p := range paths {
@@ -74,8 +74,8 @@ func visitsOf(name string, paths []string) ([]*Visit, error) {
 	return all, nil
 }
 
-// filter returns the znodes without an error for which keep is true.
-func filter(all []*Visit, keep func(*Visit) bool) []*Visit {
+// filterVisits returns the znodes without an error for which keep is true.
+func filterVisits(all []*Visit, keep func(*Visit) bool) []*Visit {
 	var some []*Visit
 	for _, v := range all {
 		if v.Err == nil && keep(v) {
@@ -87,9 +87,9 @@ func filter(all []*Visit, keep func(*Visit) bool) []*Visit {
 
 // bulkReader reads many znodes, using the cheapest request types that return the wanted fields.
 type bulkReader struct {
-	c      *Conn
-	pinned *zkTransport // if set, use only this connection and fail with ErrMissed if it is lost
-	watch  bool         // each read sets a one-time watch
+	c               *Conn
+	pinnedTransport *zkTransport // if set, use only this connection and fail with ErrMissed if it is lost
+	watch           bool         // each read sets a one-time watch
 }
 
 // read fills in the fields that want selects.
@@ -132,7 +132,7 @@ func (r bulkReader) readSizes(ctx context.Context, all []*Visit) error {
 	if len(all) <= fewValues || len(all) > manyValues || r.c.minRoundTrip() < highLatency {
 		return nil
 	}
-	return r.readEach(ctx, filter(all, func(v *Visit) bool { return !v.hasStat() }), wire.OpExists)
+	return r.readEach(ctx, filterVisits(all, func(v *Visit) bool { return !v.hasStat() }), wire.OpExists)
 }
 
 func (f *Found) hasStat() bool { return f.Stat != Stat{} }

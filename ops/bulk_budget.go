@@ -22,12 +22,12 @@ const (
 
 // readBudget shares replyBudget among the bulk reads of a session.
 type readBudget struct {
-	bytes     *semaphore.Weighted
-	readValue atomic.Bool // an earlier readPass read just one value; see isPartOfBulkRead
+	bytes              *semaphore.Weighted
+	sawSingleValueRead atomic.Bool // an earlier readPass read just one value; see isPartOfBulkRead
 
 	mu            sync.Mutex
 	divisor       int
-	until         time.Time // when divisor no longer applies
+	shrinkUntil   time.Time // when divisor no longer applies
 	lastLostConn  *zkTransport
 	maxValueBytes int // assumed size of a value that has not been read
 }
@@ -51,7 +51,7 @@ func (b *readBudget) reserve(ctx context.Context, size int) (release func(), err
 func (b *readBudget) batchDivisor() int {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	if time.Now().After(b.until) {
+	if time.Now().After(b.shrinkUntil) {
 		return 1
 	}
 	return b.divisor
@@ -65,12 +65,12 @@ func (b *readBudget) recordDisconnect(s *zkTransport) {
 	if b.lastLostConn != s {
 		b.lastLostConn = s
 		b.divisor = divisor
-		b.until = time.Now().Add(batchShrinkPeriod)
+		b.shrinkUntil = time.Now().Add(batchShrinkPeriod)
 	}
 }
 
-// valueBytes returns the worst-case size of a value that has not been read.
-func (b *readBudget) valueBytes() int {
+// worstCaseValueBytes returns the worst-case size of a value that has not been read.
+func (b *readBudget) worstCaseValueBytes() int {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	return b.maxValueBytes
@@ -78,7 +78,7 @@ func (b *readBudget) valueBytes() int {
 
 // recordValueSize raises the worst-case value size to size if necessary. The servers may have a larger
 // jute.maxbuffer than the client was configured with.
-func (b *readBudget) noteValue(size int) {
+func (b *readBudget) recordValueSize(size int) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	b.maxValueBytes = max(b.maxValueBytes, size)

@@ -40,10 +40,10 @@ type bulkDeleter struct {
 
 	removed         int
 	undeleted       Failures // znodes that still exist, with the reasons
-	next            []deleteTarget
-	bytes           int // encoded size of nextBatch
+	nextBatch       []deleteTarget
+	nextBatchBytes  int // encoded size of nextBatch
 	maxRequestBytes int // maximum size of a request
-	sent            []deleteBatch
+	pendingBatches  []deleteBatch
 	lostConnections int // lost connections since a znode was last deleted
 }
 
@@ -70,12 +70,12 @@ func (d *bulkDeleter) deleteAll(ctx context.Context, targets iter.Seq2[deleteTar
 	}
 	d.undeleted = nil
 	err := d.sendAll(ctx, targets)
-	for err == nil && len(d.sent) > 0 {
+	for err == nil && len(d.pendingBatches) > 0 {
 		err = d.receive(ctx)
 	}
 	stopped, stop := context.WithCancel(ctx)
 	stop() // after a failure, in-flight transactions are counted but not retried
-	for len(d.sent) > 0 {
+	for len(d.pendingBatches) > 0 {
 		if failed := d.receive(stopped); errors.Is(failed, ErrOutcomeUnknown) {
 			err = failed
 		}
@@ -87,18 +87,18 @@ func (d *bulkDeleter) deleteAll(ctx context.Context, targets iter.Seq2[deleteTar
 }
 
 func (d *bulkDeleter) sendAll(ctx context.Context, targets iter.Seq2[deleteTarget, error]) error {
-	d.next, d.bytes = nil, 0
+	d.nextBatch, d.nextBatchBytes = nil, 0
 	for v, err := range targets {
 		if err != nil {
 			return err
 		}
 		const overhead = 20 // bytes of a deletion, besides the path
-		if size := len(v.path) + overhead; len(d.next) == d.batchSize() || d.bytes+size > d.maxRequestBytes {
+		if size := len(v.path) + overhead; len(d.nextBatch) == d.batchSize() || d.nextBatchBytes+size > d.maxRequestBytes {
 			if err := d.send(ctx); err != nil {
 				return err
 			}
 		}
-		d.next, d.bytes = append(d.next, v), d.bytes+len(v.path)+overhead
+		d.nextBatch, d.nextBatchBytes = append(d.nextBatch, v), d.nextBatchBytes+len(v.path)+overhead
 	}
 	return d.send(ctx)
 }
@@ -113,15 +113,15 @@ func (d *bulkDeleter) batchSize() int {
 
 // send sends the next transaction.
 func (d *bulkDeleter) send(ctx context.Context) error {
-	targets := d.next
-	d.next, d.bytes = nil, 0
+	targets := d.nextBatch
+	d.nextBatch, d.nextBatchBytes = nil, 0
 	if len(targets) == 0 {
 		return nil
 	}
 	if err := d.waitForRate(ctx, len(targets)); err != nil {
 		return err
 	}
-	for len(d.sent) >= maxDeletesInFlight {
+	for len(d.pendingBatches) >= maxDeletesInFlight {
 		if err := d.receive(ctx); err != nil {
 			return err
 		}
@@ -134,13 +134,13 @@ func (d *bulkDeleter) send(ctx context.Context) error {
 	if err != nil {
 		return wrapError("rm", targets[0].path, err)
 	}
-	for len(d.sent) > 0 && d.sent[0].call.s != s { // after a reconnect, children must still go before their parents
+	for len(d.pendingBatches) > 0 && d.pendingBatches[0].call.transport != s { // after a reconnect, children must still go before their parents
 		if err := d.receive(ctx); err != nil {
 			return err
 		}
 	}
 	t.call = &s.send(d.requestCtx, request{op: wire.OpMulti, body: &wire.MultiRequest{Ops: d.c.withChroot(t.ops)}})[0]
-	d.sent = append(d.sent, t)
+	d.pendingBatches = append(d.pendingBatches, t)
 	return nil
 }
 
@@ -148,14 +148,14 @@ func (d *bulkDeleter) send(ctx context.Context) error {
 func (d *bulkDeleter) waitForRate(ctx context.Context, n int) error {
 	if d.opts.Rate > 0 {
 		due := time.Duration(float64(d.removed+d.inFlight()+n) / float64(d.opts.Rate) * float64(time.Second))
-		await.Pause(ctx, due-time.Since(d.began))
+		await.Sleep(ctx, due-time.Since(d.began))
 	}
 	return context.Cause(ctx)
 }
 
 func (d *bulkDeleter) inFlight() int {
 	n := 0
-	for _, t := range d.sent {
+	for _, t := range d.pendingBatches {
 		n += len(t.targets)
 	}
 	return n
@@ -164,13 +164,13 @@ func (d *bulkDeleter) inFlight() int {
 // receive waits for the reply to the oldest transaction. If the transaction failed, receive deletes its
 // znodes individually. If the outcome is unknown, it first checks which of them still exist.
 func (d *bulkDeleter) receive(ctx context.Context) error {
-	t := d.sent[0]
-	d.sent = d.sent[1:]
+	t := d.pendingBatches[0]
+	d.pendingBatches = d.pendingBatches[1:]
 	reply, err := t.call.receive(d.requestCtx)
 	switch {
 	case err == nil:
 		err = d.c.multiError(t.ops, reply)
-	case isRetryable(err) && await.Pause(ctx, await.Jitter(RetryPause)):
+	case isRetryable(err) && await.Sleep(ctx, await.Jitter(RetryPause)):
 		_, err = d.c.Multi(d.requestCtx, t.ops)
 	}
 	switch {
@@ -178,11 +178,11 @@ func (d *bulkDeleter) receive(ctx context.Context) error {
 		d.countRemoved(len(t.targets))
 		return nil
 	case errors.Is(err, ErrOutcomeUnknown):
-		left, err := d.stillExisting(t.targets)
+		remaining, err := d.stillExisting(t.targets)
 		if err != nil {
 			return err
 		}
-		return d.deleteSingly(ctx, left)
+		return d.deleteSingly(ctx, remaining)
 	case d.c.Err() != nil, errors.Is(err, ErrFenced), Transient(err):
 		return wrapError("rm", t.targets[0].path, err)
 	}
@@ -216,7 +216,7 @@ func (d *bulkDeleter) stillExisting(targets []deleteTarget) ([]deleteTarget, err
 	if err != nil {
 		return nil, wrapError("rm", paths[0], ErrOutcomeUnknown)
 	}
-	var left []deleteTarget
+	var remaining []deleteTarget
 	gone := 0
 	for i, f := range found {
 		switch v := targets[i]; {
@@ -225,39 +225,39 @@ func (d *bulkDeleter) stillExisting(targets []deleteTarget) ([]deleteTarget, err
 		case v.czxid != 0 && f.Err == nil && f.Stat.Czxid != v.czxid:
 			d.recordFailure(v, ErrBadVersion) // another client has recreated the znode
 		default:
-			left = append(left, v)
+			remaining = append(remaining, v)
 		}
 	}
 	if gone > 0 {
 		d.countRemoved(gone)
 	}
-	return left, nil
+	return remaining, nil
 }
 
 // deleteSingly deletes znodes with one pipelined request each.
 func (d *bulkDeleter) deleteSingly(ctx context.Context, targets []deleteTarget) error {
-	var tries retryBudget
+	var retries retryBudget
 	for len(targets) > 0 {
 		if ctx.Err() != nil {
 			return context.Cause(ctx)
 		}
-		left, err := d.tryEach(targets)
-		if len(left) < len(targets) {
-			tries = retryBudget{}
+		remaining, err := d.deleteEachOnce(targets)
+		if len(remaining) < len(targets) {
+			retries = retryBudget{}
 		}
 		if errors.Is(err, ErrOutcomeUnknown) {
-			left, err = d.stillExisting(left)
+			remaining, err = d.stillExisting(remaining)
 		}
-		if err := tries.wait(ctx, d.c, err); err != nil {
+		if err := retries.wait(ctx, d.c, err); err != nil {
 			return wrapError("rm", targets[0].path, err)
 		}
-		targets = left
+		targets = remaining
 	}
 	return nil
 }
 
-// tryEach sends one delete request per znode. It returns the znodes to retry, and the reason.
-func (d *bulkDeleter) tryEach(targets []deleteTarget) (left []deleteTarget, reason error) {
+// deleteEachOnce sends one delete request per znode. It returns the znodes to retry, and the reason.
+func (d *bulkDeleter) deleteEachOnce(targets []deleteTarget) (remaining []deleteTarget, reason error) {
 	s, err := d.c.awaitTransport(d.requestCtx)
 	if err != nil {
 		return targets, err
@@ -271,19 +271,19 @@ func (d *bulkDeleter) tryEach(targets []deleteTarget) (left []deleteTarget, reas
 	calls := s.send(d.requestCtx, requests...)
 	for i, v := range targets {
 		_, err := calls[i].receive(d.requestCtx)
-		if errors.Is(err, ErrNotEmpty) && len(left) == 0 && !d.opts.Recursive { // the only child may be a placeholder; a recursive delete lists those itself
+		if errors.Is(err, ErrNotEmpty) && len(remaining) == 0 && !d.opts.Recursive { // the only child may be a placeholder; a recursive delete lists those itself
 			err = d.c.deleteWithPlaceholder(d.requestCtx, v.path, v.version)
 		}
 		switch {
 		case errors.Is(err, ErrOutcomeUnknown):
-			left, reason = append(left, v), err
-		case isRetryable(err), len(left) > 0 && errors.Is(err, ErrNotEmpty): // a child may still be waiting for its retry
-			left, reason = append(left, v), cmp.Or(reason, err)
+			remaining, reason = append(remaining, v), err
+		case isRetryable(err), len(remaining) > 0 && errors.Is(err, ErrNotEmpty): // a child may still be waiting for its retry
+			remaining, reason = append(remaining, v), cmp.Or(reason, err)
 		default:
 			failed = cmp.Or(failed, d.recordOutcome(v, err))
 		}
 	}
-	return left, cmp.Or(failed, reason)
+	return remaining, cmp.Or(failed, reason)
 }
 
 // recordOutcome records the outcome of one deletion. It returns an error only if the failure is not specific

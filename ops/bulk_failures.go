@@ -29,11 +29,11 @@ func (f Failures) Unwrap() []error {
 // Add appends err to f and returns nil if err is specific to one znode, such as [ErrNoNode] or [ErrNoAuth].
 // It returns any other error unchanged.
 func (f *Failures) Add(err error) error {
-	refusal, ok := errors.AsType[*Error](err)
-	if !ok || !isZnodeError(refusal.Err) {
+	rejection, ok := errors.AsType[*Error](err)
+	if !ok || !isZnodeError(rejection.Err) {
 		return err
 	}
-	*f = append(*f, refusal)
+	*f = append(*f, rejection)
 	return nil
 }
 

@@ -31,8 +31,8 @@ func WithPace(ctx context.Context, pace Pace) context.Context {
 type pacer struct {
 	Pace
 
-	mu  sync.Mutex
-	due time.Time // when the next chunk of znodes may be read
+	mu         sync.Mutex
+	nextReadAt time.Time // when the next chunk of znodes may be read
 }
 
 func pacerOf(ctx context.Context) *pacer {
@@ -42,8 +42,8 @@ func pacerOf(ctx context.Context) *pacer {
 	return &pacer{}
 }
 
-// step returns the number of znodes to read between two calls of wait.
-func (p *pacer) step() int {
+// chunkSize returns the number of znodes to read between two calls of wait.
+func (p *pacer) chunkSize() int {
 	if p.Rate <= 0 {
 		return math.MaxInt32
 	}
@@ -56,9 +56,9 @@ func (p *pacer) wait(ctx context.Context, n int) error {
 		return nil
 	}
 	p.mu.Lock()
-	pause := max(0, time.Until(p.due))
-	p.due = time.Now().Add(pause + time.Duration(n)*time.Second/time.Duration(p.Rate))
+	pause := max(0, time.Until(p.nextReadAt))
+	p.nextReadAt = time.Now().Add(pause + time.Duration(n)*time.Second/time.Duration(p.Rate))
 	p.mu.Unlock()
-	await.Pause(ctx, pause)
+	await.Sleep(ctx, pause)
 	return context.Cause(ctx)
 }

@@ -35,26 +35,26 @@ type readPass struct {
 	reads     []wire.Op
 	byteLimit int // stop reading after this many bytes; 0 means no limit
 
-	mu                    sync.Mutex
-	unread                []*Visit
-	multi                 bool // use multiRead
-	reservedBytes         int  // bytes to reserve for a child list or ACL of unknown size
-	typicalBytes          int  // likely bytes of a result of unknown size
-	received              int  // total size of the values, child lists and ACLs read so far
-	sampled, sampledBytes int  // number of results so far, and the size of their child lists and ACLs
-	shuffled              bool // the znodes are in random order, so the values so far are a sample of the rest
-	values                valueSample
+	mu                         sync.Mutex
+	unread                     []*Visit
+	useMultiRead               bool // use multiRead
+	reservedBytes              int  // bytes to reserve for a child list or ACL of unknown size
+	typicalBytes               int  // likely bytes of a result of unknown size
+	receivedBytes              int  // total size of the values, child lists and ACLs read so far
+	sampledCount, sampledBytes int  // number of results so far, and the size of their child lists and ACLs
+	shuffled                   bool // the znodes are in random order, so the values so far are a sample of the rest
+	values                     valueSample
 }
 
 // run reads the znodes.
 func (p *readPass) run(ctx context.Context) error {
 	single := func(op wire.Op) bool { return op != wire.OpGetData && op != wire.OpGetChildren }
 	if p.isPartOfBulkRead() && !p.watch && !slices.ContainsFunc(p.reads, single) {
-		err := p.c.require(ctx, wire.OpMultiRead)
+		err := p.c.checkOpSupported(ctx, wire.OpMultiRead)
 		if err != nil && !errors.Is(err, ErrUnsupported) {
 			return wrapError("read", p.unread[0].Path, err)
 		}
-		p.multi = err == nil
+		p.useMultiRead = err == nil
 	}
 	p.prepare(rand.Uint64)
 	first := p.nextBatch()
@@ -86,7 +86,7 @@ func (p *readPass) prepare(random func() uint64) {
 	p.reservedBytes = initialSizeEstimate
 	p.typicalBytes = targetBatchBytes / 2
 	if p.shuffled = len(p.unread) > replyBudget/initialSizeEstimate && !p.knowsSize(p.unread[0]); p.shuffled {
-		p.unread = sampleOrder(p.unread, random)
+		p.unread = stratifiedShuffle(p.unread, random)
 	}
 }
 
@@ -97,7 +97,7 @@ func (p *readPass) isPartOfBulkRead() bool {
 	if len(p.unread) != 1 {
 		return len(p.unread) > 1
 	}
-	return p.pinned == nil && p.reads[0] == wire.OpGetData && p.c.budget.readValue.Swap(true)
+	return p.pinnedTransport == nil && p.reads[0] == wire.OpGetData && p.c.budget.sawSingleValueRead.Swap(true)
 }
 
 // knowsSize reports whether the reply size for v is known in advance.
@@ -110,7 +110,7 @@ func (p *readPass) nextBatch() []*Visit {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	var batch []*Visit
-	for len(batch) == 0 && len(p.unread) > 0 && (p.byteLimit == 0 || p.received < p.byteLimit) {
+	for len(batch) == 0 && len(p.unread) > 0 && (p.byteLimit == 0 || p.receivedBytes < p.byteLimit) {
 		n, _ := p.batchSize(p.unread)
 		batch = slices.DeleteFunc(slices.Clone(p.unread[:n]), func(v *Visit) bool { return v.Err != nil })
 		p.unread = p.unread[n:]
@@ -122,11 +122,11 @@ func (p *readPass) nextBatch() []*Visit {
 // caller must hold p.mu.
 func (p *readPass) batchSize(some []*Visit) (n, size int) {
 	maxCount := maxPipelinedReads / len(p.reads)
-	if p.multi {
+	if p.useMultiRead {
 		maxCount = maxPerMultiRead
 	}
-	value, limit := p.c.budget.valueBytes(), batchReplyBytes
-	if estimate := p.values.reserve(value); p.shuffled && estimate < value && p.reads[0] == wire.OpGetData {
+	value, limit := p.c.budget.worstCaseValueBytes(), batchReplyBytes
+	if estimate := p.values.bytesToReserve(value); p.shuffled && estimate < value && p.reads[0] == wire.OpGetData {
 		value, limit = estimate, replyBudget/batchesInFlight // smaller batches spread an underestimate over several replies
 	}
 	divisor := p.c.budget.batchDivisor()
@@ -164,7 +164,7 @@ func (p *readPass) expectedBytes(v *Visit, value int) int {
 		case op == wire.OpGetData:
 			size += value
 		case op != wire.OpGetACL && known:
-			size += statBytes + listBytes(v.Stat)
+			size += statBytes + childListBytes(v.Stat)
 		default:
 			size += p.reservedBytes
 		}
@@ -172,39 +172,41 @@ func (p *readPass) expectedBytes(v *Visit, value int) int {
 	return size
 }
 
-// listBytes returns the size to reserve for the list of children of a znode.
-func listBytes(s Stat) int { return min(int(max(s.NumChildren, 0)), replyBudget/nameBytes) * nameBytes }
+// childListBytes returns the size to reserve for the list of children of a znode.
+func childListBytes(s Stat) int {
+	return min(int(max(s.NumChildren, 0)), replyBudget/nameBytes) * nameBytes
+}
 
 // readBatch reads a batch of znodes, and retries unanswered reads in smaller batches.
 func (p *readPass) readBatch(ctx context.Context, batch []*Visit) error {
-	var tries retryBudget
+	var retries retryBudget
 	maxCount := len(batch)
 	failed := false
 	for len(batch) > 0 {
 		p.mu.Lock()
 		n, size := p.batchSize(batch[:min(maxCount, len(batch))])
-		multi := p.multi && (n > 1 || !failed) // fall back to getData only to retry one znode: servers cache its replies, doubling the memory used
+		multi := p.useMultiRead && (n > 1 || !failed) // fall back to getData only to retry one znode: servers cache its replies, doubling the memory used
 		p.mu.Unlock()
 		first := batch[0].Path
-		left, err := p.exchange(ctx, batch[:n], size, multi)
-		batch = batch[n-len(left):]
-		copy(batch, left)
+		remaining, err := p.readBatchOnce(ctx, batch[:n], size, multi)
+		batch = batch[n-len(remaining):]
+		copy(batch, remaining)
 		failed = failed || err != nil
-		if len(left) < n {
-			tries = retryBudget{}
+		if len(remaining) < n {
+			retries = retryBudget{}
 		}
 		switch {
 		case err == nil:
-		case p.pinned != nil && lostConnection(err):
+		case p.pinnedTransport != nil && isConnectionLoss(err):
 			return ErrMissed
 		case multi && errors.Is(err, ErrUnsupported):
 			p.mu.Lock()
-			p.multi = false
+			p.useMultiRead = false
 			p.mu.Unlock()
 		case n > 1 && (errors.Is(err, errDisconnected) || errors.Is(err, ErrTooLarge)):
 			maxCount = max(1, n/batchShrinkFactor)
 		default:
-			if err := tries.wait(ctx, p.c, err); err != nil {
+			if err := retries.wait(ctx, p.c, err); err != nil {
 				return wrapError("read", first, err)
 			}
 			maxCount = max(1, n/2)
@@ -213,15 +215,15 @@ func (p *readPass) readBatch(ctx context.Context, batch []*Visit) error {
 	return nil
 }
 
-// exchange makes one attempt to read a batch. It returns the znodes that got no reply, and the reason.
-func (p *readPass) exchange(ctx context.Context, batch []*Visit, size int, multi bool) (left []*Visit, err error) {
+// readBatchOnce makes one attempt to read a batch. It returns the znodes that got no reply, and the reason.
+func (p *readPass) readBatchOnce(ctx context.Context, batch []*Visit, size int, multi bool) (remaining []*Visit, err error) {
 	divisor := p.c.budget.batchDivisor()
 	release, err := p.c.budget.reserve(ctx, size)
 	if err != nil {
 		return batch, err
 	}
 	defer release()
-	s := p.pinned
+	s := p.pinnedTransport
 	if s == nil {
 		if s, err = p.c.awaitTransport(ctx); err != nil {
 			return batch, err
@@ -231,17 +233,17 @@ func (p *readPass) exchange(ctx context.Context, batch []*Visit, size int, multi
 		return batch, nil // a connection was lost meanwhile, so the batch is too large now
 	}
 	if multi {
-		left, err = p.readMulti(ctx, s, batch)
+		remaining, err = p.readMulti(ctx, s, batch)
 	} else {
-		left, err = p.readPipelined(ctx, s, batch)
+		remaining, err = p.readPipelined(ctx, s, batch)
 	}
 	if len(batch) > 1 && errors.Is(err, errDisconnected) && !s.hitUnsupportedOp.Load() {
 		p.c.budget.recordDisconnect(s)
 	}
-	if len(left) < len(batch) {
-		p.updateEstimates(batch, len(batch)-len(left))
+	if len(remaining) < len(batch) {
+		p.updateEstimates(batch, len(batch)-len(remaining))
 	}
-	return left, err
+	return remaining, err
 }
 
 // updateEstimates refines the size estimates after a batch. answered is the number of znodes that got a
@@ -258,14 +260,14 @@ func (p *readPass) updateEstimates(batch []*Visit, answered int) {
 		values += len(v.Data)
 		largest = max(largest, len(v.Data))
 	}
-	p.c.budget.noteValue(largest)
+	p.c.budget.recordValueSize(largest)
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.received += lists + values
-	p.sampled += answered
+	p.receivedBytes += lists + values
+	p.sampledCount += answered
 	p.sampledBytes += lists
 	p.values.count += answered
 	p.values.bytes += values
-	p.typicalBytes = max(p.received/p.sampled, (lists+values)/answered)
-	p.reservedBytes = max((samplePaddingBytes+2*p.sampledBytes)/p.sampled, lists/answered, minSizeEstimate)
+	p.typicalBytes = max(p.receivedBytes/p.sampledCount, (lists+values)/answered)
+	p.reservedBytes = max((samplePaddingBytes+2*p.sampledBytes)/p.sampledCount, lists/answered, minSizeEstimate)
 }

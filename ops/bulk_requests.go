@@ -10,11 +10,11 @@ import (
 
 // readRequest returns a request that reads one znode.
 func (c *Conn) readRequest(op wire.Op, path string, watch bool) request {
-	full := addChroot(c.cfg.Chroot, path)
+	fullPath := addChroot(c.cfg.Chroot, path)
 	if op == wire.OpGetACL {
-		return request{op: op, path: path, body: &wire.PathRequest{Path: full}}
+		return request{op: op, path: path, body: &wire.PathRequest{Path: fullPath}}
 	}
-	return request{op: op, path: path, body: &wire.PathWatchRequest{Path: full, Watch: watch}}
+	return request{op: op, path: path, body: &wire.PathWatchRequest{Path: fullPath, Watch: watch}}
 }
 
 // multiRead is a request with the same reads for each znode.
@@ -27,22 +27,22 @@ type multiRead struct {
 // Append encodes the record.
 func (r *multiRead) Append(b []byte) []byte {
 	for _, v := range r.znodes {
-		full := addChroot(r.chroot, v.Path)
+		fullPath := addChroot(r.chroot, v.Path)
 		for _, op := range r.reads {
-			b = wire.AppendMultiRead(b, op, full)
+			b = wire.AppendMultiRead(b, op, fullPath)
 		}
 	}
 	return wire.AppendMultiHeader(b, wire.OpError, true, -1)
 }
 
-// unanswered collects the znodes of a batch whose reads did not complete.
-type unanswered struct {
+// unansweredReads collects the znodes of a batch whose reads did not complete.
+type unansweredReads struct {
 	znodes []*Visit
 	err    error // a non-retryable error takes precedence
 }
 
 // add stores a znode-specific error in v. For any other error, it records v as unanswered.
-func (u *unanswered) add(v *Visit, err error) {
+func (u *unansweredReads) add(v *Visit, err error) {
 	switch {
 	case err == nil:
 	case isZnodeError(err):
@@ -63,7 +63,7 @@ func (p *readPass) readMulti(ctx context.Context, s *zkTransport, batch []*Visit
 		return batch, err
 	}
 	d := wire.NewDecoder(body)
-	var left unanswered
+	var remaining unansweredReads
 	var m wire.MultiResult
 	for _, v := range batch {
 		var failed error
@@ -79,9 +79,9 @@ func (p *readPass) readMulti(ctx context.Context, s *zkTransport, batch []*Visit
 				v.Data, v.Stat = m.Data, statOf(&m.Stat)
 			}
 		}
-		left.add(v, failed)
+		remaining.add(v, failed)
 	}
-	return left.znodes, left.err
+	return remaining.znodes, remaining.err
 }
 
 // readPipelined sends a separate request for each read, all in one socket write.
@@ -96,26 +96,26 @@ func (p *readPass) readPipelined(ctx context.Context, s *zkTransport, batch []*V
 		}
 	}
 	calls := s.send(ctx, requests...)
-	replies := make([]outcome, len(calls))
+	replies := make([]callOutcome, len(calls))
 	for i := range slices.Backward(replies) { // replies arrive in order, so waiting for the last one first blocks only once
 		replies[i].body, replies[i].err = calls[i].receive(ctx)
 	}
-	var left unanswered
+	var remaining unansweredReads
 	for i, v := range batch {
 		var failed error
 		for j := i * len(p.reads); j < (i+1)*len(p.reads) && failed == nil; j++ {
 			failed = replies[j].err
 			if failed == nil {
-				failed = v.store(calls[j].op, replies[j].body)
+				failed = v.storeReply(calls[j].op, replies[j].body)
 			}
 		}
-		left.add(v, failed)
+		remaining.add(v, failed)
 	}
-	return left.znodes, left.err
+	return remaining.znodes, remaining.err
 }
 
 // storeReply decodes the reply to one read of type op into v.
-func (v *Visit) store(op wire.Op, body []byte) error {
+func (v *Visit) storeReply(op wire.Op, body []byte) error {
 	d := wire.NewDecoder(body)
 	switch op {
 	case wire.OpExists:

@@ -11,27 +11,27 @@ import "math/bits"
 // are in flight before one has been seen is at most 2^-m. TestSampleKeepsPendingValuesWithinTheBudget checks
 // this rule.
 const (
-	unseenValues = 16 // imaginary maximum-size values added to the sample
-	sampleFactor = 4  // safety factor: in-flight values of mean size fill a quarter of the budget
+	assumedMaxSizeValues = 16 // imaginary maximum-size values added to the sample
+	sampleSafetyFactor   = 4  // safety factor: in-flight values of mean size fill a quarter of the budget
 )
 
 // valueSample is the number and total size of the values read so far.
 type valueSample struct{ count, bytes int }
 
-// reserve returns the bytes to reserve for a value of unknown size. largest is the greatest possible size.
-func (s valueSample) reserve(largest int) int {
+// bytesToReserve returns the bytes to reserve for a value of unknown size. largest is the greatest possible size.
+func (s valueSample) bytesToReserve(largest int) int {
 	if s.count == 0 {
 		return largest
 	}
-	estimate := (unseenValues*int64(largest) + sampleFactor*int64(s.bytes)) / int64(s.count)
+	estimate := (assumedMaxSizeValues*int64(largest) + sampleSafetyFactor*int64(s.bytes)) / int64(s.count)
 	return int(min(max(estimate, minSizeEstimate), int64(largest)))
 }
 
-// sampleOrder shuffles znodes for stratified sampling. Every prefix of the result is spread evenly over the
+// stratifiedShuffle shuffles znodes for stratified sampling. Every prefix of the result is spread evenly over the
 // input: the first two znodes come from different halves, the first four from different quarters, and so on.
 // The even spread finds clusters of large znodes early, and the randomness finds large znodes that recur at
 // regular intervals.
-func sampleOrder(all []*Visit, random func() uint64) []*Visit {
+func stratifiedShuffle(all []*Visit, random func() uint64) []*Visit {
 	width := bits.Len(uint(len(all) - 1))
 	size := uint(1) << width
 	swaps := make([]uint64, size/64+1) // one random bit per range of the input: whether its second half is visited first

@@ -20,13 +20,13 @@ func TestSampleOrderSpreadsEveryBeginning(t *testing.T) {
 		for i := range all {
 			all[i] = &Visit{Depth: i}
 		}
-		mixed := sampleOrder(all, random.Uint64)
+		mixed := stratifiedShuffle(all, random.Uint64)
 		if n == 1024 {
 			sixteenths := map[int]bool{}
 			for _, v := range mixed[:16] {
 				sixteenths[v.Depth/64] = true
 			}
-			if len(sixteenths) != 16 || slices.Equal(mixed, sampleOrder(all, random.Uint64)) {
+			if len(sixteenths) != 16 || slices.Equal(mixed, stratifiedShuffle(all, random.Uint64)) {
 				t.Errorf("the first 16 are from %d sixteenths, or the order is fixed", len(sixteenths))
 			}
 		}
@@ -41,7 +41,7 @@ func TestSampleOrderSpreadsEveryBeginning(t *testing.T) {
 // the most bytes that were pending, and the number of batches.
 func simulatePass(all []*Visit, values [][]byte, random func() uint64) (peak, batches int) {
 	c := &Conn{cfg: Config{MaxBuffer: MaxRequest}, budget: newReadBudget(MaxRequest)}
-	p := readPass{bulkReader: bulkReader{c: c}, reads: []wire.Op{wire.OpGetData}, unread: all, multi: true}
+	p := readPass{bulkReader: bulkReader{c: c}, reads: []wire.Op{wire.OpGetData}, unread: all, useMultiRead: true}
 	p.prepare(random)
 	type sent struct {
 		batch           []*Visit

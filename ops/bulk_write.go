@@ -31,14 +31,14 @@ func (r *Recipe) BatchLength(ctx context.Context, groups [][]wire.MultiOp) int {
 	if len(groups) <= 1 {
 		return len(groups)
 	}
-	choice := r.newACLResolver(r.withScope(ctx))
+	resolver := r.newACLResolver(r.withScope(ctx))
 	return r.batchLength(len(groups), func(i int) []wire.MultiOp {
 		group := r.withChroot(groups[i])
-		if choice != nil {
-			if filled, err := choice.fill(ctx, group); err == nil {
+		if resolver != nil {
+			if filled, err := resolver.assignACLs(ctx, group); err == nil {
 				return filled
 			}
-			choice = nil // the error is reported later, by the write itself
+			resolver = nil // the error is reported later, by the write itself
 		}
 		return group
 	})
@@ -53,7 +53,7 @@ func (c *Conn) batchLength(n int, group func(int) []wire.MultiOp) int {
 			if len(c.cfg.DefaultACL) > 0 && lacksACL(w) {
 				w.Create.ACL = c.cfg.DefaultACL
 			}
-			bytes += writeBytes(w)
+			bytes += maxEncodedSize(w)
 		}
 		if i > 0 && bytes > c.batchBytes() {
 			return i
@@ -62,8 +62,8 @@ func (c *Conn) batchLength(n int, group func(int) []wire.MultiOp) int {
 	return n
 }
 
-// writeBytes returns an upper bound for the size of a write in a transaction.
-func writeBytes(w wire.MultiOp) int {
+// maxEncodedSize returns an upper bound for the size of a write in a transaction.
+func maxEncodedSize(w wire.MultiOp) int {
 	const opOverhead, entryOverhead = 33, 12 // bytes in the fixed-size fields of an operation and of an ACL entry
 	n := opOverhead + len(w.Path) + len(w.Data) + len(w.Create.Path) + len(w.Create.Data)
 	for _, e := range w.Create.ACL {
@@ -79,7 +79,7 @@ func (c *Conn) Commit(ctx context.Context, batch []wire.MultiOp) (err error) {
 	if len(batch) == 0 {
 		return nil
 	}
-	switch w, single := normalized(batch[0]), len(batch) == 1; {
+	switch w, single := normalizeCreate(batch[0]), len(batch) == 1; {
 	case single && w.Op == wire.OpSetData:
 		_, err = c.Set(ctx, w.Path, w.Data, w.Version)
 	case single && w.Op == wire.OpCreate && w.Create.Flags == 0:

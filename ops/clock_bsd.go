@@ -6,4 +6,4 @@ import "golang.org/x/sys/unix"
 
 // monotonicClockID selects the clock for MonotonicNow. On macOS this clock keeps running while the machine is
 // suspended. On other systems, that depends on the kernel.
-const clock = unix.CLOCK_MONOTONIC
+const monotonicClockID = unix.CLOCK_MONOTONIC

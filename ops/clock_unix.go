@@ -17,10 +17,10 @@ func MonotonicNow() time.Duration {
 		return session.SimulatedNow()
 	}
 	var t unix.Timespec
-	if err := unix.ClockGettime(clock, &t); err != nil {
-		return time.Since(started)
+	if err := unix.ClockGettime(monotonicClockID, &t); err != nil {
+		return time.Since(processStart)
 	}
 	return time.Duration(t.Nano())
 }
 
-var started = time.Now()
+var processStart = time.Now()

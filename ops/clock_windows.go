@@ -3,6 +3,6 @@ package ops
 import "time"
 
 // MonotonicNow returns the time since this program was started.
-func MonotonicNow() time.Duration { return time.Since(started) }
+func MonotonicNow() time.Duration { return time.Since(processStart) }
 
-var started = time.Now()
+var processStart = time.Now()

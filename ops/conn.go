@@ -74,41 +74,41 @@ type Config struct {
 //   - the session: [Conn.Lost], [Conn.Err], [Conn.Close]
 type Conn struct {
 	cfg    Config
-	lib    *zk.Conn
+	zkConn *zk.Conn
 	ctx    context.Context // cancelled when the session is closed or lost
 	cancel context.CancelFunc
 	wg     sync.WaitGroup
 
-	zxid           atomic.Int64 // highest zxid seen in any reply
-	eventsReadZxid atomic.Int64 // all events up to this zxid have been read
-	confirmed      confirmations
-	features       *serverFeatures
-	kerberos       *kerberos.Client // nil without Kerberos
-	reloader       *credentialReloader
-	budget         *readBudget
-	watches        watchTable
-	reconnects     reconnectLimiter
-	traceMu        sync.Mutex // serializes trace lines
-	poison         poisonWrites
-	connections    atomic.Int32
-	lastXid        atomic.Int32
-	closing        atomic.Bool // the session is being closed, so do not reconnect
+	zxid            atomic.Int64 // highest zxid seen in any reply
+	eventsReadZxid  atomic.Int64 // all events up to this zxid have been read
+	expiry          expiryState
+	features        *serverFeatures
+	kerberos        *kerberos.Client // nil without Kerberos
+	reloader        *credentialReloader
+	budget          *readBudget
+	watches         watchTable
+	reconnects      reconnectLimiter
+	traceMu         sync.Mutex // serializes trace lines
+	poisonDetector  poisonWriteDetector
+	connectionCount atomic.Int32
+	lastXid         atomic.Int32
+	closing         atomic.Bool // the session is being closed, so do not reconnect
 
-	mu          sync.Mutex
-	live        *zkTransport  // nil while disconnected
-	changed     chan struct{} // closed and replaced when the connection state changes
-	calls       map[int32]*call
-	next        int // index of the next server to try
-	session     wire.ConnectResponse
-	oneShot     oneShotState
-	credentials credentials // used by the most recent connection
-	server      string
-	handshake   time.Duration    // fastest handshake so far
-	serverErrs  map[string]error // each server's failure since the last successful connection
-	fatalErr    error            // makes Dial give up early; set only before the first connection
-	err         error            // why the session has ended
-	lost        chan struct{}    // closed when the session has ended
-	atEnd       []func()         // called when the session has ended
+	mu               sync.Mutex
+	liveTransport    *zkTransport  // nil while disconnected
+	changed          chan struct{} // closed and replaced when the connection state changes
+	pendingCalls     map[int32]*call
+	nextServer       int // index of the next server to try
+	session          wire.ConnectResponse
+	oneShot          oneShotState
+	credentials      credentials // used by the most recent connection
+	server           string
+	fastestHandshake time.Duration    // fastest handshake so far
+	serverErrs       map[string]error // each server's failure since the last successful connection
+	fatalErr         error            // makes Dial give up early; set only before the first connection
+	err              error            // why the session has ended
+	lost             chan struct{}    // closed when the session has ended
+	endCallbacks     []func()         // called when the session has ended
 }
 
 // Dial opens a session. It fails with [ErrNoServer] if no server opens a session within cfg.ConnectTimeout,
@@ -120,7 +120,7 @@ func Dial(ctx context.Context, cfg Config) (*Conn, error) {
 		return nil, &Error{"connect", "", errors.New("no servers specified")}
 	}
 	if cfg.Kerberos != nil && slices.ContainsFunc(cfg.Auth, Auth.isSASL) {
-		return nil, &Error{"connect", "", errTwoSASL}
+		return nil, &Error{"connect", "", errMultipleSASLIdentities}
 	}
 	if err := CheckPath(cmp.Or(cfg.Chroot, "/")); err != nil {
 		return nil, &Error{"connect", "", fmt.Errorf("the chroot %q: %w", cfg.Chroot, err)}
@@ -136,12 +136,12 @@ func Dial(ctx context.Context, cfg Config) (*Conn, error) {
 		cfg.SessionTimeout = DefaultSessionTimeout
 	}
 	c := &Conn{
-		cfg: cfg, changed: make(chan struct{}), lost: make(chan struct{}), calls: make(map[int32]*call),
-		next: rand.IntN(len(cfg.Servers)), serverErrs: make(map[string]error),
+		cfg: cfg, changed: make(chan struct{}), lost: make(chan struct{}), pendingCalls: make(map[int32]*call),
+		nextServer: rand.IntN(len(cfg.Servers)), serverErrs: make(map[string]error),
 		features: newServerFeatures(), budget: newReadBudget(cfg.MaxBuffer), kerberos: cfg.Kerberos.client(cfg.OnMessage),
 		reloader: reloaderFor(cfg.TLS, cfg.Auth),
 	}
-	if !await.Pause(ctx, c.reconnects.firstDelay(cfg.Servers)) {
+	if !await.Sleep(ctx, c.reconnects.firstDelay(cfg.Servers)) {
 		return nil, wrapError("connect", strings.Join(cfg.Servers, ","), ctx.Err())
 	}
 	c.zxid.Store(cfg.Seen)
@@ -152,7 +152,7 @@ func Dial(ctx context.Context, cfg Config) (*Conn, error) {
 		c.cancel()
 		return nil, &Error{"connect", strings.Join(cfg.Servers, ","), err}
 	}
-	c.lib = lib
+	c.zkConn = lib
 	if _, err := c.awaitTransportWithin(ctx, max(cfg.ConnectTimeout, cfg.StartTimeout)); err != nil {
 		_ = c.Close() // there is no session yet
 		return nil, c.connectError(err)
@@ -171,13 +171,13 @@ func (c *Conn) connectError(err error) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	where := strings.Join(c.cfg.Servers, ",")
-	foreign, why := 0, error(nil)
+	notZooKeeper, why := 0, error(nil)
 	for _, s := range c.cfg.Servers {
 		r := c.serverErrs[s]
 		if errors.Is(r, ErrNotZooKeeper) {
-			foreign++
+			notZooKeeper++
 		}
-		silent := tcp.IsRefused(r) && !isKerberos(r) // "connection refused" is the least informative error
+		silent := tcp.IsRefused(r) && !isKerberosError(r) // "connection refused" is the least informative error
 		if r != nil && !silent && len(c.cfg.Servers) > 1 {
 			r = fmt.Errorf("%s: %w", s, r)
 		}
@@ -188,9 +188,9 @@ func (c *Conn) connectError(err error) error {
 	switch {
 	case c.err != nil && !errors.Is(c.err, ErrClosed):
 		return wrapError("connect", where, c.err)
-	case foreign == len(c.cfg.Servers):
+	case notZooKeeper == len(c.cfg.Servers):
 		return wrapError("connect", where, ErrNotZooKeeper)
-	case isKerberos(why) && !errors.Is(err, context.Canceled):
+	case isKerberosError(why) && !errors.Is(err, context.Canceled):
 		return wrapError("connect", where, why)
 	case why != nil && !errors.Is(err, context.Canceled):
 		return wrapError("connect", where, fmt.Errorf("%w: %w", ErrNoServer, why))
@@ -205,10 +205,10 @@ func (c *Conn) connectError(err error) error {
 func (c *Conn) Close() error {
 	first := !c.closing.Swap(true)
 	c.mu.Lock()
-	s, over := c.live, c.err != nil
+	s, ended := c.liveTransport, c.err != nil
 	c.mu.Unlock()
 	var err error
-	if s != nil && !over {
+	if s != nil && !ended {
 		ctx, cancel := context.WithTimeout(context.Background(), time.Second+3*c.handshakeTime())
 		if !c.awaitEarlyClose(ctx, s) {
 			_, err = s.roundTrip(ctx, request{op: wire.OpCloseSession})
@@ -220,7 +220,7 @@ func (c *Conn) Close() error {
 	}
 	c.markEnded(ErrClosed)
 	if first {
-		c.wg.Go(c.lib.Close) // takes up to a second if the library waits for a server
+		c.wg.Go(c.zkConn.Close) // takes up to a second if the library waits for a server
 	}
 	return wrapError("close", "", err)
 }
@@ -234,23 +234,23 @@ func (c *Conn) markEnded(err error) {
 		return
 	}
 	c.err = err
-	c.reconnects.end(!errors.Is(err, ErrClosed))
-	s := c.live
-	c.live = nil
+	c.reconnects.recordSessionEnd(!errors.Is(err, ErrClosed))
+	s := c.liveTransport
+	c.liveTransport = nil
 	close(c.lost)
 	close(c.changed)
 	c.changed = make(chan struct{})
-	calls, atEnd := c.takeCalls(), c.atEnd
-	c.atEnd = nil
+	calls, atEnd := c.takeCalls(), c.endCallbacks
+	c.endCallbacks = nil
 	c.mu.Unlock()
 	c.cancel()
 	if s != nil {
 		s.closeSocket()
 	}
 	for _, k := range calls {
-		k.done <- outcome{err: errDisconnected}
+		k.done <- callOutcome{err: errDisconnected}
 	}
-	c.watches.end(err)
+	c.watches.cancelAll(err)
 	for _, f := range atEnd {
 		f()
 	}
@@ -262,20 +262,20 @@ func (c *Conn) markEnded(err error) {
 // Most programs want [Conn.Lost].
 func (c *Conn) AtEnd(f func()) {
 	c.mu.Lock()
-	over := c.err != nil
-	if !over {
-		c.atEnd = append(c.atEnd, f)
+	ended := c.err != nil
+	if !ended {
+		c.endCallbacks = append(c.endCallbacks, f)
 	}
 	c.mu.Unlock()
-	if over {
+	if ended {
 		f()
 	}
 }
 
 // takeCalls removes and returns all calls that are waiting for a reply. The caller must hold c.mu.
 func (c *Conn) takeCalls() map[int32]*call {
-	calls := c.calls
-	c.calls = make(map[int32]*call)
+	calls := c.pendingCalls
+	c.pendingCalls = make(map[int32]*call)
 	return calls
 }
 
@@ -296,10 +296,10 @@ func (c *Conn) Err() error {
 // Most programs should use package recipes/lease instead.
 func (c *Conn) Cut() {
 	c.mu.Lock()
-	s := c.live
+	s := c.liveTransport
 	c.mu.Unlock()
 	if s != nil {
-		s.closeWithError()
+		s.disconnect()
 	}
 }
 
@@ -307,7 +307,7 @@ func (c *Conn) Cut() {
 func (c *Conn) Connected() bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return c.live != nil
+	return c.liveTransport != nil
 }
 
 // Changed returns a channel that is closed when Connected changes or the session ends.
@@ -352,7 +352,7 @@ func (c *Conn) Server() string {
 func (c *Conn) handshakeTime() time.Duration {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return c.handshake
+	return c.fastestHandshake
 }
 
 // awaitTransport returns the connection to a server. It waits for one up to ConnectTimeout.

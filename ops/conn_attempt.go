@@ -27,7 +27,7 @@ type connectAttempt struct {
 	previousErr  error         // result of the previous attempt at this address
 	connected    chan struct{} // closed when the connection is established
 	startedAt    time.Time
-	wasSilent    bool // the TCP connect was slow, so errNoAnswer was recorded for the server
+	dialWasSlow  bool // the TCP connect was slow, so errNoAnswer was recorded for the server
 	mayDiagnose  bool // may open extra connections to find out why the server hangs up
 	readOnly     bool // accept a server in read-only mode
 
@@ -36,10 +36,10 @@ type connectAttempt struct {
 	conn          net.Conn
 	br            *bufio.Reader
 	requestSentAt time.Duration // MonotonicNow when the connect request was sent
-	number        int32         // position of this attempt's connect request among those of the serverSearch
-	opened        bool          // the server may have created a new session, which abandon must close
+	requestNumber int32         // position of this attempt's connect request among those of the serverSearch
+	mayOwnSession bool          // the server may have created a new session, which abandon must close
 	resp          wire.ConnectResponse
-	frame         []byte // the response, still encoded
+	respFrame     []byte // the response, still encoded
 	err           error
 }
 
@@ -47,23 +47,23 @@ type connectAttempt struct {
 // credentials, it retries once with the previous credentials.
 func (f *serverSearch) requestSession(a *connectAttempt) error {
 	// Time out before Dial does, so that an unresponsive KDC is not reported as an unresponsive server.
-	if err := a.fetchTicket(f.ctx, f.s.c.kerberos, f.stepTimeout()*3/4); err != nil {
+	if err := a.fetchTicket(f.ctx, f.transport.c.kerberos, f.stepTimeout()*3/4); err != nil {
 		return err
 	}
-	c := f.s.c
+	c := f.transport.c
 	a.credentials = c.reloader.read(c.cfg.OnMessage)
-	refusal := a.credentials.annotateError(f.connectOnce(a))
-	old, found := c.reloader.fallback(a.credentials, refusal)
+	rejection := a.credentials.annotateError(f.connectOnce(a))
+	old, found := c.reloader.fallback(a.credentials, rejection)
 	if !found {
-		return refusal
+		return rejection
 	}
 	a.abandon()
-	a.credentials, a.conn, a.frame, a.opened = old, nil, nil, false
+	a.credentials, a.conn, a.respFrame, a.mayOwnSession = old, nil, nil, false
 	if f.connectOnce(a) != nil {
-		return refusal
+		return rejection
 	}
 	if c.cfg.OnMessage != nil {
-		c.cfg.OnMessage(fmt.Sprintf("%s refuses the renewed credentials (%v); continuing with the previous ones", a.server, refusal))
+		c.cfg.OnMessage(fmt.Sprintf("%s refuses the renewed credentials (%v); continuing with the previous ones", a.server, rejection))
 	}
 	return nil
 }
@@ -83,7 +83,7 @@ func (f *serverSearch) connectOnce(a *connectAttempt) error {
 	defer cancel()
 	conn, err := dialTCP(ctx, a.addr)
 	switch {
-	case isClosed(err): // the server closed the connection immediately
+	case isClosedByPeer(err): // the server closed the connection immediately
 		return f.diagnoseClose(a)
 	case err != nil:
 		return err
@@ -93,20 +93,20 @@ func (f *serverSearch) connectOnce(a *connectAttempt) error {
 		close(a.connected)
 	}
 	if secure := a.credentials.tls; secure != nil {
-		if a.conn, err = secure.encrypt(ctx, conn, a.server); err != nil {
+		if a.conn, err = secure.handshake(ctx, conn, a.server); err != nil {
 			a.conn = conn
 			return cmp.Or(secure.tlsError(f.ctx, a.addr, err), err)
 		}
 	}
 	a.br = bufio.NewReader(a.conn)
-	a.number = f.requests.Add(1)
+	a.requestNumber = f.requestCount.Add(1)
 	if f.ctx.Err() != nil {
 		return f.ctx.Err() // the search is over, and a late request would move the session away from the chosen server
 	}
 	_ = a.conn.SetDeadline(time.Now().Add(f.stepTimeout()))
 	stop := context.AfterFunc(f.ctx, func() { _ = a.conn.SetDeadline(time.Now()) })
-	a.requestSentAt, a.opened = MonotonicNow(), !f.resuming
-	err = f.s.exchangeConnect(a)
+	a.requestSentAt, a.mayOwnSession = MonotonicNow(), !f.resuming
+	err = f.transport.exchangeConnect(a)
 	if !stop() {
 		return f.ctx.Err()
 	}
@@ -116,8 +116,8 @@ func (f *serverSearch) connectOnce(a *connectAttempt) error {
 	if timeout, ok := errors.AsType[net.Error](err); ok && timeout.Timeout() {
 		return errUnresponsive
 	}
-	a.opened = !f.resuming && a.frame != nil // the server refused the identity after it had created the session
-	if isClosed(err) {
+	a.mayOwnSession = !f.resuming && a.respFrame != nil // the server refused the identity after it had created the session
+	if isClosedByPeer(err) {
 		return f.diagnoseClose(a)
 	}
 	return cmp.Or(a.credentials.tls.tlsError(f.ctx, a.addr, err), err)
@@ -152,7 +152,7 @@ func (a *connectAttempt) abandon() {
 		return
 	}
 	defer a.conn.Close()
-	if !a.opened {
+	if !a.mayOwnSession {
 		return
 	}
 	_ = a.conn.SetDeadline(time.Now().Add(closeTimeout))
@@ -174,11 +174,11 @@ func (s *zkTransport) exchangeConnect(a *connectAttempt) error {
 	}
 	req.LastZxidSeen = max(req.LastZxidSeen, s.c.zxid.Load())
 	req.ReadOnly = a.readOnly
-	return a.handshake(&req, a.credentials.identities(s.c.auth()))
+	return a.handshake(&req, a.credentials.identities(s.c.currentAuth()))
 }
 
-// keeperNotReady is the protocol version with which ClickHouse Keeper refuses a session while it has no leader.
-const keeperNotReady = 42
+// keeperNotReadyVersion is the protocol version with which ClickHouse Keeper refuses a session while it has no leader.
+const keeperNotReadyVersion = 42
 
 // handshake sends a connect request, checks the answer, and authenticates the SASL identities.
 func (a *connectAttempt) handshake(req *wire.ConnectRequest, ids []Auth) error {
@@ -188,7 +188,7 @@ func (a *connectAttempt) handshake(req *wire.ConnectRequest, ids []Auth) error {
 	}
 	frame, err := wire.ReadFrame(a.br, maxConnectResponse, nil)
 	if long, ok := errors.AsType[*wire.FrameTooLongError](err); ok {
-		if long.Length>>16 == tlsAlert {
+		if long.Length>>16 == tlsAlertPrefix {
 			return ErrNeedsTLS
 		}
 		return ErrNotZooKeeper
@@ -197,24 +197,24 @@ func (a *connectAttempt) handshake(req *wire.ConnectRequest, ids []Auth) error {
 		return err
 	}
 	switch err := decode(frame, &a.resp); {
-	case err != nil && refusesAsReadOnly(frame):
+	case err != nil && isReadOnlyRejection(frame):
 		return errNoLocalSessions
-	case err == nil && a.resp.ProtocolVersion == keeperNotReady:
+	case err == nil && a.resp.ProtocolVersion == keeperNotReadyVersion:
 		return ErrNoQuorum
 	case err != nil, a.resp.ProtocolVersion != 0:
 		return ErrNotZooKeeper
 	}
 	a.resp.Password = slices.Clone(a.resp.Password)
-	a.frame = frame
+	a.respFrame = frame
 	if a.resp.SessionID == 0 {
 		return nil // the session has expired
 	}
 	if a.login != nil {
-		return a.logIn()
+		return a.authenticateKerberos()
 	}
 	for _, id := range ids {
 		if id.isSASL() {
-			if err := a.authenticate(string(id.Data)); err != nil {
+			if err := a.authenticateDigestMD5(string(id.Data)); err != nil {
 				return err
 			}
 		}

@@ -26,8 +26,8 @@ const (
 	// Apache ZooKeeper forgets connections that arrive while it loads its database. The timeout doubles with
 	// each connection, since the server may just be slow.
 	initialSilenceTimeout = 3 * time.Second
-	// outageDelay is the time without a server after which Config.NoServer is called. Most elections are shorter.
-	outageDelay = 2 * time.Second
+	// outageReportDelay is the time without a server after which Config.NoServer is called. Most elections are shorter.
+	outageReportDelay = 2 * time.Second
 	// diagnosisInterval is the minimum time between attempts to find out why a server closes connections.
 	diagnosisInterval = 5 * time.Second
 )
@@ -39,16 +39,16 @@ const (
 // existing session moves the session to that server. So if a request went to another server after the
 // winner's, the winner must be contacted again.
 type serverSearch struct {
-	s                *zkTransport
+	transport        *zkTransport
 	ctx              context.Context
 	resuming         bool          // reconnecting an existing session rather than opening a new one
-	headStart        time.Duration // time for a server to open a session before the next one is asked
-	answers          chan *connectAttempt
+	sessionHeadStart time.Duration // time for a server to open a session before the next one is asked
+	finishedAttempts chan *connectAttempt
 	pending          map[string]*connectAttempt // latest unfinished attempt for each address
 	failures         map[string]addressFailures // by address
 	tcpHeadStart     time.Duration
-	lookUpLimit      time.Duration
-	requests         atomic.Int32 // connect requests so far
+	dnsTimeout       time.Duration
+	requestCount     atomic.Int32 // connect requests so far
 	reportedStarting bool
 	startedAt        time.Time
 	readOnly         bool // accept servers in read-only mode
@@ -56,16 +56,16 @@ type serverSearch struct {
 
 // stepTimeout returns the time limit for each step of an attempt.
 func (f *serverSearch) stepTimeout() time.Duration {
-	return max(f.s.c.cfg.ConnectTimeout, minSessionHeadStart)
+	return max(f.transport.c.cfg.ConnectTimeout, minSessionHeadStart)
 }
 
 // addressFailures summarizes the failed attempts at one address.
 type addressFailures struct {
-	last        error
-	final       bool // retrying cannot help
-	refused     int  // consecutive refused connections
-	silent      int  // connections that were not answered in time
-	diagnosedAt time.Time
+	lastErr         error
+	permanent       bool // retrying cannot help
+	refusedCount    int  // consecutive refused connections
+	unansweredCount int  // connections that were not answered in time
+	diagnosedAt     time.Time
 }
 
 // connect finds a server and attaches the session to it.
@@ -75,28 +75,28 @@ func (s *zkTransport) connect() error {
 		c.markEnded(errReadOnlySession)
 		return errReadOnlySession
 	}
-	if timeout := c.SessionTimeout(); timeout > 0 && !await.Pause(c.ctx, c.reconnects.nextDelay(timeout)) {
+	if timeout := c.SessionTimeout(); timeout > 0 && !await.Sleep(c.ctx, c.reconnects.nextDelay(timeout)) {
 		return ErrClosed
 	}
 	f := s.newSearch()
-	won := f.run()
-	if won != nil && f.resuming && won.resp.SessionID == c.SessionID() && won.number < f.requests.Load() {
-		_ = won.conn.Close()
+	winner := f.run()
+	if winner != nil && f.resuming && winner.resp.SessionID == c.SessionID() && winner.requestNumber < f.requestCount.Load() {
+		_ = winner.conn.Close()
 		c.mu.Lock()
-		c.next = slices.Index(c.cfg.Servers, won.server)
+		c.nextServer = slices.Index(c.cfg.Servers, winner.server)
 		c.mu.Unlock()
 		f = s.newSearch()
-		f.headStart, f.tcpHeadStart = f.stepTimeout(), f.stepTimeout() // this time, no other server is asked meanwhile
-		won = f.run()
+		f.sessionHeadStart, f.tcpHeadStart = f.stepTimeout(), f.stepTimeout() // this time, no other server is asked meanwhile
+		winner = f.run()
 	}
-	if won == nil {
+	if winner == nil {
 		return ErrClosed
 	}
-	if err := s.adopt(won); err != nil {
+	if err := s.adoptConnection(winner); err != nil {
 		return err
 	}
-	if won.resp.ReadOnly {
-		c.wg.Go(c.awaitQuorum)
+	if winner.resp.ReadOnly {
+		c.wg.Go(c.abandonWhenQuorumReturns)
 	}
 	return nil
 }
@@ -105,9 +105,9 @@ func (s *zkTransport) newSearch() *serverSearch {
 	cfg := &s.c.cfg
 	share := max(cfg.ConnectTimeout/time.Duration(2*len(cfg.Servers)), minSessionHeadStart)
 	f := &serverSearch{
-		s: s, resuming: s.c.SessionID() != 0, headStart: min(share, initialSilenceTimeout), tcpHeadStart: tcpHeadStart, lookUpLimit: share,
-		startedAt: time.Now(),
-		answers:   make(chan *connectAttempt), pending: make(map[string]*connectAttempt), failures: make(map[string]addressFailures),
+		transport: s, resuming: s.c.SessionID() != 0, sessionHeadStart: min(share, initialSilenceTimeout), tcpHeadStart: tcpHeadStart, dnsTimeout: share,
+		startedAt:        time.Now(),
+		finishedAttempts: make(chan *connectAttempt), pending: make(map[string]*connectAttempt), failures: make(map[string]addressFailures),
 	}
 	if f.resuming {
 		f.shortenTimeouts()
@@ -118,41 +118,41 @@ func (s *zkTransport) newSearch() *serverSearch {
 // shortenTimeouts bases each server's head start on the usual handshake time, because an existing session
 // must reconnect before it expires.
 func (f *serverSearch) shortenTimeouts() {
-	usual := min(f.s.c.handshakeTime()*3/2, f.stepTimeout()/2)
-	f.headStart = max(minSessionHeadStart, usual)
+	usual := min(f.transport.c.handshakeTime()*3/2, f.stepTimeout()/2)
+	f.sessionHeadStart = max(minSessionHeadStart, usual)
 	f.tcpHeadStart = max(tcpHeadStart, usual)
 }
 
 // run tries all servers repeatedly until one opens the session. It returns nil if the Conn has ended.
 func (f *serverSearch) run() *connectAttempt {
-	c := f.s.c
+	c := f.transport.c
 	ctx, stop := context.WithCancel(c.ctx)
 	defer stop() // cancels the other attempts
 	f.ctx = ctx
 	var pause await.Backoff
 	for reported := false; ctx.Err() == nil; {
-		won, outlook := f.tryEachAddress()
+		winner, outlook := f.tryEachAddress()
 		switch outlook {
 		case outlookPermanent:
-			c.giveUp()
+			c.failDial()
 		case outlookStarting:
 			f.reportStarting()
 		}
-		if won == nil {
-			won = f.wait(nil, pause.Next())
+		if winner == nil {
+			winner = f.awaitWinner(nil, pause.Next())
 		}
-		if won != nil {
+		if winner != nil {
 			if reported {
 				c.cfg.NoServer(nil)
 			}
-			return won
+			return winner
 		}
-		if c.cfg.NoServer != nil && (f.resuming || c.cfg.Starting != nil) && time.Since(f.startedAt) >= outageDelay && ctx.Err() == nil {
+		if c.cfg.NoServer != nil && (f.resuming || c.cfg.Starting != nil) && time.Since(f.startedAt) >= outageReportDelay && ctx.Err() == nil {
 			reported = true
 			c.cfg.NoServer(c.connectError(ErrNoServer))
 		}
 		f.readOnly = c.cfg.ReadOnly && !f.resuming
-		f.lookUpLimit = min(2*f.lookUpLimit, f.stepTimeout())
+		f.dnsTimeout = min(2*f.dnsTimeout, f.stepTimeout())
 		if f.resuming {
 			f.shortenTimeouts()
 		}
@@ -160,8 +160,8 @@ func (f *serverSearch) run() *connectAttempt {
 	return nil
 }
 
-// giveUp makes Dial fail. It has no effect on an established session, which keeps reconnecting.
-func (c *Conn) giveUp() {
+// failDial makes Dial fail. It has no effect on an established session, which keeps reconnecting.
+func (c *Conn) failDial() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.session.Timeout == 0 && c.fatalErr == nil {
@@ -173,7 +173,7 @@ func (c *Conn) giveUp() {
 
 // reportStarting calls Config.Starting once.
 func (f *serverSearch) reportStarting() {
-	if c := f.s.c; c.cfg.Starting != nil && !f.resuming && !f.reportedStarting {
+	if c := f.transport.c; c.cfg.Starting != nil && !f.resuming && !f.reportedStarting {
 		f.reportedStarting = true
 		c.cfg.Starting(c.connectError(ErrNoServer))
 	}
@@ -190,15 +190,15 @@ const (
 
 // tryEachAddress tries every address once, and returns the attempt that opened the session. If there is none,
 // it returns the most optimistic outlook of all addresses.
-func (f *serverSearch) tryEachAddress() (won *connectAttempt, all retryOutlook) {
-	c := f.s.c
+func (f *serverSearch) tryEachAddress() (winner *connectAttempt, all retryOutlook) {
+	c := f.transport.c
 	all = outlookPermanent
 	for range c.cfg.Servers {
 		c.mu.Lock()
-		server := c.cfg.Servers[c.next%len(c.cfg.Servers)]
-		c.next++
+		server := c.cfg.Servers[c.nextServer%len(c.cfg.Servers)]
+		c.nextServer++
 		c.mu.Unlock()
-		addrs, err := f.lookUp(server)
+		addrs, err := f.resolve(server)
 		if err != nil {
 			c.recordServerErr(server, err)
 			all = min(all, f.outlookForUnresolved(server, err))
@@ -208,8 +208,8 @@ func (f *serverSearch) tryEachAddress() (won *connectAttempt, all retryOutlook) 
 				all = outlookUnknown
 				continue
 			}
-			if won := f.wait(f.startAttempt(server, addr), f.tcpHeadStart); won != nil || f.ctx.Err() != nil {
-				return won, outlookUnknown
+			if winner := f.awaitWinner(f.startAttempt(server, addr), f.tcpHeadStart); winner != nil || f.ctx.Err() != nil {
+				return winner, outlookUnknown
 			}
 			all = min(all, f.outlookForAddress(addr))
 		}
@@ -221,14 +221,14 @@ func (f *serverSearch) tryEachAddress() (won *connectAttempt, all retryOutlook) 
 // another connection. If so, it doubles the timeout for the next one.
 func (f *serverSearch) shouldRedialSilent(addr string) bool {
 	a, past := f.pending[addr], f.failures[addr]
-	silenceTimeout := initialSilenceTimeout << min(past.silent, 10)
+	silenceTimeout := initialSilenceTimeout << min(past.unansweredCount, 10)
 	if f.resuming { // each connect request moves the session, undoing a slow server's progress
-		silenceTimeout = max(silenceTimeout, DefaultConnectTimeout, f.headStart)
+		silenceTimeout = max(silenceTimeout, DefaultConnectTimeout, f.sessionHeadStart)
 	}
 	if !a.isConnected() || time.Since(a.startedAt) < silenceTimeout {
 		return false
 	}
-	past.silent++
+	past.unansweredCount++
 	f.failures[addr] = past
 	return true
 }
@@ -236,13 +236,13 @@ func (f *serverSearch) shouldRedialSilent(addr string) bool {
 // outlookForAddress classifies an address by its failed attempts.
 func (f *serverSearch) outlookForAddress(addr string) retryOutlook {
 	switch past := f.failures[addr]; {
-	case past.final: // checked first: if the server is slow to reject, another attempt is always pending
+	case past.permanent: // checked first: if the server is slow to reject, another attempt is always pending
 		return outlookPermanent
 	case f.pending[addr] != nil:
 		return outlookUnknown
-	case past.refused > 1 && f.s.c.cfg.StartTimeout == 0:
+	case past.refusedCount > 1 && f.transport.c.cfg.StartTimeout == 0:
 		return outlookPermanent
-	case past.refused == 1:
+	case past.refusedCount == 1:
 		return outlookUnknown
 	}
 	return f.outlookForTemporary()
@@ -252,15 +252,15 @@ func (f *serverSearch) outlookForAddress(addr string) retryOutlook {
 // refused connection, since the DNS record of a starting server may appear late.
 func (f *serverSearch) outlookForUnresolved(server string, err error) retryOutlook {
 	past := f.failures[server]
-	past.refused++
-	if !isUnknownName(err) {
-		past.refused = 0
+	past.refusedCount++
+	if !isDNSNotFound(err) {
+		past.refusedCount = 0
 	}
 	f.failures[server] = past
 	return f.outlookForAddress(server)
 }
 
-func isUnknownName(err error) bool {
+func isDNSNotFound(err error) bool {
 	dns, ok := errors.AsType[*net.DNSError](err)
 	return ok && dns.IsNotFound
 }
@@ -268,15 +268,15 @@ func isUnknownName(err error) bool {
 // outlookForTemporary returns outlookStarting if Dial was asked to wait for starting servers, and
 // outlookUnknown otherwise.
 func (f *serverSearch) outlookForTemporary() retryOutlook {
-	if f.s.c.cfg.StartTimeout > 0 {
+	if f.transport.c.cfg.StartTimeout > 0 {
 		return outlookStarting
 	}
 	return outlookUnknown
 }
 
-// lookUp resolves a server name. It shuffles the addresses to spread the load, but keeps the resolver's
+// resolve resolves a server name. It shuffles the addresses to spread the load, but keeps the resolver's
 // preferred address family first.
-func (f *serverSearch) lookUp(server string) ([]string, error) {
+func (f *serverSearch) resolve(server string) ([]string, error) {
 	host, port, err := net.SplitHostPort(server)
 	if err != nil {
 		return nil, err
@@ -284,7 +284,7 @@ func (f *serverSearch) lookUp(server string) ([]string, error) {
 	if _, err := netip.ParseAddr(host); err == nil {
 		return []string{server}, nil
 	}
-	ctx, cancel := context.WithTimeout(f.ctx, f.lookUpLimit)
+	ctx, cancel := context.WithTimeout(f.ctx, f.dnsTimeout)
 	defer cancel()
 	ips, err := net.DefaultResolver.LookupNetIP(ctx, "ip", host)
 	if err != nil {
@@ -313,15 +313,15 @@ func (f *serverSearch) lookUp(server string) ([]string, error) {
 func (f *serverSearch) startAttempt(server, addr string) *connectAttempt {
 	past := f.failures[addr]
 	a := &connectAttempt{
-		server: server, addr: addr, previousErr: past.last, connected: make(chan struct{}), startedAt: time.Now(),
-		mayDiagnose: time.Since(f.startedAt) >= outageDelay/2 && time.Since(past.diagnosedAt) >= diagnosisInterval,
-		readOnly:    f.readOnly && errors.Is(past.last, errReadOnlyServer),
+		server: server, addr: addr, previousErr: past.lastErr, connected: make(chan struct{}), startedAt: time.Now(),
+		mayDiagnose: time.Since(f.startedAt) >= outageReportDelay/2 && time.Since(past.diagnosedAt) >= diagnosisInterval,
+		readOnly:    f.readOnly && errors.Is(past.lastErr, errReadOnlyServer),
 	}
 	f.pending[addr] = a
-	f.s.c.wg.Go(func() {
+	f.transport.c.wg.Go(func() {
 		a.err = f.requestSession(a)
 		select {
-		case f.answers <- a:
+		case f.finishedAttempts <- a:
 			if a.err == nil {
 				return
 			}
@@ -335,7 +335,7 @@ func (f *serverSearch) startAttempt(server, addr string) *connectAttempt {
 // awaitWinner returns the first pending attempt that opens the session. It returns nil when it is time to try
 // the next address: attempt a has failed, has not connected within lead, or has not opened a session within
 // f.sessionHeadStart after connecting. If a is nil, it waits at most lead.
-func (f *serverSearch) wait(a *connectAttempt, lead time.Duration) *connectAttempt {
+func (f *serverSearch) awaitWinner(a *connectAttempt, lead time.Duration) *connectAttempt {
 	t := time.NewTimer(lead)
 	defer t.Stop()
 	var connected chan struct{}
@@ -344,7 +344,7 @@ func (f *serverSearch) wait(a *connectAttempt, lead time.Duration) *connectAttem
 	}
 	for {
 		select {
-		case got := <-f.answers:
+		case got := <-f.finishedAttempts:
 			if f.pending[got.addr] == got {
 				delete(f.pending, got.addr)
 			}
@@ -358,13 +358,13 @@ func (f *serverSearch) wait(a *connectAttempt, lead time.Duration) *connectAttem
 		case <-connected:
 			connected = nil
 			if a.previousCloseReason() == nil {
-				f.s.c.recordServerErr(a.server, errUnresponsive) // provisional, until the server responds
+				f.transport.c.recordServerErr(a.server, errUnresponsive) // provisional, until the server responds
 			}
-			t.Reset(f.headStart)
+			t.Reset(f.sessionHeadStart)
 		case <-t.C:
 			if connected != nil && a.previousCloseReason() == nil {
-				a.wasSilent = true
-				f.s.c.recordServerErr(a.server, errNoAnswer)
+				a.dialWasSlow = true
+				f.transport.c.recordServerErr(a.server, errNoAnswer)
 			}
 			return nil
 		case <-f.ctx.Done():
@@ -377,25 +377,25 @@ func (f *serverSearch) wait(a *connectAttempt, lead time.Duration) *connectAttem
 func (f *serverSearch) recordFailure(a *connectAttempt) {
 	past := f.failures[a.addr]
 	if tcp.IsRefused(a.err) {
-		f.s.c.forgetServerErr(a.server, past.last)
-		if a.wasSilent {
-			f.s.c.forgetServerErr(a.server, errNoAnswer)
+		f.transport.c.forgetServerErr(a.server, past.lastErr)
+		if a.dialWasSlow {
+			f.transport.c.forgetServerErr(a.server, errNoAnswer)
 		}
 	}
 	if a.mayDiagnose || (!f.resuming && a.previousCloseReason() == nil) {
 		past.diagnosedAt = time.Now()
 	}
-	past.last, past.final = a.err, isFinal(a.err)
-	past.refused++
+	past.lastErr, past.permanent = a.err, isPermanentConnectError(a.err)
+	past.refusedCount++
 	if !tcp.IsRefused(a.err) {
-		past.refused = 0
+		past.refusedCount = 0
 	}
 	f.failures[a.addr] = past
-	f.s.c.recordServerErr(a.server, a.err)
+	f.transport.c.recordServerErr(a.server, a.err)
 }
 
-// isFinal reports whether a connection error is permanent, so that retrying cannot help.
-func isFinal(err error) bool {
+// isPermanentConnectError reports whether a connection error is permanent, so that retrying cannot help.
+func isPermanentConnectError(err error) bool {
 	for _, e := range []error{ErrNotZooKeeper, ErrNeedsTLS, ErrNoTLS, ErrCertificate, errTLSNegotiation, ErrNoAuth} {
 		if errors.Is(err, e) {
 			return true
@@ -409,13 +409,13 @@ func isFinal(err error) bool {
 func (c *Conn) recordServerErr(server string, err error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if isKerberos(c.serverErrs[server]) && errors.Is(err, errNoAnswer) {
+	if isKerberosError(c.serverErrs[server]) && errors.Is(err, errNoAnswer) {
 		return // the delay is probably the KDC again, so keep the Kerberos error
 	}
-	if isFinal(c.serverErrs[server]) && (errors.Is(err, errUnresponsive) || errors.Is(err, errNoAnswer)) {
+	if isPermanentConnectError(c.serverErrs[server]) && (errors.Is(err, errUnresponsive) || errors.Is(err, errNoAnswer)) {
 		return // a provisional error must not hide a permanent one
 	}
-	if c.serverErrs[server] == nil || isKerberos(err) || !tcp.IsRefused(err) {
+	if c.serverErrs[server] == nil || isKerberosError(err) || !tcp.IsRefused(err) {
 		c.serverErrs[server] = err
 	}
 }

@@ -13,7 +13,7 @@ func OpenSocket(ctx context.Context, server string, secure *TLS) (net.Conn, erro
 		return conn, err
 	}
 	secure = reloaderFor(secure, nil).read(nil).tls
-	encrypted, err := secure.encrypt(ctx, conn, server)
+	encrypted, err := secure.handshake(ctx, conn, server)
 	if err != nil {
 		_ = conn.Close()
 		return nil, cmp.Or(secure.tlsError(ctx, server, err), err)

@@ -41,9 +41,9 @@ func TestUnfinishedAttemptDoesNotHideAFinalReason(t *testing.T) {
 // A busy machine reports a refusal late, and Windows always does.
 func TestLateRefusalReplacesTheSilenceBeforeIt(t *testing.T) {
 	c := &Conn{cfg: Config{Servers: []string{"a:1"}}, serverErrs: make(map[string]error)}
-	f := &serverSearch{s: &zkTransport{c: c}, ctx: t.Context(), failures: map[string]addressFailures{}}
+	f := &serverSearch{transport: &zkTransport{c: c}, ctx: t.Context(), failures: map[string]addressFailures{}}
 	a := &connectAttempt{server: "a:1", addr: "127.0.0.1:1", connected: make(chan struct{})}
-	f.wait(a, 0)
+	f.awaitWinner(a, 0)
 	if err := c.connectError(ErrNoServer); !errors.Is(err, errNoAnswer) {
 		t.Errorf("before the refusal: %v", err)
 	}

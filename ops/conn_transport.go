@@ -17,7 +17,7 @@ import (
 const (
 	// maxReplyBytes is the maximum length of a reply. It is far above the default jute.maxbuffer, because a
 	// child list can exceed that limit, and the children cannot be deleted without listing them.
-	maxReply = 64 << 20
+	maxReplyBytes = 64 << 20
 	// maxConnectResponse is the maximum length of the first reply, in bytes. A longer one is not from ZooKeeper.
 	maxConnectResponse = 1 << 10
 	// firstOwnXid is the start of the xid range for this package's requests. go-zookeeper counts from 1 and
@@ -29,23 +29,23 @@ const (
 // server takes milliseconds instead of the library's one-second pause. It reads whole frames and dispatches
 // replies to their calls and events to their watches.
 type zkTransport struct {
-	number         int32 // 1 for the first connection of the session
-	c              *Conn
-	connectRequest []byte // the library's connect request
-	unread         []byte // data that the library has not read yet
-	br             *bufio.Reader
-	restoring      int // number of setWatches requests awaiting a reply
+	connNumber        int32 // 1 for the first connection of the session
+	c                 *Conn
+	connectRequest    []byte // the library's connect request
+	unread            []byte // data that the library has not read yet
+	br                *bufio.Reader
+	pendingSetWatches int // number of setWatches requests awaiting a reply
 
-	seen             atomic.Pointer[Mark] // zxid and time of the latest reply; earlier watch events have been read
+	lastReply        atomic.Pointer[Mark] // zxid and time of the latest reply; earlier watch events have been read
 	minRoundTrip     atomic.Int64         // the shortest round trip; 0 before the first reply
 	hitUnsupportedOp atomic.Bool          // the connection was closed because of an unsupported operation
 
-	mu     sync.Mutex
-	inner  net.Conn // nil before the handshake
-	closed bool
-	tails  []*Tail
-	pings  []time.Duration // send times (MonotonicNow) of the unanswered pings
-	pinger *time.Timer     // for the next ping; nil before the handshake
+	mu              sync.Mutex
+	socket          net.Conn // nil before the handshake
+	closed          bool
+	tails           []*Tail
+	unansweredPings []time.Duration // send times (MonotonicNow) of the unanswered pings
+	pingTimer       *time.Timer     // for the next ping; nil before the handshake
 
 	writeMu sync.Mutex // serializes frame writes
 }
@@ -56,8 +56,8 @@ func (c *Conn) newTransport(string, string, time.Duration) (net.Conn, error) {
 		time.Sleep(time.Millisecond)
 		return nil, ErrClosed
 	}
-	s := &zkTransport{c: c, number: c.connections.Add(1)}
-	s.seen.Store(&Mark{})
+	s := &zkTransport{c: c, connNumber: c.connectionCount.Add(1)}
+	s.lastReply.Store(&Mark{})
 	return s, nil
 }
 
@@ -65,10 +65,10 @@ func (c *Conn) newTransport(string, string, time.Duration) (net.Conn, error) {
 // connect request, which is saved until Read selects a server.
 func (s *zkTransport) Write(b []byte) (int, error) {
 	s.mu.Lock()
-	inner, over := s.inner, s.closed
+	inner, ended := s.socket, s.closed
 	s.mu.Unlock()
 	switch {
-	case over:
+	case ended:
 		return 0, net.ErrClosed
 	case inner == nil:
 		s.connectRequest = append([]byte(nil), b...)
@@ -86,7 +86,7 @@ func (s *zkTransport) Write(b []byte) (int, error) {
 // frames itself. The first call connects to a server.
 func (s *zkTransport) Read(b []byte) (int, error) {
 	if s.br == nil {
-		if !s.c.awaitDemand() {
+		if !s.c.awaitSessionNeeded() {
 			return 0, ErrClosed
 		}
 		if err := s.connect(); err != nil {
@@ -95,7 +95,7 @@ func (s *zkTransport) Read(b []byte) (int, error) {
 	}
 	for len(s.unread) == 0 {
 		if err := s.readFrame(); err != nil {
-			s.closeWithError()
+			s.disconnect()
 			return 0, err
 		}
 	}
@@ -104,22 +104,22 @@ func (s *zkTransport) Read(b []byte) (int, error) {
 	return n, nil
 }
 
-// silenceLimit returns how long a server may send nothing before the client disconnects. By then, several
+// readTimeout returns how long a server may send nothing before the client disconnects. By then, several
 // pings have gone unanswered.
-func silenceLimit(timeout time.Duration) time.Duration {
+func readTimeout(timeout time.Duration) time.Duration {
 	return min(timeout*2/3, max(timeout/3, 10*time.Second))
 }
 
 // deadlineReader sets a deadline per read rather than per frame, so that a long reply on a slow link does not
 // time out.
 type deadlineReader struct {
-	conn  net.Conn
-	r     io.Reader // reads from conn
-	limit time.Duration
+	conn    net.Conn
+	r       io.Reader // reads from conn
+	timeout time.Duration
 }
 
 func (r deadlineReader) Read(b []byte) (int, error) {
-	if err := r.conn.SetReadDeadline(time.Now().Add(r.limit)); err != nil {
+	if err := r.conn.SetReadDeadline(time.Now().Add(r.timeout)); err != nil {
 		return 0, err
 	}
 	return r.r.Read(b)
@@ -127,7 +127,7 @@ func (r deadlineReader) Read(b []byte) (int, error) {
 
 // readFrame reads and dispatches one frame. After an error, the caller must close the connection.
 func (s *zkTransport) readFrame() error {
-	frame, err := wire.ReadFrame(s.br, maxReply, nil)
+	frame, err := wire.ReadFrame(s.br, maxReplyBytes, nil)
 	if long, ok := errors.AsType[*wire.FrameTooLongError](err); ok && long.Length > 0 {
 		return s.skipOversized(long)
 	}
@@ -142,12 +142,12 @@ func (s *zkTransport) readFrame() error {
 	}
 	s.c.zxid.Store(max(h.Zxid, s.c.zxid.Load())) // only one connection reads at a time
 	if h.Xid == wire.XidNotification {
-		return s.notify(h, d)
+		return s.dispatchEvent(h, d)
 	}
 	s.noteZxid(h.Zxid)
 	switch {
 	case h.Xid >= firstOwnXid:
-		s.c.completeCall(h.Xid, outcome{code: h.Err, zxid: h.Zxid, body: d.Rest()})
+		s.c.completeCall(h.Xid, callOutcome{code: h.Err, zxid: h.Zxid, body: d.Rest()})
 	case h.Xid == wire.XidAuth:
 		err := s.applyReplyCode(h.Err, false)
 		if err != nil && !isRetryable(err) {
@@ -155,7 +155,7 @@ func (s *zkTransport) readFrame() error {
 		}
 		return err
 	case h.Xid == wire.XidSetWatches:
-		s.restoring--
+		s.pendingSetWatches--
 		return s.applyReplyCode(h.Err, false) // on failure, the next connection restores the watches
 	case h.Xid == wire.XidPing:
 		if replyCodes[h.Err].effect == effectReconnect || replyCodes[h.Err].effect == effectExpired {
@@ -172,9 +172,9 @@ func (s *zkTransport) readFrame() error {
 // that zxid, but only for watches that are already registered. So eventsReadZxid must not advance while
 // watches are being restored.
 func (s *zkTransport) noteZxid(zxid int64) {
-	seen := max(zxid, s.seen.Load().Zxid)
-	s.seen.Store(&Mark{seen, time.Now()})
-	if s.restoring == 0 {
+	seen := max(zxid, s.lastReply.Load().Zxid)
+	s.lastReply.Store(&Mark{seen, time.Now()})
+	if s.pendingSetWatches == 0 {
 		s.c.eventsReadZxid.Store(max(seen, s.c.eventsReadZxid.Load()))
 	}
 }
@@ -189,10 +189,10 @@ func (s *zkTransport) noteRoundTrip(d time.Duration) {
 func (c *Conn) minRoundTrip() time.Duration {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.live == nil {
+	if c.liveTransport == nil {
 		return 0
 	}
-	return time.Duration(c.live.minRoundTrip.Load())
+	return time.Duration(c.liveTransport.minRoundTrip.Load())
 }
 
 // skipOversized skips a reply that is too long, and fails its call.
@@ -208,17 +208,17 @@ func (s *zkTransport) skipOversized(long *wire.FrameTooLongError) error {
 	if _, err := io.CopyN(io.Discard, s.br, long.Length-int64(len(head))); err != nil {
 		return err
 	}
-	s.c.completeCall(xid, outcome{err: fmt.Errorf("%w: the reply has %d bytes", ErrTooLarge, long.Length)})
+	s.c.completeCall(xid, callOutcome{err: fmt.Errorf("%w: the reply has %d bytes", ErrTooLarge, long.Length)})
 	return nil
 }
 
-// closeWithError closes this connection. Its pending requests fail.
-func (s *zkTransport) closeWithError() {
+// disconnect closes this connection. Its pending requests fail.
+func (s *zkTransport) disconnect() {
 	c := s.c
 	c.mu.Lock()
 	var calls map[int32]*call
-	if c.live == s {
-		c.live = nil
+	if c.liveTransport == s {
+		c.liveTransport = nil
 		close(c.changed)
 		c.changed = make(chan struct{})
 		calls = c.takeCalls()
@@ -226,7 +226,7 @@ func (s *zkTransport) closeWithError() {
 	c.mu.Unlock()
 	s.closeSocket()
 	for _, k := range calls {
-		k.done <- outcome{err: errDisconnected}
+		k.done <- callOutcome{err: errDisconnected}
 	}
 }
 
@@ -239,17 +239,17 @@ func (s *zkTransport) closeSocket() {
 		}
 	}
 	s.closed = true
-	if s.pinger != nil {
-		s.pinger.Stop()
+	if s.pingTimer != nil {
+		s.pingTimer.Stop()
 	}
-	if s.inner != nil {
-		_ = s.inner.Close() // nothing is left to send
+	if s.socket != nil {
+		_ = s.socket.Close() // nothing is left to send
 	}
 }
 
 // Close closes the connection. It is called by go-zookeeper.
 func (s *zkTransport) Close() error {
-	s.closeWithError()
+	s.disconnect()
 	return nil
 }
 

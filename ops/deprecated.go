@@ -47,18 +47,18 @@ var ErrNotTold = ErrClientsUnavailable
 // Pause waits for d, or until ctx is done. It returns false if ctx is done.
 //
 // Deprecated: select on a [time.Timer] and ctx.
-func Pause(ctx context.Context, d time.Duration) bool { return await.Pause(ctx, d) }
+func Pause(ctx context.Context, d time.Duration) bool { return await.Sleep(ctx, d) }
 
 // Within returns a context that is cancelled with the cause why after limit. A limit of 0 means no timeout.
 //
 // Deprecated: use [context.WithTimeoutCause].
 func Within(ctx context.Context, limit time.Duration, why error) (context.Context, context.CancelFunc) {
-	return await.Within(ctx, limit, why)
+	return await.WithOptionalTimeout(ctx, limit, why)
 }
 
 // Parallel calls f for 0 to n-1 concurrently, and returns the first error.
 //
 // Deprecated: use errgroup.
 func Parallel(ctx context.Context, n int, f func(ctx context.Context, i int) error) error {
-	return await.All(ctx, n, f)
+	return await.ForEach(ctx, n, f)
 }

@@ -5,11 +5,11 @@ import "net"
 // FailWrites lets every write on the present connection fail, as on a socket that the server has reset.
 func FailWrites(c *Conn) {
 	c.mu.Lock()
-	s := c.live
+	s := c.liveTransport
 	c.mu.Unlock()
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.inner = unwritable{s.inner}
+	s.socket = unwritable{s.socket}
 }
 
 type unwritable struct{ net.Conn }

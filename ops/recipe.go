@@ -38,9 +38,9 @@ func (r *Recipe) Beside(roots ...string) *Recipe {
 // Prepare prefetches the ACLs of the recipe's paths, unless they are cached. Running it concurrently with
 // another request saves a round trip on the next write.
 func (r *Recipe) Prepare(ctx context.Context) {
-	choice := r.newACLResolver(r.withScope(ctx))
+	resolver := r.newACLResolver(r.withScope(ctx))
 	for _, path := range r.scope.paths {
-		_, _ = choice.lookUp(ctx, path) // on failure, the write reads the ACL itself
+		_, _ = resolver.lookUp(ctx, path) // on failure, the write reads the ACL itself
 	}
 }
 
@@ -93,13 +93,13 @@ type recipeScope struct {
 	extraRoots []string
 
 	mu       sync.Mutex
-	aclCache map[string]recentACL
+	aclCache map[string]aclCacheEntry
 }
 
-type recentACL struct {
+type aclCacheEntry struct {
 	pathACL
 
-	at time.Duration // MonotonicNow when the ACL was read
+	readAt time.Duration // MonotonicNow when the ACL was read
 }
 
 // aclSource returns the recipe path whose ACL the znode at path inherits, or "" if there is none.
@@ -108,12 +108,12 @@ func (s *recipeScope) aclSource(path string) (recipePath string) {
 		return ""
 	}
 	for _, p := range s.paths {
-		if p != path && covers(p, path, true) && len(p) > len(recipePath) {
+		if p != path && pathCovers(p, path, true) && len(p) > len(recipePath) {
 			recipePath = p
 		}
 	}
 	for _, root := range s.extraRoots {
-		if recipePath == "" && covers(root, path, true) && !covers(path, s.paths[0], true) {
+		if recipePath == "" && pathCovers(root, path, true) && !pathCovers(path, s.paths[0], true) {
 			recipePath = s.paths[0]
 		}
 	}
@@ -127,7 +127,7 @@ func (s *recipeScope) cachedACL(path string) (pathACL, bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	r, ok := s.aclCache[path]
-	return r.pathACL, ok && MonotonicNow()-r.at < aclMaxAge
+	return r.pathACL, ok && MonotonicNow()-r.readAt < aclMaxAge
 }
 
 // cacheACL caches the ACL of path. A missing znode is not cached, because another client may create it with
@@ -143,7 +143,7 @@ func (s *recipeScope) cacheACL(path string, found pathACL) {
 		return
 	}
 	if s.aclCache == nil {
-		s.aclCache = make(map[string]recentACL)
+		s.aclCache = make(map[string]aclCacheEntry)
 	}
-	s.aclCache[path] = recentACL{found, MonotonicNow()}
+	s.aclCache[path] = aclCacheEntry{found, MonotonicNow()}
 }

@@ -33,24 +33,24 @@ type request struct {
 // call is one attempt at a request. Every call goes through [zkTransport.send] and [call.receive].
 type call struct {
 	request
-	s             *zkTransport
+	transport     *zkTransport
 	outgoing      wireRequest // the request as it is sent
 	encoded       []byte      // for writes, the frame bytes after the xid
 	xid           int32
-	end           int           // end offset of this call's frame in the send buffer
-	began         time.Time     // for measuring the round-trip time
-	sent          time.Duration // MonotonicNow at the time of sending
+	frameEnd      int           // end offset of this call's frame in the send buffer
+	startedAt     time.Time     // for measuring the round-trip time
+	sentAt        time.Duration // MonotonicNow at the time of sending
 	err           error         // why the request was not sent, or the simulated error in a dry run
 	closesSession bool          // pipelined with a closeSession request
 	zxid          int64         // from the reply header
-	done          chan outcome
+	done          chan callOutcome
 
-	recorded    bool   // a dry-run write that was recorded instead of sent
+	isDryRun    bool   // a dry-run write that was recorded instead of sent
 	dryRunReply []byte // simulated reply to a dry-run write
 }
 
 // callOutcome is the server's reply to a call, or the error that prevented a reply.
-type outcome struct {
+type callOutcome struct {
 	code wire.Code
 	zxid int64
 	body []byte
@@ -78,8 +78,8 @@ func (r request) outlastsSession() bool {
 	return true
 }
 
-// do sends a request, retries it while that is safe, and returns the reply body.
-func (c *Conn) do(ctx context.Context, r request) (body []byte, err error) {
+// roundTripWithRetry sends a request, retries it while that is safe, and returns the reply body.
+func (c *Conn) roundTripWithRetry(ctx context.Context, r request) (body []byte, err error) {
 	err = c.withRetry(ctx, func(s *zkTransport) (err error) {
 		body, err = s.roundTrip(ctx, r)
 		return err
@@ -97,7 +97,7 @@ func (s *zkTransport) roundTrip(ctx context.Context, r request) ([]byte, error) 
 // there.
 func (s *zkTransport) send(ctx context.Context, requests ...request) []call {
 	if log := dryrun.From(ctx); log != nil && slices.ContainsFunc(requests, func(r request) bool { return isWriteOp(r.op) }) {
-		return s.record(ctx, log, requests)
+		return s.sendDryRun(ctx, log, requests)
 	}
 	asked := len(requests)
 	closes := s.c.shouldPipelineClose(ctx, requests)
@@ -107,7 +107,7 @@ func (s *zkTransport) send(ctx context.Context, requests ...request) []call {
 	calls := make([]call, len(requests))
 	began := time.Now()
 	for i, r := range requests {
-		calls[i] = call{request: r, s: s, began: began, done: make(chan outcome, 1)}
+		calls[i] = call{request: r, transport: s, startedAt: began, done: make(chan callOutcome, 1)}
 	}
 	written := 0
 	frames, err := s.c.encode(ctx, calls)
@@ -119,7 +119,7 @@ func (s *zkTransport) send(ctx context.Context, requests ...request) []call {
 		return calls
 	}
 	for i := range calls {
-		if written == 0 || calls[i].end > written { // a server ignores an incomplete frame
+		if written == 0 || calls[i].frameEnd > written { // a server ignores an incomplete frame
 			calls[i].err = err
 		}
 	}
@@ -133,10 +133,10 @@ func (c *Conn) encode(ctx context.Context, calls []call) (frames []byte, err err
 		if isWriteOp(k.op) && c.cfg.ReadOnly {
 			return nil, ErrReadOnly
 		}
-		if k.outgoing, err = c.fence(ctx, k.op, k.body); err != nil {
+		if k.outgoing, err = c.addFenceChecks(ctx, k.op, k.body); err != nil {
 			return nil, err
 		}
-		if err := c.require(ctx, k.newestOp()); err != nil {
+		if err := c.checkOpSupported(ctx, k.newestOp()); err != nil {
 			return nil, err
 		}
 		if err := c.checkRequestACLs(ctx, k.body); err != nil {
@@ -150,13 +150,13 @@ func (c *Conn) encode(ctx context.Context, calls []call) (frames []byte, err err
 			frames = k.outgoing.body.Append(frames)
 		}
 		frames = wire.PutLength(frames, start)
-		k.end = len(frames)
-		if n := k.end - start - 4; n > c.cfg.MaxBuffer {
+		k.frameEnd = len(frames)
+		if n := k.frameEnd - start - 4; n > c.cfg.MaxBuffer {
 			return nil, fmt.Errorf("%w: the request has %d bytes, the server takes %d", ErrTooLarge, n, c.cfg.MaxBuffer)
 		}
 		if isWriteOp(k.op) {
 			k.encoded = frames[start+8:]
-			if err := c.poison.admit(k); err != nil {
+			if err := c.poisonDetector.checkLimit(k); err != nil {
 				return nil, err
 			}
 		}
@@ -170,21 +170,21 @@ func (s *zkTransport) transmit(ctx context.Context, calls []call, frames []byte,
 	c := s.c
 	sent := MonotonicNow()
 	c.mu.Lock()
-	if c.live != s || c.oneShot.closedOn == s {
+	if c.liveTransport != s || c.oneShot.closeSentOn == s {
 		c.mu.Unlock()
 		return 0, errUnsent
 	}
-	c.oneShot.allowed = c.oneShot.allowed || session.IsOneShot(ctx)
+	c.oneShot.enabled = c.oneShot.enabled || session.IsOneShot(ctx)
 	if closes {
-		c.oneShot.closedOn = s
+		c.oneShot.closeSentOn = s
 	}
 	for i := range calls {
-		calls[i].sent, calls[i].closesSession = sent, closes
-		c.calls[calls[i].xid] = &calls[i]
+		calls[i].sentAt, calls[i].closesSession = sent, closes
+		c.pendingCalls[calls[i].xid] = &calls[i]
 	}
 	c.mu.Unlock()
 	if written, err = s.Write(frames); err != nil {
-		s.closeWithError()
+		s.disconnect()
 		return written, errUnsent
 	}
 	return written, nil
@@ -192,39 +192,39 @@ func (s *zkTransport) transmit(ctx context.Context, calls []call, frames []byte,
 
 // receive waits for the reply. A write that may have been applied fails with [ErrOutcomeUnknown].
 func (k *call) receive(ctx context.Context) (body []byte, err error) {
-	if k.recorded {
+	if k.isDryRun {
 		return k.dryRunReply, k.err
 	}
 	err = k.err
 	if err == nil {
 		out := k.wait(ctx)
 		k.zxid = out.zxid
-		body, err = k.interpret(out)
+		body, err = k.handleOutcome(out)
 		if k.outlastsSession() {
-			session.WritesOf(ctx).Record(k.sent, MonotonicNow(), !errors.Is(err, ErrOutcomeUnknown))
+			session.WriteTrackerOf(ctx).Record(k.sentAt, MonotonicNow(), !errors.Is(err, ErrOutcomeUnknown))
 		}
 	}
 	k.trace(err)
 	return body, err
 }
 
-func (k *call) wait(ctx context.Context) outcome {
+func (k *call) wait(ctx context.Context) callOutcome {
 	select {
 	case out := <-k.done:
 		return out
 	case <-ctx.Done():
-		k.s.c.completeCall(k.xid, outcome{err: ctx.Err()}) // no effect if the reply has already arrived
+		k.transport.c.completeCall(k.xid, callOutcome{err: ctx.Err()}) // no effect if the reply has already arrived
 		return <-k.done
 	}
 }
 
 // handleOutcome converts the outcome of a call into the reply body or error for the caller. It also updates
 // the session's state, such as the known server features and the bound on the session's expiry.
-func (k *call) interpret(out outcome) ([]byte, error) {
+func (k *call) handleOutcome(out callOutcome) ([]byte, error) {
 	k.recordOpSupport(out)
 	write := isWriteOp(k.op)
 	if write {
-		k.s.c.poison.recordOutcome(k, out)
+		k.transport.c.poisonDetector.recordOutcome(k, out)
 	}
 	switch {
 	case out.err != nil && write:
@@ -234,33 +234,33 @@ func (k *call) interpret(out outcome) ([]byte, error) {
 	}
 	code := out.code
 	if code == wire.CodeOK && k.outgoing.op == wire.OpMulti {
-		code = multiCode(out.body)
-		if replyCodes[code].effect == effectExpired && k.s.rejectsEphemerals() {
+		code = multiFailureCode(out.body)
+		if replyCodes[code].effect == effectExpired && k.transport.rejectsEphemerals() {
 			return nil, errLocalSession
 		}
 	}
-	if write && replyCodes[code].effect == effectLogged {
-		k.s.c.confirmed.RecordQuorumAck(k.sent)
+	if write && replyCodes[code].effect == effectQuorumAck {
+		k.transport.c.expiry.RecordQuorumAck(k.sentAt)
 	}
-	err := k.s.applyReplyCode(code, write)
+	err := k.transport.applyReplyCode(code, write)
 	class := replyCodes[code].class
-	if out.code != wire.CodeOK || class == classTemporary || class == classUnknown || code == wire.CodeRuntimeInconsistency {
+	if out.code != wire.CodeOK || class == classTemporary || class == classOutcomeUnknown || code == wire.CodeRuntimeInconsistency {
 		return nil, err
 	}
 	return k.outgoing.unwrapReply(out.body) // for a failed multi, the caller finds the failing operation in the body
 }
 
 // completeCall passes an outcome to the call that waits for it, if there is one.
-func (c *Conn) completeCall(xid int32, out outcome) {
+func (c *Conn) completeCall(xid int32, out callOutcome) {
 	c.mu.Lock()
-	k := c.calls[xid]
-	delete(c.calls, xid)
+	k := c.pendingCalls[xid]
+	delete(c.pendingCalls, xid)
 	c.mu.Unlock()
 	if k == nil {
 		return
 	}
 	if out.err == nil {
-		k.s.noteRoundTrip(time.Since(k.began))
+		k.transport.noteRoundTrip(time.Since(k.startedAt))
 		if k.watch != nil { // register it before reading the next frame, which may be its event
 			c.watches.add(k.watch, k.op, out.code)
 		}
@@ -269,14 +269,14 @@ func (c *Conn) completeCall(xid int32, out outcome) {
 		if out.err == nil && out.code == wire.CodeOK {
 			c.forgetSession()
 		}
-		k.s.closeWithError()
+		k.transport.disconnect()
 	}
 	k.done <- out
 }
 
 // trace logs the call to Config.Trace. The line contains the quoted path, but no values.
 func (k *call) trace(err error) {
-	w := k.s.c.cfg.Trace
+	w := k.transport.c.cfg.Trace
 	if w == nil || k.op == wire.OpCloseSession {
 		return
 	}
@@ -284,7 +284,7 @@ func (k *call) trace(err error) {
 	if err != nil {
 		result = err.Error()
 	}
-	k.s.c.traceMu.Lock()
-	defer k.s.c.traceMu.Unlock()
-	fmt.Fprintf(w, "%s %q %.3fms %s\n", k.op, k.path, float64(time.Since(k.began).Microseconds())/1000, result)
+	k.transport.c.traceMu.Lock()
+	defer k.transport.c.traceMu.Unlock()
+	fmt.Fprintf(w, "%s %q %.3fms %s\n", k.op, k.path, float64(time.Since(k.startedAt).Microseconds())/1000, result)
 }

@@ -16,22 +16,22 @@ type dryRunRecorder struct {
 	log *dryrun.Log
 }
 
-// record replaces [zkTransport.send] during a dry run. It records the writes and sends only the reads.
-func (s *zkTransport) record(ctx context.Context, log *dryrun.Log, requests []request) []call {
+// sendDryRun replaces [zkTransport.send] during a dry run. It records the writes and sends only the reads.
+func (s *zkTransport) sendDryRun(ctx context.Context, log *dryrun.Log, requests []request) []call {
 	calls := make([]call, len(requests))
 	for i, r := range requests {
 		if !isWriteOp(r.op) {
 			calls[i] = s.send(ctx, r)[0]
 			continue
 		}
-		calls[i] = call{request: r, s: s, recorded: true}
-		calls[i].dryRunReply, calls[i].err = dryRunRecorder{s.c, log}.answer(ctx, r)
+		calls[i] = call{request: r, transport: s, isDryRun: true}
+		calls[i].dryRunReply, calls[i].err = dryRunRecorder{s.c, log}.simulateReply(ctx, r)
 	}
 	return calls
 }
 
-// answer records a write, and returns the body of the reply that a server would give.
-func (r dryRunRecorder) answer(ctx context.Context, req request) ([]byte, error) {
+// simulateReply records a write, and returns the body of the reply that a server would give.
+func (r dryRunRecorder) simulateReply(ctx context.Context, req request) ([]byte, error) {
 	if err := r.c.checkRequestACLs(ctx, req.body); err != nil {
 		return nil, err
 	}
@@ -105,11 +105,11 @@ func (r dryRunRecorder) multi(ctx context.Context, txn []wire.MultiOp) ([]byte, 
 // checkCreate returns the code that the servers would return for a create, ignoring permissions.
 func (r dryRunRecorder) checkCreate(ctx context.Context, path string) (wire.Code, error) {
 	switch parent := Parent(path); {
-	case r.isCreated(path):
+	case r.createdInDryRun(path):
 		return wire.CodeNodeExists, nil
-	case r.isCreated(parent):
+	case r.createdInDryRun(parent):
 		return wire.CodeOK, nil
-	case parent != "/" && r.isVisible(parent): // a create above the chroot would not be in the log, so assume that such a parent exists
+	case parent != "/" && r.isInChroot(parent): // a create above the chroot would not be in the log, so assume that such a parent exists
 		if exists, err := r.c.isPresent(ctx, parent); !exists {
 			return wire.CodeNoNode, err
 		}
@@ -121,16 +121,16 @@ func (r dryRunRecorder) checkCreate(ctx context.Context, path string) (wire.Code
 	return wire.CodeOK, err
 }
 
-func (r dryRunRecorder) isVisible(path string) bool {
-	return r.c.cfg.Chroot == "" || covers(r.c.cfg.Chroot, path, true)
+func (r dryRunRecorder) isInChroot(path string) bool {
+	return r.c.cfg.Chroot == "" || pathCovers(r.c.cfg.Chroot, path, true)
 }
 
-func (r dryRunRecorder) isCreated(path string) bool {
-	return r.isVisible(path) && r.log.Has(dryrun.Write{Action: dryrun.Create, Path: stripChroot(r.c.cfg.Chroot, path)})
+func (r dryRunRecorder) createdInDryRun(path string) bool {
+	return r.isInChroot(path) && r.log.Has(dryrun.Write{Action: dryrun.Create, Path: stripChroot(r.c.cfg.Chroot, path)})
 }
 
 func (r dryRunRecorder) add(action dryrun.Action, path string) {
-	if r.isVisible(path) {
+	if r.isInChroot(path) {
 		r.log.Add(r.c, dryrun.Write{Action: action, Path: stripChroot(r.c.cfg.Chroot, path)})
 	}
 }

@@ -17,7 +17,7 @@ type fenceKey struct{}
 //
 // The paths are relative to the chroot of the Conn.
 func Fence(ctx context.Context, nodes ...string) context.Context {
-	locks := slices.Clip(fences(ctx))
+	locks := slices.Clip(fenceLocksOf(ctx))
 	for _, node := range nodes {
 		locks = append(locks, fenceLock{node: node})
 	}
@@ -30,17 +30,17 @@ func Fence(ctx context.Context, nodes ...string) context.Context {
 // A transaction cannot span ensembles. Before each write to a different ensemble, held is called instead, and
 // must report whether the lock is still held.
 func FenceAt(ctx context.Context, servers []string, node string, held func(context.Context) (bool, error)) context.Context {
-	return context.WithValue(ctx, fenceKey{}, append(slices.Clip(fences(ctx)), fenceLock{node, servers, held}))
+	return context.WithValue(ctx, fenceKey{}, append(slices.Clip(fenceLocksOf(ctx)), fenceLock{node, servers, held}))
 }
 
 // fenceLock is a lock that must be held for writes to succeed. servers and isHeld are set only by FenceAt.
 type fenceLock struct {
 	node    string
 	servers []string
-	held    func(context.Context) (bool, error)
+	isHeld  func(context.Context) (bool, error)
 }
 
-func fences(ctx context.Context) []fenceLock {
+func fenceLocksOf(ctx context.Context) []fenceLock {
 	locks, _ := ctx.Value(fenceKey{}).([]fenceLock)
 	return locks
 }
@@ -48,7 +48,7 @@ func fences(ctx context.Context) []fenceLock {
 // fencePath returns the path of a lock on this ensemble, with the chroot. It returns "" for a lock that is held
 // on another ensemble.
 func (c *Conn) fencePath(ctx context.Context, l fenceLock) (string, error) {
-	if l.held == nil {
+	if l.isHeld == nil {
 		return addChroot(c.cfg.Chroot, l.node), CheckPath(l.node)
 	}
 	if slices.ContainsFunc(l.servers, func(s string) bool { return slices.Contains(c.cfg.Servers, s) }) {
@@ -59,7 +59,7 @@ func (c *Conn) fencePath(ctx context.Context, l fenceLock) (string, error) {
 	if err := c.doAndDecode(ctx, "exists", wire.OpExists, l.node, &wire.PathWatchRequest{Path: l.node}, &wire.Stat{}); err == nil {
 		return l.node, nil
 	}
-	held, err := l.held(ctx)
+	held, err := l.isHeld(ctx)
 	if err == nil && !held {
 		err = fmt.Errorf("%w: %s is gone", ErrFenced, l.node)
 	}
@@ -69,16 +69,16 @@ func (c *Conn) fencePath(ctx context.Context, l fenceLock) (string, error) {
 // wireRequest is a request in the form in which it is sent. A fenced write is wrapped in a multi that first
 // checks the lock znodes.
 type wireRequest struct {
-	op     wire.Op
-	body   wire.Record
-	locks  []string // checked lock znodes, without the chroot
-	single bool     // the caller's request is not a multi
+	op            wire.Op
+	body          wire.Record
+	locks         []string // checked lock znodes, without the chroot
+	wrapsSingleOp bool     // the caller's request is not a multi
 }
 
-// fence wraps a write in checks for the locks in ctx. Other requests are unchanged.
-func (c *Conn) fence(ctx context.Context, op wire.Op, body wire.Record) (wireRequest, error) {
+// addFenceChecks wraps a write in checks for the locks in ctx. Other requests are unchanged.
+func (c *Conn) addFenceChecks(ctx context.Context, op wire.Op, body wire.Record) (wireRequest, error) {
 	w := wireRequest{op: op, body: body}
-	if len(fences(ctx)) == 0 || !isWriteOp(op) {
+	if len(fenceLocksOf(ctx)) == 0 || !isWriteOp(op) {
 		return w, nil
 	}
 	switch op {
@@ -87,7 +87,7 @@ func (c *Conn) fence(ctx context.Context, op wire.Op, body wire.Record) (wireReq
 		return w, fmt.Errorf("%w: a transaction cannot contain %v", ErrNoFence, op)
 	}
 	f := &fencedMulti{op: op, body: body}
-	for _, l := range fences(ctx) {
+	for _, l := range fenceLocksOf(ctx) {
 		node, err := c.fencePath(ctx, l)
 		if err != nil {
 			return w, err
@@ -102,7 +102,7 @@ func (c *Conn) fence(ctx context.Context, op wire.Op, body wire.Record) (wireReq
 	}
 	w.op = wire.OpMulti
 	w.body = f
-	w.single = op != wire.OpMulti
+	w.wrapsSingleOp = op != wire.OpMulti
 	return w, nil
 }
 
@@ -122,7 +122,7 @@ func (w *wireRequest) unwrapReply(reply []byte) ([]byte, error) {
 			return nil, fmt.Errorf("%s, which this depends on: %w", n, codeError(code))
 		}
 	}
-	if w.single {
+	if w.wrapsSingleOp {
 		if code := decodeResultCode(&d); code != wire.CodeOK {
 			return nil, codeError(code)
 		}

@@ -34,7 +34,7 @@ func (c *Conn) FreshChildren(ctx context.Context, path string) ([]string, error)
 //
 // Most programs want [Conn.Multi].
 func (c *Conn) MultiThenChildren(ctx context.Context, ops []wire.MultiOp, paths ...string) ([]wire.MultiResult, [][]string, error) {
-	results, found, err := c.multiThen(ctx, ops, isOnly(ops, wire.OpCreate2), followUp{lists: paths})
+	results, found, err := c.multiThenRead(ctx, ops, isSingleOp(ops, wire.OpCreate2), pipelinedReads{listPaths: paths})
 	children := make([][]string, len(paths))
 	for i, f := range found {
 		children[i] = f.Children
@@ -61,16 +61,16 @@ func (r *Recipe) MultiThenGetW(ctx context.Context, ops []wire.MultiOp, path str
 }
 
 func (c *Conn) multiThenGet(ctx context.Context, ops []wire.MultiOp, path string, w *watcher) ([]wire.MultiResult, []byte, Stat, error) {
-	release, err := c.budget.reserve(ctx, c.budget.valueBytes())
+	release, err := c.budget.reserve(ctx, c.budget.worstCaseValueBytes())
 	if err != nil {
 		return nil, nil, Stat{}, wrapError("multi", "", err)
 	}
 	defer release()
-	results, found, err := c.multiThen(ctx, ops, isOnly(ops, wire.OpCreate2), followUp{values: []string{path}, watch: w})
+	results, found, err := c.multiThenRead(ctx, ops, isSingleOp(ops, wire.OpCreate2), pipelinedReads{dataPaths: []string{path}, watch: w})
 	if err != nil {
 		return results, nil, Stat{}, err
 	}
-	c.budget.noteValue(len(found[0].Data))
+	c.budget.recordValueSize(len(found[0].Data))
 	return results, found[0].Data, found[0].Stat, nil
 }
 
@@ -91,32 +91,32 @@ func (r *Recipe) CreateThenRead(ctx context.Context, creates []wire.MultiOp, lis
 			}
 		}
 	}
-	return r.multiThen(r.withScope(ctx), creates, len(creates) == 1, followUp{lists: lists, values: values})
+	return r.multiThenRead(r.withScope(ctx), creates, len(creates) == 1, pipelinedReads{listPaths: lists, dataPaths: values})
 }
 
-func isOnly(ops []wire.MultiOp, op wire.Op) bool { return len(ops) == 1 && ops[0].Op == op }
+func isSingleOp(ops []wire.MultiOp, op wire.Op) bool { return len(ops) == 1 && ops[0].Op == op }
 
-// followUp describes the reads that are pipelined after a transaction.
-type followUp struct {
-	lists, values []string // paths to list, and paths whose data to read
-	watch         *watcher // optional; allowed only if there is a single read
+// pipelinedReads describes the reads that are pipelined after a transaction.
+type pipelinedReads struct {
+	listPaths, dataPaths []string // paths to list, and paths whose data to read
+	watch                *watcher // optional; allowed only if there is a single read
 }
 
 // multiThenRead applies a transaction and then reads znodes. A server answers in order, so the reads see the
 // transaction. If plainCreate is set, ops must be a single create, which is sent without a multi around it.
-func (c *Conn) multiThen(ctx context.Context, ops []wire.MultiOp, plainCreate bool, then followUp) ([]wire.MultiResult, []Found, error) {
+func (c *Conn) multiThenRead(ctx context.Context, ops []wire.MultiOp, plainCreate bool, then pipelinedReads) ([]wire.MultiResult, []Found, error) {
 	if err := checkOps(ops); err != nil {
 		return nil, nil, err
 	}
-	s := submission{txn: c.withChroot(ops)}
+	s := txnWithReads{txn: c.withChroot(ops)}
 	name := wire.OpMulti
 	if plainCreate {
 		name = ops[0].Op
-		s.plainCreatePath = normalized(ops[0]).Create.Path
+		s.plainCreatePath = normalizeCreate(ops[0]).Create.Path
 	}
-	for i, p := range slices.Concat(then.lists, then.values) {
+	for i, p := range slices.Concat(then.listPaths, then.dataPaths) {
 		read := wire.OpGetChildren2
-		if i >= len(then.lists) {
+		if i >= len(then.listPaths) {
 			read = wire.OpGetData
 		}
 		if err := CheckPath(p); err != nil {
@@ -130,18 +130,18 @@ func (c *Conn) multiThen(ctx context.Context, ops []wire.MultiOp, plainCreate bo
 	}
 	found := make([]Found, len(s.reads))
 	for i, read := range s.reads {
-		found[i] = foundIn(read.op, s.replies[i])
+		found[i] = decodeFound(read.op, s.replies[i])
 	}
-	s.fillCzxids(found[:len(then.lists)])
+	s.fillCzxids(found[:len(then.listPaths)])
 	results, err := c.multiResults(ops, s.results)
 	return results, found, err
 }
 
-func foundIn(op wire.Op, reply outcome) Found {
+func decodeFound(op wire.Op, reply callOutcome) Found {
 	var v Visit
 	err := reply.err
 	if err == nil {
-		err = v.store(op, reply.body)
+		err = v.storeReply(op, reply.body)
 	}
 	if err != nil {
 		return Found{Err: err}
@@ -151,7 +151,7 @@ func foundIn(op wire.Op, reply outcome) Found {
 
 // fillCzxids sets missing Czxids of created znodes to the zxid in the reply header. The protocol does not
 // guarantee that this is the transaction's own zxid, so it is used only if it equals the Pzxid of a parent.
-func (s *submission) fillCzxids(parents []Found) {
+func (s *txnWithReads) fillCzxids(parents []Found) {
 	if s.zxid <= 0 || !slices.ContainsFunc(parents, func(f Found) bool { return f.Stat.Pzxid == s.zxid }) {
 		return
 	}

@@ -12,16 +12,16 @@ import (
 )
 
 // safeWriteBytes is a request size that is too small to exceed any practical jute.maxbuffer.
-const smallWrite = 1 << 10
+const safeWriteBytes = 1 << 10
 
 // poisonWriteError returns the error for a write that keeps breaking the connection. It is not [Transient],
 // so retry loops stop.
 func poisonWriteError(length int) error {
 	suspicion := ""
-	if length > smallWrite {
+	if length > safeWriteBytes {
 		suspicion = "; it may be larger than the servers' jute.maxbuffer"
 	}
-	return errtext.New(session.ErrCutAtWrite, "the connection was lost %d times at this write of %d bytes%s", maxFailedAtServer, length, suspicion)
+	return errtext.New(session.ErrWriteKeepsDisconnecting, "the connection was lost %d times at this write of %d bytes%s", maxUnansweredAttempts, length, suspicion)
 }
 
 // maxPoisonWrites bounds the size of the disconnects map, which would otherwise accumulate writes that are
@@ -32,26 +32,26 @@ const maxPoisonWrites = 4096
 // example because they exceed jute.maxbuffer. Recipes resend an unanswered write after checking that it was
 // not applied, so they would retry such a write forever. The detector counts the connections lost during each
 // distinct write, and rejects the write when the count reaches a limit.
-type poisonWrites struct {
+type poisonWriteDetector struct {
 	mu          sync.Mutex
 	disconnects map[uint32]disconnectCount // keyed by request checksum
 }
 
 type disconnectCount struct {
-	n    int
-	last int32 // connNumber of the last connection counted, so that each counts once
+	n        int
+	lastConn int32 // connNumber of the last connection counted, so that each counts once
 }
 
-// admit rejects a write during which too many connections were lost. It then resets the count, so a later
+// checkLimit rejects a write during which too many connections were lost. It then resets the count, so a later
 // call may try again.
-func (h *poisonWrites) admit(k *call) error {
+func (h *poisonWriteDetector) checkLimit(k *call) error {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	if len(h.disconnects) == 0 {
 		return nil
 	}
 	sum := crc32.ChecksumIEEE(k.encoded)
-	if h.disconnects[sum].n < maxFailedAtServer {
+	if h.disconnects[sum].n < maxUnansweredAttempts {
 		return nil
 	}
 	delete(h.disconnects, sum)
@@ -60,7 +60,7 @@ func (h *poisonWrites) admit(k *call) error {
 
 // recordOutcome increments a write's count if the connection was lost, and resets it if the write got a
 // reply.
-func (h *poisonWrites) recordOutcome(k *call, out outcome) {
+func (h *poisonWriteDetector) recordOutcome(k *call, out callOutcome) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	switch {
@@ -71,8 +71,8 @@ func (h *poisonWrites) recordOutcome(k *call, out outcome) {
 			h.disconnects = make(map[uint32]disconnectCount)
 		}
 		sum := crc32.ChecksumIEEE(k.encoded)
-		if was := h.disconnects[sum]; was.last != k.s.number {
-			h.disconnects[sum] = disconnectCount{was.n + 1, k.s.number}
+		if was := h.disconnects[sum]; was.lastConn != k.transport.connNumber {
+			h.disconnects[sum] = disconnectCount{was.n + 1, k.transport.connNumber}
 		}
 	}
 }

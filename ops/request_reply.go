@@ -11,10 +11,10 @@ import (
 type replyClass int
 
 const (
-	classPermanent replyClass = iota // permanent rejection, unrelated to the state of a znode
-	classResult                      // success, or an error caused by the state of a znode
-	classTemporary                   // the request was not executed and may be retried
-	classUnknown                     // a write may have been applied; only reads may be retried
+	classPermanent      replyClass = iota // permanent rejection, unrelated to the state of a znode
+	classResult                           // success, or an error caused by the state of a znode
+	classTemporary                        // the request was not executed and may be retried
+	classOutcomeUnknown                   // a write may have been applied; only reads may be retried
 )
 
 // sessionEffect is what a reply code means for the session.
@@ -22,7 +22,7 @@ type sessionEffect int
 
 const (
 	effectNone      sessionEffect = iota
-	effectLogged                  // a write with this code was logged by a quorum
+	effectQuorumAck               // a write with this code was logged by a quorum
 	effectReconnect               // the connection no longer owns the session
 	effectExpired                 // the session has expired
 )
@@ -33,11 +33,11 @@ var replyCodes = map[wire.Code]struct {
 	effect sessionEffect
 	err    error // nil: the code itself is the error
 }{
-	wire.CodeOK:                      {classResult, effectLogged, nil},
-	wire.CodeNoNode:                  {classResult, effectLogged, ErrNoNode},
-	wire.CodeNodeExists:              {classResult, effectLogged, ErrNodeExists},
-	wire.CodeNotEmpty:                {classResult, effectLogged, ErrNotEmpty},
-	wire.CodeBadVersion:              {classResult, effectLogged, ErrBadVersion},
+	wire.CodeOK:                      {classResult, effectQuorumAck, nil},
+	wire.CodeNoNode:                  {classResult, effectQuorumAck, ErrNoNode},
+	wire.CodeNodeExists:              {classResult, effectQuorumAck, ErrNodeExists},
+	wire.CodeNotEmpty:                {classResult, effectQuorumAck, ErrNotEmpty},
+	wire.CodeBadVersion:              {classResult, effectQuorumAck, ErrBadVersion},
 	wire.CodeNoAuth:                  {classResult, effectNone, ErrNoAuth},
 	wire.CodeNoChildrenForEphemerals: {classResult, effectNone, ErrNoChildrenForEphemerals},
 	wire.CodeQuotaExceeded:           {classResult, effectNone, nil},
@@ -46,10 +46,10 @@ var replyCodes = map[wire.Code]struct {
 	wire.CodeThrottled:    {classTemporary, effectNone, nil},
 	wire.CodeSessionMoved: {classTemporary, effectReconnect, ErrSessionMoved},
 
-	wire.CodeConnectionLoss:   {classUnknown, effectReconnect, nil},
-	wire.CodeOperationTimeout: {classUnknown, effectNone, ErrTimeout},
-	wire.CodeRequestTimeout:   {classUnknown, effectNone, ErrTimeout},
-	wire.CodeSystemError:      {classUnknown, effectNone, nil},
+	wire.CodeConnectionLoss:   {classOutcomeUnknown, effectReconnect, nil},
+	wire.CodeOperationTimeout: {classOutcomeUnknown, effectNone, ErrTimeout},
+	wire.CodeRequestTimeout:   {classOutcomeUnknown, effectNone, ErrTimeout},
+	wire.CodeSystemError:      {classOutcomeUnknown, effectNone, nil},
 
 	wire.CodeSessionExpired:           {classPermanent, effectExpired, ErrSessionExpired},
 	wire.CodeUnknownSession:           {classPermanent, effectExpired, ErrSessionExpired},
@@ -95,14 +95,14 @@ func (s *zkTransport) applyReplyCode(code wire.Code, write bool) error {
 	reply := replyCodes[code]
 	switch reply.effect {
 	case effectReconnect:
-		s.closeWithError()
+		s.disconnect()
 	case effectExpired:
 		s.c.markEnded(ErrSessionExpired)
 	}
 	switch {
 	case reply.class == classResult, reply.class == classPermanent:
 		return codeError(code)
-	case reply.class == classUnknown && write:
+	case reply.class == classOutcomeUnknown && write:
 		return errtext.New(ErrOutcomeUnknown, "%v; the write may have been applied", code)
 	case reply.effect == effectReconnect:
 		return errDisconnected
@@ -110,9 +110,9 @@ func (s *zkTransport) applyReplyCode(code wire.Code, write bool) error {
 	return busyError{code}
 }
 
-// multiCode returns the code of the operation that failed a transaction, or CodeOK. In a failed transaction,
+// multiFailureCode returns the code of the operation that failed a transaction, or CodeOK. In a failed transaction,
 // earlier operations report CodeOK and later ones CodeRuntimeInconsistency.
-func multiCode(reply []byte) wire.Code {
+func multiFailureCode(reply []byte) wire.Code {
 	d := wire.NewDecoder(reply)
 	code := wire.CodeOK
 	var m wire.MultiResult

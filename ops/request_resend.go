@@ -25,10 +25,10 @@ type retryBudget struct {
 // isRetryable reports whether it is safe and useful to resend a request that failed with err.
 func isRetryable(err error) bool {
 	_, busy := errors.AsType[busyError](err)
-	return busy || lostConnection(err)
+	return busy || isConnectionLoss(err)
 }
 
-func lostConnection(err error) bool {
+func isConnectionLoss(err error) bool {
 	return errors.Is(err, errDisconnected) || errors.Is(err, errUnsent)
 }
 
@@ -54,13 +54,13 @@ func (a *retryBudget) wait(ctx context.Context, c *Conn, err error) error {
 	} else if time.Since(a.busySince) >= c.cfg.ConnectTimeout {
 		return fmt.Errorf("%w: %w", ErrOverloaded, codeError(busy.code))
 	}
-	await.Pause(ctx, a.backoff.Next())
+	await.Sleep(ctx, a.backoff.Next())
 	return ctx.Err()
 }
 
 // withRetry calls try with the current connection, and retries within the limits of a retryBudget.
 func (c *Conn) withRetry(ctx context.Context, try func(*zkTransport) error) error {
-	var tries retryBudget
+	var retries retryBudget
 	for {
 		s, err := c.awaitTransport(ctx)
 		if err != nil {
@@ -69,7 +69,7 @@ func (c *Conn) withRetry(ctx context.Context, try func(*zkTransport) error) erro
 		if err = try(s); err == nil {
 			return nil
 		}
-		if err := tries.wait(ctx, c, err); err != nil {
+		if err := retries.wait(ctx, c, err); err != nil {
 			return err
 		}
 	}

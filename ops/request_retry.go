@@ -12,8 +12,8 @@ import (
 // to a limit.
 const RetryPause = await.MinBackoff
 
-// maxFailedAtServer limits the attempts of [Retry] that reach a server but get no result.
-const maxFailedAtServer = 12
+// maxUnansweredAttempts limits the attempts of [Retry] that reach a server but get no result.
+const maxUnansweredAttempts = 12
 
 // Retry calls f until it succeeds, with jittered exponential backoff from 20 ms to half a second. It gives up
 // and returns the last error when ctx is done or retryable returns false; [Transient] is the usual choice for
@@ -29,7 +29,7 @@ func Retry(ctx context.Context, retryable func(error) bool, f func() error) erro
 		if errors.Is(err, ErrOutcomeUnknown) || errors.Is(err, errTooManyDisconnects) || errors.Is(err, ErrOverloaded) {
 			failed++
 		}
-		if err == nil || !retryable(err) || failed == maxFailedAtServer || !await.Pause(ctx, pause.Next()) {
+		if err == nil || !retryable(err) || failed == maxUnansweredAttempts || !await.Sleep(ctx, pause.Next()) {
 			return err
 		}
 	}

@@ -16,61 +16,61 @@ const setACLAgain hints.Hint = "the ACL of {path} has just changed, and a new zn
 
 // txnWithReads is a transaction and the reads pipelined after it. Every create is sent this way, so that
 // default ACLs are always applied. Its paths include the chroot.
-type submission struct {
+type txnWithReads struct {
 	txn             []wire.MultiOp
 	plainCreatePath string // if set, txn is one create, sent without a multi and traced with this path
 	reads           []request
 
 	results []wire.MultiResult
-	zxid    int64     // the transaction's zxid, if it was applied
-	replies []outcome // one for each read
+	zxid    int64         // the transaction's zxid, if it was applied
+	replies []callOutcome // one for each read
 }
 
 // submit assigns default ACLs to the new znodes in s, sends the transaction and its reads, and stores the
 // replies in s. If a default was based on a cached or assumed ACL, submit rereads that ACL in the same round
 // trip, and corrects the new znodes if it differs.
-func (c *Conn) submit(ctx context.Context, s *submission) error {
+func (c *Conn) submit(ctx context.Context, s *txnWithReads) error {
 	plain := ctx.Value(recipeKey{}) == nil && !c.hasACLSetting()
 	if plain || c.cfg.ReadOnly || dryrun.From(ctx) != nil || !slices.ContainsFunc(s.txn, lacksACL) {
-		return c.exchange(ctx, s, s.txn, s.reads)
+		return c.sendTxnAndReads(ctx, s, s.txn, s.reads)
 	}
-	choice := c.newACLResolver(ctx)
-	choice.assumeOpen = c.mayAssumeOpenACL(ctx, s.txn)
-	if session.GuessesACL(ctx) && !choice.assumeOpen {
+	resolver := c.newACLResolver(ctx)
+	resolver.assumeOpen = c.mayAssumeOpenACL(ctx, s.txn)
+	if session.AssumesOpenACL(ctx) && !resolver.assumeOpen {
 		return session.ErrACLNeeded
 	}
-	sent, err := choice.fill(ctx, s.txn)
+	sent, err := resolver.assignACLs(ctx, s.txn)
 	if err != nil {
 		return err
 	}
 	reads := slices.Clip(s.reads)
-	for _, path := range choice.verify {
+	for _, path := range resolver.pathsToVerify {
 		reads = append(reads, aclRequest(path))
 	}
-	if err := c.exchange(ctx, s, sent, reads); err != nil {
+	if err := c.sendTxnAndReads(ctx, s, sent, reads); err != nil {
 		return err
 	}
-	changed := choice.recordReplies(s.replies[len(s.reads):])
+	changed := resolver.recordReplies(s.replies[len(s.reads):])
 	if len(s.results) != len(sent) || s.results[0].Op == wire.OpError {
 		return nil // the transaction failed; s.results has the reason
 	}
 	if changed {
-		choice.correct(ctx, s, sent)
+		resolver.correctACLs(ctx, s, sent)
 	}
-	choice.report()
+	resolver.emitWarnings()
 	return nil
 }
 
 // sendTxnAndReads pipelines txn and reads in one socket write, and stores the replies in s. A server answers
 // in order, so the reads see the transaction.
-func (c *Conn) exchange(ctx context.Context, s *submission, txn []wire.MultiOp, reads []request) error {
+func (c *Conn) sendTxnAndReads(ctx context.Context, s *txnWithReads, txn []wire.MultiOp, reads []request) error {
 	first := request{op: wire.OpMulti, body: &wire.MultiRequest{Ops: txn}}
 	if s.plainCreatePath != "" {
 		first = request{op: txn[0].Op, path: s.plainCreatePath, body: createBody(txn[0])}
 	}
 	requests := append([]request{first}, reads...)
 	var reply []byte
-	s.replies = make([]outcome, len(reads))
+	s.replies = make([]callOutcome, len(reads))
 	err := c.withRetry(ctx, func(t *zkTransport) (err error) {
 		calls := t.send(ctx, requests...)
 		reply, err = calls[0].receive(ctx)
@@ -112,34 +112,34 @@ func decodeResults(op wire.Op, reply []byte) ([]wire.MultiResult, error) {
 
 // recordReplies stores the ACLs read for a.pathsToVerify. It reports whether any differs from the ACL that
 // was assumed.
-func (a *aclResolver) recordReplies(replies []outcome) (changed bool) {
-	for i, path := range a.verify {
-		found, err := a.c.pathACLOf(replies[i].body, replies[i].err)
+func (a *aclResolver) recordReplies(replies []callOutcome) (changed bool) {
+	for i, path := range a.pathsToVerify {
+		found, err := a.c.parsePathACL(replies[i].body, replies[i].err)
 		if err != nil {
 			continue
 		}
-		if assumed, ok := a.known[path]; ok && !assumed.equal(found) {
+		if assumed, ok := a.aclByPath[path]; ok && !assumed.equal(found) {
 			changed = true
 		}
-		a.known[path] = found
+		a.aclByPath[path] = found
 		a.recipe.cacheACL(path, found)
 	}
 	return changed
 }
 
-// correct resolves the ACLs again with the verified data, and fixes new znodes that were created with the
+// correctACLs resolves the ACLs again with the verified data, and fixes new znodes that were created with the
 // wrong ACL.
-func (a *aclResolver) correct(ctx context.Context, s *submission, sent []wire.MultiOp) {
+func (a *aclResolver) correctACLs(ctx context.Context, s *txnWithReads, sent []wire.MultiOp) {
 	ctx = context.WithValue(ctx, fenceKey{}, []fenceLock(nil)) // setACL is not allowed in a multi, so it cannot be fenced
 	a.warnings = nil
-	wanted, err := a.fill(ctx, s.txn)
+	wanted, err := a.assignACLs(ctx, s.txn)
 	if err == nil {
-		err = await.All(ctx, len(sent), func(ctx context.Context, i int) error {
+		err = await.ForEach(ctx, len(sent), func(ctx context.Context, i int) error {
 			if slices.Equal(wanted[i].Create.ACL, sent[i].Create.ACL) {
 				return nil
 			}
 			req := &wire.SetACLRequest{Path: s.results[i].Path, ACL: wanted[i].Create.ACL}
-			_, err := a.c.do(ctx, request{op: wire.OpSetACL, path: req.Path, body: req})
+			_, err := a.c.roundTripWithRetry(ctx, request{op: wire.OpSetACL, path: req.Path, body: req})
 			if errors.Is(err, ErrNoNode) || errors.Is(err, ErrBadVersion) { // another client has deleted it, or set its ACL
 				return nil
 			}
@@ -147,6 +147,6 @@ func (a *aclResolver) correct(ctx context.Context, s *submission, sent []wire.Mu
 		})
 	}
 	if err != nil {
-		a.warnings = append(a.warnings, setACLAgain.With(a.displayPath(a.verify[0]), err))
+		a.warnings = append(a.warnings, setACLAgain.With(a.displayPath(a.pathsToVerify[0]), err))
 	}
 }

@@ -54,7 +54,7 @@ func (c *Conn) ScanSome(ctx context.Context, root string, opts ScanOptions, choo
 			return
 		}
 		ctx, cancel := context.WithCancel(ctx)
-		s := scan{c: c, opts: opts, choose: choose, order: zpath.OrderOf(ctx), waiting: []pendingZnode{{path: root}}}
+		s := scan{c: c, opts: opts, chooseChildren: choose, order: zpath.OrderOf(ctx), stack: []pendingZnode{{path: root}}}
 		batches := make(chan []*Visit)
 		var failed error
 		go func() { // exits when the scan is complete or ctx is cancelled
@@ -84,13 +84,13 @@ func (c *Conn) ScanSome(ctx context.Context, root string, opts ScanOptions, choo
 // Read-ahead limits. The number of znodes in a batch depends on their value sizes and child counts. One batch
 // is read while the caller processes the previous one.
 const (
-	readAheadZnodes = 4000
-	readAheadNames  = 16000 // used instead if the scan reads only names; higher because each batch starts slowly to sample list sizes
-	readAheadBytes  = 8 << 20
-	initialCost     = readAheadBytes / 240 // assumed znode size for a level that has not been read yet
-	costDecay       = 256                  // each znode lowers the size estimate by at most 1/sizeDecayDivisor
+	readAheadZnodes    = 4000
+	readAheadNamesOnly = 16000 // used instead if the scan reads only names; higher because each batch starts slowly to sample list sizes
+	readAheadBytes     = 8 << 20
+	initialZnodeBytes  = readAheadBytes / 240 // assumed znode size for a level that has not been read yet
+	sizeDecayDivisor   = 256                  // each znode lowers the size estimate by at most 1/sizeDecayDivisor
 
-	pendingBytes = 250 // memory of a znode that was read, besides its path and data
+	znodeOverheadBytes = 250 // memory of a znode that was read, besides its path and data
 )
 
 // pendingZnode is a znode that the scan has discovered but not yet yielded. It needs little memory until it
@@ -103,20 +103,20 @@ type pendingZnode struct {
 
 // scan is the state of one Scan.
 type scan struct {
-	c       *Conn
-	opts    ScanOptions
-	choose  func(path string, children []string) []string
-	order   func(x, y string) int // nil means byte order
-	costs   []int                 // estimated bytes per znode at each depth, including its child list
-	waiting []pendingZnode        // stack of znodes to visit
-	paths   pathArena
-	sizes   valueSample // recent value sizes, if the scan reads only Stats
+	c              *Conn
+	opts           ScanOptions
+	chooseChildren func(path string, children []string) []string
+	order          func(x, y string) int // nil means byte order
+	sizeByDepth    []int                 // estimated bytes per znode at each depth, including its child list
+	stack          []pendingZnode        // stack of znodes to visit
+	paths          pathArena
+	sizes          valueSample // recent value sizes, if the scan reads only Stats
 }
 
 // run reads the subtree and sends the znodes to batches.
 func (s *scan) run(ctx context.Context, batches chan<- []*Visit) error {
-	for len(s.waiting) > 0 {
-		if err := s.advance(ctx); err != nil {
+	for len(s.stack) > 0 {
+		if err := s.readAhead(ctx); err != nil {
 			return err
 		}
 		batch, err := s.popReady()
@@ -134,12 +134,12 @@ func (s *scan) run(ctx context.Context, batches chan<- []*Visit) error {
 
 // popReady pops znodes off the stack until it reaches an unread znode. It returns those that still exist.
 func (s *scan) popReady() ([]*Visit, error) {
-	first := len(s.waiting)
-	for first > 0 && s.waiting[first-1].visit != nil {
+	first := len(s.stack)
+	for first > 0 && s.stack[first-1].visit != nil {
 		first--
 	}
-	batch := make([]*Visit, 0, len(s.waiting)-first)
-	for _, p := range slices.Backward(s.waiting[first:]) {
+	batch := make([]*Visit, 0, len(s.stack)-first)
+	for _, p := range slices.Backward(s.stack[first:]) {
 		switch {
 		case !errors.Is(p.visit.Err, ErrNoNode):
 			batch = append(batch, p.visit)
@@ -147,48 +147,48 @@ func (s *scan) popReady() ([]*Visit, error) {
 			return nil, wrapError("ls", p.path, ErrNoNode)
 		}
 	}
-	clear(s.waiting[first:])
-	s.waiting = s.waiting[:first]
+	clear(s.stack[first:])
+	s.stack = s.stack[:first]
 	return batch, nil
 }
 
 // estimatedSize returns the expected memory use in bytes of a znode at depth. Znodes at the same depth are
 // usually similar.
-func (s *scan) cost(depth int) int {
-	if depth < len(s.costs) {
-		return s.costs[depth]
+func (s *scan) estimatedSize(depth int) int {
+	if depth < len(s.sizeByDepth) {
+		return s.sizeByDepth[depth]
 	}
-	return initialCost
+	return initialZnodeBytes
 }
 
-// updateCost updates the size estimate for a level. The estimate decays slowly, because a few small znodes
+// updateEstimatedSize updates the size estimate for a level. The estimate decays slowly, because a few small znodes
 // may precede large ones.
-func (s *scan) updateCost(depth, bytes int) {
-	for len(s.costs) <= depth {
-		s.costs = append(s.costs, 0)
+func (s *scan) updateEstimatedSize(depth, bytes int) {
+	for len(s.sizeByDepth) <= depth {
+		s.sizeByDepth = append(s.sizeByDepth, 0)
 	}
-	s.costs[depth] = max(bytes, s.costs[depth]-s.costs[depth]/costDecay)
+	s.sizeByDepth[depth] = max(bytes, s.sizeByDepth[depth]-s.sizeByDepth[depth]/sizeDecayDivisor)
 }
 
 // readAhead reads a batch of znodes from the top of the stack, and inserts each znode's children so that they
 // are visited right after it.
-func (s *scan) advance(ctx context.Context) error {
+func (s *scan) readAhead(ctx context.Context) error {
 	pace := pacerOf(ctx)
-	maxCount := readAheadNames
+	maxCount := readAheadNamesOnly
 	if s.opts.Stat || s.opts.Data || s.opts.ACL {
 		maxCount = readAheadZnodes
 	}
-	top, unread := len(s.waiting), 0
-	for size := 0; top > 0 && unread < min(maxCount, pace.step()) && size < readAheadBytes; {
+	top, unread := len(s.stack), 0
+	for size := 0; top > 0 && unread < min(maxCount, pace.chunkSize()) && size < readAheadBytes; {
 		top--
-		if next := s.waiting[top]; next.visit == nil {
+		if next := s.stack[top]; next.visit == nil {
 			unread++
-			size += s.cost(next.depth)
+			size += s.estimatedSize(next.depth)
 		} else {
 			size += len(next.visit.Data)
 		}
 	}
-	taken := slices.Clone(s.waiting[top:])
+	taken := slices.Clone(s.stack[top:])
 	visits := make([]Visit, 0, unread)
 	all := make([]*Visit, 0, unread)
 	for _, p := range slices.Backward(taken) {
@@ -200,21 +200,21 @@ func (s *scan) advance(ctx context.Context) error {
 	if err := pace.wait(ctx, unread); err != nil {
 		return err
 	}
-	filled, err := s.fill(ctx, all)
+	filled, err := s.readZnodes(ctx, all)
 	if err == nil && s.opts.HideKeepers {
 		err = bulkReader{c: s.c}.hidePlaceholders(ctx, filled)
 	}
 	if err != nil {
 		return err
 	}
-	s.waiting = s.waiting[:top]
+	s.stack = s.stack[:top]
 	for _, p := range taken {
 		if last := len(filled) - 1; last >= 0 && filled[last].Path == p.path {
 			p.visit = filled[last]
 			filled = filled[:last]
 			s.pushChildren(p)
 		}
-		s.waiting = append(s.waiting, p)
+		s.stack = append(s.stack, p)
 	}
 	return nil
 }
@@ -223,8 +223,8 @@ func (s *scan) advance(ctx context.Context) error {
 func (s *scan) pushChildren(p pendingZnode) {
 	bytes := len(p.visit.Data)
 	names := p.visit.Children
-	if s.choose != nil && len(names) > 0 {
-		names = s.choose(p.path, names)
+	if s.chooseChildren != nil && len(names) > 0 {
+		names = s.chooseChildren(p.path, names)
 		for _, name := range p.visit.Children { // the full list stays in memory, even if few children are chosen
 			bytes += len(name)
 		}
@@ -236,10 +236,10 @@ func (s *scan) pushChildren(p pendingZnode) {
 	}
 	for _, name := range slices.Backward(names) {
 		below := pendingZnode{path: s.paths.join(p.path, name), depth: p.depth + 1}
-		bytes += len(below.path) + pendingBytes
-		s.waiting = append(s.waiting, below)
+		bytes += len(below.path) + znodeOverheadBytes
+		s.stack = append(s.stack, below)
 	}
-	s.updateCost(p.depth, bytes)
+	s.updateEstimatedSize(p.depth, bytes)
 }
 
 // pathArena allocates path strings from shared blocks. Retaining one path keeps its whole block alive.

@@ -30,9 +30,9 @@ func (c *Conn) Glob(ctx context.Context, text string) ([]string, error) {
 		name, literal := part.Literal()
 		switch {
 		case part.AnyLevels():
-			found, err = g.below(ctx, found, !last)
+			found, err = g.descendants(ctx, found, !last)
 		case !literal:
-			found, err = g.children(ctx, found, part)
+			found, err = g.matchChildren(ctx, found, part)
 		default:
 			for i, p := range found {
 				found[i] = Join(p, name)
@@ -55,7 +55,7 @@ type glob struct {
 }
 
 // matchChildren returns the children of parents whose names match one pattern component.
-func (g *glob) children(ctx context.Context, parents []string, part pattern.Name) ([]string, error) {
+func (g *glob) matchChildren(ctx context.Context, parents []string, part pattern.Name) ([]string, error) {
 	var found []string
 	for _, parent := range parents {
 		for v, err := range g.c.Scan(ctx, parent, ScanOptions{Depth: 1}) {
@@ -77,10 +77,10 @@ func (g *glob) children(ctx context.Context, parents []string, part pattern.Name
 }
 
 // descendants returns all znodes below roots. If includeRoots is set, it also returns the roots.
-func (g *glob) below(ctx context.Context, tops []string, included bool) ([]string, error) {
+func (g *glob) descendants(ctx context.Context, roots []string, includeRoots bool) ([]string, error) {
 	var found []string
 	seen := make(map[string]bool) // with several "**", a path can be found twice
-	for _, top := range tops {
+	for _, top := range roots {
 		for v, err := range g.c.Scan(ctx, top, ScanOptions{}) {
 			if errors.Is(err, ErrNoNode) {
 				break
@@ -91,7 +91,7 @@ func (g *glob) below(ctx context.Context, tops []string, included bool) ([]strin
 			if v.Err != nil && !seen[v.Path] {
 				g.failures = append(g.failures, &Error{"ls", v.Path, v.Err})
 			}
-			if !seen[v.Path] && (v.Depth > 0 || included) {
+			if !seen[v.Path] && (v.Depth > 0 || includeRoots) {
 				seen[v.Path] = true
 				found = append(found, v.Path)
 			}

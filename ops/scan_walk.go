@@ -47,11 +47,11 @@ func (c *Conn) Walk(ctx context.Context, root string, opts WalkOptions) (*Entry,
 }
 
 // Flat returns the entries below e, parents before children.
-func (e *Entry) Flat() []Entry { return e.flatTo(nil) }
+func (e *Entry) Flat() []Entry { return e.appendDescendants(nil) }
 
-func (e *Entry) flatTo(all []Entry) []Entry {
+func (e *Entry) appendDescendants(all []Entry) []Entry {
 	for _, c := range e.Children {
-		all = c.flatTo(append(all, *c))
+		all = c.appendDescendants(append(all, *c))
 	}
 	return all
 }

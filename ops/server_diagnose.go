@@ -22,14 +22,14 @@ var (
 	errNoAnswer        = errors.New("no answer to the connection")
 	errUnresponsive    = errors.New("it accepts the connection and does not answer")
 	errClosedByServer  = errors.New("it closed the connection before it opened a session")
-	errBehind          = errtext.New(errClosedByServer, "it lacks transactions that this client has seen: it lags behind, or has lost its data")
+	errServerBehind    = errtext.New(errClosedByServer, "it lacks transactions that this client has seen: it lags behind, or has lost its data")
 	errConnectionLimit = errors.New("it closes every connection at once: its limit maxClientCnxns may be reached, or a proxy has no server behind it")
 )
 
 const (
 	// tlsAlertPrefix is the first two bytes of a TLS alert record, which a TLS port may send in reply to
 	// plaintext.
-	tlsAlert = 0x1503
+	tlsAlertPrefix = 0x1503
 	// diagnosisTimeout limits each diagnostic probe of a server.
 	diagnosisTimeout = time.Second
 	maxSrvrResponse  = 4 << 10 // maximum bytes to read of a srvr response
@@ -57,12 +57,12 @@ func (f *serverSearch) diagnoseClose(a *connectAttempt) error {
 		}
 	}
 	switch {
-	case strings.Contains(text, notServing):
+	case strings.Contains(text, notServingText):
 		return ErrNoQuorum
-	case strings.Contains(text, readOnlyMode):
+	case strings.Contains(text, readOnlyModeText):
 		return errReadOnlyServer
-	case isBehind(text, f.s.c.Seen()):
-		return errBehind
+	case isBehind(text, f.transport.c.Seen()):
+		return errServerBehind
 	}
 	return errClosedByServer
 }
@@ -77,7 +77,7 @@ func isBehind(srvr string, seen int64) bool {
 
 // previousCloseReason returns the reason why the server closed the connection of the previous attempt, or nil.
 func (a *connectAttempt) previousCloseReason() error {
-	for _, known := range []error{errReadOnlyServer, ErrNoQuorum, ErrNeedsTLS, errBehind, errClosedByServer, errConnectionLimit} {
+	for _, known := range []error{errReadOnlyServer, ErrNoQuorum, ErrNeedsTLS, errServerBehind, errClosedByServer, errConnectionLimit} {
 		if errors.Is(a.previousErr, known) {
 			return known
 		}

@@ -15,17 +15,17 @@ import (
 
 // Znodes that identify the server implementation.
 const (
-	ensembleConfig = "/zookeeper/config" // lists the servers, since ZooKeeper 3.5
-	keeperRoot     = "/keeper"           // this and the following exist only on ClickHouse Keeper
-	keeperConfig   = keeperRoot + "/config"
-	keeperVersion  = keeperRoot + "/api_version"
-	keeperFlags    = keeperRoot + "/feature_flags"
+	ensembleConfigPath = "/zookeeper/config" // lists the servers, since ZooKeeper 3.5
+	keeperRoot         = "/keeper"           // this and the following exist only on ClickHouse Keeper
+	keeperConfigPath   = keeperRoot + "/config"
+	keeperVersionPath  = keeperRoot + "/api_version"
+	keeperFlagsPath    = keeperRoot + "/feature_flags"
 
-	keeperMultiRead = 0x40 // the bit in the first byte of feature_flags that indicates multiRead support
+	keeperMultiReadBit = 0x40 // the bit in the first byte of feature_flags that indicates multiRead support
 )
 
-// addedIn maps each operation that ZooKeeper 3.4 lacks to the minor version of the 3.x release that added it.
-var addedIn = map[wire.Op]int{
+// addedInMinorVersion maps each operation that ZooKeeper 3.4 lacks to the minor version of the 3.x release that added it.
+var addedInMinorVersion = map[wire.Op]int{
 	wire.OpCreate2: 5, wire.OpCreateContainer: 5, wire.OpCreateTTL: 5, wire.OpReconfig: 5,
 	wire.OpMultiRead: 6, wire.OpAddWatch: 6, wire.OpGetAllChildrenNumber: 6, wire.OpGetEphemerals: 6,
 	wire.OpWhoAmI: 7,
@@ -51,13 +51,13 @@ type serverFeatures struct {
 
 	mu   sync.Mutex
 	kind serverKind
-	ops  map[wire.Op]*opSupport // for each operation in addedIn
+	ops  map[wire.Op]*opSupport // for each operation in addedInMinorVersion
 }
 
 // opSupport tracks whether the servers support one operation.
 type opSupport struct {
 	unsupportedErr  error // if set, returned instead of sending the operation
-	answered        bool
+	everAnswered    bool
 	lostConnections int // connections lost while the operation was in flight
 	lastLostConn    *zkTransport
 }
@@ -68,7 +68,7 @@ const unsupportedAfterDisconnects = 3
 
 func newServerFeatures() *serverFeatures {
 	a := &serverFeatures{probing: make(chan struct{}, 1), ops: make(map[wire.Op]*opSupport)}
-	for op := range addedIn {
+	for op := range addedInMinorVersion {
 		a.ops[op] = &opSupport{}
 	}
 	return a
@@ -76,17 +76,17 @@ func newServerFeatures() *serverFeatures {
 
 // lastUnresumedSession is the most recent Conn in this process for which a server opened a new session
 // instead of resuming the existing one.
-var lastReplaced atomic.Pointer[Conn]
+var lastUnresumedSession atomic.Pointer[Conn]
 
 // inheritFromLastSession copies the feature state from lastUnresumedSession if that session used the same
 // servers. On servers that cannot resume sessions, every connection loss also loses the session, so no single
 // session would reach unsupportedAfterDisconnects.
-func (a *serverFeatures) inherit(servers []string) {
-	last := lastReplaced.Load()
+func (a *serverFeatures) inheritFromLastSession(servers []string) {
+	last := lastUnresumedSession.Load()
 	if last == nil || !slices.Equal(last.cfg.Servers, servers) {
 		return
 	}
-	for op := range addedIn {
+	for op := range addedInMinorVersion {
 		last.features.mu.Lock()
 		known := *last.features.ops[op]
 		last.features.mu.Unlock()
@@ -102,7 +102,7 @@ func (r *request) newestOp() wire.Op {
 	newest := r.op
 	if multi, ok := r.body.(*wire.MultiRequest); ok {
 		for i := range multi.Ops {
-			if op := multi.Ops[i].Op; addedIn[op] > addedIn[newest] {
+			if op := multi.Ops[i].Op; addedInMinorVersion[op] > addedInMinorVersion[newest] {
 				newest = op
 			}
 		}
@@ -110,9 +110,9 @@ func (r *request) newestOp() wire.Op {
 	return newest
 }
 
-// require fails with [ErrUnsupported] if the servers are known to lack op.
-func (c *Conn) require(ctx context.Context, op wire.Op) error {
-	if addedIn[op] == 0 {
+// checkOpSupported fails with [ErrUnsupported] if the servers are known to lack op.
+func (c *Conn) checkOpSupported(ctx context.Context, op wire.Op) error {
+	if addedInMinorVersion[op] == 0 {
 		return nil
 	}
 	if _, err := c.serverKind(ctx); err != nil {
@@ -137,7 +137,7 @@ func (c *Conn) serverKind(ctx context.Context) (serverKind, error) {
 	if kind := c.features.knownKind(); kind != kindUnknown {
 		return kind, nil
 	}
-	c.features.inherit(c.cfg.Servers)
+	c.features.inheritFromLastSession(c.cfg.Servers)
 	err := c.withRetry(ctx, func(s *zkTransport) error { return c.features.probe(ctx, s) })
 	return c.features.knownKind(), err
 }
@@ -162,15 +162,15 @@ func (a *serverFeatures) probe(ctx context.Context, s *zkTransport) error {
 	read := func(op wire.Op, path string) request {
 		return request{op: op, path: path, body: &wire.PathWatchRequest{Path: path}}
 	}
-	calls := s.send(ctx, read(wire.OpExists, keeperVersion), read(wire.OpExists, ensembleConfig))
-	_, noKeeper := calls[0].receive(ctx)
-	_, noConfig := calls[1].receive(ctx)
-	if err := cmp.Or(ignoreZnodeError(noKeeper), ignoreZnodeError(noConfig)); err != nil {
+	calls := s.send(ctx, read(wire.OpExists, keeperVersionPath), read(wire.OpExists, ensembleConfigPath))
+	_, keeperErr := calls[0].receive(ctx)
+	_, configErr := calls[1].receive(ctx)
+	if err := cmp.Or(ignoreZnodeError(keeperErr), ignoreZnodeError(configErr)); err != nil {
 		return err
 	}
 	var flags wire.GetDataResponse
-	if noKeeper == nil {
-		body, err := s.roundTrip(ctx, read(wire.OpGetData, keeperFlags))
+	if keeperErr == nil {
+		body, err := s.roundTrip(ctx, read(wire.OpGetData, keeperFlagsPath))
 		if err == nil {
 			err = decode(body, &flags)
 		}
@@ -181,12 +181,12 @@ func (a *serverFeatures) probe(ctx context.Context, s *zkTransport) error {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	switch {
-	case noKeeper == nil:
+	case keeperErr == nil:
 		a.kind = kindClickHouseKeeper
 		a.limitToKeeper(flags.Data)
-	case errors.Is(noConfig, ErrNoNode):
+	case errors.Is(configErr, ErrNoNode):
 		a.kind = kindZooKeeper34
-		a.limitToBefore(5)
+		a.disableOpsSince(5)
 	default:
 		a.kind = kindZooKeeper
 	}
@@ -203,7 +203,7 @@ func ignoreZnodeError(err error) error {
 // limitToKeeper restricts the session to the operations of ZooKeeper 3.4, plus multiRead if ClickHouse
 // Keeper's feature flags include it. Reconfig stays enabled because it has no fallback.
 func (a *serverFeatures) limitToKeeper(flags []byte) {
-	multiRead := len(flags) > 0 && flags[0]&keeperMultiRead != 0
+	multiRead := len(flags) > 0 && flags[0]&keeperMultiReadBit != 0
 	for op, known := range a.ops {
 		if op != wire.OpReconfig && (op != wire.OpMultiRead || !multiRead) {
 			known.unsupportedErr = errtext.New(ErrUnsupported, "%v is not supported on ClickHouse Keeper", op)
@@ -211,40 +211,40 @@ func (a *serverFeatures) limitToKeeper(flags []byte) {
 	}
 }
 
-// limitToBefore marks the operations added in release 3.minor or later as unsupported, unless they have been
+// disableOpsSince marks the operations added in release 3.minor or later as unsupported, unless they have been
 // answered before.
-func (a *serverFeatures) limitToBefore(minor int) {
+func (a *serverFeatures) disableOpsSince(minor int) {
 	for op, known := range a.ops {
-		if addedIn[op] >= minor && !known.answered {
-			known.unsupportedErr = fmt.Errorf("%w: %v needs ZooKeeper 3.%d or later", ErrUnsupported, op, addedIn[op])
+		if addedInMinorVersion[op] >= minor && !known.everAnswered {
+			known.unsupportedErr = fmt.Errorf("%w: %v needs ZooKeeper 3.%d or later", ErrUnsupported, op, addedInMinorVersion[op])
 		}
 	}
 }
 
 // recordOpSupport updates the known server features from the outcome of a call.
-func (k *call) recordOpSupport(out outcome) {
+func (k *call) recordOpSupport(out callOutcome) {
 	op := k.newestOp()
-	if addedIn[op] == 0 {
+	if addedInMinorVersion[op] == 0 {
 		return
 	}
 	// For an operation added in 3.5, CodeUnimplemented does not reveal the server version: newer servers also
 	// return it if the feature is disabled.
-	refused := out.code == wire.CodeUnimplemented && addedIn[op] > 5
+	refused := out.code == wire.CodeUnimplemented && addedInMinorVersion[op] > 5
 	if refused {
-		k.s.hitUnsupportedOp.Store(true)
-		defer k.s.closeWithError() // the server is about to hang up, which would leave a later write's outcome unknown
+		k.transport.hitUnsupportedOp.Store(true)
+		defer k.transport.disconnect() // the server is about to hang up, which would leave a later write's outcome unknown
 	}
-	a := k.s.c.features
+	a := k.transport.c.features
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	switch known := a.ops[op]; {
 	case refused:
-		known.answered = false // during a rolling upgrade, a newer server may have answered it
-		a.limitToBefore(addedIn[op])
+		known.everAnswered = false // during a rolling upgrade, a newer server may have answered it
+		a.disableOpsSince(addedInMinorVersion[op])
 	case out.err == nil:
-		known.answered = true
-	case errors.Is(out.err, errDisconnected) && !known.answered && known.lastLostConn != k.s:
-		known.lastLostConn = k.s
+		known.everAnswered = true
+	case errors.Is(out.err, errDisconnected) && !known.everAnswered && known.lastLostConn != k.transport:
+		known.lastLostConn = k.transport
 		known.lostConnections++
 		if known.lostConnections == unsupportedAfterDisconnects {
 			known.unsupportedErr = fmt.Errorf("%w: it closes the connection at %v", ErrUnsupported, op)
@@ -255,14 +255,14 @@ func (k *call) recordOpSupport(out outcome) {
 // EnsembleConfig returns the raw ensemble configuration, regardless of the chroot. It is empty on a
 // standalone server. On ZooKeeper 3.4, EnsembleConfig fails with [ErrUnsupported].
 func (c *Conn) EnsembleConfig(ctx context.Context) ([]byte, Stat, error) {
-	path := ensembleConfig
+	path := ensembleConfigPath
 	switch kind, err := c.serverKind(ctx); {
 	case err != nil:
 		return nil, Stat{}, wrapError("config", "", err)
 	case kind == kindZooKeeper34:
 		return nil, Stat{}, wrapError("config", "", errtext.New(ErrUnsupported, "the list of members needs ZooKeeper 3.5 or later"))
 	case kind == kindClickHouseKeeper:
-		path = keeperConfig
+		path = keeperConfigPath
 	}
 	var r wire.GetDataResponse
 	err := c.doAndDecode(ctx, "get", wire.OpGetData, path, &wire.PathWatchRequest{Path: path}, &r)

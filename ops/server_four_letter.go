@@ -23,8 +23,8 @@ var errEmptyResponse = errtext.New(ErrWordNotAllowed, "the server gave no answer
 
 // Parts of the responses with which servers reject a four-letter word.
 const (
-	notServing = "not currently serving requests"
-	notAllowed = "is not executed because it is not in the whitelist"
+	notServingText = "not currently serving requests"
+	notAllowedText = "is not executed because it is not in the whitelist"
 )
 
 // FourLetterWord sends a four-letter word to a server and returns the response. It fails with
@@ -34,9 +34,9 @@ func FourLetterWord(ctx context.Context, server string, secure *TLS, word string
 	secure = reloaderFor(secure, nil).read(nil).tls
 	text, err := sendFourLetterWord(ctx, server, server, secure, word, maxAdminResponse)
 	switch {
-	case strings.Contains(text, notServing):
+	case strings.Contains(text, notServingText):
 		return "", ErrNoQuorum
-	case strings.Contains(text, notAllowed):
+	case strings.Contains(text, notAllowedText):
 		return "", ErrWordNotAllowed
 	case err == nil && text == "" && word != "srvr" && word != "hash": // srvr is always allowed, and hash may have no lines
 		return "", errEmptyResponse
@@ -55,7 +55,7 @@ func sendFourLetterWord(ctx context.Context, server, addr string, secure *TLS, w
 	}
 	defer conn.Close()
 	if secure != nil {
-		if conn, err = secure.encrypt(ctx, conn, server); err != nil {
+		if conn, err = secure.handshake(ctx, conn, server); err != nil {
 			return "", err
 		}
 	}

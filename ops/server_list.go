@@ -15,7 +15,7 @@ const DefaultPort = "2181"
 
 // errCredentialsInAddress rejects an address of the form USER:PASSWORD@HOST. It does not quote the address,
 // so that the password is not leaked.
-var errCredentials = errors.New("a server's address holds no user and no password: --auth adds an identity to the session")
+var errCredentialsInAddress = errors.New("a server's address holds no user and no password: --auth adds an identity to the session")
 
 // ParseServers parses a ZooKeeper connection string: HOST[:PORT],…[/chroot]. The returned chroot is "" if
 // there is none.
@@ -27,7 +27,7 @@ func ParseServers(s string) (servers []string, chroot string, err error) {
 	parts := strings.Split(strings.ReplaceAll(s, ";", ","), ",")
 	roots := make([]string, len(parts))
 	for i, part := range parts {
-		server, root, err := parsePart(strings.TrimSpace(part))
+		server, root, err := parseServerAndChroot(strings.TrimSpace(part))
 		if err != nil {
 			return nil, "", err
 		}
@@ -49,15 +49,15 @@ func ParseServers(s string) (servers []string, chroot string, err error) {
 	return servers, chroot, nil
 }
 
-// parsePart parses one server and the chroot after it.
-func parsePart(part string) (server, root string, err error) {
+// parseServerAndChroot parses one server and the chroot after it.
+func parseServerAndChroot(part string) (server, root string, err error) {
 	scheme, rest, hasScheme := strings.Cut(part, "://")
 	if hasScheme && !strings.Contains(scheme, "/") {
 		if s := strings.ToLower(scheme); s != "zk" && s != "zookeeper" {
 			return "", "", fmt.Errorf("%s:// is not ZooKeeper's: want HOST:PORT", scheme)
 		}
 		if strings.Contains(rest, "@") {
-			return "", "", errCredentials
+			return "", "", errCredentialsInAddress
 		}
 		part = rest
 	}
@@ -66,7 +66,7 @@ func parsePart(part string) (server, root string, err error) {
 		host, root = part[:i], part[i:]
 	}
 	if strings.Contains(host, "@") {
-		return "", "", errCredentials
+		return "", "", errCredentialsInAddress
 	}
 	if root != "" {
 		if err := checkPath(root); err != nil {

@@ -11,8 +11,8 @@ import (
 // With readonlymode.enabled, a server without a quorum still serves reads to clients that opt in. Such a
 // session exists only on that server, and only until the connection is closed.
 
-// readOnlyMode appears in the srvr response of a read-only server.
-const readOnlyMode = "Mode: read-only"
+// readOnlyModeText appears in the srvr response of a read-only server.
+const readOnlyModeText = "Mode: read-only"
 
 var (
 	errNoLocalSessions = errtext.New(ErrNoQuorum, "it is read-only, because it has no quorum, and opens no session without localSessionsEnabled=true in zoo.cfg")
@@ -26,13 +26,13 @@ func (c *Conn) onReadOnlyServer() bool {
 	return c.session.ReadOnly
 }
 
-// awaitQuorum abandons a session on a read-only server once any server has a quorum, so that watchers are not
+// abandonWhenQuorumReturns abandons a session on a read-only server once any server has a quorum, so that watchers are not
 // left with stale data.
-func (c *Conn) awaitQuorum() {
-	for await.Pause(c.ctx, diagnosisInterval) {
+func (c *Conn) abandonWhenQuorumReturns() {
+	for await.Sleep(c.ctx, diagnosisInterval) {
 		secure := c.reloader.read(nil).tls
 		for _, server := range c.cfg.Servers {
-			if text := querySrvr(c.ctx, server, server, secure); strings.Contains(text, "Mode: ") && !strings.Contains(text, readOnlyMode) {
+			if text := querySrvr(c.ctx, server, server, secure); strings.Contains(text, "Mode: ") && !strings.Contains(text, readOnlyModeText) {
 				c.markEnded(errReadOnlySession)
 				return
 			}
@@ -43,7 +43,7 @@ func (c *Conn) awaitQuorum() {
 // isReadOnlyRejection reports whether frame, the reply to a connect request, is a rejection from a server in
 // read-only mode. Since Apache ZooKeeper 3.7, such a server rejects clients unless local sessions are
 // enabled.
-func refusesAsReadOnly(frame []byte) bool {
+func isReadOnlyRejection(frame []byte) bool {
 	var h wire.ReplyHeader
 	return decode(frame, &h) == nil && h.Err == wire.CodeNotReadOnly
 }

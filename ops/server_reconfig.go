@@ -32,7 +32,7 @@ func (c *Conn) ReplaceMembers(ctx context.Context, members string, version int64
 }
 
 func (c *Conn) reconfig(ctx context.Context, req *wire.ReconfigRequest) (string, error) {
-	body, err := c.do(ctx, request{op: wire.OpReconfig, body: req})
+	body, err := c.roundTripWithRetry(ctx, request{op: wire.OpReconfig, body: req})
 	for code, reason := range reconfigErrors {
 		if errors.Is(err, code) {
 			return "", &Error{"reconfig", "", reason}

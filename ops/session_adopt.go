@@ -11,9 +11,9 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// errReplaced means that the server opened a new session instead of resuming the old one, as ClickHouse
+// errSessionReplaced means that the server opened a new session instead of resuming the old one, as ClickHouse
 // Keeper always does.
-var errReplaced = fmt.Errorf("%w: the server has answered with another session", ErrSessionExpired)
+var errSessionReplaced = fmt.Errorf("%w: the server has answered with another session", ErrSessionExpired)
 
 // checkSession verifies that resp grants the session with the given ID. An ID of 0 accepts any new session.
 func checkSession(resp wire.ConnectResponse, id int64) error {
@@ -21,32 +21,32 @@ func checkSession(resp wire.ConnectResponse, id int64) error {
 	case resp.SessionID == 0 || resp.Timeout <= 0:
 		return ErrSessionExpired
 	case id != 0 && resp.SessionID != id:
-		return errReplaced
+		return errSessionReplaced
 	}
 	return nil
 }
 
-// adopt installs the connection of a successful attempt as the session's live connection.
-func (s *zkTransport) adopt(a *connectAttempt) error {
+// adoptConnection installs the connection of a successful attempt as the session's live connection.
+func (s *zkTransport) adoptConnection(a *connectAttempt) error {
 	c := s.c
 	if err := checkSession(a.resp, c.SessionID()); err != nil {
-		if errors.Is(err, errReplaced) {
-			lastReplaced.Store(c)
+		if errors.Is(err, errSessionReplaced) {
+			lastUnresumedSession.Store(c)
 		}
 		if !c.forgetSession() {
 			c.markEnded(err)
 		}
-		a.opened = a.resp.SessionID != 0
+		a.mayOwnSession = a.resp.SessionID != 0
 		a.abandon()
 		return err
 	}
 	timeout := time.Duration(a.resp.Timeout) * time.Millisecond
-	c.reloader.accept(a.credentials)
+	c.reloader.recordAccepted(a.credentials)
 	c.mu.Lock()
 	c.credentials = a.credentials
 	c.mu.Unlock()
-	if first := s.firstRequests(); len(first) > 0 {
-		_ = a.conn.SetDeadline(time.Now().Add(silenceLimit(timeout)))
+	if first := s.restoreRequests(); len(first) > 0 {
+		_ = a.conn.SetDeadline(time.Now().Add(readTimeout(timeout)))
 		if _, err := a.conn.Write(first); err != nil {
 			_ = a.conn.Close() // the first read fails, and the session reconnects
 		}
@@ -58,18 +58,18 @@ func (s *zkTransport) adopt(a *connectAttempt) error {
 		_ = a.conn.Close()
 		return c.err
 	}
-	c.confirmed.Connect(a.requestSentAt, timeout)
-	s.unread = append(binary.BigEndian.AppendUint32(nil, uint32(len(a.frame))), a.frame...)
+	c.expiry.RecordConnect(a.requestSentAt, timeout)
+	s.unread = append(binary.BigEndian.AppendUint32(nil, uint32(len(a.respFrame))), a.respFrame...)
 	s.mu.Lock()
-	s.inner = a.conn
-	s.br = bufio.NewReaderSize(deadlineReader{a.conn, a.br, silenceLimit(timeout)}, 64<<10)
+	s.socket = a.conn
+	s.br = bufio.NewReaderSize(deadlineReader{a.conn, a.br, readTimeout(timeout)}, 64<<10)
 	s.mu.Unlock()
-	c.session, c.live = a.resp, s
+	c.session, c.liveTransport = a.resp, s
 	c.server = a.server
-	if took := MonotonicNow() - a.requestSentAt; c.handshake == 0 || took < c.handshake {
-		c.handshake = took
+	if took := MonotonicNow() - a.requestSentAt; c.fastestHandshake == 0 || took < c.fastestHandshake {
+		c.fastestHandshake = took
 	}
-	c.next = slices.Index(c.cfg.Servers, a.server) + 1
+	c.nextServer = slices.Index(c.cfg.Servers, a.server) + 1
 	c.fatalErr = nil
 	s.schedulePing(MonotonicNow() - a.requestSentAt)
 	clear(c.serverErrs)
@@ -80,16 +80,16 @@ func (s *zkTransport) adopt(a *connectAttempt) error {
 
 // restoreRequests returns the frames that must be sent first on a new connection: the auth requests, and then
 // the setWatches requests that restore the session's watches.
-func (s *zkTransport) firstRequests() []byte {
+func (s *zkTransport) restoreRequests() []byte {
 	var frames []byte
-	for _, id := range s.c.auth() {
+	for _, id := range s.c.currentAuth() {
 		if !id.isSASL() { // SASL was already done during the handshake
 			frames = append(frames, authFrame(id)...)
 		}
 	}
-	for _, r := range s.c.watches.requests(s.c.eventsReadZxid.Load(), s.c.batchBytes()/2) {
+	for _, r := range s.c.watches.setWatchesRequests(s.c.eventsReadZxid.Load(), s.c.batchBytes()/2) {
 		frames = append(frames, wire.Frame(&wire.RequestHeader{Xid: wire.XidSetWatches, Op: wire.OpSetWatches}, r)...)
-		s.restoring++
+		s.pendingSetWatches++
 	}
 	return frames
 }

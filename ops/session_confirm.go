@@ -11,10 +11,10 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// confirmations tracks how much of the session timeout may have elapsed on the servers.
-type confirmations struct {
-	leasetime.Ledger
-	observersCheckedOn atomic.Pointer[zkTransport] // the connection on which findObservers last succeeded
+// expiryState tracks how much of the session timeout may have elapsed on the servers.
+type expiryState struct {
+	leasetime.ExpiryTracker
+	observersCheckedOn atomic.Pointer[zkTransport] // the connection on which detectObservers last succeeded
 }
 
 // Elapsed returns an upper bound on how much of the session timeout has elapsed on the servers. The session
@@ -22,20 +22,20 @@ type confirmations struct {
 // [Conn.Confirm]. It includes time during which the machine was suspended.
 //
 // Most programs should use package recipes/lease instead.
-func (c *Conn) Elapsed() time.Duration { return MonotonicNow() - c.confirmed.Since() }
+func (c *Conn) Elapsed() time.Duration { return MonotonicNow() - c.expiry.EarliestTimeoutStart() }
 
 // SuspectAfter returns the threshold of [Conn.Elapsed] at which the servers may have lost contact with the
 // session. It is half the session timeout, or three quarters if the ensemble has observers. A session that is
 // confirmed every eighth of its timeout stays below the threshold.
 //
 // Most programs should use package recipes/lease instead.
-func (c *Conn) SuspectAfter() time.Duration { return c.confirmed.Budget().SuspectAfter() }
+func (c *Conn) SuspectAfter() time.Duration { return c.expiry.Budget().SuspectAfter() }
 
 // Steady reports whether the session has its full safety margin: [Conn.Elapsed] is as low as is normal for a
 // lock holder on healthy servers, and will stay low if [Conn.Confirm] is called on schedule.
 //
 // Most programs should use package recipes/lease instead.
-func (c *Conn) Steady() bool { return c.confirmed.Steady(MonotonicNow()) }
+func (c *Conn) Steady() bool { return c.expiry.HasFullMargin(MonotonicNow()) }
 
 // ConfirmIn returns the time until the next heartbeat should be sent with [Conn.Confirm]. It is negative if
 // the heartbeat is overdue.
@@ -43,7 +43,7 @@ func (c *Conn) Steady() bool { return c.confirmed.Steady(MonotonicNow()) }
 // Most programs should use package recipes/lease instead.
 func (c *Conn) ConfirmIn() time.Duration {
 	now := MonotonicNow()
-	return c.confirmed.Due(now) - now
+	return c.expiry.NextHeartbeatAt(now) - now
 }
 
 // Confirm sends a heartbeat: a transaction in which a quorum checks that the given znodes exist. Success also
@@ -53,7 +53,7 @@ func (c *Conn) ConfirmIn() time.Duration {
 // Most programs should use package recipes/lease instead.
 func (c *Conn) Confirm(ctx context.Context, nodes ...string) error {
 	if c.Elapsed() >= (leasetime.Budget{Timeout: c.SessionTimeout()}).ReportDelay() { // until this much time has passed, Elapsed is the same with or without observers
-		c.findObservers(ctx)
+		c.detectObservers(ctx)
 	}
 	checks := make([]wire.MultiOp, len(nodes))
 	for i, n := range nodes {
@@ -66,15 +66,15 @@ func (c *Conn) Confirm(ctx context.Context, nodes ...string) error {
 // detectObservers checks whether the ensemble has observers, through which the leader learns of session
 // activity later. It checks once per connection, because the membership may change. If the session may not
 // read the configuration, it makes the safe assumption that there are observers.
-func (c *Conn) findObservers(ctx context.Context) {
+func (c *Conn) detectObservers(ctx context.Context) {
 	c.mu.Lock()
-	live := c.live
+	live := c.liveTransport
 	c.mu.Unlock()
-	if live == nil || c.confirmed.observersCheckedOn.Load() == live {
+	if live == nil || c.expiry.observersCheckedOn.Load() == live {
 		return
 	}
 	var r wire.GetDataResponse
-	err := c.doAndDecode(ctx, "get", wire.OpGetData, ensembleConfig, &wire.PathWatchRequest{Path: ensembleConfig}, &r)
+	err := c.doAndDecode(ctx, "get", wire.OpGetData, ensembleConfigPath, &wire.PathWatchRequest{Path: ensembleConfigPath}, &r)
 	found := true
 	switch {
 	case errors.Is(err, ErrNoNode), err == nil && !strings.Contains(string(r.Data), ":observer"):
@@ -82,6 +82,6 @@ func (c *Conn) findObservers(ctx context.Context) {
 	case err != nil && !errors.Is(err, ErrNoAuth):
 		return // no answer: the next call asks again
 	}
-	c.confirmed.SetObservers(found)
-	c.confirmed.observersCheckedOn.Store(live)
+	c.expiry.SetObservers(found)
+	c.expiry.observersCheckedOn.Store(live)
 }

@@ -31,7 +31,7 @@ type SessionHandle struct {
 // SessionHandle returns a handle with which another process can close this session.
 func (c *Conn) SessionHandle() SessionHandle {
 	t := SessionHandle{Servers: c.cfg.Servers, Session: c.SessionID(), Password: c.Password(), Timeout: c.SessionTimeout(), TLS: c.reloader.lastAccepted().tls}
-	for _, id := range c.auth() {
+	for _, id := range c.currentAuth() {
 		if id.isSASL() {
 			t.SASL = append(t.SASL, id)
 		} else {
@@ -53,9 +53,9 @@ func (t SessionHandle) End(ctx context.Context) error {
 		err := errors.New("no servers specified")
 		for _, server := range t.Servers {
 			present := files.read(nil)
-			err = t.with(present).endAt(ctx, server, login)
+			err = t.withCredentials(present).closeOnServer(ctx, server, login)
 			if old, found := files.fallback(present, err); found {
-				err = t.with(old).endAt(ctx, server, login)
+				err = t.withCredentials(old).closeOnServer(ctx, server, login)
 			}
 			if err == nil || errors.Is(err, errNotResumed) {
 				return err
@@ -69,7 +69,7 @@ func (t SessionHandle) End(ctx context.Context) error {
 	return wrapError("close", "", err)
 }
 
-func (t SessionHandle) with(c credentials) SessionHandle {
+func (t SessionHandle) withCredentials(c credentials) SessionHandle {
 	t.TLS, t.SASL, t.Auth = c.tls, c.identities(t.SASL), c.identities(t.Auth)
 	return t
 }
@@ -88,10 +88,10 @@ func (c *Conn) EndPrevious(ctx context.Context, previous *Conn) error {
 var errNotResumed = errtext.New(ErrUnsupported, "the servers cannot resume a session, so it cannot be closed and will expire after its timeout")
 
 // closeAttemptTimeout limits each attempt of [SessionHandle.End] to close the session on one server.
-const endTimeout = 2 * time.Second
+const closeAttemptTimeout = 2 * time.Second
 
-func (t SessionHandle) endAt(ctx context.Context, server string, login *kerberos.Client) error {
-	ctx, cancel := context.WithTimeout(ctx, endTimeout)
+func (t SessionHandle) closeOnServer(ctx context.Context, server string, login *kerberos.Client) error {
+	ctx, cancel := context.WithTimeout(ctx, closeAttemptTimeout)
 	defer cancel()
 	tcp, err := dialTCP(ctx, server)
 	if err != nil {
@@ -102,21 +102,21 @@ func (t SessionHandle) endAt(ctx context.Context, server string, login *kerberos
 	defer stop()
 	nc := tcp
 	if t.TLS != nil {
-		if nc, err = t.TLS.encrypt(ctx, tcp, server); err != nil {
+		if nc, err = t.TLS.handshake(ctx, tcp, server); err != nil {
 			return cmp.Or(t.TLS.tlsError(ctx, server, err), err)
 		}
 	}
 	hello := wire.ConnectRequest{Timeout: int32(t.Timeout.Milliseconds()), SessionID: t.Session, Password: t.Password}
 	a := &connectAttempt{server: server, addr: tcp.RemoteAddr().String(), conn: nc, br: bufio.NewReader(nc)}
-	_ = a.fetchTicket(ctx, login, endTimeout/2) // most servers allow closing a session without a login
-	if err := a.handshake(&hello, t.SASL); isClosed(err) {
+	_ = a.fetchTicket(ctx, login, closeAttemptTimeout/2) // most servers allow closing a session without a login
+	if err := a.handshake(&hello, t.SASL); isClosedByPeer(err) {
 		return errClosedByServer
 	} else if err != nil {
 		return cmp.Or(t.TLS.tlsError(ctx, a.addr, err), err)
 	}
 	switch err := checkSession(a.resp, t.Session); {
-	case errors.Is(err, errReplaced):
-		a.opened = true
+	case errors.Is(err, errSessionReplaced):
+		a.mayOwnSession = true
 		a.abandon()
 		return errNotResumed
 	case err != nil:
@@ -132,7 +132,7 @@ func (t SessionHandle) endAt(ctx context.Context, server string, login *kerberos
 	}
 	// The reply arrives once the session is closed. Skip any watch events before it.
 	for {
-		frame, err := wire.ReadFrame(a.br, maxReply, nil)
+		frame, err := wire.ReadFrame(a.br, maxReplyBytes, nil)
 		if err != nil {
 			if errors.Is(err, io.EOF) {
 				return errors.New("the server closed the connection without an answer")

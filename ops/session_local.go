@@ -18,7 +18,7 @@ var errLocalSession = errtext.New(wire.CodeEphemeralOnLocalSession,
 func (s *zkTransport) rejectsEphemerals() bool {
 	ctx, cancel := context.WithTimeout(s.c.ctx, s.c.cfg.ConnectTimeout)
 	defer cancel()
-	create := wire.CreateRequest{Path: ensembleConfig + "/none/none", ACL: wire.WorldACL(), Flags: wire.FlagEphemeral}
+	create := wire.CreateRequest{Path: ensembleConfigPath + "/none/none", ACL: wire.WorldACL(), Flags: wire.FlagEphemeral}
 	_, err := s.roundTrip(ctx, request{op: wire.OpCreate, path: create.Path, body: &create})
 	return errors.Is(err, wire.CodeEphemeralOnLocalSession)
 }

@@ -10,10 +10,10 @@ import (
 // be closed early to save a round trip (see [session.OneShot]). The Conn outlives such a session. The next
 // request, such as a retry after a lost reply, opens a new session. The fields are guarded by Conn.mu.
 type oneShotState struct {
-	allowed  bool          // a request has been sent with a one-shot context
-	done     bool          // the first session is over; the second will not be replaced
-	closedOn *zkTransport  // connection that has pipelined closeSession and accepts no more requests
-	wanted   chan struct{} // non-nil between sessions; closed when a request needs a new session
+	enabled       bool          // a request has been sent with a one-shot context
+	discarded     bool          // the first session is over; the second will not be replaced
+	closeSentOn   *zkTransport  // connection that has pipelined closeSession and accepts no more requests
+	sessionNeeded chan struct{} // non-nil between sessions; closed when a request needs a new session
 }
 
 // shouldPipelineClose reports whether to send closeSession together with requests. Close still waits for the
@@ -26,7 +26,7 @@ func (c *Conn) shouldPipelineClose(ctx context.Context, requests []request) bool
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return c.oneShot.closedOn == nil && !c.oneShot.done
+	return c.oneShot.closeSentOn == nil && !c.oneShot.discarded
 }
 
 // forgetSession discards a one-shot session, so that the Conn can open a new one. It returns false if the
@@ -34,10 +34,10 @@ func (c *Conn) shouldPipelineClose(ctx context.Context, requests []request) bool
 func (c *Conn) forgetSession() bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if !c.oneShot.allowed || c.oneShot.done {
+	if !c.oneShot.enabled || c.oneShot.discarded {
 		return false
 	}
-	c.oneShot.done, c.oneShot.wanted = true, make(chan struct{})
+	c.oneShot.discarded, c.oneShot.sessionNeeded = true, make(chan struct{})
 	c.session.SessionID, c.session.Password = 0, make([]byte, len(c.session.Password))
 	close(c.changed)
 	c.changed = make(chan struct{})
@@ -47,21 +47,21 @@ func (c *Conn) forgetSession() bool {
 // usableTransport returns the connection to send requests on, or nil. After forgetSession, it triggers the
 // opening of a new session. The caller must hold c.mu.
 func (c *Conn) usableTransport() *zkTransport {
-	if c.oneShot.wanted != nil {
-		close(c.oneShot.wanted)
-		c.oneShot.wanted = nil
+	if c.oneShot.sessionNeeded != nil {
+		close(c.oneShot.sessionNeeded)
+		c.oneShot.sessionNeeded = nil
 	}
-	if c.live == c.oneShot.closedOn {
+	if c.liveTransport == c.oneShot.closeSentOn {
 		return nil
 	}
-	return c.live
+	return c.liveTransport
 }
 
 // awaitSessionNeeded blocks after forgetSession until a request needs a new session. It returns false if the
 // Conn is closed first.
-func (c *Conn) awaitDemand() bool {
+func (c *Conn) awaitSessionNeeded() bool {
 	c.mu.Lock()
-	wanted := c.oneShot.wanted
+	wanted := c.oneShot.sessionNeeded
 	c.mu.Unlock()
 	if wanted == nil {
 		return true
@@ -77,7 +77,7 @@ func (c *Conn) awaitDemand() bool {
 // awaitEarlyClose reports whether a closeSession request was pipelined on s, and if so waits for the reply.
 func (c *Conn) awaitEarlyClose(ctx context.Context, s *zkTransport) bool {
 	c.mu.Lock()
-	sent, pending, changed := c.oneShot.closedOn == s, c.live == s, c.changed
+	sent, pending, changed := c.oneShot.closeSentOn == s, c.liveTransport == s, c.changed
 	c.mu.Unlock()
 	if sent && pending {
 		select {

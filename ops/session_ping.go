@@ -13,15 +13,15 @@ import (
 // go-zookeeper's pings are too infrequent to keep it tight. Without the extra pings, an idle client would
 // need many seconds, rather than a single write, before [Conn.Steady] became true.
 func (s *zkTransport) schedulePing(elapsed time.Duration) {
-	interval := s.c.confirmed.Budget().Heartbeat() - elapsed
+	interval := s.c.expiry.Budget().HeartbeatInterval() - elapsed
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.closed {
 		return
 	}
-	s.pinger = time.AfterFunc(interval, func() {
-		if s.isSilentTooLong() {
-			s.closeWithError()
+	s.pingTimer = time.AfterFunc(interval, func() {
+		if s.pingTimedOut() {
+			s.disconnect()
 			return
 		}
 		_, _ = s.Write(wire.Frame(&wire.RequestHeader{Xid: wire.XidPing, Op: wire.OpPing})) // the reader notices a failure
@@ -31,34 +31,34 @@ func (s *zkTransport) schedulePing(elapsed time.Duration) {
 
 // minPingTimeout is the minimum wait for a ping reply before switching servers. It keeps sessions with a
 // short timeout from leaving a server that is merely busy.
-const minSilence = 5 * time.Second
+const minPingTimeout = 5 * time.Second
 
-// isSilentTooLong reports whether an idle session should switch servers because its pings go unanswered, so
+// pingTimedOut reports whether an idle session should switch servers because its pings go unanswered, so
 // it may be missing watch events. It returns false while a request is pending, since the pings may be queued
 // behind that request.
-func (s *zkTransport) isSilentTooLong() bool {
+func (s *zkTransport) pingTimedOut() bool {
 	s.c.mu.Lock()
-	idle := len(s.c.calls) == 0
+	idle := len(s.c.pendingCalls) == 0
 	s.c.mu.Unlock()
-	limit := max(s.c.confirmed.Budget().ReplyTimeout(), minSilence)
+	limit := max(s.c.expiry.Budget().ReplyTimeout(), minPingTimeout)
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return idle && len(s.pings) > 1 && MonotonicNow()-s.pings[0] >= limit
+	return idle && len(s.unansweredPings) > 1 && MonotonicNow()-s.unansweredPings[0] >= limit
 }
 
 // pingSent records the time of a ping before it is written.
 func (s *zkTransport) pingSent() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.pings = append(s.pings, MonotonicNow())
+	s.unansweredPings = append(s.unansweredPings, MonotonicNow())
 }
 
 // pingAnswered records the answer to the oldest ping. All pings have the same xid.
 func (s *zkTransport) pingAnswered() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if len(s.pings) > 0 {
-		s.c.confirmed.RecordReply(s.pings[0])
-		s.pings = s.pings[1:]
+	if len(s.unansweredPings) > 0 {
+		s.c.expiry.RecordReply(s.unansweredPings[0])
+		s.unansweredPings = s.unansweredPings[1:]
 	}
 }

@@ -28,9 +28,9 @@ type TLS struct {
 	RootsFrom, CertificateFrom *KeyStore
 }
 
-// storedTLS is the serialized form of TLS, for passing to another process. It contains the client's private
+// serializedTLS is the serialized form of TLS, for passing to another process. It contains the client's private
 // key.
-type storedTLS struct {
+type serializedTLS struct {
 	Roots, Chain               [][]byte
 	Key                        []byte
 	ServerName                 string
@@ -41,7 +41,7 @@ type storedTLS struct {
 // MarshalJSON encodes t so that it can be passed to another process. The output includes the client's private
 // key.
 func (t *TLS) MarshalJSON() ([]byte, error) {
-	s := storedTLS{ServerName: t.ServerName, Versions: t.Versions, Ciphers: t.Ciphers, RootsFrom: t.RootsFrom, CertificateFrom: t.CertificateFrom}
+	s := serializedTLS{ServerName: t.ServerName, Versions: t.Versions, Ciphers: t.Ciphers, RootsFrom: t.RootsFrom, CertificateFrom: t.CertificateFrom}
 	for _, c := range t.Roots {
 		s.Roots = append(s.Roots, c.Raw)
 	}
@@ -57,7 +57,7 @@ func (t *TLS) MarshalJSON() ([]byte, error) {
 
 // UnmarshalJSON decodes the output of MarshalJSON.
 func (t *TLS) UnmarshalJSON(text []byte) error {
-	var s storedTLS
+	var s serializedTLS
 	if err := json.Unmarshal(text, &s); err != nil {
 		return err
 	}
@@ -87,8 +87,8 @@ var (
 	errHandshake         = errors.New("it closed the connection during the TLS handshake")
 )
 
-// encrypt runs the TLS handshake on a connection to server.
-func (t *TLS) encrypt(ctx context.Context, conn net.Conn, server string) (net.Conn, error) {
+// handshake runs the TLS handshake on a connection to server.
+func (t *TLS) handshake(ctx context.Context, conn net.Conn, server string) (net.Conn, error) {
 	name := t.ServerName
 	if name == "" {
 		name, _, _ = net.SplitHostPort(server)
@@ -98,10 +98,10 @@ func (t *TLS) encrypt(ctx context.Context, conn net.Conn, server string) (net.Co
 		MinVersion: tls.VersionTLS12, ServerName: strings.Trim(name, "*"),
 		InsecureSkipVerify: true, //nolint:gosec // VerifyConnection verifies the certificate instead, and also accepts common names
 		VerifyConnection: func(s tls.ConnectionState) error {
-			return cmp.Or(t.verify(s.PeerCertificates, name), t.checkCipher(s.CipherSuite))
+			return cmp.Or(t.verifyServerChain(s.PeerCertificates, name), t.checkCipher(s.CipherSuite))
 		},
 	}
-	if err := t.restrict(cfg); err != nil {
+	if err := t.applyVersionsAndCiphers(cfg); err != nil {
 		return nil, err
 	}
 	if t.Certificate != nil {
@@ -124,7 +124,7 @@ func (t *TLS) ServerCertificates(ctx context.Context, server string) (chain, roo
 		return nil, nil, err
 	}
 	defer conn.Close()
-	secure, err := t.encrypt(ctx, conn, server)
+	secure, err := t.handshake(ctx, conn, server)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -140,7 +140,7 @@ func (t *TLS) ServerCertificates(ctx context.Context, server string) (chain, roo
 // verifyServerChain verifies a server's certificate chain and host name. Like Java, it falls back to the
 // common name if the certificate has no subject alternative names, because keytool creates such certificates
 // by default.
-func (t *TLS) verify(chain []*x509.Certificate, name string) error {
+func (t *TLS) verifyServerChain(chain []*x509.Certificate, name string) error {
 	opts := x509.VerifyOptions{Intermediates: x509.NewCertPool()}
 	if t.Roots != nil {
 		opts.Roots = x509.NewCertPool()
@@ -200,7 +200,7 @@ func (t *TLS) tlsError(ctx context.Context, addr string, err error) error {
 		return fmt.Errorf("%w: the server asks for one of the client (%w)", ErrCertificate, refused.Err)
 	case isNet && refused.Op == "remote error":
 		return fmt.Errorf("%w: %w", errClientCertificate, refused.Err)
-	case !isClosed(err):
+	case !isClosedByPeer(err):
 		return nil
 	case querySrvr(ctx, "", addr, nil) != "":
 		return ErrNoTLS
@@ -208,7 +208,7 @@ func (t *TLS) tlsError(ctx context.Context, addr string, err error) error {
 	return errHandshake
 }
 
-// isClosed reports whether err means that the server has closed the connection.
-func isClosed(err error) bool {
+// isClosedByPeer reports whether err means that the server has closed the connection.
+func isClosedByPeer(err error) bool {
 	return errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) || tcp.IsReset(err)
 }

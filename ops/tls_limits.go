@@ -10,8 +10,8 @@ import (
 var errTLSNegotiation = errors.New("client and server do not agree on a TLS version and cipher suite")
 
 // applyVersionsAndCiphers limits cfg to the TLS versions and cipher suites that t allows.
-func (t *TLS) restrict(cfg *tls.Config) error {
-	versions := slices.DeleteFunc([]uint16{tls.VersionTLS12, tls.VersionTLS13}, func(v uint16) bool { return !t.allows(v) })
+func (t *TLS) applyVersionsAndCiphers(cfg *tls.Config) error {
+	versions := slices.DeleteFunc([]uint16{tls.VersionTLS12, tls.VersionTLS13}, func(v uint16) bool { return !t.allowsVersion(v) })
 	if len(versions) == 0 {
 		return fmt.Errorf("%w: no allowed suite belongs to an allowed version", errTLSNegotiation)
 	}
@@ -23,8 +23,8 @@ func (t *TLS) restrict(cfg *tls.Config) error {
 	return nil
 }
 
-// allows reports whether a version is allowed and has an allowed cipher suite.
-func (t *TLS) allows(version uint16) bool {
+// allowsVersion reports whether a version is allowed and has an allowed cipher suite.
+func (t *TLS) allowsVersion(version uint16) bool {
 	if len(t.Versions) > 0 && !slices.Contains(t.Versions, version) {
 		return false
 	}

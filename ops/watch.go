@@ -48,7 +48,7 @@ func (c *Conn) ChildrenW(ctx context.Context, path string) ([]string, Stat, <-ch
 }
 
 func (c *Conn) newWatcher(ctx context.Context, path string) *watcher {
-	return &watcher{ctx: ctx, path: path, full: addChroot(c.cfg.Chroot, path), events: make(chan Event, 1)}
+	return &watcher{ctx: ctx, path: path, fullPath: addChroot(c.cfg.Chroot, path), events: make(chan Event, 1)}
 }
 
 // watch reads a znode into r and sets a watch.
@@ -57,7 +57,7 @@ func (c *Conn) watch(ctx context.Context, op wire.Op, path string, r decoder) (<
 		return nil, err
 	}
 	w := c.newWatcher(ctx, path)
-	body, err := c.do(ctx, request{op: op, path: path, body: &wire.PathWatchRequest{Path: w.full, Watch: true}, watch: w})
+	body, err := c.roundTripWithRetry(ctx, request{op: op, path: path, body: &wire.PathWatchRequest{Path: w.fullPath, Watch: true}, watch: w})
 	if err != nil {
 		return w.events, err
 	}

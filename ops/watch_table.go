@@ -11,9 +11,9 @@ import (
 type watchKind int
 
 const (
-	onData watchKind = iota
-	onCreation
-	onChildren
+	dataWatch watchKind = iota
+	existsWatch
+	childWatch
 )
 
 // eventKinds maps each event type to its name and the kinds of watch that it triggers.
@@ -21,44 +21,44 @@ var eventKinds = map[wire.EventType]struct {
 	name string
 	ends []watchKind
 }{
-	wire.EventNodeCreated:         {"created", []watchKind{onCreation}},
-	wire.EventNodeDataChanged:     {"changed", []watchKind{onCreation, onData}},
-	wire.EventNodeChildrenChanged: {"children", []watchKind{onChildren}},
-	wire.EventNodeDeleted:         {"deleted", []watchKind{onCreation, onData, onChildren}},
+	wire.EventNodeCreated:         {"created", []watchKind{existsWatch}},
+	wire.EventNodeDataChanged:     {"changed", []watchKind{existsWatch, dataWatch}},
+	wire.EventNodeChildrenChanged: {"children", []watchKind{childWatch}},
+	wire.EventNodeDeleted:         {"deleted", []watchKind{existsWatch, dataWatch, childWatch}},
 }
 
 // watcher is one caller's one-time watch.
 type watcher struct {
-	ctx        context.Context
-	path, full string // without and with the chroot
-	events     chan Event
-	stop       func() bool // stops ctx from cancelling the watch
-	added      bool        // already registered in a watchTable
+	ctx            context.Context
+	path, fullPath string // without and with the chroot
+	events         chan Event
+	stop           func() bool // stops ctx from cancelling the watch
+	added          bool        // already registered in a watchTable
 }
 
 type watchKey struct {
-	full string
-	kind watchKind
+	fullPath string
+	kind     watchKind
 }
 
 // watchTable holds the one-time watches of a session. go-zookeeper's own table is not used, because the
 // library can neither remove a watch nor retry a throttled setWatches request.
 type watchTable struct {
-	mu    sync.Mutex
-	all   map[watchKey]map[*watcher]bool
-	ended error
+	mu         sync.Mutex
+	watchers   map[watchKey]map[*watcher]bool
+	sessionErr error
 }
 
 // add registers w if the reply code shows that the server has set a watch.
 func (t *watchTable) add(w *watcher, op wire.Op, code wire.Code) {
-	key := watchKey{w.full, onData}
+	key := watchKey{w.fullPath, dataWatch}
 	switch {
 	case op == wire.OpExists && code == wire.CodeNoNode:
-		key.kind = onCreation
+		key.kind = existsWatch
 	case code != wire.CodeOK:
 		return
 	case op == wire.OpGetChildren2:
-		key.kind = onChildren
+		key.kind = childWatch
 	}
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -66,17 +66,17 @@ func (t *watchTable) add(w *watcher, op wire.Op, code wire.Code) {
 		return
 	}
 	w.added = true
-	if t.ended != nil {
-		w.events <- Event{Path: w.path, Err: t.ended}
+	if t.sessionErr != nil {
+		w.events <- Event{Path: w.path, Err: t.sessionErr}
 		return
 	}
-	if t.all == nil {
-		t.all = make(map[watchKey]map[*watcher]bool)
+	if t.watchers == nil {
+		t.watchers = make(map[watchKey]map[*watcher]bool)
 	}
-	if t.all[key] == nil {
-		t.all[key] = make(map[*watcher]bool)
+	if t.watchers[key] == nil {
+		t.watchers[key] = make(map[*watcher]bool)
 	}
-	t.all[key][w] = true
+	t.watchers[key][w] = true
 	w.stop = context.AfterFunc(w.ctx, func() {
 		t.mu.Lock()
 		defer t.mu.Unlock()
@@ -86,12 +86,12 @@ func (t *watchTable) add(w *watcher, op wire.Op, code wire.Code) {
 
 // finish removes w and delivers e, unless w has already fired. The caller must hold t.mu.
 func (t *watchTable) finish(key watchKey, w *watcher, e Event) {
-	if !t.all[key][w] {
+	if !t.watchers[key][w] {
 		return
 	}
-	delete(t.all[key], w)
-	if len(t.all[key]) == 0 {
-		delete(t.all, key)
+	delete(t.watchers[key], w)
+	if len(t.watchers[key]) == 0 {
+		delete(t.watchers, key)
 	}
 	w.stop()
 	e.Path = w.path
@@ -105,33 +105,33 @@ func (t *watchTable) fire(e wire.WatcherEvent) {
 	event := eventKinds[e.Type]
 	for _, kind := range event.ends {
 		key := watchKey{e.Path, kind}
-		for w := range t.all[key] {
+		for w := range t.watchers[key] {
 			t.finish(key, w, Event{Type: event.name})
 		}
 	}
 }
 
-// end cancels all watches with err, the reason why the session is over.
-func (t *watchTable) end(err error) {
+// cancelAll cancels all watches with err, the reason why the session is over.
+func (t *watchTable) cancelAll(err error) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	t.ended = err
-	for key, watchers := range t.all {
+	t.sessionErr = err
+	for key, watchers := range t.watchers {
 		for w := range watchers {
 			t.finish(key, w, Event{Err: err})
 		}
 	}
 }
 
-// requests returns the setWatches requests that restore all watches on a new connection. Each is at most
+// setWatchesRequests returns the setWatches requests that restore all watches on a new connection. Each is at most
 // about limit bytes long. The server then reports changes with a zxid greater than since.
-func (t *watchTable) requests(since int64, limit int) []*wire.SetWatches {
+func (t *watchTable) setWatchesRequests(since int64, limit int) []*wire.SetWatches {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	var all []*wire.SetWatches
 	room := 0
-	for key := range t.all {
-		size := 4 + len(key.full)
+	for key := range t.watchers {
+		size := 4 + len(key.fullPath)
 		if size > room {
 			// Apache ZooKeeper does not accept null for a list.
 			all = append(all, &wire.SetWatches{RelativeZxid: since, Data: []string{}, Exist: []string{}, Child: []string{}})
@@ -139,12 +139,12 @@ func (t *watchTable) requests(since int64, limit int) []*wire.SetWatches {
 		}
 		room -= size
 		switch r := all[len(all)-1]; key.kind {
-		case onData:
-			r.Data = append(r.Data, key.full)
-		case onCreation:
-			r.Exist = append(r.Exist, key.full)
-		case onChildren:
-			r.Child = append(r.Child, key.full)
+		case dataWatch:
+			r.Data = append(r.Data, key.fullPath)
+		case existsWatch:
+			r.Exist = append(r.Exist, key.fullPath)
+		case childWatch:
+			r.Child = append(r.Child, key.fullPath)
 		}
 	}
 	return all

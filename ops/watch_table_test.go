@@ -10,7 +10,7 @@ import (
 func TestWatcherOfARepeatedReadGetsOneEvent(t *testing.T) {
 	t.Parallel()
 	var table watchTable
-	w := &watcher{ctx: t.Context(), path: "/a", full: "/a", events: make(chan Event, 2)}
+	w := &watcher{ctx: t.Context(), path: "/a", fullPath: "/a", events: make(chan Event, 2)}
 	for range 2 {
 		table.add(w, wire.OpGetData, wire.CodeOK)
 		table.fire(wire.WatcherEvent{Type: wire.EventNodeDataChanged, Path: "/a"})

@@ -34,19 +34,19 @@ const maxNotices = 1 << 17
 // been read are watched.
 type Tail struct {
 	c          *Conn
-	s          *zkTransport
+	transport  *zkTransport
 	paths      []string
 	recursive  bool
 	persistent bool
 	ended      chan struct{} // closed by Close, or when the connection is lost
 	hasNotices chan struct{} // holds a token when there are notices
 
-	mu         sync.Mutex
-	notices    []Notice
-	index      map[string]int // position in notices, by path
-	overflowed bool
-	closed     *Mark       // value of Seen when Close was called
-	detach     func() bool // stops the context from calling Close
+	mu          sync.Mutex
+	notices     []Notice
+	index       map[string]int // position in notices, by path
+	overflowed  bool
+	seenAtClose *Mark       // value of Seen when Close was called
+	detach      func() bool // stops the context from calling Close
 }
 
 // Tail watches the znodes at paths and their child lists or, if recursive is set, their whole subtrees. The
@@ -67,7 +67,7 @@ func (c *Conn) Tail(ctx context.Context, paths []string, recursive bool) (*Tail,
 	var t *Tail
 	err := c.withRetry(ctx, func(s *zkTransport) error {
 		t = &Tail{
-			c: c, s: s, paths: paths, recursive: recursive,
+			c: c, transport: s, paths: paths, recursive: recursive,
 			ended: make(chan struct{}), hasNotices: make(chan struct{}, 1), index: make(map[string]int),
 		}
 		if err := s.addTail(t); err != nil {
@@ -90,16 +90,16 @@ func (c *Conn) Tail(ctx context.Context, paths []string, recursive bool) (*Tail,
 
 // Close ends the Tail: it collects no more notices, and [Tail.Take] fails with [ErrMissed].
 func (t *Tail) Close() {
-	t.s.mu.Lock()
-	defer t.s.mu.Unlock()
+	t.transport.mu.Lock()
+	defer t.transport.mu.Unlock()
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if t.closed != nil {
+	if t.seenAtClose != nil {
 		return
 	}
-	t.closed = t.s.seen.Load()
+	t.seenAtClose = t.transport.lastReply.Load()
 	t.detach()
-	t.s.tails = slices.DeleteFunc(t.s.tails, func(other *Tail) bool { return other == t })
+	t.transport.tails = slices.DeleteFunc(t.transport.tails, func(other *Tail) bool { return other == t })
 	select {
 	case <-t.ended: // already closed by the connection loss
 	default:
@@ -115,9 +115,9 @@ func (t *Tail) setPersistentWatches(ctx context.Context) error {
 	}
 	for _, p := range t.paths {
 		body := &wire.AddWatchRequest{Path: addChroot(t.c.cfg.Chroot, p), Mode: mode}
-		_, err := t.s.roundTrip(ctx, request{op: wire.OpAddWatch, path: p, body: body})
+		_, err := t.transport.roundTrip(ctx, request{op: wire.OpAddWatch, path: p, body: body})
 		switch {
-		case t.s.hitUnsupportedOp.Load():
+		case t.transport.hitUnsupportedOp.Load():
 			return errDisconnected
 		case errors.Is(err, ErrUnsupported):
 			return nil
@@ -160,7 +160,7 @@ func (t *Tail) Wait(ctx context.Context) error {
 func (t *Tail) Take(ctx context.Context, pause time.Duration) ([]Notice, Mark, error) {
 	select {
 	case <-t.ended:
-		return t.last()
+		return t.takeAfterEnd()
 	case <-ctx.Done():
 		return nil, Mark{}, ctx.Err()
 	case <-t.hasNotices:
@@ -189,7 +189,7 @@ func (t *Tail) Take(ctx context.Context, pause time.Duration) ([]Notice, Mark, e
 }
 
 // takeAfterEnd returns the result of Take for a Tail that was closed or has lost its connection.
-func (t *Tail) last() ([]Notice, Mark, error) {
+func (t *Tail) takeAfterEnd() ([]Notice, Mark, error) {
 	seen := t.Seen()
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -203,7 +203,7 @@ func (t *Tail) last() ([]Notice, Mark, error) {
 func (t *Tail) Seen() Mark {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	return *cmp.Or(t.closed, t.s.seen.Load())
+	return *cmp.Or(t.seenAtClose, t.transport.lastReply.Load())
 }
 
 // Pending returns the notice for path that Take has not returned yet; the counts are zero if there is none.
@@ -227,7 +227,7 @@ func (t *Tail) wakeReader() {
 
 // addEvent records an event. It returns false if the notice buffer has overflowed.
 func (t *Tail) addEvent(typ wire.EventType, path string, zxid int64) bool {
-	if !slices.ContainsFunc(t.paths, func(root string) bool { return covers(root, path, t.recursive) }) {
+	if !slices.ContainsFunc(t.paths, func(root string) bool { return pathCovers(root, path, t.recursive) }) {
 		return true
 	}
 	t.mu.Lock()
@@ -266,14 +266,14 @@ func (n *Notice) add(typ wire.EventType, zxid int64) {
 }
 
 // pathCovers reports whether path is root or, if recursive is set, a descendant of root.
-func covers(root, path string, recursive bool) bool {
-	return path == root || (recursive && zpath.Below(path, root))
+func pathCovers(root, path string, recursive bool) bool {
+	return path == root || (recursive && zpath.IsDescendant(path, root))
 }
 
 // Read reads znodes over the Tail's connection, and fails with [ErrMissed] if that connection is lost. On
 // servers without persistent watches, it sets one-time watches on each znode that it reads.
 func (t *Tail) Read(ctx context.Context, paths []string, want Want) ([]Found, error) {
-	r := bulkReader{c: t.c, pinned: t.s}
+	r := bulkReader{c: t.c, pinnedTransport: t.transport}
 	return readPaced(ctx, paths, func(some []*Visit) error {
 		switch {
 		case !t.persistent:
@@ -291,12 +291,12 @@ func (t *Tail) Read(ctx context.Context, paths []string, want Want) ([]Found, er
 // znode. Only the Tail's root paths need that, because the creation of any other znode triggers its parent's
 // child watch.
 func (t *Tail) readAndWatch(ctx context.Context, all []*Visit, want Want) error {
-	r := bulkReader{c: t.c, pinned: t.s, watch: true}
+	r := bulkReader{c: t.c, pinnedTransport: t.transport, watch: true}
 	own := func(v *Visit) bool { return slices.Contains(t.paths, v.Path) }
-	if err := r.readEach(ctx, filter(all, own), wire.OpExists); err != nil {
+	if err := r.readEach(ctx, filterVisits(all, own), wire.OpExists); err != nil {
 		return err
 	}
-	if err := r.readEach(ctx, filter(all, func(v *Visit) bool { return want.Data || !own(v) }), wire.OpGetData); err != nil {
+	if err := r.readEach(ctx, filterVisits(all, func(v *Visit) bool { return want.Data || !own(v) }), wire.OpGetData); err != nil {
 		return err
 	}
 	if !want.Data {
@@ -322,8 +322,8 @@ func (s *zkTransport) removeTail(t *Tail) {
 	s.tails = slices.DeleteFunc(s.tails, func(other *Tail) bool { return other == t })
 }
 
-// notify passes an event to the watches and Tails without blocking.
-func (s *zkTransport) notify(h wire.ReplyHeader, d wire.Decoder) error {
+// dispatchEvent passes an event to the watches and Tails without blocking.
+func (s *zkTransport) dispatchEvent(h wire.ReplyHeader, d wire.Decoder) error {
 	var e wire.WatcherEvent
 	e.Decode(&d)
 	if d.Err() != nil {

@@ -15,14 +15,14 @@ func TestTailReportsWhatItDropped(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	s := &zkTransport{c: &Conn{}}
-	s.seen.Store(&Mark{Zxid: 7})
-	w := &Tail{s: s, paths: []string{"/a"}, recursive: true, ended: make(chan struct{}), hasNotices: make(chan struct{}, 1), index: make(map[string]int)}
+	s.lastReply.Store(&Mark{Zxid: 7})
+	w := &Tail{transport: s, paths: []string{"/a"}, recursive: true, ended: make(chan struct{}), hasNotices: make(chan struct{}, 1), index: make(map[string]int)}
 	if err := s.addTail(w); err != nil {
 		t.Fatal(err)
 	}
 	tell := func(path string) {
 		e := wire.WatcherEvent{Type: wire.EventNodeCreated, Path: path}
-		s.notify(wire.ReplyHeader{Zxid: 7}, wire.NewDecoder(e.Append(nil)))
+		s.dispatchEvent(wire.ReplyHeader{Zxid: 7}, wire.NewDecoder(e.Append(nil)))
 	}
 	tell("/b")
 	tell("/ab")

@@ -16,7 +16,7 @@ type decoder interface{ Decode(*wire.Decoder) }
 // doAndDecode sends a request and decodes the reply into r, if r is not nil. Errors are labelled with the
 // operation name and path.
 func (c *Conn) doAndDecode(ctx context.Context, name string, op wire.Op, path string, req wire.Record, r decoder) error {
-	body, err := c.do(ctx, request{op: op, path: path, body: req})
+	body, err := c.roundTripWithRetry(ctx, request{op: op, path: path, body: req})
 	if err == nil && r != nil {
 		err = decode(body, r)
 	}

@@ -53,13 +53,13 @@ func (o CreateOptions) Check() error {
 
 // invalidCreateFlags marks a create whose options fail [CreateOptions.Check]. CreateOp cannot return an
 // error, so checkOps rejects the operation later.
-const badFlags = -1
+const invalidCreateFlags = -1
 
-// kind returns the operation and the flags for this kind of znode.
-func (o CreateOptions) kind() (wire.Op, int32) {
+// opAndFlags returns the operation and the flags for this kind of znode.
+func (o CreateOptions) opAndFlags() (wire.Op, int32) {
 	switch {
 	case o.Check() != nil:
-		return wire.OpCreate, badFlags
+		return wire.OpCreate, invalidCreateFlags
 	case o.Container:
 		return wire.OpCreateContainer, wire.FlagContainer
 	case o.TTL > 0 && o.Sequential:
@@ -111,7 +111,7 @@ func (c *Conn) Create(ctx context.Context, path string, data []byte, opts Create
 
 // createOne sends a create as a plain request. The path of op and the result include the chroot.
 func (c *Conn) createOne(ctx context.Context, displayPath string, op wire.MultiOp) (string, error) {
-	s := submission{txn: []wire.MultiOp{op}, plainCreatePath: displayPath}
+	s := txnWithReads{txn: []wire.MultiOp{op}, plainCreatePath: displayPath}
 	if err := c.submit(ctx, &s); err != nil {
 		return "", wrapError("create", displayPath, err)
 	}

@@ -16,11 +16,11 @@ const maxCreateAttempts = 20
 func (c *Conn) createWithParents(ctx context.Context, displayPath string, op wire.MultiOp, acl []wire.ACL) (made string, err error) {
 	// A custom ACL may forbid creating children. Use a single transaction then, so that a failure does not
 	// leave behind a parent whose ACL nobody can change.
-	atOnce := acl != nil || (len(c.cfg.DefaultACL) > 0 && ctx.Value(recipeKey{}) == nil)
+	useTxn := acl != nil || (len(c.cfg.DefaultACL) > 0 && ctx.Value(recipeKey{}) == nil)
 	for range maxCreateAttempts {
-		if atOnce {
+		if useTxn {
 			made, err = c.createAtomically(ctx, op, acl)
-			if atOnce = !errors.Is(err, ErrTooLarge); atOnce && !errors.Is(err, errParentsChanged) {
+			if useTxn = !errors.Is(err, ErrTooLarge); useTxn && !errors.Is(err, errParentsChanged) {
 				return made, wrapError("create", displayPath, err)
 			}
 			continue
@@ -39,7 +39,7 @@ var errParentsChanged = errtext.New(ErrNoNode, "other clients keep creating and 
 
 // createAtomically creates a znode and its missing parents in one transaction. The paths include the chroot.
 func (c *Conn) createAtomically(ctx context.Context, op wire.MultiOp, acl []wire.ACL) (string, error) {
-	s := submission{txn: []wire.MultiOp{op}}
+	s := txnWithReads{txn: []wire.MultiOp{op}}
 	for path := Parent(op.Create.Path); path != "/"; path = Parent(path) {
 		exists, err := c.isPresent(ctx, path)
 		if err != nil {
@@ -74,7 +74,7 @@ func (c *Conn) createAtomically(ctx context.Context, op wire.MultiOp, acl []wire
 // isPresent reports whether a znode exists, even if the session may not read it. The path includes the
 // chroot.
 func (c *Conn) isPresent(ctx context.Context, path string) (bool, error) {
-	_, err := c.do(ctx, request{op: wire.OpExists, path: path, body: &wire.PathWatchRequest{Path: path}})
+	_, err := c.roundTripWithRetry(ctx, request{op: wire.OpExists, path: path, body: &wire.PathWatchRequest{Path: path}})
 	switch {
 	case errors.Is(err, ErrNoNode):
 		return false, nil
@@ -88,7 +88,7 @@ func (c *Conn) isPresent(ctx context.Context, path string) (bool, error) {
 func (c *Conn) ensurePath(ctx context.Context, path string, acl []wire.ACL) error {
 	op := CreateOp(path, nil, CreateOptions{ACL: acl})
 	displayPath := path
-	if c.cfg.Chroot != "" && covers(c.cfg.Chroot, path, true) {
+	if c.cfg.Chroot != "" && pathCovers(c.cfg.Chroot, path, true) {
 		displayPath = stripChroot(c.cfg.Chroot, path)
 	}
 	_, err := c.createOne(ctx, displayPath, op)

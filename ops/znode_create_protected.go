@@ -17,7 +17,7 @@ import (
 //
 // The parent must exist. The returned path ends with the sequence number.
 func (c *Conn) CreateProtected(ctx context.Context, prefix, guid string, data []byte) (string, error) {
-	for range maxFailedAtServer {
+	for range maxUnansweredAttempts {
 		p, err := c.Create(ctx, prefix, data, CreateOptions{Ephemeral: true, Sequential: true})
 		if !errors.Is(err, ErrOutcomeUnknown) {
 			return p, err

@@ -15,7 +15,7 @@ func CreateOp(path string, data []byte, opts CreateOptions) Op {
 	if data == nil && !opts.NullData {
 		data = []byte{}
 	}
-	kind, flags := opts.kind()
+	kind, flags := opts.opAndFlags()
 	op := wire.MultiOp{Op: kind, Create: wire.CreateRequest{Path: path, Data: data, ACL: opts.ACL, Flags: flags}}
 	if opts.ACL == nil {
 		op.Create.ACL = wire.WorldACL()
@@ -48,8 +48,8 @@ func isCreate(op wire.Op) bool {
 	return op == wire.OpCreate || op == wire.OpCreate2 || op == wire.OpCreateContainer || op == wire.OpCreateTTL
 }
 
-// normalized fills in a create's empty Create.Path and Create.Data from the generic Path and Data fields.
-func normalized(op wire.MultiOp) wire.MultiOp {
+// normalizeCreate fills in a create's empty Create.Path and Create.Data from the generic Path and Data fields.
+func normalizeCreate(op wire.MultiOp) wire.MultiOp {
 	if !isCreate(op.Op) {
 		return op
 	}
@@ -68,8 +68,8 @@ func checkOps(ops []Op) error {
 	for i, op := range ops {
 		name, path, number := op.Op.String(), op.Path, ""
 		if isCreate(op.Op) {
-			name, path = "create", normalized(op).Create.Path
-			if op.Create.Flags == badFlags {
+			name, path = "create", normalizeCreate(op).Create.Path
+			if op.Create.Flags == invalidCreateFlags {
 				return &Error{name, path, &RefusedError{i, createModeError("invalid combination of create options")}}
 			}
 			if isSequential(op) {
@@ -101,7 +101,7 @@ func (c *Conn) Multi(ctx context.Context, ops []Op) ([]wire.MultiResult, error) 
 	if err := checkOps(ops); err != nil {
 		return nil, err
 	}
-	s := submission{txn: c.withChroot(ops)}
+	s := txnWithReads{txn: c.withChroot(ops)}
 	if err := c.submit(ctx, &s); err != nil {
 		return nil, wrapError("multi", "", err)
 	}
@@ -112,7 +112,7 @@ func (c *Conn) Multi(ctx context.Context, ops []Op) ([]wire.MultiResult, error) 
 func (c *Conn) withChroot(ops []wire.MultiOp) []wire.MultiOp {
 	txn := make([]wire.MultiOp, len(ops))
 	for i, op := range ops {
-		op = normalized(op)
+		op = normalizeCreate(op)
 		switch {
 		case isCreate(op.Op) && isSequential(op): // keep a trailing "/", or the sequence number would be appended to the chroot's name
 			op.Create.Path = c.cfg.Chroot + op.Create.Path

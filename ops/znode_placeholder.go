@@ -44,7 +44,7 @@ func (c *Conn) MultiWithKeepers(ctx context.Context, txn []Op) ([]wire.MultiResu
 		results, err := c.Multi(ctx, sent)
 		refused, isRefused := errors.AsType[*RefusedError](err)
 		if !isRefused {
-			return withoutAdded(results, added), err
+			return withoutPlaceholderOps(results, added), err
 		}
 		at := refused.Index
 		if sent[at].Op == wire.OpDelete && errors.Is(err, ErrNotEmpty) && !added[at] && (at == 0 || !added[at-1]) {
@@ -52,7 +52,7 @@ func (c *Conn) MultiWithKeepers(ctx context.Context, txn []Op) ([]wire.MultiResu
 			sent, added = slices.Insert(slices.Clone(sent), at, keeper), slices.Insert(added, at, true)
 			continue
 		}
-		refused.Index = len(withoutAdded(sent[:at], added))
+		refused.Index = len(withoutPlaceholderOps(sent[:at], added))
 		if added[at] { // the placeholder does not exist or cannot be deleted
 			refused.Err = ErrNotEmpty
 			err = &Error{wire.OpDelete.String(), sent[at+1].Path, refused}
@@ -61,7 +61,7 @@ func (c *Conn) MultiWithKeepers(ctx context.Context, txn []Op) ([]wire.MultiResu
 	}
 }
 
-func withoutAdded[T any](all []T, added []bool) []T {
+func withoutPlaceholderOps[T any](all []T, added []bool) []T {
 	var own []T
 	for i, v := range all {
 		if i >= len(added) || !added[i] {

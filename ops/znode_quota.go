@@ -42,9 +42,9 @@ func (c *Conn) Quotas(ctx context.Context, path string) ([]Quota, error) {
 	return c.quotas(ctx, strings.TrimSuffix(addChroot(c.cfg.Chroot, path), "/"))
 }
 
-func (c *Conn) quotas(ctx context.Context, full string) ([]Quota, error) {
+func (c *Conn) quotas(ctx context.Context, fullPath string) ([]Quota, error) {
 	var r childrenAndStat
-	err := c.doAndDecode(ctx, "quota get", wire.OpGetChildren2, full, &wire.PathWatchRequest{Path: quotaRoot + full}, &r)
+	err := c.doAndDecode(ctx, "quota get", wire.OpGetChildren2, fullPath, &wire.PathWatchRequest{Path: quotaRoot + fullPath}, &r)
 	if errors.Is(err, ErrNoNode) {
 		return nil, nil
 	}
@@ -56,7 +56,7 @@ func (c *Conn) quotas(ctx context.Context, full string) ([]Quota, error) {
 		var some []Quota
 		switch "/" + name {
 		case limitsName:
-			q, err := c.quota(ctx, full)
+			q, err := c.quota(ctx, fullPath)
 			if errors.Is(err, ErrNoNode) { // another client is setting or removing the quota
 				continue
 			}
@@ -66,7 +66,7 @@ func (c *Conn) quotas(ctx context.Context, full string) ([]Quota, error) {
 			some = []Quota{q}
 		case statsName:
 		default:
-			if some, err = c.quotas(ctx, full+"/"+name); err != nil {
+			if some, err = c.quotas(ctx, fullPath+"/"+name); err != nil {
 				return nil, err
 			}
 		}
@@ -76,12 +76,12 @@ func (c *Conn) quotas(ctx context.Context, full string) ([]Quota, error) {
 }
 
 // quota reads the quota of one znode.
-func (c *Conn) quota(ctx context.Context, full string) (Quota, error) {
-	q := Quota{Path: stripChroot(c.cfg.Chroot, full)}
+func (c *Conn) quota(ctx context.Context, fullPath string) (Quota, error) {
+	q := Quota{Path: stripChroot(c.cfg.Chroot, fullPath)}
 	var limits, stats wire.GetDataResponse
-	err := c.doAndDecode(ctx, "quota get", wire.OpGetData, q.Path, &wire.PathWatchRequest{Path: quotaRoot + full + limitsName}, &limits)
+	err := c.doAndDecode(ctx, "quota get", wire.OpGetData, q.Path, &wire.PathWatchRequest{Path: quotaRoot + fullPath + limitsName}, &limits)
 	if err == nil {
-		err = c.doAndDecode(ctx, "quota get", wire.OpGetData, q.Path, &wire.PathWatchRequest{Path: quotaRoot + full + statsName}, &stats)
+		err = c.doAndDecode(ctx, "quota get", wire.OpGetData, q.Path, &wire.PathWatchRequest{Path: quotaRoot + fullPath + statsName}, &stats)
 	}
 	l, s := parseQuotaData(limits.Data), parseQuotaData(stats.Data)
 	q.Znodes, q.Bytes = s.get("count"), s.get("bytes")
@@ -98,14 +98,14 @@ func (c *Conn) SetQuota(ctx context.Context, q Quota) error {
 	if _, err := c.Stat(ctx, q.Path); err != nil {
 		return err
 	}
-	full := strings.TrimSuffix(addChroot(c.cfg.Chroot, q.Path), "/")
-	if full == "" {
+	fullPath := strings.TrimSuffix(addChroot(c.cfg.Chroot, q.Path), "/")
+	if fullPath == "" {
 		return wrapError("quota set", q.Path, fmt.Errorf("%w: they keep no quota of the root", ErrBadArguments))
 	}
-	if covers(quotaRoot, full, true) {
+	if pathCovers(quotaRoot, fullPath, true) {
 		return wrapError("quota set", q.Path, errtext.New(ErrBadArguments, "the servers keep the quotas there, so it cannot have one"))
 	}
-	others, err := c.quotas(ctx, full)
+	others, err := c.quotas(ctx, fullPath)
 	if err != nil {
 		return err
 	}
@@ -116,7 +116,7 @@ func (c *Conn) SetQuota(ctx context.Context, q Quota) error {
 		}
 		exists = true
 	}
-	for up := full; up != ""; {
+	for up := fullPath; up != ""; {
 		up = up[:strings.LastIndexByte(up, '/')]
 		err := c.doAndDecode(ctx, "quota set", wire.OpExists, q.Path, &wire.PathWatchRequest{Path: quotaRoot + up + limitsName}, nil)
 		if err == nil {
@@ -128,9 +128,9 @@ func (c *Conn) SetQuota(ctx context.Context, q Quota) error {
 	}
 	limits := fmt.Appendf(nil, "count=%d,bytes=%d=;byteHardLimit=%d;countHardLimit=%d", q.SoftZnodes, q.SoftBytes, q.HardBytes, q.HardZnodes)
 	if exists {
-		return c.doAndDecode(ctx, "quota set", wire.OpSetData, q.Path, &wire.SetDataRequest{Path: quotaRoot + full + limitsName, Data: limits, Version: Any}, nil)
+		return c.doAndDecode(ctx, "quota set", wire.OpSetData, q.Path, &wire.SetDataRequest{Path: quotaRoot + fullPath + limitsName, Data: limits, Version: Any}, nil)
 	}
-	if err := c.ensurePath(ctx, quotaRoot+full, nil); err != nil {
+	if err := c.ensurePath(ctx, quotaRoot+fullPath, nil); err != nil {
 		return wrapError("quota set", q.Path, err)
 	}
 	// The servers start to count when the second of these znodes is created.
@@ -138,8 +138,8 @@ func (c *Conn) SetQuota(ctx context.Context, q Quota) error {
 		name string
 		data []byte
 	}{{limitsName, limits}, {statsName, []byte("count=0,bytes=0")}} {
-		op := CreateOp(quotaRoot+full+part.name, part.data, CreateOptions{})
-		err := c.submit(ctx, &submission{txn: []wire.MultiOp{op}, plainCreatePath: q.Path})
+		op := CreateOp(quotaRoot+fullPath+part.name, part.data, CreateOptions{})
+		err := c.submit(ctx, &txnWithReads{txn: []wire.MultiOp{op}, plainCreatePath: q.Path})
 		if err != nil && !errors.Is(err, ErrNodeExists) {
 			return wrapError("quota set", q.Path, err)
 		}
@@ -152,15 +152,15 @@ func (c *Conn) RemoveQuota(ctx context.Context, path string) error {
 	if err := CheckPath(path); err != nil {
 		return wrapError("quota rm", path, err)
 	}
-	full := strings.TrimSuffix(addChroot(c.cfg.Chroot, path), "/")
+	fullPath := strings.TrimSuffix(addChroot(c.cfg.Chroot, path), "/")
 	for _, name := range []string{limitsName, statsName} {
-		err := c.doAndDecode(ctx, "quota rm", wire.OpDelete, path, &wire.DeleteRequest{Path: quotaRoot + full + name, Version: Any}, nil)
+		err := c.doAndDecode(ctx, "quota rm", wire.OpDelete, path, &wire.DeleteRequest{Path: quotaRoot + fullPath + name, Version: Any}, nil)
 		if err != nil && (name == limitsName || !errors.Is(err, ErrNoNode)) {
 			return err
 		}
 	}
-	for ; full != ""; full = full[:strings.LastIndexByte(full, '/')] { // delete empty parents
-		err := c.doAndDecode(ctx, "quota rm", wire.OpDelete, path, &wire.DeleteRequest{Path: quotaRoot + full, Version: Any}, nil)
+	for ; fullPath != ""; fullPath = fullPath[:strings.LastIndexByte(fullPath, '/')] { // delete empty parents
+		err := c.doAndDecode(ctx, "quota rm", wire.OpDelete, path, &wire.DeleteRequest{Path: quotaRoot + fullPath, Version: Any}, nil)
 		if errors.Is(err, ErrNotEmpty) {
 			break
 		}

@@ -40,7 +40,7 @@ const maxRemoveAttempts = 5
 // deletes while it scans, so it needs little memory, and it resumes after a connection loss. A znode whose
 // only child is a placeholder (see [ScanOptions.HideKeepers]) counts as empty.
 func (c *Conn) Remove(ctx context.Context, path string, opts RemoveOptions) (int, error) {
-	if full := addChroot(c.cfg.Chroot, path); !opts.NoPreserveRoot && (full == "/" || (Parent(full) == "/" && c.IsReserved(path))) {
+	if fullPath := addChroot(c.cfg.Chroot, path); !opts.NoPreserveRoot && (fullPath == "/" || (Parent(fullPath) == "/" && c.IsReserved(path))) {
 		return 0, wrapError("rm", path, ErrPreserved)
 	}
 	if !opts.Recursive {
@@ -74,7 +74,7 @@ func (c *Conn) Remove(ctx context.Context, path string, opts RemoveOptions) (int
 			return d.removed, denied
 		}
 		if try == maxRemoveAttempts {
-			return d.removed, c.whyNotEmpty(ctx, path, d.undeleted[0])
+			return d.removed, c.explainNotEmpty(ctx, path, d.undeleted[0])
 		}
 	}
 }
@@ -104,9 +104,9 @@ func childrenFirst(visits iter.Seq2[Visit, error]) iter.Seq2[deleteTarget, error
 	}
 }
 
-// whyNotEmpty explains why a subtree survived several attempts to delete it. It reports the remaining
+// explainNotEmpty explains why a subtree survived several attempts to delete it. It reports the remaining
 // ephemeral znodes, which their clients keep recreating. If there are none, it returns err.
-func (c *Conn) whyNotEmpty(ctx context.Context, path string, err error) error {
+func (c *Conn) explainNotEmpty(ctx context.Context, path string, err error) error {
 	var alive Failures
 	for v, failed := range c.Scan(ctx, path, ScanOptions{Stat: true}) {
 		if failed != nil {
@@ -131,14 +131,14 @@ func (c *Conn) whyNotEmpty(ctx context.Context, path string, err error) error {
 func (c *Conn) DeleteUnchanged(ctx context.Context, entries []Entry, opts RemoveOptions) (int, error) {
 	d := c.newBulkDeleter(ctx, opts)
 	defer d.close()
-	if err := d.deleteAll(ctx, d.unchanged(ctx, entries)); err != nil {
+	if err := d.deleteAll(ctx, d.unchangedTargets(ctx, entries)); err != nil {
 		return d.removed, err
 	}
 	return d.removed, d.undeleted.OrNil()
 }
 
-// unchanged yields the entries in reverse order, skipping znodes that were deleted or replaced.
-func (d *bulkDeleter) unchanged(ctx context.Context, entries []Entry) iter.Seq2[deleteTarget, error] {
+// unchangedTargets yields the entries in reverse order, skipping znodes that were deleted or replaced.
+func (d *bulkDeleter) unchangedTargets(ctx context.Context, entries []Entry) iter.Seq2[deleteTarget, error] {
 	return func(yield func(deleteTarget, error) bool) {
 		for end := len(entries); end > 0; end -= d.batchSize() {
 			batch := entries[max(0, end-d.batchSize()):end]

@@ -153,7 +153,7 @@ func TestDeleteUnchangedLooksAgainAfterALostAnswer(t *testing.T) {
 	proxy.Hold()
 	free()
 	for must(other.Count(ctx, "/a"))(t) > 0 { // until the server has deleted them
-		await.Pause(ctx, time.Millisecond)
+		await.Sleep(ctx, time.Millisecond)
 	}
 	must(other.Create(ctx, paths[1], nil, ops.CreateOptions{}))(t)
 	proxy.Release()

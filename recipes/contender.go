@@ -20,20 +20,20 @@ type contender struct {
 }
 
 // isReader reports whether the znode requests a shared (read) lock. Readers do not wait for each other.
-func (c contender) shared() bool {
+func (c contender) isReader() bool {
 	return recipelayout.IsReader(c.marker)
 }
 
-// contenders parses the children of path into a wait queue, sorted by sequence number. Children that are not
+// parseContenders parses the children of path into a wait queue, sorted by sequence number. Children that are not
 // lock znodes are skipped.
 //
 // The sequence number is a signed int32 that counts the znodes ever created under the parent. After
 // 2147483647 it wraps to -2147483648, which would put the newest znode first; Apache ZooKeeper 3.9 instead
 // keeps assigning 2147483647. Both cases are rejected, as is a number outside the int32 range.
-func contenders(path string, children []string) ([]contender, error) {
+func parseContenders(path string, children []string) ([]contender, error) {
 	var queue []contender
 	for _, name := range children {
-		mark, number, ok := recipelayout.Split(name)
+		mark, number, ok := recipelayout.SplitLockName(name)
 		if !ok {
 			continue
 		}

@@ -50,7 +50,7 @@ func Examine(ctx context.Context, c *ops.Conn, path string) ([]Finding, error) {
 		return append(found, Finding{true, path, "a semaphore is there, not a lock", "use another path for the lock"}), nil
 	}
 	slices.Sort(names)
-	queue, err := contenders(path, names)
+	queue, err := parseContenders(path, names)
 	if err != nil {
 		return append(found, Finding{true, path, strings.TrimPrefix(err.Error(), "lock "+path+": "), "delete the path when it is not in use"}), nil
 	}
@@ -65,7 +65,7 @@ func Examine(ctx context.Context, c *ops.Conn, path string) ([]Finding, error) {
 		return nil, err
 	}
 	for i, f := range others {
-		found = append(found, foreignChild(foreign[i], f.Stat))
+		found = append(found, diagnoseForeignChild(foreign[i], f.Stat))
 	}
 	nodes := make([]string, len(queue))
 	for i, q := range queue {
@@ -80,23 +80,23 @@ func Examine(ctx context.Context, c *ops.Conn, path string) ([]Finding, error) {
 			found = append(found, Finding{true, nodes[i], "it belongs to no session: it is never deleted by itself, and every client behind it waits for it", removeEntry.Line(nodes[i])})
 		}
 	}
-	return append(found, mixedLibraries(path, queue)...), nil
+	return append(found, findIncompatibleClients(path, queue)...), nil
 }
 
 // warnIfSequenceLow returns a finding if path has nearly run out of sequence numbers. Every child ever
 // created under the path uses up one number.
 func warnIfSequenceLow(path string, stat ops.Stat) []Finding {
 	used := (int64(stat.Cversion) + int64(stat.NumChildren)) / 2 // Cversion counts both creations and deletions
-	left := math.MaxInt32 - used
-	if used >= 0 && left > lowSequence {
+	remaining := math.MaxInt32 - used
+	if used >= 0 && remaining > sequenceWarningThreshold {
 		return nil
 	}
-	return []Finding{{true, path, fmt.Sprintf("%d sequence numbers are left; after the last one the order of the queue is lost", max(left, 0)), "delete the path when it is not in use, and they start again at 0"}}
+	return []Finding{{true, path, fmt.Sprintf("%d sequence numbers are left; after the last one the order of the queue is lost", max(remaining, 0)), "delete the path when it is not in use, and they start again at 0"}}
 }
 
-// foreignChild describes how a child that is not a lock entry can break other client libraries. This package
+// diagnoseForeignChild describes how a child that is not a lock entry can break other client libraries. This package
 // ignores such children.
-func foreignChild(node string, stat ops.Stat) Finding {
+func diagnoseForeignChild(node string, stat ops.Stat) Finding {
 	name := ops.Base(node)
 	fix := moveOutOfLock.Line(node, ops.Parent(node)+"-"+name) // suggest moving instead of deleting, because it may be another program's data
 	if stat.EphemeralOwner != 0 {
@@ -117,22 +117,22 @@ func foreignChild(node string, stat ops.Stat) Finding {
 
 // findIncompatibleClients returns a finding if the queue contains clients of different libraries that do not
 // recognize each other's znodes, and so could hold the lock at the same time.
-func mixedLibraries(path string, queue []contender) []Finding {
+func findIncompatibleClients(path string, queue []contender) []Finding {
 	clients := make(map[string][]contender)
 	for _, c := range queue {
 		clients[c.clientID] = append(clients[c.clientID], c)
 	}
 	kinds := make(map[string][]contender) // one client per combination of markers, to keep the loops below short
 	for _, p := range clients {
-		var marks []string
+		var markers []string
 		for _, c := range p {
-			marks = append(marks, c.marker)
+			markers = append(markers, c.marker)
 		}
-		kinds[strings.Join(marks, " ")] = p
+		kinds[strings.Join(markers, " ")] = p
 	}
 	for _, a := range kinds {
 		for _, b := range kinds {
-			if (!a[0].shared() || !b[0].shared()) && isIgnoredBy(a, b) {
+			if (!a[0].isReader() || !b[0].isReader()) && isIgnoredBy(a, b) {
 				return []Finding{{true, path, "clients of several libraries queue there and do not see each other: two may hold the lock at once", "use one library on a path, or zooctl's locks, which all others see; extra_lock_patterns=['-lock-'] makes kazoo see Curator's mutex"}}
 			}
 		}

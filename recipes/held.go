@@ -21,18 +21,18 @@ import (
 // [runner.Lease]: https://pkg.go.dev/github.com/zooctl/zooctl/recipes/runner#Lease
 type Held struct {
 	*lease.Lease
-	c             *ops.Conn
-	paths         []string
-	primaryNodes  []string // the holder's first znode under each path
-	clientName    string   // the name that identifies this client in PATH.done, PATH.history and similar records
-	kind          Kind
-	layout        Layout
-	fence         int64 // the fencing token; see [Held.Fence]
-	clock         serverClock
-	terms         Terms
-	onMessage     func(line string)
-	markerNodes   []string // the PATH.held znodes from [Held.Settle]; Release deletes them unless the lock was lost
-	listAtRelease []string // paths to check again on release; see watchIncompatibleClients
+	conn             *ops.Conn
+	paths            []string
+	primaryNodes     []string // the holder's first znode under each path
+	clientName       string   // the name that identifies this client in PATH.done, PATH.history and similar records
+	kind             Kind
+	layout           Layout
+	fence            int64 // the fencing token; see [Held.Fence]
+	clock            serverClock
+	terms            Terms
+	onMessage        func(line string)
+	markerNodes      []string // the PATH.held znodes from [Held.Settle]; Release deletes them unless the lock was lost
+	recheckAtRelease []string // paths to check again on release; see watchIncompatibleClients
 
 	mu       sync.Mutex
 	released bool
@@ -109,7 +109,7 @@ func (h *Held) Release(ctx context.Context) error {
 	detached := context.WithoutCancel(ctx)
 	if ctx.Err() != nil {
 		var cancel context.CancelFunc
-		ctx, cancel = context.WithTimeout(detached, min(releaseTimeout, h.c.SessionTimeout()))
+		ctx, cancel = context.WithTimeout(detached, min(releaseTimeout, h.conn.SessionTimeout()))
 		defer cancel()
 	}
 	done := make(chan error, 1)
@@ -130,17 +130,17 @@ func (h *Held) release(ctx context.Context, deleteOnce deleteFunc) (lost, err er
 	h.cancelContexts()
 	h.Stop()
 	// The heartbeat has stopped, so this timer takes over disconnecting from an unresponsive server.
-	timer := time.AfterFunc(leasetime.Budget{Timeout: h.c.SessionTimeout()}.ReplyTimeout(), h.c.Cut)
+	timer := time.AfterFunc(leasetime.Budget{Timeout: h.conn.SessionTimeout()}.ReplyTimeout(), h.conn.Cut)
 	defer timer.Stop()
 	lost, err = h.deleteWithMarkers(ctx, deleteOnce)
 	if err == nil {
 		return nil, nil
 	}
-	if err := h.c.DeleteSurely(ctx, h.Nodes()...); err != nil && h.c.Err() == nil {
+	if err := h.conn.DeleteSurely(ctx, h.Nodes()...); err != nil && h.conn.Err() == nil {
 		return lost, &ops.Error{Op: "release", Path: h.Path(), Err: err}
 	}
-	if errors.Is(h.c.Err(), ops.ErrSessionExpired) && time.Now().Before(h.Deadline()) { // the session expired before its timeout, so it was terminated from outside
-		lost = h.c.Err()
+	if errors.Is(h.conn.Err(), ops.ErrSessionExpired) && time.Now().Before(h.Deadline()) { // the session expired before its timeout, so it was terminated from outside
+		lost = h.conn.Err()
 	}
 	return lost, nil
 }
@@ -156,8 +156,8 @@ func (h *Held) deleteWithMarkers(ctx context.Context, deleteOnce deleteFunc) (lo
 	unanswered := false
 	shouldRetry := func(err error) bool {
 		unanswered = unanswered || errors.Is(err, ops.ErrOutcomeUnknown)
-		if bad, ok := errors.AsType[*ops.Error](err); ok && errors.Is(err, ops.ErrNoNode) && slices.Contains(markers, bad.Path) {
-			markers = slices.DeleteFunc(markers, func(marker string) bool { return marker == bad.Path })
+		if cause, ok := errors.AsType[*ops.Error](err); ok && errors.Is(err, ops.ErrNoNode) && slices.Contains(markers, cause.Path) {
+			markers = slices.DeleteFunc(markers, func(marker string) bool { return marker == cause.Path })
 			return true
 		}
 		return len(markers) > 0 && ops.Unanswered(err)
@@ -175,9 +175,9 @@ type deleteFunc func(ctx context.Context, nodes []string) error
 
 func (h *Held) deleteOnce(ctx context.Context, nodes []string) error {
 	if len(nodes) == 1 {
-		return h.c.Delete(ctx, nodes[0], ops.Any)
+		return h.conn.Delete(ctx, nodes[0], ops.Any)
 	}
-	_, err := h.c.Multi(ctx, deleteOps(nodes))
+	_, err := h.conn.Multi(ctx, deleteOps(nodes))
 	return err
 }
 

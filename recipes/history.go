@@ -18,7 +18,7 @@ const recordTimeout = 5 * time.Second
 
 // processLabel returns "host:pid" for the Process field of a run record. It returns "" if that would only
 // repeat the client name.
-func (h *Held) process() string {
+func (h *Held) processLabel() string {
 	if process := Who(); process != h.clientName {
 		return process
 	}
@@ -26,8 +26,8 @@ func (h *Held) process() string {
 }
 
 // endRecord builds the record of how a command finished. began is its start time on the server clock.
-func (h *Held) endRecord(began time.Time, o runner.Outcome, err error, interrupted bool) recipelayout.End {
-	end := recipelayout.End{Who: h.clientName, Process: h.process(), At: h.serverNow(), Took: h.serverNow().Sub(began), Code: o.Code}
+func (h *Held) endRecord(began time.Time, o runner.Outcome, err error, interrupted bool) recipelayout.RunResult {
+	end := recipelayout.RunResult{Who: h.clientName, Process: h.processLabel(), At: h.serverNow(), Took: h.serverNow().Sub(began), Code: o.Code}
 	switch {
 	case o.Lost:
 		end.Status = recipelayout.RunLost
@@ -48,12 +48,12 @@ func (h *Held) endRecord(began time.Time, o runner.Outcome, err error, interrupt
 // recordInHistory writes the run to each lock's PATH.history znode if Terms.History is set. It is called
 // twice: with a nil end before the command starts, so that the run is recorded even if the machine crashes,
 // and with the result afterwards.
-func (h *Held) recordInHistory(ctx context.Context, began time.Time, end *recipelayout.End) {
+func (h *Held) recordInHistory(ctx context.Context, began time.Time, end *recipelayout.RunResult) {
 	if h.terms.History <= 0 {
 		return
 	}
 	for i, path := range h.paths {
-		run := recipelayout.PastRun{Began: began, Who: h.clientName, Process: h.process(), Node: h.primaryNodes[i], Fence: h.fence, End: end}
+		run := recipelayout.PastRun{Began: began, Who: h.clientName, Process: h.processLabel(), Node: h.primaryNodes[i], Fence: h.fence, End: end}
 		path += recipelayout.HistorySuffix
 		h.recordOrWarn(ctx, "record the run in "+path, func(ctx context.Context) error { return h.addToHistory(ctx, path, run) })
 	}
@@ -61,13 +61,13 @@ func (h *Held) recordInHistory(ctx context.Context, began time.Time, end *recipe
 
 // recordOrWarn calls write with a timeout, and reports a failure as a warning. action describes the write in
 // messages.
-func (h *Held) recordOrWarn(ctx context.Context, what string, write func(context.Context) error) {
+func (h *Held) recordOrWarn(ctx context.Context, action string, write func(context.Context) error) {
 	limit := recordTimeout
 	if h.Err() != nil {
 		limit = lostReleaseTimeout
 	}
-	if err := h.withCleanupTimeout(ctx, limit, what, write); err != nil && h.onMessage != nil {
-		h.onMessage(fmt.Sprintf("cannot %s: %v", what, err))
+	if err := h.withCleanupTimeout(ctx, limit, action, write); err != nil && h.onMessage != nil {
+		h.onMessage(fmt.Sprintf("cannot %s: %v", action, err))
 	}
 }
 
@@ -76,7 +76,7 @@ func (h *Held) recordOrWarn(ctx context.Context, what string, write func(context
 func (h *Held) addToHistory(ctx context.Context, path string, run recipelayout.PastRun) error {
 	isConflict := func(err error) bool { return errors.Is(err, ops.ErrBadVersion) || errors.Is(err, ops.ErrNodeExists) }
 	return ops.Retry(ctx, func(err error) bool { return isConflict(err) || reread.ShouldRetry(ctx, err) }, func() error {
-		data, stat, err := h.c.Get(ctx, path)
+		data, stat, err := h.conn.Get(ctx, path)
 		if err != nil && !errors.Is(err, ops.ErrNoNode) {
 			return err
 		}
@@ -85,7 +85,7 @@ func (h *Held) addToHistory(ctx context.Context, path string, run recipelayout.P
 		if err != nil {
 			return err
 		}
-		if data, err = json.Marshal(history.With(run, h.terms.History)); err == nil {
+		if data, err = json.Marshal(history.WithRun(run, h.terms.History)); err == nil {
 			_, err = h.siblingConn(path).Multi(ctx, []ops.Op{node.writeOp(data)})
 		}
 		return err
@@ -94,11 +94,11 @@ func (h *Held) addToHistory(ctx context.Context, path string, run recipelayout.P
 
 // recordFailure stores the result of an unsuccessful run in the PATH.tried znode, where "zooctl status" finds
 // it. It does nothing unless Terms.Once or Terms.OncePer is set.
-func (h *Held) recordFailure(ctx context.Context, run *onceRun, end recipelayout.End) {
+func (h *Held) recordFailure(ctx context.Context, run *onceRun, end recipelayout.RunResult) {
 	if run == nil || !run.recordsAttempts || end.Status == recipelayout.RunSucceeded || h.Err() != nil {
 		return
 	}
-	tried := run.next
+	tried := run.record
 	tried.Failure = &end
 	data, err := json.Marshal(tried)
 	if err == nil {

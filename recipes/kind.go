@@ -57,15 +57,15 @@ func (*Layout) Type() string { return "layout" }
 // GUID stands for a random UUID, and HEX for the same UUID without hyphens. Older versions of go-zookeeper
 // fail on a name with a hyphen anywhere but before the sequence number, so HEX is used wherever possible.
 const (
-	curatorLock    = "_c_GUID-lock-"       // InterProcessMutex, LeaderSelector, go-zookeeper
-	curatorWrite   = "_c_HEX__WRIT__"      // InterProcessReadWriteLock.writeLock()
-	curatorRead    = "_c_GUID-__READ__"    // InterProcessReadWriteLock.readLock()
-	curatorLatch   = "_c_GUID-latch-"      // LeaderLatch
-	curatorLease   = "_c_GUID-lease-"      // InterProcessSemaphoreV2
-	kazooLock      = "HEX__lock__"         // Lock, WriteLock, Election
-	kazooRead      = "HEX__rlock__"        // ReadLock
-	readerForMutex = "_c_HEX__READ__lock-" // a reader's extra znode, which makes clients that use curatorLock wait
-	readerForLock  = "HEX__READ____lock__" // a reader's extra znode, which makes clients that use kazooLock wait
+	curatorLock          = "_c_GUID-lock-"       // InterProcessMutex, LeaderSelector, go-zookeeper
+	curatorWrite         = "_c_HEX__WRIT__"      // InterProcessReadWriteLock.writeLock()
+	curatorRead          = "_c_GUID-__READ__"    // InterProcessReadWriteLock.readLock()
+	curatorLatch         = "_c_GUID-latch-"      // LeaderLatch
+	curatorLease         = "_c_GUID-lease-"      // InterProcessSemaphoreV2
+	kazooLock            = "HEX__lock__"         // Lock, WriteLock, Election
+	kazooRead            = "HEX__rlock__"        // ReadLock
+	readerForCuratorLock = "_c_HEX__READ__lock-" // a reader's extra znode, which makes clients that use curatorLock wait
+	readerForKazooLock   = "HEX__READ____lock__" // a reader's extra znode, which makes clients that use kazooLock wait
 )
 
 // namePatterns returns the name prefixes of the znodes that a client creates in one queue. The first znode is
@@ -74,9 +74,9 @@ func namePatterns(k Kind, l Layout) []string {
 	kazoo := l == Kazoo || l == Both
 	switch {
 	case k == Reader && kazoo:
-		return []string{curatorRead, readerForMutex, kazooRead}
+		return []string{curatorRead, readerForCuratorLock, kazooRead}
 	case k == Reader:
-		return []string{curatorRead, readerForMutex, readerForLock}
+		return []string{curatorRead, readerForCuratorLock, readerForKazooLock}
 	case k == Latch && kazoo:
 		return []string{curatorLatch, curatorLock, kazooLock}
 	case k == Latch:
@@ -95,7 +95,7 @@ func namePatterns(k Kind, l Layout) []string {
 
 // nodePrefixes returns the paths, without sequence numbers, of the znodes that one client creates to join the
 // wait queue at path. hex is guid without its hyphens.
-func prefixes(path string, k Kind, l Layout, guid, hex string) (all []string) {
+func nodePrefixes(path string, k Kind, l Layout, guid, hex string) (all []string) {
 	fill := strings.NewReplacer("GUID", guid, "HEX", hex)
 	for _, p := range namePatterns(k, l) {
 		all = append(all, ops.Join(path, fill.Replace(p)))

@@ -29,7 +29,7 @@ func Contenders(ctx context.Context, c *ops.Conn, path string) ([]Queued, error)
 	if err != nil {
 		return nil, err
 	}
-	line, err := contenders(path, names)
+	line, err := parseContenders(path, names)
 	if err != nil {
 		return nil, err
 	}
@@ -52,11 +52,11 @@ func Contenders(ctx context.Context, c *ops.Conn, path string) ([]Queued, error)
 			return nil, &ops.Error{Op: "get", Path: nodes[i], Err: f.Err}
 		case known:
 			queue[at].Also = append(queue[at].Also, nodes[i])
-			_, yes := recipelayout.ParseRevocation(f.Data)
-			queue[at].Asked = queue[at].Asked || yes
+			_, revocationRequested := recipelayout.ParseRevocation(f.Data)
+			queue[at].Asked = queue[at].Asked || revocationRequested
 			continue
 		}
-		q := Queued{Node: nodes[i], Shared: line[i].shared(), Stat: f.Stat}
+		q := Queued{Node: nodes[i], Shared: line[i].isReader(), Stat: f.Stat}
 		q.Who, q.Asked = recipelayout.ParseRevocation(f.Data)
 		q.First = !writers && (q.Shared || !readers)
 		readers, writers = readers || q.Shared, writers || !q.Shared
@@ -69,7 +69,7 @@ func Contenders(ctx context.Context, c *ops.Conn, path string) ([]Queued, error)
 // InLine returns the names of the lock znodes among the children of path, in queue order. It fails with
 // [ErrBadLock] if the sequence numbers have overflowed.
 func InLine(path string, children []string) ([]string, error) {
-	queue, err := contenders(path, children)
+	queue, err := parseContenders(path, children)
 	names := make([]string, len(queue))
 	for i, q := range queue {
 		names[i] = q.name

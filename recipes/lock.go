@@ -71,7 +71,7 @@ func AcquireAll(ctx context.Context, c *ops.Conn, paths []string, opts LockOptio
 	if err := checkPaths(paths); err != nil {
 		return nil, err
 	}
-	ctx, cancel := await.Within(ctx, opts.Wait, ErrWaitTimeout)
+	ctx, cancel := await.WithOptionalTimeout(ctx, opts.Wait, ErrWaitTimeout)
 	defer cancel()
 	h, err := acquire(ctx, c, paths, opts)
 	if err != nil {
@@ -133,8 +133,8 @@ func wrapLockError(ctx context.Context, path string, err error) error {
 	if ctx.Err() != nil && !errors.Is(err, ErrBusy) {
 		err = context.Cause(ctx)
 	}
-	if bad, ok := errors.AsType[*ops.Error](err); ok {
-		err = bad.Err // drop the internal znode path, which means nothing to the caller
+	if cause, ok := errors.AsType[*ops.Error](err); ok {
+		err = cause.Err // drop the internal znode path, which means nothing to the caller
 	}
 	return &ops.Error{Op: "lock", Path: path, Err: err}
 }
@@ -149,9 +149,9 @@ func checkFree(ctx context.Context, c *ops.Conn, path string, k Kind) error {
 	if err != nil {
 		return err
 	}
-	queue, err := contenders(path, names)
+	queue, err := parseContenders(path, names)
 	for _, c := range queue {
-		if k != Reader || !c.shared() {
+		if k != Reader || !c.isReader() {
 			return ErrBusy
 		}
 	}

@@ -23,11 +23,11 @@ var ErrDone = errors.New("done already")
 // two such records, which are siblings of the lock path. PATH.done describes the last successful run, and
 // PATH.tried describes an attempt that has not succeeded so far.
 type recordNode struct {
-	recipelayout.Run
-	path    string
-	exists  bool
-	empty   bool // the znode contains only a copy of another job's record; see copyToFirstLock
-	version int32
+	recipelayout.RunRecord
+	path     string
+	exists   bool
+	copyOnly bool // the znode contains only a copy of another job's record; see copyToFirstLock
+	version  int32
 }
 
 // writeOp returns a compare-and-set operation for the record.
@@ -40,20 +40,20 @@ func (n recordNode) writeOp(data []byte) wire.MultiOp {
 
 // periodToleranceDivisor shortens the period of Terms.OncePer by one tenth. Schedulers and clocks are
 // imprecise, and skipping a daily job is worse than running it a little early.
-const scheduleSlack = 10
+const periodToleranceDivisor = 10
 
-// covers reports whether the recorded run falls into the same period as a request made at the given time.
+// inSamePeriod reports whether the recorded run falls into the same period as a request made at the given time.
 // With Terms.Once, any recorded run does.
-func (t Terms) covers(n recordNode, asked time.Time) bool {
-	return n.exists && !n.empty && (t.Once || asked.Sub(n.Tick) < t.OncePer-t.OncePer/scheduleSlack)
+func (t Terms) inSamePeriod(n recordNode, requestedAt time.Time) bool {
+	return n.exists && !n.copyOnly && (t.Once || requestedAt.Sub(n.Tick) < t.OncePer-t.OncePer/periodToleranceDivisor)
 }
 
-func (h *Held) recordPath(suffix string) string { return recipelayout.RecordStem(h.paths) + suffix }
+func (h *Held) recordPath(suffix string) string { return recipelayout.RecordBasePath(h.paths) + suffix }
 
 func (h *Held) readRecord(ctx context.Context, path string) (recordNode, error) {
 	n := recordNode{path: path}
 	data, err := retry(ctx, func() ([]byte, error) {
-		data, stat, err := h.c.Get(ctx, path)
+		data, stat, err := h.conn.Get(ctx, path)
 		n.version = stat.Version
 		return data, err
 	})
@@ -63,11 +63,11 @@ func (h *Held) readRecord(ctx context.Context, path string) (recordNode, error) 
 	if err != nil {
 		return n, err
 	}
-	if err := json.Unmarshal(data, &n.Run); err != nil {
+	if err := json.Unmarshal(data, &n.RunRecord); err != nil {
 		return n, &ops.Error{Op: "lock", Path: h.Path(), Err: errtext.New(ErrBadData, "%s is not a valid run record", path)}
 	}
-	n.empty = n.Copy && n.Covered == nil
-	n.Run = n.Own()
+	n.copyOnly = n.Copy && n.Covered == nil
+	n.RunRecord = n.Original()
 	if n.Tick.IsZero() {
 		n.Tick = n.Began
 	}
@@ -78,26 +78,26 @@ func (h *Held) readRecord(ctx context.Context, path string) (recordNode, error) 
 // onceRun holds the state of a run under Terms.Once or Terms.OncePer, whose success must be recorded in
 // PATH.done.
 type onceRun struct {
-	c    *ops.Recipe
-	done recordNode       // PATH.done as it was before the run
-	next recipelayout.Run // the record to store on success
-	data []byte           // record, encoded as JSON
+	conn        *ops.Recipe
+	lastSuccess recordNode             // PATH.done as it was before the run
+	record      recipelayout.RunRecord // the record to store on success
+	recordJSON  []byte                 // record, encoded as JSON
 
 	recordsAttempts bool // whether to write PATH.tried; false if that znode may belong to another program
 }
 
-// beginOnce implements Terms.Once and Terms.OncePer, and returns nil if neither is set. It fails with ErrDone
+// beginOnceRun implements Terms.Once and Terms.OncePer, and returns nil if neither is set. It fails with ErrDone
 // if an earlier success makes the command unnecessary. It also fails if the servers would reject the success
 // record.
-func (h *Held) beginOnce(ctx context.Context) (run *onceRun, err error) {
+func (h *Held) beginOnceRun(ctx context.Context) (run *onceRun, err error) {
 	if !h.terms.Once && h.terms.OncePer <= 0 {
 		return nil, nil
 	}
-	ctx, stop := h.whileHeld(ctx)
+	ctx, stop := h.contextWhileHeld(ctx)
 	defer stop()
-	defer func() { err = causeOr(ctx, err) }()
+	defer func() { err = preferContextCause(ctx, err) }()
 	donePath, triedPath := h.recordPath(recipelayout.DoneSuffix), h.recordPath(recipelayout.TriedSuffix)
-	run = &onceRun{c: h.c.Recipe(h.Path()).Beside(donePath, triedPath)}
+	run = &onceRun{conn: h.conn.Recipe(h.Path()).Beside(donePath, triedPath)}
 	var (
 		reads              sync.WaitGroup // concurrent reads take a single round trip
 		tried              recordNode
@@ -105,29 +105,29 @@ func (h *Held) beginOnce(ctx context.Context) (run *onceRun, err error) {
 	)
 	reads.Go(func() { tried, triedErr = h.readRecord(ctx, triedPath) })
 	reads.Go(func() { clockErr = h.readClock(ctx) })
-	reads.Go(func() { run.c.Prepare(ctx) })
-	run.done, err = h.readRecord(ctx, donePath)
+	reads.Go(func() { run.conn.Prepare(ctx) })
+	run.lastSuccess, err = h.readRecord(ctx, donePath)
 	reads.Wait()
 	if err := cmp.Or(err, clockErr); err != nil {
 		return nil, err
 	}
 	// Round strips the monotonic clock reading, which does not advance while the machine sleeps.
-	next := recipelayout.Run{Began: h.serverNow(), Who: h.clientName, Process: h.process(), Tick: h.terms.Asked.Round(0).Add(h.clock.offset()), Paths: h.paths, Once: h.terms.Once}
-	if err := h.checkDone(ctx, run.done, next.Tick); err != nil {
+	next := recipelayout.RunRecord{Began: h.serverNow(), Who: h.clientName, Process: h.processLabel(), Tick: h.terms.Asked.Round(0).Add(h.clock.offset()), Paths: h.paths, Once: h.terms.Once}
+	if err := h.checkDone(ctx, run.lastSuccess, next.Tick); err != nil {
 		return nil, err
 	}
 	if triedErr != nil && !h.terms.Once && !errors.Is(triedErr, ops.ErrNoAuth) {
 		return nil, triedErr
 	}
 	run.recordsAttempts = !h.terms.Once || (triedErr == nil && (!tried.exists || !tried.Began.IsZero()))
-	if !h.terms.Once && h.terms.covers(tried, next.Tick) {
+	if !h.terms.Once && h.terms.inSamePeriod(tried, next.Tick) {
 		next.Tick = tried.Tick
 	}
-	run.next = next
-	if run.data, err = json.Marshal(next); err != nil {
+	run.record = next
+	if run.recordJSON, err = json.Marshal(next); err != nil {
 		return nil, err
 	}
-	if tried.Began.After(run.done.Began) {
+	if tried.Began.After(run.lastSuccess.Began) {
 		next.Failure = tried.Failure // keep the most recent failure visible until this run finishes
 	}
 	try, err := json.Marshal(next)
@@ -141,26 +141,26 @@ func (h *Held) beginOnce(ctx context.Context) (run *onceRun, err error) {
 // record (PATH.done), so that a command never starts when its success is known to be unrecordable.
 func (h *Held) recordAttempt(ctx context.Context, run *onceRun, tried recordNode, data []byte) error {
 	write := func() error {
-		_, err := run.c.Multi(ops.Fence(ctx, h.Nodes()...), []wire.MultiOp{tried.writeOp(data)})
+		_, err := run.conn.Multi(ops.Fence(ctx, h.Nodes()...), []wire.MultiOp{tried.writeOp(data)})
 		return err
 	}
 	// If PATH.tried can be created, so can its sibling PATH.done, and no dry run is needed.
-	if run.recordsAttempts && !run.done.exists && !tried.exists && write() == nil {
+	if run.recordsAttempts && !run.lastSuccess.exists && !tried.exists && write() == nil {
 		return nil
 	}
-	if err := h.dryRun(ctx, run.c, run.done.writeOp(run.data)); err != nil {
-		return &ops.Error{Op: "lock", Path: run.done.path, Err: fmt.Errorf("the command was not run, because its success cannot be recorded: %w", err)}
+	if err := h.dryRun(ctx, run.conn, run.lastSuccess.writeOp(run.recordJSON)); err != nil {
+		return &ops.Error{Op: "lock", Path: run.lastSuccess.path, Err: fmt.Errorf("the command was not run, because its success cannot be recorded: %w", err)}
 	}
 	if run.recordsAttempts && write() != nil {
 		if err := h.putIfHeld(ctx, tried.path, data); errors.Is(err, ops.ErrFenced) {
-			return deletedBeforeStart(err)
+			return deletedBeforeStartError(err)
 		}
 	}
 	return nil // PATH.tried is optional: without it, a later attempt measures the period from its own request time
 }
 
 // checkDone returns ErrDone if the last successful run makes a request at the given time unnecessary.
-func (h *Held) checkDone(ctx context.Context, done recordNode, asked time.Time) error {
+func (h *Held) checkDone(ctx context.Context, done recordNode, requestedAt time.Time) error {
 	last, remark := done, ""
 	if len(h.paths) > 1 {
 		remark = "; the record is " + done.path
@@ -168,11 +168,11 @@ func (h *Held) checkDone(ctx context.Context, done recordNode, asked time.Time) 
 		if err != nil {
 			return err
 		}
-		if first.Paths == nil && h.terms.covers(first, asked) {
+		if first.Paths == nil && h.terms.inSamePeriod(first, requestedAt) {
 			last, remark = first, "; "+first.path+" does not name its locks: delete it if it is about another job"
 		}
 	}
-	if h.terms.covers(last, asked) {
+	if h.terms.inSamePeriod(last, requestedAt) {
 		return errtext.New(ErrDone, "done already by %s, at %s%s", last.Who, last.Began.Format(time.RFC3339), remark)
 	}
 	return nil
@@ -181,55 +181,57 @@ func (h *Held) checkDone(ctx context.Context, done recordNode, asked time.Time) 
 // dryRun returns the error that op would fail with, or nil, without applying it. It sends op in a transaction
 // whose final check always fails.
 func (h *Held) dryRun(ctx context.Context, c *ops.Recipe, op wire.MultiOp) error {
-	never := ops.Join(h.Node(), "never") // cannot exist, because an ephemeral znode has no children
-	_, err := retry(ctx, func() (any, error) { return c.Multi(ctx, []wire.MultiOp{op, ops.CheckOp(never, ops.Any)}) })
-	bad, ok := errors.AsType[*ops.Error](err)
+	impossiblePath := ops.Join(h.Node(), "never") // cannot exist, because an ephemeral znode has no children
+	_, err := retry(ctx, func() (any, error) { return c.Multi(ctx, []wire.MultiOp{op, ops.CheckOp(impossiblePath, ops.Any)}) })
+	cause, ok := errors.AsType[*ops.Error](err)
 	switch {
 	case !ok:
 		return err
-	case bad.Path == never:
+	case cause.Path == impossiblePath:
 		return nil
 	}
-	return bad.Err
+	return cause.Err
 }
 
 // recordDone writes the success record, PATH.done. The command has succeeded even if the lock was lost
 // afterwards, so the write is not conditional on holding the lock. The returned error never matches
 // ops.ErrSessionExpired, because callers react to that error by running the command again.
 func (h *Held) recordDone(ctx context.Context, run *onceRun) error {
-	return h.withCleanupTimeout(ctx, h.c.SessionTimeout(), "record that the command has succeeded", func(ctx context.Context) error {
+	return h.withCleanupTimeout(ctx, h.conn.SessionTimeout(), "record that the command has succeeded", func(ctx context.Context) error {
 		if run.recordsAttempts && len(h.paths) == 1 { // fast path; if it fails, the code below performs the steps separately
-			both := []wire.MultiOp{run.done.writeOp(run.data), ops.DeleteOp(h.recordPath(recipelayout.TriedSuffix), ops.Any)}
-			if _, err := run.c.Multi(ctx, both); err == nil {
+			both := []wire.MultiOp{run.lastSuccess.writeOp(run.recordJSON), ops.DeleteOp(h.recordPath(recipelayout.TriedSuffix), ops.Any)}
+			if _, err := run.conn.Multi(ctx, both); err == nil {
 				return nil
 			}
 		}
-		_, err := retry(ctx, func() (any, error) { return run.c.Multi(ctx, []wire.MultiOp{run.done.writeOp(run.data)}) })
+		_, err := retry(ctx, func() (any, error) {
+			return run.conn.Multi(ctx, []wire.MultiOp{run.lastSuccess.writeOp(run.recordJSON)})
+		})
 		if errors.Is(err, ops.ErrNoNode) { // the previous PATH.done was deleted while the command ran
-			err = h.putIfHeld(ctx, run.done.path, run.data)
+			err = h.putIfHeld(ctx, run.lastSuccess.path, run.recordJSON)
 		}
 		switch {
 		case err == nil, errors.Is(err, ops.ErrBadVersion), errors.Is(err, ops.ErrNodeExists): // a conflict means that an earlier attempt or a later holder wrote the record
-			if err := h.copyToFirstLock(ctx, run.next); err != nil && h.onMessage != nil {
+			if err := h.copyToFirstLock(ctx, run.record); err != nil && h.onMessage != nil {
 				h.onMessage(fmt.Sprintf("the success is recorded, but an older zooctl will run the command again: %v", err))
 			}
 			if run.recordsAttempts {
-				_ = h.c.DeleteSurely(ctx, h.recordPath(recipelayout.TriedSuffix)) // on failure, the stale record is ignored in the next period
+				_ = h.conn.DeleteSurely(ctx, h.recordPath(recipelayout.TriedSuffix)) // on failure, the stale record is ignored in the next period
 			}
 			return nil
-		case ctx.Err() != nil, h.c.Err() != nil:
+		case ctx.Err() != nil, h.conn.Err() != nil:
 			return errtext.New(ops.ErrOutcomeUnknown, "the command has succeeded, but no server confirmed the success record: it will run again")
 		}
-		if bad, ok := errors.AsType[*ops.Error](err); ok {
-			err = bad.Err
+		if cause, ok := errors.AsType[*ops.Error](err); ok {
+			err = cause.Err
 		}
-		return fmt.Errorf("the command has succeeded, but will run again, because %s cannot be written: %w", run.done.path, err)
+		return fmt.Errorf("the command has succeeded, but will run again, because %s cannot be written: %w", run.lastSuccess.path, err)
 	})
 }
 
 // copyToFirstLock copies the success record of a multi-lock job to the first lock's PATH.done, where older
 // zooctl releases look for it.
-func (h *Held) copyToFirstLock(ctx context.Context, run recipelayout.Run) error {
+func (h *Held) copyToFirstLock(ctx context.Context, run recipelayout.RunRecord) error {
 	if len(h.paths) == 1 {
 		return nil
 	}
@@ -237,7 +239,7 @@ func (h *Held) copyToFirstLock(ctx context.Context, run recipelayout.Run) error 
 	if err != nil {
 		return err
 	}
-	data, err := json.Marshal(run.CopyOver(first.Run))
+	data, err := json.Marshal(run.CompatibilityCopy(first.RunRecord))
 	if err != nil {
 		return err
 	}

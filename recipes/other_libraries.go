@@ -23,9 +23,9 @@ import (
 // A znode name does not always identify the exact lock class, so the answer is conservative. For example,
 // kazoo's Lock and WriteLock use identical names. waitsFor assumes the more common Lock, which ignores
 // readers.
-func (c contender) waitsFor(marks []string, shared bool) bool {
+func (c contender) waitsFor(markers []string, shared bool) bool {
 	has := func(mark string) bool {
-		return slices.ContainsFunc(marks, func(m string) bool { return strings.HasSuffix(m, mark) })
+		return slices.ContainsFunc(markers, func(m string) bool { return strings.HasSuffix(m, mark) })
 	}
 	switch c.marker {
 	case "__lock__":
@@ -46,11 +46,11 @@ func (c contender) waitsFor(marks []string, shared bool) bool {
 // the client that owns the znodes in a. A client with several znodes uses this package, which waits for every
 // client.
 func isIgnoredBy(a, b []contender) bool {
-	var marks []string
+	var markers []string
 	for _, c := range a {
-		marks = append(marks, c.marker)
+		markers = append(markers, c.marker)
 	}
-	return len(b) == 1 && !b[0].waitsFor(marks, a[0].shared())
+	return len(b) == 1 && !b[0].waitsFor(markers, a[0].isReader())
 }
 
 // kazooSemaphoreWarning is shown if kazoo's Semaphore uses the same path.
@@ -68,15 +68,15 @@ func incompatibleClientWarning(path string, children []string, k Kind, l Layout)
 	if !canBeOverlooked(k, l) {
 		return ""
 	}
-	queue, _ := contenders(path, children) // an error is reported by the code that waits for the lock
-	size := make(map[string]int)           // number of znodes per client
+	queue, _ := parseContenders(path, children) // an error is reported by the code that waits for the lock
+	size := make(map[string]int)                // number of znodes per client
 	for _, c := range queue {
 		size[c.clientID]++
 	}
-	marks := namePatterns(k, l)
+	markers := namePatterns(k, l)
 	for _, c := range queue {
 		switch {
-		case size[c.clientID] > 1 || c.waitsFor(marks, k == Reader):
+		case size[c.clientID] > 1 || c.waitsFor(markers, k == Reader):
 		case k == Reader:
 			return "kazoo's Lock is in use at this path and, unlike its WriteLock, does not wait for a shared lock in this layout: two clients may hold the lock at once; omit --layout to make it wait"
 		default:
@@ -112,7 +112,7 @@ func (h *Held) watchIncompatibleClients(ctx context.Context) (stop func()) {
 	for i, path := range h.paths {
 		all.Go(func() {
 			_ = reread.Until(watching, false, func(ctx context.Context, _ ops.Event) (bool, <-chan ops.Event, error) {
-				names, _, change, err := h.c.ChildrenW(ctx, path)
+				names, _, change, err := h.conn.ChildrenW(ctx, path)
 				if warning := incompatibleClientWarning(path, names, h.kind, h.layout); warning != "" {
 					warned[i].Store(true)
 					h.onMessage(path + ": " + warning)
@@ -126,7 +126,7 @@ func (h *Held) watchIncompatibleClients(ctx context.Context) (stop func()) {
 		waitBriefly(all.Wait)
 		for i, path := range h.paths {
 			if !warned[i].Load() && h.Err() == nil {
-				h.listAtRelease = append(h.listAtRelease, path)
+				h.recheckAtRelease = append(h.recheckAtRelease, path)
 			}
 		}
 	}
@@ -136,7 +136,7 @@ func (h *Held) watchIncompatibleClients(ctx context.Context) (stop func()) {
 // holds the children of each path in h.recheckAtRelease.
 func (h *Held) warnIncompatibleClients(listed [][]string) {
 	for i, names := range listed {
-		path := h.listAtRelease[i]
+		path := h.recheckAtRelease[i]
 		if warning := incompatibleClientWarning(path, names, h.kind, h.layout); warning != "" {
 			waitBriefly(func() { h.onMessage(path + ": " + warning) })
 		}

@@ -25,34 +25,34 @@ import (
 // A Place watches only its predecessor's znode, so that a release wakes a single client. It is not safe for
 // concurrent use.
 type Place struct {
-	c       *ops.Recipe
-	opts    LockOptions
-	guid    string // unique ID embedded in this Place's znode names
-	hex     string // guid without hyphens
-	entries []*queueEntry
-	fence   int64 // the fencing token, which is the czxid of the znodes; 0 until it is known
-	clock   serverClock
-	sent    bool     // a create request may have reached the servers
-	warned  []string // warnings already shown to the user
-	root    *recipeRoot
-	exit    *cleanup.Exit // limits how long Leave may take when the process is about to exit; may be nil
+	conn         *ops.Recipe
+	opts         LockOptions
+	guid         string // unique ID embedded in this Place's znode names
+	guidHex      string // guid without hyphens
+	entries      []*queueEntry
+	fence        int64 // the fencing token, which is the czxid of the znodes; 0 until it is known
+	clock        serverClock
+	createSent   bool     // a create request may have reached the servers
+	sentWarnings []string // warnings already shown to the user
+	root         *recipeRoot
+	processExit  *cleanup.Exit // limits how long Leave may take when the process is about to exit; may be nil
 }
 
 // recipeRoot describes the top znode of a recipe that contains a wait queue, such as a semaphore. A Place
 // creates and reads this znode along with its own znodes, which saves round trips.
 type recipeRoot struct {
-	path    string
-	data    []byte    // initial data, used if the Place has to create the znode
-	missing []string  // ancestors of the queue znodes that are known to be missing, sorted
-	list    bool      // whether to include the znode's children in snapshot
-	found   ops.Found // the znode's state just after joining the queue; Stat is zero if unknown
+	path           string
+	data           []byte    // initial data, used if the Place has to create the znode
+	missingParents []string  // ancestors of the queue znodes that are known to be missing, sorted
+	wantChildren   bool      // whether to include the znode's children in snapshot
+	snapshot       ops.Found // the znode's state just after joining the queue; Stat is zero if unknown
 }
 
 // queueEntry is the part of a Place that belongs to a single queue.
 type queueEntry struct {
-	path  string
-	nodes []string // the paths of the client's znodes; nil while they are not known to exist
-	names []string // a recent listing of path, which the next listChildren call uses instead of a request
+	path           string
+	nodes          []string // the paths of the client's znodes; nil while they are not known to exist
+	cachedChildren []string // a recent listing of path, which the next listChildren call uses instead of a request
 }
 
 // Enter joins the wait queues at one or more paths in a single transaction. Two clients that join the same
@@ -62,12 +62,12 @@ type queueEntry struct {
 // The error is the cause of ctx or an error from package ops. Enter retries while no server is reachable.
 // After a failure it cleans up with [Place.Leave].
 func Enter(ctx context.Context, c *ops.Conn, paths []string, opts LockOptions) (*Place, error) {
-	return enterAt(ctx, c, paths, opts, nil)
+	return enterWithRoot(ctx, c, paths, opts, nil)
 }
 
 // enterWithRoot implements Enter. root describes the recipe that contains the queue, and is nil for a plain
 // lock.
-func enterAt(ctx context.Context, c *ops.Conn, paths []string, opts LockOptions, home *recipeRoot) (*Place, error) {
+func enterWithRoot(ctx context.Context, c *ops.Conn, paths []string, opts LockOptions, root *recipeRoot) (*Place, error) {
 	if err := checkPaths(paths); err != nil {
 		return nil, err
 	}
@@ -75,16 +75,16 @@ func enterAt(ctx context.Context, c *ops.Conn, paths []string, opts LockOptions,
 		opts.Data = []byte(Who())
 	}
 	opts.Terms.Asked = cmp.Or(opts.Terms.Asked, time.Now())
-	homes := paths
+	recipePaths := paths
 	if opts.Within != "" {
-		homes = []string{opts.Within}
+		recipePaths = []string{opts.Within}
 	}
 	// The GUID below always starts with "f". If a name lacks Curator's marker, Curator compares the whole
 	// name with its sequence numbers. A name that starts with a letter sorts after any number, so Curator
 	// never waits for it.
 	opts.OnMessage = callback.Or(opts.OnMessage, opts.Tell)
-	p := &Place{c: c.Recipe(homes...), opts: opts, guid: "f" + recipelayout.NewID()[1:], root: home, exit: cleanup.ExitOf(ctx)}
-	p.hex = strings.ReplaceAll(p.guid, "-", "")
+	p := &Place{conn: c.Recipe(recipePaths...), opts: opts, guid: "f" + recipelayout.NewID()[1:], root: root, processExit: cleanup.ExitOf(ctx)}
+	p.guidHex = strings.ReplaceAll(p.guid, "-", "")
 	for _, path := range slices.Compact(slices.Sorted(slices.Values(paths))) {
 		p.entries = append(p.entries, &queueEntry{path: path})
 	}
@@ -111,22 +111,22 @@ func (p *Place) enter(ctx context.Context) error {
 	lists := p.paths()
 	var values []string
 	if p.root != nil {
-		missing, values = slices.Clone(p.root.missing), []string{p.root.path}
-		if p.root.list {
+		missing, values = slices.Clone(p.root.missingParents), []string{p.root.path}
+		if p.root.wantChildren {
 			lists = append(lists, p.root.path)
 		}
 	}
 	var likelyMissing []string
 	var survey sync.WaitGroup // looks for missing parents during the first attempt, for use in the second
-	survey.Go(func() { likelyMissing = p.c.Survey(ctx, append(ancestors(p.paths()...), p.paths()[1:]...)...) })
+	survey.Go(func() { likelyMissing = p.conn.Survey(ctx, append(ancestors(p.paths()...), p.paths()[1:]...)...) })
 	for {
-		p.sent = true
-		results, found, err := p.c.CreateThenRead(ctx, p.createOps(parent, node, missing), lists, values)
+		p.createSent = true
+		results, found, err := p.conn.CreateThenRead(ctx, p.createOps(parent, node, missing), lists, values)
 		p.clock.createdAt = time.Now()
 		survey.Wait()
 		at := ""
-		if bad, ok := errors.AsType[*ops.Error](err); ok {
-			at = bad.Path
+		if cause, ok := errors.AsType[*ops.Error](err); ok {
+			at = cause.Path
 		}
 		switch {
 		case err == nil:
@@ -137,7 +137,7 @@ func (p *Place) enter(ctx context.Context) error {
 				return err
 			}
 		case errors.Is(err, ops.ErrNoNode) && ops.Parent(at) == "/": // the chroot does not exist
-			_, err := p.c.Create(ctx, "/", nil, ops.CreateOptions{Parents: true})
+			_, err := p.conn.Create(ctx, "/", nil, ops.CreateOptions{Parents: true})
 			if err != nil && !errors.Is(err, ops.ErrNodeExists) && !errors.Is(err, ops.ErrOutcomeUnknown) && !shouldWaitForServer(ctx, err) {
 				return err
 			}
@@ -177,7 +177,7 @@ func (p *Place) createOps(parent, node wire.Op, missing []string) (txn []wire.Mu
 		txn = append(txn, ops.CreateOp(m, data, ops.CreateOptions{Container: parent == wire.OpCreateContainer}))
 	}
 	for _, s := range p.entries {
-		for _, prefix := range prefixes(s.path, p.opts.Kind, p.opts.Layout, p.guid, p.hex) {
+		for _, prefix := range nodePrefixes(s.path, p.opts.Kind, p.opts.Layout, p.guid, p.guidHex) {
 			op := ops.CreateOp(prefix, p.opts.Data, ops.CreateOptions{Ephemeral: true, Sequential: true})
 			op.Op = node
 			txn = append(txn, op)
@@ -190,15 +190,15 @@ func (p *Place) createOps(parent, node wire.Op, missing []string) (txn []wire.Mu
 // equal number of znodes for each queue.
 func (p *Place) recordCreated(created []wire.MultiResult, found []ops.Found) {
 	if p.root != nil {
-		p.root.found = found[len(found)-1]
-		if p.root.list {
-			p.root.found.Children = found[len(p.entries)].Children
+		p.root.snapshot = found[len(found)-1]
+		if p.root.wantChildren {
+			p.root.snapshot.Children = found[len(p.entries)].Children
 		}
 	}
 	each := p.nodesPerQueue()
 	own := created[len(created)-each*len(p.entries):]
 	for i, s := range p.entries {
-		s.names, s.nodes = found[i].Children, nil
+		s.cachedChildren, s.nodes = found[i].Children, nil
 		for _, m := range own[i*each : (i+1)*each] {
 			s.nodes = append(s.nodes, m.Path)
 		}
@@ -216,13 +216,13 @@ func (p *Place) setFence(czxid, ctime int64) {
 }
 
 // nodesPerQueue returns the number of znodes that the client creates in each queue; see namePatterns.
-func (p *Place) nodesPerQueue() int { return len(prefixes("", p.opts.Kind, p.opts.Layout, "", "")) }
+func (p *Place) nodesPerQueue() int { return len(nodePrefixes("", p.opts.Kind, p.opts.Layout, "", "")) }
 
 // readCzxid reads the czxid of the client's znodes, which is the fencing token, unless the create reply
 // included it.
 func (p *Place) readCzxid(ctx context.Context) error {
 	for p.fence == 0 {
-		stat, err := p.c.Stat(ctx, p.entries[0].nodes[0])
+		stat, err := p.conn.Stat(ctx, p.entries[0].nodes[0])
 		switch {
 		case errors.Is(err, ops.ErrNoNode):
 			return nil // First and Hold report the deletion
@@ -241,9 +241,9 @@ func (p *Place) readCzxid(ctx context.Context) error {
 func (p *Place) findUnacknowledged(ctx context.Context) (all bool, err error) {
 	all = true
 	for _, s := range p.entries {
-		names, err := p.c.FreshChildren(ctx, s.path)
+		names, err := p.conn.FreshChildren(ctx, s.path)
 		for shouldWaitForServer(ctx, err) {
-			names, err = p.c.FreshChildren(ctx, s.path)
+			names, err = p.conn.FreshChildren(ctx, s.path)
 		}
 		if err != nil && !errors.Is(err, ops.ErrNoNode) {
 			return false, err
@@ -265,7 +265,7 @@ func (p *Place) findUnacknowledged(ctx context.Context) (all bool, err error) {
 // ownNodes returns the paths of the znodes among names that this Place created, in sequence order.
 func (p *Place) ownNodes(ctx context.Context, s *queueEntry, names []string) (own []string, err error) {
 	for _, name := range names {
-		if !strings.Contains(name, p.guid) && !strings.Contains(name, p.hex) {
+		if !strings.Contains(name, p.guid) && !strings.Contains(name, p.guidHex) {
 			continue
 		}
 		path := ops.Join(s.path, name)
@@ -273,14 +273,14 @@ func (p *Place) ownNodes(ctx context.Context, s *queueEntry, names []string) (ow
 			own = append(own, path)
 			continue
 		}
-		stat, ok, err := p.c.Exists(ctx, path)
+		stat, ok, err := p.conn.Exists(ctx, path)
 		for shouldWaitForServer(ctx, err) {
-			stat, ok, err = p.c.Exists(ctx, path)
+			stat, ok, err = p.conn.Exists(ctx, path)
 		}
 		if err != nil {
 			return nil, err
 		}
-		if ok && stat.EphemeralOwner == p.c.SessionID() { // otherwise the znode is a copy made by another client
+		if ok && stat.EphemeralOwner == p.conn.SessionID() { // otherwise the znode is a copy made by another client
 			own = append(own, path)
 		}
 	}
@@ -317,28 +317,28 @@ func (p *Place) primaryNodes() (names []string) {
 // The error is [lease.ErrDeleted] if another client has deleted a znode. To retry, call Leave and then Enter.
 func (p *Place) Hold(ctx context.Context) (*Held, error) {
 	nodes := p.Nodes()
-	l := lease.Keep(p.c.Conn, nodes[0], p.opts.Grace, nodes[1:]...)
+	l := lease.Keep(p.conn.Conn, nodes[0], p.opts.Grace, nodes[1:]...)
 	if err := l.Ready(ctx); err != nil {
 		l.Stop()
 		return nil, err
 	}
-	return &Held{Lease: l, c: p.c.Conn, paths: p.paths(), primaryNodes: p.primaryNodes(), kind: p.opts.Kind, layout: p.opts.Layout,
+	return &Held{Lease: l, conn: p.conn.Conn, paths: p.paths(), primaryNodes: p.primaryNodes(), kind: p.opts.Kind, layout: p.opts.Layout,
 		clientName: cmp.Or(recipelayout.ClientName(string(p.opts.Data)), Who()), fence: p.fence, clock: p.clock, terms: p.opts.Terms, onMessage: p.opts.OnMessage}, nil
 }
 
 // Leave deletes the znodes, even if their create request got no answer. It takes at most the session timeout.
 // If it cannot delete the znodes, it closes the session: orphaned znodes would block every client after them.
 func (p *Place) Leave() {
-	if !p.sent {
+	if !p.createSent {
 		return
 	}
-	_ = cleanup.Run(p.c, p.exit, strings.Join(p.paths(), ", "), func(ctx context.Context) error { // a failure closes the session
+	_ = cleanup.Run(p.conn, p.processExit, strings.Join(p.paths(), ", "), func(ctx context.Context) error { // a failure closes the session
 		if len(p.Nodes()) == 0 {
 			if _, err := p.findUnacknowledged(ctx); len(p.Nodes()) == 0 {
 				return err
 			}
 		}
-		return p.c.DeleteSurely(ctx, p.Nodes()...)
+		return p.conn.DeleteSurely(ctx, p.Nodes()...)
 	})
 }
 

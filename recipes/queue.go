@@ -43,7 +43,7 @@ func (p *Place) awaitFirst(ctx context.Context, s *queueEntry) (waited bool, err
 		}
 		// Reread the queue afterwards, even if there was only one predecessor: when Curator downgrades a
 		// write lock to a read lock, it creates a new znode with its old sequence number.
-		if err := p.awaitDeletion(ctx, ops.Join(s.path, before[len(before)-1].name), len(before) <= maxCheckedAhead); err != nil {
+		if err := p.awaitDeletion(ctx, ops.Join(s.path, before[len(before)-1].name), len(before) <= maxAheadForPolling); err != nil {
 			return true, err
 		}
 	}
@@ -52,17 +52,17 @@ func (p *Place) awaitFirst(ctx context.Context, s *queueEntry) (waited bool, err
 // maxAheadForPolling limits polling to the front of the queue. A waiter with at most this many znodes ahead
 // of it periodically checks that its own znodes still exist. Waiters farther back notice a deletion when
 // their predecessor leaves.
-const maxCheckedAhead = 10
+const maxAheadForPolling = 10
 
 // awaitEvent returns the next event from either watch and sets the watch that fired to nil. If pollOwnNodes
 // is set, it also polls the Place's znodes and fails with [lease.ErrDeleted] if one is deleted. It sends no
 // writes.
-func (p *Place) await(ctx context.Context, watches *waitWatches, check bool) (ops.Event, error) {
+func (p *Place) awaitEvent(ctx context.Context, watches *waitWatches, pollOwnNodes bool) (ops.Event, error) {
 	p.startWatchdog()
-	times := leasetime.Budget{Timeout: p.c.SessionTimeout()}
+	times := leasetime.Budget{Timeout: p.conn.SessionTimeout()}
 	var tick <-chan time.Time
-	if check {
-		tick = time.Tick(times.Heartbeat())
+	if pollOwnNodes {
+		tick = time.Tick(times.HeartbeatInterval())
 	}
 	for {
 		select {
@@ -73,7 +73,7 @@ func (p *Place) await(ctx context.Context, watches *waitWatches, check bool) (op
 			watches.limit = nil
 			return ev, ev.Err
 		case <-tick:
-			if p.deleted(ctx, times.ReplyTimeout()) {
+			if p.isOwnNodeDeleted(ctx, times.ReplyTimeout()) {
 				return ops.Event{}, lease.ErrDeleted
 			}
 		case <-ctx.Done():
@@ -82,17 +82,17 @@ func (p *Place) await(ctx context.Context, watches *waitWatches, check bool) (op
 	}
 }
 
-// deleted reports whether one of the Place's znodes is known to be deleted. It disconnects from a server that
+// isOwnNodeDeleted reports whether one of the Place's znodes is known to be deleted. It disconnects from a server that
 // does not reply within limit.
-func (p *Place) deleted(ctx context.Context, limit time.Duration) bool {
-	if !p.c.Connected() {
+func (p *Place) isOwnNodeDeleted(ctx context.Context, limit time.Duration) bool {
+	if !p.conn.Connected() {
 		return false
 	}
-	changed := p.c.Changed()
+	changed := p.conn.Changed()
 	requestCtx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
 	for _, node := range p.primaryNodes() {
-		if _, exists, err := p.c.Exists(requestCtx, node); err == nil && !exists {
+		if _, exists, err := p.conn.Exists(requestCtx, node); err == nil && !exists {
 			return true
 		}
 	}
@@ -100,7 +100,7 @@ func (p *Place) deleted(ctx context.Context, limit time.Duration) bool {
 	case <-changed:
 	default:
 		if requestCtx.Err() != nil && ctx.Err() == nil {
-			p.c.Cut()
+			p.conn.Cut()
 		}
 	}
 	return false
@@ -108,9 +108,9 @@ func (p *Place) deleted(ctx context.Context, limit time.Duration) bool {
 
 // awaitDeletion blocks until the znode at path is deleted. It sets the watch with getData instead of exists.
 // If the znode were already deleted, exists would leave a watch on the server until the session ends.
-func (p *Place) awaitDeletion(ctx context.Context, path string, check bool) error {
+func (p *Place) awaitDeletion(ctx context.Context, path string, pollOwnNodes bool) error {
 	for {
-		_, _, events, err := p.c.GetW(ctx, path)
+		_, _, events, err := p.conn.GetW(ctx, path)
 		switch {
 		case errors.Is(err, ops.ErrNoNode):
 			return nil
@@ -119,7 +119,7 @@ func (p *Place) awaitDeletion(ctx context.Context, path string, check bool) erro
 		case err != nil:
 			return err
 		}
-		if ev, err := p.await(ctx, &waitWatches{holders: events}, check); err != nil || ev.Type == "deleted" {
+		if ev, err := p.awaitEvent(ctx, &waitWatches{holders: events}, pollOwnNodes); err != nil || ev.Type == "deleted" {
 			return err
 		}
 	}
@@ -131,7 +131,7 @@ func (p *Place) startWatchdog() {
 	if !p.opts.Guard {
 		return
 	}
-	if err := runner.Guard(p.c.Conn); err != nil && !errors.Is(err, runner.ErrUnsupported) {
+	if err := runner.Guard(p.conn.Conn); err != nil && !errors.Is(err, runner.ErrUnsupported) {
 		p.warnOnce(fmt.Sprintf("no watchdog: if this program is killed, clients after it wait until its session times out: %v", err))
 	}
 }
@@ -155,34 +155,34 @@ func (p *Place) Before(ctx context.Context) (n int, err error) {
 
 // blockers returns the znodes that the Place has to wait for, in queue order.
 func (p *Place) blockers(ctx context.Context, s *queueEntry) ([]contender, error) {
-	names, err := p.list(ctx, s)
+	names, err := p.listChildren(ctx, s)
 	if err != nil {
 		return nil, err
 	}
-	queue, err := contenders(s.path, names)
+	queue, err := parseContenders(s.path, names)
 	if err != nil {
 		return nil, err
 	}
-	here := slices.IndexFunc(queue, func(c contender) bool { return c.name == ops.Base(s.nodes[0]) })
+	ownIndex := slices.IndexFunc(queue, func(c contender) bool { return c.name == ops.Base(s.nodes[0]) })
 	incomplete := slices.ContainsFunc(s.nodes, func(node string) bool { return !slices.Contains(names, ops.Base(node)) })
-	if here < 0 || incomplete {
+	if ownIndex < 0 || incomplete {
 		return nil, lease.ErrDeleted
 	}
 	if err := p.checkLockPath(ctx, s.path, names, queue); err != nil {
 		return nil, err
 	}
-	return slices.DeleteFunc(queue[:here], func(c contender) bool { return p.opts.Kind == Reader && c.shared() }), nil
+	return slices.DeleteFunc(queue[:ownIndex], func(c contender) bool { return p.opts.Kind == Reader && c.isReader() }), nil
 }
 
-// list returns the children of a queue's path, after deleting any duplicates of this Place's znodes. A create
+// listChildren returns the children of a queue's path, after deleting any duplicates of this Place's znodes. A create
 // request whose reply was lost may be applied after findUnacknowledged has looked for it, and the Place would
 // then wait for its own znode.
-func (p *Place) list(ctx context.Context, s *queueEntry) ([]string, error) {
-	names, known := s.names, s.names != nil
-	s.names = nil
+func (p *Place) listChildren(ctx context.Context, s *queueEntry) ([]string, error) {
+	names, known := s.cachedChildren, s.cachedChildren != nil
+	s.cachedChildren = nil
 	for !known {
 		var err error
-		names, _, err = p.c.Children(ctx, s.path)
+		names, _, err = p.conn.Children(ctx, s.path)
 		switch {
 		case errors.Is(err, ops.ErrNoNode):
 			return nil, lease.ErrDeleted
@@ -199,18 +199,18 @@ func (p *Place) list(ctx context.Context, s *queueEntry) ([]string, error) {
 	if len(own) == 0 {
 		return names, nil
 	}
-	if err := p.c.DeleteSurely(ctx, own...); err != nil {
+	if err := p.conn.DeleteSurely(ctx, own...); err != nil {
 		return nil, err
 	}
 	return slices.DeleteFunc(names, func(name string) bool { return slices.Contains(own, ops.Join(s.path, name)) }), nil
 }
 
-// lowSequence is the number of remaining sequence numbers below which users get a warning.
-const lowSequence = 1 << 27
+// sequenceWarningThreshold is the number of remaining sequence numbers below which users get a warning.
+const sequenceWarningThreshold = 1 << 27
 
 // checkLockPath fails if the path cannot be used for this lock, and warns of possible problems.
 func (p *Place) checkLockPath(ctx context.Context, path string, names []string, queue []contender) error {
-	switch there, err := isSemaphore(ctx, p.c.Conn, path, names); {
+	switch there, err := isSemaphore(ctx, p.conn.Conn, path, names); {
 	case err != nil:
 		return err
 	case there:
@@ -225,7 +225,7 @@ func (p *Place) checkLockPath(ctx context.Context, path string, names []string, 
 		}
 		p.warnOnce(path + ": " + warning)
 	}
-	if last := queue[len(queue)-1].sequence; last > 1<<31-lowSequence {
+	if last := queue[len(queue)-1].sequence; last > 1<<31-sequenceWarningThreshold {
 		p.warnOnce(fmt.Sprintf("%s: %d sequence numbers are left for the clients that queue there; delete the path when it is not in use, and they start again at 0", path, 1<<31-1-last))
 	}
 	return nil
@@ -239,12 +239,12 @@ func isSemaphore(ctx context.Context, c *ops.Conn, path string, names []string) 
 	if slices.Contains(names, recipelayout.PermitWaiters) {
 		return true, nil
 	}
-	held, err := contendersAt(ctx, c, ops.Join(path, recipelayout.Permits))
+	held, err := readContenders(ctx, c, ops.Join(path, recipelayout.Permits))
 	return slices.ContainsFunc(held, func(c contender) bool { return recipelayout.IsPermit(c.marker) }), err
 }
 
 // readContenders reads the wait queue at path. A missing path is an empty queue.
-func contendersAt(ctx context.Context, c *ops.Conn, path string) ([]contender, error) {
+func readContenders(ctx context.Context, c *ops.Conn, path string) ([]contender, error) {
 	names, err := retry(ctx, func() ([]string, error) {
 		names, _, err := c.Children(ctx, path)
 		return names, err
@@ -252,14 +252,14 @@ func contendersAt(ctx context.Context, c *ops.Conn, path string) ([]contender, e
 	if err != nil && !errors.Is(err, ops.ErrNoNode) {
 		return nil, err
 	}
-	return contenders(path, names)
+	return parseContenders(path, names)
 }
 
 // warnOnce passes a warning to OnMessage, unless the same warning was already sent.
 func (p *Place) warnOnce(line string) {
-	if p.opts.OnMessage == nil || slices.Contains(p.warned, line) {
+	if p.opts.OnMessage == nil || slices.Contains(p.sentWarnings, line) {
 		return
 	}
-	p.warned = append(p.warned, line)
+	p.sentWarnings = append(p.sentWarnings, line)
 	p.opts.OnMessage(line)
 }

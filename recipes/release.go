@@ -13,9 +13,9 @@ import (
 )
 
 const (
-	releaseTimeout     = leasetime.Stall + leasetime.Failover // how long to wait for servers to release a lock
-	lostReleaseTimeout = time.Second                          // replaces releaseTimeout if the lock is already lost
-	noticeDelay        = time.Second                          // how long a cleanup may take before the user is notified
+	releaseTimeout     = leasetime.MaxStall + leasetime.FailoverTime // how long to wait for servers to release a lock
+	lostReleaseTimeout = time.Second                                 // replaces releaseTimeout if the lock is already lost
+	noticeDelay        = time.Second                                 // how long a cleanup may take before the user is notified
 )
 
 // releaseAfterRun releases the lock after a command has run. It waits only briefly for unresponsive servers,
@@ -28,18 +28,18 @@ func (h *Held) releaseAfterRun(ctx context.Context, o runner.Outcome) (lost erro
 	}
 	deleteOnce := h.deleteOnce
 	var listed [][]string
-	if len(h.listAtRelease) > 0 {
+	if len(h.recheckAtRelease) > 0 {
 		deleteOnce = func(ctx context.Context, nodes []string) (err error) {
-			_, listed, err = h.c.MultiThenChildren(ctx, deleteOps(nodes), h.listAtRelease...)
+			_, listed, err = h.conn.MultiThenChildren(ctx, deleteOps(nodes), h.recheckAtRelease...)
 			return err
 		}
 	}
-	err := h.withCleanupTimeout(ctx, min(limit, h.c.SessionTimeout()), "release "+h.Path(), func(ctx context.Context) (err error) {
+	err := h.withCleanupTimeout(ctx, min(limit, h.conn.SessionTimeout()), "release "+h.Path(), func(ctx context.Context) (err error) {
 		lost, err = h.release(ctx, deleteOnce)
 		return err
 	})
 	if err != nil {
-		_ = h.c.Close() // the session expires even if this fails
+		_ = h.conn.Close() // the session expires even if this fails
 	}
 	h.warnIncompatibleClients(listed)
 	return lost
@@ -47,17 +47,17 @@ func (h *Held) releaseAfterRun(ctx context.Context, o runner.Outcome) (lost erro
 
 // withCleanupTimeout calls f with a timeout, even if ctx is already done. If f is slow, it notifies the user
 // with a message that contains action, such as "release /locks/a".
-func (h *Held) withCleanupTimeout(ctx context.Context, limit time.Duration, what string, f func(context.Context) error) error {
+func (h *Held) withCleanupTimeout(ctx context.Context, limit time.Duration, action string, f func(context.Context) error) error {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), limit)
 	defer cancel()
 	done := make(chan error, 1)
 	go func() { done <- f(ctx) }() // exits when ctx is done; awaited below
-	quiet := time.NewTimer(noticeDelay)
-	defer quiet.Stop()
+	noticeTimer := time.NewTimer(noticeDelay)
+	defer noticeTimer.Stop()
 	select {
 	case err := <-done:
 		return err
-	case <-quiet.C:
+	case <-noticeTimer.C:
 	}
 	if h.onMessage == nil || limit <= noticeDelay {
 		return <-done
@@ -65,7 +65,7 @@ func (h *Held) withCleanupTimeout(ctx context.Context, limit time.Duration, what
 	notified := make(chan struct{})
 	go func() { // exits when onMessage returns, which may block on a full pipe
 		defer close(notified)
-		h.onMessage(fmt.Sprintf("still trying to %s, for up to %v: the servers have not acknowledged it yet", what, limit))
+		h.onMessage(fmt.Sprintf("still trying to %s, for up to %v: the servers have not acknowledged it yet", action, limit))
 	}()
 	err := <-done
 	select {
@@ -75,14 +75,14 @@ func (h *Held) withCleanupTimeout(ctx context.Context, limit time.Duration, what
 	return err
 }
 
-// whileHeld returns a context that is canceled with cause [runner.ErrNoLease] when the lock is lost.
-func (h *Held) whileHeld(ctx context.Context) (context.Context, func()) {
+// contextWhileHeld returns a context that is canceled with cause [runner.ErrNoLease] when the lock is lost.
+func (h *Held) contextWhileHeld(ctx context.Context) (context.Context, func()) {
 	ctx, cancel := context.WithCancel(ctx)
 	return h.Context(ctx), cancel
 }
 
-// causeOr returns the cause of ctx if ctx is done and err is not ErrNoNode. Otherwise it returns err.
-func causeOr(ctx context.Context, err error) error {
+// preferContextCause returns the cause of ctx if ctx is done and err is not ErrNoNode. Otherwise it returns err.
+func preferContextCause(ctx context.Context, err error) error {
 	if ctx.Err() != nil && !errors.Is(err, ops.ErrNoNode) {
 		return context.Cause(ctx)
 	}

@@ -21,30 +21,30 @@ func Ask(ctx context.Context, c *ops.Conn, path string) ([]Queued, error) {
 	if err != nil {
 		return nil, err
 	}
-	var told []Queued
+	var holders []Queued
 	for _, q := range queue {
 		if !q.First {
 			continue
 		}
 		if err := requestRevocation(ctx, c, q.Node); err != nil {
-			return told, err
+			return holders, err
 		}
-		told = append(told, q)
+		holders = append(holders, q)
 	}
-	return told, nil
+	return holders, nil
 }
 
 func requestRevocation(ctx context.Context, c *ops.Conn, node string) error {
 	for {
 		data, stat, err := c.Get(ctx, node)
 		if err == nil {
-			who, yes := recipelayout.ParseRevocation(data)
-			if yes {
+			who, revocationRequested := recipelayout.ParseRevocation(data)
+			if revocationRequested {
 				return nil
 			}
-			text := who + "\n" + recipelayout.Revoke
+			text := who + "\n" + recipelayout.RevokeRequest
 			if (who == "" || net.ParseIP(who) != nil) && !strings.Contains(node, "-latch-") { // probably a Curator client, which recognizes the request only if it is the entire value
-				text = recipelayout.Revoke
+				text = recipelayout.RevokeRequest
 			}
 			_, err = c.Set(ctx, node, []byte(text), stat.Version)
 		}

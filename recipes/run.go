@@ -50,10 +50,10 @@ func RunLocked(ctx context.Context, c *ops.Conn, path string, opts LockOptions, 
 // znodes cannot be deleted, it closes the session, as [Acquire] does.
 func (h *Held) Run(ctx context.Context, cmd runner.Command) (runner.Outcome, error) {
 	var o runner.Outcome
-	once, err := h.beginOnce(ctx)
+	once, err := h.beginOnceRun(ctx)
 	if err == nil && h.terms.History > 0 {
-		held, stop := h.whileHeld(ctx)
-		err = causeOr(held, h.readClock(held))
+		held, stop := h.contextWhileHeld(ctx)
+		err = preferContextCause(held, h.readClock(held))
 		stop()
 	}
 	if err == nil {
@@ -61,12 +61,12 @@ func (h *Held) Run(ctx context.Context, cmd runner.Command) (runner.Outcome, err
 	}
 	began := time.Now()
 	if err == nil {
-		o, err = h.run(ctx, cmd, once)
+		o, err = h.runAndRecord(ctx, cmd, once)
 	}
 	ran := err == nil
 	if rest := h.terms.MinHold - time.Since(began); rest > 0 && ran && !o.Lost {
 		ran = false // losing the lock from here on does not affect the command's outcome
-		if errors.Is(h.holdFor(ctx, rest), runner.ErrNoLease) && h.onMessage != nil {
+		if errors.Is(h.sleepWhileHeld(ctx, rest), runner.ErrNoLease) && h.onMessage != nil {
 			h.onMessage(fmt.Sprintf("%s was lost after the command had ended: %v", h.Path(), h.Err()))
 		}
 	}
@@ -81,7 +81,7 @@ func (h *Held) Run(ctx context.Context, cmd runner.Command) (runner.Outcome, err
 
 // runAndRecord runs the command and records the run in the lock's history. once is non-nil under Terms.Once
 // or Terms.OncePer, and the success or failure is then recorded for those too.
-func (h *Held) run(ctx context.Context, cmd runner.Command, once *onceRun) (runner.Outcome, error) {
+func (h *Held) runAndRecord(ctx context.Context, cmd runner.Command, once *onceRun) (runner.Outcome, error) {
 	cmd.Env = h.environment(cmd.Env)
 	interrupted, callerHook := false, cmd.Interrupted
 	cmd.Interrupted = func(s syscall.Signal) {
@@ -92,7 +92,7 @@ func (h *Held) run(ctx context.Context, cmd runner.Command, once *onceRun) (runn
 	}
 	began := h.serverNow()
 	h.recordInHistory(ctx, began, nil)
-	limited, cancel := await.Within(ctx, h.terms.MaxHold, ErrHeldLong)
+	limited, cancel := await.WithOptionalTimeout(ctx, h.terms.MaxHold, ErrHeldLong)
 	defer cancel()
 	stop := h.watchIncompatibleClients(limited)
 	o, err := runner.Run(limited, cmd, h)
@@ -120,6 +120,6 @@ func (h *Held) environment(env []string) []string {
 		EnvLockPath+"="+strings.Join(h.Paths(), "\n"),
 		EnvLockNode+"="+strings.Join(h.primaryNodes, "\n"),
 		EnvFence+"="+strconv.FormatInt(h.Fence(), 10),
-		fmt.Sprintf("%s=0x%x", EnvSession, uint64(h.c.SessionID())),
-		fmt.Sprintf("%s=%d", EnvTimeout, h.c.SessionTimeout().Milliseconds()))
+		fmt.Sprintf("%s=0x%x", EnvSession, uint64(h.conn.SessionID())),
+		fmt.Sprintf("%s=%d", EnvTimeout, h.conn.SessionTimeout().Milliseconds()))
 }

@@ -19,7 +19,7 @@ import (
 )
 
 var (
-	errFull          = errtext.New(ErrBusy, "every permit is taken")
+	errNoFreePermit  = errtext.New(ErrBusy, "every permit is taken")
 	errPathIsLock    = errtext.New(ErrBadLock, "the path is in use by a lock or an election; use another path")
 	errPermitTimeout = errtext.New(ErrWaitTimeout, "no permit became free in time")
 )
@@ -53,8 +53,8 @@ type PermitRequest struct {
 // begin returns the state for an attempt on the session c. The caller must call end afterwards, which saves
 // in r whether the number of permits has been written.
 func (r *PermitRequest) begin(c *ops.Conn, path string, opts LockOptions) (s *semaphore, end func()) {
-	s = &semaphore{c: c, path: path, n: max(r.Permits, 1), wroteLimit: r.wroteLimit || r.Permits <= 0, opts: opts}
-	return s, func() { r.wroteLimit = s.wroteLimit }
+	s = &semaphore{conn: c, path: path, limit: max(r.Permits, 1), useStoredLimit: r.wroteLimit || r.Permits <= 0, opts: opts}
+	return s, func() { r.wroteLimit = s.useStoredLimit }
 }
 
 // Acquire is like [AcquirePermit], with r.Permits as the number of permits.
@@ -62,7 +62,7 @@ func (r *PermitRequest) Acquire(ctx context.Context, c *ops.Conn, path string, o
 	if err := ops.CheckPath(path); err != nil {
 		return nil, &ops.Error{Op: "semaphore", Path: path, Err: err}
 	}
-	ctx, cancel := await.Within(ctx, opts.Wait, errPermitTimeout)
+	ctx, cancel := await.WithOptionalTimeout(ctx, opts.Wait, errPermitTimeout)
 	defer cancel()
 	s, end := r.begin(c, path, opts)
 	defer end()
@@ -75,12 +75,12 @@ func (r *PermitRequest) Acquire(ctx context.Context, c *ops.Conn, path string, o
 
 // semaphore holds the state of one permit request on one session.
 type semaphore struct {
-	c                *ops.Conn
+	conn             *ops.Conn
 	path             string
-	n                int  // the last known number of permits
-	wroteLimit       bool // the stored number takes precedence, because this client has already set it or specified none
+	limit            int  // the last known number of permits
+	useStoredLimit   bool // the stored number takes precedence, because this client has already set it or specified none
 	opts             LockOptions
-	missing          []string // parent znodes that checkAvailable found to be missing
+	missingParents   []string // parent znodes that checkAvailable found to be missing
 	hasOtherChildren bool     // path has children besides leases/, the parent of the permits
 	permitPrefix     string   // for [TakePermit], the name prefix of the caller's persistent permit; otherwise empty
 }
@@ -93,15 +93,15 @@ func (s *semaphore) acquire(ctx context.Context) (*Held, error) {
 	}
 	for {
 		h, err := s.createPermit(ctx, false)
-		mustWait := errors.Is(err, errFull) && !s.opts.Try
-		if mustWait && !errors.Is(s.c.Err(), ops.ErrClosed) {
+		mustWait := errors.Is(err, errNoFreePermit) && !s.opts.Try
+		if mustWait && !errors.Is(s.conn.Err(), ops.ErrClosed) {
 			h, err = s.waitInQueue(ctx)
 			mustWait = false
 		}
 		if !mustWait && !errors.Is(err, lease.ErrDeleted) {
 			return h, err
 		}
-		if errors.Is(s.c.Err(), ops.ErrClosed) {
+		if errors.Is(s.conn.Err(), ops.ErrClosed) {
 			return nil, errSessionAbandoned
 		}
 	}
@@ -112,13 +112,13 @@ func (s *semaphore) acquire(ctx context.Context) (*Held, error) {
 // child of the path as a permit.
 func (s *semaphore) checkAvailable(ctx context.Context) error {
 	var survey sync.WaitGroup
-	survey.Go(func() { s.missing = s.c.Recipe(s.path).Survey(ctx, ancestors(s.path)...) })
-	names, err := s.c.FreshChildren(ctx, s.path)
+	survey.Go(func() { s.missingParents = s.conn.Recipe(s.path).Survey(ctx, ancestors(s.path)...) })
+	names, err := s.conn.FreshChildren(ctx, s.path)
 	survey.Wait()
 	permits := ops.Join(s.path, recipelayout.Permits)
 	if errors.Is(err, ops.ErrNoNode) {
 		if s.path != "/" { // if "/" is missing, the chroot does not exist
-			s.missing = append(s.missing, s.path, permits)
+			s.missingParents = append(s.missingParents, s.path, permits)
 		}
 		return nil
 	}
@@ -126,28 +126,28 @@ func (s *semaphore) checkAvailable(ctx context.Context) error {
 		return err
 	}
 	if !slices.Contains(names, recipelayout.Permits) {
-		s.missing = []string{permits}
+		s.missingParents = []string{permits}
 	}
 	s.hasOtherChildren = slices.ContainsFunc(names, func(name string) bool { return name != recipelayout.Permits })
 	if warning := incompatibleClientWarning(s.path, names, Permit, Curator); warning != "" {
 		return &ops.Error{Op: "semaphore", Path: s.path, Err: errtext.New(ErrBadLock, "%s", warning)}
 	}
-	if queue, _ := contenders(s.path, names); len(queue) > 0 {
+	if queue, _ := parseContenders(s.path, names); len(queue) > 0 {
 		return &ops.Error{Op: "semaphore", Path: s.path, Err: errPathIsLock}
 	}
-	if !s.opts.Try || s.wroteLimit { // the stored number of permits has not been read yet, so createPermit has to decide
+	if !s.opts.Try || s.useStoredLimit { // the stored number of permits has not been read yet, so createPermit has to decide
 		return nil
 	}
-	names, err = s.c.FreshChildren(ctx, permits)
+	names, err = s.conn.FreshChildren(ctx, permits)
 	if errors.Is(err, ops.ErrNoNode) {
 		return nil
 	}
 	if err != nil {
 		return err
 	}
-	held, err := contenders(s.path, names)
-	if err == nil && len(held) >= s.n {
-		return errFull
+	held, err := parseContenders(s.path, names)
+	if err == nil && len(held) >= s.limit {
+		return errNoFreePermit
 	}
 	return err
 }
@@ -158,13 +158,13 @@ func (s *semaphore) waitInQueue(ctx context.Context) (*Held, error) {
 	opts.Kind, opts.Layout = Selector, Curator // a single znode, named as in Curator's mutex; only Curator shares this queue
 	opts.OnMessage, opts.Strict = nil, false
 	opts.Within = cmp.Or(opts.Within, s.path)
-	p, err := Enter(ctx, s.c, []string{ops.Join(s.path, recipelayout.PermitWaiters)}, opts)
+	p, err := Enter(ctx, s.conn, []string{ops.Join(s.path, recipelayout.PermitWaiters)}, opts)
 	if err != nil {
 		return nil, err
 	}
 	defer p.Leave()
-	waiting, stop := s.untilTaken(ctx)
-	err = causeOr(waiting, p.First(waiting))
+	waiting, stop := s.cancelWhenIDHasPermit(ctx)
+	err = preferContextCause(waiting, p.First(waiting))
 	stop()
 	if err != nil {
 		return nil, err
@@ -178,13 +178,13 @@ func (s *semaphore) createPermit(ctx context.Context, wait bool) (*Held, error) 
 	opts := s.opts
 	opts.Kind, opts.Layout = Permit, Curator
 	opts.Within = cmp.Or(opts.Within, s.path)
-	home := &recipeRoot{path: s.path, data: []byte(strconv.Itoa(s.n)), missing: s.missing, list: s.hasOtherChildren && !wait}
-	s.missing = nil
-	p, err := enterAt(ctx, s.c, []string{ops.Join(s.path, recipelayout.Permits)}, opts, home)
+	root := &recipeRoot{path: s.path, data: []byte(strconv.Itoa(s.limit)), missingParents: s.missingParents, wantChildren: s.hasOtherChildren && !wait}
+	s.missingParents = nil
+	p, err := enterWithRoot(ctx, s.conn, []string{ops.Join(s.path, recipelayout.Permits)}, opts, root)
 	if err != nil {
 		return nil, err
 	}
-	err = s.writeLimit(ctx, home.found, !wait)
+	err = s.syncLimit(ctx, root.snapshot, !wait)
 	if err == nil {
 		err = s.awaitPermit(ctx, p, wait)
 	}
@@ -202,9 +202,9 @@ func (s *semaphore) createPermit(ctx context.Context, wait bool) (*Held, error) 
 // checkNoLock fails if a lock has appeared at the path since checkAvailable. A lock that arrives later will
 // see this client's znode instead. names lists the children of the path, or is nil if they have to be read.
 func (s *semaphore) checkNoLock(ctx context.Context, names []string) error {
-	queue, err := contenders(s.path, names)
+	queue, err := parseContenders(s.path, names)
 	if names == nil {
-		queue, err = contendersAt(ctx, s.c, s.path)
+		queue, err = readContenders(ctx, s.conn, s.path)
 	}
 	if len(queue) > 0 {
 		return &ops.Error{Op: "semaphore", Path: s.path, Err: errPathIsLock}
@@ -217,29 +217,29 @@ func (s *semaphore) checkNoLock(ctx context.Context, names []string) error {
 //
 // prefetched, if its Stat is non-zero, is a recent read of the znode that saves a request. If checkForLock is
 // set and the znode has more than one child, syncLimit also calls checkNoLock.
-func (s *semaphore) writeLimit(ctx context.Context, fresh ops.Found, newcomer bool) error {
-	for ; ; fresh = (ops.Found{}) {
-		data, stat := fresh.Data, fresh.Stat
+func (s *semaphore) syncLimit(ctx context.Context, prefetched ops.Found, checkForLock bool) error {
+	for ; ; prefetched = (ops.Found{}) {
+		data, stat := prefetched.Data, prefetched.Stat
 		var err error
 		if stat == (ops.Stat{}) {
-			data, stat, err = s.c.Get(ctx, s.path)
+			data, stat, err = s.conn.Get(ctx, s.path)
 		}
-		if err == nil && newcomer && stat.NumChildren > 1 {
-			err = s.checkNoLock(ctx, fresh.Children)
+		if err == nil && checkForLock && stat.NumChildren > 1 {
+			err = s.checkNoLock(ctx, prefetched.Children)
 		}
 		if err == nil {
-			n, bad := s.parseLimit(data)
-			if bad != nil {
-				return bad
+			n, cause := s.parseLimit(data)
+			if cause != nil {
+				return cause
 			}
-			if n == s.n || (s.wroteLimit && n > 0) {
-				s.n, s.wroteLimit = n, true
+			if n == s.limit || (s.useStoredLimit && n > 0) {
+				s.limit, s.useStoredLimit = n, true
 				return nil
 			}
-			if _, err = s.c.Set(ctx, s.path, []byte(strconv.Itoa(s.n)), stat.Version); err == nil {
-				s.wroteLimit = true
+			if _, err = s.conn.Set(ctx, s.path, []byte(strconv.Itoa(s.limit)), stat.Version); err == nil {
+				s.useStoredLimit = true
 				if n > 0 && s.opts.OnMessage != nil {
-					s.opts.OnMessage(fmt.Sprintf("%s: the number of permits was %d and is %d now, for all clients", s.path, n, s.n))
+					s.opts.OnMessage(fmt.Sprintf("%s: the number of permits was %d and is %d now, for all clients", s.path, n, s.limit))
 				}
 				return nil
 			}
@@ -269,7 +269,7 @@ func (s *semaphore) awaitPermit(ctx context.Context, p *Place, wait bool) error 
 	var changes waitWatches
 	for watching := false; ; watching = true {
 		if watching {
-			err := s.watch(ctx, entry, &changes)
+			err := s.setWatches(ctx, entry, &changes)
 			if shouldWaitForServer(ctx, err) {
 				continue
 			}
@@ -281,17 +281,17 @@ func (s *semaphore) awaitPermit(ctx context.Context, p *Place, wait bool) error 
 		switch {
 		case err != nil:
 			return err
-		case slices.ContainsFunc(before, func(c contender) bool { return s.isTaken(c.name) }):
+		case slices.ContainsFunc(before, func(c contender) bool { return s.isOwnPersistentPermit(c.name) }):
 			return errHasPermit
-		case len(before) < s.n:
+		case len(before) < s.limit:
 			return nil
 		case !wait:
-			return errFull
+			return errNoFreePermit
 		}
 		if !watching {
 			continue
 		}
-		if _, err := p.await(ctx, &changes, true); err != nil {
+		if _, err := p.awaitEvent(ctx, &changes, true); err != nil {
 			return err
 		}
 	}
@@ -302,19 +302,19 @@ func (s *semaphore) awaitPermit(ctx context.Context, p *Place, wait bool) error 
 // set.
 type waitWatches struct{ holders, limit <-chan ops.Event }
 
-// watch sets any watches that are nil and reads the state that they cover.
-func (s *semaphore) watch(ctx context.Context, entry *queueEntry, watches *waitWatches) (err error) {
+// setWatches sets any watches that are nil and reads the state that they cover.
+func (s *semaphore) setWatches(ctx context.Context, entry *queueEntry, watches *waitWatches) (err error) {
 	if watches.limit == nil {
 		var data []byte
-		if data, _, watches.limit, err = s.c.GetW(ctx, s.path); err == nil {
+		if data, _, watches.limit, err = s.conn.GetW(ctx, s.path); err == nil {
 			var n int
 			if n, err = s.parseLimit(data); n > 0 {
-				s.n = n
+				s.limit = n
 			}
 		}
 	}
 	if watches.holders == nil && err == nil {
-		entry.names, _, watches.holders, err = s.c.ChildrenW(ctx, entry.path)
+		entry.cachedChildren, _, watches.holders, err = s.conn.ChildrenW(ctx, entry.path)
 	}
 	if errors.Is(err, ops.ErrNoNode) {
 		return lease.ErrDeleted
@@ -339,8 +339,8 @@ func Permits(ctx context.Context, c *ops.Conn, path string) (n int, holders, wai
 	if n, _ = strconv.Atoi(string(data)); n > 0 && len(holders) > n && len(waiters) > 0 {
 		// The first waiter also has a znode among the permits. There may be more than n holders if the number
 		// has been reduced.
-		late := slices.DeleteFunc(slices.Clone(holders[n:]), func(q Queued) bool { return q.Stat.EphemeralOwner == waiters[0].Stat.EphemeralOwner })
-		holders = append(holders[:n:n], late...)
+		extraHolders := slices.DeleteFunc(slices.Clone(holders[n:]), func(q Queued) bool { return q.Stat.EphemeralOwner == waiters[0].Stat.EphemeralOwner })
+		holders = append(holders[:n:n], extraHolders...)
 	}
 	return n, holders, waiters, nil
 }

@@ -43,14 +43,14 @@ func (r *PermitRequest) Take(ctx context.Context, c *ops.Conn, path, id string, 
 	if err := ops.CheckPath(path); err != nil {
 		return false, &ops.Error{Op: "semaphore", Path: path, Err: err}
 	}
-	ctx, cancel := await.Within(ctx, opts.Wait, errPermitTimeout)
+	ctx, cancel := await.WithOptionalTimeout(ctx, opts.Wait, errPermitTimeout)
 	defer cancel()
 	opts.Data = []byte(id)
 	s, end := r.begin(c, path, opts)
 	defer end()
 	s.permitPrefix = persistentPermitPrefix(id)
 	for {
-		err := s.takeOnce(ctx)
+		err := s.acquirePersistent(ctx)
 		switch {
 		case err == nil, errors.Is(err, errHasPermit):
 			return err == nil, nil
@@ -62,8 +62,8 @@ func (r *PermitRequest) Take(ctx context.Context, c *ops.Conn, path, id string, 
 	}
 }
 
-func (s *semaphore) takeOnce(ctx context.Context) error {
-	switch own, err := s.takenNodes(ctx); {
+func (s *semaphore) acquirePersistent(ctx context.Context) error {
+	switch own, err := s.persistentPermits(ctx); {
 	case err != nil:
 		return err
 	case len(own) > 0:
@@ -80,28 +80,28 @@ func (s *semaphore) takeOnce(ctx context.Context) error {
 // so waiters stay behind it. The transaction is safe to retry because it cannot be applied twice.
 func (s *semaphore) persist(ctx context.Context, h *Held) error {
 	h.Stop()
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), s.c.SessionTimeout())
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), s.conn.SessionTimeout())
 	defer cancel()
 	node := h.Node()
 	taken := ops.Join(ops.Parent(node), s.permitPrefix+node[strings.LastIndexByte(node, '-')+1:])
 	swap := []wire.MultiOp{ops.CreateOp(taken, s.opts.Data, ops.CreateOptions{}), ops.DeleteOp(node, ops.Any)}
 	unanswered := false
 	_, err := retry(ctx, func() (any, error) {
-		_, err := s.c.Recipe(cmp.Or(s.opts.Within, s.path)).Multi(ctx, swap)
+		_, err := s.conn.Recipe(cmp.Or(s.opts.Within, s.path)).Multi(ctx, swap)
 		unanswered = unanswered || errors.Is(err, ops.ErrOutcomeUnknown)
 		return nil, err
 	})
 	switch {
 	case err == nil, errors.Is(err, ops.ErrNodeExists):
-		if own, _ := s.takenNodes(ctx); len(own) > 1 { // two processes with the same ID each acquired a permit
-			_ = s.c.DeleteSurely(ctx, own[1:]...) // on failure, GivePermit deletes them later
+		if own, _ := s.persistentPermits(ctx); len(own) > 1 { // two processes with the same ID each acquired a permit
+			_ = s.conn.DeleteSurely(ctx, own[1:]...) // on failure, GivePermit deletes them later
 		}
 		return nil
 	case errors.Is(err, ops.ErrNoNode):
 		return lease.ErrDeleted
 	}
-	if s.c.DeleteSurely(ctx, h.Nodes()...) != nil {
-		_ = s.c.Close() // the session expires even if this fails
+	if s.conn.DeleteSurely(ctx, h.Nodes()...) != nil {
+		_ = s.conn.Close() // the session expires even if this fails
 	}
 	if unanswered {
 		return errMayHavePermit
@@ -115,13 +115,13 @@ const permitPollInterval = time.Second
 
 // cancelWhenIDHasPermit returns a context that is canceled with errHasPermit once another process has
 // acquired a persistent permit for the request's ID. It does not poll for requests without an ID.
-func (s *semaphore) untilTaken(ctx context.Context) (_ context.Context, stop func()) {
+func (s *semaphore) cancelWhenIDHasPermit(ctx context.Context) (_ context.Context, stop func()) {
 	ctx, cancel := context.WithCancelCause(ctx)
 	var polling sync.WaitGroup
 	polling.Go(func() { // exits when ctx is done
-		for s.permitPrefix != "" && await.Pause(ctx, permitPollInterval) {
-			names, _, _ := s.c.Children(ctx, ops.Join(s.path, recipelayout.Permits)) // errors are left to the caller's own requests to report
-			if slices.ContainsFunc(names, s.isTaken) {
+		for s.permitPrefix != "" && await.Sleep(ctx, permitPollInterval) {
+			names, _, _ := s.conn.Children(ctx, ops.Join(s.path, recipelayout.Permits)) // errors are left to the caller's own requests to report
+			if slices.ContainsFunc(names, s.isOwnPersistentPermit) {
 				cancel(errHasPermit)
 			}
 		}
@@ -134,14 +134,14 @@ func (s *semaphore) untilTaken(ctx context.Context) (_ context.Context, stop fun
 
 // persistentPermits returns the paths of the persistent permits of the request's ID, oldest first. There is
 // normally at most one.
-func (s *semaphore) takenNodes(ctx context.Context) (nodes []string, err error) {
+func (s *semaphore) persistentPermits(ctx context.Context) (nodes []string, err error) {
 	dir := ops.Join(s.path, recipelayout.Permits)
-	names, err := retry(ctx, func() ([]string, error) { return s.c.FreshChildren(ctx, dir) })
+	names, err := retry(ctx, func() ([]string, error) { return s.conn.FreshChildren(ctx, dir) })
 	if errors.Is(err, ops.ErrNoNode) {
 		return nil, nil
 	}
 	for _, name := range slices.Sorted(slices.Values(names)) {
-		if s.isTaken(name) {
+		if s.isOwnPersistentPermit(name) {
 			nodes = append(nodes, ops.Join(dir, name))
 		}
 	}
@@ -149,7 +149,7 @@ func (s *semaphore) takenNodes(ctx context.Context) (nodes []string, err error) 
 }
 
 // isOwnPersistentPermit reports whether name is a persistent permit of the request's ID.
-func (s *semaphore) isTaken(name string) bool {
+func (s *semaphore) isOwnPersistentPermit(name string) bool {
 	return s.permitPrefix != "" && strings.HasPrefix(name, s.permitPrefix)
 }
 
@@ -159,8 +159,8 @@ func GivePermit(ctx context.Context, c *ops.Conn, path, id string) (bool, error)
 	if err := ops.CheckPath(path); err != nil {
 		return false, &ops.Error{Op: "semaphore", Path: path, Err: err}
 	}
-	s := &semaphore{c: c, path: path, permitPrefix: persistentPermitPrefix(id)}
-	nodes, err := s.takenNodes(ctx)
+	s := &semaphore{conn: c, path: path, permitPrefix: persistentPermitPrefix(id)}
+	nodes, err := s.persistentPermits(ctx)
 	if err != nil || len(nodes) == 0 {
 		return false, err
 	}

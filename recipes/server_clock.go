@@ -32,7 +32,7 @@ func (h *Held) readClock(ctx context.Context) error {
 	if h.clock.ctime != 0 {
 		return nil
 	}
-	stat, err := retry(ctx, func() (ops.Stat, error) { return h.c.Stat(ctx, h.Node()) })
+	stat, err := retry(ctx, func() (ops.Stat, error) { return h.conn.Stat(ctx, h.Node()) })
 	if errors.Is(err, ops.ErrNoNode) {
 		return nil // the lease reports the deletion
 	}

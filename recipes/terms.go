@@ -31,15 +31,15 @@ type Terms struct {
 // [ErrWaitTimeout].
 var ErrHeldLong = errtext.New(ErrWaitTimeout, "the command took longer than the lock may be held")
 
-// deletedBeforeStart returns the error for a fenced write that found the lock znode deleted before the
+// deletedBeforeStartError returns the error for a fenced write that found the lock znode deleted before the
 // command started. The caller may request the lock again.
-func deletedBeforeStart(refusal error) error {
-	return errtext.New(errors.Join(runner.ErrNoLease, lease.ErrDeleted, refusal), "%v: %v", runner.ErrNoLease, lease.ErrDeleted)
+func deletedBeforeStartError(fenceErr error) error {
+	return errtext.New(errors.Join(runner.ErrNoLease, lease.ErrDeleted, fenceErr), "%v: %v", runner.ErrNoLease, lease.ErrDeleted)
 }
 
-// heldSuffix is appended to the lock path to name a persistent marker znode. A holder deletes the marker on a
+// heldMarkerSuffix is appended to the lock path to name a persistent marker znode. A holder deletes the marker on a
 // clean release, so a leftover marker shows that the previous holder lost the lock.
-const heldSuffix = ".held"
+const heldMarkerSuffix = ".held"
 
 // Settle implements the lock delay. It waits for Terms.Delay if the previous holder of any of the locks lost
 // it instead of releasing it. It then creates the marker znodes that let the next holder make the same check.
@@ -48,13 +48,13 @@ func (h *Held) Settle(ctx context.Context) error {
 	if h.terms.Delay == 0 {
 		return nil
 	}
-	ctx, stop := h.whileHeld(ctx)
+	ctx, stop := h.contextWhileHeld(ctx)
 	defer stop()
 	var lostAt []string
 	for _, path := range h.paths {
-		found, err := retry(ctx, func() (bool, error) { _, ok, err := h.c.Exists(ctx, path+heldSuffix); return ok, err })
+		found, err := retry(ctx, func() (bool, error) { _, ok, err := h.conn.Exists(ctx, path+heldMarkerSuffix); return ok, err })
 		if err != nil {
-			return causeOr(ctx, err)
+			return preferContextCause(ctx, err)
 		}
 		if found {
 			lostAt = append(lostAt, path)
@@ -64,24 +64,24 @@ func (h *Held) Settle(ctx context.Context) error {
 		if h.onMessage != nil {
 			h.onMessage(fmt.Sprintf("the last holder of %s was lost: waiting %v for work that it may still have in progress", strings.Join(lostAt, " and "), h.terms.Delay))
 		}
-		if err := h.holdFor(ctx, h.terms.Delay); err != nil {
+		if err := h.sleepWhileHeld(ctx, h.terms.Delay); err != nil {
 			return err
 		}
 	}
 	for _, path := range h.paths {
-		switch err := h.putIfHeld(ctx, path+heldSuffix, []byte(h.clientName)); {
+		switch err := h.putIfHeld(ctx, path+heldMarkerSuffix, []byte(h.clientName)); {
 		case errors.Is(err, ops.ErrFenced):
-			return deletedBeforeStart(err)
+			return deletedBeforeStartError(err)
 		case err != nil:
-			return causeOr(ctx, err)
+			return preferContextCause(ctx, err)
 		}
-		h.markerNodes = append(h.markerNodes, path+heldSuffix)
+		h.markerNodes = append(h.markerNodes, path+heldMarkerSuffix)
 	}
 	return nil
 }
 
-// holdFor sleeps for d. It fails early if the lock is lost or ctx is done.
-func (h *Held) holdFor(ctx context.Context, d time.Duration) error {
+// sleepWhileHeld sleeps for d. It fails early if the lock is lost or ctx is done.
+func (h *Held) sleepWhileHeld(ctx context.Context, d time.Duration) error {
 	t := time.NewTimer(d)
 	defer t.Stop()
 	select {
@@ -95,13 +95,13 @@ func (h *Held) holdFor(ctx context.Context, d time.Duration) error {
 }
 
 // siblingConn returns a connection that creates path, a sibling of the lock path, with the lock path's ACL.
-func (h *Held) siblingConn(path string) *ops.Recipe { return h.c.Recipe(h.Path()).Beside(path) }
+func (h *Held) siblingConn(path string) *ops.Recipe { return h.conn.Recipe(h.Path()).Beside(path) }
 
 // putIfHeld sets or creates a znode if the lock is still held at that moment.
 func (h *Held) putIfHeld(ctx context.Context, path string, data []byte) error {
 	ctx = ops.Fence(ctx, h.Nodes()...)
 	_, err := retry(ctx, func() (any, error) {
-		_, err := h.c.Set(ctx, path, data, ops.Any)
+		_, err := h.conn.Set(ctx, path, data, ops.Any)
 		if errors.Is(err, ops.ErrNoNode) {
 			_, err = h.siblingConn(path).Create(ctx, path, data, ops.CreateOptions{})
 		}

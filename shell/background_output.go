@@ -6,11 +6,11 @@ import (
 	"sync"
 )
 
-// maxPending is the number of bytes of background output that may be buffered before writers block.
-const maxPending = 64 << 10
+// maxPendingBytes is the number of bytes of background output that may be buffered before writers block.
+const maxPendingBytes = 64 << 10
 
-// maxHeld replaces maxPending while a full-screen command runs, which may be for hours.
-const maxHeld = 16 << 20
+// maxHeldBytes replaces maxPendingBytes while a full-screen command runs, which may be for hours.
+const maxHeldBytes = 16 << 20
 
 // backgroundOutput prints the output of background commands in whole lines. If the user is editing a line,
 // the output appears above it and the editor redraws the line.
@@ -28,7 +28,7 @@ type backgroundOutput struct {
 // Beside returns the writer for background output, which is printed without disturbing the line being edited.
 // It is safe for concurrent use until the shell exits.
 func (s *Shell) Beside() io.Writer {
-	s.once.Do(func() { s.background = &backgroundOutput{out: s.Out, flushed: make(chan struct{})} })
+	s.backgroundOnce.Do(func() { s.background = &backgroundOutput{out: s.Out, flushed: make(chan struct{})} })
 	return s.background
 }
 
@@ -43,7 +43,7 @@ func (s *Shell) HoldBeside() (release func()) {
 		w.mu.Lock()
 		defer w.mu.Unlock()
 		if w.holds--; w.holds == 0 {
-			_ = w.show() // the next Write reports the error
+			_ = w.flushLocked() // the next Write reports the error
 		}
 	}
 }
@@ -52,15 +52,15 @@ func (s *Shell) HoldBeside() (release func()) {
 func (w *backgroundOutput) Write(b []byte) (int, error) {
 	w.mu.Lock()
 	w.pending = append(w.pending, b...)
-	limit := maxPending
+	limit := maxPendingBytes
 	switch {
 	case w.holds > 0:
-		limit = maxHeld
+		limit = maxHeldBytes
 	case w.interruptEditor != nil:
 		w.interruptEditor()
 	case w.busy == nil || !w.busy():
 		defer w.mu.Unlock()
-		return len(b), w.show()
+		return len(b), w.flushLocked()
 	}
 	full, taken := len(w.pending) > limit, w.flushed
 	w.mu.Unlock()
@@ -71,7 +71,7 @@ func (w *backgroundOutput) Write(b []byte) (int, error) {
 }
 
 // flushLocked writes the complete lines in the buffer and wakes blocked writers. The caller holds mu.
-func (w *backgroundOutput) show() error {
+func (w *backgroundOutput) flushLocked() error {
 	close(w.flushed)
 	w.flushed = make(chan struct{})
 	n := bytes.LastIndexByte(w.pending, '\n') + 1
@@ -89,5 +89,5 @@ func (w *backgroundOutput) setInterrupt(typing func()) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.interruptEditor = typing
-	_ = w.show() // the next Write reports the error
+	_ = w.flushLocked() // the next Write reports the error
 }

@@ -11,9 +11,9 @@ import (
 	"github.com/c-bata/go-prompt"
 )
 
-// keyTimeout is how long a key press waits for suggestions before the line is drawn without them. See also
+// suggestionWait is how long a key press waits for suggestions before the line is drawn without them. See also
 // [Later].
-const keyTimeout = 8 * time.Millisecond
+const suggestionWait = 8 * time.Millisecond
 
 // laterKey is the context key for the function that [Later] calls.
 type laterKey struct{}
@@ -30,11 +30,11 @@ func Later(ctx context.Context) {
 // completer computes suggestions for the line editor in the background. Only the editor's goroutine calls
 // suggest. At most one request is pending; a new request cancels the previous one.
 type completer struct {
-	ctx       context.Context
-	ask       func(ctx context.Context, words []string) []Suggestion
-	wake      func()        // makes the editor redraw
-	callToken chan struct{} // a semaphore held during each call to Complete
-	wg        sync.WaitGroup
+	ctx          context.Context
+	completeFunc func(ctx context.Context, words []string) []Suggestion
+	wake         func()        // makes the editor redraw
+	callToken    chan struct{} // a semaphore held during each call to Complete
+	wg           sync.WaitGroup
 
 	mu          sync.Mutex
 	pendingLine string // the line of the pending request, or ""
@@ -47,7 +47,7 @@ type completer struct {
 	shownFor          string
 	shown             []prompt.Suggest
 	sourceSuggestions []Suggestion // the suggestions from which shown was made
-	requested         bool         // Tab was pressed on shownFor, so even an empty line has suggestions
+	tabPressed        bool         // Tab was pressed on shownFor, so even an empty line has suggestions
 }
 
 // completionResult contains the suggestions for a line.
@@ -57,14 +57,14 @@ type completionResult struct {
 }
 
 func newCompleter(ctx context.Context, ask func(context.Context, []string) []Suggestion, wake func()) *completer {
-	return &completer{ctx: ctx, ask: ask, wake: wake, callToken: make(chan struct{}, 1), cancel: func() {}}
+	return &completer{ctx: ctx, completeFunc: ask, wake: wake, callToken: make(chan struct{}, 1), cancel: func() {}}
 }
 
 // reset discards the suggestions and cancels the pending request, because running a command may invalidate
 // them.
 func (c *completer) reset() {
 	c.cancelPending()
-	c.shownFor, c.shown, c.sourceSuggestions, c.requested = "", nil, nil, false
+	c.shownFor, c.shown, c.sourceSuggestions, c.tabPressed = "", nil, nil, false
 }
 
 // invalidate triggers a recomputation of the suggestions. The old ones stay visible until it finishes.
@@ -117,7 +117,7 @@ func isSelectionKey(key prompt.Key) bool {
 func (c *completer) suggest(doc prompt.Document) []prompt.Suggest {
 	line := doc.TextBeforeCursor()
 	if line != c.shownFor {
-		c.shownFor, c.shown, c.sourceSuggestions, c.requested = line, nil, nil, false
+		c.shownFor, c.shown, c.sourceSuggestions, c.tabPressed = line, nil, nil, false
 	} else if c.shown != nil && (isSelectionKey(doc.LastKeyStroke()) || !c.isOutdated()) {
 		return c.shown
 	}
@@ -125,13 +125,13 @@ func (c *completer) suggest(doc prompt.Document) []prompt.Suggest {
 		c.shown, c.sourceSuggestions = nil, nil
 		return nil
 	}
-	c.requested = c.requested || doc.LastKeyStroke() == prompt.Tab
+	c.tabPressed = c.tabPressed || doc.LastKeyStroke() == prompt.Tab
 	words, raw := splitPartial(line)
-	if c.ask == nil || words == nil || (strings.TrimSpace(line) == "" && !c.requested) {
+	if c.completeFunc == nil || words == nil || (strings.TrimSpace(line) == "" && !c.tabPressed) {
 		c.cancelPending()
 		return nil
 	}
-	if list, ok := c.find(line, words); ok {
+	if list, ok := c.lookup(line, words); ok {
 		c.shown, c.sourceSuggestions = toMenu(list, raw)
 	}
 	return c.shown
@@ -160,7 +160,7 @@ func (c *completer) isPending(line string) bool {
 
 // lookup returns the suggestions for line. It returns false if they do not arrive within suggestionWait; the
 // editor is then woken when they do.
-func (c *completer) find(line string, words []string) ([]Suggestion, bool) {
+func (c *completer) lookup(line string, words []string) ([]Suggestion, bool) {
 	c.mu.Lock()
 	lateResult, pending := c.lateResult, c.pendingLine == line && line != "" && !c.outdated
 	c.mu.Unlock()
@@ -178,11 +178,11 @@ func (c *completer) find(line string, words []string) ([]Suggestion, bool) {
 		return nil, false
 	}
 	q := c.startRequest(line, words)
-	t := time.NewTimer(keyTimeout)
+	t := time.NewTimer(suggestionWait)
 	defer t.Stop()
 	select {
 	case <-q.done:
-	case <-q.later:
+	case <-q.willBlock:
 	case <-t.C:
 	}
 	c.mu.Lock()
@@ -194,7 +194,7 @@ func (c *completer) find(line string, words []string) ([]Suggestion, bool) {
 // completionRequest is one call to Shell.Complete. Its result fields are guarded by completer.mu.
 type completionRequest struct {
 	done      chan struct{}
-	later     chan struct{} // closed when Complete calls Later
+	willBlock chan struct{} // closed when Complete calls Later
 	list      []Suggestion
 	answered  bool
 	abandoned bool // the editor no longer waits for it
@@ -203,8 +203,8 @@ type completionRequest struct {
 // startRequest cancels the pending request and starts a new one.
 func (c *completer) startRequest(line string, words []string) *completionRequest {
 	c.cancelPending()
-	q := &completionRequest{done: make(chan struct{}), later: make(chan struct{})}
-	ctx, cancel := context.WithCancel(context.WithValue(c.ctx, laterKey{}, sync.OnceFunc(func() { close(q.later) })))
+	q := &completionRequest{done: make(chan struct{}), willBlock: make(chan struct{})}
+	ctx, cancel := context.WithCancel(context.WithValue(c.ctx, laterKey{}, sync.OnceFunc(func() { close(q.willBlock) })))
 	c.mu.Lock()
 	c.pendingLine, c.cancel = line, cancel
 	c.mu.Unlock()
@@ -213,7 +213,7 @@ func (c *completer) startRequest(line string, words []string) *completionRequest
 		if !c.acquireToken(ctx) {
 			return
 		}
-		list := c.ask(ctx, words)
+		list := c.completeFunc(ctx, words)
 		<-c.callToken
 		if c.storeResult(ctx, q, line, list) {
 			c.wake()
@@ -267,10 +267,10 @@ func toMenu(list []Suggestion, raw string) (texts []prompt.Suggest, sources []Su
 			continue
 		}
 		if text, ok := completeTyped(raw, s.Text); ok {
-			texts = append(texts, prompt.Suggest{Text: text[cut:], Description: printable(s.Description)})
+			texts = append(texts, prompt.Suggest{Text: text[cut:], Description: replaceControlChars(s.Description)})
 			sources = append(sources, s)
 		} else if len(texts) == 0 && !strings.ContainsAny(raw, `'"\`) {
-			others = append(others, prompt.Suggest{Text: text, Description: printable(s.Description)})
+			others = append(others, prompt.Suggest{Text: text, Description: replaceControlChars(s.Description)})
 			near = append(near, s)
 		}
 	}
@@ -280,9 +280,9 @@ func toMenu(list []Suggestion, raw string) (texts []prompt.Suggest, sources []Su
 	return texts, sources
 }
 
-// commonPart returns the text to append to line to reach the common prefix of its suggestions. It returns ""
+// commonPrefixRemainder returns the text to append to line to reach the common prefix of its suggestions. It returns ""
 // unless there are at least two.
-func (c *completer) commonPart(line string) string {
+func (c *completer) commonPrefixRemainder(line string) string {
 	if c.shownFor != line || len(c.shown) < 2 {
 		return ""
 	}
@@ -303,7 +303,7 @@ func (c *completer) commonPart(line string) string {
 }
 
 // replaceControlChars replaces each control character in text with U+FFFD.
-func printable(text string) string {
+func replaceControlChars(text string) string {
 	return strings.Map(func(r rune) rune {
 		if unicode.IsControl(r) {
 			return unicode.ReplacementChar

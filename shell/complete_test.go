@@ -228,7 +228,7 @@ func TestWhatTabTypesIsReadAsThePath(t *testing.T) {
 			if random.IntN(2) == 0 {
 				c := completer{shownFor: line}
 				c.shown, c.sourceSuggestions = toMenu([]Suggestion{{Text: path + "x"}, {Text: path + "y"}}, raw)
-				if common := c.commonPart(line); common != "" && !strings.HasSuffix(path, ";") {
+				if common := c.commonPrefixRemainder(line); common != "" && !strings.HasSuffix(path, ";") {
 					line += common + "x"
 				} else if !strings.HasSuffix(path, ";") {
 					t.Fatalf("%s: Tab does not type the rest of %s", line, path)

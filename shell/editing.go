@@ -13,19 +13,19 @@ import (
 
 // editing holds the state of the editing features that go-prompt lacks.
 type editing struct {
-	cut         string // the kill buffer, inserted by Ctrl-Y
-	afterCut    string // the line after the last cut; if it is unchanged, the next cut extends the kill buffer
-	argument    string // the word last inserted by Alt-. (insert last argument)
-	afterAlt    string // the line after that insertion
-	argumentAt  int    // the index of the history line that lastArg came from
-	menuClosed  bool   // Esc closed the menu; reset when the line changes
-	seen        string // the line after the previous key press
-	draft       string // the text that the user typed, as opposed to a line recalled with Up or Down
-	recalled    bool   // the line is from the history
-	wantsEditor bool   // the user has asked for $EDITOR
-	edited      string // the text that replaceLineKey puts into the line, from $EDITOR or a history reference
-	hint        hint
-	changes     undoStack
+	killBuffer          string // the kill buffer, inserted by Ctrl-Y
+	lineAfterCut        string // the line after the last cut; if it is unchanged, the next cut extends the kill buffer
+	lastArg             string // the word last inserted by Alt-. (insert last argument)
+	lineAfterLastArg    string // the line after that insertion
+	lastArgHistoryIndex int    // the index of the history line that lastArg came from
+	menuClosed          bool   // Esc closed the menu; reset when the line changes
+	previousText        string // the line after the previous key press
+	draft               string // the text that the user typed, as opposed to a line recalled with Up or Down
+	fromHistory         bool   // the line is from the history
+	wantsEditor         bool   // the user has asked for $EDITOR
+	replacementLine     string // the text that replaceLineKey puts into the line, from $EDITOR or a history reference
+	hint                hint
+	changes             undoStack
 
 	menu         *menu  // nil if there are no suggestions
 	justSelected bool   // the current key selected a menu entry
@@ -36,20 +36,20 @@ type editing struct {
 func (e *editor) editingKeys() []prompt.ASCIICodeBind {
 	var binds []prompt.ASCIICodeBind
 	for key, do := range map[string]func(*prompt.Buffer){
-		cutStartKey: func(b *prompt.Buffer) { e.cutAround(b, b.Document().TextBeforeCursor(), "") },
-		cutEndKey:   func(b *prompt.Buffer) { e.cutAround(b, "", b.Document().TextAfterCursor()) },
-		cutWordKey:  func(b *prompt.Buffer) { e.cutAround(b, b.Document().GetWordBeforeCursorWithSpace(), "") },
-		cutNextKey:  func(b *prompt.Buffer) { e.cutAround(b, "", firstName(b.Document().TextAfterCursor())) },
-		argumentKey: e.insertLastArgument,
-		pasteBegin:  e.paste,
-		downKey:     e.moveDown,
+		cutStartKey:       func(b *prompt.Buffer) { e.cutAround(b, b.Document().TextBeforeCursor(), "") },
+		cutEndKey:         func(b *prompt.Buffer) { e.cutAround(b, "", b.Document().TextAfterCursor()) },
+		cutWordKey:        func(b *prompt.Buffer) { e.cutAround(b, b.Document().GetWordBeforeCursorWithSpace(), "") },
+		cutNextKey:        func(b *prompt.Buffer) { e.cutAround(b, "", throughFirstWord(b.Document().TextAfterCursor())) },
+		lastArgumentKey:   e.insertLastArgument,
+		pasteBegin:        e.paste,
+		unselectedDownKey: e.moveDown,
 		editorKey: func(b *prompt.Buffer) {
 			e.editMatch(b)
 			e.wantsEditor = true
-			e.term.inject(leaveKey)
-			e.term.release(false)
+			e.term.inject(exitInputKey)
+			e.term.unblockKeys(false)
 		},
-		editedKey: func(b *prompt.Buffer) { replace(b, e.edited) },
+		replaceLineKey: func(b *prompt.Buffer) { replaceLine(b, e.replacementLine) },
 	} {
 		binds = append(binds, prompt.ASCIICodeBind{ASCIICode: []byte(key), Fn: func(b *prompt.Buffer) {
 			do(b)
@@ -64,43 +64,43 @@ func (e *editor) cutAround(b *prompt.Buffer, before, after string) {
 	if before+after == "" {
 		return
 	}
-	if b.Text() != e.afterCut {
-		e.cut = ""
+	if b.Text() != e.lineAfterCut {
+		e.killBuffer = ""
 	}
-	e.cut = before + e.cut + after
+	e.killBuffer = before + e.killBuffer + after
 	b.CursorRight(utf8.RuneCountInString(after))
 	b.DeleteBeforeCursor(utf8.RuneCountInString(before + after))
-	e.afterCut = b.Text()
+	e.lineAfterCut = b.Text()
 }
 
-// cutName cuts the path component or word before the cursor.
-func (e *editor) cutName(b *prompt.Buffer) {
+// cutPathComponent cuts the path component or word before the cursor.
+func (e *editor) cutPathComponent(b *prompt.Buffer) {
 	text := b.Document().TextBeforeCursor()
 	kept := strings.LastIndexAny(strings.TrimRight(text, "/ "), "/ ") + 1
 	e.cutAround(b, text[kept:], "")
 }
 
-func isNameRune(r rune) bool { return unicode.IsLetter(r) || unicode.IsDigit(r) }
+func isAlphanumeric(r rune) bool { return unicode.IsLetter(r) || unicode.IsDigit(r) }
 
-func isNoNameRune(r rune) bool { return !isNameRune(r) }
+func isNotAlphanumeric(r rune) bool { return !isAlphanumeric(r) }
 
-// firstName returns text up to the end of its first alphanumeric run.
-func firstName(text string) string {
-	return strings.TrimSuffix(text, strings.TrimLeftFunc(strings.TrimLeftFunc(text, isNoNameRune), isNameRune))
+// throughFirstWord returns text up to the end of its first alphanumeric run.
+func throughFirstWord(text string) string {
+	return strings.TrimSuffix(text, strings.TrimLeftFunc(strings.TrimLeftFunc(text, isNotAlphanumeric), isAlphanumeric))
 }
 
 // moveWordLeft moves to the start of the previous alphanumeric run, so it stops inside paths and JSON.
 func moveWordLeft(b *prompt.Buffer) {
 	text := b.Document().TextBeforeCursor()
-	kept := strings.TrimRightFunc(strings.TrimRightFunc(text, isNoNameRune), isNameRune)
+	kept := strings.TrimRightFunc(strings.TrimRightFunc(text, isNotAlphanumeric), isAlphanumeric)
 	b.CursorLeft(utf8.RuneCountInString(text[len(kept):]))
 }
 
 // moveWordRight moves past the next alphanumeric run. At the end of the line, it accepts one word of the
 // history hint.
 func (e *editor) moveWordRight(b *prompt.Buffer) {
-	b.InsertText(firstName(e.hintAfter(b)), false, true)
-	b.CursorRight(utf8.RuneCountInString(firstName(b.Document().TextAfterCursor())))
+	b.InsertText(throughFirstWord(e.remainingHint(b)), false, true)
+	b.CursorRight(utf8.RuneCountInString(throughFirstWord(b.Document().TextAfterCursor())))
 }
 
 // transpose swaps the characters around the cursor, or the last two of the line.
@@ -119,22 +119,22 @@ func (e *editor) moveDown(b *prompt.Buffer) {
 	switch {
 	case e.search != nil:
 		e.editMatch(b)
-	case e.menu != nil && !e.recalled:
+	case e.menu != nil && !e.fromHistory:
 		e.term.inject("\t")
 	default:
 		e.term.inject(keyDown)
 	}
-	e.term.release(false)
+	e.term.unblockKeys(false)
 }
 
 // insertLastArgument inserts the last word of the previous line. Each repetition goes one line back.
 func (e *editor) insertLastArgument(b *prompt.Buffer) {
-	if e.afterAlt == "" || e.afterAlt != b.Text() || !strings.HasSuffix(b.Document().TextBeforeCursor(), e.argument) {
-		e.argument, e.argumentAt = "", len(e.history.lines)
+	if e.lineAfterLastArg == "" || e.lineAfterLastArg != b.Text() || !strings.HasSuffix(b.Document().TextBeforeCursor(), e.lastArg) {
+		e.lastArg, e.lastArgHistoryIndex = "", len(e.history.lines)
 	}
-	for e.argumentAt > 0 {
-		e.argumentAt--
-		l := lexer{line: e.history.lines[e.argumentAt], dialect: native}
+	for e.lastArgHistoryIndex > 0 {
+		e.lastArgHistoryIndex--
+		l := lexer{line: e.history.lines[e.lastArgHistoryIndex], dialect: native}
 		tokens := l.tokens()
 		for len(tokens) > 0 && tokens[len(tokens)-1].operator {
 			tokens = tokens[:len(tokens)-1]
@@ -143,17 +143,17 @@ func (e *editor) insertLastArgument(b *prompt.Buffer) {
 			continue
 		}
 		last := tokens[len(tokens)-1]
-		b.DeleteBeforeCursor(utf8.RuneCountInString(e.argument))
-		e.argument = toEditor(l.line[last.from:last.to])
-		b.InsertText(e.argument, false, true)
-		e.afterAlt = b.Text()
+		b.DeleteBeforeCursor(utf8.RuneCountInString(e.lastArg))
+		e.lastArg = toEditor(l.line[last.from:last.to])
+		b.InsertText(e.lastArg, false, true)
+		e.lineAfterLastArg = b.Text()
 		return
 	}
 }
 
 // paste inserts pasted text. None of its characters acts as a key.
 func (e *editor) paste(b *prompt.Buffer) {
-	defer e.term.release(e.search != nil)
+	defer e.term.unblockKeys(e.search != nil)
 	text := e.term.takePasted()
 	if len(text) > maxLine {
 		fmt.Fprintf(e.background, "the pasted text has more than %d bytes; the line is dropped\n", maxLine)
@@ -170,40 +170,40 @@ func (e *editor) paste(b *prompt.Buffer) {
 // trackChange updates the editing state when the line changes. It re-enables the menu, and restricts history
 // navigation to entries that start with the typed text.
 func (e *editor) trackChange(doc prompt.Document) {
-	if doc.Text == e.seen {
+	if doc.Text == e.previousText {
 		return
 	}
-	e.seen = doc.Text
+	e.previousText = doc.Text
 	e.menuClosed = false
 	if doc.LastKeyStroke() != 0 && e.search == nil { // go-prompt reports no key for a line recalled from the history
 		e.draft = doc.Text
-		e.offerHistory(doc.Text)
+		e.filterHistory(doc.Text)
 	}
-	e.recalled = doc.Text != e.draft
+	e.fromHistory = doc.Text != e.draft
 }
 
 // filterHistory restricts Up and Down to the history entries that start with prefix.
-func (e *editor) offerHistory(begin string) {
-	begin = fromEditor(begin)
+func (e *editor) filterHistory(prefix string) {
+	prefix = fromEditor(prefix)
 	var lines []string
 	last := ""
 	for _, line := range e.history.lines {
-		if strings.HasPrefix(line, begin) && line != last {
+		if strings.HasPrefix(line, prefix) && line != last {
 			lines = append(lines, toEditor(line))
 			last = line
 		}
 	}
-	e.set(prompt.OptionHistory(lines))
+	e.setOption(prompt.OptionHistory(lines))
 }
 
 // closeMenu hides the suggestions until the line changes or Tab asks for them.
 func (e *editor) closeMenu(b *prompt.Buffer) {
-	e.seen, e.menuClosed, e.menu = b.Text(), true, nil
+	e.previousText, e.menuClosed, e.menu = b.Text(), true, nil
 }
 
-// restOfName returns the part of the current word or path component after the cursor. Completing there would
+// wordAfterCursor returns the part of the current word or path component after the cursor. Completing there would
 // duplicate that text.
-func restOfName(doc *prompt.Document) string {
+func wordAfterCursor(doc *prompt.Document) string {
 	at := len(doc.TextBeforeCursor())
 	if at == len(doc.Text) {
 		return ""

@@ -25,27 +25,27 @@ const minMenuRows = 8
 // open file.
 type editor struct {
 	*Shell
-	term         *terminal
-	completer    *completer
-	prompt       *prompt.Prompt
-	writer       *writer
-	prefix       string // the prompt being displayed
-	normalPrompt string // the prompt while there is no search
-	dangerous    bool   // draw the prompt as a warning; see Shell.Warn
+	term          *terminal
+	completer     *completer
+	prompt        *prompt.Prompt
+	writer        *writer
+	prefix        string // the prompt being displayed
+	normalPrompt  string // the prompt while there is no search
+	warningPrompt bool   // draw the prompt as a warning; see Shell.Warn
 
 	// Only go-prompt's loop and its callbacks use the fields below.
-	text         string // the line being edited
-	entered      bool   // the line was submitted with Enter
-	leaving      bool   // make go-prompt's Input return without submitting the line
-	continuation bool   // the line continues a statement
-	dropped      bool   // Ctrl-C discarded a multi-line statement
-	stopping     bool   // Ctrl-Z was pressed
-	accepted     string // the line after a single suggestion is accepted
-	suffix       string // text to insert after the accepted suggestion
-	tabbed       string // the line when Tab was pressed, if its suggestions were still pending
-	recalledLine string // the expansion of !! or !N, which prefills the next line
-	size         prompt.WinSize
-	search       *search // the active Ctrl-R search, or nil
+	text             string // the line being edited
+	submitted        bool   // the line was submitted with Enter
+	exitInput        bool   // make go-prompt's Input return without submitting the line
+	continuation     bool   // the line continues a statement
+	discarded        bool   // Ctrl-C discarded a multi-line statement
+	suspendRequested bool   // Ctrl-Z was pressed
+	acceptedLine     string // the line after a single suggestion is accepted
+	suffix           string // text to insert after the accepted suggestion
+	pendingTabLine   string // the line when Tab was pressed, if its suggestions were still pending
+	recalledLine     string // the expansion of !! or !N, which prefills the next line
+	size             prompt.WinSize
+	search           *search // the active Ctrl-R search, or nil
 	editing
 
 	foreground foreground
@@ -53,7 +53,7 @@ type editor struct {
 
 func newEditor(ctx context.Context, s *Shell, term *terminal) *editor {
 	e := &editor{Shell: s, term: term, foreground: foreground{childHasSignals: s.Busy}}
-	e.completer = newCompleter(ctx, term.restoreOnPanic(s.completeAny), func() { term.inject(wakeKey) })
+	e.completer = newCompleter(ctx, term.restoreOnPanic(s.completeAny), func() { term.inject(redrawKey) })
 	e.writer = &writer{ConsoleWriter: prompt.NewStdoutWriter(), term: term, prefix: func() string { return e.prefix }, highlight: e.styled}
 	options := []prompt.Option{
 		prompt.OptionParser(term),
@@ -64,17 +64,17 @@ func newEditor(ctx context.Context, s *Shell, term *terminal) *editor {
 		prompt.OptionMaxSuggestion(0), // reserve no rows for go-prompt's menu
 		prompt.OptionBreakLineCallback(func(doc *prompt.Document) { e.writer.endLine(doc.LastKeyStroke() == prompt.ControlC) }),
 		prompt.OptionAddKeyBind(
-			prompt.KeyBind{Key: prompt.ControlM, Fn: func(*prompt.Buffer) { e.entered = true }},
-			prompt.KeyBind{Key: prompt.F23, Fn: e.leaveLine},
+			prompt.KeyBind{Key: prompt.ControlM, Fn: func(*prompt.Buffer) { e.submitted = true }},
+			prompt.KeyBind{Key: prompt.F23, Fn: e.interruptInput},
 			prompt.KeyBind{Key: prompt.ControlLeft, Fn: moveWordLeft},
 			prompt.KeyBind{Key: prompt.ControlRight, Fn: e.moveWordRight},
-			prompt.KeyBind{Key: prompt.F21, Fn: e.firstTab},
-			prompt.KeyBind{Key: prompt.Tab, Fn: e.tab},
-			prompt.KeyBind{Key: prompt.F24, Fn: e.accept},
-			prompt.KeyBind{Key: prompt.ControlC, Fn: e.dropStatement},
-			prompt.KeyBind{Key: prompt.ControlZ, Fn: func(*prompt.Buffer) { e.stopping, e.leaving = true, true }},
-			prompt.KeyBind{Key: prompt.F20, Fn: e.cutName},
-			prompt.KeyBind{Key: prompt.ControlY, Fn: func(b *prompt.Buffer) { b.InsertText(e.cut, false, true) }},
+			prompt.KeyBind{Key: prompt.F21, Fn: e.handleFirstTab},
+			prompt.KeyBind{Key: prompt.Tab, Fn: e.handleTab},
+			prompt.KeyBind{Key: prompt.F24, Fn: e.finishCompletion},
+			prompt.KeyBind{Key: prompt.ControlC, Fn: e.discardStatement},
+			prompt.KeyBind{Key: prompt.ControlZ, Fn: func(*prompt.Buffer) { e.suspendRequested, e.exitInput = true, true }},
+			prompt.KeyBind{Key: prompt.F20, Fn: e.cutPathComponent},
+			prompt.KeyBind{Key: prompt.ControlY, Fn: func(b *prompt.Buffer) { b.InsertText(e.killBuffer, false, true) }},
 			prompt.KeyBind{Key: prompt.ControlT, Fn: transpose},
 			prompt.KeyBind{Key: prompt.ControlUnderscore, Fn: func(b *prompt.Buffer) { e.changes.undo(b) }},
 			prompt.KeyBind{Key: prompt.Escape, Fn: e.closeMenu},
@@ -85,7 +85,7 @@ func newEditor(ctx context.Context, s *Shell, term *terminal) *editor {
 		prompt.OptionAddKeyBind(e.searchKeys()...),
 		prompt.OptionSetExitCheckerOnInput(func(text string, _ bool) bool {
 			e.text = text
-			return e.leaving
+			return e.exitInput
 		}),
 	}
 	e.prompt = prompt.New(func(string) {}, e.beforeDraw, options...)
@@ -96,18 +96,18 @@ func newEditor(ctx context.Context, s *Shell, term *terminal) *editor {
 func (e *editor) read(ctx context.Context, continuing bool) (line string, more bool) {
 	e.text = ""
 	e.continuation = continuing
-	e.dropped = false
+	e.discarded = false
 	e.search = nil
-	e.editing = editing{cut: e.cut}
-	e.offerHistory("")
+	e.editing = editing{killBuffer: e.killBuffer}
+	e.filterHistory("")
 	if e.recalledLine != "" {
-		e.edited, e.recalledLine = toEditor(e.recalledLine), ""
-		e.term.inject(editedKey)
+		e.replacementLine, e.recalledLine = toEditor(e.recalledLine), ""
+		e.term.inject(replaceLineKey)
 	}
 	defer e.background.setInterrupt(nil)
 	for {
-		e.background.setInterrupt(func() { e.term.inject(leaveKey) })
-		e.entered, e.leaving = false, false
+		e.background.setInterrupt(func() { e.term.inject(exitInputKey) })
+		e.submitted, e.exitInput = false, false
 		e.updatePrompt()
 		e.size = *e.term.GetWinSize()
 		e.writer.hint, e.writer.columns, e.writer.menu = "", int(e.size.Col), nil
@@ -116,15 +116,15 @@ func (e *editor) read(ctx context.Context, continuing bool) (line string, more b
 		switch {
 		case e.exitStatus() != 0:
 			return "", false
-		case e.entered:
+		case e.submitted:
 			return strings.TrimSuffix(fromEditor(line), "\n"), true // drop the trailing newline of pasted text
-		case e.dropped:
+		case e.discarded:
 			fmt.Fprint(e.Out, "\x1b[1A\r\x1b[J") // erase the empty line that go-prompt drew
 			return "", true
-		case !e.leaving: // Ctrl-D
+		case !e.exitInput: // Ctrl-D
 			return "", false
-		case e.stopping:
-			e.stopping = false
+		case e.suspendRequested:
+			e.suspendRequested = false
 			Stop()
 		case e.wantsEditor:
 			e.wantsEditor = false
@@ -140,19 +140,19 @@ func (e *editor) updatePrompt() {
 		e.normalPrompt = e.Prompt()
 	}
 	if e.continuation {
-		e.normalPrompt = morePrompt
+		e.normalPrompt = continuationPrompt
 	}
 	if e.search == nil {
 		e.prefix = e.normalPrompt
 	}
-	e.dangerous = e.Warn != nil && e.Warn()
+	e.warningPrompt = e.Warn != nil && e.Warn()
 }
 
 // styled returns the prompt or the typed line with its colours.
 func (e *editor) styled(marker prompt.Color, text string) palette.Text {
 	switch {
 	case !palette.Enabled(os.Getenv):
-	case marker == promptMarker && e.dangerous:
+	case marker == promptMarker && e.warningPrompt:
 		return palette.Danger.Text(text)
 	case e.FindCommand == nil || e.search != nil || e.continuation:
 	case marker == promptMarker:
@@ -163,11 +163,11 @@ func (e *editor) styled(marker prompt.Color, text string) palette.Text {
 	return palette.Text{Plain: text}
 }
 
-// leaveLine erases the line and makes go-prompt's Input return; the text is kept for the next call. This is
+// interruptInput erases the line and makes go-prompt's Input return; the text is kept for the next call. This is
 // needed to print above the line, and after a resize, because go-prompt reads the window size only when Input
 // starts. The erase uses the new width, since terminals rewrap the line on resize.
-func (e *editor) leaveLine(b *prompt.Buffer) {
-	e.leaving = true
+func (e *editor) interruptInput(b *prompt.Buffer) {
+	e.exitInput = true
 	columns := int(e.term.GetWinSize().Col)
 	_, cell := fillGaps(e.prefix+b.Document().TextBeforeCursor(), 0, columns)
 	e.writer.eraseLine(cell / columns)
@@ -205,15 +205,15 @@ func (e *editor) suggest(doc prompt.Document) *menu {
 		return nil
 	}
 	line, list := doc.TextBeforeCursor(), e.completer.suggest(doc)
-	if e.tabbed != "" && !e.completer.isPending(e.tabbed) {
-		if e.tabbed == line && list != nil {
-			e.term.inject(tabKey)
+	if e.pendingTabLine != "" && !e.completer.isPending(e.pendingTabLine) {
+		if e.pendingTabLine == line && list != nil {
+			e.term.inject(firstTabKey)
 		}
-		e.tabbed = ""
+		e.pendingTabLine = ""
 		e.term.releaseDelayed()
 	}
 	m := newMenu(line, list, e.completer.sourceSuggestions)
-	if m == nil || e.menuClosed || restOfName(&doc) != "" {
+	if m == nil || e.menuClosed || wordAfterCursor(&doc) != "" {
 		return nil
 	}
 	m.arrange(e.menuArea(doc.Text))
@@ -235,17 +235,17 @@ func (e *editor) drawMenu(doc prompt.Document) []string {
 	if e.expandedFor != typed {
 		rows = min(rows, max(minMenuRows, int(e.size.Row)/2))
 	}
-	wordColumn := width(e.prefix+typed[:strings.LastIndexByte(typed, ' ')+1]) % int(e.size.Col)
+	wordColumn := displayWidth(e.prefix+typed[:strings.LastIndexByte(typed, ' ')+1]) % int(e.size.Col)
 	return e.menu.draw(columns, rows, wordColumn-1, e.FindCommand != nil && palette.Enabled(os.Getenv))
 }
 
-// set changes a go-prompt option.
-func (e *editor) set(option prompt.Option) {
+// setOption changes a go-prompt option.
+func (e *editor) setOption(option prompt.Option) {
 	_ = option(e.prompt) // cannot fail
 }
 
 // displayWidth returns the number of terminal columns that text occupies, as measured by go-prompt.
-func width(text string) int {
+func displayWidth(text string) int {
 	if !strings.ContainsFunc(text, func(r rune) bool { return r < ' ' || r > '~' }) {
 		return len(text)
 	}
@@ -257,25 +257,25 @@ func width(text string) int {
 // handleFirstTab handles Tab when no suggestion is selected. It inserts the common prefix of all suggestions.
 // If there is nothing to insert, it passes the key to handleTab, which selects a suggestion. If the
 // suggestions are still pending, it briefly delays further keys.
-func (e *editor) firstTab(b *prompt.Buffer) {
-	defer e.term.release(false)
+func (e *editor) handleFirstTab(b *prompt.Buffer) {
+	defer e.term.unblockKeys(false)
 	e.menuClosed = false
 	if e.continuation && e.search == nil { // a continuation line is usually part of a value, so insert a literal tab
 		b.InsertText(toEditor("\t"), false, true)
 		return
 	}
-	if rest := restOfName(b.Document()); rest != "" {
+	if rest := wordAfterCursor(b.Document()); rest != "" {
 		b.CursorRight(utf8.RuneCountInString(rest))
-		e.term.inject(tabKey)
+		e.term.inject(firstTabKey)
 		return
 	}
 	line := b.Document().TextBeforeCursor()
 	if e.search == nil && e.completer.isPending(line) {
-		e.tabbed = line
+		e.pendingTabLine = line
 		e.term.delayKeys()
 		return
 	}
-	if rest := e.completer.commonPart(line); rest != "" && e.search == nil {
+	if rest := e.completer.commonPrefixRemainder(line); rest != "" && e.search == nil {
 		b.InsertText(rest, false, true)
 		e.expandedFor = line + rest
 		return
@@ -283,14 +283,14 @@ func (e *editor) firstTab(b *prompt.Buffer) {
 	e.term.inject("\t")
 }
 
-// tab selects the next suggestion, and accepts it if it is the only one.
-func (e *editor) tab(b *prompt.Buffer) {
-	defer e.term.release(false)
+// handleTab selects the next suggestion, and accepts it if it is the only one.
+func (e *editor) handleTab(b *prompt.Buffer) {
+	defer e.term.unblockKeys(false)
 	if !e.moveSelection(b, menuMoves[nextEntryKey]) || len(e.menu.entries) != 1 || !e.justSelected {
 		return
 	}
 	text := e.menu.entries[0].Text
-	e.accepted = e.menu.line()
+	e.acceptedLine = e.menu.line()
 	switch s := e.menu.sources[0]; {
 	case strings.HasSuffix(strings.TrimRight(text, `'"`), "/"):
 		e.suffix = ""
@@ -307,20 +307,20 @@ func (e *editor) tab(b *prompt.Buffer) {
 
 // discardStatement handles Ctrl-C. It resets the editing state and, in a multi-line statement, also discards
 // the earlier lines.
-func (e *editor) dropStatement(*prompt.Buffer) {
-	e.editing, e.writer.hint = editing{cut: e.cut}, ""
+func (e *editor) discardStatement(*prompt.Buffer) {
+	e.editing, e.writer.hint = editing{killBuffer: e.killBuffer}, ""
 	e.completer.reset()
-	e.offerHistory("")
+	e.filterHistory("")
 	if e.continuation {
-		e.dropped, e.leaving = true, true
+		e.discarded, e.exitInput = true, true
 	}
 }
 
-// accept appends the space or slash, if any, that follows an accepted suggestion.
-func (e *editor) accept(b *prompt.Buffer) {
+// finishCompletion appends the space or slash, if any, that follows an accepted suggestion.
+func (e *editor) finishCompletion(b *prompt.Buffer) {
 	line := b.Document().TextBeforeCursor()
-	if line == e.accepted && line != "" && b.Document().TextAfterCursor() == "" {
-		if raw, form := beforeSlash(line); e.suffix == "/" && form != raw {
+	if line == e.acceptedLine && line != "" && b.Document().TextAfterCursor() == "" {
+		if raw, form := requoteForSlash(line); e.suffix == "/" && form != raw {
 			b.DeleteBeforeCursor(utf8.RuneCountInString(raw))
 			b.InsertText(form, false, true)
 		}
@@ -329,5 +329,5 @@ func (e *editor) accept(b *prompt.Buffer) {
 	if strings.HasSuffix(line, "/") && strings.HasPrefix(b.Document().TextAfterCursor(), "/") {
 		b.Delete(1)
 	}
-	e.accepted = ""
+	e.acceptedLine = ""
 }

@@ -28,7 +28,7 @@ func touch(t *testing.T, dir, name string) {
 // TestOwnKeys has the library take the keys that only the shell presses for those that
 // the editor binds.
 func TestOwnKeys(t *testing.T) {
-	for key, want := range map[string]prompt.Key{wakeKey: prompt.Ignore, leaveKey: prompt.F23, acceptKey: prompt.F24, tabKey: prompt.F21, foundKey: prompt.F22, nameKey: prompt.F20} {
+	for key, want := range map[string]prompt.Key{redrawKey: prompt.Ignore, exitInputKey: prompt.F23, acceptKey: prompt.F24, firstTabKey: prompt.F21, acceptMatchKey: prompt.F22, cutComponentKey: prompt.F20} {
 		if got := prompt.GetKey([]byte(key)); got != want {
 			t.Errorf("%q is %v, want %v", key, got, want)
 		}

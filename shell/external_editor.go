@@ -24,8 +24,8 @@ func (e *editor) editExternally(ctx context.Context) {
 		e.notice("the line is unchanged: " + err.Error())
 		return
 	}
-	e.edited = toEditor(text)
-	e.term.inject(editedKey)
+	e.replacementLine = toEditor(text)
+	e.term.inject(replaceLineKey)
 }
 
 func (e *editor) runEditor(ctx context.Context, text string) (string, error) {
@@ -38,7 +38,7 @@ func (e *editor) runEditor(ctx context.Context, text string) (string, error) {
 	if err := errors.Join(err, f.Close()); err != nil {
 		return "", err
 	}
-	if e.System(ctx, editorLine(f.Name()), nil) != 0 {
+	if e.System(ctx, editorCommand(f.Name()), nil) != 0 {
 		return "", errors.New("the editor has failed")
 	}
 	if info, err := os.Stat(f.Name()); err == nil && info.Size() > maxLine {

@@ -64,8 +64,8 @@ func (f *foreground) exitStatus() int {
 	return f.status
 }
 
-// listen calls handle for each signal until stop is called. Cancellation of ctx is delivered as SIGTERM.
-func (s *Shell) listen(ctx context.Context, handle func(syscall.Signal)) (stop func()) {
+// listenForSignals calls handle for each signal until stop is called. Cancellation of ctx is delivered as SIGTERM.
+func (s *Shell) listenForSignals(ctx context.Context, handle func(syscall.Signal)) (stop func()) {
 	signals := make(chan os.Signal, 8)
 	signal.Notify(signals, append(terminalSignals(), os.Interrupt, syscall.SIGTERM, syscall.SIGHUP)...)
 	restore := func() {}

@@ -18,7 +18,7 @@ func Fuzzy(names []string, text string, n int) []string {
 		switch lower := strings.ToLower(name); {
 		case strings.Contains(lower, text):
 			near = append(near, name)
-		case len(near)+len(far) < n && inOrder(lower, text):
+		case len(near)+len(far) < n && hasSubsequence(lower, text):
 			far = append(far, name)
 		}
 		if len(near) == n {
@@ -30,7 +30,7 @@ func Fuzzy(names []string, text string, n int) []string {
 
 // hasSubsequence reports whether name contains all characters of text in order, though not necessarily
 // adjacent.
-func inOrder(name, text string) bool {
+func hasSubsequence(name, text string) bool {
 	for _, r := range text {
 		i := strings.IndexRune(name, r)
 		if i < 0 {

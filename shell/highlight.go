@@ -42,22 +42,22 @@ func (s *Shell) highlight(line string) palette.Text {
 // highlighter colours a line from left to right.
 type highlighter struct {
 	*Shell
-	text   palette.Text
-	at     int  // the offset up to which the line has been styled
-	system bool // the rest of the line follows a "!" and is for sh
+	text            palette.Text
+	offset          int  // the offset up to which the line has been styled
+	inSystemCommand bool // the rest of the line follows a "!" and is for sh
 }
 
 // add applies style to the text from h.at to the offset to.
 func (h *highlighter) add(to int, style palette.Style) {
-	if style != palette.Plain && to > h.at {
-		h.text.Spans = append(h.text.Spans, palette.Span{From: h.at, To: to, Style: style})
+	if style != palette.Plain && to > h.offset {
+		h.text.Spans = append(h.text.Spans, palette.Span{From: h.offset, To: to, Style: style})
 	}
-	h.at = max(h.at, to)
+	h.offset = max(h.offset, to)
 }
 
 // skipTo styles the text between tokens: whitespace, comments and here-document bodies.
 func (h *highlighter) skipTo(to int) {
-	gap := h.text.Plain[h.at:max(h.at, to)]
+	gap := h.text.Plain[h.offset:max(h.offset, to)]
 	h.add(to-len(strings.TrimLeft(gap, " \t")), palette.Plain)
 	h.add(to, palette.Faint)
 }
@@ -67,16 +67,16 @@ func (h *highlighter) addCommand(tokens []token, after string) {
 	if len(tokens) == 0 {
 		return
 	}
-	if first := tokens[0]; toSystem[after] == "" && !h.system && h.text.Plain[first.from] == '!' {
+	if first := tokens[0]; systemPrefixByOperator[after] == "" && !h.inSystemCommand && h.text.Plain[first.from] == '!' {
 		h.skipTo(first.from)
 		h.add(first.from+1, palette.Operator)
-		h.system = true
-		if first.to == h.at {
+		h.inSystemCommand = true
+		if first.to == h.offset {
 			h.addCommand(tokens[1:], after)
 			return
 		}
 	}
-	ours := !h.system && toSystem[after] == ""
+	ours := !h.inSystemCommand && systemPrefixByOperator[after] == ""
 	names := h.nameStyles(tokens, after)
 	flagsEnded := false
 	for i, t := range tokens {
@@ -88,9 +88,9 @@ func (h *highlighter) addCommand(tokens []token, after string) {
 			h.add(t.to, names[i])
 		case t.hereDoc, raw == "$?":
 			h.add(t.to, palette.Operator)
-		case raw == "--", !flagsEnded && flagName().MatchString(raw):
+		case raw == "--", !flagsEnded && flagNamePattern().MatchString(raw):
 			flagsEnded = raw == "--"
-			h.add(t.from+max(len(flagName().FindString(raw)), len("--")), palette.Flag)
+			h.add(t.from+max(len(flagNamePattern().FindString(raw)), len("--")), palette.Flag)
 			h.addQuotes(t.to)
 		default:
 			h.addQuotes(t.to)
@@ -104,7 +104,7 @@ func (h *highlighter) nameStyles(tokens []token, after string) []palette.Style {
 	switch {
 	case after == ">", after == ">>", after == "<": // a redirection target is a file name, not a command
 		return styles
-	case h.system, after == "|":
+	case h.inSystemCommand, after == "|":
 		styles[0] = palette.Command // assume it is valid; only sh can tell
 		return styles
 	}
@@ -125,20 +125,20 @@ func (h *highlighter) nameStyles(tokens []token, after string) []palette.Style {
 // isInvalid reports whether t has a syntax error, other than an unfinished construct or a trailing ";" that a
 // command may still follow.
 func (h *highlighter) isInvalid(t token) bool {
-	return t.err != nil && t.err.more == "" && strings.TrimSpace(h.text.Plain[t.to:]) != ";"
+	return t.err != nil && t.err.terminator == "" && strings.TrimSpace(h.text.Plain[t.to:]) != ";"
 }
 
 var (
-	flagName = lazyregexp.New(`^--?[A-Za-z][\w.-]*=?`)
+	flagNamePattern = lazyregexp.New(`^--?[A-Za-z][\w.-]*=?`)
 	// quotedPartPattern matches a backslash escape or a quoted string, whose closing quote may be missing.
-	quotedPart = lazyregexp.New(`(?s)\\.|\$'(?:\\.|[^'])*'?|'[^']*'?|"(?:\\.|[^"])*"?`)
+	quotedPartPattern = lazyregexp.New(`(?s)\\.|\$'(?:\\.|[^'])*'?|'[^']*'?|"(?:\\.|[^"])*"?`)
 )
 
 // addQuotes colours the quoted parts of the rest of a word.
 func (h *highlighter) addQuotes(to int) {
-	from := h.at
+	from := h.offset
 	if word := h.text.Plain[from:to]; strings.ContainsAny(word, `'"`) {
-		for _, part := range quotedPart().FindAllStringIndex(word, -1) {
+		for _, part := range quotedPartPattern().FindAllStringIndex(word, -1) {
 			if word[part[0]] != '\\' {
 				h.add(from+part[0], palette.Plain)
 				h.add(from+part[1], palette.Quoted)
@@ -148,11 +148,11 @@ func (h *highlighter) addQuotes(to int) {
 	h.add(to, palette.Plain)
 }
 
-// promptStates matches the status prefixes of a prompt, such as "(not connected) ".
-var promptStates = lazyregexp.New(`^(\([^()]*\) )*`)
+// promptStatusPattern matches the status prefixes of a prompt, such as "(not connected) ".
+var promptStatusPattern = lazyregexp.New(`^(\([^()]*\) )*`)
 
 // highlightPrompt colours the prompt.
 func highlightPrompt(prompt string) palette.Text {
-	states := promptStates().FindString(prompt)
+	states := promptStatusPattern().FindString(prompt)
 	return palette.Join(palette.Warning.Text(states), palette.Prompt.Text(prompt[len(states):]))
 }

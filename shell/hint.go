@@ -16,7 +16,7 @@ type hint struct{ typed, rest string }
 // updateHint finds the hint for the line that is about to be drawn.
 func (e *editor) updateHint(doc prompt.Document) {
 	e.hint, e.writer.hint = hint{}, ""
-	if doc.Text == "" || doc.TextAfterCursor() != "" || e.search != nil || e.continuation || e.recalled || isSelectionKey(doc.LastKeyStroke()) {
+	if doc.Text == "" || doc.TextAfterCursor() != "" || e.search != nil || e.continuation || e.fromHistory || isSelectionKey(doc.LastKeyStroke()) {
 		return
 	}
 	typed := fromEditor(doc.Text)
@@ -24,7 +24,7 @@ func (e *editor) updateHint(doc prompt.Document) {
 		if rest, ok := strings.CutPrefix(line, typed); ok {
 			columns := int(e.size.Col)
 			e.hint = hint{doc.Text, toEditor(rest)}
-			e.writer.hint = truncate(e.hint.rest, columns-1-(width(e.prefix)+width(doc.Text))%columns)
+			e.writer.hint = truncate(e.hint.rest, columns-1-(displayWidth(e.prefix)+displayWidth(doc.Text))%columns)
 			return
 		}
 	}
@@ -35,14 +35,14 @@ func (e *editor) updateHint(doc prompt.Document) {
 func (e *editor) hintKeys() []prompt.KeyBind {
 	var keys []prompt.KeyBind
 	for _, key := range []prompt.Key{prompt.Right, prompt.End, prompt.ControlE, prompt.ControlF} {
-		keys = append(keys, prompt.KeyBind{Key: key, Fn: func(b *prompt.Buffer) { b.InsertText(e.hintAfter(b), false, true) }})
+		keys = append(keys, prompt.KeyBind{Key: key, Fn: func(b *prompt.Buffer) { b.InsertText(e.remainingHint(b), false, true) }})
 	}
 	return keys
 }
 
 // remainingHint returns the part of the hint that has not been typed, or "" if the line has changed since the
 // hint was computed.
-func (e *editor) hintAfter(b *prompt.Buffer) string {
+func (e *editor) remainingHint(b *prompt.Buffer) string {
 	if b.Text() != e.hint.typed {
 		return ""
 	}

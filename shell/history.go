@@ -16,29 +16,29 @@ import (
 // historySize is the maximum number of lines in the history.
 const historySize = 10000
 
-// maxStored is the maximum length in bytes of a command saved to the history file, which every shell reads at
+// maxStoredLineBytes is the maximum length in bytes of a command saved to the history file, which every shell reads at
 // startup.
-const maxStored = 64 << 10
+const maxStoredLineBytes = 64 << 10
 
 // maxLinks is the maximum number of symbolic links to follow.
 const maxLinks = 10
 
 // history contains the typed lines, oldest first, and writes them to a file.
 type history struct {
-	file  string // "" if the history is not saved
-	lines []string
-	fail  func(error) // called if the file cannot be read or written; may be nil
+	file    string // "" if the history is not saved
+	lines   []string
+	onError func(error) // called if the file cannot be read or written; may be nil
 }
 
 // openHistory reads the file, which may not exist. If the file cannot be read or written, the shell works
 // without it.
 func openHistory(file string, fail func(error)) *history {
-	h := &history{fail: fail}
+	h := &history{onError: fail}
 	if file == "" {
 		return h
 	}
 	var err error
-	if h.file, err = resolve(file); err != nil {
+	if h.file, err = resolveOwnedSymlinks(file); err != nil {
 		h.disableSaving(err)
 		return h
 	}
@@ -71,8 +71,8 @@ func openHistory(file string, fail func(error)) *history {
 // disableSaving stops storing lines, and reports the reason.
 func (h *history) disableSaving(err error) {
 	h.file = ""
-	if h.fail != nil {
-		h.fail(err)
+	if h.onError != nil {
+		h.onError(err)
 	}
 }
 
@@ -80,9 +80,9 @@ func (h *history) disableSaving(err error) {
 // user. Without this check, a symbolic link could make a shell running as root overwrite any file.
 var errNotOwned = errors.New("not a regular file owned by the current user")
 
-// resolve follows symbolic links, for example into a dotfiles directory. Every link must belong to the
+// resolveOwnedSymlinks follows symbolic links, for example into a dotfiles directory. Every link must belong to the
 // current user.
-func resolve(file string) (string, error) {
+func resolveOwnedSymlinks(file string) (string, error) {
 	for range maxLinks {
 		info, err := os.Lstat(file)
 		switch {
@@ -92,7 +92,7 @@ func resolve(file string) (string, error) {
 			return "", err
 		case info.Mode()&fs.ModeSymlink == 0:
 			return file, nil
-		case !userdir.Owns(info):
+		case !userdir.OwnedByCurrentUser(info):
 			return "", &fs.PathError{Op: "open", Path: file, Err: errNotOwned}
 		}
 		to, err := os.Readlink(file)
@@ -109,11 +109,11 @@ func resolve(file string) (string, error) {
 
 // openOwned opens a regular file that belongs to the user of this process.
 func openOwned(file string, flag int) (*os.File, error) {
-	f, err := os.OpenFile(file, flag|noFollow|noWait, 0o600)
+	f, err := os.OpenFile(file, flag|openNoFollow|openNonBlock, 0o600)
 	if err != nil {
 		return nil, err
 	}
-	if info, err := f.Stat(); err != nil || !info.Mode().IsRegular() || !userdir.Owns(info) {
+	if info, err := f.Stat(); err != nil || !info.Mode().IsRegular() || !userdir.OwnedByCurrentUser(info) {
 		_ = f.Close() // nothing was written
 		return nil, &fs.PathError{Op: "open", Path: file, Err: errNotOwned}
 	}
@@ -130,7 +130,7 @@ func (h *history) add(line string) {
 		return
 	}
 	h.lines = append(h.lines, line)
-	if h.file == "" || len(line) > maxStored {
+	if h.file == "" || len(line) > maxStoredLineBytes {
 		return
 	}
 	_ = os.MkdirAll(filepath.Dir(h.file), 0o700) // if it fails, opening the file fails too

@@ -3,4 +3,4 @@
 package shell
 
 // These flags for opening the history file are used only on Linux and macOS.
-const noFollow, noWait = 0, 0
+const openNoFollow, openNonBlock = 0, 0

@@ -7,6 +7,6 @@ import (
 )
 
 const (
-	noFollow = syscall.O_NOFOLLOW
-	noWait   = syscall.O_NONBLOCK // so that opening a named pipe does not block
+	openNoFollow = syscall.O_NOFOLLOW
+	openNonBlock = syscall.O_NONBLOCK // so that opening a named pipe does not block
 )

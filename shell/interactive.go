@@ -19,7 +19,7 @@ import (
 // Otherwise lines are read without an editor.
 func (s *Shell) Interactive(ctx context.Context) int {
 	s.history = openHistory(s.History, s.warnNoHistory)
-	term, ok := s.editable()
+	term, ok := s.openEditorTerminal()
 	if !ok {
 		return s.runWithoutEditor(ctx)
 	}
@@ -30,12 +30,12 @@ func (s *Shell) Interactive(ctx context.Context) int {
 	defer e.completer.close()
 	s.activeCompleter.Store(e.completer)
 	defer s.activeCompleter.Store(nil)
-	defer s.listen(ctx, e.handleSignal)()
+	defer s.listenForSignals(ctx, e.handleSignal)()
 	return e.loop(ctx)
 }
 
-// editable opens the terminal if it supports the line editor.
-func (s *Shell) editable() (*terminal, bool) {
+// openEditorTerminal opens the terminal if it supports the line editor.
+func (s *Shell) openEditorTerminal() (*terminal, bool) {
 	in, reads := s.In.(*os.File)
 	out, writes := s.Out.(*os.File)
 	if !reads || !writes || out.Fd() != os.Stdout.Fd() || os.Getenv("TERM") == "dumb" || !hasCapableTerminal() {
@@ -65,7 +65,7 @@ func (e *editor) loop(ctx context.Context) int {
 		e.completer.reset()
 		// A recalled line is shown for confirmation instead of run. Lines with secrets are not in the
 		// history, so !! may not be the line that ran last.
-		switch recalled, err := recall(line, e.history.lines); {
+		switch recalled, err := expandHistoryReference(line, e.history.lines); {
 		case err != nil:
 			e.lastStatus = e.fail(err)
 		case recalled != "":
@@ -73,7 +73,7 @@ func (e *editor) loop(ctx context.Context) int {
 		default:
 			e.run(ctx, line)
 		}
-		if status, ok := e.wantsToLeave(); ok {
+		if status, ok := e.exitRequested(); ok {
 			return status
 		}
 		if status := e.exitStatus(); status != 0 {
@@ -92,7 +92,7 @@ func (e *editor) readStatement(ctx context.Context) (text string, more bool) {
 			return "", false
 		case !more: // Ctrl-D: running the incomplete text reports the error
 			return st.text.String(), true
-		case e.dropped:
+		case e.discarded:
 			st = statement{}
 		case st.add(line), st.text.Len() > maxLine:
 			return st.text.String(), true
@@ -104,7 +104,7 @@ func (e *editor) readStatement(ctx context.Context) (text string, more bool) {
 func (e *editor) run(ctx context.Context, line string) {
 	ctx, leave := e.foreground.enter(ctx)
 	defer leave()
-	if e.completer.awaitIdle(ctx) && e.evalEntered(ctx, line) == interrupted {
+	if e.completer.awaitIdle(ctx) && e.evalEntered(ctx, line) == exitInterrupted {
 		fmt.Fprintln(e.Out) // start a new line after the ^C that the terminal echoed
 	}
 }
@@ -117,15 +117,15 @@ func (e *editor) evalEntered(ctx context.Context, text string) (status int) {
 	}
 	all := splitStatements(text)
 	for _, line := range all {
-		if _, status := e.commands(line); status != 0 {
-			e.remember(line)
+		if _, status := e.parseAndCheck(line); status != 0 {
+			e.addToHistory(line)
 			return status
 		}
 	}
 	for i, line := range all {
-		e.remember(line)
+		e.addToHistory(line)
 		status = e.Eval(ctx, line)
-		if _, left := e.wantsToLeave(); left || ctx.Err() != nil {
+		if _, left := e.exitRequested(); left || ctx.Err() != nil {
 			break
 		}
 		if status != 0 && i+1 < len(all) {
@@ -139,7 +139,7 @@ func (e *editor) evalEntered(ctx context.Context, text string) (status int) {
 // exitStatus returns the code with which the shell must exit, or 0 to keep running.
 func (e *editor) exitStatus() int {
 	status := e.foreground.exitStatus()
-	if status == 0 && e.term.isGone() {
+	if status == 0 && e.term.isHungUp() {
 		return 128 + int(syscall.SIGHUP)
 	}
 	return status
@@ -151,10 +151,10 @@ func (e *editor) handleSignal(sig syscall.Signal) {
 	switch {
 	case e.foreground.deliver(sig):
 	case isStopSignal(sig):
-		e.term.inject(string(rune(keyStop)))
+		e.term.inject(string(rune(keySuspend)))
 	case sig == syscall.SIGINT:
 		e.term.inject(string(rune(keyInterrupt)))
 	default:
-		e.term.inject(leaveKey)
+		e.term.inject(exitInputKey)
 	}
 }

@@ -11,31 +11,31 @@ import (
 const (
 	keyInterrupt = 0x03
 	keySearch    = 0x12 // Ctrl-R
-	keyStop      = 0x1a // Ctrl-Z
+	keySuspend   = 0x1a // Ctrl-Z
 	keyEscape    = 0x1b
 )
 
 // Synthetic keys that the shell injects. No keyboard sends the last five, which go-prompt recognizes as F23,
 // F24, F21, F22 and F20.
 const (
-	wakeKey   = "\x1b[E"       // makes go-prompt redraw the line
-	leaveKey  = "\x1b[#;2~"    // makes go-prompt's Input return
-	acceptKey = "\x1b[$;2~"    // appends a space or slash to a completed word
-	tabKey    = "\x1b[ ;2~"    // the first Tab, which inserts the suggestions' common prefix
-	foundKey  = "\x1b[!;2~"    // accepts the line that Ctrl-R has found
-	nameKey   = "\x1b[\x19;2~" // Alt-Backspace, which cuts the last path component
+	redrawKey       = "\x1b[E"       // makes go-prompt redraw the line
+	exitInputKey    = "\x1b[#;2~"    // makes go-prompt's Input return
+	acceptKey       = "\x1b[$;2~"    // appends a space or slash to a completed word
+	firstTabKey     = "\x1b[ ;2~"    // the first Tab, which inserts the suggestions' common prefix
+	acceptMatchKey  = "\x1b[!;2~"    // accepts the line that Ctrl-R has found
+	cutComponentKey = "\x1b[\x19;2~" // Alt-Backspace, which cuts the last path component
 )
 
 // Synthetic keys that go-prompt does not recognize. editingKeys binds them.
 const (
-	cutStartKey = "\x1b[cut-start"
-	cutEndKey   = "\x1b[cut-end"
-	cutWordKey  = "\x1b[cut-word"
-	cutNextKey  = "\x1b[cut-next"
-	argumentKey = "\x1b[argument"
-	downKey     = "\x1b[down"   // Down while no suggestion is selected
-	editorKey   = "\x1b[editor" // opens the line in $EDITOR
-	editedKey   = "\x1b[edited" // replaces the line with editing.replacementLine
+	cutStartKey       = "\x1b[cut-start"
+	cutEndKey         = "\x1b[cut-end"
+	cutWordKey        = "\x1b[cut-word"
+	cutNextKey        = "\x1b[cut-next"
+	lastArgumentKey   = "\x1b[argument"
+	unselectedDownKey = "\x1b[down"   // Down while no suggestion is selected
+	editorKey         = "\x1b[editor" // opens the line in $EDITOR
+	replaceLineKey    = "\x1b[edited" // replaces the line with editing.replacementLine
 )
 
 // Synthetic keys that move the selection in the menu. menuKeys binds them.
@@ -60,12 +60,12 @@ const (
 	pasteEnd   = "\x1b[201~"
 )
 
-// chords maps readline-style Alt and Ctrl combinations, and terminal-specific sequences, to bound keys.
-var chords = map[string]string{
+// keyAliases maps readline-style Alt and Ctrl combinations, and terminal-specific sequences, to bound keys.
+var keyAliases = map[string]string{
 	"\x1bb": keyWordLeft, "\x1b[1;3D": keyWordLeft,
 	"\x1bf": keyWordRight, "\x1b[1;3C": keyWordRight,
-	"\x1b\x7f": nameKey, "\x1b\b": nameKey,
-	"\x1bd": cutNextKey, "\x1b.": argumentKey, "\x1b_": argumentKey,
+	"\x1b\x7f": cutComponentKey, "\x1b\b": cutComponentKey,
+	"\x1bd": cutNextKey, "\x1b.": lastArgumentKey, "\x1b_": lastArgumentKey,
 	"\x15": cutStartKey, "\x0b": cutEndKey, "\x17": cutWordKey, // Ctrl-U, Ctrl-K, Ctrl-W
 	"\x1be": editorKey, "\x1bv": editorKey,
 	"\x1bOd": keyWordLeft, "\x1bOc": keyWordRight, // rxvt
@@ -110,9 +110,9 @@ func (k *keyDecoder) inPaste() bool {
 	return bytes.HasPrefix(k.pending, []byte(pasteBegin)) && !bytes.Contains(k.pending, []byte(pasteEnd))
 }
 
-// pasted returns pasteBegin and the whole pasted text as one key, or nil if the paste is incomplete. Ctrl-C
+// nextPaste returns pasteBegin and the whole pasted text as one key, or nil if the paste is incomplete. Ctrl-C
 // aborts a paste whose end marker never arrives.
-func (k *keyDecoder) pasted(timedOut bool) []byte {
+func (k *keyDecoder) nextPaste(timedOut bool) []byte {
 	key, rest, ended := bytes.Cut(k.pending, []byte(pasteEnd))
 	switch {
 	case ended:
@@ -131,7 +131,7 @@ func (k *keyDecoder) pasted(timedOut bool) []byte {
 func (k *keyDecoder) next(timedOut bool) []byte {
 	for {
 		if bytes.HasPrefix(k.pending, []byte(pasteBegin)) {
-			return k.pasted(timedOut)
+			return k.nextPaste(timedOut)
 		}
 		n := keyLen(k.pending)
 		if n == 0 && timedOut {
@@ -151,8 +151,8 @@ func (k *keyDecoder) next(timedOut bool) []byte {
 			return []byte(editorKey)
 		case key[0] == '\n':
 			return []byte{'\r'}
-		case chords[string(key)] != "":
-			return []byte(chords[string(key)])
+		case keyAliases[string(key)] != "":
+			return []byte(keyAliases[string(key)])
 		case key[0] == keyEscape && prompt.GetKey(key) == prompt.NotDefined:
 			continue // go-prompt would insert it as text
 		}

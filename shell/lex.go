@@ -25,14 +25,14 @@ const (
 
 // token is a word of a line, or an operator.
 type token struct {
-	text     string // without quotes and backslashes
-	from, to int    // line[from:to] is the original text
-	operator bool
-	quote    string       // the quote that is still open at the end of the line: ' or " or $'
-	err      *SyntaxError // why the word is invalid
-	hereDoc  bool         // the token starts a here-document, and text is its delimiter
-	body     string       // the here-document's content
-	unspaced []int        // line offsets of unquoted operator characters in the word, up to maxUnspaced
+	text            string // without quotes and backslashes
+	from, to        int    // line[from:to] is the original text
+	operator        bool
+	quote           string       // the quote that is still open at the end of the line: ' or " or $'
+	err             *SyntaxError // why the word is invalid
+	hereDoc         bool         // the token starts a here-document, and text is its delimiter
+	body            string       // the here-document's content
+	operatorOffsets []int        // line offsets of unquoted operator characters in the word, up to maxUnspaced
 }
 
 // operators separate commands or redirect their output.
@@ -45,9 +45,9 @@ const maxDelimiter = 80
 type lexer struct {
 	line            string
 	dialect         dialect
-	noJSON          int  // do not retry JSON parsing before this offset
+	skipJSONUntil   int  // do not retry JSON parsing before this offset
 	endsInComment   bool // the line ends with a comment
-	all             []token
+	scanned         []token
 	pendingHereDocs []int // indexes of here-document tokens whose bodies are still unread
 }
 
@@ -57,12 +57,12 @@ func isBlank(c byte) bool { return c == ' ' || c == '\t' || c == '\n' || c == '\
 func (l *lexer) tokens() []token {
 	for i := 0; i < len(l.line); {
 		c := l.line[i]
-		switch first := len(l.all) == 0 || l.all[len(l.all)-1].operator; {
+		switch first := len(l.scanned) == 0 || l.scanned[len(l.scanned)-1].operator; {
 		case c == '\n' && l.dialect == native:
-			l.all = append(l.all, token{text: "\n", from: i, to: i + 1, operator: true})
+			l.scanned = append(l.scanned, token{text: "\n", from: i, to: i + 1, operator: true})
 			i = l.readHereDocs(i + 1)
 		case c == '\r' && !first && l.dialect == native && l.rejectBareCR(i):
-			i = l.all[len(l.all)-1].to
+			i = l.scanned[len(l.scanned)-1].to
 		case c == '\r': // skip all blanks at once, so that the rest of the line is scanned only once
 			i = len(l.line) - len(strings.TrimLeft(l.line[i:], " \t\r"))
 		case isBlank(c):
@@ -71,23 +71,23 @@ func (l *lexer) tokens() []token {
 			i += 2
 		case c == '#' && l.startsComment(i, first):
 			if l.rejectBareCR(i) {
-				i = l.all[len(l.all)-1].to
+				i = l.scanned[len(l.scanned)-1].to
 				continue
 			}
 			end := strings.IndexByte(l.line[i:], '\n')
 			if end < 0 || l.dialect == posix {
 				l.endsInComment = true
-				return l.all
+				return l.scanned
 			}
 			i += end
 		default:
-			t := l.word(i, first)
-			l.all = append(l.all, t)
+			t := l.readWord(i, first)
+			l.scanned = append(l.scanned, t)
 			i = t.to
 		}
 	}
 	l.readHereDocs(len(l.line))
-	return l.all
+	return l.scanned
 }
 
 // rejectBareCR reports whether the rest of the line from offset i has a carriage return with more text after
@@ -100,7 +100,7 @@ func (l *lexer) rejectBareCR(i int) bool {
 		return false
 	}
 	err := &SyntaxError{Column: i + at + 1, Reason: "a line ends with CR alone; convert the script to LF or CRLF line endings"}
-	l.all = append(l.all, token{text: rest, from: i, to: i + len(rest), err: err})
+	l.scanned = append(l.scanned, token{text: rest, from: i, to: i + len(rest), err: err})
 	return true
 }
 
@@ -111,7 +111,7 @@ var hereDocument = lazyregexp.New(`^<<(?:(\w+)|'(\w+)'|"(\w+)")(?:\s|;\s|;?$)`)
 // them.
 func (l *lexer) readHereDocs(i int) int {
 	for _, at := range l.pendingHereDocs {
-		t := &l.all[at]
+		t := &l.scanned[at]
 		for start, end := i, t.text+"\n"; ; {
 			line, _, more := strings.Cut(l.line[i:], "\n")
 			if strings.TrimSuffix(line, "\r") == t.text {
@@ -120,7 +120,7 @@ func (l *lexer) readHereDocs(i int) int {
 				break
 			}
 			if !more {
-				t.err = &SyntaxError{Column: t.from + 1, Reason: "the here-document's closing line " + t.text + " is missing", more: end}
+				t.err = &SyntaxError{Column: t.from + 1, Reason: "the here-document's closing line " + t.text + " is missing", terminator: end}
 				return len(l.line)
 			}
 			i += len(line) + 1
@@ -137,21 +137,21 @@ func (l *lexer) startsComment(i int, first bool) bool {
 	return l.dialect == posix || first || i+1 == len(l.line) || isBlank(l.line[i+1])
 }
 
-// word reads the word at offset from.
-func (l *lexer) word(from int, first bool) token {
+// readWord reads the word at offset from.
+func (l *lexer) readWord(from int, first bool) token {
 	if to := l.jsonEnd(from); to > 0 {
 		return token{text: l.line[from:to], from: from, to: to}
 	}
 	if m := hereDocument().FindStringSubmatch(l.line[from:min(len(l.line), from+maxDelimiter)]); m != nil && l.dialect == native {
-		l.pendingHereDocs = append(l.pendingHereDocs, len(l.all))
+		l.pendingHereDocs = append(l.pendingHereDocs, len(l.scanned))
 		return token{text: m[1] + m[2] + m[3], from: from, to: from + len(strings.TrimRight(m[0], "; \t\r\n")), hereDoc: true}
 	}
 	if op := redirection(l.line[from:]); op != "" && l.dialect == native {
 		return token{text: op, from: from, to: from + len(op), operator: true}
 	}
-	w := wordReader{lexer: l, from: from, at: from, first: first, misplaced: -1}
+	w := wordReader{lexer: l, from: from, at: from, isCommandName: first, ambiguousAt: -1}
 	w.read()
-	t := token{text: w.text.String(), from: from, to: w.at, quote: w.quote, unspaced: w.unspaced}
+	t := token{text: w.text.String(), from: from, to: w.at, quote: w.quote, operatorOffsets: w.operatorOffsets}
 	raw := l.line[from:w.at]
 	if l.dialect == native {
 		t.operator = operators[raw]
@@ -159,25 +159,25 @@ func (l *lexer) word(from int, first bool) token {
 		return t
 	}
 	if w.quote != "" {
-		t.err = &SyntaxError{Column: w.opened + 1, Reason: fmt.Sprintf("the quote %s is not closed", w.quote)}
-	} else if w.dangling {
+		t.err = &SyntaxError{Column: w.quoteOffset + 1, Reason: fmt.Sprintf("the quote %s is not closed", w.quote)}
+	} else if w.endsInBackslash {
 		t.err = &SyntaxError{Column: w.at, Reason: "nothing follows the backslash"}
 	}
 	return t
 }
 
 var (
-	toFile = lazyregexp.New(`^(>>?)[\w/.~$'"[:^ascii:]]`)
-	// otherStream matches the sh redirections 1>, 2> and &>.
-	otherStream = lazyregexp.New(`^[12&]>($|[^\d=])`)
-	comparison  = lazyregexp.New(`^>(\d+(\.\d+)?[A-Za-z]{0,3})+;?(\s|$)`)
+	fileRedirectPattern = lazyregexp.New(`^(>>?)[\w/.~$'"[:^ascii:]]`)
+	// streamRedirectPattern matches the sh redirections 1>, 2> and &>.
+	streamRedirectPattern = lazyregexp.New(`^[12&]>($|[^\d=])`)
+	comparisonPattern     = lazyregexp.New(`^>(\d+(\.\d+)?[A-Za-z]{0,3})+;?(\s|$)`)
 )
 
 // redirection returns the operator if text begins like >FILE or >>FILE. A comparison with a number,
 // such as >3 or >=1k, is a word.
 func redirection(text string) string {
-	m := toFile().FindStringSubmatch(text)
-	if m == nil || comparison().MatchString(text) {
+	m := fileRedirectPattern().FindStringSubmatch(text)
+	if m == nil || comparisonPattern().MatchString(text) {
 		return ""
 	}
 	return m[1]
@@ -187,16 +187,16 @@ func redirection(text string) string {
 // none. JSON is lexed as one literal word so that it keeps its quotes. JSON that contains no quotes does not
 // need that, and also yields 0.
 func (l *lexer) jsonEnd(from int) int {
-	if l.dialect != native || from < l.noJSON || (l.line[from] != '{' && l.line[from] != '[') {
+	if l.dialect != native || from < l.skipJSONUntil || (l.line[from] != '{' && l.line[from] != '[') {
 		return 0
 	}
 	var value json.RawMessage
 	d := json.NewDecoder(strings.NewReader(l.line[from:]))
 	err := d.Decode(&value)
 	if bad, ok := errors.AsType[*json.SyntaxError](err); ok {
-		l.noJSON = from + int(bad.Offset)
+		l.skipJSONUntil = from + int(bad.Offset)
 	} else if errors.Is(err, io.ErrUnexpectedEOF) {
-		l.noJSON = len(l.line)
+		l.skipJSONUntil = len(l.line)
 	}
 	to := from + int(d.InputOffset())
 	if err != nil || !strings.Contains(string(value), `"`) || !l.isWordEnd(to) {
@@ -207,59 +207,59 @@ func (l *lexer) jsonEnd(from int) int {
 
 // isWordEnd reports whether a word can end at offset i: before a blank, or before a semicolon and a blank.
 func (l *lexer) isWordEnd(i int) bool {
-	return i == len(l.line) || isBlank(l.line[i]) || l.semicolon(i)
+	return i == len(l.line) || isBlank(l.line[i]) || l.isCommandSemicolon(i)
 }
 
-// semicolon reports whether there is a semicolon at offset i that ends a command.
-func (l *lexer) semicolon(i int) bool {
+// isCommandSemicolon reports whether there is a semicolon at offset i that ends a command.
+func (l *lexer) isCommandSemicolon(i int) bool {
 	return l.dialect == native && l.line[i] == ';' && (i+1 == len(l.line) || isBlank(l.line[i+1]))
 }
 
 // wordReader reads one word and records the parts that are ambiguous.
 type wordReader struct {
 	*lexer
-	from, at int
-	first    bool // the word is in command name position
-	text     strings.Builder
-	quote    string // the open quote
-	opened   int    // offset of the open quote
+	from, at      int
+	isCommandName bool // the word is in command name position
+	text          strings.Builder
+	quote         string // the open quote
+	quoteOffset   int    // offset of the open quote
 
-	bare              bool // the word has characters that are neither quoted nor escaped
-	quoted            bool // some part is quoted
-	quotedName        bool // the word starts with a quoted path component, as in 'a b'/c
-	closed            bool // a quote has just been closed
-	usefulBackslash   bool // there is a backslash before a character that needs one
-	needlessBackslash bool // there is a backslash before a character that needs none in any shell
-	doubled           bool // there are two backslashes in a row
-	misplaced         int  // offset of the first quote or backslash that the user may have meant literally, or -1
-	dangling          bool // the last character is a backslash
+	hasUnquoted        bool // the word has characters that are neither quoted nor escaped
+	quoted             bool // some part is quoted
+	quotedName         bool // the word starts with a quoted path component, as in 'a b'/c
+	afterClosingQuote  bool // a quote has just been closed
+	usefulBackslash    bool // there is a backslash before a character that needs one
+	needlessBackslash  bool // there is a backslash before a character that needs none in any shell
+	hasDoubleBackslash bool // there are two backslashes in a row
+	ambiguousAt        int  // offset of the first quote or backslash that the user may have meant literally, or -1
+	endsInBackslash    bool // the last character is a backslash
 
-	unspaced []int // see token.operatorOffsets
+	operatorOffsets []int // see token.operatorOffsets
 }
 
 func (w *wordReader) read() {
 	for w.at < len(w.line) {
 		c := w.line[w.at]
 		switch {
-		case isBlank(c), w.at > w.from && w.semicolon(w.at):
+		case isBlank(c), w.at > w.from && w.isCommandSemicolon(w.at):
 			return
-		case w.at == w.from && w.semicolon(w.at):
+		case w.at == w.from && w.isCommandSemicolon(w.at):
 			w.at++
 			return
 		case c == '\'' || c == '"':
 			w.readQuoted(string(c))
-		case c == '$' && strings.HasPrefix(w.line[w.at:], "$'") && (w.dialect == posix || w.mayQuote()):
+		case c == '$' && strings.HasPrefix(w.line[w.at:], "$'") && (w.dialect == posix || w.isQuotePosition()):
 			w.readQuoted("$'")
 		case c == '\\':
-			w.backslash()
+			w.readBackslash()
 		default:
-			if w.closed && !(c == '/' && w.isPath()) {
-				w.misplace(w.at)
+			if w.afterClosingQuote && !(c == '/' && w.isPath()) {
+				w.markAmbiguous(w.at)
 			}
-			if strings.IndexByte(operatorBytes, c) >= 0 && len(w.unspaced) < maxUnspaced {
-				w.unspaced = append(w.unspaced, w.at)
+			if strings.IndexByte(operatorBytes, c) >= 0 && len(w.operatorOffsets) < maxUnspaced {
+				w.operatorOffsets = append(w.operatorOffsets, w.at)
 			}
-			w.bare, w.closed = true, false
+			w.hasUnquoted, w.afterClosingQuote = true, false
 			w.text.WriteByte(c)
 			w.at++
 		}
@@ -269,9 +269,9 @@ func (w *wordReader) read() {
 	}
 }
 
-func (w *wordReader) misplace(at int) {
-	if w.misplaced < 0 {
-		w.misplaced = at
+func (w *wordReader) markAmbiguous(at int) {
+	if w.ambiguousAt < 0 {
+		w.ambiguousAt = at
 	}
 }
 
@@ -279,28 +279,28 @@ func (w *wordReader) misplace(at int) {
 // its quotes.
 func (w *wordReader) isPath() bool { return w.quotedName || strings.HasPrefix(w.text.String(), "/") }
 
-// flagBefore matches the text before the quoted value of a flag: --name= or -n.
-var flagBefore = lazyregexp.New(`^(--?[A-Za-z][\w.-]*=|-[A-Za-z])$`)
+// flagPrefixPattern matches the text before the quoted value of a flag: --name= or -n.
+var flagPrefixPattern = lazyregexp.New(`^(--?[A-Za-z][\w.-]*=|-[A-Za-z])$`)
 
 // isQuotePosition reports whether a quote at the current offset is clearly meant as quoting rather than as a
 // literal character. That holds at the start of the word, after another quote, and at the start of a path
 // component, flag value or alias definition.
-func (w *wordReader) mayQuote() bool {
-	return !w.bare || w.closed || (w.isPath() && w.line[w.at-1] == '/') || flagBefore().MatchString(w.line[w.from:w.at]) || w.definesAlias()
+func (w *wordReader) isQuotePosition() bool {
+	return !w.hasUnquoted || w.afterClosingQuote || (w.isPath() && w.line[w.at-1] == '/') || flagPrefixPattern().MatchString(w.line[w.from:w.at]) || w.definesAlias()
 }
 
 // definesAlias reports whether the command so far is "alias NAME=".
 func (w *wordReader) definesAlias() bool {
-	n := len(w.all)
-	return n > 0 && w.all[n-1].text == "alias" && (n == 1 || w.all[n-2].operator) && w.line[w.at-1] == '='
+	n := len(w.scanned)
+	return n > 0 && w.scanned[n-1].text == "alias" && (n == 1 || w.scanned[n-2].operator) && w.line[w.at-1] == '='
 }
 
 // readQuoted reads a quoted part.
 func (w *wordReader) readQuoted(quote string) {
-	if !w.mayQuote() {
-		w.misplace(w.at)
+	if !w.isQuotePosition() {
+		w.markAmbiguous(w.at)
 	}
-	w.opened = w.at
+	w.quoteOffset = w.at
 	w.at += len(quote)
 	end := quote[len(quote)-1]
 	for w.at < len(w.line) {
@@ -308,8 +308,8 @@ func (w *wordReader) readQuoted(quote string) {
 		switch {
 		case c == end:
 			w.at++
-			w.quoted, w.closed = true, true
-			if !w.bare && !w.quotedName && strings.HasPrefix(w.line[w.at:], "/") {
+			w.quoted, w.afterClosingQuote = true, true
+			if !w.hasUnquoted && !w.quotedName && strings.HasPrefix(w.line[w.at:], "/") {
 				w.quotedName = w.text.Len() > 0 && needsQuotes(w.text.String())
 			}
 			return
@@ -329,12 +329,12 @@ func (w *wordReader) readQuoted(quote string) {
 // shellSpecial lists characters that must be escaped in sh and similar shells, but not in this shell.
 const shellSpecial = "$`()*?[]{}~!^;&|<>#"
 
-// backslash reads a backslash and the next character.
-func (w *wordReader) backslash() {
+// readBackslash reads a backslash and the next character.
+func (w *wordReader) readBackslash() {
 	at := w.at
 	w.at++
 	if w.at == len(w.line) || (w.line[w.at] == '\n' && w.dialect == native) {
-		w.dangling = true
+		w.endsInBackslash = true
 		return
 	}
 	c := w.line[w.at]
@@ -342,11 +342,11 @@ func (w *wordReader) backslash() {
 	w.text.WriteByte(c)
 	switch last := w.at == len(w.line) || isBlank(w.line[w.at]); {
 	case c == '\\':
-		w.doubled = true
+		w.hasDoubleBackslash = true
 	case isBlank(c), c == '\'', c == '"', at == w.from && c == '#', c == ';' && (last || w.line[w.at] == '/'), last && at == w.from && strings.IndexByte("<>|&", c) >= 0:
 		w.usefulBackslash = true
 	case strings.IndexByte(shellSpecial, c) >= 0:
-		w.misplace(at)
+		w.markAmbiguous(at)
 	default:
 		w.needlessBackslash = true
 	}
@@ -357,33 +357,33 @@ func (w *wordReader) backslash() {
 func (w *wordReader) interpret(text string) (string, *SyntaxError) {
 	raw := w.line[w.from:w.at]
 	switch {
-	case w.quote != "" && w.misplaced < 0:
-		return text, &SyntaxError{Column: w.opened + 1, Reason: fmt.Sprintf("the quote %s is not closed", w.quote), more: strings.TrimPrefix(w.quote, "$")}
-	case w.dangling && raw == `\` && w.at == len(w.line):
-		return text, &SyntaxError{Column: w.at, Reason: "nothing follows the backslash", fix: quote(raw), more: "\n"}
-	case w.dangling:
+	case w.quote != "" && w.ambiguousAt < 0:
+		return text, &SyntaxError{Column: w.quoteOffset + 1, Reason: fmt.Sprintf("the quote %s is not closed", w.quote), terminator: strings.TrimPrefix(w.quote, "$")}
+	case w.endsInBackslash && raw == `\` && w.at == len(w.line):
+		return text, &SyntaxError{Column: w.at, Reason: "nothing follows the backslash", fix: quote(raw), terminator: "\n"}
+	case w.endsInBackslash:
 		return text, &SyntaxError{Column: w.at, Reason: "nothing follows the backslash", fix: quote(raw)}
 	case raw[0] == '#':
-		return text, w.ambiguous("a comment needs a space after #, and a value needs quotes", raw, "")
-	case w.misplaced >= 0, w.needlessBackslash && (w.quoted || w.usefulBackslash):
-		return text, w.ambiguous("quotes and backslashes inside a word are ambiguous", raw, text)
-	case !w.needlessBackslash && w.doubled && !w.quoted && !w.usefulBackslash && strings.HasPrefix(raw, `\\`) && !strings.HasPrefix(raw, `\\\`):
-		return text, w.ambiguous("two backslashes before a name are ambiguous", raw, text)
-	case !w.first && !w.quoted && raw != ";" && strings.HasPrefix(w.line[w.at:], ";") && strings.TrimSpace(w.line[w.at+1:]) == "":
-		return text, w.ambiguous("a ; at the end of a line is ambiguous", raw+";", raw)
+		return text, w.ambiguityError("a comment needs a space after #, and a value needs quotes", raw, "")
+	case w.ambiguousAt >= 0, w.needlessBackslash && (w.quoted || w.usefulBackslash):
+		return text, w.ambiguityError("quotes and backslashes inside a word are ambiguous", raw, text)
+	case !w.needlessBackslash && w.hasDoubleBackslash && !w.quoted && !w.usefulBackslash && strings.HasPrefix(raw, `\\`) && !strings.HasPrefix(raw, `\\\`):
+		return text, w.ambiguityError("two backslashes before a name are ambiguous", raw, text)
+	case !w.isCommandName && !w.quoted && raw != ";" && strings.HasPrefix(w.line[w.at:], ";") && strings.TrimSpace(w.line[w.at+1:]) == "":
+		return text, w.ambiguityError("a ; at the end of a line is ambiguous", raw+";", raw)
 	case w.needlessBackslash: // keep the backslashes, as in C:\temp
 		return raw, nil
 	}
 	return text, nil
 }
 
-// ambiguous returns the error for an ambiguous word.
-func (w *wordReader) ambiguous(reason, raw, text string) *SyntaxError {
+// ambiguityError returns the error for an ambiguous word.
+func (w *wordReader) ambiguityError(reason, raw, text string) *SyntaxError {
 	form := quote(raw)
 	if w.quote == "" && text != "" && text != raw {
 		form += " or " + quote(text)
 	}
-	return &SyntaxError{Column: max(w.misplaced, w.from) + 1, Reason: reason, fix: form}
+	return &SyntaxError{Column: max(w.ambiguousAt, w.from) + 1, Reason: reason, fix: form}
 }
 
 // unescape decodes one escape sequence of a $'…' string into b. rest starts after the backslash. It returns

@@ -18,7 +18,7 @@ const (
 	cellPadding = 2
 	// reservedDescriptionWidth is the number of columns kept free for descriptions when long names are
 	// shortened.
-	descriptionRoom = 18
+	reservedDescriptionWidth = 18
 	// noSelection is the value of menu.selected while the line shows what the user typed.
 	noSelection = -1
 )
@@ -75,13 +75,13 @@ func (m *menu) pageSize() int { return m.rows * m.columns }
 // arrange chooses the labels and the number of columns for an area of the given size. It uses several columns only
 // if one column would need paging.
 func (m *menu) arrange(areaWidth, areaHeight int) {
-	room := max(areaWidth-cellPadding-descriptionRoom, areaWidth/2)
+	room := max(areaWidth-cellPadding-reservedDescriptionWidth, areaWidth/2)
 	long := len(m.entries) > areaHeight
-	list := shorten(m.entries, m.typed, room, long)
+	list := stripTypedPrefix(m.entries, m.typed, room, long)
 	for _, entry := range list {
 		m.labels = append(m.labels, entry.Text)
-		m.labelWidth = max(m.labelWidth, min(width(entry.Text), room))
-		m.descriptionWidth = max(m.descriptionWidth, width(entry.Description))
+		m.labelWidth = max(m.labelWidth, min(displayWidth(entry.Text), room))
+		m.descriptionWidth = max(m.descriptionWidth, displayWidth(entry.Description))
 	}
 	// Omit descriptions from a multi-column list that reports a Total, such as a list of znodes. Those
 	// descriptions arrive asynchronously and would shift the columns.
@@ -116,19 +116,19 @@ func (m *menu) draw(areaWidth, height, indent int, colour bool) []string {
 	for row := range rows {
 		rows[row] = strings.Repeat(" ", indent) + normalText
 		for i := first + row; i < end; i += m.rows {
-			rows[row] += m.cell(i, m.labels[first:end], colour)
+			rows[row] += m.drawEntry(i, m.labels[first:end], colour)
 		}
 	}
 	if m.total == 1 {
 		return rows
 	}
 	footer := truncate(" "+m.footer(first, end), areaWidth)
-	return append(rows, strings.Repeat(" ", min(indent, areaWidth-width(footer)))+faintText+footer+normalText)
+	return append(rows, strings.Repeat(" ", min(indent, areaWidth-displayWidth(footer)))+faintText+footer+normalText)
 }
 
 // drawEntry draws entry i. A long label is shortened so that it still differs from the other labels in page.
-func (m *menu) cell(i int, page []string, colour bool) string {
-	label := pad(elide.Name(palette.Text{Plain: m.labels[i]}, page, m.labelWidth, width).Plain, m.labelWidth)
+func (m *menu) drawEntry(i int, page []string, colour bool) string {
+	label := pad(elide.Name(palette.Text{Plain: m.labels[i]}, page, m.labelWidth, displayWidth).Plain, m.labelWidth)
 	description := ""
 	if m.descriptionWidth > 0 {
 		description = pad(truncate(m.entries[i].Description, m.descriptionWidth), m.descriptionWidth)
@@ -169,7 +169,7 @@ func (m *menu) footer(first, end int) string {
 
 // pad fills text to the given width, and adds a space on each side.
 func pad(text string, columns int) string {
-	return " " + strings.Map(symbol, text) + strings.Repeat(" ", max(0, columns-width(text))+1)
+	return " " + strings.Map(displayRune, text) + strings.Repeat(" ", max(0, columns-displayWidth(text))+1)
 }
 
 // groupDigits formats a number with its digits in groups of three.

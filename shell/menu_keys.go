@@ -23,7 +23,7 @@ func (e *editor) menuKeys() (binds []prompt.ASCIICodeBind) {
 	for key, move := range menuMoves {
 		binds = append(binds, prompt.ASCIICodeBind{ASCIICode: []byte(key), Fn: func(b *prompt.Buffer) {
 			e.moveSelection(b, move)
-			e.term.release(e.search != nil)
+			e.term.unblockKeys(e.search != nil)
 		}})
 	}
 	return binds
@@ -41,6 +41,6 @@ func (e *editor) moveSelection(b *prompt.Buffer, move func(*menu)) bool {
 	b.InsertText(m.line(), false, true)
 	e.text, e.expandedFor = b.Text(), m.typed
 	e.justSelected = m.selected != noSelection
-	e.term.setChoosing(e.justSelected, m.columns > 1)
+	e.term.setSelection(e.justSelected, m.columns > 1)
 	return true
 }

@@ -8,18 +8,18 @@ import (
 
 // command is one command of a line.
 type command struct {
-	words      []string
-	tokens     []token   // one per word
-	statuses   []int     // the indexes of the words that are $?
-	after      string    // condition on the previous command: && or ||, or "" for none
-	background bool      // run in the background
-	hereDoc    *string   // the here-document for stdin, or nil
-	input      io.Reader // the output of the pipeline before it, or nil
-	system     string    // a system shell command, which reads the output of words if there are any
+	words             []string
+	tokens            []token   // one per word
+	statusWordIndexes []int     // the indexes of the words that are $?
+	condition         string    // condition on the previous command: && or ||, or "" for none
+	background        bool      // run in the background
+	hereDoc           *string   // the here-document for stdin, or nil
+	input             io.Reader // the output of the pipeline before it, or nil
+	systemCommand     string    // a system shell command, which reads the output of words if there are any
 }
 
 // empty reports whether the command has no text.
-func (c *command) empty() bool { return len(c.words) == 0 && c.system == "" }
+func (c *command) empty() bool { return len(c.words) == 0 && c.systemCommand == "" }
 
 // parse splits a line into commands.
 func parse(line string) ([]command, error) {
@@ -31,8 +31,8 @@ func parse(line string) ([]command, error) {
 		t := tokens[i]
 		switch {
 		case c.empty() && line[t.from] == '!':
-			c.system = strings.TrimSpace(line[t.from+1:])
-			if c.system == "" {
+			c.systemCommand = strings.TrimSpace(line[t.from+1:])
+			if c.systemCommand == "" {
 				return nil, &SyntaxError{Column: t.from + 1, Reason: "a command is missing after !"}
 			}
 			if historyReference().MatchString(line[t.from:]) {
@@ -41,13 +41,13 @@ func parse(line string) ([]command, error) {
 			return append(all, c), nil
 		case t.err != nil:
 			return nil, t.err
-		case otherStream().MatchString(line[t.from:t.to]):
+		case streamRedirectPattern().MatchString(line[t.from:t.to]):
 			return nil, &SyntaxError{Column: t.from + 1, Reason: "only > and >> redirect in this shell, and a value like this needs quotes", fix: quote(t.text)}
 		case t.hereDoc:
 			c.hereDoc = &t.body
 		case !t.operator:
 			if t.text == "$?" && t.to-t.from == len(t.text) {
-				c.statuses = append(c.statuses, len(c.words))
+				c.statusWordIndexes = append(c.statusWordIndexes, len(c.words))
 			}
 			c.words, c.tokens = append(c.words, t.text), append(c.tokens, t)
 		case c.empty() && t.text == "\n":
@@ -55,48 +55,48 @@ func parse(line string) ([]command, error) {
 			return nil, &SyntaxError{Column: t.from + 1, Reason: "a command is missing before " + t.text}
 		case t.text == "<":
 			return nil, &SyntaxError{Column: t.from + 1, Reason: "< is not supported in this shell; use --file to read a file, or quote < to pass it literally"}
-		case toSystem[t.text] != "":
+		case systemPrefixByOperator[t.text] != "":
 			var err error
-			if c.system, i, err = forSystem(line, tokens, i); err != nil {
+			if c.systemCommand, i, err = systemCommandAt(line, tokens, i); err != nil {
 				return nil, err
 			}
 		default:
 			c.background = t.text == "&"
-			if c.background && (c.system != "" || c.hereDoc != nil) {
+			if c.background && (c.systemCommand != "" || c.hereDoc != nil) {
 				return nil, &SyntaxError{Column: t.from + 1, Reason: "a command with |, > or << does not run in the background"}
 			}
 			all = append(all, c)
 			c = command{}
 			if t.text == "&&" || t.text == "||" {
-				c.after = t.text
+				c.condition = t.text
 			}
 		}
 	}
 	if !c.empty() {
 		return append(all, c), nil
 	}
-	if c.after != "" {
-		return nil, &SyntaxError{Column: len(line), Reason: "a command is missing after " + c.after}
+	if c.condition != "" {
+		return nil, &SyntaxError{Column: len(line), Reason: "a command is missing after " + c.condition}
 	}
 	return all, nil
 }
 
-// toSystem maps each operator that hands over to the system shell to the prefix of the resulting shell
+// systemPrefixByOperator maps each operator that hands over to the system shell to the prefix of the resulting shell
 // command.
-var toSystem = map[string]string{"|": " ", ">": "cat >", ">>": "cat >>"}
+var systemPrefixByOperator = map[string]string{"|": " ", ">": "cat >", ">>": "cat >>"}
 
 // systemCommandAt returns the system shell command for the pipe or redirection operator tokens[at], and the
 // index of its last token. The command extends to the next separator, such as ";" or "&&".
-func forSystem(line string, tokens []token, at int) (text string, last int, err error) {
+func systemCommandAt(line string, tokens []token, at int) (text string, last int, err error) {
 	t := tokens[at]
 	end := len(line)
 	for last = at; last+1 < len(tokens); last++ {
 		next := tokens[last+1]
-		if next.operator && toSystem[next.text] == "" && next.text != "<" {
+		if next.operator && systemPrefixByOperator[next.text] == "" && next.text != "<" {
 			end = next.from
 			break
 		}
-		if next.err != nil && next.err.more != "" {
+		if next.err != nil && next.err.terminator != "" {
 			return "", 0, next.err
 		}
 	}
@@ -104,7 +104,7 @@ func forSystem(line string, tokens []token, at int) (text string, last int, err 
 	if strings.TrimSpace(text) == "" {
 		return "", 0, &SyntaxError{Column: t.from + 1, Reason: "nothing follows " + t.text}
 	}
-	return strings.TrimSpace(toSystem[t.text] + text), last, nil
+	return strings.TrimSpace(systemPrefixByOperator[t.text] + text), last, nil
 }
 
 // splitPartial splits a line that is still being typed. It returns the words of the last command and the raw
@@ -122,7 +122,7 @@ func splitPartial(line string) (words []string, raw string) {
 		case i == first && line[t.from] == '!':
 			return nil, ""
 		case !t.operator || t.to == len(line):
-		case toSystem[t.text] != "":
+		case systemPrefixByOperator[t.text] != "":
 			first = i
 		default:
 			first = i + 1
@@ -134,26 +134,26 @@ func splitPartial(line string) (words []string, raw string) {
 // statement accumulates input lines until they form a complete command. A command continues across lines
 // inside quotes, in a here-document, or after a backslash.
 type statement struct {
-	text strings.Builder
-	more string // if set, only a line containing this text can complete the statement
+	text       strings.Builder
+	terminator string // if set, only a line containing this text can complete the statement
 }
 
 // add appends a line. It returns true if no more lines are needed, because the statement is either complete
 // or invalid.
 func (s *statement) add(line string) bool {
-	begun := s.more != ""
+	begun := s.terminator != ""
 	if begun {
 		s.text.WriteByte('\n')
 	}
 	s.text.WriteString(line)
-	if begun && !strings.Contains(line+"\n", s.more) {
+	if begun && !strings.Contains(line+"\n", s.terminator) {
 		return false
 	}
-	s.more = ""
+	s.terminator = ""
 	if _, err := parse(s.text.String()); err != nil {
 		if bad, ok := errors.AsType[*SyntaxError](err); ok {
-			s.more = bad.more
+			s.terminator = bad.terminator
 		}
 	}
-	return s.more == ""
+	return s.terminator == ""
 }

@@ -50,7 +50,7 @@ func fromEditor(line string) string {
 
 // displayRune returns a visible symbol for a stand-in, such as ↵ for a newline. Other runes are returned
 // unchanged.
-func symbol(r rune) rune {
+func displayRune(r rune) rune {
 	switch {
 	case !isStandIn(r):
 		return r
@@ -70,7 +70,7 @@ func symbol(r rune) rune {
 func quotePaste(line, text string) string {
 	words, raw := splitPartial(line)
 	const valuePosition = 3 // after a command and a path
-	if len(words) < valuePosition || raw != "" || toSystem[words[0]] != "" {
+	if len(words) < valuePosition || raw != "" || systemPrefixByOperator[words[0]] != "" {
 		return text
 	}
 	l := lexer{line: strings.TrimSuffix(text, "\n"), dialect: native}

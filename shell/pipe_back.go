@@ -14,7 +14,7 @@ func (s *Shell) splitAtOwnCommand(c command) (stages []string, rest string) {
 	if s.ReadsInput == nil {
 		return nil, ""
 	}
-	l := lexer{line: c.system, dialect: native}
+	l := lexer{line: c.systemCommand, dialect: native}
 	tokens := l.tokens()
 	start := 0
 	piped := len(c.words) > 0 // the token follows a |
@@ -22,16 +22,16 @@ func (s *Shell) splitAtOwnCommand(c command) (stages []string, rest string) {
 	for i, t := range tokens {
 		if piped && s.ReadsInput(firstWords(tokens[i:])) {
 			if compound { // keep it as one stage, because a | may be inside a loop or parentheses
-				stages = []string{c.system[:start-1]}
+				stages = []string{c.systemCommand[:start-1]}
 			}
-			return stages, c.system[t.from:]
+			return stages, c.systemCommand[t.from:]
 		}
 		piped = t.operator && t.text == "|"
 		if piped {
-			stages = append(stages, c.system[start:t.from])
+			stages = append(stages, c.systemCommand[start:t.from])
 			start = t.to
 		}
-		unquoted := t.text == c.system[t.from:t.to]
+		unquoted := t.text == c.systemCommand[t.from:t.to]
 		compound = compound || (unquoted && strings.ContainsAny(t.text, ";(`\n"))
 	}
 	return nil, ""
@@ -52,8 +52,8 @@ func firstWords(tokens []token) []string {
 // pipeIntoOwnCommand runs a pipeline that feeds one of this shell's own commands. The output is buffered in a
 // temporary file, and that command starts only after all earlier stages have succeeded, so that it never
 // stores the output of a failed program.
-func (s *Shell) pipeBack(ctx context.Context, c command, in io.Reader, stages []string, rest string) int {
-	readers, status := s.commands(rest)
+func (s *Shell) pipeIntoOwnCommand(ctx context.Context, c command, in io.Reader, stages []string, rest string) int {
+	readers, status := s.parseAndCheck(rest)
 	if status != 0 {
 		return status
 	}

@@ -9,9 +9,9 @@ import (
 // historyReference matches a line that begins with !!, !N or !-N.
 var historyReference = lazyregexp.New(`(?s)^\s*!(!|-?\d+)(\s.*)?$`)
 
-// recall replaces !!, !N or !-N at the start of a line by that line of the history. It returns "" for a line
+// expandHistoryReference replaces !!, !N or !-N at the start of a line by that line of the history. It returns "" for a line
 // without one.
-func recall(line string, history []string) (string, error) {
+func expandHistoryReference(line string, history []string) (string, error) {
 	parts := historyReference().FindStringSubmatch(line)
 	if parts == nil {
 		return "", nil

@@ -10,11 +10,11 @@ import (
 
 // search is an incremental reverse history search (Ctrl-R).
 type search struct {
-	lines  []string
-	before string // the typed line when the search began
-	text   string // the search text
-	at     int    // the index of the match, or len(lines) if there is none
-	whole  bool   // the prompt shows the match untruncated
+	lines        []string
+	originalLine string // the typed line when the search began
+	text         string // the search text
+	matchIndex   int    // the index of the match, or len(lines) if there is none
+	shownInFull  bool   // the prompt shows the match untruncated
 }
 
 // findBefore selects the last history line before index end that contains text. If the search text is
@@ -23,21 +23,21 @@ func (s *search) findBefore(text string, end int) {
 	present, _ := s.match()
 	for i := end - 1; i >= 0 && text != ""; i-- {
 		if strings.Contains(s.lines[i], text) && (text != s.text || s.lines[i] != present) {
-			s.text, s.at = text, i
+			s.text, s.matchIndex = text, i
 			return
 		}
 	}
 	if text != s.text {
-		s.text, s.at = text, len(s.lines)
+		s.text, s.matchIndex = text, len(s.lines)
 	}
 }
 
 // match returns the line that was found.
 func (s *search) match() (line string, ok bool) {
-	if s.text == "" || s.at == len(s.lines) {
+	if s.text == "" || s.matchIndex == len(s.lines) {
 		return "", false
 	}
-	return s.lines[s.at], true
+	return s.lines[s.matchIndex], true
 }
 
 // prompt updates the search if text has changed, and returns a prompt that shows the match. The match is
@@ -52,8 +52,8 @@ func (s *search) prompt(text string, window prompt.WinSize) string {
 		return "no line" + label
 	}
 	line = toEditor(line)
-	shown := truncate(line, int(window.Col)*(int(window.Row)-2)-width(label+text))
-	s.whole = shown == line
+	shown := truncate(line, int(window.Col)*(int(window.Row)-2)-displayWidth(label+text))
+	s.shownInFull = shown == line
 	return shown + label
 }
 
@@ -62,16 +62,16 @@ func (e *editor) searchKeys() []prompt.KeyBind {
 	keys := []prompt.KeyBind{
 		{Key: prompt.ControlR, Fn: func(b *prompt.Buffer) {
 			if e.search == nil {
-				e.search = &search{lines: e.history.lines, before: b.Text(), at: len(e.history.lines)}
+				e.search = &search{lines: e.history.lines, originalLine: b.Text(), matchIndex: len(e.history.lines)}
 			}
-			e.search.findBefore(b.Text(), e.search.at)
-			e.term.release(true)
+			e.search.findBefore(b.Text(), e.search.matchIndex)
+			e.term.unblockKeys(true)
 		}},
 		{Key: prompt.F22, Fn: e.runMatch},
 		{Key: prompt.ControlC, Fn: func(*prompt.Buffer) { e.endSearch() }},
 		{Key: prompt.ControlG, Fn: func(b *prompt.Buffer) {
 			if e.search != nil {
-				replace(b, e.search.before)
+				replaceLine(b, e.search.originalLine)
 				e.endSearch()
 			}
 		}},
@@ -87,14 +87,14 @@ func (e *editor) searchKeys() []prompt.KeyBind {
 func (e *editor) runMatch(b *prompt.Buffer) {
 	if e.search == nil { // the previous key ended the search
 		e.term.inject("\r")
-		e.term.release(false)
+		e.term.unblockKeys(false)
 		return
 	}
 	if _, ok := e.search.match(); !ok && b.Text() != "" {
-		e.term.release(true)
+		e.term.unblockKeys(true)
 		return
 	}
-	if e.search.whole {
+	if e.search.shownInFull {
 		e.term.inject("\r")
 	}
 	e.editMatch(b)
@@ -106,7 +106,7 @@ func (e *editor) editMatch(b *prompt.Buffer) {
 		return
 	}
 	if line, ok := e.search.match(); ok {
-		replace(b, toEditor(line))
+		replaceLine(b, toEditor(line))
 	}
 	e.endSearch()
 }
@@ -115,12 +115,12 @@ func (e *editor) editMatch(b *prompt.Buffer) {
 func (e *editor) endSearch() {
 	if e.search != nil {
 		e.search, e.prefix = nil, e.normalPrompt
-		e.term.release(false)
+		e.term.unblockKeys(false)
 	}
 }
 
-// replace replaces the text of the line.
-func replace(b *prompt.Buffer, text string) {
+// replaceLine replaces the text of the line.
+func replaceLine(b *prompt.Buffer, text string) {
 	prompt.GoLineEnd(b)
 	b.DeleteBeforeCursor(len([]rune(b.Text())))
 	b.InsertText(text, false, true)

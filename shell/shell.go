@@ -89,7 +89,7 @@ type Shell struct {
 	lastStatus      int // the status of the last command
 	history         *history
 	warnedNoHistory bool // the warning that the history cannot be saved was printed
-	once            sync.Once
+	backgroundOnce  sync.Once
 	background      *backgroundOutput
 	activeCompleter atomic.Pointer[completer] // non-nil while the line editor is active
 }
@@ -97,7 +97,7 @@ type Shell struct {
 // completeAny completes the words returned by [splitPartial]. It offers nothing for system shell commands.
 func (s *Shell) completeAny(ctx context.Context, words []string) []Suggestion {
 	switch operator := words[0]; {
-	case toSystem[operator] == "":
+	case systemPrefixByOperator[operator] == "":
 	case operator == "|" && len(words) > 2 && s.ReadsInput != nil && s.ReadsInput(words[1:len(words)-1]):
 		words = words[1:]
 	case operator != "|" && len(words) == 2 && s.CompleteFile != nil:
@@ -136,7 +136,7 @@ const exitUsage = 64
 // Eval runs the commands of a line one after the other. It returns the status of the last one that ran, and 0
 // for an empty line.
 func (s *Shell) Eval(ctx context.Context, line string) (status int) {
-	commands, status := s.commands(line)
+	commands, status := s.parseAndCheck(line)
 	if status != 0 {
 		return status
 	}
@@ -148,7 +148,7 @@ func (s *Shell) Eval(ctx context.Context, line string) (status int) {
 
 // parseAndCheck parses and validates a line. If the line is invalid, it reports the error and returns a
 // nonzero exit code.
-func (s *Shell) commands(line string) ([]command, int) {
+func (s *Shell) parseAndCheck(line string) ([]command, int) {
 	commands, err := parse(line)
 	if err == nil {
 		err = cmp.Or(s.checkSupported(commands), s.checkUnspaced(line, commands))
@@ -166,12 +166,12 @@ func (s *Shell) commands(line string) ([]command, int) {
 // runAll runs commands in order, honouring && and ||. It returns the exit code of the last one that ran.
 func (s *Shell) runAll(ctx context.Context, commands []command) (status int) {
 	for _, c := range commands {
-		if (c.after == "&&" && status != 0) || (c.after == "||" && status == 0) {
+		if (c.condition == "&&" && status != 0) || (c.condition == "||" && status == 0) {
 			continue
 		}
 		status = s.run(ctx, c)
 		s.lastStatus = status
-		if _, left := s.wantsToLeave(); left || ctx.Err() != nil {
+		if _, left := s.exitRequested(); left || ctx.Err() != nil {
 			break
 		}
 	}
@@ -184,7 +184,7 @@ func (s *Shell) checkSupported(commands []command) error {
 		switch {
 		case c.background && s.Start == nil:
 			return &SyntaxError{Column: 1, Reason: "background commands are not supported here"}
-		case c.system != "" && s.System == nil, (c.system != "" || c.hereDoc != nil) && len(c.words) > 0 && s.Redirect == nil:
+		case c.systemCommand != "" && s.System == nil, (c.systemCommand != "" || c.hereDoc != nil) && len(c.words) > 0 && s.Redirect == nil:
 			return &SyntaxError{Column: 1, Reason: "redirection is not supported here"}
 		}
 	}
@@ -193,7 +193,7 @@ func (s *Shell) checkSupported(commands []command) error {
 
 // run runs one command and returns its status.
 func (s *Shell) run(ctx context.Context, c command) int {
-	for _, i := range c.statuses {
+	for _, i := range c.statusWordIndexes {
 		c.words[i] = strconv.Itoa(s.lastStatus)
 	}
 	in := c.input
@@ -201,7 +201,7 @@ func (s *Shell) run(ctx context.Context, c command) int {
 		in = strings.NewReader(*c.hereDoc)
 	}
 	if stages, rest := s.splitAtOwnCommand(c); rest != "" {
-		return s.pipeBack(ctx, c, in, stages, rest)
+		return s.pipeIntoOwnCommand(ctx, c, in, stages, rest)
 	}
 	return s.runDirectly(ctx, c, in)
 }
@@ -212,8 +212,8 @@ func (s *Shell) runDirectly(ctx context.Context, c command, in io.Reader) int {
 	case c.background:
 		return s.Start(ctx, c.words)
 	case len(c.words) == 0:
-		return s.System(ctx, withStatus(s.lastStatus, c.system), nil)
-	case c.system != "":
+		return s.System(ctx, withStatus(s.lastStatus, c.systemCommand), nil)
+	case c.systemCommand != "":
 		return s.pipe(ctx, c, in)
 	case in != nil:
 		return s.Redirect(ctx, c.words, in, nil)
@@ -222,7 +222,7 @@ func (s *Shell) runDirectly(ctx context.Context, c command, in io.Reader) int {
 }
 
 // exitBrokenPipe is the exit code for SIGPIPE, which a command returns when its reader closes the pipe.
-const brokenPipe = 128 + 13
+const exitBrokenPipe = 128 + 13
 
 // pipe runs c with its output piped into the system shell. It returns the system shell's exit code if that is
 // nonzero, and c's otherwise.
@@ -235,7 +235,7 @@ func (s *Shell) pipe(ctx context.Context, c command, in io.Reader) int {
 	defer cancel()
 	ended := make(chan int, 1)
 	go func() { // exits with the system shell; awaited below
-		status := s.feed(ctx, c.system, r)
+		status := s.runSystemWithInput(ctx, c.systemCommand, r)
 		if status > 128 {
 			cancel() // killed by a signal; only the system shell gets Ctrl-C, since it owns the terminal
 		}
@@ -244,7 +244,7 @@ func (s *Shell) pipe(ctx context.Context, c command, in io.Reader) int {
 	}()
 	status := s.Redirect(ctx, c.words, in, w)
 	_ = w.Close() // signals EOF to the system shell
-	if status == brokenPipe {
+	if status == exitBrokenPipe {
 		status = 0
 	}
 	return cmp.Or(<-ended, status)
@@ -258,7 +258,7 @@ func (s *Shell) Lines(ctx context.Context) int {
 			return s.fail(err)
 		}
 		status := s.Eval(ctx, text)
-		if left, ok := s.wantsToLeave(); ok {
+		if left, ok := s.exitRequested(); ok {
 			return left
 		}
 		if status != 0 || ctx.Err() != nil {
@@ -313,7 +313,7 @@ func (s *Shell) lines(ctx context.Context) func(yield func(string, error) bool) 
 	return func(yield func(string, error) bool) {
 		wanted, lines := make(chan struct{}), make(chan readResult, 1)
 		defer close(wanted)
-		go s.scan(wanted, lines)
+		go s.scanOnDemand(wanted, lines)
 		for ctx.Err() == nil {
 			select {
 			case wanted <- struct{}{}:
@@ -334,7 +334,7 @@ func (s *Shell) lines(ctx context.Context) func(yield func(string, error) bool) 
 
 // scanOnDemand reads one line from In for each value received on wanted, and sends it on lines. It closes
 // lines at EOF, after an error, or when wanted is closed.
-func (s *Shell) scan(wanted <-chan struct{}, lines chan<- readResult) {
+func (s *Shell) scanOnDemand(wanted <-chan struct{}, lines chan<- readResult) {
 	defer close(lines)
 	sc := bufio.NewScanner(s.In)
 	sc.Buffer(nil, maxLine+2) // leave room for a CRLF
@@ -361,15 +361,15 @@ func (s *Shell) fail(err error) int {
 	return s.Fail(err)
 }
 
-func (s *Shell) wantsToLeave() (int, bool) {
+func (s *Shell) exitRequested() (int, bool) {
 	if s.Leave == nil {
 		return 0, false
 	}
 	return s.Leave()
 }
 
-// remember adds a typed line to the history, unless it contains a secret.
-func (s *Shell) remember(line string) {
+// addToHistory adds a typed line to the history, unless it contains a secret.
+func (s *Shell) addToHistory(line string) {
 	if s.Secret == nil || !s.Secret(line) {
 		s.history.add(line)
 	}

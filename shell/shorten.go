@@ -9,14 +9,14 @@ import (
 	"github.com/c-bata/go-prompt"
 )
 
-// shorten strips an already typed prefix from the suggestions if any is wider than room columns. It tries the
+// stripTypedPrefix strips an already typed prefix from the suggestions if any is wider than room columns. It tries the
 // parent path first, then the whole typed word. If namesOnly is set, it strips the parent path even if they fit.
-func shorten(list []prompt.Suggest, line string, room int, namesOnly bool) []prompt.Suggest {
+func stripTypedPrefix(list []prompt.Suggest, line string, room int, namesOnly bool) []prompt.Suggest {
 	short := list
 	word := line[strings.LastIndexByte(line, ' ')+1:]
 	parent := word[:strings.LastIndexByte(word, '/')+1]
 	for _, typed := range []string{parent, word} {
-		strip := (namesOnly && typed == parent) || slices.ContainsFunc(short, func(s prompt.Suggest) bool { return width(s.Text) > room })
+		strip := (namesOnly && typed == parent) || slices.ContainsFunc(short, func(s prompt.Suggest) bool { return displayWidth(s.Text) > room })
 		if !strip || slices.ContainsFunc(list, func(s prompt.Suggest) bool { return !strings.HasPrefix(s.Text, typed) || s.Text == typed }) {
 			break
 		}

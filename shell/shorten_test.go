@@ -34,7 +34,7 @@ func TestSuggestionsShowWhereTheyDiffer(t *testing.T) {
 		for _, text := range c.list {
 			list = append(list, prompt.Suggest{Text: text})
 		}
-		short := shorten(list, c.line, c.room, false)
+		short := stripTypedPrefix(list, c.line, c.room, false)
 		var got []string
 		for i, s := range short {
 			got = append(got, s.Text)

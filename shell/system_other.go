@@ -18,10 +18,10 @@ import (
 func withStatus(status int, line string) string { return fmt.Sprintf("(exit %d)\n%s", status, line) }
 
 // editorCommand returns the sh command that opens file in the user's editor.
-func editorLine(file string) string { return "${VISUAL:-${EDITOR:-vi}} " + shellquote.Word(file) }
+func editorCommand(file string) string { return "${VISUAL:-${EDITOR:-vi}} " + shellquote.Word(file) }
 
 // runSystemWithInput runs line with the system shell, using in as its stdin.
-func (s *Shell) feed(ctx context.Context, line string, in io.Reader) int {
+func (s *Shell) runSystemWithInput(ctx context.Context, line string, in io.Reader) int {
 	return s.System(ctx, line, in)
 }
 
@@ -31,13 +31,13 @@ func (s *Shell) runStages(ctx context.Context, c command, in io.Reader, stages [
 	for i, stage := range stages {
 		stages[i] = fmt.Sprintf("{ ( %s\n) || echo $? >> %s; }", stage, singleQuoted(failures))
 	}
-	c.system = strings.Join(stages, " | ") + " > " + singleQuoted(output.Name())
+	c.systemCommand = strings.Join(stages, " | ") + " > " + singleQuoted(output.Name())
 	if status := s.runDirectly(ctx, c, in); status != 0 {
 		return status
 	}
 	text, _ := os.ReadFile(failures) // it is missing if no stage has failed
 	for word := range strings.FieldsSeq(string(text)) {
-		if status, err := strconv.Atoi(word); err == nil && status != brokenPipe {
+		if status, err := strconv.Atoi(word); err == nil && status != exitBrokenPipe {
 			s.notice(fmt.Sprintf("a program in the pipe failed with status %d, so the command after it did not run", status))
 			return status
 		}

@@ -16,14 +16,14 @@ import (
 func withStatus(_ int, line string) string { return line }
 
 // editorCommand returns the cmd.exe command that opens file in the user's editor.
-func editorLine(file string) string {
+func editorCommand(file string) string {
 	return cmp.Or(os.Getenv("VISUAL"), os.Getenv("EDITOR"), "notepad") + ` "` + file + `"`
 }
 
 // runSystemWithInput runs line with cmd.exe, using in as its stdin. The parser turns > and >> into a cat
 // command, which Windows lacks, so this function writes the file itself in that case.
-func (s *Shell) feed(ctx context.Context, line string, in io.Reader) int {
-	name, redirects := strings.CutPrefix(line, toSystem[">"])
+func (s *Shell) runSystemWithInput(ctx context.Context, line string, in io.Reader) int {
+	name, redirects := strings.CutPrefix(line, systemPrefixByOperator[">"])
 	if !redirects {
 		return s.System(ctx, line, in)
 	}
@@ -56,9 +56,9 @@ func (s *Shell) runStages(ctx context.Context, c command, in io.Reader, stages [
 	var last string
 	for i, stage := range stages {
 		file := fmt.Sprint(output.Name(), "-", i)
-		c.system = stage + ` > "` + file + `"`
+		c.systemCommand = stage + ` > "` + file + `"`
 		if i > 0 {
-			c = command{system: c.system + ` < "` + last + `"`}
+			c = command{systemCommand: c.systemCommand + ` < "` + last + `"`}
 		}
 		if status := s.runDirectly(ctx, c, in); status != 0 {
 			s.notice(fmt.Sprintf("a program in the pipe failed with status %d, so the command after it did not run", status))

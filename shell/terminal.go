@@ -22,21 +22,21 @@ type terminal struct {
 	keyboard *input.Keyboard
 	size     prompt.WinSize // the size at the last read, to detect resizes without SIGWINCH
 
-	started atomic.Bool   // Read has returned a key since Setup
-	next    chan struct{} // receives a token for each key after the first; see awaitKey
+	started  atomic.Bool   // Read has returned a key since Setup
+	keyReady chan struct{} // receives a token for each key after the first; see awaitKey
 
-	mu         sync.Mutex
-	keys       keyDecoder
-	injected   []string    // keys that the shell generates
-	pasted     []string    // texts that the editor has yet to insert
-	gone       bool        // the terminal was closed
-	blocked    bool        // a key in blockingKeys is still being handled
-	searching  bool        // Enter accepts the line that Ctrl-R has found
-	choosing   bool        // a suggestion is selected, so Tab, Up and Down move the selection
-	inColumns  bool        // the menu has several columns, so Left and Right move the selection too
-	addedSlash bool        // Tab has added a / to a word, so ignore a typed one
-	waiting    *time.Timer // non-nil while keys are delayed after Tab; see delayKeys
-	paused     bool        // return no keys until the next Setup
+	mu           sync.Mutex
+	keys         keyDecoder
+	injected     []string    // keys that the shell generates
+	pasted       []string    // texts that the editor has yet to insert
+	hungUp       bool        // the terminal was closed
+	blocked      bool        // a key in blockingKeys is still being handled
+	searching    bool        // Enter accepts the line that Ctrl-R has found
+	hasSelection bool        // a suggestion is selected, so Tab, Up and Down move the selection
+	inColumns    bool        // the menu has several columns, so Left and Right move the selection too
+	addedSlash   bool        // Tab has added a / to a word, so ignore a typed one
+	delayTimer   *time.Timer // non-nil while keys are delayed after Tab; see delayKeys
+	paused       bool        // return no keys until the next Setup
 }
 
 func openTerminal(f *os.File) (*terminal, error) {
@@ -44,7 +44,7 @@ func openTerminal(f *os.File) (*terminal, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &terminal{keyboard: keyboard, next: make(chan struct{}, maxAhead)}, nil
+	return &terminal{keyboard: keyboard, keyReady: make(chan struct{}, maxReadAheadKeys)}, nil
 }
 
 // close restores the terminal.
@@ -60,11 +60,11 @@ func (t *terminal) Setup() error {
 	t.pasted = nil // go-prompt has dropped the keys that it read ahead
 	t.mu.Unlock()
 	t.started.Store(false)
-	for len(t.next) > 0 { // drain the tokens left over from the previous line
-		<-t.next
+	for len(t.keyReady) > 0 { // drain the tokens left over from the previous line
+		<-t.keyReady
 	}
 	t.releaseDelayed()
-	t.inject(wakeKey) // see awaitKey
+	t.inject(redrawKey) // see awaitKey
 	t.size = *t.GetWinSize()
 	t.keyboard.Raw()
 	_, _ = os.Stdout.WriteString(enableBracketedPaste)
@@ -108,13 +108,13 @@ func (t *terminal) GetWinSize() *prompt.WinSize {
 
 // maxReadAheadKeys is the capacity of terminal.keyReady. It is larger than the number of keys that go-prompt
 // reads ahead, so that sending on that channel never blocks.
-const maxAhead = 1024
+const maxReadAheadKeys = 1024
 
 // Read returns the next key, or a zero byte if there is none yet.
 func (t *terminal) Read() ([]byte, error) {
 	key := t.read()
 	if key[0] != 0 && t.started.Swap(true) {
-		t.next <- struct{}{}
+		t.keyReady <- struct{}{}
 	}
 	return key, nil
 }
@@ -124,7 +124,7 @@ func (t *terminal) Read() ([]byte, error) {
 // to trigger one.
 func (t *terminal) awaitKey() {
 	if t.started.Load() {
-		<-t.next
+		<-t.keyReady
 		time.Sleep(handoffDelay)
 	}
 }
@@ -141,7 +141,7 @@ func (t *terminal) read() []byte {
 		return key
 	}
 	pause := time.Duration(-1)
-	if t.isPartial() {
+	if t.hasPartialKey() {
 		pause = escapeTimeout
 	}
 	b := make([]byte, 4096)
@@ -151,7 +151,7 @@ func (t *terminal) read() []byte {
 	}
 	if !hasResizeSignal && *t.GetWinSize() != t.size {
 		t.size = *t.GetWinSize()
-		t.inject(leaveKey)
+		t.inject(exitInputKey)
 	}
 	t.mu.Lock()
 	t.keys.add(b[:n])
@@ -164,16 +164,16 @@ func (t *terminal) read() []byte {
 // A read of more than minPasteBytes is assumed to be part of a paste. The rest of the paste is expected
 // within pasteTimeout.
 const (
-	pasteSize  = 1000
-	pastePause = 5 * time.Millisecond
+	minPasteBytes = 1000
+	pasteTimeout  = 5 * time.Millisecond
 )
 
 // readPaste reads the rest of a paste after an initial read of n bytes. go-prompt redraws the line for each
 // key, so delivering the paste in many pieces would be slow.
 func (t *terminal) readPaste(n int) {
 	b := make([]byte, 4096)
-	for n > pasteSize || (n > 0 && t.inPaste()) {
-		n, _, _ = t.keyboard.Read(b, pastePause) // an error recurs on the next read, and nextKey finds any injected key
+	for n > minPasteBytes || (n > 0 && t.inPaste()) {
+		n, _, _ = t.keyboard.Read(b, pasteTimeout) // an error recurs on the next read, and nextKey finds any injected key
 		t.mu.Lock()
 		t.keys.add(b[:n])
 		t.mu.Unlock()
@@ -192,19 +192,19 @@ func (t *terminal) nextKey(timedOut bool) ([]byte, bool) {
 	if t.paused || t.blocked {
 		return []byte{0}, true
 	}
-	if !timedOut && !t.gone && t.keys.inPaste() { // leaving raw mode now would damage the rest of the text
+	if !timedOut && !t.hungUp && t.keys.inPaste() { // leaving raw mode now would damage the rest of the text
 		return []byte{0}, false
 	}
-	if t.choosing { // a redraw would accept the selected suggestion
-		t.injected = slices.DeleteFunc(t.injected, func(key string) bool { return key == wakeKey })
+	if t.hasSelection { // a redraw would accept the selected suggestion
+		t.injected = slices.DeleteFunc(t.injected, func(key string) bool { return key == redrawKey })
 	}
 	var key []byte
 	pressed := len(t.injected) > 0
 	if pressed {
 		key = []byte(t.injected[0])
 		t.injected = t.injected[1:]
-	} else if t.waiting == nil {
-		key = t.typed(timedOut)
+	} else if t.delayTimer == nil {
+		key = t.nextTypedKey(timedOut)
 	}
 	if !pressed {
 		key = t.translate(key)
@@ -212,26 +212,26 @@ func (t *terminal) nextKey(timedOut bool) ([]byte, bool) {
 	if len(key) == 0 {
 		return []byte{0}, false
 	}
-	t.choosing = false // the handler of a menu key sets it again
+	t.hasSelection = false // the handler of a menu key sets it again
 	t.blocked = blockingKeys[string(key)] || menuMoves[string(key)] != nil
-	t.paused = key[0] == '\r' || key[0] == keyStop || string(key) == leaveKey
+	t.paused = key[0] == '\r' || key[0] == keySuspend || string(key) == exitInputKey
 	return key, true
 }
 
 // translate replaces a typed key whose meaning depends on the search or the menu.
 func (t *terminal) translate(key []byte) []byte {
 	switch k := string(key); {
-	case k == "\t" && !t.choosing:
-		return []byte(tabKey)
-	case k == keyDown && !t.choosing:
-		return []byte(downKey)
+	case k == "\t" && !t.hasSelection:
+		return []byte(firstTabKey)
+	case k == keyDown && !t.hasSelection:
+		return []byte(unselectedDownKey)
 	case k == keyDown:
 		return []byte(nextEntryKey)
-	case k == keyUp && t.choosing, k == keyShiftTab:
+	case k == keyUp && t.hasSelection, k == keyShiftTab:
 		return []byte(previousEntryKey)
-	case k == keyRight && t.choosing && t.inColumns:
+	case k == keyRight && t.hasSelection && t.inColumns:
 		return []byte(nextColumnKey)
-	case k == keyLeft && t.choosing && t.inColumns:
+	case k == keyLeft && t.hasSelection && t.inColumns:
 		return []byte(previousColumnKey)
 	case k == keyPageDown:
 		return []byte(nextPageKey)
@@ -240,24 +240,24 @@ func (t *terminal) translate(key []byte) []byte {
 	case k == keyUp && t.searching:
 		return []byte{keySearch}
 	case k == "\r" && t.searching:
-		return []byte(foundKey)
+		return []byte(acceptMatchKey)
 	}
 	return key
 }
 
-// setChoosing records whether a suggestion is selected, and whether its menu has several columns.
-func (t *terminal) setChoosing(choosing, inColumns bool) {
+// setSelection records whether a suggestion is selected, and whether its menu has several columns.
+func (t *terminal) setSelection(choosing, inColumns bool) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	t.choosing, t.inColumns = choosing, inColumns
+	t.hasSelection, t.inColumns = choosing, inColumns
 }
 
 // blockingKeys are the keys whose handlers may inject a key or change the meaning of later keys. No further
 // key is delivered until the handler calls unblockKeys. The same applies to the keys in menuMoves.
-var blockingKeys = map[string]bool{"\t": true, tabKey: true, string(rune(keySearch)): true, foundKey: true, pasteBegin: true, downKey: true, editorKey: true}
+var blockingKeys = map[string]bool{"\t": true, firstTabKey: true, string(rune(keySearch)): true, acceptMatchKey: true, pasteBegin: true, unselectedDownKey: true, editorKey: true}
 
-// typed returns the next typed key. It skips a slash if Tab has already added one.
-func (t *terminal) typed(timedOut bool) []byte {
+// nextTypedKey returns the next typed key. It skips a slash if Tab has already added one.
+func (t *terminal) nextTypedKey(timedOut bool) []byte {
 	key := t.keys.next(timedOut)
 	if t.addedSlash && len(key) > 0 {
 		t.addedSlash = false
@@ -294,16 +294,16 @@ func (t *terminal) delayKeys() {
 	t.releaseDelayed()
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	t.waiting = time.AfterFunc(tabTimeout, t.releaseDelayed)
+	t.delayTimer = time.AfterFunc(tabTimeout, t.releaseDelayed)
 }
 
 // releaseDelayed releases the delayed keys, and discards repeated Tabs.
 func (t *terminal) releaseDelayed() {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if t.waiting != nil {
-		t.waiting.Stop()
-		t.waiting = nil
+	if t.delayTimer != nil {
+		t.delayTimer.Stop()
+		t.delayTimer = nil
 		t.keys.pending = bytes.TrimLeft(t.keys.pending, "\t")
 		t.wake()
 	}
@@ -329,9 +329,9 @@ func (t *terminal) inject(key string) {
 // wake interrupts a blocked keyboard read.
 func (t *terminal) wake() { t.keyboard.Wake() }
 
-// release resumes key delivery after a key in blockingKeys. searching reports whether a history search is
+// unblockKeys resumes key delivery after a key in blockingKeys. searching reports whether a history search is
 // active.
-func (t *terminal) release(searching bool) {
+func (t *terminal) unblockKeys(searching bool) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.blocked, t.searching = false, searching
@@ -340,19 +340,19 @@ func (t *terminal) release(searching bool) {
 func (t *terminal) hangUp() {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	t.gone = true
-	t.injected = []string{leaveKey}
+	t.hungUp = true
+	t.injected = []string{exitInputKey}
 }
 
-// isPartial reports whether the input ends with an incomplete key.
-func (t *terminal) isPartial() bool {
+// hasPartialKey reports whether the input ends with an incomplete key.
+func (t *terminal) hasPartialKey() bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	return len(t.keys.pending) > 0
 }
 
-func (t *terminal) isGone() bool {
+func (t *terminal) isHungUp() bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	return t.gone
+	return t.hungUp
 }

@@ -18,20 +18,20 @@ type lineState struct{ before, after string }
 // undoStack holds earlier states of the line. Consecutive characters typed within a word count as one change.
 type undoStack struct {
 	earlier []lineState
-	now     lineState
+	current lineState
 	typing  bool // the last change has added one character
 }
 
 // record notes the state of the line after a key.
 func (u *undoStack) record(doc prompt.Document) {
-	last := u.now
-	u.now = lineState{doc.TextBeforeCursor(), doc.TextAfterCursor()}
+	last := u.current
+	u.current = lineState{doc.TextBeforeCursor(), doc.TextAfterCursor()}
 	if doc.Text == last.before+last.after {
-		u.typing = u.typing && u.now == last
+		u.typing = u.typing && u.current == last
 		return
 	}
-	added, grown := strings.CutPrefix(u.now.before, last.before)
-	typed := grown && u.now.after == last.after && utf8.RuneCountInString(added) == 1
+	added, grown := strings.CutPrefix(u.current.before, last.before)
+	typed := grown && u.current.after == last.after && utf8.RuneCountInString(added) == 1
 	if !typed || !u.typing || added == " " || added == "/" {
 		u.earlier = append(u.earlier[max(0, len(u.earlier)+1-maxUndo):], last)
 	}
@@ -41,8 +41,8 @@ func (u *undoStack) record(doc prompt.Document) {
 // undo restores the line before its last change.
 func (u *undoStack) undo(b *prompt.Buffer) {
 	if n := len(u.earlier); n > 0 {
-		u.now, u.earlier, u.typing = u.earlier[n-1], u.earlier[:n-1], false
-		replace(b, u.now.before)
-		b.InsertText(u.now.after, false, false)
+		u.current, u.earlier, u.typing = u.earlier[n-1], u.earlier[:n-1], false
+		replaceLine(b, u.current.before)
+		b.InsertText(u.current.after, false, false)
 	}
 }

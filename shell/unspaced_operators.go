@@ -32,7 +32,7 @@ func (s *Shell) checkUnspaced(line string, commands []command) error {
 // unspacedOperator returns the position of an operator inside the word t, provided that a plausible command
 // or file name follows it.
 func (s *Shell) unspacedOperator(line string, t token, later []string) (from, to int, found bool) {
-	for _, from = range t.unspaced {
+	for _, from = range t.operatorOffsets {
 		if from < to { // the second half of && or ||
 			continue
 		}

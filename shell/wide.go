@@ -23,7 +23,7 @@ func fillGaps(text string, start, columns int) (filled string, end int) {
 	for _, r := range text {
 		cells := 1
 		if r >= utf8.RuneSelf {
-			cells = width(string(r))
+			cells = displayWidth(string(r))
 		}
 		if cells == 2 && columns > 1 && end%columns == columns-1 {
 			b.WriteByte(' ')
@@ -38,17 +38,17 @@ func fillGaps(text string, start, columns int) (filled string, end int) {
 // placeCursor moves the cursor from the end of the line to the editing position, taking gaps into account.
 func (w *writer) placeCursor() {
 	_, cell := fillGaps(w.prefix()+w.beforeCursor, 0, w.columns)
-	w.CursorUp(w.end/w.columns - cell/w.columns)
+	w.CursorUp(w.endCell/w.columns - cell/w.columns)
 	w.WriteRawStr("\r")
 	w.CursorForward(cell % w.columns)
-	w.placed, w.placedRow = true, cell/w.columns
+	w.cursorPlaced, w.placedRow = true, cell/w.columns
 }
 
 // CursorUp moves the cursor up. go-prompt calls it first when returning to the start of the line, so it
 // corrects the distance if placeCursor moved the cursor.
 func (w *writer) CursorUp(rows int) {
-	if w.placed && !w.drawing {
-		rows, w.placed = w.placedRow, false
+	if w.cursorPlaced && !w.drawing {
+		rows, w.cursorPlaced = w.placedRow, false
 		w.WriteRawStr("\r")
 	}
 	w.ConsoleWriter.CursorUp(rows)

@@ -11,29 +11,29 @@ import (
 )
 
 // continuationPrompt is the prompt for the second and later lines of a statement.
-const morePrompt = "> "
+const continuationPrompt = "> "
 
-// interrupted is the status of a line that Ctrl-C has stopped.
-const interrupted = 128 + int(syscall.SIGINT)
+// exitInterrupted is the status of a line that Ctrl-C has stopped.
+const exitInterrupted = 128 + int(syscall.SIGINT)
 
 // runWithoutEditor runs an interactive shell using only the terminal driver's line editing.
 func (s *Shell) runWithoutEditor(ctx context.Context) int {
 	f := &foreground{childHasSignals: s.Busy}
-	defer s.listen(ctx, func(sig syscall.Signal) { f.deliver(sig) })()
+	defer s.listenForSignals(ctx, func(sig syscall.Signal) { f.deliver(sig) })()
 	for f.exitStatus() == 0 && ctx.Err() == nil {
 		lineCtx, leave := f.enter(ctx)
 		text, err := s.readTyped(lineCtx)
-		status := interrupted
+		status := exitInterrupted
 		if err == nil {
-			s.remember(text)
+			s.addToHistory(text)
 			status = s.Eval(lineCtx, text)
 		}
 		cancelled := lineCtx.Err() != nil
 		leave()
-		if status, ok := s.wantsToLeave(); ok {
+		if status, ok := s.exitRequested(); ok {
 			return status
 		}
-		if status == interrupted {
+		if status == exitInterrupted {
 			fmt.Fprintln(s.Out) // start a new line, since the terminal echoes no newline for Ctrl-C or Ctrl-D
 		}
 		switch {
@@ -54,8 +54,8 @@ func (s *Shell) readTyped(ctx context.Context) (string, error) {
 	if s.Prompt != nil {
 		fmt.Fprint(s.Out, s.Prompt())
 	}
-	for st := new(statement); ; fmt.Fprint(s.Out, morePrompt) {
-		line, err := input.Line(ctx, s.In)
+	for st := new(statement); ; fmt.Fprint(s.Out, continuationPrompt) {
+		line, err := input.ReadLine(ctx, s.In)
 		switch {
 		case errors.Is(err, io.EOF) && st.text.Len() > 0: // running the incomplete text reports the error
 			return st.text.String(), nil

@@ -13,8 +13,8 @@ type SyntaxError struct {
 	Column int // 1-based position of the error
 	Reason string
 
-	fix  string // a suggested correction, or ""
-	more string // if set, the input is only incomplete, and a later line containing this text can complete it
+	fix        string // a suggested correction, or ""
+	terminator string // if set, the input is only incomplete, and a later line containing this text can complete it
 }
 
 func (e *SyntaxError) Error() string {
@@ -72,7 +72,7 @@ func Quote(words []string) string {
 
 // quote returns w unchanged if the shell reads it as a single literal word, and in single quotes otherwise.
 func quote(w string) string {
-	if w != "" && !strings.ContainsAny(w, " \t\n\r'\"\\") && w[0] != '#' && w[0] != '!' && w != "$?" && !strings.HasPrefix(w, "<<") && !strings.HasSuffix(w, ";") && !operators[w] && redirection(w) == "" && !otherStream().MatchString(w) {
+	if w != "" && !strings.ContainsAny(w, " \t\n\r'\"\\") && w[0] != '#' && w[0] != '!' && w != "$?" && !strings.HasPrefix(w, "<<") && !strings.HasSuffix(w, ";") && !operators[w] && redirection(w) == "" && !streamRedirectPattern().MatchString(w) {
 		return w
 	}
 	return singleQuoted(w)
@@ -95,9 +95,9 @@ func Complete(raw, word string) (text, quote string, ok bool) { return posix.com
 
 // complete implements [Complete] with the quoting rules of dialect r.
 func (r dialect) complete(raw, word string) (text, quote string, ok bool) {
-	w := wordReader{lexer: &lexer{line: raw, dialect: r}, misplaced: -1}
+	w := wordReader{lexer: &lexer{line: raw, dialect: r}, ambiguousAt: -1}
 	w.read()
-	if w.dangling {
+	if w.endsInBackslash {
 		raw = strings.TrimSuffix(raw, `\`)
 	}
 	begun := w.text.String()
@@ -145,30 +145,30 @@ func continueTyped(raw, word string) (text, closing string, ok bool) {
 			word = strings.TrimPrefix(word, "./")
 			text, closing, ok = native.complete(raw, word)
 		}
-		return text, closing, ok && readsAs(text+closing, word)
+		return text, closing, ok && parsesAs(text+closing, word)
 	}
 	ok = strings.HasPrefix(word, raw) || strings.HasPrefix(word, "./"+raw)
-	if text, _, _ = native.complete("", word); readsAs(text, word) && readsAs(text+"/x", word+"/x") {
+	if text, _, _ = native.complete("", word); parsesAs(text, word) && parsesAs(text+"/x", word+"/x") {
 		return text, "", ok
 	}
 	return strings.TrimSuffix(singleQuoted(word), "'"), "'", ok
 }
 
-// beforeSlash returns the raw last word of line, and an equivalent form to which a slash can be appended. The
+// requoteForSlash returns the raw last word of line, and an equivalent form to which a slash can be appended. The
 // two differ if the word has unnecessary quotes.
-func beforeSlash(line string) (raw, form string) {
+func requoteForSlash(line string) (raw, form string) {
 	words, raw := splitPartial(line)
-	if raw == "" || readsAs(raw+"/", words[len(words)-1]+"/") {
+	if raw == "" || parsesAs(raw+"/", words[len(words)-1]+"/") {
 		return raw, raw
 	}
 	form, _ = completeTyped("", words[len(words)-1])
 	return raw, form
 }
 
-// readsAs reports whether text parses as exactly word, both as a command name and as an argument.
-func readsAs(text, word string) bool {
+// parsesAs reports whether text parses as exactly word, both as a command name and as an argument.
+func parsesAs(text, word string) bool {
 	commands, err := parse(text + " " + text)
-	return err == nil && len(commands) == 1 && slices.Equal(commands[0].words, []string{word, word}) && commands[0].statuses == nil
+	return err == nil && len(commands) == 1 && slices.Equal(commands[0].words, []string{word, word}) && commands[0].statusWordIndexes == nil
 }
 
 // escape puts a backslash before each byte of word that is in special.

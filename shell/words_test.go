@@ -262,7 +262,7 @@ func TestRedirection(t *testing.T) {
 // TestStatusOfAPipe is that of the last part that failed. A reader that closes the pipe early is no
 // failure.
 func TestStatusOfAPipe(t *testing.T) {
-	for _, k := range []struct{ command, system, want int }{{0, 0, 0}, {66, 0, 66}, {66, 2, 2}, {0, 1, 1}, {brokenPipe, 0, 0}} {
+	for _, k := range []struct{ command, system, want int }{{0, 0, 0}, {66, 0, 66}, {66, 2, 2}, {0, 1, 1}, {exitBrokenPipe, 0, 0}} {
 		s := &Shell{
 			Redirect: func(context.Context, []string, io.Reader, io.Writer) int { return k.command },
 			System:   func(context.Context, string, io.Reader) int { return k.system },

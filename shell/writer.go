@@ -33,31 +33,31 @@ type writer struct {
 	drawing bool     // go-prompt is drawing the line being edited
 	drawn   bool     // the whole line has been drawn
 
-	highlight func(marker prompt.Color, text string) palette.Text // colours the prompt or the line
-	next      prompt.Color                                        // the text colour that go-prompt set last
+	highlight  func(marker prompt.Color, text string) palette.Text // colours the prompt or the line
+	nextMarker prompt.Color                                        // the text colour that go-prompt set last
 
 	prefix       func() string
 	columns      int
 	beforeCursor string // the typed text before the cursor
 
-	inLine    bool // go-prompt is writing the prompt or the line
-	end       int  // the cell after the prompt and line text written so far
-	gaps      bool // wrapped double-width characters left gaps in the line; see fillGaps
-	placed    bool // placeCursor moved the cursor to placedRow, unknown to go-prompt
-	placedRow int
-	terminal  prompt.ConsoleWriter // the real writer, while go-prompt's cursor moves are discarded
+	inLine       bool // go-prompt is writing the prompt or the line
+	endCell      int  // the cell after the prompt and line text written so far
+	gaps         bool // wrapped double-width characters left gaps in the line; see fillGaps
+	cursorPlaced bool // placeCursor moved the cursor to placedRow, unknown to go-prompt
+	placedRow    int
+	savedWriter  prompt.ConsoleWriter // the real writer, while go-prompt's cursor moves are discarded
 }
 
-// libraryWraps reports whether go-prompt moves to the next row after filling the last column. On Windows it
+// goPromptWrapsLines reports whether go-prompt moves to the next row after filling the last column. On Windows it
 // leaves that to the console, which does not do it when escape sequences are enabled.
-const libraryWraps = runtime.GOOS != "windows"
+const goPromptWrapsLines = runtime.GOOS != "windows"
 
 // ClearTitle does nothing, to keep go-prompt from clearing the window title after each line.
 func (*writer) ClearTitle() {}
 
 // SetColor records which element go-prompt draws next, and resets the text style.
 func (w *writer) SetColor(text, _ prompt.Color, _ bool) {
-	w.next = text
+	w.nextMarker = text
 	w.WriteRawStr(normalText)
 }
 
@@ -70,11 +70,11 @@ func (w *writer) WriteStr(text string) {
 		w.drawn = true
 		return
 	}
-	if w.next != promptMarker && w.next != lineMarker {
+	if w.nextMarker != promptMarker && w.nextMarker != lineMarker {
 		w.writePlain(text)
 		return
 	}
-	styled := w.highlight(w.next, strings.TrimSuffix(text, "\n")) // endLine writes the newline
+	styled := w.highlight(w.nextMarker, strings.TrimSuffix(text, "\n")) // endLine writes the newline
 	for part := range styled.Parts(0, len(styled.Plain)) {
 		if part.Style != palette.Plain {
 			w.WriteRawStr("\x1b[" + string(part.Style) + "m")
@@ -99,15 +99,15 @@ func (w *writer) endLine(cancelled bool) {
 func (w *writer) writeMenu() {
 	w.WriteRawStr("\r\n" + strings.Join(w.menu, "\r\n") + "\r")
 	w.CursorUp(len(w.menu))
-	w.CursorForward(w.end % w.columns)
+	w.CursorForward(w.endCell % w.columns)
 }
 
 // writePlain writes text in the present style.
 func (w *writer) writePlain(text string) {
-	text = strings.Map(symbol, text)
+	text = strings.Map(displayRune, text)
 	if w.inLine {
 		length := len(text)
-		text, w.end = fillGaps(text, w.end, w.columns)
+		text, w.endCell = fillGaps(text, w.endCell, w.columns)
 		w.gaps = w.gaps || len(text) > length
 	}
 	w.ConsoleWriter.WriteStr(text)
@@ -115,7 +115,7 @@ func (w *writer) writePlain(text string) {
 
 // HideCursor is go-prompt's first call when it draws a line.
 func (w *writer) HideCursor() {
-	w.drawing, w.inLine, w.end, w.gaps = true, true, 0, false
+	w.drawing, w.inLine, w.endCell, w.gaps = true, true, 0, false
 	w.ConsoleWriter.HideCursor()
 }
 
@@ -123,9 +123,9 @@ func (w *writer) HideCursor() {
 // and gaps are handled.
 func (w *writer) EraseDown() {
 	hasGaps := w.inLine && w.gaps
-	wraps := hasGaps || (!libraryWraps && w.inLine && w.end > 0)
+	wraps := hasGaps || (!goPromptWrapsLines && w.inLine && w.endCell > 0)
 	w.inLine = false
-	if wraps && w.end%w.columns == 0 {
+	if wraps && w.endCell%w.columns == 0 {
 		w.WriteRawStr("\r\n")
 	}
 	w.ConsoleWriter.EraseDown()
@@ -134,21 +134,21 @@ func (w *writer) EraseDown() {
 	}
 	if hasGaps {
 		w.placeCursor()
-		w.terminal, w.ConsoleWriter = w.ConsoleWriter, &discard{}
+		w.savedWriter, w.ConsoleWriter = w.ConsoleWriter, &discardWriter{}
 		return
 	}
 	if w.drawing && w.hint != "" {
 		w.WriteRawStr(faintText)
 		w.WriteStr(w.hint)
 		w.WriteRawStr(normalText)
-		w.CursorBackward(width(w.hint))
+		w.CursorBackward(displayWidth(w.hint))
 	}
 }
 
 // ShowCursor is go-prompt's last call when it draws a line.
 func (w *writer) ShowCursor() {
-	if w.terminal != nil {
-		w.ConsoleWriter, w.terminal = w.terminal, nil
+	if w.savedWriter != nil {
+		w.ConsoleWriter, w.savedWriter = w.savedWriter, nil
 	}
 	w.drawing, w.drawn = false, true
 	w.ConsoleWriter.ShowCursor()
@@ -170,22 +170,22 @@ func (w *writer) Flush() error {
 // eraseLine erases the line being edited, given the cursor's row within it. It then discards go-prompt's
 // output until resume is called, because go-prompt would erase using the window width from before a resize.
 func (w *writer) eraseLine(row int) {
-	w.placed = false
+	w.cursorPlaced = false
 	w.CursorUp(row)
 	w.WriteRawStr("\r ") // move one column right first: tmux copies the screen to its scrollback on an erase from the top left corner
 	w.ConsoleWriter.EraseDown()
 	w.WriteRawStr("\r")
 	_ = w.ConsoleWriter.Flush() // the next read detects a closed terminal
-	w.ConsoleWriter = &discard{}
+	w.ConsoleWriter = &discardWriter{}
 }
 
 // resume re-enables output after eraseLine.
 func (w *writer) resume() { w.ConsoleWriter = prompt.NewStdoutWriter() }
 
-// discard is a writer that shows nothing.
-type discard struct{ prompt.VT100Writer }
+// discardWriter is a writer that shows nothing.
+type discardWriter struct{ prompt.VT100Writer }
 
-func (*discard) Flush() error { return nil }
+func (*discardWriter) Flush() error { return nil }
 
 // truncate shortens text to fit into columns, adding an ellipsis if anything was cut.
 func truncate(text string, columns int) string {
@@ -194,7 +194,7 @@ func truncate(text string, columns int) string {
 		if used < columns {
 			fits = i
 		}
-		if used += width(string(r)); used > columns {
+		if used += displayWidth(string(r)); used > columns {
 			if columns < 1 {
 				return ""
 			}

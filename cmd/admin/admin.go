@@ -72,7 +72,7 @@ commands go to the AdminServers, which local clusters do not run. Tab completes 
 			switch {
 			case !isWord && !slices.Contains(adminServerCommands, word):
 				return cli.UsageErrorf(cmd, "%s is neither a four-letter word nor a read-only command of the AdminServer", word)
-			case !isWord && p.admin == 0:
+			case !isWord && p.adminPort == 0:
 				return cli.UsageErrorf(cmd, "%s is an AdminServer command: specify the port with --admin-port, usually 8080", word)
 			}
 			if slices.Contains(resetCommands, word) {
@@ -84,31 +84,31 @@ commands go to the AdminServers, which local clusters do not run. Tab completes 
 			if err != nil {
 				return err
 			}
-			answers, failures := askAll(cmd.Context(), cfg, func(ctx context.Context, server string) (serverAnswer, error) {
+			answers, failures := queryAllServers(cmd.Context(), cfg, func(ctx context.Context, server string) (serverAnswer, error) {
 				if isWord {
 					text, err := ops.FourLetterWord(ctx, server, cfg.TLS, word)
-					if err == nil && !isAnswer(text) {
+					if err == nil && !looksLikeZooKeeperReply(text) {
 						err = ops.ErrNotZooKeeper
 					}
 					return serverAnswer{server, text, strings.TrimRight(text, "\n")}, err
 				}
-				answer, err := ops.AdminCommand(ctx, server, int(p.admin), word)
+				answer, err := ops.AdminCommand(ctx, server, int(p.adminPort), word)
 				return serverAnswer{server, answer, strings.TrimSpace(string(answer))}, err
 			})
-			return cmp.Or(a.Print(showAnswers(answers, len(cfg.Servers) > 1)), failures.OrNil())
+			return cmp.Or(a.Print(answersView(answers, len(cfg.Servers) > 1)), failures.OrNil())
 		},
 	}
-	p.adminFlag(cmd.Flags())
+	p.registerAdminPort(cmd.Flags())
 	return cmd
 }
 
-// isAnswer reports whether a reply to a four-letter word looks like ZooKeeper's.
-func isAnswer(text string) bool {
+// looksLikeZooKeeperReply reports whether a reply to a four-letter word looks like ZooKeeper's.
+func looksLikeZooKeeperReply(text string) bool {
 	return text != "" && utf8.ValidString(text) && !strings.ContainsRune(text, 0) && !strings.HasPrefix(text, "HTTP/")
 }
 
-// askAll queries all servers concurrently and returns the answers in the order of cfg.Servers.
-func askAll(ctx context.Context, cfg ops.Config, ask func(ctx context.Context, server string) (serverAnswer, error)) ([]serverAnswer, ops.Failures) {
+// queryAllServers queries all servers concurrently and returns the answers in the order of cfg.Servers.
+func queryAllServers(ctx context.Context, cfg ops.Config, ask func(ctx context.Context, server string) (serverAnswer, error)) ([]serverAnswer, ops.Failures) {
 	ctx, cancel := context.WithTimeout(ctx, cfg.ConnectTimeout)
 	defer cancel()
 	answers, errs := make([]serverAnswer, len(cfg.Servers)), make([]error, len(cfg.Servers))
@@ -143,7 +143,7 @@ func (*unreachableError) Is(target error) bool { return target == ops.ErrNoServe
 
 // answersView renders the servers' replies verbatim. If several servers were queried, each reply is preceded
 // by its server's address.
-func showAnswers(answers []serverAnswer, several bool) render.View {
+func answersView(answers []serverAnswer, several bool) render.View {
 	var texts []string
 	for _, t := range answers {
 		if several {

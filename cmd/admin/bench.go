@@ -16,10 +16,10 @@ import (
 
 // benchFlags holds the flags of the bench command.
 type benchFlags struct {
-	mix, sizes string
-	plan       load.Plan
-	compare    string
-	histogram  bool
+	mix, sizes   string
+	plan         load.Plan
+	baselineFile string
+	histogram    bool
 }
 
 func newBench(a *cli.App) *cobra.Command {
@@ -41,10 +41,10 @@ clients. That includes requests that are still unsent at the end.`,
 		GroupID:     cli.GroupHealth,
 		Annotations: spec.Writes(spec.Znode.Optional(), spec.NeverProtected),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if err := flags.read(cmd); err != nil {
+			if err := flags.parse(cmd); err != nil {
 				return err
 			}
-			before, err := readResult(flags.compare)
+			before, err := readBenchResult(flags.baselineFile)
 			if err != nil {
 				return err
 			}
@@ -73,13 +73,13 @@ clients. That includes requests that are still unsent at the end.`,
 	flags.plan.Duration = 10 * time.Second
 	f.Var((*cli.Duration)(&flags.plan.Duration), "duration", "send requests for `TIME`")
 	spec.AliasFlag(f, "duration", "for")
-	spec.FileVar(f, &flags.compare, "compare", "", "compare with the run whose -o json is in `FILE`")
+	spec.FileVar(f, &flags.baselineFile, "compare", "", "compare with the run whose -o json is in `FILE`")
 	f.BoolVar(&flags.histogram, "histogram", false, "show the distribution of latencies")
 	return cmd
 }
 
 // parse parses --mix and --size into f.plan and validates the plan.
-func (f *benchFlags) read(cmd *cobra.Command) (err error) {
+func (f *benchFlags) parse(cmd *cobra.Command) (err error) {
 	if f.plan.Mix, err = load.ParseMix(f.mix); err != nil {
 		return cli.UsageErrorf(cmd, "--mix: %v", err)
 	}

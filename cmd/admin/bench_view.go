@@ -17,12 +17,12 @@ import (
 
 const saveRun hints.Hint = "`zooctl bench -o json > FILE` saves one"
 
-// readResult reads the saved JSON output of an earlier run. It returns nil if name is empty.
-func readResult(name string) (*load.Result, error) {
+// readBenchResult reads the saved JSON output of an earlier run. It returns nil if name is empty.
+func readBenchResult(name string) (*load.Result, error) {
 	if name == "" {
 		return nil, nil //nolint:nilnil // no file was asked for
 	}
-	text, err := plaintext.ReadFile(name, maxReport)
+	text, err := plaintext.ReadFile(name, maxReportBytes)
 	if err != nil {
 		return nil, cli.FileError("compare", name, err)
 	}
@@ -55,9 +55,9 @@ func benchView(result, before *load.Result, histogram bool) render.View {
 
 // benchColumn describes a numeric column of the result table, such as a latency percentile.
 type benchColumn struct {
-	name   string
-	number func(load.Requests) float64
-	millis bool
+	name      string
+	value     func(load.Requests) float64
+	isLatency bool
 }
 
 var (
@@ -73,10 +73,10 @@ var (
 
 func (c benchColumn) column() render.Column[load.Requests] {
 	return render.Column[load.Requests]{Name: c.name, Cell: func(r load.Requests) any {
-		if c.millis {
-			return latencyCell(c.number(r))
+		if c.isLatency {
+			return latencyCell(c.value(r))
 		}
-		return int64(c.number(r) + 0.5)
+		return int64(c.value(r) + 0.5)
 	}}
 }
 
@@ -108,7 +108,7 @@ func comparedColumns(before *load.Result) []render.Column[load.Requests] {
 	columns := []render.Column[load.Requests]{{Name: "request", Cell: func(r load.Requests) any { return string(r.Op) }}}
 	for _, c := range append([]benchColumn{rateColumn}, latencyColumns[0], latencyColumns[2], latencyColumns[3]) {
 		columns = append(columns, c.column(), render.Column[load.Requests]{Name: "change", Cell: func(r load.Requests) any {
-			return percentChange(c.number(was[r.Op]), c.number(r))
+			return percentChange(c.value(was[r.Op]), c.value(r))
 		}})
 	}
 	return columns

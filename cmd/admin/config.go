@@ -25,8 +25,8 @@ func standaloneError(cmd *cobra.Command) error {
 	}
 }
 
-// member is the JSON and YAML form of an ensemble member.
-type member struct {
+// memberJSON is the JSON and YAML form of an ensemble member.
+type memberJSON struct {
 	ID     int64  `json:"id"`
 	Role   string `json:"role"`
 	Peer   string `json:"peer"`
@@ -35,8 +35,8 @@ type member struct {
 
 // membersJSON is the ensemble's configuration in JSON and YAML.
 type membersJSON struct {
-	Version string   `json:"version"`
-	Servers []member `json:"servers"`
+	Version string       `json:"version"`
+	Servers []memberJSON `json:"servers"`
 }
 
 func newConfig(a *cli.App) *cobra.Command {
@@ -70,7 +70,7 @@ For the settings of a server, such as tickTime, use 'admin conf'.`,
 				}
 				view := membersView(m)
 				if clients {
-					version, servers := serverline.Clients(string(text))
+					version, servers := serverline.ClientAddresses(string(text))
 					view = render.Text{Text: version + " " + servers, Value: map[string]string{"version": "0x" + version, "servers": servers}}
 				}
 				if err := a.Print(view); err != nil || !stat {
@@ -112,12 +112,12 @@ func membersView(m *health.Members) render.View {
 		if s.Observer {
 			role = "observer"
 		}
-		all.Servers = append(all.Servers, member{s.ID, role, s.Peer, s.Client})
+		all.Servers = append(all.Servers, memberJSON{s.ID, role, s.Peer, s.Client})
 	}
-	return render.Listed[member]{Value: all, Table: render.Table[member]{Rows: render.Rows(all.Servers), Columns: []render.Column[member]{
-		{Name: "id", Cell: func(s member) any { return s.ID }},
-		{Name: "type", Cell: func(s member) any { return s.Role }},
-		{Name: "peer", Cell: func(s member) any { return s.Peer }},
-		{Name: "client", Cell: func(s member) any { return orDash(s.Client) }},
+	return render.Listed[memberJSON]{Value: all, Table: render.Table[memberJSON]{Rows: render.Rows(all.Servers), Columns: []render.Column[memberJSON]{
+		{Name: "id", Cell: func(s memberJSON) any { return s.ID }},
+		{Name: "type", Cell: func(s memberJSON) any { return s.Role }},
+		{Name: "peer", Cell: func(s memberJSON) any { return s.Peer }},
+		{Name: "client", Cell: func(s memberJSON) any { return orDash(s.Client) }},
 	}}}
 }

@@ -16,14 +16,14 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
 )
 
-// contextAdd holds the flags of 'context add'.
-type contextAdd struct {
+// contextAddFlags holds the flags of 'context add'.
+type contextAddFlags struct {
 	protected, replace bool
 	from               fromFlag
 }
 
 func newContextAdd(a *cli.App) *cobra.Command {
-	var o contextAdd
+	var o contextAddFlags
 	cmd := &cobra.Command{
 		Use:        "add NAME --servers SERVERS [--from FILE…] [FLAG…]",
 		Aliases:    []string{"create"},
@@ -69,7 +69,7 @@ files that only you can read. A security setting is either honoured or refused, 
 	return cmd
 }
 
-func (o *contextAdd) run(a *cli.App, cmd *cobra.Command, args []string, secrets *javafiles.Secrets) error {
+func (o *contextAddFlags) run(a *cli.App, cmd *cobra.Command, args []string, secrets *javafiles.Secrets) error {
 	name := args[0]
 	files := o.from.mergeArgs(args)
 	for i, file := range files {

@@ -11,8 +11,8 @@ import (
 	"github.com/zooctl/zooctl/cmd/render"
 )
 
-// contextCheck is the result of context check.
-type contextCheck struct {
+// contextCheckResult is the result of context check.
+type contextCheckResult struct {
 	Context string `json:"context"`
 	Server  string `json:"server"`
 	Took    string `json:"took"`
@@ -42,7 +42,7 @@ prints which server answered. The exit status is that of the worst failure.`,
 				}
 				args = []string{name}
 			}
-			var rows []contextCheck
+			var rows []contextCheckResult
 			var codes []int
 			for _, name := range args {
 				began := time.Now()
@@ -51,12 +51,12 @@ prints which server answered. The exit status is that of the worst failure.`,
 					codes = append(codes, a.Report(cmd.Context(), err))
 					continue
 				}
-				rows = append(rows, contextCheck{name, server, time.Since(began).Round(time.Millisecond).String()})
+				rows = append(rows, contextCheckResult{name, server, time.Since(began).Round(time.Millisecond).String()})
 			}
-			if err := a.Print(render.Table[contextCheck]{Rows: render.Rows(rows), Columns: []render.Column[contextCheck]{
-				{Name: "context", Cell: func(c contextCheck) any { return c.Context }},
-				{Name: "server", Cell: func(c contextCheck) any { return c.Server }},
-				{Name: "took", Cell: func(c contextCheck) any { return c.Took }},
+			if err := a.Print(render.Table[contextCheckResult]{Rows: render.Rows(rows), Columns: []render.Column[contextCheckResult]{
+				{Name: "context", Cell: func(c contextCheckResult) any { return c.Context }},
+				{Name: "server", Cell: func(c contextCheckResult) any { return c.Server }},
+				{Name: "took", Cell: func(c contextCheckResult) any { return c.Took }},
 			}}); err != nil {
 				return err
 			}

@@ -24,9 +24,9 @@ To read or restore znodes, use the location disk:DIR with cp, diff, import, plan
 	}, newDiskLog(a), newDiskCheck(a))
 }
 
-// diskArguments parses the DIR argument, which may also be a location such as disk:DIR:/PATH. The returned
+// parseDirArgument parses the DIR argument, which may also be a location such as disk:DIR:/PATH. The returned
 // path defaults to "/".
-func diskArguments(a *cli.App, cmd *cobra.Command, arg string) (dir, path string, err error) {
+func parseDirArgument(a *cli.App, cmd *cobra.Command, arg string) (dir, path string, err error) {
 	if arg == "" {
 		return "", "", cli.UsageErrorf(cmd, "DIR is empty")
 	}

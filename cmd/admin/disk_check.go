@@ -62,7 +62,7 @@ Exit codes:
   zooctl disk check /data,/datalog -o json`,
 		Annotations: spec.Local(spec.File, spec.Exits(exit.No, exit.BadData, exit.NotFound, exit.NotNow)),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			name, path, err := diskArguments(a, cmd, args[0])
+			name, path, err := parseDirArgument(a, cmd, args[0])
 			if err != nil {
 				return err
 			}
@@ -72,7 +72,7 @@ Exit codes:
 			ctx, cancel := a.WithTimeout(cmd.Context())
 			defer cancel()
 			env := locationflags.Env(a, cmd)
-			dir, err := env.OpenDir(ctx, name)
+			dir, err := env.OpenDataDir(ctx, name)
 			if err != nil {
 				return err
 			}
@@ -82,7 +82,7 @@ Exit codes:
 			}
 			report, err := dir.Check(ctx)
 			if err != nil {
-				return env.DiskFailure(name, err)
+				return env.DataDirFailure(name, err)
 			}
 			if err := a.Print(diskReportView(a, report)); err != nil || report.Healthy() {
 				return err
@@ -114,7 +114,7 @@ func diskReportOf(r *datadir.Report) diskReport {
 func diskReportView(a *cli.App, r *datadir.Report) render.View {
 	value := diskReportOf(r)
 	if isTerminalText(a) {
-		return render.Text{Text: diskPage(a, r, value)}
+		return render.Text{Text: formatDiskReport(a, r, value)}
 	}
 	var rows []datadir.Finding
 	for _, f := range r.Findings {
@@ -137,18 +137,18 @@ func diskReportView(a *cli.App, r *datadir.Report) render.View {
 	}}}
 }
 
-func diskPage(a *cli.App, r *datadir.Report, value diskReport) string {
-	lines := []string{sentence(a, diskVerdict(r))}
+func formatDiskReport(a *cli.App, r *datadir.Report, value diskReport) string {
+	lines := []string{formatSentence(a, diskVerdict(r))}
 	for _, f := range r.Findings {
 		lines = append(lines, "", render.Escape(fmt.Sprintf("%s: %s, offset %d", f.Severity, f.File, f.Offset)))
-		lines = append(lines, paragraph(a, "  ", f.Problem), paragraph(a, "  ", "remedy: "+f.Remedy))
+		lines = append(lines, wrapParagraph(a, "  ", f.Problem), wrapParagraph(a, "  ", "remedy: "+f.Remedy))
 		if f.Command != "" { // not wrapped, so that it can be pasted
 			lines = append(lines, "    "+render.Escape(f.Command))
 		}
 	}
 	if len(r.Spare) > 0 {
 		size := render.Size(value.SpareBytes).Text(true)
-		lines = append(lines, "", sentence(a, fmt.Sprintf("the three newest snapshots do not need these files (%s)", size)))
+		lines = append(lines, "", formatSentence(a, fmt.Sprintf("the three newest snapshots do not need these files (%s)", size)))
 	}
 	for _, f := range r.Spare {
 		lines = append(lines, "  "+render.Escape(f.Path))

@@ -52,7 +52,7 @@ With PATH, stderr names each recursive delete and the command that reverts it. I
 time the logs cover, on a terminal or if older changes may be missing.
 
 --summary counts by pattern, such as /tables/*/log/*, and for the 10 busiest sessions.
-` + pathstats.Rules + `
+` + pathstats.RulesHelp + `
 
 ` + location.PointHelp + `
 
@@ -70,7 +70,7 @@ Exit codes:
 			ctx, cancel := a.WithTimeout(cmd.Context())
 			defer cancel()
 			env := locationflags.Env(a, cmd)
-			dir, err := env.OpenDir(ctx, name)
+			dir, err := env.OpenDataDir(ctx, name)
 			if err != nil {
 				return err
 			}
@@ -81,8 +81,8 @@ Exit codes:
 			var damage damageList
 			listing := dir.List(ctx, filter, flags.fold)
 			err = flags.print(a, damage.collect(listing.Changes()), filter)
-			if damage.failure != nil {
-				return env.DiskFailure(name, damage.failure)
+			if damage.readErr != nil {
+				return env.DataDirFailure(name, damage.readErr)
 			}
 			if err != nil {
 				return err
@@ -90,8 +90,8 @@ Exit codes:
 			if _, err := pattern.ParsePath(filter.Path); err != nil && listing.IsEmpty() {
 				return cli.UsageErrorf(cmd, "no changes found at %s, which is not a valid pattern either: %v", filter.Path, errors.Unwrap(err))
 			}
-			if err := explainListing(ctx, a, listing, name); err != nil {
-				return env.DiskFailure(name, err)
+			if err := printListingNotices(ctx, a, listing, name); err != nil {
+				return env.DataDirFailure(name, err)
 			}
 			return damage.report(a, env, name)
 		},
@@ -133,8 +133,8 @@ func stripChroot(ctx context.Context, a *cli.App, path string) string {
 	return "/" + strings.TrimPrefix(strings.TrimPrefix(path, t.Chroot), "/")
 }
 
-// explainListing prints how to restore deleted subtrees, and the time range that the logs cover.
-func explainListing(ctx context.Context, a *cli.App, l *datadir.Listing, dir string) error {
+// printListingNotices prints how to restore deleted subtrees, and the time range that the logs cover.
+func printListingNotices(ctx context.Context, a *cli.App, l *datadir.Listing, dir string) error {
 	if l.Path != "/" {
 		deletions := l.Deletions()
 		for _, d := range deletions[max(len(deletions)-maxDeletionsShown, 0):] {
@@ -145,8 +145,8 @@ func explainListing(ctx context.Context, a *cli.App, l *datadir.Listing, dir str
 			a.Notice(fmt.Sprintf("%v; %s", d, a.Addressed(bringBack.With("disk:"+dir+":"+d.Path, stripChroot(ctx, a, d.Path), d.Before()))))
 		}
 	}
-	span, lacking, err := l.Coverage(ctx)
-	if err == nil && (lacking || a.Terminal) {
+	span, mayBeIncomplete, err := l.Coverage(ctx)
+	if err == nil && (mayBeIncomplete || a.Terminal) {
 		a.Notice(span.String())
 	}
 	return err
@@ -154,7 +154,7 @@ func explainListing(ctx context.Context, a *cli.App, l *datadir.Listing, dir str
 
 func (f *diskLogFlags) parse(a *cli.App, cmd *cobra.Command, args []string) (dir string, filter datadir.Filter, err error) {
 	filter = datadir.Filter{Since: f.since.Point, Until: f.until.Point}
-	dir, filter.Path, err = diskArguments(a, cmd, args[0])
+	dir, filter.Path, err = parseDirArgument(a, cmd, args[0])
 	if err != nil {
 		return "", filter, err
 	}
@@ -184,7 +184,7 @@ func (f *diskLogFlags) parse(a *cli.App, cmd *cobra.Command, args []string) (dir
 type damageList struct {
 	entries        []*datadir.Damage
 	mayHideChanges bool  // some of the damage may have made transactions unreadable
-	failure        error // the error that stopped reading, if any
+	readErr        error // the error that stopped reading, if any
 }
 
 // collect returns changes without the [*datadir.Damage] errors, which it records in d. Any other error stops
@@ -200,7 +200,7 @@ func (d *damageList) collect(changes iter.Seq2[*datadir.Change, error]) iter.Seq
 			}
 			bad, ok := errors.AsType[*datadir.Damage](err)
 			if !ok {
-				d.failure = err
+				d.readErr = err
 				yield(nil, err)
 				return
 			}
@@ -216,7 +216,7 @@ func (d *damageList) collect(changes iter.Seq2[*datadir.Change, error]) iter.Seq
 func (d *damageList) report(a *cli.App, env *location.Env, name string) error {
 	for _, bad := range d.entries {
 		if bad.MayHideTxns() {
-			a.ShowProblem(a.Explain(env.DiskFailure(name, bad)))
+			a.ShowProblem(a.Explain(env.DataDirFailure(name, bad)))
 		} else {
 			a.Notice(bad.Error())
 		}

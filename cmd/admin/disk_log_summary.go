@@ -36,8 +36,8 @@ func summaryView(s *datadir.Summary) render.View {
 		patterns = append(patterns, writesRow{"(" + op + ")", datadir.Writes{Total: s.WithoutPath[op]}})
 	}
 	for _, busy := range s.Sessions {
-		value.Sessions = append(value.Sessions, sessionWrites{sessionID(busy.Session), busy.Writes})
-		sessions = append(sessions, writesRow{sessionID(busy.Session), busy.Writes})
+		value.Sessions = append(value.Sessions, sessionWrites{formatSessionID(busy.Session), busy.Writes})
+		sessions = append(sessions, writesRow{formatSessionID(busy.Session), busy.Writes})
 	}
 	return render.Parts{Value: value, Views: []render.View{writesTable("pattern", patterns), writesTable("session", sessions)}}
 }

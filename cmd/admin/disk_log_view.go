@@ -60,7 +60,7 @@ func changesView(a *cli.App, changes iter.Seq2[*datadir.Change, error]) render.V
 		formatTime = func(ms int64) any { return time.UnixMilli(ms).Format(layout) }
 	}
 	when := memoize(formatTime)
-	session := memoize(func(id int64) any { return sessionID(id) })
+	session := memoize(func(id int64) any { return formatSessionID(id) })
 	op := memoize(func(op wire.Op) any { return op.String() })
 	details := memoize(changeDetails.text)
 	type column = render.Column[change]
@@ -83,14 +83,14 @@ func changesView(a *cli.App, changes iter.Seq2[*datadir.Change, error]) render.V
 		timeColumn, zxidColumn, sessionColumn, opColumn, pathColumn,
 		{Name: "details", Cell: func(c change) any { return details(detailsOf(c)) }},
 		{Name: "acl", Wide: true, Cell: func(c change) any { return strings.Join(aclOf(c), ",") }},
-		{Name: "value", Wide: true, Cell: func(c change) any { return render.Preview(c.Data, previewColumns) }},
+		{Name: "value", Wide: true, Cell: func(c change) any { return render.Preview(c.Data, valuePreviewWidth) }},
 	}}
 }
 
 // allColumnsWidth is the minimum terminal width at which the "details" column is shown.
 const allColumnsWidth = 120
 
-const previewColumns = 60
+const valuePreviewWidth = 60
 
 // memoize caches the most recent result of format, because most cells repeat the value of the previous row.
 func memoize[K comparable](format func(K) any) func(K) any {
@@ -106,7 +106,7 @@ func memoize[K comparable](format func(K) any) func(K) any {
 
 func loggedChangeOf(c *datadir.Change) loggedChange {
 	line := loggedChange{
-		Time: time.UnixMilli(c.Millis).UTC(), Zxid: c.Zxid, Session: sessionID(c.Session), Op: c.Op.String(),
+		Time: time.UnixMilli(c.Millis).UTC(), Zxid: c.Zxid, Session: formatSessionID(c.Session), Op: c.Op.String(),
 		Path: string(c.Path), ACL: aclOf(c), Ephemeral: c.Ephemeral, TTL: c.TTL, Timeout: c.Timeout,
 	}
 	if c.Data != nil {
@@ -137,19 +137,19 @@ func aclOf(c *datadir.Change) []string {
 
 // changeDetails is the content of the "details" column. Zero values are omitted.
 type changeDetails struct {
-	bytes            int // size of the written value, or -1 if the change has no value
+	dataSize         int // size of the written value, or -1 if the change has no value
 	version, timeout int32
 	ttl              int64
 	znodes           int
 	ephemeral        bool
-	part             wire.Op
+	enclosingOp      wire.Op
 	failure          wire.Code
 }
 
 func detailsOf(c *datadir.Change) changeDetails {
-	d := changeDetails{bytes: -1, timeout: c.Timeout, ttl: c.TTL, ephemeral: c.Ephemeral, part: c.Part, failure: c.Failure}
+	d := changeDetails{dataSize: -1, timeout: c.Timeout, ttl: c.TTL, ephemeral: c.Ephemeral, enclosingOp: c.Part, failure: c.Failure}
 	if c.Data != nil {
-		d.bytes = len(c.Data)
+		d.dataSize = len(c.Data)
 	}
 	if c.Subtree != nil {
 		d.znodes = c.Subtree.Znodes
@@ -162,8 +162,8 @@ func detailsOf(c *datadir.Change) changeDetails {
 
 func (d changeDetails) text() any {
 	parts := make([]string, 0, 4)
-	if d.bytes >= 0 {
-		parts = append(parts, strconv.Itoa(d.bytes)+" B")
+	if d.dataSize >= 0 {
+		parts = append(parts, strconv.Itoa(d.dataSize)+" B")
 	}
 	if d.znodes != 0 {
 		parts = append(parts, strconv.Itoa(d.znodes)+" znodes")
@@ -183,9 +183,9 @@ func (d changeDetails) text() any {
 	switch {
 	case d.failure != wire.CodeOK:
 		parts = append(parts, "failed: "+d.failure.Error())
-	case d.part == wire.OpMulti:
+	case d.enclosingOp == wire.OpMulti:
 		parts = append(parts, "in a multi")
-	case d.part == wire.OpCloseSession:
+	case d.enclosingOp == wire.OpCloseSession:
 		parts = append(parts, "its session has ended")
 	}
 	return strings.Join(parts, ", ")

@@ -71,7 +71,7 @@ Exit codes:
 			if err != nil {
 				return err
 			}
-			servers := doctor.Ask(ctx, flags.sources.config(cfg), flags.deep)
+			servers := doctor.Ask(ctx, flags.sources.healthConfig(cfg), flags.deep)
 			if cmd.Context().Err() != nil || (ctx.Err() != nil && lose != "") {
 				return context.Cause(ctx) // do not report servers as down because their queries were cancelled
 			}
@@ -79,7 +79,7 @@ Exit codes:
 				return &cli.Failure{Err: err, Hint: "--timeout ran out, so the state of the ensemble is unknown"}
 			}
 			if lose != "" {
-				return whatIf(a, cmd, servers, lose)
+				return runWhatIf(a, cmd, servers, lose)
 			}
 			o := doctor.Options{Root: "/", Deep: flags.deep, MaxBuffer: cfg.MaxBuffer, Known: known, InLine: recipes.InLine}
 			if len(args) == 1 {
@@ -94,7 +94,7 @@ Exit codes:
 	spec.Choices(f, "explain", ruleIDs()...)
 	spec.FileVar(f, &flags.baseline, "baseline", "", "omit the findings of the run whose -o json is in `FILE`")
 	f.StringVar(&flags.whatIf, "whatif", "", "`lose=SERVER`: predict the effect of losing servers")
-	flags.sources.flags(f)
+	flags.sources.register(f)
 	spec.RateFlag(cmd)
 	return cmd
 }
@@ -119,15 +119,15 @@ func runDoctor(a *cli.App, cmd *cobra.Command, servers *doctor.Servers, o doctor
 	return cmp.Or(showReport(a, doctor.ExamineServers(servers, o), false), err)
 }
 
-// maxReport is the size limit in bytes for a --baseline or --compare file.
-const maxReport = 64 << 20
+// maxReportBytes is the size limit in bytes for a --baseline or --compare file.
+const maxReportBytes = 64 << 20
 
 // readBaseline reads the saved findings of an earlier run. It returns nil if name is empty.
 func readBaseline(name string) ([]doctor.Finding, error) {
 	if name == "" {
 		return nil, nil
 	}
-	text, err := plaintext.ReadFile(name, maxReport)
+	text, err := plaintext.ReadFile(name, maxReportBytes)
 	if err != nil {
 		return nil, cli.FileError("baseline", name, err)
 	}

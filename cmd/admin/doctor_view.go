@@ -17,7 +17,7 @@ const maxFindingsShown = 10
 
 // showReport prints the findings and the rules that were not checked. complete is true if all znodes were
 // read.
-func showReport(a *cli.App, r *doctor.Report, whole bool) error {
+func showReport(a *cli.App, r *doctor.Report, complete bool) error {
 	shown, hidden := make(map[string]int), make(map[string]int)
 	var rows []doctor.Finding
 	for i := range r.Findings {
@@ -44,7 +44,7 @@ func showReport(a *cli.App, r *doctor.Report, whole bool) error {
 	}
 	table := render.Table[doctor.Finding]{Rows: render.Rows(rows), Columns: findingColumns}
 	if isTerminalText(a) {
-		views := []render.View{render.Text{Text: sentence(a, conclusion(r, whole))}}
+		views := []render.View{render.Text{Text: formatSentence(a, summarizeReport(r, complete))}}
 		if len(rows) > 0 {
 			views = append(views, table)
 		}
@@ -53,7 +53,7 @@ func showReport(a *cli.App, r *doctor.Report, whole bool) error {
 	if err := a.Print(render.Listed[doctor.Finding]{Value: r, Table: table}); err != nil {
 		return err
 	}
-	if len(rows) == 0 && whole {
+	if len(rows) == 0 && complete {
 		notes = append(notes, fmt.Sprintf("nothing found in %d znodes", r.Znodes))
 	}
 	for _, note := range notes {
@@ -72,7 +72,7 @@ func uncheckedText(u doctor.Unchecked) string {
 
 // summarizeReport returns a one-sentence summary that counts the findings by severity and mentions skipped
 // checks.
-func conclusion(r *doctor.Report, whole bool) string {
+func summarizeReport(r *doctor.Report, complete bool) string {
 	counts := make(map[doctor.Severity]int)
 	for _, f := range r.Findings {
 		counts[f.Severity] += 1 + f.More
@@ -94,9 +94,9 @@ func conclusion(r *doctor.Report, whole bool) string {
 		text += ", and has " + countWithNoun(n, "note")
 	}
 	switch {
-	case !whole && r.Znodes == 0 && len(r.Findings) == 0:
+	case !complete && r.Znodes == 0 && len(r.Findings) == 0:
 		return "doctor could not examine the ensemble"
-	case !whole:
+	case !complete:
 		return text + "; it could not read all znodes"
 	case len(r.Unchecked) > 0:
 		return text + "; some rules were not checked"

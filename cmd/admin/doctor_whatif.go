@@ -13,18 +13,18 @@ import (
 	"github.com/zooctl/zooctl/ops/doctor"
 )
 
-// whatIf prints the predicted effect of losing the given servers. It returns an error unless the ensemble is
+// runWhatIf prints the predicted effect of losing the given servers. It returns an error unless the ensemble is
 // certain to keep accepting writes.
-func whatIf(a *cli.App, cmd *cobra.Command, servers *doctor.Servers, lose string) error {
+func runWhatIf(a *cli.App, cmd *cobra.Command, servers *doctor.Servers, lose string) error {
 	l, err := servers.Lost(lose)
 	if err != nil {
 		return cli.UsageErrorf(cmd, "--whatif: %v", err)
 	}
 	fields := []render.Field{
 		{Name: "lost", Value: strings.Join(l.Lost, ", ")},
-		{Name: "writes", Value: writesAfter(l)},
-		{Name: "clients", Value: clientsAfter(l)},
-		{Name: "sessions", Value: sessionsAfter(l)},
+		{Name: "writes", Value: describeWritesAfterLoss(l)},
+		{Name: "clients", Value: describeClientsAfterLoss(l)},
+		{Name: "sessions", Value: describeSessionsAfterLoss(l)},
 		{Name: "answer", Value: l.Answer},
 	}
 	notes := slices.Clone(l.Gaps)
@@ -32,7 +32,7 @@ func whatIf(a *cli.App, cmd *cobra.Command, servers *doctor.Servers, lose string
 		notes = append(notes, "not checked: clients and sessions, which need cons and conf from every server")
 	}
 	if isTerminalText(a) {
-		views := []render.View{render.Text{Text: sentence(a, lossText(l))}, render.Record{Fields: fields[1:4]}}
+		views := []render.View{render.Text{Text: formatSentence(a, summarizeLoss(l))}, render.Record{Fields: fields[1:4]}}
 		err = printWithNotes(a, render.Parts{Value: l, Views: views}, notes)
 	} else {
 		for _, note := range notes {
@@ -46,8 +46,8 @@ func whatIf(a *cli.App, cmd *cobra.Command, servers *doctor.Servers, lose string
 	return cli.Exit(exit.No)
 }
 
-// lossText formats the prediction as a sentence.
-func lossText(l *doctor.Loss) string {
+// summarizeLoss formats the prediction as a sentence.
+func summarizeLoss(l *doctor.Loss) string {
 	without := "without " + strings.Join(l.Lost, ", ")
 	if l.Answer == doctor.CannotTell {
 		return "doctor cannot tell whether the ensemble goes on " + without
@@ -55,7 +55,7 @@ func lossText(l *doctor.Loss) string {
 	return "the ensemble " + l.Answer + " " + without
 }
 
-func writesAfter(l *doctor.Loss) string {
+func describeWritesAfterLoss(l *doctor.Loss) string {
 	switch {
 	case l.Answer == doctor.Stops:
 		return "stop: " + l.Why
@@ -69,7 +69,7 @@ func writesAfter(l *doctor.Loss) string {
 	return "go on with " + l.Why
 }
 
-func sessionsAfter(l *doctor.Loss) string {
+func describeSessionsAfterLoss(l *doctor.Loss) string {
 	n := len(l.Expiring)
 	switch {
 	case n > 0:
@@ -80,7 +80,7 @@ func sessionsAfter(l *doctor.Loss) string {
 	return "none is too short to survive it"
 }
 
-func clientsAfter(l *doctor.Loss) string {
+func describeClientsAfterLoss(l *doctor.Loss) string {
 	switch {
 	case slices.Contains(l.Unknown, "moving"):
 		return "-"

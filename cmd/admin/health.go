@@ -44,14 +44,14 @@ Exit codes:
 		GroupID:     cli.GroupHealth,
 		Annotations: spec.Reads(spec.Formats(monitoring.FormatPrometheus, monitoring.FormatNagios), spec.Exits(exit.No)),
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			s, v, err := examine(a, cmd, p, alone)
+			s, v, err := checkEnsembleHealth(a, cmd, p, alone)
 			switch {
 			case err != nil && a.Output == monitoring.FormatNagios:
-				return monitoring.Unknown(a.Out, a.Explain(err).Reason)
+				return monitoring.WriteNagiosUnknown(a.Out, a.Explain(err).Reason)
 			case err != nil:
 				return err
 			case a.Output == monitoring.FormatNagios:
-				return monitoring.Nagios(a.Out, int(v.Level), nagiosSummary(s, v), nagiosPerfData(s))
+				return monitoring.WriteNagiosStatus(a.Out, int(v.Level), nagiosSummary(s, v), nagiosPerfData(s))
 			case a.Output == monitoring.FormatPrometheus:
 				if _, err := io.WriteString(a.Out, formatPrometheus(s, v)); err != nil {
 					return err
@@ -67,15 +67,15 @@ Exit codes:
 			return cli.Exit(min(int(v.Level), 1))
 		},
 	}
-	p.flags(cmd.Flags())
+	p.register(cmd.Flags())
 	cmd.Flags().BoolVar(&alone, "alone", false, "check only that the one named server serves and commits, as a probe does")
 	spec.WaitFlag(cmd)
 	return cmd
 }
 
-// examine samples the selected ensemble and returns its state and the health verdict. With -w, it keeps
+// checkEnsembleHealth samples the selected ensemble and returns its state and the health verdict. With -w, it keeps
 // sampling until the ensemble is healthy or the wait expires.
-func examine(a *cli.App, cmd *cobra.Command, p sourceFlags, alone bool) (*health.Picture, health.Verdict, error) {
+func checkEnsembleHealth(a *cli.App, cmd *cobra.Command, p sourceFlags, alone bool) (*health.Picture, health.Verdict, error) {
 	ctx := cmd.Context()
 	ensemble, err := a.DialConfig(ctx, 0)
 	if err != nil {
@@ -84,7 +84,7 @@ func examine(a *cli.App, cmd *cobra.Command, p sourceFlags, alone bool) (*health
 	if alone && (len(ensemble.Servers) > 1 || p.discover) {
 		return nil, health.Verdict{}, cli.UsageErrorf(cmd, "--alone requires exactly one server: specify it with -z, without --discover")
 	}
-	cfg := p.config(ensemble)
+	cfg := p.healthConfig(ensemble)
 	cfg.Alone = alone
 	m := health.NewMonitor(cfg)
 	defer m.Close()
@@ -94,7 +94,7 @@ func examine(a *cli.App, cmd *cobra.Command, p sourceFlags, alone bool) (*health
 
 // uncheckedMemberNotes returns notes about the ensemble members that could not be checked. It returns nil
 // with --alone, where the verdict covers only one server.
-func gapsOf(p *health.Picture, v health.Verdict) []string {
+func uncheckedMemberNotes(p *health.Picture, v health.Verdict) []string {
 	switch {
 	case v.Alone:
 		return nil

@@ -10,7 +10,7 @@ import (
 // healthJSON is the JSON and YAML output of the health command.
 type healthJSON struct {
 	Verdict  string        `json:"verdict"`
-	Troubles []troubleJSON `json:"troubles"`
+	Troubles []problemJSON `json:"troubles"`
 	Time     time.Time     `json:"time"`
 	Servers  []serverJSON  `json:"servers"`
 	Voters   *int          `json:"voters"` // Voters, InSync and Unasked are nil if unknown
@@ -19,7 +19,7 @@ type healthJSON struct {
 	Gaps     []string      `json:"gaps"` // notes about members that could not be checked
 }
 
-type troubleJSON struct {
+type problemJSON struct {
 	Level  string `json:"level"`
 	Server string `json:"server,omitempty"`
 	What   string `json:"what"`
@@ -42,23 +42,23 @@ type serverJSON struct {
 	Behind  []int64            `json:"behind,omitempty"` // IDs of the servers behind this address, if it is a load balancer
 }
 
-func healthOf(s *health.Picture, v health.Verdict) healthJSON {
-	h := healthJSON{Verdict: v.Level.String(), Troubles: []troubleJSON{}, Time: s.Time.UTC(), Gaps: append([]string{}, s.Gaps()...)}
+func newHealthJSON(s *health.Picture, v health.Verdict) healthJSON {
+	h := healthJSON{Verdict: v.Level.String(), Troubles: []problemJSON{}, Time: s.Time.UTC(), Gaps: append([]string{}, s.Gaps()...)}
 	if s.Census != nil && !s.Assumed {
 		h.Voters, h.Unasked = new(len(s.Census.Voters)), new(s.Unasked())
 	}
-	if n, known := inSync(s); known {
+	if n, known := votersInSync(s); known {
 		h.InSync = &n
 	}
 	for _, t := range v.Troubles {
-		h.Troubles = append(h.Troubles, troubleJSON{t.Level.String(), t.Server, t.What})
+		h.Troubles = append(h.Troubles, problemJSON{t.Level.String(), t.Server, t.What})
 	}
 	for _, x := range s.Servers {
 		j := serverJSON{
 			Server: x.Address, Serves: x.Err == nil, Role: string(x.Role), Version: x.Version,
 			Opened: millis(x.Opened), Synced: millis(x.Synced), Metrics: x.Metrics, Aliases: x.Aliases, Behind: x.Behind,
 		}
-		if id, known := idOf(x); known {
+		if id, known := knownServerID(x); known {
 			j.ID = &id
 		}
 		if x.Err != nil {

@@ -19,10 +19,10 @@ func nagiosSummary(p *health.Picture, v health.Verdict) string {
 	if v.Level == health.Healthy && p.Unasked() > 0 && !v.Alone {
 		parts = append(parts, "all voting servers are in sync")
 	}
-	parts = append(parts, gapsOf(p, v)...)
+	parts = append(parts, uncheckedMemberNotes(p, v)...)
 	var words []string
 	for _, word := range []string{"srvr", "mntr"} {
-		if len(sessions.NotAnswering(p, word)) > 0 {
+		if len(sessions.ServersNotAnswering(p, word)) > 0 {
 			words = append(words, word)
 		}
 	}
@@ -42,7 +42,7 @@ func nagiosPerfData(s *health.Picture) string {
 			{"requests", health.Received, "c"}, {"znodes", health.Znodes, ""}, {"size", health.DataSize, "B"}, {"fsync", health.AvgFsync, "ms"},
 		} {
 			if value, ok := x.Metrics[f.metric]; ok {
-				all = append(all, fmt.Sprintf("%s_%s=%s%s", monitoring.Label(x.Address), f.name, strconv.FormatFloat(value, 'f', -1, 64), f.unit))
+				all = append(all, fmt.Sprintf("%s_%s=%s%s", monitoring.PerfDataLabel(x.Address), f.name, strconv.FormatFloat(value, 'f', -1, 64), f.unit))
 			}
 		}
 	}

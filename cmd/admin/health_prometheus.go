@@ -25,35 +25,35 @@ var prometheusMetrics = []struct {
 // formatPrometheus formats the ensemble's state in the Prometheus text format. Unknown metrics are omitted.
 func formatPrometheus(p *health.Picture, v health.Verdict) string {
 	var m monitoring.Metrics
-	m.Head("health", "gauge", "0 for a healthy ensemble, 1 for a degraded one, 2 for one that is down, 3 if that is unknown.")
-	m.Row("health", float64(v.Level))
+	m.WriteHeader("health", "gauge", "0 for a healthy ensemble, 1 for a degraded one, 2 for one that is down, 3 if that is unknown.")
+	m.WriteSample("health", float64(v.Level))
 	quorumMetrics(&m, p)
-	m.Head("up", "gauge", "1 if the server opens sessions.")
+	m.WriteHeader("up", "gauge", "1 if the server opens sessions.")
 	for _, x := range p.Servers {
 		switch {
 		case x.Err == nil:
-			m.Row("up", 1, "server", x.Address)
+			m.WriteSample("up", 1, "server", x.Address)
 		case !x.Unknown():
-			m.Row("up", 0, "server", x.Address)
+			m.WriteSample("up", 0, "server", x.Address)
 		}
 	}
-	m.Head("role", "gauge", "1 for the role that the server has.")
+	m.WriteHeader("role", "gauge", "1 for the role that the server has.")
 	for _, x := range p.Servers {
 		if x.Role != "" {
-			m.Row("role", 1, "server", x.Address, "role", string(x.Role))
+			m.WriteSample("role", 1, "server", x.Address, "role", string(x.Role))
 		}
 	}
-	m.Head("unseen", "gauge", "1 for what the server was asked and did not tell.")
+	m.WriteHeader("unseen", "gauge", "1 for what the server was asked and did not tell.")
 	for _, x := range p.Servers {
 		for _, u := range x.Unseen {
-			m.Row("unseen", 1, "server", x.Address, "what", u.What)
+			m.WriteSample("unseen", 1, "server", x.Address, "what", u.What)
 		}
 	}
 	for _, e := range prometheusMetrics {
-		m.Head(e.name, e.kind, e.help)
+		m.WriteHeader(e.name, e.kind, e.help)
 		for _, x := range p.Servers {
 			if value, ok := x.Metrics[e.metric]; ok {
-				m.Row(e.name, value*e.unit, "server", x.Address)
+				m.WriteSample(e.name, value*e.unit, "server", x.Address)
 			}
 		}
 	}
@@ -64,12 +64,12 @@ func quorumMetrics(m *monitoring.Metrics, p *health.Picture) {
 	if p.Census == nil || p.Assumed {
 		return
 	}
-	m.Head("unasked_servers", "gauge", "Members of the ensemble that were not asked.")
-	m.Row("unasked_servers", float64(p.Unasked()))
-	m.Head("voters", "gauge", "Members that vote.")
-	m.Row("voters", float64(len(p.Census.Voters)))
-	if n, known := inSync(p); known {
-		m.Head("voters_in_sync", "gauge", "Members that vote and are in sync.")
-		m.Row("voters_in_sync", float64(n))
+	m.WriteHeader("unasked_servers", "gauge", "Members of the ensemble that were not asked.")
+	m.WriteSample("unasked_servers", float64(p.Unasked()))
+	m.WriteHeader("voters", "gauge", "Members that vote.")
+	m.WriteSample("voters", float64(len(p.Census.Voters)))
+	if n, known := votersInSync(p); known {
+		m.WriteHeader("voters_in_sync", "gauge", "Members that vote and are in sync.")
+		m.WriteSample("voters_in_sync", float64(n))
 	}
 }

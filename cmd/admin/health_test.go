@@ -47,7 +47,7 @@ var pluginOutput = regexp.MustCompile(`^[^|\n]+ \| ([^ '=|]+=-?[0-9.]+(|s|us|ms|
 
 func TestNagiosReadsTheFigures(t *testing.T) {
 	s, v := sample()
-	if text := monitoring.Plain(nagiosSummary(s, v)) + " | " + nagiosPerfData(s); !pluginOutput.MatchString(text) {
+	if text := monitoring.SanitizeNagiosText(nagiosSummary(s, v)) + " | " + nagiosPerfData(s); !pluginOutput.MatchString(text) {
 		t.Errorf("%q", text)
 	}
 }

@@ -23,7 +23,7 @@ func printWithNotes(a *cli.App, answer render.Parts, notes []string) error {
 	if isTerminalText(a) && len(notes) > 0 {
 		lines := make([]string, len(notes))
 		for i, note := range notes {
-			lines[i] = sentence(a, note)
+			lines[i] = formatSentence(a, note)
 		}
 		answer.Views = append(answer.Views, render.Text{Text: strings.Join(lines, "\n")})
 		notes = nil
@@ -37,13 +37,13 @@ func printWithNotes(a *cli.App, answer render.Parts, notes []string) error {
 	return nil
 }
 
-// sentence capitalizes text, appends a full stop and wraps it to the terminal width.
-func sentence(a *cli.App, text string) string {
-	return paragraph(a, "", strings.ToUpper(text[:1])+text[1:]+".")
+// formatSentence capitalizes text, appends a full stop and wraps it to the terminal width.
+func formatSentence(a *cli.App, text string) string {
+	return wrapParagraph(a, "", strings.ToUpper(text[:1])+text[1:]+".")
 }
 
-// paragraph wraps text to the terminal width and indents each line.
-func paragraph(a *cli.App, indent, text string) string {
+// wrapParagraph wraps text to the terminal width and indents each line.
+func wrapParagraph(a *cli.App, indent, text string) string {
 	lines := []string{render.Escape(text)}
 	if columns, _ := a.Window(); columns > len(indent) {
 		before, command, after := hints.CutCommand(lines[0])
@@ -69,11 +69,11 @@ func countWithNoun(n int, noun string) string {
 // showHealth prints a row for each server and then the verdict. On a terminal the verdict comes first.
 func showHealth(a *cli.App, p *health.Picture, v health.Verdict) error {
 	servers := render.Table[health.Server]{Rows: render.Rows(p.Servers), Columns: serverColumns}
-	views := []render.View{servers, render.Table[health.Trouble]{Rows: render.Rows(verdictLines(v)), Columns: troubleColumns}}
+	views := []render.View{servers, render.Table[health.Trouble]{Rows: render.Rows(verdictRows(v)), Columns: troubleColumns}}
 	if isTerminalText(a) {
 		views = []render.View{render.Text{Text: verdictText(a, p, v)}, servers}
 	}
-	return printWithNotes(a, render.Parts{Value: healthOf(p, v), Views: views}, append(gapsOf(p, v), missingMetricNotes(p)...))
+	return printWithNotes(a, render.Parts{Value: newHealthJSON(p, v), Views: views}, append(uncheckedMemberNotes(p, v), missingMetricNotes(p)...))
 }
 
 // verdictText formats the verdict as a sentence, followed by a line for each problem.
@@ -86,9 +86,9 @@ func verdictText(a *cli.App, p *health.Picture, v health.Verdict) string {
 	if v.Level == health.Unknown {
 		state = "the health of " + subject + " is unknown"
 	}
-	text := sentence(a, state+": "+servingSummary(p, v))
+	text := formatSentence(a, state+": "+servingSummary(p, v))
 	for _, t := range v.Troubles {
-		text += "\n" + paragraph(a, "  ", describeTrouble(t))
+		text += "\n" + wrapParagraph(a, "  ", describeTrouble(t))
 	}
 	return text
 }
@@ -141,8 +141,8 @@ func countServing(p *health.Picture) string {
 // answer it.
 var metricsByWord = map[string]string{"srvr": "role, zxid and latency", "mntr": "watches, size and fsync times"}
 
-// notesOf returns notes about the servers that were not queried and the metrics that are missing.
-func notesOf(p *health.Picture) []string { return append(p.Gaps(), missingMetricNotes(p)...) }
+// missingDataNotes returns notes about the servers that were not queried and the metrics that are missing.
+func missingDataNotes(p *health.Picture) []string { return append(p.Gaps(), missingMetricNotes(p)...) }
 
 // missingMetricNotes returns notes about the metrics that servers did not report, grouped by four-letter word
 // and reason.
@@ -169,7 +169,7 @@ func missingMetricNotes(p *health.Picture) []string {
 
 // votersInSync returns the number of voting members that are in sync with the leader. known is false if the
 // servers' replies do not determine the exact number.
-func inSync(p *health.Picture) (n int, known bool) {
+func votersInSync(p *health.Picture) (n int, known bool) {
 	if p.Census == nil || p.Assumed {
 		return 0, false
 	}
@@ -186,7 +186,7 @@ var troubleColumns = []render.Column[health.Trouble]{
 
 // verdictRows returns a table row for each problem. If there are no problems, it returns one zero row, which
 // renders as "healthy".
-func verdictLines(v health.Verdict) []health.Trouble {
+func verdictRows(v health.Verdict) []health.Trouble {
 	if len(v.Troubles) == 0 {
 		return []health.Trouble{{}}
 	}
@@ -197,7 +197,7 @@ func orDash(s string) string { return cmp.Or(s, "-") }
 
 var serverColumns = []render.Column[health.Server]{
 	{Name: "server", Cell: func(s health.Server) any { return s.Address }},
-	{Name: "role", Cell: func(s health.Server) any { return role(s) }},
+	{Name: "role", Cell: func(s health.Server) any { return roleCell(s) }},
 	{Name: "zxid", Cell: func(s health.Server) any {
 		if s.Zxid == 0 {
 			return "-"
@@ -216,7 +216,7 @@ var serverColumns = []render.Column[health.Server]{
 		return "-"
 	}},
 	metricColumn("fsync", health.AvgFsync),
-	wide(metricColumn("requests", health.Received)),
+	wideOnly(metricColumn("requests", health.Received)),
 	{Name: "session", Wide: true, Cell: func(s health.Server) any {
 		if s.Err != nil {
 			return "-"
@@ -225,7 +225,7 @@ var serverColumns = []render.Column[health.Server]{
 	}},
 	{Name: "version", Wide: true, Cell: func(s health.Server) any { return orDash(s.Version) }},
 	{Name: "id", Wide: true, Cell: func(s health.Server) any {
-		id, known := idOf(s)
+		id, known := knownServerID(s)
 		switch {
 		case len(s.Behind) > 0:
 			ids := make([]string, len(s.Behind))
@@ -241,7 +241,7 @@ var serverColumns = []render.Column[health.Server]{
 	{Name: "aliases", Wide: true, Cell: func(s health.Server) any { return orDash(strings.Join(s.Aliases, ",")) }},
 }
 
-func wide(c render.Column[health.Server]) render.Column[health.Server] {
+func wideOnly(c render.Column[health.Server]) render.Column[health.Server] {
 	c.Wide = true
 	return c
 }
@@ -260,15 +260,15 @@ func metricColumn(name, metric string) render.Column[health.Server] {
 	}}
 }
 
-// idOf returns a server's ID. known is false if the ID is unknown or the address balances across several
+// knownServerID returns a server's ID. known is false if the ID is unknown or the address balances across several
 // servers.
-func idOf(s health.Server) (id int64, known bool) {
+func knownServerID(s health.Server) (id int64, known bool) {
 	return s.ID, len(s.Behind) == 0 && (s.Err == nil || s.ID != 0)
 }
 
 // roleCell returns the table cell for a server's role. It shows "down" for a failed server and "-" if the
 // state is unknown.
-func role(s health.Server) render.State {
+func roleCell(s health.Server) render.State {
 	switch {
 	case s.Role == health.ReadOnly:
 		return render.State{Word: string(s.Role), Bad: true}

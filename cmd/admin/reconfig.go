@@ -44,9 +44,9 @@ type reconfigFlags struct {
 	sources sourceFlags
 }
 
-func (f *reconfigFlags) add(cmd *cobra.Command) {
+func (f *reconfigFlags) register(cmd *cobra.Command) {
 	cmd.Flags().BoolVar(&f.force, "force", false, "skip the check that enough members are serving")
-	f.sources.discoverFlag(cmd.Flags())
+	f.sources.registerDiscover(cmd.Flags())
 }
 
 // reconfigCommand sets up the flags and RunE of a command that changes the membership. It calls add for each
@@ -62,7 +62,7 @@ func reconfigCommand(a *cli.App, cmd *cobra.Command, add func(change *members.Ch
 		}
 		return reconfigure(a, cmd, &change, flags)
 	}
-	flags.add(cmd)
+	flags.register(cmd)
 	return cmd
 }
 
@@ -73,7 +73,7 @@ func reconfigure(a *cli.App, cmd *cobra.Command, change *members.Change, flags r
 	change.Redial = func(ctx context.Context) (*ops.Conn, error) { return sessions.OpenWith(ctx, withoutChroot) }
 	return a.DoApart(cmd.Context(), withoutChroot, func(ctx context.Context, conn *ops.Conn) error {
 		if !flags.force {
-			m, err := monitor(ctx, a, flags.sources)
+			m, err := newEnsembleMonitor(ctx, a, flags.sources)
 			if err != nil {
 				return err
 			}

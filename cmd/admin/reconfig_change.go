@@ -39,7 +39,7 @@ The shell runs this for a reconfig with -add, -remove, -members or -file.`,
 		Hidden:      true,
 		Annotations: spec.Writes(spec.ShellOnly),
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			change, err := c.change()
+			change, err := c.buildChange()
 			if _, named := errors.AsType[*cli.Failure](err); named {
 				return err
 			} else if err != nil {
@@ -67,11 +67,11 @@ The shell runs this for a reconfig with -add, -remove, -members or -file.`,
 	spec.FileVar(f, &c.file, "file", "", "replace all members by those in `FILE`")
 	f.StringVarP(&c.version, "config-version", "v", "", "only if the configuration has the version `HEX`")
 	f.BoolVarP(&c.stat, "stat", "s", false, "also show the Stat of the configuration")
-	checks.add(cmd)
+	checks.register(cmd)
 	return cmd
 }
 
-func (c *changeFlags) change() (*members.Change, error) {
+func (c *changeFlags) buildChange() (*members.Change, error) {
 	change := new(members.Change)
 	if c.version != "" && c.version != "-1" {
 		version, err := strconv.ParseUint(strings.TrimPrefix(c.version, "0x"), 16, 63)

@@ -16,19 +16,19 @@ import (
 	"github.com/zooctl/zooctl/cmd/render"
 )
 
-// session is the JSON and YAML form of a session and its connection.
-type session struct {
-	Session     string     `json:"session"`
-	Client      string     `json:"client,omitempty"` // empty: the session is disconnected and has not expired yet
-	Server      string     `json:"server,omitempty"`
-	Since       *time.Time `json:"since,omitempty"`
-	Timeout     int64      `json:"timeout_ms,omitempty"`
-	Requests    number     `json:"requests"`
-	Outstanding number     `json:"outstanding"`
-	LastOp      string     `json:"last_op,omitempty"`
-	Latency     number     `json:"latency_ms"`
-	Ephemerals  []string   `json:"ephemerals"`
-	Watches     []string   `json:"watches" null:"unknown"` // nil if the session's server does not list watches
+// sessionJSON is the JSON and YAML form of a session and its connection.
+type sessionJSON struct {
+	Session     string      `json:"session"`
+	Client      string      `json:"client,omitempty"` // empty: the session is disconnected and has not expired yet
+	Server      string      `json:"server,omitempty"`
+	Since       *time.Time  `json:"since,omitempty"`
+	Timeout     int64       `json:"timeout_ms,omitempty"`
+	Requests    metricValue `json:"requests"`
+	Outstanding metricValue `json:"outstanding"`
+	LastOp      string      `json:"last_op,omitempty"`
+	Latency     metricValue `json:"latency_ms"`
+	Ephemerals  []string    `json:"ephemerals"`
+	Watches     []string    `json:"watches" null:"unknown"` // nil if the session's server does not list watches
 }
 
 func newSessions(a *cli.App) *cobra.Command {
@@ -52,32 +52,32 @@ the tree to find the owners of ephemeral znodes.`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			ctx, cancel := a.WithTimeout(cmd.Context())
 			defer cancel()
-			all, unread, err := findSessions(ctx, a, p)
+			all, scanErr, err := findSessions(ctx, a, p)
 			if err != nil {
 				return cmp.Or(context.Cause(ctx), err) // do not report servers as down because their queries were cancelled
 			}
 			if len(args) == 0 || args[0] == "ls" || args[0] == "list" { // accepted for consistency with 'context ls'
-				return cmp.Or(a.Print(render.Table[session]{Rows: render.Rows(all), Columns: sessionColumns}), unread)
+				return cmp.Or(a.Print(render.Table[sessionJSON]{Rows: render.Rows(all), Columns: sessionColumns}), scanErr)
 			}
 			id, err := parseSession(cmd, args[0])
 			if err != nil {
 				return err
 			}
-			i := slices.IndexFunc(all, func(s session) bool { return s.Session == sessionID(id) })
+			i := slices.IndexFunc(all, func(s sessionJSON) bool { return s.Session == formatSessionID(id) })
 			if i < 0 {
-				return noSession(cmd, id)
+				return noSessionError(cmd, id)
 			}
-			return cmp.Or(a.Print(heldPaths(all[i])), unread)
+			return cmp.Or(a.Print(sessionPathsView(all[i])), scanErr)
 		},
 	}
-	p.adminFlag(cmd.PersistentFlags())
-	p.discoverFlag(cmd.PersistentFlags())
+	p.registerAdminPort(cmd.PersistentFlags())
+	p.registerDiscover(cmd.PersistentFlags())
 	cmd.AddCommand(newSessionsKill(a, &p))
 	spec.RateFlag(cmd)
 	return cmd
 }
 
-func sessionID(id int64) string { return fmt.Sprintf("0x%x", uint64(id)) }
+func formatSessionID(id int64) string { return fmt.Sprintf("0x%x", uint64(id)) }
 
 // parseSession parses a session ID as printed by the servers and by 'stat'.
 func parseSession(cmd *cobra.Command, s string) (int64, error) {
@@ -91,64 +91,64 @@ func parseSession(cmd *cobra.Command, s string) (int64, error) {
 // findSessions lists the sessions of the selected ensemble, and prints notices about information that the
 // servers did not provide. scanErr is non-nil if some znodes could not be read during the search for
 // ephemeral znodes. The list is still usable in that case.
-func findSessions(ctx context.Context, a *cli.App, p sourceFlags) (all []session, unread, err error) {
+func findSessions(ctx context.Context, a *cli.App, p sourceFlags) (all []sessionJSON, scanErr, err error) {
 	cfg, err := a.DialConfig(ctx, 0)
 	if err != nil {
 		return nil, nil, err
 	}
-	list, err := sessions.Find(ctx, p.config(cfg))
+	list, err := sessions.Find(ctx, p.healthConfig(cfg))
 	for _, note := range list.Notes {
 		a.Notice(note)
 	}
 	for _, s := range list.Sessions {
-		all = append(all, sessionOf(s))
+		all = append(all, newSessionJSON(s))
 	}
 	return all, list.Unread.OrNil(), err
 }
 
-func sessionOf(s sessions.Session) session {
-	shown := session{
-		Session: sessionID(s.ID), Server: s.Server, Ephemerals: s.Ephemerals, Watches: s.Watches,
+func newSessionJSON(s sessions.Session) sessionJSON {
+	shown := sessionJSON{
+		Session: formatSessionID(s.ID), Server: s.Server, Ephemerals: s.Ephemerals, Watches: s.Watches,
 		Requests: unreported, Outstanding: unreported, Latency: unreported,
 	}
 	if c := s.Client; c != nil {
 		shown.Client, shown.Since, shown.Timeout, shown.LastOp = c.Address, new(c.Since.UTC()), c.Timeout.Milliseconds(), c.LastOp
-		shown.Requests, shown.Outstanding, shown.Latency = number(c.Received), number(c.Outstanding), number(millis(c.AvgLatency))
+		shown.Requests, shown.Outstanding, shown.Latency = metricValue(c.Received), metricValue(c.Outstanding), metricValue(millis(c.AvgLatency))
 	}
 	return shown
 }
 
-var sessionColumns = []render.Column[session]{
-	{Name: "session", Cell: func(s session) any { return s.Session }},
-	{Name: "client", Cell: func(s session) any { return orDash(s.Client) }},
-	{Name: "server", Cell: func(s session) any { return orDash(s.Server) }},
-	{Name: "ephemerals", Cell: func(s session) any { return len(s.Ephemerals) }},
-	{Name: "watches", Cell: func(s session) any {
+var sessionColumns = []render.Column[sessionJSON]{
+	{Name: "session", Cell: func(s sessionJSON) any { return s.Session }},
+	{Name: "client", Cell: func(s sessionJSON) any { return orDash(s.Client) }},
+	{Name: "server", Cell: func(s sessionJSON) any { return orDash(s.Server) }},
+	{Name: "ephemerals", Cell: func(s sessionJSON) any { return len(s.Ephemerals) }},
+	{Name: "watches", Cell: func(s sessionJSON) any {
 		if s.Watches == nil {
 			return "-"
 		}
 		return len(s.Watches)
 	}},
-	{Name: "since", Cell: func(s session) any {
+	{Name: "since", Cell: func(s sessionJSON) any {
 		if s.Since == nil {
 			return "-"
 		}
 		return *s.Since
 	}},
-	{Name: "timeout", Cell: func(s session) any {
+	{Name: "timeout", Cell: func(s sessionJSON) any {
 		if s.Timeout == 0 {
 			return "-"
 		}
 		return render.Span(time.Duration(s.Timeout) * time.Millisecond)
 	}},
-	{Name: "requests", Wide: true, Cell: func(s session) any {
+	{Name: "requests", Wide: true, Cell: func(s sessionJSON) any {
 		if s.Client == "" {
 			return "-"
 		}
 		return int64(s.Requests)
 	}},
-	{Name: "last", Wide: true, Cell: func(s session) any { return orDash(s.LastOp) }},
-	{Name: "latency", Wide: true, Cell: func(s session) any {
+	{Name: "last", Wide: true, Cell: func(s sessionJSON) any { return orDash(s.LastOp) }},
+	{Name: "latency", Wide: true, Cell: func(s sessionJSON) any {
 		if s.Client == "" {
 			return "-"
 		}
@@ -156,8 +156,8 @@ var sessionColumns = []render.Column[session]{
 	}},
 }
 
-// heldPaths lists a session's ephemeral znodes and watches.
-func heldPaths(s session) render.View {
+// sessionPathsView lists a session's ephemeral znodes and watches.
+func sessionPathsView(s sessionJSON) render.View {
 	type row struct{ kind, path string }
 	var rows []row
 	for _, path := range s.Ephemerals {

@@ -51,9 +51,9 @@ not allow this; there, zooctl says which client to stop.`,
 				}
 				switch _, err := c.Expire(ctx, id); {
 				case errors.Is(err, localcluster.ErrNoSession):
-					return noSession(cmd, id)
+					return noSessionError(cmd, id)
 				case err != nil:
-					return a.ClusterError(ctx, cmd, sessionID(id), err)
+					return a.ClusterError(ctx, cmd, formatSessionID(id), err)
 				}
 			}
 			return a.Print(render.Silent{Value: args})
@@ -92,17 +92,17 @@ func explainForeignSession(ctx context.Context, cmd *cobra.Command, a *cli.App, 
 	if err != nil {
 		return err
 	}
-	i := slices.IndexFunc(all, func(s session) bool { return s.Session == sessionID(id) })
+	i := slices.IndexFunc(all, func(s sessionJSON) bool { return s.Session == formatSessionID(id) })
 	if i < 0 {
-		return noSession(cmd, id)
+		return noSessionError(cmd, id)
 	}
 	hint := "stop the client; its ephemeral znodes go when the session expires"
 	if all[i].Client != "" {
 		hint = "stop the client at " + all[i].Client + ", which is connected to " + all[i].Server + "; its ephemeral znodes go when the session expires"
 	}
-	return &cli.Failure{Op: cli.CommandName(cmd), Path: sessionID(id), Err: errForeignSession, Hint: hint}
+	return &cli.Failure{Op: cli.CommandName(cmd), Path: formatSessionID(id), Err: errForeignSession, Hint: hint}
 }
 
-func noSession(cmd *cobra.Command, id int64) error {
-	return &cli.Failure{Op: cli.CommandName(cmd), Path: sessionID(id), Err: localcluster.ErrNoSession, Hint: listSessions.With()}
+func noSessionError(cmd *cobra.Command, id int64) error {
+	return &cli.Failure{Op: cli.CommandName(cmd), Path: formatSessionID(id), Err: localcluster.ErrNoSession, Hint: listSessions.With()}
 }

@@ -12,8 +12,8 @@ import (
 
 // sourceFlags select additional sources of server information, besides the client ports in --servers.
 type sourceFlags struct {
-	admin, metrics uint16 // HTTP ports of the AdminServer and the Prometheus endpoint; 0 if unused
-	discover       bool
+	adminPort, metricsPort uint16 // HTTP ports of the AdminServer and the Prometheus endpoint; 0 if unused
+	discover               bool
 }
 
 // sourcesHelp is the help paragraph shared by the commands that accept all of sourceFlags.
@@ -21,29 +21,29 @@ const sourcesHelp = `Servers answer few four-letter words unless 4lw.commands.wh
 --admin-port and --metrics-port get the missing
 numbers in other ways.`
 
-func (p *sourceFlags) flags(flags *pflag.FlagSet) {
-	p.adminFlag(flags)
-	p.discoverFlag(flags)
-	flags.Uint16Var(&p.metrics, "metrics-port", 0, "also read Prometheus metrics at port `N`, usually 7000")
+func (p *sourceFlags) register(flags *pflag.FlagSet) {
+	p.registerAdminPort(flags)
+	p.registerDiscover(flags)
+	flags.Uint16Var(&p.metricsPort, "metrics-port", 0, "also read Prometheus metrics at port `N`, usually 7000")
 }
 
-func (p *sourceFlags) adminFlag(flags *pflag.FlagSet) {
-	flags.Uint16Var(&p.admin, "admin-port", 0, "also ask the AdminServers at port `N`, usually 8080")
+func (p *sourceFlags) registerAdminPort(flags *pflag.FlagSet) {
+	flags.Uint16Var(&p.adminPort, "admin-port", 0, "also ask the AdminServers at port `N`, usually 8080")
 }
 
-func (p *sourceFlags) discoverFlag(flags *pflag.FlagSet) {
+func (p *sourceFlags) registerDiscover(flags *pflag.FlagSet) {
 	flags.BoolVar(&p.discover, "discover", false, "also ask the other members of the ensemble")
 }
 
-func (p *sourceFlags) config(cfg ops.Config) health.Config {
-	return health.Config{Ensemble: cfg, AdminPort: int(p.admin), MetricsPort: int(p.metrics), Discover: p.discover}
+func (p *sourceFlags) healthConfig(cfg ops.Config) health.Config {
+	return health.Config{Ensemble: cfg, AdminPort: int(p.adminPort), MetricsPort: int(p.metricsPort), Discover: p.discover}
 }
 
-// monitor returns a health.Monitor for the selected ensemble.
-func monitor(ctx context.Context, a *cli.App, p sourceFlags) (*health.Monitor, error) {
+// newEnsembleMonitor returns a health.Monitor for the selected ensemble.
+func newEnsembleMonitor(ctx context.Context, a *cli.App, p sourceFlags) (*health.Monitor, error) {
 	cfg, err := a.DialConfig(ctx, 0)
 	if err != nil {
 		return nil, err
 	}
-	return health.NewMonitor(p.config(cfg)), nil
+	return health.NewMonitor(p.healthConfig(cfg)), nil
 }

@@ -42,7 +42,7 @@ pipe gets a line for each server and interval.
 			if interval <= 0 || count < 0 {
 				return cli.UsageErrorf(cmd, "--interval must be positive, and -n must not be negative")
 			}
-			m, err := monitor(cmd.Context(), a, p)
+			m, err := newEnsembleMonitor(cmd.Context(), a, p)
 			if err != nil {
 				return err
 			}
@@ -68,7 +68,7 @@ pipe gets a line for each server and interval.
 	cmd.Flags().VarP(&interval, "interval", "", "`TIME`: the time between samples")
 	spec.AliasFlag(cmd.Flags(), "interval", "every")
 	cmd.Flags().IntVarP(&count, "count", "n", 0, "print `N` samples as lines and exit")
-	p.flags(cmd.Flags())
+	p.register(cmd.Flags())
 	return cmd
 }
 
@@ -89,12 +89,12 @@ func streamLoads(ctx context.Context, a *cli.App, m *health.Monitor, every, time
 		earlier := m.Glance(ctx, health.Detail{}, timeout).Picture()
 		reported := make(map[string]bool)
 		for n := 0; count == 0 || n < count; n++ {
-			if !await.Pause(ctx, every) {
+			if !await.Sleep(ctx, every) {
 				yield(serverLoad{}, context.Cause(ctx))
 				return
 			}
 			s := m.Glance(ctx, health.Detail{}, timeout).Picture()
-			for _, note := range notesOf(s) {
+			for _, note := range missingDataNotes(s) {
 				if !reported[note] {
 					a.Notice(note)
 				}

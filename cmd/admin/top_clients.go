@@ -14,19 +14,19 @@ import (
 )
 
 // clientRow is a row of top's client table: the traffic, watches and ephemeral znodes of one connection.
-type client struct {
+type clientRow struct {
 	ops.Client
-	server   string
-	requests number
-	holds    health.Holding
-	unlisted bool // holdings may be incomplete, because wchc or dump was not answered
+	server             string
+	requestRate        metricValue
+	holdings           health.Holding
+	holdingsIncomplete bool // holdings may be incomplete, because wchc or dump was not answered
 }
 
 // buildClientRows returns a row for each client in sample s. Request rates are measured since the earlier
 // sample. Watches and ephemeral znodes come from holdingsSample, which is refreshed less often.
-func clientsOf(s, earlier, holders *health.Picture) []client {
-	held, unlisted := heldBySession(holders), sessions.NotAnswering(holders, "wchc")
-	noEphemerals := sessions.NoneAnswers(holders, "dump")
+func buildClientRows(s, earlier, holdingsSample *health.Picture) []clientRow {
+	held, unlisted := heldBySession(holdingsSample), sessions.ServersNotAnswering(holdingsSample, "wchc")
+	noEphemerals := sessions.NoServerAnswered(holdingsSample, "dump")
 	before := make(map[string]ops.Client)
 	for _, x := range earlier.Servers {
 		for _, c := range x.Clients {
@@ -34,7 +34,7 @@ func clientsOf(s, earlier, holders *health.Picture) []client {
 		}
 	}
 	seconds := s.Time.Sub(earlier.Time).Seconds()
-	var all []client
+	var all []clientRow
 	for _, x := range s.Servers {
 		for _, c := range x.Clients {
 			if !s.IsClient(c.Session) {
@@ -42,51 +42,51 @@ func clientsOf(s, earlier, holders *health.Picture) []client {
 			}
 			requests := unreported
 			if old, ok := before[x.Address+" "+c.Address]; ok && c.Received >= old.Received && seconds > 0 {
-				requests = number(float64(c.Received-old.Received) / seconds)
+				requests = metricValue(float64(c.Received-old.Received) / seconds)
 			}
-			all = append(all, client{c, x.Address, requests, held[c.Session], noEphemerals || slices.Contains(unlisted, x.Address)})
+			all = append(all, clientRow{c, x.Address, requests, held[c.Session], noEphemerals || slices.Contains(unlisted, x.Address)})
 		}
 	}
 	return all
 }
 
-// lastOps maps the servers' abbreviated operation names to display names.
-var lastOps = map[string]string{
+// opDisplayNames maps the servers' abbreviated operation names to display names.
+var opDisplayNames = map[string]string{
 	"PING": "ping", "SESS": "connect", "GETD": "get", "SETD": "set", "CREA": "create", "CREC": "create", "CRET": "create", "DELE": "delete",
 	"EXIS": "exists", "GETC": "ls", "GETA": "acl get", "SETA": "acl set", "MULT": "txn", "SYNC": "sync", "SETW": "watch", "STW2": "watch",
 	"ADDW": "watch", "CLOS": "close", "NA": "-",
 }
 
-func clientTable() screen.Table[client] {
-	text := func(name string, width int, of func(client) string) screen.Column[client] {
-		return screen.Column[client]{
+func clientTable() screen.Table[clientRow] {
+	text := func(name string, width int, of func(clientRow) string) screen.Column[clientRow] {
+		return screen.Column[clientRow]{
 			Name: name, Width: width,
-			Cell:    func(c client) screen.Span { return screen.Span{Text: of(c)} },
-			Compare: func(a, b client) int { return cmp.Compare(of(a), of(b)) },
+			Cell:    func(c clientRow) screen.Span { return screen.Span{Text: of(c)} },
+			Compare: func(a, b clientRow) int { return cmp.Compare(of(a), of(b)) },
 		}
 	}
-	requests := text("REQ/S", 8, func(c client) string { return c.requests.String() })
-	requests.Number, requests.Compare = true, func(a, b client) int { return a.requests.compare(b.requests) }
-	latency := text("LATENCY", 8, func(c client) string { return milliseconds(c.AvgLatency) })
-	latency.Number, latency.Compare = true, func(a, b client) int { return cmp.Compare(b.AvgLatency, a.AvgLatency) }
-	holds := text("HOLDS", 20, func(c client) string {
-		if c.unlisted {
-			return cmp.Or(describeHoldings(c.holds), "-")
+	requests := text("REQ/S", 8, func(c clientRow) string { return c.requestRate.String() })
+	requests.Number, requests.Compare = true, func(a, b clientRow) int { return a.requestRate.compare(b.requestRate) }
+	latency := text("LATENCY", 8, func(c clientRow) string { return formatMillis(c.AvgLatency) })
+	latency.Number, latency.Compare = true, func(a, b clientRow) int { return cmp.Compare(b.AvgLatency, a.AvgLatency) }
+	holds := text("HOLDS", 20, func(c clientRow) string {
+		if c.holdingsIncomplete {
+			return cmp.Or(describeHoldings(c.holdings), "-")
 		}
-		return describeHoldings(c.holds)
+		return describeHoldings(c.holdings)
 	})
-	holds.Compare = func(a, b client) int {
-		return cmp.Compare(len(b.holds.Ephemerals)+len(b.holds.Watches), len(a.holds.Ephemerals)+len(a.holds.Watches))
+	holds.Compare = func(a, b clientRow) int {
+		return cmp.Compare(len(b.holdings.Ephemerals)+len(b.holdings.Watches), len(a.holdings.Ephemerals)+len(a.holdings.Watches))
 	}
-	return screen.Table[client]{By: 2, Columns: []screen.Column[client]{
-		text("CLIENT", 21, func(c client) string { return c.Address }),
-		text("LAST", 7, func(c client) string { return cmp.Or(lastOps[c.LastOp], c.LastOp) }),
+	return screen.Table[clientRow]{By: 2, Columns: []screen.Column[clientRow]{
+		text("CLIENT", 21, func(c clientRow) string { return c.Address }),
+		text("LAST", 7, func(c clientRow) string { return cmp.Or(opDisplayNames[c.LastOp], c.LastOp) }),
 		requests, latency, holds,
 	}}
 }
 
-func milliseconds(d time.Duration) string {
-	return number(float64(d)/float64(time.Millisecond)).String() + "ms"
+func formatMillis(d time.Duration) string {
+	return metricValue(float64(d)/float64(time.Millisecond)).String() + "ms"
 }
 
 // describeHoldings formats a session's watch count, followed by the paths of its ephemeral znodes.

@@ -22,28 +22,28 @@ const maxSamples = 300
 type topPage struct {
 	window        *screen.Window
 	monitor       *health.Monitor
-	name          string
+	ensembleName  string
 	interval      time.Duration
 	answerTimeout time.Duration // how long each sample waits for a server
 
-	now, before *health.Picture
-	sample      *health.Sample // the raw sample from which current was derived
-	verdict     health.Verdict
-	history     map[string][]serverLoad // recent loads by server address, for the sparklines
+	current, previous *health.Picture
+	sample            *health.Sample // the raw sample from which current was derived
+	verdict           health.Verdict
+	history           map[string][]serverLoad // recent loads by server address, for the sparklines
 
-	help                               bool            // the page that explains keys and columns is shown
-	clients                            bool            // the clients page is shown instead of the servers page
+	showHelp                           bool            // the page that explains keys and columns is shown
+	showClients                        bool            // the clients page is shown instead of the servers page
 	clientSample, previousClientSample *health.Picture // the last two samples that list clients
-	holders                            *health.Picture // the last sample that lists watches and ephemeral znodes
+	holdingsSample                     *health.Picture // the last sample that lists watches and ephemeral znodes
 
 	serverTable screen.Table[serverLoad]
-	clientTable screen.Table[client]
+	clientTable screen.Table[clientRow]
 }
 
 func newTopPage(w *screen.Window, m *health.Monitor, name string, every, timeout time.Duration) *topPage {
 	p := &topPage{
-		window: w, monitor: m, name: name, interval: every, answerTimeout: timeout, history: make(map[string][]serverLoad),
-		serverTable: screen.Table[serverLoad]{Columns: serverColumnsIn(0)}, clientTable: clientTable(),
+		window: w, monitor: m, ensembleName: name, interval: every, answerTimeout: timeout, history: make(map[string][]serverLoad),
+		serverTable: screen.Table[serverLoad]{Columns: serverColumnsForWidth(0)}, clientTable: clientTable(),
 	}
 	p.scheduleSample(0)
 	return p
@@ -55,10 +55,10 @@ const holdingsInterval = 10 * time.Second
 
 // scheduleSample takes a sample after a delay, and schedules the next one.
 func (p *topPage) scheduleSample(pause time.Duration) {
-	detail := health.Detail{Clients: p.clients}
-	detail.Holdings = p.clients && (p.holders == nil || time.Since(p.holders.Time) > holdingsInterval)
+	detail := health.Detail{Clients: p.showClients}
+	detail.Holdings = p.showClients && (p.holdingsSample == nil || time.Since(p.holdingsSample.Time) > holdingsInterval)
 	p.window.Do(func(ctx context.Context) func() {
-		if pause > 0 && !await.Pause(ctx, pause) {
+		if pause > 0 && !await.Sleep(ctx, pause) {
 			return nil
 		}
 		sample := p.monitor.Glance(ctx, detail, p.answerTimeout)
@@ -70,7 +70,7 @@ func (p *topPage) scheduleSample(pause time.Duration) {
 				p.previousClientSample, p.clientSample = cmp.Or(p.clientSample, s), s
 			}
 			if detail.Holdings {
-				p.holders = s
+				p.holdingsSample = s
 			}
 			p.scheduleSample(p.interval)
 		}
@@ -78,8 +78,8 @@ func (p *topPage) scheduleSample(pause time.Duration) {
 }
 
 func (p *topPage) addSample(s *health.Picture) {
-	p.before, p.now = cmp.Or(p.now, s), s
-	for _, l := range serverLoads(s, p.before) {
+	p.previous, p.current = cmp.Or(p.current, s), s
+	for _, l := range serverLoads(s, p.previous) {
 		all := append(p.history[l.Server], l)
 		p.history[l.Server] = all[max(0, len(all)-maxSamples):]
 	}
@@ -87,19 +87,19 @@ func (p *topPage) addSample(s *health.Picture) {
 
 // Key handles a key press.
 func (p *topPage) Key(key string) {
-	if p.help && key != "ctrl+c" {
-		p.help = key != "esc" && key != "q" && key != "?"
+	if p.showHelp && key != "ctrl+c" {
+		p.showHelp = key != "esc" && key != "q" && key != "?"
 		return
 	}
 	switch key {
 	case "?":
-		p.help = true
+		p.showHelp = true
 	case "q", "esc", "ctrl+c":
 		p.window.Close()
 	case "tab":
-		p.clients = !p.clients
+		p.showClients = !p.showClients
 	default:
-		if p.clients {
+		if p.showClients {
 			p.clientTable.Key(key)
 		} else {
 			p.serverTable.Key(key)
@@ -112,27 +112,27 @@ func (p *topPage) Paste(string) {}
 
 // Rows renders the page for a window of the given size.
 func (p *topPage) Rows(width, height int) []screen.Row {
-	if p.help {
+	if p.showHelp {
 		return helpRows()
 	}
-	if p.now == nil {
-		return []screen.Row{screen.Text(p.name + ": asking the servers")}
+	if p.current == nil {
+		return []screen.Row{screen.Text(p.ensembleName + ": asking the servers")}
 	}
 	keys := "q quit  ? help  Tab clients  s sort  r reverse"
 	head := []screen.Row{p.heading(width)}
 	foot := 1
-	if p.clients {
+	if p.showClients {
 		keys = "q quit  ? help  Tab servers  s sort  r reverse  ↑↓ scroll"
 	}
 	if height < 4 {
 		head, foot = nil, 0
 	}
-	room := height - len(head) - foot
+	maxRows := height - len(head) - foot
 	rows := head
-	if p.clients {
-		rows = append(rows, p.clientRows(width, room)...)
+	if p.showClients {
+		rows = append(rows, p.clientRows(width, maxRows)...)
 	} else {
-		rows = append(rows, p.serverRows(width, room)...)
+		rows = append(rows, p.serverRows(width, maxRows)...)
 	}
 	for len(rows) < height-foot {
 		rows = append(rows, nil)
@@ -148,19 +148,19 @@ func (p *topPage) heading(width int) screen.Row {
 		style = screen.Style(palette.Alarm)
 		state += ": " + strings.TrimPrefix(v.Troubles[0].Server+": "+v.Troubles[0].What, ": ")
 	}
-	clock := p.now.Time.Local().Format("2006-01-02 15:04:05 ")
-	return screen.Text(" "+p.name+"  "+state).Beside(width-len(clock), screen.Text(clock)).In(style)
+	clock := p.current.Time.Local().Format("2006-01-02 15:04:05 ")
+	return screen.Text(" "+p.ensembleName+"  "+state).Beside(width-len(clock), screen.Text(clock)).In(style)
 }
 
 // serverRows returns the table of servers and, if there is room, sparklines of requests and latency.
 func (p *topPage) serverRows(width, height int) []screen.Row {
 	var all []serverLoad
-	for _, s := range p.now.Servers {
+	for _, s := range p.current.Servers {
 		history := p.history[s.Address]
 		all = append(all, history[len(history)-1])
 	}
-	rows := noteRows(notesOf(p.now), min(height/2, height-len(all)-1))
-	p.serverTable.Columns = serverColumnsIn(width)
+	rows := noteRows(missingDataNotes(p.current), min(height/2, height-len(all)-1))
+	p.serverTable.Columns = serverColumnsForWidth(width)
 	rows = append(rows, p.serverTable.Rows(all, width, height-len(rows))...)
 	const name = 22
 	each := (width - name - 2) / 2
@@ -194,39 +194,39 @@ func scaledChart(values []float64, unit string, width int) string {
 			highest = v
 		}
 	}
-	return fmt.Sprintf("%*s ", scale-1, number(highest).String()+unit) + screen.Sparkline(values, width-scale)
+	return fmt.Sprintf("%*s ", scale-1, metricValue(highest).String()+unit) + screen.Sparkline(values, width-scale)
 }
 
 func (p *topPage) clientRows(width, height int) []screen.Row {
 	if p.clientSample == nil {
 		return []screen.Row{screen.Text("asking the servers for their clients")}
 	}
-	notes := sessions.ClientNotes(p.clientSample, p.holders)
-	if sessions.NoneAnswers(p.holders, "dump") {
+	notes := sessions.ClientNotes(p.clientSample, p.holdingsSample)
+	if sessions.NoServerAnswered(p.holdingsSample, "dump") {
 		notes = append(notes, "not seen: ephemeral znodes, which need dump in 4lw.commands.whitelist")
 	}
 	rows := noteRows(notes, height/2)
-	return append(rows, p.clientTable.Rows(clientsOf(p.clientSample, p.previousClientSample, p.holders), width, height-len(rows))...)
+	return append(rows, p.clientTable.Rows(buildClientRows(p.clientSample, p.previousClientSample, p.holdingsSample), width, height-len(rows))...)
 }
 
 // noteRows renders each note as a warning row. It returns at most maxRows rows.
-func noteRows(notes []string, room int) []screen.Row {
+func noteRows(notes []string, maxRows int) []screen.Row {
 	var rows []screen.Row
-	for _, note := range notes[:min(len(notes), max(room, 0))] {
+	for _, note := range notes[:min(len(notes), max(maxRows, 0))] {
 		rows = append(rows, screen.Row{{Text: render.Escape(note), Style: screen.Style(palette.Warning)}})
 	}
 	return rows
 }
 
-// serverColumnsIn returns the server table's columns for a window width. The headings match the health
+// serverColumnsForWidth returns the server table's columns for a window width. The headings match the health
 // command, and are truncated in a narrow window.
-func serverColumnsIn(window int) []screen.Column[serverLoad] {
+func serverColumnsForWidth(window int) []screen.Column[serverLoad] {
 	const wideWindow = 89
 	outstanding, connections := 8, 7
 	if window >= wideWindow {
 		outstanding, connections = 12, 12
 	}
-	numberColumn := func(name string, width int, of func(serverLoad) number) screen.Column[serverLoad] {
+	numberColumn := func(name string, width int, of func(serverLoad) metricValue) screen.Column[serverLoad] {
 		return screen.Column[serverLoad]{
 			Name: name, Width: width, Number: true,
 			Cell:    func(u serverLoad) screen.Span { return screen.Span{Text: of(u).String()} },
@@ -239,17 +239,17 @@ func serverColumnsIn(window int) []screen.Column[serverLoad] {
 			Cell:    func(u serverLoad) screen.Span { return screen.Span{Text: u.Server} },
 			Compare: func(a, b serverLoad) int { return cmp.Compare(a.Server, b.Server) },
 		},
-		{Name: "ROLE", Width: 9, Cell: roleOf, Compare: func(a, b serverLoad) int { return cmp.Compare(a.Role, b.Role) }},
-		numberColumn("REQ/S", 6, func(u serverLoad) number { return u.Requests }),
-		numberColumn("LATENCY", 8, func(u serverLoad) number { return u.Latency }),
-		numberColumn("OUTSTANDING", outstanding, func(u serverLoad) number { return u.Outstanding }),
-		numberColumn("CONNECTIONS", connections, func(u serverLoad) number { return u.Connections }),
-		numberColumn("WATCHES", 8, func(u serverLoad) number { return u.Watches }),
-		numberColumn("BEHIND", 7, func(u serverLoad) number { return u.Behind }),
+		{Name: "ROLE", Width: 9, Cell: roleSpan, Compare: func(a, b serverLoad) int { return cmp.Compare(a.Role, b.Role) }},
+		numberColumn("REQ/S", 6, func(u serverLoad) metricValue { return u.Requests }),
+		numberColumn("LATENCY", 8, func(u serverLoad) metricValue { return u.Latency }),
+		numberColumn("OUTSTANDING", outstanding, func(u serverLoad) metricValue { return u.Outstanding }),
+		numberColumn("CONNECTIONS", connections, func(u serverLoad) metricValue { return u.Connections }),
+		numberColumn("WATCHES", 8, func(u serverLoad) metricValue { return u.Watches }),
+		numberColumn("BEHIND", 7, func(u serverLoad) metricValue { return u.Behind }),
 	}
 }
 
-func roleOf(u serverLoad) screen.Span {
+func roleSpan(u serverLoad) screen.Span {
 	switch {
 	case u.Error != "":
 		return screen.Span{Text: cmp.Or(u.Role, "-"), Style: screen.Red}

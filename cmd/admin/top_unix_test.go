@@ -62,7 +62,7 @@ func busy(t *testing.T, conn *ops.Conn) {
 	})
 	go func() {
 		defer close(done)
-		for await.Pause(ctx, 10*time.Millisecond) {
+		for await.Sleep(ctx, 10*time.Millisecond) {
 			_, _, _ = conn.Get(ctx, "/") // it fails at the end
 		}
 	}()

@@ -15,38 +15,38 @@ import (
 // deleteSelected deletes the selected subtree by running "rm -r". Normally rm asks for confirmation itself,
 // since it knows the znode count. With --yes it does not, so deleteSelected asks if the key press may have
 // been accidental.
-func (p *page) remove() {
+func (p *page) deleteSelected() {
 	path := p.selected
-	p.confirmIf(p.inWord && p.app.Yes, "Delete "+path+" and all below it?", func() { p.run("rm", "-r", path) })
+	p.confirmIf(p.keyInWord && p.app.Yes, "Delete "+path+" and all below it?", func() { p.run("rm", "-r", path) })
 }
 
 // mayBeAccidental reports whether a command key and the lines entered at its prompts may be ordinary text
 // that was typed into the browser by mistake. See stray_typing.go.
 func (p *page) mayBeAccidental(lines ...string) bool {
-	isMeant := func(line string) bool { return !mayBeWords(line) }
-	return p.inWord || (!p.app.Yes && !slices.ContainsFunc(lines, isMeant))
+	isMeant := func(line string) bool { return !mayBeStrayTyping(line) }
+	return p.keyInWord || (!p.app.Yes && !slices.ContainsFunc(lines, isMeant))
 }
 
 // promptCopy asks for a destination, in any form that cp accepts, and copies the selected subtree there. A
 // relative destination starts at the selected znode's parent.
-func (p *page) copy() {
+func (p *page) promptCopy() {
 	from := p.selected
-	p.prompt = &prompt{question: "Copy " + from + " to: ", typed: from, done: func(to string) {
+	p.prompt = &prompt{question: "Copy " + from + " to: ", input: from, onSubmit: func(to string) {
 		if to != "" && to != from {
 			added, extends := strings.CutPrefix(to, from) // stray typing only appends to the prefilled path
-			p.confirmIf(p.inWord || (extends && p.mayBeAccidental(added)), "Copy "+from+" to "+to+"?", func() { p.runIn(ops.Parent(from), "cp", "--", from, to) })
+			p.confirmIf(p.keyInWord || (extends && p.mayBeAccidental(added)), "Copy "+from+" to "+to+"?", func() { p.runIn(ops.Parent(from), "cp", "--", from, to) })
 		}
 	}}
 }
 
 // promptCreate asks for a name and a value, and creates a child of the selected znode.
-func (p *page) add() {
+func (p *page) promptCreate() {
 	parent := p.selected
-	p.prompt = &prompt{question: "Name of the new znode below " + parent + ": ", done: func(name string) {
+	p.prompt = &prompt{question: "Name of the new znode below " + parent + ": ", onSubmit: func(name string) {
 		if name == "" {
 			return
 		}
-		p.prompt = &prompt{question: "Value of " + name + ": ", done: func(value string) {
+		p.prompt = &prompt{question: "Value of " + name + ": ", onSubmit: func(value string) {
 			if value == "-" {
 				p.addMessage(`"-" stands for stdin: create the znode without a value, then edit it`)
 				return
@@ -59,11 +59,11 @@ func (p *page) add() {
 // create creates a znode and expands its parent, so that the new znode is visible.
 func (p *page) create(parent, name, value string) {
 	p.runIn(parent, "create", "-p", "--", name, value)
-	p.added = argument.Absolute(parent, name)
+	p.pendingSelection = argument.Absolute(parent, name)
 	if d := p.root.find(parent); d != nil {
 		d.setFilter("")
-	} else if _, shown := p.root.row(parent); shown {
-		p.follow(p.root.find(ops.Parent(parent)).expand(parent))
+	} else if _, shown := p.root.rowIndex(parent); shown {
+		p.watchChildren(p.root.find(ops.Parent(parent)).expand(parent))
 	}
 }
 
@@ -75,27 +75,27 @@ func (p *page) undo() {
 		p.addMessage(err.Error())
 		return
 	}
-	p.confirm(fmt.Sprintf("Take back '%s'?", last.Command), p.inWord, func() { p.run("undo", strconv.Itoa(last.ID)) })
+	p.confirm(fmt.Sprintf("Take back '%s'?", last.Command), p.keyInWord, func() { p.run("undo", strconv.Itoa(last.ID)) })
 }
 
 // edit opens the selected value in an editor, unless the context is read-only. If the key was part of a word
 // typed by mistake, edit asks first, because the rest of the word would otherwise be typed into the editor.
 func (p *page) edit() {
 	path := p.selected
-	if p.state.ReadOnly || p.running != "" {
+	if p.state.ReadOnly || p.runningCommand != "" {
 		p.run("edit", path) // shows why editing is not possible
 		return
 	}
-	p.confirmIf(p.inWord, "Open "+path+" in the editor?", func() {
+	p.confirmIf(p.keyInWord, "Open "+path+" in the editor?", func() {
 		p.window.Lend(func(ctx context.Context) {
-			app := p.terminal
+			app := p.foregroundApp
 			if app.Run(ctx, []string{"edit", path}) != 0 {
 				fmt.Fprint(app.Err, "Press Enter to go back to the tree. ")
-				_, _ = input.Line(ctx, app.In) // continue on EOF or error too
+				_, _ = input.ReadLine(ctx, app.In) // continue on EOF or error too
 			}
 		}, func() {
-			p.word = ""
-			p.read()
+			p.typedWord = ""
+			p.startRead()
 		})
 	})
 }

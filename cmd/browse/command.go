@@ -65,16 +65,16 @@ the commands. If a stray word may have asked for a change, only Tab followed by 
 			dir, interactive := a.Shell.Dir, a.Shell.Interactive
 			defer func() { a.Shell.Dir, a.Shell.Interactive = dir, interactive }()
 			a.Shell.Interactive = true
-			var heldBack bytes.Buffer
+			var lateOutput bytes.Buffer
 			terminal := screen.Terminal{In: a.In, Out: a.Out, Environ: os.Environ()}
 			err = screen.Run(cmd.Context(), terminal, func(w *screen.Window) screen.Page {
-				p := newPage(a, w, at, &heldBack)
+				p := newPage(a, w, at, &lateOutput)
 				if stat.NumChildren > 0 && at != "/" {
 					p.expand()
 				}
 				return p
 			})
-			_, _ = heldBack.WriteTo(a.Err) // stderr may be closed
+			_, _ = lateOutput.WriteTo(a.Err) // stderr may be closed
 			return err
 		},
 	}

@@ -14,38 +14,38 @@ func (p *page) run(words ...string) { p.runIn("/", words...) }
 
 // runIn is like run, but resolves relative paths against dir.
 func (p *page) runIn(dir string, words ...string) {
-	if p.running != "" {
+	if p.runningCommand != "" {
 		p.addMessage("wait for the running command to finish")
 		return
 	}
-	p.running, p.warned = strings.Join(words, " "), false
+	p.runningCommand, p.quitWarningShown = strings.Join(words, " "), false
 	p.app.Shell.Dir = dir
-	keyCount, inWord := p.keyCount, p.inWord
+	keyCount, inWord := p.keyCount, p.keyInWord
 	p.window.Do(func(ctx context.Context) func() {
 		ctx, cancel := context.WithCancel(ctx)
 		defer cancel()
-		stdio := &commandIO{page: p, ctx: ctx, answers: make(chan string, 1), keyCount: keyCount, inWord: inWord}
+		stdio := &commandIO{page: p, ctx: ctx, answers: make(chan string, 1), keyCount: keyCount, keyInWord: inWord}
 		status := p.app.Nested(cli.Streams{In: stdio, Out: stdio, Err: stdio, CanPrompt: true}).Run(ctx, words)
 		return func() {
-			p.running, p.failed = "", status != 0
-			if p.question == stdio.asked { // the command timed out while its question was open
+			p.runningCommand, p.commandFailed = "", status != 0
+			if p.question == stdio.lastQuestion { // the command timed out while its question was open
 				p.question = nil
 			}
-			p.read()
+			p.startRead()
 		}
 	})
 }
 
 // commandIO connects the standard streams of a background command to the page.
 type commandIO struct {
-	page    *page
-	ctx     context.Context // the command's context
-	answers chan string
-	unread  string    // the unread rest of the user's last answer
-	asked   *question // the command's most recent question
+	page         *page
+	ctx          context.Context // the command's context
+	answers      chan string
+	unread       string    // the unread rest of the user's last answer
+	lastQuestion *question // the command's most recent question
 
-	keyCount int  // page.keyCount when the command started or was last answered
-	inWord   bool // the key that started the command was part of a word, so it may be accidental
+	keyCount  int  // page.keyCount when the command started or was last answered
+	keyInWord bool // the key that started the command was part of a word, so it may be accidental
 }
 
 // Write displays the command's output as a message. Output without a final newline is displayed as a
@@ -57,8 +57,8 @@ func (t *commandIO) Write(b []byte) (int, error) {
 			t.page.addMessage(text)
 			return
 		}
-		strict := t.inWord || t.page.keyCount != t.keyCount // more keys followed the command key, so it may have been the start of a word such as "deploy"
-		t.asked = &question{text: strings.TrimSuffix(text, " [y/N] "), strict: strict, done: func(yes bool) {
+		strict := t.keyInWord || t.page.keyCount != t.keyCount // more keys followed the command key, so it may have been the start of a word such as "deploy"
+		t.lastQuestion = &question{text: strings.TrimSuffix(text, " [y/N] "), strict: strict, onAnswer: func(yes bool) {
 			t.keyCount = t.page.keyCount
 			answer := "n\n"
 			if yes {
@@ -66,7 +66,7 @@ func (t *commandIO) Write(b []byte) (int, error) {
 			}
 			t.answers <- answer
 		}}
-		t.page.question = t.asked
+		t.page.question = t.lastQuestion
 	}
 	if !t.page.window.Update(show) {
 		t.page.outputAfterClose.WriteString(text)

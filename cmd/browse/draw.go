@@ -32,7 +32,7 @@ func (p *page) Rows(width, height int) []screen.Row {
 		return nil // the window size is not known yet
 	}
 	p.width = width
-	foot := p.bottom(width, height)
+	foot := p.footerRows(width, height)
 	p.height = max(1, height-len(foot))
 	if height >= minHeadingHeight {
 		p.height = max(1, p.height-1)
@@ -65,15 +65,15 @@ func (p *page) heading(width int, position string) screen.Row {
 	if p.state.ReadOnly {
 		left += " (read-only)"
 	}
-	switch since := p.reader.since; {
+	switch since := p.cache.readStartedAt; {
 	case p.state.Disconnected:
 		left += " (not connected)"
-	case p.reader.err != nil:
-		left += " (" + shortError(p.reader.err) + ")"
+	case p.cache.err != nil:
+		left += " (" + shortError(p.cache.err) + ")"
 	case !since.IsZero() && time.Since(since) > slowReplyDelay:
 		left += fmt.Sprintf(" (no answer for %d s)", int(time.Since(since).Seconds()))
 	}
-	if p.pager != nil && !p.pager.help && p.pager.top > 0 { // the path has scrolled away
+	if p.pager != nil && !p.pager.showsHelp && p.pager.top > 0 { // the path has scrolled away
 		left += "  " + render.ReadableName(p.selected)
 	}
 	right := " " + position + " "
@@ -82,13 +82,13 @@ func (p *page) heading(width int, position string) screen.Row {
 
 // panes draws the tree and, if the window is wide enough, the details pane beside it.
 func (p *page) panes(width int) []screen.Row {
-	lines := p.view()
+	lines := p.visibleRows()
 	if width < minTwoPaneWidth {
-		return p.rowsOf(lines, width)
+		return p.drawTreeRows(lines, width)
 	}
 	left := width * 9 / 20
-	details := p.paneRows(width - left - 3)
-	rows := p.rowsOf(lines, left)
+	details := p.detailsPaneRows(width - left - 3)
+	rows := p.drawTreeRows(lines, left)
 	for i := range p.height {
 		if i == len(rows) {
 			rows = append(rows, nil)
@@ -102,8 +102,8 @@ func (p *page) panes(width int) []screen.Row {
 	return rows
 }
 
-// rowsOf draws rows of the tree.
-func (p *page) rowsOf(lines []treeRow, width int) []screen.Row {
+// drawTreeRows draws rows of the tree.
+func (p *page) drawTreeRows(lines []treeRow, width int) []screen.Row {
 	siblings := make(map[string][]string)
 	for _, l := range lines {
 		parent := ops.Parent(l.path)
@@ -111,7 +111,7 @@ func (p *page) rowsOf(lines []treeRow, width int) []screen.Row {
 	}
 	var rows []screen.Row
 	for _, l := range lines {
-		row := p.rowOf(l, siblings[ops.Parent(l.path)], width)
+		row := p.drawTreeRow(l, siblings[ops.Parent(l.path)], width)
 		if l.path == p.selected {
 			row = row.In(screen.Selected)
 		}
@@ -122,12 +122,12 @@ func (p *page) rowsOf(lines []treeRow, width int) []screen.Row {
 
 func displayName(path string) string { return render.Escape(render.ReadableName(ops.Base(path))) }
 
-// rowOf draws one znode. A long name is shortened so that it still differs from its visible siblings.
-func (p *page) rowOf(l treeRow, siblings []string, width int) screen.Row {
-	found, known := p.reader.stats[l.path]
+// drawTreeRow draws one znode. A long name is shortened so that it still differs from its visible siblings.
+func (p *page) drawTreeRow(l treeRow, siblings []string, width int) screen.Row {
+	found, known := p.cache.stats[l.path]
 	mark, style := "  ", palette.Plain
 	switch {
-	case l.open != nil:
+	case l.expanded != nil:
 		mark, style = "▾ ", palette.Parent
 	case found.Stat.NumChildren > 0:
 		mark, style = "▸ ", palette.Parent
@@ -136,13 +136,13 @@ func (p *page) rowOf(l treeRow, siblings []string, width int) screen.Row {
 	}
 	row := screen.Row{{Text: strings.Repeat("  ", l.depth) + mark, Style: screen.Faint}}
 	problem := screen.Span{}
-	if l.open != nil && l.open.err != nil {
-		problem = screen.Span{Text: " " + shortError(l.open.err), Style: screen.Red}
+	if l.expanded != nil && l.expanded.err != nil {
+		problem = screen.Span{Text: " " + shortError(l.expanded.err), Style: screen.Red}
 	}
 	right := screen.Span{Style: screen.Faint}
 	switch {
-	case l.open != nil && l.open.filter != "":
-		right = span(fmt.Sprintf(" %d of %d", len(l.open.names), len(l.open.all.names)), palette.Warning)
+	case l.expanded != nil && l.expanded.filter != "":
+		right = span(fmt.Sprintf(" %d of %d", len(l.expanded.names), len(l.expanded.allChildren.names)), palette.Warning)
 	case known && found.Err == nil && width >= 30:
 		right.Text = " " + summary(found.Stat.NumChildren, found.Stat.DataLength)
 	}
@@ -186,9 +186,9 @@ func shortError(err error) string {
 	return err.Error()
 }
 
-// bottom returns the rows below the tree: messages, then the input line or the key help. Part of the tree
+// footerRows returns the rows below the tree: messages, then the input line or the key help. Part of the tree
 // stays visible.
-func (p *page) bottom(width, height int) []screen.Row {
+func (p *page) footerRows(width, height int) []screen.Row {
 	most := max(1, height/2)
 	var last []screen.Row
 	switch {
@@ -201,19 +201,19 @@ func (p *page) bottom(width, height int) []screen.Row {
 		last = p.prompt.rows(width)
 		last = last[max(0, len(last)-most):]
 	case height >= minHeadingHeight:
-		last = []screen.Row{p.keys(width)}
+		last = []screen.Row{p.keyHelpRow(width)}
 	}
 	style := palette.Warning
-	if p.failed {
+	if p.commandFailed {
 		style = palette.Bad
 	}
 	var rows []screen.Row
 	for _, m := range p.messages {
-		rows = append(rows, wrapped(m, width, style)...)
+		rows = append(rows, wrapToRows(m, width, style)...)
 	}
 	if p.prompt == nil && p.question == nil {
 		for _, state := range p.statusLines() {
-			rows = append(rows, wrapped(state, width, palette.Warning)...)
+			rows = append(rows, wrapToRows(state, width, palette.Warning)...)
 		}
 	}
 	return append(rows[:min(len(rows), most-len(last))], last...)
@@ -230,20 +230,20 @@ func (p *page) statusLines() []string {
 	if d := p.root.firstFiltered(); d != nil && p.pager == nil {
 		states = append(states, fmt.Sprintf("%s shows the children with %q; Esc shows all", d.path, d.filter))
 	}
-	if p.running != "" {
-		states = append(states, p.running+" is under way")
+	if p.runningCommand != "" {
+		states = append(states, p.runningCommand+" is under way")
 	}
 	return states
 }
 
-// keys returns the key help row, with as many bindings as fit in width.
-func (p *page) keys(width int) screen.Row {
+// keyHelpRow returns the key help row, with as many bindings as fit in width.
+func (p *page) keyHelpRow(width int) screen.Row {
 	var row screen.Row
 	for _, b := range p.bindings() {
-		if b.short == "" {
+		if b.shortHelp == "" {
 			continue
 		}
-		next := append(row[:len(row):len(row)], span(b.shown, palette.Command), screen.Span{Text: " " + b.short})
+		next := append(row[:len(row):len(row)], span(b.keyLabel, palette.Command), screen.Span{Text: " " + b.shortHelp})
 		if next.Width() > width {
 			break
 		}

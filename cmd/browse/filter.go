@@ -9,9 +9,9 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// askFilter prompts for a filter and applies it as the user types. It filters the selected znode's children
+// promptFilter prompts for a filter and applies it as the user types. It filters the selected znode's children
 // if the znode is expanded, and its siblings otherwise.
-func (p *page) askFilter() {
+func (p *page) promptFilter() {
 	d := p.root.find(p.selected)
 	if d == nil {
 		d = p.root.find(ops.Parent(p.selected))
@@ -21,7 +21,7 @@ func (p *page) askFilter() {
 	}
 	narrow := func(typed string) {
 		d.setFilter(typed)
-		if _, shown := p.root.row(p.selected); shown && p.selected != d.path {
+		if _, shown := p.root.rowIndex(p.selected); shown && p.selected != d.path {
 			return
 		}
 		p.selected = d.path
@@ -30,15 +30,15 @@ func (p *page) askFilter() {
 		}
 	}
 	p.prompt = &prompt{
-		question: "Filter the children of " + d.path + ": ", typed: d.filter,
-		changed: narrow, cancelled: func() { narrow("") }, done: func(string) {},
+		question: "Filter the children of " + d.path + ": ", input: d.filter,
+		onChange: narrow, onCancel: func() { narrow("") }, onSubmit: func(string) {},
 	}
 }
 
 // setFilter shows only the children whose names contain filter, ignoring case.
 func (d *branch) setFilter(filter string) {
 	d.filter = filter
-	d.setChildren(d.all)
+	d.setChildren(d.allChildren)
 }
 
 // firstFiltered returns the first expanded znode that has a filter, or nil.
@@ -46,7 +46,7 @@ func (d *branch) firstFiltered() *branch {
 	if d.filter != "" {
 		return d
 	}
-	for _, sub := range d.open {
+	for _, sub := range d.expanded {
 		if found := sub.firstFiltered(); found != nil {
 			return found
 		}
@@ -80,8 +80,8 @@ func newListing(names []string) listing {
 	return l
 }
 
-// namesWith returns the names that contain text, ignoring case.
-func (l listing) namesWith(text string) []string {
+// namesContaining returns the names that contain text, ignoring case.
+func (l listing) namesContaining(text string) []string {
 	if text == "" {
 		return l.names
 	}

@@ -9,11 +9,11 @@ import (
 
 // binding maps keys to an action.
 type binding struct {
-	keys  []string
-	shown string // how the keys are written in the footer and on the help page
-	short string // the description in the footer; if empty, the footer omits the binding
-	long  string // the description on the help page
-	do    func(*page)
+	keys      []string
+	keyLabel  string // how the keys are written in the footer and on the help page
+	shortHelp string // the description in the footer; if empty, the footer omits the binding
+	longHelp  string // the description on the help page
+	action    func(*page)
 }
 
 // treeBindings returns the tree view's key bindings, most important first, because the footer of a narrow
@@ -26,28 +26,28 @@ func treeBindings() []binding {
 		{[]string{"?"}, "?", "help", "explain the keys", (*page).showHelp},
 		{[]string{"right", "l"}, "→←", "open", "show the children; hide them, or go to the parent", (*page).expand},
 		{[]string{"enter", "v"}, "⏎", "value", "show the whole name and value", (*page).showValue},
-		{[]string{"/"}, "/", "find", "search the whole tree for names", (*page).askSearch},
+		{[]string{"/"}, "/", "find", "search the whole tree for names", (*page).promptSearch},
 		{[]string{"n"}, "n N", "", "go to the next match, or the one before", func(p *page) { p.selectNextMatch(1) }},
-		{[]string{"f"}, "f", "filter", "narrow the list of children as you type", (*page).askFilter},
+		{[]string{"f"}, "f", "filter", "narrow the list of children as you type", (*page).promptFilter},
 		{[]string{"esc"}, "Esc", "", "end the search and the filters", func(p *page) { p.endSearch(); p.root.clearFilters() }},
-		{[]string{"a", "insert"}, "a", "add", "create a znode below this one, as 'zooctl create -p' does", (*page).add},
+		{[]string{"a", "insert"}, "a", "add", "create a znode below this one, as 'zooctl create -p' does", (*page).promptCreate},
 		{[]string{"e"}, "e", "edit", "edit the value, as 'zooctl edit' does", (*page).edit},
-		{[]string{"d", "delete"}, "d", "delete", "delete the znode and all below it, as 'zooctl rm -r' does", (*page).remove},
-		{[]string{"c"}, "c", "copy", "copy the znode and all below it, as 'zooctl cp' does", (*page).copy},
+		{[]string{"d", "delete"}, "d", "delete", "delete the znode and all below it, as 'zooctl rm -r' does", (*page).deleteSelected},
+		{[]string{"c"}, "c", "copy", "copy the znode and all below it, as 'zooctl cp' does", (*page).promptCopy},
 		{[]string{"u"}, "u", "undo", "take back the last saved command, as 'zooctl undo' does", (*page).undo},
 		{nil, "Tab y", "", "say yes to a change that a stray word may have asked for", nil},
-		{[]string{"y"}, "y", "clipboard", "copy the value to the clipboard, if the terminal permits it", (*page).yank},
+		{[]string{"y"}, "y", "clipboard", "copy the value to the clipboard, if the terminal permits it", (*page).copyValueToClipboard},
 		{[]string{"Y"}, "Y", "", "copy the path to the clipboard", func(p *page) { p.copyToClipboard(p.selected, "the path") }},
-		{[]string{"up", "k"}, "↑↓", "", "move; so do j, k, PgUp, PgDn, Ctrl-U, Ctrl-D, Home and End", func(p *page) { p.move(-1) }},
-		{keys: []string{"down", "j"}, do: func(p *page) { p.move(1) }},
-		{keys: []string{"left", "h"}, do: (*page).collapse},
-		{keys: []string{"pgup", "ctrl+b"}, do: func(p *page) { p.move(-p.height) }},
-		{keys: []string{"pgdown", "ctrl+f"}, do: func(p *page) { p.move(p.height) }},
-		{keys: []string{"ctrl+u"}, do: func(p *page) { p.move(-p.height / 2) }},
-		{keys: []string{"ctrl+d"}, do: func(p *page) { p.move(p.height / 2) }},
-		{keys: []string{"home", "g"}, do: func(p *page) { p.selectRow(0) }},
-		{keys: []string{"end", "G"}, do: func(p *page) { p.selectRow(p.root.rowsBelow()) }},
-		{keys: []string{"N"}, do: func(p *page) { p.selectNextMatch(-1) }},
+		{[]string{"up", "k"}, "↑↓", "", "move; so do j, k, PgUp, PgDn, Ctrl-U, Ctrl-D, Home and End", func(p *page) { p.moveSelection(-1) }},
+		{keys: []string{"down", "j"}, action: func(p *page) { p.moveSelection(1) }},
+		{keys: []string{"left", "h"}, action: (*page).collapse},
+		{keys: []string{"pgup", "ctrl+b"}, action: func(p *page) { p.moveSelection(-p.height) }},
+		{keys: []string{"pgdown", "ctrl+f"}, action: func(p *page) { p.moveSelection(p.height) }},
+		{keys: []string{"ctrl+u"}, action: func(p *page) { p.moveSelection(-p.height / 2) }},
+		{keys: []string{"ctrl+d"}, action: func(p *page) { p.moveSelection(p.height / 2) }},
+		{keys: []string{"home", "g"}, action: func(p *page) { p.selectRow(0) }},
+		{keys: []string{"end", "G"}, action: func(p *page) { p.selectRow(p.root.rowsBelow()) }},
+		{keys: []string{"N"}, action: func(p *page) { p.selectNextMatch(-1) }},
 	}
 }
 
@@ -61,24 +61,24 @@ func (p *page) bindings() []binding {
 
 // Key handles a key press. Unbound keys are ignored.
 func (p *page) Key(key string) {
-	p.messages, p.failed, p.added = nil, false, ""
+	p.messages, p.commandFailed, p.pendingSelection = nil, false, ""
 	p.keyCount++
-	word := p.word
-	p.word = ""
+	word := p.typedWord
+	p.typedWord = ""
 	switch {
 	case p.question != nil:
-		p.answer(key)
+		p.handleQuestionKey(key)
 	case p.prompt != nil:
-		p.typeInto(key)
+		p.handlePromptKey(key)
 	default:
 		if p.pager == nil {
-			if p.inWord = continuesWord(word, key); character(key) != "" {
-				p.word = word + character(key)
+			if p.keyInWord = continuesWord(word, key); typedCharacter(key) != "" {
+				p.typedWord = word + typedCharacter(key)
 			}
 		}
 		for _, b := range p.bindings() {
 			if slices.Contains(b.keys, key) {
-				b.do(p)
+				b.action(p)
 			}
 		}
 	}
@@ -86,8 +86,8 @@ func (p *page) Key(key string) {
 }
 
 func (p *page) quit() {
-	if p.running != "" && !p.warned {
-		p.warned = true
+	if p.runningCommand != "" && !p.quitWarningShown {
+		p.quitWarningShown = true
 		p.addMessage("a command is still running; press q again to cancel it and quit")
 		return
 	}
@@ -97,7 +97,7 @@ func (p *page) quit() {
 // maxClipboardBytes is the maximum number of bytes for the clipboard: terminals drop longer texts.
 const maxClipboardBytes = 70_000
 
-func (p *page) yank() {
+func (p *page) copyValueToClipboard() {
 	switch {
 	case p.value.path != p.selected || p.value.err != nil:
 		p.addMessage("cannot copy the value: it has not been loaded")

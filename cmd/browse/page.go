@@ -11,47 +11,47 @@ import (
 
 // page is the browser's UI state, including cached data for the visible znodes.
 type page struct {
-	app      *cli.App // for commands in the background
-	terminal *cli.App // for commands that take over the terminal
-	window   *screen.Window
-	state    cli.PromptState
+	app           *cli.App // for commands in the background
+	foregroundApp *cli.App // for commands that take over the terminal
+	window        *screen.Window
+	state         cli.PromptState
 
-	root     *branch
-	selected string // the path of the selected znode
-	added    string // a new znode to select when it appears; cleared by the next key press
-	row      int    // the last known row of the selected znode
-	top      int    // the first row in view
-	height   int    // the number of rows available to the tree or the pager
-	width    int
+	root             *branch
+	selected         string // the path of the selected znode
+	pendingSelection string // a new znode to select when it appears; cleared by the next key press
+	row              int    // the last known row of the selected znode
+	top              int    // the first row in view
+	height           int    // the number of rows available to the tree or the pager
+	width            int
 
-	reader           reader
-	value            value
+	cache            readCache
+	value            znodeValue
 	search           *search
 	pager            *pager // nil while the tree is shown
 	prompt           *prompt
 	question         *question     // the open confirmation; it takes keys before prompt does
 	messages         []string      // shown until the next key press
-	failed           bool          // the messages come from a failed command
-	running          string        // the command line running in the background, or ""
-	warned           bool          // the user was warned that quitting cancels the command
+	commandFailed    bool          // the messages come from a failed command
+	runningCommand   string        // the command line running in the background, or ""
+	quitWarningShown bool          // the user was warned that quitting cancels the command
 	outputAfterClose *bytes.Buffer // the command's messages after the window closed
 
-	keyCount int    // number of key presses so far
-	word     string // the current run of printable characters typed in the tree view
-	inWord   bool   // the last key in the tree view continued a word; see stray_typing.go
+	keyCount  int    // number of key presses so far
+	typedWord string // the current run of printable characters typed in the tree view
+	keyInWord bool   // the last key in the tree view continued a word; see stray_typing.go
 }
 
-func newPage(a *cli.App, w *screen.Window, at string, heldBack *bytes.Buffer) *page {
-	p := &page{terminal: a.Nested(a.Streams()), window: w, state: a.PromptState(), root: newBranch("/"), selected: at, outputAfterClose: heldBack}
+func newPage(a *cli.App, w *screen.Window, at string, lateOutput *bytes.Buffer) *page {
+	p := &page{foregroundApp: a.Nested(a.Streams()), window: w, state: a.PromptState(), root: newBranch("/"), selected: at, outputAfterClose: lateOutput}
 	p.app = a.Nested(cli.Streams{In: cli.NoInput, Out: io.Discard, Err: &commandIO{page: p}})
-	p.follow(p.root)
+	p.watchChildren(p.root)
 	p.reveal(at)
-	p.tick()
+	p.scheduleRefresh()
 	return p
 }
 
 // moveSelection moves the selection down by n rows, or up if n is negative.
-func (p *page) move(n int) {
+func (p *page) moveSelection(n int) {
 	rows := 1 + p.root.rowsBelow()
 	p.selectRow(min(max(p.selectedRow()+n, 0), rows-1))
 }
@@ -66,16 +66,16 @@ func (p *page) selectRow(row int) {
 
 // selectedRow returns the row of the selected znode. If the znode is gone, it selects a neighbour.
 func (p *page) selectedRow() int {
-	if p.added != "" {
-		if _, appeared := p.root.row(p.added); appeared {
-			p.selected, p.added = p.added, ""
+	if p.pendingSelection != "" {
+		if _, appeared := p.root.rowIndex(p.pendingSelection); appeared {
+			p.selected, p.pendingSelection = p.pendingSelection, ""
 		}
 	}
 	if p.selected == "/" {
 		p.row = 0
 		return 0
 	}
-	row, found := p.root.row(p.selected)
+	row, found := p.root.rowIndex(p.selected)
 	if found {
 		p.row = row + 1
 		return p.row
@@ -96,7 +96,7 @@ func (p *page) rows(from int) func(yield func(treeRow) bool) {
 		if from == 0 && !yield(treeRow{"/", 0, p.root}) {
 			return
 		}
-		for l := range p.root.lines(max(from-1, 0), 1) {
+		for l := range p.root.descendantRows(max(from-1, 0), 1) {
 			if !yield(l) {
 				return
 			}
@@ -105,7 +105,7 @@ func (p *page) rows(from int) func(yield func(treeRow) bool) {
 }
 
 // visibleRows scrolls the selected row into view and returns the rows that fit in the window.
-func (p *page) view() []treeRow {
+func (p *page) visibleRows() []treeRow {
 	row := p.selectedRow()
 	if p.height == 0 {
 		return nil // nothing was drawn yet
@@ -124,14 +124,14 @@ func (p *page) view() []treeRow {
 
 // expand expands the selected znode. If it is already expanded, expand moves the selection down one row.
 func (p *page) expand() {
-	found, known := p.reader.stats[p.selected]
+	found, known := p.cache.stats[p.selected]
 	switch {
 	case p.selected == "/", p.root.find(p.selected) != nil:
-		p.move(1)
+		p.moveSelection(1)
 	case known && found.Err == nil && found.Stat.NumChildren == 0:
 		p.addMessage(p.selected + " has no children")
 	default:
-		p.follow(p.root.find(ops.Parent(p.selected)).expand(p.selected))
+		p.watchChildren(p.root.find(ops.Parent(p.selected)).expand(p.selected))
 	}
 }
 
@@ -154,7 +154,7 @@ func (p *page) reveal(path string) {
 	p.root.clearFilters()
 	for i := len(above) - 1; i >= 0; i-- {
 		if above[i] != "/" && p.root.find(above[i]) == nil {
-			p.follow(p.root.find(ops.Parent(above[i])).expand(above[i]))
+			p.watchChildren(p.root.find(ops.Parent(above[i])).expand(above[i]))
 		}
 	}
 	p.selected = path

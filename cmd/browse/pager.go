@@ -12,14 +12,14 @@ import (
 // document is a long text with header and footer rows.
 type document struct {
 	head []screen.Row
-	text *text
+	text *wrappedText
 	tail []screen.Row
 }
 
 // countRows returns the number of rows, but at most limit, so that a long text need not be wrapped
 // completely.
-func (d document) count(limit int) int {
-	return min(limit, len(d.head)+d.text.count(limit)+len(d.tail))
+func (d document) countRows(limit int) int {
+	return min(limit, len(d.head)+d.text.countRows(limit)+len(d.tail))
 }
 
 // row renders row n. An earlier call to countRows must have wrapped the text that far. match is the index of
@@ -29,7 +29,7 @@ func (d document) row(n, match int) screen.Row {
 		return d.head[n]
 	}
 	n -= len(d.head)
-	if rows := d.text.count(n + 1); n >= rows {
+	if rows := d.text.countRows(n + 1); n >= rows {
 		return d.tail[n-rows]
 	}
 	return d.text.draw(n, match)
@@ -37,18 +37,18 @@ func (d document) row(n, match int) screen.Row {
 
 // pager is the state of the full-window viewer, which shows either the selected znode or the help page.
 type pager struct {
-	help     bool
-	top      int    // the first row in view
-	query    string // the search text entered after "/"
-	match    int    // the index of the current match
-	previous *pager // the pager that Esc returns to; nil means the tree
+	showsHelp bool
+	top       int    // the first row in view
+	query     string // the search text entered after "/"
+	match     int    // the index of the current match
+	previous  *pager // the pager that Esc returns to; nil means the tree
 }
 
 func (p *page) showValue() { p.pager = &pager{} }
 
 func (p *page) showHelp() {
-	if p.pager == nil || !p.pager.help {
-		p.pager = &pager{help: true, previous: p.pager}
+	if p.pager == nil || !p.pager.showsHelp {
+		p.pager = &pager{showsHelp: true, previous: p.pager}
 	}
 }
 
@@ -60,28 +60,28 @@ func pagerBindings() []binding {
 	return []binding{
 		{[]string{"esc", "q", "left"}, "Esc", "back", "go back; so do q and ←", func(p *page) { p.pager = p.pager.previous }},
 		{[]string{"up", "k"}, "↑↓", "scroll", "scroll; so do j, k, and b, Space, u, d, g, G as in less", scroll(func(int) int { return -1 })},
-		{[]string{"/"}, "/", "find", "search the text, in any case", (*page).askQuery},
+		{[]string{"/"}, "/", "find", "search the text, in any case", (*page).promptPagerSearch},
 		{[]string{"n"}, "n N", "next, previous", "go to the next match, or the one before", func(p *page) { p.showMatch(p.pager.match + 1) }},
-		{[]string{"y"}, "y", "clipboard", "copy the value to the clipboard", (*page).yank},
-		{keys: []string{"N"}, do: func(p *page) { p.showMatch(p.pager.match - 1) }},
-		{keys: []string{"down", "j", "enter"}, do: scroll(func(int) int { return 1 })},
-		{keys: []string{"pgup", "ctrl+b", "b"}, do: scroll(func(height int) int { return -height })},
-		{keys: []string{"pgdown", "ctrl+f", "f", "space"}, do: scroll(func(height int) int { return height })},
-		{keys: []string{"ctrl+u", "u"}, do: scroll(func(height int) int { return -height / 2 })},
-		{keys: []string{"ctrl+d", "d"}, do: scroll(func(height int) int { return height / 2 })},
-		{keys: []string{"home", "g"}, do: func(p *page) { p.pager.top = 0 }},
-		{keys: []string{"end", "G"}, do: func(p *page) { p.pager.top = math.MaxInt32 / 2 }}, // pagerRows clamps this to the last page
-		{keys: []string{"?"}, do: (*page).showHelp},
-		{keys: []string{"ctrl+c"}, do: (*page).quit},
+		{[]string{"y"}, "y", "clipboard", "copy the value to the clipboard", (*page).copyValueToClipboard},
+		{keys: []string{"N"}, action: func(p *page) { p.showMatch(p.pager.match - 1) }},
+		{keys: []string{"down", "j", "enter"}, action: scroll(func(int) int { return 1 })},
+		{keys: []string{"pgup", "ctrl+b", "b"}, action: scroll(func(height int) int { return -height })},
+		{keys: []string{"pgdown", "ctrl+f", "f", "space"}, action: scroll(func(height int) int { return height })},
+		{keys: []string{"ctrl+u", "u"}, action: scroll(func(height int) int { return -height / 2 })},
+		{keys: []string{"ctrl+d", "d"}, action: scroll(func(height int) int { return height / 2 })},
+		{keys: []string{"home", "g"}, action: func(p *page) { p.pager.top = 0 }},
+		{keys: []string{"end", "G"}, action: func(p *page) { p.pager.top = math.MaxInt32 / 2 }}, // pagerRows clamps this to the last page
+		{keys: []string{"?"}, action: (*page).showHelp},
+		{keys: []string{"ctrl+c"}, action: (*page).quit},
 	}
 }
 
 // document returns the pager's content, with search matches highlighted.
 func (p *page) document() document {
 	d := p.details(p.width)
-	if p.pager.help {
+	if p.pager.showsHelp {
 		d = document{text: helpText()}
-		d.text.wrap(p.width)
+		d.text.setWidth(p.width)
 	}
 	d.text.highlight(p.pager.query)
 	return d
@@ -90,12 +90,12 @@ func (p *page) document() document {
 // pagerRows returns the visible rows and a description of the scroll position for the heading.
 func (p *page) pagerRows() (rows []screen.Row, position string) {
 	d := p.document()
-	end := d.count(p.pager.top + p.height)
+	end := d.countRows(p.pager.top + p.height)
 	p.pager.top = max(0, end-p.height)
 	for n := p.pager.top; n < end; n++ {
 		rows = append(rows, d.row(n, p.pager.match))
 	}
-	shown := d.text.count(max(0, end-len(d.head)))
+	shown := d.text.countRows(max(0, end-len(d.head)))
 	if shown == 0 {
 		return rows, ""
 	}
@@ -104,19 +104,19 @@ func (p *page) pagerRows() (rows []screen.Row, position string) {
 	if first.line == last.line {
 		position = fmt.Sprintf("line %d", first.line)
 	}
-	return rows, fmt.Sprintf("%s of %d, %d%%", position, d.text.lines, 100*int64(last.to)/int64(len(d.text.Plain)))
+	return rows, fmt.Sprintf("%s of %d, %d%%", position, d.text.lineCount, 100*int64(last.to)/int64(len(d.text.Plain)))
 }
 
-// askQuery prompts for a search text and shows the first match at or below the top of the window.
-func (p *page) askQuery() {
-	p.prompt = &prompt{question: "/", done: func(typed string) {
+// promptPagerSearch prompts for a search text and shows the first match at or below the top of the window.
+func (p *page) promptPagerSearch() {
+	p.prompt = &prompt{question: "/", onSubmit: func(typed string) {
 		if typed == "" { // repeat the previous search, as less does
 			p.showMatch(p.pager.match + 1)
 			return
 		}
 		p.pager.query = typed
 		d, from := p.document(), 0
-		if n := d.text.count(max(0, p.pager.top-len(d.head))); n > 0 {
+		if n := d.text.countRows(max(0, p.pager.top-len(d.head))); n > 0 {
 			from = d.text.rows[n-1].to
 		}
 		p.showMatch(sort.Search(len(d.text.matches), func(i int) bool { return d.text.matches[i].From >= from }))
@@ -128,7 +128,7 @@ func (p *page) showMatch(index int) {
 	d := p.document()
 	n := len(d.text.matches)
 	if p.pager.query == "" {
-		p.addMessage(noSearch)
+		p.addMessage(noSearchMessage)
 	}
 	if n == 0 {
 		return
@@ -151,17 +151,17 @@ func (p *page) pagerSearchState() string {
 }
 
 // helpText returns the help page, which lists the key bindings.
-func helpText() *text {
+func helpText() *wrappedText {
 	var parts []palette.Text
 	section := func(title string, all []binding) {
 		parts = append(parts, palette.Bold.Text(title+"\n"))
 		for _, b := range all {
-			if b.long != "" {
-				parts = append(parts, palette.Command.Text(fmt.Sprintf("  %-6s", b.shown)), palette.Plain.Text(b.long+"\n"))
+			if b.longHelp != "" {
+				parts = append(parts, palette.Command.Text(fmt.Sprintf("  %-6s", b.keyLabel)), palette.Plain.Text(b.longHelp+"\n"))
 			}
 		}
 	}
 	section("In the tree", treeBindings())
 	section("\nIn a value", pagerBindings())
-	return newText(palette.Join(parts...))
+	return newWrappedText(palette.Join(parts...))
 }

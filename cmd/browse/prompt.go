@@ -9,34 +9,34 @@ import (
 
 // prompt is a text input at the bottom of the window.
 type prompt struct {
-	question, typed string
-	done            func(typed string)
-	changed         func(typed string) // called after each edit; may be nil
-	cancelled       func()             // called on Esc or Ctrl-C; may be nil
+	question, input string
+	onSubmit        func(typed string)
+	onChange        func(typed string) // called after each edit; may be nil
+	onCancel        func()             // called on Esc or Ctrl-C; may be nil
 }
 
-func (p *page) typeInto(key string) {
+func (p *page) handlePromptKey(key string) {
 	q := p.prompt
 	switch key {
 	case "enter":
 		p.prompt = nil
-		q.done(q.typed)
+		q.onSubmit(q.input)
 	case "esc", "ctrl+c":
 		p.prompt = nil
-		if q.cancelled != nil {
-			q.cancelled()
+		if q.onCancel != nil {
+			q.onCancel()
 		}
 	case "backspace":
-		if r := []rune(q.typed); len(r) > 0 {
-			q.set(string(r[:len(r)-1]))
+		if r := []rune(q.input); len(r) > 0 {
+			q.setInput(string(r[:len(r)-1]))
 		}
 	case "ctrl+u":
-		q.set("")
+		q.setInput("")
 	case "space":
-		q.set(q.typed + " ")
+		q.setInput(q.input + " ")
 	default:
 		if len([]rune(key)) == 1 {
-			q.set(q.typed + key)
+			q.setInput(q.input + key)
 		}
 	}
 }
@@ -44,18 +44,18 @@ func (p *page) typeInto(key string) {
 // Paste appends pasted text to the active prompt, if any.
 func (p *page) Paste(text string) {
 	if p.prompt != nil && p.question == nil {
-		p.prompt.set(p.prompt.typed + strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(text)) // terminals paste line breaks as carriage returns
+		p.prompt.setInput(p.prompt.input + strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(text)) // terminals paste line breaks as carriage returns
 		p.refresh()
 	}
 }
 
-func (q *prompt) set(typed string) {
-	q.typed = typed
-	if q.changed != nil {
-		q.changed(typed)
+func (q *prompt) setInput(typed string) {
+	q.input = typed
+	if q.onChange != nil {
+		q.onChange(typed)
 	}
 }
 
 func (q *prompt) rows(width int) []screen.Row {
-	return wrapped(q.question+q.typed+"█", width, palette.Bold)
+	return wrapToRows(q.question+q.input+"█", width, palette.Bold)
 }

@@ -11,16 +11,16 @@ import (
 // have been triggered by text typed by mistake, the question is strict: it accepts only Tab followed by "y",
 // a sequence that no word contains. That sequence also confirms a normal question.
 type question struct {
-	text   string
-	strict bool // stray typing may have triggered the question
-	typed  []string
-	armed  bool // the last key was Tab
-	done   func(yes bool)
+	text       string
+	strict     bool // stray typing may have triggered the question
+	typed      []string
+	tabPressed bool // the last key was Tab
+	onAnswer   func(yes bool)
 }
 
 // confirm shows text as a yes/no question and calls write if the user confirms.
 func (p *page) confirm(text string, strict bool, write func()) {
-	p.question = &question{text: text, strict: strict, done: func(yes bool) {
+	p.question = &question{text: text, strict: strict, onAnswer: func(yes bool) {
 		if yes {
 			write()
 		} else {
@@ -40,33 +40,33 @@ func (p *page) confirmIf(accidental bool, text string, write func()) {
 
 // handleQuestionKey handles a key while a question is open. Ordinary characters leave the question open, so
 // that it absorbs the rest of a word typed by mistake.
-func (p *page) answer(key string) {
+func (p *page) handleQuestionKey(key string) {
 	q := p.question
-	yes := q.armed && strings.EqualFold(key, "y")
-	q.armed = key == "tab"
+	yes := q.tabPressed && strings.EqualFold(key, "y")
+	q.tabPressed = key == "tab"
 	switch {
 	case key == "enter":
 		yes = !q.strict && strings.EqualFold(strings.Join(q.typed, ""), "y") // "yes" is rejected, or the word "dyes" would delete a znode (d) and confirm
 		fallthrough
 	case yes, key == "esc", key == "ctrl+c":
 		p.question = nil
-		q.done(yes)
+		q.onAnswer(yes)
 	case key == "backspace":
 		q.typed = q.typed[:max(0, len(q.typed)-1)]
-	case character(key) != "":
-		q.typed = append(q.typed, character(key))
+	case typedCharacter(key) != "":
+		q.typed = append(q.typed, typedCharacter(key))
 	}
 }
 
 // rows draws the question and its keys.
 func (q *question) rows(width int) []screen.Row {
-	if !q.strict && !q.armed {
-		return wrapped(q.text+" [y/N] "+strings.Join(q.typed, "")+"█", width, palette.Danger)
+	if !q.strict && !q.tabPressed {
+		return wrapToRows(q.text+" [y/N] "+strings.Join(q.typed, "")+"█", width, palette.Danger)
 	}
 	keys := screen.Row{span("Tab", palette.Command), {Text: ", then "}, span("y", palette.Command), {Text: ": yes   "}}
-	if q.armed {
+	if q.tabPressed {
 		keys = screen.Row{span(" y goes on ", palette.Alarm), {Text: "        "}}
 	}
 	keys = append(keys, span("Esc", palette.Command), screen.Span{Text: ": no"})
-	return append(wrapped(q.text, width, palette.Danger), keys)
+	return append(wrapToRows(q.text, width, palette.Danger), keys)
 }

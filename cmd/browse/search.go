@@ -14,24 +14,24 @@ import (
 
 const (
 	// maxSearchMatches is the number of matches after which a search stops.
-	maxFound = 10_000
+	maxSearchMatches = 10_000
 	// searchReportInterval is the interval between progress reports of a search.
 	searchReportInterval = 200 * time.Millisecond
 )
 
 // search is the state of a search for znodes by name. Its matches are kept in display order.
 type search struct {
-	text     string
-	found    []string
-	at       int // the index of the selected match
-	visited  int
-	finished bool
-	err      error
-	cancel   context.CancelFunc
+	text          string
+	found         []string
+	selectedIndex int // the index of the selected match
+	visited       int
+	finished      bool
+	err           error
+	cancel        context.CancelFunc
 }
 
-func (p *page) askSearch() {
-	p.prompt = &prompt{question: "Search for names with: ", done: func(text string) {
+func (p *page) promptSearch() {
+	p.prompt = &prompt{question: "Search for names with: ", onSubmit: func(text string) {
 		if text != "" {
 			p.startSearch(text)
 		}
@@ -57,10 +57,10 @@ func (p *page) startSearch(text string) {
 		}
 		err := p.scan(ctx, func(path string) bool {
 			visited++
-			if matches(path, text) || matchesDecoded(path, text) {
+			if nameMatches(path, text) || matchesDecoded(path, text) {
 				found = append(found, path)
 			}
-			if time.Since(lastReport) > searchReportInterval || (len(found) == 1 && visited < maxFound) {
+			if time.Since(lastReport) > searchReportInterval || (len(found) == 1 && visited < maxSearchMatches) {
 				reportMatches()
 			}
 			return visited%1000 != 0 || ctx.Err() == nil
@@ -87,9 +87,9 @@ func (p *page) scan(ctx context.Context, f func(path string) bool) error {
 	return nil
 }
 
-// matches reports whether the znode's name contains text, ignoring case. If text contains a slash, the whole
+// nameMatches reports whether the znode's name contains text, ignoring case. If text contains a slash, the whole
 // path is searched.
-func matches(path, text string) bool {
+func nameMatches(path, text string) bool {
 	if !strings.Contains(text, "/") {
 		path = ops.Base(path)
 	}
@@ -110,25 +110,25 @@ func (p *page) addMatches(s *search, visited int, found []string) {
 	}
 	current := ""
 	if len(s.found) > 0 {
-		current = s.found[s.at]
+		current = s.found[s.selectedIndex]
 	}
 	s.visited, s.found = visited, append(s.found, found...)
-	if len(s.found) >= maxFound {
+	if len(s.found) >= maxSearchMatches {
 		s.cancel()
 	}
 	if len(found) == 0 {
 		return
 	}
-	slices.SortFunc(s.found, inTreeOrder) // the scan yields byte order, which differs from display order
-	if current == "" || (s.at == 0 && p.selected == current && p.pager == nil) {
+	slices.SortFunc(s.found, compareTreeOrder) // the scan yields byte order, which differs from display order
+	if current == "" || (s.selectedIndex == 0 && p.selected == current && p.pager == nil) {
 		p.reveal(s.found[0])
 	} else {
-		s.at = slices.Index(s.found, current)
+		s.selectedIndex = slices.Index(s.found, current)
 	}
 }
 
-// inTreeOrder compares paths component by component, in display order.
-func inTreeOrder(x, y string) int {
+// compareTreeOrder compares paths component by component, in display order.
+func compareTreeOrder(x, y string) int {
 	for x != "" && y != "" {
 		var m, n string
 		m, x, _ = strings.Cut(x, "/")
@@ -140,17 +140,17 @@ func inTreeOrder(x, y string) int {
 	return len(x) - len(y)
 }
 
-const noSearch = "no search matches; press / to search"
+const noSearchMessage = "no search matches; press / to search"
 
 // selectNextMatch moves the selection by n matches, wrapping around.
 func (p *page) selectNextMatch(n int) {
 	s := p.search
 	if s == nil || len(s.found) == 0 {
-		p.addMessage(noSearch)
+		p.addMessage(noSearchMessage)
 		return
 	}
-	s.at = (s.at + n + len(s.found)) % len(s.found)
-	p.reveal(s.found[s.at])
+	s.selectedIndex = (s.selectedIndex + n + len(s.found)) % len(s.found)
+	p.reveal(s.found[s.selectedIndex])
 }
 
 func (p *page) endSearch() {
@@ -169,7 +169,7 @@ func (s *search) String() string {
 	case !s.finished:
 		state = fmt.Sprintf(", searching, %d znodes so far", s.visited)
 	}
-	return describeMatch(s.at, len(s.found), s.text) + state
+	return describeMatch(s.selectedIndex, len(s.found), s.text) + state
 }
 
 func describeMatch(index, matches int, query string) string {

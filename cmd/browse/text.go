@@ -15,9 +15,9 @@ import (
 const hangingIndent = 2
 
 // wrappedText is styled text that is wrapped into rows lazily, only as far as it is displayed.
-type text struct {
+type wrappedText struct {
 	palette.Text
-	lines int // line count before wrapping
+	lineCount int // line count before wrapping
 
 	width int
 	rows  []textRow // the rows wrapped so far
@@ -33,38 +33,38 @@ type textRow struct {
 	indent   int // blanks before the row, if it continues a line
 }
 
-func newText(t palette.Text) *text {
+func newWrappedText(t palette.Text) *wrappedText {
 	t.Plain = strings.ReplaceAll(t.Plain, "\t", "    ") // tabs never precede a span, so span offsets stay valid
 	lines := strings.Count(t.Plain, "\n")
 	if t.Plain != "" && !strings.HasSuffix(t.Plain, "\n") {
 		lines++
 	}
-	return &text{Text: t, lines: lines}
+	return &wrappedText{Text: t, lineCount: lines}
 }
 
-// wrap sets the maximum width of rows.
-func (t *text) wrap(width int) {
+// setWidth sets the maximum width of rows.
+func (t *wrappedText) setWidth(width int) {
 	if width = max(width, 1); width != t.width {
 		t.width, t.rows = width, nil
 	}
 }
 
 // countRows wraps the text until it has limit rows or ends, and returns the number of rows, at most limit.
-func (t *text) count(limit int) int {
+func (t *wrappedText) countRows(limit int) int {
 	for len(t.rows) < limit && t.addRow() {
 	}
 	return min(len(t.rows), limit)
 }
 
 // rowAt returns the index of the row that contains the given byte offset.
-func (t *text) rowAt(offset int) int {
+func (t *wrappedText) rowAt(offset int) int {
 	for (len(t.rows) == 0 || t.rows[len(t.rows)-1].to <= offset) && t.addRow() {
 	}
 	return sort.Search(len(t.rows), func(i int) bool { return t.rows[i].to > offset })
 }
 
 // addRow wraps one more row. It returns false at the end of the text.
-func (t *text) addRow() bool {
+func (t *wrappedText) addRow() bool {
 	next := textRow{line: 1}
 	if n := len(t.rows); n > 0 {
 		last := t.rows[n-1]
@@ -84,7 +84,7 @@ func (t *text) addRow() bool {
 }
 
 // continuationIndent returns the indentation of a line's continuation rows, given its first row.
-func (t *text) continuationIndent(first string) int {
+func (t *wrappedText) continuationIndent(first string) int {
 	indent := len(first) - len(strings.TrimLeft(first, " "))
 	if indent == 0 {
 		return 0
@@ -95,13 +95,13 @@ func (t *text) continuationIndent(first string) int {
 // rowLength returns the length in bytes of the first row of s, including trailing spaces and the newline. It
 // breaks between words, unless the next word is too long for any row.
 func rowLength(s string, width int) int {
-	end := fitting(s, width)
+	end := bytesThatFit(s, width)
 	if end < len(s) && s[end] != ' ' && s[end] != '\n' {
 		word := strings.LastIndexByte(s[:end], ' ') + 1
 		if strings.TrimSpace(s[:word]) == "" {
 			return end
 		}
-		if after := word + fitting(s[word:], width); after < len(s) && !strings.ContainsAny(s[word:after+1], " \n") {
+		if after := word + bytesThatFit(s[word:], width); after < len(s) && !strings.ContainsAny(s[word:after+1], " \n") {
 			return end
 		}
 		return word
@@ -111,7 +111,7 @@ func rowLength(s string, width int) int {
 
 // bytesThatFit returns how many bytes of the first line of s fit in width columns. It always includes the
 // first character, so that wrapping makes progress.
-func fitting(s string, width int) int {
+func bytesThatFit(s string, width int) int {
 	columns := 0
 	for i := 0; i < len(s); {
 		size, w := 1, 1
@@ -129,7 +129,7 @@ func fitting(s string, width int) int {
 
 // draw renders row n. An earlier call to countRows must have wrapped the text that far. current is the index
 // of the selected search match.
-func (t *text) draw(n, current int) screen.Row {
+func (t *wrappedText) draw(n, current int) screen.Row {
 	r := t.rows[n]
 	row := screen.Text(strings.Repeat(" ", r.indent))
 	end := r.from + len(strings.TrimRight(t.Plain[r.from:r.to], " \n"))
@@ -147,7 +147,7 @@ func (t *text) draw(n, current int) screen.Row {
 }
 
 // highlight marks all occurrences of query. An empty query clears the marks.
-func (t *text) highlight(query string) {
+func (t *wrappedText) highlight(query string) {
 	if query != t.query {
 		t.query, t.matches = query, matchesIn(t.Plain, query)
 	}
@@ -193,11 +193,11 @@ func spansOf(t palette.Text) screen.Row {
 	return row
 }
 
-// wrapped wraps a short text into rows.
-func wrapped(content string, width int, style palette.Style) []screen.Row {
-	t := newText(style.Text(render.Escape(content)))
-	t.wrap(width)
-	rows := make([]screen.Row, t.count(len(t.Plain)))
+// wrapToRows wraps a short text into rows.
+func wrapToRows(content string, width int, style palette.Style) []screen.Row {
+	t := newWrappedText(style.Text(render.Escape(content)))
+	t.setWidth(width)
+	rows := make([]screen.Row, t.countRows(len(t.Plain)))
 	for i := range rows {
 		rows[i] = t.draw(i, 0)
 	}

@@ -8,9 +8,9 @@ import (
 	"github.com/zooctl/zooctl/cmd/render"
 )
 
-func rowsOf(t *text, width int) (rows []string) {
-	t.wrap(width)
-	for n := range t.count(math.MaxInt) {
+func rowsOf(t *wrappedText, width int) (rows []string) {
+	t.setWidth(width)
+	for n := range t.countRows(math.MaxInt) {
 		row := ""
 		for _, span := range t.draw(n, 0) {
 			row += span.Text
@@ -29,7 +29,7 @@ func TestValuesWrapAtWordsWithTheirIndentation(t *testing.T) {
 		"日本語日本語日本語":                            "日本語日本語日本|語",
 		`{"a":"over the very lazy dog","b":1}`: `{|  "a": "over the|    very lazy|    dog",|  "b": 1|}`,
 	} {
-		if got := strings.Join(rowsOf(newText(render.Styled([]byte(value))), 16), "|"); got != want {
+		if got := strings.Join(rowsOf(newWrappedText(render.Styled([]byte(value))), 16), "|"); got != want {
 			t.Errorf("got %s, want %s", got, want)
 		}
 	}
@@ -39,7 +39,7 @@ func FuzzWrappingAndSearchingLoseNoText(f *testing.F) {
 	f.Add(`{"İ":["a b c", 1]}`, "i", uint8(5))
 	f.Add("\t\t  Ⱥ 語語\n\n x ", "ⱥ", uint8(0))
 	f.Fuzz(func(t *testing.T, value, sought string, columns uint8) {
-		text, width := newText(render.Styled([]byte(value))), 4+int(columns)
+		text, width := newWrappedText(render.Styled([]byte(value))), 4+int(columns)
 		text.highlight(sought)
 		rows := rowsOf(text, width)
 		withoutBlanks := strings.NewReplacer(" ", "", "\n", "").Replace

@@ -36,7 +36,7 @@ type App struct {
 	NoPager    bool // never send output to a pager
 
 	settings
-	Line  line
+	Line  invocation
 	Shell *ShellState
 }
 
@@ -46,7 +46,7 @@ type settings struct {
 	auth           []string
 	tls            tlsFlags
 	kerberos       kerberosFlags
-	maxBuffer      size
+	maxBuffer      byteSize
 	defaultACL     string
 	Output         string
 	connectTimeout Duration
@@ -62,30 +62,30 @@ type settings struct {
 }
 
 // invocation is the state of the command line being run.
-type line struct {
-	began    time.Time
-	Words    []string
-	parsed   token.Line // Words, tokenized
-	cmd      *cobra.Command
-	Ensemble Ensemble // the ensemble selected by flags
-	Target   *Target  // the resolved ensemble; nil until the first use
+type invocation struct {
+	startedAt time.Time
+	Words     []string
+	parsed    token.Line // Words, tokenized
+	cmd       *cobra.Command
+	Ensemble  Ensemble // the ensemble selected by flags
+	Target    *Target  // the resolved ensemble; nil until the first use
 
-	flags    *pflag.FlagSet // the global flags; nil until parsed
-	flagsFor Ensemble       // if set, authentication and TLS flags apply only to this ensemble
+	flags          *pflag.FlagSet // the global flags; nil until parsed
+	authFlagsScope Ensemble       // if set, authentication and TLS flags apply only to this ensemble
 
-	result           resultState
-	printedYAML      bool   // a YAML document was printed
-	missing, nearest string // a path that does not exist, and a similar existing path to suggest
+	result                     resultState
+	printedYAML                bool   // a YAML document was printed
+	missingPath, suggestedPath string // a path that does not exist, and a similar existing path to suggest
 
-	confirmed bool            // the user has confirmed the command's writes
-	unsaved   *mutation.Mark  // journal mark for a command whose writes are not saved for undo, or nil
-	selectors *selector.Tally // match counts of the command's patterns and other selectors, or nil
+	confirmed   bool            // the user has confirmed the command's writes
+	journalMark *mutation.Mark  // journal mark for a command whose writes are not saved for undo, or nil
+	selectors   *selector.Tally // match counts of the command's patterns and other selectors, or nil
 
 	timeoutUse *timeoutUse // nil without --timeout
 
-	departure        *subprocess.OfflineExit
+	offlineExit      *subprocess.OfflineExit
 	lastSession      *ops.Conn // the previous session, for the dialer in deprecated.go
-	service          bool      // the command is a long-running service, so it waits for servers indefinitely
+	isService        bool      // the command is a long-running service, so it waits for servers indefinitely
 	usesSavedContext bool      // the ensemble comes from 'context use', not from a flag or environment variable
 	Running          runFlags  // flags for running a child command under a lock
 }
@@ -107,7 +107,7 @@ func New(in io.Reader, out, err io.Writer, getenv func(string) string, newRoot f
 func (a App) Run(ctx context.Context, words []string) (status int) {
 	words = a.withoutProgramName(words)
 	a.outerFlags = append(slices.Clip(a.outerFlags), a.Line.boundFlags())
-	a.Line = line{began: time.Now(), departure: subprocess.NewOfflineExit(), Words: slices.Clone(words)}
+	a.Line = invocation{startedAt: time.Now(), offlineExit: subprocess.NewOfflineExit(), Words: slices.Clone(words)}
 	a.IsSet = maps.Collect(maps.All(a.IsSet)) // unlike maps.Clone, this never returns nil
 	a.auth = slices.Clone(a.auth)
 	defer a.Shell.trace.save()()
@@ -124,14 +124,14 @@ func (a App) Run(ctx context.Context, words []string) (status int) {
 	root.SetArgs(a.wordsForCobra(root))
 	cmd, err := root.ExecuteContextC(token.WithLine(ctx, a.Line.parsed))
 	a.Line.cmd = cmd
-	a.warnIfOverran()
+	a.warnIfTimeoutExceeded()
 	a.reportUnmatched(err)
 	a.explainEmptyResult(err)
 	a.findNearestPath(ctx, err)
-	a.finishUnsaved(err)
+	a.finishJournalMark(err)
 	status = a.Report(ctx, err)
-	a.stopEvaluatingShell(cmd, status)
-	if status != 0 && spec.Has(cmd, spec.Evaluated) && a.Output == "text" {
+	a.printEnvFailureScript(cmd, status)
+	if status != 0 && spec.Has(cmd, spec.OutputForEval) && a.Output == "text" {
 		fmt.Fprintf(a.Out, "(exit %d)\n", status)
 	}
 	return status
@@ -176,7 +176,7 @@ func (a *App) Begin(cmd *cobra.Command) error {
 	if dryRun {
 		cmd.SetContext(dryrun.With(cmd.Context(), &dryrun.Log{}))
 	}
-	if spec.Of(cmd).Access != spec.AccessWrite || spec.Has(cmd, spec.Gated) || dryRun {
+	if spec.Of(cmd).Access != spec.AccessWrite || spec.Has(cmd, spec.UsesMutationPipeline) || dryRun {
 		return nil
 	}
 	return a.CheckWritable(cmd)
@@ -225,7 +225,7 @@ func (a *App) printTo(w io.Writer, v render.View) error {
 		Colour: palette.Enabled(a.Shell.Getenv),
 	}.Print(v)
 	a.Shell.MidLine = out.midLine
-	a.recordResult(v, out.used)
+	a.recordResult(v, out.wroteAny)
 	return err
 }
 
@@ -240,15 +240,15 @@ func (a *App) Progress(what string, total int) *progress.Bar {
 
 // newlineTracker records whether the last byte written was a newline.
 type newlineTracker struct {
-	w       io.Writer
-	midLine bool
-	used    bool // a byte was written
+	w        io.Writer
+	midLine  bool
+	wroteAny bool // a byte was written
 }
 
 func (e *newlineTracker) Write(b []byte) (int, error) {
 	n, err := e.w.Write(b)
 	if n > 0 {
-		e.midLine, e.used = b[n-1] != '\n', true
+		e.midLine, e.wroteAny = b[n-1] != '\n', true
 	}
 	return n, err
 }

@@ -31,7 +31,7 @@ func (a *App) resolveArguments(cmd *cobra.Command) (err error) {
 	}}
 	args := ownArguments(cmd) // modified in place: cobra later passes this same slice to the command
 	declared := spec.Of(cmd)
-	if err := rejectDash(cmd, declared, args); err != nil {
+	if err := rejectDashAsOutput(cmd, declared, args); err != nil {
 		return err
 	}
 	for i := 0; i < len(args) && err == nil; i++ {
@@ -57,8 +57,8 @@ func (a *App) resolveArguments(cmd *cobra.Command) (err error) {
 	return l.chooseEnsemble(cmd, a.Line.Ensemble)
 }
 
-// rejectDash rejects "-" as an output file or directory. The user would expect output on stdout and get none.
-func rejectDash(cmd *cobra.Command, declared spec.Command, args []string) (err error) {
+// rejectDashAsOutput rejects "-" as an output file or directory. The user would expect output on stdout and get none.
+func rejectDashAsOutput(cmd *cobra.Command, declared spec.Command, args []string) (err error) {
 	const reason = `this output cannot be written to stdout; use ./- for a file or directory named "-"`
 	if last := len(declared.Args) - 1; declared.Traits&spec.WritesLastArgument != 0 && last < len(args) {
 		if args[last] == "-" || (args[last] == "@-" && declared.KindAt(last) == spec.Location) {
@@ -66,7 +66,7 @@ func rejectDash(cmd *cobra.Command, declared spec.Command, args []string) (err e
 		}
 	}
 	cmd.Flags().Visit(func(f *pflag.Flag) {
-		if spec.IsWritten(f) && f.Value.String() == "-" {
+		if spec.IsOutputFile(f) && f.Value.String() == "-" {
 			err = UsageErrorf(cmd, "--%s -: %s", f.Name, reason)
 		}
 	})
@@ -125,7 +125,7 @@ func (a *App) LocalPath(name string) string { return userdir.Expand(a.Shell.Gete
 
 // DiskSide splits a location of the form disk:DIR[:/PATH]. It reports false for any other argument.
 func (a *App) DiskSide(arg string) (dir, path string, ok bool) {
-	return argument.Reader{Getenv: a.Shell.Getenv}.Disk(arg)
+	return argument.Reader{Getenv: a.Shell.Getenv}.SplitDiskLocation(arg)
 }
 
 // DataDirectory applies LocalPath to DIR, or to both of DATADIR,DATALOGDIR.

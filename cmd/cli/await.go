@@ -38,7 +38,7 @@ func (a *App) withExitCleanup(cmd *cobra.Command) context.Context {
 		a.Notice(fmt.Sprintf("no server answers, so this process's znode under %s may remain until its session expires (session timeout %v)", path, sessionTimeout))
 	}}
 	if wait := spec.WaitOf(cmd); wait.Given {
-		exit.Deadline = a.Line.began.Add(wait.Limit)
+		exit.Deadline = a.Line.startedAt.Add(wait.Limit)
 	}
 	return cleanup.WithExit(ctx, exit)
 }
@@ -50,7 +50,7 @@ const minWait = time.Second
 // WaitLeft returns wait minus the time since the command started, but leaves enough for one attempt after a
 // slow connection. It returns 0 if wait is 0.
 func (a *App) WaitLeft(wait time.Duration) time.Duration {
-	return max(wait-time.Since(a.Line.began), min(wait, minWait))
+	return max(wait-time.Since(a.Line.startedAt), min(wait, minWait))
 }
 
 // Await runs f on sessions from [App.Keep] until the -w limit expires. f should wait on path until its

@@ -26,7 +26,7 @@ func WhileRead(parent context.Context, out io.Writer) (ctx context.Context, stop
 	}
 	var wg sync.WaitGroup
 	wg.Go(func() { // exits when ctx is done
-		for await.Pause(ctx, pipePollInterval) {
+		for await.Sleep(ctx, pipePollInterval) {
 			if pipe.ReaderIsGone(file) {
 				cancel(syscall.EPIPE)
 			}

@@ -40,7 +40,7 @@ const completionLimit = 500
 func (a *App) CompletePaths(n int) cobra.CompletionFunc {
 	return func(cmd *cobra.Command, args []string, word string) ([]string, cobra.ShellCompDirective) {
 		switch {
-		case a.Line.parsed.HasDash():
+		case a.Line.parsed.HasDoubleDash():
 			return nil, cobra.ShellCompDirectiveDefault // the child command and its arguments
 		case len(args) >= n:
 			return nil, cobra.ShellCompDirectiveNoFileComp
@@ -86,13 +86,13 @@ func (a *App) completePath(cmd *cobra.Command, word string) ([]string, cobra.She
 		paths = append(paths, fmt.Sprintf("%s\t%d of %d are shown", typed+common, completionLimit, n))
 		names = names[:completionLimit]
 	}
-	for _, name := range a.withSlashes(ctx, cmd, conn, dir, stem, names) {
+	for _, name := range a.addSlashToParents(ctx, cmd, conn, dir, stem, names) {
 		if strings.ContainsFunc(name, unicode.IsControl) {
 			continue // control characters cannot be typed
 		}
 		path := typed + name
 		if word == "" {
-			path = argument.Relative(name, false)
+			path = argument.EscapeRelative(name, false)
 		}
 		if strings.HasSuffix(name, " ") {
 			path += "\tends with a space" // cobra would trim the space without a description after it
@@ -102,12 +102,12 @@ func (a *App) completePath(cmd *cobra.Command, word string) ([]string, cobra.She
 	return paths, directive
 }
 
-// withSlashes appends "/" to the names that have children, so that Tab can descend into them. It does so only
+// addSlashToParents appends "/" to the names that have children, so that Tab can descend into them. It does so only
 // when a 'zooctl completion' script sets ZOOCTL_COMPLETE_PARENTS.
 //
 // Write commands reject a trailing slash, so for them only a unique match gets one, on the second Tab. The
 // first Tab offers both forms, which makes the shell insert the name without a trailing space.
-func (a *App) withSlashes(ctx context.Context, cmd *cobra.Command, conn *ops.Conn, dir, stem string, names []string) []string {
+func (a *App) addSlashToParents(ctx context.Context, cmd *cobra.Command, conn *ops.Conn, dir, stem string, names []string) []string {
 	declared := spec.Of(cmd)
 	reads := declared.Access == spec.AccessRead && declared.Traits&(spec.Program|spec.ChangesFiles) == 0
 	if a.Shell.Getenv("ZOOCTL_COMPLETE_PARENTS") == "" || (!reads && len(names) != 1) {
@@ -182,9 +182,9 @@ func (a App) Suggest(ctx context.Context, words []string) (list []shell.Suggesti
 	a.Terminal = false
 	a.Answerable = false
 	done, partial := words[:len(words)-1], words[len(words)-1]
-	cmd, valueOf, err := a.parsePartial(done, partial)
+	cmd, flagPrefix, err := a.parsePartial(done, partial)
 	if spec.Of(cmd).Namesake == unixcompat.Find {
-		for _, word := range unixcompat.FindWords(partial) {
+		for _, word := range unixcompat.FindKeywords(partial) {
 			list = append(list, shell.Suggestion{Text: word})
 		}
 	}
@@ -201,7 +201,7 @@ func (a App) Suggest(ctx context.Context, words []string) (list []shell.Suggesti
 	open := directive&cobra.ShellCompDirectiveNoSpace != 0
 	for _, line := range lines[:len(lines)-1] {
 		text, description, _ := strings.Cut(line, "\t")
-		list = append(list, shell.Suggestion{Text: valueOf + text, Description: strings.ReplaceAll(description, "`", ""), Open: open})
+		list = append(list, shell.Suggestion{Text: flagPrefix + text, Description: strings.ReplaceAll(description, "`", ""), Open: open})
 	}
 	if strings.HasPrefix(partial, "-") {
 		sortFlags(cmd, list)
@@ -212,7 +212,7 @@ func (a App) Suggest(ctx context.Context, words []string) (list []shell.Suggesti
 // sortFlags orders flag suggestions by how likely they are to be wanted: those in cmd's usage line and examples,
 // its other flags, the global flags, and --help. Within a group, flags that have a shorthand come first.
 func sortFlags(cmd *cobra.Command, list []shell.Suggestion) {
-	common, lookup, global := spec.CommonFlags(cmd), token.FlagsOf(cmd), token.In(cmd.Root().PersistentFlags())
+	common, lookup, global := spec.CommonFlags(cmd), token.FlagsOf(cmd), token.LookupIn(cmd.Root().PersistentFlags())
 	ranks := make(map[string]int, len(list))
 	for _, s := range list {
 		f, rank := lookup(s.Text), len(common)
@@ -236,7 +236,7 @@ func sortFlags(cmd *cobra.Command, list []shell.Suggestion) {
 
 // parsePartial returns the command of a partially typed line, and an error if the command rejects one of its
 // flags. If the last word has the form --NAME=VALUE, flagPrefix is "--NAME=".
-func (a App) parsePartial(done []string, partial string) (cmd *cobra.Command, valueOf string, err error) {
+func (a App) parsePartial(done []string, partial string) (cmd *cobra.Command, flagPrefix string, err error) {
 	if !strings.HasPrefix(partial, "-") && !slices.ContainsFunc(done, func(word string) bool { return strings.HasPrefix(word, "-") }) {
 		return new(cobra.Command), "", nil // no flags to check, so avoid building another command tree
 	}
@@ -248,11 +248,11 @@ func (a App) parsePartial(done []string, partial string) (cmd *cobra.Command, va
 		rest = append(rest, flag) // omit the incomplete value
 	}
 	if t := read.PartialValue(partial); t.HasValue {
-		valueOf = t.Name + "="
+		flagPrefix = t.Name + "="
 	}
 	err = cmd.ParseFlags(rest)
 	if _, valueFollows := errors.AsType[*pflag.ValueRequiredError](err); valueFollows {
 		err = nil
 	}
-	return cmd, valueOf, err
+	return cmd, flagPrefix, err
 }

@@ -26,15 +26,15 @@ func (a *App) completeByKind(cmd *cobra.Command) {
 	cmd.ValidArgsFunction = func(cmd *cobra.Command, args []string, word string) ([]string, cobra.ShellCompDirective) {
 		kind := spec.Of(cmd).KindAt(len(args))
 		_, _, onDisk := a.DiskSide(word)
-		_, _, elsewhere := argument.CutEnsemble(word)
+		_, _, namesEnsemble := argument.CutEnsemble(word)
 		switch {
-		case spec.Has(cmd, spec.Program) && a.Line.parsed.HasDash():
+		case spec.Has(cmd, spec.Program) && a.Line.parsed.HasDoubleDash():
 			return nil, cobra.ShellCompDirectiveDefault // the child command and its arguments
 		case onDisk && kind != spec.Word && !kind.IsZnode() && cmd.Flags().Lookup("at") != nil:
 			return argument.Reader{Getenv: a.Shell.Getenv}.CompleteDisk(word), cobra.ShellCompDirectiveNoSpace | cobra.ShellCompDirectiveNoFileComp
 		case strings.HasPrefix(word, "@") && kind != spec.Word && !kind.IsZnode() && !a.Shell.InShell:
 			return argument.Reader{Getenv: a.Shell.Getenv}.CompleteAtFile(word), cobra.ShellCompDirectiveNoSpace | cobra.ShellCompDirectiveNoFileComp
-		case kind == spec.Location, elsewhere && (kind == spec.Source || (kind.IsZnode() && strings.Contains(word, ":/"))):
+		case kind == spec.Location, namesEnsemble && (kind == spec.Source || (kind.IsZnode() && strings.Contains(word, ":/"))):
 			return a.completeLocation(cmd, word)
 		case kind.IsZnode():
 			return a.completePath(cmd, word)
@@ -114,7 +114,7 @@ func (a *App) completeSource(cmd *cobra.Command, _ []string, word string) ([]str
 	if _, _, onDisk := a.DiskSide(word); onDisk {
 		return argument.Reader{Getenv: a.Shell.Getenv}.CompleteDisk(word), cobra.ShellCompDirectiveNoSpace | cobra.ShellCompDirectiveNoFileComp
 	}
-	if _, _, elsewhere := argument.CutEnsemble(word); elsewhere {
+	if _, _, namesEnsemble := argument.CutEnsemble(word); namesEnsemble {
 		return a.completeLocation(cmd, word)
 	}
 	return nil, cobra.ShellCompDirectiveDefault

@@ -14,7 +14,7 @@ import (
 // cancellation of ctx count as no.
 func (a *App) Confirm(ctx context.Context, what string) error {
 	fmt.Fprintf(a.Err, "%s Go on? [y/N] ", render.Escape(what))
-	answer, _ := input.Line(ctx, a.In)
+	answer, _ := input.ReadLine(ctx, a.In)
 	if ctx.Err() != nil {
 		fmt.Fprintln(a.Err)
 		return context.Cause(ctx)

@@ -84,8 +84,8 @@ func (s *ShellState) storeConn(key string, conn *ops.Conn) *ops.Conn {
 	return first
 }
 
-func (a *App) dial(ctx context.Context, usual time.Duration, adjust func(*ops.Config)) (*ops.Conn, error) {
-	c, err := a.DialConfig(ctx, usual)
+func (a *App) dial(ctx context.Context, fallback time.Duration, adjust func(*ops.Config)) (*ops.Conn, error) {
+	c, err := a.DialConfig(ctx, fallback)
 	if err != nil {
 		return nil, err
 	}
@@ -98,7 +98,7 @@ func (a *App) dial(ctx context.Context, usual time.Duration, adjust func(*ops.Co
 // DialConfig returns the invocation's connection settings, for code that contacts the servers without the
 // shared session. fallback is the session timeout to use if no flag, environment variable or context sets
 // one; 0 selects the ops default.
-func (a *App) DialConfig(ctx context.Context, usual time.Duration) (ops.Config, error) {
+func (a *App) DialConfig(ctx context.Context, fallback time.Duration) (ops.Config, error) {
 	t, err := a.Target(ctx)
 	if err != nil {
 		return ops.Config{}, err
@@ -107,17 +107,17 @@ func (a *App) DialConfig(ctx context.Context, usual time.Duration) (ops.Config, 
 	if err != nil {
 		return c, err
 	}
-	a.warnIfUnlimited(ctx)
-	c.SessionTimeout = cmp.Or(c.SessionTimeout, usual)
-	if c.StartTimeout = a.startTimeout(t); c.StartTimeout > maxSilentWait {
+	a.warnIfTimeoutNotApplied(ctx)
+	c.SessionTimeout = cmp.Or(c.SessionTimeout, fallback)
+	if c.StartTimeout = a.serverStartTimeout(t); c.StartTimeout > maxSilentWait {
 		c.Starting = outageReporter(a)
 		c.NoServer = c.Starting
 	}
 	if a.trace {
 		c.Trace = a.Err
 	}
-	if c.Kerberos == nil && a.Line.flagsFor.Count() == 0 {
-		for _, flag := range slices.Sorted(maps.Keys(givenFlags(a.Line.flags))) {
+	if c.Kerberos == nil && a.Line.authFlagsScope.Count() == 0 {
+		for _, flag := range slices.Sorted(maps.Keys(explicitConnectionFlags(a.Line.flags))) {
 			if strings.HasPrefix(flag, "kerberos-") {
 				a.Notice("--" + flag + " has no effect without --auth kerberos or --auth kerberos:@KEYTAB")
 			}
@@ -130,11 +130,11 @@ func (a *App) DialConfig(ctx context.Context, usual time.Duration) (ops.Config, 
 // a timeout this short, the final error reports the same cause soon enough.
 const maxSilentWait = 10 * time.Second
 
-// startTimeout returns how long to retry servers that refuse connections, as they do while starting. An
+// serverStartTimeout returns how long to retry servers that refuse connections, as they do while starting. An
 // explicit --connect-timeout takes precedence, then -w. Otherwise a service retries forever, and a command
 // that waits for other clients retries for the longest outage that a lock holder can survive. Other commands
 // do not retry.
-func (a *App) startTimeout(t *Target) time.Duration {
+func (a *App) serverStartTimeout(t *Target) time.Duration {
 	if t.WaitsForStart {
 		return t.ConnectTimeout
 	}
@@ -143,11 +143,11 @@ func (a *App) startTimeout(t *Target) time.Duration {
 			return wait.Limit
 		}
 	}
-	if a.Line.service {
+	if a.Line.isService {
 		return target.Forever
 	}
 	if a.Line.cmd != nil && spec.WaitsForOthers(a.Line.cmd) {
-		return leasetime.Budget{Timeout: cmp.Or(t.SessionTimeout, ops.DefaultSessionTimeout)}.Outage()
+		return leasetime.Budget{Timeout: cmp.Or(t.SessionTimeout, ops.DefaultSessionTimeout)}.MaxOutage()
 	}
 	return 0
 }
@@ -155,7 +155,7 @@ func (a *App) startTimeout(t *Target) time.Duration {
 // Do runs f on the invocation's session, limited by --timeout. Use [App.Keep] for work that must survive
 // session expiry.
 func (a *App) Do(cmd *cobra.Command, f func(ctx context.Context, conn *ops.Conn) error) error {
-	return doWithin(a, cmd, time.Duration(a.timeout), f)
+	return doWithTimeout(a, cmd, time.Duration(a.timeout), f)
 }
 
 // DoApart is like [App.Do] but opens a separate session and closes it when f returns. If adjust is not nil,
@@ -171,7 +171,7 @@ func (a *App) DoApart(ctx context.Context, adjust func(*ops.Config), f func(ctx 
 	return f(ctx, conn)
 }
 
-func doWithin(a *App, cmd *cobra.Command, timeout time.Duration, f func(ctx context.Context, conn *ops.Conn) error) error {
+func doWithTimeout(a *App, cmd *cobra.Command, timeout time.Duration, f func(ctx context.Context, conn *ops.Conn) error) error {
 	ctx, cancel := a.withTimeLeft(session.TrackWrites(cmd.Context()), timeout)
 	defer cancel()
 	conn, err := a.Conn(ctx)

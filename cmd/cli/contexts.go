@@ -28,7 +28,7 @@ func (a *App) ContextOfFlags(cmd *cobra.Command) (config.Context, error) {
 	if flags.Changed("connect-timeout") {
 		c.ConnectTimeout = config.Duration(a.connectTimeout)
 	}
-	err = givenFlags(flags).StoreIn(&c)
+	err = explicitConnectionFlags(flags).StoreIn(&c)
 	return c, err
 }
 

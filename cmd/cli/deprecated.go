@@ -100,7 +100,7 @@ func WithFormats(annotations map[string]string, formats ...string) map[string]st
 //
 // Deprecated: see [Reads].
 func Gated(annotations map[string]string) map[string]string {
-	return withTrait(annotations, spec.Gated)
+	return withTrait(annotations, spec.UsesMutationPipeline)
 }
 
 // ShellOnly marks a command that exists only in a shell.
@@ -114,7 +114,7 @@ func ShellOnly(annotations map[string]string) map[string]string {
 //
 // Deprecated: see [Reads].
 func AsksItself(annotations map[string]string) map[string]string {
-	return withTrait(annotations, spec.AsksItself)
+	return withTrait(annotations, spec.OwnConfirmation)
 }
 
 // NeverProtected marks a command that may not run on a protected context.
@@ -128,7 +128,7 @@ func NeverProtected(annotations map[string]string) map[string]string {
 //
 // Deprecated: see [Reads].
 func Evaluated(annotations map[string]string) map[string]string {
-	return withTrait(annotations, spec.Evaluated)
+	return withTrait(annotations, spec.OutputForEval)
 }
 
 func withTrait(annotations map[string]string, trait spec.Trait) map[string]string {
@@ -182,8 +182,8 @@ func (a *App) ConfigureAsJava(cfg *ops.Config, files ...string) error {
 // JavaTLS returns the TLS settings of a Java client, or fallback if they do not enable TLS.
 //
 // Deprecated: see [App.ConfigureAsJava].
-func (a *App) JavaTLS(file string, usual *ops.TLS) (*ops.TLS, error) {
-	return credentialsOf(a).JavaTLS(file, usual)
+func (a *App) JavaTLS(file string, fallback *ops.TLS) (*ops.TLS, error) {
+	return credentialsOf(a).JavaTLS(file, fallback)
 }
 
 // HoldsSecret reports whether a typed line has a secret in it.
@@ -223,7 +223,7 @@ func Sessions(a *App) *session.Loop[*ops.Conn] { return &a.newSessions().Loop }
 // reachable.
 //
 // Deprecated: [App.Keep] does that.
-func WatchSession(a *App, conn *ops.Conn) { a.watchDeparture(conn) }
+func WatchSession(a *App, conn *ops.Conn) { a.allowOfflineExit(conn) }
 
 // NameChosenEnsemble prints which ensemble a recipe in a script uses, if it was selected only by 'context
 // use'.
@@ -234,7 +234,7 @@ func NameChosenEnsemble(a *App) { a.noticeSavedContext() }
 // KeepTrying makes the command wait for servers indefinitely.
 //
 // Deprecated: [App.Keep] does that for a service.
-func (a *App) KeepTrying() { a.Line.service = true }
+func (a *App) KeepTrying() { a.Line.isService = true }
 
 // WithSession runs f on a new session, and reruns f on another session whenever the current one expires.
 //
@@ -254,8 +254,8 @@ func (a *App) WithSessionFor(ctx context.Context, wait time.Duration, timeout er
 // [App.DialConfig].
 //
 // Deprecated: use [App.DoApart] or [App.Keep].
-func (a *App) Dial(ctx context.Context, usual time.Duration) (*ops.Conn, error) {
-	return a.dial(ctx, usual, nil)
+func (a *App) Dial(ctx context.Context, fallback time.Duration) (*ops.Conn, error) {
+	return a.dial(ctx, fallback, nil)
 }
 
 // Redialer returns a function that opens a new session each time the last one is lost.

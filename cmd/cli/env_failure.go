@@ -10,10 +10,10 @@ import (
 	"github.com/zooctl/zooctl/cmd/render"
 )
 
-// stopEvaluatingShell prints shell code that exits the calling script when a command with '-o env' fails. An
+// printEnvFailureScript prints shell code that exits the calling script when a command with '-o env' fails. An
 // eval of empty output succeeds, so the script would otherwise continue against the previous ensemble. An
 // interactive shell does not exit; it is pointed at a nonexistent cluster instead.
-func (a *App) stopEvaluatingShell(cmd *cobra.Command, status int) {
+func (a *App) printEnvFailureScript(cmd *cobra.Command, status int) {
 	if status == 0 || !a.wantsFormat(render.FormatEnv) || !slices.Contains(spec.Of(cmd).Formats, render.FormatEnv) {
 		return
 	}

@@ -19,7 +19,7 @@ const runUnderLock hints.Hint = "run it with `zooctl lock run PATH -- COMMAND`, 
 
 // EnclosingLocks returns the znodes of the locks inherited from parent processes, outermost first.
 func (a *App) EnclosingLocks() (nodes []string) {
-	for _, l := range lockenv.Parse(a.Shell.Getenv(lockenv.Variable)) {
+	for _, l := range lockenv.Parse(a.Shell.Getenv(lockenv.LocksVariable)) {
 		nodes = append(nodes, l.Node)
 	}
 	for node := range strings.SplitSeq(a.Shell.Getenv(recipes.EnvLockNode), "\n") { // a script may have set this variable itself
@@ -33,7 +33,7 @@ func (a *App) EnclosingLocks() (nodes []string) {
 // OnLock returns an App that targets the ensemble of the inherited lock whose znode is node. If that ensemble
 // is unknown, it returns the receiver.
 func (a *App) OnLock(ctx context.Context, node string) (*App, error) {
-	for _, l := range slices.Backward(lockenv.Parse(a.Shell.Getenv(lockenv.Variable))) {
+	for _, l := range slices.Backward(lockenv.Parse(a.Shell.Getenv(lockenv.LocksVariable))) {
 		if l.Node == node && l.Servers != "" {
 			own, _ := a.Target(ctx) // the command itself may not need an ensemble
 			t, err := resolverOf(a).LockTarget(ctx, l.Ensemble, own)
@@ -45,8 +45,8 @@ func (a *App) OnLock(ctx context.Context, node string) (*App, error) {
 	return a, nil
 }
 
-// fence makes every write of cmd conditional on the inherited locks still being held, if --fenced is set.
-func (a *App) fence(cmd *cobra.Command) error {
+// applyFencing makes every write of cmd conditional on the inherited locks still being held, if --fenced is set.
+func (a *App) applyFencing(cmd *cobra.Command) error {
 	if !a.fenced {
 		return nil
 	}

@@ -26,14 +26,14 @@ const valueAfterDash hints.Hint = "as in `zooctl {command} PATH -- VALUE`"
 
 var (
 	// longFlagPattern matches words that look like a long flag rather than a value that starts with dashes.
-	longFlag = lazyregexp.New(`^--[a-zA-Z][a-z_-]{0,30}(\d{0,2}|[A-Z][a-z]+)$`)
+	longFlagPattern = lazyregexp.New(`^--[a-zA-Z][a-z_-]{0,30}(\d{0,2}|[A-Z][a-z]+)$`)
 	// shortFlagsPattern matches up to three combined short flags, such as -r or -rf.
-	shortFlags = lazyregexp.New(`^-[a-zA-Z]{1,3}$`)
+	shortFlagsPattern = lazyregexp.New(`^-[a-zA-Z]{1,3}$`)
 )
 
 // FlagError turns cobra's error about a flag into a UsageError.
 func (a *App) FlagError(cmd *cobra.Command, err error) error {
-	if word := cmd.Flags().Arg(0); word != "" && cmd.HasSubCommands() && (len(spec.Of(cmd).Args) == 0 || len(guess.Misspelled(cmd, word)) > 0) {
+	if word := cmd.Flags().Arg(0); word != "" && cmd.HasSubCommands() && (len(spec.Of(cmd).Args) == 0 || len(guess.SimilarCommands(cmd, word)) > 0) {
 		return UnknownCommand(cmd, word) // the flag may be valid for the subcommand that was meant
 	}
 	if bad, ok := errors.AsType[*pflag.NotExistError](err); ok {
@@ -50,19 +50,19 @@ func (a *App) FlagError(cmd *cobra.Command, err error) error {
 	}
 	if bad, ok := errors.AsType[*pflag.InvalidValueError](err); ok {
 		return cmp.Or(a.checkValueReadAsFlag(cmd, bad.GetFlag().Name),
-			UsageErrorf(cmd, "flag --%s: %s", bad.GetFlag().Name, invalidValue(bad.GetFlag(), bad.GetValue(), bad.Unwrap())))
+			UsageErrorf(cmd, "flag --%s: %s", bad.GetFlag().Name, describeInvalidValue(bad.GetFlag(), bad.GetValue(), bad.Unwrap())))
 	}
 	return UsageErrorf(cmd, "%v", err)
 }
 
 // unknownFlag returns the usage error for an unknown flag, with a suggestion if possible.
 func (a *App) unknownFlag(cmd *cobra.Command, flag string) error {
-	word, inShell := cmp.Or(a.Line.parsed.UnknownWord(), flag), zkcompat.InShell(cmd)
+	word, inShell := cmp.Or(a.Line.parsed.FirstUnknownFlag(), flag), zkcompat.InShell(cmd)
 	reason, isLong := "unknown flag "+flag, strings.HasPrefix(flag, "--")
 	switch {
 	case strings.Trim(word[1:], "0123456789.") == "":
 		return dashValueError(cmd, "unknown flag "+word)
-	case isLong && !longFlag().MatchString(flag):
+	case isLong && !longFlagPattern().MatchString(flag):
 		return dashValueError(cmd, "unknown flag "+abbreviate(flag))
 	}
 	s := guess.Suggestion{Hint: zkcompat.Hint(strings.TrimSpace(CommandName(cmd)+" "+flag), inShell)}
@@ -73,7 +73,7 @@ func (a *App) unknownFlag(cmd *cobra.Command, flag string) error {
 		s.Hint = wordHint
 	case a.Line.parsed.PrecedesCommand(flag):
 		s.Hint = "put the flags of a command after its name"
-	case token.IsNumber(flag), takesText && similar == "" && !isLong && !shortFlags().MatchString(word):
+	case token.IsNumber(flag), takesText && similar == "" && !isLong && !shortFlagsPattern().MatchString(word):
 		return dashValueError(cmd, reason)
 	case s.Hint != "":
 	case similar != "":
@@ -81,9 +81,9 @@ func (a *App) unknownFlag(cmd *cobra.Command, flag string) error {
 	default:
 		// This invocation's tree has only one top-level command, so look for siblings in a complete tree.
 		withSiblings, _, _ := a.Command(nil).Find(strings.Fields(CommandName(cmd)))
-		s = guess.FlagOwner(withSiblings, flag)
+		s = guess.SuggestFlagOwner(withSiblings, flag)
 	}
-	if a.lacksValue(cmd) {
+	if a.lacksZnodeValue(cmd) {
 		s.Hint = strings.TrimPrefix(s.Hint+"; "+dashValueHint(cmd), "; ")
 		s.Hint = strings.Replace(s.Hint, "?; ", "? ", 1)
 	}
@@ -110,18 +110,18 @@ func similarFlag(cmd *cobra.Command, word string) string {
 	return strings.Repeat("-", min(len(near), 2)) + near
 }
 
-// takesValue reports whether cmd has the arguments PATH [VALUE|-].
-func takesValue(cmd *cobra.Command) bool {
+// takesZnodeValue reports whether cmd has the arguments PATH [VALUE|-].
+func takesZnodeValue(cmd *cobra.Command) bool {
 	return spec.Has(cmd, spec.ReadsInput) && spec.Of(cmd).Takes(spec.Word)
 }
 
-// lacksValue reports whether cmd takes a value, and the line has only flags after the path. One of these flags
+// lacksZnodeValue reports whether cmd takes a value, and the line has only flags after the path. One of these flags
 // may have been meant as the value.
-func (a *App) lacksValue(cmd *cobra.Command) bool {
+func (a *App) lacksZnodeValue(cmd *cobra.Command) bool {
 	tokens := a.Line.parsed.Tokens
 	isArgument := func(t token.Token) bool { return t.Kind == token.Argument }
 	path := slices.IndexFunc(tokens, isArgument)
-	return takesValue(cmd) && path >= 0 && path < len(tokens)-1 && !slices.ContainsFunc(tokens[path+1:], isArgument)
+	return takesZnodeValue(cmd) && path >= 0 && path < len(tokens)-1 && !slices.ContainsFunc(tokens[path+1:], isArgument)
 }
 
 // checkValueReadAsFlag is called when the named flag has an invalid value. It returns an error if the whole
@@ -129,7 +129,7 @@ func (a *App) lacksValue(cmd *cobra.Command) bool {
 func (a *App) checkValueReadAsFlag(cmd *cobra.Command, name string) error {
 	for _, t := range a.Line.parsed.Tokens {
 		attached := t.Value != "" && !strings.HasPrefix(t.Word, "--") && strings.HasSuffix(t.Word, t.Value)
-		if t.Is(name) && attached && a.lacksValue(cmd) {
+		if t.Is(name) && attached && a.lacksZnodeValue(cmd) {
 			return dashValueError(cmd, abbreviate(t.Word)+" is read as flag "+t.Name+" with an invalid value")
 		}
 	}
@@ -147,7 +147,7 @@ func dashValueError(cmd *cobra.Command, reason string) error {
 
 func dashValueHint(cmd *cobra.Command) string {
 	const hint = "a value that begins with - goes after '--'"
-	if takesValue(cmd) {
+	if takesZnodeValue(cmd) {
 		return hint + ", " + valueAfterDash.With(strings.Fields(CommandName(cmd)))
 	}
 	return hint
@@ -166,8 +166,8 @@ func abbreviate(word string) string {
 	return word
 }
 
-// invalidValue explains why value is invalid for flag.
-func invalidValue(flag *pflag.Flag, value string, why error) string {
+// describeInvalidValue explains why value is invalid for flag.
+func describeInvalidValue(flag *pflag.Flag, value string, why error) string {
 	switch flag.Value.Type() {
 	case "int", "int32", "int64", "uint", "uint64", "count":
 		if errors.Is(why, strconv.ErrRange) || token.IsNumber(value) {

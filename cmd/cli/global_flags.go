@@ -22,8 +22,8 @@ func (a *App) GlobalFlags(flags *pflag.FlagSet) {
 	flags.StringVar(&a.Line.Ensemble.Context, "context", "", "use the stored context `NAME`")
 	flags.StringArrayVar(&a.auth, "auth", a.auth, "`SCHEME:@FILE`: log in, as shown above; may be repeated")
 	flags.StringVar(&a.defaultACL, "default-acl", a.defaultACL, "`ACL`: the ACL of new znodes and recipes, such as auth::cdrwa; \"parent\" copies the parent's")
-	a.tls.flags(flags)
-	a.kerberos.flags(flags)
+	a.tls.register(flags)
+	a.kerberos.register(flags)
 	flags.Var(&a.maxBuffer, "maxbuffer", "`BYTES`: the servers' jute.maxbuffer, such as 4m")
 	flags.StringVarP(&a.Output, "output", "o", a.Output, "`FORMAT`: one of "+strings.Join(render.Formats(), ", "))
 	flags.BoolVarP(&a.Yes, "yes", "y", a.Yes, "answer every question with yes")
@@ -41,7 +41,7 @@ func (a *App) GlobalFlags(flags *pflag.FlagSet) {
 // commands in a shell inherit its settings. --yes has no variable, and [App.Target] reads the variables that
 // select an ensemble.
 func (a *App) resolveSettings(cmd *cobra.Command) error {
-	err := a.fromEnvironment(cmd)
+	err := a.applyEnvironment(cmd)
 	if err != nil {
 		return err
 	}
@@ -74,7 +74,7 @@ func (a *App) resolveSettings(cmd *cobra.Command) error {
 
 // applyEnvironment sets the global flags that were not given from their environment variables, and fills in
 // a.IsSet.
-func (a *App) fromEnvironment(cmd *cobra.Command) error {
+func (a *App) applyEnvironment(cmd *cobra.Command) error {
 	a.Line.flags = cmd.Root().PersistentFlags()
 	r := resolverOf(a)
 	errs := r.CheckEnvironment()
@@ -93,7 +93,7 @@ func (a *App) fromEnvironment(cmd *cobra.Command) error {
 		}
 		for _, v := range values {
 			if err := f.Value.Set(v); err != nil {
-				errs = errors.Join(errs, UsageErrorf(cmd, "%s: %s", target.VariableOf(f.Name), invalidValue(f, v, err)))
+				errs = errors.Join(errs, UsageErrorf(cmd, "%s: %s", target.VariableOf(f.Name), describeInvalidValue(f, v, err)))
 			}
 		}
 		a.IsSet[f.Name] = true
@@ -103,11 +103,11 @@ func (a *App) fromEnvironment(cmd *cobra.Command) error {
 
 type tlsFlags struct {
 	config.TLS
-	on bool
+	enabled bool
 }
 
-func (f *tlsFlags) flags(flags *pflag.FlagSet) {
-	flags.BoolVar(&f.on, "tls", f.on, "use TLS")
+func (f *tlsFlags) register(flags *pflag.FlagSet) {
+	flags.BoolVar(&f.enabled, "tls", f.enabled, "use TLS")
 	spec.FileVar(flags, &f.CA, "tls-ca", f.CA, "trust the certificates in `FILE` instead of the system's")
 	spec.FileVar(flags, &f.Cert, "tls-cert", f.Cert, "`FILE`: the client certificate, with its key")
 	spec.FileVar(flags, &f.Key, "tls-key", f.Key, "`FILE`: the key, if it has a PEM file of its own")
@@ -123,7 +123,7 @@ type kerberosFlags struct {
 	canonicalize bool
 }
 
-func (f *kerberosFlags) flags(flags *pflag.FlagSet) {
+func (f *kerberosFlags) register(flags *pflag.FlagSet) {
 	flags.StringVar(&f.Principal, "kerberos-principal", f.Principal, "`PRINCIPAL`: who logs in; by default the ticket cache's principal, or the keytab's first")
 	flags.StringVar(&f.Service, "kerberos-service", f.Service, "`NAME`: the servers' service instead of zookeeper, or their whole NAME/HOST@REALM")
 	flags.StringVar(&f.ServerRealm, "kerberos-server-realm", f.ServerRealm, "`REALM`: the servers' realm, if it is not the client's")
@@ -132,8 +132,8 @@ func (f *kerberosFlags) flags(flags *pflag.FlagSet) {
 	spec.FileVar(flags, &f.Cache, "kerberos-cache", f.Cache, "use the ticket cache `FILE` instead of KRB5CCNAME or the user's")
 }
 
-// givenFlags returns the connection settings set explicitly in flags, which may be nil.
-func givenFlags(flags *pflag.FlagSet) target.Layer {
+// explicitConnectionFlags returns the connection settings set explicitly in flags, which may be nil.
+func explicitConnectionFlags(flags *pflag.FlagSet) target.Layer {
 	l := target.Layer{}
 	if flags == nil {
 		return l

@@ -33,7 +33,7 @@ func (a *App) Addressed(hint string) string {
 	case e.Context != "":
 		flags = []string{"--context", e.Context}
 	}
-	given := givenFlags(a.Line.flags)
+	given := explicitConnectionFlags(a.Line.flags)
 	for _, name := range slices.Sorted(maps.Keys(given)) {
 		for _, value := range given[name] {
 			if !token.TakesValue(a.Line.flags.Lookup(name)) {
@@ -44,14 +44,14 @@ func (a *App) Addressed(hint string) string {
 		}
 	}
 	if hint = hints.WithTargetFlags(hint, flags); a.atPrompt() && a.Terminal {
-		return a.asTyped(hint)
+		return a.adaptForShell(hint)
 	}
 	return hint
 }
 
 // adaptForShell removes the leading "zooctl" from the commands quoted in message when running inside zooctl's
 // shell.
-func (a *App) asTyped(message string) string {
+func (a *App) adaptForShell(message string) string {
 	if a.Shell.InShell {
 		return hints.ForShell(message)
 	}

@@ -19,13 +19,13 @@ func (a *App) Notice(line string) {
 
 // Warn writes a message to stderr, even if --quiet is set.
 func (a *App) Warn(line string) {
-	fmt.Fprintln(a.Err, a.paintMessage(palette.Warning, "zooctl:"), render.Escape(a.asTyped(line)))
+	fmt.Fprintln(a.Err, a.paintMessage(palette.Warning, "zooctl:"), render.Escape(a.adaptForShell(line)))
 }
 
 // paintMessage applies style to text if stderr is a terminal and colour is enabled.
 func (a *App) paintMessage(style palette.Style, text string) string {
 	f, isFile := a.Err.(*os.File)
-	onTerminal := (isFile && term.IsTerminal(int(f.Fd()))) || (a.Shell.inJob && a.Terminal)
+	onTerminal := (isFile && term.IsTerminal(int(f.Fd()))) || (a.Shell.isBackgroundJob && a.Terminal)
 	if !onTerminal || !palette.Enabled(a.Shell.Getenv) {
 		return text
 	}

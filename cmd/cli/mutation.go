@@ -46,7 +46,7 @@ func (a *App) OpenGate(cmd *cobra.Command) (*mutation.Gate, error) {
 	if g.Ensemble.Protected && spec.Has(cmd, spec.NeverProtected) {
 		return nil, &Failure{Err: g.Refusal(mutation.ErrProtected), Hint: tryLocally.With()}
 	}
-	return g, cmp.Or(g.Check(), a.fence(cmd))
+	return g, cmp.Or(g.Check(), a.applyFencing(cmd))
 }
 
 // Gate returns the mutation pipeline for the invocation's ensemble. The pipeline applies safeguards, asks for
@@ -66,7 +66,7 @@ func (a *App) Gate(cmd *cobra.Command) (*mutation.Gate, error) {
 		Notice:    a.noticeWithHint,
 		Warn:      func(message string) { a.Warn(a.Addressed(message)) },
 		Progress:  func(phase string, total int) mutation.Bar { return a.Progress(phase, total) },
-		Do:        a.sharingTimeout(cmd),
+		Do:        a.doWithSharedTimeout(cmd),
 		DryRun:    dryrun.From(cmd.Context()),
 	}
 	if a.Shell.isDemo(t.String()) && t.Context == "" {
@@ -84,8 +84,8 @@ func (a *App) Gate(cmd *cobra.Command) (*mutation.Gate, error) {
 // LineGate calls [App.Gate] with the running command.
 func (a *App) LineGate() (*mutation.Gate, error) { return a.Gate(a.Line.cmd) }
 
-// sharingTimeout returns a function like [App.Do] whose calls share a single --timeout budget.
-func (a *App) sharingTimeout(cmd *cobra.Command) func(mutation.Work) error {
+// doWithSharedTimeout returns a function like [App.Do] whose calls share a single --timeout budget.
+func (a *App) doWithSharedTimeout(cmd *cobra.Command) func(mutation.Work) error {
 	var spent time.Duration
 	return func(work mutation.Work) error {
 		left := time.Duration(a.timeout)
@@ -94,7 +94,7 @@ func (a *App) sharingTimeout(cmd *cobra.Command) func(mutation.Work) error {
 		}
 		began := time.Now()
 		defer func() { spent += time.Since(began) }()
-		return doWithin(a, cmd, left, work)
+		return doWithTimeout(a, cmd, left, work)
 	}
 }
 
@@ -106,11 +106,11 @@ func (a *App) CheckWritable(cmd *cobra.Command) error {
 	if err != nil {
 		return err
 	}
-	g.Confirmed = g.Confirmed || spec.Has(cmd, spec.AsksItself)
-	if spec.Has(cmd, spec.OnlyHolds) {
+	g.Confirmed = g.Confirmed || spec.Has(cmd, spec.OwnConfirmation)
+	if spec.Has(cmd, spec.TemporaryWritesOnly) {
 		err = g.Admit()
 	} else {
-		a.Line.unsaved, err = g.Unsaved()
+		a.Line.journalMark, err = g.Unsaved()
 	}
 	a.Line.confirmed = g.Confirmed
 	return err
@@ -119,16 +119,16 @@ func (a *App) CheckWritable(cmd *cobra.Command) error {
 // SaveForeignValue journals a value that a recipe did not write but is about to delete or replace. See
 // [mutation.Mark.SaveForeignValue].
 func (a *App) SaveForeignValue(ctx context.Context, conn *ops.Conn, path string, next []byte, isOwn func([]byte) bool) error {
-	return a.Line.unsaved.SaveForeignValue(ctx, conn, path, next, isOwn)
+	return a.Line.journalMark.SaveForeignValue(ctx, conn, path, next, isOwn)
 }
 
-// finishUnsaved removes the command's journal mark if err shows that nothing was written.
-func (a *App) finishUnsaved(err error) {
+// finishJournalMark removes the command's journal mark if err shows that nothing was written.
+func (a *App) finishJournalMark(err error) {
 	if _, misused := errors.AsType[*UsageError](err); misused {
 		err = ops.ErrBadArguments
 	}
-	if a.Line.unsaved != nil {
-		a.Line.unsaved.Done(err)
+	if a.Line.journalMark != nil {
+		a.Line.journalMark.Done(err)
 	}
 }
 

@@ -25,6 +25,6 @@ func (a *App) findNearestPath(ctx context.Context, err error) {
 		return
 	}
 	if near := nearest.Path(ctx, conn, path); near != "" && near != path {
-		a.Line.missing, a.Line.nearest = path, near
+		a.Line.missingPath, a.Line.suggestedPath = path, near
 	}
 }

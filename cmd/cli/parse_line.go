@@ -30,13 +30,13 @@ func (a *App) parseLine(root *cobra.Command, words []string) token.Line {
 
 // showEquivalent tells a user at a terminal the zooctl equivalent of a zkCli.sh command, once per shell.
 func (a *App) showEquivalent(r zkcompat.Rewritten) {
-	if r.Form == "" || !a.CanPrompt() || a.Shell.shownForms[r.Form] {
+	if r.Form == "" || !a.CanPrompt() || a.Shell.shownEquivalents[r.Form] {
 		return
 	}
-	if a.Shell.shownForms == nil {
-		a.Shell.shownForms = make(map[string]bool)
+	if a.Shell.shownEquivalents == nil {
+		a.Shell.shownEquivalents = make(map[string]bool)
 	}
-	a.Shell.shownForms[r.Form] = true
+	a.Shell.shownEquivalents[r.Form] = true
 	a.Notice(r.Typed + " is a command of zkCli.sh; zooctl's own is '" + r.Form + "'")
 }
 
@@ -52,16 +52,16 @@ func (a *App) wordsForCobra(root *cobra.Command) []string {
 	return a.Line.parsed.ForCobra()
 }
 
-// checkRepeatedFlags detects single-valued flags that were given different values. For a [spec.Gated]
+// checkRepeatedFlags detects single-valued flags that were given different values. For a [spec.UsesMutationPipeline]
 // command, it rejects flags that determine what is changed. Otherwise the last value wins, with a warning,
 // because a shell alias may have supplied the first as a default.
 func (a *App) checkRepeatedFlags(cmd *cobra.Command) error {
 	if cmd.DisableFlagParsing || cmd != a.Line.parsed.Command {
 		return nil
 	}
-	for _, name := range a.Line.parsed.Repeated() {
+	for _, name := range a.Line.parsed.RepeatedFlags() {
 		global := cmd.Root().PersistentFlags().Lookup(name) != nil
-		if spec.Has(cmd, spec.Gated) && (!global || slices.Contains([]string{"servers", "cluster", "context", "read-only"}, name)) {
+		if spec.Has(cmd, spec.UsesMutationPipeline) && (!global || slices.Contains([]string{"servers", "cluster", "context", "read-only"}, name)) {
 			return UsageErrorf(cmd, "--%s is given twice, with different values: give it once", name)
 		}
 		a.Warn(Label(CommandName(cmd), "") + "--" + name + " is given twice; only the last value counts")

@@ -47,8 +47,8 @@ type Problem struct {
 
 	Log []string `json:"log,omitempty"` // the log tail of a server that failed to start
 
-	example string // a valid command line, shown after a usage error
-	notNow  bool   // a lock was busy or a wait timed out; --quiet hides such problems
+	example        string // a valid command line, shown after a usage error
+	busyOrTimedOut bool   // a lock was busy or a wait timed out; --quiet hides such problems
 }
 
 // Report shows err, if any, to the user and returns the exit status.
@@ -56,7 +56,7 @@ func (a *App) Report(ctx context.Context, err error) int {
 	if err == nil {
 		return 0
 	}
-	problems, status, death := a.classify(ctx, err)
+	problems, status, interruptSignal := a.classify(ctx, err)
 	if parts := failure.Split(err); len(parts) > 1 {
 		problems = nil
 		for _, part := range parts {
@@ -64,10 +64,10 @@ func (a *App) Report(ctx context.Context, err error) int {
 			problems = append(problems, more...)
 		}
 	}
-	if death != 0 {
-		a.Shell.setExitSignal(subprocess.ExitForSignal(death))
+	if interruptSignal != 0 {
+		a.Shell.setExitSignal(subprocess.ExitForSignal(interruptSignal))
 	}
-	a.showEach(problems)
+	a.showProblems(problems)
 	if bad, ok := errors.AsType[*panicError](err); ok && a.trace {
 		_, _ = a.Err.Write(bad.stack) // stderr may be closed
 	}
@@ -76,7 +76,7 @@ func (a *App) Report(ctx context.Context, err error) int {
 
 // classify returns the problems to show for err, the exit code, and the signal that interrupted the command
 // (0 if none).
-func (a *App) classify(ctx context.Context, err error) (problems []Problem, status int, death syscall.Signal) {
+func (a *App) classify(ctx context.Context, err error) (problems []Problem, status int, interruptSignal syscall.Signal) {
 	if status, ok := errors.AsType[Reported](err); ok {
 		return nil, int(status), 0
 	}
@@ -126,7 +126,7 @@ func (a *App) Explain(err error) Problem {
 	if p.Path == "" && (errors.Is(err, mutation.ErrReadOnly) || errors.Is(err, mutation.ErrProtected)) {
 		p.Path = a.firstZnode()
 	}
-	p.notNow = errors.Is(err, recipes.ErrBusy) || (errors.Is(err, recipes.ErrWaitTimeout) && !errors.Is(err, recipes.ErrHeldLong))
+	p.busyOrTimedOut = errors.Is(err, recipes.ErrBusy) || (errors.Is(err, recipes.ErrWaitTimeout) && !errors.Is(err, recipes.ErrHeldLong))
 	if bad, ok := errors.AsType[*localcluster.StartError](err); ok {
 		p.Reason, p.Log = bad.Summary(), bad.Log
 	}
@@ -134,7 +134,7 @@ func (a *App) Explain(err error) Problem {
 	if a.Line.cmd != nil {
 		traits = spec.Of(a.Line.cmd).Traits
 	}
-	if text := hint.For(traits, p.Path); hintApplies(a.Line.cmd, text, hint.Flag) {
+	if text := hint.TextFor(traits, p.Path); hintApplies(a.Line.cmd, text, hint.Flag) {
 		p.Hint = text
 	}
 	if hint.Advice != "" {
@@ -147,24 +147,24 @@ func (a *App) Explain(err error) Problem {
 		p.Hint = cmp.Or(p.Hint, argument.DiskHint(p.Path))
 	}
 	if errors.Is(err, ops.ErrNoNode) && a.Shell.InShell && strings.ContainsAny(p.Path, "|>") {
-		p.Hint = cmp.Or(p.Hint, guess.OperatorsNeedSpaces)
+		p.Hint = cmp.Or(p.Hint, guess.OperatorSpacingHint)
 	}
-	if a.Line.nearest != "" && p.Path == a.Line.missing {
-		p.Hint = strings.TrimSpace("did you mean '" + a.Line.nearest + "'? " + p.Hint)
+	if a.Line.suggestedPath != "" && p.Path == a.Line.missingPath {
+		p.Hint = strings.TrimSpace("did you mean '" + a.Line.suggestedPath + "'? " + p.Hint)
 	}
 	if _, ok := errors.AsType[*panicError](err); ok {
 		p.Reason = "internal error: " + p.Reason
 		p.Hint = "this is a bug in zooctl: --trace prints the stack for a report"
 	}
 	if p.Code == exit.Usage {
-		p.example = a.asTyped(a.exampleFor(err, p))
+		p.example = a.adaptForShell(a.exampleFor(err, p))
 		if p.Hint == "" && a.Line.cmd != nil {
-			p.Hint = guess.Sibling(a.Line.cmd).Hint
+			p.Hint = guess.SuggestSibling(a.Line.cmd).Hint
 		}
 	}
-	p.Hint = a.asTyped(a.Addressed(p.Hint))
+	p.Hint = a.adaptForShell(a.Addressed(p.Hint))
 	if p.Code == exit.Usage { // only usage errors: other messages may quote the user's own commands
-		p.Reason = a.asTyped(a.Addressed(p.Reason))
+		p.Reason = a.adaptForShell(a.Addressed(p.Reason))
 	}
 	return p
 }
@@ -203,7 +203,7 @@ func displayOp(cmd *cobra.Command, bad *ops.Error) string {
 
 // ShowProblem prints a problem in the requested format. It escapes control characters in paths and messages.
 func (a *App) ShowProblem(p Problem) {
-	if a.Quiet && p.notNow {
+	if a.Quiet && p.busyOrTimedOut {
 		return
 	}
 	if a.wantsFormat("json") {
@@ -227,8 +227,8 @@ func (a *App) ShowProblem(p Problem) {
 	}
 }
 
-// showEach prints problems, omitting repeated hints.
-func (a *App) showEach(problems []Problem) {
+// showProblems prints problems, omitting repeated hints.
+func (a *App) showProblems(problems []Problem) {
 	shown := make(map[string]bool)
 	for _, p := range problems {
 		if shown[p.Hint] {

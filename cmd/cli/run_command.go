@@ -83,12 +83,12 @@ func CutAtDash(cmd *cobra.Command, args []string) (before, argv []string, err er
 func Child(a *App, argv, env []string) runner.Command {
 	run := runner.Command{
 		Argv: argv, Env: subprocess.WithZooctlOnPath(env), Stdout: a.Out, Stderr: a.Err, Grace: time.Duration(a.Line.Running.Grace),
-		SuspendSignals: a.Shell.signals.Suspend, IgnoreSignals: a.Shell.inJob, JobControl: !a.Shell.InShell,
+		SuspendSignals: a.Shell.signals.Suspend, IgnoreSignals: a.Shell.isBackgroundJob, JobControl: !a.Shell.InShell,
 		OnMessage: a.Notice, OnWarning: a.Warn,
-		OnGuardKilled: subprocess.Kill, // a job's 'kill -9 $PPID' hits the watchdog but is meant for zooctl
+		OnGuardKilled: subprocess.KillSelf, // a job's 'kill -9 $PPID' hits the watchdog but is meant for zooctl
 	}
-	if a.Line.departure != nil {
-		run.OnStart = a.Line.departure.JobStarts
+	if a.Line.offlineExit != nil {
+		run.OnStart = a.Line.offlineExit.OnJobStart
 	}
 	if a.In != NoInput {
 		run.Stdin = a.In

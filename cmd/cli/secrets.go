@@ -12,11 +12,11 @@ import (
 
 // credentialsOf returns the invocation's credential loader, which prompts on the terminal if there is one.
 func credentialsOf(a *App) *target.Credentials {
-	c := &target.Credentials{Getenv: a.Shell.Getenv, Notice: a.noticeWithHint, Typed: typedSecrets{a.Shell}}
+	c := &target.Credentials{Getenv: a.Shell.Getenv, Notice: a.noticeWithHint, Typed: promptedSecretCache{a.Shell}}
 	if in, ok := a.In.(*os.File); ok && a.CanPrompt() {
 		c.Ask = func(ctx context.Context, prompt string) ([]byte, error) {
 			defer fmt.Fprintln(a.Err)
-			secret, err := input.Password(ctx, in, func() { fmt.Fprint(a.Err, prompt) })
+			secret, err := input.ReadPassword(ctx, in, func() { fmt.Fprint(a.Err, prompt) })
 			return []byte(secret), err
 		}
 	}
@@ -35,15 +35,15 @@ func (s *ShellState) TypedSecrets() map[string][]byte {
 	return maps.Clone(s.Secrets)
 }
 
-// typedSecrets caches prompted secrets for the lifetime of a shell.
-type typedSecrets struct{ shell *ShellState }
+// promptedSecretCache caches prompted secrets for the lifetime of a shell.
+type promptedSecretCache struct{ shell *ShellState }
 
-func (s typedSecrets) Get(key string) ([]byte, bool) {
+func (s promptedSecretCache) Get(key string) ([]byte, bool) {
 	secret, ok := s.shell.TypedSecrets()[key]
 	return secret, ok
 }
 
-func (s typedSecrets) Keep(key string, secret []byte) {
+func (s promptedSecretCache) Keep(key string, secret []byte) {
 	s.shell.mu.Lock()
 	defer s.shell.mu.Unlock()
 	if s.shell.Secrets == nil {
@@ -52,7 +52,7 @@ func (s typedSecrets) Keep(key string, secret []byte) {
 	s.shell.Secrets[key] = secret
 }
 
-func (s typedSecrets) Forget(key string) {
+func (s promptedSecretCache) Forget(key string) {
 	s.shell.mu.Lock()
 	defer s.shell.mu.Unlock()
 	delete(s.shell.Secrets, key)

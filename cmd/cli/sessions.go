@@ -16,7 +16,7 @@ import (
 //
 // In a script, Keep prints a notice if the ensemble was selected only by 'context use'.
 func (a *App) Keep(ctx context.Context, service bool) *target.Sessions {
-	a.Line.service = a.Line.service || service
+	a.Line.isService = a.Line.isService || service
 	if _, err := a.Target(ctx); err == nil { // opening the first session reports the error
 		a.noticeSavedContext()
 	}
@@ -26,7 +26,7 @@ func (a *App) Keep(ctx context.Context, service bool) *target.Sessions {
 func (a *App) newSessions() *target.Sessions {
 	s := &target.Sessions{
 		Config:         func(ctx context.Context) (ops.Config, error) { return a.DialConfig(ctx, ops.DefaultSessionTimeout) },
-		AllowDeparture: a.watchDeparture, WaitLeft: a.WaitLeft,
+		AllowDeparture: a.allowOfflineExit, WaitLeft: a.WaitLeft,
 	}
 	s.Dial, s.OnChange = s.OpenForLoop, func(c session.Change) { reportSession(a, c) }
 	return s
@@ -43,9 +43,9 @@ func (a *App) noticeSavedContext() {
 }
 
 // allowOfflineExit registers conn so that the command can exit while no server is reachable.
-func (a *App) watchDeparture(conn *ops.Conn) {
+func (a *App) allowOfflineExit(conn *ops.Conn) {
 	if a.Line.cmd != nil {
-		a.Line.departure.Watch(a.Line.cmd.Context(), conn)
+		a.Line.offlineExit.Watch(a.Line.cmd.Context(), conn)
 	}
 }
 
@@ -56,7 +56,7 @@ func WorkerSignals(a *App) (ctx, begin context.Context, stop func()) {
 		subprocess.UseOneProcessor()
 	}
 	ctx, begin, stop = Signals(a).TwoSteps(a.Line.cmd.Context(), a.Notice)
-	context.AfterFunc(begin, a.Line.departure.Begin)
+	context.AfterFunc(begin, a.Line.offlineExit.Begin)
 	return ctx, begin, stop
 }
 
@@ -74,9 +74,9 @@ func reportSession(a *App, c session.Change) {
 
 // outageReporter returns a function that reports why no server is reachable, at increasing intervals.
 func outageReporter(a *App) func(why error) {
-	var outage session.Outage
+	var outage session.OutageLimiter
 	return func(why error) {
-		if outage.IsDue(why) {
+		if outage.ShouldReport(why) {
 			reportSession(a, session.Change{State: session.NoServer, Why: why, First: true})
 		} else if why == nil {
 			reportSession(a, session.Change{State: session.Connected})
@@ -87,4 +87,4 @@ func outageReporter(a *App) func(why error) {
 // SpeaksForUnit reports whether this invocation should send its state to systemd. That is true for the unit's
 // main process, and for a service even if a start script launched it. A 'lock run' in such a script is only
 // one step and must not mark the unit as ready.
-func SpeaksForUnit(a *App) bool { return a.Line.service || sdnotify.IsMainProcess() }
+func SpeaksForUnit(a *App) bool { return a.Line.isService || sdnotify.IsMainProcess() }

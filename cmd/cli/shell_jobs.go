@@ -36,7 +36,7 @@ func (a App) startJob(ctx context.Context, out io.Writer, words []string, line t
 	}
 	job, shared := a.Nested(streams), a.Shell
 	job.Shell = &ShellState{
-		inJob: true, InShell: true, Script: true, Interactive: a.atPrompt(), Getenv: shared.Getenv, newRoot: shared.newRoot,
+		isBackgroundJob: true, InShell: true, Script: true, Interactive: a.atPrompt(), Getenv: shared.Getenv, newRoot: shared.newRoot,
 		Dir: shared.Dir, Ensemble: shared.Ensemble, pinned: shared.pinned, Demo: shared.Demo, Secrets: shared.TypedSecrets(),
 	}
 	text := shell.Quote(words)
@@ -45,7 +45,7 @@ func (a App) startJob(ctx context.Context, out io.Writer, words []string, line t
 	}
 	removed, end := context.WithCancel(context.Background())
 	ended := func() {}
-	if keys := a.watchedBy(line); keys != nil {
+	if keys := a.watchesSetBy(line); keys != nil {
 		job.Out, ended = shared.Watches.UnlessMuted(out), shared.Watches.Add(keys, end)
 	}
 	result := make(chan int, 1)
@@ -66,10 +66,10 @@ func (a App) startJob(ctx context.Context, out io.Writer, words []string, line t
 	return result, end
 }
 
-// watchedBy returns the watches that a command line sets. It returns nil unless the command is a watch that
+// watchesSetBy returns the watches that a command line sets. It returns nil unless the command is a watch that
 // only prints changes.
-func (a *App) watchedBy(line token.Line) (keys []watches.Key) {
-	if a.Shell.Watches == nil || !spec.Has(line.Command, spec.Watches) || line.HasDash() {
+func (a *App) watchesSetBy(line token.Line) (keys []watches.Key) {
+	if a.Shell.Watches == nil || !spec.Has(line.Command, spec.Watches) || line.HasDoubleDash() {
 		return nil
 	}
 	kind := watches.Persistent

@@ -43,8 +43,8 @@ type ShellState struct {
 	Exited           bool                      // 'exit' has run
 	ExitStatus       int                       // the status that 'exit' was given
 	Jobs             subprocess.Lines          // background jobs
-	inJob            bool                      // this is a background job, which receives no signals
-	shownForms       map[string]bool           // the zooctl equivalents of zkCli.sh commands that were shown already
+	isBackgroundJob  bool                      // this is a background job, which receives no signals
+	shownEquivalents map[string]bool           // the zooctl equivalents of zkCli.sh commands that were shown already
 	Muted            atomic.Int32              // while above 0, a child or the line editor handles signals
 	LastSignal       atomic.Int32              // the number of the last signal received
 	signals          *subprocess.Signals       // nil until Listen

@@ -6,20 +6,20 @@ import (
 	"github.com/zooctl/zooctl/cmd/config"
 )
 
-// size is the value of a flag that is a number of bytes: 1048575, 0xfffff, 4m.
-type size config.Size
+// byteSize is the value of a flag that is a number of bytes: 1048575, 0xfffff, 4m.
+type byteSize config.Size
 
 // Set parses s.
-func (n *size) Set(s string) error {
+func (n *byteSize) Set(s string) error {
 	v, err := config.ParseSize(s)
 	if err == nil {
-		*n = size(v)
+		*n = byteSize(v)
 	}
 	return err
 }
 
 // String formats n, or returns "" if n is zero.
-func (n *size) String() string {
+func (n *byteSize) String() string {
 	if *n == 0 {
 		return ""
 	}
@@ -27,4 +27,4 @@ func (n *size) String() string {
 }
 
 // Type returns the value's type name for help.
-func (n *size) Type() string { return "size" }
+func (n *byteSize) Type() string { return "size" }

@@ -30,8 +30,8 @@ func resolverOf(a *App) *target.Resolver {
 
 // boundFlags returns the invocation's explicit connection flags and the ensemble that they are restricted to,
 // if any.
-func (l *line) boundFlags() target.BoundFlags {
-	return target.BoundFlags{Settings: givenFlags(l.flags), For: l.flagsFor}
+func (l *invocation) boundFlags() target.BoundFlags {
+	return target.BoundFlags{Settings: explicitConnectionFlags(l.flags), For: l.authFlagsScope}
 }
 
 // Target resolves the invocation's ensemble and caches the result.
@@ -65,9 +65,9 @@ func (a *App) NamedEnsemble(name string) (Ensemble, error) { return resolverOf(a
 func (a *App) KeepEnsemble() (restore func()) {
 	ensemble, before := a.Shell.Ensemble, a.Shell.pinned
 	if kept, named := resolverOf(a).KeepChosen(); kept != nil {
-		a.Shell.use(kept)
+		a.Shell.pinEnsemble(kept)
 		if named {
-			a.Line.flagsFor = kept.Ensemble // authentication and TLS flags do not carry over to another ensemble after 'use'
+			a.Line.authFlagsScope = kept.Ensemble // authentication and TLS flags do not carry over to another ensemble after 'use'
 		}
 	}
 	return func() { a.Shell.Ensemble, a.Shell.pinned = ensemble, before }
@@ -81,7 +81,7 @@ func (a *App) UseEnsemble(e Ensemble) {
 	if !a.Shell.Interactive {
 		kept = r.Keep(e)
 	}
-	a.Shell.use(kept)
+	a.Shell.pinEnsemble(kept)
 	if origin == nil || (!origin.ReadOnly && !origin.Protected) {
 		return
 	}
@@ -96,7 +96,7 @@ func (a *App) UseEnsemble(e Ensemble) {
 	}
 }
 
-func (s *ShellState) use(kept *target.Kept) {
+func (s *ShellState) pinEnsemble(kept *target.Kept) {
 	kept.Demo = s.Demo != nil && s.pinned == nil
 	s.Ensemble, s.pinned = kept.Ensemble, kept
 }
@@ -113,7 +113,7 @@ func (a *App) ShellEnvironment(t *Target) []string { return resolverOf(a).ShellE
 // explicitly, its authentication and TLS flags keep applying only to that ensemble.
 func (a *App) InContext(name string) *App {
 	other := onEnsemble(a, Ensemble{Context: name})
-	other.Line.flagsFor = cmp.Or(a.Line.flagsFor, a.Line.Ensemble)
+	other.Line.authFlagsScope = cmp.Or(a.Line.authFlagsScope, a.Line.Ensemble)
 	return other
 }
 

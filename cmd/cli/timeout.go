@@ -37,12 +37,12 @@ func (a *App) withTimeLeft(ctx context.Context, left time.Duration) (context.Con
 	if use := a.Line.timeoutUse; use != nil {
 		use.applied.Store(true)
 	}
-	return await.Within(context.WithValue(ctx, timeoutKey{}, true), left, failure.ErrTimedOut)
+	return await.WithOptionalTimeout(context.WithValue(ctx, timeoutKey{}, true), left, failure.ErrTimedOut)
 }
 
-// warnIfUnlimited prints a notice if the command is about to contact servers with a context that --timeout
+// warnIfTimeoutNotApplied prints a notice if the command is about to contact servers with a context that --timeout
 // does not limit.
-func (a *App) warnIfUnlimited(ctx context.Context) {
+func (a *App) warnIfTimeoutNotApplied(ctx context.Context) {
 	if a.Line.timeoutUse == nil || ctx.Value(timeoutKey{}) != nil {
 		return
 	}
@@ -51,9 +51,9 @@ func (a *App) warnIfUnlimited(ctx context.Context) {
 	}
 }
 
-// warnIfOverran prints a notice if the command never applied --timeout and took longer than that.
-func (a *App) warnIfOverran() {
-	if use := a.Line.timeoutUse; use != nil && !use.applied.Load() && time.Since(a.Line.began) > time.Duration(a.timeout) {
+// warnIfTimeoutExceeded prints a notice if the command never applied --timeout and took longer than that.
+func (a *App) warnIfTimeoutExceeded() {
+	if use := a.Line.timeoutUse; use != nil && !use.applied.Load() && time.Since(a.Line.startedAt) > time.Duration(a.timeout) {
 		a.warnOfIgnoredTimeout()
 	}
 }
@@ -66,7 +66,7 @@ func (a *App) warnOfIgnoredTimeout() {
 		return
 	}
 	switch flags := cmd.Flags(); {
-	case spec.Waits(cmd) && !spec.WaitOf(cmd).Given && !flags.Changed("try"): // in flock(1), --timeout limits the wait
+	case spec.HasWaitFlag(cmd) && !spec.WaitOf(cmd).Given && !flags.Changed("try"): // in flock(1), --timeout limits the wait
 		a.Notice(fmt.Sprintf("--timeout does not limit a wait; to give up after %v, use -w %[1]v", limit))
 	case isWorker(cmd) && !flags.Changed("limit"): // in GNU parallel, --timeout limits each job
 		a.Notice(fmt.Sprintf("--timeout does not limit the command; to end it after %v, use --limit %[1]v", limit))
@@ -88,7 +88,7 @@ func explainInterruption(ctx context.Context, cmd *cobra.Command, err error) err
 		return err
 	}
 	cause := context.Cause(ctx)
-	if session.WritesOf(ctx).InDoubt() {
+	if session.WriteTrackerOf(ctx).OutcomeUnknown() {
 		cause = errtext.New(ops.ErrOutcomeUnknown, "%v; a write got no reply, so it may have been applied", cause)
 	} else if !errors.Is(cause, failure.ErrTimedOut) {
 		return err

@@ -36,7 +36,7 @@ func argumentsOf(l token.Line) iter.Seq2[string, spec.Kind] {
 	return func(yield func(string, spec.Kind) bool) {
 		declared, n := spec.Of(l.Command), 0
 		for _, t := range l.Tokens {
-			if t.Kind == token.Dash && declared.Traits&spec.Program != 0 {
+			if t.Kind == token.DoubleDash && declared.Traits&spec.Program != 0 {
 				return
 			}
 			if t.Kind == token.Argument {
@@ -74,7 +74,7 @@ func (a *App) exists(ctx context.Context, l token.Line, arg string, kind spec.Ki
 			return err == nil
 		}
 	}
-	global := token.In(l.Command.Root().PersistentFlags())
+	global := token.LookupIn(l.Command.Root().PersistentFlags())
 	flags := slices.DeleteFunc(slices.Clone(l.Tokens), func(t token.Token) bool { return t.Kind != token.Flag || global(t.Name) == nil })
 	ctx, cancel := context.WithTimeout(ctx, completionTimeout)
 	defer cancel()

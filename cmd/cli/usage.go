@@ -23,8 +23,8 @@ func newUsageError(cmd *cobra.Command, format string, args ...any) *UsageError {
 	return &UsageError{Reason: fmt.Sprintf(format, args...), Hint: failure.HelpHint(CommandName(cmd))}
 }
 
-// surplusArguments returns the usage error for too many arguments, with a hint if another tool accepts them.
-func surplusArguments(cmd *cobra.Command, format string, args ...any) error {
+// tooManyArgumentsError returns the usage error for too many arguments, with a hint if another tool accepts them.
+func tooManyArgumentsError(cmd *cobra.Command, format string, args ...any) error {
 	hint := zkcompat.Hint(CommandName(cmd)+" …", zkcompat.InShell(cmd))
 	return &Failure{Op: CommandName(cmd), Err: newUsageError(cmd, format, args...), Hint: hint}
 }
@@ -69,19 +69,19 @@ func Between(least, most int) cobra.PositionalArgs {
 		_, wanted, _ := strings.Cut(cmd.Use, " ")
 		switch {
 		case wanted == "":
-			return surplusArguments(cmd, "takes no argument, got %q", args[0])
+			return tooManyArgumentsError(cmd, "takes no argument, got %q", args[0])
 		case len(args) < least:
-			s := guess.Sibling(cmd)
+			s := guess.SuggestSibling(cmd)
 			s.Hint = cmp.Or(s.Hint, failure.HelpHint(CommandName(cmd)))
 			return s.UsageError(cmd, "an argument is missing: want "+wanted)
 		}
-		return surplusArguments(cmd, "too many arguments: want %s, got %d", wanted, len(args))
+		return tooManyArgumentsError(cmd, "too many arguments: want %s, got %d", wanted, len(args))
 	}
 }
 
 // UnknownCommand returns the usage error for a word that is not a subcommand of cmd.
 func UnknownCommand(cmd *cobra.Command, word string) error {
-	return guess.Command(cmd, word).UsageError(cmd, fmt.Sprintf("unknown command %q", word))
+	return guess.SuggestCommand(cmd, word).UsageError(cmd, fmt.Sprintf("unknown command %q", word))
 }
 
 // CommandGroup makes cmd a command that only has subcommands.

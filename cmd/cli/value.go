@@ -33,7 +33,7 @@ func (v *Value) Flag(cmd *cobra.Command) {
 // without reading all of it.
 func (v *Value) Read(a *App, cmd *cobra.Command, path string, args []string) (data []byte, given bool, err error) {
 	byFile := cmd.Flags().Changed("file")
-	limit, err := a.maxRequest(cmd.Context())
+	limit, err := a.maxRequestSize(cmd.Context())
 	if err != nil {
 		return nil, false, err
 	}
@@ -47,12 +47,12 @@ func (v *Value) Read(a *App, cmd *cobra.Command, path string, args []string) (da
 			data, err = readLimited(input.Reader(cmd.Context(), f), limit)
 		}
 		a.warnOfUTF16(cmd, path, data)
-		return data, true, v.wrap(cmd, path, FileError("file", v.File, err))
+		return data, true, v.wrapError(cmd, path, FileError("file", v.File, err))
 	case len(args) == 0:
 		return nil, false, nil
 	case args[0] == "-":
 		data, err = readLimited(input.Reader(cmd.Context(), a.In), limit)
-		return data, true, v.wrap(cmd, path, err)
+		return data, true, v.wrapError(cmd, path, err)
 	}
 	return []byte(args[0]), true, a.checkAtFileValue(cmd, path, args[0])
 }
@@ -83,15 +83,15 @@ func (a *App) checkAtFileValue(cmd *cobra.Command, path, value string) error {
 	return &Failure{Op: CommandName(cmd), Path: path, Err: &UsageError{Reason: reason, Hint: hint + "; - takes the text from stdin"}}
 }
 
-func (v *Value) wrap(cmd *cobra.Command, path string, err error) error {
+func (v *Value) wrapError(cmd *cobra.Command, path string, err error) error {
 	if err == nil {
 		return nil
 	}
 	return &Failure{Op: CommandName(cmd), Path: path, Err: err}
 }
 
-// maxRequest returns the size of the largest request that the servers accept.
-func (a *App) maxRequest(ctx context.Context) (int, error) {
+// maxRequestSize returns the size of the largest request that the servers accept.
+func (a *App) maxRequestSize(ctx context.Context) (int, error) {
 	t, err := a.Target(ctx)
 	if err != nil {
 		return 0, err
@@ -101,7 +101,7 @@ func (a *App) maxRequest(ctx context.Context) (int, error) {
 
 // MaxValue returns the size limit for a value read from a file. It works even if no ensemble can be resolved.
 func (a *App) MaxValue(ctx context.Context) int {
-	limit, _ := a.maxRequest(ctx) // a command that needs the ensemble fails when it connects
+	limit, _ := a.maxRequestSize(ctx) // a command that needs the ensemble fails when it connects
 	return max(limit, int(a.maxBuffer), ops.MaxRequest)
 }
 

@@ -22,29 +22,29 @@ import (
 	"github.com/zooctl/zooctl/localcluster/chaos"
 )
 
-// randomSeed is the value that --chaos gets when no seed is given. Help shows it as --chaos[=SEED].
-const randomSeed = "SEED"
+// randomSeedPlaceholder is the value that --chaos gets when no seed is given. Help shows it as --chaos[=SEED].
+const randomSeedPlaceholder = "SEED"
 
 // maxShownEvents is the number of recent faults and elections that printChaosReport prints. The file
 // chaos.log contains all of them.
-const shownEvents = 60
+const maxShownEvents = 60
 
 // chaosFlag implements the --chaos[=SEED] flag of 'cluster run', which injects random server faults while the
 // user's command runs.
 type chaosFlag struct {
-	on   bool
-	seed uint64
+	enabled bool
+	seed    uint64
 }
 
 func (f *chaosFlag) addTo(cmd *cobra.Command) {
 	cmd.Flags().Var(f, "chaos", "keep killing, pausing and cutting off a minority of the servers; the same SEED repeats the schedule")
-	cmd.Flags().Lookup("chaos").NoOptDefVal = randomSeed
+	cmd.Flags().Lookup("chaos").NoOptDefVal = randomSeedPlaceholder
 }
 
 // Set parses the seed, or picks a random seed that is short enough to type.
 func (f *chaosFlag) Set(text string) (err error) {
-	f.on = true
-	if text == randomSeed {
+	f.enabled = true
+	if text == randomSeedPlaceholder {
 		f.seed = rand.Uint64N(1_000_000)
 		return nil
 	}
@@ -55,7 +55,7 @@ func (f *chaosFlag) Set(text string) (err error) {
 }
 
 func (f *chaosFlag) String() string {
-	if !f.on {
+	if !f.enabled {
 		return ""
 	}
 	return strconv.FormatUint(f.seed, 10)
@@ -67,26 +67,26 @@ func (f *chaosFlag) Type() string { return "" }
 // withSeed adds the seed to env. Proxies that the command starts use it too, so one seed reproduces the whole
 // run.
 func (f *chaosFlag) withSeed(env []string) []string {
-	if !f.on {
+	if !f.enabled {
 		return env
 	}
-	env = slices.DeleteFunc(env, func(entry string) bool { return strings.HasPrefix(entry, fault.SeedVariable+"=") })
-	return append(env, fault.SeedVariable+"="+f.String())
+	env = slices.DeleteFunc(env, func(entry string) bool { return strings.HasPrefix(entry, fault.SeedEnvVar+"=") })
+	return append(env, fault.SeedEnvVar+"="+f.String())
 }
 
 // start injects faults into c in the background. The returned function stops the injection and returns its
 // report, or nil if --chaos was not given.
 func (f *chaosFlag) start(ctx context.Context, a *cli.App, c *localcluster.Cluster, status localcluster.Status) (stop func() *chaos.Report) {
-	if !f.on {
+	if !f.enabled {
 		return func() *chaos.Report { return nil }
 	}
-	cuts := status.Engine == "embedded"
+	canPartition := status.Engine == "embedded"
 	kinds := "killed or paused"
-	if cuts {
+	if canPartition {
 		kinds = "killed, paused or cut off"
 	}
 	a.Notice(fmt.Sprintf("--chaos=%d: a minority of the servers is %s while the command runs", f.seed, kinds))
-	run := chaos.Start(ctx, c, status, chaos.Schedule(f.seed, chaos.Minority(len(status.Servers), cuts)))
+	run := chaos.Start(ctx, c, status, chaos.Schedule(f.seed, chaos.Minority(len(status.Servers), canPartition)))
 	return func() *chaos.Report {
 		report := run.Stop()
 		if report.Err != nil {
@@ -100,19 +100,19 @@ func (f *chaosFlag) start(ctx context.Context, a *cli.App, c *localcluster.Clust
 // printChaosReport prints the faults and elections that occurred during a failed command, followed by
 // reproLine, the shell command that reproduces them. If logDir is not empty, it also writes the events to
 // chaos.log in that directory.
-func showChaos(a *cli.App, report *chaos.Report, logs, repeat string) {
+func printChaosReport(a *cli.App, report *chaos.Report, logDir, reproLine string) {
 	var lines []string
 	for _, e := range report.Events {
 		since := e.Time.Sub(report.Events[0].Time)
 		lines = append(lines, fmt.Sprintf("  %s %8.3fs  %s\n", e.Time.Format("15:04:05.000"), since.Seconds(), e.Text))
 	}
-	kept := logs != "" && os.WriteFile(filepath.Join(logs, "chaos.log"), []byte(strings.Join(lines, "")), 0o600) == nil
+	kept := logDir != "" && os.WriteFile(filepath.Join(logDir, "chaos.log"), []byte(strings.Join(lines, "")), 0o600) == nil
 	heading := "the faults and elections:"
-	if kept && len(lines) > shownEvents {
+	if kept && len(lines) > maxShownEvents {
 		heading = "the last faults and elections (see chaos.log in that directory for the rest):"
-		lines = lines[len(lines)-shownEvents:]
+		lines = lines[len(lines)-maxShownEvents:]
 	}
-	fmt.Fprintf(a.Err, "%s\n%sto repeat the schedule:\n  %s\n", heading, strings.Join(lines, ""), repeat)
+	fmt.Fprintf(a.Err, "%s\n%sto repeat the schedule:\n  %s\n", heading, strings.Join(lines, ""), reproLine)
 }
 
 // reproCommand returns a shell command that reproduces this run, including its seed. It omits the global

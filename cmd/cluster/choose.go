@@ -25,7 +25,7 @@ const (
 )
 
 // clusterSelection identifies the local cluster that a command should act on.
-type choice struct {
+type clusterSelection struct {
 	name string
 	// guessReason, if not empty, explains why name is only a guess. A guess is enough to start or show a
 	// cluster, but not to delete it or inject faults.
@@ -35,34 +35,34 @@ type choice struct {
 // selectCluster returns the local cluster that a command should act on. A name in args takes precedence.
 // Otherwise the cluster is derived from the ensemble that the flags, the environment or the saved default
 // select. If that ensemble is not a local cluster, the result is a guess, or an error if a flag selected it.
-func choose(a *cli.App, args []string) (choice, error) {
+func selectCluster(a *cli.App, args []string) (clusterSelection, error) {
 	if len(args) > 0 && args[0] == "" {
-		return choice{}, &cli.UsageError{Reason: "the cluster name must not be empty"}
+		return clusterSelection{}, &cli.UsageError{Reason: "the cluster name must not be empty"}
 	}
 	if len(args) > 0 {
-		return choice{name: args[0]}, nil
+		return clusterSelection{name: args[0]}, nil
 	}
 	c, err := a.ChosenEnsemble()
 	switch {
-	case err == nil && c.Cluster != "" && hasEmptyClusterVariable(a):
-		return choice{name: c.Cluster, guessReason: "ZOOCTL_CLUSTER is set, but empty"}, nil
+	case err == nil && c.Cluster != "" && hasEmptyClusterEnvVar(a):
+		return clusterSelection{name: c.Cluster, guessReason: "ZOOCTL_CLUSTER is set, but empty"}, nil
 	case err != nil || c.Cluster != "":
-		return choice{name: c.Cluster}, err
+		return clusterSelection{name: c.Cluster}, err
 	case c.Servers != "":
-		return chooseByServers(a, c.Servers)
+		return selectClusterByServers(a, c.Servers)
 	case c.Context != "":
-		return chooseByContext(a, c.Context)
+		return selectClusterByContext(a, c.Context)
 	}
 	former, err := a.Dirs().Former()
 	if former == localcluster.DefaultName && !a.Shell.InShell { // the default cluster was used last, and may have kept its data
-		return choice{name: former}, err
+		return clusterSelection{name: former}, err
 	}
-	return choice{name: localcluster.DefaultName, guessReason: "no cluster is in use"}, err
+	return clusterSelection{name: localcluster.DefaultName, guessReason: "no cluster is in use"}, err
 }
 
-// hasEmptyClusterVariable reports whether ZOOCTL_CLUSTER is set but empty, and nothing else selects an
+// hasEmptyClusterEnvVar reports whether ZOOCTL_CLUSTER is set but empty, and nothing else selects an
 // ensemble. This happens when ZOOCTL_CLUSTER=$(zooctl cluster up --unique) fails.
-func hasEmptyClusterVariable(a *cli.App) bool {
+func hasEmptyClusterEnvVar(a *cli.App) bool {
 	name, set := os.LookupEnv("ZOOCTL_CLUSTER")
 	others := a.Shell.Getenv("ZOOCTL_SERVERS") + a.Shell.Getenv("ZOOCTL_CONTEXT")
 	return set && name == "" && others == "" && a.Line.Ensemble.Count() == 0 && !a.Shell.Interactive
@@ -70,26 +70,26 @@ func hasEmptyClusterVariable(a *cli.App) bool {
 
 // selectClusterByContext returns the local cluster that corresponds to a context (a named set of connection
 // settings).
-func chooseByContext(a *cli.App, name string) (choice, error) {
+func selectClusterByContext(a *cli.App, name string) (clusterSelection, error) {
 	if named, _ := a.NamedEnsemble(name); named.Cluster != "" {
-		return choice{name: named.Cluster}, nil
+		return clusterSelection{name: named.Cluster}, nil
 	}
 	settings, _ := a.Dirs().Context(name) // an unreadable context has no servers
 	cluster, _ := clusterWithServers(strings.Join(settings.Servers, ","))
 	isFlag := a.Line.Ensemble.Context != ""
 	switch {
 	case isFlag && cluster == "":
-		return choice{}, &cli.Failure{Op: "--context", Path: name, Err: &cli.UsageError{Reason: "the command needs a local cluster: specify its name as an argument or with --cluster"}}
+		return clusterSelection{}, &cli.Failure{Op: "--context", Path: name, Err: &cli.UsageError{Reason: "the command needs a local cluster: specify its name as an argument or with --cluster"}}
 	case isFlag:
-		return choice{name: cluster}, nil
+		return clusterSelection{name: cluster}, nil
 	case cluster == "":
-		return choice{name: localcluster.DefaultName, guessReason: "the context " + name + " is in use, and is not a local cluster"}, nil
+		return clusterSelection{name: localcluster.DefaultName, guessReason: "the context " + name + " is in use, and is not a local cluster"}, nil
 	case cluster != localcluster.DefaultName:
 		// Scripts rely on up, status, env and logs using the default cluster "dev" in this case. If down used
 		// the context's cluster instead, "down; up" would delete one cluster and start another.
-		return choice{name: localcluster.DefaultName, guessReason: "the context " + name + " points to cluster " + cluster + ", but the default cluster is dev, so the target is ambiguous"}, nil
+		return clusterSelection{name: localcluster.DefaultName, guessReason: "the context " + name + " points to cluster " + cluster + ", but the default cluster is dev, so the target is ambiguous"}, nil
 	}
-	return choice{name: cluster}, nil
+	return clusterSelection{name: cluster}, nil
 }
 
 // clusterWithServers returns the name of the local cluster that runs any server in the given connection
@@ -102,16 +102,16 @@ func clusterWithServers(servers string) (string, error) {
 	return localcluster.WithServer(addrs)
 }
 
-func chooseByServers(a *cli.App, servers string) (choice, error) {
+func selectClusterByServers(a *cli.App, servers string) (clusterSelection, error) {
 	name, err := clusterWithServers(target.BehindProxy(a.Shell.Getenv, servers))
 	if a.Line.Ensemble.Servers != "" {
 		if err == nil && name == "" {
 			err = localcluster.ErrNoCluster
 		}
 		if err != nil {
-			return choice{}, &cli.Failure{Op: "--servers", Path: servers, Err: err, Hint: listClusterServers.With()}
+			return clusterSelection{}, &cli.Failure{Op: "--servers", Path: servers, Err: err, Hint: listClusterServers.With()}
 		}
-		return choice{name: name}, nil
+		return clusterSelection{name: name}, nil
 	}
 	named := ""
 	if servers == a.Shell.Getenv("ZOOCTL_SERVERS") {
@@ -119,11 +119,11 @@ func chooseByServers(a *cli.App, servers string) (choice, error) {
 	}
 	switch {
 	case named != "" && !clusterExists(named): // trust the name, because a newer cluster may have reused the deleted cluster's ports
-		return choice{name: named}, nil
+		return clusterSelection{name: named}, nil
 	case name != "":
-		return choice{name: name}, nil
+		return clusterSelection{name: name}, nil
 	}
-	return choice{name: cmp.Or(named, localcluster.DefaultName), guessReason: "the servers in use, " + servers + ", do not belong to a local cluster"}, nil
+	return clusterSelection{name: cmp.Or(named, localcluster.DefaultName), guessReason: "the servers in use, " + servers + ", do not belong to a local cluster"}, nil
 }
 
 func clusterExists(name string) bool {
@@ -136,13 +136,13 @@ func clusterExists(name string) bool {
 
 // openCluster opens the selected cluster. In the shell of 'zooctl demo', the default is the demo's own
 // cluster.
-func openCluster(a *cli.App, args []string) (*localcluster.Cluster, choice, error) {
+func openCluster(a *cli.App, args []string) (*localcluster.Cluster, clusterSelection, error) {
 	if demo := a.Shell.Demo; demo != nil && len(args) == 0 && a.Line.Ensemble.Count() == 0 {
-		return demo, choice{name: "of the demo"}, nil
+		return demo, clusterSelection{name: "of the demo"}, nil
 	}
-	chosen, err := choose(a, args)
+	chosen, err := selectCluster(a, args)
 	if err != nil {
-		return nil, choice{}, err
+		return nil, clusterSelection{}, err
 	}
 	c, err := localcluster.Open(chosen.name)
 	return c, chosen, err
@@ -154,15 +154,15 @@ type clusterFunc func(ctx context.Context, c *localcluster.Cluster, name string)
 // onCluster runs f on the selected cluster, within --timeout.
 func onCluster(a *cli.App, cmd *cobra.Command, args []string, f clusterFunc) error {
 	c, chosen, err := openCluster(a, args)
-	return runOpened(a, cmd, c, chosen.name, err, f)
+	return runClusterFunc(a, cmd, c, chosen.name, err, f)
 }
 
 // onUnambiguousCluster is like onCluster, but fails if the selected cluster is only a guess. Commands that
 // delete a cluster or inject faults use it to avoid damaging the wrong cluster.
-func onChosenCluster(a *cli.App, cmd *cobra.Command, args []string, f clusterFunc) error {
+func onUnambiguousCluster(a *cli.App, cmd *cobra.Command, args []string, f clusterFunc) error {
 	c, chosen, err := openCluster(a, args)
 	if err == nil && chosen.guessReason == "" && len(args) == 0 && c != a.Shell.Demo {
-		if newer := newerUnselected(a, c, chosen.name); newer != "" {
+		if newer := newerUnselectedCluster(a, c, chosen.name); newer != "" {
 			chosen.guessReason = "cluster " + chosen.name + " is the default, but " + newer + " was started later with --unique, so the target is ambiguous"
 		}
 	}
@@ -172,12 +172,12 @@ func onChosenCluster(a *cli.App, cmd *cobra.Command, args []string, f clusterFun
 			Hint: nameCluster.With(),
 		}
 	}
-	return runOpened(a, cmd, c, chosen.name, err, f)
+	return runClusterFunc(a, cmd, c, chosen.name, err, f)
 }
 
 // runClusterFunc runs f on c within --timeout, unless opening the cluster failed with openErr. It adds the
 // command, the cluster name and a hint to any error.
-func runOpened(a *cli.App, cmd *cobra.Command, c *localcluster.Cluster, name string, openErr error, f clusterFunc) error {
+func runClusterFunc(a *cli.App, cmd *cobra.Command, c *localcluster.Cluster, name string, openErr error, f clusterFunc) error {
 	ctx, cancel := a.WithTimeout(cmd.Context())
 	defer cancel()
 	err := openErr

@@ -45,22 +45,22 @@ func nodeTable(s localcluster.Status) render.View {
 	return render.Listed[node]{Value: s, Table: render.Table[node]{Rows: render.Rows(s.Nodes), Columns: []render.Column[node]{
 		{Name: "id", Cell: func(n node) any { return n.ID }},
 		{Name: "server", Cell: func(n node) any { return n.Address }},
-		{Name: "role", Cell: func(n node) any { return stateOf(n.State) }},
-		{Name: "pid", Cell: func(n node) any { return orDash(n.PID) }},
+		{Name: "role", Cell: func(n node) any { return serverStateCell(n.State) }},
+		{Name: "pid", Cell: func(n node) any { return numberOrDash(n.PID) }},
 		{Name: "zxid", Cell: func(n node) any { return cmp.Or(n.Zxid, "-") }},
 		{Name: "faults", Cell: func(n node) any { return cmp.Or(n.Faults(), "-") }},
 		{Name: "version", Wide: true, Cell: func(n node) any { return cmp.Or(n.Version, "-") }},
 	}}}
 }
 
-func orDash(n int) string {
+func numberOrDash(n int) string {
 	if n == 0 {
 		return "-"
 	}
 	return fmt.Sprint(n)
 }
 
-func stateOf(s string) render.State {
+func serverStateCell(s string) render.State {
 	switch s {
 	case "leader", "follower", "standalone":
 		return render.State{Word: s, Good: true}
@@ -72,7 +72,7 @@ func stateOf(s string) render.State {
 
 // setCurrentCluster makes the named cluster the default ensemble for later invocations. If the command runs
 // in zooctl's shell, it switches that shell to the cluster too.
-func use(a *cli.App, name string) error {
+func setCurrentCluster(a *cli.App, name string) error {
 	if a.Shell.InShell {
 		a.UseEnsemble(cli.Ensemble{Cluster: name})
 	}
@@ -83,7 +83,7 @@ func use(a *cli.App, name string) error {
 func newNodeCommand(a *cli.App, cmd *cobra.Command, act func(c *localcluster.Cluster, ctx context.Context, nodes []string) (localcluster.Status, error)) *cobra.Command {
 	cmd.ValidArgsFunction = completeNodes(a)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		return onChosenCluster(a, cmd, nil, printNodes(a, func(c *localcluster.Cluster, ctx context.Context) (localcluster.Status, error) {
+		return onUnambiguousCluster(a, cmd, nil, printNodes(a, func(c *localcluster.Cluster, ctx context.Context) (localcluster.Status, error) {
 			return act(c, ctx, args)
 		}))
 	}

@@ -43,9 +43,9 @@ docs/reference/control-protocol.md describes their replies.`,
 				out = render.JSONWriter(out)
 			}
 			return control.Serve(cmd.Context(), a.Input(), out, control.Options{
-				Getenv: a.Shell.Getenv, Records: trace.JSON, Variables: append([]string{"ZOOCTL_SERVERS"}, connectVariables...),
-				OpenSeed: func(ctx context.Context, location string, wanted *localcluster.Spec) (*seed.Seed, error) {
-					return seed.Open(ctx, seeds, location, wanted)
+				Getenv: a.Shell.Getenv, Records: trace.JSON, Variables: append([]string{"ZOOCTL_SERVERS"}, connectionStringEnvVars...),
+				OpenSeed: func(ctx context.Context, location string, clusterSpec *localcluster.Spec) (*seed.Seed, error) {
+					return seed.Open(ctx, seeds, location, clusterSpec)
 				},
 			})
 		},

@@ -16,7 +16,7 @@ import (
 const endDemo hints.Hint = "the ensemble of the demo ends with its shell: `exit`"
 
 func newClusterDown(a *cli.App) *cobra.Command {
-	var all, keep bool
+	var all, keepData bool
 	cmd := &cobra.Command{
 		Use:        "down [NAME]",
 		SuggestFor: []string{"delete", "destroy", "rm", "remove", "stop"},
@@ -31,11 +31,11 @@ name no ensemble fail until you choose one.`,
 		ValidArgsFunction: a.CompleteClusters,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if !all {
-				return onChosenCluster(a, cmd, args, func(ctx context.Context, c *localcluster.Cluster, name string) error {
+				return onUnambiguousCluster(a, cmd, args, func(ctx context.Context, c *localcluster.Cluster, name string) error {
 					if c == a.Shell.Demo {
 						return cli.UsageErrorf(cmd, "%s", endDemo.With())
 					}
-					return down(ctx, a, c, name, keep)
+					return takeClusterDown(ctx, a, c, name, keepData)
 				})
 			}
 			if len(args) > 0 {
@@ -50,7 +50,7 @@ name no ensemble fail until you choose one.`,
 			for _, s := range list {
 				c, e := localcluster.Open(s.Name)
 				if e == nil {
-					e = down(ctx, a, c, s.Name, keep)
+					e = takeClusterDown(ctx, a, c, s.Name, keepData)
 				}
 				err = errors.Join(err, a.ClusterError(ctx, cmd, s.Name, e))
 			}
@@ -58,16 +58,16 @@ name no ensemble fail until you choose one.`,
 		},
 	}
 	cmd.Flags().BoolVar(&all, "all", false, "take down all your clusters")
-	cmd.Flags().BoolVar(&keep, "keep-data", false, "keep the data for the next 'cluster up'")
+	cmd.Flags().BoolVar(&keepData, "keep-data", false, "keep the data for the next 'cluster up'")
 	return cmd
 }
 
-func down(ctx context.Context, a *cli.App, c *localcluster.Cluster, name string, keep bool) error {
-	if err := c.Down(ctx, keep); err != nil {
+func takeClusterDown(ctx context.Context, a *cli.App, c *localcluster.Cluster, name string, keepData bool) error {
+	if err := c.Down(ctx, keepData); err != nil {
 		return err
 	}
 	end := "its data is deleted"
-	if keep {
+	if keepData {
 		end = "its data is kept"
 	}
 	fmt.Fprintf(a.Err, "cluster %s is down; %s\n", name, end)

@@ -13,8 +13,8 @@ import (
 	"github.com/zooctl/zooctl/localcluster"
 )
 
-// environment is the JSON and YAML output of 'cluster env'.
-type environment struct {
+// clusterEnvRecord is the JSON and YAML output of 'cluster env'.
+type clusterEnvRecord struct {
 	Name    string   `json:"name"`
 	Servers []string `json:"servers"`
 	Connect string   `json:"connect"` // connection string
@@ -43,7 +43,7 @@ string.`,
 					return localcluster.ErrNotRunning
 				}
 				connect := strings.Join(s.Servers, ",")
-				view := render.Text{Text: render.Export("ZOOCTL_SERVERS", connect), Value: environment{s.Name, s.Servers, connect, s.Engine}}
+				view := render.Text{Text: render.Export("ZOOCTL_SERVERS", connect), Value: clusterEnvRecord{s.Name, s.Servers, connect, s.Engine}}
 				return a.Print(withEnvVariables(view, s))
 			})
 		},
@@ -53,31 +53,31 @@ string.`,
 // withEnvVariables attaches the environment variables that select the cluster to view. They are printed by
 // '-o env'.
 func withEnvVariables(view render.View, s localcluster.Status) render.View {
-	// ZOOCTL_CLUSTER is not among the ensembleVariables, because 'cluster run' must not set it: a command in
+	// ZOOCTL_CLUSTER is not among the ensembleEnvVars, because 'cluster run' must not set it: a command in
 	// the run that unsets ZOOCTL_SERVERS expects to reach the user's default cluster.
 	name := render.Variable{Name: "ZOOCTL_CLUSTER", Value: s.Name}
 	// Clear ZOOCTL_RUN_LINE, which an enclosing 'cluster run' may have set. Otherwise 'zooctl proxy' would
 	// assume that these servers belong to that run, and print a wrong reproduction command.
-	noRunLine := render.Variable{Name: runLineVariable}
-	return render.Exported{View: view, Env: append(ensembleVariables(s), noRunLine, name)}
+	noRunLine := render.Variable{Name: runLineEnvVar}
+	return render.Exported{View: view, Env: append(ensembleEnvVars(s), noRunLine, name)}
 }
 
-// connectVariables lists the environment variables from which other programs read a connection string.
-var connectVariables = []string{"ZOOKEEPER_CONNECT", "ZOOKEEPER_SERVERS", "ZK_HOSTS", "ZK_HOST", "KAFKA_ZOOKEEPER_CONNECT"}
+// connectionStringEnvVars lists the environment variables from which other programs read a connection string.
+var connectionStringEnvVars = []string{"ZOOKEEPER_CONNECT", "ZOOKEEPER_SERVERS", "ZK_HOSTS", "ZK_HOST", "KAFKA_ZOOKEEPER_CONNECT"}
 
-// ensembleVariables returns the environment variables that point zooctl and other programs at an ensemble.
-func ensembleVariables(s localcluster.Status) []render.Variable {
+// ensembleEnvVars returns the environment variables that point zooctl and other programs at an ensemble.
+func ensembleEnvVars(s localcluster.Status) []render.Variable {
 	servers := strings.Join(s.Servers, ",")
 	env := []render.Variable{{Name: "ZOOCTL_SERVERS", Value: servers}}
-	for _, name := range connectVariables {
+	for _, name := range connectionStringEnvVars {
 		env = append(env, render.Variable{Name: name, Value: servers})
 	}
-	return append(env, secureVariables(s)...)
+	return append(env, tlsEnvVars(s)...)
 }
 
 // tlsEnvVars returns the environment variables that hold an ensemble's TLS addresses and certificate paths,
 // or nil if it has no TLS ports.
-func secureVariables(s localcluster.Status) []render.Variable {
+func tlsEnvVars(s localcluster.Status) []render.Variable {
 	if len(s.Secure) == 0 {
 		return nil
 	}

@@ -21,7 +21,7 @@ quorum, when they answer.`,
 		Annotations:       spec.LocalCluster(spec.Word.Optional()),
 		ValidArgsFunction: a.CompleteClusters,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return onChosenCluster(a, cmd, args, printNodes(a, (*localcluster.Cluster).Heal))
+			return onUnambiguousCluster(a, cmd, args, printNodes(a, (*localcluster.Cluster).Heal))
 		},
 	}
 }

@@ -26,11 +26,11 @@ This needs embedded servers.`,
 	}, func(c *localcluster.Cluster, ctx context.Context, nodes []string) (localcluster.Status, error) {
 		return c.Isolate(ctx, nodes, opts)
 	})
-	addCutFlags(cmd, &opts)
+	addPartitionFlags(cmd, &opts)
 	return cmd
 }
 
-// addCutFlags adds the flags shared by the commands that cut links between servers.
-func addCutFlags(cmd *cobra.Command, opts *localcluster.CutOptions) {
+// addPartitionFlags adds the flags shared by the commands that cut links between servers.
+func addPartitionFlags(cmd *cobra.Command, opts *localcluster.CutOptions) {
 	cmd.Flags().BoolVar(&opts.OneWay, "one-way", false, "drop only the messages from the servers named first")
 }

@@ -20,11 +20,11 @@ type listedCluster struct {
 	State string `json:"state"`
 }
 
-func stateOfCluster(s localcluster.Status) render.State {
+func clusterStateCell(s localcluster.Status) render.State {
 	switch {
 	case s.Problem != "":
 		return render.State{Word: "broken", Bad: true}
-	case s.Up && !slices.ContainsFunc(s.Nodes, func(n localcluster.NodeStatus) bool { return stateOf(n.State).Good }):
+	case s.Up && !slices.ContainsFunc(s.Nodes, func(n localcluster.NodeStatus) bool { return serverStateCell(n.State).Good }):
 		return render.State{Word: "no-quorum", Bad: true}
 	case s.Up:
 		return render.State{Word: "up", Good: true}
@@ -59,7 +59,7 @@ true without a quorum too.`,
 			}
 			rows := make([]status, len(list))
 			for i, s := range list {
-				rows[i] = status{s, stateOfCluster(s).Word}
+				rows[i] = status{s, clusterStateCell(s).Word}
 			}
 			return a.Print(render.Table[status]{Rows: render.Rows(rows), Columns: []render.Column[status]{
 				{Name: "name", Cell: func(s status) any { return s.Name }},
@@ -70,7 +70,7 @@ true without a quorum too.`,
 					return "-"
 				}},
 				{Name: "engine", Cell: func(s status) any { return cmp.Or(s.Engine, "-") }},
-				{Name: "state", Cell: func(s status) any { return stateOfCluster(s.Status) }},
+				{Name: "state", Cell: func(s status) any { return clusterStateCell(s.Status) }},
 				{Name: "servers", Cell: func(s status) any { return cmp.Or(strings.Join(s.Servers, ","), s.Problem) }},
 				// Hide the age in piped output unless -o wide is given, because scripts expect the servers in
 				// the last column.

@@ -31,7 +31,7 @@ connection breaks, and clients still reach every server. Cuts add up and outlast
 		}
 		return c.Partition(ctx, groups, opts)
 	})
-	addCutFlags(cmd, &opts)
+	addPartitionFlags(cmd, &opts)
 	cmd.ValidArgsFunction = completeGroups(a)
 	return cmd
 }

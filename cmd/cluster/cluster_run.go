@@ -27,10 +27,10 @@ const shutdownTimeout = 20 * time.Second
 // runLineEnvVar is the environment variable that holds the 'cluster run' command line up to its "--". A
 // 'zooctl proxy' started by the user's command reads it to print a complete command that reproduces the
 // proxy's faults.
-const runLineVariable = "ZOOCTL_RUN_LINE"
+const runLineEnvVar = "ZOOCTL_RUN_LINE"
 
 func newClusterRun(a *cli.App) *cobra.Command {
-	wanted := localcluster.Spec{Size: 1}
+	clusterSpec := localcluster.Spec{Size: 1}
 	var faults chaosFlag
 	var sweepRules sweepFlag
 	cmd := &cobra.Command{
@@ -42,7 +42,7 @@ afterwards.
 The exit status is that of CMD. If CMD fails, stderr says where the server logs are kept. Within
 CMD, 'zooctl cluster kill leader' and the other faults act on this ensemble.
 
-CMD finds the servers in ZOOCTL_SERVERS, ` + strings.Join(connectVariables, ", ") + `. --tls adds
+CMD finds the servers in ZOOCTL_SERVERS, ` + strings.Join(connectionStringEnvVars, ", ") + `. --tls adds
 ZOOCTL_TLS_SERVERS, ZOOCTL_TLS_CA and ZOOCTL_TLS_CERT, a certificate with its key. zooctl in CMD
 then needs -z $ZOOCTL_TLS_SERVERS, or --tls=false.
 
@@ -60,15 +60,15 @@ Exit codes:
 		Annotations: spec.LocalCluster(spec.Program, spec.Exits(exit.No, exit.BadData)),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			before, argv, err := cli.CutAtDash(cmd, args)
-			if wanted.Ports != nil && !cmd.Flags().Changed("size") {
-				wanted.Size = len(wanted.Ports)
+			if clusterSpec.Ports != nil && !cmd.Flags().Changed("size") {
+				clusterSpec.Size = len(clusterSpec.Ports)
 			}
 			switch {
 			case err != nil:
 				return err
 			case argv == nil:
 				return cli.UsageErrorf(cmd, "a command is missing: want -- CMD [ARG…]")
-			case len(before) == 1 && faults.on:
+			case len(before) == 1 && faults.enabled:
 				return cli.UsageErrorf(cmd, "unexpected argument %q before --; a seed is written --chaos=SEED", before[0])
 			case len(before) > 0 && len(sweepRules) > 0:
 				return cli.UsageErrorf(cmd, "unexpected argument %q before --; a rule is written --sweep='RULE'", before[0])
@@ -76,21 +76,21 @@ Exit codes:
 				return cli.UsageErrorf(cmd, "expected no arguments before --, got %d", len(before))
 			case a.Line.Ensemble.Count() > 0:
 				return cli.UsageErrorf(cmd, "cluster run starts its own ensemble and cannot be used with --servers, --cluster or --context")
-			case wanted.Size < 1:
-				return cli.UsageErrorf(cmd, "-n %d: an ensemble must have at least 1 server", wanted.Size)
-			case faults.on && wanted.Size < chaos.MinSize:
+			case clusterSpec.Size < 1:
+				return cli.UsageErrorf(cmd, "-n %d: an ensemble must have at least 1 server", clusterSpec.Size)
+			case faults.enabled && clusterSpec.Size < chaos.MinSize:
 				return cli.UsageErrorf(cmd, "--chaos needs an ensemble that survives a server failure; use -n %d or more", chaos.MinSize)
-			case wanted.Dist != "" && wanted.Engine != "" && wanted.Engine != "apache":
+			case clusterSpec.Dist != "" && clusterSpec.Engine != "" && clusterSpec.Engine != "apache":
 				return cli.UsageErrorf(cmd, "--dist requires --engine apache")
 			case len(sweepRules) > 0:
-				return runSweep(cmd, a, wanted, &sweepRules, argv)
+				return runSweep(cmd, a, clusterSpec, &sweepRules, argv)
 			}
-			return runOn(cmd, a, wanted, &faults, argv)
+			return runOnNewEnsemble(cmd, a, clusterSpec, &faults, argv)
 		},
 	}
-	cmd.Flags().IntVarP(&wanted.Size, "size", "n", wanted.Size, "start `N` servers")
-	addSpecFlags(a, cmd, &wanted)
-	cmd.Flags().BoolVar(&wanted.Fsync, "fsync", false, "sync each write to disk, as persistent ensembles do; for measurements and timing-sensitive suites")
+	cmd.Flags().IntVarP(&clusterSpec.Size, "size", "n", clusterSpec.Size, "start `N` servers")
+	addClusterSpecFlags(a, cmd, &clusterSpec)
+	cmd.Flags().BoolVar(&clusterSpec.Fsync, "fsync", false, "sync each write to disk, as persistent ensembles do; for measurements and timing-sensitive suites")
 	faults.addTo(cmd)
 	sweepRules.addTo(cmd)
 	cli.LeftoversFlag(a, cmd)
@@ -99,7 +99,7 @@ Exit codes:
 
 // runOnNewEnsemble starts an ensemble, runs argv against it and removes the ensemble. If the command fails,
 // it saves the server logs first.
-func runOn(cmd *cobra.Command, a *cli.App, wanted localcluster.Spec, faults *chaosFlag, argv []string) error {
+func runOnNewEnsemble(cmd *cobra.Command, a *cli.App, clusterSpec localcluster.Spec, faults *chaosFlag, argv []string) error {
 	ctx := cmd.Context()
 	run := cli.Child(a, argv, os.Environ())
 	if a.Shell.Script {
@@ -108,19 +108,19 @@ func runOn(cmd *cobra.Command, a *cli.App, wanted localcluster.Spec, faults *cha
 	if err := run.Check(); err != nil {
 		return a.ChildResult(ctx, cmd, "", runner.Outcome{}, err)
 	}
-	c, status, err := startSeeded(cmd, a, wanted)
+	c, status, err := startSeeded(cmd, a, clusterSpec)
 	if err != nil {
 		return err
 	}
 	warnIfExposed(a, status)
 	stopFaults := faults.start(ctx, a, c, status)
-	run.Env = append(faults.withSeed(withServers(run.Env, status)), runLineVariable+"="+reproCommand(cmd, nil))
+	run.Env = append(faults.withSeed(withEnsembleEnv(run.Env, status)), runLineEnvVar+"="+reproCommand(cmd, nil))
 	o, err := runner.Run(ctx, run, nil)
 	report := stopFaults()
 	if err != nil || o.Code != 0 {
-		logs := keepLogs(a, c)
+		logDir := saveServerLogs(a, c)
 		if report != nil {
-			showChaos(a, report, logs, reproCommand(cmd, argv))
+			printChaosReport(a, report, logDir, reproCommand(cmd, argv))
 		}
 	}
 	if failed := shutDown(ctx, c); failed != nil {
@@ -138,22 +138,22 @@ func shutDown(ctx context.Context, c *localcluster.Cluster) error {
 
 // startSeeded starts an ensemble as startAttached does, and fills it with the initial znodes from --seed. The
 // start is limited by --timeout.
-func startSeeded(cmd *cobra.Command, a *cli.App, wanted localcluster.Spec) (*localcluster.Cluster, localcluster.Status, error) {
+func startSeeded(cmd *cobra.Command, a *cli.App, clusterSpec localcluster.Spec) (*localcluster.Cluster, localcluster.Status, error) {
 	ctx, cancel := a.WithTimeout(cmd.Context())
 	defer cancel()
-	source, err := locationflags.OpenSeed(ctx, a, cmd, &wanted)
+	source, err := locationflags.OpenSeed(ctx, a, cmd, &clusterSpec)
 	if err != nil {
 		return nil, localcluster.Status{}, err
 	}
 	defer source.Close()
-	return startAttached(ctx, cmd, a, wanted)
+	return startAttached(ctx, cmd, a, clusterSpec)
 }
 
 // startAttached starts an ensemble that shuts down when this process exits.
-func startAttached(ctx context.Context, cmd *cobra.Command, a *cli.App, wanted localcluster.Spec) (*localcluster.Cluster, localcluster.Status, error) {
-	c, status, err := localcluster.Attached(ctx, wanted)
+func startAttached(ctx context.Context, cmd *cobra.Command, a *cli.App, clusterSpec localcluster.Spec) (*localcluster.Cluster, localcluster.Status, error) {
+	c, status, err := localcluster.Attached(ctx, clusterSpec)
 	if errors.Is(err, localcluster.ErrNoFolder) { // run without a state directory; only nested 'zooctl cluster' commands need it
-		c, status, err = localcluster.Temporary(ctx, wanted)
+		c, status, err = localcluster.Temporary(ctx, clusterSpec)
 	}
 	if err != nil {
 		return nil, status, a.ClusterError(ctx, cmd, "", err)
@@ -161,10 +161,10 @@ func startAttached(ctx context.Context, cmd *cobra.Command, a *cli.App, wanted l
 	return c, status, nil
 }
 
-// withServers returns a copy of env that points programs at this ensemble. It removes variables that could
+// withEnsembleEnv returns a copy of env that points programs at this ensemble. It removes variables that could
 // select another ensemble.
-func withServers(env []string, status localcluster.Status) []string {
-	set := ensembleVariables(status)
+func withEnsembleEnv(env []string, status localcluster.Status) []string {
+	set := ensembleEnvVars(status)
 	env = slices.DeleteFunc(slices.Clone(env), func(entry string) bool {
 		name, _, _ := strings.Cut(entry, "=")
 		return name == "ZOOCTL_CLUSTER" || name == "ZOOCTL_CONTEXT" || slices.ContainsFunc(set, func(v render.Variable) bool { return v.Name == name })
@@ -175,9 +175,9 @@ func withServers(env []string, status localcluster.Status) []string {
 	return env
 }
 
-// keepLogs copies the server logs to a temporary directory that outlives the cluster. It returns that
+// saveServerLogs copies the server logs to a temporary directory that outlives the cluster. It returns that
 // directory, or "" on failure.
-func keepLogs(a *cli.App, c *localcluster.Cluster) string {
+func saveServerLogs(a *cli.App, c *localcluster.Cluster) string {
 	dir, err := os.MkdirTemp("", "zooctl-logs-")
 	if err == nil {
 		err = c.CopyLogs(dir)

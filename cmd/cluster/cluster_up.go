@@ -22,7 +22,7 @@ const (
 )
 
 func newClusterUp(a *cli.App) *cobra.Command {
-	var wanted localcluster.Spec
+	var clusterSpec localcluster.Spec
 	var unique bool
 	cmd := &cobra.Command{
 		Use:        "up [NAME]",
@@ -52,73 +52,73 @@ script.`,
 			case unique && len(args) > 0:
 				return cli.UsageErrorf(cmd, "--unique cannot be used with a cluster name")
 			case unique:
-				wanted.Name, wanted.AnyPorts = localcluster.UniqueName(), true
+				clusterSpec.Name, clusterSpec.AnyPorts = localcluster.UniqueName(), true
 			default:
-				chosen, err := choose(a, args)
+				chosen, err := selectCluster(a, args)
 				if err != nil {
 					return err
 				}
-				wanted.Name = chosen.name
+				clusterSpec.Name = chosen.name
 			}
-			if cmd.Flags().Changed("size") && wanted.Size < 1 {
-				return cli.UsageErrorf(cmd, "-n %d: an ensemble must have at least 1 server", wanted.Size)
+			if cmd.Flags().Changed("size") && clusterSpec.Size < 1 {
+				return cli.UsageErrorf(cmd, "-n %d: an ensemble must have at least 1 server", clusterSpec.Size)
 			}
 			ctx, cancel := a.WithTimeout(cmd.Context())
 			defer cancel()
-			if locationflags.HasSeed(cmd) && clusterExists(wanted.Name) { // fail early; Up would reject this only after the seed data has been read
-				return cli.UsageErrorf(cmd, "cluster %s exists, and --seed can only be used for a new cluster: %s", wanted.Name, seedElsewhere.With(wanted.Name))
+			if locationflags.HasSeed(cmd) && clusterExists(clusterSpec.Name) { // fail early; Up would reject this only after the seed data has been read
+				return cli.UsageErrorf(cmd, "cluster %s exists, and --seed can only be used for a new cluster: %s", clusterSpec.Name, seedElsewhere.With(clusterSpec.Name))
 			}
-			source, err := locationflags.OpenSeed(ctx, a, cmd, &wanted)
+			source, err := locationflags.OpenSeed(ctx, a, cmd, &clusterSpec)
 			if err != nil {
 				return err
 			}
 			defer source.Close()
-			status, already, err := localcluster.Up(ctx, wanted)
+			status, wasRunning, err := localcluster.Up(ctx, clusterSpec)
 			if err == nil && !unique { // parallel jobs must not change each other's current cluster
-				err = use(a, wanted.Name)
+				err = setCurrentCluster(a, clusterSpec.Name)
 			}
 			if err == nil && unique && a.Output != render.FormatEnv {
 				err = markUnselected(status)
 			}
-			if errors.Is(err, localcluster.ErrPortInUse) && wanted.Ports == nil {
-				return &cli.Failure{Op: cli.CommandName(cmd), Path: wanted.Name, Err: err, Hint: movePorts.With(wanted.Name)}
+			if errors.Is(err, localcluster.ErrPortInUse) && clusterSpec.Ports == nil {
+				return &cli.Failure{Op: cli.CommandName(cmd), Path: clusterSpec.Name, Err: err, Hint: movePorts.With(clusterSpec.Name)}
 			}
 			if err != nil {
-				return a.ClusterError(ctx, cmd, wanted.Name, err)
+				return a.ClusterError(ctx, cmd, clusterSpec.Name, err)
 			}
-			announce(a, status, already, !unique)
-			if wanted.Dist != "" && status.Engine != "apache" {
-				a.Notice(fmt.Sprintf("--dist is not used: the engine of cluster %s is %s", wanted.Name, status.Engine))
+			printClusterReady(a, status, wasRunning, !unique)
+			if clusterSpec.Dist != "" && status.Engine != "apache" {
+				a.Notice(fmt.Sprintf("--dist is not used: the engine of cluster %s is %s", clusterSpec.Name, status.Engine))
 			}
 			view := nodeTable(status)
 			if unique {
-				view = render.Text{Text: wanted.Name, Value: status}
+				view = render.Text{Text: clusterSpec.Name, Value: status}
 			}
 			return a.Print(withEnvVariables(view, status))
 		},
 	}
-	cmd.Flags().IntVarP(&wanted.Size, "size", "n", 0, "start `N` servers (default 3)")
+	cmd.Flags().IntVarP(&clusterSpec.Size, "size", "n", 0, "start `N` servers (default 3)")
 	cmd.Flags().BoolVar(&unique, "unique", false, "pick an unused name and print it; keep the default ensemble")
-	addSpecFlags(a, cmd, &wanted)
+	addClusterSpecFlags(a, cmd, &clusterSpec)
 	return cmd
 }
 
-// announce prints that a cluster is ready, and whether it has become the current ensemble.
-func announce(a *cli.App, s localcluster.Status, already, current bool) {
-	if already {
+// printClusterReady prints that a cluster is ready, and whether it has become the current ensemble.
+func printClusterReady(a *cli.App, s localcluster.Status, wasRunning, current bool) {
+	if wasRunning {
 		fmt.Fprintf(a.Err, "cluster %s is up already\n", s.Name)
 	} else {
 		fmt.Fprintf(a.Err, "cluster %s is ready after %v\n", s.Name, s.ReadyIn.Round(time.Millisecond))
 	}
 	if current {
-		fmt.Fprintf(a.Err, "cluster %s is now the current ensemble%s\n", s.Name, overridingVariable(a, s))
+		fmt.Fprintf(a.Err, "cluster %s is now the current ensemble%s\n", s.Name, envOverrideSuffix(a, s))
 	}
 	warnIfExposed(a, s)
 }
 
-// overridingVariable returns a message suffix if an environment variable will direct later commands to
+// envOverrideSuffix returns a message suffix if an environment variable will direct later commands to
 // another ensemble, and "" otherwise.
-func overridingVariable(a *cli.App, s localcluster.Status) string {
+func envOverrideSuffix(a *cli.App, s localcluster.Status) string {
 	if a.Shell.InShell {
 		return ""
 	}

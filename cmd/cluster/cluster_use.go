@@ -20,7 +20,7 @@ func newClusterUse(a *cli.App) *cobra.Command {
 		Annotations:       spec.LocalCluster(spec.Word),
 		ValidArgsFunction: a.CompleteClusters,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return onCluster(a, cmd, args, func(context.Context, *localcluster.Cluster, string) error { return use(a, args[0]) })
+			return onCluster(a, cmd, args, func(context.Context, *localcluster.Cluster, string) error { return setCurrentCluster(a, args[0]) })
 		},
 	}
 }

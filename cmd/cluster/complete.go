@@ -21,7 +21,7 @@ const completionTimeout = 2 * time.Second
 func completeNodes(a *cli.App) cobra.CompletionFunc {
 	return func(cmd *cobra.Command, args []string, word string) ([]string, cobra.ShellCompDirective) {
 		var found []string
-		for _, n := range servers(cmd.Context(), a) {
+		for _, n := range nodesForCompletion(cmd.Context(), a) {
 			if !slices.Contains(args, strconv.Itoa(n.ID)) {
 				found = append(found, fmt.Sprintf("%d\t%s %s", n.ID, n.State, n.Address))
 			}
@@ -36,7 +36,7 @@ func completeNodes(a *cli.App) cobra.CompletionFunc {
 }
 
 // nodesForCompletion returns the servers of the selected cluster, or nil if its status cannot be read.
-func servers(ctx context.Context, a *cli.App) []localcluster.NodeStatus {
+func nodesForCompletion(ctx context.Context, a *cli.App) []localcluster.NodeStatus {
 	ctx, cancel := context.WithTimeout(ctx, completionTimeout)
 	defer cancel()
 	c, _, err := openCluster(a, nil)

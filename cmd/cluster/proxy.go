@@ -16,12 +16,12 @@ import (
 
 // proxyFlags holds the flags of the proxy command.
 type proxyFlags struct {
-	listen, log     string
-	summary, values bool
-	requireFaults   bool
-	ruleTexts       []string
-	rules           []*fault.Rule
-	seed            uint64
+	listenAddress, logFile  string
+	showSummary, showValues bool
+	requireFaults           bool
+	ruleTexts               []string
+	rules                   []*fault.Rule
+	seed                    uint64
 }
 
 func newProxy(a *cli.App) *cobra.Command {
@@ -38,7 +38,7 @@ is read-only, or protected and without --yes.
 
 Without CMD, it prints the connection string and then the trace, until you interrupt it. With CMD,
 the trace goes to stderr unless --quiet is set, and the proxy exits as CMD does, even if the trace
-cannot be written. CMD finds the proxy in ZOOCTL_SERVERS, ` + strings.Join(connectVariables, ", ") + `,
+cannot be written. CMD finds the proxy in ZOOCTL_SERVERS, ` + strings.Join(connectionStringEnvVars, ", ") + `,
 and the servers themselves in ` + target.EnvDirect + `.
 
 A RULE is ` + fault.Grammar + `.
@@ -63,12 +63,12 @@ Exit codes:
 		},
 	}
 	f := cmd.Flags()
-	f.StringVar(&p.listen, "listen", "", "`ADDRESS`: listen at this PORT or HOST:PORT, and at the next ports for further servers (default: free ports on loopback)")
-	f.BoolVar(&p.summary, "summary", false, "in place of the trace, print figures by operation and path at the end, and name polling and herds")
-	f.BoolVar(&p.values, "values", false, "show the values that are read and written")
-	spec.FileVar(f, &p.log, "log", "", "`FILE`: append the trace to this file, also with --summary")
+	f.StringVar(&p.listenAddress, "listen", "", "`ADDRESS`: listen at this PORT or HOST:PORT, and at the next ports for further servers (default: free ports on loopback)")
+	f.BoolVar(&p.showSummary, "summary", false, "in place of the trace, print figures by operation and path at the end, and name polling and herds")
+	f.BoolVar(&p.showValues, "values", false, "show the values that are read and written")
+	spec.FileVar(f, &p.logFile, "log", "", "`FILE`: append the trace to this file, also with --summary")
 	f.StringArrayVar(&p.ruleTexts, "fault", nil, "`RULE`: disturb the requests that match; may be repeated")
-	f.Uint64Var(&p.seed, "fault-seed", 0, "`N`: the seed from which rules with P% choose their requests (default: $"+fault.SeedVariable+", or random)")
+	f.Uint64Var(&p.seed, "fault-seed", 0, "`N`: the seed from which rules with P% choose their requests (default: $"+fault.SeedEnvVar+", or random)")
 	f.BoolVar(&p.requireFaults, "require-faults", false, "fail if a rule has never fired, since the run has then not tested it")
 	cli.LeftoversFlag(a, cmd)
 	return cmd
@@ -83,13 +83,13 @@ func (p *proxyFlags) validate(cmd *cobra.Command, before []string, getenv func(s
 		return cli.UsageErrorf(cmd, "unexpected argument %q before --; quote the rule so that it is one argument", before[0])
 	case len(before) > 0:
 		return cli.UsageErrorf(cmd, "unexpected argument %q; a command goes after --, servers go after -z, and a --fault rule must be quoted", before[0])
-	case f.Changed("log") && (p.log == "" || p.log == "-"):
+	case f.Changed("log") && (p.logFile == "" || p.logFile == "-"):
 		return cli.UsageErrorf(cmd, "--log requires a file name")
 	case f.Changed("fault-seed") && p.ruleTexts == nil:
 		return cli.UsageErrorf(cmd, "--fault-seed needs --fault")
 	case p.requireFaults && p.ruleTexts == nil:
 		return cli.UsageErrorf(cmd, "--require-faults needs --fault")
-	case p.values && p.summary && p.log == "":
+	case p.showValues && p.showSummary && p.logFile == "":
 		return cli.UsageErrorf(cmd, "--values applies only to the trace, which --summary turns off; add --log FILE to get both")
 	case cmd.Flag("fenced").Value.String() == "true":
 		return cli.UsageErrorf(cmd, "--fenced cannot be used with the proxy, because it forwards writes unchanged")

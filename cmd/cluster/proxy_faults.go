@@ -14,29 +14,29 @@ import (
 // reportFaults prints how often each --fault rule fired. With --require-faults, it returns an error if a rule
 // never fired. If the user's command failed, the caller passes its argv, and reportFaults also prints the
 // injected faults and a command that reproduces them.
-func (r *proxyRun) reportFaults(failed []string) (unfired error) {
+func (r *proxyRun) reportFaults(failed []string) (unfiredErr error) {
 	report := r.cfg.Faults.Report()
 	for _, t := range report.Tallies {
 		text := "--fault '" + t.Rule.Text + "' " + t.String()
 		if t.HasFired() {
-			r.a.Notice(text)
+			r.app.Notice(text)
 			continue
 		}
 		if t.Matched == 0 {
 			text += r.whyNoMatch()
 		}
-		r.a.Warn(text) // warn, because the run has not tested this fault even if it passed
+		r.app.Warn(text) // warn, because the run has not tested this fault even if it passed
 		if r.flags.requireFaults {
-			unfired = cli.Exit(exit.No)
+			unfiredErr = cli.Exit(exit.No)
 		}
 	}
 	if failed != nil && report.Total > 0 {
-		fmt.Fprintf(r.a.Err, "%sto repeat them:\n  %s\n", faultList(report), r.reproCommand(failed))
+		fmt.Fprintf(r.app.Err, "%sto repeat them:\n  %s\n", formatFaults(report), r.reproCommand(failed))
 	}
-	if failed == nil && unfired != nil {
-		r.a.Warn("--require-faults: the run fails, since a rule has never fired")
+	if failed == nil && unfiredErr != nil {
+		r.app.Warn("--require-faults: the run fails, since a rule has never fired")
 	}
-	return unfired
+	return unfiredErr
 }
 
 // whyNoMatch returns possible reasons why a rule matched no request, as a message suffix.
@@ -50,7 +50,7 @@ func (r *proxyRun) whyNoMatch() (reasons string) {
 	return reasons
 }
 
-func faultList(report fault.Report) string {
+func formatFaults(report fault.Report) string {
 	var list strings.Builder
 	if shown := int64(len(report.Recent)); shown < report.Total {
 		fmt.Fprintf(&list, "the last %d of %d faults:\n", shown, report.Total)
@@ -64,4 +64,4 @@ func faultList(report fault.Report) string {
 	return list.String()
 }
 
-func seedFlag(seed uint64) string { return fmt.Sprint("--fault-seed=", seed) }
+func formatSeedFlag(seed uint64) string { return fmt.Sprint("--fault-seed=", seed) }

@@ -28,32 +28,32 @@ const (
 // proxyOutput sends the proxy's events to the trace, which prints each event, and to the summary, which
 // prints statistics at exit.
 type proxyOutput struct {
-	screen  render.Printer // stdout, or stderr if a child command owns stdout
+	console render.Printer // stdout, or stderr if a child command owns stdout
 	notices *proxy.Notices
 	trace   *trace.Trace     // nil if tracing is off
 	summary *summary.Summary // nil without --summary
-	log     *os.File         // nil without --log
+	logFile *os.File         // nil without --log
 }
 
 func openProxyOutput(ctx context.Context, a *cli.App, flags *proxyFlags, hasCommand bool) (*proxyOutput, error) {
-	o := &proxyOutput{screen: render.Printer{Out: a.Out, Terminal: a.Terminal, Format: a.Output}}
+	o := &proxyOutput{console: render.Printer{Out: a.Out, Terminal: a.Terminal, Format: a.Output}}
 	if hasCommand {
-		o.screen.Out, o.screen.Terminal = a.Err, isTerminal(a.Err)
+		o.console.Out, o.console.Terminal = a.Err, isTerminal(a.Err)
 	}
-	tracePrinter := o.screen
-	if flags.log != "" {
+	tracePrinter := o.console
+	if flags.logFile != "" {
 		var err error
-		onWait := func() { a.Notice("--log " + flags.log + ": waiting for a reader of this pipe") }
-		if o.log, err = localfile.OpenOutput(ctx, flags.log, os.O_CREATE|os.O_APPEND, onWait); err != nil {
-			return nil, cli.WriteError("log", flags.log, err)
+		onWait := func() { a.Notice("--log " + flags.logFile + ": waiting for a reader of this pipe") }
+		if o.logFile, err = localfile.OpenOutput(ctx, flags.logFile, os.O_CREATE|os.O_APPEND, onWait); err != nil {
+			return nil, cli.WriteError("log", flags.logFile, err)
 		}
-		tracePrinter.Out, tracePrinter.Terminal = o.log, isTerminal(o.log)
+		tracePrinter.Out, tracePrinter.Terminal = o.logFile, isTerminal(o.logFile)
 	}
 	o.notices = proxy.StartNotices(a.Warn)
-	if quiet := hasCommand && a.Quiet; o.log != nil || (!flags.summary && !quiet) {
+	if quiet := hasCommand && a.Quiet; o.logFile != nil || (!flags.showSummary && !quiet) {
 		o.trace = trace.Start(tracePrinter, o.notices.AddSlowTrace)
 	}
-	if flags.summary {
+	if flags.showSummary {
 		o.summary = summary.New()
 	}
 	return o, nil
@@ -73,8 +73,8 @@ func (o *proxyOutput) observe(e traffic.Event) {
 	}
 }
 
-// traceEnded returns a channel that is closed if the trace cannot be written.
-func (o *proxyOutput) traceEnded() <-chan struct{} {
+// traceFailed returns a channel that is closed if the trace cannot be written.
+func (o *proxyOutput) traceFailed() <-chan struct{} {
 	if o.trace == nil {
 		return nil
 	}
@@ -90,21 +90,21 @@ func (o *proxyOutput) close(ctx context.Context) (err error) {
 			o.notices.AddTruncatedTrace(o.trace.Unwritten())
 		}
 	}
-	if o.log != nil {
-		if err = cmp.Or(err, o.log.Close()); err != nil {
-			err = cli.WriteError("log", o.log.Name(), err)
+	if o.logFile != nil {
+		if err = cmp.Or(err, o.logFile.Close()); err != nil {
+			err = cli.WriteError("log", o.logFile.Name(), err)
 		}
 	}
 	o.notices.Close()
 	awaitWriter(ctx, o.notices.Done(), noticeFlushTimeout)
 	if o.summary != nil {
-		if file, ok := o.screen.Out.(*os.File); ok && o.screen.Terminal {
-			o.screen.Width, _, _ = term.GetSize(int(file.Fd())) // width 0 on failure means no limit
+		if file, ok := o.console.Out.(*os.File); ok && o.console.Terminal {
+			o.console.Width, _, _ = term.GetSize(int(file.Fd())) // width 0 on failure means no limit
 		}
-		if o.screen.Terminal && ctx.Err() != nil {
-			fmt.Fprintln(o.screen.Out) // start a new line after the echoed ^C
+		if o.console.Terminal && ctx.Err() != nil {
+			fmt.Fprintln(o.console.Out) // start a new line after the echoed ^C
 		}
-		err = cmp.Or(err, o.screen.Print(o.summary.Report().View(o.screen)))
+		err = cmp.Or(err, o.console.Print(o.summary.Report().View(o.console)))
 	}
 	return err
 }

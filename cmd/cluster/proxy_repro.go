@@ -11,7 +11,7 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-const tlsServersVariable = "ZOOCTL_TLS_SERVERS"
+const tlsServersEnvVar = "ZOOCTL_TLS_SERVERS"
 
 // reproCommand returns a shell command that reproduces this proxy run, with the seed if any rule is random.
 // The command selects the ensemble explicitly, since the default in the user's shell may differ. Printing the
@@ -19,13 +19,13 @@ const tlsServersVariable = "ZOOCTL_TLS_SERVERS"
 func (r *proxyRun) reproCommand(argv []string) string {
 	words := slices.Concat([]string{"zooctl"}, token.LineOf(r.cmd).Words)
 	var line []string
-	switch t, runLine := r.direct, r.a.Shell.Getenv(runLineVariable); {
-	case runLine != "" && t.Context == "" && (r.usesServersIn(connectVariables[0]) || r.usesServersIn(tlsServersVariable)):
+	switch t, runLine := r.direct, r.app.Shell.Getenv(runLineEnvVar); {
+	case runLine != "" && t.Context == "" && (r.usesServersIn(connectionStringEnvVars[0]) || r.usesServersIn(tlsServersEnvVar)):
 		// The proxy runs inside 'cluster run', whose servers are temporary. Prefix that command line, so that
 		// the reproduction starts new servers.
 		line = append(line, render.Escape(runLine))
-		words = slices.Concat(r.newEnsembleWrapper(), []string{"zooctl"}, r.wordsWithoutEnsemble())
-	case r.a.Line.Ensemble.Count() > 0:
+		words = slices.Concat(r.ensembleSetupPrefix(), []string{"zooctl"}, r.argsWithoutEnsembleFlags())
+	case r.app.Line.Ensemble.Count() > 0:
 	case t.Context != "":
 		words = slices.Insert(words, 1, "--context", t.Context)
 	case t.Cluster != "":
@@ -34,7 +34,7 @@ func (r *proxyRun) reproCommand(argv []string) string {
 		words = slices.Insert(words, 1, "--servers", t.String())
 	}
 	if slices.ContainsFunc(r.flags.rules, (*fault.Rule).IsRandom) && !r.cmd.Flags().Changed("fault-seed") {
-		words = slices.Insert(words, len(words)-len(argv)-1, seedFlag(r.flags.seed))
+		words = slices.Insert(words, len(words)-len(argv)-1, formatSeedFlag(r.flags.seed))
 	}
 	for _, word := range words {
 		line = append(line, quoteForShell(word))
@@ -44,14 +44,14 @@ func (r *proxyRun) reproCommand(argv []string) string {
 
 // usesServersIn reports whether an environment variable lists all servers behind the proxy.
 func (r *proxyRun) usesServersIn(variable string) bool {
-	listed, _, err := ops.ParseServers(r.a.Shell.Getenv(variable))
+	listed, _, err := ops.ParseServers(r.app.Shell.Getenv(variable))
 	return err == nil && !slices.ContainsFunc(r.direct.Servers, func(server string) bool { return !slices.Contains(listed, server) })
 }
 
-// wordsWithoutEnsemble returns the proxy's command line without the flags that select its servers.
-func (r *proxyRun) wordsWithoutEnsemble() []string {
+// argsWithoutEnsembleFlags returns the proxy's command line without the flags that select its servers.
+func (r *proxyRun) argsWithoutEnsembleFlags() []string {
 	line := token.LineOf(r.cmd)
-	if r.a.Line.Ensemble.Count() == 0 {
+	if r.app.Line.Ensemble.Count() == 0 {
 		return line.Words
 	}
 	kept := slices.DeleteFunc(slices.Clone(line.Tokens), func(t token.Token) bool { return t.Is("servers") || t.Is("cluster") })
@@ -64,10 +64,10 @@ func (r *proxyRun) wordsWithoutEnsemble() []string {
 //
 // The prefix runs sh, because the addresses are known only once the new ensemble is up. The chroot is passed
 // as $0 so that the shell does not interpret it.
-func (r *proxyRun) newEnsembleWrapper() []string {
+func (r *proxyRun) ensembleSetupPrefix() []string {
 	var steps []string
-	if r.usesServersIn(tlsServersVariable) {
-		steps = append(steps, "ZOOCTL_SERVERS=$"+tlsServersVariable)
+	if r.usesServersIn(tlsServersEnvVar) {
+		steps = append(steps, "ZOOCTL_SERVERS=$"+tlsServersEnvVar)
 	}
 	if r.direct.Chroot != "" {
 		// Not advice: this zooctl command is part of the reproduction, so it need not be declared as a hint.

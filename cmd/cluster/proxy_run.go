@@ -23,7 +23,7 @@ const drainTimeout = time.Second
 
 // proxyRun holds the state of one invocation of the proxy command.
 type proxyRun struct {
-	a         *cli.App
+	app       *cli.App
 	cmd       *cobra.Command
 	flags     *proxyFlags
 	cfg       proxy.Config
@@ -39,7 +39,7 @@ func runProxy(a *cli.App, cmd *cobra.Command, flags *proxyFlags, argv []string) 
 			return a.ChildResult(cmd.Context(), cmd, "", runner.Outcome{}, err)
 		}
 	}
-	r := &proxyRun{a: a, cmd: cmd, flags: flags}
+	r := &proxyRun{app: a, cmd: cmd, flags: flags}
 	if err := r.listen(argv != nil); err != nil {
 		return err
 	}
@@ -58,14 +58,14 @@ func runProxy(a *cli.App, cmd *cobra.Command, flags *proxyFlags, argv []string) 
 // listen resolves the target ensemble, waits until one of its servers is reachable, and opens a proxy port
 // for each server.
 func (r *proxyRun) listen(hasCommand bool) (err error) {
-	a := r.a
+	a := r.app
 	ctx, cancel := a.WithTimeout(r.cmd.Context())
 	defer cancel()
 	if r.direct, err = a.Target(ctx); err != nil {
 		return err
 	}
 	t := r.direct
-	addresses, err := listenAddresses(r.flags.listen, len(t.Servers))
+	addresses, err := listenAddresses(r.flags.listenAddress, len(t.Servers))
 	if err != nil {
 		return err
 	}
@@ -75,7 +75,7 @@ func (r *proxyRun) listen(hasCommand bool) (err error) {
 	}
 	r.cfg = proxy.Config{
 		Servers: t.Servers, TLS: dial.TLS, ConnectTimeout: t.ConnectTimeout, MaxBuffer: t.MaxBuffer(),
-		ReadOnly: t.ReadOnly || (t.Protected && !a.Yes), KeepValues: r.flags.values, Faults: fault.NewInjector(r.flags.rules, r.flags.seed),
+		ReadOnly: t.ReadOnly || (t.Protected && !a.Yes), KeepValues: r.flags.showValues, Faults: fault.NewInjector(r.flags.rules, r.flags.seed),
 	}
 	if err := r.cfg.AwaitServer(ctx, dial.StartTimeout); err != nil {
 		return &cli.Failure{Op: "proxy", Err: cli.TimeoutCause(ctx, err)}
@@ -89,7 +89,7 @@ func (r *proxyRun) listen(hasCommand bool) (err error) {
 		a.Notice("the proxy does not authenticate for its clients: each client must log in itself")
 	}
 	if slices.ContainsFunc(r.flags.rules, (*fault.Rule).IsRandom) && !r.cmd.Flags().Changed("fault-seed") {
-		a.Notice(seedFlag(r.flags.seed) + " repeats the random faults of this run")
+		a.Notice(formatSeedFlag(r.flags.seed) + " repeats the random faults of this run")
 	}
 	return nil
 }
@@ -98,17 +98,17 @@ func (r *proxyRun) listen(hasCommand bool) (err error) {
 // allowed.
 func (r *proxyRun) warnAboutAccess() {
 	users := "every user of this machine"
-	if !r.listeners.AreLocal() {
+	if !r.listeners.AreLoopbackOnly() {
 		users = "everybody who can reach its ports"
-		r.a.Warn("warning: other machines can connect to the proxy, without TLS; the servers see them as connections from this machine")
+		r.app.Warn("warning: other machines can connect to the proxy, without TLS; the servers see them as connections from this machine")
 	}
 	if tls := r.cfg.TLS; tls != nil && tls.Certificate != nil {
-		r.a.Warn("warning: while the proxy runs, " + users + " can act with your client certificate")
+		r.app.Warn("warning: while the proxy runs, " + users + " can act with your client certificate")
 	}
 	if r.direct.ReadOnly {
-		r.a.Notice("the proxy refuses writes: the connection is read-only")
+		r.app.Notice("the proxy refuses writes: the connection is read-only")
 	} else if r.cfg.ReadOnly {
-		r.a.Notice("the proxy refuses writes to " + r.direct.Name() + "; --yes lets them pass")
+		r.app.Notice("the proxy refuses writes to " + r.direct.Name() + "; --yes lets them pass")
 	}
 }
 
@@ -122,9 +122,9 @@ type listenRecord struct {
 }
 
 func (r *proxyRun) runUntilInterrupted(out *proxyOutput) error {
-	ctx, stop := cli.WhileRead(r.cmd.Context(), r.a.Out)
+	ctx, stop := cli.WhileRead(r.cmd.Context(), r.app.Out)
 	defer stop()
-	err := out.screen.Print(render.Stream[listenRecord]{
+	err := out.console.Print(render.Stream[listenRecord]{
 		Events:  render.Rows([]listenRecord{{"listen", r.proxied.String(), r.proxied.Servers, r.direct.Servers}}),
 		Columns: []render.Column[listenRecord]{{Name: "connect", Cell: func(l listenRecord) any { return l.Connect }}},
 	})
@@ -132,7 +132,7 @@ func (r *proxyRun) runUntilInterrupted(out *proxyOutput) error {
 		p := proxy.Start(r.listeners, r.cfg)
 		select {
 		case <-ctx.Done():
-		case <-out.traceEnded():
+		case <-out.traceFailed():
 		}
 		p.Close(0)
 	}
@@ -142,26 +142,26 @@ func (r *proxyRun) runUntilInterrupted(out *proxyOutput) error {
 
 func (r *proxyRun) runCommand(argv []string, out *proxyOutput) error {
 	ctx := r.cmd.Context()
-	run := cli.Child(r.a, argv, target.ProxiedEnvironment(r.a.ChildCommand(r.direct, argv).Env, r.proxied))
-	if r.a.Shell.Script {
+	run := cli.Child(r.app, argv, target.ProxiedEnvironment(r.app.ChildCommand(r.direct, argv).Env, r.proxied))
+	if r.app.Shell.Script {
 		run.Stdin = nil // stdin holds the rest of the script, which the command must not consume
 	}
 	run.Env = slices.DeleteFunc(run.Env, func(entry string) bool {
 		name, _, _ := strings.Cut(entry, "=")
-		return slices.Contains(connectVariables, name)
+		return slices.Contains(connectionStringEnvVars, name)
 	})
-	for _, name := range connectVariables {
+	for _, name := range connectionStringEnvVars {
 		run.Env = append(run.Env, name+"="+r.proxied.String())
 	}
 	p := proxy.Start(r.listeners, r.cfg)
 	o, err := runner.Run(ctx, run, nil)
 	p.Close(drainTimeout)
 	if unwritten := out.close(ctx); unwritten != nil { // only warn, because scripts rely on the command's exit code
-		r.a.Warn("the trace is incomplete: " + unwritten.Error())
+		r.app.Warn("the trace is incomplete: " + unwritten.Error())
 	}
 	if err == nil && o.Code == 0 {
 		return r.reportFaults(nil)
 	}
 	_ = r.reportFaults(argv) // the command's exit code takes precedence
-	return r.a.ChildResult(ctx, r.cmd, "", o, err)
+	return r.app.ChildResult(ctx, r.cmd, "", o, err)
 }

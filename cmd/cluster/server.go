@@ -44,7 +44,7 @@ belong to one user.`,
 			if cmd.Flags().Changed("myid") && o.ID < 1 {
 				return cli.UsageErrorf(cmd, "--myid %d: the server ID must be positive", o.ID)
 			}
-			flags, err := jvmFlags(a)
+			flags, err := jvmSystemProperties(a)
 			if err != nil {
 				return &cli.Failure{Op: cli.CommandName(cmd), Err: err}
 			}
@@ -73,7 +73,7 @@ belong to one user.`,
 
 // jvmSystemProperties returns the Java system properties from environment variables such as SERVER_JVMFLAGS,
 // as KEY=VALUE strings.
-func jvmFlags(a *cli.App) ([]string, error) {
+func jvmSystemProperties(a *cli.App) ([]string, error) {
 	loader := javafiles.NewLoader(a.Shell.Getenv)
 	if err := loader.AddEnvironment(javaconf.ServerFlags); err != nil {
 		return nil, javafiles.Failure(err)

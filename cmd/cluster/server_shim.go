@@ -57,15 +57,15 @@ func executablePath() (string, error) {
 	if err != nil {
 		return "", err
 	}
-	typed, err := exec.LookPath(os.Args[0])
+	invokedPath, err := exec.LookPath(os.Args[0])
 	if err != nil {
 		return exe, nil
 	}
-	typed, err = filepath.Abs(typed)
+	invokedPath, err = filepath.Abs(invokedPath)
 	is, err1 := os.Stat(exe)
-	as, err2 := os.Stat(typed)
+	as, err2 := os.Stat(invokedPath)
 	if errors.Join(err, err1, err2) != nil || !os.SameFile(is, as) {
 		return exe, nil
 	}
-	return typed, nil
+	return invokedPath, nil
 }

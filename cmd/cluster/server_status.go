@@ -32,7 +32,7 @@ Exit codes:
 				return cli.UsageErrorf(cmd, "--config is missing: want the path of a zoo.cfg")
 			}
 			var err error
-			if o.Properties, err = jvmFlags(a); err != nil {
+			if o.Properties, err = jvmSystemProperties(a); err != nil {
 				return &cli.Failure{Op: cli.CommandName(cmd), Err: err}
 			}
 			java := target.Credentials{Getenv: a.Shell.Getenv, Notice: a.Notice}

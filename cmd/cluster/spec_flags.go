@@ -15,17 +15,17 @@ import (
 	"github.com/zooctl/zooctl/ops/plaintext"
 )
 
-// addSpecFlags adds the flags that describe a new ensemble, except for its size.
-func addSpecFlags(a *cli.App, cmd *cobra.Command, wanted *localcluster.Spec) {
-	cmd.Flags().StringVar(&wanted.Engine, "engine", "", "`ENGINE`: embedded, the default, or apache")
+// addClusterSpecFlags adds the flags that describe a new ensemble, except for its size.
+func addClusterSpecFlags(a *cli.App, cmd *cobra.Command, clusterSpec *localcluster.Spec) {
+	cmd.Flags().StringVar(&clusterSpec.Engine, "engine", "", "`ENGINE`: embedded, the default, or apache")
 	spec.Choices(cmd.Flags(), "engine", "embedded", "apache")
-	spec.FileVar(cmd.Flags(), &wanted.Dist, "dist", "", "use the Apache distribution in `DIR`; implies --engine apache, which otherwise tries ZOOKEEPER_HOME and installed packages")
-	cmd.Flags().Var((*cli.Duration)(&wanted.Tick), "tick", "`TIME`: the servers' tickTime; sessions last 2 to 20 ticks (default 2s)")
-	cmd.Flags().BoolVar(&wanted.TLS, "tls", false, "add TLS ports, with certificates for servers and clients; embedded only")
-	cmd.Flags().Var(&secretFlag{value: &wanted.Super, getenv: a.Shell.Getenv}, "super", "`@FILE|env:VAR`: where the superuser's USER:PASSWORD is")
-	cmd.Flags().StringVar(&wanted.Listen, "listen", "", "open the client ports, and no others, on the IP `ADDRESS`, such as 0.0.0.0 for containers")
-	cmd.Flags().Var((*portList)(&wanted.Ports), "ports", "`PORTS`: fixed client ports, one per server: 2181,2182,2183")
-	locationflags.AddSeed(cmd)
+	spec.FileVar(cmd.Flags(), &clusterSpec.Dist, "dist", "", "use the Apache distribution in `DIR`; implies --engine apache, which otherwise tries ZOOKEEPER_HOME and installed packages")
+	cmd.Flags().Var((*cli.Duration)(&clusterSpec.Tick), "tick", "`TIME`: the servers' tickTime; sessions last 2 to 20 ticks (default 2s)")
+	cmd.Flags().BoolVar(&clusterSpec.TLS, "tls", false, "add TLS ports, with certificates for servers and clients; embedded only")
+	cmd.Flags().Var(&secretFlag{value: &clusterSpec.Super, getenv: a.Shell.Getenv}, "super", "`@FILE|env:VAR`: where the superuser's USER:PASSWORD is")
+	cmd.Flags().StringVar(&clusterSpec.Listen, "listen", "", "open the client ports, and no others, on the IP `ADDRESS`, such as 0.0.0.0 for containers")
+	cmd.Flags().Var((*portList)(&clusterSpec.Ports), "ports", "`PORTS`: fixed client ports, one per server: 2181,2182,2183")
+	locationflags.AddSeedFlags(cmd)
 }
 
 // portList is a flag value that holds comma-separated port numbers. Repeating the flag appends to the list.
@@ -73,8 +73,8 @@ type secretFlag struct {
 	source string // the flag value as typed
 }
 
-// secretLimit is the maximum size of a secret file, in bytes.
-const secretLimit = 4 << 10
+// maxSecretBytes is the maximum size of a secret file, in bytes.
+const maxSecretBytes = 4 << 10
 
 // Set reads the secret.
 func (s *secretFlag) Set(text string) error {
@@ -89,7 +89,7 @@ func (s *secretFlag) Set(text string) error {
 	if !ok {
 		return errors.New("want @FILE or env:VAR, so that other users do not see the password")
 	}
-	data, err := plaintext.ReadFile(name, secretLimit)
+	data, err := plaintext.ReadFile(name, maxSecretBytes)
 	if err != nil {
 		return err
 	}

@@ -16,8 +16,8 @@ import (
 	"github.com/zooctl/zooctl/localcluster"
 )
 
-// defaultSweep is the value that --sweep gets when no rule is given. Help shows it as --sweep[=RULE].
-const defaultSweep = "RULE"
+// defaultRulePlaceholder is the value that --sweep gets when no rule is given. Help shows it as --sweep[=RULE].
+const defaultRulePlaceholder = "RULE"
 
 const sweepRuleHint = "for example: --sweep='lose-reply write /app/**'"
 
@@ -27,7 +27,7 @@ type sweepFlag []string
 
 func (f *sweepFlag) addTo(cmd *cobra.Command) {
 	cmd.Flags().Var(f, "sweep", "rerun CMD once for each of its requests and each fault; RULE selects them and may be repeated")
-	cmd.Flags().Lookup("sweep").NoOptDefVal = defaultSweep
+	cmd.Flags().Lookup("sweep").NoOptDefVal = defaultRulePlaceholder
 }
 
 // Set adds a rule without validating it. Validation happens in [sweepFlag.parse].
@@ -52,18 +52,18 @@ func (f *sweepFlag) String() string { return strings.Join(*f, "; ") }
 func (f *sweepFlag) Type() string { return "" }
 
 // parse returns the sweep that the command's flags describe.
-func (f *sweepFlag) parse(cmd *cobra.Command, wanted localcluster.Spec) (*sweep.Sweep, error) {
+func (f *sweepFlag) parse(cmd *cobra.Command, clusterSpec localcluster.Spec) (*sweep.Sweep, error) {
 	switch {
 	case cmd.Flags().Changed("chaos"):
 		return nil, cli.UsageErrorf(cmd, "--sweep cannot be used with --chaos, because each run must have exactly one fault")
-	case wanted.TLS:
+	case clusterSpec.TLS:
 		return nil, cli.UsageErrorf(cmd, "--sweep cannot be used with --tls, because the proxy does not accept TLS connections")
-	case wanted.Listen != "":
+	case clusterSpec.Listen != "":
 		return nil, cli.UsageErrorf(cmd, "--sweep cannot be used with --listen, because its proxy accepts only local connections")
-	case wanted.Ports != nil && len(wanted.Ports) != wanted.Size:
-		return nil, cli.UsageErrorf(cmd, "--ports must list one port for each server: got %d, but -n is %d", len(wanted.Ports), wanted.Size)
+	case clusterSpec.Ports != nil && len(clusterSpec.Ports) != clusterSpec.Size:
+		return nil, cli.UsageErrorf(cmd, "--ports must list one port for each server: got %d, but -n is %d", len(clusterSpec.Ports), clusterSpec.Size)
 	}
-	s := &sweep.Sweep{Default: slices.Contains(*f, defaultSweep), Ports: wanted.Ports}
+	s := &sweep.Sweep{Default: slices.Contains(*f, defaultRulePlaceholder), Ports: clusterSpec.Ports}
 	// Use only an explicit --timeout as the time limit per run. An inherited ZOOCTL_TIMEOUT is meant for
 	// single zooctl commands, and would make healthy runs look like hangs.
 	if text := token.LineOf(cmd).Value("timeout"); text != "" {
@@ -74,7 +74,7 @@ func (f *sweepFlag) parse(cmd *cobra.Command, wanted localcluster.Spec) (*sweep.
 		s.Timeout = time.Duration(timeout)
 	}
 	for _, text := range *f {
-		if text == defaultSweep {
+		if text == defaultRulePlaceholder {
 			continue
 		}
 		rule, err := fault.Parse(text)

@@ -23,25 +23,25 @@ import (
 // sweepRun holds the state of 'cluster run --sweep', which reruns the user's command once for each request
 // and fault. Its methods are the callbacks that [sweep.Sweep] uses to start ensembles and run the command.
 type sweepRun struct {
-	a       *cli.App
-	cmd     *cobra.Command
-	wanted  localcluster.Spec
-	command runner.Command
-	started bool // whether startEnsemble has been called before
+	app                *cli.App
+	cmd                *cobra.Command
+	clusterSpec        localcluster.Spec
+	command            runner.Command
+	hasStartedEnsemble bool // whether startEnsemble has been called before
 }
 
-func runSweep(cmd *cobra.Command, a *cli.App, wanted localcluster.Spec, flag *sweepFlag, argv []string) error {
+func runSweep(cmd *cobra.Command, a *cli.App, clusterSpec localcluster.Spec, flag *sweepFlag, argv []string) error {
 	ctx := cmd.Context()
-	s, err := flag.parse(cmd, wanted)
+	s, err := flag.parse(cmd, clusterSpec)
 	if err != nil {
 		return err
 	}
-	wanted.Ports = nil // the proxy listens on these ports, so that a command with hard-coded ports cannot bypass it
-	r := &sweepRun{a: a, cmd: cmd, wanted: wanted, command: cli.Child(a, argv, os.Environ())}
+	clusterSpec.Ports = nil // the proxy listens on these ports, so that a command with hard-coded ports cannot bypass it
+	r := &sweepRun{app: a, cmd: cmd, clusterSpec: clusterSpec, command: cli.Child(a, argv, os.Environ())}
 	if err := r.command.Check(); err != nil {
 		return a.ChildResult(ctx, cmd, "", runner.Outcome{}, err)
 	}
-	source, err := locationflags.OpenSeed(ctx, a, cmd, &r.wanted)
+	source, err := locationflags.OpenSeed(ctx, a, cmd, &r.clusterSpec)
 	if err != nil {
 		return err
 	}
@@ -62,13 +62,13 @@ func runSweep(cmd *cobra.Command, a *cli.App, wanted localcluster.Spec, flag *sw
 
 // execute runs the plan and prints the results, even if the sweep is interrupted.
 func (r *sweepRun) execute(ctx context.Context, s *sweep.Sweep, plan *sweep.Plan) error {
-	r.a.Notice(plan.String())
-	bar := r.a.Progress("sweeping", plan.Runs())
+	r.app.Notice(plan.String())
+	bar := r.app.Progress("sweeping", plan.Runs())
 	report, err := s.Run(ctx, plan, func(report *sweep.Report) {
 		bar.Show(fmt.Sprintf("sweeping (%d failed)", report.Failed), len(report.Runs))
 	})
 	bar.Stop()
-	if err := cmp.Or(context.Cause(ctx), err, r.a.Print(report.View())); err != nil {
+	if err := cmp.Or(context.Cause(ctx), err, r.app.Print(report.View())); err != nil {
 		return err
 	}
 	if !report.OK() {
@@ -78,12 +78,12 @@ func (r *sweepRun) execute(ctx context.Context, s *sweep.Sweep, plan *sweep.Plan
 }
 
 func (r *sweepRun) startEnsemble(ctx context.Context) (servers []string, remove func() error, err error) {
-	if r.started && !r.a.Quiet { // show the notices and progress of --seed only once
-		r.a.Quiet = true
-		defer func() { r.a.Quiet = false }()
+	if r.hasStartedEnsemble && !r.app.Quiet { // show the notices and progress of --seed only once
+		r.app.Quiet = true
+		defer func() { r.app.Quiet = false }()
 	}
-	r.started = true
-	c, status, err := startAttached(ctx, r.cmd, r.a, r.wanted)
+	r.hasStartedEnsemble = true
+	c, status, err := startAttached(ctx, r.cmd, r.app, r.clusterSpec)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -92,7 +92,7 @@ func (r *sweepRun) startEnsemble(ctx context.Context) (servers []string, remove 
 
 func (r *sweepRun) runCommand(ctx context.Context, direct, proxied []string, output io.Writer) (int, error) {
 	run := r.command
-	run.Env = target.WithProxy(withServers(run.Env, localcluster.Status{Servers: proxied}), direct, proxied)
+	run.Env = target.WithProxy(withEnsembleEnv(run.Env, localcluster.Status{Servers: proxied}), direct, proxied)
 	run.Stdin, run.Stdout, run.Stderr = nil, output, output // no stdin, because the first run would consume it all
 	run.OnMessage = func(line string) { fmt.Fprintln(output, "zooctl:", line) }
 	run.OnWarning = run.OnMessage
@@ -100,7 +100,7 @@ func (r *sweepRun) runCommand(ctx context.Context, direct, proxied []string, out
 	if !r.cmd.Flags().Changed("leftovers") {
 		run.Survivors = runner.SurvivorsKill // otherwise daemons would pile up and disturb later runs
 	}
-	return cli.RunStep(ctx, r.a, run)
+	return cli.RunStep(ctx, r.app, run)
 }
 
 func (r *sweepRun) reproCommand(rule string) string {

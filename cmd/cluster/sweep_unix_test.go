@@ -21,7 +21,7 @@ func TestInterruptedSweepPrintsItsResultsAndCleansUp(t *testing.T) {
 	const script = `trap '' INT
 		zooctl create /a || { sleep 0.5; exit 1; }
 		zooctl create /b || { touch "$HOME/hanging"; sleep 1000; }`
-	w := cmdtest.Open(t, "cluster", "run", "--sweep=error NoAuth", "--timeout=1h", "--", "sh", "-c", script)
+	w := cmdtest.StartOnTerminal(t, "cluster", "run", "--sweep=error NoAuth", "--timeout=1h", "--", "sh", "-c", script)
 	w.Expect("sweeping (1 failed) 1 of 2")
 	w.Until("the second run", func() bool {
 		_, err := os.Stat(filepath.Join(w.Home, "hanging"))

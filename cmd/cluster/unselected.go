@@ -18,9 +18,9 @@ func markUnselected(s localcluster.Status) error {
 	return os.WriteFile(filepath.Join(s.Dir, unselectedMarker), nil, 0o600)
 }
 
-// newerUnselected returns the name of a cluster with an unselectedMarker that was started after c became the
+// newerUnselectedCluster returns the name of a cluster with an unselectedMarker that was started after c became the
 // default. It returns "" if there is none, or if c was selected explicitly rather than by default.
-func newerUnselected(a *cli.App, c *localcluster.Cluster, name string) string {
+func newerUnselectedCluster(a *cli.App, c *localcluster.Cluster, name string) string {
 	variables := a.Shell.Getenv("ZOOCTL_SERVERS") + a.Shell.Getenv("ZOOCTL_CLUSTER") + a.Shell.Getenv("ZOOCTL_CONTEXT")
 	if variables != "" || a.Line.Ensemble.Count() > 0 || a.Shell.Interactive {
 		return ""

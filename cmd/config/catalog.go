@@ -16,14 +16,14 @@ type catalog map[string]Context
 // UnmarshalYAML reads a mapping of names to contexts.
 func (c *catalog) UnmarshalYAML(n *yaml.Node) error {
 	*c = make(catalog)
-	return c.add(n, maxMerges)
+	return c.add(n, maxMergeDepth)
 }
 
-// maxMerges limits the nesting of YAML merge keys ("<<"), since a mapping can merge itself.
-const maxMerges = 10
+// maxMergeDepth limits the nesting of YAML merge keys ("<<"), since a mapping can merge itself.
+const maxMergeDepth = 10
 
 // add adds the contexts in a YAML mapping. depthLeft is the remaining nesting depth allowed for merge keys.
-func (c *catalog) add(n *yaml.Node, merges int) error {
+func (c *catalog) add(n *yaml.Node, depthLeft int) error {
 	lines := make(map[string]int)
 	if n = resolveAlias(n); n.Kind != yaml.MappingNode {
 		if n.Tag == "!!null" {
@@ -44,17 +44,17 @@ func (c *catalog) add(n *yaml.Node, merges int) error {
 		}
 		lines[name] = key.Line
 		var one Context
-		if err := one.read(value); err != nil {
+		if err := one.decode(value); err != nil {
 			return err
 		}
 		(*c)[name] = one
 	}
-	if len(merged) > 0 && merges == 0 {
+	if len(merged) > 0 && depthLeft == 0 {
 		return fmt.Errorf("line %d: YAML merge keys (<<) are nested too deeply", n.Line)
 	}
 	for _, m := range merged { // the mapping's own keys win, then earlier merges
 		more := make(catalog)
-		if err := more.add(m, merges-1); err != nil {
+		if err := more.add(m, depthLeft-1); err != nil {
 			return err
 		}
 		for name, one := range more {
@@ -66,8 +66,8 @@ func (c *catalog) add(n *yaml.Node, merges int) error {
 	return nil
 }
 
-// read decodes a context and rejects unknown fields.
-func (c *Context) read(n *yaml.Node) error {
+// decode decodes a context and rejects unknown fields.
+func (c *Context) decode(n *yaml.Node) error {
 	if err := n.Decode(c); err != nil { // Decode also rejects a mapping that contains itself
 		return err
 	}

@@ -9,9 +9,9 @@ import (
 )
 
 const (
-	choiceFile   = "current"
-	previousFile = "previous" // stores the previous default ensemble, for 'context use -'
-	formerFile   = "former"   // stores the name of the default cluster after it is shut down
+	choiceFile         = "current"
+	previousFile       = "previous" // stores the previous default ensemble, for 'context use -'
+	retiredClusterFile = "former"   // stores the name of the default cluster after it is shut down
 )
 
 // Choice identifies the default ensemble: a context or a local cluster. At most one field is set.
@@ -24,13 +24,13 @@ type Choice struct {
 func (c Choice) IsZero() bool { return c == Choice{} }
 
 // Current returns the stored default ensemble, or the zero Choice if there is none.
-func (d Dirs) Current() (Choice, error) { return d.choice(choiceFile) }
+func (d Dirs) Current() (Choice, error) { return d.readChoice(choiceFile) }
 
 // Previous returns the ensemble that was the default before the current one, or the zero Choice.
-func (d Dirs) Previous() (Choice, error) { return d.choice(previousFile) }
+func (d Dirs) Previous() (Choice, error) { return d.readChoice(previousFile) }
 
-func (d Dirs) choice(file string) (Choice, error) {
-	text, err := read(d.State, file)
+func (d Dirs) readChoice(file string) (Choice, error) {
+	text, err := readOptionalFile(d.State, file)
 	if err != nil || text == nil {
 		return Choice{}, err
 	}
@@ -49,23 +49,23 @@ func (d Dirs) choice(file string) (Choice, error) {
 // clears the default.
 func (d Dirs) Choose(c Choice) error {
 	if last, err := d.Current(); err == nil && !last.IsZero() && last != c {
-		if err := write(d.State, previousFile, []byte(last.String()+"\n")); err != nil {
+		if err := writeFileAtomically(d.State, previousFile, []byte(last.String()+"\n")); err != nil {
 			return err
 		}
 	}
 	if c.IsZero() {
-		return d.remove(choiceFile)
+		return d.removeStateFile(choiceFile)
 	}
-	if err := d.remove(formerFile); err != nil {
+	if err := d.removeStateFile(retiredClusterFile); err != nil {
 		return err
 	}
-	return write(d.State, choiceFile, []byte(c.String()+"\n"))
+	return writeFileAtomically(d.State, choiceFile, []byte(c.String()+"\n"))
 }
 
 // Retire clears the current choice after the chosen cluster was brought down. [Dirs.Former] returns the
 // cluster's name until a new choice is made, so that commands do not silently fall back to another ensemble.
 func (d Dirs) Retire(cluster string) error {
-	if err := write(d.State, formerFile, []byte(cluster+"\n")); err != nil {
+	if err := writeFileAtomically(d.State, retiredClusterFile, []byte(cluster+"\n")); err != nil {
 		return err
 	}
 	return d.Choose(Choice{})
@@ -73,14 +73,14 @@ func (d Dirs) Retire(cluster string) error {
 
 // Former returns the cluster last passed to [Dirs.Retire], or "" if a new choice was made since.
 func (d Dirs) Former() (string, error) {
-	text, err := read(d.State, formerFile)
+	text, err := readOptionalFile(d.State, retiredClusterFile)
 	return strings.TrimSpace(string(text)), err
 }
 
 // ChosenAt returns when the current choice was stored or, if there is none, when a cluster was retired. It
 // returns the zero time if neither exists.
 func (d Dirs) ChosenAt() time.Time {
-	for _, file := range []string{choiceFile, formerFile} {
+	for _, file := range []string{choiceFile, retiredClusterFile} {
 		if info, err := os.Stat(filepath.Join(d.State, file)); err == nil && d.State != "" {
 			return info.ModTime()
 		}
@@ -88,7 +88,7 @@ func (d Dirs) ChosenAt() time.Time {
 	return time.Time{}
 }
 
-func (d Dirs) remove(name string) error {
+func (d Dirs) removeStateFile(name string) error {
 	if d.State == "" {
 		return nil
 	}

@@ -57,10 +57,10 @@ type Kerberos struct {
 	Cache        string `yaml:"kerberos_cache,omitempty"`        // overrides KRB5CCNAME
 }
 
-// contexts reads all contexts, keyed by name. A missing file counts as empty. An unknown field is an error,
+// readContexts reads all contexts, keyed by name. A missing file counts as empty. An unknown field is an error,
 // because it is probably misspelled.
-func (d Dirs) contexts() (map[string]Context, error) {
-	text, err := read(d.Config, contextFile)
+func (d Dirs) readContexts() (map[string]Context, error) {
+	text, err := readOptionalFile(d.Config, contextFile)
 	if err != nil {
 		return nil, err
 	}
@@ -78,7 +78,7 @@ func parseContexts(text []byte) (catalog, error) {
 	dec := yaml.NewDecoder(bytes.NewReader(text))
 	dec.KnownFields(true)
 	if err := dec.Decode(&doc); err != nil && !errors.Is(err, io.EOF) {
-		return nil, oneLine(err)
+		return nil, shortenYAMLError(err)
 	}
 	for name, c := range doc.Contexts {
 		if len(c.Servers) == 0 {
@@ -88,8 +88,8 @@ func parseContexts(text []byte) (catalog, error) {
 	return doc.Contexts, nil
 }
 
-// oneLine shortens an error from the YAML library to its first line.
-func oneLine(err error) error {
+// shortenYAMLError shortens an error from the YAML library to its first line.
+func shortenYAMLError(err error) error {
 	if many, ok := errors.AsType[*yaml.TypeError](err); ok && len(many.Errors) > 0 {
 		return errors.New(many.Errors[0])
 	}
@@ -99,7 +99,7 @@ func oneLine(err error) error {
 
 // Context returns the named context, or [ErrNoContext] if it does not exist.
 func (d Dirs) Context(name string) (Context, error) {
-	all, err := d.contexts()
+	all, err := d.readContexts()
 	if err != nil {
 		return Context{}, err
 	}
@@ -122,7 +122,7 @@ func (d *Duration) UnmarshalText(text []byte) error {
 
 // ContextNames returns the names of all contexts, sorted.
 func (d Dirs) ContextNames() ([]string, error) {
-	all, err := d.contexts()
+	all, err := d.readContexts()
 	return slices.Sorted(maps.Keys(all)), err
 }
 

@@ -48,8 +48,8 @@ func (d Dirs) ContextFile() string {
 // errNoHome means that there is no directory to write to.
 var errNoHome = errors.New("no home directory is known: set HOME")
 
-// read returns the content of a file, or nil if it does not exist. Files over 1 MiB are rejected.
-func read(dir, name string) ([]byte, error) {
+// readOptionalFile returns the content of a file, or nil if it does not exist. Files over 1 MiB are rejected.
+func readOptionalFile(dir, name string) ([]byte, error) {
 	const limit = 1 << 20
 	if dir == "" {
 		return nil, nil
@@ -65,8 +65,8 @@ func read(dir, name string) ([]byte, error) {
 	return text, err
 }
 
-// write creates or replaces a file, and creates its directory.
-func write(dir, name string, content []byte) error {
+// writeFileAtomically creates or replaces a file, and creates its directory.
+func writeFileAtomically(dir, name string, content []byte) error {
 	if dir == "" {
 		return errNoHome
 	}

@@ -34,7 +34,7 @@ func CheckContextName(name string) error {
 
 // Contexts returns the names of all contexts in alphabetical order, and the contexts by name.
 func (d Dirs) Contexts() ([]string, map[string]Context, error) {
-	all, err := d.contexts()
+	all, err := d.readContexts()
 	return slices.Sorted(maps.Keys(all)), all, err
 }
 
@@ -93,22 +93,22 @@ func (d Dirs) edit(change func(all map[string]Context, contexts *yaml.Node) erro
 		return err
 	}
 	defer func() { _ = lock.Close() }() // an unlock error does not affect the edit
-	all, err := d.contexts()
+	all, err := d.readContexts()
 	if err != nil {
 		return err
 	}
 	if all == nil {
 		all = make(map[string]Context)
 	}
-	text, err := read(d.Config, contextFile)
+	text, err := readOptionalFile(d.Config, contextFile)
 	if err != nil {
 		return err
 	}
 	var doc yaml.Node
 	if err := yaml.Unmarshal(text, &doc); err != nil {
-		return &FileError{filepath.Join(d.Config, contextFile), oneLine(err)}
+		return &FileError{filepath.Join(d.Config, contextFile), shortenYAMLError(err)}
 	}
-	if err := change(all, contextsIn(&doc)); err != nil {
+	if err := change(all, ensureContextsNode(&doc)); err != nil {
 		return err
 	}
 	clearMergeTags(&doc)
@@ -118,7 +118,7 @@ func (d Dirs) edit(change func(all map[string]Context, contexts *yaml.Node) erro
 	if got, err := parseContexts(text); err != nil || len(got) != len(all) || (len(all) > 0 && !reflect.DeepEqual(map[string]Context(got), all)) {
 		return &FileError{filepath.Join(d.Config, contextFile), errors.New("cannot update the file automatically: edit it by hand")}
 	}
-	return write(d.Config, contextFile, text)
+	return writeFileAtomically(d.Config, contextFile, text)
 }
 
 // clearMergeTags removes the !!merge tag that the YAML library would otherwise print before "<<".
@@ -131,8 +131,8 @@ func clearMergeTags(n *yaml.Node) {
 	}
 }
 
-// contextsIn returns the document's "contexts" mapping, creating it if necessary.
-func contextsIn(doc *yaml.Node) *yaml.Node {
+// ensureContextsNode returns the document's "contexts" mapping, creating it if necessary.
+func ensureContextsNode(doc *yaml.Node) *yaml.Node {
 	if len(doc.Content) == 0 || doc.Content[0].Kind != yaml.MappingNode {
 		comments := doc.HeadComment
 		*doc = yaml.Node{Kind: yaml.DocumentNode, HeadComment: comments, Content: []*yaml.Node{{Kind: yaml.MappingNode}}}

@@ -25,14 +25,14 @@ open is no error.`,
   zooctl barrier clear /maintenance && echo "the services may start"`,
 		Annotations: spec.Writes(spec.Znode, spec.CreatesNothing),
 	}, false, func(ctx context.Context, conn *ops.Conn, path string) error {
-		if err := a.SaveForeignValue(ctx, conn, path, nil, isMeetingValue); err != nil {
+		if err := a.SaveForeignValue(ctx, conn, path, nil, isCountingBarrierValue); err != nil {
 			return err
 		}
 		return barrier.Open(ctx, conn, path)
 	})
 }
 
-func isMeetingValue(data []byte) bool {
+func isCountingBarrierValue(data []byte) bool {
 	_, _, ok := recipelayout.ParseMeeting(data)
 	return ok
 }

@@ -21,20 +21,20 @@ const prepareMeeting hints.Hint = "if it was made for this barrier, `zooctl set 
 
 // barrierFlags are the flags that 'barrier enter' and 'barrier run' share.
 type barrierFlags struct {
-	n     int
-	round string
-	id    string
+	memberCount int
+	round       string
+	id          string
 }
 
 func (c *barrierFlags) addFlags(cmd *cobra.Command) {
-	cmd.Flags().IntVarP(&c.n, "members", "n", 0, "wait for `N` processes, this one included")
+	cmd.Flags().IntVarP(&c.memberCount, "members", "n", 0, "wait for `N` processes, this one included")
 	cmd.Flags().StringVar(&c.round, "round", "", "`NAME`: meet in this round only, which has its own path below PATH")
 	cmd.Flags().StringVar(&c.id, "id", "", "count processes with the same `ID` once, such as a restarted one")
 }
 
 // barrierPath validates the flags and returns the barrier's path, including --round.
 func (c *barrierFlags) barrierPath(cmd *cobra.Command, path string) (string, error) {
-	if c.n < 1 {
+	if c.memberCount < 1 {
 		return "", cli.UsageErrorf(cmd, "-n N is missing or less than 1; specify the number of processes to wait for")
 	}
 	if c.id == "" && cmd.Flags().Changed("id") {
@@ -49,7 +49,7 @@ func (c *barrierFlags) barrierPath(cmd *cobra.Command, path string) (string, err
 // listArrivalsOnTimeout calls enter. If enter times out, it prints the members that have arrived at the
 // barrier.
 func listArrivalsOnTimeout(ctx context.Context, a *cli.App, conn *ops.Conn, path, id string, enter func() error) (err error) {
-	waitreason.Arrivals(ctx, conn, path, cmp.Or(recipelayout.ClientName(id), recipes.Who()), a.Notice, func() bool {
+	waitreason.ReportArrivalsOnTimeout(ctx, conn, path, cmp.Or(recipelayout.ClientName(id), recipes.Who()), a.Notice, func() bool {
 		err = enter()
 		return errors.Is(cli.TimeoutCause(ctx, err), recipes.ErrWaitTimeout) || errors.Is(err, recipes.ErrBusy)
 	})
@@ -58,7 +58,7 @@ func listArrivalsOnTimeout(ctx context.Context, a *cli.App, conn *ops.Conn, path
 
 func newBarrierEnter(a *cli.App) *cobra.Command {
 	var w cli.WaitFlag
-	var meet barrierFlags
+	var barrierOpts barrierFlags
 	cmd := &cobra.Command{
 		Use:        "enter PATH -n N [-w TIME]",
 		Aliases:    []string{"join", "arrive"},
@@ -87,25 +87,25 @@ Exit codes:
   ./map.sh && zooctl barrier enter /job/phase -n 3 -w 1h && ./reduce.sh`,
 		Annotations: spec.Writes(spec.Znode),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			path, err := meet.barrierPath(cmd, a.Path(args[0]))
+			path, err := barrierOpts.barrierPath(cmd, a.Path(args[0]))
 			if err != nil {
 				return err
 			}
-			m := barrier.NewMeeting(path, meet.n)
-			m.ID = meet.id
-			err = a.Await(cmd, w, path, notOpenedReason(meet.n), func(ctx context.Context, conn *ops.Conn, _ bool) error {
+			m := barrier.NewMeeting(path, barrierOpts.memberCount)
+			m.ID = barrierOpts.id
+			err = a.Await(cmd, w, path, barrierTimeoutMessage(barrierOpts.memberCount), func(ctx context.Context, conn *ops.Conn, _ bool) error {
 				a.StartGuard(conn)
-				return listArrivalsOnTimeout(ctx, a, conn, path, meet.id, func() error {
+				return listArrivalsOnTimeout(ctx, a, conn, path, barrierOpts.id, func() error {
 					return m.Join(spec.WaitOf(cmd).Context(ctx, recipes.ErrBusy), conn)
 				})
 			})
 			if errors.Is(err, barrier.ErrUnprepared) {
-				return &cli.Failure{Err: err, Hint: prepareMeeting.With(path, string(recipelayout.FormatMeeting(meet.n, -1)))}
+				return &cli.Failure{Err: err, Hint: prepareMeeting.With(path, string(recipelayout.FormatMeeting(barrierOpts.memberCount, -1)))}
 			}
 			return err
 		},
 	}
 	w.Flag(cmd)
-	meet.addFlags(cmd)
+	barrierOpts.addFlags(cmd)
 	return cmd
 }

@@ -21,8 +21,8 @@ import (
 
 func newBarrierRun(a *cli.App) *cobra.Command {
 	var w cli.WaitFlag
-	var meet barrierFlags
-	var leave time.Duration
+	var barrierOpts barrierFlags
+	var leaveTimeout time.Duration
 	var halt bool
 	cmd := a.RunsCommand(&cobra.Command{
 		Use:   "run PATH -n N [-w TIME] [--leave-wait TIME] [--halt] -- CMD [ARG…]",
@@ -47,22 +47,22 @@ Exit codes:
   zooctl barrier run /job/nightly -n 3 --round "$(date +%F)" -w 10m -- ./job.sh`,
 		Annotations: spec.Writes(spec.Znode, spec.Program, spec.Exits(exit.No)),
 	}, 1, func(cmd *cobra.Command, paths, argv []string) error {
-		path, err := meet.barrierPath(cmd, paths[0])
+		path, err := barrierOpts.barrierPath(cmd, paths[0])
 		if err != nil {
 			return err
 		}
-		o, err := runInBarrier(a, cmd, path, meet.n, w, leave, barrier.Options{ID: meet.id, Halt: halt}, argv)
+		o, err := runInBarrier(a, cmd, path, barrierOpts.memberCount, w, leaveTimeout, barrier.Options{ID: barrierOpts.id, Halt: halt}, argv)
 		return a.ChildResult(cmd.Context(), cmd, path, o, err)
 	})
 	w.Flag(cmd)
-	meet.addFlags(cmd)
-	cmd.Flags().Var((*cli.Duration)(&leave), "leave-wait", "`TIME`: wait at most this long for the other commands to end")
+	barrierOpts.addFlags(cmd)
+	cmd.Flags().Var((*cli.Duration)(&leaveTimeout), "leave-wait", "`TIME`: wait at most this long for the other commands to end")
 	cmd.Flags().BoolVar(&halt, "halt", false, "stop CMD if the command of any member fails")
 	return cmd
 }
 
 // runInBarrier enters the double barrier at path, and runs argv once n members have arrived.
-func runInBarrier(a *cli.App, cmd *cobra.Command, path string, n int, w cli.WaitFlag, leave time.Duration, opts barrier.Options, argv []string) (o runner.Outcome, err error) {
+func runInBarrier(a *cli.App, cmd *cobra.Command, path string, n int, w cli.WaitFlag, leaveTimeout time.Duration, opts barrier.Options, argv []string) (o runner.Outcome, err error) {
 	run, err := commandUnderLocks(a, cmd, argv, path)
 	if err == nil {
 		err = run.Check()
@@ -71,22 +71,22 @@ func runInBarrier(a *cli.App, cmd *cobra.Command, path string, n int, w cli.Wait
 		return o, err
 	}
 	ctx := cmd.Context()
-	errTimeout := errtext.New(recipes.ErrWaitTimeout, "%s", notOpenedReason(n))
+	errTimeout := errtext.New(recipes.ErrWaitTimeout, "%s", barrierTimeoutMessage(n))
 	a.NotifyStatus(runner.EventWaiting, path)
-	err = a.Keep(ctx, false).RunFor(ctx, time.Duration(w.Time), errTimeout, func(entering context.Context, conn *ops.Conn) error {
-		if err := saveForeignReady(entering, a, conn, path); err != nil {
-			return cli.TimeoutCause(entering, err)
+	err = a.Keep(ctx, false).RunFor(ctx, time.Duration(w.Time), errTimeout, func(enterCtx context.Context, conn *ops.Conn) error {
+		if err := backUpReadyZnode(enterCtx, a, conn, path); err != nil {
+			return cli.TimeoutCause(enterCtx, err)
 		}
 		a.StartGuard(conn)
 		var m *barrier.Member
-		err := listArrivalsOnTimeout(entering, a, conn, path, opts.ID, func() (err error) {
-			m, err = barrier.EnterWith(spec.WaitOf(cmd).Context(entering, errTimeout), conn, path, n, opts)
+		err := listArrivalsOnTimeout(enterCtx, a, conn, path, opts.ID, func() (err error) {
+			m, err = barrier.EnterWith(spec.WaitOf(cmd).Context(enterCtx, errTimeout), conn, path, n, opts)
 			return err
 		})
 		if err != nil {
-			return cli.TimeoutCause(entering, err)
+			return cli.TimeoutCause(enterCtx, err)
 		}
-		if o, err = m.Run(ctx, run, leave); !o.Lost {
+		if o, err = m.Run(ctx, run, leaveTimeout); !o.Lost {
 			a.NotifyStatus(runner.EventReleased, path)
 		}
 		return err
@@ -97,7 +97,7 @@ func runInBarrier(a *cli.App, cmd *cobra.Command, path string, n int, w cli.Wait
 // backUpReadyZnode saves the barrier's only child in the undo journal if the child is named "ready" and holds
 // application data. Double barriers use that name for their start marker, so a member would mistake the znode
 // for a leftover of a crashed round and delete it.
-func saveForeignReady(ctx context.Context, a *cli.App, conn *ops.Conn, path string) error {
+func backUpReadyZnode(ctx context.Context, a *cli.App, conn *ops.Conn, path string) error {
 	names, _, _ := conn.Children(ctx, path) // entering the barrier hits the same error and handles it
 	if !slices.Equal(names, []string{recipelayout.BarrierReady}) {
 		return nil
@@ -105,5 +105,7 @@ func saveForeignReady(ctx context.Context, a *cli.App, conn *ops.Conn, path stri
 	return a.SaveForeignValue(ctx, conn, ops.Join(path, recipelayout.BarrierReady), nil, recipelayout.IsReadyValue)
 }
 
-// notOpenedReason returns the timeout message for a barrier of n members.
-func notOpenedReason(n int) string { return fmt.Sprintf("fewer than %d processes have arrived", n) }
+// barrierTimeoutMessage returns the timeout message for a barrier of n members.
+func barrierTimeoutMessage(n int) string {
+	return fmt.Sprintf("fewer than %d processes have arrived", n)
+}

@@ -36,7 +36,7 @@ not put one barrier below another.`,
 		if err := barrier.Close(ctx, conn, path); err != nil {
 			return err
 		}
-		if unsure, _ := barrier.MayOpenByItself(ctx, conn, path); unsure { // the barrier is set even if this check fails
+		if mayOpen, _ := barrier.MayOpenByItself(ctx, conn, path); mayOpen { // the barrier is set even if this check fails
 			a.Notice("if a lock has created " + path + ", the servers delete it when it is empty, which opens the barrier; give the barrier a path of its own")
 		}
 		return nil

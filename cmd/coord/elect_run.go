@@ -14,11 +14,11 @@ import (
 
 func newElectRun(a *cli.App) *cobra.Command {
 	var (
-		lead     lockFlags
-		onLost   string
-		selector bool
+		electionFlags lockFlags
+		onLost        string
+		selector      bool
 	)
-	lead.Layout = recipes.Curator
+	electionFlags.Layout = recipes.Curator
 	candidate := holding.Candidate{WasSignalled: func() bool { return a.Shell.LastSignal.Swap(0) != 0 }}
 	cmd := a.RunsCommand(&cobra.Command{
 		Use:        "run PATH [--id ID] [--rejoin] [--on-lost CMD] -- CMD [ARG…]",
@@ -38,25 +38,25 @@ Exit codes:
   79  leadership was lost`,
 		Example: `  zooctl elect run /leaders/billing --id "$(hostname)" -- ./billing
   zooctl elect run /leaders/cron --rejoin --on-lost ./alert.sh -- ./cron`,
-		Annotations: spec.Writes(spec.Znode, spec.Program, spec.OnlyHolds, spec.Topic("fencing")),
+		Annotations: spec.Writes(spec.Znode, spec.Program, spec.TemporaryWritesOnly, spec.Topic("fencing")),
 	}, 1, func(cmd *cobra.Command, paths, argv []string) error {
-		lead.Kind = recipes.Latch
+		electionFlags.Kind = recipes.Latch
 		if selector {
-			lead.Kind = recipes.Selector
+			electionFlags.Kind = recipes.Selector
 		}
-		lead.service = !lead.Try
+		electionFlags.isService = !electionFlags.Try
 		defer cli.Signals(a).OutlastReloads()()
-		return lead.run(a, cmd, paths, argv, func(ctx context.Context, c holding.Client, child runner.Command) (holding.Result, error) {
+		return electionFlags.run(a, cmd, paths, argv, func(ctx context.Context, c holding.Client, child runner.Command) (holding.Result, error) {
 			if onLost != "" {
 				candidate.OnLost = new(a.ChildCommand(a.Line.Target, []string{"sh", "-c", onLost}))
 			}
-			return candidate.Run(ctx, c, &lead.Request, child)
+			return candidate.Run(ctx, c, &electionFlags.Request, child)
 		})
 	})
-	lead.add(cmd, holding.Leadership())
+	electionFlags.addFlags(cmd, holding.Leadership())
 	cmd.Flags().BoolVar(&candidate.Rejoin, "rejoin", false, "stand by again when CMD has ended or leadership was lost")
 	cmd.Flags().StringVar(&onLost, "on-lost", "", "`CMD`: a line for sh to run after leadership was lost and the job has ended; ZOOCTL_LOST has the reason, ZOOCTL_LOCK_PATH the path")
-	cmd.Flags().Var(&lead.Layout, "layout", "`LAYOUT`: which other clients wait for this leader: curator or both")
+	cmd.Flags().Var(&electionFlags.Layout, "layout", "`LAYOUT`: which other clients wait for this leader: curator or both")
 	spec.Choices(cmd.Flags(), "layout", recipes.Curator, recipes.Both)
 	cmd.Flags().BoolVar(&selector, "selector", false, "take part in elections of Curator's LeaderSelector instead of LeaderLatch")
 	return cmd

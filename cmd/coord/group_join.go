@@ -41,7 +41,7 @@ Exit codes:
   zooctl group join /services/web --health 'curl -fs localhost' -- ./server
   # Stay a member for the rest of this script.
   zooctl group join /workers "$(hostname)" --pid $$`,
-		Annotations: spec.Writes(spec.Znode, spec.Word.Optional(), spec.Program, spec.OnlyHolds),
+		Annotations: spec.Writes(spec.Znode, spec.Word.Optional(), spec.Program, spec.TemporaryWritesOnly),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			args, argv, err := cli.CutAtDash(cmd, args)
 			if err == nil {
@@ -71,8 +71,8 @@ Exit codes:
 			if len(argv) > 0 {
 				return cli.UsageErrorf(cmd, "--pid and a command exclude each other")
 			}
-			return a.InBackground(cmd, j.script, []string{j.path, j.ID}, func(ctx context.Context, held func()) error {
-				if j.health == "" { // a health check needs the script's working directory and descriptors
+			return a.InBackground(cmd, j.holdFor, []string{j.path, j.ID}, func(ctx context.Context, held func()) error {
+				if j.healthCommand == "" { // a health check needs the script's working directory and descriptors
 					subprocess.Detach()
 				}
 				ctx, stop := subprocess.UntilKilled(ctx)
@@ -84,8 +84,8 @@ Exit codes:
 	cmd.Flags().StringVar(&j.ID, "id", "", "`ID`: the member's name, in place of the argument")
 	cmd.Flags().StringVar(&j.data, "data", "", "`VALUE`: data for others to read, such as an address")
 	cmd.Flags().BoolVar(&j.Unique, "unique", false, "do not wait if the ID is taken")
-	cmd.Flags().StringVar(&j.health, "health", "", "`CMD`: the health check, a line for sh")
-	j.script.Flag(cmd)
+	cmd.Flags().StringVar(&j.healthCommand, "health", "", "`CMD`: the health check, a line for sh")
+	j.holdFor.Flag(cmd)
 	j.Every = defaultHealthInterval
 	cmd.Flags().Var((*cli.Duration)(&j.Every), "every", "`TIME`: how often to run the health check")
 	spec.AliasFlag(cmd.Flags(), "every", "interval")
@@ -99,8 +99,8 @@ const defaultHealthInterval = 10 * time.Second
 // joinFlags holds the flags of 'group join'.
 type joinFlags struct {
 	members.Member
-	path, data, health string
-	script             cli.HoldFor
+	path, data, healthCommand string
+	holdFor                   cli.HoldFor
 }
 
 // join keeps the member in the group until its command exits or ctx is cancelled. It calls joined after every
@@ -112,12 +112,12 @@ func (j *joinFlags) join(ctx context.Context, a *cli.App, cmd *cobra.Command, ar
 	}
 	run := a.ChildCommand(t, argv)
 	j.Data, j.OnMessage, j.Joined = []byte(j.data), a.Notice, func(*ops.Conn) { joined() }
-	if j.health != "" {
-		j.Health = membership.HealthCheck(j.health, run.Env, run.NoGuard, max(j.Every, defaultHealthInterval))
+	if j.healthCommand != "" {
+		j.Health = membership.HealthCheck(j.healthCommand, run.Env, run.NoGuard, max(j.Every, defaultHealthInterval))
 	}
 	m := membership.Membership{Member: j.Member, Path: j.path, Sessions: &a.Keep(ctx, true).Loop, OnSession: a.StartGuard}
 	if len(argv) == 0 {
-		return a.ChildResult(ctx, cmd, j.path, runner.Outcome{}, m.Stay(ctx))
+		return a.ChildResult(ctx, cmd, j.path, runner.Outcome{}, m.Maintain(ctx))
 	}
 	out, err := m.Run(ctx, run)
 	return a.ChildResult(ctx, cmd, j.path, out, err)

@@ -23,7 +23,7 @@ type memberChange struct {
 }
 
 // changeLabels maps each kind of change to its prefix in text output and its name in JSON output.
-var signs = map[watch.Kind]struct{ sign, word string }{
+var changeLabels = map[watch.Kind]struct{ sign, word string }{
 	watch.Created: {"+", "joined"}, watch.Deleted: {"-", "left"}, watch.Changed: {"=", "changed"},
 }
 
@@ -58,7 +58,7 @@ has changed meanwhile. It may miss a member that came and went.`,
 }
 
 func (m memberChange) sign() string {
-	for _, s := range signs {
+	for _, s := range changeLabels {
 		if s.word == m.Kind {
 			return s.sign
 		}
@@ -69,7 +69,7 @@ func (m memberChange) sign() string {
 func memberChanges(changes iter.Seq2[members.Change, error]) iter.Seq2[memberChange, error] {
 	return func(yield func(memberChange, error) bool) {
 		for c, err := range changes {
-			m := memberChange{Time: c.Time, Kind: signs[c.Kind].word, member: member{ID: c.ID}}
+			m := memberChange{Time: c.Time, Kind: changeLabels[c.Kind].word, member: member{ID: c.ID}}
 			if c.Kind != watch.Deleted {
 				m.setDetails(c.Entry)
 			}

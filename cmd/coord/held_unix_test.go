@@ -34,7 +34,7 @@ func TestPausedWaiterQueuesAgain(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 3)
 	c := clustertest.Dial(t, servers)
-	h := cmdtest.Hold(t, c, "/l")
+	h := cmdtest.AcquireLock(t, c, "/l")
 	free := filepath.Join(t.TempDir(), "free")
 	l := cmdtest.Start(t, servers, "lock", "run", "/l", "--session-timeout", "1ms", "--", "test", "-e", free)
 	cmdtest.AwaitContenders(t, c, "/l", 2)
@@ -43,14 +43,14 @@ func TestPausedWaiterQueuesAgain(t *testing.T) {
 	clustertest.Until(t, "it stands still", func() bool { // busy machines take their time
 		return testproc.IsStopped(l.Process.Pid)
 	})
-	cmdtest.Release(t, h)
-	h = cmdtest.Hold(t, c, "/l") // once the servers have ended the session
+	cmdtest.ReleaseLock(t, h)
+	h = cmdtest.AcquireLock(t, c, "/l") // once the servers have ended the session
 	l.Signal(syscall.SIGCONT)
 	cmdtest.AwaitContenders(t, c, "/l", 2)
 	if err := os.WriteFile(free, nil, 0o600); err != nil {
 		t.Fatal(err)
 	}
-	cmdtest.Release(t, h)
+	cmdtest.ReleaseLock(t, h)
 	l.ExpectExit(0)
 }
 
@@ -115,7 +115,7 @@ func TestSignalWhileTheLockIsGranted(t *testing.T) {
 	servers := clustertest.Start(t, 3)
 	c := clustertest.Dial(t, servers)
 	for turn := range turns {
-		h := cmdtest.Hold(t, c, "/l")
+		h := cmdtest.AcquireLock(t, c, "/l")
 		l := cmdtest.Start(t, servers, "lock", "run", "/l", "--", "sleep", "1000")
 		cmdtest.AwaitContenders(t, c, "/l", 2)
 		released := make(chan error, 1)
@@ -127,7 +127,7 @@ func TestSignalWhileTheLockIsGranted(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	cmdtest.Release(t, cmdtest.Hold(t, c, "/l"))
+	cmdtest.ReleaseLock(t, cmdtest.AcquireLock(t, c, "/l"))
 }
 
 // TestSignalEndsTheWait: a signal ends the wait for a lock, and no znode is left in the queue.
@@ -135,7 +135,7 @@ func TestSignalEndsTheWait(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 3)
 	c := clustertest.Dial(t, servers)
-	h := cmdtest.Hold(t, c, "/l")
+	h := cmdtest.AcquireLock(t, c, "/l")
 	for _, s := range []syscall.Signal{syscall.SIGINT, syscall.SIGTERM, syscall.SIGHUP, syscall.SIGQUIT} {
 		if signal.Ignored(s) {
 			continue // nohup has asked for that, or a shell that runs the tests in the background
@@ -149,7 +149,7 @@ func TestSignalEndsTheWait(t *testing.T) {
 			t.Errorf("%v: it says %q", s, said)
 		}
 	}
-	cmdtest.Release(t, h)
+	cmdtest.ReleaseLock(t, h)
 }
 
 // TestLockedCommandHasTheTerminal: its size, its changes, Ctrl-C. After Ctrl-Z the command goes
@@ -158,7 +158,7 @@ func TestSignalEndsTheWait(t *testing.T) {
 // does not stop when its child does, and the system tells no other process.
 func TestLockedCommandHasTheTerminal(t *testing.T) {
 	t.Parallel()
-	w := cmdtest.Open(t, "-z", clustertest.Start(t, 3), "lock", "run", "/l", "--", "sh", "-c", `
+	w := cmdtest.StartOnTerminal(t, "-z", clustertest.Start(t, 3), "lock", "run", "/l", "--", "sh", "-c", `
 		trap 'echo now $(stty size)' WINCH
 		trap 'echo interrupted; exit 5' INT
 		echo size $(stty size)
@@ -182,7 +182,7 @@ func TestStatusOfABusyLock(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 3)
 	c := clustertest.Dial(t, servers)
-	h := cmdtest.Hold(t, c, "/l")
+	h := cmdtest.AcquireLock(t, c, "/l")
 	for _, run := range []struct {
 		args   []string
 		status int
@@ -197,7 +197,7 @@ func TestStatusOfABusyLock(t *testing.T) {
 		cmdtest.Start(t, servers, args...).ExpectExit(run.status)
 		cmdtest.Start(t, servers, "shell", "-c", shell.Quote(args)).ExpectExit(run.status)
 	}
-	cmdtest.Release(t, h)
+	cmdtest.ReleaseLock(t, h)
 }
 
 // TestKilledWaiter: of a program that is killed while it waits, or before it has heard of its first
@@ -265,7 +265,7 @@ func TestKilledBeforeItHolds(t *testing.T) {
 	c := clustertest.Dial(t, servers)
 	server, _, _ := strings.Cut(servers, ",")
 	proxy := wiretest.NewProxy(t, server)
-	cmdtest.Hold(t, c, "/l")
+	cmdtest.AcquireLock(t, c, "/l")
 	l := cmdtest.Start(t, proxy.Addr, "lock", "hold", "/l", "--pid", strconv.Itoa(os.Getpid()))
 	cmdtest.AwaitContenders(t, c, "/l", 2)
 	proxy.Counts() // those of taking its place
@@ -289,7 +289,7 @@ func TestHoldAsksFirst(t *testing.T) {
 	if _, err := c.Create(t.Context(), "/l", nil, ops.CreateOptions{ACL: []wire.ACL{{Perms: wire.PermAll, Scheme: "auth"}}}); err != nil {
 		t.Fatal(err)
 	}
-	w := ptytest.Start(t, cmdtest.InContext(t, "{servers: ["+servers+"], protected: true, auth: [digest]}",
+	w := ptytest.Start(t, cmdtest.ScriptInContext(t, "{servers: ["+servers+"], protected: true, auth: [digest]}",
 		`lock=$("$0" lock hold /l --pid $$) || exit; eval "$lock"; "$0" lock check && echo "it is held"`))
 	w.Expect("Go on? [y/N] ")
 	w.Send("y\r")

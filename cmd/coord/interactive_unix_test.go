@@ -31,7 +31,7 @@ func TestBackgroundCommandGoesOnInTheForeground(t *testing.T) {
 func TestInterruptedScript(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 3)
-	cmdtest.Hold(t, clustertest.Dial(t, servers), "/held")
+	cmdtest.AcquireLock(t, clustertest.Dial(t, servers), "/held")
 	w := cmdtest.Bash(t, servers)
 	for _, run := range []struct{ line, says string }{
 		{`lock run /l -- sh -c "echo \$ZOOCTL_LOCK_PATH runs; exec sleep 1000"`, "/l runs\r\n"},

@@ -37,13 +37,13 @@ Exit codes:
 			if a.Shell.Getenv(hold.EnvHold) == "" && len(a.EnclosingLocks()) > 0 {
 				return checkInheritedLocks(a, cmd)
 			}
-			files, err := scriptLocks(a, cmd)
+			files, err := scriptLockFiles(a, cmd)
 			if err != nil {
 				return err
 			}
 			for _, file := range files {
 				if err := hold.Check(file); err != nil {
-					return lockLost(cmd, "", err)
+					return lockLostError(cmd, "", err)
 				}
 			}
 			return nil
@@ -51,8 +51,8 @@ Exit codes:
 	}
 }
 
-func lockLost(cmd *cobra.Command, path string, err error) error {
-	return &cli.Failure{Op: cli.CommandName(cmd), Path: path, Err: err, Hint: "another client may hold it now; " + outcome.ForDaemons}
+func lockLostError(cmd *cobra.Command, path string, err error) error {
+	return &cli.Failure{Op: cli.CommandName(cmd), Path: path, Err: err, Hint: "another client may hold it now; " + outcome.DaemonLockHint}
 }
 
 // checkInheritedLocks checks that the lock znodes of the zooctl that runs this script still exist.
@@ -66,16 +66,16 @@ func checkInheritedLocks(a *cli.App, cmd *cobra.Command) error {
 		if i := slices.Index(innermost, node); i >= 0 && i < len(paths) && paths[i] != "" {
 			path = paths[i]
 		}
-		on, err := a.OnLock(ctx, node)
+		lockApp, err := a.OnLock(ctx, node)
 		if err != nil {
 			return err
 		}
-		held, err := on.LockHeld(ctx, node)
+		held, err := lockApp.LockHeld(ctx, node)
 		if err != nil {
 			return err
 		}
 		if !held {
-			return lockLost(cmd, path, lease.ErrDeleted)
+			return lockLostError(cmd, path, lease.ErrDeleted)
 		}
 		a.Notice(path + " is held by the zooctl that started this script, which terminates the script if the lock is lost")
 	}

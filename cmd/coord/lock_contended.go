@@ -42,11 +42,11 @@ Exit codes:
 				return cli.UsageErrorf(cmd, "%s is not set: this process does not run under a lock", recipes.EnvLockNode)
 			}
 			first, _, _ := strings.Cut(nodes, "\n") // one command acquired all these locks, so the first identifies the ensemble
-			on, err := a.OnLock(cmd.Context(), first)
+			lockApp, err := a.OnLock(cmd.Context(), first)
 			if err != nil {
 				return err
 			}
-			return on.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
+			return lockApp.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
 				var all contention
 				for node := range strings.SplitSeq(nodes, "\n") {
 					waiting, asked, err := recipes.Contended(ctx, conn, node)

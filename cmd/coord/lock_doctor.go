@@ -46,7 +46,7 @@ Exit codes:
 				if err != nil {
 					return err
 				}
-				why, err := examineSession(ctx, a)
+				why, err := checkSessionTimeout(ctx, a)
 				if err != nil {
 					return err
 				}
@@ -58,7 +58,7 @@ Exit codes:
 				if why != "" {
 					rows = append(rows, finding{true, a.Path(args[0]), why, "--session-timeout asks for a longer one"})
 				}
-				if err := a.Print(findings(rows)); err != nil {
+				if err := a.Print(findingsView(rows)); err != nil {
 					return err
 				}
 				if slices.ContainsFunc(rows, func(f finding) bool { return f.Bad }) {
@@ -73,7 +73,7 @@ Exit codes:
 // checkSessionTimeout returns a warning if the session timeout is shorter than five times the servers'
 // tickTime. By default, a server needs that long to notice that it has lost the quorum. The function
 // estimates tickTime by requesting a tiny session timeout, which servers raise to two ticks by default.
-func examineSession(ctx context.Context, a *cli.App) (string, error) {
+func checkSessionTimeout(ctx context.Context, a *cli.App) (string, error) {
 	var wanted, tick time.Duration
 	err := a.DoApart(ctx, func(c *ops.Config) {
 		wanted, c.SessionTimeout = cmp.Or(c.SessionTimeout, ops.DefaultSessionTimeout), time.Millisecond
@@ -87,7 +87,7 @@ func examineSession(ctx context.Context, a *cli.App) (string, error) {
 	return fmt.Sprintf("a session timeout of %v is short for servers with a tick of %v: a server may lose the others unnoticed for %v, and the command is ended meanwhile", wanted, tick, 5*tick), nil
 }
 
-func findings(rows []finding) render.View {
+func findingsView(rows []finding) render.View {
 	return render.Table[finding]{Rows: render.Rows(rows), Columns: []render.Column[finding]{
 		{Name: "state", Cell: func(f finding) any {
 			if f.Bad {

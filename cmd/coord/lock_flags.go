@@ -27,12 +27,12 @@ type lockFlags struct {
 	holding.Request
 
 	id           string
-	service      bool     // wait indefinitely for the first connection, as a long-running service should
-	conflictCode exitCode // replaces exit code 75 when the resource is busy
-	skipCode     exitCode // replaces exit code 0 when --once or --once-per skips the command
+	isService    bool         // wait indefinitely for the first connection, as a long-running service should
+	conflictCode exitCodeFlag // replaces exit code 75 when the resource is busy
+	skipCode     exitCodeFlag // replaces exit code 0 when --once or --once-per skips the command
 }
 
-func (f *lockFlags) add(cmd *cobra.Command, resource holding.Resource) {
+func (f *lockFlags) addFlags(cmd *cobra.Command, resource holding.Resource) {
 	f.Resource = resource
 	spec.TryVar(cmd, &f.Try, "it cannot get "+resource.Name)
 	spec.WaitVar(cmd, &f.Wait)
@@ -58,25 +58,25 @@ func (f *lockFlags) run(a *cli.App, cmd *cobra.Command, paths, argv []string, ho
 		f.Data = []byte(f.id)
 	}
 	if !runner.Supported() {
-		return f.result(a, cmd, paths[0], holding.Result{}, runner.ErrUnsupported)
+		return f.exitError(a, cmd, paths[0], holding.Result{}, runner.ErrUnsupported)
 	}
 	if !a.Shell.InShell { // later commands in zooctl's shell may need more processors
 		subprocess.UseOneProcessor()
 	}
 	job, err := commandUnderLocks(a, cmd, argv, paths...)
 	if err != nil {
-		return f.result(a, cmd, paths[0], holding.Result{}, err)
+		return f.exitError(a, cmd, paths[0], holding.Result{}, err)
 	}
-	f.Paths, f.Try, f.Verbose = paths, f.Try || wait.Once(), f.Verbose && !a.Quiet
+	f.Paths, f.Try, f.Verbose = paths, f.Try || wait.IsNonBlocking(), f.Verbose && !a.Quiet
 	if cmd.Flags().Changed("grace") {
 		f.Grace = job.Grace
 	}
-	res, err := hold(cmd.Context(), f.client(cmd.Context(), a), job)
-	return f.result(a, cmd, paths[0], res, err)
+	res, err := hold(cmd.Context(), f.newClient(cmd.Context(), a), job)
+	return f.exitError(a, cmd, paths[0], res, err)
 }
 
-func (f *lockFlags) client(ctx context.Context, a *cli.App) holding.Client {
-	sessions := a.Keep(ctx, f.service)
+func (f *lockFlags) newClient(ctx context.Context, a *cli.App) holding.Client {
+	sessions := a.Keep(ctx, f.isService)
 	c := holding.Client{
 		Sessions: sessions, AskedTimeout: a.Line.Target.SessionTimeout,
 		Notice: a.Notice, OnEvent: a.NotifyStatus, SpeaksForUnit: cli.SpeaksForUnit(a),
@@ -87,8 +87,8 @@ func (f *lockFlags) client(ctx context.Context, a *cli.App) holding.Client {
 	return c
 }
 
-// result converts the outcome of a request into the command's error and exit code.
-func (f *lockFlags) result(a *cli.App, cmd *cobra.Command, path string, res holding.Result, err error) error {
+// exitError converts the outcome of a request into the command's error and exit code.
+func (f *lockFlags) exitError(a *cli.App, cmd *cobra.Command, path string, res holding.Result, err error) error {
 	if errors.Is(err, recipes.ErrDone) {
 		a.Notice(path + ": " + err.Error())
 		if f.skipCode.code != nil {
@@ -107,11 +107,11 @@ func (f *lockFlags) result(a *cli.App, cmd *cobra.Command, path string, res hold
 	return err
 }
 
-// exitCode is a flag value that holds an exit code. code is nil if the flag is not set.
-type exitCode struct{ code *int }
+// exitCodeFlag is a flag value that holds an exit code. code is nil if the flag is not set.
+type exitCodeFlag struct{ code *int }
 
 // Set parses s.
-func (e *exitCode) Set(s string) error {
+func (e *exitCodeFlag) Set(s string) error {
 	n, err := strconv.Atoi(s)
 	if err != nil || n < 0 || n > 255 {
 		return errors.New("must be an exit code from 0 to 255")
@@ -121,7 +121,7 @@ func (e *exitCode) Set(s string) error {
 }
 
 // String returns the exit code, or "" if it is not set.
-func (e *exitCode) String() string {
+func (e *exitCodeFlag) String() string {
 	if e.code == nil {
 		return ""
 	}
@@ -129,7 +129,7 @@ func (e *exitCode) String() string {
 }
 
 // Type returns the type name shown in help.
-func (*exitCode) Type() string { return "status" }
+func (*exitCodeFlag) Type() string { return "status" }
 
 // commandUnderLocks returns the command to run under the locks at paths. It fails if this process already
 // runs under one of them, because that would deadlock.
@@ -141,19 +141,19 @@ func commandUnderLocks(a *cli.App, cmd *cobra.Command, argv []string, paths ...s
 	inherited := a.Shell.Getenv(envLocks)
 	held := strings.Split(inherited, "\n")
 	for _, path := range paths {
-		this := t.String() + " " + path
-		waits := slices.Contains(held, this)
-		if waits {
-			if waits, err = stillRunsUnder(cmd.Context(), a, t.String(), path); err != nil {
+		entry := t.String() + " " + path
+		wouldDeadlock := slices.Contains(held, entry)
+		if wouldDeadlock {
+			if wouldDeadlock, err = inheritedLockIsHeld(cmd.Context(), a, t.String(), path); err != nil {
 				return runner.Command{}, err
 			}
 		}
-		if waits {
+		if wouldDeadlock {
 			return runner.Command{}, &cli.Failure{Op: cli.CommandName(cmd), Path: path, Err: &cli.UsageError{
 				Reason: "this process runs under that lock already, and would wait for itself", Hint: "release it first, or take another lock",
 			}}
 		}
-		inherited += "\n" + this
+		inherited += "\n" + entry
 	}
 	run := a.ChildCommand(t, argv)
 	run.Env = append(run.Env, envLocks+"="+strings.TrimPrefix(inherited, "\n"))
@@ -163,8 +163,8 @@ func commandUnderLocks(a *cli.App, cmd *cobra.Command, argv []string, paths ...s
 // inheritedLockIsHeld reports whether an ancestor process still holds the lock at path. It asks the servers,
 // because a daemon that was started under a lock keeps the lock's environment variables after the lock is
 // released.
-func stillRunsUnder(ctx context.Context, a *cli.App, servers, path string) (bool, error) {
-	for _, l := range lockenv.Parse(a.Shell.Getenv(lockenv.Variable) + "\n\n" + a.Shell.Getenv(lockenv.BarrierVariable)) {
+func inheritedLockIsHeld(ctx context.Context, a *cli.App, servers, path string) (bool, error) {
+	for _, l := range lockenv.Parse(a.Shell.Getenv(lockenv.LocksVariable) + "\n\n" + a.Shell.Getenv(lockenv.BarrierVariable)) {
 		if (l.Servers == servers || l.Servers == "") && strings.HasPrefix(l.Node, strings.TrimSuffix(path, "/")+"/") {
 			if exists, err := a.LockHeld(ctx, l.Node); exists || err != nil {
 				return exists, err

@@ -64,7 +64,7 @@ Exit codes:
   75  the lock is busy, with --try or after -w`,
 		Example: `  lock=$(zooctl lock hold /locks/nightly --pid $$ -w 30s) || exit; eval "$lock"
   for f in *.csv; do zooctl lock check || exit; ./load "$f"; done`,
-		Annotations: spec.Writes(spec.Znode, spec.Evaluated, spec.OnlyHolds, spec.Exits(exit.CannotCreate), spec.Topic("fencing")),
+		Annotations: spec.Writes(spec.Znode, spec.OutputForEval, spec.TemporaryWritesOnly, spec.Exits(exit.CannotCreate), spec.Topic("fencing")),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if a.CanPrompt() { // the background process has no terminal, so it shows its queue position only with --verbose
 				if err := cmd.Flags().Set("verbose", "true"); err != nil {
@@ -80,10 +80,10 @@ Exit codes:
 				}
 				return h.run(a, cmd, []string{path}, nil, func(ctx context.Context, c holding.Client, run runner.Command) (holding.Result, error) {
 					owner := holding.Owner{PID: script.PID, Servers: a.Line.Target.String(), Path: path}
-					if !h.Try && owner.Holds(dir) {
+					if !h.Try && owner.HoldsLock(dir) {
 						a.Notice(fmt.Sprintf("process %d already holds %s and may be waiting for itself; in a subshell, set me=$BASHPID and pass --pid $me", script.PID, path))
 					}
-					return h.Keep(ctx, c, func(held *recipes.Held) error {
+					return h.Hold(ctx, c, func(held *recipes.Held) error {
 						warnOfShortGrace(a, h.Grace, held)
 						return hold.KeepUntilReleased(ctx, held, func(file string) error {
 							defer answer()
@@ -96,7 +96,7 @@ Exit codes:
 			})
 		},
 	}
-	h.add(cmd, holding.Lock())
+	h.addFlags(cmd, holding.Lock())
 	script.Flag(cmd)
 	cmd.Flags().Var((*cli.Duration)(&h.Terms.Delay), "lock-delay", "`TIME`: wait this long first if the last holder was lost")
 	cmd.Flags().BoolVar(&term, "term", false, "send SIGTERM to the script if the lock is lost")
@@ -128,14 +128,14 @@ func lockFileDir() (string, error) {
 // eval.
 func printLockVariables(a *cli.App, held *recipes.Held, file string, env []string) error {
 	env = lockenv.Add(env, held.Node())
-	lock := variables{recipes.EnvLockPath: held.Path(), recipes.EnvLockNode: held.Node(), recipes.EnvFence: fenceText(held.Fence())}
-	for _, name := range []string{envLocks, lockenv.Variable} { // these list all the script's locks
+	lock := envVars{recipes.EnvLockPath: held.Path(), recipes.EnvLockNode: held.Node(), recipes.EnvFence: formatFencingToken(held.Fence())}
+	for _, name := range []string{envLocks, lockenv.LocksVariable} { // these list all the script's locks
 		lock[name] = lockenv.Lookup(env, name)
 	}
 	return a.Print(render.Text{
-		Text:  afterHold(a.Shell.Getenv, file, lock).shellLine(),
+		Text:  envAfterHold(a.Shell.Getenv, file, lock).shellCommand(),
 		Value: heldLock{held.Path(), held.Node(), held.Fence(), file},
 	})
 }
 
-func fenceText(fence int64) string { return strconv.FormatInt(fence, 10) }
+func formatFencingToken(fence int64) string { return strconv.FormatInt(fence, 10) }

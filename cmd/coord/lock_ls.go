@@ -95,13 +95,13 @@ func historyView(runs []status.Run, terminal bool) render.View {
 
 // queueView returns a table of a lock's holders and waiters.
 func queueView(queue []recipes.Queued) render.View {
-	var rows []queued
+	var rows []contenderRow
 	for _, q := range queue {
 		state := "waits"
 		if q.First {
 			state = "holds"
 		}
-		rows = append(rows, queuedAs(state, []recipes.Queued{q})...)
+		rows = append(rows, contenderRows(state, []recipes.Queued{q})...)
 	}
-	return queuedTable(rows)
+	return contenderTable(rows)
 }

@@ -40,9 +40,9 @@ Exit codes:
   79  a lock was lost earlier, so another client may have held it meanwhile`,
 		Example: `  lock=$(zooctl lock hold /locks/nightly --pid $$) || exit; eval "$lock"
   ./load *.csv; eval "$(zooctl lock release)"; ./report`,
-		Annotations: spec.Local(spec.Znode.ZeroOrMore(), spec.Evaluated, spec.Exits(exit.NotFound, exit.Unavailable, exit.NotNow, exit.Lost)),
+		Annotations: spec.Local(spec.Znode.ZeroOrMore(), spec.OutputForEval, spec.Exits(exit.NotFound, exit.Unavailable, exit.NotNow, exit.Lost)),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			files, err := scriptLocks(a, cmd)
+			files, err := scriptLockFiles(a, cmd)
 			if err != nil {
 				return err
 			}
@@ -53,14 +53,14 @@ Exit codes:
 			ctx, cancel := a.WithTimeout(cmd.Context())
 			defer cancel()
 			kept, released, err := releaseLocks(ctx, cmd, files, paths)
-			line := afterRelease(a.Shell.Getenv, kept, released).shellLine()
+			line := envAfterRelease(a.Shell.Getenv, kept, released).shellCommand()
 			return errors.Join(a.Print(render.Text{Text: line, Value: releasedLocks{released}}), err)
 		},
 	}
 }
 
-// scriptLocks returns the lock files that 'lock hold' created for the calling script.
-func scriptLocks(a *cli.App, cmd *cobra.Command) ([]string, error) {
+// scriptLockFiles returns the lock files that 'lock hold' created for the calling script.
+func scriptLockFiles(a *cli.App, cmd *cobra.Command) ([]string, error) {
 	files := a.Shell.Getenv(hold.EnvHold)
 	if files == "" {
 		return nil, &cli.Failure{Op: cli.CommandName(cmd), Err: &cli.UsageError{
@@ -75,18 +75,18 @@ func scriptLocks(a *cli.App, cmd *cobra.Command) ([]string, error) {
 func releaseLocks(ctx context.Context, cmd *cobra.Command, files, paths []string) (kept, released []string, err error) {
 	missing := slices.Clone(paths)
 	for _, file := range slices.Backward(files) {
-		lock, bad := hold.Read(file)
-		if len(paths) > 0 && !slices.Contains(paths, lock.Path) && bad == nil {
+		lock, lockErr := hold.Read(file)
+		if len(paths) > 0 && !slices.Contains(paths, lock.Path) && lockErr == nil {
 			kept = append(kept, file)
 			continue
 		}
 		missing = slices.DeleteFunc(missing, func(path string) bool { return path == lock.Path })
-		if bad == nil {
+		if lockErr == nil {
 			released = append(released, lock.Path)
-			bad = hold.Release(ctx, file)
+			lockErr = hold.Release(ctx, file)
 		}
-		if bad != nil {
-			err = errors.Join(err, &cli.Failure{Op: cli.CommandName(cmd), Path: lock.Path, Err: bad, Hint: "another client may have held it"})
+		if lockErr != nil {
+			err = errors.Join(err, &cli.Failure{Op: cli.CommandName(cmd), Path: lock.Path, Err: lockErr, Hint: "another client may have held it"})
 		}
 	}
 	for _, path := range missing {

@@ -37,9 +37,9 @@ Exit codes:
 		Example: `  zooctl lock run /locks/nightly -w 30s -- ./nightly.sh
   zooctl lock run /locks/schema-42 --once -- ./migrate.sh 42
   zooctl lock run /locks/report --once-per 1d -- ./report`,
-		Annotations: spec.Writes(spec.Znode.OneOrMore(), spec.Program, spec.OnlyHolds, spec.Topic("fencing")),
+		Annotations: spec.Writes(spec.Znode.OneOrMore(), spec.Program, spec.TemporaryWritesOnly, spec.Topic("fencing")),
 	}, cli.ManyPaths, func(cmd *cobra.Command, paths, argv []string) error {
-		if err := checkTimeAfterTry(a, cmd, paths); err != nil {
+		if err := checkDurationAfterTryFlag(a, cmd, paths); err != nil {
 			return err
 		}
 		if shared && (lock.Terms.Once || lock.Terms.OncePer > 0 || lock.Terms.Delay > 0) {
@@ -59,10 +59,10 @@ Exit codes:
 		}
 		return lock.run(a, cmd, paths, argv, lock.Run)
 	})
-	lock.add(cmd, holding.Lock())
+	lock.addFlags(cmd, holding.Lock())
 	flags := cmd.Flags()
 	flags.BoolVarP(&shared, "shared", "s", false, "run alongside other --shared holders")
-	spec.Negation(flags, &shared, "exclusive", "x", "run alone, the default; undoes --shared")
+	spec.NegatedFlag(flags, &shared, "exclusive", "x", "run alone, the default; undoes --shared")
 	cli.ShellLineFlag(cmd)
 	flags.Var(&lock.Layout, "layout", "`LAYOUT`: whose readers to share with: curator, kazoo or both")
 	spec.Choices(flags, "layout", recipes.Curator, recipes.Kazoo, recipes.Both)
@@ -77,13 +77,13 @@ Exit codes:
 	return cmd
 }
 
-// checkTimeAfterTry warns about "--try 5", where 5 looks like a timeout but is parsed as another lock path.
+// checkDurationAfterTryFlag warns about "--try 5", where 5 looks like a timeout but is parsed as another lock path.
 // Only "PATH -n 5" is rejected, because scripts may rely on the other spellings.
-func checkTimeAfterTry(a *cli.App, cmd *cobra.Command, paths []string) error {
+func checkDurationAfterTryFlag(a *cli.App, cmd *cobra.Command, paths []string) error {
 	var try token.Token // set if the previous word contained --try or -n
 	afterPath := false
 	for _, t := range token.LineOf(cmd).Tokens {
-		if t.Kind == token.Dash || len(paths) == 1 {
+		if t.Kind == token.DoubleDash || len(paths) == 1 {
 			break
 		}
 		if _, err := config.ParseDuration(t.Value); try.Word != "" && t.Kind == token.Argument && (err == nil || token.IsNumber(t.Value)) {

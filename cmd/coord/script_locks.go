@@ -14,46 +14,46 @@ import (
 
 // envSavedLockVars names the environment variable that stores the original values of lockVariables as JSON.
 // They are saved by a script's first 'lock hold', and restored when its last lock is released.
-const envOuter = "ZOOCTL_HOLD_OUTER"
+const envSavedLockVars = "ZOOCTL_HOLD_OUTER"
 
 // lockVariables are the environment variables that describe a script's latest lock and list all its locks.
-var lockVariables = []string{recipes.EnvLockPath, recipes.EnvLockNode, recipes.EnvFence, envLocks, lockenv.Variable}
+var lockVariables = []string{recipes.EnvLockPath, recipes.EnvLockNode, recipes.EnvFence, envLocks, lockenv.LocksVariable}
 
 // envVars maps environment variable names to values. An empty value means that the variable is unset.
-type variables map[string]string
+type envVars map[string]string
 
 // envAfterHold returns the environment changes for a script that has acquired a lock. file is the new lock
 // file. lock contains the variables that describe the lock, and is extended in place.
-func afterHold(getenv func(string) string, file string, lock variables) variables {
+func envAfterHold(getenv func(string) string, file string, lock envVars) envVars {
 	files := getenv(hold.EnvHold)
 	if files == "" {
-		outer := variables{}
+		outer := envVars{}
 		for _, name := range lockVariables {
 			outer[name] = getenv(name)
 		}
 		data, _ := json.Marshal(outer) // marshaling a map of strings cannot fail
-		lock[envOuter] = string(data)
+		lock[envSavedLockVars] = string(data)
 	}
 	lock[hold.EnvHold] = strings.TrimPrefix(files+":"+file, ":")
 	return lock
 }
 
-// afterRelease returns the environment changes for a script that has released some locks. files lists its
+// envAfterRelease returns the environment changes for a script that has released some locks. files lists its
 // remaining lock files, and released the znode paths of the released locks.
-func afterRelease(getenv func(string) string, files, released []string) variables {
-	env := variables{hold.EnvHold: strings.Join(files, ":")}
+func envAfterRelease(getenv func(string) string, files, released []string) envVars {
+	env := envVars{hold.EnvHold: strings.Join(files, ":")}
 	if len(files) == 0 {
-		env[envOuter] = ""
-		outer := outerVariables(getenv)
+		env[envSavedLockVars] = ""
+		outer := savedLockVars(getenv)
 		for _, name := range lockVariables {
 			env[name] = outer[name]
 		}
 		return env
 	}
 	if last, err := hold.Read(files[len(files)-1]); err == nil {
-		env[recipes.EnvLockPath], env[recipes.EnvLockNode], env[recipes.EnvFence] = last.Path, last.Node, fenceText(last.Fence)
+		env[recipes.EnvLockPath], env[recipes.EnvLockNode], env[recipes.EnvFence] = last.Path, last.Node, formatFencingToken(last.Fence)
 	}
-	env[lockenv.Variable] = remainingLockEnv(getenv, files)
+	env[lockenv.LocksVariable] = remainingLockEnv(getenv, files)
 	locks := strings.Split(getenv(envLocks), "\n")
 	for _, path := range released {
 		for i, line := range slices.Backward(locks) {
@@ -67,17 +67,17 @@ func afterRelease(getenv func(string) string, files, released []string) variable
 	return env
 }
 
-func outerVariables(getenv func(string) string) variables {
-	outer := variables{}
-	_ = json.Unmarshal([]byte(getenv(envOuter)), &outer) // if it is unset, there is nothing to restore
+func savedLockVars(getenv func(string) string) envVars {
+	outer := envVars{}
+	_ = json.Unmarshal([]byte(getenv(envSavedLockVars)), &outer) // if it is unset, there is nothing to restore
 	return outer
 }
 
-// remainingLockEnv returns the value of lockenv.Variable, reduced to the script's inherited locks and the
+// remainingLockEnv returns the value of lockenv.LocksVariable, reduced to the script's inherited locks and the
 // locks in files.
 func remainingLockEnv(getenv func(string) string, files []string) string {
 	var kept []string
-	for _, l := range lockenv.Parse(outerVariables(getenv)[lockenv.Variable]) {
+	for _, l := range lockenv.Parse(savedLockVars(getenv)[lockenv.LocksVariable]) {
 		kept = append(kept, l.Node)
 	}
 	for _, file := range files {
@@ -85,11 +85,11 @@ func remainingLockEnv(getenv func(string) string, files []string) string {
 			kept = append(kept, lock.Node)
 		}
 	}
-	return lockenv.Filter(getenv(lockenv.Variable), kept)
+	return lockenv.Filter(getenv(lockenv.LocksVariable), kept)
 }
 
 // shellCommand returns the unset and export commands that apply v in a POSIX shell.
-func (v variables) shellLine() string {
+func (v envVars) shellCommand() string {
 	export, unset := "", ""
 	for _, name := range slices.Sorted(maps.Keys(v)) {
 		if v[name] == "" {

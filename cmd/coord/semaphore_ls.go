@@ -15,7 +15,7 @@ import (
 )
 
 // contenderRow is an output row for a client that holds or waits for a lock or a semaphore permit.
-type queued struct {
+type contenderRow struct {
 	Who   string    `json:"who"`
 	State string    `json:"state"` // "holds", "waits"
 	Since time.Time `json:"since"`
@@ -26,30 +26,30 @@ type queued struct {
 	Asked  bool `json:"asked,omitempty"` // the holder was asked to release
 }
 
-func queuedAs(state string, all []recipes.Queued) []queued {
-	rows := make([]queued, len(all))
+func contenderRows(state string, all []recipes.Queued) []contenderRow {
+	rows := make([]contenderRow, len(all))
 	for i, q := range all {
-		rows[i] = queued{q.Who, state, q.Stat.Created(), q.Node, cli.OwnerOf(&q.Stat), q.Shared, q.Asked}
+		rows[i] = contenderRow{q.Who, state, q.Stat.Created(), q.Node, cli.OwnerOf(&q.Stat), q.Shared, q.Asked}
 	}
 	return rows
 }
 
 // contenderTable returns a table of holders and waiters.
-func queuedTable(rows []queued) render.Table[queued] {
-	return render.Table[queued]{Rows: render.Rows(rows), Columns: []render.Column[queued]{
-		{Name: "who", Cell: func(q queued) any { return q.Who }},
-		{Name: "state", Cell: func(q queued) any { return q.State }},
-		{Name: "since", Cell: func(q queued) any { return q.Since }},
-		{Name: "node", Cell: func(q queued) any { return q.Node }, Wide: true},
-		{Name: "session", Cell: func(q queued) any { return q.Owner }, Wide: true},
+func contenderTable(rows []contenderRow) render.Table[contenderRow] {
+	return render.Table[contenderRow]{Rows: render.Rows(rows), Columns: []render.Column[contenderRow]{
+		{Name: "who", Cell: func(q contenderRow) any { return q.Who }},
+		{Name: "state", Cell: func(q contenderRow) any { return q.State }},
+		{Name: "since", Cell: func(q contenderRow) any { return q.Since }},
+		{Name: "node", Cell: func(q contenderRow) any { return q.Node }, Wide: true},
+		{Name: "session", Cell: func(q contenderRow) any { return q.Owner }, Wide: true},
 	}}
 }
 
-// semaphore is the JSON output of 'semaphore ls'.
-type semaphore struct {
-	Permits int      `json:"permits,omitempty"`
-	Free    int      `json:"free"`
-	Queue   []queued `json:"queue"`
+// semaphoreStatus is the JSON output of 'semaphore ls'.
+type semaphoreStatus struct {
+	Permits int            `json:"permits,omitempty"`
+	Free    int            `json:"free"`
+	Queue   []contenderRow `json:"queue"`
 }
 
 func newSemaphoreLs(a *cli.App) *cobra.Command {
@@ -70,8 +70,8 @@ free.`,
 				if err != nil {
 					return err
 				}
-				rows := append(queuedAs("holds", holders), queuedAs("waits", waiters)...)
-				return a.Print(render.Listed[queued]{Value: semaphore{n, max(n-len(holders), 0), rows}, Table: queuedTable(rows)})
+				rows := append(contenderRows("holds", holders), contenderRows("waits", waiters)...)
+				return a.Print(render.Listed[contenderRow]{Value: semaphoreStatus{n, max(n-len(holders), 0), rows}, Table: contenderTable(rows)})
 			})
 		},
 	}

@@ -28,7 +28,7 @@ Exit codes:
   79  the permit was lost, and CMD was ended; the hint says whether before another client got it`,
 		Example: `  zooctl semaphore run /limits/downloads --permits 3 -- ./download.sh
   zooctl semaphore run /limits/reindex --permits 1 -w 10m -- ./reindex.sh`,
-		Annotations: spec.Writes(spec.Znode, spec.Program, spec.OnlyHolds, spec.Topic("fencing")),
+		Annotations: spec.Writes(spec.Znode, spec.Program, spec.TemporaryWritesOnly, spec.Topic("fencing")),
 	}, 1, func(cmd *cobra.Command, paths, argv []string) error {
 		if permits < 1 {
 			return cli.UsageErrorf(cmd, "--permits N is required and must be at least 1")
@@ -36,7 +36,7 @@ Exit codes:
 		permit.Resource = holding.Permit(permits)
 		return permit.run(a, cmd, paths, argv, permit.Run)
 	})
-	permit.add(cmd, holding.Permit(permits))
+	permit.addFlags(cmd, holding.Permit(permits))
 	cmd.Flags().IntVar(&permits, "permits", 0, "let `N` commands run at once")
 	return cmd
 }

@@ -13,7 +13,7 @@ import (
 // TestJobReadsTheTerminalWhereStopsAreIgnored: tmux, and bash in $(…), start zooctl with SIGTTIN and SIGTTOU ignored.
 func TestJobReadsTheTerminalWhereStopsAreIgnored(t *testing.T) {
 	t.Parallel()
-	w := ptytest.Start(t, cmdtest.InContext(t, "{servers: ["+clustertest.Start(t, 1)+"]}",
+	w := ptytest.Start(t, cmdtest.ScriptInContext(t, "{servers: ["+clustertest.Start(t, 1)+"]}",
 		`trap '' TTIN TTOU; answer=$("$0" lock run /asks -- head -1); echo "it read [$answer]"`))
 	w.Send("typed\r")
 	w.Expect("it read [typed]")

@@ -20,10 +20,10 @@ const showDelay = 500 * time.Millisecond
 
 // Bar is a progress bar. It is safe for concurrent use.
 type Bar struct {
-	out   io.Writer // nil if the output is not a terminal
-	label atomic.Pointer[string]
-	total int
-	began time.Time
+	out       io.Writer // nil if the output is not a terminal
+	label     atomic.Pointer[string]
+	total     int
+	startedAt time.Time
 
 	mu        sync.Mutex
 	container *mpb.Progress // nil until the bar appears
@@ -32,9 +32,9 @@ type Bar struct {
 
 // Start returns a bar with the given label and total number of steps; 0 means the total is unknown. The bar
 // appears only if w is a terminal. The caller must call Stop.
-func Start(w io.Writer, what string, total int) *Bar {
-	b := &Bar{total: total, began: time.Now()}
-	b.label.Store(&what)
+func Start(w io.Writer, label string, total int) *Bar {
+	b := &Bar{total: total, startedAt: time.Now()}
+	b.label.Store(&label)
 	if f, ok := w.(*os.File); ok && term.IsTerminal(int(f.Fd())) {
 		b.out = f
 	}
@@ -45,22 +45,22 @@ func Start(w io.Writer, what string, total int) *Bar {
 func (b *Bar) Set(done int) { b.Show("", done) }
 
 // Show is like Set, but also replaces the bar's label unless label is empty.
-func (b *Bar) Show(what string, done int) {
+func (b *Bar) Show(label string, done int) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	if what != "" {
-		b.label.Store(&what)
+	if label != "" {
+		b.label.Store(&label)
 	}
-	if b.out == nil || (b.container == nil && time.Since(b.began) < showDelay) {
+	if b.out == nil || (b.container == nil && time.Since(b.startedAt) < showDelay) {
 		return
 	}
 	if b.container == nil {
-		b.show()
+		b.createBar()
 	}
 	b.bar.SetCurrent(int64(done))
 }
 
-func (b *Bar) show() {
+func (b *Bar) createBar() {
 	b.container = mpb.New(mpb.WithOutput(b.out), mpb.WithWidth(40))
 	name := decor.Any(func(decor.Statistics) string { return *b.label.Load() + " " })
 	if b.total == 0 {

@@ -34,26 +34,26 @@ type (
 
 // cell is a formatted value.
 type cell struct {
-	text   string
-	spans  []palette.Span
-	number bool // right-aligned
+	text     string
+	spans    []palette.Span
+	isNumber bool // right-aligned
 }
 
 func styledCell(t palette.Text) cell { return cell{text: t.Plain, spans: t.Spans} }
 
 func (c cell) styled() palette.Text { return palette.Text{Plain: c.text, Spans: c.spans} }
 
-// cell formats v: readable on a terminal, exact in a pipe.
-func (p *page) cell(v any) cell {
+// formatCell formats v: readable on a terminal, exact in a pipe.
+func (p *textWriter) formatCell(v any) cell {
 	switch v := v.(type) {
 	case nil:
 		return cell{}
 	case cell:
 		return v
 	case string:
-		return cell{text: p.clean(v)}
+		return cell{text: p.sanitize(v)}
 	case palette.Text:
-		return styledCell(v.Map(p.clean))
+		return styledCell(v.Map(p.sanitize))
 	case State:
 		style := palette.Plain
 		if v.Bad {
@@ -61,21 +61,21 @@ func (p *page) cell(v any) cell {
 		} else if v.Good {
 			style = palette.Good
 		}
-		return styledCell(style.Text(p.clean(v.Word)))
+		return styledCell(style.Text(p.sanitize(v.Word)))
 	case Size:
-		return cell{text: v.Text(p.terminal), number: true}
+		return cell{text: v.Text(p.terminal), isNumber: true}
 	case Hex:
 		return cell{text: string(v.appendTo(nil))}
 	case Span:
-		return cell{text: p.formatDuration(time.Duration(v)), number: true}
+		return cell{text: p.formatDuration(time.Duration(v)), isNumber: true}
 	case Age:
-		return cell{text: p.age(time.Time(v))}
+		return cell{text: p.formatAge(time.Time(v))}
 	case time.Time:
-		return cell{text: p.time(v)}
+		return cell{text: p.formatTime(v)}
 	case bool:
 		return cell{text: strconv.FormatBool(v)}
 	}
-	return cell{text: p.clean(fmt.Sprint(v)), number: true}
+	return cell{text: p.sanitize(fmt.Sprint(v)), isNumber: true}
 }
 
 func (h Hex) appendTo(b []byte) []byte { return strconv.AppendUint(append(b, "0x"...), uint64(h), 16) }
@@ -88,8 +88,8 @@ func (s Size) Text(terminal bool) string {
 	return strconv.FormatInt(int64(s), 10)
 }
 
-// clean keeps s on one line, and escapes control characters on a terminal.
-func (p *page) clean(s string) string {
+// sanitize keeps s on one line, and escapes control characters on a terminal.
+func (p *textWriter) sanitize(s string) string {
 	if p.terminal {
 		return Escape(s)
 	}
@@ -107,7 +107,7 @@ func Escape(s string) string { return escape(s, "") }
 
 // escape is like Escape but leaves the characters in keep unchanged.
 func escape(s, keep string) string {
-	if isPlain(s) {
+	if isPrintableASCII(s) {
 		return s
 	}
 	var b strings.Builder
@@ -129,8 +129,8 @@ func escape(s, keep string) string {
 	return b.String()
 }
 
-// isPlain reports whether s is printable ASCII, the common case.
-func isPlain(s string) bool {
+// isPrintableASCII reports whether s is printable ASCII, the common case.
+func isPrintableASCII(s string) bool {
 	for i := range len(s) {
 		if s[i] < ' ' || s[i] > '~' {
 			return false
@@ -145,19 +145,21 @@ func isControl(r rune) bool {
 }
 
 // paint applies style to s if colour is enabled.
-func (p *page) paint(style palette.Style, s string) string { return p.painted(style.Text(s)) }
+func (p *textWriter) paint(style palette.Style, s string) string {
+	return p.renderStyled(style.Text(s))
+}
 
-// painted renders t, with its styles if colour is enabled.
-func (p *page) painted(t palette.Text) string {
+// renderStyled renders t, with its styles if colour is enabled.
+func (p *textWriter) renderStyled(t palette.Text) string {
 	if !p.colour {
 		return t.Plain
 	}
 	return t.Painted()
 }
 
-// time formats t: relative to now on a terminal, exact in a pipe. The zero time and ZooKeeper's time 0 mean
+// formatTime formats t: relative to now on a terminal, exact in a pipe. The zero time and ZooKeeper's time 0 mean
 // never.
-func (p *page) time(t time.Time) string {
+func (p *textWriter) formatTime(t time.Time) string {
 	if t.IsZero() || t.UnixMilli() == 0 {
 		return "-"
 	}
@@ -171,9 +173,9 @@ func (p *page) time(t time.Time) string {
 	return roughDuration(d) + " ago"
 }
 
-func (p *page) age(born time.Time) string {
+func (p *textWriter) formatAge(born time.Time) string {
 	if !p.terminal || born.IsZero() {
-		return p.time(born)
+		return p.formatTime(born)
 	}
 	if d := p.now.Sub(born); d >= time.Second {
 		return roughDuration(d)
@@ -181,7 +183,7 @@ func (p *page) age(born time.Time) string {
 	return "0s"
 }
 
-func (p *page) formatDuration(d time.Duration) string {
+func (p *textWriter) formatDuration(d time.Duration) string {
 	if !p.terminal {
 		return d.String()
 	}

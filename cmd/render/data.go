@@ -58,7 +58,7 @@ func (d Data) rows() ([]string, iter.Seq2[[]any, error]) {
 	}
 }
 
-func (d Data) text(p *page) error {
+func (d Data) text(p *textWriter) error {
 	first := true
 	for item := range d.all() {
 		if !p.terminal {
@@ -77,7 +77,7 @@ func (d Data) text(p *page) error {
 			first = false
 			p.WriteString(p.paint(palette.Bold, Escape(ReadableName(item.Name))) + "\n")
 		}
-		s := p.value(item.Bytes)
+		s := p.formatData(item.Bytes)
 		p.WriteString(s)
 		if s != "" && s[len(s)-1] != '\n' {
 			p.WriteByte('\n')

@@ -17,8 +17,8 @@ type Exported struct {
 // Variable is an environment variable.
 type Variable struct{ Name, Value string }
 
-// env prints an export statement for each variable.
-func (e Exported) env(w interface{ WriteString(string) (int, error) }) error {
+// writeEnv prints an export statement for each variable.
+func (e Exported) writeEnv(w interface{ WriteString(string) (int, error) }) error {
 	for _, v := range e.Env {
 		if _, err := w.WriteString(Export(v.Name, v.Value) + "\n"); err != nil {
 			return err

@@ -10,47 +10,47 @@ import (
 	"github.com/zooctl/zooctl/internal/text/palette"
 )
 
-// minColumn is the narrowest width to which a column is truncated before columns are dropped instead. It is
+// minColumnWidth is the narrowest width to which a column is truncated before columns are dropped instead. It is
 // wide enough for an address with port, a session ID or any number.
-const minColumn = 24
+const minColumnWidth = 24
 
 // tableFit chooses the columns and column widths that make a table fit the window.
 type tableFit struct {
 	windowWidth, gap int   // window width (unlimited if not positive), and the space between cells
 	wrapAll          bool  // wrap long cells instead of truncating or dropping them
-	natural          []int // the width of the widest cell in each column so far
-	kept             []int // indexes of the visible columns, chosen from the first batch of rows
+	naturalWidths    []int // the width of the widest cell in each column so far
+	visibleColumns   []int // indexes of the visible columns, chosen from the first batch of rows
 	widths           []int // widths of the visible columns
-	shortened        bool
-	stacked          bool // a prose column does not fit, so each row is printed as a record
+	truncatedCells   bool
+	asRecords        bool // a prose column does not fit, so each row is printed as a record
 }
 
 // measure updates the column widths for a batch of rows. For the first batch, it also decides which columns
 // to drop.
 func (f *tableFit) measure(head []string, rows [][]cell) {
-	first := f.natural == nil
+	first := f.naturalWidths == nil
 	if first {
 		n := len(head)
 		if len(rows) > 0 {
 			n = len(rows[0])
 		}
-		f.natural = make([]int, n)
+		f.naturalWidths = make([]int, n)
 		for i := range n {
-			f.kept = append(f.kept, i)
+			f.visibleColumns = append(f.visibleColumns, i)
 		}
 		for i, name := range head {
-			f.natural[i] = Width(name)
+			f.naturalWidths[i] = Width(name)
 		}
 	}
 	for _, row := range rows {
 		for i, c := range row {
-			f.natural[i] = max(f.natural[i], Width(c.text))
+			f.naturalWidths[i] = max(f.naturalWidths[i], Width(c.text))
 		}
 	}
-	for first && !f.wrapAll && len(f.kept) > 2 && !f.capWidths(minColumn) {
-		i := f.leastUseful(rows)
-		f.stacked = f.stacked || slices.ContainsFunc(rows, func(row []cell) bool { return isSentence(row[f.kept[i]].text) })
-		f.kept = slices.Delete(f.kept, i, i+1)
+	for first && !f.wrapAll && len(f.visibleColumns) > 2 && !f.capWidths(minColumnWidth) {
+		i := f.columnToDrop(rows)
+		f.asRecords = f.asRecords || slices.ContainsFunc(rows, func(row []cell) bool { return isSentence(row[f.visibleColumns[i]].text) })
+		f.visibleColumns = slices.Delete(f.visibleColumns, i, i+1)
 	}
 	maxWidth := f.windowWidth
 	for !f.capWidths(maxWidth) && maxWidth > 2 {
@@ -58,14 +58,14 @@ func (f *tableFit) measure(head []string, rows [][]cell) {
 	}
 }
 
-func isSentence(text string) bool { return len(text) > minColumn && strings.Count(text, " ") > 2 }
+func isSentence(text string) bool { return len(text) > minColumnWidth && strings.Count(text, " ") > 2 }
 
 // capWidths caps every column at the given width and reports whether the table then fits.
 func (f *tableFit) capWidths(maxWidth int) bool {
 	f.widths = nil
 	total := -f.gap
-	for _, i := range f.kept {
-		width := f.natural[i]
+	for _, i := range f.visibleColumns {
+		width := f.naturalWidths[i]
 		if f.windowWidth > 0 {
 			width = min(width, maxWidth)
 		}
@@ -77,25 +77,25 @@ func (f *tableFit) capWidths(maxWidth int) bool {
 
 // columnToDrop returns the index in visibleColumns of the last empty column, or of the last column if none is
 // empty.
-func (f *tableFit) leastUseful(rows [][]cell) int {
-	for at := len(f.kept) - 1; at > 0; at-- {
-		i := f.kept[at]
+func (f *tableFit) columnToDrop(rows [][]cell) int {
+	for at := len(f.visibleColumns) - 1; at > 0; at-- {
+		i := f.visibleColumns[at]
 		if !slices.ContainsFunc(rows, func(row []cell) bool { return row[i].text != "" && row[i].text != "-" }) {
 			return at
 		}
 	}
-	return len(f.kept) - 1
+	return len(f.visibleColumns) - 1
 }
 
-// lines fits a cell into width. Prose and text with a highlighted match are wrapped. Names are elided in the
+// fitCell fits a cell into width. Prose and text with a highlighted match are wrapped. Names are elided in the
 // middle, since names in a list often differ only at the start or end.
-func (f *tableFit) lines(c cell, width int) []palette.Text {
+func (f *tableFit) fitCell(c cell, width int) []palette.Text {
 	const maxLines = 12
 	text := c.styled()
 	switch total := Width(c.text); {
 	case total <= width:
 		return []palette.Text{text}
-	case f.wrapAll || c.number || text.Has(palette.Match) || (strings.Contains(c.text, " ") && total <= maxLines*width):
+	case f.wrapAll || c.isNumber || text.Has(palette.Match) || (strings.Contains(c.text, " ") && total <= maxLines*width):
 		var lines []palette.Text
 		at := 0
 		for _, line := range Wrap(c.text, width) {
@@ -105,7 +105,7 @@ func (f *tableFit) lines(c cell, width int) []palette.Text {
 		}
 		return lines
 	default:
-		f.shortened = true
+		f.truncatedCells = true
 		head := Truncate(c.text, (width-1)/2)
 		tail := strings.TrimLeft(runewidth.TruncateLeft(c.text, total-width/2, ""), " ") // TruncateLeft pads with a space if it splits a wide character
 		return []palette.Text{palette.Join(text.Slice(0, len(head)), palette.Plain.Text("…"), text.Slice(len(c.text)-len(tail), len(c.text)))}
@@ -116,14 +116,14 @@ func (f *tableFit) lines(c cell, width int) []palette.Text {
 func (f *tableFit) omissionNote(head []string) string {
 	var missing []string
 	for i, name := range head {
-		if !slices.Contains(f.kept, i) {
+		if !slices.Contains(f.visibleColumns, i) {
 			missing = append(missing, name)
 		}
 	}
-	if f.shortened {
+	if f.truncatedCells {
 		missing = append(missing, "the whole text")
 	}
-	if missing == nil || f.stacked {
+	if missing == nil || f.asRecords {
 		return ""
 	}
 	return "(-o wide also shows " + strings.Join(missing, ", ") + ")"

@@ -7,7 +7,7 @@ import (
 )
 
 // isIDField reports whether the named JSON field holds a zxid or a session ID.
-func isID(field []byte) bool {
+func isIDField(field []byte) bool {
 	switch string(field) {
 	case "zxid", "czxid", "mzxid", "pzxid", "after", "ephemeralOwner", "session", "session_id":
 		return true
@@ -31,7 +31,7 @@ func withHexIDs(text []byte) []byte {
 			}
 		}
 		field := text[start:i]
-		if !isID(field) || !bytes.HasPrefix(text[i:], []byte(`":`)) {
+		if !isIDField(field) || !bytes.HasPrefix(text[i:], []byte(`":`)) {
 			continue
 		}
 		end := i + bytes.IndexAny(text[i:], ",}")

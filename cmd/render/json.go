@@ -9,14 +9,14 @@ import (
 	"unicode/utf8"
 )
 
-// json writes v as JSON. A list is an array with one element per line, so that it can be written
+// writeJSON writes v as JSON. A list is an array with one element per line, so that it can be written
 // incrementally and read line by line. A stream is JSON Lines. A single value is indented on a terminal.
-func (p Printer) json(w *bufio.Writer, v View) error {
+func (p Printer) writeJSON(w *bufio.Writer, v View) error {
 	form, values := v.values()
 	if form != shapeList {
 		for value, err := range values {
 			if err == nil {
-				err = p.jsonValue(w, value, form == shapeSingle && p.Terminal)
+				err = p.writeJSONValue(w, value, form == shapeSingle && p.Terminal)
 			}
 			if err == nil && form == shapeStream {
 				err = w.Flush()
@@ -32,7 +32,7 @@ func (p Printer) json(w *bufio.Writer, v View) error {
 		if err != nil {
 			return err // leave the array unclosed so that partial output is not valid JSON
 		}
-		line, err := compact(value, p.Terminal)
+		line, err := compactJSON(value, p.Terminal)
 		if err != nil {
 			return err
 		}
@@ -54,9 +54,9 @@ func (p Printer) json(w *bufio.Writer, v View) error {
 	return err
 }
 
-// jsonValue writes one value and a newline.
-func (p Printer) jsonValue(w *bufio.Writer, value any, indent bool) error {
-	text, err := compact(value, p.Terminal)
+// writeJSONValue writes one value and a newline.
+func (p Printer) writeJSONValue(w *bufio.Writer, value any, indent bool) error {
+	text, err := compactJSON(value, p.Terminal)
 	if err != nil {
 		return err
 	}
@@ -71,8 +71,8 @@ func (p Printer) jsonValue(w *bufio.Writer, value any, indent bool) error {
 	return err
 }
 
-// compact encodes v as single-line JSON without a trailing newline.
-func compact(v any, terminal bool) ([]byte, error) {
+// compactJSON encodes v as single-line JSON without a trailing newline.
+func compactJSON(v any, terminal bool) ([]byte, error) {
 	var b bytes.Buffer
 	enc := json.NewEncoder(jsonWriter{&b, terminal})
 	enc.SetEscapeHTML(false)

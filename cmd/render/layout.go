@@ -17,9 +17,9 @@ import (
 	"github.com/zooctl/zooctl/internal/text/palette"
 )
 
-// grid draws a bordered table for -o table. The format is meant for humans, so cells are escaped even in a
+// writeBorderedTable draws a bordered table for -o table. The format is meant for humans, so cells are escaped even in a
 // pipe. Nothing is drawn until all rows have been read.
-func (p *page) grid(head []string, rows iter.Seq2[[]any, error]) error {
+func (p *textWriter) writeBorderedTable(head []string, rows iter.Seq2[[]any, error]) error {
 	p.terminal, p.colour = true, false
 	const borders = 4
 	return p.layout(head, rows, math.MaxInt, &tableFit{windowWidth: p.width - borders, gap: 3}, func(name string) string { return name })
@@ -29,8 +29,8 @@ func (p *page) grid(head []string, rows iter.Seq2[[]any, error]) error {
 // rows have been read.
 const batchRows = 500
 
-// columns draws a borderless table for a terminal. An empty table has no heading.
-func (p *page) columns(head []string, rows iter.Seq2[[]any, error]) error {
+// writeBorderlessTable draws a borderless table for a terminal. An empty table has no heading.
+func (p *textWriter) writeBorderlessTable(head []string, rows iter.Seq2[[]any, error]) error {
 	fit := &tableFit{windowWidth: p.width, gap: 2, wrapAll: head == nil}
 	return p.layout(head, rows, batchRows, fit, strings.ToUpper,
 		tablewriter.WithRenderer(&borderlessRenderer{out: p.Writer, fit: fit}), tablewriter.WithPadding(tw.PaddingNone))
@@ -38,7 +38,7 @@ func (p *page) columns(head []string, rows iter.Seq2[[]any, error]) error {
 
 // layout lays out a table with tablewriter, in batches of rows. It turns off the library's formatting of
 // headings ("data_version" becomes "DATA VERSION") and its wrapping of long cells.
-func (p *page) layout(head []string, rows iter.Seq2[[]any, error], batchSize int, fit *tableFit, title func(string) string, style ...tablewriter.Option) error {
+func (p *textWriter) layout(head []string, rows iter.Seq2[[]any, error], batchSize int, fit *tableFit, title func(string) string, style ...tablewriter.Option) error {
 	table := tablewriter.NewTable(p, append(style,
 		tablewriter.WithHeaderAutoFormat(tw.Off),
 		tablewriter.WithHeaderAutoWrap(tw.WrapNone),
@@ -48,17 +48,17 @@ func (p *page) layout(head []string, rows iter.Seq2[[]any, error], batchSize int
 	)...)
 	var batch [][]cell
 	draw := func() error {
-		first := fit.natural == nil
+		first := fit.naturalWidths == nil
 		fit.measure(head, batch)
 		defer func() { batch = batch[:0] }()
-		if fit.stacked {
+		if fit.asRecords {
 			return p.writeAsRecords(head, batch)
 		}
 		if first {
 			p.setHeader(table, fit, head, title, batch)
 		}
 		for _, row := range batch {
-			if err := table.Append(p.fitted(fit, row)); err != nil {
+			if err := table.Append(p.fitRow(fit, row)); err != nil {
 				return err
 			}
 		}
@@ -72,7 +72,7 @@ func (p *page) layout(head []string, rows iter.Seq2[[]any, error], batchSize int
 		empty = false
 		line := make([]cell, len(row))
 		for i, v := range row {
-			line[i] = p.cell(v)
+			line[i] = p.formatCell(v)
 		}
 		batch = append(batch, line)
 		if len(batch) == batchSize {
@@ -93,7 +93,7 @@ func (p *page) layout(head []string, rows iter.Seq2[[]any, error], batchSize int
 }
 
 // writeAsRecords shows each row as a record.
-func (p *page) writeAsRecords(head []string, rows [][]cell) error {
+func (p *textWriter) writeAsRecords(head []string, rows [][]cell) error {
 	for _, row := range rows {
 		var r Record
 		for i, c := range row {
@@ -109,15 +109,15 @@ func (p *page) writeAsRecords(head []string, rows [][]cell) error {
 
 // setHeader sets the table's heading and alignment. Columns that are numeric in the first row are
 // right-aligned.
-func (p *page) setHeader(table *tablewriter.Table, fit *tableFit, head []string, title func(string) string, rows [][]cell) {
+func (p *textWriter) setHeader(table *tablewriter.Table, fit *tableFit, head []string, title func(string) string, rows [][]cell) {
 	var titles []string
-	align := make([]tw.Align, len(fit.kept))
-	for at, i := range fit.kept {
+	align := make([]tw.Align, len(fit.visibleColumns))
+	for at, i := range fit.visibleColumns {
 		if head != nil {
 			titles = append(titles, p.paint(palette.Bold, ellipsize(title(head[i]), fit.widths[at])))
 		}
 		align[at] = tw.AlignLeft
-		if len(rows) > 0 && rows[0][i].number {
+		if len(rows) > 0 && rows[0][i].isNumber {
 			align[at] = tw.AlignRight
 		}
 	}
@@ -126,12 +126,12 @@ func (p *page) setHeader(table *tablewriter.Table, fit *tableFit, head []string,
 }
 
 // fitRow returns the text of each visible cell in row, wrapped or truncated to its column width.
-func (p *page) fitted(fit *tableFit, row []cell) []string {
-	texts := make([]string, len(fit.kept))
-	for at, i := range fit.kept {
+func (p *textWriter) fitRow(fit *tableFit, row []cell) []string {
+	texts := make([]string, len(fit.visibleColumns))
+	for at, i := range fit.visibleColumns {
 		var lines []string
-		for _, line := range fit.lines(row[i], fit.widths[at]) {
-			lines = append(lines, p.painted(line))
+		for _, line := range fit.fitCell(row[i], fit.widths[at]) {
+			lines = append(lines, p.renderStyled(line))
 		}
 		texts[at] = strings.Join(lines, "\n")
 	}
@@ -151,15 +151,15 @@ func (t *borderlessRenderer) Header(_ [][]string, head tw.Formatting) { t.head =
 func (t *borderlessRenderer) Row(_ []string, row tw.Formatting) {
 	cells := row.Row.Current
 	if t.head != nil {
-		t.line(t.head, cells)
+		t.writeLine(t.head, cells)
 		t.head = nil
 	}
-	t.line(cells, cells)
+	t.writeLine(cells, cells)
 }
 
 // writeLine writes one table line. It takes the content from texts and the alignment from cells, so that a
 // heading is aligned like the rows below it.
-func (t *borderlessRenderer) line(texts, cells map[int]tw.CellContext) {
+func (t *borderlessRenderer) writeLine(texts, cells map[int]tw.CellContext) {
 	for i, width := range t.fit.widths {
 		text := texts[i].Data
 		blanks := strings.Repeat(" ", max(0, width-twwidth.Width(text)))

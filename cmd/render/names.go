@@ -14,7 +14,7 @@ type Names[T any] struct {
 	Style func(T) palette.Style // the name's style; may be nil
 }
 
-func (n Names[T]) text(p *page) error {
+func (n Names[T]) text(p *textWriter) error {
 	if !p.terminal {
 		return n.Table.text(p)
 	}
@@ -35,7 +35,7 @@ func (n Names[T]) text(p *page) error {
 		labels = append(labels, p.paint(style, name)+mark)
 		widths = append(widths, Width(name+mark))
 	}
-	height, columns := arrange(widths, p.width)
+	height, columns := arrangeColumns(widths, p.width)
 	for row := range height {
 		for i := row; i < len(labels); i += height {
 			p.WriteString(labels[i])
@@ -50,7 +50,7 @@ func (n Names[T]) text(p *page) error {
 
 // arrangeColumns lays out names of the given widths in as few rows as fit the available width. It returns the
 // number of rows and the width of each column, including the gap after it.
-func arrange(widths []int, room int) (height int, columns []int) {
+func arrangeColumns(widths []int, room int) (height int, columns []int) {
 	const gap = 2
 	for n := min(len(widths), room/(1+gap)+1); n > 1; n-- {
 		height = (len(widths) + n - 1) / n

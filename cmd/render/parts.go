@@ -8,12 +8,12 @@ type Parts struct {
 	Views []View
 }
 
-func (s Parts) values() (shape, iter.Seq2[any, error]) { return single(s.Value) }
+func (s Parts) values() (shape, iter.Seq2[any, error]) { return singleValue(s.Value) }
 
 // rows returns nil, because the parts have different columns and cannot form one table.
 func (s Parts) rows() ([]string, iter.Seq2[[]any, error]) { return nil, nil }
 
-func (s Parts) text(p *page) error {
+func (s Parts) text(p *textWriter) error {
 	for i, v := range s.Views {
 		if i > 0 && p.terminal {
 			p.WriteByte('\n')

@@ -24,9 +24,9 @@ const (
 	wireFixed32 = 5
 )
 
-// afterHBasePrefix returns the protobuf message in an HBase znode. The message follows the magic "PBUF",
+// cutHBasePrefix returns the protobuf message in an HBase znode. The message follows the magic "PBUF",
 // which may be preceded by the byte 0xff, a length and the writer's ID.
-func afterHBasePrefix(data []byte) ([]byte, bool) {
+func cutHBasePrefix(data []byte) ([]byte, bool) {
 	const header = 5
 	if len(data) > header && data[0] == 0xff {
 		if n := binary.BigEndian.Uint32(data[1:]); int64(n) <= int64(len(data)-header) {
@@ -40,14 +40,14 @@ func afterHBasePrefix(data []byte) ([]byte, bool) {
 
 // formatProtobuf formats a protobuf message by field number, since its schema is unknown. It returns false
 // unless all of data consists of valid fields.
-func protobuf(data []byte, depth int) (string, bool) {
+func formatProtobuf(data []byte, depth int) (string, bool) {
 	var b strings.Builder
 	for len(data) > 0 {
 		tag, n := binary.Uvarint(data)
 		if n <= 0 || tag>>3 == 0 || tag>>3 > maxFieldNumber {
 			return "", false
 		}
-		text, size := protobufField(tag&7, data[n:], depth)
+		text, size := formatProtobufField(tag&7, data[n:], depth)
 		if size <= 0 {
 			return "", false
 		}
@@ -59,7 +59,7 @@ func protobuf(data []byte, depth int) (string, bool) {
 
 // formatProtobufField formats the field value at the start of data and returns its encoded size. size is zero
 // or negative if the value is invalid.
-func protobufField(wireType uint64, data []byte, depth int) (text string, size int) {
+func formatProtobufField(wireType uint64, data []byte, depth int) (text string, size int) {
 	number, n := binary.Uvarint(data)
 	switch {
 	case wireType == wireVarint:
@@ -75,7 +75,7 @@ func protobufField(wireType uint64, data []byte, depth int) (text string, size i
 	inner := data[n:size]
 	// A message that starts with a string in field 1 can look like text, because that tag is the byte "\n".
 	if depth < maxMessageDepth && (!isText(inner) || bytes.HasPrefix(inner, []byte("\n"))) {
-		if fields, ok := protobuf(inner, depth+1); ok {
+		if fields, ok := formatProtobuf(inner, depth+1); ok {
 			return fmt.Sprintf("{\n%s%*s}", fields, 2*depth, ""), size
 		}
 	}

@@ -18,7 +18,7 @@ type Record struct {
 	Fields []Field
 }
 
-func (r Record) values() (shape, iter.Seq2[any, error]) { return single(r.Value) }
+func (r Record) values() (shape, iter.Seq2[any, error]) { return singleValue(r.Value) }
 
 func (r Record) rows() ([]string, iter.Seq2[[]any, error]) {
 	return []string{"field", "value"}, func(yield func([]any, error) bool) {
@@ -30,15 +30,15 @@ func (r Record) rows() ([]string, iter.Seq2[[]any, error]) {
 	}
 }
 
-func (r Record) text(p *page) error {
+func (r Record) text(p *textWriter) error {
 	_, rows := r.rows()
 	if !p.terminal {
-		return p.table(nil, rows)
+		return p.writeTable(nil, rows)
 	}
-	return p.columns(nil, func(yield func([]any, error) bool) {
+	return p.writeBorderlessTable(nil, func(yield func([]any, error) bool) {
 		for row := range rows {
-			value := p.cell(row[1])
-			value.number = false // a record mixes types, so do not right-align numbers
+			value := p.formatCell(row[1])
+			value.isNumber = false // a record mixes types, so do not right-align numbers
 			if !yield([]any{styledCell(palette.Faint.Text(row[0].(string))), value}, nil) {
 				return
 			}
@@ -52,12 +52,12 @@ type Text struct {
 	Value any
 }
 
-func (t Text) values() (shape, iter.Seq2[any, error]) { return single(t.Value) }
+func (t Text) values() (shape, iter.Seq2[any, error]) { return singleValue(t.Value) }
 
 // rows returns nil, because a Text has no tabular form.
 func (t Text) rows() ([]string, iter.Seq2[[]any, error]) { return nil, nil }
 
-func (t Text) text(p *page) error {
+func (t Text) text(p *textWriter) error {
 	s := t.Text
 	if p.terminal {
 		s = escape(s, "\n\t")
@@ -69,12 +69,12 @@ func (t Text) text(p *page) error {
 // Silent is a result without text output. JSON and YAML show Value.
 type Silent struct{ Value any }
 
-func (s Silent) values() (shape, iter.Seq2[any, error]) { return single(s.Value) }
+func (s Silent) values() (shape, iter.Seq2[any, error]) { return singleValue(s.Value) }
 
 // rows returns nil, because a Silent has no tabular form.
 func (s Silent) rows() ([]string, iter.Seq2[[]any, error]) { return nil, nil }
 
-func (s Silent) text(*page) error { return nil }
+func (s Silent) text(*textWriter) error { return nil }
 
 // Listed is a view that prints Table in the text formats, and the single object Value in JSON and YAML.
 type Listed[T any] struct {
@@ -82,4 +82,4 @@ type Listed[T any] struct {
 	Table[T]
 }
 
-func (l Listed[T]) values() (shape, iter.Seq2[any, error]) { return single(l.Value) }
+func (l Listed[T]) values() (shape, iter.Seq2[any, error]) { return singleValue(l.Value) }

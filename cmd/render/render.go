@@ -29,7 +29,7 @@ func CheckFormat(format string) error {
 // [Tree], [Data], [Stream], [Text], [Parts] and [Silent].
 type View interface {
 	values() (shape, iter.Seq2[any, error]) // returns the data for JSON and YAML output
-	text(p *page) error                     // writes the text format, for a terminal or a pipe
+	text(p *textWriter) error               // writes the text format, for a terminal or a pipe
 	rows() (head []string, rows iter.Seq2[[]any, error])
 }
 
@@ -52,8 +52,8 @@ type Printer struct {
 	Width    int              // terminal width that tables must fit, unless Format is "wide"; 0 means no limit
 }
 
-// page is the writer and the settings for printing one view as text.
-type page struct {
+// textWriter is the writer and the settings for printing one view as text.
+type textWriter struct {
 	*bufio.Writer
 	terminal, colour, wide bool
 	now                    time.Time
@@ -70,26 +70,26 @@ func (p Printer) Print(v View) error {
 func (p Printer) print(w *bufio.Writer, v View) error {
 	switch p.Format {
 	case "json":
-		return p.json(w, v)
+		return p.writeJSON(w, v)
 	case "yaml":
-		return p.yaml(w, v)
+		return p.writeYAML(w, v)
 	case "table":
 		if head, rows := v.rows(); rows != nil {
-			return p.page(w, false).grid(head, rows)
+			return p.newTextWriter(w, false).writeBorderedTable(head, rows)
 		}
-		return v.text(p.page(w, false))
+		return v.text(p.newTextWriter(w, false))
 	case "text", "":
-		return v.text(p.page(w, false))
+		return v.text(p.newTextWriter(w, false))
 	case "wide":
-		return v.text(p.page(w, true))
+		return v.text(p.newTextWriter(w, true))
 	}
 	if e, ok := v.(Exported); ok && p.Format == FormatEnv {
-		return e.env(w)
+		return e.writeEnv(w)
 	}
 	return ErrFormat
 }
 
-func (p Printer) page(w *bufio.Writer, wide bool) *page {
+func (p Printer) newTextWriter(w *bufio.Writer, wide bool) *textWriter {
 	now := time.Now
 	if p.Now != nil {
 		now = p.Now
@@ -97,11 +97,11 @@ func (p Printer) page(w *bufio.Writer, wide bool) *page {
 	if wide || !p.Terminal {
 		p.Width = 0
 	}
-	return &page{width: p.Width, Writer: w, terminal: p.Terminal, colour: p.Colour && p.Terminal, wide: wide, now: now()}
+	return &textWriter{width: p.Width, Writer: w, terminal: p.Terminal, colour: p.Colour && p.Terminal, wide: wide, now: now()}
 }
 
-// single implements View.values for a view with a single value.
-func single(v any) (shape, iter.Seq2[any, error]) {
+// singleValue implements View.values for a view with a single value.
+func singleValue(v any) (shape, iter.Seq2[any, error]) {
 	return shapeSingle, func(yield func(any, error) bool) { yield(v, nil) }
 }
 
@@ -116,8 +116,8 @@ func Rows[T any](rows []T) iter.Seq2[T, error] {
 	}
 }
 
-// anys converts the values of seq to any.
-func anys[T any](seq iter.Seq2[T, error]) iter.Seq2[any, error] {
+// toAnySeq converts the values of seq to any.
+func toAnySeq[T any](seq iter.Seq2[T, error]) iter.Seq2[any, error] {
 	return func(yield func(any, error) bool) {
 		if seq == nil {
 			return

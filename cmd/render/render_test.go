@@ -196,15 +196,15 @@ func TestUnits(t *testing.T) {
 			t.Errorf("sized(%d) = %q, want %q", n, got, want)
 		}
 	}
-	p := page{terminal: true, now: now}
+	p := textWriter{terminal: true, now: now}
 	for d, want := range map[time.Duration]string{
 		0: "less than a second ago", 59 * time.Second: "59s ago", -time.Hour: "in 1h", 47 * time.Hour: "47h ago", 48 * time.Hour: "2d ago", 3 * 365 * 24 * time.Hour: "3y ago",
 	} {
-		if got := p.time(now.Add(-d)); got != want {
+		if got := p.formatTime(now.Add(-d)); got != want {
 			t.Errorf("%v: %q, want %q", d, got, want)
 		}
 	}
-	if got := p.time(time.UnixMilli(0)); got != "-" {
+	if got := p.formatTime(time.UnixMilli(0)); got != "-" {
 		t.Errorf("the time 0 is %q", got)
 	}
 }
@@ -220,7 +220,7 @@ func FuzzEscape(f *testing.F) {
 				t.Errorf("Escape(%q) = %q holds %q", s, Escape(s), r)
 			}
 		}
-		if isPlain(s) && Escape(s) != s {
+		if isPrintableASCII(s) && Escape(s) != s {
 			t.Errorf("Escape(%q) = %q", s, Escape(s))
 		}
 	})

@@ -22,10 +22,10 @@ type Table[T any] struct {
 	Columns []Column[T]
 }
 
-func (t Table[T]) values() (shape, iter.Seq2[any, error]) { return shapeList, anys(t.Rows) }
+func (t Table[T]) values() (shape, iter.Seq2[any, error]) { return shapeList, toAnySeq(t.Rows) }
 
 func (t Table[T]) rows() ([]string, iter.Seq2[[]any, error]) {
-	return names(t.Columns), cells(t.Rows, t.Columns)
+	return columnNames(t.Columns), rowCells(t.Rows, t.Columns)
 }
 
 func (Table[T]) isTable() {}
@@ -36,9 +36,9 @@ func IsTable(v View) bool {
 	return ok
 }
 
-func (t Table[T]) text(p *page) error {
-	columns := visible(p, t.Columns)
-	return p.table(names(columns), cells(t.Rows, columns))
+func (t Table[T]) text(p *textWriter) error {
+	columns := columnsToShow(p, t.Columns)
+	return p.writeTable(columnNames(columns), rowCells(t.Rows, columns))
 }
 
 // Stream is a view of live events, printed as one row or one JSON object per line. Each event is flushed
@@ -49,7 +49,7 @@ type Stream[T any] struct {
 	Below   func(T) []string // optional lines to indent below a row: "-" marks removals, "+" additions
 }
 
-func (s Stream[T]) values() (shape, iter.Seq2[any, error]) { return shapeStream, anys(s.Events) }
+func (s Stream[T]) values() (shape, iter.Seq2[any, error]) { return shapeStream, toAnySeq(s.Events) }
 
 // IsStream reports whether v shows events as they happen.
 func IsStream(v View) bool {
@@ -60,8 +60,8 @@ func IsStream(v View) bool {
 // rows returns nil. A stream cannot be drawn as a table, because the width of future events is unknown.
 func (s Stream[T]) rows() ([]string, iter.Seq2[[]any, error]) { return nil, nil }
 
-func (s Stream[T]) text(p *page) error {
-	columns := visible(p, s.Columns)
+func (s Stream[T]) text(p *textWriter) error {
+	columns := columnsToShow(p, s.Columns)
 	for v, err := range s.Events {
 		if err != nil {
 			return err
@@ -74,7 +74,7 @@ func (s Stream[T]) text(p *page) error {
 		if s.Below != nil {
 			for _, line := range s.Below(v) {
 				colour := map[byte]palette.Style{'-': palette.Bad, '+': palette.Good}[line[0]]
-				p.WriteString("\t" + p.paint(colour, p.clean(line)) + "\n")
+				p.WriteString("\t" + p.paint(colour, p.sanitize(line)) + "\n")
 			}
 		}
 		if err := errors.Join(err, p.Flush()); err != nil {
@@ -84,14 +84,14 @@ func (s Stream[T]) text(p *page) error {
 	return nil
 }
 
-func visible[T any](p *page, columns []Column[T]) []Column[T] {
+func columnsToShow[T any](p *textWriter, columns []Column[T]) []Column[T] {
 	if p.wide {
 		return columns
 	}
 	return slices.DeleteFunc(slices.Clone(columns), func(c Column[T]) bool { return c.Wide })
 }
 
-func names[T any](columns []Column[T]) []string {
+func columnNames[T any](columns []Column[T]) []string {
 	head := make([]string, len(columns))
 	for i, c := range columns {
 		head[i] = c.Name
@@ -100,7 +100,7 @@ func names[T any](columns []Column[T]) []string {
 }
 
 // rowCells yields the cell values of each row. The yielded slice is reused between rows.
-func cells[T any](rows iter.Seq2[T, error], columns []Column[T]) iter.Seq2[[]any, error] {
+func rowCells[T any](rows iter.Seq2[T, error], columns []Column[T]) iter.Seq2[[]any, error] {
 	return func(yield func([]any, error) bool) {
 		if rows == nil {
 			return
@@ -121,11 +121,11 @@ func cells[T any](rows iter.Seq2[T, error], columns []Column[T]) iter.Seq2[[]any
 	}
 }
 
-// table writes tab-separated rows to a pipe, and aligned columns with a heading to a terminal. A single
+// writeTable writes tab-separated rows to a pipe, and aligned columns with a heading to a terminal. A single
 // column is always written as a plain list.
-func (p *page) table(head []string, rows iter.Seq2[[]any, error]) error {
+func (p *textWriter) writeTable(head []string, rows iter.Seq2[[]any, error]) error {
 	if p.terminal && len(head) > 1 {
-		return p.columns(head, rows)
+		return p.writeBorderlessTable(head, rows)
 	}
 	for row, err := range rows {
 		if err != nil {
@@ -139,7 +139,7 @@ func (p *page) table(head []string, rows iter.Seq2[[]any, error]) error {
 }
 
 // writeTabbed writes a row with a tab between its cells.
-func (p *page) writeTabbed(row []any) error {
+func (p *textWriter) writeTabbed(row []any) error {
 	line := p.AvailableBuffer()
 	for i, v := range row {
 		if i > 0 {
@@ -147,12 +147,12 @@ func (p *page) writeTabbed(row []any) error {
 		}
 		switch v := v.(type) { // the first two cases are fast paths for very large results
 		case string:
-			line = append(line, p.clean(v)...)
+			line = append(line, p.sanitize(v)...)
 		case Hex:
 			line = v.appendTo(line)
 		default:
-			c := p.cell(v)
-			line = append(line, p.painted(c.styled())...)
+			c := p.formatCell(v)
+			line = append(line, p.renderStyled(c.styled())...)
 		}
 	}
 	_, err := p.Write(append(line, '\n'))

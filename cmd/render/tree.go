@@ -14,32 +14,32 @@ type Tree[T any] struct {
 	Spans    func(T) []palette.Span // the styles of the label; may be nil
 }
 
-func (t Tree[T]) values() (shape, iter.Seq2[any, error]) { return single(t.Root) }
+func (t Tree[T]) values() (shape, iter.Seq2[any, error]) { return singleValue(t.Root) }
 
 // rows returns nil, because a Tree has no tabular form.
 func (t Tree[T]) rows() ([]string, iter.Seq2[[]any, error]) { return nil, nil }
 
-func (t Tree[T]) text(p *page) error {
+func (t Tree[T]) text(p *textWriter) error {
 	root := t.label(p, t.Root)
 	if root.Spans == nil {
 		root = palette.Bold.Text(root.Plain)
 	}
-	p.WriteString(p.painted(root))
+	p.WriteString(p.renderStyled(root))
 	if err := p.WriteByte('\n'); err != nil {
 		return err
 	}
 	return t.drawChildren(p, t.Root, "")
 }
 
-func (t Tree[T]) label(p *page, node T) palette.Text {
+func (t Tree[T]) label(p *textWriter, node T) palette.Text {
 	if t.Spans == nil || !p.colour {
-		return palette.Text{Plain: p.clean(t.Label(node))}
+		return palette.Text{Plain: p.sanitize(t.Label(node))}
 	}
-	return palette.Text{Plain: t.Label(node), Spans: t.Spans(node)}.Map(p.clean)
+	return palette.Text{Plain: t.Label(node), Spans: t.Spans(node)}.Map(p.sanitize)
 }
 
 // drawChildren draws the descendants of node. The length of a ZooKeeper path bounds the recursion.
-func (t Tree[T]) drawChildren(p *page, node T, indent string) error {
+func (t Tree[T]) drawChildren(p *textWriter, node T, indent string) error {
 	children := t.Children(node)
 	for i, c := range children {
 		branch, deeper := "├── ", "│   "
@@ -47,7 +47,7 @@ func (t Tree[T]) drawChildren(p *page, node T, indent string) error {
 			branch, deeper = "└── ", "    "
 		}
 		p.WriteString(p.paint(palette.Faint, indent+branch))
-		p.WriteString(p.painted(t.label(p, c)))
+		p.WriteString(p.renderStyled(t.label(p, c)))
 		if err := p.WriteByte('\n'); err != nil {
 			return err
 		}

@@ -15,38 +15,40 @@ import (
 )
 
 const (
-	// maxHex is how many bytes of binary data are shown.
-	maxHex = 256
-	// maxUnpacked is the size of the largest decompressed value that is shown without --decode.
-	maxUnpacked = 8 << 20
+	// maxHexDumpBytes is how many bytes of binary data are shown.
+	maxHexDumpBytes = 256
+	// maxDecompressedBytes is the size of the largest decompressed value that is shown without --decode.
+	maxDecompressedBytes = 8 << 20
 	// maxNesting is the deepest JSON that is indented. The amount of indentation grows quadratically with
 	// depth.
 	maxNesting = 32
 	// maxInlineArrayWidth is the maximum width of a JSON array that is printed on one line.
-	maxArrayLine = 60
+	maxInlineArrayWidth = 60
 )
 
-// value is znode data formatted for display.
-type value struct {
-	notes []string // how the text differs from the stored bytes
-	text  string   // safe for a terminal
-	json  bool
-	hex   bool
+// displayValue is znode data formatted for display.
+type displayValue struct {
+	notes     []string // how the text differs from the stored bytes
+	text      string   // safe for a terminal
+	isJSON    bool
+	isHexDump bool
 }
 
 // Readable formats data for a terminal, with control characters escaped. If the text is decoded
 // from another form, its first line says so.
-func Readable(data []byte) string { return interpret(data).styled(false).Plain }
+func Readable(data []byte) string { return decodeForDisplay(data).styled(false).Plain }
 
 // Styled is [Readable] with colours.
-func Styled(data []byte) palette.Text { return interpret(data).styled(true) }
+func Styled(data []byte) palette.Text { return decodeForDisplay(data).styled(true) }
 
-func (p *page) value(data []byte) string { return p.painted(interpret(data).styled(p.colour)) }
+func (p *textWriter) formatData(data []byte) string {
+	return p.renderStyled(decodeForDisplay(data).styled(p.colour))
+}
 
 // styled returns the text for display, preceded by a line of notes if there are any.
-func (v value) styled(colourJSON bool) palette.Text {
+func (v displayValue) styled(colourJSON bool) palette.Text {
 	text := palette.Text{Plain: v.text}
-	if v.json && colourJSON {
+	if v.isJSON && colourJSON {
 		text.Spans = jsonSpans(v.text)
 	}
 	if len(v.notes) == 0 {
@@ -55,12 +57,12 @@ func (v value) styled(colourJSON bool) palette.Text {
 	return palette.Join(palette.Faint.Text(v.notesText()), palette.Plain.Text("\n"), text)
 }
 
-func (v value) notesText() string { return "(" + strings.Join(v.notes, "; ") + ")" }
+func (v displayValue) notesText() string { return "(" + strings.Join(v.notes, "; ") + ")" }
 
 // Preview returns the beginning of [Readable] on one line of at most width columns.
 func Preview(data []byte, width int) string {
-	v := interpret(data)
-	if v.hex || (v.text == "" && len(v.notes) > 0) {
+	v := decodeForDisplay(data)
+	if v.isHexDump || (v.text == "" && len(v.notes) > 0) {
 		note, _, _ := strings.Cut(v.notes[0], hexLimitNote) // a preview omits the hex dump, so drop the remark about its length
 		return ellipsize("("+note+")", width)
 	}
@@ -78,11 +80,11 @@ func Preview(data []byte, width int) string {
 const hexLimitNote = ", the first"
 
 // decodeForDisplay decompresses data if necessary, detects its format and converts it to text.
-func interpret(data []byte) value {
-	var v value
+func decodeForDisplay(data []byte) displayValue {
+	var v displayValue
 	if plain, err := content.Decode(data, "auto"); err == nil && !bytes.Equal(plain, data) {
 		v.notes = append(v.notes, formatSize(int64(len(plain)))+", stored compressed in "+formatSize(int64(len(data))))
-		if len(plain) > maxUnpacked {
+		if len(plain) > maxDecompressedBytes {
 			v.notes = append(v.notes, "--decode auto shows it")
 			return v
 		}
@@ -95,9 +97,9 @@ func interpret(data []byte) value {
 }
 
 // format sets v.text from uncompressed data. It returns a note on the detected encoding, or "".
-func (v *value) format(data []byte) (note string) {
-	if message, ok := afterHBasePrefix(data); ok {
-		if v.text, ok = protobuf(message, 0); ok {
+func (v *displayValue) format(data []byte) (note string) {
+	if message, ok := cutHBasePrefix(data); ok {
+		if v.text, ok = formatProtobuf(message, 0); ok {
 			return "HBase protobuf, by field number"
 		}
 	}
@@ -110,16 +112,16 @@ func (v *value) format(data []byte) (note string) {
 		return "not UTF-8, shown as Latin-1"
 	}
 	if !isText(data) {
-		if text, ok := protobuf(data, 0); ok {
+		if text, ok := formatProtobuf(data, 0); ok {
 			v.text = text
 			return "looks like protobuf, by field number"
 		}
 	}
-	if (!utf8.Valid(data) && !isDamagedText(data)) || bytes.IndexByte(data, 0) >= 0 {
-		v.text, v.hex = hex.Dump(data[:min(maxHex, len(data))]), true
+	if (!utf8.Valid(data) && !isMostlyText(data)) || bytes.IndexByte(data, 0) >= 0 {
+		v.text, v.isHexDump = hex.Dump(data[:min(maxHexDumpBytes, len(data))]), true
 		note = formatSize(int64(len(data))) + " of binary data"
-		if len(data) > maxHex {
-			note += fmt.Sprintf("%s %d bytes; a pipe gets all", hexLimitNote, maxHex)
+		if len(data) > maxHexDumpBytes {
+			note += fmt.Sprintf("%s %d bytes; a pipe gets all", hexLimitNote, maxHexDumpBytes)
 		}
 		return note
 	}
@@ -130,11 +132,11 @@ func (v *value) format(data []byte) (note string) {
 	return note
 }
 
-func (v *value) setText(data []byte) {
+func (v *displayValue) setText(data []byte) {
 	start := bytes.TrimSpace(data)
 	var indented bytes.Buffer
-	v.json = len(start) > 0 && (start[0] == '{' || start[0] == '[') && !isDeep(start) && json.Indent(&indented, start, "", "  ") == nil
-	if v.json {
+	v.isJSON = len(start) > 0 && (start[0] == '{' || start[0] == '[') && !isDeeplyNested(start) && json.Indent(&indented, start, "", "  ") == nil
+	if v.isJSON {
 		data = flatArray().ReplaceAllFunc(indented.Bytes(), joinIfShort)
 	}
 	v.text = escape(string(data), "\n\t")
@@ -149,14 +151,14 @@ func joinIfShort(array []byte) []byte {
 		elements = append(elements, bytes.TrimSpace(line))
 	}
 	line := fmt.Appendf(nil, "[%s]", bytes.Join(elements, []byte(" ")))
-	if len(line) > maxArrayLine {
+	if len(line) > maxInlineArrayWidth {
 		return array
 	}
 	return line
 }
 
-// isDeep reports whether JSON has more than maxNesting levels.
-func isDeep(text []byte) bool {
+// isDeeplyNested reports whether JSON has more than maxNesting levels.
+func isDeeplyNested(text []byte) bool {
 	depth, quoted := 0, false
 	for i := 0; i < len(text) && depth <= maxNesting; i++ {
 		switch c := text[i]; {
@@ -180,8 +182,8 @@ func isBinaryRune(r rune) bool {
 
 func isText(data []byte) bool { return utf8.Valid(data) && !bytes.ContainsFunc(data, isBinaryRune) }
 
-// isDamagedText reports whether less than a quarter of data is control characters or invalid UTF-8.
-func isDamagedText(data []byte) bool {
+// isMostlyText reports whether less than a quarter of data is control characters or invalid UTF-8.
+func isMostlyText(data []byte) bool {
 	bad := 0
 	for _, r := range string(data) {
 		if r == utf8.RuneError || isBinaryRune(r) {

@@ -16,7 +16,7 @@ import (
 
 // writeYAML writes v as YAML. It converts from the JSON encoding, so that both formats have the same fields
 // in the same order. Each event of a stream is a separate document.
-func (p Printer) yaml(w *bufio.Writer, v View) error {
+func (p Printer) writeYAML(w *bufio.Writer, v View) error {
 	form, values := v.values()
 	n := 0
 	for value, err := range values {
@@ -57,7 +57,7 @@ func (p Printer) yaml(w *bufio.Writer, v View) error {
 }
 
 func yamlNode(v any) (*yaml.Node, error) {
-	text, err := compact(v, false)
+	text, err := compactJSON(v, false)
 	if err != nil {
 		return nil, err
 	}
@@ -76,7 +76,7 @@ func yamlValue(dec *json.Decoder) (*yaml.Node, error) {
 	case json.Delim:
 		return yamlCollection(dec, t)
 	case string:
-		return yamltext.String(t, style(t)), nil
+		return yamltext.String(t, yamlStringStyle(t)), nil
 	case json.Number:
 		return yamlNumber(t.String()), nil
 	case bool:
@@ -113,7 +113,7 @@ var ambiguousScalar = sync.OnceValue(func() *regexp.Regexp {
 
 // yamlStringStyle returns the quoting style for s. Strings with control characters or leading whitespace are
 // double-quoted, because the other styles may not preserve them. So are strings that resemble another type.
-func style(s string) yaml.Style {
+func yamlStringStyle(s string) yaml.Style {
 	if escape(s, "\n\t") != s || strings.HasPrefix(s, "\n") || strings.HasPrefix(s, "\t") || strings.HasPrefix(s, " ") {
 		return yaml.DoubleQuotedStyle
 	}

@@ -104,6 +104,6 @@ func expandAlias(a *cli.App, words []string) []string {
 }
 
 // runWithAliases expands a leading alias in words and runs the command.
-func run(ctx context.Context, a *cli.App, words []string) int {
+func runWithAliases(ctx context.Context, a *cli.App, words []string) int {
 	return a.Run(ctx, expandAlias(a, words))
 }

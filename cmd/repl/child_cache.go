@@ -17,20 +17,20 @@ import (
 const (
 	// listTimeout limits how long reading a child list may take.
 	listTimeout = 10 * time.Second
-	// listIdle is how long the watches are kept after completion last used them.
-	listIdle = time.Minute
+	// cacheIdleTimeout is how long the watches are kept after completion last used them.
+	cacheIdleTimeout = time.Minute
 	// maxCachedLists is the maximum number of cached child lists, each of which has a watch.
-	maxLists = 64
+	maxCachedLists = 64
 )
 
 // childCache caches child lists for completion. Each list is invalidated by a watch. The cache uses its own
 // session, so that closing the session removes all watches at once.
 type childCache struct {
-	screen suggestionView
-	idle   time.Duration
+	view        suggestionView
+	idleTimeout time.Duration
 
 	mu           sync.Mutex
-	chosen       cli.Ensemble
+	ensemble     cli.Ensemble
 	secrets      map[string][]byte // the secrets that the session was opened with
 	session      *listSession      // nil until one is needed
 	lists        map[string]*znodeList
@@ -55,14 +55,16 @@ type znodeList struct {
 
 // listSession is the session for completion, which may still be connecting.
 type listSession struct {
-	ctx    context.Context // cancelling it closes the session
-	cancel context.CancelFunc
-	open   chan struct{} // closed when conn or err is set
-	conn   *ops.Conn
-	err    error
+	ctx      context.Context // cancelling it closes the session
+	cancel   context.CancelFunc
+	dialDone chan struct{} // closed when conn or err is set
+	conn     *ops.Conn
+	err      error
 }
 
-func newChildCache(s suggestionView) *childCache { return &childCache{screen: s, idle: listIdle} }
+func newChildCache(s suggestionView) *childCache {
+	return &childCache{view: s, idleTimeout: cacheIdleTimeout}
+}
 
 // children returns the sorted child names of path. On a cache miss it calls [shell.Later] before blocking, so
 // that the editor does not wait.
@@ -94,9 +96,9 @@ func (z *childCache) list(a *cli.App, path string) (*znodeList, error) {
 	z.mu.Lock()
 	defer z.mu.Unlock()
 	secrets := a.Shell.TypedSecrets()
-	if chosen != z.chosen || !maps.EqualFunc(secrets, z.secrets, bytes.Equal) || (z.lists[path] == nil && len(z.lists) >= maxLists) {
-		z.drop()
-		z.chosen, z.secrets = chosen, secrets
+	if chosen != z.ensemble || !maps.EqualFunc(secrets, z.secrets, bytes.Equal) || (z.lists[path] == nil && len(z.lists) >= maxCachedLists) {
+		z.clearLocked()
+		z.ensemble, z.secrets = chosen, secrets
 	}
 	l := z.lists[path]
 	if l == nil {
@@ -106,13 +108,13 @@ func (z *childCache) list(a *cli.App, path string) (*znodeList, error) {
 		}
 		z.lists[path] = l
 		s := z.connect(a)
-		z.wg.Go(func() { z.follow(s, path, l) }) // exits when the list is invalidated
+		z.wg.Go(func() { z.loadAndWatch(s, path, l) }) // exits when the list is invalidated
 	}
 	z.last = l
 	if z.timer == nil {
-		z.timer = time.AfterFunc(z.idle, z.expire)
+		z.timer = time.AfterFunc(z.idleTimeout, z.expire)
 	} else {
-		z.timer.Reset(z.idle)
+		z.timer.Reset(z.idleTimeout)
 	}
 	return l, nil
 }
@@ -122,13 +124,13 @@ func (z *childCache) connect(a *cli.App) *listSession {
 	if z.session != nil {
 		return z.session
 	}
-	s := &listSession{open: make(chan struct{})}
+	s := &listSession{dialDone: make(chan struct{})}
 	s.ctx, s.cancel = context.WithCancel(context.Background())
 	z.session = s
 	own := *a        // copy, because the session outlives this completion request
 	z.wg.Go(func() { // exits when the session is closed or lost
 		s.conn, s.err = own.Keep(s.ctx, false).Open(s.ctx)
-		close(s.open)
+		close(s.dialDone)
 		if s.err == nil {
 			select {
 			case <-s.ctx.Done():
@@ -139,7 +141,7 @@ func (z *childCache) connect(a *cli.App) *listSession {
 		z.mu.Lock()
 		defer z.mu.Unlock()
 		if z.session == s {
-			z.drop()
+			z.clearLocked()
 		}
 	})
 	return s
@@ -147,8 +149,8 @@ func (z *childCache) connect(a *cli.App) *listSession {
 
 // loadAndWatch reads the children of path into l and waits for them to change. It then evicts l from the
 // cache, and refreshes the suggestions if they came from l.
-func (z *childCache) follow(s *listSession, path string, l *znodeList) {
-	<-s.open // the dial has its own timeout and is cancelled with the session
+func (z *childCache) loadAndWatch(s *listSession, path string, l *znodeList) {
+	<-s.dialDone // the dial has its own timeout and is cancelled with the session
 	ctx, cancel := context.WithCancelCause(s.ctx)
 	defer cancel(nil)
 	// Apply the timeout only to the read. A deadline on ctx would also cancel the watch.
@@ -173,8 +175,8 @@ func (z *childCache) follow(s *listSession, path string, l *znodeList) {
 	}
 	shown := z.last == l
 	z.mu.Unlock()
-	if err == nil && shown && await.Pause(s.ctx, list.Cooldown()) {
-		z.screen.Renew()
+	if err == nil && shown && await.Sleep(s.ctx, list.Cooldown()) {
+		z.view.Renew()
 	}
 }
 
@@ -190,8 +192,8 @@ func (s *listSession) read(ctx context.Context, path string) (children.List, err
 	return children.Watch(ctx, s.conn, path)
 }
 
-// drop closes the session and clears the cache. The caller holds mu.
-func (z *childCache) drop() {
+// clearLocked closes the session and clears the cache. The caller holds mu.
+func (z *childCache) clearLocked() {
 	if z.session != nil {
 		z.session.cancel()
 	}
@@ -200,21 +202,21 @@ func (z *childCache) drop() {
 	z.descriptions = descriptions{}
 }
 
-// renew clears the cache and refreshes the suggestions after an outage. Pending reads are restarted, because
+// reload clears the cache and refreshes the suggestions after an outage. Pending reads are restarted, because
 // they may be about to time out.
-func (z *childCache) renew() {
+func (z *childCache) reload() {
 	z.mu.Lock()
-	z.drop()
+	z.clearLocked()
 	z.mu.Unlock()
-	z.screen.Renew()
+	z.view.Renew()
 }
 
 // expire clears the idle cache and hides the suggestions.
 func (z *childCache) expire() {
 	z.mu.Lock()
-	z.drop()
+	z.clearLocked()
 	z.mu.Unlock()
-	z.screen.Hide()
+	z.view.Hide()
 }
 
 // close closes the session and waits for all goroutines.
@@ -223,7 +225,7 @@ func (z *childCache) close() {
 	if z.timer != nil {
 		z.timer.Stop()
 	}
-	z.drop()
+	z.clearLocked()
 	z.mu.Unlock()
 	z.wg.Wait()
 }

@@ -48,7 +48,7 @@ func TestIdleListsHaveNoWatches(t *testing.T) {
 	}
 	clustertest.Until(t, "the new znode", func() bool { return slices.Contains(read("/"), "new") })
 	z.mu.Lock()
-	z.idle = time.Millisecond
+	z.idleTimeout = time.Millisecond
 	z.mu.Unlock()
 	read("/")
 	clustertest.Until(t, "the end of the watches", func() bool { return clustertest.Watches(t, servers) == before })

@@ -26,22 +26,22 @@ const (
 	maxSuggested = 500
 	// maxSorted is the maximum number of names put into natural order per key press.
 	maxSorted = 2000
-	// maxFuzzy is the maximum number of fuzzy matches.
-	maxFuzzy = 20
+	// maxFuzzyMatches is the maximum number of fuzzy matches.
+	maxFuzzyMatches = 20
 )
 
-// completion carries path suggestions from completePath back to complete. It travels in the context, because
+// pathCompletion carries path suggestions from completePath back to complete. It travels in the context, because
 // cobra sits between the two.
-type completion struct {
-	paths []shell.Suggestion
-	found bool
+type pathCompletion struct {
+	paths   []shell.Suggestion
+	handled bool
 }
 
 type completionKey struct{}
 
 // complete returns the completions of the last word, or fuzzy matches if there are none.
 func complete(ctx context.Context, a *cli.App, words []string) []shell.Suggestion {
-	var c completion
+	var c pathCompletion
 	ctx = context.WithValue(ctx, completionKey{}, &c)
 	if len(words) > 1 && words[0] == "zooctl" {
 		words = words[1:]
@@ -59,10 +59,10 @@ func complete(ctx context.Context, a *cli.App, words []string) []shell.Suggestio
 		if len(list) == 0 {
 			list = suggestZkCli(words[0])
 		}
-	} else if file && !c.found && len(list) == 0 {
+	} else if file && !c.handled && len(list) == 0 {
 		list = suggestFiles(a, words[last])
 	}
-	if c.found || len(list) > 0 || words[last] == "" || ctx.Err() != nil {
+	if c.handled || len(list) > 0 || words[last] == "" || ctx.Err() != nil {
 		return append(c.paths, list...)
 	}
 	begin := ""
@@ -75,7 +75,7 @@ func complete(ctx context.Context, a *cli.App, words []string) []shell.Suggestio
 		names = append(names, s.Text)
 	}
 	var near []shell.Suggestion
-	for _, name := range shell.Fuzzy(names, words[last], maxFuzzy) {
+	for _, name := range shell.Fuzzy(names, words[last], maxFuzzyMatches) {
 		near = append(near, list[slices.Index(names, name)])
 	}
 	return near
@@ -148,20 +148,20 @@ func suggestZkCli(text string) []shell.Suggestion {
 // typed is the text before the stem. It returns false for a line with its own settings, such as another
 // ensemble.
 func (z *childCache) completePath(cmd *cobra.Command, a *cli.App, dir, typed, stem string) bool {
-	c, ok := cmd.Context().Value(completionKey{}).(*completion)
+	c, ok := cmd.Context().Value(completionKey{}).(*pathCompletion)
 	cmd.Root().PersistentFlags().VisitAll(func(f *pflag.Flag) { ok = ok && !f.Changed })
 	if !ok || a.Line.Ensemble.Count() > 0 {
 		shell.Later(cmd.Context())
 		return false
 	}
-	c.found = true
+	c.handled = true
 	all, err := z.children(cmd.Context(), a, dir)
 	if err != nil {
 		return true // completion shows no errors
 	}
 	names := cli.WithPrefix(all, stem)
 	if len(names) == 0 {
-		names = shell.Fuzzy(all, stem, maxFuzzy)
+		names = shell.Fuzzy(all, stem, maxFuzzyMatches)
 	}
 	total := len(names)
 	if total > maxSuggested { // Tab inserts the common prefix, so add an entry that stands for the omitted names
@@ -182,9 +182,9 @@ func (z *childCache) completePath(cmd *cobra.Command, a *cli.App, dir, typed, st
 		}
 		s := shell.Suggestion{Text: typed + name, Open: true}
 		if typed == "" {
-			s.Text = argument.Relative(name, locations)
+			s.Text = argument.EscapeRelative(name, locations)
 		}
-		s.Description, s.Parent, s.Ephemeral = about[i].text, about[i].parent, about[i].ephemeral
+		s.Description, s.Parent, s.Ephemeral = about[i].text, about[i].hasChildren, about[i].ephemeral
 		s.Open = !about[i].isLeaf() || spec.Has(cmd, spec.NamesNewZnodes) // append no space if the user may continue with a child's name
 		if strings.HasSuffix(name, " ") {
 			s.Description = strings.TrimSuffix("ends with a space, "+s.Description, ", ")

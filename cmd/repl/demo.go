@@ -77,7 +77,7 @@ until one fails. At the end, even after a signal, no process or file is left.`,
 	spec.Choices(cmd.Flags(), "engine", "embedded", "apache")
 	spec.FileVar(cmd.Flags(), &wanted.Dist, "dist", "", "use the Apache distribution in `DIR`")
 	cmd.Flags().BoolVar(&empty, "empty", false, "start without the sample application")
-	locationflags.AddSeed(cmd)
+	locationflags.AddSeedFlags(cmd)
 	return cmd
 }
 

@@ -16,7 +16,7 @@ import (
 // TestDemoOnTerminal does what a newcomer does: types, completes, interrupts, leaves.
 func TestDemoOnTerminal(t *testing.T) {
 	t.Parallel()
-	w := cmdtest.Open(t, "demo")
+	w := cmdtest.StartOnTerminal(t, "demo")
 	w.Expect("servers are ready after")
 	w.Expect("demo /> ")
 	w.Send("create -p /app/config hello\r")
@@ -52,7 +52,7 @@ func TestDemoOnTerminal(t *testing.T) {
 
 func TestDemoHasAShopAndKeepsNoRecords(t *testing.T) {
 	t.Parallel()
-	w := cmdtest.Open(t, "demo", "-n", "1")
+	w := cmdtest.StartOnTerminal(t, "demo", "-n", "1")
 	w.Expect("zooctl --cluster demo ls /")
 	w.Expect("demo /> ")
 	second := exec.Command(os.Args[0], "--cluster", "demo", "rm", "-r", "/shop/orders")
@@ -85,7 +85,7 @@ func TestDemoLeavesNothingBehind(t *testing.T) {
 		"a closed terminal": {func(w cmdtest.Window) { w.Close() }, 129},
 	} {
 		t.Run(name, func(t *testing.T) {
-			w := cmdtest.Open(t, "demo")
+			w := cmdtest.StartOnTerminal(t, "demo")
 			w.Expect("demo /> ")
 			if len(w.Processes()) < 5 {
 				t.Fatalf("only %d processes", len(w.Processes()))
@@ -102,7 +102,7 @@ func TestDemoLeavesNothingBehind(t *testing.T) {
 // TestDemoInterrupted stops a demo while its servers start.
 func TestDemoInterrupted(t *testing.T) {
 	t.Parallel()
-	w := cmdtest.Open(t, "demo")
+	w := cmdtest.StartOnTerminal(t, "demo")
 	w.Until("the first process", func() bool { return len(w.Processes()) > 1 })
 	w.Send("\x03")
 	w.Until("the end of every process, or a prompt", func() bool {

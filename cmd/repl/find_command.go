@@ -21,7 +21,7 @@ func findCommand(root *cobra.Command, aliases map[string][]string, words []strin
 		names, next = []int{0}, 1
 	}
 	for cmd := root; cmd.HasSubCommands(); {
-		at := token.CommandWord(cmd, words[next:])
+		at := token.CommandWordIndex(cmd, words[next:])
 		if at < 0 {
 			break
 		}
@@ -37,7 +37,7 @@ func findCommand(root *cobra.Command, aliases map[string][]string, words []strin
 		if sub == nil {
 			return names, false
 		}
-		if zkcompat.HasWordFlag(words[at], words[next:]) {
+		if zkcompat.HasLongFlag(words[at], words[next:]) {
 			break
 		}
 		cmd = sub

@@ -15,7 +15,7 @@ import (
 )
 
 // ephemeralRow is one row of getEphemerals output.
-type ephemeral struct {
+type ephemeralRow struct {
 	Path string `json:"path"`
 }
 
@@ -38,14 +38,14 @@ This needs ZooKeeper 3.6 or later. 'find --owner' lists those of other sessions.
 					return err
 				}
 				slices.SortFunc(paths, children.Compare)
-				var all []ephemeral
+				var all []ephemeralRow
 				for _, path := range paths {
 					if strings.HasPrefix(path, prefix) {
-						all = append(all, ephemeral{path})
+						all = append(all, ephemeralRow{path})
 					}
 				}
-				return a.Print(render.Table[ephemeral]{Rows: render.Rows(all), Columns: []render.Column[ephemeral]{
-					{Name: "path", Cell: func(e ephemeral) any { return e.Path }},
+				return a.Print(render.Table[ephemeralRow]{Rows: render.Rows(all), Columns: []render.Column[ephemeralRow]{
+					{Name: "path", Cell: func(e ephemeralRow) any { return e.Path }},
 				}})
 			})
 		},

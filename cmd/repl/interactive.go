@@ -14,21 +14,21 @@ import (
 	"github.com/zooctl/zooctl/shell"
 )
 
-// interactive runs the shell at a prompt. history is the history file, or "" for none. When the user switches
+// runInteractive runs the shell at a prompt. history is the history file, or "" for none. When the user switches
 // contexts, the history file switches too.
-func interactive(ctx context.Context, a *cli.App, s *shell.Shell, history string) int {
+func runInteractive(ctx context.Context, a *cli.App, s *shell.Shell, history string) int {
 	s.History = history
 	a.Shell.Typed = s.Typed
 	lists := newChildCache(s)
 	defer lists.close()
 	a.Shell.CompletePath = lists.completePath
-	reporter := newSessionReporter(s.Beside(), palette.Enabled(a.Shell.Getenv), lists.renew)
+	reporter := newSessionReporter(s.Beside(), palette.Enabled(a.Shell.Getenv), lists.reload)
 	defer reporter.close()
 	a.Shell.Shells = append(a.Shell.Shells, s)
-	a.Shell.Opened = reporter.opened
+	a.Shell.Opened = reporter.onSessionOpened
 	a.Shell.Interactive = true
 	s.Prompt = func() string {
-		reporter.lineRan(a.PromptState().Session)
+		reporter.afterCommand(a.PromptState().Session)
 		return prompt(a)
 	}
 	root := a.Command(nil).Root() // build the tree once; it is too slow to build on every key press

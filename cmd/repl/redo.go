@@ -39,10 +39,10 @@ const maxRedoBytes = 4 << 20
 
 // redoHistory holds the lines that this shell has run.
 type redoHistory struct {
-	outer   *shell.Shell
-	lines   []string
-	size    int
-	running []int // line numbers being redone, to detect recursion
+	mainShell *shell.Shell
+	lines     []string
+	size      int
+	running   []int // line numbers being redone, to detect recursion
 }
 
 func (e *redoHistory) add(line string) {
@@ -80,7 +80,7 @@ func (e *redoHistory) redo(cmd *cobra.Command, a *cli.App, n int) error {
 	}
 	e.running = append(e.running, n)
 	defer func() { e.running = e.running[:len(e.running)-1] }()
-	s := lineShell(a) // inherits this command's streams
-	s.Start, s.FindCommand, s.IsMissingPath = e.outer.Start, e.outer.FindCommand, e.outer.IsMissingPath
+	s := newCommandShell(a) // inherits this command's streams
+	s.Start, s.FindCommand, s.IsMissingPath = e.mainShell.Start, e.mainShell.FindCommand, e.mainShell.IsMissingPath
 	return cli.Exit(s.Eval(cmd.Context(), line))
 }

@@ -43,6 +43,6 @@ A watch that runs a command stays; 'kill' ends it.`,
 	f.BoolVarP(&only[watches.Persistent], "persistent", "p", false, "the lasting ones of the znode alone")
 	f.BoolVarP(&only[watches.Recursive], "recursive", "r", false, "the lasting ones of its subtree")
 	f.BoolVarP(&all, "all", "a", false, "all kinds, as without a flag")
-	spec.Ignored(f, "local", "l") // removal is always local
+	spec.IgnoredFlag(f, "local", "l") // removal is always local
 	return foregroundOnly(a, cmd)
 }

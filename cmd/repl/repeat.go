@@ -36,10 +36,10 @@ A failure does not stop it, but Ctrl-C does. The status is that of the last run.
 			a.NoPager = true
 			status := 0
 			for i := range n {
-				if i > 0 && !await.Pause(cmd.Context(), time.Duration(pause)) {
+				if i > 0 && !await.Sleep(cmd.Context(), time.Duration(pause)) {
 					return context.Cause(cmd.Context())
 				}
-				status = run(cmd.Context(), a, args[2:])
+				status = runWithAliases(cmd.Context(), a, args[2:])
 				if a.Shell.Exited || cmd.Context().Err() != nil {
 					break
 				}

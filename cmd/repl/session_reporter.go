@@ -20,8 +20,8 @@ const (
 	probeTimeout = 2 * time.Second
 	// probeInterval is the interval between such requests while disconnected.
 	probeInterval = 500 * time.Millisecond
-	// maxListed is the maximum number of lost znodes listed in a message.
-	maxListed = 10
+	// maxListedZnodes is the maximum number of lost znodes listed in a message.
+	maxListedZnodes = 10
 )
 
 // sessionReporter prints connection events, such as a lost quorum or an expired session, above the shell's
@@ -33,14 +33,14 @@ type sessionReporter struct {
 	ctx         context.Context
 	cancel      context.CancelFunc
 
-	mu      sync.Mutex
-	ran     chan struct{} // closed and replaced after each command, which may have created ephemeral znodes
-	current *ops.Conn     // the session that the prompt describes, or nil
-	wg      sync.WaitGroup
+	mu          sync.Mutex
+	commandDone chan struct{} // closed and replaced after each command, which may have created ephemeral znodes
+	current     *ops.Conn     // the session that the prompt describes, or nil
+	wg          sync.WaitGroup
 }
 
 func newSessionReporter(out io.Writer, colour bool, onReconnect func()) *sessionReporter {
-	n := &sessionReporter{out: out, label: "zooctl:", onReconnect: onReconnect, ran: make(chan struct{})}
+	n := &sessionReporter{out: out, label: "zooctl:", onReconnect: onReconnect, commandDone: make(chan struct{})}
 	if colour {
 		n.label = palette.Warning.Paint(n.label)
 	}
@@ -48,13 +48,13 @@ func newSessionReporter(out io.Writer, colour bool, onReconnect func()) *session
 	return n
 }
 
-// lineRan sets the current session, and triggers a new lookup of the sessions' ephemeral znodes.
-func (n *sessionReporter) lineRan(current *ops.Conn) {
+// afterCommand sets the current session, and triggers a new lookup of the sessions' ephemeral znodes.
+func (n *sessionReporter) afterCommand(current *ops.Conn) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	n.current = current
-	close(n.ran)
-	n.ran = make(chan struct{})
+	close(n.commandDone)
+	n.commandDone = make(chan struct{})
 }
 
 func (n *sessionReporter) isCurrent(conn *ops.Conn) bool {
@@ -63,10 +63,10 @@ func (n *sessionReporter) isCurrent(conn *ops.Conn) bool {
 	return n.current == conn
 }
 
-func (n *sessionReporter) nextRun() <-chan struct{} {
+func (n *sessionReporter) nextCommandDone() <-chan struct{} {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	return n.ran
+	return n.commandDone
 }
 
 // close stops the reports.
@@ -76,25 +76,25 @@ func (n *sessionReporter) close() {
 }
 
 // onSessionOpened starts monitoring a new session.
-func (n *sessionReporter) opened(a *cli.App, conn *ops.Conn) {
+func (n *sessionReporter) onSessionOpened(a *cli.App, conn *ops.Conn) {
 	c, err := a.DialConfig(n.ctx, 0)
 	if err != nil {
 		return // unlikely: the session was just opened with these settings
 	}
 	if a.Line.Ensemble.Count() == 0 { // make it current now rather than at the next prompt, since the command may run for a long time
-		n.lineRan(conn)
+		n.afterCommand(conn)
 	}
 	ensemble := a.Line.Target.Label()
-	n.wg.Go(func() { n.follow(c, conn, ensemble) }) // exits when the session is lost or the reporter is closed
+	n.wg.Go(func() { n.monitor(c, conn, ensemble) }) // exits when the session is lost or the reporter is closed
 }
 
 // monitor reports outages and reconnections of conn until the session ends. It keeps track of the session's
 // ephemeral znodes, so that it can list them if the session expires.
-func (n *sessionReporter) follow(c ops.Config, conn *ops.Conn, ensemble string) {
+func (n *sessionReporter) monitor(c ops.Config, conn *ops.Conn, ensemble string) {
 	var ephemerals []string
 	reportedReason := "" // why no server is connected
 	for {
-		changed, ran := conn.Changed(), n.nextRun()
+		changed, ran := conn.Changed(), n.nextCommandDone()
 		var again <-chan time.Time
 		switch {
 		case conn.Err() != nil:
@@ -115,7 +115,7 @@ func (n *sessionReporter) follow(c ops.Config, conn *ops.Conn, ensemble string) 
 			}
 			ephemerals = n.ephemerals(conn, ephemerals)
 		default:
-			if why := n.whyNoQuorum(c); why != "" && why != reportedReason && !conn.Connected() && n.isCurrent(conn) {
+			if why := n.describeOutage(c); why != "" && why != reportedReason && !conn.Connected() && n.isCurrent(conn) {
 				n.print(why)
 				reportedReason = why
 			}
@@ -158,9 +158,9 @@ func (n *sessionReporter) ephemerals(conn *ops.Conn, known []string) []string {
 // describeLost returns a message suffix that lists the lost ephemeral znodes, or "".
 func describeLost(ephemerals []string) string {
 	more := ""
-	if n := len(ephemerals); n > maxListed {
-		more = fmt.Sprintf(" and %d more", n-maxListed)
-		ephemerals = ephemerals[:maxListed]
+	if n := len(ephemerals); n > maxListedZnodes {
+		more = fmt.Sprintf(" and %d more", n-maxListedZnodes)
+		ephemerals = ephemerals[:maxListedZnodes]
 	}
 	if len(ephemerals) == 0 {
 		return ""
@@ -168,9 +168,9 @@ func describeLost(ephemerals []string) string {
 	return ", and with it the ephemeral " + strings.Join(ephemerals, ", ") + more
 }
 
-// whyNoQuorum probes all servers and describes the outage. It returns "" if any server may be serving
+// describeOutage probes all servers and describes the outage. It returns "" if any server may be serving
 // requests.
-func (n *sessionReporter) whyNoQuorum(c ops.Config) string {
+func (n *sessionReporter) describeOutage(c ops.Config) string {
 	ctx, cancel := context.WithTimeout(n.ctx, probeTimeout)
 	defer cancel()
 	failures := make([]error, len(c.Servers))
@@ -179,19 +179,19 @@ func (n *sessionReporter) whyNoQuorum(c ops.Config) string {
 		wg.Go(func() { _, failures[i] = ops.FourLetterWord(ctx, server, c.TLS, "srvr") })
 	}
 	wg.Wait()
-	var alone, silent []string
+	var withoutQuorum, silent []string
 	for i, err := range failures {
 		switch {
 		case errors.Is(err, ops.ErrNoQuorum):
-			alone = append(alone, c.Servers[i])
+			withoutQuorum = append(withoutQuorum, c.Servers[i])
 		case err != nil && !errors.Is(err, ops.ErrWordNotAllowed):
 			silent = append(silent, c.Servers[i])
 		}
 	}
 	switch {
-	case n.ctx.Err() != nil || len(alone)+len(silent) < len(c.Servers):
+	case n.ctx.Err() != nil || len(withoutQuorum)+len(silent) < len(c.Servers):
 		return "" // cancelled, or at least one server is up
-	case len(alone) == 0:
+	case len(withoutQuorum) == 0:
 		return "not connected: no server answers at " + strings.Join(silent, ", ")
 	case len(silent) == 0:
 		return "the ensemble has no quorum: its servers do not find each other"

@@ -59,7 +59,7 @@ lines on stdin, it prints a newline after a value that lacks one, before the nex
 			a.KeepEnsemble()
 			a.Line.Ensemble = cli.Ensemble{} // clear the flags' selection, so that 'use' can switch ensembles
 			if cmd.Flags().Changed("command") {
-				status := awaitLastWatch(cmd.Context(), a, outerShell(a).Eval(cmd.Context(), text))
+				status := awaitLastWatch(cmd.Context(), a, newTopLevelShell(a).Eval(cmd.Context(), text))
 				if a.Shell.Exited {
 					status = a.Shell.ExitStatus
 				}
@@ -74,9 +74,9 @@ lines on stdin, it prints a newline after a value that lacks one, before the nex
 
 // runShell runs the shell, interactively on a terminal or as a script from stdin, and returns its exit code.
 func runShell(ctx context.Context, a *cli.App, history string) int {
-	s := outerShell(a)
+	s := newTopLevelShell(a)
 	if a.CanPrompt() && a.Terminal {
-		return interactive(ctx, a, s, history)
+		return runInteractive(ctx, a, s, history)
 	}
 	a.Shell.Script = true
 	script := plaintext.NewReader(s.In)
@@ -85,10 +85,10 @@ func runShell(ctx context.Context, a *cli.App, history string) int {
 	return awaitLastWatch(ctx, a, s.Lines(ctx))
 }
 
-// outerShell creates the top-level shell and initializes the shell state in a.
-func outerShell(a *cli.App) *shell.Shell {
-	s := lineShell(a)
-	earlier := &redoHistory{outer: s}
+// newTopLevelShell creates the top-level shell and initializes the shell state in a.
+func newTopLevelShell(a *cli.App) *shell.Shell {
+	s := newCommandShell(a)
+	earlier := &redoHistory{mainShell: s}
 	s.OnLine = earlier.add
 	async := a.Nested(a.Streams())
 	if a.Terminal {
@@ -110,8 +110,8 @@ func awaitLastWatch(ctx context.Context, a *cli.App, status int) int {
 	return a.Shell.Watches.AwaitLast(ctx)
 }
 
-// lineShell returns a shell whose commands inherit a's settings and streams.
-func lineShell(a *cli.App) *shell.Shell {
+// newCommandShell returns a shell whose commands inherit a's settings and streams.
+func newCommandShell(a *cli.App) *shell.Shell {
 	line := a.Nested(a.Streams())
 	var s *shell.Shell
 	async := func() io.Writer {
@@ -140,11 +140,11 @@ func lineShell(a *cli.App) *shell.Shell {
 			if status, started := cli.StartIfLasting(ctx, line, async, expandAlias(line, words)); started {
 				return status
 			}
-			return run(ctx, line.Nested(this), words)
+			return runWithAliases(ctx, line.Nested(this), words)
 		}
 		this.Out, this.Terminal, this.CanPrompt = out, false, false // do not prompt, because the program reading the pipe may be using the terminal
 		defer func() { line.Shell.MidLine = false }()               // the output was redirected
-		return run(ctx, line.Nested(this), words)
+		return runWithAliases(ctx, line.Nested(this), words)
 	}
 	s = &shell.Shell{
 		In: a.In, Out: a.Out, Err: a.Err,
@@ -199,7 +199,7 @@ func runSystem(ctx context.Context, a *cli.App, text string, in io.Reader) int {
 	} else if e := a.Shell.Ensemble; e.Count() > 0 { // a nested zooctl must fail too, rather than fall back to another ensemble
 		env = append(os.Environ(), "ZOOCTL_SERVERS="+e.Servers, "ZOOCTL_CLUSTER="+e.Cluster, "ZOOCTL_CONTEXT="+e.Context)
 	}
-	run := cli.Child(a, shellquote.SystemLine(text), env)
+	run := cli.Child(a, shellquote.ShellCommand(text), env)
 	run.Stdin = in
 	o, err := runner.Run(ctx, run, nil)
 	return a.Report(ctx, a.ChildResult(ctx, nil, "", o, err))

@@ -9,8 +9,8 @@ import (
 	"github.com/zooctl/zooctl/ops/plaintext"
 )
 
-// maxSources is the maximum nesting depth of source commands.
-const maxSources = 20
+// maxSourceDepth is the maximum nesting depth of source commands.
+const maxSourceDepth = 20
 
 // maxSourceLine limits memory use when reading a file that has no newlines. Package shell enforces a lower
 // line limit itself.
@@ -28,8 +28,8 @@ It stops at the first line that fails, with its status.`,
 		GroupID:     cli.GroupShell,
 		Annotations: spec.Local(spec.File, spec.ShellOnly, spec.ExitsLikeAnyCommand()),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if a.Shell.Sources == maxSources {
-				return cli.UsageErrorf(cmd, "%s: source is nested more than %d levels deep", args[0], maxSources)
+			if a.Shell.Sources == maxSourceDepth {
+				return cli.UsageErrorf(cmd, "%s: source is nested more than %d levels deep", args[0], maxSourceDepth)
 			}
 			f, err := input.Open(cmd.Context(), args[0])
 			if err != nil {
@@ -38,7 +38,7 @@ It stops at the first line that fails, with its status.`,
 			defer f.Close()
 			a.Shell.Sources++
 			defer func() { a.Shell.Sources-- }()
-			s := lineShell(a)
+			s := newCommandShell(a)
 			text := plaintext.NewReader(f)
 			text.MaxLine = maxSourceLine
 			text.RefuseCR = true

@@ -25,7 +25,7 @@ The time runs from the first request to the end of the answer. The status is tha
 		RunE: func(cmd *cobra.Command, args []string) error {
 			a.NoPager = true // time spent in a pager would be counted
 			start := time.Now()
-			status := run(cmd.Context(), a, args)
+			status := runWithAliases(cmd.Context(), a, args)
 			fmt.Fprintf(a.Err, "took %v\n", time.Since(start).Round(10*time.Microsecond))
 			return cli.Exit(status)
 		},

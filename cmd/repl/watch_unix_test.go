@@ -15,7 +15,7 @@ import (
 // while a line is typed: above the line, which then runs as it was typed.
 func TestWatchBehind(t *testing.T) {
 	t.Parallel()
-	w := cmdtest.Open(t, "demo")
+	w := cmdtest.StartOnTerminal(t, "demo")
 	var servers string
 	w.Until("the addresses", func() bool {
 		m := regexp.MustCompile(`ready after \S+ at\s+(\S+)\r\n`).FindStringSubmatch(w.Seen())

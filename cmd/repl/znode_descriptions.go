@@ -23,19 +23,19 @@ const (
 // descriptions caches the size and child count shown next to each suggestion. Entries expire instead of being
 // watched, because a watch per znode would cost too much.
 type descriptions struct {
-	known    map[string]description // by path
+	byPath   map[string]description // by path
 	fetching bool
 	fetched  chan struct{} // closed when the latest fetch completes
 }
 
 type description struct {
-	text      string
-	parent    bool // the znode has children
-	ephemeral bool
-	at        time.Time
+	text        string
+	hasChildren bool // the znode has children
+	ephemeral   bool
+	fetchedAt   time.Time
 }
 
-func (d description) isLeaf() bool { return d.text != "" && !d.parent }
+func (d description) isLeaf() bool { return d.text != "" && !d.hasChildren }
 
 // describe returns the cached descriptions of the named children of dir. Missing or stale ones are fetched in
 // the background, and the menu is redrawn when they arrive.
@@ -46,9 +46,9 @@ func (z *childCache) describe(dir string, names []string) []description {
 	all := make([]description, 0, len(names))
 	for _, name := range names {
 		path := strings.TrimSuffix(dir, "/") + "/" + name
-		d := z.descriptions.known[path]
+		d := z.descriptions.byPath[path]
 		all = append(all, d)
-		if time.Since(d.at) > descriptionTTL {
+		if time.Since(d.fetchedAt) > descriptionTTL {
 			old = append(old, path)
 		}
 	}
@@ -70,7 +70,7 @@ func (z *childCache) awaitDescription(ctx context.Context, dir, name string) {
 	ctx, cancel := context.WithTimeout(ctx, descriptionWait)
 	defer cancel()
 	for range 2 { // the fetch in flight may be for other znodes
-		if !z.describe(dir, []string{name})[0].at.IsZero() {
+		if !z.describe(dir, []string{name})[0].fetchedAt.IsZero() {
 			return
 		}
 		z.mu.Lock()
@@ -87,14 +87,14 @@ func (z *childCache) awaitDescription(ctx context.Context, dir, name string) {
 // fetchDescriptions reads descriptions and redraws the suggestions.
 func (z *childCache) fetchDescriptions(s *listSession, paths []string) {
 	var found []ops.Found
-	<-s.open // does not block: the session has returned a list
+	<-s.dialDone // does not block: the session has returned a list
 	if s.err == nil {
 		ctx, cancel := context.WithTimeout(s.ctx, listTimeout)
 		defer cancel()
 		found, _ = s.conn.ReadAll(ctx, paths, ops.Want{Stat: true, HideKeepers: true}) // on error, show the names without descriptions
 	}
 	if z.cacheDescriptions(s, paths, found) {
-		z.screen.Renew()
+		z.view.Renew()
 	}
 }
 
@@ -105,22 +105,22 @@ func (z *childCache) cacheDescriptions(s *listSession, paths []string, found []o
 	if z.session != s {
 		return false
 	}
-	if z.descriptions.known == nil || len(z.descriptions.known) > maxDescriptions {
-		z.descriptions.known = make(map[string]description)
+	if z.descriptions.byPath == nil || len(z.descriptions.byPath) > maxDescriptions {
+		z.descriptions.byPath = make(map[string]description)
 	}
 	z.descriptions.fetching = false
 	for i, f := range found {
-		z.descriptions.known[paths[i]] = newDescription(f)
+		z.descriptions.byPath[paths[i]] = newDescription(f)
 	}
 	return len(found) > 0
 }
 
 func newDescription(f ops.Found) description {
-	d := description{at: time.Now()}
+	d := description{fetchedAt: time.Now()}
 	if f.Err != nil {
 		return d
 	}
-	d.text, d.parent = render.Size(f.Stat.DataLength).Text(true), f.Stat.NumChildren > 0
+	d.text, d.hasChildren = render.Size(f.Stat.DataLength).Text(true), f.Stat.NumChildren > 0
 	d.ephemeral = f.Stat.EphemeralOwner != 0
 	switch n := f.Stat.NumChildren; {
 	case n == 1:

@@ -75,8 +75,8 @@ func (r Row) In(style Style) Row {
 // Beside fits r to width columns and appends other.
 func (r Row) Beside(width int, other Row) Row { return append(r.Fit(width), other...) }
 
-// line renders r at the given width, with escape sequences.
-func (r Row) line(width int) string {
+// renderLine renders r at the given width, with escape sequences.
+func (r Row) renderLine(width int) string {
 	var b strings.Builder
 	for _, s := range r.Fit(width) {
 		b.WriteString(palette.Style(s.Style).Paint(s.Text))

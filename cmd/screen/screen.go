@@ -43,8 +43,8 @@ type Window struct {
 	height   int
 	commands []tea.Cmd // run after the current Page method returns
 
-	mu      sync.Mutex
-	failure *Panic
+	mu         sync.Mutex
+	firstPanic *Panic
 }
 
 // Panic wraps a panic in a page. [Run] re-raises it after restoring the terminal.
@@ -68,14 +68,14 @@ func Run(ctx context.Context, t Terminal, start func(*Window) Page) error {
 		tea.WithEnvironment(withBooleanNoColor(t.Environ)), tea.WithoutSignalHandler()) // the caller cancels ctx on signals
 	w.callRecovering(func() { w.page = start(w) })
 	var err error
-	if w.failure == nil {
+	if w.firstPanic == nil {
 		_, err = w.program.Run()
 	}
 	ended := context.Cause(ctx)
 	cancel()
 	w.tasks.Wait()
-	if w.failure != nil {
-		panic(w.failure)
+	if w.firstPanic != nil {
+		panic(w.firstPanic)
 	}
 	if ended != nil && errors.Is(err, tea.ErrProgramKilled) {
 		return ended
@@ -151,8 +151,8 @@ func (w *Window) callRecovering(f func()) {
 		}
 		w.mu.Lock()
 		defer w.mu.Unlock()
-		if w.failure == nil {
-			w.failure = &Panic{value, debug.Stack()}
+		if w.firstPanic == nil {
+			w.firstPanic = &Panic{value, debug.Stack()}
 			go w.program.Quit() // Quit blocks until the event loop receives it or exits
 		}
 	}()
@@ -208,7 +208,7 @@ func (m model) View() tea.View {
 	m.callRecovering(func() {
 		for _, row := range m.page.Rows(m.width, m.height) {
 			if len(lines) < m.height {
-				lines = append(lines, row.line(m.width))
+				lines = append(lines, row.renderLine(m.width))
 			}
 		}
 	})

@@ -60,7 +60,7 @@ func (t *Table[T]) Rows(all []T, width, height int) []Row {
 	})
 	t.height = max(0, height-1)
 	t.top = max(0, min(t.top, len(sorted)-t.height))
-	rows := []Row{t.row(width, func(i int, c Column[T]) Span {
+	rows := []Row{t.drawRow(width, func(i int, c Column[T]) Span {
 		switch {
 		case i == t.By && t.Reverse:
 			return Span{c.Name + "↑", Bold}
@@ -70,13 +70,13 @@ func (t *Table[T]) Rows(all []T, width, height int) []Row {
 		return Span{c.Name, Faint}
 	})}
 	for _, item := range sorted[t.top:min(len(sorted), t.top+t.height)] {
-		rows = append(rows, t.row(width, func(_ int, c Column[T]) Span { return c.Cell(item) }))
+		rows = append(rows, t.drawRow(width, func(_ int, c Column[T]) Span { return c.Cell(item) }))
 	}
 	return rows
 }
 
 // drawRow draws one row, calling cell for the content of each column that fits.
-func (t *Table[T]) row(width int, cell func(i int, c Column[T]) Span) Row {
+func (t *Table[T]) drawRow(width int, cell func(i int, c Column[T]) Span) Row {
 	var row Row
 	for i, c := range t.Columns {
 		if i > 0 && width < c.Width {

@@ -18,16 +18,16 @@ import (
 // resource while it waits. If limit elapses during an outage, the error passed as timeout is returned. A zero
 // limit means no limit.
 func waitThroughOutages(ctx context.Context, sessions *target.Sessions, limit time.Duration, timeout error, f func(*ops.Conn) error) error {
-	waiting, cancel := await.Within(ctx, sessions.WaitLeft(limit), timeout)
+	waitCtx, cancel := await.WithOptionalTimeout(ctx, sessions.WaitLeft(limit), timeout)
 	defer cancel()
-	err := sessions.Repeat(waiting, func(conn *ops.Conn, err error) bool {
+	err := sessions.Repeat(waitCtx, func(conn *ops.Conn, err error) bool {
 		if errors.Is(err, ops.ErrOutcomeUnknown) { // f may have claimed an item; a retry is safe only if the session, and with it the ephemeral claim, is gone
 			return conn.Err() != nil
 		}
 		return isOutage(err)
 	}, f)
 	if isOutage(err) {
-		return cli.TimeoutCause(waiting, err)
+		return cli.TimeoutCause(waitCtx, err)
 	}
 	return err
 }
@@ -39,9 +39,9 @@ func isOutage(err error) bool {
 // writeThroughOutages calls f and retries it if an outage or expired session prevented the write. It waits
 // for a server for up to the default session timeout.
 func writeThroughOutages(ctx context.Context, sessions *target.Sessions, f func(*ops.Conn) error) error {
-	waiting, cancel := await.Within(ctx, leasetime.DefaultTimeout, ops.ErrNoServer)
+	waitCtx, cancel := await.WithOptionalTimeout(ctx, leasetime.DefaultTimeout, ops.ErrNoServer)
 	defer cancel()
-	return sessions.Repeat(waiting, func(_ *ops.Conn, err error) bool { return wroteNothing(err) }, f)
+	return sessions.Repeat(waitCtx, func(_ *ops.Conn, err error) bool { return wroteNothing(err) }, f)
 }
 
 // describeUnconfirmed rewrites an "outcome unknown" error to identify the affected stdin items. done is the

@@ -35,13 +35,13 @@ init, submit and worker create a missing pool. The other commands exit with 66.`
 }
 
 // runPoolOp runs f within --timeout, and adds the pool's path to its errors.
-func onPool(a *cli.App, cmd *cobra.Command, path string, f func(ctx context.Context, conn *ops.Conn) error) error {
-	return poolFailure(cmd, path, a.Do(cmd, f))
+func runPoolOp(a *cli.App, cmd *cobra.Command, path string, f func(ctx context.Context, conn *ops.Conn) error) error {
+	return wrapPoolError(cmd, path, a.Do(cmd, f))
 }
 
 // wrapPoolError adds the command name and the pool's path to err, unless err already carries such context or has
 // been reported.
-func poolFailure(cmd *cobra.Command, path string, err error) error {
+func wrapPoolError(cmd *cobra.Command, path string, err error) error {
 	_, named := errors.AsType[*ops.Error](err)
 	_, done := errors.AsType[*cli.Failure](err)
 	if _, ended := errors.AsType[cli.Reported](err); err == nil || named || done || ended {

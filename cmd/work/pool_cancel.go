@@ -38,12 +38,12 @@ Exit codes:
 			case !all && len(ids) == 0:
 				return cli.UsageErrorf(cmd, "specify a task name or --all")
 			}
-			return onPool(a, cmd, path, func(ctx context.Context, conn *ops.Conn) (err error) {
+			return runPoolOp(a, cmd, path, func(ctx context.Context, conn *ops.Conn) (err error) {
 				if all {
 					if ids, err = pool.CancelAll(ctx, conn, path); err == nil {
 						a.Notice(fmt.Sprintf("cancelled tasks: %d", len(ids)))
 					}
-					reportStop(ctx, a, cmd, err, len(ids), "task", "cancelled")
+					reportPartialProgress(ctx, a, cmd, err, len(ids), "task", "cancelled")
 				} else {
 					err = pool.Cancel(ctx, conn, path, ids)
 				}

@@ -32,7 +32,7 @@ Exit codes:
 		Annotations: spec.Writes(spec.Znode, spec.Word.ZeroOrMore(), spec.CreatesNothing),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			path := a.Path(args[0])
-			return onPool(a, cmd, path, func(ctx context.Context, conn *ops.Conn) error {
+			return runPoolOp(a, cmd, path, func(ctx context.Context, conn *ops.Conn) error {
 				sessions := a.Keep(ctx, true)
 				sessions.Borrow(conn)
 				defer sessions.Close()

@@ -37,7 +37,7 @@ Only the settings that you give change. Existing tasks keep their number of trie
 			if !cmd.Flags().Changed("keep") {
 				given.Output = 0
 			}
-			return onPool(a, cmd, path, func(ctx context.Context, conn *ops.Conn) error {
+			return runPoolOp(a, cmd, path, func(ctx context.Context, conn *ops.Conn) error {
 				if err := pool.Init(ctx, conn, path, given); err != nil {
 					return err
 				}

@@ -30,14 +30,14 @@ done or dead. A terminal and JSON also show the start of a dead task's input.`,
 		Annotations: spec.Reads(spec.Znode, spec.Exits(exit.BadData), spec.IfEmpty("no task in these states; --state names others")),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			path := a.Path(args[0])
-			return onPool(a, cmd, path, func(ctx context.Context, conn *ops.Conn) error {
+			return runPoolOp(a, cmd, path, func(ctx context.Context, conn *ops.Conn) error {
 				lines, err := pool.List(ctx, conn, path, states)
 				if err != nil {
 					return err
 				}
 				showInput := a.Terminal && slices.ContainsFunc(lines, func(l pool.Line) bool { return l.Input != "" })
 				input := func(l pool.Line) []byte { return []byte(l.Input) }
-				return a.Print(render.Table[pool.Line]{Rows: render.Rows(lines), Columns: withInput(showInput, input, []render.Column[pool.Line]{
+				return a.Print(render.Table[pool.Line]{Rows: render.Rows(lines), Columns: withInputColumn(showInput, input, []render.Column[pool.Line]{
 					{Name: "task", Cell: func(l pool.Line) any { return l.Task }},
 					{Name: "state", Cell: func(l pool.Line) any { return taskState(l.State) }},
 					{Name: "worker", Cell: func(l pool.Line) any { return l.Worker }},

@@ -45,7 +45,7 @@ keys again.`,
 				a.Notice(`{} is not replaced; if you mean the key, run the command as sh -c '…', and write "$ZOOCTL_KEY"`)
 			}
 			path := a.Path(args[0])
-			return poolFailure(cmd, path, poolShard(a, cmd, path, args[1:], opts, argv))
+			return wrapPoolError(cmd, path, runPoolShard(a, cmd, path, args[1:], opts, argv))
 		},
 	}
 	cmd.Flags().StringVar(&opts.Name, "name", "", "`NAME`: the name of this process; host and PID by default; --id is the same")
@@ -54,8 +54,8 @@ keys again.`,
 	return cmd
 }
 
-// poolShard runs the command for each key assigned to this process, until it is interrupted.
-func poolShard(a *cli.App, cmd *cobra.Command, path string, keys []string, opts shard.Options, argv []string) error {
+// runPoolShard runs the command for each key assigned to this process, until it is interrupted.
+func runPoolShard(a *cli.App, cmd *cobra.Command, path string, keys []string, opts shard.Options, argv []string) error {
 	run, err := parallelCommand(a, cmd, argv)
 	if err != nil {
 		return err

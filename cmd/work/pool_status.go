@@ -34,9 +34,9 @@ running tasks and ready tasks.`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			path := a.Path(args[0])
 			if follow {
-				return poolFailure(cmd, path, followPool(cmd.Context(), a, path))
+				return wrapPoolError(cmd, path, followPool(cmd.Context(), a, path))
 			}
-			return onPool(a, cmd, path, func(ctx context.Context, conn *ops.Conn) error {
+			return runPoolOp(a, cmd, path, func(ctx context.Context, conn *ops.Conn) error {
 				s, err := pool.Look(ctx, conn, path)
 				if err != nil {
 					return err
@@ -82,19 +82,19 @@ func poolView(s pool.Status, more ...render.Field) render.View {
 
 // poolSample is one update of 'pool status -f': the pool's status and its throughput since the previous
 // update.
-type sample struct {
+type poolSample struct {
 	Time time.Time `json:"time"`
 	pool.Status
 	Rate float64 `json:"rate"` // finished tasks per second
 }
 
 // rateMeter computes the rate at which tasks finish between successful reads of a pool.
-type rateMeter struct{ last sample }
+type rateMeter struct{ last poolSample }
 
 // sample converts the result of [pool.Look] into a sample. A failed read has no counts, so it must not become the
 // baseline of the next rate.
-func (m *rateMeter) sample(now time.Time, s pool.Status, err error) sample {
-	next := sample{Time: now, Status: s}
+func (m *rateMeter) sample(now time.Time, s pool.Status, err error) poolSample {
+	next := poolSample{Time: now, Status: s}
 	if err != nil {
 		return next
 	}
@@ -115,7 +115,7 @@ func followPool(ctx context.Context, a *cli.App, path string) error {
 	if err != nil {
 		return err
 	}
-	samples := func(yield func(sample, error) bool) {
+	samples := func(yield func(poolSample, error) bool) {
 		tick := time.NewTicker(time.Second)
 		defer tick.Stop()
 		var meter rateMeter
@@ -128,21 +128,21 @@ func followPool(ctx context.Context, a *cli.App, path string) error {
 			select {
 			case <-tick.C:
 			case <-ctx.Done():
-				yield(sample{}, context.Cause(ctx))
+				yield(poolSample{}, context.Cause(ctx))
 				return
 			}
 		}
 	}
 	if !a.Terminal || (a.Output != "text" && a.Output != "wide") {
-		return a.Print(render.Stream[sample]{Events: samples, Columns: []render.Column[sample]{
-			{Name: "time", Cell: func(s sample) any { return s.Time }},
-			{Name: "workers", Cell: func(s sample) any { return len(s.Workers) }},
-			{Name: "waiting", Cell: func(s sample) any { return s.Waiting }},
-			{Name: "ready", Cell: func(s sample) any { return s.Ready }},
-			{Name: "running", Cell: func(s sample) any { return s.Running }},
-			{Name: "done", Cell: func(s sample) any { return s.Done }},
-			{Name: "dead", Cell: func(s sample) any { return s.Dead }},
-			{Name: "rate", Cell: func(s sample) any { return fmt.Sprintf("%.1f", s.Rate) }},
+		return a.Print(render.Stream[poolSample]{Events: samples, Columns: []render.Column[poolSample]{
+			{Name: "time", Cell: func(s poolSample) any { return s.Time }},
+			{Name: "workers", Cell: func(s poolSample) any { return len(s.Workers) }},
+			{Name: "waiting", Cell: func(s poolSample) any { return s.Waiting }},
+			{Name: "ready", Cell: func(s poolSample) any { return s.Ready }},
+			{Name: "running", Cell: func(s poolSample) any { return s.Running }},
+			{Name: "done", Cell: func(s poolSample) any { return s.Done }},
+			{Name: "dead", Cell: func(s poolSample) any { return s.Dead }},
+			{Name: "rate", Cell: func(s poolSample) any { return fmt.Sprintf("%.1f", s.Rate) }},
 		}})
 	}
 	defer a.HoldNotices()()

@@ -23,8 +23,8 @@ import (
 	"github.com/zooctl/zooctl/recipes/pool"
 )
 
-// submitted is a task in the output of 'pool submit'.
-type submitted struct {
+// submittedTask is a task in the output of 'pool submit'.
+type submittedTask struct {
 	Task string `json:"task"`
 }
 
@@ -32,12 +32,12 @@ type submitted struct {
 type submission struct {
 	pool.Task
 
-	submitter pool.Submitter
-	value     cli.Value
-	many      stdinFlags
-	json      bool
-	revive    bool
-	ifMissing bool
+	submitter  pool.Submitter
+	value      cli.Value
+	stdinItems stdinFlags
+	json       bool
+	retryDead  bool
+	ifMissing  bool
 
 	withoutPayload int // number of JSON tasks with a missing or null payload
 }
@@ -77,18 +77,18 @@ Exit codes:
 				if err != nil {
 					return err
 				}
-				return a.Print(render.Stream[submitted]{Events: ids, Columns: []render.Column[submitted]{
-					{Name: "task", Cell: func(t submitted) any { return t.Task }},
+				return a.Print(render.Stream[submittedTask]{Events: ids, Columns: []render.Column[submittedTask]{
+					{Name: "task", Cell: func(t submittedTask) any { return t.Task }},
 				}})
 			})
-			return poolFailure(cmd, path, hintIfInDoubt(cmd, path, err, listTasks))
+			return wrapPoolError(cmd, path, hintIfOutcomeUnknown(cmd, path, err, listTasks))
 		},
 	}
 	s.value.Flag(cmd)
-	s.many.flags(cmd)
+	s.stdinItems.addFlags(cmd)
 	f := cmd.Flags()
 	f.BoolVar(&s.json, "json", false, "read a task from each line of stdin, as a JSON object")
-	f.BoolVar(&s.revive, "again", false, "try dead tasks again")
+	f.BoolVar(&s.retryDead, "again", false, "try dead tasks again")
 	f.BoolVar(&s.ifMissing, "if-missing", false, "skip tasks whose id is in the pool, in any state, and print their names too")
 	f.StringVar(&s.ID, "id", "", "`NAME`: the name of the task")
 	f.IntVarP(&s.Priority, "priority", "p", pool.DefaultPriority, "`N`: from 0 to 999; lower numbers come first")
@@ -101,11 +101,11 @@ Exit codes:
 // submit validates the flags, submits the tasks, and returns an iterator over their names. With --lines or
 // -0, the tasks are submitted during the iteration. args are the command-line arguments after the pool's
 // path.
-func (s *submission) submit(ctx context.Context, a *cli.App, cmd *cobra.Command, conn *ops.Conn, path string, args []string) (iter.Seq2[submitted, error], error) {
-	ways := 0
-	for _, chosen := range []bool{s.many.lines, s.many.null, s.json, s.revive, s.value.File != ""} {
+func (s *submission) submit(ctx context.Context, a *cli.App, cmd *cobra.Command, conn *ops.Conn, path string, args []string) (iter.Seq2[submittedTask, error], error) {
+	inputModes := 0
+	for _, chosen := range []bool{s.stdinItems.lines, s.stdinItems.null, s.json, s.retryDead, s.value.File != ""} {
 		if chosen {
-			ways++
+			inputModes++
 		}
 	}
 	if err := s.Check(); err != nil { // the embedded Task holds the flag values
@@ -125,16 +125,16 @@ func (s *submission) submit(ctx context.Context, a *cli.App, cmd *cobra.Command,
 		add = func(list []pool.Task) ([]string, error) { return s.submitMissing(ctx, a, conn, path, list) }
 	}
 	switch {
-	case s.ifMissing && (s.revive || (s.ID == "" && !s.json)):
+	case s.ifMissing && (s.retryDead || (s.ID == "" && !s.json)):
 		return nil, cli.UsageErrorf(cmd, "--if-missing finds tasks by their id: it needs --id or --json, and excludes --again")
-	case ways > 1:
+	case inputModes > 1:
 		return nil, cli.UsageErrorf(cmd, "--lines, -0, --json, --again and --file exclude each other")
-	case s.revive:
+	case s.retryDead:
 		return yieldNames(pool.Revive(ctx, conn, path, args)), nil
-	case len(args) > 1 || ((s.many.enabled() || s.json) && len(args) > 0 && args[0] != "-"):
+	case len(args) > 1 || ((s.stdinItems.enabled() || s.json) && len(args) > 0 && args[0] != "-"):
 		return nil, cli.UsageErrorf(cmd, "too many arguments: want one task, or tasks from stdin")
 	case s.json:
-		list, err := s.fromJSON(a.Input())
+		list, err := s.readJSONTasks(a.Input())
 		if err != nil {
 			return nil, err
 		}
@@ -142,10 +142,10 @@ func (s *submission) submit(ctx context.Context, a *cli.App, cmd *cobra.Command,
 			a.Notice(fmt.Sprintf(`tasks with a missing or null "payload": %d; they get empty input, so write "payload":"" if that is intended`, s.withoutPayload))
 		}
 		return yieldNames(add(list)), nil
-	case s.many.enabled() && s.ID != "":
+	case s.stdinItems.enabled() && s.ID != "":
 		return nil, cli.UsageErrorf(cmd, "--id cannot be used with --lines or -0")
-	case s.many.enabled():
-		return s.stream(ctx, a, conn, path), nil
+	case s.stdinItems.enabled():
+		return s.submitFromStdin(ctx, a, conn, path), nil
 	}
 	data, given, err := s.value.Read(a, cmd, path, args)
 	if err != nil {
@@ -174,31 +174,31 @@ func (s *submission) submitMissing(ctx context.Context, a *cli.App, conn *ops.Co
 }
 
 // yieldNames returns an iterator over the task names in ids, followed by err if it is not nil.
-func yieldNames(ids []string, err error) iter.Seq2[submitted, error] {
-	return func(yield func(submitted, error) bool) {
+func yieldNames(ids []string, err error) iter.Seq2[submittedTask, error] {
+	return func(yield func(submittedTask, error) bool) {
 		for _, id := range ids {
-			if !yield(submitted{id}, nil) {
+			if !yield(submittedTask{id}, nil) {
 				return
 			}
 		}
 		if err != nil {
-			yield(submitted{}, err)
+			yield(submittedTask{}, err)
 		}
 	}
 }
 
 // submitFromStdin returns an iterator that submits tasks as they arrive on stdin, and yields their names.
-func (s *submission) stream(ctx context.Context, a *cli.App, first *ops.Conn, path string) iter.Seq2[submitted, error] {
-	return func(yield func(submitted, error) bool) {
+func (s *submission) submitFromStdin(ctx context.Context, a *cli.App, first *ops.Conn, path string) iter.Seq2[submittedTask, error] {
+	return func(yield func(submittedTask, error) bool) {
 		sessions := a.Keep(ctx, false)
 		sessions.Borrow(first)
 		defer sessions.Close()
 		sum := 0
-		err := s.many.batches(a, func(batch [][]byte) error {
+		err := s.stdinItems.forEachBatch(a, func(batch [][]byte) error {
 			list := make([]pool.Task, len(batch))
 			for i, data := range batch {
 				list[i] = s.Task
-				list[i].Payload, list[i].Line = data, s.many.lines
+				list[i].Payload, list[i].Line = data, s.stdinItems.lines
 			}
 			var ids []string
 			err := writeThroughOutages(ctx, sessions, func(conn *ops.Conn) error {
@@ -207,7 +207,7 @@ func (s *submission) stream(ctx context.Context, a *cli.App, first *ops.Conn, pa
 				return err
 			})
 			for _, id := range ids {
-				if !yield(submitted{id}, nil) {
+				if !yield(submittedTask{id}, nil) {
 					return io.ErrClosedPipe
 				}
 			}
@@ -215,22 +215,22 @@ func (s *submission) stream(ctx context.Context, a *cli.App, first *ops.Conn, pa
 			return describeUnconfirmed(err, sum, len(list)-len(ids))
 		})
 		if err != nil {
-			yield(submitted{}, err)
+			yield(submittedTask{}, err)
 		}
 	}
 }
 
 // maxJSONTaskSize limits the size in bytes of an input line or task with --json. It is far above the size
 // limit of a znode.
-const maxJSONTask = 64 << 20
+const maxJSONTaskSize = 64 << 20
 
 // readJSONTasks reads one task from each JSON object in the input. The priority, tags, dependencies and
 // number of attempts default to the flag values.
-func (s *submission) fromJSON(in io.Reader) ([]pool.Task, error) {
+func (s *submission) readJSONTasks(in io.Reader) ([]pool.Task, error) {
 	var list []pool.Task
 	text := plaintext.NewReader(in)
 	text.UTF8 = true
-	text.MaxLine = maxJSONTask
+	text.MaxLine = maxJSONTaskSize
 	limited := &io.LimitedReader{R: text} // MaxLine is not enough, because a task may span many lines
 	lines := json.NewDecoder(limited)
 	lines.DisallowUnknownFields()
@@ -244,14 +244,14 @@ func (s *submission) fromJSON(in io.Reader) ([]pool.Task, error) {
 			After    []string `json:"after"`
 			Tries    int      `json:"tries"`
 		}{Priority: s.Priority, Tags: slices.Clone(s.Tags), After: slices.Clone(s.After), Tries: s.Tries} // the slices are cloned because Decode overwrites their elements
-		limited.N = maxJSONTask
+		limited.N = maxJSONTaskSize
 		switch err := lines.Decode(&t); {
 		case err != nil && limited.N == 0:
-			return nil, errtext.New(cli.ErrInput, "task %d on stdin has more than %d bytes", n, maxJSONTask)
+			return nil, errtext.New(cli.ErrInput, "task %d on stdin has more than %d bytes", n, maxJSONTaskSize)
 		case errors.Is(err, io.EOF):
 			return list, nil
 		case err != nil:
-			return nil, errtext.New(cli.ErrInput, "task %d on stdin: %s", n, jsonProblem(err))
+			return nil, errtext.New(cli.ErrInput, "task %d on stdin: %s", n, describeJSONError(err))
 		}
 		payload := ""
 		if t.Payload != nil {
@@ -265,8 +265,8 @@ func (s *submission) fromJSON(in io.Reader) ([]pool.Task, error) {
 	}
 }
 
-// jsonProblem describes an error of a JSON decoder without the names of Go types.
-func jsonProblem(err error) string {
+// describeJSONError describes an error of a JSON decoder without the names of Go types.
+func describeJSONError(err error) string {
 	bad, ok := errors.AsType[*json.UnmarshalTypeError](err)
 	switch {
 	case !ok:

@@ -11,7 +11,7 @@ import (
 func TestListsOfOneJSONTaskDoNotChangeThoseOfOthers(t *testing.T) {
 	t.Parallel()
 	s := submission{Task: pool.Task{Tags: []string{"gpu"}, After: []string{"x"}}}
-	tasks, err := s.fromJSON(strings.NewReader(`{} {"tags":["cpu"],"after":["y"]} {}`))
+	tasks, err := s.readJSONTasks(strings.NewReader(`{} {"tags":["cpu"],"after":["y"]} {}`))
 	got := ""
 	for _, task := range tasks {
 		got += fmt.Sprint(task.Tags, task.After, ",")

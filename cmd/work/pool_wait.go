@@ -23,8 +23,8 @@ import (
 
 const keepMore hints.Hint = "after `zooctl pool init {pool} --keep {most}`, later tasks keep more"
 
-// outcome is the JSON and YAML form of a task's result.
-type outcome struct {
+// taskResult is the JSON and YAML form of a task's result.
+type taskResult struct {
 	pool.Result
 	render.Payload
 }
@@ -33,8 +33,8 @@ type outcome struct {
 type poolWait struct {
 	pool.Waiter
 
-	wait                 spec.Wait
-	text, follow, forget bool
+	wait                       spec.Wait
+	outputOnly, follow, forget bool
 }
 
 func newPoolWait(a *cli.App) *cobra.Command {
@@ -59,12 +59,12 @@ Exit codes:
 			w.Path = a.Path(args[0])
 			w.Tasks = args[1:]
 			w.wait = spec.WaitOf(cmd)
-			return onPool(a, cmd, w.Path, func(ctx context.Context, conn *ops.Conn) error { return w.run(ctx, a, conn) })
+			return runPoolOp(a, cmd, w.Path, func(ctx context.Context, conn *ops.Conn) error { return w.run(ctx, a, conn) })
 		},
 	}
 	f := cmd.Flags()
 	spec.WaitFlag(cmd)
-	f.BoolVar(&w.text, "text", false, "print only the tasks' output, in the order of submission")
+	f.BoolVar(&w.outputOnly, "text", false, "print only the tasks' output, in the order of submission")
 	f.BoolVar(&w.follow, "follow", false, "print each result as soon as its task has ended; -f is the same")
 	spec.AliasShorthand(f, "follow", "f")
 	f.BoolVar(&w.Halt, "halt", false, "stop at the first dead task and remove no result; the other tasks continue")
@@ -76,9 +76,9 @@ func (w *poolWait) run(ctx context.Context, a *cli.App, conn *ops.Conn) error {
 	sessions := a.Keep(ctx, true)
 	sessions.Borrow(conn)
 	defer sessions.Close()
-	show := w.showAtEnd
+	show := w.printWhenDone
 	if w.follow {
-		show = w.showEach
+		show = w.printAsCompleted
 	}
 	list, err := show(ctx, a, sessions)
 	if err != nil {
@@ -90,7 +90,7 @@ func (w *poolWait) run(ctx context.Context, a *cli.App, conn *ops.Conn) error {
 			continue
 		}
 		failed = true
-		if w.text { // without --text, the table shows the reason
+		if w.outputOnly { // without --text, the table shows the reason
 			a.Warn(fmt.Sprintf("task %s is dead: %s", r.Task, r.Why))
 		}
 	}
@@ -106,7 +106,7 @@ func (w *poolWait) run(ctx context.Context, a *cli.App, conn *ops.Conn) error {
 	return nil
 }
 
-func (w *poolWait) await(ctx context.Context, a *cli.App, sessions *target.Sessions) (list []pool.Result, err error) {
+func (w *poolWait) awaitResults(ctx context.Context, a *cli.App, sessions *target.Sessions) (list []pool.Result, err error) {
 	errTimeout := errtext.New(recipes.ErrWaitTimeout, "not all tasks have ended in time")
 	err = waitThroughOutages(ctx, sessions, w.wait.Limit, errTimeout, func(conn *ops.Conn) error {
 		defer waitreason.Report(waitreason.NoWorker(conn, w.Path), func(line string) { a.Notice(a.Addressed(line)) })()
@@ -116,40 +116,40 @@ func (w *poolWait) await(ctx context.Context, a *cli.App, sessions *target.Sessi
 	return list, err
 }
 
-// showAtEnd waits, and then prints all results.
-func (w *poolWait) showAtEnd(ctx context.Context, a *cli.App, sessions *target.Sessions) ([]pool.Result, error) {
-	list, err := w.await(ctx, a, sessions)
+// printWhenDone waits, and then prints all results.
+func (w *poolWait) printWhenDone(ctx context.Context, a *cli.App, sessions *target.Sessions) ([]pool.Result, error) {
+	list, err := w.awaitResults(ctx, a, sessions)
 	if err != nil {
 		return nil, err
 	}
 	defer w.warnOfTruncation(a, list...)
-	return list, a.Print(resultsView(list, w.text, a.Terminal))
+	return list, a.Print(resultsView(list, w.outputOnly, a.Terminal))
 }
 
 // errNotPrinted aborts the wait when printing fails. The printer returns the actual error.
 var errNotPrinted = errors.New("the result was not printed")
 
 // printAsCompleted prints each result as soon as its task finishes, and returns the final results.
-func (w *poolWait) showEach(ctx context.Context, a *cli.App, sessions *target.Sessions) ([]pool.Result, error) {
+func (w *poolWait) printAsCompleted(ctx context.Context, a *cli.App, sessions *target.Sessions) ([]pool.Result, error) {
 	ctx, stop := cli.WhileRead(ctx, a.Out)
 	defer stop()
 	var list []pool.Result
-	outcomes := func(yield func(outcome, error) bool) {
+	outcomes := func(yield func(taskResult, error) bool) {
 		stopped := false
 		w.OnResult = func(r pool.Result) error {
-			if stopped = !yield(outcome{r, render.Bytes(r.Output)}, nil); stopped {
+			if stopped = !yield(taskResult{r, render.Bytes(r.Output)}, nil); stopped {
 				return errNotPrinted
 			}
 			w.warnOfTruncation(a, r)
 			return nil
 		}
 		var err error
-		if list, err = w.await(ctx, a, sessions); err != nil && !stopped {
-			yield(outcome{}, err)
+		if list, err = w.awaitResults(ctx, a, sessions); err != nil && !stopped {
+			yield(taskResult{}, err)
 		}
 	}
-	if !w.text || a.Output != "text" {
-		err := a.Print(render.Stream[outcome]{Events: outcomes, Columns: outcomeColumns(a.Terminal)})
+	if !w.outputOnly || a.Output != "text" {
+		err := a.Print(render.Stream[taskResult]{Events: outcomes, Columns: taskResultColumns(a.Terminal)})
 		return list, err
 	}
 	for o, err := range outcomes {
@@ -166,7 +166,7 @@ func (w *poolWait) showEach(ctx context.Context, a *cli.App, sessions *target.Se
 // warnOfTruncation warns if the beginning of a printed task output was truncated.
 func (w *poolWait) warnOfTruncation(a *cli.App, printed ...pool.Result) {
 	cut := slices.DeleteFunc(slices.Clone(printed), func(r pool.Result) bool { return r.Cut == 0 })
-	if len(cut) == 0 || (!w.text && a.Output != "json" && a.Output != "yaml") {
+	if len(cut) == 0 || (!w.outputOnly && a.Output != "json" && a.Output != "yaml") {
 		return
 	}
 	line := fmt.Sprintf("the output of task %s was cut: its first %d bytes are missing", cut[0].Task, cut[0].Cut)
@@ -181,28 +181,28 @@ func resultsView(list []pool.Result, text, terminal bool) render.View {
 	if text {
 		data := render.Data{Many: true}
 		for _, r := range list {
-			data.Items = append(data.Items, render.Datum{Name: r.Task, Bytes: r.Output, Value: outcome{r, render.Bytes(r.Output)}})
+			data.Items = append(data.Items, render.Datum{Name: r.Task, Bytes: r.Output, Value: taskResult{r, render.Bytes(r.Output)}})
 		}
 		return data
 	}
-	rows := make([]outcome, len(list))
+	rows := make([]taskResult, len(list))
 	for i, r := range list {
-		rows[i] = outcome{r, render.Bytes(r.Output)}
+		rows[i] = taskResult{r, render.Bytes(r.Output)}
 	}
 	hasInput := slices.ContainsFunc(list, func(r pool.Result) bool { return len(r.Payload) > 0 })
-	return render.Table[outcome]{Rows: render.Rows(rows), Columns: outcomeColumns(terminal && hasInput)}
+	return render.Table[taskResult]{Rows: render.Rows(rows), Columns: taskResultColumns(terminal && hasInput)}
 }
 
-func outcomeColumns(showInput bool) []render.Column[outcome] {
-	return withInput(showInput, func(o outcome) []byte { return o.Result.Payload }, []render.Column[outcome]{
-		{Name: "task", Cell: func(o outcome) any { return o.Task }},
-		{Name: "state", Cell: func(o outcome) any { return taskState(o.State) }},
-		{Name: "code", Cell: func(o outcome) any { return o.Code }},
-		{Name: "tries", Cell: func(o outcome) any { return o.Tries }},
-		{Name: "worker", Cell: func(o outcome) any { return o.Worker }},
-		{Name: "took", Cell: func(o outcome) any { return render.Span(o.Took) }},
-		{Name: "ended", Cell: func(o outcome) any { return o.Ended }, Wide: true},
-		{Name: "why", Cell: func(o outcome) any { return o.Why }},
+func taskResultColumns(showInput bool) []render.Column[taskResult] {
+	return withInputColumn(showInput, func(o taskResult) []byte { return o.Result.Payload }, []render.Column[taskResult]{
+		{Name: "task", Cell: func(o taskResult) any { return o.Task }},
+		{Name: "state", Cell: func(o taskResult) any { return taskState(o.State) }},
+		{Name: "code", Cell: func(o taskResult) any { return o.Code }},
+		{Name: "tries", Cell: func(o taskResult) any { return o.Tries }},
+		{Name: "worker", Cell: func(o taskResult) any { return o.Worker }},
+		{Name: "took", Cell: func(o taskResult) any { return render.Span(o.Took) }},
+		{Name: "ended", Cell: func(o taskResult) any { return o.Ended }, Wide: true},
+		{Name: "why", Cell: func(o taskResult) any { return o.Why }},
 	})
 }
 

@@ -41,14 +41,14 @@ kills its workers ends up dead.`,
 		}
 		warnOfPlaceholders(a, argv, replace, `"$ZOOCTL_TASK"`)
 		warnOfFFmpegStdin(a, argv, replace, streams)
-		if err := cmp.Or(checkReplace(cmd, replace, argv), checkStreams(cmd, streams)); err != nil {
+		if err := cmp.Or(validateReplaceFlag(cmd, replace, argv), validateStreamFlags(cmd, streams)); err != nil {
 			return err
 		}
 		opts.NeverLead = !mayLead
-		return poolFailure(cmd, paths[0], poolWorker(a, cmd, paths[0], opts, replace, streams, argv))
+		return wrapPoolError(cmd, paths[0], runPoolWorker(a, cmd, paths[0], opts, replace, streams, argv))
 	})
-	replaceFlag(cmd, &replace)
-	streamFlags(cmd, &streams, "the stderr")
+	addReplaceFlag(cmd, &replace)
+	addStreamFlags(cmd, &streams, "the stderr")
 	f := cmd.Flags()
 	f.IntVarP(&opts.Slots, "jobs", "j", 1, "run up to `N` tasks at once")
 	spec.UntilEmptyVar(cmd, &opts.UntilEmpty, "all tasks have ended, also those of other workers")
@@ -60,19 +60,19 @@ kills its workers ends up dead.`,
 	return cmd
 }
 
-// poolWorker runs tasks until the worker is interrupted or drained.
-func poolWorker(a *cli.App, cmd *cobra.Command, path string, opts pool.WorkerOptions, replace string, streams runner.Streams, argv []string) error {
+// runPoolWorker runs tasks until the worker is interrupted or drained.
+func runPoolWorker(a *cli.App, cmd *cobra.Command, path string, opts pool.WorkerOptions, replace string, streams runner.Streams, argv []string) error {
 	run, err := parallelCommand(a, cmd, argv)
 	if err != nil {
 		return err
 	}
-	ctx, begin, stop := cli.WorkerSignals(a)
+	ctx, acceptCtx, stop := cli.WorkerSignals(a)
 	defer stop()
-	opts.Do, opts.Drain = pool.CommandWithStreams(run, replace, streams), begin.Done()
+	opts.Do, opts.Drain = pool.CommandWithStreams(run, replace, streams), acceptCtx.Done()
 	opts.OnMessage = a.Notice
 	sessions := a.Keep(ctx, !opts.UntilEmpty)
 	defer sessions.Close()
-	err = sessions.Run(begin, func(conn *ops.Conn) error {
+	err = sessions.Run(acceptCtx, func(conn *ops.Conn) error {
 		a.StartGuard(conn)
 		sdnotify.Ready("working in the pool " + path)
 		return pool.Work(ctx, conn, path, opts)
@@ -80,7 +80,7 @@ func poolWorker(a *cli.App, cmd *cobra.Command, path string, opts pool.WorkerOpt
 	switch {
 	case ctx.Err() != nil:
 		return context.Cause(ctx)
-	case begin.Err() != nil && errors.Is(err, context.Canceled):
+	case acceptCtx.Err() != nil && errors.Is(err, context.Canceled):
 		return nil // interrupted while connecting, with no task to finish
 	}
 	return err

@@ -36,22 +36,22 @@ LockingQueue, unless --layout names another client.`,
 }
 
 // queueFlags are the flags that select a queue's znode layout.
-type queueFlags struct{ layout, locks string }
+type queueFlags struct{ layout, lockPath string }
 
-func (f *queueFlags) add(cmd *cobra.Command) {
+func (f *queueFlags) addFlags(cmd *cobra.Command) {
 	cmd.Flags().StringVar(&f.layout, "layout", string(queue.Kazoo), "`LAYOUT`: the client to share the queue with: "+strings.Join(queue.Layouts(), ", "))
 	spec.Choices(cmd.Flags(), "layout", queue.Layouts()...)
-	spec.ZnodeVar(cmd.Flags(), &f.locks, "lock-path", "", "keep claims below `PATH`; for Curator, the lockPath of its consumers")
+	spec.ZnodeVar(cmd.Flags(), &f.lockPath, "lock-path", "", "keep claims below `PATH`; for Curator, the lockPath of its consumers")
 }
 
-func (f *queueFlags) at(path string) queue.Place {
-	return queue.Place{Path: path, Layout: queue.Layout(f.layout), Locks: f.locks}
+func (f *queueFlags) location(path string) queue.Place {
+	return queue.Place{Path: path, Layout: queue.Layout(f.layout), Locks: f.lockPath}
 }
 
-// onQueue runs f on the queue at path, within --timeout.
-func onQueue(a *cli.App, cmd *cobra.Command, path string, flags queueFlags, f func(ctx context.Context, q *queue.Queue) error) error {
-	return queueFailure(cmd, path, a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
-		q, err := queue.Open(conn, flags.at(path))
+// runQueueOp runs f on the queue at path, within --timeout.
+func runQueueOp(a *cli.App, cmd *cobra.Command, path string, flags queueFlags, f func(ctx context.Context, q *queue.Queue) error) error {
+	return wrapQueueError(cmd, path, a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
+		q, err := queue.Open(conn, flags.location(path))
 		if err != nil {
 			return err
 		}
@@ -61,7 +61,7 @@ func onQueue(a *cli.App, cmd *cobra.Command, path string, flags queueFlags, f fu
 
 // wrapQueueError adds the queue's path and, where possible, a hint to queue-specific errors. Other errors are
 // returned unchanged.
-func queueFailure(cmd *cobra.Command, path string, err error) error {
+func wrapQueueError(cmd *cobra.Command, path string, err error) error {
 	if errors.Is(err, recipes.ErrHalted) {
 		return &cli.Failure{Op: cli.CommandName(cmd), Path: path, Err: cli.TrimPath(err, path), Hint: listDeadLetters.With(path)}
 	}

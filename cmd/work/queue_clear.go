@@ -14,7 +14,7 @@ import (
 )
 
 // clearResult is the JSON and YAML output of 'queue clear'.
-type cleared struct {
+type clearResult struct {
 	Path    string `json:"path"`
 	Deleted int    `json:"deleted"`
 	Kept    int    `json:"kept"`
@@ -35,17 +35,17 @@ too; 'queue dead --remove' deletes them. 'undo' cannot bring the items back.`,
   zooctl queue clear /todo`,
 		Annotations: spec.Writes(spec.Znode, spec.IfEmpty("there is nothing to delete"), spec.CreatesNothing),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			c := cleared{Path: a.Path(args[0])}
-			return onQueue(a, cmd, c.Path, flags, func(ctx context.Context, q *queue.Queue) (err error) {
+			c := clearResult{Path: a.Path(args[0])}
+			return runQueueOp(a, cmd, c.Path, flags, func(ctx context.Context, q *queue.Queue) (err error) {
 				if dryRun {
 					all, err := q.List(ctx, false)
 					if err != nil {
 						return err
 					}
-					return a.Print(entries(slices.DeleteFunc(all, func(e queue.Entry) bool { return e.State == queue.Taken }), false))
+					return a.Print(queueItemsView(slices.DeleteFunc(all, func(e queue.Entry) bool { return e.State == queue.Taken }), false))
 				}
 				if c.Deleted, c.Kept, err = q.Clear(ctx); err != nil {
-					reportStop(ctx, a, cmd, err, c.Deleted, "item", "deleted")
+					reportPartialProgress(ctx, a, cmd, err, c.Deleted, "item", "deleted")
 					return err
 				}
 				if c.Kept > 0 {
@@ -55,7 +55,7 @@ too; 'queue dead --remove' deletes them. 'undo' cannot bring the items back.`,
 			})
 		},
 	}
-	flags.add(cmd)
+	flags.addFlags(cmd)
 	cmd.Flags().BoolVar(&dryRun, "dry-run", false, "list the items, and delete nothing")
 	return cmd
 }

@@ -48,22 +48,22 @@ listed with its problem, and can only be deleted.`,
 					return err
 				}
 			}
-			return onQueue(a, cmd, a.Path(args[0]), flags, func(ctx context.Context, q *queue.Queue) error {
+			return runQueueOp(a, cmd, a.Path(args[0]), flags, func(ctx context.Context, q *queue.Queue) error {
 				letters, err := q.Letters(ctx, args[1:])
 				if err != nil {
 					return err
 				}
 				switch {
 				case retry:
-					return changeLetters(ctx, a, cmd, letters, q.Revive, "requeued")
+					return applyToDeadLetters(ctx, a, cmd, letters, q.Revive, "requeued")
 				case drop:
-					return changeLetters(ctx, a, cmd, letters, q.Forget, "deleted")
+					return applyToDeadLetters(ctx, a, cmd, letters, q.Forget, "deleted")
 				}
-				return a.Print(deadLetters(q, letters, a.Terminal))
+				return a.Print(deadLettersView(q, letters, a.Terminal))
 			})
 		},
 	}
-	flags.add(cmd)
+	flags.addFlags(cmd)
 	cmd.Flags().BoolVar(&retry, "retry", false, "put the letters back into the queue, as new items")
 	cmd.Flags().BoolVar(&drop, "remove", false, "delete the letters")
 	cmd.Flags().BoolVar(&dryRun, "dry-run", false, "list the letters, and change nothing")
@@ -72,7 +72,7 @@ listed with its problem, and can only be deleted.`,
 
 // applyToDeadLetters calls change for each dead letter, and returns the joined errors. It continues after a
 // failure unless ctx is cancelled. pastTense describes the change in messages, as in "deleted".
-func changeLetters(ctx context.Context, a *cli.App, cmd *cobra.Command, letters []queue.Letter, change func(context.Context, queue.Letter) error, participle string) error {
+func applyToDeadLetters(ctx context.Context, a *cli.App, cmd *cobra.Command, letters []queue.Letter, change func(context.Context, queue.Letter) error, pastTense string) error {
 	var failed error
 	done := 0
 	for _, l := range letters {
@@ -84,11 +84,11 @@ func changeLetters(ctx context.Context, a *cli.App, cmd *cobra.Command, letters 
 			break
 		}
 	}
-	reportStop(ctx, a, cmd, failed, done, "letter", participle)
+	reportPartialProgress(ctx, a, cmd, failed, done, "letter", pastTense)
 	return failed
 }
 
-func deadLetters(q *queue.Queue, letters []queue.Letter, terminal bool) render.View {
+func deadLettersView(q *queue.Queue, letters []queue.Letter, terminal bool) render.View {
 	rows := make([]deadLetter, len(letters))
 	for i, l := range letters {
 		rows[i] = deadLetter{Name: l.Name, Letter: l, Payload: render.Bytes(q.Data(l))}
@@ -97,7 +97,7 @@ func deadLetters(q *queue.Queue, letters []queue.Letter, terminal bool) render.V
 		}
 	}
 	input := func(l deadLetter) []byte { return q.Data(l.Letter) }
-	return render.Table[deadLetter]{Rows: render.Rows(rows), Columns: withInput(terminal, input, []render.Column[deadLetter]{
+	return render.Table[deadLetter]{Rows: render.Rows(rows), Columns: withInputColumn(terminal, input, []render.Column[deadLetter]{
 		{Name: "letter", Cell: func(l deadLetter) any { return l.Name }},
 		{Name: "tries", Cell: func(l deadLetter) any { return l.Tries }},
 		{Name: "died", Cell: func(l deadLetter) any { return l.At }},

@@ -27,7 +27,7 @@ JSON counts each state, and the dead letters. This is fast even for a long queue
   zooctl queue len /todo -o json`,
 		Annotations: spec.Reads(spec.Znode, spec.Exits(exit.BadData)),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return onQueue(a, cmd, a.Path(args[0]), flags, func(ctx context.Context, q *queue.Queue) error {
+			return runQueueOp(a, cmd, a.Path(args[0]), flags, func(ctx context.Context, q *queue.Queue) error {
 				n, err := q.Count(ctx)
 				if err != nil {
 					return err
@@ -36,6 +36,6 @@ JSON counts each state, and the dead letters. This is fast even for a long queue
 			})
 		},
 	}
-	flags.add(cmd)
+	flags.addFlags(cmd)
 	return cmd
 }

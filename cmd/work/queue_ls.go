@@ -29,22 +29,22 @@ An item is waiting, taken by a consumer, or delayed.`,
   zooctl queue ls -l /todo`,
 		Annotations: spec.Reads(spec.Znode, spec.Exits(exit.BadData), spec.IfEmpty("no items")),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return onQueue(a, cmd, a.Path(args[0]), flags, func(ctx context.Context, q *queue.Queue) error {
+			return runQueueOp(a, cmd, a.Path(args[0]), flags, func(ctx context.Context, q *queue.Queue) error {
 				all, err := q.List(ctx, long)
 				if err != nil {
 					return err
 				}
-				return a.Print(entries(all, long))
+				return a.Print(queueItemsView(all, long))
 			})
 		},
 	}
-	flags.add(cmd)
+	flags.addFlags(cmd)
 	cmd.Flags().BoolVarP(&long, "long", "l", false, "add tries, size, time of the push and consumer")
 	return cmd
 }
 
 // queueItemsView returns a table of queue items. long adds the columns of 'queue ls -l'.
-func entries(all []queue.Entry, long bool) render.View {
+func queueItemsView(all []queue.Entry, long bool) render.View {
 	columns := []render.Column[queue.Entry]{
 		{Name: "item", Cell: func(e queue.Entry) any { return e.Name }},
 		{Name: "priority", Cell: func(e queue.Entry) any {
@@ -59,16 +59,16 @@ func entries(all []queue.Entry, long bool) render.View {
 		columns = append(columns,
 			render.Column[queue.Entry]{Name: "tries", Cell: func(e queue.Entry) any { return e.Tries }},
 			render.Column[queue.Entry]{Name: "size", Cell: func(e queue.Entry) any { return render.Size(e.Size) }},
-			render.Column[queue.Entry]{Name: "pushed", Cell: func(e queue.Entry) any { return timeOf(e.Pushed) }},
-			render.Column[queue.Entry]{Name: "until", Cell: func(e queue.Entry) any { return timeOf(e.Until) }},
+			render.Column[queue.Entry]{Name: "pushed", Cell: func(e queue.Entry) any { return timeOrZero(e.Pushed) }},
+			render.Column[queue.Entry]{Name: "until", Cell: func(e queue.Entry) any { return timeOrZero(e.Until) }},
 			render.Column[queue.Entry]{Name: "worker", Cell: func(e queue.Entry) any { return e.By }},
 		)
 	}
 	return render.Table[queue.Entry]{Rows: render.Rows(all), Columns: columns}
 }
 
-// timeOf returns *t, or the zero time if t is nil.
-func timeOf(t *time.Time) time.Time {
+// timeOrZero returns *t, or the zero time if t is nil.
+func timeOrZero(t *time.Time) time.Time {
 	if t == nil {
 		return time.Time{}
 	}

@@ -27,15 +27,15 @@ Exit codes:
   zooctl queue peek /todo -o json`,
 		Annotations: spec.Reads(spec.Znode, spec.Exits(exit.BadData)),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return onQueue(a, cmd, a.Path(args[0]), flags, func(ctx context.Context, q *queue.Queue) error {
+			return runQueueOp(a, cmd, a.Path(args[0]), flags, func(ctx context.Context, q *queue.Queue) error {
 				e, data, err := q.Peek(ctx)
 				if err != nil {
 					return err
 				}
-				return a.Print(render.Data{Items: []render.Datum{{Bytes: data, Value: popped{Path: e.Path, Payload: render.Bytes(data)}}}})
+				return a.Print(render.Data{Items: []render.Datum{{Bytes: data, Value: itemJSON{Path: e.Path, Payload: render.Bytes(data)}}}})
 			})
 		},
 	}
-	flags.add(cmd)
+	flags.addFlags(cmd)
 	return cmd
 }

@@ -16,8 +16,8 @@ import (
 	"github.com/zooctl/zooctl/recipes/queue"
 )
 
-// popped is the JSON and YAML form of a queue item.
-type popped struct {
+// itemJSON is the JSON and YAML form of a queue item.
+type itemJSON struct {
 	Path string `json:"path"`
 	Try  int    `json:"try,omitempty"`
 	render.Payload
@@ -62,16 +62,16 @@ Exit codes:
 				return cli.UsageErrorf(cmd, "-n must be at least 1")
 			case opts.all && cmd.Flags().Changed("count"):
 				return cli.UsageErrorf(cmd, "-n and --all exclude each other")
-			case isClosed(a.Out):
+			case isStdoutClosed(a.Out):
 				return cli.UsageErrorf(cmd, "stdout is closed, so no item was taken; to discard items, redirect stdout to /dev/null")
 			}
 			path := a.Path(args[0])
-			return queueFailure(cmd, path, a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
-				return pop(ctx, a, cmd, conn, flags.at(path), opts)
+			return wrapQueueError(cmd, path, a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
+				return pop(ctx, a, cmd, conn, flags.location(path), opts)
 			}))
 		},
 	}
-	flags.add(cmd)
+	flags.addFlags(cmd)
 	cmd.Flags().IntVarP(&opts.count, "count", "n", 1, "take up to `N` items")
 	cmd.Flags().BoolVar(&opts.all, "all", false, "take all items")
 	cmd.Flags().BoolVarP(&opts.null, "null", "0", false, "end each item with a NUL instead of a newline")
@@ -89,7 +89,7 @@ func pop(ctx context.Context, a *cli.App, cmd *cobra.Command, conn *ops.Conn, at
 			return err
 		}
 		k = q.NewConsumer()
-		if first, err = firstWithin(ctx, k, a.WaitLeft(opts.wait)); err != nil {
+		if first, err = claimNext(ctx, k, a.WaitLeft(opts.wait)); err != nil {
 			k.Close()
 		}
 		return err
@@ -106,7 +106,7 @@ func pop(ctx context.Context, a *cli.App, cmd *cobra.Command, conn *ops.Conn, at
 		return err
 	}
 	defer k.Close()
-	end, most := "", opts.count
+	end, maxItems := "", opts.count
 	switch {
 	case opts.null:
 		end = "\x00"
@@ -114,18 +114,18 @@ func pop(ctx context.Context, a *cli.App, cmd *cobra.Command, conn *ops.Conn, at
 		end = "\n"
 	}
 	if opts.all {
-		most = 0
+		maxItems = 0
 	}
 	delivered := 0
-	err = k.Deliver(ctx, first, most, func(item *queue.Item) error {
+	err = k.Deliver(ctx, first, maxItems, func(item *queue.Item) error {
 		err := deliver(ctx, a, item, end)
 		if err == nil {
 			delivered++
 		}
 		return err
 	})
-	if most != 1 && !pipe.IsBroken(err) && !errors.Is(err, io.ErrClosedPipe) { // a broken pipe needs no report, because readers such as head close it on purpose
-		reportStop(cmd.Context(), a, cmd, err, delivered, "item", "delivered") // ctx would also report unconfirmed claims, which do not affect the number delivered
+	if maxItems != 1 && !pipe.IsBroken(err) && !errors.Is(err, io.ErrClosedPipe) { // a broken pipe needs no report, because readers such as head close it on purpose
+		reportPartialProgress(cmd.Context(), a, cmd, err, delivered, "item", "delivered") // ctx would also report unconfirmed claims, which do not affect the number delivered
 	}
 	if errors.Is(err, ops.ErrOutcomeUnknown) && !errors.Is(err, queue.ErrClaimUnconfirmed) {
 		return &cli.Failure{Err: err, Hint: "what was printed may still be in the queue, so another consumer may get it too"}
@@ -133,8 +133,8 @@ func pop(ctx context.Context, a *cli.App, cmd *cobra.Command, conn *ops.Conn, at
 	return err
 }
 
-// firstWithin claims the next item, waiting up to wait for one to arrive.
-func firstWithin(ctx context.Context, k *queue.Consumer, wait time.Duration) (*queue.Item, error) {
+// claimNext claims the next item, waiting up to wait for one to arrive.
+func claimNext(ctx context.Context, k *queue.Consumer, wait time.Duration) (*queue.Item, error) {
 	if wait == 0 {
 		return k.TryNext(ctx)
 	}
@@ -155,7 +155,7 @@ func deliver(ctx context.Context, a *cli.App, item *queue.Item, end string) erro
 	}
 	view := render.Data{Items: []render.Datum{{
 		Bytes: append(item.Data[:len(item.Data):len(item.Data)], end...),
-		Value: popped{item.Path(), item.Try, render.Bytes(item.Data)},
+		Value: itemJSON{item.Path(), item.Try, render.Bytes(item.Data)},
 	}}}
 	if err := a.Print(view); err != nil {
 		return err

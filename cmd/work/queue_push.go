@@ -16,17 +16,17 @@ import (
 )
 
 // pushResult is the JSON and YAML output of 'queue push'.
-type pushed struct {
+type pushResult struct {
 	Path   string `json:"path"`
 	Pushed int    `json:"pushed"`
 }
 
 func newQueuePush(a *cli.App) *cobra.Command {
 	var (
-		flags queueFlags
-		opts  queue.PushOptions
-		v     cli.Value
-		many  stdinFlags
+		flags      queueFlags
+		opts       queue.PushOptions
+		v          cli.Value
+		stdinItems stdinFlags
 	)
 	cmd := &cobra.Command{
 		Use:        "push PATH [VALUE|-] [--lines|-0]",
@@ -50,20 +50,20 @@ for thousands of small items.`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			path := a.Path(args[0])
 			opts.Prioritized = cmd.Flags().Changed("priority")
-			if many.lines && many.null {
+			if stdinItems.lines && stdinItems.null {
 				return cli.UsageErrorf(cmd, "--lines and -0 exclude each other")
 			}
-			if many.enabled() && opts.ID != "" {
+			if stdinItems.enabled() && opts.ID != "" {
 				return cli.UsageErrorf(cmd, "--id cannot be used with --lines or -0")
 			}
 			if cmd.Flags().Changed("id") && opts.ID == "" {
 				a.Notice("--id is empty, so this push is not deduplicated; check the variable, or leave --id out")
 			}
-			if many.enabled() {
+			if stdinItems.enabled() {
 				if v.File != "" || (len(args) == 2 && args[1] != "-") {
 					return cli.UsageErrorf(cmd, "--lines and -0 read stdin, and cannot be used with VALUE or --file")
 				}
-				return hintIfInDoubt(cmd, path, pushMany(a, cmd, path, flags, opts, many), listItems)
+				return hintIfOutcomeUnknown(cmd, path, pushFromStdin(a, cmd, path, flags, opts, stdinItems), listItems)
 			}
 			data, given, err := v.Read(a, cmd, path, args[1:])
 			if err != nil {
@@ -72,19 +72,19 @@ for thousands of small items.`,
 			if !given {
 				return cli.UsageErrorf(cmd, "specify an item: a VALUE, - for stdin, --file, --lines or -0")
 			}
-			err = onQueue(a, cmd, path, flags, func(ctx context.Context, q *queue.Queue) error {
+			err = runQueueOp(a, cmd, path, flags, func(ctx context.Context, q *queue.Queue) error {
 				n, err := q.Push(cli.Disposable(ctx, a), [][]byte{data}, opts)
 				if err != nil {
 					return err
 				}
-				return a.Print(render.Silent{Value: pushed{path, n}})
+				return a.Print(render.Silent{Value: pushResult{path, n}})
 			})
-			return hintIfInDoubt(cmd, path, err, listItems)
+			return hintIfOutcomeUnknown(cmd, path, err, listItems)
 		},
 	}
-	flags.add(cmd)
+	flags.addFlags(cmd)
 	v.Flag(cmd)
-	many.flags(cmd)
+	stdinItems.addFlags(cmd)
 	cmd.Flags().IntVarP(&opts.Priority, "priority", "p", queue.DefaultPriority, "`N`: from 0 to 999; lower numbers come first")
 	cmd.Flags().StringVar(&opts.ID, "id", "", "do nothing if this `ID` was pushed today or yesterday, even if that item is done")
 	cmd.Flags().Var((*cli.Duration)(&opts.Delay), "delay", "`TIME`: hold the item back this long")
@@ -92,11 +92,11 @@ for thousands of small items.`,
 	return cmd
 }
 
-// pushMany pushes the items read from stdin.
-func pushMany(a *cli.App, cmd *cobra.Command, path string, flags queueFlags, opts queue.PushOptions, many stdinFlags) error {
-	opts.Lines = many.lines
-	return queueFailure(cmd, path, a.Do(cmd, func(ctx context.Context, first *ops.Conn) error {
-		q, err := queue.Open(first, flags.at(path))
+// pushFromStdin pushes the items read from stdin.
+func pushFromStdin(a *cli.App, cmd *cobra.Command, path string, flags queueFlags, opts queue.PushOptions, stdinItems stdinFlags) error {
+	opts.Lines = stdinItems.lines
+	return wrapQueueError(cmd, path, a.Do(cmd, func(ctx context.Context, first *ops.Conn) error {
+		q, err := queue.Open(first, flags.location(path))
 		if err != nil {
 			return err
 		}
@@ -104,10 +104,10 @@ func pushMany(a *cli.App, cmd *cobra.Command, path string, flags queueFlags, opt
 		sessions.Borrow(first)
 		defer sessions.Close()
 		sum, opened := 0, first
-		err = many.batches(a, func(batch [][]byte) error {
+		err = stdinItems.forEachBatch(a, func(batch [][]byte) error {
 			err := writeThroughOutages(ctx, sessions, func(conn *ops.Conn) (err error) {
 				if conn != opened {
-					if q, err = queue.Open(conn, flags.at(path)); err != nil {
+					if q, err = queue.Open(conn, flags.location(path)); err != nil {
 						return err
 					}
 					opened = conn
@@ -124,12 +124,12 @@ func pushMany(a *cli.App, cmd *cobra.Command, path string, flags queueFlags, opt
 		if err != nil {
 			return err
 		}
-		return a.Print(render.Silent{Value: pushed{path, sum}})
+		return a.Print(render.Silent{Value: pushResult{path, sum}})
 	}))
 }
 
-// hintIfInDoubt adds a hint to an "outcome unknown" error that explains how to check which items were added.
-func hintIfInDoubt(cmd *cobra.Command, path string, err error, list hints.Hint) error {
+// hintIfOutcomeUnknown adds a hint to an "outcome unknown" error that explains how to check which items were added.
+func hintIfOutcomeUnknown(cmd *cobra.Command, path string, err error, list hints.Hint) error {
 	if !errors.Is(err, ops.ErrOutcomeUnknown) {
 		return err
 	}

@@ -46,19 +46,19 @@ Exit codes:
 		}
 		warnOfPlaceholders(a, argv, opts.Placeholder, `"${ZOOCTL_QUEUE_NODE##*/}"`)
 		warnOfFFmpegStdin(a, argv, opts.Placeholder, opts.Streams)
-		if err := cmp.Or(checkReplace(cmd, opts.Placeholder, argv), checkStreams(cmd, opts.Streams)); err != nil {
+		if err := cmp.Or(validateReplaceFlag(cmd, opts.Placeholder, argv), validateStreamFlags(cmd, opts.Streams)); err != nil {
 			return err
 		}
-		return queueWork(a, cmd, paths[0], flags, opts, argv)
+		return runQueueWorker(a, cmd, paths[0], flags, opts, argv)
 	})
-	flags.add(cmd)
+	flags.addFlags(cmd)
 	cmd.Flags().IntVarP(&opts.Jobs, "jobs", "j", 1, "run up to `N` commands at once")
 	spec.UntilEmptyVar(cmd, &opts.Drain, "no item is left, not even a delayed or taken one")
 	cmd.Flags().BoolVar(&opts.Halt, "halt", false, "take no more items once there is a dead letter")
 	cmd.Flags().IntVar(&opts.Tries, "tries", queue.DefaultTries, "give up on an item after `N` failures")
 	cmd.Flags().StringVar(&opts.ID, "id", "", "`ID`: the name that others see; HOST:PID by default")
-	replaceFlag(cmd, &opts.Placeholder)
-	streamFlags(cmd, &opts.Streams, "the output")
+	addReplaceFlag(cmd, &opts.Placeholder)
+	addStreamFlags(cmd, &opts.Streams, "the output")
 	opts.Pause = queue.DefaultPause
 	cmd.Flags().Var((*cli.Duration)(&opts.Pause), "pause", "`TIME`: the pause after the first failure; it doubles each time")
 	cmd.Flags().Var((*cli.Duration)(&opts.Limit), "limit", "`TIME`: end a command after this long, as a failure")
@@ -67,14 +67,14 @@ Exit codes:
 
 // runQueueWorker runs argv for each item of the queue. It returns after a signal or an error, or when
 // --until-empty or --halt applies.
-func queueWork(a *cli.App, cmd *cobra.Command, path string, flags queueFlags, opts queue.WorkOptions, argv []string) error {
+func runQueueWorker(a *cli.App, cmd *cobra.Command, path string, flags queueFlags, opts queue.WorkOptions, argv []string) error {
 	run, err := parallelCommand(a, cmd, argv)
 	if err != nil {
 		return err
 	}
-	ctx, begin, stop := cli.WorkerSignals(a)
+	ctx, acceptCtx, stop := cli.WorkerSignals(a)
 	defer stop()
-	opts.Stop, opts.OnMessage = begin.Done(), func(line string) { a.Notice(a.Addressed(line)) }
+	opts.Stop, opts.OnMessage = acceptCtx.Done(), func(line string) { a.Notice(a.Addressed(line)) }
 	sessions := a.Keep(ctx, !opts.Drain)
 	dial := func(ctx context.Context) (*ops.Conn, error) {
 		conn, err := sessions.Open(ctx)
@@ -84,5 +84,5 @@ func queueWork(a *cli.App, cmd *cobra.Command, path string, flags queueFlags, op
 		}
 		return conn, err
 	}
-	return queueFailure(cmd, path, queue.Serve(ctx, dial, flags.at(path), run, opts))
+	return wrapQueueError(cmd, path, queue.Serve(ctx, dial, flags.location(path), run, opts))
 }

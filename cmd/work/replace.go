@@ -11,14 +11,14 @@ import (
 	"github.com/zooctl/zooctl/recipes/runner"
 )
 
-// replaceFlag adds -I, which substitutes the item into the command's arguments as in xargs.
-func replaceFlag(cmd *cobra.Command, placeholder *string) {
+// addReplaceFlag adds -I, which substitutes the item into the command's arguments as in xargs.
+func addReplaceFlag(cmd *cobra.Command, placeholder *string) {
 	cmd.Flags().StringVarP(placeholder, "replace", "I", "", "replace `TEXT` in the arguments of CMD with the item; {} is usual; unlike in xargs, stdin has the item too")
 }
 
 // validateReplaceFlag rejects -I if no argument contains the placeholder, or if the item would be substituted
 // into a shell script and so be executed as code.
-func checkReplace(cmd *cobra.Command, placeholder string, argv []string) error {
+func validateReplaceFlag(cmd *cobra.Command, placeholder string, argv []string) error {
 	if !cmd.Flags().Changed("replace") {
 		return nil
 	}
@@ -37,31 +37,31 @@ func checkReplace(cmd *cobra.Command, placeholder string, argv []string) error {
 //
 // replaced is the value of -I, or "". uniqueExpr is a shell expression that differs for each item, which is
 // suggested in place of GNU parallel's job number {#}.
-func warnOfPlaceholders(a *cli.App, argv []string, replaced, unique string) {
+func warnOfPlaceholders(a *cli.App, argv []string, replaced, uniqueExpr string) {
 	const item = `"$ZOOCTL_ITEM"`
-	var found, forms []string
+	var found, suggestions []string
 	for _, p := range []struct{ text, inShell string }{ // GNU parallel's placeholders
 		{"{.}", `"${ZOOCTL_ITEM%.*}"`},
 		{"{/}", `"${ZOOCTL_ITEM##*/}"`},
 		{"{//}", `"$(dirname -- "$ZOOCTL_ITEM")"`},
 		{"{/.}", `"$(basename -- "${ZOOCTL_ITEM%.*}")"`},
 		{"{%}", `"$ZOOCTL_SLOT"`},
-		{"{#}", unique},
+		{"{#}", uniqueExpr},
 	} {
 		if hasPlaceholder(argv, p.text) && (replaced == "" || !strings.Contains(p.text, replaced)) {
-			found, forms = append(found, p.text), append(forms, p.inShell+" for "+p.text)
+			found, suggestions = append(found, p.text), append(suggestions, p.inShell+" for "+p.text)
 		}
 	}
 	braces := hasPlaceholder(argv, "{}")
 	switch {
 	case len(found) > 0:
 		if replaced != "" {
-			forms = append(forms, item+" for "+replaced+", without -I")
+			suggestions = append(suggestions, item+" for "+replaced+", without -I")
 		} else if braces {
-			forms = append(forms, item+" for {}")
+			suggestions = append(suggestions, item+" for {}")
 		}
 		a.Notice(fmt.Sprintf("the command gets GNU parallel's %s as text; if you mean the item, run the command as sh -c '…', and write %s",
-			strings.Join(found, " and "), strings.Join(forms, ", ")))
+			strings.Join(found, " and "), strings.Join(suggestions, ", ")))
 	case !braces || replaced != "":
 	case (runner.Command{Argv: argv}).CheckPlaceholder("{}") != nil:
 		a.Notice("{} is not replaced in a script; if you mean the item, write " + item + " there")

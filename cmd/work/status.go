@@ -19,8 +19,8 @@ import (
 
 // statusFlags holds the flags of 'zooctl status'.
 type statusFlags struct {
-	follow          bool
-	older, interval cli.Duration
+	follow           bool
+	maxAge, interval cli.Duration
 }
 
 func newStatus(a *cli.App) *cobra.Command {
@@ -61,9 +61,9 @@ Exit codes:
 			}
 			switch {
 			case a.Output == monitoring.FormatNagios && err != nil:
-				return failureAsPlugin(a, err)
+				return printNagiosFailure(a, err)
 			case a.Output == monitoring.FormatNagios:
-				return statusAsPlugin(a, root, report)
+				return printNagiosStatus(a, root, report)
 			case err != nil:
 				return printFailure(cmd.Context(), a, root, err)
 			}
@@ -73,14 +73,14 @@ Exit codes:
 	cmd.Flags().BoolVarP(&flags.follow, "follow", "f", false, "keep the table up to date; in a pipe, print each line that changes")
 	cmd.Flags().Var(&flags.interval, "interval", "`TIME`: the shortest pause between two updates of -f")
 	spec.AliasFlag(cmd.Flags(), "interval", "every")
-	cmd.Flags().Var(&flags.older, "older", "report what has been stuck or overdue for more than `TIME`")
+	cmd.Flags().Var(&flags.maxAge, "older", "report what has been stuck or overdue for more than `TIME`")
 	spec.RateFlag(cmd)
 	return cmd
 }
 
 func (f statusFlags) validate(cmd *cobra.Command, format string) error {
 	switch {
-	case cmd.Flags().Changed("older") && f.older <= 0:
+	case cmd.Flags().Changed("older") && f.maxAge <= 0:
 		return cli.UsageErrorf(cmd, "--older: want a time above 0")
 	case f.interval <= 0:
 		return cli.UsageErrorf(cmd, "--interval: want a time above 0")
@@ -94,7 +94,7 @@ func (f statusFlags) validate(cmd *cobra.Command, format string) error {
 
 func collectStatus(cmd *cobra.Command, a *cli.App, root string, flags statusFlags) (report *status.Report, err error) {
 	err = a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
-		report, err = status.Collect(ctx, conn, root, time.Duration(flags.older))
+		report, err = status.Collect(ctx, conn, root, time.Duration(flags.maxAge))
 		return err
 	})
 	if errors.Is(err, ops.ErrNoNode) {
@@ -108,8 +108,8 @@ func collectStatus(cmd *cobra.Command, a *cli.App, root string, flags statusFlag
 // healthy.
 const keepIdlePath hints.Hint = "an idle lock has no znode: keep its path with `zooctl create -p {path}`, or check a parent that stays; do neither for a job that has never run"
 
-// unreadRoot returns a report that marks root as unreadable because of err.
-func unreadRoot(a *cli.App, root string, err error) *status.Report {
+// unreadableRootReport returns a report that marks root as unreadable because of err.
+func unreadableRootReport(a *cli.App, root string, err error) *status.Report {
 	reason := errors.New(a.Explain(err).Reason)
 	return &status.Report{Time: time.Now(), Unread: ops.Failures{{Op: "status", Path: root, Err: reason}}}
 }
@@ -119,7 +119,7 @@ func unreadRoot(a *cli.App, root string, err error) *status.Report {
 func printFailure(ctx context.Context, a *cli.App, root string, err error) error {
 	forPrograms := a.Output == monitoring.FormatPrometheus || a.Output == "json" || a.Output == "yaml"
 	if forPrograms && ctx.Err() == nil && a.Explain(err).Code != exit.Usage {
-		_ = printReport(a, root, unreadRoot(a, root, err)) // err is more useful than a print error
+		_ = printReport(a, root, unreadableRootReport(a, root, err)) // err is more useful than a print error
 	}
 	return err
 }
@@ -141,10 +141,10 @@ func printStatus(a *cli.App, root string, report *status.Report, flags statusFla
 		return err
 	case len(report.Unread) > 0:
 		return report.Unread
-	case flags.older > 0 && report.Verdict() == status.SomeStuck:
+	case flags.maxAge > 0 && report.Verdict() == status.VerdictStuck:
 		return cli.Exit(exit.No)
 	}
 	return nil
 }
 
-func noRecipes(root string) string { return "no recipe is in use at or below " + root }
+func noRecipesMessage(root string) string { return "no recipe is in use at or below " + root }

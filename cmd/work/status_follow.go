@@ -65,12 +65,12 @@ func statusReports(cmd *cobra.Command, a *cli.App, root string, flags statusFlag
 				}
 				report, err = &status.Report{Time: time.Now()}, nil
 			case !first:
-				report, err = unreadRoot(a, root, err), nil
+				report, err = unreadableRootReport(a, root, err), nil
 			}
 			if !yield(report, err) || err != nil {
 				return
 			}
-			if !await.Pause(ctx, pause) {
+			if !await.Sleep(ctx, pause) {
 				yield(nil, context.Cause(ctx))
 				return
 			}
@@ -127,7 +127,7 @@ func reportNewlyUnreadable(a *cli.App, unread ops.Failures, before map[string]bo
 func redrawStatus(a *cli.App, root string, r *status.Report) error {
 	columns, rows := a.Window()
 	var page strings.Builder
-	head := fmt.Sprintf("%s at %s: recipes %d, stuck or overdue %d", root, r.Time.Format(time.TimeOnly), len(r.Jobs), len(r.Troubled()))
+	head := fmt.Sprintf("%s at %s: recipes %d, stuck or overdue %d", root, r.Time.Format(time.TimeOnly), len(r.Jobs), len(r.UnhealthyRecipes()))
 	if len(r.Unread) > 0 {
 		head = fmt.Sprintf("%s at %s: cannot read %s: %v", root, r.Time.Format(time.TimeOnly), r.Unread[0].Path, r.Unread[0].Err)
 	}

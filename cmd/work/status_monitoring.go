@@ -58,32 +58,32 @@ func gauges(now time.Time) []gauge {
 
 // verdictByNagiosCode maps Nagios exit codes to verdicts. The Prometheus metric zooctl_status uses the same
 // codes. CRITICAL has no verdict of its own; see nagiosCode.
-var pluginCodes = [...]status.Verdict{monitoring.CodeOK: status.AllWell, monitoring.CodeWarning: status.SomeStuck, monitoring.CodeUnknown: status.SomeUnknown}
+var verdictByNagiosCode = [...]status.Verdict{monitoring.CodeOK: status.VerdictOK, monitoring.CodeWarning: status.VerdictStuck, monitoring.CodeUnknown: status.VerdictUnknown}
 
-func pluginCode(r *status.Report) int {
+func nagiosCode(r *status.Report) int {
 	if r.IsCritical() {
 		return monitoring.CodeCritical
 	}
-	return slices.Index(pluginCodes[:], r.Verdict())
+	return slices.Index(verdictByNagiosCode[:], r.Verdict())
 }
 
 // statusMetrics formats a report in the Prometheus text format.
 func statusMetrics(root string, r *status.Report) string {
 	var m monitoring.Metrics
-	m.Head("status", "gauge", "0 if all is well, 2 if a job is overdue and fails, 1 if a recipe is stuck, failed or overdue, else 3 if znodes cannot be read.")
-	m.Row("status", float64(pluginCode(r)), "path", root)
-	m.Head("status_unread_znodes", "gauge", "Znodes that cannot be read.")
-	m.Row("status_unread_znodes", float64(len(r.Unread)), "path", root)
-	m.Head("recipe_state", "gauge", "1 for the state that the recipe has.")
+	m.WriteHeader("status", "gauge", "0 if all is well, 2 if a job is overdue and fails, 1 if a recipe is stuck, failed or overdue, else 3 if znodes cannot be read.")
+	m.WriteSample("status", float64(nagiosCode(r)), "path", root)
+	m.WriteHeader("status_unread_znodes", "gauge", "Znodes that cannot be read.")
+	m.WriteSample("status_unread_znodes", float64(len(r.Unread)), "path", root)
+	m.WriteHeader("recipe_state", "gauge", "1 for the state that the recipe has.")
 	for _, j := range r.Jobs {
-		m.Row("recipe_state", 1, "path", j.Path, "kind", string(j.Kind), "state", string(j.State))
+		m.WriteSample("recipe_state", 1, "path", j.Path, "kind", string(j.Kind), "state", string(j.State))
 	}
 	for _, g := range gauges(r.Time) {
 		name := "recipe_" + g.name
-		m.Head(name, "gauge", g.help)
+		m.WriteHeader(name, "gauge", g.help)
 		for _, j := range r.Jobs {
 			if value, known := g.value(&j); known {
-				m.Row(name, value, "path", j.Path, "kind", string(j.Kind))
+				m.WriteSample(name, value, "path", j.Path, "kind", string(j.Kind))
 			}
 		}
 	}
@@ -92,14 +92,14 @@ func statusMetrics(root string, r *status.Report) string {
 
 // Limits on the size of the output, which Nagios truncates after a few kilobytes.
 const (
-	pluginExamples = 5  // maximum number of problems, and of unreadable znodes, to list
-	pluginRecipes  = 10 // with more recipes, the performance data contains only totals
+	maxNagiosProblems = 5  // maximum number of problems, and of unreadable znodes, to list
+	maxNagiosRecipes  = 10 // with more recipes, the performance data contains only totals
 )
 
-// statusAsPlugin prints a report in the Nagios plugin format, and returns the plugin's exit code as an error.
-func statusAsPlugin(a *cli.App, root string, r *status.Report) error {
+// printNagiosStatus prints a report in the Nagios plugin format, and returns the plugin's exit code as an error.
+func printNagiosStatus(a *cli.App, root string, r *status.Report) error {
 	var troubles, unread []string
-	for _, j := range r.Troubled() {
+	for _, j := range r.UnhealthyRecipes() {
 		troubles = append(troubles, fmt.Sprintf("%s %s %s: %s", j.Kind, j.Path, stateVerb(j.State), j.Trouble))
 	}
 	for _, e := range r.Unread {
@@ -111,16 +111,16 @@ func statusAsPlugin(a *cli.App, root string, r *status.Report) error {
 	case len(unread) > 0:
 		summary = fmt.Sprintf("recipes found at %s: %d", root, len(r.Jobs))
 	case len(r.Jobs) == 0:
-		summary = noRecipes(root)
+		summary = noRecipesMessage(root)
 	default:
 		summary = fmt.Sprintf("recipes at %s: %d", root, len(r.Jobs))
 	}
-	text := strings.Join(slices.Concat([]string{summary}, firstFew(troubles), firstFew(unread)), "; ")
+	text := strings.Join(slices.Concat([]string{summary}, truncateProblems(troubles), truncateProblems(unread)), "; ")
 	perfData := fmt.Sprintf("recipes=%d stuck=%d unread=%d", len(r.Jobs), len(troubles), len(unread))
-	if len(r.Jobs) <= pluginRecipes {
+	if len(r.Jobs) <= maxNagiosRecipes {
 		perfData += performanceData(r)
 	}
-	return monitoring.Nagios(a.Out, pluginCode(r), text, perfData)
+	return monitoring.WriteNagiosStatus(a.Out, nagiosCode(r), text, perfData)
 }
 
 func stateVerb(s status.State) string {
@@ -130,21 +130,21 @@ func stateVerb(s status.State) string {
 	return "is " + string(s)
 }
 
-// failureAsPlugin prints err as a Nagios UNKNOWN result.
-func failureAsPlugin(a *cli.App, err error) error {
+// printNagiosFailure prints err as a Nagios UNKNOWN result.
+func printNagiosFailure(a *cli.App, err error) error {
 	problem := a.Explain(err)
 	text := cli.Label("", problem.Path) + problem.Reason
 	if errors.Is(err, ops.ErrNoNode) {
 		text += "; " + problem.Hint
 	}
-	return monitoring.Nagios(a.Out, monitoring.CodeUnknown, text, "")
+	return monitoring.WriteNagiosStatus(a.Out, monitoring.CodeUnknown, text, "")
 }
 
-func firstFew(lines []string) []string {
-	if len(lines) <= pluginExamples {
+func truncateProblems(lines []string) []string {
+	if len(lines) <= maxNagiosProblems {
 		return lines
 	}
-	return append(lines[:pluginExamples:pluginExamples], fmt.Sprintf("and %d more", len(lines)-pluginExamples))
+	return append(lines[:maxNagiosProblems:maxNagiosProblems], fmt.Sprintf("and %d more", len(lines)-maxNagiosProblems))
 }
 
 // performanceData returns the Nagios performance data of all recipes. Each value is preceded by a space.
@@ -158,7 +158,7 @@ func performanceData(r *status.Report) string {
 				continue
 			}
 			name, isTime := strings.CutSuffix(g.name, "_seconds")
-			fmt.Fprintf(&b, " %s_%s_%s=%s", monitoring.Label(j.Path), j.Kind, name, strconv.FormatFloat(value, 'f', -1, 64))
+			fmt.Fprintf(&b, " %s_%s_%s=%s", monitoring.PerfDataLabel(j.Path), j.Kind, name, strconv.FormatFloat(value, 'f', -1, 64))
 			if isTime {
 				b.WriteString("s")
 			}

@@ -15,22 +15,22 @@ import (
 
 // statusJSON is the JSON and YAML output of 'status'.
 type statusJSON struct {
-	Verdict status.Verdict  `json:"verdict"`
-	Time    time.Time       `json:"time"`
-	Path    string          `json:"path"`
-	Recipes []status.Recipe `json:"recipes"`
-	Unread  []unreadJSON    `json:"unread"`
+	Verdict status.Verdict        `json:"verdict"`
+	Time    time.Time             `json:"time"`
+	Path    string                `json:"path"`
+	Recipes []status.Recipe       `json:"recipes"`
+	Unread  []unreadableZnodeJSON `json:"unread"`
 }
 
-type unreadJSON struct {
+type unreadableZnodeJSON struct {
 	Path  string `json:"path"`
 	Error string `json:"error"`
 }
 
 func statusView(a *cli.App, root string, r *status.Report) render.View {
-	value := statusJSON{Verdict: r.Verdict(), Time: r.Time.UTC(), Path: root, Recipes: append([]status.Recipe{}, r.Jobs...), Unread: []unreadJSON{}}
+	value := statusJSON{Verdict: r.Verdict(), Time: r.Time.UTC(), Path: root, Recipes: append([]status.Recipe{}, r.Jobs...), Unread: []unreadableZnodeJSON{}}
 	for _, e := range r.Unread {
-		value.Unread = append(value.Unread, unreadJSON{e.Path, e.Err.Error()})
+		value.Unread = append(value.Unread, unreadableZnodeJSON{e.Path, e.Err.Error()})
 	}
 	words := recipeFormatter{now: r.Time, terminal: a.Terminal || a.Output == "table"}
 	return render.Listed[status.Recipe]{Value: value, Table: render.Table[status.Recipe]{Rows: render.Rows(r.Jobs), Columns: words.columns()}}
@@ -65,37 +65,37 @@ func (w recipeFormatter) details(j status.Recipe) string {
 	}
 	switch j.Kind {
 	case recipelayout.Pool, recipelayout.Queue: // add skips the metrics that do not apply to this kind
-		add("backlog", formatCount(j.Backlog), w.age(j.Oldest))
-		add("running", unlessZero(j.Running), w.age(j.Since))
-		add("delayed", unlessZero(j.Delayed), "")
-		add("done", unlessZero(j.Done), "")
-		add("dead", unlessZero(j.Dead), "")
+		add("backlog", formatCount(j.Backlog), w.ageSuffix(j.Oldest))
+		add("running", formatNonZero(j.Running), w.ageSuffix(j.Since))
+		add("delayed", formatNonZero(j.Delayed), "")
+		add("done", formatNonZero(j.Done), "")
+		add("dead", formatNonZero(j.Dead), "")
 		add("workers", formatCount(j.Workers), "")
-		add("failing", w.names(j.Failing), "")
+		add("failing", w.clientNames(j.Failing), "")
 		if leader, known := j.Holders.Get(); !j.Holders.IsZero() && (!known || len(leader) > 0) {
-			add("leader", w.names(j.Holders), "")
+			add("leader", w.clientNames(j.Holders), "")
 		}
 	case recipelayout.Lock, recipelayout.Election:
-		add(holderNoun(j), w.names(j.Holders), w.age(j.Since))
-		add("waiters", unlessZero(j.Waiters), w.age(j.Oldest))
+		add(holderNoun(j), w.clientNames(j.Holders), w.ageSuffix(j.Since))
+		add("waiters", formatNonZero(j.Waiters), w.ageSuffix(j.Oldest))
 	case recipelayout.Semaphore:
-		add("permits", clientCount(j.Holders), ofTotal(j.Permits))
+		add("permits", clientCount(j.Holders), totalSuffix(j.Permits))
 		if holders, _ := j.Holders.Get(); len(holders) > 0 {
-			add(holderNoun(j), w.names(j.Holders), w.age(j.Since))
+			add(holderNoun(j), w.clientNames(j.Holders), w.ageSuffix(j.Since))
 		}
-		add("waiters", unlessZero(j.Waiters), w.age(j.Oldest))
+		add("waiters", formatNonZero(j.Waiters), w.ageSuffix(j.Oldest))
 	case recipelayout.Barrier:
-		add("members", clientCount(j.Members), ofTotal(j.Needed)+w.age(j.Since)+w.age(j.Oldest)+w.examples(j.Members))
+		add("members", clientCount(j.Members), totalSuffix(j.Needed)+w.ageSuffix(j.Since)+w.ageSuffix(j.Oldest)+w.namesSuffix(j.Members))
 	case recipelayout.Latch:
-		add("hits", formatCount(j.Hits), ofTotal(j.Needed)+w.age(j.Since))
+		add("hits", formatCount(j.Hits), totalSuffix(j.Needed)+w.ageSuffix(j.Since))
 	case recipelayout.Group, recipelayout.Shards:
 		add("keys", formatCount(j.Keys), "")
-		add("members", clientCount(j.Members), w.examples(j.Members))
+		add("members", clientCount(j.Members), w.namesSuffix(j.Members))
 	case recipelayout.Once:
-		add("last success", w.success(j), "")
+		add("last success", w.lastSuccess(j), "")
 		add("first try", w.timestamp(j.Tried), "")
 		if f := j.Failure; f != nil {
-			add("last failure", w.timestamp(status.Known(f.At))+" by "+w.client(f.Who, f.Process), " ("+f.Reason+")")
+			add("last failure", w.timestamp(status.Known(f.At))+" by "+w.runClient(f.Who, f.Process), " ("+f.Reason+")")
 		}
 		add("locks", strings.Join(j.Locks, " "), "")
 	}
@@ -130,7 +130,7 @@ func formatMetric[T any](f status.Metric[T], text func(T) string) string {
 
 func formatCount(f status.Metric[int]) string { return formatMetric(f, strconv.Itoa) }
 
-func unlessZero(f status.Metric[int]) string {
+func formatNonZero(f status.Metric[int]) string {
 	if n, known := f.Get(); known && n == 0 {
 		return ""
 	}
@@ -141,7 +141,7 @@ func clientCount(f status.Metric[[]status.Client]) string {
 	return formatMetric(f, func(all []status.Client) string { return strconv.Itoa(len(all)) })
 }
 
-func ofTotal(total status.Metric[int]) string {
+func totalSuffix(total status.Metric[int]) string {
 	if total.IsZero() {
 		return ""
 	}
@@ -150,15 +150,15 @@ func ofTotal(total status.Metric[int]) string {
 
 // Limits on the client names in a table row. JSON output contains all names.
 const (
-	namesShown = 3
-	nameWidth  = 32
+	maxNamesShown = 3
+	maxNameWidth  = 32
 )
 
-func (w recipeFormatter) names(f status.Metric[[]status.Client]) string {
+func (w recipeFormatter) clientNames(f status.Metric[[]status.Client]) string {
 	return formatMetric(f, func(all []status.Client) string {
 		var names []string
-		for _, c := range all[:min(len(all), namesShown)] {
-			names = append(names, w.name(cmp.Or(c.Who, c.Session, "(unnamed)")))
+		for _, c := range all[:min(len(all), maxNamesShown)] {
+			names = append(names, w.shortenName(cmp.Or(c.Who, c.Session, "(unnamed)")))
 		}
 		if more := len(all) - len(names); more > 0 {
 			names = append(names, fmt.Sprint("+", more))
@@ -167,34 +167,34 @@ func (w recipeFormatter) names(f status.Metric[[]status.Client]) string {
 	})
 }
 
-func (w recipeFormatter) name(who string) string {
-	if w.terminal && render.Width(who) > nameWidth {
-		return render.Truncate(who, nameWidth-1) + "…"
+func (w recipeFormatter) shortenName(who string) string {
+	if w.terminal && render.Width(who) > maxNameWidth {
+		return render.Truncate(who, maxNameWidth-1) + "…"
 	}
 	return who
 }
 
 // runClient formats the client that ran a --once or --once-per job. On a terminal, it adds the host and PID
 // of a client that used --id.
-func (w recipeFormatter) client(who, process string) string {
+func (w recipeFormatter) runClient(who, process string) string {
 	if w.terminal && process != "" {
-		return w.name(who) + " on " + process
+		return w.shortenName(who) + " on " + process
 	}
-	return w.name(who)
+	return w.shortenName(who)
 }
 
-func (w recipeFormatter) examples(f status.Metric[[]status.Client]) string {
+func (w recipeFormatter) namesSuffix(f status.Metric[[]status.Client]) string {
 	if all, _ := f.Get(); len(all) == 0 {
 		return ""
 	}
-	return ": " + w.names(f)
+	return ": " + w.clientNames(f)
 }
 
-// exactTime is the time format that all tables use in piped output.
-const exactTime = "2006-01-02T15:04:05.000Z"
+// pipedTimeLayout is the time format that all tables use in piped output.
+const pipedTimeLayout = "2006-01-02T15:04:05.000Z"
 
-// age formats the age of the oldest client or item as a parenthesized suffix.
-func (w recipeFormatter) age(f status.Metric[time.Time]) string {
+// ageSuffix formats the age of the oldest client or item as a parenthesized suffix.
+func (w recipeFormatter) ageSuffix(f status.Metric[time.Time]) string {
 	if f.IsZero() {
 		return ""
 	}
@@ -202,7 +202,7 @@ func (w recipeFormatter) age(f status.Metric[time.Time]) string {
 		if w.terminal {
 			return shortAge(w.now.Sub(t))
 		}
-		return "since " + t.Format(exactTime)
+		return "since " + t.Format(pipedTimeLayout)
 	}) + ")"
 }
 
@@ -211,18 +211,18 @@ func (w recipeFormatter) timestamp(f status.Metric[time.Time]) string {
 		if w.terminal {
 			return shortAge(w.now.Sub(t)) + " ago"
 		}
-		return t.Format(exactTime)
+		return t.Format(pipedTimeLayout)
 	})
 }
 
-func (w recipeFormatter) success(j status.Recipe) string {
+func (w recipeFormatter) lastSuccess(j status.Recipe) string {
 	switch {
 	case j.Success.IsZero() && !j.Tried.IsZero():
 		return "never"
 	case j.By == "":
 		return w.timestamp(j.Success)
 	}
-	return w.timestamp(j.Success) + " by " + w.client(j.By, j.Process)
+	return w.timestamp(j.Success) + " by " + w.runClient(j.By, j.Process)
 }
 
 // shortAge formats d in its largest unit. d may be negative if the server's clock is ahead.

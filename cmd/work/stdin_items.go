@@ -17,7 +17,7 @@ import (
 // stdinFlags holds --lines and -0, which read newline- or NUL-terminated items from stdin.
 type stdinFlags struct{ lines, null bool }
 
-func (i *stdinFlags) flags(cmd *cobra.Command) {
+func (i *stdinFlags) addFlags(cmd *cobra.Command) {
 	cmd.Flags().BoolVar(&i.lines, "lines", false, "read an item from each line of stdin; skip empty lines")
 	cmd.Flags().BoolVarP(&i.null, "null", "0", false, "read items from stdin that each end with a NUL")
 }
@@ -26,31 +26,31 @@ func (i *stdinFlags) enabled() bool { return i.lines || i.null }
 
 // Limits on one batch of stdin items. Packages queue and pool split a batch further into transactions.
 const (
-	batchItems = 1000
-	batchBytes = 512 << 10
+	maxBatchItems = 1000
+	maxBatchBytes = 512 << 10
 )
 
 // itemReader splits stdin into items. Its next method returns [io.EOF] after the last item.
-type source interface {
+type itemReader interface {
 	next() ([]byte, error)
 	mayBlock() bool // reading the next item may block
 }
 
-func (i *stdinFlags) source(r io.Reader) source {
+func (i *stdinFlags) newItemReader(r io.Reader) itemReader {
 	if i.null {
-		return &nullSource{bufio.NewReaderSize(r, 64<<10)}
+		return &nulReader{bufio.NewReaderSize(r, 64<<10)}
 	}
 	text := plaintext.NewReader(r)
 	text.MaxLine = ops.MaxRequest
-	return &lineSource{text: text}
+	return &lineReader{text: text}
 }
 
 // forEachBatch reads the items on stdin and passes them to f in batches, in order. A partial batch is passed on
 // whenever an item empties the input buffer, so that a slow producer does not delay earlier items. With --lines,
 // it finally warns about empty lines and invalid UTF-8.
-func (i *stdinFlags) batches(a *cli.App, f func([][]byte) error) error {
-	from := i.source(a.Input())
-	if lines, ok := from.(*lineSource); ok {
+func (i *stdinFlags) forEachBatch(a *cli.App, f func([][]byte) error) error {
+	from := i.newItemReader(a.Input())
+	if lines, ok := from.(*lineReader); ok {
 		defer func() {
 			if lines.empty > 0 {
 				a.Notice(fmt.Sprintf("skipped empty lines: %d", lines.empty))
@@ -78,13 +78,13 @@ func (i *stdinFlags) batches(a *cli.App, f func([][]byte) error) error {
 		if err != nil {
 			return errors.Join(flush(), err)
 		}
-		if size+len(item) > batchBytes {
+		if size+len(item) > maxBatchBytes {
 			if err := flush(); err != nil {
 				return err
 			}
 		}
 		batch, size = append(batch, item), size+len(item)
-		if len(batch) == batchItems || from.mayBlock() {
+		if len(batch) == maxBatchItems || from.mayBlock() {
 			if err := flush(); err != nil {
 				return err
 			}
@@ -93,13 +93,13 @@ func (i *stdinFlags) batches(a *cli.App, f func([][]byte) error) error {
 }
 
 // lineReader is an itemReader that returns each non-empty line.
-type lineSource struct {
+type lineReader struct {
 	text    *plaintext.Reader
 	empty   int // number of empty lines
 	nonUTF8 int // number of lines with invalid UTF-8, which file names may contain
 }
 
-func (s *lineSource) next() ([]byte, error) {
+func (s *lineReader) next() ([]byte, error) {
 	for {
 		line, err := s.text.Line()
 		if err == nil && len(line) == 0 {
@@ -113,12 +113,12 @@ func (s *lineSource) next() ([]byte, error) {
 	}
 }
 
-func (s *lineSource) mayBlock() bool { return s.text.Waits() }
+func (s *lineReader) mayBlock() bool { return s.text.Waits() }
 
 // nulReader is an itemReader for NUL-terminated items, which it returns byte for byte.
-type nullSource struct{ in *bufio.Reader }
+type nulReader struct{ in *bufio.Reader }
 
-func (s *nullSource) next() ([]byte, error) {
+func (s *nulReader) next() ([]byte, error) {
 	item := []byte{}
 	for {
 		part, err := s.in.ReadSlice(0)
@@ -139,4 +139,4 @@ func (s *nullSource) next() ([]byte, error) {
 	}
 }
 
-func (s *nullSource) mayBlock() bool { return s.in.Buffered() == 0 }
+func (s *nulReader) mayBlock() bool { return s.in.Buffered() == 0 }

@@ -6,4 +6,4 @@ import "io"
 
 // isStdoutClosed always returns false. No check is needed on this system, because writing to a closed stdout
 // fails.
-func isClosed(io.Writer) bool { return false }
+func isStdoutClosed(io.Writer) bool { return false }

@@ -16,7 +16,7 @@ import (
 // access mode distinguishes this from a shell's ">/dev/null", which is write-only. Python's
 // subprocess.DEVNULL is also read-write and is therefore treated as closed; keeping an item by mistake is
 // safer than losing it.
-func isClosed(stdout io.Writer) bool {
+func isStdoutClosed(stdout io.Writer) bool {
 	f, ok := stdout.(*os.File)
 	if !ok {
 		return false

@@ -10,9 +10,9 @@ import (
 	"github.com/zooctl/zooctl/recipes/runner"
 )
 
-// streamFlags adds the flags that control stdin and output for a worker's commands. output describes the
+// addStreamFlags adds the flags that control stdin and output for a worker's commands. output describes the
 // printed streams in the help text.
-func streamFlags(cmd *cobra.Command, s *runner.Streams, output string) {
+func addStreamFlags(cmd *cobra.Command, s *runner.Streams, output string) {
 	f := cmd.Flags()
 	f.BoolVar(&s.NoStdin, "no-stdin", false, "give CMD /dev/null as stdin, as xargs does")
 	f.BoolVar(&s.LineBuffer, "line-buffer", false, "print "+output+" of the commands in whole lines")
@@ -20,7 +20,7 @@ func streamFlags(cmd *cobra.Command, s *runner.Streams, output string) {
 	f.BoolVar(&s.Prefix, "prefix", false, "begin each line of "+output+" with the command's input and a tab")
 }
 
-func checkStreams(cmd *cobra.Command, s runner.Streams) error {
+func validateStreamFlags(cmd *cobra.Command, s runner.Streams) error {
 	if s.LineBuffer && s.Group {
 		return cli.UsageErrorf(cmd, "--line-buffer and --group exclude each other")
 	}

@@ -20,21 +20,21 @@ import (
 
 // client is the state of a running zkCli.sh.
 type client struct {
-	a       *cli.App
-	o       options
+	app     *cli.App
+	opts    options
 	history []string
 	exited  bool
 
-	sessions *target.Sessions // opens sessions with the most recently specified server
-	conn     *ops.Conn        // nil while there is no session
-	session  context.Context
-	cancel   context.CancelFunc // cancels the session's watches and goroutines
-	watches  map[string][]watch // by path
+	sessions   *target.Sessions // opens sessions with the most recently specified server
+	conn       *ops.Conn        // nil while there is no session
+	sessionCtx context.Context
+	cancel     context.CancelFunc // cancels the session's watches and goroutines
+	watches    map[string][]watch // by path
 
-	mu     sync.Mutex // guards out and printsEvents
-	out    *bufio.Writer
-	events bool // whether events are printed
-	wg     sync.WaitGroup
+	mu           sync.Mutex // guards out and printsEvents
+	out          *bufio.Writer
+	printsEvents bool // whether events are printed
+	wg           sync.WaitGroup
 }
 
 // exitError is a failed command's exit code and message.
@@ -45,11 +45,13 @@ type exitError struct {
 
 func (s exitError) Error() string { return s.text }
 
-func failed(format string, args ...any) error { return exitError{1, fmt.Sprintf(format, args...)} }
+func commandErrorf(format string, args ...any) error {
+	return exitError{1, fmt.Sprintf(format, args...)}
+}
 
 // run runs the program and returns its exit status, which is that of the last command.
 func run(ctx context.Context, a *cli.App, o options) int {
-	c := &client{a: a, o: o, out: bufio.NewWriter(a.Out), events: true, watches: make(map[string][]watch)}
+	c := &client{app: a, opts: o, out: bufio.NewWriter(a.Out), printsEvents: true, watches: make(map[string][]watch)}
 	defer c.close()
 	c.printf("Connecting to %s\n", o.server)
 	if len(o.command) == 0 {
@@ -70,11 +72,11 @@ const maxLine = 64 << 20
 // runStdin runs the lines on stdin.
 func (c *client) runStdin(ctx context.Context) int {
 	last := 0
-	limited := &io.LimitedReader{R: input.Reader(ctx, c.a.In)}
+	limited := &io.LimitedReader{R: input.Reader(ctx, c.app.In)}
 	in := bufio.NewReader(limited)
 	for !c.exited {
-		if c.a.CanPrompt() {
-			c.printf("[zk: %s(%s) %d] ", c.o.server, c.state(), len(c.history))
+		if c.app.CanPrompt() {
+			c.printf("[zk: %s(%s) %d] ", c.opts.server, c.state(), len(c.history))
 			c.flush()
 		}
 		limited.N = maxLine
@@ -83,7 +85,7 @@ func (c *client) runStdin(ctx context.Context) int {
 			return last // the caller reports the cancellation
 		}
 		if err != nil && limited.N == 0 {
-			c.a.Warn(fmt.Sprintf("a line on stdin has more than %d bytes", maxLine))
+			c.app.Warn(fmt.Sprintf("a line on stdin has more than %d bytes", maxLine))
 			return 1
 		}
 		if line = strings.TrimRight(line, "\r\n"); line != "" {
@@ -115,7 +117,7 @@ func (c *client) run(ctx context.Context, line []string) int {
 		c.usage()
 		return c.report(exitError{127, "Command not found: " + line[0]})
 	}
-	if !known.offline && c.conn == nil {
+	if !known.worksOffline && c.conn == nil {
 		c.printf("Not connected\n")
 		return 0
 	}
@@ -130,7 +132,7 @@ func (c *client) run(ctx context.Context, line []string) int {
 	if err == nil {
 		err = known.runWithSafeguards(ctx, c, call)
 	}
-	if c.conn == nil && known.offline && !c.exited {
+	if c.conn == nil && known.worksOffline && !c.exited {
 		c.printf("Not connected\n")
 	}
 	if err != nil {
@@ -144,7 +146,7 @@ func (c *client) report(err error) int {
 	if code, ok := errors.AsType[cli.Reported](err); ok {
 		return int(code)
 	}
-	c.printError(explain(err))
+	c.printError(errorMessage(err))
 	if s, ok := errors.AsType[exitError](err); ok {
 		return s.code
 	}
@@ -154,32 +156,32 @@ func (c *client) report(err error) int {
 // connect closes the current session, if any, and opens a new one with server.
 func (c *client) connect(ctx context.Context, server string) (err error) {
 	c.disconnect()
-	c.o.server = server
-	c.a.Line.Ensemble, c.a.Line.Target = cli.Ensemble{Servers: server}, nil
-	c.sessions = c.a.Keep(ctx, false)
+	c.opts.server = server
+	c.app.Line.Ensemble, c.app.Line.Target = cli.Ensemble{Servers: server}, nil
+	c.sessions = c.app.Keep(ctx, false)
 	c.sessions.Config = c.config
 	if c.conn, err = c.sessions.Open(ctx); err != nil {
 		return err
 	}
-	c.session, c.cancel = context.WithCancel(ctx)
+	c.sessionCtx, c.cancel = context.WithCancel(ctx)
 	c.printEvent("SyncConnected", "None", "null")
-	c.wg.Go(func() { c.follow(c.session, c.conn) })
+	c.wg.Go(func() { c.reportSessionEvents(c.sessionCtx, c.conn) })
 	return nil
 }
 
 // config returns zooctl's connection settings, overridden by the zkCli.sh options and the Java client
 // settings.
 func (c *client) config(ctx context.Context) (ops.Config, error) {
-	cfg, err := c.a.DialConfig(ctx, 0)
+	cfg, err := c.app.DialConfig(ctx, 0)
 	if err != nil {
 		return cfg, err
 	}
-	cfg.SessionTimeout = c.o.timeout
-	if c.o.wait {
-		cfg.StartTimeout = c.o.timeout
+	cfg.SessionTimeout = c.opts.timeout
+	if c.opts.waitForConnection {
+		cfg.StartTimeout = c.opts.timeout
 	}
-	java := target.Credentials{Getenv: c.a.Shell.Getenv, Notice: c.a.Notice}
-	err = java.ConfigureAsJava(&cfg, c.o.properties...)
+	java := target.Credentials{Getenv: c.app.Shell.Getenv, Notice: c.app.Notice}
+	err = java.ConfigureAsJava(&cfg, c.opts.propertiesFiles...)
 	return cfg, err
 }
 
@@ -199,14 +201,14 @@ func (c *client) disconnect() {
 // close disconnects on exit. Unlike the close command, it prints no Closed event.
 func (c *client) close() {
 	c.mu.Lock()
-	c.events = false
+	c.printsEvents = false
 	c.mu.Unlock()
 	c.disconnect()
 	c.flush()
 }
 
-// follow prints an event for each disconnection, reconnection and session expiry.
-func (c *client) follow(ctx context.Context, conn *ops.Conn) {
+// reportSessionEvents prints an event for each disconnection, reconnection and session expiry.
+func (c *client) reportSessionEvents(ctx context.Context, conn *ops.Conn) {
 	connected := true
 	for {
 		changed := conn.Changed()
@@ -231,7 +233,7 @@ func (c *client) follow(ctx context.Context, conn *ops.Conn) {
 func (c *client) printEvent(state, kind, path string) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.events {
+	if c.printsEvents {
 		fmt.Fprintf(c.out, "\nWATCHER::\n\nWatchedEvent state:%s type:%s path:%s\n", state, kind, c.escapeForTerminal(path))
 		_ = c.out.Flush() // stdout may be closed
 	}
@@ -251,7 +253,7 @@ func (c *client) flush() {
 
 // escapeForTerminal escapes text from the ensemble for a terminal.
 func (c *client) escapeForTerminal(text string) string {
-	if c.a.Terminal {
+	if c.app.Terminal {
 		return render.Escape(text)
 	}
 	return text
@@ -259,17 +261,17 @@ func (c *client) escapeForTerminal(text string) string {
 
 // usage lists the commands.
 func (c *client) usage() {
-	fmt.Fprintln(c.a.Err, "zkCli.sh -server HOST:PORT -client-configuration FILE COMMAND ARG…")
+	fmt.Fprintln(c.app.Err, "zkCli.sh -server HOST:PORT -client-configuration FILE COMMAND ARG…")
 	for _, name := range commandNames() {
-		fmt.Fprintln(c.a.Err, "\t"+strings.TrimSpace(name+" "+commands()[name].Usage))
+		fmt.Fprintln(c.app.Err, "\t"+strings.TrimSpace(name+" "+commands()[name].Usage))
 	}
 }
 
-// number parses a flag's integer value, which defaults to -1.
-func (c call) number(flag byte, bits int) (int64, error) {
+// intFlag parses a flag's integer value, which defaults to -1.
+func (c parsedArgs) intFlag(flag byte, bits int) (int64, error) {
 	n, err := strconv.ParseInt(cmp.Or(c.flags[flag], "-1"), 10, bits)
 	if err != nil {
-		return 0, failed("-%c %s: want a number", flag, c.flags[flag])
+		return 0, commandErrorf("-%c %s: want a number", flag, c.flags[flag])
 	}
 	return n, nil
 }

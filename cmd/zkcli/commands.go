@@ -16,16 +16,16 @@ import (
 type command struct {
 	zkcompat.ZkCliCommand
 
-	offline bool // it needs no session
-	writes  bool
-	run     action
+	worksOffline bool // it needs no session
+	writes       bool
+	run          action
 }
 
-type action func(ctx context.Context, c *client, line call) error
+type action func(ctx context.Context, c *client, line parsedArgs) error
 
-// onPath wraps run so that its first argument is validated as a path.
-func onPath(run action) action {
-	return func(ctx context.Context, c *client, line call) error {
+// withPathCheck wraps run so that its first argument is validated as a path.
+func withPathCheck(run action) action {
+	return func(ctx context.Context, c *client, line parsedArgs) error {
 		if err := checkPath(line.args[0]); err != nil {
 			return err
 		}
@@ -34,47 +34,47 @@ func onPath(run action) action {
 }
 
 // runWithSafeguards runs the command, applying the read-only and protected-context safeguards if it writes.
-func (known command) runWithSafeguards(ctx context.Context, c *client, line call) error {
+func (known command) runWithSafeguards(ctx context.Context, c *client, line parsedArgs) error {
 	if !known.writes {
 		return known.run(ctx, c, line)
 	}
-	return c.a.WriteUnsaved(func() error { return known.run(ctx, c, line) })
+	return c.app.WriteUnsaved(func() error { return known.run(ctx, c, line) })
 }
 
 // commands returns all commands by name. It is a function because a package variable would create an
 // initialization cycle: redo looks up commands.
 func commands() map[string]command {
 	all := map[string]command{
-		"ls":                   {run: onPath(ls)},
-		"get":                  {run: onPath(get)},
-		"stat":                 {run: onPath(stat)},
-		"getAcl":               {run: onPath(getACL)},
-		"getAllChildrenNumber": {run: onPath(count)},
+		"ls":                   {run: withPathCheck(ls)},
+		"get":                  {run: withPathCheck(get)},
+		"stat":                 {run: withPathCheck(stat)},
+		"getAcl":               {run: withPathCheck(getACL)},
+		"getAllChildrenNumber": {run: withPathCheck(count)},
 		"getEphemerals":        {run: ephemerals},
 		"config":               {run: config},
 		"whoami":               {run: whoAmI},
 		"version":              {run: version},
-		"sync":                 {run: onPath(syncWith)},
+		"sync":                 {run: withPathCheck(syncPath)},
 		"addauth":              {run: addAuth},
 		"listquota":            {run: listQuota},
 		"addWatch":             {run: addWatch},
 		"removewatches":        {run: removeWatches},
-		"close":                {run: func(_ context.Context, c *client, _ call) error { c.disconnect(); return nil }},
+		"close":                {run: func(_ context.Context, c *client, _ parsedArgs) error { c.disconnect(); return nil }},
 
 		"create":    {writes: true, run: create},
 		"set":       {writes: true, run: set},
 		"delete":    {writes: true, run: remove},
-		"deleteall": {writes: true, run: onPath(removeAll)},
+		"deleteall": {writes: true, run: withPathCheck(removeAll)},
 		"setAcl":    {writes: true, run: setACL},
 		"setquota":  {writes: true, run: setQuota},
 		"delquota":  {writes: true, run: removeQuota},
 		"reconfig":  {writes: true, run: reconfig},
 
-		"connect":      {offline: true, run: connect},
-		"quit":         {offline: true, run: func(_ context.Context, c *client, _ call) error { c.disconnect(); c.exited = true; return nil }},
-		"history":      {offline: true, run: history},
-		"redo":         {offline: true, run: redo},
-		"printwatches": {offline: true, run: printWatches},
+		"connect":      {worksOffline: true, run: connect},
+		"quit":         {worksOffline: true, run: func(_ context.Context, c *client, _ parsedArgs) error { c.disconnect(); c.exited = true; return nil }},
+		"history":      {worksOffline: true, run: history},
+		"redo":         {worksOffline: true, run: redo},
+		"printwatches": {worksOffline: true, run: printWatches},
 	}
 	for _, zk := range zkcompat.ZkCli() {
 		if known, ok := all[zk.Name]; ok {
@@ -87,8 +87,8 @@ func commands() map[string]command {
 
 func commandNames() []string { return slices.Sorted(maps.Keys(commands())) }
 
-func connect(ctx context.Context, c *client, line call) error {
-	server := c.o.server
+func connect(ctx context.Context, c *client, line parsedArgs) error {
+	server := c.opts.server
 	if len(line.args) > 0 {
 		server = line.args[0]
 	}
@@ -96,7 +96,7 @@ func connect(ctx context.Context, c *client, line call) error {
 }
 
 // history prints the most recent lines, including the current one.
-func history(_ context.Context, c *client, _ call) error {
+func history(_ context.Context, c *client, _ parsedArgs) error {
 	const most = 11
 	for i := max(0, len(c.history)-most); i < len(c.history); i++ {
 		line := c.history[i]
@@ -109,28 +109,28 @@ func history(_ context.Context, c *client, _ call) error {
 }
 
 // redo runs an earlier line again.
-func redo(ctx context.Context, c *client, line call) error {
+func redo(ctx context.Context, c *client, line parsedArgs) error {
 	if len(line.args) == 0 {
 		return nil
 	}
 	last := len(c.history) - 1 // the redo command itself
 	n, err := strconv.Atoi(line.args[0])
 	if err != nil || n < 0 || n >= last {
-		return failed("there is no line %s", line.args[0])
+		return commandErrorf("there is no line %s", line.args[0])
 	}
 	earlier := splitWords(c.history[n])
 	if len(earlier) > 0 && earlier[0] == "redo" {
-		return failed("line %d is a redo itself", n)
+		return commandErrorf("line %d is a redo itself", n)
 	}
 	c.history[last] = c.history[n]
 	return cli.Exit(c.run(ctx, earlier))
 }
 
-func printWatches(_ context.Context, c *client, line call) error {
+func printWatches(_ context.Context, c *client, line parsedArgs) error {
 	c.mu.Lock()
-	on := c.events
+	on := c.printsEvents
 	if len(line.args) > 0 {
-		c.events = line.args[0] == "on"
+		c.printsEvents = line.args[0] == "on"
 	}
 	c.mu.Unlock()
 	if len(line.args) == 0 {
@@ -139,12 +139,12 @@ func printWatches(_ context.Context, c *client, line call) error {
 	return nil
 }
 
-func version(_ context.Context, c *client, _ call) error {
+func version(_ context.Context, c *client, _ parsedArgs) error {
 	c.printf("ZooKeeper CLI version: 3.9.0-zooctl\n")
 	return nil
 }
 
-func whoAmI(ctx context.Context, c *client, _ call) error {
+func whoAmI(ctx context.Context, c *client, _ parsedArgs) error {
 	all, err := c.conn.WhoAmI(ctx)
 	if err != nil {
 		return err
@@ -156,7 +156,7 @@ func whoAmI(ctx context.Context, c *client, _ call) error {
 	return nil
 }
 
-func addAuth(ctx context.Context, c *client, line call) error {
+func addAuth(ctx context.Context, c *client, line parsedArgs) error {
 	id := ops.Auth{Scheme: line.args[0]}
 	if len(line.args) > 1 {
 		id.Data = []byte(line.args[1])
@@ -164,7 +164,7 @@ func addAuth(ctx context.Context, c *client, line call) error {
 	return c.conn.AddAuth(ctx, id)
 }
 
-func syncWith(ctx context.Context, c *client, line call) error {
+func syncPath(ctx context.Context, c *client, line parsedArgs) error {
 	err := c.conn.Sync(ctx, line.args[0])
 	if err == nil {
 		c.printf("Sync is OK\n")

@@ -116,19 +116,19 @@ func newLab(ctx context.Context, t *testing.T, jars string) *lab {
 	s, hash := servers[0], sha1.Sum([]byte("super:secret"))
 	self := s.Config[len(s.Config)-2] + ":participant;" + s.Address
 	s.Config = []string{
-		"dataDir=" + s.Data(), "tickTime=2000", "initLimit=30", "syncLimit=30", self, "standaloneEnabled=false", "reconfigEnabled=true",
+		"dataDir=" + s.DataDir(), "tickTime=2000", "initLimit=30", "syncLimit=30", self, "standaloneEnabled=false", "reconfigEnabled=true",
 		"admin.enableServer=false", "4lw.commands.whitelist=*", "extendedTypesEnabled=true",
 		"DigestAuthenticationProvider.superDigest=super:" + base64.StdEncoding.EncodeToString(hash[:]),
 	}
 	if jars == "" {
-		cmdtest.WriteFile(t, filepath.Join(s.Data(), "myid"), "1\n")
+		cmdtest.WriteFile(t, filepath.Join(s.DataDir(), "myid"), "1\n")
 		cmdtest.WriteFile(t, filepath.Join(s.Dir, "zoo.cfg"), strings.Join(s.Config, "\n"))
 		cmdtest.StartServer(t, s.Dir, filepath.Join(s.Dir, "zoo.cfg"))
 	} else if err := s.Start(); err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(s.Kill)
-	if _, err := s.Await(ctx); err != nil {
+	if _, err := s.WaitReady(ctx); err != nil {
 		t.Fatal(err, s.Log())
 	}
 	conn, err := ops.Dial(ctx, ops.Config{Servers: []string{s.Address}, Auth: []ops.Auth{{Scheme: "digest", Data: []byte("super:secret")}}})

@@ -13,18 +13,18 @@ import (
 const configPath = "/zookeeper/config"
 
 // config shows the members of the ensemble.
-func config(ctx context.Context, c *client, line call) error {
-	data, stat, events, err := c.read(ctx, configPath, line.has('w'))
+func config(ctx context.Context, c *client, line parsedArgs) error {
+	data, stat, events, err := c.getData(ctx, configPath, line.hasFlag('w'))
 	if err != nil {
 		return err
 	}
 	text := string(data)
-	if line.has('c') {
-		version, addresses := serverline.Clients(text)
+	if line.hasFlag('c') {
+		version, addresses := serverline.ClientAddresses(text)
 		text = version + " " + addresses
 	}
 	c.printf("%s\n", text)
-	if line.has('s') {
+	if line.hasFlag('s') {
 		c.printStat(stat)
 	}
 	c.printOnEvent(configPath, 'd', events)
@@ -33,15 +33,15 @@ func config(ctx context.Context, c *client, line call) error {
 
 // reconfig changes the ensemble's membership. Like zkCli.sh, it leaves validation of the new membership to
 // the servers.
-func reconfig(ctx context.Context, c *client, line call) error {
+func reconfig(ctx context.Context, c *client, line parsedArgs) error {
 	version, err := strconv.ParseInt(cmp.Or(line.flags['v'], "-1"), 16, 64)
-	steps, members := line.has('a') || line.has('r'), line.flags['m']
+	steps, members := line.hasFlag('a') || line.hasFlag('r'), line.flags['m']
 	switch {
 	case err != nil:
-		return failed("-v %s: want a version in hexadecimal digits", line.flags['v'])
-	case steps == (line.has('m') || line.has('f')), line.has('m') && line.has('f'):
-		return failed("want either -add and -remove, or -members, or -file")
-	case line.has('f'):
+		return commandErrorf("-v %s: want a version in hexadecimal digits", line.flags['v'])
+	case steps == (line.hasFlag('m') || line.hasFlag('f')), line.hasFlag('m') && line.hasFlag('f'):
+		return commandErrorf("want either -add and -remove, or -members, or -file")
+	case line.hasFlag('f'):
 		lines, err := javafiles.Members(line.flags['f'])
 		if err != nil {
 			return err
@@ -58,7 +58,7 @@ func reconfig(ctx context.Context, c *client, line call) error {
 		return err
 	}
 	c.printf("Committed new configuration:\n%s\n", text)
-	if !line.has('s') {
+	if !line.hasFlag('s') {
 		return nil
 	}
 	_, stat, err := c.conn.EnsembleConfig(ctx)

@@ -10,7 +10,7 @@ import (
 
 // errorPrefixes maps errors to the exact message prefixes that zkCli.sh prints, because scripts search for
 // them.
-var messages = []struct {
+var errorPrefixes = []struct {
 	err  error
 	text string
 }{
@@ -24,13 +24,13 @@ var messages = []struct {
 	{ops.ErrBadArguments, "Arguments are not valid : "},
 }
 
-// explain returns zkCli.sh's message for err.
-func explain(err error) string {
+// errorMessage returns zkCli.sh's message for err.
+func errorMessage(err error) string {
 	bad, ok := errors.AsType[*ops.Error](err)
 	if !ok {
 		return err.Error()
 	}
-	for _, m := range messages {
+	for _, m := range errorPrefixes {
 		switch {
 		case !errors.Is(err, m.err):
 		case bad.Op == "connect": // include the cause, to distinguish a failed login from an ACL denial
@@ -48,7 +48,7 @@ func explain(err error) string {
 // checkPath validates path on the client, for operations that would otherwise leave that to the server.
 func checkPath(path string) error {
 	if err := ops.CheckPath(path); err != nil {
-		return failed("%s: %v", path, err)
+		return commandErrorf("%s: %v", path, err)
 	}
 	return nil
 }
@@ -56,5 +56,5 @@ func checkPath(path string) error {
 // printError flushes stdout and prints a line on stderr.
 func (c *client) printError(line string) {
 	c.flush()
-	fmt.Fprintln(c.a.Err, render.Escape(line))
+	fmt.Fprintln(c.app.Err, render.Escape(line))
 }

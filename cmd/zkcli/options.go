@@ -10,11 +10,11 @@ import (
 
 // options are the flags of the program.
 type options struct {
-	server     string
-	timeout    time.Duration // session timeout
-	wait       bool          // wait for servers that are still starting
-	properties []string      // client properties files
-	command    []string      // if empty, commands are read from stdin
+	server            string
+	timeout           time.Duration // session timeout
+	waitForConnection bool          // wait for servers that are still starting
+	propertiesFiles   []string      // client properties files
+	command           []string      // if empty, commands are read from stdin
 }
 
 // The flags that name a properties file.
@@ -27,7 +27,7 @@ const (
 func parseOptions(args []string) (options, error) {
 	o := options{server: "localhost:2181", timeout: 30 * time.Second}
 	if i := slices.Index(args, kafkaFlag); i >= 0 && i+1 < len(args) { // Kafka's ZooKeeper shell accepts this flag in any position
-		o.properties = []string{args[i+1]}
+		o.propertiesFiles = []string{args[i+1]}
 		args = slices.Concat(args[:i], args[i+2:])
 	}
 	for i := 0; i < len(args); i++ {
@@ -49,9 +49,9 @@ func parseOptions(args []string) (options, error) {
 			}
 			o.timeout = time.Duration(ms) * time.Millisecond
 		case propertiesFlag, kafkaFlag:
-			o.properties = append(o.properties, args[i])
+			o.propertiesFiles = append(o.propertiesFiles, args[i])
 		case "-waitforconnection":
-			o.wait = true
+			o.waitForConnection = true
 		default:
 			name, _, _ := strings.Cut(flag, "=")
 			if strings.HasPrefix(flag, "--") {
@@ -100,21 +100,21 @@ func splitWords(line string) []string {
 
 const blanks = " \t\n\v\f\r"
 
-// call is a parsed command.
-type call struct {
+// parsedArgs is a parsed command.
+type parsedArgs struct {
 	flags map[byte]string
 	args  []string
 }
 
-func (c call) has(flag byte) bool {
+func (c parsedArgs) hasFlag(flag byte) bool {
 	_, ok := c.flags[flag]
 	return ok
 }
 
 // parse parses a command's arguments. spec lists its short flags in getopt syntax. long lists its single-dash
 // long flags, whose repeated values are joined with commas.
-func parse(spec string, long, words []string) (call, error) {
-	c := call{flags: make(map[byte]string)}
+func parse(spec string, long, words []string) (parsedArgs, error) {
+	c := parsedArgs{flags: make(map[byte]string)}
 	for i := 0; i < len(words); i++ {
 		word := words[i]
 		switch {

@@ -40,7 +40,7 @@ func TestFlagsAreTakenApart(t *testing.T) {
 		c, err := parse("sv:", nil, strings.Fields(line))
 		var got []string
 		for _, flag := range []byte("sv") {
-			if c.has(flag) {
+			if c.hasFlag(flag) {
 				got = append(got, string(flag)+"="+c.flags[flag])
 			}
 		}

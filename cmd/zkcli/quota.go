@@ -8,7 +8,7 @@ import (
 )
 
 // quotaFieldByFlag maps each flag letter of setquota and delquota to the quota field that it changes.
-var limits = map[byte]func(*ops.Quota) *int64{
+var quotaFieldByFlag = map[byte]func(*ops.Quota) *int64{
 	'n': func(q *ops.Quota) *int64 { return &q.SoftZnodes },
 	'N': func(q *ops.Quota) *int64 { return &q.HardZnodes },
 	'b': func(q *ops.Quota) *int64 { return &q.SoftBytes },
@@ -28,9 +28,9 @@ func (c *client) quota(ctx context.Context, path string) (q ops.Quota, found boo
 	return ops.Quota{Path: path, SoftZnodes: -1, HardZnodes: -1, SoftBytes: -1, HardBytes: -1}, false, err
 }
 
-func setQuota(ctx context.Context, c *client, line call) error {
+func setQuota(ctx context.Context, c *client, line parsedArgs) error {
 	if len(line.flags) != 1 {
-		return failed("setquota: want one of -n, -b, -N and -B")
+		return commandErrorf("setquota: want one of -n, -b, -N and -B")
 	}
 	path := line.args[0]
 	q, _, err := c.quota(ctx, path)
@@ -38,12 +38,12 @@ func setQuota(ctx context.Context, c *client, line call) error {
 		return err
 	}
 	for flag := range line.flags {
-		n, err := line.number(flag, 64)
+		n, err := line.intFlag(flag, 64)
 		if znodes := flag == 'n' || flag == 'N'; err != nil || n < 0 || (znodes && n == 0) {
 			c.printError("a quota is a number above zero")
 			return nil
 		}
-		*limits[flag](&q) = n
+		*quotaFieldByFlag[flag](&q) = n
 	}
 	if err := c.conn.SetQuota(ctx, q); err != nil {
 		return err
@@ -62,7 +62,7 @@ func setQuota(ctx context.Context, c *client, line call) error {
 	return nil
 }
 
-func listQuota(ctx context.Context, c *client, line call) error {
+func listQuota(ctx context.Context, c *client, line parsedArgs) error {
 	q, found, err := c.quota(ctx, line.args[0])
 	if err != nil {
 		return err
@@ -77,13 +77,13 @@ func listQuota(ctx context.Context, c *client, line call) error {
 	return nil
 }
 
-func removeQuota(ctx context.Context, c *client, line call) error {
+func removeQuota(ctx context.Context, c *client, line parsedArgs) error {
 	q, found, err := c.quota(ctx, line.args[0])
 	switch {
 	case err != nil:
 		return err
 	case len(line.flags) > 1:
-		return failed("delquota: want one of -n, -b, -N and -B at most")
+		return commandErrorf("delquota: want one of -n, -b, -N and -B at most")
 	case !found:
 		c.printf("Quota does not exist for %s\n", c.escapeForTerminal(q.Path))
 		return nil
@@ -91,7 +91,7 @@ func removeQuota(ctx context.Context, c *client, line call) error {
 		return c.conn.RemoveQuota(ctx, q.Path)
 	}
 	for flag := range line.flags {
-		*limits[flag](&q) = -1
+		*quotaFieldByFlag[flag](&q) = -1
 	}
 	return c.conn.SetQuota(ctx, q)
 }

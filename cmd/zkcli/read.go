@@ -17,21 +17,21 @@ import (
 )
 
 // ls lists children in brackets, or with -R the whole subtree.
-func ls(ctx context.Context, c *client, line call) error {
+func ls(ctx context.Context, c *client, line parsedArgs) error {
 	path := line.args[0]
-	if line.has('R') {
+	if line.hasFlag('R') {
 		top, err := c.conn.Walk(ctx, path, ops.WalkOptions{})
 		if top != nil {
 			c.printf("%s\n", c.escapeForTerminal(path))
-			c.printBelow(top)
+			c.printDescendants(top)
 		}
-		if err == nil && line.has('w') {
+		if err == nil && line.hasFlag('w') {
 			_, _, events, err := c.conn.GetW(ctx, path)
 			if err != nil {
 				return err
 			}
 			c.printOnEvent(path, 'd', events)
-			return c.watchBelow(ctx, top)
+			return c.watchSubtree(ctx, top)
 		}
 		return err
 	}
@@ -39,7 +39,7 @@ func ls(ctx context.Context, c *client, line call) error {
 	var stat ops.Stat
 	var events <-chan ops.Event
 	var err error
-	if line.has('w') {
+	if line.hasFlag('w') {
 		names, stat, events, err = c.conn.ChildrenW(ctx, path)
 	} else {
 		names, stat, err = c.conn.Children(ctx, path)
@@ -50,34 +50,34 @@ func ls(ctx context.Context, c *client, line call) error {
 	names = children.Visible(names)
 	slices.SortFunc(names, compareUTF16)
 	c.printf("[%s]\n", c.escapeForTerminal(strings.Join(names, ", ")))
-	if line.has('s') {
+	if line.hasFlag('s') {
 		c.printStat(stat)
 	}
 	c.printOnEvent(path, 'c', events)
 	return nil
 }
 
-// printBelow prints a znode's children and then recurses into each.
-func (c *client) printBelow(e *ops.Entry) {
+// printDescendants prints a znode's children and then recurses into each.
+func (c *client) printDescendants(e *ops.Entry) {
 	e.Children = slices.DeleteFunc(e.Children, func(child *ops.Entry) bool { return recipelayout.IsPlaceholder(child.Path) })
 	slices.SortFunc(e.Children, func(x, y *ops.Entry) int { return compareUTF16(x.Name, y.Name) })
 	for _, child := range e.Children {
 		c.printf("%s\n", c.escapeForTerminal(child.Path))
 	}
 	for _, child := range e.Children {
-		c.printBelow(child)
+		c.printDescendants(child)
 	}
 }
 
-// watchBelow watches the children of each znode in a subtree.
-func (c *client) watchBelow(ctx context.Context, e *ops.Entry) error {
+// watchSubtree watches the children of each znode in a subtree.
+func (c *client) watchSubtree(ctx context.Context, e *ops.Entry) error {
 	_, _, events, err := c.conn.ChildrenW(ctx, e.Path)
 	if errors.Is(err, ops.ErrNoNode) {
 		return nil
 	}
 	c.printOnEvent(e.Path, 'c', events)
 	for i := 0; i < len(e.Children) && err == nil; i++ {
-		err = c.watchBelow(ctx, e.Children[i])
+		err = c.watchSubtree(ctx, e.Children[i])
 	}
 	return err
 }
@@ -89,7 +89,7 @@ func compareUTF16(x, y string) int {
 
 // getData returns a znode's data and Stat. If watch is set, it also returns a channel that receives the next
 // change.
-func (c *client) read(ctx context.Context, path string, watch bool) ([]byte, ops.Stat, <-chan ops.Event, error) {
+func (c *client) getData(ctx context.Context, path string, watch bool) ([]byte, ops.Stat, <-chan ops.Event, error) {
 	if watch {
 		return c.conn.GetW(ctx, path)
 	}
@@ -97,9 +97,9 @@ func (c *client) read(ctx context.Context, path string, watch bool) ([]byte, ops
 	return data, stat, nil, err
 }
 
-func get(ctx context.Context, c *client, line call) error {
+func get(ctx context.Context, c *client, line parsedArgs) error {
 	path := line.args[0]
-	data, stat, events, err := c.read(ctx, path, line.has('w'))
+	data, stat, events, err := c.getData(ctx, path, line.hasFlag('w'))
 	if err != nil {
 		return err
 	}
@@ -108,15 +108,15 @@ func get(ctx context.Context, c *client, line call) error {
 	}
 	text := string([]rune(string(data))) // replaces invalid UTF-8
 	switch {
-	case line.has('x'):
+	case line.hasFlag('x'):
 		text = hexDump(data)
-	case line.has('b'):
+	case line.hasFlag('b'):
 		text = base64.StdEncoding.EncodeToString(data)
 	default:
 		text = c.escapeForTerminal(text)
 	}
 	c.printf("%s\n", text)
-	if line.has('s') {
+	if line.hasFlag('s') {
 		c.printStat(stat)
 	}
 	c.printOnEvent(path, 'd', events)
@@ -147,9 +147,9 @@ func hexDump(data []byte) string {
 	return b.String()
 }
 
-func stat(ctx context.Context, c *client, line call) error {
+func stat(ctx context.Context, c *client, line parsedArgs) error {
 	path := line.args[0]
-	if line.has('w') { // set the watch even if the znode does not exist
+	if line.hasFlag('w') { // set the watch even if the znode does not exist
 		_, _, events, err := c.conn.ExistsW(ctx, path)
 		if err != nil {
 			return err
@@ -169,8 +169,8 @@ func (c *client) printStat(s ops.Stat) {
 		uint64(s.Czxid), date(s.Ctime), uint64(s.Mzxid), date(s.Mtime), uint64(s.Pzxid), s.Cversion, s.Version, s.Aversion, uint64(s.EphemeralOwner), s.DataLength, s.NumChildren)
 }
 
-func count(ctx context.Context, c *client, line call) error {
-	counter := children.Counter{Walkable: children.MaxWalked}
+func count(ctx context.Context, c *client, line parsedArgs) error {
+	counter := children.Counter{Walkable: children.MaxScannedZnodes}
 	n, err := counter.Count(ctx, c.conn, line.args[0])
 	if err == nil {
 		c.printf("%d\n", n)
@@ -179,7 +179,7 @@ func count(ctx context.Context, c *client, line call) error {
 }
 
 // ephemerals lists the ephemeral znodes of this session.
-func ephemerals(ctx context.Context, c *client, line call) error {
+func ephemerals(ctx context.Context, c *client, line parsedArgs) error {
 	prefix := "/"
 	if len(line.args) > 0 {
 		prefix = cmp.Or(line.args[0], prefix)

@@ -26,7 +26,7 @@ func (c *client) printOnEvent(path string, kind byte, events <-chan ops.Event) {
 	if events == nil {
 		return
 	}
-	w := c.watch(path, kind)
+	w := c.registerWatch(path, kind)
 	c.wg.Go(func() {
 		defer w.stop()
 		select {
@@ -40,22 +40,22 @@ func (c *client) printOnEvent(path string, kind byte, events <-chan ops.Event) {
 }
 
 // registerWatch records a watch so that removewatches can cancel it.
-func (c *client) watch(path string, kind byte) watch {
+func (c *client) registerWatch(path string, kind byte) watch {
 	w := watch{kind: kind}
-	w.ctx, w.stop = context.WithCancel(c.session)
+	w.ctx, w.stop = context.WithCancel(c.sessionCtx)
 	c.watches[path] = append(slices.DeleteFunc(c.watches[path], watch.isDone), w)
 	return w
 }
 
 // addWatch prints all changes of a znode or its subtree, using a separate session.
-func addWatch(ctx context.Context, c *client, line call) error {
+func addWatch(ctx context.Context, c *client, line parsedArgs) error {
 	path, kind := line.args[0], byte('r')
 	switch strings.ToUpper(line.flags['m']) {
 	case "", "PERSISTENT_RECURSIVE":
 	case "PERSISTENT":
 		kind = 'p'
 	default:
-		return failed("-m %s: want PERSISTENT or PERSISTENT_RECURSIVE", line.flags['m'])
+		return commandErrorf("-m %s: want PERSISTENT or PERSISTENT_RECURSIVE", line.flags['m'])
 	}
 	if err := checkPath(path); err != nil {
 		return err
@@ -69,7 +69,7 @@ func addWatch(ctx context.Context, c *client, line call) error {
 		_ = conn.Close() // the session is unused
 		return err
 	}
-	w := c.watch(path, kind)
+	w := c.registerWatch(path, kind)
 	c.wg.Go(func() {
 		defer func() { _ = conn.Close() }() // the error does not matter, since the session wrote nothing
 		defer w.stop()
@@ -101,13 +101,13 @@ func (c *client) printChanges(n ops.Notice) {
 // removalEvents maps each watch kind to the event printed when it is removed.
 var removalEvents = map[byte]string{'c': "ChildWatchRemoved", 'd': "DataWatchRemoved", 'p': "PersistentWatchRemoved", 'r': "PersistentWatchRemoved"}
 
-func removeWatches(_ context.Context, c *client, line call) error {
+func removeWatches(_ context.Context, c *client, line parsedArgs) error {
 	path := line.args[0]
 	asked := func(w watch) bool {
-		return !w.isDone() && (line.has(w.kind) || line.has('a') || (!line.has('c') && !line.has('d') && !line.has('p') && !line.has('r')))
+		return !w.isDone() && (line.hasFlag(w.kind) || line.hasFlag('a') || (!line.hasFlag('c') && !line.hasFlag('d') && !line.hasFlag('p') && !line.hasFlag('r')))
 	}
 	if !slices.ContainsFunc(c.watches[path], asked) {
-		return failed("there is no such watch of %s", path)
+		return commandErrorf("there is no such watch of %s", path)
 	}
 	c.watches[path] = slices.DeleteFunc(c.watches[path], func(w watch) bool {
 		if !asked(w) {

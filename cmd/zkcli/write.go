@@ -12,20 +12,20 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-func create(ctx context.Context, c *client, line call) error {
-	o := ops.CreateOptions{Ephemeral: line.has('e'), Sequential: line.has('s'), Container: line.has('c'), NullData: true}
-	if line.has('t') {
-		ms, err := line.number('t', 64)
+func create(ctx context.Context, c *client, line parsedArgs) error {
+	o := ops.CreateOptions{Ephemeral: line.hasFlag('e'), Sequential: line.hasFlag('s'), Container: line.hasFlag('c'), NullData: true}
+	if line.hasFlag('t') {
+		ms, err := line.intFlag('t', 64)
 		if err != nil {
 			return err
 		}
 		if o.TTL = time.Duration(ms) * time.Millisecond; ms <= 0 || ms >= 1<<40 {
-			return failed("-t %d: a TTL is more than 0 and less than %d ms", ms, int64(1)<<40)
+			return commandErrorf("-t %d: a TTL is more than 0 and less than %d ms", ms, int64(1)<<40)
 		}
 	}
 	switch {
 	case o.Container && (o.Ephemeral || o.Sequential || o.TTL != 0), o.Ephemeral && o.TTL != 0:
-		return failed("a znode is ephemeral, a container or has a TTL, and a container is not sequential")
+		return commandErrorf("a znode is ephemeral, a container or has a TTL, and a container is not sequential")
 	case len(line.args) > 2:
 		if o.ACL = c.parseACL(line.args[2]); o.ACL == nil {
 			o.ACL = []wire.ACL{} // no entry was valid: send an empty ACL, which the server rejects
@@ -42,7 +42,7 @@ func create(ctx context.Context, c *client, line call) error {
 	if len(line.args) > 1 {
 		data = []byte(line.args[1])
 	}
-	if g, err := c.a.LineGate(); err == nil && o.ACL != nil { // WriteUnsaved has already reported any error from LineGate
+	if g, err := c.app.LineGate(); err == nil && o.ACL != nil { // WriteUnsaved has already reported any error from LineGate
 		g.WarnOfNewACL(ctx, c.conn, path, o.ACL)
 	}
 	path, err := c.conn.Create(ctx, path, data, o)
@@ -52,27 +52,27 @@ func create(ctx context.Context, c *client, line call) error {
 	return err
 }
 
-func set(ctx context.Context, c *client, line call) error {
+func set(ctx context.Context, c *client, line parsedArgs) error {
 	data := []byte(line.args[1])
-	if line.has('b') {
+	if line.hasFlag('b') {
 		var err error
 		if data, err = base64.RawStdEncoding.DecodeString(strings.TrimRight(line.args[1], "=")); err != nil { // padding is optional, as in Java
 			return err
 		}
 	}
-	version, err := line.number('v', 32)
+	version, err := line.intFlag('v', 32)
 	if err := cmp.Or(err, checkPath(line.args[0])); err != nil {
 		return err
 	}
 	stat, err := c.conn.Set(ctx, line.args[0], data, int32(version))
-	if err == nil && line.has('s') {
+	if err == nil && line.hasFlag('s') {
 		c.printStat(stat)
 	}
 	return err
 }
 
-func remove(ctx context.Context, c *client, line call) error {
-	version, err := line.number('v', 32)
+func remove(ctx context.Context, c *client, line parsedArgs) error {
+	version, err := line.intFlag('v', 32)
 	if err := cmp.Or(err, checkPath(line.args[0])); err != nil {
 		return err
 	}
@@ -81,12 +81,12 @@ func remove(ctx context.Context, c *client, line call) error {
 }
 
 // removeAll deletes a subtree. It ignores -b, because ops chooses the batch size.
-func removeAll(ctx context.Context, c *client, line call) error {
+func removeAll(ctx context.Context, c *client, line parsedArgs) error {
 	_, err := c.conn.Remove(ctx, line.args[0], ops.RemoveOptions{Recursive: true})
 	return err
 }
 
-func getACL(ctx context.Context, c *client, line call) error {
+func getACL(ctx context.Context, c *client, line parsedArgs) error {
 	acl, stat, err := c.conn.ACL(ctx, line.args[0])
 	if err != nil {
 		return err
@@ -94,26 +94,26 @@ func getACL(ctx context.Context, c *client, line call) error {
 	for _, e := range acl {
 		c.printf("'%s,'%s\n: %s\n", c.escapeForTerminal(e.Scheme), c.escapeForTerminal(e.ID), ops.FormatPerms(e.Perms))
 	}
-	if line.has('s') {
+	if line.hasFlag('s') {
 		c.printStat(stat)
 	}
 	return nil
 }
 
-func setACL(ctx context.Context, c *client, line call) error {
-	version, err := line.number('v', 32)
+func setACL(ctx context.Context, c *client, line parsedArgs) error {
+	version, err := line.intFlag('v', 32)
 	if err := cmp.Or(err, checkPath(line.args[0])); err != nil {
 		return err
 	}
 	path, acl := line.args[0], c.parseACL(line.args[1])
-	g, err := c.a.LineGate()
+	g, err := c.app.LineGate()
 	if err != nil {
 		return err
 	}
-	g.WarnOfACL(ctx, c.conn, path, line.has('R'), int32(version), acl)
-	if !line.has('R') {
+	g.WarnOfACL(ctx, c.conn, path, line.hasFlag('R'), int32(version), acl)
+	if !line.hasFlag('R') {
 		stat, err := c.conn.SetACL(ctx, path, acl, int32(version))
-		if err == nil && line.has('s') {
+		if err == nil && line.hasFlag('s') {
 			c.printStat(stat)
 		}
 		return err
@@ -123,7 +123,7 @@ func setACL(ctx context.Context, c *client, line call) error {
 			return err
 		}
 		if _, err := c.conn.SetACL(ctx, v.Path, acl, int32(version)); err != nil {
-			c.printError(explain(err)) // continue with the other znodes
+			c.printError(errorMessage(err)) // continue with the other znodes
 		}
 	}
 	return nil

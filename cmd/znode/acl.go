@@ -66,17 +66,17 @@ type aclFlags struct {
 	version           int32
 }
 
-func (f *aclFlags) add(cmd *cobra.Command) {
+func (f *aclFlags) register(cmd *cobra.Command) {
 	cmd.Flags().BoolVarP(&f.recursive, "recursive", "r", false, "include everything below; -R is the same")
 	spec.AliasShorthand(cmd.Flags(), "recursive", "R")
 	cmd.Flags().Int32VarP(&f.version, "aversion", "v", ops.Any, "only if the znode's aversion is `N`; -1 is any")
 	cmd.Flags().BoolVar(&f.dryRun, "dry-run", false, "print the new ACLs, and change nothing")
-	addStat(cmd)
+	addStatFlag(cmd)
 	spec.RateFlag(cmd)
 }
 
 // changeACLs applies edit to the ACLs of the znodes that match paths.
-func changeACLs(a *cli.App, cmd *cobra.Command, paths []string, which aclFlags, edit acl.Edit) error {
+func changeACLs(a *cli.App, cmd *cobra.Command, paths []string, aclOpts aclFlags, edit acl.Edit) error {
 	g, err := a.OpenGate(cmd)
 	if err != nil {
 		return err
@@ -90,11 +90,11 @@ func changeACLs(a *cli.App, cmd *cobra.Command, paths []string, which aclFlags, 
 	if err != nil {
 		return err
 	}
-	changed, err := g.ChangeACLs(matches, which.recursive, which.version, edit)
+	changed, err := g.ChangeACLs(matches, aclOpts.recursive, aclOpts.version, edit)
 	if err := failures.AddAll(err); err != nil {
 		return err
 	}
-	if which.dryRun {
+	if aclOpts.dryRun {
 		return cmp.Or(printNewACLs(a, changed), failures.OrNil())
 	}
 	var all []znodeACL
@@ -102,7 +102,7 @@ func changeACLs(a *cli.App, cmd *cobra.Command, paths []string, which aclFlags, 
 		all = append(all, toZnodeACL(c.List))
 	}
 	return g.Do(func(ctx context.Context, conn *ops.Conn) error {
-		return cmp.Or(a.Print(render.Silent{Value: all}), readStatIfAsked(ctx, a, cmd, conn, matches), failures.OrNil())
+		return cmp.Or(a.Print(render.Silent{Value: all}), readAndPrintStatsIfRequested(ctx, a, cmd, conn, matches), failures.OrNil())
 	})
 }
 

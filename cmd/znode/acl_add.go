@@ -9,7 +9,7 @@ import (
 )
 
 func newACLAdd(a *cli.App) *cobra.Command {
-	return aclChange(a, &cobra.Command{
+	return setUpACLCommand(a, &cobra.Command{
 		Use:        "add PATH ENTRY…",
 		SuggestFor: []string{"grant", "allow"},
 		Short:      "Add entries to the ACL of a znode",
@@ -18,6 +18,6 @@ func newACLAdd(a *cli.App) *cobra.Command {
 An entry replaces the one that the same identity has. 'zooctl help acl' explains ENTRY.`,
 		Example: `  zooctl acl add /app ip:10.0.0.0/8:r
   zooctl acl add -r /app digest:bob:@password:rw`,
-		Annotations: spec.Writes(spec.Pattern, spec.Word.OneOrMore(), spec.Gated, spec.IfEmpty("no ACL would change"), spec.ChecksVersion),
+		Annotations: spec.Writes(spec.Pattern, spec.Word.OneOrMore(), spec.UsesMutationPipeline, spec.IfEmpty("no ACL would change"), spec.ChecksVersion),
 	}, acl.Add)
 }

@@ -14,7 +14,7 @@ import (
 
 // parseACL reads entries of an access control list, and hashes the passwords of digest identities.
 func parseACL(ctx context.Context, a *cli.App, cmd *cobra.Command, lists []string) ([]wire.ACL, error) {
-	entries, err := aclparse.ReadLists(lists, passwordsOf(ctx, a), a.Warn)
+	entries, err := aclparse.ParseLists(lists, passwordReader(ctx, a), a.Warn)
 	if err != nil {
 		return nil, aclParseFailure(cmd, "", err)
 	}
@@ -24,7 +24,7 @@ func parseACL(ctx context.Context, a *cli.App, cmd *cobra.Command, lists []strin
 // passwordReadError wraps a failure to read a password, which already carries an exit code and hint.
 type passwordReadError struct{ error }
 
-func passwordsOf(ctx context.Context, a *cli.App) aclparse.Passwords {
+func passwordReader(ctx context.Context, a *cli.App) aclparse.PasswordFunc {
 	return func(user, where string) (string, error) {
 		password, err := a.Password(ctx, user, where)
 		if err != nil {
@@ -43,7 +43,7 @@ func aclParseFailure(cmd *cobra.Command, label string, err error) error {
 	if typed, ok := errors.AsType[*aclparse.PasswordError](err); ok {
 		return &cli.Failure{Op: cli.CommandName(cmd), Err: &cli.UsageError{Reason: label + typed.Error(), Hint: typed.Hint()}}
 	}
-	if errors.Is(err, aclparse.ErrRefused) {
+	if errors.Is(err, aclparse.ErrInvalidEntry) {
 		return &cli.Failure{Op: cli.CommandName(cmd), Err: err}
 	}
 	return cli.UsageErrorf(cmd, "%s%v", label, err)
@@ -56,25 +56,25 @@ func parseIdentities(a *cli.App, cmd *cobra.Command, label string, words []strin
 		if !strings.Contains(word, ":") {
 			return nil, cli.UsageErrorf(cmd, "%s%q is not SCHEME:ID", label, word)
 		}
-		all = append(all, aclparse.ReadIdentity(word, passwordsOf(cmd.Context(), a)))
+		all = append(all, aclparse.ParseIdentity(word, passwordReader(cmd.Context(), a)))
 	}
 	return all, nil
 }
 
-// addMapACL registers --map-acl. Parse its values with [aclMap].
-func addMapACL(cmd *cobra.Command, maps *[]string) {
+// addMapACLFlag registers --map-acl. Parse its values with [parseACLMap].
+func addMapACLFlag(cmd *cobra.Command, maps *[]string) {
 	cmd.Flags().StringArrayVar(maps, "map-acl", nil, "`OLD=NEW`: replace one SCHEME:ID with another in all ACLs, written as in 'acl rm' and 'acl set'; auth: is the identity of --auth; may be repeated")
 }
 
 // parseACLMap parses the --map-acl values and returns a function that applies them to an ACL. It returns nil
 // if there are none.
-func aclMap(a *cli.App, cmd *cobra.Command, maps []string) (func([]wire.ACL) []wire.ACL, error) {
+func parseACLMap(a *cli.App, cmd *cobra.Command, maps []string) (func([]wire.ACL) []wire.ACL, error) {
 	if len(maps) == 0 {
 		return nil, nil
 	}
 	var m aclparse.Map
 	for _, text := range maps {
-		if err := m.Add(text, passwordsOf(cmd.Context(), a), a.Selectors(cmd)); err != nil {
+		if err := m.Add(text, passwordReader(cmd.Context(), a), a.Selectors(cmd)); err != nil {
 			return nil, aclParseFailure(cmd, "--map-acl: ", err)
 		}
 	}

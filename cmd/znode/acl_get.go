@@ -27,7 +27,7 @@ Servers hide password hashes from clients without the admin permission.`,
   zooctl acl get -r /app`,
 		Annotations: spec.Reads(spec.Pattern.OneOrMore()),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return readPaths(a, cmd, args, func(ctx context.Context, conn *ops.Conn, paths []string) error {
+			return withExpandedPaths(a, cmd, args, func(ctx context.Context, conn *ops.Conn, paths []string) error {
 				var all []znodeACL
 				var failures ops.Failures
 				lists, err := acl.Read(ctx, conn, paths, recursive, &failures)
@@ -37,13 +37,13 @@ Servers hide password hashes from clients without the admin permission.`,
 				if err != nil || len(all) == 0 {
 					return cmp.Or(err, failures.OrNil())
 				}
-				return cmp.Or(a.Print(aclView(all, recursive || isList(a, args, paths))), readStatIfAsked(ctx, a, cmd, conn, paths), failures.OrNil())
+				return cmp.Or(a.Print(aclView(all, recursive || isList(a, args, paths))), readAndPrintStatsIfRequested(ctx, a, cmd, conn, paths), failures.OrNil())
 			})
 		},
 	}
 	cmd.Flags().BoolVarP(&recursive, "recursive", "r", false, "include everything below")
-	addStat(cmd)
-	addSync(cmd)
+	addStatFlag(cmd)
+	addSyncFlag(cmd)
 	spec.RateFlag(cmd)
 	return cmd
 }

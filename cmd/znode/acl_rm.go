@@ -15,7 +15,7 @@ import (
 )
 
 func newACLRm(a *cli.App) *cobra.Command {
-	var which aclFlags
+	var aclOpts aclFlags
 	cmd := &cobra.Command{
 		Use:        "rm PATH SCHEME:ID…",
 		SuggestFor: []string{"remove", "delete", "del", "revoke", "deny"},
@@ -26,32 +26,32 @@ digest:bob stands for every password of bob. An identity that no ACL has is name
 last entry stays, because servers refuse an empty ACL.`,
 		Example: `  zooctl acl rm /app world:anyone
   zooctl acl rm -r /app digest:bob`,
-		Annotations: spec.Writes(spec.Pattern, spec.Word.OneOrMore(), spec.Gated, spec.IfEmpty("no ACL would change"), spec.ChecksVersion),
+		Annotations: spec.Writes(spec.Pattern, spec.Word.OneOrMore(), spec.UsesMutationPipeline, spec.IfEmpty("no ACL would change"), spec.ChecksVersion),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			ids, err := parseIdentities(a, cmd, "", args[1:])
 			if err != nil {
 				return err
 			}
-			return changeACLs(a, cmd, a.Paths(args[:1]), which, countedRemoval(a.Selectors(cmd), ids))
+			return changeACLs(a, cmd, a.Paths(args[:1]), aclOpts, removeIdentitiesEdit(a.Selectors(cmd), ids))
 		},
 	}
-	which.add(cmd)
+	aclOpts.register(cmd)
 	return cmd
 }
 
 // removeIdentitiesEdit returns an edit that removes ids from an ACL. It records matches in tally, which later
 // warns about identities that were never found.
-func countedRemoval(tally *selector.Tally, ids []aclparse.Identity) acl.Edit {
+func removeIdentitiesEdit(tally *selector.Tally, ids []aclparse.Identity) acl.Edit {
 	var spellings []string
 	hits := make([]*selector.Selector, len(ids))
 	for i, id := range ids {
-		spellings = append(spellings, id.Spellings()...)
+		spellings = append(spellings, id.StoredForms()...)
 		hits[i] = tally.Add(fmt.Sprintf("acl rm removes nothing for %v: no ACL there has that identity", id))
 	}
 	remove := acl.Remove(spellings)
 	return func(old []wire.ACL) ([]wire.ACL, error) {
 		for i, id := range ids {
-			if slices.ContainsFunc(old, id.Selects) {
+			if slices.ContainsFunc(old, id.Matches) {
 				hits[i].Hit()
 			}
 		}

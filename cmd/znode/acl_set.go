@@ -10,7 +10,7 @@ import (
 )
 
 func newACLSet(a *cli.App) *cobra.Command {
-	return aclChange(a, &cobra.Command{
+	return setUpACLCommand(a, &cobra.Command{
 		Use:   "set PATH ENTRY…",
 		Short: "Replace the ACL of a znode",
 		Long: `Replace the whole ACL of a znode.
@@ -19,21 +19,21 @@ func newACLSet(a *cli.App) *cobra.Command {
 newlines, so you can pass the output of 'acl get'.`,
 		Example: `  zooctl acl set /app world:anyone:r auth::cdrwa
   zooctl acl set -r /app digest:bob:@password`,
-		Annotations: spec.Writes(spec.Pattern, spec.Word.OneOrMore(), spec.Gated, spec.IfEmpty("no ACL would change"), spec.ChecksVersion),
+		Annotations: spec.Writes(spec.Pattern, spec.Word.OneOrMore(), spec.UsesMutationPipeline, spec.IfEmpty("no ACL would change"), spec.ChecksVersion),
 	}, acl.Replace)
 }
 
-// aclChange sets up the flags and RunE of a command that changes ACLs. edit receives the entries from the
+// setUpACLCommand sets up the flags and RunE of a command that changes ACLs. edit receives the entries from the
 // command line.
-func aclChange(a *cli.App, cmd *cobra.Command, edit func([]wire.ACL) acl.Edit) *cobra.Command {
-	var which aclFlags
+func setUpACLCommand(a *cli.App, cmd *cobra.Command, edit func([]wire.ACL) acl.Edit) *cobra.Command {
+	var aclOpts aclFlags
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		entries, err := parseACL(cmd.Context(), a, cmd, args[1:])
 		if err != nil {
 			return err
 		}
-		return changeACLs(a, cmd, a.Paths(args[:1]), which, edit(entries))
+		return changeACLs(a, cmd, a.Paths(args[:1]), aclOpts, edit(entries))
 	}
-	which.add(cmd)
+	aclOpts.register(cmd)
 	return cmd
 }

@@ -38,7 +38,7 @@ parent. The superuser may do everything, whatever the ACL says.`,
 			}
 			as = nil
 			for _, id := range ids {
-				as = append(as, id.Spellings()...)
+				as = append(as, id.StoredForms()...)
 			}
 			path := a.Path(args[0])
 			return a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
@@ -55,7 +55,7 @@ parent. The superuser may do everything, whatever the ACL says.`,
 				if err != nil {
 					return err
 				}
-				return cmp.Or(tallyIdentities(ctx, conn, a.Selectors(cmd), path, ids), a.Print(permitTable(all)))
+				return cmp.Or(recordIdentityMatches(ctx, conn, a.Selectors(cmd), path, ids), a.Print(permissionsTable(all)))
 			})
 		},
 	}
@@ -63,7 +63,7 @@ parent. The superuser may do everything, whatever the ACL says.`,
 	return cmd
 }
 
-func permitTable(all []acl.Permit) render.View {
+func permissionsTable(all []acl.Permit) render.View {
 	return render.Table[acl.Permit]{Rows: render.Rows(all), Columns: []render.Column[acl.Permit]{
 		{Name: "action", Cell: func(p acl.Permit) any { return p.Action }},
 		{Name: "allowed", Cell: func(p acl.Permit) any { return yesOrNo(p.Allowed) }},
@@ -74,7 +74,7 @@ func permitTable(all []acl.Permit) render.View {
 
 // recordIdentityMatches records which of ids appear in the ACL of a znode or its parent. tally later warns
 // about those that do not, since they may be typos.
-func tallyIdentities(ctx context.Context, conn *ops.Conn, tally *selector.Tally, path string, ids []aclparse.Identity) error {
+func recordIdentityMatches(ctx context.Context, conn *ops.Conn, tally *selector.Tally, path string, ids []aclparse.Identity) error {
 	if len(ids) == 0 {
 		return nil
 	}
@@ -84,7 +84,7 @@ func tallyIdentities(ctx context.Context, conn *ops.Conn, tally *selector.Tally,
 	}
 	for _, id := range ids {
 		hits := tally.Add(fmt.Sprintf("no entry of %s or its parent names %v", path, id))
-		if slices.ContainsFunc(slices.Concat(found[0].ACL, found[1].ACL), id.IsNamedBy) {
+		if slices.ContainsFunc(slices.Concat(found[0].ACL, found[1].ACL), id.IsCoveredBy) {
 			hits.Hit()
 		}
 	}

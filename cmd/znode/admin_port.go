@@ -7,14 +7,14 @@ import (
 	"github.com/spf13/cobra"
 )
 
-// adminHelp is the help text on the requirements for looking up client addresses.
-const adminHelp = `Addresses need the four-letter word cons on the servers,
+// clientAddressHelp is the help text on the requirements for looking up client addresses.
+const clientAddressHelp = `Addresses need the four-letter word cons on the servers,
 or --admin-port.`
 
 // adminPort is the value of --admin-port. Zero means that no AdminServer is queried.
 type adminPort int
 
-func (p *adminPort) flag(cmd *cobra.Command) {
+func (p *adminPort) register(cmd *cobra.Command) {
 	cmd.Flags().Var(p, "admin-port", "also ask the AdminServers at port `N`, usually 8080, for the addresses of clients")
 }
 

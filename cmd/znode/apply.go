@@ -51,7 +51,7 @@ Exit codes:
 		Example: `  zooctl apply conf/ /app --prune
   zooctl apply app.yaml --watch --yes`,
 		GroupID:     cli.GroupZnode,
-		Annotations: spec.Writes(spec.Source, spec.Znode.Optional(), spec.Gated, spec.Exits(exit.No, exit.CannotCreate), spec.ReadsInput),
+		Annotations: spec.Writes(spec.Source, spec.Znode.Optional(), spec.UsesMutationPipeline, spec.Exits(exit.No, exit.CannotCreate), spec.ReadsInput),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if err := w.parse(a, cmd, args); err != nil {
 				return err
@@ -66,14 +66,14 @@ Exit codes:
 				return cli.UsageErrorf(cmd, "--watch and --dry-run exclude each other")
 			}
 			if dryRun {
-				return w.plan(a, cmd)
+				return w.runPlan(a, cmd)
 			}
 			g, err := a.OpenGate(cmd)
 			if err != nil {
 				return err
 			}
 			if watch {
-				return w.keepApplying(a, cmd, g)
+				return w.applyContinuously(a, cmd, g)
 			}
 			n, err := w.apply(a, cmd, g)
 			if !hasResult(err) {
@@ -82,7 +82,7 @@ Exit codes:
 			return cmp.Or(err, a.Print(render.Text{Text: n.String(), Value: n}))
 		},
 	}
-	w.add(cmd)
+	w.register(cmd)
 	cmd.Flags().BoolVar(&watch, "watch", false, "keep the ensemble in line with the source")
 	cmd.Flags().BoolVar(&w.noPreserveRoot, "no-preserve-root", false, "allow --prune to delete everything below /")
 	cmd.Flags().BoolVar(&dryRun, "dry-run", false, "change nothing, like 'plan'")
@@ -106,7 +106,7 @@ func (w *applyFlags) apply(a *cli.App, cmd *cobra.Command, g *mutation.Gate) (ap
 		}
 		shown := a.Nested(cli.Streams{In: a.In, Out: a.Err, Err: a.Err, Terminal: a.Terminal, CanPrompt: true}) // show the plan on stderr; stdout is for the result
 		shown.Output = "text"
-		plan, err = w.review(ctx, shown, g, conn, tree)
+		plan, err = w.compareAndPrint(ctx, shown, g, conn, tree)
 		return err
 	})
 	if err == nil && !w.noPreserveRoot {
@@ -119,5 +119,5 @@ func (w *applyFlags) apply(a *cli.App, cmd *cobra.Command, g *mutation.Gate) (ap
 	if !hasResult(err) {
 		return applyCounts{}, err
 	}
-	return toApplyCounts(plan.Counts()), cmp.Or(err, w.unread)
+	return toApplyCounts(plan.Counts()), cmp.Or(err, w.sourceReadErr)
 }

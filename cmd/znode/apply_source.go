@@ -18,7 +18,7 @@ import (
 
 // parseSource parses the source argument of plan and apply. An existing local file takes precedence over a
 // znode with the same path.
-func parseSource(env *location.Env, args []string) location.Side {
+func parseSource(env *location.Env, args []string) location.Location {
 	_, err := os.Lstat(args[0])
 	// An absolute path can mean a znode only if PATH is given. Otherwise the subtree would be applied to
 	// itself.
@@ -33,13 +33,13 @@ func parseSource(env *location.Env, args []string) location.Side {
 // error in w.sourceReadErr and returns the rest.
 func (w *applyFlags) openSource(a *cli.App, cmd *cobra.Command) (backup.Tree, func(), error) {
 	env := w.source.Env
-	if w.source.Local() {
+	if w.source.IsLocal() {
 		return env.OpenLocal(cmd.Context(), w.source.Path, w.opts.Path)
 	}
 	ctx, cancel := a.WithTimeout(cmd.Context())
 	defer cancel()
 	if w.source.Disk != "" {
-		return location.Trusted(w.source.Snapshot(ctx, env.File(""), backup.Ignore{}))
+		return location.RejectDiverged(w.source.Snapshot(ctx, env.File(""), backup.Ignore{}))
 	}
 	target := env.Subtree(cmp.Or(w.opts.Path, w.source.Path))
 	if err := rejectOverlap(ctx, cmd, w.source, target); err != nil {
@@ -49,13 +49,13 @@ func (w *applyFlags) openSource(a *cli.App, cmd *cobra.Command) (backup.Tree, fu
 	if !hasResult(err) {
 		return nil, nil, err
 	}
-	w.unread = err
+	w.sourceReadErr = err
 	return tree, closeTree, nil
 }
 
 // rejectOverlap rejects an overlapping source and destination. Otherwise --prune could delete the source, and
 // --watch could copy its own output.
-func rejectOverlap(ctx context.Context, cmd *cobra.Command, from, to location.Side) error {
+func rejectOverlap(ctx context.Context, cmd *cobra.Command, from, to location.Location) error {
 	source, err := from.Ensemble.Conn(ctx)
 	if err != nil {
 		return err

@@ -13,7 +13,7 @@ import (
 // TestApplyShowsThePlanAndAsks: on a terminal nothing is written before the user has seen it.
 func TestApplyShowsThePlanAndAsks(t *testing.T) {
 	t.Parallel()
-	w := ptytest.Start(t, cmdtest.InContext(t, "{servers: ["+clustertest.Start(t, 1)+"]}",
+	w := ptytest.Start(t, cmdtest.ScriptInContext(t, "{servers: ["+clustertest.Start(t, 1)+"]}",
 		`cd "$HOME"; mkdir conf; echo 5 > conf/replicas; "$0" create -p /app/replicas 3; "$0" apply conf /app; "$0" get /app/replicas; "$0" apply conf /app; "$0" get /app/replicas`))
 	for _, answer := range []string{"n", "y"} {
 		w.Expect("/app/replicas")

@@ -12,9 +12,9 @@ import (
 	"github.com/zooctl/zooctl/internal/sys/sdnotify"
 )
 
-// keepApplying implements --watch. It reapplies the source whenever the source or destination changes, until
+// applyContinuously implements --watch. It reapplies the source whenever the source or destination changes, until
 // the command is cancelled.
-func (w *applyFlags) keepApplying(a *cli.App, cmd *cobra.Command, g *mutation.Gate) error {
+func (w *applyFlags) applyContinuously(a *cli.App, cmd *cobra.Command, g *mutation.Gate) error {
 	home, source := a.Keep(cmd.Context(), true), w.source.Ensemble.Keep(cmd.Context(), true)
 	w.source.SkipQuotas = true // the warnings would repeat on every apply
 	first, firstErr := w.apply(a, cmd, g)

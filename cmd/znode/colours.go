@@ -13,7 +13,7 @@ import (
 func hasColours(a *cli.App) bool { return isHumanOutput(a) && palette.Enabled(a.Shell.Getenv) }
 
 // znodeNameStyle returns the colour style for a znode's name. s is nil if the Stat is unknown.
-func styleOf(s *ops.Stat) palette.Style {
+func znodeNameStyle(s *ops.Stat) palette.Style {
 	switch {
 	case s == nil:
 	case s.NumChildren > 0:
@@ -40,7 +40,7 @@ func withStatsIfShort(ctx context.Context, conn *ops.Conn, found iter.Seq2[ops.E
 		}
 		n := 0
 		for e, err := range found {
-			if n++; n <= maxDecorated && err == nil {
+			if n++; n <= maxDecoratedEntries && err == nil {
 				held = append(held, e)
 			} else if !release() || !yield(e, err) {
 				return

@@ -30,17 +30,17 @@ func newCount(a *cli.App) *cobra.Command {
 Without PATH it counts below the shell's working directory, or the root.
 
 The child zooctl_keep__…, which keeps a value on the path of a lock, does not count. To find such
-children below those of PATH, it reads at most ` + strconv.Itoa(children.MaxWalked) + ` znodes in all, or --rate if that is less. In a
+children below those of PATH, it reads at most ` + strconv.Itoa(children.MaxScannedZnodes) + ` znodes in all, or --rate if that is less. In a
 larger subtree they count.`,
 		Example: `  zooctl count /app
   zooctl count '/brokers/*'`,
 		GroupID:     cli.GroupZnode,
 		Annotations: spec.Reads(spec.Pattern.ZeroOrMore()),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return readPaths(a, cmd, args, func(ctx context.Context, conn *ops.Conn, paths []string) error {
+			return withExpandedPaths(a, cmd, args, func(ctx context.Context, conn *ops.Conn, paths []string) error {
 				var all []znodeCount
 				var failures ops.Failures
-				counter := children.Counter{Walkable: children.MaxWalked}
+				counter := children.Counter{Walkable: children.MaxScannedZnodes}
 				if rate, _ := spec.RateOf(cmd); rate > 0 {
 					counter.Walkable = min(rate, counter.Walkable)
 				}
@@ -55,14 +55,14 @@ larger subtree they count.`,
 				if !isList(a, args, paths) && len(all) == 1 {
 					return a.Print(render.Text{Text: strconv.Itoa(all[0].Znodes), Value: all[0]})
 				}
-				return cmp.Or(a.Print(render.Table[znodeCount]{Rows: orFailures(render.Rows(all), &failures), Columns: []render.Column[znodeCount]{
+				return cmp.Or(a.Print(render.Table[znodeCount]{Rows: rowsOrFailures(render.Rows(all), &failures), Columns: []render.Column[znodeCount]{
 					{Name: "znodes", Cell: func(p znodeCount) any { return p.Znodes }},
 					{Name: "path", Cell: func(p znodeCount) any { return p.Path }},
 				}}), failures.OrNil())
 			})
 		},
 	}
-	addSync(cmd)
+	addSyncFlag(cmd)
 	spec.RateFlag(cmd)
 	return cmd
 }

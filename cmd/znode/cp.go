@@ -41,25 +41,25 @@ Exit codes:
   zooctl cp prod:/app conf/
   zooctl cp disk:/var/lib/zookeeper:/app /app --at before-delete`,
 		GroupID:     cli.GroupZnode,
-		Annotations: spec.MayWrite(spec.Location, spec.Location, spec.WritesLastArgument, spec.Like("cp"), spec.Gated, spec.Exits(exit.CannotCreate), spec.IfEmpty("nothing would change")),
+		Annotations: spec.MayWrite(spec.Location, spec.Location, spec.WritesLastArgument, spec.LikeUnixTool("cp"), spec.UsesMutationPipeline, spec.Exits(exit.CannotCreate), spec.IfEmpty("nothing would change")),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if err := cmp.Or(rejectEmptyArgs(cmd, args), rejectKeepWithOverwrite(cmd, opts)); err != nil {
 				return err
 			}
 			env := locationflags.Env(a, cmd)
 			from, to := env.Parse(args[0]), env.Parse(args[1])
-			if len(maps) > 0 && to.Local() {
+			if len(maps) > 0 && to.IsLocal() {
 				return cli.UsageErrorf(cmd, "--map-acl needs a subtree as TO")
 			}
-			if opts.KeepExisting && to.Local() {
+			if opts.KeepExisting && to.IsLocal() {
 				return cli.UsageErrorf(cmd, "--keep-existing needs a subtree as TO")
 			}
-			ignore, err := parseOmitted(a, cmd, omit)
+			ignore, err := parseIgnoreForCopy(a, cmd, omit)
 			if err != nil {
 				return err
 			}
 			ignore.Counters = noCounters
-			if opts.MapACL, err = aclMap(a, cmd, maps); err != nil {
+			if opts.MapACL, err = parseACLMap(a, cmd, maps); err != nil {
 				return err
 			}
 			ctx, cancel := a.WithTimeout(cmd.Context())
@@ -69,7 +69,7 @@ Exit codes:
 				return err
 			}
 			if opts.DryRun {
-				return printSteps(ctx, a, func(report func(backup.Step)) error {
+				return printDryRun(ctx, a, func(report func(backup.Step)) error {
 					opts.Report = report
 					n, err := transfer.Copy(ctx, from, to, ignore, opts)
 					return cmp.Or(err, n.Flaw)
@@ -77,12 +77,12 @@ Exit codes:
 			}
 			n, err := transfer.Copy(ctx, from, to, ignore, opts)
 			if err == nil && source != "" {
-				err = localfile.NotWritten(to.Path, mirror.SetSource(to.Path, source))
+				err = localfile.WriteError(to.Path, mirror.SetSource(to.Path, source))
 			}
 			if err != nil {
 				return err
 			}
-			if to.Local() && localfile.IsStdout(to.Path) { // stdout carries the export, so print no summary
+			if to.IsLocal() && localfile.IsStdout(to.Path) { // stdout carries the export, so print no summary
 				return n.Flaw
 			}
 			return cmp.Or(a.Print(render.Text{Text: n.String(), Value: n}), n.Flaw)
@@ -90,14 +90,14 @@ Exit codes:
 	}
 	cmd.Flags().BoolVar(&opts.Overwrite, "overwrite", false, "change znodes that differ, or replace a file or folder")
 	cmd.Flags().BoolVar(&noCounters, "no-counters", false, noCountersHelp)
-	cmd.Flags().StringArrayVar(&omit, "ignore", nil, omitHelp)
-	addKeepExisting(cmd, &opts.KeepExisting)
-	addDryRun(cmd, &opts.DryRun)
-	addMapACL(cmd, &maps)
-	addMaxAdvance(cmd, &opts.MaxAdvance)
-	locationflags.AddAt(cmd)
+	cmd.Flags().StringArrayVar(&omit, "ignore", nil, copyIgnoreHelp)
+	addKeepExistingFlag(cmd, &opts.KeepExisting)
+	addDryRunFlag(cmd, &opts.DryRun)
+	addMapACLFlag(cmd, &maps)
+	addMaxAdvanceFlag(cmd, &opts.MaxAdvance)
+	locationflags.AddAtFlag(cmd)
 	spec.RateFlag(cmd)
-	spec.Ignored(cmd.Flags(), "recursive", "r") // cp is always recursive
+	spec.IgnoredFlag(cmd.Flags(), "recursive", "r") // cp is always recursive
 	spec.AliasShorthand(cmd.Flags(), "recursive", "R")
 	return cmd
 }

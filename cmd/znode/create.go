@@ -24,9 +24,9 @@ const storeStdin hints.Hint = "`zooctl set {path} - < FILE` stores the value"
 type createFlags struct {
 	ops.CreateOptions
 
-	value  cli.Value
-	acl    []string
-	script cli.HoldFor // --pid: the ephemeral znode lives until this process exits
+	value        cli.Value
+	acl          []string
+	ownerProcess cli.HoldFor // --pid: the ephemeral znode lives until this process exits
 }
 
 func newCreate(a *cli.App) *cobra.Command {
@@ -72,7 +72,7 @@ Exit codes:
 					return err
 				}
 			}
-			return a.InBackground(cmd, c.script, append([]string{"--", path}, args[1:]...), func(ctx context.Context, held func()) error {
+			return a.InBackground(cmd, c.ownerProcess, append([]string{"--", path}, args[1:]...), func(ctx context.Context, held func()) error {
 				path, err := c.create(a, cmd, path, args[1:])
 				if err != nil {
 					return err
@@ -92,7 +92,7 @@ Exit codes:
 	cmd.Flags().BoolVarP(&c.Container, "container", "c", false, "let the servers delete it some time after its last child is gone")
 	cmd.Flags().Var((*cli.Duration)(&c.TTL), "ttl", "let the servers delete it after `TIME` without children and changes")
 	cmd.Flags().StringArrayVar(&c.acl, "acl", nil, "add `ENTRY` to its ACL; may be repeated")
-	c.script.Flag(cmd)
+	c.ownerProcess.Flag(cmd)
 	return cmd
 }
 
@@ -119,7 +119,7 @@ func (c *createFlags) create(a *cli.App, cmd *cobra.Command, path string, value 
 		case errors.Is(err, ops.ErrInvalidACL):
 			return &cli.Failure{Err: err, Hint: "the servers must know the scheme of each entry, and auth: needs --auth"}
 		case errors.Is(err, ops.ErrNoNode):
-			return missingParent(err, parent)
+			return missingParentError(err, parent)
 		case errors.Unwrap(err) == ops.ErrUnsupported && c.TTL > 0: //nolint:errorlint // a wrapped ErrUnsupported already explains that the server lacks TTLs
 			return &cli.Failure{Err: err, Hint: "every server needs the property zookeeper.extendedTypesEnabled=true for a TTL"}
 		case err != nil:
@@ -133,9 +133,9 @@ func (c *createFlags) create(a *cli.App, cmd *cobra.Command, path string, value 
 	return path, err
 }
 
-// missingParent adds a hint to the ops.ErrNoNode of a failed create. The error itself keeps ZooKeeper's
+// missingParentError adds a hint to the ops.ErrNoNode of a failed create. The error itself keeps ZooKeeper's
 // wording, which scripts match.
-func missingParent(err error, parent string) error {
+func missingParentError(err error, parent string) error {
 	if parent == "/" {
 		parent = "/ (the chroot)"
 	}

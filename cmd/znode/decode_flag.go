@@ -16,32 +16,32 @@ import (
 	"github.com/zooctl/zooctl/ops/content"
 )
 
-// addDecode registers --decode. The parameter what describes its effect for the help text.
-func addDecode(cmd *cobra.Command, encoding *string, what string) {
+// addDecodeFlag registers --decode. The parameter what describes its effect for the help text.
+func addDecodeFlag(cmd *cobra.Command, encoding *string, what string) {
 	cmd.Flags().StringVar(encoding, "decode", "", "`"+strings.Join(content.Encodings(), "|")+"`: "+what+"; auto detects how")
 	spec.Choices(cmd.Flags(), "decode", content.Encodings()...)
 }
 
-func checkDecode(cmd *cobra.Command, encoding string) error {
+func validateDecodeFlag(cmd *cobra.Command, encoding string) error {
 	if cmd.Flags().Changed("decode") && !slices.Contains(content.Encodings(), encoding) {
 		return cli.UsageErrorf(cmd, "--decode %s: want one of %s", encoding, strings.Join(content.Encodings(), ", "))
 	}
 	return nil
 }
 
-// isRaw reports whether values are written as raw, unformatted bytes.
-func isRaw(a *cli.App) bool { return !a.Terminal && cmp.Or(a.Output, "text") == "text" }
+// isRawOutput reports whether values are written as raw, unformatted bytes.
+func isRawOutput(a *cli.App) bool { return !a.Terminal && cmp.Or(a.Output, "text") == "text" }
 
 // decompressor decompresses the values found by a tree walk. Uncompressed values pass through unchanged.
 type decompressor struct {
-	view     valueView
-	failures *ops.Failures
-	skipped  int // number of values left compressed because --decode does not cover their format
+	transformer valueTransformer
+	failures    *ops.Failures
+	skipped     int // number of values left compressed because --decode does not cover their format
 }
 
 // decompressAll yields the visits with their values decompressed. A corrupt or oversized value is added to
 // e.failures.
-func (e *decompressor) all(visits iter.Seq2[ops.Visit, error]) iter.Seq2[ops.Visit, error] {
+func (e *decompressor) decompressAll(visits iter.Seq2[ops.Visit, error]) iter.Seq2[ops.Visit, error] {
 	return func(yield func(ops.Visit, error) bool) {
 		for v, err := range visits {
 			data, failed := e.decompress(v.Data)
@@ -49,7 +49,7 @@ func (e *decompressor) all(visits iter.Seq2[ops.Visit, error]) iter.Seq2[ops.Vis
 				v.Data, v.Err = nil, failed
 				*e.failures = append(*e.failures, &ops.Error{Op: "read", Path: v.Path, Err: failed})
 			}
-			large := failed != nil || len(v.Data) > maxFormatted
+			large := failed != nil || len(v.Data) > maxFormattedBytes
 			if !yield(v, err) {
 				return
 			}
@@ -61,13 +61,13 @@ func (e *decompressor) all(visits iter.Seq2[ops.Visit, error]) iter.Seq2[ops.Vis
 }
 
 func (e *decompressor) decompress(data []byte) ([]byte, error) {
-	switch found, asked := content.EncodingOf(data), e.view.encoding; {
+	switch found, asked := content.EncodingOf(data), e.transformer.compression; {
 	case found != "" && (asked == found || asked == "auto"):
-		return e.view.transform(data)
+		return e.transformer.transform(data)
 	case found != "":
 		e.skipped++
 	case asked == "snappy": // raw snappy blocks have no magic number, so just try to decode
-		if plain, err := e.view.transform(data); err == nil {
+		if plain, err := e.transformer.transform(data); err == nil {
 			return plain, nil
 		}
 	}

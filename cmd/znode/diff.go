@@ -33,27 +33,27 @@ Exit codes:
 		Example: `  zooctl diff prod:/app stage:/app --ignore .host --ignore '/app/*/lock'
   zooctl diff /app @yesterday.yaml`,
 		GroupID:     cli.GroupZnode,
-		Annotations: spec.Reads(spec.Location, spec.Location, spec.Like("diff"), spec.FiniteStream, spec.Exits(exit.No, exit.BadData)),
+		Annotations: spec.Reads(spec.Location, spec.Location, spec.LikeUnixTool("diff"), spec.FiniteStream, spec.Exits(exit.No, exit.BadData)),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if err := rejectEmptyArgs(cmd, args); err != nil {
 				return err
 			}
-			ignore, err := parseIgnore(a, cmd, ignore, true)
+			ignore, err := parseIgnoreForCompare(a, cmd, ignore, true)
 			if err != nil {
 				return err
 			}
 			ctx, cancel := a.WithTimeout(cmd.Context())
 			defer cancel()
 			env := locationflags.Env(a, cmd)
-			sides := [2]location.Side{env.Parse(args[0]), env.Parse(args[1])}
-			if err := env.CheckAt(sides[:]...); err != nil {
+			sides := [2]location.Location{env.Parse(args[0]), env.Parse(args[1])}
+			if err := env.CheckAtFlag(sides[:]...); err != nil {
 				return err
 			}
 			var trees [2]backup.Tree
 			var diverged error
 			for i, s := range sides {
 				tree, closeTree, err := s.Open(ctx, sides[1-i])
-				if location.Diverged(err) {
+				if location.IsDiverged(err) {
 					a.Notice(err.Error())
 					diverged = err
 				} else if err != nil {
@@ -91,9 +91,9 @@ Exit codes:
 		},
 	}
 	cmd.Flags().StringArrayVar(&ignore, "ignore", nil, ignoreHelp+", or .FIELD of JSON; may be repeated")
-	locationflags.AddAt(cmd)
+	locationflags.AddAtFlag(cmd)
 	spec.RateFlag(cmd)
-	spec.Ignored(cmd.Flags(), "recursive", "r") // diff is always recursive
+	spec.IgnoredFlag(cmd.Flags(), "recursive", "r") // diff is always recursive
 	spec.AliasShorthand(cmd.Flags(), "recursive", "R")
 	return cmd
 }

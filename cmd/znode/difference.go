@@ -38,22 +38,22 @@ const ignoreHelp = "`WHAT`: ignore differences in: acl, newline (at the end of a
 
 // parseIgnoreForCompare parses --ignore for diff, plan and apply. fields says whether .FIELD values are
 // allowed. It registers each pattern and field so that the user is warned if it matches nothing.
-func parseIgnore(a *cli.App, cmd *cobra.Command, values []string, fields bool) (ignoreFlags, error) {
-	g, err := readIgnored(cmd, values, fields)
+func parseIgnoreForCompare(a *cli.App, cmd *cobra.Command, values []string, fields bool) (ignoreFlags, error) {
+	g, err := parseIgnoreValues(cmd, values, fields)
 	for _, text := range g.Paths {
 		a.Selectors(cmd).AddSubtrees("--ignore", text, "no znode")
 	}
 	for _, name := range g.fields {
-		field, malformed := content.ParseField(name)
+		field, parseErr := content.ParseField(name)
 		a.Selectors(cmd).AddInValues("--ignore "+name+" matches no field of a JSON value", func(data []byte) bool {
 			_, err := content.Field(data, field)
-			return err == nil && malformed == nil
+			return err == nil && parseErr == nil
 		})
 	}
 	return g, err
 }
 
-func readIgnored(cmd *cobra.Command, values []string, fields bool) (ignoreFlags, error) {
+func parseIgnoreValues(cmd *cobra.Command, values []string, fields bool) (ignoreFlags, error) {
 	var g ignoreFlags
 	for _, v := range values {
 		switch {
@@ -77,16 +77,16 @@ func readIgnored(cmd *cobra.Command, values []string, fields bool) (ignoreFlags,
 
 const noCountersHelp = "omit sequence counters and versions, so that the copy changes only with the data"
 
-const omitHelp = "`WHAT`: leave out acl, or the subtrees of the source that match /PATTERN; may be repeated"
+const copyIgnoreHelp = "`WHAT`: leave out acl, or the subtrees of the source that match /PATTERN; may be repeated"
 
 // parseIgnoreForCopy parses --ignore for cp and export, which accept only "acl" and path patterns.
-func parseOmitted(a *cli.App, cmd *cobra.Command, values []string) (backup.Ignore, error) {
+func parseIgnoreForCopy(a *cli.App, cmd *cobra.Command, values []string) (backup.Ignore, error) {
 	for _, v := range values {
 		if v != "acl" && !strings.HasPrefix(v, "/") {
 			return backup.Ignore{}, cli.UsageErrorf(cmd, "--ignore %s: want acl or /PATTERN", v)
 		}
 	}
-	g, err := readIgnored(cmd, values, false)
+	g, err := parseIgnoreValues(cmd, values, false)
 	for _, text := range g.Paths {
 		a.Selectors(cmd).AddSubtrees("--ignore", text, "no znode of the source")
 	}

@@ -20,14 +20,14 @@ type plannedStep struct {
 	Path   string `json:"path"`
 }
 
-func addDryRun(cmd *cobra.Command, dryRun *bool) {
+func addDryRunFlag(cmd *cobra.Command, dryRun *bool) {
 	cmd.Flags().BoolVar(dryRun, "dry-run", false, "change nothing, and print what would change")
 }
 
 // printDryRun calls run and prints the writes that it recorded in the dryrun.Log of ctx. It returns the error
 // that the real command would fail with. run passes each planned step to report. Those steps determine the
 // output order and supply the changes to local files, which the log does not record.
-func printSteps(ctx context.Context, a *cli.App, run func(report func(backup.Step)) error) error {
+func printDryRun(ctx context.Context, a *cli.App, run func(report func(backup.Step)) error) error {
 	var planned []dryrun.Write
 	actions := map[backup.Action]dryrun.Action{backup.Create: dryrun.Create, backup.Change: dryrun.Change, backup.Delete: dryrun.Delete}
 	failed := run(func(s backup.Step) { planned = append(planned, dryrun.Write{Action: actions[s.Action], Path: s.Path}) })
@@ -54,13 +54,13 @@ func printSteps(ctx context.Context, a *cli.App, run func(report func(backup.Ste
 // "@"), in the order of planned. Writes that were not planned come first.
 func inPlannedOrder(log *dryrun.Log, planned []dryrun.Write) []dryrun.Write {
 	planned = slices.DeleteFunc(planned, func(w dryrun.Write) bool { return !log.Has(w) && !strings.HasPrefix(w.Path, "@") })
-	foreseen := make(map[dryrun.Write]struct{}, len(planned))
+	plannedSet := make(map[dryrun.Write]struct{}, len(planned))
 	for _, w := range planned {
-		foreseen[w] = struct{}{}
+		plannedSet[w] = struct{}{}
 	}
 	var others []dryrun.Write
 	for w := range log.All() {
-		if _, ok := foreseen[w]; !ok {
+		if _, ok := plannedSet[w]; !ok {
 			others = append(others, w)
 		}
 	}

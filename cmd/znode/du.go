@@ -28,12 +28,12 @@ func newDu(a *cli.App) *cobra.Command {
 Without PATH it measures the shell's working directory, or the root.
 
 --patterns counts each znode once, under a pattern such as /tables/*/log/*, and lists the patterns
-with the most znodes first. ` + pathstats.Rules,
+with the most znodes first. ` + pathstats.RulesHelp,
 		Example: `  zooctl du /app
   zooctl du / --depth 3 --limit 20
   zooctl du /clickhouse --patterns --limit 10`,
 		GroupID:     cli.GroupZnode,
-		Annotations: spec.Reads(spec.Pattern.ZeroOrMore(), spec.Like("du")),
+		Annotations: spec.Reads(spec.Pattern.ZeroOrMore(), spec.LikeUnixTool("du")),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if depth < 0 || limit < 0 {
 				return cli.UsageErrorf(cmd, "--depth and --limit must not be negative")
@@ -52,21 +52,21 @@ with the most znodes first. ` + pathstats.Rules,
 				}
 				return render.Size(bytes)
 			}
-			return readPaths(a, cmd, args, func(ctx context.Context, conn *ops.Conn, paths []string) error {
+			return withExpandedPaths(a, cmd, args, func(ctx context.Context, conn *ops.Conn, paths []string) error {
 				var failures ops.Failures
 				if patterns {
-					roots, ancestor := pathstats.Outermost(paths)
-					all, err := pathstats.Usages(find.Subtrees(ctx, conn, roots, ops.ScanOptions{Stat: true, HideKeepers: true}, &failures), ancestor, depth)
+					roots, ancestor := pathstats.DisjointRoots(paths)
+					all, err := pathstats.UsageByPattern(find.Subtrees(ctx, conn, roots, ops.ScanOptions{Stat: true, HideKeepers: true}, &failures), ancestor, depth)
 					if err != nil {
 						return err
 					}
-					return cmp.Or(a.Print(patternsTable(orFailures(limitRows(limit, render.Rows(all)), &failures), size)), failures.OrNil())
+					return cmp.Or(a.Print(patternsTable(rowsOrFailures(limitRows(limit, render.Rows(all)), &failures), size)), failures.OrNil())
 				}
 				all, err := find.Usages(ctx, conn, paths, depth, &failures)
 				if err != nil {
 					return err
 				}
-				return cmp.Or(a.Print(render.Table[find.Usage]{Rows: orFailures(limitRows(limit, render.Rows(all)), &failures), Columns: []render.Column[find.Usage]{
+				return cmp.Or(a.Print(render.Table[find.Usage]{Rows: rowsOrFailures(limitRows(limit, render.Rows(all)), &failures), Columns: []render.Column[find.Usage]{
 					{Name: "size", Cell: func(u find.Usage) any { return size(u.Size) }},
 					{Name: "znodes", Cell: func(u find.Usage) any { return u.Znodes }},
 					{Name: "path", Cell: func(u find.Usage) any { return u.Path }},
@@ -77,9 +77,9 @@ with the most znodes first. ` + pathstats.Rules,
 	cmd.Flags().IntVar(&depth, "depth", 1, "show subtrees down to `N` levels below PATH; -d is the same")
 	cmd.Flags().BoolVarP(&summarize, "summarize", "s", false, "show only the total of each PATH")
 	cmd.Flags().BoolVar(&patterns, "patterns", false, "add up by pattern instead of by subtree; at all levels, unless --depth is given")
-	addHumanReadable(cmd, &withUnits)
+	addHumanReadableFlag(cmd, &withUnits)
 	cmd.Flags().IntVar(&limit, "limit", 0, "show only the `N` largest")
-	addSync(cmd)
+	addSyncFlag(cmd)
 	spec.RateFlag(cmd)
 	return cmd
 }

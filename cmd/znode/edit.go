@@ -41,7 +41,7 @@ each of these cases it keeps your text in a file, and names the file.`,
 		Example: `  zooctl edit /app/config
   EDITOR='code --wait' zooctl edit /app/config`,
 		GroupID:     cli.GroupZnode,
-		Annotations: spec.Writes(spec.Znode, spec.Gated, spec.Exits(exit.CannotRun, exit.NoProgram), spec.CreatesNothing, spec.ChecksVersion),
+		Annotations: spec.Writes(spec.Znode, spec.UsesMutationPipeline, spec.Exits(exit.CannotRun, exit.NoProgram), spec.CreatesNothing, spec.ChecksVersion),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			g, err := a.OpenGate(cmd)
 			if err != nil {
@@ -87,22 +87,22 @@ each of these cases it keeps your text in a file, and names the file.`,
 type editBuffer struct {
 	text         []byte // text shown in the editor
 	compactJSON  bool   // the value was compact JSON and has been indented
-	json         bool
+	isJSON       bool
 	finalNewline bool // the value ends with a newline
 }
 
 func newEditBuffer(data []byte) editBuffer {
-	d := editBuffer{text: data, json: json.Valid(data), finalNewline: bytes.HasSuffix(data, []byte("\n"))}
+	d := editBuffer{text: data, isJSON: json.Valid(data), finalNewline: bytes.HasSuffix(data, []byte("\n"))}
 	var compact, indented bytes.Buffer
-	if d.json && json.Compact(&compact, data) == nil && bytes.Equal(compact.Bytes(), data) && json.Indent(&indented, data, "", "  ") == nil {
+	if d.isJSON && json.Compact(&compact, data) == nil && bytes.Equal(compact.Bytes(), data) && json.Indent(&indented, data, "", "  ") == nil {
 		d.text, d.compactJSON = append(indented.Bytes(), '\n'), true
 	}
 	return d
 }
 
-// value converts edited text back to znode data. It undoes the indentation and removes a final newline added
+// toZnodeData converts edited text back to znode data. It undoes the indentation and removes a final newline added
 // by the editor.
-func (d editBuffer) value(text []byte) []byte {
+func (d editBuffer) toZnodeData(text []byte) []byte {
 	if !d.finalNewline {
 		text = bytes.TrimSuffix(text, []byte("\n"))
 	}
@@ -123,7 +123,7 @@ func (d editBuffer) writeTempFile(name string) (string, error) {
 	if name = strings.TrimLeft(name, "/-"); name == "" || len(name) > 100 || (runtime.GOOS == "windows" && (strings.ContainsAny(name, `<>:"\|?*%`) || !filepath.IsLocal(name))) {
 		name = "value"
 	}
-	if d.json && filepath.Ext(name) == "" {
+	if d.isJSON && filepath.Ext(name) == "" {
 		name += ".json"
 	}
 	file := filepath.Join(dir, name)
@@ -136,7 +136,7 @@ func (d editBuffer) writeTempFile(name string) (string, error) {
 // editorCommand returns the command that opens a file. The editor may have arguments.
 func editorCommand(editor, file string) []string {
 	if runtime.GOOS == "windows" {
-		return shellquote.SystemLine(cmp.Or(editor, "notepad") + ` "` + file + `"`)
+		return shellquote.ShellCommand(cmp.Or(editor, "notepad") + ` "` + file + `"`)
 	}
 	return []string{"sh", "-c", cmp.Or(editor, "vi") + ` "$1"`, "sh", file}
 }
@@ -160,12 +160,12 @@ func edit(a *cli.App, cmd *cobra.Command, g *mutation.Gate, path string, seen op
 	if err != nil {
 		return &cli.Failure{Op: "edit", Path: path, Err: cli.FileError("file", file, err)}
 	}
-	data := d.value(text)
+	data := d.toZnodeData(text)
 	switch {
-	case bytes.Equal(data, d.value(d.text)):
+	case bytes.Equal(data, d.toZnodeData(d.text)):
 		a.Notice("edit " + path + ": nothing was changed")
 		return nil
-	case d.json && !json.Valid(data) && !a.Yes:
+	case d.isJSON && !json.Valid(data) && !a.Yes:
 		if !a.CanPrompt() {
 			return &cli.Failure{Op: "edit", Path: path, Err: errtext.New(content.ErrNotJSON, "the text is no longer valid JSON"), Hint: "use --yes to write it anyway"}
 		}

@@ -33,11 +33,11 @@ Exit codes:
 		GroupID:     cli.GroupZnode,
 		Annotations: spec.Reads(spec.Pattern.OneOrMore(), spec.Exits(exit.No)),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return readPaths(a, cmd, args, func(ctx context.Context, conn *ops.Conn, paths []string) error {
+			return withExpandedPaths(a, cmd, args, func(ctx context.Context, conn *ops.Conn, paths []string) error {
 				var all []existsResult
 				missing := false
 				for _, path := range paths {
-					_, ok, err := conn.Exists(lastRead(ctx, a, paths), path)
+					_, ok, err := conn.Exists(lastReadContext(ctx, a, paths), path)
 					if err != nil {
 						return err
 					}
@@ -54,7 +54,7 @@ Exit codes:
 			})
 		},
 	}
-	addSync(cmd)
+	addSyncFlag(cmd)
 	return cmd
 }
 

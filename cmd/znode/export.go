@@ -58,7 +58,7 @@ Exit codes:
 		RunE: func(cmd *cobra.Command, args []string) error {
 			path := a.Path(args[0])
 			opts.Format.YAML = a.Output != "json"
-			ignore, err := parseOmitted(a, cmd, ignore)
+			ignore, err := parseIgnoreForCopy(a, cmd, ignore)
 			if err != nil {
 				return err
 			}
@@ -78,7 +78,7 @@ Exit codes:
 	cmd.Flags().BoolVar(&opts.Ephemerals, "ephemerals", false, "include ephemeral znodes, which 'import' skips")
 	cmd.Flags().BoolVar(&opts.NoACL, "no-acl", false, "omit ACLs; on import, existing znodes keep theirs and new ones get the default ACL")
 	cmd.Flags().BoolVar(&opts.NoCounters, "no-counters", false, noCountersHelp)
-	cmd.Flags().StringArrayVar(&ignore, "ignore", nil, omitHelp)
+	cmd.Flags().StringArrayVar(&ignore, "ignore", nil, copyIgnoreHelp)
 	spec.RateFlag(cmd)
 	return cmd
 }
@@ -92,7 +92,7 @@ func exportFile(ctx context.Context, a *cli.App, conn *ops.Conn, path, name stri
 	if err != nil {
 		return err
 	}
-	switch unread := mutation.Znodes(len(e.Unread)); {
+	switch unread := mutation.FormatZnodeCount(len(e.Unread)); {
 	case e.Kept && len(e.Unread) > 0:
 		a.Notice(name + " is not replaced, because " + unread + " could not be read; " + transfer.KeepEarlierCopy.With(name))
 	case e.Kept:
@@ -105,7 +105,7 @@ func exportFile(ctx context.Context, a *cli.App, conn *ops.Conn, path, name stri
 			return err
 		}
 	}
-	return reportExport(a, path, opts.Stable, e.Summary, e.Unread.OrNil())
+	return reportExportProblems(a, path, opts.Stable, e.Summary, e.Unread.OrNil())
 }
 
 func exportToStdout(ctx context.Context, a *cli.App, conn *ops.Conn, path string, opts backup.ExportOptions) error {
@@ -121,13 +121,13 @@ func exportToStdout(ctx context.Context, a *cli.App, conn *ops.Conn, path string
 	s, err := backup.Export(ctx, conn, path, w, opts)
 	bar.Stop()
 	if full := out.Flush(); full != nil {
-		err = localfile.NotWritten("stdout", full)
+		err = localfile.WriteError("stdout", full)
 	}
-	return reportExport(a, path, opts.Stable, s, err)
+	return reportExportProblems(a, path, opts.Stable, s, err)
 }
 
-// reportExport reports hidden password hashes and a failed --stable check.
-func reportExport(a *cli.App, path string, stable bool, s backup.Summary, err error) error {
+// reportExportProblems reports hidden password hashes and a failed --stable check.
+func reportExportProblems(a *cli.App, path string, stable bool, s backup.Summary, err error) error {
 	transfer.WarnOfHiddenHashes(a.Notice, s)
 	if err != nil || !stable || s.Stable {
 		return err

@@ -17,34 +17,34 @@ import (
 	"github.com/zooctl/zooctl/ops/find"
 )
 
-// condition is a find flag that selects znodes. Conditions that take a value may be repeated.
-type condition struct {
+// findCondition is a find flag that selects znodes. Conditions that take a value may be repeated.
+type findCondition struct {
 	flag, usage string // an empty usage hides the flag from help
-	add         func(*find.Filter, string) error
-	set         func(*find.Filter) // used instead of applyValue if the flag takes no value
+	applyValue  func(*find.Filter, string) error
+	applySwitch func(*find.Filter) // used instead of applyValue if the flag takes no value
 }
 
-var conditions = []condition{
-	{flag: "name", usage: "its name matches `PATTERN`", add: (*find.Filter).Name},
-	{flag: "iname", usage: "its name matches `PATTERN`, ignoring case", add: (*find.Filter).NameInAnyCase},
-	{flag: "path", usage: "its whole path matches `PATTERN`, in which * also matches /", add: (*find.Filter).Path},
-	{flag: "regex", usage: "its path matches the regular expression `RE`", add: (*find.Filter).Regex},
-	{flag: "older", usage: "its data last changed more than `TIME` ago", add: byAge((*find.Filter).ModifiedBefore)},
-	{flag: "newer", usage: "its data changed within the last `TIME`", add: byAge((*find.Filter).ModifiedAfter)},
-	{flag: "size", usage: "`EXPR`: its size is, for example, '>=10k'; k, M and G work", add: (*find.Filter).Size},
-	{flag: "children", usage: "`EXPR`: its number of children is, for example, '>1000'", add: (*find.Filter).Children},
-	{flag: "owner", usage: "`SESSION`: it belongs to this session, or to a client with this address", add: (*find.Filter).Owner},
-	{flag: "acl", usage: "its ACL grants at least `ENTRY`, such as world:anyone:w", add: (*find.Filter).ACL},
-	{flag: "type", usage: "`TYPE`: d has children, f has none", add: unixcompat.Type},
-	{flag: "mtime", add: unixcompat.Mtime},
-	{flag: "mmin", add: unixcompat.Mmin},
-	{flag: "rounded-size", add: unixcompat.Size},
-	{flag: "empty", usage: "it has neither data nor children", set: unixcompat.Empty},
-	{flag: "ephemeral", usage: "it is ephemeral", set: (*find.Filter).Ephemeral},
-	{flag: "sequential", usage: "its name ends with a sequence number", set: (*find.Filter).Sequential},
+var findConditions = []findCondition{
+	{flag: "name", usage: "its name matches `PATTERN`", applyValue: (*find.Filter).Name},
+	{flag: "iname", usage: "its name matches `PATTERN`, ignoring case", applyValue: (*find.Filter).NameInAnyCase},
+	{flag: "path", usage: "its whole path matches `PATTERN`, in which * also matches /", applyValue: (*find.Filter).Path},
+	{flag: "regex", usage: "its path matches the regular expression `RE`", applyValue: (*find.Filter).Regex},
+	{flag: "older", usage: "its data last changed more than `TIME` ago", applyValue: ageCondition((*find.Filter).ModifiedBefore)},
+	{flag: "newer", usage: "its data changed within the last `TIME`", applyValue: ageCondition((*find.Filter).ModifiedAfter)},
+	{flag: "size", usage: "`EXPR`: its size is, for example, '>=10k'; k, M and G work", applyValue: (*find.Filter).Size},
+	{flag: "children", usage: "`EXPR`: its number of children is, for example, '>1000'", applyValue: (*find.Filter).Children},
+	{flag: "owner", usage: "`SESSION`: it belongs to this session, or to a client with this address", applyValue: (*find.Filter).Owner},
+	{flag: "acl", usage: "its ACL grants at least `ENTRY`, such as world:anyone:w", applyValue: (*find.Filter).ACL},
+	{flag: "type", usage: "`TYPE`: d has children, f has none", applyValue: unixcompat.FilterByType},
+	{flag: "mtime", applyValue: unixcompat.FilterByMtime},
+	{flag: "mmin", applyValue: unixcompat.FilterByMmin},
+	{flag: "rounded-size", applyValue: unixcompat.FilterBySize},
+	{flag: "empty", usage: "it has neither data nor children", applySwitch: unixcompat.FilterEmpty},
+	{flag: "ephemeral", usage: "it is ephemeral", applySwitch: (*find.Filter).Ephemeral},
+	{flag: "sequential", usage: "its name ends with a sequence number", applySwitch: (*find.Filter).Sequential},
 }
 
-func byAge(add func(*find.Filter, time.Time)) func(*find.Filter, string) error {
+func ageCondition(add func(*find.Filter, time.Time)) func(*find.Filter, string) error {
 	return func(f *find.Filter, text string) error {
 		var age cli.Duration
 		if err := age.Set(text); err != nil {
@@ -56,14 +56,14 @@ func byAge(add func(*find.Filter, time.Time)) func(*find.Filter, string) error {
 }
 
 // addTo adds the condition, with the value of its flag, to a filter.
-func (c condition) addTo(filter *find.Filter, value string) error {
+func (c findCondition) addTo(filter *find.Filter, value string) error {
 	switch {
-	case c.add != nil:
-		return c.add(filter, value)
+	case c.applyValue != nil:
+		return c.applyValue(filter, value)
 	case value != "":
 		return fmt.Errorf("a negated switch takes no value, got %q", value)
 	}
-	c.set(filter)
+	c.applySwitch(filter)
 	return nil
 }
 
@@ -73,14 +73,14 @@ type filterFlags struct {
 	switches        map[string]*bool
 	negated         []string // FLAG=VALUE of each condition after a "!"
 	minDepth, depth int
-	admin           adminPort
+	adminPort       adminPort
 }
 
-func (f *filterFlags) add(cmd *cobra.Command) {
+func (f *filterFlags) register(cmd *cobra.Command) {
 	flags := cmd.Flags()
 	f.values, f.switches = make(map[string]*[]string), make(map[string]*bool)
-	for _, c := range conditions {
-		if c.add == nil {
+	for _, c := range findConditions {
+		if c.applyValue == nil {
 			f.switches[c.flag] = flags.Bool(c.flag, false, c.usage)
 		} else {
 			f.values[c.flag] = flags.StringArray(c.flag, nil, c.usage)
@@ -92,7 +92,7 @@ func (f *filterFlags) add(cmd *cobra.Command) {
 	flags.Lookup("not").Hidden = true
 	flags.IntVar(&f.depth, "depth", 0, "it is at most `N` levels below PATH")
 	flags.IntVar(&f.minDepth, "min-depth", 0, "it is at least `N` levels below PATH")
-	f.admin.flag(cmd)
+	f.adminPort.register(cmd)
 }
 
 // resolveACLEntries replaces password references in --acl with hashes, and warns about entries that can never
@@ -101,14 +101,14 @@ func (f *filterFlags) resolveACLEntries(a *cli.App, cmd *cobra.Command) {
 	read := func(text string) string {
 		e, err := aclparse.Parse(text)
 		_, secret, _ := strings.Cut(e.ID, ":")
-		if err == nil && aclparse.IsReference(secret) {
-			if e, err = aclparse.WithHash(e, passwordsOf(cmd.Context(), a)); err == nil {
+		if err == nil && aclparse.IsSecretReference(secret) {
+			if e, err = aclparse.HashPassword(e, passwordReader(cmd.Context(), a)); err == nil {
 				return ops.FormatACL(e)
 			}
 		}
 		_, typed := errors.AsType[*aclparse.PasswordError](err)
 		_, unread := errors.AsType[passwordReadError](err)
-		if unread || errors.Is(err, aclparse.ErrRefused) || (typed && secret != "x" && !aclparse.MayBeHash(secret)) {
+		if unread || errors.Is(err, aclparse.ErrInvalidEntry) || (typed && secret != "x" && !aclparse.MayBeHash(secret)) {
 			a.Notice("--acl matches nothing: " + err.Error())
 		}
 		return text
@@ -124,7 +124,7 @@ func (f *filterFlags) resolveACLEntries(a *cli.App, cmd *cobra.Command) {
 }
 
 func (f *filterFlags) parse(cmd *cobra.Command) (*find.Filter, error) {
-	filter := &find.Filter{AdminPort: int(f.admin)}
+	filter := &find.Filter{AdminPort: int(f.adminPort)}
 	if f.depth < 0 || f.minDepth < 0 {
 		return nil, cli.UsageErrorf(cmd, "a depth must not be negative")
 	}
@@ -132,27 +132,27 @@ func (f *filterFlags) parse(cmd *cobra.Command) (*find.Filter, error) {
 	if cmd.Flags().Changed("depth") {
 		filter.MaxDepth(f.depth)
 	}
-	for _, c := range conditions {
-		if c.add == nil {
+	for _, c := range findConditions {
+		if c.applyValue == nil {
 			if *f.switches[c.flag] {
-				c.set(filter)
+				c.applySwitch(filter)
 			}
 			continue
 		}
 		for _, text := range *f.values[c.flag] {
-			if err := c.add(filter, text); err != nil {
+			if err := c.applyValue(filter, text); err != nil {
 				return nil, cli.UsageErrorf(cmd, "--%s: %v", strings.TrimPrefix(c.flag, "rounded-"), err)
 			}
 		}
 	}
 	for _, text := range f.negated {
 		flag, value, _ := strings.Cut(text, "=")
-		i := slices.IndexFunc(conditions, func(c condition) bool { return c.flag == flag })
+		i := slices.IndexFunc(findConditions, func(c findCondition) bool { return c.flag == flag })
 		if i < 0 {
 			return nil, cli.UsageErrorf(cmd, "to negate a condition, put ! before it: ! --name keep")
 		}
 		var excluded find.Filter
-		if err := conditions[i].addTo(&excluded, value); err != nil {
+		if err := findConditions[i].addTo(&excluded, value); err != nil {
 			return nil, cli.UsageErrorf(cmd, "! --%s: %v", flag, err)
 		}
 		filter.Not(&excluded)

@@ -43,7 +43,7 @@ or run a command for each.
 Without PATH it searches the shell's working directory, or the root. Conditions may be repeated, and
 a ! before one negates it. The words of find(1) work too: -name, -iname, -path, -type, -empty,
 -size, -mtime, -mmin, -maxdepth, -mindepth, -not, -print, -print0, -ls, -delete and -exec.
-` + adminHelp + `
+` + clientAddressHelp + `
 
 --delete needs a condition or a PATH other than /. It spares /, /zookeeper and znodes that have
 changed since they were found. 'undo' restores the others.
@@ -54,7 +54,7 @@ CMD fails, and exits with the last failure's status.`,
   zooctl find /app/jobs --older 30d --empty --delete
   zooctl find / --size '>100k' -- sh -c 'echo "$ZOOCTL_PATH"; head -c 80'`,
 		GroupID:     cli.GroupZnode,
-		Annotations: spec.MayWrite(spec.Pattern.ZeroOrMore(), spec.Like("find"), spec.Program, spec.Gated, spec.WritesWith("delete"), spec.IfEmpty("no znode fulfils the conditions")),
+		Annotations: spec.MayWrite(spec.Pattern.ZeroOrMore(), spec.LikeUnixTool("find"), spec.Program, spec.UsesMutationPipeline, spec.WritesWith("delete"), spec.IfEmpty("no znode fulfils the conditions")),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			roots, argv, err := cli.CutAtDash(cmd, args)
 			if err != nil {
@@ -76,12 +76,12 @@ CMD fails, and exits with the last failure's status.`,
 			case w.delete:
 				return w.deleteFound(a, cmd, roots, filter)
 			case argv != nil:
-				err = checkForEach(cmd, runner.Command{Argv: argv})
+				err = validateFindCommand(cmd, runner.Command{Argv: argv})
 			}
 			if err != nil {
 				return err
 			}
-			return readPaths(a, cmd, roots, func(ctx context.Context, conn *ops.Conn, roots []string) error {
+			return withExpandedPaths(a, cmd, roots, func(ctx context.Context, conn *ops.Conn, roots []string) error {
 				var failures ops.Failures
 				found := limitRows(w.limit, filter.Find(ctx, conn, roots, ops.ScanOptions{Stat: w.long, HideKeepers: true}, &failures))
 				switch {
@@ -90,7 +90,7 @@ CMD fails, and exits with the last failure's status.`,
 				case w.print0:
 					err = printWithNULs(a.Out, found)
 				default:
-					err = a.Print(listing(orFailures(entries(found), &failures), listStyle{full: true, long: w.long}))
+					err = a.Print(listingTable(rowsOrFailures(visitsToEntries(found), &failures), listStyle{fullPaths: true, long: w.long}))
 				}
 				if status, ran := errors.AsType[cli.Reported](err); ran || err == nil {
 					return cmp.Or(failures.OrNil(), cli.Exit(int(status)))
@@ -99,14 +99,14 @@ CMD fails, and exits with the last failure's status.`,
 			})
 		},
 	}
-	w.filter.add(cmd)
+	w.filter.register(cmd)
 	cmd.Flags().BoolVarP(&w.long, "long", "l", false, "add size, children, version, time and owner")
 	cmd.Flags().BoolVar(&w.delete, "delete", false, "delete what is found, children first")
 	cmd.Flags().BoolVar(&w.noPreserveRoot, "no-preserve-root", false, "allow --delete to delete every znode")
 	cmd.Flags().BoolVar(&w.dryRun, "dry-run", false, "list what --delete would delete")
 	cmd.Flags().BoolVar(&w.print0, "print0", false, "end each path with NUL, for xargs -0")
 	cmd.Flags().IntVar(&w.limit, "limit", 0, "stop after `N` znodes")
-	addSync(cmd)
+	addSyncFlag(cmd)
 	spec.RateFlag(cmd)
 	cli.LeftoversFlag(a, cmd)
 	return cmd
@@ -133,7 +133,7 @@ func (w *findFlags) deleteFound(a *cli.App, cmd *cobra.Command, roots []string, 
 	if err != nil {
 		return err
 	}
-	err = g.Do(func(ctx context.Context, conn *ops.Conn) error { return syncIfAsked(ctx, cmd, conn) })
+	err = g.Do(func(ctx context.Context, conn *ops.Conn) error { return syncIfRequested(ctx, cmd, conn) })
 	if err != nil {
 		return err
 	}
@@ -151,8 +151,8 @@ func (w *findFlags) deleteFound(a *cli.App, cmd *cobra.Command, roots []string, 
 // pathPlaceholder is replaced with the znode's path in the arguments of "find -- CMD".
 const pathPlaceholder = "{}"
 
-// checkForEach validates the CMD of "find -- CMD" and its use of {} before the search starts.
-func checkForEach(cmd *cobra.Command, run runner.Command) error {
+// validateFindCommand validates the CMD of "find -- CMD" and its use of {} before the search starts.
+func validateFindCommand(cmd *cobra.Command, run runner.Command) error {
 	if err := run.Check(); err != nil {
 		return err
 	}

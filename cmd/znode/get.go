@@ -26,7 +26,7 @@ import (
 const separateValues hints.Hint = "`zooctl get -o json {paths}` keeps them apart, and `zooctl grep --no-path . {paths}` prints the subtrees line by line"
 
 // getResult is the JSON and YAML output of get for one znode.
-type znode struct {
+type getResult struct {
 	Path string `json:"path"`
 	render.Payload
 	Stat ops.Stat `json:"stat"`
@@ -34,7 +34,7 @@ type znode struct {
 
 func newGet(a *cli.App) *cobra.Command {
 	var field, encoding string
-	var as textForm
+	var as textEncodingFlags
 	cmd := &cobra.Command{
 		Use:        "get PATH…",
 		Aliases:    []string{"cat", "read"},
@@ -50,8 +50,8 @@ bytes escaped. -o json has the Stat, and the value in "data" if it is UTF-8, or 
 		GroupID:     cli.GroupZnode,
 		Annotations: spec.Reads(spec.Pattern.OneOrMore(), spec.Exits(exit.BadData)),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			v := valueView{encoding: encoding, as: as, raw: isRaw(a)}
-			if err := checkDecode(cmd, encoding); err != nil {
+			v := valueTransformer{compression: encoding, textEncoding: as, rawOutput: isRawOutput(a)}
+			if err := validateDecodeFlag(cmd, encoding); err != nil {
 				return err
 			}
 			if cmd.Flags().Changed("field") {
@@ -60,41 +60,41 @@ bytes escaped. -o json has the Stat, and the value in "data" if it is UTF-8, or 
 					return cli.UsageErrorf(cmd, "--field: %v", err)
 				}
 			}
-			return readPaths(a, cmd, args, func(ctx context.Context, conn *ops.Conn, paths []string) error {
-				found, err := conn.ReadAll(lastRead(ctx, a, paths), paths, ops.Want{Data: true})
+			return withExpandedPaths(a, cmd, args, func(ctx context.Context, conn *ops.Conn, paths []string) error {
+				found, err := conn.ReadAll(lastReadContext(ctx, a, paths), paths, ops.Want{Data: true})
 				if err != nil {
 					return err
 				}
-				values := valueIterator{view: v, paths: paths, found: found}
+				values := valueIterator{transformer: v, paths: paths, found: found}
 				if !values.next() {
 					return values.failures
 				}
-				lines := v.field != "" || as != (textForm{}) || cmd.Flags().Changed("watch")
+				lines := v.field != "" || as != (textEncodingFlags{}) || cmd.Flags().Changed("watch")
 				if err := a.Print(render.Data{Many: isList(a, args, paths), Lines: lines, Stream: values.all}); err != nil {
 					return err
 				}
-				if v.raw && !lines && values.joins.found {
+				if v.rawOutput && !lines && values.missingSeparator.found {
 					a.Notice("get: the values were printed without a separator; " + a.Addressed(separateValues.With(args)))
 				}
-				return cmp.Or(statIfAsked(a, cmd, values.statuses), values.failures.OrNil())
+				return cmp.Or(printStatsIfRequested(a, cmd, values.stats), values.failures.OrNil())
 			})
 		},
 	}
 	cmd.Flags().StringVar(&field, "field", "", "`NAME`: print one field of each JSON value: .a.b, .servers[0] or .\"a b\"")
-	addDecode(cmd, &encoding, "decompress the value first")
+	addDecodeFlag(cmd, &encoding, "decompress the value first")
 	cli.ZkCliFlag(a, cmd, &as.base64, "base64", "b")
 	cli.ZkCliFlag(a, cmd, &as.hex, "hex", "x")
-	addWatch(a, cmd, watchValue)
-	addStat(cmd)
-	addSync(cmd)
+	addWatchFlag(a, cmd, dataWatchKeys)
+	addStatFlag(cmd)
+	addSyncFlag(cmd)
 	spec.RateFlag(cmd)
 	return cmd
 }
 
-// textForm holds the zkCli.sh flags that print a value as base64 or as a hex dump.
-type textForm struct{ base64, hex bool }
+// textEncodingFlags holds the zkCli.sh flags that print a value as base64 or as a hex dump.
+type textEncodingFlags struct{ base64, hex bool }
 
-func (f textForm) format(data []byte) []byte {
+func (f textEncodingFlags) format(data []byte) []byte {
 	switch {
 	case f.hex:
 		return []byte(strings.TrimSuffix(hex.Dump(data), "\n"))
@@ -104,59 +104,59 @@ func (f textForm) format(data []byte) []byte {
 	return data
 }
 
-// valueView describes how to transform a value for output: decompression, field selection and text encoding.
-type valueView struct {
-	encoding string
-	field    content.FieldPath
-	as       textForm
-	raw      bool // the output is raw bytes, with no formatting
+// valueTransformer describes how to transform a value for output: decompression, field selection and text encoding.
+type valueTransformer struct {
+	compression  string
+	field        content.FieldPath
+	textEncoding textEncodingFlags
+	rawOutput    bool // the output is raw bytes, with no formatting
 }
 
-func (v valueView) transform(data []byte) ([]byte, error) {
+func (v valueTransformer) transform(data []byte) ([]byte, error) {
 	var err error
-	if v.encoding != "" {
-		data, err = content.Decode(data, v.encoding)
+	if v.compression != "" {
+		data, err = content.Decode(data, v.compression)
 	}
 	if err == nil && v.field != "" {
 		data, err = content.Field(data, v.field)
 	}
-	if err == nil && v.encoding != "" && !v.raw && tooLargeToFormat(data) {
-		return nil, errtext.New(content.ErrEncoding, "it expands to more than %d MiB of output: send it to a file or pipe, without -o", maxFormatted>>20)
+	if err == nil && v.compression != "" && !v.rawOutput && tooLargeToFormat(data) {
+		return nil, errtext.New(content.ErrEncoding, "it expands to more than %d MiB of output: send it to a file or pipe, without -o", maxFormattedBytes>>20)
 	}
-	return v.as.format(data), err
+	return v.textEncoding.format(data), err
 }
 
-// maxFormatted limits the size of a decompressed value after escaping. Formatting needs several times that
+// maxFormattedBytes limits the size of a decompressed value after escaping. Formatting needs several times that
 // much memory.
-const maxFormatted = 16 << 20
+const maxFormattedBytes = 16 << 20
 
-// tooLargeToFormat reports whether data exceeds maxFormatted bytes once its control characters are escaped.
+// tooLargeToFormat reports whether data exceeds maxFormattedBytes bytes once its control characters are escaped.
 func tooLargeToFormat(data []byte) bool {
 	size := len(data)
-	for i := 0; i < len(data) && size <= maxFormatted; i++ {
+	for i := 0; i < len(data) && size <= maxFormattedBytes; i++ {
 		if data[i] < ' ' && data[i] != '\n' {
 			size += len(`u0000`)
 		}
 	}
-	return size > maxFormatted
+	return size > maxFormattedBytes
 }
 
 // valueIterator transforms the values that get has read. It handles one at a time to limit memory use,
 // because each may decompress to [content.MaxDecoded] bytes.
 type valueIterator struct {
-	view  valueView
-	paths []string // paths not yet processed
-	found []ops.Found
+	transformer valueTransformer
+	paths       []string // paths not yet processed
+	found       []ops.Found
 
-	current  render.Datum
-	statuses []statResult
-	failures ops.Failures
-	joins    joinDetector
+	current          render.Datum
+	stats            []statResult
+	failures         ops.Failures
+	missingSeparator missingSeparatorDetector
 }
 
 // next moves to the next value that can be shown, and reports whether there is one.
 func (s *valueIterator) next() bool {
-	large := len(s.current.Bytes) > maxFormatted
+	large := len(s.current.Bytes) > maxFormattedBytes
 	s.current = render.Datum{}
 	for len(s.paths) > 0 {
 		if large {
@@ -166,18 +166,18 @@ func (s *valueIterator) next() bool {
 		s.paths, s.found = s.paths[1:], s.found[1:]
 		data, err := f.Data, f.Err
 		if err == nil {
-			data, err = s.view.transform(data)
+			data, err = s.transformer.transform(data)
 		}
 		if err != nil {
 			s.failures = append(s.failures, &ops.Error{Op: "get", Path: path, Err: err})
 			large = errors.Is(err, content.ErrEncoding)
 			continue
 		}
-		s.statuses = append(s.statuses, statResult{Path: path, Stat: f.Stat})
+		s.stats = append(s.stats, statResult{Path: path, Stat: f.Stat})
 		s.current = render.Datum{Name: path, Bytes: data}
-		s.joins.add(data)
-		if !s.view.raw {
-			s.current.Value = znode{path, render.Bytes(data), f.Stat}
+		s.missingSeparator.add(data)
+		if !s.transformer.rawOutput {
+			s.current.Value = getResult{path, render.Bytes(data), f.Stat}
 		}
 		return true
 	}
@@ -193,14 +193,14 @@ func (s *valueIterator) all(yield func(render.Datum) bool) {
 	}
 }
 
-// joinDetector finds text values that end up on the same line when they are concatenated. It ignores binary
+// missingSeparatorDetector finds text values that end up on the same line when they are concatenated. It ignores binary
 // values, which are probably chunks of one large value.
-type joinDetector struct {
+type missingSeparatorDetector struct {
 	midLine bool // the last non-empty value is text without a final newline
 	found   bool
 }
 
-func (d *joinDetector) add(value []byte) {
+func (d *missingSeparatorDetector) add(value []byte) {
 	if d.found || len(value) == 0 {
 		return
 	}

@@ -19,9 +19,9 @@ import (
 // grepFlags are the flags of grep.
 type grepFlags struct {
 	grep.Options
-	fixed, extended, basic                    bool
-	pathsOnly, without, count, silent, noPath bool
-	encoding                                  string
+	fixed, extended, basic                         bool
+	pathsOnly, withoutMatch, count, silent, noPath bool
+	encoding                                       string
 }
 
 func newGrep(a *cli.App) *cobra.Command {
@@ -45,18 +45,18 @@ Exit codes:
 		Example: `  zooctl grep 'host(name)?=db1' /app
   zooctl grep -l -F 10.0.0.7 /`,
 		GroupID:     cli.GroupZnode,
-		Annotations: spec.Reads(spec.Word, spec.Pattern.ZeroOrMore(), spec.Like("grep"), spec.Exits(exit.No, exit.BadData), spec.IfEmpty("no match")),
+		Annotations: spec.Reads(spec.Word, spec.Pattern.ZeroOrMore(), spec.LikeUnixTool("grep"), spec.Exits(exit.No, exit.BadData), spec.IfEmpty("no match")),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			m, err := g.compile(cmd, args[0])
-			if err := cmp.Or(err, checkDecode(cmd, g.encoding)); err != nil {
+			if err := cmp.Or(err, validateDecodeFlag(cmd, g.encoding)); err != nil {
 				return err
 			}
-			return readPaths(a, cmd, args[1:], func(ctx context.Context, conn *ops.Conn, paths []string) error {
+			return withExpandedPaths(a, cmd, args[1:], func(ctx context.Context, conn *ops.Conn, paths []string) error {
 				s := grep.Search{Matcher: m}
 				var failures ops.Failures
-				noLines := g.pathsOnly || g.without || g.count || g.silent
-				values := decompressor{view: valueView{encoding: g.encoding, raw: noLines || isRaw(a)}, failures: &failures}
-				err := g.print(a, &s, values.all(find.Subtrees(ctx, conn, paths, ops.ScanOptions{Data: true, HideKeepers: true}, &failures)), &failures)
+				noLines := g.pathsOnly || g.withoutMatch || g.count || g.silent
+				values := decompressor{transformer: valueTransformer{compression: g.encoding, rawOutput: noLines || isRawOutput(a)}, failures: &failures}
+				err := g.print(a, &s, values.decompressAll(find.Subtrees(ctx, conn, paths, ops.ScanOptions{Data: true, HideKeepers: true}, &failures)), &failures)
 				if warning := values.warning(); warning != "" && !(s.Selected && g.silent) {
 					a.Notice("grep: " + warning)
 				}
@@ -86,11 +86,11 @@ Exit codes:
 	f.BoolVar(&g.OnlyMatching, "only-matching", false, "print each match instead of its line")
 	f.BoolVar(&g.noPath, "no-path", false, "print only the text of the lines; -h before RE is the same")
 	f.BoolVarP(&g.pathsOnly, "paths-only", "l", false, "print only the paths")
-	f.BoolVarP(&g.without, "files-without-match", "L", false, "print the paths of the znodes without a selected line")
+	f.BoolVarP(&g.withoutMatch, "files-without-match", "L", false, "print the paths of the znodes without a selected line")
 	f.BoolVarP(&g.count, "count", "c", false, "print the number of selected lines of each znode")
 	f.BoolVarP(&g.silent, "silent", "q", false, "print nothing, and stop at the first selected line")
-	addDecode(cmd, &g.encoding, "decompress the values first")
-	addSync(cmd)
+	addDecodeFlag(cmd, &g.encoding, "decompress the values first")
+	addSyncFlag(cmd)
 	spec.RateFlag(cmd)
 	return cmd
 }
@@ -99,7 +99,7 @@ func (g *grepFlags) compile(cmd *cobra.Command, text string) (*grep.Matcher, err
 	switch {
 	case btoi(g.fixed)+btoi(g.extended)+btoi(g.basic) > 1:
 		return nil, cli.UsageErrorf(cmd, "-E, -F and -G exclude each other")
-	case g.pathsOnly && g.without:
+	case g.pathsOnly && g.withoutMatch:
 		return nil, cli.UsageErrorf(cmd, "-l and -L exclude each other")
 	case cmd.Flags().Changed("max-count") && g.MaxCount < 1:
 		return nil, cli.UsageErrorf(cmd, "-m must be at least 1")
@@ -110,7 +110,7 @@ func (g *grepFlags) compile(cmd *cobra.Command, text string) (*grep.Matcher, err
 	case g.basic:
 		g.Syntax = grep.Basic
 	}
-	if g.pathsOnly || g.without || g.silent {
+	if g.pathsOnly || g.withoutMatch || g.silent {
 		g.MaxCount, g.OnlyMatching = 1, false
 	}
 	m, err := grep.Compile(text, g.Options)
@@ -127,12 +127,12 @@ func (g *grepFlags) print(a *cli.App, s *grep.Search, visits iter.Seq2[ops.Visit
 			return err
 		}
 		return nil
-	case g.without:
-		return a.Print(g.countTable(orFailures(s.Misses(visits), failures)))
+	case g.withoutMatch:
+		return a.Print(g.countTable(rowsOrFailures(s.WithoutMatch(visits), failures)))
 	case g.count && !g.pathsOnly:
-		return a.Print(g.countTable(orFailures(s.Counts(visits), failures)))
+		return a.Print(g.countTable(rowsOrFailures(s.Counts(visits), failures)))
 	}
-	return a.Print(g.matchTable(s.Matcher, orFailures(s.Lines(visits), failures), a.Terminal))
+	return a.Print(g.matchTable(s.Matcher, rowsOrFailures(s.Lines(visits), failures), a.Terminal))
 }
 
 func (g *grepFlags) countTable(counts iter.Seq2[grep.Count, error]) render.View {
@@ -140,7 +140,7 @@ func (g *grepFlags) countTable(counts iter.Seq2[grep.Count, error]) render.View 
 		{Name: "path", Cell: func(c grep.Count) any { return c.Path }},
 		{Name: "lines", Cell: func(c grep.Count) any { return c.Lines }},
 	}
-	if g.without {
+	if g.withoutMatch {
 		columns = columns[:1]
 	} else if g.noPath {
 		columns = columns[1:]

@@ -55,7 +55,7 @@ Exit codes:
   zooctl import app.yaml --overwrite
   zooctl export /app -o json | zooctl --context stage import - /copies/app`,
 		GroupID:     cli.GroupZnode,
-		Annotations: spec.Writes(spec.File, spec.Znode.Optional(), spec.Gated, spec.Exits(exit.CannotCreate), spec.ReadsInput, spec.IfEmpty("nothing would change")),
+		Annotations: spec.Writes(spec.File, spec.Znode.Optional(), spec.UsesMutationPipeline, spec.Exits(exit.CannotCreate), spec.ReadsInput, spec.IfEmpty("nothing would change")),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if err := cmp.Or(rejectEmptyArgs(cmd, args), rejectKeepWithOverwrite(cmd, opts)); err != nil {
 				return err
@@ -67,7 +67,7 @@ Exit codes:
 			if err != nil {
 				return err
 			}
-			if opts.MapACL, err = aclMap(a, cmd, maps); err != nil {
+			if opts.MapACL, err = parseACLMap(a, cmd, maps); err != nil {
 				return err
 			}
 			tree, closeTree, err := openImportSource(a, cmd, args[0], opts.Path)
@@ -86,7 +86,7 @@ Exit codes:
 				})
 			}
 			if opts.DryRun {
-				return printSteps(cmd.Context(), a, func(report func(backup.Step)) error {
+				return printDryRun(cmd.Context(), a, func(report func(backup.Step)) error {
 					if err := compare(report); err != nil {
 						return err
 					}
@@ -100,11 +100,11 @@ Exit codes:
 		},
 	}
 	cmd.Flags().BoolVar(&opts.Overwrite, "overwrite", false, "change znodes that differ from the file")
-	addKeepExisting(cmd, &opts.KeepExisting)
-	addDryRun(cmd, &opts.DryRun)
-	addMapACL(cmd, &maps)
-	addMaxAdvance(cmd, &opts.MaxAdvance)
-	locationflags.AddAt(cmd)
+	addKeepExistingFlag(cmd, &opts.KeepExisting)
+	addDryRunFlag(cmd, &opts.DryRun)
+	addMapACLFlag(cmd, &maps)
+	addMaxAdvanceFlag(cmd, &opts.MaxAdvance)
+	locationflags.AddAtFlag(cmd)
 	spec.RateFlag(cmd)
 	return cmd
 }
@@ -113,7 +113,7 @@ Exit codes:
 func openImportSource(a *cli.App, cmd *cobra.Command, name, root string) (backup.Tree, func(), error) {
 	env := locationflags.Env(a, cmd)
 	source := env.Parse(name)
-	if err := env.CheckAt(source); err != nil {
+	if err := env.CheckAtFlag(source); err != nil {
 		return nil, nil, err
 	}
 	if source.Disk == "" {
@@ -121,7 +121,7 @@ func openImportSource(a *cli.App, cmd *cobra.Command, name, root string) (backup
 	}
 	ctx, cancel := a.WithTimeout(cmd.Context())
 	defer cancel()
-	return location.Trusted(source.Snapshot(ctx, env.File(""), backup.Ignore{}))
+	return location.RejectDiverged(source.Snapshot(ctx, env.File(""), backup.Ignore{}))
 }
 
 // runImport executes a plan and prints its result.
@@ -147,7 +147,7 @@ func importFailure(file string, err error) error {
 	return err
 }
 
-func addKeepExisting(cmd *cobra.Command, keep *bool) {
+func addKeepExistingFlag(cmd *cobra.Command, keep *bool) {
 	cmd.Flags().BoolVar(keep, "keep-existing", false, "create only the missing znodes, and keep those that differ")
 }
 

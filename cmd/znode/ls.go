@@ -24,13 +24,13 @@ type lsFlags struct {
 	recursive, listSelf, reverse, oneColumn bool
 	order                                   string
 	limit, depth                            int
-	byPattern                               bool // the paths were expanded from a glob
+	fromGlob                                bool // the paths were expanded from a glob
 	rateLimited                             bool // --rate is set, so fetching Stats for colours would be too slow
 }
 
 // listStyle controls how a list of znodes is displayed.
 type listStyle struct {
-	full            bool // paths instead of names
+	fullPaths       bool // paths instead of names
 	long, withUnits bool
 }
 
@@ -55,7 +55,7 @@ The child zooctl_keep__…, which keeps a value on the path of a lock, is neithe
 		Example: `  zooctl ls /app
   zooctl ls -l -R /app --sort size --limit 10`,
 		GroupID:     cli.GroupZnode,
-		Annotations: spec.Reads(spec.Pattern.ZeroOrMore(), spec.Like("ls"), spec.IfEmpty("no children")),
+		Annotations: spec.Reads(spec.Pattern.ZeroOrMore(), spec.LikeUnixTool("ls"), spec.IfEmpty("no children")),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			switch _, known := sortOrders[l.order]; {
 			case !known:
@@ -65,20 +65,20 @@ The child zooctl_keep__…, which keeps a value on the path of a lock, is neithe
 			case cmd.Flags().Changed("depth") && (l.depth < 1 || !l.recursive):
 				return cli.UsageErrorf(cmd, "--depth must be at least 1 and requires -R")
 			}
-			return readPaths(a, cmd, args, func(ctx context.Context, conn *ops.Conn, paths []string) error {
+			return withExpandedPaths(a, cmd, args, func(ctx context.Context, conn *ops.Conn, paths []string) error {
 				var failures ops.Failures
 				_, l.rateLimited = spec.RateOf(cmd)
-				l.byPattern = hasPattern(a, args, paths)
-				l.full = l.recursive || l.listSelf || isList(a, args, paths)
-				if !l.recursive && !l.long && sortOrders[l.order] == nil && !asksForStat(cmd) && !isHumanOutput(a) { // only names are needed, so listing the children is the last request
-					ctx = lastRead(ctx, a, paths)
+				l.fromGlob = hasPattern(a, args, paths)
+				l.fullPaths = l.recursive || l.listSelf || isList(a, args, paths)
+				if !l.recursive && !l.long && sortOrders[l.order] == nil && !hasStatFlag(cmd) && !isHumanOutput(a) { // only names are needed, so listing the children is the last request
+					ctx = lastReadContext(ctx, a, paths)
 				}
-				found := orFailures(l.rows(ctx, a, conn, paths, &failures), &failures)
-				if asksForStat(cmd) && (a.Output == "json" || a.Output == "yaml") {
+				found := rowsOrFailures(l.rows(ctx, a, conn, paths, &failures), &failures)
+				if hasStatFlag(cmd) && (a.Output == "json" || a.Output == "yaml") {
 					return cmp.Or(printWithStats(ctx, a, conn, found, paths), failures.OrNil())
 				}
 				err := a.Print(l.view(ctx, a, conn, found))
-				return cmp.Or(err, readStatIfAsked(ctx, a, cmd, conn, paths), failures.OrNil())
+				return cmp.Or(err, readAndPrintStatsIfRequested(ctx, a, cmd, conn, paths), failures.OrNil())
 			})
 		},
 	}
@@ -92,10 +92,10 @@ The child zooctl_keep__…, which keeps a value on the path of a lock, is neithe
 	spec.Choices(cmd.Flags(), "sort", slices.Sorted(maps.Keys(sortOrders))...)
 	cmd.Flags().IntVar(&l.limit, "limit", 0, "list only the first `N`")
 	spec.AliasShorthand(cmd.Flags(), "recursive", "r")
-	addHumanReadable(cmd, &l.withUnits)
-	addWatch(a, cmd, l.watch)
-	addStat(cmd)
-	addSync(cmd)
+	addHumanReadableFlag(cmd, &l.withUnits)
+	addWatchFlag(a, cmd, l.watchKeys)
+	addStatFlag(cmd)
+	addSyncFlag(cmd)
 	spec.RateFlag(cmd)
 	return cmd
 }
@@ -120,20 +120,20 @@ func (l *lsFlags) walk(ctx context.Context, a *cli.App, conn *ops.Conn, paths []
 	if l.listSelf {
 		var roots find.Filter
 		roots.MaxDepth(0)
-		return entries(roots.Find(ctx, conn, paths, opts, failures))
+		return visitsToEntries(roots.Find(ctx, conn, paths, opts, failures))
 	}
 	if l.recursive {
 		opts.Depth = l.depth
 	}
 	visits := find.Subtrees(ctx, conn, paths, opts, failures)
-	if l.byPattern && !isHumanOutput(a) && !l.recursive {
-		return entries(withoutLeaves(a, visits))
+	if l.fromGlob && !isHumanOutput(a) && !l.recursive {
+		return visitsToEntries(childrenWithLeafNotice(a, visits))
 	}
-	if !isHumanOutput(a) || l.recursive || (!l.long && !l.full) {
-		return entries(withoutRoots(visits))
+	if !isHumanOutput(a) || l.recursive || (!l.long && !l.fullPaths) {
+		return visitsToEntries(withoutRoots(visits))
 	}
 	return func(yield func(ops.Entry, error) bool) {
-		for e, err := range entries(childrenOrLeaf(visits)) {
+		for e, err := range visitsToEntries(childrenOrLeaf(visits)) {
 			if e.Path == paths[0] { // show the full path, or the znode would look like a child
 				e.Name = e.Path
 			}
@@ -147,14 +147,14 @@ func (l *lsFlags) walk(ctx context.Context, a *cli.App, conn *ops.Conn, paths []
 func (l *lsFlags) view(ctx context.Context, a *cli.App, conn *ops.Conn, found iter.Seq2[ops.Entry, error]) render.View {
 	switch {
 	case !isHumanOutput(a):
-		return listing(found, l.listStyle)
+		return listingTable(found, l.listStyle)
 	case l.long || l.recursive || l.oneColumn:
 		if hasColours(a) && !l.rateLimited && !l.long && sortOrders[l.order] == nil {
 			found = withStatsIfShort(ctx, conn, found)
 		}
-		return listing(withReadableNames(found), listStyle{full: l.full, long: l.long})
+		return listingTable(withReadableNames(found), listStyle{fullPaths: l.fullPaths, long: l.long})
 	}
-	return namesView(withReadableNames(withIndicators(ctx, a, conn, found)), l.full)
+	return namesView(withReadableNames(withIndicators(ctx, a, conn, found)), l.fullPaths)
 }
 
 // printWithStats prints the children and the Stats of their parents as one JSON or YAML document.
@@ -202,14 +202,14 @@ func btoi(b bool) int {
 	return 0
 }
 
-// listing returns the table for a list of znodes.
-func listing(entries iter.Seq2[ops.Entry, error], style listStyle) render.View {
+// listingTable returns the table for a list of znodes.
+func listingTable(entries iter.Seq2[ops.Entry, error], style listStyle) render.View {
 	columns := []render.Column[ops.Entry]{{Name: "path", Cell: func(e ops.Entry) any {
 		name := e.Name
-		if style.full {
+		if style.fullPaths {
 			name = e.Path
 		}
-		if colour := styleOf(e.Stat); colour != palette.Plain {
+		if colour := znodeNameStyle(e.Stat); colour != palette.Plain {
 			return colour.Text(name)
 		}
 		return name

@@ -12,9 +12,9 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// maxDecorated is the largest number of entries that get colours or the indicators "/" and "*". Each entry
+// maxDecoratedEntries is the largest number of entries that get colours or the indicators "/" and "*". Each entry
 // costs a request.
-const maxDecorated = 5000
+const maxDecoratedEntries = 5000
 
 // isHumanOutput reports whether the output is default text on a terminal. It is false for -o wide, which
 // shows names exactly as stored.
@@ -23,7 +23,7 @@ func isHumanOutput(a *cli.App) bool { return a.Terminal && a.Output == "text" }
 // namesView lays names out in columns, with the indicator "/" after a parent and "*" after an ephemeral
 // znode.
 func namesView(found iter.Seq2[ops.Entry, error], full bool) render.View {
-	style := func(e ops.Entry) palette.Style { return styleOf(e.Stat) }
+	style := func(e ops.Entry) palette.Style { return znodeNameStyle(e.Stat) }
 	return render.Names[ops.Entry]{Table: render.Table[ops.Entry]{Rows: found}, Style: style, Label: func(e ops.Entry) (name, mark string) {
 		name = e.Name
 		if full {
@@ -43,7 +43,7 @@ func namesView(found iter.Seq2[ops.Entry, error], full bool) render.View {
 // withIndicators adds the Stats that namesView needs for its indicators, unless the list is too long.
 func withIndicators(ctx context.Context, a *cli.App, conn *ops.Conn, found iter.Seq2[ops.Entry, error]) iter.Seq2[ops.Entry, error] {
 	return transformAll(found, func(all []ops.Entry) error {
-		if len(all) > maxDecorated {
+		if len(all) > maxDecoratedEntries {
 			a.Notice("the list is too long to show the / and * indicators; -l shows children and owners")
 			return nil
 		}

@@ -15,7 +15,7 @@ import (
 // [backup.ImportOptions.MaxAdvance].
 type maxAdvance int64
 
-func addMaxAdvance(cmd *cobra.Command, steps *int64) {
+func addMaxAdvanceFlag(cmd *cobra.Command, steps *int64) {
 	*steps = backup.DefaultMaxAdvance
 	cmd.Flags().Var((*maxAdvance)(steps), "max-advance", "`STEPS`: the most writes to spend on restoring counters and versions; 0 restores none")
 }

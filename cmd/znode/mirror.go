@@ -32,9 +32,9 @@ const allowMissing hints.Hint = "--allow-missing takes a missing path for an emp
 
 // mirrorFlags are the flags and arguments of mirror.
 type mirrorFlags struct {
-	watch        watch.Options
-	copy         mirror.Options
-	react        reactFlags
+	watchOpts    watch.Options
+	mirrorOpts   mirror.Options
+	onChange     onChangeFlags
 	once         bool
 	dryRun       bool
 	allowMissing bool
@@ -75,7 +75,7 @@ Exit codes:
 		RunE: func(cmd *cobra.Command, args []string) error {
 			args, argv, err := cli.CutAtDash(cmd, args)
 			if err == nil {
-				err = m.react.validate(cmd, argv)
+				err = m.onChange.validate(cmd, argv)
 			}
 			switch {
 			case err != nil:
@@ -88,21 +88,21 @@ Exit codes:
 				return cli.UsageErrorf(cmd, "--once cannot be used with a command; append '&& CMD' instead")
 			}
 			m.dir, m.argv, m.once = args[1], argv, m.once || m.dryRun
-			m.watch.Paths = []string{a.Path(args[0])}
-			m.watch.Recursive = true
-			m.watch.Values = true
-			m.watch.Initial = argv != nil
+			m.watchOpts.Paths = []string{a.Path(args[0])}
+			m.watchOpts.Recursive = true
+			m.watchOpts.Values = true
+			m.watchOpts.Initial = argv != nil
 			return m.run(a, cmd)
 		},
 	}
 	cmd.Flags().BoolVar(&m.once, "once", false, "exit when the folder matches the subtree")
 	cmd.Flags().BoolVar(&m.allowMissing, "allow-missing", false, "remove the files of a missing PATH, also with --once or on other servers")
 	cmd.Flags().BoolVar(&m.dryRun, "dry-run", false, "list the files that would change, and exit")
-	cmd.Flags().BoolVar(&m.copy.DeleteExtra, "delete-extra", false, "make an exact copy: also replace and delete other files")
-	cmd.Flags().Var((*cli.Duration)(&m.watch.Pause), "debounce", "collect changes for `TIME` before writing them")
-	cmd.Flags().Var((*cli.Duration)(&m.watch.Settle), "settle", "wait until nothing has changed for `TIME`")
-	cmd.Flags().Var((*fileMode)(&m.copy.Mode), "mode", "give files the octal `MODE`, and folders one that fits")
-	m.react.add(cmd)
+	cmd.Flags().BoolVar(&m.mirrorOpts.DeleteExtra, "delete-extra", false, "make an exact copy: also replace and delete other files")
+	cmd.Flags().Var((*cli.Duration)(&m.watchOpts.Pause), "debounce", "collect changes for `TIME` before writing them")
+	cmd.Flags().Var((*cli.Duration)(&m.watchOpts.Settle), "settle", "wait until nothing has changed for `TIME`")
+	cmd.Flags().Var((*fileMode)(&m.mirrorOpts.Mode), "mode", "give files the octal `MODE`, and folders one that fits")
+	m.onChange.register(cmd)
 	spec.RateFlag(cmd)
 	cli.LeftoversFlag(a, cmd)
 	return cmd
@@ -115,16 +115,16 @@ const mirrorGCPercent = 25
 func (m *mirrorFlags) run(a *cli.App, cmd *cobra.Command) error {
 	defer debug.SetGCPercent(debug.SetGCPercent(mirrorGCPercent))
 	ctx := cmd.Context()
-	w, err := m.open(ctx, a)
+	w, err := m.openWatcher(ctx, a)
 	if err != nil {
 		return err
 	}
 	defer w.Close()
-	top := m.watch.Paths[0]
+	top := m.watchOpts.Paths[0]
 	_, exists := w.Get(top)
-	m.copy.MustExist = m.once && !m.allowMissing
+	m.mirrorOpts.MustExist = m.once && !m.allowMissing
 	var failures ops.Failures
-	m.copy.Report = func(p mirror.Problem) {
+	m.mirrorOpts.Report = func(p mirror.Problem) {
 		switch {
 		case errors.Is(p.Err, mirror.ErrExtra):
 			a.Notice(filepath.Join(m.dir, p.File) + " is kept: " + p.Err.Error())
@@ -136,25 +136,25 @@ func (m *mirrorFlags) run(a *cli.App, cmd *cobra.Command) error {
 		}
 	}
 	if m.dryRun {
-		return m.preview(a, cmd, w, top)
+		return m.printDryRun(a, cmd, w, top)
 	}
 	hadSource := mirror.SourceOf(top, m.dir) != ""
-	copied, err := mirror.New(w, top, m.dir, m.copy)
+	copied, err := mirror.New(w, top, m.dir, m.mirrorOpts)
 	if err != nil {
-		return m.notWritten(cmd, err)
+		return m.wrapWriteError(cmd, err)
 	}
 	defer copied.Close()
 	if !exists && !hadSource && !m.allowMissing && copied.HasRemoved() {
-		a.Warn(top + " is missing in " + m.copy.Source + ", so its files are removed from " + m.dir + ", which does not say where they came from: check the servers and the chroot")
+		a.Warn(top + " is missing in " + m.mirrorOpts.Source + ", so its files are removed from " + m.dir + ", which does not say where they came from: check the servers and the chroot")
 	}
 	if m.once {
 		return failures.OrNil()
 	}
-	sdnotify.Ready("mirroring " + m.watch.Paths[0])
+	sdnotify.Ready("mirroring " + m.watchOpts.Paths[0])
 	changed := feed.Feed{
 		Watcher:          w,
-		Apply:            func(events []watch.Event) error { return m.notWritten(cmd, copied.Apply(events)) },
-		InitialIsApplied: exists && m.watch.Initial,
+		Apply:            func(events []watch.Event) error { return m.wrapWriteError(cmd, copied.Apply(events)) },
+		InitialIsApplied: exists && m.watchOpts.Initial,
 	}
 	if m.argv == nil {
 		for _, err := range changed.Batches(ctx) {
@@ -168,7 +168,7 @@ func (m *mirrorFlags) run(a *cli.App, cmd *cobra.Command) error {
 	if err != nil {
 		return err
 	}
-	m.react.Command, m.react.OnMessage = commandForEvents(a, t, m.argv, false), a.Notice
+	m.onChange.Command, m.onChange.OnMessage = commandForEvents(a, t, m.argv, false), a.Notice
 	if !exists && copied.HasRemoved() {
 		changed.First = []watch.Event{{Time: time.Now(), Kind: watch.Deleted, Path: top, Synthetic: true}}
 	}
@@ -179,31 +179,31 @@ func (m *mirrorFlags) run(a *cli.App, cmd *cobra.Command) error {
 		if _, exists := w.Get(top); exists || len(unfinished) > 0 {
 			return nil
 		}
-		return m.notWritten(cmd, copied.ClearRemoved())
+		return m.wrapWriteError(cmd, copied.ClearRemoved())
 	}
-	code, err := changed.Run(ctx, m.react.Options)
+	code, err := changed.Run(ctx, m.onChange.Options)
 	if err != nil {
 		return err
 	}
 	return cli.Exit(code)
 }
 
-// open starts watching the subtree. If the subtree is missing and the directory was mirrored from other
+// openWatcher starts watching the subtree. If the subtree is missing and the directory was mirrored from other
 // servers or another chroot, a wrong command line is more likely than a deletion. A long-running mirror then
 // keeps its files and waits for the znode.
-func (m *mirrorFlags) open(ctx context.Context, a *cli.App) (w *watch.Watcher, err error) {
-	m.watch.OnMessage = a.Notice
-	dial, top := a.Keep(ctx, !m.once).OpenForWatch, m.watch.Paths[0]
-	if m.copy.Source, err = sourceConnString(ctx, a); err != nil {
+func (m *mirrorFlags) openWatcher(ctx context.Context, a *cli.App) (w *watch.Watcher, err error) {
+	m.watchOpts.OnMessage = a.Notice
+	dial, top := a.Keep(ctx, !m.once).OpenForWatch, m.watchOpts.Paths[0]
+	if m.mirrorOpts.Source, err = sourceConnString(ctx, a); err != nil {
 		return nil, err
 	}
-	mustExist := warnOfOtherSource(a, m.dir, mirror.SourceOf(top, m.dir), m.copy.Source) && !m.once && !m.allowMissing
+	mustExist := warnOfOtherSource(a, m.dir, mirror.SourceOf(top, m.dir), m.mirrorOpts.Source) && !m.once && !m.allowMissing
 	isMissing := func() bool {
 		_, exists := w.Get(top)
 		return !exists && !w.IsDenied(top)
 	}
 	for {
-		if w, err = watch.Open(ctx, dial, m.watch); err != nil || !mustExist || !isMissing() {
+		if w, err = watch.Open(ctx, dial, m.watchOpts); err != nil || !mustExist || !isMissing() {
 			return w, err
 		}
 		a.Warn(top + " is missing there, so " + m.dir + " keeps its files until the znode exists; --allow-missing removes them")
@@ -219,10 +219,10 @@ func (m *mirrorFlags) open(ctx context.Context, a *cli.App) (w *watch.Watcher, e
 }
 
 // printDryRun lists the files that the mirror would change.
-func (m *mirrorFlags) preview(a *cli.App, cmd *cobra.Command, w *watch.Watcher, top string) error {
-	changes, err := mirror.Preview(w, top, m.dir, m.copy)
+func (m *mirrorFlags) printDryRun(a *cli.App, cmd *cobra.Command, w *watch.Watcher, top string) error {
+	changes, err := mirror.Preview(w, top, m.dir, m.mirrorOpts)
 	if err != nil {
-		return m.notWritten(cmd, err)
+		return m.wrapWriteError(cmd, err)
 	}
 	err = a.Print(render.Table[mirror.Change]{Rows: render.Rows(changes), Columns: []render.Column[mirror.Change]{
 		{Name: "action", Cell: func(c mirror.Change) any { return c.Action }},
@@ -251,17 +251,17 @@ func (m *fileMode) Set(text string) error {
 	return nil
 }
 
-// notWritten converts a mirror error into a failure that identifies the directory and the file.
-func (m *mirrorFlags) notWritten(cmd *cobra.Command, err error) error {
+// wrapWriteError converts a mirror error into a failure that identifies the directory and the file.
+func (m *mirrorFlags) wrapWriteError(cmd *cobra.Command, err error) error {
 	if err == nil || errors.Is(err, mirror.ErrForeign) {
 		return err
 	}
 	if errors.Is(err, ops.ErrNoNode) {
 		flags := []string{"--allow-missing"}
-		if m.copy.DeleteExtra {
+		if m.mirrorOpts.DeleteExtra {
 			flags = append(flags, "--delete-extra")
 		}
-		return &cli.Failure{Err: err, Hint: allowMissing.With(m.watch.Paths[0], hints.File(m.dir), flags)}
+		return &cli.Failure{Err: err, Hint: allowMissing.With(m.watchOpts.Paths[0], hints.File(m.dir), flags)}
 	}
 	reason := err.Error()
 	if _, gone := os.Stat(m.dir); errors.Is(gone, fs.ErrNotExist) && errors.Is(err, fs.ErrNotExist) {

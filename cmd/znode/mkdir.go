@@ -29,7 +29,7 @@ Every znode can have both a value and children. To give it a value, use 'create'
 				for _, path := range a.Paths(args) {
 					_, err := conn.Create(ctx, path, nil, opts)
 					if errors.Is(err, ops.ErrNoNode) {
-						return missingParent(err, ops.Parent(path))
+						return missingParentError(err, ops.Parent(path))
 					}
 					if err != nil && !(opts.Parents && errors.Is(err, ops.ErrNodeExists)) {
 						return err

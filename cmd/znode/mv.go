@@ -37,7 +37,7 @@ Exit codes:
 		Example: `  zooctl mv /app/old /app/new
   zooctl mv /app/retired @retired.yaml`,
 		GroupID:     cli.GroupZnode,
-		Annotations: spec.Writes(spec.Location, spec.Location, spec.WritesLastArgument, spec.Like("mv"), spec.Gated, spec.Exits(exit.CannotCreate)),
+		Annotations: spec.Writes(spec.Location, spec.Location, spec.WritesLastArgument, spec.LikeUnixTool("mv"), spec.UsesMutationPipeline, spec.Exits(exit.CannotCreate)),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if err := rejectEmptyArgs(cmd, args); err != nil {
 				return err
@@ -47,7 +47,7 @@ Exit codes:
 			ctx, cancel := a.WithTimeout(cmd.Context())
 			defer cancel()
 			if opts.DryRun {
-				return printSteps(ctx, a, func(report func(backup.Step)) error {
+				return printDryRun(ctx, a, func(report func(backup.Step)) error {
 					opts.Report = report
 					_, err := transfer.Move(ctx, from, to, opts)
 					return err
@@ -57,14 +57,14 @@ Exit codes:
 			if err != nil {
 				return err
 			}
-			if to.Local() { // warn even with --quiet: the user may have meant a znode and forgotten the leading "/"
-				a.Warn(fmt.Sprintf("moved %s out of the ensemble to the local file or folder %s", mutation.Znodes(n), to.Path))
+			if to.IsLocal() { // warn even with --quiet: the user may have meant a znode and forgotten the leading "/"
+				a.Warn(fmt.Sprintf("moved %s out of the ensemble to the local file or folder %s", mutation.FormatZnodeCount(n), to.Path))
 			}
 			return a.Print(render.Silent{Value: mutation.Removed{Path: from.Path, Removed: n}})
 		},
 	}
-	addDryRun(cmd, &opts.DryRun)
-	addMaxAdvance(cmd, &opts.MaxAdvance)
+	addDryRunFlag(cmd, &opts.DryRun)
+	addMaxAdvanceFlag(cmd, &opts.MaxAdvance)
 	spec.RateFlag(cmd)
 	return cmd
 }

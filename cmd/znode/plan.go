@@ -21,22 +21,22 @@ import (
 
 // applyFlags holds the arguments and flags of plan and apply.
 type applyFlags struct {
-	opts   backup.ImportOptions
-	ignore []string
-	maps   []string
-	file   string // local source file or directory; "" for other sources
-	source location.Side
-	unread error // failures for the unreadable znodes of a live source
+	opts          backup.ImportOptions
+	ignore        []string
+	aclMappings   []string
+	file          string // local source file or directory; "" for other sources
+	source        location.Location
+	sourceReadErr error // failures for the unreadable znodes of a live source
 
 	noPreserveRoot bool
 }
 
-func (w *applyFlags) add(cmd *cobra.Command) {
+func (w *applyFlags) register(cmd *cobra.Command) {
 	cmd.Flags().BoolVar(&w.opts.Prune, "prune", false, "also delete znodes that the source lacks, except ephemeral ones")
 	cmd.Flags().StringArrayVar(&w.ignore, "ignore", nil, ignoreHelp+"; may be repeated")
-	addMapACL(cmd, &w.maps)
-	addMaxAdvance(cmd, &w.opts.MaxAdvance)
-	locationflags.AddAt(cmd)
+	addMapACLFlag(cmd, &w.aclMappings)
+	addMaxAdvanceFlag(cmd, &w.opts.MaxAdvance)
+	locationflags.AddAtFlag(cmd)
 }
 
 // parse validates the arguments and flags, and fills in w.source and w.opts.
@@ -44,10 +44,10 @@ func (w *applyFlags) parse(a *cli.App, cmd *cobra.Command, args []string) error 
 	w.opts.Overwrite = true
 	env := locationflags.Env(a, cmd)
 	w.source = parseSource(env, args)
-	if w.source.Local() {
+	if w.source.IsLocal() {
 		w.file = w.source.Path
 	}
-	if err := env.CheckAt(w.source); err != nil {
+	if err := env.CheckAtFlag(w.source); err != nil {
 		return err
 	}
 	if err := rejectEmptyArgs(cmd, args); err != nil {
@@ -56,9 +56,9 @@ func (w *applyFlags) parse(a *cli.App, cmd *cobra.Command, args []string) error 
 	if len(args) == 2 {
 		w.opts.Path = a.Path(args[1])
 	}
-	ignore, err := parseIgnore(a, cmd, w.ignore, false)
+	ignore, err := parseIgnoreForCompare(a, cmd, w.ignore, false)
 	if err == nil {
-		w.opts.MapACL, err = aclMap(a, cmd, w.maps)
+		w.opts.MapACL, err = parseACLMap(a, cmd, w.aclMappings)
 	}
 	w.opts.Ignore = ignore.Ignore
 	return err
@@ -87,8 +87,8 @@ func (w *applyFlags) open(a *cli.App, cmd *cobra.Command) (backup.Tree, func(), 
 	return tree, closeTree, nil
 }
 
-// review compares the tree with the ensemble, and prints what would change.
-func (w *applyFlags) review(ctx context.Context, a *cli.App, g *mutation.Gate, conn *ops.Conn, tree backup.Tree) (plan *mutation.Plan, err error) {
+// compareAndPrint compares the tree with the ensemble, and prints what would change.
+func (w *applyFlags) compareAndPrint(ctx context.Context, a *cli.App, g *mutation.Gate, conn *ops.Conn, tree backup.Tree) (plan *mutation.Plan, err error) {
 	printed := a.Print(differencesView(func(yield func(difference, error) bool) {
 		ctx, cancel := context.WithCancel(ctx)
 		defer cancel()
@@ -109,8 +109,8 @@ func (w *applyFlags) review(ctx context.Context, a *cli.App, g *mutation.Gate, c
 	return plan, cmp.Or(printed, err)
 }
 
-// plan prints the changes that apply would make. The exit code is 1 if there are any.
-func (w *applyFlags) plan(a *cli.App, cmd *cobra.Command) error {
+// runPlan prints the changes that apply would make. The exit code is 1 if there are any.
+func (w *applyFlags) runPlan(a *cli.App, cmd *cobra.Command) error {
 	cmd.SetContext(dryrun.With(cmd.Context(), &dryrun.Log{}))
 	g, err := a.Gate(cmd)
 	if err != nil {
@@ -123,14 +123,14 @@ func (w *applyFlags) plan(a *cli.App, cmd *cobra.Command) error {
 	defer closeTree()
 	var plan *mutation.Plan
 	err = g.Do(func(ctx context.Context, conn *ops.Conn) (err error) {
-		plan, err = w.review(ctx, a, g, conn, tree)
+		plan, err = w.compareAndPrint(ctx, a, g, conn, tree)
 		return err
 	})
 	if err != nil {
 		return err
 	}
 	differs := plan.Changes() > 0
-	if err := cmp.Or(plan.Run(false), w.unread); err != nil {
+	if err := cmp.Or(plan.Run(false), w.sourceReadErr); err != nil {
 		return err
 	}
 	if plan.Advances() > 0 {
@@ -164,10 +164,10 @@ Exit codes:
 			if err := w.parse(a, cmd, args); err != nil {
 				return err
 			}
-			return w.plan(a, cmd)
+			return w.runPlan(a, cmd)
 		},
 	}
-	w.add(cmd)
+	w.register(cmd)
 	spec.RateFlag(cmd)
 	return cmd
 }

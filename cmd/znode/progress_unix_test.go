@@ -20,7 +20,7 @@ import (
 func TestLongWorkShowsItsProgress(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
-	w := ptytest.Start(t, cmdtest.InContext(t, "{servers: ["+clustertest.Start(t, 1)+"]}",
+	w := ptytest.Start(t, cmdtest.ScriptInContext(t, "{servers: ["+clustertest.Start(t, 1)+"]}",
 		`"$0" create /slow; for i in 1 2 3 4 5 6 7 8 9; do "$0" create /slow/$i; done; "$0" rm -r --yes --rate 5 /slow && echo "all gone"`))
 	w.Expect("deleted ")
 	w.Expect(" of 10")
@@ -54,7 +54,7 @@ func TestCommandsForSubtreesShowTheirProgress(t *testing.T) {
 		"plan t.jsonl":             "compared ",
 		"import t.jsonl --dry-run": "compared ",
 	} {
-		w := ptytest.Start(t, cmdtest.InContext(t, config, `cd "$HOME"; env -u ZOOCTL_CONTEXT "$0" -z `+server+` --quiet export /t t.jsonl; "$0" `+line))
+		w := ptytest.Start(t, cmdtest.ScriptInContext(t, config, `cd "$HOME"; env -u ZOOCTL_CONTEXT "$0" -z `+server+` --quiet export /t t.jsonl; "$0" `+line))
 		defer func() { // all commands run at the same time
 			w.Expect(want)
 			w.Ends()

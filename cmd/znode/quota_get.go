@@ -27,7 +27,7 @@ Exit codes:
 		Annotations: spec.Reads(spec.Znode.Optional(), spec.Exits(exit.No), spec.IfEmpty("no quota")),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
-				if err := syncIfAsked(ctx, cmd, conn); err != nil {
+				if err := syncIfRequested(ctx, cmd, conn); err != nil {
 					return err
 				}
 				path := a.Paths(args)[0]
@@ -45,7 +45,7 @@ Exit codes:
 			})
 		},
 	}
-	addSync(cmd)
+	addSyncFlag(cmd)
 	return cmd
 }
 

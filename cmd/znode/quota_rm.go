@@ -46,7 +46,7 @@ The znodes stay.`,
 		},
 	}
 	for _, l := range quotaLimits {
-		cmd.Flags().BoolP(l.name, l.letter, false, "remove only the limit of 'quota set --"+l.name+"'")
+		cmd.Flags().BoolP(l.name, l.shorthand, false, "remove only the limit of 'quota set --"+l.name+"'")
 	}
 	return cmd
 }

@@ -16,8 +16,8 @@ import (
 
 // quotaLimit describes the flag for one quota limit.
 type quotaLimit struct {
-	name, letter, usage string
-	field               func(q *ops.Quota) *int64
+	name, shorthand, usage string
+	field                  func(q *ops.Quota) *int64
 }
 
 // quotaLimits lists the limit flags. Their short options match zkCli.sh.
@@ -43,9 +43,9 @@ Limits that you do not give stay as they are, and -1 means none. Quotas cannot b
 	}
 	for _, f := range quotaLimits {
 		if strings.HasSuffix(f.name, "bytes") {
-			cmd.Flags().VarP(spec.Size(f.field(&limits), -1), f.name, f.letter, f.usage)
+			cmd.Flags().VarP(spec.Size(f.field(&limits), -1), f.name, f.shorthand, f.usage)
 		} else {
-			cmd.Flags().Int64VarP(f.field(&limits), f.name, f.letter, -1, f.usage)
+			cmd.Flags().Int64VarP(f.field(&limits), f.name, f.shorthand, -1, f.usage)
 		}
 	}
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {

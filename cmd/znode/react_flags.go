@@ -7,14 +7,14 @@ import (
 	"github.com/zooctl/zooctl/recipes/react"
 )
 
-// reactFlags holds the flags that control how watch and mirror run a child command when znodes change.
-type reactFlags struct {
+// onChangeFlags holds the flags that control how watch and mirror run a child command when znodes change.
+type onChangeFlags struct {
 	react.Options
 
 	skip, restart bool
 }
 
-func (r *reactFlags) add(cmd *cobra.Command) {
+func (r *onChangeFlags) register(cmd *cobra.Command) {
 	f := cmd.Flags()
 	f.BoolVar(&r.skip, "skip", false, "drop the changes that arrive while CMD runs")
 	f.BoolVar(&r.restart, "restart", false, "on new changes, end CMD and run it again for all")
@@ -23,7 +23,7 @@ func (r *reactFlags) add(cmd *cobra.Command) {
 }
 
 // validate rejects flags that conflict, or that need a command.
-func (r *reactFlags) validate(cmd *cobra.Command, argv []string) error {
+func (r *onChangeFlags) validate(cmd *cobra.Command, argv []string) error {
 	f := cmd.Flags()
 	chosen := 0
 	for _, name := range []string{"skip", "restart", "queue"} {

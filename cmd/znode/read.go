@@ -19,22 +19,22 @@ import (
 )
 
 // addSyncFlag registers --sync, which makes the server catch up with the leader before the command reads.
-func addSync(cmd *cobra.Command) {
+func addSyncFlag(cmd *cobra.Command) {
 	cmd.Flags().Bool("sync", false, "let the server catch up with the leader first")
 }
 
-func syncIfAsked(ctx context.Context, cmd *cobra.Command, conn *ops.Conn) error {
+func syncIfRequested(ctx context.Context, cmd *cobra.Command, conn *ops.Conn) error {
 	if asked, _ := cmd.Flags().GetBool("sync"); !asked { // false also if the command lacks the flag
 		return nil
 	}
 	return conn.Sync(ctx, "/")
 }
 
-// readPaths expands the globs in args and calls f with the resulting paths on the command's session.
+// withExpandedPaths expands the globs in args and calls f with the resulting paths on the command's session.
 // Per-znode failures from the expansion and from f are reported together.
-func readPaths(a *cli.App, cmd *cobra.Command, args []string, f func(ctx context.Context, conn *ops.Conn, paths []string) error) error {
+func withExpandedPaths(a *cli.App, cmd *cobra.Command, args []string, f func(ctx context.Context, conn *ops.Conn, paths []string) error) error {
 	return a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
-		if err := syncIfAsked(ctx, cmd, conn); err != nil {
+		if err := syncIfRequested(ctx, cmd, conn); err != nil {
 			return err
 		}
 		if a.Terminal && (a.Output == "text" || a.Output == "wide") && spec.OnlyReads(cmd) {
@@ -47,7 +47,7 @@ func readPaths(a *cli.App, cmd *cobra.Command, args []string, f func(ctx context
 		err = f(ctx, conn, paths)
 		if partial, ok := errors.AsType[ops.Failures](err); ok || err == nil {
 			for _, f := range partial {
-				if !isGoneBelow(a.Paths(args), f.Path, f) { // ignore a glob match that has since been deleted
+				if !isDeletedMatch(a.Paths(args), f.Path, f) { // ignore a glob match that has since been deleted
 					failures = append(failures, f)
 				}
 			}
@@ -120,9 +120,9 @@ func childrenOrLeaf(visits iter.Seq2[ops.Visit, error]) iter.Seq2[ops.Visit, err
 	}
 }
 
-// withoutLeaves is like [withoutRoots] but prints a notice if it drops a childless root, which terminal
+// childrenWithLeafNotice is like [withoutRoots] but prints a notice if it drops a childless root, which terminal
 // output would have listed.
-func withoutLeaves(a *cli.App, visits iter.Seq2[ops.Visit, error]) iter.Seq2[ops.Visit, error] {
+func childrenWithLeafNotice(a *cli.App, visits iter.Seq2[ops.Visit, error]) iter.Seq2[ops.Visit, error] {
 	return func(yield func(ops.Visit, error) bool) {
 		leaf := ""
 		for v, err := range childrenOrLeaf(visits) {
@@ -138,13 +138,13 @@ func withoutLeaves(a *cli.App, visits iter.Seq2[ops.Visit, error]) iter.Seq2[ops
 	}
 }
 
-// addHumanReadable registers --human-readable. -h is an alias for it unless -h is the last argument.
-func addHumanReadable(cmd *cobra.Command, p *bool) {
+// addHumanReadableFlag registers --human-readable. -h is an alias for it unless -h is the last argument.
+func addHumanReadableFlag(cmd *cobra.Command, p *bool) {
 	cmd.Flags().BoolVar(p, "human-readable", false, "print sizes with units, also in a pipe; or -h before PATH")
 }
 
-// entries converts visits to the rows of a listing.
-func entries(visits iter.Seq2[ops.Visit, error]) iter.Seq2[ops.Entry, error] {
+// visitsToEntries converts visits to the rows of a listing.
+func visitsToEntries(visits iter.Seq2[ops.Visit, error]) iter.Seq2[ops.Entry, error] {
 	return func(yield func(ops.Entry, error) bool) {
 		for v, err := range visits {
 			e := ops.Entry{Path: v.Path, Name: ops.Base(v.Path)}
@@ -175,9 +175,9 @@ func limitRows[T any](n int, rows iter.Seq2[T, error]) iter.Seq2[T, error] {
 	}
 }
 
-// orFailures yields rows. If there are none, it yields any failures instead, because empty output would
+// rowsOrFailures yields rows. If there are none, it yields any failures instead, because empty output would
 // wrongly suggest that nothing exists.
-func orFailures[T any](rows iter.Seq2[T, error], failures *ops.Failures) iter.Seq2[T, error] {
+func rowsOrFailures[T any](rows iter.Seq2[T, error], failures *ops.Failures) iter.Seq2[T, error] {
 	return func(yield func(T, error) bool) {
 		empty := true
 		for v, err := range rows {
@@ -195,7 +195,7 @@ func orFailures[T any](rows iter.Seq2[T, error], failures *ops.Failures) iter.Se
 
 // isDeletedMatch reports whether err is ErrNoNode for a path that the user did not give literally in paths.
 // Such a znode was found by a glob or a tree walk and has since been deleted.
-func isGoneBelow(paths []string, path string, err error) bool {
+func isDeletedMatch(paths []string, path string, err error) bool {
 	return errors.Is(err, ops.ErrNoNode) && !slices.Contains(paths, path)
 }
 

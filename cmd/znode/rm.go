@@ -33,7 +33,7 @@ The child zooctl_keep__…, which keeps a value on the path of a lock, goes with
   zooctl rm -r '/app/jobs/*' --dry-run
   zooctl rm -r /app --rate 1000`,
 		GroupID:     cli.GroupZnode,
-		Annotations: spec.Writes(spec.Pattern.OneOrMore(), spec.Like("rm"), spec.Gated, spec.IfEmpty("there is nothing to delete"), spec.Deletes, spec.ChecksVersion),
+		Annotations: spec.Writes(spec.Pattern.OneOrMore(), spec.LikeUnixTool("rm"), spec.UsesMutationPipeline, spec.IfEmpty("there is nothing to delete"), spec.Deletes, spec.ChecksVersion),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			switch {
 			case opts.Recursive && opts.Version != ops.Any:
@@ -81,5 +81,5 @@ func printDeletions(a *cli.App, targets []ops.Entry, err error) error {
 	for i, v := range targets {
 		targets[i] = ops.Entry{Path: v.Path, Name: ops.Base(v.Path)}
 	}
-	return cmp.Or(a.Print(listing(render.Rows(targets), listStyle{full: true})), err)
+	return cmp.Or(a.Print(listingTable(render.Rows(targets), listStyle{fullPaths: true})), err)
 }

@@ -33,7 +33,7 @@ Exit codes:
 		Example: `  zooctl set /app/config '{"replicas":5}'
   zooctl set -v 3 /app/config - < config.json`,
 		GroupID:     cli.GroupZnode,
-		Annotations: spec.Writes(spec.Znode, spec.Word.Optional(), spec.Gated, spec.ReadsInput, spec.ChecksVersion),
+		Annotations: spec.Writes(spec.Znode, spec.Word.Optional(), spec.UsesMutationPipeline, spec.ReadsInput, spec.ChecksVersion),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			path := a.Path(args[0])
 			data, given, err := v.Read(a, cmd, path, args[1:])
@@ -54,9 +54,9 @@ Exit codes:
 			if err != nil {
 				return err
 			}
-			var erased int32
+			var oldSize int32
 			if len(data) == 0 && len(args) > 1 && args[1] == "-" { // the program that feeds stdin may have failed
-				if erased, err = currentSize(g, path); err != nil {
+				if oldSize, err = currentSize(g, path); err != nil {
 					return err
 				}
 			}
@@ -67,18 +67,18 @@ Exit codes:
 			if err != nil {
 				return err
 			}
-			if erased > 0 {
+			if oldSize > 0 {
 				a.Notice(cli.Label("set", path) + "stdin was empty, so the value is now empty")
 			}
 			now := statResult{Path: path, Stat: stat}
-			return cmp.Or(a.Print(render.Silent{Value: now}), statIfAsked(a, cmd, []statResult{now}))
+			return cmp.Or(a.Print(render.Silent{Value: now}), printStatsIfRequested(a, cmd, []statResult{now}))
 		},
 	}
 	v.Flag(cmd)
 	cmd.Flags().Int32VarP(&version, "version", "v", ops.Any, "only if the version is `N`; -1 is any")
 	cmd.Flags().BoolVar(&create, "create", false, "create the znode and its parents if they are missing")
 	cli.ZkCliFlag(a, cmd, &inBase64, "base64", "b")
-	addStat(cmd)
+	addStatFlag(cmd)
 	return cmd
 }
 

@@ -90,7 +90,7 @@ func latencyDuring(t *testing.T, c *ops.Conn, f func()) time.Duration {
 	}()
 	defer func() { <-ctx.Done() }()
 	var all []time.Duration
-	for len(all) == 0 || await.Pause(ctx, 2*time.Millisecond) {
+	for len(all) == 0 || await.Sleep(ctx, 2*time.Millisecond) {
 		began := time.Now()
 		if _, err := c.Stat(t.Context(), "/"); err != nil {
 			t.Fatal(err)

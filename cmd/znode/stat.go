@@ -31,17 +31,17 @@ func newStat(a *cli.App) *cobra.Command {
 		Short:      "Show the metadata (Stat) of znodes",
 		Long: `Show the versions, zxids, times, owner, size and number of children of znodes.
 
-Several znodes make a table. ` + adminHelp,
+Several znodes make a table. ` + clientAddressHelp,
 		Example: `  zooctl stat /app/config
   zooctl stat -o json /app/config`,
 		GroupID:     cli.GroupZnode,
 		Annotations: spec.Reads(spec.Pattern.OneOrMore()),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return readPaths(a, cmd, args, func(ctx context.Context, conn *ops.Conn, paths []string) error {
+			return withExpandedPaths(a, cmd, args, func(ctx context.Context, conn *ops.Conn, paths []string) error {
 				var all []statResult
 				var failures ops.Failures
 				if !owner {
-					ctx = lastRead(ctx, a, paths)
+					ctx = lastReadContext(ctx, a, paths)
 				}
 				for _, path := range paths {
 					stat, err := conn.Stat(ctx, path)
@@ -71,9 +71,9 @@ Several znodes make a table. ` + adminHelp,
 		},
 	}
 	cmd.Flags().BoolVar(&owner, "owner", false, "add the address of the client that owns an ephemeral znode")
-	admin.flag(cmd)
-	addWatch(a, cmd, watchStat)
-	addSync(cmd)
+	admin.register(cmd)
+	addWatchFlag(a, cmd, existsWatchKeys)
+	addSyncFlag(cmd)
 	return cmd
 }
 

@@ -11,19 +11,19 @@ import (
 )
 
 // addStatFlag registers --stat, which adds the znode's Stat to the output.
-func addStat(cmd *cobra.Command) {
+func addStatFlag(cmd *cobra.Command) {
 	cmd.Flags().BoolP("stat", "s", false, "also show the Stat of PATH")
 }
 
-func asksForStat(cmd *cobra.Command) bool {
+func hasStatFlag(cmd *cobra.Command) bool {
 	asked, _ := cmd.Flags().GetBool("stat")
 	return asked
 }
 
-// statIfAsked prints the Stats if --stat is set and the format is text. It is for commands whose JSON output
+// printStatsIfRequested prints the Stats if --stat is set and the format is text. It is for commands whose JSON output
 // already includes them.
-func statIfAsked(a *cli.App, cmd *cobra.Command, all []statResult) error {
-	if !asksForStat(cmd) || a.Output != "text" {
+func printStatsIfRequested(a *cli.App, cmd *cobra.Command, all []statResult) error {
+	if !hasStatFlag(cmd) || a.Output != "text" {
 		return nil
 	}
 	return showStats(a, all)
@@ -42,10 +42,10 @@ func showStats(a *cli.App, all []statResult) error {
 	return a.Print(statRecord(all[0], false))
 }
 
-// readStatIfAsked reads and prints the Stats if --stat is set. It is for commands whose output does not
+// readAndPrintStatsIfRequested reads and prints the Stats if --stat is set. It is for commands whose output does not
 // include them.
-func readStatIfAsked(ctx context.Context, a *cli.App, cmd *cobra.Command, conn *ops.Conn, paths []string) error {
-	if !asksForStat(cmd) {
+func readAndPrintStatsIfRequested(ctx context.Context, a *cli.App, cmd *cobra.Command, conn *ops.Conn, paths []string) error {
+	if !hasStatFlag(cmd) {
 		return nil
 	}
 	all, err := readStats(ctx, conn, paths)

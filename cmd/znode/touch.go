@@ -30,7 +30,7 @@ the same moment.`,
 		GroupID:     cli.GroupZnode,
 		Annotations: spec.Writes(spec.Pattern.OneOrMore(), spec.NamesNewZnodes),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return readPaths(a, cmd, args, func(ctx context.Context, conn *ops.Conn, paths []string) error {
+			return withExpandedPaths(a, cmd, args, func(ctx context.Context, conn *ops.Conn, paths []string) error {
 				var all []statResult
 				var failures ops.Failures
 				for _, path := range paths {
@@ -42,7 +42,7 @@ the same moment.`,
 						all = append(all, statResult{Path: path, Stat: stat})
 					} else if err = failures.Add(err); err != nil {
 						if len(all) > 0 {
-							a.Warn(partial.Message(ctx, "touch", path, partial.Count(len(all), "znode", "touched"), err))
+							a.Warn(partial.Message(ctx, "touch", path, partial.CountPhrase(len(all), "znode", "touched"), err))
 						}
 						return err
 					}

@@ -18,13 +18,13 @@ import (
 )
 
 // treeNode is one znode in the output of tree. Its exported fields form the JSON and YAML output.
-type branch struct {
-	Path           string    `json:"path"`
-	Name           string    `json:"name"`
-	Size           *int32    `json:"size,omitempty"`   // Size and Hidden are set only with --long
-	Hidden         int32     `json:"hidden,omitempty"` // number of children cut off by --depth
-	render.Payload           // only with --values
-	Children       []*branch `json:"children,omitempty"`
+type treeNode struct {
+	Path           string      `json:"path"`
+	Name           string      `json:"name"`
+	Size           *int32      `json:"size,omitempty"`   // Size and Hidden are set only with --long
+	Hidden         int32       `json:"hidden,omitempty"` // number of children cut off by --depth
+	render.Payload             // only with --values
+	Children       []*treeNode `json:"children,omitempty"`
 
 	label      string
 	nameLength int           // length of the name at the start of label
@@ -49,17 +49,17 @@ JSON has the same shape, with whole values.`,
 		Example: `  zooctl tree --values /app
   zooctl tree --depth 2 -l /`,
 		GroupID:     cli.GroupZnode,
-		Annotations: spec.Reads(spec.Znode.Optional(), spec.Like("tree")),
+		Annotations: spec.Reads(spec.Znode.Optional(), spec.LikeUnixTool("tree")),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if opts.Depth < 0 {
 				return cli.UsageErrorf(cmd, "--depth must not be negative")
 			}
 			opts.Stat, opts.HideKeepers = opts.Stat || opts.withUnits, true
 			return a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
-				if err := syncIfAsked(ctx, cmd, conn); err != nil {
+				if err := syncIfRequested(ctx, cmd, conn); err != nil {
 					return err
 				}
-				root, err := readBranches(ctx, a, conn, a.Paths(args)[0], opts)
+				root, err := readTree(ctx, a, conn, a.Paths(args)[0], opts)
 				if root == nil || (len(root.Children) == 0 && err != nil) {
 					return err
 				}
@@ -69,9 +69,9 @@ JSON has the same shape, with whole values.`,
 				if hasColours(a) && !opts.Stat {
 					err = cmp.Or(root.readStyles(ctx, conn), err)
 				}
-				return cmp.Or(a.Print(render.Tree[*branch]{
-					Root: root, Label: func(b *branch) string { return b.label }, Children: func(b *branch) []*branch { return b.Children },
-					Spans: (*branch).spans,
+				return cmp.Or(a.Print(render.Tree[*treeNode]{
+					Root: root, Label: func(b *treeNode) string { return b.label }, Children: func(b *treeNode) []*treeNode { return b.Children },
+					Spans: (*treeNode).spans,
 				}), err)
 			})
 		},
@@ -79,24 +79,24 @@ JSON has the same shape, with whole values.`,
 	cmd.Flags().IntVar(&opts.Depth, "depth", 0, "draw `N` levels; 0 is all; -L is the same")
 	cmd.Flags().BoolVarP(&opts.Stat, "long", "l", false, "add sizes, and the number of children that --depth hides")
 	cmd.Flags().BoolVar(&opts.Data, "values", false, "add the start of each value")
-	addHumanReadable(cmd, &opts.withUnits)
-	addSync(cmd)
+	addHumanReadableFlag(cmd, &opts.withUnits)
+	addSyncFlag(cmd)
 	spec.RateFlag(cmd)
 	return cmd
 }
 
 // readTree reads the subtree at root. If some znodes are unreadable, it returns the rest together with an
 // [ops.Failures].
-func readBranches(ctx context.Context, a *cli.App, conn *ops.Conn, root string, opts treeOptions) (*branch, error) {
+func readTree(ctx context.Context, a *cli.App, conn *ops.Conn, root string, opts treeOptions) (*treeNode, error) {
 	const indent, pipeWidth, minPreview = 4, 120, 12
 	columns, _ := a.Window()
 	var failures ops.Failures
-	var above []*branch // stack of the previous znode and its ancestors, indexed by depth
+	var above []*treeNode // stack of the previous znode and its ancestors, indexed by depth
 	for v, err := range find.Subtrees(ctx, conn, []string{root}, opts.ScanOptions, &failures) {
 		if err != nil {
 			return nil, err
 		}
-		b := newBranch(a, v, opts)
+		b := newTreeNode(a, v, opts)
 		switch {
 		case !opts.Data || v.Err != nil:
 		case a.Output == "json" || a.Output == "yaml":
@@ -118,8 +118,8 @@ func readBranches(ctx context.Context, a *cli.App, conn *ops.Conn, root string, 
 	return above[0], failures.OrNil()
 }
 
-func newBranch(a *cli.App, v ops.Visit, opts treeOptions) *branch {
-	b := &branch{Path: v.Path, Name: ops.Base(v.Path)}
+func newTreeNode(a *cli.App, v ops.Visit, opts treeOptions) *treeNode {
+	b := &treeNode{Path: v.Path, Name: ops.Base(v.Path)}
 	if v.Depth == 0 {
 		b.Name = v.Path // the root shows its full path
 	}
@@ -131,7 +131,7 @@ func newBranch(a *cli.App, v ops.Visit, opts treeOptions) *branch {
 	if !opts.Stat || v.Err != nil {
 		return b
 	}
-	b.style = styleOf(&v.Stat)
+	b.style = znodeNameStyle(&v.Stat)
 	b.Size = new(v.Stat.DataLength)
 	b.label += "  " + render.Size(*b.Size).Text(a.Terminal || opts.withUnits)
 	if opts.Depth > 0 && v.Depth == opts.Depth && v.Stat.NumChildren > 0 {
@@ -142,7 +142,7 @@ func newBranch(a *cli.App, v ops.Visit, opts treeOptions) *branch {
 }
 
 // spans returns the styles for the name, size and value parts of the label.
-func (b *branch) spans() []palette.Span {
+func (b *treeNode) spans() []palette.Span {
 	value := cmp.Or(b.valueStart, len(b.label))
 	return append(b.style.Text(b.label[:b.nameLength]).Spans,
 		palette.Span{From: b.nameLength, To: value, Style: palette.Faint}, palette.Span{From: value, To: len(b.label), Style: palette.String})
@@ -150,16 +150,16 @@ func (b *branch) spans() []palette.Span {
 
 // readStyles sets the colour style of b and its descendants. Only leaves need a Stat request for that, and
 // they stay unstyled if there are too many.
-func (b *branch) readStyles(ctx context.Context, conn *ops.Conn) error {
-	var leaves []*branch
-	for queue := []*branch{b}; len(queue) > 0; queue = append(queue[1:], queue[0].Children...) {
+func (b *treeNode) readStyles(ctx context.Context, conn *ops.Conn) error {
+	var leaves []*treeNode
+	for queue := []*treeNode{b}; len(queue) > 0; queue = append(queue[1:], queue[0].Children...) {
 		if len(queue[0].Children) > 0 {
 			queue[0].style = palette.Parent
 		} else {
 			leaves = append(leaves, queue[0])
 		}
 	}
-	if len(leaves) > maxDecorated {
+	if len(leaves) > maxDecoratedEntries {
 		return nil
 	}
 	entries := make([]ops.Entry, len(leaves))
@@ -168,13 +168,13 @@ func (b *branch) readStyles(ctx context.Context, conn *ops.Conn) error {
 	}
 	err := addStats(ctx, conn, entries)
 	for i, leaf := range leaves {
-		leaf.style = styleOf(entries[i].Stat)
+		leaf.style = znodeNameStyle(entries[i].Stat)
 	}
 	return err
 }
 
-func (b *branch) sortNaturally() {
-	slices.SortFunc(b.Children, func(x, y *branch) int { return children.Compare(x.Name, y.Name) })
+func (b *treeNode) sortNaturally() {
+	slices.SortFunc(b.Children, func(x, y *treeNode) int { return children.Compare(x.Name, y.Name) })
 	for _, c := range b.Children {
 		c.sortNaturally()
 	}

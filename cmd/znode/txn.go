@@ -49,7 +49,7 @@ comment. zooctl prints the paths that it creates, or names the line that failed.
 		Example: `  zooctl txn changes.txt
   printf 'check -v 3 /app/config\nset /app/state ready\n' | zooctl txn`,
 		GroupID:     cli.GroupZnode,
-		Annotations: spec.Writes(spec.File.Optional(), spec.Gated, spec.Exits(exit.CannotCreate), spec.ReadsInput),
+		Annotations: spec.Writes(spec.File.Optional(), spec.UsesMutationPipeline, spec.Exits(exit.CannotCreate), spec.ReadsInput),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			in, name := a.In, "stdin"
 			if len(args) == 1 && args[0] != "-" {
@@ -96,7 +96,7 @@ func readTxn(a *cli.App, in io.Reader, maxValue int) (txn []wire.MultiOp, steps 
 		return nil, nil, cli.Unreadable(err)
 	}
 	line, err := shell.Words(string(text), func(line int, words []string) error {
-		op, err := parseStep(a, words)
+		op, err := parseTxnOp(a, words)
 		txn = append(txn, op)
 		steps = append(steps, txnStep{Line: line, Op: words[0], Path: op.Path + op.Create.Path})
 		return err
@@ -108,7 +108,7 @@ func readTxn(a *cli.App, in io.Reader, maxValue int) (txn []wire.MultiOp, steps 
 }
 
 // parseTxnOp parses the words of one input line into an operation.
-func parseStep(a *cli.App, words []string) (wire.MultiOp, error) {
+func parseTxnOp(a *cli.App, words []string) (wire.MultiOp, error) {
 	flags := pflag.NewFlagSet(words[0], pflag.ContinueOnError)
 	flags.SetOutput(io.Discard)
 	sequential := flags.BoolP("sequential", "s", false, "")
@@ -125,16 +125,16 @@ func parseStep(a *cli.App, words []string) (wire.MultiOp, error) {
 	if !known {
 		return wire.MultiOp{}, fmt.Errorf("unknown operation %q: want create, set, rm or check", words[0])
 	}
-	var foreign error
+	var flagErr error
 	flags.Visit(func(f *pflag.Flag) {
 		if !bytes.Contains([]byte(rule.flags), []byte(f.Shorthand)) {
-			foreign = fmt.Errorf("%s has no flag -%s", words[0], f.Shorthand)
+			flagErr = fmt.Errorf("%s has no flag -%s", words[0], f.Shorthand)
 		}
 	})
 	args := flags.Args()
 	switch {
-	case foreign != nil:
-		return wire.MultiOp{}, foreign
+	case flagErr != nil:
+		return wire.MultiOp{}, flagErr
 	case len(args) < rule.least || len(args) > rule.most:
 		return wire.MultiOp{}, fmt.Errorf("%s takes a path%s, got %d arguments", words[0], map[bool]string{true: " and a value"}[rule.most == 2], len(args))
 	case words[0] == "check" && *version == ops.Any:

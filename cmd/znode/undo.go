@@ -56,17 +56,17 @@ Exit codes:
   zooctl undo 12
   zooctl undo 12 /app/config`,
 		GroupID:     cli.GroupZnode,
-		Annotations: spec.Writes(spec.Word.Optional(), spec.Pattern.Optional(), spec.Gated, spec.Exits(exit.CannotCreate), spec.IfEmpty("nothing would change")),
+		Annotations: spec.Writes(spec.Word.Optional(), spec.Pattern.Optional(), spec.UsesMutationPipeline, spec.Exits(exit.CannotCreate), spec.IfEmpty("nothing would change")),
 		ValidArgsFunction: func(_ *cobra.Command, args []string, _ string) ([]string, cobra.ShellCompDirective) {
 			if len(args) > 0 {
 				return nil, cobra.ShellCompDirectiveNoFileComp
 			}
-			return undoable(a), cobra.ShellCompDirectiveNoFileComp | cobra.ShellCompDirectiveKeepOrder
+			return undoCompletions(a), cobra.ShellCompDirectiveNoFileComp | cobra.ShellCompDirectiveKeepOrder
 		},
 		RunE: func(cmd *cobra.Command, args []string) error { return undo(a, cmd, args, opts) },
 	}
-	addDryRun(cmd, &opts.DryRun)
-	addMaxAdvance(cmd, &opts.MaxAdvance)
+	addDryRunFlag(cmd, &opts.DryRun)
+	addMaxAdvanceFlag(cmd, &opts.MaxAdvance)
 	cmd.AddCommand(newUndoLs(a), newUndoShow(a))
 	return cmd
 }
@@ -163,7 +163,7 @@ func parseEntryNumber(cmd *cobra.Command, text string) (int, error) {
 }
 
 // undoCompletions returns the IDs of the journal entries that have not been undone, for shell completion.
-func undoable(a *cli.App) []string {
+func undoCompletions(a *cli.App) []string {
 	all, _ := a.Journal().List() // completion cannot report errors
 	var numbers []string
 	for _, e := range all {

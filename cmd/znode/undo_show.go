@@ -20,7 +20,7 @@ type savedChange struct {
 	render.Payload
 	ACL []string `json:"acl,omitempty"`
 
-	old []byte
+	oldData []byte
 }
 
 func newUndoShow(a *cli.App) *cobra.Command {
@@ -50,19 +50,19 @@ This reads only the local journal. -o wide and -o json add the earlier data and 
 				{Name: "action", Cell: func(c savedChange) any { return c.Action }},
 				{Name: "path", Cell: func(c savedChange) any { return c.Path }},
 				{Name: "acl", Wide: true, Cell: func(c savedChange) any { return strings.Join(c.ACL, ",") }},
-				{Name: "value", Wide: true, Cell: func(c savedChange) any { return render.Preview(c.old, oldValueColumns) }},
+				{Name: "value", Wide: true, Cell: func(c savedChange) any { return render.Preview(c.oldData, oldValueWidth) }},
 			}})
 		},
 	}
 }
 
-const oldValueColumns = 60
+const oldValueWidth = 60
 
 func savedChangeOf(c journal.Change) savedChange {
 	if c.Old == nil {
 		return savedChange{Action: "created", Path: c.Path}
 	}
-	row := savedChange{Action: "changed", Path: c.Path, old: c.Old.Data}
+	row := savedChange{Action: "changed", Path: c.Path, oldData: c.Old.Data}
 	if c.New == nil {
 		row.Action = "deleted"
 	}

@@ -16,7 +16,7 @@ import (
 // TestWhatIsTypedCanBeUndone: on a terminal, set and rm of one znode can be undone, too.
 func TestWhatIsTypedCanBeUndone(t *testing.T) {
 	t.Parallel()
-	w := ptytest.Start(t, cmdtest.InContext(t, "{servers: ["+clustertest.Start(t, 1)+"]}",
+	w := ptytest.Start(t, cmdtest.ScriptInContext(t, "{servers: ["+clustertest.Start(t, 1)+"]}",
 		`"$0" create /typed old; "$0" set /typed new; "$0" rm /typed; "$0" undo; "$0" undo; echo "it is $("$0" get /typed)"; "$0" rm /typed`))
 	w.Expect("undone: rm /typed; created 1, changed 0, deleted 0")
 	w.Expect("undone: set /typed; created 0, changed 1, deleted 0")
@@ -43,7 +43,7 @@ func TestQuestionSaysWhatCannotBeUndone(t *testing.T) {
 			txn = nil
 		}
 	}
-	w := ptytest.Start(t, cmdtest.InContext(t, "{servers: ["+servers+"]}", `"$0" rm -r /many; test -z "$("$0" undo ls)" && echo "nothing to undo"`))
+	w := ptytest.Start(t, cmdtest.ScriptInContext(t, "{servers: ["+servers+"]}", `"$0" rm -r /many; test -z "$("$0" undo ls)" && echo "nothing to undo"`))
 	w.Expect("(10001 znodes)")
 	w.Expect("This cannot be undone: more than 10000 znodes or 64 MiB would have to be kept. Go on? [y/N] ")
 	w.Send("y\r")

@@ -21,7 +21,7 @@ import (
 
 // errFilterFailed reports that the CMD of "update -- CMD" exited with a non-zero code, so its output was not
 // written.
-var errUnchanged = errors.New("the command failed; the znode is unchanged")
+var errFilterFailed = errors.New("the command failed; the znode is unchanged")
 
 func newUpdate(a *cli.App) *cobra.Command {
 	var fields []string
@@ -40,7 +40,7 @@ and exits with 65.`,
 		Example: `  zooctl update /app/config --field .replicas=5
   zooctl update /app/config -- sed 's/debug/info/'`,
 		GroupID:     cli.GroupZnode,
-		Annotations: spec.Writes(spec.Znode, spec.Program, spec.Gated, spec.ChecksVersion),
+		Annotations: spec.Writes(spec.Znode, spec.Program, spec.UsesMutationPipeline, spec.ChecksVersion),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			args, argv, err := cli.CutAtDash(cmd, args)
 			switch {
@@ -65,8 +65,8 @@ and exits with 65.`,
 				return err
 			}
 			stat, err := g.Update(path, edit)
-			if errors.Is(err, errUnchanged) {
-				a.Notice("update " + path + ": " + errUnchanged.Error())
+			if errors.Is(err, errFilterFailed) {
+				a.Notice("update " + path + ": " + errFilterFailed.Error())
 				return cli.Exit(code)
 			}
 			if err != nil {
@@ -156,7 +156,7 @@ func filterThrough(a *cli.App, cmd *cobra.Command, argv []string, path string, c
 		case out.err != nil:
 			return nil, out.err
 		case err == nil && status != 0:
-			*code, err = status, errUnchanged
+			*code, err = status, errFilterFailed
 		case err == nil && len(out.data) == 0 && len(data) > 0:
 			a.Notice("update " + path + ": the command has printed nothing, so the value becomes empty")
 		}

@@ -80,8 +80,8 @@ func runWait(a *cli.App, cmd *cobra.Command, opts watch.WaitOptions) error {
 		_ = opened.Close() // if closing fails, the session expires on its own
 		return err
 	}
-	opts.Once = wait.Once()
-	ctx, cancel := await.Within(ctx, a.WaitLeft(wait.Limit), context.DeadlineExceeded)
+	opts.Once = wait.IsNonBlocking()
+	ctx, cancel := await.WithOptionalTimeout(ctx, a.WaitLeft(wait.Limit), context.DeadlineExceeded)
 	defer cancel()
 	return watch.Wait(ctx, func(ctx context.Context, seen int64) (*ops.Conn, error) {
 		if conn := opened; conn != nil {
@@ -96,8 +96,8 @@ func runWait(a *cli.App, cmd *cobra.Command, opts watch.WaitOptions) error {
 // with exactly that path exists.
 func splitPatterns(ctx context.Context, conn *ops.Conn, args []string) (paths, patterns []string, err error) {
 	for _, arg := range args {
-		_, malformed := pattern.ParsePath(arg)
-		isPath := !pattern.HasMeta(arg) || malformed != nil
+		_, parseErr := pattern.ParsePath(arg)
+		isPath := !pattern.HasMeta(arg) || parseErr != nil
 		if !isPath {
 			if _, isPath, err = conn.Exists(ctx, arg); err != nil {
 				return nil, nil, err

@@ -31,8 +31,8 @@ type watchFlags struct {
 	events       []string
 	paths        []string // literal paths and globs
 	values, diff bool
-	state        string
-	react        reactFlags
+	stateFile    string
+	onChange     onChangeFlags
 }
 
 func newWatch(a *cli.App) *cobra.Command {
@@ -70,7 +70,7 @@ Exit codes:
 					return cli.UsageErrorf(cmd, "--ignore: %v", err)
 				}
 			}
-			w.checkIgnored(a)
+			w.warnOfUnreachableIgnores(a)
 			return runWatch(a, cmd, w, argv)
 		},
 	}
@@ -80,7 +80,7 @@ Exit codes:
 	f.BoolVar(&w.values, "values", false, "print the new value")
 	f.BoolVar(&w.diff, "diff", false, "print the difference to the old value")
 	f.BoolVar(&w.opts.Initial, "initial", false, "first report the existing znodes")
-	spec.WrittenFileVar(f, &w.state, "state", "save the position in `FILE`, and resume there; repeats changes for which CMD has not succeeded")
+	spec.OutputFileVar(f, &w.stateFile, "state", "save the position in `FILE`, and resume there; repeats changes for which CMD has not succeeded")
 	f.IntVar(&w.limits.Count, "count", 0, "end after `N` changes")
 	f.StringVar(&w.until, "until", "", "`EXPR`: end after a change such as 'value=ready', 'path~/job-' or 'children>=3'; also event, version, size")
 	f.Var((*cli.Duration)(&w.limits.For), "for", "end after `TIME`")
@@ -90,8 +90,8 @@ Exit codes:
 	f.StringSliceVar(&w.events, "event", nil, "report only these `KINDS`: created, changed, deleted, children, denied, gap")
 	spec.Choices(f, "event", watch.AllKinds()...)
 	f.StringArrayVar(&w.opts.Ignore, "ignore", nil, "skip subtrees that match `PATTERN`: a path, or a name at any depth; may be repeated")
-	spec.Ignored(f, "follow", "f") // accepted for users who type "zooctl tail -f"
-	w.react.add(cmd)
+	spec.IgnoredFlag(f, "follow", "f") // accepted for users who type "zooctl tail -f"
+	w.onChange.register(cmd)
 	spec.RateFlag(cmd)
 	cli.LeftoversFlag(a, cmd)
 	return cmd
@@ -106,12 +106,12 @@ func (w *watchFlags) parseAndValidate(cmd *cobra.Command, args []string) (paths,
 	switch {
 	case len(paths) == 0:
 		return nil, nil, cli.UsageErrorf(cmd, "an argument is missing: want PATH…")
-	case f.Changed("state") && w.state == "":
+	case f.Changed("state") && w.stateFile == "":
 		return nil, nil, cli.UsageErrorf(cmd, "--state requires a file name")
 	case w.limits.Count < 0:
 		return nil, nil, cli.UsageErrorf(cmd, "--count must not be negative")
 	}
-	if word := commandAmong(paths); word != "" && argv == nil {
+	if word := findUnseparatedCommand(paths); word != "" && argv == nil {
 		znode := "./" + word
 		if strings.HasPrefix(word, "/") {
 			znode = "." + word
@@ -120,7 +120,7 @@ func (w *watchFlags) parseAndValidate(cmd *cobra.Command, args []string) (paths,
 		}
 		return nil, nil, cli.UsageErrorf(cmd, "%s is a program: put -- before a command, or type %s for the znode", word, znode)
 	}
-	if err := w.react.validate(cmd, argv); err != nil {
+	if err := w.onChange.validate(cmd, argv); err != nil {
 		return nil, nil, err
 	}
 	if w.until != "" {
@@ -131,7 +131,7 @@ func (w *watchFlags) parseAndValidate(cmd *cobra.Command, args []string) (paths,
 		w.limits.Until = &c
 	}
 	if f.Changed("event") {
-		if w.limits.Only, err = parseKinds(w.events); err != nil {
+		if w.limits.Only, err = parseEventKinds(w.events); err != nil {
 			return nil, nil, cli.UsageErrorf(cmd, "--event: %v", err)
 		}
 	}
@@ -141,7 +141,7 @@ func (w *watchFlags) parseAndValidate(cmd *cobra.Command, args []string) (paths,
 	return paths, argv, nil
 }
 
-func parseKinds(names []string) (*watch.Kinds, error) {
+func parseEventKinds(names []string) (*watch.Kinds, error) {
 	const want = "want created, changed, deleted, children, denied or gap"
 	var kinds watch.Kinds
 	for _, name := range names {
@@ -167,9 +167,9 @@ func ignorePattern(a *cli.App, text string) (string, error) {
 	return text, err
 }
 
-// checkIgnored warns about --ignore values that can never match. Other values are not reported, since they
+// warnOfUnreachableIgnores warns about --ignore values that can never match. Other values are not reported, since they
 // may match a future znode.
-func (w *watchFlags) checkIgnored(a *cli.App) {
+func (w *watchFlags) warnOfUnreachableIgnores(a *cli.App) {
 	var tops []string
 	for _, path := range w.paths {
 		for pattern.HasMeta(path) {
@@ -191,8 +191,8 @@ func (w *watchFlags) checkIgnored(a *cli.App) {
 func (w *watchFlags) classifyPaths(ctx context.Context, dial watch.Dial) error {
 	var conn *ops.Conn
 	for _, path := range w.paths {
-		_, malformed := pattern.ParsePath(path)
-		isPath := !pattern.HasMeta(path) || malformed != nil
+		_, parseErr := pattern.ParsePath(path)
+		isPath := !pattern.HasMeta(path) || parseErr != nil
 		if state := w.opts.State; state != nil { // keep the classification saved in the state file
 			isPath = isPath || slices.Contains(state.Paths, path)
 		} else if !isPath {
@@ -227,13 +227,13 @@ func runWatch(a *cli.App, cmd *cobra.Command, w watchFlags, argv []string) error
 		return err
 	}
 	var file *watch.File
-	if w.state != "" {
-		if file, w.opts.State, err = watch.OpenFile(w.state); err != nil {
-			return &cli.Failure{Op: cli.CommandName(cmd), Err: cli.FileError("state", w.state, err)}
+	if w.stateFile != "" {
+		if file, w.opts.State, err = watch.OpenFile(w.stateFile); err != nil {
+			return &cli.Failure{Op: cli.CommandName(cmd), Err: cli.FileError("state", w.stateFile, err)}
 		}
 		defer file.Close()
 		if w.opts.State != nil {
-			warnOfOtherSource(a, w.state, w.opts.State.Source, source)
+			warnOfOtherSource(a, w.stateFile, w.opts.State.Source, source)
 		}
 	}
 	if err := w.classifyPaths(ctx, dial); err != nil {
@@ -250,24 +250,24 @@ func runWatch(a *cli.App, cmd *cobra.Command, w watchFlags, argv []string) error
 	}
 	defer watcher.Close()
 	sdnotify.Ready("watching " + w.paths[0])
-	watches.Ready(ctx)
+	watches.NotifyReady(ctx)
 	changed := feed.Feed{Watcher: watcher, Limits: w.limits}
 	if file != nil {
 		changed.Save = feed.SaveTo(watcher, func(s *watch.State) error {
 			s.Source = source
-			return cli.WriteError("state", w.state, file.Save(s))
+			return cli.WriteError("state", w.stateFile, file.Save(s))
 		})
 	}
 	if argv == nil {
-		return w.wrapTimeout(cmd, a.Print(changesView(a, w.each(changed.Batches(ctx)), w.values)))
+		return w.wrapTimeout(cmd, a.Print(eventsView(a, w.flattenEvents(changed.Batches(ctx)), w.values)))
 	}
 	t, err := a.Target(ctx)
 	if err != nil {
 		return err
 	}
-	w.react.OnMessage = a.Notice
-	w.react.Command = commandForEvents(a, t, argv, w.diff)
-	code, err := changed.Run(ctx, w.react.Options)
+	w.onChange.OnMessage = a.Notice
+	w.onChange.Command = commandForEvents(a, t, argv, w.diff)
+	code, err := changed.Run(ctx, w.onChange.Options)
 	if err != nil {
 		return w.wrapTimeout(cmd, err)
 	}
@@ -283,15 +283,15 @@ func (w *watchFlags) wrapTimeout(cmd *cobra.Command, err error) error {
 }
 
 // flattenEvents converts batches of events to a stream of output rows.
-func (w *watchFlags) each(batches iter.Seq2[[]watch.Event, error]) iter.Seq2[change, error] {
-	return func(yield func(change, error) bool) {
+func (w *watchFlags) flattenEvents(batches iter.Seq2[[]watch.Event, error]) iter.Seq2[eventOutput, error] {
+	return func(yield func(eventOutput, error) bool) {
 		for events, err := range batches {
 			if err != nil {
-				yield(change{}, err)
+				yield(eventOutput{}, err)
 				return
 			}
 			for _, e := range events {
-				if !yield(changeOf(e, w.values, w.diff), nil) {
+				if !yield(newEventOutput(e, w.values, w.diff), nil) {
 					return
 				}
 			}
@@ -302,7 +302,7 @@ func (w *watchFlags) each(batches iter.Seq2[[]watch.Event, error]) iter.Seq2[cha
 // findUnseparatedCommand detects a child command typed without "--". It returns the first of args[1:] that
 // looks like a program, or "". A lone word such as "test" counts as a znode even if such a program exists. A
 // command must have arguments or be a path to an executable, such as ./reload.sh.
-func commandAmong(args []string) string {
+func findUnseparatedCommand(args []string) string {
 	for i := 1; i < len(args); i++ {
 		program, _, hasArguments := strings.Cut(args[i], " ")
 		if hasArguments || i < len(args)-1 || strings.Contains(program, "/") {

@@ -11,7 +11,7 @@ import (
 )
 
 // eventOutput is the JSON and YAML output for one watch event.
-type change struct {
+type eventOutput struct {
 	Time     time.Time `json:"time"`
 	Event    string    `json:"event"`
 	Path     string    `json:"path,omitempty"`
@@ -31,9 +31,9 @@ type change struct {
 	Since     *time.Time `json:"since,omitempty"`
 }
 
-// changeOf converts an event for output, optionally including the value and a diff.
-func changeOf(e watch.Event, values, diff bool) change {
-	c := change{
+// newEventOutput converts an event for output, optionally including the value and a diff.
+func newEventOutput(e watch.Event, values, diff bool) eventOutput {
+	c := eventOutput{
 		Time: e.Time, Event: string(e.Kind), Path: e.Path, Zxid: e.Zxid, Added: e.Added, Removed: e.Removed,
 		Synthetic: e.Synthetic, Coalesced: e.Coalesced,
 	}
@@ -56,8 +56,8 @@ func changeOf(e watch.Event, values, diff bool) change {
 	return c
 }
 
-// remark returns the text of an event's note column.
-func (c change) remark() string {
+// note returns the text of an event's note column.
+func (c eventOutput) note() string {
 	switch {
 	case c.Event == string(watch.Gap):
 		return "single steps may be missing since " + c.Since.Local().Format(time.TimeOnly)
@@ -72,7 +72,7 @@ func (c change) remark() string {
 }
 
 // eventsView renders one row per watch event, with a value column if values is true.
-func changesView(a *cli.App, events func(func(change, error) bool), values bool) render.View {
+func eventsView(a *cli.App, events func(func(eventOutput, error) bool), values bool) render.View {
 	optional := func(label string, n *int32) any {
 		if n == nil {
 			return ""
@@ -82,28 +82,28 @@ func changesView(a *cli.App, events func(func(change, error) bool), values bool)
 		}
 		return *n
 	}
-	columns := []render.Column[change]{
-		{Name: "time", Cell: func(c change) any {
+	columns := []render.Column[eventOutput]{
+		{Name: "time", Cell: func(c eventOutput) any {
 			if a.Terminal { // a relative time would always be "less than a second ago"
 				return c.Time.Local().Format("15:04:05.000")
 			}
 			return c.Time
 		}},
-		{Name: "event", Cell: func(c change) any { return c.Event }},
-		{Name: "path", Cell: func(c change) any { return c.Path }},
-		{Name: "version", Cell: func(c change) any { return optional("version", c.Version) }},
-		{Name: "size", Cell: func(c change) any { return optional("size", c.Size) }},
-		{Name: "children", Cell: func(c change) any { return optional("children", c.Children) }, Wide: true},
-		{Name: "zxid", Cell: func(c change) any {
+		{Name: "event", Cell: func(c eventOutput) any { return c.Event }},
+		{Name: "path", Cell: func(c eventOutput) any { return c.Path }},
+		{Name: "version", Cell: func(c eventOutput) any { return optional("version", c.Version) }},
+		{Name: "size", Cell: func(c eventOutput) any { return optional("size", c.Size) }},
+		{Name: "children", Cell: func(c eventOutput) any { return optional("children", c.Children) }, Wide: true},
+		{Name: "zxid", Cell: func(c eventOutput) any {
 			if a.Terminal {
 				return fmt.Sprintf("zxid 0x%x", c.Zxid)
 			}
 			return render.Hex(c.Zxid)
 		}, Wide: true},
-		{Name: "note", Cell: func(c change) any { return c.remark() }},
+		{Name: "note", Cell: func(c eventOutput) any { return c.note() }},
 	}
 	if values {
-		columns = append(columns, render.Column[change]{Name: "value", Cell: func(c change) any {
+		columns = append(columns, render.Column[eventOutput]{Name: "value", Cell: func(c eventOutput) any {
 			switch {
 			case c.Data != nil:
 				return *c.Data
@@ -113,7 +113,7 @@ func changesView(a *cli.App, events func(func(change, error) bool), values bool)
 			return ""
 		}})
 	}
-	return render.Stream[change]{Events: events, Columns: columns, Below: func(c change) []string {
+	return render.Stream[eventOutput]{Events: events, Columns: columns, Below: func(c eventOutput) []string {
 		lines := c.Diff
 		for _, name := range c.Removed {
 			lines = append(lines, "-"+name)

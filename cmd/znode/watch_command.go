@@ -17,25 +17,25 @@ func commandForEvents(a *cli.App, t *cli.Target, argv []string, diff bool) func(
 	return func(events []watch.Event) runner.Command {
 		run := a.ChildCommand(t, argv)
 		run.SuspendSignals = nil // a signal that terminates the child also stops the watch
-		run.Stdin = &eventLines{events: events, diff: diff}
+		run.Stdin = &eventJSONReader{events: events, diff: diff}
 		run.Env = append(run.Env, eventEnv(events)...)
 		return run
 	}
 }
 
-// eventLines is an io.Reader that produces one JSON line per event. It encodes lazily, because a batch can be
+// eventJSONReader is an io.Reader that produces one JSON line per event. It encodes lazily, because a batch can be
 // a whole subtree and many commands never read stdin.
-type eventLines struct {
+type eventJSONReader struct {
 	events []watch.Event // events not yet encoded
 	diff   bool
 	lines  bytes.Buffer
 }
 
-func (l *eventLines) Read(p []byte) (int, error) {
+func (l *eventJSONReader) Read(p []byte) (int, error) {
 	enc := json.NewEncoder(&l.lines)
 	enc.SetEscapeHTML(false)
 	for ; len(l.events) > 0 && l.lines.Len() < len(p); l.events = l.events[1:] {
-		if err := enc.Encode(changeOf(l.events[0], true, l.diff)); err != nil {
+		if err := enc.Encode(newEventOutput(l.events[0], true, l.diff)); err != nil {
 			return 0, err
 		}
 	}
@@ -55,10 +55,10 @@ func eventEnv(events []watch.Event) []string {
 	}
 }
 
-// maxPathLines keeps ZOOCTL_PATHS below Linux's limit of 128 KiB per environment variable.
-const maxPathLines = 100 << 10
+// maxPathsEnvBytes keeps ZOOCTL_PATHS below Linux's limit of 128 KiB per environment variable.
+const maxPathsEnvBytes = 100 << 10
 
-// pathLines returns the distinct paths of the events, one per line, or "" if they exceed maxPathLines bytes.
+// pathLines returns the distinct paths of the events, one per line, or "" if they exceed maxPathsEnvBytes bytes.
 func pathLines(events []watch.Event) string {
 	var paths []string
 	size := -1                        // the last line has no newline
@@ -67,7 +67,7 @@ func pathLines(events []watch.Event) string {
 		if seen[e.Path] {
 			continue
 		}
-		if size += len(e.Path) + 1; size > maxPathLines {
+		if size += len(e.Path) + 1; size > maxPathsEnvBytes {
 			return ""
 		}
 		seen[e.Path] = true

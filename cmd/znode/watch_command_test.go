@@ -17,7 +17,7 @@ func TestInputOfACommandIsEncodedAsItIsRead(t *testing.T) {
 	}
 	var before, after runtime.MemStats
 	runtime.ReadMemStats(&before)
-	lines, start := &eventLines{events: events}, make([]byte, 4096)
+	lines, start := &eventJSONReader{events: events}, make([]byte, 4096)
 	_, err := io.ReadFull(lines, start)
 	paths := pathLines(events)
 	runtime.ReadMemStats(&after)

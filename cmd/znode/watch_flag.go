@@ -12,20 +12,20 @@ import (
 )
 
 // maxRecursiveWatches limits the number of znodes for ls -R -w, which sets a watch on each of them.
-const maxWatched = 10000
+const maxRecursiveWatches = 10000
 
 // watchKeysFunc returns the watches that a command's -w flag sets for a path.
-type watchesFor func(ctx context.Context, conn *ops.Conn, path string) ([]watches.Key, error)
+type watchKeysFunc func(ctx context.Context, conn *ops.Conn, path string) ([]watches.Key, error)
 
-func watchValue(_ context.Context, _ *ops.Conn, path string) ([]watches.Key, error) {
+func dataWatchKeys(_ context.Context, _ *ops.Conn, path string) ([]watches.Key, error) {
 	return []watches.Key{{Path: path, Kind: watches.Data}}, nil
 }
 
-func watchStat(_ context.Context, _ *ops.Conn, path string) ([]watches.Key, error) {
+func existsWatchKeys(_ context.Context, _ *ops.Conn, path string) ([]watches.Key, error) {
 	return []watches.Key{{Path: path, Kind: watches.Existence}}, nil
 }
 
-func (l *lsFlags) watch(ctx context.Context, conn *ops.Conn, path string) (all []watches.Key, _ error) {
+func (l *lsFlags) watchKeys(ctx context.Context, conn *ops.Conn, path string) (all []watches.Key, _ error) {
 	if !l.recursive {
 		return []watches.Key{{Path: path, Kind: watches.Children}}, nil
 	}
@@ -33,7 +33,7 @@ func (l *lsFlags) watch(ctx context.Context, conn *ops.Conn, path string) (all [
 		switch {
 		case err != nil:
 			return nil, err
-		case len(all) == maxWatched:
+		case len(all) == maxRecursiveWatches:
 			return nil, &cli.UsageError{Reason: "-w: the subtree is too large for a watch on each znode", Hint: "the command watch needs only one, with -r"}
 		}
 		all = append(all, watches.Key{Path: v.Path, Kind: watches.Children})
@@ -41,9 +41,9 @@ func (l *lsFlags) watch(ctx context.Context, conn *ops.Conn, path string) (all [
 	return append(all, watches.Key{Path: path, Kind: watches.Data}), nil
 }
 
-// addWatch adds zkCli.sh's -w flag to a command that runs in zooctl's shell. The watches are set before the
+// addWatchFlag adds zkCli.sh's -w flag to a command that runs in zooctl's shell. The watches are set before the
 // command reads, so no change is missed in between.
-func addWatch(a *cli.App, cmd *cobra.Command, keys watchesFor) {
+func addWatchFlag(a *cli.App, cmd *cobra.Command, keys watchKeysFunc) {
 	if !a.Shell.InShell {
 		return
 	}
@@ -51,7 +51,7 @@ func addWatch(a *cli.App, cmd *cobra.Command, keys watchesFor) {
 	cli.ZkCliFlag(a, cmd, &asked, "watch", "w")
 	answer := cmd.RunE
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		if isOldWatchForm(a, cmd, args) {
+		if isLegacyWatchSyntax(a, cmd, args) {
 			a.Notice(cli.CommandName(cmd) + ": " + args[1] + " after the path stands for -w, as in zkCli.sh")
 			args, asked = args[:1], true
 			cmd.Flag("watch").Changed = true
@@ -59,7 +59,7 @@ func addWatch(a *cli.App, cmd *cobra.Command, keys watchesFor) {
 		if !asked {
 			return answer(cmd, args)
 		}
-		err := readPaths(a, cmd, args, func(ctx context.Context, conn *ops.Conn, paths []string) error {
+		err := withExpandedPaths(a, cmd, args, func(ctx context.Context, conn *ops.Conn, paths []string) error {
 			var failures ops.Failures
 			for _, path := range paths {
 				all, err := keys(ctx, conn, path)
@@ -83,7 +83,7 @@ func addWatch(a *cli.App, cmd *cobra.Command, keys watchesFor) {
 
 // isLegacyWatchSyntax reports whether the arguments use zkCli.sh's old syntax for -w, "PATH true" or "PATH
 // watch". It returns false if the second argument is the name of an existing znode.
-func isOldWatchForm(a *cli.App, cmd *cobra.Command, args []string) (old bool) {
+func isLegacyWatchSyntax(a *cli.App, cmd *cobra.Command, args []string) (old bool) {
 	if len(args) == 2 && (args[1] == "true" || args[1] == "watch") {
 		_ = a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error { // the command itself will report any error
 			_, found, err := conn.Exists(ctx, a.Path(args[1]))

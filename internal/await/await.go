@@ -12,7 +12,7 @@ import (
 const parallelCalls = 64
 
 // Sleep waits for d, or until ctx is done. It returns false if ctx is done.
-func Pause(ctx context.Context, d time.Duration) bool {
+func Sleep(ctx context.Context, d time.Duration) bool {
 	t := time.NewTimer(d)
 	defer t.Stop()
 	select {
@@ -23,17 +23,17 @@ func Pause(ctx context.Context, d time.Duration) bool {
 	}
 }
 
-// Within is like [context.WithTimeoutCause], except that a limit of 0 or less means no timeout.
-func Within(ctx context.Context, limit time.Duration, why error) (context.Context, context.CancelFunc) {
+// WithOptionalTimeout is like [context.WithTimeoutCause], except that a limit of 0 or less means no timeout.
+func WithOptionalTimeout(ctx context.Context, limit time.Duration, cause error) (context.Context, context.CancelFunc) {
 	if limit <= 0 {
 		return context.WithCancel(ctx)
 	}
-	return context.WithTimeoutCause(ctx, limit, why)
+	return context.WithTimeoutCause(ctx, limit, cause)
 }
 
 // ForEach calls f concurrently for each index from 0 to n-1. The first error cancels the other calls and is
 // returned.
-func All(ctx context.Context, n int, f func(ctx context.Context, i int) error) error {
+func ForEach(ctx context.Context, n int, f func(ctx context.Context, i int) error) error {
 	g, running := errgroup.WithContext(ctx)
 	g.SetLimit(parallelCalls)
 	for i := range n {

@@ -17,18 +17,18 @@ const resetAfter = 10 * time.Second
 // Backoff computes exponential retry delays, doubling from MinBackoff to MaxBackoff. The zero value is ready
 // to use.
 type Backoff struct {
-	last time.Duration
-	at   time.Time
+	lastDelay   time.Duration
+	lastFailure time.Time
 }
 
 // Next returns the delay before the next retry.
 func (p *Backoff) Next() time.Duration {
-	if time.Since(p.at) > resetAfter {
-		p.last = 0
+	if time.Since(p.lastFailure) > resetAfter {
+		p.lastDelay = 0
 	}
-	p.last = min(max(2*p.last, MinBackoff), MaxBackoff)
-	p.at = time.Now()
-	return Jitter(p.last)
+	p.lastDelay = min(max(2*p.lastDelay, MinBackoff), MaxBackoff)
+	p.lastFailure = time.Now()
+	return Jitter(p.lastDelay)
 }
 
 // Jitter adds a random 0 to 25% to d, so that clients that failed together do not all retry together.

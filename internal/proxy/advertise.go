@@ -47,14 +47,14 @@ func (p *Proxy) replaceClientAddresses(frame *relay.Reply) {
 			continue
 		}
 		lines[i], changed = member, true
-		if len(p.advertised) == 0 {
+		if len(p.advertisedAddrs) == 0 {
 			continue
 		}
 		server := slices.Index(p.cfg.Servers, client)
 		if server < 0 { // the proxy knows this server by another name; any proxy port reaches the ensemble
-			server = i % len(p.advertised)
+			server = i % len(p.advertisedAddrs)
 		}
-		lines[i] += ";" + p.advertised[server]
+		lines[i] += ";" + p.advertisedAddrs[server]
 	}
 	if config := strings.Join(lines, "\n"); changed {
 		stat.DataLength = int32(len(config))

@@ -17,32 +17,32 @@ type connection struct {
 	proxy  *Proxy
 	link   *relay.Link
 	server *upstream
-	number int64
+	id     int64
 
-	session  atomic.Int64
-	expiring atomic.Bool // the proxy has sent closeSession on the client's behalf, to simulate expiry
-	closing  atomic.Bool // a fault is about to close the connection, so further requests are dropped
+	sessionID atomic.Int64
+	expiring  atomic.Bool // the proxy has sent closeSession on the client's behalf, to simulate expiry
+	closing   atomic.Bool // a fault is about to close the connection, so further requests are dropped
 
-	sawRequest   bool  // the client has sent a frame; written by Request, read by End
-	decodeErr    error // error from decoding a request; written by Request, read by End
-	mayClose     bool  // a fault may close the connection, depending on the reply to the last request; used only by Request
-	sawReply     bool  // the server has sent a frame; written by Reply, read by End
-	sessionEnded bool  // the session was reported as closed or expired; written by Reply, read by End
+	sawRequest      bool  // the client has sent a frame; written by Request, read by End
+	decodeErr       error // error from decoding a request; written by Request, read by End
+	mayCloseOnReply bool  // a fault may close the connection, depending on the reply to the last request; used only by Request
+	sawReply        bool  // the server has sent a frame; written by Reply, read by End
+	sessionEnded    bool  // the session was reported as closed or expired; written by Reply, read by End
 }
 
 // pendingRequest holds the state of a request until its reply has been handled.
-type call struct {
+type pendingRequest struct {
 	*traffic.Request
 
-	began        time.Time
+	startedAt    time.Time
 	choice       fault.Choice
-	rule         *fault.Rule   // the fault rule applied to the request, or nil
-	effective    *fault.Active // the rule whose MarkEffect is called once the request has been reported, or nil
+	rule         *fault.Rule       // the fault rule applied to the request, or nil
+	activeRule   *fault.ActiveRule // the rule whose MarkEffect is called once the request has been reported, or nil
 	tracksConfig bool
 }
 
 func (c *connection) origin() traffic.Origin {
-	return traffic.Origin{Time: time.Now(), Connection: c.number, Session: c.session.Load()}
+	return traffic.Origin{Time: time.Now(), Connection: c.id, Session: c.sessionID.Load()}
 }
 
 func (c *connection) decoder() traffic.Decoder {
@@ -58,52 +58,52 @@ func (c *connection) Word(word string) (text string, answered bool) {
 }
 
 // Request decides whether a client's request is forwarded, answered by the proxy or lost.
-func (c *connection) Request(frame relay.Request) (relay.Fate, *call) {
+func (c *connection) Request(frame relay.Request) (relay.Fate, *pendingRequest) {
 	request, err := c.decode(frame)
 	if err != nil {
 		c.decodeErr = &relay.FrameError{Err: err}
 		return relay.Fate{Action: relay.Cut}, nil
 	}
 	request.Origin, request.Sent = c.origin(), frame.Size
-	k := &call{Request: request, began: request.Time, tracksConfig: tracksConfig(request)}
+	pending := &pendingRequest{Request: request, startedAt: request.Time, tracksConfig: tracksConfig(request)}
 	c.proxy.cfg.removeChroot(request, requestedPath)
-	if c.mayClose {
+	if c.mayCloseOnReply {
 		c.deliverEarlierReplies(&frame)
-		c.mayClose = false
+		c.mayCloseOnReply = false
 	}
 	if c.closing.Load() { // otherwise timing would decide which later requests reach the server and the fault rules
-		c.reportLost(k)
+		c.reportLost(pending)
 		return relay.Fate{Action: relay.Drop}, nil
 	}
-	if frame.Op == wire.OpCreateSession && c.holdSilencedConnect(k) {
+	if frame.Op == wire.OpCreateSession && c.holdSilencedConnect(pending) {
 		// The connect request was held back until a silence fault ended, so the client has probably abandoned
 		// this connection. Forwarding the request now could take the session away from a newer connection.
 		return relay.Fate{Action: relay.Cut}, nil
 	}
 	if c.proxy.cfg.ReadOnly && mayWrite(request) {
 		request.Refused = true
-		return relay.Fate{Answer: &relay.Answer{Code: wire.CodeNotReadOnly}}, k
+		return relay.Fate{Answer: &relay.Answer{Code: wire.CodeNotReadOnly}}, pending
 	}
-	k.choice = c.proxy.cfg.Faults.Choose(request)
-	c.mayClose = k.choice.AwaitsReply()
-	if k.choice.Active == nil {
-		return relay.Fate{}, k
+	pending.choice = c.proxy.cfg.Faults.Choose(request)
+	c.mayCloseOnReply = pending.choice.AwaitsReply()
+	if pending.choice.Active == nil {
+		return relay.Fate{}, pending
 	}
-	k.rule, k.effective = k.choice.Active.Rule, k.choice.Active
-	request.Fault = k.rule.Text
-	return c.injectOnRequest(&frame, k), k
+	pending.rule, pending.activeRule = pending.choice.Active.Rule, pending.choice.Active
+	request.Fault = pending.rule.Text
+	return c.injectOnRequest(&frame, pending), pending
 }
 
 func (c *connection) decode(frame relay.Request) (*traffic.Request, error) {
 	first := !c.sawRequest
 	c.sawRequest = true
 	if first {
-		var hello wire.ConnectRequest
+		var connectRequest wire.ConnectRequest
 		d := wire.NewDecoder(frame.Body)
-		if hello.Decode(&d); d.Err() != nil {
+		if connectRequest.Decode(&d); d.Err() != nil {
 			return nil, errors.New("it is no connect request")
 		}
-		c.session.Store(hello.SessionID)
+		c.sessionID.Store(connectRequest.SessionID)
 	} else if frame.Op == wire.OpCreateSession {
 		return nil, errors.New("it is a second connect request")
 	}
@@ -112,44 +112,44 @@ func (c *connection) decode(frame relay.Request) (*traffic.Request, error) {
 
 // Reply reports a frame from the server and decides whether the client receives it. pending is nil for a
 // frame that answers no request, such as a watch event.
-func (c *connection) Reply(frame *relay.Reply, k *call) relay.Action {
+func (c *connection) Reply(frame *relay.Reply, pending *pendingRequest) relay.Action {
 	if !c.sawReply {
 		c.sawReply = true
-		c.server.hangsUp.Store(false)
+		c.server.isFailing.Store(false)
 	}
-	if k == nil {
-		return c.notification(frame)
+	if pending == nil {
+		return c.handleNotification(frame)
 	}
 	action := relay.Pass
-	if k.rule != nil {
-		action = c.injectOnReply(frame, k)
+	if pending.rule != nil {
+		action = c.injectOnReply(frame, pending)
 	}
-	if k.rule != nil && k.rule.Action == fault.Expire { // this is the reply to the closeSession that replaced the request
-		c.reportLost(k)
+	if pending.rule != nil && pending.rule.Action == fault.Expire { // this is the reply to the closeSession that replaced the request
+		c.reportLost(pending)
 		c.reportEndOfSession(traffic.Closed, "by the proxy")
 		return action
 	}
-	if k.tracksConfig {
+	if pending.tracksConfig {
 		c.proxy.replaceClientAddresses(frame)
 	}
-	k.Answered, k.Lost, k.Received = true, action != relay.Pass, frame.Size
-	if k.Op == wire.OpCreateSession {
-		c.reportConnect(frame, k)
+	pending.Answered, pending.Lost, pending.Received = true, action != relay.Pass, frame.Size
+	if pending.Op == wire.OpCreateSession {
+		c.reportConnect(frame, pending)
 		return action
 	}
-	c.decoder().Reply(k.Request, frame.ReplyHeader, frame.Body)
-	c.proxy.cfg.removeChroot(k.Request, createdPath)
-	if action == relay.Pass && k.choice.AwaitsReply() {
-		action = c.injectOnWriteReply(k)
+	c.decoder().Reply(pending.Request, frame.ReplyHeader, frame.Body)
+	c.proxy.cfg.removeChroot(pending.Request, createdPath)
+	if action == relay.Pass && pending.choice.AwaitsReply() {
+		action = c.injectOnWriteReply(pending)
 	}
-	c.report(k)
-	if k.Op == wire.OpCloseSession && k.Code == wire.CodeOK {
+	c.report(pending)
+	if pending.Op == wire.OpCloseSession && pending.Code == wire.CodeOK {
 		c.reportEndOfSession(traffic.Closed, "by the client")
 	}
 	return action
 }
 
-func (c *connection) notification(frame *relay.Reply) relay.Action {
+func (c *connection) handleNotification(frame *relay.Reply) relay.Action {
 	if c.expiring.Load() { // after a real expiry, a client never sees its ephemeral znodes being deleted
 		return relay.Drop
 	}
@@ -164,9 +164,9 @@ func (c *connection) notification(frame *relay.Reply) relay.Action {
 }
 
 // End is called when the connection has closed. It reports the unanswered requests and the cause.
-func (c *connection) End(cause error, unanswered []*call) {
-	for _, k := range unanswered {
-		c.reportLost(k)
+func (c *connection) End(cause error, unanswered []*pendingRequest) {
+	for _, pending := range unanswered {
+		c.reportLost(pending)
 	}
 	if c.decodeErr != nil {
 		cause = c.decodeErr
@@ -174,10 +174,10 @@ func (c *connection) End(cause error, unanswered []*call) {
 	_, badFrame := errors.AsType[*relay.FrameError](cause)
 	_, noServer := errors.AsType[*relay.DialError](cause)
 	if c.sawRequest && !c.sawReply && errors.Is(cause, relay.ErrServerClosed) {
-		c.server.hangsUp.Store(true)
+		c.server.isFailing.Store(true)
 	}
 	switch {
-	case errors.Is(cause, relay.ErrTLSClient) && c.server.hangsUp.Load():
+	case errors.Is(cause, relay.ErrTLSClient) && c.server.isFailing.Load():
 		return
 	case errors.Is(cause, relay.ErrTLSClient):
 		c.proxy.cfg.Problem("a client has tried TLS: the proxy listens without TLS, also if the servers use it")
@@ -188,46 +188,46 @@ func (c *connection) End(cause error, unanswered []*call) {
 	}
 	if badFrame || noServer || (c.sawRequest && !c.sessionEnded) {
 		reason := cause.Error()
-		if c.proxy.silenceOf(c.session.Load()).isActive() {
+		if c.proxy.silenceOf(c.sessionID.Load()).isActive() {
 			reason += "; requests that came during the silence were not read"
 		}
 		c.reportChange(traffic.SessionChange{State: traffic.Disconnected, Reason: reason})
 	}
 }
 
-func (c *connection) report(k *call) {
-	k.Origin = c.origin()
-	k.Latency = k.Time.Sub(k.began)
-	c.proxy.cfg.Observe(k.Request)
-	if k.effective != nil {
-		k.effective.MarkEffect()
+func (c *connection) report(pending *pendingRequest) {
+	pending.Origin = c.origin()
+	pending.Latency = pending.Time.Sub(pending.startedAt)
+	c.proxy.cfg.Observe(pending.Request)
+	if pending.activeRule != nil {
+		pending.activeRule.MarkEffect()
 	}
 }
 
-func (c *connection) reportLost(k *call) {
-	k.Lost = true
-	c.report(k)
+func (c *connection) reportLost(pending *pendingRequest) {
+	pending.Lost = true
+	c.report(pending)
 }
 
-func (c *connection) reportConnect(frame *relay.Reply, k *call) {
+func (c *connection) reportConnect(frame *relay.Reply, pending *pendingRequest) {
 	var granted wire.ConnectResponse
 	d := wire.NewDecoder(frame.Body)
 	if granted.Decode(&d); d.Err() != nil {
-		k.Code = wire.CodeMarshallingError
-		c.report(k)
+		pending.Code = wire.CodeMarshallingError
+		c.report(pending)
 		return
 	}
 	if granted.Timeout <= 0 {
-		k.Code = wire.CodeSessionExpired
-		c.report(k)
+		pending.Code = wire.CodeSessionExpired
+		c.report(pending)
 		c.reportEndOfSession(traffic.Expired, "")
 		return
 	}
 	state := traffic.Opened
-	if c.session.Swap(granted.SessionID) == granted.SessionID {
+	if c.sessionID.Swap(granted.SessionID) == granted.SessionID {
 		state = traffic.Resumed
 	}
-	c.report(k)
+	c.report(pending)
 	c.reportChange(traffic.SessionChange{State: state, Timeout: time.Duration(granted.Timeout) * time.Millisecond})
 }
 

@@ -10,11 +10,11 @@ import (
 )
 
 // injectOnRequest applies the part of a fault rule that acts before the request reaches the server.
-func (c *connection) injectOnRequest(frame *relay.Request, k *call) relay.Fate {
-	switch k.rule.Action {
+func (c *connection) injectOnRequest(frame *relay.Request, pending *pendingRequest) relay.Fate {
+	switch pending.rule.Action {
 	case fault.LoseRequest:
 		c.deliverEarlierReplies(frame)
-		c.reportLost(k)
+		c.reportLost(pending)
 		return relay.Fate{Action: relay.Cut}
 	case fault.LoseReply:
 		c.closing.Store(true)
@@ -27,13 +27,13 @@ func (c *connection) injectOnRequest(frame *relay.Request, k *call) relay.Fate {
 		return relay.Fate{Instead: &relay.Substitute{Op: wire.OpCloseSession}}
 	case fault.Silence:
 		c.deliverEarlierReplies(frame)
-		s := silence{k.effective.Context(), time.Now().Add(k.rule.Time)}
+		s := silencePeriod{pending.activeRule.Context(), time.Now().Add(pending.rule.Time)}
 		c.link.SilenceContext(s.ctx, s.until)
-		c.proxy.addSilence(c.session.Load(), s)
-		c.reportChange(traffic.SessionChange{State: traffic.Silenced, Reason: "for " + k.rule.Time.String()})
-		k.effective.MarkEffect()
+		c.proxy.addSilence(c.sessionID.Load(), s)
+		c.reportChange(traffic.SessionChange{State: traffic.Silenced, Reason: "for " + pending.rule.Time.String()})
+		pending.activeRule.MarkEffect()
 	case fault.Error:
-		return relay.Fate{Answer: errorAnswer(k)}
+		return relay.Fate{Answer: errorReply(pending)}
 	}
 	return relay.Fate{}
 }
@@ -48,29 +48,29 @@ func (c *connection) deliverEarlierReplies(frame *relay.Request) {
 // holdSilencedConnect blocks a connect request while a silence fault (a simulated network outage) is active
 // for its session, so that the client cannot escape the fault by reconnecting. It reports whether it had to
 // wait.
-func (c *connection) holdSilencedConnect(k *call) bool {
-	s := c.proxy.silenceOf(c.session.Load())
+func (c *connection) holdSilencedConnect(pending *pendingRequest) bool {
+	s := c.proxy.silenceOf(c.sessionID.Load())
 	if !s.isActive() {
 		return false
 	}
-	c.reportLost(k)
+	c.reportLost(pending)
 	c.link.SleepContext(s.ctx, s.until)
 	return true
 }
 
 // injectOnReply applies the part of a fault rule that acts on the server's reply.
-func (c *connection) injectOnReply(frame *relay.Reply, k *call) relay.Action {
-	switch k.rule.Action {
+func (c *connection) injectOnReply(frame *relay.Reply, pending *pendingRequest) relay.Action {
+	switch pending.rule.Action {
 	case fault.LoseReply, fault.Expire:
 		return relay.Cut
 	case fault.Delay: // measured from the request, so that the delays of pipelined requests do not add up
-		k.effective.MarkEffect()
-		if frame.Flush(); !c.link.SleepContext(k.effective.Context(), k.began.Add(k.rule.Time)) {
+		pending.activeRule.MarkEffect()
+		if frame.Flush(); !c.link.SleepContext(pending.activeRule.Context(), pending.startedAt.Add(pending.rule.Time)) {
 			return relay.Cut
 		}
 	case fault.Error:
-		if failsSingleReads(k) {
-			failReads(frame, k)
+		if failsIndividualReads(pending) {
+			failReads(frame, pending)
 		}
 	}
 	return relay.Pass
@@ -78,19 +78,19 @@ func (c *connection) injectOnReply(frame *relay.Reply, k *call) relay.Action {
 
 // injectOnWriteReply applies "lose-reply … once" rules to the reply to a write. The decision is made only
 // now, because a write that the server rejected does not use up such a rule.
-func (c *connection) injectOnWriteReply(k *call) relay.Action {
-	if k.rule != nil && k.rule.Action == fault.Error { // the request never reached the server
+func (c *connection) injectOnWriteReply(pending *pendingRequest) relay.Action {
+	if pending.rule != nil && pending.rule.Action == fault.Error { // the request never reached the server
 		return relay.Pass
 	}
-	refused := k.Code != wire.CodeOK
-	loser := c.proxy.cfg.Faults.ChooseAtReply(&k.choice, refused)
-	if loser == nil {
+	refused := pending.Code != wire.CodeOK
+	droppingRule := c.proxy.cfg.Faults.ChooseAtReply(&pending.choice, refused)
+	if droppingRule == nil {
 		return relay.Pass
 	}
 	c.closing.Store(true)
-	k.Lost, k.Fault = true, loser.Rule.Text
+	pending.Lost, pending.Fault = true, droppingRule.Rule.Text
 	if !refused {
-		k.effective = loser
+		pending.activeRule = droppingRule
 	}
 	return relay.Cut
 }
@@ -108,39 +108,39 @@ func isPerOperationError(code wire.Code) bool {
 
 // failsIndividualReads reports whether an error rule fails only the matching reads of a multiRead, rather
 // than the whole request.
-func failsSingleReads(k *call) bool {
-	return k.Op == wire.OpMultiRead && !k.Opaque && isPerOperationError(k.rule.Code)
+func failsIndividualReads(pending *pendingRequest) bool {
+	return pending.Op == wire.OpMultiRead && !pending.Opaque && isPerOperationError(pending.rule.Code)
 }
 
 // errorReply builds the reply that a server would send to reject the request with the rule's error code. It
 // returns nil for a multiRead that must be forwarded, so that failReads can modify the real reply.
-func errorAnswer(k *call) *relay.Answer {
-	if failsSingleReads(k) {
+func errorReply(pending *pendingRequest) *relay.Answer {
+	if failsIndividualReads(pending) {
 		return nil
 	}
-	if len(k.Parts) == 0 || k.Opaque || !isPerOperationError(k.rule.Code) {
-		return &relay.Answer{Code: k.rule.Code}
+	if len(pending.Parts) == 0 || pending.Opaque || !isPerOperationError(pending.rule.Code) {
+		return &relay.Answer{Code: pending.rule.Code}
 	}
 	failed := 0
-	for failed < len(k.Parts) && !k.rule.MatchesPart(k.Request, failed) {
+	for failed < len(pending.Parts) && !pending.rule.MatchesPart(pending.Request, failed) {
 		failed++
 	}
-	return &relay.Answer{Body: rejectedMulti{len(k.Parts), failed, k.rule.Code}}
+	return &relay.Answer{Body: rejectedMulti{len(pending.Parts), failed, pending.rule.Code}}
 }
 
 // rejectedMulti encodes the reply to a multi in which the operation at failedIndex failed with the given
 // code.
 type rejectedMulti struct {
-	parts, failed int
-	code          wire.Code
+	opCount, failedIndex int
+	code                 wire.Code
 }
 
 func (m rejectedMulti) Append(b []byte) []byte {
-	for i := range m.parts {
+	for i := range m.opCount {
 		switch {
-		case i < m.failed:
+		case i < m.failedIndex:
 			b = appendErrorResult(b, wire.CodeOK)
-		case i == m.failed:
+		case i == m.failedIndex:
 			b = appendErrorResult(b, m.code)
 		default:
 			b = appendErrorResult(b, wire.CodeRuntimeInconsistency)
@@ -155,17 +155,17 @@ func appendErrorResult(b []byte, code wire.Code) []byte {
 
 // failReads replaces the matching results of a multiRead with errors. The reads in a multiRead succeed or
 // fail independently.
-func failReads(frame *relay.Reply, k *call) {
+func failReads(frame *relay.Reply, pending *pendingRequest) {
 	body := make([]byte, 0, len(frame.Body))
 	d := wire.NewDecoder(frame.Body)
 	var result wire.MultiResult
-	for i := range k.Parts {
+	for i := range pending.Parts {
 		rest := d.Rest()
 		switch {
 		case !result.Next(&d) || d.Err() != nil:
 			return
-		case k.rule.MatchesPart(k.Request, i):
-			body = appendErrorResult(body, k.rule.Code)
+		case pending.rule.MatchesPart(pending.Request, i):
+			body = appendErrorResult(body, pending.rule.Code)
 		default:
 			body = append(body, rest[:len(rest)-d.Len()]...)
 		}

@@ -42,7 +42,7 @@ func Listen(addresses, servers []string) (Listeners, error) {
 			return nil, &ListenError{address, err}
 		}
 		all = append(all, l)
-		if slices.ContainsFunc(servers, func(server string) bool { return leadsTo(server, addressOf(l)) }) {
+		if slices.ContainsFunc(servers, func(server string) bool { return reachesListener(server, addressOf(l)) }) {
 			all.Close()
 			return nil, &ListenError{address, ErrAddressOfServer}
 		}
@@ -55,7 +55,7 @@ func addressOf(l net.Listener) *net.TCPAddr {
 }
 
 // reachesListener reports whether dialing the address server would connect to listener.
-func leadsTo(server string, listener *net.TCPAddr) bool {
+func reachesListener(server string, listener *net.TCPAddr) bool {
 	if !strings.HasSuffix(server, ":"+strconv.Itoa(listener.Port)) {
 		return false
 	}
@@ -92,7 +92,7 @@ func (all Listeners) Addresses() []string {
 	return addresses
 }
 
-// AreLocal reports whether only this machine can connect.
-func (all Listeners) AreLocal() bool {
+// AreLoopbackOnly reports whether only this machine can connect.
+func (all Listeners) AreLoopbackOnly() bool {
 	return !slices.ContainsFunc(all, func(l net.Listener) bool { return !addressOf(l).IP.IsLoopback() })
 }

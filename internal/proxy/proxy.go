@@ -41,27 +41,27 @@ type Config struct {
 
 // Proxy forwards client connections to an ensemble.
 type Proxy struct {
-	cfg         Config
-	relays      []*relay.Relay
-	connections atomic.Int64
+	cfg              Config
+	relays           []*relay.Relay
+	lastConnectionID atomic.Int64
 
-	advertised []string // indexed by server; see advertisedAddresses
+	advertisedAddrs []string // indexed by server; see advertisedAddresses
 
 	mu       sync.Mutex
-	silenced map[int64]silence // by session ID
+	silenced map[int64]silencePeriod // by session ID
 }
 
 // Start starts a proxy that forwards the connections accepted by listeners[i] to cfg.Servers[i].
 func Start(listeners []net.Listener, cfg Config) *Proxy {
-	p := &Proxy{cfg: cfg, silenced: make(map[int64]silence), advertised: advertisedAddresses(listeners, cfg.Chroot)}
+	p := &Proxy{cfg: cfg, silenced: make(map[int64]silencePeriod), advertisedAddrs: advertisedAddresses(listeners, cfg.Chroot)}
 	for i, address := range cfg.Servers {
 		server := &upstream{address: address}
-		p.relays = append(p.relays, relay.Start(listeners[i], relay.Config[*call]{
+		p.relays = append(p.relays, relay.Start(listeners[i], relay.Config[*pendingRequest]{
 			MaxRequest: cfg.MaxBuffer + requestOverhead,
 			Linger:     replyTimeout, // trace the last reply even if the client disconnects without waiting for it
 			Dial:       func(ctx context.Context) (net.Conn, error) { return server.dial(ctx, &cfg) },
-			Accept: func(link *relay.Link) relay.Handler[*call] {
-				return &connection{proxy: p, link: link, server: server, number: p.connections.Add(1)}
+			Accept: func(link *relay.Link) relay.Handler[*pendingRequest] {
+				return &connection{proxy: p, link: link, server: server, id: p.lastConnectionID.Add(1)}
 			},
 		}))
 	}
@@ -80,24 +80,24 @@ func (p *Proxy) Close(grace time.Duration) {
 
 // silencePeriod is the period during which a silence fault blocks a session's traffic without closing its
 // connection. It lasts until the deadline, or until the context of the fault rule is done.
-type silence struct {
+type silencePeriod struct {
 	ctx   context.Context
 	until time.Time
 }
 
-func (s silence) isActive() bool { return time.Now().Before(s.until) && s.ctx.Err() == nil }
+func (s silencePeriod) isActive() bool { return time.Now().Before(s.until) && s.ctx.Err() == nil }
 
 // addSilence records a silence fault, so that it also applies when the session reconnects to any server.
-func (p *Proxy) addSilence(session int64, s silence) {
+func (p *Proxy) addSilence(session int64, s silencePeriod) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	maps.DeleteFunc(p.silenced, func(_ int64, old silence) bool { return !old.isActive() })
+	maps.DeleteFunc(p.silenced, func(_ int64, old silencePeriod) bool { return !old.isActive() })
 	if session != 0 {
 		p.silenced[session] = s
 	}
 }
 
-func (p *Proxy) silenceOf(session int64) silence {
+func (p *Proxy) silenceOf(session int64) silencePeriod {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return p.silenced[session]

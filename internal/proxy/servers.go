@@ -16,7 +16,7 @@ import (
 
 const (
 	defaultConnectTimeout = 10 * time.Second
-	retryPause            = 100 * time.Millisecond
+	retryInterval         = 100 * time.Millisecond
 )
 
 func (cfg *Config) dial(ctx context.Context, server string) (net.Conn, error) {
@@ -33,12 +33,12 @@ func (cfg *Config) dial(ctx context.Context, server string) (net.Conn, error) {
 // It makes at least one attempt and opens no session.
 func (cfg *Config) AwaitServer(ctx context.Context, wait time.Duration) error {
 	for deadline := time.Now().Add(wait); ; {
-		err := cfg.reachAny(ctx)
+		err := cfg.dialAnyServer(ctx)
 		if err == nil || errors.Is(err, ops.ErrCertificate) || time.Now().After(deadline) {
 			return err
 		}
 		select {
-		case <-time.After(retryPause):
+		case <-time.After(retryInterval):
 		case <-ctx.Done():
 			return context.Cause(ctx)
 		}
@@ -46,7 +46,7 @@ func (cfg *Config) AwaitServer(ctx context.Context, wait time.Duration) error {
 }
 
 // dialAnyServer dials all servers concurrently, and returns nil if any of them accepts the connection.
-func (cfg *Config) reachAny(parent context.Context) error {
+func (cfg *Config) dialAnyServer(parent context.Context) error {
 	ctx, reached := context.WithCancel(parent)
 	defer reached()
 	errs := make([]error, len(cfg.Servers))

@@ -38,7 +38,7 @@ type Run struct {
 	cancel  context.CancelFunc
 	wg      sync.WaitGroup
 
-	leaders map[int]bool // whether each server was the leader at its last poll
+	wasLeader map[int]bool // whether each server was the leader at its last poll
 
 	mu     sync.Mutex
 	report Report
@@ -48,16 +48,16 @@ type Run struct {
 // under test encounters a fault. status is the status of the ready cluster.
 func Start(ctx context.Context, c *localcluster.Cluster, status localcluster.Status, schedule iter.Seq[Round]) *Run {
 	ctx, cancel := context.WithCancel(ctx)
-	r := &Run{cluster: c, cancel: cancel, leaders: make(map[int]bool)}
+	r := &Run{cluster: c, cancel: cancel, wasLeader: make(map[int]bool)}
 	for _, n := range status.Nodes {
-		r.leaders[n.ID] = n.State == "leader"
+		r.wasLeader[n.ID] = n.State == "leader"
 	}
 	first := make(chan struct{})
 	onInjected := sync.OnceFunc(func() { close(first) })
 	r.wg.Go(func() { // runs until ctx is done or a round fails
 		defer onInjected()
 		for round := range schedule {
-			if err := r.play(ctx, round, onInjected); err != nil {
+			if err := r.runRound(ctx, round, onInjected); err != nil {
 				if ctx.Err() == nil {
 					r.report.Err = err
 				}
@@ -66,7 +66,7 @@ func Start(ctx context.Context, c *localcluster.Cluster, status localcluster.Sta
 		}
 	})
 	r.wg.Go(func() {
-		for await.Pause(ctx, rolePollInterval) {
+		for await.Sleep(ctx, rolePollInterval) {
 			r.recordLeaders(ctx)
 		}
 	})
@@ -86,7 +86,7 @@ func (r *Run) Stop() Report {
 
 // runRound injects the faults of one round, reverts them, and waits for the rest period. It calls onInjected
 // after each fault. It returns an error if a step fails or ctx is done.
-func (r *Run) play(ctx context.Context, round Round, onInjected func()) error {
+func (r *Run) runRound(ctx context.Context, round Round, onInjected func()) error {
 	roles, err := r.awaitRoles(ctx)
 	if err != nil {
 		return err
@@ -102,7 +102,7 @@ func (r *Run) play(ctx context.Context, round Round, onInjected func()) error {
 			return fmt.Errorf("%v: %w", f, err)
 		}
 		onInjected()
-		if !await.Pause(ctx, f.Lasts) {
+		if !await.Sleep(ctx, f.Lasts) {
 			return ctx.Err()
 		}
 	}
@@ -111,7 +111,7 @@ func (r *Run) play(ctx context.Context, round Round, onInjected func()) error {
 		return err
 	}
 	r.recordEvent("all servers serve", nil)
-	await.Pause(ctx, round.Rest)
+	await.Sleep(ctx, round.Rest)
 	return ctx.Err()
 }
 
@@ -126,7 +126,7 @@ func (r *Run) awaitRoles(ctx context.Context) (map[string]string, error) {
 		if roles := rolesOf(status); roles != nil {
 			return roles, nil
 		}
-		if !await.Pause(ctx, rolePollInterval) {
+		if !await.Sleep(ctx, rolePollInterval) {
 			return nil, ctx.Err()
 		}
 	}
@@ -165,10 +165,10 @@ func (r *Run) recordLeaders(ctx context.Context) {
 			continue // it may still be the leader when it responds again
 		}
 		leads := n.State == "leader"
-		if leads && !r.leaders[n.ID] {
+		if leads && !r.wasLeader[n.ID] {
 			r.recordEvent(fmt.Sprintf("server %d is elected leader", n.ID), &r.report.Elections)
 		}
-		r.leaders[n.ID] = leads
+		r.wasLeader[n.ID] = leads
 	}
 }
 

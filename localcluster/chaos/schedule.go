@@ -44,7 +44,7 @@ func (f Fault) String() string {
 }
 
 // Follower returns the role name of the follower with the given zero-based index, such as "follower A".
-func Follower(place int) string { return fmt.Sprint("follower ", string(rune('A'+place))) }
+func Follower(index int) string { return fmt.Sprint("follower ", string(rune('A'+index))) }
 
 // Round is a sequence of faults that accumulate and are then reverted together.
 type Round struct {
@@ -80,7 +80,7 @@ func Minority(size int, cuts bool) Mix {
 		kinds = append(kinds, Isolate)
 	}
 	return func(rng *rand.Rand, round int) Round {
-		f := Fault{Kind: Pick(rng, kinds), Servers: minority(rng, size)}
+		f := Fault{Kind: Pick(rng, kinds), Servers: pickMinority(rng, size)}
 		switch {
 		case round == 0: // keep the first fault brief, so that a short command also sees a recovery
 			f.Lasts = Between(rng, 50, 200)
@@ -95,15 +95,15 @@ func Minority(size int, cuts bool) Mix {
 	}
 }
 
-// minority picks the roles of fewer than half of the servers. It includes the leader half of the time.
-func minority(rng *rand.Rand, size int) []string {
+// pickMinority picks the roles of fewer than half of the servers. It includes the leader half of the time.
+func pickMinority(rng *rand.Rand, size int) []string {
 	count := 1 + rng.IntN((size-1)/2)
 	var servers []string
 	if rng.IntN(2) == 0 {
 		servers = append(servers, "leader")
 	}
-	for _, place := range rng.Perm(size - 1)[:count-len(servers)] {
-		servers = append(servers, Follower(place))
+	for _, index := range rng.Perm(size - 1)[:count-len(servers)] {
+		servers = append(servers, Follower(index))
 	}
 	return servers
 }

@@ -40,7 +40,7 @@ func TestMinorityLeavesAQuorumAndTheLeaseOfAHolder(t *testing.T) {
 			if len(r.Faults) != 1 || len(f.Servers) == 0 || 2*len(f.Servers) >= size || unknown {
 				t.Fatalf("%d servers: %v", size, r.Faults)
 			}
-			if 3*f.Lasts > leasetime.Stall { // outages that follow each other closely add up
+			if 3*f.Lasts > leasetime.MaxStall { // outages that follow each other closely add up
 				t.Fatalf("%v lasts %v", f, f.Lasts)
 			}
 		}

@@ -21,7 +21,7 @@ func Engine() string {
 	return "embedded"
 }
 
-func spec(n int) localcluster.Spec {
+func specOfSize(n int) localcluster.Spec {
 	return localcluster.Spec{Size: n, Engine: Engine(), Dist: os.Getenv("ZOOCTL_TEST_DIST")}
 }
 
@@ -32,7 +32,7 @@ func Cluster(t testing.TB, n int) (cluster *localcluster.Cluster, servers string
 	t.Helper()
 	ctx, cancel := context.WithTimeout(context.Background(), Patience)
 	defer cancel()
-	cluster, status, err := localcluster.Temporary(ctx, spec(n))
+	cluster, status, err := localcluster.Temporary(ctx, specOfSize(n))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -65,7 +65,7 @@ func borrowEnsemble(t testing.TB, n int) (servers string) {
 	}
 	idleEnsembles.mu.Unlock()
 	if servers == "" {
-		_, status, err := localcluster.Temporary(ctx, spec(n))
+		_, status, err := localcluster.Temporary(ctx, specOfSize(n))
 		if err != nil {
 			t.Fatal(err)
 		}

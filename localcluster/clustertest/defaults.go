@@ -13,7 +13,7 @@ import (
 // variables.
 func specFromEnv(t testing.TB) localcluster.Spec {
 	t.Helper()
-	s := spec(EnvInt(t, "ZOOCTL_TEST_SIZE", 1))
+	s := specOfSize(EnvInt(t, "ZOOCTL_TEST_SIZE", 1))
 	var err error
 	if text := os.Getenv("ZOOCTL_TEST_TICK"); text != "" {
 		if s.Tick, err = duration.Parse(text); err != nil {

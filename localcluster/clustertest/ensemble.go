@@ -23,10 +23,10 @@ import (
 // When the test finishes, killed, paused and isolated servers are repaired. This happens before the cleanup
 // functions that were registered before the fault, so that those can still use their clients.
 type Ensemble struct {
-	t       testing.TB
-	cluster *localcluster.Cluster
-	servers []string
-	secure  []string
+	t          testing.TB
+	cluster    *localcluster.Cluster
+	servers    []string
+	tlsServers []string
 
 	needsRepair atomic.Bool
 }
@@ -79,13 +79,13 @@ func New(t testing.TB, opts ...Option) *Ensemble {
 			t.Error(err)
 		}
 	})
-	return &Ensemble{t: t, cluster: cluster, servers: status.Servers, secure: status.Secure}
+	return &Ensemble{t: t, cluster: cluster, servers: status.Servers, tlsServers: status.Secure}
 }
 
 // For returns a view of the ensemble for a subtest. Its methods fail t. When t finishes, the sessions and
 // proxies opened through the view are closed, and if it injected a server fault, all servers are repaired.
 func (e *Ensemble) For(t testing.TB) *Ensemble {
-	return &Ensemble{t: t, cluster: e.cluster, servers: e.servers, secure: e.secure}
+	return &Ensemble{t: t, cluster: e.cluster, servers: e.servers, tlsServers: e.tlsServers}
 }
 
 // Servers returns the addresses of the servers as a connection string: host:port,host:port.
@@ -102,7 +102,7 @@ func (e *Ensemble) TLS() (servers string, config *tls.Config) {
 	if err != nil {
 		e.t.Fatal(err)
 	}
-	return strings.Join(e.secure, ","), config
+	return strings.Join(e.tlsServers, ","), config
 }
 
 // Connect opens a session that is closed when the test finishes. The session timeout defaults to 30s.
@@ -112,24 +112,27 @@ func (e *Ensemble) Connect(timeout ...time.Duration) *ops.Conn {
 }
 
 // Kill terminates servers with SIGKILL.
-func (e *Ensemble) Kill(servers ...string) { e.t.Helper(); e.inject(e.cluster.Kill, servers) }
+func (e *Ensemble) Kill(servers ...string) { e.t.Helper(); e.injectFault(e.cluster.Kill, servers) }
 
 // Start starts stopped servers with their data.
-func (e *Ensemble) Start(servers ...string) { e.t.Helper(); e.do(e.cluster.Start, servers) }
+func (e *Ensemble) Start(servers ...string) { e.t.Helper(); e.runOperation(e.cluster.Start, servers) }
 
 // Restart restarts servers one after the other, so that the ensemble keeps its quorum.
-func (e *Ensemble) Restart(servers ...string) { e.t.Helper(); e.do(e.cluster.Restart, servers) }
+func (e *Ensemble) Restart(servers ...string) {
+	e.t.Helper()
+	e.runOperation(e.cluster.Restart, servers)
+}
 
 // Resume lets paused servers continue.
-func (e *Ensemble) Resume(servers ...string) { e.t.Helper(); e.do(e.cluster.Resume, servers) }
+func (e *Ensemble) Resume(servers ...string) { e.t.Helper(); e.runOperation(e.cluster.Resume, servers) }
 
 // Pause suspends servers with SIGSTOP. Resume and Heal undo it.
-func (e *Ensemble) Pause(servers ...string) { e.t.Helper(); e.inject(e.cluster.Pause, servers) }
+func (e *Ensemble) Pause(servers ...string) { e.t.Helper(); e.injectFault(e.cluster.Pause, servers) }
 
 // Isolate cuts the given servers off from all other servers. Clients can still reach them.
 func (e *Ensemble) Isolate(servers ...string) {
 	e.t.Helper()
-	e.inject(func(ctx context.Context, servers []string) (localcluster.Status, error) {
+	e.injectFault(func(ctx context.Context, servers []string) (localcluster.Status, error) {
 		return e.cluster.Isolate(ctx, servers, localcluster.CutOptions{})
 	}, servers)
 }
@@ -137,13 +140,13 @@ func (e *Ensemble) Isolate(servers ...string) {
 // Heal reverts Isolate and Pause. Stopped servers stay stopped.
 func (e *Ensemble) Heal() {
 	e.t.Helper()
-	e.do(func(ctx context.Context, _ []string) (localcluster.Status, error) { return e.cluster.Heal(ctx) }, nil)
+	e.runOperation(func(ctx context.Context, _ []string) (localcluster.Status, error) { return e.cluster.Heal(ctx) }, nil)
 }
 
 // Expire expires a session as if its client had been silent for the session timeout.
 func (e *Ensemble) Expire(sessionID int64) {
 	e.t.Helper()
-	e.do(func(ctx context.Context, _ []string) (localcluster.Status, error) {
+	e.runOperation(func(ctx context.Context, _ []string) (localcluster.Status, error) {
 		return e.cluster.Expire(ctx, sessionID)
 	}, nil)
 }
@@ -151,13 +154,13 @@ func (e *Ensemble) Expire(sessionID int64) {
 // Disconnect closes the connections of a session. The session remains valid, so its client can reconnect.
 func (e *Ensemble) Disconnect(sessionID int64) {
 	e.t.Helper()
-	e.do(func(ctx context.Context, _ []string) (localcluster.Status, error) {
+	e.runOperation(func(ctx context.Context, _ []string) (localcluster.Status, error) {
 		return e.cluster.Disconnect(ctx, sessionID)
 	}, nil)
 }
 
-// inject applies a server fault and schedules its repair.
-func (e *Ensemble) inject(act func(context.Context, []string) (localcluster.Status, error), servers []string) {
+// injectFault applies a server fault and schedules its repair.
+func (e *Ensemble) injectFault(operation func(context.Context, []string) (localcluster.Status, error), servers []string) {
 	e.t.Helper()
 	e.needsRepair.Store(true)
 	e.t.Cleanup(func() {
@@ -166,19 +169,19 @@ func (e *Ensemble) inject(act func(context.Context, []string) (localcluster.Stat
 			e.Start()
 		}
 	})
-	e.do(act, servers)
+	e.runOperation(operation, servers)
 }
 
-// do runs a cluster operation on the given servers, or on all servers if servers is nil. It fails the test on
+// runOperation runs a cluster operation on the given servers, or on all servers if servers is nil. It fails the test on
 // error.
-func (e *Ensemble) do(act func(context.Context, []string) (localcluster.Status, error), servers []string) {
+func (e *Ensemble) runOperation(operation func(context.Context, []string) (localcluster.Status, error), servers []string) {
 	e.t.Helper()
 	ctx, cancel := context.WithTimeout(context.Background(), Patience)
 	defer cancel()
 	if servers == nil {
 		servers = []string{"all"}
 	}
-	if _, err := act(ctx, servers); err != nil {
+	if _, err := operation(ctx, servers); err != nil {
 		e.t.Fatal(err)
 	}
 }

@@ -108,16 +108,16 @@ type Fault struct {
 // any delay or silence fault that it started stops before they run.
 func (p *Proxy) Fault(rule string) *Fault {
 	p.t.Helper()
-	return p.add(rule, false)
+	return p.addRule(rule, false)
 }
 
 // OptionalFault is [Proxy.Fault] for a rule that need not fire, such as one with a low rate.
 func (p *Proxy) OptionalFault(rule string) *Fault {
 	p.t.Helper()
-	return p.add(rule, true)
+	return p.addRule(rule, true)
 }
 
-func (p *Proxy) add(text string, optional bool) *Fault {
+func (p *Proxy) addRule(text string, optional bool) *Fault {
 	p.t.Helper()
 	ctx := p.t.Context()  // cancelled just before the cleanup functions run
 	if ctx.Err() != nil { // a cleanup function is adding the rule
@@ -140,7 +140,7 @@ func (p *Proxy) add(text string, optional bool) *Fault {
 // Wait blocks until the rule has fired. It fails the test after the timeout, which defaults to 30s.
 func (f *Fault) Wait(timeout ...time.Duration) {
 	f.t.Helper()
-	limit := fixture.DefaultWait
+	limit := fixture.DefaultWaitTimeout
 	for _, d := range timeout {
 		limit = d
 	}

@@ -33,14 +33,14 @@ const (
 	adminGracePeriod   = time.Second      // for in-flight requests when the server stops
 )
 
-// admin answers the requests to /commands, like the AdminServer of Apache ZooKeeper 3.9.
-type admin struct {
+// adminHandler answers the requests to /commands, like the AdminServer of Apache ZooKeeper 3.9.
+type adminHandler struct {
 	s                               *Server
-	snapshotLimiter, restoreLimiter limiter // rate limits of the commands snapshot and restore
+	snapshotLimiter, restoreLimiter rateLimiter // rate limits of the commands snapshot and restore
 }
 
-// webServer returns an HTTP server for h that applies the limits above.
-func (s *Server) webServer(h http.Handler) *http.Server {
+// newHTTPServer returns an HTTP server for h that applies the limits above.
+func (s *Server) newHTTPServer(h http.Handler) *http.Server {
 	return &http.Server{
 		Handler: h, ReadHeaderTimeout: adminHeaderTimeout, ReadTimeout: adminIdleTimeout, WriteTimeout: adminIdleTimeout, IdleTimeout: adminIdleTimeout, MaxHeaderBytes: adminMaxHeaderSize,
 		ErrorLog: log.New(logWriter(s.cfg.logf), "", 0),
@@ -57,14 +57,14 @@ func (f logWriter) Write(b []byte) (int, error) {
 
 // startHTTPServers starts the AdminServer and the metrics endpoint, if they are configured. They run until
 // stopHTTPServers is called.
-func (s *Server) serveWeb() {
+func (s *Server) startHTTPServers() {
 	add := func(l net.Listener, h http.Handler) {
 		if l == nil {
 			return
 		}
-		srv := s.webServer(h)
-		s.web = append(s.web, srv)
-		s.wg.Go(func() { // returns when stopWeb closes the listener
+		srv := s.newHTTPServer(h)
+		s.httpServers = append(s.httpServers, srv)
+		s.wg.Go(func() { // returns when stopHTTPServers closes the listener
 			if err := srv.Serve(l); !errors.Is(err, http.ErrServerClosed) {
 				s.cfg.logf("admin: %v", err)
 			}
@@ -76,16 +76,16 @@ func (s *Server) serveWeb() {
 			_ = os.Remove(name) // a temporary snapshot file left by a server that was killed
 		}
 	}
-	add(s.cfg.Admin, &admin{s: s, snapshotLimiter: limiter{every: s.cfg.AdminInterval}, restoreLimiter: limiter{every: s.cfg.AdminInterval}})
+	add(s.cfg.Admin, &adminHandler{s: s, snapshotLimiter: rateLimiter{interval: s.cfg.AdminInterval}, restoreLimiter: rateLimiter{interval: s.cfg.AdminInterval}})
 	registry := metrics.NewRegistry(s.samples)
 	add(s.cfg.Metrics, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { serveMetrics(registry, w, r) }))
 }
 
-// stopWeb stops the HTTP servers and gives in-flight requests adminGracePeriod to finish.
-func (s *Server) stopWeb() {
+// stopHTTPServers stops the HTTP servers and gives in-flight requests adminGracePeriod to finish.
+func (s *Server) stopHTTPServers() {
 	ctx, cancel := context.WithTimeout(context.Background(), adminGracePeriod)
 	defer cancel()
-	for _, srv := range s.web {
+	for _, srv := range s.httpServers {
 		if srv.Shutdown(ctx) != nil {
 			_ = srv.Close() // the grace period has expired
 		}
@@ -109,16 +109,16 @@ func serveMetrics(registry *metrics.Registry, w http.ResponseWriter, r *http.Req
 }
 
 // adminResponse is the response to an AdminServer command.
-type response struct {
+type adminResponse struct {
 	status int // HTTP status; 0 means 200
-	fields object
+	fields jsonObject
 	header map[string]string
 	stream func(w io.Writer) error // if set, writes the body instead of fields
 }
 
 // ServeHTTP handles one request. An unknown command or a missing leader is reported in the "error" field of a
 // 200 response.
-func (a *admin) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+func (a *adminHandler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	name, ok := strings.CutPrefix(r.URL.Path, a.s.cfg.AdminPath)
 	if !ok || (name != "" && name[0] != '/') {
 		http.NotFound(w, r)
@@ -138,16 +138,16 @@ func (a *admin) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	if name == "" {
-		a.index(w)
+		a.writeIndexPage(w)
 		return
 	}
-	a.write(w, r, a.run(name, w, r))
+	a.writeResponse(w, r, a.runCommand(name, w, r))
 }
 
-// index writes an HTML page that links to each command by its primary name.
-func (a *admin) index(w http.ResponseWriter) {
-	names := make([]string, len(commands))
-	for i, c := range commands {
+// writeIndexPage writes an HTML page that links to each command by its primary name.
+func (a *adminHandler) writeIndexPage(w http.ResponseWriter) {
+	names := make([]string, len(adminCommands))
+	for i, c := range adminCommands {
 		names[i] = c.names[0]
 	}
 	slices.Sort(names)
@@ -157,18 +157,18 @@ func (a *admin) index(w http.ResponseWriter) {
 	}
 }
 
-// run checks whether a command may run, and runs it.
-func (a *admin) run(name string, w http.ResponseWriter, r *http.Request) response {
+// runCommand checks whether a command may run, and runs it.
+func (a *adminHandler) runCommand(name string, w http.ResponseWriter, r *http.Request) adminResponse {
 	c, ok := commandNamed(name)
 	if !ok {
 		return errorResponse(name, http.StatusOK, "Unknown command: "+name)
 	}
-	if c.serving && !a.s.servesData() {
-		return errorResponse(name, http.StatusOK, notServing)
+	if c.requiresServing && !a.s.canServeReads() {
+		return errorResponse(name, http.StatusOK, notServingMessage)
 	}
-	if c.auth {
-		if status, why := a.authorize(r); status != http.StatusOK {
-			return errorResponse(name, status, why)
+	if c.requiresAuth {
+		if status, reason := a.authorize(r); status != http.StatusOK {
+			return errorResponse(name, status, reason)
 		}
 	}
 	if posted := r.Method == http.MethodPost; posted != (c.post != nil) {
@@ -177,7 +177,7 @@ func (a *admin) run(name string, w http.ResponseWriter, r *http.Request) respons
 		res.header = map[string]string{"Allow": allow}
 		return res
 	}
-	var res response
+	var res adminResponse
 	if c.post != nil {
 		res = c.post(a, w, r)
 	} else {
@@ -188,12 +188,12 @@ func (a *admin) run(name string, w http.ResponseWriter, r *http.Request) respons
 }
 
 // errorResponse returns the answer to a command that did not run.
-func errorResponse(name string, status int, why string) response {
-	return response{status: status, fields: object{{"command", name}, {"error", why}}}
+func errorResponse(name string, status int, reason string) adminResponse {
+	return adminResponse{status: status, fields: jsonObject{{"command", name}, {"error", reason}}}
 }
 
 // addCommonFields adds the fields that every answer has: the name of the command, and the error.
-func addCommonFields(fields object, name string) object {
+func addCommonFields(fields jsonObject, name string) jsonObject {
 	fields = append(fields, keyValue{"command", name})
 	if !slices.ContainsFunc(fields, func(f keyValue) bool { return f.key == "error" }) {
 		fields = append(fields, keyValue{"error", nil})
@@ -201,7 +201,7 @@ func addCommonFields(fields object, name string) object {
 	return fields
 }
 
-func (a *admin) write(w http.ResponseWriter, r *http.Request, res response) {
+func (a *adminHandler) writeResponse(w http.ResponseWriter, r *http.Request, res adminResponse) {
 	for k, v := range res.header {
 		w.Header().Set(k, v)
 	}

@@ -11,12 +11,12 @@ import (
 // authorize checks that the Authorization header identifies a client with all permissions on the root znode.
 // The header is "digest USER:PASSWORD", or "ip" to use the client's address. Messages and status codes match
 // Apache ZooKeeper.
-func (a *admin) authorize(r *http.Request) (status int, why string) {
+func (a *adminHandler) authorize(r *http.Request) (status int, reason string) {
 	header := r.Header.Get("Authorization")
 	if header == "" {
 		return http.StatusUnauthorized, "Auth info is missing for the command"
 	}
-	id, ok := a.identities(header, r.RemoteAddr)
+	id, ok := a.authenticate(header, r.RemoteAddr)
 	if !ok {
 		a.s.stats.authFailed.Add(1)
 		return http.StatusUnauthorized, "Not authenticated"
@@ -34,17 +34,17 @@ func (a *admin) authorize(r *http.Request) (status int, why string) {
 	return http.StatusOK, ""
 }
 
-// identities authenticates an Authorization header sent from the given address.
-func (a *admin) identities(header, from string) (wire.Identities, bool) {
-	scheme, secret, both := strings.Cut(header, " ")
+// authenticate authenticates an Authorization header sent from the given address.
+func (a *adminHandler) authenticate(header, from string) (wire.Identities, bool) {
+	scheme, secret, hasSecret := strings.Cut(header, " ")
 	switch {
 	case strings.Contains(secret, " "):
 	case scheme == schemeIP:
 		if addr, err := netip.ParseAddrPort(from); err == nil {
 			return wire.Identities{{Scheme: schemeIP, ID: addr.Addr().Unmap().String()}}, true
 		}
-	case scheme == schemeDigest && both && secret != "":
-		return a.s.digest(secret), true
+	case scheme == schemeDigest && hasSecret && secret != "":
+		return a.s.digestIdentities(secret), true
 	}
 	return nil, false
 }

@@ -9,7 +9,7 @@ import (
 // TestAuthorizationHeaderGivesAnIdentity: the identity that a header Authorization gives.
 func TestAuthorizationHeaderGivesAnIdentity(t *testing.T) {
 	t.Parallel()
-	a := &admin{s: &Server{}}
+	a := &adminHandler{s: &Server{}}
 	for header, want := range map[string]wire.Identity{
 		// The example of Apache ZooKeeper's documentation of digest.
 		"digest super:admin": {Scheme: "digest", ID: "super:xQJmxLMiHGwaqBvst5y6rkB6HQs="},
@@ -17,7 +17,7 @@ func TestAuthorizationHeaderGivesAnIdentity(t *testing.T) {
 		"digest": {}, "digest ": {}, "digest a b": {}, "ip a b": {}, "x509": {}, "": {}, "Basic YTpi": {}, "sasl bob": {}, "world anyone": {}, "super x": {},
 	} {
 		var got wire.Identity
-		ids, ok := a.identities(header, "127.0.0.1:99")
+		ids, ok := a.authenticate(header, "127.0.0.1:99")
 		if len(ids) == 1 {
 			got = ids[0]
 		}

@@ -9,86 +9,86 @@ import (
 	"strconv"
 )
 
-// command describes an AdminServer command.
-type command struct {
-	names   []string // primary name, followed by aliases
-	serving bool     // fails unless the server is serving client requests
-	auth    bool     // requires all permissions on the root znode
-	get     func(*admin, *http.Request) response
-	post    func(*admin, http.ResponseWriter, *http.Request) response // set instead of get for POST commands
+// adminCommand describes an AdminServer command.
+type adminCommand struct {
+	names           []string // primary name, followed by aliases
+	requiresServing bool     // fails unless the server is serving client requests
+	requiresAuth    bool     // requires all permissions on the root znode
+	get             func(*adminHandler, *http.Request) adminResponse
+	post            func(*adminHandler, http.ResponseWriter, *http.Request) adminResponse // set instead of get for POST commands
 }
 
-// commands lists the AdminServer commands of Apache ZooKeeper 3.9.
-var commands = []command{
-	{names: []string{"configuration", "conf", "config"}, serving: true, get: fields((*Server).adminConf)},
-	{names: []string{"connection_stat_reset", "crst"}, serving: true, get: fields(func(s *Server) object { s.resetConnections(); return nil })},
-	{names: []string{"connections", "cons"}, serving: true, get: fields(func(s *Server) object { return s.adminConnections(false) })},
-	{names: []string{"dirs"}, serving: true, get: fields((*Server).adminDirs)},
-	{names: []string{"dump"}, serving: true, get: fields((*Server).adminDump)},
-	{names: []string{"environment", "env", "envi"}, get: fields((*Server).adminEnvironment)},
-	{names: []string{"get_trace_mask", "gtmk"}, get: fields(func(s *Server) object { return object{{"tracemask", s.stats.trace.Load()}} })},
-	{names: []string{"hash"}, serving: true, get: fields(func(*Server) object { return object{{"digests", list{}}} })},
-	{names: []string{"initial_configuration", "icfg"}, serving: true, get: fields((*Server).adminInitial)},
-	{names: []string{"is_read_only", "isro"}, serving: true, get: fields(func(s *Server) object { return object{{"read_only", !s.serving()}} })},
-	{names: []string{"last_snapshot", "lsnp"}, serving: true, get: fields((*Server).adminLastSnapshot)},
-	{names: []string{"leader", "lead"}, serving: true, get: fields((*Server).adminLeader)},
-	{names: []string{"monitor", "mntr"}, get: fields(func(s *Server) object { return s.monitor() })},
-	{names: []string{"observer_connection_stat_reset", "orst"}, serving: true, get: fields(func(*Server) object { return nil })},
-	{names: []string{"observers", "obsr"}, serving: true, get: fields((*Server).adminObservers)},
-	{names: []string{"restore", "rest"}, serving: true, auth: true, post: (*admin).restore},
-	{names: []string{"ruok"}, serving: true, get: fields(func(*Server) object { return nil })},
-	{names: []string{"server_stats", "srvr"}, serving: true, get: fields((*Server).adminStats)},
-	{names: []string{"set_trace_mask", "stmk"}, get: (*admin).setTrace},
-	{names: []string{"snapshot", "snap"}, serving: true, auth: true, get: (*admin).takeSnapshot},
-	{names: []string{"stat_reset", "srst"}, serving: true, get: fields(func(s *Server) object { s.resetStats(); return nil })},
-	{names: []string{"stats", "stat"}, serving: true, get: fields(func(s *Server) object { return append(s.adminStats(), s.adminConnections(true)...) })},
-	{names: []string{"system_properties", "sysp"}, get: fields(func(*Server) object { return nil })}, // empty, because there is no JVM
-	{names: []string{"voting_view"}, serving: true, get: fields((*Server).adminVoters)},
-	{names: []string{"watch_summary", "wchs"}, serving: true, get: fields((*Server).adminWatchSummary)},
-	{names: []string{"watches", "wchc"}, serving: true, get: fields((*Server).adminWatches)},
-	{names: []string{"watches_by_path", "wchp"}, serving: true, get: fields((*Server).adminWatchesByPath)},
-	{names: []string{"zabstate"}, get: fields((*Server).adminZab)},
+// adminCommands lists the AdminServer commands of Apache ZooKeeper 3.9.
+var adminCommands = []adminCommand{
+	{names: []string{"configuration", "conf", "config"}, requiresServing: true, get: fieldsHandler((*Server).adminConf)},
+	{names: []string{"connection_stat_reset", "crst"}, requiresServing: true, get: fieldsHandler(func(s *Server) jsonObject { s.resetConnStats(); return nil })},
+	{names: []string{"connections", "cons"}, requiresServing: true, get: fieldsHandler(func(s *Server) jsonObject { return s.adminConnections(false) })},
+	{names: []string{"dirs"}, requiresServing: true, get: fieldsHandler((*Server).adminDirs)},
+	{names: []string{"dump"}, requiresServing: true, get: fieldsHandler((*Server).adminDump)},
+	{names: []string{"environment", "env", "envi"}, get: fieldsHandler((*Server).adminEnvironment)},
+	{names: []string{"get_trace_mask", "gtmk"}, get: fieldsHandler(func(s *Server) jsonObject { return jsonObject{{"tracemask", s.stats.traceMask.Load()}} })},
+	{names: []string{"hash"}, requiresServing: true, get: fieldsHandler(func(*Server) jsonObject { return jsonObject{{"digests", jsonArray{}}} })},
+	{names: []string{"initial_configuration", "icfg"}, requiresServing: true, get: fieldsHandler((*Server).adminInitialConfig)},
+	{names: []string{"is_read_only", "isro"}, requiresServing: true, get: fieldsHandler(func(s *Server) jsonObject { return jsonObject{{"read_only", !s.hasLeader()}} })},
+	{names: []string{"last_snapshot", "lsnp"}, requiresServing: true, get: fieldsHandler((*Server).adminLastSnapshot)},
+	{names: []string{"leader", "lead"}, requiresServing: true, get: fieldsHandler((*Server).adminLeader)},
+	{names: []string{"monitor", "mntr"}, get: fieldsHandler(func(s *Server) jsonObject { return s.monitorFields() })},
+	{names: []string{"observer_connection_stat_reset", "orst"}, requiresServing: true, get: fieldsHandler(func(*Server) jsonObject { return nil })},
+	{names: []string{"observers", "obsr"}, requiresServing: true, get: fieldsHandler((*Server).adminObservers)},
+	{names: []string{"restore", "rest"}, requiresServing: true, requiresAuth: true, post: (*adminHandler).restore},
+	{names: []string{"ruok"}, requiresServing: true, get: fieldsHandler(func(*Server) jsonObject { return nil })},
+	{names: []string{"server_stats", "srvr"}, requiresServing: true, get: fieldsHandler((*Server).adminStats)},
+	{names: []string{"set_trace_mask", "stmk"}, get: (*adminHandler).setTraceMask},
+	{names: []string{"snapshot", "snap"}, requiresServing: true, requiresAuth: true, get: (*adminHandler).takeSnapshot},
+	{names: []string{"stat_reset", "srst"}, requiresServing: true, get: fieldsHandler(func(s *Server) jsonObject { s.resetStats(); return nil })},
+	{names: []string{"stats", "stat"}, requiresServing: true, get: fieldsHandler(func(s *Server) jsonObject { return append(s.adminStats(), s.adminConnections(true)...) })},
+	{names: []string{"system_properties", "sysp"}, get: fieldsHandler(func(*Server) jsonObject { return nil })}, // empty, because there is no JVM
+	{names: []string{"voting_view"}, requiresServing: true, get: fieldsHandler((*Server).adminVoters)},
+	{names: []string{"watch_summary", "wchs"}, requiresServing: true, get: fieldsHandler((*Server).adminWatchSummary)},
+	{names: []string{"watches", "wchc"}, requiresServing: true, get: fieldsHandler((*Server).adminWatches)},
+	{names: []string{"watches_by_path", "wchp"}, requiresServing: true, get: fieldsHandler((*Server).adminWatchesByPath)},
+	{names: []string{"zabstate"}, get: fieldsHandler((*Server).adminZabState)},
 }
 
-func commandNamed(name string) (command, bool) {
-	i := slices.IndexFunc(commands, func(c command) bool { return slices.Contains(c.names, name) })
+func commandNamed(name string) (adminCommand, bool) {
+	i := slices.IndexFunc(adminCommands, func(c adminCommand) bool { return slices.Contains(c.names, name) })
 	if i < 0 {
-		return command{}, false
+		return adminCommand{}, false
 	}
-	return commands[i], true
+	return adminCommands[i], true
 }
 
-// fields adapts a function that returns response fields into a GET handler.
-func fields(f func(*Server) object) func(*admin, *http.Request) response {
-	return func(a *admin, _ *http.Request) response { return response{fields: f(a.s)} }
+// fieldsHandler adapts a function that returns response fields into a GET handler.
+func fieldsHandler(f func(*Server) jsonObject) func(*adminHandler, *http.Request) adminResponse {
+	return func(a *adminHandler, _ *http.Request) adminResponse { return adminResponse{fields: f(a.s)} }
 }
 
-func (s *Server) adminConf() object {
-	return object{
+func (s *Server) adminConf() jsonObject {
+	return jsonObject{
 		{"client_port", portOf(s.clientListener())}, {"data_dir", s.cfg.DataDir}, {"data_log_dir", s.logDir()}, {"tick_time", s.cfg.TickTime.Milliseconds()},
 		{"max_client_cnxns", s.cfg.MaxConns}, {"min_session_timeout", s.cfg.MinTimeout.Milliseconds()},
 		{"max_session_timeout", s.cfg.MaxTimeout.Milliseconds()}, {"server_id", s.cfg.ID}, {"client_port_listen_backlog", -1},
 	}
 }
 
-func (s *Server) adminInitial() object {
+func (s *Server) adminInitialConfig() jsonObject {
 	if s.cfg.Initial == "" {
-		return object{{"initial_configuration", nil}}
+		return jsonObject{{"initial_configuration", nil}}
 	}
-	return object{{"initial_configuration", s.cfg.Initial}}
+	return jsonObject{{"initial_configuration", s.cfg.Initial}}
 }
 
-func (s *Server) adminConnections(brief bool) object {
-	plain, secure := list{}, list{}
-	for _, c := range s.oldestFirst() {
-		o := object{
+func (s *Server) adminConnections(brief bool) jsonObject {
+	plain, secure := jsonArray{}, jsonArray{}
+	for _, c := range s.connsOldestFirst() {
+		o := jsonObject{
 			{"remote_socket_address", c.nc.RemoteAddr().String()}, {"interest_ops", c.interestOps(nil)}, {"outstanding_requests", c.queueLen()},
-			{"packets_received", c.received.Load()}, {"packets_sent", c.sent.Load()},
+			{"packets_received", c.packetsReceived.Load()}, {"packets_sent", c.packetsSent.Load()},
 		}
 		if x := c.currentStats(); !brief {
-			o = append(o, object{
-				{"session_id", c.sid.Load()}, {"last_operation", x.lastOp()}, {"established", c.since.UnixMilli()}, {"session_timeout", c.timeout.Load()},
-				{"last_cxid", x.cxid - 1}, {"last_zxid", x.lastZxid()}, {"last_response_time", x.at.Milliseconds()}, {"last_latency", x.latency.Milliseconds()},
+			o = append(o, jsonObject{
+				{"session_id", c.sessionID.Load()}, {"last_operation", x.lastOp()}, {"established", c.acceptedAt.UnixMilli()}, {"session_timeout", c.timeout.Load()},
+				{"last_cxid", x.cxid - 1}, {"last_zxid", x.lastZxid()}, {"last_response_time", x.lastReplyAt.Milliseconds()}, {"last_latency", x.latency.Milliseconds()},
 				{"min_latency", x.min.Milliseconds()}, {"avg_latency", x.average().Milliseconds()}, {"max_latency", x.max.Milliseconds()},
 			}...)
 		}
@@ -98,31 +98,31 @@ func (s *Server) adminConnections(brief bool) object {
 			plain = append(plain, o)
 		}
 	}
-	return object{{"connections", plain}, {"secure_connections", secure}}
+	return jsonObject{{"connections", plain}, {"secure_connections", secure}}
 }
 
-func (s *Server) adminDirs() object {
-	return object{{"datadir_size", dirSize(s.cfg.DataDir)}, {"logdir_size", dirSize(s.logDir())}}
+func (s *Server) adminDirs() jsonObject {
+	return jsonObject{{"datadir_size", dirSize(s.cfg.DataDir)}, {"logdir_size", dirSize(s.logDir())}}
 }
 
-func (s *Server) adminDump() object {
+func (s *Server) adminDump() jsonObject {
 	s.mu.RLock()
 	ephemerals := s.tree.AllEphemerals()
 	s.mu.RUnlock()
-	return object{{"expiry_time_to_session_ids", byKey(s.expiries())}, {"session_id_to_ephemeral_paths", byKey(ephemerals)}}
+	return jsonObject{{"expiry_time_to_session_ids", sortedJSONObject(s.sessionsByExpiry())}, {"session_id_to_ephemeral_paths", sortedJSONObject(ephemerals)}}
 }
 
-// byKey converts a map of slices to a JSON object with sorted keys.
-func byKey[K int64 | string, V any](m map[K][]V) object {
-	o := make(object, 0, len(m))
+// sortedJSONObject converts a map of slices to a JSON object with sorted keys.
+func sortedJSONObject[K int64 | string, V any](m map[K][]V) jsonObject {
+	o := make(jsonObject, 0, len(m))
 	for _, k := range sortedKeys(m) {
-		o = append(o, keyValue{fmt.Sprint(k), listOf(m[k])})
+		o = append(o, keyValue{fmt.Sprint(k), toJSONArray(m[k])})
 	}
 	return o
 }
 
-func (s *Server) adminEnvironment() object {
-	var o object
+func (s *Server) adminEnvironment() jsonObject {
+	var o jsonObject
 	for _, p := range s.environment() {
 		o = append(o, keyValue{p.key, p.value})
 	}
@@ -131,38 +131,38 @@ func (s *Server) adminEnvironment() object {
 
 // adminLastSnapshot returns the zxid and Unix time of the last snapshot that this server has written since it
 // started.
-func (s *Server) adminLastSnapshot() object {
+func (s *Server) adminLastSnapshot() jsonObject {
 	last := s.stats.lastSnap.Load()
 	if last == nil {
-		return object{{"zxid", fmt.Sprintf("%x", uint64(1<<64-1))}, {"timestamp", -1}}
+		return jsonObject{{"zxid", fmt.Sprintf("%x", uint64(1<<64-1))}, {"timestamp", -1}}
 	}
-	return object{{"zxid", fmt.Sprintf("%x", uint64(last.zxid))}, {"timestamp", last.when.Unix()}}
+	return jsonObject{{"zxid", fmt.Sprintf("%x", uint64(last.zxid))}, {"timestamp", last.when.Unix()}}
 }
 
-func (s *Server) adminWatchSummary() object {
+func (s *Server) adminWatchSummary() jsonObject {
 	conns, paths, watches := s.watchSummary()
-	return object{{"num_connections", conns}, {"num_paths", paths}, {"num_total_watches", watches}}
+	return jsonObject{{"num_connections", conns}, {"num_paths", paths}, {"num_total_watches", watches}}
 }
 
-func (s *Server) adminWatches() object {
-	return object{{"session_id_to_watched_paths", byKey(s.watchesBySession())}}
+func (s *Server) adminWatches() jsonObject {
+	return jsonObject{{"session_id_to_watched_paths", sortedJSONObject(s.watchesBySession())}}
 }
 
-func (s *Server) adminWatchesByPath() object {
-	return object{{"path_to_session_ids", byKey(s.watchesByPath())}}
+func (s *Server) adminWatchesByPath() jsonObject {
+	return jsonObject{{"path_to_session_ids", sortedJSONObject(s.watchesByPath())}}
 }
 
-// setTrace stores a trace mask. It has no effect on this server.
-func (a *admin) setTrace(r *http.Request) response {
+// setTraceMask stores a trace mask. It has no effect on this server.
+func (a *adminHandler) setTraceMask(r *http.Request) adminResponse {
 	query, err := url.ParseQuery(r.URL.RawQuery)
 	const need = "setTraceMask requires long traceMask argument"
 	if err != nil || !query.Has("traceMask") {
-		return response{fields: object{{"error", need}}}
+		return adminResponse{fields: jsonObject{{"error", need}}}
 	}
 	mask, err := strconv.ParseInt(query.Get("traceMask"), 10, 64)
 	if err != nil {
-		return response{fields: object{{"error", need + ", got " + query.Get("traceMask")}}}
+		return adminResponse{fields: jsonObject{{"error", need + ", got " + query.Get("traceMask")}}}
 	}
-	a.s.stats.trace.Store(mask)
-	return response{fields: object{{"tracemask", mask}}}
+	a.s.stats.traceMask.Store(mask)
+	return adminResponse{fields: jsonObject{{"tracemask", mask}}}
 }

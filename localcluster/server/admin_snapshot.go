@@ -26,42 +26,42 @@ const maxRestoreSize = 60 << 20
 // restoreTimeout is how long the restore command waits for its snapshot to be applied.
 const restoreTimeout = 30 * time.Second
 
-// limiter is a rate limiter that allows one request per interval, as in Apache ZooKeeper.
-type limiter struct {
-	every time.Duration
-	mu    sync.Mutex
-	last  time.Time
+// rateLimiter is a rate limiter that allows one request per interval, as in Apache ZooKeeper.
+type rateLimiter struct {
+	interval    time.Duration
+	mu          sync.Mutex
+	lastAllowed time.Time
 }
 
-func (l *limiter) allow(now time.Time) bool {
+func (l *rateLimiter) allow(now time.Time) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if l.every > 0 && !l.last.IsZero() && now.Sub(l.last) <= l.every {
+	if l.interval > 0 && !l.lastAllowed.IsZero() && now.Sub(l.lastAllowed) <= l.interval {
 		return false
 	}
-	l.last = now
+	l.lastAllowed = now
 	return true
 }
 
 // takeSnapshot implements the AdminServer's snapshot command. It writes the tree to a temporary file and
 // sends that file. The snapshot uses zooctl's own format, so only an embedded server can restore it. Session
 // passwords are omitted, because they would let the recipient take over other clients' sessions.
-func (a *admin) takeSnapshot(r *http.Request) response {
+func (a *adminHandler) takeSnapshot(r *http.Request) adminResponse {
 	if a.s.cfg.NoSnapshot {
-		return response{status: http.StatusServiceUnavailable}
+		return adminResponse{status: http.StatusServiceUnavailable}
 	}
 	if !a.snapshotLimiter.allow(time.Now()) {
 		a.s.stats.snapshotLimited.Add(1)
-		return response{status: http.StatusTooManyRequests}
+		return adminResponse{status: http.StatusTooManyRequests}
 	}
 	write, zxid := a.s.snapshot(false)
 	f, size, err := writeTempSnapshot(a.s.cfg.DataDir, write)
 	if err != nil {
 		a.s.stats.snapshotErrors.Add(1)
 		a.s.cfg.logf("admin: snapshot: %v", err)
-		return response{status: http.StatusInternalServerError}
+		return adminResponse{status: http.StatusInternalServerError}
 	}
-	res := response{header: map[string]string{"last_zxid": fmt.Sprintf("0x%x", uint64(zxid)), "snapshot_size": strconv.FormatInt(size, 10)}}
+	res := adminResponse{header: map[string]string{"last_zxid": fmt.Sprintf("0x%x", uint64(zxid)), "snapshot_size": strconv.FormatInt(size, 10)}}
 	if q := r.URL.Query(); r.Method == http.MethodHead || (q.Has("streaming") && !strings.EqualFold(q.Get("streaming"), "true")) {
 		if err := closeAndRemove(f); err != nil {
 			a.s.cfg.logf("admin: snapshot: %v", err)
@@ -110,13 +110,13 @@ func closeAndRemove(f *os.File) error { return errors.Join(f.Close(), os.RemoveA
 // restore implements the AdminServer's restore command. The uploaded snapshot is replicated like a write, so
 // it replaces the tree on every server. (Apache ZooKeeper changes only the server that receives the command.)
 // All client connections are closed. See [tree.Tree.Succeed] for which sessions can be resumed.
-func (a *admin) restore(w http.ResponseWriter, r *http.Request) response {
+func (a *adminHandler) restore(w http.ResponseWriter, r *http.Request) adminResponse {
 	if a.s.cfg.NoRestore {
-		return response{status: http.StatusServiceUnavailable}
+		return adminResponse{status: http.StatusServiceUnavailable}
 	}
 	if !a.restoreLimiter.allow(time.Now()) {
 		a.s.stats.restoreLimited.Add(1)
-		return response{status: http.StatusTooManyRequests}
+		return adminResponse{status: http.StatusTooManyRequests}
 	}
 	began := time.Now()
 	zxid, err := a.restoreFromRequest(w, r)
@@ -127,24 +127,24 @@ func (a *admin) restore(w http.ResponseWriter, r *http.Request) response {
 		if errors.As(err, &tooLong) || errors.Is(err, consensus.ErrTooLong) {
 			status = http.StatusRequestEntityTooLarge
 		}
-		return response{status: status}
+		return adminResponse{status: status}
 	}
-	a.s.stats.restore.Observe(time.Since(began))
-	return response{fields: object{{"last_zxid", zxid}}}
+	a.s.stats.restoreTime.Observe(time.Since(began))
+	return adminResponse{fields: jsonObject{{"last_zxid", zxid}}}
 }
 
 // restoreFromRequest reads a snapshot from the request body, validates it, and restores it on all servers.
-func (a *admin) restoreFromRequest(w http.ResponseWriter, r *http.Request) (int64, error) {
+func (a *adminHandler) restoreFromRequest(w http.ResponseWriter, r *http.Request) (int64, error) {
 	body, err := io.ReadAll(deadlineReader{http.MaxBytesReader(w, r.Body, maxRestoreSize), http.NewResponseController(w)})
 	if err != nil {
 		return 0, err
 	}
-	if _, err := loadWhole(body); err != nil {
+	if _, err := parseSnapshot(body); err != nil {
 		return 0, err
 	}
 	ctx, cancel := context.WithTimeout(r.Context(), restoreTimeout)
 	defer cancel()
-	return a.s.restoreAll(ctx, body)
+	return a.s.restoreOnAllServers(ctx, body)
 }
 
 // deadlineReader is a reader that extends the deadline as long as the client keeps sending.
@@ -160,8 +160,8 @@ func (p deadlineReader) Read(b []byte) (int, error) {
 	return p.r.Read(b)
 }
 
-// loadWhole loads a snapshot and fails if any bytes follow it.
-func loadWhole(body []byte) (*tree.Tree, error) {
+// parseSnapshot loads a snapshot and fails if any bytes follow it.
+func parseSnapshot(body []byte) (*tree.Tree, error) {
 	in := bytes.NewReader(body)
 	t, err := tree.Load(in)
 	if err == nil && in.Len() > 0 {

@@ -19,13 +19,13 @@ const maxDirectFlushes = 64
 // txnHeaderSize is the size of the fixed header of an encoded [tree.Txn]: session ID, connection nonce,
 // sequence number, operation, [tree.Rules], and length of the client's identities. The identities and the
 // request body follow the header.
-const txnHeader = 8 + 8 + 4 + 4 + 1 + 2
+const txnHeaderSize = 8 + 8 + 4 + 4 + 1 + 2
 
 // maxIdentitiesSize limits the encoded identities of one connection, in bytes.
 const maxIdentitiesSize = 1<<16 - 1
 
 func encodeTxn(t *tree.Txn) []byte {
-	return appendTxn(make([]byte, 0, txnHeader+len(t.Who)+len(t.Body)), t)
+	return appendTxn(make([]byte, 0, txnHeaderSize+len(t.Who)+len(t.Body)), t)
 }
 
 func appendTxn(b []byte, t *tree.Txn) []byte {
@@ -38,7 +38,7 @@ func appendTxn(b []byte, t *tree.Txn) []byte {
 }
 
 func decodeTxn(b []byte, t *tree.Txn) bool {
-	if len(b) < txnHeader {
+	if len(b) < txnHeaderSize {
 		return false
 	}
 	t.Session = int64(binary.BigEndian.Uint64(b))
@@ -47,7 +47,7 @@ func decodeTxn(b []byte, t *tree.Txn) bool {
 	t.Op = wire.Op(binary.BigEndian.Uint32(b[20:]))
 	t.Rules = tree.Rules(b[24])
 	length := int(binary.BigEndian.Uint16(b[25:])) // length of the identities
-	if b = b[txnHeader:]; len(b) < length {
+	if b = b[txnHeaderSize:]; len(b) < length {
 		return false
 	}
 	t.Who, t.Body = b[:length:length], b[length:]
@@ -57,48 +57,48 @@ func decodeTxn(b []byte, t *tree.Txn) bool {
 // propose asks the leader to append a transaction to the replicated log. The leader assigns the timestamp.
 func (s *Server) propose(t *tree.Txn) error { return s.node.Propose(encodeTxn(t)) }
 
-// machine adapts Server to [consensus.Machine].
-type machine Server
+// stateMachine adapts Server to [consensus.Machine].
+type stateMachine Server
 
 // Apply applies one entry and answers the writes in it that came from clients of this server.
-func (m *machine) Apply(e consensus.Entry) {
+func (m *stateMachine) Apply(e consensus.Entry) {
 	s := (*Server)(m)
 	txn := tree.Txn{Term: e.Term, Time: e.Time}
 	now := time.Now()
 	st := s.status.Load()
-	leads, cut := st.Leader == st.ID, false
+	isLeader, restored := st.Leader == st.ID, false
 	s.mu.Lock()
 	for _, p := range e.Payloads {
 		if !decodeTxn(p, &txn) {
 			continue // malformed; servers never propose such a payload
 		}
 		if txn.Op == wire.OpRestore {
-			cut = s.applyRestore(&txn, now) || cut
+			restored = s.applyRestore(&txn, now) || restored
 			continue
 		}
 		s.tree.Apply(&txn, &s.result)
-		if leads {
-			s.stats.proposals.add(len(p))
+		if isLeader {
+			s.stats.proposalSizes.add(len(p))
 			s.stats.commits.Add(1)
 			s.countQuotaRejection(s.result.Refuser)
 		} else {
-			s.stats.learned.Add(1)
+			s.stats.learnerCommits.Add(1)
 		}
-		s.publish(&txn, &s.result, now)
+		s.publishResult(&txn, &s.result, now)
 	}
 	s.mu.Unlock()
-	s.flush()
+	s.flushDirtyConns()
 	if len(e.Payloads) == 0 {
 		s.closeLostReconfigs(e.Term)
-		s.dropRestores(e.Term)
+		s.failLostRestores(e.Term)
 	}
-	if cut {
+	if restored {
 		s.closeAllConns()
 	}
 }
 
 // flushDirtyConns sends the replies and watch events produced by the log entry that was just applied.
-func (s *Server) flush() {
+func (s *Server) flushDirtyConns() {
 	direct := len(s.dirtyConns) <= maxDirectFlushes
 	for i, c := range s.dirtyConns {
 		c.dirty = false
@@ -108,8 +108,8 @@ func (s *Server) flush() {
 	s.dirtyConns = s.dirtyConns[:0]
 }
 
-// publish sends the result of a transaction to the connections of this server: events first, then the reply.
-func (s *Server) publish(txn *tree.Txn, res *tree.Result, now time.Time) {
+// publishResult sends the result of a transaction to the connections of this server: events first, then the reply.
+func (s *Server) publishResult(txn *tree.Txn, res *tree.Result, now time.Time) {
 	for _, ch := range res.Changes {
 		s.watches.Fire(ch.Type, ch.Path, func(c *conn, typ wire.EventType, path string) {
 			acl := ch.ACL
@@ -119,7 +119,7 @@ func (s *Server) publish(txn *tree.Txn, res *tree.Result, now time.Time) {
 			// As in Apache ZooKeeper since 3.8.4 and 3.9.2, a watch event requires read permission on the
 			// znode.
 			if s.cfg.SkipACL || acl.Permits(wire.PermRead, *c.encodedIDs.Load()) {
-				c.event(typ, path, res.Zxid)
+				c.queueEvent(typ, path, res.Zxid)
 				s.markDirty(c)
 			}
 		})
@@ -128,18 +128,18 @@ func (s *Server) publish(txn *tree.Txn, res *tree.Result, now time.Time) {
 		s.warnQuota(res.Over, now)
 	}
 	if res.Moved != 0 {
-		if c := s.conn(res.Moved); c != nil {
+		if c := s.connByNonce(res.Moved); c != nil {
 			c.closeNow()
 		}
 	}
 	s.updateSessionClock(txn, res, now)
 	s.answerReconfig(txn, res, now)
-	if c := s.conn(txn.Conn); c != nil {
-		c.complete(txn, res, now)
+	if c := s.connByNonce(txn.Conn); c != nil {
+		c.completeWrite(txn, res, now)
 		s.markDirty(c)
 	}
 	if res.Closed != 0 && txn.Conn == 0 { // the session expired, so disconnect its client
-		if c := s.conn(binary.BigEndian.Uint64(txn.Body)); c != nil {
+		if c := s.connByNonce(binary.BigEndian.Uint64(txn.Body)); c != nil {
 			c.closeNow()
 		}
 	}
@@ -153,9 +153,9 @@ func (s *Server) markDirty(c *conn) {
 	}
 }
 
-// complete replies to the connection's oldest pending write and to the reads queued directly behind it. The
+// completeWrite replies to the connection's oldest pending write and to the reads queued directly behind it. The
 // caller holds the tree lock.
-func (c *conn) complete(txn *tree.Txn, res *tree.Result, now time.Time) {
+func (c *conn) completeWrite(txn *tree.Txn, res *tree.Result, now time.Time) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.closed {
@@ -172,17 +172,17 @@ func (c *conn) complete(txn *tree.Txn, res *tree.Result, now time.Time) {
 		c.queue[0].reconfigApplied = true
 		return
 	}
-	r := c.pop()
+	r := c.dequeueLocked()
 	if res.Code == wire.CodeSessionMoved || (res.Code == wire.CodeSessionExpired && txn.Op != wire.OpCloseSession) {
 		// The session no longer belongs to this connection, so this error is its last reply.
 		c.reply(wire.ReplyHeader{Xid: r.xid, Zxid: res.Zxid, Err: res.Code}, nil)
-		c.out.closeAfterLast()
+		c.out.closeGracefully()
 		return
 	}
-	c.answer(r, res)
+	c.replyToWrite(r, res)
 	c.recordQueued(&r, now)
 	if r.op == wire.OpCloseSession {
-		c.out.closeAfterLast()
+		c.out.closeGracefully()
 		return
 	}
 	c.answerQueuedReads(now)
@@ -190,24 +190,24 @@ func (c *conn) complete(txn *tree.Txn, res *tree.Result, now time.Time) {
 
 // answerQueuedReads answers the reads at the head of the queue.
 func (c *conn) answerQueuedReads(now time.Time) {
-	for len(c.queue) > 0 && !isLogged(c.queue[0].op) {
-		if c.out.unsent() > max(maxBacklog, 4*c.s.cfg.MaxFrame) {
+	for len(c.queue) > 0 && !isReplicatedOp(c.queue[0].op) {
+		if c.out.unsentBytes() > max(maxBacklog, 4*c.s.cfg.MaxFrame) {
 			c.markClosed()
 			c.out.close()
 			return
 		}
-		r := c.pop()
-		ok := c.s.read(readRequest{c, wire.RequestHeader{Xid: r.xid, Op: r.op}, r.encodedIDs}, r.body)
+		r := c.dequeueLocked()
+		ok := c.s.handleRead(readRequest{c, wire.RequestHeader{Xid: r.xid, Op: r.op}, r.encodedIDs}, r.body)
 		c.recordQueued(&r, now)
 		if !ok {
-			c.out.closeAfterLast()
+			c.out.closeGracefully()
 			return
 		}
 	}
 }
 
 // replyToWrite appends the reply to write request r to the connection's send buffer.
-func (c *conn) answer(r request, res *tree.Result) {
+func (c *conn) replyToWrite(r pendingRequest, res *tree.Result) {
 	h := wire.ReplyHeader{Xid: r.xid, Zxid: res.Zxid, Err: res.Code}
 	if res.Code != wire.CodeOK {
 		c.reply(h, nil)
@@ -235,7 +235,7 @@ func (c *conn) answer(r request, res *tree.Result) {
 
 // Snapshot captures the current state of the tree and returns a function that writes it in chunks while
 // further entries are applied. The tree lock is released between chunks.
-func (m *machine) Snapshot() func(io.Writer) error {
+func (m *stateMachine) Snapshot() func(io.Writer) error {
 	s := (*Server)(m)
 	write, zxid := s.snapshot(true)
 	s.stats.snapZxid.Store(zxid)
@@ -296,13 +296,13 @@ func (p *chunkWriter) send() {
 
 // Restore replaces the tree with a snapshot. No watch events fire for the changes that the snapshot skips
 // over, so all connections are closed. Clients catch up when they reconnect and set their watches again.
-func (m *machine) Restore(r io.Reader) error {
+func (m *stateMachine) Restore(r io.Reader) error {
 	s := (*Server)(m)
 	t, err := tree.Load(r)
 	if err != nil {
 		return err
 	}
-	s.showConfiguredAddresses(t)
+	s.publishConfiguredAddresses(t)
 	s.mu.Lock()
 	s.tree = t
 	s.storeTargetMembers()

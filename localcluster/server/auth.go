@@ -79,7 +79,7 @@ func (c *conn) addIdentities(more ...wire.Identity) bool {
 // handleAuth handles an auth request and reports whether to keep the connection open. It adds an identity to
 // the connection, or replies with AuthFailed. The reply may overtake replies to earlier requests. The
 // identity applies only to later requests.
-func (c *conn) auth(h wire.RequestHeader, d *wire.Decoder) bool {
+func (c *conn) handleAuth(h wire.RequestHeader, d *wire.Decoder) bool {
 	var r wire.AuthRequest
 	r.Decode(d)
 	if d.Err() != nil {
@@ -90,20 +90,20 @@ func (c *conn) auth(h wire.RequestHeader, d *wire.Decoder) bool {
 	case schemeIP:
 		ok = c.addIdentities(addressIdentity(c.nc)...)
 	case schemeDigest:
-		ok = c.addIdentities(c.s.digest(string(r.Auth))...)
+		ok = c.addIdentities(c.s.digestIdentities(string(r.Auth))...)
 	}
 	if !ok {
 		c.s.stats.authFailed.Add(1)
-		c.replyAhead(wire.ReplyHeader{Xid: h.Xid, Err: wire.CodeAuthFailed}, nil)
-		c.out.closeAfterLast()
+		c.replyOutOfOrder(wire.ReplyHeader{Xid: h.Xid, Err: wire.CodeAuthFailed}, nil)
+		c.out.closeGracefully()
 		return false
 	}
-	c.replyAhead(wire.ReplyHeader{Xid: h.Xid}, nil)
+	c.replyOutOfOrder(wire.ReplyHeader{Xid: h.Xid}, nil)
 	return true
 }
 
-// digest returns the identities granted by a user:password pair.
-func (s *Server) digest(pair string) wire.Identities {
+// digestIdentities returns the identities granted by a user:password pair.
+func (s *Server) digestIdentities(pair string) wire.Identities {
 	id := wire.Identity{Scheme: schemeDigest, ID: digestOf(pair)}
 	if id.ID == s.cfg.SuperDigest {
 		return wire.Identities{{Scheme: schemeSuper}, id}
@@ -118,8 +118,8 @@ func digestOf(pair string) string {
 	return user + ":" + base64.StdEncoding.EncodeToString(sum[:])
 }
 
-// replyAhead appends a reply that may overtake replies to earlier requests.
-func (c *conn) replyAhead(h wire.ReplyHeader, body wire.Record) {
+// replyOutOfOrder appends a reply that may overtake replies to earlier requests.
+func (c *conn) replyOutOfOrder(h wire.ReplyHeader, body wire.Record) {
 	frame := wire.Frame(&h)
 	if body != nil {
 		frame = wire.Frame(&h, body)
@@ -139,5 +139,5 @@ func (s *Server) whoAmI(a readRequest, _ *wire.Decoder) wire.Code {
 			ids[i].ID, _, _ = strings.Cut(ids[i].ID, ":")
 		}
 	}
-	return s.answer(a, ids.Append)
+	return s.replyOK(a, ids.Append)
 }

@@ -14,7 +14,7 @@ import (
 func (s *Server) clientListener() net.Listener {
 	s.connsMu.Lock()
 	defer s.connsMu.Unlock()
-	return s.client
+	return s.plaintextListener
 }
 
 // clientAddress returns the plaintext client address, or the TLS address if there is no plaintext port.
@@ -29,38 +29,38 @@ func (s *Server) clientAddress() string {
 // connections stay open. A reconfig that predates this server's start is ignored, because the startup
 // configuration is newer.
 func (s *Server) moveClientPort(members []Peer, stat *wire.Stat) {
-	if stat.Mtime < s.started.UnixMilli() {
+	if stat.Mtime < s.startedAt.UnixMilli() {
 		return
 	}
 	for _, p := range members {
 		if p.ID == s.cfg.ID {
 			addr, _, _ := strings.Cut(p.Client, ";")
-			s.listenAt(addr)
+			s.rebindClientListener(addr)
 		}
 	}
 }
 
-// listenAt moves the plaintext client listener to addr. On failure it keeps the old listener.
-func (s *Server) listenAt(addr string) {
+// rebindClientListener moves the plaintext client listener to addr. On failure it keeps the old listener.
+func (s *Server) rebindClientListener(addr string) {
 	old := s.clientListener()
 	if old == nil {
 		return // a reconfig must not open a plaintext port on a TLS-only server
 	}
-	was, ok := old.Addr().(*net.TCPAddr)
+	oldAddr, ok := old.Addr().(*net.TCPAddr)
 	host, port, err := net.SplitHostPort(addr)
 	if err != nil || !ok {
 		return // the member has no client address
 	}
 	if ip := net.ParseIP(host); ip != nil && ip.IsUnspecified() {
-		host = was.IP.String() // keep the current interface instead of listening on all
+		host = oldAddr.IP.String() // keep the current interface instead of listening on all
 	}
 	addr = net.JoinHostPort(host, port)
-	if addr == was.String() {
+	if addr == oldAddr.String() {
 		return
 	}
 	l, err := tcp.Listen(context.Background(), "tcp", addr)
 	if err != nil {
-		s.cfg.logf("clients continue at %s, not at %s as the reconfig says: %v", was, addr, err)
+		s.cfg.logf("clients continue at %s, not at %s as the reconfig says: %v", oldAddr, addr, err)
 		return
 	}
 	s.connsMu.Lock()
@@ -69,7 +69,7 @@ func (s *Server) listenAt(addr string) {
 		_ = l.Close() // no client has connected
 		return
 	}
-	s.client = l
+	s.plaintextListener = l
 	s.wg.Go(func() { s.accept(l) }) // returns when l is closed
 	_ = old.Close()                 // stops the old accept loop
 	s.cfg.logf("listening for clients on %s", l.Addr())

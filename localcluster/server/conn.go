@@ -16,8 +16,8 @@ import (
 // Per-connection limits. They apply backpressure, so that a client that sends without reading uses a bounded
 // amount of memory.
 const (
-	maxUnsent = 4 << 20  // bytes of replies that the client has not read
-	flushAt   = 64 << 10 // bytes of buffered replies that trigger a write to the socket
+	maxUnsentBytes = 4 << 20  // bytes of replies that the client has not read
+	flushThreshold = 64 << 10 // bytes of buffered replies that trigger a write to the socket
 	// handshakeTimeout limits the wait for the first frame.
 	handshakeTimeout = 10 * time.Second
 )
@@ -31,15 +31,15 @@ type conn struct {
 	nc    net.Conn
 	out   *outbox
 
-	active         atomic.Bool   // the client has sent something since its session was last reported to the leader; see sweepSessions
-	reconfigTerm   atomic.Uint64 // term in which the pending reconfig was proposed, or 0 if there is none
-	readOnly       atomic.Bool   // a read-only session; see isReadOnly
-	sid            atomic.Int64
-	received, sent atomic.Int64
-	timeout        atomic.Int32 // session timeout in milliseconds
-	since          time.Time
+	active                       atomic.Bool   // the client has sent something since its session was last reported to the leader; see sweepSessions
+	reconfigTerm                 atomic.Uint64 // term in which the pending reconfig was proposed, or 0 if there is none
+	readOnly                     atomic.Bool   // a read-only session; see isReadOnly
+	sessionID                    atomic.Int64
+	packetsReceived, packetsSent atomic.Int64
+	timeout                      atomic.Int32 // session timeout in milliseconds
+	acceptedAt                   time.Time
 
-	lastReply   reply     // for statistics; owned by the reader goroutine, or by the applying goroutine while queue is not empty
+	lastReply   replyInfo // for statistics; owned by the reader goroutine, or by the applying goroutine while queue is not empty
 	directStats connStats // requests answered by the reader goroutine; guarded by out.mu
 
 	encodedIDs atomic.Pointer[[]byte] // encoded identities; written only by the reader goroutine
@@ -47,20 +47,20 @@ type conn struct {
 
 	largestWrite int // size of the largest write since queue was last empty; owned by the reader goroutine
 
-	proposed bool   // proposals are waiting to be flushed; owned by the reader goroutine
-	txn      []byte // reusable buffer for proposals; owned by the reader goroutine
+	hasUnflushedProposals bool   // proposals are waiting to be flushed; owned by the reader goroutine
+	txnBuf                []byte // reusable buffer for proposals; owned by the reader goroutine
 
-	ready chan struct{} // closed when the handshake finishes or the connection closes
+	handshakeDone chan struct{} // closed when the handshake finishes or the connection closes
 
-	mu           sync.Mutex
-	queueShrunk  sync.Cond // signalled when the queue shrinks or the connection closes
-	queue        []request // unanswered requests, in order; the first is always a write
-	queued       int       // total size of queue, in bytes
-	seq          uint32    // sequence number of the last proposed write
-	connectReq   *wire.ConnectRequest
-	connectReqAt time.Time
-	closed       bool
-	isReady      bool
+	mu            sync.Mutex
+	queueShrunk   sync.Cond        // signalled when the queue shrinks or the connection closes
+	queue         []pendingRequest // unanswered requests, in order; the first is always a write
+	queuedBytes   int              // total size of queue, in bytes
+	seq           uint32           // sequence number of the last proposed write
+	connectReq    *wire.ConnectRequest
+	connectReqAt  time.Time
+	closed        bool
+	sessionOpened bool
 
 	queuedStats connStats // requests answered from the queue
 
@@ -68,7 +68,7 @@ type conn struct {
 }
 
 func (s *Server) newConn(nc net.Conn) *conn {
-	c := &conn{s: s, nonce: s.nextNonce(), nc: nc, out: newOutbox(nc), ready: make(chan struct{}), since: time.Now()}
+	c := &conn{s: s, nonce: s.nextNonce(), nc: nc, out: newOutbox(nc), handshakeDone: make(chan struct{}), acceptedAt: time.Now()}
 	c.queueShrunk.L = &c.mu
 	c.setIdentities(addressIdentity(nc))
 	return c
@@ -90,16 +90,16 @@ func (c *conn) serve() {
 		c.s.answerWord(c, word, br)
 		return
 	}
-	greet := c.handshake
+	handshake := c.handshake
 	if !c.s.awaitLeader() {
 		if !c.s.isReadOnly() {
 			c.s.stats.notServing.Add(1)
 			return // closing the connection makes the client try another server
 		}
-		greet = c.handshakeReadOnly
+		handshake = c.handshakeReadOnly
 	}
 	frame, err := wire.ReadFrame(br, c.s.cfg.MaxFrame, nil)
-	if err != nil || !greet(frame) {
+	if err != nil || !handshake(frame) {
 		return
 	}
 	_ = c.nc.SetReadDeadline(time.Time{})
@@ -113,7 +113,7 @@ func (c *conn) serve() {
 			return
 		}
 		c.countReceived(len(frame))
-		if !c.request(frame) {
+		if !c.handleRequest(frame) {
 			return
 		}
 	}
@@ -154,8 +154,8 @@ func (c *conn) handshake(frame []byte) bool {
 	return c.s.openSession(c, &req)
 }
 
-// request handles one frame and reports whether to keep the connection open.
-func (c *conn) request(frame []byte) bool {
+// handleRequest handles one frame and reports whether to keep the connection open.
+func (c *conn) handleRequest(frame []byte) bool {
 	var h wire.RequestHeader
 	d := wire.NewDecoder(frame)
 	h.Decode(&d)
@@ -166,68 +166,68 @@ func (c *conn) request(frame []byte) bool {
 	now := time.Now()
 	switch {
 	case h.Op == wire.OpAuth:
-		return c.auth(h, &d)
+		return c.handleAuth(h, &d)
 	case h.Op == wire.OpSASL:
 		return c.saslStep(h, &d)
-	case isLogged(h.Op) && c.readOnly.Load():
+	case isReplicatedOp(h.Op) && c.readOnly.Load():
 		return c.rejectWrite(h, now)
-	case isLogged(h.Op):
-		return c.submit(h, d.Rest(), now)
+	case isReplicatedOp(h.Op):
+		return c.submitWrite(h, d.Rest(), now)
 	}
 	if waits, closed := c.queueBehindWrite(h, d.Rest(), now); waits || closed {
 		return !closed
 	}
 	c.s.mu.RLock()
-	ok := c.s.read(readRequest{c, h, *c.encodedIDs.Load()}, d.Rest())
+	ok := c.s.handleRead(readRequest{c, h, *c.encodedIDs.Load()}, d.Rest())
 	c.s.mu.RUnlock()
-	if c.recordDirect(h, now) > flushAt {
+	if c.recordDirect(h, now) > flushThreshold {
 		c.out.flush(true)
-		ok = ok && c.out.waitBelow(maxUnsent)
+		ok = ok && c.out.waitBelow(maxUnsentBytes)
 	}
 	return ok
 }
 
-// submit proposes a write. It queues the request first, so that the result cannot arrive before the queue
+// submitWrite proposes a write. It queues the request first, so that the result cannot arrive before the queue
 // entry exists.
-func (c *conn) submit(h wire.RequestHeader, body []byte, now time.Time) bool {
+func (c *conn) submitWrite(h wire.RequestHeader, body []byte, now time.Time) bool {
 	if !c.s.awaitLeader() {
 		return false
 	}
-	if !c.push(request{xid: h.Xid, op: h.Op, size: len(body) + 64, at: now}) {
+	if !c.enqueueWrite(pendingRequest{xid: h.Xid, op: h.Op, size: len(body) + 64, receivedAt: now}) {
 		return false
 	}
 	c.seq++ // only the reader goroutine uses seq after the handshake
-	t := tree.Txn{Session: c.sid.Load(), Conn: c.nonce, Seq: c.seq, Op: h.Op, Rules: c.s.rules, Who: *c.encodedIDs.Load(), Body: body}
+	t := tree.Txn{Session: c.sessionID.Load(), Conn: c.nonce, Seq: c.seq, Op: h.Op, Rules: c.s.rules, Who: *c.encodedIDs.Load(), Body: body}
 	if h.Op == wire.OpReconfig {
 		return c.submitReconfig(&t)
 	}
-	c.proposed = true
-	c.txn = appendTxn(c.txn[:0], &t)
-	err := c.s.node.Enqueue(c.txn)
-	if cap(c.txn) > maxIdleBufferSize {
-		c.txn = nil
+	c.hasUnflushedProposals = true
+	c.txnBuf = appendTxn(c.txnBuf[:0], &t)
+	err := c.s.node.Enqueue(c.txnBuf)
+	if cap(c.txnBuf) > maxIdleBufferSize {
+		c.txnBuf = nil
 	}
 	return err == nil
 }
 
 // flush sends the buffered proposals to the leader and the buffered replies to the client.
 func (c *conn) flush() {
-	if c.proposed {
-		c.proposed = false
+	if c.hasUnflushedProposals {
+		c.hasUnflushedProposals = false
 		c.s.node.Flush()
 	}
 	c.out.flush(true)
 }
 
-// isOpen reports whether the connection has a session.
-func (c *conn) isOpen() bool {
+// hasSession reports whether the connection has a session.
+func (c *conn) hasSession() bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return c.isReady
+	return c.sessionOpened
 }
 
-// sentConnect reports whether the client has sent its connect request.
-func (c *conn) sentConnect() bool {
+// hasConnectRequest reports whether the client has sent its connect request.
+func (c *conn) hasConnectRequest() bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.connectReq != nil
@@ -253,10 +253,10 @@ func (c *conn) markClosed() {
 // finishHandshake records the outcome of the handshake and wakes the reader goroutine. The caller holds c.mu.
 func (c *conn) finishHandshake(ok bool) {
 	select {
-	case <-c.ready:
+	case <-c.handshakeDone:
 	default:
-		c.isReady = ok
-		close(c.ready)
+		c.sessionOpened = ok
+		close(c.handshakeDone)
 	}
 }
 
@@ -272,7 +272,7 @@ func (c *conn) cleanup() {
 }
 
 func (c *conn) countReceived(bytes int) {
-	c.received.Add(1)
+	c.packetsReceived.Add(1)
 	c.s.stats.received.Add(1)
 	c.s.stats.bytesReceived.Add(int64(bytes))
 }

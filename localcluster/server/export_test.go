@@ -5,6 +5,6 @@ import (
 	"net/http"
 )
 
-func (s *Server) CollectRound(ctx context.Context) { s.collectRound(ctx) }
+func (s *Server) CollectRound(ctx context.Context) { s.collectGarbage(ctx) }
 
-func (s *Server) AdminHandler() http.Handler { return s.web[0].Handler }
+func (s *Server) AdminHandler() http.Handler { return s.httpServers[0].Handler }

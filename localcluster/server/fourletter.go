@@ -10,13 +10,13 @@ import (
 	"time"
 )
 
-// notServing is the reply to most four-letter words and admin commands while there is no leader.
-const notServing = "This ZooKeeper instance is not currently serving requests"
+// notServingMessage is the reply to most four-letter words and admin commands while there is no leader.
+const notServingMessage = "This ZooKeeper instance is not currently serving requests"
 
 // wordHandler implements a four-letter word.
 type wordHandler struct {
-	answer func(*Server, *strings.Builder, *conn)
-	always bool // available even without a leader
+	answer             func(*Server, *strings.Builder, *conn)
+	worksWithoutLeader bool // available even without a leader
 }
 
 // wordHandlers implements the four-letter words of Apache ZooKeeper 3.9, with the same output.
@@ -24,11 +24,11 @@ var wordHandlers = map[string]wordHandler{
 	"ruok": {func(_ *Server, b *strings.Builder, _ *conn) { b.WriteString("imok") }, true},
 	"envi": {(*Server).envi, true},
 	"isro": {(*Server).isro, true},
-	"gtmk": {func(s *Server, b *strings.Builder, _ *conn) { fmt.Fprint(b, s.stats.trace.Load()) }, true},
+	"gtmk": {func(s *Server, b *strings.Builder, _ *conn) { fmt.Fprint(b, s.stats.traceMask.Load()) }, true},
 	"conf": {(*Server).conf, false},
 	"cons": {(*Server).cons, false},
 	"crst": {func(s *Server, b *strings.Builder, _ *conn) {
-		s.resetConnections()
+		s.resetConnStats()
 		b.WriteString("Connection stats reset.\n")
 	}, false},
 	"dirs": {(*Server).dirs, false},
@@ -68,10 +68,10 @@ func fourLetterWord(head []byte) (string, bool) {
 	return w, ok || w == wordSetTrace
 }
 
-// enabled reports whether the whitelist permits a word. srvr is always permitted, since the scripts of Apache
+// isWordEnabled reports whether the whitelist permits a word. srvr is always permitted, since the scripts of Apache
 // ZooKeeper need it. So is isro if read-only mode is enabled, since clients use it to find a server that accepts
 // writes.
-func (cfg *Config) enabled(w string) bool {
+func (cfg *Config) isWordEnabled(w string) bool {
 	return cfg.Words == nil || w == "srvr" || (w == "isro" && cfg.ReadOnly) || slices.ContainsFunc(cfg.Words, func(x string) bool {
 		x = strings.TrimSpace(x)
 		return x == "*" || x == w
@@ -84,13 +84,13 @@ func (s *Server) answerWord(c *conn, w string, br *bufio.Reader) {
 	c.countReceived(len(telnetClose))
 	var b strings.Builder
 	switch f := wordHandlers[w]; {
-	case !s.cfg.enabled(w):
+	case !s.cfg.isWordEnabled(w):
 		fmt.Fprintf(&b, "%s is not executed because it is not in the whitelist.\n", w)
 	case w == wordTelnet:
 	case w == wordSetTrace:
-		s.setTrace(c, &b, br)
-	case !f.always && !s.servesData():
-		b.WriteString(notServing)
+		s.setTraceMask(c, &b, br)
+	case !f.worksWithoutLeader && !s.canServeReads():
+		b.WriteString(notServingMessage)
 		if w != "hash" { // no newline, as in Apache ZooKeeper
 			b.WriteByte('\n')
 		}
@@ -99,24 +99,24 @@ func (s *Server) answerWord(c *conn, w string, br *bufio.Reader) {
 	}
 	out := c.out.lock()
 	c.out.unlock(append(out, b.String()...))
-	c.out.closeAfterLast()
+	c.out.closeGracefully()
 }
 
 // setTraceMask implements stmk. It stores the trace mask and echoes it, but the mask has no effect on this
 // server. If the client sends no mask, the reply is empty.
-func (s *Server) setTrace(c *conn, b *strings.Builder, br *bufio.Reader) {
+func (s *Server) setTraceMask(c *conn, b *strings.Builder, br *bufio.Reader) {
 	_ = c.nc.SetReadDeadline(time.Now().Add(traceMaskTimeout))
 	var all [12]byte // the unread word "stmk" (4 bytes), then the mask (8 bytes)
 	if _, err := io.ReadFull(br, all[:]); err != nil {
 		return
 	}
-	s.stats.trace.Store(int64(binary.BigEndian.Uint64(all[4:])))
-	fmt.Fprint(b, s.stats.trace.Load())
+	s.stats.traceMask.Store(int64(binary.BigEndian.Uint64(all[4:])))
+	fmt.Fprint(b, s.stats.traceMask.Load())
 }
 
 func (s *Server) isro(b *strings.Builder, _ *conn) {
 	switch {
-	case s.serving():
+	case s.hasLeader():
 		b.WriteString("rw")
 	case s.isReadOnly():
 		b.WriteString("ro")

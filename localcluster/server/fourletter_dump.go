@@ -12,7 +12,7 @@ import (
 )
 
 // javaDateLayout is the time layout of Java's Date.toString.
-const javaDate = "Mon Jan 02 15:04:05 MST 2006"
+const javaDateLayout = "Mon Jan 02 15:04:05 MST 2006"
 
 // connectionTick is the granularity with which Apache ZooKeeper expires connections.
 const connectionTick = 10 * time.Second
@@ -27,12 +27,12 @@ func roundUp(t time.Time, step time.Duration) time.Time {
 
 // sessionsByExpiry returns session IDs grouped by expiry time, in Unix milliseconds rounded up to a tick.
 // Only the leader tracks expiry, so the map is empty on other servers.
-func (s *Server) expiries() map[int64][]int64 {
+func (s *Server) sessionsByExpiry() map[int64][]int64 {
 	s.clockMu.Lock()
 	defer s.clockMu.Unlock()
 	all := make(map[int64][]int64)
-	if s.leading {
-		for id, t := range s.clock.Deadlines() {
+	if s.isLeader {
+		for id, t := range s.sessionClock.Deadlines() {
 			ms := roundUp(t, s.cfg.TickTime).UnixMilli()
 			all[ms] = append(all[ms], id)
 		}
@@ -67,14 +67,14 @@ func (s *Server) dump(b *strings.Builder, _ *conn) {
 // servers list each session with its timeout.
 func (s *Server) dumpSessions(b *strings.Builder) {
 	if st := s.status.Load(); st.Leader == st.ID {
-		sets := s.expiries()
+		sets := s.sessionsByExpiry()
 		n := 0
 		for _, ids := range sets {
 			n += len(ids)
 		}
 		fmt.Fprintf(b, "Session Sets (%d)/(%d):\n", len(sets), n)
 		for _, ms := range sortedKeys(sets) {
-			fmt.Fprintf(b, "%d expire at %s:\n", len(sets[ms]), time.UnixMilli(ms).Format(javaDate))
+			fmt.Fprintf(b, "%d expire at %s:\n", len(sets[ms]), time.UnixMilli(ms).Format(javaDateLayout))
 			for _, id := range sets[ms] {
 				fmt.Fprintf(b, "\t0x%x\n", uint64(id))
 			}
@@ -98,21 +98,21 @@ func (s *Server) dumpSessions(b *strings.Builder) {
 // handshakeTimeout after it was accepted.
 func (s *Server) dumpConnections(b *strings.Builder) {
 	sets := make(map[int64][]*conn)
-	cs := s.oldestFirst()
+	cs := s.connsOldestFirst()
 	for _, c := range cs {
-		end := c.since.Add(handshakeTimeout)
-		if c.sid.Load() != 0 {
+		end := c.acceptedAt.Add(handshakeTimeout)
+		if c.sessionID.Load() != 0 {
 			x := c.currentStats()
-			end = s.started.Add(max(x.at, c.since.Sub(s.started)) + time.Duration(c.timeout.Load())*time.Millisecond)
+			end = s.startedAt.Add(max(x.lastReplyAt, c.acceptedAt.Sub(s.startedAt)) + time.Duration(c.timeout.Load())*time.Millisecond)
 		}
 		ms := roundUp(end, connectionTick).UnixMilli()
 		sets[ms] = append(sets[ms], c)
 	}
 	fmt.Fprintf(b, "Connections Sets (%d)/(%d):\n", len(sets), len(cs))
 	for _, ms := range sortedKeys(sets) {
-		fmt.Fprintf(b, "%d expire at %s:\n", len(sets[ms]), time.UnixMilli(ms).Format(javaDate))
+		fmt.Fprintf(b, "%d expire at %s:\n", len(sets[ms]), time.UnixMilli(ms).Format(javaDateLayout))
 		for _, c := range sets[ms] {
-			fmt.Fprintf(b, "\tip: /%s sessionId: 0x%x\n", c.nc.RemoteAddr(), uint64(c.sid.Load()))
+			fmt.Fprintf(b, "\tip: /%s sessionId: 0x%x\n", c.nc.RemoteAddr(), uint64(c.sessionID.Load()))
 		}
 	}
 }
@@ -123,7 +123,7 @@ func (s *Server) watchesByPath() map[string][]int64 {
 	all := make(map[string][]int64)
 	for path, cs := range s.watches.List(watch.Data) {
 		for _, c := range cs {
-			all[path] = append(all[path], c.sid.Load())
+			all[path] = append(all[path], c.sessionID.Load())
 		}
 		slices.Sort(all[path])
 	}

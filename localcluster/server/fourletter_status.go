@@ -75,7 +75,7 @@ func (s *Server) srvr(b *strings.Builder, _ *conn) {
 
 func (s *Server) stat(b *strings.Builder, requester *conn) {
 	fmt.Fprintf(b, "Zookeeper version: %s\nClients:\n", s.version())
-	for _, c := range s.oldestFirst() {
+	for _, c := range s.connsOldestFirst() {
 		c.writeSummary(b, requester)
 		b.WriteString(")\n")
 	}
@@ -90,9 +90,9 @@ func (s *Server) writeSrvrStats(b *strings.Builder) {
 	mode, lat := s.mode(s.status.Load()), s.stats.latency()
 	fmt.Fprintf(b, "Latency min/avg/max: %d/%s/%d\nReceived: %d\nSent: %d\nConnections: %d\nOutstanding: %d\nZxid: 0x%x\nMode: %s\nNode count: %d\n",
 		lat.Min.Milliseconds(), formatAverage(lat.Average()), lat.Max.Milliseconds(), s.stats.received.Load(), s.stats.sent.Load(),
-		len(s.clients()), s.outstanding(), zxid, mode, nodes)
+		len(s.clients()), s.outstandingRequests(), zxid, mode, nodes)
 	if mode == "leader" {
-		fmt.Fprintf(b, "Proposal sizes last/min/max: %s\n", s.stats.proposals.load())
+		fmt.Fprintf(b, "Proposal sizes last/min/max: %s\n", s.stats.proposalSizes.load())
 	}
 }
 
@@ -111,8 +111,8 @@ func formatDouble(v float64) string {
 	return text
 }
 
-// outstanding returns the number of requests queued on all connections.
-func (s *Server) outstanding() int {
+// outstandingRequests returns the number of requests queued on all connections.
+func (s *Server) outstandingRequests() int {
 	n := 0
 	for _, c := range s.clients() {
 		n += c.queueLen()
@@ -120,10 +120,10 @@ func (s *Server) outstanding() int {
 	return n
 }
 
-// oldestFirst returns the connections, ordered by age.
-func (s *Server) oldestFirst() []*conn {
+// connsOldestFirst returns the connections, ordered by age.
+func (s *Server) connsOldestFirst() []*conn {
 	cs := s.clients()
-	slices.SortFunc(cs, func(a, b *conn) int { return cmp.Or(a.since.Compare(b.since), cmp.Compare(a.nonce, b.nonce)) })
+	slices.SortFunc(cs, func(a, b *conn) int { return cmp.Or(a.acceptedAt.Compare(b.acceptedAt), cmp.Compare(a.nonce, b.nonce)) })
 	return cs
 }
 
@@ -138,19 +138,19 @@ func (c *conn) interestOps(requester *conn) int {
 
 // writeSummary writes the part of a connection's line that stat and cons have in common.
 func (c *conn) writeSummary(b *strings.Builder, requester *conn) {
-	fmt.Fprintf(b, " /%s[%x](queued=%d,recved=%d,sent=%d", c.nc.RemoteAddr(), c.interestOps(requester), c.queueLen(), c.received.Load(), c.sent.Load())
+	fmt.Fprintf(b, " /%s[%x](queued=%d,recved=%d,sent=%d", c.nc.RemoteAddr(), c.interestOps(requester), c.queueLen(), c.packetsReceived.Load(), c.packetsSent.Load())
 }
 
 func (s *Server) cons(b *strings.Builder, requester *conn) {
-	for _, c := range s.oldestFirst() {
+	for _, c := range s.connsOldestFirst() {
 		c.writeSummary(b, requester)
-		if id := c.sid.Load(); id != 0 {
+		if id := c.sessionID.Load(); id != 0 {
 			x := c.currentStats()
-			fmt.Fprintf(b, ",sid=0x%x,lop=%s,est=%d,to=%d", uint64(id), x.lastOp(), c.since.UnixMilli(), c.timeout.Load())
+			fmt.Fprintf(b, ",sid=0x%x,lop=%s,est=%d,to=%d", uint64(id), x.lastOp(), c.acceptedAt.UnixMilli(), c.timeout.Load())
 			if x.cxid > 0 {
 				fmt.Fprintf(b, ",lcxid=0x%x", x.cxid-1)
 			}
-			fmt.Fprintf(b, ",lzxid=0x%x,lresp=%d,llat=%d,minlat=%d,avglat=%d,maxlat=%d", uint64(x.lastZxid()), x.at.Milliseconds(),
+			fmt.Fprintf(b, ",lzxid=0x%x,lresp=%d,llat=%d,minlat=%d,avglat=%d,maxlat=%d", uint64(x.lastZxid()), x.lastReplyAt.Milliseconds(),
 				x.latency.Milliseconds(), x.min.Milliseconds(), x.average().Milliseconds(), x.max.Milliseconds())
 		}
 		b.WriteString(")\n")
@@ -259,11 +259,11 @@ func (s *Server) conf(b *strings.Builder, _ *conn) {
 		}
 	}
 	row("peerType", map[bool]int{false: 0, true: 1}[me.Observer])
-	fmt.Fprintf(b, "membership: \n%s", s.config()) // no newline at the end, as in Apache ZooKeeper
+	fmt.Fprintf(b, "membership: \n%s", s.configZnodeData()) // no newline at the end, as in Apache ZooKeeper
 }
 
-// config returns the content of /zookeeper/config: a line for each server, and the version.
-func (s *Server) config() []byte {
+// configZnodeData returns the content of /zookeeper/config: a line for each server, and the version.
+func (s *Server) configZnodeData() []byte {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
 	if n := s.tree.Node(tree.ConfigPath); n != nil {
@@ -292,32 +292,32 @@ func (s *Server) dirs(b *strings.Builder, _ *conn) {
 	fmt.Fprintf(b, "datadir_size: %d\nlogdir_size: %d\n", dirSize(s.cfg.DataDir), dirSize(s.logDir()))
 }
 
-// pair is one line of envi.
-type pair struct{ key, value string }
+// envProperty is one line of envi.
+type envProperty struct{ key, value string }
 
-// absent is Apache ZooKeeper's placeholder for a missing value.
-const absent = "<NA>"
+// notAvailable is Apache ZooKeeper's placeholder for a missing value.
+const notAvailable = "<NA>"
 
 // environment returns the properties that envi reports. Properties specific to the JVM have the value "<NA>".
-func (s *Server) environment() []pair {
+func (s *Server) environment() []envProperty {
 	host, _ := os.Hostname() // "" if unknown
 	home, _ := os.UserHomeDir()
 	dir, _ := os.Getwd()
 	var mem runtime.MemStats
 	runtime.ReadMemStats(&mem)
-	most := absent
+	maxMemory := notAvailable
 	if limit := debug.SetMemoryLimit(-1); limit < math.MaxInt64 {
-		most = fmt.Sprintf("%dMB", limit>>20)
+		maxMemory = fmt.Sprintf("%dMB", limit>>20)
 	}
-	return []pair{
-		{"zookeeper.version", s.version()}, {"host.name", cmp.Or(host, absent)},
-		{"java.version", absent}, {"java.vendor", absent}, {"java.home", absent}, {"java.class.path", absent}, {"java.library.path", absent},
-		{"java.io.tmpdir", os.TempDir()}, {"java.compiler", absent},
-		{"os.name", systemName()}, {"os.arch", runtime.GOARCH}, {"os.version", cmp.Or(systemVersion(), absent)},
-		{"user.name", cmp.Or(os.Getenv("USER"), os.Getenv("LOGNAME"), os.Getenv("USERNAME"), absent)},
-		{"user.home", cmp.Or(home, absent)}, {"user.dir", cmp.Or(dir, absent)},
+	return []envProperty{
+		{"zookeeper.version", s.version()}, {"host.name", cmp.Or(host, notAvailable)},
+		{"java.version", notAvailable}, {"java.vendor", notAvailable}, {"java.home", notAvailable}, {"java.class.path", notAvailable}, {"java.library.path", notAvailable},
+		{"java.io.tmpdir", os.TempDir()}, {"java.compiler", notAvailable},
+		{"os.name", systemName()}, {"os.arch", runtime.GOARCH}, {"os.version", cmp.Or(systemVersion(), notAvailable)},
+		{"user.name", cmp.Or(os.Getenv("USER"), os.Getenv("LOGNAME"), os.Getenv("USERNAME"), notAvailable)},
+		{"user.home", cmp.Or(home, notAvailable)}, {"user.dir", cmp.Or(dir, notAvailable)},
 		{"os.memory.free", fmt.Sprintf("%dMB", (mem.HeapIdle-mem.HeapReleased)>>20)},
-		{"os.memory.max", most},
+		{"os.memory.max", maxMemory},
 		{"os.memory.total", fmt.Sprintf("%dMB", mem.Sys>>20)},
 	}
 }

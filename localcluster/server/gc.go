@@ -12,16 +12,16 @@ import (
 // Empty container znodes and expired TTL znodes are deleted in batches with pauses in between, so that the
 // deletions do not hold up client writes.
 const (
-	collectBatch = 1000
-	collectPause = 100 * time.Millisecond
+	gcBatchSize  = 1000
+	gcBatchPause = 100 * time.Millisecond
 )
 
 // quotaWarningInterval is the minimum time between quota warnings.
 const quotaWarningInterval = time.Second
 
-// collect periodically deletes empty containers and expired TTL znodes while this server is the leader. A
+// gcLoop periodically deletes empty containers and expired TTL znodes while this server is the leader. A
 // znode that changes before its deletion is applied is kept. collect runs until ctx is done.
-func (s *Server) collect(ctx context.Context) {
+func (s *Server) gcLoop(ctx context.Context) {
 	t := time.NewTicker(s.cfg.ContainerInterval)
 	defer t.Stop()
 	for {
@@ -41,23 +41,23 @@ func (s *Server) collect(ctx context.Context) {
 			return
 		case <-t.C:
 		}
-		s.collectRound(ctx)
+		s.collectGarbage(ctx)
 	}
 }
 
 // collectGarbage proposes deleting all empty container znodes and expired TTL znodes.
-func (s *Server) collectRound(ctx context.Context) {
-	for batch := range slices.Chunk(s.collectable(time.Now()), collectBatch) {
+func (s *Server) collectGarbage(ctx context.Context) {
+	for batch := range slices.Chunk(s.gcTxnBodies(time.Now()), gcBatchSize) {
 		for _, body := range batch {
 			if s.propose(&tree.Txn{Op: wire.OpDeleteContainer, Body: body}) != nil {
 				return // lost the leadership
 			}
 		}
-		if len(batch) == collectBatch {
+		if len(batch) == gcBatchSize {
 			select {
 			case <-ctx.Done():
 				return
-			case <-time.After(collectPause):
+			case <-time.After(gcBatchPause):
 			}
 		}
 	}
@@ -65,7 +65,7 @@ func (s *Server) collectRound(ctx context.Context) {
 
 // gcTxnBodies returns the body of a deleteContainer transaction for each empty container and expired TTL
 // znode.
-func (s *Server) collectable(now time.Time) [][]byte {
+func (s *Server) gcTxnBodies(now time.Time) [][]byte {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
 	var bodies [][]byte

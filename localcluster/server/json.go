@@ -5,17 +5,17 @@ import (
 	"strings"
 )
 
-// object is a JSON object whose keys keep their order.
-type object []keyValue
+// jsonObject is a JSON object whose keys keep their order.
+type jsonObject []keyValue
 
-// list is a JSON array.
-type list []any
+// jsonArray is a JSON array.
+type jsonArray []any
 
 // appendJSON formats v like Apache ZooKeeper's AdminServer: objects are indented by two spaces, and array
 // elements are not split across lines.
 func appendJSON(b []byte, v any, depth int) []byte {
 	switch v := v.(type) {
-	case object:
+	case jsonObject:
 		if len(v) == 0 {
 			return append(b, "{ }"...)
 		}
@@ -26,7 +26,7 @@ func appendJSON(b []byte, v any, depth int) []byte {
 			b = appendJSON(b, f.value, depth+1)
 		}
 		return append(append(append(b, '\n'), strings.Repeat("  ", depth)...), '}')
-	case list:
+	case jsonArray:
 		if len(v) == 0 {
 			return append(b, "[ ]"...)
 		}
@@ -52,9 +52,9 @@ func appendScalar(b []byte, v any) []byte {
 	return append(b, strings.TrimSuffix(w.String(), "\n")...)
 }
 
-// listOf converts a slice to a JSON array.
-func listOf[T any](all []T) list {
-	l := make(list, len(all))
+// toJSONArray converts a slice to a JSON array.
+func toJSONArray[T any](all []T) jsonArray {
+	l := make(jsonArray, len(all))
 	for i, x := range all {
 		l[i] = x
 	}

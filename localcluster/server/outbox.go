@@ -19,7 +19,7 @@ type outbox struct {
 	mu            sync.Mutex
 	drained       sync.Cond // signalled when a buffer has been sent or the outbox closes
 	buf           []byte    // data queued behind the write in progress
-	sending       int       // bytes that flush or drain is sending
+	bytesInFlight int       // bytes that flush or drain is sending
 	busy          bool      // flush or drain is running
 	spare         []byte    // empty buffer that replaces buf during the next write
 	closed        bool
@@ -71,7 +71,7 @@ func (o *outbox) flush(direct bool) {
 			break
 		}
 		if n < len(b) {
-			o.sending = len(b) - n
+			o.bytesInFlight = len(b) - n
 			o.drain(b[n:])
 			return
 		}
@@ -111,13 +111,13 @@ func (o *outbox) drain(rest []byte) {
 func (o *outbox) swap() []byte {
 	b := o.buf
 	o.buf, o.spare = o.spare[:0], nil
-	o.sending = len(b)
+	o.bytesInFlight = len(b)
 	return b
 }
 
 // recycle marks b as sent and keeps it for reuse unless it is too large. The caller holds the lock.
 func (o *outbox) recycle(b []byte) {
-	o.sending = 0
+	o.bytesInFlight = 0
 	if cap(b) <= maxIdleBufferSize {
 		o.spare = b[:0]
 	}
@@ -148,8 +148,8 @@ func (o *outbox) close() {
 	o.mu.Unlock()
 }
 
-// closeAfterLast requests a graceful close, which happens once the buffered data has been sent.
-func (o *outbox) closeAfterLast() {
+// closeGracefully requests a graceful close, which happens once the buffered data has been sent.
+func (o *outbox) closeGracefully() {
 	o.mu.Lock()
 	o.closeWhenSent = true
 	o.mu.Unlock()
@@ -172,18 +172,18 @@ func (o *outbox) isClosing() bool {
 	return o.closeWhenSent
 }
 
-// unsent returns the number of bytes that the socket has not taken yet.
-func (o *outbox) unsent() int {
+// unsentBytes returns the number of bytes that the socket has not taken yet.
+func (o *outbox) unsentBytes() int {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	return len(o.buf) + o.sending
+	return len(o.buf) + o.bytesInFlight
 }
 
 // waitBelow waits until fewer than n bytes are unsent, and reports whether the connection is still open.
 func (o *outbox) waitBelow(n int) bool {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	for len(o.buf)+o.sending >= n && !o.closed {
+	for len(o.buf)+o.bytesInFlight >= n && !o.closed {
 		o.drained.Wait()
 	}
 	return !o.closed

@@ -36,7 +36,7 @@ func TestLastReplyOfAnotherIsSent(t *testing.T) {
 		o.unlock(append(o.lock(), "refused"...))
 		go o.flush(true) // ends with release
 		synctest.Wait()
-		o.closeAfterLast()
+		o.closeGracefully()
 		finished := make(chan struct{})
 		go func() { o.finish(); o.close(); close(finished) }()
 		synctest.Wait()

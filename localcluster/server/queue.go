@@ -8,8 +8,8 @@ import (
 
 // Limits for the pending requests of one connection.
 const (
-	maxQueued      = 2000    // requests after the oldest unanswered write
-	maxQueuedBytes = 4 << 20 // total size of those requests, including the estimated replies to reads
+	maxQueuedRequests = 2000    // requests after the oldest unanswered write
+	maxQueuedBytes    = 4 << 20 // total size of those requests, including the estimated replies to reads
 	// maxBacklog is the hard limit on unsent replies, beyond which the connection is closed. Replies can
 	// exceed their estimate if another client enlarges a znode while reads of it are queued. The reads cannot
 	// be postponed at that point, because they would then see their own client's later writes.
@@ -18,50 +18,50 @@ const (
 
 // pendingRequest is an unanswered request in a connection's queue. It is either a write that is waiting to be
 // committed, or a read that arrived after such a write and must be answered in order.
-type request struct {
+type pendingRequest struct {
 	xid        int32
 	op         wire.Op
 	body       []byte // set for reads only; a write's body is in the log
 	encodedIDs []byte // the client's identities when the read arrived
 	size       int    // bytes charged against maxQueuedBytes
-	at         time.Time
+	receivedAt time.Time
 
 	reconfigApplied bool // the request is a reconfig whose log entry has been applied, so a leader change cannot lose it
 }
 
-// push adds a write to the queue, waiting for room if necessary. It returns false if the connection closes.
-func (c *conn) push(r request) bool {
-	if !c.awaitClient() {
+// enqueueWrite adds a write to the queue, waiting for room if necessary. It returns false if the connection closes.
+func (c *conn) enqueueWrite(r pendingRequest) bool {
+	if !c.awaitSendBufferRoom() {
 		return false
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if !c.awaitRoom(r.size) {
+	if !c.awaitQueueRoom(r.size) {
 		return false
 	}
 	if len(c.queue) == 0 {
 		c.largestWrite = 0
 	}
 	c.largestWrite = max(c.largestWrite, r.size)
-	c.put(r)
+	c.enqueueLocked(r)
 	return true
 }
 
-// awaitClient blocks while the client has too many unread replies, and reports whether the connection is
+// awaitSendBufferRoom blocks while the client has too many unread replies, and reports whether the connection is
 // still open.
-func (c *conn) awaitClient() bool {
-	if c.out.unsent() < maxUnsent {
+func (c *conn) awaitSendBufferRoom() bool {
+	if c.out.unsentBytes() < maxUnsentBytes {
 		return true
 	}
 	c.flush()
-	return c.out.waitBelow(maxUnsent)
+	return c.out.waitBelow(maxUnsentBytes)
 }
 
-// put appends a request to the queue. The caller holds c.mu.
-func (c *conn) put(r request) {
+// enqueueLocked appends a request to the queue. The caller holds c.mu.
+func (c *conn) enqueueLocked(r pendingRequest) {
 	c.queue = append(c.queue, r)
-	c.queued += r.size
-	c.s.limits.waiting.Add(1)
+	c.queuedBytes += r.size
+	c.s.limits.queuedRequests.Add(1)
 }
 
 // queueBehindWrite queues a read if the connection has a pending write, and reports whether it did so.
@@ -76,25 +76,25 @@ func (c *conn) queueBehindWrite(h wire.RequestHeader, body []byte, now time.Time
 	if len(c.queue) == 0 {
 		return false, c.closed
 	}
-	c.mu.Unlock() // expectedReply takes the tree lock, which precedes c.mu in the lock order
-	open := c.awaitClient()
-	size := len(body) + 64 + c.expectedReply(h.Op, body)
+	c.mu.Unlock() // estimateReplySize takes the tree lock, which precedes c.mu in the lock order
+	open := c.awaitSendBufferRoom()
+	size := len(body) + 64 + c.estimateReplySize(h.Op, body)
 	c.mu.Lock()
 	if !open {
 		return false, true
 	}
-	if !c.awaitRoom(size) {
+	if !c.awaitQueueRoom(size) {
 		return false, true
 	}
 	if len(c.queue) == 0 { // the write was answered while this goroutine waited for room
 		return false, false
 	}
-	c.put(request{xid: h.Xid, op: h.Op, body: append([]byte(nil), body...), encodedIDs: *c.encodedIDs.Load(), size: size, at: now})
+	c.enqueueLocked(pendingRequest{xid: h.Xid, op: h.Op, body: append([]byte(nil), body...), encodedIDs: *c.encodedIDs.Load(), size: size, receivedAt: now})
 	return true, false
 }
 
-// expectedReply estimates the size of the reply to a read that is queued behind writes.
-func (c *conn) expectedReply(op wire.Op, body []byte) int {
+// estimateReplySize estimates the size of the reply to a read that is queued behind writes.
+func (c *conn) estimateReplySize(op wire.Op, body []byte) int {
 	const bytesPerChild = 64
 	switch op {
 	case wire.OpMultiRead, wire.OpGetEphemerals:
@@ -116,11 +116,11 @@ func (c *conn) expectedReply(op wire.Op, body []byte) int {
 	return 0
 }
 
-// awaitRoom waits until a request fits the per-connection and global limits. A connection with an empty queue
+// awaitQueueRoom waits until a request fits the per-connection and global limits. A connection with an empty queue
 // never waits, so every connection can make progress. It returns false if the connection closes. The caller
 // holds c.mu, which is released while waiting.
-func (c *conn) awaitRoom(size int) bool {
-	for waited := false; !c.closed && len(c.queue) > 0 && c.full(size); waited = true {
+func (c *conn) awaitQueueRoom(size int) bool {
+	for waited := false; !c.closed && len(c.queue) > 0 && c.isQueueFull(size); waited = true {
 		if !waited {
 			c.s.stats.throttled.Add(1)
 			c.mu.Unlock()
@@ -135,20 +135,20 @@ func (c *conn) awaitRoom(size int) bool {
 
 // isQueueFull reports whether a request of size bytes must wait because of a per-connection or server-wide
 // limit. The caller holds c.mu.
-func (c *conn) full(size int) bool {
-	return len(c.queue) >= maxQueued || c.queued+size > maxQueuedBytes || c.s.overRequestLimit()
+func (c *conn) isQueueFull(size int) bool {
+	return len(c.queue) >= maxQueuedRequests || c.queuedBytes+size > maxQueuedBytes || c.s.overRequestLimit()
 }
 
-// pop removes the oldest request from the queue. The caller holds c.mu.
-func (c *conn) pop() request {
+// dequeueLocked removes the oldest request from the queue. The caller holds c.mu.
+func (c *conn) dequeueLocked() pendingRequest {
 	r := c.queue[0]
-	c.queue[0] = request{}
+	c.queue[0] = pendingRequest{}
 	c.queue = c.queue[1:]
 	if len(c.queue) == 0 {
 		c.queue = nil
 	}
-	c.queued -= r.size
-	c.s.limits.waiting.Add(-1)
+	c.queuedBytes -= r.size
+	c.s.limits.queuedRequests.Add(-1)
 	c.queueShrunk.Signal()
 	return r
 }
@@ -164,8 +164,8 @@ func (c *conn) hasPendingWrite() bool {
 func (c *conn) clearQueue() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.s.limits.waiting.Add(-int64(len(c.queue)))
-	c.queue, c.queued = nil, 0
+	c.s.limits.queuedRequests.Add(-int64(len(c.queue)))
+	c.queue, c.queuedBytes = nil, 0
 }
 
 // pendingSyncs returns the number of queued sync requests on all connections.

@@ -10,8 +10,8 @@ import (
 
 // readRequest holds the connection and header of a read request.
 type readRequest struct {
-	c          *conn
-	h          wire.RequestHeader
+	conn       *conn
+	header     wire.RequestHeader
 	encodedIDs []byte // the client's encoded identities when the request arrived
 }
 
@@ -35,18 +35,18 @@ var readHandlers = map[wire.Op]func(*Server, readRequest, *wire.Decoder) wire.Co
 	wire.OpRemoveWatches:        (*Server).checkWatches,
 }
 
-// isLogged reports whether a client request goes through the replicated log. That includes sync, which must
+// isReplicatedOp reports whether a client request goes through the replicated log. That includes sync, which must
 // wait for all earlier entries.
-func isLogged(op wire.Op) bool { return op.IsWrite() }
+func isReplicatedOp(op wire.Op) bool { return op.IsWrite() }
 
-// read answers one request from the local tree and reports whether to keep the connection open. The caller
+// handleRead answers one request from the local tree and reports whether to keep the connection open. The caller
 // holds the tree lock.
-func (s *Server) read(a readRequest, body []byte) bool {
-	f, ok := readHandlers[a.h.Op]
+func (s *Server) handleRead(a readRequest, body []byte) bool {
+	f, ok := readHandlers[a.header.Op]
 	if !ok {
 		// An unknown operation also closes the connection, as in Apache ZooKeeper 3.8 and 3.9.
-		a.c.reply(wire.ReplyHeader{Xid: a.h.Xid, Zxid: -1, Err: wire.CodeUnimplemented}, nil)
-		a.c.out.closeAfterLast()
+		a.conn.reply(wire.ReplyHeader{Xid: a.header.Xid, Zxid: -1, Err: wire.CodeUnimplemented}, nil)
+		a.conn.out.closeGracefully()
 		return true
 	}
 	d := wire.NewDecoder(body)
@@ -55,25 +55,25 @@ func (s *Server) read(a readRequest, body []byte) bool {
 		code = wire.CodeMarshallingError
 	}
 	if code != wire.CodeOK {
-		a.c.reply(s.header(a.h.Xid, code), nil)
+		a.conn.reply(s.replyHeader(a.header.Xid, code), nil)
 	}
 	return true
 }
 
-func (s *Server) header(xid int32, code wire.Code) wire.ReplyHeader {
+func (s *Server) replyHeader(xid int32, code wire.Code) wire.ReplyHeader {
 	return wire.ReplyHeader{Xid: xid, Zxid: s.tree.LastZxid(), Err: code}
 }
 
 // replyOK queues a successful reply to a read and returns CodeOK. body appends the reply body to a buffer,
 // and is nil if the reply has no body.
-func (s *Server) answer(a readRequest, body func([]byte) []byte) wire.Code {
-	a.c.reply(s.header(a.h.Xid, wire.CodeOK), body)
+func (s *Server) replyOK(a readRequest, body func([]byte) []byte) wire.Code {
+	a.conn.reply(s.replyHeader(a.header.Xid, wire.CodeOK), body)
 	return wire.CodeOK
 }
 
 // findZnode returns the znode at path if it exists and the client has one of the permissions in perm. As in
 // Apache ZooKeeper, an empty path means the root.
-func (s *Server) find(a readRequest, path string, perm wire.Perm) (*tree.Node, wire.Code) {
+func (s *Server) findZnode(a readRequest, path string, perm wire.Perm) (*tree.Node, wire.Code) {
 	n := s.tree.Node(cmp.Or(path, "/"))
 	switch {
 	case n == nil:
@@ -88,18 +88,18 @@ func (s *Server) allowed(a readRequest, n *tree.Node, perm wire.Perm) bool {
 	return s.cfg.SkipACL || s.tree.Allowed(n, perm, a.encodedIDs)
 }
 
-// findRequested decodes a request that contains only a path, and returns its znode.
-func (s *Server) findRequested(a readRequest, d *wire.Decoder, perm wire.Perm) (*tree.Node, wire.Code) {
+// decodeAndFind decodes a request that contains only a path, and returns its znode.
+func (s *Server) decodeAndFind(a readRequest, d *wire.Decoder, perm wire.Perm) (*tree.Node, wire.Code) {
 	var r wire.PathRequest
 	r.Decode(d)
 	if d.Err() != nil {
 		return nil, wire.CodeMarshallingError
 	}
-	return s.find(a, r.Path, perm)
+	return s.findZnode(a, r.Path, perm)
 }
 
-// watchedZnode decodes a request with a path and a watch flag, and calls findAndWatch.
-func (s *Server) watchedZnode(a readRequest, d *wire.Decoder, kind watch.Kind) (*tree.Node, wire.Code) {
+// decodeFindAndWatch decodes a request with a path and a watch flag, and calls findAndWatch.
+func (s *Server) decodeFindAndWatch(a readRequest, d *wire.Decoder, kind watch.Kind) (*tree.Node, wire.Code) {
 	var r wire.PathWatchRequest
 	r.Decode(d)
 	if d.Err() != nil {
@@ -111,9 +111,9 @@ func (s *Server) watchedZnode(a readRequest, d *wire.Decoder, kind watch.Kind) (
 // findAndWatch returns the znode that r refers to, and sets a watch if r requests one. No watch is set if the
 // znode is missing or the client may not read it.
 func (s *Server) findAndWatch(a readRequest, r *wire.PathWatchRequest, kind watch.Kind) (*tree.Node, wire.Code) {
-	n, code := s.find(a, r.Path, wire.PermRead)
+	n, code := s.findZnode(a, r.Path, wire.PermRead)
 	if code == wire.CodeOK && r.Watch {
-		s.watches.Add(kind, watch.Once, r.Path, a.c)
+		s.watches.Add(kind, watch.Once, r.Path, a.conn)
 	}
 	return n, code
 }

@@ -29,7 +29,7 @@ func (s *Server) multiRead(a readRequest, d *wire.Decoder) wire.Code {
 		r.Decode(d)
 		ops, reads = append(ops, op), append(reads, r)
 	}
-	return s.answer(a, func(b []byte) []byte {
+	return s.replyOK(a, func(b []byte) []byte {
 		start := len(b)
 		for i, op := range ops {
 			n, code := (*tree.Node)(nil), wire.CodeThrottled

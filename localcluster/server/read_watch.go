@@ -10,7 +10,7 @@ import (
 // are restored without checking for missed changes.
 func (s *Server) setWatches(a readRequest, d *wire.Decoder) wire.Code {
 	var r wire.SetWatches2
-	if a.h.Op == wire.OpSetWatches2 {
+	if a.header.Op == wire.OpSetWatches2 {
 		r.Decode(d)
 	} else {
 		r.SetWatches.Decode(d)
@@ -18,17 +18,17 @@ func (s *Server) setWatches(a readRequest, d *wire.Decoder) wire.Code {
 	if d.Err() != nil {
 		return wire.CodeMarshallingError
 	}
-	c := a.c
+	c := a.conn
 	missed := func(event wire.EventType, path string) { // like other events, a missed event requires read permission
-		if _, code := s.find(a, path, wire.PermRead); code == wire.CodeOK {
-			c.event(event, path, noZxid)
+		if _, code := s.findZnode(a, path, wire.PermRead); code == wire.CodeOK {
+			c.queueEvent(event, path, noZxid)
 		}
 	}
 	renew := func(paths []string, kind watch.Kind, changed wire.EventType, when func(wire.Stat) int64) {
 		for _, p := range paths {
 			switch n := s.tree.Node(p); {
 			case n == nil:
-				c.event(wire.EventNodeDeleted, p, noZxid)
+				c.queueEvent(wire.EventNodeDeleted, p, noZxid)
 			case when(n.Stat()) > r.RelativeZxid:
 				missed(changed, p)
 			default:
@@ -51,7 +51,7 @@ func (s *Server) setWatches(a readRequest, d *wire.Decoder) wire.Code {
 	for _, p := range r.Recursive {
 		s.addPersistentWatch(p, wire.WatchRecursive, c)
 	}
-	return s.answer(a, nil)
+	return s.replyOK(a, nil)
 }
 
 func (s *Server) addPersistentWatch(path string, mode wire.AddWatchMode, c *conn) {
@@ -71,9 +71,9 @@ func (s *Server) addWatch(a readRequest, d *wire.Decoder) wire.Code {
 	if d.Err() != nil || (r.Mode != wire.WatchPersistent && r.Mode != wire.WatchRecursive) {
 		return wire.CodeMarshallingError // Apache ZooKeeper also returns this code for an unknown mode
 	}
-	s.addPersistentWatch(r.Path, r.Mode, a.c)
+	s.addPersistentWatch(r.Path, r.Mode, a.conn)
 	var reply wire.ErrorResponse
-	return s.answer(a, reply.Append)
+	return s.replyOK(a, reply.Append)
 }
 
 // checkWatches answers checkWatches and removeWatches, with NoWatcher if there is no such watch.
@@ -84,11 +84,11 @@ func (s *Server) checkWatches(a readRequest, d *wire.Decoder) wire.Code {
 		return wire.CodeMarshallingError
 	}
 	findWatches := s.watches.Watches
-	if a.h.Op == wire.OpRemoveWatches {
+	if a.header.Op == wire.OpRemoveWatches {
 		findWatches = s.watches.Unwatch
 	}
-	if !findWatches(r.Type, r.Path, a.c) {
+	if !findWatches(r.Type, r.Path, a.conn) {
 		return wire.CodeNoWatcher
 	}
-	return s.answer(a, nil)
+	return s.replyOK(a, nil)
 }

@@ -8,7 +8,7 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-func (s *Server) ping(a readRequest, _ *wire.Decoder) wire.Code { return s.answer(a, nil) }
+func (s *Server) ping(a readRequest, _ *wire.Decoder) wire.Code { return s.replyOK(a, nil) }
 
 // exists replies with a znode's Stat. Unlike getData and getChildren, it sets the requested watch even if the
 // znode is missing.
@@ -23,33 +23,33 @@ func (s *Server) exists(a readRequest, d *wire.Decoder) wire.Code {
 	}
 	n, code := s.findAndWatch(a, &r, watch.Data)
 	if code == wire.CodeNoNode && r.Watch {
-		s.watches.Add(watch.Data, watch.Once, r.Path, a.c)
+		s.watches.Add(watch.Data, watch.Once, r.Path, a.conn)
 	}
 	if code != wire.CodeOK {
 		return code
 	}
 	stat := n.Stat()
-	return s.answer(a, stat.Append)
+	return s.replyOK(a, stat.Append)
 }
 
 func (s *Server) getData(a readRequest, d *wire.Decoder) wire.Code {
-	n, code := s.watchedZnode(a, d, watch.Data)
+	n, code := s.decodeFindAndWatch(a, d, watch.Data)
 	if code != wire.CodeOK {
 		return code
 	}
 	reply := wire.GetDataResponse{Data: n.Data(), Stat: n.Stat()}
-	return s.answer(a, reply.Append)
+	return s.replyOK(a, reply.Append)
 }
 
 // getChildren answers getChildren and getChildren2; the reply to the latter includes the Stat.
 func (s *Server) getChildren(a readRequest, d *wire.Decoder) wire.Code {
-	n, code := s.watchedZnode(a, d, watch.Child)
+	n, code := s.decodeFindAndWatch(a, d, watch.Child)
 	if code != wire.CodeOK {
 		return code
 	}
-	return s.answer(a, func(b []byte) []byte {
+	return s.replyOK(a, func(b []byte) []byte {
 		b = appendChildren(b, n)
-		if a.h.Op == wire.OpGetChildren2 {
+		if a.header.Op == wire.OpGetChildren2 {
 			stat := n.Stat()
 			b = stat.Append(b)
 		}
@@ -68,7 +68,7 @@ func appendChildren(b []byte, n *tree.Node) []byte {
 // getACL returns the ACL to clients with read or admin permission. Password hashes are redacted unless the
 // client has admin permission.
 func (s *Server) getACL(a readRequest, d *wire.Decoder) wire.Code {
-	n, code := s.findRequested(a, d, wire.PermRead|wire.PermAdmin)
+	n, code := s.decodeAndFind(a, d, wire.PermRead|wire.PermAdmin)
 	if code != wire.CodeOK {
 		return code
 	}
@@ -76,17 +76,17 @@ func (s *Server) getACL(a readRequest, d *wire.Decoder) wire.Code {
 	if !s.allowed(a, n, wire.PermAdmin) {
 		reply.ACL = tree.Redacted(reply.ACL)
 	}
-	return s.answer(a, reply.Append)
+	return s.replyOK(a, reply.Append)
 }
 
 // getAllChildrenNumber replies with the number of descendants of a znode.
 func (s *Server) getAllChildrenNumber(a readRequest, d *wire.Decoder) wire.Code {
-	n, code := s.findRequested(a, d, wire.PermRead)
+	n, code := s.decodeAndFind(a, d, wire.PermRead)
 	if code != wire.CodeOK {
 		return code
 	}
 	reply := wire.CountResponse{Total: int32(n.Descendants())}
-	return s.answer(a, reply.Append)
+	return s.replyOK(a, reply.Append)
 }
 
 // getEphemerals lists the session's ephemeral znodes whose paths start with the requested prefix.
@@ -99,6 +99,6 @@ func (s *Server) getEphemerals(a readRequest, d *wire.Decoder) wire.Code {
 	if p := strings.TrimSpace(r.Path); p == "" || p == "/" {
 		r.Path = ""
 	}
-	paths := s.tree.Ephemerals(a.c.sid.Load(), r.Path)
-	return s.answer(a, func(b []byte) []byte { return wire.AppendStrings(b, paths) })
+	paths := s.tree.Ephemerals(a.conn.sessionID.Load(), r.Path)
+	return s.replyOK(a, func(b []byte) []byte { return wire.AppendStrings(b, paths) })
 }

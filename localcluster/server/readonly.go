@@ -32,8 +32,8 @@ func (s *Server) isReadOnly() bool {
 	return s.cfg.ReadOnly && since != 0 && time.Since(time.Unix(0, since)) >= max(readOnlyDelay, s.cfg.TickTime)
 }
 
-// servesData reports whether the server can answer reads, either normally or in read-only mode.
-func (s *Server) servesData() bool { return s.serving() || s.isReadOnly() }
+// canServeReads reports whether the server can answer reads, either normally or in read-only mode.
+func (s *Server) canServeReads() bool { return s.hasLeader() || s.isReadOnly() }
 
 // closeReadOnlySessions disconnects read-only clients once there is a leader again, so that they reconnect
 // with write access. The caller has already stored the new status, so no new read-only session can be opened
@@ -68,11 +68,11 @@ func (c *conn) handshakeReadOnly(frame []byte) bool {
 	}
 	r := wire.ConnectResponse{Password: make([]byte, wire.PasswordLen), HasReadOnly: true, ReadOnly: true}
 	if req.SessionID == 0 {
-		r.SessionID, r.Timeout = c.s.sessions.Add(1), c.s.negotiate(req.Timeout)
-		c.sid.Store(r.SessionID)
+		r.SessionID, r.Timeout = c.s.lastSessionID.Add(1), c.s.negotiateTimeout(req.Timeout)
+		c.sessionID.Store(r.SessionID)
 		c.timeout.Store(r.Timeout)
 	} else {
-		c.out.closeAfterLast() // the session has expired or belongs to another read-only server
+		c.out.closeGracefully() // the session has expired or belongs to another read-only server
 	}
 	// Set the flag before rechecking the status. If a leader is elected concurrently, either
 	// closeReadOnlySessions sees the flag or this check sees the new status.
@@ -107,8 +107,8 @@ func (c *conn) rejectWrite(h wire.RequestHeader, now time.Time) bool {
 	c.reply(wire.ReplyHeader{Xid: h.Xid, Zxid: zxid, Err: code}, nil)
 	c.recordDirect(h, now)
 	if h.Op == wire.OpCloseSession {
-		c.out.closeAfterLast()
+		c.out.closeGracefully()
 		return false
 	}
-	return c.out.waitBelow(maxUnsent)
+	return c.out.waitBelow(maxUnsentBytes)
 }

@@ -37,8 +37,8 @@ func (c *conn) submitReconfig(t *tree.Txn) bool {
 // reconfigPredatesTerm reports whether the connection is waiting for a reconfig that was proposed before
 // term. Whether the proposal survived is known only once the first entry of the new term is applied.
 func (c *conn) reconfigPredatesTerm(term uint64) bool {
-	asked := c.reconfigTerm.Load()
-	return asked != 0 && asked < term
+	proposedTerm := c.reconfigTerm.Load()
+	return proposedTerm != 0 && proposedTerm < term
 }
 
 // closeLostReconfigs closes connections whose reconfig request never reached the log. It is called when the
@@ -53,7 +53,7 @@ func (s *Server) closeLostReconfigs(term uint64) {
 
 // Members records a new Raft membership in the tree. If that completes a reconfig, it fires the watches on
 // /zookeeper/config and replies to the waiting client. It implements [consensus.Machine].
-func (m *machine) Members(e consensus.Entry, members []Peer) {
+func (m *stateMachine) Members(e consensus.Entry, members []Peer) {
 	s := (*Server)(m)
 	all := make([]tree.Member, len(members))
 	for i, p := range members {
@@ -63,7 +63,7 @@ func (m *machine) Members(e consensus.Entry, members []Peer) {
 	if e.Index <= 1 {
 		if len(all) > 1 || s.cfg.Alone {
 			s.tree.Found(all, s.cfg.Reconfig)
-			s.showConfiguredAddresses(s.tree)
+			s.publishConfiguredAddresses(s.tree)
 		}
 		s.storeTargetMembers()
 		s.mu.Unlock()
@@ -73,18 +73,18 @@ func (m *machine) Members(e consensus.Entry, members []Peer) {
 	res.Asker = s.tree.MembersAre(e.Term, all, &res)
 	s.storeTargetMembers()
 	changed := len(res.Changes) > 0
-	s.publish(&tree.Txn{Op: wire.OpReconfig}, &res, time.Now())
+	s.publishResult(&tree.Txn{Op: wire.OpReconfig}, &res, time.Now())
 	s.mu.Unlock()
 	if changed {
 		s.moveClientPort(members, &res.Stat)
 	}
-	s.flush()
+	s.flushDirtyConns()
 }
 
-// showConfiguredAddresses writes the addresses from the startup configuration to /zookeeper/config if
+// publishConfiguredAddresses writes the addresses from the startup configuration to /zookeeper/config if
 // reconfig is disabled. Curator takes its server list from that znode, so stale addresses would make it
 // abandon servers that have moved.
-func (s *Server) showConfiguredAddresses(t *tree.Tree) {
+func (s *Server) publishConfiguredAddresses(t *tree.Tree) {
 	if s.cfg.Reconfig {
 		return
 	}
@@ -95,21 +95,21 @@ func (s *Server) showConfiguredAddresses(t *tree.Tree) {
 	t.ShowAddresses(configured)
 }
 
-// storeTargetMembers caches the tree's target membership for [machine.Target]. The caller holds the tree
+// storeTargetMembers caches the tree's target membership for [stateMachine.Target]. The caller holds the tree
 // lock.
 func (s *Server) storeTargetMembers() {
 	want, _ := s.tree.Target()
-	s.target = make([]Peer, len(want))
+	s.targetMembers = make([]Peer, len(want))
 	for i, m := range want {
-		s.target[i] = Peer(m)
+		s.targetMembers[i] = Peer(m)
 	}
 }
 
 // Target returns the membership that the last reconfig asks for.
-func (m *machine) Target() []Peer { return m.target }
+func (m *stateMachine) Target() []Peer { return m.targetMembers }
 
 // Unreachable proposes aborting a reconfig that cannot be completed.
-func (m *machine) Unreachable([]Peer) {
+func (m *stateMachine) Unreachable([]Peer) {
 	s := (*Server)(m)
 	s.mu.RLock()
 	_, id := s.tree.Target()
@@ -127,7 +127,7 @@ func (s *Server) answerReconfig(txn *tree.Txn, res *tree.Result, now time.Time) 
 		return
 	}
 	s.storeTargetMembers()
-	c := s.conn(res.Asker)
+	c := s.connByNonce(res.Asker)
 	if c == nil {
 		return
 	}
@@ -136,8 +136,8 @@ func (s *Server) answerReconfig(txn *tree.Txn, res *tree.Result, now time.Time) 
 	if c.closed || len(c.queue) == 0 || !c.queue[0].reconfigApplied {
 		return
 	}
-	r := c.pop()
-	c.answer(r, res)
+	r := c.dequeueLocked()
+	c.replyToWrite(r, res)
 	c.recordQueued(&r, now)
 	c.answerQueuedReads(now)
 	s.markDirty(c)

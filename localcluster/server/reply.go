@@ -12,7 +12,7 @@ const noZxid = -1
 
 // queueEvent appends a watch event to the connection's send buffer. As in Apache ZooKeeper 3.9, the header
 // carries the zxid of the change.
-func (c *conn) event(typ wire.EventType, path string, zxid int64) {
+func (c *conn) queueEvent(typ wire.EventType, path string, zxid int64) {
 	b := c.out.lock()
 	start := len(b)
 	h := wire.ReplyHeader{Xid: wire.XidNotification, Zxid: zxid}
@@ -32,13 +32,13 @@ func (c *conn) reply(h wire.ReplyHeader, body func([]byte) []byte) {
 	if body != nil {
 		b = body(b)
 	}
-	c.lastReply = reply{zxid: h.Zxid, size: len(b) - start - 4}
+	c.lastReply = replyInfo{zxid: h.Zxid, size: len(b) - start - 4}
 	binary.BigEndian.PutUint32(b[start:], uint32(c.lastReply.size))
 	c.out.unlock(b)
 	c.countSent()
 }
 
 func (c *conn) countSent() {
-	c.sent.Add(1)
+	c.packetsSent.Add(1)
 	c.s.stats.sent.Add(1)
 }

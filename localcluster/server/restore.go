@@ -33,10 +33,10 @@ func (r *pendingRestore) complete(zxid int64, err error) {
 	}
 }
 
-// restoreAll proposes a snapshot, waits until this server has applied it, and returns its zxid. A large snapshot
+// restoreOnAllServers proposes a snapshot, waits until this server has applied it, and returns its zxid. A large snapshot
 // can keep the servers busy for long enough to cause an election. If it is then missing in the log of the new
 // leader, it is proposed again.
-func (s *Server) restoreAll(ctx context.Context, body []byte) (int64, error) {
+func (s *Server) restoreOnAllServers(ctx context.Context, body []byte) (int64, error) {
 	for {
 		zxid, err := s.restoreOnce(ctx, body)
 		if !errors.Is(err, errRestoreDropped) || ctx.Err() != nil {
@@ -52,11 +52,11 @@ func (s *Server) restoreOnce(ctx context.Context, body []byte) (int64, error) {
 	nonce := s.nextNonce()
 	r := &pendingRestore{outcome: make(chan restoreOutcome, 1)}
 	s.connsMu.Lock()
-	s.restoring[nonce] = r
+	s.pendingRestores[nonce] = r
 	s.connsMu.Unlock()
 	defer func() {
 		s.connsMu.Lock()
-		delete(s.restoring, nonce)
+		delete(s.pendingRestores, nonce)
 		s.connsMu.Unlock()
 	}()
 	if err := s.propose(&tree.Txn{Conn: nonce, Op: wire.OpRestore, Body: body}); err != nil {
@@ -76,10 +76,10 @@ func (s *Server) restoreOnce(ctx context.Context, body []byte) (int64, error) {
 // failLostRestores fails the pending restores that were proposed before term with errRestoreDropped. It is
 // called when the first entry of that term is applied, after which no proposal from an earlier term can be
 // applied.
-func (s *Server) dropRestores(term uint64) {
+func (s *Server) failLostRestores(term uint64) {
 	s.connsMu.Lock()
 	defer s.connsMu.Unlock()
-	for _, r := range s.restoring {
+	for _, r := range s.pendingRestores {
 		if r.term != 0 && r.term < term {
 			r.complete(0, errRestoreDropped)
 		}
@@ -91,7 +91,7 @@ func (s *Server) dropRestores(term uint64) {
 func (s *Server) failRestoresUnknown() {
 	s.connsMu.Lock()
 	defer s.connsMu.Unlock()
-	for _, r := range s.restoring {
+	for _, r := range s.pendingRestores {
 		r.complete(0, errRestoreUnknown)
 	}
 }
@@ -100,7 +100,7 @@ func (s *Server) failRestoresUnknown() {
 // the tree lock, and closes all connections if the result is true. An unreadable snapshot is ignored,
 // consistently on every server.
 func (s *Server) applyRestore(txn *tree.Txn, now time.Time) bool {
-	t, err := loadWhole(txn.Body)
+	t, err := parseSnapshot(txn.Body)
 	if err != nil {
 		s.cfg.logf("restore: %v", err)
 		return false
@@ -108,14 +108,14 @@ func (s *Server) applyRestore(txn *tree.Txn, now time.Time) bool {
 	t.Succeed(s.tree, txn.Term)
 	s.tree = t
 	s.clockMu.Lock()
-	if s.leading {
-		s.clock.Reset()
+	if s.isLeader {
+		s.sessionClock.Reset()
 		s.restartSessionTimeouts(now)
 	}
 	s.clockMu.Unlock()
 	s.wakeSweep()
 	s.connsMu.Lock()
-	if r := s.restoring[txn.Conn]; r != nil {
+	if r := s.pendingRestores[txn.Conn]; r != nil {
 		r.complete(t.LastZxid(), nil)
 	}
 	s.connsMu.Unlock()

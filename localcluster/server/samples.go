@@ -39,18 +39,18 @@ func (s *Server) gauges() []metrics.Sample {
 	s.mu.RUnlock()
 	_, _, watches := s.watches.Counts()
 	lat := s.stats.latency()
-	last, lo, hi := s.replySizes().reported()
+	last, lo, hi := s.replySizes().lastMinMax()
 	g := func(name string, v int64) metrics.Sample { return integerSample(name, metrics.Gauge, v) }
 	all := []metrics.Sample{
 		{Name: "avg_latency", Value: metrics.Millis(lat.Average())}, g("min_latency", lat.Min.Milliseconds()), g("max_latency", lat.Max.Milliseconds()),
 		g("packets_received", s.stats.received.Load()), g("packets_sent", s.stats.sent.Load()),
-		g("num_alive_connections", int64(len(s.clients()))), g("outstanding_requests", int64(s.outstanding())),
+		g("num_alive_connections", int64(len(s.clients()))), g("outstanding_requests", int64(s.outstandingRequests())),
 		g("znode_count", int64(nodes)), g("watch_count", int64(watches)), g("ephemerals_count", int64(eph)), g("approximate_data_size", size),
 		g("global_sessions", int64(sessions)), g("local_sessions", 0), // every session is replicated
-		g("uptime", time.Since(s.started).Milliseconds()), g("auth_failed_count", s.stats.authFailed.Load()),
+		g("uptime", time.Since(s.startedAt).Milliseconds()), g("auth_failed_count", s.stats.authFailed.Load()),
 		g("last_client_response_size", int64(last)), g("min_client_response_size", int64(lo)), g("max_client_response_size", int64(hi)),
 	}
-	if open, limit, ok := descriptors(); ok {
+	if open, limit, ok := fileDescriptorUsage(); ok {
 		all = append(all, g("open_file_descriptor_count", open), g("max_file_descriptor_count", limit))
 	}
 	return all
@@ -68,13 +68,13 @@ func (s *Server) leaderGauges() []metrics.Sample {
 		}
 	}
 	followers := int64(len(learners)+left) - observers
-	last, lo, hi := s.stats.proposals.load().reported()
+	last, lo, hi := s.stats.proposalSizes.load().lastMinMax()
 	all := []metrics.Sample{
 		g("followers", followers), g("learners", followers+observers), g("synced_followers", followers), g("synced_observers", observers),
 		g("synced_non_voting_followers", int64(left)), g("pending_syncs", int64(s.pendingSyncs())),
 		g("last_proposal_size", int64(last)), g("min_proposal_size", int64(lo)), g("max_proposal_size", int64(hi)),
 	}
-	if since := s.stats.ledSince.Load(); since != 0 {
+	if since := s.stats.leaderSince.Load(); since != 0 {
 		all = append(all, g("leader_uptime", time.Since(time.Unix(0, since)).Milliseconds()))
 	}
 	return all
@@ -110,8 +110,8 @@ func (s *Server) counters() []metrics.Sample {
 	return []metrics.Sample{
 		c("bytes_received_count", x.bytesReceived.Load()), c("connection_request_count", x.connects.Load()), c("connection_rejected", x.rejected.Load()),
 		c("connection_drop_count", x.dropped.Load()), c("cnxn_closed_without_zk_server_running", x.notServing.Load()),
-		c("request_throttle_wait_count", x.throttled.Load()), c("stale_sessions_expired", x.expired.Load()), c("looking_count", x.looking.Load()),
-		c("commit_count", x.commits.Load()), c("learner_commit_received_count", x.learned.Load()),
+		c("request_throttle_wait_count", x.throttled.Load()), c("stale_sessions_expired", x.expiredSessions.Load()), c("looking_count", x.electionCount.Load()),
+		c("commit_count", x.commits.Load()), c("learner_commit_received_count", x.learnerCommits.Load()),
 		c("snapshot_error_count", x.snapshotErrors.Load()), c("snapshot_rate_limited_count", x.snapshotLimited.Load()),
 		c("restore_error_count", x.restoreErrors.Load()), c("restore_rate_limited_count", x.restoreLimited.Load()),
 	}
@@ -123,9 +123,9 @@ func (s *Server) summaries() []metrics.Sample {
 		return metrics.Sample{Name: name, Kind: kind, Digest: v.Digest()}
 	}
 	return []metrics.Sample{
-		sum("fsynctime", metrics.Basic, &x.fsync), sum("snapshottime", metrics.Basic, &x.snapshot), sum("dbinittime", metrics.Basic, &x.init),
-		sum("restore_time", metrics.Basic, &x.restore), sum("election_time", metrics.Basic, &x.election),
-		sum("readlatency", metrics.Detailed, &x.read), sum("updatelatency", metrics.Detailed, &x.update),
+		sum("fsynctime", metrics.Basic, &x.fsyncTime), sum("snapshottime", metrics.Basic, &x.snapshotTime), sum("dbinittime", metrics.Basic, &x.loadTime),
+		sum("restore_time", metrics.Basic, &x.restoreTime), sum("election_time", metrics.Basic, &x.electionTime),
+		sum("readlatency", metrics.Detailed, &x.readLatency), sum("updatelatency", metrics.Detailed, &x.updateLatency),
 	}
 }
 
@@ -137,7 +137,7 @@ type keyValue struct {
 }
 
 // monitorFields returns the keys and values for mntr and for the AdminServer's monitor command.
-func (s *Server) monitor() []keyValue {
+func (s *Server) monitorFields() []keyValue {
 	st := s.status.Load()
 	mode := s.mode(st)
 	all := []keyValue{{"version", s.version()}, {"server_state", mode}}
@@ -193,7 +193,7 @@ func summaryLines(m metrics.Sample) []keyValue {
 }
 
 func (s *Server) mntr(b *strings.Builder, _ *conn) {
-	for _, f := range s.monitor() {
+	for _, f := range s.monitorFields() {
 		value := f.value
 		if v, ok := value.(float64); ok {
 			value = formatDouble(v)

@@ -15,9 +15,9 @@ import (
 // Parameters for SASL DIGEST-MD5 (RFC 2831), as implemented by Java and Apache ZooKeeper. The exchange
 // consists of a challenge, the client's response, and a proof that the server also knows the password.
 const (
-	saslService = "zookeeper"
-	saslRealm   = "zk-sasl-md5"
-	maxToken    = 4 << 10 // maximum response size in bytes, from RFC 2831
+	saslService      = "zookeeper"
+	saslRealm        = "zk-sasl-md5"
+	maxSASLTokenSize = 4 << 10 // maximum response size in bytes, from RFC 2831
 )
 
 var errSASL = errors.New("SASL: not authenticated")
@@ -39,7 +39,7 @@ func (c *conn) saslStep(h wire.RequestHeader, d *wire.Decoder) bool {
 		return false
 	}
 	if c.s.cfg.SASLUsers == nil {
-		c.replyAhead(wire.ReplyHeader{Xid: h.Xid}, &wire.SASLToken{})
+		c.replyOutOfOrder(wire.ReplyHeader{Xid: h.Xid}, &wire.SASLToken{})
 		return true
 	}
 	token, user, err := c.sasl.step(r.Token, c.s.cfg.SASLUsers)
@@ -50,14 +50,14 @@ func (c *conn) saslStep(h wire.RequestHeader, d *wire.Decoder) bool {
 		c.s.stats.authFailed.Add(1)
 		c.s.refusals.Log(c.nc.RemoteAddr(), err)
 		if c.s.cfg.SASLOptional {
-			c.replyAhead(wire.ReplyHeader{Xid: h.Xid}, &wire.SASLToken{})
+			c.replyOutOfOrder(wire.ReplyHeader{Xid: h.Xid}, &wire.SASLToken{})
 			return true
 		}
-		c.replyAhead(wire.ReplyHeader{Xid: h.Xid, Err: wire.CodeAuthFailed}, &wire.SASLToken{})
-		c.out.closeAfterLast()
+		c.replyOutOfOrder(wire.ReplyHeader{Xid: h.Xid, Err: wire.CodeAuthFailed}, &wire.SASLToken{})
+		c.out.closeGracefully()
 		return false
 	}
-	c.replyAhead(wire.ReplyHeader{Xid: h.Xid}, &wire.SASLToken{Token: token})
+	c.replyOutOfOrder(wire.ReplyHeader{Xid: h.Xid}, &wire.SASLToken{Token: token})
 	return true
 }
 
@@ -74,7 +74,7 @@ func (cfg *Config) saslIdentities(user string) wire.Identities {
 // passwords. user is empty until authentication has succeeded.
 func (x *saslExchange) step(token []byte, users map[string]string) (next []byte, user string, err error) {
 	switch {
-	case x.done || len(token) > maxToken:
+	case x.done || len(token) > maxSASLTokenSize:
 		return nil, "", errSASL
 	case x.nonce == "":
 		var b [24]byte

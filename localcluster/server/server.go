@@ -101,11 +101,11 @@ type Config struct {
 
 // Server is an embedded ZooKeeper server.
 type Server struct {
-	cfg     Config
-	node    *consensus.Node
-	rules   tree.Rules
-	started time.Time
-	stats   stats
+	cfg       Config
+	node      *consensus.Node
+	rules     tree.Rules
+	startedAt time.Time
+	stats     stats
 
 	refusals socket.Refusals // logs failed TLS and SASL handshakes
 
@@ -115,29 +115,29 @@ type Server struct {
 
 	quotaRejections map[string]int64 // writes rejected by hard quotas while this server was leader, by namespace; guarded by mu
 
-	connsMu       sync.Mutex
-	conns         map[uint64]*conn
-	client        net.Listener // plaintext client listener; a reconfig may replace it
-	stopped       bool
-	statusChanged chan struct{} // closed when the status changes
-	limits        limits
+	connsMu           sync.Mutex
+	conns             map[uint64]*conn
+	plaintextListener net.Listener // plaintext client listener; a reconfig may replace it
+	stopped           bool
+	statusChanged     chan struct{} // closed when the status changes
+	limits            limitCounters
 
-	restoring map[uint64]*pendingRestore // pending restore requests, by nonce
+	pendingRestores map[uint64]*pendingRestore // pending restore requests, by nonce
 
-	clockMu sync.Mutex // guards isLeader and sessionClock, which tracks session expiry only on the leader
-	clock   *session.Clock
-	leading bool
+	clockMu      sync.Mutex // guards isLeader and sessionClock, which tracks session expiry only on the leader
+	sessionClock *session.Clock
+	isLeader     bool
 
 	sweepSoon chan struct{} // wakes sweepSessions
 
 	status          atomic.Pointer[consensus.Status]
 	leaderlessSince atomic.Int64 // when the leader was lost, in Unix nanoseconds; 0 if there is a leader
-	nonces          atomic.Uint64
-	sessions        atomic.Int64
+	lastNonce       atomic.Uint64
+	lastSessionID   atomic.Int64
 
-	web []*http.Server // AdminServer and metrics
+	httpServers []*http.Server // AdminServer and metrics
 
-	target           []Peer  // the membership that the last reconfig requested; owned by the goroutine that applies log entries
+	targetMembers    []Peer  // the membership that the last reconfig requested; owned by the goroutine that applies log entries
 	dirtyConns       []*conn // connections with unsent output from the current log entry; owned by the same goroutine
 	lastQuotaWarning time.Time
 	result           tree.Result // reused for every transaction
@@ -185,20 +185,20 @@ func Start(cfg Config) (*Server, error) {
 	}
 	ctx, cancel := context.WithCancel(context.Background())
 	s := &Server{
-		cfg: cfg, rules: cfg.rules(), started: time.Now(), ctx: ctx, cancel: cancel, statusChanged: make(chan struct{}), sweepSoon: make(chan struct{}, 1),
-		client: cfg.Client, tree: tree.New(), watches: watch.New[*conn](), clock: session.NewClock(),
-		refusals: socket.Refusals{OnMessage: cfg.OnMessage}, conns: make(map[uint64]*conn), restoring: make(map[uint64]*pendingRestore), limits: limits{perAddr: make(map[netip.Addr]int)},
+		cfg: cfg, rules: cfg.rules(), startedAt: time.Now(), ctx: ctx, cancel: cancel, statusChanged: make(chan struct{}), sweepSoon: make(chan struct{}, 1),
+		plaintextListener: cfg.Client, tree: tree.New(), watches: watch.New[*conn](), sessionClock: session.NewClock(),
+		refusals: socket.Refusals{OnMessage: cfg.OnMessage}, conns: make(map[uint64]*conn), pendingRestores: make(map[uint64]*pendingRestore), limits: limitCounters{connsPerAddr: make(map[netip.Addr]int)},
 	}
-	s.nonces.Store(binary.BigEndian.Uint64(seed[:]))
+	s.lastNonce.Store(binary.BigEndian.Uint64(seed[:]))
 	s.status.Store(&consensus.Status{ID: cfg.ID})
-	s.stats.trace.Store(defaultTrace)
-	s.recordLeaderChange(s.status.Load(), s.started)
+	s.stats.traceMask.Store(defaultTraceMask)
+	s.recordLeaderChange(s.status.Load(), s.startedAt)
 	// As in Apache ZooKeeper, session IDs start with the server ID in the top byte, followed by the time.
 	// They are therefore unique across servers and restarts.
-	s.sessions.Store(int64(cfg.ID)<<56 | time.Now().UnixMilli()<<24>>8&(1<<56-1))
+	s.lastSessionID.Store(int64(cfg.ID)<<56 | time.Now().UnixMilli()<<24>>8&(1<<56-1))
 	node, err := consensus.Start(consensus.Config{
 		ID: cfg.ID, Peers: cfg.Peers, Join: cfg.Join, Dir: cfg.DataDir, LogDir: cfg.LogDir, Listener: cfg.Peer, Secret: cfg.Secret,
-		Tick: cfg.PeerTick, NoSync: cfg.NoSync, SnapshotCount: cfg.SnapCount, Links: cfg.Links, Machine: (*machine)(s), Meter: s.meter(), OnMessage: cfg.OnMessage,
+		Tick: cfg.PeerTick, NoSync: cfg.NoSync, SnapshotCount: cfg.SnapCount, Links: cfg.Links, Machine: (*stateMachine)(s), Meter: s.diskMeter(), OnMessage: cfg.OnMessage,
 		CheckMembers: cfg.CheckMembers,
 	})
 	if err != nil {
@@ -206,13 +206,13 @@ func Start(cfg Config) (*Server, error) {
 		return nil, err
 	}
 	s.node = node
-	s.stats.init.Observe(time.Since(s.started))
-	s.wg.Go(func() { s.sweep(ctx) })   // runs until ctx is done
-	s.wg.Go(func() { s.collect(ctx) }) // runs until ctx is done
+	s.stats.loadTime.Observe(time.Since(s.startedAt))
+	s.wg.Go(func() { s.sweepSessions(ctx) }) // runs until ctx is done
+	s.wg.Go(func() { s.gcLoop(ctx) })        // runs until ctx is done
 	for _, l := range cfg.listeners() {
 		s.wg.Go(func() { s.accept(l) }) // runs until l is closed
 	}
-	s.serveWeb()
+	s.startHTTPServers()
 	return s, nil
 }
 
@@ -293,7 +293,7 @@ func (s *Server) Stop() error {
 		_ = s.cfg.Secure.Close() // stops the TLS accept loop
 	}
 	s.closeAllConns()
-	s.stopWeb()
+	s.stopHTTPServers()
 	s.wg.Wait()
 	return s.node.Stop()
 }
@@ -327,13 +327,13 @@ func (s *Server) accept(l net.Listener) {
 		}
 		pause = 0
 		c := s.newConn(nc)
-		closed, why := s.addConn(c)
+		closed, reason := s.addConn(c)
 		if closed {
 			c.closeNow()
 			return
 		}
-		if why != "" {
-			s.reject(nc, why)
+		if reason != "" {
+			s.rejectConn(nc, reason)
 			continue
 		}
 		s.wg.Go(c.serve) // runs until the connection is closed, at the latest by Stop
@@ -342,18 +342,18 @@ func (s *Server) accept(l net.Listener) {
 
 // addConn adds a connection to the table. If the server has stopped, it returns true instead. If a connection
 // limit is reached, it returns the reason for rejecting the connection.
-func (s *Server) addConn(c *conn) (closed bool, why string) {
+func (s *Server) addConn(c *conn) (closed bool, reason string) {
 	s.connsMu.Lock()
 	defer s.connsMu.Unlock()
 	if s.stopped {
 		return true, ""
 	}
-	addr := addrOf(c.nc)
-	if why = s.refusalReason(addr); why == "" {
+	addr := remoteIP(c.nc)
+	if reason = s.refusalReason(addr); reason == "" {
 		s.conns[c.nonce] = c
-		s.limits.perAddr[addr]++
+		s.limits.connsPerAddr[addr]++
 	}
-	return false, why
+	return false, reason
 }
 
 // removeConn removes a connection and its watches. It holds the tree lock because applying a log entry also
@@ -365,16 +365,16 @@ func (s *Server) removeConn(c *conn) {
 	s.connsMu.Lock()
 	delete(s.conns, c.nonce)
 	s.stats.closedConns.merge(last)
-	if addr := addrOf(c.nc); s.limits.perAddr[addr] > 1 {
-		s.limits.perAddr[addr]--
+	if addr := remoteIP(c.nc); s.limits.connsPerAddr[addr] > 1 {
+		s.limits.connsPerAddr[addr]--
 	} else {
-		delete(s.limits.perAddr, addr)
+		delete(s.limits.connsPerAddr, addr)
 	}
 	s.connsMu.Unlock()
 	s.watches.Remove(c)
 }
 
-func (s *Server) conn(nonce uint64) *conn {
+func (s *Server) connByNonce(nonce uint64) *conn {
 	s.connsMu.Lock()
 	defer s.connsMu.Unlock()
 	return s.conns[nonce]
@@ -397,13 +397,13 @@ func (s *Server) closeAllConns() {
 	}
 }
 
-// serving reports whether there is a leader.
-func (s *Server) serving() bool { return s.status.Load().Leader != 0 }
+// hasLeader reports whether there is a leader.
+func (s *Server) hasLeader() bool { return s.status.Load().Leader != 0 }
 
 // nextNonce returns a new connection ID. It skips 0, which means "no connection" in a transaction.
 func (s *Server) nextNonce() uint64 {
 	for {
-		if n := s.nonces.Add(1); n != 0 {
+		if n := s.lastNonce.Add(1); n != 0 {
 			return n
 		}
 	}

@@ -9,8 +9,8 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// expiryPoll is how often ExpireSession checks whether the session is gone.
-const expiryPoll = 2 * time.Millisecond
+// expiryPollInterval is how often ExpireSession checks whether the session is gone.
+const expiryPollInterval = 2 * time.Millisecond
 
 // ExpireSession expires a session as if its client had been silent for the session timeout. It waits until
 // this server has applied the expiry. found is false if there is no such session.
@@ -30,7 +30,7 @@ func (s *Server) ExpireSession(ctx context.Context, id int64) (found bool, err e
 		select {
 		case <-ctx.Done():
 			return found, context.Cause(ctx)
-		case <-time.After(expiryPoll):
+		case <-time.After(expiryPollInterval):
 		}
 	}
 }
@@ -40,7 +40,7 @@ func (s *Server) ExpireSession(ctx context.Context, id int64) (found bool, err e
 func (s *Server) Disconnect(id int64) int {
 	n := 0
 	for _, c := range s.clients() {
-		if sid := c.sid.Load(); sid != 0 && (id == 0 || id == sid) {
+		if sid := c.sessionID.Load(); sid != 0 && (id == 0 || id == sid) {
 			c.closeNow()
 			n++
 		}

@@ -26,8 +26,8 @@ func (s *Server) openSession(c *conn, req *wire.ConnectRequest) bool {
 		statusChanged := s.nextStatusChange()
 		_ = s.propose(t) // after a failure the status changes, and the loop tries again
 		select {
-		case <-c.ready:
-			return c.isOpen()
+		case <-c.handshakeDone:
+			return c.hasSession()
 		case <-statusChanged:
 		}
 	}
@@ -43,7 +43,7 @@ func (s *Server) sessionTxn(c *conn, req *wire.ConnectRequest) (*tree.Txn, error
 		}
 		return &tree.Txn{Session: req.SessionID, Conn: c.nonce, Op: wire.OpAttach, Body: pw}, nil
 	}
-	rec := wire.SessionRecord{ID: s.sessions.Add(1), Timeout: s.negotiate(req.Timeout)}
+	rec := wire.SessionRecord{ID: s.lastSessionID.Add(1), Timeout: s.negotiateTimeout(req.Timeout)}
 	if _, err := rand.Read(rec.Password[:]); err != nil {
 		return nil, err
 	}
@@ -51,7 +51,7 @@ func (s *Server) sessionTxn(c *conn, req *wire.ConnectRequest) (*tree.Txn, error
 }
 
 // negotiateTimeout clamps a requested session timeout, in milliseconds, to the configured range.
-func (s *Server) negotiate(ms int32) int32 {
+func (s *Server) negotiateTimeout(ms int32) int32 {
 	return int32(min(max(int64(ms), s.cfg.MinTimeout.Milliseconds()), s.cfg.MaxTimeout.Milliseconds(), math.MaxInt32))
 }
 
@@ -59,7 +59,7 @@ func (s *Server) negotiate(ms int32) int32 {
 // password, it sends a zero timeout, session ID and password and then closes the connection. It never
 // substitutes a new session. The caller holds c.mu and the tree lock.
 func (c *conn) answerConnect(txn *tree.Txn, res *tree.Result, now time.Time) {
-	if c.isReady || c.out.isClosing() {
+	if c.sessionOpened || c.out.isClosing() {
 		return
 	}
 	r := wire.ConnectResponse{Password: make([]byte, wire.PasswordLen), HasReadOnly: c.connectReq.HasReadOnly}
@@ -68,19 +68,19 @@ func (c *conn) answerConnect(txn *tree.Txn, res *tree.Result, now time.Time) {
 	if ok {
 		r.Timeout, r.SessionID = sess.Timeout, sess.ID
 		copy(r.Password, sess.Password[:])
-		c.sid.Store(sess.ID)
+		c.sessionID.Store(sess.ID)
 		c.timeout.Store(sess.Timeout)
 		c.touch()
 	} else {
-		c.out.closeAfterLast()
+		c.out.closeGracefully()
 	}
 	b := c.out.lock()
 	start := len(b)
 	b = wire.PutLength(r.Append(append(b, 0, 0, 0, 0)), start)
-	c.lastReply = reply{zxid: res.Zxid, size: len(b) - start - 4}
+	c.lastReply = replyInfo{zxid: res.Zxid, size: len(b) - start - 4}
 	c.out.unlock(b)
 	c.countSent()
-	c.recordQueued(&request{op: wire.OpCreateSession, at: c.connectReqAt}, now)
+	c.recordQueued(&pendingRequest{op: wire.OpCreateSession, receivedAt: c.connectReqAt}, now)
 	c.finishHandshake(ok)
 }
 
@@ -94,18 +94,18 @@ func (s *Server) updateSessionClock(txn *tree.Txn, res *tree.Result, now time.Ti
 	s.clockMu.Lock()
 	defer s.clockMu.Unlock()
 	switch {
-	case !s.leading:
+	case !s.isLeader:
 	case opened:
 		if sess, ok := s.tree.Session(txn.Session); ok {
-			s.clock.Add(sess.ID, timeout(sess), now)
+			s.sessionClock.Add(sess.ID, sessionTimeout(sess), now)
 			s.wakeSweep()
 		}
 	default:
-		s.clock.Remove(res.Closed)
+		s.sessionClock.Remove(res.Closed)
 	}
 }
 
-func timeout(s tree.Session) time.Duration { return time.Duration(s.Timeout) * time.Millisecond }
+func sessionTimeout(s tree.Session) time.Duration { return time.Duration(s.Timeout) * time.Millisecond }
 
 // Changed handles a new leader, term or role, or a broken link to the leader. It implements
 // [consensus.Machine].
@@ -113,22 +113,22 @@ func timeout(s tree.Session) time.Duration { return time.Duration(s.Timeout) * t
 // Pending writes may have been lost, so their connections are closed. The exception is a change of role under
 // the same leader and term, such as from observer to follower, which loses no writes. Other clients stay
 // connected unless the election takes too long.
-func (m *machine) Changed(st consensus.Status) {
+func (m *stateMachine) Changed(st consensus.Status) {
 	s := (*Server)(m)
 	old := s.status.Load()
 	lost := st.Role == old.Role || st.Leader != old.Leader || st.Term != old.Term
 	s.recordLeaderChange(&st, time.Now())
 	s.recordLeaderless(&st, time.Now())
-	leads := st.Leader == st.ID
+	isLeader := st.Leader == st.ID
 	s.clockMu.Lock()
-	s.leading = leads
-	s.clock.Reset()
-	if leads {
+	s.isLeader = isLeader
+	s.sessionClock.Reset()
+	if isLeader {
 		s.restartSessionTimeouts(time.Now())
 	}
 	s.clockMu.Unlock()
 	for _, c := range s.clients() {
-		if (st.NoLeader && c.sentConnect()) || (lost && c.hasPendingWrite() && !c.reconfigPredatesTerm(st.Term)) {
+		if (st.NoLeader && c.hasConnectRequest()) || (lost && c.hasPendingWrite() && !c.reconfigPredatesTerm(st.Term)) {
 			c.closeNow()
 		}
 	}
@@ -155,7 +155,7 @@ func (s *Server) nextStatusChange() <-chan struct{} {
 // awaitLeader waits for any election in progress and reports whether there is a leader. It returns false if
 // the election takes too long or the server stops.
 func (s *Server) awaitLeader() bool {
-	if s.serving() {
+	if s.hasLeader() {
 		return true
 	}
 	for {
@@ -178,17 +178,17 @@ func (s *Server) awaitLeader() bool {
 // record of client activity. The caller holds clockMu and ensures that the tree is not modified concurrently.
 func (s *Server) restartSessionTimeouts(now time.Time) {
 	for sess := range s.tree.Sessions() {
-		s.clock.Add(sess.ID, timeout(sess), now)
+		s.sessionClock.Add(sess.ID, sessionTimeout(sess), now)
 	}
 }
 
-// sweep periodically reports active sessions to the leader and, on the leader, expires inactive sessions. It
+// sweepSessions periodically reports active sessions to the leader and, on the leader, expires inactive sessions. It
 // runs until ctx is done.
 //
 // A report can be one period late, and a killed server loses its last report. The leader therefore adds a
 // grace period of two periods, so that a session never expires before its client has been silent for the full
 // timeout.
-func (s *Server) sweep(ctx context.Context) {
+func (s *Server) sweepSessions(ctx context.Context) {
 	period := min(max(s.cfg.TickTime/8, 5*time.Millisecond), 250*time.Millisecond)
 	longest := 4 * period
 	t := time.NewTimer(period)
@@ -207,17 +207,17 @@ func (s *Server) sweep(ctx context.Context) {
 			}
 		}
 		now := time.Now()
-		again := s.sendTouches(now)
+		reconfigPending := s.reportActiveSessions(now)
 		// A long gap means that this process was suspended and could not hear from clients. That must not
 		// expire their sessions.
-		s.expire(now, 2*period, !asleep && now.Sub(last) > longest+time.Second)
+		s.expireTimedOutSessions(now, 2*period, !asleep && now.Sub(last) > longest+time.Second)
 		last = now
-		wait, leads := s.untilExpiry(now, 2*period)
-		if asleep = !again && !leads; asleep {
+		wait, isLeader := s.timeUntilNextExpiry(now, 2*period)
+		if asleep = !reconfigPending && !isLeader; asleep {
 			t.Stop()
 			continue
 		}
-		if again {
+		if reconfigPending {
 			wait = period
 		}
 		t.Reset(min(max(wait, period), longest))
@@ -239,70 +239,70 @@ func (c *conn) touch() {
 	}
 }
 
-// untilExpiry returns the time until the next session deadline, plus gracePeriod. It returns false if this
+// timeUntilNextExpiry returns the time until the next session deadline, plus gracePeriod. It returns false if this
 // server is not the leader or has no sessions.
-func (s *Server) untilExpiry(now time.Time, gracePeriod time.Duration) (time.Duration, bool) {
+func (s *Server) timeUntilNextExpiry(now time.Time, gracePeriod time.Duration) (time.Duration, bool) {
 	s.clockMu.Lock()
 	defer s.clockMu.Unlock()
-	next, _ := s.clock.Next()
-	return next.Add(gracePeriod).Sub(now), s.clock.Len() > 0 && s.leading
+	next, _ := s.sessionClock.Next()
+	return next.Add(gracePeriod).Sub(now), s.sessionClock.Len() > 0 && s.isLeader
 }
 
 // reportActiveSessions sends the leader the IDs of the sessions that were active since the last call. It
 // returns true if a client is waiting for a reconfig. The server reads no pings from such a client, so its
 // session must be reported on every sweep to keep it alive.
-func (s *Server) sendTouches(now time.Time) (again bool) {
+func (s *Server) reportActiveSessions(now time.Time) (reconfigPending bool) {
 	var msg []byte
 	st := s.status.Load()
 	for _, c := range s.clients() {
 		waits := c.reconfigTerm.Load() != 0
-		again = again || waits
-		if id := c.sid.Load(); id != 0 && (c.active.Swap(false) || waits) {
+		reconfigPending = reconfigPending || waits
+		if id := c.sessionID.Load(); id != 0 && (c.active.Swap(false) || waits) {
 			msg = binary.BigEndian.AppendUint64(msg, uint64(id))
 		}
 	}
 	switch {
 	case len(msg) == 0 || st.Leader == 0:
 	case st.Leader == st.ID:
-		s.touchAll(msg, now)
+		s.touchSessions(msg, now)
 	default:
 		// If the report is lost, the client's next ping causes another report.
 		_ = s.node.Send(st.Leader, msg)
 	}
-	return again
+	return reconfigPending
 }
 
 // Receive extends the sessions that another server has reported as active; see reportActiveSessions.
-func (m *machine) Receive(_ uint64, msg []byte) { (*Server)(m).touchAll(msg, time.Now()) }
+func (m *stateMachine) Receive(_ uint64, msg []byte) { (*Server)(m).touchSessions(msg, time.Now()) }
 
-// touchAll restarts the timeout of each session in msg, a sequence of big-endian session IDs. It has an
+// touchSessions restarts the timeout of each session in msg, a sequence of big-endian session IDs. It has an
 // effect only on the leader.
-func (s *Server) touchAll(msg []byte, now time.Time) {
+func (s *Server) touchSessions(msg []byte, now time.Time) {
 	s.clockMu.Lock()
 	defer s.clockMu.Unlock()
-	if !s.leading {
+	if !s.isLeader {
 		return
 	}
 	for ; len(msg) >= 8; msg = msg[8:] {
-		s.clock.Touch(int64(binary.BigEndian.Uint64(msg)), now)
+		s.sessionClock.Touch(int64(binary.BigEndian.Uint64(msg)), now)
 	}
 }
 
-// expire proposes closing the sessions that timed out at least gracePeriod ago. If the process was suspended,
+// expireTimedOutSessions proposes closing the sessions that timed out at least gracePeriod ago. If the process was suspended,
 // it restarts all timeouts instead. Each proposal identifies the session's current connection, so it has no
 // effect if the client has since resumed the session on another connection.
-func (s *Server) expire(now time.Time, gracePeriod time.Duration, wasSuspended bool) {
+func (s *Server) expireTimedOutSessions(now time.Time, gracePeriod time.Duration, wasSuspended bool) {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
 	s.clockMu.Lock()
 	var ids []int64
 	switch {
-	case !s.leading:
+	case !s.isLeader:
 	case wasSuspended:
-		s.clock.Reset()
+		s.sessionClock.Reset()
 		s.restartSessionTimeouts(now)
 	default:
-		ids = s.clock.Expired(now.Add(-gracePeriod))
+		ids = s.sessionClock.Expired(now.Add(-gracePeriod))
 	}
 	s.clockMu.Unlock()
 	for _, id := range ids {
@@ -310,11 +310,11 @@ func (s *Server) expire(now time.Time, gracePeriod time.Duration, wasSuspended b
 		if !ok {
 			continue
 		}
-		s.cfg.logf("session 0x%x expired after %v", uint64(id), timeout(sess))
+		s.cfg.logf("session 0x%x expired after %v", uint64(id), sessionTimeout(sess))
 		owner := binary.BigEndian.AppendUint64(nil, sess.Conn)
 		if s.propose(&tree.Txn{Session: id, Op: wire.OpCloseSession, Body: owner}) != nil {
 			return // lost the leadership; the next leader restarts all timeouts
 		}
-		s.stats.expired.Add(1)
+		s.stats.expiredSessions.Add(1)
 	}
 }

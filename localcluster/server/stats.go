@@ -16,92 +16,92 @@ type stats struct {
 	received, sent atomic.Int64 // packets
 	bytesReceived  atomic.Int64
 
-	read, update metrics.Summary // request latency; read covers everything except writes
-	fsync        metrics.Summary
-	slowSyncs    atomic.Int64 // fsyncs that took longer than slowSync
-	snapshot     metrics.Summary
-	election     metrics.Summary // time from startup or leader loss until there is a leader
-	restore      metrics.Summary
-	init         metrics.Summary // time to load the data at the start
+	readLatency, updateLatency metrics.Summary // request latency; read covers everything except writes
+	fsyncTime                  metrics.Summary
+	slowSyncs                  atomic.Int64 // fsyncs that took longer than slowFsyncThreshold
+	snapshotTime               metrics.Summary
+	electionTime               metrics.Summary // time from startup or leader loss until there is a leader
+	restoreTime                metrics.Summary
+	loadTime                   metrics.Summary // time to load the data at the start
 
-	proposals atomicSizeStats
-	commits   atomic.Int64 // writes applied as leader
-	learned   atomic.Int64 // writes applied as follower or observer
-	looking   atomic.Int64 // times that this server started waiting for a leader (ZooKeeper's LOOKING state)
+	proposalSizes  atomicSizeStats
+	commits        atomic.Int64 // writes applied as leader
+	learnerCommits atomic.Int64 // writes applied as follower or observer
+	electionCount  atomic.Int64 // times that this server started waiting for a leader (ZooKeeper's LOOKING state)
 
-	connects   atomic.Int64 // connect requests
-	rejected   atomic.Int64 // connections over a limit
-	dropped    atomic.Int64 // clients that disconnected without closing their session
-	notServing atomic.Int64 // connections closed because there was no leader
-	throttled  atomic.Int64 // requests that waited for room in a queue
-	authFailed atomic.Int64
-	expired    atomic.Int64 // sessions that this server expired as the leader
+	connects        atomic.Int64 // connect requests
+	rejected        atomic.Int64 // connections over a limit
+	dropped         atomic.Int64 // clients that disconnected without closing their session
+	notServing      atomic.Int64 // connections closed because there was no leader
+	throttled       atomic.Int64 // requests that waited for room in a queue
+	authFailed      atomic.Int64
+	expiredSessions atomic.Int64 // sessions that this server expired as the leader
 
 	snapshotErrors, snapshotLimited atomic.Int64 // snapshot commands that failed or were rate limited
 	restoreErrors, restoreLimited   atomic.Int64
 
-	trace atomic.Int64 // set by stmk and reported by gtmk, but otherwise unused
+	traceMask atomic.Int64 // set by stmk and reported by gtmk, but otherwise unused
 
-	ledSince    atomic.Int64 // start of the leadership, in Unix nanoseconds; 0 if this server does not lead
-	lostSince   atomic.Int64 // when the leader was lost, in Unix nanoseconds; 0 if there is a leader
-	closedConns connStats    // totals of closed connections; guarded by connsMu
-	lastSnap    atomic.Pointer[snapMark]
-	snapZxid    atomic.Int64 // zxid of the snapshot that is being written
+	leaderSince  atomic.Int64 // start of the leadership, in Unix nanoseconds; 0 if this server does not lead
+	leaderLostAt atomic.Int64 // when the leader was lost, in Unix nanoseconds; 0 if there is a leader
+	closedConns  connStats    // totals of closed connections; guarded by connsMu
+	lastSnap     atomic.Pointer[snapshotInfo]
+	snapZxid     atomic.Int64 // zxid of the snapshot that is being written
 }
 
-// snapMark identifies the last snapshot on disk.
-type snapMark struct {
+// snapshotInfo identifies the last snapshot on disk.
+type snapshotInfo struct {
 	zxid int64
 	when time.Time
 }
 
-// defaultTrace is the default trace mask of Apache ZooKeeper.
-const defaultTrace = 306
+// defaultTraceMask is the default trace mask of Apache ZooKeeper.
+const defaultTraceMask = 306
 
 // latency returns the latencies of all requests.
 func (st *stats) latency() *metrics.Digest {
-	d := st.read.Digest()
-	d.Merge(st.update.Digest())
+	d := st.readLatency.Digest()
+	d.Merge(st.updateLatency.Digest())
 	return d
 }
 
 // resetStats implements the srst command.
 func (s *Server) resetStats() {
 	st := &s.stats
-	for _, x := range []*metrics.Summary{&st.read, &st.update, &st.fsync, &st.snapshot, &st.election, &st.restore, &st.init} {
+	for _, x := range []*metrics.Summary{&st.readLatency, &st.updateLatency, &st.fsyncTime, &st.snapshotTime, &st.electionTime, &st.restoreTime, &st.loadTime} {
 		x.Reset()
 	}
 	for _, n := range []*atomic.Int64{
-		&st.received, &st.sent, &st.bytesReceived, &st.commits, &st.learned, &st.looking, &st.connects, &st.rejected, &st.dropped, &st.notServing,
-		&st.throttled, &st.expired, &st.snapshotErrors, &st.snapshotLimited, &st.restoreErrors, &st.restoreLimited,
+		&st.received, &st.sent, &st.bytesReceived, &st.commits, &st.learnerCommits, &st.electionCount, &st.connects, &st.rejected, &st.dropped, &st.notServing,
+		&st.throttled, &st.expiredSessions, &st.snapshotErrors, &st.snapshotLimited, &st.restoreErrors, &st.restoreLimited,
 	} {
 		n.Store(0)
 	}
-	st.proposals.reset()
-	s.forEachConnStats(func(x *connStats) { x.replies = sizeStats{} })
+	st.proposalSizes.reset()
+	s.forEachConnStats(func(x *connStats) { x.replySizes = sizeStats{} })
 }
 
-// resetConnections implements the crst command, which resets connection statistics.
-func (s *Server) resetConnections() {
-	s.forEachConnStats(func(x *connStats) { *x = connStats{replies: x.replies} })
+// resetConnStats implements the crst command, which resets connection statistics.
+func (s *Server) resetConnStats() {
+	s.forEachConnStats(func(x *connStats) { *x = connStats{replySizes: x.replySizes} })
 	for _, c := range s.clients() {
-		c.received.Store(0)
-		c.sent.Store(0)
+		c.packetsReceived.Store(0)
+		c.packetsSent.Store(0)
 	}
 }
 
-// meter returns the callbacks that record the times of disk operations.
-func (s *Server) meter() consensus.Meter {
+// diskMeter returns the callbacks that record the times of disk operations.
+func (s *Server) diskMeter() consensus.Meter {
 	return consensus.Meter{
 		Synced: func(d time.Duration) {
-			s.stats.fsync.Observe(d)
-			if d > slowSync {
+			s.stats.fsyncTime.Observe(d)
+			if d > slowFsyncThreshold {
 				s.stats.slowSyncs.Add(1)
 			}
 		},
 		Snapshots: func(d time.Duration) {
-			s.stats.snapshot.Observe(d)
-			s.stats.lastSnap.Store(&snapMark{zxid: s.stats.snapZxid.Load(), when: time.Now()})
+			s.stats.snapshotTime.Observe(d)
+			s.stats.lastSnap.Store(&snapshotInfo{zxid: s.stats.snapZxid.Load(), when: time.Now()})
 		},
 	}
 }
@@ -110,18 +110,18 @@ func (s *Server) meter() consensus.Meter {
 func (s *Server) recordLeaderChange(st *consensus.Status, now time.Time) {
 	x := &s.stats
 	if st.Leader != st.ID {
-		x.ledSince.Store(0)
-	} else if x.ledSince.CompareAndSwap(0, now.UnixNano()) {
-		x.proposals.reset()
+		x.leaderSince.Store(0)
+	} else if x.leaderSince.CompareAndSwap(0, now.UnixNano()) {
+		x.proposalSizes.reset()
 	}
-	switch lost := x.lostSince.Load(); {
+	switch lost := x.leaderLostAt.Load(); {
 	case len(s.cfg.Peers) <= 1 && !s.cfg.Join: // a standalone server has no elections
 	case st.Leader == 0 && lost == 0:
-		x.looking.Add(1)
-		x.lostSince.Store(now.UnixNano())
+		x.electionCount.Add(1)
+		x.leaderLostAt.Store(now.UnixNano())
 	case st.Leader != 0 && lost != 0:
-		x.election.Observe(time.Duration(now.UnixNano() - lost))
-		x.lostSince.Store(0)
+		x.electionTime.Observe(time.Duration(now.UnixNano() - lost))
+		x.leaderLostAt.Store(0)
 	}
 }
 
@@ -161,8 +161,8 @@ func (b *sizeStats) add(n int) {
 	}
 }
 
-// reported returns the sizes as Apache ZooKeeper reports them, with -1 if there are no observations.
-func (b sizeStats) reported() (last, lo, hi int) {
+// lastMinMax returns the sizes as Apache ZooKeeper reports them, with -1 if there are no observations.
+func (b sizeStats) lastMinMax() (last, lo, hi int) {
 	if b.last == 0 {
 		return -1, -1, -1
 	}
@@ -171,7 +171,7 @@ func (b sizeStats) reported() (last, lo, hi int) {
 
 // String formats the sizes for srvr.
 func (b sizeStats) String() string {
-	last, lo, hi := b.reported()
+	last, lo, hi := b.lastMinMax()
 	return fmt.Sprintf("%d/%d/%d", last, lo, hi)
 }
 
@@ -179,49 +179,49 @@ func (b sizeStats) String() string {
 type connStats struct {
 	count           int64
 	total, min, max time.Duration
-	at              time.Duration // time of the last reply, relative to server start
+	lastReplyAt     time.Duration // time of the last reply, relative to server start
 	latency         time.Duration // latency of the last request
 	op              wire.Op
 	cxid            int64 // xid of the last request plus 1, or 0 if there was none; negative xids, such as a ping's, are ignored
 	zxid            int64
-	replies         sizeStats
+	replySizes      sizeStats
 }
 
 // replyInfo holds the details of a reply that the statistics need.
-type reply struct {
+type replyInfo struct {
 	zxid int64
 	size int
 }
 
 // add records a reply.
-func (x *connStats) add(op wire.Op, xid int32, r reply, at, took time.Duration) {
+func (x *connStats) add(op wire.Op, xid int32, r replyInfo, at, took time.Duration) {
 	if x.count == 0 || took < x.min {
 		x.min = took
 	}
 	x.count++
 	x.total += took
 	x.max = max(x.max, took)
-	x.at = at
+	x.lastReplyAt = at
 	x.latency = took
 	x.op = op
 	x.zxid = r.zxid
 	if xid >= 0 {
 		x.cxid = int64(xid) + 1
 	}
-	x.replies.add(r.size)
+	x.replySizes.add(r.size)
 }
 
 // merge adds o to x. The fields that describe the last reply are taken from whichever has the more recent
 // reply.
 func (x *connStats) merge(o connStats) {
-	if o.replies.last != 0 {
-		if x.replies.last == 0 || o.at >= x.at {
-			x.replies.last = o.replies.last
+	if o.replySizes.last != 0 {
+		if x.replySizes.last == 0 || o.lastReplyAt >= x.lastReplyAt {
+			x.replySizes.last = o.replySizes.last
 		}
-		if x.replies.min == 0 || o.replies.min < x.replies.min {
-			x.replies.min = o.replies.min
+		if x.replySizes.min == 0 || o.replySizes.min < x.replySizes.min {
+			x.replySizes.min = o.replySizes.min
 		}
-		x.replies.max = max(x.replies.max, o.replies.max)
+		x.replySizes.max = max(x.replySizes.max, o.replySizes.max)
 	}
 	if o.count == 0 {
 		return
@@ -229,8 +229,8 @@ func (x *connStats) merge(o connStats) {
 	if x.count == 0 || o.min < x.min {
 		x.min = o.min
 	}
-	if x.count == 0 || o.at >= x.at {
-		x.at = o.at
+	if x.count == 0 || o.lastReplyAt >= x.lastReplyAt {
+		x.lastReplyAt = o.lastReplyAt
 		x.latency = o.latency
 		x.op = o.op
 		x.zxid = o.zxid
@@ -248,23 +248,23 @@ func (x *connStats) average() time.Duration { return x.total / time.Duration(max
 // also returns the size of the send buffer, which saves the caller from locking the buffer again.
 func (c *conn) recordDirect(h wire.RequestHeader, began time.Time) int {
 	took := time.Since(began)
-	c.s.stats.read.Observe(took)
+	c.s.stats.readLatency.Observe(took)
 	c.out.mu.Lock()
 	defer c.out.mu.Unlock()
-	c.directStats.add(h.Op, h.Xid, c.lastReply, began.Sub(c.s.started)+took, took)
+	c.directStats.add(h.Op, h.Xid, c.lastReply, began.Sub(c.s.startedAt)+took, took)
 	return len(c.out.buf)
 }
 
 // recordQueued updates the statistics for a request that was answered after waiting for a commit. The caller
 // holds c.mu.
-func (c *conn) recordQueued(r *request, now time.Time) {
-	took := max(now.Sub(r.at), 0)
-	if isLogged(r.op) || r.op == wire.OpCreateSession {
-		c.s.stats.update.Observe(took)
+func (c *conn) recordQueued(r *pendingRequest, now time.Time) {
+	took := max(now.Sub(r.receivedAt), 0)
+	if isReplicatedOp(r.op) || r.op == wire.OpCreateSession {
+		c.s.stats.updateLatency.Observe(took)
 	} else {
-		c.s.stats.read.Observe(took)
+		c.s.stats.readLatency.Observe(took)
 	}
-	c.queuedStats.add(r.op, r.xid, c.lastReply, now.Sub(c.s.started), took)
+	c.queuedStats.add(r.op, r.xid, c.lastReply, now.Sub(c.s.startedAt), took)
 }
 
 // currentStats returns the statistics since the connection's start or the last crst.
@@ -302,5 +302,5 @@ func (s *Server) replySizes() sizeStats {
 	for _, c := range s.clients() {
 		all.merge(c.currentStats())
 	}
-	return all.replies
+	return all.replySizes
 }

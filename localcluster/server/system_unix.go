@@ -20,8 +20,8 @@ func systemVersion() string {
 	return string(u.Release[:max(bytes.IndexByte(u.Release[:], 0), 0)])
 }
 
-// descriptors returns the number of open files of this process, and their limit.
-func descriptors() (open, limit int64, ok bool) {
+// fileDescriptorUsage returns the number of open files of this process, and their limit.
+func fileDescriptorUsage() (open, limit int64, ok bool) {
 	dir := "/dev/fd"
 	if runtime.GOOS == "linux" {
 		dir = "/proc/self/fd"

@@ -41,14 +41,14 @@ func distinguishedName(raw []byte) string {
 	for i := len(rdns) - 1; i >= 0; i-- {
 		var set []string
 		for _, a := range rdns[i] {
-			set = append(set, attribute(a))
+			set = append(set, formatDNAttribute(a))
 		}
 		parts = append(parts, strings.Join(set, "+"))
 	}
 	return strings.Join(parts, ",")
 }
 
-func attribute(a pkix.AttributeTypeAndValue) string {
+func formatDNAttribute(a pkix.AttributeTypeAndValue) string {
 	names := map[string]string{
 		"2.5.4.3": "CN", "2.5.4.7": "L", "2.5.4.8": "ST", "2.5.4.10": "O", "2.5.4.11": "OU", "2.5.4.6": "C", "2.5.4.9": "STREET",
 		"0.9.2342.19200300.100.1.25": "DC", "0.9.2342.19200300.100.1.1": "UID",

@@ -31,7 +31,7 @@ func Change(ctx context.Context, conn *ops.Conn, paths []string, version int32, 
 			return all, err
 		}
 		changes := make([]change, len(batch))
-		err = await.All(ctx, len(batch), func(ctx context.Context, i int) error {
+		err = await.ForEach(ctx, len(batch), func(ctx context.Context, i int) error {
 			changes[i] = change{path: batch[i], FoundACL: found[i]}
 			err := changes[i].run(ctx, conn, version, edit)
 			changes[i].finished = err == nil
@@ -41,7 +41,7 @@ func Change(ctx context.Context, conn *ops.Conn, paths []string, version int32, 
 			switch {
 			case !c.finished:
 			case c.Err == nil:
-				all = append(all, Changed{List{c.path, c.Stat.Aversion, c.next}, c.ACL})
+				all = append(all, Changed{List{c.path, c.Stat.Aversion, c.newACL}, c.ACL})
 			case !errors.Is(c.Err, ops.ErrNoNode):
 				failures = append(failures, &ops.Error{Op: "acl", Path: c.path, Err: c.Err})
 			}
@@ -60,7 +60,7 @@ func Change(ctx context.Context, conn *ops.Conn, paths []string, version int32, 
 type change struct {
 	ops.FoundACL
 	path     string
-	next     []wire.ACL
+	newACL   []wire.ACL
 	finished bool // the edit was confirmed or rejected
 }
 
@@ -68,15 +68,15 @@ type change struct {
 // any other error.
 func (c *change) run(ctx context.Context, conn *ops.Conn, version int32, edit Edit) error {
 	for try := 1; c.Err == nil; try++ {
-		c.next, c.Err = edit(c.ACL)
+		c.newACL, c.Err = edit(c.ACL)
 		if version != ops.Any && version != c.Stat.Aversion {
 			c.Err = ops.ErrBadVersion
 		}
-		if c.Err != nil || slices.Equal(c.next, c.ACL) {
+		if c.Err != nil || slices.Equal(c.newACL, c.ACL) {
 			return nil
 		}
 		var err error
-		c.Stat, err = conn.SetACL(ctx, c.path, c.next, c.Stat.Aversion)
+		c.Stat, err = conn.SetACL(ctx, c.path, c.newACL, c.Stat.Aversion)
 		if errors.Is(err, ops.ErrBadVersion) && try < maxChangeAttempts {
 			if c.ACL, c.Stat, err = conn.ACL(ctx, c.path); err == nil {
 				continue

@@ -38,27 +38,27 @@ func Add(entries []wire.ACL) Edit {
 // rejects an empty result.
 func Remove(identities []string) Edit {
 	return func(old []wire.ACL) ([]wire.ACL, error) {
-		left := slices.DeleteFunc(slices.Clone(old), func(e wire.ACL) bool {
-			return slices.ContainsFunc(identities, func(id string) bool { return isEntryOf(e, id) })
+		remaining := slices.DeleteFunc(slices.Clone(old), func(e wire.ACL) bool {
+			return slices.ContainsFunc(identities, func(id string) bool { return matchesIdentity(e, id) })
 		})
 		for _, id := range identities {
 			bare := permissionsSuffix().ReplaceAllString(id, "")
-			if slices.ContainsFunc(left, func(e wire.ACL) bool { return isEntryOf(e, bare) && strings.Contains(bare, ":") }) {
+			if slices.ContainsFunc(remaining, func(e wire.ACL) bool { return matchesIdentity(e, bare) && strings.Contains(bare, ":") }) {
 				return nil, fmt.Errorf("%w: %s includes permissions, but only a whole entry can be removed; remove %s, or add it again with the permissions it should keep", ops.ErrInvalidACL, id, bare)
 			}
 		}
-		if len(left) == 0 {
+		if len(remaining) == 0 {
 			return nil, fmt.Errorf("%w: no entry would be left", ops.ErrInvalidACL)
 		}
-		return left, nil
+		return remaining, nil
 	}
 }
 
 var permissionsSuffix = lazyregexp.New(`:[cdrwa]+$`)
 
-// isEntryOf reports whether e is the entry for identity, given as SCHEME:ID. A digest identity may omit the
+// matchesIdentity reports whether e is the entry for identity, given as SCHEME:ID. A digest identity may omit the
 // hash.
-func isEntryOf(e wire.ACL, identity string) bool {
+func matchesIdentity(e wire.ACL, identity string) bool {
 	have := e.Scheme + ":" + e.ID
 	return have == identity || (e.Scheme == "digest" && strings.HasPrefix(have, identity+":"))
 }

@@ -20,23 +20,23 @@ type Permit struct {
 // Explain reports which actions on a znode are allowed for a client with the given identities, such as
 // "digest:bob".
 func Explain(ctx context.Context, conn *ops.Conn, path string, identities []string) ([]Permit, error) {
-	as := append(slices.Clip(identities), "world:anyone")
+	allIdentities := append(slices.Clip(identities), "world:anyone")
 	own, _, err := conn.ACL(ctx, path)
 	if err != nil {
 		return nil, err
 	}
-	all := permits(path, own, as, []action{
+	all := findPermits(path, own, allIdentities, []action{
 		{"read", wire.PermRead}, {"set", wire.PermWrite}, {"create children", wire.PermCreate},
 		{"delete children", wire.PermDelete}, {"change the ACL", wire.PermAdmin},
 	})
 	if path == "/" {
 		return all, nil
 	}
-	above, _, err := conn.ACL(ctx, ops.Parent(path))
+	parentACL, _, err := conn.ACL(ctx, ops.Parent(path))
 	if err != nil {
 		return nil, err
 	}
-	return append(all, permits(ops.Parent(path), above, as, []action{{"delete", wire.PermDelete}})...), nil
+	return append(all, findPermits(ops.Parent(path), parentACL, allIdentities, []action{{"delete", wire.PermDelete}})...), nil
 }
 
 // action pairs the display name of an operation with the permission that it requires.
@@ -45,13 +45,13 @@ type action struct {
 	perm wire.Perm
 }
 
-// permits finds, for each action, the first ACL entry that grants it to any of the identities.
-func permits(znode string, acl []wire.ACL, as []string, actions []action) []Permit {
+// findPermits finds, for each action, the first ACL entry that grants it to any of the identities.
+func findPermits(znode string, acl []wire.ACL, allIdentities []string, actions []action) []Permit {
 	all := make([]Permit, len(actions))
 	for i, act := range actions {
 		all[i] = Permit{Action: act.name, Znode: znode}
 		for _, e := range acl {
-			if e.Perms&act.perm != 0 && slices.ContainsFunc(as, func(id string) bool { return covers(e, id) }) {
+			if e.Perms&act.perm != 0 && slices.ContainsFunc(allIdentities, func(id string) bool { return appliesTo(e, id) }) {
 				all[i].Allowed, all[i].Entry = true, ops.FormatACL(e)
 				break
 			}
@@ -60,8 +60,8 @@ func permits(znode string, acl []wire.ACL, as []string, actions []action) []Perm
 	return all
 }
 
-// covers reports whether an entry applies to identity, either directly or through an IP range.
-func covers(e wire.ACL, identity string) bool {
+// appliesTo reports whether an entry applies to identity, either directly or through an IP range.
+func appliesTo(e wire.ACL, identity string) bool {
 	scheme, id, _ := strings.Cut(identity, ":")
-	return isEntryOf(e, identity) || ops.ACLNames(e, wire.Identity{Scheme: scheme, ID: id})
+	return matchesIdentity(e, identity) || ops.ACLNames(e, wire.Identity{Scheme: scheme, ID: id})
 }

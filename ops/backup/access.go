@@ -13,11 +13,11 @@ import (
 // are not enough, it asks the server for the session's other identities: the client's IP address and any from
 // SASL or a client certificate.
 func (i *importer) missingPerms(ctx context.Context, acl []wire.ACL) wire.Perm {
-	if i.serverKnownIDs == nil && ops.GrantedPerms(acl, i.sessionIDs, nil) != wire.PermAll {
-		ids, _ := i.c.WhoAmI(ctx) // unsupported before ZooKeeper 3.7
-		i.serverKnownIDs = append([]wire.Identity{}, ids...)
+	if i.serverIdentities == nil && ops.GrantedPerms(acl, i.digestIdentities, nil) != wire.PermAll {
+		ids, _ := i.conn.WhoAmI(ctx) // unsupported before ZooKeeper 3.7
+		i.serverIdentities = append([]wire.Identity{}, ids...)
 	}
-	return wire.PermAll &^ ops.GrantedPerms(acl, i.sessionIDs, i.serverKnownIDs)
+	return wire.PermAll &^ ops.GrantedPerms(acl, i.digestIdentities, i.serverIdentities)
 }
 
 // Temporary returns the ACL that a znode has while an import is running. acl is the final ACL, and own holds
@@ -33,7 +33,7 @@ func Temporary(own, acl []wire.ACL) []wire.ACL {
 	return append(slices.Clip(acl), own...)
 }
 
-func (i *importer) temporaryACL(acl []wire.ACL) []wire.ACL { return Temporary(i.sessionIDs, acl) }
+func (i *importer) temporaryACL(acl []wire.ACL) []wire.ACL { return Temporary(i.digestIdentities, acl) }
 
 // expandAuthScheme replaces each entry of the "auth" scheme with the session's identities, as servers do.
 func (i *importer) expandAuthScheme(acl []wire.ACL) []wire.ACL {
@@ -42,11 +42,11 @@ func (i *importer) expandAuthScheme(acl []wire.ACL) []wire.ACL {
 	}
 	var all []wire.ACL
 	for _, e := range acl {
-		if e.Scheme != "auth" || len(i.sessionIDs) == 0 {
+		if e.Scheme != "auth" || len(i.digestIdentities) == 0 {
 			all = append(all, e)
 			continue
 		}
-		for _, o := range i.sessionIDs {
+		for _, o := range i.digestIdentities {
 			all = append(all, wire.ACL{Perms: e.Perms, Scheme: o.Scheme, ID: o.ID})
 		}
 	}
@@ -62,7 +62,7 @@ func SameACL(a, b []wire.ACL) bool {
 			return x.Perms == y.Perms && isLogin(x) && isLogin(y)
 		}
 		if IsHidden(x) || IsHidden(y) {
-			x.ID, y.ID = user(x.ID), user(y.ID)
+			x.ID, y.ID = digestUser(x.ID), digestUser(y.ID)
 		}
 		return x == y
 	}
@@ -72,4 +72,4 @@ func SameACL(a, b []wire.ACL) bool {
 	return covers(a, b) && covers(b, a)
 }
 
-func user(id string) string { return id[:max(strings.LastIndexByte(id, ':'), 0)] }
+func digestUser(id string) string { return id[:max(strings.LastIndexByte(id, ':'), 0)] }

@@ -12,13 +12,13 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// apply creates and updates the znodes of a batch. It updates the ACLs of existing znodes first, because the
+// writeBatch creates and updates the znodes of a batch. It updates the ACLs of existing znodes first, because the
 // old ACLs might expose the new data to more clients.
-func (i *importer) apply(ctx context.Context, batch []entry) error {
-	aclChanges := slices.DeleteFunc(slices.Clone(batch), func(n entry) bool { return !i.tasks[n.index].acl })
+func (i *importer) writeBatch(ctx context.Context, batch []sourceNode) error {
+	aclChanges := slices.DeleteFunc(slices.Clone(batch), func(n sourceNode) bool { return !i.tasks[n.index].writeACL })
 	var mu sync.Mutex
-	err := await.All(ctx, len(aclChanges), func(ctx context.Context, k int) error {
-		err := i.setACL(ctx, aclChanges[k].Node, i.tasks[aclChanges[k].index])
+	err := await.ForEach(ctx, len(aclChanges), func(ctx context.Context, k int) error {
+		err := i.setTemporaryACL(ctx, aclChanges[k].Node, i.tasks[aclChanges[k].index])
 		if err == nil {
 			mu.Lock()
 			defer mu.Unlock()
@@ -29,23 +29,23 @@ func (i *importer) apply(ctx context.Context, batch []entry) error {
 	if err != nil {
 		return err
 	}
-	var todo []entry
+	var todo []sourceNode
 	for _, n := range batch {
 		t := i.tasks[n.index]
-		if t.action != Create && !(t.action == Change && t.data) {
+		if t.action != Create && !(t.action == Change && t.writeData) {
 			continue
 		}
-		if t.trim {
+		if t.trimNewline {
 			n.Data = withoutNewline(n.Data)
 		}
 		todo = append(todo, n)
 	}
-	for _, txn := range i.c.Batches(i.writes(todo)) {
+	for _, txn := range i.conn.Batches(i.writeOps(todo)) {
 		if err := i.commit(ctx, todo[:len(txn)]); err != nil {
 			return err
 		}
 		for _, n := range todo[:len(txn)] {
-			if t := i.tasks[n.index]; !t.acl { // znodes with an ACL change were counted above
+			if t := i.tasks[n.index]; !t.writeACL { // znodes with an ACL change were counted above
 				i.written[t.action]++
 			}
 		}
@@ -54,33 +54,33 @@ func (i *importer) apply(ctx context.Context, batch []entry) error {
 	return nil
 }
 
-// setACL sets a znode's temporary ACL. It fails with [ErrConflict] if the ACL changed or the znode was
+// setTemporaryACL sets a znode's temporary ACL. It fails with [ErrConflict] if the ACL changed or the znode was
 // recreated since the comparison.
-func (i *importer) setACL(ctx context.Context, n Node, t task) error {
+func (i *importer) setTemporaryACL(ctx context.Context, n Node, t task) error {
 	retryable := func(err error) bool { return ops.Unanswered(err) || errors.Is(err, ops.ErrBadVersion) }
 	return ops.Retry(ctx, retryable, func() error {
-		acl, stat, err := i.c.ACL(ctx, n.Path)
+		acl, stat, err := i.conn.ACL(ctx, n.Path)
 		switch {
 		case err != nil || SameACL(acl, i.temporaryACL(n.ACL)) || SameACL(acl, n.ACL): // a concurrent import may have set it already
 			return err
 		case stat.Aversion != t.aversion, stat.Czxid != t.czxid:
 			return &ops.Error{Op: "import", Path: n.Path, Err: ErrConflict}
 		}
-		_, err = i.c.SetACL(ctx, n.Path, i.temporaryACL(n.ACL), t.aversion)
+		_, err = i.conn.SetACL(ctx, n.Path, i.temporaryACL(n.ACL), t.aversion)
 		return err
 	})
 }
 
 // commit writes znodes in one transaction. The transaction can fail because of a concurrent import or a lost
 // reply. commit then compares again and retries with the znodes that still differ.
-func (i *importer) commit(ctx context.Context, txn []entry) error {
+func (i *importer) commit(ctx context.Context, txn []sourceNode) error {
 	retryable := func(err error) bool {
 		return !errors.Is(err, ErrConflict) && (ops.Unanswered(err) || errors.Is(err, ops.ErrNodeExists) || errors.Is(err, ops.ErrBadVersion))
 	}
 	first := true
 	return ops.Retry(ctx, retryable, func() (err error) {
 		if !first {
-			if txn, err = i.remaining(ctx, txn); err != nil {
+			if txn, err = i.stillUnwritten(ctx, txn); err != nil {
 				return err
 			}
 		}
@@ -92,17 +92,17 @@ func (i *importer) commit(ctx context.Context, txn []entry) error {
 			}
 		}
 		sameZnode := func(was, is ops.Stat) bool { return was.Czxid == is.Czxid }
-		if err := verify(ctx, i.c, changed, sameZnode); err != nil {
+		if err := verifyUnchanged(ctx, i.conn, changed, sameZnode); err != nil {
 			return err
 		}
-		return i.c.Commit(ctx, i.writes(txn))
+		return i.conn.Commit(ctx, i.writeOps(txn))
 	})
 }
 
 // verifyUnchanged rereads the Stat of each znode in entries. It fails with [ErrConflict] if a znode was
 // deleted, or if the callback same returns false for its old and current Stat. A write's version check is not
 // sufficient, because versions restart when a znode is deleted and recreated (the ABA problem).
-func verify(ctx context.Context, c *ops.Conn, entries []ops.Entry, same func(was, is ops.Stat) bool) error {
+func verifyUnchanged(ctx context.Context, c *ops.Conn, entries []ops.Entry, same func(was, is ops.Stat) bool) error {
 	if len(entries) == 0 || dryrun.From(ctx) != nil { // a dry run cannot conflict
 		return nil
 	}
@@ -126,7 +126,7 @@ func verify(ctx context.Context, c *ops.Conn, entries []ops.Entry, same func(was
 }
 
 // writeOps returns the create or set operation for each znode in txn.
-func (i *importer) writes(txn []entry) []wire.MultiOp {
+func (i *importer) writeOps(txn []sourceNode) []wire.MultiOp {
 	writes := make([]wire.MultiOp, len(txn))
 	for k, n := range txn {
 		if t := i.tasks[n.index]; t.action == Change {
@@ -138,17 +138,17 @@ func (i *importer) writes(txn []entry) []wire.MultiOp {
 	return writes
 }
 
-// remaining returns the znodes in txn that still need writing. It fails if another client has changed one of
+// stillUnwritten returns the znodes in txn that still need writing. It fails if another client has changed one of
 // them.
-func (i *importer) remaining(ctx context.Context, txn []entry) ([]entry, error) {
-	if err := i.c.Sync(ctx, i.root); err != nil { // a write whose reply was lost may still be in flight
+func (i *importer) stillUnwritten(ctx context.Context, txn []sourceNode) ([]sourceNode, error) {
+	if err := i.conn.Sync(ctx, i.root); err != nil { // a write whose reply was lost may still be in flight
 		return txn, err
 	}
 	found, err := i.compare(ctx, txn)
 	if err != nil {
 		return txn, err
 	}
-	var left []entry
+	var left []sourceNode
 	for k, n := range txn {
 		now, planned := found[k], i.tasks[n.index]
 		switch {
@@ -164,18 +164,18 @@ func (i *importer) remaining(ctx context.Context, txn []entry) ([]entry, error) 
 
 // hasTemporaryACL reports whether a znode's ACL during the import differs from its final ACL.
 func (i *importer) hasTemporaryACL(n Node, t task) bool {
-	return (t.action == Create || t.unfinished) && len(i.temporaryACL(n.ACL)) > len(n.ACL)
+	return (t.action == Create || t.needsFinalACL) && len(i.temporaryACL(n.ACL)) > len(n.ACL)
 }
 
 // finalizeACLs replaces temporary ACLs with the final ACLs, removing the session's extra access.
-func (i *importer) finalizeACLs(ctx context.Context, batch []entry) error {
-	return await.All(ctx, len(batch), func(ctx context.Context, k int) error {
+func (i *importer) finalizeACLs(ctx context.Context, batch []sourceNode) error {
+	return await.ForEach(ctx, len(batch), func(ctx context.Context, k int) error {
 		n := batch[k]
 		if !i.hasTemporaryACL(n.Node, i.tasks[n.index]) {
 			return nil
 		}
 		return ops.Retry(ctx, ops.Unanswered, func() error {
-			acl, stat, err := i.c.ACL(ctx, n.Path)
+			acl, stat, err := i.conn.ACL(ctx, n.Path)
 			switch {
 			case errors.Is(err, ops.ErrNoAuth):
 				return nil // the final ACL denies access; an earlier attempt set it but lost the reply
@@ -184,7 +184,7 @@ func (i *importer) finalizeACLs(ctx context.Context, batch []entry) error {
 			case !SameACL(acl, i.temporaryACL(n.ACL)):
 				return nil // the ACL is already final, or another client has changed it
 			}
-			_, err = i.c.SetACL(ctx, n.Path, n.ACL, stat.Aversion)
+			_, err = i.conn.SetACL(ctx, n.Path, n.ACL, stat.Aversion)
 			return err
 		})
 	})

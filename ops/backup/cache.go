@@ -41,7 +41,7 @@ func (r *cachedTree) Nodes(ctx context.Context) iter.Seq2[Node, error] {
 		}
 		r.nodes, r.bytes = nil, 0
 		for n, err := range r.File.Nodes(ctx) {
-			r.keep(n)
+			r.addToCache(n)
 			if !yield(n, err) || err != nil {
 				return
 			}
@@ -60,8 +60,8 @@ func (n *Node) memorySize() int {
 	return size
 }
 
-// keep adds n to the cache, or drops the whole cache once it exceeds maxCachedBytes.
-func (r *cachedTree) keep(n Node) {
+// addToCache adds n to the cache, or drops the whole cache once it exceeds maxCachedBytes.
+func (r *cachedTree) addToCache(n Node) {
 	r.bytes += n.memorySize()
 	if r.bytes > maxCachedBytes {
 		r.nodes = nil

@@ -11,7 +11,7 @@ import (
 // field as unknown.
 const chrootPrefix = "chroot="
 
-func header(t Tree, chroot string) record {
+func headerRecord(t Tree, chroot string) record {
 	r := record{Format: formatName + "1", Root: t.Root(), NoACL: omitsACLs(t)}
 	if chroot != "" {
 		r.Data = text(chrootPrefix + chroot)
@@ -36,11 +36,11 @@ func chrootOf(t Tree) string {
 		return t.chroot
 	case *Move:
 		return t.chroot
-	case *merged:
+	case *mergedTree:
 		return t.chroot
 	case *Folder:
-		return t.f.Chroot()
-	case *filtered:
+		return t.dir.Chroot()
+	case *filteredTree:
 		return chrootOf(t.Tree)
 	}
 	return ""
@@ -54,7 +54,7 @@ func isLive(t Tree) bool {
 		return true
 	case *File:
 		return t.live
-	case *filtered:
+	case *filteredTree:
 		return isLive(t.Tree)
 	}
 	return false
@@ -67,8 +67,8 @@ func (i *importer) warnOfOtherChroot(t Tree) {
 	if chroot == "" || i.root != t.Root() || isLive(t) {
 		return
 	}
-	if was, now := absolutePath(relativePath(i.root, "/"), chroot), i.c.Absolute(i.root); was != now {
-		ours := cmp.Or(strings.TrimSuffix(i.c.Absolute("/"), "/"), "none")
+	if was, now := absolutePath(relativePath(i.root, "/"), chroot), i.conn.Absolute(i.root); was != now {
+		ours := cmp.Or(strings.TrimSuffix(i.conn.Absolute("/"), "/"), "none")
 		i.warn("the source was read with the chroot %s, and this session has %s: what was %s on the servers goes to %s", chroot, ours, was, now)
 	}
 }

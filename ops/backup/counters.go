@@ -24,7 +24,7 @@ type Counters struct {
 func CountersOf(path string, f ops.Found) Counters {
 	var c Counters
 	childless := f.Stat.NumChildren == 0
-	if childless || slices.ContainsFunc(f.Children, sequence.InName) { // an empty queue must also continue its numbering
+	if childless || slices.ContainsFunc(f.Children, sequence.HasSuffix) { // an empty queue must also continue its numbering
 		c.Sequence = sequence.Next(f.Stat)
 	}
 	// Detect znodes whose version serves as a shared counter. Package recipes/counter increments the version
@@ -33,7 +33,7 @@ func CountersOf(path string, f ops.Found) Counters {
 	counter := f.Data == nil || (len(f.Data) == 0 && childless)
 	// Package recipes/queue derives an item's attempt count from both counters. Each claim by a consumer
 	// creates a child, and a claim that should not count as an attempt also increments the item's version.
-	claimed := childless && c.Sequence > 0 && sequence.InName(path)
+	claimed := childless && c.Sequence > 0 && sequence.HasSuffix(path)
 	if counter || claimed {
 		c.Version = int64(uint32(f.Stat.Version))
 	}
@@ -56,9 +56,9 @@ func (c Counters) minus(have Counters) Counters {
 // extra step per KiB.
 func (c Counters) cost(dataBytes int) int64 { return c.Sequence + c.Version*int64(1+dataBytes>>10) }
 
-// writes returns the operations that perform the increments in c. The sequence counter is advanced by
+// incrementOps returns the operations that perform the increments in c. The sequence counter is advanced by
 // creating and deleting a child, which is never visible outside the transaction.
-func (c Counters) writes(path string, data []byte, version int32) []wire.MultiOp {
+func (c Counters) incrementOps(path string, data []byte, version int32) []wire.MultiOp {
 	var txn []wire.MultiOp
 	for range c.Version {
 		txn = append(txn, ops.SetOp(path, data, version))
@@ -71,9 +71,9 @@ func (c Counters) writes(path string, data []byte, version int32) []wire.MultiOp
 	return txn
 }
 
-// advanceBytes limits the size of a transaction that advances counters. Servers keep their last 500
+// maxAdvanceTxnBytes limits the size of a transaction that advances counters. Servers keep their last 500
 // transactions in memory.
-const advanceBytes = 32 << 10
+const maxAdvanceTxnBytes = 32 << 10
 
 // raiseCounters raises the counters of a znode to at least want. It rereads them before each transaction, so
 // that it does not repeat increments after a lost reply or a concurrent write.
@@ -116,12 +116,12 @@ func advanceOnce(ctx context.Context, c *ops.Conn, path string, want Counters) (
 		return steps, left, err
 	}
 	left = want.minus(Counters{Sequence: sequence.Next(stat), Version: int64(uint32(stat.Version))})
-	room := min(advanceBytes, c.MaxBuffer()/2)
+	room := min(maxAdvanceTxnBytes, c.MaxBuffer()/2)
 	opBytes := 50 + len(c.Absolute(path))
 	if left.Version > 0 {
 		steps.Version = min(left.Version, int64(max(room/(opBytes+len(data)), 1)))
 	} else {
 		steps.Sequence = min(left.Sequence, int64(max(room/(2*opBytes), 1)))
 	}
-	return steps, left, c.Commit(ctx, steps.writes(path, data, stat.Version))
+	return steps, left, c.Commit(ctx, steps.incrementOps(path, data, stat.Version))
 }

@@ -9,24 +9,24 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// withACL returns n with the ACL that the import would create it with. The plan needs this ACL before the
+// withResolvedACL returns n with the ACL that the import would create it with. The plan needs this ACL before the
 // parents exist, and the result must be the same in every pass over the tree.
-func (i *importer) withACL(ctx context.Context, n Node) (_ Node, err error) {
-	if n.ACL != nil || !i.anyACL(n) {
-		n.ACL = i.expandAuthScheme(i.mappedACL(n, n.acl()))
+func (i *importer) withResolvedACL(ctx context.Context, n Node) (_ Node, err error) {
+	if n.ACL != nil || !i.acceptsAnyACL(n) {
+		n.ACL = i.expandAuthScheme(i.mappedACL(n, n.effectiveACL()))
 		i.recordInheritance(n.Path, inheritance{acl: n.ACL})
 		return n, nil
 	}
-	n.defaultACL = true
-	if !i.c.CopiesParentACL() {
-		n.ACL, err = i.c.DefaultACL(ctx, n.Path)
+	n.usesDefaultACL = true
+	if !i.conn.CopiesParentACL() {
+		n.ACL, err = i.conn.DefaultACL(ctx, n.Path)
 	} else {
 		from := i.inheritedACL(ctx, n.Path)
 		n.ACL, err = from.acl, from.err
 	}
-	if err == nil && isWorld(n.ACL) { // an export directory does not list unrestricted ACLs, but MapACL must still apply to them
-		if mapped := i.mappedACL(n, wire.WorldACL()); !isWorld(mapped) {
-			n.ACL, n.defaultACL = i.expandAuthScheme(mapped), false
+	if err == nil && isUnrestricted(n.ACL) { // an export directory does not list unrestricted ACLs, but MapACL must still apply to them
+		if mapped := i.mappedACL(n, wire.WorldACL()); !isUnrestricted(mapped) {
+			n.ACL, n.usesDefaultACL = i.expandAuthScheme(mapped), false
 		}
 	}
 	return n, err
@@ -43,12 +43,12 @@ func (i *importer) mappedACL(n Node, acl []wire.ACL) []wire.ACL {
 // mapsOnlyIfNew reports whether the source has no ACL for n, so that its ACL comes from applying MapACL to
 // world:anyone. Such an ACL is used only to create the znode. An existing znode keeps its current ACL.
 func (i *importer) mapsOnlyIfNew(n Node) bool {
-	return n.AnyACL && !n.defaultACL && n.ACL != nil && i.MapACL != nil && !i.Ignore.ACL
+	return n.AnyACL && !n.usesDefaultACL && n.ACL != nil && i.MapACL != nil && !i.Ignore.ACL
 }
 
-// warnIfStaysOpen warns about the first existing znode that stays unrestricted despite MapACL.
-func (i *importer) warnIfStaysOpen(n Node, old *Node) {
-	if !i.warnedOfUnmapped && old != nil && old.ACL != nil && isWorld(old.ACL) && i.mapsOnlyIfNew(n) {
+// warnIfStaysUnrestricted warns about the first existing znode that stays unrestricted despite MapACL.
+func (i *importer) warnIfStaysUnrestricted(n Node, old *Node) {
+	if !i.warnedOfUnmapped && old != nil && old.ACL != nil && isUnrestricted(old.ACL) && i.mapsOnlyIfNew(n) {
 		i.warnedOfUnmapped = true
 		i.warn("%s stays open to every client: the source has no ACL for it, so the existing znode keeps its own ACL; use acl set to change it", n.Path)
 	}
@@ -63,7 +63,7 @@ type inheritance struct {
 }
 
 func (i *importer) recordInheritance(parent string, inherited inheritance) {
-	if !i.c.CopiesParentACL() {
+	if !i.conn.CopiesParentACL() {
 		return
 	}
 	if i.inheritances == nil {
@@ -82,7 +82,7 @@ func (i *importer) inheritedACL(ctx context.Context, path string) inheritance {
 	if path != i.root && parent != path {
 		inherited = i.inheritedACL(ctx, parent)
 		if !inherited.missing {
-			_, exists, err := i.c.Exists(ctx, parent)
+			_, exists, err := i.conn.Exists(ctx, parent)
 			if err != nil && !errors.Is(err, ops.ErrNoAuth) {
 				return inheritance{err: err}
 			}
@@ -90,7 +90,7 @@ func (i *importer) inheritedACL(ctx context.Context, path string) inheritance {
 		}
 	}
 	if !inherited.missing {
-		inherited.acl, inherited.err = i.c.DefaultACL(ctx, path)
+		inherited.acl, inherited.err = i.conn.DefaultACL(ctx, path)
 	}
 	i.recordInheritance(parent, inherited)
 	return inherited
@@ -98,19 +98,19 @@ func (i *importer) inheritedACL(ctx context.Context, path string) inheritance {
 
 // checkNewACL fails if the default ACL of a new znode could not be determined. It also records the first new
 // znode that the source leaves unrestricted although the default ACL is restricted.
-func (i *importer) checkNewACL(ctx context.Context, n entry, t task) error {
+func (i *importer) checkNewACL(ctx context.Context, n sourceNode, t task) error {
 	if t.action != Create {
 		return nil
 	}
-	if n.defaultACL || i.firstOpen != "" || !isWorld(n.ACL) {
+	if n.usesDefaultACL || i.firstUnrestricted != "" || !isUnrestricted(n.ACL) {
 		return n.aclErr
 	}
-	if !i.c.CopiesParentACL() {
-		if acl, _ := i.c.DefaultACL(ctx, n.Path); !isWorld(acl) { // cannot fail, since it sends no request
-			i.firstOpen = n.Path
+	if !i.conn.CopiesParentACL() {
+		if acl, _ := i.conn.DefaultACL(ctx, n.Path); !isUnrestricted(acl) { // cannot fail, since it sends no request
+			i.firstUnrestricted = n.Path
 		}
-	} else if from := i.inheritedACL(ctx, n.Path); from.err != nil || !isWorld(from.acl) {
-		i.firstOpen = n.Path
+	} else if from := i.inheritedACL(ctx, n.Path); from.err != nil || !isUnrestricted(from.acl) {
+		i.firstUnrestricted = n.Path
 	}
 	return nil
 }

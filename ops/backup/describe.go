@@ -21,16 +21,16 @@ type Description struct {
 
 // Values of Description.Note, for differences that a line diff would not show.
 const (
-	onlyNewline     = "only by the newline at the end, which editors add"
-	onlyJSONFormat  = "only in the form of the JSON"
-	onlyLineEndings = "only by the line ends, which Windows and git change: '* -text' in .gitattributes keeps them"
+	noteTrailingNewline = "only by the newline at the end, which editors add"
+	noteJSONFormat      = "only in the form of the JSON"
+	noteLineEndings     = "only by the line ends, which Windows and git change: '* -text' in .gitattributes keeps them"
 )
 
 // Describe formats the difference. JSON values are compared by field, other text by line, and ACLs by entry.
 func (d Difference) Describe() Description {
 	s := Description{Action: "change", Path: d.Path}
 	switch {
-	case d.omitted():
+	case d.isOmitted():
 		s.Note = "unknown: one location was written without this subtree"
 		return s
 	case d.A == nil:
@@ -50,7 +50,7 @@ func (d Difference) Describe() Description {
 // formatting, the differences selected by ignore, and the given JSON fields, such as ".host". differs is
 // false if no difference remains.
 func (d Difference) DescribeMeaning(ignore Ignore, fields []string) (s Description, differs bool) {
-	if d.A == nil || d.B == nil || d.omitted() {
+	if d.A == nil || d.B == nil || d.isOmitted() {
 		return d.Describe(), true
 	}
 	s = Description{Action: "change", Path: d.Path}
@@ -76,13 +76,13 @@ func describeData(before, after []byte) (lines []string, note string) {
 	case bytes.Equal(before, after):
 		return nil, ""
 	case bytes.Equal(withoutNewline(before), withoutNewline(after)):
-		return nil, onlyNewline
+		return nil, noteTrailingNewline
 	case bytes.Equal(unix(before), unix(after)):
-		return nil, onlyLineEndings
+		return nil, noteLineEndings
 	}
 	lines = watch.Diff(before, after)
 	if len(lines) == 0 {
-		return nil, onlyJSONFormat
+		return nil, noteJSONFormat
 	}
 	return lines, ""
 }
@@ -91,16 +91,16 @@ func describeData(before, after []byte) (lines []string, note string) {
 // ACL.
 func (d Difference) aclLines() []string {
 	switch {
-	case d.A == nil && !isWorld(d.B.ACL):
-		return onlyIn(d.B.ACL, nil, "+")
+	case d.A == nil && !isUnrestricted(d.B.ACL):
+		return aclEntriesOnlyIn(d.B.ACL, nil, "+")
 	case d.ACL():
-		return slices.Concat(onlyIn(d.A.acl(), d.B.acl(), "-"), onlyIn(d.B.acl(), d.A.acl(), "+"))
+		return slices.Concat(aclEntriesOnlyIn(d.A.effectiveACL(), d.B.effectiveACL(), "-"), aclEntriesOnlyIn(d.B.effectiveACL(), d.A.effectiveACL(), "+"))
 	}
 	return nil
 }
 
 // aclEntriesOnlyIn returns a diff line, prefixed with sign, for each entry of acl that is not in other.
-func onlyIn(acl, other []wire.ACL, sign string) []string {
+func aclEntriesOnlyIn(acl, other []wire.ACL, sign string) []string {
 	var lines []string
 	for _, e := range acl {
 		if !slices.Contains(other, e) {

@@ -19,7 +19,7 @@ type Difference struct {
 
 // ACL reports whether both trees have the znode, with different ACLs.
 func (d Difference) ACL() bool {
-	return d.A != nil && d.B != nil && !d.A.AnyACL && !d.B.AnyACL && !SameACL(d.A.acl(), d.B.acl())
+	return d.A != nil && d.B != nil && !d.A.AnyACL && !d.B.AnyACL && !SameACL(d.A.effectiveACL(), d.B.effectiveACL())
 }
 
 // ErrNotInCopy reports a znode that was unreadable when an export was written. It wraps [ops.ErrNoAuth].
@@ -29,7 +29,7 @@ var ErrNotInCopy = errtext.New(ops.ErrNoAuth, "not authorized")
 // [ops.ErrNoAuth] otherwise.
 func (d Difference) deniedError(a, b Tree) error {
 	tree := b
-	if d.denied() == d.A {
+	if d.deniedNode() == d.A {
 		tree = a
 	}
 	switch tree.(type) {
@@ -39,8 +39,8 @@ func (d Difference) deniedError(a, b Tree) error {
 	return ops.ErrNoAuth
 }
 
-// denied returns the first of A and B that could not be read, or nil.
-func (d Difference) denied() *Node {
+// deniedNode returns the first of A and B that could not be read, or nil.
+func (d Difference) deniedNode() *Node {
 	for _, n := range []*Node{d.A, d.B} {
 		if n != nil && n.Denied {
 			return n
@@ -49,8 +49,10 @@ func (d Difference) denied() *Node {
 	return nil
 }
 
-// omitted reports whether either tree excluded the znode.
-func (d Difference) omitted() bool { return (d.A != nil && d.A.Omitted) || (d.B != nil && d.B.Omitted) }
+// isOmitted reports whether either tree excluded the znode.
+func (d Difference) isOmitted() bool {
+	return (d.A != nil && d.A.Omitted) || (d.B != nil && d.B.Omitted)
+}
 
 // isSignificant reports whether anything differs that is not ignored.
 func (d Difference) isSignificant(ignore Ignore) bool {
@@ -65,14 +67,14 @@ func (d Difference) isSignificant(ignore Ignore) bool {
 // pattern in ignore may match the path in either tree.
 func Diff(ctx context.Context, a, b Tree, ignore Ignore, p Progress) iter.Seq2[Difference, error] {
 	return func(yield func(Difference, error) bool) {
-		ignored, err := countedSubtrees(ctx, ignore.Paths)
+		ignored, err := parseTrackedSubtrees(ctx, ignore.Paths)
 		if err != nil {
 			yield(Difference{}, err)
 			return
 		}
 		var denied ops.Failures
 		unknown := "" // root of the most recent unreadable or omitted subtree
-		for d, err := range withProgress(pairs(ctx, a, b, p), p, "compared") {
+		for d, err := range withProgress(joinTrees(ctx, a, b, p), p, "compared") {
 			if err != nil {
 				yield(d, err)
 				return
@@ -82,14 +84,14 @@ func Diff(ctx context.Context, a, b Tree, ignore Ignore, p Progress) iter.Seq2[D
 					ignored.tally.SeeValue(n.Data)
 				}
 			}
-			inA, inB := ignored.cover(d.Path), ignored.cover(absolutePath(relativePath(d.Path, a.Root()), b.Root()))
+			inA, inB := ignored.covers(d.Path), ignored.covers(absolutePath(relativePath(d.Path, a.Root()), b.Root()))
 			switch {
 			case inA, inB, unknown != "" && zpath.Within(d.Path, unknown):
 			case recipelayout.IsPlaceholder(d.Path) && d.Path != a.Root():
-			case d.denied() != nil:
+			case d.deniedNode() != nil:
 				unknown = d.Path
-				denied = append(denied, &ops.Error{Op: "get", Path: d.denied().Path, Err: d.deniedError(a, b)})
-			case d.omitted():
+				denied = append(denied, &ops.Error{Op: "get", Path: d.deniedNode().Path, Err: d.deniedError(a, b)})
+			case d.isOmitted():
 				unknown = d.Path
 				if !yield(d, nil) {
 					return
@@ -105,8 +107,8 @@ func Diff(ctx context.Context, a, b Tree, ignore Ignore, p Progress) iter.Seq2[D
 	}
 }
 
-// pairs merge-joins two trees by relative path. It yields every znode, whether or not it differs.
-func pairs(ctx context.Context, a, b Tree, p Progress) iter.Seq2[Difference, error] {
+// joinTrees merge-joins two trees by relative path. It yields every znode, whether or not it differs.
+func joinTrees(ctx context.Context, a, b Tree, p Progress) iter.Seq2[Difference, error] {
 	return func(yield func(Difference, error) bool) {
 		x, errX := newCursor(ctx, a, p)
 		y, errY := newCursor(ctx, b, p)
@@ -118,7 +120,7 @@ func pairs(ctx context.Context, a, b Tree, p Progress) iter.Seq2[Difference, err
 				return
 			}
 			var d Difference
-			switch order := x.order(y); {
+			switch order := x.compare(y); {
 			case x.head == nil && y.head == nil:
 				return
 			case order < 0:
@@ -152,7 +154,7 @@ type cursor struct {
 }
 
 func newCursor(ctx context.Context, t Tree, p Progress) (*cursor, error) {
-	nodes, err := inOrder(ctx, t, p)
+	nodes, err := sortedNodes(ctx, t, p)
 	if err != nil {
 		return &cursor{stop: func() {}}, err
 	}
@@ -170,9 +172,9 @@ func (s *cursor) advance() error {
 	return err
 }
 
-// order compares the relative paths at two cursors. The result is negative if s comes first, positive if
+// compare compares the relative paths at two cursors. The result is negative if s comes first, positive if
 // other does, and 0 if they are equal. An exhausted cursor sorts last.
-func (s *cursor) order(other *cursor) int {
+func (s *cursor) compare(other *cursor) int {
 	switch {
 	case s.head == nil:
 		return 1

@@ -53,13 +53,13 @@ func (s *Summary) add(n Node) {
 // Export writes the subtree at root to w. If some znodes cannot be read, the error is an [ops.Failures] and
 // the file contains the rest.
 func Export(ctx context.Context, c *ops.Conn, root string, w io.Writer, o ExportOptions) (Summary, error) {
-	e := &export{c: c, root: root, first: newFingerprint(), progress: o.Progress}
+	e := &exporter{conn: c, root: root, firstScan: newFingerprint(), progress: o.Progress}
 	tree := &Subtree{Conn: c, Path: root, Ephemerals: o.Ephemerals, NoACL: o.NoACL, Omit: o.Omit}
 	if o.Chroot {
 		e.chroot = chrootOf(tree)
 	}
 	if o.Stable {
-		tree.visit = e.first.add
+		tree.onVisit = e.firstScan.add
 	}
 	err := e.writeFile(ctx, Without(tree, Ignore{Counters: o.NoCounters}), w, o.Format, func() error {
 		if e.denied = tree.Denied; !o.Stable {
@@ -75,46 +75,46 @@ func Export(ctx context.Context, c *ops.Conn, root string, w io.Writer, o Export
 
 // Write writes a tree to w.
 func Write(ctx context.Context, t Tree, w io.Writer, f Format, p Progress) (Summary, error) {
-	e := export{chroot: chrootOf(t), progress: p}
+	e := exporter{chroot: chrootOf(t), progress: p}
 	err := e.writeFile(ctx, t, w, f, func() error { return nil })
 	return e.Summary, err
 }
 
 // writeFile writes a complete export. It calls check just before writing the end record.
-func (e *export) writeFile(ctx context.Context, t Tree, w io.Writer, f Format, check func() error) error {
+func (e *exporter) writeFile(ctx context.Context, t Tree, w io.Writer, f Format, check func() error) error {
 	out, err := newWriter(w, f)
 	if err != nil {
 		return err
 	}
-	err = out.encode(header(t, e.chroot))
+	err = out.writeRecord(headerRecord(t, e.chroot))
 	if err == nil {
-		err = e.write(out, withProgress(t.Nodes(ctx), e.progress, "exported"))
+		err = e.writeNodes(out, withProgress(t.Nodes(ctx), e.progress, "exported"))
 	}
 	if err == nil {
 		err = check()
 	}
 	if err == nil {
-		err = out.encode(record{End: &e.Znodes, Stable: &e.Summary.Stable})
+		err = out.writeRecord(record{End: &e.Znodes, Stable: &e.Summary.Stable})
 	}
 	return errors.Join(err, out.finish())
 }
 
 // exporter holds the state of one call to [Export] or [Write].
-type export struct {
+type exporter struct {
 	Summary
 
-	c        *ops.Conn
-	root     string
-	chroot   string // chroot to record in the header
-	first    fingerprint
-	denied   ops.Failures
-	progress Progress
+	conn      *ops.Conn
+	root      string
+	chroot    string // chroot to record in the header
+	firstScan fingerprint
+	denied    ops.Failures
+	progress  Progress
 }
 
-func (e *export) write(out *writer, nodes iter.Seq2[Node, error]) error {
+func (e *exporter) writeNodes(out *writer, nodes iter.Seq2[Node, error]) error {
 	for n, err := range nodes {
 		if err == nil {
-			err = out.node(n)
+			err = out.writeNode(n)
 		}
 		if err != nil {
 			return err
@@ -126,25 +126,25 @@ func (e *export) write(out *writer, nodes iter.Seq2[Node, error]) error {
 
 // checkStable scans the subtree a second time and sets Summary.Stable. If no znode has changed, the export is
 // a consistent snapshot of the moment between the two scans.
-func (e *export) checkStable(ctx context.Context, patterns []string) error {
+func (e *exporter) checkStable(ctx context.Context, patterns []string) error {
 	omit, err := parseSubtrees(patterns)
 	if err != nil {
 		return err
 	}
 	second := newFingerprint()
-	for v, err := range withProgress(e.c.Scan(ctx, e.root, ops.ScanOptions{Stat: true}), e.progress, "verified") {
+	for v, err := range withProgress(e.conn.Scan(ctx, e.root, ops.ScanOptions{Stat: true}), e.progress, "verified") {
 		if errors.Is(err, ops.ErrNoNode) {
 			return nil // the root was deleted
 		}
 		if err != nil {
 			return err
 		}
-		reserved := e.c.IsReserved(v.Path) && !e.c.IsReserved(e.root)
-		if !reserved && !omit.cover(v.Path) {
+		reserved := e.conn.IsReserved(v.Path) && !e.conn.IsReserved(e.root)
+		if !reserved && !omit.covers(v.Path) {
 			second.add(v)
 		}
 	}
-	e.Summary.Stable = string(second.Sum(nil)) == string(e.first.Sum(nil)) && len(e.denied) == 0
+	e.Summary.Stable = string(second.Sum(nil)) == string(e.firstScan.Sum(nil)) && len(e.denied) == 0
 	return nil
 }
 

@@ -15,7 +15,7 @@ import (
 
 // foreignFormatRegexp matches the start of a JSON object whose keys are znode paths. The third-party backup
 // tools zk_shell and zoocreeper write such files.
-var isForeign = lazyregexp.New(`^\s*\{\s*"/`)
+var foreignFormatRegexp = lazyregexp.New(`^\s*\{\s*"/`)
 
 // foreignNode is a znode in a zk_shell or zoocreeper file.
 type foreignNode struct {
@@ -32,17 +32,17 @@ type foreignNode struct {
 
 // foreignData is a base64 or null value. The present field distinguishes null from a missing key.
 type foreignData struct {
-	bytes []byte
-	given bool
+	bytes   []byte
+	present bool
 }
 
 func (d *foreignData) UnmarshalJSON(text []byte) error {
-	d.given = true
+	d.present = true
 	return json.Unmarshal(text, &d.bytes)
 }
 
-// maxUnpacked limits the decompressed size of a file held in memory, since a file may expand a thousandfold.
-const maxUnpacked = 128 << 20
+// maxDecompressedBytes limits the decompressed size of a file held in memory, since a file may expand a thousandfold.
+const maxDecompressedBytes = 128 << 20
 
 // foreignDecoder returns a function that decodes a zk_shell or zoocreeper file as records. It loads the whole
 // file, because the znodes are unordered.
@@ -75,9 +75,9 @@ func readForeign(dec *json.Decoder, limit *limitedReader, compressed bool) ([]re
 		return nil, err
 	}
 	for dec.More() {
-		limit.n = 0
-		if compressed && dec.InputOffset()+int64(len(all))*recordBytes > maxUnpacked {
-			return nil, fmt.Errorf("the file expands to more than %d MiB, which would be kept in memory: decompress it first", maxUnpacked>>20)
+		limit.bytesRead = 0
+		if compressed && dec.InputOffset()+int64(len(all))*recordBytes > maxDecompressedBytes {
+			return nil, fmt.Errorf("the file expands to more than %d MiB, which would be kept in memory: decompress it first", maxDecompressedBytes>>20)
 		}
 		path, err := dec.Token()
 		var n foreignNode
@@ -114,11 +114,11 @@ func asTruncated(err error) error {
 }
 
 func (n *foreignNode) record(path string) (record, error) {
-	if n.Content.given == n.Data.given {
+	if n.Content.present == n.Data.present {
 		return record{}, fmt.Errorf(`%s needs either "content", as zk_shell writes it, or "data", as zoocreeper does`, path)
 	}
 	data := n.Content.bytes
-	if n.Data.given {
+	if n.Data.present {
 		data = n.Data.bytes
 	}
 	node := Node{Path: path, Data: data, Null: data == nil, Ephemeral: n.EphemeralOwner != 0}

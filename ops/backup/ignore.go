@@ -31,18 +31,18 @@ func (g Ignore) Check() error {
 }
 
 // subtreeMatcher matches paths against the globs in [Ignore.Paths].
-type subtrees struct {
+type subtreeMatcher struct {
 	texts    []string
 	patterns []*pattern.Path
 	tally    *selector.Tally // counts the matches of each pattern; may be nil
 }
 
-func parseSubtrees(patterns []string) (subtrees, error) {
-	s := subtrees{texts: patterns}
+func parseSubtrees(patterns []string) (subtreeMatcher, error) {
+	s := subtreeMatcher{texts: patterns}
 	for _, text := range patterns {
 		p, err := pattern.ParseSubtrees(text)
 		if err != nil {
-			return subtrees{}, err
+			return subtreeMatcher{}, err
 		}
 		s.patterns = append(s.patterns, p)
 	}
@@ -51,14 +51,14 @@ func parseSubtrees(patterns []string) (subtrees, error) {
 
 // parseTrackedSubtrees is like parseSubtrees but records matches in the selector.Tally of ctx, so that the
 // user can be warned about patterns that match nothing.
-func countedSubtrees(ctx context.Context, patterns []string) (subtrees, error) {
+func parseTrackedSubtrees(ctx context.Context, patterns []string) (subtreeMatcher, error) {
 	s, err := parseSubtrees(patterns)
 	s.tally = selector.From(ctx)
 	return s, err
 }
 
-// cover reports whether path or one of its ancestors matches a pattern, and records each match in s.tally.
-func (s subtrees) cover(path string) (covered bool) {
+// covers reports whether path or one of its ancestors matches a pattern, and records each match in s.tally.
+func (s subtreeMatcher) covers(path string) (covered bool) {
 	for i, p := range s.patterns {
 		if p.Covers(path) {
 			covered = true
@@ -73,7 +73,9 @@ func (s subtrees) cover(path string) (covered bool) {
 
 // isTopmostMatch reports whether path is the root of an ignored subtree rather than one of its descendants. s
 // must cover path. root is the root of the whole tree.
-func (s subtrees) beginAt(path, root string) bool { return path == root || !s.cover(ops.Parent(path)) }
+func (s subtreeMatcher) isTopmostMatch(path, root string) bool {
+	return path == root || !s.covers(ops.Parent(path))
+}
 
 // Without returns a tree without the ignored ACLs and subtrees. It marks those subtrees as omitted, so
 // that a plan neither writes nor deletes there.
@@ -81,37 +83,37 @@ func Without(t Tree, ignore Ignore) Tree {
 	if len(ignore.Paths) == 0 && !ignore.ACL && !ignore.Counters {
 		return t
 	}
-	return &filtered{Tree: t, ignore: ignore}
+	return &filteredTree{Tree: t, ignore: ignore}
 }
 
-// filtered is the [Tree] returned by [Without].
-type filtered struct {
+// filteredTree is the [Tree] returned by [Without].
+type filteredTree struct {
 	Tree
 
 	ignore Ignore
 }
 
 // Nodes yields the znodes of the tree.
-func (f *filtered) Nodes(ctx context.Context) iter.Seq2[Node, error] {
+func (f *filteredTree) Nodes(ctx context.Context) iter.Seq2[Node, error] {
 	return f.filter(ctx, f.Tree.Nodes(ctx))
 }
 
-func (f *filtered) filter(ctx context.Context, nodes iter.Seq2[Node, error]) iter.Seq2[Node, error] {
+func (f *filteredTree) filter(ctx context.Context, nodes iter.Seq2[Node, error]) iter.Seq2[Node, error] {
 	return func(yield func(Node, error) bool) {
-		omit, err := countedSubtrees(ctx, f.ignore.Paths)
+		omit, err := parseTrackedSubtrees(ctx, f.ignore.Paths)
 		if err != nil {
 			yield(Node{}, err)
 			return
 		}
 		for n, err := range nodes {
-			if err == nil && omit.cover(n.Path) {
-				if !omit.beginAt(n.Path, f.Root()) {
+			if err == nil && omit.covers(n.Path) {
+				if !omit.isTopmostMatch(n.Path, f.Root()) {
 					continue
 				}
 				n = Node{Path: n.Path, Omitted: true}
 			}
 			if n.Path == f.Root() {
-				n.ignored = slices.Concat(n.ignored, f.ignore.Paths)
+				n.ignoredPatterns = slices.Concat(n.ignoredPatterns, f.ignore.Paths)
 			}
 			if f.ignore.Counters {
 				n.Counters = Counters{}

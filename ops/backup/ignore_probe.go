@@ -27,9 +27,9 @@ func (i *importer) probeIgnored(ctx context.Context) error {
 			break
 		}
 		var names []string
-		stat, err := i.c.Stat(ctx, queue[n])
+		stat, err := i.conn.Stat(ctx, queue[n])
 		if err == nil && stat.NumChildren > 0 && stat.NumChildren <= maxProbedChildren {
-			names, _, err = i.c.Children(ctx, queue[n])
+			names, _, err = i.conn.Children(ctx, queue[n])
 		}
 		if errors.Is(err, ops.ErrNoAuth) || stat.NumChildren > maxProbedChildren {
 			tally.NotePartialSearch()
@@ -38,7 +38,7 @@ func (i *importer) probeIgnored(ctx context.Context) error {
 		}
 		for _, name := range names {
 			child := ops.Join(queue[n], name)
-			if !i.ignored.cover(child) && slices.ContainsFunc(i.ignored.patterns, func(p *pattern.Path) bool { return p.Reaches(child) }) {
+			if !i.ignored.covers(child) && slices.ContainsFunc(i.ignored.patterns, func(p *pattern.Path) bool { return p.Reaches(child) }) {
 				queue = append(queue, child)
 			}
 		}

@@ -126,18 +126,18 @@ func Apply(ctx context.Context, c *ops.Conn, tree Tree, o ImportOptions) (Counts
 }
 
 // Plan holds the writes needed to make an ensemble's znodes match a tree.
-type Plan struct{ i *importer }
+type Plan struct{ importer *importer }
 
 // NewPlan compares a tree with the existing znodes without writing. It rejects the same input as [Apply].
 func NewPlan(ctx context.Context, c *ops.Conn, tree Tree, o ImportOptions) (*Plan, error) {
-	i := &importer{ImportOptions: o, c: c, tree: cacheTree(tree), sessionIDs: c.Identities(), root: o.Path, seed: maphash.MakeSeed()}
+	i := &importer{ImportOptions: o, conn: c, tree: cacheTree(tree), digestIdentities: c.Identities(), root: o.Path, hashSeed: maphash.MakeSeed()}
 	if i.root == "" {
 		i.root = tree.Root()
 	}
 	p := &Plan{i}
-	i.lags = make(map[int]*counterLag)
+	i.counterLags = make(map[int]*counterLag)
 	var err error
-	if i.ignored, err = countedSubtrees(ctx, selector.From(ctx).ForBothTrees(o.Ignore.Paths, i.root, tree.Root())); err != nil {
+	if i.ignored, err = parseTrackedSubtrees(ctx, selector.From(ctx).ForBothTrees(o.Ignore.Paths, i.root, tree.Root())); err != nil {
 		return p, err
 	}
 	i.warnOfOtherChroot(tree)
@@ -152,23 +152,25 @@ func NewPlan(ctx context.Context, c *ops.Conn, tree Tree, o ImportOptions) (*Pla
 }
 
 // Counts returns the number of znodes for each action.
-func (p *Plan) Counts() Counts { return p.i.counts }
+func (p *Plan) Counts() Counts { return p.importer.counts }
 
 // Written returns how many znodes Run is known to have created and changed, even if Run failed.
-func (p *Plan) Written() (created, changed int) { return p.i.written[Create], p.i.written[Change] }
+func (p *Plan) Written() (created, changed int) {
+	return p.importer.written[Create], p.importer.written[Change]
+}
 
 // Advances returns how many znodes have [Counters] that Run advances. They may be unchanged otherwise.
-func (p *Plan) Advances() int { return len(p.i.advances) }
+func (p *Plan) Advances() int { return len(p.importer.countersToAdvance) }
 
 // Unread returns an [ops.Failures] that lists the znodes that could not be read for comparison, or nil. After
 // Run, it also lists failures to prune a znode or to advance a required counter.
-func (p *Plan) Unread() error { return p.i.unread.OrNil() }
+func (p *Plan) Unread() error { return p.importer.failures.OrNil() }
 
 // Run executes the plan. It changes or deletes a znode only at the version that was compared, and otherwise
 // fails with [ErrConflict]. If the source has changed since the comparison, it fails with [ErrEdited]. After
 // writing, it returns [Plan.Unread].
 func (p *Plan) Run(ctx context.Context) error {
-	if err := p.i.write(ctx); err != nil {
+	if err := p.importer.write(ctx); err != nil {
 		return err
 	}
 	return p.Unread()
@@ -178,12 +180,12 @@ func (p *Plan) Run(ctx context.Context) error {
 // ACLs.
 func (i *importer) write(ctx context.Context) error {
 	if i.counts[Create] > 0 && i.root != "/" {
-		if err := makeParents(ctx, i.c, i.root); err != nil {
+		if err := makeParents(ctx, i.conn, i.root); err != nil {
 			return err
 		}
 	}
 	if i.counts[Create]+i.counts[Change] > 0 {
-		if err := i.forEachBatch(ctx, "written", i.apply); err != nil {
+		if err := i.forEachBatch(ctx, "written", i.writeBatch); err != nil {
 			return err
 		}
 	}
@@ -193,10 +195,10 @@ func (i *importer) write(ctx context.Context) error {
 	if err := i.advanceCounters(ctx); err != nil {
 		return err
 	}
-	if err := i.prune(ctx); err != nil || !i.unfinished { // prune first, since the final ACLs may forbid deletions
+	if err := i.prune(ctx); err != nil || !i.hasTemporaryACLs { // prune first, since the final ACLs may forbid deletions
 		return err
 	}
-	i.saveFinishedMark()
+	i.saveLastZxid()
 	return i.forEachBatch(ctx, "checked", i.finalizeACLs)
 }
 

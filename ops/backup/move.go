@@ -18,9 +18,9 @@ var ErrImmovable = errors.New("the znode cannot move")
 type Move struct {
 	*File
 
-	c     *ops.Conn
-	from  []ops.Entry // the source znodes, with their Stats at snapshot time
-	bytes int         // total size of the values
+	conn          *ops.Conn
+	sourceEntries []ops.Entry // the source znodes, with their Stats at snapshot time
+	dataBytes     int         // total size of the values
 }
 
 // NewMove writes a snapshot of a subtree to an empty file. It rejects a subtree that cannot be copied
@@ -31,16 +31,16 @@ func NewMove(ctx context.Context, c *ops.Conn, path string, file io.ReadWriteSee
 	}
 	ctx, refuse := context.WithCancelCause(ctx)
 	defer refuse(nil)
-	m := &Move{c: c}
-	tree := &Subtree{Conn: c, Path: path, visit: func(v ops.Visit) {
+	m := &Move{conn: c}
+	tree := &Subtree{Conn: c, Path: path, onVisit: func(v ops.Visit) {
 		switch {
 		case v.Stat.EphemeralOwner != 0:
 			refuse(&ops.Error{Op: "mv", Path: v.Path, Err: fmt.Errorf("%w: it is ephemeral, and belongs to its session", ErrImmovable)})
 		case slices.ContainsFunc(v.ACL, IsHidden):
 			refuse(&ops.Error{Op: "mv", Path: v.Path, Err: ErrHidden})
 		}
-		m.from = append(m.from, ops.Entry{Path: v.Path, Stat: new(v.Stat)})
-		m.bytes += len(v.Data)
+		m.sourceEntries = append(m.sourceEntries, ops.Entry{Path: v.Path, Stat: new(v.Stat)})
+		m.dataBytes += len(v.Data)
 	}}
 	var err error
 	if m.File, err = tree.Snapshot(ctx, file, p); ctx.Err() != nil {
@@ -55,44 +55,44 @@ func NewMove(ctx context.Context, c *ops.Conn, path string, file io.ReadWriteSee
 // Overlaps reports whether the subtree shares znodes with the one at path. other may have a different chroot, or
 // belong to a different ensemble.
 func (m *Move) Overlaps(ctx context.Context, other *ops.Conn, path string) (bool, error) {
-	return (&Subtree{Conn: m.c, Path: m.Root()}).Overlaps(ctx, other, path)
+	return (&Subtree{Conn: m.conn, Path: m.Root()}).Overlaps(ctx, other, path)
 }
 
 // RootStat returns the Stat of the subtree's root at the time of the snapshot.
-func (m *Move) RootStat() ops.Stat { return *m.from[0].Stat }
+func (m *Move) RootStat() ops.Stat { return *m.sourceEntries[0].Stat }
 
 // Len returns the number of znodes.
-func (m *Move) Len() int { return len(m.from) }
+func (m *Move) Len() int { return len(m.sourceEntries) }
 
 // AtOnce atomically moves the subtree to another path in the same ensemble. It returns false without moving
 // anything if the subtree or its counters are too large for one transaction, or if ACLs or existing znodes
 // prevent the transaction.
 func (m *Move) AtOnce(ctx context.Context, to string) (moved bool, err error) {
-	if m.bytes > batchBytes || len(m.from) > batchNodes {
+	if m.dataBytes > maxBatchBytes || len(m.sourceEntries) > maxBatchNodes {
 		return false, nil
 	}
 	txn, err := m.copyWrites(ctx, to)
-	if err != nil || len(m.c.Batches(txn)) != 1 {
+	if err != nil || len(m.conn.Batches(txn)) != 1 {
 		return false, err
 	}
-	for _, e := range slices.Backward(m.from) {
+	for _, e := range slices.Backward(m.sourceEntries) {
 		txn = append(txn, ops.DeleteOp(e.Path, e.Stat.Version))
 	}
-	if err := makeParents(ctx, m.c, to); err != nil {
+	if err := makeParents(ctx, m.conn, to); err != nil {
 		return false, err
 	}
 	first := true
 	err = ops.Retry(ctx, ops.Unanswered, func() error {
 		if !first {
-			if gone, err := m.isGone(ctx); gone || err != nil {
+			if gone, err := m.isSourceDeleted(ctx); gone || err != nil {
 				return err
 			}
 		}
 		first = false
-		if err := verify(ctx, m.c, m.from, func(was, is ops.Stat) bool { return was == is }); err != nil {
+		if err := verifyUnchanged(ctx, m.conn, m.sourceEntries, func(was, is ops.Stat) bool { return was == is }); err != nil {
 			return err
 		}
-		_, err := m.c.Multi(ctx, txn)
+		_, err := m.conn.Multi(ctx, txn)
 		return err
 	})
 	switch {
@@ -114,30 +114,30 @@ func (m *Move) copyWrites(ctx context.Context, to string) ([]wire.MultiOp, error
 		if err != nil {
 			return nil, err
 		}
-		steps := z.minus(Counters{Sequence: int64(m.from[at].Stat.NumChildren)})
+		steps := z.minus(Counters{Sequence: int64(m.sourceEntries[at].Stat.NumChildren)})
 		at++
 		cost += steps.cost(len(z.Data))
-		if cost > batchNodes {
+		if cost > maxBatchNodes {
 			return nil, nil
 		}
 		path := absolutePath(relativePath(z.Path, m.Root()), to)
-		txn = append(txn, ops.CreateOp(path, z.dataToWrite(), ops.CreateOptions{ACL: z.acl(), NullData: true}))
-		txn = append(txn, steps.writes(path, z.dataToWrite(), ops.Any)...)
+		txn = append(txn, ops.CreateOp(path, z.dataToWrite(), ops.CreateOptions{ACL: z.effectiveACL(), NullData: true}))
+		txn = append(txn, steps.incrementOps(path, z.dataToWrite(), ops.Any)...)
 	}
 	return txn, nil
 }
 
-// isGone reports whether the source was deleted, which shows that a transaction with a lost reply was
+// isSourceDeleted reports whether the source was deleted, which shows that a transaction with a lost reply was
 // applied.
-func (m *Move) isGone(ctx context.Context) (bool, error) {
-	if err := m.c.Sync(ctx, m.Root()); err != nil {
+func (m *Move) isSourceDeleted(ctx context.Context) (bool, error) {
+	if err := m.conn.Sync(ctx, m.Root()); err != nil {
 		return false, err
 	}
-	_, exists, err := m.c.Exists(ctx, m.Root())
+	_, exists, err := m.conn.Exists(ctx, m.Root())
 	return !exists && err == nil, err
 }
 
 // DeleteSource deletes the znodes that were copied, unless they have changed since.
 func (m *Move) DeleteSource(ctx context.Context, p Progress) error {
-	return deleteUnchanged(ctx, m.c, m.from, p)
+	return deleteUnchanged(ctx, m.conn, m.sourceEntries, p)
 }

@@ -10,10 +10,10 @@ import (
 // Onto overlays the move's snapshot on an earlier copy with the same root. This reconstructs the whole
 // subtree after an interrupted move has deleted part of the source. check is called for each znode of the
 // earlier copy whose value or ACL would be replaced; an error from check stops the iteration.
-func (m *Move) Onto(earlier Tree, check func(Node) error) Tree { return &merged{m, earlier, check} }
+func (m *Move) Onto(earlier Tree, check func(Node) error) Tree { return &mergedTree{m, earlier, check} }
 
-// merged is the [Tree] returned by [Move.Onto].
-type merged struct {
+// mergedTree is the [Tree] returned by [Move.Onto].
+type mergedTree struct {
 	*Move
 
 	earlier Tree
@@ -21,7 +21,7 @@ type merged struct {
 }
 
 // Nodes yields the znodes of both trees in name order.
-func (m *merged) Nodes(ctx context.Context) iter.Seq2[Node, error] {
+func (m *mergedTree) Nodes(ctx context.Context) iter.Seq2[Node, error] {
 	return func(yield func(Node, error) bool) {
 		if err := m.merge(ctx, func(n Node) bool { return yield(n, nil) }); err != nil {
 			yield(Node{}, err)
@@ -29,8 +29,8 @@ func (m *merged) Nodes(ctx context.Context) iter.Seq2[Node, error] {
 	}
 }
 
-func (m *merged) merge(ctx context.Context, yield func(Node) bool) error {
-	earlier, err := inOrder(ctx, m.earlier, nil)
+func (m *mergedTree) merge(ctx context.Context, yield func(Node) bool) error {
+	earlier, err := sortedNodes(ctx, m.earlier, nil)
 	if err != nil {
 		return err
 	}
@@ -47,7 +47,7 @@ func (m *merged) merge(ctx context.Context, yield func(Node) bool) error {
 			return cmp.Or(err, failed)
 		}
 		if more && n.Path == old.Path {
-			if !bytes.Equal(n.Data, old.Data) || !SameACL(n.acl(), old.acl()) {
+			if !bytes.Equal(n.Data, old.Data) || !SameACL(n.effectiveACL(), old.effectiveACL()) {
 				if err := m.check(old); err != nil {
 					return err
 				}

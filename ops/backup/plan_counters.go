@@ -23,21 +23,21 @@ var ErrCounters = errors.New("the copy would repeat sequence numbers")
 
 // counterLag describes a destination znode whose counters may be behind the source's.
 type counterLag struct {
-	path      string
-	want      Counters
-	dataBytes int
-	cost      int64
-	recorded  bool // the source records the sequence counter; otherwise it is inferred from child names
-	needed    bool // the source records a version, or a sequence counter and sequential children, so the copy would misbehave without them
+	path             string
+	want             Counters
+	dataBytes        int
+	cost             int64
+	sequenceRecorded bool // the source records the sequence counter; otherwise it is inferred from child names
+	required         bool // the source records a version, or a sequence counter and sequential children, so the copy would misbehave without them
 }
 
-// noteCounters records the counter values that n requires for itself and for its parent.
-func (i *importer) noteCounters(known positions, n entry, t task) {
-	if t.kept { // KeepExisting forbids the writes that raise the version; new children still need the sequence counter
+// collectCounters records the counter values that n requires for itself and for its parent.
+func (i *importer) collectCounters(known pathIndex, n sourceNode, t task) {
+	if t.keepExisting { // KeepExisting forbids the writes that raise the version; new children still need the sequence counter
 		n.Version = 0
 	}
-	if n.Counters != (Counters{}) && t.available {
-		i.lags[n.index] = &counterLag{path: n.Path, want: n.Counters, dataBytes: len(n.Data), recorded: n.Sequence > 0, needed: n.Version > 0}
+	if n.Counters != (Counters{}) && t.accessible {
+		i.counterLags[n.index] = &counterLag{path: n.Path, want: n.Counters, dataBytes: len(n.Data), sequenceRecorded: n.Sequence > 0, required: n.Version > 0}
 	}
 	if n.Path == i.root {
 		return
@@ -46,16 +46,16 @@ func (i *importer) noteCounters(known positions, n entry, t task) {
 	if t.action == Create {
 		i.tasks[at].sequence++
 	}
-	if !sequence.InName(n.Path) || n.Ephemeral || !i.tasks[at].available {
+	if !sequence.HasSuffix(n.Path) || n.Ephemeral || !i.tasks[at].accessible {
 		return
 	}
-	if i.lags[at] == nil {
-		i.lags[at] = &counterLag{path: ops.Parent(n.Path)}
+	if i.counterLags[at] == nil {
+		i.counterLags[at] = &counterLag{path: ops.Parent(n.Path)}
 	}
-	if parent := i.lags[at]; parent.recorded {
-		parent.needed = true
+	if parent := i.counterLags[at]; parent.sequenceRecorded {
+		parent.required = true
 	} else {
-		parent.want.Sequence = max(parent.want.Sequence, sequence.After(n.Path))
+		parent.want.Sequence = max(parent.want.Sequence, sequence.NextAfterName(n.Path))
 	}
 }
 
@@ -64,13 +64,13 @@ func (i *importer) noteCounters(known positions, n entry, t task) {
 func (i *importer) planCounters() error {
 	var needed, optional []*counterLag
 	var cost int64
-	for _, at := range slices.Sorted(maps.Keys(i.lags)) {
-		l, t := i.lags[at], i.tasks[at]
+	for _, at := range slices.Sorted(maps.Keys(i.counterLags)) {
+		l, t := i.counterLags[at], i.tasks[at]
 		have := Counters{Sequence: int64(t.sequence), Version: int64(uint32(t.version))}
 		l.cost = l.want.minus(have).cost(l.dataBytes)
 		switch {
 		case l.cost == 0:
-		case l.needed && i.MaxAdvance >= 0 && !i.SkipCostlyCounters:
+		case l.required && i.MaxAdvance >= 0 && !i.SkipCostlyCounters:
 			needed = append(needed, l)
 			cost += l.cost
 		default:
@@ -83,19 +83,19 @@ func (i *importer) planCounters() error {
 		err := fmt.Errorf("%w: advancing its counters takes %d steps, and the limit is %d", ErrCounters, cost, limit)
 		return &ops.Error{Op: "import", Path: slices.MaxFunc(needed, byCost).path, Err: err}
 	}
-	i.advances = needed
+	i.countersToAdvance = needed
 	var skipped []string
 	slices.SortStableFunc(optional, byCost)
 	spent := cost
 	for _, needed := range []bool{true, false} {
 		for _, l := range optional {
-			if l.needed != needed {
+			if l.required != needed {
 				continue
 			}
 			cost += l.cost
 			if spent+l.cost <= limit {
 				spent += l.cost
-				i.advances = append(i.advances, l)
+				i.countersToAdvance = append(i.countersToAdvance, l)
 			} else {
 				skipped = append(skipped, l.path)
 			}
@@ -118,9 +118,9 @@ func (i *importer) advanceCounters(ctx context.Context) error {
 		done += steps
 		i.Progress.report("advanced", int(done))
 	}
-	refusals := make([]error, len(i.advances))
-	err := await.All(ctx, len(i.advances), func(ctx context.Context, k int) error {
-		err := raiseCounters(ctx, i.c, i.advances[k].path, i.advances[k].want, report)
+	refusals := make([]error, len(i.countersToAdvance))
+	err := await.ForEach(ctx, len(i.countersToAdvance), func(ctx context.Context, k int) error {
+		err := raiseCounters(ctx, i.conn, i.countersToAdvance[k].path, i.countersToAdvance[k].want, report)
 		for _, reason := range []error{ops.ErrNoAuth, ops.ErrNoNode, wire.CodeQuotaExceeded} {
 			if errors.Is(err, reason) {
 				refusals[k] = reason
@@ -129,12 +129,12 @@ func (i *importer) advanceCounters(ctx context.Context) error {
 		}
 		return err
 	})
-	for k, l := range i.advances {
+	for k, l := range i.countersToAdvance {
 		switch {
 		case refusals[k] == nil:
-		case l.needed:
+		case l.required:
 			reason := fmt.Errorf("its counter was not advanced, so sequence numbers may repeat: %w", refusals[k])
-			i.unread = append(i.unread, &ops.Error{Op: "import", Path: l.path, Err: reason})
+			i.failures = append(i.failures, &ops.Error{Op: "import", Path: l.path, Err: reason})
 		default:
 			i.warn("the counter of %s was not advanced, so sequence numbers may repeat: %v", l.path, refusals[k])
 		}

@@ -21,7 +21,7 @@ func withProgress[T any](seq iter.Seq2[T, error], p Progress, phase string) iter
 				return
 			}
 			done++
-			if done%batchNodes == 0 {
+			if done%maxBatchNodes == 0 {
 				p.report(phase, done)
 			}
 		}

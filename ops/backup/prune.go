@@ -15,7 +15,7 @@ import (
 // descendants of znodes that are unreadable on either side. It also keeps ephemeral znodes, which belong to
 // their sessions, and their ancestors. A placeholder znode, which zooctl creates to keep a container
 // non-empty, is deleted only with its parent.
-func (i *importer) findExtra(ctx context.Context, known positions, denied []string) error {
+func (i *importer) findZnodesToPrune(ctx context.Context, known pathIndex, denied []string) error {
 	leftOut, err := parseSubtrees(i.sourceIgnored)
 	if err != nil {
 		return fmt.Errorf("%w: ignored: %w", ErrFormat, err)
@@ -27,13 +27,13 @@ func (i *importer) findExtra(ctx context.Context, known positions, denied []stri
 	}
 	var all []ops.Entry
 	// Some servers show the Stat of an unreadable znode, so only reading the data finds them all.
-	for n, err := range withProgress(i.c.Scan(ctx, i.root, ops.ScanOptions{Data: true, HideKeepers: true}), i.Progress, "read") {
+	for n, err := range withProgress(i.conn.Scan(ctx, i.root, ops.ScanOptions{Data: true, HideKeepers: true}), i.Progress, "read") {
 		if errors.Is(err, ops.ErrNoNode) {
 			break
 		} else if err != nil {
 			return err
 		}
-		if i.c.IsReserved(n.Path) && !i.c.IsReserved(i.root) {
+		if i.conn.IsReserved(n.Path) && !i.conn.IsReserved(i.root) {
 			continue
 		}
 		if unknown[ops.Parent(n.Path)] && n.Path != i.root {
@@ -43,9 +43,9 @@ func (i *importer) findExtra(ctx context.Context, known positions, denied []stri
 			continue
 		}
 		original := absolutePath(relativePath(n.Path, i.root), i.tree.Root())
-		spared := i.ignored.cover(n.Path) || unknown[n.Path] || leftOut.cover(original)
+		spared := i.ignored.covers(n.Path) || unknown[n.Path] || leftOut.covers(original)
 		if n.Err != nil && !spared {
-			i.unread = append(i.unread, &ops.Error{Op: "get", Path: n.Path, Err: n.Err})
+			i.failures = append(i.failures, &ops.Error{Op: "get", Path: n.Path, Err: n.Err})
 		}
 		if spared || n.Err != nil || n.Stat.EphemeralOwner != 0 {
 			for p := n.Path; !kept[p] && p != i.root; p = ops.Parent(p) {
@@ -64,7 +64,7 @@ func (i *importer) findExtra(ctx context.Context, known positions, denied []stri
 			if at, ok := known.find(parent); ok && i.tasks[at].missingPerms&wire.PermDelete != 0 {
 				return &ops.Error{Op: "import", Path: parent, Err: fmt.Errorf("%w to delete its children", ErrLockedOut)}
 			}
-			i.extra = append(i.extra, e)
+			i.toPrune = append(i.toPrune, e)
 			i.counts[Delete]++
 			if i.Report != nil {
 				i.Report(Step{Action: Delete, Path: e.Path})
@@ -76,12 +76,12 @@ func (i *importer) findExtra(ctx context.Context, known positions, denied []stri
 
 // prune deletes the znodes that the tree does not have, children first.
 func (i *importer) prune(ctx context.Context) error {
-	if len(i.extra) == 0 {
+	if len(i.toPrune) == 0 {
 		return nil
 	}
-	err := deleteUnchanged(ctx, i.c, i.extra, i.Progress)
+	err := deleteUnchanged(ctx, i.conn, i.toPrune, i.Progress)
 	if kept, ok := errors.AsType[ops.Failures](err); ok {
-		i.unread = append(i.unread, kept...)
+		i.failures = append(i.failures, kept...)
 		return nil
 	}
 	return err

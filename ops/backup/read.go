@@ -18,12 +18,12 @@ import (
 	"github.com/zooctl/zooctl/ops/plaintext"
 )
 
-// recordFactor is the maximum record size as a multiple of the maximum value size. JSON escaping alone can
+// maxRecordSizeFactor is the maximum record size as a multiple of the maximum value size. JSON escaping alone can
 // expand a value sixfold.
-const recordFactor = 16
+const maxRecordSizeFactor = 16
 
-// maxWindow limits the memory that a zstd file may ask for, as the zstd program does.
-const maxWindow = 128 << 20
+// maxZstdWindow limits the memory that a zstd file may ask for, as the zstd program does.
+const maxZstdWindow = 128 << 20
 
 // fieldError reports a well-formed record with an invalid field.
 type fieldError struct{ error }
@@ -33,17 +33,17 @@ var errTruncated = errors.New("the file was cut off here")
 // Reader reads a file that [Export] has written, in any format, and the JSON files of zk_shell and
 // zoocreeper.
 type Reader struct {
-	root     string
-	chroot   string
-	noACL    bool
-	maxValue int
-	decode   func(*record) error
-	limit    *limitedReader
-	zstd     *zstd.Decoder // nil unless the file is compressed with zstd
-	n        int
-	last     string // path of the last record
-	stable   bool
-	ended    bool
+	root         string
+	chroot       string
+	noACL        bool
+	maxValue     int
+	decode       func(*record) error
+	limit        *limitedReader
+	zstd         *zstd.Decoder // nil unless the file is compressed with zstd
+	recordsRead  int
+	lastPath     string // path of the last record
+	stable       bool
+	sawEndRecord bool
 }
 
 // NewReader returns a Reader for r. It reads the header and fails with [ErrFormat] if r is not an export.
@@ -56,7 +56,7 @@ func newReader(r io.Reader, maxValue int) (*Reader, error) {
 	switch magic, _ := in.Peek(4); {
 	case string(magic) == "\x28\xb5\x2f\xfd":
 		var err error
-		if f.zstd, err = zstd.NewReader(in, zstd.WithDecoderConcurrency(1), zstd.WithDecoderMaxWindow(maxWindow)); err != nil {
+		if f.zstd, err = zstd.NewReader(in, zstd.WithDecoderConcurrency(1), zstd.WithDecoderMaxWindow(maxZstdWindow)); err != nil {
 			return nil, err
 		}
 		in = bufio.NewReader(f.zstd)
@@ -69,16 +69,16 @@ func newReader(r io.Reader, maxValue int) (*Reader, error) {
 	}
 	lines := plaintext.NewReader(in)
 	lines.UTF8 = true
-	lines.MaxLine = recordFactor * min(maxValue+1, math.MaxInt32/recordFactor)
+	lines.MaxLine = maxRecordSizeFactor * min(maxValue+1, math.MaxInt32/maxRecordSizeFactor)
 	f.limit = &limitedReader{r: lines, max: lines.MaxLine}
 	start := bufio.NewReader(f.limit)
 	switch first, _ := start.Peek(256); {
-	case isForeign().Match(first):
+	case foreignFormatRegexp().Match(first):
 		f.decode = foreignDecoder(start, f.limit, in != raw)
 	case bytes.HasPrefix(first, []byte("{")), bytes.HasPrefix(bytes.TrimSpace(first), []byte(`{"`)):
-		f.decode = jsonRecords(start)
+		f.decode = jsonRecordDecoder(start)
 	default:
-		f.decode = yamlRecords(start, f.limit, maxValue)
+		f.decode = yamlRecordDecoder(start, f.limit, maxValue)
 	}
 	if err := f.readHeader(); err != nil {
 		f.Close()
@@ -89,7 +89,7 @@ func newReader(r io.Reader, maxValue int) (*Reader, error) {
 
 func (f *Reader) readHeader() error {
 	var first record
-	err := f.read(&first)
+	err := f.readRecord(&first)
 	if errors.Is(err, io.EOF) {
 		err = nil
 	}
@@ -100,8 +100,8 @@ func (f *Reader) readHeader() error {
 	return first.checkHeader(err)
 }
 
-// jsonRecords returns a function that decodes the next JSON object.
-func jsonRecords(in io.Reader) func(*record) error {
+// jsonRecordDecoder returns a function that decodes the next JSON object.
+func jsonRecordDecoder(in io.Reader) func(*record) error {
 	dec := json.NewDecoder(in)
 	dec.DisallowUnknownFields()
 	return func(r *record) error {
@@ -132,30 +132,30 @@ func (f *Reader) Close() {
 func (f *Reader) Next() (Node, error) {
 	var r record
 	err := io.EOF
-	if !f.ended {
-		err = f.read(&r)
+	if !f.sawEndRecord {
+		err = f.readRecord(&r)
 	}
 	switch {
-	case errors.Is(err, io.EOF) && !f.ended:
+	case errors.Is(err, io.EOF) && !f.sawEndRecord:
 		return Node{}, f.errorAtPosition(io.ErrUnexpectedEOF)
 	case err != nil:
 		return Node{}, err
 	case r.End != nil:
-		f.ended, f.stable = true, r.Stable != nil && *r.Stable
+		f.sawEndRecord, f.stable = true, r.Stable != nil && *r.Stable
 		return Node{}, f.checkEnd(r)
 	case r.Format != "":
 		return Node{}, f.errorAtPosition(errors.New("a second header follows: the first export was cut off here"))
 	case r.Path == "":
 		return Node{}, f.errorAtPosition(errors.New("the path is missing, or the file was cut off here"))
 	}
-	n, err := r.node(f.maxValue)
+	n, err := r.toNode(f.maxValue)
 	if err == nil && !zpath.Within(n.Path, f.root) {
 		err = fmt.Errorf("%s is not below %s, the root of the file", n.Path, f.root)
 	}
 	if err != nil {
 		return Node{}, f.errorAtPosition(err)
 	}
-	f.last, n.AnyACL = n.Path, f.noACL && n.ACL == nil
+	f.lastPath, n.AnyACL = n.Path, f.noACL && n.ACL == nil
 	return n, nil
 }
 
@@ -164,7 +164,7 @@ func (f *Reader) Next() (Node, error) {
 func (f *Reader) checkEnd(r record) error {
 	var err error
 	for err == nil && r.Path == "" && r.Format == "" {
-		err = f.read(&r)
+		err = f.readRecord(&r)
 	}
 	if err == nil || (errors.Is(err, errTruncated) && f.limit.err == nil) {
 		return f.errorAtPosition(errors.New("the record 'end' must be the last one: move it to the end of the file"))
@@ -172,10 +172,10 @@ func (f *Reader) checkEnd(r record) error {
 	return err
 }
 
-func (f *Reader) read(r *record) error {
-	f.limit.n = 0
+func (f *Reader) readRecord(r *record) error {
+	f.limit.bytesRead = 0
 	err := f.decode(r)
-	if f.n++; f.limit.err != nil { // the YAML library treats a read error as the end of a value and continues
+	if f.recordsRead++; f.limit.err != nil { // the YAML library treats a read error as the end of a value and continues
 		err = f.limit.err
 	}
 	if err == nil || errors.Is(err, io.EOF) {
@@ -199,11 +199,11 @@ func (f *Reader) errorAtPosition(err error) error {
 		err = fmt.Errorf("%w, like a tab or a backquote", err)
 	}
 	where := "at the beginning"
-	if f.n > 1 {
-		where = fmt.Sprintf("in record %d", f.n)
+	if f.recordsRead > 1 {
+		where = fmt.Sprintf("in record %d", f.recordsRead)
 	}
-	if f.last != "" {
-		where += ", after " + f.last
+	if f.lastPath != "" {
+		where += ", after " + f.lastPath
 	}
 	text := strings.NewReplacer("yaml: ", "", "json: ", "", "unmarshal errors:\n  ", "", " in type backup.record", "", " into backup.record", "", " Go struct field record.Counters.", " field ", " Go struct field record.", " field ", "\n", ";").Replace(err.Error())
 	return &Error{where, text, err}
@@ -220,21 +220,21 @@ func (e *Error) Unwrap() []error { return []error{ErrFormat, e.Err} }
 
 // limitedReader fails after more than max bytes. Callers reset bytesRead before each record.
 type limitedReader struct {
-	r   io.Reader
-	max int
-	n   int
-	err error // sticky error other than io.EOF
+	r         io.Reader
+	max       int
+	bytesRead int
+	err       error // sticky error other than io.EOF
 }
 
 func (l *limitedReader) Read(p []byte) (int, error) {
-	if l.n > l.max {
+	if l.bytesRead > l.max {
 		l.err = fmt.Errorf("%w: a record has more than %d bytes", ops.ErrTooLarge, l.max)
 	}
 	if l.err != nil {
 		return 0, l.err
 	}
 	n, err := l.r.Read(p)
-	if l.n += n; !errors.Is(err, io.EOF) {
+	if l.bytesRead += n; !errors.Is(err, io.EOF) {
 		l.err = err
 	}
 	return n, err

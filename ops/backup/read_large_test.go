@@ -17,7 +17,7 @@ func rewrite(t *testing.T, n Node, format Format, maxValue int) (Node, error) {
 	var file bytes.Buffer
 	w, err := newWriter(&file, format)
 	if err == nil {
-		err = errors.Join(w.encode(record{Format: formatName + "1", Root: n.Path}), w.node(n), w.encode(record{End: new(1)}), w.finish())
+		err = errors.Join(w.writeRecord(record{Format: formatName + "1", Root: n.Path}), w.writeNode(n), w.writeRecord(record{End: new(1)}), w.finish())
 	}
 	if err != nil {
 		t.Fatal(err)

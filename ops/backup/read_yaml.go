@@ -13,9 +13,9 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// yamlRecords returns a function that decodes the next YAML document.
-func yamlRecords(in *bufio.Reader, limit *limitedReader, maxValue int) func(*record) error {
-	lines := &yamlLines{in: in, maxItems: maxValue + 1000}
+// yamlRecordDecoder returns a function that decodes the next YAML document.
+func yamlRecordDecoder(in *bufio.Reader, limit *limitedReader, maxValue int) func(*record) error {
+	lines := &yamlLineChecker{in: in, maxItems: maxValue + 1000}
 	dec := yaml.NewDecoder(lines)
 	return func(r *record) error {
 		var doc yaml.Node
@@ -61,18 +61,18 @@ func checkMapping(n *yaml.Node, mayMerge bool) error {
 	}
 	var seen []string
 	for pair := range slices.Chunk(n.Content, 2) {
-		key, value := pair[0], resolved(pair[1])
+		key, value := pair[0], resolveAlias(pair[1])
 		var err error
 		switch {
 		case !slices.Contains(yamlFields, key.Value):
 			err = fmt.Errorf("line %d: field %.40s not found", key.Line, key.Value)
 		case slices.Contains(seen, key.Value):
-			err = fmt.Errorf("line %d: %w", key.Line, errRepeated(key.Value))
+			err = fmt.Errorf("line %d: %w", key.Line, duplicateFieldError(key.Value))
 		case key.Value == "<<" && mayMerge:
 			err = checkMapping(value, false)
 		case (key.Value == "acl" || key.Value == "ignored") && value.Kind == yaml.SequenceNode:
 			for i := 0; i < len(value.Content) && err == nil; i++ {
-				err = checkScalar(key.Value, resolved(value.Content[i]))
+				err = checkScalar(key.Value, resolveAlias(value.Content[i]))
 			}
 		default:
 			err = checkScalar(key.Value, value)
@@ -85,7 +85,7 @@ func checkMapping(n *yaml.Node, mayMerge bool) error {
 	return nil
 }
 
-func resolved(n *yaml.Node) *yaml.Node { return cmp.Or(n.Alias, n) }
+func resolveAlias(n *yaml.Node) *yaml.Node { return cmp.Or(n.Alias, n) }
 
 // checkScalar rejects unquoted text that YAML would interpret as syntax and drop: !tag, &anchor, null, ~, {…}
 // and […].
@@ -94,48 +94,48 @@ func checkScalar(field string, n *yaml.Node) error {
 	tagged := n.Style&yaml.TaggedStyle != 0 && !slices.Contains([]string{"!!str", "!!binary", "!!int", "!!bool"}, tag)
 	dropped := tag == "!!null" && (n.Anchor != "" || (n.Value != "" && field == "data"))
 	if n.Kind != yaml.ScalarNode || tagged || dropped {
-		return fmt.Errorf("line %d: %w", n.Line, errUnquoted(field))
+		return fmt.Errorf("line %d: %w", n.Line, unquotedValueError(field))
 	}
 	return nil
 }
 
-func errRepeated(field string) error {
+func duplicateFieldError(field string) error {
 	return fmt.Errorf("the record has a second %s: put a line '---' between records", field)
 }
 
-func errUnquoted(field string) error {
+func unquotedValueError(field string) error {
 	return fmt.Errorf("YAML does not read the value of %s as text: put it in quotes", field)
 }
 
-// yamlLines is a reader that validates lines before the YAML library parses them. It bounds the number of
+// yamlLineChecker is a reader that validates lines before the YAML library parses them. It bounds the number of
 // items per document, because the library allocates about 200 bytes for each. It also catches text that the
 // library would silently drop.
-type yamlLines struct {
+type yamlLineChecker struct {
 	in       *bufio.Reader
 	maxItems int
 
-	pending  []byte
-	number   int
-	hasPath  bool // the current document has a path field
-	items    int  // upper bound on the YAML items in the current document
-	aclItems int  // counted separately, since an ACL may be as large as a value
-	err      error
+	pending    []byte
+	lineNumber int
+	hasPath    bool // the current document has a path field
+	items      int  // upper bound on the YAML items in the current document
+	aclItems   int  // counted separately, since an ACL may be as large as a value
+	err        error
 }
 
 // droppedValueRegexp matches an unquoted data field that YAML would read as a comment (such as #ff0000), an
 // empty tag or a collection instead of text.
-var droppedValue = lazyregexp.New(`^data:[ \t]+(#\S|!\s|[{\[])`)
+var droppedValueRegexp = lazyregexp.New(`^data:[ \t]+(#\S|!\s|[{\[])`)
 
-func (y *yamlLines) Read(p []byte) (int, error) {
+func (y *yamlLineChecker) Read(p []byte) (int, error) {
 	if len(y.pending) == 0 && y.err == nil {
 		line, err := y.in.ReadBytes('\n')
 		if len(line) == 0 {
 			return 0, err
 		}
-		y.number++
+		y.lineNumber++
 		y.pending = line
 		if err := y.checkLine(line); err != nil {
-			y.err = fmt.Errorf("line %d: %w", y.number, err)
+			y.err = fmt.Errorf("line %d: %w", y.lineNumber, err)
 		}
 	}
 	if y.err != nil {
@@ -146,17 +146,17 @@ func (y *yamlLines) Read(p []byte) (int, error) {
 	return n, nil
 }
 
-func (y *yamlLines) checkLine(line []byte) error {
+func (y *yamlLineChecker) checkLine(line []byte) error {
 	switch {
 	case bytes.HasPrefix(line, []byte("---")):
 		y.hasPath, y.items, y.aclItems = false, 0, 0
 	case bytes.HasPrefix(line, []byte("path: ")):
 		if y.hasPath {
-			return errRepeated("path")
+			return duplicateFieldError("path")
 		}
 		y.hasPath = true
-	case droppedValue().Match(line):
-		return errUnquoted("data")
+	case droppedValueRegexp().Match(line):
+		return unquotedValueError("data")
 	}
 	items := &y.items
 	if bytes.HasPrefix(line, []byte("acl: ")) {

@@ -35,8 +35,8 @@ type Node struct {
 	Omitted bool // the exporter excluded the znode and its descendants
 	Counters
 
-	defaultACL bool     // an import has chosen the ACL, because the tree has none
-	ignored    []string // patterns that the exporter excluded; set only on the root
+	usesDefaultACL  bool     // an import has chosen the ACL, because the tree has none
+	ignoredPatterns []string // patterns that the exporter excluded; set only on the root
 }
 
 // dataToWrite returns the data to write: nil only for null.
@@ -51,7 +51,7 @@ func (n *Node) dataToWrite() []byte {
 }
 
 // effectiveACL returns n.ACL, or [wire.WorldACL] if that is nil.
-func (n *Node) acl() []wire.ACL {
+func (n *Node) effectiveACL() []wire.ACL {
 	if n.ACL == nil {
 		return wire.WorldACL()
 	}
@@ -81,14 +81,14 @@ type record struct {
 
 func recordOf(n Node) record {
 	r := record{Path: n.Path, Ephemeral: n.Ephemeral, Denied: n.Denied, Omitted: n.Omitted, Counters: n.Counters}
-	r.Ignored = n.ignored
+	r.Ignored = n.ignoredPatterns
 	r.Null = n.dataToWrite() == nil
 	if utf8.Valid(n.Data) {
 		r.Data = text(n.Data)
 	} else {
 		r.Base64 = text(base64.StdEncoding.EncodeToString(n.Data))
 	}
-	if !isWorld(n.ACL) {
+	if !isUnrestricted(n.ACL) {
 		for _, e := range n.ACL {
 			r.ACL = append(r.ACL, ops.FormatACL(e))
 		}
@@ -96,13 +96,13 @@ func recordOf(n Node) record {
 	return r
 }
 
-func isWorld(acl []wire.ACL) bool { return acl == nil || slices.Equal(acl, wire.WorldACL()) }
+func isUnrestricted(acl []wire.ACL) bool { return acl == nil || slices.Equal(acl, wire.WorldACL()) }
 
 // toNode validates a znode record and converts it to a Node.
-func (r *record) node(maxValue int) (Node, error) {
+func (r *record) toNode(maxValue int) (Node, error) {
 	n := Node{
 		Path: r.Path, Data: []byte(r.Data), Counters: r.Counters,
-		Ephemeral: r.Ephemeral, Denied: r.Denied, Omitted: r.Omitted, ignored: r.Ignored,
+		Ephemeral: r.Ephemeral, Denied: r.Denied, Omitted: r.Omitted, ignoredPatterns: r.Ignored,
 	}
 	if err := ops.CheckPath(r.Path); err != nil {
 		return n, fmt.Errorf("path %q: %w", r.Path, err)

@@ -23,7 +23,7 @@ type Subtree struct {
 	// Denied lists the znodes that the last iteration could not read.
 	Denied ops.Failures
 
-	visit func(ops.Visit) // called for every znode; may be nil
+	onVisit func(ops.Visit) // called for every znode; may be nil
 }
 
 // Root returns the path of the subtree.
@@ -33,7 +33,7 @@ func (s *Subtree) Root() string { return s.Path }
 func (s *Subtree) Nodes(ctx context.Context) iter.Seq2[Node, error] {
 	return func(yield func(Node, error) bool) {
 		s.Denied = nil
-		omit, err := countedSubtrees(ctx, s.Omit)
+		omit, err := parseTrackedSubtrees(ctx, s.Omit)
 		if err != nil {
 			yield(Node{}, err)
 			return
@@ -46,21 +46,21 @@ func (s *Subtree) Nodes(ctx context.Context) iter.Seq2[Node, error] {
 			if s.Conn.IsReserved(v.Path) && !s.Conn.IsReserved(s.Path) {
 				continue
 			}
-			if omit.cover(v.Path) {
-				if omit.beginAt(v.Path, s.Path) && !yield(Node{Path: v.Path, Omitted: true}, nil) {
+			if omit.covers(v.Path) {
+				if omit.isTopmostMatch(v.Path, s.Path) && !yield(Node{Path: v.Path, Omitted: true}, nil) {
 					return
 				}
 				continue
 			}
-			if s.visit != nil {
-				s.visit(v)
+			if s.onVisit != nil {
+				s.onVisit(v)
 			}
 			if v.Stat.EphemeralOwner != 0 && !s.Ephemerals {
 				continue
 			}
-			n := s.node(v)
+			n := s.toNode(v)
 			if v.Depth == 0 {
-				n.ignored = s.Omit
+				n.ignoredPatterns = s.Omit
 			}
 			if !yield(n, nil) {
 				return
@@ -85,7 +85,7 @@ func (s *Subtree) Snapshot(ctx context.Context, file io.ReadWriteSeeker, p Progr
 	return f, s.Denied.OrNil()
 }
 
-func (s *Subtree) node(v ops.Visit) Node {
+func (s *Subtree) toNode(v ops.Visit) Node {
 	if v.Err != nil {
 		s.Denied = append(s.Denied, &ops.Error{Op: "get", Path: v.Path, Err: v.Err})
 		return Node{Path: v.Path, Denied: true}

@@ -26,7 +26,7 @@ type Tree interface {
 // Explain is an optional function that wraps a read error with context for the user, such as the file name.
 type Explain func(error) error
 
-func (f Explain) err(err error) error {
+func (f Explain) wrap(err error) error {
 	if f == nil || err == nil {
 		return err
 	}
@@ -75,13 +75,13 @@ func (f *File) Nodes(context.Context) iter.Seq2[Node, error] {
 	return func(yield func(Node, error) bool) {
 		in, err := f.reader()
 		if err != nil {
-			yield(Node{}, f.Explain.err(err))
+			yield(Node{}, f.Explain.wrap(err))
 			return
 		}
 		defer in.Close()
 		for {
 			n, err := in.Next()
-			if errors.Is(err, io.EOF) || !yield(n, f.Explain.err(err)) || err != nil {
+			if errors.Is(err, io.EOF) || !yield(n, f.Explain.wrap(err)) || err != nil {
 				return
 			}
 		}
@@ -92,7 +92,7 @@ func (f *File) Nodes(context.Context) iter.Seq2[Node, error] {
 type Folder struct {
 	Explain Explain
 
-	f    *folder.Folder
+	dir  *folder.Folder
 	root string
 }
 
@@ -103,7 +103,7 @@ func OpenFolder(f *folder.Folder, root string) *Folder {
 	if f.Path() != "" {
 		root = f.Path()
 	}
-	return &Folder{f: f, root: cmp.Or(root, f.Origin())}
+	return &Folder{dir: f, root: cmp.Or(root, f.Origin())}
 }
 
 // Root returns the recorded znode path, or else the root chosen by [OpenFolder].
@@ -112,32 +112,32 @@ func (f *Folder) Root() string { return f.root }
 // Nodes yields the znodes in name order. It yields an [Error] for a file that cannot represent a znode.
 func (f *Folder) Nodes(context.Context) iter.Seq2[Node, error] {
 	return func(yield func(Node, error) bool) {
-		for z, err := range f.f.Znodes() {
+		for z, err := range f.dir.Znodes() {
 			var n Node
 			if err == nil {
-				n, err = f.node(z)
+				n, err = f.toNode(z)
 			}
 			if bad, ok := errors.AsType[*folder.Error](err); ok {
 				err = &Error{bad.File, bad.Err.Error(), err}
 			}
-			if !yield(n, f.Explain.err(err)) || err != nil {
+			if !yield(n, f.Explain.wrap(err)) || err != nil {
 				return
 			}
 		}
 	}
 }
 
-func (f *Folder) node(z folder.Znode) (Node, error) {
+func (f *Folder) toNode(z folder.Znode) (Node, error) {
 	r := record{Path: absolutePath(z.Path, f.root), ACL: z.ACL, Denied: z.Absence == folder.Denied, Omitted: z.Absence == folder.Omitted}
-	n, err := r.node(ops.MaxRequest)
+	n, err := r.toNode(ops.MaxRequest)
 	if err != nil {
 		return n, &folder.Error{File: folder.ACLs, Err: err}
 	}
 	n.Data, n.Null, n.Ephemeral = z.Data, z.Null, z.Ephemeral
 	if z.Path == "" {
-		n.ignored = pattern.Rebase(z.Ignored, cmp.Or(f.f.Origin(), f.root), f.root)
+		n.ignoredPatterns = pattern.Rebase(z.Ignored, cmp.Or(f.dir.Origin(), f.root), f.root)
 	} else if len(z.Ignored) > 0 {
-		n.ignored = pattern.Rebase(z.Ignored, cmp.Or(z.Origin, n.Path), n.Path)
+		n.ignoredPatterns = pattern.Rebase(z.Ignored, cmp.Or(z.Origin, n.Path), n.Path)
 	}
 	n.AnyACL = z.ACL == nil
 	n.Counters = Counters{Sequence: z.Sequence, Version: z.Version}
@@ -150,7 +150,7 @@ func (f *Folder) node(z folder.Znode) (Node, error) {
 // toFolderZnode converts a Node for storage in an export directory.
 func toFolderZnode(n Node, root string) folder.Znode {
 	z := folder.Znode{Path: relativePath(n.Path, root), Data: n.Data, ACL: recordOf(Node{ACL: n.ACL}).ACL}
-	z.Ignored = n.ignored
+	z.Ignored = n.ignoredPatterns
 	z.Meta = folder.Meta{Null: n.Null, Sequence: n.Sequence, Version: n.Version}
 	switch {
 	case n.Denied:
@@ -170,7 +170,7 @@ func omitsACLs(t Tree) bool {
 		return t.noACL
 	case *Folder:
 		return true
-	case *filtered:
+	case *filteredTree:
 		return t.ignore.ACL || omitsACLs(t.Tree)
 	}
 	return false
@@ -185,11 +185,11 @@ func relativePath(path, root string) string {
 }
 
 // absolutePath is the inverse of relativePath.
-func absolutePath(below, root string) string {
-	if below == "" {
+func absolutePath(relPath, root string) string {
+	if relPath == "" {
 		return root
 	}
-	return strings.TrimSuffix(root, "/") + below
+	return strings.TrimSuffix(root, "/") + relPath
 }
 
 // comparePaths orders paths depth-first: parents before their children, and siblings by name.
@@ -209,15 +209,15 @@ func comparePaths(a, b string) int {
 }
 
 // maxSortBytes limits the memory used to sort an export file whose znodes are out of order.
-const maxUnordered = 256 << 20
+const maxSortBytes = 256 << 20
 
-var errUnordered = fmt.Errorf("a file of more than %d MiB must list its znodes sorted by name", maxUnordered>>20)
+var errUnordered = fmt.Errorf("a file of more than %d MiB must list its znodes sorted by name", maxSortBytes>>20)
 
-// inOrder returns the znodes of a tree sorted by comparePaths. A hand-edited file may be out of order, in
+// sortedNodes returns the znodes of a tree sorted by comparePaths. A hand-edited file may be out of order, in
 // which case it is sorted in memory.
-func inOrder(ctx context.Context, t Tree, p Progress) (iter.Seq2[Node, error], error) {
-	if part, ok := t.(*filtered); ok {
-		nodes, err := inOrder(ctx, part.Tree, p)
+func sortedNodes(ctx context.Context, t Tree, p Progress) (iter.Seq2[Node, error], error) {
+	if part, ok := t.(*filteredTree); ok {
+		nodes, err := sortedNodes(ctx, part.Tree, p)
 		return part.filter(ctx, nodes), err
 	}
 	f, ok := t.(*File)
@@ -242,8 +242,8 @@ func inOrder(ctx context.Context, t Tree, p Progress) (iter.Seq2[Node, error], e
 			return nil, err
 		}
 		size += n.memorySize()
-		if size > maxUnordered {
-			return nil, f.Explain.err(&Error{Where: "at " + n.Path, Text: errUnordered.Error(), Err: errUnordered})
+		if size > maxSortBytes {
+			return nil, f.Explain.wrap(&Error{Where: "at " + n.Path, Text: errUnordered.Error(), Err: errUnordered})
 		}
 		all = append(all, n)
 	}
@@ -280,7 +280,7 @@ func PreviewFolder(ctx context.Context, dir string, t Tree, refresh bool) (chang
 type folderWriter func(dir, znode string, znodes iter.Seq2[folder.Znode, error]) (int, error)
 
 func writeFolder(ctx context.Context, dir string, t Tree, p Progress, write folderWriter) (s Summary, err error) {
-	nodes, err := inOrder(ctx, t, p)
+	nodes, err := sortedNodes(ctx, t, p)
 	if err != nil {
 		return s, err
 	}

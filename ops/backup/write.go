@@ -17,9 +17,9 @@ type Format struct {
 
 // writer encodes the records of an export file in one [Format].
 type writer struct {
-	encode func(record) error
-	node   func(Node) error
-	finish func() error
+	writeRecord func(record) error
+	writeNode   func(Node) error
+	finish      func() error
 }
 
 func newWriter(w io.Writer, f Format) (*writer, error) {
@@ -36,7 +36,7 @@ func newWriter(w io.Writer, f Format) (*writer, error) {
 	}
 	if f.YAML {
 		separator := ""
-		out.encode = func(r record) error {
+		out.writeRecord = func(r record) error {
 			doc, err := appendYAML([]byte(separator), r)
 			separator = "---\n"
 			if err == nil {
@@ -44,14 +44,14 @@ func newWriter(w io.Writer, f Format) (*writer, error) {
 			}
 			return err
 		}
-		out.node = func(n Node) error { return out.encode(recordOf(n)) }
+		out.writeNode = func(n Node) error { return out.writeRecord(recordOf(n)) }
 		return &out, nil
 	}
 	enc := json.NewEncoder(w)
 	enc.SetEscapeHTML(false)
-	out.encode = func(r record) error { return enc.Encode(r) }
+	out.writeRecord = func(r record) error { return enc.Encode(r) }
 	var line []byte
-	out.node = func(n Node) error {
+	out.writeNode = func(n Node) error {
 		line = appendNode(line[:0], n)
 		_, err := w.Write(line)
 		return err

@@ -22,7 +22,7 @@ func appendNode(b []byte, n Node) []byte {
 		b = base64.StdEncoding.AppendEncode(append(b, `,"data_b64":"`...), n.Data)
 		b = append(b, '"')
 	}
-	if !isWorld(n.ACL) && len(n.ACL) > 0 {
+	if !isUnrestricted(n.ACL) && len(n.ACL) > 0 {
 		open := `,"acl":[`
 		for _, e := range n.ACL {
 			b = appendQuoted(append(b, open...), ops.FormatACL(e))
@@ -45,9 +45,9 @@ func appendNode(b []byte, n Node) []byte {
 	if n.Version != 0 {
 		b = strconv.AppendInt(append(b, `,"version":`...), n.Version, 10)
 	}
-	if len(n.ignored) > 0 {
+	if len(n.ignoredPatterns) > 0 {
 		open := `,"ignored":[`
-		for _, pattern := range n.ignored {
+		for _, pattern := range n.ignoredPatterns {
 			b = appendQuoted(append(b, open...), pattern)
 			open = ","
 		}

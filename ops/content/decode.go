@@ -49,7 +49,7 @@ func Decode(data []byte, encoding string) ([]byte, error) {
 			r = d
 		}
 	case encoding == "snappy" && !bytes.HasPrefix(data, snappyMagic):
-		return decodeBlock(data)
+		return decodeSnappyBlock(data)
 	case is("snappy", snappyMagic):
 		r = snappy.NewReader(bytes.NewReader(data))
 	case encoding == "zlib":
@@ -122,7 +122,7 @@ func readBounded(r io.Reader) ([]byte, error) {
 
 // decodeSnappyBlock decompresses snappy's block format. The format starts with the decompressed length, so
 // the limit is checked before allocating.
-func decodeBlock(data []byte) ([]byte, error) {
+func decodeSnappyBlock(data []byte) ([]byte, error) {
 	n, err := snappy.DecodedLen(data)
 	if err == nil && n <= MaxDecoded {
 		data, err = snappy.Decode(nil, data)

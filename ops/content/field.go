@@ -74,7 +74,7 @@ func Field(data []byte, field FieldPath) ([]byte, error) {
 	if !json.Valid(data) {
 		return nil, ErrNotJSON
 	}
-	found := gjson.GetBytes(data, plainKeys(field))
+	found := gjson.GetBytes(data, pathForRead(field))
 	if !found.Exists() {
 		return nil, ErrNoField
 	}
@@ -94,9 +94,9 @@ func SetField(data []byte, field FieldPath, value string) ([]byte, error) {
 		return nil, ErrNotJSON
 	}
 	if !json.Valid([]byte(value)) {
-		value = jsondiff.Encode(value)
+		value = jsondiff.EncodeScalar(value)
 	}
-	changed, err := sjson.SetRawBytes(bytes.Clone(data), forceKeys(data, field), []byte(value))
+	changed, err := sjson.SetRawBytes(bytes.Clone(data), pathForWrite(data, field), []byte(value))
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrBadField, err)
 	}
@@ -104,29 +104,29 @@ func SetField(data []byte, field FieldPath, value string) ([]byte, error) {
 }
 
 // fieldPartRegexp matches each dot-separated component of a FieldPath.
-var fieldPart = lazyregexp.New(`(?s)(\\.|[^.\\])+`)
+var fieldPartRegexp = lazyregexp.New(`(?s)(\\.|[^.\\])+`)
 
 // numericKeyRegexp matches a numeric component that [ParseField] has marked with a backslash, because it was
 // written as an object key (.0) rather than an array index ([0]).
-var numericKey = lazyregexp.New(`^\\[-0-9]+$`)
+var numericKeyRegexp = lazyregexp.New(`^\\[-0-9]+$`)
 
-// plainKeys converts field to a path for reading. It removes the numeric key markers, because the existing
+// pathForRead converts field to a path for reading. It removes the numeric key markers, because the existing
 // data determines whether a number is a key or an index.
-func plainKeys(field FieldPath) string {
-	return fieldPart().ReplaceAllStringFunc(string(field), func(part string) string {
-		if numericKey().MatchString(part) {
+func pathForRead(field FieldPath) string {
+	return fieldPartRegexp().ReplaceAllStringFunc(string(field), func(part string) string {
+		if numericKeyRegexp().MatchString(part) {
 			return part[1:]
 		}
 		return part
 	})
 }
 
-// forceKeys converts field to a path for writing. sjson creates an array for a numeric component unless it is
-// prefixed with ":". forceKeys adds that prefix to numeric keys, except where the parent is already an array.
-func forceKeys(data []byte, field FieldPath) string {
+// pathForWrite converts field to a path for writing. sjson creates an array for a numeric component unless it is
+// prefixed with ":". pathForWrite adds that prefix to numeric keys, except where the parent is already an array.
+func pathForWrite(data []byte, field FieldPath) string {
 	parent := gjson.ParseBytes(data)
-	return fieldPart().ReplaceAllStringFunc(string(field), func(part string) string {
-		plain := plainKeys(FieldPath(part))
+	return fieldPartRegexp().ReplaceAllStringFunc(string(field), func(part string) string {
+		plain := pathForRead(FieldPath(part))
 		isKey := plain != part && !parent.IsArray()
 		parent = parent.Get(plain)
 		if isKey {

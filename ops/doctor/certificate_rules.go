@@ -13,14 +13,14 @@ import (
 
 var certificateRules = []Rule{{
 	ID: "certificate-ends", Severity: Warning, Looks: "the TLS certificates of this client and of each server, with their issuers",
-	when: "it ends within %s days", limit: 14, formatLimit: formatNumber, Source: "after its end, no new connection is accepted; two weeks leave time to renew it",
-	Advice:   "renew it; running commands of zooctl read the new file for their next connection",
-	ensemble: (*examination).expiringCertificates,
+	condition: "it ends within %s days", limit: 14, formatLimit: formatNumber, Source: "after its end, no new connection is accepted; two weeks leave time to renew it",
+	Advice:        "renew it; running commands of zooctl read the new file for their next connection",
+	checkEnsemble: (*examination).expiringCertificates,
 }}
 
 // certificate is a client or server TLS certificate, with its origin.
 type certificate struct {
-	where string // the server's address, or the client's certificate file
+	origin string // the server's address, or the client's certificate file
 	*x509.Certificate
 }
 
@@ -28,13 +28,13 @@ func clientCertificates(secure *ops.TLS) (all []certificate) {
 	if secure == nil || secure.Certificate == nil {
 		return nil
 	}
-	where := "this client"
+	subject := "this client"
 	if secure.CertificateFrom != nil {
-		where = secure.CertificateFrom.File
+		subject = secure.CertificateFrom.File
 	}
 	for _, der := range secure.Certificate.Certificate {
 		if c, err := x509.ParseCertificate(der); err == nil {
-			all = append(all, certificate{where, c})
+			all = append(all, certificate{subject, c})
 		}
 	}
 	return all
@@ -60,9 +60,9 @@ func (s *examination) expiringCertificates(days int64) (found []evidence) {
 			verb = "has ended"
 		}
 		if left < time.Duration(days)*24*time.Hour {
-			found = append(found, evidence{c.where, fmt.Sprintf("the certificate of %q %s at %s", c.Subject.String(), verb, c.NotAfter.UTC().Format(time.RFC3339))})
+			found = append(found, evidence{c.origin, fmt.Sprintf("the certificate of %q %s at %s", c.Subject.String(), verb, c.NotAfter.UTC().Format(time.RFC3339))})
 		}
 	}
-	slices.SortStableFunc(found, func(a, b evidence) int { return strings.Compare(a.where, b.where) })
+	slices.SortStableFunc(found, func(a, b evidence) int { return strings.Compare(a.subject, b.subject) })
 	return found
 }

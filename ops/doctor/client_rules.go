@@ -14,8 +14,8 @@ import (
 	"github.com/zooctl/zooctl/ops/health"
 )
 
-// fewClients is the number of clients up to which an uneven distribution is not reported.
-const fewClients = 20
+// unevenClientsThreshold is the number of clients up to which an uneven distribution is not reported.
+const unevenClientsThreshold = 20
 
 // maxWatchers is the threshold of the watch-herd rule, in sessions per znode.
 const maxWatchers = 100
@@ -23,33 +23,33 @@ const maxWatchers = 100
 var clientRules = []Rule{
 	{
 		ID: "short-session", Severity: Warning, Looks: "the session timeout of each client",
-		when: "less than syncLimit ticks, or 5 where it is not known", Source: "a server that has lost the leader keeps its clients for this long, and shorter sessions expire meanwhile",
-		Advice: "have the client ask for a longer session timeout", needs: []string{"cons", "conf", "tickTime"},
-		ensemble: func(s *examination, _ int64) []evidence { return s.servers.shortSessions() },
+		condition: "less than syncLimit ticks, or 5 where it is not known", Source: "a server that has lost the leader keeps its clients for this long, and shorter sessions expire meanwhile",
+		Advice: "have the client ask for a longer session timeout", requiredData: []string{"cons", "conf", "tickTime"},
+		checkEnsemble: func(s *examination, _ int64) []evidence { return s.servers.shortSessions() },
 	},
 	{
 		ID: "uneven-connections", Severity: Warning, Looks: "the clients of each server, if there are more than 20",
-		when: "one server has %s times its share", limit: 2, formatLimit: formatNumber, Source: "clients connect to a server at random, and stay: after restarts the last server has few",
-		Advice: "restart clients of the busy server, or end some of their connections", needs: []string{"cons"},
-		ensemble: func(s *examination, limit int64) []evidence { return s.servers.unevenClients(limit) },
+		condition: "one server has %s times its share", limit: 2, formatLimit: formatNumber, Source: "clients connect to a server at random, and stay: after restarts the last server has few",
+		Advice: "restart clients of the busy server, or end some of their connections", requiredData: []string{"cons"},
+		checkEnsemble: func(s *examination, limit int64) []evidence { return s.servers.unevenClients(limit) },
 	},
 	{
 		ID: "many-connections", Severity: Warning, Looks: "the connections of each host to one server",
-		when: "%s of maxClientCnxns", limit: 80, formatLimit: formatPercent, Source: adminGuide + ", maxClientCnxns: a server refuses a host's further connections",
-		Advice: "have the programs of the host share sessions, or raise maxClientCnxns", needs: []string{"cons", "conf", "maxClientCnxns"},
-		ensemble: func(s *examination, limit int64) []evidence { return s.servers.crowdedHosts(limit) },
+		condition: "%s of maxClientCnxns", limit: 80, formatLimit: formatPercent, Source: adminGuide + ", maxClientCnxns: a server refuses a host's further connections",
+		Advice: "have the programs of the host share sessions, or raise maxClientCnxns", requiredData: []string{"cons", "conf", "maxClientCnxns"},
+		checkEnsemble: func(s *examination, limit int64) []evidence { return s.servers.hostsNearConnectionLimit(limit) },
 	},
 	{
 		ID: "watch-herd", Severity: Warning, Looks: "the sessions that watch each znode",
-		when: "more than %s", limit: maxWatchers, formatLimit: formatNumber, Source: "ZooKeeper Recipes: one change wakes them all, the herd effect",
-		Advice: "have each client watch the znode before its own, as the recipe for locks does", needs: []string{"wchp"},
-		ensemble: func(s *examination, limit int64) []evidence { return s.servers.herds(limit) },
+		condition: "more than %s", limit: maxWatchers, formatLimit: formatNumber, Source: "ZooKeeper Recipes: one change wakes them all, the herd effect",
+		Advice: "have each client watch the znode before its own, as the recipe for locks does", requiredData: []string{"wchp"},
+		checkEnsemble: func(s *examination, limit int64) []evidence { return s.servers.watchHerds(limit) },
 	},
 	{
 		ID: "heavy-watcher", Severity: Warning, Looks: "the paths that each session watches",
-		when: "%s of jute.maxbuffer", limit: 80, formatLimit: formatPercent, Source: "ZOOKEEPER-706: older clients send them all in one message when they reconnect, and never succeed if it is too long",
-		Advice: "watch subtrees with addWatch, or fewer znodes", needs: []string{"wchp"},
-		ensemble: func(s *examination, limit int64) []evidence { return s.heavyWatchers(limit) },
+		condition: "%s of jute.maxbuffer", limit: 80, formatLimit: formatPercent, Source: "ZOOKEEPER-706: older clients send them all in one message when they reconnect, and never succeed if it is too long",
+		Advice: "watch subtrees with addWatch, or fewer znodes", requiredData: []string{"wchp"},
+		checkEnsemble: func(s *examination, limit int64) []evidence { return s.heavyWatchers(limit) },
 	},
 }
 
@@ -73,7 +73,7 @@ func (s *Servers) shortSessions() []evidence {
 	var all []evidence
 	clients := s.clients()
 	for _, x := range s.picture().Servers {
-		safe := syncTime(&x)
+		safe := syncTimeout(&x)
 		for _, c := range clients[x.Address] {
 			if c.Timeout > 0 && c.Timeout < safe {
 				all = append(all, evidence{c.Address, fmt.Sprintf("session 0x%x has %v, and %s needs %v", uint64(c.Session), c.Timeout, x.Address, safe)})
@@ -88,7 +88,7 @@ const defaultSyncLimit = 5
 
 // syncTimeout returns tickTime times syncLimit, which is how long a server keeps serving after it loses
 // contact with the leader. It returns 0 if tickTime is unknown or the server is standalone.
-func syncTime(x *health.Server) time.Duration {
+func syncTimeout(x *health.Server) time.Duration {
 	tick, _ := strconv.Atoi(x.Conf["tickTime"])
 	limit, err := strconv.Atoi(x.Conf["syncLimit"])
 	if err != nil {
@@ -110,14 +110,14 @@ func (s *Servers) unevenClients(limit int64) []evidence {
 			most = server
 		}
 	}
-	if sum <= fewClients || len(clients) < 2 || int64(len(clients[most])*len(clients)) < int64(sum)*limit {
+	if sum <= unevenClientsThreshold || len(clients) < 2 || int64(len(clients[most])*len(clients)) < int64(sum)*limit {
 		return nil
 	}
 	return []evidence{{most, fmt.Sprintf("%d of %d clients, and %d servers", len(clients[most]), sum, len(clients))}}
 }
 
-// crowdedHosts reports client hosts that use at least limit percent of a server's maxClientCnxns.
-func (s *Servers) crowdedHosts(limit int64) []evidence {
+// hostsNearConnectionLimit reports client hosts that use at least limit percent of a server's maxClientCnxns.
+func (s *Servers) hostsNearConnectionLimit(limit int64) []evidence {
 	var all []evidence
 	for _, x := range s.picture().Servers {
 		allowed, _ := strconv.Atoi(x.Conf["maxClientCnxns"])
@@ -145,8 +145,8 @@ func host(address string) string {
 	return name
 }
 
-// addresses returns the client address of each session.
-func (s *Servers) addresses() map[int64]string {
+// addressesBySession returns the client address of each session.
+func (s *Servers) addressesBySession() map[int64]string {
 	all := make(map[int64]string)
 	for _, x := range s.picture().Servers {
 		for _, c := range x.Clients {
@@ -159,10 +159,10 @@ func (s *Servers) addresses() map[int64]string {
 // maxHosts limits the client hosts listed in a watch-herd finding.
 const maxHosts = 3
 
-// herds reports znodes that more than limit sessions watch, so that one change wakes a thundering herd.
-func (s *Servers) herds(limit int64) []evidence {
+// watchHerds reports znodes that more than limit sessions watch, so that one change wakes a thundering herd.
+func (s *Servers) watchHerds(limit int64) []evidence {
 	var all []evidence
-	addresses := s.addresses()
+	addresses := s.addressesBySession()
 	for _, path := range slices.Sorted(maps.Keys(s.watches)) {
 		sessions := s.watches[path]
 		if int64(len(sessions)) <= limit {
@@ -193,9 +193,9 @@ func (s *examination) heavyWatchers(limit int64) []evidence {
 		}
 	}
 	var all []evidence
-	addresses := s.servers.addresses()
+	addresses := s.servers.addressesBySession()
 	for _, session := range slices.Sorted(maps.Keys(loads)) {
-		if l := loads[session]; s.nearBuffer(l.bytes, limit) {
+		if l := loads[session]; s.reachesBufferPercent(l.bytes, limit) {
 			all = append(all, evidence{
 				cmp.Or(addresses[session], fmt.Sprintf("session 0x%x", uint64(session))),
 				fmt.Sprintf("session 0x%x watches %s znodes, whose paths have %s", uint64(session), formatNumber(int64(l.paths)), formatBytes(int64(l.bytes))),

@@ -65,11 +65,11 @@ func (r *Report) Worst() Severity {
 type examination struct {
 	Options
 
-	servers  *Servers
-	rules    []Rule
-	found    map[string][]Finding // by rule
-	known    map[[2]string]bool   // baseline findings, keyed by rule ID and Finding.Where
-	allKnown map[string]bool      // rules whose baseline was truncated; all their findings count as known
+	servers             *Servers
+	rules               []Rule
+	findingsByRule      map[string][]Finding // by rule
+	baseline            map[[2]string]bool   // baseline findings, keyed by rule ID and Finding.Where
+	truncatedInBaseline map[string]bool      // rules whose baseline was truncated; all their findings count as known
 
 	znodes   int
 	sessions map[int64]*sessionEphemerals
@@ -81,12 +81,12 @@ func newExamination(servers *Servers, o Options) *examination {
 	}
 	o.MaxBuffer = cmp.Or(o.MaxBuffer, ops.MaxRequest)
 	s := &examination{
-		Options: o, servers: servers, rules: Rules(), found: make(map[string][]Finding),
-		known: make(map[[2]string]bool), allKnown: make(map[string]bool), sessions: make(map[int64]*sessionEphemerals),
+		Options: o, servers: servers, rules: Rules(), findingsByRule: make(map[string][]Finding),
+		baseline: make(map[[2]string]bool), truncatedInBaseline: make(map[string]bool), sessions: make(map[int64]*sessionEphemerals),
 	}
 	for _, f := range o.Known {
-		s.known[[2]string{f.Rule, f.Where}] = true
-		s.allKnown[f.Rule] = s.allKnown[f.Rule] || f.More > 0
+		s.baseline[[2]string{f.Rule, f.Where}] = true
+		s.truncatedInBaseline[f.Rule] = s.truncatedInBaseline[f.Rule] || f.More > 0
 	}
 	return s
 }
@@ -111,34 +111,34 @@ func Examine(ctx context.Context, conn *ops.Conn, servers *Servers, o Options) (
 // because the session rules use data that the scan collects.
 func (s *examination) applyFinalRules() *Report {
 	for i := range s.rules {
-		if r := &s.rules[i]; r.ensemble != nil {
-			for _, e := range r.ensemble(s, r.limit) {
-				s.report(r, e.where, e.what)
+		if r := &s.rules[i]; r.checkEnsemble != nil {
+			for _, e := range r.checkEnsemble(s, r.limit) {
+				s.addFinding(r, e.subject, e.description)
 			}
 		}
 	}
 	return &Report{Findings: s.findings(), Znodes: s.znodes, Unchecked: s.uncheckedRules()}
 }
 
-// report adds a finding, unless the evidence is empty or the finding is in the baseline.
-func (s *examination) report(r *Rule, where, what string) {
-	if what == "" || s.allKnown[r.ID] || s.known[[2]string{r.ID, where}] {
+// addFinding adds a finding, unless the evidence is empty or the finding is in the baseline.
+func (s *examination) addFinding(r *Rule, subject, what string) {
+	if what == "" || s.truncatedInBaseline[r.ID] || s.baseline[[2]string{r.ID, subject}] {
 		return
 	}
-	found := s.found[r.ID]
+	found := s.findingsByRule[r.ID]
 	if len(found) == maxFindingsPerRule {
 		found[maxFindingsPerRule-1].More++
 		return
 	}
-	s.found[r.ID] = append(found, Finding{
-		Rule: r.ID, Severity: r.Severity, Where: where, Evidence: what, Threshold: r.Threshold(), Source: r.Source, Advice: r.adviceAt(where),
+	s.findingsByRule[r.ID] = append(found, Finding{
+		Rule: r.ID, Severity: r.Severity, Where: subject, Evidence: what, Threshold: r.Threshold(), Source: r.Source, Advice: r.adviceFor(subject),
 	})
 }
 
 func (s *examination) findings() []Finding {
 	all := []Finding{}
 	for _, r := range s.rules {
-		all = append(all, s.found[r.ID]...)
+		all = append(all, s.findingsByRule[r.ID]...)
 	}
 	slices.SortStableFunc(all, func(a, b Finding) int { return int(b.Severity - a.Severity) })
 	return all

@@ -22,10 +22,10 @@ const recipeGuide = "ZooKeeper Recipes, Locks"
 var lockRules = []Rule{
 	{
 		ID: "blocked-lock", Severity: Critical, Looks: "the first znode in the queue of each lock and election",
-		when: "it belongs to no session, and clients wait behind it", Source: recipeGuide + ": a client holds the lock by an ephemeral znode",
+		condition: "it belongs to no session, and clients wait behind it", Source: recipeGuide + ": a client holds the lock by an ephemeral znode",
 		hint: examineLock,
-		parent: func(_ *examination, f *parentZnode, _ int64) string {
-			if q := &f.queue; q.allowsSeveral || q.first == "" || q.owner != 0 || len(q.owners) == 0 {
+		checkParent: func(_ *examination, f *parentZnode, _ int64) string {
+			if q := &f.queue; q.isShared || q.first == "" || q.firstOwner != 0 || len(q.owners) == 0 {
 				return ""
 			}
 			return fmt.Sprintf("%s clients wait for %s, which no session owns", formatNumber(int64(len(f.queue.owners))), f.queue.first)
@@ -33,16 +33,16 @@ var lockRules = []Rule{
 	},
 	{
 		ID: "lock-cycle", Severity: Warning, Looks: "sessions that hold one lock and wait for another",
-		when: "they wait for each other", Source: "as a deadlock: no client can continue",
-		hint:     lockAtOnce,
-		ensemble: func(s *examination, _ int64) []evidence { return s.cycles() },
+		condition: "they wait for each other", Source: "as a deadlock: no client can continue",
+		hint:          lockAtOnce,
+		checkEnsemble: func(s *examination, _ int64) []evidence { return s.findDeadlocks() },
 	},
 	{
 		ID: "long-queue", Severity: Warning, Looks: "the clients in the queue of each lock",
-		when: "more than %s", limit: 50, formatLimit: formatNumber, Source: "a lock serves one client after the other: the last one waits for all",
+		condition: "more than %s", limit: 50, formatLimit: formatNumber, Source: "a lock serves one client after the other: the last one waits for all",
 		Advice: "hold the lock for less time, or give each part of the work a lock of its own",
-		parent: func(_ *examination, f *parentZnode, limit int64) string {
-			if f.queue.allowsSeveral || f.queue.isElection || int64(len(f.queue.owners)) <= limit {
+		checkParent: func(_ *examination, f *parentZnode, limit int64) string {
+			if f.queue.isShared || f.queue.isElection || int64(len(f.queue.owners)) <= limit {
 				return ""
 			}
 			return formatNumber(int64(len(f.queue.owners))) + " clients"
@@ -50,11 +50,11 @@ var lockRules = []Rule{
 	},
 	{
 		ID: "long-held-lock", Severity: Info, Looks: "the age of the first znode in the queue of each lock, when clients wait",
-		when: "more than %s", limit: 3600, formatLimit: formatAge, Source: "few jobs take so long; leaders of elections do",
+		condition: "more than %s", limit: 3600, formatLimit: formatAge, Source: "few jobs take so long; leaders of elections do",
 		hint: showHolder,
-		parent: func(s *examination, f *parentZnode, limit int64) string {
+		checkParent: func(s *examination, f *parentZnode, limit int64) string {
 			held := int64(s.Now.Sub(f.queue.firstStat.Created()).Seconds())
-			if f.queue.allowsSeveral || f.queue.isElection || f.queue.owner == 0 || len(f.queue.owners) < 2 || held <= limit {
+			if f.queue.isShared || f.queue.isElection || f.queue.firstOwner == 0 || len(f.queue.owners) < 2 || held <= limit {
 				return ""
 			}
 			return fmt.Sprintf("%s is held for %s, and %s clients wait", f.queue.first, formatAge(held), formatNumber(int64(len(f.queue.owners)-1)))
@@ -64,12 +64,12 @@ var lockRules = []Rule{
 
 // lockQueue summarizes the contenders of a lock or election, which are sequential children of one znode.
 type lockQueue struct {
-	first         string // name of the contender with the lowest sequence number, or ""
-	owner         int64  // the session that owns the first znode, or 0
-	firstStat     ops.Stat
-	owners        map[int64]bool // the sessions in the queue
-	allowsSeveral bool           // there may be several holders, as with a semaphore or read locks
-	isElection    bool           // the znode names identify the queue as an election
+	first      string // name of the contender with the lowest sequence number, or ""
+	firstOwner int64  // the session that owns the first znode, or 0
+	firstStat  ops.Stat
+	owners     map[int64]bool // the sessions in the queue
+	isShared   bool           // there may be several holders, as with a semaphore or read locks
+	isElection bool           // the znode names identify the queue as an election
 }
 
 // add records a sequential child if its name is that of a lock contender.
@@ -80,12 +80,12 @@ func (q *lockQueue) add(s *examination, path, name string, stat *ops.Stat) {
 	if line, err := s.InLine(path, []string{name}); err != nil || len(line) == 0 {
 		return
 	}
-	mark, _, _ := recipelayout.Split(name)
-	q.allowsSeveral = q.allowsSeveral || recipelayout.IsPermit(mark) || recipelayout.IsReader(mark)
+	mark, _, _ := recipelayout.SplitLockName(name)
+	q.isShared = q.isShared || recipelayout.IsPermit(mark) || recipelayout.IsReader(mark)
 	q.isElection = q.isElection || recipelayout.IsCandidate(mark)
 	if q.first == "" || ops.BySequence(name, q.first) < 0 {
 		q.first = name
-		q.owner = stat.EphemeralOwner
+		q.firstOwner = stat.EphemeralOwner
 		q.firstStat = *stat
 	}
 	if stat.EphemeralOwner != 0 {
@@ -104,19 +104,19 @@ type lockWait struct {
 
 // recordWaits adds an edge from each waiter to the holder in the wait-for graph.
 func (q *lockQueue) recordWaits(s *examination, path string) {
-	if q.allowsSeveral || q.isElection || q.owner == 0 || len(q.owners) < 2 {
+	if q.isShared || q.isElection || q.firstOwner == 0 || len(q.owners) < 2 {
 		return
 	}
 	for waiter := range q.owners {
-		if waiter != q.owner {
+		if waiter != q.firstOwner {
 			h := s.ephemeralsOf(waiter)
-			h.waits = append(h.waits, lockWait{q.owner, path})
+			h.waits = append(h.waits, lockWait{q.firstOwner, path})
 		}
 	}
 }
 
-// cycles finds deadlocks by a depth-first search of the sessions' wait-for graph.
-func (s *examination) cycles() []evidence {
+// findDeadlocks finds deadlocks by a depth-first search of the sessions' wait-for graph.
+func (s *examination) findDeadlocks() []evidence {
 	var all []evidence
 	done := make(map[int64]bool)
 	var trail []int64
@@ -154,7 +154,7 @@ func describeCycle(sessions []int64, waits []lockWait) evidence {
 		paths[i] = waits[i].path
 	}
 	slices.Sort(paths)
-	return evidence{where: paths[0], what: strings.Join(parts, ", ") + ", and each holds what the one before waits for"}
+	return evidence{subject: paths[0], description: strings.Join(parts, ", ") + ", and each holds what the one before waits for"}
 }
 
 // eachSession calls describe for each session and returns the non-empty results as evidence.

@@ -18,27 +18,27 @@ const closeRecipe hints.Hint = "give its clients an identity and --default-acl, 
 // check function, because recipeACLChecker applies it during the tree scan.
 var openRecipeRule = Rule{
 	ID: "open-recipe", Severity: Warning, Looks: "the ACLs of locks, queues and other recipes, and of the znodes above them",
-	when: "a recipe is open to every client below a znode that is not", Source: programmersGuide + ", Access Control using ACLs: a child inherits nothing",
+	condition: "a recipe is open to every client below a znode that is not", Source: programmersGuide + ", Access Control using ACLs: a child inherits nothing",
 	hint: closeRecipe,
 }
 
-// recipeACLs applies openRecipeRule. It reads ACLs in batches, and only for recipe znodes and their
+// recipeACLChecker applies openRecipeRule. It reads ACLs in batches, and only for recipe znodes and their
 // ancestors.
-type recipeACLs struct {
+type recipeACLChecker struct {
 	exam *examination
 	conn *ops.Conn
 
-	recipes  []recipeZnodes
-	reported string // path of the last recipe reported; recipes nested in it are skipped
+	recipes          []recipeZnodes
+	lastReportedPath string // path of the last recipe reported; recipes nested in it are skipped
 }
 
 // recipeZnodes lists a recipe's root path, followed by the children that are a fixed part of the recipe's
 // layout.
 type recipeZnodes []string
 
-func (r *recipeACLs) add(ctx context.Context, z *znode) error {
+func (r *recipeACLChecker) add(ctx context.Context, z *znode) error {
 	kinds := recipelayout.Recognize(z.children)
-	if _, beside := recipelayout.ParseSibling(z.path); len(kinds) == 0 && beside == "" {
+	if _, siblingKind := recipelayout.ParseSibling(z.path); len(kinds) == 0 && siblingKind == "" {
 		return nil
 	}
 	znodes := recipeZnodes{z.path}
@@ -50,24 +50,24 @@ func (r *recipeACLs) add(ctx context.Context, z *znode) error {
 		}
 	}
 	r.recipes = append(r.recipes, znodes)
-	if len(r.recipes) < aclBatch {
+	if len(r.recipes) < aclBatchSize {
 		return nil
 	}
 	return r.flush(ctx)
 }
 
-func (r *recipeACLs) flush(ctx context.Context) error {
+func (r *recipeACLChecker) flush(ctx context.Context) error {
 	acls, err := r.read(ctx)
 	if err != nil {
 		return err
 	}
 	for _, znodes := range r.recipes {
-		if r.reported != "" && zpath.Below(znodes[0], r.reported) {
+		if r.lastReportedPath != "" && zpath.IsDescendant(znodes[0], r.lastReportedPath) {
 			continue
 		}
 		if what := openBelowRestricted(znodes, acls); what != "" {
-			r.exam.report(&openRecipeRule, znodes[0], what)
-			r.reported = znodes[0]
+			r.exam.addFinding(&openRecipeRule, znodes[0], what)
+			r.lastReportedPath = znodes[0]
 		}
 	}
 	r.recipes = r.recipes[:0]
@@ -75,7 +75,7 @@ func (r *recipeACLs) flush(ctx context.Context) error {
 }
 
 // read returns the ACLs of the batched recipe znodes and their ancestors.
-func (r *recipeACLs) read(ctx context.Context) (map[string]ops.FoundACL, error) {
+func (r *recipeACLChecker) read(ctx context.Context) (map[string]ops.FoundACL, error) {
 	acls := make(map[string]ops.FoundACL)
 	var paths []string
 	for _, znodes := range r.recipes {

@@ -196,8 +196,8 @@ func TestCertificateThatEndsSoonIsFound(t *testing.T) {
 		servers.certificates = append(servers.certificates, certificate{where, &x509.Certificate{NotAfter: now.AddDate(0, 0, days)}})
 	}
 	rule := Find("certificate-ends")
-	found := rule.ensemble(newExamination(servers, Options{Now: now}), rule.limit)
-	if len(found) != 2 || !strings.Contains(found[0].what, "has ended") || found[1].where != "soon" {
+	found := rule.checkEnsemble(newExamination(servers, Options{Now: now}), rule.limit)
+	if len(found) != 2 || !strings.Contains(found[0].description, "has ended") || found[1].subject != "soon" {
 		t.Error(found)
 	}
 }

@@ -46,46 +46,46 @@ func (s *Severity) UnmarshalText(text []byte) error {
 
 // Rule describes one check.
 type Rule struct {
-	ID          string
-	Severity    Severity
-	Looks       string // description of the data that the rule inspects
-	when        string // describes when the rule fires; %s stands for the limit
-	limit       int64
-	formatLimit func(int64) string // formats limit for use in condition
-	Source      string             // reference or rationale for the threshold
-	Advice      string             // suggested fix
-	hint        hints.Hint         // template for Advice if it suggests a command; takes the finding's path
-	Deep        bool               // needs an extra request per znode, so it runs only with Options.Deep
-	needs       []string           // required server data, as named in health.Unseen.What
+	ID           string
+	Severity     Severity
+	Looks        string // description of the data that the rule inspects
+	condition    string // describes when the rule fires; %s stands for the limit
+	limit        int64
+	formatLimit  func(int64) string // formats limit for use in condition
+	Source       string             // reference or rationale for the threshold
+	Advice       string             // suggested fix
+	hint         hints.Hint         // template for Advice if it suggests a command; takes the finding's path
+	Deep         bool               // needs an extra request per znode, so it runs only with Options.Deep
+	requiredData []string           // required server data, as named in health.Unseen.What
 
 	// At most one of these check functions is set. Its int64 argument is limit. It returns the evidence, which is
 	// empty if there is no problem.
-	znode    func(*examination, *znode, int64) string
-	parent   func(*examination, *parentZnode, int64) string // called after the children were visited
-	acl      func([]wire.ACL) string
-	ensemble func(*examination, int64) []evidence
+	checkZnode    func(*examination, *znode, int64) string
+	checkParent   func(*examination, *parentZnode, int64) string // called after the children were visited
+	checkACL      func([]wire.ACL) string
+	checkEnsemble func(*examination, int64) []evidence
 }
 
 // evidence describes a problem that a rule found. subject is a path, a server, a client, or "" for the whole
 // ensemble.
-type evidence struct{ where, what string }
+type evidence struct{ subject, description string }
 
 // Threshold describes the condition under which the rule reports a finding.
 func (r *Rule) Threshold() string {
 	if r.formatLimit == nil {
-		return r.when
+		return r.condition
 	}
-	return fmt.Sprintf(r.when, r.formatLimit(r.limit))
+	return fmt.Sprintf(r.condition, r.formatLimit(r.limit))
 }
 
 // adviceFor returns the suggested fix for a finding. If subject is a znode path, it is inserted into the
 // suggested command.
-func (r *Rule) adviceAt(where string) string {
+func (r *Rule) adviceFor(subject string) string {
 	switch {
 	case r.hint == "":
 		return r.Advice
-	case strings.HasPrefix(where, "/"):
-		return r.hint.With(where)
+	case strings.HasPrefix(subject, "/"):
+		return r.hint.With(subject)
 	}
 	return r.hint.With()
 }
@@ -94,7 +94,7 @@ func (r *Rule) adviceAt(where string) string {
 func Rules() []Rule {
 	rules := slices.Concat(serverRules, certificateRules, clientRules, znodeRules, lockRules)
 	for i := range rules {
-		rules[i].Advice = rules[i].adviceAt("")
+		rules[i].Advice = rules[i].adviceFor("")
 	}
 	return rules
 }

@@ -25,21 +25,21 @@ const membersZnode = "/zookeeper/config"
 var serverRules = []Rule{
 	{
 		ID: "ensemble-down", Severity: Critical, Looks: "whether the servers form one ensemble that serves",
-		when: "clients cannot rely on it", Source: adminGuide + ", Clustered (Multi-Server) Setup",
-		hint:     showHealth,
-		ensemble: func(s *examination, _ int64) []evidence { return s.servers.troubles(health.Down) },
+		condition: "clients cannot rely on it", Source: adminGuide + ", Clustered (Multi-Server) Setup",
+		hint:          showHealth,
+		checkEnsemble: func(s *examination, _ int64) []evidence { return s.servers.healthProblems(health.Down) },
 	},
 	{
 		ID: "server-trouble", Severity: Warning, Looks: "each server",
-		when: "it does not serve, or not fully", Source: adminGuide + ", Supervision",
-		hint:     showHealth,
-		ensemble: func(s *examination, _ int64) []evidence { return s.servers.troubles(health.Degraded) },
+		condition: "it does not serve, or not fully", Source: adminGuide + ", Supervision",
+		hint:          showHealth,
+		checkEnsemble: func(s *examination, _ int64) []evidence { return s.servers.healthProblems(health.Degraded) },
 	},
 	{
 		ID: "quorum-margin", Severity: Warning, Looks: "the voting servers that are in sync",
-		when: "the ensemble has 3 or more, and cannot lose another one", Source: adminGuide + ", Clustered (Multi-Server) Setup: writes need a majority",
-		Advice: "bring the missing servers back before any other is restarted", needs: []string{membersZnode},
-		ensemble: func(s *examination, _ int64) []evidence {
+		condition: "the ensemble has 3 or more, and cannot lose another one", Source: adminGuide + ", Clustered (Multi-Server) Setup: writes need a majority",
+		Advice: "bring the missing servers back before any other is restarted", requiredData: []string{membersZnode},
+		checkEnsemble: func(s *examination, _ int64) []evidence {
 			c := s.servers.census()
 			if c == nil {
 				return nil
@@ -53,9 +53,9 @@ var serverRules = []Rule{
 	},
 	{
 		ID: "no-redundancy", Severity: Info, Looks: "the number of voting servers",
-		when: "the loss of one stops the ensemble", Source: adminGuide + ", Clustered (Multi-Server) Setup: it takes three to lose one",
-		Advice: "run three servers in production", needs: []string{membersZnode},
-		ensemble: func(s *examination, _ int64) []evidence {
+		condition: "the loss of one stops the ensemble", Source: adminGuide + ", Clustered (Multi-Server) Setup: it takes three to lose one",
+		Advice: "run three servers in production", requiredData: []string{membersZnode},
+		checkEnsemble: func(s *examination, _ int64) []evidence {
 			c := s.servers.census()
 			if c == nil || c.Spare(setOf(c.Voters)) > 0 {
 				return nil
@@ -68,9 +68,9 @@ var serverRules = []Rule{
 	},
 	{
 		ID: "even-voters", Severity: Warning, Looks: "the number of voting servers",
-		when: "it is even", Source: adminGuide + ", Clustered (Multi-Server) Setup: the last one adds work and no safety",
-		Advice: "add a voting server, or make one an observer", needs: []string{membersZnode},
-		ensemble: func(s *examination, _ int64) []evidence {
+		condition: "it is even", Source: adminGuide + ", Clustered (Multi-Server) Setup: the last one adds work and no safety",
+		Advice: "add a voting server, or make one an observer", requiredData: []string{membersZnode},
+		checkEnsemble: func(s *examination, _ int64) []evidence {
 			c := s.servers.census()
 			if c == nil || c.Weighted() || len(c.Voters)%2 == 1 {
 				return nil
@@ -81,47 +81,47 @@ var serverRules = []Rule{
 	},
 	{
 		ID: "config-drift", Severity: Warning, Looks: "the timeouts, the limits and the members that each server is configured with",
-		when: "servers differ", Source: adminGuide + ", Things to Avoid: Inconsistent lists of servers",
-		Advice: "give all servers the same zoo.cfg, and restart those that differ, one after the other", needs: []string{"conf", "tickTime", membersZnode},
-		ensemble: func(s *examination, _ int64) []evidence { return s.servers.configDrift() },
+		condition: "servers differ", Source: adminGuide + ", Things to Avoid: Inconsistent lists of servers",
+		Advice: "give all servers the same zoo.cfg, and restart those that differ, one after the other", requiredData: []string{"conf", "tickTime", membersZnode},
+		checkEnsemble: func(s *examination, _ int64) []evidence { return s.servers.configDrift() },
 	},
 	{
 		ID: "mixed-versions", Severity: Warning, Looks: "the version of each server",
-		when: "servers differ", Source: adminGuide + ": an upgrade replaces one server after the other, and then is done",
-		Advice: "finish the upgrade", needs: []string{"srvr"},
-		ensemble: func(s *examination, _ int64) []evidence {
-			return differing("version", s.servers.collectValues(func(x *health.Server) string { return x.Version }))
+		condition: "servers differ", Source: adminGuide + ": an upgrade replaces one server after the other, and then is done",
+		Advice: "finish the upgrade", requiredData: []string{"srvr"},
+		checkEnsemble: func(s *examination, _ int64) []evidence {
+			return disagreement("version", s.servers.collectValues(func(x *health.Server) string { return x.Version }))
 		},
 	},
 	{
 		ID: "replicas-differ", Severity: Critical, Looks: "the checksums of the servers' trees after the same transaction",
-		when: "they differ", Source: "Apache ZooKeeper 3.6 and later, digest.enabled: the trees must be equal",
-		hint: compareServers, needs: []string{"hash"},
-		ensemble: func(s *examination, _ int64) []evidence { return s.servers.digestMismatches() },
+		condition: "they differ", Source: "Apache ZooKeeper 3.6 and later, digest.enabled: the trees must be equal",
+		hint: compareServers, requiredData: []string{"hash"},
+		checkEnsemble: func(s *examination, _ int64) []evidence { return s.servers.digestMismatches() },
 	},
 	{
 		ID: "slow-fsync", Severity: Warning, Looks: "how long each server takes to write its log to the disk, on average since its start",
-		when: "more than %s", limit: 100, formatLimit: formatMillis, Source: "ZooKeeper Monitor Guide: every write waits for it",
-		Advice: "give the log (dataLogDir) a disk of its own, and a fast one", needs: []string{"mntr", health.AvgFsync},
-		ensemble: overMetric(health.AvgFsync, "cnt_fsynctime"),
+		condition: "more than %s", limit: 100, formatLimit: formatMillis, Source: "ZooKeeper Monitor Guide: every write waits for it",
+		Advice: "give the log (dataLogDir) a disk of its own, and a fast one", requiredData: []string{"mntr", health.AvgFsync},
+		checkEnsemble: averageAboveLimit(health.AvgFsync, "cnt_fsynctime"),
 	},
 	{
 		ID: "slow-requests", Severity: Warning, Looks: "how long the requests of each server take, on average since its start",
-		when: "more than %s", limit: 300, formatLimit: formatMillis, Source: "ZooKeeper Monitor Guide", needs: []string{"srvr"},
-		hint:     showLoad,
-		ensemble: overMetric(health.AvgLatency, health.Received),
+		condition: "more than %s", limit: 300, formatLimit: formatMillis, Source: "ZooKeeper Monitor Guide", requiredData: []string{"srvr"},
+		hint:          showLoad,
+		checkEnsemble: averageAboveLimit(health.AvgLatency, health.Received),
 	},
 	{
 		ID: "clock-skew", Severity: Warning, Looks: "the clocks of the servers",
-		when: "two differ by more than %s", limit: 1000, formatLimit: formatMillis, Source: "times of znodes, TTLs and logs come from these clocks",
-		Advice: "let all servers set their clocks by NTP", needs: []string{"cons"},
-		ensemble: func(s *examination, limit int64) []evidence { return s.servers.clockSkews(limit) },
+		condition: "two differ by more than %s", limit: 1000, formatLimit: formatMillis, Source: "times of znodes, TTLs and logs come from these clocks",
+		Advice: "let all servers set their clocks by NTP", requiredData: []string{"cons"},
+		checkEnsemble: func(s *examination, limit int64) []evidence { return s.servers.clockSkews(limit) },
 	},
 	{
 		ID: "zxid-rollover", Severity: Warning, Looks: "the transactions of this leader, which the lower half of the zxid counts",
-		when: "%s of 2^32", limit: 80, formatLimit: formatPercent, Source: "ZOOKEEPER-1277: at the end of the counter the leader resigns",
-		Advice: "restart the leader when a short election hurts least", needs: []string{"srvr"},
-		ensemble: func(s *examination, limit int64) []evidence {
+		condition: "%s of 2^32", limit: 80, formatLimit: formatPercent, Source: "ZOOKEEPER-1277: at the end of the counter the leader resigns",
+		Advice: "restart the leader when a short election hurts least", requiredData: []string{"srvr"},
+		checkEnsemble: func(s *examination, limit int64) []evidence {
 			most := int64(0)
 			for _, x := range s.servers.picture().Servers {
 				most = max(most, x.Zxid&math.MaxUint32)
@@ -141,7 +141,7 @@ const minEvents = 1000
 // averageAboveLimit returns a check function that reports each server whose average duration exceeds the
 // rule's limit. name is the metric that holds the average, in milliseconds. count is the metric that holds
 // the number of events; servers with fewer than minEvents are skipped.
-func overMetric(name, count string) func(*examination, int64) []evidence {
+func averageAboveLimit(name, count string) func(*examination, int64) []evidence {
 	return func(s *examination, limit int64) []evidence {
 		var all []evidence
 		for _, x := range s.servers.picture().Servers {
@@ -156,7 +156,7 @@ func overMetric(name, count string) func(*examination, int64) []evidence {
 // healthProblems returns the health verdict's problems at the given level. An ensemble-wide Degraded problem,
 // such as "2 of 3 voting servers are in sync", is omitted if a problem with a specific server already
 // explains it.
-func (s *Servers) troubles(level health.Level) []evidence {
+func (s *Servers) healthProblems(level health.Level) []evidence {
 	var all []evidence
 	for _, t := range s.Verdict.Troubles {
 		if t.Level == level && (level == health.Down || t.Server != "" || len(all) == 0) {
@@ -200,7 +200,7 @@ func (s *Servers) collectValues(valueOf func(*health.Server) string) []serverVal
 
 // disagreement returns evidence that lists each server's value for the named setting, or nil if all servers
 // agree.
-func differing(name string, all []serverValue) []evidence {
+func disagreement(name string, all []serverValue) []evidence {
 	if len(all) == 0 || !slices.ContainsFunc(all, func(v serverValue) bool { return v.text != all[0].text }) {
 		return nil
 	}
@@ -217,12 +217,12 @@ var sharedConfKeys = []string{"tickTime", "initLimit", "syncLimit", "minSessionT
 func (s *Servers) configDrift() []evidence {
 	var all []evidence
 	for _, key := range sharedConfKeys {
-		all = append(all, differing(key, s.collectValues(func(x *health.Server) string { return x.Conf[key] }))...)
+		all = append(all, disagreement(key, s.collectValues(func(x *health.Server) string { return x.Conf[key] }))...)
 	}
 	if !s.picture().Drifts() {
 		return all
 	}
-	return append(all, differing("members", s.collectValues(func(x *health.Server) string {
+	return append(all, disagreement("members", s.collectValues(func(x *health.Server) string {
 		if x.Members == nil {
 			return ""
 		}
@@ -263,7 +263,7 @@ func (s *Servers) clockSkews(limit int64) []evidence {
 	for _, x := range s.picture().Servers {
 		for _, c := range x.Clients {
 			if c.Session != 0 && c.Session == x.Session && !c.Since.IsZero() {
-				clocks = append(clocks, clock{x.Address, c.Since.Sub(s.began).Milliseconds(), x.Opened.Milliseconds()})
+				clocks = append(clocks, clock{x.Address, c.Since.Sub(s.sampleStart).Milliseconds(), x.Opened.Milliseconds()})
 			}
 		}
 	}

@@ -20,12 +20,12 @@ type Servers struct {
 	Sample  *health.Sample
 	Verdict health.Verdict
 
-	cachedPicture *health.Picture             // result of Sample.Picture
-	listed        map[string]int              // how many watches each server has listed
-	began         time.Time                   // time just before the sample's sessions were opened
-	watches       map[string]map[int64]bool   // the sessions that watch each path
-	digests       map[string]map[int64]string // tree digests by server and zxid
-	unseen        map[string][]health.Unseen
+	cachedPicture     *health.Picture             // result of Sample.Picture
+	listedWatchCounts map[string]int              // how many watches each server has listed
+	sampleStart       time.Time                   // time just before the sample's sessions were opened
+	watches           map[string]map[int64]bool   // the sessions that watch each path
+	digests           map[string]map[int64]string // tree digests by server and zxid
+	unanswered        map[string][]health.Unseen
 
 	certificates []certificate
 }
@@ -41,7 +41,7 @@ func Ask(ctx context.Context, cfg health.Config, deep bool) *Servers {
 		sample = m.Sample(ctx, health.Detail{Clients: true})
 	}
 	s := newServers(sample, verdict)
-	s.began, s.certificates = began, clientCertificates(cfg.Ensemble.TLS)
+	s.sampleStart, s.certificates = began, clientCertificates(cfg.Ensemble.TLS)
 	var wg sync.WaitGroup
 	var mu sync.Mutex
 	for _, x := range s.picture().Servers {
@@ -62,10 +62,10 @@ func Ask(ctx context.Context, cfg health.Config, deep bool) *Servers {
 				mu.Lock()
 				defer mu.Unlock()
 				if err == nil {
-					err = q.read(s, x.Address, text)
+					err = q.parse(s, x.Address, text)
 				}
 				if err != nil {
-					s.unseen[x.Address] = append(s.unseen[x.Address], health.Unseen{What: q.word, Why: err.Error()})
+					s.unanswered[x.Address] = append(s.unanswered[x.Address], health.Unseen{What: q.word, Why: err.Error()})
 				}
 			})
 		}
@@ -76,8 +76,8 @@ func Ask(ctx context.Context, cfg health.Config, deep bool) *Servers {
 
 func newServers(sample *health.Sample, verdict health.Verdict) *Servers {
 	return &Servers{
-		Sample: sample, cachedPicture: sample.Picture(), Verdict: verdict, began: sample.Time, listed: make(map[string]int),
-		watches: make(map[string]map[int64]bool), digests: make(map[string]map[int64]string), unseen: make(map[string][]health.Unseen),
+		Sample: sample, cachedPicture: sample.Picture(), Verdict: verdict, sampleStart: sample.Time, listedWatchCounts: make(map[string]int),
+		watches: make(map[string]map[int64]bool), digests: make(map[string]map[int64]string), unanswered: make(map[string][]health.Unseen),
 	}
 }
 
@@ -111,7 +111,7 @@ func (s *Servers) omittedMetrics(x *health.Server) []health.Unseen {
 // serverQuery is a four-letter word, the equivalent AdminServer command, and a parser for both replies.
 type serverQuery struct {
 	word, command string
-	read          func(s *Servers, server, text string) error
+	parse         func(s *Servers, server, text string) error
 }
 
 var serverQueries = []serverQuery{{"wchp", "watches_by_path", (*Servers).readWatches}, {"hash", "hash", (*Servers).readDigests}}
@@ -139,7 +139,7 @@ func (q *serverQuery) ask(ctx context.Context, cfg *health.Config, x *health.Ser
 var errNotZooKeeper = errors.New("the answer is not ZooKeeper's")
 
 func (s *Servers) recordWatch(server, path string, session int64) {
-	s.listed[server]++
+	s.listedWatchCounts[server]++
 	if s.watches[path] == nil {
 		s.watches[path] = make(map[int64]bool)
 	}
@@ -149,7 +149,7 @@ func (s *Servers) recordWatch(server, path string, session int64) {
 // readWatches parses a wchp reply, in which each path is followed by tab-indented lines with the sessions
 // that watch it. It also accepts the AdminServer's JSON form.
 func (s *Servers) readWatches(server, text string) error {
-	s.listed[server] = 0
+	s.listedWatchCounts[server] = 0
 	if strings.HasPrefix(text, "{") {
 		var answer struct {
 			Sessions map[string][]int64 `json:"path_to_session_ids"`

@@ -24,9 +24,9 @@ func (s *examination) unansweredRules() []Unchecked {
 		return append(to, what)
 	}
 	for _, x := range s.servers.picture().Servers {
-		for _, u := range slices.Concat(x.Unseen, s.servers.unseen[x.Address], s.servers.omittedMetrics(&x)) {
+		for _, u := range slices.Concat(x.Unseen, s.servers.unanswered[x.Address], s.servers.omittedMetrics(&x)) {
 			for _, r := range s.rules {
-				if !slices.Contains(r.needs, u.What) {
+				if !slices.Contains(r.requiredData, u.What) {
 					continue
 				}
 				i := slices.IndexFunc(all, func(same Unchecked) bool { return same.Why == u.Why })
@@ -47,7 +47,7 @@ func (s *examination) unaskedServers() []Unchecked {
 	u := Unchecked{Words: []string{}, Why: strings.Join(p.Gaps(), "; ")}
 	if p.Unasked() > 0 {
 		for _, id := range p.Missing {
-			u.Servers = append(u.Servers, quorum.Name([]int64{id}))
+			u.Servers = append(u.Servers, quorum.FormatServerIDs([]int64{id}))
 		}
 	}
 	for _, t := range s.servers.Verdict.Troubles {
@@ -59,15 +59,15 @@ func (s *examination) unaskedServers() []Unchecked {
 		return nil
 	}
 	for _, r := range s.rules {
-		if r.ID == "server-trouble" || (r.ensemble != nil && len(r.needs) > 0 && s.dependsOnAll(&r)) {
+		if r.ID == "server-trouble" || (r.checkEnsemble != nil && len(r.requiredData) > 0 && s.needsAllServers(&r)) {
 			u.Rules = append(u.Rules, r.ID)
 		}
 	}
 	return []Unchecked{u}
 }
 
-// dependsOnAll reports whether a rule's result depends on the servers that were not queried.
-func (s *examination) dependsOnAll(r *Rule) bool {
+// needsAllServers reports whether a rule's result depends on the servers that were not queried.
+func (s *examination) needsAllServers(r *Rule) bool {
 	c := s.servers.picture().Census
 	switch {
 	case c == nil:
@@ -76,7 +76,7 @@ func (s *examination) dependsOnAll(r *Rule) bool {
 		spare := c.Now().Spare
 		return spare.Min == 0 && spare.Max > 0
 	}
-	return !slices.Equal(r.needs, []string{membersZnode})
+	return !slices.Equal(r.requiredData, []string{membersZnode})
 }
 
 // unlistedWatches reports the servers on which the watch rules may have missed a problem. Apache ZooKeeper
@@ -85,7 +85,7 @@ func (s *Servers) unlistedWatches() []Unchecked {
 	u := Unchecked{Rules: []string{"watch-herd", "heavy-watcher"}, Words: []string{}}
 	hidden, counted := 0, true
 	for _, x := range s.picture().Servers {
-		listed, answered := s.listed[x.Address]
+		listed, answered := s.listedWatchCounts[x.Address]
 		total, reported := x.Metrics[health.Watches]
 		if answered && (!reported || int(total) > listed) {
 			u.Servers = append(u.Servers, x.Address)

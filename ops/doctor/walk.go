@@ -47,7 +47,7 @@ func (s *examination) walk(ctx context.Context, conn *ops.Conn) error {
 		}
 	}
 	acls := aclReader{exam: s, conn: conn, failures: &failures}
-	recipes := recipeACLs{exam: s, conn: conn}
+	recipes := recipeACLChecker{exam: s, conn: conn}
 	for v, err := range conn.Scan(ctx, cmp.Or(s.Root, "/"), ops.ScanOptions{Stat: true}) {
 		if err != nil {
 			return err
@@ -98,8 +98,8 @@ func (s *examination) visit(z *znode) {
 		h.example = z.path
 	}
 	for i := range s.rules {
-		if r := &s.rules[i]; r.znode != nil {
-			s.report(r, z.path, r.znode(s, z, r.limit))
+		if r := &s.rules[i]; r.checkZnode != nil {
+			s.addFinding(r, z.path, r.checkZnode(s, z, r.limit))
 		}
 	}
 }
@@ -119,8 +119,8 @@ func (s *examination) ephemeralsOf(session int64) *sessionEphemerals {
 func (s *examination) finishParent(f *parentZnode) {
 	f.queue.recordWaits(s, f.path)
 	for i := range s.rules {
-		if r := &s.rules[i]; r.parent != nil {
-			s.report(r, f.path, r.parent(s, f, r.limit))
+		if r := &s.rules[i]; r.checkParent != nil {
+			s.addFinding(r, f.path, r.checkParent(s, f, r.limit))
 		}
 	}
 }
@@ -128,22 +128,22 @@ func (s *examination) finishParent(f *parentZnode) {
 // add updates the parent's summary with one child.
 func (f *parentZnode) add(s *examination, child *znode) {
 	name := child.path[strings.LastIndexByte(child.path, '/')+1:]
-	if !sequence.InName(name) {
+	if !sequence.HasSuffix(name) {
 		return
 	}
-	if after := sequence.After(name); after > 0 && child.stat.EphemeralOwner == 0 {
+	if after := sequence.NextAfterName(name); after > 0 && child.stat.EphemeralOwner == 0 {
 		if !strings.Contains(f.path, "/overseer/") { // in Solr's overseer, numeric suffixes are user-chosen request IDs
 			f.minCounter = max(f.minCounter, after)
 		}
-		if !f.appManaged && s.Now.Sub(child.stat.Created()) > oldAge {
+		if !f.appManaged && s.Now.Sub(child.stat.Created()) > leakedSequentialAge {
 			f.oldSequentials++
 		}
 	}
 	f.queue.add(s, f.path, name, &child.stat)
 }
 
-// aclBatch is how many ACLs are read together.
-const aclBatch = 1000
+// aclBatchSize is how many ACLs are read together.
+const aclBatchSize = 1000
 
 // aclReader reads ACLs in batches and applies the ACL rules to them.
 type aclReader struct {
@@ -154,7 +154,7 @@ type aclReader struct {
 }
 
 func (a *aclReader) add(ctx context.Context, path string) error {
-	if a.paths = append(a.paths, path); len(a.paths) < aclBatch {
+	if a.paths = append(a.paths, path); len(a.paths) < aclBatchSize {
 		return nil
 	}
 	return a.flush(ctx)
@@ -173,8 +173,8 @@ func (a *aclReader) flush(ctx context.Context) error {
 			continue
 		}
 		for j := range a.exam.rules {
-			if r := &a.exam.rules[j]; r.acl != nil {
-				a.exam.report(r, a.paths[i], r.acl(found.ACL))
+			if r := &a.exam.rules[j]; r.checkACL != nil {
+				a.exam.addFinding(r, a.paths[i], r.checkACL(found.ACL))
 			}
 		}
 	}

@@ -70,7 +70,7 @@ func (l Loss) MarshalJSON() ([]byte, error) {
 	})
 }
 
-func (l *Loss) unknownIf(unknown bool, fields ...string) {
+func (l *Loss) markUnknownIf(unknown bool, fields ...string) {
 	if unknown {
 		l.Unknown = append(l.Unknown, fields...)
 	}
@@ -86,8 +86,8 @@ func (s *Servers) Lost(names string) (*Loss, error) {
 	l := &Loss{Lost: []string{}, Assumed: p.Assumed, Gaps: p.Gaps()}
 	if p.Census == nil {
 		l.Lost = strings.Split(names, ",")
-		l.Answer, l.Why = s.withoutCensus(p)
-		l.unknownIf(true, "voters", "left", "spare", "elects", "moving", "stay", "expiring")
+		l.Answer, l.Why = s.predictWithoutVoteCount(p)
+		l.markUnknownIf(true, "voters", "left", "spare", "elects", "moving", "stay", "expiring")
 		return l, nil
 	}
 	v, err := findLostServers(p, names)
@@ -95,7 +95,7 @@ func (s *Servers) Lost(names string) (*Loss, error) {
 		return nil, err
 	}
 	l.Lost = v.names
-	l.count(p.Census, p.Census.Lose(v.members, v.leader))
+	l.setVoteCounts(p.Census, p.Census.Lose(v.members, v.includesUnknownLeader))
 	if doubt := s.voteCountCaveat(p); doubt != "" {
 		l.Answer, l.Why, l.Serves = CannotTell, doubt, false
 	}
@@ -103,8 +103,8 @@ func (s *Servers) Lost(names string) (*Loss, error) {
 	return l, nil
 }
 
-// withoutCensus returns the prediction for an ensemble whose votes cannot be counted.
-func (s *Servers) withoutCensus(p *health.Picture) (answer, why string) {
+// predictWithoutVoteCount returns the prediction for an ensemble whose votes cannot be counted.
+func (s *Servers) predictWithoutVoteCount(p *health.Picture) (answer, why string) {
 	if s.Verdict.Level == health.Down && len(p.Serving()) == 0 && len(p.Servers) > 1 {
 		return Stops, "they have stopped already: " + s.Verdict.Troubles[0].What
 	}
@@ -125,13 +125,13 @@ func (s *Servers) voteCountCaveat(p *health.Picture) string {
 	return p.Doubt()
 }
 
-// count fills in the vote counts and the answer from o, the state of the quorum after the loss.
-func (l *Loss) count(c *quorum.Census, o quorum.Outcome) {
+// setVoteCounts fills in the vote counts and the answer from o, the state of the quorum after the loss.
+func (l *Loss) setVoteCounts(c *quorum.Census, o quorum.Outcome) {
 	l.Voters, l.Left, l.Spare = len(c.Voters), o.Left.Min, o.Spare.Min
 	l.Serves, l.Elects = o.Commits == quorum.Yes, o.Elects == quorum.Yes
-	l.unknownIf(o.Left.Min != o.Left.Max, "left")
-	l.unknownIf(o.Spare.Min != o.Spare.Max, "spare")
-	l.unknownIf(o.Elects == quorum.CannotTell, "elects")
+	l.markUnknownIf(o.Left.Min != o.Left.Max, "left")
+	l.markUnknownIf(o.Spare.Min != o.Spare.Max, "spare")
+	l.markUnknownIf(o.Elects == quorum.CannotTell, "elects")
 	left := fmt.Sprintf("%v of %d voting servers", o.Left, l.Voters)
 	needed := fmt.Sprintf("it takes %d", l.Voters/2+1)
 	if c.Weighted() {
@@ -152,16 +152,16 @@ func (l *Loss) count(c *quorum.Census, o quorum.Outcome) {
 func (l *Loss) countClients(p *health.Picture, v *lostServers) {
 	var longest time.Duration
 	for _, x := range p.Servers {
-		longest = max(longest, syncTime(&x))
+		longest = max(longest, syncTimeout(&x))
 	}
-	lacksLost, lacksOthers := v.unasked, p.Unasked() > 0
+	movingUnknown, stayingUnknown := v.includesUnqueried, p.Unasked() > 0
 	for _, x := range p.Servers {
 		if x.Err != nil {
 			continue
 		}
 		lost := v.addresses[x.Address]
 		if slices.ContainsFunc(x.Unseen, func(u health.Unseen) bool { return u.What == "cons" }) {
-			lacksLost, lacksOthers = lacksLost || lost, lacksOthers || !lost
+			movingUnknown, stayingUnknown = movingUnknown || lost, stayingUnknown || !lost
 		}
 		for _, c := range clientsOf(p, &x) {
 			if lost {
@@ -175,29 +175,29 @@ func (l *Loss) countClients(p *health.Picture, v *lostServers) {
 		}
 	}
 	keepsLeader := !l.Elects && !slices.Contains(l.Unknown, "elects")
-	l.unknownIf(lacksLost, "moving")
-	l.unknownIf(lacksOthers, "stay")
-	l.unknownIf(lacksLost || (lacksOthers && !keepsLeader) || (longest == 0 && l.Voters > 1), "expiring")
+	l.markUnknownIf(movingUnknown, "moving")
+	l.markUnknownIf(stayingUnknown, "stay")
+	l.markUnknownIf(movingUnknown || (stayingUnknown && !keepsLeader) || (longest == 0 && l.Voters > 1), "expiring")
 }
 
 // lostServers is the set of servers whose loss is being simulated.
 type lostServers struct {
-	members   quorum.Set
-	leader    bool            // includes the leader, whose identity is unknown
-	addresses map[string]bool // addresses of the lost servers that were queried
-	unasked   bool            // some lost servers were not queried directly
-	names     []string
+	members               quorum.Set
+	includesUnknownLeader bool            // includes the leader, whose identity is unknown
+	addresses             map[string]bool // addresses of the lost servers that were queried
+	includesUnqueried     bool            // some lost servers were not queried directly
+	names                 []string
 }
 
 func findLostServers(p *health.Picture, names string) (*lostServers, error) {
 	v := &lostServers{members: make(quorum.Set), addresses: make(map[string]bool)}
 	for name := range strings.SplitSeq(names, ",") {
-		asked := v.addAsked(p, name)
-		missing := v.addMissing(p, name)
+		asked := v.addQueried(p, name)
+		missing := v.addFromMemberList(p, name)
 		switch {
 		case asked || missing:
 		case name == "leader":
-			v.leader, v.unasked = true, true
+			v.includesUnknownLeader, v.includesUnqueried = true, true
 			v.add("the leader")
 		case slices.ContainsFunc(p.Servers, func(x health.Server) bool { return len(x.Behind) > 0 && matchesName(&x, name) }):
 			return nil, fmt.Errorf("%w: %q leads to several servers; name one by its id", ErrNoSuchServer, name)
@@ -214,8 +214,8 @@ func (v *lostServers) add(name string) {
 	}
 }
 
-// addAsked adds the directly queried servers that match name.
-func (v *lostServers) addAsked(p *health.Picture, name string) (found bool) {
+// addQueried adds the directly queried servers that match name.
+func (v *lostServers) addQueried(p *health.Picture, name string) (found bool) {
 	for _, x := range p.Servers {
 		id, isMember := x.Member()
 		if len(x.Behind) > 0 || (!isMember && x.Err != nil) || !matchesName(&x, name) {
@@ -231,14 +231,14 @@ func (v *lostServers) addAsked(p *health.Picture, name string) (found bool) {
 	return found
 }
 
-// addMissing adds the servers that match name in the member list, which includes members that were not
+// addFromMemberList adds the servers that match name in the member list, which includes members that were not
 // queried.
-func (v *lostServers) addMissing(p *health.Picture, name string) (found bool) {
+func (v *lostServers) addFromMemberList(p *health.Picture, name string) (found bool) {
 	if p.Members == nil {
 		return false
 	}
 	for _, m := range p.Members.Servers {
-		peer, _ := quorum.Split(m.Peer)
+		peer, _ := quorum.SplitHostPorts(m.Peer)
 		client := quorum.ClientAddress(m.Peer, m.Client, false)
 		if name == "" || (name != strconv.FormatInt(m.ID, 10) && !sameHost(name, peer) && !sameAddress(name, client)) {
 			continue
@@ -247,8 +247,8 @@ func (v *lostServers) addMissing(p *health.Picture, name string) (found bool) {
 		i := slices.IndexFunc(p.Servers, func(x health.Server) bool { id, known := x.Member(); return known && id == m.ID })
 		v.members[m.ID] = true
 		if i < 0 {
-			v.unasked = true
-			v.add(quorum.Name([]int64{m.ID}))
+			v.includesUnqueried = true
+			v.add(quorum.FormatServerIDs([]int64{m.ID}))
 			continue
 		}
 		v.addresses[p.Servers[i].Address] = true
@@ -268,7 +268,7 @@ func matchesName(x *health.Server, name string) bool {
 
 func sameAddress(name, address string) bool {
 	nameHost, namePort, err := net.SplitHostPort(name)
-	ownHost, ownPort := quorum.Split(address)
+	ownHost, ownPort := quorum.SplitHostPorts(address)
 	return name == address || (err == nil && namePort == ownPort && sameHost(nameHost, ownHost))
 }
 

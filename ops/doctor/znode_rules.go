@@ -22,15 +22,15 @@ const (
 	adminGuide       = "ZooKeeper Administrator's Guide"
 )
 
-// oldAge is the age after which a persistent sequential znode is considered leaked.
-const oldAge = 7 * 24 * time.Hour
+// leakedSequentialAge is the age after which a persistent sequential znode is considered leaked.
+const leakedSequentialAge = 7 * 24 * time.Hour
 
 var znodeRules = []Rule{
 	{
 		ID: "large-znode", Severity: Warning, Looks: "the data of each znode",
-		when: "more than %s", limit: 100_000, formatLimit: formatBytes, Source: programmersGuide + ", Data Access: znodes are for kilobytes",
+		condition: "more than %s", limit: 100_000, formatLimit: formatBytes, Source: programmersGuide + ", Data Access: znodes are for kilobytes",
 		Advice: "keep the data elsewhere, and its address in the znode",
-		znode: func(_ *examination, z *znode, limit int64) string {
+		checkZnode: func(_ *examination, z *znode, limit int64) string {
 			if int64(z.stat.DataLength) <= limit {
 				return ""
 			}
@@ -39,15 +39,15 @@ var znodeRules = []Rule{
 	},
 	{
 		ID: "near-maxbuffer", Severity: Critical, Looks: "the replies that hold a znode's data or the names of its children",
-		when: "%s of jute.maxbuffer", limit: 80, formatLimit: formatPercent, Source: adminGuide + ", jute.maxbuffer: clients and servers refuse longer messages",
-		Advice: "divide the znode, or keep its data elsewhere, before it cannot be read any more; a higher jute.maxbuffer must be the same on all servers and clients",
-		znode:  nearMaxBuffer,
+		condition: "%s of jute.maxbuffer", limit: 80, formatLimit: formatPercent, Source: adminGuide + ", jute.maxbuffer: clients and servers refuse longer messages",
+		Advice:     "divide the znode, or keep its data elsewhere, before it cannot be read any more; a higher jute.maxbuffer must be the same on all servers and clients",
+		checkZnode: nearMaxBuffer,
 	},
 	{
 		ID: "many-children", Severity: Warning, Looks: "the number of children of each znode",
-		when: "more than %s", limit: 10_000, formatLimit: formatNumber, Source: adminGuide + ", jute.maxbuffer: the list of children is one message",
+		condition: "more than %s", limit: 10_000, formatLimit: formatNumber, Source: adminGuide + ", jute.maxbuffer: the list of children is one message",
 		Advice: "spread them over several parents",
-		znode: func(_ *examination, z *znode, limit int64) string {
+		checkZnode: func(_ *examination, z *znode, limit int64) string {
 			if int64(z.stat.NumChildren) <= limit {
 				return ""
 			}
@@ -56,9 +56,9 @@ var znodeRules = []Rule{
 	},
 	{
 		ID: "leaked-sequentials", Severity: Warning, Looks: "persistent sequential znodes that are older than 7 days",
-		when: "more than %s below one parent", limit: 100, formatLimit: formatNumber, Source: programmersGuide + ", Sequence Nodes: no server deletes persistent ones",
+		condition: "more than %s below one parent", limit: 100, formatLimit: formatNumber, Source: programmersGuide + ", Sequence Nodes: no server deletes persistent ones",
 		hint: listOld,
-		parent: func(_ *examination, f *parentZnode, limit int64) string {
+		checkParent: func(_ *examination, f *parentZnode, limit int64) string {
 			if int64(f.oldSequentials) <= limit {
 				return ""
 			}
@@ -67,23 +67,23 @@ var znodeRules = []Rule{
 	},
 	{
 		ID: "counter-overflow", Severity: Warning, Looks: "the number of children ever created, which sequence numbers count, and the version of the data",
-		when: "%s of 2^31", limit: 80, formatLimit: formatPercent, Source: programmersGuide + ", Sequence Nodes: the counter is a signed int of 4 bytes",
-		Advice: "when it is not in use, save its value and children, and create it anew: its counters start again at 0",
-		znode:  nearOverflow,
+		condition: "%s of 2^31", limit: 80, formatLimit: formatPercent, Source: programmersGuide + ", Sequence Nodes: the counter is a signed int of 4 bytes",
+		Advice:     "when it is not in use, save its value and children, and create it anew: its counters start again at 0",
+		checkZnode: nearOverflow,
 	},
 	{
 		ID: "counter-behind", Severity: Warning, Looks: "the sequence counter of each znode, and the numbers of its persistent children",
-		when: "a new child would not get the highest number", Source: programmersGuide + ", Sequence Nodes: the parent counts, and a new parent starts at 0",
-		hint:   advanceCounter,
-		parent: counterBehind,
+		condition: "a new child would not get the highest number", Source: programmersGuide + ", Sequence Nodes: the parent counts, and a new parent starts at 0",
+		hint:        advanceCounter,
+		checkParent: counterBehind,
 	},
 	{
 		ID: "heavy-session", Severity: Critical, Looks: "the paths of the ephemeral znodes of each session",
-		when: "%s of jute.maxbuffer", limit: 80, formatLimit: formatPercent, Source: "Apache ZooKeeper 3.6 and later: the end of a session is one transaction that names them all",
+		condition: "%s of jute.maxbuffer", limit: 80, formatLimit: formatPercent, Source: "Apache ZooKeeper 3.6 and later: the end of a session is one transaction that names them all",
 		Advice: "spread the ephemeral znodes over several sessions, or give them shorter paths",
-		ensemble: func(s *examination, limit int64) []evidence {
+		checkEnsemble: func(s *examination, limit int64) []evidence {
 			return s.eachSession(func(h *sessionEphemerals) string {
-				if !s.nearBuffer(h.bytes, limit) {
+				if !s.reachesBufferPercent(h.bytes, limit) {
 					return ""
 				}
 				return fmt.Sprintf("%s of paths of %s ephemeral znodes, such as %s", formatBytes(int64(h.bytes)), formatNumber(int64(h.znodes)), h.example)
@@ -92,9 +92,9 @@ var znodeRules = []Rule{
 	},
 	{
 		ID: "open-acl", Severity: Info, Looks: "the ACL of each znode", Deep: true,
-		when: "every client may change the znode", Source: programmersGuide + ", Access Control using ACLs",
+		condition: "every client may change the znode", Source: programmersGuide + ", Access Control using ACLs",
 		hint: restrictZnode,
-		acl: func(acl []wire.ACL) string {
+		checkACL: func(acl []wire.ACL) string {
 			for _, e := range acl {
 				if e.Scheme == "world" && e.Perms&^wire.PermRead != 0 {
 					return ops.FormatACL(e)
@@ -107,8 +107,8 @@ var znodeRules = []Rule{
 }
 
 // reachesBufferPercent reports whether size, in bytes, is at least the given percentage of jute.maxbuffer.
-func (s *examination) nearBuffer(size int, part int64) bool {
-	return int64(size)*100 >= int64(s.MaxBuffer)*part
+func (s *examination) reachesBufferPercent(size int, percent int64) bool {
+	return int64(size)*100 >= int64(s.MaxBuffer)*percent
 }
 
 func nearMaxBuffer(s *examination, z *znode, limit int64) string {
@@ -120,9 +120,9 @@ func nearMaxBuffer(s *examination, z *znode, limit int64) string {
 		return fmt.Sprintf("%s of %s, %d %% of %s", formatBytes(int64(size)), what, size*100/s.MaxBuffer, formatBytes(int64(s.MaxBuffer)))
 	}
 	switch {
-	case s.nearBuffer(int(z.stat.DataLength), limit):
+	case s.reachesBufferPercent(int(z.stat.DataLength), limit):
 		return of(int(z.stat.DataLength), "data")
-	case s.nearBuffer(names, limit):
+	case s.reachesBufferPercent(names, limit):
 		return of(names, "names of children")
 	}
 	return ""

@@ -21,11 +21,11 @@ func (f *Filter) ACL(entry string) error {
 	return err
 }
 
-// aclBatch is how many znodes have their ACLs read together.
-const aclBatch = 1000
+// aclBatchSize is how many znodes have their ACLs read together.
+const aclBatchSize = 1000
 
-// byACL filters visits by the ACL conditions.
-func (f *Filter) byACL(ctx context.Context, conn *ops.Conn, visits iter.Seq2[ops.Visit, error], failures *ops.Failures) iter.Seq2[ops.Visit, error] {
+// filterByACL filters visits by the ACL conditions.
+func (f *Filter) filterByACL(ctx context.Context, conn *ops.Conn, visits iter.Seq2[ops.Visit, error], failures *ops.Failures) iter.Seq2[ops.Visit, error] {
 	return func(yield func(ops.Visit, error) bool) {
 		var batch []ops.Visit
 		flush := func() bool {
@@ -54,7 +54,7 @@ func (f *Filter) byACL(ctx context.Context, conn *ops.Conn, visits iter.Seq2[ops
 				yield(v, err)
 				return
 			}
-			if batch = append(batch, v); len(batch) == aclBatch && !flush() {
+			if batch = append(batch, v); len(batch) == aclBatchSize && !flush() {
 				return
 			}
 		}

@@ -23,26 +23,28 @@ import (
 type Filter struct {
 	AdminPort int // AdminServer port for looking up sessions by client address; see [ops.Conn.Clients]
 
-	byPath      []func(path string) bool
-	byStat      []func(*ops.Stat) bool
-	requiredACL []wire.ACL
-	addresses   []owner
-	excluded    []*Filter
-	minDepth    int
-	maxDepth    *int     // nil means no limit
-	selectors   []string // source text of the path conditions
+	pathConditions  []func(path string) bool
+	statConditions  []func(*ops.Stat) bool
+	requiredACL     []wire.ACL
+	ownersByAddress []ownerCondition
+	excluded        []*Filter
+	minDepth        int
+	maxDepth        *int     // nil means no limit
+	selectors       []string // source text of the path conditions
 }
 
 // SelectsAll reports whether f has no condition that narrows the search to particular znodes. Catch-all
 // patterns such as "*", depth limits and negations do not count as such conditions.
-func (f *Filter) SelectsAll() bool { return len(f.byPath)+len(f.byStat)+len(f.requiredACL) == 0 }
+func (f *Filter) SelectsAll() bool {
+	return len(f.pathConditions)+len(f.statConditions)+len(f.requiredACL) == 0
+}
 
 // Name requires a name that matches a shell glob.
 func (f *Filter) Name(text string) error {
 	f.selectors = append(f.selectors, text)
 	name, err := pattern.ParseName(text)
 	if err == nil && !name.MatchesAll() {
-		f.byPath = append(f.byPath, func(path string) bool { return name.Match(ops.Base(path)) })
+		f.pathConditions = append(f.pathConditions, func(path string) bool { return name.Match(ops.Base(path)) })
 	}
 	return err
 }
@@ -52,7 +54,7 @@ func (f *Filter) NameInAnyCase(text string) error {
 	f.selectors = append(f.selectors, strings.ToLower(text))
 	name, err := pattern.ParseName(strings.ToLower(text))
 	if err == nil && !name.MatchesAll() {
-		f.byPath = append(f.byPath, func(path string) bool { return name.Match(strings.ToLower(ops.Base(path))) })
+		f.pathConditions = append(f.pathConditions, func(path string) bool { return name.Match(strings.ToLower(ops.Base(path))) })
 	}
 	return err
 }
@@ -68,9 +70,9 @@ func (f *Filter) Path(text string) error {
 	case err != nil:
 		return fmt.Errorf("%q is not a valid pattern: %w", text, errors.Unwrap(err))
 	case strings.Trim(text, "/*") != "" || text == "/":
-		f.byPath = append(f.byPath, func(path string) bool { return whole.Match(strings.ReplaceAll(path, "/", slash)) })
+		f.pathConditions = append(f.pathConditions, func(path string) bool { return whole.Match(strings.ReplaceAll(path, "/", slash)) })
 	default: // a pattern such as /*/* only sets a minimum depth; add it as a double negation, which SelectsAll ignores
-		f.Not(&Filter{byPath: []func(string) bool{func(path string) bool { return !whole.Match(strings.ReplaceAll(path, "/", slash)) }}})
+		f.Not(&Filter{pathConditions: []func(string) bool{func(path string) bool { return !whole.Match(strings.ReplaceAll(path, "/", slash)) }}})
 	}
 	return nil
 }
@@ -79,7 +81,7 @@ func (f *Filter) Path(text string) error {
 // excluded if the data needed to decide cannot be read.
 func (f *Filter) Not(other *Filter) {
 	f.excluded = append(f.excluded, other)
-	f.addresses = append(f.addresses, other.addresses...)
+	f.ownersByAddress = append(f.ownersByAddress, other.ownersByAddress...)
 }
 
 // MinDepth requires a znode at least n levels below its root.
@@ -93,7 +95,7 @@ func (f *Filter) Regex(text string) error {
 	f.selectors = append(f.selectors, text)
 	re, err := regexp.Compile(text)
 	if err == nil && !matchesEveryPath().MatchString(text) {
-		f.byPath = append(f.byPath, re.MatchString)
+		f.pathConditions = append(f.pathConditions, re.MatchString)
 	}
 	return err
 }
@@ -104,42 +106,44 @@ var matchesEveryPath = lazyregexp.New(`^(\$|\^?/?((\.\*)+\$?)?)$`)
 
 // Sequential requires a name that ends with a sequence number, as opposed to a timestamp or a hash.
 func (f *Filter) Sequential() {
-	f.byPath = append(f.byPath, func(path string) bool { return sequence.After(path) > 0 || afterDigit().MatchString(path) })
+	f.pathConditions = append(f.pathConditions, func(path string) bool {
+		return sequence.NextAfterName(path) > 0 || smallSequenceSuffix().MatchString(path)
+	})
 }
 
 // smallSequenceSuffix matches a sequence number below one million by its leading zeros. This works even if
 // the rest of the name ends with a digit, as in worker10000000007.
-var afterDigit = lazyregexp.New(`0000\d{6}$`)
+var smallSequenceSuffix = lazyregexp.New(`0000\d{6}$`)
 
 // Ephemeral requires an ephemeral znode.
 func (f *Filter) Ephemeral() {
-	f.byStat = append(f.byStat, func(s *ops.Stat) bool { return s.EphemeralOwner != 0 })
+	f.statConditions = append(f.statConditions, func(s *ops.Stat) bool { return s.EphemeralOwner != 0 })
 }
 
 // ModifiedBefore requires data that was last changed before t.
 func (f *Filter) ModifiedBefore(t time.Time) {
-	f.byStat = append(f.byStat, func(s *ops.Stat) bool { return s.Modified().Before(t) })
+	f.statConditions = append(f.statConditions, func(s *ops.Stat) bool { return s.Modified().Before(t) })
 }
 
 // ModifiedAfter requires data that was last changed after t.
 func (f *Filter) ModifiedAfter(t time.Time) {
-	f.byStat = append(f.byStat, func(s *ops.Stat) bool { return s.Modified().After(t) })
+	f.statConditions = append(f.statConditions, func(s *ops.Stat) bool { return s.Modified().After(t) })
 }
 
 // Size requires a data size that satisfies a comparison such as ">=10k".
 func (f *Filter) Size(comparison string) error {
-	return f.compare(comparison, func(s *ops.Stat) int64 { return int64(s.DataLength) })
+	return f.addComparison(comparison, func(s *ops.Stat) int64 { return int64(s.DataLength) })
 }
 
 // Children requires a number of children that fulfils a comparison such as "=0".
 func (f *Filter) Children(comparison string) error {
-	return f.compare(comparison, func(s *ops.Stat) int64 { return int64(s.NumChildren) })
+	return f.addComparison(comparison, func(s *ops.Stat) int64 { return int64(s.NumChildren) })
 }
 
-func (f *Filter) compare(comparison string, number func(*ops.Stat) int64) error {
+func (f *Filter) addComparison(comparison string, number func(*ops.Stat) int64) error {
 	holds, err := parseComparison(comparison)
 	if err == nil {
-		f.byStat = append(f.byStat, func(s *ops.Stat) bool { return holds(number(s)) })
+		f.statConditions = append(f.statConditions, func(s *ops.Stat) bool { return holds(number(s)) })
 	}
 	return err
 }
@@ -148,13 +152,13 @@ func (f *Filter) compare(comparison string, number func(*ops.Stat) int64) error 
 // metadata that the conditions need. If a condition explicitly names placeholder znodes (see
 // [ops.ScanOptions]), they are included even with opts.HideKeepers.
 func (f *Filter) Find(ctx context.Context, conn *ops.Conn, roots []string, opts ops.ScanOptions, failures *ops.Failures) iter.Seq2[ops.Visit, error] {
-	opts.Stat = opts.Stat || f.anyPart(func(f *Filter) bool { return len(f.byStat) > 0 })
+	opts.Stat = opts.Stat || f.selfOrAnyExcluded(func(f *Filter) bool { return len(f.statConditions) > 0 })
 	opts.HideKeepers = opts.HideKeepers && !recipelayout.MentionsPlaceholder(f.selectors...)
 	if f.maxDepth != nil {
 		opts.Depth = max(1, *f.maxDepth) // 0 would mean no limit
 	}
 	found := func(yield func(ops.Visit, error) bool) {
-		if err := f.findOwners(ctx, conn); err != nil {
+		if err := f.resolveOwnerAddresses(ctx, conn); err != nil {
 			yield(ops.Visit{}, err)
 			return
 		}
@@ -169,14 +173,14 @@ func (f *Filter) Find(ctx context.Context, conn *ops.Conn, roots []string, opts 
 			}
 		}
 	}
-	if !f.anyPart(func(f *Filter) bool { return len(f.requiredACL) > 0 }) {
+	if !f.selfOrAnyExcluded(func(f *Filter) bool { return len(f.requiredACL) > 0 }) {
 		return found
 	}
-	return f.byACL(ctx, conn, found, failures)
+	return f.filterByACL(ctx, conn, found, failures)
 }
 
-// anyPart reports whether has is true for f or for any of its negated filters.
-func (f *Filter) anyPart(has func(*Filter) bool) bool {
+// selfOrAnyExcluded reports whether has is true for f or for any of its negated filters.
+func (f *Filter) selfOrAnyExcluded(has func(*Filter) bool) bool {
 	return has(f) || slices.ContainsFunc(f.excluded, has)
 }
 
@@ -186,18 +190,18 @@ func (f *Filter) isAtDepth(depth int) bool {
 
 // matchesWithoutACL checks all conditions but the ACL. An unreadable znode has no Stat to check.
 func (f *Filter) matchesWithoutACL(path string, stat *ops.Stat, readErr error) bool {
-	for _, holds := range f.byPath {
+	for _, holds := range f.pathConditions {
 		if !holds(path) {
 			return false
 		}
 	}
-	for _, holds := range f.byStat {
+	for _, holds := range f.statConditions {
 		if readErr != nil || !holds(stat) {
 			return false
 		}
 	}
 	for _, other := range f.excluded {
-		if (readErr != nil && len(other.byStat) > 0) || (len(other.requiredACL) == 0 && other.matchesWithoutACL(path, stat, readErr)) {
+		if (readErr != nil && len(other.statConditions) > 0) || (len(other.requiredACL) == 0 && other.matchesWithoutACL(path, stat, readErr)) {
 			return false
 		}
 	}

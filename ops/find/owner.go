@@ -11,7 +11,7 @@ import (
 )
 
 // ownerCondition selects ephemeral znodes by the session that owns them.
-type owner struct {
+type ownerCondition struct {
 	address  string // empty if the owner was given as a session ID
 	sessions map[int64]bool
 }
@@ -19,28 +19,28 @@ type owner struct {
 // Owner requires an ephemeral znode with a particular owner. text is either a hexadecimal session ID or a
 // client's IP address, with an optional port.
 func (f *Filter) Owner(text string) error {
-	o := owner{sessions: make(map[int64]bool)}
+	o := ownerCondition{sessions: make(map[int64]bool)}
 	switch id, err := strconv.ParseUint(strings.TrimPrefix(text, "0x"), 16, 64); {
 	case err == nil && id != 0:
 		o.sessions[int64(id)] = true
-	case isHost(text):
+	case isIPAddress(text):
 		o.address = text
-		f.addresses = append(f.addresses, o)
+		f.ownersByAddress = append(f.ownersByAddress, o)
 	default:
 		return fmt.Errorf("%q is neither a session id such as 0x1000a2b3c4d0001 nor an address", text)
 	}
-	f.byStat = append(f.byStat, func(s *ops.Stat) bool { return s.EphemeralOwner != 0 && o.sessions[s.EphemeralOwner] })
+	f.statConditions = append(f.statConditions, func(s *ops.Stat) bool { return s.EphemeralOwner != 0 && o.sessions[s.EphemeralOwner] })
 	return nil
 }
 
 // resolveOwnerAddresses asks the servers which sessions belong to the client addresses passed to
 // [Filter.Owner].
-func (f *Filter) findOwners(ctx context.Context, conn *ops.Conn) error {
-	if len(f.addresses) == 0 {
+func (f *Filter) resolveOwnerAddresses(ctx context.Context, conn *ops.Conn) error {
+	if len(f.ownersByAddress) == 0 {
 		return nil
 	}
 	clients, err := conn.Clients(ctx, f.AdminPort)
-	for _, o := range f.addresses {
+	for _, o := range f.ownersByAddress {
 		for session, address := range clients {
 			o.sessions[session] = address == o.address || hostOf(address) == hostOf(o.address+":")
 		}
@@ -49,7 +49,7 @@ func (f *Filter) findOwners(ctx context.Context, conn *ops.Conn) error {
 }
 
 // isIPAddress reports whether s is an IP address with an optional port.
-func isHost(s string) bool {
+func isIPAddress(s string) bool {
 	_, err := netip.ParseAddr(s)
 	if err != nil {
 		_, err = netip.ParseAddrPort(s)

@@ -9,7 +9,7 @@ import (
 )
 
 // maxOpenDirs limits the number of directory handles that a Dirs keeps open.
-const maxOpen = 64
+const maxOpenDirs = 64
 
 // Dirs opens directories below Top. It caches the handles of the most recently used directory and its
 // ancestors, so that deep paths are not resolved from Top each time. It does not follow symbolic links.
@@ -62,7 +62,7 @@ func (d *Dirs) Dir(name string) (*os.Root, error) {
 		}
 		at += len(part)
 		d.open = append(d.open, openDir{name[:at], next})
-		if len(d.open) > maxOpen {
+		if len(d.open) > maxOpenDirs {
 			_ = d.open[0].Close() // a directory handle has nothing to flush
 			d.open = d.open[1:]
 		}

@@ -60,34 +60,34 @@ type missingLine struct {
 	Reason Absence `json:"reason"`
 }
 
-// maxLine is the maximum length of a line in a metadata file, in bytes.
-const maxLine = 4 << 20
+// maxLineBytes is the maximum length of a line in a metadata file, in bytes.
+const maxLineBytes = 4 << 20
 
 // metadata holds the parsed metadata files of an export directory. Paths are relative, as in [Znode].
 type metadata struct {
-	chroot    string
-	ephemeral map[string]bool // keyed by file name, relative to the export directory
-	ignored   []string
-	acls      map[string][]string
-	meta      map[string]Meta
-	missing   map[string]Absence
-	absent    map[string][]string // the names of missing znodes, by their parent
-	longNames map[string]string   // maps shortened file names to full znode names
+	chroot          string
+	ephemeral       map[string]bool // keyed by file name, relative to the export directory
+	ignored         []string
+	acls            map[string][]string
+	meta            map[string]Meta
+	missing         map[string]Absence
+	missingChildren map[string][]string // the names of missing znodes, by their parent
+	longNames       map[string]string   // maps shortened file names to full znode names
 }
 
 func readMetadata(top *os.Root) (*metadata, error) {
 	l := &metadata{
-		acls:      make(map[string][]string),
-		meta:      make(map[string]Meta),
-		missing:   make(map[string]Absence),
-		absent:    make(map[string][]string),
-		longNames: make(map[string]string),
-		ephemeral: make(map[string]bool),
+		acls:            make(map[string][]string),
+		meta:            make(map[string]Meta),
+		missing:         make(map[string]Absence),
+		missingChildren: make(map[string][]string),
+		longNames:       make(map[string]string),
+		ephemeral:       make(map[string]bool),
 	}
 	return l, cmp.Or(
-		readLines(top, ACLs, `{"path":"/a","acl":["world:anyone:r"]}`, l.addACL),
-		readLines(top, Metadata, `{"path":"/a","sequence":7}`, l.addMeta),
-		readLines(top, Missing, `{"path":"/a","reason":"denied"}`, l.addMissing),
+		readJSONLines(top, ACLs, `{"path":"/a","acl":["world:anyone:r"]}`, l.addACL),
+		readJSONLines(top, Metadata, `{"path":"/a","sequence":7}`, l.addMeta),
+		readJSONLines(top, Missing, `{"path":"/a","reason":"denied"}`, l.addMissing),
 		l.readChroot(top),
 		l.readEphemerals(top),
 	)
@@ -98,7 +98,7 @@ func (l *metadata) readChroot(top *os.Root) error {
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil
 	}
-	if l.chroot = ownerPath(text); err == nil {
+	if l.chroot = parsePathFile(text); err == nil {
 		err = ops.CheckPath(l.chroot)
 	}
 	if err != nil {
@@ -118,7 +118,7 @@ func (l *metadata) readEphemerals(top *os.Root) error {
 	}
 	defer file.Close()
 	lines := bufio.NewScanner(file)
-	lines.Buffer(nil, maxLine)
+	lines.Buffer(nil, maxLineBytes)
 	for lines.Scan() {
 		if name, ok := strings.CutPrefix(lines.Text(), "+"+EphemeralMark); ok {
 			l.ephemeral[name] = true
@@ -151,7 +151,7 @@ func (l *metadata) addMeta(line metaLine) error {
 	}
 	l.meta[znode] = line.Meta
 	l.ignored = append(l.ignored, line.Ignored...)
-	if isLong(znode) {
+	if isNameTooLong(znode) {
 		name := ops.Base(znode)
 		l.longNames[shortName(name)] = name
 	}
@@ -170,12 +170,12 @@ func (l *metadata) addMissing(line missingLine) error {
 	return nil
 }
 
-func (l *metadata) markMissing(znode string, why Absence) {
+func (l *metadata) markMissing(znode string, reason Absence) {
 	if znode != "" && l.missing[znode] == "" {
 		parent := strings.TrimSuffix(ops.Parent(znode), "/")
-		l.absent[parent] = append(l.absent[parent], ops.Base(znode))
+		l.missingChildren[parent] = append(l.missingChildren[parent], ops.Base(znode))
 	}
-	l.missing[znode] = why
+	l.missing[znode] = reason
 }
 
 // relativePath validates and normalizes a path from a metadata file. The root may be written as "" or "/".
@@ -198,7 +198,7 @@ func (l *metadata) isMissing(znode string) bool {
 
 // readJSONLines decodes each line of a metadata file and passes it to add. A missing file is not an error.
 // example is a valid line to show in error messages.
-func readLines[T any](top *os.Root, name, example string, add func(T) error) error {
+func readJSONLines[T any](top *os.Root, name, example string, add func(T) error) error {
 	file, err := top.Open(name)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil
@@ -209,7 +209,7 @@ func readLines[T any](top *os.Root, name, example string, add func(T) error) err
 	defer file.Close()
 	text := plaintext.NewReader(file)
 	text.UTF8 = true
-	text.MaxLine = maxLine
+	text.MaxLine = maxLineBytes
 	dec := json.NewDecoder(text)
 	dec.DisallowUnknownFields()
 	for number := 1; ; number++ {
@@ -242,7 +242,7 @@ func WriteMissing(top *os.Root, missing map[string]Absence) error {
 		}
 		return nil
 	}
-	return atomicfile.WriteUnsynced(top, Missing, filetree.Temporary, missingLines(missing))
+	return atomicfile.WriteUnsynced(top, Missing, filetree.TempFileName, missingLines(missing))
 }
 
 func missingLines(missing map[string]Absence) []byte {

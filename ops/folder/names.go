@@ -39,20 +39,20 @@ func IsRecord(name string) bool {
 	return slices.Contains([]string{Owner, ACLs, Metadata, Missing, Written, chrootFile}, name)
 }
 
-// solrValue is Solr's equivalent of [Value]. It is recognized only in directories without an [Owner] file.
-const solrValue = "zknode.data"
+// solrValueFile is Solr's equivalent of [Value]. It is recognized only in directories without an [Owner] file.
+const solrValueFile = "zknode.data"
 
 // shortNameSeparator precedes the hash in a shortened file name. No other file name contains it, because "%"
 // is escaped.
-const shortMark = "%~"
+const shortNameSeparator = "%~"
 
 // Name returns the file name of a znode, relative to the export directory. below is the znode's path relative
 // to the subtree root. The root itself has the path "" and the name ".".
-func Name(below string) string { return nameOn(runtime.GOOS, below) }
+func Name(below string) string { return nameForOS(runtime.GOOS, below) }
 
-// nameOn implements [Name] for the operating system goos. Names written on any system can be read on all
+// nameForOS implements [Name] for the operating system goos. Names written on any system can be read on all
 // others.
-func nameOn(goos, below string) string {
+func nameForOS(goos, below string) string {
 	below = strings.TrimPrefix(below, "/")
 	if below == "" {
 		return "."
@@ -92,9 +92,9 @@ func isWindowsDevice(name string) bool {
 	return slices.Contains([]string{"CON", "PRN", "AUX", "NUL", "CONIN$", "CONOUT$"}, name)
 }
 
-// isLong reports whether the last element of a path is too long for a file name.
-func isLong(below string) bool {
-	return len(Name(below[strings.LastIndexByte(below, '/')+1:])) > filetree.MaxName
+// isNameTooLong reports whether the last element of a path is too long for a file name.
+func isNameTooLong(below string) bool {
+	return len(Name(below[strings.LastIndexByte(below, '/')+1:])) > filetree.MaxNameLength
 }
 
 // shortName is like [Name], but replaces each element that is too long for the file system with a prefix and
@@ -103,9 +103,9 @@ func shortName(below string) string {
 	const startBytes, hashBytes = 100, 16
 	parts := strings.Split(Name(below), "/")
 	for i, p := range parts {
-		if len(p) > filetree.MaxName {
+		if len(p) > filetree.MaxNameLength {
 			sum := sha256.Sum256([]byte(p))
-			parts[i] = strings.ToValidUTF8(p[:startBytes], "") + shortMark + hex.EncodeToString(sum[:hashBytes])
+			parts[i] = strings.ToValidUTF8(p[:startBytes], "") + shortNameSeparator + hex.EncodeToString(sum[:hashBytes])
 		}
 	}
 	return strings.Join(parts, "/")
@@ -120,18 +120,18 @@ func isEditorBackup(file string) bool {
 }
 
 // znodeName returns the znode name for a file name, which may be shortened.
-func (l *metadata) znodeOf(file string) (string, error) {
+func (l *metadata) znodeName(file string) (string, error) {
 	if name, ok := l.longNames[file]; ok {
 		return name, nil
 	}
-	if strings.Contains(file, shortMark) {
+	if strings.Contains(file, shortNameSeparator) {
 		return "", fmt.Errorf("the file name is shortened, and %s lacks the full name", Metadata)
 	}
-	return znodeOf(file)
+	return unescapeName(file)
 }
 
 // unescapeName is the inverse of [Name] for a single path element.
-func znodeOf(file string) (string, error) {
+func unescapeName(file string) (string, error) {
 	name, err := url.PathUnescape(file)
 	if err != nil {
 		return "", fmt.Errorf(`"%%" in a file name must be escaped as "%%25"`)

@@ -16,12 +16,12 @@ func FuzzName(f *testing.F) {
 	f.Fuzz(func(t *testing.T, name string) {
 		if ops.CheckPath("/"+name) == nil && name != "" && !strings.Contains(name, "/") {
 			file := Name("/" + name)
-			back, err := znodeOf(file)
+			back, err := unescapeName(file)
 			if back != name || err != nil || strings.HasPrefix(file, ".") || strings.Contains(file, "/") {
 				t.Errorf("%q is the file %q, and that the znode %q: %v", name, file, back, err)
 			}
 		}
-		if znode, err := znodeOf(name); err == nil && name != "" && (znode == "" || strings.Contains(znode, "/") || ops.CheckPath("/"+znode) != nil) {
+		if znode, err := unescapeName(name); err == nil && name != "" && (znode == "" || strings.Contains(znode, "/") || ops.CheckPath("/"+znode) != nil) {
 			t.Errorf("the file %q stands for %q", name, znode)
 		}
 	})

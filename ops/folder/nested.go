@@ -10,9 +10,9 @@ import (
 	"strings"
 )
 
-// nestedCopy is an export directory inside another, with its own metadata files. For example, 'cp /app/db
+// nestedExport is an export directory inside another, with its own metadata files. For example, 'cp /app/db
 // conf/db' creates one inside conf.
-type nestedCopy struct {
+type nestedExport struct {
 	dir     string // relative to the outer export directory
 	origin  string
 	ignored []string
@@ -20,7 +20,7 @@ type nestedCopy struct {
 
 // isExportDir reports whether a directory listing belongs to an export directory, possibly an unfinished one.
 func isExportDir(files []fs.DirEntry) bool {
-	return slices.ContainsFunc(files, func(e fs.DirEntry) bool { return IsRecord(e.Name()) || isStaged(e) })
+	return slices.ContainsFunc(files, func(e fs.DirEntry) bool { return IsRecord(e.Name()) || isStagingDir(e) })
 }
 
 // addNested merges the metadata of a nested export directory. Without its ACLs, restoring the outer directory
@@ -29,7 +29,7 @@ func (f *Folder) addNested(dir *os.Root, name, znode string) error {
 	if _, known := f.nested[znode]; known {
 		return nil
 	}
-	owner, inner, err := readRecords(dir)
+	owner, inner, err := readRootAndMetadata(dir)
 	if err != nil {
 		if bad, ok := errors.AsType[*Error](err); ok {
 			bad.File = path.Join(name, bad.File)
@@ -42,19 +42,19 @@ func (f *Folder) addNested(dir *os.Root, name, znode string) error {
 	for below, meta := range inner.meta {
 		f.metadata.meta[znode+below] = meta
 	}
-	for below, why := range inner.missing {
-		f.metadata.markMissing(znode+below, why)
+	for below, reason := range inner.missing {
+		f.metadata.markMissing(znode+below, reason)
 	}
 	for file := range inner.ephemeral {
 		f.metadata.ephemeral[path.Join(name, file)] = true
 	}
 	maps.Copy(f.metadata.longNames, inner.longNames)
-	f.nested[znode] = nestedCopy{dir: name, origin: owner, ignored: inner.ignored}
+	f.nested[znode] = nestedExport{dir: name, origin: owner, ignored: inner.ignored}
 	return nil
 }
 
-// nearestACLs returns the closest ACL file above a znode, and the znode's path as written in that file.
-func (f *Folder) nearestACLs(znode string) (file, below string) {
+// nearestACLFile returns the closest ACL file above a znode, and the znode's path as written in that file.
+func (f *Folder) nearestACLFile(znode string) (file, below string) {
 	for top := znode; top != ""; top = top[:max(strings.LastIndexByte(top, '/'), 0)] {
 		if n, ok := f.nested[top]; ok {
 			file = path.Join(n.dir, ACLs)

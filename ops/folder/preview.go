@@ -20,7 +20,7 @@ func Preview(dir, znode string, znodes iter.Seq2[Znode, error], refresh bool) ([
 	if err != nil {
 		return nil, err
 	}
-	files := filetree.Record(nil)
+	files := filetree.NewRecorder(nil)
 	if exists {
 		top, err := os.OpenRoot(dir)
 		if err != nil {
@@ -28,7 +28,7 @@ func Preview(dir, znode string, znodes iter.Seq2[Znode, error], refresh bool) ([
 		}
 		dirs := &Dirs{Top: top}
 		defer dirs.Close()
-		files = filetree.Record(&filetree.Disk{Dirs: dirs})
+		files = filetree.NewRecorder(&filetree.Disk{Dirs: dirs})
 	}
 	if _, err := replaceContent(filetree.DetectCollisions(files, dir), znode, znodes); err != nil {
 		return nil, err

@@ -53,21 +53,21 @@ type Folder struct {
 	path     string // root znode path from the directory's own Owner file, or ""
 	origin   string
 	metadata *metadata
-	nested   map[string]nestedCopy // nested exports found so far, keyed by znode path
+	nested   map[string]nestedExport // nested exports found so far, keyed by znode path
 }
 
 // Open opens an export directory. A subdirectory of an export inherits the ACLs, counters and omissions
 // recorded above it, and the metadata of nested exports applies too. A mounted Kubernetes ConfigMap or Secret
 // is read as plain files.
 func Open(dir string) (*Folder, error) {
-	top, err := os.OpenRoot(volumeContent(dir))
+	top, err := os.OpenRoot(resolveKubernetesVolume(dir))
 	if err != nil {
 		return nil, err
 	}
-	f := &Folder{dirs: &Dirs{Top: top}, nested: make(map[string]nestedCopy)}
-	f.path, f.metadata, err = readRecords(top)
+	f := &Folder{dirs: &Dirs{Top: top}, nested: make(map[string]nestedExport)}
+	f.path, f.metadata, err = readRootAndMetadata(top)
 	if f.origin = f.path; err == nil {
-		err = f.inherit(dir)
+		err = f.inheritMetadata(dir)
 	}
 	if err != nil {
 		f.Close()
@@ -76,20 +76,20 @@ func Open(dir string) (*Folder, error) {
 	return f, nil
 }
 
-// readRecords reads the metadata files. owner is the path in the [Owner] file, or "" if there is no such
+// readRootAndMetadata reads the metadata files. owner is the path in the [Owner] file, or "" if there is no such
 // file.
-func readRecords(top *os.Root) (owner string, l *metadata, err error) {
+func readRootAndMetadata(top *os.Root) (owner string, l *metadata, err error) {
 	text, err := top.ReadFile(Owner)
 	switch {
 	case err == nil:
-		owner = ownerPath(text)
+		owner = parsePathFile(text)
 		if err := ops.CheckPath(owner); err != nil {
 			return "", nil, &Error{Owner, err}
 		}
 	case !errors.Is(err, fs.ErrNotExist):
 		return "", nil, err
 	default:
-		if staged := stagedIn(top); staged != "" { // the first export into this directory has not finished
+		if staged := findStagingDir(top); staged != "" { // the first export into this directory has not finished
 			return "", nil, &Error{staged, errUnfinished}
 		}
 	}
@@ -103,7 +103,7 @@ func readRecords(top *os.Root) (owner string, l *metadata, err error) {
 var errUnfinished = errors.New("the mirror or cp that writes this folder has not finished, so znodes may be missing: " +
 	"run it again, or delete this file to use the folder as it is")
 
-func ownerPath(text []byte) string {
+func parsePathFile(text []byte) string {
 	return strings.TrimRight(string(plaintext.Normalize(text)), "\r\n")
 }
 
@@ -136,7 +136,7 @@ func (f *Folder) Znodes() iter.Seq2[Znode, error] {
 		}
 		for _, znode := range slices.Sorted(maps.Keys(f.metadata.acls)) {
 			if !used[znode] && !f.metadata.isMissing(znode) { // the file may have been renamed, which would leave its znode unrestricted
-				file, below := f.nearestACLs(znode)
+				file, below := f.nearestACLFile(znode)
 				yield(Znode{}, &Error{file, fmt.Errorf("%q has an ACL but no file: correct the path, or delete the line", below)})
 				return
 			}
@@ -146,9 +146,9 @@ func (f *Folder) Znodes() iter.Seq2[Znode, error] {
 
 // entry is a file or directory that stands for a znode.
 type entry struct {
-	znode string
-	name  string // relative to the export directory
-	file  bool
+	znodeName string
+	name      string // relative to the export directory
+	isFile    bool
 }
 
 // visit yields a znode and its descendants. It returns false after an error or if yield returns false.
@@ -158,7 +158,7 @@ func (f *Folder) visit(yield func(Znode, error) bool, e entry, znode string) boo
 		return false
 	}
 	for _, below := range list {
-		if !f.visit(yield, below, znode+"/"+below.znode) {
+		if !f.visit(yield, below, znode+"/"+below.znodeName) {
 			return false
 		}
 	}
@@ -167,37 +167,37 @@ func (f *Folder) visit(yield func(Znode, error) bool, e entry, znode string) boo
 
 // load reads a znode and lists its children.
 func (f *Folder) load(e entry, znode string) (z Znode, children []entry, err error) {
-	if why := f.metadata.missing[znode]; why != "" {
-		return Znode{Path: znode, Absence: why}, nil, nil
+	if reason := f.metadata.missing[znode]; reason != "" {
+		return Znode{Path: znode, Absence: reason}, nil, nil
 	}
 	value := e.name
-	if !e.file {
-		children, value, err = f.list(e.name, znode)
+	if !e.isFile {
+		children, value, err = f.listDir(e.name, znode)
 		if _, named := errors.AsType[*Error](err); named {
 			return Znode{}, nil, err
 		} else if err != nil {
 			return Znode{}, nil, &Error{e.name, errorWithoutPath(err)}
 		}
 	}
-	if why := f.metadata.missing[znode]; why != "" { // check again: listDir may have loaded a nested export's metadata
-		return Znode{Path: znode, Absence: why}, nil, nil
+	if reason := f.metadata.missing[znode]; reason != "" { // check again: listDir may have loaded a nested export's metadata
+		return Znode{Path: znode, Absence: reason}, nil, nil
 	}
-	z = Znode{Path: znode, ACL: f.metadata.acls[znode], Meta: f.metadata.meta[znode], Ephemeral: e.file && f.metadata.ephemeral[e.name]}
+	z = Znode{Path: znode, ACL: f.metadata.acls[znode], Meta: f.metadata.meta[znode], Ephemeral: e.isFile && f.metadata.ephemeral[e.name]}
 	if znode == "" {
 		z.Ignored = f.metadata.ignored
 	} else if n := f.nested[znode]; len(n.ignored) > 0 {
 		z.Ignored, z.Origin = n.ignored, n.origin
 	}
 	if value != "" {
-		if z.Data, err = f.read(value); err != nil {
+		if z.Data, err = f.readFile(value); err != nil {
 			return Znode{}, nil, &Error{value, errorWithoutPath(err)}
 		}
 	}
 	z.Null = z.Null && len(z.Data) == 0
-	if absent := f.metadata.absent[znode]; len(absent) > 0 {
-		children = slices.DeleteFunc(children, func(c entry) bool { return f.metadata.missing[znode+"/"+c.znode] != "" })
+	if absent := f.metadata.missingChildren[znode]; len(absent) > 0 {
+		children = slices.DeleteFunc(children, func(c entry) bool { return f.metadata.missing[znode+"/"+c.znodeName] != "" })
 		for _, name := range absent {
-			children = append(children, entry{znode: name})
+			children = append(children, entry{znodeName: name})
 		}
 		slices.SortFunc(children, byZnode)
 	}
@@ -205,11 +205,11 @@ func (f *Folder) load(e entry, znode string) (z Znode, children []entry, err err
 }
 
 func byZnode(a, b entry) int {
-	return cmp.Or(strings.Compare(a.znode, b.znode), strings.Compare(a.name, b.name))
+	return cmp.Or(strings.Compare(a.znodeName, b.znodeName), strings.Compare(a.name, b.name))
 }
 
-// list returns the entries of a directory, sorted by znode name, and the name of its value file, or "".
-func (f *Folder) list(name, znode string) (list []entry, value string, err error) {
+// listDir returns the entries of a directory, sorted by znode name, and the name of its value file, or "".
+func (f *Folder) listDir(name, znode string) (list []entry, value string, err error) {
 	dir, err := f.dirs.Dir(name)
 	if err != nil {
 		return nil, "", err
@@ -228,41 +228,41 @@ func (f *Folder) list(name, znode string) (list []entry, value string, err error
 		}
 	}
 	for _, file := range files {
-		e := entry{name: path.Join(name, file.Name()), file: file.Type().IsRegular()}
+		e := entry{name: path.Join(name, file.Name()), isFile: file.Type().IsRegular()}
 		switch {
-		case file.Name() == Value, file.Name() == solrValue && e.file && f.origin == "":
+		case file.Name() == Value, file.Name() == solrValueFile && e.isFile && f.origin == "":
 			if value != "" {
 				return nil, "", &Error{e.name, fmt.Errorf("%s holds the value of the same znode", value)}
 			}
 			value = e.name
 			continue
 		case strings.HasPrefix(file.Name(), "."):
-			f.ignore(e.name)
+			f.reportIgnored(e.name)
 			continue
 		case file.Type()&fs.ModeSymlink != 0:
 			return nil, "", &Error{e.name, errors.New("symbolic links are not supported: replace the link with a copy of the file")}
-		case !e.file && !file.IsDir():
+		case !e.isFile && !file.IsDir():
 			return nil, "", &Error{e.name, errors.New("it is neither a file nor a directory")}
 		}
-		if e.znode, err = f.metadata.znodeOf(file.Name()); err != nil {
+		if e.znodeName, err = f.metadata.znodeName(file.Name()); err != nil {
 			return nil, "", &Error{e.name, fmt.Errorf("invalid znode name: %w", err)}
 		}
-		if f.Leftover != nil && e.file && isEditorBackup(file.Name()) {
+		if f.Leftover != nil && e.isFile && isEditorBackup(file.Name()) {
 			f.Leftover(e.name)
 		}
 		list = append(list, e)
 	}
 	slices.SortFunc(list, byZnode)
 	for i := 1; i < len(list); i++ {
-		if list[i].znode == list[i-1].znode {
+		if list[i].znodeName == list[i-1].znodeName {
 			return nil, "", &Error{list[i].name, fmt.Errorf("%s maps to the same znode", list[i-1].name)}
 		}
 	}
 	return list, value, nil
 }
 
-// ignore passes a skipped file to f.Ignored, unless it belongs to git, macOS or zooctl.
-func (f *Folder) ignore(name string) {
+// reportIgnored passes a skipped file to f.Ignored, unless it belongs to git, macOS or zooctl.
+func (f *Folder) reportIgnored(name string) {
 	base := path.Base(name)
 	if f.Ignored != nil && !strings.HasPrefix(base, ".git") && !strings.HasPrefix(base, ".zooctl-") && base != ".DS_Store" {
 		f.Ignored(name)
@@ -271,7 +271,7 @@ func (f *Folder) ignore(name string) {
 
 // readFile returns the content of a regular file. It checks the file type again, because the file may have
 // been replaced since it was listed.
-func (f *Folder) read(name string) ([]byte, error) {
+func (f *Folder) readFile(name string) ([]byte, error) {
 	dir, base, err := f.dirs.Parent(name)
 	if err != nil {
 		return nil, err

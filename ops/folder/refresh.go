@@ -22,12 +22,12 @@ func Refresh(dir, znode string, znodes iter.Seq2[Znode, error]) (int, error) {
 // stagingPrefix starts the name of the staging directory, which holds new content until it is complete.
 const stagingPrefix = ".zooctl-staged-"
 
-func isStaged(e fs.DirEntry) bool { return strings.HasPrefix(e.Name(), stagingPrefix) }
+func isStagingDir(e fs.DirEntry) bool { return strings.HasPrefix(e.Name(), stagingPrefix) }
 
-// stagedIn returns the name of a staging directory in dir, or "".
-func stagedIn(dir *os.Root) string {
+// findStagingDir returns the name of a staging directory in dir, or "".
+func findStagingDir(dir *os.Root) string {
 	entries, _ := fs.ReadDir(dir.FS(), ".") // listing the znodes will report any error
-	if i := slices.IndexFunc(entries, isStaged); i >= 0 {
+	if i := slices.IndexFunc(entries, isStagingDir); i >= 0 {
 		return entries[i].Name()
 	}
 	return ""
@@ -41,7 +41,7 @@ func replaceContent(files filetree.Target, znode string, znodes iter.Seq2[Znode,
 		return 0, err
 	}
 	defer func() { err = errors.Join(err, files.RemoveAll(staged)) }()
-	if n, err = fill(files, staged, znode, znodes); err != nil {
+	if n, err = writeContents(files, staged, znode, znodes); err != nil {
 		return 0, err
 	}
 	if err := files.Replace(Missing, missingLines(map[string]Absence{"": Unfinished}), 0o600); err != nil {
@@ -116,6 +116,6 @@ func znodeFiles(target filetree.Target, dir string) (map[string]bool, error) {
 // interrupted export.
 func hasContent(entries []fs.DirEntry) bool {
 	return slices.ContainsFunc(entries, func(e fs.DirEntry) bool {
-		return !strings.HasPrefix(e.Name(), ".git") && !isStaged(e) && (e.Name() != Missing || !slices.ContainsFunc(entries, isStaged))
+		return !strings.HasPrefix(e.Name(), ".git") && !isStagingDir(e) && (e.Name() != Missing || !slices.ContainsFunc(entries, isStagingDir))
 	})
 }

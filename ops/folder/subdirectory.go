@@ -10,10 +10,10 @@ import (
 	"strings"
 )
 
-// inherit merges the metadata that enclosing export directories hold about dir. Without it, restoring a
+// inheritMetadata merges the metadata that enclosing export directories hold about dir. Without it, restoring a
 // subdirectory would make its secrets public and prune the znodes that the export excluded. The metadata
 // closest to a znode takes precedence.
-func (f *Folder) inherit(dir string) error {
+func (f *Folder) inheritMetadata(dir string) error {
 	dir, err := filepath.EvalSymlinks(dir)
 	if err == nil {
 		dir, err = physicalAbs(dir)
@@ -24,7 +24,7 @@ func (f *Folder) inherit(dir string) error {
 	var names []string // path elements from dir down to the opened directory
 	for f.origin == "" {
 		above, name := filepath.Dir(dir), filepath.Base(dir)
-		if above == dir || strings.HasPrefix(name, ".") || isShared(above) { // a dot directory is never part of an enclosing export
+		if above == dir || strings.HasPrefix(name, ".") || isSharedDir(above) { // a dot directory is never part of an enclosing export
 			return nil
 		}
 		dir, names = above, slices.Insert(names, 0, name)
@@ -55,7 +55,7 @@ func physicalAbs(name string) (string, error) {
 
 // isSharedDir reports whether a directory has the sticky bit, like /tmp, or cannot be inspected. Its metadata
 // is not trusted, because any user could have planted an ACL file there.
-func isShared(dir string) bool {
+func isSharedDir(dir string) bool {
 	info, err := os.Stat(dir)
 	return err != nil || info.Mode()&fs.ModeSticky != 0
 }
@@ -75,13 +75,13 @@ func (f *Folder) inheritFrom(dir string, names []string) error {
 		return err
 	}
 	defer func() { _ = top.Close() }() // a directory handle has nothing to flush
-	owner, outer, err := readRecords(top)
+	owner, outer, err := readRootAndMetadata(top)
 	if err != nil {
 		return err
 	}
 	below := ""
 	for _, name := range names {
-		znode, err := outer.znodeOf(name)
+		znode, err := outer.znodeName(name)
 		if err != nil {
 			return nil //nolint:nilerr // not a valid znode name, so the directory is not part of that export
 		}
@@ -107,11 +107,11 @@ func (l *metadata) addSubtree(outer *metadata, below string) {
 	copySubtree(l.meta, outer.meta, below)
 	maps.Copy(l.longNames, outer.longNames)
 	l.ignored = append(l.ignored, outer.ignored...)
-	for znode, why := range outer.missing {
+	for znode, reason := range outer.missing {
 		if rest, ok := cutSubtree(znode, below); ok {
-			l.markMissing(rest, why)
+			l.markMissing(rest, reason)
 		} else if _, ok := cutSubtree(below, znode); ok {
-			l.markMissing("", why)
+			l.markMissing("", reason)
 		}
 	}
 }

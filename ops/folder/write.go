@@ -30,7 +30,7 @@ func Write(dir, znode string, znodes iter.Seq2[Znode, error]) (n int, err error)
 // of the same znode.
 func checkWritable(dir, znode string, refresh bool) (exists bool, err error) {
 	if owner, err := os.ReadFile(filepath.Join(dir, Owner)); err == nil && refresh {
-		if from := ownerPath(owner); from != znode {
+		if from := parsePathFile(owner); from != znode {
 			return true, fmt.Errorf("%s is a copy of %s: %w", dir, from, ErrExists)
 		}
 		return true, nil
@@ -45,8 +45,8 @@ func checkWritable(dir, znode string, refresh bool) (exists bool, err error) {
 	}
 }
 
-// onDisk calls f with a Target that writes to dir.
-func onDisk(dir string, f func(filetree.Target) (int, error)) (int, error) {
+// withDiskTarget calls f with a Target that writes to dir.
+func withDiskTarget(dir string, f func(filetree.Target) (int, error)) (int, error) {
 	top, err := os.OpenRoot(dir)
 	if err != nil {
 		return 0, err
@@ -60,7 +60,7 @@ func write(dir, znode string, znodes iter.Seq2[Znode, error], refresh bool) (n i
 	if exists, err := checkWritable(dir, znode, refresh); err != nil {
 		return 0, err
 	} else if exists { // replace only the contents, since dir may be a mount point or a working directory
-		return onDisk(dir, func(files filetree.Target) (int, error) { return replaceContent(files, znode, znodes) })
+		return withDiskTarget(dir, func(files filetree.Target) (int, error) { return replaceContent(files, znode, znodes) })
 	}
 	dir = filepath.Clean(dir)
 	tempDir, err := os.MkdirTemp(filepath.Dir(dir), filepath.Base(dir)+".*") // mode 0700: values may be secrets
@@ -72,7 +72,7 @@ func write(dir, znode string, znodes iter.Seq2[Znode, error], refresh bool) (n i
 			err = errors.Join(err, os.RemoveAll(tempDir))
 		}
 	}()
-	n, err = onDisk(tempDir, func(files filetree.Target) (int, error) { return fill(files, ".", znode, znodes) })
+	n, err = withDiskTarget(tempDir, func(files filetree.Target) (int, error) { return writeContents(files, ".", znode, znodes) })
 	if err != nil {
 		return 0, err
 	}
@@ -80,9 +80,9 @@ func write(dir, znode string, znodes iter.Seq2[Znode, error], refresh bool) (n i
 	return n, atomicfile.Rename(tempDir, dir)
 }
 
-// fill writes the znodes and the metadata files into an empty directory.
-func fill(files filetree.Target, dir, znode string, znodes iter.Seq2[Znode, error]) (int, error) {
-	w := writer{files: files, dir: dir, top: znode, missing: make(map[string]Absence)}
+// writeContents writes the znodes and the metadata files into an empty directory.
+func writeContents(files filetree.Target, dir, znode string, znodes iter.Seq2[Znode, error]) (int, error) {
+	w := writer{files: files, dir: dir, rootPath: znode, missing: make(map[string]Absence)}
 	err := w.writeAll(znodes)
 	records := map[string][]byte{Owner: []byte(znode + "\n"), ACLs: w.acls.Bytes(), Metadata: w.meta.Bytes(), Missing: missingLines(w.missing)}
 	if w.chroot != "" {
@@ -93,19 +93,19 @@ func fill(files filetree.Target, dir, znode string, znodes iter.Seq2[Znode, erro
 			err = files.Create(path.Join(dir, name), text)
 		}
 	}
-	return w.n, err
+	return w.znodeCount, err
 }
 
 // writer holds the state of one call to Write.
 type writer struct {
-	files   filetree.Target
-	dir     string
-	top     string // path of the root znode
-	chroot  string
-	acls    bytes.Buffer
-	meta    bytes.Buffer
-	missing map[string]Absence
-	n       int
+	files      filetree.Target
+	dir        string
+	rootPath   string // path of the root znode
+	chroot     string
+	acls       bytes.Buffer
+	meta       bytes.Buffer
+	missing    map[string]Absence
+	znodeCount int
 }
 
 func (w *writer) writeAll(znodes iter.Seq2[Znode, error]) error {
@@ -122,7 +122,7 @@ func (w *writer) writeAll(znodes iter.Seq2[Znode, error]) error {
 			continue
 		}
 		if last != nil {
-			if err := w.put(*last, zpath.Below(z.Path, last.Path)); err != nil {
+			if err := w.writeZnode(*last, zpath.IsDescendant(z.Path, last.Path)); err != nil {
 				return err
 			}
 		}
@@ -131,25 +131,25 @@ func (w *writer) writeAll(znodes iter.Seq2[Znode, error]) error {
 	if last == nil {
 		return nil
 	}
-	return w.put(*last, false)
+	return w.writeZnode(*last, false)
 }
 
-func (w *writer) put(z Znode, hasChildren bool) error {
-	err := w.putFiles(z, hasChildren)
+func (w *writer) writeZnode(z Znode, hasChildren bool) error {
+	err := w.writeZnodeFiles(z, hasChildren)
 	bad, ok := errors.AsType[*filetree.NameCollisionError](err)
 	if !ok {
 		return err
 	}
-	znode := path.Join(w.top, z.Path)
-	return errtext.New(ErrSameFile, "%s: %s", znode, bad.For(znode))
+	znode := path.Join(w.rootPath, z.Path)
+	return errtext.New(ErrSameFile, "%s: %s", znode, bad.MessageFor(znode))
 }
 
-func (w *writer) putFiles(z Znode, hasChildren bool) error {
-	w.n++
+func (w *writer) writeZnodeFiles(z Znode, hasChildren bool) error {
+	w.znodeCount++
 	if z.ACL != nil {
 		appendLine(&w.acls, aclLine{z.Path, z.ACL})
 	}
-	if z.Meta != (Meta{}) || isLong(z.Path) || len(z.Ignored) > 0 {
+	if z.Meta != (Meta{}) || isNameTooLong(z.Path) || len(z.Ignored) > 0 {
 		appendLine(&w.meta, metaLine{z.Path, z.Meta, z.Ignored})
 	}
 	name := path.Join(w.dir, shortName(z.Path))

@@ -13,10 +13,10 @@ import (
 
 // origin records where a target's address came from.
 type origin struct {
-	name       string // the configured host:port, if its host resolves to several IP addresses
-	discovered bool   // the address or its host came from the member list
-	member     int64  // server ID of the member, if discovered is true
-	guessed    bool   // the member list has no client port, so another server's port was assumed
+	configuredAddress string // the configured host:port, if its host resolves to several IP addresses
+	discovered        bool   // the address or its host came from the member list
+	memberID          int64  // server ID of the member, if discovered is true
+	portGuessed       bool   // the member list has no client port, so another server's port was assumed
 }
 
 const (
@@ -31,11 +31,11 @@ func (m *Monitor) resolve(ctx context.Context, names []string) {
 	ctx, cancel := context.WithTimeout(ctx, min(lookupTimeout, m.cfg.Ensemble.ConnectTimeout/4))
 	defer cancel()
 	hosts := make(quorum.Hosts)
-	maps.Copy(hosts, m.next.hosts)
+	maps.Copy(hosts, m.nextRound.hosts)
 	maps.Copy(hosts, quorum.Resolve(ctx, m.lookUp, names))
-	m.next.hosts = hosts
+	m.nextRound.hosts = hosts
 	for _, name := range names {
-		m.names[name] = true
+		m.resolvedHosts[name] = true
 	}
 }
 
@@ -44,7 +44,7 @@ func (m *Monitor) resolve(ctx context.Context, names []string) {
 func (m *Monitor) buildTargets(ctx context.Context) {
 	var names []string
 	for _, address := range m.cfg.Ensemble.Servers {
-		host, _ := quorum.Split(address)
+		host, _ := quorum.SplitHostPorts(address)
 		names = append(names, host)
 	}
 	m.resolve(ctx, names)
@@ -60,17 +60,17 @@ func (m *Monitor) buildTargets(ctx context.Context) {
 		old = slices.Delete(old, i, i+1)
 	}
 	for _, address := range m.cfg.Ensemble.Servers {
-		host, port := quorum.Split(address)
-		machines := m.next.hosts.Machines(host)
+		host, port := quorum.SplitHostPorts(address)
+		machines := m.nextRound.hosts.Machines(host)
 		if len(machines) < 2 {
 			add(address, origin{})
 			continue
 		}
 		for _, ip := range machines {
-			add(net.JoinHostPort(ip.String(), port), origin{name: address})
+			add(net.JoinHostPort(ip.String(), port), origin{configuredAddress: address})
 		}
 	}
-	m.next.named = m.distinctAddresses()
+	m.nextRound.configuredCount = m.distinctAddresses()
 	for _, t := range slices.Clone(old) {
 		if t.origin.discovered {
 			add(t.address, t.origin)
@@ -90,14 +90,14 @@ func (m *Monitor) distinctAddresses() int {
 }
 
 func (m *Monitor) hasTarget(targets []*target, address string) bool {
-	return slices.ContainsFunc(targets, func(t *target) bool { return m.next.hosts.SameAddress(t.address, address) })
+	return slices.ContainsFunc(targets, func(t *target) bool { return m.nextRound.hosts.SameAddress(t.address, address) })
 }
 
 func (m *Monitor) newTarget(address string, from origin) *target {
 	t := &target{cfg: &m.cfg, address: address, origin: from, tls: m.cfg.Ensemble.TLS}
-	if t.tls != nil && t.tls.ServerName == "" && from.name != "" { // verify the certificate against the name, not the IP address
+	if t.tls != nil && t.tls.ServerName == "" && from.configuredAddress != "" { // verify the certificate against the name, not the IP address
 		named := *t.tls
-		named.ServerName, _ = quorum.Split(from.name)
+		named.ServerName, _ = quorum.SplitHostPorts(from.configuredAddress)
 		t.tls = &named
 	}
 	return t
@@ -115,9 +115,9 @@ func (m *Monitor) resolveMembers(ctx context.Context, s *Sample) {
 			continue
 		}
 		first = cmp.Or(first, x.Members)
-		needed = needed || !first.same(x.Members, m.next.hosts)
+		needed = needed || !first.equivalent(x.Members, m.nextRound.hosts)
 		for _, member := range x.Members.Servers[:min(len(x.Members.Servers), maxDiscovered)] {
-			if host, _ := quorum.Split(member.Peer); !m.names[host] {
+			if host, _ := quorum.SplitHostPorts(member.Peer); !m.resolvedHosts[host] {
 				names = append(names, host)
 			}
 		}
@@ -125,7 +125,7 @@ func (m *Monitor) resolveMembers(ctx context.Context, s *Sample) {
 	if needed && len(names) > 0 {
 		m.resolve(ctx, names)
 	}
-	s.reach = m.next.reach
+	s.addressing = m.nextRound.addressing
 }
 
 // discover returns new targets for the members that are not yet queried directly.
@@ -136,10 +136,10 @@ func (m *Monitor) discover(s *Sample) []*target {
 	}
 	var found []*target
 	for _, member := range p.Members.Servers[:min(len(p.Members.Servers), maxDiscovered)] {
-		from := origin{discovered: true, member: member.ID}
-		address := quorum.ClientAddress(member.Peer, member.Client, s.reach.secure)
-		if host := p.Members.ownHost(member, s.reach.hosts); address == "" && host != "" {
-			address, from.guessed = net.JoinHostPort(host, p.usualPort()), true
+		from := origin{discovered: true, memberID: member.ID}
+		address := quorum.ClientAddress(member.Peer, member.Client, s.addressing.secure)
+		if host := p.Members.exclusiveHost(member, s.addressing.hosts); address == "" && host != "" {
+			address, from.portGuessed = net.JoinHostPort(host, p.guessClientPort()), true
 		}
 		if address != "" && !m.hasTarget(m.targets, address) {
 			found = append(found, m.newTarget(address, from))
@@ -148,15 +148,15 @@ func (m *Monitor) discover(s *Sample) []*target {
 	return found
 }
 
-// usualPort returns the client port of the first serving member, as a guess for the others. The member list
+// guessClientPort returns the client port of the first serving member, as a guess for the others. The member list
 // contains no client ports if zoo.cfg sets clientPort.
-func (p *Picture) usualPort() string {
+func (p *Picture) guessClientPort() string {
 	key := "clientPort"
-	if p.reach.secure {
+	if p.addressing.secure {
 		key = "secureClientPort"
 	}
 	x := p.Servers[slices.IndexFunc(p.Servers, func(x Server) bool { return x.Err == nil && !p.isOfOtherEnsemble(&x) })]
-	_, port := quorum.Split(x.Address)
+	_, port := quorum.SplitHostPorts(x.Address)
 	if own := x.Conf[key]; own != "" && own != "-1" {
 		return own
 	}

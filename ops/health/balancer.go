@@ -22,21 +22,21 @@ var errLoadBalanced = errors.New("the address leads to several servers; --discov
 // server IDs in their session IDs. It starts probing only if there are fewer addresses than voters, or the
 // last sample showed several leaders or epochs. A known balancer is probed again after probeInterval.
 func (t *target) detectBalancer(ctx context.Context, s *Server, r *round) {
-	if s.Members == nil || t.origin.discovered || s.Conf[clickHouseIDKey] != "" || s.Members.isAt(s.ID, t.address, &r.reach) {
+	if s.Members == nil || t.origin.discovered || s.Conf[clickHouseIDKey] != "" || s.Members.memberHasAddress(s.ID, t.address, &r.addressing) {
 		return
 	}
-	first := t.cached.probed.IsZero() && (r.named < s.Members.Voters() || r.suspect)
-	reprobe := len(t.cached.behind) > 1 && time.Since(t.cached.probed) > probeInterval
+	first := t.cached.lastProbe.IsZero() && (r.configuredCount < s.Members.Voters() || r.sawLeaderConflict)
+	reprobe := len(t.cached.backendIDs) > 1 && time.Since(t.cached.lastProbe) > probeInterval
 	if first || reprobe {
-		t.cached.behind = t.findBackends(ctx, s)
-		t.cached.probed = time.Now()
+		t.cached.backendIDs = t.findBackends(ctx, s)
+		t.cached.lastProbe = time.Now()
 	}
-	if len(t.cached.behind) < 2 {
+	if len(t.cached.backendIDs) < 2 {
 		return
 	}
 	// Discard the per-server data: each four-letter word used a separate connection, which may have reached
 	// any backend.
-	s.Behind = t.cached.behind
+	s.Behind = t.cached.backendIDs
 	s.Role, s.Zxid, s.Version, s.Metrics = "", 0, "", make(Metrics)
 	for _, word := range []string{"srvr", "mntr", "conf", "cons", "wchc"} {
 		if !slices.ContainsFunc(s.Unseen, func(u Unseen) bool { return u.What == word }) {
@@ -49,19 +49,19 @@ func (t *target) detectBalancer(ctx context.Context, s *Server, r *round) {
 // members, or several attempts in a row find no new server.
 func (t *target) findBackends(ctx context.Context, s *Server) []int64 {
 	members := len(s.Members.Servers)
-	met := quorum.Set{s.ID: true}
+	seenIDs := quorum.Set{s.ID: true}
 	ids := []int64{s.ID}
-	for tries, left := 0, 2*members; tries < maxProbes && left > 0 && len(ids) < members; tries++ {
-		left--
+	for tries, attemptsLeft := 0, 2*members; tries < maxProbes && attemptsLeft > 0 && len(ids) < members; tries++ {
+		attemptsLeft--
 		session, err := t.openAndClose(ctx)
 		if err != nil {
 			break
 		}
-		s.probes = append(s.probes, session)
-		if id := s.Members.fullID(session); !met[id] {
-			met[id] = true
+		s.probeSessions = append(s.probeSessions, session)
+		if id := s.Members.serverIDOfSession(session); !seenIDs[id] {
+			seenIDs[id] = true
 			ids = append(ids, id)
-			left = 4 * members // confirmed as a balancer: try longer, since it may pick at random
+			attemptsLeft = 4 * members // confirmed as a balancer: try longer, since it may pick at random
 		}
 	}
 	slices.Sort(ids)

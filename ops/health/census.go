@@ -18,10 +18,10 @@ func (p *Picture) takeCensus() {
 	serving := p.serving()
 	switch {
 	case p.Members != nil:
-		p.countMembers()
-	case len(serving) == 0 || slices.ContainsFunc(serving, func(x Server) bool { return x.membersHidden && x.Role != Standalone }):
+		p.censusFromMemberList()
+	case len(serving) == 0 || slices.ContainsFunc(serving, func(x Server) bool { return x.membersUnreadable && x.Role != Standalone }):
 	default:
-		p.countNamed()
+		p.censusFromQueriedServers()
 	}
 }
 
@@ -29,9 +29,9 @@ func newCensus() *quorum.Census {
 	return &quorum.Census{Up: make(quorum.Set), Down: make(quorum.Set), Leaders: make(quorum.Set)}
 }
 
-// countMembers builds the census from the member list, by attributing each reply or failure to a member. A
+// censusFromMemberList builds the census from the member list, by attributing each reply or failure to a member. A
 // failed address that may belong to any member is counted in Census.Unplaced.
-func (p *Picture) countMembers() {
+func (p *Picture) censusFromMemberList() {
 	c := newCensus()
 	c.Quorum = p.Members.quorum()
 	seen := p.servingIDs()
@@ -45,12 +45,12 @@ func (p *Picture) countMembers() {
 	asked := make(quorum.Set)
 	for i := range p.Servers {
 		x := &p.Servers[i]
-		x.member = p.memberOf(x, seen)
-		id, placed := x.Member()
+		x.memberID = p.memberOf(x, seen)
+		id, identified := x.Member()
 		switch {
-		case !placed && isDown(x) && !p.allListed():
+		case !identified && isDown(x) && !p.clientAddressesComplete():
 			c.Unplaced++
-		case !placed:
+		case !identified:
 		case x.OnlyLeads():
 			c.Up[id] = true
 		case isDown(x), x.Role == Observer && slices.Contains(c.Voters, id): // with peerType=observer, even a listed voter does not vote
@@ -59,12 +59,12 @@ func (p *Picture) countMembers() {
 		case x.Role == Follower:
 			delete(c.Leaders, id)
 		}
-		if placed {
+		if identified {
 			x.ID, asked[id] = id, true
 		}
 	}
 	p.Missing = slices.DeleteFunc(slices.Clone(c.Members), func(id int64) bool { return seen[id] || asked[id] })
-	p.unplaced = min(c.Unplaced, len(p.Missing))
+	p.unattributedFailures = min(c.Unplaced, len(p.Missing))
 	p.addLeaderInfo(c)
 	p.Census = c
 }
@@ -72,8 +72,8 @@ func (p *Picture) countMembers() {
 // memberOf returns the member ID of server x, or nil if it is unknown.
 func (p *Picture) memberOf(x *Server, seen quorum.Set) *int64 {
 	for _, m := range p.Members.Servers {
-		answered := slices.Equal(x.ids(), []int64{m.ID}) && !p.isOfOtherEnsemble(x)
-		failed := x.Err != nil && !seen[m.ID] && p.isAt(m.ID, x.Address)
+		answered := slices.Equal(x.servingIDs(), []int64{m.ID}) && !p.isOfOtherEnsemble(x)
+		failed := x.Err != nil && !seen[m.ID] && p.memberHasAddress(m.ID, x.Address)
 		if answered || failed || (x.OnlyLeads() && x.ID == m.ID) {
 			return &m.ID
 		}
@@ -84,9 +84,9 @@ func (p *Picture) memberOf(x *Server, seen quorum.Set) *int64 {
 // clientAddressesComplete reports whether the member list gives a client address for every member, and every
 // serving server was reached at its listed address. If so, a failed address that is not listed cannot belong
 // to a member.
-func (p *Picture) allListed() bool {
-	lacksAddress := func(m Member) bool { return quorum.ClientAddress(m.Peer, m.Client, p.reach.secure) == "" }
-	indirect := func(x Server) bool { return !p.isDirect(&x) }
+func (p *Picture) clientAddressesComplete() bool {
+	lacksAddress := func(m Member) bool { return quorum.ClientAddress(m.Peer, m.Client, p.addressing.secure) == "" }
+	indirect := func(x Server) bool { return !p.servesAtListedAddress(&x) }
 	return !slices.ContainsFunc(p.Members.Servers, lacksAddress) && !slices.ContainsFunc(p.serving(), indirect)
 }
 
@@ -128,13 +128,13 @@ func (p *Picture) addLeaderInfo(c *quorum.Census) {
 func (p *Picture) nonMemberFollowers() []Server {
 	return slices.DeleteFunc(p.serving(), func(x Server) bool {
 		_, isMember := x.Member()
-		return p.Members == nil || isMember || x.Role != Follower || len(x.ids()) == 0 || p.isOfOtherEnsemble(&x)
+		return p.Members == nil || isMember || x.Role != Follower || len(x.servingIDs()) == 0 || p.isOfOtherEnsemble(&x)
 	})
 }
 
-// countNamed builds the census without a member list, for a standalone server or ZooKeeper 3.4. It assumes
+// censusFromQueriedServers builds the census without a member list, for a standalone server or ZooKeeper 3.4. It assumes
 // that the queried servers are the whole ensemble, and leaves p.Census nil if the replies indicate otherwise.
-func (p *Picture) countNamed() {
+func (p *Picture) censusFromQueriedServers() {
 	alone := slices.IndexFunc(p.Servers, func(x Server) bool { return x.Err == nil && x.Role == Standalone })
 	c := newCensus()
 	for i := range p.Servers {
@@ -142,7 +142,7 @@ func (p *Picture) countNamed() {
 		if alone >= 0 && i != alone {
 			continue
 		}
-		x.member = &id
+		x.memberID = &id
 		c.Members = append(c.Members, id)
 		if x.Role != Observer {
 			c.Voters = append(c.Voters, id)

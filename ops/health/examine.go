@@ -15,7 +15,7 @@ const (
 	// minResampleTimeout is the minimum time allowed for the second sample, in case an unresponsive server
 	// used up the timeout.
 	minResampleTimeout = time.Second
-	awaitPause         = 500 * time.Millisecond
+	awaitPollInterval  = 500 * time.Millisecond
 )
 
 // Examine takes a sample and returns it with a verdict. If there appear to be two leaders, it samples the
@@ -26,11 +26,11 @@ func (m *Monitor) Examine(ctx context.Context) (*Sample, Verdict) {
 	if m.cfg.Alone {
 		return s, judgeAlone(s)
 	}
-	if !m.next.suspect {
+	if !m.nextRound.sawLeaderConflict {
 		return s, Judge(s, nil)
 	}
 	latest := slices.MaxFunc(s.serving(), func(a, b Server) int { return a.Time.Compare(b.Time) })
-	if !await.Pause(ctx, max(time.Until(latest.Time.Add(resampleDelay)), 0)) {
+	if !await.Sleep(ctx, max(time.Until(latest.Time.Add(resampleDelay)), 0)) {
 		return s, Judge(s, nil)
 	}
 	second := m.resampleServing(ctx, s, max(time.Until(s.Time.Add(m.cfg.Ensemble.ConnectTimeout)), minResampleTimeout))
@@ -68,7 +68,7 @@ func (m *Monitor) Await(ctx context.Context, limit time.Duration) (*Sample, Verd
 	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
 	s, v := m.Examine(ctx)
-	for v.Level != Healthy && await.Pause(ctx, awaitPause) {
+	for v.Level != Healthy && await.Sleep(ctx, awaitPollInterval) {
 		m.Close() // reconnect, to verify that the servers still accept new sessions
 		if next, verdict := m.Examine(ctx); ctx.Err() == nil {
 			s, v = next, verdict

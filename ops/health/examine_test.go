@@ -42,7 +42,7 @@ func TestSecondLookGetsNoNewTimeLimit(t *testing.T) {
 		servers = append(servers, mock(t, func(c net.Conn) {
 			if time.Now().After(firstLookEnds) {
 				delayed.Add(1)
-				await.Pause(t.Context(), max(time.Until(firstLookEnds.Add(delay)), 0))
+				await.Sleep(t.Context(), max(time.Until(firstLookEnds.Add(delay)), 0))
 			}
 			forward(c, address)
 		}))

@@ -12,7 +12,7 @@ import (
 func (s *Sample) Unasked() int { return s.Picture().Unasked() }
 
 // Unasked returns the number of ensemble members that were not queried.
-func (p *Picture) Unasked() int { return len(p.Missing) - p.unplaced }
+func (p *Picture) Unasked() int { return len(p.Missing) - p.unattributedFailures }
 
 // Gaps returns messages describing the members that are unknown, were not queried or could not be reached.
 func (p *Picture) Gaps() []string {
@@ -21,19 +21,19 @@ func (p *Picture) Gaps() []string {
 	case p.Assumed:
 		all = append(all, "the servers do not list their members, which needs ZooKeeper 3.5; assuming that the named servers are all")
 	case p.Census == nil && len(p.serving()) > 0:
-		all = append(all, p.unknownMembers())
+		all = append(all, p.unknownMembersMessage())
 	case p.Unasked() > 0:
 		all = append(all, p.unaskedMessage())
 	}
 	for _, x := range p.unreached {
-		all = append(all, fmt.Sprintf("not reached: server %d at %s: %v; no member serves at such an address", x.origin.member, x.Address, x.Err))
+		all = append(all, fmt.Sprintf("not reached: server %d at %s: %v; no member serves at such an address", x.origin.memberID, x.Address, x.Err))
 	}
 	return all
 }
 
 func (p *Picture) unaskedMessage() string {
-	which := quorum.Name(p.Missing)
-	if p.unplaced > 0 {
+	which := quorum.FormatServerIDs(p.Missing)
+	if p.unattributedFailures > 0 {
 		which = fmt.Sprintf("%d of %s", p.Unasked(), which)
 	}
 	switch {
@@ -49,12 +49,12 @@ func (p *Picture) unaskedMessage() string {
 
 // hasClientAddress reports whether any server lists a client address for a member.
 func (p *Picture) hasClientAddress(id int64) bool {
-	return slices.ContainsFunc(p.memberSources, func(x Server) bool { return x.Members.clientAddress(id, &p.reach) != "" })
+	return slices.ContainsFunc(p.memberSources, func(x Server) bool { return x.Members.clientAddress(id, &p.addressing) != "" })
 }
 
-func (p *Picture) unknownMembers() string {
+func (p *Picture) unknownMembersMessage() string {
 	for _, x := range p.serving() {
-		if i := slices.IndexFunc(x.Unseen, func(u Unseen) bool { return u.What == configPath }); i >= 0 && x.membersHidden {
+		if i := slices.IndexFunc(x.Unseen, func(u Unseen) bool { return u.What == configPath }); i >= 0 && x.membersUnreadable {
 			return "the members are unknown: " + configPath + ": " + x.Unseen[i].Why
 		}
 	}

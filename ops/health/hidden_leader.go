@@ -13,8 +13,8 @@ import (
 // errLeaderNotServing marks a server identified as such a leader, and errNoQuorumOrLeader marks a server that
 // could be either.
 var (
-	errOnlyLeads = errors.New("it leads, and takes no clients, as with leaderServes=no")
-	errMayLead   = errtext.New(ops.ErrNoQuorum, "it runs but serves no requests: it has no quorum, or is the leader and has leaderServes=no")
+	errLeaderNotServing = errors.New("it leads, and takes no clients, as with leaderServes=no")
+	errNoQuorumOrLeader = errtext.New(ops.ErrNoQuorum, "it runs but serves no requests: it has no quorum, or is the leader and has leaderServes=no")
 )
 
 // findHiddenLeader identifies a leader that runs with leaderServes=no. If followers can commit, there must be
@@ -30,7 +30,7 @@ func (p *Picture) findHiddenLeader() {
 	var idle []*Server
 	for i := range p.Servers {
 		if x := &p.Servers[i]; x.Role == "" && errors.Is(x.Err, ops.ErrNoQuorum) && !errors.Is(x.Err, errNoCommit) {
-			x.Err = errMayLead
+			x.Err = errNoQuorumOrLeader
 			idle = append(idle, x)
 		}
 	}
@@ -39,16 +39,16 @@ func (p *Picture) findHiddenLeader() {
 	}
 	seen := p.servingIDs()
 	candidates := slices.DeleteFunc(p.Members.quorum().Voters, func(id int64) bool {
-		return seen[id] || slices.ContainsFunc(p.Servers, func(x Server) bool { return tcp.IsRefused(x.Err) && p.isAt(id, x.Address) })
+		return seen[id] || slices.ContainsFunc(p.Servers, func(x Server) bool { return tcp.IsRefused(x.Err) && p.memberHasAddress(id, x.Address) })
 	})
 	if len(candidates) != 1 {
 		return
 	}
 	for _, x := range idle {
 		id := p.memberOf(x, seen)
-		if (id != nil && *id == candidates[0]) || (id == nil && len(idle) == 1 && !p.allListed()) {
-			x.Err, x.Role, x.ID = errOnlyLeads, Leader, candidates[0]
-			x.Unseen = []Unseen{{"srvr", errOnlyLeads.Error()}}
+		if (id != nil && *id == candidates[0]) || (id == nil && len(idle) == 1 && !p.clientAddressesComplete()) {
+			x.Err, x.Role, x.ID = errLeaderNotServing, Leader, candidates[0]
+			x.Unseen = []Unseen{{"srvr", errLeaderNotServing.Error()}}
 			return
 		}
 	}

@@ -26,7 +26,7 @@ var holdingQueries = []struct {
 }
 
 // readSessionHoldings fetches the ephemeral znodes and watches of each session.
-func (t *target) readSessionHoldings(ctx context.Context, a *answers) {
+func (t *target) readSessionHoldings(ctx context.Context, a *replyCollector) {
 	all := make(map[int64]*Holding)
 	for _, h := range holdingQueries {
 		text, err := t.fourLetterWord(ctx, h.word)

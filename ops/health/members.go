@@ -34,7 +34,7 @@ type Member struct {
 // ParseMembers parses the content of /zookeeper/config. It returns nil if the text lists no servers, as on a
 // standalone server.
 func ParseMembers(text string) *Members {
-	lines, hex := serverline.Split(text)
+	lines, hex := serverline.SplitConfig(text)
 	if len(lines) == 0 {
 		return nil
 	}
@@ -92,9 +92,9 @@ func (m *Members) find(id int64) (Member, bool) {
 	return m.Servers[i], true
 }
 
-// fullID returns the ID of the server that created a session. A session ID contains only the low byte of the
+// serverIDOfSession returns the ID of the server that created a session. A session ID contains only the low byte of the
 // server ID, so the rest comes from the member list if that is unambiguous.
-func (m *Members) fullID(session int64) int64 {
+func (m *Members) serverIDOfSession(session int64) int64 {
 	low := int64(uint64(session) >> 56)
 	if m == nil {
 		return low
@@ -113,9 +113,9 @@ func (m *Members) sameQuorum(other *Members) bool {
 	return slices.Equal(a.Voters, b.Voters) && maps.EqualFunc(a.Groups, b.Groups, slices.Equal) && sameWeights
 }
 
-// same reports whether two member lists are equivalent. It ignores client addresses, since a server often
+// equivalent reports whether two member lists are equivalent. It ignores client addresses, since a server often
 // knows only its own.
-func (m *Members) same(other *Members, hosts quorum.Hosts) bool {
+func (m *Members) equivalent(other *Members, hosts quorum.Hosts) bool {
 	return m.sameQuorum(other) && slices.EqualFunc(m.Servers, other.Servers, func(a, b Member) bool {
 		return a.ID == b.ID && hosts.ComparePeers(a.Peer, b.Peer) != quorum.Different
 	})
@@ -133,11 +133,11 @@ func (m *Members) sharesMember(other *Members, hosts quorum.Hosts) bool {
 	return matches[quorum.Equal] || (matches[quorum.Possible] && !matches[quorum.Different])
 }
 
-// ownHost returns a member's host, or "" if it is a wildcard or shared with another member.
-func (m *Members) ownHost(member Member, hosts quorum.Hosts) string {
-	host, _ := quorum.Split(member.Peer)
+// exclusiveHost returns a member's host, or "" if it is a wildcard or shared with another member.
+func (m *Members) exclusiveHost(member Member, hosts quorum.Hosts) string {
+	host, _ := quorum.SplitHostPorts(member.Peer)
 	shared := slices.ContainsFunc(m.Servers, func(s Member) bool {
-		other, _ := quorum.Split(s.Peer)
+		other, _ := quorum.SplitHostPorts(s.Peer)
 		return s.ID != member.ID && hosts.Same(host, other)
 	})
 	if shared || quorum.IsWildcard(host) {
@@ -147,13 +147,13 @@ func (m *Members) ownHost(member Member, hosts quorum.Hosts) string {
 }
 
 // clientAddress returns a member's configured client address, or "".
-func (m *Members) clientAddress(id int64, r *reach) string {
+func (m *Members) clientAddress(id int64, r *addressing) string {
 	member, _ := m.find(id)
 	return quorum.ClientAddress(member.Peer, member.Client, r.secure)
 }
 
-// isAt reports whether address belongs to the member id according to this list.
-func (m *Members) isAt(id int64, address string, r *reach) bool {
+// memberHasAddress reports whether address belongs to the member id according to this list.
+func (m *Members) memberHasAddress(id int64, address string, r *addressing) bool {
 	member, ok := m.find(id)
 	if !ok {
 		return false
@@ -161,7 +161,7 @@ func (m *Members) isAt(id int64, address string, r *reach) bool {
 	if client := quorum.ClientAddress(member.Peer, member.Client, r.secure); client != "" {
 		return r.hosts.SameAddress(client, address)
 	}
-	host, _ := quorum.Split(address)
-	own := m.ownHost(member, r.hosts)
+	host, _ := quorum.SplitHostPorts(address)
+	own := m.exclusiveHost(member, r.hosts)
 	return own != "" && r.hosts.Same(own, host)
 }

@@ -9,26 +9,26 @@ import (
 	"strings"
 )
 
-// readMonitor parses the reply to the AdminServer's monitor command into s.
-func readMonitor(s *Server, text string) error {
+// parseMonitorReply parses the reply to the AdminServer's monitor command into s.
+func parseMonitorReply(s *Server, text string) error {
 	var reported map[string]any
 	if err := json.Unmarshal([]byte(text), &reported); err != nil {
 		return errNotZooKeeper
 	}
 	for name, value := range reported {
-		s.put(name, fmt.Sprint(value))
+		s.setReportedValue(name, fmt.Sprint(value))
 	}
 	s.Metrics.normalizeNames()
 	return nil
 }
 
-// readMetrics parses a Prometheus metrics page, with lines such as `fsynctime_sum 3.0`, into s.
-func readMetrics(s *Server, text string) error {
+// parsePrometheusPage parses a Prometheus metrics page, with lines such as `fsynctime_sum 3.0`, into s.
+func parsePrometheusPage(s *Server, text string) error {
 	before := len(s.Metrics)
 	for line := range strings.Lines(wholeLines(text)) {
 		line = strings.TrimSpace(line)
 		if end := strings.LastIndexByte(line, ' '); end > 0 && line[0] != '#' {
-			s.put(line[:end], line[end+1:])
+			s.setReportedValue(line[:end], line[end+1:])
 		}
 	}
 	s.Metrics.normalizeNames()
@@ -38,8 +38,8 @@ func readMetrics(s *Server, text string) error {
 	return nil
 }
 
-// put stores a named value from mntr or an equivalent source.
-func (s *Server) put(name, value string) {
+// setReportedValue stores a named value from mntr or an equivalent source.
+func (s *Server) setReportedValue(name, value string) {
 	switch {
 	case name == "version" && s.Version == "":
 		s.Version = shortVersion(value)

@@ -36,26 +36,26 @@ type Detail struct {
 // Monitor samples the servers of one ensemble, reusing its sessions between samples. It is not safe for
 // concurrent use.
 type Monitor struct {
-	cfg     Config
-	lookUp  quorum.LookUp
-	targets []*target // configured targets first, then discovered ones
-	next    round
-	names   map[string]bool // hosts that were looked up
+	cfg           Config
+	lookUp        quorum.LookUp
+	targets       []*target // configured targets first, then discovered ones
+	nextRound     round
+	resolvedHosts map[string]bool // hosts that were looked up
 }
 
-// reach holds the information needed to compare server addresses. The hosts map is copy-on-write.
-type reach struct {
+// addressing holds the information needed to compare server addresses. The hosts map is copy-on-write.
+type addressing struct {
 	hosts  quorum.Hosts
 	secure bool // clients use TLS
 }
 
 // round is the state shared by all targets during one sample.
 type round struct {
-	reach
+	addressing
 
-	named      int  // number of distinct configured addresses
-	hadFailure bool // a server failed in the last sample
-	suspect    bool // the last sample showed several leaders or epochs, as a load balancer can cause
+	configuredCount   int  // number of distinct configured addresses
+	hadFailure        bool // a server failed in the last sample
+	sawLeaderConflict bool // the last sample showed several leaders or epochs, as a load balancer can cause
 }
 
 // Sample is the state of all servers at one time.
@@ -65,7 +65,7 @@ type Sample struct {
 	// A name with several IP addresses has an entry for each.
 	Servers []Server
 
-	reach      reach
+	addressing addressing
 	discovered bool // the sample was taken with Config.Discover
 }
 
@@ -75,8 +75,8 @@ func NewMonitor(cfg Config) *Monitor {
 	e.ConnectTimeout = cmp.Or(max(e.ConnectTimeout, 0), ops.DefaultConnectTimeout)
 	e.Chroot, e.StartTimeout, e.Starting = "", 0, nil // report on the servers as they are, without waiting for them to start
 	e.ReadOnly = false                                // allow commitNoop, which changes nothing
-	m := &Monitor{cfg: cfg, names: make(map[string]bool)}
-	m.next.secure = e.TLS != nil
+	m := &Monitor{cfg: cfg, resolvedHosts: make(map[string]bool)}
+	m.nextRound.secure = e.TLS != nil
 	m.lookUp = func(ctx context.Context, host string) ([]netip.Addr, error) {
 		return net.DefaultResolver.LookupNetIP(ctx, "ip", host)
 	}
@@ -93,7 +93,7 @@ func (m *Monitor) Sample(ctx context.Context, detail Detail) *Sample {
 // reported with [ErrSilent] while its query continues in the background. Later calls do not wait for that
 // server, but return its answer once it has arrived.
 func (m *Monitor) Glance(ctx context.Context, detail Detail, timeout time.Duration) *Sample {
-	if len(m.targets) == 0 || m.next.hadFailure { // a server that failed may have a new address
+	if len(m.targets) == 0 || m.nextRound.hadFailure { // a server that failed may have a new address
 		m.buildTargets(ctx)
 	}
 	s := &Sample{Time: time.Now(), discovered: m.cfg.Discover}
@@ -105,22 +105,22 @@ func (m *Monitor) Glance(ctx context.Context, detail Detail, timeout time.Durati
 		s.Servers = append(s.Servers, m.collect(ctx, found, detail, timeout)...)
 		m.resolveMembers(ctx, s)
 	}
-	m.next.hadFailure = slices.ContainsFunc(s.Servers, func(x Server) bool { return x.Err != nil })
-	m.next.suspect = s.Picture().contradictory()
+	m.nextRound.hadFailure = slices.ContainsFunc(s.Servers, func(x Server) bool { return x.Err != nil })
+	m.nextRound.sawLeaderConflict = s.Picture().hasLeaderConflict()
 	return s
 }
 
 // collect queries targets concurrently and returns the results in the same order.
 func (m *Monitor) collect(ctx context.Context, targets []*target, detail Detail, timeout time.Duration) []Server {
-	r := m.next // copied because a request can outlive the sample
+	r := m.nextRound // copied because a request can outlive the sample
 	for _, t := range targets {
-		t.ask(ctx, detail, &r)
+		t.startQuery(ctx, detail, &r)
 	}
-	over, cancel := context.WithTimeout(context.WithoutCancel(ctx), timeout) // cancelling ctx already ends the requests themselves
+	expired, cancel := context.WithTimeout(context.WithoutCancel(ctx), timeout) // cancelling ctx already ends the requests themselves
 	defer cancel()
 	all := make([]Server, len(targets))
 	for i, t := range targets {
-		all[i] = t.awaitAnswer(over.Done(), timeout)
+		all[i] = t.awaitAnswer(expired.Done(), timeout)
 	}
 	return all
 }

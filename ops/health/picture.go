@@ -20,17 +20,17 @@ type Picture struct {
 	// serving or the members are unknown.
 	Census *quorum.Census
 
-	ownSessions   map[int64]bool // the Monitor's sessions
-	memberSources []Server       // servers that reported the current version of the member list
-	unreached     []Server       // discovered addresses that failed, and may be wrong
-	unplaced      int            // number of failed addresses assumed to belong to members in Missing
+	ownSessions          map[int64]bool // the Monitor's sessions
+	memberSources        []Server       // servers that reported the current version of the member list
+	unreached            []Server       // discovered addresses that failed, and may be wrong
+	unattributedFailures int            // number of failed addresses assumed to belong to members in Missing
 }
 
 // Picture merges the addresses that belong to the same server, and determines which members are up.
 func (s *Sample) Picture() *Picture {
 	p := &Picture{Sample: *s, ownSessions: make(map[int64]bool)}
 	for _, x := range s.Servers {
-		for _, session := range append([]int64{x.Session}, x.probes...) {
+		for _, session := range append([]int64{x.Session}, x.probeSessions...) {
 			p.ownSessions[session] = true
 		}
 	}
@@ -51,7 +51,7 @@ func (p *Picture) IsClient(session int64) bool { return session != 0 && !p.ownSe
 // Drifts reports whether the servers disagree on the member list.
 func (p *Picture) Drifts() bool {
 	return p.Members != nil && slices.ContainsFunc(p.serving(), func(x Server) bool {
-		return x.Members != nil && !x.Members.same(p.Members, p.reach.hosts)
+		return x.Members != nil && !x.Members.equivalent(p.Members, p.addressing.hosts)
 	})
 }
 
@@ -65,8 +65,8 @@ func (p *Picture) authoritativeMembers() *Members {
 	for _, x := range listing {
 		var related, same int64
 		for _, other := range listing {
-			related += boolToInt(x.Members.sharesMember(other.Members, p.reach.hosts))
-			same += boolToInt(x.Members.same(other.Members, p.reach.hosts))
+			related += boolToInt(x.Members.sharesMember(other.Members, p.addressing.hosts))
+			same += boolToInt(x.Members.equivalent(other.Members, p.addressing.hosts))
 		}
 		leads := boolToInt(x.Role == Leader)
 		if rank := []int64{related, leads, x.Members.Version, same}; slices.Compare(rank, bestRank) > 0 {
@@ -85,15 +85,15 @@ func boolToInt(yes bool) int64 {
 
 // isOfOtherEnsemble reports whether the serving server x is outside the ensemble that p.Members describes.
 func (p *Picture) isOfOtherEnsemble(x *Server) bool {
-	return p.Members != nil && (x.Role == Standalone || (x.Members != nil && !x.Members.sharesMember(p.Members, p.reach.hosts)))
+	return p.Members != nil && (x.Role == Standalone || (x.Members != nil && !x.Members.sharesMember(p.Members, p.addressing.hosts)))
 }
 
 // mergeAliases merges the entries that refer to the same server, recording the extra addresses in Aliases.
 func (p *Picture) mergeAliases() {
 	var all []Server
 	for _, x := range p.Servers {
-		if x.origin.name != "" {
-			x.Aliases = append(slices.Clone(x.Aliases), x.origin.name)
+		if x.origin.configuredAddress != "" {
+			x.Aliases = append(slices.Clone(x.Aliases), x.origin.configuredAddress)
 		}
 		i := slices.IndexFunc(all, func(y Server) bool { return p.sameServer(&x, &y) })
 		if i < 0 {
@@ -101,7 +101,7 @@ func (p *Picture) mergeAliases() {
 			continue
 		}
 		kept := all[i]
-		if p.isDirect(&x) && !p.isDirect(&kept) { // prefer the listed address, since the other may be a load balancer
+		if p.servesAtListedAddress(&x) && !p.servesAtListedAddress(&kept) { // prefer the listed address, since the other may be a load balancer
 			kept, x = x, kept
 		}
 		names := slices.Concat(kept.Aliases, x.Aliases, []string{x.Address})
@@ -112,25 +112,25 @@ func (p *Picture) mergeAliases() {
 	p.Servers = all
 }
 
-// isDirect reports whether x is serving at its address from the member list.
-func (p *Picture) isDirect(x *Server) bool {
-	return p.Members != nil && len(x.ids()) == 1 && !p.isOfOtherEnsemble(x) && p.isAt(x.ID, x.Address)
+// servesAtListedAddress reports whether x is serving at its address from the member list.
+func (p *Picture) servesAtListedAddress(x *Server) bool {
+	return p.Members != nil && len(x.servingIDs()) == 1 && !p.isOfOtherEnsemble(x) && p.memberHasAddress(x.ID, x.Address)
 }
 
-// isAt reports whether the member lists assign address to the member id. Followers' lists take precedence,
+// memberHasAddress reports whether the member lists assign address to the member id. Followers' lists take precedence,
 // because after a restart with a changed zoo.cfg, an Apache ZooKeeper leader reports the old list from its
 // snapshot.
-func (p *Picture) isAt(id int64, address string) bool {
+func (p *Picture) memberHasAddress(id int64, address string) bool {
 	byLeader, elsewhere := false, false
 	for _, x := range p.memberSources {
-		listed := x.Members.isAt(id, address, &p.reach)
+		listed := x.Members.memberHasAddress(id, address, &p.addressing)
 		switch {
 		case x.Role == Leader:
 			byLeader = byLeader || listed
 		case listed:
 			return true
 		default:
-			elsewhere = elsewhere || x.Members.clientAddress(id, &p.reach) != ""
+			elsewhere = elsewhere || x.Members.clientAddress(id, &p.addressing) != ""
 		}
 	}
 	return byLeader && !elsewhere
@@ -139,10 +139,10 @@ func (p *Picture) isAt(id int64, address string) bool {
 func (p *Picture) sameServer(x, y *Server) bool {
 	switch {
 	case x.Err != nil && y.Err != nil:
-		return p.reach.hosts.SameAddress(x.Address, y.Address)
+		return p.addressing.hosts.SameAddress(x.Address, y.Address)
 	case x.Err == nil && y.Err == nil && x.Address == y.Address:
 		return true
-	case len(x.ids()) != 1 || !slices.Equal(x.ids(), y.ids()) || p.isOfOtherEnsemble(x) != p.isOfOtherEnsemble(y):
+	case len(x.servingIDs()) != 1 || !slices.Equal(x.servingIDs(), y.servingIDs()) || p.isOfOtherEnsemble(x) != p.isOfOtherEnsemble(y):
 		return false
 	case x.Members == nil || x.Role == Standalone: // every standalone server has the same id
 		return sameProcess(x, y) == quorum.Yes
@@ -152,7 +152,7 @@ func (p *Picture) sameServer(x, y *Server) bool {
 
 // haveDuplicateID reports whether x and y are different servers with the same ID.
 func haveDuplicateID(x, y *Server) bool {
-	return len(x.ids()) == 1 && slices.Equal(x.ids(), y.ids()) && x.fresh && y.fresh && sameProcess(x, y) == quorum.No
+	return len(x.servingIDs()) == 1 && slices.Equal(x.servingIDs(), y.servingIDs()) && x.isNewSession && y.isNewSession && sameProcess(x, y) == quorum.No
 }
 
 // sameProcess infers from their session IDs whether x and y are the same server process. Apache ZooKeeper
@@ -179,7 +179,7 @@ func sameProcess(x, y *Server) quorum.Answer {
 func (p *Picture) dropRedundant() {
 	seen, single := p.servingIDs(), make(quorum.Set)
 	for _, x := range p.Servers {
-		if len(x.ids()) == 1 && !p.isOfOtherEnsemble(&x) {
+		if len(x.servingIDs()) == 1 && !p.isOfOtherEnsemble(&x) {
 			single[x.ID] = true
 		}
 	}
@@ -193,11 +193,11 @@ func (p *Picture) dropRedundant() {
 		case len(x.Behind) > 0 && !slices.ContainsFunc(x.Behind, func(id int64) bool { return !single[id] }):
 		case x.Err == nil:
 			kept = append(kept, x)
-		case x.origin.name != "" && complete && p.servesAs(x.origin.name): // another interface of a server
+		case x.origin.configuredAddress != "" && complete && p.hasServingAlias(x.origin.configuredAddress): // another interface of a server
 		case !x.origin.discovered || p.Members == nil:
 			kept = append(kept, x)
-		case seen[x.origin.member] || !p.isAt(x.origin.member, x.Address):
-		case p.trustsFailure(&x):
+		case seen[x.origin.memberID] || !p.memberHasAddress(x.origin.memberID, x.Address):
+		case p.failureProvesDown(&x):
 			kept = append(kept, x)
 		default:
 			p.unreached = append(p.unreached, x)
@@ -206,18 +206,18 @@ func (p *Picture) dropRedundant() {
 	p.Servers = kept
 }
 
-func (p *Picture) servesAs(name string) bool {
+func (p *Picture) hasServingAlias(name string) bool {
 	return slices.ContainsFunc(p.serving(), func(x Server) bool { return slices.Contains(x.Aliases, name) })
 }
 
-// trustsFailure reports whether a failure at a discovered address shows that the server is down. It does only
+// failureProvesDown reports whether a failure at a discovered address shows that the server is down. It does only
 // if another member was reached at its listed address. Otherwise the members may be on an unreachable
 // network, or the guessed port may be wrong.
-func (p *Picture) trustsFailure(failed *Server) bool {
-	_, port := quorum.Split(failed.Address)
+func (p *Picture) failureProvesDown(failed *Server) bool {
+	_, port := quorum.SplitHostPorts(failed.Address)
 	return slices.ContainsFunc(p.Servers, func(x Server) bool {
-		_, own := quorum.Split(x.Address)
-		return p.isDirect(&x) && (!failed.origin.guessed || own == port)
+		_, own := quorum.SplitHostPorts(x.Address)
+		return p.servesAtListedAddress(&x) && (!failed.origin.portGuessed || own == port)
 	})
 }
 
@@ -228,7 +228,7 @@ func (p *Picture) servingIDs() quorum.Set {
 		if p.isOfOtherEnsemble(&x) {
 			continue
 		}
-		for _, id := range x.ids() {
+		for _, id := range x.servingIDs() {
 			all[id] = true
 		}
 	}
@@ -239,8 +239,8 @@ func (p *Picture) servingIDs() quorum.Set {
 // not in the member list.
 func (p *Picture) Serving() []int64 { return slices.Sorted(maps.Keys(p.servingIDs())) }
 
-// contradictory reports whether the servers show more than one leader or epoch.
-func (p *Picture) contradictory() bool {
+// hasLeaderConflict reports whether the servers show more than one leader or epoch.
+func (p *Picture) hasLeaderConflict() bool {
 	return len(p.leaders()) > 1 || len(p.epochs()) > 1
 }
 

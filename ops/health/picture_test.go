@@ -15,7 +15,7 @@ func TestPictures(t *testing.T) {
 	const static = "server.1=a:1:2\nserver.2=b:1:2\nserver.3=c:1:2\n"
 	three := ParseMembers(static)
 	up := func(address string, id int64, role Role, changes ...func(*Server)) Server {
-		s := Server{Address: address, ID: id, Role: role, Members: three, Session: id<<56 | 1<<40, Zxid: 1 << 32, fresh: true}
+		s := Server{Address: address, ID: id, Role: role, Members: three, Session: id<<56 | 1<<40, Zxid: 1 << 32, isNewSession: true}
 		for _, change := range changes {
 			change(&s)
 		}
@@ -27,10 +27,10 @@ func TestPictures(t *testing.T) {
 	}
 	restarted := func(s *Server) { s.Session += 1 << 20 }
 	hidden := func(s *Server) {
-		s.Members, s.membersHidden, s.Unseen = nil, true, []Unseen{{configPath, "not authorized"}}
+		s.Members, s.membersUnreadable, s.Unseen = nil, true, []Unseen{{configPath, "not authorized"}}
 	}
 	guess := func(address string, id int64) Server {
-		return Server{Address: address, Err: syscall.ECONNREFUSED, origin: origin{discovered: true, member: id, guessed: true}}
+		return Server{Address: address, Err: syscall.ECONNREFUSED, origin: origin{discovered: true, memberID: id, portGuessed: true}}
 	}
 	idle := func(address string) Server { return Server{Address: address, Err: ops.ErrNoQuorum} }
 	five, oneHost := listing(static+"server.4=d:1:2\nserver.5=e:1:2"), listing("server.1=h:1:2\nserver.2=h:3:4\nserver.3=h:5:6")
@@ -101,7 +101,7 @@ func TestLeaderWithOldAddressesHidesNoFailure(t *testing.T) {
 	} {
 		s := &Sample{discovered: true, Servers: []Server{
 			{Address: c.addresses[0], ID: 1, Role: Follower, Members: ParseMembers(c.ofFollower)},
-			{Address: c.addresses[1], Err: syscall.ECONNREFUSED, origin: origin{discovered: true, member: 2}},
+			{Address: c.addresses[1], Err: syscall.ECONNREFUSED, origin: origin{discovered: true, memberID: 2}},
 			{Address: c.addresses[2], ID: 3, Role: Leader, Members: ParseMembers(c.ofLeader)},
 		}}
 		p, v := s.Picture(), Judge(s, nil)
@@ -113,7 +113,7 @@ func TestLeaderWithOldAddressesHidesNoFailure(t *testing.T) {
 }
 
 func TestLargeServerIDsAreCompleted(t *testing.T) {
-	if id := ParseMembers("server.300=a:1:2\nserver.301=b:1:2").fullID(301 & 0xff << 56); id != 301 {
+	if id := ParseMembers("server.300=a:1:2\nserver.301=b:1:2").serverIDOfSession(301 & 0xff << 56); id != 301 {
 		t.Error(id)
 	}
 }

@@ -13,7 +13,7 @@ func TestReadsMetricsOfApacheZooKeeper(t *testing.T) {
 		t.Fatal(err)
 	}
 	s := Server{Metrics: Metrics{}}
-	if err := readMetrics(&s, string(page)); err != nil {
+	if err := parsePrometheusPage(&s, string(page)); err != nil {
 		t.Fatal(err)
 	}
 	for name, want := range map[string]float64{
@@ -41,7 +41,7 @@ func FuzzRead(f *testing.F) {
 		f.Add(text)
 	}
 	f.Fuzz(func(t *testing.T, text string) {
-		for _, read := range []func(*Server, string) error{readSrvr, readMntr, readMetrics, readMonitor} {
+		for _, read := range []func(*Server, string) error{parseSrvrReply, parseMntrReply, parsePrometheusPage, parseMonitorReply} {
 			s := Server{Metrics: Metrics{}}
 			if err := read(&s, text); err == nil && len(s.Metrics) == 0 && s.Version == "" && !strings.HasPrefix(strings.TrimSpace(text), "{") && text != "null" {
 				t.Errorf("%q was read as an answer, and says nothing", text)
@@ -57,7 +57,7 @@ func FuzzRead(f *testing.F) {
 
 func TestReadsSrvrOfKeeper(t *testing.T) {
 	s := Server{Metrics: Metrics{}}
-	err := readSrvr(&s, "ClickHouse Keeper version: v22.3.1.1-lts-abc\nZxid: 100\nMode: leader\n")
+	err := parseSrvrReply(&s, "ClickHouse Keeper version: v22.3.1.1-lts-abc\nZxid: 100\nMode: leader\n")
 	if err != nil || s.Version != "Keeper 22.3.1.1" || s.Zxid != 100 {
 		t.Errorf("%+v, %v", s, err)
 	}

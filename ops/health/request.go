@@ -9,51 +9,51 @@ import (
 // ErrSilent is the Err of a server that has not answered in time.
 var ErrSilent = errors.New("it does not answer")
 
-// silenceError marks a failure as a timeout. It wraps the error with which a slow server eventually failed,
+// unresponsiveError marks a failure as a timeout. It wraps the error with which a slow server eventually failed,
 // or ErrSilent.
-type silenceError struct{ error }
+type unresponsiveError struct{ error }
 
-// Is makes every silenceError match ErrSilent.
-func (silenceError) Is(target error) bool { return target == ErrSilent }
+// Is makes every unresponsiveError match ErrSilent.
+func (unresponsiveError) Is(target error) bool { return target == ErrSilent }
 
 // Unwrap returns the underlying error.
-func (s silenceError) Unwrap() error { return s.error }
+func (s unresponsiveError) Unwrap() error { return s.error }
 
 // pendingRequest is a server query that runs in the background. It may outlive the sample that started it.
 type pendingRequest struct {
 	cancel context.CancelFunc
-	answer chan answer // buffered, so that the sender never blocks
+	answer chan queryResult // buffered, so that the sender never blocks
 }
 
-type answer struct {
+type queryResult struct {
 	Server
 
 	took time.Duration
 }
 
 // startQuery starts sampling the server in the background, unless an earlier query is still pending.
-func (t *target) ask(ctx context.Context, detail Detail, r *round) {
+func (t *target) startQuery(ctx context.Context, detail Detail, r *round) {
 	if t.pending != nil {
 		return
 	}
 	ctx, cancel := context.WithTimeout(ctx, t.cfg.Ensemble.ConnectTimeout)
-	q := &pendingRequest{cancel, make(chan answer, 1)}
+	q := &pendingRequest{cancel, make(chan queryResult, 1)}
 	t.pending = q
 	go func() { // awaitAnswer or cancelPending receives the result
 		began := time.Now()
 		s := t.sample(ctx, detail, r)
-		q.answer <- answer{s, time.Since(began)}
+		q.answer <- queryResult{s, time.Since(began)}
 	}()
 }
 
 // awaitAnswer waits for the pending request's result until expired is closed. If the server has already timed
 // out, it only polls, so that a hung server does not delay every sample.
-func (t *target) awaitAnswer(over <-chan struct{}, timeout time.Duration) Server {
+func (t *target) awaitAnswer(expired <-chan struct{}, timeout time.Duration) Server {
 	if t.timeoutErr == nil {
 		select {
 		case a := <-t.pending.answer:
 			return t.acceptAnswer(a, timeout)
-		case <-over:
+		case <-expired:
 		}
 	}
 	select {
@@ -62,7 +62,7 @@ func (t *target) awaitAnswer(over <-chan struct{}, timeout time.Duration) Server
 	default:
 	}
 	if t.timeoutErr == nil {
-		t.timeoutErr = silenceError{ErrSilent}
+		t.timeoutErr = unresponsiveError{ErrSilent}
 	}
 	s := t.emptyServer()
 	s.Err = t.timeoutErr
@@ -71,11 +71,11 @@ func (t *target) awaitAnswer(over <-chan struct{}, timeout time.Duration) Server
 
 // acceptAnswer completes the pending request. If the request failed after more than timeout, the server is
 // marked as unresponsive.
-func (t *target) acceptAnswer(a answer, timeout time.Duration) Server {
+func (t *target) acceptAnswer(a queryResult, timeout time.Duration) Server {
 	t.pending.cancel()
 	t.pending, t.timeoutErr = nil, nil
 	if a.Err != nil && a.took > timeout {
-		t.timeoutErr = silenceError{a.Err}
+		t.timeoutErr = unresponsiveError{a.Err}
 		a.Err = t.timeoutErr
 	}
 	return a.Server

@@ -45,22 +45,22 @@ type Server struct {
 	Aliases []string // in a Picture: the other addresses and names of this server
 	Behind  []int64  // backend server IDs if Address is a load balancer; Metrics is then empty
 
-	origin        origin
-	tls           *ops.TLS
-	fresh         bool    // Session was opened for this sample
-	timedOut      bool    // it has not answered srvr within the time limit
-	membersHidden bool    // the server has a member list, but it could not be read
-	probes        []int64 // sessions opened to determine Behind
-	member        *int64  // in a Picture: the member ID, if known
+	origin            origin
+	tls               *ops.TLS
+	isNewSession      bool    // Session was opened for this sample
+	timedOut          bool    // it has not answered srvr within the time limit
+	membersUnreadable bool    // the server has a member list, but it could not be read
+	probeSessions     []int64 // sessions opened to determine Behind
+	memberID          *int64  // in a Picture: the member ID, if known
 }
 
 // Member returns the member ID of a server in a [Picture]. For a server that is not serving, the ID is known
 // only if its address is in the member list.
 func (s *Server) Member() (id int64, known bool) {
-	if s.member == nil {
+	if s.memberID == nil {
 		return 0, false
 	}
-	return *s.member, true
+	return *s.memberID, true
 }
 
 // Unknown reports whether Err was caused by the Monitor's own settings, so that the server's state is
@@ -69,7 +69,7 @@ func (s *Server) Unknown() bool { return ops.IsSettingsError(s.Err) }
 
 // OnlyLeads reports whether a server in a [Picture] is a leader that accepts no clients (leaderServes=no).
 // Such a server is healthy even though Err is set.
-func (s *Server) OnlyLeads() bool { return errors.Is(s.Err, errOnlyLeads) }
+func (s *Server) OnlyLeads() bool { return errors.Is(s.Err, errLeaderNotServing) }
 
 // Word sends a four-letter word to the server, with the TLS settings that the Monitor has used for it.
 func (s *Server) Word(ctx context.Context, word string) (string, error) {
@@ -78,7 +78,7 @@ func (s *Server) Word(ctx context.Context, word string) (string, error) {
 
 // servingIDs returns the IDs of the servers that accepted a session at s.Address. There are several if the
 // address is a load balancer.
-func (s *Server) ids() []int64 {
+func (s *Server) servingIDs() []int64 {
 	switch {
 	case s.Err != nil || (s.Session == 0 && s.ID == 0):
 		return nil

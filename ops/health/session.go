@@ -16,28 +16,28 @@ var (
 	errNoCommit = errtext.New(ops.ErrNoQuorum, "it opens sessions, but no quorum commits a write")
 )
 
-var errCutShort = errors.New("the check timed out or was interrupted before the server answered")
+var errCheckInterrupted = errors.New("the check timed out or was interrupted before the server answered")
 
 // testSession checks that the server is serving, using the existing session or a new one. It returns the
 // reason if the server is not serving.
-func (t *target) testSession(ctx context.Context, a *answers, r *round) error {
+func (t *target) testSession(ctx context.Context, a *replyCollector, r *round) error {
 	if t.conn != nil && (t.broken || !t.conn.Connected()) {
 		t.closeSession()
 	}
 	fresh := t.conn == nil
 	if fresh {
-		if err := t.open(ctx); err != nil {
-			return serverReason(err)
+		if err := t.openSession(ctx); err != nil {
+			return underlyingCause(err)
 		}
 	}
 	t.broken = true
 	began := time.Now()
-	if err := t.conn.Sync(ctx, "/"); t.failed(err) {
-		return serverReason(err)
+	if err := t.conn.Sync(ctx, "/"); t.isServerFailure(err) {
+		return underlyingCause(err)
 	}
 	synced := time.Since(began)
-	members, unread := t.members(ctx)
-	standalone := members == nil && unread == nil
+	members, membersErr := t.readMembers(ctx)
+	standalone := members == nil && membersErr == nil
 	if !standalone && (fresh || r.hadFailure) {
 		if err := t.commitNoop(ctx); err != nil {
 			return err
@@ -46,15 +46,15 @@ func (t *target) testSession(ctx context.Context, a *answers, r *round) error {
 	t.broken = false
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	a.fresh, a.Synced, a.Members = fresh, synced, members
-	a.membersHidden = unread != nil && !errors.Is(unread, ops.ErrUnsupported)
-	a.Unseen = appendUnseen(a.Unseen, configPath, serverReason(unread))
+	a.isNewSession, a.Synced, a.Members = fresh, synced, members
+	a.membersUnreadable = membersErr != nil && !errors.Is(membersErr, ops.ErrUnsupported)
+	a.Unseen = appendUnseen(a.Unseen, configPath, underlyingCause(membersErr))
 	return nil
 }
 
-// failed reports whether err means that the server did not process a request. A rejection by an ACL or a
+// isServerFailure reports whether err means that the server did not process a request. A rejection by an ACL or a
 // fencing check shows that the server works.
-func (t *target) failed(err error) bool {
+func (t *target) isServerFailure(err error) bool {
 	refused := errors.Is(err, ops.ErrNoAuth) || errors.Is(err, ops.ErrFenced)
 	return err != nil && (!refused || t.conn.Err() != nil)
 }
@@ -64,19 +64,19 @@ func (t *target) failed(err error) bool {
 func (t *target) commitNoop(ctx context.Context) error {
 	err := t.conn.Confirm(ctx, "/")
 	switch {
-	case !t.failed(err):
+	case !t.isServerFailure(err):
 		return nil
 	case errors.Is(context.Cause(ctx), context.DeadlineExceeded):
 		return errNoCommit
 	case ctx.Err() != nil: // the caller cancelled the check, so the state of the quorum is unknown
-		return errCutShort
+		return errCheckInterrupted
 	}
-	return serverReason(err)
+	return underlyingCause(err)
 }
 
 // readMembers reads the member list. It is called for every sample, because a reconfiguration can happen at
 // any time. If the read fails, it falls back to the list in the conf reply.
-func (t *target) members(ctx context.Context) (*Members, error) {
+func (t *target) readMembers(ctx context.Context) (*Members, error) {
 	config, _, err := t.conn.EnsembleConfig(ctx)
 	if err != nil && t.cached.members != nil {
 		return t.cached.members, nil
@@ -90,30 +90,30 @@ func (t *target) dial(ctx context.Context) (*ops.Conn, error) {
 	return ops.Dial(ctx, cfg)
 }
 
-// open opens a session and caches the server's configuration.
-func (t *target) open(ctx context.Context) error {
+// openSession opens a session and caches the server's configuration.
+func (t *target) openSession(ctx context.Context) error {
 	began := time.Now()
 	conn, err := t.dial(ctx)
 	if err != nil {
 		return err
 	}
 	t.conn = conn
-	t.cached = sessionData{opened: time.Since(began)}
+	t.cached = sessionData{openDuration: time.Since(began)}
 	err = t.readConf(ctx)
-	t.cached.unseen = appendUnseen(nil, "conf", err)
+	t.cached.unanswered = appendUnseen(nil, "conf", err)
 	return nil
 }
 
-// identify fills in s's session ID, server ID and the data cached for the session.
-func (t *target) identify(s *Server) {
+// fillSessionInfo fills in s's session ID, server ID and the data cached for the session.
+func (t *target) fillSessionInfo(s *Server) {
 	s.Session = t.conn.SessionID()
-	s.ID = s.Members.fullID(s.Session)
+	s.ID = s.Members.serverIDOfSession(s.Session)
 	if id, err := strconv.ParseInt(t.cached.conf[clickHouseIDKey], 10, 64); err == nil {
 		s.ID = id
 	}
-	s.Opened = t.cached.opened
+	s.Opened = t.cached.openDuration
 	s.Conf = t.cached.conf
-	s.Unseen = append(s.Unseen, t.cached.unseen...)
+	s.Unseen = append(s.Unseen, t.cached.unanswered...)
 }
 
 // clickHouseIDKey is the conf key for the server ID of ClickHouse Keeper, whose session IDs do not contain
@@ -128,8 +128,8 @@ func (t *target) closeSession() {
 	}
 }
 
-// serverReason strips the operation and address from an ops error, leaving only the cause.
-func serverReason(err error) error {
+// underlyingCause strips the operation and address from an ops error, leaving only the cause.
+func underlyingCause(err error) error {
 	if bad, ok := errors.AsType[*ops.Error](err); ok {
 		err = bad.Err
 	}

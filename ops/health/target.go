@@ -28,43 +28,43 @@ type target struct {
 
 // sessionData is the data that is read once per session, because it seldom changes.
 type sessionData struct {
-	opened  time.Duration     // time taken to open the session
-	conf    map[string]string // expensive to fetch, since the server walks its data files
-	members *Members          // member list from the conf reply, or nil
-	unseen  []Unseen
+	openDuration time.Duration     // time taken to open the session
+	conf         map[string]string // expensive to fetch, since the server walks its data files
+	members      *Members          // member list from the conf reply, or nil
+	unanswered   []Unseen
 
-	probed time.Time // when backendIDs was last refreshed
-	behind []int64
+	lastProbe  time.Time // when backendIDs was last refreshed
+	backendIDs []int64
 }
 
 func (t *target) emptyServer() Server {
 	return Server{Address: t.address, Time: time.Now(), Metrics: make(Metrics), origin: t.origin, tls: t.tls}
 }
 
-// answers collects the results of concurrent requests to one server.
-type answers struct {
+// replyCollector collects the results of concurrent requests to one server.
+type replyCollector struct {
 	mu sync.Mutex
 	Server
 }
 
 // sample runs the session test and the four-letter words concurrently, and merges their results.
 func (t *target) sample(ctx context.Context, detail Detail, r *round) Server {
-	a := &answers{Server: t.emptyServer()}
+	a := &replyCollector{Server: t.emptyServer()}
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
-	trying, giveUp := context.WithCancel(ctx)
-	defer giveUp()
+	sessionCtx, cancelSession := context.WithCancel(ctx)
+	defer cancelSession()
 	var wg sync.WaitGroup
-	var noSession, noQuorum error
+	var sessionErr, noQuorum error
 	wg.Go(func() {
-		if noSession = t.testSession(trying, a, r); errors.Is(noSession, ops.ErrNeedsTLS) || errors.Is(noSession, ops.ErrNotZooKeeper) {
+		if sessionErr = t.testSession(sessionCtx, a, r); errors.Is(sessionErr, ops.ErrNeedsTLS) || errors.Is(sessionErr, ops.ErrNotZooKeeper) {
 			stop() // the four-letter words would get no answer
 		}
 	})
 	wg.Go(func() {
 		if err := t.readSrvr(ctx, a); errors.Is(err, ops.ErrNoQuorum) {
 			noQuorum = err
-			giveUp() // the server would grant no session
+			cancelSession() // the server would grant no session
 		}
 	})
 	wg.Go(func() { t.readMetrics(ctx, a) })
@@ -75,11 +75,11 @@ func (t *target) sample(ctx context.Context, detail Detail, r *round) Server {
 		wg.Go(func() { t.readSessionHoldings(ctx, a) })
 	}
 	wg.Wait()
-	if noSession != nil && (a.Role == Follower || a.Role == Observer) && timedOut(ctx) && !ops.IsSettingsError(noSession) {
-		noSession = followerStalled{noSession}
+	if sessionErr != nil && (a.Role == Follower || a.Role == Observer) && timedOut(ctx) && !ops.IsSettingsError(sessionErr) {
+		sessionErr = followerStalled{sessionErr}
 	}
-	if a.Err = cmp.Or(noQuorum, noSession); a.Err == nil {
-		t.identify(&a.Server)
+	if a.Err = cmp.Or(noQuorum, sessionErr); a.Err == nil {
+		t.fillSessionInfo(&a.Server)
 		t.detectBalancer(ctx, &a.Server, r)
 	} else if len(a.Metrics) == 0 {
 		a.Unseen = nil // Err already explains the missing data
@@ -116,7 +116,7 @@ func appendUnseen(all []Unseen, what string, err error) []Unseen {
 
 // mergeReply parses text into a.Server with the read function. err is the error from fetching text. A partial
 // reply is still parsed, but err takes precedence over a parse error.
-func (a *answers) read(text string, err error, read func(*Server, string) error) error {
+func (a *replyCollector) mergeReply(text string, err error, read func(*Server, string) error) error {
 	if text == "" && err != nil {
 		return err
 	}
@@ -127,7 +127,7 @@ func (a *answers) read(text string, err error, read func(*Server, string) error)
 	return cmp.Or(err, bad)
 }
 
-func (a *answers) addUnseen(unseen ...Unseen) {
+func (a *replyCollector) addUnseen(unseen ...Unseen) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	a.Unseen = append(a.Unseen, unseen...)
@@ -138,9 +138,9 @@ func (t *target) fourLetterWord(ctx context.Context, word string) (string, error
 }
 
 // readSrvr sends srvr, the four-letter word that servers always allow, and records the reply.
-func (t *target) readSrvr(ctx context.Context, a *answers) error {
+func (t *target) readSrvr(ctx context.Context, a *replyCollector) error {
 	text, err := t.fourLetterWord(ctx, "srvr")
-	err = a.read(text, err, readSrvr)
+	err = a.mergeReply(text, err, parseSrvrReply)
 	a.addUnseen(appendUnseen(nil, "srvr", err)...)
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -152,20 +152,20 @@ func (t *target) readSrvr(ctx context.Context, a *answers) error {
 }
 
 // readMetrics reads the metrics from mntr, or else from the AdminServer or the Prometheus port.
-func (t *target) readMetrics(ctx context.Context, a *answers) {
+func (t *target) readMetrics(ctx context.Context, a *replyCollector) {
 	text, err := t.fourLetterWord(ctx, "mntr")
-	err = a.read(text, err, readMntr)
+	err = a.mergeReply(text, err, parseMntrReply)
 	unseen := appendUnseen(nil, "mntr", err)
 	if port := t.cfg.AdminPort; err != nil && port != 0 {
 		var answer []byte
 		answer, err = ops.AdminCommand(ctx, t.address, port, "monitor")
-		err = a.read(string(answer), err, readMonitor)
+		err = a.mergeReply(string(answer), err, parseMonitorReply)
 		unseen = appendUnseen(unseen, "AdminServer", err)
 	}
 	if port := t.cfg.MetricsPort; err != nil && port != 0 {
 		var page []byte
 		page, err = ops.Page(ctx, t.address, port, "/metrics")
-		err = a.read(string(page), err, readMetrics)
+		err = a.mergeReply(string(page), err, parsePrometheusPage)
 		unseen = appendUnseen(unseen, "metrics", err)
 	}
 	if err != nil {
@@ -195,7 +195,7 @@ func (t *target) readConf(ctx context.Context) error {
 }
 
 // readClients fetches the server's list of client connections.
-func (t *target) readClients(ctx context.Context, a *answers) {
+func (t *target) readClients(ctx context.Context, a *replyCollector) {
 	all, err := ops.AskClients(ctx, t.address, t.tls, t.cfg.AdminPort)
 	a.addUnseen(appendUnseen(nil, "cons", err)...)
 	a.mu.Lock()

@@ -47,7 +47,7 @@ func Judge(s, earlier *Sample) Verdict {
 	p := s.Picture()
 	all := p.monitorFailures()
 	if all == nil {
-		all = slices.Concat(p.outageTroubles(), p.splitTroubles(earlier), p.serverTroubles(), p.outOfSyncTroubles())
+		all = slices.Concat(p.outageTroubles(), p.splitBrainTroubles(earlier), p.serverTroubles(), p.outOfSyncTroubles())
 	}
 	if all == nil {
 		all = p.unknownSyncTroubles()
@@ -61,12 +61,12 @@ func Judge(s, earlier *Sample) Verdict {
 // monitorFailures returns problems of level Unknown if no server could be checked because of the Monitor's
 // own settings or DNS failures. Otherwise it returns nil.
 func (p *Picture) monitorFailures() []Trouble {
-	misnamed := func(x Server) bool {
+	hasDNSError := func(x Server) bool {
 		dns, ok := errors.AsType[*net.DNSError](x.Err)
 		return ok && (dns.IsNotFound || dns.IsTimeout || dns.IsTemporary)
 	}
 	refused := slices.ContainsFunc(p.Servers, func(x Server) bool { return x.Unknown() })
-	resolved := slices.ContainsFunc(p.Servers, func(x Server) bool { return !misnamed(x) })
+	resolved := slices.ContainsFunc(p.Servers, func(x Server) bool { return !hasDNSError(x) })
 	if len(p.serving()) > 0 || p.lacksQuorum() || (resolved && !refused) || len(p.Servers) == 0 {
 		return nil
 	}
@@ -115,8 +115,8 @@ func (p *Picture) frozenLeader() string {
 	return silent[0]
 }
 
-// splitTroubles returns the evidence of split brain, or of servers from different ensembles.
-func (p *Picture) splitTroubles(earlier *Sample) []Trouble {
+// splitBrainTroubles returns the evidence of split brain, or of servers from different ensembles.
+func (p *Picture) splitBrainTroubles(earlier *Sample) []Trouble {
 	var all []Trouble
 	add := func(format string, args ...any) { all = append(all, Trouble{Down, "", fmt.Sprintf(format, args...)}) }
 	serving := p.serving()

@@ -27,7 +27,7 @@ var srvrNames = map[string]string{
 const clickHousePrefix = "Keeper "
 
 // parseSrvrReply parses the reply to the four-letter word srvr into s.
-func readSrvr(s *Server, text string) error {
+func parseSrvrReply(s *Server, text string) error {
 	a := serverline.ParseSrvr(text)
 	s.Version = cmp.Or(shortVersion(a.Version), s.Version)
 	s.Role = cmp.Or(Role(a.Mode), s.Role)
@@ -67,13 +67,13 @@ func shortVersion(version string) string {
 }
 
 // parseMntrReply parses the reply to the four-letter word mntr into s.
-func readMntr(s *Server, text string) error {
+func parseMntrReply(s *Server, text string) error {
 	before := len(s.Metrics)
 	for line := range strings.Lines(wholeLines(text)) {
 		key, value, ok := strings.Cut(strings.TrimSpace(line), "\t")
 		name, ours := strings.CutPrefix(key, "zk_")
 		if ok && ours {
-			s.put(name, value)
+			s.setReportedValue(name, value)
 		}
 	}
 	s.Metrics.normalizeNames()

@@ -19,19 +19,19 @@ func carryCounters(steps []Step) {
 	children := make(map[string][]string)
 	for _, s := range slices.Backward(steps) {
 		switch {
-		case s.now == nil:
+		case s.current == nil:
 			created = append(created, s)
-		case s.want == nil:
+		case s.desired == nil:
 			deleted = append(deleted, s)
 			children[ops.Parent(s.Path)] = append(children[ops.Parent(s.Path)], ops.Base(s.Path))
 		}
 	}
 	for i := range min(len(created), len(deleted)) {
-		from, to := deleted[i], created[i].want
-		if !from.now.hasDataOf(to) {
+		from, to := deleted[i], created[i].desired
+		if !from.current.hasSameData(to) {
 			return
 		}
-		used := backup.CountersOf(from.Path, ops.Found{Data: from.now.Data, Stat: from.now.stat, Children: children[from.Path]})
+		used := backup.CountersOf(from.Path, ops.Found{Data: from.current.Data, Stat: from.current.stat, Children: children[from.Path]})
 		to.counters.Sequence = max(to.counters.Sequence, used.Sequence)
 		to.counters.Version = max(to.counters.Version, used.Version)
 	}

@@ -79,11 +79,11 @@ func Current(ctx context.Context, c *ops.Conn, paths ...string) ([]*State, error
 // Draft collects the changes that a command is about to make. If they turn out not to be undoable, the Draft
 // drops them and Err returns the reason. The zero value is an empty Draft.
 type Draft struct {
-	changes    map[string]Change // by path
-	source     *Draft
-	ephemerals bool
-	bytes      int
-	err        error
+	changes           map[string]Change // by path
+	source            *Draft
+	skippedEphemerals bool
+	oldDataBytes      int
+	err               error
 }
 
 // Len returns the number of changes, including those in [Draft.Source].
@@ -103,7 +103,7 @@ func (d *Draft) Err() error {
 }
 
 // HasEphemerals reports whether Add has left out an ephemeral znode.
-func (d *Draft) HasEphemerals() bool { return d.ephemerals }
+func (d *Draft) HasEphemerals() bool { return d.skippedEphemerals }
 
 // Source returns the nested draft for a move between ensembles. It holds the changes on the source ensemble,
 // [Entry.Source].
@@ -123,7 +123,7 @@ func (d *Draft) CancelDeletion(path string) {
 
 func (d *Draft) remove(path string) {
 	if old := d.changes[path].Old; old != nil {
-		d.bytes -= len(old.Data)
+		d.oldDataBytes -= len(old.Data)
 	}
 	delete(d.changes, path)
 }
@@ -136,24 +136,24 @@ func (d *Draft) Add(c Change) {
 	}
 	d.remove(c.Path)
 	if c.Old != nil && c.Old.isEphemeral() && !c.OnlyACL {
-		d.ephemerals = true
+		d.skippedEphemerals = true
 		return
 	}
 	if c.Old != nil {
-		d.bytes += len(c.Old.Data)
+		d.oldDataBytes += len(c.Old.Data)
 		if (c.New == nil || !backup.SameACL(c.Old.ACL, c.New.ACL)) && slices.ContainsFunc(c.Old.ACL, backup.IsHidden) {
 			d.Fail(fmt.Errorf("%w: %s", ErrHidden, c.Path))
 			return
 		}
 	}
 	if c.New != nil {
-		c.New = &State{hash: c.New.sum(), ACL: c.New.ACL} // keep only a hash, to save memory
+		c.New = &State{hash: c.New.dataHash(), ACL: c.New.ACL} // keep only a hash, to save memory
 	}
 	if d.changes == nil {
 		d.changes = make(map[string]Change)
 	}
 	d.changes[c.Path] = c
-	if len(d.changes) > MaxZnodes || d.bytes > MaxBytes {
+	if len(d.changes) > MaxZnodes || d.oldDataBytes > MaxBytes {
 		d.Fail(ErrTooMuch)
 	}
 }
@@ -199,7 +199,7 @@ func (d *Draft) AddSubtree(ctx context.Context, c *ops.Conn, root string) ([]ops
 		case v.Err != nil:
 			d.Fail(&ops.Error{Op: "get", Path: v.Path, Err: v.Err})
 		case c.IsInternal(v.Path), old.isEphemeral(): // never restored, so any version may be deleted
-			d.ephemerals = d.ephemerals || old.isEphemeral()
+			d.skippedEphemerals = d.skippedEphemerals || old.isEphemeral()
 			all = append(all, ops.Entry{Path: v.Path})
 		default:
 			d.Add(Change{Path: v.Path, Old: old})

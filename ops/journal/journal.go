@@ -20,9 +20,9 @@ import (
 
 // Retention limits. The oldest entries are deleted first.
 const (
-	maxEntries = 100
-	maxTotal   = 256 << 20 // combined size of all entry files
-	maxAge     = 30 * 24 * time.Hour
+	maxEntries    = 100
+	maxTotalBytes = 256 << 20 // combined size of all entry files
+	maxAge        = 30 * 24 * time.Hour
 )
 
 // ErrNoEntry means that the journal has no such entry.
@@ -87,7 +87,7 @@ func (j Journal) Save(e Entry, d *Draft) (Entry, error) {
 	if err := j.ensureDir(); err != nil {
 		return e, err
 	}
-	ids, err := j.ids()
+	ids, err := j.entryIDs()
 	if err != nil {
 		return e, err
 	}
@@ -97,11 +97,11 @@ func (j Journal) Save(e Entry, d *Draft) (Entry, error) {
 	if len(ids) > 0 {
 		e.ID = ids[len(ids)-1] + 1
 	}
-	f, err := j.create(&e.ID)
+	f, err := j.createEntryFile(&e.ID)
 	if err != nil {
 		return e, err
 	}
-	if err := errors.Join(write(f, e, d), f.Sync(), f.Close()); err != nil {
+	if err := errors.Join(writeEntry(f, e, d), f.Sync(), f.Close()); err != nil {
 		return e, errors.Join(err, os.Remove(f.Name()))
 	}
 	return e, j.prune(append(ids, e.ID))
@@ -118,7 +118,7 @@ func (j Journal) CheckRoom(d *Draft) error {
 		return err
 	}
 	_ = os.Remove(f.Name()) // unlink now, in case this process is killed
-	err = cmp.Or(write(f, Entry{}, d), f.Close())
+	err = cmp.Or(writeEntry(f, Entry{}, d), f.Close())
 	_ = os.Remove(f.Name()) // Windows cannot remove an open file
 	if bad, ok := errors.AsType[*fs.PathError](err); ok {
 		return &fs.PathError{Op: "write", Path: j.dir, Err: bad.Err}
@@ -132,16 +132,16 @@ func (j Journal) Amend(e Entry, d *Draft) error {
 		return err
 	}
 	e.Znodes = d.Len()
-	return atomicfile.Replace(j.file(e.ID), func(f *os.File) error { return write(f, e, d) })
+	return atomicfile.Replace(j.entryPath(e.ID), func(f *os.File) error { return writeEntry(f, e, d) })
 }
 
 // Discard deletes the entry of a command that has changed nothing.
-func (j Journal) Discard(id int) error { return os.Remove(j.file(id)) }
+func (j Journal) Discard(id int) error { return os.Remove(j.entryPath(id)) }
 
-// create creates an entry file. If another command has taken *id, it increments *id and retries.
-func (j Journal) create(id *int) (*os.File, error) {
+// createEntryFile creates an entry file. If another command has taken *id, it increments *id and retries.
+func (j Journal) createEntryFile(id *int) (*os.File, error) {
 	for {
-		f, err := os.OpenFile(j.file(*id), os.O_CREATE|os.O_EXCL|os.O_WRONLY, 0o600)
+		f, err := os.OpenFile(j.entryPath(*id), os.O_CREATE|os.O_EXCL|os.O_WRONLY, 0o600)
 		if !errors.Is(err, fs.ErrExist) {
 			return f, err
 		}
@@ -149,7 +149,7 @@ func (j Journal) create(id *int) (*os.File, error) {
 	}
 }
 
-func write(f *os.File, e Entry, d *Draft) error {
+func writeEntry(f *os.File, e Entry, d *Draft) error {
 	w := bufio.NewWriter(f)
 	enc := json.NewEncoder(w)
 	h := header{formatName, e}
@@ -165,14 +165,14 @@ func write(f *os.File, e Entry, d *Draft) error {
 
 // List returns the entries, the newest first.
 func (j Journal) List() ([]Entry, error) {
-	ids, err := j.ids()
+	ids, err := j.entryIDs()
 	if err != nil {
 		return nil, err
 	}
 	var all []Entry
 	undone := make(map[int]bool)
 	for _, id := range slices.Backward(ids) {
-		e, _, err := j.read(id, false)
+		e, _, err := j.readEntry(id, false)
 		if err != nil {
 			continue // another command is writing the entry, or was killed while doing so
 		}
@@ -185,8 +185,8 @@ func (j Journal) List() ([]Entry, error) {
 	return all, nil
 }
 
-// ids returns the IDs of all entries in order.
-func (j Journal) ids() ([]int, error) {
+// entryIDs returns the IDs of all entries in order.
+func (j Journal) entryIDs() ([]int, error) {
 	files, err := os.ReadDir(j.dir)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil
@@ -201,11 +201,11 @@ func (j Journal) ids() ([]int, error) {
 	return ids, err
 }
 
-func (j Journal) file(id int) string { return filepath.Join(j.dir, strconv.Itoa(id)) }
+func (j Journal) entryPath(id int) string { return filepath.Join(j.dir, strconv.Itoa(id)) }
 
 // readEntry reads an entry's header and, if changes is true, its list of changes.
-func (j Journal) read(id int, changes bool) (Entry, []Change, error) {
-	f, err := os.Open(j.file(id))
+func (j Journal) readEntry(id int, changes bool) (Entry, []Change, error) {
+	f, err := os.Open(j.entryPath(id))
 	if errors.Is(err, fs.ErrNotExist) {
 		return Entry{}, nil, ErrNoEntry
 	}
@@ -229,7 +229,7 @@ func (j Journal) read(id int, changes bool) (Entry, []Change, error) {
 		if err := dec.Decode(&l); err != nil {
 			return h.Entry, nil, damaged(err)
 		}
-		c, err := l.change()
+		c, err := l.toChange()
 		if err != nil {
 			return h.Entry, nil, damaged(err)
 		}
@@ -243,21 +243,21 @@ func (j Journal) prune(ids []int) error {
 	total := int64(0)
 	pruned := 0
 	for n, id := range slices.Backward(ids) {
-		info, err := os.Stat(j.file(id))
+		info, err := os.Stat(j.entryPath(id))
 		if err != nil {
 			continue // another command has deleted it
 		}
 		total += info.Size()
 		newer := len(ids) - 1 - n
-		if newer > 0 && (newer >= maxEntries || total > maxTotal || time.Since(info.ModTime()) > maxAge) {
-			if err := os.Remove(j.file(id)); err != nil && !errors.Is(err, fs.ErrNotExist) {
+		if newer > 0 && (newer >= maxEntries || total > maxTotalBytes || time.Since(info.ModTime()) > maxAge) {
+			if err := os.Remove(j.entryPath(id)); err != nil && !errors.Is(err, fs.ErrNotExist) {
 				return err
 			}
 			pruned = max(pruned, id)
 		}
 	}
 	if pruned > 0 {
-		j.pruneUnsaved(pruned)
+		j.pruneMarks(pruned)
 	}
 	return nil
 }
@@ -273,7 +273,7 @@ func (j Journal) ensureDir() error {
 		return err
 	case !info.IsDir():
 		return fmt.Errorf("%s is not a folder", j.dir)
-	case !userdir.Owns(info):
+	case !userdir.OwnedByCurrentUser(info):
 		return fmt.Errorf("%s belongs to another user", j.dir)
 	case info.Mode().Perm()&0o077 != 0:
 		return os.Chmod(j.dir, 0o700) //nolint:gosec // a directory needs the execute bit

@@ -9,8 +9,8 @@ import (
 	"time"
 )
 
-// markTTL is how long a zxid stored in Marks remains valid.
-const markTTL = time.Hour
+// zxidTTL is how long a zxid stored in Marks remains valid.
+const zxidTTL = time.Hour
 
 // Marks implements [backup.Memory]. It stores an ensemble's zxids by name for one hour, each in a small file
 // in Dir. It is best effort and reports no errors. It is unrelated to [Journal.MarkUnsaved].
@@ -24,7 +24,7 @@ func (m Marks) file(name string) string {
 // Recall returns the zxid stored under name, or 0.
 func (m Marks) Recall(name string) int64 {
 	info, err := os.Stat(m.file(name))
-	if err != nil || time.Since(info.ModTime()) > markTTL {
+	if err != nil || time.Since(info.ModTime()) > zxidTTL {
 		return 0
 	}
 	text, _ := os.ReadFile(m.file(name)) // an unreadable file yields 0
@@ -40,7 +40,7 @@ func (m Marks) Store(name string, zxid int64) {
 	_ = os.WriteFile(m.file(name), strconv.AppendInt(nil, zxid, 10), 0o600)
 	files, _ := os.ReadDir(m.Dir)
 	for _, f := range files {
-		if info, err := f.Info(); err == nil && time.Since(info.ModTime()) > markTTL {
+		if info, err := f.Info(); err == nil && time.Since(info.ModTime()) > zxidTTL {
 			_ = os.Remove(filepath.Join(m.Dir, f.Name()))
 		}
 	}

@@ -34,20 +34,20 @@ type parentAccess struct {
 // If the command being undone created a parent or changed its ACL, this function relaxes that ACL with
 // withChildPerms. The parent's own step later restores or deletes it. Any other parent that denies access is
 // an error, and nothing is changed.
-func prepareParents(ctx context.Context, c *ops.Conn, steps []Step) error {
+func ensureParentAccess(ctx context.Context, c *ops.Conn, steps []Step) error {
 	stepOf := make(map[string]*Step)
-	examples := make(map[parentAccess]wire.MultiOp)
+	probeOps := make(map[parentAccess]wire.MultiOp)
 	var needs []parentAccess
 	var paths []string
 	for i, s := range steps {
 		stepOf[s.Path] = &steps[i]
 		need, op := parentAccess{ops.Parent(s.Path), wire.PermDelete}, ops.DeleteOp(s.Path, ops.Any)
-		if s.now == nil {
+		if s.current == nil {
 			need.perm, op = wire.PermCreate, ops.CreateOp(s.Path, nil, ops.CreateOptions{ACL: wire.WorldACL()})
 		}
-		_, known := examples[need]
-		if parent := stepOf[need.path]; !known && s.Action != "change" && (parent == nil || parent.now != nil) {
-			examples[need] = op
+		_, known := probeOps[need]
+		if parent := stepOf[need.path]; !known && s.Action != "change" && (parent == nil || parent.current != nil) {
+			probeOps[need] = op
 			needs, paths = append(needs, need), append(paths, need.path)
 		}
 	}
@@ -62,33 +62,33 @@ func prepareParents(ctx context.Context, c *ops.Conn, steps []Step) error {
 		}
 		// Only the servers know for sure, since they may skip ACL checks. A transaction that repeats a create
 		// or delete always fails, so it tests the permission without changing anything.
-		_, err := c.Multi(ctx, []wire.MultiOp{examples[need], examples[need]})
+		_, err := c.Multi(ctx, []wire.MultiOp{probeOps[need], probeOps[need]})
 		switch parent := stepOf[need.path]; {
 		case ops.Unanswered(err): // the permission is still unknown, so nothing may be deleted yet
 			return err
 		case !errors.Is(err, ops.ErrNoAuth): // the real writes report any other problem
-		case parent == nil || (parent.want != nil && slices.Equal(parent.now.ACL, parent.want.ACL)):
+		case parent == nil || (parent.desired != nil && slices.Equal(parent.current.ACL, parent.desired.ACL)):
 			return &ops.Error{Op: "undo", Path: need.path, Err: ops.ErrNoAuth}
 		default:
 			restricted = append(restricted, parent)
 		}
 	}
 	for _, parent := range restricted {
-		relaxed := *parent.now // copy it, because the undo's own journal entry refers to the original
+		relaxed := *parent.current // copy it, because the undo's own journal entry refers to the original
 		relaxed.ACL = withChildPerms(relaxed.ACL)
 		stat, err := c.SetACL(ctx, parent.Path, relaxed.ACL, relaxed.stat.Aversion)
 		if err != nil {
 			return err
 		}
 		relaxed.stat.Aversion = stat.Aversion
-		parent.now = &relaxed
+		parent.current = &relaxed
 	}
 	return nil
 }
 
 // isRestricted reports whether a znode of the subtree denies some clients a permission.
 func (s subtree) isRestricted() bool {
-	return slices.ContainsFunc(s, func(z Step) bool { return ops.WorldPerms(z.want.ACL) != wire.PermAll })
+	return slices.ContainsFunc(s, func(z Step) bool { return ops.WorldPerms(z.desired.ACL) != wire.PermAll })
 }
 
 // withRelaxedParents returns a subtree that the session can create, even if a parent's saved ACL forbids
@@ -103,13 +103,13 @@ func (s subtree) withRelaxedParents(ctx context.Context, c *ops.Conn) (relaxed s
 	})
 	relaxed = slices.Clone(s)
 	for i, z := range s[:len(s)-1] {
-		if ops.Parent(s[i+1].Path) != z.Path || ops.WorldPerms(z.want.ACL)&wire.PermCreate != 0 {
+		if ops.Parent(s[i+1].Path) != z.Path || ops.WorldPerms(z.desired.ACL)&wire.PermCreate != 0 {
 			continue
 		}
-		if ops.GrantedPerms(z.want.ACL, nil, reported())&(wire.PermCreate|wire.PermAdmin) == wire.PermAdmin {
-			temporary := *z.want
+		if ops.GrantedPerms(z.desired.ACL, nil, reported())&(wire.PermCreate|wire.PermAdmin) == wire.PermAdmin {
+			temporary := *z.desired
 			temporary.ACL = withChildPerms(temporary.ACL)
-			relaxed[i].want = &temporary
+			relaxed[i].desired = &temporary
 			restrict = append(restrict, z)
 		}
 	}
@@ -120,11 +120,11 @@ func (s subtree) withRelaxedParents(ctx context.Context, c *ops.Conn) (relaxed s
 // first, and their saved ACL at the end.
 func restoreRelaxed(ctx context.Context, c *ops.Conn, tree subtree, o UndoOptions) error {
 	tree, restrict := tree.withRelaxedParents(ctx, c)
-	if err := restore(ctx, c, tree, o); err != nil {
+	if err := restoreSubtree(ctx, c, tree, o); err != nil {
 		return err
 	}
 	for _, s := range restrict {
-		if _, err := c.SetACL(ctx, s.Path, s.want.ACL, 0); err != nil {
+		if _, err := c.SetACL(ctx, s.Path, s.desired.ACL, 0); err != nil {
 			return err
 		}
 	}

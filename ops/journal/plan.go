@@ -35,61 +35,61 @@ type Step struct {
 	Action string `json:"action"` // "create", "change" or "delete"
 	Path   string `json:"path"`
 
-	now, want      *State // nil means that the znode does not, or should not, exist
-	parent         bool   // see Change.Parent
-	onlyACL        bool   // see Change.OnlyACL
-	hasPlaceholder bool   // zooctl has since added a placeholder child (recipelayout.Placeholder), which is deleted too
+	current, desired *State // nil means that the znode does not, or should not, exist
+	isImplicitParent bool   // see Change.Parent
+	onlyACL          bool   // see Change.OnlyACL
+	hasPlaceholder   bool   // zooctl has since added a placeholder child (recipelayout.Placeholder), which is deleted too
 }
 
-// plan compares the current znodes with a command's changes, and returns the steps that revert the changes
+// planUndo compares the current znodes with a command's changes, and returns the steps that revert the changes
 // still in effect. Parents come before children.
-func plan(ctx context.Context, c *ops.Conn, changes []Change) ([]Step, error) {
+func planUndo(ctx context.Context, c *ops.Conn, changes []Change) ([]Step, error) {
 	changes = slices.Clone(changes)
 	slices.SortFunc(changes, func(a, b Change) int { return strings.Compare(sortKey(a.Path), sortKey(b.Path)) })
 	changes = slices.CompactFunc(changes, func(a, b Change) bool { return a.Path == b.Path }) // an entry file may list a znode twice
 	if err := c.Sync(ctx, "/"); err != nil {
 		return nil, err
 	}
-	current, err := currentOf(ctx, c, changes)
+	current, err := readCurrentStates(ctx, c, changes)
 	if err != nil {
 		return nil, err
 	}
 	var steps []Step
-	changed, own := &ChangedError{}, c.Identities()
+	conflicts, own := &ChangedError{}, c.Identities()
 	for i, change := range changes {
 		now := current[i]
 		if change.OnlyACL {
-			steps = append(steps, planACL(change, now, changed)...)
+			steps = append(steps, planACL(change, now, conflicts)...)
 			continue
 		}
 		switch {
 		case now.equals(change.Old):
-		case change.Parent && !now.isBetween(change, own):
-		case !now.isBetween(change, own):
-			changed.add(change.Path)
+		case change.Parent && !now.isExplainedBy(change, own):
+		case !now.isExplainedBy(change, own):
+			conflicts.add(change.Path)
 		case change.Old == nil:
-			steps = append(steps, Step{Action: "delete", Path: change.Path, now: now, parent: change.Parent})
+			steps = append(steps, Step{Action: "delete", Path: change.Path, current: now, isImplicitParent: change.Parent})
 		case now == nil:
-			steps = append(steps, Step{Action: "create", Path: change.Path, want: change.Old})
+			steps = append(steps, Step{Action: "create", Path: change.Path, desired: change.Old})
 		default:
-			steps = append(steps, Step{Action: "change", Path: change.Path, now: now, want: change.Old})
+			steps = append(steps, Step{Action: "change", Path: change.Path, current: now, desired: change.Old})
 		}
 	}
-	if steps, err = checkChildren(ctx, c, steps, changed); err != nil {
+	if steps, err = checkChildren(ctx, c, steps, conflicts); err != nil {
 		return nil, err
 	}
-	if err := checkParents(ctx, c, steps, changed); err != nil {
+	if err := checkParents(ctx, c, steps, conflicts); err != nil {
 		return nil, err
 	}
-	if changed.N > 0 {
-		return nil, changed
+	if conflicts.N > 0 {
+		return nil, conflicts
 	}
 	return steps, nil
 }
 
-// currentOf reads the znodes of changes. If only ACLs changed, it does not read values, because the new ACLs
+// readCurrentStates reads the znodes of changes. If only ACLs changed, it does not read values, because the new ACLs
 // may forbid that.
-func currentOf(ctx context.Context, c *ops.Conn, changes []Change) ([]*State, error) {
+func readCurrentStates(ctx context.Context, c *ops.Conn, changes []Change) ([]*State, error) {
 	paths := make([]string, len(changes))
 	for i, change := range changes {
 		paths[i] = change.Path
@@ -111,14 +111,14 @@ func currentOf(ctx context.Context, c *ops.Conn, changes []Change) ([]*State, er
 
 // planACL returns the step, if any, that reverts an ACL change. Applications keep creating, writing and
 // deleting znodes in the meantime, so only a different ACL is a conflict.
-func planACL(change Change, now *State, changed *ChangedError) []Step {
+func planACL(change Change, now *State, conflicts *ChangedError) []Step {
 	switch {
 	case now == nil, backup.SameACL(now.ACL, change.Old.ACL):
 	case backup.SameACL(now.ACL, change.New.ACL):
-		return []Step{{Action: "change", Path: change.Path, now: now, want: &State{Data: now.Data, ACL: change.Old.ACL}, onlyACL: true}}
+		return []Step{{Action: "change", Path: change.Path, current: now, desired: &State{Data: now.Data, ACL: change.Old.ACL}, onlyACL: true}}
 	case now.isEphemeral() && now.stat.Aversion == 0: // its owner has recreated it, so the command never changed this znode
 	default:
-		changed.add(change.Path)
+		conflicts.add(change.Path)
 	}
 	return nil
 }
@@ -136,11 +136,11 @@ func (e *ChangedError) add(path string) {
 // checkChildren looks for children that other clients created below the znodes that the undo would delete,
 // and records them as conflicts. If such a znode is only an implicitly created parent, its deletion is
 // dropped from the returned steps instead.
-func checkChildren(ctx context.Context, c *ops.Conn, steps []Step, changed *ChangedError) ([]Step, error) {
+func checkChildren(ctx context.Context, c *ops.Conn, steps []Step, conflicts *ChangedError) ([]Step, error) {
 	var paths []string
 	toDelete := make(map[string]*Step)
 	for i, s := range slices.Backward(steps) {
-		if s.want == nil {
+		if s.desired == nil {
 			paths = append(paths, s.Path)
 			toDelete[s.Path] = &steps[i]
 		}
@@ -159,23 +159,23 @@ func checkChildren(ctx context.Context, c *ops.Conn, steps []Step, changed *Chan
 			case toDelete[child] != nil:
 			case name == recipelayout.Placeholder:
 				step.hasPlaceholder = true
-			case step.parent:
+			case step.isImplicitParent:
 				delete(toDelete, step.Path)
 			default:
-				changed.add(child)
+				conflicts.add(child)
 			}
 		}
 	}
-	return slices.DeleteFunc(steps, func(s Step) bool { return s.want == nil && toDelete[s.Path] == nil }), nil
+	return slices.DeleteFunc(steps, func(s Step) bool { return s.desired == nil && toDelete[s.Path] == nil }), nil
 }
 
 // checkParents records a conflict for each parent of a znode to recreate that is now missing or ephemeral.
-func checkParents(ctx context.Context, c *ops.Conn, steps []Step, changed *ChangedError) error {
+func checkParents(ctx context.Context, c *ops.Conn, steps []Step, conflicts *ChangedError) error {
 	var parents []string
 	known := make(map[string]bool)
 	for _, s := range steps {
 		known[s.Path] = true
-		if parent := ops.Parent(s.Path); s.now == nil && !known[parent] {
+		if parent := ops.Parent(s.Path); s.current == nil && !known[parent] {
 			known[parent] = true
 			parents = append(parents, parent)
 		}
@@ -183,7 +183,7 @@ func checkParents(ctx context.Context, c *ops.Conn, steps []Step, changed *Chang
 	found, err := c.ReadAll(ctx, parents, ops.Want{Stat: true})
 	for i, f := range found {
 		if errors.Is(f.Err, ops.ErrNoNode) || f.Stat.EphemeralOwner != 0 {
-			changed.add(parents[i])
+			conflicts.add(parents[i])
 		}
 	}
 	return err
@@ -194,20 +194,20 @@ func (s *State) equals(o *State) bool {
 	if s == nil || o == nil {
 		return s == o
 	}
-	return !s.isEphemeral() && s.hasDataOf(o) && backup.SameACL(s.ACL, o.ACL)
+	return !s.isEphemeral() && s.hasSameData(o) && backup.SameACL(s.ACL, o.ACL)
 }
 
 // isExplainedBy reports whether the current state s could result from the change or its undo, even if either
 // was interrupted. If not, another client has modified the znode. An interruption can leave a temporary ACL:
 // either [backup.Temporary] with the session identities in own, or the result of withChildPerms.
-func (s *State) isBetween(change Change, own []wire.ACL) bool {
+func (s *State) isExplainedBy(change Change, own []wire.ACL) bool {
 	if s == nil {
 		return change.New == nil
 	}
 	var data, acl bool
 	for _, end := range []*State{change.Old, change.New} {
 		if end != nil {
-			data = data || s.hasDataOf(end)
+			data = data || s.hasSameData(end)
 			acl = acl || backup.SameACL(s.ACL, end.ACL) || backup.SameACL(s.ACL, backup.Temporary(own, end.ACL)) ||
 				backup.SameACL(s.ACL, withChildPerms(end.ACL))
 		}
@@ -215,4 +215,4 @@ func (s *State) isBetween(change Change, own []wire.ACL) bool {
 	return data && acl && !s.isEphemeral()
 }
 
-func (s *State) hasDataOf(o *State) bool { return string(s.sum()) == string(o.sum()) }
+func (s *State) hasSameData(o *State) bool { return string(s.dataHash()) == string(o.dataHash()) }

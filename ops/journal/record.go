@@ -60,12 +60,12 @@ func recordOf(c Change) changeRecord {
 		l.Old = &stateRecord{Data: c.Old.Data, ACL: c.Old.ACL, Null: c.Old.Data == nil}
 	}
 	if c.New != nil {
-		l.New = &stateRecord{Hash: c.New.sum(), ACL: c.New.ACL}
+		l.New = &stateRecord{Hash: c.New.dataHash(), ACL: c.New.ACL}
 	}
 	return l
 }
 
-func (l changeRecord) change() (Change, error) {
+func (l changeRecord) toChange() (Change, error) {
 	c := Change{Path: l.Path, OnlyACL: l.OnlyACL, Parent: l.Parent, atSource: l.AtSource}
 	if l.Old != nil {
 		c.Old = &State{Data: l.Old.Data, ACL: l.Old.ACL, counters: l.Old.Counters}
@@ -79,8 +79,8 @@ func (l changeRecord) change() (Change, error) {
 	return c, ops.CheckPath(c.Path)
 }
 
-// sum returns the hash of the data.
-func (s *State) sum() []byte {
+// dataHash returns the hash of the data.
+func (s *State) dataHash() []byte {
 	if s.hash != nil {
 		return s.hash
 	}

@@ -45,7 +45,7 @@ func (j Journal) UndoWith(ctx context.Context, target *ops.Conn, id int, o UndoO
 	if o.OnRevert == nil {
 		o.OnRevert = func(int) {}
 	}
-	entry, changes, err := j.read(id, true)
+	entry, changes, err := j.readEntry(id, true)
 	if err != nil {
 		return nil, err
 	}
@@ -75,14 +75,14 @@ func (j Journal) UndoWith(ctx context.Context, target *ops.Conn, id int, o UndoO
 	ensembles = slices.DeleteFunc(ensembles, func(s *ensembleChanges) bool { return len(s.changes) == 0 })
 	var steps []Step
 	for _, s := range ensembles {
-		if s.steps, err = plan(ctx, s.conn, s.changes); err != nil {
+		if s.steps, err = planUndo(ctx, s.conn, s.changes); err != nil {
 			return nil, err
 		}
 		steps = append(steps, s.steps...)
 	}
 	carryCounters(steps)
 	for _, s := range ensembles {
-		if err := s.checkCost(ctx, o.MaxAdvance); err != nil {
+		if err := s.checkRestorable(ctx, o.MaxAdvance); err != nil {
 			return nil, err
 		}
 	}
@@ -115,9 +115,9 @@ type ensembleChanges struct {
 	redo    *Draft // the undo's own changes, saved so that it can be undone in turn
 }
 
-// checkCost fails, before anything is written, if restoring the counters would take more than limit
+// checkRestorable fails, before anything is written, if restoring the counters would take more than limit
 // increments, or if the saved ACLs do not let the session recreate a subtree.
-func (s *ensembleChanges) checkCost(ctx context.Context, limit int64) error {
+func (s *ensembleChanges) checkRestorable(ctx context.Context, limit int64) error {
 	for _, tree := range subtreesOf(s.steps) {
 		if !tree.hasCounters() && (len(tree) == 1 || !tree.isRestricted()) {
 			continue
@@ -133,23 +133,23 @@ func (s *ensembleChanges) checkCost(ctx context.Context, limit int64) error {
 // undo executes s.steps. It plans them again first if stale is true, and after a lost reply.
 func (s *ensembleChanges) undo(ctx context.Context, stale bool, o UndoOptions) error {
 	for _, step := range s.steps {
-		s.redo.Add(Change{Path: step.Path, Old: step.now, New: step.want, OnlyACL: step.onlyACL})
+		s.redo.Add(Change{Path: step.Path, Old: step.current, New: step.desired, OnlyACL: step.onlyACL})
 	}
 	left := s.steps
 	return ops.Retry(ctx, ops.Unanswered, func() (err error) {
 		if stale {
-			if left, err = plan(ctx, s.conn, s.changes); err != nil {
+			if left, err = planUndo(ctx, s.conn, s.changes); err != nil {
 				return err
 			}
 		}
 		stale = true
-		return apply(ctx, s.conn, left, o)
+		return applySteps(ctx, s.conn, left, o)
 	})
 }
 
-// apply executes steps. Deletions come first, children before parents.
-func apply(ctx context.Context, c *ops.Conn, steps []Step, o UndoOptions) error {
-	if err := prepareParents(ctx, c, steps); err != nil {
+// applySteps executes steps. Deletions come first, children before parents.
+func applySteps(ctx context.Context, c *ops.Conn, steps []Step, o UndoOptions) error {
+	if err := ensureParentAccess(ctx, c, steps); err != nil {
 		return err
 	}
 	var writes []wire.MultiOp
@@ -157,14 +157,14 @@ func apply(ctx context.Context, c *ops.Conn, steps []Step, o UndoOptions) error 
 		if s.hasPlaceholder {
 			writes = append(writes, ops.DeleteOp(ops.Join(s.Path, recipelayout.Placeholder), ops.Any))
 		}
-		if s.want == nil {
-			writes = append(writes, ops.DeleteOp(s.Path, s.now.stat.Version))
+		if s.desired == nil {
+			writes = append(writes, ops.DeleteOp(s.Path, s.current.stat.Version))
 		}
 	}
 	var trees []subtree
 	for _, tree := range subtreesOf(steps) {
 		if root := tree[0]; len(tree) == 1 && !tree.hasCounters() {
-			writes = append(writes, ops.CreateOp(root.Path, root.want.Data, ops.CreateOptions{ACL: root.want.ACL, NullData: true}))
+			writes = append(writes, ops.CreateOp(root.Path, root.desired.Data, ops.CreateOptions{ACL: root.desired.ACL, NullData: true}))
 		} else {
 			trees = append(trees, tree)
 		}
@@ -177,7 +177,7 @@ func apply(ctx context.Context, c *ops.Conn, steps []Step, o UndoOptions) error 
 			return err
 		}
 	}
-	return revertUpdates(ctx, c, slices.DeleteFunc(slices.Clone(steps), func(s Step) bool { return s.now == nil || s.want == nil }), o.OnRevert)
+	return revertUpdates(ctx, c, slices.DeleteFunc(slices.Clone(steps), func(s Step) bool { return s.current == nil || s.desired == nil }), o.OnRevert)
 }
 
 // subtree adapts a list of create steps to [backup.Tree].
@@ -188,8 +188,8 @@ func subtreesOf(steps []Step) []subtree {
 	var trees []subtree
 	for _, s := range steps {
 		switch last := len(trees) - 1; {
-		case s.now != nil:
-		case last >= 0 && zpath.Below(s.Path, trees[last].Root()):
+		case s.current != nil:
+		case last >= 0 && zpath.IsDescendant(s.Path, trees[last].Root()):
 			trees[last] = append(trees[last], s)
 		default:
 			trees = append(trees, subtree{s})
@@ -199,7 +199,7 @@ func subtreesOf(steps []Step) []subtree {
 }
 
 func (s subtree) hasCounters() bool {
-	return slices.ContainsFunc(s, func(z Step) bool { return z.want.counters != backup.Counters{} })
+	return slices.ContainsFunc(s, func(z Step) bool { return z.desired.counters != backup.Counters{} })
 }
 
 // Root returns the path of the first znode.
@@ -209,16 +209,16 @@ func (s subtree) Root() string { return s[0].Path }
 func (s subtree) Nodes(context.Context) iter.Seq2[backup.Node, error] {
 	return func(yield func(backup.Node, error) bool) {
 		for _, z := range s {
-			if !yield(backup.Node{Path: z.Path, Data: z.want.Data, ACL: z.want.ACL, Null: z.want.Data == nil, Counters: z.want.counters}, nil) {
+			if !yield(backup.Node{Path: z.Path, Data: z.desired.Data, ACL: z.desired.ACL, Null: z.desired.Data == nil, Counters: z.desired.counters}, nil) {
 				return
 			}
 		}
 	}
 }
 
-// restore recreates a subtree. It uses an import, which never gives other clients more access than the final
+// restoreSubtree recreates a subtree. It uses an import, which never gives other clients more access than the final
 // ACLs do.
-func restore(ctx context.Context, c *ops.Conn, tree subtree, o UndoOptions) error {
+func restoreSubtree(ctx context.Context, c *ops.Conn, tree subtree, o UndoOptions) error {
 	if _, err := c.Stat(ctx, ops.Parent(tree.Root())); err != nil {
 		return err // an import would create the parent, and the journal does not know its ACL
 	}
@@ -240,23 +240,23 @@ func revertUpdates(ctx context.Context, c *ops.Conn, steps []Step, onRevert func
 	rewritten := make([]bool, len(steps))
 	var writes []wire.MultiOp
 	for i, s := range steps {
-		acls[i], versions[i] = s.now.ACL, s.now.stat.Aversion
-		if rewritten[i] = !s.now.hasDataOf(s.want); rewritten[i] {
-			writes = append(writes, ops.SetOp(s.Path, s.want.Data, s.now.stat.Version))
+		acls[i], versions[i] = s.current.ACL, s.current.stat.Aversion
+		if rewritten[i] = !s.current.hasSameData(s.desired); rewritten[i] {
+			writes = append(writes, ops.SetOp(s.Path, s.desired.Data, s.current.stat.Version))
 		}
 	}
 	setACLs := func(own []wire.ACL) error {
-		return await.All(ctx, len(steps), func(ctx context.Context, i int) error {
-			s, next := steps[i], steps[i].want.ACL
+		return await.ForEach(ctx, len(steps), func(ctx context.Context, i int) error {
+			s, next := steps[i], steps[i].desired.ACL
 			if rewritten[i] {
 				next = backup.Temporary(own, next)
 			}
-			if backup.SameACL(acls[i], s.want.ACL) || backup.SameACL(acls[i], next) {
+			if backup.SameACL(acls[i], s.desired.ACL) || backup.SameACL(acls[i], next) {
 				return nil
 			}
 			stat, err := c.SetACL(ctx, s.Path, next, versions[i])
 			acls[i], versions[i] = next, stat.Aversion
-			if s.onlyACL && (errors.Is(err, ops.ErrNoNode) || (s.now.isEphemeral() && errors.Is(err, ops.ErrBadVersion))) {
+			if s.onlyACL && (errors.Is(err, ops.ErrNoNode) || (s.current.isEphemeral() && errors.Is(err, ops.ErrBadVersion))) {
 				return nil // deleted or recreated since it was read
 			}
 			if err == nil && !rewritten[i] {

@@ -46,11 +46,11 @@ func markSuffix(ensemble string) string {
 // MarkUnsaved does not fsync and reports no errors, because scripts must be able to write without a usable
 // journal.
 func (j Journal) MarkUnsaved(ensemble, command, valueOf string) (unmark func()) {
-	ids, _ := j.ids()
+	ids, _ := j.entryIDs()
 	if len(ids) == 0 || j.changesOnlyValue(ids[len(ids)-1], ensemble, valueOf) {
 		return func() {}
 	}
-	name := j.file(ids[len(ids)-1]) + markSuffix(ensemble)
+	name := j.entryPath(ids[len(ids)-1]) + markSuffix(ensemble)
 	previous, missing := os.ReadFile(name)
 	text := fmt.Appendf(nil, "%s\n%d %d\n", command, os.Getpid(), time.Now().UnixNano())
 	_ = os.WriteFile(name, text, 0o600)
@@ -71,11 +71,11 @@ func (j Journal) changesOnlyValue(id int, ensemble, path string) bool {
 	if path == "" {
 		return false
 	}
-	e, _, err := j.read(id, false)
+	e, _, err := j.readEntry(id, false)
 	if err != nil || e.Znodes != 1 || e.Undoes != 0 || !e.IsOn(ensemble) {
 		return false
 	}
-	_, changes, err := j.read(id, true)
+	_, changes, err := j.readEntry(id, true)
 	if err != nil || len(changes) != 1 {
 		return false
 	}
@@ -104,7 +104,7 @@ func (j Journal) Last(ensemble string) (Entry, error) {
 	if err != nil || latest < all[i].ID {
 		return all[i], err
 	}
-	text, _ := os.ReadFile(j.file(latest) + markSuffix(ensemble)) // may be empty if the disk was full
+	text, _ := os.ReadFile(j.entryPath(latest) + markSuffix(ensemble)) // may be empty if the disk was full
 	command, _, _ := strings.Cut(string(text), "\n")
 	return Entry{}, &UnsavedError{cmp.Or(command, "the last command"), all[i]}
 }
@@ -123,7 +123,7 @@ func (j Journal) unsavedMarks() (map[string]int, error) {
 }
 
 // pruneMarks deletes the marks attached to the entries up to and including id.
-func (j Journal) pruneUnsaved(id int) {
+func (j Journal) pruneMarks(id int) {
 	marks, _ := j.unsavedMarks() // a leftover mark is harmless
 	for name, after := range marks {
 		if after <= id {

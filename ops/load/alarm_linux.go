@@ -32,7 +32,7 @@ func newAlarm(ctx context.Context) *alarm {
 // wait sleeps for d. It returns false if ctx is done first.
 func (a *alarm) wait(ctx context.Context, d time.Duration) bool {
 	if a.timer == nil || unix.TimerfdSettime(a.fd, 0, &unix.ItimerSpec{Value: unix.NsecToTimespec(int64(d))}, nil) != nil {
-		return await.Pause(ctx, d)
+		return await.Sleep(ctx, d)
 	}
 	_, err := a.timer.Read(make([]byte, 8))
 	return err == nil

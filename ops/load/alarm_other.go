@@ -14,6 +14,6 @@ type alarm struct{}
 
 func newAlarm(context.Context) *alarm { return &alarm{} }
 
-func (*alarm) wait(ctx context.Context, d time.Duration) bool { return await.Pause(ctx, d) }
+func (*alarm) wait(ctx context.Context, d time.Duration) bool { return await.Sleep(ctx, d) }
 
 func (*alarm) close() {}

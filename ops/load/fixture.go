@@ -15,9 +15,9 @@ import (
 
 // fixture holds the temporary znodes and the sessions of a benchmark run.
 type fixture struct {
-	owner      *ops.Conn   // creates and deletes parentPath
+	setupConn  *ops.Conn   // creates and deletes parentPath
 	conns      []*ops.Conn // send the requests, and own the ephemeral znodes under parentPath
-	dir        string
+	parentPath string
 	znodes     []string
 	values     [][]byte
 	createOpts ops.CreateOptions // includes the ACL, so that timed creates need not look it up
@@ -26,27 +26,27 @@ type fixture struct {
 // newFixture opens the sessions and creates the znodes. The caller must call remove even if it returns an
 // error.
 func newFixture(ctx context.Context, dial Dial, parent string, plan *Plan) (*fixture, error) {
-	f := &fixture{dir: ops.Join(parent, "zooctl-bench-"+crypto.Text()[:10])}
+	f := &fixture{parentPath: ops.Join(parent, "zooctl-bench-"+crypto.Text()[:10])}
 	for _, size := range plan.Sizes {
 		value := make([]byte, size)
 		_, _ = crypto.Read(value) // it never fails
 		f.values = append(f.values, value)
 	}
 	for i := range plan.Znodes {
-		f.znodes = append(f.znodes, fmt.Sprintf("%s/n%d", f.dir, i))
+		f.znodes = append(f.znodes, fmt.Sprintf("%s/n%d", f.parentPath, i))
 	}
 	var err error
-	if f.owner, err = dial(ctx); err != nil {
+	if f.setupConn, err = dial(ctx); err != nil {
 		return f, err
 	}
-	acl, err := f.owner.DefaultACL(ctx, f.dir)
+	acl, err := f.setupConn.DefaultACL(ctx, f.parentPath)
 	if err != nil {
 		return f, err
 	}
 	f.createOpts = ops.CreateOptions{Ephemeral: true, ACL: acl}
-	_, err = f.owner.Create(ctx, f.dir, nil, ops.CreateOptions{Container: true})
+	_, err = f.setupConn.Create(ctx, f.parentPath, nil, ops.CreateOptions{Container: true})
 	if errors.Is(err, ops.ErrUnsupported) {
-		_, err = f.owner.Create(ctx, f.dir, nil, ops.CreateOptions{})
+		_, err = f.setupConn.Create(ctx, f.parentPath, nil, ops.CreateOptions{})
 	}
 	if err != nil {
 		return f, err
@@ -58,27 +58,27 @@ func newFixture(ctx context.Context, dial Dial, parent string, plan *Plan) (*fix
 		}
 		f.conns = append(f.conns, conn)
 	}
-	return f, f.fill(ctx)
+	return f, f.populate(ctx)
 }
 
-// fill creates the znodes, divided among the connections, and then syncs so that every connection sees all of
+// populate creates the znodes, divided among the connections, and then syncs so that every connection sees all of
 // them.
-func (f *fixture) fill(ctx context.Context) error {
-	err := f.each(func(i int, conn *ops.Conn) error {
+func (f *fixture) populate(ctx context.Context) error {
+	err := f.forEachConn(func(i int, conn *ops.Conn) error {
 		return f.create(ctx, conn, i*len(f.znodes)/len(f.conns), (i+1)*len(f.znodes)/len(f.conns))
 	})
 	if err != nil {
 		return err
 	}
-	return f.each(func(_ int, conn *ops.Conn) error { return conn.Sync(ctx, f.dir) })
+	return f.forEachConn(func(_ int, conn *ops.Conn) error { return conn.Sync(ctx, f.parentPath) })
 }
 
 // forEachConn calls fn concurrently for every connection and joins the errors.
-func (f *fixture) each(do func(int, *ops.Conn) error) error {
+func (f *fixture) forEachConn(fn func(int, *ops.Conn) error) error {
 	errs := make([]error, len(f.conns))
 	var wg sync.WaitGroup
 	for i, conn := range f.conns {
-		wg.Go(func() { errs[i] = do(i, conn) })
+		wg.Go(func() { errs[i] = fn(i, conn) })
 	}
 	wg.Wait()
 	return errors.Join(errs...)
@@ -101,7 +101,7 @@ func (f *fixture) create(ctx context.Context, conn *ops.Conn, from, to int) erro
 func (f *fixture) randomPath(r *rand.Rand) string { return f.znodes[r.IntN(len(f.znodes))] }
 
 // randomValue returns a randomly chosen payload. There is one payload for each size in the plan.
-func (f *fixture) value(r *rand.Rand) []byte { return f.values[r.IntN(len(f.values))] }
+func (f *fixture) randomValue(r *rand.Rand) []byte { return f.values[r.IntN(len(f.values))] }
 
 // cleanupTimeout limits fixture.remove. The servers delete any leftovers: ephemeral znodes when their
 // sessions expire, and then the container.
@@ -112,11 +112,11 @@ const cleanupTimeout = 15 * time.Second
 func (f *fixture) remove(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), cleanupTimeout)
 	defer cancel()
-	_ = f.each(func(_ int, conn *ops.Conn) error { return conn.Close() }) // on failure, the session expires instead
-	if f.owner != nil {
+	_ = f.forEachConn(func(_ int, conn *ops.Conn) error { return conn.Close() }) // on failure, the session expires instead
+	if f.setupConn != nil {
 		// Retry, because a busy server may finish closing the sessions after Close has returned.
 		notEmpty := func(err error) bool { return errors.Is(err, ops.ErrNotEmpty) }
-		_ = ops.Retry(ctx, notEmpty, func() error { return f.owner.Delete(ctx, f.dir, ops.Any) })
-		_ = f.owner.Close()
+		_ = ops.Retry(ctx, notEmpty, func() error { return f.setupConn.Delete(ctx, f.parentPath, ops.Any) })
+		_ = f.setupConn.Close()
 	}
 }

@@ -106,9 +106,9 @@ var ErrPlan = errors.New("invalid load plan")
 // Limits on a Plan. Ephemeral znodes are limited per connection because closing a session is a single
 // transaction that lists all of them, and a transaction cannot exceed jute.maxbuffer, usually 1 MB.
 const (
-	maxOwned = 5000      // ephemeral znodes per connection
-	maxData  = 256 << 20 // bytes of all values: the servers keep them in memory
-	maxRate  = 1_000_000
+	maxZnodesPerConn   = 5000      // ephemeral znodes per connection
+	maxTotalValueBytes = 256 << 20 // bytes of all values: the servers keep them in memory
+	maxRate            = 1_000_000
 )
 
 // Check returns an error that wraps [ErrPlan] if the plan is invalid.
@@ -125,10 +125,10 @@ func (p *Plan) Check() error {
 		return fmt.Errorf("%w: it needs a duration, and at least one znode, connection and request in flight", ErrPlan)
 	case math.IsNaN(p.Rate) || p.Rate < 0 || p.Rate > maxRate:
 		return fmt.Errorf("%w: the rate must be from 0 to %d requests per second", ErrPlan, maxRate)
-	case p.Znodes > maxOwned*p.Connections:
-		return fmt.Errorf("%w: %d znodes need %d connections, because each connection is limited to %d ephemeral znodes", ErrPlan, p.Znodes, (p.Znodes+maxOwned-1)/maxOwned, maxOwned)
-	case sum/len(p.Sizes) > maxData/p.Znodes:
-		return fmt.Errorf("%w: %d values of this size need more than %d MB of the servers' memory", ErrPlan, p.Znodes, maxData>>20)
+	case p.Znodes > maxZnodesPerConn*p.Connections:
+		return fmt.Errorf("%w: %d znodes need %d connections, because each connection is limited to %d ephemeral znodes", ErrPlan, p.Znodes, (p.Znodes+maxZnodesPerConn-1)/maxZnodesPerConn, maxZnodesPerConn)
+	case sum/len(p.Sizes) > maxTotalValueBytes/p.Znodes:
+		return fmt.Errorf("%w: %d values of this size need more than %d MB of the servers' memory", ErrPlan, p.Znodes, maxTotalValueBytes>>20)
 	}
 	return nil
 }

@@ -11,14 +11,14 @@ import (
 
 // recorder collects the latencies of a run.
 type recorder struct {
-	mu    sync.Mutex
-	kinds map[Op]*opStats
+	mu        sync.Mutex
+	statsByOp map[Op]*opStats
 }
 
 // opStats holds the measurements for one kind of request. Latencies are in microseconds.
 type opStats struct {
 	latencies    *hdrhistogram.Histogram
-	answered     int64
+	succeeded    int64
 	failed       int64
 	unsent       int64
 	firstFailure string // error message of the first failed request
@@ -29,7 +29,7 @@ const (
 	significantDigits = 3         // significant digits of a latency
 )
 
-func newRecorder() *recorder { return &recorder{kinds: make(map[Op]*opStats)} }
+func newRecorder() *recorder { return &recorder{statsByOp: make(map[Op]*opStats)} }
 
 func newOpStats() *opStats {
 	return &opStats{latencies: hdrhistogram.New(1, maxLatency.Microseconds(), significantDigits)}
@@ -38,21 +38,21 @@ func newOpStats() *opStats {
 func (r *recorder) recordRequest(op Op, took time.Duration, count func(*opStats)) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	k := r.kinds[op]
+	k := r.statsByOp[op]
 	if k == nil {
 		k = newOpStats()
-		r.kinds[op] = k
+		r.statsByOp[op] = k
 	}
 	count(k)
 	_ = k.latencies.RecordValue(min(max(took, 0), maxLatency).Microseconds()) // cannot fail, since the value is clamped to the range
 }
 
-// answered records a completed request. The latency of a failed request counts too, because the client had to
+// recordCompleted records a completed request. The latency of a failed request counts too, because the client had to
 // wait for it.
-func (r *recorder) answered(op Op, took time.Duration, err error) {
+func (r *recorder) recordCompleted(op Op, took time.Duration, err error) {
 	r.recordRequest(op, took, func(k *opStats) {
 		if err == nil {
-			k.answered++
+			k.succeeded++
 			return
 		}
 		k.failed++
@@ -62,9 +62,9 @@ func (r *recorder) answered(op Op, took time.Duration, err error) {
 	})
 }
 
-// unsent records a scheduled request that was never sent because the servers were too slow. waited is a lower
+// recordUnsent records a scheduled request that was never sent because the servers were too slow. waited is a lower
 // bound on its latency.
-func (r *recorder) unsent(op Op, waited time.Duration) {
+func (r *recorder) recordUnsent(op Op, waited time.Duration) {
 	r.recordRequest(op, waited, func(k *opStats) { k.unsent++ })
 }
 
@@ -108,26 +108,26 @@ func (r *recorder) result(plan *Plan, took time.Duration) *Result {
 	result := &Result{Plan: *plan, Seconds: took.Seconds()}
 	all := newOpStats()
 	for _, op := range Ops {
-		k := r.kinds[op]
+		k := r.statsByOp[op]
 		if k == nil {
 			continue
 		}
-		result.Requests = append(result.Requests, k.requests(op, took))
+		result.Requests = append(result.Requests, k.summarize(op, took))
 		all.latencies.Merge(k.latencies)
-		all.answered += k.answered
+		all.succeeded += k.succeeded
 		all.failed += k.failed
 		all.unsent += k.unsent
 		all.firstFailure = cmp.Or(all.firstFailure, k.firstFailure)
 	}
-	result.Requests = append(result.Requests, all.requests(All, took))
+	result.Requests = append(result.Requests, all.summarize(All, took))
 	return result
 }
 
-func (k *opStats) requests(op Op, took time.Duration) Requests {
+func (k *opStats) summarize(op Op, took time.Duration) Requests {
 	at := func(percentile float64) float64 { return millis(k.latencies.ValueAtPercentile(percentile)) }
 	return Requests{
-		Op: op, Answered: k.answered, Failed: k.failed, Unsent: k.unsent, Why: k.firstFailure,
-		Rate: float64(k.answered) / took.Seconds(), Mean: k.latencies.Mean() / 1000,
+		Op: op, Answered: k.succeeded, Failed: k.failed, Unsent: k.unsent, Why: k.firstFailure,
+		Rate: float64(k.succeeded) / took.Seconds(), Mean: k.latencies.Mean() / 1000,
 		P50: at(50), P90: at(90), P99: at(99), P999: at(99.9), Max: millis(k.latencies.Max()),
 		Spread: k.histogram(),
 	}

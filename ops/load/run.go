@@ -27,15 +27,15 @@ func Run(ctx context.Context, dial Dial, parent string, plan Plan) (*Result, err
 	if err != nil {
 		return nil, err
 	}
-	r := &run{plan: &plan, fixture: f, record: newRecorder()}
+	r := &run{plan: &plan, fixture: f, recorder: newRecorder()}
 	return r.measure(ctx)
 }
 
 // run holds the state of the measurement phase.
 type run struct {
-	plan    *Plan
-	fixture *fixture
-	record  *recorder
+	plan     *Plan
+	fixture  *fixture
+	recorder *recorder
 
 	began, end      time.Time
 	claimedRequests atomic.Int64 // number of scheduled requests claimed by workers so far
@@ -58,20 +58,20 @@ func (r *run) measure(ctx context.Context) (*Result, error) {
 		}
 	}
 	wg.Wait()
-	result := r.record.result(r.plan, time.Since(r.began))
+	result := r.recorder.result(r.plan, time.Since(r.began))
 	if ctx.Err() != nil {
 		return result, context.Cause(ctx)
 	}
 	return result, nil
 }
 
-// next waits until the next request is due, and returns the start time for its latency. ok is false when
+// awaitNextRequest waits until the next request is due, and returns the start time for its latency. ok is false when
 // there are no more requests.
 //
 // Without a target rate, the start time is now. With a rate, a worker that is behind schedule measures from
 // the scheduled time. This avoids coordinated omission: an independent client would have been waiting since
 // then.
-func (r *run) next(ctx context.Context, a *alarm) (from time.Time, ok bool) {
+func (r *run) awaitNextRequest(ctx context.Context, a *alarm) (from time.Time, ok bool) {
 	now := time.Now()
 	if r.plan.Rate == 0 {
 		return now, now.Before(r.end) && ctx.Err() == nil
@@ -102,20 +102,20 @@ func (w *worker) work(ctx context.Context) error {
 	a := newAlarm(ctx)
 	defer a.close()
 	for {
-		from, ok := w.run.next(ctx, a)
+		from, ok := w.run.awaitNextRequest(ctx, a)
 		if !ok {
 			return nil
 		}
-		op := w.pick()
+		op := w.pickOp()
 		if w.run.missed(from) {
-			w.run.record.unsent(op, w.run.end.Sub(from))
+			w.run.recorder.recordUnsent(op, w.run.end.Sub(from))
 			continue
 		}
 		err := w.send(ctx, op)
 		if ctx.Err() != nil {
 			return nil // interrupted
 		}
-		w.run.record.answered(op, time.Since(from), err)
+		w.run.recorder.recordCompleted(op, time.Since(from), err)
 		if errors.Is(err, ops.ErrSessionExpired) || errors.Is(err, ops.ErrClosed) {
 			return err
 		}

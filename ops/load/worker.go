@@ -15,13 +15,13 @@ type worker struct {
 	random      *rand.Rand
 	totalWeight int // sum of the weights in the plan's Mix
 
-	name        string // name prefix of the znodes that the worker creates
-	count       int
+	namePrefix  string // name prefix of the znodes that the worker creates
+	createCount int
 	createdPath string // znode created and not yet deleted, or ""
 }
 
 func newWorker(r *run, conn *ops.Conn, number int) *worker {
-	w := &worker{run: r, conn: conn, random: rand.New(rand.NewPCG(1, uint64(number))), name: fmt.Sprintf("w%d", number)}
+	w := &worker{run: r, conn: conn, random: rand.New(rand.NewPCG(1, uint64(number))), namePrefix: fmt.Sprintf("w%d", number)}
 	for _, s := range r.plan.Mix {
 		w.totalWeight += s.Weight
 	}
@@ -30,7 +30,7 @@ func newWorker(r *run, conn *ops.Conn, number int) *worker {
 
 // pickOp chooses the next request type at random, weighted by the plan's Mix. It returns Delete instead of
 // Create if the worker has not yet deleted its last znode.
-func (w *worker) pick() Op {
+func (w *worker) pickOp() Op {
 	n := w.random.IntN(w.totalWeight)
 	for _, s := range w.run.plan.Mix {
 		if n -= s.Weight; n < 0 {
@@ -50,22 +50,22 @@ func (w *worker) send(ctx context.Context, op Op) error {
 		_, _, err := w.conn.Get(ctx, f.randomPath(w.random))
 		return err
 	case Set:
-		_, err := w.conn.Set(ctx, f.randomPath(w.random), f.value(w.random), ops.Any)
+		_, err := w.conn.Set(ctx, f.randomPath(w.random), f.randomValue(w.random), ops.Any)
 		return err
 	case Exists:
 		_, _, err := w.conn.Exists(ctx, f.randomPath(w.random))
 		return err
 	case List:
-		_, _, err := w.conn.Children(ctx, f.dir)
+		_, _, err := w.conn.Children(ctx, f.parentPath)
 		return err
 	case Delete:
 		path := w.createdPath
 		w.createdPath = "" // even on failure, since closing the session deletes the znode
 		return w.conn.Delete(ctx, path, ops.Any)
 	}
-	w.count++
-	path := fmt.Sprintf("%s/%s-%d", f.dir, w.name, w.count)
-	_, err := w.conn.Create(ctx, path, f.value(w.random), f.createOpts)
+	w.createCount++
+	path := fmt.Sprintf("%s/%s-%d", f.parentPath, w.namePrefix, w.createCount)
+	_, err := w.conn.Create(ctx, path, f.randomValue(w.random), f.createOpts)
 	if err == nil {
 		w.createdPath = path
 	}

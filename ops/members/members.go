@@ -35,11 +35,11 @@ type Change struct {
 	// OnMessage, if set, gets warnings for the user.
 	OnMessage func(line string)
 
-	lines    []string // configuration lines passed to Add or Replace
-	joining  []health.Member
-	leaving  []int64
-	replaces bool   // lines are the whole configuration
-	version  *int64 // required configuration version, or nil
+	lines           []string // configuration lines passed to Add or Replace
+	joining         []health.Member
+	leaving         []int64
+	replacesAll     bool   // lines are the whole configuration
+	requiredVersion *int64 // required configuration version, or nil
 }
 
 // Add adds a server, given as a line such as "server.4=zk4:2888:3888;2181". An existing member with the same
@@ -72,27 +72,27 @@ func (c *Change) Replace(lines []string) error {
 	if m == nil {
 		return errtext.New(ops.ErrBadArguments, "the list of servers is empty")
 	}
-	c.lines, c.joining, c.leaving, c.replaces = lines, m.Servers, nil, true
+	c.lines, c.joining, c.leaving, c.replacesAll = lines, m.Servers, nil, true
 	return nil
 }
 
 // RequireVersion makes Apply fail with [ops.ErrBadVersion] unless the configuration has the given version.
-func (c *Change) RequireVersion(version int64) { c.version = &version }
+func (c *Change) RequireVersion(version int64) { c.requiredVersion = &version }
 
 // Apply validates and applies the change, and returns the new member list. conn must have no chroot. If
 // another client changes the membership after validation, Apply fails with [ops.ErrBadVersion]. If the
 // connection is lost, Apply spends up to a minute finding out whether the change was applied.
 func (c *Change) Apply(ctx context.Context, conn *ops.Conn) (*health.Members, error) {
-	now, err := c.read(ctx, conn)
+	current, err := c.readMembers(ctx, conn)
 	if err != nil {
 		return nil, err
 	}
-	if c.version != nil && *c.version != now.Version {
-		return nil, errtext.New(ops.ErrBadVersion, "the configuration has version %x, not %x", now.Version, *c.version)
+	if c.requiredVersion != nil && *c.requiredVersion != current.Version {
+		return nil, errtext.New(ops.ErrBadVersion, "the configuration has version %x, not %x", current.Version, *c.requiredVersion)
 	}
-	if c.replaces {
+	if c.replacesAll {
 		c.leaving = nil
-		for _, s := range now.Servers {
+		for _, s := range current.Servers {
 			if !slices.ContainsFunc(c.joining, withID(s.ID)) {
 				c.leaving = append(c.leaving, s.ID)
 			}
@@ -101,7 +101,7 @@ func (c *Change) Apply(ctx context.Context, conn *ops.Conn) (*health.Members, er
 	var leaving []string
 	for _, id := range c.leaving {
 		number := strconv.FormatInt(id, 10)
-		if !slices.ContainsFunc(now.Servers, withID(id)) {
+		if !slices.ContainsFunc(current.Servers, withID(id)) {
 			return nil, &ops.Error{Op: "reconfig", Path: number, Err: ErrNoMember}
 		}
 		leaving = append(leaving, number)
@@ -111,52 +111,52 @@ func (c *Change) Apply(ctx context.Context, conn *ops.Conn) (*health.Members, er
 		if ctx.Err() != nil { // do not count servers as down because their queries were cancelled
 			return nil, context.Cause(ctx)
 		}
-		if err := c.checkMajority(now, picture); err != nil {
-			if errors.Is(probe(ctx, conn), ops.ErrReconfigDisabled) {
+		if err := c.checkMajority(current, picture); err != nil {
+			if errors.Is(probeReconfig(ctx, conn), ops.ErrReconfigDisabled) {
 				c.warn("%v", ops.ErrReconfigDisabled) // mention this too, since starting the missing servers would not be enough
 			}
 			return nil, err
 		}
 	}
 	var text string
-	if c.replaces {
-		text, err = conn.ReplaceMembers(ctx, strings.Join(c.lines, ","), now.Version)
+	if c.replacesAll {
+		text, err = conn.ReplaceMembers(ctx, strings.Join(c.lines, ","), current.Version)
 	} else {
-		text, err = conn.Reconfig(ctx, strings.Join(c.lines, ","), strings.Join(leaving, ","), now.Version)
+		text, err = conn.Reconfig(ctx, strings.Join(c.lines, ","), strings.Join(leaving, ","), current.Version)
 	}
 	if errors.Is(err, ops.ErrOutcomeUnknown) { // happens, for example, when the leader is removed
-		now, err = c.outcome(ctx, conn, now.Version, err)
+		current, err = c.resolveOutcome(ctx, conn, current.Version, err)
 	} else {
-		now = health.ParseMembers(text)
+		current = health.ParseMembers(text)
 	}
-	if err == nil && now != nil && c.Monitor != nil && now.Voters()%2 == 0 {
-		c.warn("the ensemble now has an even number of voters: %d tolerate no more failures than %d", now.Voters(), now.Voters()-1)
+	if err == nil && current != nil && c.Monitor != nil && current.Voters()%2 == 0 {
+		c.warn("the ensemble now has an even number of voters: %d tolerate no more failures than %d", current.Voters(), current.Voters()-1)
 	}
-	return now, err
+	return current, err
 }
 
-func (c *Change) read(ctx context.Context, conn *ops.Conn) (*health.Members, error) {
+func (c *Change) readMembers(ctx context.Context, conn *ops.Conn) (*health.Members, error) {
 	text, _, err := conn.EnsembleConfig(ctx)
 	if err != nil {
 		return nil, err
 	}
-	now := health.ParseMembers(string(text))
-	if now == nil {
+	current := health.ParseMembers(string(text))
+	if current == nil {
 		return nil, ErrStandalone
 	}
-	if !c.replaces && quorum.ParseGroups(string(text)).Weighted() {
+	if !c.replacesAll && quorum.ParseGroups(string(text)).Weighted() {
 		return nil, errWeighted
 	}
-	return now, nil
+	return current, nil
 }
 
 func withID(id int64) func(health.Member) bool {
 	return func(m health.Member) bool { return m.ID == id }
 }
 
-// voters returns the servers that vote after the change.
-func (c *Change) voters(now *health.Members) []health.Member {
-	next := slices.DeleteFunc(slices.Clone(now.Servers), func(m health.Member) bool {
+// votersAfterChange returns the servers that vote after the change.
+func (c *Change) votersAfterChange(current *health.Members) []health.Member {
+	next := slices.DeleteFunc(slices.Clone(current.Servers), func(m health.Member) bool {
 		return slices.Contains(c.leaving, m.ID) || slices.ContainsFunc(c.joining, withID(m.ID))
 	})
 	next = append(next, c.joining...)
@@ -164,9 +164,9 @@ func (c *Change) voters(now *health.Members) []health.Member {
 }
 
 // checkMajority fails unless a quorum of the future voters is certain to be up.
-func (c *Change) checkMajority(now *health.Members, p *health.Picture) error {
+func (c *Change) checkMajority(current *health.Members, p *health.Picture) error {
 	var next quorum.Quorum
-	for _, v := range c.voters(now) {
+	for _, v := range c.votersAfterChange(current) {
 		next.Voters = append(next.Voters, v.ID)
 	}
 	serving := make(quorum.Set)
@@ -179,16 +179,16 @@ func (c *Change) checkMajority(now *health.Members, p *health.Picture) error {
 	}
 	voters := next.Voters
 	if after := census.Under(next, serving); after.Commits != quorum.Yes {
-		var silent []string
+		var notServing []string
 		for _, id := range voters {
 			if census.Under(quorum.Quorum{Voters: []int64{id}}, serving).Commits != quorum.Yes {
-				silent = append(silent, strconv.FormatInt(id, 10))
+				notServing = append(notServing, strconv.FormatInt(id, 10))
 			}
 		}
 		for _, gap := range p.Gaps() {
 			c.warn("%s", gap)
 		}
-		return fmt.Errorf("%w: %d of %d, without %s", ErrNoMajority, after.Left.Min, len(voters), strings.Join(silent, ", "))
+		return fmt.Errorf("%w: %d of %d, without %s", ErrNoMajority, after.Left.Min, len(voters), strings.Join(notServing, ", "))
 	}
 	return nil
 }

@@ -18,31 +18,31 @@ type cleaner struct {
 
 // clean recursively removes stale entries from a directory. belowDenied is true at or below an unreadable
 // znode. The znodes there cannot be listed and may still exist, so their files are kept.
-func (c *cleaner) clean(name string, unknown bool) error {
+func (c *cleaner) clean(name string, belowDenied bool) error {
 	entries, err := c.files.ReadDir(name)
 	if err != nil {
 		return err
 	}
 	for _, e := range entries {
-		if err := c.cleanEntry(path.Join(name, e.Name()), e.IsDir(), unknown); err != nil {
+		if err := c.cleanEntry(path.Join(name, e.Name()), e.IsDir(), belowDenied); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-func (c *cleaner) cleanEntry(name string, isDir, unknown bool) error {
-	unknown = unknown || c.denied[name]
-	wanted := c.wanted[name] || (unknown && (c.adopt || c.written.has(name)))
+func (c *cleaner) cleanEntry(name string, isDir, belowDenied bool) error {
+	belowDenied = belowDenied || c.denied[name]
+	wanted := c.wanted[name] || (belowDenied && (c.adoptExisting || c.written.has(name)))
 	switch {
 	case folder.IsRecord(name):
 		return nil
-	case path.Base(name) == filetree.Temporary: // left by a mirror that was killed
+	case path.Base(name) == filetree.TempFileName: // left by a mirror that was killed
 		return c.files.Remove(name)
-	case !wanted && !c.ownsExtra(name):
+	case !wanted && !c.mayDeleteExtra(name):
 		c.setProblem(Problem{File: name, Err: ErrExtra})
 		return nil
-	case unknown && wanted:
+	case belowDenied && wanted:
 		if err := c.written.add(name); err != nil {
 			return err
 		}
@@ -52,7 +52,7 @@ func (c *cleaner) cleanEntry(name string, isDir, unknown bool) error {
 	if !isDir {
 		return nil
 	}
-	if err := c.clean(name, unknown); err != nil || wanted {
+	if err := c.clean(name, belowDenied); err != nil || wanted {
 		return err
 	}
 	if err := c.removeDir(name); !errors.Is(err, ErrInTheWay) { // a directory with someone else's files stays; those files have already been reported

@@ -25,7 +25,7 @@ type manifest struct {
 
 // openManifest reads a directory's manifest. If there is none, it returns an empty manifest and false.
 // Changes stay in memory until the first call to compact.
-func openManifest(root *os.Root) (l *manifest, listed bool, err error) {
+func openManifest(root *os.Root) (l *manifest, hasManifest bool, err error) {
 	l = &manifest{root: root, names: make(map[string]bool)}
 	f, err := root.Open(folder.Written)
 	switch {
@@ -34,7 +34,7 @@ func openManifest(root *os.Root) (l *manifest, listed bool, err error) {
 		return nil, false, err
 	default:
 		defer f.Close()
-		listed = true
+		hasManifest = true
 		r := bufio.NewReader(f)
 		for {
 			line, err := r.ReadString('\n')
@@ -49,7 +49,7 @@ func openManifest(root *os.Root) (l *manifest, listed bool, err error) {
 			}
 		}
 	}
-	return l, listed, nil
+	return l, hasManifest, nil
 }
 
 func (l *manifest) has(name string) bool { return l.names[name] }
@@ -89,7 +89,7 @@ func (l *manifest) compact() error {
 		text = append(text, "+"+name+"\n"...)
 	}
 	l.close() // Windows cannot replace an open file
-	if err := atomicfile.WriteUnsynced(l.root, folder.Written, filetree.Temporary, text); err != nil {
+	if err := atomicfile.WriteUnsynced(l.root, folder.Written, filetree.TempFileName, text); err != nil {
 		return err
 	}
 	f, err := l.root.OpenFile(folder.Written, os.O_WRONLY|os.O_APPEND, 0)

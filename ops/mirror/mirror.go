@@ -47,16 +47,16 @@ type Options struct {
 
 // Mirror keeps a directory in sync with a subtree.
 type Mirror struct {
-	w          *watch.Watcher
-	top        string // root of the mirrored subtree
-	opts       Options
-	dirs       *folder.Dirs    // used for the mirror's metadata files
-	files      filetree.Target // used for the znodes' files
-	written    *manifest
-	adopt      bool                      // the directory is a mirror but has no manifest, so treat existing files that match znodes as the mirror's own
-	problems   map[string]Problem        // by file
-	unreported map[string]bool           // files whose problems have not been reported yet
-	missing    map[string]folder.Absence // znodes that could not be copied, as last saved by recordMissing; initially nil
+	watcher       *watch.Watcher
+	rootZnode     string // root of the mirrored subtree
+	opts          Options
+	dirs          *folder.Dirs    // used for the mirror's metadata files
+	files         filetree.Target // used for the znodes' files
+	written       *manifest
+	adoptExisting bool                      // the directory is a mirror but has no manifest, so treat existing files that match znodes as the mirror's own
+	problems      map[string]Problem        // by file
+	unreported    map[string]bool           // files whose problems have not been reported yet
+	missing       map[string]folder.Absence // znodes that could not be copied, as last saved by recordMissing; initially nil
 }
 
 // Open is [New] without options.
@@ -96,7 +96,7 @@ func New(w *watch.Watcher, top, dir string, opts Options) (*Mirror, error) {
 
 func newMirror(w *watch.Watcher, top string, opts Options) *Mirror {
 	return &Mirror{
-		w: w, top: top, opts: opts, written: &manifest{names: make(map[string]bool)},
+		watcher: w, rootZnode: top, opts: opts, written: &manifest{names: make(map[string]bool)},
 		problems: make(map[string]Problem), unreported: make(map[string]bool),
 	}
 }
@@ -107,40 +107,40 @@ func (m *Mirror) Close() {
 	m.dirs.Close()
 }
 
-// removalMark is a special manifest entry that is added before any file is removed, and stays until
+// filesRemovedEntry is a special manifest entry that is added before any file is removed, and stays until
 // ClearRemoved. It cannot collide with a file name.
-const removalMark = "/removed"
+const filesRemovedEntry = "/removed"
 
 // HasRemoved reports whether this or an earlier Mirror has removed files from the directory since the last
 // ClearRemoved. If the whole subtree was deleted, this is the only sign that the directory changed.
-func (m *Mirror) HasRemoved() bool { return m.written.has(removalMark) }
+func (m *Mirror) HasRemoved() bool { return m.written.has(filesRemovedEntry) }
 
 // ClearRemoved resets HasRemoved. Call it after notifying the directory's consumers of the changes.
-func (m *Mirror) ClearRemoved() error { return m.written.remove(removalMark) }
+func (m *Mirror) ClearRemoved() error { return m.written.remove(filesRemovedEntry) }
 
-// readRecords loads the manifest and reports whether the directory is already a mirror of the znode. It fails
+// loadMetadata loads the manifest and reports whether the directory is already a mirror of the znode. It fails
 // for any other non-empty directory.
-func (m *Mirror) readRecords() (known bool, err error) {
-	if known, err = isMirrorOf(m.top, m.dirs.Top); err != nil {
+func (m *Mirror) loadMetadata() (known bool, err error) {
+	if known, err = isMirrorOf(m.rootZnode, m.dirs.Top); err != nil {
 		return false, err
 	}
-	var listed bool
-	m.written, listed, err = openManifest(m.dirs.Top)
-	m.adopt = known && !listed
+	var hasManifest bool
+	m.written, hasManifest, err = openManifest(m.dirs.Top)
+	m.adoptExisting = known && !hasManifest
 	return known, err
 }
 
 // claim records in the directory that it mirrors m.rootZnode. It fails if the directory has unrelated
 // content.
 func (m *Mirror) claim() error {
-	known, err := m.readRecords()
+	known, err := m.loadMetadata()
 	if err == nil && !known {
-		err = m.dirs.Top.WriteFile(folder.Owner, []byte(m.top+"\n"), 0o600)
+		err = m.dirs.Top.WriteFile(folder.Owner, []byte(m.rootZnode+"\n"), 0o600)
 	}
 	if err == nil {
 		err = m.written.setSource(m.opts.Source)
 	}
-	if err != nil || m.adopt {
+	if err != nil || m.adoptExisting {
 		return err
 	}
 	return m.written.compact()
@@ -149,28 +149,28 @@ func (m *Mirror) claim() error {
 // syncAll synchronizes the whole directory with the subtree.
 func (m *Mirror) syncAll() error {
 	c := cleaner{Mirror: m, wanted: map[string]bool{".": true, folder.Value: true}, denied: make(map[string]bool)}
-	for z := range m.w.All() {
-		name := m.name(z.Path)
+	for z := range m.watcher.All() {
+		name := m.fileName(z.Path)
 		c.wanted[name] = true
 		if z.Stat.NumChildren > 0 {
 			c.wanted[path.Join(name, folder.Value)] = true
 		}
 	}
-	for p := range m.w.Denied() {
-		c.denied[m.name(p)] = true
+	for p := range m.watcher.Denied() {
+		c.denied[m.fileName(p)] = true
 	}
 	if err := c.clean(".", c.denied["."]); err != nil {
 		return err
 	}
-	if err := m.update(m.top); err != nil {
+	if err := m.update(m.rootZnode); err != nil {
 		return err
 	}
-	for z := range m.w.All() {
+	for z := range m.watcher.All() {
 		if err := m.update(z.Path); err != nil {
 			return err
 		}
 	}
-	for p := range m.w.Denied() {
+	for p := range m.watcher.Denied() {
 		if err := m.update(p); err != nil {
 			return err
 		}
@@ -182,10 +182,10 @@ func (m *Mirror) syncAll() error {
 // markFinished saves the list of znodes that syncAll could not copy, which also undoes markUnfinished. If the
 // directory had no manifest, it writes one.
 func (m *Mirror) markFinished() error {
-	if err := m.recordMissing(); err != nil || !m.adopt {
+	if err := m.recordMissing(); err != nil || !m.adoptExisting {
 		return err
 	}
-	m.adopt = false
+	m.adoptExisting = false
 	return m.written.compact()
 }
 
@@ -198,8 +198,8 @@ func (m *Mirror) Apply(events []watch.Event) error {
 		// The parent becomes a directory before its first child is written, and a file after its last child is
 		// removed.
 		steps := []string{e.Path}
-		if up := ops.Parent(e.Path); e.Path != m.top {
-			if _, ok := m.w.Get(up); ok {
+		if up := ops.Parent(e.Path); e.Path != m.rootZnode {
+			if _, ok := m.watcher.Get(up); ok {
 				steps = []string{up, e.Path}
 			}
 			if e.Kind == watch.Deleted {
@@ -242,15 +242,15 @@ func (m *Mirror) retryCollisions() error {
 // update synchronizes the file or directory of one znode. A failure that affects only this znode is recorded
 // as a Problem instead of being returned.
 func (m *Mirror) update(znode string) error {
-	name := m.name(znode)
-	err := m.put(znode, name)
+	name := m.fileName(znode)
+	err := m.syncZnode(znode, name)
 	if bad, ok := errors.AsType[*filetree.NameCollisionError](err); ok {
-		err = sameFileError(bad.For(znode))
+		err = sameFileError(bad.MessageFor(znode))
 	}
-	if bad, ok := errors.AsType[*fs.PathError](err); ok && (Problem{Err: bad.Err}).isLocal() {
+	if bad, ok := errors.AsType[*fs.PathError](err); ok && (Problem{Err: bad.Err}).isZnodeSpecific() {
 		err = bad.Err // the Problem already contains the file name
 	}
-	if p := (Problem{Znode: znode, File: name, Err: err}); err != nil && !p.isLocal() {
+	if p := (Problem{Znode: znode, File: name, Err: err}); err != nil && !p.isZnodeSpecific() {
 		return err
 	}
 	m.setProblem(Problem{Znode: znode, File: name, Err: err})
@@ -259,18 +259,18 @@ func (m *Mirror) update(znode string) error {
 
 // syncZnode creates, updates or removes the file or directory name so that it matches the znode's cached
 // state.
-func (m *Mirror) put(znode, name string) error {
-	if m.w.IsDenied(znode) {
+func (m *Mirror) syncZnode(znode, name string) error {
+	if m.watcher.IsDenied(znode) {
 		return ops.ErrNoAuth
 	}
-	z, ok := m.w.Get(znode)
+	z, ok := m.watcher.Get(znode)
 	switch {
 	case ok && m.isLeaf(z):
 		if err := m.removeDir(name); err != nil {
 			return err
 		}
 		return m.writeLeaf(name, z.Data, z.Stat.EphemeralOwner != 0)
-	case !ok && znode != m.top:
+	case !ok && znode != m.rootZnode:
 		if err := m.removeDir(name); err != nil {
 			if errors.Is(err, ErrInTheWay) { // keep a directory that contains someone else's files
 				return nil
@@ -343,14 +343,14 @@ func (m *Mirror) makeDir(name string) error {
 		return err
 	case info == nil:
 	case info.IsDir():
-		if m.adopt {
+		if m.adoptExisting {
 			err = m.written.add(name)
 		}
-		if err != nil || !m.owns(name) {
+		if err != nil || !m.mayOverwrite(name) {
 			return err
 		}
 		return m.setDirMode(name)
-	case !m.owns(name):
+	case !m.mayOverwrite(name):
 		return ErrInTheWay
 	default:
 		if err := m.files.Remove(name); err != nil {
@@ -378,11 +378,11 @@ func (m *Mirror) removeDir(name string) error {
 		if err != nil {
 			return err
 		}
-		if len(entries) > 0 || !m.owns(name) {
+		if len(entries) > 0 || !m.mayOverwrite(name) {
 			return ErrInTheWay
 		}
 	}
-	if err := m.written.add(removalMark); err != nil {
+	if err := m.written.add(filesRemovedEntry); err != nil {
 		return err
 	}
 	if err := m.files.RemoveAll(name); err != nil {
@@ -393,12 +393,12 @@ func (m *Mirror) removeDir(name string) error {
 
 // removeFile deletes a file if it exists and the mirror may delete it.
 func (m *Mirror) removeFile(name string) error {
-	if !m.owns(name) {
+	if !m.mayOverwrite(name) {
 		return nil
 	}
 	_, err := m.files.Lstat(name)
 	if err == nil {
-		err = m.written.add(removalMark)
+		err = m.written.add(filesRemovedEntry)
 	}
 	if err == nil {
 		err = m.files.Remove(name)
@@ -430,7 +430,7 @@ func (m *Mirror) write(name string, data []byte) error {
 			return err
 		}
 		return m.files.Chmod(name, m.opts.Mode)
-	case !m.owns(name):
+	case !m.mayOverwrite(name):
 		return ErrInTheWay
 	}
 	return m.create(name, func() error { return m.files.Replace(name, data, m.opts.fileMode(info)) })

@@ -35,8 +35,8 @@ func (sameFileError) Unwrap() error   { return folder.ErrSameFile }
 // invalidNameErrors are the errors with which a file system rejects a name.
 var invalidNameErrors = []error{syscall.ENAMETOOLONG, syscall.EILSEQ, syscall.EINVAL}
 
-// isLocal reports whether the problem is limited to this znode, so that mirroring can continue.
-func (p Problem) isLocal() bool {
+// isZnodeSpecific reports whether the problem is limited to this znode, so that mirroring can continue.
+func (p Problem) isZnodeSpecific() bool {
 	return slices.ContainsFunc(append([]error{ops.ErrNoAuth, ErrInTheWay, folder.ErrSameFile, syscall.ENOTDIR}, invalidNameErrors...), func(err error) bool { return errors.Is(p.Err, err) })
 }
 
@@ -58,7 +58,7 @@ func (m *Mirror) setProblem(p Problem) {
 func (m *Mirror) reportNewProblems() {
 	if m.opts.Report != nil {
 		for _, name := range slices.Sorted(maps.Keys(m.unreported)) {
-			if p, ok := m.problems[name]; ok && !m.failsWithParent(p) {
+			if p, ok := m.problems[name]; ok && !m.isCausedByParent(p) {
 				m.opts.Report(p)
 			}
 		}
@@ -78,7 +78,7 @@ func (m *Mirror) markUnfinished() error {
 func (m *Mirror) recordMissing() error {
 	missing := make(map[string]folder.Absence)
 	for _, p := range m.problems {
-		below := strings.TrimSuffix(strings.TrimPrefix(p.Znode, strings.TrimSuffix(m.top, "/")), "/")
+		below := strings.TrimSuffix(strings.TrimPrefix(p.Znode, strings.TrimSuffix(m.rootZnode, "/")), "/")
 		switch {
 		case errors.Is(p.Err, ops.ErrNoAuth):
 			missing[below] = folder.Denied
@@ -96,8 +96,8 @@ func (m *Mirror) recordMissing() error {
 	return nil
 }
 
-// failsWithParent reports whether p is only a consequence of failing to create the parent's directory.
-func (m *Mirror) failsWithParent(p Problem) bool {
+// isCausedByParent reports whether p is only a consequence of failing to create the parent's directory.
+func (m *Mirror) isCausedByParent(p Problem) bool {
 	above, ok := m.problems[path.Dir(p.File)]
 	return ok && p.File != "." && p.Znode != "" && above.Znode != "" && !errors.Is(p.Err, ops.ErrNoAuth) && !errors.Is(above.Err, ops.ErrNoAuth)
 }
@@ -106,7 +106,7 @@ func (m *Mirror) failsWithParent(p Problem) bool {
 func (m *Mirror) Problems() []Problem {
 	var all []Problem
 	for _, name := range slices.Sorted(maps.Keys(m.problems)) {
-		if p := m.problems[name]; !m.failsWithParent(p) {
+		if p := m.problems[name]; !m.isCausedByParent(p) {
 			all = append(all, p)
 		}
 	}

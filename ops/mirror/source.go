@@ -8,9 +8,9 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// sourceMark is the prefix of the manifest entry that stores [Options.Source]. Older releases preserve such
+// sourceEntryPrefix is the prefix of the manifest entry that stores [Options.Source]. Older releases preserve such
 // an entry, and it cannot collide with a file name.
-const sourceMark = "/source/"
+const sourceEntryPrefix = "/source/"
 
 // SourceOf returns the [Options.Source] recorded in dir. It returns "" if dir is not a mirror of top or has
 // no recorded source.
@@ -38,8 +38,8 @@ func SetSource(dir, source string) error {
 		return err
 	}
 	defer func() { _ = root.Close() }() // nothing to flush
-	written, listed, err := openManifest(root)
-	if err != nil || !listed || includesSource(written.source(), source) {
+	written, hasManifest, err := openManifest(root)
+	if err != nil || !hasManifest || includesSource(written.source(), source) {
 		return err
 	}
 	defer written.close()
@@ -51,7 +51,7 @@ func SetSource(dir, source string) error {
 
 func (l *manifest) source() string {
 	for name := range l.names {
-		if source, ok := strings.CutPrefix(name, sourceMark); ok {
+		if source, ok := strings.CutPrefix(name, sourceEntryPrefix); ok {
 			return source
 		}
 	}
@@ -64,10 +64,10 @@ func (l *manifest) setSource(source string) error {
 	if source == "" || includesSource(old, source) {
 		return nil
 	}
-	if err := l.remove(sourceMark + old); err != nil {
+	if err := l.remove(sourceEntryPrefix + old); err != nil {
 		return err
 	}
-	return l.add(sourceMark + source)
+	return l.add(sourceEntryPrefix + source)
 }
 
 // includesSource reports whether source adds nothing to the recorded connection string: it has the same chroot

@@ -49,11 +49,11 @@ type Reader struct {
 	// RefuseCR makes Read reject text with CR-only line endings, as Line always does.
 	RefuseCR bool
 
-	in      *bufio.Reader
-	begun   bool
-	utf16   bool
-	line    int    // number of the most recently read line
-	pending []byte // part of the current line that Read has not returned yet
+	in         *bufio.Reader
+	checkedBOM bool
+	utf16      bool
+	lineNumber int    // number of the most recently read line
+	pending    []byte // part of the current line that Read has not returned yet
 }
 
 // NewReader returns a Reader of r. It does not read from r yet.
@@ -65,8 +65,8 @@ func (r *Reader) Waits() bool { return r.in.Buffered() == 0 }
 // Line returns the next line without its line ending, or [io.EOF] after the last line. The caller may retain
 // the slice.
 func (r *Reader) Line() ([]byte, error) {
-	line, ended, err := r.next()
-	if err == nil && !ended {
+	line, hasNewline, err := r.readLine()
+	if err == nil && !hasNewline {
 		err = r.checkCROnly(line)
 	}
 	if err != nil {
@@ -77,28 +77,28 @@ func (r *Reader) Line() ([]byte, error) {
 
 // checkCROnly rejects text that appears to be a single line because it uses CR-only line endings.
 func (r *Reader) checkCROnly(line []byte) error {
-	if r.line == 1 && bytes.IndexByte(line, '\r') >= 0 {
+	if r.lineNumber == 1 && bytes.IndexByte(line, '\r') >= 0 {
 		return r.lineError(ErrText, `ends with CR alone (classic Mac OS line endings): `+convertLineEnds.With())
 	}
 	return nil
 }
 
-// next returns the next line, and whether it ended with a newline.
-func (r *Reader) next() (line []byte, ended bool, err error) {
-	if !r.begun {
-		r.begun = true
+// readLine returns the next line, and whether it ended with a newline.
+func (r *Reader) readLine() (line []byte, hasNewline bool, err error) {
+	if !r.checkedBOM {
+		r.checkedBOM = true
 		if err := r.skipBOM(); err != nil {
 			return nil, false, err
 		}
 	}
 	line = []byte{}
-	for !ended {
+	for !hasNewline {
 		part, err := r.in.ReadSlice('\n')
-		if ended = err == nil; ended {
+		if hasNewline = err == nil; hasNewline {
 			part = part[:len(part)-1]
 		}
-		if len(line) == 0 && (len(part) > 0 || ended) {
-			r.line++
+		if len(line) == 0 && (len(part) > 0 || hasNewline) {
+			r.lineNumber++
 		}
 		if line = append(line, part...); r.MaxLine > 0 && len(line) > r.MaxLine {
 			return nil, false, r.lineError(ErrTooLong, fmt.Sprintf("has more than %d bytes", r.MaxLine))
@@ -110,10 +110,10 @@ func (r *Reader) next() (line []byte, ended bool, err error) {
 			return nil, false, err
 		}
 	}
-	if ended {
+	if hasNewline {
 		line = bytes.TrimSuffix(line, []byte("\r"))
 	}
-	return line, ended, r.checkEncoding(line)
+	return line, hasNewline, r.checkEncoding(line)
 }
 
 // skipBOM detects the encoding from the byte-order mark. It peeks past the first byte only if that could
@@ -157,19 +157,19 @@ func (r *Reader) checkEncoding(line []byte) error {
 	return nil
 }
 
-func (r *Reader) lineError(kind error, text string) error { return &Error{r.line, text, kind} }
+func (r *Reader) lineError(kind error, text string) error { return &Error{r.lineNumber, text, kind} }
 
 // Read implements [io.Reader]. It produces UTF-8 text with Unix line endings.
 func (r *Reader) Read(p []byte) (int, error) {
 	for len(r.pending) == 0 {
-		line, ended, err := r.next()
-		if err == nil && !ended && r.RefuseCR {
+		line, hasNewline, err := r.readLine()
+		if err == nil && !hasNewline && r.RefuseCR {
 			err = r.checkCROnly(bytes.TrimSuffix(line, []byte("\r")))
 		}
 		if err != nil {
 			return 0, err
 		}
-		if r.pending = line; ended {
+		if r.pending = line; hasNewline {
 			r.pending = append(line, '\n')
 		}
 	}

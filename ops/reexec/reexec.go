@@ -20,8 +20,8 @@ const roleVariable = "ZOOCTL_CHILD"
 var ErrChildNotCalled = errors.New("this program does not call reexec.Child first, so it cannot run itself as a helper")
 
 var (
-	roles  = make(map[string]func() int) // written during the initialisation of packages only
-	called atomic.Bool
+	roles       = make(map[string]func() int) // written during the initialisation of packages only
+	childCalled atomic.Bool
 )
 
 // Register sets the main function for helper processes with the given role. run returns the exit code.
@@ -36,7 +36,7 @@ func Register(role string, run func() int) bool {
 // exit code and true; the caller must exit with that code. Child unsets the role's environment variable
 // first, so that subprocesses do not inherit it.
 func Child() (code int, ok bool) {
-	called.Store(true)
+	childCalled.Store(true)
 	run := roles[os.Getenv(roleVariable)]
 	_ = os.Unsetenv(roleVariable) // fails only for an invalid name
 	if run == nil {
@@ -48,7 +48,7 @@ func Child() (code int, ok bool) {
 // Command returns a command that runs this program as a helper with the given role and the environment env.
 // title becomes the command line shown by tools such as ps.
 func Command(role, title string, env []string) (*exec.Cmd, error) {
-	if !called.Load() {
+	if !childCalled.Load() {
 		return nil, ErrChildNotCalled
 	}
 	exe, err := executable()
@@ -68,11 +68,11 @@ const procSelfExe = "/proc/self/exe"
 // /proc/self/exe if the file was deleted or replaced, for example by an upgrade or when 'go run' exited.
 func executable() (string, error) {
 	exe, err := os.Executable()
-	mine, gone := os.Stat(procSelfExe)
-	if gone != nil || runtime.GOOS != "linux" {
+	running, procErr := os.Stat(procSelfExe)
+	if procErr != nil || runtime.GOOS != "linux" {
 		return exe, err
 	}
-	if there, err := os.Stat(exe); err == nil && os.SameFile(mine, there) {
+	if onDisk, err := os.Stat(exe); err == nil && os.SameFile(running, onDisk) {
 		return exe, nil // prefer the real path, so that process lists show the program's name
 	}
 	return procSelfExe, nil

@@ -12,14 +12,14 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// node is the last known state of a znode.
-type node struct {
-	read   bool // has been read successfully at least once
-	stat   ops.Stat
-	data   []byte
-	names  map[string]bool // names of the cached children
-	listed map[string]bool // child names as last listed by the server; see usesChildLists
-	denied bool            // the last read was denied
+// cacheEntry is the last known state of a znode.
+type cacheEntry struct {
+	everRead       bool // has been read successfully at least once
+	stat           ops.Stat
+	data           []byte
+	cachedChildren map[string]bool // names of the cached children
+	listedChildren map[string]bool // child names as last listed by the server; see usesChildLists
+	denied         bool            // the last read was denied
 }
 
 // Znode is the last known state of a znode.
@@ -38,9 +38,9 @@ func (w *Watcher) Get(path string) (Znode, bool) {
 	}
 	stat := n.stat
 	if w.opts.Recursive { // the cached count may be stale, because a recursive watch does not reread the parent of a new child
-		stat.NumChildren = int32(len(n.names))
+		stat.NumChildren = int32(len(n.cachedChildren))
 	}
-	if w.selection.hidePlaceholders && (n.names[recipelayout.Placeholder] || (!w.opts.Recursive && n.listed[recipelayout.Placeholder])) {
+	if w.selection.hidePlaceholders && (n.cachedChildren[recipelayout.Placeholder] || (!w.opts.Recursive && n.listedChildren[recipelayout.Placeholder])) {
 		stat.NumChildren--
 	}
 	return Znode{path, stat, n.data}, true
@@ -85,8 +85,8 @@ const pathsPerRead = 16000
 
 // read reads the znodes at paths. For a recursive watch, it also reads all descendants if wholeSubtree is
 // set. Otherwise it descends only into new znodes that it finds in child lists.
-func (w *Watcher) read(ctx context.Context, paths []string, whole bool) ([]readResult, error) {
-	want := ops.Want{Stat: true, Data: w.opts.Values, Children: whole || !w.opts.Recursive}
+func (w *Watcher) read(ctx context.Context, paths []string, wholeSubtree bool) ([]readResult, error) {
+	want := ops.Want{Stat: true, Data: w.opts.Values, Children: wholeSubtree || !w.opts.Recursive}
 	var all []readResult
 	for len(paths) > 0 {
 		level := len(all)
@@ -109,14 +109,14 @@ func (w *Watcher) read(ctx context.Context, paths []string, whole bool) ([]readR
 		var below []string
 		for _, f := range all[level:] {
 			old := w.nodes[f.path]
-			anew := whole || old == nil || !old.isSameZnode(f.Stat)
+			readAllChildren := wholeSubtree || old == nil || !old.isSameZnode(f.Stat)
 			names := f.Children
-			if whole && old != nil && f.Err != nil && !errors.Is(f.Err, ops.ErrNoNode) {
+			if wholeSubtree && old != nil && f.Err != nil && !errors.Is(f.Err, ops.ErrNoNode) {
 				// The child list is unreadable, but known children may still exist and be readable.
-				names = slices.Collect(maps.Keys(old.names))
+				names = slices.Collect(maps.Keys(old.cachedChildren))
 			}
 			for _, name := range names {
-				if p := ops.Join(f.path, name); (anew || w.nodes[p] == nil) && w.selection.tracks(p) {
+				if p := ops.Join(f.path, name); (readAllChildren || w.nodes[p] == nil) && w.selection.tracks(p) {
 					below = append(below, p)
 				}
 			}
@@ -129,7 +129,7 @@ func (w *Watcher) read(ctx context.Context, paths []string, whole bool) ([]readR
 
 // processBatch reads the znodes for which w.batch has watch notifications, updates the cache, and returns an
 // event for each difference.
-func (w *Watcher) apply(ctx context.Context) ([]Event, error) {
+func (w *Watcher) processBatch(ctx context.Context) ([]Event, error) {
 	byPath := make(map[string]ops.Notice, len(w.batch))
 	paths := make([]string, len(w.batch))
 	for i, n := range w.batch {
@@ -150,9 +150,9 @@ func (w *Watcher) apply(ctx context.Context) ([]Event, error) {
 	return d.events, nil
 }
 
-// compare updates the cache after a full reread. It returns the differences, preceded by a Gap event if
+// reconcileFullRead updates the cache after a full reread. It returns the differences, preceded by a Gap event if
 // changes may have been missed.
-func (w *Watcher) compare(reads []readResult, seen ops.Mark) []Event {
+func (w *Watcher) reconcileFullRead(reads []readResult, seen ops.Mark) []Event {
 	d := w.newReconciler()
 	d.synthetic, d.onlyDenied = true, !w.loaded
 	if w.loaded && seen.Zxid > w.reportedUpTo.Zxid {
@@ -177,15 +177,15 @@ func (w *Watcher) compare(reads []readResult, seen ops.Mark) []Event {
 // addInitialEvents builds the events for Options.Initial. They need nearly as much memory as the cache, so
 // they are built lazily, once the replies from the initial load can be freed.
 func (w *Watcher) addInitialEvents() {
-	if w.existing == nil {
+	if w.initialPaths == nil {
 		return
 	}
-	events := make([]Event, len(w.existing))
-	for i, path := range w.existing {
+	events := make([]Event, len(w.initialPaths))
+	for i, path := range w.initialPaths {
 		n := w.nodes[path]
 		events[i] = Event{Time: time.Now(), Kind: Created, Path: path, Zxid: n.stat.Czxid, Stat: n.stat, Data: n.data, Synthetic: true}
 	}
-	w.queued, w.existing = concat(w.queued, w.selected(events)), nil
+	w.queued, w.initialPaths = concat(w.queued, w.filterEvents(events)), nil
 }
 
 // eventOrder returns the zxid by which to sort the event for a new or changed znode. New parents sort before
@@ -199,20 +199,20 @@ func (w *Watcher) eventOrder(s readResult) int64 {
 
 // isSameZnode reports whether s belongs to this znode rather than to a recreated one. It compares Ctime too,
 // because servers that have lost their data reuse zxids.
-func (n *node) isSameZnode(s ops.Stat) bool {
-	return n.read && n.stat.Czxid == s.Czxid && n.stat.Ctime == s.Ctime
+func (n *cacheEntry) isSameZnode(s ops.Stat) bool {
+	return n.everRead && n.stat.Czxid == s.Czxid && n.stat.Ctime == s.Ctime
 }
 
 // usesChildLists reports whether new znodes can be discovered only by listing children.
 func (w *Watcher) usesChildLists() bool { return !w.opts.Recursive || !w.tail.Stays() }
 
-// add adds a znode to the cache.
-func (w *Watcher) add(path string, n *node) {
+// addToCache adds a znode to the cache.
+func (w *Watcher) addToCache(path string, n *cacheEntry) {
 	w.nodes[path] = n
 	if up := w.nodes[ops.Parent(path)]; up != nil && path != "/" && w.opts.Recursive {
-		if up.names == nil {
-			up.names = make(map[string]bool)
+		if up.cachedChildren == nil {
+			up.cachedChildren = make(map[string]bool)
 		}
-		up.names[ops.Base(path)] = true
+		up.cachedChildren[ops.Base(path)] = true
 	}
 }

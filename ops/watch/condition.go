@@ -19,7 +19,7 @@ type Condition struct {
 	holds              func(z Znode, event Kind) bool
 }
 
-var fields = map[string]func(z Znode, event Kind) string{
+var conditionFields = map[string]func(z Znode, event Kind) string{
 	"event":    func(_ Znode, k Kind) string { return string(k) },
 	"path":     func(z Znode, _ Kind) string { return z.Path },
 	"value":    func(z Znode, _ Kind) string { return string(z.Data) },
@@ -40,7 +40,7 @@ func ParseCondition(text string) (Condition, error) {
 		return bad("want FIELD=VALUE, or !=, ~, <, <=, > or >= in place of =")
 	}
 	name := strings.TrimSpace(text[:at])
-	field := fields[name]
+	field := conditionFields[name]
 	if field == nil {
 		return bad("want event, path, value, version, size or children before %q", text[at:at+1])
 	}

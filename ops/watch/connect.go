@@ -62,7 +62,7 @@ func (w *Watcher) resume(ctx context.Context) ([]Event, error) {
 		}
 	}
 	w.reportReachability(false, "a server is reachable again")
-	events := w.compare(reads, tail.Seen())
+	events := w.reconcileFullRead(reads, tail.Seen())
 	w.polls = pollSchedule{}
 	w.polls.recordPoll(w.nodes)
 	return events, nil
@@ -89,9 +89,9 @@ func (w *Watcher) dialUpToDate(ctx context.Context, waiting func(error)) (*ops.C
 	seen := max(w.reportedUpTo.Zxid, w.readUpTo)
 	// A server that lacks the requested zxid just closes the connection, which looks like an outage. The dial
 	// during Open may wait out an outage indefinitely, so it starts without requiring a zxid.
-	mayBeRefused := w.opened || seen == 0
+	requireZxid := w.opened || seen == 0
 	for refused := 1; ; refused++ {
-		if mayBeRefused {
+		if requireZxid {
 			conn, err := w.dial(ctx, seen)
 			if err == nil || ctx.Err() != nil || seen == 0 || !w.needsReconnect(err) {
 				return conn, err
@@ -108,7 +108,7 @@ func (w *Watcher) dialUpToDate(ctx context.Context, waiting func(error)) (*ops.C
 		}
 		synced := conn.Sync(ctx, "/") == nil
 		switch {
-		case !mayBeRefused && conn.Seen() >= seen:
+		case !requireZxid && conn.Seen() >= seen:
 			return conn, nil
 		case refused > 1 && synced && conn.Seen() < seen:
 			w.reportedUnreachable = true // force the next message, even if no outage was reported
@@ -117,8 +117,8 @@ func (w *Watcher) dialUpToDate(ctx context.Context, waiting func(error)) (*ops.C
 			return conn, nil
 		}
 		_ = conn.Close() // this session was only a probe
-		mayBeRefused = mayBeRefused || !synced
-		if !await.Pause(ctx, retryPause) {
+		requireZxid = requireZxid || !synced
+		if !await.Sleep(ctx, retryPause) {
 			return nil, ctx.Err()
 		}
 	}

@@ -29,7 +29,7 @@ type Kinds []Kind
 
 func (l Limits) wants(e Event) bool { return l.Only == nil || slices.Contains(*l.Only, e.Kind) }
 
-func (l Limits) isFulfilledBy(e Event) bool {
+func (l Limits) matchesUntil(e Event) bool {
 	return l.Until != nil && (e.Kind != Gap || l.Until.mentionsKind(Gap)) && l.Until.Of(e)
 }
 
@@ -37,7 +37,7 @@ func (l Limits) isFulfilledBy(e Event) bool {
 // next call, or for a Watcher that continues from State.
 func (w *Watcher) Follow(ctx context.Context, limits Limits) iter.Seq2[[]Event, error] {
 	return func(yield func([]Event, error) bool) {
-		timed, cancel := await.Within(ctx, limits.For, context.DeadlineExceeded)
+		timed, cancel := await.WithOptionalTimeout(ctx, limits.For, context.DeadlineExceeded)
 		defer cancel()
 		w.limits = limits
 		w.opts.Children = w.opts.Children || limits.NeedsChildren()
@@ -59,7 +59,7 @@ func (w *Watcher) Follow(ctx context.Context, limits Limits) iter.Seq2[[]Event, 
 			default:
 				return
 			}
-			n, enough := limits.cut(events, &counted)
+			n, enough := limits.applyTo(events, &counted)
 			if n < len(events) { // an empty subslice would keep the whole batch in memory
 				w.queued = events[n:]
 			}
@@ -102,13 +102,13 @@ func (w *Watcher) nextOrWake(ctx context.Context, wake <-chan struct{}) ([]Event
 
 // applyTo returns how many leading events are within the limits, and whether a limit has been reached. It
 // updates counted, the running total for l.Count.
-func (l Limits) cut(events []Event, counted *int) (n int, enough bool) {
+func (l Limits) applyTo(events []Event, counted *int) (n int, enough bool) {
 	for i, e := range events {
 		counts := e.Kind != Gap && l.wants(e)
 		if counts {
 			*counted++
 		}
-		if l.isFulfilledBy(e) || (counts && *counted == l.Count) {
+		if l.matchesUntil(e) || (counts && *counted == l.Count) {
 			return i + 1, true
 		}
 	}

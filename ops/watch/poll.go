@@ -24,30 +24,30 @@ const (
 type pollSchedule struct {
 	next      time.Time
 	notBefore time.Time     // earliest time that maxPollRate allows
-	pause     time.Duration // current interval between polls
+	interval  time.Duration // current interval between polls
 }
 
 // recordPoll schedules the next poll after nodes have been read.
-func (s *pollSchedule) recordPoll(nodes map[string]*node) {
+func (s *pollSchedule) recordPoll(nodes map[string]*cacheEntry) {
 	bytes := 0
 	for _, n := range nodes {
 		bytes += statBytes + int(n.stat.DataLength)
 	}
 	now := time.Now()
-	s.pause = min(max(2*s.pause, minPollInterval), maxPollInterval)
+	s.interval = min(max(2*s.interval, minPollInterval), maxPollInterval)
 	s.notBefore = now.Add(time.Duration(bytes) * time.Second / maxPollRate)
-	s.next = later(now.Add(s.pause), s.notBefore)
+	s.next = laterOf(now.Add(s.interval), s.notBefore)
 }
 
 // recordChange brings the next poll forward, because more changes may follow, some without an event.
 func (s *pollSchedule) recordChange() {
-	s.pause = 0
-	if soon := later(time.Now().Add(minPollInterval), s.notBefore); soon.Before(s.next) {
+	s.interval = 0
+	if soon := laterOf(time.Now().Add(minPollInterval), s.notBefore); soon.Before(s.next) {
 		s.next = soon
 	}
 }
 
-func later(a, b time.Time) time.Time {
+func laterOf(a, b time.Time) time.Time {
 	if a.After(b) {
 		return a
 	}
@@ -97,7 +97,7 @@ func (w *Watcher) pollChanges(ctx context.Context) (silent []ops.Notice, err err
 		}
 		for i, f := range found {
 			p := some[i]
-			if w.differs(p, f) && w.tail.Pending(p) == (ops.Notice{Path: p}) {
+			if w.differsFromCache(p, f) && w.tail.Pending(p) == (ops.Notice{Path: p}) {
 				silent = append(silent, ops.Notice{Path: p})
 			}
 			if !w.opts.Recursive {
@@ -113,8 +113,8 @@ func (w *Watcher) pollChanges(ctx context.Context) (silent []ops.Notice, err err
 	return silent, nil
 }
 
-// differs reports whether the znode at path has changed since it was read.
-func (w *Watcher) differs(path string, f ops.Found) bool {
+// differsFromCache reports whether the znode at path has changed since it was read.
+func (w *Watcher) differsFromCache(path string, f ops.Found) bool {
 	n := w.nodes[path]
 	switch {
 	case errors.Is(f.Err, ops.ErrNoNode):

@@ -15,16 +15,16 @@ import (
 type reconciler struct {
 	*Watcher
 
-	notices    map[string]ops.Notice // counts of the watch events that caused the reads, by path
-	gone       map[string]*node      // znodes that this reconciler has removed from the cache
-	pending    map[string]bool       // memoized results of isPending
+	notices    map[string]ops.Notice  // counts of the watch events that caused the reads, by path
+	removed    map[string]*cacheEntry // znodes that this reconciler has removed from the cache
+	pending    map[string]bool        // memoized results of hasPendingCreateOrDelete
 	synthetic  bool
 	onlyDenied bool // emit only Denied events during the initial load; see addInitialEvents
 	events     []Event
 }
 
 func (w *Watcher) newReconciler() *reconciler {
-	return &reconciler{Watcher: w, gone: make(map[string]*node), pending: make(map[string]bool)}
+	return &reconciler{Watcher: w, removed: make(map[string]*cacheEntry), pending: make(map[string]bool)}
 }
 
 // compareAll compares reads with the cache. It reports deletions first, children before parents, and then
@@ -33,11 +33,11 @@ func (w *Watcher) newReconciler() *reconciler {
 //
 // It returns the reads that must be deferred to the next batch, because the creation or deletion of an
 // ancestor has to be reported first.
-func (d *reconciler) compareAll(reads []readResult) (early []readResult) {
+func (d *reconciler) compareAll(reads []readResult) (deferred []readResult) {
 	reads = slices.DeleteFunc(reads, func(s readResult) bool {
 		wait := d.mustDefer(s)
 		if wait {
-			early = append(early, s)
+			deferred = append(deferred, s)
 		}
 		return wait
 	})
@@ -51,7 +51,7 @@ func (d *reconciler) compareAll(reads []readResult) (early []readResult) {
 		d.compareOne(s)
 		reads[i] = readResult{} // the cache has a copy; avoid holding the subtree in memory twice
 	}
-	return early
+	return deferred
 }
 
 // mustDefer reports whether s is a new znode with an ancestor whose creation or deletion has not been
@@ -61,25 +61,25 @@ func (d *reconciler) mustDefer(s readResult) bool {
 	if old := d.nodes[s.path]; s.Err != nil || (old != nil && old.isSameZnode(s.Stat)) {
 		return false
 	}
-	return s.path != "/" && !slices.Contains(d.opts.Paths, s.path) && d.isPending(ops.Parent(s.path))
+	return s.path != "/" && !slices.Contains(d.opts.Paths, s.path) && d.hasPendingCreateOrDelete(ops.Parent(s.path))
 }
 
 // hasPendingCreateOrDelete reports whether path or a watched ancestor was created or deleted after the
 // current batch of notices was taken. Results are memoized, so that a deep tree takes no longer than a flat
 // one.
-func (d *reconciler) isPending(path string) bool {
+func (d *reconciler) hasPendingCreateOrDelete(path string) bool {
 	is, known := d.pending[path]
 	if known {
 		return is
 	}
 	n := d.tail.Pending(path)
-	is = n.Created+n.Deleted > 0 || (path != "/" && !slices.Contains(d.opts.Paths, path) && d.isPending(ops.Parent(path)))
+	is = n.Created+n.Deleted > 0 || (path != "/" && !slices.Contains(d.opts.Paths, path) && d.hasPendingCreateOrDelete(ops.Parent(path)))
 	d.pending[path] = is
 	return is
 }
 
-// notice returns a znode's event counts from the current batch, plus any events that have arrived since.
-func (d *reconciler) notice(path string) ops.Notice {
+// eventCounts returns a znode's event counts from the current batch, plus any events that have arrived since.
+func (d *reconciler) eventCounts(path string) ops.Notice {
 	n := d.notices[path]
 	if d.synthetic {
 		return n // the Gap event accounts for missed changes
@@ -94,7 +94,7 @@ func (d *reconciler) notice(path string) ops.Notice {
 func (d *reconciler) emit(e Event) {
 	if d.onlyDenied && e.Kind != Denied {
 		if d.opts.Initial && e.Kind == Created {
-			d.existing = append(d.existing, e.Path)
+			d.initialPaths = append(d.initialPaths, e.Path)
 		}
 		return
 	}
@@ -110,14 +110,14 @@ func (d *reconciler) compareOne(s readResult) {
 	old := d.nodes[s.path]
 	switch {
 	case errors.Is(s.Err, ops.ErrNoNode):
-		if n := d.notices[s.path]; n.Created > 0 && d.gone[s.path] == nil { // deleted before it could be read
+		if n := d.notices[s.path]; n.Created > 0 && d.removed[s.path] == nil { // deleted before it could be read
 			d.emit(Event{Kind: Created, Path: s.path, Coalesced: true})
 			d.emit(Event{Kind: Deleted, Path: s.path, Coalesced: true, Zxid: max(n.Zxid, 0)})
 		}
 	case s.Err != nil:
 		if old == nil {
-			old = &node{}
-			d.add(s.path, old)
+			old = &cacheEntry{}
+			d.addToCache(s.path, old)
 		}
 		if !old.denied {
 			old.denied = true
@@ -125,31 +125,31 @@ func (d *reconciler) compareOne(s readResult) {
 		}
 	case d.isOutdated(s):
 	case old == nil:
-		d.create(s, d.notice(s.path).Created > 1)
+		d.applyCreate(s, d.eventCounts(s.path).Created > 1)
 	default:
-		d.change(s, old)
+		d.applyChange(s, old)
 	}
 }
 
 // isOutdated reports whether s was read just before its znode was deleted, as shown by a later read of an
 // ancestor.
 func (d *reconciler) isOutdated(s readResult) bool {
-	old := d.gone[s.path]
+	old := d.removed[s.path]
 	return old != nil && old.isSameZnode(s.Stat) && d.nodes[ops.Parent(s.path)] == nil
 }
 
-func (d *reconciler) create(s readResult, recreated bool) {
-	n := &node{read: true, stat: s.Stat, data: bytes.Clone(s.Data)}
-	d.add(s.path, n)
+func (d *reconciler) applyCreate(s readResult, recreated bool) {
+	n := &cacheEntry{everRead: true, stat: s.Stat, data: bytes.Clone(s.Data)}
+	d.addToCache(s.path, n)
 	if d.usesChildLists() {
-		n.listed = set(s.Children)
+		n.listedChildren = toSet(s.Children)
 	}
 	missed := s.Stat.Version != 0 || recreated
 	d.emit(Event{Kind: Created, Path: s.path, Zxid: s.Stat.Czxid, Stat: s.Stat, Data: n.data, Coalesced: missed && !d.synthetic})
 }
 
-// change emits events for changes to a znode's data and child list.
-func (d *reconciler) change(s readResult, old *node) {
+// applyChange emits events for changes to a znode's data and child list.
+func (d *reconciler) applyChange(s readResult, old *cacheEntry) {
 	was, before := old.stat, old.data
 	old.stat, old.denied = s.Stat, false
 	if was.Mzxid != s.Stat.Mzxid {
@@ -161,9 +161,9 @@ func (d *reconciler) change(s readResult, old *node) {
 	if !d.usesChildLists() {
 		return
 	}
-	listed := set(s.Children)
-	added, removed := without(listed, old.listed), without(old.listed, listed)
-	old.listed = listed
+	listed := toSet(s.Children)
+	added, removed := setDifference(listed, old.listedChildren), setDifference(old.listedChildren, listed)
+	old.listedChildren = listed
 	if was.Cversion == s.Stat.Cversion {
 		return
 	}
@@ -189,22 +189,22 @@ func (d *reconciler) change(s readResult, old *node) {
 func (d *reconciler) remove(path string, recreated ops.Stat) {
 	old := d.nodes[path]
 	if d.opts.Recursive {
-		for _, name := range slices.Sorted(maps.Keys(old.names)) {
+		for _, name := range slices.Sorted(maps.Keys(old.cachedChildren)) {
 			d.remove(ops.Join(path, name), ops.Stat{})
 		}
 	}
 	delete(d.nodes, path)
 	if up := d.nodes[ops.Parent(path)]; up != nil && path != "/" && d.opts.Recursive {
-		delete(up.names, ops.Base(path))
+		delete(up.cachedChildren, ops.Base(path))
 	}
-	d.gone[path] = old
-	if !old.read { // the znode was never readable, so there is no Stat or value to report
+	d.removed[path] = old
+	if !old.everRead { // the znode was never readable, so there is no Stat or value to report
 		if recreated == (ops.Stat{}) {
 			d.emit(Event{Kind: Deleted, Path: path})
 		}
 		return
 	}
-	n := d.notice(path)
+	n := d.eventCounts(path)
 	creations, changes := 0, int(recreated.Version)
 	if recreated.Czxid != 0 {
 		creations = 1
@@ -215,7 +215,7 @@ func (d *reconciler) remove(path string, recreated ops.Stat) {
 	})
 }
 
-func set(names []string) map[string]bool {
+func toSet(names []string) map[string]bool {
 	all := make(map[string]bool, len(names))
 	for _, n := range names {
 		all[n] = true
@@ -223,8 +223,8 @@ func set(names []string) map[string]bool {
 	return all
 }
 
-// without returns the sorted names of a that are not in b.
-func without(a, b map[string]bool) []string {
+// setDifference returns the sorted names of a that are not in b.
+func setDifference(a, b map[string]bool) []string {
 	var names []string
 	for n := range a {
 		if !b[n] {

@@ -16,7 +16,7 @@ import (
 // becomes a recursive watch on its literal prefix. Only znodes that could lead to a match are read.
 type selection struct {
 	targets          []target // nil if the watch has no glob patterns
-	names            []string // source text of the targets, for State
+	targetTexts      []string // source text of the targets, for State
 	recursive        bool     // the caller's original Options.Recursive
 	ignored          []*pattern.Path
 	hidePlaceholders bool
@@ -24,8 +24,8 @@ type selection struct {
 
 // target is one path or glob pattern that the caller wants to watch.
 type target struct {
-	top   string         // literal prefix
-	parts []pattern.Name // pattern components after the prefix
+	prefix string         // literal prefix
+	parts  []pattern.Name // pattern components after the prefix
 }
 
 // newSelection builds the selection for opts, and rewrites opts to describe the watches to set on the
@@ -44,51 +44,51 @@ func newSelection(opts *Options) (selection, error) {
 		return s, nil
 	}
 	for _, path := range opts.Paths {
-		s.targets = append(s.targets, target{top: path})
+		s.targets = append(s.targets, target{prefix: path})
 	}
 	for _, text := range opts.Patterns {
 		p, err := pattern.ParsePath(text)
 		if err != nil {
 			return s, err
 		}
-		t := target{top: "/", parts: p.Parts}
+		t := target{prefix: "/", parts: p.Parts}
 		for len(t.parts) > 0 {
 			name, isLiteral := t.parts[0].Literal()
 			if !isLiteral {
 				break
 			}
-			t.top, t.parts = ops.Join(t.top, name), t.parts[1:]
+			t.prefix, t.parts = ops.Join(t.prefix, name), t.parts[1:]
 		}
 		s.targets = append(s.targets, t)
 	}
-	s.names = slices.Concat(opts.Paths, opts.Patterns)
+	s.targetTexts = slices.Concat(opts.Paths, opts.Patterns)
 	if opts.Recursive {
-		s.names = append(s.names, "-r")
+		s.targetTexts = append(s.targetTexts, "-r")
 	}
 	opts.Paths, opts.Recursive = nil, true
 	for _, t := range s.targets {
-		opts.Paths = append(opts.Paths, t.top)
+		opts.Paths = append(opts.Paths, t.prefix)
 	}
 	for _, text := range opts.Patterns { // a pattern may also be a literal path, as with "[::1]:8080"; the watch on its prefix covers that
-		s.targets = append(s.targets, target{top: text})
+		s.targets = append(s.targets, target{prefix: text})
 	}
 	return s, nil
 }
 
 // relation describes whether a path is an ancestor of a possible match, a match, or a match's child or
 // descendant. Several fields may be true.
-type relation struct{ above, matches, child, below bool }
+type relation struct{ isAncestor, matches, isChild, isDescendant bool }
 
 func (t target) relation(path string) (r relation) {
-	if !zpath.Within(path, t.top) {
-		return relation{above: zpath.Within(t.top, path)}
+	if !zpath.Within(path, t.prefix) {
+		return relation{isAncestor: zpath.Within(t.prefix, path)}
 	}
 	// at[i] is true if the components so far can match the first i parts of the pattern.
 	at := make([]bool, len(t.parts)+1)
 	at[0] = true
-	for name := range strings.FieldsFuncSeq(path[len(t.top):], func(c rune) bool { return c == '/' }) {
-		r.child = at[len(t.parts)]
-		r.below = r.below || r.child
+	for name := range strings.FieldsFuncSeq(path[len(t.prefix):], func(c rune) bool { return c == '/' }) {
+		r.isChild = at[len(t.parts)]
+		r.isDescendant = r.isDescendant || r.isChild
 		next := make([]bool, len(at))
 		for i, part := range t.parts {
 			switch {
@@ -102,7 +102,7 @@ func (t target) relation(path string) (r relation) {
 		}
 		at = next
 	}
-	r.matches, r.above = at[len(t.parts)], slices.Contains(at[:len(t.parts)], true)
+	r.matches, r.isAncestor = at[len(t.parts)], slices.Contains(at[:len(t.parts)], true)
 	return r
 }
 
@@ -112,7 +112,9 @@ func (s *selection) hasTarget(path string, fits func(relation) bool) bool {
 
 // tracks reports whether the Watcher must cache the znode at path.
 func (s *selection) tracks(path string) bool {
-	return s.hasTarget(path, func(r relation) bool { return r.above || r.matches || r.child || (r.below && s.recursive) })
+	return s.hasTarget(path, func(r relation) bool {
+		return r.isAncestor || r.matches || r.isChild || (r.isDescendant && s.recursive)
+	})
 }
 
 func (s *selection) ignores(path string) bool {
@@ -123,7 +125,7 @@ func (s *selection) ignores(path string) bool {
 // unreadable znode may hide matches.
 func (s *selection) includes(e Event) bool {
 	return e.Kind == Gap || (!s.ignores(e.Path) && s.hasTarget(e.Path, func(r relation) bool {
-		return r.matches || (r.below && s.recursive) || (r.above && e.Kind == Denied)
+		return r.matches || (r.isDescendant && s.recursive) || (r.isAncestor && e.Kind == Denied)
 	}))
 }
 
@@ -132,7 +134,7 @@ func (o Options) includes(path string) bool {
 	s, _ := newSelection(&o) // a malformed pattern is reported by Open
 	if s.targets == nil {
 		for _, top := range o.Paths {
-			s.targets = append(s.targets, target{top: top})
+			s.targets = append(s.targets, target{prefix: top})
 		}
 	}
 	return strings.HasPrefix(path, "/") && s.includes(Event{Path: path})
@@ -140,7 +142,7 @@ func (o Options) includes(path string) bool {
 
 // filterEvents returns the events that the caller asked for. It also adds derived Children events, and
 // removes ignored children from the events' name lists.
-func (w *Watcher) selected(events []Event) []Event {
+func (w *Watcher) filterEvents(events []Event) []Event {
 	s := &w.selection
 	for i, e := range events {
 		if w.countsHiddenPlaceholder(e.Path, e.Stat) {
@@ -169,10 +171,10 @@ func (w *Watcher) countsHiddenPlaceholder(path string, stat ops.Stat) bool {
 	switch {
 	case !w.selection.hidePlaceholders || n == nil || stat.NumChildren == 0:
 		return false
-	case n.names[recipelayout.Placeholder]:
+	case n.cachedChildren[recipelayout.Placeholder]:
 		return w.nodes[ops.Join(path, recipelayout.Placeholder)].stat.Czxid <= stat.Pzxid
 	}
-	return n.listed[recipelayout.Placeholder]
+	return n.listedChildren[recipelayout.Placeholder]
 }
 
 // childrenEvents derives the parents' Children events from Created and Deleted events.

@@ -40,15 +40,15 @@ type Memory struct {
 func (w *Watcher) State() *State {
 	w.addInitialEvents()
 	s := &State{Paths: w.opts.Paths, Recursive: w.opts.Recursive, Values: w.opts.Values, Zxid: w.reportedUpTo.Zxid, Time: w.reportedUpTo.Time}
-	s.Patterns, s.Rest = w.selection.names, slices.Concat(w.queued, w.debounce.events)
+	s.Patterns, s.Rest = w.selection.targetTexts, slices.Concat(w.queued, w.debounce.events)
 	for _, p := range slices.Sorted(maps.Keys(w.nodes)) {
 		n := w.nodes[p]
-		if !n.read {
+		if !n.everRead {
 			continue
 		}
 		m := Memory{Path: p, Stat: n.stat, Data: n.data}
 		if !w.opts.Recursive {
-			m.Names = slices.Sorted(maps.Keys(n.listed))
+			m.Names = slices.Sorted(maps.Keys(n.listedChildren))
 		}
 		s.Znodes = append(s.Znodes, m)
 	}
@@ -56,11 +56,11 @@ func (w *Watcher) State() *State {
 }
 
 func (w *Watcher) restore(s *State) error {
-	if !slices.Equal(s.Paths, w.opts.Paths) || !slices.Equal(s.Patterns, w.selection.names) || s.Recursive != w.opts.Recursive || s.Values != w.opts.Values || s.Zxid <= 0 {
+	if !slices.Equal(s.Paths, w.opts.Paths) || !slices.Equal(s.Patterns, w.selection.targetTexts) || s.Recursive != w.opts.Recursive || s.Values != w.opts.Values || s.Zxid <= 0 {
 		return ErrState
 	}
 	for _, m := range s.Znodes {
-		w.add(m.Path, &node{read: true, stat: m.Stat, data: m.Data, listed: set(m.Names)})
+		w.addToCache(m.Path, &cacheEntry{everRead: true, stat: m.Stat, data: m.Data, listedChildren: toSet(m.Names)})
 	}
 	w.loaded = true
 	w.reportedUpTo = ops.Mark{Zxid: s.Zxid, Time: s.Time}

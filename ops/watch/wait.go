@@ -49,7 +49,7 @@ func Wait(ctx context.Context, dial Dial, opts WaitOptions) error {
 		return err
 	}
 	var since time.Time // when the conditions became true; zero while they are false
-	judge := func(broken bool) string {
+	evaluate := func(broken bool) string {
 		missing := opts.unmetConditions(now)
 		switch {
 		case missing != "":
@@ -59,14 +59,14 @@ func Wait(ctx context.Context, dial Dial, opts WaitOptions) error {
 		}
 		return missing
 	}
-	for missing := judge(false); ; {
+	for missing := evaluate(false); ; {
 		if !since.IsZero() && time.Since(since) >= opts.Stable {
 			return nil
 		}
 		if opts.Once {
-			return opts.notYet(missing)
+			return opts.unmetError(missing)
 		}
-		events, err := opts.next(ctx, w, since)
+		events, err := opts.nextEvents(ctx, w, since)
 		if err != nil {
 			return opts.timeoutError(ctx, err, missing)
 		}
@@ -74,15 +74,15 @@ func Wait(ctx context.Context, dial Dial, opts WaitOptions) error {
 			if err := opts.applyEvent(now, e); err != nil {
 				return err
 			}
-			if missing = judge(e.Coalesced || e.Kind == Gap); missing == "" && opts.Stable == 0 {
+			if missing = evaluate(e.Coalesced || e.Kind == Gap); missing == "" && opts.Stable == 0 {
 				return nil
 			}
 		}
 	}
 }
 
-// next waits for events. If since is not zero, it returns no later than Stable after since.
-func (o WaitOptions) next(ctx context.Context, w *Watcher, since time.Time) ([]Event, error) {
+// nextEvents waits for events. If since is not zero, it returns no later than Stable after since.
+func (o WaitOptions) nextEvents(ctx context.Context, w *Watcher, since time.Time) ([]Event, error) {
 	if since.IsZero() {
 		return w.Next(ctx)
 	}
@@ -146,7 +146,7 @@ func (o WaitOptions) applyEvent(now *waitState, e Event) error {
 // unmetConditions describes the first unmet condition, or returns "" if all hold.
 func (o WaitOptions) unmetConditions(now *waitState) string {
 	for _, p := range now.patterns {
-		if missing := p.unmet(o.Gone); missing != "" {
+		if missing := p.describeUnmet(o.Gone); missing != "" {
 			return missing
 		}
 	}
@@ -173,10 +173,10 @@ func (o WaitOptions) timeoutError(ctx context.Context, err error, missing string
 	if !errors.Is(ctx.Err(), context.DeadlineExceeded) || errors.Is(err, ops.ErrNoServer) {
 		return err
 	}
-	return o.notYet(missing)
+	return o.unmetError(missing)
 }
 
-func (o WaitOptions) notYet(missing string) error {
+func (o WaitOptions) unmetError(missing string) error {
 	if missing == "" {
 		return ErrNotYet
 	}

@@ -35,8 +35,8 @@ func (p *patternState) update(path string, z *Znode, conditions []Condition) {
 // ignored.
 func (p *patternState) hasLiteralMatch() bool { return p.matches[p.text] }
 
-// unmet describes one unmet condition, or returns "" if all hold.
-func (p *patternState) unmet(gone bool) string {
+// describeUnmet describes one unmet condition, or returns "" if all hold.
+func (p *patternState) describeUnmet(gone bool) string {
 	if c, fails := p.failing[p.text]; fails {
 		return fmt.Sprintf("%s does not have %s", p.text, c)
 	}

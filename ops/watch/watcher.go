@@ -55,15 +55,15 @@ type Watcher struct {
 	sessions            session.Loop[*ops.Conn]
 	conn                *ops.Conn // the current session
 	tail                *ops.Tail // delivers watch notifications; nil if the watch must be set again
-	nodes               map[string]*node
+	nodes               map[string]*cacheEntry
 	reportedUpTo        ops.Mark     // every change up to here has been reported, or is covered by a Gap event
 	readUpTo            int64        // nodes may reflect changes up to this zxid, which can be after reportedUpTo
 	loaded              bool         // nodes has been loaded and reflects reportedUpTo
 	batch               []ops.Notice // taken from tail but not yet processed
-	next                ops.Mark     // becomes reportedUpTo once batch is processed
+	batchUpTo           ops.Mark     // becomes reportedUpTo once batch is processed
 	deferred            []ops.Notice // postponed to the next batch; see compareAll
 	queued              []Event      // returned by the next call to Next
-	existing            []string     // the znodes that Options.Initial has yet to report, oldest first
+	initialPaths        []string     // the znodes that Options.Initial has yet to report, oldest first
 	opened              bool         // Open has returned
 	selection           selection
 	debounce            debouncer
@@ -82,7 +82,7 @@ func Open(ctx context.Context, dial Dial, opts Options) (*Watcher, error) {
 	if err != nil {
 		return nil, err
 	}
-	w := &Watcher{dial: dial, opts: opts, selection: selection, nodes: make(map[string]*node)}
+	w := &Watcher{dial: dial, opts: opts, selection: selection, nodes: make(map[string]*cacheEntry)}
 	w.sessions.Dial, w.sessions.OnChange, w.sessions.HoldsNothing = w.dialUpToDate, w.sessionChanged, true
 	if opts.Recursive {
 		w.opts.Paths = outermost(opts.Paths)
@@ -95,7 +95,7 @@ func Open(ctx context.Context, dial Dial, opts Options) (*Watcher, error) {
 	for {
 		events, err := w.resume(ctx)
 		if err == nil {
-			w.queued, w.opened = concat(w.queued, w.selected(events)), true
+			w.queued, w.opened = concat(w.queued, w.filterEvents(events)), true
 			return w, nil
 		}
 		if !errors.Is(err, ops.ErrMissed) {
@@ -147,9 +147,9 @@ func (w *Watcher) Next(ctx context.Context) ([]Event, error) {
 			return w.releaseHeld(), nil
 		}
 		events, err := w.step(ctx)
-		switch events = w.selected(events); {
-		case err == nil && len(events) > 0 && w.opts.Settle > 0 && !slices.ContainsFunc(events, w.limits.isFulfilledBy):
-			w.hold(events)
+		switch events = w.filterEvents(events); {
+		case err == nil && len(events) > 0 && w.opts.Settle > 0 && !slices.ContainsFunc(events, w.limits.matchesUntil):
+			w.holdEvents(events)
 		case err == nil && len(events) > 0:
 			return concat(w.releaseHeld(), events), nil
 		case err == nil:
@@ -175,15 +175,15 @@ func (w *Watcher) step(ctx context.Context) ([]Event, error) {
 			return nil, err
 		}
 		notices = slices.DeleteFunc(notices, func(n ops.Notice) bool { return !w.selection.tracks(n.Path) })
-		w.batch, w.next = mergeNotices(w.deferred, notices), seen
+		w.batch, w.batchUpTo = mergeNotices(w.deferred, notices), seen
 	}
-	events, err := w.apply(ctx)
+	events, err := w.processBatch(ctx)
 	if err != nil {
 		return nil, err
 	}
 	w.batch = nil
 	if w.deferred == nil {
-		w.reportedUpTo = w.next
+		w.reportedUpTo = w.batchUpTo
 	}
 	return events, nil
 }

@@ -35,8 +35,8 @@ type arrival struct {
 	order int64 // arrival order: the sequence number in a Meeting, the czxid in a double barrier
 }
 
-// size returns the barrier size that the process expects, or 0 if its name does not encode one.
-func (a arrival) size() int {
+// barrierSize returns the barrier size that the process expects, or 0 if its name does not encode one.
+func (a arrival) barrierSize() int {
 	if len(a.name) < recipelayout.GUIDLength || a.name[13:15] != "-8" || a.name[18:20] != "-8" {
 		return 0
 	}
@@ -46,17 +46,17 @@ func (a arrival) size() int {
 
 // isLegacyClient reports whether the process uses an older zooctl release or another library. Such clients
 // assume that every process that arrived before the barrier opened has been admitted.
-func (a arrival) admitsAll() bool { return a.size() == 0 }
+func (a arrival) isLegacyClient() bool { return a.barrierSize() == 0 }
 
 // acceptsSize reports whether the process can take part in a barrier of size n.
-func (a arrival) acceptsSize(n int) bool { return a.size() == 0 || a.size() == n }
+func (a arrival) acceptsSize(n int) bool { return a.barrierSize() == 0 || a.barrierSize() == n }
 
 // guid returns the name without a sequence number.
 func (a arrival) guid() string { return a.name[:min(len(a.name), recipelayout.GUIDLength)] }
 
 // identity returns a key that is equal for all processes with the same ID.
 func (a arrival) identity() string {
-	if a.size() == 0 {
+	if a.barrierSize() == 0 {
 		return a.guid()
 	}
 	return a.guid()[24:]
@@ -97,5 +97,5 @@ func admitOps(path string, sorted, round []arrival) (txn []wire.MultiOp) {
 }
 
 func errSizeMismatch(path string, theirs, own int) error {
-	return errOther(path, "other processes are waiting with a barrier size of %d, not %d", theirs, own)
+	return pathConflictError(path, "other processes are waiting with a barrier size of %d, not %d", theirs, own)
 }

@@ -18,7 +18,7 @@ import (
 // further child named "ready" exists while the barrier is open. The members that are admitted together form a
 // round.
 type Member struct {
-	c    *ops.Conn
+	conn *ops.Conn
 	path string
 	n    int // the barrier size
 	id   string
@@ -27,7 +27,7 @@ type Member struct {
 	openedZxid   int64 // zxid of the transaction that opened the member's round
 	admittedZxid int64 // members whose czxid is at most this value belong to the round
 
-	peers *peers // nil unless Options.Halt is set
+	peers *haltingPeers // nil unless Options.Halt is set
 }
 
 // Options configure a member of a double barrier.
@@ -50,9 +50,9 @@ func Enter(ctx context.Context, c *ops.Conn, path string, n int) (*Member, error
 
 // EnterWith is [Enter] with options.
 func EnterWith(ctx context.Context, c *ops.Conn, path string, n int, opts Options) (*Member, error) {
-	m := &Member{c: c, path: path, n: n, id: opts.ID}
+	m := &Member{conn: c, path: path, n: n, id: opts.ID}
 	if opts.Halt {
-		m.peers = &peers{}
+		m.peers = &haltingPeers{}
 	}
 	if err := checkSize(m.path, m.n); err != nil {
 		return nil, err
@@ -62,11 +62,11 @@ func EnterWith(ctx context.Context, c *ops.Conn, path string, n int, opts Option
 		if err == nil {
 			err = m.create(ctx)
 		}
-		in := false
+		isAdmitted := false
 		if err == nil {
-			in, err = m.awaitOpening(ctx)
+			isAdmitted, err = m.awaitOpening(ctx)
 		}
-		if in {
+		if isAdmitted {
 			return m, nil
 		}
 		m.withdraw(ctx)
@@ -86,15 +86,15 @@ func (m *Member) readyPath() string { return ops.Join(m.path, recipelayout.Barri
 func (m *Member) awaitPreviousRound(ctx context.Context) error {
 	running := false
 	err := reread.Until(ctx, false, func(ctx context.Context, _ ops.Event) (bool, <-chan ops.Event, error) {
-		_, started, err := m.c.Exists(ctx, m.readyPath())
+		_, started, err := m.conn.Exists(ctx, m.readyPath())
 		if err != nil || !started {
 			return err == nil, nil, err
 		}
-		names, parent, change, err := m.c.ChildrenW(ctx, m.path)
+		names, parent, change, err := m.conn.ChildrenW(ctx, m.path)
 		if errors.Is(err, ops.ErrNoNode) || (err == nil && !slices.Contains(names, recipelayout.BarrierReady)) {
 			return true, nil, nil // the round has just finished; any listed members are waiting for the next round
 		}
-		if err != nil || len(members(names)) > 0 {
+		if err != nil || len(memberNames(names)) > 0 {
 			running = err == nil
 			return false, change, err
 		}
@@ -111,7 +111,7 @@ func (m *Member) awaitPreviousRound(ctx context.Context) error {
 func (m *Member) create(ctx context.Context) error {
 	m.node = ops.Join(m.path, newGUID(m.n, m.id))
 	for {
-		_, err := m.c.Recipe(m.path).Create(ctx, m.node, m.data(), ops.CreateOptions{Ephemeral: true, Parents: true})
+		_, err := m.conn.Recipe(m.path).Create(ctx, m.node, m.nodeData(), ops.CreateOptions{Ephemeral: true, Parents: true})
 		switch {
 		case err == nil, errors.Is(err, ops.ErrNodeExists):
 			return nil
@@ -124,7 +124,7 @@ func (m *Member) create(ctx context.Context) error {
 }
 
 // memberNames returns the barrier's children without the ready znode, sorted by name.
-func members(names []string) []string {
+func memberNames(names []string) []string {
 	all := slices.DeleteFunc(slices.Clone(names), func(name string) bool { return name == recipelayout.BarrierReady })
 	slices.Sort(all)
 	return all
@@ -133,10 +133,10 @@ func members(names []string) []string {
 // withdraw deletes the member's znode without waiting for the other members, so that they stop counting it.
 // If the deletion fails, it closes the session.
 func (m *Member) withdraw(ctx context.Context) {
-	if m.node == "" || m.c.Err() != nil {
+	if m.node == "" || m.conn.Err() != nil {
 		return
 	}
-	_ = cleanup.Run(m.c, cleanup.ExitOf(ctx), m.path, func(ctx context.Context) error { return m.c.DeleteSurely(ctx, m.node) })
+	_ = cleanup.Run(m.conn, cleanup.ExitOf(ctx), m.path, func(ctx context.Context) error { return m.conn.DeleteSurely(ctx, m.node) })
 	m.node = ""
 }
 
@@ -144,7 +144,7 @@ func (m *Member) withdraw(ctx context.Context) {
 // of the next round. If ctx is done first, the member still leaves, and the error is the cause of ctx.
 func (m *Member) Leave(ctx context.Context) error {
 	err := m.leave(ctx)
-	if err != nil && m.c.Err() == nil {
+	if err != nil && m.conn.Err() == nil {
 		m.withdraw(ctx)
 	}
 	if err != nil && ctx.Err() != nil {
@@ -156,25 +156,25 @@ func (m *Member) Leave(ctx context.Context) error {
 func (m *Member) leave(ctx context.Context) error {
 	var round []string
 	return reread.Until(ctx, false, func(ctx context.Context, _ ops.Event) (bool, <-chan ops.Event, error) {
-		names, parent, err := m.c.Children(ctx, m.path)
+		names, parent, err := m.conn.Children(ctx, m.path)
 		if err != nil && !errors.Is(err, ops.ErrNoNode) {
 			return false, nil, err
 		}
-		rest := members(names)
+		remaining := memberNames(names)
 		if round == nil {
-			round = slices.Clone(rest)
+			round = slices.Clone(remaining)
 		}
-		rest = slices.DeleteFunc(rest, func(name string) bool { return !slices.Contains(round, name) })
-		if len(rest) == 0 {
-			err := m.removeReady(ctx, parent)
+		remaining = slices.DeleteFunc(remaining, func(name string) bool { return !slices.Contains(round, name) })
+		if len(remaining) == 0 {
+			err := m.deleteOwnRoundReady(ctx, parent)
 			return err == nil, nil, err
 		}
-		next, err := m.leaveStep(ctx, rest)
+		next, err := m.leaveStep(ctx, remaining)
 		if next == "" || err != nil {
 			return err == nil, nil, err
 		}
-		_, stat, change, err := m.c.GetW(ctx, ops.Join(m.path, next))
-		if errors.Is(err, ops.ErrNoNode) || (stat.Czxid > m.openedZxid && arrival{name: next}.size() != 0) { // that member has left, or belongs to the next round
+		_, stat, change, err := m.conn.GetW(ctx, ops.Join(m.path, next))
+		if errors.Is(err, ops.ErrNoNode) || (stat.Czxid > m.openedZxid && arrival{name: next}.barrierSize() != 0) { // that member has left, or belongs to the next round
 			round = slices.DeleteFunc(round, func(name string) bool { return name == next })
 			return false, nil, nil
 		}
@@ -187,27 +187,27 @@ func (m *Member) leave(ctx context.Context) error {
 //
 // The member with the lowest name waits for all others, and then deletes its own znode and the ready znode.
 // Every other member deletes its own znode and waits for the lowest member.
-func (m *Member) leaveStep(ctx context.Context, rest []string) (next string, err error) {
-	own := slices.Index(rest, ops.Base(m.node))
+func (m *Member) leaveStep(ctx context.Context, remaining []string) (next string, err error) {
+	own := slices.Index(remaining, ops.Base(m.node))
 	switch {
-	case len(rest) == 1 && own == 0:
-		_, err := m.c.Multi(ctx, []wire.MultiOp{ops.DeleteOp(m.node, ops.Any), ops.DeleteOp(m.readyPath(), ops.Any)})
+	case len(remaining) == 1 && own == 0:
+		_, err := m.conn.Multi(ctx, []wire.MultiOp{ops.DeleteOp(m.node, ops.Any), ops.DeleteOp(m.readyPath(), ops.Any)})
 		if errors.Is(err, ops.ErrNoNode) { // a kazoo member has already deleted the ready znode
-			err = m.c.DeleteSurely(ctx, m.node)
+			err = m.conn.DeleteSurely(ctx, m.node)
 		}
 		return "", err
 	case own == 0:
-		return rest[len(rest)-1], nil
+		return remaining[len(remaining)-1], nil
 	case own > 0:
-		err = m.c.DeleteSurely(ctx, m.node)
+		err = m.conn.DeleteSurely(ctx, m.node)
 	}
-	return rest[0], err
+	return remaining[0], err
 }
 
 // deleteOwnRoundReady deletes the ready znode if it still belongs to this member's round. The znode is left
 // over if the round's last member crashed.
-func (m *Member) removeReady(ctx context.Context, parent ops.Stat) error {
-	stat, exists, err := m.c.Exists(ctx, m.readyPath())
+func (m *Member) deleteOwnRoundReady(ctx context.Context, parent ops.Stat) error {
+	stat, exists, err := m.conn.Exists(ctx, m.readyPath())
 	if err != nil || !exists || stat.Czxid != m.openedZxid {
 		return err
 	}

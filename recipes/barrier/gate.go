@@ -25,7 +25,7 @@ func Close(ctx context.Context, c *ops.Conn, path string) error {
 		locks, err := container.IsLock(ctx, c, path)
 		switch {
 		case locks:
-			return errOther(path, "the path is in use by a lock, and the servers may delete it after the lock is released, which would open the gate; use another path")
+			return pathConflictError(path, "the path is in use by a lock, and the servers may delete it after the lock is released, which would open the gate; use another path")
 		case !errors.Is(err, ops.ErrNoNode) && !reread.ShouldRetry(ctx, err):
 			return err
 		}
@@ -37,7 +37,7 @@ func Close(ctx context.Context, c *ops.Conn, path string) error {
 // reveal which znodes are containers. A placeholder child would prevent the deletion, but other libraries
 // could then no longer open the gate.
 func MayOpenByItself(ctx context.Context, c *ops.Conn, path string) (bool, error) {
-	if vanishes, err := container.MayVanish(ctx, c, path); !vanishes {
+	if vanishes, err := container.MayBeContainer(ctx, c, path); !vanishes {
 		return false, err
 	}
 	data, _, err := c.Get(ctx, path)
@@ -56,7 +56,7 @@ func Open(ctx context.Context, c *ops.Conn, path string) error {
 		if err != nil && !errors.Is(err, ops.ErrNoNode) {
 			return err
 		}
-		deleteMissed(ctx, c, path)
+		deleteGapRecord(ctx, c, path)
 		return nil
 	}
 }
@@ -70,7 +70,7 @@ func Pass(ctx context.Context, c *ops.Conn, path string, try bool) error {
 // PassGate is like [Pass], but also returns if the gate has been open at any time since the first call on w.
 func (w *Waiter) PassGate(ctx context.Context, c *ops.Conn, try bool) error {
 	// Sync first, because a lagging server could show a closed gate as open.
-	if err := catchUp(ctx, c, w.Path); err != nil {
+	if err := syncWithRetry(ctx, c, w.Path); err != nil {
 		return err
 	}
 	return reread.Until(ctx, try, func(ctx context.Context, last ops.Event) (bool, <-chan ops.Event, error) {
@@ -88,7 +88,7 @@ func (w *Waiter) PassGate(ctx context.Context, c *ops.Conn, try bool) error {
 
 // syncWithRetry blocks until the connected server has applied all earlier writes. It retries while no server
 // is reachable.
-func catchUp(ctx context.Context, c *ops.Conn, path string) error {
+func syncWithRetry(ctx context.Context, c *ops.Conn, path string) error {
 	err := c.Sync(ctx, path)
 	for reread.ShouldRetry(ctx, err) {
 		err = c.Sync(ctx, path)

@@ -28,29 +28,29 @@ func EnterHalting(ctx context.Context, c *ops.Conn, path string, n int) (*Member
 	return EnterWith(ctx, c, path, n, Options{Halt: true})
 }
 
-// peers lists the halting members of a round.
-type peers struct {
+// haltingPeers lists the halting members of a round.
+type haltingPeers struct {
 	names map[string]string // maps znode name to display name
 }
 
-func (m *Member) halts() bool { return m.peers != nil }
+func (m *Member) isHalting() bool { return m.peers != nil }
 
 // displayName returns the name under which other members see this process. id may be "".
 func displayName(id string) string { return cmp.Or(recipelayout.ClientName(id), recipes.Who()) }
 
-// data returns the data of the member's znode.
-func (m *Member) data() []byte {
-	if m.halts() {
-		return []byte(displayName(m.id) + recipelayout.HaltMark)
+// nodeData returns the data of the member's znode.
+func (m *Member) nodeData() []byte {
+	if m.isHalting() {
+		return []byte(displayName(m.id) + recipelayout.HaltOnFailureSuffix)
 	}
 	return []byte(displayName(m.id))
 }
 
-// watchVerdict returns a context that is canceled when the round has a verdict. Its cause is errSucceeded, an
+// watchVerdict returns a context that is canceled when the round has a verdict. Its cause is errRoundSucceeded, an
 // ErrHalted, or the error from reading the verdict.
 func (m *Member) watchVerdict(ctx context.Context) (_ context.Context, stop func()) {
 	ctx, end := context.WithCancelCause(ctx)
-	if !m.halts() {
+	if !m.isHalting() {
 		return ctx, func() { end(nil) }
 	}
 	// List the peers before the command starts, because a peer that crashes before this read is never
@@ -73,7 +73,7 @@ func (m *Member) watchVerdict(ctx context.Context) (_ context.Context, stop func
 	}
 }
 
-var errSucceeded = errors.New(verdictSucceeded)
+var errRoundSucceeded = errors.New(verdictSucceeded)
 
 // retryWhileUnreachable retries f until a server replies.
 func retryWhileUnreachable(ctx context.Context, f func() error) error {
@@ -88,20 +88,20 @@ func retryWhileUnreachable(ctx context.Context, f func() error) error {
 // member, the round is therefore extended to m.openedZxid. The older member keeps its znode until the
 // verdict, so all members reach the same conclusion.
 func (m *Member) readMembers(ctx context.Context) (all map[string]ops.Found, admitted int64, err error) {
-	names, _, err := m.c.Children(ctx, m.path)
+	names, _, err := m.conn.Children(ctx, m.path)
 	if err != nil {
 		return nil, 0, err
 	}
 	var nodes []string
-	for _, name := range members(names) {
+	for _, name := range memberNames(names) {
 		nodes = append(nodes, ops.Join(m.path, name))
 	}
-	found, err := m.c.ReadAll(ctx, nodes, ops.Want{Data: true})
+	found, err := m.conn.ReadAll(ctx, nodes, ops.Want{Data: true})
 	all, admitted = make(map[string]ops.Found), m.admittedZxid
 	for i, f := range found {
 		a := arrival{ops.Base(nodes[i]), f.Stat.Czxid}
 		all[a.name] = f
-		if a.admitsAll() && a.order < m.openedZxid && strings.HasSuffix(string(f.Data), recipelayout.HaltMark) {
+		if a.isLegacyClient() && a.order < m.openedZxid && strings.HasSuffix(string(f.Data), recipelayout.HaltOnFailureSuffix) {
 			admitted = m.openedZxid
 		}
 	}
@@ -114,7 +114,7 @@ func (m *Member) haltingMembers(ctx context.Context) (round map[string]string, d
 	all, admitted, err := m.readMembers(ctx)
 	round = make(map[string]string)
 	for name, f := range all {
-		if who, halts := strings.CutSuffix(string(f.Data), recipelayout.HaltMark); halts && f.Stat.Czxid <= admitted {
+		if who, halts := strings.CutSuffix(string(f.Data), recipelayout.HaltOnFailureSuffix); halts && f.Stat.Czxid <= admitted {
 			round[name] = who
 			done += int(min(f.Stat.Version, 1))
 		}
@@ -126,17 +126,17 @@ func (m *Member) haltingMembers(ctx context.Context) (round map[string]string, d
 // verdict itself.
 func (m *Member) awaitVerdict(ctx context.Context) error {
 	for ctx.Err() == nil {
-		names, _, left, err := m.c.ChildrenW(ctx, m.path)
+		names, _, membersChanged, err := m.conn.ChildrenW(ctx, m.path)
 		if err != nil {
 			return err
 		}
-		data, stat, decided, err := m.c.GetW(ctx, m.readyPath())
+		data, stat, verdictChanged, err := m.conn.GetW(ctx, m.readyPath())
 		verdict, _ := parseReady(data, stat)
 		switch {
 		case err != nil:
 			return err
 		case verdict == verdictSucceeded:
-			return errSucceeded
+			return errRoundSucceeded
 		case stat.Version > 0:
 			return errtext.New(recipes.ErrHalted, "halted: %s", verdict)
 		}
@@ -150,8 +150,8 @@ func (m *Member) awaitVerdict(ctx context.Context) error {
 			}
 		}
 		select {
-		case <-left:
-		case <-decided:
+		case <-membersChanged:
+		case <-verdictChanged:
 		case <-ctx.Done():
 		}
 	}
@@ -160,11 +160,11 @@ func (m *Member) awaitVerdict(ctx context.Context) error {
 
 // writeVerdict stores the verdict, unless another has already been stored.
 func (m *Member) writeVerdict(ctx context.Context, verdict string) error {
-	data := readyData(verdict, m.admittedZxid)
+	data := formatReady(verdict, m.admittedZxid)
 	if verdict == verdictSucceeded {
 		data = []byte(verdictSucceeded) // older zooctl releases compare the whole value
 	}
-	_, err := m.c.Set(ctx, m.readyPath(), data, 0)
+	_, err := m.conn.Set(ctx, m.readyPath(), data, 0)
 	if isConflict(err) {
 		return nil
 	}
@@ -184,14 +184,14 @@ func (m *Member) failureVerdict(o runner.Outcome, interrupted bool) string {
 
 // publishResult makes the command's result visible to the halting members. failure is "" if the command
 // succeeded. The last halting member to succeed writes the verdict. publishResult is safe to retry.
-func (m *Member) report(ctx context.Context, failure string) error {
+func (m *Member) publishResult(ctx context.Context, failure string) error {
 	if failure != "" {
 		return m.writeVerdict(ctx, failure)
 	}
-	if !m.halts() {
+	if !m.isHalting() {
 		return nil
 	}
-	if _, err := m.c.Set(ctx, m.node, m.data(), ops.Any); err != nil {
+	if _, err := m.conn.Set(ctx, m.node, m.nodeData(), ops.Any); err != nil {
 		return err
 	}
 	if _, done, err := m.haltingMembers(ctx); err != nil || done < len(m.peers.names) {
@@ -202,9 +202,9 @@ func (m *Member) report(ctx context.Context, failure string) error {
 
 // publishAndAwaitVerdict publishes the command's result. A halting member then waits until round, the context
 // from watchVerdict, is canceled, and returns an error unless the round succeeded.
-func (m *Member) reportEnd(ctx, round context.Context, failure string) error {
-	err := retryWhileUnreachable(ctx, func() error { return m.report(ctx, failure) })
-	if !m.halts() {
+func (m *Member) publishAndAwaitVerdict(ctx, round context.Context, failure string) error {
+	err := retryWhileUnreachable(ctx, func() error { return m.publishResult(ctx, failure) })
+	if !m.isHalting() {
 		return nil // best effort: only other members use the report
 	}
 	if err != nil {
@@ -215,7 +215,7 @@ func (m *Member) reportEnd(ctx, round context.Context, failure string) error {
 		return context.Cause(ctx)
 	case <-round.Done():
 	}
-	if verdict := context.Cause(round); !errors.Is(verdict, errSucceeded) {
+	if verdict := context.Cause(round); !errors.Is(verdict, errRoundSucceeded) {
 		return verdict
 	}
 	return nil

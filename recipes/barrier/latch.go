@@ -45,15 +45,15 @@ func Hit(ctx context.Context, c *ops.Conn, path, id string) (Latch, error) {
 	mayHaveCounted := false
 	err := reread.Until(ctx, false, func(ctx context.Context, _ ops.Event) (bool, <-chan ops.Event, error) {
 		// Read the znode first, because only its data shows whether it is a latch.
-		if _, err := l.read(ctx, c); err != nil {
+		if _, err := l.readRequiredHits(ctx, c); err != nil {
 			return false, nil, err
 		}
-		_, err := latch.Create(ctx, ops.Join(path, recipelayout.LatchHit+id), []byte(recipes.Who()), ops.CreateOptions{})
+		_, err := latch.Create(ctx, ops.Join(path, recipelayout.LatchHitPrefix+id), []byte(recipes.Who()), ops.CreateOptions{})
 		mayHaveCounted = mayHaveCounted || err == nil || errors.Is(err, ops.ErrOutcomeUnknown)
 		if err != nil && !errors.Is(err, ops.ErrNodeExists) {
 			return false, nil, err
 		}
-		if _, err = l.count(ctx, c); err != nil || l.Open || l.Hits < l.N {
+		if _, err = l.countHits(ctx, c); err != nil || l.Open || l.Hits < l.N {
 			return err == nil, nil, err
 		}
 		_, err = latch.Create(ctx, ops.Join(path, recipelayout.LatchOpen), nil, ops.CreateOptions{})
@@ -82,7 +82,7 @@ var errLatchDeleted = errtext.New(ops.ErrNoNode, "the latch was deleted during t
 // PassLatch is like the function [PassLatch], but also detects a latch that was deleted or recreated since
 // the first call on w.
 func (w *Waiter) PassLatch(ctx context.Context, c *ops.Conn, try bool) error {
-	if err := catchUp(ctx, c, w.Path); err != nil {
+	if err := syncWithRetry(ctx, c, w.Path); err != nil {
 		return err
 	}
 	l := Latch{Path: w.Path}
@@ -94,7 +94,7 @@ func (w *Waiter) PassLatch(ctx context.Context, c *ops.Conn, try bool) error {
 		if open || err != nil {
 			return open, change, err
 		}
-		stat, err := l.count(ctx, c)
+		stat, err := l.countHits(ctx, c)
 		missing := errors.Is(err, ops.ErrNoNode)
 		switch {
 		case missing && w.czxid == 0:
@@ -118,7 +118,7 @@ func (w *Waiter) PassLatch(ctx context.Context, c *ops.Conn, try bool) error {
 }
 
 // readRequiredHits reads l.N from the latch's znode.
-func (l *Latch) read(ctx context.Context, c *ops.Conn) (ops.Stat, error) {
+func (l *Latch) readRequiredHits(ctx context.Context, c *ops.Conn) (ops.Stat, error) {
 	data, stat, err := c.Get(ctx, l.Path)
 	if err != nil {
 		return stat, err
@@ -130,10 +130,10 @@ func (l *Latch) read(ctx context.Context, c *ops.Conn) (ops.Stat, error) {
 	return stat, nil
 }
 
-// count updates l.Hits and l.Open. The child count is an upper bound, because it includes the marker of an
+// countHits updates l.Hits and l.Open. The child count is an upper bound, because it includes the marker of an
 // open latch, so the children are listed only once that count reaches l.N.
-func (l *Latch) count(ctx context.Context, c *ops.Conn) (ops.Stat, error) {
-	stat, err := l.read(ctx, c)
+func (l *Latch) countHits(ctx context.Context, c *ops.Conn) (ops.Stat, error) {
+	stat, err := l.readRequiredHits(ctx, c)
 	if err != nil {
 		return stat, err
 	}
@@ -146,7 +146,7 @@ func (l *Latch) count(ctx context.Context, c *ops.Conn) (ops.Stat, error) {
 	}
 	l.Hits = 0
 	for _, name := range names {
-		if strings.HasPrefix(name, recipelayout.LatchHit) {
+		if strings.HasPrefix(name, recipelayout.LatchHitPrefix) {
 			l.Hits++
 		}
 		l.Open = l.Open || name == recipelayout.LatchOpen

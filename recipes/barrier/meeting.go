@@ -34,13 +34,13 @@ type Meeting struct {
 	path string
 	n    int
 
-	guid             string // unique ID embedded in the name of this process's znode
-	node             string // path of this process's znode; "" if it is not known to exist
-	sequence         int64  // sequence number of this process's znode; -1 if it has none
-	parentCzxid      int64  // czxid of the barrier's znode, to detect that it was recreated
-	lastAtArrival    int64  // the last admitted sequence number when this process arrived
-	versionAtArrival int32  // the parent's version when this process arrived
-	unackedSession   int64  // ID of the session whose create request got no reply, or 0
+	guid                  string // unique ID embedded in the name of this process's znode
+	node                  string // path of this process's znode; "" if it is not known to exist
+	sequence              int64  // sequence number of this process's znode; -1 if it has none
+	parentCzxid           int64  // czxid of the barrier's znode, to detect that it was recreated
+	lastAdmittedAtArrival int64  // the last admitted sequence number when this process arrived
+	versionAtArrival      int32  // the parent's version when this process arrived
+	unackedSession        int64  // ID of the session whose create request got no reply, or 0
 }
 
 // NewMeeting returns a meeting of n processes at path.
@@ -159,7 +159,7 @@ func (m *Meeting) readState(ctx context.Context, c *ops.Conn, deleted <-chan ops
 	}
 	m.parentCzxid = stat.Czxid
 	if m.sequence > last && (n != m.n || int(stat.NumChildren) >= m.n) {
-		return m.open(ctx, recipe, n, last, stat.Version, change)
+		return m.tryOpen(ctx, recipe, n, last, stat.Version, change)
 	}
 	return m.sequence <= last, change, err
 }
@@ -181,7 +181,7 @@ func (m *Meeting) arrive(ctx context.Context, recipe *ops.Recipe, n int, last in
 	c := recipe.Conn
 	switch {
 	case parent.Czxid != m.parentCzxid:
-	case m.unackedSession != 0 && m.unackedSession != c.SessionID() && last > m.lastAtArrival:
+	case m.unackedSession != 0 && m.unackedSession != c.SessionID() && last > m.lastAdmittedAtArrival:
 		m.unackedSession = 0
 		return false, errMayBeCounted
 	case m.sequence >= 0 && m.sequence <= last:
@@ -195,7 +195,7 @@ func (m *Meeting) arrive(ctx context.Context, recipe *ops.Recipe, n int, last in
 	}
 	current := c.SessionID()
 	if n != m.n && parent.NumChildren > 0 { // a new znode could wrongly complete a round of a different size
-		waiting, err := m.waiters(ctx, c, last)
+		waiting, err := m.readWaiters(ctx, c, last)
 		if err != nil {
 			return false, err
 		}
@@ -207,7 +207,7 @@ func (m *Meeting) arrive(ctx context.Context, recipe *ops.Recipe, n int, last in
 		m.guid = newGUID(m.n, m.ID)
 	}
 	m.node, m.sequence, m.parentCzxid, m.unackedSession = "", -1, parent.Czxid, 0
-	m.lastAtArrival, m.versionAtArrival = last, parent.Version
+	m.lastAdmittedAtArrival, m.versionAtArrival = last, parent.Version
 	create := ops.CreateOp(ops.Join(m.path, m.guid+"-"), []byte(displayName(m.ID)), ops.CreateOptions{Ephemeral: true, Sequential: true})
 	var lists []string
 	if n == m.n && int(parent.NumChildren)+1 >= n { // listing costs O(n), so do it only if this arrival may complete the round
@@ -251,18 +251,18 @@ func (m *Meeting) findUnacknowledged(ctx context.Context, c *ops.Conn) error {
 
 func (m *Meeting) setNode(node string) error {
 	m.node, m.unackedSession = node, 0
-	number, ok := recipelayout.MeetingNumber(ops.Base(node))
+	number, ok := recipelayout.ParseMeetingSequence(ops.Base(node))
 	if !ok || number == math.MaxInt32 { // once the counter is exhausted, Apache ZooKeeper keeps assigning MaxInt32
-		return errOther(m.path, "the sequence numbers under this path are used up; delete it while no process waits")
+		return pathConflictError(m.path, "the sequence numbers under this path are used up; delete it while no process waits")
 	}
 	m.sequence = number
 	return nil
 }
 
-// open admits the first n processes if enough are waiting, and reports whether this process is among them. It
+// tryOpen admits the first n processes if enough are waiting, and reports whether this process is among them. It
 // returns change if the caller should wait on it, or nil if the state must be reread.
-func (m *Meeting) open(ctx context.Context, c *ops.Recipe, n int, last int64, version int32, change <-chan ops.Event) (bool, <-chan ops.Event, error) {
-	waiting, err := m.waiters(ctx, c.Conn, last)
+func (m *Meeting) tryOpen(ctx context.Context, c *ops.Recipe, n int, last int64, version int32, change <-chan ops.Event) (bool, <-chan ops.Event, error) {
+	waiting, err := m.readWaiters(ctx, c.Conn, last)
 	if err != nil {
 		return false, nil, err
 	}
@@ -299,10 +299,10 @@ func (m *Meeting) openIfComplete(ctx context.Context, c *ops.Recipe, waiting []a
 // sequence number and records any skipped numbers.
 func (m *Meeting) admitRound(ctx context.Context, c *ops.Recipe, waiting, round []arrival, last int64, version int32) error {
 	txn := append(admitOps(m.path, waiting, round), ops.SetOp(m.path, recipelayout.FormatMeeting(m.n, round[m.n-1].order), version))
-	if gaps := gapsBefore(round, last); len(gaps) > 0 {
-		record, err := m.recordGaps(ctx, c.Conn, gaps)
+	if gaps := skippedByRound(round, last); len(gaps) > 0 {
+		record, err := m.recordGapsOp(ctx, c.Conn, gaps)
 		if err == nil {
-			_, err = c.Beside(missedPath(m.path)).Multi(ctx, append(txn, record))
+			_, err = c.Beside(gapRecordPath(m.path)).Multi(ctx, append(txn, record))
 		}
 		if !errors.Is(err, ops.ErrNoAuth) { // without permission to write the gap record (see missed.go), open the round without it
 			return err
@@ -354,14 +354,14 @@ func parseState(path string, data []byte) (n int, last int64, err error) {
 		return 0, 0, &ops.Error{Op: "barrier", Path: path, Err: ErrUnprepared}
 	}
 	if !ok {
-		return 0, 0, errOther(path, "the path is used for something else")
+		return 0, 0, pathConflictError(path, "the path is used for something else")
 	}
 	return n, last, nil
 }
 
 // readWaiters returns the waiting processes in arrival order. last is the highest sequence number that has
 // already been admitted.
-func (m *Meeting) waiters(ctx context.Context, c *ops.Conn, last int64) ([]arrival, error) {
+func (m *Meeting) readWaiters(ctx context.Context, c *ops.Conn, last int64) ([]arrival, error) {
 	names, _, err := c.Children(ctx, m.path)
 	if errors.Is(err, ops.ErrNoNode) {
 		return nil, nil
@@ -371,7 +371,7 @@ func (m *Meeting) waiters(ctx context.Context, c *ops.Conn, last int64) ([]arriv
 
 func arrivalsAfter(names []string, last int64) (all []arrival) {
 	for _, name := range names {
-		if number, ok := recipelayout.MeetingNumber(name); ok && number > last && number < math.MaxInt32 {
+		if number, ok := recipelayout.ParseMeetingSequence(name); ok && number > last && number < math.MaxInt32 {
 			all = append(all, arrival{name, number})
 		}
 	}

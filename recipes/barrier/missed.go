@@ -30,7 +30,7 @@ const maxGaps = 500
 
 // skippedByRound returns the sequence numbers that round skips. last is the highest sequence number that
 // was admitted before this round.
-func gapsBefore(round []arrival, last int64) (gaps []gap) {
+func skippedByRound(round []arrival, last int64) (gaps []gap) {
 	for _, a := range round {
 		if a.order > last+1 {
 			gaps = append(gaps, gap{last + 1, a.order - 1})
@@ -40,14 +40,14 @@ func gapsBefore(round []arrival, last int64) (gaps []gap) {
 	return gaps
 }
 
-func missedPath(path string) string { return path + recipelayout.MeetingMissedSuffix }
+func gapRecordPath(path string) string { return path + recipelayout.MeetingMissedSuffix }
 
 // parseGapRecord returns the czxid of the barrier that a gap record belongs to, and the gaps. ok is false if
 // data is not a gap record.
-func parseMissed(data []byte) (created int64, gaps []gap, ok bool) {
-	head, rest, _ := strings.Cut(string(data), "\n")
+func parseGapRecord(data []byte) (created int64, gaps []gap, ok bool) {
+	head, remaining, _ := strings.Cut(string(data), "\n")
 	created, err := strconv.ParseInt(head, 10, 64)
-	for field := range strings.FieldsSeq(rest) {
+	for field := range strings.FieldsSeq(remaining) {
 		var g gap
 		if _, err := fmt.Sscanf(field, "%d-%d", &g.first, &g.last); err != nil {
 			return 0, nil, false
@@ -59,37 +59,37 @@ func parseMissed(data []byte) (created int64, gaps []gap, ok bool) {
 
 // readGaps returns the recorded gaps, and whether there is a record.
 func (m *Meeting) readGaps(ctx context.Context, c *ops.Conn) (gaps []gap, exists bool, err error) {
-	data, _, err := c.Get(ctx, missedPath(m.path))
+	data, _, err := c.Get(ctx, gapRecordPath(m.path))
 	switch {
 	case errors.Is(err, ops.ErrNoNode):
 		return nil, false, nil
 	case err != nil:
 		return nil, false, err
 	}
-	created, gaps, ok := parseMissed(data)
+	created, gaps, ok := parseGapRecord(data)
 	switch {
 	case !ok:
-		return nil, true, errOther(m.path, "%s is reserved for this barrier but contains unrelated data", missedPath(m.path))
+		return nil, true, pathConflictError(m.path, "%s is reserved for this barrier but contains unrelated data", gapRecordPath(m.path))
 	case created != m.parentCzxid: // left over from a deleted barrier at the same path
 		return nil, true, nil
 	}
 	return gaps, true, nil
 }
 
-// deleteMissed deletes the gap record of a deleted barrier. Errors are ignored, because a leftover record is
+// deleteGapRecord deletes the gap record of a deleted barrier. Errors are ignored, because a leftover record is
 // harmless.
-func deleteMissed(ctx context.Context, c *ops.Conn, path string) {
-	data, stat, _ := c.Get(ctx, missedPath(path))
-	if _, _, ok := parseMissed(data); !ok {
+func deleteGapRecord(ctx context.Context, c *ops.Conn, path string) {
+	data, stat, _ := c.Get(ctx, gapRecordPath(path))
+	if _, _, ok := parseGapRecord(data); !ok {
 		return
 	}
 	if _, recreated, err := c.Exists(ctx, path); err == nil && !recreated {
-		_ = c.Delete(ctx, missedPath(path), stat.Version)
+		_ = c.Delete(ctx, gapRecordPath(path), stat.Version)
 	}
 }
 
-// recordGaps returns the operation that adds gaps to the record.
-func (m *Meeting) recordGaps(ctx context.Context, c *ops.Conn, more []gap) (wire.MultiOp, error) {
+// recordGapsOp returns the operation that adds gaps to the record.
+func (m *Meeting) recordGapsOp(ctx context.Context, c *ops.Conn, more []gap) (wire.MultiOp, error) {
 	gaps, exists, err := m.readGaps(ctx, c)
 	gaps = append(gaps, more...)
 	if extra := len(gaps) - maxGaps; extra > 0 {
@@ -101,9 +101,9 @@ func (m *Meeting) recordGaps(ctx context.Context, c *ops.Conn, more []gap) (wire
 		data = fmt.Appendf(data, "%d-%d\n", g.first, g.last)
 	}
 	if exists {
-		return ops.SetOp(missedPath(m.path), data, ops.Any), err
+		return ops.SetOp(gapRecordPath(m.path), data, ops.Any), err
 	}
-	return ops.CreateOp(missedPath(m.path), data, ops.CreateOptions{}), err
+	return ops.CreateOp(gapRecordPath(m.path), data, ops.CreateOptions{}), err
 }
 
 var errMayBeSkipped = errtext.New(errMayBeCounted, "the barrier has opened without recording which processes it skipped: this process may have been counted")
@@ -116,12 +116,12 @@ func (m *Meeting) wasCounted(ctx context.Context, c *ops.Conn, n int, last int64
 	if errors.Is(err, ops.ErrNoAuth) { // treat an unreadable record as empty; the check below detects unrecorded gaps
 		err = nil
 	}
-	if err != nil || skippedIn(gaps, m.sequence, m.sequence) > 0 {
+	if err != nil || countSkipped(gaps, m.sequence, m.sequence) > 0 {
 		return false, err
 	}
 	// Each round writes the parent once and admits n sequence numbers. If the barrier has advanced further
 	// than the rounds and recorded gaps explain, some round did not record its gaps.
-	passed, rounds := last-m.lastAtArrival-skippedIn(gaps, m.lastAtArrival+1, last), int64(version-m.versionAtArrival)
+	passed, rounds := last-m.lastAdmittedAtArrival-countSkipped(gaps, m.lastAdmittedAtArrival+1, last), int64(version-m.versionAtArrival)
 	if m.sequence != last && passed > rounds*int64(max(n, m.n)) { // not an equality check, because a write that only changed n also counts in rounds
 		return false, errMayBeSkipped
 	}
@@ -129,7 +129,7 @@ func (m *Meeting) wasCounted(ctx context.Context, c *ops.Conn, n int, last int64
 }
 
 // countSkipped returns how many sequence numbers in the given inclusive range fall into gaps.
-func skippedIn(gaps []gap, first, last int64) (count int64) {
+func countSkipped(gaps []gap, first, last int64) (count int64) {
 	for _, g := range gaps {
 		count += max(0, min(g.last, last)-max(g.first, first)+1)
 	}

@@ -75,7 +75,7 @@ func TestAllEnterBesideAMemberOfAnEarlierRelease(t *testing.T) {
 			observer := clustertest.Dial(t, s)
 			mustCreate(t, observer, "/b", "")
 			enter(op)
-			mustCreate(t, observer, "/b/"+recipelayout.NewID(), "old"+recipelayout.HaltMark)
+			mustCreate(t, observer, "/b/"+recipelayout.NewID(), "old"+recipelayout.HaltOnFailureSuffix)
 			enter(wire.OpGetData)
 			for i, free := range frees {
 				free()

@@ -19,17 +19,17 @@ import (
 // A double barrier is opened by creating its "ready" child. More than n members may be waiting at that
 // moment, so the ready znode's data has a line that gives the highest czxid admitted to the round.
 // admittedPrefix starts that line. Other libraries do not write it, and admit all members.
-const admittedMark = recipelayout.ReadyAdmits
+const admittedPrefix = recipelayout.ReadyAdmitsPrefix
 
 // formatReady returns the data of the ready znode. verdict is the round's outcome (see halt.go), or "" if
 // there is none yet. admitted is the highest czxid in the round.
-func readyData(verdict string, admitted int64) []byte {
-	return fmt.Appendf(nil, "%s\n%s%d", verdict, admittedMark, admitted)
+func formatReady(verdict string, admitted int64) []byte {
+	return fmt.Appendf(nil, "%s\n%s%d", verdict, admittedPrefix, admitted)
 }
 
 // parseReady returns the verdict, if any, and the highest czxid admitted to the round.
 func parseReady(data []byte, stat ops.Stat) (verdict string, admitted int64) {
-	verdict, number, _ := strings.Cut(string(data), "\n"+admittedMark)
+	verdict, number, _ := strings.Cut(string(data), "\n"+admittedPrefix)
 	admitted, err := strconv.ParseInt(number, 10, 64)
 	if err != nil {
 		admitted = stat.Czxid
@@ -39,7 +39,7 @@ func parseReady(data []byte, stat ops.Stat) (verdict string, admitted int64) {
 
 // awaitOpening blocks until the barrier opens, and reports whether this member was admitted. It also returns
 // false if the member's znode was deleted.
-func (m *Member) awaitOpening(ctx context.Context) (in bool, err error) {
+func (m *Member) awaitOpening(ctx context.Context) (isAdmitted bool, err error) {
 	var own ops.Stat
 	var deleted <-chan ops.Event
 	created := false // whether a watch has reported the creation of the ready znode
@@ -47,10 +47,10 @@ func (m *Member) awaitOpening(ctx context.Context) (in bool, err error) {
 		var change <-chan ops.Event
 		var opened bool
 		if err = nil; deleted == nil {
-			_, own, deleted, err = m.c.GetW(ctx, m.node)
+			_, own, deleted, err = m.conn.GetW(ctx, m.node)
 		}
 		if err == nil {
-			opened, in, change, err = m.readOpening(ctx, own, created)
+			opened, isAdmitted, change, err = m.checkOpened(ctx, own, created)
 		}
 		switch {
 		case errors.Is(err, ops.ErrNoNode):
@@ -59,7 +59,7 @@ func (m *Member) awaitOpening(ctx context.Context) (in bool, err error) {
 			deleted = nil
 			continue
 		case opened:
-			return in, nil
+			return isAdmitted, nil
 		case err == nil && change != nil:
 			var ev ops.Event
 			ev, err = waitForEither(ctx, &deleted, change)
@@ -71,19 +71,19 @@ func (m *Member) awaitOpening(ctx context.Context) (in bool, err error) {
 	}
 }
 
-// readOpening reports whether the barrier has opened, and whether this member was admitted. If the barrier is
+// checkOpened reports whether the barrier has opened, and whether this member was admitted. If the barrier is
 // still closed, it tries to open it, and returns a watch to wait on, or nil if the state must be reread.
-func (m *Member) readOpening(ctx context.Context, own ops.Stat, created bool) (opened, in bool, change <-chan ops.Event, err error) {
+func (m *Member) checkOpened(ctx context.Context, own ops.Stat, created bool) (opened, isAdmitted bool, change <-chan ops.Event, err error) {
 	if !created {
-		_, exists, change, err := m.c.ExistsW(ctx, m.readyPath())
+		_, exists, change, err := m.conn.ExistsW(ctx, m.readyPath())
 		if err == nil && !exists {
-			change, err = m.open(ctx, change)
+			change, err = m.tryOpen(ctx, change)
 		}
 		if err != nil || !exists {
 			return false, false, change, err
 		}
 	}
-	data, stat, err := m.c.Get(ctx, m.readyPath())
+	data, stat, err := m.conn.Get(ctx, m.readyPath())
 	switch {
 	case errors.Is(err, ops.ErrNoNode): // a kazoo member deletes the ready znode when it starts to leave
 		m.openedZxid, m.admittedZxid = math.MaxInt64, math.MaxInt64
@@ -98,44 +98,44 @@ func (m *Member) readOpening(ctx context.Context, own ops.Stat, created bool) (o
 			return false, false, nil, err
 		}
 	}
-	finished := verdict == verdictSucceeded && m.halts() // success requires every halting member, so this one was not in the round
+	finished := verdict == verdictSucceeded && m.isHalting() // success requires every halting member, so this one was not in the round
 	return true, own.Czxid <= admitted && !finished, nil, nil
 }
 
-// maxAlwaysListed is the member count up to which every new arrival lists the members to check that they
+// maxMembersForSizeCheck is the member count up to which every new arrival lists the members to check that they
 // agree on n. Beyond it, only an arrival that may complete the round lists them, which avoids quadratic
 // traffic.
-const maxAlwaysListed = 64
+const maxMembersForSizeCheck = 64
 
 // tryOpen opens the barrier if n members are waiting. change is the caller's watch on the ready znode.
 // tryOpen returns that watch if the caller should wait on it, or nil if the state must be reread. Even the
 // member that opens the barrier waits for the watch event, as the others do.
-func (m *Member) open(ctx context.Context, change <-chan ops.Event) (<-chan ops.Event, error) {
-	data, parent, err := m.c.Get(ctx, m.path)
-	if count := int(parent.NumChildren); err != nil || (count < m.n && (count == 1 || count > maxAlwaysListed)) {
+func (m *Member) tryOpen(ctx context.Context, change <-chan ops.Event) (<-chan ops.Event, error) {
+	data, parent, err := m.conn.Get(ctx, m.path)
+	if count := int(parent.NumChildren); err != nil || (count < m.n && (count == 1 || count > maxMembersForSizeCheck)) {
 		return change, err
 	}
 	all, err := m.arrivals(ctx)
 	if err != nil {
 		return nil, err
 	}
-	if i := slices.IndexFunc(all, func(a arrival) bool { return a.size() != 0 }); i >= 0 && !all[i].acceptsSize(m.n) {
-		return nil, errSizeMismatch(m.path, all[i].size(), m.n)
+	if i := slices.IndexFunc(all, func(a arrival) bool { return a.barrierSize() != 0 }); i >= 0 && !all[i].acceptsSize(m.n) {
+		return nil, errSizeMismatch(m.path, all[i].barrierSize(), m.n)
 	}
 	round := countable(all, m.n)
 	if len(round) < m.n {
 		return change, nil
 	}
 	var ready []byte
-	if !slices.ContainsFunc(round, arrival.admitsAll) {
+	if !slices.ContainsFunc(round, arrival.isLegacyClient) {
 		round = round[:m.n]
-		ready = readyData("", round[m.n-1].order)
+		ready = formatReady("", round[m.n-1].order)
 	}
 	txn := append(admitOps(m.path, all, round), ops.CreateOp(m.readyPath(), ready, ops.CreateOptions{}))
 	// Bump the parent's version to distinguish this ready znode from the previous round's; see deleteReady.
-	_, err = m.c.Recipe(m.path).Multi(ctx, append(txn, ops.SetOp(m.path, data, parent.Version)))
+	_, err = m.conn.Recipe(m.path).Multi(ctx, append(txn, ops.SetOp(m.path, data, parent.Version)))
 	if errors.Is(err, ops.ErrNoAuth) { // members are not required to have write permission
-		_, err = m.c.Recipe(m.path).Multi(ctx, txn)
+		_, err = m.conn.Recipe(m.path).Multi(ctx, txn)
 	}
 	if isConflict(err) {
 		return nil, nil // lost a race with another member; reread, since n members may still be waiting
@@ -146,19 +146,19 @@ func (m *Member) open(ctx context.Context, change <-chan ops.Event) (<-chan ops.
 // arrivals returns the members in order of arrival. If the order cannot matter, it skips reading their stats
 // and returns them sorted by name.
 func (m *Member) arrivals(ctx context.Context) ([]arrival, error) {
-	names, parent, err := m.c.Children(ctx, m.path)
+	names, parent, err := m.conn.Children(ctx, m.path)
 	if err != nil {
 		return nil, err
 	}
 	var all []arrival
 	var nodes []string
-	for _, name := range members(names) {
+	for _, name := range memberNames(names) {
 		all, nodes = append(all, arrival{name, parent.Pzxid}), append(nodes, ops.Join(m.path, name))
 	}
 	if len(all) <= m.n && len(countable(all, m.n)) == len(all) {
 		return all, nil
 	}
-	found, err := m.c.ReadAll(ctx, nodes, ops.Want{Stat: true})
+	found, err := m.conn.ReadAll(ctx, nodes, ops.Want{Stat: true})
 	for i, f := range found {
 		all[i].order = f.Stat.Czxid
 	}
@@ -170,7 +170,7 @@ func (m *Member) arrivals(ctx context.Context) ([]arrival, error) {
 // deleteReady deletes the ready znode of a round without members, unless another round has opened since the parent
 // was read.
 func (m *Member) deleteReady(ctx context.Context, parent ops.Stat) error {
-	_, err := m.c.Multi(ctx, []wire.MultiOp{ops.CheckOp(m.path, parent.Version), ops.DeleteOp(m.readyPath(), ops.Any)})
+	_, err := m.conn.Multi(ctx, []wire.MultiOp{ops.CheckOp(m.path, parent.Version), ops.DeleteOp(m.readyPath(), ops.Any)})
 	if isConflict(err) {
 		return nil
 	}

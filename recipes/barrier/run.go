@@ -37,10 +37,10 @@ func (m *Member) Run(ctx context.Context, cmd runner.Command, timeout time.Durat
 		cmd.Env = os.Environ()
 	}
 	cmd.Env = lockenv.AddTo(cmd.Env, lockenv.BarrierVariable, m.node)
-	held := lease.Keep(m.c, m.node, 0)
+	held := lease.Keep(m.conn, m.node, 0)
 	o, err := runner.Run(round, cmd, held)
 	held.Stop()
-	if errors.Is(err, ops.ErrSessionExpired) && m.halts() { // report the loss in the Outcome, because this error would make the caller re-enter the barrier
+	if errors.Is(err, ops.ErrSessionExpired) && m.isHalting() { // report the loss in the Outcome, because this error would make the caller re-enter the barrier
 		o.Lost, o.LostErr = true, err
 		return o, nil
 	}
@@ -48,9 +48,9 @@ func (m *Member) Run(ctx context.Context, cmd runner.Command, timeout time.Durat
 		m.withdraw(ctx)
 		return o, err
 	}
-	ctx, cancel := await.Within(ctx, timeout, errtext.New(recipes.ErrWaitTimeout, "the other members have not finished in time"))
+	ctx, cancel := await.WithOptionalTimeout(ctx, timeout, errtext.New(recipes.ErrWaitTimeout, "the other members have not finished in time"))
 	defer cancel()
-	if err = m.reportEnd(ctx, round, m.failureVerdict(o, interrupted)); err == nil {
+	if err = m.publishAndAwaitVerdict(ctx, round, m.failureVerdict(o, interrupted)); err == nil {
 		err = m.Leave(ctx)
 	} else {
 		m.withdraw(ctx)

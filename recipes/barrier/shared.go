@@ -20,8 +20,8 @@ func checkSize(path string, n int) error {
 	if n < 1 {
 		return errtext.New(ops.ErrBadArguments, "the barrier size must be at least 1, got %d", n)
 	}
-	if most := ops.MaxRequest / (len(path) + maxCheckBytes); n > most {
-		return errtext.New(ops.ErrTooLarge, "%d members do not fit into one request; the limit is %d", n, most)
+	if maxSize := ops.MaxRequest / (len(path) + maxCheckBytes); n > maxSize {
+		return errtext.New(ops.ErrTooLarge, "%d members do not fit into one request; the limit is %d", n, maxSize)
 	}
 	return nil
 }
@@ -38,6 +38,6 @@ func isConflict(err error) bool {
 }
 
 // pathConflictError returns an error for path that has the formatted message and matches [ErrOther].
-func errOther(path, format string, args ...any) error {
+func pathConflictError(path, format string, args ...any) error {
 	return &ops.Error{Op: "barrier", Path: path, Err: errtext.New(ErrOther, format, args...)}
 }

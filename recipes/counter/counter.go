@@ -14,14 +14,14 @@ import (
 
 // Counter is an integer stored in a znode. It is safe for concurrent use.
 type Counter struct {
-	c      *ops.Conn
+	conn   *ops.Conn
 	path   string
 	format Format
 }
 
 // New returns a handle for the counter at path. An empty format means [Text]. New sends no request.
 func New(c *ops.Conn, path string, format Format) *Counter {
-	return &Counter{c: c, path: path, format: cmp.Or(format, Text)}
+	return &Counter{conn: c, path: path, format: cmp.Or(format, Text)}
 }
 
 // Path returns the path of the counter.
@@ -38,7 +38,7 @@ func (k *Counter) Get(ctx context.Context) (int64, error) {
 
 func (k *Counter) read(ctx context.Context) (v int64, _ ops.Stat, err error) {
 	for {
-		data, stat, err := k.c.Get(ctx, k.path)
+		data, stat, err := k.conn.Get(ctx, k.path)
 		if reread.ShouldRetry(ctx, err) {
 			continue
 		}
@@ -55,7 +55,7 @@ func (k *Counter) ensurePersistent(ctx context.Context, stat ops.Stat) error {
 	if stat.Version != 0 || stat.DataLength > 0 {
 		return nil
 	}
-	return container.Keep(ctx, k.c, k.path, stat)
+	return container.PreventDeletion(ctx, k.conn, k.path, stat)
 }
 
 // Set replaces the value, whatever the znode contains, and creates the znode if it is missing.
@@ -65,15 +65,15 @@ func (k *Counter) Set(ctx context.Context, v int64) error {
 		return wrapError(k.path, err)
 	}
 	for {
-		stat, err := k.c.Stat(ctx, k.path)
+		stat, err := k.conn.Stat(ctx, k.path)
 		if err == nil {
 			err = k.ensurePersistent(ctx, stat)
 		}
 		if err == nil || errors.Is(err, ops.ErrNoAuth) { // writers are not required to have read permission
-			_, err = k.c.Set(ctx, k.path, data, ops.Any)
+			_, err = k.conn.Set(ctx, k.path, data, ops.Any)
 		}
 		if errors.Is(err, ops.ErrNoNode) {
-			_, err = k.c.Recipe(k.path).Create(ctx, k.path, data, ops.CreateOptions{Parents: true})
+			_, err = k.conn.Recipe(k.path).Create(ctx, k.path, data, ops.CreateOptions{Parents: true})
 			if errors.Is(err, ops.ErrNodeExists) {
 				continue // another client has created it
 			}
@@ -136,7 +136,7 @@ func (k *Counter) create(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	_, err = k.c.Recipe(k.path).Create(ctx, k.path, zero, ops.CreateOptions{Parents: true})
+	_, err = k.conn.Recipe(k.path).Create(ctx, k.path, zero, ops.CreateOptions{Parents: true})
 	if errors.Is(err, ops.ErrNodeExists) || reread.ShouldRetry(ctx, err) {
 		return nil
 	}
@@ -180,12 +180,12 @@ func (k *Counter) write(ctx context.Context, data []byte, version int32) error {
 		return wrapError(k.path, errtext.New(ErrRange, "the version of the znode has reached -1, where ZooKeeper cannot detect changes by other clients; "+
 			"set the counter once while no other client uses it"))
 	case ops.Any - 1:
-		past := set
-		past.Version = ops.Any
-		_, err := k.c.Multi(ctx, []wire.MultiOp{set, past})
+		secondSet := set
+		secondSet.Version = ops.Any
+		_, err := k.conn.Multi(ctx, []wire.MultiOp{set, secondSet})
 		return err
 	}
-	_, err := k.c.Set(ctx, k.path, data, version)
+	_, err := k.conn.Set(ctx, k.path, data, version)
 	return err
 }
 

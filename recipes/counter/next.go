@@ -14,7 +14,7 @@ import (
 // must not be used for anything else.
 func Next(ctx context.Context, c *ops.Conn, path string) (uint32, error) {
 	for {
-		stat, err := touch(ctx, c, path)
+		stat, err := incrementVersion(ctx, c, path)
 		if reread.ShouldRetry(ctx, err) {
 			continue // if the write was applied, its number is skipped
 		}
@@ -28,7 +28,7 @@ func Next(ctx context.Context, c *ops.Conn, path string) (uint32, error) {
 // incrementVersion increments the version of the znode at path, which must have no data, and creates the
 // znode if necessary. It writes null instead of empty data. Package backup takes that as a sign that the
 // version is a counter and must be preserved, even if the znode has children.
-func touch(ctx context.Context, c *ops.Conn, path string) (ops.Stat, error) {
+func incrementVersion(ctx context.Context, c *ops.Conn, path string) (ops.Stat, error) {
 	data, stat, err := c.Get(ctx, path)
 	if err == nil {
 		err = New(c, path, Text).ensurePersistent(ctx, stat)
@@ -36,7 +36,7 @@ func touch(ctx context.Context, c *ops.Conn, path string) (ops.Stat, error) {
 	if errors.Is(err, ops.ErrNoNode) {
 		_, err = c.Recipe(path).Create(ctx, path, nil, ops.CreateOptions{Parents: true})
 		if errors.Is(err, ops.ErrNodeExists) {
-			return touch(ctx, c, path) // start over: a lock may have created the znode as a container
+			return incrementVersion(ctx, c, path) // start over: a lock may have created the znode as a container
 		}
 	}
 	if err != nil {

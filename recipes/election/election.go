@@ -62,12 +62,12 @@ func newLeader(node string, data []byte, stat ops.Stat) *Leader {
 			name = id
 		}
 	}
-	return &Leader{cmp.Or(idOf(data), name), stat.Czxid, node}
+	return &Leader{cmp.Or(candidateID(data), name), stat.Czxid, node}
 }
 
-// idOf returns the candidate's name, which is the first line of the znode data. A second line may hold a
+// candidateID returns the candidate's name, which is the first line of the znode data. A second line may hold a
 // revocation request from [recipes.Ask].
-func idOf(data []byte) string {
+func candidateID(data []byte) string {
 	id, _, _ := strings.Cut(string(data), "\n")
 	return id
 }
@@ -75,7 +75,7 @@ func idOf(data []byte) string {
 // ackTimeout limits the wait for a leader to confirm a request to resign.
 var ackTimeout = 3 * time.Second
 
-var errNoAnswer = errors.New("the leader does not answer")
+var errAckTimeout = errors.New("the leader does not answer")
 
 // Resign asks a leader to resign, and blocks until the leader has stopped its work and stepped down. If try
 // is set, it fails with [recipes.ErrBusy] instead of blocking.
@@ -85,16 +85,16 @@ var errNoAnswer = errors.New("the leader does not answer")
 // taken over. If both now and try are set, Resign deletes the znode without asking.
 func Resign(ctx context.Context, c *ops.Conn, l *Leader, now, try bool) error {
 	if !now {
-		return l.resign(ctx, c, try, false)
+		return l.requestResignation(ctx, c, try, false)
 	}
 	if !try {
-		asking, cancel := await.Within(ctx, ackTimeout, errNoAnswer)
-		err := l.resign(asking, c, false, true)
+		asking, cancel := await.WithOptionalTimeout(ctx, ackTimeout, errAckTimeout)
+		err := l.requestResignation(asking, c, false, true)
 		cancel()
 		if err == nil {
-			return l.resign(ctx, c, false, false)
+			return l.requestResignation(ctx, c, false, false)
 		}
-		if !errors.Is(err, errNoAnswer) {
+		if !errors.Is(err, errAckTimeout) {
 			return err
 		}
 	}
@@ -104,16 +104,16 @@ func Resign(ctx context.Context, c *ops.Conn, l *Leader, now, try bool) error {
 	})
 }
 
-// resign asks the leader to resign and blocks until its znode is deleted. If untilAck is set, it also returns
+// requestResignation asks the leader to resign and blocks until its znode is deleted. If untilAck is set, it also returns
 // once the leader has acknowledged the request.
 //
 // The first write to the znode is the request, and the second is the acknowledgment. A request from
 // [recipes.Ask] appends a line to the data, whereas the acknowledgment contains only the name.
-func (l *Leader) resign(ctx context.Context, c *ops.Conn, try, untilAck bool) error {
+func (l *Leader) requestResignation(ctx context.Context, c *ops.Conn, try, untilAck bool) error {
 	return reread.Until(ctx, try, func(ctx context.Context, _ ops.Event) (bool, <-chan ops.Event, error) {
 		data, stat, change, err := c.GetW(ctx, l.Node)
 		if err == nil && stat.Version == 0 {
-			_, err = c.Set(ctx, l.Node, []byte(idOf(data)), 0)
+			_, err = c.Set(ctx, l.Node, []byte(candidateID(data)), 0)
 		}
 		if errors.Is(err, ops.ErrBadVersion) {
 			err = nil // another client has already asked
@@ -152,7 +152,7 @@ func Term(ctx context.Context, c *ops.Conn, node string) (context.Context, func(
 		})
 		if err == nil {
 			end(ErrResign)
-			_, _ = c.Set(listening, node, []byte(idOf(data)), stat.Version) // acknowledge the request, so that Resign does not forcibly delete the znode
+			_, _ = c.Set(listening, node, []byte(candidateID(data)), stat.Version) // acknowledge the request, so that Resign does not forcibly delete the znode
 		}
 	}()
 	return term, func() {

@@ -23,12 +23,12 @@ func Follow(ctx context.Context, dial watch.Dial, path string, onMessage func(li
 		defer w.Close()
 		var last *Leader
 		for first := true; ; first = false {
-			l, err := leader(w, path)
+			l, err := cachedLeader(w, path)
 			if err != nil {
 				yield(nil, err)
 				return
 			}
-			if (first || !same(l, last)) && !yield(l, nil) {
+			if (first || !sameLeader(l, last)) && !yield(l, nil) {
 				return
 			}
 			last = l
@@ -58,7 +58,7 @@ func withSync(dial watch.Dial, path string) watch.Dial {
 }
 
 // cachedLeader returns the leader at path according to w's cached znodes, or nil if there are no candidates.
-func leader(w *watch.Watcher, path string) (*Leader, error) {
+func cachedLeader(w *watch.Watcher, path string) (*Leader, error) {
 	var names []string
 	for z := range w.All() {
 		if z.Path != path && ops.Parent(z.Path) == path {
@@ -73,4 +73,4 @@ func leader(w *watch.Watcher, path string) (*Leader, error) {
 	return newLeader(z.Path, z.Data, z.Stat), nil
 }
 
-func same(a, b *Leader) bool { return a == b || (a != nil && b != nil && *a == *b) }
+func sameLeader(a, b *Leader) bool { return a == b || (a != nil && b != nil && *a == *b) }

@@ -59,11 +59,11 @@ func Gather(ctx context.Context, c *ops.Conn, path string, n int, try bool) (cou
 	err = reread.Until(ctx, try, func(ctx context.Context, _ ops.Event) (bool, <-chan ops.Event, error) {
 		names, _, change, err := c.ChildrenW(ctx, path)
 		if errors.Is(err, ops.ErrNoNode) { // no member has joined yet
-			_, present, made, err := c.ExistsW(ctx, path)
+			_, present, created, err := c.ExistsW(ctx, path)
 			if present {
-				made = nil // the path has just been created; a nil watch makes Until reread immediately
+				created = nil // the path has just been created; a nil watch makes Until reread immediately
 			}
-			return false, made, err
+			return false, created, err
 		}
 		count = len(names)
 		return err == nil && count >= n, change, err

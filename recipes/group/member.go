@@ -35,15 +35,15 @@ type Member struct {
 
 func (m *Member) id() string { return cmp.Or(m.ID, recipes.Who()) }
 
-func (m *Member) interval() time.Duration {
+func (m *Member) healthCheckInterval() time.Duration {
 	if m.Every <= 0 {
 		return 10 * time.Second
 	}
 	return m.Every
 }
 
-// errNotMember means that the member's name is taken by a persistent znode.
-var errNotMember = errtext.New(recipes.ErrBadData, "the name is taken by a persistent znode, which is not a member")
+// errPersistentZnode means that the member's name is taken by a persistent znode.
+var errPersistentZnode = errtext.New(recipes.ErrBadData, "the name is taken by a persistent znode, which is not a member")
 
 // Stay joins the group at path and keeps m in it until ctx is done, then leaves. It returns the cause of ctx,
 // or the error that prevents membership. If the session is lost, Stay can be called again with a new one.
@@ -63,7 +63,7 @@ func (m *Member) Stay(ctx context.Context, c *ops.Conn, path string) error {
 			if m.Joined != nil {
 				m.Joined(c)
 			}
-			err = m.watch(ctx, c, node)
+			err = m.monitor(ctx, c, node)
 		}
 		switch {
 		case ctx.Err() != nil:
@@ -86,23 +86,23 @@ const initialCheckInterval = 100 * time.Millisecond
 // awaitHealthy blocks until the health check succeeds. If starting is set, the checks begin at a short
 // interval that doubles up to m.Every, and failures are not reported until then.
 func (m *Member) awaitHealthy(ctx context.Context, starting bool) error {
-	pause, warned := m.interval(), false
+	pause, warned := m.healthCheckInterval(), false
 	if starting {
-		pause = min(initialCheckInterval, m.interval())
+		pause = min(initialCheckInterval, m.healthCheckInterval())
 	}
 	for m.Health != nil {
 		err := m.Health(ctx)
 		if err == nil {
 			break
 		}
-		if pause == m.interval() && !warned && ctx.Err() == nil {
+		if pause == m.healthCheckInterval() && !warned && ctx.Err() == nil {
 			m.notify("%s is not healthy, and not in the group: %v", m.id(), err)
 			warned = true
 		}
-		if !await.Pause(ctx, pause) {
+		if !await.Sleep(ctx, pause) {
 			return context.Cause(ctx)
 		}
-		pause = min(2*pause, m.interval())
+		pause = min(2*pause, m.healthCheckInterval())
 	}
 	return nil
 }
@@ -125,7 +125,7 @@ func (m *Member) join(ctx context.Context, c *ops.Conn, node string) error {
 		case stat.EphemeralOwner == c.SessionID():
 			return true, nil, nil // created by an earlier request whose reply was lost
 		case stat.EphemeralOwner == 0:
-			return false, nil, &ops.Error{Op: "join", Path: node, Err: errNotMember}
+			return false, nil, &ops.Error{Op: "join", Path: node, Err: errPersistentZnode}
 		}
 		if !warned && !m.Unique {
 			m.notify("there is a member %s already; this one joins when it has gone", m.id())
@@ -141,7 +141,7 @@ func (m *Member) join(ctx context.Context, c *ops.Conn, node string) error {
 
 // monitor blocks until another client deletes the member's znode or the health check fails. After a failed
 // check, it deletes the znode itself.
-func (m *Member) watch(ctx context.Context, c *ops.Conn, node string) error {
+func (m *Member) monitor(ctx context.Context, c *ops.Conn, node string) error {
 	for {
 		_, stat, change, err := c.GetW(ctx, node)
 		if errors.Is(err, ops.ErrNoNode) || (err == nil && stat.EphemeralOwner != c.SessionID()) {
@@ -163,7 +163,7 @@ func (m *Member) watch(ctx context.Context, c *ops.Conn, node string) error {
 func (m *Member) watchWhileHealthy(ctx context.Context, change <-chan ops.Event) (healthy bool, err error) {
 	var tick <-chan time.Time
 	if m.Health != nil {
-		t := time.NewTicker(m.interval())
+		t := time.NewTicker(m.healthCheckInterval())
 		defer t.Stop()
 		tick = t.C
 	}

@@ -46,8 +46,8 @@ func writeHolder(f *os.File, h Holder) error {
 	return err
 }
 
-// open opens a lock file. It fails with ErrLost if the holder has removed the file.
-func open(file string) (*os.File, error) {
+// openLockFile opens a lock file. It fails with ErrLost if the holder has removed the file.
+func openLockFile(file string) (*os.File, error) {
 	f, err := os.Open(file)
 	if errors.Is(err, os.ErrNotExist) {
 		return nil, fmt.Errorf("%w: it has no holder", ErrLost)
@@ -57,7 +57,7 @@ func open(file string) (*os.File, error) {
 
 // Read returns the holder recorded in a lock file. It does not check that the lock is still held.
 func Read(file string) (h Holder, err error) {
-	f, err := open(file)
+	f, err := openLockFile(file)
 	if err != nil {
 		return h, err
 	}
@@ -72,7 +72,7 @@ func Read(file string) (h Holder, err error) {
 // Check fails with ErrLost if the lock described by the lock file is no longer held. It does not contact a
 // server, and takes microseconds.
 func Check(file string) error {
-	f, err := open(file)
+	f, err := openLockFile(file)
 	if err != nil {
 		return err
 	}
@@ -98,7 +98,7 @@ func checkHolder(f *os.File) error {
 	switch {
 	case err != nil:
 		return err
-	case !holderRuns(f):
+	case !isHolderRunning(f):
 		return fmt.Errorf("%w: its holder was killed", ErrLost)
 	case int64(ops.MonotonicNow()) >= deadline:
 		return fmt.Errorf("%w: its holder was stopped", ErrLost)
@@ -107,14 +107,14 @@ func checkHolder(f *os.File) error {
 }
 
 // isHolderRunning reports whether the holder process still has its exclusive flock on the lock file.
-func holderRuns(f *os.File) bool {
+func isHolderRunning(f *os.File) bool {
 	return unix.Flock(int(f.Fd()), unix.LOCK_SH|unix.LOCK_NB) != nil
 }
 
 // Release asks the holder process of a lock file to exit, and blocks until the lock is released. It fails
 // with ErrLost if the lock had already been lost.
 func Release(ctx context.Context, file string) error {
-	f, err := open(file)
+	f, err := openLockFile(file)
 	if err != nil {
 		return err
 	}
@@ -124,8 +124,8 @@ func Release(ctx context.Context, file string) error {
 		return err
 	}
 	lost := checkHolder(f)
-	if holderRuns(f) { // otherwise the PID may have been reused
-		_ = writeRequest(file) // if this fails, the holder treats the blocked Flock call below as the request
+	if isHolderRunning(f) { // otherwise the PID may have been reused
+		_ = writeReleaseRequest(file) // if this fails, the holder treats the blocked Flock call below as the request
 		_ = unix.Kill(h.PID, unix.SIGTERM)
 	}
 	ended := make(chan struct{})

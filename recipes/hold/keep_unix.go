@@ -21,13 +21,13 @@ import (
 // Keep holds a lock until ctx is done, and then releases it. It creates a local lock file and calls onReady
 // with the file's name, which other processes can pass to [Check]. It calls lost if the lock is lost. The
 // file exists until ctx is done, even after a loss, so that the script can still check it.
-func Keep(ctx context.Context, held *recipes.Held, begun func(file string) error, lost func()) error {
-	return keep(ctx, held, func(f *os.File) error { return begun(f.Name()) }, lost)
+func Keep(ctx context.Context, held *recipes.Held, onReady func(file string) error, lost func()) error {
+	return keep(ctx, held, func(f *os.File) error { return onReady(f.Name()) }, lost)
 }
 
 // KeepUntilReleased is like [Keep], but also returns when another process calls [Release]. It intercepts
 // SIGTERM while it runs; the signal alone does not release the lock.
-func KeepUntilReleased(ctx context.Context, held *recipes.Held, begun func(file string) error, lost func()) error {
+func KeepUntilReleased(ctx context.Context, held *recipes.Held, onReady func(file string) error, lost func()) error {
 	sigterm := make(chan os.Signal, 1)
 	signal.Notify(sigterm, unix.SIGTERM)
 	defer signal.Stop(sigterm)
@@ -37,14 +37,14 @@ func KeepUntilReleased(ctx context.Context, held *recipes.Held, begun func(file 
 	defer release()
 	return keep(ctx, held, func(f *os.File) error {
 		requests.Go(func() { // exits when ctx is done
-			awaitRequest(ctx, f, sigterm)
+			awaitReleaseRequest(ctx, f, sigterm)
 			release()
 		})
-		return begun(f.Name())
+		return onReady(f.Name())
 	}, lost)
 }
 
-func keep(ctx context.Context, held *recipes.Held, begun func(*os.File) error, lost func()) error {
+func keep(ctx context.Context, held *recipes.Held, onReady func(*os.File) error, lost func()) error {
 	f, err := userdir.CreateTemp("zooctl-hold-")
 	if err != nil {
 		return err
@@ -62,7 +62,7 @@ func keep(ctx context.Context, held *recipes.Held, begun func(*os.File) error, l
 	if err := writeDeadline(f, held); err != nil {
 		return err
 	}
-	if err := begun(f); err != nil {
+	if err := onReady(f); err != nil {
 		return err
 	}
 	timeout := held.Conn().SessionTimeout()

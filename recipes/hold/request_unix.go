@@ -14,50 +14,50 @@ import (
 // systemd sends it to every process in a unit that it stops. The SIGTERM from Release only prompts the holder
 // to look for this line. Older zooctl versions append nothing, so the holder also accepts a process that is
 // waiting for the file's flock as a request.
-const requestLine = "\nrelease\n"
+const releaseRequest = "\nrelease\n"
 
 // After a SIGTERM, the holder polls for a request with exponential backoff, because the sender starts waiting
 // for the flock only after sending the signal.
 const (
-	firstRequestCheck = time.Millisecond
-	lastRequestCheck  = 10 * time.Second
+	minRequestPollDelay = time.Millisecond
+	maxRequestPollDelay = 10 * time.Second
 )
 
-func writeRequest(file string) error {
+func writeReleaseRequest(file string) error {
 	f, err := os.OpenFile(file, os.O_WRONLY|os.O_APPEND, 0)
 	if err != nil {
 		return err
 	}
 	defer f.Close()
-	_, err = f.WriteString(requestLine)
+	_, err = f.WriteString(releaseRequest)
 	return err
 }
 
-func hasRequest(f *os.File) bool {
+func hasReleaseRequest(f *os.File) bool {
 	info, err := f.Stat()
 	if err != nil {
 		return false
 	}
-	end := make([]byte, len(requestLine))
+	end := make([]byte, len(releaseRequest))
 	_, err = f.ReadAt(end, info.Size()-int64(len(end)))
-	return err == nil && bytes.Equal(end, []byte(requestLine))
+	return err == nil && bytes.Equal(end, []byte(releaseRequest))
 }
 
-// awaitRequest blocks until another process requests a release through the lock file f, or ctx is done.
-func awaitRequest(ctx context.Context, f *os.File, sigterm <-chan os.Signal) {
+// awaitReleaseRequest blocks until another process requests a release through the lock file f, or ctx is done.
+func awaitReleaseRequest(ctx context.Context, f *os.File, sigterm <-chan os.Signal) {
 	var next <-chan time.Time
-	for pause := firstRequestCheck; ; pause *= 2 {
+	for pause := minRequestPollDelay; ; pause *= 2 {
 		select {
 		case <-sigterm:
-			pause = firstRequestCheck
+			pause = minRequestPollDelay
 		case <-next:
 		case <-ctx.Done():
 			return
 		}
-		if hasRequest(f) || hasWaiter(ctx, f) {
+		if hasReleaseRequest(f) || hasFlockWaiter(ctx, f) {
 			return
 		}
-		if next = nil; pause < lastRequestCheck {
+		if next = nil; pause < maxRequestPollDelay {
 			next = time.After(pause)
 		}
 	}

@@ -14,19 +14,19 @@ import (
 	"github.com/zooctl/zooctl/internal/await"
 )
 
-// waiterTime is how long a process must keep the lock file open to count as a waiter. [Check] closes the file
+// minWaiterOpenTime is how long a process must keep the lock file open to count as a waiter. [Check] closes the file
 // much sooner.
-const waiterTime = 200 * time.Millisecond
+const minWaiterOpenTime = 200 * time.Millisecond
 
-// hasWaiter reports whether another process keeps f open. This is an approximation, because the OS does not
+// hasFlockWaiter reports whether another process keeps f open. This is an approximation, because the OS does not
 // expose who is waiting for an flock.
-func hasWaiter(ctx context.Context, f *os.File) bool {
-	before := otherReaders(ctx, f)
-	return len(before) > 0 && await.Pause(ctx, waiterTime) &&
-		slices.ContainsFunc(otherReaders(ctx, f), func(pid string) bool { return slices.Contains(before, pid) })
+func hasFlockWaiter(ctx context.Context, f *os.File) bool {
+	before := otherPIDsWithFileOpen(ctx, f)
+	return len(before) > 0 && await.Sleep(ctx, minWaiterOpenTime) &&
+		slices.ContainsFunc(otherPIDsWithFileOpen(ctx, f), func(pid string) bool { return slices.Contains(before, pid) })
 }
 
-func otherReaders(ctx context.Context, f *os.File) []string {
+func otherPIDsWithFileOpen(ctx context.Context, f *os.File) []string {
 	lsof, err := exec.LookPath("lsof")
 	if err != nil {
 		lsof = "/usr/sbin/lsof" // this directory is not in cron's PATH

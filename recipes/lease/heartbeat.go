@@ -14,7 +14,7 @@ import (
 
 // heartbeat sends the heartbeats of one session for as long as the session has leases.
 type heartbeat struct {
-	c    session
+	conn session
 	stop context.CancelFunc
 	done chan struct{} // closed when run has returned
 
@@ -31,14 +31,14 @@ var heartbeats = struct {
 
 // joinHeartbeat adds a lease to its session's heartbeat, and starts the heartbeat if this is the session's
 // first lease.
-func join(l *Lease) *heartbeat {
+func joinHeartbeat(l *Lease) *heartbeat {
 	heartbeats.mu.Lock()
 	defer heartbeats.mu.Unlock()
-	h := heartbeats.all[l.c]
+	h := heartbeats.all[l.conn]
 	if h == nil {
 		ctx, stop := context.WithCancel(context.Background())
-		h = &heartbeat{c: l.c, stop: stop, done: make(chan struct{}), leases: make(map[*Lease]bool), beat: make(chan struct{})}
-		heartbeats.all[l.c] = h
+		h = &heartbeat{conn: l.conn, stop: stop, done: make(chan struct{}), leases: make(map[*Lease]bool), beat: make(chan struct{})}
+		heartbeats.all[l.conn] = h
 		go h.run(ctx) // runs until leave removes the last lease
 	}
 	h.leases[l] = true
@@ -51,7 +51,7 @@ func (h *heartbeat) leave(l *Lease) {
 	delete(h.leases, l)
 	last := len(h.leases) == 0
 	if last {
-		delete(heartbeats.all, h.c)
+		delete(heartbeats.all, h.conn)
 	}
 	heartbeats.mu.Unlock()
 	if last {
@@ -75,7 +75,7 @@ func (h *heartbeat) announceBeat() {
 }
 
 // currentLeases returns a snapshot of the leases that the heartbeat renews.
-func (h *heartbeat) current() []*Lease {
+func (h *heartbeat) currentLeases() []*Lease {
 	heartbeats.mu.Lock()
 	defer heartbeats.mu.Unlock()
 	return slices.Collect(maps.Keys(h.leases))
@@ -84,11 +84,11 @@ func (h *heartbeat) current() []*Lease {
 // run sends heartbeats until ctx is done or the session has ended.
 func (h *heartbeat) run(ctx context.Context) {
 	defer close(h.done)
-	replyTimeout := leasetime.Budget{Timeout: h.c.SessionTimeout()}.ReplyTimeout()
+	replyTimeout := leasetime.Budget{Timeout: h.conn.SessionTimeout()}.ReplyTimeout()
 	limit := replyTimeout
-	pause := h.c.ConfirmIn()
-	for await.Pause(ctx, pause) && h.awaitConnected(ctx) {
-		leases := h.current()
+	pause := h.conn.ConfirmIn()
+	for await.Sleep(ctx, pause) && h.awaitConnected(ctx) {
+		leases := h.currentLeases()
 		wait, cancel := context.WithTimeout(ctx, limit)
 		err := h.confirm(wait, leases)
 		timedOut := wait.Err() != nil
@@ -98,11 +98,11 @@ func (h *heartbeat) run(ctx context.Context) {
 		case err == nil:
 			h.announceBeat()
 			limit = replyTimeout
-			pause = max(h.c.ConfirmIn(), ops.RetryPause)
-		case ctx.Err() != nil, h.c.Err() != nil:
+			pause = max(h.conn.ConfirmIn(), ops.RetryPause)
+		case ctx.Err() != nil, h.conn.Err() != nil:
 			return
 		case timedOut: // the server is unresponsive or has lost its quorum, so reconnect to the next one
-			h.c.Cut()
+			h.conn.Cut()
 			limit = 2 * replyTimeout // allow more time, in case all servers are merely slow
 		case !ops.Unanswered(err):
 			loseRejectedLeases(leases, err)
@@ -113,7 +113,7 @@ func (h *heartbeat) run(ctx context.Context) {
 // awaitConnected waits for a connection, so that reconnecting does not use up the reply timeout. It returns
 // false if ctx is done first.
 func (h *heartbeat) awaitConnected(ctx context.Context) bool {
-	for changed := h.c.Changed(); !h.c.Connected(); changed = h.c.Changed() {
+	for changed := h.conn.Changed(); !h.conn.Connected(); changed = h.conn.Changed() {
 		select {
 		case <-changed:
 		case <-ctx.Done():
@@ -135,7 +135,7 @@ func (h *heartbeat) confirm(ctx context.Context, leases []*Lease) error {
 	}
 	slices.Sort(nodes)
 	for part := range slices.Chunk(slices.Compact(nodes), maxChecks) {
-		if err := h.c.Confirm(ctx, part...); err != nil {
+		if err := h.conn.Confirm(ctx, part...); err != nil {
 			return err
 		}
 	}
@@ -145,16 +145,16 @@ func (h *heartbeat) confirm(ctx context.Context, leases []*Lease) error {
 // loseRejectedLeases handles a rejected heartbeat. It marks the leases on the znode in err as lost, or all
 // leases if err does not identify one of their znodes.
 func loseRejectedLeases(leases []*Lease, err error) {
-	if bad, ok := errors.AsType[*ops.Error](err); ok {
-		named := slices.DeleteFunc(slices.Clone(leases), func(l *Lease) bool { return !slices.Contains(l.nodes, bad.Path) })
-		if len(named) > 0 {
-			leases = named
+	if opErr, ok := errors.AsType[*ops.Error](err); ok {
+		affected := slices.DeleteFunc(slices.Clone(leases), func(l *Lease) bool { return !slices.Contains(l.nodes, opErr.Path) })
+		if len(affected) > 0 {
+			leases = affected
 		}
 	}
 	if errors.Is(err, ops.ErrNoNode) {
 		err = ErrDeleted
 	}
 	for _, l := range leases {
-		l.lose(err)
+		l.markLost(err)
 	}
 }

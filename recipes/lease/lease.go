@@ -23,7 +23,7 @@ var (
 )
 
 // DefaultGrace is the default grace period: the time that a command has to shut down after its lease is lost.
-const DefaultGrace = leasetime.Grace
+const DefaultGrace = leasetime.DefaultGracePeriod
 
 // session is the subset of [ops.Conn] that a lease uses. Tests with simulated time substitute a fake.
 type session interface {
@@ -42,7 +42,7 @@ type session interface {
 
 // Lease tracks how long a session's ephemeral znodes are guaranteed to exist. It is safe for concurrent use.
 type Lease struct {
-	c             session
+	conn          session
 	heartbeat     *heartbeat
 	nodes         []string
 	usableTimeout time.Duration // the session timeout minus a safety margin; see Keep
@@ -53,12 +53,12 @@ type Lease struct {
 	wg    sync.WaitGroup
 	lost  chan struct{}
 
-	mu      sync.Mutex
-	err     error
-	armed   bool // missing acknowledgments can cause a loss; false until the lease first has its full margin
-	stopped bool // Stop was called, so an in-flight heartbeat must not report a loss
-	waiters int  // number of Ready calls in progress
-	ready   bool // Ready has succeeded, so a command may be running
+	mu           sync.Mutex
+	err          error
+	canTimeOut   bool // missing acknowledgments can cause a loss; false until the lease first has its full margin
+	stopped      bool // Stop was called, so an in-flight heartbeat must not report a loss
+	readyWaiters int  // number of Ready calls in progress
+	wasReady     bool // Ready has succeeded, so a command may be running
 }
 
 // Keep starts a lease on one or more ephemeral znodes of c's session, and renews it until Stop is called or
@@ -68,14 +68,14 @@ type Lease struct {
 // the session timeout is short. The last tenth of the session timeout, but at least a second, is reserved as
 // a safety margin, because clocks drift and processes take time to exit.
 func Keep(c *ops.Conn, node string, grace time.Duration, more ...string) *Lease {
-	return keep(c, grace, append([]string{node}, more...))
+	return startLease(c, grace, append([]string{node}, more...))
 }
 
-func keep(c session, grace time.Duration, nodes []string) *Lease {
+func startLease(c session, grace time.Duration, nodes []string) *Lease {
 	ctx, stop := context.WithCancel(context.Background())
-	l := &Lease{c: c, nodes: nodes, usableTimeout: leasetime.Budget{Timeout: c.SessionTimeout()}.Usable(), stop: stop, ended: ctx.Done(), lost: make(chan struct{})}
+	l := &Lease{conn: c, nodes: nodes, usableTimeout: leasetime.Budget{Timeout: c.SessionTimeout()}.UsableTime(), stop: stop, ended: ctx.Done(), lost: make(chan struct{})}
 	l.SetGrace(grace)
-	l.heartbeat = join(l)
+	l.heartbeat = joinHeartbeat(l)
 	l.wg.Go(func() { // exits on Stop or when the lease is lost
 		defer l.heartbeat.leave(l)
 		l.watchDeadline(ctx)
@@ -91,7 +91,7 @@ func (l *Lease) Nodes() []string { return slices.Clone(l.nodes) }
 
 // Conn returns the session that owns the znodes.
 func (l *Lease) Conn() *ops.Conn {
-	c, _ := l.c.(*ops.Conn)
+	c, _ := l.conn.(*ops.Conn)
 	return c
 }
 
@@ -105,7 +105,7 @@ func (l *Lease) SetGrace(grace time.Duration) {
 
 // Grace returns how long before Deadline the lease counts as lost.
 func (l *Lease) Grace() time.Duration {
-	return max(min(time.Duration(l.grace.Load()), l.usableTimeout-l.c.SuspectAfter()), 0)
+	return max(min(time.Duration(l.grace.Load()), l.usableTimeout-l.conn.SuspectAfter()), 0)
 }
 
 // lossThreshold returns the value of [ops.Conn.Elapsed] at which the lease counts as lost.
@@ -125,7 +125,7 @@ func (l *Lease) Err() error {
 // Deadline returns the time until which the session, and therefore the znode, is guaranteed not to expire
 // even if the servers receive nothing more. It advances with every acknowledged write. Another client may
 // still delete the znode earlier.
-func (l *Lease) Deadline() time.Time { return time.Now().Add(l.usableTimeout - l.c.Elapsed()) }
+func (l *Lease) Deadline() time.Time { return time.Now().Add(l.usableTimeout - l.conn.Elapsed()) }
 
 // Ready blocks until the lease has as much time left as it has in steady state, so that a command started now
 // can survive the same outages as one that is already running. On healthy servers this takes at most one
@@ -155,23 +155,23 @@ func (l *Lease) Ready(ctx context.Context) error {
 func (l *Lease) addWaiters(n int) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.waiters += n
+	l.readyWaiters += n
 }
 
 // tryReady reports whether Ready can return, and with which error.
 func (l *Lease) tryReady() (done bool, err error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	steady := l.steady()
-	l.ready = l.ready || steady
-	l.armed = l.ready
+	steady := l.hasFullMargin()
+	l.wasReady = l.wasReady || steady
+	l.canTimeOut = l.wasReady
 	return steady || l.err != nil, l.err
 }
 
 // hasFullMargin reports whether the lease has as much time left as is normal with regular heartbeats and
 // healthy servers. It queries the session directly, since watchDeadline may not have noticed an expiry yet.
-func (l *Lease) steady() bool {
-	return l.c.Err() == nil && l.c.Steady() && l.c.Elapsed() < l.lossThreshold()
+func (l *Lease) hasFullMargin() bool {
+	return l.conn.Err() == nil && l.conn.Steady() && l.conn.Elapsed() < l.lossThreshold()
 }
 
 // Stop stops renewing the lease. It neither deletes the znode nor closes the session.
@@ -183,8 +183,8 @@ func (l *Lease) Stop() {
 	l.wg.Wait()
 }
 
-// lose marks the lease as lost. Only the first reason is kept.
-func (l *Lease) lose(why error) {
+// markLost marks the lease as lost. Only the first reason is kept.
+func (l *Lease) markLost(why error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if l.err == nil && !l.stopped {
@@ -194,36 +194,36 @@ func (l *Lease) lose(why error) {
 	}
 }
 
-// maxPoll is the longest interval between clock checks. Polling is needed because timers do not run while the
+// maxPollInterval is the longest interval between clock checks. Polling is needed because timers do not run while the
 // machine is suspended.
-const maxPoll = 250 * time.Millisecond
+const maxPollInterval = 250 * time.Millisecond
 
 // timeLeft returns the time until the lease is lost if the servers acknowledge nothing more. A lease that has
 // never had its full margin cannot be lost in this way, so the result is then the polling interval.
 func (l *Lease) timeLeft() time.Duration {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.armed = l.armed || (l.waiters == 0 && l.steady()) // during a call to Ready, tryReady sets this flag instead
-	if !l.armed {
-		return maxPoll
+	l.canTimeOut = l.canTimeOut || (l.readyWaiters == 0 && l.hasFullMargin()) // during a call to Ready, tryReady sets this flag instead
+	if !l.canTimeOut {
+		return maxPollInterval
 	}
-	return l.lossThreshold() - l.c.Elapsed()
+	return l.lossThreshold() - l.conn.Elapsed()
 }
 
 // watchDeadline marks the lease as lost when the session has ended or may expire soon.
 func (l *Lease) watchDeadline(ctx context.Context) {
 	for {
-		left := l.timeLeft()
-		if left <= 0 {
-			l.lose(ErrSilent)
+		remaining := l.timeLeft()
+		if remaining <= 0 {
+			l.markLost(ErrSilent)
 			return
 		}
-		timer := time.NewTimer(min(left, maxPoll))
+		timer := time.NewTimer(min(remaining, maxPollInterval))
 		select {
 		case <-timer.C:
-		case <-l.c.Lost():
+		case <-l.conn.Lost():
 			timer.Stop()
-			l.lose(l.c.Err())
+			l.markLost(l.conn.Err())
 			return
 		case <-ctx.Done():
 			timer.Stop()

@@ -20,7 +20,7 @@ import (
 // simulated is a session on simulated time, with the real ledger and the worst servers that the
 // ledger allows for: the leader learns of a request a whole report later, unless an outage loses it.
 type simulated struct {
-	ledger leasetime.Ledger
+	ledger leasetime.ExpiryTracker
 	began  time.Time
 	report time.Duration
 	delay  time.Duration // limit for each way of a request
@@ -35,11 +35,11 @@ type simulated struct {
 
 func simulate(t *testing.T, seed uint64, b leasetime.Budget) *simulated {
 	s := &simulated{began: time.Now(), report: b.ReportDelay(), random: rand.New(rand.NewPCG(seed, 0))}
-	s.delay = s.upTo(b.Heartbeat() / 20)
-	s.ledger.Connect(0, b.Timeout)
+	s.delay = s.upTo(b.HeartbeatInterval() / 20)
+	s.ledger.RecordConnect(0, b.Timeout)
 	s.ledger.SetObservers(b.Observers)
 	go func() { // ends with the test
-		for await.Pause(t.Context(), b.Heartbeat()) {
+		for await.Sleep(t.Context(), b.HeartbeatInterval()) {
 			go s.request(t.Context(), false)
 		}
 	}()
@@ -76,15 +76,15 @@ func (s *simulated) outage(write bool) time.Duration {
 
 func (s *simulated) request(ctx context.Context, write bool) error {
 	sent := s.now()
-	await.Pause(ctx, s.upTo(s.delay))
+	await.Sleep(ctx, s.upTo(s.delay))
 	s.mu.Lock()
 	if s.now() >= s.to {
 		s.touches = append(s.touches, s.now())
 	}
 	s.mu.Unlock()
-	await.Pause(ctx, s.upTo(s.delay))
+	await.Sleep(ctx, s.upTo(s.delay))
 	if rest := s.outage(write); rest > 0 || ctx.Err() != nil {
-		await.Pause(ctx, rest)
+		await.Sleep(ctx, rest)
 		return ops.ErrOutcomeUnknown
 	}
 	if write {
@@ -104,9 +104,9 @@ func (s *simulated) Confirm(ctx context.Context, _ ...string) error {
 
 func (s *simulated) SessionTimeout() time.Duration { return s.ledger.Budget().Timeout }
 func (s *simulated) SuspectAfter() time.Duration   { return s.ledger.Budget().SuspectAfter() }
-func (s *simulated) Elapsed() time.Duration        { return s.now() - s.ledger.Since() }
-func (s *simulated) Steady() bool                  { return s.ledger.Steady(s.now()) }
-func (s *simulated) ConfirmIn() time.Duration      { return s.ledger.Due(s.now()) - s.now() }
+func (s *simulated) Elapsed() time.Duration        { return s.now() - s.ledger.EarliestTimeoutStart() }
+func (s *simulated) Steady() bool                  { return s.ledger.HasFullMargin(s.now()) }
+func (s *simulated) ConfirmIn() time.Duration      { return s.ledger.NextHeartbeatAt(s.now()) - s.now() }
 func (*simulated) Connected() bool                 { return true }
 func (*simulated) Changed() <-chan struct{}        { return nil }
 func (*simulated) Lost() <-chan struct{}           { return nil }
@@ -122,7 +122,7 @@ func (s *simulated) start(t *testing.T, seed uint64) *Lease {
 		s.fail(s.upTo(timeout), false)
 		time.Sleep(s.upTo(timeout))
 	}
-	l := keep(s, 0, []string{"/lock"})
+	l := startLease(s, 0, []string{"/lock"})
 	t.Cleanup(l.Stop)
 	if seed%3 == 1 {
 		time.Sleep(s.upTo(2 * timeout))
@@ -175,7 +175,7 @@ func TestDefaultsSurviveAStallAndAChangeOfServer(t *testing.T) {
 	b := leasetime.Budget{Timeout: leasetime.DefaultTimeout}
 	eachSeed(t, b, 90, func(seed uint64, s *simulated, l *Lease) {
 		time.Sleep(s.upTo(s.upTo(b.Timeout)))
-		s.fail(leasetime.Stall+leasetime.Failover-4*s.delay, false) // the change includes the requests around it
+		s.fail(leasetime.MaxStall+leasetime.FailoverTime-4*s.delay, false) // the change includes the requests around it
 		time.Sleep(2 * b.Timeout)
 		if l.Err() != nil || l.Grace() != DefaultGrace {
 			t.Errorf("seed %d: %v, with a grace of %v", seed, l.Err(), l.Grace())
@@ -209,13 +209,13 @@ func TestLeasesOfASessionShareOneHeartbeat(t *testing.T) {
 		s := simulate(t, 1, b)
 		var all []*Lease
 		for range 50 {
-			all = append(all, keep(s, 0, []string{"/lock"}))
+			all = append(all, startLease(s, 0, []string{"/lock"}))
 		}
-		time.Sleep(100 * b.Heartbeat())
+		time.Sleep(100 * b.HeartbeatInterval())
 		for _, l := range all {
 			l.Stop()
 		}
-		time.Sleep(100 * b.Heartbeat())
+		time.Sleep(100 * b.HeartbeatInterval())
 		if s.writes < 80 || s.writes > 110 {
 			t.Errorf("%d writes in the time of 100 heartbeats", s.writes)
 		}
@@ -238,7 +238,7 @@ func TestReadyReportsAnExpiryThatTheHeartbeatFinds(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		s := expiring{simulate(t, 1, leasetime.Budget{Timeout: 4 * time.Second}), make(chan struct{})}
-		l := keep(s, 0, []string{"/lock"})
+		l := startLease(s, 0, []string{"/lock"})
 		defer l.Stop()
 		ready := make(chan error, 1)
 		go func() { ready <- l.Ready(t.Context()) }()
@@ -263,7 +263,7 @@ func TestSilenceDoesNotEndALeaseThatWasSteadyUnseenByItsFirstReady(t *testing.T)
 	synctest.Test(t, func(t *testing.T) {
 		s := simulate(t, 1, leasetime.Budget{Timeout: leasetime.DefaultTimeout})
 		s.fail(s.SessionTimeout(), false)
-		l := keep(steadyLater{s, time.Second}, 0, []string{"/lock"})
+		l := startLease(steadyLater{s, time.Second}, 0, []string{"/lock"})
 		defer l.Stop()
 		if err := l.Ready(t.Context()); err != nil {
 			t.Error(err)
@@ -280,7 +280,7 @@ func TestLeaseOfAnExpiredSessionIsNeverReady(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		s := justExpired{expiring{simulate(t, 1, leasetime.Budget{Timeout: leasetime.DefaultTimeout}), make(chan struct{})}}
-		l := keep(s, 0, []string{"/lock"})
+		l := startLease(s, 0, []string{"/lock"})
 		defer l.Stop()
 		ready := make(chan error, 1)
 		go func() { ready <- l.Ready(t.Context()) }()

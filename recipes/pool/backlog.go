@@ -12,11 +12,11 @@ import (
 // wait (a free worker, a retry delay or a dependency), so that choosing the next task does not require a scan
 // of all tasks. Removal is lazy: the indexes may contain removed tasks until the next reindex.
 type backlog struct {
-	byID map[string]*entry
+	byID map[string]*taskEntry
 
 	runnable      map[taskClass]*taskHeap // tasks that only need a worker; each heap is in scheduling order
-	paused        taskHeap                // tasks that are waiting for a retry, ordered by readyAt
-	blocked       map[string][]*entry     // tasks with dependencies, keyed by the ID of their first dependency
+	inBackoff     taskHeap                // tasks that are waiting for a retry, ordered by readyAt
+	blocked       map[string][]*taskEntry // tasks with dependencies, keyed by the ID of their first dependency
 	maybeFinished map[string]bool         // dependencies (keys of blocked) that are not in the backlog, and so may have finished
 }
 
@@ -31,7 +31,7 @@ func classOf(o descriptor) taskClass {
 }
 
 func newBacklog() *backlog {
-	b := &backlog{byID: make(map[string]*entry)}
+	b := &backlog{byID: make(map[string]*taskEntry)}
 	b.reindex()
 	return b
 }
@@ -39,8 +39,8 @@ func newBacklog() *backlog {
 // reindex rebuilds the indexes from byID.
 func (b *backlog) reindex() {
 	b.runnable = make(map[taskClass]*taskHeap)
-	b.paused = taskHeap{compare: func(x, y *entry) int { return x.readyAt.Compare(y.readyAt) }}
-	b.blocked = make(map[string][]*entry)
+	b.inBackoff = taskHeap{compare: func(x, y *taskEntry) int { return x.readyAt.Compare(y.readyAt) }}
+	b.blocked = make(map[string][]*taskEntry)
 	b.maybeFinished = make(map[string]bool)
 	now := time.Now()
 	for _, e := range b.byID {
@@ -49,7 +49,7 @@ func (b *backlog) reindex() {
 }
 
 // index adds e to the index that matches the reason for its wait.
-func (b *backlog) index(e *entry, now time.Time) {
+func (b *backlog) index(e *taskEntry, now time.Time) {
 	switch {
 	case len(e.desc.After) > 0:
 		dep := e.desc.After[0]
@@ -58,18 +58,18 @@ func (b *backlog) index(e *entry, now time.Time) {
 			b.maybeFinished[dep] = true
 		}
 	case now.Before(e.readyAt):
-		heap.Push(&b.paused, e)
+		heap.Push(&b.inBackoff, e)
 	default:
 		class := classOf(e.desc)
 		if b.runnable[class] == nil {
-			b.runnable[class] = &taskHeap{compare: runsBefore}
+			b.runnable[class] = &taskHeap{compare: compareSchedulingOrder}
 		}
 		heap.Push(b.runnable[class], e)
 	}
 }
 
 // contains reports whether e is still in the backlog, as opposed to being a stale index entry.
-func (b *backlog) has(e *entry) bool { return b.byID[e.id] == e }
+func (b *backlog) contains(e *taskEntry) bool { return b.byID[e.id] == e }
 
 func (b *backlog) remove(id string) {
 	delete(b.byID, id)
@@ -79,43 +79,43 @@ func (b *backlog) remove(id string) {
 }
 
 // promoteDueRetries moves the tasks whose retry delay has elapsed to the runnable heaps.
-func (b *backlog) endPauses() {
+func (b *backlog) promoteDueRetries() {
 	now := time.Now()
-	for b.paused.Len() > 0 && !now.Before(b.paused.first().readyAt) {
-		if e := b.paused.removeFirst(); b.has(e) {
+	for b.inBackoff.Len() > 0 && !now.Before(b.inBackoff.first().readyAt) {
+		if e := b.inBackoff.removeFirst(); b.contains(e) {
 			b.index(e, now)
 		}
 	}
 }
 
 // firstOfEachClass returns the first runnable task of each class, in scheduling order.
-func (b *backlog) firstOfEachClass() (first []*entry) {
-	b.endPauses()
+func (b *backlog) firstOfEachClass() (first []*taskEntry) {
+	b.promoteDueRetries()
 	for _, class := range b.runnable {
-		for class.Len() > 0 && !b.has(class.first()) {
+		for class.Len() > 0 && !b.contains(class.first()) {
 			class.removeFirst()
 		}
 		if class.Len() > 0 {
 			first = append(first, class.first())
 		}
 	}
-	slices.SortFunc(first, runsBefore)
+	slices.SortFunc(first, compareSchedulingOrder)
 	return first
 }
 
 // removeRunnable calls place for the runnable tasks in scheduling order. It removes and returns the tasks
 // for which place returns true, up to maxTasks. If place finds no worker for a task, the rest of that
 // task's class is skipped, because those tasks need the same workers.
-func (b *backlog) removeRunnable(maxTasks int, place func(*entry) bool) (placed []*entry) {
+func (b *backlog) removeRunnable(maxTasks int, place func(*taskEntry) bool) (placed []*taskEntry) {
 	classes := slices.Collect(maps.Values(b.runnable))
 	for len(placed) < maxTasks {
 		classes = slices.DeleteFunc(classes, func(h *taskHeap) bool { return h.Len() == 0 })
 		if len(classes) == 0 {
 			break
 		}
-		next := slices.MinFunc(classes, func(x, y *taskHeap) int { return runsBefore(x.first(), y.first()) })
+		next := slices.MinFunc(classes, func(x, y *taskHeap) int { return compareSchedulingOrder(x.first(), y.first()) })
 		switch e := next.first(); {
-		case !b.has(e):
+		case !b.contains(e):
 			next.removeFirst()
 		case place(e):
 			b.remove(e.id)
@@ -129,13 +129,13 @@ func (b *backlog) removeRunnable(maxTasks int, place func(*entry) bool) (placed 
 
 // taskHeap is a min-heap of tasks, ordered by compare. It implements [heap.Interface].
 type taskHeap struct {
-	tasks   []*entry
-	compare func(a, b *entry) int
+	tasks   []*taskEntry
+	compare func(a, b *taskEntry) int
 }
 
-func (h *taskHeap) first() *entry { return h.tasks[0] }
+func (h *taskHeap) first() *taskEntry { return h.tasks[0] }
 
-func (h *taskHeap) removeFirst() *entry {
+func (h *taskHeap) removeFirst() *taskEntry {
 	e := h.first()
 	heap.Pop(h)
 	return e
@@ -146,7 +146,7 @@ func (h *taskHeap) Less(i, j int) bool { return h.compare(h.tasks[i], h.tasks[j]
 func (h *taskHeap) Swap(i, j int)      { h.tasks[i], h.tasks[j] = h.tasks[j], h.tasks[i] }
 
 func (h *taskHeap) Push(x any) {
-	if e, ok := x.(*entry); ok {
+	if e, ok := x.(*taskEntry); ok {
 		h.tasks = append(h.tasks, e)
 	}
 }

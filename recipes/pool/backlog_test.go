@@ -8,12 +8,12 @@ import (
 )
 
 // backlogOf returns a view with one worker of two slots, and n waiting tasks of each kind. The runnable ones are last.
-func backlogOf(n int) (*view, *member) {
+func backlogOf(n int) (*view, *workerState) {
 	v := newView(pool{})
-	m := &member{name: "w.1", profile: profile{Slots: 2}, assigned: map[string]bool{}}
-	v.members[m.name] = m
+	m := &workerState{name: "w.1", profile: workerProfile{Slots: 2}, assigned: map[string]bool{}}
+	v.workers[m.name] = m
 	for i := range n {
-		for _, e := range []*entry{
+		for _, e := range []*taskEntry{
 			{id: fmt.Sprint("tagged", i), desc: descriptor{Tags: []string{"gpu"}}},
 			{id: fmt.Sprint("paused", i), readyAt: time.Now().Add(time.Hour)},
 			{id: fmt.Sprint("chained", i), desc: descriptor{After: []string{fmt.Sprint("chained", i+1)}}},
@@ -32,15 +32,15 @@ func TestRoundExaminesOnlyTasksThatMayRun(t *testing.T) {
 	t.Parallel()
 	v, _ := backlogOf(1000)
 	var examined []string
-	v.backlog.removeRunnable(3, func(e *entry) bool {
+	v.backlog.removeRunnable(3, func(e *taskEntry) bool {
 		examined = append(examined, e.id)
-		v.choose(e)
-		return e.target != nil
+		v.chooseWorker(e)
+		return e.chosenWorker != nil
 	})
 	if want := []string{"tagged0", "runnable0", "runnable1", "runnable2"}; !slices.Equal(examined, want) {
 		t.Errorf("examined %v, want %v", examined, want)
 	}
-	if needs := keys(v.backlog.maybeFinished); !slices.Equal(needs, []string{"runnable1"}) {
+	if needs := sortedKeys(v.backlog.maybeFinished); !slices.Equal(needs, []string{"runnable1"}) {
 		t.Errorf("the next round asks for the fates of %v, want only that of the task that a worker has got", needs)
 	}
 }
@@ -54,7 +54,7 @@ func BenchmarkRound(b *testing.B) {
 				if _, err := v.dropFinishedDependencies(b.Context()); err != nil {
 					b.Fatal(err)
 				}
-				e := v.plan(1)[0]
+				e := v.planAssignments(1)[0]
 				v.nextWakeup()
 				clear(m.assigned)
 				e.desc.Since += int64(waiting)

@@ -11,8 +11,8 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// cancelAttempts limits how many times Cancel looks for a task that keeps moving between workers.
-const cancelAttempts = 50
+// maxCancelAttempts limits how many times Cancel looks for a task that keeps moving between workers.
+const maxCancelAttempts = 50
 
 // Cancel marks unfinished tasks as dead. A worker that is running one of them terminates its command. If a
 // task cannot be canceled, Cancel continues with the rest as long as the servers are reachable, and joins the
@@ -50,7 +50,7 @@ func CancelAll(ctx context.Context, c *ops.Conn, path string) (cancelled []strin
 	var failures []error
 	for _, ids := range stages {
 		errs, done := make([]error, len(ids)), make([]bool, len(ids))
-		outage := await.All(ctx, len(ids), func(_ context.Context, i int) error { // use the outer ctx, so that one failure does not abandon in-flight writes
+		outage := await.ForEach(ctx, len(ids), func(_ context.Context, i int) error { // use the outer ctx, so that one failure does not abandon in-flight writes
 			err := p.cancel(ctx, ids[i])
 			if p.isOutage(ctx, err) {
 				return err
@@ -75,16 +75,16 @@ func CancelAll(ctx context.Context, c *ops.Conn, path string) (cancelled []strin
 // tasksByStage returns three lists of task IDs: waiting, assigned but not started, and running. Canceling the
 // tasks in this order prevents a worker from starting another task in place of a canceled one.
 func (p pool) tasksByStage(ctx context.Context) (stages [3][]string, err error) {
-	if err := p.c.Sync(ctx, p.path); err != nil {
+	if err := p.conn.Sync(ctx, p.path); err != nil {
 		return stages, err
 	}
-	ids, err := p.children(ctx, tasks)
+	ids, err := p.children(ctx, tasksDir)
 	if err != nil {
 		return stages, err
 	}
-	assigned, err := p.assigned(ctx)
+	assigned, err := p.listAssigned(ctx)
 	if err == nil {
-		assigned, err = p.read(ctx, assigned)
+		assigned, err = p.readDescriptors(ctx, assigned)
 	}
 	stage := make(map[string]int)
 	for _, e := range assigned {
@@ -100,12 +100,12 @@ func (p pool) tasksByStage(ctx context.Context) (stages [3][]string, err error) 
 
 // isOutage reports whether err indicates that further requests would fail too.
 func (p pool) isOutage(ctx context.Context, err error) bool {
-	return err != nil && (ctx.Err() != nil || p.c.Err() != nil || ops.Transient(err) || errors.Is(err, ops.ErrNoServer))
+	return err != nil && (ctx.Err() != nil || p.conn.Err() != nil || ops.Transient(err) || errors.Is(err, ops.ErrNoServer))
 }
 
 func (p pool) cancel(ctx context.Context, id string) error {
 	for try := 1; ; try++ {
-		if moved, err := p.tryCancel(ctx, id); !moved || try == cancelAttempts {
+		if moved, err := p.tryCancel(ctx, id); !moved || try == maxCancelAttempts {
 			return err
 		}
 	}
@@ -114,29 +114,29 @@ func (p pool) cancel(ctx context.Context, id string) error {
 // tryCancel finds a task's descriptor and marks the task as dead. moved is true if the descriptor was moved
 // or deleted during the call, in which case the caller should try again.
 func (p pool) tryCancel(ctx context.Context, id string) (moved bool, err error) {
-	if err := p.c.Sync(ctx, p.path); err != nil {
+	if err := p.conn.Sync(ctx, p.path); err != nil {
 		return false, err
 	}
-	payload, _, err := p.c.Get(ctx, p.subpath(tasks, id))
+	payload, _, err := p.conn.Get(ctx, p.subpath(tasksDir, id))
 	if errors.Is(err, ops.ErrNoNode) {
 		return false, errtext.New(ops.ErrNoNode, "task %s is not waiting or running", id)
 	}
 	if err != nil {
 		return false, err
 	}
-	names, err := p.children(ctx, given)
+	names, err := p.children(ctx, assignedDir)
 	if err != nil {
 		return false, err
 	}
-	list := []*entry{{id: id}}
+	list := []*taskEntry{{id: id}}
 	for _, worker := range names {
-		list = append(list, &entry{id: id, worker: worker})
+		list = append(list, &taskEntry{id: id, worker: worker})
 	}
-	if list, err = p.read(ctx, list); err != nil || len(list) == 0 {
+	if list, err = p.readDescriptors(ctx, list); err != nil || len(list) == 0 {
 		return err == nil, cmp.Or(err, ops.ErrNoNode)
 	}
 	e := list[0]
 	e.desc.Why = "cancelled"
-	_, err = p.c.Multi(ctx, append(p.withdrawOps(e, ops.Any), p.markDeadOps(e, resultHeader{}, payload, nil)...))
+	_, err = p.conn.Multi(ctx, append(p.withdrawOps(e, ops.Any), p.markDeadOps(e, resultHeader{}, payload, nil)...))
 	return errors.Is(err, ops.ErrNoNode), err
 }

@@ -33,7 +33,7 @@ func CommandWith(c runner.Command, placeholder string) func(context.Context, Job
 func CommandWithStreams(c runner.Command, placeholder string, s runner.Streams) func(context.Context, Job) Ending {
 	output := job.NewOutput(c, s)
 	return func(ctx context.Context, j Job) Ending {
-		out, messages := &tail{limit: j.Output}, &tail{limit: 1 << 10}
+		out, messages := &tailBuffer{limit: j.Output}, &tailBuffer{limit: 1 << 10}
 		try := job.Attempt{
 			Command: c, Number: j.Try, Slot: j.Slot, Item: &runner.Item{Data: j.Payload, Line: j.Line}, Placeholder: placeholder, NoStdin: s.NoStdin,
 			Output: output, Label: j.Payload, Result: out, Messages: messages,
@@ -59,33 +59,33 @@ func CommandWithStreams(c runner.Command, placeholder string, s runner.Streams) 
 }
 
 // tailBuffer is an io.Writer that retains only the most recent bytes, up to a limit.
-type tail struct {
-	mu    sync.Mutex // a process that outlives the command may still write when the output is read
-	limit int        // maximum length of kept
-	kept  []byte
-	cut   int64 // number of bytes discarded
+type tailBuffer struct {
+	mu        sync.Mutex // a process that outlives the command may still write when the output is read
+	limit     int        // maximum length of kept
+	kept      []byte
+	discarded int64 // number of bytes discarded
 }
 
 // Write implements io.Writer.
-func (t *tail) Write(b []byte) (int, error) {
+func (t *tailBuffer) Write(b []byte) (int, error) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.kept = append(t.kept, b...)
 	if extra := len(t.kept) - t.limit; extra > 0 {
-		t.kept, t.cut = append(t.kept[:0], t.kept[extra:]...), t.cut+int64(extra)
+		t.kept, t.discarded = append(t.kept[:0], t.kept[extra:]...), t.discarded+int64(extra)
 	}
 	return len(b), nil
 }
 
 // bytes returns the retained bytes and the number of bytes discarded before them.
-func (t *tail) bytes() ([]byte, int64) {
+func (t *tailBuffer) bytes() ([]byte, int64) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	return bytes.Clone(t.kept), t.cut
+	return bytes.Clone(t.kept), t.discarded
 }
 
 // lastLine returns the last 200 bytes of the last line that is not empty.
-func (t *tail) lastLine() string {
+func (t *tailBuffer) lastLine() string {
 	all, _ := t.bytes()
 	all = bytes.TrimSpace(all)
 	line := all[bytes.LastIndexByte(all, '\n')+1:]

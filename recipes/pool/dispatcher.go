@@ -16,26 +16,26 @@ import (
 
 // campaign takes part in the dispatcher election, and assigns tasks whenever this worker is elected. It
 // returns when ctx is done or the session has ended.
-func lead(ctx context.Context, p pool, name string, onMessage func(string, ...any)) {
+func campaign(ctx context.Context, p pool, name string, onMessage func(string, ...any)) {
 	var pause await.Backoff
-	for ctx.Err() == nil && p.c.Err() == nil {
+	for ctx.Err() == nil && p.conn.Err() == nil {
 		err := serveTerm(ctx, p, name, onMessage)
-		if err != nil && ctx.Err() == nil && p.c.Err() == nil && !ops.Transient(err) && !errors.Is(err, lease.ErrDeleted) {
+		if err != nil && ctx.Err() == nil && p.conn.Err() == nil && !ops.Transient(err) && !errors.Is(err, lease.ErrDeleted) {
 			onMessage("not distributing tasks: %v", err)
 		}
-		await.Pause(ctx, pause.Next())
+		await.Sleep(ctx, pause.Next())
 	}
 }
 
 // serveTerm waits until this worker is elected, and then runs the dispatcher. The dispatcher needs no lease
 // or heartbeat, because each of its transactions checks that its election znode still exists.
 func serveTerm(ctx context.Context, p pool, name string, onMessage func(string, ...any)) error {
-	place, err := recipes.Enter(ctx, p.c.Conn, []string{p.subpath(leader)}, recipes.LockOptions{Data: []byte(name), Within: p.path})
+	place, err := recipes.Enter(ctx, p.conn.Conn, []string{p.subpath(electionDir)}, recipes.LockOptions{Data: []byte(name), Within: p.path})
 	if err != nil {
 		return err
 	}
 	defer func() {
-		if ctx.Err() == nil || p.c.Connected() { // a worker that stops while disconnected abandons its session, and the znode with it
+		if ctx.Err() == nil || p.conn.Connected() { // a worker that stops while disconnected abandons its session, and the znode with it
 			place.Leave()
 		}
 	}()
@@ -54,13 +54,13 @@ var errDeposed = errors.New("another worker has been elected")
 type dispatcher struct {
 	*view
 
-	election  string // path of this dispatcher's election znode
-	notify    func(string, ...any)
-	conflicts int // number of failed scheduling rounds since the last successful round or transaction
+	electionNode string // path of this dispatcher's election znode
+	notify       func(string, ...any)
+	failedRounds int // number of failed scheduling rounds since the last successful round or transaction
 }
 
 func newDispatcher(p pool, election string, onMessage func(string, ...any)) *dispatcher {
-	return &dispatcher{view: newView(p), election: election, notify: onMessage}
+	return &dispatcher{view: newView(p), electionNode: election, notify: onMessage}
 }
 
 // serve assigns tasks until ctx is done, the session ends, or this dispatcher is no longer the leader.
@@ -74,29 +74,29 @@ func (d *dispatcher) serve(ctx context.Context) error {
 	for ctx.Err() == nil {
 		var err error
 		if !started {
-			if err = d.start(ctx); err == nil {
+			if err = d.loadWorkers(ctx); err == nil {
 				started = true
 			}
 		}
 		if err == nil {
-			err = d.round(ctx)
+			err = d.runRound(ctx)
 		}
 		switch {
 		case err == nil:
-			d.conflicts, reported = 0, ""
+			d.failedRounds, reported = 0, ""
 			d.wait(ctx)
-		case errors.Is(err, errDeposed), d.c.Err() != nil:
+		case errors.Is(err, errDeposed), d.conn.Err() != nil:
 			return err
 		default: // typically the view was stale or no server is reachable; reread the pool and retry
-			d.conflicts++
-			if ctx.Err() == nil && !ops.Transient(err) && (!isConflict(err) || d.conflicts > maxConflicts) {
+			d.failedRounds++
+			if ctx.Err() == nil && !ops.Transient(err) && (!isConflict(err) || d.failedRounds > maxConflicts) {
 				if err.Error() != reported {
 					reported = err.Error()
 					d.notify("cannot distribute tasks: %v", err)
 				}
-				await.Pause(ctx, pause.Next())
+				await.Sleep(ctx, pause.Next())
 			}
-			_ = d.c.Sync(ctx, d.path) // the server may lag, so sync before rereading
+			_ = d.conn.Sync(ctx, d.path) // the server may lag, so sync before rereading
 			d.invalidate()
 		}
 	}
@@ -116,7 +116,7 @@ func isConflict(err error) bool {
 
 // runRound runs one scheduling round. It recovers the tasks of dead workers, resolves dependencies, assigns
 // every task for which a worker has capacity, and finally rebalances the load.
-func (d *dispatcher) round(ctx context.Context) error {
+func (d *dispatcher) runRound(ctx context.Context) error {
 	for {
 		if err := d.refresh(ctx); err != nil {
 			return err
@@ -132,14 +132,14 @@ func (d *dispatcher) round(ctx context.Context) error {
 		if err := d.resolveDependencies(ctx); err != nil {
 			return err
 		}
-		if moved, err := d.putUrgentFirst(ctx); err != nil {
+		if moved, err := d.fixPriorityInversions(ctx); err != nil {
 			return err
 		} else if moved {
 			continue
 		}
-		batch := d.plan(assignBatchSize)
+		batch := d.planAssignments(assignBatchSize)
 		if len(batch) == 0 {
-			return d.balance(ctx)
+			return d.rebalance(ctx)
 		}
 		if err := d.assign(ctx, batch); err != nil {
 			return err
@@ -153,18 +153,18 @@ const assignBatchSize = 100
 // commit applies the operations in one transaction, together with a check that the dispatcher's election
 // znode exists. It returns errDeposed if that check fails.
 func (d *dispatcher) commit(ctx context.Context, all []wire.MultiOp) error {
-	_, err := d.c.Multi(ctx, append([]wire.MultiOp{txn.Exists(d.election)}, all...))
-	if errors.Is(err, ops.ErrNoNode) && failedPath(err) == d.election {
+	_, err := d.conn.Multi(ctx, append([]wire.MultiOp{txn.CheckExists(d.electionNode)}, all...))
+	if errors.Is(err, ops.ErrNoNode) && failedPath(err) == d.electionNode {
 		return errDeposed
 	}
 	if err == nil {
-		d.conflicts = 0
+		d.failedRounds = 0
 	}
 	return err
 }
 
 // assign moves each task in batch to its chosen worker, in one transaction.
-func (d *dispatcher) assign(ctx context.Context, batch []*entry) error {
+func (d *dispatcher) assign(ctx context.Context, batch []*taskEntry) error {
 	all := make([]wire.MultiOp, 0, 2*len(batch))
 	for _, e := range batch {
 		all = append(all, d.moveOps(e)...)
@@ -174,22 +174,22 @@ func (d *dispatcher) assign(ctx context.Context, batch []*entry) error {
 
 // moveOps returns the operations that move a task to its chosen worker, or back to the waiting list if none
 // was chosen. They fail if a worker has started the task since it was read.
-func (d *dispatcher) moveOps(e *entry) []wire.MultiOp {
-	to := entry{id: e.id}
-	if e.target != nil {
-		to.worker = e.target.name
+func (d *dispatcher) moveOps(e *taskEntry) []wire.MultiOp {
+	to := taskEntry{id: e.id}
+	if e.chosenWorker != nil {
+		to.worker = e.chosenWorker.name
 	}
 	from := d.withdrawOps(e, e.stat.Version)
-	if m := d.members[e.worker]; m != nil && m.gone {
+	if m := d.workers[e.worker]; m != nil && m.exited {
 		from = from[:1] // omit the version increment of given/WORKER, which only a live worker checks
 	}
-	return append(from, txn.Create(d.node(&to), marshalJSON(e.desc)))
+	return append(from, txn.Create(d.descriptorPath(&to), marshalJSON(e.desc)))
 }
 
 // reassign moves a dead worker's tasks to other workers and deletes its given/WORKER znode. Each task that
 // the worker had started is charged a failed attempt.
-func (d *dispatcher) reassign(ctx context.Context, m *member) error {
-	list, err := d.read(ctx, newEntries(m.name, keys(m.assigned)))
+func (d *dispatcher) reassign(ctx context.Context, m *workerState) error {
+	list, err := d.readDescriptors(ctx, newEntries(m.name, sortedKeys(m.assigned)))
 	if err != nil {
 		return err
 	}
@@ -205,7 +205,7 @@ func (d *dispatcher) reassign(ctx context.Context, m *member) error {
 			}
 			continue
 		}
-		d.choose(e)
+		d.chooseWorker(e)
 		if all = append(all, d.moveOps(e)...); len(all) >= 2*assignBatchSize {
 			if err := d.commit(ctx, all); err != nil {
 				return err
@@ -213,24 +213,24 @@ func (d *dispatcher) reassign(ctx context.Context, m *member) error {
 			all = nil
 		}
 	}
-	dir := d.subpath(given, m.name)
+	dir := d.subpath(assignedDir, m.name)
 	err = d.commit(ctx, append(all, txn.Delete(dir)))
 	if err == nil || (errors.Is(err, ops.ErrNoNode) && failedPath(err) == dir) {
-		delete(d.members, m.name) // ErrNoNode means that the worker deleted the znode itself
+		delete(d.workers, m.name) // ErrNoNode means that the worker deleted the znode itself
 		return nil
 	}
 	return err
 }
 
 // markDead marks a task as dead. The task must be waiting or assigned to a dead worker.
-func (d *dispatcher) markDead(ctx context.Context, e *entry) error {
-	payload, _, err := d.c.Get(ctx, d.subpath(tasks, e.id))
+func (d *dispatcher) markDead(ctx context.Context, e *taskEntry) error {
+	payload, _, err := d.conn.Get(ctx, d.subpath(tasksDir, e.id))
 	if errors.Is(err, ops.ErrNoNode) {
-		e.desc.Why = noPayload
+		e.desc.Why = reasonPayloadDeleted
 	} else if err != nil {
 		return err
 	}
-	if err := d.commit(ctx, append([]wire.MultiOp{txn.Delete(d.node(e))}, d.pool.markDeadOps(e, resultHeader{}, payload, nil)...)); err != nil {
+	if err := d.commit(ctx, append([]wire.MultiOp{txn.Delete(d.descriptorPath(e))}, d.pool.markDeadOps(e, resultHeader{}, payload, nil)...)); err != nil {
 		return err
 	}
 	d.notify("task %s is dead after %d tries: %s", e.id, e.desc.Failed, e.desc.Why)
@@ -240,11 +240,11 @@ func (d *dispatcher) markDead(ctx context.Context, e *entry) error {
 // resolveDependencies unblocks the tasks whose dependencies are done, and marks those that depend on a dead
 // task as dead.
 func (d *dispatcher) resolveDependencies(ctx context.Context) error {
-	doomed, err := d.dropFinishedDependencies(ctx)
+	unrunnable, err := d.dropFinishedDependencies(ctx)
 	if err != nil {
 		return err
 	}
-	for _, e := range doomed {
+	for _, e := range unrunnable {
 		d.backlog.remove(e.id)
 		if err := d.markDead(ctx, e); err != nil {
 			return err
@@ -255,14 +255,14 @@ func (d *dispatcher) resolveDependencies(ctx context.Context) error {
 
 // rebalance moves unstarted tasks from workers that have more tasks than slots to workers with free slots,
 // such as those that have just joined.
-func (d *dispatcher) balance(ctx context.Context) error {
-	for _, from := range d.overloaded() {
-		list, err := d.read(ctx, newEntries(from.name, keys(from.assigned)))
+func (d *dispatcher) rebalance(ctx context.Context) error {
+	for _, from := range d.overloadedWorkers() {
+		list, err := d.readDescriptors(ctx, newEntries(from.name, sortedKeys(from.assigned)))
 		if err != nil {
 			return err
 		}
 		var all []wire.MultiOp
-		for _, e := range d.movable(from, list) {
+		for _, e := range d.planMoves(from, list) {
 			all = append(all, d.moveOps(e)...)
 		}
 		if len(all) == 0 {
@@ -284,7 +284,7 @@ func (d *dispatcher) wait(ctx context.Context) {
 	select {
 	case <-d.wake:
 	case <-t.C:
-		if pause == longestSleep {
+		if pause == maxIdleWait {
 			d.findMissedEvents(ctx)
 		}
 	case <-ctx.Done():

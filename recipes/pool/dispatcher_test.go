@@ -25,21 +25,21 @@ func TestDispatcherThatLostTheElectionGivesNoMoreTasks(t *testing.T) {
 	}
 	p := newPool(c, "/pool")
 	for _, name := range []string{"a.1", "b.1"} {
-		me := marshalJSON(profile{Slots: 20})
-		for _, node := range []string{p.subpath(workers, name), p.subpath(given, name)} {
+		me := marshalJSON(workerProfile{Slots: 20})
+		for _, node := range []string{p.subpath(workersDir, name), p.subpath(assignedDir, name)} {
 			if _, err := c.Create(ctx, node, me, ops.CreateOptions{}); err != nil {
 				t.Fatal(err)
 			}
 		}
 	}
 	elect := func() *dispatcher {
-		election, err := c.Create(ctx, p.subpath(leader, "election-"), nil, ops.CreateOptions{Sequential: true})
+		election, err := c.Create(ctx, p.subpath(electionDir, "election-"), nil, ops.CreateOptions{Sequential: true})
 		if err != nil {
 			t.Fatal(err)
 		}
 		d := newDispatcher(p, election, t.Logf)
 		d.done = ctx.Done()
-		if err := errors.Join(d.start(ctx), d.refresh(ctx)); err != nil {
+		if err := errors.Join(d.loadWorkers(ctx), d.refresh(ctx)); err != nil {
 			t.Fatal(err)
 		}
 		return d
@@ -58,11 +58,11 @@ func TestDispatcherThatLostTheElectionGivesNoMoreTasks(t *testing.T) {
 	}
 
 	old := elect()
-	if err := old.assign(ctx, old.plan(5)); err != nil {
+	if err := old.assign(ctx, old.planAssignments(5)); err != nil {
 		t.Fatal(err)
 	}
-	batch := old.plan(15)
-	if err := c.Delete(ctx, old.election, ops.Any); err != nil {
+	batch := old.planAssignments(15)
+	if err := c.Delete(ctx, old.electionNode, ops.Any); err != nil {
 		t.Fatal(err)
 	}
 	if err := old.assign(ctx, batch); len(batch) != 15 || !errors.Is(err, errDeposed) {
@@ -71,7 +71,7 @@ func TestDispatcherThatLostTheElectionGivesNoMoreTasks(t *testing.T) {
 	if open, assigned := count(); open != 20 || assigned != 5 {
 		t.Errorf("%d tasks, %d of them with workers; want 20 and 5", open, assigned)
 	}
-	if err := elect().round(ctx); err != nil {
+	if err := elect().runRound(ctx); err != nil {
 		t.Fatal(err)
 	}
 	if open, assigned := count(); open != 20 || assigned != 20 {

@@ -165,11 +165,11 @@ func TestEveryTaskIsDoneWhileWorkersAndServersFail(t *testing.T) {
 				start(i)
 			} else {
 				_ = fleet[i].Process.Signal(syscall.SIGSTOP)
-				await.Pause(ctx, time.Duration(dice.IntN(6000))*time.Millisecond)
+				await.Sleep(ctx, time.Duration(dice.IntN(6000))*time.Millisecond)
 				_ = fleet[i].Process.Signal(syscall.SIGCONT)
 			}
 			workerFaults++
-			await.Pause(ctx, time.Duration(dice.IntN(1000))*time.Millisecond)
+			await.Sleep(ctx, time.Duration(dice.IntN(1000))*time.Millisecond)
 		}
 	})
 	faults.Go(func() {
@@ -177,11 +177,11 @@ func TestEveryTaskIsDoneWhileWorkersAndServersFail(t *testing.T) {
 		for ctx.Err() == nil {
 			disturb(ctx, t, cluster, dice)
 			serverFaults++
-			await.Pause(ctx, time.Duration(500+dice.IntN(1500))*time.Millisecond)
+			await.Sleep(ctx, time.Duration(500+dice.IntN(1500))*time.Millisecond)
 		}
 	})
 	// There are no faults during the last tenth, because each one takes a session timeout.
-	for end := time.Now().Add(patience + time.Duration(count)*200*time.Millisecond); ; await.Pause(ctx, 5*time.Millisecond) {
+	for end := time.Now().Add(patience + time.Duration(count)*200*time.Millisecond); ; await.Sleep(ctx, 5*time.Millisecond) {
 		if stat, there, err := c.Exists(t.Context(), "/pool/tasks"); err == nil && there && int(stat.NumChildren) <= count/10 {
 			break
 		}
@@ -215,17 +215,17 @@ func disturb(ctx context.Context, t testing.TB, cluster *localcluster.Cluster, d
 	switch kind := dice.IntN(3); {
 	case kind == 0:
 		if _, err = cluster.Kill(ctx, targets); err == nil {
-			await.Pause(ctx, long)
+			await.Sleep(ctx, long)
 		}
 		_, err = cluster.Start(always, []string{"all"})
 	case kind == 1 || clustertest.Engine() != "embedded":
 		if _, err = cluster.Pause(ctx, targets); err == nil {
-			await.Pause(ctx, long)
+			await.Sleep(ctx, long)
 		}
 		_, err = cluster.Resume(always, []string{"all"})
 	default:
 		if _, err = cluster.Isolate(ctx, targets, localcluster.CutOptions{}); err == nil {
-			await.Pause(ctx, 2*long)
+			await.Sleep(ctx, 2*long)
 		}
 		_, err = cluster.Heal(always)
 	}

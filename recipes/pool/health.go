@@ -23,7 +23,7 @@ func (o *descriptor) recordFailure(worker, why string) {
 
 // failureRank returns -1 if the task has not failed on m. Otherwise, the more recent the failure, the higher
 // the rank.
-func (m *member) failureRank(o descriptor) int {
+func (m *workerState) failureRank(o descriptor) int {
 	return slices.Index(o.FailedOn, recipelayout.WorkerName(m.name))
 }
 
@@ -34,10 +34,10 @@ func (m *member) failureRank(o descriptor) int {
 // A worker is called failing if tasks that failed on it have succeeded elsewhere; see [job.Health]. As long
 // as a healthy worker could run the task, the task neither waits for a failing worker nor spends its last
 // attempt on one.
-func (v *view) eligibleFor(o descriptor) func(*member) bool {
+func (v *view) eligibleFor(o descriptor) func(*workerState) bool {
 	const none = math.MaxInt
 	healthy, failing := none, none // the lowest failureRank among the healthy and among the failing workers
-	for _, m := range v.members {
+	for _, m := range v.workers {
 		switch {
 		case !m.takesTasks() || !m.hasTags(o):
 		case m.profile.Failing:
@@ -46,7 +46,7 @@ func (v *view) eligibleFor(o descriptor) func(*member) bool {
 			healthy = min(healthy, m.failureRank(o))
 		}
 	}
-	return func(m *member) bool {
+	return func(m *workerState) bool {
 		switch {
 		case !m.hasTags(o):
 			return false
@@ -60,26 +60,26 @@ func (v *view) eligibleFor(o descriptor) func(*member) bool {
 }
 
 // startBackoff delays the next assignment to a failing worker, with exponential backoff.
-func (m *member) startBackoff() {
+func (m *workerState) startBackoff() {
 	if !m.profile.Failing {
 		m.backoffCount = 0
 		return
 	}
 	m.backoffCount++
-	m.backoffUntil = time.Now().Add(job.FailingBackoff.After(m.backoffCount))
+	m.backoffUntil = time.Now().Add(job.FailingWorkerBackoff.DelayAfter(m.backoffCount))
 }
 
 // finalStates looks up the eventual result of each task, for [job.Health].
 func (w *worker) finalStates(ctx context.Context, ids []string) (map[string]job.FinalState, error) {
-	states, err := w.states(ctx, ids)
+	states, err := w.readStates(ctx, ids)
 	finalStates := make(map[string]job.FinalState, len(ids))
 	for _, id := range ids {
 		switch states[id] {
-		case tasks:
-		case done:
+		case tasksDir:
+		case doneDir:
 			finalStates[id] = job.DoneElsewhere
 		default:
-			finalStates[id] = job.NoEvidence
+			finalStates[id] = job.Inconclusive
 		}
 	}
 	return finalStates, err
@@ -88,17 +88,17 @@ func (w *worker) finalStates(ctx context.Context, ids []string) (map[string]job.
 // publishHealth stores this worker's health in its znode, which the dispatcher watches, and notifies the
 // user.
 func (w *worker) publishHealth(ctx context.Context, failing bool) error {
-	node := w.subpath(workers, w.name)
-	data, stat, err := w.c.Get(ctx, node) // use compare-and-set, because [Drain] also writes this znode
+	node := w.subpath(workersDir, w.name)
+	data, stat, err := w.conn.Get(ctx, node) // use compare-and-set, because [Drain] also writes this znode
 	if err != nil {
 		return err
 	}
-	var current profile
+	var current workerProfile
 	if err := json.Unmarshal(data, &current); err != nil {
 		return err
 	}
 	current.Failing = failing
-	if _, err := w.c.Set(ctx, node, marshalJSON(current), stat.Version); err != nil {
+	if _, err := w.conn.Set(ctx, node, marshalJSON(current), stat.Version); err != nil {
 		return err
 	}
 	w.notify("%s", job.HealthMessage(failing))

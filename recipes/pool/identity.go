@@ -19,46 +19,46 @@ import (
 
 // withdrawOps returns the operations that delete a task's descriptor if it has the given version. For an
 // assigned task, they also increment the version of given/WORKER. The dispatcher and [Cancel] use them.
-func (p pool) withdrawOps(e *entry, version int32) []wire.MultiOp {
-	all := []wire.MultiOp{ops.DeleteOp(p.node(e), version)}
+func (p pool) withdrawOps(e *taskEntry, version int32) []wire.MultiOp {
+	all := []wire.MultiOp{ops.DeleteOp(p.descriptorPath(e), version)}
 	if e.worker != "" {
-		all = append(all, ops.SetOp(p.subpath(given, e.worker), nil, ops.Any))
+		all = append(all, ops.SetOp(p.subpath(assignedDir, e.worker), nil, ops.Any))
 	}
 	return all
 }
 
 // stillOwnedOp returns an operation that fails if a task may have been taken from the worker since j was verified.
 func (w *worker) stillOwnedOp(j *assignment) wire.MultiOp {
-	return ops.CheckOp(w.subpath(given, w.name), j.verifiedAt.Load())
+	return ops.CheckOp(w.subpath(assignedDir, w.name), j.verifiedVersion.Load())
 }
 
 // verifyOwnership reports whether j's task is still assigned to this worker and has not been recreated since
 // the worker read it. If not, it forgets j and cancels its run.
-func (w *worker) verify(ctx context.Context, j *assignment) (owned bool, err error) {
-	dir, err := w.c.Stat(ctx, w.subpath(given, w.name))
+func (w *worker) verifyOwnership(ctx context.Context, j *assignment) (owned bool, err error) {
+	dir, err := w.conn.Stat(ctx, w.subpath(assignedDir, w.name))
 	if err != nil {
 		return false, err
 	}
-	found, err := w.c.ReadAll(ctx, []string{j.Node, w.subpath(tasks, j.Task)}, ops.Want{Stat: true})
+	found, err := w.conn.ReadAll(ctx, []string{j.Node, w.subpath(tasksDir, j.Task)}, ops.Want{Stat: true})
 	if err != nil {
 		return false, err
 	}
-	order, payload := found[0], found[1]
-	if order.Stat.Czxid != j.entry.stat.Czxid || (payload.Err == nil && payload.Stat.Czxid != j.submitted) {
-		w.jobs.drop(j)
+	descNode, payload := found[0], found[1]
+	if descNode.Stat.Czxid != j.entry.stat.Czxid || (payload.Err == nil && payload.Stat.Czxid != j.payloadCzxid) {
+		w.assignments.removeAndCancel(j)
 		return false, nil
 	}
-	j.verifiedAt.Store(dir.Version)
+	j.verifiedVersion.Store(dir.Version)
 	return true, nil
 }
 
 // verifyAll calls verifyOwnership for every assignment that was last verified before given/WORKER reached
 // this version.
 func (w *worker) verifyAll(ctx context.Context, version int32) error {
-	list := w.jobs.list()
-	return await.All(ctx, len(list), func(ctx context.Context, i int) (err error) {
-		if list[i].verifiedAt.Load() < version {
-			_, err = w.verify(ctx, list[i])
+	list := w.assignments.list()
+	return await.ForEach(ctx, len(list), func(ctx context.Context, i int) (err error) {
+		if list[i].verifiedVersion.Load() < version {
+			_, err = w.verifyOwnership(ctx, list[i])
 		}
 		return err
 	})
@@ -68,14 +68,14 @@ func (w *worker) verifyAll(ctx context.Context, version int32) error {
 // is about to start (next). It returns both, with nil in place of a task that the worker no longer owns.
 func (w *worker) verifyAttempts(ctx context.Context, last *finishedAttempt, next *assignment) (*finishedAttempt, *assignment, error) {
 	if last != nil {
-		if owned, err := w.verify(ctx, last.job); err != nil {
+		if owned, err := w.verifyOwnership(ctx, last.job); err != nil {
 			return last, next, err
 		} else if !owned {
 			last = nil
 		}
 	}
 	if next != nil {
-		if owned, err := w.verify(ctx, next); err != nil || owned {
+		if owned, err := w.verifyOwnership(ctx, next); err != nil || owned {
 			return last, next, err
 		}
 	}
@@ -84,4 +84,4 @@ func (w *worker) verifyAttempts(ctx context.Context, last *finishedAttempt, next
 
 // childrenEverCreated returns how many children were ever created under a znode. Cversion is creations plus
 // deletions, and NumChildren is creations minus deletions.
-func createdChildren(stat ops.Stat) uint32 { return uint32(stat.Cversion+stat.NumChildren) / 2 }
+func childrenEverCreated(stat ops.Stat) uint32 { return uint32(stat.Cversion+stat.NumChildren) / 2 }

@@ -28,29 +28,29 @@ type Drainer struct {
 	Path    string
 	Workers []string // if empty, all workers in the pool
 
-	chosen []string // znode names of the workers selected by the first call
+	selectedWorkers []string // znode names of the workers selected by the first call
 }
 
 // Drain is like the function [Drain]. Later calls wait for the workers selected by the first call and ignore
 // newer ones.
 func (d *Drainer) Drain(ctx context.Context, c *ops.Conn, wait time.Duration) error {
 	p, _, err := openPool(ctx, c, d.Path, false)
-	if err == nil && d.chosen == nil {
-		d.chosen, err = p.workersNamed(ctx, d.Workers)
+	if err == nil && d.selectedWorkers == nil {
+		d.selectedWorkers, err = p.workersNamed(ctx, d.Workers)
 	}
 	if err != nil {
 		return err
 	}
-	for _, name := range d.chosen {
-		if err := p.drain(ctx, name); err != nil {
+	for _, name := range d.selectedWorkers {
+		if err := p.requestDrain(ctx, name); err != nil {
 			return err
 		}
 	}
-	ctx, cancel := await.Within(ctx, wait, errtext.New(recipes.ErrWaitTimeout, "the workers have not ended in time"))
+	ctx, cancel := await.WithOptionalTimeout(ctx, wait, errtext.New(recipes.ErrWaitTimeout, "the workers have not ended in time"))
 	defer cancel()
-	for _, name := range d.chosen {
+	for _, name := range d.selectedWorkers {
 		err := reread.Until(ctx, false, func(ctx context.Context, _ ops.Event) (bool, <-chan ops.Event, error) {
-			_, _, change, err := c.GetW(ctx, p.subpath(workers, name)) // unlike exists, getData leaves no watch on a missing znode
+			_, _, change, err := c.GetW(ctx, p.subpath(workersDir, name)) // unlike exists, getData leaves no watch on a missing znode
 			if errors.Is(err, ops.ErrNoNode) {
 				return true, nil, nil
 			}
@@ -66,7 +66,7 @@ func (d *Drainer) Drain(ctx context.Context, c *ops.Conn, wait time.Duration) er
 // workersNamed returns the znode names of the workers with the given display names or znode names. If names
 // is empty, it returns all workers.
 func (p pool) workersNamed(ctx context.Context, names []string) ([]string, error) {
-	all, err := p.children(ctx, workers)
+	all, err := p.children(ctx, workersDir)
 	if err != nil || len(names) == 0 {
 		return all, err
 	}
@@ -82,14 +82,14 @@ func (p pool) workersNamed(ctx context.Context, names []string) ([]string, error
 }
 
 // requestDrain sets the Drain flag in a worker's znode, which the worker watches.
-func (p pool) drain(ctx context.Context, name string) error {
-	node := p.subpath(workers, name)
-	data, _, err := p.c.Get(ctx, node)
+func (p pool) requestDrain(ctx context.Context, name string) error {
+	node := p.subpath(workersDir, name)
+	data, _, err := p.conn.Get(ctx, node)
 	if err == nil {
-		var current profile
+		var current workerProfile
 		if err = json.Unmarshal(data, &current); err == nil {
 			current.Drain = true
-			_, err = p.c.Set(ctx, node, marshalJSON(current), ops.Any)
+			_, err = p.conn.Set(ctx, node, marshalJSON(current), ops.Any)
 		}
 	}
 	if errors.Is(err, ops.ErrNoNode) {

@@ -9,7 +9,7 @@ import (
 // freeCapacity returns how many more tasks may be assigned to the worker; the result may be negative. A
 // healthy worker is assigned up to two tasks per slot, plus one, so that it can start the next task without
 // waiting for the dispatcher. A failing worker (see job.Health) gets one task at a time.
-func (m *member) freeCapacity() int {
+func (m *workerState) freeCapacity() int {
 	switch {
 	case !m.takesTasks(), m.profile.Failing && time.Now().Before(m.backoffUntil):
 		return 0
@@ -20,61 +20,61 @@ func (m *member) freeCapacity() int {
 }
 
 // freeSlots returns how many more tasks the worker could start now.
-func (m *member) freeSlots() int { return min(m.freeCapacity(), m.profile.Slots-len(m.assigned)) }
+func (m *workerState) freeSlots() int { return min(m.freeCapacity(), m.profile.Slots-len(m.assigned)) }
 
-func (m *member) takesTasks() bool { return !m.gone && !m.profile.Drain && m.profile.Slots > 0 }
+func (m *workerState) takesTasks() bool { return !m.exited && !m.profile.Drain && m.profile.Slots > 0 }
 
-func (m *member) hasTags(o descriptor) bool {
+func (m *workerState) hasTags(o descriptor) bool {
 	return !slices.ContainsFunc(o.Tags, func(tag string) bool { return !slices.Contains(m.profile.Tags, tag) })
 }
 
 // chooseWorker sets e.chosenWorker to the eligible worker with spare capacity that has the fewest tasks per
 // slot, or to nil if there is none. The view counts the task as assigned from then on, although nothing has
 // been written yet.
-func (v *view) choose(e *entry) { v.chooseBy(e, (*member).freeCapacity) }
+func (v *view) chooseWorker(e *taskEntry) { v.chooseWorkerBy(e, (*workerState).freeCapacity) }
 
 // chooseWorkerBy is like chooseWorker, but uses the given function to compute a worker's spare capacity.
-func (v *view) chooseBy(e *entry, capacity func(*member) int) {
-	e.target = nil
+func (v *view) chooseWorkerBy(e *taskEntry, capacity func(*workerState) int) {
+	e.chosenWorker = nil
 	isEligible := v.eligibleFor(e.desc)
-	for _, m := range v.members {
-		if capacity(m) > 0 && isEligible(m) && (e.target == nil || m.less(e.target)) {
-			e.target = m
+	for _, m := range v.workers {
+		if capacity(m) > 0 && isEligible(m) && (e.chosenWorker == nil || m.isLessLoaded(e.chosenWorker)) {
+			e.chosenWorker = m
 		}
 	}
-	if e.target != nil {
-		e.target.assigned[e.id] = true
-		e.target.remember(&entry{id: e.id, worker: e.target.name, desc: e.desc})
-		e.target.startBackoff()
+	if e.chosenWorker != nil {
+		e.chosenWorker.assigned[e.id] = true
+		e.chosenWorker.cacheDescriptor(&taskEntry{id: e.id, worker: e.chosenWorker.name, desc: e.desc})
+		e.chosenWorker.startBackoff()
 	}
 }
 
 // isLessLoaded reports whether m has fewer tasks per slot than o. Ties are broken by name.
-func (m *member) less(o *member) bool {
+func (m *workerState) isLessLoaded(o *workerState) bool {
 	a, b := len(m.assigned)*o.profile.Slots, len(o.assigned)*m.profile.Slots
 	return a < b || (a == b && m.name < o.name)
 }
 
-// plan chooses workers for up to maxTasks waiting tasks, as capacity allows. It removes these tasks from the
+// planAssignments chooses workers for up to maxTasks waiting tasks, as capacity allows. It removes these tasks from the
 // backlog; they are reread if the assignment fails.
-func (v *view) plan(maxTasks int) []*entry {
+func (v *view) planAssignments(maxTasks int) []*taskEntry {
 	capacity := 0
-	for _, m := range v.members {
+	for _, m := range v.workers {
 		capacity += max(m.freeCapacity(), 0)
 	}
-	v.backlog.endPauses()
+	v.backlog.promoteDueRetries()
 	capacityFor := v.capacityByPriority()
-	return v.backlog.removeRunnable(min(maxTasks, capacity), func(e *entry) bool {
-		v.chooseBy(e, capacityFor(e))
-		return e.target != nil
+	return v.backlog.removeRunnable(min(maxTasks, capacity), func(e *taskEntry) bool {
+		v.chooseWorkerBy(e, capacityFor(e))
+		return e.chosenWorker != nil
 	})
 }
 
 // dropFinishedDependencies examines the blocked tasks whose first dependency is no longer waiting or
 // assigned. It removes the successful tasks from their dependency lists, and returns those that depend on a
 // dead or missing task.
-func (v *view) dropFinishedDependencies(ctx context.Context) (unrunnable []*entry, err error) {
-	var blocked []*entry
+func (v *view) dropFinishedDependencies(ctx context.Context) (unrunnable []*taskEntry, err error) {
+	var blocked []*taskEntry
 	var ended []string
 	for dep := range v.backlog.maybeFinished {
 		if !v.isUnfinished(dep) {
@@ -82,8 +82,8 @@ func (v *view) dropFinishedDependencies(ctx context.Context) (unrunnable []*entr
 			blocked = append(blocked, v.backlog.blocked[dep]...)
 		}
 	}
-	blocked = slices.DeleteFunc(blocked, func(e *entry) bool { return !v.backlog.has(e) })
-	slices.SortFunc(blocked, runsBefore)
+	blocked = slices.DeleteFunc(blocked, func(e *taskEntry) bool { return !v.backlog.contains(e) })
+	slices.SortFunc(blocked, compareSchedulingOrder)
 	unknown := make(map[string]bool)
 	for _, e := range blocked {
 		for _, dep := range e.desc.After {
@@ -92,7 +92,7 @@ func (v *view) dropFinishedDependencies(ctx context.Context) (unrunnable []*entr
 			}
 		}
 	}
-	states, err := v.states(ctx, keys(unknown))
+	states, err := v.readStates(ctx, sortedKeys(unknown))
 	if err != nil {
 		return nil, err
 	}
@@ -101,14 +101,14 @@ func (v *view) dropFinishedDependencies(ctx context.Context) (unrunnable []*entr
 		delete(v.backlog.maybeFinished, dep)
 	}
 	for _, e := range blocked {
-		e.desc.After = slices.DeleteFunc(e.desc.After, func(dep string) bool { return states[dep] == done })
+		e.desc.After = slices.DeleteFunc(e.desc.After, func(dep string) bool { return states[dep] == doneDir })
 		v.backlog.index(e, time.Now())
-		i := slices.IndexFunc(e.desc.After, func(dep string) bool { return unknown[dep] && states[dep] != tasks })
+		i := slices.IndexFunc(e.desc.After, func(dep string) bool { return unknown[dep] && states[dep] != tasksDir })
 		if i >= 0 {
 			dep := e.desc.After[i]
 			dying := *e // leave e unchanged in the view, in case the dependency is revived first
 			dying.desc.Why = deadDependencyReason(dep)
-			if states[dep] == dead {
+			if states[dep] == deadDir {
 				dying.deadDependency = dep
 			}
 			unrunnable = append(unrunnable, &dying)
@@ -122,7 +122,7 @@ func (v *view) isUnfinished(id string) bool {
 	if v.backlog.byID[id] != nil {
 		return true
 	}
-	for _, m := range v.members {
+	for _, m := range v.workers {
 		if m.assigned[id] {
 			return true
 		}
@@ -132,20 +132,20 @@ func (v *view) isUnfinished(id string) bool {
 
 // overloadedWorkers returns the workers with more tasks than slots, most loaded first. It returns nil if no
 // worker has a free slot to take a task over.
-func (v *view) overloaded() []*member {
-	var full []*member
+func (v *view) overloadedWorkers() []*workerState {
+	var full []*workerState
 	idle := false
-	for _, m := range v.members {
+	for _, m := range v.workers {
 		idle = idle || m.freeSlots() > 0
-		if m.hasQueue() {
+		if m.hasQueuedTasks() {
 			full = append(full, m)
 		}
 	}
 	if !idle {
 		return nil
 	}
-	slices.SortFunc(full, func(a, b *member) int {
-		if b.less(a) {
+	slices.SortFunc(full, func(a, b *workerState) int {
+		if b.isLessLoaded(a) {
 			return -1
 		}
 		return 1
@@ -155,15 +155,15 @@ func (v *view) overloaded() []*member {
 
 // planMoves chooses new workers for the unstarted tasks that exceed the slots of the worker from, as long as
 // other workers have free slots. It returns the tasks to move.
-func (v *view) movable(from *member, had []*entry) []*entry {
-	slices.SortFunc(had, func(a, b *entry) int { return runsBefore(b, a) }) // least urgent first
-	var moved []*entry
-	for _, e := range had {
+func (v *view) planMoves(from *workerState, assignedTasks []*taskEntry) []*taskEntry {
+	slices.SortFunc(assignedTasks, func(a, b *taskEntry) int { return compareSchedulingOrder(b, a) }) // least urgent first
+	var moved []*taskEntry
+	for _, e := range assignedTasks {
 		if e.started() || len(from.assigned) <= from.profile.Slots {
 			continue
 		}
-		v.chooseBy(e, (*member).freeSlots)
-		if e.target != nil { // necessarily a different worker, since from has no free slot
+		v.chooseWorkerBy(e, (*workerState).freeSlots)
+		if e.chosenWorker != nil { // necessarily a different worker, since from has no free slot
 			delete(from.assigned, e.id)
 			moved = append(moved, e)
 		}

@@ -47,7 +47,7 @@ func (s Settings) withDefaults() Settings {
 
 // pool is a handle for accessing the pool at path through one session.
 type pool struct {
-	c    *ops.Recipe
+	conn *ops.Recipe
 	path string
 }
 
@@ -55,13 +55,13 @@ func newPool(c *ops.Conn, path string) pool { return pool{c.Recipe(path), path} 
 
 // Names of the children of a pool's znode. The package documentation describes their contents.
 const (
-	tasks   = recipelayout.PoolTasks
-	waiting = recipelayout.PoolWaiting
-	given   = recipelayout.PoolGiven
-	workers = recipelayout.PoolWorkers
-	leader  = recipelayout.PoolLeader
-	done    = recipelayout.PoolDone
-	dead    = recipelayout.PoolDead
+	tasksDir    = recipelayout.PoolTasks
+	waitingDir  = recipelayout.PoolWaiting
+	assignedDir = recipelayout.PoolAssigned
+	workersDir  = recipelayout.PoolWorkers
+	electionDir = recipelayout.PoolLeader
+	doneDir     = recipelayout.PoolDone
+	deadDir     = recipelayout.PoolDead
 )
 
 // subpath joins names to the pool's path.
@@ -95,7 +95,7 @@ func Init(ctx context.Context, c *ops.Conn, path string, s Settings) error {
 		return err
 	}
 	err := ops.Retry(ctx, isOutcomeUnknown, func() error { // safe to retry: Update rereads the settings and finds an earlier write
-		_, err := c.Update(ctx, path, s.applyTo(path))
+		_, err := c.Update(ctx, path, s.mergeFunc(path))
 		return err
 	})
 	if errors.Is(err, errSameSettings) {
@@ -107,8 +107,8 @@ func Init(ctx context.Context, c *ops.Conn, path string, s Settings) error {
 // errSameSettings aborts an update that would not change the settings.
 var errSameSettings = errors.New("the pool has these settings")
 
-// applyTo returns an update function that merges the non-zero fields of s into a pool's stored settings.
-func (s Settings) applyTo(path string) func([]byte, ops.Stat) ([]byte, error) {
+// mergeFunc returns an update function that merges the non-zero fields of s into a pool's stored settings.
+func (s Settings) mergeFunc(path string) func([]byte, ops.Stat) ([]byte, error) {
 	return func(data []byte, _ ops.Stat) ([]byte, error) {
 		old, err := parseSettings(path, data)
 		next := marshalJSON(Settings{Tries: cmp.Or(s.Tries, old.Tries), Output: cmp.Or(s.Output, old.Output)}.withDefaults())
@@ -124,7 +124,7 @@ func isOutcomeUnknown(err error) bool { return errors.Is(err, ops.ErrOutcomeUnkn
 // create creates the pool, unless its znode exists.
 func (p pool) create(ctx context.Context, s Settings) (created bool, err error) {
 	err = ops.Retry(ctx, isOutcomeUnknown, func() error { // safe to retry: a duplicate create is rejected
-		_, err := p.c.Create(ctx, p.path, marshalJSON(s.withDefaults()), ops.CreateOptions{Parents: true})
+		_, err := p.conn.Create(ctx, p.path, marshalJSON(s.withDefaults()), ops.CreateOptions{Parents: true})
 		return err
 	})
 	if errors.Is(err, ops.ErrNodeExists) {
@@ -152,13 +152,13 @@ func (p pool) createChildren(ctx context.Context) error {
 		all = append(all, txn.Create(p.subpath(name), nil))
 	}
 	err := ops.Retry(ctx, isOutcomeUnknown, func() error { // safe to retry: a duplicate create is rejected
-		_, err := p.c.Multi(ctx, all)
+		_, err := p.conn.Multi(ctx, all)
 		return err
 	})
 	if !errors.Is(err, ops.ErrNodeExists) {
 		return err
 	}
-	_, ok, err := p.c.Exists(ctx, p.subpath(dead)) // the children are created atomically, so checking one is enough
+	_, ok, err := p.conn.Exists(ctx, p.subpath(deadDir)) // the children are created atomically, so checking one is enough
 	if err == nil && !ok {
 		err = errtext.New(recipes.ErrBadData, "%s is not a pool: the znode has unrelated children", p.path)
 	}
@@ -178,14 +178,14 @@ func openPool(ctx context.Context, c *ops.Conn, path string, create bool) (pool,
 func (p pool) open(ctx context.Context, create bool) (Settings, error) {
 	var complete bool
 	var dirRead sync.WaitGroup
-	dirRead.Go(func() { _, complete, _ = p.c.Exists(ctx, p.subpath(dead)) }) // on error, the check is repeated below
-	data, _, err := p.c.Get(ctx, p.path)
+	dirRead.Go(func() { _, complete, _ = p.conn.Exists(ctx, p.subpath(deadDir)) }) // on error, the check is repeated below
+	data, _, err := p.conn.Get(ctx, p.path)
 	dirRead.Wait()
 	if errors.Is(err, ops.ErrNoNode) && create {
 		if created, err := p.create(ctx, Settings{}); created || err != nil {
 			return Settings{}.withDefaults(), err
 		}
-		data, _, err = p.c.Get(ctx, p.path) // another client has created it, perhaps with other settings
+		data, _, err = p.conn.Get(ctx, p.path) // another client has created it, perhaps with other settings
 	}
 	if err != nil {
 		return Settings{}, err
@@ -195,7 +195,7 @@ func (p pool) open(ctx context.Context, create bool) (Settings, error) {
 		return s, err
 	}
 	if !complete {
-		_, complete, err = p.c.Exists(ctx, p.subpath(dead))
+		_, complete, err = p.conn.Exists(ctx, p.subpath(deadDir))
 	}
 	switch {
 	case complete || err != nil:
@@ -226,7 +226,7 @@ func failedPath(err error) string {
 // children returns the sorted children of the znode at p.subpath(names...). A missing znode is treated as
 // having no children.
 func (p pool) children(ctx context.Context, names ...string) ([]string, error) {
-	list, _, err := p.c.Children(ctx, p.subpath(names...))
+	list, _, err := p.conn.Children(ctx, p.subpath(names...))
 	if errors.Is(err, ops.ErrNoNode) {
 		err = nil
 	}

@@ -25,43 +25,43 @@ import (
 
 // priorityCutoffs maps each worker to the priority of the most urgent task that it is eligible for, within
 // some set of tasks. Lower numbers are more urgent.
-type priorityCutoffs map[*member]int
+type priorityCutoffs map[*workerState]int
 
 // hasMoreUrgent reports whether m is eligible for a task that is more urgent than the given priority.
-func (b priorityCutoffs) outranks(m *member, priority int) bool {
+func (b priorityCutoffs) hasMoreUrgent(m *workerState, priority int) bool {
 	best, ok := b[m]
 	return ok && best < priority
 }
 
 // cutoffsFor computes the cutoffs for list, which must be in scheduling order. A task does not count for the
 // worker that it is assigned to.
-func (v *view) cutoffsFor(list []*entry) priorityCutoffs {
+func (v *view) cutoffsFor(list []*taskEntry) priorityCutoffs {
 	b := make(priorityCutoffs)
-	open := slices.DeleteFunc(slices.Collect(maps.Values(v.members)), func(m *member) bool { return !m.takesTasks() })
+	remaining := slices.DeleteFunc(slices.Collect(maps.Values(v.workers)), func(m *workerState) bool { return !m.takesTasks() })
 	for _, e := range list {
-		if !slices.ContainsFunc(open, func(m *member) bool { return m.name != e.worker }) {
+		if !slices.ContainsFunc(remaining, func(m *workerState) bool { return m.name != e.worker }) {
 			continue
 		}
 		isEligible := v.eligibleFor(e.desc)
-		open = slices.DeleteFunc(open, func(m *member) bool {
-			barred := m.name != e.worker && isEligible(m)
-			if barred {
+		remaining = slices.DeleteFunc(remaining, func(m *workerState) bool {
+			canRun := m.name != e.worker && isEligible(m)
+			if canRun {
 				b[m] = e.desc.Priority
 			}
-			return barred
+			return canRun
 		})
 	}
 	return b
 }
 
-// hasQueue reports whether the worker has more tasks than slots.
-func (m *member) hasQueue() bool { return !m.gone && len(m.assigned) > m.profile.Slots }
+// hasQueuedTasks reports whether the worker has more tasks than slots.
+func (m *workerState) hasQueuedTasks() bool { return !m.exited && len(m.assigned) > m.profile.Slots }
 
 // forEachMaybeQueued calls f for each task of every worker that has more tasks than slots, skipping tasks
 // that are known to have started. known is nil if the task's descriptor is not cached.
-func (v *view) forEachMaybeQueued(f func(m *member, id string, known *entry)) {
-	for _, m := range v.members {
-		if !m.hasQueue() {
+func (v *view) forEachMaybeQueued(f func(m *workerState, id string, known *taskEntry)) {
+	for _, m := range v.workers {
+		if !m.hasQueuedTasks() {
 			continue
 		}
 		for id := range m.assigned {
@@ -72,28 +72,28 @@ func (v *view) forEachMaybeQueued(f func(m *member, id string, known *entry)) {
 	}
 }
 
-// queued returns the queued tasks of all workers, in scheduling order.
-func (v *view) queued() (all []*entry) {
-	unstarted := make(map[*member][]*entry)
-	v.forEachMaybeQueued(func(m *member, _ string, known *entry) {
+// queuedTasks returns the queued tasks of all workers, in scheduling order.
+func (v *view) queuedTasks() (all []*taskEntry) {
+	unstarted := make(map[*workerState][]*taskEntry)
+	v.forEachMaybeQueued(func(m *workerState, _ string, known *taskEntry) {
 		if known != nil {
 			unstarted[m] = append(unstarted[m], known)
 		}
 	})
 	for m, list := range unstarted {
-		slices.SortFunc(list, runsBefore)
+		slices.SortFunc(list, compareSchedulingOrder)
 		aboutToStart := max(m.profile.Slots-(len(m.assigned)-len(list)), 0)
 		all = append(all, list[aboutToStart:]...)
 	}
-	slices.SortFunc(all, runsBefore)
+	slices.SortFunc(all, compareSchedulingOrder)
 	return all
 }
 
 // queuedPriorityRange returns a lower and an upper bound on the priority numbers of the queued tasks. A task
 // whose descriptor is not cached may have any priority. If no task is queued, first > last.
-func (v *view) queuedPriorities() (first, last int) {
+func (v *view) queuedPriorityRange() (first, last int) {
 	first, last = math.MaxInt, math.MinInt
-	v.forEachMaybeQueued(func(_ *member, _ string, known *entry) {
+	v.forEachMaybeQueued(func(_ *workerState, _ string, known *taskEntry) {
 		if known == nil {
 			first, last = min(first, 0), max(last, MaxPriority)
 		} else {
@@ -106,16 +106,16 @@ func (v *view) queuedPriorities() (first, last int) {
 // capacityByPriority returns a function that gives each worker's capacity for a task. The capacity is 0 if
 // the worker could run a more urgent task that is queued elsewhere. The function must be called for tasks in
 // scheduling order.
-func (v *view) capacityByPriority() func(*entry) func(*member) int {
-	priority, _ := v.queuedPriorities()
+func (v *view) capacityByPriority() func(*taskEntry) func(*workerState) int {
+	priority, _ := v.queuedPriorityRange()
 	var urgent priorityCutoffs
-	return func(e *entry) func(*member) int {
+	return func(e *taskEntry) func(*workerState) int {
 		if e.desc.Priority > priority {
-			urgent = v.cutoffsFor(v.queued())
+			urgent = v.cutoffsFor(v.queuedTasks())
 		}
 		priority = e.desc.Priority
-		return func(m *member) int {
-			if urgent.outranks(m, priority) {
+		return func(m *workerState) int {
+			if urgent.hasMoreUrgent(m, priority) {
 				return 0
 			}
 			return m.freeCapacity()
@@ -127,28 +127,28 @@ func (v *view) capacityByPriority() func(*entry) func(*member) int {
 // view accordingly. A task moves to another worker's free slot if there is one. Otherwise it returns to
 // waiting/ if it would start before a more urgent task. The argument holds the cutoffs for the unassigned
 // tasks.
-func (v *view) misplaced(waiting priorityCutoffs) map[*member][]*entry {
-	leaving := make(map[*member][]*entry)
-	leave := func(e *entry) {
-		from := v.members[e.worker]
+func (v *view) planPriorityMoves(waiting priorityCutoffs) map[*workerState][]*taskEntry {
+	leaving := make(map[*workerState][]*taskEntry)
+	leave := func(e *taskEntry) {
+		from := v.workers[e.worker]
 		delete(from.assigned, e.id)
 		leaving[from] = append(leaving[from], e)
 	}
 	free := 0
-	for _, m := range v.members {
+	for _, m := range v.workers {
 		free += max(m.freeSlots(), 0)
 	}
-	var staying []*entry
-	for _, e := range v.queued() {
-		if e.target = nil; free > 0 {
-			v.chooseBy(e, func(m *member) int {
-				if waiting.outranks(m, e.desc.Priority+1) { // leave the slot to a waiting task that is at least as urgent
+	var staying []*taskEntry
+	for _, e := range v.queuedTasks() {
+		if e.chosenWorker = nil; free > 0 {
+			v.chooseWorkerBy(e, func(m *workerState) int {
+				if waiting.hasMoreUrgent(m, e.desc.Priority+1) { // leave the slot to a waiting task that is at least as urgent
 					return 0
 				}
 				return m.freeSlots()
 			})
 		}
-		if e.target == nil {
+		if e.chosenWorker == nil {
 			staying = append(staying, e)
 			continue
 		}
@@ -157,7 +157,7 @@ func (v *view) misplaced(waiting priorityCutoffs) map[*member][]*entry {
 	}
 	elsewhere := v.cutoffsFor(staying)
 	for _, e := range staying {
-		if m := v.members[e.worker]; waiting.outranks(m, e.desc.Priority) || elsewhere.outranks(m, e.desc.Priority) {
+		if m := v.workers[e.worker]; waiting.hasMoreUrgent(m, e.desc.Priority) || elsewhere.hasMoreUrgent(m, e.desc.Priority) {
 			leave(e)
 		}
 	}
@@ -166,30 +166,30 @@ func (v *view) misplaced(waiting priorityCutoffs) map[*member][]*entry {
 
 // readQueuedDescriptors rereads the possibly queued tasks to learn which of them have started.
 func (v *view) readQueuedDescriptors(ctx context.Context) error {
-	var list []*entry
-	v.forEachMaybeQueued(func(m *member, id string, _ *entry) {
+	var list []*taskEntry
+	v.forEachMaybeQueued(func(m *workerState, id string, _ *taskEntry) {
 		delete(m.descriptors, id)
-		list = append(list, &entry{id: id, worker: m.name})
+		list = append(list, &taskEntry{id: id, worker: m.name})
 	})
-	list, err := v.read(ctx, list)
+	list, err := v.readDescriptors(ctx, list)
 	for _, e := range list {
-		v.members[e.worker].remember(e)
+		v.workers[e.worker].cacheDescriptor(e)
 	}
 	return err
 }
 
-// remember caches the descriptor of a task assigned to the worker.
-func (m *member) remember(e *entry) {
+// cacheDescriptor caches the descriptor of a task assigned to the worker.
+func (m *workerState) cacheDescriptor(e *taskEntry) {
 	if m.descriptors == nil {
-		m.descriptors = make(map[string]*entry)
+		m.descriptors = make(map[string]*taskEntry)
 	}
 	m.descriptors[e.id] = e
 }
 
 // fixPriorityInversions carries out the moves that planPriorityMoves selects, and reports whether it selected
 // any.
-func (d *dispatcher) putUrgentFirst(ctx context.Context) (found bool, err error) {
-	first, last := d.queuedPriorities()
+func (d *dispatcher) fixPriorityInversions(ctx context.Context) (found bool, err error) {
+	first, last := d.queuedPriorityRange()
 	if first > last {
 		return false, nil
 	}
@@ -203,7 +203,7 @@ func (d *dispatcher) putUrgentFirst(ctx context.Context) (found bool, err error)
 	if err := d.readQueuedDescriptors(ctx); err != nil {
 		return false, err
 	}
-	leaving := d.misplaced(waiting)
+	leaving := d.planPriorityMoves(waiting)
 	for from, list := range leaving {
 		for batch := range slices.Chunk(list, assignBatchSize) {
 			if err := d.moveQueued(ctx, from, batch); err != nil {
@@ -216,20 +216,20 @@ func (d *dispatcher) putUrgentFirst(ctx context.Context) (found bool, err error)
 
 // moveQueued moves queued tasks away from a worker, unless the worker has already started one of them. That
 // race is common with short tasks, so it invalidates only the workers involved, and not the backlog.
-func (d *dispatcher) moveQueued(ctx context.Context, from *member, list []*entry) error {
+func (d *dispatcher) moveQueued(ctx context.Context, from *workerState, list []*taskEntry) error {
 	var all []wire.MultiOp
 	for _, e := range list {
 		all = append(all, d.moveOps(e)...)
 	}
 	err := d.commit(ctx, all)
 	changed := errors.Is(err, ops.ErrBadVersion) || errors.Is(err, ops.ErrNoNode)
-	if !changed || !slices.ContainsFunc(list, func(e *entry) bool { return d.node(e) == failedPath(err) }) {
+	if !changed || !slices.ContainsFunc(list, func(e *taskEntry) bool { return d.descriptorPath(e) == failedPath(err) }) {
 		return err
 	}
-	from.tasksSource.stale.Store(true)
+	from.assignedCache.stale.Store(true)
 	for _, e := range list {
-		if e.target != nil {
-			e.target.tasksSource.stale.Store(true)
+		if e.chosenWorker != nil {
+			e.chosenWorker.assignedCache.stale.Store(true)
 		}
 	}
 	return nil

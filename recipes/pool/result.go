@@ -54,7 +54,7 @@ func (e resultHeader) encode(payload, output []byte) []byte {
 }
 
 // parseResult decodes f, the contents of the result znode at path.
-func readResult(path string, f ops.Found) (Result, error) {
+func parseResult(path string, f ops.Found) (Result, error) {
 	var e resultHeader
 	head, body, found := bytes.Cut(f.Data, []byte("\n"))
 	if err := json.Unmarshal(head, &e); err != nil || !found || e.Payload < 0 || e.Payload > len(body) {
@@ -65,7 +65,7 @@ func readResult(path string, f ops.Found) (Result, error) {
 		Ended: f.Stat.Created(), Took: e.Took, Cut: e.Cut, Output: body[e.Payload:], Payload: body[:e.Payload], desc: e.Order,
 		zxid: f.Stat.Czxid,
 	}
-	if r.State == done {
+	if r.State == doneDir {
 		r.Tries++
 	} else {
 		r.Why = e.Order.Why
@@ -75,8 +75,8 @@ func readResult(path string, f ops.Found) (Result, error) {
 
 // readResults reads the result znodes at the given paths. For a missing znode, it returns a Result in which
 // only Task is set.
-func (p pool) results(ctx context.Context, nodes []string) ([]Result, error) {
-	found, err := p.c.ReadAll(ctx, nodes, ops.Want{Data: true})
+func (p pool) readResults(ctx context.Context, nodes []string) ([]Result, error) {
+	found, err := p.conn.ReadAll(ctx, nodes, ops.Want{Data: true})
 	if err != nil {
 		return nil, err
 	}
@@ -88,7 +88,7 @@ func (p pool) results(ctx context.Context, nodes []string) ([]Result, error) {
 		case f.Err != nil:
 			return nil, &ops.Error{Op: "get", Path: nodes[i], Err: f.Err}
 		default:
-			if list[i], err = readResult(nodes[i], f); err != nil {
+			if list[i], err = parseResult(nodes[i], f); err != nil {
 				return nil, err
 			}
 		}
@@ -98,7 +98,7 @@ func (p pool) results(ctx context.Context, nodes []string) ([]Result, error) {
 
 // existingResults is like readResults, but omits missing results.
 func (p pool) existingResults(ctx context.Context, nodes []string) ([]Result, error) {
-	list, err := p.results(ctx, nodes)
+	list, err := p.readResults(ctx, nodes)
 	return slices.DeleteFunc(list, func(r Result) bool { return r.State == "" }), err
 }
 
@@ -116,7 +116,7 @@ func (p pool) resultPaths(ctx context.Context, dirs ...string) ([]string, error)
 }
 
 // allResults returns all results under dirs, each of which is doneDir or deadDir, in submission order.
-func (p pool) endedResults(ctx context.Context, dirs ...string) ([]Result, error) {
+func (p pool) allResults(ctx context.Context, dirs ...string) ([]Result, error) {
 	nodes, err := p.resultPaths(ctx, dirs...)
 	if err != nil {
 		return nil, err
@@ -134,10 +134,10 @@ func Forget(ctx context.Context, c *ops.Conn, path string, list []Result) error 
 	p := newPool(c, path)
 	for batch := range slices.Chunk(list, 2*assignBatchSize) {
 		began := time.Now()
-		repeatable := func(err error) bool {
+		retryable := func(err error) bool {
 			return errors.Is(err, ops.ErrNoNode) || (ops.Unanswered(err) && time.Since(began) < c.SessionTimeout())
 		}
-		if err := ops.Retry(ctx, repeatable, func() error { return p.forget(ctx, batch) }); err != nil {
+		if err := ops.Retry(ctx, retryable, func() error { return p.deleteResults(ctx, batch) }); err != nil {
 			return err
 		}
 	}
@@ -146,12 +146,12 @@ func Forget(ctx context.Context, c *ops.Conn, path string, list []Result) error 
 
 // deleteResults deletes the results in batch in one transaction, skipping those that were already deleted or
 // replaced.
-func (p pool) forget(ctx context.Context, batch []Result) error {
+func (p pool) deleteResults(ctx context.Context, batch []Result) error {
 	var nodes []string
 	for _, r := range batch {
 		nodes = append(nodes, p.subpath(r.State, r.Task))
 	}
-	found, err := p.c.ReadAll(ctx, nodes, ops.Want{Stat: true})
+	found, err := p.conn.ReadAll(ctx, nodes, ops.Want{Stat: true})
 	if err != nil {
 		return err
 	}
@@ -164,7 +164,7 @@ func (p pool) forget(ctx context.Context, batch []Result) error {
 		}
 	}
 	if len(all) > 0 {
-		_, err = p.c.Multi(ctx, all)
+		_, err = p.conn.Multi(ctx, all)
 	}
 	return err
 }

@@ -22,29 +22,29 @@ func Revive(ctx context.Context, c *ops.Conn, path string, ids []string) ([]stri
 	p, _, err := openPool(ctx, c, path, false)
 	all := len(ids) == 0
 	if err == nil && all {
-		ids, err = p.children(ctx, dead)
+		ids, err = p.children(ctx, deadDir)
 	}
 	if err != nil {
 		return nil, err
 	}
-	named, err := p.results(ctx, p.subpaths(dead, ids))
+	requested, err := p.readResults(ctx, p.subpaths(deadDir, ids))
 	if err != nil {
 		return nil, err
 	}
-	for _, r := range named {
+	for _, r := range requested {
 		if r.State == "" {
 			return nil, errtext.New(ops.ErrNoNode, "there is no dead task %s", r.Task)
 		}
-		if r.Why == noPayload && !all {
-			return nil, errtext.New(recipes.ErrBadData, "task %s cannot run, because %s: forget it and submit it again", r.Task, noPayload)
+		if r.Why == reasonPayloadDeleted && !all {
+			return nil, errtext.New(recipes.ErrBadData, "task %s cannot run, because %s: forget it and submit it again", r.Task, reasonPayloadDeleted)
 		}
 	}
 	// The dispatcher may still be marking dependents as dead, so look again until there are none.
 	revived := []string{}
 	for {
-		list, err := p.endedResults(ctx, dead)
+		list, err := p.allResults(ctx, deadDir)
 		if err == nil {
-			list, err = toRevive(list, set(ids), set(revived))
+			list, err = selectTasksToRevive(list, toSet(ids), toSet(revived))
 		}
 		if err != nil || len(list) == 0 {
 			return revived, err
@@ -58,9 +58,9 @@ func Revive(ctx context.Context, c *ops.Conn, path string, ids []string) ([]stri
 	}
 }
 
-// toRevive selects the requested dead tasks and their dependents, except those already revived. Dependencies
+// selectTasksToRevive selects the requested dead tasks and their dependents, except those already revived. Dependencies
 // come first, since a task with a dead dependency would die again.
-func toRevive(results []Result, named, revived map[string]bool) ([]Result, error) {
+func selectTasksToRevive(results []Result, requested, revived map[string]bool) ([]Result, error) {
 	stillDead := make(map[string]*Result, len(results))
 	list := make([]Task, len(results))
 	for i, r := range results {
@@ -78,11 +78,11 @@ func toRevive(results []Result, named, revived map[string]bool) ([]Result, error
 		dependencyRevived := slices.ContainsFunc(t.After, func(dep string) bool { return revived[dep] })
 		blocker := slices.IndexFunc(t.After, func(dep string) bool { return stillDead[dep] != nil })
 		switch {
-		case revived[t.ID], r.Why == noPayload:
-		case named[t.ID] && blocker >= 0:
+		case revived[t.ID], r.Why == reasonPayloadDeleted:
+		case requested[t.ID] && blocker >= 0:
 			dep := t.After[blocker]
 			return nil, errtext.New(recipes.ErrBadData, "task %s needs %s, which is dead: retry %s as well", t.ID, dep, dep)
-		case named[t.ID], diedOfDependency && dependencyRevived && blocker < 0:
+		case requested[t.ID], diedOfDependency && dependencyRevived && blocker < 0:
 			chosen = append(chosen, *r)
 			revived[t.ID] = true
 			delete(stillDead, t.ID)
@@ -91,9 +91,9 @@ func toRevive(results []Result, named, revived map[string]bool) ([]Result, error
 	return chosen, nil
 }
 
-// noPayload is the failure reason of a task whose payload was deleted. Such a task must not be revived, since
+// reasonPayloadDeleted is the failure reason of a task whose payload was deleted. Such a task must not be revived, since
 // it would run with an empty payload.
-const noPayload = "its payload was deleted"
+const reasonPayloadDeleted = "its payload was deleted"
 
 // deadDependencyReason returns the failure reason of a task with a dead dependency. Revive matches this text
 // in stored results, so it must not change.
@@ -102,10 +102,10 @@ func deadDependencyReason(dep string) string { return "it needs " + dep + ", whi
 func (p pool) revive(ctx context.Context, r Result) error {
 	old := r.desc
 	fresh := descriptor{Priority: old.Priority, Tags: old.Tags, After: old.After, Tries: old.Tries, Line: old.Line}
-	_, err := p.c.Multi(ctx, []wire.MultiOp{
-		txn.Delete(p.subpath(dead, r.Task)),
-		txn.Create(p.subpath(tasks, r.Task), r.Payload),
-		txn.Create(p.subpath(waiting, r.Task), marshalJSON(fresh)),
+	_, err := p.conn.Multi(ctx, []wire.MultiOp{
+		txn.Delete(p.subpath(deadDir, r.Task)),
+		txn.Create(p.subpath(tasksDir, r.Task), r.Payload),
+		txn.Create(p.subpath(waitingDir, r.Task), marshalJSON(fresh)),
 	})
 	return err
 }

@@ -19,9 +19,9 @@ import (
 
 // finishedAttempt is an attempt whose result has not been stored yet.
 type finishedAttempt struct {
-	node string // path of the task's descriptor, which the first of resultOps deletes
-	job  *assignment
-	ops  []wire.MultiOp // the operations that store the result or requeue the task
+	node      string // path of the task's descriptor, which the first of resultOps deletes
+	job       *assignment
+	resultOps []wire.MultiOp // the operations that store the result or requeue the task
 }
 
 // runSlot is the loop of one of the worker's slots. It runs tasks one at a time until the worker stops taking
@@ -29,11 +29,11 @@ type finishedAttempt struct {
 func (w *worker) runSlot(ctx context.Context, stop context.CancelCauseFunc) {
 	var last *finishedAttempt
 	for {
-		next := w.jobs.next(last == nil)
+		next := w.assignments.next(last == nil)
 		if last == nil && next == nil {
 			return
 		}
-		started, err := w.record(ctx, last, next)
+		started, err := w.finishAndStart(ctx, last, next)
 		if err != nil {
 			stop(err)
 			return
@@ -50,17 +50,17 @@ func (w *worker) runSlot(ctx context.Context, stop context.CancelCauseFunc) {
 //
 // The transaction cannot be applied twice, because it deletes the last task's descriptor and requires version
 // 0 of the next one's.
-func (w *worker) record(ctx context.Context, last *finishedAttempt, next *assignment) (started bool, err error) {
+func (w *worker) finishAndStart(ctx context.Context, last *finishedAttempt, next *assignment) (started bool, err error) {
 	for last != nil || next != nil {
-		all := []wire.MultiOp{txn.Exists(w.subpath(workers, w.name))}
+		all := []wire.MultiOp{txn.CheckExists(w.subpath(workersDir, w.name))}
 		if last != nil {
-			all = append(append(all, w.stillOwnedOp(last.job)), last.ops...)
+			all = append(append(all, w.stillOwnedOp(last.job)), last.resultOps...)
 		}
 		if next != nil {
 			all = append(all, w.stillOwnedOp(next), ops.SetOp(next.Node, marshalJSON(next.entry.desc), 0))
 		}
 		// The worker needs the outcome even if it is being stopped.
-		results, err := w.c.Multi(context.WithoutCancel(ctx), all)
+		results, err := w.conn.Multi(context.WithoutCancel(ctx), all)
 		at := failedPath(err)
 		switch {
 		case err == nil && next != nil:
@@ -71,7 +71,7 @@ func (w *worker) record(ctx context.Context, last *finishedAttempt, next *assign
 		case ctx.Err() != nil:
 			return false, context.Cause(ctx)
 		case errors.Is(err, ops.ErrOutcomeUnknown):
-			if applied, err := w.applied(ctx, last, next); applied || err != nil {
+			if applied, err := w.wasApplied(ctx, last, next); applied || err != nil {
 				return next != nil, err
 			}
 			// The transaction appears not to have been applied. It would look the same if it had been applied
@@ -84,19 +84,19 @@ func (w *worker) record(ctx context.Context, last *finishedAttempt, next *assign
 			}
 		case ops.Transient(err):
 		case next != nil && at == next.Node:
-			w.jobs.remove(next)
+			w.assignments.remove(next)
 			next = nil
 		case last != nil && at == last.node:
 			last = nil // the task was cancelled, so its result does not count
-		case at == w.subpath(given, w.name) && errors.Is(err, ops.ErrBadVersion):
+		case at == w.subpath(assignedDir, w.name) && errors.Is(err, ops.ErrBadVersion):
 			if last, next, err = w.verifyAttempts(ctx, last, next); err != nil && !ops.Transient(err) {
 				return false, err
 			}
-		case at == w.subpath(workers, w.name), at == w.subpath(given, w.name):
-			return false, errRemoved
-		case last != nil && len(last.ops) > 1 && isConflict(err):
+		case at == w.subpath(workersDir, w.name), at == w.subpath(assignedDir, w.name):
+			return false, errWorkerRemoved
+		case last != nil && len(last.resultOps) > 1 && isConflict(err):
 			w.notify("cannot store a task's result, because the pool's znodes were modified externally: %v", err)
-			last.ops = last.ops[:1]
+			last.resultOps = last.resultOps[:1]
 		default:
 			return false, err
 		}
@@ -106,19 +106,19 @@ func (w *worker) record(ctx context.Context, last *finishedAttempt, next *assign
 
 // wasApplied reports whether a finishAndStart transaction whose reply was lost took effect. After a sync, it
 // checks whether next is marked as started or, if next is nil, whether last's descriptor is gone.
-func (w *worker) applied(ctx context.Context, last *finishedAttempt, next *assignment) (bool, error) {
+func (w *worker) wasApplied(ctx context.Context, last *finishedAttempt, next *assignment) (bool, error) {
 	for {
-		err := w.c.Sync(ctx, w.path)
+		err := w.conn.Sync(ctx, w.path)
 		if err == nil && next != nil {
 			var stat ops.Stat
-			stat, _, err = w.c.Exists(ctx, next.Node)
+			stat, _, err = w.conn.Exists(ctx, next.Node)
 			if err == nil {
 				next.Fence = cmp.Or(stat.Czxid, next.Fence)
 				return recipelayout.TaskStarted(stat.Version), nil
 			}
 		} else if err == nil {
 			var present bool
-			if _, present, err = w.c.Exists(ctx, last.node); err == nil {
+			if _, present, err = w.conn.Exists(ctx, last.node); err == nil {
 				return !present, nil
 			}
 		}
@@ -131,17 +131,17 @@ func (w *worker) applied(ctx context.Context, last *finishedAttempt, next *assig
 // runLeased calls runTask under a per-task lease, so that an idle worker sends no heartbeats. Losing the
 // lease stops the worker.
 func (w *worker) runLeased(ctx context.Context, stop context.CancelCauseFunc, j *assignment) *finishedAttempt {
-	held := lease.Keep(w.c.Conn, w.subpath(workers, w.name), w.Grace)
+	held := lease.Keep(w.conn.Conn, w.subpath(workersDir, w.name), w.Grace)
 	j.Lease = held
-	over := make(chan struct{})
+	taskDone := make(chan struct{})
 	var watch sync.WaitGroup
 	watch.Go(func() { // exits when the task finishes
 		select {
 		case <-held.Lost():
-		case <-over:
+		case <-taskDone:
 		}
 		if err := held.Err(); err != nil {
-			stop(sessionLost(err))
+			stop(sessionLostError(err))
 		}
 	})
 	var last *finishedAttempt
@@ -149,7 +149,7 @@ func (w *worker) runLeased(ctx context.Context, stop context.CancelCauseFunc, j 
 		last = w.runTask(ctx, j)
 	}
 	held.Stop()
-	close(over)
+	close(taskDone)
 	watch.Wait()
 	return last
 }
@@ -159,14 +159,14 @@ func (w *worker) runLeased(ctx context.Context, stop context.CancelCauseFunc, j 
 func (w *worker) runTask(ctx context.Context, j *assignment) *finishedAttempt {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	w.jobs.start(j, cancel)
+	w.assignments.setCancel(j, cancel)
 	began := time.Now()
 	e := w.callDo(ctx, j.Job)
-	w.jobs.remove(j) // do this before storing the result, because a failed task may be assigned to this worker again immediately
+	w.assignments.remove(j) // do this before storing the result, because a failed task may be assigned to this worker again immediately
 	if ctx.Err() != nil || j.Lease.Err() != nil {
 		return nil
 	}
-	last := &finishedAttempt{node: j.Node, job: j, ops: []wire.MultiOp{txn.Delete(j.Node)}}
+	last := &finishedAttempt{node: j.Node, job: j, resultOps: []wire.MultiOp{txn.Delete(j.Node)}}
 	end := resultHeader{Order: j.entry.desc, Code: e.Code, Worker: w.name, Took: time.Since(began), Cut: e.Cut}
 	if extra := len(e.Output) - w.settings.Output; extra > 0 {
 		e.Output, end.Cut = e.Output[extra:], end.Cut+int64(extra)
@@ -174,27 +174,27 @@ func (w *worker) runTask(ctx context.Context, j *assignment) *finishedAttempt {
 	o := &end.Order
 	if e.Err != nil {
 		w.notify("task %s is returned to the pool, and this worker stops taking tasks: %v", j.Task, e.Err)
-		w.jobs.close()
-		w.retire(e.Err)
-		last.ops = append(last.ops, txn.Create(w.subpath(waiting, j.Task), marshalJSON(o)))
+		w.assignments.close()
+		w.beginDrain(e.Err)
+		last.resultOps = append(last.resultOps, txn.Create(w.subpath(waitingDir, j.Task), marshalJSON(o)))
 		return last
 	}
 	verdict := job.VerdictOf(e.Code)
 	w.health.Record(j.Task, verdict)
 	switch verdict {
 	case job.Done:
-		last.ops = append(last.ops, txn.Delete(w.subpath(tasks, j.Task)), txn.Create(w.subpath(done, j.Task), end.encode(nil, e.Output)))
+		last.resultOps = append(last.resultOps, txn.Delete(w.subpath(tasksDir, j.Task)), txn.Create(w.subpath(doneDir, j.Task), end.encode(nil, e.Output)))
 		return last
-	case job.Later:
+	case job.RetryLater:
 		o.Later++
 	default:
 		o.recordFailure(w.name, cmp.Or(e.Why, fmt.Sprintf("exit code %d", e.Code)))
 	}
-	if verdict == job.Bad || o.Failed >= o.Tries {
-		last.ops = append(last.ops, w.markDeadOps(&entry{id: j.Task, worker: w.name, desc: *o}, end, j.Payload, e.Output)...)
+	if verdict == job.BadInput || o.Failed >= o.Tries {
+		last.resultOps = append(last.resultOps, w.markDeadOps(&taskEntry{id: j.Task, worker: w.name, desc: *o}, end, j.Payload, e.Output)...)
 		w.notify("task %s is dead after %d tries: %s", j.Task, o.Failed, o.Why)
 	} else {
-		last.ops = append(last.ops, txn.Create(w.subpath(waiting, j.Task), marshalJSON(o)))
+		last.resultOps = append(last.resultOps, txn.Create(w.subpath(waitingDir, j.Task), marshalJSON(o)))
 	}
 	return last
 }
@@ -202,7 +202,7 @@ func (w *worker) runTask(ctx context.Context, j *assignment) *finishedAttempt {
 // callDo calls WorkerOptions.Do with a slot number and the per-task timeout. A failure after the timeout is
 // reported as a timeout.
 func (w *worker) callDo(ctx context.Context, j Job) Ending {
-	ctx, cancel := await.Within(ctx, w.Limit, context.DeadlineExceeded)
+	ctx, cancel := await.WithOptionalTimeout(ctx, w.Limit, context.DeadlineExceeded)
 	defer cancel()
 	slot, release := w.slots.Acquire()
 	defer release()
@@ -217,14 +217,14 @@ func (w *worker) callDo(ctx context.Context, j Job) Ending {
 
 // markDeadOps returns the operations that mark a task as dead, except for the deletion of its descriptor. The
 // stored result contains everything that Revive needs.
-func (p pool) markDeadOps(e *entry, end resultHeader, payload, output []byte) []wire.MultiOp {
+func (p pool) markDeadOps(e *taskEntry, end resultHeader, payload, output []byte) []wire.MultiOp {
 	end.Order, end.Worker = e.desc, e.worker
-	all := []wire.MultiOp{txn.Delete(p.subpath(tasks, e.id)), txn.Create(p.subpath(dead, e.id), end.encode(payload, output))}
-	if e.desc.Why == noPayload {
-		all = append(txn.Absent(p.subpath(tasks, e.id)), all[1:]...)
+	all := []wire.MultiOp{txn.Delete(p.subpath(tasksDir, e.id)), txn.Create(p.subpath(deadDir, e.id), end.encode(payload, output))}
+	if e.desc.Why == reasonPayloadDeleted {
+		all = append(txn.CheckAbsent(p.subpath(tasksDir, e.id)), all[1:]...)
 	}
 	if e.deadDependency != "" {
-		all = append(all, txn.Exists(p.subpath(dead, e.deadDependency))) // fail if the dependency has been revived in the meantime
+		all = append(all, txn.CheckExists(p.subpath(deadDir, e.deadDependency))) // fail if the dependency has been revived in the meantime
 	}
 	return all
 }

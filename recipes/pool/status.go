@@ -48,25 +48,25 @@ func Look(ctx context.Context, c *ops.Conn, path string) (Status, error) {
 		return Status{}, err
 	}
 	var s Status
-	for dir, n := range map[string]*int{waiting: &s.Waiting, done: &s.Done, dead: &s.Dead} {
+	for dir, n := range map[string]*int{waitingDir: &s.Waiting, doneDir: &s.Done, deadDir: &s.Dead} {
 		stat, err := c.Stat(ctx, p.subpath(dir))
 		if err != nil {
 			return Status{}, err
 		}
-		if *n = int(stat.NumChildren); dir != waiting {
+		if *n = int(stat.NumChildren); dir != waitingDir {
 			s.Ends += (int64(stat.Cversion) + int64(stat.NumChildren)) / 2 // Cversion counts deletions as well as creations
 		}
 	}
 	if s.Leader, err = p.dispatcherName(ctx); err != nil {
 		return Status{}, err
 	}
-	names, err := p.children(ctx, workers)
+	names, err := p.children(ctx, workersDir)
 	if err != nil {
 		return Status{}, err
 	}
-	list, err := p.assigned(ctx)
+	list, err := p.listAssigned(ctx)
 	if err == nil {
-		list, err = p.read(ctx, list)
+		list, err = p.readDescriptors(ctx, list)
 	}
 	if err != nil {
 		return Status{}, err
@@ -81,15 +81,15 @@ func Look(ctx context.Context, c *ops.Conn, path string) (Status, error) {
 			s.Ready++
 		}
 	}
-	found, err := c.ReadAll(ctx, p.subpaths(workers, names), ops.Want{Data: true})
+	found, err := c.ReadAll(ctx, p.subpaths(workersDir, names), ops.Want{Data: true})
 	s.Workers = []WorkerStatus{}
 	for i, f := range found {
-		var me profile
-		if f.Err != nil || json.Unmarshal(f.Data, &me) != nil {
+		var profile workerProfile
+		if f.Err != nil || json.Unmarshal(f.Data, &profile) != nil {
 			continue // the worker has just exited
 		}
 		s.Workers = append(s.Workers, WorkerStatus{
-			Name: recipelayout.WorkerName(names[i]), Host: me.Host, Pid: me.Pid, Slots: me.Slots, Tags: me.Tags, Drain: me.Drain, Failing: me.Failing,
+			Name: recipelayout.WorkerName(names[i]), Host: profile.Host, Pid: profile.Pid, Slots: profile.Slots, Tags: profile.Tags, Drain: profile.Drain, Failing: profile.Failing,
 			Running: running[names[i]], Ready: ready[names[i]], Since: f.Stat.Created(),
 		})
 	}
@@ -98,12 +98,12 @@ func Look(ctx context.Context, c *ops.Conn, path string) (Status, error) {
 
 // dispatcherName returns the name of the elected worker, or "" if there is none.
 func (p pool) dispatcherName(ctx context.Context) (string, error) {
-	names, err := p.children(ctx, leader)
+	names, err := p.children(ctx, electionDir)
 	if err != nil || len(names) == 0 {
 		return "", err
 	}
 	first := slices.MinFunc(names, ops.BySequence)
-	data, _, err := p.c.Get(ctx, p.subpath(leader, first))
+	data, _, err := p.conn.Get(ctx, p.subpath(electionDir, first))
 	if errors.Is(err, ops.ErrNoNode) {
 		err = nil
 	}
@@ -128,7 +128,7 @@ type Line struct {
 }
 
 // maxInputPreview limits the number of payload characters in [Line.Input].
-const maxInput = 200
+const maxInputPreview = 200
 
 // List returns the tasks that are in any of the given [States]. Unfinished tasks come first, in scheduling
 // order, followed by the finished ones.
@@ -156,16 +156,16 @@ func List(ctx context.Context, c *ops.Conn, path string, states []string) ([]Lin
 		}
 		lines = append(lines, l.withDescriptor(&e.desc))
 	}
-	for _, dir := range []string{done, dead} {
+	for _, dir := range []string{doneDir, deadDir} {
 		if !slices.Contains(states, dir) {
 			continue
 		}
-		ended, err := p.endedResults(ctx, dir)
+		ended, err := p.allResults(ctx, dir)
 		if err != nil {
 			return nil, err
 		}
 		for _, r := range ended {
-			l := Line{Task: r.Task, State: dir, Worker: r.Worker, Changed: r.Ended, Input: elide.Start(r.Payload, maxInput)}
+			l := Line{Task: r.Task, State: dir, Worker: r.Worker, Changed: r.Ended, Input: elide.Preview(r.Payload, maxInputPreview)}
 			lines = append(lines, l.withDescriptor(&r.desc))
 		}
 	}

@@ -67,9 +67,9 @@ func (s *Submitter) Submit(ctx context.Context, c *ops.Conn, path string, list [
 	p := newPool(c, path)
 	var unfinished ops.Stat
 	var reads sync.WaitGroup // concurrent with reading the settings, to save round trips
-	reads.Go(func() { p.c.Prepare(ctx) })
-	reads.Go(func() { unfinished, _, _ = c.Exists(ctx, p.subpath(tasks)) }) // errors are ignored, because the count is only used for a warning
-	set, err := p.open(ctx, true)
+	reads.Go(func() { p.conn.Prepare(ctx) })
+	reads.Go(func() { unfinished, _, _ = c.Exists(ctx, p.subpath(tasksDir)) }) // errors are ignored, because the count is only used for a warning
+	settings, err := p.open(ctx, true)
 	reads.Wait()
 	if err != nil {
 		return nil, err
@@ -83,14 +83,14 @@ func (s *Submitter) Submit(ctx context.Context, c *ops.Conn, path string, list [
 	for i := range list {
 		list[i].ID = cmp.Or(list[i].ID, fmt.Sprintf("%s-%05d", idPrefix, i))
 	}
-	for part := range slices.Chunk(list, batchTasks) {
+	for part := range slices.Chunk(list, maxTasksPerBatch) {
 		writes := make([][]wire.MultiOp, len(part))
 		for i, t := range part {
-			writes[i] = p.submitOps(t, idPrefix, set)
+			writes[i] = p.submitOps(t, idPrefix, settings)
 		}
 		for len(part) > 0 {
-			n := p.c.BatchLength(ctx, writes)
-			if err := p.put(ctx, part[:n], slices.Concat(writes[:n]...)); err != nil {
+			n := p.conn.BatchLength(ctx, writes)
+			if err := p.commitBatch(ctx, part[:n], slices.Concat(writes[:n]...)); err != nil {
 				return ids, err
 			}
 			for _, t := range part[:n] {
@@ -104,7 +104,7 @@ func (s *Submitter) Submit(ctx context.Context, c *ops.Conn, path string, list [
 
 // maxTasksPerBatch is the maximum number of tasks submitted in one transaction. It bounds the recovery from a
 // lost reply, which looks up the tasks one at a time.
-const batchTasks = 100
+const maxTasksPerBatch = 100
 
 // Check validates the task without contacting a server.
 func (t Task) Check() error {
@@ -137,12 +137,12 @@ func sortByDependencies(list []Task) ([]Task, error) {
 		if t.ID == "" {
 			continue
 		}
-		if _, twice := byID[t.ID]; twice {
+		if _, duplicate := byID[t.ID]; duplicate {
 			return nil, errtext.New(recipes.ErrBadData, "duplicate task name %s", t.ID)
 		}
 		byID[t.ID] = i
 	}
-	const visiting, sortedIn = 1, 2
+	const visiting, visited = 1, 2
 	state := make([]int, len(list))
 	var (
 		sorted []Task
@@ -152,7 +152,7 @@ func sortByDependencies(list []Task) ([]Task, error) {
 	visit = func(i int) error {
 		t := list[i]
 		switch state[i] {
-		case sortedIn:
+		case visited:
 			return nil
 		case visiting:
 			cycle := append(chain[slices.Index(chain, t.ID):], t.ID)
@@ -168,7 +168,7 @@ func sortByDependencies(list []Task) ([]Task, error) {
 			}
 		}
 		chain = chain[:len(chain)-1]
-		state[i] = sortedIn
+		state[i] = visited
 		sorted = append(sorted, t)
 		return nil
 	}
@@ -200,10 +200,10 @@ func (p pool) checkDependencies(ctx context.Context, list []Task) error {
 	if len(others) == 0 {
 		return nil
 	}
-	if err := p.c.Sync(ctx, p.path); err != nil {
+	if err := p.conn.Sync(ctx, p.path); err != nil {
 		return err
 	}
-	states, err := p.states(ctx, keys(others))
+	states, err := p.readStates(ctx, sortedKeys(others))
 	if err != nil {
 		return err
 	}
@@ -214,33 +214,33 @@ func (p pool) checkDependencies(ctx context.Context, list []Task) error {
 				return errtext.New(ops.ErrNoNode, "there is no task %s to wait for", dep)
 			}
 		}
-		t.After = slices.DeleteFunc(slices.Clone(t.After), func(dep string) bool { return others[dep] && states[dep] == done })
+		t.After = slices.DeleteFunc(slices.Clone(t.After), func(dep string) bool { return others[dep] && states[dep] == doneDir })
 	}
 	return nil
 }
 
-func keys(set map[string]bool) []string { return slices.Sorted(maps.Keys(set)) }
+func sortedKeys(settings map[string]bool) []string { return slices.Sorted(maps.Keys(settings)) }
 
 // submitOps returns the operations that add a task.
-func (p pool) submitOps(t Task, idPrefix string, set Settings) (all []wire.MultiOp) {
-	o := descriptor{Priority: t.Priority, Tags: t.Tags, After: t.After, Tries: cmp.Or(t.Tries, set.Tries), Line: t.Line}
+func (p pool) submitOps(t Task, idPrefix string, settings Settings) (all []wire.MultiOp) {
+	o := descriptor{Priority: t.Priority, Tags: t.Tags, After: t.After, Tries: cmp.Or(t.Tries, settings.Tries), Line: t.Line}
 	if !strings.HasPrefix(t.ID, idPrefix) { // an ID chosen by the caller must not belong to a finished task
-		all = slices.Concat(txn.Absent(p.subpath(done, t.ID)), txn.Absent(p.subpath(dead, t.ID)))
+		all = slices.Concat(txn.CheckAbsent(p.subpath(doneDir, t.ID)), txn.CheckAbsent(p.subpath(deadDir, t.ID)))
 	}
-	return append(all, txn.Create(p.subpath(tasks, t.ID), t.Payload), txn.Create(p.subpath(waiting, t.ID), marshalJSON(o)))
+	return append(all, txn.Create(p.subpath(tasksDir, t.ID), t.Payload), txn.Create(p.subpath(waitingDir, t.ID), marshalJSON(o)))
 }
 
-// put commits the transaction that adds a batch of tasks. If the reply is lost, it looks up the task IDs to
+// commitBatch commits the transaction that adds a batch of tasks. If the reply is lost, it looks up the task IDs to
 // find out whether the transaction was applied.
-func (p pool) put(ctx context.Context, batch []Task, all []wire.MultiOp) error {
+func (p pool) commitBatch(ctx context.Context, batch []Task, all []wire.MultiOp) error {
 	for {
-		before := p.c.Seen()
-		_, err := p.c.Multi(ctx, all)
+		before := p.conn.Seen()
+		_, err := p.conn.Multi(ctx, all)
 		switch {
 		case errors.Is(err, ops.ErrOutcomeUnknown) && ctx.Err() == nil:
 			var applied bool
 			began := time.Now()
-			hasTime := func(err error) bool { return ops.Transient(err) && time.Since(began) < p.c.SessionTimeout() }
+			hasTime := func(err error) bool { return ops.Transient(err) && time.Since(began) < p.conn.SessionTimeout() }
 			readErr := ops.Retry(ctx, hasTime, func() (err error) {
 				applied, err = p.wasSubmitted(ctx, batch, before)
 				return err
@@ -263,12 +263,12 @@ func (p pool) put(ctx context.Context, batch []Task, all []wire.MultiOp) error {
 // zxid before. Their mere existence is not enough, since tasks with the same IDs may be older or come from
 // another client.
 func (p pool) wasSubmitted(ctx context.Context, batch []Task, before int64) (bool, error) {
-	if err := p.c.Sync(ctx, p.path); err != nil {
+	if err := p.conn.Sync(ctx, p.path); err != nil {
 		return false, err
 	}
 	var first int64
 	for _, t := range batch {
-		zxid, err := p.submittedAt(ctx, t)
+		zxid, err := p.submissionZxid(ctx, t)
 		if first = cmp.Or(first, zxid); err != nil || zxid <= before || zxid != first {
 			return false, err
 		}
@@ -278,15 +278,15 @@ func (p pool) wasSubmitted(ctx context.Context, batch []Task, before int64) (boo
 
 // submissionZxid returns the zxid at which the task with t's ID was submitted. It returns 0 if there is no
 // such task, or if the task is unfinished and has a different payload than t.
-func (p pool) submittedAt(ctx context.Context, t Task) (int64, error) {
-	payload, stat, err := p.c.Get(ctx, p.subpath(tasks, t.ID))
+func (p pool) submissionZxid(ctx context.Context, t Task) (int64, error) {
+	payload, stat, err := p.conn.Get(ctx, p.subpath(tasksDir, t.ID))
 	if err == nil && !bytes.Equal(payload, t.Payload) {
 		return 0, nil
 	}
 	if !errors.Is(err, ops.ErrNoNode) {
 		return stat.Czxid, err
 	}
-	ended, err := p.existingResults(ctx, []string{p.subpath(done, t.ID), p.subpath(dead, t.ID)})
+	ended, err := p.existingResults(ctx, []string{p.subpath(doneDir, t.ID), p.subpath(deadDir, t.ID)})
 	if err != nil || len(ended) == 0 {
 		return 0, err
 	}

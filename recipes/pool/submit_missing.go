@@ -33,30 +33,30 @@ func (s *Submitter) SubmitMissing(ctx context.Context, c *ops.Conn, path string,
 	if err != nil {
 		return nil, err
 	}
-	for refusal := error(nil); ; {
+	for conflictErr := error(nil); ; {
 		missing, err := p.missingTasks(ctx, list)
 		if err != nil || len(missing) == 0 {
 			return submitted, err
 		}
-		if refusal != nil && len(missing) == len(list) {
-			return submitted, refusal
+		if conflictErr != nil && len(missing) == len(list) {
+			return submitted, conflictErr
 		}
 		ids, err := s.Submit(ctx, c, path, missing)
 		if submitted = append(submitted, ids...); !errors.Is(err, ops.ErrNodeExists) {
 			return submitted, err
 		}
-		list, refusal = missing, err // another client submitted one of the tasks first; retry with the rest
+		list, conflictErr = missing, err // another client submitted one of the tasks first; retry with the rest
 	}
 }
 
 func (p pool) missingTasks(ctx context.Context, list []Task) ([]Task, error) {
-	if err := p.c.Sync(ctx, p.path); err != nil {
+	if err := p.conn.Sync(ctx, p.path); err != nil {
 		return nil, err
 	}
 	ids := make([]string, len(list))
 	for i, t := range list {
 		ids[i] = t.ID
 	}
-	states, err := p.states(ctx, ids)
+	states, err := p.readStates(ctx, ids)
 	return slices.DeleteFunc(slices.Clone(list), func(t Task) bool { return states[t.ID] != "" }), err
 }

@@ -9,8 +9,8 @@ import (
 // data in memory and send a znode's value or child list in a single reply. Package queue uses the same
 // numbers as limits.
 const (
-	manyTasks    = 10_000
-	largePayload = 256 << 10
+	taskCountThreshold   = 10_000
+	payloadSizeThreshold = 256 << 10
 )
 
 // Submitter submits tasks, and warns if the pool would have more than 10,000 unfinished tasks or a payload
@@ -22,18 +22,18 @@ type Submitter struct {
 	warnedOfCount, warnedOfSize bool
 }
 
-func (s *Submitter) warnOfLimits(path string, unfinished int, more []Task) {
+func (s *Submitter) warnOfLimits(path string, unfinished int, extra []Task) {
 	if s.OnMessage == nil {
 		return
 	}
-	if unfinished+len(more) > manyTasks && !s.warnedOfCount {
+	if unfinished+len(extra) > taskCountThreshold && !s.warnedOfCount {
 		s.warnedOfCount = true
 		s.OnMessage(fmt.Sprintf("%s will have more than %d unfinished tasks, which makes ZooKeeper slow for all clients; "+
-			"submit them in parts, or put more work into each task", path, manyTasks))
+			"submit them in parts, or put more work into each task", path, taskCountThreshold))
 	}
-	if !s.warnedOfSize && slices.ContainsFunc(more, func(t Task) bool { return len(t.Payload) > largePayload }) {
+	if !s.warnedOfSize && slices.ContainsFunc(extra, func(t Task) bool { return len(t.Payload) > payloadSizeThreshold }) {
 		s.warnedOfSize = true
 		s.OnMessage(fmt.Sprintf("%s will contain a payload of more than %d kB, which makes ZooKeeper slow for all clients; "+
-			"store the data where the workers can read it, and submit its location", path, largePayload>>10))
+			"store the data where the workers can read it, and submit its location", path, payloadSizeThreshold>>10))
 	}
 }

@@ -16,9 +16,9 @@ func TestSubmitterWarnsOnceAboveEachLimit(t *testing.T) {
 		tasks []Task
 		want  string
 	}{
-		{[]Task{{Payload: make([]byte, largePayload)}}, ""},
-		{[]Task{{Payload: make([]byte, largePayload+1)}}, "a payload of more than 256 kB"},
-		{[]Task{{Payload: make([]byte, largePayload+1)}}, ""},
+		{[]Task{{Payload: make([]byte, payloadSizeThreshold)}}, ""},
+		{[]Task{{Payload: make([]byte, payloadSizeThreshold+1)}}, "a payload of more than 256 kB"},
+		{[]Task{{Payload: make([]byte, payloadSizeThreshold+1)}}, ""},
 	} {
 		warnings = nil
 		_, err := s.Submit(t.Context(), c, "/pool", step.tasks)
@@ -26,11 +26,11 @@ func TestSubmitterWarnsOnceAboveEachLimit(t *testing.T) {
 			t.Errorf("warnings %q, error %v; want %q", got, err, step.want)
 		}
 	}
-	if s.warnOfLimits("/pool", 3, make([]Task, manyTasks-3)); len(warnings) > 0 {
+	if s.warnOfLimits("/pool", 3, make([]Task, taskCountThreshold-3)); len(warnings) > 0 {
 		t.Errorf("at the limit: %q", warnings)
 	}
 	// The three tasks of the pool count. The first name is taken, so that nothing is submitted.
-	many := make([]Task, manyTasks-2)
+	many := make([]Task, taskCountThreshold-2)
 	many[0].ID = clustertest.Children(t, c, "/pool/tasks")[0]
 	for range 2 {
 		if _, err := s.Submit(t.Context(), c, "/pool", many); err == nil {

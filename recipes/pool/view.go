@@ -25,73 +25,73 @@ type view struct {
 	done    <-chan struct{} // closed when the dispatcher stops
 	watches sync.WaitGroup
 
-	workerList source             // whether liveWorkers must be reread
-	present    []string           // the children of workers/
-	members    map[string]*member // by znode name: the live workers, and dead ones that have not been cleaned up yet
+	liveWorkersCache cacheState              // whether liveWorkers must be reread
+	liveWorkers      []string                // the children of workers/
+	workers          map[string]*workerState // by znode name: the live workers, and dead ones that have not been cleaned up yet
 
-	queue   source // whether the children of waiting/ must be reread into backlog
-	backlog *backlog
+	waitingCache cacheState // whether the children of waiting/ must be reread into backlog
+	backlog      *backlog
 
-	everWaiting uint32 // number of children ever created under waiting/, as of the last read
+	waitingCreateCount uint32 // number of children ever created under waiting/, as of the last read
 }
 
-// source tracks whether a cached znode or child list has to be reread.
-type source struct {
-	stale atomic.Bool
-	due   time.Time // earliest time of the next read
-	stat  ops.Stat  // for a child list, the parent's stat at the last read
+// cacheState tracks whether a cached znode or child list has to be reread.
+type cacheState struct {
+	stale      atomic.Bool
+	nextReadAt time.Time // earliest time of the next read
+	stat       ops.Stat  // for a child list, the parent's stat at the last read
 }
 
-func (s *source) mustRead() bool { return s.stale.Load() && !time.Now().Before(s.due) }
+func (s *cacheState) mustRead() bool { return s.stale.Load() && !time.Now().Before(s.nextReadAt) }
 
-// member is the dispatcher's record of a worker.
-type member struct {
+// workerState is the dispatcher's record of a worker.
+type workerState struct {
 	name        string
-	gone        bool // the worker's ephemeral znode no longer exists
-	profile     profile
-	assigned    map[string]bool   // IDs of the tasks assigned to the worker
-	descriptors map[string]*entry // cached descriptors of the tasks that the dispatcher has assigned or read
+	exited      bool // the worker's ephemeral znode no longer exists
+	profile     workerProfile
+	assigned    map[string]bool       // IDs of the tasks assigned to the worker
+	descriptors map[string]*taskEntry // cached descriptors of the tasks that the dispatcher has assigned or read
 
 	backoffCount int // number of tasks assigned since the worker started failing
 	backoffUntil time.Time
 
-	profileSource, tasksSource source // whether profile and assigned must be reread
+	profileCache, assignedCache cacheState // whether profile and assigned must be reread
 }
 
 func newView(p pool) *view {
-	return &view{pool: p, wake: make(chan struct{}, 1), members: make(map[string]*member), backlog: newBacklog()}
+	return &view{pool: p, wake: make(chan struct{}, 1), workers: make(map[string]*workerState), backlog: newBacklog()}
 }
 
-// start adds every worker that has a given/WORKER znode, including dead workers, whose tasks must be
+// loadWorkers adds every worker that has a given/WORKER znode, including dead workers, whose tasks must be
 // reassigned. The list of live workers is read afterwards. A worker creates both of its znodes atomically, so
 // this order never mistakes a new worker for a dead one.
-func (v *view) start(ctx context.Context) error {
-	if err := v.c.Sync(ctx, v.path); err != nil {
+func (v *view) loadWorkers(ctx context.Context) error {
+	if err := v.conn.Sync(ctx, v.path); err != nil {
 		return err
 	}
-	names, err := v.children(ctx, given)
+	names, err := v.children(ctx, assignedDir)
 	for _, name := range names {
-		v.addMember(name)
+		v.addWorker(name)
 	}
 	v.invalidate()
 	return err
 }
 
-func (v *view) addMember(name string) {
-	m := &member{name: name}
-	m.profileSource.stale.Store(true)
-	m.tasksSource.stale.Store(true)
-	v.members[name] = m
+func (v *view) addWorker(name string) {
+	m := &workerState{name: name}
+	m.profileCache.stale.Store(true)
+	m.assignedCache.stale.Store(true)
+	v.workers[name] = m
 }
 
 // invalidate marks all cached state as stale, so that the next refresh rereads it.
 func (v *view) invalidate() {
-	v.workerList.stale.Store(true)
-	v.queue.stale.Store(true)
-	v.queue.due = time.Time{}
-	for _, m := range v.members {
-		m.profileSource.stale.Store(true)
-		m.tasksSource.stale.Store(true)
+	v.liveWorkersCache.stale.Store(true)
+	v.waitingCache.stale.Store(true)
+	v.waitingCache.nextReadAt = time.Time{}
+	for _, m := range v.workers {
+		m.profileCache.stale.Store(true)
+		m.assignedCache.stale.Store(true)
 	}
 }
 
@@ -99,24 +99,24 @@ func (v *view) invalidate() {
 func (v *view) refresh(ctx context.Context) error {
 	for {
 		var reads []func(context.Context) error
-		if v.workerList.mustRead() {
+		if v.liveWorkersCache.mustRead() {
 			reads = append(reads, func(ctx context.Context) (err error) {
-				v.present, err = v.list(ctx, &v.workerList, workers)
+				v.liveWorkers, err = v.watchChildren(ctx, &v.liveWorkersCache, workersDir)
 				return err
 			})
 		}
-		if v.queue.mustRead() {
-			reads = append(reads, v.readQueue)
+		if v.waitingCache.mustRead() {
+			reads = append(reads, v.readWaitingTasks)
 		}
-		for _, m := range v.members {
-			if m.profileSource.mustRead() && !m.gone {
+		for _, m := range v.workers {
+			if m.profileCache.mustRead() && !m.exited {
 				reads = append(reads, func(ctx context.Context) error { return v.readProfile(ctx, m) })
 			}
-			if m.tasksSource.mustRead() {
+			if m.assignedCache.mustRead() {
 				reads = append(reads, func(ctx context.Context) error {
-					names, err := v.list(ctx, &m.tasksSource, given, m.name)
-					m.assigned = set(names)
-					maps.DeleteFunc(m.descriptors, func(id string, _ *entry) bool { return !m.assigned[id] })
+					names, err := v.watchChildren(ctx, &m.assignedCache, assignedDir, m.name)
+					m.assigned = toSet(names)
+					maps.DeleteFunc(m.descriptors, func(id string, _ *taskEntry) bool { return !m.assigned[id] })
 					return err
 				})
 			}
@@ -127,7 +127,7 @@ func (v *view) refresh(ctx context.Context) error {
 		if err := runConcurrently(ctx, reads); err != nil {
 			return err
 		}
-		v.updateMembers()
+		v.updateWorkers()
 	}
 }
 
@@ -143,20 +143,20 @@ func runConcurrently(ctx context.Context, calls []func(context.Context) error) e
 	return cmp.Or(errs...)
 }
 
-// updateMembers adds new workers and marks those that have exited.
-func (v *view) updateMembers() {
-	running := set(v.present)
+// updateWorkers adds new workers and marks those that have exited.
+func (v *view) updateWorkers() {
+	running := toSet(v.liveWorkers)
 	for name := range running {
-		if v.members[name] == nil {
-			v.addMember(name)
+		if v.workers[name] == nil {
+			v.addWorker(name)
 		}
 	}
-	for name, m := range v.members {
-		m.gone = !running[name]
+	for name, m := range v.workers {
+		m.exited = !running[name]
 	}
 }
 
-func set(names []string) map[string]bool {
+func toSet(names []string) map[string]bool {
 	s := make(map[string]bool, len(names))
 	for _, n := range names {
 		s[n] = true
@@ -165,31 +165,31 @@ func set(names []string) map[string]bool {
 }
 
 // deadWorkers returns the workers that have exited or crashed and that the dispatcher has not cleaned up yet.
-func (v *view) deadWorkers() []*member {
-	return slices.DeleteFunc(slices.Collect(maps.Values(v.members)), func(m *member) bool { return !m.gone })
+func (v *view) deadWorkers() []*workerState {
+	return slices.DeleteFunc(slices.Collect(maps.Values(v.workers)), func(m *workerState) bool { return !m.exited })
 }
 
 // watchChildren returns the children of the znode at v.subpath(names...), and sets a watch that marks s as
 // stale when they change.
-func (v *view) list(ctx context.Context, s *source, names ...string) ([]string, error) {
+func (v *view) watchChildren(ctx context.Context, s *cacheState, names ...string) ([]string, error) {
 	s.stale.Store(false)
-	list, stat, events, err := v.c.ChildrenW(ctx, v.subpath(names...))
+	list, stat, events, err := v.conn.ChildrenW(ctx, v.subpath(names...))
 	s.stat = stat
-	return list, v.markAtEvent(s, events, err)
+	return list, v.markStaleOnEvent(s, events, err)
 }
 
 // findMissedEvents invalidates the whole view if a watched child list has changed since it was read, or
 // cannot be checked. A change can go unreported, because a server drops the watch event if the client lacks
 // read permission at that moment.
 func (v *view) findMissedEvents(ctx context.Context) {
-	lists := map[string]*source{v.subpath(waiting): &v.queue, v.subpath(workers): &v.workerList}
-	for name, m := range v.members {
-		lists[v.subpath(given, name)] = &m.tasksSource
+	lists := map[string]*cacheState{v.subpath(waitingDir): &v.waitingCache, v.subpath(workersDir): &v.liveWorkersCache}
+	for name, m := range v.workers {
+		lists[v.subpath(assignedDir, name)] = &m.assignedCache
 	}
 	for path, s := range lists {
 		// Compare the child count too, because ClickHouse Keeper does not update pzxid when a child is
 		// deleted.
-		if stat, _, err := v.c.Exists(ctx, path); err != nil || stat.Pzxid != s.stat.Pzxid || stat.NumChildren != s.stat.NumChildren {
+		if stat, _, err := v.conn.Exists(ctx, path); err != nil || stat.Pzxid != s.stat.Pzxid || stat.NumChildren != s.stat.NumChildren {
 			v.invalidate()
 			return
 		}
@@ -199,7 +199,7 @@ func (v *view) findMissedEvents(ctx context.Context) {
 // markStaleOnEvent arranges for s to be marked as stale, and the dispatcher to be woken, when the watch
 // fires. err is the error from the read that set the watch. ErrNoNode is ignored; any other error marks s as
 // stale immediately and is returned.
-func (v *view) markAtEvent(s *source, events <-chan ops.Event, err error) error {
+func (v *view) markStaleOnEvent(s *cacheState, events <-chan ops.Event, err error) error {
 	if errors.Is(err, ops.ErrNoNode) {
 		return nil
 	}
@@ -222,24 +222,24 @@ func (v *view) markAtEvent(s *source, events <-chan ops.Event, err error) error 
 	return nil
 }
 
-func (v *view) readProfile(ctx context.Context, m *member) error {
-	m.profileSource.stale.Store(false)
-	data, _, events, err := v.c.GetW(ctx, v.subpath(workers, m.name))
+func (v *view) readProfile(ctx context.Context, m *workerState) error {
+	m.profileCache.stale.Store(false)
+	data, _, events, err := v.conn.GetW(ctx, v.subpath(workersDir, m.name))
 	if err == nil {
-		m.profile = profile{} // reset first, because false fields are omitted from the JSON
+		m.profile = workerProfile{} // reset first, because false fields are omitted from the JSON
 		if json.Unmarshal(data, &m.profile) != nil {
-			m.profile = profile{} // treat an invalid profile as a worker with no slots, which gets no tasks
+			m.profile = workerProfile{} // treat an invalid profile as a worker with no slots, which gets no tasks
 		}
 	}
-	return v.markAtEvent(&m.profileSource, events, err)
+	return v.markStaleOnEvent(&m.profileCache, events, err)
 }
 
 // Rereading a long child list is throttled. After a read of more than longListThreshold names, the next read
 // is delayed by longListPauseFactor times the duration of the read, so that reading takes at most 10% of the
 // time.
 const (
-	longList      = 500
-	longListPause = 9
+	longListThreshold   = 500
+	longListPauseFactor = 9
 )
 
 // hasHiddenChanges reports whether more znodes were created under waiting/ since the last call than there are
@@ -252,15 +252,15 @@ func (v *view) hasHiddenChanges(listed map[string]bool) bool {
 			visible++
 		}
 	}
-	before := v.everWaiting
-	v.everWaiting = createdChildren(v.queue.stat)
-	return v.everWaiting-before > visible
+	before := v.waitingCreateCount
+	v.waitingCreateCount = childrenEverCreated(v.waitingCache.stat)
+	return v.waitingCreateCount-before > visible
 }
 
 // forgetReplaced drops the waiting tasks whose znode was deleted or recreated since it was read.
 func (v *view) forgetReplaced(ctx context.Context) error {
 	ids := slices.Collect(maps.Keys(v.backlog.byID))
-	found, err := v.c.ReadAll(ctx, v.subpaths(waiting, ids), ops.Want{Stat: true})
+	found, err := v.conn.ReadAll(ctx, v.subpaths(waitingDir, ids), ops.Want{Stat: true})
 	if err != nil {
 		return err
 	}
@@ -273,18 +273,18 @@ func (v *view) forgetReplaced(ctx context.Context) error {
 }
 
 // readWaitingTasks rereads the children of waiting/ and updates the backlog.
-func (v *view) readQueue(ctx context.Context) error {
+func (v *view) readWaitingTasks(ctx context.Context) error {
 	began := time.Now()
-	names, err := v.list(ctx, &v.queue, waiting)
+	names, err := v.watchChildren(ctx, &v.waitingCache, waitingDir)
 	if err != nil {
 		return err
 	}
 	err = v.updateBacklog(ctx, names)
 	v.backlog.reindex()
 	if err != nil {
-		v.queue.stale.Store(true)
-	} else if len(names) > longList {
-		v.queue.due = time.Now().Add(longListPause * time.Since(began))
+		v.waitingCache.stale.Store(true)
+	} else if len(names) > longListThreshold {
+		v.waitingCache.nextReadAt = time.Now().Add(longListPauseFactor * time.Since(began))
 	}
 	return err
 }
@@ -292,26 +292,26 @@ func (v *view) readQueue(ctx context.Context) error {
 // updateBacklog makes the backlog match names, the current children of waiting/. It reads the descriptors of
 // new tasks and removes tasks that are no longer listed. The caller must reindex the backlog afterwards.
 func (v *view) updateBacklog(ctx context.Context, names []string) error {
-	listed, fresh := set(names), []string(nil)
+	listed, fresh := toSet(names), []string(nil)
 	if v.hasHiddenChanges(listed) {
 		if err := v.forgetReplaced(ctx); err != nil {
 			clear(v.backlog.byID)
 			return err
 		}
 	}
-	maps.DeleteFunc(v.backlog.byID, func(id string, _ *entry) bool { return !listed[id] })
+	maps.DeleteFunc(v.backlog.byID, func(id string, _ *taskEntry) bool { return !listed[id] })
 	for _, id := range names {
 		if v.backlog.byID[id] == nil {
 			fresh = append(fresh, id)
 		}
 	}
-	list, err := v.read(ctx, newEntries("", fresh))
+	list, err := v.readDescriptors(ctx, newEntries("", fresh))
 	if err != nil {
 		return err
 	}
 	for _, e := range list {
 		if n := e.desc.Failed + e.desc.Later; n > 0 {
-			e.readyAt = time.Now().Add(retryBackoff.After(n))
+			e.readyAt = time.Now().Add(retryBackoff.DelayAfter(n))
 		}
 		v.backlog.byID[e.id] = e
 	}
@@ -321,20 +321,20 @@ func (v *view) updateBacklog(ctx context.Context, names []string) error {
 // retryBackoff is the delay before retrying a failed or postponed task.
 var retryBackoff = job.Backoff{First: 200 * time.Millisecond, Longest: time.Minute}
 
-// longestSleep is the time after which an idle dispatcher looks for changes that no event has reported.
-const longestSleep = time.Minute
+// maxIdleWait is the time after which an idle dispatcher looks for changes that no event has reported.
+const maxIdleWait = time.Minute
 
 // nextWakeup returns the time until a task's or worker's backoff elapses or a throttled read is due, but at
 // most maxIdleWait.
 func (v *view) nextWakeup() time.Duration {
-	wait := longestSleep
-	if v.queue.stale.Load() {
-		wait = min(wait, time.Until(v.queue.due))
+	wait := maxIdleWait
+	if v.waitingCache.stale.Load() {
+		wait = min(wait, time.Until(v.waitingCache.nextReadAt))
 	}
-	if paused := &v.backlog.paused; paused.Len() > 0 {
+	if paused := &v.backlog.inBackoff; paused.Len() > 0 {
 		wait = min(wait, time.Until(paused.first().readyAt))
 	}
-	for _, m := range v.members {
+	for _, m := range v.workers {
 		if left := time.Until(m.backoffUntil); left > 0 {
 			wait = min(wait, left)
 		}

@@ -34,8 +34,8 @@ type Waiter struct {
 
 	reported map[string]int64 // the zxid of each result passed to OnResult, by path
 
-	unseen  map[string]bool // IDs seen as unfinished whose results are still outstanding; used only if Tasks is empty
-	removed uint32          // the result of removedDeadTasks when the wait began
+	outstanding        map[string]bool // IDs seen as unfinished whose results are still outstanding; used only if Tasks is empty
+	removedDeadAtStart uint32          // the result of removedDeadTasks when the wait began
 }
 
 // Wait is like the function [Wait]. If the session is lost, call it again with a new session to resume.
@@ -47,16 +47,16 @@ func (w *Waiter) Wait(ctx context.Context, c *ops.Conn, limit time.Duration) ([]
 	if err != nil {
 		return nil, err
 	}
-	if w.unseen == nil && len(w.Tasks) == 0 {
-		if w.removed, err = p.removedDeadTasks(ctx); err != nil {
+	if w.outstanding == nil && len(w.Tasks) == 0 {
+		if w.removedDeadAtStart, err = p.removedDeadTasks(ctx); err != nil {
 			return nil, err
 		}
-		w.unseen = make(map[string]bool)
+		w.outstanding = make(map[string]bool)
 	}
-	waiting, cancel := await.Within(ctx, limit, errtext.New(recipes.ErrWaitTimeout, "not all tasks have ended in time"))
+	waiting, cancel := await.WithOptionalTimeout(ctx, limit, errtext.New(recipes.ErrWaitTimeout, "not all tasks have ended in time"))
 	defer cancel()
 	for {
-		halted, err := w.await(waiting, p)
+		halted, err := w.awaitFinished(waiting, p)
 		if err != nil {
 			return nil, err
 		}
@@ -64,12 +64,12 @@ func (w *Waiter) Wait(ctx context.Context, c *ops.Conn, limit time.Duration) ([]
 		if err != nil {
 			return nil, err
 		}
-		failed := w.Halt && slices.ContainsFunc(list, func(r Result) bool { return r.State == dead })
+		failed := w.Halt && slices.ContainsFunc(list, func(r Result) bool { return r.State == deadDir })
 		if failed || (!halted && len(list) >= len(w.Tasks)) {
 			if err := w.report(p, list); err != nil || failed {
 				return list, err
 			}
-			return list, w.checkComplete(ctx, p, list)
+			return list, w.checkNoMissedFailure(ctx, p, list)
 		}
 		// A result disappeared before it could be read, for example because its task was revived. Wait again.
 	}
@@ -78,52 +78,52 @@ func (w *Waiter) Wait(ctx context.Context, c *ops.Conn, limit time.Duration) ([]
 // removedDeadTasks returns how many znodes have ever been deleted from dead/, normally by [Forget] or
 // [Revive].
 func (p pool) removedDeadTasks(ctx context.Context) (uint32, error) {
-	stat, err := p.c.Stat(ctx, p.subpath(dead))
-	return createdChildren(stat) - uint32(stat.NumChildren), err
+	stat, err := p.conn.Stat(ctx, p.subpath(deadDir))
+	return childrenEverCreated(stat) - uint32(stat.NumChildren), err
 }
 
 // checkNoMissedFailure prevents Wait from overlooking a failed task. It fails if a task that the waiter saw
 // has no result, and another client has deleted a dead task's result during the wait.
-func (w *Waiter) checkComplete(ctx context.Context, p pool, list []Result) error {
+func (w *Waiter) checkNoMissedFailure(ctx context.Context, p pool, list []Result) error {
 	for _, r := range list {
-		delete(w.unseen, r.Task)
+		delete(w.outstanding, r.Task)
 	}
-	if len(w.unseen) == 0 {
+	if len(w.outstanding) == 0 {
 		return nil
 	}
-	if removed, err := p.removedDeadTasks(ctx); err != nil || removed == w.removed {
+	if removed, err := p.removedDeadTasks(ctx); err != nil || removed == w.removedDeadAtStart {
 		return err
 	}
-	return errtext.New(ops.ErrNoNode, "task %s may have failed: another client deleted its result before it could be read", keys(w.unseen)[0])
+	return errtext.New(ops.ErrNoNode, "task %s may have failed: another client deleted its result before it could be read", sortedKeys(w.outstanding)[0])
 }
 
-// await blocks until all the tasks have finished. It returns halted=true if it stopped early because of Halt.
-func (w *Waiter) await(ctx context.Context, p pool) (halted bool, err error) {
+// awaitFinished blocks until all the tasks have finished. It returns halted=true if it stopped early because of Halt.
+func (w *Waiter) awaitFinished(ctx context.Context, p pool) (halted bool, err error) {
 	var pause time.Duration
 	err = reread.Until(ctx, false, func(ctx context.Context, _ ops.Event) (bool, <-chan ops.Event, error) {
-		await.Pause(ctx, pause)
+		await.Sleep(ctx, pause)
 		began := time.Now()
-		names, _, change, err := p.c.ChildrenW(ctx, p.subpath(tasks))
+		names, _, change, err := p.conn.ChildrenW(ctx, p.subpath(tasksDir))
 		if err != nil {
 			return false, nil, err
 		}
-		open := set(names)
-		if w.unseen != nil {
-			maps.Copy(w.unseen, open)
+		remaining := toSet(names)
+		if w.outstanding != nil {
+			maps.Copy(w.outstanding, remaining)
 		}
-		closed := slices.DeleteFunc(slices.Clone(w.Tasks), func(id string) bool { return open[id] })
-		if len(open) == 0 || (len(w.Tasks) > 0 && len(closed) == len(w.Tasks)) {
+		finishedIDs := slices.DeleteFunc(slices.Clone(w.Tasks), func(id string) bool { return remaining[id] })
+		if len(remaining) == 0 || (len(w.Tasks) > 0 && len(finishedIDs) == len(w.Tasks)) {
 			return true, nil, nil
 		}
-		nodes, err := w.earlyResults(ctx, p, closed)
+		nodes, err := w.earlyResults(ctx, p, finishedIDs)
 		if err != nil {
 			return false, nil, err
 		}
 		pause = 0
-		if len(names)+len(nodes) > longList {
-			pause = longListPause * time.Since(began)
+		if len(names)+len(nodes) > longListThreshold {
+			pause = longListPauseFactor * time.Since(began)
 		}
-		halted = w.Halt && slices.ContainsFunc(nodes, func(node string) bool { return ops.Parent(node) == p.subpath(dead) })
+		halted = w.Halt && slices.ContainsFunc(nodes, func(node string) bool { return ops.Parent(node) == p.subpath(deadDir) })
 		if halted {
 			return true, nil, nil
 		}
@@ -134,21 +134,21 @@ func (w *Waiter) await(ctx context.Context, p pool) (halted bool, err error) {
 
 // earlyResults returns the paths of the results that Halt or OnResult needs while other tasks are still
 // unfinished. finishedIDs lists the IDs in w.Tasks that have finished.
-func (w *Waiter) earlyResults(ctx context.Context, p pool, closed []string) ([]string, error) {
+func (w *Waiter) earlyResults(ctx context.Context, p pool, finishedIDs []string) ([]string, error) {
 	switch {
 	case w.OnResult == nil && !w.Halt:
 		return nil, nil
 	case len(w.Tasks) > 0:
-		return p.resultPathsOf(ctx, closed)
+		return p.resultPathsOf(ctx, finishedIDs)
 	case w.OnResult == nil:
-		return p.resultPaths(ctx, dead)
+		return p.resultPaths(ctx, deadDir)
 	}
-	return p.resultPaths(ctx, done, dead)
+	return p.resultPaths(ctx, doneDir, deadDir)
 }
 
 // resultPathsOf returns the result paths of the given tasks, omitting unfinished tasks.
 func (p pool) resultPathsOf(ctx context.Context, ids []string) ([]string, error) {
-	states, err := p.states(ctx, ids)
+	states, err := p.readStates(ctx, ids)
 	if err != nil {
 		return nil, err
 	}
@@ -157,7 +157,7 @@ func (p pool) resultPathsOf(ctx context.Context, ids []string) ([]string, error)
 		switch state := states[id]; state {
 		case "":
 			return nil, errtext.New(ops.ErrNoNode, "there is no task %s", id)
-		case done, dead:
+		case doneDir, deadDir:
 			nodes = append(nodes, p.subpath(state, id))
 		}
 	}
@@ -167,7 +167,7 @@ func (p pool) resultPathsOf(ctx context.Context, ids []string) ([]string, error)
 // results returns the results that exist so far for the awaited tasks.
 func (w *Waiter) results(ctx context.Context, p pool) ([]Result, error) {
 	if len(w.Tasks) == 0 {
-		return p.endedResults(ctx, done, dead)
+		return p.allResults(ctx, doneDir, deadDir)
 	}
 	nodes, err := p.resultPathsOf(ctx, w.Tasks)
 	if err != nil {
@@ -180,7 +180,7 @@ func (w *Waiter) results(ctx context.Context, p pool) ([]Result, error) {
 func (w *Waiter) reportNew(ctx context.Context, p pool, nodes []string) error {
 	// Stop tracking deleted results: a revived task can fail again, which creates a new result at the same
 	// path.
-	existing := set(nodes)
+	existing := toSet(nodes)
 	maps.DeleteFunc(w.reported, func(node string, _ int64) bool { return !existing[node] })
 	nodes = slices.DeleteFunc(nodes, func(node string) bool { return w.reported[node] != 0 })
 	if w.OnResult == nil || len(nodes) == 0 {
@@ -211,7 +211,7 @@ func (w *Waiter) report(p pool, list []Result) error {
 			return err
 		}
 		w.reported[node] = r.zxid
-		delete(w.unseen, r.Task)
+		delete(w.outstanding, r.Task)
 	}
 	return nil
 }

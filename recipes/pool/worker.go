@@ -81,7 +81,7 @@ type Ending struct {
 }
 
 // workerProfile describes a worker to the dispatcher. It is stored as JSON in workers/WORKER.
-type profile struct {
+type workerProfile struct {
 	Host    string   `json:"host"`
 	Pid     int      `json:"pid"`
 	Slots   int      `json:"slots"`
@@ -95,14 +95,14 @@ type worker struct {
 	pool
 	WorkerOptions
 
-	settings Settings
-	name     string // the worker's znode name under workers/ and given/
-	me       profile
-	jobs     jobs
-	slots    job.Slots
+	settings    Settings
+	name        string // the worker's znode name under workers/ and given/
+	profile     workerProfile
+	assignments assignmentSet
+	slots       job.Slots
 
-	health *job.Health
-	retire context.CancelCauseFunc // stops taking tasks; Work returns the cause, which may be nil, after the running tasks finish
+	health     *job.Health
+	beginDrain context.CancelCauseFunc // stops taking tasks; Work returns the cause, which may be nil, after the running tasks finish
 }
 
 // Work runs a worker for the pool at path, and creates the pool if necessary. It returns nil when the worker
@@ -118,7 +118,7 @@ func Work(ctx context.Context, c *ops.Conn, path string, opts WorkerOptions) err
 		return errtext.New(recipes.ErrBadData, "WorkerOptions.Do is not set")
 	}
 	w := &worker{pool: newPool(c, path), WorkerOptions: opts, health: job.NewHealth()}
-	w.jobs.init()
+	w.assignments.init()
 	err := w.join(ctx)
 	for reread.ShouldRetry(ctx, err) { // retry while no server is reachable
 		err = w.join(ctx)
@@ -126,54 +126,54 @@ func Work(ctx context.Context, c *ops.Conn, path string, opts WorkerOptions) err
 	if err != nil {
 		return err
 	}
-	ctx, release := job.DetectStop(ctx, opts.Drain)
+	ctx, release := job.WithStopDetector(ctx, opts.Drain)
 	defer release()
 	work, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
-	active, retire := context.WithCancelCause(work)
-	defer retire(nil)
-	w.retire = retire
+	active, beginDrain := context.WithCancelCause(work)
+	defer beginDrain(nil)
+	w.beginDrain = beginDrain
 	var helpers, slots sync.WaitGroup
 	helpers.Go(func() { // all helpers exit when work is canceled
-		if err := job.WatchIdle(work, c); err != nil {
-			stop(sessionLost(err))
+		if err := job.AwaitSessionLoss(work, c); err != nil {
+			stop(sessionLostError(err))
 		}
-		w.jobs.close()
+		w.assignments.close()
 	})
-	helpers.Go(func() { w.drain(work, active.Done()) })
-	helpers.Go(func() { w.health.Follow(work, w.finalStates, w.publishHealth) })
+	helpers.Go(func() { w.watchLocalDrain(work, active.Done()) })
+	helpers.Go(func() { w.health.Monitor(work, w.finalStates, w.publishHealth) })
 	if opts.UntilEmpty {
-		helpers.Go(func() { retire(w.awaitEmpty(work)) })
+		helpers.Go(func() { beginDrain(w.awaitEmpty(work)) })
 	}
-	helpers.Go(func() { w.awaitDrain(work, stop) })
-	helpers.Go(func() { w.receive(work, stop) })
+	helpers.Go(func() { w.watchRemoteDrain(work, stop) })
+	helpers.Go(func() { w.watchAssignments(work, stop) })
 	if !opts.NeverLead {
-		helpers.Go(func() { lead(work, w.pool, w.name, w.notify) })
+		helpers.Go(func() { campaign(work, w.pool, w.name, w.notify) })
 	}
-	for range w.me.Slots {
+	for range w.profile.Slots {
 		slots.Go(func() { w.runSlot(work, stop) })
 	}
 	slots.Wait()
-	broken, fault := context.Cause(work), context.Cause(active)
+	stopCause, drainCause := context.Cause(work), context.Cause(active)
 	stop(nil)
 	helpers.Wait()
-	if ctx.Err() == nil && broken != nil {
-		return broken
+	if ctx.Err() == nil && stopCause != nil {
+		return stopCause
 	}
 	w.leave(context.WithoutCancel(ctx))
-	if ctx.Err() != nil || errors.Is(fault, context.Canceled) {
+	if ctx.Err() != nil || errors.Is(drainCause, context.Canceled) {
 		return nil
 	}
-	return fault
+	return drainCause
 }
 
 // sessionLostError returns an error that has the message of its argument and matches ops.ErrSessionExpired,
 // so that the caller of Work continues with a new session.
-func sessionLost(why error) error { return errtext.New(ops.ErrSessionExpired, "%v", why) }
+func sessionLostError(why error) error { return errtext.New(ops.ErrSessionExpired, "%v", why) }
 
 // errWorkerRemoved means that another client has deleted workers/WORKER or given/WORKER, so this worker no
 // longer owns any tasks.
-var errRemoved = errtext.New(ops.ErrSessionExpired, "the dispatcher considers this worker dead")
+var errWorkerRemoved = errtext.New(ops.ErrSessionExpired, "the dispatcher considers this worker dead")
 
 func (w *worker) notify(format string, args ...any) {
 	if w.OnMessage != nil {
@@ -184,9 +184,9 @@ func (w *worker) notify(format string, args ...any) {
 // join opens the pool and registers the worker by creating workers/WORKER and given/WORKER. The znode name
 // has a random suffix, so that a restarted worker is not mistaken for its dead predecessor.
 func (w *worker) join(ctx context.Context) (err error) {
-	_, w.settings, err = openPool(ctx, w.c.Conn, w.path, false)
+	_, w.settings, err = openPool(ctx, w.conn.Conn, w.path, false)
 	if errors.Is(err, ops.ErrNoNode) {
-		if _, w.settings, err = openPool(ctx, w.c.Conn, w.path, true); err == nil && w.UntilEmpty { // warn, because the path may be a typo
+		if _, w.settings, err = openPool(ctx, w.conn.Conn, w.path, true); err == nil && w.UntilEmpty { // warn, because the path may be a typo
 			w.notify("there was no pool %s yet, so it has no tasks", w.path)
 		}
 	}
@@ -197,20 +197,20 @@ func (w *worker) join(ctx context.Context) (err error) {
 	if err != nil {
 		host = "?"
 	}
-	w.me = profile{Host: host, Pid: os.Getpid(), Slots: max(w.Slots, 1), Tags: w.Tags}
+	w.profile = workerProfile{Host: host, Pid: os.Getpid(), Slots: max(w.Slots, 1), Tags: w.Tags}
 	name := cmp.Or(w.Name, fmt.Sprintf("%s:%d", host, os.Getpid()))
 	if strings.Contains(name, "/") || ops.CheckPath("/"+name) != nil {
 		return errtext.New(recipes.ErrBadData, "invalid worker name %q: must be a valid znode name without a slash", name)
 	}
-	if err := w.checkName(ctx, name); err != nil {
+	if err := w.checkNameUnused(ctx, name); err != nil {
 		return err
 	}
 	if w.name == "" { // a retry keeps the name, because the earlier call may have created the znodes
 		w.name = name + "." + strings.ToLower(rand.Text()[:8])
 	}
-	node := txn.Ephemeral(w.subpath(workers, w.name), marshalJSON(w.me))
+	node := txn.CreateEphemeral(w.subpath(workersDir, w.name), marshalJSON(w.profile))
 	for {
-		_, err := w.c.Multi(ctx, []wire.MultiOp{node, txn.Create(w.subpath(given, w.name), nil)})
+		_, err := w.conn.Multi(ctx, []wire.MultiOp{node, txn.Create(w.subpath(assignedDir, w.name), nil)})
 		if err == nil || errors.Is(err, ops.ErrNodeExists) { // the name is unique, so ErrNodeExists means that an earlier attempt succeeded
 			return nil
 		}
@@ -222,8 +222,8 @@ func (w *worker) join(ctx context.Context) (err error) {
 
 // checkNameUnused fails if another process runs a worker with this display name. A worker of this process is
 // ignored, because its znode may be left over from a lost session that has not expired yet.
-func (w *worker) checkName(ctx context.Context, name string) error {
-	names, err := w.children(ctx, workers)
+func (w *worker) checkNameUnused(ctx context.Context, name string) error {
+	names, err := w.children(ctx, workersDir)
 	if err != nil {
 		return err
 	}
@@ -231,12 +231,12 @@ func (w *worker) checkName(ctx context.Context, name string) error {
 		if recipelayout.WorkerName(other) != name {
 			continue
 		}
-		data, _, err := w.c.Get(ctx, w.subpath(workers, other))
+		data, _, err := w.conn.Get(ctx, w.subpath(workersDir, other))
 		if err != nil && !errors.Is(err, ops.ErrNoNode) {
 			return err
 		}
-		var p profile
-		if err == nil && json.Unmarshal(data, &p) == nil && (p.Host != w.me.Host || p.Pid != w.me.Pid) {
+		var p workerProfile
+		if err == nil && json.Unmarshal(data, &p) == nil && (p.Host != w.profile.Host || p.Pid != w.profile.Pid) {
 			return errtext.New(recipes.ErrBusy, "a worker named %s is already running", name)
 		}
 	}
@@ -246,61 +246,61 @@ func (w *worker) checkName(ctx context.Context, name string) error {
 // leave moves the worker's tasks back to waiting/ and deletes the worker's znodes. If that fails, the
 // dispatcher cleans up after the session has ended.
 func (w *worker) leave(ctx context.Context) {
-	if !w.c.Connected() {
-		_ = w.c.Close() // the session expires even if this fails
+	if !w.conn.Connected() {
+		_ = w.conn.Close() // the session expires even if this fails
 		return
 	}
-	ctx, cancel := context.WithTimeout(ctx, w.c.SessionTimeout())
+	ctx, cancel := context.WithTimeout(ctx, w.conn.SessionTimeout())
 	defer cancel()
-	w.giveBack(ctx, func(*entry) bool { return true }, txn.Delete(w.subpath(given, w.name)), txn.Delete(w.subpath(workers, w.name)))
+	w.requeueTasks(ctx, func(*taskEntry) bool { return true }, txn.Delete(w.subpath(assignedDir, w.name)), txn.Delete(w.subpath(workersDir, w.name)))
 }
 
 // requeueTasks moves the worker's tasks that match filter back to waiting/, in one transaction with the extra
 // operations. It retries until it succeeds, given/WORKER turns out to be deleted, the session ends, or ctx is
 // done.
-func (w *worker) giveBack(ctx context.Context, filter func(*entry) bool, more ...wire.MultiOp) {
+func (w *worker) requeueTasks(ctx context.Context, filter func(*taskEntry) bool, extra ...wire.MultiOp) {
 	var pause await.Backoff
-	for ctx.Err() == nil && w.c.Err() == nil {
+	for ctx.Err() == nil && w.conn.Err() == nil {
 		list, err := w.tasksOf(ctx, w.name)
 		if err == nil {
 			var all []wire.MultiOp
 			for _, e := range list {
 				if filter(e) {
-					from := txn.Delete(w.node(e))
+					from := txn.Delete(w.descriptorPath(e))
 					from.Version = e.stat.Version
-					all = append(all, from, txn.Create(w.subpath(waiting, e.id), marshalJSON(e.desc)))
+					all = append(all, from, txn.Create(w.subpath(waitingDir, e.id), marshalJSON(e.desc)))
 				}
 			}
-			if all = append(all, more...); len(all) == 0 {
+			if all = append(all, extra...); len(all) == 0 {
 				return
 			}
-			_, err = w.c.Multi(ctx, all)
+			_, err = w.conn.Multi(ctx, all)
 		}
-		if err == nil || (errors.Is(err, ops.ErrNoNode) && failedPath(err) == w.subpath(given, w.name)) {
+		if err == nil || (errors.Is(err, ops.ErrNoNode) && failedPath(err) == w.subpath(assignedDir, w.name)) {
 			return
 		}
-		await.Pause(ctx, pause.Next())
+		await.Sleep(ctx, pause.Next())
 	}
 }
 
 // watchRemoteDrain watches the worker's znode until its Drain flag is set, for example by [Drain] in another
 // process. It then stops taking tasks and requeues the unstarted ones. It calls stop if the znode is deleted
 // first.
-func (w *worker) awaitDrain(ctx context.Context, stop context.CancelCauseFunc) {
+func (w *worker) watchRemoteDrain(ctx context.Context, stop context.CancelCauseFunc) {
 	var pause await.Backoff
 	for ctx.Err() == nil {
-		data, _, events, err := w.c.GetW(ctx, w.subpath(workers, w.name))
+		data, _, events, err := w.conn.GetW(ctx, w.subpath(workersDir, w.name))
 		if errors.Is(err, ops.ErrNoNode) {
-			stop(errRemoved)
+			stop(errWorkerRemoved)
 		}
 		if err != nil {
-			await.Pause(ctx, pause.Next())
+			await.Sleep(ctx, pause.Next())
 			continue
 		}
-		var current profile
+		var current workerProfile
 		if json.Unmarshal(data, &current) == nil && current.Drain {
-			w.jobs.close()
-			w.giveBack(ctx, func(e *entry) bool { return !e.started() }) // do not make them wait for the running tasks
+			w.assignments.close()
+			w.requeueTasks(ctx, func(e *taskEntry) bool { return !e.started() }) // do not make them wait for the running tasks
 			return
 		}
 		select {
@@ -312,9 +312,9 @@ func (w *worker) awaitDrain(ctx context.Context, stop context.CancelCauseFunc) {
 
 // watchLocalDrain waits until WorkerOptions.Drain or drainRequested is closed. It then stops taking tasks and
 // sets the Drain flag in the worker's znode, so that the dispatcher assigns no more.
-func (w *worker) drain(ctx context.Context, retired <-chan struct{}) {
+func (w *worker) watchLocalDrain(ctx context.Context, drainRequested <-chan struct{}) {
 	select {
-	case <-retired:
+	case <-drainRequested:
 		if ctx.Err() != nil {
 			return
 		}
@@ -322,11 +322,11 @@ func (w *worker) drain(ctx context.Context, retired <-chan struct{}) {
 	case <-ctx.Done():
 		return
 	}
-	w.jobs.close()
-	current := w.me
+	w.assignments.close()
+	current := w.profile
 	current.Drain = true
 	// If this fails, the dispatcher may assign more tasks, which the worker requeues when it exits.
-	_, _ = w.c.Set(ctx, w.subpath(workers, w.name), marshalJSON(current), ops.Any)
+	_, _ = w.conn.Set(ctx, w.subpath(workersDir, w.name), marshalJSON(current), ops.Any)
 }
 
 // awaitEmpty blocks until all tasks in the pool have finished. It watches one task at a time, to avoid
@@ -334,11 +334,11 @@ func (w *worker) drain(ctx context.Context, retired <-chan struct{}) {
 func (w *worker) awaitEmpty(ctx context.Context) error {
 	return reread.Until(ctx, false, func(ctx context.Context, _ ops.Event) (bool, <-chan ops.Event, error) {
 		for {
-			open, err := w.children(ctx, tasks)
-			if err != nil || len(open) == 0 {
+			remaining, err := w.children(ctx, tasksDir)
+			if err != nil || len(remaining) == 0 {
 				return err == nil, nil, err
 			}
-			_, _, change, err := w.c.GetW(ctx, w.subpath(tasks, slices.Max(open)))
+			_, _, change, err := w.conn.GetW(ctx, w.subpath(tasksDir, slices.Max(remaining)))
 			if !errors.Is(err, ops.ErrNoNode) {
 				return false, change, err
 			}

@@ -13,10 +13,10 @@ import (
 // Clear deletes all waiting and delayed items. It keeps claimed items and dead letters. It returns the number
 // of items deleted and the number kept because they were claimed.
 func (q *Queue) Clear(ctx context.Context) (deleted, kept int, err error) {
-	if err := q.retryRead(ctx, func() error { return q.c.Sync(ctx, q.path) }); err != nil {
+	if err := q.retryRead(ctx, func() error { return q.conn.Sync(ctx, q.path) }); err != nil {
 		return 0, 0, err
 	}
-	n, err := q.readNames(ctx)
+	n, err := q.readListing(ctx)
 	if err == nil {
 		err = q.checkLayout(ctx, len(n.entries))
 	}
@@ -54,9 +54,9 @@ func (q *Queue) announceClear(ctx context.Context) error {
 	return err
 }
 
-// lastClear returns the zxid of the last announceClear, or 0.
-func (q *Queue) lastClear(ctx context.Context) (int64, error) {
-	stat, _, err := q.c.Exists(ctx, q.metaPath(recipelayout.QueueWorkers))
+// lastClearZxid returns the zxid of the last announceClear, or 0.
+func (q *Queue) lastClearZxid(ctx context.Context) (int64, error) {
+	stat, _, err := q.conn.Exists(ctx, q.metaPath(recipelayout.QueueWorkers))
 	if stat.Version == 0 {
 		return 0, err
 	}
@@ -70,10 +70,10 @@ func (q *Queue) deleteUnclaimed(ctx context.Context, name, delay string) error {
 	path, claim := q.entryPath(name), q.claimPath(name)
 	if delay != "" {
 		all := []ops.Op{txn.Delete(q.metaPath(recipelayout.QueueDelayed, delay)), txn.Delete(claim), txn.Delete(path)}
-		if err := q.write(ctx, all, q.isDeleted(ctx, path)); !errors.Is(err, ops.ErrNoNode) {
+		if err := q.write(ctx, all, q.appliedIfDeleted(ctx, path)); !errors.Is(err, ops.ErrNoNode) {
 			return err
 		}
 		// The delay has probably just elapsed, so treat the item as an ordinary one.
 	}
-	return q.write(ctx, []ops.Op{txn.Create(claim, nil), txn.Delete(claim), txn.Delete(path)}, q.isDeleted(ctx, path))
+	return q.write(ctx, []ops.Op{txn.Create(claim, nil), txn.Delete(claim), txn.Delete(path)}, q.appliedIfDeleted(ctx, path))
 }

@@ -24,25 +24,25 @@ import (
 // after the first collision, 16 after the next, and so on, so consumers spread out without coordinating. The
 // number of buckets is halved after each second without a collision.
 type Consumer struct {
-	q            *Queue
-	list         []entry       // cached list of the unclaimed entries, in delivery order
-	cursor       int           // entries before this index are taken or belong to other buckets
-	readAt       time.Time     // when the list was read; zero if it must be read again
-	used         bool          // an entry has been picked since the list was read
-	totalEntries int           // total number of entries when the list was read
-	nextDue      time.Duration // time from readAt until the first delay ends; 0 if there is none
+	q               *Queue
+	candidates      []entry       // cached list of the unclaimed entries, in delivery order
+	cursor          int           // entries before this index are taken or belong to other buckets
+	readAt          time.Time     // when the list was read; zero if it must be read again
+	pickedSinceRead bool          // an entry has been picked since the list was read
+	totalEntries    int           // total number of entries when the list was read
+	nextDue         time.Duration // time from readAt until the first delay ends; 0 if there is none
 
-	buckets    uint32    // number of buckets that the entries are partitioned into
-	bucket     uint32    // selects this consumer's bucket, modulo buckets
-	collidedAt time.Time // time of the last collision, or of the last halving of buckets
-	collisions int       // number of consecutive collisions
+	bucketCount uint32    // number of buckets that the entries are partitioned into
+	bucket      uint32    // selects this consumer's bucket, modulo buckets
+	collidedAt  time.Time // time of the last collision, or of the last halving of buckets
+	collisions  int       // number of consecutive collisions
 
 	// entriesToSkip, if set, returns the names of the entries that this consumer should leave to other
 	// consumers for now.
-	leftToOthers func(context.Context, []entry) (map[string]bool, error)
-	recheck      time.Duration // delay before rereading the list; 0 if no entries were skipped
+	entriesToSkip func(context.Context, []entry) (map[string]bool, error)
+	recheckDelay  time.Duration // delay before rereading the list; 0 if no entries were skipped
 
-	prepared      bool // the ACL for the first claim has been prefetched
+	aclPrefetched bool // the ACL for the first claim has been prefetched
 	layoutChecked bool // the queue is known to have the expected layout
 	idle          idleWaiter
 }
@@ -56,14 +56,16 @@ const (
 )
 
 // NewConsumer returns a consumer of the queue. It sends no request.
-func (q *Queue) NewConsumer() *Consumer { return &Consumer{q: q, buckets: 1, idle: idleWaiter{q: q}} }
+func (q *Queue) NewConsumer() *Consumer {
+	return &Consumer{q: q, bucketCount: 1, idle: idleWaiter{q: q}}
+}
 
 // TryNext claims the next item. It fails with ErrEmpty if there is none.
 func (k *Consumer) TryNext(ctx context.Context) (*Item, error) {
-	return onlyItem(k.tryClaim(ctx, true, 1))
+	return firstItem(k.tryClaim(ctx, true, 1))
 }
 
-func onlyItem(items []*Item, err error) (*Item, error) {
+func firstItem(items []*Item, err error) (*Item, error) {
 	if len(items) == 0 {
 		return nil, err
 	}
@@ -81,11 +83,11 @@ func (k *Consumer) tryClaim(ctx context.Context, sync bool, limit int) ([]*Item,
 				return nil, cmp.Or(k.checkLayout(ctx), ErrEmpty)
 			}
 			if tries == 1 {
-				if err := k.q.retryRead(ctx, func() error { return k.q.c.Sync(ctx, k.q.path) }); err != nil {
+				if err := k.q.retryRead(ctx, func() error { return k.q.conn.Sync(ctx, k.q.path) }); err != nil {
 					return nil, err
 				}
 			}
-			if err := k.refreshOwn(ctx); err != nil {
+			if err := k.refreshAndFilter(ctx); err != nil {
 				return nil, err
 			}
 			e, ok = k.pick()
@@ -112,10 +114,10 @@ func (k *Consumer) pickNames(limit int) (names []string) {
 // transaction, so that losing one entry to another consumer does not fail the rest.
 func (k *Consumer) claimEach(ctx context.Context, names []string) ([]*Item, error) {
 	if len(names) > 1 {
-		k.q.c.Prepare(ctx) // prefetch the queue's ACL, so that the concurrent claims do not each read it
+		k.q.conn.Prepare(ctx) // prefetch the queue's ACL, so that the concurrent claims do not each read it
 	}
 	items := make([]*Item, len(names))
-	var collided, divided atomic.Bool
+	var collided, replaced atomic.Bool
 	err := forEachConcurrently(names, func(n int, name *string) error {
 		item, err := k.q.claimEntry(ctx, *name)
 		if errors.Is(err, errTaken) {
@@ -125,11 +127,11 @@ func (k *Consumer) claimEach(ctx context.Context, names []string) ([]*Item, erro
 		if err != nil {
 			return err
 		}
-		ok, err := item.open(ctx)
+		ok, err := item.decodeOrReplace(ctx)
 		if ok {
 			items[n] = item
 		} else {
-			divided.Store(true)
+			replaced.Store(true)
 		}
 		return err
 	})
@@ -140,33 +142,33 @@ func (k *Consumer) claimEach(ctx context.Context, names []string) ([]*Item, erro
 	if len(items) > 0 {
 		k.collisions = 0
 	}
-	if divided.Load() { // an entry may have been split into new entries
+	if replaced.Load() { // an entry may have been split into new entries
 		k.readAt = time.Time{}
 	}
 	return items, err
 }
 
-// minRecheck is the minimum interval between rereads of a list with skipped entries.
-const minRecheck = 250 * time.Millisecond
+// minRecheckDelay is the minimum interval between rereads of a list with skipped entries.
+const minRecheckDelay = 250 * time.Millisecond
 
 // refreshAndFilter rereads the cached list and then removes the entries selected by entriesToSkip.
-func (k *Consumer) refreshOwn(ctx context.Context) error {
+func (k *Consumer) refreshAndFilter(ctx context.Context) error {
 	began := time.Now()
-	k.recheck = 0
-	if err := k.refresh(ctx); err != nil || k.leftToOthers == nil {
+	k.recheckDelay = 0
+	if err := k.refresh(ctx); err != nil || k.entriesToSkip == nil {
 		return err
 	}
-	left, err := k.leftToOthers(ctx, k.list)
-	if len(left) > 0 {
-		k.list = slices.DeleteFunc(k.list, func(e entry) bool { return left[e.name] })
-		k.recheck = minRecheck + 9*time.Since(began)
+	skipped, err := k.entriesToSkip(ctx, k.candidates)
+	if len(skipped) > 0 {
+		k.candidates = slices.DeleteFunc(k.candidates, func(e entry) bool { return skipped[e.name] })
+		k.recheckDelay = minRecheckDelay + 9*time.Since(began)
 	}
 	return err
 }
 
 // waitForItems returns when there may be an item to take.
 func (k *Consumer) waitForItems(ctx context.Context) error {
-	if k.recheck == 0 {
+	if k.recheckDelay == 0 {
 		return k.idle.wait(ctx, k.totalEntries > 0, k.nextDue)
 	}
 	// Only the first idle consumer watches the queue. This consumer is skipping entries, so it must not block
@@ -174,7 +176,7 @@ func (k *Consumer) waitForItems(ctx context.Context) error {
 	if err := k.idle.leave(ctx); err != nil {
 		return err
 	}
-	await.Pause(ctx, k.recheck)
+	await.Sleep(ctx, k.recheckDelay)
 	return context.Cause(ctx)
 }
 
@@ -192,29 +194,29 @@ func (k *Consumer) checkLayout(ctx context.Context) error {
 // pick removes and returns the next entry in the cached list. It reports false if the list is exhausted or
 // stale.
 func (k *Consumer) pick() (entry, bool) {
-	if k.collisions >= maxCollisions || time.Since(k.readAt) > listMaxAge+time.Duration(len(k.list))*maxAgePerItem {
+	if k.collisions >= maxCollisions || time.Since(k.readAt) > listMaxAge+time.Duration(len(k.candidates))*maxAgePerItem {
 		return entry{}, false
 	}
-	if k.buckets > 1 && time.Since(k.collidedAt) > bucketDecayInterval {
-		k.buckets = k.buckets / 2
+	if k.bucketCount > 1 && time.Since(k.collidedAt) > bucketDecayInterval {
+		k.bucketCount = k.bucketCount / 2
 		k.collidedAt = time.Now()
 		k.cursor = 0
 	}
-	if e, ok := k.pickFromBucket(); ok || k.used || len(k.list) == 0 {
+	if e, ok := k.pickFromBucket(); ok || k.pickedSinceRead || len(k.candidates) == 0 {
 		return e, ok
 	}
 	// There are entries, but none in this consumer's bucket, so switch buckets.
-	k.bucket, k.cursor = k.list[rand.IntN(min(len(k.list), int(2*k.buckets)))].hash, 0
+	k.bucket, k.cursor = k.candidates[rand.IntN(min(len(k.candidates), int(2*k.bucketCount)))].hash, 0
 	return k.pickFromBucket()
 }
 
 // pickFromBucket removes and returns the first entry in this consumer's bucket.
 func (k *Consumer) pickFromBucket() (entry, bool) {
-	for ; k.cursor < len(k.list); k.cursor++ {
-		e := &k.list[k.cursor]
-		if e.name != "" && e.hash%k.buckets == k.bucket%k.buckets {
+	for ; k.cursor < len(k.candidates); k.cursor++ {
+		e := &k.candidates[k.cursor]
+		if e.name != "" && e.hash%k.bucketCount == k.bucket%k.bucketCount {
 			found := *e
-			e.name, k.used = "", true
+			e.name, k.pickedSinceRead = "", true
 			return found, true
 		}
 	}
@@ -225,15 +227,15 @@ func (k *Consumer) pickFromBucket() (entry, bool) {
 func (k *Consumer) recordCollision() {
 	k.collisions++
 	k.collidedAt = time.Now()
-	k.buckets = min(4*k.buckets, maxBuckets)
+	k.bucketCount = min(4*k.bucketCount, maxBuckets)
 	k.bucket, k.cursor = rand.Uint32(), 0
 }
 
 // decodeOrReplace decodes an item that was just claimed, and reports whether the caller can work on it. It
 // returns false if it had to replace the znode instead. A Curator znode that contains several items is split
 // into one znode per item, and a znode that cannot be decoded becomes a dead letter.
-func (i *Item) open(ctx context.Context) (bool, error) {
-	items, err := i.q.layout.unpack(i.raw)
+func (i *Item) decodeOrReplace(ctx context.Context) (bool, error) {
+	items, err := i.q.layout.decodeItems(i.encodedItem)
 	if err == nil && len(items) == 1 {
 		i.Data = items[0]
 		return true, nil
@@ -245,7 +247,7 @@ func (i *Item) open(ctx context.Context) (bool, error) {
 	} else {
 		parts := []wire.MultiOp{txn.Delete(i.Path())}
 		for _, item := range items {
-			parts = append(parts, txn.Sequential(i.q.entryPath(i.q.layout.sibling(i.Name)), i.q.layout.pack(item)))
+			parts = append(parts, txn.CreateSequential(i.q.entryPath(i.q.layout.requeuePrefix(i.Name)), i.q.layout.encodeItem(item)))
 		}
 		err = i.releaseClaim(ctx, parts...)
 	}
@@ -258,7 +260,7 @@ func (i *Item) open(ctx context.Context) (bool, error) {
 // Next claims the next item, blocking until one is available. If drain is set, it fails with ErrEmpty once
 // the queue has no waiting, claimed or delayed items.
 func (k *Consumer) Next(ctx context.Context, drain bool) (*Item, error) {
-	return onlyItem(k.nextItems(ctx, drain, func() int { return 1 }))
+	return firstItem(k.nextItems(ctx, drain, func() int { return 1 }))
 }
 
 // nextItems is like Next, but claims up to capacity() items. Like tryClaim, it may return both items and an
@@ -269,12 +271,12 @@ func (k *Consumer) nextItems(ctx context.Context, drain bool, capacity func() in
 		switch {
 		case err == nil, !errors.Is(err, ErrEmpty), drain && k.totalEntries == 0:
 			// Leave the wait queue of idle consumers, so that the next one starts watching for items.
-			if bad := k.idle.leave(ctx); bad != nil && err == nil {
+			if cause := k.idle.leave(ctx); cause != nil && err == nil {
 				last, cancel := k.q.cleanupContext(ctx)
 				// If this fails, the claims are deleted when the session ends.
 				_ = forEachConcurrently(items, func(_ int, i **Item) error { return (*i).Release(last) })
 				cancel()
-				return nil, bad
+				return nil, cause
 			}
 			return items, err
 		case errors.Is(err, ErrNone):
@@ -297,8 +299,8 @@ func (k *Consumer) Close() {
 	if k.idle.node == "" {
 		return
 	}
-	_ = cleanup.Run(k.q.c, k.idle.exit, k.q.path, func(ctx context.Context) error {
-		if err := k.idle.leave(ctx); k.idle.exit != nil {
+	_ = cleanup.Run(k.q.conn, k.idle.processExit, k.q.path, func(ctx context.Context) error {
+		if err := k.idle.leave(ctx); k.idle.processExit != nil {
 			return err
 		}
 		return nil // the caller may have other uses for the session, so a failure must not close it

@@ -14,8 +14,8 @@ const (
 )
 
 // encodeItem returns the znode data that stores item in layout l.
-func (l Layout) pack(item []byte) []byte {
-	if !l.framed() {
+func (l Layout) encodeItem(item []byte) []byte {
+	if !l.usesCuratorEncoding() {
 		return item
 	}
 	b := binary.BigEndian.AppendUint32(nil, curatorVersion)
@@ -24,8 +24,8 @@ func (l Layout) pack(item []byte) []byte {
 }
 
 // decodeItems returns the items stored in a znode's data. Curator may store several items in one znode.
-func (l Layout) unpack(b []byte) ([][]byte, error) {
-	if !l.framed() {
+func (l Layout) decodeItems(b []byte) ([][]byte, error) {
+	if !l.usesCuratorEncoding() {
 		return [][]byte{b}, nil
 	}
 	if len(b) < 5 || binary.BigEndian.Uint32(b) != curatorVersion {

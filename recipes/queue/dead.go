@@ -23,25 +23,25 @@ type Letter struct {
 	At     time.Time `json:"at"`             // when the item became a dead letter
 	Line   bool      `json:"line,omitempty"` // the item is a line of text; see PushOptions.Lines
 
-	raw []byte // the data of the item's znode
-	err error  // why the letter cannot be read
+	encodedItem []byte // the data of the item's znode
+	err         error  // why the letter cannot be read
 }
 
-// encode returns the data of a letter's znode: a line of JSON, followed by the data of the item's
+// encodeLetter returns the data of a letter's znode: a line of JSON, followed by the data of the item's
 // znode.
-func encode(l Letter) ([]byte, error) {
+func encodeLetter(l Letter) ([]byte, error) {
 	head, err := json.Marshal(l)
-	return slices.Concat(head, []byte("\n"), l.raw), err
+	return slices.Concat(head, []byte("\n"), l.encodedItem), err
 }
 
-func decode(name string, data []byte) Letter {
+func decodeLetter(name string, data []byte) Letter {
 	head, raw, ok := bytes.Cut(data, []byte("\n"))
 	l := Letter{}
 	err := json.Unmarshal(head, &l)
 	if !ok || err != nil || l.Entry == "" {
-		return Letter{Name: name, raw: data, err: newError(ErrBad, "the dead letter %s cannot be read: it was not written by zooctl, or was changed", name)}
+		return Letter{Name: name, encodedItem: data, err: newError(ErrBad, "the dead letter %s cannot be read: it was not written by zooctl, or was changed", name)}
 	}
-	l.Name, l.raw = name, raw
+	l.Name, l.encodedItem = name, raw
 	return l
 }
 
@@ -50,10 +50,10 @@ func (l *Letter) Err() error { return l.err }
 
 // Data returns the item stored in a dead letter, or the raw data if it cannot be decoded.
 func (q *Queue) Data(l Letter) []byte {
-	if items, err := q.layout.unpack(l.raw); err == nil && len(items) == 1 && l.err == nil {
+	if items, err := q.layout.decodeItems(l.encodedItem); err == nil && len(items) == 1 && l.err == nil {
 		return items[0]
 	}
-	return l.raw
+	return l.encodedItem
 }
 
 // Letters returns the dead letters with the given names. If names is empty, it returns all dead letters,
@@ -62,7 +62,7 @@ func (q *Queue) Letters(ctx context.Context, names []string) ([]Letter, error) {
 	all := len(names) == 0
 	if all {
 		var err error
-		if names, err = q.list(ctx, q.metaPath(recipelayout.QueueDead)); err != nil {
+		if names, err = q.children(ctx, q.metaPath(recipelayout.QueueDead)); err != nil {
 			return nil, err
 		}
 		if err := q.checkLayout(ctx, len(names)); err != nil {
@@ -74,11 +74,11 @@ func (q *Queue) Letters(ctx context.Context, names []string) ([]Letter, error) {
 	err := forEachConcurrently(names, func(i int, name *string) error {
 		var data []byte
 		err := q.retryRead(ctx, func() (err error) {
-			data, _, err = q.c.Get(ctx, q.metaPath(recipelayout.QueueDead, *name))
+			data, _, err = q.conn.Get(ctx, q.metaPath(recipelayout.QueueDead, *name))
 			return err
 		})
 		if err == nil {
-			letters[i] = decode(*name, data)
+			letters[i] = decodeLetter(*name, data)
 		}
 		if all && errors.Is(err, ops.ErrNoNode) {
 			return nil // deleted since it was listed
@@ -94,23 +94,23 @@ func (q *Queue) Revive(ctx context.Context, l Letter) error {
 		return &ops.Error{Op: "queue", Path: q.path, Err: l.err}
 	}
 	path := q.metaPath(recipelayout.QueueDead, l.Name)
-	move := []wire.MultiOp{txn.Delete(path), txn.Sequential(q.entryPath(q.layout.sibling(l.Entry)), l.raw)}
-	return q.add(ctx, move, l.Line, func(all []wire.MultiOp) ([]wire.MultiResult, error) {
-		return q.writeWithResults(ctx, all, q.isDeleted(ctx, path))
+	move := []wire.MultiOp{txn.Delete(path), txn.CreateSequential(q.entryPath(q.layout.requeuePrefix(l.Entry)), l.encodedItem)}
+	return q.createEntries(ctx, move, l.Line, func(all []wire.MultiOp) ([]wire.MultiResult, error) {
+		return q.writeWithResults(ctx, all, q.appliedIfDeleted(ctx, path))
 	})
 }
 
 // Forget deletes a dead letter.
 func (q *Queue) Forget(ctx context.Context, l Letter) error {
 	path := q.metaPath(recipelayout.QueueDead, l.Name)
-	return q.write(ctx, []wire.MultiOp{txn.Delete(path)}, q.isDeleted(ctx, path))
+	return q.write(ctx, []wire.MultiOp{txn.Delete(path)}, q.appliedIfDeleted(ctx, path))
 }
 
 // appliedIfDeleted returns a callback for Queue.write, for a transaction that deletes path. The callback
 // reports the transaction as applied if path no longer exists.
-func (q *Queue) isDeleted(ctx context.Context, path string) func() (bool, error) {
+func (q *Queue) appliedIfDeleted(ctx context.Context, path string) func() (bool, error) {
 	return func() (bool, error) {
-		_, ok, err := q.c.Exists(ctx, path)
+		_, ok, err := q.conn.Exists(ctx, path)
 		return !ok, err
 	}
 }

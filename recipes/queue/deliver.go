@@ -14,7 +14,7 @@ import (
 // claimed items are unavailable to other consumers, and items that were already read may be redelivered if
 // this process is killed.
 const (
-	maxBatch      = 256                    // number of items
+	maxBatchItems = 256                    // number of items
 	maxBatchBytes = 1 << 20                // estimated from the mean item size of the previous batch
 	maxBatchTime  = 100 * time.Millisecond // time spent delivering one batch
 )
@@ -40,7 +40,7 @@ func (k *Consumer) Deliver(ctx context.Context, item *Item, limit int, f func(*I
 		keptUp := n == len(batch) && time.Since(began) < maxBatchTime // measured here to exclude server latency
 		// Delete the delivered items even if ctx is done, so that they are not redelivered.
 		last, cancel := k.q.cleanupContext(ctx)
-		err = errors.Join(err, openErr, k.q.finish(last, batch[:n]), forEachConcurrently(batch[n:], func(_ int, i **Item) error { return (*i).Release(last) }))
+		err = errors.Join(err, openErr, k.q.deleteClaimedItems(last, batch[:n]), forEachConcurrently(batch[n:], func(_ int, i **Item) error { return (*i).Release(last) }))
 		cancel()
 		if n < len(batch) {
 			k.readAt = time.Time{} // force a reread, so that the released items are delivered next
@@ -51,12 +51,12 @@ func (k *Consumer) Deliver(ctx context.Context, item *Item, limit int, f func(*I
 		}
 		size := max(1, n/2)
 		if keptUp {
-			size = min(2*n, maxBatch, max(1, maxBatchBytes*n/max(bytes, 1)))
+			size = min(2*n, maxBatchItems, max(1, maxBatchBytes*n/max(bytes, 1)))
 		}
 		if limit > 0 {
 			size = min(size, limit-delivered)
 		}
-		batch, openErr = k.tryBatch(ctx, size)
+		batch, openErr = k.tryClaimBatch(ctx, size)
 		if errors.Is(openErr, ErrEmpty) {
 			return nil
 		}
@@ -68,12 +68,12 @@ func (k *Consumer) Deliver(ctx context.Context, item *Item, limit int, f func(*I
 
 // tryClaimBatch claims up to size items without waiting, or fails with ErrEmpty if there are none. If
 // decodeOrReplace fails for an item, tryClaimBatch returns that error together with the usable items.
-func (k *Consumer) tryBatch(ctx context.Context, size int) ([]*Item, error) {
+func (k *Consumer) tryClaimBatch(ctx context.Context, size int) ([]*Item, error) {
 	first, err := k.TryNext(ctx)
 	if err != nil {
 		return nil, err
 	}
-	more, err := k.q.takeAll(ctx, k.pickNames(size-1))
+	extra, err := k.q.claimAll(ctx, k.pickNames(size-1))
 	if err != nil {
 		// Another consumer has probably claimed one of the entries. The rest are still in the queue, so
 		// reread the list to take them in order. A persistent error will surface on the next claim.
@@ -82,8 +82,8 @@ func (k *Consumer) tryBatch(ctx context.Context, size int) ([]*Item, error) {
 	}
 	batch := []*Item{first}
 	var openErr error
-	for _, i := range more {
-		ok, err := i.open(ctx)
+	for _, i := range extra {
+		ok, err := i.decodeOrReplace(ctx)
 		if ok {
 			batch = append(batch, i)
 		}
@@ -94,17 +94,17 @@ func (k *Consumer) tryBatch(ctx context.Context, size int) ([]*Item, error) {
 
 // claimAll claims the named entries in one transaction. It claims none of them if any is missing or already
 // claimed.
-func (q *Queue) takeAll(ctx context.Context, names []string) ([]*Item, error) {
+func (q *Queue) claimAll(ctx context.Context, names []string) ([]*Item, error) {
 	if len(names) == 0 {
 		return nil, nil
 	}
-	who := []byte(q.clientName)
+	clientName := []byte(q.clientName)
 	var claims []wire.MultiOp
 	paths := make([]string, len(names))
 	for i, name := range names {
 		paths[i] = q.entryPath(name)
 		mark := ops.Join(paths[i], "try")
-		claims = append(claims, txn.Ephemeral(q.claimPath(name), who), txn.Create(mark, nil), txn.Delete(mark))
+		claims = append(claims, txn.CreateEphemeral(q.claimPath(name), clientName), txn.Create(mark, nil), txn.Delete(mark))
 	}
 	err := q.write(ctx, claims, func() (bool, error) { return q.holdsClaim(ctx, names[0]) })
 	if isOutcomeUnknown(err) {
@@ -113,7 +113,7 @@ func (q *Queue) takeAll(ctx context.Context, names []string) ([]*Item, error) {
 	if err != nil {
 		return nil, err
 	}
-	found, err := q.c.ReadAll(ctx, paths, ops.Want{Data: true})
+	found, err := q.conn.ReadAll(ctx, paths, ops.Want{Data: true})
 	if err != nil {
 		q.undoClaims(names...)
 		return nil, err
@@ -121,17 +121,17 @@ func (q *Queue) takeAll(ctx context.Context, names []string) ([]*Item, error) {
 	var items []*Item
 	for i, f := range found {
 		if f.Err != nil { // deleted by a client that ignores claims
-			q.dropUnknownClaims(names[i])
+			q.dropClaimsIfHeld(names[i])
 			continue
 		}
-		items = append(items, q.claimed(names[i], f.Data, f.Stat))
+		items = append(items, q.newClaimedItem(names[i], f.Data, f.Stat))
 	}
 	return items, nil
 }
 
-// finish deletes claimed items in one transaction. If a znode is missing, it falls back to deleting the items
+// deleteClaimedItems deletes claimed items in one transaction. If a znode is missing, it falls back to deleting the items
 // individually, so that one missing item does not block the rest.
-func (q *Queue) finish(ctx context.Context, items []*Item) error {
+func (q *Queue) deleteClaimedItems(ctx context.Context, items []*Item) error {
 	if len(items) == 0 {
 		return nil
 	}
@@ -142,7 +142,7 @@ func (q *Queue) finish(ctx context.Context, items []*Item) error {
 	for _, i := range items {
 		all = append(all, txn.Delete(q.claimPath(i.Name)), txn.Delete(i.Path()))
 	}
-	err := q.writeItems(ctx, items[0], all)
+	err := q.commitRelease(ctx, items[0], all)
 	if !errors.Is(err, ops.ErrNoNode) {
 		return err
 	}

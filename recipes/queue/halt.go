@@ -20,7 +20,7 @@ func (w *worker) checkHalt(ctx context.Context) error {
 		return nil
 	}
 	return w.q.retryRead(ctx, func() error {
-		stat, _, err := w.q.c.Exists(ctx, w.q.metaPath(recipelayout.QueueDead))
+		stat, _, err := w.q.conn.Exists(ctx, w.q.metaPath(recipelayout.QueueDead))
 		if stat.NumChildren > 0 {
 			return errHalted
 		}
@@ -32,7 +32,7 @@ func (w *worker) checkHalt(ctx context.Context) error {
 func (w *worker) awaitHalt(ctx context.Context) error {
 	dir := w.q.metaPath(recipelayout.QueueDead)
 	return reread.Until(ctx, false, func(ctx context.Context, _ ops.Event) (bool, <-chan ops.Event, error) {
-		names, _, change, err := w.q.c.ChildrenW(ctx, dir)
+		names, _, change, err := w.q.conn.ChildrenW(ctx, dir)
 		if errors.Is(err, ops.ErrNoNode) {
 			return false, nil, w.q.createParent(ctx, dir)
 		}

@@ -18,26 +18,26 @@ const maxFailures = 20_000
 
 // failureLog records the items that have failed on this worker, keyed by znode name. It is safe for
 // concurrent use.
-type failures struct {
+type failureLog struct {
 	mu    sync.Mutex
 	items map[string]failure
 }
 
 type failure struct {
-	created int64 // the item's czxid
-	claim   int   // the item's claim count when it failed
+	czxid      int64 // the item's czxid
+	claimCount int   // the item's claim count when it failed
 }
 
-func (f *failures) add(i *Item) {
+func (f *failureLog) add(i *Item) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if f.items == nil || len(f.items) == maxFailures {
 		f.items = make(map[string]failure)
 	}
-	f.items[i.Name] = failure{i.created, i.Runs}
+	f.items[i.Name] = failure{i.czxid, i.Runs}
 }
 
-func (f *failures) get(name string) (failure, bool) {
+func (f *failureLog) get(name string) (failure, bool) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	last, ok := f.items[name]
@@ -47,7 +47,7 @@ func (f *failures) get(name string) (failure, bool) {
 // entriesToSkip returns the entries that this worker should leave to other workers for now. If an item has
 // failed here and there are n other healthy workers, this worker skips the item until it has been claimed n
 // more times. Retries therefore rotate among the workers.
-func (w *worker) leftToOthers(ctx context.Context, list []entry) (map[string]bool, error) {
+func (w *worker) entriesToSkip(ctx context.Context, list []entry) (map[string]bool, error) {
 	var paths []string
 	for _, e := range list {
 		if _, failed := w.failures.get(e.name); failed {
@@ -57,26 +57,26 @@ func (w *worker) leftToOthers(ctx context.Context, list []entry) (map[string]boo
 	if len(paths) == 0 {
 		return nil, nil
 	}
-	others, err := w.healthyOthers(ctx)
+	others, err := w.countHealthyPeers(ctx)
 	if err != nil || others == 0 {
 		return nil, err
 	}
 	found, err := w.q.readAll(ctx, paths, ops.Want{Stat: true})
-	left := make(map[string]bool)
+	skipped := make(map[string]bool)
 	for i, f := range found {
 		name := ops.Base(paths[i])
-		if last, _ := w.failures.get(name); f.Err == nil && f.Stat.Czxid == last.created && claimCount(f.Stat)-last.claim < others {
-			left[name] = true
+		if last, _ := w.failures.get(name); f.Err == nil && f.Stat.Czxid == last.czxid && claimCount(f.Stat)-last.claimCount < others {
+			skipped[name] = true
 		}
 	}
-	return left, err
+	return skipped, err
 }
 
 // countHealthyPeers returns the number of other workers that have not marked themselves as failing; see
 // [job.Health].
-func (w *worker) healthyOthers(ctx context.Context) (n int, err error) {
+func (w *worker) countHealthyPeers(ctx context.Context) (n int, err error) {
 	dir := ops.Parent(w.node)
-	names, err := w.q.list(ctx, dir)
+	names, err := w.q.children(ctx, dir)
 	if err != nil {
 		return 0, err
 	}
@@ -100,7 +100,7 @@ func (q *Queue) readAll(ctx context.Context, paths []string, want ops.Want) (fou
 		return nil, nil
 	}
 	err = q.retryRead(ctx, func() (err error) {
-		found, err = q.c.ReadAll(ctx, paths, want)
+		found, err = q.conn.ReadAll(ctx, paths, want)
 		return err
 	})
 	return found, err
@@ -112,7 +112,7 @@ func (w *worker) shouldSkipLastAttempt(ctx context.Context, i *Item) bool {
 	if i.Try != w.Tries || !w.health.IsFailing() {
 		return false
 	}
-	others, err := w.healthyOthers(ctx)
+	others, err := w.countHealthyPeers(ctx)
 	return err != nil || others > 0
 }
 
@@ -122,9 +122,9 @@ const maxNewLetters = 64
 // finalStateReader determines the eventual result of failed items, for [job.Health]. An item that disappeared
 // without a dead letter has succeeded, unless the queue was cleared after it was pushed.
 type finalStateReader struct {
-	q        *Queue
-	failures *failures
-	newest   string // name of the newest dead letter seen so far
+	q            *Queue
+	failures     *failureLog
+	newestLetter string // name of the newest dead letter seen so far
 }
 
 func (r *finalStateReader) finalStates(ctx context.Context, names []string) (map[string]job.FinalState, error) {
@@ -145,19 +145,19 @@ func (r *finalStateReader) finalStates(ctx context.Context, names []string) (map
 	if len(finalStates) == 0 {
 		return nil, nil
 	}
-	cleared, err := r.q.lastClear(ctx)
+	cleared, err := r.q.lastClearZxid(ctx)
 	if err != nil {
 		return nil, err
 	}
 	for name := range finalStates {
-		if last, _ := r.failures.get(name); last.created < cleared {
-			finalStates[name] = job.NoEvidence
+		if last, _ := r.failures.get(name); last.czxid < cleared {
+			finalStates[name] = job.Inconclusive
 		}
 	}
 	letters, complete, err := r.newLetters(ctx)
 	for _, name := range names {
 		if (!complete && finalStates[name] != job.Unfinished) || slices.ContainsFunc(letters, func(l Letter) bool { return l.Entry == name }) {
-			finalStates[name] = job.NoEvidence
+			finalStates[name] = job.Inconclusive
 		}
 	}
 	return finalStates, err
@@ -166,8 +166,8 @@ func (r *finalStateReader) finalStates(ctx context.Context, names []string) (map
 // newLetters returns the dead letters created since the last call. If there are more than maxNewLetters, it
 // returns none and complete is false.
 func (r *finalStateReader) newLetters(ctx context.Context) (letters []Letter, complete bool, err error) {
-	names, err := r.q.list(ctx, r.q.metaPath(recipelayout.QueueDead))
-	names = slices.DeleteFunc(names, func(name string) bool { return name <= r.newest })
+	names, err := r.q.children(ctx, r.q.metaPath(recipelayout.QueueDead))
+	names = slices.DeleteFunc(names, func(name string) bool { return name <= r.newestLetter })
 	if err != nil || len(names) == 0 {
 		return nil, true, err
 	}
@@ -175,14 +175,14 @@ func (r *finalStateReader) newLetters(ctx context.Context) (letters []Letter, co
 		letters, err = r.q.Letters(ctx, names)
 	}
 	if err == nil {
-		r.newest = slices.Max(names)
+		r.newestLetter = slices.Max(names)
 	}
 	return letters, complete, err
 }
 
 // publishHealth stores this worker's health in its znode, where other workers read it, and notifies the user.
 func (w *worker) publishHealth(ctx context.Context, failing bool) error {
-	if _, err := w.q.c.Set(ctx, w.node, recipelayout.QueueWorker(w.q.clientName, failing), ops.Any); err != nil {
+	if _, err := w.q.conn.Set(ctx, w.node, recipelayout.FormatQueueWorker(w.q.clientName, failing), ops.Any); err != nil {
 		return err
 	}
 	w.notify("%s", job.HealthMessage(failing))
@@ -197,11 +197,11 @@ func (w *worker) backOff(ctx context.Context) {
 		return
 	}
 	w.backoffCount++
-	ctx, cancel := context.WithTimeout(ctx, job.FailingBackoff.After(w.backoffCount))
+	ctx, cancel := context.WithTimeout(ctx, job.FailingWorkerBackoff.DelayAfter(w.backoffCount))
 	defer cancel()
-	for await.Pause(ctx, job.FailingBackoff.First) && w.health.IsFailing() {
+	for await.Sleep(ctx, job.FailingWorkerBackoff.First) && w.health.IsFailing() {
 		if w.Drain {
-			if names, err := w.q.list(ctx, w.q.entries); err == nil && len(names) == 0 {
+			if names, err := w.q.children(ctx, w.q.entriesDir); err == nil && len(names) == 0 {
 				return
 			}
 		}

@@ -20,13 +20,13 @@ func TestClearedItemHasNotSucceededElsewhere(t *testing.T) {
 	q, err := Open(clustertest.Dial(t, clustertest.Start(t, 1)), Place{Path: "/q"})
 	must(q, err)
 	must(q.register(ctx, recipelayout.QueueWorkers))
-	r := finalStateReader{q: q, failures: &failures{}}
-	for _, want := range []job.FinalState{job.NoEvidence, job.DoneElsewhere} { // the second item is pushed after the clear
+	r := finalStateReader{q: q, failures: &failureLog{}}
+	for _, want := range []job.FinalState{job.Inconclusive, job.DoneElsewhere} { // the second item is pushed after the clear
 		must(q.Push(ctx, [][]byte{[]byte("x")}, PushOptions{}))
 		item, err := q.NewConsumer().TryNext(ctx)
 		must(item, err)
 		r.failures.add(item)
-		if want == job.NoEvidence {
+		if want == job.Inconclusive {
 			must(nil, item.Retry(ctx, 0))
 			_, _, err = q.Clear(ctx)
 		} else {

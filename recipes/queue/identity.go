@@ -13,14 +13,14 @@ import (
 // If the entries' parent is deleted and recreated, the sequence numbers restart, so a new item can reuse an
 // old name. A transaction cannot compare a czxid, so this check precedes each write attempt.
 func (i *Item) checkIdentity(ctx context.Context) error {
-	if i.watch.isCurrent() {
+	if i.watch.provesUnchanged() {
 		return nil
 	}
-	stat, exists, err := i.q.c.Exists(ctx, i.Path())
+	stat, exists, err := i.q.conn.Exists(ctx, i.Path())
 	switch {
 	case err != nil && !errors.Is(err, ops.ErrNoAuth):
 		return err
-	case exists && stat.Czxid != i.created:
+	case exists && stat.Czxid != i.czxid:
 		return &ops.Error{Op: "stat", Path: i.Path(), Err: ops.ErrNoNode}
 	}
 	return nil
@@ -29,7 +29,7 @@ func (i *Item) checkIdentity(ctx context.Context) error {
 // entryWatch is the watch that was set on an item's znode when the item was claimed. It lets checkIdentity
 // skip a read.
 type entryWatch struct {
-	at          time.Time // when the watch was set; zero if there is no watch
+	setAt       time.Time // when the watch was set; zero if there is no watch
 	change      <-chan ops.Event
 	reconnected <-chan struct{}
 }
@@ -39,11 +39,11 @@ const maxWatchAge = time.Second
 
 // provesUnchanged reports whether the znode can be assumed to be unchanged: the watch is recent, it has not
 // fired, and the connection has not changed since it was set.
-func (s entryWatch) isCurrent() bool {
+func (s entryWatch) provesUnchanged() bool {
 	select {
 	case <-s.reconnected:
 		return false
 	default:
-		return len(s.change) == 0 && time.Since(s.at) < maxWatchAge
+		return len(s.change) == 0 && time.Since(s.setAt) < maxWatchAge
 	}
 }

@@ -21,8 +21,8 @@ type Item struct {
 	Runs int // number of claims, including the current one and those that were postponed or released
 
 	q               *Queue
-	raw             []byte // the znode's data, before decoding
-	created         int64  // czxid of the item's znode
+	encodedItem     []byte // the znode's data, before decoding
+	czxid           int64  // czxid of the item's znode
 	watch           entryWatch
 	uncountedClaims int // number of claims that do not count as attempts
 }
@@ -46,11 +46,11 @@ func (q *Queue) claimEntry(ctx context.Context, name string) (*Item, error) {
 		seen entryWatch
 	)
 	mark := ops.Join(q.entryPath(name), "try")
-	claim := []wire.MultiOp{txn.Ephemeral(q.claimPath(name), []byte(q.clientName)), txn.Create(mark, nil), txn.Delete(mark)}
+	claim := []wire.MultiOp{txn.CreateEphemeral(q.claimPath(name), []byte(q.clientName)), txn.Create(mark, nil), txn.Delete(mark)}
 	err := q.writeFunc(ctx, claim, func() (bool, error) { return q.holdsClaim(ctx, name) }, func() (err error) {
-		seen.reconnected = q.c.Changed()
-		data, stat, seen.change, err = q.c.MultiThenGetW(ctx, claim, q.entryPath(name))
-		seen.at = time.Now()
+		seen.reconnected = q.conn.Changed()
+		data, stat, seen.change, err = q.conn.MultiThenGetW(ctx, claim, q.entryPath(name))
+		seen.setAt = time.Now()
 		return err
 	})
 	switch {
@@ -65,7 +65,7 @@ func (q *Queue) claimEntry(ctx context.Context, name string) (*Item, error) {
 	if stat.Czxid == 0 { // the connection was lost before the read
 		seen = entryWatch{}
 		err = q.retryRead(ctx, func() (err error) {
-			data, stat, err = q.c.Get(ctx, q.entryPath(name))
+			data, stat, err = q.conn.Get(ctx, q.entryPath(name))
 			return err
 		})
 		if err != nil {
@@ -73,17 +73,17 @@ func (q *Queue) claimEntry(ctx context.Context, name string) (*Item, error) {
 			return nil, err
 		}
 	}
-	item := q.claimed(name, data, stat)
+	item := q.newClaimedItem(name, data, stat)
 	item.watch = seen
 	return item, nil
 }
 
 // newClaimedItem builds the Item for an entry that this session has just claimed.
-func (q *Queue) claimed(name string, data []byte, stat ops.Stat) *Item {
+func (q *Queue) newClaimedItem(name string, data []byte, stat ops.Stat) *Item {
 	// Clamp the counts: if a user has edited the entry, its higher version looks like an uncounted claim.
 	return &Item{
 		Name: name, Data: data, Try: max(attemptCount(stat), 1), Runs: max(claimCount(stat), 1),
-		q: q, raw: data, created: stat.Czxid, uncountedClaims: int(stat.Version),
+		q: q, encodedItem: data, czxid: stat.Czxid, uncountedClaims: int(stat.Version),
 	}
 }
 
@@ -97,35 +97,35 @@ func claimCount(stat ops.Stat) int { return int(stat.Cversion+stat.NumChildren) 
 
 // holdsClaim reports whether this session has the claim on an entry.
 func (q *Queue) holdsClaim(ctx context.Context, name string) (bool, error) {
-	stat, ok, err := q.c.Exists(ctx, q.claimPath(name))
-	return ok && stat.EphemeralOwner == q.c.SessionID(), err
+	stat, ok, err := q.conn.Exists(ctx, q.claimPath(name))
+	return ok && stat.EphemeralOwner == q.conn.SessionID(), err
 }
 
 // undoClaims releases the named entries if this session has claimed them. Unlike dropClaimsIfHeld, it does
 // not count the claims as attempts, so it is used when work on the items never started.
-func (q *Queue) undoClaims(names ...string) { q.endClaims(names, q.releaseUntried) }
+func (q *Queue) undoClaims(names ...string) { q.cleanUpClaims(names, q.releaseUntried) }
 
 // dropClaimsIfHeld deletes the claims on the named entries if this session holds them. If it cannot do that
 // within the session timeout, it closes the session, which deletes them.
-func (q *Queue) dropUnknownClaims(names ...string) { q.endClaims(names, q.deleteClaims) }
+func (q *Queue) dropClaimsIfHeld(names ...string) { q.cleanUpClaims(names, q.deleteClaims) }
 
 // cleanUpClaims calls release if this session holds the claims on the named entries. The claims were created
 // in one transaction, so it checks only the first. On any error it closes the session.
-func (q *Queue) endClaims(names []string, end func(context.Context, []string) error) {
+func (q *Queue) cleanUpClaims(names []string, release func(context.Context, []string) error) {
 	ctx, cancel := q.cleanupContext(context.Background())
 	defer cancel()
-	mine := false
+	isHeld := false
 	err := q.retryRead(ctx, func() (err error) {
-		if err = q.c.Sync(ctx, q.path); err == nil {
-			mine, err = q.holdsClaim(ctx, names[0])
+		if err = q.conn.Sync(ctx, q.path); err == nil {
+			isHeld, err = q.holdsClaim(ctx, names[0])
 		}
 		return err
 	})
-	if err == nil && mine {
-		err = end(ctx, names)
+	if err == nil && isHeld {
+		err = release(ctx, names)
 	}
 	if err != nil {
-		_ = q.c.Close() // otherwise the claims would keep other consumers from taking the items
+		_ = q.conn.Close() // otherwise the claims would keep other consumers from taking the items
 	}
 }
 
@@ -134,10 +134,10 @@ func (q *Queue) endClaims(names []string, end func(context.Context, []string) er
 func (q *Queue) releaseUntried(ctx context.Context, names []string) error {
 	return forEachConcurrently(names, func(_ int, name *string) error {
 		found, err := q.readAll(ctx, []string{q.entryPath(*name)}, ops.Want{Data: true})
-		if err == nil && found[0].Err == nil && q.claimed(*name, found[0].Data, found[0].Stat).Release(ctx) == nil {
+		if err == nil && found[0].Err == nil && q.newClaimedItem(*name, found[0].Data, found[0].Stat).Release(ctx) == nil {
 			return nil
 		}
-		if mine, err := q.holdsClaim(ctx, *name); !mine { // another consumer may have claimed it since
+		if isHeld, err := q.holdsClaim(ctx, *name); !isHeld { // another consumer may have claimed it since
 			return err
 		}
 		return q.deleteClaims(ctx, []string{*name})
@@ -149,13 +149,13 @@ func (q *Queue) deleteClaims(ctx context.Context, names []string) error {
 	for i, name := range names {
 		claims[i] = q.claimPath(name)
 	}
-	return q.c.DeleteSurely(ctx, claims...)
+	return q.conn.DeleteSurely(ctx, claims...)
 }
 
 // cleanupContext returns a context for releasing a claim. It ignores the cancellation of ctx and expires
 // after the session timeout.
 func (q *Queue) cleanupContext(ctx context.Context) (context.Context, context.CancelFunc) {
-	return context.WithTimeout(context.WithoutCancel(ctx), q.c.SessionTimeout())
+	return context.WithTimeout(context.WithoutCancel(ctx), q.conn.SessionTimeout())
 }
 
 // Done deletes the item. It fails with ErrNotClaimed if the claim was lost, so that another consumer
@@ -186,52 +186,52 @@ func (i *Item) Bury(ctx context.Context, reason string) error {
 	if err != nil {
 		return err
 	}
-	letter, err := encode(Letter{Entry: i.Name, Reason: reason, Tries: i.Try, At: time.Now().UTC(), Line: line, raw: i.raw})
+	letter, err := encodeLetter(Letter{Entry: i.Name, Reason: reason, Tries: i.Try, At: time.Now().UTC(), Line: line, encodedItem: i.encodedItem})
 	if err != nil {
 		return err
 	}
-	return i.releaseClaim(ctx, txn.Delete(i.Path()), txn.Sequential(i.q.metaPath(recipelayout.QueueDead, "letter-"), letter))
+	return i.releaseClaim(ctx, txn.Delete(i.Path()), txn.CreateSequential(i.q.metaPath(recipelayout.QueueDead, "letter-"), letter))
 }
 
 // uncountClaimOp returns an operation that excludes the current claim from the attempt count. It rewrites the
 // same data, which increments the entry's version; see attemptCount.
 func (i *Item) uncountClaimOp() wire.MultiOp {
-	return ops.SetOp(i.Path(), i.raw, ops.Any)
+	return ops.SetOp(i.Path(), i.encodedItem, ops.Any)
 }
 
 // releaseClaim deletes the claim and applies the extra operations, in one transaction.
-func (i *Item) releaseClaim(ctx context.Context, more ...wire.MultiOp) error {
+func (i *Item) releaseClaim(ctx context.Context, extra ...wire.MultiOp) error {
 	claim := i.q.claimPath(i.Name)
-	err := i.q.writeItems(ctx, i, append([]wire.MultiOp{txn.Delete(claim)}, more...))
+	err := i.q.commitRelease(ctx, i, append([]wire.MultiOp{txn.Delete(claim)}, extra...))
 	return i.missingNodeError(claim, err)
 }
 
 // commitRelease applies a transaction that deletes the claim on i, and possibly other claims. After a lost
 // reply, the transaction counts as applied if this session no longer holds the claim on i.
-func (q *Queue) writeItems(ctx context.Context, i *Item, all []wire.MultiOp) error {
+func (q *Queue) commitRelease(ctx context.Context, i *Item, all []wire.MultiOp) error {
 	applied := func() (bool, error) {
-		mine, err := q.holdsClaim(ctx, i.Name)
-		return !mine, err
+		isHeld, err := q.holdsClaim(ctx, i.Name)
+		return !isHeld, err
 	}
 	return q.writeFunc(ctx, all, applied, func() error {
 		if err := i.checkIdentity(ctx); err != nil {
 			return err
 		}
-		_, err := q.c.Multi(ctx, all)
+		_, err := q.conn.Multi(ctx, all)
 		return err
 	})
 }
 
 // missingNodeError translates an ErrNoNode from a transaction on the item into ErrNotClaimed or ErrBad.
 func (i *Item) missingNodeError(claim string, err error) error {
-	bad, ok := errors.AsType[*ops.Error](err)
+	cause, ok := errors.AsType[*ops.Error](err)
 	switch {
 	case !ok || !errors.Is(err, ops.ErrNoNode):
 		return err
-	case bad.Path == claim:
+	case cause.Path == claim:
 		return &ops.Error{Op: "queue", Path: i.q.path, Err: newError(ErrNotClaimed, "the claim on %s is gone: another consumer may have the item", i.Name)}
 	}
-	i.q.dropUnknownClaims(i.Name)
+	i.q.dropClaimsIfHeld(i.Name)
 	return &ops.Error{Op: "queue", Path: i.q.path, Err: newError(ErrBad, "%s was deleted while it was claimed", i.Name)}
 }
 

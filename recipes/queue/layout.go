@@ -38,20 +38,20 @@ func (l Layout) validate() error {
 
 // hasEntriesDir reports whether the items are stored under PATH/entries instead of directly under the queue's
 // path.
-func (l Layout) nested() bool { return l == Kazoo }
+func (l Layout) hasEntriesDir() bool { return l == Kazoo }
 
-// framed reports whether entries have Curator's encoding.
-func (l Layout) framed() bool { return l == Curator || l == CuratorDelay }
+// usesCuratorEncoding reports whether entries have Curator's encoding.
+func (l Layout) usesCuratorEncoding() bool { return l == Curator || l == CuratorDelay }
 
 // prefix returns the prefix that all entry names in this layout share.
 func (l Layout) prefix() string {
 	switch l {
 	case Kazoo, KazooQueue:
-		return recipelayout.KazooItem
+		return recipelayout.KazooItemPrefix
 	case Plain:
-		return recipelayout.PlainItem
+		return recipelayout.PlainItemPrefix
 	}
-	return recipelayout.CuratorItem
+	return recipelayout.CuratorItemPrefix
 }
 
 // The priorities of kazoo's queues. Lower numbers come first.
@@ -60,8 +60,8 @@ const (
 	maxPriority     = 999
 )
 
-// name returns the name of a new entry without its sequence number.
-func (l Layout) name(o PushOptions, now time.Time) (string, error) {
+// newEntryPrefix returns the name of a new entry without its sequence number.
+func (l Layout) newEntryPrefix(o PushOptions, now time.Time) (string, error) {
 	switch {
 	case o.Delay > 0 && l != Kazoo && l != CuratorDelay:
 		return "", newError(ErrOptions, "items of the layout %s cannot be delayed", l)
@@ -79,9 +79,9 @@ func (l Layout) name(o PushOptions, now time.Time) (string, error) {
 		if p < 0 || p > maxPriority {
 			return "", newError(ErrOptions, "in the %s layout, the priority must be between 0 (most urgent) and %d", l, maxPriority)
 		}
-		return fmt.Sprintf(recipelayout.KazooItem+"%03d-", p), nil
+		return fmt.Sprintf(recipelayout.KazooItemPrefix+"%03d-", p), nil
 	case CuratorDelay:
-		return fmt.Sprintf(recipelayout.CuratorItem+"|%08X|", now.Add(o.Delay).UnixMilli()), nil
+		return fmt.Sprintf(recipelayout.CuratorItemPrefix+"|%08X|", now.Add(o.Delay).UnixMilli()), nil
 	case Curator:
 		return curatorName(o)
 	}
@@ -95,18 +95,18 @@ func curatorName(o PushOptions) (string, error) {
 	case o.Prioritized && (o.Priority < math.MinInt32 || o.Priority > math.MaxInt32):
 		return "", newError(ErrOptions, "a priority of the layout %s must fit in 32 bits", Curator)
 	case o.Prioritized && o.Priority < 0:
-		return fmt.Sprintf(recipelayout.CuratorItem+"0%08X", uint32(o.Priority)), nil
+		return fmt.Sprintf(recipelayout.CuratorItemPrefix+"0%08X", uint32(o.Priority)), nil
 	case o.Prioritized:
-		return fmt.Sprintf(recipelayout.CuratorItem+"1%08X", o.Priority), nil
+		return fmt.Sprintf(recipelayout.CuratorItemPrefix+"1%08X", o.Priority), nil
 	case o.ID != "":
-		return recipelayout.CuratorItem + "|" + strings.NewReplacer("/", "_", "|", "_").Replace(o.ID) + "|", nil
+		return recipelayout.CuratorItemPrefix + "|" + strings.NewReplacer("/", "_", "|", "_").Replace(o.ID) + "|", nil
 	}
-	return recipelayout.CuratorItem, nil
+	return recipelayout.CuratorItemPrefix, nil
 }
 
 // requeuePrefix strips the sequence number from an existing entry's name. A new sequential znode with the
 // resulting prefix has the same priority as that entry.
-func (l Layout) sibling(name string) string {
+func (l Layout) requeuePrefix(name string) string {
 	if l == Kazoo || l == KazooQueue {
 		return name[:min(len(name), len("entry-100-"))]
 	}
@@ -115,29 +115,29 @@ func (l Layout) sibling(name string) string {
 
 // entry holds the information parsed from an item's znode name.
 type entry struct {
-	name  string
-	order string    // the sort key
-	due   time.Time // when the item becomes available, in the CuratorDelay layout; otherwise zero
-	hash  uint32    // hash of the name, which selects the bucket; see Consumer
+	name    string
+	sortKey string    // the sort key
+	due     time.Time // when the item becomes available, in the CuratorDelay layout; otherwise zero
+	hash    uint32    // hash of the name, which selects the bucket; see Consumer
 }
 
 // parseEntry parses a znode name. It returns false if the name is not that of an entry in this layout.
-func (l Layout) parse(name string) (entry, bool) {
+func (l Layout) parseEntry(name string) (entry, bool) {
 	rest, ok := strings.CutPrefix(name, l.prefix())
 	if !ok {
 		return entry{}, false
 	}
-	e := entry{name: name, order: name}
-	if !l.framed() || !strings.HasPrefix(rest, "|") {
+	e := entry{name: name, sortKey: name}
+	if !l.usesCuratorEncoding() || !strings.HasPrefix(rest, "|") {
 		return e, true
 	}
 	middle, last, ok := strings.Cut(rest[1:], "|")
 	if !ok {
 		return e, true
 	}
-	e.order = l.prefix() + last
+	e.sortKey = l.prefix() + last
 	if ms, err := strconv.ParseInt(middle, 16, 64); err == nil && l == CuratorDelay {
-		e.due, e.order = time.UnixMilli(ms), fmt.Sprintf("%016x%s", ms, last)
+		e.due, e.sortKey = time.UnixMilli(ms), fmt.Sprintf("%016x%s", ms, last)
 	}
 	return e, true
 }

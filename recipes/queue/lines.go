@@ -27,34 +27,34 @@ import (
 // mark instead, which covers the entries with the same czxid. The producer then replaces it with a mark named
 // FIRST+COUNT after the entries' sequence numbers, which stays valid if the queue is copied.
 const (
-	provisionalMark = "new-"
-	lineSuffix      = "-line" // name suffix that is used instead of a mark for delayed entries, whose names zooctl chooses
+	provisionalMarkPrefix = "new-"
+	lineSuffix            = "-line" // name suffix that is used instead of a mark for delayed entries, whose names zooctl chooses
 )
 
 // pushesPerCleanup is the number of pushes after which a producer deletes obsolete marks. Consumers normally
 // delete them, but not if they use another library.
-const pushesPerSweep = 64
+const pushesPerCleanup = 64
 
 func (q *Queue) linesPath() string { return q.metaPath(recipelayout.QueueLines) }
 
-func (q *Queue) lineMark(name string) string { return q.metaPath(recipelayout.QueueLines, name) }
+func (q *Queue) lineMarkPath(name string) string { return q.metaPath(recipelayout.QueueLines, name) }
 
-// add sends a transaction that creates sequential entries. If lines is set, it marks them as lines of text.
-func (q *Queue) add(ctx context.Context, all []wire.MultiOp, lines bool, send func([]wire.MultiOp) ([]wire.MultiResult, error)) error {
+// createEntries sends a transaction that creates sequential entries. If lines is set, it marks them as lines of text.
+func (q *Queue) createEntries(ctx context.Context, all []wire.MultiOp, lines bool, send func([]wire.MultiOp) ([]wire.MultiResult, error)) error {
 	if !lines {
 		_, err := send(all)
 		return err
 	}
 	for i := range all {
-		if ops.Parent(all[i].Create.Path) == q.entries && all[i].Create.Flags == wire.FlagSequential {
+		if ops.Parent(all[i].Create.Path) == q.entriesDir && all[i].Create.Flags == wire.FlagSequential {
 			all[i].OpenACL = lineACL()
 		}
 	}
-	provisional := q.lineMark(provisionalMark + rand.Text())
+	provisional := q.lineMarkPath(provisionalMarkPrefix + rand.Text())
 	results, err := send(append(all, txn.Create(provisional, nil)))
 	var span lineSpan
 	for _, r := range results {
-		if n, ok := sequenceOf(r.Path); ok && ops.Parent(r.Path) == q.entries {
+		if n, ok := sequenceOf(r.Path); ok && ops.Parent(r.Path) == q.entriesDir {
 			span.count++
 			span.first = n + 1 - span.count
 		}
@@ -62,9 +62,9 @@ func (q *Queue) add(ctx context.Context, all []wire.MultiOp, lines bool, send fu
 	if span.count == 0 {
 		return err
 	}
-	replace := []wire.MultiOp{txn.Delete(provisional), txn.Create(q.lineMark(span.String()), nil)}
-	_, _, dir, _ := q.c.MultiThenGet(ctx, replace, q.linesPath()) // on failure, the provisional mark stays in effect
-	if created := (dir.Cversion + dir.NumChildren) / 2; created > 0 && created/2%pushesPerSweep == 0 {
+	replace := []wire.MultiOp{txn.Delete(provisional), txn.Create(q.lineMarkPath(span.String()), nil)}
+	_, _, dir, _ := q.conn.MultiThenGet(ctx, replace, q.linesPath()) // on failure, the provisional mark stays in effect
+	if created := (dir.Cversion + dir.NumChildren) / 2; created > 0 && created/2%pushesPerCleanup == 0 {
 		q.removeOldLineMarks(ctx)
 	}
 	return nil
@@ -92,34 +92,34 @@ func sequenceOf(name string) (int64, bool) {
 
 // lineMarks is a snapshot of the marks under lines/.
 type lineMarks struct {
-	names  []string
-	spans  []lineSpan
-	pushes []int64 // the czxids of the provisional marks
-	seen   int64   // the snapshot covers all entries created up to this zxid
+	names             []string
+	spans             []lineSpan
+	provisionalCzxids []int64 // the czxids of the provisional marks
+	validUpToZxid     int64   // the snapshot covers all entries created up to this zxid
 }
 
 // covers reports whether one of the marks identifies i as a line.
-func (m *lineMarks) cover(i *Item) bool {
+func (m *lineMarks) covers(i *Item) bool {
 	n, ok := sequenceOf(i.Name)
-	return slices.Contains(m.pushes, i.created) || (ok && slices.ContainsFunc(m.spans, func(s lineSpan) bool { return s.covers(n) }))
+	return slices.Contains(m.provisionalCzxids, i.czxid) || (ok && slices.ContainsFunc(m.spans, func(s lineSpan) bool { return s.covers(n) }))
 }
 
 // lineCache holds the most recent snapshot of the marks.
 type lineCache struct {
-	mu   sync.Mutex
-	last lineMarks
+	mu       sync.Mutex
+	snapshot lineMarks
 }
 
 func (c *lineCache) get() lineMarks {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return c.last
+	return c.snapshot
 }
 
 func (c *lineCache) set(m lineMarks) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.last = m
+	c.snapshot = m
 }
 
 // forget removes the given marks, which must be sorted, from the cached names, so that they are not deleted a
@@ -127,7 +127,7 @@ func (c *lineCache) set(m lineMarks) {
 func (c *lineCache) forget(names []string) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.last.names = slices.DeleteFunc(slices.Clone(c.last.names), func(name string) bool {
+	c.snapshot.names = slices.DeleteFunc(slices.Clone(c.snapshot.names), func(name string) bool {
 		_, found := slices.BinarySearch(names, name)
 		return found
 	})
@@ -136,26 +136,26 @@ func (c *lineCache) forget(names []string) {
 // readLineMarks returns a snapshot of the marks. It is valid for all entries that were created up to the last
 // zxid that the session had seen before the call.
 func (q *Queue) readLineMarks(ctx context.Context) (m lineMarks, err error) {
-	m.seen = q.c.Seen()
-	if m.names, err = q.list(ctx, q.linesPath()); err != nil {
+	m.validUpToZxid = q.conn.Seen()
+	if m.names, err = q.children(ctx, q.linesPath()); err != nil {
 		return m, err
 	}
 	replaced := false
 	for _, name := range m.names {
-		if !strings.HasPrefix(name, provisionalMark) {
+		if !strings.HasPrefix(name, provisionalMarkPrefix) {
 			continue
 		}
-		stat, exists, err := q.c.Exists(ctx, q.lineMark(name))
+		stat, exists, err := q.conn.Exists(ctx, q.lineMarkPath(name))
 		if err != nil {
 			return m, err
 		}
 		if exists {
-			m.pushes = append(m.pushes, stat.Czxid)
+			m.provisionalCzxids = append(m.provisionalCzxids, stat.Czxid)
 		}
 		replaced = replaced || !exists
 	}
 	if replaced { // a provisional mark was just replaced, so list again to find its FIRST+COUNT mark
-		if m.names, err = q.list(ctx, q.linesPath()); err != nil {
+		if m.names, err = q.children(ctx, q.linesPath()); err != nil {
 			return m, err
 		}
 	}
@@ -183,9 +183,9 @@ func (i *Item) IsLine(ctx context.Context) (line bool, err error) {
 // isLine checks the marks and the entry's ACL; see lineACL. It takes at most one round trip, unless there are
 // provisional marks to read.
 func (i *Item) isLine(ctx context.Context) (bool, error) {
-	marks := i.q.lines.get()
-	current := i.created <= marks.seen
-	if current && marks.cover(i) {
+	marks := i.q.lineCache.get()
+	current := i.czxid <= marks.validUpToZxid
+	if current && marks.covers(i) {
 		return true, nil
 	}
 	var wg sync.WaitGroup
@@ -193,16 +193,16 @@ func (i *Item) isLine(ctx context.Context) (bool, error) {
 	if !current {
 		wg.Go(func() {
 			if marks, readErr = i.q.readLineMarks(ctx); readErr == nil {
-				i.q.lines.set(marks)
+				i.q.lineCache.set(marks)
 			}
 		})
 	}
-	acl, _, err := i.q.c.ACL(ctx, i.Path())
+	acl, _, err := i.q.conn.ACL(ctx, i.Path())
 	wg.Wait()
 	if errors.Is(err, ops.ErrNoNode) {
 		err = nil // the next operation on the item reports that it is gone
 	}
-	return marks.cover(i) || slices.Equal(acl, lineACL()), cmp.Or(readErr, err)
+	return marks.covers(i) || slices.Equal(acl, lineACL()), cmp.Or(readErr, err)
 }
 
 // lineACL returns an open ACL with a redundant element, which older zooctl releases (up to commit 5b216d0)
@@ -214,11 +214,11 @@ func lineACL() []wire.ACL {
 
 // removeOldLineMarks deletes the marks of entries that no longer exist.
 func (q *Queue) removeOldLineMarks(ctx context.Context) {
-	marks, err := q.list(ctx, q.linesPath())
+	marks, err := q.children(ctx, q.linesPath())
 	if err != nil || len(marks) == 0 {
 		return
 	}
-	if n, err := q.readNames(ctx); err == nil {
+	if n, err := q.readListing(ctx); err == nil {
 		slices.Sort(marks)
 		q.removeLineMarks(ctx, marks, n.entries)
 	}
@@ -240,14 +240,14 @@ func (q *Queue) removeLineMarks(ctx context.Context, marks []string, entries []e
 	old := slices.DeleteFunc(slices.Clone(marks), func(mark string) bool {
 		span, ok := parseLineSpan(mark)
 		if !ok {
-			return len(entries) > 0 || !strings.HasPrefix(mark, provisionalMark)
+			return len(entries) > 0 || !strings.HasPrefix(mark, provisionalMarkPrefix)
 		}
 		next, _ := slices.BinarySearch(numbers, span.first)
 		return next < len(numbers) && span.covers(numbers[next])
 	})
-	q.lines.forget(old)
+	q.lineCache.forget(old)
 	_ = forEachConcurrently(old, func(_ int, mark *string) error {
-		_ = q.c.Delete(ctx, q.lineMark(*mark), ops.Any)
+		_ = q.conn.Delete(ctx, q.lineMarkPath(*mark), ops.Any)
 		return nil
 	})
 }

@@ -34,7 +34,7 @@ const (
 // List returns the items in delivery order. If long is set, it fills in all fields, at the cost of a request
 // per item. If the queue does not exist yet, List fails with [ops.ErrNoNode], as do Count and Letters.
 func (q *Queue) List(ctx context.Context, long bool) ([]Entry, error) {
-	n, err := q.readNames(ctx)
+	n, err := q.readListing(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -49,19 +49,19 @@ func (q *Queue) List(ctx context.Context, long bool) ([]Entry, error) {
 		}
 		if due := n.dueAt(e); time.Until(due) > 0 {
 			all[i].State, all[i].Until = Delayed, &due
-		} else if n.taken[e.name] && n.delayed[e.name] == "" {
+		} else if n.claimed[e.name] && n.delayed[e.name] == "" {
 			all[i].State = Taken
 		}
 	}
 	if !long {
 		return all, nil
 	}
-	return all, forEachConcurrently(all, func(_ int, e *Entry) error { return q.describe(ctx, e) })
+	return all, forEachConcurrently(all, func(_ int, e *Entry) error { return q.fillDetails(ctx, e) })
 }
 
-// describe fills in the long-listing fields of e. It leaves e unchanged if the entry has been deleted.
-func (q *Queue) describe(ctx context.Context, e *Entry) error {
-	stat, ok, err := q.c.Exists(ctx, e.Path)
+// fillDetails fills in the long-listing fields of e. It leaves e unchanged if the entry has been deleted.
+func (q *Queue) fillDetails(ctx context.Context, e *Entry) error {
+	stat, ok, err := q.conn.Exists(ctx, e.Path)
 	if err != nil || !ok {
 		return err
 	}
@@ -72,7 +72,7 @@ func (q *Queue) describe(ctx context.Context, e *Entry) error {
 	if e.State != Taken {
 		return nil
 	}
-	by, _, err := q.c.Get(ctx, q.claimPath(e.Name))
+	by, _, err := q.conn.Get(ctx, q.claimPath(e.Name))
 	if errors.Is(err, ops.ErrNoNode) {
 		return nil
 	}
@@ -91,10 +91,10 @@ type Counts struct {
 // Count returns the number of items in each state. It uses the child counts in the parents' stats, so its
 // cost does not depend on the number of items.
 func (q *Queue) Count(ctx context.Context) (Counts, error) {
-	dirs := []string{q.entries, q.taken, q.metaPath(recipelayout.QueueDelayed), q.metaPath(recipelayout.QueueDead)}
+	dirs := []string{q.entriesDir, q.claimsDir, q.metaPath(recipelayout.QueueDelayed), q.metaPath(recipelayout.QueueDead)}
 	n := make([]int, len(dirs))
 	err := forEachConcurrently(dirs, func(i int, dir *string) error {
-		stat, _, err := q.c.Exists(ctx, *dir)
+		stat, _, err := q.conn.Exists(ctx, *dir)
 		n[i] = int(stat.NumChildren)
 		return err
 	})
@@ -115,14 +115,14 @@ func (q *Queue) Peek(ctx context.Context) (Entry, []byte, error) {
 		if e.State != Waiting {
 			continue
 		}
-		raw, _, err := q.c.Get(ctx, e.Path)
+		raw, _, err := q.conn.Get(ctx, e.Path)
 		if errors.Is(err, ops.ErrNoNode) {
 			continue // a consumer finished the item after the listing
 		}
 		if err != nil {
 			return e, nil, err
 		}
-		items, err := q.layout.unpack(raw)
+		items, err := q.layout.decodeItems(raw)
 		if err != nil || len(items) == 0 {
 			return e, raw, err
 		}
@@ -140,7 +140,7 @@ func (q *Queue) checkLayout(ctx context.Context, entries int) error {
 	}
 	var names []string
 	err := q.retryRead(ctx, func() (err error) {
-		names, _, err = q.c.Children(ctx, q.path)
+		names, _, err = q.conn.Children(ctx, q.path)
 		return err
 	})
 	if err != nil {
@@ -148,11 +148,11 @@ func (q *Queue) checkLayout(ctx context.Context, entries int) error {
 	}
 	for _, name := range names {
 		for _, l := range []Layout{KazooQueue, Curator, Plain} {
-			if _, ok := l.parse(name); (ok && l.prefix() != q.layout.prefix()) || (ok && l == KazooQueue && q.layout.nested()) {
+			if _, ok := l.parseEntry(name); (ok && l.prefix() != q.layout.prefix()) || (ok && l == KazooQueue && q.layout.hasEntriesDir()) {
 				return newError(ErrLayout, "%s has items of another layout, such as %s", q.path, name)
 			}
 		}
-		if name == recipelayout.QueueEntries && !q.layout.nested() {
+		if name == recipelayout.QueueEntries && !q.layout.hasEntriesDir() {
 			return newError(ErrLayout, "%s has its items in %s, as the layout %s does", q.path, ops.Join(q.path, name), Kazoo)
 		}
 	}

@@ -8,7 +8,7 @@ import (
 const maxInFlight = 64
 
 // forEachConcurrently calls f for every element, maxInFlight at a time, and returns the first error. Unlike
-// await.All, it continues after an error, so that a failure to release one item does not leave the other
+// await.ForEach, it continues after an error, so that a failure to release one item does not leave the other
 // items claimed.
 func forEachConcurrently[T any](all []T, f func(i int, one *T) error) error {
 	var g errgroup.Group

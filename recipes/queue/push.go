@@ -27,7 +27,7 @@ const (
 
 // maxForcedItemBytes is the item size limit that applies even with PushOptions.Force. It leaves room in a
 // request for the metadata that is added if the item becomes a dead letter.
-const maxItem = ops.MaxRequest - 4<<10
+const maxForcedItemBytes = ops.MaxRequest - 4<<10
 
 // PushOptions configure [Queue.Push].
 type PushOptions struct {
@@ -53,8 +53,8 @@ func (q *Queue) Push(ctx context.Context, items [][]byte, o PushOptions) (int, e
 // the first n items have been added.
 func (q *Queue) PushInBatches(ctx context.Context, items [][]byte, o PushOptions) (n int, err error) {
 	for n < len(items) {
-		more, err := q.push(ctx, items[n:], o, false)
-		if n += more; more == 0 {
+		extra, err := q.push(ctx, items[n:], o, false)
+		if n += extra; extra == 0 {
 			return n, err
 		}
 	}
@@ -67,25 +67,25 @@ func (q *Queue) push(ctx context.Context, items [][]byte, o PushOptions, atomic 
 	if o.ID != "" && len(items) != 1 {
 		return 0, newError(ErrOptions, "a push with an id requires exactly one item, got %d", len(items))
 	}
-	name, err := q.layout.name(o, time.Now())
+	name, err := q.layout.newEntryPrefix(o, time.Now())
 	if err != nil {
 		return 0, err
 	}
 	if err := q.checkSizes(items, o.Force); err != nil {
 		return 0, &ops.Error{Op: "queue", Path: q.path, Err: err}
 	}
-	named := o.Delay > 0 && q.layout == Kazoo
+	clientChoosesName := o.Delay > 0 && q.layout == Kazoo
 	var t *pushToken
 	var preparing sync.WaitGroup // concurrent with checkCapacity, to save round trips
-	preparing.Go(func() { q.c.Prepare(ctx) })
+	preparing.Go(func() { q.conn.Prepare(ctx) })
 	if o.Lines {
-		preparing.Go(func() { q.c.DetectServers(ctx) }) // the write must know the server type, because ClickHouse Keeper cannot store lineACL
+		preparing.Go(func() { q.conn.DetectServers(ctx) }) // the write must know the server type, because ClickHouse Keeper cannot store lineACL
 	}
 	if session.IsOneShot(ctx) && !o.Lines && o.ID == "" { // a push with an ID needs no pushToken, because the ID's persistent znode serves the same purpose
 		preparing.Go(func() { t = q.createToken(ctx) })
 	}
 	var next int64
-	if !o.Force || named {
+	if !o.Force || clientChoosesName {
 		next, err = q.checkCapacity(ctx, len(items), o.Force)
 	}
 	preparing.Wait()
@@ -97,20 +97,20 @@ func (q *Queue) push(ctx context.Context, items [][]byte, o PushOptions, atomic 
 	}
 	writes := make([][]wire.MultiOp, len(items))
 	for n, item := range items {
-		if named {
+		if clientChoosesName {
 			writes[n] = q.delayedPushOps(name, next+int64(n), item, o)
 		} else {
-			writes[n] = []wire.MultiOp{txn.Sequential(q.entryPath(name), q.layout.pack(item))}
+			writes[n] = []wire.MultiOp{txn.CreateSequential(q.entryPath(name), q.layout.encodeItem(item))}
 		}
 	}
 	if !atomic {
-		writes = writes[:q.c.BatchLength(ctx, writes)]
+		writes = writes[:q.conn.BatchLength(ctx, writes)]
 	}
 	all := slices.Concat(writes...)
 	if t != nil {
 		err = q.pushWithToken(ctx, all, t)
 	} else {
-		err = q.add(ctx, all, o.Lines && !named, func(all []wire.MultiOp) ([]wire.MultiResult, error) { return q.pushOnce(ctx, all, o.ID) })
+		err = q.createEntries(ctx, all, o.Lines && !clientChoosesName, func(all []wire.MultiOp) ([]wire.MultiResult, error) { return q.pushOnce(ctx, all, o.ID) })
 	}
 	if errors.Is(err, errDuplicateID) {
 		return 0, nil
@@ -124,9 +124,9 @@ func (q *Queue) push(ctx context.Context, items [][]byte, o PushOptions, atomic 
 // checkSizes rejects items that are too large.
 func (q *Queue) checkSizes(items [][]byte, force bool) error {
 	for _, item := range items {
-		switch n := len(q.layout.pack(item)); {
-		case n > maxItem:
-			return newError(ErrTooLong, "an item has %d bytes; the limit is %d", len(item), maxItem)
+		switch n := len(q.layout.encodeItem(item)); {
+		case n > maxForcedItemBytes:
+			return newError(ErrTooLong, "an item has %d bytes; the limit is %d", len(item), maxForcedItemBytes)
 		case len(item) > MaxBytes && !force:
 			return newError(ErrTooLong, "an item has %d bytes: more than %d make ZooKeeper slow for all clients", len(item), MaxBytes)
 		}
@@ -136,15 +136,15 @@ func (q *Queue) checkSizes(items [][]byte, force bool) error {
 
 // checkCapacity rejects a push that would exceed MaxEntries or exhaust the sequence numbers, unless force is
 // set. It returns the next sequence number.
-func (q *Queue) checkCapacity(ctx context.Context, more int, force bool) (next int64, err error) {
-	next, count, err := q.readEntries(ctx)
+func (q *Queue) checkCapacity(ctx context.Context, extra int, force bool) (next int64, err error) {
+	next, count, err := q.statEntries(ctx)
 	switch {
 	case err != nil, force:
 		return next, err
-	case next+int64(more) >= math.MaxInt32:
+	case next+int64(extra) >= math.MaxInt32:
 		err = q.errSequenceExhausted()
-	case count+more > MaxEntries:
-		err = newError(ErrFull, "the queue would have %d items: more than %d make ZooKeeper slow for all clients", count+more, MaxEntries)
+	case count+extra > MaxEntries:
+		err = newError(ErrFull, "the queue would have %d items: more than %d make ZooKeeper slow for all clients", count+extra, MaxEntries)
 	default:
 		return next, nil
 	}
@@ -152,17 +152,17 @@ func (q *Queue) checkCapacity(ctx context.Context, more int, force bool) (next i
 }
 
 // statEntries returns the sequence number that the next item will get, and the current number of items.
-func (q *Queue) readEntries(ctx context.Context) (next int64, count int, err error) {
+func (q *Queue) statEntries(ctx context.Context) (next int64, count int, err error) {
 	var stat ops.Stat
 	err = q.retryRead(ctx, func() (err error) {
-		stat, _, err = q.c.Exists(ctx, q.entries)
+		stat, _, err = q.conn.Exists(ctx, q.entriesDir)
 		return err
 	})
 	return int64(uint32(stat.Cversion+stat.NumChildren) / 2), int(stat.NumChildren), err
 }
 
 func (q *Queue) errSequenceExhausted() error {
-	return newError(ErrBad, "the sequence numbers of its items are used up; delete %s when the queue is empty, and they start again at 0", q.entries)
+	return newError(ErrBad, "the sequence numbers of its items are used up; delete %s when the queue is empty, and they start again at 0", q.entriesDir)
 }
 
 // delayedPushOps returns the operations that push a delayed item. The item's znode cannot be sequential,
@@ -175,7 +175,7 @@ func (q *Queue) delayedPushOps(name string, number int64, item []byte, o PushOpt
 		name += lineSuffix
 		acl = lineACL()
 	}
-	create := txn.Create(q.entryPath(name), q.layout.pack(item))
+	create := txn.Create(q.entryPath(name), q.layout.encodeItem(item))
 	create.OpenACL = acl
 	return append([]wire.MultiOp{create}, q.delayOps(name, o.Delay)...)
 }
@@ -190,22 +190,22 @@ func (q *Queue) pushOnce(ctx context.Context, push []wire.MultiOp, id string) ([
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	path, pushID := q.markerPath(), rand.Text()
-	mark := txn.Ephemeral(path, []byte(pushID))
+	mark := txn.CreateEphemeral(path, []byte(pushID))
 	if q.lastPushID != "" {
 		mark = ops.SetOp(path, []byte(pushID), ops.Any)
 	}
 	for {
 		all, proofPath := append([]wire.MultiOp{mark}, push...), path
 		if q.localSession { // a local session cannot own the marker, but the marker's parent must exist to identify the path as a queue
-			all = append(txn.Absent(path), push...)
+			all = append(txn.CheckAbsent(path), push...)
 		}
 		if id != "" {
 			all = append(all, recordIDOps(q.metaPath(recipelayout.QueueIDs, ""), id, pushID, time.Now())...)
 			proofPath = all[len(all)-1].Create.Path
 		}
-		before := q.c.Seen()
+		before := q.conn.Seen()
 		results, err := q.writeWithResults(ctx, all, func() (bool, error) {
-			data, _, err := q.c.Get(ctx, proofPath)
+			data, _, err := q.conn.Get(ctx, proofPath)
 			switch {
 			case !errors.Is(err, ops.ErrNoNode):
 				return string(data) == pushID, err
@@ -216,18 +216,18 @@ func (q *Queue) pushOnce(ctx context.Context, push []wire.MultiOp, id string) ([
 			}
 			return false, nil
 		})
-		bad, _ := errors.AsType[*ops.Error](err)
+		cause, _ := errors.AsType[*ops.Error](err)
 		switch {
 		case err == nil:
 			q.lastPushID = pushID
 			return results, nil
 		case errors.Is(err, wire.CodeEphemeralOnLocalSession) && !q.localSession:
 			q.localSession = true
-		case errors.Is(err, ops.ErrNodeExists) && bad.Path == path && !q.localSession: // another Queue value on this session has created the marker
+		case errors.Is(err, ops.ErrNodeExists) && cause.Path == path && !q.localSession: // another Queue value on this session has created the marker
 			mark = ops.SetOp(path, []byte(pushID), ops.Any)
-		case errors.Is(err, ops.ErrNoNode) && bad.Path == path && !q.localSession: // another client has deleted the marker
-			mark = txn.Ephemeral(path, []byte(pushID))
-		case errors.Is(err, ops.ErrNodeExists) && ops.Parent(bad.Path) == q.entries: // once the counter is exhausted, Apache ZooKeeper repeats the last sequence number
+		case errors.Is(err, ops.ErrNoNode) && cause.Path == path && !q.localSession: // another client has deleted the marker
+			mark = txn.CreateEphemeral(path, []byte(pushID))
+		case errors.Is(err, ops.ErrNodeExists) && ops.Parent(cause.Path) == q.entriesDir: // once the counter is exhausted, Apache ZooKeeper repeats the last sequence number
 			return nil, q.errSequenceExhausted()
 		case errors.Is(err, ops.ErrNodeExists) && id != "":
 			return nil, errDuplicateID
@@ -239,12 +239,12 @@ func (q *Queue) pushOnce(ctx context.Context, push []wire.MultiOp, id string) ([
 
 // markerPath returns the path of the znode that holds the push ID of this session's last push.
 func (q *Queue) markerPath() string {
-	return q.metaPath(recipelayout.QueuePushing, fmt.Sprintf("%x", uint64(q.c.SessionID())))
+	return q.metaPath(recipelayout.QueuePushing, fmt.Sprintf("%x", uint64(q.conn.SessionID())))
 }
 
 // checkUnchanged fails with [ops.ErrOutcomeUnknown] if an item may have been added since the given zxid.
 func (q *Queue) checkUnchanged(ctx context.Context, before int64) error {
-	entries, exists, err := q.c.Exists(ctx, q.entries)
+	entries, exists, err := q.conn.Exists(ctx, q.entriesDir)
 	if err == nil && (!exists || entries.Pzxid > before) {
 		return ops.ErrOutcomeUnknown
 	}
@@ -258,25 +258,25 @@ func recordIDOps(dir, id, push string, now time.Time) []wire.MultiOp {
 	name := "id-" + url.PathEscape(id)
 	var all []wire.MultiOp
 	for _, days := range []int{-1, 1} {
-		path := dir + day(now, days) + "/" + name
+		path := dir + utcDate(now, days) + "/" + name
 		all = append(all, txn.Create(path, nil), txn.Delete(path))
 	}
-	return append(all, txn.Create(dir+day(now, 0)+"/"+name, []byte(push)))
+	return append(all, txn.Create(dir+utcDate(now, 0)+"/"+name, []byte(push)))
 }
 
 // utcDate returns the UTC date that is offsetDays after now, as YYYY-MM-DD.
-func day(now time.Time, later int) string {
-	return now.UTC().AddDate(0, 0, later).Format(time.DateOnly)
+func utcDate(now time.Time, offsetDays int) string {
+	return now.UTC().AddDate(0, 0, offsetDays).Format(time.DateOnly)
 }
 
 // removeOldIDs deletes the deduplication records of days that pushes no longer check. It is called when a
 // push creates the parent znode for a new day. Errors are ignored, because the next such call deletes any
 // leftovers.
 func (q *Queue) removeOldIDs(ctx context.Context, now time.Time) {
-	days, err := q.list(ctx, q.metaPath(recipelayout.QueueIDs))
+	days, err := q.children(ctx, q.metaPath(recipelayout.QueueIDs))
 	for _, d := range days {
-		if err == nil && d < day(now, -2) {
-			_, err = q.c.Remove(ctx, q.metaPath(recipelayout.QueueIDs, d), ops.RemoveOptions{Recursive: true})
+		if err == nil && d < utcDate(now, -2) {
+			_, err = q.conn.Remove(ctx, q.metaPath(recipelayout.QueueIDs, d), ops.RemoveOptions{Recursive: true})
 		}
 	}
 }

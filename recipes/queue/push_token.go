@@ -19,10 +19,10 @@ import (
 // transaction. The transaction can therefore be applied at most once, and any session can check whether it
 // was, so a push can be resumed on a new session.
 type pushToken struct {
-	path        string
-	parentCzxid int64     // detects that the token's parent was recreated
-	since       int64     // a zxid from before the push
-	created     time.Time // wall-clock time, which keeps advancing while the machine sleeps
+	path           string
+	parentCzxid    int64     // detects that the token's parent was recreated
+	zxidBeforePush int64     // a zxid from before the push
+	created        time.Time // wall-clock time, which keeps advancing while the machine sleeps
 }
 
 const (
@@ -41,9 +41,9 @@ var errTokenInconclusive = errors.New("another client may have deleted the push'
 // is new, the client lacks delete permission, or the token would cost an extra round trip.
 func (q *Queue) createToken(ctx context.Context) *pushToken {
 	now, dir := time.Now().Round(0), q.metaPath(recipelayout.QueuePushing)
-	t := &pushToken{path: ops.Join(dir, tokenPrefix+day(now, 0)+"-"+rand.Text()), created: now}
-	create := append(txn.Absent(t.path), txn.Create(t.path, nil)) // fails unless the client may also delete the token
-	_, found, err := q.c.CreateThenRead(session.GuessACL(ctx), create, []string{dir}, nil)
+	t := &pushToken{path: ops.Join(dir, tokenPrefix+utcDate(now, 0)+"-"+rand.Text()), created: now}
+	create := append(txn.CheckAbsent(t.path), txn.Create(t.path, nil)) // fails unless the client may also delete the token
+	_, found, err := q.conn.CreateThenRead(session.AssumeOpenACL(ctx), create, []string{dir}, nil)
 	if isOutcomeUnknown(err) || (err == nil && found[0].Err != nil) {
 		q.deleteToken(ctx, t)
 		return nil
@@ -51,7 +51,7 @@ func (q *Queue) createToken(ctx context.Context) *pushToken {
 	if err != nil {
 		return nil
 	}
-	t.parentCzxid, t.since = found[0].Stat.Czxid, found[0].Stat.Pzxid
+	t.parentCzxid, t.zxidBeforePush = found[0].Stat.Czxid, found[0].Stat.Pzxid
 	q.removeOldTokens(ctx, t, found[0].Children, tokenLifetime)
 	return t
 }
@@ -60,7 +60,7 @@ func (q *Queue) createToken(ctx context.Context) *pushToken {
 func (q *Queue) deleteToken(ctx context.Context, t *pushToken) {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), tokenDeleteTimeout)
 	defer cancel()
-	_ = q.c.DeleteSurely(ctx, t.path) // on failure, a later push deletes the token after tokenLifetime
+	_ = q.conn.DeleteSurely(ctx, t.path) // on failure, a later push deletes the token after tokenLifetime
 }
 
 // removeOldTokens deletes the tokens among names that were created at least lifetime before own, the token of
@@ -69,14 +69,14 @@ func (q *Queue) deleteToken(ctx context.Context, t *pushToken) {
 func (q *Queue) removeOldTokens(ctx context.Context, own *pushToken, names []string, lifetime time.Duration) {
 	paths := []string{own.path}
 	for _, name := range names {
-		if strings.HasPrefix(name, tokenPrefix) && name < tokenPrefix+day(own.created, -1) && len(paths) <= maxInFlight {
+		if strings.HasPrefix(name, tokenPrefix) && name < tokenPrefix+utcDate(own.created, -1) && len(paths) <= maxInFlight {
 			paths = append(paths, q.metaPath(recipelayout.QueuePushing, name))
 		}
 	}
 	if len(paths) == 1 {
 		return
 	}
-	found, err := q.c.ReadAll(ctx, paths, ops.Want{Stat: true})
+	found, err := q.conn.ReadAll(ctx, paths, ops.Want{Stat: true})
 	if err != nil || found[0].Err != nil {
 		return
 	}
@@ -84,7 +84,7 @@ func (q *Queue) removeOldTokens(ctx context.Context, own *pushToken, names []str
 		if i == 0 || f.Err != nil || found[0].Stat.Ctime-f.Stat.Ctime < lifetime.Milliseconds() {
 			return nil
 		}
-		return q.c.Delete(ctx, paths[i], ops.Any)
+		return q.conn.Delete(ctx, paths[i], ops.Any)
 	})
 }
 
@@ -96,8 +96,8 @@ func (q *Queue) pushWithToken(ctx context.Context, push []wire.MultiOp, t *pushT
 		unanswered = true
 		return q.isTokenUsed(ctx, t)
 	})
-	bad, _ := errors.AsType[*ops.Error](err)
-	gone := errors.Is(err, ops.ErrNoNode) && bad.Path == t.path
+	cause, _ := errors.AsType[*ops.Error](err)
+	gone := errors.Is(err, ops.ErrNoNode) && cause.Path == t.path
 	switch {
 	case err == nil, isOutcomeUnknown(err):
 		return err
@@ -111,7 +111,7 @@ func (q *Queue) pushWithToken(ctx context.Context, push []wire.MultiOp, t *pushT
 		return err
 	}
 	q.deleteToken(ctx, t)
-	if errors.Is(err, ops.ErrNodeExists) && ops.Parent(bad.Path) == q.entries { // once the counter is exhausted, Apache ZooKeeper repeats the last sequence number
+	if errors.Is(err, ops.ErrNodeExists) && ops.Parent(cause.Path) == q.entriesDir { // once the counter is exhausted, Apache ZooKeeper repeats the last sequence number
 		return q.errSequenceExhausted()
 	}
 	return err
@@ -119,7 +119,7 @@ func (q *Queue) pushWithToken(ctx context.Context, push []wire.MultiOp, t *pushT
 
 // isTokenUsed reports whether the push transaction has deleted its token.
 func (q *Queue) isTokenUsed(ctx context.Context, t *pushToken) (bool, error) {
-	names, dir, err := q.c.Children(ctx, ops.Parent(t.path))
+	names, dir, err := q.conn.Children(ctx, ops.Parent(t.path))
 	switch {
 	case err != nil, slices.Contains(names, ops.Base(t.path)):
 		return false, err
@@ -129,12 +129,12 @@ func (q *Queue) isTokenUsed(ctx context.Context, t *pushToken) (bool, error) {
 	// The token is gone, but another client may have deleted it. A successful push would also have changed
 	// the list of items, so require that too. This is not proof, because other clients change that list as
 	// well.
-	entries, _, err := q.c.Exists(ctx, q.entries)
+	entries, _, err := q.conn.Exists(ctx, q.entriesDir)
 	switch {
 	case errors.Is(err, ops.ErrNoAuth): // producers are not required to have read permission
 	case err != nil:
 		return false, err
-	case entries.Pzxid <= t.since:
+	case entries.Pzxid <= t.zxidBeforePush:
 		return false, errTokenInconclusive
 	}
 	return true, nil

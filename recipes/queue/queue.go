@@ -19,11 +19,11 @@ import (
 
 // Queue is a handle on a queue for one session. It is safe for concurrent use.
 type Queue struct {
-	c          *ops.Recipe
+	conn       *ops.Recipe
 	path       string
 	layout     Layout
-	entries    string // path of the parent znode of the items
-	taken      string // path of the parent znode of the claims, which mark items as being processed
+	entriesDir string // path of the parent znode of the items
+	claimsDir  string // path of the parent znode of the claims, which mark items as being processed
 	metaPrefix string // path prefix of the bookkeeping znodes
 	clientName string // the client's name in its claims and registrations
 
@@ -31,7 +31,7 @@ type Queue struct {
 	lastPushID   string     // random ID of the last successful push
 	localSession bool       // this is a ZooKeeper local session, which cannot own ephemeral znodes
 
-	lines *lineCache // records which items are lines of text; see lines.go
+	lineCache *lineCache // records which items are lines of text; see lines.go
 }
 
 // Place identifies a queue by its path and layout.
@@ -51,29 +51,29 @@ func Open(c *ops.Conn, at Place) (*Queue, error) {
 	if err := ops.CheckPath(at.Path); err != nil {
 		return nil, &ops.Error{Op: "queue", Path: at.Path, Err: err}
 	}
-	q := &Queue{lines: &lineCache{}, clientName: recipes.Who(), path: at.Path, layout: l, entries: at.Path, metaPrefix: at.Path + recipelayout.QueueSiblingSuffix + "/"}
-	if l.nested() {
-		q.entries, q.metaPrefix = ops.Join(at.Path, recipelayout.QueueEntries), strings.TrimSuffix(at.Path, "/")+"/"
+	q := &Queue{lineCache: &lineCache{}, clientName: recipes.Who(), path: at.Path, layout: l, entriesDir: at.Path, metaPrefix: at.Path + recipelayout.QueueSiblingSuffix + "/"}
+	if l.hasEntriesDir() {
+		q.entriesDir, q.metaPrefix = ops.Join(at.Path, recipelayout.QueueEntries), strings.TrimSuffix(at.Path, "/")+"/"
 	}
-	q.taken = q.metaPath(recipelayout.QueueTaken)
+	q.claimsDir = q.metaPath(recipelayout.QueueTaken)
 	switch {
 	case at.Locks == "":
-	case l.nested():
-		return nil, newError(ErrOptions, "the layout %s always stores its claims in %s", l, q.taken)
+	case l.hasEntriesDir():
+		return nil, newError(ErrOptions, "the layout %s always stores its claims in %s", l, q.claimsDir)
 	case ops.CheckPath(at.Locks) != nil:
 		return nil, &ops.Error{Op: "queue", Path: at.Path, Err: fmt.Errorf("claims in %s: %w", at.Locks, ops.CheckPath(at.Locks))}
 	default:
-		q.taken = at.Locks
+		q.claimsDir = at.Locks
 	}
-	q.c = c.Recipe(q.path).Beside(q.path+recipelayout.QueueSiblingSuffix, q.taken)
+	q.conn = c.Recipe(q.path).Beside(q.path+recipelayout.QueueSiblingSuffix, q.claimsDir)
 	return q, nil
 }
 
 // metaPath returns the path of a bookkeeping znode, such as dead/ or workers/.
 func (q *Queue) metaPath(names ...string) string { return q.metaPrefix + strings.Join(names, "/") }
 
-func (q *Queue) entryPath(name string) string { return ops.Join(q.entries, name) }
-func (q *Queue) claimPath(name string) string { return ops.Join(q.taken, name) }
+func (q *Queue) entryPath(name string) string { return ops.Join(q.entriesDir, name) }
+func (q *Queue) claimPath(name string) string { return ops.Join(q.claimsDir, name) }
 
 // retryRead retries a read while no server is reachable, until ctx is done or the session timeout has
 // elapsed.
@@ -85,7 +85,7 @@ func (q *Queue) retryRead(ctx context.Context, f func() error) error {
 // isRetryable reports whether a request failed because no server is reachable, and the session may still be
 // alive.
 func (q *Queue) isRetryable(err error, began time.Time) bool {
-	return ops.Transient(err) && time.Since(began) < q.c.SessionTimeout()
+	return ops.Transient(err) && time.Since(began) < q.conn.SessionTimeout()
 }
 
 // write applies a transaction exactly once. If the reply is lost, it syncs, calls applied, and resends the
@@ -99,7 +99,7 @@ func (q *Queue) write(ctx context.Context, all []wire.MultiOp, applied func() (b
 // writeWithResults is like write, but also returns the results, which are nil if the reply was lost.
 func (q *Queue) writeWithResults(ctx context.Context, all []wire.MultiOp, applied func() (bool, error)) (results []wire.MultiResult, err error) {
 	err = q.writeFunc(ctx, all, applied, func() (err error) {
-		results, err = q.c.Multi(ctx, all)
+		results, err = q.conn.Multi(ctx, all)
 		return err
 	})
 	return results, err
@@ -120,13 +120,13 @@ func (q *Queue) writeFunc(ctx context.Context, all []wire.MultiOp, applied func(
 		}
 		if isOutcomeUnknown(err) && ctx.Err() == nil {
 			var done bool
-			bad := q.retryRead(ctx, func() (err error) {
-				if err = q.c.Sync(ctx, q.path); err == nil {
+			cause := q.retryRead(ctx, func() (err error) {
+				if err = q.conn.Sync(ctx, q.path); err == nil {
 					done, err = applied()
 				}
 				return err
 			})
-			if bad != nil {
+			if cause != nil {
 				return q.wrapError(err) // the outcome stays unknown
 			}
 			if done {
@@ -134,22 +134,22 @@ func (q *Queue) writeFunc(ctx context.Context, all []wire.MultiOp, applied func(
 			}
 			continue
 		}
-		if !q.isRetryable(err, began) || !await.Pause(ctx, ops.RetryPause) {
+		if !q.isRetryable(err, began) || !await.Sleep(ctx, ops.RetryPause) {
 			return q.wrapError(err)
 		}
 	}
 }
 
 // withClientName returns a copy of q that uses a different client name.
-func (q *Queue) withClientName(who string) *Queue {
-	return &Queue{c: q.c, path: q.path, layout: q.layout, entries: q.entries, taken: q.taken, metaPrefix: q.metaPrefix, clientName: who, lines: q.lines}
+func (q *Queue) withClientName(clientName string) *Queue {
+	return &Queue{conn: q.conn, path: q.path, layout: q.layout, entriesDir: q.entriesDir, claimsDir: q.claimsDir, metaPrefix: q.metaPrefix, clientName: clientName, lineCache: q.lineCache}
 }
 
 // wrapError adds the queue's path to an ops.Error that has no path, as is the case when a transaction fails
 // as a whole.
 func (q *Queue) wrapError(err error) error {
-	if bad, ok := errors.AsType[*ops.Error](err); ok && bad.Path == "" {
-		return &ops.Error{Op: "queue", Path: q.path, Err: bad.Err}
+	if cause, ok := errors.AsType[*ops.Error](err); ok && cause.Path == "" {
+		return &ops.Error{Op: "queue", Path: q.path, Err: cause.Err}
 	}
 	return err
 }
@@ -160,19 +160,19 @@ func isOutcomeUnknown(err error) bool { return errors.Is(err, ops.ErrOutcomeUnkn
 // missing, and returns that parent. ok is true only for the queue's structural znodes, so that a deleted item
 // is never recreated.
 func (q *Queue) missingParent(all []wire.MultiOp, err error) (dir string, ok bool) {
-	bad, ok := errors.AsType[*ops.Error](err)
+	cause, ok := errors.AsType[*ops.Error](err)
 	if !ok || !errors.Is(err, ops.ErrNoNode) {
 		return "", false
 	}
 	for _, op := range all {
-		if op.Op == wire.OpDelete && op.Path == bad.Path {
+		if op.Op == wire.OpDelete && op.Path == cause.Path {
 			return "", false // a delete failed, so the znode itself is missing rather than its parent
 		}
-		if op.Create.Path != bad.Path || bad.Path == "" {
+		if op.Create.Path != cause.Path || cause.Path == "" {
 			continue
 		}
-		dir := ops.Parent(bad.Path)
-		return dir, dir == q.entries || dir == q.taken || (strings.HasPrefix(dir, q.metaPrefix) && ops.Parent(dir) != q.entries)
+		dir := ops.Parent(cause.Path)
+		return dir, dir == q.entriesDir || dir == q.claimsDir || (strings.HasPrefix(dir, q.metaPrefix) && ops.Parent(dir) != q.entriesDir)
 	}
 	return "", false
 }
@@ -181,11 +181,11 @@ func (q *Queue) createParent(ctx context.Context, dir string) error {
 	if strings.HasPrefix(dir, q.metaPath(recipelayout.QueueIDs, "")) {
 		q.removeOldIDs(ctx, time.Now())
 	}
-	if dir == q.entries { // sequence numbers will restart at 0, so old marks under lines/ would match new items
+	if dir == q.entriesDir { // sequence numbers will restart at 0, so old marks under lines/ would match new items
 		q.removeOldLineMarks(ctx)
 	}
 	err := ops.Retry(ctx, isOutcomeUnknown, func() error { // retry the create here, because on an unstable connection starting over with the transaction may never get this far
-		_, err := q.c.Create(ctx, dir, nil, ops.CreateOptions{Parents: true})
+		_, err := q.conn.Create(ctx, dir, nil, ops.CreateOptions{Parents: true})
 		return err
 	})
 	if errors.Is(err, ops.ErrNodeExists) || isOutcomeUnknown(err) || ops.Transient(err) {
@@ -194,10 +194,10 @@ func (q *Queue) createParent(ctx context.Context, dir string) error {
 	return err
 }
 
-// list returns the names of dir's children, or nil if dir does not exist.
-func (q *Queue) list(ctx context.Context, dir string) (names []string, err error) {
+// children returns the names of dir's children, or nil if dir does not exist.
+func (q *Queue) children(ctx context.Context, dir string) (names []string, err error) {
 	err = q.retryRead(ctx, func() (err error) {
-		names, _, err = q.c.Children(ctx, dir)
+		names, _, err = q.conn.Children(ctx, dir)
 		return err
 	})
 	if errors.Is(err, ops.ErrNoNode) {
@@ -209,7 +209,7 @@ func (q *Queue) list(ctx context.Context, dir string) (names []string, err error
 // awaitCreation blocks until the queue exists. It does not create the queue, because the path may be a typo.
 func (q *Queue) awaitCreation(ctx context.Context) error {
 	return reread.Until(ctx, false, func(ctx context.Context, _ ops.Event) (bool, <-chan ops.Event, error) {
-		_, exists, change, err := q.c.ExistsW(ctx, q.path)
+		_, exists, change, err := q.conn.ExistsW(ctx, q.path)
 		return exists, change, err
 	})
 }

@@ -54,7 +54,7 @@ func Serve(ctx context.Context, dial func(context.Context) (*ops.Conn, error), a
 	defer sessions.Close()
 	var failed error // Work's error, unless it was a session loss; returned if o.Stop is closed
 	err := sessions.Run(dialing, func(c *ops.Conn) error {
-		err := workOn(ctx, dialing, c, at, cmd, o)
+		err := workOnSession(ctx, dialing, c, at, cmd, o)
 		if !sessions.IsLost(c, err) {
 			failed = err
 		}
@@ -71,12 +71,12 @@ func Serve(ctx context.Context, dial func(context.Context) (*ops.Conn, error), a
 
 // workOnSession waits for the queue to exist, and then runs [Queue.Work] on the session c. Canceling waitCtx
 // aborts only the wait.
-func workOn(ctx, waiting context.Context, c *ops.Conn, at Place, cmd runner.Command, o WorkOptions) error {
+func workOnSession(ctx, waitCtx context.Context, c *ops.Conn, at Place, cmd runner.Command, o WorkOptions) error {
 	q, err := Open(c, at)
 	if err != nil {
 		return err
 	}
-	if exists, err := q.await(waiting, o); !exists {
+	if exists, err := q.awaitQueue(waitCtx, o); !exists {
 		return err
 	}
 	return q.Work(ctx, cmd, o)
@@ -84,10 +84,10 @@ func workOn(ctx, waiting context.Context, c *ops.Conn, at Place, cmd runner.Comm
 
 // awaitQueue blocks until the queue exists and returns true. If o.Drain is set, it does not wait. It returns
 // false without an error if the worker should exit.
-func (q *Queue) await(ctx context.Context, o WorkOptions) (exists bool, err error) {
+func (q *Queue) awaitQueue(ctx context.Context, o WorkOptions) (exists bool, err error) {
 	err = q.retryRead(ctx, func() (err error) {
-		if err = q.c.Sync(ctx, q.path); err == nil {
-			_, exists, err = q.c.Exists(ctx, q.path)
+		if err = q.conn.Sync(ctx, q.path); err == nil {
+			_, exists, err = q.conn.Exists(ctx, q.path)
 		}
 		return err
 	})

@@ -19,12 +19,12 @@ import (
 // idleWaiter is a consumer's position in the wait queue under idle/. The first idle consumer watches the
 // items, and each of the others watches its predecessor, so that a push wakes only one consumer.
 type idleWaiter struct {
-	q          *Queue
-	node       string                      // path of the consumer's znode under idle/; "" if it is not in the wait queue
-	events     map[string]<-chan ops.Event // watches that have not fired yet, by path
-	wakeups    int                         // consecutive wakeups that found no item
-	noWatchdog bool                        // do not start a watchdog process; see awaitTurn
-	exit       *cleanup.Exit               // limits how long Consumer.Close may take when the process is about to exit; may be nil
+	q               *Queue
+	node            string                      // path of the consumer's znode under idle/; "" if it is not in the wait queue
+	events          map[string]<-chan ops.Event // watches that have not fired yet, by path
+	spuriousWakeups int                         // consecutive wakeups that found no item
+	noWatchdog      bool                        // do not start a watchdog process; see awaitTurn
+	processExit     *cleanup.Exit               // limits how long Consumer.Close may take when the process is about to exit; may be nil
 }
 
 // The delay after a spurious wakeup grows linearly, up to maxWakeups*wakeupPause.
@@ -33,9 +33,9 @@ const (
 	maxWakeups  = 10
 )
 
-// longestWait is the interval at which the first idle consumer rereads the queue even without a watch event.
+// maxIdleWait is the interval at which the first idle consumer rereads the queue even without a watch event.
 // A server drops the event if the client lacks read permission at that moment.
-const longestWait = time.Minute
+const maxIdleWait = time.Minute
 
 // wait blocks until an item may be available: the queue changes, or a timer fires. after, if not 0, is the
 // time until the next delayed item is due. If claimed is set, some items are claimed, so wait also watches
@@ -47,11 +47,11 @@ func (l *idleWaiter) wait(ctx context.Context, claimed bool, after time.Duration
 	if err := l.awaitTurn(ctx); err != nil {
 		return err
 	}
-	dirs := []string{l.q.entries}
+	dirs := []string{l.q.entriesDir}
 	if claimed {
-		dirs = append(dirs, l.q.taken)
+		dirs = append(dirs, l.q.claimsDir)
 	}
-	armed := false
+	addedWatch := false
 	for _, dir := range dirs {
 		if l.events[dir] != nil {
 			continue
@@ -59,19 +59,19 @@ func (l *idleWaiter) wait(ctx context.Context, claimed bool, after time.Duration
 		if err := l.watch(ctx, dir); err != nil {
 			return err
 		}
-		armed = true
+		addedWatch = true
 	}
-	if armed {
+	if addedWatch {
 		return nil
 	}
-	timer := time.NewTimer(min(cmp.Or(after, longestWait), longestWait))
+	timer := time.NewTimer(min(cmp.Or(after, maxIdleWait), maxIdleWait))
 	defer timer.Stop()
 	var ev ops.Event
-	dir := l.q.entries
+	dir := l.q.entriesDir
 	select {
-	case ev = <-l.events[l.q.entries]:
-	case ev = <-l.events[l.q.taken]:
-		dir = l.q.taken
+	case ev = <-l.events[l.q.entriesDir]:
+	case ev = <-l.events[l.q.claimsDir]:
+		dir = l.q.claimsDir
 	case <-timer.C:
 		return nil
 	case <-ctx.Done():
@@ -79,12 +79,12 @@ func (l *idleWaiter) wait(ctx context.Context, claimed bool, after time.Duration
 	}
 	delete(l.events, dir)
 	if ev.Err != nil { // not necessarily fatal: the watch may have been canceled with the context of an earlier call
-		return cmp.Or(context.Cause(ctx), l.q.c.Err())
+		return cmp.Or(context.Cause(ctx), l.q.conn.Err())
 	}
-	l.wakeups = min(l.wakeups+1, maxWakeups)
+	l.spuriousWakeups = min(l.spuriousWakeups+1, maxWakeups)
 	// Throttle: every claim or deletion by another consumer fires the watch, but rarely makes an item
 	// available.
-	if l.wakeups > 1 && !await.Pause(ctx, time.Duration(l.wakeups)*wakeupPause) {
+	if l.spuriousWakeups > 1 && !await.Sleep(ctx, time.Duration(l.spuriousWakeups)*wakeupPause) {
 		return context.Cause(ctx)
 	}
 	return nil
@@ -94,7 +94,7 @@ func (l *idleWaiter) watch(ctx context.Context, dir string) error {
 	for {
 		var events <-chan ops.Event
 		err := l.q.retryRead(ctx, func() (err error) {
-			_, _, events, err = l.q.c.ChildrenW(ctx, dir)
+			_, _, events, err = l.q.conn.ChildrenW(ctx, dir)
 			return err
 		})
 		if errors.Is(err, ops.ErrNoNode) {
@@ -118,16 +118,16 @@ func (l *idleWaiter) awaitTurn(ctx context.Context) error {
 	for {
 		if l.node == "" {
 			if !l.noWatchdog {
-				_ = runner.Guard(l.q.c.Conn) // start a watchdog that closes the session if this process is killed, which unblocks the next consumer
+				_ = runner.Guard(l.q.conn.Conn) // start a watchdog that closes the session if this process is killed, which unblocks the next consumer
 			}
-			l.exit = cleanup.ExitOf(ctx)
+			l.processExit = cleanup.ExitOf(ctx)
 			node, err := l.q.register(ctx, recipelayout.QueueIdle)
 			if err != nil {
 				return err
 			}
 			l.node = node
 		}
-		names, err := l.q.list(ctx, ops.Parent(l.node))
+		names, err := l.q.children(ctx, ops.Parent(l.node))
 		if err == nil {
 			names, err = l.removeDuplicates(ctx, names)
 		}
@@ -158,7 +158,7 @@ func (l *idleWaiter) removeDuplicates(ctx context.Context, names []string) ([]st
 	for _, name := range names {
 		if name == own || !strings.HasPrefix(name, guid) {
 			rest = append(rest, name)
-		} else if err := l.q.c.DeleteSurely(ctx, ops.Join(ops.Parent(l.node), name)); err != nil {
+		} else if err := l.q.conn.DeleteSurely(ctx, ops.Join(ops.Parent(l.node), name)); err != nil {
 			return nil, err
 		}
 	}
@@ -169,7 +169,7 @@ func (l *idleWaiter) removeDuplicates(ctx context.Context, names []string) ([]st
 func (l *idleWaiter) awaitDeletion(ctx context.Context, before string) error {
 	var events <-chan ops.Event
 	err := l.q.retryRead(ctx, func() (err error) {
-		_, _, events, err = l.q.c.GetW(ctx, before)
+		_, _, events, err = l.q.conn.GetW(ctx, before)
 		return err
 	})
 	if errors.Is(err, ops.ErrNoNode) {
@@ -188,11 +188,11 @@ func (l *idleWaiter) awaitDeletion(ctx context.Context, before string) error {
 
 // leave deletes the consumer's znode, so that the next waiting consumer watches the queue.
 func (l *idleWaiter) leave(ctx context.Context) error {
-	l.wakeups = 0
+	l.spuriousWakeups = 0
 	if l.node == "" {
 		return nil
 	}
-	err := l.q.c.DeleteSurely(ctx, l.node)
+	err := l.q.conn.DeleteSurely(ctx, l.node)
 	if err == nil {
 		l.node = ""
 	}
@@ -205,7 +205,7 @@ func (q *Queue) register(ctx context.Context, dir string) (node string, err erro
 	guid := strings.ToLower(rand.Text())
 	for {
 		err := q.retryRead(ctx, func() (err error) {
-			node, err = q.c.CreateProtected(ctx, q.metaPath(dir, guid+"-"), guid, []byte(q.clientName))
+			node, err = q.conn.CreateProtected(ctx, q.metaPath(dir, guid+"-"), guid, []byte(q.clientName))
 			return err
 		})
 		if !errors.Is(err, ops.ErrNoNode) {
@@ -219,7 +219,7 @@ func (q *Queue) register(ctx context.Context, dir string) (node string, err erro
 
 // unregister deletes a znode created by register.
 func (q *Queue) unregister(node string) error {
-	ctx, cancel := context.WithTimeout(context.Background(), q.c.SessionTimeout())
+	ctx, cancel := context.WithTimeout(context.Background(), q.conn.SessionTimeout())
 	defer cancel()
-	return q.c.DeleteSurely(ctx, node)
+	return q.conn.DeleteSurely(ctx, node)
 }

@@ -32,9 +32,9 @@ const (
 
 // Default values for [WorkOptions], and the upper bound of the retry backoff.
 const (
-	DefaultTries = 5
-	DefaultPause = time.Second
-	maxPause     = 5 * time.Minute
+	DefaultTries  = 5
+	DefaultPause  = time.Second
+	maxRetryDelay = 5 * time.Minute
 )
 
 // WorkOptions configure [Queue.Work].
@@ -98,23 +98,23 @@ func (q *Queue) Work(ctx context.Context, cmd runner.Command, o WorkOptions) err
 	if !cmd.NoGuard {
 		// Start the watchdog before the first claim. It is a helper process that closes the session if the
 		// worker is killed. Without it, the worker's claims would last until the session expired.
-		_ = runner.Guard(q.c.Conn) // retried, with error reporting, when the first command starts
+		_ = runner.Guard(q.conn.Conn) // retried, with error reporting, when the first command starts
 	}
 	node, err := q.register(ctx, recipelayout.QueueWorkers)
 	if err != nil {
 		return err
 	}
 	w.node = node
-	w.session, w.lose = context.WithCancelCause(context.Background())
-	defer w.lose(nil)
-	ctx, release := job.DetectStop(ctx, o.Stop)
+	w.sessionCtx, w.abandonSession = context.WithCancelCause(context.Background())
+	defer w.abandonSession(nil)
+	ctx, release := job.WithStopDetector(ctx, o.Stop)
 	defer release()
-	err = w.work(ctx)
-	if lost := context.Cause(w.session); lost != nil {
+	err = w.claimLoop(ctx)
+	if lost := context.Cause(w.sessionCtx); lost != nil {
 		return lost
 	}
-	if !q.c.Connected() { // the worker's ephemeral znodes are deleted when the session ends
-		_ = q.c.Close()
+	if !q.conn.Connected() { // the worker's ephemeral znodes are deleted when the session ends
+		_ = q.conn.Close()
 		return err
 	}
 	return errors.Join(err, q.unregister(node))
@@ -127,14 +127,14 @@ type worker struct {
 	cmd  runner.Command
 	node string // path of the worker's ephemeral znode, on which each command holds a lease
 
-	session context.Context // canceled, with a cause, when the worker must abandon its session
-	lose    context.CancelCauseFunc
+	sessionCtx     context.Context // canceled, with a cause, when the worker must abandon its session
+	abandonSession context.CancelCauseFunc
 
 	slots  job.Slots
 	output *job.Output
 
 	health       *job.Health
-	failures     failures
+	failures     failureLog
 	backoffCount int // number of backoffs since the worker started failing
 
 	wg sync.WaitGroup
@@ -143,42 +143,42 @@ type worker struct {
 // maxClaimsAtOnce is the maximum number of items that a worker claims in one batch. Each claim reads a value
 // of unknown size, and the session's memory budget for outstanding replies allows this many such reads. A
 // larger batch would need more round trips, and no item starts until the whole batch is claimed.
-const maxClaims = 16
+const maxClaimsAtOnce = 16
 
 // claimLoop claims items and starts their commands whenever fewer than w.Jobs commands are running. It waits
 // for all commands before it returns.
-func (w *worker) work(ctx context.Context) error {
+func (w *worker) claimLoop(ctx context.Context) error {
 	claimCtx, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
 	w.wg.Go(func() { // exits when claimCtx is done
 		select {
 		case <-w.Stop:
 			stop(errStopped)
-		case <-w.session.Done():
-			stop(context.Cause(w.session))
+		case <-w.sessionCtx.Done():
+			stop(context.Cause(w.sessionCtx))
 		case <-claimCtx.Done():
 		}
 	})
 	w.wg.Go(func() { // exits when claimCtx is done
-		if err := job.WatchIdle(claimCtx, w.q.c.Conn); err != nil {
-			w.lose(err)
+		if err := job.AwaitSessionLoss(claimCtx, w.q.conn.Conn); err != nil {
+			w.abandonSession(err)
 		}
 	})
 	if w.Halt {
 		w.wg.Go(func() { stop(w.awaitHalt(claimCtx)) }) // exits when claimCtx is done
 	}
 	w.wg.Go(func() {
-		w.health.Follow(claimCtx, (&finalStateReader{q: w.q, failures: &w.failures}).finalStates, w.publishHealth)
+		w.health.Monitor(claimCtx, (&finalStateReader{q: w.q, failures: &w.failures}).finalStates, w.publishHealth)
 	}) // exits when claimCtx is done
 	k := w.q.NewConsumer()
-	k.leftToOthers = w.leftToOthers
+	k.entriesToSkip = w.entriesToSkip
 	k.idle.noWatchdog = w.cmd.NoGuard
 	running := make(chan struct{}, w.Jobs)
 	freeSlots := func() int {
 		if w.health.IsFailing() { // a failing worker backs off before each item
 			return 1
 		}
-		return min(1+w.Jobs-len(running), maxClaims)
+		return min(1+w.Jobs-len(running), maxClaimsAtOnce)
 	}
 	var err error
 	for err == nil {
@@ -209,7 +209,7 @@ func (w *worker) work(ctx context.Context) error {
 		}
 	}
 	stop(nil)
-	if w.session.Err() == nil && w.q.c.Connected() {
+	if w.sessionCtx.Err() == nil && w.q.conn.Connected() {
 		k.Close() // leave the idle wait queue now, so that other consumers are not blocked while the commands finish
 	}
 	w.wg.Wait()
@@ -230,16 +230,16 @@ var errStopped = errors.New("the worker was asked to stop")
 // runLeased calls processItem under a per-item lease, so that an idle worker sends no heartbeats. The item is
 // released if claimCtx is done before its command starts.
 func (w *worker) runLeased(ctx, claimCtx context.Context, i *Item) error {
-	held := lease.Keep(w.q.c.Conn, w.node, 0)
+	held := lease.Keep(w.q.conn.Conn, w.node, 0)
 	defer held.Stop()
 	err := held.Ready(claimCtx)
 	if err == nil {
-		err = w.run(ctx, claimCtx, held, i)
-	} else if w.q.c.Connected() {
+		err = w.processItem(ctx, claimCtx, held, i)
+	} else if w.q.conn.Connected() {
 		_ = w.finishItem(i, "given back", i.Release) // finishItem logs a failure, and err stops the worker anyway
 	}
 	if lost := held.Err(); lost != nil {
-		w.lose(lost)
+		w.abandonSession(lost)
 		return lost
 	}
 	return err
@@ -247,7 +247,7 @@ func (w *worker) runLeased(ctx, claimCtx context.Context, i *Item) error {
 
 // processItem runs the command for an item, and then deletes the item, requeues it or makes it a dead letter.
 // An error means that the worker must stop.
-func (w *worker) run(ctx, claimCtx context.Context, held *lease.Lease, i *Item) error {
+func (w *worker) processItem(ctx, claimCtx context.Context, held *lease.Lease, i *Item) error {
 	if i.Try > w.Tries {
 		i.Try-- // do not count this claim as an attempt
 		return w.deadLetter(i, "its last worker died, or lost its session")
@@ -278,9 +278,9 @@ func (w *worker) run(ctx, claimCtx context.Context, held *lease.Lease, i *Item) 
 	switch r.Verdict {
 	case job.Done:
 		return w.finishItem(i, "done", i.Done)
-	case job.Later:
+	case job.RetryLater:
 		return w.finishItem(i, "put off", func(ctx context.Context) error { return i.Postpone(ctx, w.retryDelay(i.uncountedClaims+1)) })
-	case job.Bad:
+	case job.BadInput:
 		if r.Ran {
 			r.Why = "the command says that it is bad data (" + r.Why + ")"
 		}
@@ -325,17 +325,17 @@ func (w *worker) deadLetter(i *Item, why string) error {
 // finishItem calls f, which deletes or requeues the item, even if the worker is being stopped. newState
 // describes the change for a log message. If f fails, finishItem drops the claim so that the item can be
 // taken again. It returns an error, which stops the worker, only if the servers rejected the write.
-func (w *worker) finishItem(i *Item, what string, f func(context.Context) error) error {
-	ctx, cancel := context.WithTimeout(context.Background(), w.q.c.SessionTimeout())
+func (w *worker) finishItem(i *Item, newState string, f func(context.Context) error) error {
+	ctx, cancel := context.WithTimeout(context.Background(), w.q.conn.SessionTimeout())
 	defer cancel()
 	switch err := f(ctx); {
 	case err == nil:
 	case errors.Is(err, ErrNotClaimed), errors.Is(err, ErrBad):
 		w.notify("%v", err)
 	default:
-		w.notify("%s may be tried again, because it could not be marked as %s: %v", i.Name, what, err)
+		w.notify("%s may be tried again, because it could not be marked as %s: %v", i.Name, newState, err)
 		outage := ctx.Err() != nil || w.isOutage(err)
-		w.q.dropUnknownClaims(i.Name)
+		w.q.dropClaimsIfHeld(i.Name)
 		if !outage {
 			return err
 		}
@@ -343,11 +343,11 @@ func (w *worker) finishItem(i *Item, what string, f func(context.Context) error)
 	return nil
 }
 
-func (w *worker) isOutage(err error) bool { return ops.Unanswered(err) || w.q.c.Err() != nil }
+func (w *worker) isOutage(err error) bool { return ops.Unanswered(err) || w.q.conn.Err() != nil }
 
 // retryDelay returns the pause before an item that was put back n times is tried again.
 func (w *worker) retryDelay(n int) time.Duration {
-	return job.Backoff{First: w.Pause, Longest: maxPause}.After(n)
+	return job.Backoff{First: w.Pause, Longest: maxRetryDelay}.DelayAfter(n)
 }
 
 func (w *worker) notify(format string, args ...any) {

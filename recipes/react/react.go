@@ -55,7 +55,7 @@ type Options struct {
 }
 
 // The initial and maximum delay of the exponential backoff between retries.
-const firstPause, maxPause = time.Second, time.Minute
+const initialRetryDelay, maxRetryDelay = time.Second, time.Minute
 
 // Run runs the command for each batch of events until the sequence ends. It returns the exit code of the last
 // command that failed, or 0. It fails with an error from batches, the error of a command that cannot start,
@@ -72,11 +72,11 @@ func Run(ctx context.Context, batches iter.Seq2[[]watch.Event, error], opts Opti
 	if err := opts.Command(nil).Check(); err != nil {
 		return 0, err
 	}
-	r := &reaction{Options: opts}
+	r := &runState{Options: opts}
 	for events, err := range batches {
 		if err != nil {
 			r.stop()
-			return r.code, err
+			return r.exitCode, err
 		}
 		if onlyGaps(events) {
 			continue // the watcher has reconnected and found every znode as it was
@@ -90,7 +90,7 @@ func Run(ctx context.Context, batches iter.Seq2[[]watch.Event, error], opts Opti
 		if r.err != nil {
 			break
 		}
-		r.start(ctx, r.begin(events))
+		r.start(ctx, r.beginRun(events))
 		if opts.Busy == Queue {
 			<-r.done
 		}
@@ -101,27 +101,27 @@ func Run(ctx context.Context, batches iter.Seq2[[]watch.Event, error], opts Opti
 	if r.done != nil {
 		<-r.done
 	}
-	return r.code, r.err
+	return r.exitCode, r.err
 }
 
 func onlyGaps(events []watch.Event) bool {
 	return len(events) > 0 && !slices.ContainsFunc(events, func(e watch.Event) bool { return e.Kind != watch.Gap })
 }
 
-// reaction is the state of one call to Run. Run may read the fields written by the command's goroutine only
+// runState is the state of one call to Run. Run may read the fields written by the command's goroutine only
 // after done is closed.
-type reaction struct {
+type runState struct {
 	Options
 
-	cancel     context.CancelFunc // cancels the most recent command
-	done       chan struct{}      // closed when the most recent command has exited; nil until a command starts
-	code       int
-	replaced   []watch.Event // the previous run's changes, if it was terminated because of newer ones
-	unfinished []watch.Event // changes that no successful run has handled; tracked only if OnUnfinished is set
-	err        error
+	cancel            context.CancelFunc // cancels the most recent command
+	done              chan struct{}      // closed when the most recent command has exited; nil until a command starts
+	exitCode          int
+	interruptedEvents []watch.Event // the previous run's changes, if it was terminated because of newer ones
+	unfinished        []watch.Event // changes that no successful run has handled; tracked only if OnUnfinished is set
+	err               error
 }
 
-func (r *reaction) running() bool {
+func (r *runState) running() bool {
 	if r.done == nil {
 		return false
 	}
@@ -133,36 +133,36 @@ func (r *reaction) running() bool {
 	}
 }
 
-// errReplaced is the cancellation cause of a command that is being restarted.
-var errReplaced = errors.New("there are newer changes")
+// errRestarted is the cancellation cause of a command that is being restarted.
+var errRestarted = errors.New("there are newer changes")
 
 // start runs the command in a goroutine, which stop and Run wait for.
-func (r *reaction) start(ctx context.Context, events []watch.Event) {
+func (r *runState) start(ctx context.Context, events []watch.Event) {
 	ctx, cancel := context.WithCancelCause(ctx)
 	done := make(chan struct{})
-	r.cancel, r.done = func() { cancel(errReplaced) }, done
+	r.cancel, r.done = func() { cancel(errRestarted) }, done
 	go func() {
 		defer close(done)
 		defer cancel(nil)
 		code, err := r.runWithRetries(ctx, events)
 		if code != 0 {
-			r.code = code
+			r.exitCode = code
 		}
 		switch {
-		case errors.Is(err, errReplaced):
-			r.replaced = events
+		case errors.Is(err, errRestarted):
+			r.interruptedEvents = events
 		case err != nil:
 			r.err = err
 			if r.OnError != nil {
 				r.OnError(err)
 			}
 		case code == 0 && ctx.Err() == nil: // a terminated command may still exit with 0
-			r.finish(events)
+			r.markHandled(events)
 		}
 	}()
 }
 
-func (r *reaction) stop() {
+func (r *runState) stop() {
 	if r.done != nil {
 		r.cancel()
 		<-r.done
@@ -170,21 +170,21 @@ func (r *reaction) stop() {
 }
 
 // runWithRetries runs the command until it succeeds or there are no attempts left.
-func (r *reaction) runWithRetries(ctx context.Context, events []watch.Event) (int, error) {
-	pause := firstPause
-	for left := r.Retry; ; left-- {
+func (r *runState) runWithRetries(ctx context.Context, events []watch.Event) (int, error) {
+	pause := initialRetryDelay
+	for remaining := r.Retry; ; remaining-- {
 		o, err := runner.Run(ctx, r.Command(events), nil)
 		if err != nil || o.Code == 0 {
 			return 0, err
 		}
-		if left <= 0 {
+		if remaining <= 0 {
 			r.OnMessage(fmt.Sprintf("the command exited with code %d", o.Code))
 			return o.Code, nil
 		}
 		r.OnMessage(fmt.Sprintf("the command exited with code %d; running it again in %v", o.Code, pause))
-		if !await.Pause(ctx, pause) {
+		if !await.Sleep(ctx, pause) {
 			return o.Code, context.Cause(ctx)
 		}
-		pause = min(2*pause, maxPause)
+		pause = min(2*pause, maxRetryDelay)
 	}
 }

@@ -9,16 +9,16 @@ import (
 // maxDeleteEvents limits the number of deletion events that are carried over as unfinished, that is, not yet
 // handled by a successful run. They would otherwise accumulate forever if the command never succeeds, as with
 // a long-running service under Restart.
-const maxDeleted = 10_000
+const maxDeleteEvents = 10_000
 
 // beginRun returns the events to pass to the next run: the new events and, with Options.Carry, those of the
 // run that it replaces. It reports them to OnUnfinished, together with any earlier unfinished events.
-func (r *reaction) begin(events []watch.Event) []watch.Event {
+func (r *runState) beginRun(events []watch.Event) []watch.Event {
 	next, isOnlyUnfinished := events, len(r.unfinished) == 0
-	if r.Carry && r.replaced != nil {
-		next, isOnlyUnfinished = mergeEvents(r.replaced, events), isSameSlice(r.replaced, r.unfinished)
+	if r.Carry && r.interruptedEvents != nil {
+		next, isOnlyUnfinished = mergeEvents(r.interruptedEvents, events), isSameSlice(r.interruptedEvents, r.unfinished)
 	}
-	r.replaced = nil
+	r.interruptedEvents = nil
 	if r.OnUnfinished == nil {
 		return next
 	}
@@ -35,20 +35,20 @@ func isSameSlice(a, b []watch.Event) bool { return len(a) == len(b) && (len(a) =
 
 // markHandled removes events from the unfinished changes after the command has succeeded for them. Earlier
 // unfinished changes to the same znodes are removed too, since the command has seen their newer state.
-func (r *reaction) finish(events []watch.Event) {
+func (r *runState) markHandled(events []watch.Event) {
 	if r.OnUnfinished == nil {
 		return
 	}
-	var left []watch.Event
+	var remaining []watch.Event
 	if !isSameSlice(r.unfinished, events) {
-		left = uncovered(r.unfinished, events)
+		remaining = withoutSuperseded(r.unfinished, events)
 	}
-	r.unfinished = left
-	r.OnUnfinished(left)
+	r.unfinished = remaining
+	r.OnUnfinished(remaining)
 }
 
-// uncovered returns the unfinished changes that events do not supersede.
-func uncovered(unfinished, events []watch.Event) []watch.Event {
+// withoutSuperseded returns the unfinished changes that events do not supersede.
+func withoutSuperseded(unfinished, events []watch.Event) []watch.Event {
 	done := make(map[string]bool)  // true for the paths with an event other than a child list change
 	names := make(map[string]bool) // paths of added or removed children, and PATH+"/" if PATH was deleted or its child list changed
 	for _, e := range events {
@@ -60,24 +60,24 @@ func uncovered(unfinished, events []watch.Event) []watch.Event {
 			names[e.Path+"/"+name] = true
 		}
 	}
-	left := make([]watch.Event, 0, len(unfinished))
+	remaining := make([]watch.Event, 0, len(unfinished))
 	for _, e := range unfinished {
 		isDone := func(name string) bool { return names[e.Path+"/"+name] }
 		e.Added, e.Removed = slices.DeleteFunc(slices.Clone(e.Added), isDone), slices.DeleteFunc(slices.Clone(e.Removed), isDone)
 		if (e.Kind == watch.Children && (len(e.Added)+len(e.Removed) > 0 || !isDone(""))) || (e.Kind != watch.Children && !done[e.Path]) {
-			left = append(left, e)
+			remaining = append(remaining, e)
 		}
 	}
-	if len(left) == 0 || onlyGaps(left) {
+	if len(remaining) == 0 || onlyGaps(remaining) {
 		return nil
 	}
-	return left
+	return remaining
 }
 
-// mergeEvents merges the changes of two runs. The oldest deletions beyond maxDeleted are replaced by a Gap
+// mergeEvents merges the changes of two runs. The oldest deletions beyond maxDeleteEvents are replaced by a Gap
 // event.
 func mergeEvents(older, newer []watch.Event) []watch.Event {
-	excess := -maxDeleted
+	excess := -maxDeleteEvents
 	for _, e := range older {
 		if e.Kind == watch.Deleted {
 			excess++

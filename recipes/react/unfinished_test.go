@@ -15,16 +15,16 @@ func TestLargeBatchIsCopiedOnlyToJoinItWithAnother(t *testing.T) {
 		first[i] = watch.Event{Kind: watch.Created, Path: fmt.Sprint("/", i)}
 	}
 	var unfinished, joint []watch.Event
-	r := &reaction{Options: Options{Carry: true, OnUnfinished: func(events []watch.Event) { unfinished = events }}}
+	r := &runState{Options: Options{Carry: true, OnUnfinished: func(events []watch.Event) { unfinished = events }}}
 	for _, step := range []struct {
 		name       string
 		do         func()
 		most       uint64 // bytes for each znode
 		unfinished int
 	}{
-		{"the first run", func() { r.replaced = r.begin(first) }, 10, len(first)},
-		{"a restart", func() { joint = r.begin([]watch.Event{{Kind: watch.Changed, Path: "/1"}}) }, 400, len(first) + 1},
-		{"its success", func() { r.finish(joint) }, 10, 0},
+		{"the first run", func() { r.interruptedEvents = r.beginRun(first) }, 10, len(first)},
+		{"a restart", func() { joint = r.beginRun([]watch.Event{{Kind: watch.Changed, Path: "/1"}}) }, 400, len(first) + 1},
+		{"its success", func() { r.markHandled(joint) }, 10, 0},
 	} {
 		var before, after runtime.MemStats
 		runtime.ReadMemStats(&before)

@@ -13,7 +13,7 @@ import (
 
 // envPercent names an environment variable whose value is "%". A cmd.exe command line cannot escape that
 // character, so arguments refer to this variable instead. cmd.exe does not expand the result again.
-const percent = "ZOOCTL_PERCENT"
+const envPercent = "ZOOCTL_PERCENT"
 
 // quoteForCmd sets the raw command line if cmd.exe will parse it, because its quoting rules differ from Go's.
 // The arguments of a batch file, such as mvn.cmd, are escaped. The command after 'cmd /d /s /c' is passed
@@ -32,19 +32,19 @@ func quoteForCmd(cmd *exec.Cmd) error {
 		if strings.ContainsAny(word, "\r\n") {
 			return errors.New("a batch file cannot take a line break in an argument")
 		}
-		words[i] = batchWord(word)
+		words[i] = quoteBatchArg(word)
 	}
 	system, err := windows.GetSystemDirectory()
 	if err != nil {
 		return err
 	}
-	cmd.Path, cmd.Env = filepath.Join(system, "cmd.exe"), append(cmd.Environ(), percent+"=%")
+	cmd.Path, cmd.Env = filepath.Join(system, "cmd.exe"), append(cmd.Environ(), envPercent+"=%")
 	cmd.SysProcAttr.CmdLine = `cmd.exe /d /v:off /s /c "` + strings.Join(words, " ") + `"`
 	return nil
 }
 
-// batchWord quotes an argument both for a batch file and for any program to which the batch file passes it.
-func batchWord(word string) string {
+// quoteBatchArg quotes an argument both for a batch file and for any program to which the batch file passes it.
+func quoteBatchArg(word string) string {
 	if word != "" && !strings.ContainsAny(word, " \t\"%&|<>()^!,;=") {
 		return word
 	}
@@ -56,7 +56,7 @@ func batchWord(word string) string {
 		case '"':
 			b.WriteString(strings.Repeat(`\`, backslashes) + `""`)
 		case '%':
-			b.WriteString("%" + percent + "%")
+			b.WriteString("%" + envPercent + "%")
 		default:
 			b.WriteRune(r)
 		}

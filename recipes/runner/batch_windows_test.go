@@ -12,7 +12,7 @@ func TestWordsForABatchFileStayText(t *testing.T) {
 		`verify`: `verify`, ``: `""`, `a&b`: `"a&b"`, `a\"b`: `"a\\""b"`, `a b\`: `"a b\\"`,
 		`%PATH%`: `"%ZOOCTL_PERCENT%PATH%ZOOCTL_PERCENT%"`,
 	} {
-		if got := batchWord(word); got != want {
+		if got := quoteBatchArg(word); got != want {
 			t.Errorf("%s: got %s, want %s", word, got, want)
 		}
 	}

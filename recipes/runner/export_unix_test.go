@@ -4,7 +4,7 @@ package runner
 
 // AwaitSpareGuard returns the process id of the guard that PrepareGuard has started.
 func AwaitSpareGuard() (int, error) {
-	g, err := spare.Load().started()
+	g, err := unclaimedSpare.Load().startOnce()
 	if err != nil {
 		return 0, err
 	}

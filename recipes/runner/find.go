@@ -12,13 +12,13 @@ import (
 // Check verifies that the command's executable exists and can be run, so that a caller can fail before it
 // acquires a lock. The error wraps ErrNotFound or ErrCannotRun.
 func (c Command) Check() error {
-	_, err := c.find()
+	_, err := c.findExecutable()
 	return err
 }
 
-// find returns the file to execute. A relative path is relative to Dir, as if the
+// findExecutable returns the file to execute. A relative path is relative to Dir, as if the
 // caller had changed to that directory.
-func (c Command) find() (string, error) {
+func (c Command) findExecutable() (string, error) {
 	if len(c.Argv) == 0 || c.Argv[0] == "" {
 		return "", fmt.Errorf("the command is empty: %w", ErrNotFound)
 	}
@@ -32,7 +32,7 @@ func (c Command) find() (string, error) {
 	}
 	path, err := exec.LookPath(name)
 	if errors.Is(err, exec.ErrNotFound) {
-		path, err = c.searchOwnPath(name)
+		path, err = c.searchCommandPath(name)
 	}
 	if err != nil && !errors.Is(err, exec.ErrDot) { // like a shell, accept a program found through "." in PATH
 		return "", startError(c.Argv[0], err)
@@ -45,7 +45,7 @@ const defaultPath = "/bin:/usr/bin"
 
 // searchCommandPath searches the PATH in the command's environment, which may differ from this process's
 // PATH.
-func (c Command) searchOwnPath(name string) (string, error) {
+func (c Command) searchCommandPath(name string) (string, error) {
 	dirs := defaultPath
 	for _, v := range (&exec.Cmd{Env: c.Env}).Environ() {
 		if value, ok := strings.CutPrefix(v, "PATH="); ok {
@@ -64,7 +64,7 @@ func (c Command) searchOwnPath(name string) (string, error) {
 // shell's exit codes 127 and 126.
 func startError(name string, err error) error {
 	if errors.Is(err, exec.ErrNotFound) || errors.Is(err, fs.ErrNotExist) {
-		return fmt.Errorf("%s: %w", name, notFound{})
+		return fmt.Errorf("%s: %w", name, notFoundError{})
 	}
 	reason := err
 	if bad, ok := errors.AsType[*fs.PathError](err); ok {
@@ -75,9 +75,9 @@ func startError(name string, err error) error {
 	return fmt.Errorf("%s: %w: %w", name, ErrCannotRun, reason)
 }
 
-// notFound wraps ErrNotFound with a shell's wording. The os/exec message mentions $PATH even if the command
+// notFoundError wraps ErrNotFound with a shell's wording. The os/exec message mentions $PATH even if the command
 // was given as a path.
-type notFound struct{}
+type notFoundError struct{}
 
-func (notFound) Error() string { return "command not found" }
-func (notFound) Unwrap() error { return ErrNotFound }
+func (notFoundError) Error() string { return "command not found" }
+func (notFoundError) Unwrap() error { return ErrNotFound }

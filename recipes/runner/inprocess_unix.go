@@ -11,7 +11,7 @@ type supervisor interface {
 }
 
 // supervisorQueueSize is the capacity of the channels that carry a supervisor's requests and reports.
-const maxPending = 64
+const supervisorQueueSize = 64
 
 // inProcessSupervisor supervises a job that has no watchdog.
 type inProcessSupervisor struct {
@@ -22,8 +22,8 @@ type inProcessSupervisor struct {
 
 // superviseInProcess creates a supervisor in this process and passes it to f in a new goroutine. f must
 // return after the job's final report.
-func superviseInProcess(job *adoption, f func(*watchdog.Supervisor)) *inProcessSupervisor {
-	o := &inProcessSupervisor{make(chan watchdog.Request, maxPending), make(chan watchdog.Report, maxPending), make(chan struct{})}
+func superviseInProcess(job *orphanTracker, f func(*watchdog.Supervisor)) *inProcessSupervisor {
+	o := &inProcessSupervisor{make(chan watchdog.Request, supervisorQueueSize), make(chan watchdog.Report, supervisorQueueSize), make(chan struct{})}
 	go func() {
 		defer close(o.done)
 		s := watchdog.NewSupervisor(o.requests, func(r watchdog.Report) { o.inbox <- r }, job.children)

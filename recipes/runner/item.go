@@ -16,7 +16,7 @@ const EnvItem = "ZOOCTL_ITEM"
 
 // maxArgSize is Linux's size limit for one argument or environment variable (MAX_ARG_STRLEN), including the
 // terminating NUL.
-const maxString = 128 << 10
+const maxArgSize = 128 << 10
 
 // ErrNoArgument means that an item cannot be an argument, because it contains a NUL or is too long.
 var ErrNoArgument = errors.New("the item cannot be an argument")
@@ -49,10 +49,10 @@ func (c Command) WithItem(item Item, placeholder string) (Command, error) {
 				continue
 			}
 			n := strings.Count(arg, placeholder)
-			if size := len(arg) + n*(len(data)-len(placeholder)) + 1; hasNUL || size > maxString {
+			if size := len(arg) + n*(len(data)-len(placeholder)) + 1; hasNUL || size > maxArgSize {
 				why := "it contains a NUL"
 				if !hasNUL {
-					why = fmt.Sprintf("the argument would have %d bytes, the limit is %d", size-1, maxString-1)
+					why = fmt.Sprintf("the argument would have %d bytes, the limit is %d", size-1, maxArgSize-1)
 				}
 				return c, fmt.Errorf("%w: %s", ErrNoArgument, why)
 			}
@@ -64,7 +64,7 @@ func (c Command) WithItem(item Item, placeholder string) (Command, error) {
 	}
 	// Drop any item that this process inherited.
 	c.Env = slices.DeleteFunc(slices.Clone(c.Env), func(v string) bool { return strings.HasPrefix(v, EnvItem+"=") })
-	if v := EnvItem + "=" + string(data); !hasNUL && len(v) < maxString {
+	if v := EnvItem + "=" + string(data); !hasNUL && len(v) < maxArgSize {
 		c.Env = append(c.Env, v)
 	}
 	if item.Line {

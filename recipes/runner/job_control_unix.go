@@ -20,18 +20,18 @@ import (
 
 // terminalSharing tracks whether the job or a pipeline neighbour needs the terminal.
 type terminalSharing struct {
-	jobWants       bool          // the job requested the terminal most recently, or started in the foreground
-	jobWaitsSince  time.Time     // set while the job is suspended until this program is in the foreground
-	neighbourWaits bool          // a pipeline neighbour is suspended until this program is in the foreground
-	waitReported   bool          // the user has been told that the job is waiting
-	continuedAt    time.Duration // watchdog.Now when the job's group was last sent SIGCONT
+	jobWantsTerminal bool          // the job requested the terminal most recently, or started in the foreground
+	jobWaitsSince    time.Time     // set while the job is suspended until this program is in the foreground
+	neighbourWaits   bool          // a pipeline neighbour is suspended until this program is in the foreground
+	waitReported     bool          // the user has been told that the job is waiting
+	continuedAt      time.Duration // watchdog.Now when the job's group was last sent SIGCONT
 }
 
-func (r *run) mayStop() bool { return r.JobControl && !r.IgnoreSignals && leasedJobs.Load() == 0 }
+func (r *run) allowsCtrlZ() bool { return r.JobControl && !r.IgnoreSignals && leasedJobs.Load() == 0 }
 
 // handleObservedSignal handles the supervisor's report that the job's process group received s. at is the
 // time of the report, on the watchdog.Now clock.
-func (r *run) handleObserved(s syscall.Signal, at time.Duration) {
+func (r *run) handleObservedSignal(s syscall.Signal, at time.Duration) {
 	switch {
 	case s == syscall.SIGINT || s == syscall.SIGQUIT:
 		r.recordKeySignal(s)
@@ -39,19 +39,19 @@ func (r *run) handleObserved(s syscall.Signal, at time.Duration) {
 	case s == syscall.SIGTSTP:
 		r.handleCtrlZ()
 	case r.tty != nil:
-		r.jobWants = true
-		r.serveJob()
+		r.jobWantsTerminal = true
+		r.grantTerminalToJob()
 	default:
 		r.reportJobWaiting()
 	}
 }
 
-// serveJob gives the terminal to a job that requested it and resumes the job. If this program is in the
+// grantTerminalToJob gives the terminal to a job that requested it and resumes the job. If this program is in the
 // background, the job keeps waiting.
-func (r *run) serveJob() {
+func (r *run) grantTerminalToJob() {
 	switch {
 	case r.mainExited:
-	case r.giveTerminal() || r.tty.owner() == r.commandGroup():
+	case r.giveTerminal() || r.tty.foregroundGroup() == r.commandGroup():
 		r.jobWaitsSince, r.waitReported = time.Time{}, false
 		r.continueJob()
 	default:
@@ -60,7 +60,7 @@ func (r *run) serveJob() {
 		}
 		if r.jobWaitsSince.IsZero() {
 			r.jobWaitsSince = time.Now()
-		} else if time.Since(r.jobWaitsSince) >= slowPoll {
+		} else if time.Since(r.jobWaitsSince) >= slowPollInterval {
 			r.reportJobWaiting()
 		}
 	}
@@ -76,30 +76,30 @@ func (r *run) reportJobWaiting() {
 // grantTerminalToNeighbour handles a SIGTTIN or SIGTTOU sent to this program's process group. It moves that
 // group to the foreground and resumes it. If that is not possible yet, maintainTerminal resumes the group
 // later.
-func (r *run) serveNeighbour(s syscall.Signal) {
-	if r.tty.yield(r.group, r.mainPID) {
-		r.jobWants = false
+func (r *run) grantTerminalToNeighbour(s syscall.Signal) {
+	if r.tty.reclaimForPipeline(r.group, r.mainPID) {
+		r.jobWantsTerminal = false
 		continueOwnGroup()
 		return
 	}
 	r.neighbourWaits = true
-	r.tty.letOwnWritePass(s)
+	r.tty.allowBackgroundWrite(s)
 }
 
 func continueOwnGroup() { _ = syscall.Kill(0, syscall.SIGCONT) }
 
-// stopWithJob handles SIGTSTP by suspending both the job and this program, if that is allowed. It returns
+// suspendWithJob handles SIGTSTP by suspending both the job and this program, if that is allowed. It returns
 // when this program is resumed.
-func (r *run) stopWithJob() {
-	if !r.mayStop() {
+func (r *run) suspendWithJob() {
+	if !r.allowsCtrlZ() {
 		continuePipeline()
-		r.message(notSuspended)
+		r.message(suspendRejectedMessage)
 		return
 	}
 	r.signalGroup(syscall.SIGTSTP)
 	r.takeTerminalBack()
 	stopSelf()
-	r.returnTerminal()
+	r.returnTerminalToJob()
 	r.continueJob()
 }
 
@@ -115,13 +115,13 @@ func continuePipeline() {
 // handleCtrlZ handles a SIGTSTP that reached only the command's process group.
 func (r *run) handleCtrlZ() {
 	switch {
-	case !r.mayStop():
+	case !r.allowsCtrlZ():
 		r.continueJob()
 		r.message("continued: a stopped command would delay all waiters")
-	case r.tty.isGiven(): // suspend this program's whole group too, or the calling shell would keep waiting
+	case r.tty.isGivenToJob(): // suspend this program's whole group too, or the calling shell would keep waiting
 		// Wait for the command to stop, because a program such as an editor first restores the terminal. The
 		// wait is limited because a process that is blocked in vfork cannot stop.
-		for end := time.Now().Add(slowPoll); !isStopped(r.mainPID) && time.Now().Before(end); {
+		for end := time.Now().Add(slowPollInterval); !isStopped(r.mainPID) && time.Now().Before(end); {
 			time.Sleep(time.Millisecond)
 		}
 		r.takeTerminalBack()
@@ -147,9 +147,9 @@ func (r *run) signalGroup(s syscall.Signal) {
 	}
 }
 
-// returnTerminal gives the terminal back to the job after this program is resumed.
-func (r *run) returnTerminal() {
-	if r.jobWants {
+// returnTerminalToJob gives the terminal back to the job after this program is resumed.
+func (r *run) returnTerminalToJob() {
+	if r.jobWantsTerminal {
 		r.giveTerminal()
 	}
 }
@@ -164,8 +164,8 @@ func (r *run) nextTerminalCheck(age time.Duration) time.Duration {
 	if r.continuedAt > 0 {
 		age = min(age, watchdog.Now()-r.continuedAt)
 	}
-	if r.neighbourWaits || (!r.mainExited && (!r.jobWaitsSince.IsZero() || r.tty.isGiven() || r.wasJustContinued())) {
-		return min(max(age/2, time.Millisecond), slowPoll)
+	if r.neighbourWaits || (!r.mainExited && (!r.jobWaitsSince.IsZero() || r.tty.isGivenToJob() || r.wasJustContinued())) {
+		return min(max(age/2, time.Millisecond), slowPollInterval)
 	}
 	return time.Hour
 }
@@ -177,8 +177,8 @@ func (r *run) wasJustContinued() bool {
 // maintainTerminal polls for terminal changes that raise no signal. For example, bash's fg sends no SIGCONT
 // to a program that is already running.
 func (r *run) maintainTerminal() {
-	if r.tty.isGiven() {
-		r.noteForeground(r.tty.owner())
+	if r.tty.isGivenToJob() {
+		r.noteForeground(r.tty.foregroundGroup())
 	}
 	if r.neighbourWaits && r.tty.inForeground() {
 		r.neighbourWaits = false
@@ -187,12 +187,12 @@ func (r *run) maintainTerminal() {
 	switch {
 	case r.mainExited:
 	case !r.jobWaitsSince.IsZero():
-		r.serveJob()
-	case r.tty.isGiven() && r.commandGroup() != r.group && r.tty.owner() == r.group:
+		r.grantTerminalToJob()
+	case r.tty.isGivenToJob() && r.commandGroup() != r.group && r.tty.foregroundGroup() == r.group:
 		// The command has left the foreground group, so keyboard signals would not reach it. timeout(1)
 		// creates its own group, which can take the terminal. After setsid(1) that fails, and this program
 		// must forward the signals.
-		r.observe()
+		r.ensureJobSentinel()
 		r.noteForeground(r.commandGroup())
 		if r.tty.setForeground(r.commandGroup()) {
 			r.continueJob()
@@ -213,10 +213,10 @@ func (r *run) commandGroup() int {
 }
 
 func (r *run) giveTerminal() bool {
-	if r.mainExited || !r.tty.give(r.commandGroup()) {
+	if r.mainExited || !r.tty.giveTo(r.commandGroup()) {
 		return false
 	}
-	r.observe()
+	r.ensureJobSentinel()
 	r.noteForeground(r.commandGroup())
 	return true
 }
@@ -225,8 +225,8 @@ func (r *run) takeTerminalBack() { r.tty.takeBack(r.group, r.mainPID) }
 
 // releaseTerminal takes the terminal back from the job for good. It also resumes this program's process group
 // if a pipeline neighbour may have been suspended while requesting the terminal.
-func (r *run) leaveTerminal() {
-	shared := r.tty.isGiven() && !r.tty.givenAtStart
+func (r *run) releaseTerminal() {
+	shared := r.tty.isGivenToJob() && !r.tty.givenAtStart
 	r.takeTerminalBack()
 	if (shared || r.neighbourWaits) && r.tty.inForeground() {
 		r.neighbourWaits = false

@@ -21,9 +21,9 @@ const (
 	killMargin = 100 * time.Millisecond
 	// holderHeadStart delays the supervisor's own SIGTERM for an expiring lease. That lets this program
 	// terminate the job first, which is preferable because only this program knows why the lease was lost.
-	holderHeadStart = 250 * time.Millisecond
-	minRenewal      = 20 * time.Millisecond
-	slowPoll        = 250 * time.Millisecond // polling interval for checks that are not time-critical
+	holderHeadStart  = 250 * time.Millisecond
+	minRenewInterval = 20 * time.Millisecond
+	slowPollInterval = 250 * time.Millisecond // polling interval for checks that are not time-critical
 )
 
 // sessionLease is a lease that belongs to a ZooKeeper session, which a watchdog can close.
@@ -37,9 +37,9 @@ type sessionLease interface {
 	SetGrace(time.Duration)
 }
 
-// awaitMargin waits until the lease has its full safety margin before the deadline. It returns at once if the
+// awaitSafetyMargin waits until the lease has its full safety margin before the deadline. It returns at once if the
 // lease has no Ready method.
-func awaitMargin(ctx context.Context, lease Lease) error {
+func awaitSafetyMargin(ctx context.Context, lease Lease) error {
 	l, ok := lease.(interface{ Ready(context.Context) error })
 	if !ok {
 		return nil
@@ -76,7 +76,7 @@ func (r *run) deadline() time.Time {
 
 // leaseDeadlines returns the times at which the supervisor sends SIGTERM and SIGKILL unless it receives new
 // deadlines. It also sets r.renewAt, so that new deadlines are sent well before then.
-func (r *run) leaseTimes() (times shutdown.Lease) {
+func (r *run) leaseDeadlines() (times shutdown.Lease) {
 	now, end := watchdog.Now(), r.deadline()
 	if end.IsZero() {
 		return times
@@ -90,7 +90,7 @@ func (r *run) leaseTimes() (times shutdown.Lease) {
 	if r.outcome.Lost {
 		next = times.Kill
 	}
-	r.renewAt = time.Now().Add(max((next-now)/4, minRenewal))
+	r.renewAt = time.Now().Add(max((next-now)/4, minRenewInterval))
 	return times
 }
 
@@ -100,39 +100,41 @@ func (r *run) nextLeaseCheck() time.Duration {
 		return time.Hour
 	}
 	wait := time.Until(r.renewAt)
-	if !r.maySuspend() {
+	if !r.onSuspendApplies() {
 		return wait
 	}
 	c := r.session.Conn()
 	if left := c.SuspectAfter() - c.Elapsed(); !r.suspended {
 		return min(wait, left)
 	}
-	return min(wait, slowPoll)
+	return min(wait, slowPollInterval)
 }
 
 // maintainLease sends the supervisor new deadlines when they are due, and applies OnSuspend.
 func (r *run) maintainLease() {
 	if !r.renewAt.IsZero() && !time.Now().Before(r.renewAt) {
-		r.request(watchdog.Request{Kind: watchdog.Renew, Lease: r.leaseTimes()})
+		r.sendRequest(watchdog.Request{Kind: watchdog.Renew, Lease: r.leaseDeadlines()})
 	}
-	if r.maySuspend() {
+	if r.onSuspendApplies() {
 		c := r.session.Conn()
 		r.setSuspended(c.Elapsed() >= c.SuspectAfter())
 	}
 }
 
-// maySuspend reports whether OnSuspend applies to the job. It does not for a lease without a deadline, which
+// onSuspendApplies reports whether OnSuspend applies to the job. It does not for a lease without a deadline, which
 // sends no heartbeats and so is never confirmed.
-func (r *run) maySuspend() bool { return r.session != nil && !r.outcome.Lost && !r.deadline().IsZero() }
+func (r *run) onSuspendApplies() bool {
+	return r.session != nil && !r.outcome.Lost && !r.deadline().IsZero()
+}
 
 // isPaused reports whether the job is stopped by [SuspendStop].
 func (r *run) isPaused() bool { return r.suspended && r.OnSuspend == SuspendStop && !r.outcome.Lost }
 
 // recordOverdue records whether the job may have outlived its lease. at is when the supervisor saw that the
 // last process had exited, on the watchdog.Now clock.
-func (r *run) recordEnd(at time.Duration) {
+func (r *run) recordOverdue(at time.Duration) {
 	if end := r.deadline(); !end.IsZero() {
-		unseen := r.watchdog == nil && r.outcome.Lost && r.adoption.lacksProcfs()
+		unseen := r.watchdog == nil && r.outcome.Lost && r.orphans.lacksProcfs()
 		r.outcome.Overdue = unseen || at > watchdog.Now()+time.Until(end)
 	}
 }
@@ -162,13 +164,13 @@ func (r *run) setSuspended(suspended bool) {
 	}
 }
 
-var errNoReason = errors.New("lost")
+var errLostWithoutReason = errors.New("lost")
 
 // handleLeaseLoss terminates the job because the lease is lost.
 func (r *run) handleLeaseLoss(why error) {
-	r.request(watchdog.Request{Kind: watchdog.Terminate})
+	r.sendRequest(watchdog.Request{Kind: watchdog.Terminate})
 	if !r.outcome.Lost {
-		r.message("%v: stopping the command", cmp.Or(why, errNoReason))
+		r.message("%v: stopping the command", cmp.Or(why, errLostWithoutReason))
 	}
 	r.recordLoss(why)
 }
@@ -176,7 +178,7 @@ func (r *run) handleLeaseLoss(why error) {
 // recordLoss records the first reason for the loss of the lease.
 func (r *run) recordLoss(why error) {
 	if !r.outcome.Lost {
-		r.outcome.Lost, r.outcome.LostErr = true, cmp.Or(why, errNoReason)
+		r.outcome.Lost, r.outcome.LostErr = true, cmp.Or(why, errLostWithoutReason)
 		r.notify(EventLost, r.outcome.LostErr)
 	}
 }

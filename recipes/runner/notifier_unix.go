@@ -61,6 +61,6 @@ func (s *notifier) wait(limit time.Duration) {
 func (s *notifier) finish() {
 	if s.calls != nil {
 		close(s.calls)
-		s.wait(drainTime)
+		s.wait(drainTimeout)
 	}
 }

@@ -19,17 +19,17 @@ import (
 
 // orphanTrackers holds the tracker of each running job. While there is at least one, this program is a child
 // subreaper (PR_SET_CHILD_SUBREAPER), so orphaned descendants become its children.
-var adoptions struct {
+var orphanTrackers struct {
 	mu      sync.Mutex
-	all     []*adoption
+	all     []*orphanTracker
 	setByUs bool // this package set the subreaper attribute, and must clear it
 }
 
 // orphanTracker identifies a job's processes among the children of this program. They become its children if
 // the job has no watchdog or the watchdog was killed.
-type adoption struct {
-	mark  string        // the job's EnvRun variable as NAME=VALUE
-	began time.Duration // when the job was started, on the watchdog.Now clock
+type orphanTracker struct {
+	jobMarker string        // the job's EnvRun variable as NAME=VALUE
+	startedAt time.Duration // when the job was started, on the watchdog.Now clock
 	// known maps the PID of each identified child to its start time. Children are remembered because a
 	// process's environment is unreadable during exec and exit.
 	known map[int]time.Duration
@@ -42,47 +42,47 @@ type adoption struct {
 // adoptOrphans makes this program the parent of its orphaned descendants until the returned tracker's
 // stopTracking method is called. This program can then find them and reap them, which a container's PID 1
 // might not do.
-func adoptOrphans(mark string) *adoption {
-	a := &adoption{mark: mark, began: watchdog.Now(), known: map[int]time.Duration{}}
-	adoptions.mu.Lock()
-	defer adoptions.mu.Unlock()
-	if len(adoptions.all) == 0 {
+func adoptOrphans(mark string) *orphanTracker {
+	a := &orphanTracker{jobMarker: mark, startedAt: watchdog.Now(), known: map[int]time.Duration{}}
+	orphanTrackers.mu.Lock()
+	defer orphanTrackers.mu.Unlock()
+	if len(orphanTrackers.all) == 0 {
 		var was int32 // nonzero if the calling program is already a subreaper
 		_ = unix.Prctl(unix.PR_GET_CHILD_SUBREAPER, uintptr(unsafe.Pointer(&was)), 0, 0, 0)
-		if adoptions.setByUs = was == 0; adoptions.setByUs {
+		if orphanTrackers.setByUs = was == 0; orphanTrackers.setByUs {
 			_ = unix.Prctl(unix.PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0) // supported since Linux 3.4
 			startReaper()
 		}
 	}
-	adoptions.all = append(adoptions.all, a)
+	orphanTrackers.all = append(orphanTrackers.all, a)
 	return a
 }
 
-func (a *adoption) end() {
-	adoptions.mu.Lock()
-	defer adoptions.mu.Unlock()
-	adoptions.all = slices.DeleteFunc(adoptions.all, func(other *adoption) bool { return other == a })
-	if len(adoptions.all) == 0 && adoptions.setByUs {
+func (a *orphanTracker) stopTracking() {
+	orphanTrackers.mu.Lock()
+	defer orphanTrackers.mu.Unlock()
+	orphanTrackers.all = slices.DeleteFunc(orphanTrackers.all, func(other *orphanTracker) bool { return other == a })
+	if len(orphanTrackers.all) == 0 && orphanTrackers.setByUs {
 		_ = unix.Prctl(unix.PR_SET_CHILD_SUBREAPER, 0, 0, 0, 0)
 	}
 }
 
-// begin records that the job has no watchdog. group is the job's initial process group, or 0 if unknown.
-func (a *adoption) begin(group int) {
-	adoptions.mu.Lock()
-	defer adoptions.mu.Unlock()
+// setNoWatchdog records that the job has no watchdog. group is the job's initial process group, or 0 if unknown.
+func (a *orphanTracker) setNoWatchdog(group int) {
+	orphanTrackers.mu.Lock()
+	defer orphanTrackers.mu.Unlock()
 	a.noWatchdog, a.group = true, group
 }
 
 // lacksProcfs reports whether /proc is unusable. In that case only the process group of a job without a
 // watchdog can be observed.
-func (*adoption) lacksProcfs() bool {
+func (*orphanTracker) lacksProcfs() bool {
 	self, _ := watchdog.Inspect(os.Getpid())
 	return self.State == 0
 }
 
-// awaitDeath waits up to a second for a killed process to exit, so that its children have been reparented.
-func awaitDeath(pid int) {
+// awaitProcessExit waits up to a second for a killed process to exit, so that its children have been reparented.
+func awaitProcessExit(pid int) {
 	for end := time.Now().Add(time.Second); pid > 0 && time.Now().Before(end); time.Sleep(time.Millisecond) {
 		if p, exists := watchdog.Inspect(pid); !exists || p.State == 'Z' {
 			return
@@ -91,17 +91,17 @@ func awaitDeath(pid int) {
 }
 
 // children returns the children of this program that belong to the job.
-func (a *adoption) children() []int {
-	commands.forking.Lock() // wait until concurrent startChild calls have registered their children
+func (a *orphanTracker) children() []int {
+	ownChildren.forking.Lock() // wait until concurrent startChild calls have registered their children
 	children := watchdog.Children(os.Getpid())
-	commands.forking.Unlock()
-	adoptions.mu.Lock()
+	ownChildren.forking.Unlock()
+	orphanTrackers.mu.Lock()
 	group := a.group
-	alone := !slices.ContainsFunc(adoptions.all, func(other *adoption) bool { return other != a && other.noWatchdog })
-	adoptions.mu.Unlock()
+	alone := !slices.ContainsFunc(orphanTrackers.all, func(other *orphanTracker) bool { return other != a && other.noWatchdog })
+	orphanTrackers.mu.Unlock()
 	return slices.DeleteFunc(children, func(pid int) bool {
 		p, exists := watchdog.Inspect(pid)
-		if !exists || !a.owns(p, group, alone) {
+		if !exists || !a.belongsToJob(p, group, alone) {
 			delete(a.known, pid)
 			return true
 		}
@@ -113,20 +113,20 @@ func (a *adoption) children() []int {
 // belongsToJob reports whether child p belongs to the job whose initial process group is group. An orphan
 // that cannot be identified by its group or its EnvRun marker counts only if alone is set, meaning that every
 // other job has a watchdog.
-func (a *adoption) owns(p watchdog.Process, group int, alone bool) bool {
+func (a *orphanTracker) belongsToJob(p watchdog.Process, group int, alone bool) bool {
 	switch began, known := a.known[p.PID]; {
 	case p.PID == group, p.Group == group, known && began == p.Began:
 		return true
-	case isCommand(p.PID), p.Group == syscall.Getpgrp(), p.Began > 0 && p.Began+watchdog.ClockTick < a.began:
+	case isOwnChild(p.PID), p.Group == syscall.Getpgrp(), p.Began > 0 && p.Began+watchdog.ClockTick < a.startedAt:
 		return false
 	}
 	inherited := EnvRun + "=" + os.Getenv(EnvRun)
 	for _, v := range watchdog.Environ(p.PID) {
 		if strings.HasPrefix(v, EnvRun+"=") && v != inherited {
-			return strings.HasPrefix(v, a.mark)
+			return strings.HasPrefix(v, a.jobMarker)
 		}
 	}
-	return alone && !hasHandle(p.PID)
+	return alone && !hasPidfd(p.PID)
 }
 
 // ReapOrphans starts reaping children that this program did not start. It inherits such children when it is a
@@ -153,41 +153,41 @@ var startReaper = sync.OnceFunc(func() {
 
 // ownChildren holds the PIDs of the processes started through startChild: watchdogs, and the main processes
 // of jobs without a watchdog. The orphan reaper skips them.
-var commands struct {
+var ownChildren struct {
 	forking sync.RWMutex // read-locked from a fork until its process is in pids
 	pids    sync.Map
 }
 
 // startChild calls start and hides the new process from the reaper until forgetChild is called.
 func startChild(start func() (pid int, err error)) (int, error) {
-	commands.forking.RLock()
-	defer commands.forking.RUnlock()
+	ownChildren.forking.RLock()
+	defer ownChildren.forking.RUnlock()
 	pid, err := start()
 	if err == nil {
-		commands.pids.Store(pid, true)
+		ownChildren.pids.Store(pid, true)
 	}
 	return pid, err
 }
 
-func forgetChild(pid int) { commands.pids.Delete(pid) }
+func forgetChild(pid int) { ownChildren.pids.Delete(pid) }
 
-// isCommand reports whether a child was started by startChild or is a signal sentinel.
-func isCommand(pid int) bool {
-	if _, ok := commands.pids.Load(pid); ok || sentinel.Is(pid) {
+// isOwnChild reports whether a child was started by startChild or is a signal sentinel.
+func isOwnChild(pid int) bool {
+	if _, ok := ownChildren.pids.Load(pid); ok || sentinel.IsSentinel(pid) {
 		return true
 	}
-	commands.forking.Lock()
-	defer commands.forking.Unlock()
-	_, ok := commands.pids.Load(pid)
+	ownChildren.forking.Lock()
+	defer ownChildren.forking.Unlock()
+	_, ok := ownChildren.pids.Load(pid)
 	return ok
 }
 
 // reapOrphans reaps the dead children that this program has not started itself. It returns false if
 // some may be left.
 func reapOrphans() bool {
-	pid := deadChild(unix.P_ALL, 0)
-	for pid > 0 && reap(pid) {
-		pid = deadChild(unix.P_ALL, 0)
+	pid := peekZombie(unix.P_ALL, 0)
+	for pid > 0 && reapIfOrphan(pid) {
+		pid = peekZombie(unix.P_ALL, 0)
 	}
 	if pid == 0 {
 		return true
@@ -195,22 +195,22 @@ func reapOrphans() bool {
 	// The zombie is not an orphan, and waitid keeps reporting it instead of the others. Give the goroutine
 	// that started it time to reap it. If it is still there afterwards, check each child individually.
 	time.Sleep(reapDelay)
-	if deadChild(unix.P_PID, pid) == 0 {
+	if peekZombie(unix.P_PID, pid) == 0 {
 		return false
 	}
 	for _, other := range watchdog.Children(os.Getpid()) {
-		if deadChild(unix.P_PID, other) > 0 {
-			reap(other)
+		if peekZombie(unix.P_PID, other) > 0 {
+			reapIfOrphan(other)
 		}
 	}
 	return true
 }
 
-// reap reaps a dead child if it is an orphan, and reports whether it was.
-func reap(pid int) bool {
+// reapIfOrphan reaps a dead child if it is an orphan, and reports whether it was.
+func reapIfOrphan(pid int) bool {
 	group, err := syscall.Getpgid(pid)
 	inOwnGroup := group == syscall.Getpgrp() && group != 0 // every group outside this PID namespace is reported as 0
-	if isCommand(pid) || err != nil || inOwnGroup || hasHandle(pid) {
+	if isOwnChild(pid) || err != nil || inOwnGroup || hasPidfd(pid) {
 		return false
 	}
 	_, _ = syscall.Wait4(pid, nil, syscall.WNOHANG, nil) // the job's supervisor may have reaped it first
@@ -219,7 +219,7 @@ func reap(pid int) bool {
 
 // hasPidfd reports whether this program has a pidfd for the process. Since Linux 5.4 every os.Process holds
 // one, so it indicates that other code in this program will wait for the process.
-func hasHandle(pid int) bool {
+func hasPidfd(pid int) bool {
 	files, _ := os.ReadDir("/proc/self/fdinfo") // on an error it returns the names so far
 	for _, f := range files {
 		info, _ := os.ReadFile("/proc/self/fdinfo/" + f.Name()) // it may be closed by now
@@ -232,7 +232,7 @@ func hasHandle(pid int) bool {
 
 // peekZombie returns the PID of an exited child without reaping it, or 0. The arguments are those of
 // waitid(2).
-func deadChild(idType, id int) int {
+func peekZombie(idType, id int) int {
 	var info struct { // siginfo_t; package unix hides the process id
 		_   [3]int32
 		_   [0]uintptr

@@ -3,15 +3,15 @@
 package runner
 
 // orphanTracker is a stub, because adopting orphaned processes is implemented only on Linux.
-type adoption struct{}
+type orphanTracker struct{}
 
-func adoptOrphans(string) *adoption { return nil }
-func (*adoption) begin(int)         {}
-func (*adoption) end()              {}
-func (*adoption) children() []int   { return nil }
-func (*adoption) lacksProcfs() bool { return false }
+func adoptOrphans(string) *orphanTracker { return nil }
+func (*orphanTracker) setNoWatchdog(int) {}
+func (*orphanTracker) stopTracking()     {}
+func (*orphanTracker) children() []int   { return nil }
+func (*orphanTracker) lacksProcfs() bool { return false }
 
-func awaitDeath(int) {}
+func awaitProcessExit(int) {}
 
 func startChild(start func() (pid int, err error)) (int, error) { return start() }
 func forgetChild(int)                                           {}

@@ -4,7 +4,7 @@ import "golang.org/x/sys/unix"
 
 // hasLowProcessLimit reports whether 'ulimit -u' is so low that jobs may reach it.
 func hasLowProcessLimit() bool {
-	const few = 1000
+	const lowLimit = 1000
 	var limit unix.Rlimit
-	return unix.Getrlimit(unix.RLIMIT_NPROC, &limit) == nil && limit.Cur < few
+	return unix.Getrlimit(unix.RLIMIT_NPROC, &limit) == nil && limit.Cur < lowLimit
 }

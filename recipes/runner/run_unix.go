@@ -28,7 +28,7 @@ func Supported() bool { return true }
 // ctx was cancelled, the error is its cause. If the watchdog was killed, it is ErrGuardKilled. Otherwise the
 // error is nil, whatever the command's exit code.
 func Run(ctx context.Context, c Command, lease Lease) (Outcome, error) {
-	path, err := c.find()
+	path, err := c.findExecutable()
 	if err != nil {
 		return Outcome{}, err
 	}
@@ -57,15 +57,15 @@ type run struct {
 	pipes    pipes
 	outcome  Outcome
 
-	supervisor     supervisor
-	watchdog       *watchdogProcess // the supervisor, if that is a watchdog
-	pool           *watchdogPool
-	adoption       *adoption
-	requested      time.Time // when the watchdog was asked to start the job
-	mainPID, group int       // the command's PID and initial process group
-	mainExited     bool
-	childless      bool // the watchdog has no children left after the job
-	watchdogKilled bool
+	supervisor       supervisor
+	watchdog         *watchdogProcess // the supervisor, if that is a watchdog
+	pool             *watchdogPool
+	orphans          *orphanTracker
+	startRequestedAt time.Time // when the watchdog was asked to start the job
+	mainPID, group   int       // the command's PID and initial process group
+	mainExited       bool
+	childless        bool // the watchdog has no children left after the job
+	watchdogKilled   bool
 
 	lease     Lease
 	session   sessionLease // the lease, if it belongs to a session
@@ -88,35 +88,35 @@ func (r *run) execute(ctx context.Context, path string) error {
 	if r.lease != nil {
 		defer r.preventSuspension()()
 	}
-	if err := awaitMargin(ctx, r.lease); err != nil {
+	if err := awaitSafetyMargin(ctx, r.lease); err != nil {
 		return err
 	}
-	defer r.listen()()
-	if err := r.mayStart(ctx); err != nil {
+	defer r.handleSignals()()
+	if err := r.checkCanStart(ctx); err != nil {
 		return err
 	}
 	ownprocess.ReserveThreads()
 	var mark string
 	r.Env, mark = withJobMarker(r.Env)
 	defer r.releaseWatchdog() // last, so that daemons are not adopted by this program
-	r.adoption = adoptOrphans(mark)
-	defer r.adoption.end()
+	r.orphans = adoptOrphans(mark)
+	defer r.orphans.stopTracking()
 	r.notify(EventAcquired, nil)
 	r.tty = openTerminal()
 	defer r.tty.close()
-	defer r.leaveTerminal()
+	defer r.releaseTerminal()
 	defer r.finishOwnSentinel()
 	if err := r.start(path); err != nil {
 		return err
 	}
 	r.scheduleSentinel()
 	defer r.pipes.finish()
-	return r.watch(ctx)
+	return r.eventLoop(ctx)
 }
 
-// mayStart returns an error if ctx is cancelled, a termination signal has arrived, or the lease expires too
+// checkCanStart returns an error if ctx is cancelled, a termination signal has arrived, or the lease expires too
 // soon.
-func (r *run) mayStart(ctx context.Context) error {
+func (r *run) checkCanStart(ctx context.Context) error {
 	if ctx.Err() != nil {
 		return context.Cause(ctx)
 	}
@@ -132,8 +132,8 @@ func (r *run) mayStart(ctx context.Context) error {
 // watchdog gets SIGCONT in case it has been suspended.
 const watchdogWakeInterval = 2 * time.Second
 
-// watch handles events until the job is over. If ctx was cancelled, it returns the cause.
-func (r *run) watch(ctx context.Context) (cause error) {
+// eventLoop handles events until the job is over. If ctx was cancelled, it returns the cause.
+func (r *run) eventLoop(ctx context.Context) (cause error) {
 	done := ctx.Done()
 	var lost <-chan struct{}
 	if r.lease != nil {
@@ -150,14 +150,14 @@ func (r *run) watch(ctx context.Context) (cause error) {
 				r.terminateOrphans()
 				continue
 			}
-			over = r.handle(report)
+			over = r.handleReport(report)
 		case s := <-r.signals:
 			if n, ok := s.(syscall.Signal); ok {
-				r.forward(n)
+				r.forwardSignal(n)
 			}
-		case s := <-r.tty.ownRequests():
+		case s := <-r.tty.ownGroupRequests():
 			if n, ok := s.(syscall.Signal); ok {
-				r.serveNeighbour(n)
+				r.grantTerminalToNeighbour(n)
 			}
 		case <-lost:
 			lost = nil
@@ -165,7 +165,7 @@ func (r *run) watch(ctx context.Context) (cause error) {
 		case <-done:
 			done, cause = nil, context.Cause(ctx)
 			r.forwardPending() // forward first, so that a job that already received SIGTERM does not get it twice
-			r.request(watchdog.Request{Kind: watchdog.Terminate})
+			r.sendRequest(watchdog.Request{Kind: watchdog.Terminate})
 		case <-timer.C:
 			if r.watchdog != nil {
 				r.watchdog.wake()
@@ -184,30 +184,30 @@ func (r *run) watch(ctx context.Context) (cause error) {
 }
 
 // sendRequest sends req to the supervisor. Errors are ignored because eventLoop detects a dead watchdog.
-func (r *run) request(req watchdog.Request) { _ = r.supervisor.send(req) }
+func (r *run) sendRequest(req watchdog.Request) { _ = r.supervisor.send(req) }
 
-func (r *run) handle(report watchdog.Report) (over bool) {
+func (r *run) handleReport(report watchdog.Report) (over bool) {
 	switch report.Kind {
 	case watchdog.SignalObserved:
-		r.handleObserved(report.Signal, report.At)
+		r.handleObservedSignal(report.Signal, report.At)
 	case watchdog.MainExited:
 		r.recordStatus(report.Status)
-		r.leaveTerminal() // Ctrl-C must reach this program while it waits for the job's remaining processes
-	case watchdog.Decided:
-		r.explain(report.Notice, joinNames(report.Names))
-	case watchdog.Unsignalled:
+		r.releaseTerminal() // Ctrl-C must reach this program while it waits for the job's remaining processes
+	case watchdog.ShutdownNotice:
+		r.handleNotice(report.Notice, joinNames(report.Names))
+	case watchdog.SignalDenied:
 		r.outcome.Unsignalled = true
 		r.warn("%s", runAsOwner.With(joinNames(report.Names)))
-	case watchdog.Over:
+	case watchdog.JobDone:
 		r.recordStatus(report.Status)
-		r.recordEnd(report.At)
+		r.recordOverdue(report.At)
 		r.childless = report.Childless
 		return true
 	}
 	return false
 }
 
-func (r *run) explain(notice shutdown.Notice, processes string) {
+func (r *run) handleNotice(notice shutdown.Notice, processes string) {
 	switch notice {
 	case shutdown.LeaseExpired:
 		r.handleLeaseLoss(ErrUnconfirmed)
@@ -222,7 +222,7 @@ func (r *run) explain(notice shutdown.Notice, processes string) {
 		r.warn("the command has exited; terminating its remaining processes: %s", processes)
 	case shutdown.Waiting:
 		r.message("the command has exited; waiting for its remaining processes: %s", processes)
-	case shutdown.DaemonsLiveOn:
+	case shutdown.DaemonsLeftRunning:
 		r.message("still running after the command: %s", processes)
 	}
 }
@@ -244,18 +244,18 @@ func (r *run) recordStatus(status syscall.WaitStatus) {
 
 // joinNames returns the names of processes for a message.
 func joinNames(names []string) string {
-	const most = 5
-	if len(names) > most {
-		return fmt.Sprintf("%s and %d more", strings.Join(names[:most], ", "), len(names)-most)
+	const maxNames = 5
+	if len(names) > maxNames {
+		return fmt.Sprintf("%s and %d more", strings.Join(names[:maxNames], ", "), len(names)-maxNames)
 	}
 	return strings.Join(names, ", ")
 }
 
-func (r *run) message(format string, args ...any) { r.say(r.OnMessage, format, args) }
+func (r *run) message(format string, args ...any) { r.enqueueMessage(r.OnMessage, format, args) }
 
-func (r *run) warn(format string, args ...any) { r.say(r.OnWarning, format, args) }
+func (r *run) warn(format string, args ...any) { r.enqueueMessage(r.OnWarning, format, args) }
 
-func (r *run) say(to func(string), format string, args []any) {
+func (r *run) enqueueMessage(to func(string), format string, args []any) {
 	if to != nil {
 		r.notifier.enqueue(func() { to(fmt.Sprintf(format, args...)) })
 	}

@@ -37,7 +37,7 @@ func Run(ctx context.Context, c Command, lease Lease) (o Outcome, err error) {
 	if lease != nil {
 		return o, ErrUnsupported
 	}
-	path, err := c.find()
+	path, err := c.findExecutable()
 	if err != nil {
 		return o, err
 	}
@@ -49,19 +49,19 @@ func Run(ctx context.Context, c Command, lease Lease) (o Outcome, err error) {
 		onEnd := r.OnStart()
 		defer func() { onEnd(r.wasInterrupted, err) }()
 	}
-	defer r.listen()()
+	defer r.handleSignals()()
 	if r.job, err = winproc.NewJob(); err != nil {
 		return o, err
 	}
 	defer r.job.Close()
 	cmd, err := r.start(path)
 	if errors.Is(err, windows.ERROR_BAD_EXE_FORMAT) {
-		err = errNoProgram
+		err = errNotExecutable
 	}
 	if err != nil {
 		return o, startError(c.Argv[0], err)
 	}
-	err = r.watch(ctx, cmd.Process)
+	err = r.eventLoop(ctx, cmd.Process)
 	_ = cmd.Wait() // waits for the remaining output; the exit code is read below
 	if o.Code = cmd.ProcessState.ExitCode(); uint32(o.Code) == uint32(windows.STATUS_CONTROL_C_EXIT) {
 		o.Code, o.Signal = 128+int(syscall.SIGINT), syscall.SIGINT
@@ -69,8 +69,8 @@ func Run(ctx context.Context, c Command, lease Lease) (o Outcome, err error) {
 	return o, err
 }
 
-// errNoProgram replaces a Windows error message that contains a literal %1 instead of the file name.
-var errNoProgram = errors.New("not a Windows executable; if it is a script, put its interpreter before it, such as 'powershell -File' or 'bash'")
+// errNotExecutable replaces a Windows error message that contains a literal %1 instead of the file name.
+var errNotExecutable = errors.New("not a Windows executable; if it is a script, put its interpreter before it, such as 'powershell -File' or 'bash'")
 
 // run is the state of one Run call.
 type run struct {
@@ -81,7 +81,7 @@ type run struct {
 }
 
 // handleSignals installs handlers for Ctrl-C and for the console being closed, which Go reports as SIGTERM.
-func (r *run) listen() (stop func()) {
+func (r *run) handleSignals() (stop func()) {
 	if r.IgnoreSignals {
 		return func() {}
 	}
@@ -98,7 +98,7 @@ func (r *run) listen() (stop func()) {
 }
 
 // drainTimeout limits the wait for EOF on output pipes that a surviving process keeps open.
-const outputTime = time.Second
+const drainTimeout = time.Second
 
 // start creates the command suspended, adds it to the job object, and then resumes it. Otherwise the command
 // could start a child outside the job object.
@@ -106,7 +106,7 @@ func (r *run) start(path string) (*exec.Cmd, error) {
 	cmd := &exec.Cmd{Path: path, Args: r.Argv, Env: r.Env, Dir: r.Dir, Stdout: r.Stdout, Stderr: r.Stderr}
 	cmd.SysProcAttr = &syscall.SysProcAttr{CreationFlags: windows.CREATE_SUSPENDED}
 	if r.Survivors == SurvivorsLeave {
-		cmd.WaitDelay = outputTime
+		cmd.WaitDelay = drainTimeout
 	}
 	if err := quoteForCmd(cmd); err != nil {
 		return nil, err
@@ -143,20 +143,20 @@ func (r *run) start(path string) (*exec.Cmd, error) {
 const killedExitCode = 128 + int(syscall.SIGKILL)
 
 // leftoverPollInterval is how often Run checks whether the job's remaining processes have exited.
-const leftoverPause = 10 * time.Millisecond
+const leftoverPollInterval = 10 * time.Millisecond
 
-// watch handles events until the job is over. If ctx was cancelled, it returns the cause.
-func (r *run) watch(ctx context.Context, first *os.Process) (cause error) {
+// eventLoop handles events until the job is over. If ctx was cancelled, it returns the cause.
+func (r *run) eventLoop(ctx context.Context, mainProcess *os.Process) (cause error) {
 	exited := make(chan struct{})
 	go func() { // exits when the process does
 		defer close(exited)
-		_ = first.WithHandle(func(h uintptr) { _, _ = windows.WaitForSingleObject(windows.Handle(h), windows.INFINITE) })
+		_ = mainProcess.WithHandle(func(h uintptr) { _, _ = windows.WaitForSingleObject(windows.Handle(h), windows.INFINITE) })
 	}()
 	var check, graceExpired <-chan time.Time
 	for done, firstEnded := ctx.Done(), exited; ; {
 		select {
 		case <-firstEnded:
-			firstEnded, check = nil, time.Tick(leftoverPause)
+			firstEnded, check = nil, time.Tick(leftoverPollInterval)
 			if r.Survivors == SurvivorsLeave && cause == nil && !r.wasInterrupted {
 				r.job.DisableKillOnClose()
 				return nil

@@ -35,8 +35,8 @@ func isPlainScript(path string) bool {
 	return readable && !strings.ContainsRune(line, 0)
 }
 
-// explainScript improves the "not found" error for a script that exists but whose #! interpreter does not.
-func explainScript(path string, err error) error {
+// explainMissingInterpreter improves the "not found" error for a script that exists but whose #! interpreter does not.
+func explainMissingInterpreter(path string, err error) error {
 	if !errors.Is(err, ErrNotFound) {
 		return err
 	}

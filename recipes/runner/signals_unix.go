@@ -12,9 +12,9 @@ import (
 	"github.com/zooctl/zooctl/recipes/runner/internal/watchdog"
 )
 
-// listen installs handlers for the signals that Run forwards. A signal that was ignored at startup, as under
+// handleSignals installs handlers for the signals that Run forwards. A signal that was ignored at startup, as under
 // nohup, stays ignored here and in the command.
-func (r *run) listen() (stop func()) {
+func (r *run) handleSignals() (stop func()) {
 	if r.IgnoreSignals {
 		return func() {}
 	}
@@ -43,19 +43,19 @@ func (r *run) listen() (stop func()) {
 func (r *run) forwardPending() {
 	for range len(r.signals) {
 		if s, ok := (<-r.signals).(syscall.Signal); ok {
-			r.forward(s)
+			r.forwardSignal(s)
 		}
 	}
 }
 
 // forwardSignal forwards a signal that this program received to the job.
-func (r *run) forward(s syscall.Signal) {
+func (r *run) forwardSignal(s syscall.Signal) {
 	switch s {
 	case syscall.SIGTSTP:
-		r.stopWithJob()
+		r.suspendWithJob()
 		return
 	case syscall.SIGCONT:
-		if r.returnTerminal(); r.isPaused() { // this program may be in the foreground again
+		if r.returnTerminalToJob(); r.isPaused() { // this program may be in the foreground again
 			return
 		}
 		r.jobWaitsSince = time.Time{} // once resumed, the job requests the terminal again
@@ -68,7 +68,7 @@ func (r *run) forward(s syscall.Signal) {
 }
 
 func (r *run) signal(s syscall.Signal) {
-	r.request(watchdog.Request{Kind: watchdog.Forward, Signal: s})
+	r.sendRequest(watchdog.Request{Kind: watchdog.Forward, Signal: s})
 }
 
 func (r *run) interrupt(s syscall.Signal) {

@@ -25,25 +25,25 @@ func (r *run) start(path string) error {
 		err = syscall.EINVAL
 	}
 	if err != nil {
-		r.pipes.abandon()
+		r.pipes.closeAll()
 		return startError(r.Argv[0], err)
 	}
 	job := watchdog.Job{Path: path, Dir: r.Dir, Argv: r.Argv, Env: r.Env, Terminal: r.tty != nil, OwnerGroup: syscall.Getpgrp(), Rules: r.rules()}
 	for _, f := range r.tty.addIfForeground(files, r.Stdin, r.Stdout) {
 		job.Files = append(job.Files, int(f.Fd())) // Fd also sets blocking mode, which programs expect
 	}
-	r.jobWants, job.Observed = r.tty.isGiven(), r.isObservedFromStart()
-	r.observeOwnGroup()
+	r.jobWantsTerminal, job.Observed = r.tty.isGivenToJob(), r.needsSentinelAtStart()
+	r.startOwnSentinel()
 	err = r.launch(job)
 	if errors.Is(err, syscall.ENOEXEC) && isPlainScript(path) {
 		job.Path, job.Argv = scriptShell, slices.Concat([]string{"sh", "--", path}, r.Argv[1:])
 		err = r.launch(job)
 	}
 	if err != nil {
-		r.pipes.abandon()
-		return explainScript(path, startError(r.Argv[0], err))
+		r.pipes.closeAll()
+		return explainMissingInterpreter(path, startError(r.Argv[0], err))
 	}
-	r.pipes.started()
+	r.pipes.startCopying()
 	return nil
 }
 
@@ -70,7 +70,7 @@ func (r *run) launch(job watchdog.Job) error {
 			return syscall.EAGAIN
 		}
 		disableWatchdogs(r.session.Conn())
-		err = fmt.Errorf("%w: %w", errNoWatchdog, errNoRoom)
+		err = fmt.Errorf("%w: %w", errNoWatchdog, errProcessLimit)
 	}
 	if !errors.Is(err, errNoWatchdog) {
 		return err
@@ -83,7 +83,7 @@ func (r *run) launch(job watchdog.Job) error {
 	return r.launchDirectly(job)
 }
 
-var errNoRoom = errors.New("the limit of processes is too low to start one")
+var errProcessLimit = errors.New("the limit of processes is too low to start one")
 
 // isAtProcessLimit reports whether the process limit kept a job from starting. A watchdog that cannot create
 // a thread exits without reporting why.
@@ -113,8 +113,8 @@ func (r *run) requestStart(job watchdog.Job) error {
 	if err != nil {
 		return fmt.Errorf("%w: %w", errNoWatchdog, err)
 	}
-	r.requested = time.Now()
-	if err := g.send(watchdog.Request{Kind: watchdog.Start, Job: job, Lease: r.leaseTimes()}); err != nil {
+	r.startRequestedAt = time.Now()
+	if err := g.send(watchdog.Request{Kind: watchdog.Start, Job: job, Lease: r.leaseDeadlines()}); err != nil {
 		pool.discard(g)
 		return fmt.Errorf("%w: %w", errNoWatchdog, err)
 	}
@@ -123,44 +123,44 @@ func (r *run) requestStart(job watchdog.Job) error {
 	case !alive && g.missedRequest():
 		pool.discard(g)
 		return fmt.Errorf("%w: %w", errNoWatchdog, g.lastErr)
-	case alive && report.Kind == watchdog.Unfit:
-		pool.giveBackUnfit(g)
+	case alive && report.Kind == watchdog.OutOfResources:
+		pool.releaseExhausted(g)
 		return fmt.Errorf("%w: %w", errNoWatchdog, report.Errno)
-	case alive && report.Kind == watchdog.Failed && report.Errno == syscall.EAGAIN && g.isSlot:
+	case alive && report.Kind == watchdog.StartFailed && report.Errno == syscall.EAGAIN && g.isSlot:
 		g.stop()
-		if pool.giveBack(nil); pool.hasIdle() { // an idle slot already has a subreaper process, so retry with that slot
+		if pool.release(nil); pool.hasIdle() { // an idle slot already has a subreaper process, so retry with that slot
 			return r.requestStart(job)
 		}
 		return report.Errno
-	case alive && report.Kind == watchdog.Failed:
-		pool.giveBack(g)
+	case alive && report.Kind == watchdog.StartFailed:
+		pool.release(g)
 		return report.Errno
 	}
 	g.subreaperPID = report.Keeper
 	r.supervisor, r.pool, r.watchdog = g, pool, g // if the watchdog has been killed, eventLoop detects that
-	r.mainPID, r.group, r.keysKnown = report.First, report.Group, report.ChecksSender
+	r.mainPID, r.group, r.seesAllKeySignals = report.First, report.Group, report.ChecksSender
 	return nil
 }
 
 // launchDirectly starts job as a child of this program, without a watchdog.
 func (r *run) launchDirectly(job watchdog.Job) (err error) {
 	if r.tty != nil {
-		stops.mu.Lock()
-		defer stops.mu.Unlock()
+		stopSignalState.mu.Lock()
+		defer stopSignalState.mu.Unlock()
 	}
-	r.adoption.begin(0)
-	lease := r.leaseTimes()
+	r.orphans.setNoWatchdog(0)
+	lease := r.leaseDeadlines()
 	r.mainPID, err = startChild(func() (int, error) {
-		r.supervisor = superviseInProcess(r.adoption, func(s *watchdog.Supervisor) {
+		r.supervisor = superviseInProcess(r.orphans, func(s *watchdog.Supervisor) {
 			runtime.LockOSThread() // keep the forking thread alive; see Supervisor.Run
 			defer runtime.UnlockOSThread()
 			s.Run(job, lease)
 		})
 		report := <-r.supervisor.reports()
-		if report.Kind == watchdog.Failed {
+		if report.Kind == watchdog.StartFailed {
 			return 0, report.Errno
 		}
-		r.adoption.begin(report.First)
+		r.orphans.setNoWatchdog(report.First)
 		return report.First, nil
 	})
 	r.group = r.mainPID
@@ -174,7 +174,7 @@ var orphanedJobs atomic.Int32
 // stay alive, because nothing else would terminate those jobs.
 func awaitOtherOrphans() {
 	for orphanedJobs.Load() > 0 {
-		time.Sleep(minRenewal)
+		time.Sleep(minRenewInterval)
 	}
 }
 
@@ -188,9 +188,9 @@ func (r *run) terminateOrphans() {
 	r.watchdog.stop()
 	r.watchdog = nil
 	r.warn("%v: stopping the command", ErrGuardKilled)
-	r.adoption.begin(r.group)
-	group, requested, rules, lease := r.group, r.requested, r.rules(), r.leaseTimes()
-	r.supervisor = superviseInProcess(r.adoption, func(s *watchdog.Supervisor) { s.TerminateOrphans(group, requested, rules, lease) })
+	r.orphans.setNoWatchdog(r.group)
+	group, requested, rules, lease := r.group, r.startRequestedAt, r.rules(), r.leaseDeadlines()
+	r.supervisor = superviseInProcess(r.orphans, func(s *watchdog.Supervisor) { s.TerminateOrphans(group, requested, rules, lease) })
 }
 
 // releaseWatchdog frees the watchdog for the next job. If it still has daemons as children, it is stopped
@@ -204,7 +204,7 @@ func (r *run) releaseWatchdog() {
 	case r.watchdog == nil:
 		forgetChild(r.mainPID)
 	case r.childless:
-		r.pool.giveBack(r.watchdog)
+		r.pool.release(r.watchdog)
 	default:
 		r.pool.discard(r.watchdog)
 	}

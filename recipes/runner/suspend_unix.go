@@ -11,7 +11,7 @@ import (
 	"time"
 )
 
-const notSuspended = "not stopped: Ctrl-Z is ignored because a suspended command would lose its lock"
+const suspendRejectedMessage = "not stopped: Ctrl-Z is ignored because a suspended command would lose its lock"
 
 var (
 	leasedJobs     atomic.Int32 // number of jobs under a lease; their leases would expire if this program were suspended
@@ -20,7 +20,7 @@ var (
 
 // busyAfterJob is how long a worker keeps rejecting Ctrl-Z after a job exits. The worker still holds a claim
 // on an item while it records the result and starts the next job.
-const betweenJobs = time.Second
+const busyAfterJob = time.Second
 
 // suspension is the state of the SIGTSTP handler for parallel jobs.
 var suspension struct {
@@ -51,7 +51,7 @@ func (r *run) preventSuspension() (allow func()) {
 	return func() {
 		suspension.Lock()
 		defer suspension.Unlock()
-		suspension.busyUntil = time.Now().Add(betweenJobs)
+		suspension.busyUntil = time.Now().Add(busyAfterJob)
 		leasedJobs.Add(-1)
 	}
 }
@@ -69,7 +69,7 @@ func handleSuspend(jobControl bool) {
 	suspension.Unlock()
 	if busy {
 		if continuePipeline(); onMessage != nil {
-			onMessage(notSuspended)
+			onMessage(suspendRejectedMessage)
 		}
 	}
 }

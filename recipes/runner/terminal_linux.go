@@ -32,12 +32,12 @@ func isStopped(pid int) bool {
 	return p.State == 'T'
 }
 
-// tree returns a process and its descendants.
-func tree(pid int) (all []watchdog.Process) {
+// processAndDescendants returns a process and its descendants.
+func processAndDescendants(pid int) (all []watchdog.Process) {
 	if p, exists := watchdog.Inspect(pid); exists && pid > 0 {
 		all = append(all, p)
 		for _, child := range watchdog.Children(pid) {
-			all = append(all, tree(child)...)
+			all = append(all, processAndDescendants(child)...)
 		}
 	}
 	return all
@@ -45,8 +45,8 @@ func tree(pid int) (all []watchdog.Process) {
 
 // continueStopped resumes the stopped members of group in the process tree rooted at mainProcess. Sending
 // SIGCONT to the whole group would also discard a stop signal that its signal sentinel has just received.
-func continueStopped(first, group int) {
-	for _, p := range tree(first) {
+func continueStopped(mainProcess, group int) {
+	for _, p := range processAndDescendants(mainProcess) {
 		if p.Group == group && p.State == 'T' {
 			_ = syscall.Kill(p.PID, syscall.SIGCONT) // it may have exited
 		}
@@ -54,6 +54,6 @@ func continueStopped(first, group int) {
 }
 
 // hasDescendantIn reports whether mainProcess or one of its descendants is in the given process group.
-func hasDescendantIn(first, group int) bool {
-	return slices.ContainsFunc(tree(first), func(p watchdog.Process) bool { return p.Group == group })
+func hasDescendantIn(mainProcess, group int) bool {
+	return slices.ContainsFunc(processAndDescendants(mainProcess), func(p watchdog.Process) bool { return p.Group == group })
 }

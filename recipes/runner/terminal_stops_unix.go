@@ -13,10 +13,10 @@ import (
 // stopSignals are the signals that the kernel sends to a background process group that accesses the terminal.
 var stopSignals = []syscall.Signal{syscall.SIGTTIN, syscall.SIGTTOU}
 
-// stops tracks the handling of stopSignals. They are caught while a job runs, so they do not suspend this
+// stopSignalState tracks the handling of stopSignals. They are caught while a job runs, so they do not suspend this
 // program. Catching them also gives the command their default action, even if this program inherited them as
 // ignored, as under tmux.
-var stops struct {
+var stopSignalState struct {
 	mu        sync.Mutex // also held while this program starts a command, which would inherit an ignored signal
 	listeners []chan os.Signal
 	ignored   []syscall.Signal // signals that were ignored before the first listener
@@ -24,22 +24,22 @@ var stops struct {
 
 // listenForStops relays SIGTTIN and SIGTTOU to c until stop is called.
 func listenForStops(c chan os.Signal) (stop func()) {
-	stops.mu.Lock()
-	defer stops.mu.Unlock()
-	if len(stops.listeners) == 0 {
-		stops.ignored = slices.DeleteFunc(slices.Clone(stopSignals), func(s syscall.Signal) bool { return !isIgnored(s) })
+	stopSignalState.mu.Lock()
+	defer stopSignalState.mu.Unlock()
+	if len(stopSignalState.listeners) == 0 {
+		stopSignalState.ignored = slices.DeleteFunc(slices.Clone(stopSignals), func(s syscall.Signal) bool { return !isIgnored(s) })
 	}
-	stops.listeners = append(stops.listeners, c)
+	stopSignalState.listeners = append(stopSignalState.listeners, c)
 	signal.Notify(c, syscall.SIGTTIN, syscall.SIGTTOU)
 	return func() {
-		stops.mu.Lock()
-		defer stops.mu.Unlock()
+		stopSignalState.mu.Lock()
+		defer stopSignalState.mu.Unlock()
 		signal.Stop(c)
-		if stops.listeners = slices.DeleteFunc(stops.listeners, func(other chan os.Signal) bool { return other == c }); len(stops.listeners) > 0 {
+		if stopSignalState.listeners = slices.DeleteFunc(stopSignalState.listeners, func(other chan os.Signal) bool { return other == c }); len(stopSignalState.listeners) > 0 {
 			return
 		}
 		for _, s := range stopSignals {
-			if signal.Ignore(s); !slices.Contains(stops.ignored, s) {
+			if signal.Ignore(s); !slices.Contains(stopSignalState.ignored, s) {
 				restoreDefault(s)
 			}
 		}
@@ -48,11 +48,11 @@ func listenForStops(c chan os.Signal) (stop func()) {
 
 // withSIGTTOUIgnored calls f, which can then change the terminal from the background.
 func withSIGTTOUIgnored(f func()) {
-	stops.mu.Lock()
-	defer stops.mu.Unlock()
+	stopSignalState.mu.Lock()
+	defer stopSignalState.mu.Unlock()
 	signal.Ignore(syscall.SIGTTOU)
 	f()
-	for _, c := range stops.listeners {
+	for _, c := range stopSignalState.listeners {
 		signal.Notify(c, syscall.SIGTTOU)
 	}
 }

@@ -18,10 +18,10 @@ type terminal struct {
 	requests     chan os.Signal // SIGTTIN and SIGTTOU sent to this program's process group
 	stopRequests func()
 
-	given        bool // the terminal was given to the job and not taken back
-	givenAtStart bool
-	modes        *unix.Termios // saved before the job first got the terminal
-	yielded      bool          // another program in the pipeline got the terminal, so modes may be stale
+	givenToJob     bool // the terminal was given to the job and not taken back
+	givenAtStart   bool
+	modes          *unix.Termios // saved before the job first got the terminal
+	usedByPipeline bool          // another program in the pipeline got the terminal, so modes may be stale
 }
 
 // openTerminal returns the controlling terminal, or nil.
@@ -51,24 +51,24 @@ func (t *terminal) readModes() *unix.Termios {
 // this program to be in the foreground, and the command's stdin and stdout to be the terminal. In a pipeline
 // other programs may need the terminal, so the command gets it only when it tries to use it.
 func (t *terminal) addIfForeground(files []*os.File, stdin, stdout any) []*os.File {
-	if t == nil || !t.inForeground() || !atTerminal(stdin) || !atTerminal(stdout) {
+	if t == nil || !t.inForeground() || !isTerminalFile(stdin) || !isTerminalFile(stdout) {
 		return files
 	}
-	t.given, t.givenAtStart, t.modes = true, true, t.readModes()
+	t.givenToJob, t.givenAtStart, t.modes = true, true, t.readModes()
 	return append(files, t.file)
 }
 
-func (t *terminal) isGiven() bool { return t != nil && t.given }
+func (t *terminal) isGivenToJob() bool { return t != nil && t.givenToJob }
 
-// ownRequests delivers a signal when this program's process group uses the terminal from the background.
-func (t *terminal) ownRequests() <-chan os.Signal {
+// ownGroupRequests delivers a signal when this program's process group uses the terminal from the background.
+func (t *terminal) ownGroupRequests() <-chan os.Signal {
 	if t == nil {
 		return nil
 	}
 	return t.requests
 }
 
-func atTerminal(f any) bool {
+func isTerminalFile(f any) bool {
 	file, ok := f.(*os.File)
 	if !ok || file == nil {
 		return false
@@ -86,7 +86,7 @@ func atTerminal(f any) bool {
 }
 
 // foregroundGroup returns the terminal's foreground process group, or 0 on error.
-func (t *terminal) owner() int {
+func (t *terminal) foregroundGroup() int {
 	group, err := unix.IoctlGetInt(int(t.file.Fd()), unix.TIOCGPGRP)
 	if err != nil {
 		return 0
@@ -95,11 +95,11 @@ func (t *terminal) owner() int {
 }
 
 // inForeground reports whether this program is in the foreground.
-func (t *terminal) inForeground() bool { return t.owner() == unix.Getpgrp() }
+func (t *terminal) inForeground() bool { return t.foregroundGroup() == unix.Getpgrp() }
 
-// give makes group the foreground group if this program is in the foreground, and reports whether it
+// giveTo makes group the foreground group if this program is in the foreground, and reports whether it
 // did.
-func (t *terminal) give(group int) bool {
+func (t *terminal) giveTo(group int) bool {
 	if t == nil || !t.inForeground() {
 		return false
 	}
@@ -109,7 +109,7 @@ func (t *terminal) give(group int) bool {
 	if !t.setForeground(group) {
 		return false
 	}
-	t.given = true
+	t.givenToJob = true
 	return true
 }
 
@@ -117,15 +117,15 @@ func (t *terminal) give(group int) bool {
 // stale, it also restores them, which a killed command cannot do. It leaves the terminal alone if a live
 // group other than jobGroups, such as the shell's, has taken it.
 func (t *terminal) takeBack(jobGroups ...int) {
-	if t == nil || !t.given {
+	if t == nil || !t.givenToJob {
 		return
 	}
-	t.given = false
-	owner := t.owner()
+	t.givenToJob = false
+	owner := t.foregroundGroup()
 	if !slices.Contains(jobGroups, owner) && owner != 0 && syscall.Kill(-owner, 0) != syscall.ESRCH {
 		return
 	}
-	if t.setForeground(unix.Getpgrp()) && t.modes != nil && !t.yielded {
+	if t.setForeground(unix.Getpgrp()) && t.modes != nil && !t.usedByPipeline {
 		withSIGTTOUIgnored(func() {
 			_ = unix.IoctlSetTermios(int(t.file.Fd()), setModes, t.modes) // if this fails, the user can reset the terminal
 		})
@@ -135,29 +135,29 @@ func (t *terminal) takeBack(jobGroups ...int) {
 // reclaimForPipeline moves this program's process group to the foreground without restoring the terminal
 // modes, and reports whether the group is now in the foreground. It takes the terminal from the job or from a
 // descendant's group, as with a nested zooctl, but never from the calling shell.
-func (t *terminal) yield(group, first int) bool {
-	owner := t.owner()
-	if t.given && (owner == group || owner == first || hasDescendantIn(first, owner)) && t.setForeground(unix.Getpgrp()) {
-		t.given, t.yielded = false, true
+func (t *terminal) reclaimForPipeline(group, mainProcess int) bool {
+	owner := t.foregroundGroup()
+	if t.givenToJob && (owner == group || owner == mainProcess || hasDescendantIn(mainProcess, owner)) && t.setForeground(unix.Getpgrp()) {
+		t.givenToJob, t.usedByPipeline = false, true
 	}
 	return t.inForeground()
 }
 
 // setForeground makes group the foreground group. It returns false if group is not in the terminal's session.
 func (t *terminal) setForeground(group int) (ok bool) {
-	withSIGTTOUIgnored(func() { ok = t.set(group) == nil })
+	withSIGTTOUIgnored(func() { ok = t.tcsetpgrp(group) == nil })
 	return ok
 }
 
-// letOwnWritePass briefly ignores SIGTTOU in case this program caused s itself. After 'stty tostop', printing
+// allowBackgroundWrite briefly ignores SIGTTOU in case this program caused s itself. After 'stty tostop', printing
 // a message from the background raises SIGTTOU, and the write would be retried forever.
-func (t *terminal) letOwnWritePass(s syscall.Signal) {
+func (t *terminal) allowBackgroundWrite(s syscall.Signal) {
 	if modes := t.readModes(); s == syscall.SIGTTOU && modes != nil && modes.Lflag&unix.TOSTOP != 0 {
 		withSIGTTOUIgnored(func() { time.Sleep(time.Millisecond) })
 	}
 }
 
-func (t *terminal) set(group int) error {
+func (t *terminal) tcsetpgrp(group int) error {
 	return unix.IoctlSetPointerInt(int(t.file.Fd()), unix.TIOCSPGRP, group)
 }
 

@@ -28,17 +28,17 @@ type watchdogPool struct {
 
 	// Parallel jobs share one watchdog, in which each job has a slot: its own socket and subreaper process.
 	// These fields are protected by selectMu.
-	chooseMu    sync.Mutex
-	shared      *watchdogProcess
-	hasNoSlots  bool      // sharing failed, so each job needs its own watchdog
-	noRoomUntil time.Time // until then, the process limit is assumed too low for a watchdog
+	selectMu      sync.Mutex
+	shared        *watchdogProcess
+	slotsDisabled bool      // sharing failed, so each job needs its own watchdog
+	disabledUntil time.Time // until then, the process limit is assumed too low for a watchdog
 
 	// The following fields are protected by pools.mu.
-	idle     []*watchdogProcess
-	exiting  []*watchdogProcess // killed by DismissGuard and not yet reaped
-	busy     int
-	ended    bool // the session has ended
-	orphaned int  // number of jobs whose watchdog was killed
+	idle         []*watchdogProcess
+	exiting      []*watchdogProcess // killed by DismissGuard and not yet reaped
+	borrowed     int
+	sessionEnded bool // the session has ended
+	orphaned     int  // number of jobs whose watchdog was killed
 }
 
 var pools = struct {
@@ -52,14 +52,14 @@ func Guard(c *ops.Conn) error {
 	ownprocess.ReserveThreads() // do this first, because the watchdog may use up the process limit
 	pools.mu.Lock()
 	p := pools.all[c]
-	guarded := p != nil && p.busy > 0
+	guarded := p != nil && p.borrowed > 0
 	pools.mu.Unlock()
 	if guarded {
 		return nil
 	}
 	p, g, err := borrowWatchdog(c, false)
 	if err == nil {
-		p.giveBack(g)
+		p.release(g)
 	}
 	return err
 }
@@ -69,13 +69,13 @@ func Guard(c *ops.Conn) error {
 func DismissGuard(c *ops.Conn) {
 	pools.mu.Lock()
 	defer pools.mu.Unlock()
-	if p := pools.all[c]; p != nil && p.busy == 0 {
+	if p := pools.all[c]; p != nil && p.borrowed == 0 {
 		killAll(p.idle)
 		p.idle, p.exiting = nil, append(p.exiting, p.idle...)
 	}
 }
 
-// borrowWatchdog returns an idle watchdog. The caller must pass it to giveBack or discard.
+// borrowWatchdog returns an idle watchdog. The caller must pass it to release or discard.
 func borrowWatchdog(c *ops.Conn, parallel bool) (p *watchdogPool, g *watchdogProcess, err error) {
 	pools.mu.Lock()
 	p, known := pools.all[c]
@@ -83,30 +83,30 @@ func borrowWatchdog(c *ops.Conn, parallel bool) (p *watchdogPool, g *watchdogPro
 		p = newWatchdogPool(c)
 		pools.all[c] = p
 	}
-	p.busy++
-	parallel = parallel || p.busy > 1
+	p.borrowed++
+	parallel = parallel || p.borrowed > 1
 	pools.mu.Unlock()
 	if !known && c != nil {
-		c.AtEnd(p.endWithSession)
+		c.AtEnd(p.onSessionEnd)
 	}
-	if g, err = p.choose(parallel); err != nil {
-		p.giveBack(nil)
+	if g, err = p.selectWatchdog(parallel); err != nil {
+		p.release(nil)
 	}
 	return p, g, err
 }
 
-// choose returns an idle watchdog or slot, creating one if necessary. The first parallel job turns its
+// selectWatchdog returns an idle watchdog or slot, creating one if necessary. The first parallel job turns its
 // watchdog into the shared watchdog.
-func (p *watchdogPool) choose(parallel bool) (g *watchdogProcess, err error) {
-	p.chooseMu.Lock()
-	defer p.chooseMu.Unlock()
-	if time.Now().Before(p.noRoomUntil) {
+func (p *watchdogPool) selectWatchdog(parallel bool) (g *watchdogProcess, err error) {
+	p.selectMu.Lock()
+	defer p.selectMu.Unlock()
+	if time.Now().Before(p.disabledUntil) {
 		return nil, syscall.EAGAIN
 	}
 	if p.shared != nil && !p.shared.isAlive() {
 		p.stopShared()
 	}
-	sharing := watchdog.CanShare && p.conn != nil && !p.hasNoSlots
+	sharing := watchdog.SupportsParallelJobs && p.conn != nil && !p.slotsDisabled
 	if g = p.takeUsable(); g == nil && sharing && p.shared != nil && p.shared.canTakeJob() {
 		return p.shared.addSlot()
 	}
@@ -129,15 +129,15 @@ func (p *watchdogPool) stopShared() {
 
 // releaseExhausted undoes borrowWatchdog for a watchdog that lacked the resources to start a job. If g is a
 // slot, it is closed and the pool creates no more slots.
-func (p *watchdogPool) giveBackUnfit(g *watchdogProcess) {
+func (p *watchdogPool) releaseExhausted(g *watchdogProcess) {
 	if g.isSlot {
-		p.chooseMu.Lock()
-		p.hasNoSlots = true
-		p.chooseMu.Unlock()
+		p.selectMu.Lock()
+		p.slotsDisabled = true
+		p.selectMu.Unlock()
 		g.stop()
 		g = nil
 	}
-	p.giveBack(g)
+	p.release(g)
 }
 
 // disableWatchdogs stops a session's idle watchdogs and starts no new ones for a minute. At the process
@@ -149,17 +149,17 @@ func disableWatchdogs(c *ops.Conn) {
 	if p == nil {
 		return
 	}
-	p.chooseMu.Lock()
-	defer p.chooseMu.Unlock()
+	p.selectMu.Lock()
+	defer p.selectMu.Unlock()
 	pools.mu.Lock()
-	idle, unused := p.idle, p.busy == 0
+	idle, unused := p.idle, p.borrowed == 0
 	p.idle = nil
 	pools.mu.Unlock()
 	if stopAll(idle); unused {
 		p.stopShared()
 	}
-	if time.Now().After(p.noRoomUntil) {
-		p.noRoomUntil = time.Now().Add(time.Minute)
+	if time.Now().After(p.disabledUntil) {
+		p.disabledUntil = time.Now().Add(time.Minute)
 	}
 }
 
@@ -168,7 +168,7 @@ func newWatchdogPool(c *ops.Conn) *watchdogPool {
 		return &watchdogPool{files: sync.OnceValues(openNull)}
 	}
 	p := &watchdogPool{conn: c, files: sync.OnceValues(openSessionPipe)}
-	if prepared := spare.Swap(nil); prepared != nil {
+	if prepared := unclaimedSpare.Swap(nil); prepared != nil {
 		p.files = prepared.files
 		p.spare.Store(prepared)
 	}
@@ -241,10 +241,10 @@ func openSessionPipe() ([2]*os.File, error) {
 	return [2]*os.File{live, over}, err
 }
 
-// giveBack undoes borrowWatchdog. If g is not nil, it is kept for the next job.
-func (p *watchdogPool) giveBack(g *watchdogProcess) {
+// release undoes borrowWatchdog. If g is not nil, it is kept for the next job.
+func (p *watchdogPool) release(g *watchdogProcess) {
 	p.update(func() {
-		p.busy--
+		p.borrowed--
 		if g == nil {
 			return
 		}
@@ -264,7 +264,7 @@ func (p *watchdogPool) discard(g *watchdogProcess) {
 // replaceWatchdog accounts for a borrowed watchdog that was stopped, and makes sure that a live session still
 // has a watchdog.
 func (p *watchdogPool) replaceWatchdog() {
-	p.giveBack(nil)
+	p.release(nil)
 	if p.conn != nil && p.conn.Err() == nil {
 		_ = Guard(p.conn) // if this fails, the next job tries again and reports the error
 	}
@@ -299,27 +299,27 @@ func (p *watchdogPool) stopIfIdle(g *watchdogProcess) {
 	}
 }
 
-func (p *watchdogPool) endWithSession() { p.update(func() { p.ended = true }) }
+func (p *watchdogPool) onSessionEnd() { p.update(func() { p.sessionEnded = true }) }
 
 // update calls change under the lock. If the session has ended, it then stops the unused watchdogs, and
 // removes the pool once none is borrowed.
 func (p *watchdogPool) update(change func()) {
 	pools.mu.Lock()
 	change()
-	var needless []*watchdogProcess
-	if p.ended {
-		needless, p.idle, p.exiting = append(p.idle, p.exiting...), nil, nil
+	var toStop []*watchdogProcess
+	if p.sessionEnded {
+		toStop, p.idle, p.exiting = append(p.idle, p.exiting...), nil, nil
 	}
-	last := p.ended && p.busy == 0 && pools.all[p.conn] == p
+	last := p.sessionEnded && p.borrowed == 0 && pools.all[p.conn] == p
 	if last {
 		delete(pools.all, p.conn)
 	}
 	pools.mu.Unlock()
-	stopAll(needless)
+	stopAll(toStop)
 	if last {
-		p.chooseMu.Lock()
+		p.selectMu.Lock()
 		p.stopShared()
-		p.chooseMu.Unlock()
+		p.selectMu.Unlock()
 		closeFiles(p.files)
 	}
 }

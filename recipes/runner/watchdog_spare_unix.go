@@ -13,38 +13,38 @@ import (
 
 // spareWatchdog is a watchdog that [PrepareGuard] started before its ZooKeeper session was opened.
 type spareWatchdog struct {
-	files   func() ([2]*os.File, error)
-	started func() (*watchdogProcess, error) // starts the watchdog on the first call, and returns the same result afterwards
+	files     func() ([2]*os.File, error)
+	startOnce func() (*watchdogProcess, error) // starts the watchdog on the first call, and returns the same result afterwards
 }
 
 // unclaimedSpare holds the watchdog from PrepareGuard until a session takes it.
-var spare atomic.Pointer[spareWatchdog]
+var unclaimedSpare atomic.Pointer[spareWatchdog]
 
 // PrepareGuard starts a watchdog in advance for the next session that needs one. A watchdog takes longer to
 // start than a nearby server takes to grant a lock, so call PrepareGuard before opening the session. stop
 // terminates the watchdog unless a session has claimed it.
 func PrepareGuard() (stop func()) {
 	s := &spareWatchdog{files: sync.OnceValues(openSessionPipe)}
-	s.started = sync.OnceValues(func() (*watchdogProcess, error) {
+	s.startOnce = sync.OnceValues(func() (*watchdogProcess, error) {
 		files, err := s.files()
 		if err != nil {
 			return nil, err
 		}
 		return startWatchdog("", files)
 	})
-	if !spare.CompareAndSwap(nil, s) {
+	if !unclaimedSpare.CompareAndSwap(nil, s) {
 		return func() {}
 	}
 	if hasLowProcessLimit() { // with a normal limit this can wait until Guard, where it overlaps with the watchdog's startup
 		ownprocess.ReserveThreads()
 	}
 	// Start the watchdog synchronously. With GOMAXPROCS=1, a goroutine would not run until the caller blocks.
-	_, _ = s.started() // claim and stop handle a failure
+	_, _ = s.startOnce() // claim and stop handle a failure
 	return func() {
-		if !spare.CompareAndSwap(s, nil) {
+		if !unclaimedSpare.CompareAndSwap(s, nil) {
 			return
 		}
-		if g, err := s.started(); err == nil {
+		if g, err := s.startOnce(); err == nil {
 			g.stop()
 		}
 		closeFiles(s.files)
@@ -54,7 +54,7 @@ func PrepareGuard() (stop func()) {
 // claim sends the session handle to the watchdog and returns the watchdog. It returns nil if the watchdog
 // failed to start or is no longer usable.
 func (s *spareWatchdog) claim(handle string) *watchdogProcess {
-	g, err := s.started()
+	g, err := s.startOnce()
 	if err != nil {
 		return nil
 	}

@@ -56,12 +56,12 @@ func startWatchdog(handle string, files [2]*os.File) (*watchdogProcess, error) {
 	if err != nil {
 		return nil, err
 	}
-	link, theirs, err := watchdog.NewLink(len(handle))
+	link, childEnd, err := watchdog.NewLink(len(handle))
 	if err != nil {
 		return nil, err
 	}
-	defer func() { _ = syscall.Close(theirs) }() // the watchdog has inherited it
-	g := &watchdogProcess{link: link, dir: workingDir(), inbox: make(chan watchdog.Report, maxPending)}
+	defer func() { _ = syscall.Close(childEnd) }() // the watchdog has inherited it
+	g := &watchdogProcess{link: link, dir: workingDir(), inbox: make(chan watchdog.Report, supervisorQueueSize)}
 	// Send the session handle first, so that the watchdog has it even if this program is killed right after
 	// the fork.
 	if err = link.Send(&watchdog.Request{Kind: watchdog.SetSessionHandle, Ticket: handle}); err == nil {
@@ -69,7 +69,7 @@ func startWatchdog(handle string, files [2]*os.File) (*watchdogProcess, error) {
 			// A separate process group shields the watchdog from signals to this program's group. It stays in
 			// the same Unix session so that the job can use the terminal.
 			return syscall.ForkExec(cmd.Path, cmd.Args, &syscall.ProcAttr{
-				Env: cmd.Env, Files: []uintptr{uintptr(theirs), files[0].Fd(), files[1].Fd()}, Sys: &syscall.SysProcAttr{Setpgid: true},
+				Env: cmd.Env, Files: []uintptr{uintptr(childEnd), files[0].Fd(), files[1].Fd()}, Sys: &syscall.SysProcAttr{Setpgid: true},
 			})
 		})
 	}
@@ -83,16 +83,16 @@ func startWatchdog(handle string, files [2]*os.File) (*watchdogProcess, error) {
 
 // addSlot adds a slot to a shared watchdog, which runs jobs only in slots.
 func (g *watchdogProcess) addSlot() (*watchdogProcess, error) {
-	link, theirs, err := watchdog.NewLink(0)
+	link, childEnd, err := watchdog.NewLink(0)
 	if err != nil {
 		return nil, err
 	}
-	defer func() { _ = syscall.Close(theirs) }() // the watchdog receives its own copy of the descriptor
-	if err := g.send(watchdog.Request{Kind: watchdog.AddSlot, Job: watchdog.Job{Files: []int{theirs}}}); err != nil {
+	defer func() { _ = syscall.Close(childEnd) }() // the watchdog receives its own copy of the descriptor
+	if err := g.send(watchdog.Request{Kind: watchdog.AddSlot, Job: watchdog.Job{Files: []int{childEnd}}}); err != nil {
 		_ = link.Close()
 		return nil, err
 	}
-	slot := &watchdogProcess{pid: g.pid, dir: g.dir, link: link, inbox: make(chan watchdog.Report, maxPending), isSlot: true}
+	slot := &watchdogProcess{pid: g.pid, dir: g.dir, link: link, inbox: make(chan watchdog.Report, supervisorQueueSize), isSlot: true}
 	go slot.receive() // runs until the watchdog exits or stop is called
 	return slot, nil
 }
@@ -105,7 +105,7 @@ func (g *watchdogProcess) closeSlot() {
 		_, alive = g.awaitReport()
 	}
 	_ = g.link.Close()
-	awaitDeath(g.subreaperPID)
+	awaitProcessExit(g.subreaperPID)
 }
 
 func workingDir() string {
@@ -134,7 +134,7 @@ func (g *watchdogProcess) wake() { _ = syscall.Kill(g.pid, syscall.SIGCONT) }
 
 // awaitReport returns the next report, or false if the watchdog has exited.
 func (g *watchdogProcess) awaitReport() (watchdog.Report, bool) {
-	for ticks := time.Tick(slowPoll); ; g.wake() {
+	for ticks := time.Tick(slowPollInterval); ; g.wake() {
 		select {
 		case r, alive := <-g.inbox:
 			return r, alive

@@ -35,7 +35,7 @@ func Divide(keys, members []string) map[string]string {
 	slices.SortFunc(pairs, func(a, b pair) int {
 		return cmp.Or(cmp.Compare(b.score, a.score), cmp.Compare(a.key, b.key), cmp.Compare(a.member, b.member))
 	})
-	load, maxLoad := make(map[string]int, len(members)), maxKeys(len(keys), len(members))
+	load, maxLoad := make(map[string]int, len(members)), maxKeysPerMember(len(keys), len(members))
 	for _, p := range pairs {
 		if _, placed := owner[p.key]; !placed && load[p.member] < maxLoad {
 			owner[p.key] = p.member
@@ -55,7 +55,7 @@ func Divide(keys, members []string) map[string]string {
 }
 
 // maxKeysPerMember returns 1.25 times the average number of keys per member, rounded up.
-func maxKeys(keys, members int) int { return (5*keys + 4*members - 1) / (4 * members) }
+func maxKeysPerMember(keys, members int) int { return (5*keys + 4*members - 1) / (4 * members) }
 
 // score returns the rendezvous hash of a key and a member. The FNV hash is mixed with MurmurHash3's
 // finalizer, so that similar names get unrelated scores.

@@ -39,8 +39,8 @@ type Options struct {
 	Tell func(line string)
 }
 
-// profile is the data of a member's znode, as JSON.
-type profile struct {
+// memberData is the data of a member's znode, as JSON.
+type memberData struct {
 	Keys string `json:"keys"` // a digest of the keys, which must be the same for all members
 }
 
@@ -48,14 +48,14 @@ type profile struct {
 type member struct {
 	Options
 
-	c       *ops.Conn
+	conn    *ops.Conn
 	path    string
 	keys    []string
 	name    string // name of the member's znode
-	profile profile
+	profile memberData
 
-	wg   sync.WaitGroup
-	stop map[string]context.CancelFunc // stops the work on each key that this member owns
+	wg          sync.WaitGroup
+	cancelByKey map[string]context.CancelFunc // stops the work on each key that this member owns
 }
 
 // Join makes this process a member of the shard group at path and calls opts.Do for each key assigned to it.
@@ -73,7 +73,7 @@ func Join(ctx context.Context, c *ops.Conn, path string, keys []string, opts Opt
 		return errtext.New(recipes.ErrBadData, "Options.Do is not set")
 	}
 	opts.OnMessage = callback.Or(opts.OnMessage, opts.Tell)
-	m := &member{Options: opts, c: c, path: path, keys: slices.Compact(slices.Sorted(slices.Values(keys))), stop: make(map[string]context.CancelFunc)}
+	m := &member{Options: opts, conn: c, path: path, keys: slices.Compact(slices.Sorted(slices.Values(keys))), cancelByKey: make(map[string]context.CancelFunc)}
 	sum := sha256.Sum256([]byte(strings.Join(m.keys, "\x00")))
 	m.profile.Keys = hex.EncodeToString(sum[:8])
 	if m.name = opts.Name; m.name == "" {
@@ -86,11 +86,11 @@ func Join(ctx context.Context, c *ops.Conn, path string, keys []string, opts Opt
 	}
 	work, stop := context.WithCancelCause(ctx)
 	m.wg.Go(func() { // exits when work is canceled
-		if err := job.WatchIdle(work, c); err != nil {
+		if err := job.AwaitSessionLoss(work, c); err != nil {
 			stop(errtext.New(ops.ErrSessionExpired, "%v", err))
 		}
 	})
-	err := m.follow(work)
+	err := m.watchMembers(work)
 	stop(err)
 	m.wg.Wait()
 	if ctx.Err() == nil && !errors.Is(err, recipes.ErrBadData) {
@@ -111,28 +111,28 @@ func membersPath(path string) string { return ops.Join(path, recipelayout.ShardM
 // register creates the znode of the member. If the name is in use, register waits until that znode is deleted,
 // so that a restarted member gets the same keys again.
 func (m *member) register(ctx context.Context, node string) error {
-	about, err := json.Marshal(m.profile)
+	data, err := json.Marshal(m.profile)
 	if err != nil {
 		return err
 	}
 	warned := false
 	return reread.Until(ctx, false, func(ctx context.Context, _ ops.Event) (bool, <-chan ops.Event, error) {
-		names, _, err := m.c.Children(ctx, membersPath(m.path))
+		names, _, err := m.conn.Children(ctx, membersPath(m.path))
 		if err == nil { // check the key set before joining: older zooctl releases would assign keys even to a member with a different set
-			_, err = m.withSameKeys(ctx, slices.DeleteFunc(names, func(name string) bool { return name == m.name }))
+			_, err = m.membersWithSameKeys(ctx, slices.DeleteFunc(names, func(name string) bool { return name == m.name }))
 		}
 		if err != nil && !errors.Is(err, ops.ErrNoNode) {
 			return false, nil, err
 		}
-		_, err = m.c.Recipe(m.path).Create(ctx, node, about, ops.CreateOptions{Ephemeral: true, Parents: true})
+		_, err = m.conn.Recipe(m.path).Create(ctx, node, data, ops.CreateOptions{Ephemeral: true, Parents: true})
 		if !errors.Is(err, ops.ErrNodeExists) {
 			return err == nil, nil, err
 		}
-		_, stat, change, err := m.c.GetW(ctx, node)
+		_, stat, change, err := m.conn.GetW(ctx, node)
 		if errors.Is(err, ops.ErrNoNode) {
 			return false, deletedEvent(), nil
 		}
-		own := stat.EphemeralOwner == m.c.SessionID()
+		own := stat.EphemeralOwner == m.conn.SessionID()
 		if err == nil && !own && !warned && m.OnMessage != nil {
 			warned = true
 			m.OnMessage(fmt.Sprintf("there is a member %s already; this one joins when it has gone", m.name))
@@ -149,16 +149,16 @@ func deletedEvent() <-chan ops.Event {
 }
 
 // watchMembers recomputes the key assignment whenever a member joins or leaves.
-func (m *member) follow(ctx context.Context) error {
+func (m *member) watchMembers(ctx context.Context) error {
 	return reread.Until(ctx, false, func(ctx context.Context, _ ops.Event) (bool, <-chan ops.Event, error) {
-		names, _, change, err := m.c.ChildrenW(ctx, membersPath(m.path))
+		names, _, change, err := m.conn.ChildrenW(ctx, membersPath(m.path))
 		if err != nil {
 			return false, nil, err
 		}
 		if !slices.Contains(names, m.name) {
 			return false, nil, errtext.New(ops.ErrSessionExpired, "the znode of this member was deleted")
 		}
-		if names, err = m.withSameKeys(ctx, names); err != nil {
+		if names, err = m.membersWithSameKeys(ctx, names); err != nil {
 			return false, nil, err
 		}
 		m.rebalance(ctx, names)
@@ -166,14 +166,14 @@ func (m *member) follow(ctx context.Context) error {
 	})
 }
 
-// withSameKeys returns the members in names that use the same key set as this one. It fails if the oldest
+// membersWithSameKeys returns the members in names that use the same key set as this one. It fails if the oldest
 // member does not.
-func (m *member) withSameKeys(ctx context.Context, names []string) (same []string, err error) {
+func (m *member) membersWithSameKeys(ctx context.Context, names []string) (same []string, err error) {
 	nodes := make([]string, len(names))
 	for i, name := range names {
 		nodes[i] = ops.Join(membersPath(m.path), name)
 	}
-	found, err := m.c.ReadAll(ctx, nodes, ops.Want{Data: true})
+	found, err := m.conn.ReadAll(ctx, nodes, ops.Want{Data: true})
 	if err != nil {
 		return nil, err
 	}
@@ -185,7 +185,7 @@ func (m *member) withSameKeys(ctx context.Context, names []string) (same []strin
 		if f.Err != nil {
 			return nil, &ops.Error{Op: "get", Path: nodes[i], Err: f.Err}
 		}
-		var other profile
+		var other memberData
 		if json.Unmarshal(f.Data, &other) == nil && other == m.profile {
 			same = append(same, names[i])
 		}
@@ -203,15 +203,15 @@ func (m *member) withSameKeys(ctx context.Context, names []string) (same []strin
 func (m *member) rebalance(ctx context.Context, members []string) {
 	owner := Divide(m.keys, members)
 	for _, key := range m.keys {
-		stop, has := m.stop[key]
+		stop, has := m.cancelByKey[key]
 		switch {
 		case owner[key] == m.name && !has:
 			owned, cancel := context.WithCancel(ctx) //nolint:gosec // m.stop keeps cancel
-			m.stop[key] = cancel
+			m.cancelByKey[key] = cancel
 			m.wg.Go(func() { m.serveKey(owned, key) }) // exits when owned is canceled
 		case owner[key] != m.name && has:
 			stop()
-			delete(m.stop, key)
+			delete(m.cancelByKey, key)
 		}
 	}
 }
@@ -221,32 +221,32 @@ const restartPause = time.Second
 
 // serveKey calls Do for a key while holding the key's lock, repeatedly, until ctx is done.
 func (m *member) serveKey(ctx context.Context, key string) {
-	for ctx.Err() == nil && m.c.Err() == nil {
-		lock, err := recipes.Acquire(ctx, m.c, Lock(m.path, key), recipes.LockOptions{Data: []byte(m.name), Within: m.path})
+	for ctx.Err() == nil && m.conn.Err() == nil {
+		lock, err := recipes.Acquire(ctx, m.conn, Lock(m.path, key), recipes.LockOptions{Data: []byte(m.name), Within: m.path})
 		if err != nil {
 			if ctx.Err() == nil && !ops.Transient(err) && m.OnMessage != nil {
 				m.OnMessage(err.Error())
 			}
-			await.Pause(ctx, restartPause)
+			await.Sleep(ctx, restartPause)
 			continue
 		}
 		for ctx.Err() == nil && lock.Err() == nil {
-			m.do(ctx, key, lock)
+			m.callDo(ctx, key, lock)
 			if lock.Err() == nil {
-				await.Pause(ctx, restartPause)
+				await.Sleep(ctx, restartPause)
 			}
 		}
 		if lock.Err() != nil && m.OnMessage != nil {
 			m.OnMessage(fmt.Sprintf("lost the lock for key %s: %v", key, lock.Err()))
 		}
-		cleanupCtx, cancel := context.WithTimeout(context.WithoutCancel(ctx), m.c.SessionTimeout())
+		cleanupCtx, cancel := context.WithTimeout(context.WithoutCancel(ctx), m.conn.SessionTimeout())
 		_ = lock.Release(cleanupCtx) // on failure, session expiry releases the lock
 		cancel()
 	}
 }
 
 // callDo calls Options.Do with a context that is canceled if the lock is lost.
-func (m *member) do(ctx context.Context, key string, lock *recipes.Held) {
+func (m *member) callDo(ctx context.Context, key string, lock *recipes.Held) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	var watch sync.WaitGroup
@@ -263,4 +263,6 @@ func (m *member) do(ctx context.Context, key string, lock *recipes.Held) {
 }
 
 // Lock returns the path of a key's lock.
-func Lock(path, key string) string { return ops.Join(path, recipelayout.ShardKey+url.PathEscape(key)) }
+func Lock(path, key string) string {
+	return ops.Join(path, recipelayout.ShardKeyPrefix+url.PathEscape(key))
+}

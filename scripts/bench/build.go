@@ -17,8 +17,8 @@ import (
 
 const module = "github.com/zooctl/zooctl"
 
-// build compiles pkg into dir like a release build, and returns the path of the executable.
-func build(ctx context.Context, dir, pkg string) (string, error) {
+// buildProgram compiles pkg into dir like a release build, and returns the path of the executable.
+func buildProgram(ctx context.Context, dir, pkg string) (string, error) {
 	return buildAs(ctx, filepath.Join(dir, path.Base(pkg)), pkg)
 }
 

@@ -8,7 +8,7 @@ import (
 )
 
 // clientBenchmark measures one client library against one running ensemble.
-type client struct {
+type clientBenchmark struct {
 	title      string
 	warmUpRuns int // number of unmeasured warm-up runs
 	measure    func(context.Context, *sampleSet) error
@@ -17,10 +17,10 @@ type client struct {
 // engineSetup holds the client benchmarks for a warmed-up ensemble of one engine (zooctl's embedded server or
 // Apache ZooKeeper).
 type engineSetup struct {
-	engine  string
-	about   sampleSet // copied for each measurement; has only the engine's title and Java version
-	clients []client
-	warmUp  string
+	engine         string
+	sampleTemplate sampleSet // copied for each measurement; has only the engine's title and Java version
+	clients        []clientBenchmark
+	warmUpSummary  string
 }
 
 // measureClients compares the server engines with each client library. Servers and clients keep running
@@ -31,7 +31,7 @@ func measureClients(ctx context.Context, o *options, stderr io.Writer) (string, 
 	warmUps := ""
 	err := withEngines(ctx, o, nil, func(setups []engineSetup) error {
 		for _, s := range setups {
-			warmUps += s.warmUp
+			warmUps += s.warmUpSummary
 		}
 		fmt.Fprint(stderr, warmUps)
 		for round := range o.rounds {
@@ -42,7 +42,7 @@ func measureClients(ctx context.Context, o *options, stderr io.Writer) (string, 
 		}
 		return nil
 	})
-	return machineLine(o, &r) + "\n\n" + warmUps + "\n" + r.table(o.engines), err
+	return describeSetup(o, &r) + "\n\n" + warmUps + "\n" + r.table(o.engines), err
 }
 
 // clientRound measures each client once on each engine. The order of clients and engines rotates with each
@@ -51,12 +51,12 @@ func clientRound(ctx context.Context, round int, setups []engineSetup, r *result
 	for i := range setups[0].clients {
 		for _, s := range rotated(setups, round) {
 			c := rotated(s.clients, round)[i]
-			f := s.about
+			f := s.sampleTemplate
 			if err := c.measure(ctx, &f); err != nil {
 				return fmt.Errorf("%s on %s, round %d: %w", c.title, s.engine, round+1, err)
 			}
-			for j := range f.all {
-				f.all[j].row = c.title + ": " + f.all[j].row
+			for j := range f.samples {
+				f.samples[j].row = c.title + ": " + f.samples[j].row
 			}
 			r.add(s.engine, &f)
 		}
@@ -75,12 +75,12 @@ func withEngines(ctx context.Context, o *options, setups []engineSetup, use func
 	if len(setups) == len(o.engines) {
 		return use(setups)
 	}
-	var next part = func(ctx context.Context, o *options, e *ensemble, f *sampleSet) error {
+	var next ensembleBenchmark = func(ctx context.Context, o *options, e *ensemble, f *sampleSet) error {
 		costs, err := e.warmUp(ctx, o)
 		if err != nil {
 			return err
 		}
-		return withClients(ctx, o, e, func(clients []client) error {
+		return withClients(ctx, o, e, func(clients []clientBenchmark) error {
 			for _, c := range clients {
 				for range c.warmUpRuns {
 					if err := c.measure(ctx, new(sampleSet)); err != nil {
@@ -88,7 +88,7 @@ func withEngines(ctx context.Context, o *options, setups []engineSetup, use func
 					}
 				}
 			}
-			return withEngines(ctx, o, append(setups, engineSetup{e.engine, *f, clients, warmLine(f.title, costs)}), use)
+			return withEngines(ctx, o, append(setups, engineSetup{e.engine, *f, clients, describeWarmUp(f.title, costs)}), use)
 		})
 	}
 	_, err := next.runOn(ctx, o, o.engines[len(setups)])

@@ -27,7 +27,7 @@ func TestRoundsRotateClientsAndEngines(t *testing.T) {
 				order = append(order, s.engine+title)
 				return nil
 			}
-			sides[i].clients = append(sides[i].clients, client{title: title, measure: turn})
+			sides[i].clients = append(sides[i].clients, clientBenchmark{title: title, measure: turn})
 		}
 	}
 	for round := range 2 {
@@ -44,11 +44,11 @@ func TestTableShowsTheRangeOfRoundsThatDisagree(t *testing.T) {
 	var r results
 	for row, ratios := range map[string][]float64{"noise": {0.3, 1, 3}, "equal": {0.9, 1, 1.1}, "faster": {2, 5, 20}} {
 		for _, ratio := range ratios {
-			r.add(embedded, &sampleSet{all: []sample{{row: row, value: ratio}}})
-			r.add(apache, &sampleSet{all: []sample{{row: row, value: 1}}})
+			r.add(engineEmbedded, &sampleSet{samples: []sample{{row: row, value: ratio}}})
+			r.add(engineApache, &sampleSet{samples: []sample{{row: row, value: 1}}})
 		}
 	}
-	got := r.table([]string{embedded, apache})
+	got := r.table([]string{engineEmbedded, engineApache})
 	if !strings.Contains(got, "| noise | 1/s | 1/s | **1.0** (0.30–3.0) |") || !strings.Contains(got, "| equal") || !strings.Contains(got, "| faster") {
 		t.Error(got)
 	}

@@ -8,22 +8,22 @@ import (
 	"strings"
 )
 
-// minFarRuns is the minimum number of runs with simulated network latency. It is small because those times
+// minHighLatencyRuns is the minimum number of runs with simulated network latency. It is small because those times
 // vary little.
-const minFarRuns = 7
+const minHighLatencyRuns = 7
 
 // measureCommands times interleaved runs of the commands, first on loopback and then with simulated network
 // latency.
 func measureCommands(ctx context.Context, o *options, stderr io.Writer, b *testbed) (string, error) {
-	small, err := build(ctx, b.dir, module+"/scripts/bench/small")
+	small, err := buildProgram(ctx, b.dir, module+"/scripts/bench/small")
 	if err != nil {
 		return "", err
 	}
-	floor, err := buildWithLibraries(ctx, b.dir, module+"/scripts/bench/small")
+	lowerBoundExe, err := buildWithLibraries(ctx, b.dir, module+"/scripts/bench/small")
 	if err != nil {
 		return "", err
 	}
-	script := zkCli(o.dist)
+	script := findZkCli(o.apacheDir)
 	if script == "" {
 		return "", errNoZkCli
 	}
@@ -39,17 +39,17 @@ func measureCommands(ctx context.Context, o *options, stderr io.Writer, b *testb
 	if err != nil {
 		return "", err
 	}
-	farRuns := min(o.runs, max(minFarRuns, o.rounds))
-	programs := clientPrograms{zooctl: b.zooctl, small: small, floor: floor, zkCli: script}
-	near, far := programs.commands(b.servers, etcd, o.runs), programs.commands(farServers, farEtcd, farRuns)
-	for _, cmds := range [][]command{near, far} {
-		if err := runAll(ctx, cmds, b.dir, b.environment()); err != nil {
+	farRuns := min(o.runs, max(minHighLatencyRuns, o.rounds))
+	programs := clientPrograms{zooctl: b.zooctl, minimal: small, minimalWithLibraries: lowerBoundExe, zkCli: script}
+	loopback, delayed := programs.commands(b.servers, etcd, o.runs), programs.commands(farServers, farEtcd, farRuns)
+	for _, cmds := range [][]command{loopback, delayed} {
+		if err := runInterleaved(ctx, cmds, b.dir, b.environment()); err != nil {
 			return "", err
 		}
 		fmt.Fprintf(stderr, "%d runs of each command\n", cmds[0].runs)
 	}
 	return fmt.Sprintf("%s; etcd %s; medians of %d runs in turn at 0 ms (%d of `zkCli.sh`), and of %d at 30 ms.\n\n%s",
-		machine(), version, o.runs, min(zkCliRuns, o.runs), farRuns, commandTable(near, far)), nil
+		describeMachine(), version, o.runs, min(zkCliRuns, o.runs), farRuns, commandTable(loopback, delayed)), nil
 }
 
 // prepareCommands starts etcd and writes the data that the commands read. It returns etcd's addresses and
@@ -61,7 +61,7 @@ func prepareCommands(ctx context.Context, b *testbed) (etcd, version string, err
 			return "", "", err
 		}
 	}
-	urls, err := startEtcds(ctx, b.dir, ensembleSize)
+	urls, err := startEtcdCluster(ctx, b.dir, ensembleSize)
 	if err != nil {
 		return "", "", fmt.Errorf("etcd: %w", err)
 	}
@@ -74,15 +74,15 @@ func prepareCommands(ctx context.Context, b *testbed) (etcd, version string, err
 
 // clientPrograms holds the paths of the executables to compare. minimal is scripts/bench/small, and
 // minimalWithLibraries is the same program linked with zooctl's dependencies.
-type clientPrograms struct{ zooctl, small, floor, zkCli string }
+type clientPrograms struct{ zooctl, minimal, minimalWithLibraries, zkCli string }
 
 func (p clientPrograms) commands(servers, etcd string, runs int) []command {
 	value := strings.Repeat("v", valueSize)
 	ours := func(args ...string) []string { return slices.Concat([]string{p.zooctl, "-z", servers}, args) }
 	theirs := func(args ...string) []string { return slices.Concat([]string{"etcdctl", "--endpoints", etcd}, args) }
 	return []command{
-		{title: "smallest Go program on go-zookeeper: connect, get, print", argv: []string{p.small, servers, "/bench-get"}, want: value, exact: true, runs: runs},
-		{title: "the same with zooctl's libraries, unused: the floor", argv: []string{p.floor, servers, "/bench-get"}, want: value, exact: true, runs: runs},
+		{title: "smallest Go program on go-zookeeper: connect, get, print", argv: []string{p.minimal, servers, "/bench-get"}, want: value, exact: true, runs: runs},
+		{title: "the same with zooctl's libraries, unused: the floor", argv: []string{p.minimalWithLibraries, servers, "/bench-get"}, want: value, exact: true, runs: runs},
 		{title: "`zooctl get`", argv: ours("get", "/bench-get"), want: value, exact: true, runs: runs},
 		{title: "`etcdctl get`", argv: theirs("get", etcdKey), want: value, runs: runs},
 		{title: "`zkCli.sh get`", argv: []string{p.zkCli, "-server", servers, "get", "/bench-get"}, want: value, runs: min(zkCliRuns, runs)},
@@ -97,15 +97,15 @@ func (p clientPrograms) commands(servers, etcd string, runs int) []command {
 
 // commandTable renders the wall times with and without network latency, and their ratios to the first
 // command. Each ratio is computed from runs of the same iteration.
-func commandTable(near, far []command) string {
+func commandTable(loopback, delayed []command) string {
 	var b strings.Builder
 	b.WriteString("| command | at 0 ms | to the first | at 30 ms | to the first | round trips |\n|---|---|---|---|---|---|\n")
-	for i, c := range near {
+	for i, c := range loopback {
 		fmt.Fprintf(&b, "| %s |", c.title)
-		for _, cmds := range [][]command{near, far} {
+		for _, cmds := range [][]command{loopback, delayed} {
 			fmt.Fprintf(&b, " %s | **%s** |", seconds.format(median(cmds[i].times)), formatRatio(median(ratios(cmds[i].times, cmds[0].times))))
 		}
-		fmt.Fprintf(&b, " %.1f |\n", max(0, median(far[i].times)-median(c.times))/farRoundTrip.Seconds())
+		fmt.Fprintf(&b, " %.1f |\n", max(0, median(delayed[i].times)-median(c.times))/simulatedRoundTrip.Seconds())
 	}
 	return b.String()
 }

@@ -26,7 +26,7 @@ type command struct {
 	times []float64
 }
 
-// zkCliRuns limits the runs of zkCli.sh, each of which starts a JVM.
+// zkCliRuns limits the runs of findZkCli.sh, each of which starts a JVM.
 const zkCliRuns = 5
 
 // testbed is an embedded ensemble and a scratch directory for benchmarking commands.
@@ -45,11 +45,11 @@ func withTestbed(measure func(context.Context, *options, io.Writer, *testbed) (s
 			return "", err
 		}
 		defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
-		zooctl, err := o.program(ctx, dir)
+		zooctl, err := o.installZooctl(ctx, dir)
 		if err != nil {
 			return "", err
 		}
-		e, err := start(ctx, embedded, "")
+		e, err := startEnsemble(ctx, engineEmbedded, "")
 		if err != nil {
 			return "", err
 		}
@@ -70,20 +70,20 @@ func (b *testbed) environment() []string {
 	return append(os.Environ(), "HOME="+b.dir, "XDG_STATE_HOME="+b.dir, "XDG_CONFIG_HOME="+b.dir, "ZOO_LOG_DIR="+b.dir, "ETCDCTL_API=3")
 }
 
-// program installs the zooctl executable in dir and returns its path. It builds zooctl unless -zooctl is set.
-func (o *options) program(ctx context.Context, dir string) (string, error) {
+// installZooctl installs the zooctl executable in dir and returns its path. It builds zooctl unless -zooctl is set.
+func (o *options) installZooctl(ctx context.Context, dir string) (string, error) {
 	if o.zooctl != "" {
 		return install(o.zooctl, filepath.Join(dir, "zooctl"))
 	}
-	return build(ctx, dir, module+"/cmd/zooctl")
+	return buildProgram(ctx, dir, module+"/cmd/zooctl")
 }
 
 // runInterleaved times all runs of the commands in round-robin order, so that changes in machine load affect
 // them equally.
-func runAll(ctx context.Context, cmds []command, dir string, env []string) error {
+func runInterleaved(ctx context.Context, cmds []command, dir string, env []string) error {
 	const warm = 2 // unmeasured runs that warm the file cache
-	most := slices.MaxFunc(cmds, func(a, b command) int { return a.runs - b.runs }).runs
-	for i := range most + warm {
+	limit := slices.MaxFunc(cmds, func(a, b command) int { return a.runs - b.runs }).runs
+	for i := range limit + warm {
 		for j := range cmds {
 			c := &cmds[j]
 			if i >= c.runs+warm {
@@ -124,8 +124,8 @@ func (c *command) run(ctx context.Context, dir string, env []string) (time.Durat
 
 var errNoZkCli = errors.New("zkCli.sh not found; specify the Apache ZooKeeper directory with -dist")
 
-// zkCli returns the path of Apache's zkCli.sh, or "" if it is not found.
-func zkCli(dist string) string {
+// findZkCli returns the path of Apache's findZkCli.sh, or "" if it is not found.
+func findZkCli(dist string) string {
 	for _, dir := range []string{dist, os.Getenv("ZOOKEEPER_HOME"), "/usr/share/zookeeper"} {
 		if script := filepath.Join(dir, "bin", "zkCli.sh"); dir != "" && isFile(script) {
 			if abs, err := filepath.Abs(script); err == nil {

@@ -18,20 +18,20 @@ import (
 )
 
 const (
-	diskZnodes  = 500_000
-	diskUpdates = 150_000
-	diskWriters = 200
-	diskJars    = ".cache/zookeeper-3.9" // Apache ZooKeeper's JAR files, downloaded by 'make tools'
+	diskZnodes   = 500_000
+	diskUpdates  = 150_000
+	diskWriters  = 200
+	apacheJarDir = ".cache/zookeeper-3.9" // Apache ZooKeeper's JAR files, downloaded by 'make tools'
 )
 
 // diskCommand is a benchmarked command that reads a ZooKeeper data directory, with its results.
 type diskCommand struct {
-	title string
-	argv  []string
-	lines int // minimum number of output lines
+	title    string
+	argv     []string
+	minLines int // minimum number of output lines
 
-	cpu  []float64 // CPU seconds per round
-	peak int64
+	cpu             []float64 // CPU seconds per round
+	peakMemoryBytes int64
 }
 
 // measureDisk fills the data directory of an Apache ZooKeeper server, and then benchmarks the programs that
@@ -42,13 +42,13 @@ func measureDisk(ctx context.Context, o *options, stderr io.Writer) (_ string, e
 		return "", err
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
-	zooctl, err := o.program(ctx, dir)
+	zooctl, err := o.installZooctl(ctx, dir)
 	if err != nil {
 		return "", err
 	}
-	jars := diskJars
-	if o.dist != "" {
-		jars = filepath.Join(o.dist, "lib")
+	jars := apacheJarDir
+	if o.apacheDir != "" {
+		jars = filepath.Join(o.apacheDir, "lib")
 	}
 	if jars, err = filepath.Abs(jars); err != nil {
 		return "", err
@@ -58,7 +58,7 @@ func measureDisk(ctx context.Context, o *options, stderr io.Writer) (_ string, e
 		return "", err
 	}
 	server := servers[0]
-	version, err := writeDisk(ctx, server)
+	version, err := populateDataDir(ctx, server)
 	if err != nil {
 		return "", err
 	}
@@ -72,19 +72,19 @@ func measureDisk(ctx context.Context, o *options, stderr io.Writer) (_ string, e
 		fmt.Fprintf(stderr, "round %d of %d measured\n", round+1, o.rounds)
 	}
 	java, err := javaVersion(ctx)
-	facts := fmt.Sprintf("%s; Apache ZooKeeper %s on Java %s; rounds: %d.", machine(), version, java, o.rounds)
+	facts := fmt.Sprintf("%s; Apache ZooKeeper %s on Java %s; rounds: %d.", describeMachine(), version, java, o.rounds)
 	return facts + "\n\n" + diskTable(cmds), err
 }
 
 // populateDataDir runs the server and sends writes to it, which leaves an empty snapshot and a single
 // transaction log. It returns the server's version.
-func writeDisk(ctx context.Context, server *apachetest.Server) (string, error) {
+func populateDataDir(ctx context.Context, server *apachetest.Server) (string, error) {
 	server.JVM = []string{"-Dzookeeper.snapCount=100000000", "-Dzookeeper.forceSync=no"}
 	if err := server.Start(); err != nil {
 		return "", err
 	}
 	defer server.Kill()
-	srvr, err := server.Await(ctx)
+	srvr, err := server.WaitReady(ctx)
 	if err != nil {
 		return "", fmt.Errorf("%w: %s", err, server.Log())
 	}
@@ -132,15 +132,15 @@ func inParallel(count int, write func(n int) error) error {
 
 func diskCommands(zooctl string, server *apachetest.Server) []*diskCommand {
 	const all = diskZnodes + diskUpdates
-	data := server.Data()
+	data := server.DataDir()
 	toolkit := "org.apache.zookeeper.server.persistence.TxnLogToolkit"
 	return []*diskCommand{
-		{title: "`TxnLogToolkit`", lines: all, argv: []string{"java", "-cp", filepath.Join(server.Jars, "*"), toolkit, filepath.Join(data, "version-2", "log.1")}},
-		{title: "`zooctl disk log DIR`", lines: all, argv: []string{zooctl, "disk", "log", data}},
-		{title: "`zooctl disk log DIR PATH`", lines: 2, argv: []string{zooctl, "disk", "log", data, "/p007/znode-0000007"}},
-		{title: "`zooctl disk check DIR`: replay, all digests", lines: 1, argv: []string{zooctl, "disk", "check", data}},
-		{title: "`zooctl cp disk:DIR:/p007 @FILE.json`: replay, 1,000 znodes", lines: 1, argv: []string{zooctl, "cp", "--overwrite", "disk:" + data + ":/p007", "@part.json"}},
-		{title: "`zooctl cp disk:DIR @FILE.json`: replay, all znodes", lines: 1, argv: []string{zooctl, "cp", "--overwrite", "disk:" + data, "@all.json"}},
+		{title: "`TxnLogToolkit`", minLines: all, argv: []string{"java", "-cp", filepath.Join(server.Jars, "*"), toolkit, filepath.Join(data, "version-2", "log.1")}},
+		{title: "`zooctl disk log DIR`", minLines: all, argv: []string{zooctl, "disk", "log", data}},
+		{title: "`zooctl disk log DIR PATH`", minLines: 2, argv: []string{zooctl, "disk", "log", data, "/p007/znode-0000007"}},
+		{title: "`zooctl disk check DIR`: replay, all digests", minLines: 1, argv: []string{zooctl, "disk", "check", data}},
+		{title: "`zooctl cp disk:DIR:/p007 @FILE.json`: replay, 1,000 znodes", minLines: 1, argv: []string{zooctl, "cp", "--overwrite", "disk:" + data + ":/p007", "@part.json"}},
+		{title: "`zooctl cp disk:DIR @FILE.json`: replay, all znodes", minLines: 1, argv: []string{zooctl, "cp", "--overwrite", "disk:" + data, "@all.json"}},
 	}
 }
 
@@ -164,11 +164,11 @@ func (c *diskCommand) run(ctx context.Context, dir string) error {
 	if err := cmd.Wait(); err != nil {
 		return fmt.Errorf("%s: %w: %s", c.title, err, bytes.TrimSpace(stderr.Bytes()))
 	}
-	c.peak = max(c.peak, <-peak)
+	c.peakMemoryBytes = max(c.peakMemoryBytes, <-peak)
 	c.cpu = append(c.cpu, (cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime()).Seconds())
 	text, err := os.ReadFile(out.Name())
-	if lines := bytes.Count(text, []byte("\n")); err == nil && lines < c.lines {
-		return fmt.Errorf("%s printed %d lines, not %d", c.title, lines, c.lines)
+	if lines := bytes.Count(text, []byte("\n")); err == nil && lines < c.minLines {
+		return fmt.Errorf("%s printed %d lines, not %d", c.title, lines, c.minLines)
 	}
 	return err
 }
@@ -179,10 +179,10 @@ func diskTable(cmds []*diskCommand) string {
 	b.WriteString("| command | processor time | times as fast | peak memory |\n|---|---|---|---|\n")
 	for i, c := range cmds {
 		ratio := "–"
-		if i > 0 && c.lines == cmds[0].lines {
-			ratio = ratioOf(cmds[0].cpu, c.cpu)
+		if i > 0 && c.minLines == cmds[0].minLines {
+			ratio = formatMedianRatio(cmds[0].cpu, c.cpu)
 		}
-		fmt.Fprintf(&b, "| %s | %s | %s | %s |\n", c.title, seconds.format(median(c.cpu)), ratio, memoryUse.format(float64(c.peak)))
+		fmt.Fprintf(&b, "| %s | %s | %s | %s |\n", c.title, seconds.format(median(c.cpu)), ratio, memoryUse.format(float64(c.peakMemoryBytes)))
 	}
 	return b.String()
 }

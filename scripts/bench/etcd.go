@@ -16,13 +16,13 @@ import (
 
 // startEtcd starts a single etcd server and returns its client URL.
 func startEtcd(ctx context.Context, dir string) (string, error) {
-	urls, err := startEtcds(ctx, dir, 1)
+	urls, err := startEtcdCluster(ctx, dir, 1)
 	return strings.Join(urls, ""), err
 }
 
-// startEtcds starts an etcd cluster of n servers and returns their client URLs. Its data is on the same disk
+// startEtcdCluster starts an etcd cluster of n servers and returns their client URLs. Its data is on the same disk
 // as ZooKeeper's. If etcd is not installed, the error is exec.ErrNotFound.
-func startEtcds(ctx context.Context, dir string, n int) ([]string, error) {
+func startEtcdCluster(ctx context.Context, dir string, n int) ([]string, error) {
 	for _, name := range []string{"etcd", "etcdctl"} {
 		if _, err := exec.LookPath(name); err != nil {
 			return nil, err
@@ -39,7 +39,7 @@ func startEtcds(ctx context.Context, dir string, n int) ([]string, error) {
 	}
 	for i, peer := range peers {
 		name := fmt.Sprint("etcd", i)
-		_, err := startTethered(ctx, "etcd", "--name", name, "--data-dir", filepath.Join(dir, name), "--log-level", "error",
+		_, err := startWithAutoKill(ctx, "etcd", "--name", name, "--data-dir", filepath.Join(dir, name), "--log-level", "error",
 			"--listen-client-urls", clients[i], "--advertise-client-urls", clients[i],
 			"--listen-peer-urls", peer, "--initial-advertise-peer-urls", peer, "--initial-cluster", strings.Join(members, ","))
 		if err != nil {

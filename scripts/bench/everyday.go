@@ -14,14 +14,14 @@ import (
 	"github.com/go-zookeeper/zk"
 )
 
-type everydayRow struct {
+type metricRow struct {
 	title string
 	unit  unit
 }
 
 // libraryRows lists the metrics that are measured for each client library (go-zookeeper, kazoo and the Java
 // client), in the order in which everyday.py and Everyday.java print them.
-var everydayRows = []everydayRow{
+var libraryRows = []metricRow{
 	{fmt.Sprintf("create, %d in flight", inFlight), perSecond},
 	{fmt.Sprintf("set, %d in flight", inFlight), perSecond},
 	{fmt.Sprintf("get, %d in flight", inFlight), perSecond},
@@ -30,73 +30,73 @@ var everydayRows = []everydayRow{
 	{"one get, nothing else under way (p50)", seconds},
 }
 
-// costRows are extra metrics for go-zookeeper only. They show how much of a write's CPU cost a faster server
+// cpuCostRows are extra metrics for go-zookeeper only. They show how much of a write's CPU cost a faster server
 // could save.
-var costRows = []everydayRow{{"CPU of the servers for a set", seconds}, {"CPU of the client for a set", seconds}}
+var cpuCostRows = []metricRow{{"CPU of the servers for a set", seconds}, {"CPU of the client for a set", seconds}}
 
 // withClients prepares a benchmark for each client library on ensemble e, and calls use while the client
 // processes are running. The libraries are used unmodified. Only the "batching client", this program's own
 // load generator, combines requests into one network write.
-func withClients(ctx context.Context, o *options, e *ensemble, use func([]client) error) error {
+func withClients(ctx context.Context, o *options, e *ensemble, use func([]clientBenchmark) error) error {
 	// The latency of single requests is measured on the first server. Put a follower first, so that the role
 	// is the same for both engines.
-	_, follower, err := e.roles()
+	_, follower, err := e.leaderAndFollower()
 	if err != nil {
 		return err
 	}
 	e.Servers = rotated(e.Servers, slices.Index(e.Servers, follower.Address))
-	return withJavaClient(ctx, o, e, "scripts/bench/everyday/Everyday.java", func(s trial) error {
+	return withJavaClient(ctx, o, e, "scripts/bench/everyday/Everyday.java", func(s benchEnv) error {
 		s.consumers = connections
 		s.path = "/everyday"
 		args := []string{strings.Join(s.Servers, ","), fmt.Sprint(connections), fmt.Sprint(s.duration.Seconds()), fmt.Sprint(inFlight)}
-		kazoo, err := startProgram(ctx, ".cache/venv/bin/python", append([]string{"scripts/bench/everyday/everyday.py"}, args...)...)
+		kazoo, err := startExternalClient(ctx, ".cache/venv/bin/python", append([]string{"scripts/bench/everyday/everyday.py"}, args...)...)
 		if err != nil {
 			return err
 		}
 		defer kazoo.stop()
-		java, err := startProgram(ctx, "java", append([]string{"-cp", s.classes, "Everyday"}, args...)...)
+		java, err := startExternalClient(ctx, "java", append([]string{"-cp", s.classpath, "Everyday"}, args...)...)
 		if err != nil {
 			return err
 		}
 		defer java.stop()
-		return use([]client{
-			{"go-zookeeper", 1, s.everyday(s.everydayGo)},
-			{"kazoo", 0, s.everyday(s.everydayForeign(kazoo))},
-			{"Java client", 3, s.everyday(s.everydayForeign(java))},
-			{"batching client", 0, func(ctx context.Context, f *sampleSet) error { return e.underLoad(ctx, o, f) }},
+		return use([]clientBenchmark{
+			{"go-zookeeper", 1, s.recordLibraryMetrics(s.measureGoClient)},
+			{"kazoo", 0, s.recordLibraryMetrics(s.measureExternalClient(kazoo))},
+			{"Java client", 3, s.recordLibraryMetrics(s.measureExternalClient(java))},
+			{"batching client", 0, func(ctx context.Context, f *sampleSet) error { return e.measureThroughput(ctx, o, f) }},
 		})
 	})
 }
 
 // recordLibraryMetrics returns a function that runs measure once, records its values under libraryRows and
 // cpuCostRows, and deletes the test znodes.
-func (s *trial) everyday(measure func(context.Context) ([]float64, error)) func(context.Context, *sampleSet) error {
+func (s *benchEnv) recordLibraryMetrics(measure func(context.Context) ([]float64, error)) func(context.Context, *sampleSet) error {
 	return func(ctx context.Context, f *sampleSet) error {
 		values, err := measure(ctx)
 		if err != nil {
 			return err
 		}
-		rows := slices.Concat(everydayRows, costRows)
+		rows := slices.Concat(libraryRows, cpuCostRows)
 		for i, v := range values {
 			f.add(rows[i].title, rows[i].unit, v)
 		}
-		return s.clear(ctx)
+		return s.deleteZnodes(ctx)
 	}
 }
 
-func (s *trial) everydayForeign(p *program) func(context.Context) ([]float64, error) {
+func (s *benchEnv) measureExternalClient(p *externalClient) func(context.Context) ([]float64, error) {
 	return func(context.Context) ([]float64, error) {
-		values := make([]float64, len(everydayRows))
+		values := make([]float64, len(libraryRows))
 		var numbers []any
 		for i := range values {
 			numbers = append(numbers, &values[i])
 		}
-		return values, p.ask(s.path, numbers...)
+		return values, p.runMeasurement(s.path, numbers...)
 	}
 }
 
-// everydayGo is the go-zookeeper equivalent of everyday.py and Everyday.java.
-func (s *trial) everydayGo(ctx context.Context) ([]float64, error) {
+// measureGoClient is the go-zookeeper equivalent of everyday.py and Everyday.java.
+func (s *benchEnv) measureGoClient(ctx context.Context) ([]float64, error) {
 	var clients []*zk.Conn
 	for i := range s.consumers {
 		c, err := connect(ctx, s.Servers[i%len(s.Servers)])
@@ -147,10 +147,10 @@ func (s *trial) everydayGo(ctx context.Context) ([]float64, error) {
 }
 
 // cpuCost is the CPU time of the servers and of the client, in seconds.
-type cost struct{ servers, client float64 }
+type cpuCost struct{ servers, client float64 }
 
 // saturateWithCost is like saturate without a request limit. It also returns the CPU time per request.
-func (s *trial) saturateWithCost(ctx context.Context, op func(i int) error) (rate float64, each cost, err error) {
+func (s *benchEnv) saturateWithCost(ctx context.Context, op func(i int) error) (rate float64, each cpuCost, err error) {
 	before, err := s.costSoFar()
 	if err != nil {
 		return 0, each, err
@@ -161,21 +161,21 @@ func (s *trial) saturateWithCost(ctx context.Context, op func(i int) error) (rat
 	}
 	after, err := s.costSoFar()
 	n := float64(sent)
-	return rate, cost{(after.servers - before.servers) / n, (after.client - before.client) / n}, err
+	return rate, cpuCost{(after.servers - before.servers) / n, (after.client - before.client) / n}, err
 }
 
-func (s *trial) costSoFar() (cost, error) {
+func (s *benchEnv) costSoFar() (cpuCost, error) {
 	servers, err := s.cpuTime()
 	if err != nil {
-		return cost{}, err
+		return cpuCost{}, err
 	}
 	client, err := processCPUTime(os.Getpid())
-	return cost{servers.Seconds(), client.Seconds()}, err
+	return cpuCost{servers.Seconds(), client.Seconds()}, err
 }
 
 // saturate keeps inFlight calls of op running until s.duration has elapsed or limit calls have been made. It
 // returns the number of calls and the calls per second.
-func (s *trial) saturate(ctx context.Context, limit int, op func(i int) error) (sent int, rate float64, err error) {
+func (s *benchEnv) saturate(ctx context.Context, limit int, op func(i int) error) (sent int, rate float64, err error) {
 	var next atomic.Int64
 	var over atomic.Bool
 	began := time.Now()
@@ -206,7 +206,7 @@ func (s *trial) saturate(ctx context.Context, limit int, op func(i int) error) (
 }
 
 // medianLatency calls op sequentially and returns its median latency in seconds.
-func (s *trial) medianLatency(ctx context.Context, op func(i int) error) (float64, error) {
+func (s *benchEnv) medianLatency(ctx context.Context, op func(i int) error) (float64, error) {
 	var times []float64
 	for end := time.Now().Add(s.duration / 4); time.Now().Before(end); {
 		if ctx.Err() != nil {

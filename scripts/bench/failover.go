@@ -11,20 +11,20 @@ import (
 	"github.com/zooctl/zooctl/localcluster"
 )
 
-// kills is how often the leader is killed in a round.
-const kills = 3
+// leaderKillsPerRound is how often the leader is killed in a round.
+const leaderKillsPerRound = 3
 
-// failovers kills the leader several times, restarting the killed server in between. It returns the length of
+// measureFailovers kills the leader several times, restarting the killed server in between. It returns the length of
 // each write outage in seconds.
-func (e *ensemble) failovers(ctx context.Context) ([]float64, error) {
+func (e *ensemble) measureFailovers(ctx context.Context) ([]float64, error) {
 	var all []float64
-	for i := range kills {
+	for i := range leaderKillsPerRound {
 		if i > 0 {
 			if err := e.restartStopped(ctx); err != nil {
 				return nil, err
 			}
 		}
-		took, err := e.failover(ctx)
+		took, err := e.measureFailover(ctx)
 		if err != nil {
 			return nil, err
 		}
@@ -48,8 +48,8 @@ func (e *ensemble) restartStopped(ctx context.Context) error {
 // measureFailover kills the leader while one client writes to each follower. It returns the time from the
 // kill signal to the first acknowledgement of a write that was sent after the leader exited. The clients
 // reconnect as fast as they can.
-func (e *ensemble) failover(ctx context.Context) (time.Duration, error) {
-	leader, _, err := e.roles()
+func (e *ensemble) measureFailover(ctx context.Context) (time.Duration, error) {
+	leader, _, err := e.leaderAndFollower()
 	if err != nil {
 		return 0, err
 	}
@@ -63,7 +63,7 @@ func (e *ensemble) failover(ctx context.Context) (time.Duration, error) {
 			continue
 		}
 		writers++
-		w := &writer{rawSession: rawSession{addr: n.Address}, path: fmt.Sprintf("/bench-failover-%d", n.ID), marks: marks}
+		w := &failoverWriter{rawSession: rawSession{addr: n.Address}, path: fmt.Sprintf("/bench-failover-%d", n.ID), acks: marks}
 		go func() { // exits when ctx is cancelled; the deferred function waits for it
 			w.run(ctx)
 			done <- struct{}{}

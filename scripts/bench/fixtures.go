@@ -16,9 +16,9 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// furtherTests is the number of measured single-server tests per round. The same number of tests warms up the
+// measuredTests is the number of measured single-server tests per round. The same number of tests warms up the
 // JVM first.
-const furtherTests = 20
+const measuredTests = 20
 
 // fixtureRows are the rows of the table, in the order of the results of fixtureRound.
 var fixtureRows = []string{
@@ -39,14 +39,14 @@ func measureFixtures(ctx context.Context, o *options, stderr io.Writer) (string,
 	defer func() { _ = os.RemoveAll(dir) }() // best effort
 	zooctl := o.zooctl
 	if zooctl == "" {
-		if zooctl, err = build(ctx, dir, module+"/cmd/zooctl"); err != nil {
+		if zooctl, err = buildProgram(ctx, dir, module+"/cmd/zooctl"); err != nil {
 			return "", err
 		}
 	}
 	classes := dir + ":.cache/curator/*:.cache/fixture-jars/*"
 	javac := exec.CommandContext(ctx, "javac", "-nowarn", "-XDstringConcat=inline", "-d", dir, "-cp", classes, "-sourcepath", "localcluster/java/src/main/java", "scripts/bench/fixtures/Fixtures.java")
-	if said, err := javac.CombinedOutput(); err != nil {
-		return "", fmt.Errorf("javac: %w: %s", err, bytes.TrimSpace(said))
+	if output, err := javac.CombinedOutput(); err != nil {
+		return "", fmt.Errorf("javac: %w: %s", err, bytes.TrimSpace(output))
 	}
 	var times [3][5][]float64 // indexed by fixture (zooctl, Curator, none), row and round
 	for round := range o.rounds {
@@ -63,14 +63,14 @@ func measureFixtures(ctx context.Context, o *options, stderr io.Writer) (string,
 		}
 		fmt.Fprintf(stderr, "round %d of %d is measured\n", round+1, o.rounds)
 	}
-	text := fmt.Sprintf("%s; fsync off for zooctl and on for Curator (their defaults); rounds: %d.\n\n| | beside | zooctl | Curator | times as fast | the client alone | so at most |\n|---|---|---|---|---|---|---|\n", machine(), o.rounds)
+	text := fmt.Sprintf("%s; fsync off for zooctl and on for Curator (their defaults); rounds: %d.\n\n| | beside | zooctl | Curator | times as fast | the client alone | so at most |\n|---|---|---|---|---|---|---|\n", describeMachine(), o.rounds)
 	for row, title := range fixtureRows {
 		ours, theirs, alone := times[0][row], times[1][row], times[2][row]
 		bound := "– | –"
 		if alone != nil {
 			bound = seconds.format(median(alone)) + " | " + formatRatio(median(ratios(theirs, alone)))
 		}
-		text += fmt.Sprintf("| %s | %s | %s | %s | %s |\n", title, seconds.format(median(ours)), seconds.format(median(theirs)), ratioOf(theirs, ours), bound)
+		text += fmt.Sprintf("| %s | %s | %s | %s | %s |\n", title, seconds.format(median(ours)), seconds.format(median(theirs)), formatMedianRatio(theirs, ours), bound)
 	}
 	growth, err := measureManyTests(ctx, zooctl, dir)
 	return text + "\n" + growth, err
@@ -93,24 +93,24 @@ func roundWithoutFixture(ctx context.Context, classes string) ([]float64, error)
 // fixtureRound runs tests in a new JVM and returns a time in seconds for each of fixtureRows. The last two
 // arguments tell Fixtures.java which three-server and which single-server fixture to use.
 func fixtureRound(ctx context.Context, zooctl, classes, three, one string) ([]float64, error) {
-	jvm, err := startProgram(ctx, "env", "ZOOCTL_BIN="+zooctl, "java", "-cp", classes, "Fixtures")
+	jvm, err := startExternalClient(ctx, "env", "ZOOCTL_BIN="+zooctl, "java", "-cp", classes, "Fixtures")
 	if err != nil {
 		return nil, err
 	}
 	var toReady, toWrite, whole []float64
-	for i := range 4 + 2*furtherTests {
+	for i := range 4 + 2*measuredTests {
 		kind := one
 		if i < 4 {
 			kind = three
 		}
 		var ready, write, end float64
-		if err := jvm.ask(kind, &ready, &write, &end); err != nil {
+		if err := jvm.runMeasurement(kind, &ready, &write, &end); err != nil {
 			return nil, err
 		}
 		toReady, toWrite, whole = append(toReady, ready), append(toWrite, write), append(whole, write+end)
 	}
 	jvm.stop()
-	const warm = 4 + furtherTests
+	const warm = 4 + measuredTests
 	return []float64{toWrite[0], median(toWrite[1:4]), median(toWrite[warm:]), median(whole[warm:]), median(toReady[warm:])}, nil
 }
 
@@ -118,7 +118,7 @@ func fixtureRound(ctx context.Context, zooctl, classes, three, one string) ([]fl
 // test adds a fault rule and writes a znode.
 func measureManyTests(ctx context.Context, zooctl, dir string) (string, error) {
 	mark := "TMPDIR=" + dir // inherited by the servers, so that updatePeak can find their processes
-	control, err := startProgram(ctx, "env", mark, zooctl, "cluster", "control")
+	control, err := startExternalClient(ctx, "env", mark, zooctl, "cluster", "control")
 	if err != nil {
 		return "", err
 	}
@@ -142,27 +142,27 @@ func measureManyTests(ctx context.Context, zooctl, dir string) (string, error) {
 	}
 	err = replies.Decode(&reply)
 	call(`"op":"up","size":3`)
-	var highest resources
+	var highest peakResources
 	text := "| highest up to test | memory of `cluster control` | its descriptors | memory of the three servers and their supervisor | their descriptors |\n|---|---|---|---|---|\n"
 	for test := 1; test <= 10_000 && err == nil; test++ {
 		call(`"op":"open","ensemble":1`)
 		call(`"op":"fault","scope":%d,"rule":"delay 1ms create /first"`, reply.Scope)
 		if err == nil {
-			err = writeFirst(ctx, reply.Connect)
+			err = createTestZnode(ctx, reply.Connect)
 		}
 		call(`"op":"close","scope":%d`, reply.Scope)
 		if err == nil && test%100 == 0 {
 			err = highest.updatePeak(mark, control.cmd.Process.Pid)
 		}
 		if test == 100 || test == 1000 || test%5000 == 0 {
-			text += fmt.Sprintf("| %s | %s | %d | %s | %d |\n", thousands(float64(test)),
+			text += fmt.Sprintf("| %s | %s | %d | %s | %d |\n", formatCount(float64(test)),
 				memoryUse.format(float64(highest.memory[0])), highest.descriptors[0], memoryUse.format(float64(highest.memory[1])), highest.descriptors[1])
 		}
 	}
 	return text, err
 }
 
-func writeFirst(ctx context.Context, connect string) error {
+func createTestZnode(ctx context.Context, connect string) error {
 	servers, chroot, err := ops.ParseServers(connect)
 	if err != nil {
 		return err
@@ -176,13 +176,13 @@ func writeFirst(ctx context.Context, connect string) error {
 	return err
 }
 
-// resources holds peak resource use. Index 0 is 'cluster control', and index 1 is the total of the processes
+// peakResources holds peak resource use. Index 0 is 'cluster control', and index 1 is the total of the processes
 // that it started.
-type resources struct{ memory, descriptors [2]int64 }
+type peakResources struct{ memory, descriptors [2]int64 }
 
 // updatePeak samples all processes that have mark in their environment, and updates the peaks in r. pid
 // identifies 'cluster control'.
-func (r *resources) updatePeak(mark string, pid int) error {
+func (r *peakResources) updatePeak(mark string, pid int) error {
 	var memory, descriptors [2]int64
 	for _, p := range testproc.WithEnvironment(mark) {
 		column, proc := 1, fmt.Sprint("/proc/", p.PID)

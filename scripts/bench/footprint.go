@@ -20,17 +20,17 @@ type footprint struct {
 	rss, pss           int64
 }
 
-// waitingJob is a job that runs until the file "enough" exists. The jobMark environment variable
+// waitingJob is a job that runs until the file "enough" exists. The jobEnvMarker environment variable
 // distinguishes it from helper processes.
-var waitingJob = []string{"env", jobMark, "sh", "-c", `echo >> running; until [ -e enough ]; do sleep 0.1; done`}
+var waitingJob = []string{"env", jobEnvMarker, "sh", "-c", `echo >> running; until [ -e enough ]; do sleep 0.1; done`}
 
-const jobMark = "BENCH_JOB=1"
+const jobEnvMarker = "BENCH_JOB=1"
 
 // workerFootprints renders the footprints of programs that run 20 jobs at a time.
 func (b *testbed) workerFootprints(ctx context.Context) (string, error) {
 	const slots = 20
 	n := strconv.Itoa(slots)
-	err := errors.Join(b.feed(ctx, slots, "queue", "push", "/weight-queue"), b.feed(ctx, slots, "pool", "submit", "/weight-pool"))
+	err := errors.Join(b.submitItems(ctx, slots, "queue", "push", "/weight-queue"), b.submitItems(ctx, slots, "pool", "submit", "/weight-pool"))
 	if err != nil {
 		return "", err
 	}
@@ -85,7 +85,7 @@ func (b *testbed) measureFootprint(ctx context.Context, jobs int, argv []string)
 // add adds a process and its descendants, unless it is a job.
 func (w *footprint) add(pid int) error {
 	proc := fmt.Sprintf("/proc/%d/", pid)
-	if env, _ := os.ReadFile(proc + "environ"); bytes.Contains(env, []byte(jobMark)) {
+	if env, _ := os.ReadFile(proc + "environ"); bytes.Contains(env, []byte(jobEnvMarker)) {
 		return nil
 	}
 	memory, err := os.ReadFile(proc + "smaps_rollup")

@@ -26,7 +26,7 @@ func startHAProxy(ctx context.Context, dir string, servers []string) ([]string, 
 	if err := os.WriteFile(file, config, 0o600); err != nil {
 		return nil, err
 	}
-	if _, err := startTethered(ctx, "haproxy", "-q", "-db", "-f", file); err != nil {
+	if _, err := startWithAutoKill(ctx, "haproxy", "-q", "-db", "-f", file); err != nil {
 		return nil, err
 	}
 	for end := time.Now().Add(ensembleTimeout); ; {

@@ -21,7 +21,7 @@ func TestAttacks(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer c.Close()
-	if err := errors.Join(create(c, "/hostile", nil), create(c, "/hostile/big", make([]byte, bigValue)), create(c, "/calm", nil)); err != nil {
+	if err := errors.Join(create(c, "/hostile", nil), create(c, "/hostile/big", make([]byte, largeValueBytes)), create(c, "/calm", nil)); err != nil {
 		t.Fatal(err)
 	}
 	for _, a := range attacks(1)[1:] {
@@ -31,11 +31,11 @@ func TestAttacks(t *testing.T) {
 			defer close(ended)
 			r := &rawSession{addr: server}
 			_ = a.run(ctx, r) // that it fails is what it is for
-			r.hangUp()
+			r.disconnect()
 		}()
 		for range 50 {
 			if _, err := c.Set("/calm", nil, -1); err != nil {
-				t.Fatalf("%s: %v", a.what, err)
+				t.Fatalf("%s: %v", a.description, err)
 			}
 		}
 		stop()
@@ -48,8 +48,8 @@ func TestHostileTable(t *testing.T) {
 	f := &sampleSet{title: "E"}
 	f.add("wait | random bytes", seconds, 0.001, 2*time.Millisecond, 30*time.Millisecond)
 	f.add("memory | random bytes", memoryUse, 5<<20)
-	r.add(embedded, f)
-	if text := r.hostileTable([]string{embedded}); !strings.Contains(text, "| random bytes | 1.00 ms, 2.00 ms, 30.0 ms | 5 MiB |") {
+	r.add(engineEmbedded, f)
+	if text := r.hostileTable([]string{engineEmbedded}); !strings.Contains(text, "| random bytes | 1.00 ms, 2.00 ms, 30.0 ms | 5 MiB |") {
 		t.Error(text)
 	}
 }

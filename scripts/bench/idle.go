@@ -19,13 +19,13 @@ func measureIdle(ctx context.Context, o *options, e *ensemble, f *sampleSet) err
 	if err != nil {
 		return err
 	}
-	if err := pause(ctx, o.idle); err != nil {
+	if err := pause(ctx, o.idleDuration); err != nil {
 		return err
 	}
 	after, err := e.cpuTime()
 	if err != nil {
 		return err
 	}
-	f.add(fmt.Sprintf("processor time of idle servers, with an idle session each, over %v", o.idle), share, (after-before).Seconds()/o.idle.Seconds())
+	f.add(fmt.Sprintf("processor time of idle servers, with an idle session each, over %v", o.idleDuration), cpuShare, (after-before).Seconds()/o.idleDuration.Seconds())
 	return nil
 }

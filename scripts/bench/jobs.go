@@ -15,7 +15,7 @@ import (
 // measureJobs compares the throughput of 'zooctl lock run' and 'etcdctl lock' when they run 'true' under one
 // lock.
 func measureJobs(ctx context.Context, o *options, stderr io.Writer, b *testbed) (string, error) {
-	etcd, err := startEtcds(ctx, b.dir, ensembleSize)
+	etcd, err := startEtcdCluster(ctx, b.dir, ensembleSize)
 	if err != nil {
 		return "", fmt.Errorf("etcd: %w", err)
 	}
@@ -23,28 +23,28 @@ func measureJobs(ctx context.Context, o *options, stderr io.Writer, b *testbed) 
 	if err != nil {
 		return "", err
 	}
-	floor, err := build(ctx, b.dir, module+"/scripts/bench/smalllock")
+	lowerBoundExe, err := buildProgram(ctx, b.dir, module+"/scripts/bench/smalllock")
 	if err != nil {
 		return "", err
 	}
 	rates, err := compareJobs(ctx, o, stderr, b.environment(), []command{
 		{title: "`zooctl lock run`, embedded", argv: []string{b.zooctl, "-z", b.servers, "lock", "run", "/job", "--", "true"}},
-		{title: "the floor, embedded", argv: []string{floor, b.servers, "/job", "true"}},
+		{title: "the floor, embedded", argv: []string{lowerBoundExe, b.servers, "/job", "true"}},
 		{title: "`etcdctl lock` " + version, argv: []string{"etcdctl", "--endpoints", strings.Join(etcd, ","), "lock", "/job", "--", "true"}},
 	})
 	if err != nil {
 		return "", err
 	}
-	weights, err := b.footprintTable(ctx, "while one job runs", 1, []command{
+	footprints, err := b.footprintTable(ctx, "while one job runs", 1, []command{
 		{title: "`zooctl lock run`", argv: b.zooctlArgv("lock", "run", "/weight", "--")},
 		{title: "`etcdctl lock`", argv: []string{"etcdctl", "--endpoints", strings.Join(etcd, ","), "lock", "/weight", "--"}},
 	})
-	return rates + "\n" + weights, err
+	return rates + "\n" + footprints, err
 }
 
 // compareJobs compares the throughput of each command with that of the last command.
-func compareJobs(ctx context.Context, o *options, stderr io.Writer, env []string, rivals []command) (string, error) {
-	order := slices.Clone(rivals)
+func compareJobs(ctx context.Context, o *options, stderr io.Writer, env []string, candidates []command) (string, error) {
+	order := slices.Clone(candidates)
 	var r results
 	for round := range o.rounds + 1 { // round 0 is a warm-up
 		for _, c := range order {
@@ -63,10 +63,10 @@ func compareJobs(ctx context.Context, o *options, stderr io.Writer, env []string
 		slices.Reverse(order)
 		fmt.Fprintf(stderr, "round %d of %d\n", round, o.rounds)
 	}
-	text := fmt.Sprintf("%s; %d rounds of %v.\n", machine(), o.rounds, o.duration)
-	last := len(rivals) - 1
-	for _, c := range rivals[:last] {
-		text += "\n" + r.table([]string{c.title, rivals[last].title})
+	text := fmt.Sprintf("%s; %d rounds of %v.\n", describeMachine(), o.rounds, o.duration)
+	last := len(candidates) - 1
+	for _, c := range candidates[:last] {
+		text += "\n" + r.table([]string{c.title, candidates[last].title})
 	}
 	return text, nil
 }

@@ -22,27 +22,27 @@ import (
 )
 
 const (
-	// keyChildren is the number of candidate znodes for path completion.
-	keyChildren = 100000
-	// keyLine is the command line that is typed repeatedly. It uses every syntax highlighting colour.
-	keyLine = `ls -l '/a b' && get /keys/node-054321`
+	// completionCandidates is the number of candidate znodes for path completion.
+	completionCandidates = 100000
+	// typedLine is the command line that is typed repeatedly. It uses every syntax highlighting colour.
+	typedLine = `ls -l '/a b' && get /keys/node-054321`
 	// keyTimeout limits the wait for the shell to echo a keystroke.
 	keyTimeout = 10 * time.Second
 )
 
 // measureKeystrokes measures the latency from keystroke to echo in zooctl's shell, first with many completion
 // candidates and then with all servers paused.
-func measureKeys(ctx context.Context, o *options, stderr io.Writer, b *testbed) ([]command, error) {
-	if err := createMany(b.conn, "/keys", keyChildren); err != nil {
+func measureKeystrokes(ctx context.Context, o *options, stderr io.Writer, b *testbed) ([]command, error) {
+	if err := createMany(b.conn, "/keys", completionCandidates); err != nil {
 		return nil, err
 	}
-	fmt.Fprintf(stderr, "%d znodes are there\n", keyChildren)
-	many := command{title: fmt.Sprintf("%d children", keyChildren)}
+	fmt.Fprintf(stderr, "%d znodes are there\n", completionCandidates)
+	many := command{title: fmt.Sprintf("%d children", completionCandidates)}
 	var err error
 	if many.times, err = typeKeys(ctx, o, b, b.servers, func() error { return nil }); err != nil {
 		return nil, err
 	}
-	e, err := start(ctx, embedded, "")
+	e, err := startEnsemble(ctx, engineEmbedded, "")
 	if err != nil {
 		return nil, err
 	}
@@ -88,7 +88,7 @@ func typeKeys(ctx context.Context, o *options, b *testbed, servers string, befor
 		_ = master.Close()
 		_ = cmd.Wait() // it was killed
 	}()
-	t := &typist{master: master, output: make(chan []byte, 1024)}
+	t := &terminalDriver{master: master, output: make(chan []byte, 1024)}
 	go t.read() // until the terminal is closed
 	if _, err := t.press("ls /\r", "zookeeper/\r\n"); err != nil {
 		return nil, err
@@ -98,9 +98,9 @@ func typeKeys(ctx context.Context, o *options, b *testbed, servers string, befor
 	}
 	var all []float64
 	for range o.runs {
-		for i := range keyLine {
+		for i := range typedLine {
 			time.Sleep(time.Duration(30+rand.IntN(70)) * time.Millisecond)
-			took, err := t.press(keyLine[i:i+1], keyLine[:i+1]+"\x1b")
+			took, err := t.press(typedLine[i:i+1], typedLine[:i+1]+"\x1b")
 			if err != nil {
 				return nil, err
 			}
@@ -117,13 +117,13 @@ func typeKeys(ctx context.Context, o *options, b *testbed, servers string, befor
 }
 
 // terminalDriver sends keystrokes to a pseudo-terminal and collects its output.
-type typist struct {
+type terminalDriver struct {
 	master *os.File
 	output chan []byte
 	seen   []byte // output since the last call to press
 }
 
-func (t *typist) read() {
+func (t *terminalDriver) read() {
 	defer close(t.output)
 	b := make([]byte, 64<<10)
 	for {
@@ -135,10 +135,10 @@ func (t *typist) read() {
 	}
 }
 
-var colours = regexp.MustCompile(`\x1b\[[0-9;]*m`)
+var colourEscapes = regexp.MustCompile(`\x1b\[[0-9;]*m`)
 
 // press types keys and returns the time until text appears in the output, ignoring colours.
-func (t *typist) press(keys, text string) (time.Duration, error) {
+func (t *terminalDriver) press(keys, text string) (time.Duration, error) {
 	for len(t.output) > 0 {
 		<-t.output
 	}
@@ -148,7 +148,7 @@ func (t *typist) press(keys, text string) (time.Duration, error) {
 		return 0, err
 	}
 	t.seen = nil
-	for !bytes.Contains(colours.ReplaceAll(t.seen, nil), []byte(text)) {
+	for !bytes.Contains(colourEscapes.ReplaceAll(t.seen, nil), []byte(text)) {
 		select {
 		case b, ok := <-t.output:
 			if !ok {

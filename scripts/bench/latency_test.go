@@ -10,11 +10,11 @@ func TestLatencyTable(t *testing.T) {
 	f := &sampleSet{title: "E"}
 	f.add("rate", perSecond, 1000)
 	for _, ours := range []float64{0.001, 0.002, 0.003} {
-		f.add(benchOurs+"p50", seconds, ours)
-		f.add(benchJava+"p50", seconds, 0.002)
+		f.add(zooctlRowPrefix+"p50", seconds, ours)
+		f.add(javaRowPrefix+"p50", seconds, 0.002)
 	}
-	r.add(embedded, f)
-	if text := r.latencyTable([]string{embedded}); !strings.Contains(text, "| E, 1,000/s: p50 | 2.00 ms | 2.00 ms | **1.0** (0.50–1.5) |\n") {
+	r.add(engineEmbedded, f)
+	if text := r.latencyTable([]string{engineEmbedded}); !strings.Contains(text, "| E, 1,000/s: p50 | 2.00 ms | 2.00 ms | **1.0** (0.50–1.5) |\n") {
 		t.Error(text)
 	}
 }

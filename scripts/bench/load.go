@@ -37,14 +37,14 @@ const (
 
 // loadConcurrency is the number of connections and workers that generate load. Each worker keeps one request
 // in flight.
-type loadShape struct{ connections, workers int }
+type loadConcurrency struct{ connections, workers int }
 
-// generator puts load on an ensemble and counts acknowledged requests.
-type generator struct {
-	streams []*stream
-	workers []*worker
-	root    string
-	value   []byte
+// loadGenerator puts load on an ensemble and counts acknowledged requests.
+type loadGenerator struct {
+	sessions []*pipelinedSession
+	workers  []*worker
+	root     string
+	value    []byte
 }
 
 // worker performs operations sequentially within its own subtree.
@@ -60,31 +60,31 @@ type worker struct {
 	sent    time.Time
 }
 
-func (w *worker) hot(i int) string  { return fmt.Sprintf("%s/hot-%d", w.dir, i) }
-func (w *worker) node(i int) string { return fmt.Sprintf("%s/%d", w.dir, i) }
+func (w *worker) hotPath(i int) string  { return fmt.Sprintf("%s/hot-%d", w.dir, i) }
+func (w *worker) nodePath(i int) string { return fmt.Sprintf("%s/%d", w.dir, i) }
 
 // newGenerator opens connections to the servers round-robin, and creates each worker's subtree.
-func newGenerator(ctx context.Context, servers []string, sh loadShape) (_ *generator, err error) {
-	g := &generator{root: fmt.Sprintf("/bench-%d", time.Now().UnixNano()), value: slices.Repeat([]byte("v"), valueSize)}
+func newGenerator(ctx context.Context, servers []string, sh loadConcurrency) (_ *loadGenerator, err error) {
+	g := &loadGenerator{root: fmt.Sprintf("/bench-%d", time.Now().UnixNano()), value: slices.Repeat([]byte("v"), valueSize)}
 	defer func() {
 		if err != nil {
 			g.close()
 		}
 	}()
 	for i := range sh.connections {
-		s, err := newStream(ctx, servers[i%len(servers)])
+		s, err := newPipelinedSession(ctx, servers[i%len(servers)])
 		if err != nil {
 			return nil, err
 		}
-		g.streams = append(g.streams, s)
+		g.sessions = append(g.sessions, s)
 	}
-	if err := g.streams[0].runOne(createTask(g.root, nil)); err != nil {
+	if err := g.sessions[0].runOne(createTask(g.root, nil)); err != nil {
 		return nil, err
 	}
 	for i := range sh.workers {
 		w := &worker{dir: fmt.Sprintf("%s/%03d", g.root, i)}
 		g.workers = append(g.workers, w)
-		s := g.streams[i%len(g.streams)]
+		s := g.sessions[i%len(g.sessions)]
 		s.workers = append(s.workers, w)
 	}
 	_, err = g.runWorkers(ctx, func(w *worker) *task {
@@ -93,17 +93,17 @@ func newGenerator(ctx context.Context, servers []string, sh loadShape) (_ *gener
 			return createTask(w.dir, nil)
 		case w.hotCount < hotNodes:
 			w.hotCount++
-			return createTask(w.hot(w.hotCount-1), g.value)
+			return createTask(w.hotPath(w.hotCount-1), g.value)
 		}
 		return nil
 	})
 	return g, err
 }
 
-func (g *generator) close() {
-	for _, s := range g.streams {
+func (g *loadGenerator) close() {
+	for _, s := range g.sessions {
 		s.closeSession()
-		s.hangUp()
+		s.disconnect()
 	}
 }
 
@@ -116,22 +116,22 @@ func deleteTask(path string) *task {
 }
 
 // next returns the next operation of a worker, or nil if there is nothing left to do.
-func (g *generator) next(w *worker, op operation) *task {
+func (g *loadGenerator) next(w *worker, op operation) *task {
 	switch op {
 	case opCreate:
 		w.created++
-		return createTask(w.node(w.created-1), g.value)
+		return createTask(w.nodePath(w.created-1), g.value)
 	case opDelete:
 		if w.deleted == w.created {
 			return nil
 		}
 		w.deleted++
-		return deleteTask(w.node(w.deleted - 1))
+		return deleteTask(w.nodePath(w.deleted - 1))
 	case opSet:
-		path := w.hot(w.started % hotNodes)
+		path := w.hotPath(w.started % hotNodes)
 		return &task{wire.OpSetData, path, &wire.SetDataRequest{Path: path, Data: g.value, Version: -1}}
 	default:
-		path := w.hot(w.started % hotNodes)
+		path := w.hotPath(w.started % hotNodes)
 		return &task{wire.OpGetData, path, &wire.PathWatchRequest{Path: path}}
 	}
 }
@@ -148,7 +148,7 @@ func (t *timings) p99() time.Duration { return quantile(t.times, 0.99) }
 
 // run makes every worker repeat op for the given duration. All workers stop as soon as one has no znodes left
 // to delete, because lower concurrency would distort the result. The elapsed time extends to the last reply.
-func (g *generator) run(ctx context.Context, op operation, length time.Duration) (*timings, error) {
+func (g *loadGenerator) run(ctx context.Context, op operation, length time.Duration) (*timings, error) {
 	var over atomic.Bool
 	timer := time.AfterFunc(length, func() { over.Store(true) })
 	defer timer.Stop()
@@ -169,14 +169,14 @@ func (g *generator) run(ctx context.Context, op operation, length time.Duration)
 }
 
 // clear deletes the generator's znodes, so that they do not affect later measurements.
-func (g *generator) clear(ctx context.Context) error {
+func (g *loadGenerator) clear(ctx context.Context) error {
 	_, err := g.runWorkers(ctx, func(w *worker) *task {
 		switch dir := w.dir; {
 		case w.deleted < w.created:
 			return g.next(w, opDelete)
 		case w.hotCount > 0:
 			w.hotCount--
-			return deleteTask(w.hot(w.hotCount))
+			return deleteTask(w.hotPath(w.hotCount))
 		case dir != "":
 			w.dir = ""
 			return deleteTask(dir)
@@ -186,14 +186,14 @@ func (g *generator) clear(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	return g.streams[0].runOne(deleteTask(g.root))
+	return g.sessions[0].runOne(deleteTask(g.root))
 }
 
 // runWorkers has all workers run tasks from next until it returns nil, a task fails or ctx is cancelled.
-func (g *generator) runWorkers(ctx context.Context, next func(*worker) *task) (*timings, error) {
+func (g *loadGenerator) runWorkers(ctx context.Context, next func(*worker) *task) (*timings, error) {
 	var ncs []net.Conn
-	for _, s := range g.streams {
-		ncs = append(ncs, s.nc)
+	for _, s := range g.sessions {
+		ncs = append(ncs, s.conn)
 	}
 	stop := context.AfterFunc(ctx, func() {
 		for _, nc := range ncs {
@@ -201,11 +201,11 @@ func (g *generator) runWorkers(ctx context.Context, next func(*worker) *task) (*
 		}
 	})
 	defer stop()
-	errs := make([]error, len(g.streams))
+	errs := make([]error, len(g.sessions))
 	var failed atomic.Bool
 	began := time.Now()
 	var wg sync.WaitGroup
-	for i, s := range g.streams {
+	for i, s := range g.sessions {
 		wg.Go(func() {
 			errs[i] = s.run(func(w *worker) *task {
 				if failed.Load() {
@@ -226,7 +226,7 @@ func (g *generator) runWorkers(ctx context.Context, next func(*worker) *task) (*
 	if err := firstError(errs); err != nil {
 		return nil, err
 	}
-	for _, s := range g.streams {
+	for _, s := range g.sessions {
 		t.times = append(t.times, s.times...)
 	}
 	slices.Sort(t.times)

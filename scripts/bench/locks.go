@@ -17,9 +17,9 @@ import (
 )
 
 const (
-	lockClients  = 8           // clients that contend for a lock
-	commandTurns = 3           // kept low, because etcdctl's lock stays held for 10 s after each kill
-	settleTime   = time.Second // time allowed for a command to start waiting for the lock, or to exit
+	lockClients     = 8           // clients that contend for a lock
+	lockCommandRuns = 3           // kept low, because etcdctl's lock stays held for 10 s after each kill
+	settleTime      = time.Second // time allowed for a command to start waiting for the lock, or to exit
 )
 
 // lockColumns lists the lock metrics. The last applies only to commands, because libraries are not killed.
@@ -37,31 +37,31 @@ var lockColumns = []struct {
 // with.
 type lockImpl struct {
 	title, baseline string
-	measure         func(s *trial, ctx context.Context) ([]float64, error) // in the order of lockColumns
+	measure         func(s *benchEnv, ctx context.Context) ([]float64, error) // in the order of lockColumns
 }
 
 const (
-	lockLibrary = "zooctl's Go library"
-	lockCommand = "`zooctl lock run`"
+	titleZooctlLibrary = "zooctl's Go library"
+	titleZooctlCommand = "`zooctl lock run`"
 )
 
 func lockImpls() []lockImpl {
 	return []lockImpl{
-		{lockLibrary, "", (*trial).lockOurs},
-		{"kazoo's Lock", lockLibrary, func(s *trial, ctx context.Context) ([]float64, error) {
-			return s.lockForeign(ctx, ".cache/venv/bin/python", "scripts/bench/locks/locks.py")
+		{titleZooctlLibrary, "", (*benchEnv).measureZooctlLibraryLock},
+		{"kazoo's Lock", titleZooctlLibrary, func(s *benchEnv, ctx context.Context) ([]float64, error) {
+			return s.measureExternalLock(ctx, ".cache/venv/bin/python", "scripts/bench/locks/locks.py")
 		}},
-		{"Curator's InterProcessMutex", lockLibrary, func(s *trial, ctx context.Context) ([]float64, error) {
-			return s.lockForeign(ctx, "java", "Locks", "-XX:TieredStopAtLevel=1", "-cp", s.classes)
+		{"Curator's InterProcessMutex", titleZooctlLibrary, func(s *benchEnv, ctx context.Context) ([]float64, error) {
+			return s.measureExternalLock(ctx, "java", "Locks", "-XX:TieredStopAtLevel=1", "-cp", s.classpath)
 		}},
-		{lockCommand, "", (*trial).lockRun},
-		{"`etcdctl lock`, of a single server", lockCommand, (*trial).lockEtcd},
+		{titleZooctlCommand, "", (*benchEnv).measureZooctlLockRun},
+		{"`etcdctl lock`, of a single server", titleZooctlCommand, (*benchEnv).measureEtcdLock},
 	}
 }
 
 // measureLocks measures every installed lock implementation twice.
 func measureLocks(ctx context.Context, o *options, e *ensemble, f *sampleSet) error {
-	return withJavaClient(ctx, o, e, "scripts/bench/locks/Locks.java", func(on trial) error {
+	return withJavaClient(ctx, o, e, "scripts/bench/locks/Locks.java", func(on benchEnv) error {
 		order := lockImpls()
 		for _, r := range slices.Backward(lockImpls()) { // repeat in reverse to cancel out ordering bias
 			order = append(order, r)
@@ -81,14 +81,14 @@ func measureLocks(ctx context.Context, o *options, e *ensemble, f *sampleSet) er
 	})
 }
 
-func (s *trial) lockForeign(ctx context.Context, program, script string, flags ...string) ([]float64, error) {
+func (s *benchEnv) measureExternalLock(ctx context.Context, program, script string, flags ...string) ([]float64, error) {
 	v := make([]float64, 3)
-	return v, s.scan(ctx, []any{&v[0], &v[1], &v[2]}, program, script, "", flags...)
+	return v, s.runAndScanNumbers(ctx, []any{&v[0], &v[1], &v[2]}, program, script, "", flags...)
 }
 
 // measureZooctlLibraryLock measures [recipes.Acquire] in the same scenarios as locks.py and Locks.java: one
 // client without contention, a handover between two clients, and contention among all clients.
-func (s *trial) lockOurs(ctx context.Context) ([]float64, error) {
+func (s *benchEnv) measureZooctlLibraryLock(ctx context.Context) ([]float64, error) {
 	var waits []float64
 	for _, clients := range []int{1, 2, s.consumers} {
 		var times []float64    // time to acquire once the lock is both free and requested; appended by the lock holder
@@ -122,26 +122,26 @@ func (s *trial) lockOurs(ctx context.Context) ([]float64, error) {
 	return waits, nil
 }
 
-func (s *trial) lockRun(ctx context.Context) ([]float64, error) {
-	zooctl, err := s.options.program(ctx, s.dir)
+func (s *benchEnv) measureZooctlLockRun(ctx context.Context) ([]float64, error) {
+	zooctl, err := s.options.installZooctl(ctx, s.dir)
 	if err != nil {
 		return nil, err
 	}
-	return s.lockCommands(ctx, zooctl, "-z", strings.Join(s.Servers, ","), "lock", "run", s.path, "--")
+	return s.measureLockCommand(ctx, zooctl, "-z", strings.Join(s.Servers, ","), "lock", "run", s.path, "--")
 }
 
-func (s *trial) lockEtcd(ctx context.Context) ([]float64, error) {
+func (s *benchEnv) measureEtcdLock(ctx context.Context) ([]float64, error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	url, err := startEtcd(ctx, s.dir)
 	if err != nil {
 		return nil, err
 	}
-	return s.lockCommands(ctx, etcdctl(url, "lock", s.path, "--")...)
+	return s.measureLockCommand(ctx, etcdctl(url, "lock", s.path, "--")...)
 }
 
-// lockCommands measures a program that runs a command under a lock. The command is appended to argv.
-func (s *trial) lockCommands(ctx context.Context, argv ...string) ([]float64, error) {
+// measureLockCommand measures a program that runs a command under a lock. The command is appended to argv.
+func (s *benchEnv) measureLockCommand(ctx context.Context, argv ...string) ([]float64, error) {
 	argv = argv[:len(argv):len(argv)]
 	short := command{argv: append(argv, "true"), exact: true}
 	n, took, err := s.runConsumers(ctx, func(*ops.Conn) (func(context.Context) error, error) { // each process opens its own session
@@ -154,13 +154,13 @@ func (s *trial) lockCommands(ctx context.Context, argv ...string) ([]float64, er
 		return nil, err
 	}
 	times := make([][]float64, 3) // time to acquire a free lock, a released lock, and the lock of a killed holder
-	for range commandTurns {
+	for range lockCommandRuns {
 		// The first holder's command ends, the second holder is killed, and the third acquires the lock.
-		var all []*holder
+		var all []*lockHolder
 		var began time.Time
 		for i := range 3 {
 			began = time.Now()
-			h, err := hold(ctx, argv)
+			h, err := startLockHolder(ctx, argv)
 			if err != nil {
 				return nil, err
 			}
@@ -173,34 +173,34 @@ func (s *trial) lockCommands(ctx context.Context, argv ...string) ([]float64, er
 				return nil, err
 			}
 		}
-		for i, pid := range []*int{&all[0].child, &all[1].pid} {
+		for i, pid := range []*int{&all[0].childPID, &all[1].pid} {
 			began = time.Now()
 			if err := errors.Join(kill(*pid), all[i+1].waitForChild()); err != nil {
 				return nil, err
 			}
 			times[i+1] = append(times[i+1], time.Since(began).Seconds())
 		}
-		_ = kill(all[1].child) // etcdctl leaves its command running
-		if err := errors.Join(kill(all[2].child), pause(ctx, settleTime)); err != nil {
+		_ = kill(all[1].childPID) // etcdctl leaves its command running
+		if err := errors.Join(kill(all[2].childPID), pause(ctx, settleTime)); err != nil {
 			return nil, err
 		}
 	}
 	return []float64{median(times[0]), median(times[1]), float64(n) / took.Seconds(), median(times[2])}, nil
 }
 
-// holder is a process that holds or waits for a lock, and the child that it runs under the lock.
-type holder struct {
-	pid, child int
-	out        *bufio.Reader
-	stop       context.CancelFunc
+// lockHolder is a process that holds or waits for a lock, and the child that it runs under the lock.
+type lockHolder struct {
+	pid, childPID int
+	out           *bufio.Reader
+	stop          context.CancelFunc
 }
 
 // startLockHolder runs the locking command argv with a child that prints its PID and sleeps. The child exits
 // after a minute, so an orphan does not linger.
-func hold(ctx context.Context, argv []string) (*holder, error) {
+func startLockHolder(ctx context.Context, argv []string) (*lockHolder, error) {
 	ctx, stop := context.WithTimeout(ctx, ensembleTimeout) // a holder that fails prints nothing, so reads need a timeout
-	out, err := startTethered(ctx, append(append([]string{"sh", "-c", `echo $$; exec "$@"`, "sh"}, argv...), "sh", "-c", "echo $$; exec sleep 60")...)
-	h := &holder{out: bufio.NewReader(out), stop: stop}
+	out, err := startWithAutoKill(ctx, append(append([]string{"sh", "-c", `echo $$; exec "$@"`, "sh"}, argv...), "sh", "-c", "echo $$; exec sleep 60")...)
+	h := &lockHolder{out: bufio.NewReader(out), stop: stop}
 	if err == nil {
 		_, err = fmt.Fscanln(h.out, &h.pid)
 	}
@@ -211,8 +211,8 @@ func hold(ctx context.Context, argv []string) (*holder, error) {
 }
 
 // waitForChild blocks until the holder has started its child, and records the child's PID.
-func (h *holder) waitForChild() error {
-	_, err := fmt.Fscanln(h.out, &h.child)
+func (h *lockHolder) waitForChild() error {
+	_, err := fmt.Fscanln(h.out, &h.childPID)
 	return err
 }
 
@@ -237,16 +237,16 @@ func (r *results) lockTable(engines []string) string {
 			fmt.Fprintf(&b, " %s |", c.title)
 		}
 		b.WriteString("\n|" + strings.Repeat("---|", 1+len(lockColumns)) + "\n")
-		for _, rival := range lockImpls() {
-			if len(r.values[e][rival.title+lockColumns[0].title]) == 0 {
-				rival.title += ": not installed"
+		for _, impl := range lockImpls() {
+			if len(r.values[e][impl.title+lockColumns[0].title]) == 0 {
+				impl.title += ": not installed"
 			}
-			fmt.Fprintf(&b, "| %s |", rival.title)
+			fmt.Fprintf(&b, "| %s |", impl.title)
 			for _, c := range lockColumns {
-				got, ours := r.values[e][rival.title+c.title], r.values[e][rival.baseline+c.title]
-				b.WriteString(" " + cell(got))
+				got, ours := r.values[e][impl.title+c.title], r.values[e][impl.baseline+c.title]
+				b.WriteString(" " + formatCell(got))
 				if len(got) > 0 && len(ours) > 0 {
-					b.WriteString(", × " + ratioOf(valuesOf(got), valuesOf(ours)))
+					b.WriteString(", × " + formatMedianRatio(valuesOf(got), valuesOf(ours)))
 				}
 				b.WriteString(" |")
 			}

@@ -10,8 +10,8 @@ import (
 	"strings"
 )
 
-// machine describes the hardware, platform and Go version.
-func machine() string {
+// describeMachine describes the hardware, platform and Go version.
+func describeMachine() string {
 	facts := []string{fmt.Sprintf("%d CPUs", runtime.NumCPU())}
 	if model := cpuModel(); model != "" {
 		facts[0] += " (" + model + ")"
@@ -22,11 +22,11 @@ func machine() string {
 	return strings.Join(append(facts, runtime.GOOS+"/"+runtime.GOARCH, runtime.Version()), "; ")
 }
 
-// machineLine describes the machine, the Apache and Java versions, and the rounds.
-func machineLine(o *options, r *results) string {
-	facts := []string{machine()}
-	if t := r.titles[apache]; t != "" {
-		facts = append(facts, strings.TrimSuffix(t+" on Java "+r.java, " on Java "))
+// describeSetup describes the machine, the Apache and Java versions, and the rounds.
+func describeSetup(o *options, r *results) string {
+	facts := []string{describeMachine()}
+	if t := r.titles[engineApache]; t != "" {
+		facts = append(facts, strings.TrimSuffix(t+" on Java "+r.javaVersion, " on Java "))
 	}
 	rounds := fmt.Sprintf("rounds: %d", o.rounds)
 	if o.duration > 0 {

@@ -38,17 +38,17 @@ const minRounds = 5
 
 // options are the parsed flags.
 type options struct {
-	readme   string        // file to write the table into; "" is standard output
-	rounds   int           // how often each engine is measured
-	engines  []string      // server implementations in measurement order; ratios are first / second
-	dist     string        // Apache ZooKeeper directory; "" means detect it
-	zooctl   string        // the program whose commands are measured; "" builds it
-	only     []string      // parts to measure; nil is all
-	duration time.Duration // how long each operation is measured in a round
-	cold     bool          // skip the warm-up of the servers
-	runs     int           // how often each command is run
-	seed     uint64        // random seed for the garbage that the "hostile" benchmark sends
-	idle     time.Duration // how long to measure the CPU time of idle servers
+	resultsFile  string        // file to write the table into; "" is standard output
+	rounds       int           // how often each engine is measured
+	engines      []string      // server implementations in measurement order; ratios are first / second
+	apacheDir    string        // Apache ZooKeeper directory; "" means detect it
+	zooctl       string        // the program whose commands are measured; "" builds it
+	only         []string      // parts to measure; nil is all
+	duration     time.Duration // how long each operation is measured in a round
+	skipWarmUp   bool          // skip the warm-up of the servers
+	runs         int           // how often each command is run
+	seed         uint64        // random seed for the garbage that the "hostile" benchmark sends
+	idleDuration time.Duration // how long to measure the CPU time of idle servers
 }
 
 // The names of the benchmarks ("parts") that -only can select. The first group runs by default. The second
@@ -80,7 +80,7 @@ const (
 	partIdle    = "idle"
 )
 
-func parts() []string {
+func allParts() []string {
 	return append([]string{partClients, partReady, partMemory, partFailover, partCommands, partFixtures, partSweep}, optInParts()...)
 }
 
@@ -92,7 +92,7 @@ func main() {
 	if code, ok := localcluster.Child(); ok {
 		os.Exit(code)
 	}
-	opts, err := parse(os.Args[1:])
+	opts, err := parseFlags(os.Args[1:])
 	if errors.Is(err, flag.ErrHelp) {
 		return
 	}
@@ -109,19 +109,19 @@ func main() {
 	}
 }
 
-func parse(args []string) (options, error) {
+func parseFlags(args []string) (options, error) {
 	var o options
 	var engines, only string
 	fs := flag.NewFlagSet("bench", flag.ContinueOnError)
-	fs.StringVar(&o.readme, "readme", "", "`file` to replace the figures in, instead of printing them")
+	fs.StringVar(&o.resultsFile, "readme", "", "`file` to replace the figures in, instead of printing them")
 	fs.IntVar(&o.rounds, "rounds", minRounds, "how often each engine is measured")
 	fs.StringVar(&engines, "engines", "embedded,apache", "what to measure, in the order of a round")
-	fs.StringVar(&o.dist, "dist", "", "`folder` of Apache ZooKeeper, if it is not found by itself")
+	fs.StringVar(&o.apacheDir, "dist", "", "`folder` of Apache ZooKeeper, if it is not found by itself")
 	fs.StringVar(&o.zooctl, "zooctl", "", "`program` whose commands are measured, such as an earlier release; the servers stay those of this source")
-	fs.StringVar(&only, "only", "", "parts to measure: "+strings.Join(parts(), ",")+" (all)")
+	fs.StringVar(&only, "only", "", "parts to measure: "+strings.Join(allParts(), ",")+" (all)")
 	fs.DurationVar(&o.duration, "duration", 3*time.Second, "how long each operation is measured in a round")
-	fs.BoolVar(&o.cold, "cold", false, "skip the warm-up of the servers, for a quick trial")
-	fs.DurationVar(&o.idle, "idle", time.Minute, "how long idle servers are watched in a round")
+	fs.BoolVar(&o.skipWarmUp, "cold", false, "skip the warm-up of the servers, for a quick trial")
+	fs.DurationVar(&o.idleDuration, "idle", time.Minute, "how long idle servers are watched in a round")
 	fs.Uint64Var(&o.seed, "seed", 1, "of the random bytes that bad clients send")
 	fs.IntVar(&o.runs, "runs", 60, "how often each command is run")
 	if err := fs.Parse(args); err != nil {
@@ -132,22 +132,22 @@ func parse(args []string) (options, error) {
 		o.only = strings.Split(only, ",")
 	}
 	for _, p := range o.only {
-		if !slices.Contains(parts(), p) {
-			return o, fmt.Errorf("unknown benchmark %q; -only accepts %s", p, strings.Join(parts(), ", "))
+		if !slices.Contains(allParts(), p) {
+			return o, fmt.Errorf("unknown benchmark %q; -only accepts %s", p, strings.Join(allParts(), ", "))
 		}
 	}
 	switch {
 	case fs.NArg() > 0:
 		return o, fmt.Errorf("unexpected argument %q", fs.Arg(0))
-	case len(o.engines) > 2 || slices.ContainsFunc(o.engines, func(e string) bool { return e != embedded && e != apache }):
+	case len(o.engines) > 2 || slices.ContainsFunc(o.engines, func(e string) bool { return e != engineEmbedded && e != engineApache }):
 		return o, fmt.Errorf("-engines %s: want embedded, apache or both", engines)
-	case o.rounds < 1 || o.runs < 1 || o.duration <= 0 || o.idle <= 0:
+	case o.rounds < 1 || o.runs < 1 || o.duration <= 0 || o.idleDuration <= 0:
 		return o, errors.New("counts and durations must be above 0")
-	case o.readme != "" && o.zooctl != "":
+	case o.resultsFile != "" && o.zooctl != "":
 		return o, errors.New("-readme cannot be used with -zooctl, because it records the results of this checkout")
-	case o.readme != "" && (o.cold || o.rounds < minRounds):
+	case o.resultsFile != "" && (o.skipWarmUp || o.rounds < minRounds):
 		return o, fmt.Errorf("-readme requires at least %d rounds and cannot be used with -cold", minRounds)
-	case o.readme != "" && !slices.Equal(o.engines, []string{embedded, apache}):
+	case o.resultsFile != "" && !slices.Equal(o.engines, []string{engineEmbedded, engineApache}):
 		return o, errors.New("-readme requires both engines, so it cannot be used with -engines")
 	}
 	return o, o.checkWholeSections()
@@ -164,17 +164,17 @@ func (o *options) wantsAny(parts ...string) bool { return slices.ContainsFunc(pa
 // bench runs the selected measurements, and prints the results or writes them to the -readme file.
 func bench(ctx context.Context, o options, out, stderr io.Writer) error {
 	wanted := slices.DeleteFunc(sections(), func(s section) bool { return !o.wantsAny(s.parts...) })
-	if o.readme != "" { // fail before measuring if the results cannot be written
+	if o.resultsFile != "" { // fail before measuring if the results cannot be written
 		for _, s := range wanted {
-			if err := canReplace(o.readme, s.name()); err != nil {
+			if err := checkMarkers(o.resultsFile, s.name()); err != nil {
 				return err
 			}
 		}
 	}
 	for _, s := range wanted {
 		text, err := s.measure(ctx, &o, stderr)
-		if err == nil && o.readme != "" {
-			err = replaceFigures(o.readme, s.name(), text)
+		if err == nil && o.resultsFile != "" {
+			err = replaceResults(o.resultsFile, s.name(), text)
 		} else if err == nil {
 			_, err = fmt.Fprintln(out, text)
 		}
@@ -186,7 +186,7 @@ func bench(ctx context.Context, o options, out, stderr io.Writer) error {
 }
 
 // measureAll measures all engines in turn, for a number of rounds.
-func measureAll(ctx context.Context, o *options, res *results, stderr io.Writer, measure part) error {
+func measureAll(ctx context.Context, o *options, res *results, stderr io.Writer, measure ensembleBenchmark) error {
 	for round := range o.rounds {
 		for _, engine := range o.engines {
 			began := time.Now()

@@ -15,8 +15,8 @@ import (
 
 // The server implementations (engines) to compare. The values are those of localcluster.Spec.Engine.
 const (
-	embedded = "embedded"
-	apache   = "apache"
+	engineEmbedded = "embedded"
+	engineApache   = "apache"
 )
 
 // ensembleSize is the number of servers of an ensemble.
@@ -29,7 +29,7 @@ const idleTime = 5 * time.Second
 
 // pause sleeps for d, or until ctx is cancelled.
 func pause(ctx context.Context, d time.Duration) error {
-	if !await.Pause(ctx, d) {
+	if !await.Sleep(ctx, d) {
 		return context.Cause(ctx)
 	}
 	return nil
@@ -45,12 +45,12 @@ type ensemble struct {
 	localcluster.Status
 }
 
-// start starts a temporary ensemble that is private to this process.
-func start(ctx context.Context, engine, dist string) (*ensemble, error) {
+// startEnsemble starts a temporary ensemble that is private to this process.
+func startEnsemble(ctx context.Context, engine, dist string) (*ensemble, error) {
 	ctx, cancel := context.WithTimeout(ctx, ensembleTimeout)
 	defer cancel()
 	spec := localcluster.Spec{Size: ensembleSize, Engine: engine, Fsync: true}
-	if engine == apache {
+	if engine == engineApache {
 		spec.Dist = dist
 	}
 	c, st, err := localcluster.Temporary(ctx, spec)
@@ -86,15 +86,15 @@ func (e *ensemble) logTails() string {
 
 // title returns the column heading for the engine.
 func (e *ensemble) title() string {
-	if e.engine == embedded {
-		return embedded
+	if e.engine == engineEmbedded {
+		return engineEmbedded
 	}
 	version, _, _ := strings.Cut(e.Nodes[0].Version, "-") // drop the build ID
 	return "Apache ZooKeeper " + version
 }
 
-// roles returns the leader and one follower.
-func (e *ensemble) roles() (leader, follower localcluster.NodeStatus, err error) {
+// leaderAndFollower returns the leader and one follower.
+func (e *ensemble) leaderAndFollower() (leader, follower localcluster.NodeStatus, err error) {
 	for _, n := range e.Nodes {
 		switch n.State {
 		case "leader":
@@ -109,12 +109,12 @@ func (e *ensemble) roles() (leader, follower localcluster.NodeStatus, err error)
 	return leader, follower, nil
 }
 
-// part is a benchmark that needs a dedicated ensemble.
-type part func(ctx context.Context, o *options, e *ensemble, f *sampleSet) error
+// ensembleBenchmark is a benchmark that needs a dedicated ensemble.
+type ensembleBenchmark func(ctx context.Context, o *options, e *ensemble, f *sampleSet) error
 
 // runOn starts an ensemble with the given engine, runs the benchmark once and returns its samples.
-func (measure part) runOn(ctx context.Context, o *options, engine string) (_ *sampleSet, err error) {
-	e, err := start(ctx, engine, o.dist)
+func (measure ensembleBenchmark) runOn(ctx context.Context, o *options, engine string) (_ *sampleSet, err error) {
+	e, err := startEnsemble(ctx, engine, o.apacheDir)
 	if err != nil {
 		return nil, err
 	}
@@ -125,8 +125,8 @@ func (measure part) runOn(ctx context.Context, o *options, engine string) (_ *sa
 		err = errors.Join(err, e.down())
 	}()
 	f := &sampleSet{title: e.title()}
-	if engine == apache {
-		if f.runtime, err = javaVersion(ctx); err != nil {
+	if engine == engineApache {
+		if f.javaVersion, err = javaVersion(ctx); err != nil {
 			return nil, err
 		}
 	}
@@ -137,21 +137,21 @@ func (measure part) runOn(ctx context.Context, o *options, engine string) (_ *sa
 func measureBasics(ctx context.Context, o *options, e *ensemble, f *sampleSet) error {
 	f.add("from `up` to a write that all three have", seconds, e.ReadyIn.Seconds())
 	if o.wants(partMemory) {
-		if err := e.memory(f, "memory (PSS) when ready"); err != nil {
+		if err := e.recordMemory(f, "memory (PSS) when ready"); err != nil {
 			return err
 		}
-		if err := e.underLoad(ctx, o, new(sampleSet)); err != nil {
+		if err := e.measureThroughput(ctx, o, new(sampleSet)); err != nil {
 			return err
 		}
 		if err := pause(ctx, idleTime); err != nil {
 			return err
 		}
-		if err := e.memory(f, fmt.Sprintf("memory (PSS) %v after the load", idleTime)); err != nil {
+		if err := e.recordMemory(f, fmt.Sprintf("memory (PSS) %v after the load", idleTime)); err != nil {
 			return err
 		}
 	}
 	if o.wants(partFailover) {
-		times, err := e.failovers(ctx)
+		times, err := e.measureFailovers(ctx)
 		if err != nil {
 			return fmt.Errorf("failover: %w", err)
 		}
@@ -162,8 +162,8 @@ func measureBasics(ctx context.Context, o *options, e *ensemble, f *sampleSet) e
 
 // measureThroughput measures create, set, get and delete with this program's load generator, and then deletes
 // the znodes that it created.
-func (e *ensemble) underLoad(ctx context.Context, o *options, f *sampleSet) error {
-	g, err := newGenerator(ctx, e.Servers, loadShape{connections, inFlight})
+func (e *ensemble) measureThroughput(ctx context.Context, o *options, f *sampleSet) error {
+	g, err := newGenerator(ctx, e.Servers, loadConcurrency{connections, inFlight})
 	if err != nil {
 		return err
 	}

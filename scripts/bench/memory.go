@@ -16,8 +16,8 @@ import (
 // The embedded servers run the same executable as this benchmark, so some of their pages are charged to this
 // process. To compensate, this process's share of the executable is added, which slightly overestimates their
 // memory.
-func (e *ensemble) memory(f *sampleSet, row string) error {
-	total, err := e.footprint()
+func (e *ensemble) recordMemory(f *sampleSet, row string) error {
+	total, err := e.totalPSS()
 	if err != nil {
 		return err
 	}
@@ -26,8 +26,8 @@ func (e *ensemble) memory(f *sampleSet, row string) error {
 }
 
 // totalPSS returns the ensemble's memory use in bytes, as described for [ensemble.recordMemory].
-func (e *ensemble) footprint() (int64, error) {
-	supervisor, err := parentOf(e.Nodes[0].PID)
+func (e *ensemble) totalPSS() (int64, error) {
+	supervisor, err := parentPID(e.Nodes[0].PID)
 	if err != nil {
 		return 0, err
 	}
@@ -47,7 +47,7 @@ func (e *ensemble) footprint() (int64, error) {
 		}
 		total += n
 	}
-	if e.engine == embedded {
+	if e.engine == engineEmbedded {
 		exe, err := os.Executable()
 		if err != nil {
 			return 0, err
@@ -80,7 +80,7 @@ func (e *ensemble) cpuTime() (time.Duration, error) {
 
 // processCPUTime returns the CPU time that a process has used.
 func processCPUTime(pid int) (time.Duration, error) {
-	fields, err := statOf(pid)
+	fields, err := readProcStat(pid)
 	if err != nil {
 		return 0, err
 	}
@@ -95,9 +95,9 @@ func processCPUTime(pid int) (time.Duration, error) {
 	return total, nil
 }
 
-// parentOf returns the process that started pid.
-func parentOf(pid int) (int, error) {
-	fields, err := statOf(pid)
+// parentPID returns the process that started pid.
+func parentPID(pid int) (int, error) {
+	fields, err := readProcStat(pid)
 	if err != nil {
 		return 0, err
 	}
@@ -106,7 +106,7 @@ func parentOf(pid int) (int, error) {
 
 // readProcStat returns the fields of /proc/PID/stat that follow the process name. Index 0 is the process
 // state.
-func statOf(pid int) ([]string, error) {
+func readProcStat(pid int) ([]string, error) {
 	b, err := os.ReadFile(fmt.Sprintf("/proc/%d/stat", pid))
 	if err != nil {
 		return nil, fmt.Errorf("process %d: %w", pid, err)

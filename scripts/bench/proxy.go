@@ -72,8 +72,8 @@ func measureProxy(ctx context.Context, o *options, stderr io.Writer, b *testbed)
 		}
 		routes := []route{{throughProxy, p.Listen}, {direct, e.Servers}, {throughHAProxy, haproxy}}
 		for round := range o.rounds {
-			for _, sh := range []loadShape{{connections, inFlight}, {1, 1}} {
-				if err := loadInTurn(ctx, o, routes, sh, &r); err != nil {
+			for _, sh := range []loadConcurrency{{connections, inFlight}, {1, 1}} {
+				if err := measureRoutes(ctx, o, routes, sh, &r); err != nil {
 					return err
 				}
 			}
@@ -82,11 +82,11 @@ func measureProxy(ctx context.Context, o *options, stderr io.Writer, b *testbed)
 		}
 		return nil
 	}
-	f, err := warmed(compare).runOn(ctx, o, apache)
+	f, err := withWarmUp(compare).runOn(ctx, o, engineApache)
 	if err != nil {
 		return "", err
 	}
-	return fmt.Sprintf("%s; %s on Java %s; %d rounds of %v.\n\n%s\n%s", machine(), f.title, f.runtime, o.rounds, o.duration,
+	return fmt.Sprintf("%s; %s on Java %s; %d rounds of %v.\n\n%s\n%s", describeMachine(), f.title, f.javaVersion, o.rounds, o.duration,
 		r.table([]string{throughProxy, direct}), r.table([]string{throughHAProxy, direct})), nil
 }
 
@@ -96,10 +96,10 @@ type route struct {
 	servers []string
 }
 
-// loadInTurn measures each operation on all routes before the next operation, so that ratios compare runs
+// measureRoutes measures each operation on all routes before the next operation, so that ratios compare runs
 // that are close in time.
-func loadInTurn(ctx context.Context, o *options, routes []route, sh loadShape, r *results) error {
-	var generators []*generator
+func measureRoutes(ctx context.Context, o *options, routes []route, sh loadConcurrency, r *results) error {
+	var generators []*loadGenerator
 	for _, w := range routes {
 		g, err := newGenerator(ctx, w.servers, sh)
 		if err != nil {
@@ -160,7 +160,7 @@ func measureSummary(ctx context.Context, o *options, _ io.Writer, b *testbed) (s
 		return "", fmt.Errorf("the summary counts %d of %d requests", counted, distinctPaths)
 	}
 	return fmt.Sprintf("%s.\n\n| distinct paths | rate | rows of the summary | peak memory of the proxy |\n|---|---|---|---|\n| %s | %s | %d | %s |\n",
-		machine(), thousands(distinctPaths), perSecond.format(rate), len(summary.Rows), memoryUse.format(float64(<-peak))), nil
+		describeMachine(), formatCount(distinctPaths), perSecond.format(rate), len(summary.Rows), memoryUse.format(float64(<-peak))), nil
 }
 
 // nthPath returns a distinct path for each n. Half of the paths contain numbers, like those of real
@@ -180,7 +180,7 @@ func nthPath(n int) string {
 func readDistinctPaths(ctx context.Context, addr string) error {
 	const batch = 500
 	s := &rawSession{addr: addr}
-	defer s.hangUp()
+	defer s.disconnect()
 	if err := s.connect(ctx); err != nil {
 		return err
 	}
@@ -190,12 +190,12 @@ func readDistinctPaths(ctx context.Context, addr string) error {
 		for n := first; n < first+batch; n++ {
 			frames = append(frames, wire.Frame(&wire.RequestHeader{Xid: int32(n + 1), Op: wire.OpExists}, &wire.PathWatchRequest{Path: nthPath(n)})...)
 		}
-		err := s.nc.SetDeadline(time.Now().Add(s.timeout()))
+		err := s.conn.SetDeadline(time.Now().Add(s.timeout()))
 		if err == nil {
-			_, err = s.nc.Write(frames)
+			_, err = s.conn.Write(frames)
 		}
 		for i := 0; i < batch && err == nil; i++ {
-			reply, err = wire.ReadFrame(s.nc, wire.DefaultMaxFrame, reply)
+			reply, err = wire.ReadFrame(s.conn, wire.DefaultMaxFrame, reply)
 		}
 		if err != nil {
 			return err

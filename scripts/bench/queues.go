@@ -20,25 +20,25 @@ import (
 // queueItems is the number of items in the queue at the start of each measurement.
 const queueItems = 4000
 
-var consumers = []int{1, 4, 16, 64}
+var consumerCounts = []int{1, 4, 16, 64}
 
 // queueImpl is a queue consumer implementation to measure.
 type queueImpl struct {
-	title  string
-	layout queue.Layout
-	pops   func(s *trial, ctx context.Context) (int, time.Duration, error)
+	title   string
+	layout  queue.Layout
+	consume func(s *benchEnv, ctx context.Context) (int, time.Duration, error)
 }
 
-// trial is the environment in which one implementation is measured: an ensemble, a znode path and the load
+// benchEnv is the environment in which one implementation is measured: an ensemble, a znode path and the load
 // parameters.
-type trial struct {
+type benchEnv struct {
 	*ensemble
 	options   *options
 	path      string
 	consumers int
 	duration  time.Duration
 	dir       string // scratch directory
-	classes   string // Java classpath
+	classpath string // Java classpath
 }
 
 const (
@@ -48,36 +48,36 @@ const (
 
 func queueImpls() []queueImpl {
 	return []queueImpl{
-		{titleZooctlQueue, queue.Kazoo, (*trial).consumeWithZooctl},
-		{titleRacingQueue, queue.Plain, (*trial).racing},
-		{"kazoo's LockingQueue: claimed, then done", queue.Kazoo, func(s *trial, ctx context.Context) (int, time.Duration, error) {
-			return s.run(ctx, ".cache/venv/bin/python", "scripts/bench/queues/queues.py", "locking")
+		{titleZooctlQueue, queue.Kazoo, (*benchEnv).consumeWithZooctl},
+		{titleRacingQueue, queue.Plain, (*benchEnv).consumeWithStandardRecipe},
+		{"kazoo's LockingQueue: claimed, then done", queue.Kazoo, func(s *benchEnv, ctx context.Context) (int, time.Duration, error) {
+			return s.runExternalConsumer(ctx, ".cache/venv/bin/python", "scripts/bench/queues/queues.py", "locking")
 		}},
-		{"kazoo's Queue: read, then deleted", queue.KazooQueue, func(s *trial, ctx context.Context) (int, time.Duration, error) {
-			return s.run(ctx, ".cache/venv/bin/python", "scripts/bench/queues/queues.py", "simple")
+		{"kazoo's Queue: read, then deleted", queue.KazooQueue, func(s *benchEnv, ctx context.Context) (int, time.Duration, error) {
+			return s.runExternalConsumer(ctx, ".cache/venv/bin/python", "scripts/bench/queues/queues.py", "simple")
 		}},
-		{"Curator's SimpleDistributedQueue: read, then deleted", queue.Plain, func(s *trial, ctx context.Context) (int, time.Duration, error) {
-			return s.run(ctx, "java", "Queues", "", "-XX:TieredStopAtLevel=1", "-cp", s.classes)
+		{"Curator's SimpleDistributedQueue: read, then deleted", queue.Plain, func(s *benchEnv, ctx context.Context) (int, time.Duration, error) {
+			return s.runExternalConsumer(ctx, "java", "Queues", "", "-XX:TieredStopAtLevel=1", "-cp", s.classpath)
 		}},
 	}
 }
 
 // measureQueues has each implementation drain a queue, with increasing numbers of consumers.
 func measureQueues(ctx context.Context, o *options, e *ensemble, f *sampleSet) error {
-	return withJavaClient(ctx, o, e, "scripts/bench/queues/Queues.java", func(on trial) error {
-		for _, n := range consumers {
+	return withJavaClient(ctx, o, e, "scripts/bench/queues/Queues.java", func(on benchEnv) error {
+		for _, n := range consumerCounts {
 			for _, r := range queueImpls() {
 				s := &on
-				s.path, s.consumers = fmt.Sprintf("/queue-%d", len(f.all)), n
-				if err := s.fill(ctx, r.layout); err != nil {
+				s.path, s.consumers = fmt.Sprintf("/queue-%d", len(f.samples)), n
+				if err := s.fillQueue(ctx, r.layout); err != nil {
 					return err
 				}
-				pops, took, err := r.pops(s, ctx)
+				pops, took, err := r.consume(s, ctx)
 				if err != nil {
 					return fmt.Errorf("%s, %d consumers: %w", r.title, n, err)
 				}
-				f.add(label(r.title, n), perSecond, float64(pops)/took.Seconds())
-				if err := s.clear(ctx); err != nil {
+				f.add(rowSuffix(r.title, n), perSecond, float64(pops)/took.Seconds())
+				if err := s.deleteZnodes(ctx); err != nil {
 					return err
 				}
 			}
@@ -88,7 +88,7 @@ func measureQueues(ctx context.Context, o *options, e *ensemble, f *sampleSet) e
 
 // withJavaClient compiles the Java source against Curator and ZooKeeper's client, and calls measure with a
 // trial whose classpath contains the result.
-func withJavaClient(ctx context.Context, o *options, e *ensemble, source string, measure func(trial) error) (err error) {
+func withJavaClient(ctx context.Context, o *options, e *ensemble, source string, measure func(benchEnv) error) (err error) {
 	dir, err := os.MkdirTemp("", "zooctl-bench-")
 	if err != nil {
 		return err
@@ -98,14 +98,14 @@ func withJavaClient(ctx context.Context, o *options, e *ensemble, source string,
 	if out, err := exec.CommandContext(ctx, "javac", "-nowarn", "-d", dir, "-cp", path, source).CombinedOutput(); err != nil {
 		return fmt.Errorf("javac: %w: %s", err, bytes.TrimSpace(out))
 	}
-	return measure(trial{ensemble: e, options: o, duration: o.duration, dir: dir, classes: path})
+	return measure(benchEnv{ensemble: e, options: o, duration: o.duration, dir: dir, classpath: path})
 }
 
-func (s *trial) dial(ctx context.Context, i int) (*ops.Conn, error) {
+func (s *benchEnv) dial(ctx context.Context, i int) (*ops.Conn, error) {
 	return ops.Dial(ctx, ops.Config{Servers: []string{s.Servers[i%len(s.Servers)]}, SessionTimeout: time.Minute, ConnectTimeout: ensembleTimeout})
 }
 
-func (s *trial) fill(ctx context.Context, l queue.Layout) error {
+func (s *benchEnv) fillQueue(ctx context.Context, l queue.Layout) error {
 	c, err := s.dial(ctx, 0)
 	if err != nil {
 		return err
@@ -122,7 +122,7 @@ func (s *trial) fill(ctx context.Context, l queue.Layout) error {
 	return err
 }
 
-func (s *trial) clear(ctx context.Context) error {
+func (s *benchEnv) deleteZnodes(ctx context.Context) error {
 	c, err := s.dial(ctx, 0)
 	if err != nil {
 		return err
@@ -135,7 +135,7 @@ func (s *trial) clear(ctx context.Context) error {
 // runConsumers opens a session for each consumer and passes it to begin, which returns a function that
 // consumes one item. All consumers then call their functions in a loop, until s.duration has elapsed or the
 // queue is empty. runConsumers returns the number of successful calls and the elapsed time.
-func (s *trial) runConsumers(ctx context.Context, begin func(*ops.Conn) (f func(context.Context) error, err error)) (int, time.Duration, error) {
+func (s *benchEnv) runConsumers(ctx context.Context, begin func(*ops.Conn) (f func(context.Context) error, err error)) (int, time.Duration, error) {
 	var takers []func(context.Context) error
 	for i := range s.consumers {
 		c, err := s.dial(ctx, i)
@@ -176,7 +176,7 @@ func (s *trial) runConsumers(ctx context.Context, begin func(*ops.Conn) (f func(
 	return sum, slices.Max(ends), firstError(errs)
 }
 
-func (s *trial) consumeWithZooctl(ctx context.Context) (int, time.Duration, error) {
+func (s *benchEnv) consumeWithZooctl(ctx context.Context) (int, time.Duration, error) {
 	return s.runConsumers(ctx, func(c *ops.Conn) (func(context.Context) error, error) {
 		q, err := queue.Open(c, queue.Place{Path: s.path})
 		if err != nil {
@@ -195,7 +195,7 @@ func (s *trial) consumeWithZooctl(ctx context.Context) (int, time.Duration, erro
 
 // consumeWithStandardRecipe consumes items with ZooKeeper's standard queue recipe: each consumer lists the
 // queue and races the others to delete the first item.
-func (s *trial) racing(ctx context.Context) (int, time.Duration, error) {
+func (s *benchEnv) consumeWithStandardRecipe(ctx context.Context) (int, time.Duration, error) {
 	return s.runConsumers(ctx, func(c *ops.Conn) (func(context.Context) error, error) {
 		return func(ctx context.Context) error {
 			names, _, err := c.Children(ctx, s.path)
@@ -216,16 +216,16 @@ func (s *trial) racing(ctx context.Context) (int, time.Duration, error) {
 	})
 }
 
-// run runs a client written in another language, which prints the number of items consumed and the elapsed
+// runExternalConsumer runs a client written in another language, which prints the number of items consumed and the elapsed
 // seconds.
-func (s *trial) run(ctx context.Context, program, script, kind string, flags ...string) (n int, took time.Duration, err error) {
+func (s *benchEnv) runExternalConsumer(ctx context.Context, program, script, kind string, flags ...string) (n int, took time.Duration, err error) {
 	var seconds float64
-	err = s.scan(ctx, []any{&n, &seconds}, program, script, kind, flags...)
+	err = s.runAndScanNumbers(ctx, []any{&n, &seconds}, program, script, kind, flags...)
 	return n, time.Duration(seconds * float64(time.Second)), err
 }
 
-// scan runs a client in another language and reads the numbers that it prints.
-func (s *trial) scan(ctx context.Context, numbers []any, program, script, kind string, flags ...string) error {
+// runAndScanNumbers runs a client in another language and reads the numbers that it prints.
+func (s *benchEnv) runAndScanNumbers(ctx context.Context, numbers []any, program, script, kind string, flags ...string) error {
 	args := append(flags, script, strings.Join(s.Servers, ","), s.path, fmt.Sprint(s.consumers), fmt.Sprint(s.duration.Seconds()))
 	if kind != "" {
 		args = append(args, kind)
@@ -251,21 +251,21 @@ func (r *results) queueTable(engines []string) string {
 	}
 	var b strings.Builder
 	for _, e := range engines {
-		fmt.Fprintf(&b, "\n| items taken from a queue of %s in a second, %s |", thousands(queueItems), r.titles[e])
-		for _, n := range consumers {
+		fmt.Fprintf(&b, "\n| items taken from a queue of %s in a second, %s |", formatCount(queueItems), r.titles[e])
+		for _, n := range consumerCounts {
 			fmt.Fprintf(&b, " %d consumers |", n)
 		}
-		b.WriteString("\n|" + strings.Repeat("---|", 1+len(consumers)) + "\n")
-		for _, rival := range queueImpls() {
-			fmt.Fprintf(&b, "| %s |", rival.title)
-			for _, n := range consumers {
-				fmt.Fprintf(&b, " %s |", cell(r.values[e][label(rival.title, n)]))
+		b.WriteString("\n|" + strings.Repeat("---|", 1+len(consumerCounts)) + "\n")
+		for _, impl := range queueImpls() {
+			fmt.Fprintf(&b, "| %s |", impl.title)
+			for _, n := range consumerCounts {
+				fmt.Fprintf(&b, " %s |", formatCell(r.values[e][rowSuffix(impl.title, n)]))
 			}
 			b.WriteString("\n")
 		}
 		b.WriteString("| the first to the second |")
-		for _, n := range consumers {
-			fmt.Fprintf(&b, " %s |", ratioOf(valuesOf(r.values[e][label(titleZooctlQueue, n)]), valuesOf(r.values[e][label(titleRacingQueue, n)])))
+		for _, n := range consumerCounts {
+			fmt.Fprintf(&b, " %s |", formatMedianRatio(valuesOf(r.values[e][rowSuffix(titleZooctlQueue, n)]), valuesOf(r.values[e][rowSuffix(titleRacingQueue, n)])))
 		}
 		b.WriteString("\n")
 	}

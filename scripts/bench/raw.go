@@ -12,10 +12,10 @@ import (
 
 // rawSession is a minimal protocol client. It sends no pings and does not retry or reconnect by itself.
 type rawSession struct {
-	addr          string
-	answerTimeout time.Duration // timeout for one reply; 0 means defaultReplyTimeout
+	addr         string
+	replyTimeout time.Duration // timeout for one reply; 0 means defaultReplyTimeout
 
-	nc      *raw.Conn
+	conn    *raw.Conn
 	session wire.ConnectResponse
 }
 
@@ -24,10 +24,10 @@ func (r *rawSession) connect(ctx context.Context) error {
 	if err := r.dial(ctx); err != nil {
 		return err
 	}
-	if err := r.nc.SetDeadline(time.Now().Add(r.timeout())); err != nil {
+	if err := r.conn.SetDeadline(time.Now().Add(r.timeout())); err != nil {
 		return err
 	}
-	session, err := r.nc.Hello(wire.ConnectRequest{
+	session, err := r.conn.Handshake(wire.ConnectRequest{
 		Timeout: int32(sessionTimeout.Milliseconds()), SessionID: r.session.SessionID, Password: r.session.Password,
 	})
 	if err == nil || errors.Is(err, raw.ErrExpired) {
@@ -38,31 +38,31 @@ func (r *rawSession) connect(ctx context.Context) error {
 
 // dial connects without opening a session.
 func (r *rawSession) dial(ctx context.Context) (err error) {
-	r.nc, err = raw.Dial(ctx, r.addr, r.timeout())
+	r.conn, err = raw.Dial(ctx, r.addr, r.timeout())
 	return err
 }
 
 // call sends a request and returns the code of its reply.
 func (r *rawSession) call(op wire.Op, request wire.Record) (wire.Code, error) {
-	if err := r.nc.SetDeadline(time.Now().Add(r.timeout())); err != nil {
+	if err := r.conn.SetDeadline(time.Now().Add(r.timeout())); err != nil {
 		return 0, err
 	}
-	reply, err := r.nc.Call(op, request, nil)
+	reply, err := r.conn.Call(op, request, nil)
 	return reply.Err, err
 }
 
-func (r *rawSession) timeout() time.Duration { return cmp.Or(r.answerTimeout, defaultReplyTimeout) }
+func (r *rawSession) timeout() time.Duration { return cmp.Or(r.replyTimeout, defaultReplyTimeout) }
 
 // closeSession closes the session if it is connected, which deletes its ephemeral znodes.
 func (r *rawSession) closeSession() {
-	if r.nc != nil {
+	if r.conn != nil {
 		_, _ = r.call(wire.OpCloseSession, nil) // on failure, the session disappears with the ensemble
 	}
 }
 
-func (r *rawSession) hangUp() {
-	if r.nc != nil {
-		_ = r.nc.Close() // no replies are needed any more
-		r.nc = nil
+func (r *rawSession) disconnect() {
+	if r.conn != nil {
+		_ = r.conn.Close() // no replies are needed any more
+		r.conn = nil
 	}
 }

@@ -23,67 +23,67 @@ const (
 	manyWatches  = 10_000 // on one znode, two per session
 )
 
-// firings is the number of times that the watches are triggered.
-const firings = 5
+// watchTriggerCount is the number of times that the watches are triggered.
+const watchTriggerCount = 5
 
-// scale measures how latency grows with the number of znodes, sessions and watches.
-type scale struct {
-	e    *ensemble
-	o    *options
-	f    *sampleSet
-	conn *zk.Conn // connected to the leader
-	load *loader
-	next int // counter for naming probe znodes
+// scaleBenchmark measures how latency grows with the number of znodes, sessions and watches.
+type scaleBenchmark struct {
+	ensemble *ensemble
+	options  *options
+	samples  *sampleSet
+	conn     *zk.Conn // connected to the leader
+	loader   *treeLoader
+	next     int // counter for naming probe znodes
 }
 
 // measureScale measures latency while the ensemble's state grows.
 func measureScale(ctx context.Context, o *options, e *ensemble, f *sampleSet) error {
-	leader, _, err := e.roles()
+	leader, _, err := e.leaderAndFollower()
 	if err != nil {
 		return err
 	}
-	s := &scale{e: e, o: o, f: f, load: &loader{rawSession: rawSession{addr: leader.Address}}}
+	s := &scaleBenchmark{ensemble: e, options: o, samples: f, loader: &treeLoader{rawSession: rawSession{addr: leader.Address}}}
 	if s.conn, err = connect(ctx, leader.Address); err != nil {
 		return err
 	}
 	defer s.conn.Close()
-	if err := s.load.connect(ctx); err != nil {
+	if err := s.loader.connect(ctx); err != nil {
 		return err
 	}
-	defer s.load.hangUp()
+	defer s.loader.disconnect()
 	for _, path := range []string{"/scale", "/scale/probe", "/scale/watched", "/scale/children", "/scale/nodes"} {
 		if err := create(s.conn, path, make([]byte, valueSize)); err != nil {
 			return err
 		}
 	}
-	return errors.Join(s.measureSessions(ctx), s.trees(ctx))
+	return errors.Join(s.measureSessions(ctx), s.measureTreeSizes(ctx))
 }
 
 // measureSessions measures latency with few and with many sessions, all of which watch one znode.
-func (s *scale) measureSessions(ctx context.Context) error {
-	c := newSessionPool(s.e.Servers, "/scale/watched")
+func (s *scaleBenchmark) measureSessions(ctx context.Context) error {
+	c := newSessionPool(s.ensemble.Servers, "/scale/watched")
 	defer c.close()
 	for _, part := range []int{scaleFactor, 1} {
 		if err := c.grow(ctx, manySessions/part); err != nil {
 			return fmt.Errorf("%d sessions: %w", manySessions/part, err)
 		}
-		if err := s.probe(ctx, label("sessions", manySessions/part)); err != nil {
+		if err := s.probe(ctx, rowSuffix("sessions", manySessions/part)); err != nil {
 			return err
 		}
-		if err := s.fire(ctx, c, manyWatches/part); err != nil {
+		if err := s.measureWatchDelivery(ctx, c, manyWatches/part); err != nil {
 			return fmt.Errorf("%d watches: %w", manyWatches/part, err)
 		}
 	}
 	return nil
 }
 
-// fire triggers all watches on one znode several times. It records the time from the first write to the last
+// measureWatchDelivery triggers all watches on one znode several times. It records the time from the first write to the last
 // event, divided by the number of watches.
-func (s *scale) fire(ctx context.Context, c *sessionPool, watches int) error {
-	at := label("watches on one znode", watches)
+func (s *scaleBenchmark) measureWatchDelivery(ctx context.Context, c *sessionPool, watches int) error {
+	at := rowSuffix("watches on one znode", watches)
 	var times []float64
-	for range firings {
-		if err := c.arm(ctx); err != nil {
+	for range watchTriggerCount {
+		if err := c.setWatches(ctx); err != nil {
 			return err
 		}
 		if len(times) == 0 {
@@ -93,24 +93,24 @@ func (s *scale) fire(ctx context.Context, c *sessionPool, watches int) error {
 		}
 		events := c.expectedEvents()
 		began := time.Now()
-		if err := create(s.conn, s.child("/scale/watched"), nil); err != nil {
+		if err := create(s.conn, s.nextChildPath("/scale/watched"), nil); err != nil {
 			return err
 		}
 		if _, err := s.conn.Set("/scale/watched", nil, -1); err != nil {
 			return err
 		}
-		if err := c.wait(ctx, events); err != nil {
+		if err := c.waitForEvents(ctx, events); err != nil {
 			return err
 		}
 		times = append(times, time.Since(began).Seconds()/float64(watches))
 	}
-	s.f.add("event, each of them"+at, seconds, median(times))
+	s.samples.add("event, each of them"+at, seconds, median(times))
 	return nil
 }
 
 // measureTreeSizes measures latency as the total number of znodes grows, and as the number of children of one
 // parent grows.
-func (s *scale) trees(ctx context.Context) error {
+func (s *scaleBenchmark) measureTreeSizes(ctx context.Context) error {
 	steps := []struct {
 		what, below string
 		count       int
@@ -123,19 +123,19 @@ func (s *scale) trees(ctx context.Context) error {
 		if st.what == "znodes" {
 			width = 1000
 		}
-		if err := s.load.fill(ctx, st.below, st.count, width); err != nil {
+		if err := s.loader.fill(ctx, st.below, st.count, width); err != nil {
 			return fmt.Errorf("%d %s: %w", st.count, st.what, err)
 		}
 		// Wait for the snapshots that these writes triggered, so that they do not disturb the measurement.
 		if err := pause(ctx, idleTime); err != nil {
 			return err
 		}
-		at := label(st.what, st.count)
+		at := rowSuffix(st.what, st.count)
 		if err := s.probe(ctx, at); err != nil {
 			return err
 		}
 		if st.what != "znodes" {
-			if err := s.recordMedian(ctx, "create there"+at, func() error { return create(s.conn, s.child(st.below), nil) }); err != nil {
+			if err := s.recordMedian(ctx, "create there"+at, func() error { return create(s.conn, s.nextChildPath(st.below), nil) }); err != nil {
 				return err
 			}
 		}
@@ -144,7 +144,7 @@ func (s *scale) trees(ctx context.Context) error {
 }
 
 // probe records the median latency of set and of get on one znode. at is the suffix for the row names.
-func (s *scale) probe(ctx context.Context, at string) error {
+func (s *scaleBenchmark) probe(ctx context.Context, at string) error {
 	value := make([]byte, valueSize)
 	err := s.recordMedian(ctx, "set"+at, func() error {
 		_, err := s.conn.Set("/scale/probe", value, -1)
@@ -160,10 +160,10 @@ func (s *scale) probe(ctx context.Context, at string) error {
 }
 
 // recordMedian calls f repeatedly and records its median latency, excluding a warm-up period.
-func (s *scale) recordMedian(ctx context.Context, row string, f func() error) error {
+func (s *scaleBenchmark) recordMedian(ctx context.Context, row string, f func() error) error {
 	var times []time.Duration
 	began := time.Now()
-	for warm := s.o.duration / 4; time.Since(began) < warm+s.o.duration/2; {
+	for warm := s.options.duration / 4; time.Since(began) < warm+s.options.duration/2; {
 		t := time.Now()
 		if err := f(); err != nil {
 			return fmt.Errorf("%s: %w", row, err)
@@ -176,18 +176,18 @@ func (s *scale) recordMedian(ctx context.Context, row string, f func() error) er
 		}
 	}
 	slices.Sort(times)
-	s.f.add(row, seconds, quantile(times, 0.50).Seconds())
+	s.samples.add(row, seconds, quantile(times, 0.50).Seconds())
 	return nil
 }
 
-func (s *scale) child(parent string) string {
+func (s *scaleBenchmark) nextChildPath(parent string) string {
 	s.next++
 	return fmt.Sprintf("%s/probe-%d", parent, s.next)
 }
 
 // rowSuffix returns the part of a row name that describes the size, such as " | znodes | 10000". scaleTable
 // pairs rows whose names differ only in count.
-func label(what string, count int) string { return fmt.Sprintf(" | %s | %d", what, count) }
+func rowSuffix(what string, count int) string { return fmt.Sprintf(" | %s | %d", what, count) }
 
 // scaleTable renders Markdown with each engine's latency at both sizes and their ratio, followed by the ratio
 // between the engines at the large size.
@@ -215,15 +215,15 @@ func (r *results) scaleTable(engines []string) string {
 		}
 		var n float64
 		_, _ = fmt.Sscan(count, &n) // rowSuffix formatted it as an integer
-		fmt.Fprintf(&b, "| %s | %s %s |", what, thousands(n), kind)
+		fmt.Fprintf(&b, "| %s | %s %s |", what, formatCount(n), kind)
 		var columns [][]float64
 		for _, e := range engines {
 			few, many := r.values[e][small], r.values[e][row]
 			columns = append(columns, valuesOf(many))
-			fmt.Fprintf(&b, " %s | %s | %s |", cell(few), cell(many), ratioOf(valuesOf(many), valuesOf(few)))
+			fmt.Fprintf(&b, " %s | %s | %s |", formatCell(few), formatCell(many), formatMedianRatio(valuesOf(many), valuesOf(few)))
 		}
 		if len(columns) == 2 {
-			fmt.Fprintf(&b, " %s |", ratioOf(columns[0], columns[1]))
+			fmt.Fprintf(&b, " %s |", formatMedianRatio(columns[0], columns[1]))
 		}
 		b.WriteString("\n")
 	}

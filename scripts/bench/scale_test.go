@@ -12,17 +12,17 @@ func TestScaleTable(t *testing.T) {
 	for _, f := range []struct {
 		engine    string
 		few, many float64
-	}{{embedded, 0.001, 0.0012}, {apache, 0.002, 0.006}} {
+	}{{engineEmbedded, 0.001, 0.0012}, {engineApache, 0.002, 0.006}} {
 		fs := &sampleSet{title: f.engine}
-		fs.add("set"+label("znodes", 10_000), seconds, f.few)
-		fs.add("set"+label("znodes", 1_000_000), seconds, f.many)
+		fs.add("set"+rowSuffix("znodes", 10_000), seconds, f.few)
+		fs.add("set"+rowSuffix("znodes", 1_000_000), seconds, f.many)
 		r.add(f.engine, fs)
 	}
-	text := r.scaleTable([]string{embedded, apache})
+	text := r.scaleTable([]string{engineEmbedded, engineApache})
 	if want := "| set | 1,000,000 znodes | 1.00 ms | 1.20 ms | 1.2 | 2.00 ms | 6.00 ms | 3.0 | 0.20 |"; !strings.Contains(text, want) || strings.Count(text, "| set |") != 1 {
 		t.Errorf("want one row %q in\n%s", want, text)
 	}
-	if text := new(results).scaleTable([]string{embedded}); text != "" {
+	if text := new(results).scaleTable([]string{engineEmbedded}); text != "" {
 		t.Errorf("of nothing: %q", text)
 	}
 }
@@ -44,7 +44,7 @@ func TestCrowd(t *testing.T) {
 		if err := c.grow(t.Context(), n); err != nil {
 			t.Fatal(err)
 		}
-		if err := c.arm(t.Context()); err != nil {
+		if err := c.setWatches(t.Context()); err != nil {
 			t.Fatal(err)
 		}
 		events, had := c.expectedEvents(), c.events
@@ -57,7 +57,7 @@ func TestCrowd(t *testing.T) {
 		if _, err := conn.Set("/w", nil, -1); err != nil {
 			t.Fatal(err)
 		}
-		if err := c.wait(t.Context(), events); err != nil {
+		if err := c.waitForEvents(t.Context(), events); err != nil {
 			t.Error(err)
 		}
 	}
@@ -71,11 +71,11 @@ func TestFill(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer conn.Close()
-	l := &loader{rawSession: rawSession{addr: server}}
+	l := &treeLoader{rawSession: rawSession{addr: server}}
 	if err := l.connect(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	defer l.hangUp()
+	defer l.disconnect()
 	for _, dir := range []string{"/flat", "/deep"} {
 		if err := create(conn, dir, nil); err != nil {
 			t.Fatal(err)

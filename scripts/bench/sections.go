@@ -23,21 +23,21 @@ func (s *section) name() string { return s.parts[0] }
 func sections() []section {
 	return []section{
 		{[]string{partClients}, measureClients},
-		{[]string{partLatency}, compareEngines(latencyRounds, warmed(measureLatency), (*results).latencyTable)},
+		{[]string{partLatency}, compareEngines(latencyRounds, withWarmUp(measureLatency), (*results).latencyTable)},
 		{[]string{partReady, partMemory, partFailover}, compareEngines(0, measureBasics, (*results).table)},
 		{[]string{partIdle}, compareEngines(0, measureIdle, (*results).table)},
-		{[]string{partScale}, compareEngines(0, warmed(measureScale), (*results).scaleTable)},
+		{[]string{partScale}, compareEngines(0, withWarmUp(measureScale), (*results).scaleTable)},
 		{[]string{partHostile}, compareEngines(1, measureHostile, (*results).hostileTable)},
 		{[]string{partCommands}, withTestbed(measureCommands)},
-		{[]string{partQueues}, compareEngines(0, warmed(measureQueues), (*results).queueTable)},
-		{[]string{partBarrier}, compareEngines(0, warmed(measureBarrier), (*results).table)},
-		{[]string{partLocks}, compareEngines(0, warmed(measureLocks), (*results).lockTable)},
+		{[]string{partQueues}, compareEngines(0, withWarmUp(measureQueues), (*results).queueTable)},
+		{[]string{partBarrier}, compareEngines(0, withWarmUp(measureBarrier), (*results).table)},
+		{[]string{partLocks}, compareEngines(0, withWarmUp(measureLocks), (*results).lockTable)},
 		{[]string{partJobs}, withTestbed(measureJobs)},
-		{[]string{partWatch}, timed(measureWatches, watchHeading)},
-		{[]string{partTrees}, untimed(compareEngines(treeRounds, measureTrees(100_000), (*results).treeTable))},
-		{[]string{partWalks}, untimed(measureWalks)},
+		{[]string{partWatch}, withPercentileTable(measureWatches, watchHeading)},
+		{[]string{partTrees}, ignoringDuration(compareEngines(treeRounds, measureTrees(100_000), (*results).treeTable))},
+		{[]string{partWalks}, ignoringDuration(measureWalks)},
 		{[]string{partWorkers}, withTestbed(measureWorkers)},
-		{[]string{partKeys}, timed(measureKeys, keyHeading)},
+		{[]string{partKeys}, withPercentileTable(measureKeystrokes, keyHeading)},
 		{[]string{partDisk}, measureDisk},
 		{[]string{partProxy}, withTestbed(measureProxy)},
 		{[]string{partFixtures}, measureFixtures},
@@ -48,7 +48,7 @@ func sections() []section {
 
 // checkWholeSections rejects a -readme run that would measure only part of a table.
 func (o *options) checkWholeSections() error {
-	if o.readme == "" {
+	if o.resultsFile == "" {
 		return nil
 	}
 	for _, s := range sections() {
@@ -63,23 +63,23 @@ func (o *options) checkWholeSections() error {
 
 // compareEngines returns a measurement that alternates between the embedded server and Apache ZooKeeper, and
 // formats the results with table. A positive limit caps the number of rounds.
-func compareEngines(most int, measure part, table func(*results, []string) string) measurement {
+func compareEngines(limit int, measure ensembleBenchmark, table func(*results, []string) string) measurement {
 	return func(ctx context.Context, o *options, stderr io.Writer) (string, error) {
 		var r results
 		one := *o
-		if most > 0 {
-			one.rounds = min(o.rounds, most)
+		if limit > 0 {
+			one.rounds = min(o.rounds, limit)
 		}
 		if err := measureAll(ctx, &one, &r, stderr, measure); err != nil {
 			return "", err
 		}
-		return machineLine(&one, &r) + "\n\n" + strings.TrimLeft(table(&r, o.engines), "\n"), nil
+		return describeSetup(&one, &r) + "\n\n" + strings.TrimLeft(table(&r, o.engines), "\n"), nil
 	}
 }
 
 // ignoringDuration wraps a measurement that does a fixed amount of work. It clears the -duration option so
 // that the results do not mention it.
-func untimed(measure measurement) measurement {
+func ignoringDuration(measure measurement) measurement {
 	return func(ctx context.Context, o *options, stderr io.Writer) (string, error) {
 		one := *o
 		one.duration = 0
@@ -87,15 +87,15 @@ func untimed(measure measurement) measurement {
 	}
 }
 
-// timed returns a measurement that renders the p50 and p99 times of commands on the embedded ensemble.
+// withPercentileTable returns a measurement that renders the p50 and p99 times of commands on the embedded ensemble.
 // heading must contain a %d for the sample count, and end with the title of the first column.
-func timed(measure func(context.Context, *options, io.Writer, *testbed) ([]command, error), heading string) measurement {
+func withPercentileTable(measure func(context.Context, *options, io.Writer, *testbed) ([]command, error), heading string) measurement {
 	return withTestbed(func(ctx context.Context, o *options, stderr io.Writer, b *testbed) (string, error) {
 		cmds, err := measure(ctx, o, stderr, b)
 		if err != nil {
 			return "", err
 		}
-		text := machine() + ".\n\n" + fmt.Sprintf(heading, len(cmds[0].times)) + " | p50 | p99 |\n|---|---|---|\n"
+		text := describeMachine() + ".\n\n" + fmt.Sprintf(heading, len(cmds[0].times)) + " | p50 | p99 |\n|---|---|---|\n"
 		for _, c := range cmds {
 			times := slices.Sorted(slices.Values(c.times))
 			text += fmt.Sprintf("| %s | %s | %s |\n", c.title, seconds.format(times[len(times)/2]), seconds.format(times[len(times)*99/100]))

@@ -11,14 +11,14 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// pingEvery is the ping interval that keeps the sessions of a sessionPool alive.
-const pingEvery = sessionTimeout / 4
+// pingInterval is the ping interval that keeps the sessions of a sessionPool alive.
+const pingInterval = sessionTimeout / 4
 
 // sessionPool is a large set of sessions that watch one znode and are otherwise idle.
 type sessionPool struct {
-	servers []string
-	path    string
-	all     []*rawSession
+	servers  []string
+	path     string
+	sessions []*rawSession
 
 	mu      sync.Mutex
 	changed sync.Cond // broadcast after each received frame or read error
@@ -41,7 +41,7 @@ func newSessionPool(servers []string, path string) *sessionPool {
 // grow opens sessions until there are n, spread over the servers.
 func (c *sessionPool) grow(ctx context.Context, n int) error {
 	const abreast = 16
-	fresh := make([]*rawSession, n-len(c.all))
+	fresh := make([]*rawSession, n-len(c.sessions))
 	errs := make([]error, abreast)
 	var wg sync.WaitGroup
 	for w := range abreast {
@@ -57,23 +57,23 @@ func (c *sessionPool) grow(ctx context.Context, n int) error {
 		return err
 	}
 	for _, r := range fresh {
-		if err := r.nc.SetDeadline(time.Time{}); err != nil {
+		if err := r.conn.SetDeadline(time.Time{}); err != nil {
 			return err
 		}
-		c.wg.Go(func() { c.listen(r) }) // exits when the connection is closed
+		c.wg.Go(func() { c.readFrames(r) }) // exits when the connection is closed
 	}
 	c.mu.Lock()
-	c.all = append(c.all, fresh...)
+	c.sessions = append(c.sessions, fresh...)
 	c.mu.Unlock()
 	return nil
 }
 
-// listen counts the frames that a session receives.
-func (c *sessionPool) listen(r *rawSession) {
+// readFrames counts the frames that a session receives.
+func (c *sessionPool) readFrames(r *rawSession) {
 	var frame []byte
 	for {
 		var err error
-		frame, err = wire.ReadFrame(r.nc, wire.DefaultMaxFrame, frame)
+		frame, err = wire.ReadFrame(r.conn, wire.DefaultMaxFrame, frame)
 		var h wire.ReplyHeader
 		d := wire.NewDecoder(frame)
 		if err == nil {
@@ -98,12 +98,12 @@ func (c *sessionPool) listen(r *rawSession) {
 	}
 }
 
-// arm sets a data watch and a child watch from every session.
-func (c *sessionPool) arm(ctx context.Context) error {
+// setWatches sets a data watch and a child watch from every session.
+func (c *sessionPool) setWatches(ctx context.Context) error {
 	c.mu.Lock()
-	want := c.replies + 2*len(c.all)
+	want := c.replies + 2*len(c.sessions)
 	c.mu.Unlock()
-	for _, r := range c.all {
+	for _, r := range c.sessions {
 		if err := r.send(wire.OpGetData, &wire.PathWatchRequest{Path: c.path, Watch: true}); err != nil {
 			return err
 		}
@@ -118,11 +118,11 @@ func (c *sessionPool) arm(ctx context.Context) error {
 func (c *sessionPool) expectedEvents() int {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return c.events + 2*len(c.all)
+	return c.events + 2*len(c.sessions)
 }
 
 // waitForEvents blocks until the sessions have received the given total number of watch events.
-func (c *sessionPool) wait(ctx context.Context, events int) error {
+func (c *sessionPool) waitForEvents(ctx context.Context, events int) error {
 	return c.waitUntil(ctx, func() bool { return c.events >= events })
 }
 
@@ -148,7 +148,7 @@ func (c *sessionPool) waitUntil(ctx context.Context, done func() bool) error {
 
 // keepAlive sends pings on all sessions until c.stop is closed.
 func (c *sessionPool) keepAlive() {
-	t := time.NewTicker(pingEvery)
+	t := time.NewTicker(pingInterval)
 	defer t.Stop()
 	for {
 		select {
@@ -157,10 +157,10 @@ func (c *sessionPool) keepAlive() {
 		case <-t.C:
 		}
 		c.mu.Lock()
-		all := c.all
+		all := c.sessions
 		c.mu.Unlock()
 		for _, r := range all {
-			_, _ = r.nc.Write(wire.Frame(&wire.RequestHeader{Xid: wire.XidPing, Op: wire.OpPing})) // readFrames reports a broken connection
+			_, _ = r.conn.Write(wire.Frame(&wire.RequestHeader{Xid: wire.XidPing, Op: wire.OpPing})) // readFrames reports a broken connection
 		}
 	}
 }
@@ -171,59 +171,59 @@ func (c *sessionPool) close() {
 	c.closed = true
 	c.mu.Unlock()
 	close(c.stop)
-	for _, r := range c.all {
-		r.hangUp()
+	for _, r := range c.sessions {
+		r.disconnect()
 	}
 	c.wg.Wait()
 }
 
 // send writes one request without waiting for the reply.
 func (r *rawSession) send(op wire.Op, body wire.Record) error {
-	_, err := r.nc.Write(wire.Frame(&wire.RequestHeader{Xid: r.nc.NextXid(op), Op: op}, body))
+	_, err := r.conn.Write(wire.Frame(&wire.RequestHeader{Xid: r.conn.NextXid(op), Op: op}, body))
 	return err
 }
 
-// loader populates a tree quickly by pipelining multi requests.
-type loader struct {
+// treeLoader populates a tree quickly by pipelining multi requests.
+type treeLoader struct {
 	rawSession
 
-	made map[string]int // the number of znodes, by subtree
-	dirs int
+	createdCount map[string]int // the number of znodes, by subtree
+	parentCount  int
 }
 
 // A treeLoader sends createsPerMulti creates in each multi, and keeps up to loaderInFlight multis in flight.
 const (
-	perRequest     = 200
-	loaderInFlight = 8
+	createsPerMulti = 200
+	loaderInFlight  = 8
 )
 
 // fill creates znodes until the subtree at the given path contains count of them. If width is positive, they
 // are grouped under intermediate parents, width znodes to a group. Otherwise they are all direct children.
-func (l *loader) fill(ctx context.Context, below string, count, width int) error {
-	if l.made == nil {
-		l.made = make(map[string]int)
+func (l *treeLoader) fill(ctx context.Context, below string, count, width int) error {
+	if l.createdCount == nil {
+		l.createdCount = make(map[string]int)
 	}
 	value := bytes.Repeat([]byte("v"), valueSize)
 	var ops []wire.MultiOp
 	waiting := 0
 	add := func(path string) error {
 		ops = append(ops, wire.MultiOp{Op: wire.OpCreate, Create: wire.CreateRequest{Path: path, Data: value, ACL: wire.WorldACL()}})
-		if len(ops) < perRequest {
+		if len(ops) < createsPerMulti {
 			return nil
 		}
 		return l.submit(ctx, &ops, &waiting, loaderInFlight-1)
 	}
-	for ; l.made[below] < count; l.made[below]++ {
-		path := fmt.Sprintf("%s/%07d", below, l.made[below])
+	for ; l.createdCount[below] < count; l.createdCount[below]++ {
+		path := fmt.Sprintf("%s/%07d", below, l.createdCount[below])
 		if width > 0 {
-			if l.made[below]%width == 0 {
-				l.dirs++
-				if err := add(fmt.Sprintf("%s/%05d", below, l.dirs)); err != nil {
+			if l.createdCount[below]%width == 0 {
+				l.parentCount++
+				if err := add(fmt.Sprintf("%s/%05d", below, l.parentCount)); err != nil {
 					return err
 				}
-				l.made[below]++
+				l.createdCount[below]++
 			}
-			path = fmt.Sprintf("%s/%05d/%07d", below, l.dirs, l.made[below])
+			path = fmt.Sprintf("%s/%05d/%07d", below, l.parentCount, l.createdCount[below])
 		}
 		if err := add(path); err != nil {
 			return err
@@ -234,8 +234,8 @@ func (l *loader) fill(ctx context.Context, below string, count, width int) error
 
 // submit sends ops as one multi. It then reads replies until *waiting, the number of multis in flight, is at
 // most limit.
-func (l *loader) submit(ctx context.Context, ops *[]wire.MultiOp, waiting *int, most int) error {
-	if err := l.nc.SetDeadline(time.Now().Add(ensembleTimeout)); err != nil {
+func (l *treeLoader) submit(ctx context.Context, ops *[]wire.MultiOp, waiting *int, limit int) error {
+	if err := l.conn.SetDeadline(time.Now().Add(ensembleTimeout)); err != nil {
 		return err
 	}
 	if len(*ops) > 0 {
@@ -245,11 +245,11 @@ func (l *loader) submit(ctx context.Context, ops *[]wire.MultiOp, waiting *int, 
 		*ops = (*ops)[:0]
 		*waiting++
 	}
-	for ; *waiting > most; *waiting-- {
+	for ; *waiting > limit; *waiting-- {
 		if ctx.Err() != nil {
 			return context.Cause(ctx)
 		}
-		frame, err := wire.ReadFrame(io.Reader(l.nc), wire.DefaultMaxFrame, nil)
+		frame, err := wire.ReadFrame(io.Reader(l.conn), wire.DefaultMaxFrame, nil)
 		if err != nil {
 			return err
 		}

@@ -4,8 +4,8 @@ package main
 
 import "syscall"
 
-// newSession detaches a command from the benchmark's terminal. If onTerminal is set, the command's stdin
+// newSessionProcAttr detaches a command from the benchmark's terminal. If onTerminal is set, the command's stdin
 // becomes its controlling terminal.
-func newSession(onTerminal bool) *syscall.SysProcAttr {
+func newSessionProcAttr(onTerminal bool) *syscall.SysProcAttr {
 	return &syscall.SysProcAttr{Setsid: true, Setctty: onTerminal}
 }

@@ -15,34 +15,34 @@ const (
 	perSecond unit = iota // operations per second
 	seconds               // a duration
 	memoryUse             // in bytes
-	share                 // fraction of one CPU core
+	cpuShare              // fraction of one CPU core
 )
 
 // sample is one measured value for one server engine (embedded or Apache) in one round of the benchmark.
 type sample struct {
-	row   string
-	unit  unit
-	value float64
-	notes []time.Duration // for a rate: p50 latency, p99 latency and server CPU time per request
+	row     string
+	unit    unit
+	value   float64
+	details []time.Duration // for a rate: p50 latency, p99 latency and server CPU time per request
 }
 
 // sampleSet holds the samples of one engine in one round.
 type sampleSet struct {
-	title   string // engine name and version
-	runtime string // Java version, for Apache
-	all     []sample
+	title       string // engine name and version
+	javaVersion string // Java version, for Apache
+	samples     []sample
 }
 
 func (f *sampleSet) add(row string, u unit, v float64, notes ...time.Duration) {
-	f.all = append(f.all, sample{row, u, v, notes})
+	f.samples = append(f.samples, sample{row, u, v, notes})
 }
 
 // results holds the samples of all rounds, by engine.
 type results struct {
-	rows   []string // row names in insertion order
-	titles map[string]string
-	java   string
-	values map[string]map[string][]sample // by engine and row, one for each round
+	rows        []string // row names in insertion order
+	titles      map[string]string
+	javaVersion string
+	values      map[string]map[string][]sample // by engine and row, one for each round
 }
 
 func (r *results) add(engine string, f *sampleSet) {
@@ -54,10 +54,10 @@ func (r *results) add(engine string, f *sampleSet) {
 		r.values[engine] = make(map[string][]sample)
 	}
 	r.titles[engine] = f.title
-	if f.runtime != "" {
-		r.java = f.runtime
+	if f.javaVersion != "" {
+		r.javaVersion = f.javaVersion
 	}
-	for _, x := range f.all {
+	for _, x := range f.samples {
 		if !slices.Contains(r.rows, x.row) {
 			r.rows = append(r.rows, x.row)
 		}
@@ -88,10 +88,10 @@ func (r *results) table(engines []string) string {
 		for _, e := range engines {
 			fs := r.values[e][row]
 			columns = append(columns, valuesOf(fs))
-			fmt.Fprintf(&b, " %s |", cell(fs))
+			fmt.Fprintf(&b, " %s |", formatCell(fs))
 		}
 		if len(columns) == 2 {
-			fmt.Fprintf(&b, " %s |", ratioOf(columns[0], columns[1]))
+			fmt.Fprintf(&b, " %s |", formatMedianRatio(columns[0], columns[1]))
 		}
 		b.WriteString("\n")
 	}
@@ -108,7 +108,7 @@ func valuesOf(fs []sample) []float64 {
 
 // formatCell formats a table cell: the median of the samples from all rounds, followed by the medians of
 // their latency and CPU details.
-func cell(fs []sample) string {
+func formatCell(fs []sample) string {
 	if len(fs) == 0 {
 		return "–"
 	}
@@ -117,8 +117,8 @@ func cell(fs []sample) string {
 	for i, name := range []string{"p50", "p99", "CPU"} {
 		var all []float64
 		for _, f := range fs {
-			if i < len(f.notes) {
-				all = append(all, f.notes[i].Seconds())
+			if i < len(f.details) {
+				all = append(all, f.details[i].Seconds())
 			}
 		}
 		if len(all) > 0 {
@@ -139,8 +139,8 @@ func ratios(a, b []float64) []float64 {
 	return all
 }
 
-// ratioOf formats the median of a[i]/b[i], with the minimum and maximum if there are several pairs.
-func ratioOf(a, b []float64) string {
+// formatMedianRatio formats the median of a[i]/b[i], with the minimum and maximum if there are several pairs.
+func formatMedianRatio(a, b []float64) string {
 	all := ratios(a, b)
 	switch len(all) {
 	case 0:
@@ -191,7 +191,7 @@ func formatRatio(x float64) string {
 func (u unit) format(v float64) string {
 	switch u {
 	case perSecond:
-		return thousands(v) + "/s"
+		return formatCount(v) + "/s"
 	case seconds:
 		switch ms := v * 1000; {
 		case ms < 1:
@@ -203,15 +203,15 @@ func (u unit) format(v float64) string {
 		default:
 			return fmt.Sprintf("%.0f ms", ms)
 		}
-	case share:
+	case cpuShare:
 		return fmt.Sprintf("%.2f %% of a core", 100*v)
 	default:
 		return fmt.Sprintf("%.0f MiB", v/(1<<20))
 	}
 }
 
-// thousands formats an integer with three significant digits and thousands separators.
-func thousands(v float64) string {
+// formatCount formats an integer with three significant digits and thousands separators.
+func formatCount(v float64) string {
 	if v >= 1000 {
 		scale := math.Pow(10, math.Floor(math.Log10(v))-2)
 		v = math.Round(v/scale) * scale

@@ -30,7 +30,7 @@ func measureSweep(ctx context.Context, o *options, _ io.Writer, b *testbed) (str
 	if err != nil {
 		return "", err
 	}
-	err = runAll(ctx, cmds, b.dir, append(b.environment(), "ZOOCTL_SERVERS="+status.Servers[0]))
+	err = runInterleaved(ctx, cmds, b.dir, append(b.environment(), "ZOOCTL_SERVERS="+status.Servers[0]))
 	if err := errors.Join(err, cluster.Down(ctx, false)); err != nil {
 		return "", err
 	}
@@ -40,10 +40,10 @@ func measureSweep(ctx context.Context, o *options, _ io.Writer, b *testbed) (str
 		perRun = append(perRun, total/(sweepRequests+1)) // +1 for the sweep's initial run without faults
 		overhead = append(overhead, perRun[i]-alone[i])
 	}
-	text := fmt.Sprintf("%s; one server, fsync off; medians of %d sweeps.\n\n", machine(), runs) +
+	text := fmt.Sprintf("%s; one server, fsync off; medians of %d sweeps.\n\n", describeMachine(), runs) +
 		"| one run of a sweep | the command alone | overhead | `cluster run -- true` | ratio |\n|---|---|---|---|---|\n"
 	for _, times := range [][]float64{perRun, alone, overhead, empty} {
 		text += "| " + seconds.format(median(times)) + " "
 	}
-	return text + "| " + ratioOf(overhead, empty) + " |\n", nil
+	return text + "| " + formatMedianRatio(overhead, empty) + " |\n", nil
 }

@@ -13,10 +13,10 @@ import (
 
 // Each benchmarked program gets its own subtree, sized so that the program finishes within about a minute.
 const (
-	ownTree   = "/trees/zooctl"
-	undoTree  = "/trees/undo"
-	zkCliTree = "/trees/zkcli"
-	kazooTree = "/trees/kazoo"
+	zooctlTree = "/trees/zooctl"
+	undoTree   = "/trees/undo"
+	zkCliTree  = "/trees/zkcli"
+	kazooTree  = "/trees/kazoo"
 
 	undoZnodes  = 9_000 // small enough to fit in the undo journal
 	zkCliZnodes = 100_000
@@ -25,23 +25,23 @@ const (
 
 // treeCommand is a program that reads or deletes a subtree.
 type treeCommand struct {
-	title    string
-	tree     string
-	znodes   int
-	argv     []string
-	status   int // expected exit code
-	isZooctl bool
-	lines    bool // the output must have at least one line per znode
-	quick    bool // the command only reads, and is fast enough to be run several times
-	acls     bool // compare the command with a client that only reads the ACLs
+	title           string
+	tree            string
+	znodes          int
+	argv            []string
+	wantExitCode    int // expected exit code
+	isZooctl        bool
+	printsEachZnode bool // the output must have at least one line per znode
+	repeatable      bool // the command only reads, and is fast enough to be run several times
+	readsACLs       bool // compare the command with a client that only reads the ACLs
 }
 
 // treeCommands returns the commands to benchmark. The order matters, because the table compares each command
-// with the nearest baseline row above it, such as 'zkCli.sh ls -R'.
+// with the nearest baseline row above it, such as 'findZkCli.sh ls -R'.
 func treeCommands(zooctl, zkCli, server string, znodes int) []treeCommand {
 	own := func(t treeCommand, args ...string) treeCommand {
 		if t.tree == "" {
-			t.tree, t.znodes = ownTree, znodes
+			t.tree, t.znodes = zooctlTree, znodes
 		}
 		t.isZooctl, t.argv = true, append(append([]string{zooctl, "-z", server}, args...), t.tree)
 		return t
@@ -57,19 +57,19 @@ func treeCommands(zooctl, zkCli, server string, znodes int) []treeCommand {
 		return t
 	}
 	all := []treeCommand{
-		java(treeCommand{title: treeList, lines: true}, "ls", "-R"),
-		own(treeCommand{title: "`zooctl ls -R`", quick: true, lines: true}, "ls", "-R"),
-		own(treeCommand{title: "`zooctl status`", quick: true}, "status"),
-		python(treeCommand{title: "kazoo, `get_children_async` of each", lines: true}, "read"),
-		own(treeCommand{title: "`zooctl export`, JSON with ACLs", acls: true, lines: true}, "export", "-o", "json"),
-		java(treeCommand{title: treeDelete}, "deleteall"),
+		java(treeCommand{title: titleZkCliList, printsEachZnode: true}, "ls", "-R"),
+		own(treeCommand{title: "`zooctl ls -R`", repeatable: true, printsEachZnode: true}, "ls", "-R"),
+		own(treeCommand{title: "`zooctl status`", repeatable: true}, "status"),
+		python(treeCommand{title: "kazoo, `get_children_async` of each", printsEachZnode: true}, "read"),
+		own(treeCommand{title: "`zooctl export`, JSON with ACLs", readsACLs: true, printsEachZnode: true}, "export", "-o", "json"),
+		java(treeCommand{title: titleZkCliDelete}, "deleteall"),
 		own(treeCommand{title: "`zooctl rm -r`"}, "rm", "-r"),
 		own(treeCommand{title: "`zooctl rm -r`, kept for `undo`", tree: undoTree, znodes: undoZnodes}, "rm", "-r"),
 		python(treeCommand{title: "kazoo, `delete(recursive=True)`"}, "delete"),
 	}
 	for i, t := range all {
 		if t.znodes != znodes {
-			all[i].title += ", " + thousands(float64(t.znodes)) + " znodes"
+			all[i].title += ", " + formatCount(float64(t.znodes)) + " znodes"
 		}
 	}
 	return all
@@ -96,10 +96,10 @@ func (t *treeCommand) run(ctx context.Context, dir string) (time.Duration, int64
 	go func() { peak <- peakMemory(cmd.Process.Pid) }() // returns when the process exits
 	_ = cmd.Wait()                                      // the status is checked below
 	took, memory := time.Since(began), <-peak
-	if cmd.ProcessState.ExitCode() != t.status {
+	if cmd.ProcessState.ExitCode() != t.wantExitCode {
 		return 0, 0, fmt.Errorf("%s: %v: %s", t.title, cmd.ProcessState, bytes.TrimSpace(stderr.Bytes()))
 	}
-	if t.lines {
+	if t.printsEachZnode {
 		text, err := os.ReadFile(out.Name())
 		if err != nil {
 			return 0, 0, err

@@ -13,27 +13,27 @@ import (
 )
 
 const (
-	treeWidth  = 1000 // children of each parent in a measured subtree
-	treeRounds = 3    // maximum number of rounds with 100,000 znodes
-	quickRuns  = 3    // measured runs of a repeatable command, after one run that warms up the server's JVM
+	treeWidth    = 1000 // children of each parent in a measured subtree
+	treeRounds   = 3    // maximum number of rounds with 100,000 znodes
+	repeatedRuns = 3    // measured runs of a repeatable command, after one run that warms up the server's JVM
 )
 
 // Titles of the baseline rows.
 const (
-	treeList   = "`zkCli.sh ls -R`"
-	treeACLs   = "`getACL` of each znode, 64 in flight"
-	treeDelete = "`zkCli.sh deleteall`"
+	titleZkCliList   = "`zkCli.sh ls -R`"
+	titleGetACL      = "`getACL` of each znode, 64 in flight"
+	titleZkCliDelete = "`zkCli.sh deleteall`"
 )
 
-// memoryRow is the suffix for the row with the peak memory of a command.
-const memoryRow = ": memory"
+// memoryRowSuffix is the suffix for the row with the peak memory of a command.
+const memoryRowSuffix = ": memory"
 
 // measureTrees returns a benchmark of the commands that read or delete a whole subtree. znodes is the size of
 // zooctl's subtree.
-func measureTrees(znodes int) part {
-	return atFollower(func(ctx context.Context, o *options, e *ensemble, b *treeBed, f *sampleSet) error {
-		cmds := treeCommands(b.zooctl, zkCli(o.dist), b.server, znodes)
-		if err := growTrees(ctx, e, b.conn, cmds); err != nil {
+func measureTrees(znodes int) ensembleBenchmark {
+	return atFollower(func(ctx context.Context, o *options, e *ensemble, b *treeTestbed, f *sampleSet) error {
+		cmds := treeCommands(b.zooctl, findZkCli(o.apacheDir), b.server, znodes)
+		if err := createTrees(ctx, e, b.conn, cmds); err != nil {
 			return err
 		}
 		for _, cmd := range cmds {
@@ -45,26 +45,26 @@ func measureTrees(znodes int) part {
 	})
 }
 
-// treeBed is the environment for subtree benchmarks.
-type treeBed struct {
+// treeTestbed is the environment for subtree benchmarks.
+type treeTestbed struct {
 	dir, zooctl, server string
 	conn                *ops.Conn
 }
 
 // atFollower returns a benchmark that runs measure with all clients connected to the same follower. With
 // random servers, some clients would get a cold JVM and others a warm one.
-func atFollower(measure func(context.Context, *options, *ensemble, *treeBed, *sampleSet) error) part {
+func atFollower(measure func(context.Context, *options, *ensemble, *treeTestbed, *sampleSet) error) ensembleBenchmark {
 	return func(ctx context.Context, o *options, e *ensemble, f *sampleSet) (err error) {
 		dir, err := os.MkdirTemp("", "zooctl-bench-")
 		if err != nil {
 			return err
 		}
 		defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
-		zooctl, err := o.program(ctx, dir)
+		zooctl, err := o.installZooctl(ctx, dir)
 		if err != nil {
 			return err
 		}
-		_, follower, err := e.roles()
+		_, follower, err := e.leaderAndFollower()
 		if err != nil {
 			return err
 		}
@@ -73,21 +73,21 @@ func atFollower(measure func(context.Context, *options, *ensemble, *treeBed, *sa
 			return err
 		}
 		defer func() { _ = c.Close() }() // best effort
-		return measure(ctx, o, e, &treeBed{dir, zooctl, follower.Address, c}, f)
+		return measure(ctx, o, e, &treeTestbed{dir, zooctl, follower.Address, c}, f)
 	}
 }
 
 // measure adds the rate and the peak memory of the command to f.
 func (t *treeCommand) measure(ctx context.Context, c *ops.Conn, dir string, f *sampleSet) (err error) {
 	var before time.Duration
-	if t.acls { // measure the baseline before and after, because Apache ZooKeeper speeds up over time
+	if t.readsACLs { // measure the baseline before and after, because Apache ZooKeeper speeds up over time
 		if before, err = readACLs(ctx, c, t.tree); err != nil {
 			return err
 		}
 	}
 	warmUp, runs := 0, 1
-	if t.quick {
-		warmUp, runs = 1, quickRuns
+	if t.repeatable {
+		warmUp, runs = 1, repeatedRuns
 	}
 	var rates []float64
 	var peak int64
@@ -98,33 +98,33 @@ func (t *treeCommand) measure(ctx context.Context, c *ops.Conn, dir string, f *s
 		}
 		rates, peak = append(rates, float64(t.znodes)/took.Seconds()), max(peak, memory)
 	}
-	if t.acls {
+	if t.readsACLs {
 		after, err := readACLs(ctx, c, t.tree)
 		if err != nil {
 			return err
 		}
-		f.add(treeACLs, perSecond, 2*float64(t.znodes)/(before+after).Seconds())
+		f.add(titleGetACL, perSecond, 2*float64(t.znodes)/(before+after).Seconds())
 	}
 	f.add(t.title, perSecond, median(rates[warmUp:]))
 	if t.isZooctl && peak > 0 {
-		f.add(t.title+memoryRow, memoryUse, float64(peak))
+		f.add(t.title+memoryRowSuffix, memoryUse, float64(peak))
 	}
 	return nil
 }
 
 // createTrees creates and populates the subtree that each command operates on.
-func growTrees(ctx context.Context, e *ensemble, c *ops.Conn, cmds []treeCommand) error {
-	leader, _, err := e.roles()
+func createTrees(ctx context.Context, e *ensemble, c *ops.Conn, cmds []treeCommand) error {
+	leader, _, err := e.leaderAndFollower()
 	if err != nil {
 		return err
 	}
-	l := &loader{rawSession: rawSession{addr: leader.Address}}
+	l := &treeLoader{rawSession: rawSession{addr: leader.Address}}
 	if err := l.connect(ctx); err != nil {
 		return err
 	}
-	defer l.hangUp()
+	defer l.disconnect()
 	for _, cmd := range cmds {
-		if l.made[cmd.tree] > 0 {
+		if l.createdCount[cmd.tree] > 0 {
 			continue
 		}
 		if _, err := c.Create(ctx, cmd.tree, nil, ops.CreateOptions{Parents: true}); err != nil {
@@ -146,11 +146,11 @@ func readACLs(ctx context.Context, c *ops.Conn, path string) (time.Duration, err
 	if err != nil {
 		return 0, err
 	}
-	s, err := newStream(ctx, c.Server())
+	s, err := newPipelinedSession(ctx, c.Server())
 	if err != nil {
 		return 0, err
 	}
-	g := &generator{streams: []*stream{s}}
+	g := &loadGenerator{sessions: []*pipelinedSession{s}}
 	defer g.close()
 	for range aclsInFlight {
 		s.workers = append(s.workers, &worker{})
@@ -182,19 +182,19 @@ func (r *results) treeTable(engines []string) string {
 	b.WriteString("\n|" + strings.Repeat("---|", 1+3*len(engines)) + "\n")
 	baseline := ""
 	for _, row := range r.rows {
-		if strings.HasSuffix(row, memoryRow) {
+		if strings.HasSuffix(row, memoryRowSuffix) {
 			continue
 		}
-		if strings.HasPrefix(row, treeList) || strings.HasPrefix(row, treeDelete) || row == treeACLs {
+		if strings.HasPrefix(row, titleZkCliList) || strings.HasPrefix(row, titleZkCliDelete) || row == titleGetACL {
 			baseline = row
 		}
 		fmt.Fprintf(&b, "| %s |", row)
 		for _, e := range engines {
 			values, ratio := r.values[e], "baseline"
 			if row != baseline {
-				ratio = ratioOf(valuesOf(values[row]), valuesOf(values[baseline]))
+				ratio = formatMedianRatio(valuesOf(values[row]), valuesOf(values[baseline]))
 			}
-			fmt.Fprintf(&b, " %s | %s | %s |", cell(values[row]), ratio, cell(values[row+memoryRow]))
+			fmt.Fprintf(&b, " %s | %s | %s |", formatCell(values[row]), ratio, formatCell(values[row+memoryRowSuffix]))
 		}
 		b.WriteString("\n")
 	}

@@ -18,13 +18,13 @@ const (
 // measureWalks benchmarks subtree traversals on Apache ZooKeeper. All rounds use the same servers, after one
 // warm-up round.
 func measureWalks(ctx context.Context, o *options, stderr io.Writer) (string, error) {
-	script := zkCli(o.dist)
+	script := findZkCli(o.apacheDir)
 	if script == "" {
 		return "", errNoZkCli
 	}
-	f, err := atFollower(func(ctx context.Context, o *options, e *ensemble, b *treeBed, f *sampleSet) error {
-		err := growTrees(ctx, e, b.conn, []treeCommand{
-			{tree: ownTree, znodes: walkZnodes}, {tree: zkCliTree, znodes: walkZkCliZnodes},
+	f, err := atFollower(func(ctx context.Context, o *options, e *ensemble, b *treeTestbed, f *sampleSet) error {
+		err := createTrees(ctx, e, b.conn, []treeCommand{
+			{tree: zooctlTree, znodes: walkZnodes}, {tree: zkCliTree, znodes: walkZkCliZnodes},
 			{tree: "/trees/rest", znodes: mirrorZnodes - walkZnodes - walkZkCliZnodes},
 		})
 		if err != nil {
@@ -51,41 +51,41 @@ func measureWalks(ctx context.Context, o *options, stderr io.Writer) (string, er
 			argv: slices.Concat(ours, []string{"mirror", "--once", "/trees", filepath.Join(b.dir, "mirror")}),
 		}
 		return mirror.measure(ctx, b.conn, b.dir, f)
-	}).runOn(ctx, o, apache)
+	}).runOn(ctx, o, engineApache)
 	if err != nil {
 		return "", err
 	}
 	var r results
-	r.add(apache, f)
-	return machineLine(o, &r) + "\n\n" + r.treeTable([]string{apache}), nil
+	r.add(engineApache, f)
+	return describeSetup(o, &r) + "\n\n" + r.treeTable([]string{engineApache}), nil
 }
 
-// measureZkCliWalk measures 'zkCli.sh ls -R'. It subtracts JVM startup time, which would distort the rate for
-// zkCli.sh's smaller subtree.
+// measureZkCliWalk measures 'findZkCli.sh ls -R'. It subtracts JVM startup time, which would distort the rate for
+// findZkCli.sh's smaller subtree.
 func measureZkCliWalk(ctx context.Context, zkCli []string, dir string, f *sampleSet) error {
-	idle := treeCommand{title: treeList, argv: slices.Concat(zkCli, []string{"ls", "-R", "/zookeeper/config"})}
+	idle := treeCommand{title: titleZkCliList, argv: slices.Concat(zkCli, []string{"ls", "-R", "/zookeeper/config"})}
 	start, _, err := idle.run(ctx, dir)
 	if err != nil {
 		return err
 	}
-	walk := treeCommand{title: treeList, argv: slices.Concat(zkCli, []string{"ls", "-R", zkCliTree}), znodes: walkZkCliZnodes, lines: true}
+	walk := treeCommand{title: titleZkCliList, argv: slices.Concat(zkCli, []string{"ls", "-R", zkCliTree}), znodes: walkZkCliZnodes, printsEachZnode: true}
 	took, _, err := walk.run(ctx, dir)
-	f.add(treeList, perSecond, walkZkCliZnodes/(took-start).Seconds())
+	f.add(titleZkCliList, perSecond, walkZkCliZnodes/(took-start).Seconds())
 	return err
 }
 
 func walkCommands(zooctl []string) []treeCommand {
 	all := []treeCommand{
-		{title: "`zooctl ls -R`", lines: true, argv: []string{"ls", "-R"}},
+		{title: "`zooctl ls -R`", printsEachZnode: true, argv: []string{"ls", "-R"}},
 		{title: "`zooctl find --name`", argv: []string{"find", "--name", "*99"}},
 		{title: "`zooctl du`", argv: []string{"du"}},
-		{title: "`zooctl grep`", status: 1, argv: []string{"grep", "nowhere"}},
-		{title: "`zooctl export --no-acl`, JSON", lines: true, argv: []string{"export", "--no-acl", "-o", "json"}},
-		{title: "`zooctl export --no-acl`, YAML", lines: true, argv: []string{"export", "--no-acl"}},
+		{title: "`zooctl grep`", wantExitCode: 1, argv: []string{"grep", "nowhere"}},
+		{title: "`zooctl export --no-acl`, JSON", printsEachZnode: true, argv: []string{"export", "--no-acl", "-o", "json"}},
+		{title: "`zooctl export --no-acl`, YAML", printsEachZnode: true, argv: []string{"export", "--no-acl"}},
 	}
 	for i := range all {
 		t := &all[i]
-		t.isZooctl, t.znodes, t.argv = true, walkZnodes, slices.Concat(zooctl, t.argv, []string{ownTree})
+		t.isZooctl, t.znodes, t.argv = true, walkZnodes, slices.Concat(zooctl, t.argv, []string{zooctlTree})
 	}
 	return all
 }

@@ -18,7 +18,7 @@ const (
 )
 
 // withWarmUp returns a benchmark that warms up the servers before it runs measure.
-func warmed(measure part) part {
+func withWarmUp(measure ensembleBenchmark) ensembleBenchmark {
 	return func(ctx context.Context, o *options, e *ensemble, f *sampleSet) error {
 		if _, err := e.warmUp(ctx, o); err != nil {
 			return err
@@ -27,13 +27,13 @@ func warmed(measure part) part {
 	}
 }
 
-// warmUp sends batches of requests until the servers' CPU time per request has stopped falling. It returns
+// warmUpSummary sends batches of requests until the servers' CPU time per request has stopped falling. It returns
 // the CPU time per request for each batch, in seconds.
 func (e *ensemble) warmUp(ctx context.Context, o *options) ([]float64, error) {
-	if o.cold {
+	if o.skipWarmUp {
 		return nil, nil
 	}
-	g, err := newGenerator(ctx, e.Servers, loadShape{connections, inFlight})
+	g, err := newGenerator(ctx, e.Servers, loadConcurrency{connections, inFlight})
 	if err != nil {
 		return nil, err
 	}
@@ -53,7 +53,7 @@ func (e *ensemble) warmUp(ctx context.Context, o *options) ([]float64, error) {
 }
 
 // runBatch sends one warm-up batch and returns the CPU time that the servers used for it.
-func (e *ensemble) runBatch(ctx context.Context, g *generator) (time.Duration, error) {
+func (e *ensemble) runBatch(ctx context.Context, g *loadGenerator) (time.Duration, error) {
 	before, err := e.cpuTime()
 	if err != nil {
 		return 0, err
@@ -82,12 +82,12 @@ func hasLevelledOff(costs []float64) bool {
 	return median(costs[n-warmWindow:]) >= (1-warmTolerance)*median(costs[n-2*warmWindow:n-warmWindow])
 }
 
-// warmLine describes a warm-up for the results page.
-func warmLine(title string, costs []float64) string {
+// describeWarmUp describes a warm-up for the results page.
+func describeWarmUp(title string, costs []float64) string {
 	n := len(costs)
 	if n == 0 {
 		return fmt.Sprintf("* %s: no warm-up.\n", title)
 	}
 	return fmt.Sprintf("* %s: %s requests of warm-up.\n  CPU per request was %s at its start and %s at its end.\n",
-		title, thousands(float64(n*warmBatch)), seconds.format(costs[0]), seconds.format(median(costs[n-warmWindow:])))
+		title, formatCount(float64(n*warmBatch)), seconds.format(costs[0]), seconds.format(median(costs[n-warmWindow:])))
 }

@@ -51,12 +51,12 @@ func measureWatches(ctx context.Context, o *options, stderr io.Writer, b *testbe
 		})
 	}
 	for _, w := range all {
-		out, err := startTethered(ctx, w.argv...)
+		out, err := startWithAutoKill(ctx, w.argv...)
 		if err != nil {
 			return nil, err
 		}
 		w.lines = bufio.NewReader(out)
-		if err := w.ready(ctx); err != nil {
+		if err := w.awaitReady(ctx); err != nil {
 			return nil, fmt.Errorf("%s: %w", w.title, err)
 		}
 	}
@@ -83,9 +83,9 @@ func setter(c *zk.Conn, path string) func(context.Context, string) error {
 	}
 }
 
-// startTethered starts a program that cannot outlive ctx or this process, and returns its stdout. A wrapper
+// startWithAutoKill starts a program that cannot outlive ctx or this process, and returns its stdout. A wrapper
 // shell kills the program when its stdin, a pipe from this process, is closed.
-func startTethered(ctx context.Context, argv ...string) (io.Reader, error) {
+func startWithAutoKill(ctx context.Context, argv ...string) (io.Reader, error) {
 	cmd := exec.CommandContext(ctx, "sh", append([]string{"-c", `"$@" & read _; kill $!`, "sh"}, argv...)...)
 	in, err := cmd.StdinPipe()
 	if err != nil {
@@ -105,9 +105,9 @@ func startTethered(ctx context.Context, argv ...string) (io.Reader, error) {
 
 // awaitReady writes a value repeatedly until the program prints it, which shows that its watch is
 // established.
-func (w *watcher) ready(ctx context.Context) error {
+func (w *watcher) awaitReady(ctx context.Context) error {
 	seen := make(chan error, 1)
-	go func() { seen <- w.read("ready") }() // returns at the latest when the program exits
+	go func() { seen <- w.readUntil("ready") }() // returns at the latest when the program exits
 	for end := time.Now().Add(ensembleTimeout); time.Now().Before(end); {
 		if err := w.write(ctx, "ready"); err != nil {
 			return err
@@ -132,11 +132,11 @@ func (w *watcher) timeUntilPrinted(ctx context.Context, value string) (time.Dura
 	if err := w.write(ctx, value); err != nil {
 		return 0, err
 	}
-	err := w.read(value)
+	err := w.readUntil(value)
 	return time.Since(began), err
 }
 
-func (w *watcher) read(value string) error {
+func (w *watcher) readUntil(value string) error {
 	for {
 		line, err := w.lines.ReadString('\n')
 		if err != nil || strings.Contains(line, value) {

@@ -18,12 +18,12 @@ import (
 
 // The number of work items in each benchmark.
 const (
-	workItems     = 1000
-	parallelItems = 100 // GNU parallel is slow
-	slowItems     = 100 // one-second jobs, which all run at once
-	farItems      = 8000
-	smallBacklog  = 3000
-	largeBacklog  = 100_000
+	workItems        = 1000
+	gnuParallelItems = 100 // GNU parallel is slow
+	slowItems        = 100 // one-second jobs, which all run at once
+	highLatencyItems = 8000
+	smallBacklog     = 3000
+	largeBacklog     = 100_000
 )
 
 // Titles of the baseline rows.
@@ -34,8 +34,8 @@ const (
 	rowBacklog  = "`pool worker -j 2`, 3,000 waiting tasks"
 )
 
-// costRow is the suffix of the row with the CPU time per item.
-const costRow = ": cost"
+// costRowSuffix is the suffix of the row with the CPU time per item.
+const costRowSuffix = ": cost"
 
 // workLoad is one row of the worker benchmark. Its measure function returns items per second and CPU time per
 // item, and may create a queue or pool at path.
@@ -46,32 +46,32 @@ type workLoad struct {
 
 // measureWorkers compares queue and pool workers with xargs and GNU parallel.
 func measureWorkers(ctx context.Context, o *options, stderr io.Writer, b *testbed) (string, error) {
-	far, err := withLatency(ctx, b.servers)
+	delayed, err := withLatency(ctx, b.servers)
 	if err != nil {
 		return "", err
 	}
-	if err := b.feed(ctx, largeBacklog, "pool", "submit", "/backlog"); err != nil {
+	if err := b.submitItems(ctx, largeBacklog, "pool", "submit", "/backlog"); err != nil {
 		return "", err
 	}
 	var r results
 	for round := range o.rounds {
 		f := new(sampleSet)
-		for i, load := range b.workLoads(far, o.duration) {
+		for i, load := range b.workLoads(delayed, o.duration) {
 			rate, cost, err := load.measure(ctx, fmt.Sprintf("/work-%d-%d", round, i))
 			if err != nil {
 				return "", fmt.Errorf("%s: %w", load.title, err)
 			}
 			f.add(load.title, perSecond, rate)
-			f.add(load.title+costRow, seconds, cost.Seconds())
+			f.add(load.title+costRowSuffix, seconds, cost.Seconds())
 		}
-		r.add(embedded, f)
+		r.add(engineEmbedded, f)
 		fmt.Fprintf(stderr, "round %d of %d\n", round+1, o.rounds)
 	}
-	weights, err := b.workerFootprints(ctx)
-	return machineLine(o, &r) + "\n\n" + r.workerTable() + "\n" + weights, err
+	footprints, err := b.workerFootprints(ctx)
+	return describeSetup(o, &r) + "\n\n" + r.workerTable() + "\n" + footprints, err
 }
 
-func (b *testbed) workLoads(far string, length time.Duration) []workLoad {
+func (b *testbed) workLoads(delayed string, length time.Duration) []workLoad {
 	local := func(items int, argv ...string) func(context.Context, string) (float64, time.Duration, error) {
 		return func(ctx context.Context, _ string) (float64, time.Duration, error) {
 			cmd := b.command(ctx, argv...)
@@ -79,13 +79,13 @@ func (b *testbed) workLoads(far string, length time.Duration) []workLoad {
 			return timeItems(items, cmd, nil)
 		}
 	}
-	overDistance := func(slots string) func(context.Context, string) (float64, time.Duration, error) {
+	withNetworkDelay := func(slots string) func(context.Context, string) (float64, time.Duration, error) {
 		return func(ctx context.Context, _ string) (float64, time.Duration, error) {
 			path := "/far-" + slots
 			if err := b.topUpQueue(ctx, path); err != nil {
 				return 0, 0, err
 			}
-			return b.timeWorker(ctx, length, b.zooctl, "-z", far, "queue", "work", path, "-j", slots)
+			return b.timeWorker(ctx, length, b.zooctl, "-z", delayed, "queue", "work", path, "-j", slots)
 		}
 	}
 	dispatch := func(ctx context.Context, path string) (float64, time.Duration, error) {
@@ -96,19 +96,19 @@ func (b *testbed) workLoads(far string, length time.Duration) []workLoad {
 		{"`queue work -j 2`", b.drainQueue(false, workItems, "2", "true")},
 		{"`queue work -j 2`, on a terminal", b.drainQueue(true, workItems, "2", "true")},
 		{"`pool worker -j 2`", func(ctx context.Context, path string) (float64, time.Duration, error) {
-			if err := b.feed(ctx, workItems, "pool", "submit", path); err != nil {
+			if err := b.submitItems(ctx, workItems, "pool", "submit", path); err != nil {
 				return 0, 0, err
 			}
 			worker := b.command(ctx, b.zooctlArgv("pool", "worker", path, "-j", "2", "--", "true")...)
 			return timeItems(workItems, worker, b.command(ctx, b.zooctlArgv("pool", "wait", path, "-w", ensembleTimeout.String())...))
 		}},
-		{"GNU `parallel -j 2`", local(parallelItems, "parallel", "-j", "2", "true")},
+		{"GNU `parallel -j 2`", local(gnuParallelItems, "parallel", "-j", "2", "true")},
 		{rowSlowJobs, b.drainQueue(false, slowItems, "100", "sleep", "1")},
 		{rowSlowJobs + ", on a terminal", b.drainQueue(true, slowItems, "100", "sleep", "1")},
-		{rowOneSlot, overDistance("1")},
-		{"`queue work -j 32`, over 30 ms", overDistance("32")},
+		{rowOneSlot, withNetworkDelay("1")},
+		{"`queue work -j 32`, over 30 ms", withNetworkDelay("32")},
 		{rowBacklog, func(ctx context.Context, path string) (float64, time.Duration, error) {
-			if err := b.feed(ctx, smallBacklog, "pool", "submit", path); err != nil {
+			if err := b.submitItems(ctx, smallBacklog, "pool", "submit", path); err != nil {
 				return 0, 0, err
 			}
 			return dispatch(ctx, path)
@@ -123,11 +123,11 @@ func (b *testbed) workLoads(far string, length time.Duration) []workLoad {
 // item. slots is the number of concurrent jobs. If onTerminal is set, the worker gets a controlling terminal.
 func (b *testbed) drainQueue(onTerminal bool, items int, slots string, job ...string) func(context.Context, string) (float64, time.Duration, error) {
 	return func(ctx context.Context, path string) (float64, time.Duration, error) {
-		if err := b.feed(ctx, items, "queue", "push", path); err != nil {
+		if err := b.submitItems(ctx, items, "queue", "push", path); err != nil {
 			return 0, 0, err
 		}
 		worker := b.command(ctx, append(b.zooctlArgv("queue", "work", path, "-j", slots, "--until-empty", "--"), job...)...)
-		worker.SysProcAttr = newSession(onTerminal)
+		worker.SysProcAttr = newSessionProcAttr(onTerminal)
 		if onTerminal {
 			master, terminal, err := pty.Open()
 			if err != nil {
@@ -166,24 +166,24 @@ const workItem = "x"
 
 func itemLines(n int) io.Reader { return strings.NewReader(strings.Repeat(workItem+"\n", n)) }
 
-// feed pipes the given number of items into 'queue push' or 'pool submit'.
-func (b *testbed) feed(ctx context.Context, items int, args ...string) error {
+// submitItems pipes the given number of items into 'queue push' or 'pool submit'.
+func (b *testbed) submitItems(ctx context.Context, items int, args ...string) error {
 	cmd := b.command(ctx, append(b.zooctlArgv(args...), "--lines")...)
 	cmd.Stdin = itemLines(items)
 	return withStderr(cmd, cmd.Run())
 }
 
-// topUpQueue refills a queue to farItems items.
+// topUpQueue refills a queue to highLatencyItems items.
 func (b *testbed) topUpQueue(ctx context.Context, path string) error {
 	exists, stat, err := b.conn.Exists(path + "/entries")
-	missing := farItems
+	missing := highLatencyItems
 	if exists {
 		missing -= int(stat.NumChildren)
 	}
 	if err != nil || missing == 0 {
 		return err
 	}
-	return b.feed(ctx, missing, "queue", "push", path)
+	return b.submitItems(ctx, missing, "queue", "push", path)
 }
 
 // timeItems runs worker until it exits, or until waiter exits if that is not nil. It returns items per second
@@ -224,52 +224,52 @@ func (b *testbed) timeWorker(ctx context.Context, length time.Duration, argv ...
 		err = withStderr(worker, err)
 	}()
 	const startUp = 300 * time.Millisecond // time for the worker to start its helper processes
-	var marks [3]workMark
+	var marks [3]progressSample
 	for i, wait := range []time.Duration{0, startUp, length} {
 		if err := pause(ctx, wait); err != nil {
 			return 0, 0, err
 		}
-		if marks[i], err = markNextItem(ctx, done, worker.Process.Pid); err != nil {
+		if marks[i], err = sampleAtNextItem(ctx, done, worker.Process.Pid); err != nil {
 			return 0, 0, err
 		}
 	}
 	from, to := marks[1], marks[2]
 	items := to.items - from.items
-	return float64(items) / to.at.Sub(from.at).Seconds(), (to.used - from.used) / time.Duration(items), nil
+	return float64(items) / to.at.Sub(from.at).Seconds(), (to.cpuTime - from.cpuTime) / time.Duration(items), nil
 }
 
-// workMark is a snapshot of a worker's progress, taken when an item completes.
-type workMark struct {
-	at    time.Time
-	items int
-	used  time.Duration
+// progressSample is a snapshot of a worker's progress, taken when an item completes.
+type progressSample struct {
+	at      time.Time
+	items   int
+	cpuTime time.Duration
 }
 
 // sampleAtNextItem waits until a job appends another item to the file named by done, and returns the progress
 // of worker pid at that moment.
-func markNextItem(ctx context.Context, done string, pid int) (workMark, error) {
+func sampleAtNextItem(ctx context.Context, done string, pid int) (progressSample, error) {
 	ctx, cancel := context.WithTimeoutCause(ctx, ensembleTimeout, errors.New("timed out waiting for the worker to complete an item"))
 	defer cancel()
 	for before := -1; ; {
 		text, err := os.ReadFile(done)
 		if err != nil {
-			return workMark{}, err
+			return progressSample{}, err
 		}
 		items := bytes.Count(text, []byte(workItem))
 		if before >= 0 && items > before {
-			used, err := threadTime(pid)
-			return workMark{time.Now(), items, used}, err
+			used, err := preciseCPUTime(pid)
+			return progressSample{time.Now(), items, used}, err
 		}
 		before = items
 		if err := pause(ctx, 2*time.Millisecond); err != nil {
-			return workMark{}, err
+			return progressSample{}, err
 		}
 	}
 }
 
-// threadTime is like [processCPUTime], but is not limited to 10 ms resolution. It does not count threads that
+// preciseCPUTime is like [processCPUTime], but is not limited to 10 ms resolution. It does not count threads that
 // have exited.
-func threadTime(pid int) (total time.Duration, err error) {
+func preciseCPUTime(pid int) (total time.Duration, err error) {
 	files, err := filepath.Glob(fmt.Sprintf("/proc/%d/task/*/schedstat", pid))
 	if len(files) == 0 {
 		return 0, errors.Join(err, errors.New("/proc has no schedstat for the worker"))
@@ -292,21 +292,21 @@ func threadTime(pid int) (total time.Duration, err error) {
 func (r *results) workerTable() string {
 	var b strings.Builder
 	b.WriteString("| worker | items | ratio | processor time for each | ratio |\n|---|---|---|---|---|\n")
-	values, baseline := r.values[embedded], ""
+	values, baseline := r.values[engineEmbedded], ""
 	for _, row := range r.rows {
-		if strings.HasSuffix(row, costRow) {
+		if strings.HasSuffix(row, costRowSuffix) {
 			continue
 		}
 		if row == rowXargs || row == rowSlowJobs || row == rowOneSlot || row == rowBacklog {
 			baseline = row
 		}
 		fmt.Fprintf(&b, "| %s |", row)
-		for _, suffix := range []string{"", costRow} {
+		for _, suffix := range []string{"", costRowSuffix} {
 			ratio := "baseline"
 			if row != baseline {
-				ratio = ratioOf(valuesOf(values[row+suffix]), valuesOf(values[baseline+suffix]))
+				ratio = formatMedianRatio(valuesOf(values[row+suffix]), valuesOf(values[baseline+suffix]))
 			}
-			fmt.Fprintf(&b, " %s | %s |", cell(values[row+suffix]), ratio)
+			fmt.Fprintf(&b, " %s | %s |", formatCell(values[row+suffix]), ratio)
 		}
 		b.WriteString("\n")
 	}

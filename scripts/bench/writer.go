@@ -9,9 +9,9 @@ import (
 )
 
 const (
-	// redialPause is the delay before a writer reconnects. Client libraries wait a second, which would mask
+	// reconnectDelay is the delay before a writer reconnects. Client libraries wait a second, which would mask
 	// the failover time.
-	redialPause = 5 * time.Millisecond
+	reconnectDelay = 5 * time.Millisecond
 	// defaultReplyTimeout limits the wait for a reply, because a server that has lost its leader may never
 	// answer.
 	defaultReplyTimeout = time.Second
@@ -23,27 +23,27 @@ type ackedWrite struct {
 	sent, acked time.Time
 }
 
-// writer repeatedly writes one znode through one server, and resumes its session after every failure. It uses
+// failoverWriter repeatedly writes one znode through one server, and resumes its session after every failure. It uses
 // a rawSession so that it can reconnect immediately.
-type writer struct {
+type failoverWriter struct {
 	rawSession
 
-	path  string
-	marks chan<- ackedWrite
+	path string
+	acks chan<- ackedWrite
 }
 
 // run writes until ctx is cancelled.
-func (w *writer) run(ctx context.Context) {
-	defer w.hangUp()
+func (w *failoverWriter) run(ctx context.Context) {
+	defer w.disconnect()
 	for ctx.Err() == nil {
 		m, err := w.write(ctx)
 		if err != nil {
-			w.hangUp()
-			_ = pause(ctx, redialPause) // the loop condition handles cancellation
+			w.disconnect()
+			_ = pause(ctx, reconnectDelay) // the loop condition handles cancellation
 			continue
 		}
 		select {
-		case w.marks <- m:
+		case w.acks <- m:
 		case <-ctx.Done():
 		}
 	}
@@ -51,8 +51,8 @@ func (w *writer) run(ctx context.Context) {
 }
 
 // write sets or creates the znode, connecting first if necessary.
-func (w *writer) write(ctx context.Context) (ackedWrite, error) {
-	if w.nc == nil {
+func (w *failoverWriter) write(ctx context.Context) (ackedWrite, error) {
+	if w.conn == nil {
 		if err := w.connect(ctx); err != nil {
 			return ackedWrite{}, err
 		}

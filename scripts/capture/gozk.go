@@ -9,8 +9,8 @@ import (
 	"github.com/go-zookeeper/zk"
 )
 
-// goZookeeper exercises the operations that both go-zookeeper/zk and ops/wire support.
-func goZookeeper(ctx context.Context, p *proxy) error {
+// runGoZookeeper exercises the operations that both go-zookeeper/zk and ops/wire support.
+func runGoZookeeper(ctx context.Context, p *proxy) error {
 	states := make(chan zk.State, 100) // large enough that the callback never blocks
 	c, _, err := zk.Connect([]string{p.addr()}, 10*time.Second, zk.WithLogInfo(false), zk.WithEventCallback(func(e zk.Event) { states <- e.State }))
 	if err != nil {
@@ -77,7 +77,7 @@ func goZookeeper(ctx context.Context, p *proxy) error {
 	want("children before the cut", err, nil)
 	_, _, _, err = c.ExistsW("/go/never")
 	want("exists before the cut", err, nil)
-	p.cut()
+	p.dropConnections()
 	for lost, again := false, false; !again; {
 		select {
 		case state := <-states:

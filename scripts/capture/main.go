@@ -53,16 +53,16 @@ func run(ctx context.Context, python, dir string) error {
 		return err
 	}
 	clients := map[string]func(context.Context, *proxy) error{
-		"go-zookeeper": goZookeeper,
+		"go-zookeeper": runGoZookeeper,
 		"kazoo": func(ctx context.Context, p *proxy) error {
 			cmd := exec.CommandContext(ctx, python, "scripts/capture/client.py", p.addr())
 			cmd.Stderr = os.Stderr
-			p.cutOn(cmd)
+			p.dropOnOutput(cmd)
 			return cmd.Run()
 		},
 	}
 	for name, client := range clients {
-		p, err := listen(status.Servers)
+		p, err := startProxy(status.Servers)
 		if err != nil {
 			return err
 		}
@@ -72,7 +72,7 @@ func run(ctx context.Context, python, dir string) error {
 		}
 		version, _, _ := strings.Cut(status.Nodes[0].Version, "-")
 		head := fmt.Sprintf("# %s and Apache ZooKeeper %s. 'make frames' makes it anew.\n", name, version)
-		if err := os.WriteFile(filepath.Join(dir, name+".txt"), append([]byte(head), p.lines()...), 0o644); err != nil {
+		if err := os.WriteFile(filepath.Join(dir, name+".txt"), append([]byte(head), p.recordedFrames()...), 0o644); err != nil {
 			return err
 		}
 	}

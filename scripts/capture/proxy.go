@@ -18,37 +18,37 @@ const maxFrame = 1 << 20
 // proxy records every frame between one client and the servers. It assigns connections to servers
 // round-robin.
 type proxy struct {
-	l       net.Listener
-	servers []string
-	wg      sync.WaitGroup
+	listener net.Listener
+	servers  []string
+	wg       sync.WaitGroup
 
-	mu    sync.Mutex
-	open  []net.Conn
-	count int
-	text  []byte
+	mu        sync.Mutex
+	openConns []net.Conn
+	connCount int
+	recorded  []byte
 }
 
-func listen(servers []string) (*proxy, error) {
+func startProxy(servers []string) (*proxy, error) {
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		return nil, err
 	}
-	p := &proxy{l: l, servers: servers}
+	p := &proxy{listener: l, servers: servers}
 	p.wg.Go(p.accept) // returns when the listener is closed
 	return p, nil
 }
 
-func (p *proxy) addr() string { return p.l.Addr().String() }
+func (p *proxy) addr() string { return p.listener.Addr().String() }
 
 func (p *proxy) accept() {
 	for {
-		client, err := p.l.Accept()
+		client, err := p.listener.Accept()
 		if err != nil {
 			return
 		}
 		p.mu.Lock()
-		n := p.count
-		p.count++
+		n := p.connCount
+		p.connCount++
 		p.mu.Unlock()
 		server, err := net.Dial("tcp", p.servers[n%len(p.servers)])
 		if err != nil {
@@ -56,7 +56,7 @@ func (p *proxy) accept() {
 			continue
 		}
 		p.mu.Lock()
-		p.open = append(p.open, client, server)
+		p.openConns = append(p.openConns, client, server)
 		p.mu.Unlock()
 		p.wg.Go(func() { p.forward(n, '>', server, client) })
 		p.wg.Go(func() { p.forward(n, '<', client, server) })
@@ -72,7 +72,7 @@ func (p *proxy) forward(conn int, direction byte, to, from net.Conn) {
 			return
 		}
 		p.mu.Lock()
-		p.text = append(fmt.Appendf(p.text, "%d %c %s", conn, direction, hex.EncodeToString(frame[4:])), '\n')
+		p.recorded = append(fmt.Appendf(p.recorded, "%d %c %s", conn, direction, hex.EncodeToString(frame[4:])), '\n')
 		p.mu.Unlock()
 		if _, err := to.Write(frame); err != nil {
 			return
@@ -96,10 +96,10 @@ func readFrame(r io.Reader) ([]byte, error) {
 }
 
 // dropConnections closes all open connections, so that the client resumes its session on the next server.
-func (p *proxy) cut() {
+func (p *proxy) dropConnections() {
 	p.mu.Lock()
-	open := p.open
-	p.open = nil
+	open := p.openConns
+	p.openConns = nil
 	p.mu.Unlock()
 	for _, nc := range open {
 		_ = nc.Close() // it may already be closed
@@ -108,19 +108,19 @@ func (p *proxy) cut() {
 
 // dropOnOutput drops all connections whenever cmd writes to its stdout. This lets a client in another process
 // ask to be disconnected.
-func (p *proxy) cutOn(cmd *exec.Cmd) { cmd.Stdout = cutter{p} }
+func (p *proxy) dropOnOutput(cmd *exec.Cmd) { cmd.Stdout = dropOnWrite{p} }
 
-type cutter struct{ p *proxy }
+type dropOnWrite struct{ p *proxy }
 
-func (c cutter) Write(b []byte) (int, error) {
-	c.p.cut()
+func (c dropOnWrite) Write(b []byte) (int, error) {
+	c.p.dropConnections()
 	return len(b), nil
 }
 
 // close shuts the proxy down and waits for its goroutines.
 func (p *proxy) close() error {
-	err := p.l.Close()
-	p.cut()
+	err := p.listener.Close()
+	p.dropConnections()
 	p.wg.Wait()
 	if errors.Is(err, syscall.EINVAL) {
 		return nil // closed already
@@ -128,8 +128,8 @@ func (p *proxy) close() error {
 	return err
 }
 
-func (p *proxy) lines() []byte {
+func (p *proxy) recordedFrames() []byte {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	return p.text
+	return p.recorded
 }

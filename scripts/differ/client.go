@@ -21,10 +21,10 @@ type reply = raw.Reply
 
 // client is one session on one connection.
 type client struct {
-	nc       *raw.Conn
-	id       int64
-	password []byte
-	events   []reply // watch events received but not yet recorded
+	nc        *raw.Conn
+	sessionID int64
+	password  []byte
+	events    []reply // watch events received but not yet recorded
 }
 
 // dial opens a new session, or resumes the session with the given id and password.
@@ -34,12 +34,12 @@ func dial(addr string, id int64, password []byte) (*client, error) {
 		return nil, err
 	}
 	_ = nc.SetDeadline(time.Now().Add(frameTimeout))
-	session, err := nc.Hello(wire.ConnectRequest{Timeout: sessionTimeoutMillis, SessionID: id, Password: password})
+	session, err := nc.Handshake(wire.ConnectRequest{Timeout: sessionTimeoutMillis, SessionID: id, Password: password})
 	if err != nil {
 		_ = nc.Close()
 		return nil, err
 	}
-	return &client{nc: nc, id: session.SessionID, password: session.Password}, nil
+	return &client{nc: nc, sessionID: session.SessionID, password: session.Password}, nil
 }
 
 // send sends a request and returns the xid that its reply will have.
@@ -59,7 +59,7 @@ func (c *client) receive(xid int32) (reply, error) {
 func (c *client) call(op wire.Op, body []byte) (reply, error) {
 	xid, err := c.send(op, body)
 	if err != nil {
-		return reply{}, raw.ErrEnded
+		return reply{}, raw.ErrClosedByServer
 	}
 	return c.receive(xid)
 }
@@ -85,7 +85,7 @@ const pingsUntilOpen = 1000
 // closedByServer reports whether the server closes the connection within pingsUntilOpen pings.
 func (c *client) closedByServer() (bool, error) {
 	for range pingsUntilOpen {
-		if _, err := c.call(wire.OpPing, nil); errors.Is(err, raw.ErrEnded) {
+		if _, err := c.call(wire.OpPing, nil); errors.Is(err, raw.ErrClosedByServer) {
 			return true, nil
 		} else if err != nil {
 			return false, err

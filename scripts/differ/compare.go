@@ -8,20 +8,20 @@ import (
 )
 
 // ensemblePair holds the two ensembles whose behaviour is compared.
-type pair struct{ one, other *ensemble }
+type ensemblePair struct{ first, second *ensemble }
 
 // maxAttempts limits how often a sequence is attempted if it fails because an ensemble is overloaded.
 const maxAttempts = 20
 
 // compare runs a sequence on both ensembles. It returns a description of the first difference, or "".
-func (p pair) compare(s sequence) (string, error) {
+func (p ensemblePair) compare(s sequence) (string, error) {
 	var err error
 	for range maxAttempts {
 		var texts [2][]string
 		var errs [2]error
 		var wg sync.WaitGroup
-		for i, e := range []*ensemble{p.one, p.other} {
-			wg.Go(func() { texts[i], errs[i] = e.play(s) })
+		for i, e := range []*ensemble{p.first, p.second} {
+			wg.Go(func() { texts[i], errs[i] = e.runSequence(s) })
 		}
 		wg.Wait()
 		if errs[0] == nil && errs[1] == nil {
@@ -33,10 +33,10 @@ func (p pair) compare(s sequence) (string, error) {
 	return "", err
 }
 
-func (p pair) difference(s sequence, one, other []string) string {
+func (p ensemblePair) difference(s sequence, one, other []string) string {
 	for i := range one {
 		if one[i] != other[i] {
-			return fmt.Sprintf("step %d, %v\n  %s: %s\n  %s: %s", i, s.steps[i], p.one.name, one[i], p.other.name, other[i])
+			return fmt.Sprintf("step %d, %v\n  %s: %s\n  %s: %s", i, s.steps[i], p.first.name, one[i], p.second.name, other[i])
 		}
 	}
 	return ""
@@ -47,7 +47,7 @@ const minRepeats = 2
 
 // reproducibleDifference runs a sequence minRepeats times. It returns a description of the difference if
 // every run shows one, and "" otherwise.
-func (p pair) differsReproducibly(s sequence) (string, error) {
+func (p ensemblePair) reproducibleDifference(s sequence) (string, error) {
 	var found string
 	for range minRepeats {
 		var err error
@@ -60,14 +60,14 @@ func (p pair) differsReproducibly(s sequence) (string, error) {
 
 // minimize shrinks a sequence while the difference persists, as in delta debugging. It tries removing chunks
 // of steps, halving the chunk size down to one step.
-func (p pair) minimize(s sequence) (sequence, string) {
+func (p ensemblePair) minimize(s sequence) (sequence, string) {
 	found := ""
 	for size := len(s.steps); size > 0; {
 		smaller := false
 		for at := 0; at < len(s.steps); {
 			less := s
 			less.steps = append(append([]step(nil), s.steps[:at]...), s.steps[min(at+size, len(s.steps)):]...)
-			if text, err := p.differsReproducibly(less); err == nil && text != "" {
+			if text, err := p.reproducibleDifference(less); err == nil && text != "" {
 				s = less
 				found = text
 				smaller = true

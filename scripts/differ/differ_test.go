@@ -33,7 +33,7 @@ const (
 
 func embedded(t *testing.T, name string, configure func(*server.Config)) *ensemble {
 	t.Helper()
-	addrs := clustertest.Embedded(t, servers, func(cfg *server.Config) {
+	addrs := clustertest.Embedded(t, serverCount, func(cfg *server.Config) {
 		cfg.EnforceQuota, cfg.SuperDigest, cfg.ContainerInterval, cfg.NoSync = true, superDigest, never, true
 		configure(cfg)
 	})
@@ -47,7 +47,7 @@ func apache(t *testing.T) *ensemble {
 		" -Dznode.container.checkIntervalMs="+strconv.FormatInt(never.Milliseconds(), 10)+" -Dzookeeper.forceSync=no")
 	ctx, cancel := context.WithTimeout(context.Background(), startTime)
 	defer cancel()
-	cluster, status, err := localcluster.Temporary(ctx, localcluster.Spec{Size: servers, Engine: "apache"})
+	cluster, status, err := localcluster.Temporary(ctx, localcluster.Spec{Size: serverCount, Engine: "apache"})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -57,7 +57,7 @@ func apache(t *testing.T) *ensemble {
 		}
 	})
 	version, _, _ := strings.Cut(status.Nodes[0].Version, "-")
-	e := &ensemble{name: version, addrs: status.Servers, older: strings.HasPrefix(version, "3.8.")}
+	e := &ensemble{name: version, addrs: status.Servers, isZK38: strings.HasPrefix(version, "3.8.")}
 	for i, n := range status.Nodes {
 		if n.State == "leader" {
 			e.leader = i
@@ -69,10 +69,10 @@ func apache(t *testing.T) *ensemble {
 // TestApache compares the embedded ensemble with the Apache ZooKeeper that is here.
 func TestApache(t *testing.T) {
 	testkind.Tools(t)
-	p := pair{embedded(t, "embedded", func(*server.Config) {}), apache(t)}
-	p.one.older = p.other.older
+	p := ensemblePair{embedded(t, "embedded", func(*server.Config) {}), apache(t)}
+	p.first.isZK38 = p.second.isZK38
 	p.compareStates(t)
-	c := campaign{pair: p, seed: uint64(clustertest.EnvInt(t, "DIFFER_SEED", 1))}
+	c := campaign{ensemblePair: p, seed: uint64(clustertest.EnvInt(t, "DIFFER_SEED", 1))}
 	from, n := 0, clustertest.EnvInt(t, "DIFFER_SEQUENCES", 500)
 	if os.Getenv("DIFFER_ONLY") != "" {
 		from, n = clustertest.EnvInt(t, "DIFFER_ONLY", 0), 1
@@ -80,35 +80,35 @@ func TestApache(t *testing.T) {
 	began := time.Now()
 	c.run(t, uint64(from), uint64(n))
 	t.Logf("%s, seed %d: %d sequences, %d steps, %d of the sequences alone, in %v: %d with a difference, %d that did not come again",
-		p.other.name, c.seed, c.done.Load(), c.steps.Load(), c.alone.Load(), time.Since(began).Round(time.Second), c.found.Load(), c.fleeting.Load())
+		p.second.name, c.seed, c.done.Load(), c.steps.Load(), c.alone.Load(), time.Since(began).Round(time.Second), c.found.Load(), c.fleeting.Load())
 }
 
 // compareStates fails for each line that only one of the two ensembles has.
-func (p pair) compareStates(t *testing.T) {
+func (p ensemblePair) compareStates(t *testing.T) {
 	t.Helper()
-	one, err := p.one.states()
+	one, err := p.first.describeServerState()
 	if err != nil {
 		t.Fatal(err)
 	}
-	other, err := p.other.states()
+	other, err := p.second.describeServerState()
 	if err != nil {
 		t.Fatal(err)
 	}
 	for _, line := range one {
 		if !slices.Contains(other, line) {
-			t.Errorf("only %s: %s", p.one.name, line)
+			t.Errorf("only %s: %s", p.first.name, line)
 		}
 	}
 	for _, line := range other {
 		if !slices.Contains(one, line) {
-			t.Errorf("only %s: %s", p.other.name, line)
+			t.Errorf("only %s: %s", p.second.name, line)
 		}
 	}
 }
 
 // campaign runs many sequences.
 type campaign struct {
-	pair
+	ensemblePair
 	seed                                uint64
 	done, steps, alone, found, fleeting atomic.Int64
 }
@@ -126,7 +126,7 @@ func (c *campaign) run(t *testing.T, from, n uint64) {
 			})
 		}
 		for k := from; k < from+n && c.found.Load() < enough; k++ {
-			if newSequence(c.seed, k, c.pair.other.older).alone == alone {
+			if newSequence(c.seed, k, c.ensemblePair.second.isZK38).runsAlone == alone {
 				numbers <- k
 			}
 		}
@@ -137,10 +137,10 @@ func (c *campaign) run(t *testing.T, from, n uint64) {
 
 // one compares what comes of one sequence.
 func (c *campaign) one(t *testing.T, number uint64) {
-	s := newSequence(c.seed, number, c.other.older)
+	s := newSequence(c.seed, number, c.second.isZK38)
 	c.done.Add(1)
 	c.steps.Add(int64(len(s.steps)))
-	if s.alone {
+	if s.runsAlone {
 		c.alone.Add(1)
 	}
 	found, err := c.compare(s)
@@ -151,7 +151,7 @@ func (c *campaign) one(t *testing.T, number uint64) {
 	if found == "" {
 		return
 	}
-	if text, err := c.differsReproducibly(s); text == "" {
+	if text, err := c.reproducibleDifference(s); text == "" {
 		c.fleeting.Add(1)
 		t.Logf("DIFFER_SEED=%d DIFFER_ONLY=%d: a difference that did not come again: %s (%v)", c.seed, number, found, err)
 		return

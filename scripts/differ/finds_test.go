@@ -24,22 +24,22 @@ func TestDifferencesAreFoundAndCutDown(t *testing.T) {
 			t.Fatal("no difference in 100 sequences")
 		}
 		s = newSequence(1, number, false)
-		if text, err := (pair{strict, like}).differsReproducibly(s); text != "" || err != nil {
+		if text, err := (ensemblePair{strict, like}).reproducibleDifference(s); text != "" || err != nil {
 			t.Errorf("sequence %d, on two of a kind: %s, %v", number, text, err)
 		}
 		var err error
-		if found, err = (pair{strict, lax}).differsReproducibly(s); err != nil {
+		if found, err = (ensemblePair{strict, lax}).reproducibleDifference(s); err != nil {
 			t.Fatal(err)
 		}
 	}
-	short, found := pair{strict, lax}.minimize(s)
+	short, found := ensemblePair{strict, lax}.minimize(s)
 	if found == "" || len(short.steps) > 5 {
 		t.Errorf("of %d steps %d are left: %s", len(s.steps), len(short.steps), report(short, found))
 	}
 	for i := range short.steps {
 		less := short
 		less.steps = slices.Delete(slices.Clone(short.steps), i, i+1)
-		if text, err := (pair{strict, lax}).differsReproducibly(less); text != "" || err != nil {
+		if text, err := (ensemblePair{strict, lax}).reproducibleDifference(less); text != "" || err != nil {
 			t.Errorf("step %d can be left out: %s, %v", i, text, err)
 		}
 	}
@@ -49,10 +49,10 @@ func TestDifferencesAreFoundAndCutDown(t *testing.T) {
 // TestZxidsAreToldByTheirOrder replaces zxids by their order, and the znode by its name in every run.
 func TestZxidsAreToldByTheirOrder(t *testing.T) {
 	text := func(name string, zxids ...int64) string {
-		tp := newTape(name, false)
+		tp := newOutcomeLog(name, false)
 		for _, z := range zxids {
-			tp.begin()
-			tp.reply(wire.OpCreate, reply{ReplyHeader: wire.ReplyHeader{Xid: 1, Zxid: z}, Body: wire.AppendString(nil, name+"/a")}, true, 0)
+			tp.beginStep()
+			tp.recordReply(wire.OpCreate, reply{ReplyHeader: wire.ReplyHeader{Xid: 1, Zxid: z}, Body: wire.AppendString(nil, name+"/a")}, true, 0)
 		}
 		return strings.Join(tp.normalizedLines(), "\n")
 	}

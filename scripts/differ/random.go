@@ -10,38 +10,38 @@ import (
 // Digest credentials. superuserAuth is the superuser's USER:PASSWORD on both ensembles. The others are the
 // ACL IDs of the superuser and of an ordinary user, ann.
 const (
-	superPair   = "super:secret"
-	superDigest = "super:lK75jTNcA+U9vtVEw5vB51mj/w4="
-	annsDigest  = "ann:i9V/d2HTT0sehGWzvQcFNipywIQ="
+	superuserAuth = "super:secret"
+	superDigest   = "super:lK75jTNcA+U9vtVEw5vB51mj/w4="
+	annsDigest    = "ann:i9V/d2HTT0sehGWzvQcFNipywIQ="
 )
 
-// quota is the path of the quota for the sequence's root znode.
-const quota = "/zookeeper/quota" + root
+// quotaPath is the path of the quota for the sequence's root znode.
+const quotaPath = "/zookeeper/quota" + root
 
 // generator generates the random steps of a sequence, which both ensembles then run.
 type generator struct {
 	*rand.Rand
-	older                       bool
-	once, persistent, recursive bool // watch types that the sequence may use
+	isZK38                         bool
+	oneShot, persistent, recursive bool // watch types that the sequence may use
 }
 
 // newSequence generates the sequence of steps for a seed and a sequence number. If isZK38 is true, it avoids
 // behaviour in which ZooKeeper 3.8 differs from 3.9.
-func newSequence(seed, number uint64, older bool) sequence {
-	m := generator{Rand: rand.New(rand.NewPCG(seed, number)), older: older, once: true, persistent: true, recursive: true}
-	if older { // before 3.9, a client's new watch on a path replaced its watches of other types
+func newSequence(seed, number uint64, isZK38 bool) sequence {
+	m := generator{Rand: rand.New(rand.NewPCG(seed, number)), isZK38: isZK38, oneShot: true, persistent: true, recursive: true}
+	if isZK38 { // before 3.9, a client's new watch on a path replaced its watches of other types
 		kind := m.IntN(4)
-		m.once = kind < 2
+		m.oneShot = kind < 2
 		m.persistent = kind == 2
 		m.recursive = kind == 3
 	}
-	s := sequence{alone: number%20 == 0}
+	s := sequence{runsAlone: number%20 == 0}
 	for i := range s.initialServers {
-		s.initialServers[i] = m.IntN(servers)
+		s.initialServers[i] = m.IntN(serverCount)
 	}
 	s.steps = append(s.steps, step{op: wire.OpCreate, record: &wire.CreateRequest{Path: root, ACL: wire.WorldACL()}})
 	if m.IntN(8) == 0 {
-		s.steps = append(s.steps, m.limits())
+		s.steps = append(s.steps, m.setQuotaStep())
 	}
 	for range 10 + m.IntN(60) {
 		s.steps = append(s.steps, m.step())
@@ -89,7 +89,7 @@ func (m generator) acl() []wire.ACL {
 	one := pick(m, wire.ACL{Perms: perms, Scheme: "world", ID: "anyone"}, wire.ACL{Perms: perms, Scheme: "auth"}, wire.ACL{Perms: perms, Scheme: "digest", ID: annsDigest},
 		wire.ACL{Perms: perms, Scheme: "ip", ID: "127.0.0.0/8"}, wire.ACL{Perms: perms, Scheme: "ip", ID: "10.0.0.1"}, wire.ACL{Perms: perms, Scheme: "digest", ID: "x"},
 		wire.ACL{Perms: perms, Scheme: "world", ID: "x"}, wire.ACL{Perms: perms, Scheme: "nobody", ID: "x"})
-	if m.older {
+	if m.isZK38 {
 		return []wire.ACL{one, {Perms: wire.PermRead, Scheme: "world", ID: "anyone"}}
 	}
 	return pick(m, []wire.ACL{one}, []wire.ACL{one}, []wire.ACL{one, one}, []wire.ACL{one, {Perms: wire.PermRead, Scheme: "world", ID: "anyone"}}, nil)
@@ -120,7 +120,7 @@ func (m generator) create() (wire.Op, wire.CreateRequest, int64) {
 }
 
 // writeOp returns a random create, setData or delete, to be sent alone or in a multi.
-func (m generator) change() wire.MultiOp {
+func (m generator) writeOp() wire.MultiOp {
 	switch m.IntN(10) {
 	case 0, 1, 2, 3, 4:
 		op, r, ttl := m.create()
@@ -136,9 +136,9 @@ func (m generator) change() wire.MultiOp {
 func (m generator) multi() wire.Record {
 	var r wire.MultiRequest
 	for range m.IntN(6) {
-		op := m.change()
-		for m.older && !opMatchesFlags(op) {
-			op = m.change()
+		op := m.writeOp()
+		for m.isZK38 && !opMatchesFlags(op) {
+			op = m.writeOp()
 		}
 		if m.IntN(6) == 0 {
 			op = wire.MultiOp{Op: wire.OpCheck, Path: m.path(), Version: m.version()}
@@ -169,24 +169,24 @@ func (m generator) multiRead() wire.Record {
 
 // setQuotaStep returns a step that sets a random quota on the sequence's root, by creating the same znodes as
 // zkCli.sh.
-func (m generator) limits() step {
+func (m generator) setQuotaStep() step {
 	one := func(path, data string) wire.MultiOp {
 		return wire.MultiOp{Op: wire.OpCreate, Create: wire.CreateRequest{Path: path, Data: []byte(data), ACL: wire.WorldACL()}}
 	}
-	return step{client: m.IntN(clients), op: wire.OpMulti, record: &wire.MultiRequest{Ops: []wire.MultiOp{
-		one(quota, ""), one(quota+"/zookeeper_limits", m.limit()), one(quota+"/zookeeper_stats", "count=1,bytes=0")}}}
+	return step{client: m.IntN(clientCount), op: wire.OpMulti, record: &wire.MultiRequest{Ops: []wire.MultiOp{
+		one(quotaPath, ""), one(quotaPath+"/zookeeper_limits", m.quotaLimits()), one(quotaPath+"/zookeeper_stats", "count=1,bytes=0")}}}
 }
 
-func (m generator) limit() string {
+func (m generator) quotaLimits() string {
 	return pick(m, "count=5,bytes=50", "count=-1,bytes=-1=;byteHardLimit=60;countHardLimit=-1", "count=4,bytes=-1=;byteHardLimit=-1;countHardLimit=6", "count=3,bytes=30=;byteHardLimit=90;countHardLimit=5")
 }
 
 func (m generator) step() step {
-	s := step{client: m.IntN(clients)}
-	watch := m.once && m.IntN(2) == 0
+	s := step{client: m.IntN(clientCount)}
+	watch := m.oneShot && m.IntN(2) == 0
 	switch n := m.IntN(100); {
 	case n < 40:
-		s.op, s.record = asSingleRequest(m.change())
+		s.op, s.record = asSingleRequest(m.writeOp())
 	case n < 50:
 		s.op, s.record = wire.OpMulti, m.multi()
 	case n < 70:
@@ -198,17 +198,17 @@ func (m generator) step() step {
 		s.op, s.record = wire.OpAddWatch, &wire.AddWatchRequest{Path: m.privatePath(), Mode: wire.WatchPersistent}
 	case n < 79 && m.recursive:
 		s.op, s.record = wire.OpAddWatch, &wire.AddWatchRequest{Path: m.privatePath(), Mode: wire.WatchRecursive}
-	case n < 82 && !m.older: // skipped for 3.8.0, whose result also depends on other clients' watches and other watch types
+	case n < 82 && !m.isZK38: // skipped for 3.8.0, whose result also depends on other clients' watches and other watch types
 		s.op, s.record = pick(m, wire.OpRemoveWatches, wire.OpCheckWatches), &wire.WatchesRequest{Path: m.privatePath(), Type: wire.WatcherType(1 + m.IntN(3))}
 	case n < 84:
-		s.op, s.record = opRearm, m.watches()
-		s.since = m.IntN(15)
+		s.op, s.record = opRestoreWatches, m.watches()
+		s.lastSeenWrite = m.IntN(15)
 	case n < 88:
-		s.op, s.server = opMove, m.IntN(servers)
+		s.op, s.server = opMove, m.IntN(serverCount)
 	case n < 90:
 		s.op = wire.OpCloseSession
 	case n < 92:
-		s.op, s.record = wire.OpAuth, &wire.AuthRequest{Scheme: pick(m, "digest", "digest", "digest", "digest", "ip", "nobody"), Auth: []byte(pick(m, "ann:a", "ann:a", "bob:b", superPair))}
+		s.op, s.record = wire.OpAuth, &wire.AuthRequest{Scheme: pick(m, "digest", "digest", "digest", "digest", "ip", "nobody"), Auth: []byte(pick(m, "ann:a", "ann:a", "bob:b", superuserAuth))}
 	case n < 93:
 		s.op, s.record = wire.OpMultiRead, m.multiRead()
 	case n < 94 && m.IntN(4) == 0:
@@ -217,7 +217,7 @@ func (m generator) step() step {
 			s.record = &wire.ReconfigRequest{Leaving: "3", Config: -1}
 		}
 	default:
-		s.op, s.record = m.rare()
+		s.op, s.record = m.uncommonRequest()
 	}
 	return s
 }
@@ -249,11 +249,11 @@ func (m generator) watches() wire.Record {
 		}
 		return all
 	}
-	return &wire.SetWatches2{SetWatches: wire.SetWatches{Data: some(m.once), Exist: some(m.once), Child: some(m.once)},
+	return &wire.SetWatches2{SetWatches: wire.SetWatches{Data: some(m.oneShot), Exist: some(m.oneShot), Child: some(m.oneShot)},
 		Persistent: some(m.persistent), Recursive: some(m.recursive)}
 }
 
-func (m generator) rare() (wire.Op, wire.Record) {
+func (m generator) uncommonRequest() (wire.Op, wire.Record) {
 	path := &wire.PathRequest{Path: m.privatePath()}
 	switch op := pick(m, wire.OpGetACL, wire.OpGetACL, wire.OpSync, wire.OpPing, wire.OpGetEphemerals, wire.OpGetAllChildrenNumber, wire.OpWhoAmI, wire.OpGetData, wire.OpSetData); op {
 	case wire.OpPing, wire.OpWhoAmI:
@@ -261,9 +261,9 @@ func (m generator) rare() (wire.Op, wire.Record) {
 	case wire.OpGetEphemerals:
 		return op, &wire.PathRequest{Path: pick(m, "", "/", root, root+"/a")}
 	case wire.OpGetData: // read the quota's usage statistics
-		return op, &wire.PathWatchRequest{Path: quota + "/zookeeper_stats"}
+		return op, &wire.PathWatchRequest{Path: quotaPath + "/zookeeper_stats"}
 	case wire.OpSetData:
-		return op, &wire.SetDataRequest{Path: quota + "/zookeeper_limits", Data: []byte(m.limit()), Version: -1}
+		return op, &wire.SetDataRequest{Path: quotaPath + "/zookeeper_limits", Data: []byte(m.quotaLimits()), Version: -1}
 	default:
 		return op, path
 	}

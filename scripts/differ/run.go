@@ -18,51 +18,51 @@ type ensemble struct {
 	name   string
 	addrs  []string
 	leader int  // index in addrs
-	older  bool // ZooKeeper 3.8, whose replies differ from those of 3.9 in a few cases
+	isZK38 bool // ZooKeeper 3.8, whose replies differ from those of 3.9 in a few cases
 	runs   atomic.Uint32
 }
 
 // sequenceRun is the state of one execution of a sequence of steps on one ensemble.
-type run struct {
-	*tape
+type sequenceRun struct {
+	*outcomeLog
 	e       *ensemble
 	seq     sequence
 	admin   *client // superuser session; connected to the leader, because Apache validates writes against the leader's tree
-	clients [clients]*client
-	closed  [clients]bool // whether each client has closed its session
-	writes  []int64       // zxids of the writes so far
+	clients [clientCount]*client
+	closed  [clientCount]bool // whether each client has closed its session
+	writes  []int64           // zxids of the writes so far
 	created map[string]struct{}
 }
 
-// play runs a sequence and returns the outcome of each step as text. An error means that a server was
+// runSequence runs a sequence and returns the outcome of each step as text. An error means that a server was
 // overloaded or lost its leader.
-func (e *ensemble) play(seq sequence) ([]string, error) {
+func (e *ensemble) runSequence(seq sequence) ([]string, error) {
 	name := fmt.Sprintf("/d-%08x", e.runs.Add(1))
-	r := &run{e: e, seq: seq, tape: newTape(name, e.older), created: make(map[string]struct{})}
+	r := &sequenceRun{e: e, seq: seq, outcomeLog: newOutcomeLog(name, e.isZK38), created: make(map[string]struct{})}
 	var err error
 	if r.admin, err = dial(e.addrs[e.leader], 0, nil); err != nil {
 		return nil, err
 	}
 	defer r.admin.close()
-	if _, err = r.admin.call(wire.OpAuth, (&wire.AuthRequest{Scheme: "digest", Auth: []byte(superPair)}).Append(nil)); err != nil {
+	if _, err = r.admin.call(wire.OpAuth, (&wire.AuthRequest{Scheme: "digest", Auth: []byte(superuserAuth)}).Append(nil)); err != nil {
 		return nil, err
 	}
 	for i, s := range seq.steps {
-		if err = r.step(s); err != nil {
+		if err = r.runStep(s); err != nil {
 			err = fmt.Errorf("%s: step %d, %v: %w", e.name, i, s, err)
 			break
 		}
 	}
-	if err = errors.Join(err, r.clear()); err != nil {
+	if err = errors.Join(err, r.cleanUp()); err != nil {
 		return nil, err
 	}
 	return r.normalizedLines(), nil
 }
 
-// step runs one step and records its outcome and events.
-func (r *run) step(s step) error {
-	r.begin()
-	if err := r.do(s); err != nil {
+// runStep runs one step and records its outcome and events.
+func (r *sequenceRun) runStep(s step) error {
+	r.beginStep()
+	if err := r.executeStep(s); err != nil {
 		return err
 	}
 	for i, c := range r.clients {
@@ -71,7 +71,7 @@ func (r *run) step(s step) error {
 		}
 		events := make([]string, len(c.events))
 		for k, e := range c.events {
-			events[k] = r.event(e)
+			events[k] = r.formatEvent(e)
 		}
 		if s.op == wire.OpCloseSession {
 			slices.Sort(events) // a session's ephemeral znodes are deleted in unspecified order
@@ -84,10 +84,10 @@ func (r *run) step(s step) error {
 	return nil
 }
 
-func (r *run) do(s step) error {
+func (r *sequenceRun) executeStep(s step) error {
 	c := r.clients[s.client]
 	if s.op == opMove || (c == nil && !r.closed[s.client]) {
-		return r.move(s, c)
+		return r.connectClient(s, c)
 	}
 	if c == nil {
 		r.printf("no session")
@@ -98,7 +98,7 @@ func (r *run) do(s step) error {
 
 // connectClient opens the client's session, or resumes it on another server. Unless s is an opMove, it then
 // sends the step's request.
-func (r *run) move(s step, c *client) error {
+func (r *sequenceRun) connectClient(s step, c *client) error {
 	server := r.seq.initialServers[s.client]
 	id := int64(0)
 	password := []byte(nil)
@@ -107,14 +107,14 @@ func (r *run) move(s step, c *client) error {
 	}
 	if c != nil {
 		c.close()
-		id, password = c.id, c.password
+		id, password = c.sessionID, c.password
 	}
 	c, err := dial(r.e.addrs[server], id, password)
 	if err != nil {
 		return err
 	}
 	r.clients[s.client], r.closed[s.client] = c, false
-	r.sessions[c.id] = s.client
+	r.sessions[c.sessionID] = s.client
 	opened, err := c.call(wire.OpPing, nil)
 	if err != nil {
 		return err
@@ -130,12 +130,12 @@ func (r *run) move(s step, c *client) error {
 }
 
 // request sends the request of s and records the reply.
-func (r *run) request(s step, c *client) error {
+func (r *sequenceRun) request(s step, c *client) error {
 	op, body := s.op, s.record
-	if op == opRearm {
+	if op == opRestoreWatches {
 		watches := *(body.(*wire.SetWatches2)) //nolint:errcheck // see random.go
-		if s.since < len(r.writes) {
-			watches.RelativeZxid = r.writes[s.since]
+		if s.lastSeenWrite < len(r.writes) {
+			watches.RelativeZxid = r.writes[s.lastSeenWrite]
 		}
 		op, body = wire.OpSetWatches2, &watches
 	}
@@ -144,7 +144,7 @@ func (r *run) request(s step, c *client) error {
 		b = bytes.ReplaceAll(body.Append(nil), []byte(root), []byte(r.root))
 	}
 	got, err := c.call(op, b)
-	if errors.Is(err, raw.ErrEnded) {
+	if errors.Is(err, raw.ErrClosedByServer) {
 		r.printf("the connection ends")
 		return r.reconnect(s, c)
 	}
@@ -152,7 +152,7 @@ func (r *run) request(s step, c *client) error {
 		return err
 	}
 	write := op.IsWrite() && op != wire.OpSync
-	r.reply(op, got, write || r.seq.alone, r.lastZxid())
+	r.recordReply(op, got, write || r.seq.runsAlone, r.lastZxid())
 	r.recordCreated(op, got)
 	if op == wire.OpCloseSession {
 		c.close()
@@ -174,7 +174,7 @@ func (r *run) request(s step, c *client) error {
 }
 
 // lastZxid returns the zxid of the last write, or 0.
-func (r *run) lastZxid() int64 {
+func (r *sequenceRun) lastZxid() int64 {
 	if n := len(r.writes); n > 0 {
 		return r.writes[n-1]
 	}
@@ -183,7 +183,7 @@ func (r *run) lastZxid() int64 {
 
 // syncServers waits until every client's server has applied zxid, so that the next step does not depend on
 // replication lag.
-func (r *run) syncServers(zxid int64) error {
+func (r *sequenceRun) syncServers(zxid int64) error {
 	for _, c := range append(r.clients[:], r.admin) {
 		if c != nil {
 			if err := c.awaitZxid(zxid); err != nil {
@@ -195,9 +195,9 @@ func (r *run) syncServers(zxid int64) error {
 }
 
 // reconnect reconnects the client to its first server after a disconnection.
-func (r *run) reconnect(s step, c *client) error {
+func (r *sequenceRun) reconnect(s step, c *client) error {
 	c.close()
-	back, err := dial(r.e.addrs[r.seq.initialServers[s.client]], c.id, c.password)
+	back, err := dial(r.e.addrs[r.seq.initialServers[s.client]], c.sessionID, c.password)
 	if err != nil {
 		return err
 	}
@@ -207,7 +207,7 @@ func (r *run) reconnect(s step, c *client) error {
 }
 
 // recordCreated remembers the znodes that a request created, for cleanup.
-func (r *run) recordCreated(op wire.Op, got reply) {
+func (r *sequenceRun) recordCreated(op wire.Op, got reply) {
 	if got.Err != wire.CodeOK {
 		return
 	}
@@ -226,8 +226,8 @@ func (r *run) recordCreated(op wire.Op, got reply) {
 	}
 }
 
-// clear closes the sessions and deletes the created znodes, children first.
-func (r *run) clear() error {
+// cleanUp closes the sessions and deletes the created znodes, children first.
+func (r *sequenceRun) cleanUp() error {
 	for _, c := range r.clients {
 		if c == nil {
 			continue

@@ -13,7 +13,7 @@ import (
 // describeServerState returns lines of text for comparing the state that the random request sequences do not
 // cover: the Stat of /zookeeper/config on each server, and the mntr metrics that are specific to the leader
 // or to quotas. It also sets e.leader.
-func (e *ensemble) states() ([]string, error) {
+func (e *ensemble) describeServerState() ([]string, error) {
 	var lines []string
 	names := make([]map[string]struct{}, len(e.addrs)) // metric names, by server
 	for i, addr := range e.addrs {
@@ -66,12 +66,12 @@ func (e *ensemble) states() ([]string, error) {
 
 // createWithQuota creates a znode with a quota.
 func (c *client) createWithQuota(path string) error {
-	if _, err := c.call(wire.OpAuth, (&wire.AuthRequest{Scheme: "digest", Auth: []byte(superPair)}).Append(nil)); err != nil {
+	if _, err := c.call(wire.OpAuth, (&wire.AuthRequest{Scheme: "digest", Auth: []byte(superuserAuth)}).Append(nil)); err != nil {
 		return err
 	}
 	for _, r := range []*wire.CreateRequest{
-		wiretest.Create(path, "", 0), wiretest.Create(quota, "", 0),
-		wiretest.Create(quota+"/zookeeper_limits", "count=5,bytes=-1", 0), wiretest.Create(quota+"/zookeeper_stats", "count=1,bytes=0", 0),
+		wiretest.Create(path, "", 0), wiretest.Create(quotaPath, "", 0),
+		wiretest.Create(quotaPath+"/zookeeper_limits", "count=5,bytes=-1", 0), wiretest.Create(quotaPath+"/zookeeper_stats", "count=1,bytes=0", 0),
 	} {
 		if got, err := c.call(wire.OpCreate, r.Append(nil)); err != nil || got.Err != wire.CodeOK {
 			return fmt.Errorf("create %s: %w, %w", r.Path, err, got.Err)

@@ -30,7 +30,7 @@ func main() {
 func write(dir string) error {
 	root := cmd.Tree()
 	files := map[string][]byte{}
-	pages(root, files)
+	addManPages(root, files)
 	for name, shell := range map[string]string{
 		"completions/zooctl.bash": "bash", "completions/_zooctl": "zsh", "completions/zooctl.fish": "fish", "completions/zooctl.ps1": "powershell",
 	} {
@@ -53,29 +53,29 @@ func write(dir string) error {
 }
 
 // addManPages adds the man pages of c and all its subcommands to files, by file name.
-func pages(c *cobra.Command, files map[string][]byte) {
+func addManPages(c *cobra.Command, files map[string][]byte) {
 	for _, sub := range c.Commands() {
-		pages(sub, files)
+		addManPages(sub, files)
 	}
 	if c.Annotations["shell"] == "only" || c.Hidden {
 		return
 	}
 	name := strings.ReplaceAll(c.CommandPath(), " ", "-")
-	files["man/"+name+".1"] = page(c, name)
+	files["man/"+name+".1"] = renderManPage(c, name)
 }
 
-// page renders the man page for c using man(7) macros.
-func page(c *cobra.Command, name string) []byte {
+// renderManPage renders the man page for c using man(7) macros.
+func renderManPage(c *cobra.Command, name string) []byte {
 	var b bytes.Buffer
 	fmt.Fprintf(&b, ".TH %q 1 \"\" zooctl \"User Commands\"\n", strings.ToUpper(name))
-	fmt.Fprintf(&b, ".SH NAME\n%s \\- %s\n", escape(name), escape(c.Short))
-	fmt.Fprintf(&b, ".SH SYNOPSIS\n.B %s\n", escape(cmd.Synopsis(c)))
+	fmt.Fprintf(&b, ".SH NAME\n%s \\- %s\n", escapeRoff(name), escapeRoff(c.Short))
+	fmt.Fprintf(&b, ".SH SYNOPSIS\n.B %s\n", escapeRoff(cmd.Synopsis(c)))
 	b.WriteString(".SH DESCRIPTION\n")
 	for paragraph := range strings.SplitSeq(strings.TrimSpace(c.Long), "\n\n") {
 		if strings.Contains("\n"+paragraph, "\n ") { // preserve the line breaks of an indented list
-			fmt.Fprintf(&b, ".PP\n.nf\n%s\n.fi\n", escape(paragraph))
+			fmt.Fprintf(&b, ".PP\n.nf\n%s\n.fi\n", escapeRoff(paragraph))
 		} else {
-			fmt.Fprintf(&b, ".PP\n%s\n", escape(paragraph))
+			fmt.Fprintf(&b, ".PP\n%s\n", escapeRoff(paragraph))
 		}
 	}
 	if c.HasAvailableSubCommands() {
@@ -88,22 +88,22 @@ func page(c *cobra.Command, name string) []byte {
 		flags = strings.Replace(flags, "  "+value+": ", "  ", 1)
 	})
 	if flags != "" {
-		fmt.Fprintf(&b, ".SH OPTIONS\n.nf\n%s.fi\n", escape(flags))
+		fmt.Fprintf(&b, ".SH OPTIONS\n.nf\n%s.fi\n", escapeRoff(flags))
 	}
 	if c.HasExample() {
-		fmt.Fprintf(&b, ".SH EXAMPLES\n.nf\n%s\n.fi\n", escape(c.Example))
+		fmt.Fprintf(&b, ".SH EXAMPLES\n.nf\n%s\n.fi\n", escapeRoff(c.Example))
 	}
 	if codes := cmd.ExitCodes(c); codes != "" {
-		fmt.Fprintf(&b, ".SH EXIT STATUS\n.nf\n%s.fi\n", escape(codes))
+		fmt.Fprintf(&b, ".SH EXIT STATUS\n.nf\n%s.fi\n", escapeRoff(codes))
 	}
 	if c.HasParent() {
-		fmt.Fprintf(&b, ".SH SEE ALSO\n.BR %s (1)\n", escape(strings.ReplaceAll(c.Parent().CommandPath(), " ", "-")))
+		fmt.Fprintf(&b, ".SH SEE ALSO\n.BR %s (1)\n", escapeRoff(strings.ReplaceAll(c.Parent().CommandPath(), " ", "-")))
 		return b.Bytes()
 	}
 	topics := cmd.Topics()
 	for _, topic := range slices.Sorted(maps.Keys(topics)) {
 		if topic != "commands" && topic != "exit-codes" { // these topics have their own sections above
-			fmt.Fprintf(&b, ".SH %s\n.nf\n%s.fi\n", strings.ToUpper(topic), escape(topics[topic]))
+			fmt.Fprintf(&b, ".SH %s\n.nf\n%s.fi\n", strings.ToUpper(topic), escapeRoff(topics[topic]))
 		}
 	}
 	return b.Bytes()
@@ -115,13 +115,13 @@ func listCommands(b *bytes.Buffer, c *cobra.Command) {
 		if sub.Annotations["shell"] == "only" || sub.Hidden {
 			continue
 		}
-		fmt.Fprintf(b, ".TP\n.BR %s (1)\n%s\n", escape(strings.ReplaceAll(sub.CommandPath(), " ", "-")), escape(sub.Short))
+		fmt.Fprintf(b, ".TP\n.BR %s (1)\n%s\n", escapeRoff(strings.ReplaceAll(sub.CommandPath(), " ", "-")), escapeRoff(sub.Short))
 		listCommands(b, sub)
 	}
 }
 
-// escape escapes roff control characters in s.
-func escape(s string) string {
+// escapeRoff escapes roff control characters in s.
+func escapeRoff(s string) string {
 	s = strings.NewReplacer(`\`, `\e`, "-", `\-`).Replace(s)
 	lines := strings.Split(s, "\n")
 	for i, line := range lines {

@@ -96,12 +96,12 @@ func TestJobsFinishWhileServersFail(t *testing.T) {
 	}
 	fault("a stall of all servers", func() {
 		do(cluster.Pause, "all")
-		time.Sleep(leasetime.Stall)
+		time.Sleep(leasetime.MaxStall)
 		do(cluster.Resume, "all")
 	})
 	fault("a silent follower", func() {
 		do(cluster.Pause, "one")
-		time.Sleep(leasetime.Stall + 2*leasetime.Failover) // too long for a holder that stays with it
+		time.Sleep(leasetime.MaxStall + 2*leasetime.FailoverTime) // too long for a holder that stays with it
 		do(cluster.Resume, "all")
 	})
 	fault("a killed leader", func() {

@@ -44,7 +44,7 @@ func stockServers(t *testing.T) (servers []*apachetest.Server, addresses []strin
 
 // writeUntil creates znodes with one session until ctx ends, and returns the names of the acknowledged ones.
 func writeUntil(ctx context.Context, conn *ops.Conn) (acknowledged []string) {
-	for i := 0; await.Pause(ctx, 20*time.Millisecond); i++ {
+	for i := 0; await.Sleep(ctx, 20*time.Millisecond); i++ {
 		name := fmt.Sprint("write-", i)
 		if _, err := conn.Create(ctx, "/"+name, nil, ops.CreateOptions{}); err == nil {
 			acknowledged = append(acknowledged, name)
@@ -114,7 +114,7 @@ func restartAll(t *testing.T, p *place, servers []*apachetest.Server) (roles []s
 		if i < 0 {
 			continue
 		}
-		srvr, err := servers[i].Await(t.Context())
+		srvr, err := servers[i].WaitReady(t.Context())
 		_, mode, _ := strings.Cut(srvr, "Mode: ")
 		role, _, _ := strings.Cut(mode, "\n")
 		roles = append(roles, role)

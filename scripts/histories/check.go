@@ -20,7 +20,7 @@ func findViolations(h []record, faults []span, draw func(string, porcupine.Model
 }
 
 // saveHistory writes a failing history, its violations and the fault log to dir.
-func saveHistory(dir string, h []record, bad, did []string) error {
+func saveHistory(dir string, h []record, violations, faultLog []string) error {
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return err
 	}
@@ -29,7 +29,7 @@ func saveHistory(dir string, h []record, bad, did []string) error {
 		return err
 	}
 	err = errors.Join(write(f, h), f.Close())
-	for name, lines := range map[string][]string{"violations.txt": bad, "nemesis.txt": did} {
+	for name, lines := range map[string][]string{"violations.txt": violations, "nemesis.txt": faultLog} {
 		err = errors.Join(err, os.WriteFile(filepath.Join(dir, name), []byte(strings.Join(lines, "\n")+"\n"), 0o600))
 	}
 	return err

@@ -59,8 +59,8 @@ func (c *client) ensureConnected(ctx context.Context) error {
 		}
 		c.server = c.servers[c.rng.IntN(len(c.servers))]
 		if c.openSession(ctx) != nil {
-			c.drop()
-			await.Pause(ctx, time.Duration(c.rng.IntN(20))*time.Millisecond) // avoid spinning, since a stopped server refuses connections immediately
+			c.disconnect()
+			await.Sleep(ctx, time.Duration(c.rng.IntN(20))*time.Millisecond) // avoid spinning, since a stopped server refuses connections immediately
 		}
 	}
 	return nil
@@ -75,20 +75,20 @@ func (c *client) openSession(ctx context.Context) error {
 	c.nc = nc
 	call := c.log.now()
 	c.setDeadline()
-	resp, err := nc.Hello(wire.ConnectRequest{
+	resp, err := nc.Handshake(wire.ConnectRequest{
 		LastZxidSeen: c.zxid, Timeout: int32(requestedTimeout.Milliseconds()), SessionID: c.session, Password: c.password,
 	})
 	if errors.Is(err, raw.ErrExpired) {
-		c.addRecord(record{Kind: expired, Call: call, Return: c.log.now(), Timeout: c.timeout})
-		c.forget()
+		c.addRecord(record{Kind: kindExpired, Call: call, Return: c.log.now(), Timeout: c.timeout})
+		c.forgetSession()
 	}
 	if err != nil {
 		return err
 	}
 	c.session, c.password = resp.SessionID, resp.Password
 	c.timeout = time.Duration(resp.Timeout) * time.Millisecond
-	c.addRecord(record{Kind: connect, Call: call, Return: c.log.now(), Timeout: c.timeout})
-	return c.rearm()
+	c.addRecord(record{Kind: kindConnect, Call: call, Return: c.log.now(), Timeout: c.timeout})
+	return c.restoreWatches()
 }
 
 // setDeadline sets a random timeout for the next request, or a one-minute timeout if c.longTimeout is set.
@@ -100,8 +100,8 @@ func (c *client) setDeadline() {
 	_ = c.nc.SetDeadline(time.Now().Add(wait))
 }
 
-// rearm restores the watches after a reconnect. Events for missed changes arrive before the reply.
-func (c *client) rearm() error {
+// restoreWatches restores the watches after a reconnect. Events for missed changes arrive before the reply.
+func (c *client) restoreWatches() error {
 	if len(c.watched) == 0 {
 		return nil
 	}
@@ -113,16 +113,16 @@ func (c *client) rearm() error {
 	return err
 }
 
-// forget discards the session state without closing the session.
-func (c *client) forget() {
+// forgetSession discards the session state without closing the session.
+func (c *client) forgetSession() {
 	c.session = 0
 	c.password = nil
 	c.zxid = 0
 	clear(c.watched)
 }
 
-// drop closes the connection but keeps the session.
-func (c *client) drop() {
+// disconnect closes the connection but keeps the session.
+func (c *client) disconnect() {
 	if c.nc != nil {
 		_ = c.nc.Close() // requests in flight are abandoned
 		c.nc = nil
@@ -139,7 +139,7 @@ func (c *client) call(op wire.Op, body wire.Record) (reply, error) {
 		err = r.Err
 	}
 	if err != nil {
-		c.drop()
+		c.disconnect()
 		return reply{}, err
 	}
 	c.zxid = max(c.zxid, r.Zxid)
@@ -156,6 +156,6 @@ func (c *client) onWatchEvent(r reply) error {
 	}
 	delete(c.watched, e.Path)
 	now := c.log.now()
-	c.addRecord(record{Kind: event, Path: e.Path, Call: now, Return: now})
+	c.addRecord(record{Kind: kindWatchEvent, Path: e.Path, Call: now, Return: now})
 	return nil
 }

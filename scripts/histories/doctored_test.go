@@ -18,37 +18,37 @@ func sound() (names []string, h []record) {
 	ms := func(n int64) time.Duration { return time.Duration(n) * time.Millisecond }
 	add := func(name string, client int, k kind, from, to int64, r record) {
 		r.Client, r.Session, r.Kind, r.Call, r.Return = client, int64(client), k, ms(from), ms(to)
-		if r.Outcome == "" && k != connect && k != expired && k != event {
-			r.Outcome = done
+		if r.Outcome == "" && k != kindConnect && k != kindExpired && k != kindWatchEvent {
+			r.Outcome = outcomeOK
 		}
 		names, h = append(names, name), append(h, r)
 	}
-	add("connect1", 1, connect, 0, 1, record{})
-	add("connect2", 2, connect, 0, 1, record{})
-	add("create", 1, create, 2, 4, record{Path: k, Value: "a", Zxid: 1})
-	add("set b", 1, set, 5, 6, record{Path: k, Value: "b", Version: -1, Zxid: 2, Mzxid: 2, Made: 1})
-	add("watch", 2, get, 7, 8, record{Path: k, Value: "b", Version: 1, Watch: true, Zxid: 2, Mzxid: 2})
-	add("hold", 1, createEphemeral, 9, 10, record{Path: e + "/1", Zxid: 3})
-	add("next0", 1, createSequential, 11, 12, record{Path: s + "/n", Value: s + "/n0000000000", Zxid: 4})
-	add("next1", 2, createSequential, 13, 14, record{Path: s + "/n", Value: s + "/n0000000001", Zxid: 5})
-	add("held", 2, list, 15, 16, record{Path: e, Names: []string{"1"}, Zxid: 5})
-	add("set c", 1, set, 17, 20, record{Path: k, Value: "c", Version: -1, Outcome: unknown})
-	add("event", 2, event, 18, 18, record{Path: k})
-	add("read c", 2, read, 19, 20, record{Path: k, Value: "c", Version: 2, Zxid: 6, Mzxid: 6})
-	add("reconnect", 1, connect, 21, 22, record{})
-	add("get c", 1, get, 23, 24, record{Path: k, Value: "c", Version: 2, Zxid: 6, Mzxid: 6})
-	add("set d", 1, set, 25, 26, record{Path: k, Value: "d", Version: 2, Zxid: 7, Mzxid: 7, Made: 3})
-	add("delete", 2, remove, 27, 28, record{Path: k, Version: 3, Zxid: 8})
-	add("read none", 1, read, 29, 30, record{Path: k, Outcome: refused, Code: wire.CodeNoNode, Zxid: 8})
-	add("create again", 2, create, 31, 32, record{Path: k, Value: "e", Zxid: 9})
-	add("set x", 1, set, 33, 34, record{Path: k, Value: "x", Version: 7, Outcome: refused, Code: wire.CodeBadVersion, Zxid: 10})
-	add("close", 1, closed, 35, 36, record{Zxid: 11})
-	add("let go", 2, list, 37, 38, record{Path: e, Zxid: 11})
-	add("names", 2, list, 39, 40, record{Path: s, Names: []string{"n0000000001", "n0000000000"}, Zxid: 11})
-	add("read e", 2, read, 41, 42, record{Path: k, Value: "e", Zxid: 11, Mzxid: 9})
-	add("connect3", 3, connect, 41, 42, record{Timeout: 4 * time.Second})
-	add("get e", 3, get, 43, 44, record{Path: k, Value: "e", Zxid: 11, Mzxid: 9})
-	add("expired", 3, expired, 4990, 5000, record{Timeout: 4 * time.Second})
+	add("connect1", 1, kindConnect, 0, 1, record{})
+	add("connect2", 2, kindConnect, 0, 1, record{})
+	add("create", 1, kindCreate, 2, 4, record{Path: k, Value: "a", Zxid: 1})
+	add("set b", 1, kindSet, 5, 6, record{Path: k, Value: "b", Version: -1, Zxid: 2, Mzxid: 2, Made: 1})
+	add("watch", 2, kindGet, 7, 8, record{Path: k, Value: "b", Version: 1, Watch: true, Zxid: 2, Mzxid: 2})
+	add("hold", 1, kindCreateEphemeral, 9, 10, record{Path: e + "/1", Zxid: 3})
+	add("next0", 1, kindCreateSequential, 11, 12, record{Path: s + "/n", Value: s + "/n0000000000", Zxid: 4})
+	add("next1", 2, kindCreateSequential, 13, 14, record{Path: s + "/n", Value: s + "/n0000000001", Zxid: 5})
+	add("held", 2, kindList, 15, 16, record{Path: e, Names: []string{"1"}, Zxid: 5})
+	add("set c", 1, kindSet, 17, 20, record{Path: k, Value: "c", Version: -1, Outcome: outcomeUnknown})
+	add("event", 2, kindWatchEvent, 18, 18, record{Path: k})
+	add("read c", 2, kindSyncedRead, 19, 20, record{Path: k, Value: "c", Version: 2, Zxid: 6, Mzxid: 6})
+	add("reconnect", 1, kindConnect, 21, 22, record{})
+	add("get c", 1, kindGet, 23, 24, record{Path: k, Value: "c", Version: 2, Zxid: 6, Mzxid: 6})
+	add("set d", 1, kindSet, 25, 26, record{Path: k, Value: "d", Version: 2, Zxid: 7, Mzxid: 7, Made: 3})
+	add("delete", 2, kindDelete, 27, 28, record{Path: k, Version: 3, Zxid: 8})
+	add("read none", 1, kindSyncedRead, 29, 30, record{Path: k, Outcome: outcomeRejected, Code: wire.CodeNoNode, Zxid: 8})
+	add("create again", 2, kindCreate, 31, 32, record{Path: k, Value: "e", Zxid: 9})
+	add("set x", 1, kindSet, 33, 34, record{Path: k, Value: "x", Version: 7, Outcome: outcomeRejected, Code: wire.CodeBadVersion, Zxid: 10})
+	add("close", 1, kindClosed, 35, 36, record{Zxid: 11})
+	add("let go", 2, kindList, 37, 38, record{Path: e, Zxid: 11})
+	add("names", 2, kindList, 39, 40, record{Path: s, Names: []string{"n0000000001", "n0000000000"}, Zxid: 11})
+	add("read e", 2, kindSyncedRead, 41, 42, record{Path: k, Value: "e", Zxid: 11, Mzxid: 9})
+	add("connect3", 3, kindConnect, 41, 42, record{Timeout: 4 * time.Second})
+	add("get e", 3, kindGet, 43, 44, record{Path: k, Value: "e", Zxid: 11, Mzxid: 9})
+	add("expired", 3, kindExpired, 4990, 5000, record{Timeout: 4 * time.Second})
 	return names, h
 }
 
@@ -71,7 +71,7 @@ func TestDoctoredHistoriesAreFound(t *testing.T) {
 	drop := func(r *record) { *r = record{Kind: "nothing", Client: r.Client} }
 	found := func(value string, version int32, mzxid, zxid int64) edit {
 		return func(r *record) {
-			r.Outcome, r.Code, r.Value, r.Version, r.Mzxid, r.Zxid = done, wire.CodeOK, value, version, mzxid, zxid
+			r.Outcome, r.Code, r.Value, r.Version, r.Mzxid, r.Zxid = outcomeOK, wire.CodeOK, value, version, mzxid, zxid
 		}
 	}
 	for name, c := range map[string]struct {
@@ -80,11 +80,11 @@ func TestDoctoredHistoriesAreFound(t *testing.T) {
 	}{
 		"a stale read after a sync": {"znodes", map[string]edit{"read none": found("d", 3, 7, 8)}},
 		"a stale read, at its zxid": {"order", map[string]edit{"read none": found("d", 3, 7, 7)}},
-		"a lost write":              {"znodes", map[string]edit{"read e": func(r *record) { r.Outcome, r.Code = refused, wire.CodeNoNode }}},
+		"a lost write":              {"znodes", map[string]edit{"read e": func(r *record) { r.Outcome, r.Code = outcomeRejected, wire.CodeNoNode }}},
 		"a lost write, in a plain read": {"snapshot", map[string]edit{
-			"get e": func(r *record) { r.Outcome, r.Code = refused, wire.CodeNoNode },
+			"get e": func(r *record) { r.Outcome, r.Code = outcomeRejected, wire.CodeNoNode },
 		}},
-		"two of one version":          {"znodes", map[string]edit{"set c": func(r *record) { r.Outcome, r.Zxid, r.Mzxid, r.Made, r.Version = done, 6, 6, 2, 2 }}},
+		"two of one version":          {"znodes", map[string]edit{"set c": func(r *record) { r.Outcome, r.Zxid, r.Mzxid, r.Made, r.Version = outcomeOK, 6, 6, 2, 2 }}},
 		"a write refused for nothing": {"znodes", map[string]edit{"set x": func(r *record) { r.Version = 0 }}},
 		"a wrong version":             {"znodes", map[string]edit{"set d": func(r *record) { r.Made = 4 }}},
 		"a delete that was none":      {"znodes", map[string]edit{"read none": found("d", 3, 7, 8), "create again": drop, "read e": drop, "get e": drop}},
@@ -138,8 +138,8 @@ func TestUnknownWriteEndsWithItsSession(t *testing.T) {
 			h[slices.Index(names, "reconnect")] = record{Kind: "nothing", Client: 1}
 		}
 		for at, value := range []string{"b", "c"} {
-			h = append(h, record{Client: 2, Session: 2, Kind: read, Path: "/h/k0", Value: value, Version: int32(1 + at), Zxid: int64(6 + at), Mzxid: int64(2 + 5*at),
-				Outcome: done, Call: time.Duration(30+2*at) * time.Millisecond, Return: time.Duration(31+2*at) * time.Millisecond})
+			h = append(h, record{Client: 2, Session: 2, Kind: kindSyncedRead, Path: "/h/k0", Value: value, Version: int32(1 + at), Zxid: int64(6 + at), Mzxid: int64(2 + 5*at),
+				Outcome: outcomeOK, Call: time.Duration(30+2*at) * time.Millisecond, Return: time.Duration(31+2*at) * time.Millisecond})
 		}
 		boundUnknownOutcomes(h)
 		if bad := findViolations(h, nil, none); again != (len(bad) > 0) {

@@ -23,18 +23,18 @@ func faultOn(f chaos.Fault, selectors ...string) faultGenerator {
 	}
 }
 
-// kills returns generators that kill one server, the leader, a minority, a majority or all servers.
-func kills() []faultGenerator {
+// killGenerators returns generators that kill one server, the leader, a minority, a majority or all servers.
+func killGenerators() []faultGenerator {
 	kill := chaos.Fault{Kind: chaos.Kill}
 	return []faultGenerator{faultOn(kill, "any"), faultOn(kill, "leader"), faultOn(kill, "minority"), faultOn(kill, "majority"), faultOn(kill, "all")}
 }
 
 // killMix returns a fault mix that only kills servers.
-func killMix(size int) chaos.Mix { return mixOf(size, kills()) }
+func killMix(size int) chaos.Mix { return mixOf(size, killGenerators()) }
 
 // fullMix returns a mix of all kinds of faults, including faults that affect a majority.
 func fullMix(size int) chaos.Mix {
-	return mixOf(size, append(kills(),
+	return mixOf(size, append(killGenerators(),
 		faultOn(chaos.Fault{Kind: chaos.Restart}, "any", "leader", "minority"),
 		faultOn(chaos.Fault{Kind: chaos.Pause}, "any", "leader", "followers", "majority"),
 		faultOn(chaos.Fault{Kind: chaos.Pause}, "any"), // extra weight, because pauses leave the most requests in flight

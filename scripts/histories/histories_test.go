@@ -129,9 +129,9 @@ func (s *stage) prepare(t *testing.T, root string, log *recorder, seed uint64) {
 	if err := w.ensureConnected(ctx); err != nil {
 		t.Fatal(err)
 	}
-	defer w.drop()
-	for _, path := range []string{root, root + sequence, root + sessions, twin(root, 0), twin(root, 1)} {
-		w.create(create, path, 0)
+	defer w.disconnect()
+	for _, path := range []string{root, root + sequentialParent, root + ephemeralParent, twinPath(root, 0), twinPath(root, 1)} {
+		w.create(kindCreate, path, 0)
 		if w.nc == nil {
 			t.Fatal("connection lost in peace")
 		}
@@ -150,7 +150,7 @@ func (s *stage) finish(t *testing.T, root string, log *recorder) error {
 	for i, addr := range s.servers {
 		w := &worker{client: newClient(1000+i, []string{addr}, s.seed, log), root: root}
 		err := w.last(ctx)
-		w.drop()
+		w.disconnect()
 		if err != nil {
 			return fmt.Errorf("at the end, through %s: %w", addr, err)
 		}
@@ -160,35 +160,35 @@ func (s *stage) finish(t *testing.T, root string, log *recorder) error {
 
 // last reads all that a round has left behind.
 func (w *worker) last(ctx context.Context) error {
-	defer w.drop()
+	defer w.disconnect()
 	w.longTimeout = true
 	if err := w.ensureConnected(ctx); err != nil {
 		return err
 	}
-	paths := []string{twin(w.root, 0), twin(w.root, 1)}
-	for i := range keys {
-		paths = append(paths, key(w.root, i))
+	paths := []string{twinPath(w.root, 0), twinPath(w.root, 1)}
+	for i := range keyCount {
+		paths = append(paths, keyPath(w.root, i))
 	}
 	for _, path := range paths {
-		if w.read(path); w.nc == nil {
+		if w.syncAndGet(path); w.nc == nil {
 			return fmt.Errorf("the connection was lost in peace over %s", path)
 		}
 	}
-	if _, ok := w.list(w.root + sequence); !ok {
-		return fmt.Errorf("the children of %s are not to be had", w.root+sequence)
+	if _, ok := w.list(w.root + sequentialParent); !ok {
+		return fmt.Errorf("the children of %s are not to be had", w.root+sequentialParent)
 	}
 	for {
-		l, ok := w.list(w.root + sessions)
+		l, ok := w.list(w.root + ephemeralParent)
 		switch {
 		case !ok:
-			return fmt.Errorf("the children of %s are not to be had", w.root+sessions)
+			return fmt.Errorf("the children of %s are not to be had", w.root+ephemeralParent)
 		case len(l.Names) == 0:
 			w.close()
 			return nil
 		case ctx.Err() != nil:
 			return fmt.Errorf("ephemeral znodes of sessions that have ended are left: %v", l.Names)
 		}
-		await.Pause(ctx, 50*time.Millisecond)
+		await.Sleep(ctx, 50*time.Millisecond)
 	}
 }
 

@@ -20,13 +20,13 @@ type znode struct {
 // expectedCode returns the result code that operation r must get in state z.
 func (z znode) expectedCode(r *record) wire.Code {
 	switch {
-	case r.Kind == create && z.exists:
+	case r.Kind == kindCreate && z.exists:
 		return wire.CodeNodeExists
-	case r.Kind == create:
+	case r.Kind == kindCreate:
 		return wire.CodeOK
 	case !z.exists:
 		return wire.CodeNoNode
-	case r.Version != -1 && r.Version != z.version && (r.Kind == set || r.Kind == remove || r.Kind == check):
+	case r.Version != -1 && r.Version != z.version && (r.Kind == kindSet || r.Kind == kindDelete || r.Kind == kindCheck):
 		return wire.CodeBadVersion
 	}
 	return wire.CodeOK
@@ -35,11 +35,11 @@ func (z znode) expectedCode(r *record) wire.Code {
 // after returns the state after the successful write r.
 func (z znode) after(r *record) znode {
 	switch r.Kind {
-	case create:
+	case kindCreate:
 		return znode{exists: true, value: r.Value}
-	case set:
+	case kindSet:
 		return znode{exists: true, value: r.Value, version: z.version + 1}
-	case remove:
+	case kindDelete:
 		return znode{}
 	}
 	return z
@@ -49,12 +49,12 @@ func (z znode) after(r *record) znode {
 func (z znode) nextStates(r *record) []any {
 	code := z.expectedCode(r)
 	switch {
-	case r.Kind == read:
+	case r.Kind == kindSyncedRead:
 		if r.Code != code || (code == wire.CodeOK && (r.Version != z.version || r.Value != z.value)) {
 			return nil
 		}
 		return []any{z}
-	case r.Outcome == unknown:
+	case r.Outcome == outcomeUnknown:
 		if code != wire.CodeOK {
 			return []any{z}
 		}
@@ -65,7 +65,7 @@ func (z znode) nextStates(r *record) []any {
 		return []any{z}
 	}
 	next := z.after(r)
-	if r.Kind == set && r.Made != next.version {
+	if r.Kind == kindSet && r.Made != next.version {
 		return nil
 	}
 	return []any{next}
@@ -89,15 +89,15 @@ func model() porcupine.Model {
 	return m.ToModel()
 }
 
-// linearizable reports whether r takes part in the per-znode linearizability check.
-func linearizable(r *record) bool {
-	return slices.Contains([]kind{create, set, remove, check, read}, r.Kind)
+// needsLinearizabilityCheck reports whether r takes part in the per-znode linearizability check.
+func needsLinearizabilityCheck(r *record) bool {
+	return slices.Contains([]kind{kindCreate, kindSet, kindDelete, kindCheck, kindSyncedRead}, r.Kind)
 }
 
-// operations converts a history to Porcupine operations, grouped by znode path.
-func operations(h []record) map[string][]porcupine.Operation {
+// operationsByPath converts a history to Porcupine operations, grouped by znode path.
+func operationsByPath(h []record) map[string][]porcupine.Operation {
 	all := map[string][]porcupine.Operation{}
-	for _, r := range byCall(h, linearizable) {
+	for _, r := range filterAndSortByCall(h, needsLinearizabilityCheck) {
 		all[r.Path] = append(all[r.Path], porcupine.Operation{ClientId: r.Client, Input: r, Call: int64(r.Call), Return: int64(r.Return)})
 	}
 	return all
@@ -108,14 +108,14 @@ const checkTimeout = time.Minute
 
 // checkZnodes finds znodes whose operations are not linearizable, and calls draw for each.
 func checkZnodes(h []record, draw func(path string, m porcupine.Model, info porcupine.LinearizationInfo)) []string {
-	var bad []string
+	var violations []string
 	m := model()
-	for path, ops := range operations(h) {
+	for path, ops := range operationsByPath(h) {
 		res, info := porcupine.CheckOperationsVerbose(m, ops, checkTimeout)
 		if res != porcupine.Ok {
-			bad = append(bad, fmt.Sprintf("znodes: %s: its %d operations are not linearizable (%s)", path, len(ops), res))
+			violations = append(violations, fmt.Sprintf("znodes: %s: its %d operations are not linearizable (%s)", path, len(ops), res))
 			draw(path, m, info)
 		}
 	}
-	return bad
+	return violations
 }

@@ -36,14 +36,14 @@ func (n *nemesis) run(ctx, deadline context.Context, enough func() bool) error {
 			if err != nil && !errors.Is(err, localcluster.ErrNoNode) { // ErrNoNode means that no server was selected, as with "leader" during an election
 				return fmt.Errorf("%v: %w", f, err)
 			}
-			await.Pause(deadline, f.Lasts)
+			await.Sleep(deadline, f.Lasts)
 		}
 		if err := chaos.Mend(ctx, n.cluster, round); err != nil {
 			return err
 		}
 		n.actions = append(n.actions, fmt.Sprint(n.log.now(), " all is well"))
 		n.faults = append(n.faults, span{from, n.log.now()})
-		await.Pause(deadline, round.Rest)
+		await.Sleep(deadline, round.Rest)
 	}
 	return nil
 }

@@ -10,54 +10,54 @@ import (
 )
 
 // acknowledged reports whether r is a write that is known to have succeeded.
-func acknowledged(r *record) bool { return r.writes() && r.Outcome == done }
+func acknowledged(r *record) bool { return r.isWrite() && r.Outcome == outcomeOK }
 
 // forEachWithLastAcked calls f for each record r in rs, which must be sorted by call time. It also passes the
 // write with the highest zxid among those acknowledged before r was called, or a zero record if there is
 // none.
-func forEachWithFloor(writes, rs []*record, f func(r, floor *record)) {
+func forEachWithLastAcked(writes, rs []*record, f func(r, lastAcked *record)) {
 	acked := slices.Clone(writes)
 	slices.SortStableFunc(acked, func(a, b *record) int { return cmp.Compare(a.Return, b.Return) })
-	floor := new(record)
+	lastAcked := new(record)
 	for _, r := range rs {
 		for len(acked) > 0 && acked[0].Return < r.Call {
-			if acked[0].Zxid > floor.Zxid {
-				floor = acked[0]
+			if acked[0].Zxid > lastAcked.Zxid {
+				lastAcked = acked[0]
 			}
 			acked = acked[1:]
 		}
-		f(r, floor)
+		f(r, lastAcked)
 	}
 }
 
 // checkOrder finds writes and synced reads whose zxids violate real-time order. It also finds replies that
 // are older than a write acknowledged before their connection was requested.
 func checkOrder(h []record) []string {
-	var bad []string
-	ordered := byCall(h, func(r *record) bool {
-		return acknowledged(r) || ((r.Kind == read || r.Kind == list) && r.Outcome != unknown) || r.Kind == connect
+	var violations []string
+	ordered := filterAndSortByCall(h, func(r *record) bool {
+		return acknowledged(r) || ((r.Kind == kindSyncedRead || r.Kind == kindList) && r.Outcome != outcomeUnknown) || r.Kind == kindConnect
 	})
 	asked := map[*record]*record{} // for each connect record, the last write acknowledged before it
-	forEachWithFloor(byCall(h, acknowledged), ordered, func(r, floor *record) {
+	forEachWithLastAcked(filterAndSortByCall(h, acknowledged), ordered, func(r, lastAcked *record) {
 		switch {
-		case r.Kind == connect:
-			asked[r] = floor
-		case acknowledged(r) && r.Zxid <= floor.Zxid, r.Zxid < floor.Zxid:
-			bad = append(bad, fmt.Sprintf("order: %v comes after %v was acknowledged", r, floor))
+		case r.Kind == kindConnect:
+			asked[r] = lastAcked
+		case acknowledged(r) && r.Zxid <= lastAcked.Zxid, r.Zxid < lastAcked.Zxid:
+			violations = append(violations, fmt.Sprintf("order: %v comes after %v was acknowledged", r, lastAcked))
 		}
 	})
-	for _, mine := range byClient(h) {
-		var floor *record
-		for _, r := range mine {
+	for _, clientRecords := range byClient(h) {
+		var lastAcked *record
+		for _, r := range clientRecords {
 			switch {
-			case r.Kind == connect:
-				floor = asked[r]
-			case floor != nil && r.Zxid != 0 && r.Outcome != unknown && r.Zxid < floor.Zxid:
-				bad = append(bad, fmt.Sprintf("order: %v is on a connection that was asked for after %v was acknowledged", r, floor))
+			case r.Kind == kindConnect:
+				lastAcked = asked[r]
+			case lastAcked != nil && r.Zxid != 0 && r.Outcome != outcomeUnknown && r.Zxid < lastAcked.Zxid:
+				violations = append(violations, fmt.Sprintf("order: %v is on a connection that was asked for after %v was acknowledged", r, lastAcked))
 			}
 		}
 	}
-	return bad
+	return violations
 }
 
 // String formats the record as one line.
@@ -74,32 +74,32 @@ func codeText(c wire.Code) string {
 }
 
 // appliedWrite is a write that is known to have been applied, with its zxid.
-type effect struct {
+type appliedWrite struct {
 	zxid   int64
-	by     *record
+	source *record
 	exists bool // whether the znode exists after the write
 }
 
 // appliedWrites returns the writes known to have been applied to each znode, sorted by zxid. A write is known
 // if it was acknowledged or a client read its value. The second result describes the reads that contradict
 // the writes.
-func effects(h []record) (known map[string][]effect, bad []string) {
+func appliedWrites(h []record) (known map[string][]appliedWrite, violations []string) {
 	wrote := map[string]*record{} // by path and value
-	known = map[string][]effect{}
+	known = map[string][]appliedWrite{}
 	seen := map[string]bool{}
 	add := func(r *record, zxid int64) {
 		if id := fmt.Sprint(r.Path, zxid); !seen[id] {
 			seen[id] = true
-			known[r.Path] = append(known[r.Path], effect{zxid, r, r.Kind != remove})
+			known[r.Path] = append(known[r.Path], appliedWrite{zxid, r, r.Kind != kindDelete})
 		}
 	}
-	values := func(r *record) bool { return r.Kind == create || r.Kind == set }
+	values := func(r *record) bool { return r.Kind == kindCreate || r.Kind == kindSet }
 	for i := range h {
 		r := &h[i]
 		if values(r) {
 			wrote[r.Path+"="+r.Value] = r
 		}
-		if acknowledged(r) && (values(r) || r.Kind == remove) {
+		if acknowledged(r) && (values(r) || r.Kind == kindDelete) {
 			add(r, r.Zxid)
 		}
 	}
@@ -112,31 +112,31 @@ func effects(h []record) (known map[string][]effect, bad []string) {
 		w, id := wrote[r.Path+"="+r.Value], fmt.Sprintf("%s 0x%x", r.Path, r.Mzxid)
 		switch before, ok := at[id]; {
 		case w == nil:
-			bad = append(bad, fmt.Sprintf("snapshot: %v read a value that nobody wrote", r))
-		case w.Outcome == refused:
-			bad = append(bad, fmt.Sprintf("snapshot: %v read the value of %v, which was refused", r, w))
-		case w.Outcome == done && w.Zxid != r.Mzxid:
-			bad = append(bad, fmt.Sprintf("snapshot: %v read the value of %v at another zxid", r, w))
+			violations = append(violations, fmt.Sprintf("snapshot: %v read a value that nobody wrote", r))
+		case w.Outcome == outcomeRejected:
+			violations = append(violations, fmt.Sprintf("snapshot: %v read the value of %v, which was refused", r, w))
+		case w.Outcome == outcomeOK && w.Zxid != r.Mzxid:
+			violations = append(violations, fmt.Sprintf("snapshot: %v read the value of %v at another zxid", r, w))
 		case ok && before != r.Value:
-			bad = append(bad, fmt.Sprintf("snapshot: %v conflicts with another read of the same mzxid, which returned %q", r, before))
+			violations = append(violations, fmt.Sprintf("snapshot: %v conflicts with another read of the same mzxid, which returned %q", r, before))
 		default:
 			at[id] = r.Value
 			add(w, r.Mzxid)
 		}
 	}
 	for _, es := range known {
-		slices.SortFunc(es, func(a, b effect) int { return cmp.Compare(a.zxid, b.zxid) })
+		slices.SortFunc(es, func(a, b appliedWrite) int { return cmp.Compare(a.zxid, b.zxid) })
 	}
-	return known, bad
+	return known, violations
 }
 
 // checkSnapshots finds reads that do not show the znode as it was at the zxid of the
 // reply.
 func checkSnapshots(h []record) []string {
-	known, bad := effects(h)
-	doubt := map[string]bool{} // znodes with a delete of unknown outcome, for which NoNode may be correct
+	known, violations := appliedWrites(h)
+	maybeDeleted := map[string]bool{} // znodes with a delete of unknown outcome, for which NoNode may be correct
 	for i := range h {
-		doubt[h[i].Path] = doubt[h[i].Path] || (h[i].Kind == remove && h[i].Outcome == unknown)
+		maybeDeleted[h[i].Path] = maybeDeleted[h[i].Path] || (h[i].Kind == kindDelete && h[i].Outcome == outcomeUnknown)
 	}
 	for i := range h {
 		r := &h[i]
@@ -144,31 +144,31 @@ func checkSnapshots(h []record) []string {
 			continue
 		}
 		es := known[r.Path]
-		n, exact := slices.BinarySearchFunc(es, r.Zxid, func(e effect, z int64) int { return cmp.Compare(e.zxid, z) })
+		n, exact := slices.BinarySearchFunc(es, r.Zxid, func(e appliedWrite, z int64) int { return cmp.Compare(e.zxid, z) })
 		if exact {
 			n++
 		}
 		switch {
 		case r.Code == wire.CodeOK && r.Mzxid > r.Zxid:
-			bad = append(bad, fmt.Sprintf("snapshot: %v has an mzxid higher than the zxid of its reply", r))
+			violations = append(violations, fmt.Sprintf("snapshot: %v has an mzxid higher than the zxid of its reply", r))
 		case r.Code == wire.CodeOK && n > 0 && es[n-1].zxid > r.Mzxid:
-			bad = append(bad, fmt.Sprintf("snapshot: %v misses %v", r, es[n-1].by))
-		case r.Code == wire.CodeNoNode && n > 0 && es[n-1].exists && !doubt[r.Path]:
-			bad = append(bad, fmt.Sprintf("snapshot: %v misses %v", r, es[n-1].by))
+			violations = append(violations, fmt.Sprintf("snapshot: %v misses %v", r, es[n-1].source))
+		case r.Code == wire.CodeNoNode && n > 0 && es[n-1].exists && !maybeDeleted[r.Path]:
+			violations = append(violations, fmt.Sprintf("snapshot: %v misses %v", r, es[n-1].source))
 		}
 	}
-	return bad
+	return violations
 }
 
 // checkZxids finds acknowledged writes that share a zxid but are not part of the same multi.
 func checkZxids(h []record) []string {
-	var bad []string
+	var violations []string
 	by := map[int64]*record{}
-	for _, r := range byCall(h, acknowledged) {
+	for _, r := range filterAndSortByCall(h, acknowledged) {
 		if other := by[r.Zxid]; other != nil && (other.Client != r.Client || other.Call != r.Call) {
-			bad = append(bad, fmt.Sprintf("zxids: %v has the same zxid as %v", r, other))
+			violations = append(violations, fmt.Sprintf("zxids: %v has the same zxid as %v", r, other))
 		}
 		by[r.Zxid] = r
 	}
-	return bad
+	return violations
 }

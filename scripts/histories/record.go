@@ -17,28 +17,28 @@ type kind string
 
 // Record kinds. A multi produces one record per znode, all with the same call time.
 const (
-	create           kind = "create"
-	set              kind = "set"
-	remove           kind = "delete"
-	check            kind = "check" // a version check in a multi
-	createSequential kind = "next"  // creates a sequential znode; Value is its path
-	createEphemeral  kind = "hold"  // creates an ephemeral znode
-	get              kind = "get"   // a read that may be stale
-	read             kind = "read"  // a read after a sync
-	list             kind = "list"  // getChildren after a sync
-	event            kind = "event"
-	connect          kind = "connect" // a new connection, and perhaps a new session
-	expired          kind = "expired" // the client learned that its session expired
-	closed           kind = "closed"  // the client closed its session
+	kindCreate           kind = "create"
+	kindSet              kind = "set"
+	kindDelete           kind = "delete"
+	kindCheck            kind = "check" // a version check in a multi
+	kindCreateSequential kind = "next"  // creates a sequential znode; Value is its path
+	kindCreateEphemeral  kind = "hold"  // creates an ephemeral znode
+	kindGet              kind = "get"   // a read that may be stale
+	kindSyncedRead       kind = "read"  // a read after a sync
+	kindList             kind = "list"  // getChildren after a sync
+	kindWatchEvent       kind = "event"
+	kindConnect          kind = "connect" // a new connection, and perhaps a new session
+	kindExpired          kind = "expired" // the client learned that its session expired
+	kindClosed           kind = "closed"  // the client closed its session
 )
 
 // outcome is the result of an operation as the client knows it.
 type outcome string
 
 const (
-	done    outcome = "ok"
-	refused outcome = "refused" // it had no effect
-	unknown outcome = "unknown" // it may have been applied, or may be applied later
+	outcomeOK       outcome = "ok"
+	outcomeRejected outcome = "refused" // it had no effect
+	outcomeUnknown  outcome = "unknown" // it may have been applied, or may be applied later
 )
 
 // record is one entry in a history: an operation, watch event or session change that a client observed. Each
@@ -66,14 +66,14 @@ type record struct {
 // never is a timestamp that is later than all others. It marks something that did not happen during the test.
 const never = time.Duration(math.MaxInt64)
 
-// writes reports whether r is a write.
-func (r *record) writes() bool {
-	return slices.Contains([]kind{create, set, remove, createSequential, createEphemeral}, r.Kind)
+// isWrite reports whether r is a write.
+func (r *record) isWrite() bool {
+	return slices.Contains([]kind{kindCreate, kindSet, kindDelete, kindCreateSequential, kindCreateEphemeral}, r.Kind)
 }
 
 // isReadResult reports whether r is a read that returned either data or an error such as NoNode.
 func (r *record) isReadResult() bool {
-	return (r.Kind == get || r.Kind == read) && r.Outcome != unknown
+	return (r.Kind == kindGet || r.Kind == kindSyncedRead) && r.Outcome != outcomeUnknown
 }
 
 // recorder collects the records of all clients.
@@ -104,13 +104,13 @@ func (l *recorder) history() []record {
 // cannot take effect after its session is resumed or reported as expired. If neither happens, its return time
 // is never.
 func boundUnknownOutcomes(h []record) {
-	for _, mine := range byClient(h) {
+	for _, clientRecords := range byClient(h) {
 		until := map[int64]time.Duration{}
-		for _, r := range slices.Backward(mine) {
+		for _, r := range slices.Backward(clientRecords) {
 			switch {
-			case r.Kind == connect || r.Kind == expired:
+			case r.Kind == kindConnect || r.Kind == kindExpired:
 				until[r.Session] = r.Return
-			case r.Outcome == unknown:
+			case r.Outcome == outcomeUnknown:
 				r.Return = never
 				if t, ok := until[r.Session]; ok {
 					r.Return = t
@@ -130,10 +130,10 @@ func byClient(h []record) map[int][]*record {
 }
 
 // filterAndSortByCall returns the records for which keep returns true, sorted by call time.
-func byCall(h []record, fits func(*record) bool) []*record {
+func filterAndSortByCall(h []record, keep func(*record) bool) []*record {
 	var some []*record
 	for i := range h {
-		if fits(&h[i]) {
+		if keep(&h[i]) {
 			some = append(some, &h[i])
 		}
 	}

@@ -14,35 +14,35 @@ import (
 // The workload's znodes, below a common root: keyCount plain znodes, a parent each for sequential and
 // ephemeral znodes, and a pair of twins. maxPaddingBytes is the padding of the largest values.
 const (
-	keys     = 5
-	sequence = "/s"
-	sessions = "/e"
-	twins    = "/t" // prefix of two znodes that one multi sets to the same value
-	maxBytes = 40_000
+	keyCount         = 5
+	sequentialParent = "/s"
+	ephemeralParent  = "/e"
+	twinPrefix       = "/t" // prefix of two znodes that one multi sets to the same value
+	maxPaddingBytes  = 40_000
 )
 
-func key(root string, i int) string  { return fmt.Sprintf("%s/k%d", root, i) }
-func twin(root string, i int) string { return fmt.Sprintf("%s%s%d", root, twins, i) }
+func keyPath(root string, i int) string  { return fmt.Sprintf("%s/k%d", root, i) }
+func twinPath(root string, i int) string { return fmt.Sprintf("%s%s%d", root, twinPrefix, i) }
 
 // worker is a client that runs random operations.
 type worker struct {
 	*client
 
-	root string
-	n    int
+	root         string
+	valueCounter int
 }
 
 func (w *worker) run(ctx context.Context) {
-	defer w.drop()
+	defer w.disconnect()
 	for w.ensureConnected(ctx) == nil {
 		w.randomOperation(ctx)
-		await.Pause(ctx, time.Duration(w.rng.IntN(6000))*time.Microsecond)
+		await.Sleep(ctx, time.Duration(w.rng.IntN(6000))*time.Microsecond)
 	}
 }
 
 // randomOperation runs one randomly chosen operation. The thresholds are cumulative percentages.
 func (w *worker) randomOperation(ctx context.Context) {
-	path := key(w.root, w.rng.IntN(keys))
+	path := keyPath(w.root, w.rng.IntN(keyCount))
 	switch p := w.rng.Float64() * 100; {
 	case p < 18:
 		w.set(path, -1)
@@ -51,36 +51,36 @@ func (w *worker) randomOperation(ctx context.Context) {
 			w.set(path, seen.Version)
 		}
 	case p < 42:
-		w.create(create, path, 0)
+		w.create(kindCreate, path, 0)
 	case p < 48:
 		w.remove(path, -1)
 	case p < 66:
-		w.read(path)
+		w.syncAndGet(path)
 	case p < 80:
 		w.get(path, p < 73)
 	case p < 84:
-		w.create(createSequential, w.root+sequence+"/n", wire.FlagSequential)
+		w.create(kindCreateSequential, w.root+sequentialParent+"/n", wire.FlagSequential)
 	case p < 88:
 		w.setTwins()
 	case p < 92:
-		w.get(twin(w.root, 0), false)
-		w.ifConnected(func() { w.get(twin(w.root, 1), false) })
+		w.get(twinPath(w.root, 0), false)
+		w.ifConnected(func() { w.get(twinPath(w.root, 1), false) })
 	case p < 94:
-		w.checkAndSet(path, key(w.root, w.rng.IntN(keys)))
+		w.checkAndSet(path, keyPath(w.root, w.rng.IntN(keyCount)))
 	case p < 96:
-		w.list(w.root + sessions)
+		w.list(w.root + ephemeralParent)
 	case p < 97.5:
-		w.create(createEphemeral, fmt.Sprintf("%s%s/%d-%d", w.root, sessions, w.id, w.n), wire.FlagEphemeral)
+		w.create(kindCreateEphemeral, fmt.Sprintf("%s%s/%d-%d", w.root, ephemeralParent, w.id, w.valueCounter), wire.FlagEphemeral)
 	case p < 99.3:
-		w.drop() // resume the session on a random server
+		w.disconnect() // resume the session on a random server
 	case p < 99.4:
-		w.drop() // stay disconnected, possibly until the session expires
-		await.Pause(ctx, requestedTimeout/2+time.Duration(w.rng.Int64N(int64(requestedTimeout))))
+		w.disconnect() // stay disconnected, possibly until the session expires
+		await.Sleep(ctx, requestedTimeout/2+time.Duration(w.rng.Int64N(int64(requestedTimeout))))
 	case p < 99.7:
 		w.close()
 	default:
-		w.drop() // abandon the session and let it expire
-		w.forget()
+		w.disconnect() // abandon the session and let it expire
+		w.forgetSession()
 	}
 }
 
@@ -93,8 +93,8 @@ func (w *worker) ifConnected(f func()) {
 
 // uniqueValue returns a value that no other write uses, so that each read can be traced to a write.
 func (w *worker) uniqueValue() string {
-	w.n++
-	return fmt.Sprintf("%d.%d", w.id, w.n)
+	w.valueCounter++
+	return fmt.Sprintf("%d.%d", w.id, w.valueCounter)
 }
 
 // padded appends spaces to value, to vary the size of writes. Their number is derived from a hash of the
@@ -104,13 +104,13 @@ func padded(value string) []byte {
 	_, _ = h.Write([]byte(value)) // never fails, by its documentation
 	n := h.Sum32() % 100
 	if n == 0 {
-		n = maxBytes
+		n = maxPaddingBytes
 	}
 	return []byte(value + strings.Repeat(" ", int(n)))
 }
 
-// valueOf is the inverse of padded. Data with wrong padding yields a value that no client wrote.
-func valueOf(data []byte) string {
+// unpadded is the inverse of padded. Data with wrong padding yields a value that no client wrote.
+func unpadded(data []byte) string {
 	value := strings.TrimRight(string(data), " ")
 	if string(padded(value)) != string(data) {
 		return fmt.Sprintf("%d bytes that begin with %.20q", len(data), data)
@@ -125,23 +125,23 @@ func (w *worker) finish(r record, got reply, err error) bool {
 	r.Zxid = got.Zxid
 	r.Code = got.Err
 	switch {
-	case err != nil && !r.writes():
+	case err != nil && !r.isWrite():
 		return false // a read without a reply reveals nothing
 	case err != nil:
-		r.Outcome = unknown
+		r.Outcome = outcomeUnknown
 	case got.Err != wire.CodeOK:
-		r.Outcome = refused
+		r.Outcome = outcomeRejected
 	default:
-		r.Outcome = done
+		r.Outcome = outcomeOK
 	}
 	w.addRecord(r)
-	return r.Outcome == done
+	return r.Outcome == outcomeOK
 }
 
 func (w *worker) create(k kind, path string, flags int32) {
 	r := record{Kind: k, Path: path, Value: w.uniqueValue(), Call: w.log.now()}
 	got, err := w.call(wire.OpCreate, &wire.CreateRequest{Path: path, Data: padded(r.Value), ACL: wire.WorldACL(), Flags: flags})
-	if k == createSequential && err == nil && got.Err == wire.CodeOK {
+	if k == kindCreateSequential && err == nil && got.Err == wire.CodeOK {
 		var made wire.CreateResponse
 		d := wire.NewDecoder(got.Body)
 		made.Decode(&d)
@@ -151,7 +151,7 @@ func (w *worker) create(k kind, path string, flags int32) {
 }
 
 func (w *worker) set(path string, version int32) {
-	r := record{Kind: set, Path: path, Value: w.uniqueValue(), Version: version, Call: w.log.now()}
+	r := record{Kind: kindSet, Path: path, Value: w.uniqueValue(), Version: version, Call: w.log.now()}
 	got, err := w.call(wire.OpSetData, &wire.SetDataRequest{Path: path, Data: padded(r.Value), Version: version})
 	if err == nil && got.Err == wire.CodeOK {
 		var stat wire.Stat
@@ -163,19 +163,19 @@ func (w *worker) set(path string, version int32) {
 }
 
 func (w *worker) remove(path string, version int32) {
-	r := record{Kind: remove, Path: path, Version: version, Call: w.log.now()}
+	r := record{Kind: kindDelete, Path: path, Version: version, Call: w.log.now()}
 	got, err := w.call(wire.OpDelete, &wire.DeleteRequest{Path: path, Version: version})
 	w.finish(r, got, err)
 }
 
 // get reads a znode without a sync, so the result may be stale.
 func (w *worker) get(path string, watch bool) (record, bool) {
-	return w.getAndRecord(record{Kind: get, Path: path, Watch: watch, Call: w.log.now()})
+	return w.getAndRecord(record{Kind: kindGet, Path: path, Watch: watch, Call: w.log.now()})
 }
 
-// read reads a znode after a sync.
-func (w *worker) read(path string) (record, bool) {
-	r := record{Kind: read, Path: path, Call: w.log.now()}
+// syncAndGet reads a znode after a sync.
+func (w *worker) syncAndGet(path string) (record, bool) {
+	r := record{Kind: kindSyncedRead, Path: path, Call: w.log.now()}
 	if got, err := w.call(wire.OpSync, &wire.PathRequest{Path: path}); err != nil || got.Err != wire.CodeOK {
 		return r, false
 	}
@@ -188,7 +188,7 @@ func (w *worker) getAndRecord(r record) (record, bool) {
 		var data wire.GetDataResponse
 		d := wire.NewDecoder(got.Body)
 		data.Decode(&d)
-		r.Value = valueOf(data.Data)
+		r.Value = unpadded(data.Data)
 		r.Version = data.Stat.Version
 		r.Mzxid = data.Stat.Mzxid
 		if r.Watch {
@@ -200,7 +200,7 @@ func (w *worker) getAndRecord(r record) (record, bool) {
 
 // list reads the children of a znode after a sync.
 func (w *worker) list(path string) (record, bool) {
-	r := record{Kind: list, Path: path, Call: w.log.now()}
+	r := record{Kind: kindList, Path: path, Call: w.log.now()}
 	if got, err := w.call(wire.OpSync, &wire.PathRequest{Path: path}); err != nil || got.Err != wire.CodeOK {
 		return r, false
 	}
@@ -220,8 +220,8 @@ func (w *worker) setTwins() {
 	var m wire.MultiRequest
 	var rs []record
 	for i := range 2 {
-		rs = append(rs, record{Kind: set, Path: twin(w.root, i), Value: value, Version: -1, Call: call})
-		m.Ops = append(m.Ops, wire.MultiOp{Op: wire.OpSetData, Path: twin(w.root, i), Data: padded(value), Version: -1})
+		rs = append(rs, record{Kind: kindSet, Path: twinPath(w.root, i), Value: value, Version: -1, Call: call})
+		m.Ops = append(m.Ops, wire.MultiOp{Op: wire.OpSetData, Path: twinPath(w.root, i), Data: padded(value), Version: -1})
 	}
 	w.multi(&m, rs)
 }
@@ -232,11 +232,11 @@ func (w *worker) checkAndSet(a, b string) {
 	if !ok || a == b {
 		return
 	}
-	r := record{Kind: set, Path: b, Value: w.uniqueValue(), Version: -1, Call: w.log.now()}
+	r := record{Kind: kindSet, Path: b, Value: w.uniqueValue(), Version: -1, Call: w.log.now()}
 	w.multi(&wire.MultiRequest{Ops: []wire.MultiOp{
 		{Op: wire.OpCheck, Path: a, Version: seen.Version},
 		{Op: wire.OpSetData, Path: b, Data: padded(r.Value), Version: -1},
-	}}, []record{{Kind: check, Path: a, Version: seen.Version, Call: r.Call}, r})
+	}}, []record{{Kind: kindCheck, Path: a, Version: seen.Version, Call: r.Call}, r})
 }
 
 // multi sends m and records its results. rs has one record per operation.
@@ -257,7 +257,7 @@ func (w *worker) multi(m *wire.MultiRequest, rs []record) {
 	for i, r := range rs {
 		res := results.Results[i]
 		failed := res.Op == wire.OpError
-		if failed && (res.Err == wire.CodeRuntimeInconsistency || (res.Err == wire.CodeOK && r.Kind != check)) {
+		if failed && (res.Err == wire.CodeRuntimeInconsistency || (res.Err == wire.CodeOK && r.Kind != kindCheck)) {
 			continue // this operation was rolled back or skipped because another one failed
 		}
 		got.Err = res.Err
@@ -269,11 +269,11 @@ func (w *worker) multi(m *wire.MultiRequest, rs []record) {
 
 // close closes the session.
 func (w *worker) close() {
-	r := record{Kind: closed, Call: w.log.now()}
+	r := record{Kind: kindClosed, Call: w.log.now()}
 	got, err := w.call(wire.OpCloseSession, nil)
 	if err == nil && got.Err == wire.CodeOK {
 		w.finish(r, got, nil)
 	}
-	w.drop()
-	w.forget()
+	w.disconnect()
+	w.forgetSession()
 }

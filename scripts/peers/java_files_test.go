@@ -115,7 +115,7 @@ func (f javaFiles) startApache(t *testing.T, flags string) (port string) {
 		f.writeZooCfg(t, port)
 		cmd := f.java(t.Context(), flags, "-Dlogback.configurationFile=errors.xml", "org.apache.zookeeper.server.ZooKeeperServerMain", "zoo.cfg")
 		running := runUntilCleanup(t, cmd)
-		for running.Err() == nil && await.Pause(ctx, 100*time.Millisecond) {
+		for running.Err() == nil && await.Sleep(ctx, 100*time.Millisecond) {
 			asking, stop := context.WithTimeout(running, 20*time.Second)
 			says, _ := ops.FourLetterWord(asking, addr, &ops.TLS{Roots: roots, ServerName: "localhost"}, "srvr")
 			stop()

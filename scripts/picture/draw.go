@@ -54,7 +54,7 @@ func draw(screen *vt.SafeEmulator) []byte {
 
 // drawSpan draws a run of text in one style, which starts at cell (x, y) and is n columns wide.
 func drawSpan(b *bytes.Buffer, style uv.Style, text string, x, y, n int) {
-	front, back := colour(style.Fg, textColour), colour(style.Bg, backgroundColour)
+	front, back := cssColour(style.Fg, textColour), cssColour(style.Bg, backgroundColour)
 	if style.Attrs&uv.AttrReverse != 0 {
 		front, back = back, front
 	}
@@ -84,10 +84,10 @@ var ansiColours = []string{
 
 // cssColour converts a terminal colour to CSS notation. It returns fallback if c is nil, which means the
 // terminal's default colour.
-func colour(c color.Color, usual string) string {
+func cssColour(c color.Color, fallback string) string {
 	switch c := c.(type) {
 	case nil:
-		return usual
+		return fallback
 	case ansi.BasicColor:
 		return ansiColours[c]
 	}

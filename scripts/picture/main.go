@@ -26,7 +26,7 @@ const (
 
 // step is one interaction with the demo: wait until the screen matches the regular expression waitFor, and
 // then type keys.
-type step struct{ wait, keys string }
+type step struct{ waitFor, keys string }
 
 // script lists the steps that produce the screenshot.
 var script = []step{
@@ -57,15 +57,15 @@ func write(file string) (err error) {
 	if out, err := exec.Command("go", "build", "-o", exe, "./cmd/zooctl").CombinedOutput(); err != nil {
 		return fmt.Errorf("%w: %s", err, out)
 	}
-	svg, err := record(exe, dir)
+	svg, err := takeScreenshot(exe, dir)
 	if err != nil {
 		return err
 	}
 	return os.WriteFile(file, svg, 0o644)
 }
 
-// record runs exe with dir as its home directory, and returns the screenshot.
-func record(exe, dir string) ([]byte, error) {
+// takeScreenshot runs exe with dir as its home directory, and returns the screenshot.
+func takeScreenshot(exe, dir string) ([]byte, error) {
 	cmd := exec.Command(exe, "demo")
 	cmd.Env = append(os.Environ(), "HOME="+dir, "XDG_STATE_HOME=", "XDG_CONFIG_HOME=", "TERM=xterm-256color", "NO_COLOR=")
 	master, err := pty.StartWithSize(cmd, &pty.Winsize{Rows: rows, Cols: columns})
@@ -100,7 +100,7 @@ func record(exe, dir string) ([]byte, error) {
 func typeAll(screen *vt.SafeEmulator, master *os.File) error {
 	typed := ""
 	for _, step := range script {
-		want := regexp.MustCompile(step.wait)
+		want := regexp.MustCompile(step.waitFor)
 		err := waitForScreen(screen, func(text string) bool {
 			i := 0
 			if typed != "" {

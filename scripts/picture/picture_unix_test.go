@@ -57,7 +57,7 @@ func TestPictureShowsWhatTheDemoDoes(t *testing.T) {
 	if err := os.Symlink(self, exe); err != nil {
 		t.Fatal(err)
 	}
-	recorded, err := record(exe, home)
+	recorded, err := takeScreenshot(exe, home)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -16,7 +16,7 @@ import (
 // environment of [Ensemble.Run], scripts get a context named prod for their default ensemble; $NAME, a name
 // that needs shell quoting; $ODD, which is /$NAME; and the command
 //
-//	follow STEP [WORD=VALUE…] [exits=STATUS] [while=SCRIPT | via=SCRIPT]
+//	follow STEP [WORD=VALUE…] [cmdExits=STATUS] [while=SCRIPT | via=SCRIPT]
 //
 // follow looks for the hint step STEP (see hinttest.Find) in the last command's output, and then in the
 // output that the previous follow used. It replaces each WORD in the suggested command and runs the command
@@ -30,7 +30,7 @@ import (
 func (e *Ensemble) RunAdvice(t *testing.T, files []string) {
 	t.Helper()
 	params := e.params(t, "cli", false, files)
-	params.Cmds["follow"] = follow
+	params.Cmds["follow"] = cmdFollow
 	setup := params.Setup
 	params.Setup = func(env *testscript.Env) error {
 		if err := setup(env); err != nil {
@@ -55,7 +55,7 @@ func (e *Ensemble) RunAdvice(t *testing.T, files []string) {
 type hintOutputKey struct{}
 
 // cmdFollow implements the script command "follow", which [Ensemble.RunAdvice] describes.
-func follow(ts *testscript.TestScript, neg bool, args []string) {
+func cmdFollow(ts *testscript.TestScript, neg bool, args []string) {
 	if neg || len(args) == 0 {
 		ts.Fatalf("usage: follow STEP [WORD=VALUE…] [exits=STATUS] [while=SCRIPT | via=SCRIPT]")
 	}
@@ -73,7 +73,7 @@ func follow(ts *testscript.TestScript, neg bool, args []string) {
 	if step.Line == "" {
 		return
 	}
-	line, err := step.Filled(args[1:]...)
+	line, err := step.FillPlaceholders(args[1:]...)
 	ts.Check(err)
 	ts.Logf("$ %s", line)
 	elsewhere := "" // stays empty if the script has no default ensemble
@@ -93,5 +93,5 @@ func follow(ts *testscript.TestScript, neg bool, args []string) {
 			run = `export OUT=$(mktemp); ZOOCTL_SERVERS=$1 $0 -c "exec $2" >$OUT 2>&1 & sh -ec "$3"; status=$?; kill $! 2>/dev/null; wait; cat $OUT; exit $status`
 		}
 	}
-	exits(ts, false, []string{status, "sh", "-c", run, hinttest.Shell(), elsewhere, line, meanwhile})
+	cmdExits(ts, false, []string{status, "sh", "-c", run, hinttest.Shell(), elsewhere, line, meanwhile})
 }

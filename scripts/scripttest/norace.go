@@ -5,4 +5,4 @@ package scripttest
 import "testing"
 
 // selectScripts returns all scripts. Only builds with the race detector run a subset; see race.go.
-func chosen(_ *testing.T, scripts []string) []string { return scripts }
+func selectScripts(_ *testing.T, scripts []string) []string { return scripts }

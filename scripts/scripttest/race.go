@@ -12,10 +12,10 @@ import (
 // background matches a script line that starts a background command.
 var background = regexp.MustCompile(`(?m)^[^#\n]*&(\w+&)?$`)
 
-// chosen returns the scripts to run under the race detector, which are those with background commands.
+// selectScripts returns the scripts to run under the race detector, which are those with background commands.
 // Sequential scripts are skipped, because the race detector makes each of their thousand or so processes
 // three times slower, and the packages they exercise have their own tests.
-func chosen(t *testing.T, scripts []string) []string {
+func selectScripts(t *testing.T, scripts []string) []string {
 	t.Helper()
 	return slices.DeleteFunc(slices.Clone(scripts), func(name string) bool {
 		text, err := os.ReadFile(name)

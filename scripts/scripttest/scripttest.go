@@ -99,8 +99,8 @@ func (e *Ensemble) params(t *testing.T, mode string, update bool, files []string
 	}
 	return testscript.Params{
 		WorkdirRoot: workRoot,
-		Files:       chosen(t, files), UpdateScripts: update, RequireExplicitExec: true, RequireUniqueNames: true,
-		Cmds: map[string]func(*testscript.TestScript, bool, []string){"exits": exits, "hide": hide(e.conn)},
+		Files:       selectScripts(t, files), UpdateScripts: update, RequireExplicitExec: true, RequireUniqueNames: true,
+		Cmds: map[string]func(*testscript.TestScript, bool, []string){"exits": cmdExits, "hide": newHideCmd(e.conn)},
 		Condition: func(name string) (bool, error) {
 			if name == "shell" { // each line goes through 'zooctl shell'
 				return mode == name, nil
@@ -120,7 +120,7 @@ func (e *Ensemble) params(t *testing.T, mode string, update bool, files []string
 			env.Setenv("ENGINE", e.engine)
 			env.Setenv("GORACE", "atexit_sleep_ms=0") // otherwise the race detector delays each process's exit by a second
 			killIfStuck(env)
-			return shortHome(env, homePattern)
+			return setUpHome(env, homePattern)
 		},
 	}
 }
@@ -166,7 +166,7 @@ func (e *Ensemble) condition(name string) (bool, error) {
 
 // setUpHome gives a script its own home directory, with a path short enough for a Unix socket. When the
 // script finishes, its local clusters are shut down and the directory is removed.
-func shortHome(env *testscript.Env, pattern string) error {
+func setUpHome(env *testscript.Env, pattern string) error {
 	home, err := os.MkdirTemp("", pattern)
 	if err != nil {
 		return err
@@ -197,7 +197,7 @@ func shortHome(env *testscript.Env, pattern string) error {
 
 // cmdExits implements the script command "exits", which runs a program and checks its exit code, as in "exits
 // 66 zooctl get /x". Use the stdout and stderr commands to check its output.
-func exits(ts *testscript.TestScript, neg bool, args []string) {
+func cmdExits(ts *testscript.TestScript, neg bool, args []string) {
 	if neg || len(args) < 2 {
 		ts.Fatalf("usage: exits STATUS COMMAND [ARG…]")
 	}
@@ -217,7 +217,7 @@ func exits(ts *testscript.TestScript, neg bool, args []string) {
 
 // newHideCmd returns the script command "hide", which revokes everyone's read permission on the given znodes.
 // "! hide" restores it.
-func hide(conn *ops.Conn) func(ts *testscript.TestScript, neg bool, args []string) {
+func newHideCmd(conn *ops.Conn) func(ts *testscript.TestScript, neg bool, args []string) {
 	return func(ts *testscript.TestScript, neg bool, args []string) {
 		acl := wire.WorldACL()
 		if !neg {

@@ -6,8 +6,8 @@ import (
 	"github.com/creack/pty"
 )
 
-// countUnread is FIONREAD, the ioctl that returns the number of unread bytes.
-const countUnread = 0x4004667f
+// ioctlUnreadBytes is FIONREAD, the ioctl that returns the number of unread bytes.
+const ioctlUnreadBytes = 0x4004667f
 
 // open returns both ends of a new terminal.
 func open() (master, tty *os.File, err error) { return pty.Open() }

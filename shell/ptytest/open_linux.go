@@ -7,8 +7,8 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// countUnread is the ioctl that returns the number of unread bytes.
-const countUnread = unix.TIOCINQ
+// ioctlUnreadBytes is the ioctl that returns the number of unread bytes.
+const ioctlUnreadBytes = unix.TIOCINQ
 
 // open returns both ends of a new pseudo-terminal. It avoids pty.Open, which passes a pointer to the terminal
 // number as a uintptr. If the stack moves during that call, the number stays 0, and pty.Open opens

@@ -27,8 +27,8 @@ import (
 // waitTimeout is the limit for every wait.
 const waitTimeout = 2 * time.Minute
 
-// maxShown is the maximum length of the output in a failure message, in bytes.
-const maxShown = 4000
+// maxFailureOutput is the maximum length of the output in a failure message, in bytes.
+const maxFailureOutput = 4000
 
 // Terminal is a pseudo-terminal with a program running on it. Its methods fail the test on error.
 type Terminal struct {
@@ -37,7 +37,7 @@ type Terminal struct {
 	t           testing.TB
 	master, tty *os.File
 	fd          int // master's file descriptor
-	before      *term.State
+	savedState  *term.State
 
 	mu   sync.Mutex
 	seen bytes.Buffer
@@ -134,24 +134,24 @@ func (k *Terminal) Expect(text string) {
 	k.Until("output of "+text, func() bool {
 		k.mu.Lock()
 		defer k.mu.Unlock()
-		end, found := endOf(k.seen.Bytes(), text)
+		end, found := findMatchEnd(k.seen.Bytes(), text)
 		k.seen.Next(end)
 		return found
 	})
 }
 
-var colour = regexp.MustCompile(`^\x1b\[[0-9;]*m`)
+var colourPattern = regexp.MustCompile(`^\x1b\[[0-9;]*m`)
 
-// endOf returns the offset after the first occurrence of text in output.
-func endOf(output []byte, text string) (int, bool) {
+// findMatchEnd returns the offset after the first occurrence of text in output.
+func findMatchEnd(output []byte, text string) (int, bool) {
 	exact := strings.Contains(text, "\x1b")
 	for start := 0; start <= len(output); start++ {
 		at, rest := start, text
 		for rest != "" && at < len(output) {
 			if output[at] == rest[0] {
 				at, rest = at+1, rest[1:]
-			} else if !exact && at > start && output[at] == '\x1b' && colour.Match(output[at:]) {
-				at += len(colour.Find(output[at:]))
+			} else if !exact && at > start && output[at] == '\x1b' && colourPattern.Match(output[at:]) {
+				at += len(colourPattern.Find(output[at:]))
 			} else {
 				break
 			}
@@ -176,7 +176,7 @@ func (k *Terminal) Until(what string, ok func() bool) {
 	for end := time.Now().Add(waitTimeout); !ok(); time.Sleep(2 * time.Millisecond) {
 		if time.Now().After(end) {
 			seen := k.Seen()
-			k.t.Fatalf("timed out waiting for %s; last terminal output: %q", what, seen[max(0, len(seen)-maxShown):])
+			k.t.Fatalf("timed out waiting for %s; last terminal output: %q", what, seen[max(0, len(seen)-maxFailureOutput):])
 		}
 	}
 }
@@ -185,7 +185,7 @@ func (k *Terminal) Until(what string, ok func() bool) {
 func (k *Terminal) Note() {
 	k.t.Helper()
 	var err error
-	if k.before, err = term.GetState(int(k.tty.Fd())); err != nil {
+	if k.savedState, err = term.GetState(int(k.tty.Fd())); err != nil {
 		k.t.Fatal(err)
 	}
 }
@@ -197,8 +197,8 @@ func (k *Terminal) Ends() int {
 	timer := time.AfterFunc(waitTimeout, func() { _ = k.Cmd.Process.Kill() })
 	defer timer.Stop()
 	_ = k.Cmd.Wait() // the exit code is returned below
-	if after, err := term.GetState(int(k.tty.Fd())); err == nil && !reflect.DeepEqual(after, k.before) {
-		k.t.Errorf("the terminal settings were not restored:\n%+v\n%+v", k.before, after)
+	if after, err := term.GetState(int(k.tty.Fd())); err == nil && !reflect.DeepEqual(after, k.savedState) {
+		k.t.Errorf("the terminal settings were not restored:\n%+v\n%+v", k.savedState, after)
 	}
 	return Status(k.Cmd.ProcessState)
 }

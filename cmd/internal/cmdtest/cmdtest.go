@@ -37,9 +37,9 @@ func Command(home string, args ...string) *exec.Cmd {
 	return cmd
 }
 
-// InContext returns a command that runs the sh script text with zooctl as $0. context is the YAML definition
+// ScriptInContext returns a command that runs the sh script text with zooctl as $0. context is the YAML definition
 // of the context to use, which is named prod.
-func InContext(t *testing.T, context, text string) *exec.Cmd {
+func ScriptInContext(t *testing.T, context, text string) *exec.Cmd {
 	t.Helper()
 	home := t.TempDir()
 	WriteFile(t, filepath.Join(home, ".config", "zooctl", "config.yaml"), "contexts: {prod: "+context+"}\n")
@@ -91,7 +91,7 @@ func Create(t *testing.T, conn *ops.Conn, paths ...string) {
 }
 
 // AcquireLock acquires the lock at path, and fails the test on error.
-func Hold(t *testing.T, c *ops.Conn, path string) *recipes.Held {
+func AcquireLock(t *testing.T, c *ops.Conn, path string) *recipes.Held {
 	t.Helper()
 	h, err := recipes.Acquire(t.Context(), c, path, recipes.LockOptions{})
 	if err != nil {
@@ -100,8 +100,8 @@ func Hold(t *testing.T, c *ops.Conn, path string) *recipes.Held {
 	return h
 }
 
-// Release releases a lock.
-func Release(t *testing.T, h *recipes.Held) {
+// ReleaseLock releases a lock.
+func ReleaseLock(t *testing.T, h *recipes.Held) {
 	t.Helper()
 	if err := h.Release(t.Context()); err != nil {
 		t.Error(err)

@@ -17,15 +17,15 @@ import (
 // Process is a zooctl process started by a test.
 type Process struct {
 	*exec.Cmd
-	t   *testing.T
-	out string // the file that receives stdout and stderr
+	t          *testing.T
+	outputFile string // the file that receives stdout and stderr
 }
 
 // Start starts zooctl with a temporary home directory. The process is killed when the test finishes.
 func Start(t *testing.T, servers string, args ...string) *Process {
 	t.Helper()
-	p := &Process{Cmd: Command(t.TempDir(), args...), t: t, out: filepath.Join(t.TempDir(), "out")}
-	out, err := os.Create(p.out)
+	p := &Process{Cmd: Command(t.TempDir(), args...), t: t, outputFile: filepath.Join(t.TempDir(), "out")}
+	out, err := os.Create(p.outputFile)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -55,7 +55,7 @@ func Run(t *testing.T, status int, servers string, args ...string) string {
 
 // OutputSoFar returns the combined stdout and stderr written so far.
 func (p *Process) OutputSoFar() string {
-	b, err := os.ReadFile(p.out)
+	b, err := os.ReadFile(p.outputFile)
 	if err != nil {
 		p.t.Error(err)
 	}

@@ -20,8 +20,8 @@ type Window struct {
 	t    *testing.T
 }
 
-// Open starts zooctl on a terminal.
-func Open(t *testing.T, args ...string) Window {
+// StartOnTerminal starts zooctl on a terminal.
+func StartOnTerminal(t *testing.T, args ...string) Window {
 	t.Helper()
 	home, err := os.MkdirTemp("", "zd-")
 	if err != nil {

@@ -43,7 +43,7 @@ func (h Holder) Start(ctx context.Context) error {
 		return err
 	}
 	run.Args = append(run.Args, h.Words...)
-	inNewSession(run)
+	setNewSession(run)
 	stdin, err := run.StdinPipe()
 	if err != nil {
 		return err
@@ -61,14 +61,14 @@ func (h Holder) Start(ctx context.Context) error {
 	stop := context.AfterFunc(ctx, func() { _ = run.Process.Signal(syscall.SIGTERM) })
 	defer stop()
 	r := bufio.NewReader(stderr)
-	var answer bytes.Buffer
+	var output bytes.Buffer
 	if err = copyUntil(0, h.Err, r); err == nil {
-		err = copyUntil(0, &answer, r)
+		err = copyUntil(0, &output, r)
 	}
 	switch {
 	case err == nil && stop():
 		_, _ = stdin.Write([]byte{outputAck}) // if the holder has just died, 'lock check' will report that
-		_, err = answer.WriteTo(h.Out)
+		_, err = output.WriteTo(h.Out)
 		return errors.Join(err, run.Process.Release())
 	case err == nil, errors.Is(err, io.EOF): // if err is nil, SIGTERM came too late; closing stdin makes the holder exit
 		_ = stdin.Close()
@@ -99,15 +99,15 @@ func copyUntil(end byte, w io.Writer, r *bufio.Reader) error {
 			return err
 		}
 		text, _ := r.Peek(r.Buffered())
-		part, _, over := bytes.Cut(text, []byte{end})
+		part, _, found := bytes.Cut(text, []byte{end})
 		if _, err := w.Write(part); err != nil {
 			return err
 		}
 		n := len(part)
-		if over {
+		if found {
 			n++
 		}
-		if _, err := r.Discard(n); err != nil || over {
+		if _, err := r.Discard(n); err != nil || found {
 			return err
 		}
 	}
@@ -126,18 +126,18 @@ type HolderProcess struct {
 // write the command's output to output, and then call onAcquired. From then on signals do not cancel the
 // context, because the script may receive the same signal and needs the resource during its cleanup. See also
 // [UntilKilled].
-func (h HolderProcess) Serve(line context.Context, keep func(ctx context.Context, answer io.Writer, held func()) error) error {
+func (h HolderProcess) Serve(line context.Context, keep func(ctx context.Context, output io.Writer, onAcquired func()) error) error {
 	if err := json.NewDecoder(h.In).Decode(h.Secrets); err != nil {
 		return err
 	}
-	gone, err := hold.Ended(h.PID)
+	scriptExited, err := hold.Ended(h.PID)
 	if err != nil {
 		return err
 	}
 	ctx, cancel := context.WithCancel(line)
 	defer cancel()
 	go func() { // may run until this process exits
-		<-gone
+		<-scriptExited
 		cancel()
 	}()
 	go func() { // runs until the foreground command closes the pipe
@@ -145,13 +145,13 @@ func (h HolderProcess) Serve(line context.Context, keep func(ctx context.Context
 			cancel() // the foreground command failed or was killed, so nobody knows about the lock
 		}
 	}()
-	var answer bytes.Buffer
-	err = keep(ctx, &answer, sync.OnceFunc(func() {
+	var output bytes.Buffer
+	err = keep(ctx, &output, sync.OnceFunc(func() {
 		h.Signals.Suspend()
 		if ctx.Err() != nil {
 			return
 		}
-		_, _ = h.Err.Write(append(append([]byte{0}, answer.Bytes()...), 0)) // fails only if nobody is waiting for the output
+		_, _ = h.Err.Write(append(append([]byte{0}, output.Bytes()...), 0)) // fails only if nobody is waiting for the output
 	}))
 	if ctx.Err() != nil && line.Err() == nil {
 		return nil

@@ -28,7 +28,7 @@ func UntilKilled(parent context.Context) (ctx context.Context, stop func()) {
 	listening.Go(func() { // returns at the latest when ctx is cancelled
 		select {
 		case <-received:
-			await.Pause(ctx, unitStopDelay)
+			await.Sleep(ctx, unitStopDelay)
 		case <-ctx.Done():
 		}
 		if unit.Finish() == 0 {

@@ -20,9 +20,9 @@ type Line struct {
 
 // Lines tracks the background tasks of one shell. They do not outlive the shell.
 type Lines struct {
-	mu   sync.Mutex
-	last int
-	all  []*Line
+	mu         sync.Mutex
+	lastNumber int
+	tasks      []*Line
 }
 
 // Start calls run in the background, and logs its start and its exit code. Cancelling ctx does not stop the
@@ -30,9 +30,9 @@ type Lines struct {
 func (l *Lines) Start(ctx context.Context, text string, log io.Writer, run func(context.Context) int) {
 	ctx, cancel := context.WithCancelCause(context.WithoutCancel(ctx))
 	l.mu.Lock()
-	l.last++
-	line := &Line{Number: l.last, Line: text, cancel: cancel, done: make(chan struct{})}
-	l.all = append(l.all, line)
+	l.lastNumber++
+	line := &Line{Number: l.lastNumber, Line: text, cancel: cancel, done: make(chan struct{})}
+	l.tasks = append(l.tasks, line)
 	l.mu.Unlock()
 	fmt.Fprintf(log, "[%d] %s\n", line.Number, text)
 	go func() { // runs until the task finishes or End cancels it
@@ -40,7 +40,7 @@ func (l *Lines) Start(ctx context.Context, text string, log io.Writer, run func(
 		defer cancel(nil)
 		status := run(ctx)
 		l.mu.Lock()
-		l.all = slices.DeleteFunc(l.all, func(other *Line) bool { return other == line })
+		l.tasks = slices.DeleteFunc(l.tasks, func(other *Line) bool { return other == line })
 		l.mu.Unlock()
 		fmt.Fprintf(log, "[%d] ended with %d: %s\n", line.Number, status, text)
 	}()
@@ -50,7 +50,7 @@ func (l *Lines) Start(ctx context.Context, text string, log io.Writer, run func(
 func (l *Lines) List() []*Line {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return slices.Clone(l.all)
+	return slices.Clone(l.tasks)
 }
 
 // End cancels the given tasks and waits for them.

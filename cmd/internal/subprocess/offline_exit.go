@@ -16,19 +16,19 @@ const offlineExitDelay = 2 * time.Second
 // the session while a job runs and needs its lease, or while a job's result has yet to reach a server.
 type OfflineExit struct {
 	// Begin signals that the command should exit. It is also called when a signal interrupts a job.
-	Begin func()
-	begun chan struct{}
+	Begin         func()
+	exitRequested chan struct{}
 
-	mu     sync.Mutex
-	conn   *ops.Conn
-	jobs   int
-	outage <-chan struct{} // set if a job finished during an outage; closed when the connection state changes
+	mu          sync.Mutex
+	conn        *ops.Conn
+	runningJobs int
+	outageEnded <-chan struct{} // set if a job finished during an outage; closed when the connection state changes
 }
 
 // NewOfflineExit returns an OfflineExit for one command invocation.
 func NewOfflineExit() *OfflineExit {
 	begun := make(chan struct{})
-	return &OfflineExit{Begin: sync.OnceFunc(func() { close(begun) }), begun: begun}
+	return &OfflineExit{Begin: sync.OnceFunc(func() { close(begun) }), exitRequested: begun}
 }
 
 // Watch starts monitoring the command's new session. Cancelling ctx has the same effect as Begin.
@@ -42,17 +42,17 @@ func (d *OfflineExit) Watch(ctx context.Context, conn *ops.Conn) {
 func (d *OfflineExit) closeIfUnreachable(ctx context.Context, conn *ops.Conn) {
 	select {
 	case <-ctx.Done():
-	case <-d.begun:
+	case <-d.exitRequested:
 	case <-conn.Lost():
 		return
 	}
-	every := time.NewTicker(offlineExitDelay)
-	defer every.Stop()
+	ticker := time.NewTicker(offlineExitDelay)
+	defer ticker.Stop()
 	for {
 		select {
 		case <-conn.Lost():
 			return
-		case <-every.C:
+		case <-ticker.C:
 			if !conn.Connected() && !d.needsSession() {
 				_ = conn.Close() // the servers will expire the session
 			}
@@ -63,28 +63,28 @@ func (d *OfflineExit) closeIfUnreachable(ctx context.Context, conn *ops.Conn) {
 func (d *OfflineExit) needsSession() bool {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	return d.jobs > 0 || (d.outage != nil && !isClosed(d.outage))
+	return d.runningJobs > 0 || (d.outageEnded != nil && !isClosed(d.outageEnded))
 }
 
 // OnJobStart records that a job is running, and returns the function to call when the job exits. It is meant
 // as the OnStart callback of a runner.Command.
-func (d *OfflineExit) JobStarts() (onEnd func(interrupted bool, err error)) {
+func (d *OfflineExit) OnJobStart() (onEnd func(interrupted bool, err error)) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	d.jobs++
-	return d.jobHasEnded
+	d.runningJobs++
+	return d.onJobExit
 }
 
-func (d *OfflineExit) jobHasEnded(interrupted bool, err error) {
+func (d *OfflineExit) onJobExit(interrupted bool, err error) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	d.jobs--
+	d.runningJobs--
 	switch {
 	case interrupted:
 		d.Begin()
 	case err == nil && d.conn != nil:
 		if changed := d.conn.Changed(); !d.conn.Connected() {
-			d.outage = changed
+			d.outageEnded = changed
 		}
 	}
 }

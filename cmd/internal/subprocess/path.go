@@ -25,7 +25,7 @@ func WithZooctlOnPath(env []string) []string {
 		return env
 	}
 	env = (&exec.Cmd{Env: env}).Environ()
-	i := slices.IndexFunc(env, isPath)
+	i := slices.IndexFunc(env, isPathVariable)
 	switch {
 	case i < 0:
 		return append(env, "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin:"+dir) // the PATH that shells use if the variable is unset
@@ -38,7 +38,7 @@ func WithZooctlOnPath(env []string) []string {
 }
 
 // isPathVariable reports whether a NAME=VALUE entry sets PATH. On Windows the name is case-insensitive.
-func isPath(entry string) bool {
+func isPathVariable(entry string) bool {
 	name, _, _ := strings.Cut(entry, "=")
 	return name == "PATH" || (runtime.GOOS == "windows" && strings.EqualFold(name, "PATH"))
 }

@@ -9,7 +9,7 @@ import (
 
 func signalOwnGroup(syscall.Signal) {}
 
-func inNewSession(*exec.Cmd) {}
+func setNewSession(*exec.Cmd) {}
 
 // wasInherited returns false: this system has no file descriptors.
 func wasInherited(int) bool { return false }

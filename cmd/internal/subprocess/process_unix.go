@@ -17,11 +17,11 @@ import (
 // signalOwnGroup sends the keyboard signal s to the other processes of this program's group.
 func signalOwnGroup(s syscall.Signal) {
 	signal.Ignore(s)
-	sentinel.RelayKey(s)
+	sentinel.RelayKeyboardSignal(s)
 }
 
 // setNewSession makes the command start in a new Unix session, so that it survives a terminal hangup.
-func inNewSession(run *exec.Cmd) { run.SysProcAttr = &syscall.SysProcAttr{Setsid: true} }
+func setNewSession(run *exec.Cmd) { run.SysProcAttr = &syscall.SysProcAttr{Setsid: true} }
 
 // wasInherited reports whether file descriptor n was open at the start. Descriptors that this program opens,
 // such as sockets, are close-on-exec.

@@ -17,12 +17,12 @@ func LeaseLostError(op, path string, o runner.Outcome) error {
 	if o.Overdue || o.Unsignalled || errors.Is(why, lease.ErrDeleted) || errors.Is(why, ops.ErrSessionExpired) {
 		hint = "another client may have taken over before its command had ended"
 	}
-	return &failure.Failure{Op: op, Path: path, Err: &lossError{why}, Hint: hint}
+	return &failure.Failure{Op: op, Path: path, Err: &lockLostError{why}, Hint: hint}
 }
 
 // lockLostError reports a lost lock. It deliberately has no Unwrap method, so that the exit code is 79 (lock
 // lost) whatever the cause.
-type lossError struct{ why error }
+type lockLostError struct{ cause error }
 
-func (l *lossError) Error() string        { return "lost while running: " + l.why.Error() }
-func (l *lossError) Is(target error) bool { return target == failure.ErrExpired }
+func (l *lockLostError) Error() string        { return "lost while running: " + l.cause.Error() }
+func (l *lockLostError) Is(target error) bool { return target == failure.ErrExpired }

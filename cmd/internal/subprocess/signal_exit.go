@@ -48,7 +48,7 @@ func (d SignalExit) Raise() {
 
 // KillSelf kills this process immediately. Its watchdog processes then terminate its jobs and close its
 // sessions.
-func Kill() {
+func KillSelf() {
 	if self, err := os.FindProcess(os.Getpid()); err == nil {
 		_ = self.Kill() // a container's PID 1 cannot kill itself, and exits normally instead
 	}

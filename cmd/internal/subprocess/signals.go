@@ -49,11 +49,11 @@ type Signals struct {
 	Suspended *atomic.Int32 // number of active Suspend calls
 	Last      *atomic.Int32 // the last signal received while suspended
 
-	suspensions chan chan struct{} // asks the listener to handle pending signals and then suspend
-	stopped     chan struct{}      // closed when the goroutine started by Listen has exited
-	reloads     atomic.Int32       // number of active OutlastReloads calls
-	shellEnds   atomic.Bool        // SIGTERM or SIGHUP arrived while only the interactive shell had suspended handling
-	hadTerminal atomic.Bool        // there was a controlling terminal when OutlastReloads was called
+	suspendRequests chan chan struct{} // asks the listener to handle pending signals and then suspend
+	stopped         chan struct{}      // closed when the goroutine started by Listen has exited
+	reloadModeCount atomic.Int32       // number of active OutlastReloads calls
+	shellMustExit   atomic.Bool        // SIGTERM or SIGHUP arrived while only the interactive shell had suspended handling
+	hadTerminal     atomic.Bool        // there was a controlling terminal when OutlastReloads was called
 }
 
 // Listen returns a context that is cancelled by the first termination signal. A later signal kills the
@@ -73,7 +73,7 @@ func (s *Signals) Listen(parent context.Context) (ctx context.Context, stop func
 		case sig == syscall.SIGPIPE, sig == syscall.SIGHUP && s.isReload():
 		case s.Suspended.Load() > 0:
 			if s.Suspended.Load() == 1 && (sig == syscall.SIGTERM || sig == syscall.SIGHUP) {
-				s.shellEnds.Store(true)
+				s.shellMustExit.Store(true)
 			}
 			s.Last.Store(int32(number))
 		case first.IsZero():
@@ -81,10 +81,10 @@ func (s *Signals) Listen(parent context.Context) (ctx context.Context, stop func
 			cancel(Signalled{number})
 		case time.Since(first) > leasetime.DuplicateSignalWindow:
 			ownprocess.Raise(number)
-			Kill() // fallback for systems without signals
+			KillSelf() // fallback for systems without signals
 		}
 	}
-	s.suspensions, s.stopped = make(chan chan struct{}), make(chan struct{})
+	s.suspendRequests, s.stopped = make(chan chan struct{}), make(chan struct{})
 	go func() { // exits when stop closes the received channel
 		defer close(s.stopped)
 		for {
@@ -94,7 +94,7 @@ func (s *Signals) Listen(parent context.Context) (ctx context.Context, stop func
 					return
 				}
 				handle(sig)
-			case suspended := <-s.suspensions:
+			case suspended := <-s.suspendRequests:
 				for range len(received) { // these arrived before the suspension
 					handle(<-received)
 				}
@@ -119,7 +119,7 @@ func (s *Signals) Suspend() (restore func()) {
 	}
 	suspended := make(chan struct{})
 	select {
-	case s.suspensions <- suspended:
+	case s.suspendRequests <- suspended:
 		<-suspended
 	case <-s.stopped:
 		s.Suspended.Add(1)
@@ -130,7 +130,7 @@ func (s *Signals) Suspend() (restore func()) {
 // AreLeftToChild reports whether the interactive shell can leave a signal to the running child process. It
 // cannot if the signal arrived just before the child started, because the child never received it.
 func (s *Signals) AreLeftToChild() bool {
-	return s != nil && s.Suspended.Load() > 1 && !s.shellEnds.Load() // one suspension is the shell's own, so a second belongs to a child
+	return s != nil && s.Suspended.Load() > 1 && !s.shellMustExit.Load() // one suspension is the shell's own, so a second belongs to a child
 }
 
 // OutlastReloads treats SIGHUP as a request to reload configuration until restore is called. The signal then
@@ -141,12 +141,12 @@ func (s *Signals) OutlastReloads() (restore func()) {
 		return func() {}
 	}
 	s.hadTerminal.Store(hasTerminal())
-	s.reloads.Add(1)
-	return func() { s.reloads.Add(-1) }
+	s.reloadModeCount.Add(1)
+	return func() { s.reloadModeCount.Add(-1) }
 }
 
 func (s *Signals) isReload() bool {
-	return s.reloads.Load() > 0 && (!s.hadTerminal.Load() || hasTerminal())
+	return s.reloadModeCount.Load() > 0 && (!s.hadTerminal.Load() || hasTerminal())
 }
 
 // hasTerminal reports whether this process has a controlling terminal that is not hung up.
@@ -161,9 +161,9 @@ func hasTerminal() bool {
 // TwoSteps implements a worker's two-step shutdown. The first signal cancels acceptCtx, so that no new work
 // starts. A later signal cancels ctx, which aborts the work in progress. stop restores normal signal
 // handling.
-func (s *Signals) TwoSteps(parent context.Context, onMessage func(string)) (ctx, begin context.Context, stop func()) {
+func (s *Signals) TwoSteps(parent context.Context, onMessage func(string)) (ctx, acceptCtx context.Context, stop func()) {
 	ctx, cancel := context.WithCancelCause(parent)
-	begin, stopNewWork := context.WithCancel(ctx)
+	acceptCtx, stopNewWork := context.WithCancel(ctx)
 	received := make(chan os.Signal, 4)
 	if s != nil {
 		signal.Notify(received, terminationSignals()...)
@@ -172,27 +172,27 @@ func (s *Signals) TwoSteps(parent context.Context, onMessage func(string)) (ctx,
 	done := make(chan struct{})
 	go func() { // exits when stop closes the received channel
 		defer close(done)
-		var same <-chan time.Time // until it fires, further signals count as duplicates of the first
-		for asked := false; ; {
+		var duplicateWindow <-chan time.Time // until it fires, further signals count as duplicates of the first
+		for draining := false; ; {
 			select {
 			case sig, ok := <-received:
 				number, _ := sig.(syscall.Signal)
 				switch {
 				case !ok:
 					return
-				case !asked:
-					asked, same = true, time.After(leasetime.DuplicateSignalWindow)
+				case !draining:
+					draining, duplicateWindow = true, time.After(leasetime.DuplicateSignalWindow)
 					stopNewWork()
-				case same == nil:
+				case duplicateWindow == nil:
 					cancel(Signalled{number})
 				}
-			case <-same:
-				same = nil
+			case <-duplicateWindow:
+				duplicateWindow = nil
 				onMessage("shutting down after the running commands finish; another signal ends them")
 			}
 		}
 	}()
-	return ctx, begin, func() {
+	return ctx, acceptCtx, func() {
 		restore()
 		signal.Stop(received)
 		close(received)

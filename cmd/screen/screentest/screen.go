@@ -24,10 +24,10 @@ import (
 // Screen is an emulated terminal with a program running on it.
 type Screen struct {
 	*ptytest.Terminal
-	t      testing.TB
-	vt     *vt.SafeEmulator
-	shown  int // bytes of output that the emulator has processed
-	answer sync.WaitGroup
+	t              testing.TB
+	vt             *vt.SafeEmulator
+	processedBytes int // bytes of output that the emulator has processed
+	replyForwarder sync.WaitGroup
 }
 
 // Start runs cmd on an emulated terminal of the given size.
@@ -35,7 +35,7 @@ func Start(t testing.TB, cmd *exec.Cmd, columns, rows int) *Screen {
 	t.Helper()
 	s := &Screen{t: t, vt: vt.NewSafeEmulator(columns, rows)}
 	s.Terminal = ptytest.StartSized(t, cmd, uint16(rows), uint16(columns))
-	s.answer.Go(func() { // forwards the emulator's replies to terminal queries until it is closed
+	s.replyForwarder.Go(func() { // forwards the emulator's replies to terminal queries until it is closed
 		b := make([]byte, 256)
 		for {
 			n, err := s.vt.Read(b)
@@ -50,7 +50,7 @@ func Start(t testing.TB, cmd *exec.Cmd, columns, rows int) *Screen {
 			t.Log("the screen shows:\n" + s.Text())
 		}
 		_ = s.vt.Close()
-		s.answer.Wait()
+		s.replyForwarder.Wait()
 	})
 	return s
 }
@@ -58,8 +58,8 @@ func Start(t testing.TB, cmd *exec.Cmd, columns, rows int) *Screen {
 // Text returns the screen contents without trailing spaces.
 func (s *Screen) Text() string {
 	seen := s.Seen()
-	_, _ = s.vt.Write([]byte(seen[s.shown:])) // it cannot fail
-	s.shown = len(seen)
+	_, _ = s.vt.Write([]byte(seen[s.processedBytes:])) // it cannot fail
+	s.processedBytes = len(seen)
 	lines := strings.Split(s.vt.String(), "\n")
 	for i, line := range lines {
 		lines[i] = strings.TrimRight(line, " \r")

@@ -22,18 +22,18 @@ func (l *Loader) Client() (*Client, error) {
 	c := &Client{loader: l, byName: make(map[string]Setting)}
 	warned := make(map[string]bool) // warn once per file: a Kafka broker has many such keys for its own listeners
 	for _, s := range l.Settings {
-		key, ours := cutPrefix(s.Key)
+		key, isZooKeeperKey := cutPrefix(s.Key)
 		lower := strings.ToLower(key)
-		switch name := s.clientName(); {
+		switch name := s.clientKey(); {
 		case name != "":
 			s.Value = strings.TrimSpace(s.Value)
 			c.byName[name] = s
-		case !ours && CanonicalKey(key) == "client.secure", !ours && isMalformedTLSKey(s):
-			return nil, s.errorf("it does not turn TLS on: want a line %sclient.secure=true", prefix)
-		case !ours && IsSecurityKey(key) && !warned[s.File]:
+		case !isZooKeeperKey && CanonicalKey(key) == "client.secure", !isZooKeeperKey && isMalformedTLSKey(s):
+			return nil, s.errorf("it does not turn TLS on: want a line %sclient.secure=true", zookeeperPrefix)
+		case !isZooKeeperKey && IsSecurityKey(key) && !warned[s.File]:
 			warned[s.File] = true
-			c.warn(s, "no effect, as in Java: the keys of ZooKeeper's client begin with %q", prefix)
-		case !ours, slices.Contains(ignoredKeys(), lower), strings.HasPrefix(lower, "ssl.quorum."):
+			c.warn(s, "no effect, as in Java: the keys of ZooKeeper's client begin with %q", zookeeperPrefix)
+		case !isZooKeeperKey, slices.Contains(ignoredKeys(), lower), strings.HasPrefix(lower, "ssl.quorum."):
 		case IsSecurityKey(key), strings.HasPrefix(lower, "client.sec"):
 			return nil, s.errorf("not a known setting: correct or remove it")
 		case !s.Flag:
@@ -47,7 +47,7 @@ func (l *Loader) Client() (*Client, error) {
 // quote.
 func isMalformedTLSKey(s Setting) bool {
 	lower := strings.ToLower(s.Key)
-	return strings.Contains(lower, prefix+"client.secure") || strings.Contains(lower, prefix+"ssl.client.enable")
+	return strings.Contains(lower, zookeeperPrefix+"client.secure") || strings.Contains(lower, zookeeperPrefix+"ssl.client.enable")
 }
 
 // checkSecurityProperties rejects a java.security.properties file that affects TLS or logins. Other such
@@ -71,7 +71,7 @@ func (c *Client) checkSecurityProperties() error {
 			return Setting{Property: p, File: file}.errorf("Java's security properties are not supported")
 		}
 	}
-	return inFile(file, err)
+	return withFileName(file, err)
 }
 
 func (c *Client) warn(s Setting, format string, args ...any) {
@@ -120,24 +120,24 @@ type Connection struct {
 // Connection returns the client's connection settings. Unset fields have their zero value.
 func (c *Client) Connection() (Connection, error) {
 	conn := Connection{Servers: strings.Join(strings.Fields(c.byName["connect"].Value), "")}
-	session, err := c.number("session.timeout.ms")
+	session, err := c.positiveInt("session.timeout.ms")
 	if err != nil {
 		return conn, err
 	}
 	conn.SessionTimeout = time.Duration(session) * time.Millisecond
-	connect, err := c.number("connection.timeout.ms")
+	connect, err := c.positiveInt("connection.timeout.ms")
 	if err != nil {
 		return conn, err
 	}
 	conn.ConnectTimeout = time.Duration(connect) * time.Millisecond
-	if conn.MaxBuffer, err = c.number("jute.maxbuffer"); err != nil {
+	if conn.MaxBuffer, err = c.positiveInt("jute.maxbuffer"); err != nil {
 		return conn, err
 	}
 	conn.SetACL, err = c.boolean("set.acl", false)
 	return conn, err
 }
 
-func (c *Client) number(name string) (int, error) {
+func (c *Client) positiveInt(name string) (int, error) {
 	s := c.byName[name]
 	if s.Value == "" {
 		return 0, nil

@@ -42,19 +42,19 @@ func (c *Client) Login() (Login, error) {
 		}
 		return login, err
 	}
-	file, found, err := c.section()
+	file, found, err := c.clientSection()
 	if found == nil {
 		return login, err
 	}
 	if len(found.modules) != 1 {
-		return login, inFile(file, errorAt(found.line, "the section has %d login modules: want one", len(found.modules)))
+		return login, withFileName(file, errorAt(found.line, "the section has %d login modules: want one", len(found.modules)))
 	}
-	err = c.module(file, found.modules[0], &login)
-	return login, inFile(file, err)
+	err = c.applyModule(file, found.modules[0], &login)
+	return login, withFileName(file, err)
 }
 
-// section returns the JAAS file name and the client's section in it. The section is nil if there is none.
-func (c *Client) section() (string, *section, error) {
+// clientSection returns the JAAS file name and the client's section in it. The section is nil if there is none.
+func (c *Client) clientSection() (string, *section, error) {
 	files, err := c.jaasFiles()
 	if err != nil {
 		return "", nil, err
@@ -63,7 +63,7 @@ func (c *Client) section() (string, *section, error) {
 	name := cmp.Or(chosen.Value, "Client")
 	for _, f := range slices.Backward(files) {
 		if found, err := findSection(f.sections, name); found != nil || err != nil {
-			return f.name, found, inFile(f.name, err)
+			return f.name, found, withFileName(f.name, err)
 		}
 	}
 	if len(files) == 0 {
@@ -74,7 +74,7 @@ func (c *Client) section() (string, *section, error) {
 	}
 	missing := &Error{File: files[len(files)-1].name, Reason: fmt.Sprintf("it has no section %.60s", name)}
 	if chosen.Value != "" || len(c.loader.jaas) > 0 {
-		missing.Reason += "; " + prefix + "sasl.clientconfig names the section"
+		missing.Reason += "; " + zookeeperPrefix + "sasl.clientconfig names the section"
 		return "", nil, missing
 	}
 	// Only warn, because Kafka's tools are often given a JAAS file that has no section for ZooKeeper.
@@ -96,25 +96,25 @@ func (c *Client) jaasFiles() ([]jaasFile, error) {
 		return nil, err
 	}
 	sections, err := parseJAAS(text)
-	return []jaasFile{{file, sections}}, inFile(file, err)
+	return []jaasFile{{file, sections}}, withFileName(file, err)
 }
 
-// options holds a login module's options by name.
-type options map[string]Setting
+// moduleOptions holds a login module's options by name.
+type moduleOptions map[string]Setting
 
-// module applies a JAAS login module's options to login.
-func (c *Client) module(file string, m module, login *Login) error {
+// applyModule applies a JAAS login module's options to login.
+func (c *Client) applyModule(file string, m module, login *Login) error {
 	known := []string{"debug", "serviceName"} // ZooKeeper reads neither
-	var read func(line int, o options, login *Login) error
+	var read func(line int, o moduleOptions, login *Login) error
 	switch {
-	case m.hasPasswords():
+	case m.isPasswordBased():
 		known = append(known, "username", "password")
-		read = c.passwordModule
+		read = c.applyPasswordModule
 	case m.class == "com.sun.security.auth.module.Krb5LoginModule":
 		known = append(known, "useKeyTab", "keyTab", "principal", "useTicketCache", "ticketCache", "isInitiator",
 			// The rest can be ignored: zooctl never prompts, and rereads its files for each login.
 			"storeKey", "doNotPrompt", "renewTGT", "renewTicket", "refreshKrb5Config", "client", "storePass", "clearPass", "useFirstPass", "tryFirstPass")
-		read = c.kerberosModule
+		read = c.applyKerberosModule
 	default:
 		return errorAt(m.line, "%.100s is not supported: want DigestLoginModule, PlainLoginModule or Sun's Krb5LoginModule", m.class)
 	}
@@ -122,10 +122,10 @@ func (c *Client) module(file string, m module, login *Login) error {
 	if err != nil {
 		return err
 	}
-	o := make(options)
+	o := make(moduleOptions)
 	for _, p := range expanded {
 		o[p.Key] = Setting{Property: p, File: file}
-		isUser := m.hasPasswords() && strings.HasPrefix(p.Key, userPrefix) // tolerate user_NAME options copied from the server's section
+		isUser := m.isPasswordBased() && strings.HasPrefix(p.Key, userPrefix) // tolerate user_NAME options copied from the server's section
 		if !isUser && !slices.Contains(known, p.Key) {
 			return o[p.Key].errorf("not a known option of this module: correct or remove it")
 		}
@@ -133,7 +133,7 @@ func (c *Client) module(file string, m module, login *Login) error {
 	return read(m.line, o, login)
 }
 
-func (c *Client) passwordModule(line int, o options, login *Login) error {
+func (c *Client) applyPasswordModule(line int, o moduleOptions, login *Login) error {
 	fips, err := c.boolean("fips-mode", false)
 	if err != nil {
 		return err
@@ -151,14 +151,14 @@ func (c *Client) passwordModule(line int, o options, login *Login) error {
 	return nil
 }
 
-func (o options) boolean(name string, fallback bool) (bool, error) {
+func (o moduleOptions) boolean(name string, fallback bool) (bool, error) {
 	if s, found := o[name]; found {
 		return s.boolean()
 	}
 	return fallback, nil
 }
 
-func (c *Client) kerberosModule(line int, o options, login *Login) error {
+func (c *Client) applyKerberosModule(line int, o moduleOptions, login *Login) error {
 	useKeytab, err1 := o.boolean("useKeyTab", false)
 	useCache, err2 := o.boolean("useTicketCache", false)
 	initiates, err3 := o.boolean("isInitiator", true)

@@ -33,7 +33,7 @@ func (c *Client) UnusedTLS() error {
 	}
 	for _, name := range tlsKeys() {
 		if s := c.byName[name]; s.Value != "" && name != "ssl.clientAuth" {
-			return s.errorf("TLS is off without %sclient.secure=true", prefix)
+			return s.errorf("TLS is off without %sclient.secure=true", zookeeperPrefix)
 		}
 	}
 	return nil
@@ -44,17 +44,17 @@ func (c *Client) TLS() (t TLS, err error) {
 	if err := c.rejectUnsupportedTLS(); err != nil {
 		return t, err
 	}
-	if t.Key, err = c.store("ssl.keyStore."); err != nil {
+	if t.Key, err = c.storeWithPrefix("ssl.keyStore."); err != nil {
 		return t, err
 	}
 	if s := c.firstSet("javax.net.ssl.keyStore"); s.Value != "" && t.Key.File == "" {
-		c.warn(s, "no effect, as in Java: %sssl.keyStore.location names the client's key", prefix)
+		c.warn(s, "no effect, as in Java: %sssl.keyStore.location names the client's key", zookeeperPrefix)
 	}
-	if t.Trust, err = c.store("ssl.trustStore."); err != nil {
+	if t.Trust, err = c.storeWithPrefix("ssl.trustStore."); err != nil {
 		return t, err
 	}
 	if t.Trust.File == "" {
-		t.Trust, err = c.storeOf("javax.net.ssl.trustStore", "javax.net.ssl.trustStoreType", "javax.net.ssl.trustStorePassword", "")
+		t.Trust, err = c.storeFromKeys("javax.net.ssl.trustStore", "javax.net.ssl.trustStoreType", "javax.net.ssl.trustStorePassword", "")
 	}
 	if err != nil {
 		return t, err
@@ -92,12 +92,12 @@ func (c *Client) rejectUnsupportedTLS() error {
 	return nil
 }
 
-func (c *Client) store(group string) (Store, error) {
-	return c.storeOf(group+"location", group+"type", group+"password", group+"passwordPath")
+func (c *Client) storeWithPrefix(group string) (Store, error) {
+	return c.storeFromKeys(group+"location", group+"type", group+"password", group+"passwordPath")
 }
 
 // storeFromKeys builds a Store. The arguments are the names of the settings that hold its fields.
-func (c *Client) storeOf(file, kind, password, passwordFile string) (Store, error) {
+func (c *Client) storeFromKeys(file, kind, password, passwordFile string) (Store, error) {
 	if c.byName[file].Value == "" {
 		return Store{}, nil
 	}

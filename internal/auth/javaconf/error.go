@@ -31,8 +31,8 @@ func errorAt(line int, format string, args ...any) error {
 	return &Error{Line: line, Reason: fmt.Sprintf(format, args...)}
 }
 
-// inFile adds the file name to err if it is an [*Error] without one.
-func inFile(file string, err error) error {
+// withFileName adds the file name to err if it is an [*Error] without one.
+func withFileName(file string, err error) error {
 	if bad, ok := errors.AsType[*Error](err); ok && bad.File == "" {
 		bad.File = file
 	}

@@ -22,7 +22,7 @@ func flagVariables(roleVar string) []string {
 func (l *Loader) AddEnvironment(roleVar string) error {
 	for _, name := range flagVariables(roleVar) {
 		if err := l.addVariable(name, l.Getenv(name), Setting{File: name}); err != nil {
-			return inFile(name, err)
+			return withFileName(name, err)
 		}
 	}
 	return nil
@@ -34,7 +34,7 @@ func (l *Loader) addVariable(name, value string, origin Setting) error {
 	words := strings.Fields(value)
 	if strings.HasSuffix(name, "_OPTIONS") {
 		var err error
-		if words, err = quotedWords(value, false); err != nil {
+		if words, err = splitQuotedWords(value, false); err != nil {
 			return err
 		}
 	}
@@ -52,7 +52,7 @@ func (l *Loader) addVariable(name, value string, origin Setting) error {
 			return err
 		}
 		if err := l.addFlagFile(file, text); err != nil {
-			return inFile(file, err)
+			return withFileName(file, err)
 		}
 	}
 	return nil
@@ -69,9 +69,9 @@ func flagFileOf(word string) (file string, named bool) {
 // addFlagFile adds the flags in a JVM argument file, as used by 'java @FILE'.
 func (l *Loader) addFlagFile(file, text string) error {
 	line := 0
-	for natural := range strings.Lines(text) {
+	for physicalLine := range strings.Lines(text) {
 		line++
-		words, err := quotedWords(natural, true)
+		words, err := splitQuotedWords(physicalLine, true)
 		if err != nil {
 			return errorAt(line, "%v", err)
 		}
@@ -101,7 +101,7 @@ func (l *Loader) addFlag(word string, s Setting) error {
 	key, _, hasValue := strings.Cut(word, "=")
 	key = strings.TrimLeftFunc(key, func(r rune) bool { return !unicode.IsLetter(r) })
 	s.Key = strings.TrimLeft(key, "Dd")
-	if hasValue && (strings.HasPrefix(s.Key, prefix) || strings.HasPrefix(s.Key, "java.security.")) {
+	if hasValue && (strings.HasPrefix(s.Key, zookeeperPrefix) || strings.HasPrefix(s.Key, "java.security.")) {
 		return s.errorf("its flag does not begin with -D")
 	}
 	return nil
@@ -109,7 +109,7 @@ func (l *Loader) addFlag(word string, s Setting) error {
 
 // splitQuotedWords splits text at whitespace outside quotes. If isFile is true, the rules for JVM argument
 // files also apply: # begins a comment, and a backslash within quotes is an escape.
-func quotedWords(text string, isFile bool) ([]string, error) {
+func splitQuotedWords(text string, isFile bool) ([]string, error) {
 	var words []string
 	var b strings.Builder
 	var quote byte
@@ -145,8 +145,8 @@ func quotedWords(text string, isFile bool) ([]string, error) {
 	return words, nil
 }
 
-// isFlags reports whether the first non-comment line begins with a flag.
-func isFlags(text string) bool {
+// looksLikeFlagFile reports whether the first non-comment line begins with a flag.
+func looksLikeFlagFile(text string) bool {
 	for line := range strings.Lines(text) {
 		line = strings.TrimSpace(line)
 		if line != "" && line[0] != '#' {

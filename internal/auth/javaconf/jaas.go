@@ -35,7 +35,7 @@ func parseJAAS(text string) ([]section, error) {
 		if err := s.expect("{"); err != nil {
 			return nil, err
 		}
-		if found.modules, err = s.modules(); err != nil {
+		if found.modules, err = s.parseModules(); err != nil {
 			return nil, err
 		}
 		if err := s.expect(";"); err != nil {
@@ -45,15 +45,15 @@ func parseJAAS(text string) ([]section, error) {
 	}
 }
 
-// modules reads the part of a section between the braces.
-func (s *jaasScanner) modules() ([]module, error) {
+// parseModules reads the part of a section between the braces.
+func (s *jaasScanner) parseModules() ([]module, error) {
 	var all []module
 	for {
 		class, err := s.next()
 		switch {
 		case err != nil:
 			return nil, err
-		case class.is("}"):
+		case class.isPunctuation("}"):
 			return all, nil
 		case class.kind == endOfText:
 			return nil, errorAt(s.line, "a section does not end")
@@ -63,12 +63,12 @@ func (s *jaasScanner) modules() ([]module, error) {
 		switch {
 		case err != nil:
 			return nil, err
-		case flag.is("="):
+		case flag.isPunctuation("="):
 			return nil, errorAt(m.line, "an option stands outside a module: only the last option ends with a semicolon")
 		case !slices.Contains([]string{"required", "requisite", "sufficient", "optional"}, strings.ToLower(flag.text)):
 			return nil, errorAt(m.line, "a module is a class and one of required, requisite, sufficient and optional")
 		}
-		if m.options, err = s.options(); err != nil {
+		if m.options, err = s.parseOptions(); err != nil {
 			return nil, err
 		}
 		all = append(all, m)
@@ -76,14 +76,14 @@ func (s *jaasScanner) modules() ([]module, error) {
 }
 
 // parseOptions parses a login module's NAME=VALUE options, up to and including the semicolon.
-func (s *jaasScanner) options() ([]Property, error) {
+func (s *jaasScanner) parseOptions() ([]Property, error) {
 	var all []Property
 	for {
 		name, err := s.next()
 		switch {
 		case err != nil:
 			return nil, err
-		case name.is(";"):
+		case name.isPunctuation(";"):
 			return all, nil
 		case name.kind != word:
 			return nil, errorAt(s.line, "a module does not end with a semicolon")

@@ -10,7 +10,7 @@ import (
 // expand replaces each ${PROPERTY} in the values of options, as Java does when it reads a JAAS file.
 func (m module) expand(system map[string]string) ([]Property, error) {
 	var all []Property
-	room := MaxFile
+	bytesLeft := MaxFile
 	for _, option := range m.options {
 		var b strings.Builder
 		rest := option.Value
@@ -27,7 +27,7 @@ func (m module) expand(system map[string]string) ([]Property, error) {
 			if !found {
 				return nil, errorAt(option.Line, "%.60s: ${%.60s} has no value: set it with a -D flag", option.Key, name)
 			}
-			if room -= len(value); room < 0 {
+			if bytesLeft -= len(value); bytesLeft < 0 {
 				return nil, errorAt(option.Line, "the options expand to more than %d bytes", MaxFile)
 			}
 			b.WriteString(before + value)

@@ -15,7 +15,7 @@ type token struct {
 	text string
 }
 
-func (t token) is(text string) bool { return t.kind == punctuation && t.text == text }
+func (t token) isPunctuation(text string) bool { return t.kind == punctuation && t.text == text }
 
 // jaasScanner tokenizes a JAAS file.
 type jaasScanner struct {
@@ -25,14 +25,14 @@ type jaasScanner struct {
 
 func (s *jaasScanner) expect(text string) error {
 	got, err := s.next()
-	if err == nil && !got.is(text) {
+	if err == nil && !got.isPunctuation(text) {
 		return errorAt(s.line, "%q is missing", text)
 	}
 	return err
 }
 
 func (s *jaasScanner) next() (token, error) {
-	if err := s.skip(); err != nil || s.text == "" {
+	if err := s.skipSpaceAndComments(); err != nil || s.text == "" {
 		return token{}, err
 	}
 	switch c := s.text[0]; {
@@ -40,7 +40,7 @@ func (s *jaasScanner) next() (token, error) {
 		s.text = s.text[1:]
 		return token{punctuation, string(c)}, nil
 	case c == '"' || c == '\'':
-		return s.quoted(c)
+		return s.scanQuoted(c)
 	}
 	end := 1
 	for end < len(s.text) && !endsWord(s.text[end:]) {
@@ -58,7 +58,7 @@ func endsWord(rest string) bool {
 	return rest[0] <= ' ' || strings.IndexByte(`{};="'`, rest[0]) >= 0 || strings.HasPrefix(rest, "//") || strings.HasPrefix(rest, "/*")
 }
 
-func (s *jaasScanner) quoted(quote byte) (token, error) {
+func (s *jaasScanner) scanQuoted(quote byte) (token, error) {
 	var b strings.Builder
 	for rest := s.text[1:]; rest != ""; {
 		c := rest[0]
@@ -98,8 +98,8 @@ func writeEscape(b *strings.Builder, rest string) string {
 	return rest[1:]
 }
 
-// skip skips blanks and comments.
-func (s *jaasScanner) skip() error {
+// skipSpaceAndComments skips blanks and comments.
+func (s *jaasScanner) skipSpaceAndComments() error {
 	for s.text != "" {
 		end := 1
 		switch {

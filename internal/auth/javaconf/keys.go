@@ -5,8 +5,8 @@ import (
 	"strings"
 )
 
-// prefix is the prefix of ZooKeeper's property keys. It is omitted in zoo.cfg.
-const prefix = "zookeeper."
+// zookeeperPrefix is the prefix of ZooKeeper's property keys. It is omitted in zoo.cfg.
+const zookeeperPrefix = "zookeeper."
 
 const keyJAAS = "java.security.auth.login.config"
 
@@ -90,26 +90,26 @@ func IsSecurityKey(key string) bool {
 // clientKey returns the key under which [Client] stores the setting. A ZooKeeper key is converted to its
 // canonical spelling without the prefix, and a key in jvmKeys is unchanged. The result is "" if the setting
 // does not affect clients.
-func (s Setting) clientName() string {
+func (s Setting) clientKey() string {
 	if slices.Contains(jvmKeys(), s.Key) {
 		return s.Key
 	}
-	key, ours := cutPrefix(s.Key)
-	if key = CanonicalKey(key); ours && IsClientKey(key) {
+	key, isZooKeeperKey := cutPrefix(s.Key)
+	if key = CanonicalKey(key); isZooKeeperKey && IsClientKey(key) {
 		return key
 	}
 	return ""
 }
 
 func (s Setting) isForClient() bool {
-	_, ours := cutPrefix(s.Key)
-	return ours || s.clientName() != ""
+	_, isZooKeeperKey := cutPrefix(s.Key)
+	return isZooKeeperKey || s.clientKey() != ""
 }
 
 // cutPrefix removes "zookeeper." from the start of key, ignoring case.
 func cutPrefix(key string) (rest string, found bool) {
-	if len(key) < len(prefix) || !strings.EqualFold(key[:len(prefix)], prefix) {
+	if len(key) < len(zookeeperPrefix) || !strings.EqualFold(key[:len(zookeeperPrefix)], zookeeperPrefix) {
 		return key, false
 	}
-	return key[len(prefix):], true
+	return key[len(zookeeperPrefix):], true
 }

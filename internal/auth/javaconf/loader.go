@@ -43,12 +43,12 @@ type jaasFile struct {
 
 // readFile reads a text file and converts its line endings to \n. referrer is the setting that refers to the
 // file, if any, for error messages.
-func (l *Loader) readFile(file string, by Setting) (string, error) {
+func (l *Loader) readFile(file string, referrer Setting) (string, error) {
 	text, err := l.Read(file)
 	if err != nil {
 		bad := &Error{File: file, Reason: err.Error()}
-		if by.Key != "" {
-			bad = by.errorf("%s: %v", file, err)
+		if referrer.Key != "" {
+			bad = referrer.errorf("%s: %v", file, err)
 		}
 		bad.Err = err
 		return "", bad
@@ -69,7 +69,7 @@ func (l *Loader) AddProperties(file string) error {
 	if isJAAS(text) {
 		return &Error{File: file, Reason: "a JAAS file, not a properties file: name it with -D" + keyJAAS}
 	}
-	return inFile(file, l.addProperties(file, text))
+	return withFileName(file, l.addProperties(file, text))
 }
 
 func (l *Loader) addProperties(file, text string) error {
@@ -94,10 +94,10 @@ func (l *Loader) AddFile(file string) error {
 	case isJAAS(text):
 		sections, err := parseJAAS(text)
 		l.jaas = append(l.jaas, jaasFile{file, sections})
-		return inFile(file, err)
+		return withFileName(file, err)
 	case isScript(text):
 		err = l.addScript(file, text)
-	case isFlags(text):
+	case looksLikeFlagFile(text):
 		err = l.addFlagFile(file, text)
 	default:
 		err = l.addProperties(file, text)
@@ -105,7 +105,7 @@ func (l *Loader) AddFile(file string) error {
 	added := l.Settings[before:]
 	switch {
 	case err != nil:
-		return inFile(file, err)
+		return withFileName(file, err)
 	case slices.ContainsFunc(added, func(s Setting) bool { return s.Key == "dataDir" }):
 		return &Error{File: file, Reason: "the file configures a server: specify a client's configuration files"}
 	case !slices.ContainsFunc(added, Setting.isForClient):

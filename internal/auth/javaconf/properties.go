@@ -53,20 +53,20 @@ func (s *scanner) next() bool {
 	var b strings.Builder
 	joined := false
 	for s.rest != "" {
-		natural := s.physicalLine()
-		natural = strings.TrimLeft(natural, blanks)
+		physicalLine := s.physicalLine()
+		physicalLine = strings.TrimLeft(physicalLine, blanks)
 		if !joined {
-			if natural == "" || natural[0] == '#' || natural[0] == '!' {
+			if physicalLine == "" || physicalLine[0] == '#' || physicalLine[0] == '!' {
 				continue
 			}
 			s.start = s.line
 		}
-		if body, ok := cutContinuation(natural); ok {
+		if body, ok := cutContinuation(physicalLine); ok {
 			b.WriteString(body)
 			joined = true
 			continue
 		}
-		b.WriteString(natural)
+		b.WriteString(physicalLine)
 		if b.Len() == 0 { // the logical line contained only a continuation backslash
 			joined = false
 			continue

@@ -32,12 +32,12 @@ func isFlagVariable(name string) bool {
 type variable struct {
 	value   string
 	line    int
-	unknown error // set if the value cannot be determined without running a shell
+	evalErr error // set if the value cannot be determined without running a shell
 }
 
-// script parses the variable assignments in a shell script. It executes nothing, because importing a settings
+// scriptParser parses the variable assignments in a shell script. It executes nothing, because importing a settings
 // file must be safe.
-type script struct {
+type scriptParser struct {
 	text            string
 	line            int
 	expansionBudget int // bytes that expansions may still add
@@ -47,18 +47,18 @@ type script struct {
 
 // addScript adds the client JVM flags that a shell script assigns to variables such as CLIENT_JVMFLAGS.
 func (l *Loader) addScript(file, text string) error {
-	s := script{text: text, line: 1, expansionBudget: MaxFile, getenv: l.Getenv, variables: map[string]variable{
+	s := scriptParser{text: text, line: 1, expansionBudget: MaxFile, getenv: l.Getenv, variables: map[string]variable{
 		"ZOOCFGDIR": {value: filepath.Dir(file)}, // Apache's scripts read java.env from this directory
 	}}
 	for s.text != "" {
-		if err := s.statement(); err != nil {
-			return needsShell(s.line, err)
+		if err := s.parseStatement(); err != nil {
+			return needsShellError(s.line, err)
 		}
 	}
 	for _, name := range flagVariables(ClientFlags) {
 		v := s.variables[name]
-		if v.unknown != nil {
-			return needsShell(v.line, v.unknown)
+		if v.evalErr != nil {
+			return needsShellError(v.line, v.evalErr)
 		}
 		if err := l.addVariable(name, v.value, Setting{File: file, Property: Property{Line: v.line}}); err != nil {
 			return err
@@ -67,26 +67,26 @@ func (l *Loader) addScript(file, text string) error {
 	return nil
 }
 
-func needsShell(line int, why error) error {
+func needsShellError(line int, why error) error {
 	return errorAt(line, "%v; evaluate the script in a shell and pass the resulting flags instead: <(. FILE; echo $KAFKA_OPTS $CLIENT_JVMFLAGS $JVMFLAGS)", why)
 }
 
 // parseStatement records the variable assignments up to the next newline or semicolon. Any command other than
 // export is an error.
-func (s *script) statement() error {
+func (s *scriptParser) parseStatement() error {
 	exports := false
 	last := ""
 	for s.skipBlanks() {
 		line := s.line
-		word, err := s.word()
+		word, err := s.parseWord()
 		if err != nil {
 			return err
 		}
 		name, value, assigns := strings.Cut(word.value, "=")
 		name, appends := strings.CutSuffix(name, "+")
 		switch {
-		case assigns && isName(name):
-			v := variable{value: value, line: line, unknown: word.unknown}
+		case assigns && isVariableName(name):
+			v := variable{value: value, line: line, evalErr: word.evalErr}
 			if appends {
 				v = s.variables[name].concat(v)
 			}
@@ -94,7 +94,7 @@ func (s *script) statement() error {
 			last = name
 		case word.value == "export":
 			exports = true
-		case exports && isName(word.value):
+		case exports && isVariableName(word.value):
 		case last != "" && strings.HasPrefix(word.value, "-"): // systemd and Docker environment files allow unquoted spaces
 			word.value = " " + word.value
 			word.line = line
@@ -113,14 +113,14 @@ var errTooLarge = errors.New("the expanded variables are too large")
 
 func (v variable) concat(more variable) variable {
 	more.value = v.value + more.value
-	if v.unknown != nil {
-		more.unknown = v.unknown
+	if v.evalErr != nil {
+		more.evalErr = v.evalErr
 	}
 	return more
 }
 
 // skipBlanks skips whitespace and comments, and reports whether the statement has another word.
-func (s *script) skipBlanks() bool {
+func (s *scriptParser) skipBlanks() bool {
 	for s.text != "" {
 		switch c := s.text[0]; {
 		case c == '\n' || c == ';':
@@ -140,15 +140,15 @@ func (s *script) skipBlanks() bool {
 	return false
 }
 
-func (s *script) consume(n int) string {
+func (s *scriptParser) consume(n int) string {
 	taken := s.text[:n]
 	s.text = s.text[n:]
 	s.line += strings.Count(taken, "\n")
 	return taken
 }
 
-// word reads a word, without its quotes and with its variables expanded.
-func (s *script) word() (variable, error) {
+// parseWord reads a word, without its quotes and with its variables expanded.
+func (s *scriptParser) parseWord() (variable, error) {
 	var b strings.Builder
 	var unknown error
 	var quote byte
@@ -165,9 +165,9 @@ func (s *script) word() (variable, error) {
 		case c == '`', c == '$' && strings.HasPrefix(s.text, "("), quote == 0 && strings.IndexByte("&|<>()", c) >= 0:
 			return variable{}, errors.New("shell commands are not supported")
 		case c == '$':
-			v := s.expansion()
-			if v.unknown != nil {
-				unknown = v.unknown
+			v := s.parseExpansion()
+			if v.evalErr != nil {
+				unknown = v.evalErr
 			}
 			if s.expansionBudget -= len(v.value); s.expansionBudget < 0 {
 				return variable{}, errTooLarge
@@ -180,11 +180,11 @@ func (s *script) word() (variable, error) {
 	if quote != 0 {
 		return variable{}, errors.New("a quote does not end")
 	}
-	return variable{value: b.String(), unknown: unknown}, nil
+	return variable{value: b.String(), evalErr: unknown}, nil
 }
 
-// expansion reads what follows a dollar sign: NAME, {NAME} or {NAME:-DEFAULT}.
-func (s *script) expansion() variable {
+// parseExpansion reads what follows a dollar sign: NAME, {NAME} or {NAME:-DEFAULT}.
+func (s *scriptParser) parseExpansion() variable {
 	if !strings.HasPrefix(s.text, "{") {
 		name := s.consume(nameLength(s.text))
 		if name == "" {
@@ -195,11 +195,11 @@ func (s *script) expansion() variable {
 	inner, _, _ := strings.Cut(s.text[1:], "}")
 	s.consume(min(len(inner)+2, len(s.text)))
 	name, fallback, hasFallback := strings.Cut(inner, ":-")
-	if !isName(name) || strings.ContainsAny(fallback, "$`\"'\\") {
-		return variable{unknown: errors.New("this form of ${…} is not supported")}
+	if !isVariableName(name) || strings.ContainsAny(fallback, "$`\"'\\") {
+		return variable{evalErr: errors.New("this form of ${…} is not supported")}
 	}
 	v := s.lookUp(name)
-	if hasFallback && v.value == "" && s.variables[name].unknown == nil {
+	if hasFallback && v.value == "" && s.variables[name].evalErr == nil {
 		return variable{value: fallback}
 	}
 	return v
@@ -207,7 +207,7 @@ func (s *script) expansion() variable {
 
 // lookUp returns a variable from the script, falling back to the environment. Variables that hold JVM flags
 // never come from the environment.
-func (s *script) lookUp(name string) variable {
+func (s *scriptParser) lookUp(name string) variable {
 	if v, found := s.variables[name]; found || isFlagVariable(name) {
 		return v
 	}
@@ -217,10 +217,10 @@ func (s *script) lookUp(name string) variable {
 	if name != strings.ToUpper(name) { // hide the name: it may be part of a password that contains a dollar sign
 		name = "…"
 	}
-	return variable{unknown: fmt.Errorf("$%.60s is not set", name)}
+	return variable{evalErr: fmt.Errorf("$%.60s is not set", name)}
 }
 
-func isName(text string) bool { return text != "" && nameLength(text) == len(text) }
+func isVariableName(text string) bool { return text != "" && nameLength(text) == len(text) }
 
 func nameLength(text string) int {
 	rest := strings.TrimLeftFunc(text, func(r rune) bool {

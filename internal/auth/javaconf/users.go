@@ -9,9 +9,9 @@ import (
 // userPrefix is the prefix of the JAAS options that define a server's users: user_NAME="PASSWORD".
 const userPrefix = "user_"
 
-// hasPasswords reports whether a module configures SASL DIGEST-MD5. ZooKeeper also accepts Kafka's
+// isPasswordBased reports whether a module configures SASL DIGEST-MD5. ZooKeeper also accepts Kafka's
 // PlainLoginModule for that.
-func (m module) hasPasswords() bool {
+func (m module) isPasswordBased() bool {
 	return strings.HasSuffix(m.class, ".DigestLoginModule") || strings.HasSuffix(m.class, ".PlainLoginModule")
 }
 
@@ -28,7 +28,7 @@ func Users(text, name string, system map[string]string) (map[string]string, erro
 	}
 	users := make(map[string]string)
 	for _, m := range found.modules {
-		if !m.hasPasswords() {
+		if !m.isPasswordBased() {
 			return nil, errorAt(m.line, "%.100s is not supported: only the users of a DigestLoginModule or a PlainLoginModule are", m.class)
 		}
 		options, err := m.expand(system)

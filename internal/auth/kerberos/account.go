@@ -39,12 +39,12 @@ func accountOf(name accountKey) *account {
 
 // tgt returns a ticket-granting ticket. It logs in if there is no ticket or half of the ticket's lifetime has
 // passed. It never retries keys that the KDC has rejected.
-func (a *account) tgt(ctx context.Context, k kdcs, keys *keys) (credential, error) {
+func (a *account) tgt(ctx context.Context, k kdcClient, keys *clientKeys) (credential, error) {
 	select {
 	case a.loginSem <- struct{}{}:
 		defer func() { <-a.loginSem }()
 	case <-ctx.Done():
-		return credential{}, noKDC("no KDC of the realm %s answers in time; check the KDC and its address in krb5.conf", keys.client.Realm)
+		return credential{}, noKDCErrorf("no KDC of the realm %s answers in time; check the KDC and its address in krb5.conf", keys.client.Realm)
 	}
 	s := a.load()
 	if time.Now().Before(s.renewAt) {
@@ -55,7 +55,7 @@ func (a *account) tgt(ctx context.Context, k kdcs, keys *keys) (credential, erro
 	}
 	tgt, err := k.login(ctx, keys)
 	if err == nil {
-		s.tgt, s.renewAt = tgt, halfway(tgt.End)
+		s.tgt, s.renewAt = tgt, halfwayTo(tgt.End)
 	} else if errors.Is(err, errKeyRefused) {
 		s.keyErr = err
 	}

@@ -30,7 +30,7 @@ type cache struct {
 
 // cacheCollection is a Kerberos cache collection (DIR, KEYRING or KCM): a user's ticket caches, one per
 // principal.
-type collection interface {
+type cacheCollection interface {
 	// primary returns the name of the cache that kinit or kswitch has chosen.
 	primary() (string, error)
 	names() []string
@@ -38,11 +38,13 @@ type collection interface {
 }
 
 // defaultCache returns the name of the ticket cache to use if KRB5CCNAME is not set.
-func (p profile) defaultCache() string { return p.path("default_ccache_name", "/tmp/krb5cc_%{uid}") }
+func (p profile) defaultCache() string {
+	return p.pathSetting("default_ccache_name", "/tmp/krb5cc_%{uid}")
+}
 
-// path returns a [libdefaults] setting, or fallback if it is not set, with MIT's parameters such as %{uid}
+// pathSetting returns a [libdefaults] setting, or fallback if it is not set, with MIT's parameters such as %{uid}
 // expanded.
-func (p profile) path(setting, fallback string) string {
+func (p profile) pathSetting(setting, fallback string) string {
 	uid := strconv.Itoa(os.Getuid())
 	return strings.NewReplacer(
 		"%{uid}", uid, "%{USERID}", uid, "%{euid}", strconv.Itoa(os.Geteuid()), "%{TEMP}", os.TempDir(),
@@ -53,7 +55,7 @@ func (p profile) path(setting, fallback string) string {
 // loadCache reads client's ticket cache. A zero client matches any principal. name has the syntax of
 // KRB5CCNAME.
 func (p profile) loadCache(ctx context.Context, name string, client principal) (c *cache, err error) {
-	switch kind, rest := splitType(name); {
+	switch kind, rest := splitCacheName(name); {
 	case kind == "FILE":
 		c, err = readCache(rest)
 	case kind == "DIR" && strings.HasPrefix(rest, ":"):
@@ -63,23 +65,23 @@ func (p profile) loadCache(ctx context.Context, name string, client principal) (
 	case kind == "KEYRING":
 		c, err = loadKeyring(rest, client)
 	case kind == "KCM":
-		c, err = loadKCM(ctx, p.path("kcm_socket", kcmSocket), rest, client)
+		c, err = loadKCM(ctx, p.pathSetting("kcm_socket", kcmSocket), rest, client)
 	default:
-		err = unsupportedCache(kind)
+		err = unsupportedCacheError(kind)
 	}
 	if err == nil && !client.matches(c.client) {
-		return nil, failure("the ticket cache %s belongs to %s; run %s %s", c.name, c.client, kinit(runtime.GOOS, c.name), client)
+		return nil, loginErrorf("the ticket cache %s belongs to %s; run %s %s", c.name, c.client, kinitCommand(runtime.GOOS, c.name), client)
 	}
 	return c, err
 }
 
-func unsupportedCache(kind string) *Error {
-	return failure("ticket caches of type %s are not supported here; export KRB5CCNAME=FILE:/tmp/krb5cc_%d and run kinit again, or use a keytab", kind, os.Getuid())
+func unsupportedCacheError(kind string) *Error {
+	return loginErrorf("ticket caches of type %s are not supported here; export KRB5CCNAME=FILE:/tmp/krb5cc_%d and run kinit again, or use a keytab", kind, os.Getuid())
 }
 
 // chooseCache reads the named cache from a collection. If name is empty, it reads client's cache, falling
 // back to the primary cache.
-func chooseCache(all collection, name string, client principal) (*cache, error) {
+func chooseCache(all cacheCollection, name string, client principal) (*cache, error) {
 	if name != "" {
 		return all.read(name)
 	}
@@ -99,25 +101,25 @@ func chooseCache(all collection, name string, client principal) (*cache, error) 
 	return primary, err
 }
 
-// kinit returns the command to suggest for filling a cache. On macOS it needs -c, because the default cache
+// kinitCommand returns the command to suggest for filling a cache. On macOS it needs -c, because the default cache
 // type there (API) can be read only by system libraries.
-func kinit(system, cache string) string {
+func kinitCommand(system, cache string) string {
 	if system == "darwin" {
 		return "kinit -c " + cache
 	}
 	return "kinit"
 }
 
-func missingCache(name string) *Error {
-	return failure("there is no ticket cache %s; run %s, or use a keytab with --auth kerberos:@KEYTAB", name, kinit(runtime.GOOS, name))
+func missingCacheError(name string) *Error {
+	return loginErrorf("there is no ticket cache %s; run %s, or use a keytab with --auth kerberos:@KEYTAB", name, kinitCommand(runtime.GOOS, name))
 }
 
-func damagedCache(name string) *Error {
-	return failure("%s is cut off or is no ticket cache; run %s", name, kinit(runtime.GOOS, name))
+func damagedCacheError(name string) *Error {
+	return loginErrorf("%s is cut off or is no ticket cache; run %s", name, kinitCommand(runtime.GOOS, name))
 }
 
-func unreadableCache(name string, err error) *Error {
-	return failure("cannot read the ticket cache %s: %v; name another with --kerberos-cache", name, err)
+func unreadableCacheError(name string, err error) *Error {
+	return loginErrorf("cannot read the ticket cache %s: %v; name another with --kerberos-cache", name, err)
 }
 
 // find returns the client's latest-expiring ticket for a service.
@@ -151,12 +153,12 @@ func (c *cache) hasService(name string) bool {
 
 // tgt returns the cache's ticket-granting ticket, or an error if it is missing or expired.
 func (c *cache) tgt() (credential, error) {
-	tgt, found := c.find(tgs(c.client.Realm, c.client.Realm))
-	switch remedy := kinit(runtime.GOOS, c.name); {
+	tgt, found := c.find(tgsPrincipal(c.client.Realm, c.client.Realm))
+	switch remedy := kinitCommand(runtime.GOOS, c.name); {
 	case !found:
-		return tgt, failure("the ticket cache %s has no ticket-granting ticket of %s; run %s", c.name, c.client, remedy)
+		return tgt, loginErrorf("the ticket cache %s has no ticket-granting ticket of %s; run %s", c.name, c.client, remedy)
 	case time.Now().After(tgt.End):
-		return tgt, failure("the ticket of %s in %s expired at %s; run %s", c.client, c.name, tgt.End.Format(time.RFC3339), remedy)
+		return tgt, loginErrorf("the ticket of %s in %s expired at %s; run %s", c.client, c.name, tgt.End.Format(time.RFC3339), remedy)
 	}
 	return tgt, nil
 }

@@ -14,15 +14,15 @@ func readCache(file string) (*cache, error) {
 	data, err := readFile(file)
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
-		return nil, missingCache(file)
+		return nil, missingCacheError(file)
 	case err != nil:
-		return nil, unreadableCache(file, err)
+		return nil, unreadableCacheError(file, err)
 	case len(data) == 0:
-		return nil, failure("the ticket cache %s is empty; run %s", file, kinit(runtime.GOOS, file))
+		return nil, loginErrorf("the ticket cache %s is empty; run %s", file, kinitCommand(runtime.GOOS, file))
 	}
 	c, ok := parseCache(data)
 	if !ok {
-		return nil, damagedCache(file)
+		return nil, damagedCacheError(file)
 	}
 	c.name = file
 	return c, nil

@@ -51,14 +51,14 @@ func loadKCM(ctx context.Context, socket, name string, client principal) (*cache
 		err = sys
 	}
 	if err != nil {
-		return nil, failure("no KCM daemon answers at %s: %v; start sssd-kcm, or name another ticket cache with --kerberos-cache", socket, err)
+		return nil, loginErrorf("no KCM daemon answers at %s: %v; start sssd-kcm, or name another ticket cache with --kerberos-cache", socket, err)
 	}
 	defer conn.Close()
 	stop := context.AfterFunc(ctx, func() { _ = conn.Close() })
 	defer stop()
-	c, err := chooseCache(&kcm{conn, maxFile}, name, client)
+	c, err := chooseCache(&kcm{conn, maxFileBytes}, name, client)
 	if err != nil && ctx.Err() != nil {
-		err = failure("the KCM daemon at %s does not answer; restart it, or name another ticket cache with --kerberos-cache", socket)
+		err = loginErrorf("the KCM daemon at %s does not answer; restart it, or name another ticket cache with --kerberos-cache", socket)
 	}
 	return c, err
 }
@@ -117,7 +117,7 @@ func isKCMError(err error) bool {
 func (k *kcm) primary() (string, error) {
 	name, err := k.call(kcmGetDefaultCache, "")
 	if err != nil {
-		return "", unreadableCache("KCM:", err)
+		return "", unreadableCacheError("KCM:", err)
 	}
 	return untilNUL(name), nil
 }
@@ -134,18 +134,18 @@ func (k *kcm) read(name string) (*cache, error) {
 	full := "KCM:" + name
 	client, err := k.call(kcmGetPrincipal, name+"\x00")
 	if isKCMError(err) || (err == nil && len(client) == 0) {
-		return nil, missingCache(full)
+		return nil, missingCacheError(full)
 	}
 	if err != nil {
-		return nil, unreadableCache(full, err)
+		return nil, unreadableCacheError(full, err)
 	}
 	credentials, err := k.list(kcmListCredentials, kcmGetCredential, name+"\x00")
 	if err != nil {
-		return nil, unreadableCache(full, err)
+		return nil, unreadableCacheError(full, err)
 	}
 	c, ok := parseRecords(client, credentials)
 	if !ok {
-		return nil, damagedCache(full)
+		return nil, damagedCacheError(full)
 	}
 	c.name = full
 	return c, nil

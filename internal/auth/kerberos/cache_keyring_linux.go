@@ -42,20 +42,20 @@ func loadKeyring(name string, client principal) (*cache, error) {
 	if !anchored {
 		anchor, rest = "legacy", name
 	}
-	group, one, _ := strings.Cut(rest, ":")
+	group, cacheName, _ := strings.Cut(rest, ":")
 	all := keyring{name: "KEYRING:" + anchor + ":" + group, defaultName: cmp.Or(group, "tkt")}
-	root, inRoot, err := keyringAnchor(anchor, group)
+	root, nameInRoot, err := keyringAnchor(anchor, group)
 	if err != nil {
-		return nil, unreadableCache(all.name, err)
+		return nil, unreadableCacheError(all.name, err)
 	}
 	keys, err := listKeys(root)
-	if id, found := findKey(keys, inRoot); found {
+	if id, found := findKey(keys, nameInRoot); found {
 		all.keys, err = listKeys(id)
 	}
 	if err != nil && !errors.Is(err, unix.ENOKEY) {
-		return nil, unreadableCache(all.name, err)
+		return nil, unreadableCacheError(all.name, err)
 	}
-	return chooseCache(all, one, client)
+	return chooseCache(all, cacheName, client)
 }
 
 // keyringAnchor resolves the ANCHOR part of a KEYRING cache name. It returns the ID of the kernel keyring
@@ -87,13 +87,13 @@ func (k keyring) primary() (string, error) {
 	}
 	data, err := readKey(id)
 	if err != nil {
-		return "", unreadableCache(k.name, err)
+		return "", unreadableCacheError(k.name, err)
 	}
 	r := cacheReader{rest: data}
 	version := r.uint32()
 	name := r.readCountedBytes()
 	if version != 1 || r.truncated {
-		return "", damagedCache(k.name)
+		return "", damagedCacheError(k.name)
 	}
 	return string(name), nil
 }
@@ -111,11 +111,11 @@ func (k keyring) read(name string) (*cache, error) {
 	full := k.name + ":" + name
 	id, found := findKey(k.keys, name)
 	if !found {
-		return nil, missingCache(full)
+		return nil, missingCacheError(full)
 	}
 	keys, err := listKeys(id)
 	if err != nil {
-		return nil, unreadableCache(full, err)
+		return nil, unreadableCacheError(full, err)
 	}
 	var client []byte
 	var credentials [][]byte
@@ -129,11 +129,11 @@ func (k keyring) read(name string) (*cache, error) {
 		}
 	}
 	if client == nil {
-		return nil, missingCache(full)
+		return nil, missingCacheError(full)
 	}
 	c, ok := parseRecords(client, credentials)
 	if !ok {
-		return nil, damagedCache(full)
+		return nil, damagedCacheError(full)
 	}
 	c.name = full
 	return c, nil

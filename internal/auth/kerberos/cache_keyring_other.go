@@ -2,4 +2,4 @@
 
 package kerberos
 
-func loadKeyring(string, principal) (*cache, error) { return nil, unsupportedCache("KEYRING") }
+func loadKeyring(string, principal) (*cache, error) { return nil, unsupportedCacheError("KEYRING") }

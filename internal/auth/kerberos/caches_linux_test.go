@@ -21,7 +21,7 @@ func testCollection(t *testing.T, r *kdctest.Realm, name string) {
 	expect(t, "the new primary cache", as(""), "bob@ZOO.TEST for")
 	expect(t, "the other cache", as("alice"), aliceIsIn)
 	expect(t, "no cache", as("carol"), "belongs to bob@ZOO.TEST; run kinit carol")
-	if !r.Client(name, "kvno", "zookeeper/localhost") {
+	if !r.RunClient(name, "kvno", "zookeeper/localhost") {
 		t.Fatal("kvno fails")
 	}
 	r.Stop()
@@ -33,7 +33,7 @@ func TestKeyringCaches(t *testing.T) {
 	user := kdctest.Keyring(t)
 	persistent := fmt.Sprintf("KEYRING:persistent:%d:zooctl-test-%s", os.Getuid(), rand.Text())
 	r.Kinit(persistent, "alice")
-	defer r.Client(persistent, "kdestroy")
+	defer r.RunClient(persistent, "kdestroy")
 	expect(t, "persistent", Settings{Config: r.Config, Cache: persistent}, aliceIsIn)
 	expect(t, "private", Settings{Config: r.Config, Cache: "KEYRING:thread:x"}, "only the keyrings persistent, user and session")
 	testCollection(t, r, user)

@@ -32,9 +32,9 @@ type Client struct {
 	settings     Settings
 	clientKeytab string // KRB5_CLIENT_KTNAME
 
-	mu      sync.Mutex
-	self    principal          // fixed by the first ticket, so a later kinit cannot change the session's identity
-	tickets map[Server]*ticket // the key's IP is "" if the ticket is valid for all of the host's addresses
+	mu       sync.Mutex
+	identity principal          // fixed by the first ticket, so a later kinit cannot change the session's identity
+	tickets  map[Server]*ticket // the key's IP is "" if the ticket is valid for all of the host's addresses
 }
 
 // ticket is a service ticket for a ZooKeeper server, with its renewal state.
@@ -59,7 +59,7 @@ func New(s Settings) *Client {
 	s = s.Absolute()
 	return &Client{
 		settings: s, clientKeytab: keytabFile(os.Getenv("KRB5_CLIENT_KTNAME")),
-		self: parsePrincipal(s.Principal), tickets: map[Server]*ticket{},
+		identity: parsePrincipal(s.Principal), tickets: map[Server]*ticket{},
 	}
 }
 
@@ -83,7 +83,7 @@ func (c *Client) Prepare(ctx context.Context, server Server) (*Login, error) {
 	case err == nil:
 		return &Login{client: c, server: server, ticket: fresh}, nil
 	case found:
-		return &Login{client: c, server: server, ticket: old, notRenewed: err}, nil
+		return &Login{client: c, server: server, ticket: old, renewErr: err}, nil
 	}
 	return nil, err
 }
@@ -111,27 +111,27 @@ func (c *Client) fetch(ctx context.Context, server Server) (ticket, error) {
 	if err != nil {
 		return ticket{}, err
 	}
-	got, err := c.fetchFrom(ctx, newKDCs(p), server)
+	got, err := c.fetchFrom(ctx, newKDCClient(p), server)
 	if errors.Is(err, errTGTRefused) { // with a keytab, the retry obtains a new ticket-granting ticket
-		got, err = c.fetchFrom(ctx, newKDCs(p), server)
+		got, err = c.fetchFrom(ctx, newKDCClient(p), server)
 	}
 	return got, err
 }
 
-func (c *Client) fetchFrom(ctx context.Context, k kdcs, server Server) (ticket, error) {
-	from, err := c.source(ctx, k)
+func (c *Client) fetchFrom(ctx context.Context, k kdcClient, server Server) (ticket, error) {
+	from, err := c.chooseSource(ctx, k)
 	if err != nil {
 		return ticket{}, err
 	}
 	old, _ := c.heldTicket(server)
-	got, byAddress, err := from.ticket(ctx, c.settings.principals(ctx, k.profile, server, from.client.Realm), old)
+	got, byAddress, err := from.ticket(ctx, c.settings.servicePrincipals(ctx, k.profile, server, from.client.Realm), old)
 	if err != nil {
 		return ticket{}, err
 	}
-	got.RenewAt = halfway(got.End)
+	got.RenewAt = halfwayTo(got.End)
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.self = from.client
+	c.identity = from.client
 	if !byAddress {
 		delete(c.tickets, server)
 		server.IP = ""
@@ -140,5 +140,5 @@ func (c *Client) fetchFrom(ctx context.Context, k kdcs, server Server) (ticket, 
 	return got, nil
 }
 
-// halfway returns the time halfway between now and end, at which a ticket should be renewed.
-func halfway(end time.Time) time.Time { return time.Now().Add(time.Until(end) / 2) }
+// halfwayTo returns the time halfway between now and end, at which a ticket should be renewed.
+func halfwayTo(end time.Time) time.Time { return time.Now().Add(time.Until(end) / 2) }

@@ -158,11 +158,11 @@ func TestCaches(t *testing.T) {
 		expect(t, name, with(name), aliceIsIn)
 	}
 	expect(t, "collection", Settings{Config: r.Config, Cache: "DIR:" + dir + "/all", Principal: "bob"}, "bob@ZOO.TEST for")
-	expect(t, "other owner", Settings{Config: r.Config, Cache: file, Principal: "bob"}, "belongs to alice@ZOO.TEST; run "+kinit(runtime.GOOS, file)+" bob")
+	expect(t, "other owner", Settings{Config: r.Config, Cache: file, Principal: "bob"}, "belongs to alice@ZOO.TEST; run "+kinitCommand(runtime.GOOS, file)+" bob")
 	expect(t, "API", with("API:"), "type API are not supported here; export KRB5CCNAME=FILE:")
 	expect(t, "missing", with(dir+"/none"), "there is no ticket cache")
 	for n := range len(whole) {
-		if got := outcome(t, New(with(write(t, dir+"/cut", whole[:n]))), local); !strings.HasSuffix(got, "run "+kinit(runtime.GOOS, dir+"/cut")) && got != aliceIsIn {
+		if got := outcome(t, New(with(write(t, dir+"/cut", whole[:n]))), local); !strings.HasSuffix(got, "run "+kinitCommand(runtime.GOOS, dir+"/cut")) && got != aliceIsIn {
 			t.Errorf("%d bytes: %s", n, got)
 		}
 	}
@@ -187,7 +187,7 @@ func TestExpiredCacheIsNamedAndReadAgain(t *testing.T) {
 	stamp := func(at time.Time) string { return string(binary.BigEndian.AppendUint32(nil, uint32(at.Unix()))) }
 	write(t, file, strings.ReplaceAll(read(t, file), stamp(tgt.End), stamp(time.Now().Add(-time.Hour))))
 	c := New(Settings{Config: r.Config, Cache: file})
-	if got := outcome(t, c, local); !strings.Contains(got, "expired at") || !strings.HasSuffix(got, "run "+kinit(runtime.GOOS, file)) {
+	if got := outcome(t, c, local); !strings.Contains(got, "expired at") || !strings.HasSuffix(got, "run "+kinitCommand(runtime.GOOS, file)) {
 		t.Error(got)
 	}
 	r.Cache("alice")
@@ -297,7 +297,7 @@ func TestClockSkewIsNamed(t *testing.T) {
 	_, s := startRealm(t)
 	skew, err := kindKRBError.encode(krbError{
 		Version: protocolVersion, Kind: int(kindKRBError), Code: errorcode.KRB_AP_ERR_SKEW,
-		Time: time.Now().UTC().Add(150 * time.Minute), Realm: "ZOO.TEST", Service: tgs("ZOO.TEST", "").wire(),
+		Time: time.Now().UTC().Add(150 * time.Minute), Realm: "ZOO.TEST", Service: tgsPrincipal("ZOO.TEST", "").wireName(),
 	})
 	if err != nil {
 		t.Fatal(err)

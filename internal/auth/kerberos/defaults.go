@@ -13,8 +13,8 @@ import (
 // setting returns the named setting from the [libdefaults] section of krb5.conf, or "".
 func (p profile) setting(name string) string { return p.firstWord("libdefaults", name) }
 
-// flag returns a boolean setting from [libdefaults]. set is false if the setting is missing or not a boolean.
-func (p profile) flag(name string) (value, set bool) {
+// boolSetting returns a boolean setting from [libdefaults]. set is false if the setting is missing or not a boolean.
+func (p profile) boolSetting(name string) (value, set bool) {
 	switch strings.ToLower(p.setting(name)) {
 	case "y", "yes", "true", "t", "1", "on":
 		return true, true
@@ -26,7 +26,7 @@ func (p profile) flag(name string) (value, set bool) {
 
 // isOff reports whether a boolean setting in [libdefaults] is explicitly set to false.
 func (p profile) isOff(name string) bool {
-	value, set := p.flag(name)
+	value, set := p.boolSetting(name)
 	return set && !value
 }
 

@@ -22,9 +22,11 @@ type Error struct {
 func (e *Error) Error() string { return "Kerberos: " + e.text }
 func (e *Error) Unwrap() error { return e.cause }
 
-func failure(format string, args ...any) *Error { return &Error{text: fmt.Sprintf(format, args...)} }
+func loginErrorf(format string, args ...any) *Error {
+	return &Error{text: fmt.Sprintf(format, args...)}
+}
 
-func noKDC(format string, args ...any) *Error {
+func noKDCErrorf(format string, args ...any) *Error {
 	return &Error{NoKDC: true, text: fmt.Sprintf(format, args...)}
 }
 
@@ -59,43 +61,43 @@ func recoverPanic(parse func() error) (err error) {
 func explainKRBError(r *krbError, client, service principal) *Error {
 	switch r.Code {
 	case errorcode.KDC_ERR_C_PRINCIPAL_UNKNOWN:
-		return failure("the KDC does not know %s; name another principal with --kerberos-principal, or use a newer keytab", client)
+		return loginErrorf("the KDC does not know %s; name another principal with --kerberos-principal, or use a newer keytab", client)
 	case errorcode.KDC_ERR_S_PRINCIPAL_UNKNOWN:
 		if service.isTGS() {
-			return failure("the KDC does not know %s, so the realms share no trust; check --kerberos-server-realm and krb5.conf", service)
+			return loginErrorf("the KDC does not know %s, so the realms share no trust; check --kerberos-server-realm and krb5.conf", service)
 		}
-		return unknownService(service.String())
+		return unknownServiceError(service.String())
 	case errorcode.KDC_ERR_PREAUTH_FAILED:
-		return staleKeytab(client)
+		return staleKeytabError(client)
 	case errorcode.KDC_ERR_CLIENT_REVOKED, errorcode.KDC_ERR_NAME_EXP, errorcode.KDC_ERR_KEY_EXPIRED:
-		return failure("the account or password of %s is locked or has expired; ask the administrator of the realm", client)
+		return loginErrorf("the account or password of %s is locked or has expired; ask the administrator of the realm", client)
 	case errorcode.KRB_AP_ERR_TKT_EXPIRED:
-		return failure("the ticket of %s has expired by the KDC's clock; run kinit", client)
+		return loginErrorf("the ticket of %s has expired by the KDC's clock; run kinit", client)
 	case errorcode.KRB_AP_ERR_SKEW, errorcode.KRB_AP_ERR_TKT_NYV:
 		return clockSkewError(r.Time)
 	case errorcode.KDC_ERR_ETYPE_NOSUPP:
-		return failure("%s and %s share no allowed encryption type; give both AES keys, since RC4 and DES session keys are not supported", client, service)
+		return loginErrorf("%s and %s share no allowed encryption type; give both AES keys, since RC4 and DES session keys are not supported", client, service)
 	case errorcode.KDC_ERR_NEVER_VALID:
 		if time.Since(r.Time).Abs() > defaultSkew {
 			return clockSkewError(r.Time)
 		}
 	}
-	return failure("the KDC refuses %s a ticket for %s with error %d (%.200q); its log says more", client, service, r.Code, cmp.Or(r.Text, errorcode.Lookup(r.Code)))
+	return loginErrorf("the KDC refuses %s a ticket for %s with error %d (%.200q); its log says more", client, service, r.Code, cmp.Or(r.Text, errorcode.Lookup(r.Code)))
 }
 
-// concernsTicket reports whether the error is about the ticket-granting ticket presented, rather than the
+// rejectsTGT reports whether the error is about the ticket-granting ticket presented, rather than the
 // ticket requested.
-func (r *krbError) concernsTicket() bool {
+func (r *krbError) rejectsTGT() bool {
 	return r.Code == errorcode.KDC_ERR_TGT_REVOKED || (r.Code >= errorcode.KRB_AP_ERR_BAD_INTEGRITY && r.Code <= errorcode.KRB_AP_ERR_NOKEY) ||
 		r.Code == errorcode.KRB_ERR_GENERIC
 }
 
-func unknownService(names string) *Error {
-	return failure("the KDC does not know the service %s; name the servers' principal with --kerberos-service NAME or NAME/HOST@REALM", names).withCause(errUnknownService)
+func unknownServiceError(names string) *Error {
+	return loginErrorf("the KDC does not know the service %s; name the servers' principal with --kerberos-service NAME or NAME/HOST@REALM", names).withCause(errUnknownService)
 }
 
-func staleKeytab(client principal) *Error {
-	return failure("the KDC does not accept the key of %s; the keytab is out of date, so export a new one", client).withCause(errKeyRefused)
+func staleKeytabError(client principal) *Error {
+	return loginErrorf("the KDC does not accept the key of %s; the keytab is out of date, so export a new one", client).withCause(errKeyRefused)
 }
 
 // defaultSkew is the difference between clocks that Kerberos tolerates by default.
@@ -107,5 +109,5 @@ func clockSkewError(kdcTime time.Time) *Error {
 	if ahead < 0 {
 		direction = "behind"
 	}
-	return failure("clock skew: this machine is %s %s the KDC; synchronize the clocks, for example with NTP", ahead.Abs(), direction)
+	return loginErrorf("clock skew: this machine is %s %s the KDC; synchronize the clocks, for example with NTP", ahead.Abs(), direction)
 }

@@ -18,7 +18,7 @@ import (
 
 // login obtains a ticket-granting ticket with a keytab's keys. If a replica KDC rejects the login, it retries
 // at the primary KDC, since a new key may not have been replicated yet.
-func (k kdcs) login(ctx context.Context, keys *keys) (credential, error) {
+func (k kdcClient) login(ctx context.Context, keys *clientKeys) (credential, error) {
 	realm := keys.client.Realm
 	routes, err := k.routes(ctx, realm)
 	if err != nil {
@@ -39,41 +39,41 @@ func (k kdcs) login(ctx context.Context, keys *keys) (credential, error) {
 }
 
 // loginAt performs the AS exchange over the given routes. It also returns the route that answered, if any.
-func (k kdcs) loginAt(ctx context.Context, routes []route, keys *keys) (credential, route, error) {
-	service := tgs(keys.client.Realm, keys.client.Realm)
-	var held, others []int32 // the KDC encrypts its reply with the first type for which the client has a key
+func (k kdcClient) loginAt(ctx context.Context, routes []route, keys *clientKeys) (credential, route, error) {
+	service := tgsPrincipal(keys.client.Realm, keys.client.Realm)
+	var keytabEnctypes, others []int32 // the KDC encrypts its reply with the first type for which the client has a key
 	for _, enctype := range k.enctypes("default_tkt_enctypes") {
 		if _, ok := keys.newest(enctype); ok {
-			held = append(held, enctype)
+			keytabEnctypes = append(keytabEnctypes, enctype)
 		} else {
 			others = append(others, enctype)
 		}
 	}
-	if len(held) == 0 {
-		return credential{}, route{}, failure("the keytab has no key of %s that zooctl supports and krb5.conf allows; export AES keys", keys.client)
+	if len(keytabEnctypes) == 0 {
+		return credential{}, route{}, loginErrorf("the keytab has no key of %s that zooctl supports and krb5.conf allows; export AES keys", keys.client)
 	}
-	request := newRequest(kindASRequest, service, append(held, others...))
-	request.Body.Client = keys.client.wire()
+	request := newRequest(kindASRequest, service, append(keytabEnctypes, others...))
+	request.Body.Client = keys.client.wireName()
 	got, err := send(ctx, routes, request, hedgeDelay)
-	if err == nil && got.refusal != nil && got.refusal.Code == errorcode.KDC_ERR_PREAUTH_REQUIRED {
-		key, ok := keys.preauthKey(got.refusal, held)
+	if err == nil && got.krbErr != nil && got.krbErr.Code == errorcode.KDC_ERR_PREAUTH_REQUIRED {
+		key, ok := keys.preauthKey(got.krbErr, keytabEnctypes)
 		if !ok || recoverPanic(func() error { return addTimestamp(&request, key) }) != nil {
-			return credential{}, got.from, staleKeytab(keys.client)
+			return credential{}, got.from, staleKeytabError(keys.client)
 		}
 		got, err = send(ctx, startingWith(got.from, routes), request, preauthHedgeDelay)
 	}
 	if err != nil {
 		return credential{}, route{}, err
 	}
-	if got.refusal != nil {
-		return credential{}, got.from, explainKRBError(got.refusal, keys.client, service)
+	if got.krbErr != nil {
+		return credential{}, got.from, explainKRBError(got.krbErr, keys.client, service)
 	}
 	tgt, err := keys.decryptReply(got.reply, request.Body, k.clockSkew())
 	return tgt, got.from, err
 }
 
 // decryptReply decrypts an AS-REP and returns the credential in it.
-func (k *keys) decryptReply(data []byte, request requestBody, skew time.Duration) (credential, error) {
+func (k *clientKeys) decryptReply(data []byte, request requestBody, skew time.Duration) (credential, error) {
 	var reply kdcReply
 	if kindASReply.decode(data, &reply) != nil {
 		return credential{}, mismatchedReplyError(request.Realm)
@@ -82,7 +82,7 @@ func (k *keys) decryptReply(data []byte, request requestBody, skew time.Duration
 		if e.Key.KeyType != reply.Grant.EType {
 			continue
 		}
-		g, err := reply.decryptGrant(e.Key, keyusage.AS_REP_ENCPART)
+		g, err := reply.decryptEncPart(e.Key, keyusage.AS_REP_ENCPART)
 		if err != nil {
 			continue
 		}
@@ -91,11 +91,11 @@ func (k *keys) decryptReply(data []byte, request requestBody, skew time.Duration
 		}
 		return reply.credential(g, k.client, request)
 	}
-	return credential{}, staleKeytab(k.client)
+	return credential{}, staleKeytabError(k.client)
 }
 
 // preauthKey returns the key that the KDC requests for pre-authentication.
-func (k *keys) preauthKey(r *krbError, allowed []int32) (key keytab.Entry, ok bool) {
+func (k *clientKeys) preauthKey(r *krbError, allowed []int32) (key keytab.Entry, ok bool) {
 	var hints types.PADataSequence
 	var wanted types.ETypeInfo2
 	_ = recoverPanic(func() error { return hints.Unmarshal(r.Hints) }) // without hints, any key is tried
@@ -133,15 +133,15 @@ const maxRealms = 10
 
 // serviceTicket obtains a service ticket using tgt. If the service is in another realm, it follows
 // cross-realm referrals (RFC 6806) until it reaches a KDC that issues the ticket.
-func (k kdcs) serviceTicket(ctx context.Context, tgt credential, service principal) (credential, error) {
+func (k kdcClient) serviceTicket(ctx context.Context, tgt credential, service principal) (credential, error) {
 	asked := service
 	for range maxRealms {
 		realm := strings.TrimPrefix(tgt.Service.Name, "krbtgt/")
 		next := service
 		if !strings.EqualFold(service.Realm, realm) {
-			next = tgs(service.Realm, realm)
+			next = tgsPrincipal(service.Realm, realm)
 		}
-		got, err := k.ticketFor(ctx, tgt, next)
+		got, err := k.tgsExchange(ctx, tgt, next)
 		if err != nil || !got.Service.isTGS() {
 			return got, err
 		}
@@ -150,22 +150,22 @@ func (k kdcs) serviceTicket(ctx context.Context, tgt credential, service princip
 		}
 		tgt = got
 	}
-	return credential{}, unknownService(asked.String())
+	return credential{}, unknownServiceError(asked.String())
 }
 
 // tgsExchange performs one TGS exchange with a KDC of the service's realm. The result may be a referral to
 // another realm.
-func (k kdcs) ticketFor(ctx context.Context, tgt credential, service principal) (credential, error) {
+func (k kdcClient) tgsExchange(ctx context.Context, tgt credential, service principal) (credential, error) {
 	enctypes := k.enctypes("default_tgs_enctypes")
 	if !service.isTGS() {
 		enctypes = slices.DeleteFunc(enctypes, func(t int32) bool { return !isAES(t) })
 	}
 	if len(enctypes) == 0 {
-		return credential{}, failure("krb5.conf allows no AES session key, and RC4 and DES are not supported; add aes to default_tgs_enctypes or permitted_enctypes")
+		return credential{}, loginErrorf("krb5.conf allows no AES session key, and RC4 and DES are not supported; add aes to default_tgs_enctypes or permitted_enctypes")
 	}
 	request := newRequest(kindTGSRequest, service, enctypes)
 	if !service.isTGS() {
-		request.Body.Service = service.wireAsService()
+		request.Body.Service = service.wireServiceName()
 		types.SetFlag(&request.Body.Options, flags.Canonicalize)
 	}
 	if recoverPanic(func() error { return addTicket(&request, tgt) }) != nil {
@@ -179,9 +179,9 @@ func (k kdcs) ticketFor(ctx context.Context, tgt credential, service principal) 
 	if err != nil {
 		return credential{}, err
 	}
-	if got.refusal != nil {
-		refused := explainKRBError(got.refusal, tgt.Client, service)
-		if got.refusal.concernsTicket() {
+	if got.krbErr != nil {
+		refused := explainKRBError(got.krbErr, tgt.Client, service)
+		if got.krbErr.rejectsTGT() {
 			refused = refused.withCause(errTGTRefused)
 		}
 		return credential{}, refused
@@ -190,7 +190,7 @@ func (k kdcs) ticketFor(ctx context.Context, tgt credential, service principal) 
 	if kindTGSReply.decode(got.reply, &reply) != nil {
 		return credential{}, mismatchedReplyError(service.Realm)
 	}
-	g, err := reply.decryptGrant(tgt.Key, keyusage.TGS_REP_ENCPART_SESSION_KEY)
+	g, err := reply.decryptEncPart(tgt.Key, keyusage.TGS_REP_ENCPART_SESSION_KEY)
 	if err != nil {
 		return credential{}, mismatchedReplyError(service.Realm)
 	}
@@ -207,7 +207,7 @@ func addTicket(request *kdcRequest, tgt credential) error {
 	if err != nil {
 		return err
 	}
-	a, err := types.NewAuthenticator(tgt.Client.Realm, tgt.Client.wire())
+	a, err := types.NewAuthenticator(tgt.Client.Realm, tgt.Client.wireName())
 	if err != nil {
 		return err
 	}
@@ -216,32 +216,32 @@ func addTicket(request *kdcRequest, tgt credential) error {
 	if err != nil {
 		return err
 	}
-	shown, err := tgt.apRequest(a, keyusage.TGS_REQ_PA_TGS_REQ_AP_REQ_AUTHENTICATOR, types.NewKrbFlags())
-	request.Proofs = append(request.Proofs, types.PAData{PADataType: patype.PA_TGS_REQ, PADataValue: shown})
+	apReq, err := tgt.apRequest(a, keyusage.TGS_REQ_PA_TGS_REQ_AP_REQ_AUTHENTICATOR, types.NewKrbFlags())
+	request.Proofs = append(request.Proofs, types.PAData{PADataType: patype.PA_TGS_REQ, PADataValue: apReq})
 	return err
 }
 
-func send(ctx context.Context, routes []route, request kdcRequest, delay time.Duration) (answer, error) {
-	data, err := kind(request.Kind).encode(request)
+func send(ctx context.Context, routes []route, request kdcRequest, delay time.Duration) (kdcResponse, error) {
+	data, err := messageType(request.Kind).encode(request)
 	if err != nil {
-		return answer{}, failure("cannot encode a request to the realm %s; check the names of the principals", request.Body.Realm)
+		return kdcResponse{}, loginErrorf("cannot encode a request to the realm %s; check the names of the principals", request.Body.Realm)
 	}
-	return ask(ctx, request.Body.Realm, routes, data, delay)
+	return sendHedged(ctx, request.Body.Realm, routes, data, delay)
 }
 
-// decryptGrant decrypts the encrypted part of a reply. It accepts both the AS and the TGS tag, because some
+// decryptEncPart decrypts the encrypted part of a reply. It accepts both the AS and the TGS tag, because some
 // KDCs use the same tag for both exchanges.
-func (r *kdcReply) decryptGrant(key types.EncryptionKey, usage uint32) (g grant, err error) {
+func (r *kdcReply) decryptEncPart(key types.EncryptionKey, usage uint32) (g encKDCRepPart, err error) {
 	plain, err := decrypt(r.Grant, key, usage)
-	if err == nil && kindTGSGrant.decode(plain, &g) != nil {
-		err = kindASGrant.decode(plain, &g)
+	if err == nil && kindEncTGSRepPart.decode(plain, &g) != nil {
+		err = kindEncASRepPart.decode(plain, &g)
 	}
 	return g, err
 }
 
 // credential verifies that a reply matches the request, and returns its ticket. The ticket may be a referral
 // to another realm.
-func (r *kdcReply) credential(g grant, client principal, request requestBody) (credential, error) {
+func (r *kdcReply) credential(g encKDCRepPart, client principal, request requestBody) (credential, error) {
 	c := credential{
 		Client:  principal{r.Client.PrincipalNameString(), r.ClientRealm},
 		Service: principal{g.Service.PrincipalNameString(), g.Realm},
@@ -260,9 +260,9 @@ func (r *kdcReply) credential(g grant, client principal, request requestBody) (c
 }
 
 func mismatchedReplyError(realm string) *Error {
-	return failure("the reply from the KDC of %s does not answer the request; check its address in krb5.conf", realm)
+	return loginErrorf("the reply from the KDC of %s does not answer the request; check its address in krb5.conf", realm)
 }
 
 func unusableTicketError(client principal) *Error {
-	return failure("the ticket of %s is damaged, or its key is neither AES nor RC4; run kinit", client)
+	return loginErrorf("the ticket of %s is damaged, or its key is neither AES nor RC4; run kinit", client)
 }

@@ -10,8 +10,8 @@ import (
 	"strings"
 )
 
-// maxFile is the maximum size of a keytab, a ticket cache or a configuration file, in bytes.
-const maxFile = 16 << 20
+// maxFileBytes is the maximum size of a keytab, a ticket cache or a configuration file, in bytes.
+const maxFileBytes = 16 << 20
 
 // readFile reads a file of at most maxFileBytes. Its errors omit the file name, which callers add themselves.
 // It rejects named pipes, because every login rereads the file.
@@ -33,9 +33,9 @@ func readFile(name string) (data []byte, err error) {
 		return nil, err
 	}
 	defer f.Close()
-	data, err = io.ReadAll(io.LimitReader(f, maxFile+1))
-	if len(data) > maxFile {
-		return nil, fmt.Errorf("it is larger than %d MiB", maxFile>>20)
+	data, err = io.ReadAll(io.LimitReader(f, maxFileBytes+1))
+	if len(data) > maxFileBytes {
+		return nil, fmt.Errorf("it is larger than %d MiB", maxFileBytes>>20)
 	}
 	return data, err
 }
@@ -60,7 +60,7 @@ func AbsoluteConfig(list string) string {
 
 // AbsoluteCache makes the file in a value of KRB5CCNAME absolute.
 func AbsoluteCache(name string) string {
-	kind, rest := splitType(name)
+	kind, rest := splitCacheName(name)
 	if kind != "FILE" && kind != "DIR" {
 		return name
 	}
@@ -69,7 +69,7 @@ func AbsoluteCache(name string) string {
 }
 
 // splitCacheName splits a ticket cache name of the form TYPE:REST. The type defaults to "FILE".
-func splitType(name string) (kind, rest string) {
+func splitCacheName(name string) (kind, rest string) {
 	kind, rest, typed := strings.Cut(name, ":")
 	if !typed || len(kind) < 2 || strings.ContainsAny(kind, `/\.`) { // a single letter is a Windows drive
 		return "FILE", name

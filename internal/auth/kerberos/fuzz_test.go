@@ -52,7 +52,7 @@ func FuzzKeytab(f *testing.F) {
 	f.Add([]byte("\x05\x02\x80\x00\x00\x00"))
 	f.Fuzz(func(t *testing.T, data []byte) {
 		if entries, ok := parseKeytab(data); ok {
-			owner(entries[0])
+			entryPrincipal(entries[0])
 		}
 	})
 }
@@ -60,7 +60,7 @@ func FuzzKeytab(f *testing.F) {
 // FuzzReplies: without the key, no reply of a KDC or a server is accepted, and none panics.
 func FuzzReplies(f *testing.F) {
 	sealed, _ := kindAPReply.encode(apReply{protocolVersion, int(kindAPReply), types.EncryptedData{EType: aes128, Cipher: []byte("short")}})
-	f.Add(append([]byte(replyToken), sealed...))
+	f.Add(append([]byte(apRepTokenPrefix), sealed...))
 	f.Add([]byte("\x05\x04\x01\xff\x00\x00\x00\x00\x00\x00\x00\x00\x00\x00\x00\x00\x01\x01\x00\x00"))
 	key := types.EncryptionKey{KeyType: aes128, KeyValue: make([]byte, 16)}
 	f.Fuzz(func(t *testing.T, data []byte) {
@@ -69,7 +69,7 @@ func FuzzReplies(f *testing.F) {
 		_, offer := h.chooseLayer(data)
 		var reply kdcReply
 		kindTGSReply.decode(data, &reply)
-		if _, granted := reply.decryptGrant(key, 8); proof == nil || offer == nil || granted == nil {
+		if _, granted := reply.decryptEncPart(key, 8); proof == nil || offer == nil || granted == nil {
 			t.Error("accepted")
 		}
 		kindKRBError.decode(data, new(krbError))

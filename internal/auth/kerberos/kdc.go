@@ -22,79 +22,79 @@ const (
 	preauthHedgeDelay = 2 * time.Second
 	// udpRetryDelay is the time before the first retransmission of a UDP request.
 	udpRetryDelay = time.Second
-	// maxAnswer is the maximum length of a KDC's answer, in bytes.
-	maxAnswer = 1 << 20
+	// maxResponseBytes is the maximum length of a KDC's answer, in bytes.
+	maxResponseBytes = 1 << 20
 )
 
 // kdcResponse is a KDC's response: either an encoded reply or a KRB-ERROR.
-type answer struct {
-	reply   []byte
-	refusal *krbError
-	from    route
+type kdcResponse struct {
+	reply  []byte
+	krbErr *krbError
+	from   route
 }
 
 // sendHedged sends a hedged request to a realm's KDCs and returns the first response. It starts with the
 // first route, and adds the next route whenever delay passes or an attempt fails.
-func ask(ctx context.Context, realm string, routes []route, request []byte, delay time.Duration) (answer, error) {
+func sendHedged(ctx context.Context, realm string, routes []route, request []byte, delay time.Duration) (kdcResponse, error) {
 	var wg sync.WaitGroup
 	defer wg.Wait()
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	type outcome struct {
-		answer
+		kdcResponse
 		err error
 	}
 	outcomes := make(chan outcome, len(routes))
 	var first *outcome
 	for started, failed := 0, 0; failed < len(routes); {
-		var leadOver <-chan time.Time
+		var hedgeTimer <-chan time.Time
 		if started < len(routes) {
 			r := routes[started]
 			started++
 			wg.Go(func() {
-				got, err := r.ask(ctx, request)
+				got, err := r.exchange(ctx, request)
 				got.from = r
 				outcomes <- outcome{got, err}
 			})
-			leadOver = time.After(delay)
+			hedgeTimer = time.After(delay)
 		}
 		select {
 		case o := <-outcomes:
 			if o.err == nil {
-				return o.answer, nil
+				return o.kdcResponse, nil
 			}
 			if failed++; first == nil {
 				first = &o
 			}
-		case <-leadOver:
+		case <-hedgeTimer:
 		}
 	}
-	return answer{}, noKDC("no KDC of the realm %s answers (%s: %v); check the KDC and its address in krb5.conf", realm, first.from.addr, first.err).withCause(first.err)
+	return kdcResponse{}, noKDCErrorf("no KDC of the realm %s answers (%s: %v); check the KDC and its address in krb5.conf", realm, first.from.addr, first.err).withCause(first.err)
 }
 
 // exchange sends a request to one KDC and returns its response. System errors are stripped of the address,
 // which the caller adds.
-func (r route) ask(ctx context.Context, request []byte) (answer, error) {
+func (r route) exchange(ctx context.Context, request []byte) (kdcResponse, error) {
 	reply, err := r.roundTrip(ctx, request)
 	if sys, ok := errors.AsType[syscall.Errno](err); ok {
-		return answer{}, sys
+		return kdcResponse{}, sys
 	}
 	switch {
 	case err != nil && ctx.Err() != nil:
-		return answer{}, errors.New("timed out")
+		return kdcResponse{}, errors.New("timed out")
 	case errors.Is(err, io.EOF), errors.Is(err, io.ErrUnexpectedEOF):
-		return answer{}, errors.New("it closed the connection")
+		return kdcResponse{}, errors.New("it closed the connection")
 	case err != nil:
-		return answer{}, err
+		return kdcResponse{}, err
 	}
 	var refused krbError
 	if kindKRBError.decode(reply, &refused) != nil {
-		return answer{reply: reply}, nil
+		return kdcResponse{reply: reply}, nil
 	}
 	if refused.Code == errorcode.KRB_ERR_RESPONSE_TOO_BIG || refused.Code == errorcode.KDC_ERR_SVC_UNAVAILABLE {
-		return answer{}, errors.New(errorcode.Lookup(refused.Code))
+		return kdcResponse{}, errors.New(errorcode.Lookup(refused.Code))
 	}
-	return answer{refusal: &refused}, nil
+	return kdcResponse{krbErr: &refused}, nil
 }
 
 func (r route) roundTrip(ctx context.Context, request []byte) ([]byte, error) {
@@ -117,7 +117,7 @@ func (r route) roundTrip(ctx context.Context, request []byte) ([]byte, error) {
 		return nil, err
 	}
 	length := binary.BigEndian.Uint32(head)
-	if length > maxAnswer {
+	if length > maxResponseBytes {
 		return nil, errors.New("it is no KDC")
 	}
 	reply := make([]byte, length)

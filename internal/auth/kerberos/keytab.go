@@ -12,7 +12,7 @@ import (
 )
 
 // clientKeys holds one principal's keytab entries, sorted by descending key version.
-type keys struct {
+type clientKeys struct {
 	client  principal
 	entries []keytab.Entry
 	version keytabVersion
@@ -32,30 +32,30 @@ func keytabFile(name string) string {
 
 // loadKeys reads a client's keys from a keytab. If the client's name or realm is empty, the first matching
 // entry supplies it. For a name without a realm, defaultRealm is preferred.
-func loadKeys(file string, client principal, defaultRealm string) (*keys, error) {
+func loadKeys(file string, client principal, defaultRealm string) (*clientKeys, error) {
 	data, err := readFile(file)
 	if err != nil {
-		return nil, failure("cannot read the keytab %s: %v", file, err).withCause(err)
+		return nil, loginErrorf("cannot read the keytab %s: %v", file, err).withCause(err)
 	}
 	entries, ok := parseKeytab(data)
 	if !ok {
-		return nil, failure("%s is empty, cut off or no keytab; export it again with kadmin's ktadd", file)
+		return nil, loginErrorf("%s is empty, cut off or no keytab; export it again with kadmin's ktadd", file)
 	}
 	at := -1
 	if client.Name != "" && client.Realm == "" {
-		at = slices.IndexFunc(entries, func(e keytab.Entry) bool { return owner(e) == principal{client.Name, defaultRealm} })
+		at = slices.IndexFunc(entries, func(e keytab.Entry) bool { return entryPrincipal(e) == principal{client.Name, defaultRealm} })
 	}
 	if at < 0 {
-		at = slices.IndexFunc(entries, func(e keytab.Entry) bool { return client.matches(owner(e)) })
+		at = slices.IndexFunc(entries, func(e keytab.Entry) bool { return client.matches(entryPrincipal(e)) })
 	}
 	if at < 0 {
-		return nil, failure("the keytab %s has no key of %s, but of %s; name one of its principals with --kerberos-principal", file, client, owner(entries[0]))
+		return nil, loginErrorf("the keytab %s has no key of %s, but of %s; name one of its principals with --kerberos-principal", file, client, entryPrincipal(entries[0]))
 	}
-	k := &keys{client: owner(entries[at]), version: keytabVersion{content: sha256.Sum256(data)}}
+	k := &clientKeys{client: entryPrincipal(entries[at]), version: keytabVersion{content: sha256.Sum256(data)}}
 	if info, err := os.Stat(file); err == nil {
 		k.version.modified = info.ModTime().UnixNano()
 	}
-	k.entries = slices.DeleteFunc(entries, func(e keytab.Entry) bool { return owner(e) != k.client })
+	k.entries = slices.DeleteFunc(entries, func(e keytab.Entry) bool { return entryPrincipal(e) != k.client })
 	slices.SortStableFunc(k.entries, func(a, b keytab.Entry) int { return cmp.Compare(b.KVNO, a.KVNO) })
 	return k, nil
 }
@@ -66,12 +66,12 @@ func parseKeytab(data []byte) ([]keytab.Entry, bool) {
 	return table.Entries, err == nil && len(table.Entries) > 0
 }
 
-func owner(e keytab.Entry) principal {
+func entryPrincipal(e keytab.Entry) principal {
 	return principal{strings.Join(e.Principal.Components, "/"), e.Principal.Realm}
 }
 
 // newest returns the newest key of an encryption type.
-func (k *keys) newest(enctype int32) (keytab.Entry, bool) {
+func (k *clientKeys) newest(enctype int32) (keytab.Entry, bool) {
 	for _, e := range k.entries {
 		if e.Key.KeyType == enctype {
 			return e, true
@@ -85,12 +85,12 @@ func (k *keys) newest(enctype int32) (keytab.Entry, bool) {
 type LastKeytab struct {
 	mu      sync.Mutex
 	file    string
-	keys    *keys
+	keys    *clientKeys
 	problem string // last error reported, to avoid repeating the warning
 }
 
-// accepted returns the keys of the last successful login with file, or nil.
-func (l *LastKeytab) accepted(file string) *keys {
+// lastGoodKeys returns the keys of the last successful login with file, or nil.
+func (l *LastKeytab) lastGoodKeys(file string) *clientKeys {
 	if l == nil {
 		return nil
 	}
@@ -102,8 +102,8 @@ func (l *LastKeytab) accepted(file string) *keys {
 	return l.keys
 }
 
-// accept records k as the keys of a successful login with file.
-func (l *LastKeytab) accept(file string, k *keys) {
+// rememberKeys records k as the keys of a successful login with file.
+func (l *LastKeytab) rememberKeys(file string, k *clientKeys) {
 	if l == nil {
 		return
 	}

@@ -31,7 +31,7 @@ func TestOldKeytabFailsAsOftenAsWithKinit(t *testing.T) {
 	r, s := startRealm(t)
 	r.Admin("cpw", "-randkey", "alice")
 	failed := func() int { return strings.Count(r.Log(), "PREAUTH_FAILED") }
-	if r.Client(t.TempDir()+"/cache", "kinit", "-k", "-t", s.Keytab, "alice") || failed() != 1 {
+	if r.RunClient(t.TempDir()+"/cache", "kinit", "-k", "-t", s.Keytab, "alice") || failed() != 1 {
 		t.Fatalf("kinit has %d failed logins", failed())
 	}
 	atOnce(t, s, "the keytab is out of date")
@@ -55,7 +55,7 @@ func TestLoginIsRepeatedIfTheKDCRefusesItsTicket(t *testing.T) {
 func TestCachedTicketGoesFirstUntilTheServerRefusesIt(t *testing.T) {
 	r, _ := startRealm(t)
 	file := r.Cache("alice")
-	if !r.Client(file, "kvno", "zookeeper/localhost") {
+	if !r.RunClient(file, "kvno", "zookeeper/localhost") {
 		t.Fatal("kvno fails")
 	}
 	requests := func() int { return strings.Count(r.Log(), "TGS_REQ") }
@@ -78,19 +78,19 @@ func TestPrimaryKDCIsAskedAfterAReplica(t *testing.T) {
 	replica.Keytab("alice") // another key
 	for setting, want := range map[string]string{"primary_kdc": "alice@ZOO.TEST", "master_kdc": "alice@ZOO.TEST", "admin_server": "out of date"} {
 		p := profile{"realms\nZOO.TEST\nkdc": {"tcp/" + replica.Addr}, "realms\nZOO.TEST\n" + setting: {r.Addr}}
-		if got := loginOutcome(t, newKDCs(p), s.Keytab); !strings.Contains(got, want) {
+		if got := loginOutcome(t, newKDCClient(p), s.Keytab); !strings.Contains(got, want) {
 			t.Errorf("%s: %s", setting, got)
 		}
 	}
 	before := strings.Count(replica.Log(), "PREAUTH_FAILED")
-	loginOutcome(t, newKDCs(profile{"realms\nZOO.TEST\nkdc": {replica.Addr}, "realms\nZOO.TEST\nprimary_kdc": {replica.Addr}}), s.Keytab)
+	loginOutcome(t, newKDCClient(profile{"realms\nZOO.TEST\nkdc": {replica.Addr}, "realms\nZOO.TEST\nprimary_kdc": {replica.Addr}}), s.Keytab)
 	if failed := strings.Count(replica.Log(), "PREAUTH_FAILED") - before; failed != 1 {
 		t.Errorf("%d failed logins at the primary KDC", failed)
 	}
 }
 
 // loginOutcome returns the client, or the error.
-func loginOutcome(t *testing.T, k kdcs, keytab string) string {
+func loginOutcome(t *testing.T, k kdcClient, keytab string) string {
 	t.Helper()
 	keys, err := loadKeys(keytab, principal{}, "")
 	if err != nil {
@@ -109,7 +109,7 @@ func TestKDCIsFoundByEitherSRVRecord(t *testing.T) {
 	r, s := startRealm(t)
 	addr := netip.MustParseAddrPort(r.Addr)
 	for _, published := range []string{"tcp", "udp"} {
-		k := kdcs{profile{}, func(_ context.Context, service, network, name string) (string, []*net.SRV, error) {
+		k := kdcClient{profile{}, func(_ context.Context, service, network, name string) (string, []*net.SRV, error) {
 			if service != "kerberos" || network != published || name != "ZOO.TEST." {
 				return "", nil, &net.DNSError{IsNotFound: true}
 			}
@@ -206,8 +206,8 @@ func TestClientKeytabServesWithoutACache(t *testing.T) {
 func TestAdviceOnMacOSFillsTheCacheThatIsRead(t *testing.T) {
 	r, s := startRealm(t)
 	file := t.TempDir() + "/cache"
-	advice := strings.Fields(kinit("darwin", file))
-	if !r.Client("MEMORY:", advice[0], append(advice[1:], "-k", "-t", s.Keytab, "alice")...) {
+	advice := strings.Fields(kinitCommand("darwin", file))
+	if !r.RunClient("MEMORY:", advice[0], append(advice[1:], "-k", "-t", s.Keytab, "alice")...) {
 		t.Fatal(advice, "fails")
 	}
 	expect(t, "after the advice", Settings{Config: r.Config, Cache: file}, aliceIsIn)
@@ -246,7 +246,7 @@ func TestBadKeytabFallsBackToTheLastGoodOne(t *testing.T) {
 func TestRefusedCachedTicketIsFinalWithoutAKDC(t *testing.T) {
 	r, _ := startRealm(t)
 	file := r.Cache("alice")
-	r.Client(file, "kvno", "zookeeper/localhost")
+	r.RunClient(file, "kvno", "zookeeper/localhost")
 	r.Stop()
 	c := New(Settings{Config: r.Config, Cache: file})
 	for _, wantRetry := range []bool{true, false} {

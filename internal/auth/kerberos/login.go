@@ -21,19 +21,19 @@ type Login struct {
 	client *Client
 	server Server
 	ticket
-	notRenewed error // why renewal failed, if an old ticket is being used
+	renewErr error // why renewal failed, if an old ticket is being used
 }
 
 // ErrRefused is the error that the send callback of [Login.Run] must return if the server rejects a token.
 var ErrRefused = errors.New("the server refused the token")
 
 const (
-	mechanism    = "\x06\x09\x2a\x86\x48\x86\xf7\x12\x01\x02\x02" // the OID of Kerberos 5
-	requestToken = mechanism + "\x01\x00"
-	replyToken   = mechanism + "\x02\x00"
+	mechanism        = "\x06\x09\x2a\x86\x48\x86\xf7\x12\x01\x02\x02" // the OID of Kerberos 5
+	apReqTokenPrefix = mechanism + "\x01\x00"
+	apRepTokenPrefix = mechanism + "\x02\x00"
 
-	acceptorSubkey = 4 // wrap token flag: the token is protected with the server's subkey
-	noLayer        = 1 // SASL's "no security layer": ZooKeeper neither signs nor encrypts later traffic
+	acceptorSubkey  = 4 // wrap token flag: the token is protected with the server's subkey
+	noSecurityLayer = 1 // SASL's "no security layer": ZooKeeper neither signs nor encrypts later traffic
 )
 
 // Run performs mutual authentication with the server. send must send a token and return the server's reply
@@ -45,22 +45,22 @@ func (l *Login) Run(send func(token []byte) ([]byte, error)) error {
 	}
 	l.client.withTicket(l.server, func(t *ticket) { t.Refused = true })
 	switch {
-	case l.notRenewed != nil && l.Cached && time.Now().Before(l.End): // the server rejected an unexpired ticket, so the failed renewal is not the cause
-	case l.notRenewed != nil:
-		return l.notRenewed
+	case l.renewErr != nil && l.Cached && time.Now().Before(l.End): // the server rejected an unexpired ticket, so the failed renewal is not the cause
+	case l.renewErr != nil:
+		return l.renewErr
 	case l.Cached:
-		stale := failure("the server refused the ticket for %s in the ticket cache; run kinit", l.Service)
+		stale := loginErrorf("the server refused the ticket for %s in the ticket cache; run kinit", l.Service)
 		stale.Retry = true
 		return stale
 	case errors.Is(err, errMalformed):
-		return failure("the server has not proved that it is %s; check that it uses Kerberos, and name its principal with --kerberos-service", l.Service)
+		return loginErrorf("the server has not proved that it is %s; check that it uses Kerberos, and name its principal with --kerberos-service", l.Service)
 	}
-	return failure("the server refused the ticket of %s for %s; check that it uses Kerberos as that principal (--kerberos-service), with a current keytab and clock", l.Client, l.Service)
+	return loginErrorf("the server refused the ticket of %s for %s; check that it uses Kerberos as that principal (--kerberos-service), with a current keytab and clock", l.Client, l.Service)
 }
 
 func (l *Login) run(send func([]byte) ([]byte, error)) error {
 	if !isAES(l.Key.KeyType) {
-		return failure("the session key for %s is RC4 or DES, which is not supported; give that principal AES keys", l.Service)
+		return loginErrorf("the session key for %s is RC4 or DES, which is not supported; give that principal AES keys", l.Service)
 	}
 	h := handshake{credential: l.credential}
 	var token []byte
@@ -92,7 +92,7 @@ type handshake struct {
 
 // request returns the initial token, an AP-REQ that asks for mutual authentication.
 func (h *handshake) request() (_ []byte, err error) {
-	if h.authenticator, err = types.NewAuthenticator(h.Client.Realm, h.Client.wire()); err != nil {
+	if h.authenticator, err = types.NewAuthenticator(h.Client.Realm, h.Client.wireName()); err != nil {
 		return nil, err
 	}
 	const bindingBytes = 16 // length of the channel binding, which is all zeros
@@ -103,13 +103,13 @@ func (h *handshake) request() (_ []byte, err error) {
 	mutual := types.NewKrbFlags()
 	types.SetFlag(&mutual, flags.APOptionMutualRequired)
 	body, err := h.apRequest(h.authenticator, keyusage.AP_REQ_AUTHENTICATOR, mutual)
-	return asn1tools.AddASNAppTag(slices.Concat([]byte(requestToken), body), 0), err
+	return asn1tools.AddASNAppTag(slices.Concat([]byte(apReqTokenPrefix), body), 0), err
 }
 
 // verify checks that the AP-REP echoes the authenticator's timestamp, which only the real service can
 // decrypt.
 func (h *handshake) verify(token []byte) ([]byte, error) {
-	_, body, _ := bytes.Cut(token, []byte(replyToken))
+	_, body, _ := bytes.Cut(token, []byte(apRepTokenPrefix))
 	var reply apReply
 	if err := kindAPReply.decode(body, &reply); err != nil {
 		return nil, err
@@ -118,8 +118,8 @@ func (h *handshake) verify(token []byte) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	var proof apProof
-	if err := kindAPProof.decode(plain, &proof); err != nil {
+	var proof encAPRepPart
+	if err := kindEncAPRepPart.decode(plain, &proof); err != nil {
 		return nil, err
 	}
 	if proof.ClientTime.Unix() != h.authenticator.CTime.Unix() || proof.ClientMicros != h.authenticator.Cusec {
@@ -137,7 +137,7 @@ func (h *handshake) chooseLayer(token []byte) ([]byte, error) {
 	if err := offer.Unmarshal(token, true); err != nil {
 		return nil, err
 	}
-	if ok, _ := offer.Verify(h.Key, keyusage.GSSAPI_ACCEPTOR_SEAL); !ok || len(offer.Payload) != 4 || offer.Payload[0]&noLayer == 0 {
+	if ok, _ := offer.Verify(h.Key, keyusage.GSSAPI_ACCEPTOR_SEAL); !ok || len(offer.Payload) != 4 || offer.Payload[0]&noSecurityLayer == 0 {
 		return nil, errMalformed
 	}
 	enctype, err := crypto.GetEtype(h.Key.KeyType)
@@ -146,7 +146,7 @@ func (h *handshake) chooseLayer(token []byte) ([]byte, error) {
 	}
 	choice := gssapi.WrapToken{
 		Flags: h.wrapFlags, EC: uint16(enctype.GetHMACBitLength() / 8),
-		SndSeqNum: uint64(h.authenticator.SeqNumber), Payload: []byte{noLayer, 0, 0, 0},
+		SndSeqNum: uint64(h.authenticator.SeqNumber), Payload: []byte{noSecurityLayer, 0, 0, 0},
 	}
 	if err := choice.SetCheckSum(h.Key, keyusage.GSSAPI_INITIATOR_SEAL); err != nil {
 		return nil, err

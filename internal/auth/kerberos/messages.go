@@ -17,21 +17,21 @@ import (
 
 const protocolVersion = 5
 
-// kind is a Kerberos message type, which is also its ASN.1 application tag.
-type kind int
+// messageType is a Kerberos message type, which is also its ASN.1 application tag.
+type messageType int
 
 const (
-	kindAuthenticator kind = 2
-	kindASRequest     kind = 10
-	kindASReply       kind = 11
-	kindTGSRequest    kind = 12
-	kindTGSReply      kind = 13
-	kindAPRequest     kind = 14
-	kindAPReply       kind = 15
-	kindASGrant       kind = 25
-	kindTGSGrant      kind = 26
-	kindAPProof       kind = 27
-	kindKRBError      kind = 30
+	kindAuthenticator messageType = 2
+	kindASRequest     messageType = 10
+	kindASReply       messageType = 11
+	kindTGSRequest    messageType = 12
+	kindTGSReply      messageType = 13
+	kindAPRequest     messageType = 14
+	kindAPReply       messageType = 15
+	kindEncASRepPart  messageType = 25
+	kindEncTGSRepPart messageType = 26
+	kindEncAPRepPart  messageType = 27
+	kindKRBError      messageType = 30
 )
 
 // kdcRequest is an AS-REQ or TGS-REQ. Proofs is the pre-authentication data (padata).
@@ -64,7 +64,7 @@ type kdcReply struct {
 }
 
 // encKDCRepPart is the decrypted content of kdcReply.Grant (EncKDCRepPart in the RFC).
-type grant struct {
+type encKDCRepPart struct {
 	Key          types.EncryptionKey `asn1:"explicit,tag:0"`
 	LastRequests asn1.RawValue       `asn1:"explicit,tag:1"`
 	Nonce        int64               `asn1:"explicit,tag:2"`
@@ -93,7 +93,7 @@ type apReply struct {
 }
 
 // encAPRepPart is the decrypted content of apReply.Proof (EncAPRepPart in the RFC).
-type apProof struct {
+type encAPRepPart struct {
 	ClientTime   time.Time           `asn1:"generalized,explicit,tag:0"`
 	ClientMicros int                 `asn1:"explicit,tag:1"`
 	Subkey       types.EncryptionKey `asn1:"explicit,optional,tag:2"`
@@ -116,12 +116,12 @@ type krbError struct {
 	Hints        []byte              `asn1:"explicit,optional,tag:12"`
 }
 
-func (k kind) encode(message any) ([]byte, error) {
+func (k messageType) encode(message any) ([]byte, error) {
 	data, err := asn1.Marshal(message)
 	return asn1tools.AddASNAppTag(data, int(k)), err
 }
 
-func (k kind) decode(data []byte, message any) error {
+func (k messageType) decode(data []byte, message any) error {
 	return recoverPanic(func() error {
 		_, err := asn1.UnmarshalWithParams(data, message, "application,explicit,tag:"+strconv.Itoa(int(k)))
 		return err
@@ -138,11 +138,11 @@ func decrypt(sealed types.EncryptedData, key types.EncryptionKey, usage uint32) 
 
 // newRequest returns an AS or TGS request for a 24-hour ticket. The KDC reduces the lifetime if it exceeds
 // the KDC's maximum.
-func newRequest(k kind, service principal, enctypes []int32) kdcRequest {
+func newRequest(k messageType, service principal, enctypes []int32) kdcRequest {
 	var nonce [4]byte
 	_, _ = rand.Read(nonce[:]) // it never fails
 	return kdcRequest{Version: protocolVersion, Kind: int(k), Body: requestBody{
-		Options: types.NewKrbFlags(), Realm: service.Realm, Service: service.wire(), Enctypes: enctypes,
+		Options: types.NewKrbFlags(), Realm: service.Realm, Service: service.wireName(), Enctypes: enctypes,
 		Until: time.Now().UTC().Add(24 * time.Hour),
 		Nonce: int64(binary.BigEndian.Uint32(nonce[:]) >> 1), // 31 bits, since KDCs disagree on whether the nonce is signed
 	}}

@@ -25,7 +25,9 @@ func parsePrincipal(text string) principal {
 
 // tgsPrincipal returns the ticket-granting service principal krbtgt/realm@issuingRealm. The realms differ for
 // cross-realm tickets.
-func tgs(realm, knownIn string) principal { return principal{"krbtgt/" + realm, knownIn} }
+func tgsPrincipal(realm, issuingRealm string) principal {
+	return principal{"krbtgt/" + realm, issuingRealm}
+}
 
 func (p principal) isTGS() bool { return strings.HasPrefix(p.Name, "krbtgt/") }
 
@@ -36,7 +38,7 @@ func (p principal) matches(other principal) bool {
 	return (p.Name == "" || p.Name == other.Name || p.matchesLocalHost(other.Name)) && (p.Realm == "" || p.Realm == other.Realm)
 }
 
-func (p principal) wire() types.PrincipalName {
+func (p principal) wireName() types.PrincipalName {
 	if p.isTGS() {
 		return types.NewPrincipalName(nametype.KRB_NT_SRV_INST, p.Name)
 	}
@@ -45,11 +47,11 @@ func (p principal) wire() types.PrincipalName {
 
 // wireServiceName is like wireName, but gives SERVICE/HOST names the host-based name type, which KDCs require
 // for referrals.
-func (p principal) wireAsService() types.PrincipalName {
+func (p principal) wireServiceName() types.PrincipalName {
 	if strings.Count(p.Name, "/") == 1 {
 		return types.NewPrincipalName(nametype.KRB_NT_SRV_HST, p.Name)
 	}
-	return p.wire()
+	return p.wireName()
 }
 
 // matchesLocalHost reports whether p is NAME/_HOST and name is NAME/ followed by the local host name, with or

@@ -54,20 +54,20 @@ func loadProfile(list string) (profile, error) {
 			continue
 		}
 		found = true
-		read := r.file
+		read := r.loadFile
 		if err == nil && info.IsDir() {
-			read = r.dir
+			read = r.loadDir
 		}
 		if err := read(file); err != nil {
-			return nil, failure("%v; correct it, or name another krb5.conf with --kerberos-config", err)
+			return nil, loginErrorf("%v; correct it, or name another krb5.conf with --kerberos-config", err)
 		}
 	}
 	switch {
 	case list == "", list == os.DevNull:
 	case !found:
-		return nil, failure("%s: no such file; name a krb5.conf with --kerberos-config or KRB5_CONFIG", list).withCause(fs.ErrNotExist)
+		return nil, loginErrorf("%s: no such file; name a krb5.conf with --kerberos-config or KRB5_CONFIG", list).withCause(fs.ErrNotExist)
 	case len(r.profile) == 0:
-		return nil, failure("%s has no settings; name a krb5.conf with --kerberos-config or KRB5_CONFIG", list)
+		return nil, loginErrorf("%s has no settings; name a krb5.conf with --kerberos-config or KRB5_CONFIG", list)
 	}
 	return r.profile, nil
 }
@@ -78,7 +78,7 @@ type profileReader struct {
 	files, bytes int
 }
 
-func (r *profileReader) dir(name string) error {
+func (r *profileReader) loadDir(name string) error {
 	entries, err := os.ReadDir(name)
 	if err != nil {
 		return err
@@ -87,7 +87,7 @@ func (r *profileReader) dir(name string) error {
 		if e.IsDir() || !isIncluded(e.Name()) {
 			continue
 		}
-		if err := r.file(filepath.Join(name, e.Name())); err != nil {
+		if err := r.loadFile(filepath.Join(name, e.Name())); err != nil {
 			return err
 		}
 	}
@@ -105,7 +105,7 @@ func isIncluded(name string) bool {
 	})
 }
 
-func (r *profileReader) file(name string) error {
+func (r *profileReader) loadFile(name string) error {
 	data, err := readFile(name)
 	if err != nil {
 		return fmt.Errorf("%s: %w", name, err)
@@ -120,9 +120,9 @@ func (r *profileReader) file(name string) error {
 
 func (r *profileReader) include(directive, name string) error {
 	if directive == "includedir" {
-		return r.dir(name)
+		return r.loadDir(name)
 	}
-	return r.file(name)
+	return r.loadFile(name)
 }
 
 // parse adds the settings in text. Errors never quote the text, in case the file is really a keytab.
@@ -138,11 +138,11 @@ func (p profile) parse(name, text string, include func(directive, name string) e
 			if err := include(word, rest); err != nil {
 				return err
 			}
-		} else if err := at.read(p, line); err != nil {
+		} else if err := at.parseLine(p, line); err != nil {
 			return fmt.Errorf("%s: line %d: %w", name, number, err)
 		}
 	}
-	if len(at.open) > 1 {
+	if len(at.openKeys) > 1 {
 		return fmt.Errorf("%s ends inside a block: } is missing", name)
 	}
 	return nil
@@ -150,57 +150,57 @@ func (p profile) parse(name, text string, include func(directive, name string) e
 
 // parserState tracks the current section and open blocks in a krb5.conf.
 type parserState struct {
-	open  []string // the keys of the section and of each open block
-	empty string   // key of a preceding "NAME =" line, whose opening brace may be on this line
+	openKeys   []string // the keys of the section and of each open block
+	pendingKey string   // key of a preceding "NAME =" line, whose opening brace may be on this line
 }
 
-func (at *parserState) read(p profile, line string) error {
+func (at *parserState) parseLine(p profile, line string) error {
 	if line == "" || line[0] == '#' || line[0] == ';' {
 		return nil
 	}
-	empty := at.empty
-	at.empty = ""
+	empty := at.pendingKey
+	at.pendingKey = ""
 	switch {
 	case line[0] == '[':
 		section, _, closed := strings.Cut(line[1:], "]")
 		if !closed {
 			return errors.New("] is missing")
 		}
-		if len(at.open) > 1 {
+		if len(at.openKeys) > 1 {
 			return errors.New("a section begins inside a block: } is missing")
 		}
-		at.open = []string{section}
-	case len(at.open) == 0: // kinit ignores text before the first section
+		at.openKeys = []string{section}
+	case len(at.openKeys) == 0: // kinit ignores text before the first section
 	case line[0] == '{' && empty != "":
-		at.open = append(at.open, empty)
+		at.openKeys = append(at.openKeys, empty)
 	case line[0] == '}':
-		if len(at.open) == 1 {
+		if len(at.openKeys) == 1 {
 			return errors.New("} closes no block")
 		}
-		at.open = at.open[:len(at.open)-1]
+		at.openKeys = at.openKeys[:len(at.openKeys)-1]
 	default:
-		return at.relation(p, line)
+		return at.parseAssignment(p, line)
 	}
 	return nil
 }
 
-// relation reads NAME = VALUE or NAME = {.
-func (at *parserState) relation(p profile, line string) error {
+// parseAssignment reads NAME = VALUE or NAME = {.
+func (at *parserState) parseAssignment(p profile, line string) error {
 	name, value, ok := strings.Cut(line, "=")
 	name = strings.TrimRight(name, " \t*")
 	if !ok || name == "" {
 		return errors.New("want NAME = VALUE")
 	}
-	key := at.open[len(at.open)-1] + "\n" + name
+	key := at.openKeys[len(at.openKeys)-1] + "\n" + name
 	if len(key) > maxKeyBytes {
 		return errors.New("the name is too long, or in too many blocks")
 	}
 	value = strings.TrimSpace(value)
 	switch {
 	case value == "":
-		at.empty = key
+		at.pendingKey = key
 	case firstWord(value) == "{":
-		at.open = append(at.open, key)
+		at.openKeys = append(at.openKeys, key)
 	default:
 		p[key] = append(p[key], unquoted(value))
 	}

@@ -7,28 +7,28 @@ import (
 )
 
 const (
-	// firstRenewal delays the first renewal, so that short-lived commands send no extra requests to the KDC.
-	firstRenewal = 100 * time.Millisecond
-	minRenewal   = time.Second
-	maxRenewal   = time.Minute // longest interval between checks; also the retry delay after a failure
-	fetchTimeout = 10 * time.Second
+	// firstRenewalDelay delays the first renewal, so that short-lived commands send no extra requests to the KDC.
+	firstRenewalDelay  = 100 * time.Millisecond
+	minRenewalInterval = time.Second
+	maxRenewalInterval = time.Minute // longest interval between checks; also the retry delay after a failure
+	fetchTimeout       = 10 * time.Second
 )
 
 // Renew keeps a valid ticket for every host until ctx is done, so that a session can fail over to any server
 // while the KDC is down. If a ticket has expired and cannot be replaced, it calls expired, once per outage.
 func (c *Client) Renew(ctx context.Context, hosts []string, expired func(error)) {
 	reported := false
-	for pause := firstRenewal; ; {
+	for pause := firstRenewalDelay; ; {
 		select {
 		case <-ctx.Done():
 			return
 		case <-time.After(pause):
 		}
-		pause = maxRenewal
+		pause = maxRenewalInterval
 		var problem error
 		for _, server := range resolve(ctx, hosts) {
 			next, err := c.renew(ctx, server)
-			pause = min(pause, max(next, minRenewal))
+			pause = min(pause, max(next, minRenewalInterval))
 			if err != nil {
 				problem = err
 			}
@@ -54,11 +54,11 @@ func (c *Client) renew(ctx context.Context, server Server) (time.Duration, error
 	case err == nil:
 		return time.Until(fresh.End) / 2, nil
 	case !found: // the server may have no principal yet
-		return maxRenewal, nil
+		return maxRenewalInterval, nil
 	case time.Now().Before(old.End):
 		return time.Until(old.End) / 2, nil
 	}
-	return maxRenewal, err
+	return maxRenewalInterval, err
 }
 
 func resolve(ctx context.Context, hosts []string) (servers []Server) {

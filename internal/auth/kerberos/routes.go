@@ -9,13 +9,13 @@ import (
 	"strings"
 )
 
-// kdcs locates and queries the KDCs of any realm.
-type kdcs struct {
+// kdcClient locates and queries the KDCs of any realm.
+type kdcClient struct {
 	profile
 	lookupSRV func(ctx context.Context, service, network, name string) (string, []*net.SRV, error)
 }
 
-func newKDCs(p profile) kdcs { return kdcs{p, net.DefaultResolver.LookupSRV} }
+func newKDCClient(p profile) kdcClient { return kdcClient{p, net.DefaultResolver.LookupSRV} }
 
 // route is a KDC's transport protocol and address.
 type route struct{ network, addr string }
@@ -32,26 +32,26 @@ func startingWith(first route, routes []route) []route {
 }
 
 // routes returns the routes to a realm's KDCs, from krb5.conf or else from DNS.
-func (k kdcs) routes(ctx context.Context, realm string) ([]route, error) {
+func (k kdcClient) routes(ctx context.Context, realm string) ([]route, error) {
 	listed := k.values("realms", realm, "kdc")
 	if len(listed) == 0 {
 		var err error
-		if listed, err = k.fromDNS(ctx, "kerberos", realm); err != nil {
-			return nil, noKDC("krb5.conf names no KDC of the realm %s, and DNS does not answer; add one under [realms]", realm)
+		if listed, err = k.lookupKDCs(ctx, "kerberos", realm); err != nil {
+			return nil, noKDCErrorf("krb5.conf names no KDC of the realm %s, and DNS does not answer; add one under [realms]", realm)
 		}
 	}
 	if len(listed) == 0 {
-		return nil, failure("no KDC of the realm %s is known; add one under [realms] in krb5.conf, or name another file with --kerberos-config", realm)
+		return nil, loginErrorf("no KDC of the realm %s is known; add one under [realms] in krb5.conf, or name another file with --kerberos-config", realm)
 	}
 	routes := k.routesTo(listed)
 	if len(routes) == 0 {
-		return nil, failure("the realm %s has only KDC proxies (https), which are not supported; add kdc = HOST to krb5.conf", realm)
+		return nil, loginErrorf("the realm %s has only KDC proxies (https), which are not supported; add kdc = HOST to krb5.conf", realm)
 	}
 	return routes, nil
 }
 
 // primaryRoutes returns the routes to a realm's primary KDC, if it is known.
-func (k kdcs) primaryRoutes(ctx context.Context, realm string) []route {
+func (k kdcClient) primaryRoutes(ctx context.Context, realm string) []route {
 	for _, setting := range []string{"primary_kdc", "master_kdc"} {
 		if listed := k.values("realms", realm, setting); len(listed) > 0 {
 			return k.routesTo(listed)
@@ -60,13 +60,13 @@ func (k kdcs) primaryRoutes(ctx context.Context, realm string) []route {
 	if len(k.values("realms", realm, "kdc")) > 0 {
 		return nil // do not delay the report of a wrong key with a DNS lookup
 	}
-	listed, _ := k.fromDNS(ctx, "kerberos-master", realm) // on failure, the caller keeps the replica's answer
+	listed, _ := k.lookupKDCs(ctx, "kerberos-master", realm) // on failure, the caller keeps the replica's answer
 	return k.routesTo(listed)
 }
 
 // lookupKDCs returns the KDCs in a realm's DNS SRV records, in the syntax of krb5.conf's kdc setting. A
 // failed lookup is an error, but a missing record is not.
-func (k kdcs) fromDNS(ctx context.Context, service, realm string) (listed []string, err error) {
+func (k kdcClient) lookupKDCs(ctx context.Context, service, realm string) (listed []string, err error) {
 	if k.isOff("dns_lookup_kdc") || k.isOff("dns_fallback") {
 		return nil, nil
 	}

@@ -21,7 +21,7 @@ type savedTicket struct {
 func (c *Client) Save() []byte {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	s := savedClient{Settings: c.settings, ClientKeytab: c.clientKeytab, Self: c.self}
+	s := savedClient{Settings: c.settings, ClientKeytab: c.clientKeytab, Self: c.identity}
 	for server, t := range c.tickets {
 		s.Tickets = append(s.Tickets, savedTicket{server, *t, t.Key.KeyValue})
 	}
@@ -35,7 +35,7 @@ func Restore(data []byte) *Client {
 	if json.Unmarshal(data, &s) != nil {
 		return nil
 	}
-	c := &Client{settings: s.Settings, clientKeytab: s.ClientKeytab, self: s.Self, tickets: map[Server]*ticket{}}
+	c := &Client{settings: s.Settings, clientKeytab: s.ClientKeytab, identity: s.Self, tickets: map[Server]*ticket{}}
 	for _, saved := range s.Tickets {
 		saved.Ticket.Key.KeyValue = saved.Key
 		c.tickets[saved.Server] = &saved.Ticket

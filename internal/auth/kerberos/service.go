@@ -18,7 +18,7 @@ type Server struct {
 
 // servicePrincipals yields the candidate principals of a server, most likely first. The boolean is true if
 // the principal comes from DNS canonicalization, and so may differ between the host's IP addresses.
-func (s Settings) principals(ctx context.Context, p profile, server Server, clientRealm string) iter.Seq2[principal, bool] {
+func (s Settings) servicePrincipals(ctx context.Context, p profile, server Server, clientRealm string) iter.Seq2[principal, bool] {
 	pattern := parsePrincipal(cmp.Or(s.Service, "zookeeper"))
 	if !strings.ContainsAny(s.Service, "/@") {
 		pattern.Name += "/_HOST"
@@ -79,7 +79,7 @@ func searchDomain(text string) (domain string) {
 // canonicalizeOrder returns the forms of a host name to try, in order: true for the canonical name and false
 // for the name as given.
 func (s Settings) canonicalizeOrder(p profile) []bool {
-	canonical, set := p.flag("dns_canonicalize_hostname")
+	canonical, set := p.boolSetting("dns_canonicalize_hostname")
 	switch {
 	case s.Canonicalize != nil:
 		return []bool{*s.Canonicalize}

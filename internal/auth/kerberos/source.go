@@ -9,20 +9,20 @@ import (
 	"strings"
 )
 
-// source obtains service tickets using either a ticket cache or a keytab.
-type source struct {
-	kdcs    kdcs
+// ticketSource obtains service tickets using either a ticket cache or a keytab.
+type ticketSource struct {
+	kdcs    kdcClient
 	client  principal
 	tgt     credential
-	noTGT   error    // why tgt is unusable, or nil
+	tgtErr  error    // why tgt is unusable, or nil
 	cache   *cache   // nil for a keytab
 	account *account // nil for a cache
 }
 
-// source chooses between the ticket cache and a keytab.
-func (c *Client) source(ctx context.Context, k kdcs) (source, error) {
+// chooseSource chooses between the ticket cache and a keytab.
+func (c *Client) chooseSource(ctx context.Context, k kdcClient) (ticketSource, error) {
 	c.mu.Lock()
-	self := c.self
+	self := c.identity
 	c.mu.Unlock()
 	s := c.settings
 	if s.Keytab != "" && !s.CacheFirst {
@@ -30,7 +30,7 @@ func (c *Client) source(ctx context.Context, k kdcs) (source, error) {
 	}
 	from, err := k.fromCache(ctx, cmp.Or(s.Cache, k.defaultCache()), self)
 	switch {
-	case err == nil && from.noTGT == nil:
+	case err == nil && from.tgtErr == nil:
 		return from, nil
 	case s.Keytab != "":
 		return c.fromKeytab(ctx, k, s.Keytab, self)
@@ -54,7 +54,7 @@ func (c *Client) source(ctx context.Context, k kdcs) (source, error) {
 // KRB5_CLIENT_KTNAME is not set. It returns "" if the file does not exist.
 func (p profile) defaultClientKeytab() string {
 	for _, fallback := range []string{"/etc/krb5/user/%{euid}/client.keytab", "/var/kerberos/krb5/user/%{euid}/client.keytab"} {
-		file := keytabFile(p.path("default_client_keytab_name", fallback))
+		file := keytabFile(p.pathSetting("default_client_keytab_name", fallback))
 		if _, err := os.Stat(file); err == nil {
 			return file
 		}
@@ -62,28 +62,28 @@ func (p profile) defaultClientKeytab() string {
 	return ""
 }
 
-func (k kdcs) fromCache(ctx context.Context, name string, self principal) (source, error) {
+func (k kdcClient) fromCache(ctx context.Context, name string, self principal) (ticketSource, error) {
 	found, err := k.loadCache(ctx, name, self)
 	if err != nil {
-		return source{}, err
+		return ticketSource{}, err
 	}
-	from := source{kdcs: k, client: found.client, cache: found}
-	from.tgt, from.noTGT = found.tgt()
+	from := ticketSource{kdcs: k, client: found.client, cache: found}
+	from.tgt, from.tgtErr = found.tgt()
 	return from, nil
 }
 
 // fromKeytab logs in with a keytab. If the file is unusable, belongs to another principal or has rejected
 // keys, it falls back to the keys of the last successful login.
-func (c *Client) fromKeytab(ctx context.Context, k kdcs, file string, self principal) (source, error) {
-	previous := c.LastKeytab.accepted(file)
+func (c *Client) fromKeytab(ctx context.Context, k kdcClient, file string, self principal) (ticketSource, error) {
+	previous := c.LastKeytab.lastGoodKeys(file)
 	if previous != nil && self.Name == "" {
 		self = previous.client
 	}
-	var from source
+	var from ticketSource
 	read, err := loadKeys(file, self, k.setting("default_realm"))
 	if err == nil {
 		if from, err = c.logIn(ctx, k, file, read); err == nil {
-			c.LastKeytab.accept(file, read)
+			c.LastKeytab.rememberKeys(file, read)
 		}
 		if !errors.Is(err, errKeyRefused) {
 			return from, err
@@ -102,16 +102,16 @@ func (c *Client) fromKeytab(ctx context.Context, k kdcs, file string, self princ
 	return from, previousErr
 }
 
-func (c *Client) logIn(ctx context.Context, k kdcs, file string, keys *keys) (source, error) {
+func (c *Client) logIn(ctx context.Context, k kdcClient, file string, keys *clientKeys) (ticketSource, error) {
 	a := accountOf(accountKey{c.settings.Config, file, keys.client, keys.version})
 	tgt, err := a.tgt(ctx, k, keys)
-	return source{kdcs: k, client: keys.client, tgt: tgt, account: a}, err
+	return ticketSource{kdcs: k, client: keys.client, tgt: tgt, account: a}, err
 }
 
 // ticket returns a ticket for the first principal in names that the cache or the KDC knows. byAddress reports
 // whether that principal depends on the server's IP address. A cached ticket is preferred if it expires later
 // than old, unless the server rejected old.
-func (s source) ticket(ctx context.Context, names iter.Seq2[principal, bool], old ticket) (_ ticket, byAddress bool, err error) {
+func (s ticketSource) ticket(ctx context.Context, names iter.Seq2[principal, bool], old ticket) (_ ticket, byAddress bool, err error) {
 	saved, savedByAddress := s.cached(names)
 	if saved.Cached && !old.Refused && saved.End.After(old.End) {
 		return saved, savedByAddress, nil
@@ -123,7 +123,7 @@ func (s source) ticket(ctx context.Context, names iter.Seq2[principal, bool], ol
 	return ticket{credential: got}, byAddress, err
 }
 
-func (s source) cached(names iter.Seq2[principal, bool]) (_ ticket, byAddress bool) {
+func (s ticketSource) cached(names iter.Seq2[principal, bool]) (_ ticket, byAddress bool) {
 	for service, byAddress := range names {
 		if s.cache == nil || !s.cache.hasService(service.Name) {
 			break // avoid the DNS lookups needed for further names
@@ -135,9 +135,9 @@ func (s source) cached(names iter.Seq2[principal, bool]) (_ ticket, byAddress bo
 	return ticket{}, false
 }
 
-func (s source) fromKDC(ctx context.Context, names iter.Seq2[principal, bool]) (_ credential, byAddress bool, err error) {
-	if s.noTGT != nil {
-		return credential{}, false, s.noTGT
+func (s ticketSource) fromKDC(ctx context.Context, names iter.Seq2[principal, bool]) (_ credential, byAddress bool, err error) {
+	if s.tgtErr != nil {
+		return credential{}, false, s.tgtErr
 	}
 	var unknown []string
 	for service, byAddress := range names {
@@ -150,5 +150,5 @@ func (s source) fromKDC(ctx context.Context, names iter.Seq2[principal, bool]) (
 		}
 		unknown = append(unknown, service.String())
 	}
-	return credential{}, false, unknownService(strings.Join(unknown, " or "))
+	return credential{}, false, unknownServiceError(strings.Join(unknown, " or "))
 }

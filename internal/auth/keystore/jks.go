@@ -22,15 +22,15 @@ const (
 )
 
 var (
-	errShort    = errors.New("it is incomplete")
-	ErrPassword = errors.New("the password is wrong, or the file was changed or cut off")
-	errNotJKS   = errors.New("it is not a JKS file")
+	errTruncated = errors.New("it is incomplete")
+	ErrPassword  = errors.New("the password is wrong, or the file was changed or cut off")
+	errNotJKS    = errors.New("it is not a JKS file")
 
 	errUnsupportedKeyEncryption = errors.New("the encryption of its key is not supported")
 )
 
-// jksProtector identifies the algorithm with which keytool encrypts keys in a JKS file.
-var jksProtector = asn1.ObjectIdentifier{1, 3, 6, 1, 4, 1, 42, 2, 17, 1, 1}
+// jksKeyProtectorOID identifies the algorithm with which keytool encrypts keys in a JKS file.
+var jksKeyProtectorOID = asn1.ObjectIdentifier{1, 3, 6, 1, 4, 1, 42, 2, 17, 1, 1}
 
 // jksEntry is one entry: a key with its certificates, or a trusted certificate.
 type jksEntry struct {
@@ -39,39 +39,39 @@ type jksEntry struct {
 	certs [][]byte
 }
 
-// jks reads the entries of the file and checks the password.
-func (s *Store) jks() ([]jksEntry, error) {
+// parseJKS reads the entries of the file and checks the password.
+func (s *Store) parseJKS() ([]jksEntry, error) {
 	if len(s.Data) < 12+sha1.Size {
 		return nil, errNotJKS
 	}
 	body, sum := s.Data[:len(s.Data)-sha1.Size], s.Data[len(s.Data)-sha1.Size:]
-	r := reader{b: body}
-	magic := r.number()
-	version := r.number()
-	count := r.number()
+	r := jksReader{b: body}
+	magic := r.readUint32()
+	version := r.readUint32()
+	count := r.readUint32()
 	if magic != jksMagic || (version != 1 && version != 2) {
 		return nil, errNotJKS
 	}
-	if subtle.ConstantTimeCompare(hash(s.password(), []byte(jksSalt), body), sum) == 0 {
+	if subtle.ConstantTimeCompare(sha1Sum(s.passwordUTF16(), []byte(jksSalt), body), sum) == 0 {
 		return nil, ErrPassword
 	}
 	var all []jksEntry
 	for ; count > 0 && r.err == nil; count-- {
-		e := jksEntry{tag: r.number()}
-		r.text() // the alias
+		e := jksEntry{tag: r.readUint32()}
+		r.readString() // the alias
 		r.readBytes(8)
 		certs := uint32(1)
 		if e.tag == jksKey {
-			e.key = r.bytes()
-			certs = r.number()
+			e.key = r.readBlob()
+			certs = r.readUint32()
 		} else if e.tag != jksTrusted {
 			return nil, errors.New("it has an entry of an unknown type")
 		}
 		for ; certs > 0 && r.err == nil; certs-- {
 			if version == 2 {
-				r.text() // the type of the certificate
+				r.readString() // the type of the certificate
 			}
-			e.certs = append(e.certs, r.bytes())
+			e.certs = append(e.certs, r.readBlob())
 		}
 		all = append(all, e)
 	}
@@ -79,7 +79,7 @@ func (s *Store) jks() ([]jksEntry, error) {
 }
 
 func (s *Store) jksTrusted() ([][]byte, error) {
-	entries, err := s.jks()
+	entries, err := s.parseJKS()
 	var all [][]byte
 	for _, e := range entries {
 		if e.tag == jksTrusted {
@@ -91,7 +91,7 @@ func (s *Store) jksTrusted() ([][]byte, error) {
 
 // jksKey returns the first key of the file.
 func (s *Store) jksKey() (tls.Certificate, error) {
-	entries, err := s.jks()
+	entries, err := s.parseJKS()
 	if err != nil {
 		return tls.Certificate{}, err
 	}
@@ -123,27 +123,27 @@ func (s *Store) decryptKey(encrypted []byte) ([]byte, error) {
 	if rest, err := asn1.Unmarshal(encrypted, &info); err != nil || len(rest) > 0 {
 		return nil, errors.New("the format of its key is unknown")
 	}
-	if !info.Algorithm.ID.Equal(jksProtector) {
+	if !info.Algorithm.ID.Equal(jksKeyProtectorOID) {
 		return nil, errUnsupportedKeyEncryption
 	}
 	if len(info.Data) < 2*sha1.Size {
-		return nil, errShort
+		return nil, errTruncated
 	}
-	password, check := s.password(), info.Data[len(info.Data)-sha1.Size:]
+	password, check := s.passwordUTF16(), info.Data[len(info.Data)-sha1.Size:]
 	plain := bytes.Clone(info.Data[sha1.Size : len(info.Data)-sha1.Size])
 	w := info.Data[:sha1.Size]
 	for at := 0; at < len(plain); at += sha1.Size {
-		w = hash(password, w)
+		w = sha1Sum(password, w)
 		subtle.XORBytes(plain[at:], plain[at:], w)
 	}
-	if subtle.ConstantTimeCompare(hash(password, plain), check) == 0 {
+	if subtle.ConstantTimeCompare(sha1Sum(password, plain), check) == 0 {
 		return nil, ErrPassword
 	}
 	return plain, nil
 }
 
-// hash returns the SHA-1 hash of the concatenated parts.
-func hash(parts ...[]byte) []byte {
+// sha1Sum returns the SHA-1 hash of the concatenated parts.
+func sha1Sum(parts ...[]byte) []byte {
 	h := sha1.New() //nolint:gosec // the format has no other
 	for _, p := range parts {
 		h.Write(p) // a hash's Write never fails
@@ -151,8 +151,8 @@ func hash(parts ...[]byte) []byte {
 	return h.Sum(nil)
 }
 
-// password returns the password in the form that Java hashes: UTF-16, big-endian.
-func (s *Store) password() []byte {
+// passwordUTF16 returns the password in the form that Java hashes: UTF-16, big-endian.
+func (s *Store) passwordUTF16() []byte {
 	var b []byte
 	for _, u := range utf16.Encode([]rune(s.passwordText())) {
 		b = binary.BigEndian.AppendUint16(b, u)
@@ -162,14 +162,14 @@ func (s *Store) password() []byte {
 
 // jksReader decodes big-endian fields from b. Its error is sticky: after the first error, reads return zero
 // values.
-type reader struct {
+type jksReader struct {
 	b   []byte
 	err error
 }
 
-func (r *reader) readBytes(n uint32) []byte {
+func (r *jksReader) readBytes(n uint32) []byte {
 	if r.err != nil || uint64(n) > uint64(len(r.b)) {
-		r.err = errShort
+		r.err = errTruncated
 		return nil
 	}
 	b := r.b[:n]
@@ -177,18 +177,18 @@ func (r *reader) readBytes(n uint32) []byte {
 	return b
 }
 
-func (r *reader) number() uint32 {
+func (r *jksReader) readUint32() uint32 {
 	if b := r.readBytes(4); b != nil {
 		return binary.BigEndian.Uint32(b)
 	}
 	return 0
 }
 
-// bytes reads a byte string with a 32-bit length prefix.
-func (r *reader) bytes() []byte { return r.readBytes(r.number()) }
+// readBlob reads a byte string with a 32-bit length prefix.
+func (r *jksReader) readBlob() []byte { return r.readBytes(r.readUint32()) }
 
-// text reads a byte string with a 16-bit length prefix.
-func (r *reader) text() []byte {
+// readString reads a byte string with a 16-bit length prefix.
+func (r *jksReader) readString() []byte {
 	if b := r.readBytes(2); b != nil {
 		return r.readBytes(uint32(binary.BigEndian.Uint16(b)))
 	}

@@ -32,7 +32,7 @@ type Store struct {
 
 // detectFormat returns "PEM", "JKS" or "PKCS12". Like Java, it distinguishes JKS from PKCS12 by content and
 // not by s.Type, because keytool writes PKCS12 even to files named *.jks.
-func (s *Store) kind() (string, error) {
+func (s *Store) detectFormat() (string, error) {
 	found := ""
 	switch {
 	case bytes.HasPrefix(s.Data, []byte{0xfe, 0xed, 0xfe, 0xed}):
@@ -76,10 +76,10 @@ func (s *Store) errorf(format string, args ...any) error {
 }
 
 // Key returns the key in a store with its certificate chain.
-func Key(s Store) (tls.Certificate, error) { return lastKey.get(s, readKey) }
+func Key(s Store) (tls.Certificate, error) { return keyCache.get(s, readKey) }
 
 func readKey(s Store) (tls.Certificate, error) {
-	kind, err := s.kind()
+	kind, err := s.detectFormat()
 	if err != nil {
 		return tls.Certificate{}, err
 	}
@@ -109,11 +109,11 @@ func checkKeyMatchesCert(c *tls.Certificate) error {
 		Public() crypto.PublicKey
 	}
 	type public interface{ Equal(x crypto.PublicKey) bool }
-	mine, ok := c.PrivateKey.(key)
+	privateKey, ok := c.PrivateKey.(key)
 	if !ok {
 		return errors.New("the type of its key is not supported")
 	}
-	if theirs, ok := leaf.PublicKey.(public); !ok || !theirs.Equal(mine.Public()) {
+	if certKey, ok := leaf.PublicKey.(public); !ok || !certKey.Equal(privateKey.Public()) {
 		return errors.New("its key does not match its certificate")
 	}
 	c.Leaf = leaf
@@ -137,11 +137,11 @@ func Trusted(s Store) (*x509.CertPool, error) {
 // certificates are trusted. In other formats, only those marked by keytool are. PKCS12 files from openssl
 // have no marks, so all certificates except the key's own are trusted.
 func Certificates(s Store) ([]*x509.Certificate, error) {
-	return lastCertificates.get(s, readCertificates)
+	return certificateCache.get(s, readCertificates)
 }
 
 func readCertificates(s Store) ([]*x509.Certificate, error) {
-	kind, err := s.kind()
+	kind, err := s.detectFormat()
 	if err != nil {
 		return nil, err
 	}
@@ -167,7 +167,7 @@ func readCertificates(s Store) ([]*x509.Certificate, error) {
 // IsTruncated reports whether the store is a PEM file that ends inside a block. Other formats need no such
 // check, because they fail to parse when truncated.
 func (s *Store) IsTruncated() bool {
-	kind, _ := s.kind() // "" if the data is not a key store
+	kind, _ := s.detectFormat() // "" if the data is not a key store
 	at := bytes.LastIndex(s.Data, []byte("-----BEGIN "))
 	if kind != "PEM" || at < 0 {
 		return false
@@ -207,18 +207,18 @@ func (s *Store) pemKey() (tls.Certificate, error) {
 		return tls.Certificate{}, err
 	}
 	private, err := parseKey(der)
-	if err != nil && key.Type == encryptedKey { // a parse error is the only sign of a wrong password
+	if err != nil && key.Type == encryptedKeyPEMType { // a parse error is the only sign of a wrong password
 		err = ErrPassword
 	}
 	return tls.Certificate{Certificate: certs, PrivateKey: private}, err
 }
 
-const encryptedKey = "ENCRYPTED PRIVATE KEY"
+const encryptedKeyPEMType = "ENCRYPTED PRIVATE KEY"
 
 // decryptPEM returns the DER bytes of a PEM key, decrypting them if necessary. It supports openssl's default
 // encryption.
 func (s *Store) decryptPEM(key *pem.Block) ([]byte, error) {
-	if key.Type != encryptedKey && key.Headers["Proc-Type"] == "" {
+	if key.Type != encryptedKeyPEMType && key.Headers["Proc-Type"] == "" {
 		return key.Bytes, nil
 	}
 	var encrypted struct {

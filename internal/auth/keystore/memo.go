@@ -10,8 +10,8 @@ import (
 // Parsed stores are cached, because every connection rereads its stores and password-based key derivation is
 // deliberately slow.
 var (
-	lastKey          memo[tls.Certificate]
-	lastCertificates memo[[]*x509.Certificate]
+	keyCache         memo[tls.Certificate]
+	certificateCache memo[[]*x509.Certificate]
 )
 
 // memo caches the result for the last store that was parsed successfully.

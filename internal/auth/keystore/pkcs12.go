@@ -52,7 +52,7 @@ func (s *Store) pkcs12Trusted() (ders [][]byte, err error) {
 	if err != nil && !errors.Is(err, pkcs12.ErrIncorrectPassword) {
 		// DecodeTrustStore rejects stores that contain a key. pkcs12Key also verifies the password.
 		if key, noKey := s.pkcs12Key(); noKey == nil {
-			return s.trustedBesideKey(key.Certificate[0])
+			return s.trustedCertsInKeyStore(key.Certificate[0])
 		}
 	}
 	if err != nil {

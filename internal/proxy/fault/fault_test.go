@@ -173,7 +173,7 @@ func FuzzParse(f *testing.F) {
 	for text := range malformed {
 		f.Add(text, "/a")
 	}
-	for _, text := range examples {
+	for _, text := range exampleRules {
 		f.Add(text, "/locks/x")
 	}
 	f.Fuzz(func(t *testing.T, text, path string) {
@@ -185,7 +185,7 @@ func FuzzParse(f *testing.F) {
 		if err != nil || !reflect.DeepEqual(r, mustParse(t, r.Text)) {
 			t.Fatalf("%q is not the rule that its text stands for: %v", text, err)
 		}
-		if _, known := examples[r.Action]; !known || (r.Time > 0) != (r.Action == Delay || r.Action == Silence) || (r.Code < 0) != (r.Action == Error) {
+		if _, known := exampleRules[r.Action]; !known || (r.Time > 0) != (r.Action == Delay || r.Action == Silence) || (r.Code < 0) != (r.Action == Error) {
 			t.Fatalf("%q gives %+v", text, r)
 		}
 		NewInjector([]*Rule{r}, 0).Choose(request(wire.OpCreate, path))

@@ -21,19 +21,19 @@ const maxFaultsPerRule = 10
 type Injector struct {
 	seed uint64
 
-	mu     sync.Mutex
-	rules  []*Active // copy-on-write, so that matching needs no lock
-	added  uint64
-	total  int64
-	recent []Fault
+	mu          sync.Mutex
+	rules       []*ActiveRule // copy-on-write, so that matching needs no lock
+	rulesAdded  uint64
+	totalFaults int64
+	recent      []Fault
 }
 
-// Active is a rule that has been added to an Injector, with its counters.
-type Active struct {
+// ActiveRule is a rule that has been added to an Injector, with its counters.
+type ActiveRule struct {
 	Rule *Rule
 
 	ctx        context.Context
-	effect     chan struct{}
+	tookEffect chan struct{}
 	markEffect func()
 
 	// The following fields are guarded by Injector.mu.
@@ -44,14 +44,14 @@ type Active struct {
 }
 
 // TookEffect returns a channel that is closed when the proxy has first carried out the rule's fault.
-func (a *Active) Effect() <-chan struct{} { return a.effect }
+func (a *ActiveRule) TookEffect() <-chan struct{} { return a.tookEffect }
 
 // MarkEffect records that the proxy has carried out the rule's fault, by closing the channel that TookEffect
 // returns. It may be called repeatedly.
-func (a *Active) MarkEffect() { a.markEffect() }
+func (a *ActiveRule) MarkEffect() { a.markEffect() }
 
 // Context returns the context that the rule was added with.
-func (a *Active) Context() context.Context { return a.ctx }
+func (a *ActiveRule) Context() context.Context { return a.ctx }
 
 // Fault records one firing of a rule.
 type Fault struct {
@@ -73,38 +73,38 @@ func NewInjector(rules []*Rule, seed uint64) *Injector {
 }
 
 // Add appends a rule. It applies immediately, including to open connections.
-func (in *Injector) Add(r *Rule) *Active { return in.AddContext(context.Background(), r) }
+func (in *Injector) Add(r *Rule) *ActiveRule { return in.AddContext(context.Background(), r) }
 
 // AddContext is like [Injector.Add]. When ctx is done, the rule stops matching, and its delays and silences
 // are cut short.
-func (in *Injector) AddContext(ctx context.Context, r *Rule) *Active {
+func (in *Injector) AddContext(ctx context.Context, r *Rule) *ActiveRule {
 	in.mu.Lock()
 	defer in.mu.Unlock()
-	a := &Active{Rule: r, ctx: ctx, tally: Tally{Rule: r}, effect: make(chan struct{}), random: rand.New(rand.NewPCG(in.seed, in.added))}
-	a.markEffect = sync.OnceFunc(func() { close(a.effect) })
-	in.added++
+	a := &ActiveRule{Rule: r, ctx: ctx, tally: Tally{Rule: r}, tookEffect: make(chan struct{}), random: rand.New(rand.NewPCG(in.seed, in.rulesAdded))}
+	a.markEffect = sync.OnceFunc(func() { close(a.tookEffect) })
+	in.rulesAdded++
 	in.rules = append(slices.Clip(in.rules), a)
 	return a
 }
 
 // Remove removes a rule and returns its counters. A delay or silence that is in progress continues.
-func (in *Injector) Remove(a *Active) Tally {
+func (in *Injector) Remove(a *ActiveRule) Tally {
 	in.mu.Lock()
 	defer in.mu.Unlock()
 	a.removed = true
-	in.rules = slices.DeleteFunc(slices.Clone(in.rules), func(other *Active) bool { return other == a })
+	in.rules = slices.DeleteFunc(slices.Clone(in.rules), func(other *ActiveRule) bool { return other == a })
 	return a.tally
 }
 
 // Tally returns the rule's current counters.
-func (in *Injector) Tally(a *Active) Tally {
+func (in *Injector) Tally(a *ActiveRule) Tally {
 	in.mu.Lock()
 	defer in.mu.Unlock()
 	return a.tally
 }
 
 // Faults returns the rule's most recent faults, oldest first.
-func (in *Injector) Faults(a *Active) []Fault {
+func (in *Injector) Faults(a *ActiveRule) []Fault {
 	in.mu.Lock()
 	defer in.mu.Unlock()
 	return slices.Clone(a.recent)
@@ -112,19 +112,19 @@ func (in *Injector) Faults(a *Active) []Fault {
 
 // Choice is the injector's decision about an incoming request.
 type Choice struct {
-	Active *Active // the rule to apply, or nil
+	Active *ActiveRule // the rule to apply, or nil
 
-	undecided []match
+	awaitingReply []match
 }
 
 // match is a rule that matched a request, and the fault to record if the rule fires.
 type match struct {
-	active *Active
+	active *ActiveRule
 	fault  Fault
 }
 
 // AwaitsReply reports whether [Injector.ChooseAtReply] may still decide to drop the reply.
-func (c *Choice) AwaitsReply() bool { return len(c.undecided) > 0 }
+func (c *Choice) AwaitsReply() bool { return len(c.awaitingReply) > 0 }
 
 // Choose finds the first rule that fires for a request. Later rules do not count the request as a match,
 // except those with "at N".
@@ -134,7 +134,7 @@ func (in *Injector) Choose(request *traffic.Request) (c Choice) {
 	in.mu.Unlock()
 	for i, a := range rules {
 		if step := a.Rule.Match(request); step != nil && in.countMatch(&c, a, request, step) {
-			in.countTaken(rules[i+1:], request)
+			in.countShadowedMatches(rules[i+1:], request)
 			break
 		}
 	}
@@ -143,9 +143,9 @@ func (in *Injector) Choose(request *traffic.Request) (c Choice) {
 
 // countShadowedMatches counts request as a match of the given "at N" rules, although an earlier rule has
 // already fired for it. Otherwise a rule "at 2" that follows a rule "at 1" would fire on the third request.
-func (in *Injector) countTaken(rules []*Active, request *traffic.Request) {
+func (in *Injector) countShadowedMatches(rules []*ActiveRule, request *traffic.Request) {
 	for _, a := range rules {
-		if a.Rule.at > 0 && a.Rule.Match(request) != nil {
+		if a.Rule.atMatch > 0 && a.Rule.Match(request) != nil {
 			in.mu.Lock()
 			a.tally.Matched++
 			in.mu.Unlock()
@@ -155,7 +155,7 @@ func (in *Injector) countTaken(rules []*Active, request *traffic.Request) {
 
 // countMatch counts a match, and adds the rule to c if it is due to fire. It reports whether later rules
 // should be skipped.
-func (in *Injector) countMatch(c *Choice, a *Active, request *traffic.Request, step *traffic.Step) bool {
+func (in *Injector) countMatch(c *Choice, a *ActiveRule, request *traffic.Request, step *traffic.Step) bool {
 	in.mu.Lock()
 	defer in.mu.Unlock()
 	if a.removed || a.ctx.Err() != nil {
@@ -163,12 +163,12 @@ func (in *Injector) countMatch(c *Choice, a *Active, request *traffic.Request, s
 	}
 	r, t := a.Rule, &a.tally
 	t.Matched++
-	if (r.once && t.HasFired()) || !r.isDue(t.Matched) || (r.chance > 0 && a.random.Float64() >= r.chance) {
+	if (r.once && t.HasFired()) || !r.isDue(t.Matched) || (r.probability > 0 && a.random.Float64() >= r.probability) {
 		return false
 	}
 	m := match{a, Fault{request.Origin, r, t.Matched, step.Op, step.Path}}
 	if r.once && r.Action == LoseReply && request.Writes() {
-		c.undecided = append(c.undecided, m)
+		c.awaitingReply = append(c.awaitingReply, m)
 		return t.Fired == 0 // after dropping one rejected write's reply, the rule may let this one pass, so try later rules too
 	}
 	in.fire(m)
@@ -181,15 +181,15 @@ func (in *Injector) countMatch(c *Choice, a *Active, request *traffic.Request, s
 // Such a rule is meant to lose the reply to a write that was applied, so a write that the server rejected
 // does not use it up. The rule also drops the reply to the first rejected write, but not to later ones,
 // because a client that retries must eventually see the error.
-func (in *Injector) ChooseAtReply(c *Choice, refused bool) *Active {
+func (in *Injector) ChooseAtReply(c *Choice, rejected bool) *ActiveRule {
 	in.mu.Lock()
 	defer in.mu.Unlock()
-	for _, m := range c.undecided {
+	for _, m := range c.awaitingReply {
 		t := &m.active.tally
-		if m.active.removed || t.HasFired() || (refused && t.Refused > 0) {
+		if m.active.removed || t.HasFired() || (rejected && t.Refused > 0) {
 			continue
 		}
-		if refused {
+		if rejected {
 			t.Refused++
 		}
 		in.fire(m)
@@ -202,7 +202,7 @@ func (in *Injector) ChooseAtReply(c *Choice, refused bool) *Active {
 func (in *Injector) fire(m match) {
 	m.active.tally.Fired++
 	m.active.recent = append(m.active.recent[max(0, len(m.active.recent)+1-maxFaultsPerRule):], m.fault)
-	in.total++
+	in.totalFaults++
 	in.recent = append(in.recent[max(0, len(in.recent)+1-maxRecentFaults):], m.fault)
 }
 
@@ -210,7 +210,7 @@ func (in *Injector) fire(m match) {
 func (in *Injector) Report() Report {
 	in.mu.Lock()
 	defer in.mu.Unlock()
-	r := Report{Total: in.total, Recent: slices.Clone(in.recent)}
+	r := Report{Total: in.totalFaults, Recent: slices.Clone(in.recent)}
 	for _, a := range in.rules {
 		r.Tallies = append(r.Tallies, a.tally)
 	}

@@ -8,8 +8,8 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// variants maps an operation to the other opcodes that client libraries may use for the same API call.
-var variants = map[wire.Op][]wire.Op{
+// opcodeVariants maps an operation to the other opcodes that client libraries may use for the same API call.
+var opcodeVariants = map[wire.Op][]wire.Op{
 	wire.OpCreate:      {wire.OpCreate2, wire.OpCreateContainer, wire.OpCreateTTL},
 	wire.OpGetChildren: {wire.OpGetChildren2},
 	wire.OpSetWatches:  {wire.OpSetWatches2},
@@ -21,7 +21,7 @@ var commandNames = map[string]wire.Op{
 }
 
 // filterOperations returns the opcodes that a fault rule may refer to and for which test returns true.
-func operations(test func(wire.Op) bool) (ops []wire.Op) {
+func filterOperations(test func(wire.Op) bool) (ops []wire.Op) {
 	for op := wire.OpCloseSession; op <= wire.OpWhoAmI; op++ {
 		if (op.Requested() || op == wire.OpCheck || op == wire.OpCreateSession) && test(op) {
 			ops = append(ops, op)
@@ -34,23 +34,23 @@ func operations(test func(wire.Op) bool) (ops []wire.Op) {
 func operationsNamed(name string) []wire.Op {
 	switch name = strings.ToLower(name); name {
 	case "read":
-		return operations(traffic.IsRead)
+		return filterOperations(traffic.IsRead)
 	case "write":
-		return operations(func(op wire.Op) bool { return traffic.IsWrite(op) && op != wire.OpReconfig })
+		return filterOperations(func(op wire.Op) bool { return traffic.IsWrite(op) && op != wire.OpReconfig })
 	}
 	if op, ok := commandNames[name]; ok {
 		name = op.String()
 	}
-	ops := operations(func(op wire.Op) bool { return strings.EqualFold(traffic.OpName(op), name) })
+	ops := filterOperations(func(op wire.Op) bool { return strings.EqualFold(traffic.OpName(op), name) })
 	if ops == nil {
 		return nil
 	}
-	return append(ops, variants[ops[0]]...)
+	return append(ops, opcodeVariants[ops[0]]...)
 }
 
 func operationNames() []string {
 	var names []string
-	for _, op := range operations(func(wire.Op) bool { return true }) {
+	for _, op := range filterOperations(func(wire.Op) bool { return true }) {
 		names = append(names, traffic.OpName(op))
 	}
 	slices.Sort(names)

@@ -25,7 +25,7 @@ type SyntaxError struct {
 
 func (e *SyntaxError) Error() string { return e.Reason }
 
-var examples = map[Action]string{
+var exampleRules = map[Action]string{
 	LoseRequest: "lose-request setData /app/* every 10",
 	LoseReply:   "lose-reply create /locks/** once",
 	Delay:       "delay 200ms getData,exists /config/** 5%",
@@ -38,11 +38,11 @@ var examples = map[Action]string{
 func Parse(text string) (*Rule, error) {
 	p := parser{words: strings.Fields(text)}
 	p.rule.Text = strings.Join(p.words, " ")
-	for _, step := range []func() error{p.action, p.operations, p.pattern, p.frequency, p.end} {
+	for _, step := range []func() error{p.parseAction, p.parseOperations, p.parsePattern, p.parseFrequency, p.expectEnd} {
 		if err := step(); err != nil {
-			example, ok := examples[p.rule.Action]
+			example, ok := exampleRules[p.rule.Action]
 			if !ok {
-				example = examples[LoseReply]
+				example = exampleRules[LoseReply]
 			}
 			return nil, &SyntaxError{err.Error(), example}
 		}
@@ -69,26 +69,26 @@ func (p *parser) next() string {
 	return word
 }
 
-func (p *parser) action() (err error) {
+func (p *parser) parseAction() (err error) {
 	r := &p.rule
 	switch r.Action = Action(p.next()); r.Action {
 	case LoseRequest, LoseReply, Expire:
 	case Delay, Silence:
 		word := p.next()
 		if r.Time, err = duration.Parse(word); err != nil || r.Time == 0 {
-			return fmt.Errorf("%s needs a time greater than zero, got %s", r.Action, describe(word))
+			return fmt.Errorf("%s needs a time greater than zero, got %s", r.Action, quoteWord(word))
 		}
 	case Error:
 		r.Code, err = parseCode(p.next())
 	default:
-		return fmt.Errorf("the action must be lose-request, lose-reply, delay TIME, error CODE, silence TIME or expire, got %s", describe(string(r.Action)))
+		return fmt.Errorf("the action must be lose-request, lose-reply, delay TIME, error CODE, silence TIME or expire, got %s", quoteWord(string(r.Action)))
 	}
 	return err
 }
 
 // quoteWord quotes a word for an error message. It returns "nothing" for "", which the parser yields at the
 // end of the input.
-func describe(word string) string {
+func quoteWord(word string) string {
 	if word == "" {
 		return "nothing"
 	}
@@ -105,17 +105,17 @@ func parseCode(word string) (wire.Code, error) {
 	if n, err := strconv.ParseInt(word, 10, 32); err == nil && n < 0 {
 		return wire.Code(n), nil
 	}
-	if code, ok := traffic.CodeNamed(withoutSeparators(word)); ok {
+	if code, ok := traffic.CodeByName(withoutSeparators(word)); ok {
 		return code, nil
 	}
-	return 0, fmt.Errorf("expected an error code, got %s; use a negative number or one of %s", describe(word), strings.Join(traffic.CodeNames(), ", "))
+	return 0, fmt.Errorf("expected an error code, got %s; use a negative number or one of %s", quoteWord(word), strings.Join(traffic.CodeNames(), ", "))
 }
 
 func isFrequency(word string) bool {
 	return word == "once" || word == "at" || word == "every" || strings.HasSuffix(word, "%")
 }
 
-func (p *parser) operations() error {
+func (p *parser) parseOperations() error {
 	if word := p.peek(); word == "" || word[0] == '/' || isFrequency(word) {
 		return nil
 	}
@@ -141,7 +141,7 @@ func (p *parser) operations() error {
 	return nil
 }
 
-func (p *parser) pattern() (err error) {
+func (p *parser) parsePattern() (err error) {
 	if !strings.HasPrefix(p.peek(), "/") {
 		return nil
 	}
@@ -152,12 +152,12 @@ func (p *parser) pattern() (err error) {
 	if i := slices.IndexFunc(p.rule.ops, hasNoPath); i >= 0 {
 		return fmt.Errorf("a pattern cannot be used with %s, because that request has no path", traffic.OpName(p.rule.ops[i]))
 	}
-	p.rule.path = text
+	p.rule.patternText = text
 	p.rule.pattern, err = pattern.ParsePath(text)
 	return err
 }
 
-func (p *parser) frequency() (err error) {
+func (p *parser) parseFrequency() (err error) {
 	if !isFrequency(p.peek()) {
 		return nil
 	}
@@ -165,32 +165,32 @@ func (p *parser) frequency() (err error) {
 	case "once":
 		p.rule.once = true
 	case "at":
-		p.rule.at, err = p.count(word)
+		p.rule.atMatch, err = p.parseCount(word)
 	case "every":
-		p.rule.every, err = p.count(word)
+		p.rule.everyNth, err = p.parseCount(word)
 	default:
 		percent, err := strconv.ParseFloat(strings.TrimSuffix(word, "%"), 64)
-		if p.rule.chance = percent / 100; err != nil || math.IsNaN(percent) || p.rule.chance <= 0 || percent > 100 {
+		if p.rule.probability = percent / 100; err != nil || math.IsNaN(percent) || p.rule.probability <= 0 || percent > 100 {
 			return fmt.Errorf("the percentage must be greater than 0 and at most 100, got %q", word)
 		}
 	}
 	return err
 }
 
-// count parses the N of "at N" or "every N".
-func (p *parser) count(keyword string) (int64, error) {
+// parseCount parses the N of "at N" or "every N".
+func (p *parser) parseCount(keyword string) (int64, error) {
 	word := p.next()
 	n, err := strconv.ParseInt(word, 10, 64)
 	switch {
 	case n < 1:
-		return 0, fmt.Errorf("%q must be followed by a positive integer, got %s", keyword, describe(word))
+		return 0, fmt.Errorf("%q must be followed by a positive integer, got %s", keyword, quoteWord(word))
 	case err != nil:
 		return 0, fmt.Errorf("the number %s after %q is out of range", word, keyword)
 	}
 	return n, nil
 }
 
-func (p *parser) end() error {
+func (p *parser) expectEnd() error {
 	if word := p.peek(); p.rule.pattern == nil && strings.Contains(word, "/") && word[0] != '/' {
 		return fmt.Errorf("the pattern %q must begin with /", word)
 	} else if word != "" {

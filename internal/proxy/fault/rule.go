@@ -37,37 +37,37 @@ type Rule struct {
 	Time   time.Duration // duration for Delay and Silence
 	Code   wire.Code     // error code for Error
 
-	ops     []wire.Op     // nil matches all operations except ping and connect
-	pattern *pattern.Path // nil matches any request
-	path    string        // the text of the pattern
-	once    bool
-	at      int64   // N of "at N": fire only on the Nth match; 0 if not given
-	every   int64   // N of "every N": fire on every Nth match; 0 if not given
-	chance  float64 // P/100 of "P%": fire with this probability; 0 if not given
+	ops         []wire.Op     // nil matches all operations except ping and connect
+	pattern     *pattern.Path // nil matches any request
+	patternText string        // the text of the pattern
+	once        bool
+	atMatch     int64   // N of "at N": fire only on the Nth match; 0 if not given
+	everyNth    int64   // N of "every N": fire on every Nth match; 0 if not given
+	probability float64 // P/100 of "P%": fire with this probability; 0 if not given
 }
 
 // IsRandom reports whether r fires with a probability, and so depends on the seed.
-func (r *Rule) IsRandom() bool { return r.chance > 0 }
+func (r *Rule) IsRandom() bool { return r.probability > 0 }
 
 // HasFrequency reports whether r ends with "once", "at N", "every N" or a percentage.
-func (r *Rule) HasFrequency() bool { return r.once || r.at > 0 || r.every > 0 || r.IsRandom() }
+func (r *Rule) HasFrequency() bool { return r.once || r.atMatch > 0 || r.everyNth > 0 || r.IsRandom() }
 
 // HasOperations reports whether r lists the operations that it matches.
 func (r *Rule) HasOperations() bool { return r.ops != nil }
 
 // Pattern returns the text of r's path pattern, or "".
-func (r *Rule) Pattern() string { return r.path }
+func (r *Rule) Pattern() string { return r.patternText }
 
 // At returns a copy of r with the frequency "at n". r must not have a frequency.
 func (r *Rule) At(n int64) *Rule {
 	nth := *r
-	nth.Text, nth.at = fmt.Sprint(r.Text, " at ", n), n
+	nth.Text, nth.atMatch = fmt.Sprint(r.Text, " at ", n), n
 	return &nth
 }
 
 // isDue reports whether "at N" and "every N" allow r to fire on its nth match.
 func (r *Rule) isDue(n int64) bool {
-	return (r.at == 0 || n == r.at) && (r.every == 0 || n%r.every == 0)
+	return (r.atMatch == 0 || n == r.atMatch) && (r.everyNth == 0 || n%r.everyNth == 0)
 }
 
 // Match returns the operation in request that r matches, or nil. For a multi, it returns the first matching
@@ -93,11 +93,11 @@ func (r *Rule) MatchesPart(request *traffic.Request, i int) bool {
 // Similarity returns a non-negative score for how close s comes to matching r. It is used to list near misses
 // for a rule that may contain a typo.
 func (r *Rule) Similarity(s *traffic.Step) (n int) {
-	for n < min(len(r.path), len(s.Path)) && r.path[n] == s.Path[n] {
+	for n < min(len(r.patternText), len(s.Path)) && r.patternText[n] == s.Path[n] {
 		n++
 	}
 	if r.matchesOp(s.Op) {
-		n += 1 + len(r.path)/2
+		n += 1 + len(r.patternText)/2
 	}
 	return n
 }

@@ -6,18 +6,18 @@ import (
 	"strconv"
 )
 
-// SeedVariable is the environment variable that sets the random seed for probabilistic rules.
-const SeedVariable = "ZOOCTL_FAULT_SEED"
+// SeedEnvVar is the environment variable that sets the random seed for probabilistic rules.
+const SeedEnvVar = "ZOOCTL_FAULT_SEED"
 
 // DefaultSeed returns the seed from the environment, or a random seed that is short enough to type.
 func DefaultSeed(getenv func(string) string) (uint64, error) {
-	text := getenv(SeedVariable)
+	text := getenv(SeedEnvVar)
 	if text == "" {
 		return rand.Uint64N(1_000_000), nil
 	}
 	seed, err := strconv.ParseUint(text, 10, 64)
 	if err != nil {
-		return 0, fmt.Errorf("%s is %q: want a whole number, 0 or more", SeedVariable, text)
+		return 0, fmt.Errorf("%s is %q: want a whole number, 0 or more", SeedEnvVar, text)
 	}
 	return seed, nil
 }

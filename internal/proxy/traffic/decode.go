@@ -20,8 +20,8 @@ type Decoder struct {
 var knownSchemes = []string{"digest", "ip", "x509", "sasl", "ensemble"}
 
 const (
-	shortMulti = 4 << 10 // up to this body size, growing the slice of operations is cheaper than counting them first
-	usualParts = 4       // initial capacity of that slice, enough to acquire a lock or claim a queue item
+	smallMultiBytes = 4 << 10 // up to this body size, growing the slice of operations is cheaper than counting them first
+	typicalMultiOps = 4       // initial capacity of that slice, enough to acquire a lock or claim a queue item
 )
 
 var digestSeed = maphash.MakeSeed()
@@ -32,16 +32,16 @@ func (dec Decoder) Request(header wire.RequestHeader, body []byte) (*Request, er
 	d := wire.NewDecoder(body)
 	switch r.Op {
 	case wire.OpMulti, wire.OpMultiRead:
-		n := usualParts
-		if len(body) > shortMulti {
-			n = countParts(d)
+		n := typicalMultiOps
+		if len(body) > smallMultiBytes {
+			n = countMultiOps(d)
 		}
 		if n > wire.MaxMultiOps {
 			return nil, fmt.Errorf("%s: it has more than %d parts", OpName(r.Op), wire.MaxMultiOps)
 		}
 		r.Parts = make([]Step, 0, n)
 		for op := new(wire.MultiOp); op.Next(&d); {
-			r.Parts = append(r.Parts, dec.decodePart(op))
+			r.Parts = append(r.Parts, dec.decodeMultiOp(op))
 		}
 		if r.Opaque = errors.Is(d.Err(), wire.ErrMultiOp); r.Opaque {
 			return r, nil
@@ -55,9 +55,9 @@ func (dec Decoder) Request(header wire.RequestHeader, body []byte) (*Request, er
 	return r, nil
 }
 
-// countParts counts the operations in a multi, so that their slice can be allocated once. Growing it would
+// countMultiOps counts the operations in a multi, so that their slice can be allocated once. Growing it would
 // leave four times its size in garbage.
-func countParts(d wire.Decoder) (n int) {
+func countMultiOps(d wire.Decoder) (n int) {
 	for op := new(wire.MultiOp); op.Next(&d); {
 		n++
 	}
@@ -121,7 +121,7 @@ func (dec Decoder) decodeArguments(s *Step, d *wire.Decoder) bool {
 	return true
 }
 
-func (dec Decoder) decodePart(op *wire.MultiOp) Step {
+func (dec Decoder) decodeMultiOp(op *wire.MultiOp) Step {
 	s := Step{Op: op.Op, Path: op.Path}
 	switch op.Op {
 	case wire.OpCreate, wire.OpCreate2, wire.OpCreateContainer, wire.OpCreateTTL:

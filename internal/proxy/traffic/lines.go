@@ -10,7 +10,7 @@ import (
 )
 
 // maxShownValueBytes is the length at which znode data is truncated in a trace line.
-const shownValue = 200
+const maxShownValueBytes = 200
 
 // Line is one line of a text trace. A multi produces one line for itself and one per operation.
 type Line struct {
@@ -78,7 +78,7 @@ func requestLines(r *Request, size func(int) string) []Line {
 	}
 	all := append(make([]Line, 0, 1+len(parts)), whole)
 	for i := range parts {
-		all = append(all, stepLine(r, &parts[i], PartName(r.Op, parts[i].Op), size))
+		all = append(all, stepLine(r, &parts[i], MultiOpName(r.Op, parts[i].Op), size))
 	}
 	return all
 }
@@ -100,8 +100,8 @@ func stepLine(r *Request, s *Step, op string, size func(int) string) Line {
 	if s.ValueSize != nil {
 		add(size(*s.ValueSize))
 	}
-	if len(s.Value) > shownValue {
-		add(strconv.Quote(string(s.Value[:shownValue])) + "…")
+	if len(s.Value) > maxShownValueBytes {
+		add(strconv.Quote(string(s.Value[:maxShownValueBytes])) + "…")
 	} else if len(s.Value) > 0 {
 		add(strconv.Quote(string(s.Value)))
 	}

@@ -21,8 +21,8 @@ func OpName(op wire.Op) string {
 	return "op" + strconv.Itoa(int(op))
 }
 
-// PartName returns the name of an operation inside a multi or multiRead, such as "multi:create".
-func PartName(whole, part wire.Op) string { return OpName(whole) + ":" + OpName(part) }
+// MultiOpName returns the name of an operation inside a multi or multiRead, such as "multi:create".
+func MultiOpName(whole, part wire.Op) string { return OpName(whole) + ":" + OpName(part) }
 
 // IsRead reports whether op reads znodes.
 func IsRead(op wire.Op) bool {
@@ -69,8 +69,8 @@ func CodeName(code wire.Code) string {
 // CodeNames returns the sorted names of all known error codes.
 func CodeNames() []string { return slices.Sorted(maps.Values(codeNames)) }
 
-// CodeNamed looks up an error code by name, ignoring case.
-func CodeNamed(name string) (wire.Code, bool) {
+// CodeByName looks up an error code by name, ignoring case.
+func CodeByName(name string) (wire.Code, bool) {
 	for code, known := range codeNames {
 		if strings.EqualFold(name, known) {
 			return code, true

@@ -12,13 +12,13 @@ import (
 )
 
 // Write atomically replaces the named file's content with data. See [Replace].
-func Write(name string, data []byte) error { return Replace(name, writing(data)) }
+func Write(name string, data []byte) error { return Replace(name, writeBytesFunc(data)) }
 
 // WriteNoFollow is like [Write], but replaces a symbolic link instead of its target. It is for files that
 // root may write in another user's directory.
-func WriteNoFollow(name string, data []byte) error { return replace(name, writing(data)) }
+func WriteNoFollow(name string, data []byte) error { return replace(name, writeBytesFunc(data)) }
 
-func writing(data []byte) func(*os.File) error {
+func writeBytesFunc(data []byte) func(*os.File) error {
 	return func(f *os.File) error {
 		_, err := f.Write(data)
 		return err
@@ -53,7 +53,7 @@ func replace(name string, write func(*os.File) error) error {
 // ReplaceSingleWriter is like [Replace] for a file that has only one writer, such as a server's data. The
 // temporary file is always name.tmp, so repeated crashes leave at most one such file. Unlike Replace, it does
 // not follow a symbolic link at name, and it fails if the directory cannot be synced.
-func ReplaceOwned(name string, write func(*os.File) error) error {
+func ReplaceSingleWriter(name string, write func(*os.File) error) error {
 	f, err := os.OpenFile(name+".tmp", os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o600)
 	if err != nil {
 		return err
@@ -85,11 +85,11 @@ func commit(f *os.File, name string, write func(*os.File) error) error {
 // WriteUnsynced replaces a file below root through the temporary file temp, without fsync. It is for large
 // numbers of files that are recreated after a crash, where syncing each would be too slow.
 func WriteUnsynced(root *os.Root, name, temp string, data []byte) error {
-	return WriteUnsyncedAs(root, name, temp, data, 0o600)
+	return WriteUnsyncedMode(root, name, temp, data, 0o600)
 }
 
-// WriteUnsyncedAs is like [WriteUnsynced], but sets the given mode regardless of the umask.
-func WriteUnsyncedAs(root *os.Root, name, temp string, data []byte, mode fs.FileMode) error {
+// WriteUnsyncedMode is like [WriteUnsynced], but sets the given mode regardless of the umask.
+func WriteUnsyncedMode(root *os.Root, name, temp string, data []byte, mode fs.FileMode) error {
 	err := root.WriteFile(temp, data, 0o600)
 	if err == nil && mode != 0o600 {
 		err = root.Chmod(temp, mode)

@@ -18,7 +18,7 @@ func wantContent(t *testing.T, name, want string) {
 }
 
 func TestFailedWriteLeavesOnlyTheOldFile(t *testing.T) {
-	for _, replace := range []func(string, func(*os.File) error) error{Replace, ReplaceOwned} {
+	for _, replace := range []func(string, func(*os.File) error) error{Replace, ReplaceSingleWriter} {
 		dir := t.TempDir()
 		name := filepath.Join(dir, "file")
 		if err := Write(name, []byte("old")); err != nil {

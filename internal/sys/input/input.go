@@ -29,14 +29,14 @@ func (r reader) Read(b []byte) (int, error) {
 }
 
 // maxLineLen is the length in bytes of the longest line accepted. It is far above any terminal's limit.
-const maxLine = 4 << 20
+const maxLineLen = 4 << 20
 
-// Line reads one line without reading ahead, and strips the line ending. It returns io.EOF only if no bytes
+// ReadLine reads one line without reading ahead, and strips the line ending. It returns io.EOF only if no bytes
 // were read.
-func Line(ctx context.Context, r io.Reader) (string, error) {
+func ReadLine(ctx context.Context, r io.Reader) (string, error) {
 	r = Reader(ctx, r)
 	var line []byte
-	for b := make([]byte, 1); len(line) <= maxLine; line = append(line, b[0]) {
+	for b := make([]byte, 1); len(line) <= maxLineLen; line = append(line, b[0]) {
 		_, err := io.ReadFull(r, b)
 		switch {
 		case err == nil && b[0] == '\n', errors.Is(err, io.EOF) && len(line) > 0:

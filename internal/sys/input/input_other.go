@@ -18,8 +18,8 @@ func readFile(ctx context.Context, f *os.File, b []byte) (int, error) {
 	return copy(b, data), err
 }
 
-// Password calls prompt and then reads a line from a terminal without echo.
-func Password(ctx context.Context, terminal *os.File, prompt func()) (string, error) {
+// ReadPassword calls prompt and then reads a line from a terminal without echo.
+func ReadPassword(ctx context.Context, terminal *os.File, prompt func()) (string, error) {
 	fd := int(terminal.Fd())
 	original, err := term.GetState(fd)
 	if err != nil {

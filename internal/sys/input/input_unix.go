@@ -51,8 +51,8 @@ func awaitInput(ctx context.Context, fd int) error {
 	}
 }
 
-// Password reads a line from a terminal without echo. It calls prompt once echo is off.
-func Password(ctx context.Context, terminal *os.File, prompt func()) (string, error) {
+// ReadPassword reads a line from a terminal without echo. It calls prompt once echo is off.
+func ReadPassword(ctx context.Context, terminal *os.File, prompt func()) (string, error) {
 	fd := int(terminal.Fd())
 	original, err := unix.IoctlGetTermios(fd, GetTermios)
 	if err != nil {
@@ -66,5 +66,5 @@ func Password(ctx context.Context, terminal *os.File, prompt func()) (string, er
 	}
 	defer func() { _ = unix.IoctlSetTermios(fd, SetTermios, original) }() // fails if the terminal is closed
 	prompt()
-	return Line(ctx, terminal)
+	return ReadLine(ctx, terminal)
 }

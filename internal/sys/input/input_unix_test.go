@@ -22,13 +22,13 @@ func TestCancelledReadConsumesNothing(t *testing.T) {
 	cause := errors.New("interrupted")
 	ctx, cancel := context.WithTimeoutCause(t.Context(), 20*time.Millisecond, cause)
 	defer cancel()
-	if _, err := Line(ctx, r); !errors.Is(err, cause) {
+	if _, err := ReadLine(ctx, r); !errors.Is(err, cause) {
 		t.Fatalf("the cancelled read returns %v", err)
 	}
 	if _, err := w.WriteString("get /app\n"); err != nil {
 		t.Fatal(err)
 	}
-	if line, err := Line(t.Context(), r); line != "get /app" || err != nil {
+	if line, err := ReadLine(t.Context(), r); line != "get /app" || err != nil {
 		t.Errorf("the next read returns %q, %v", line, err)
 	}
 }
@@ -36,11 +36,11 @@ func TestCancelledReadConsumesNothing(t *testing.T) {
 func TestLineLeavesTheNextLines(t *testing.T) {
 	r := strings.NewReader("one\r\n\nlast")
 	for _, want := range []string{"one", "", "last"} {
-		if line, err := Line(t.Context(), r); line != want || err != nil {
+		if line, err := ReadLine(t.Context(), r); line != want || err != nil {
 			t.Errorf("got %q, %v, want %q", line, err, want)
 		}
 	}
-	if _, err := Line(t.Context(), r); !errors.Is(err, io.EOF) {
+	if _, err := ReadLine(t.Context(), r); !errors.Is(err, io.EOF) {
 		t.Errorf("at the end: %v", err)
 	}
 }

@@ -14,10 +14,10 @@ import (
 
 // Keyboard reads a console key by key, and returns the bytes that a Unix terminal would send.
 type Keyboard struct {
-	console  windows.Handle
-	original uint32
-	pending  []byte
-	half     rune // the pending first half of a UTF-16 surrogate pair
+	console       windows.Handle
+	original      uint32
+	pending       []byte
+	highSurrogate rune // the pending first half of a UTF-16 surrogate pair
 
 	mu   sync.Mutex
 	wake windows.Handle // event object that interrupts Read; 0 after Close
@@ -75,8 +75,8 @@ func (k *Keyboard) Read(b []byte, timeout time.Duration) (n int, woken bool, err
 	return n, n == 0, nil
 }
 
-// event is an INPUT_RECORD with a KEY_EVENT_RECORD.
-type event struct {
+// keyEvent is an INPUT_RECORD with a KEY_EVENT_RECORD.
+type keyEvent struct {
 	kind, _                   uint16
 	down                      int32
 	repeats, key, _, codeUnit uint16
@@ -86,37 +86,37 @@ type event struct {
 var readConsoleInput = windows.NewLazySystemDLL("kernel32.dll").NewProc("ReadConsoleInputW")
 
 func (k *Keyboard) readEvents() bool {
-	var events [1024]event
+	var events [1024]keyEvent
 	var n uint32
 	ok, _, _ := readConsoleInput.Call(uintptr(k.console), uintptr(unsafe.Pointer(&events)), uintptr(len(events)), uintptr(unsafe.Pointer(&n)))
 	for _, e := range events[:n] {
-		k.add(e)
+		k.appendEvent(e)
 	}
 	return ok != 0
 }
 
-// sequences maps special keys to escape sequences, for consoles that do not generate them.
-var sequences = map[uint16]string{
+// keySequences maps special keys to escape sequences, for consoles that do not generate them.
+var keySequences = map[uint16]string{
 	windows.VK_UP: "\x1b[A", windows.VK_DOWN: "\x1b[B", windows.VK_RIGHT: "\x1b[C", windows.VK_LEFT: "\x1b[D",
 	windows.VK_HOME: "\x1b[H", windows.VK_END: "\x1b[F", windows.VK_DELETE: "\x1b[3~", windows.VK_BACK: "\x7f",
 }
 
-// add appends the text of an event to pending.
-func (k *Keyboard) add(e event) {
+// appendEvent appends the text of an event to pending.
+func (k *Keyboard) appendEvent(e keyEvent) {
 	const alt, ctrl = windows.LEFT_ALT_PRESSED | windows.RIGHT_ALT_PRESSED, windows.LEFT_CTRL_PRESSED | windows.RIGHT_CTRL_PRESSED
 	composed := e.key == windows.VK_MENU && e.codeUnit != 0 // a composed character arrives when Alt is released
 	if e.kind != windows.KEY_EVENT || (e.down == 0 && !composed) {
 		return
 	}
-	r, text := rune(e.codeUnit), []byte(sequences[e.key])
+	r, text := rune(e.codeUnit), []byte(keySequences[e.key])
 	switch {
 	case len(text) > 0 || r == 0:
 	case r == '\t' && e.modifiers&windows.SHIFT_PRESSED != 0:
 		text = []byte("\x1b[Z")
-	case utf16.IsSurrogate(r) && k.half == 0:
-		k.half = r
+	case utf16.IsSurrogate(r) && k.highSurrogate == 0:
+		k.highSurrogate = r
 	case utf16.IsSurrogate(r):
-		text, k.half = utf8.AppendRune(nil, utf16.DecodeRune(k.half, r)), 0
+		text, k.highSurrogate = utf8.AppendRune(nil, utf16.DecodeRune(k.highSurrogate, r)), 0
 	case e.modifiers&alt != 0 && e.modifiers&ctrl == 0 && !composed: // Alt+key; Windows reports AltGr as Ctrl+Alt, which gets no escape prefix
 		text = utf8.AppendRune([]byte("\x1b"), r)
 	default:

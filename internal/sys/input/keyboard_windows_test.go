@@ -7,10 +7,10 @@ import (
 )
 
 func TestConsoleEventsBecomeTheBytesOfATerminal(t *testing.T) {
-	press := func(key, unit uint16, modifiers uint32) event {
-		return event{kind: windows.KEY_EVENT, down: 1, repeats: 1, key: key, codeUnit: unit, modifiers: modifiers}
+	press := func(key, unit uint16, modifiers uint32) keyEvent {
+		return keyEvent{kind: windows.KEY_EVENT, down: 1, repeats: 1, key: key, codeUnit: unit, modifiers: modifiers}
 	}
-	for want, events := range map[string][]event{
+	for want, events := range map[string][]keyEvent{
 		"a":      {press('A', 'a', 0), {kind: windows.KEY_EVENT, key: 'A', codeUnit: 'a'}},
 		"":       {press(windows.VK_SHIFT, 0, windows.SHIFT_PRESSED), {kind: windows.WINDOW_BUFFER_SIZE_EVENT, down: 80, codeUnit: 1}},
 		"\x1b[A": {press(windows.VK_UP, 0, 0)},
@@ -22,7 +22,7 @@ func TestConsoleEventsBecomeTheBytesOfATerminal(t *testing.T) {
 	} {
 		var k Keyboard
 		for _, e := range events {
-			k.add(e)
+			k.appendEvent(e)
 		}
 		if string(k.pending) != want {
 			t.Errorf("got %q, want %q", k.pending, want)

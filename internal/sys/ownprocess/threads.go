@@ -5,12 +5,12 @@ import (
 	"sync"
 )
 
-var reserved sync.Once
+var reserveOnce sync.Once
 
 // ReserveThreads starts spare threads, so that the Go runtime need not start one later, when a system call
 // blocks and the process limit may have been reached. Only the first call has an effect; Go keeps idle
 // threads. Call it after signal.Notify, which occupies threads itself.
-func ReserveThreads() { reserved.Do(func() { startThreads(3) }) }
+func ReserveThreads() { reserveOnce.Do(func() { startThreads(3) }) }
 
 // startThreads makes the runtime create threads by locking n goroutines to separate threads at the same time.
 func startThreads(n int) {

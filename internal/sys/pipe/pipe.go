@@ -43,7 +43,7 @@ func AwaitDrained(ctx context.Context, out io.Writer) error {
 			return nil
 		case gone:
 			return syscall.EPIPE
-		case !await.Pause(ctx, pause):
+		case !await.Sleep(ctx, pause):
 			return context.Cause(ctx)
 		}
 	}

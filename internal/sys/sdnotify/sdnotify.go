@@ -20,13 +20,13 @@ const writeTimeout = 100 * time.Millisecond
 
 // While a service waits for its first connection, it regularly asks systemd to extend the startup timeout.
 const (
-	extendEvery = 5 * time.Second
-	extension   = 30 * time.Second
+	extendInterval   = 5 * time.Second
+	timeoutExtension = 30 * time.Second
 )
 
 var (
-	readyStatus               atomic.Pointer[string] // nil until the service is ready
-	extensions, watchdogPings sync.Once              // each starts its background goroutine at most once
+	readyStatus          atomic.Pointer[string] // nil until the service is ready
+	extendOnce, pingOnce sync.Once              // each starts its background goroutine at most once
 )
 
 // Ready reports that the service has started, and sets the status text that systemctl shows.
@@ -42,13 +42,13 @@ func Waiting(why string) {
 		send(statusLine(why))
 		return
 	}
-	extend := fmt.Sprint("EXTEND_TIMEOUT_USEC=", extension.Microseconds())
+	extend := fmt.Sprint("EXTEND_TIMEOUT_USEC=", timeoutExtension.Microseconds())
 	if !send(extend, statusLine(why)) {
 		return
 	}
-	extensions.Do(func() {
+	extendOnce.Do(func() {
 		go func() {
-			for time.Sleep(extendEvery); readyStatus.Load() == nil; time.Sleep(extendEvery) {
+			for time.Sleep(extendInterval); readyStatus.Load() == nil; time.Sleep(extendInterval) {
 				send(extend)
 			}
 		}()
@@ -89,8 +89,8 @@ func parentOf(pid string) string {
 	return parent
 }
 
-// serveWatchdog starts sending the keep-alive pings that a unit with WatchdogSec= requires.
-func serveWatchdog() {
+// startWatchdogPings starts sending the keep-alive pings that a unit with WatchdogSec= requires.
+func startWatchdogPings() {
 	microseconds, err := strconv.ParseInt(os.Getenv("WATCHDOG_USEC"), 10, 64)
 	period := time.Duration(microseconds) * time.Microsecond / 3
 	if pid := os.Getenv("WATCHDOG_PID"); err != nil || period <= 0 || (pid != "" && pid != strconv.Itoa(os.Getpid())) {
@@ -111,7 +111,7 @@ func send(lines ...string) bool {
 	if socket == "" {
 		return false
 	}
-	defer watchdogPings.Do(serveWatchdog)
+	defer pingOnce.Do(startWatchdogPings)
 	if conn, err := net.DialUnix("unixgram", nil, &net.UnixAddr{Name: socket, Net: "unixgram"}); err == nil {
 		_ = conn.SetDeadline(time.Now().Add(writeTimeout))
 		_, _ = conn.Write([]byte(strings.Join(lines, "\n") + "\n"))

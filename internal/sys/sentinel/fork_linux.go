@@ -11,7 +11,7 @@ const canFork = runtime.GOARCH == "amd64" || runtime.GOARCH == "arm64"
 
 // dismissSignal asks a forked sentinel to exit. It is a real-time signal, so pending standard signals are
 // delivered first.
-const dismissal = syscall.Signal(40)
+const dismissSignal = syscall.Signal(40)
 
 const (
 	setMask  = 2 // SIG_SETMASK
@@ -21,7 +21,7 @@ const (
 // forkArgs holds the preallocated system call arguments of a sentinel that is forked without exec. Neither a
 // shell nor package os/signal can see who sent a signal, so the forked child calls sigtimedwait itself. The
 // child lacks Go's other threads and must not allocate, grow its stack or otherwise enter the runtime.
-type fork struct {
+type forkArgs struct {
 	parent uintptr
 	name   [16]byte
 
@@ -42,17 +42,17 @@ func maskOf(signals ...syscall.Signal) (mask uint64) {
 }
 
 func startFork(o Options) (*Sentinel, error) {
-	f := &fork{
+	f := &forkArgs{
 		parent: uintptr(syscall.Getpid()), all: ^maskOf(), marker: maskOf(relayMarker),
 		allButStops: ^maskOf(syscall.SIGTSTP, syscall.SIGTTIN, syscall.SIGTTOU),
-		awaited:     maskOf(syscall.SIGINT, syscall.SIGQUIT, dismissal),
+		awaited:     maskOf(syscall.SIGINT, syscall.SIGQUIT, dismissSignal),
 	}
 	copy(f.name[:], o.ForkName)
 	pid, errno := f.start()
 	if errno != 0 {
 		return nil, errno
 	}
-	s := &Sentinel{PID: int(pid), input: -1}
+	s := &Sentinel{PID: int(pid), stdinFD: -1}
 	if err := syscall.Setpgid(s.PID, o.Group); err != nil {
 		_ = syscall.Kill(s.PID, syscall.SIGKILL) // signalling our own child cannot fail
 		_, _ = syscall.Wait4(s.PID, nil, 0, nil) // no EINTR, because Go's signal handlers use SA_RESTART
@@ -66,37 +66,37 @@ func startFork(o Options) (*Sentinel, error) {
 //
 //go:nosplit
 //go:norace
-func (f *fork) start() (pid uintptr, errno syscall.Errno) {
-	call(syscall.SYS_RT_SIGPROCMASK, setMask, uintptr(unsafe.Pointer(&f.all)), uintptr(unsafe.Pointer(&f.saved)))
+func (f *forkArgs) start() (pid uintptr, errno syscall.Errno) {
+	rawSyscall(syscall.SYS_RT_SIGPROCMASK, setMask, uintptr(unsafe.Pointer(&f.all)), uintptr(unsafe.Pointer(&f.saved)))
 	pid, _, errno = syscall.RawSyscall6(syscall.SYS_CLONE, syscall.CLONE_FILES|uintptr(syscall.SIGCHLD), 0, 0, 0, 0, 0)
 	if errno == 0 && pid == 0 {
-		call(syscall.SYS_EXIT_GROUP, f.awaitKey(), 0, 0)
+		rawSyscall(syscall.SYS_EXIT_GROUP, f.awaitKeyboardSignal(), 0, 0)
 	}
-	call(syscall.SYS_RT_SIGPROCMASK, setMask, uintptr(unsafe.Pointer(&f.saved)), 0)
+	rawSyscall(syscall.SYS_RT_SIGPROCMASK, setMask, uintptr(unsafe.Pointer(&f.saved)), 0)
 	return pid, errno
 }
 
-// awaitKey runs in the child and returns its exit code: 128 plus a keyboard signal, or 0 if it was dismissed.
+// awaitKeyboardSignal runs in the child and returns its exit code: 128 plus a keyboard signal, or 0 if it was dismissed.
 //
 //go:nosplit
 //go:norace
-func (f *fork) awaitKey() uintptr {
-	call(syscall.SYS_PRCTL, syscall.PR_SET_PDEATHSIG, uintptr(syscall.SIGKILL), 0)
-	if call(syscall.SYS_GETPPID, 0, 0, 0) != f.parent {
+func (f *forkArgs) awaitKeyboardSignal() uintptr {
+	rawSyscall(syscall.SYS_PRCTL, syscall.PR_SET_PDEATHSIG, uintptr(syscall.SIGKILL), 0)
+	if rawSyscall(syscall.SYS_GETPPID, 0, 0, 0) != f.parent {
 		return 0
 	}
-	call(syscall.SYS_PRCTL, syscall.PR_SET_NAME, uintptr(unsafe.Pointer(&f.name)), 0)
+	rawSyscall(syscall.SYS_PRCTL, syscall.PR_SET_NAME, uintptr(unsafe.Pointer(&f.name)), 0)
 	for s := syscall.SIGTSTP; s <= syscall.SIGTTOU; s++ {
-		call(syscall.SYS_RT_SIGACTION, uintptr(s), uintptr(unsafe.Pointer(&f.zero)), 0)
+		rawSyscall(syscall.SYS_RT_SIGACTION, uintptr(s), uintptr(unsafe.Pointer(&f.zero)), 0)
 	}
-	call(syscall.SYS_RT_SIGPROCMASK, setMask, uintptr(unsafe.Pointer(&f.allButStops)), 0)
+	rawSyscall(syscall.SYS_RT_SIGPROCMASK, setMask, uintptr(unsafe.Pointer(&f.allButStops)), 0)
 	for {
-		switch s := call(syscall.SYS_RT_SIGTIMEDWAIT, uintptr(unsafe.Pointer(&f.awaited)), uintptr(unsafe.Pointer(&f.info)), 0); s {
-		case uintptr(dismissal):
+		switch s := rawSyscall(syscall.SYS_RT_SIGTIMEDWAIT, uintptr(unsafe.Pointer(&f.awaited)), uintptr(unsafe.Pointer(&f.info)), 0); s {
+		case uintptr(dismissSignal):
 			return 0
 		case uintptr(syscall.SIGINT), uintptr(syscall.SIGQUIT):
 			const sentByKernel = 0x80 // SI_KERNEL
-			marker := call(syscall.SYS_RT_SIGTIMEDWAIT, uintptr(unsafe.Pointer(&f.marker)), 0, uintptr(unsafe.Pointer(&f.zero)))
+			marker := rawSyscall(syscall.SYS_RT_SIGTIMEDWAIT, uintptr(unsafe.Pointer(&f.marker)), 0, uintptr(unsafe.Pointer(&f.zero)))
 			if f.info.code == sentByKernel || marker == uintptr(relayMarker) {
 				return 128 + s
 			}
@@ -104,12 +104,12 @@ func (f *fork) awaitKey() uintptr {
 	}
 }
 
-// call makes a system call. The signal calls need the mask size as their fourth argument, and the others
+// rawSyscall makes a system call. The signal calls need the mask size as their fourth argument, and the others
 // ignore it.
 //
 //go:nosplit
 //go:norace
-func call(trap, a, b, c uintptr) uintptr {
+func rawSyscall(trap, a, b, c uintptr) uintptr {
 	result, _, _ := syscall.RawSyscall6(trap, a, b, c, maskSize, 0, 0)
 	return result
 }

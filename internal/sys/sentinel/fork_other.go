@@ -5,8 +5,8 @@ package sentinel
 import "syscall"
 
 const (
-	canFork   = false
-	dismissal = 0
+	canFork       = false
+	dismissSignal = 0
 )
 
 func startFork(Options) (*Sentinel, error) { return nil, syscall.ENOSYS }

@@ -9,14 +9,14 @@ import (
 	"github.com/zooctl/zooctl/internal/sys/rawpipe"
 )
 
-// script waits for a line on stdin. It clears TMOUT so that bash does not time out, and traps SIGQUIT to
+// shellScript waits for a line on stdin. It clears TMOUT so that bash does not time out, and traps SIGQUIT to
 // avoid a core file.
-const script = `trap 'exit 131' QUIT; TMOUT=; read witness` // not advice: a shell runs it
+const shellScript = `trap 'exit 131' QUIT; TMOUT=; read witness` // not advice: a shell runs it
 
 // Sentinel is a running signal sentinel. It exits with its parent.
 type Sentinel struct {
 	PID       int
-	input     int // the write end of a shell sentinel's stdin, or -1 for a forked sentinel
+	stdinFD   int // the write end of a shell sentinel's stdin, or -1 for a forked sentinel
 	dismissed bool
 }
 
@@ -26,8 +26,8 @@ var running = struct {
 	pids map[int]bool
 }{pids: map[int]bool{}}
 
-// Is reports whether pid is a sentinel of this process. Code that reaps orphans must skip it.
-func Is(pid int) bool {
+// IsSentinel reports whether pid is a sentinel of this process. Code that reaps orphans must skip it.
+func IsSentinel(pid int) bool {
 	running.Lock()
 	defer running.Unlock()
 	return running.pids[pid]
@@ -61,18 +61,18 @@ func startShell(o Options) (*Sentinel, error) {
 		sys.Setpgid, sys.Pgid = true, o.Group
 	}
 	const closed = ^uintptr(0)
-	pid, err := syscall.ForkExec("/bin/sh", []string{"sh", "-c", script}, &syscall.ProcAttr{
+	pid, err := syscall.ForkExec("/bin/sh", []string{"sh", "-c", shellScript}, &syscall.ProcAttr{
 		Dir: "/", Env: o.Env, Files: []uintptr{uintptr(ends[0]), closed, closed}, Sys: sys,
 	})
 	if err != nil {
 		_ = syscall.Close(ends[1])
 		return nil, err
 	}
-	return &Sentinel{PID: pid, input: ends[1]}, nil
+	return &Sentinel{PID: pid, stdinFD: ends[1]}, nil
 }
 
 // ChecksSender reports whether the sentinel can tell a keyboard signal from one sent with kill.
-func (s *Sentinel) ChecksSender() bool { return s != nil && s.input < 0 }
+func (s *Sentinel) ChecksSender() bool { return s != nil && s.stdinFD < 0 }
 
 // relayMarker is sent just before a relayed keyboard signal, so that a forked sentinel can distinguish that
 // signal from an ordinary kill. Other programs ignore SIGURG by default.
@@ -80,7 +80,7 @@ const relayMarker = syscall.SIGURG
 
 // RelayKeyboardSignal sends SIGINT or SIGQUIT to the caller's process group. If an ancestor zooctl has a
 // sentinel in that group, the sentinel treats the signal as coming from the keyboard.
-func RelayKey(key syscall.Signal) {
+func RelayKeyboardSignal(key syscall.Signal) {
 	_ = syscall.Kill(0, relayMarker) // signalling our own process group cannot fail
 	_ = syscall.Kill(0, key)
 }
@@ -90,9 +90,9 @@ func (s *Sentinel) Dismiss() {
 	switch {
 	case s.dismissed:
 	case s.ChecksSender():
-		_ = syscall.Kill(s.PID, dismissal) // signalling our own child cannot fail
+		_ = syscall.Kill(s.PID, dismissSignal) // signalling our own child cannot fail
 	default:
-		_, _ = syscall.Write(s.input, []byte{'\n'}) // it may have exited
+		_, _ = syscall.Write(s.stdinFD, []byte{'\n'}) // it may have exited
 	}
 	s.dismissed = true
 }
@@ -110,21 +110,21 @@ func (s *Sentinel) wait(options int) (seen syscall.Signal, exited bool) {
 	case err == syscall.EINTR:
 		return s.wait(options)
 	case err != nil: // another part of the program has reaped it
-		return s.Interpret(0)
+		return s.HandleWaitStatus(0)
 	case pid == 0:
 		return 0, false
 	}
-	return s.Interpret(status)
+	return s.HandleWaitStatus(status)
 }
 
-// Interpret is like Poll for a caller that has already collected the sentinel's wait status.
-func (s *Sentinel) Interpret(status syscall.WaitStatus) (seen syscall.Signal, exited bool) {
+// HandleWaitStatus is like Poll for a caller that has already collected the sentinel's wait status.
+func (s *Sentinel) HandleWaitStatus(status syscall.WaitStatus) (seen syscall.Signal, exited bool) {
 	if by, stopped := StoppedBy(status); stopped {
 		_ = syscall.Kill(s.PID, syscall.SIGCONT) // signalling our own child cannot fail
 		return by, false
 	}
-	if s.input >= 0 {
-		_ = syscall.Close(s.input)
+	if s.stdinFD >= 0 {
+		_ = syscall.Close(s.stdinFD)
 	}
 	running.Lock()
 	delete(running.pids, s.PID)

@@ -12,16 +12,16 @@ import (
 
 // Config returns the configuration directory, or "" if the environment does not define one.
 func Config(getenv func(string) string) string {
-	return find(getenv, "XDG_CONFIG_HOME", ".config", "AppData")
+	return resolveDir(getenv, "XDG_CONFIG_HOME", ".config", "AppData")
 }
 
 // State returns the directory for history, undo data and local clusters, or "" if the environment does not
 // define one.
 func State(getenv func(string) string) string {
-	return find(getenv, "XDG_STATE_HOME", ".local/state", "LocalAppData")
+	return resolveDir(getenv, "XDG_STATE_HOME", ".local/state", "LocalAppData")
 }
 
-func find(getenv func(string) string, xdgVariable, belowHome, windowsVariable string) string {
+func resolveDir(getenv func(string) string, xdgVariable, belowHome, windowsVariable string) string {
 	dir := getenv(xdgVariable)
 	switch {
 	case filepath.IsAbs(dir):
@@ -36,9 +36,9 @@ func find(getenv func(string) string, xdgVariable, belowHome, windowsVariable st
 	return filepath.Join(dir, "zooctl")
 }
 
-// Owns reports whether a file belongs to the current user. It is always true on Windows, which keeps other
+// OwnedByCurrentUser reports whether a file belongs to the current user. It is always true on Windows, which keeps other
 // users out of a user's directories.
-func Owns(info fs.FileInfo) bool {
+func OwnedByCurrentUser(info fs.FileInfo) bool {
 	uid, known := Owner(info)
 	return runtime.GOOS == "windows" || (known && uid == os.Geteuid())
 }

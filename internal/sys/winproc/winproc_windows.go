@@ -76,12 +76,12 @@ var (
 )
 
 // Suspend stops all threads of a process.
-func Suspend(pid int) error { return callFor(pid, suspendProcess) }
+func Suspend(pid int) error { return callOnProcess(pid, suspendProcess) }
 
 // Resume undoes one Suspend, or CREATE_SUSPENDED.
-func Resume(pid int) error { return callFor(pid, resumeProcess) }
+func Resume(pid int) error { return callOnProcess(pid, resumeProcess) }
 
-func callFor(pid int, function *windows.LazyProc) error {
+func callOnProcess(pid int, function *windows.LazyProc) error {
 	return withProcess(pid, windows.PROCESS_SUSPEND_RESUME, func(process windows.Handle) error {
 		if status, _, _ := function.Call(uintptr(process)); uint32(status) != 0 {
 			return windows.NTStatus(status)

@@ -28,9 +28,9 @@ type Server struct {
 	JVM       []string // JVM flags
 	Address   string   // client address
 
-	id    int
-	cmd   *exec.Cmd
-	ended chan struct{}
+	id     int
+	cmd    *exec.Cmd
+	exited chan struct{}
 }
 
 // New returns n members of an ensemble in numbered directories below dir. With n = 0 it returns one
@@ -63,7 +63,7 @@ func New(dir, jars string, n int) (servers []*Server, err error) {
 }
 
 // DataDir returns the path of the server's dataDir.
-func (s *Server) Data() string { return filepath.Join(s.Dir, "data") }
+func (s *Server) DataDir() string { return filepath.Join(s.Dir, "data") }
 
 // Log returns the server's combined stdout and stderr.
 func (s *Server) Log() string {
@@ -71,15 +71,15 @@ func (s *Server) Log() string {
 	return string(text)
 }
 
-// withWatchdog is a shell script that runs a program and kills it when stdin is closed, which happens when
+// killOnEOFScript is a shell script that runs a program and kills it when stdin is closed, which happens when
 // this process exits.
-const withWatchdog = `exec 3<&0; (read -r _ <&3; kill -9 $$) >/dev/null 2>&1 & exec "$@"`
+const killOnEOFScript = `exec 3<&0; (read -r _ <&3; kill -9 $$) >/dev/null 2>&1 & exec "$@"`
 
 // Start starts the server, and does not wait for it.
 func (s *Server) Start() error {
 	err := errors.Join(
-		os.MkdirAll(s.Data(), 0o700),
-		os.WriteFile(filepath.Join(s.Data(), "myid"), fmt.Appendln(nil, s.id), 0o600),
+		os.MkdirAll(s.DataDir(), 0o700),
+		os.WriteFile(filepath.Join(s.DataDir(), "myid"), fmt.Appendln(nil, s.id), 0o600),
 		os.WriteFile(filepath.Join(s.Dir, "zoo.cfg"), []byte(strings.Join(s.Config, "\n")+"\n"), 0o600))
 	if err != nil {
 		return err
@@ -89,7 +89,7 @@ func (s *Server) Start() error {
 		return err
 	}
 	defer log.Close()
-	java := []string{"-c", withWatchdog, "sh", "java", "-Dzookeeper.admin.enableServer=false", "-Dzookeeper.jmx.log4j.disable=true", "-Dfile.encoding=UTF-8"}
+	java := []string{"-c", killOnEOFScript, "sh", "java", "-Dzookeeper.admin.enableServer=false", "-Dzookeeper.jmx.log4j.disable=true", "-Dfile.encoding=UTF-8"}
 	main := []string{"-cp", filepath.Join(s.Jars, "*"), "org.apache.zookeeper.server.quorum.QuorumPeerMain", "./zoo.cfg"}
 	cmd := exec.Command("sh", slices.Concat(java, s.JVM, main)...)
 	cmd.Dir, cmd.Stdout, cmd.Stderr = s.Dir, log, log
@@ -100,7 +100,7 @@ func (s *Server) Start() error {
 		return err
 	}
 	ended := make(chan struct{})
-	s.cmd, s.ended = cmd, ended
+	s.cmd, s.exited = cmd, ended
 	go func() { // exits when the server does
 		_ = cmd.Wait()
 		close(ended)
@@ -108,14 +108,14 @@ func (s *Server) Start() error {
 	return nil
 }
 
-// Await waits until the server is ready, and returns its response to the srvr command.
-func (s *Server) Await(ctx context.Context) (string, error) {
+// WaitReady waits until the server is ready, and returns its response to the srvr command.
+func (s *Server) WaitReady(ctx context.Context) (string, error) {
 	for {
 		if answer := s.srvr(); strings.Contains(answer, "Mode: ") {
 			return answer, nil
 		}
 		select {
-		case <-s.ended:
+		case <-s.exited:
 			return "", ErrExited
 		case <-ctx.Done():
 			return "", context.Cause(ctx)
@@ -140,6 +140,6 @@ func (s *Server) srvr() string {
 func (s *Server) Kill() {
 	if s.cmd != nil {
 		_ = s.cmd.Process.Kill() // it may have exited
-		<-s.ended
+		<-s.exited
 	}
 }

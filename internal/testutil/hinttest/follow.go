@@ -15,40 +15,40 @@ import (
 
 // Step is one command from a hint that zooctl printed.
 type Step struct {
-	Line   string            // the shell command; empty if the hint has none
-	Values map[string]string // printed values of the {name} placeholders outside commands
-	blanks []string          // uppercase placeholders, such as FILE, that the user must fill in
+	Line             string            // the shell command; empty if the hint has none
+	Values           map[string]string // printed values of the {name} placeholders outside commands
+	userPlaceholders []string          // uppercase placeholders, such as FILE, that the user must fill in
 }
 
 // Find extracts a step of a hint from output. step is the name of the hint's constant, such as
 // "outcome.removeTree". The suffix ":2" selects the hint's second command.
 func Find(step, output string) (Step, error) {
-	byName, err := declared()
+	byName, err := declaredHints()
 	if err != nil {
 		return Step{}, err
 	}
 	name, number, _ := strings.Cut(step, ":")
 	hint, ok := byName[name]
 	command, err := strconv.Atoi(cmp.Or(number, "1"))
-	if !ok || err != nil || command < 1 || command > steps(hint) {
+	if !ok || err != nil || command < 1 || command > stepCount(hint) {
 		return Step{}, fmt.Errorf("unknown hint step %s: no such hints.Hint constant or command number", step)
 	}
 	return find(hint, command, output)
 }
 
-// steps is the number of commands of a hint, or 1 if it has none.
-func steps(h hints.Hint) int { return max(strings.Count(string(h), "`")/2, 1) }
+// stepCount is the number of commands of a hint, or 1 if it has none.
+func stepCount(h hints.Hint) int { return max(strings.Count(string(h), "`")/2, 1) }
 
-// blank matches an uppercase word. It includes an adjacent $ or -, so that variables, flags and names such as
+// uppercaseWord matches an uppercase word. It includes an adjacent $ or -, so that variables, flags and names such as
 // UTF-8 can be told from placeholders.
-var blank = regexp.MustCompile(`[-$]?\b[A-Z][A-Z_]*\b-?`)
+var uppercaseWord = regexp.MustCompile(`[-$]?\b[A-Z][A-Z_]*\b-?`)
 
 func find(hint hints.Hint, command int, output string) (Step, error) {
 	step := Step{Values: map[string]string{}}
 	for _, part := range hint.Parts() {
-		for _, word := range blank.FindAllString(part.Text, -1) {
+		for _, word := range uppercaseWord.FindAllString(part.Text, -1) {
 			if part.Command == command && !strings.ContainsAny(word, "$-") {
-				step.blanks = append(step.blanks, word)
+				step.userPlaceholders = append(step.userPlaceholders, word)
 			}
 		}
 	}
@@ -77,19 +77,19 @@ func find(hint hints.Hint, command int, output string) (Step, error) {
 // the values outside commands.
 func hintRegexp(hint hints.Hint, command int, mark string) *regexp.Regexp {
 	var text strings.Builder
-	within := 0
+	currentCommand := 0
 	for _, part := range hint.Parts() {
-		if part.Command != within {
+		if part.Command != currentCommand {
 			switch command {
 			case part.Command:
 				text.WriteString(mark + "(?P<_line>")
-			case within:
+			case currentCommand:
 				text.WriteString(")" + mark)
 			default:
 				text.WriteString(mark)
 			}
-			within = part.Command
-			if rest, ours := strings.CutPrefix(part.Text, "zooctl "); ours && within != 0 {
+			currentCommand = part.Command
+			if rest, ours := strings.CutPrefix(part.Text, "zooctl "); ours && currentCommand != 0 {
 				text.WriteString(`zooctl (?:--[^\t\n]*? )??`) // the flags that hints.WithTargetFlags adds
 				part.Text = rest
 			}
@@ -97,7 +97,7 @@ func hintRegexp(hint hints.Hint, command int, mark string) *regexp.Regexp {
 		switch {
 		case !part.IsValue:
 			text.WriteString(regexp.QuoteMeta(part.Text))
-		case within == 0:
+		case currentCommand == 0:
 			text.WriteString(`(?P<` + part.Text + `>[^\t\n]*)`)
 		default:
 			text.WriteString(`(?:'[^'\n]*'|"[^"\n]*"|\\.|[^'"\\\t\n])+`)
@@ -106,20 +106,20 @@ func hintRegexp(hint hints.Hint, command int, mark string) *regexp.Regexp {
 	return regexp.MustCompile(text.String())
 }
 
-// Filled returns the command with its uppercase placeholders replaced. Each of words has the form
+// FillPlaceholders returns the command with its uppercase placeholders replaced. Each of words has the form
 // FILE=backup.yaml.
-func (s Step) Filled(words ...string) (string, error) {
+func (s Step) FillPlaceholders(words ...string) (string, error) {
 	given := map[string]string{}
 	for _, word := range words {
 		name, value, _ := strings.Cut(word, "=")
 		given[name] = value
 	}
-	for _, name := range s.blanks {
+	for _, name := range s.userPlaceholders {
 		if _, ok := given[name]; !ok {
 			return "", fmt.Errorf("%s: placeholder %s has no value; print the value in the hint, or pass %[2]s=VALUE", s.Line, name)
 		}
 	}
-	return blank.ReplaceAllStringFunc(s.Line, func(word string) string {
+	return uppercaseWord.ReplaceAllStringFunc(s.Line, func(word string) string {
 		if value, ok := given[word]; ok {
 			return value
 		}
@@ -136,14 +136,14 @@ func Shell() string {
 }
 
 // Follow finds a step in output with [Find], runs its command in [Shell], and returns the command's output.
-// Any error fails the test. words are passed to [Step.Filled].
+// Any error fails the test. words are passed to [Step.FillPlaceholders].
 func Follow(t testing.TB, step, output string, words ...string) string {
 	t.Helper()
 	found, err := Find(step, output)
 	if err != nil {
 		t.Fatal(err)
 	}
-	line, err := found.Filled(words...)
+	line, err := found.FillPlaceholders(words...)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -152,11 +152,11 @@ func Follow(t testing.TB, step, output string, words ...string) string {
 	}
 	sh := exec.CommandContext(t.Context(), Shell(), "-c", line)
 	sh.Env = append(sh.Environ(), "ZOOCTL_SERVERS=,") // invalid, so that a command that selects no ensemble fails
-	said, err := sh.CombinedOutput()
+	commandOutput, err := sh.CombinedOutput()
 	if err != nil {
-		t.Fatalf("%s: %v\n%s", line, err, said)
+		t.Fatalf("%s: %v\n%s", line, err, commandOutput)
 	}
-	return string(said)
+	return string(commandOutput)
 }
 
 // Values is like [Follow] for a hint without a command. It returns the printed value of each placeholder.

@@ -44,7 +44,7 @@ func followed(root string) map[string]int {
 			count(step)
 		}
 	}
-	must(0, eachFile(root, isTest, "hinttest.", func(f sourceFile) {
+	must(0, forEachGoFile(root, isTest, "hinttest.", func(f sourceFile) {
 		for n := range ast.Preorder(f.File) {
 			if call, ok := n.(*ast.CallExpr); ok && (isSelector(call.Fun, "hinttest", "Follow") || isSelector(call.Fun, "hinttest", "Values")) {
 				if step, ok := constantText(call.Args[1]); ok {
@@ -58,10 +58,10 @@ func followed(root string) map[string]int {
 
 // unfollowed returns the steps without a test, and the numbers of hints, steps and tests.
 func unfollowed(root string) (missing []string, summary string) {
-	hints, tests := must(declaredBelow(root)), followed(root)
+	hints, tests := must(parseHintsBelow(root)), followed(root)
 	allSteps, allTests := 0, 0
 	for _, name := range slices.Sorted(maps.Keys(hints)) {
-		for i := range steps(hints[name]) {
+		for i := range stepCount(hints[name]) {
 			step := strings.TrimSuffix(fmt.Sprint(name, ":", i+1), ":1")
 			if tests[step] == 0 {
 				missing = append(missing, step)
@@ -85,7 +85,7 @@ func TestEveryHintIsFollowed(t *testing.T) {
 // adviceForm matches a command in a message: zooctl, one of its commands, or any program with a flag, after a quote.
 func adviceForm(root string) *regexp.Regexp {
 	var commands []string
-	must(0, eachFile(root, isProduct, "Use:", func(f sourceFile) {
+	must(0, forEachGoFile(root, isProductionCode, "Use:", func(f sourceFile) {
 		for n := range ast.Preorder(f.File) {
 			if field, ok := n.(*ast.KeyValueExpr); ok && fmt.Sprint(field.Key) == "Use" {
 				if use, _ := constantText(field.Value); use != "" {
@@ -129,11 +129,11 @@ func exempt(f sourceFile) map[ast.Node]bool {
 // freeAdvice returns the strings that name a command and are no constant of the type hints.Hint.
 func freeAdvice(root string) (found []string) {
 	form := adviceForm(root)
-	isMessages := func(path string) bool { return isProduct(path) && !strings.HasPrefix(path, "cmd/help") }
-	must(0, eachFile(root, isMessages, "", func(f sourceFile) {
+	isMessages := func(path string) bool { return isProductionCode(path) && !strings.HasPrefix(path, "cmd/help") }
+	must(0, forEachGoFile(root, isMessages, "", func(f sourceFile) {
 		exempted := exempt(f)
 		ast.Inspect(f.File, func(n ast.Node) bool {
-			if _, _, typed := hintConstant(n); typed || isHelp(n) || exempted[n] {
+			if _, _, typed := parseHintConstant(n); typed || isHelp(n) || exempted[n] {
 				return false
 			}
 			text, isText := constantText(n)
@@ -184,10 +184,10 @@ func TestAStepIsFoundOnlyWhereItsHintWasPrinted(t *testing.T) {
 	const hint = "`zooctl ls {path}` lists {what}, `zooctl cp {path} TO`"
 	printed := `hint: 'zooctl --context p ls "/it's"' lists all, 'zooctl --context p cp '/a'\''$' TO'`
 	step := must(find(hint, 2, printed))
-	if line := must(step.Filled("TO=/b")); line != `zooctl --context p cp '/a'\''$' /b` || step.Values["what"] != "all" {
+	if line := must(step.FillPlaceholders("TO=/b")); line != `zooctl --context p cp '/a'\''$' /b` || step.Values["what"] != "all" {
 		t.Errorf("the line is %s, and the values are %q", line, step.Values)
 	}
-	if line, err := step.Filled(); err == nil {
+	if line, err := step.FillPlaceholders(); err == nil {
 		t.Errorf("%s passes for a whole command", line)
 	}
 	if step, err := find(hint, 1, strings.Replace(printed, "lists", "shows", 1)); err == nil {

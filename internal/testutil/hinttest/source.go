@@ -18,14 +18,14 @@ import (
 	"github.com/zooctl/zooctl/internal/text/hints"
 )
 
-// declared returns all hint constants by name, such as outcome.removeTree. It parses the source code instead
+// declaredHints returns all hint constants by name, such as outcome.removeTree. It parses the source code instead
 // of using a registry, so hints cost nothing at startup and none can be forgotten.
-var declared = sync.OnceValues(func() (map[string]hints.Hint, error) {
+var declaredHints = sync.OnceValues(func() (map[string]hints.Hint, error) {
 	root, err := moduleRoot()
 	if err != nil {
 		return nil, err
 	}
-	return declaredBelow(root)
+	return parseHintsBelow(root)
 })
 
 // startDir is the working directory at startup, before any test can change it.
@@ -40,12 +40,12 @@ func moduleRoot() (string, error) {
 	return "", errors.New("the test runs outside the module")
 }
 
-func declaredBelow(root string) (map[string]hints.Hint, error) {
+func parseHintsBelow(root string) (map[string]hints.Hint, error) {
 	byName := map[string]hints.Hint{}
 	var failed error
-	err := eachFile(root, isProduct, "hints.Hint", func(f sourceFile) {
+	err := forEachGoFile(root, isProductionCode, "hints.Hint", func(f sourceFile) {
 		for spec := range ast.Preorder(f.File) {
-			name, text, ok := hintConstant(spec)
+			name, text, ok := parseHintConstant(spec)
 			if !ok {
 				continue
 			}
@@ -60,7 +60,7 @@ func declaredBelow(root string) (map[string]hints.Hint, error) {
 }
 
 // parseHintConstant returns the name and text of a declaration of the form NAME hints.Hint = "TEXT".
-func hintConstant(n ast.Node) (name, text string, ok bool) {
+func parseHintConstant(n ast.Node) (name, text string, ok bool) {
 	spec, ok := n.(*ast.ValueSpec)
 	if !ok || len(spec.Values) != 1 || !isSelector(spec.Type, "hints", "Hint") {
 		return "", "", false
@@ -96,13 +96,13 @@ type sourceFile struct {
 
 func isTest(path string) bool { return strings.HasSuffix(path, "_test.go") }
 
-func isProduct(path string) bool {
+func isProductionCode(path string) bool {
 	dir := filepath.ToSlash(filepath.Dir(path))
 	return !isTest(path) && !strings.HasSuffix(dir, "test") && !strings.HasPrefix(path, "scripts/") && dir != "internal/testutil/testkind"
 }
 
 // forEachGoFile parses each Go file below root that satisfies wanted and contains text, and passes it to use.
-func eachFile(root string, wanted func(path string) bool, text string, use func(sourceFile)) error {
+func forEachGoFile(root string, wanted func(path string) bool, text string, use func(sourceFile)) error {
 	files := os.DirFS(root)
 	return fs.WalkDir(files, ".", func(path string, entry fs.DirEntry, err error) error {
 		switch {

@@ -57,7 +57,7 @@ func (r *Realm) StartKCM(t testing.TB) {
 		_ = daemon.Wait()
 	})
 	socket := filepath.Join(dir, ".heim_org.h5l.kcm-socket")
-	for deadline := time.Now().Add(time.Minute); !listens(socket); time.Sleep(5 * time.Millisecond) {
+	for deadline := time.Now().Add(time.Minute); !isListening(socket); time.Sleep(5 * time.Millisecond) {
 		if time.Now().After(deadline) {
 			t.Fatal("the KCM daemon did not start within a minute")
 		}
@@ -69,7 +69,7 @@ func (r *Realm) StartKCM(t testing.TB) {
 	r.write("krb5.conf", string(config)+"[libdefaults]\n  kcm_socket = "+socket+"\n")
 }
 
-func listens(socket string) bool {
+func isListening(socket string) bool {
 	conn, err := net.Dial("unix", socket)
 	return err == nil && conn.Close() == nil
 }

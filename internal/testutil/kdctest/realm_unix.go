@@ -27,7 +27,7 @@ type Realm struct {
 	dir      string
 	sections string // extra sections for kdc.conf
 	kdc      *exec.Cmd
-	ended    chan struct{}
+	exited   chan struct{}
 }
 
 // Start starts the realm ZOO.TEST. If MIT Kerberos is not installed, the test is skipped locally and fails in
@@ -42,7 +42,7 @@ func StartNamed(t testing.TB, name string) *Realm {
 	t.Helper()
 	dir := t.TempDir()
 	r := &Realm{Name: name, Config: filepath.Join(dir, "krb5.conf"), t: t, dir: dir}
-	r.configure()
+	r.writeConfig()
 	r.run("kdb5_util", "create", "-s", "-r", name, "-P", "master-test")
 	r.start()
 	return r
@@ -50,11 +50,11 @@ func StartNamed(t testing.TB, name string) *Realm {
 
 func (r *Realm) start() {
 	r.t.Helper()
-	starting.Lock()
-	defer starting.Unlock()
+	startMu.Lock()
+	defer startMu.Unlock()
 	for range 5 { // another program may take the port first
-		r.configure()
-		if r.listen() {
+		r.writeConfig()
+		if r.startKDC() {
 			return
 		}
 	}
@@ -63,10 +63,10 @@ func (r *Realm) start() {
 
 // startMu serializes KDC startup. Otherwise two KDCs could choose the same free port, and both would bind it
 // without an error.
-var starting sync.Mutex
+var startMu sync.Mutex
 
-// configure writes the configuration, with a port that is free now.
-func (r *Realm) configure() {
+// writeConfig writes the configuration, with a port that is free now.
+func (r *Realm) writeConfig() {
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		r.t.Fatal(err)
@@ -101,12 +101,12 @@ func (r *Realm) configure() {
 }
 
 // startKDC starts the KDC and waits until it is ready. It returns false if the KDC exits first.
-func (r *Realm) listen() bool {
+func (r *Realm) startKDC() bool {
 	kdc, ended := r.command("krb5kdc", "-n"), make(chan struct{})
 	if err := kdc.Start(); err != nil {
 		r.t.Fatal(err)
 	}
-	r.kdc, r.ended = kdc, ended
+	r.kdc, r.exited = kdc, ended
 	go func() { // exits when the KDC does
 		_ = kdc.Wait()
 		close(ended)
@@ -128,7 +128,7 @@ func (r *Realm) listen() bool {
 // Stop kills the KDC, so that connections to it are refused.
 func (r *Realm) Stop() {
 	_ = r.kdc.Process.Kill() // it may have exited
-	<-r.ended
+	<-r.exited
 }
 
 // Pause suspends the KDC, so that connections succeed but get no reply, until resume is called.
@@ -169,8 +169,8 @@ func (r *Realm) Cache(principal string, options ...string) string {
 	return file
 }
 
-// Client runs one of MIT's client programs, such as kinit or kvno, on a ticket cache, and reports whether it succeeds.
-func (r *Realm) Client(cache, program string, args ...string) bool {
+// RunClient runs one of MIT's client programs, such as kinit or kvno, on a ticket cache, and reports whether it succeeds.
+func (r *Realm) RunClient(cache, program string, args ...string) bool {
 	r.t.Helper()
 	cmd := r.command(program, args...)
 	cmd.Env = append(cmd.Env, "KRB5CCNAME="+cache)
@@ -180,7 +180,7 @@ func (r *Realm) Client(cache, program string, args ...string) bool {
 // Kinit puts a principal's ticket into a cache or a collection of any type.
 func (r *Realm) Kinit(cache, principal string) {
 	r.t.Helper()
-	if !r.Client(cache, "kinit", "-k", "-t", r.Keytab(principal), principal) {
+	if !r.RunClient(cache, "kinit", "-k", "-t", r.Keytab(principal), principal) {
 		r.t.Fatalf("kinit of %s into %s fails:\n%s", principal, cache, r.Log())
 	}
 }

@@ -58,18 +58,18 @@ func Apache(t testing.TB, why string) {
 }
 
 // Linux skips the test on other systems. feature names the Linux feature that the test needs.
-func Linux(t testing.TB, what string) {
+func Linux(t testing.TB, feature string) {
 	t.Helper()
 	if runtime.GOOS != "linux" {
-		t.Skip("needs Linux: " + what)
+		t.Skip("needs Linux: " + feature)
 	}
 }
 
 // Unix skips the test on Windows. feature names the Unix feature that the test needs, such as sh or signals.
-func Unix(t testing.TB, what string) {
+func Unix(t testing.TB, feature string) {
 	t.Helper()
 	if runtime.GOOS == "windows" {
-		t.Skip("needs Unix: " + what)
+		t.Skip("needs Unix: " + feature)
 	}
 }
 
@@ -133,4 +133,6 @@ func SkipsRepeated() bool { return os.Getenv("ZOOCTL_TEST_REPEATED") == "skip" }
 
 func onApache() bool { return os.Getenv("ZOOCTL_TEST_ENGINE") == "apache" }
 
-func required(what string) bool { return os.Getenv("ZOOCTL_TEST_"+strings.ToUpper(what)) == "required" }
+func required(feature string) bool {
+	return os.Getenv("ZOOCTL_TEST_"+strings.ToUpper(feature)) == "required"
+}

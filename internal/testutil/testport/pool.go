@@ -64,7 +64,7 @@ func (p *portPool) addBlock() (err error) {
 	return err
 }
 
-func (p *portPool) giveBack(port int) {
+func (p *portPool) release(port int) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.free = append(p.free, port)
@@ -82,7 +82,7 @@ func Listen(t testing.TB) net.Listener {
 	if err != nil {
 		t.Fatal(err)
 	}
-	t.Cleanup(func() { ports.giveBack(port) })
+	t.Cleanup(func() { ports.release(port) })
 	return l
 }
 

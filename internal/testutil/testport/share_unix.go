@@ -10,7 +10,7 @@ import (
 )
 
 func setReusePort(_, _ string, c syscall.RawConn) error {
-	var refused error
-	err := c.Control(func(fd uintptr) { refused = unix.SetsockoptInt(int(fd), unix.SOL_SOCKET, unix.SO_REUSEPORT, 1) })
-	return errors.Join(err, refused)
+	var sockoptErr error
+	err := c.Control(func(fd uintptr) { sockoptErr = unix.SetsockoptInt(int(fd), unix.SOL_SOCKET, unix.SO_REUSEPORT, 1) })
+	return errors.Join(err, sockoptErr)
 }

@@ -23,7 +23,7 @@ type Process struct {
 func WithEnvironment(text string) (found []Process) {
 	switch runtime.GOOS {
 	case "darwin":
-		return listedByPS(text)
+		return findWithPS(text)
 	case "windows": // Wine would expose the host's /proc
 		return nil
 	}
@@ -51,9 +51,9 @@ func CountDescriptors() (int, error) {
 	return len(names), err
 }
 
-// listedByPS is WithEnvironment for macOS, whose ps shows the environment after the command line. With System
+// findWithPS is WithEnvironment for macOS, whose ps shows the environment after the command line. With System
 // Integrity Protection it does not find Apple's own programs.
-func listedByPS(text string) (found []Process) {
+func findWithPS(text string) (found []Process) {
 	ps := exec.Command("/bin/ps", "-axwwE", "-o", "pid=", "-o", "command=")
 	ps.Env = []string{}   // so that it does not find itself
 	out, _ := ps.Output() // on error, nothing is found

@@ -22,7 +22,7 @@ func Name(name palette.Text, siblings []string, columns int, width func(string) 
 		return palette.Text{}
 	}
 	runes := []rune(name.Plain)
-	s := selection{runes: runes, kept: make([]bool, len(runes)), free: columns - 1, width: width}
+	s := selection{runes: runes, kept: make([]bool, len(runes)), freeColumns: columns - 1, width: width}
 	offsets := make([]int, 0, len(runes)+1)
 	for offset := range name.Plain {
 		offsets = append(offsets, offset)
@@ -60,10 +60,10 @@ func differences(name string, offsets []int, siblings []string) (points []int) {
 
 // selection records which characters of a name are shown.
 type selection struct {
-	runes []rune
-	kept  []bool
-	free  int // columns not yet used by characters or ellipses
-	width func(string) int
+	runes       []rune
+	kept        []bool
+	freeColumns int // columns not yet used by characters or ellipses
+	width       func(string) int
 }
 
 func (s *selection) isOmitted(i int) bool { return i >= 0 && i < len(s.kept) && !s.kept[i] }
@@ -80,8 +80,8 @@ func (s *selection) keep(i int) bool {
 	case !before && !after: // replaces an ellipsis
 		cost--
 	}
-	if cost <= s.free {
-		s.kept[i], s.free = true, s.free-cost
+	if cost <= s.freeColumns {
+		s.kept[i], s.freeColumns = true, s.freeColumns-cost
 	}
 	return s.kept[i]
 }

@@ -48,7 +48,7 @@ func FuzzName(f *testing.F) {
 
 func TestStart(t *testing.T) {
 	for data, want := range map[string]string{"": "", "abc\r\n": "abc", "a\nb": "a b", "日本語の": "日本語…", "\xff\x1b": "\uFFFD "} {
-		if got := Start([]byte(data), 3); got != want {
+		if got := Preview([]byte(data), 3); got != want {
 			t.Errorf("Start(%q) = %q, want %q", data, got, want)
 		}
 	}

@@ -6,13 +6,13 @@ import "fmt"
 
 // New returns an error with the formatted message that matches kind in errors.Is.
 func New(kind error, format string, args ...any) error {
-	return &reworded{fmt.Sprintf(format, args...), kind}
+	return &rewordedError{fmt.Sprintf(format, args...), kind}
 }
 
-type reworded struct {
+type rewordedError struct {
 	text string
 	kind error
 }
 
-func (e *reworded) Error() string { return e.text }
-func (e *reworded) Unwrap() error { return e.kind }
+func (e *rewordedError) Error() string { return e.text }
+func (e *rewordedError) Unwrap() error { return e.kind }

@@ -78,7 +78,7 @@ func (h Hint) fill(mark string, quote func(string) string, values []any) string 
 		case command == 0:
 			text = fmt.Append(text, values[i])
 		default:
-			text = bytes.TrimSuffix(append(text, asWords(values[i], quote)...), []byte(" ")) // an empty list must not leave an extra space
+			text = bytes.TrimSuffix(append(text, shellWords(values[i], quote)...), []byte(" ")) // an empty list must not leave an extra space
 		}
 	}
 	return string(text)
@@ -87,7 +87,7 @@ func (h Hint) fill(mark string, quote func(string) string, values []any) string 
 // Quoted is a value that is already in shell syntax, such as a glob, and is inserted unchanged.
 type Quoted string
 
-func asWords(value any, quote func(string) string) string {
+func shellWords(value any, quote func(string) string) string {
 	if quoted, ok := value.(Quoted); ok {
 		return string(quoted)
 	}
@@ -98,8 +98,8 @@ func asWords(value any, quote func(string) string) string {
 	quoted := make([]string, len(words))
 	for i, word := range words {
 		quoted[i] = quote(word)
-		if strings.Contains(word, program) { // keep WithTargetFlags from mistaking it for the start of a command
-			quoted[i] = strings.ReplaceAll(shellquote.Quote(word), program, "z''"+program[1:])
+		if strings.Contains(word, commandPrefix) { // keep WithTargetFlags from mistaking it for the start of a command
+			quoted[i] = strings.ReplaceAll(shellquote.Quote(word), commandPrefix, "z''"+commandPrefix[1:])
 		}
 	}
 	return strings.Join(quoted, " ")

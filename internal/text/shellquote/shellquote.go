@@ -3,11 +3,11 @@ package shellquote
 
 import "strings"
 
-const plain = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-.,:/@%+="
+const safeChars = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-.,:/@%+="
 
 // Word quotes text if necessary. A leading "=" is quoted because zsh expands =ls to the path of ls.
 func Word(text string) string {
-	if text != "" && (text[0] != '=' || text == "=") && strings.Trim(text, plain) == "" {
+	if text != "" && (text[0] != '=' || text == "=") && strings.Trim(text, safeChars) == "" {
 		return text
 	}
 	return Quote(text)

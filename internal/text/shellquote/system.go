@@ -2,8 +2,8 @@ package shellquote
 
 import "runtime"
 
-// SystemLine returns the command that runs a line in the system's shell: sh, or cmd.exe on Windows.
-func SystemLine(line string) []string {
+// ShellCommand returns the command that runs a line in the system's shell: sh, or cmd.exe on Windows.
+func ShellCommand(line string) []string {
 	if runtime.GOOS == "windows" {
 		return []string{"cmd.exe", "/d", "/s", "/c", line}
 	}

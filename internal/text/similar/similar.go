@@ -10,11 +10,11 @@ import (
 // time.
 const maxLength = 100
 
-// Name returns the element of names closest to word, or "" if none is close enough.
-func Name(word string, names []string) string {
+// Closest returns the element of names closest to word, or "" if none is close enough.
+func Closest(word string, names []string) string {
 	typed := []rune(strings.ToLower(word))
 	best := ""
-	least := min(2, len(typed)/3) + 1
+	bestDistance := min(2, len(typed)/3) + 1
 	for _, name := range slices.Sorted(slices.Values(names)) {
 		if max(len(word), len(name)) > maxLength {
 			continue
@@ -23,8 +23,8 @@ func Name(word string, names []string) string {
 		if len(typed) >= 3 && strings.HasPrefix(name, word) {
 			d = min(d, 1)
 		}
-		if d < least {
-			best, least = name, d
+		if d < bestDistance {
+			best, bestDistance = name, d
 		}
 	}
 	return best

@@ -13,7 +13,7 @@ import (
 
 // nonStringScalar matches the unquoted scalars that YAML 1.1 reads as a boolean, a special key, a number or a
 // timestamp.
-var notAString = lazyregexp.New(`^([yYnN]|[Yy]es|YES|[Nn]o|NO|[Oo]n|ON|[Oo]ff|OFF|=|<<` +
+var nonStringScalar = lazyregexp.New(`^([yYnN]|[Yy]es|YES|[Nn]o|NO|[Oo]n|ON|[Oo]ff|OFF|=|<<` +
 	`|[-+]?(0b[01_]+|0x[[:xdigit:]_]+|0[0-7_]*|[1-9][\d_]*(:[0-5]?\d)*)` +
 	`|[-+]?(\d[\d_]*(:[0-5]?\d)+\.[\d_]*|(\d[\d_]*\.[\d_]*|\.[\d_]+)([eE][-+]\d+)?)` +
 	`|\d{4}-\d\d-\d\d|\d{4}-\d\d?-\d\d?([Tt]|[ \t]+)\d\d?:\d\d:\d\d(\.\d*)?([ \t]*(Z|[-+]\d\d?(:\d\d)?))?)$`)
@@ -28,7 +28,7 @@ func String(s string, style yaml.Style) *yaml.Node {
 
 // Quote double-quotes the plain strings in and below n that a YAML 1.1 parser would read as another type.
 func Quote(n *yaml.Node) {
-	if n.Kind == yaml.ScalarNode && n.Tag == "!!str" && n.Style == 0 && notAString().MatchString(n.Value) {
+	if n.Kind == yaml.ScalarNode && n.Tag == "!!str" && n.Style == 0 && nonStringScalar().MatchString(n.Value) {
 		n.Style = yaml.DoubleQuotedStyle
 	}
 	for _, part := range n.Content {

@@ -11,7 +11,7 @@ import (
 )
 
 // exitTimeout is how long an exiting process waits for the servers. It covers a leader election.
-const exitTimeout = leasetime.Failover + 2*time.Second
+const exitTimeout = leasetime.FailoverTime + 2*time.Second
 
 // Conn is the part of *ops.Conn that [Run] needs.
 type Conn interface {
@@ -55,7 +55,7 @@ func Run(c Conn, exit *Exit, path string, remove func(context.Context) error) er
 	if exit != nil {
 		go func() { // exits when ctx is done
 			exit.awaitDue(ctx)
-			await.Pause(ctx, exitTimeout)
+			await.Sleep(ctx, exitTimeout)
 			cancel()
 		}()
 	}

@@ -15,12 +15,12 @@ import "time"
 
 // The parts of the budget that do not depend on the session timeout.
 const (
-	// Stall is how long all servers may be unresponsive. It equals the usual syncLimit.
-	Stall = 10 * time.Second
-	// Failover is the time allowed for a leader election, a reconnect and one write.
-	Failover = 3 * time.Second
+	// MaxStall is how long all servers may be unresponsive. It equals the usual syncLimit.
+	MaxStall = 10 * time.Second
+	// FailoverTime is the time allowed for a leader election, a reconnect and one write.
+	FailoverTime = 3 * time.Second
 	// DefaultGracePeriod is the default time between sending SIGTERM and SIGKILL to a job that must stop.
-	Grace = 5 * time.Second
+	DefaultGracePeriod = 5 * time.Second
 )
 
 // DuplicateSignalWindow is the period in which repeated signals count as one, both for zooctl and for its
@@ -49,12 +49,14 @@ func (b Budget) ReportDelay() time.Duration {
 	return b.Timeout / 4
 }
 
-// Heartbeat returns the interval between a session's pings, and between a lock holder's heartbeat writes. It
+// HeartbeatInterval returns the interval between a session's pings, and between a lock holder's heartbeat writes. It
 // is capped so that a holder with a long timeout still notices quickly that its znode was deleted.
-func (b Budget) Heartbeat() time.Duration { return min(b.Timeout/16, 4*time.Second) }
+func (b Budget) HeartbeatInterval() time.Duration { return min(b.Timeout/16, 4*time.Second) }
 
-// LateHeartbeat returns the longest time between two heartbeats on healthy servers.
-func (b Budget) LateHeartbeat() time.Duration { return b.Heartbeat() + b.Heartbeat()/4 }
+// MaxHeartbeatGap returns the longest time between two heartbeats on healthy servers.
+func (b Budget) MaxHeartbeatGap() time.Duration {
+	return b.HeartbeatInterval() + b.HeartbeatInterval()/4
+}
 
 // ReplyTimeout returns how long a lock holder waits for a heartbeat reply before it switches servers. With
 // the usual session timeouts it is shorter than [MaxStall], so that one unresponsive server costs less time
@@ -65,9 +67,9 @@ func (b Budget) ReplyTimeout() time.Duration { return max(b.Timeout/8, time.Seco
 // servers have lost contact with the session.
 func (b Budget) SuspectAfter() time.Duration { return b.ReportDelay() + b.Timeout/4 }
 
-// Usable returns the part of the timeout during which a command may run. The rest is reserved for clock drift
+// UsableTime returns the part of the timeout during which a command may run. The rest is reserved for clock drift
 // and for killed processes to exit.
-func (b Budget) Usable() time.Duration { return b.Timeout - max(b.Timeout/10, time.Second) }
+func (b Budget) UsableTime() time.Duration { return b.Timeout - max(b.Timeout/10, time.Second) }
 
-// Outage returns the longest server outage that a lock holder can survive.
-func (b Budget) Outage() time.Duration { return max(b.Usable()-Grace, b.Timeout/2) }
+// MaxOutage returns the longest server outage that a lock holder can survive.
+func (b Budget) MaxOutage() time.Duration { return max(b.UsableTime()-DefaultGracePeriod, b.Timeout/2) }

@@ -11,8 +11,8 @@ func TestConfirmations(t *testing.T) {
 	t.Parallel()
 	const timeout = 16 * time.Second
 	at := func(seconds float64) time.Duration { return time.Duration(seconds * float64(time.Second)) }
-	var k Ledger
-	k.Connect(at(100), timeout)
+	var k ExpiryTracker
+	k.RecordConnect(at(100), timeout)
 	for _, step := range []struct {
 		what               string
 		do                 func()
@@ -33,8 +33,8 @@ func TestConfirmations(t *testing.T) {
 		{"an answer that comes late", func() { k.RecordQuorumAck(at(120)) }, at(146), at(142)},
 	} {
 		step.do()
-		for account, times := range map[string][2]time.Duration{"follower": {k.follower, step.follower}, "observer": {k.observer, step.observer}} {
-			if got, want := times[0], times[1]; got > want || got < want-2*k.spacing() {
+		for account, times := range map[string][2]time.Duration{"follower": {k.followerBound, step.follower}, "observer": {k.observerBound, step.observer}} {
+			if got, want := times[0], times[1]; got > want || got < want-2*k.minRequestSpacing() {
 				t.Errorf("%s, %s: from %v, want %v", step.what, account, got, want)
 			}
 		}
@@ -42,19 +42,19 @@ func TestConfirmations(t *testing.T) {
 			t.Errorf("%s: %d instants are kept", step.what, len(k.answeredRequests))
 		}
 	}
-	if got := k.Since(); got != k.observer {
+	if got := k.EarliestTimeoutStart(); got != k.observerBound {
 		t.Errorf("while it is unknown whether there are observers: from %v", got)
 	}
 	k.SetObservers(false)
-	if k.Since() != k.follower {
-		t.Errorf("without observers: from %v", k.Since())
+	if k.EarliestTimeoutStart() != k.followerBound {
+		t.Errorf("without observers: from %v", k.EarliestTimeoutStart())
 	}
 }
 
 func TestDefaultTimeoutIsTheSmallestThatHoldsTheSum(t *testing.T) {
 	t.Parallel()
 	b := Budget{Timeout: time.Second}
-	for b.ReportDelay()+b.LateHeartbeat()+Stall+Failover+Grace > b.Usable() {
+	for b.ReportDelay()+b.MaxHeartbeatGap()+MaxStall+FailoverTime+DefaultGracePeriod > b.UsableTime() {
 		b.Timeout += time.Second
 	}
 	if b.Timeout != DefaultTimeout {

@@ -11,8 +11,8 @@ import (
 	"strings"
 )
 
-// Variable is the environment variable that lists the inherited locks.
-const Variable = "ZOOCTL_FENCE_NODES"
+// LocksVariable is the environment variable that lists the inherited locks.
+const LocksVariable = "ZOOCTL_FENCE_NODES"
 
 // BarrierVariable is the environment variable that lists a process's barrier member znodes, one per line.
 // Unlike inherited locks, these znodes do not have to exist for the process to write.
@@ -30,37 +30,37 @@ type Lock struct {
 	Node string // relative to the chroot
 }
 
-// Parse parses the value of [Variable].
+// Parse parses the value of [LocksVariable].
 func Parse(value string) (locks []Lock) {
-	var at Ensemble
+	var ensemble Ensemble
 	for line := range strings.SplitSeq(value, "\n") {
 		if strings.HasPrefix(line, "/") {
-			locks = append(locks, Lock{at, line})
+			locks = append(locks, Lock{ensemble, line})
 		} else {
-			at.Servers, at.Context, _ = strings.Cut(line, "\t")
+			ensemble.Servers, ensemble.Context, _ = strings.Cut(line, "\t")
 		}
 	}
 	return locks
 }
 
-// Filter returns a value for [Variable] that keeps only the given znodes from value.
+// Filter returns a value for [LocksVariable] that keeps only the given znodes from value.
 func Filter(value string, nodes []string) string {
 	var lines []string
 	for _, l := range Parse(value) {
 		if slices.Contains(nodes, l.Node) {
-			lines = append(lines, l.line(), l.Node)
+			lines = append(lines, l.headerLine(), l.Node)
 		}
 	}
 	return strings.Join(lines, "\n")
 }
 
-func (e Ensemble) line() string { return strings.TrimSuffix(e.Servers+"\t"+e.Context, "\t") }
+func (e Ensemble) headerLine() string { return strings.TrimSuffix(e.Servers+"\t"+e.Context, "\t") }
 
 // WithEnsemble returns a copy of env in which znodes added later by [Add] belong to e.
-func WithEnsemble(env []string, e Ensemble) []string { return Add(env, e.line()) }
+func WithEnsemble(env []string, e Ensemble) []string { return Add(env, e.headerLine()) }
 
-// Add returns a copy of env with nodes appended to [Variable].
-func Add(env []string, nodes ...string) []string { return AddTo(env, Variable, nodes...) }
+// Add returns a copy of env with nodes appended to [LocksVariable].
+func Add(env []string, nodes ...string) []string { return AddTo(env, LocksVariable, nodes...) }
 
 // AddTo returns a copy of env with lines appended to the named variable.
 func AddTo(env []string, variable string, more ...string) []string {

@@ -40,10 +40,10 @@ type Name struct {
 // ParseName parses a pattern for a name.
 func ParseName(text string) (Name, error) {
 	n, err := parseName(text)
-	return n, malformed(text, err)
+	return n, wrapSyntaxError(text, err)
 }
 
-func malformed(text string, err error) error {
+func wrapSyntaxError(text string, err error) error {
 	if err == nil {
 		return nil
 	}
@@ -99,7 +99,7 @@ type translator struct {
 	out  strings.Builder
 }
 
-func (t *translator) skip(prefix string) (found bool) {
+func (t *translator) consume(prefix string) (found bool) {
 	t.rest, found = strings.CutPrefix(t.rest, prefix)
 	return found
 }
@@ -107,11 +107,11 @@ func (t *translator) skip(prefix string) (found bool) {
 // element translates the next wildcard, bracket expression or literal character.
 func (t *translator) element() (err error) {
 	switch {
-	case t.skip("*"):
+	case t.consume("*"):
 		t.out.WriteString(".*")
-	case t.skip("?"):
+	case t.consume("?"):
 		t.out.WriteString(".")
-	case t.skip("["):
+	case t.consume("["):
 		err = t.bracketExpr()
 	default:
 		_, err = t.character()
@@ -120,7 +120,7 @@ func (t *translator) element() (err error) {
 }
 
 func (t *translator) character() (rune, error) {
-	if t.skip(`\`) && t.rest == "" {
+	if t.consume(`\`) && t.rest == "" {
 		return 0, errors.New("a name ends with a backslash")
 	}
 	r, size := utf8.DecodeRuneInString(t.rest)
@@ -132,14 +132,14 @@ func (t *translator) character() (rune, error) {
 // bracketExpr translates a bracket expression after its "[". A "]" in the first position is literal.
 func (t *translator) bracketExpr() error {
 	t.out.WriteString("[")
-	if t.skip("!") || t.skip("^") {
+	if t.consume("!") || t.consume("^") {
 		t.out.WriteString("^")
 	}
 	for t.rest != "" {
 		if err := t.bracketItem(); err != nil {
 			return err
 		}
-		if t.skip("]") {
+		if t.consume("]") {
 			t.out.WriteString("]")
 			return nil
 		}
@@ -149,14 +149,14 @@ func (t *translator) bracketExpr() error {
 
 // bracketItem translates one character, range or class in a bracket expression.
 func (t *translator) bracketItem() error {
-	if t.skip("[:") {
+	if t.consume("[:") {
 		return t.class()
 	}
-	if t.skip("[.") || t.skip("[=") {
+	if t.consume("[.") || t.consume("[=") {
 		return errors.New(`"[." and "[=" are not supported, because they depend on the locale`)
 	}
 	low, err := t.character()
-	if err != nil || t.rest == "-" || strings.HasPrefix(t.rest, "-]") || !t.skip("-") {
+	if err != nil || t.rest == "-" || strings.HasPrefix(t.rest, "-]") || !t.consume("-") {
 		return err
 	}
 	t.out.WriteString("-")
@@ -171,7 +171,7 @@ func (t *translator) bracketItem() error {
 func (t *translator) class() error {
 	const classes = "alnum alpha blank cntrl digit graph lower print punct space upper xdigit"
 	for name := range strings.FieldsSeq(classes) {
-		if t.skip(name + ":]") {
+		if t.consume(name + ":]") {
 			t.out.WriteString("[:" + name + ":]")
 			return nil
 		}

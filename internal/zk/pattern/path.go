@@ -20,7 +20,7 @@ type Path struct {
 func ParsePath(text string) (*Path, error) {
 	rest, absolute := strings.CutPrefix(text, "/")
 	if !absolute {
-		return nil, malformed(text, errors.New(`it does not begin with "/"`))
+		return nil, wrapSyntaxError(text, errors.New(`it does not begin with "/"`))
 	}
 	p := &Path{text: text}
 	if rest == "" {
@@ -29,7 +29,7 @@ func ParsePath(text string) (*Path, error) {
 	for part := range strings.SplitSeq(rest, "/") {
 		name, err := parseName(part)
 		if err != nil {
-			return nil, malformed(text, err)
+			return nil, wrapSyntaxError(text, err)
 		}
 		p.Parts = append(p.Parts, name)
 	}

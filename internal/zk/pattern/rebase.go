@@ -15,24 +15,24 @@ func Rebase(patterns []string, from, to string) []string {
 	}
 	var rebased []string
 	for _, text := range patterns {
-		parts := pathNames(text)
-		for at, reached := range reachedParts(parts, pathNames(from)) {
+		parts := splitPath(text)
+		for at, reached := range reachedParts(parts, splitPath(from)) {
 			if reached {
-				rebased = append(rebased, Below(to, strings.Join(parts[at:], "/")))
+				rebased = append(rebased, JoinRoot(to, strings.Join(parts[at:], "/")))
 			}
 		}
 	}
 	return rebased
 }
 
-// Below prefixes the pattern text with the literal path root.
-func Below(root, text string) string {
-	return "/" + strings.Join(slices.Concat(pathNames(Escape(root)), pathNames(text)), "/")
+// JoinRoot prefixes the pattern text with the literal path root.
+func JoinRoot(root, text string) string {
+	return "/" + strings.Join(slices.Concat(splitPath(Escape(root)), splitPath(text)), "/")
 }
 
-// CanMatchIn reports whether the pattern can match root, one of its ancestors or one of its descendants.
+// Reaches reports whether the pattern can match root, one of its ancestors or one of its descendants.
 func (p *Path) Reaches(root string) bool {
-	return p.Covers(root) || zpath.Within(p.text, root) || slices.Contains(reachedParts(pathNames(p.text), pathNames(root)), true)
+	return p.Covers(root) || zpath.Within(p.text, root) || slices.Contains(reachedParts(splitPath(p.text), splitPath(root)), true)
 }
 
 // reachedParts runs a pattern as an NFA over the path components in names. Element i of the result reports
@@ -58,6 +58,6 @@ func reachedParts(parts, names []string) []bool {
 	return reached
 }
 
-func pathNames(path string) []string {
+func splitPath(path string) []string {
 	return strings.FieldsFunc(path, func(r rune) bool { return r == '/' })
 }

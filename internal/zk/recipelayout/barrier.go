@@ -9,28 +9,28 @@ import (
 
 // Names of the child znodes of barriers and countdown latches.
 const (
-	BarrierReady = "ready" // its creation opens a double barrier
-	LatchOpen    = "open"
-	LatchHit     = "h-" // name prefix of the znodes that count a latch down
+	BarrierReady   = "ready" // its creation opens a double barrier
+	LatchOpen      = "open"
+	LatchHitPrefix = "h-" // name prefix of the znodes that count a latch down
 )
 
 // Contents of a double barrier's ready znode.
 const (
-	ReadyAdmits    = "admits up to zxid " // starts the second line, followed by the newest creation zxid that may pass
-	ReadySucceeded = "succeeded"          // the whole value, if the barrier halts on failure and every member's command succeeded
+	ReadyAdmitsPrefix = "admits up to zxid " // starts the second line, followed by the newest creation zxid that may pass
+	ReadySucceeded    = "succeeded"          // the whole value, if the barrier halts on failure and every member's command succeeded
 )
 
 // IsReadyValue reports whether data has the format of a double barrier's ready znode.
 func IsReadyValue(data []byte) bool {
-	return string(data) == ReadySucceeded || strings.Contains(string(data), "\n"+ReadyAdmits)
+	return string(data) == ReadySucceeded || strings.Contains(string(data), "\n"+ReadyAdmitsPrefix)
 }
 
 // MeetingMissedSuffix is the suffix of the sibling znode that lists the sequence numbers skipped by a
 // meeting's rounds. A meeting is a reusable barrier that releases processes in rounds of a fixed size.
 const MeetingMissedSuffix = "-zooctl-missed"
 
-// HaltMark is appended to a double barrier member's value if the barrier halts at the first failure.
-const HaltMark = "\nhalts"
+// HaltOnFailureSuffix is appended to a double barrier member's value if the barrier halts at the first failure.
+const HaltOnFailureSuffix = "\nhalts"
 
 // ParseCount parses the value of a latch (the count needed to open it) or a semaphore (its number of
 // permits).
@@ -51,9 +51,9 @@ func ParseMeeting(data []byte) (n int, last int64, ok bool) {
 	return n, last, ok && err == nil && last >= -1
 }
 
-// MeetingNumber returns the sequence number from a meeting participant's znode name, which has the form
+// ParseMeetingSequence returns the sequence number from a meeting participant's znode name, which has the form
 // UUID-NUMBER. It rejects the negative numbers that occur after the counter overflows.
-func MeetingNumber(name string) (int64, bool) {
+func ParseMeetingSequence(name string) (int64, bool) {
 	if len(name) != GUIDLength+1+SequenceDigits || name[GUIDLength] != '-' {
 		return 0, false
 	}

@@ -31,7 +31,7 @@ const (
 )
 
 // RunResult records how and when a command that ran under a lock finished.
-type End struct {
+type RunResult struct {
 	Status  RunStatus     `json:"status"`
 	Code    int           `json:"code"` // the command's exit code
 	Who     string        `json:"who"`
@@ -41,7 +41,7 @@ type End struct {
 }
 
 // Reason returns a short description of the outcome.
-func (e End) Reason() string {
+func (e RunResult) Reason() string {
 	if e.Status == RunFailed {
 		return "exit code " + strconv.Itoa(e.Code)
 	}
@@ -50,12 +50,12 @@ func (e End) Reason() string {
 
 // PastRun is one entry in a history. Its times use the servers' clock.
 type PastRun struct {
-	Began   time.Time `json:"began"`
-	Who     string    `json:"who"`
-	Process string    `json:"process,omitempty"` // HOST:PID of the client; omitted if it equals Who, the client's name
-	Node    string    `json:"node"`              // the holder's lock znode
-	Fence   int64     `json:"fence"`             // fencing token, unique to this run
-	End     *End      `json:"end,omitempty"`
+	Began   time.Time  `json:"began"`
+	Who     string     `json:"who"`
+	Process string     `json:"process,omitempty"` // HOST:PID of the client; omitted if it equals Who, the client's name
+	Node    string     `json:"node"`              // the holder's lock znode
+	Fence   int64      `json:"fence"`             // fencing token, unique to this run
+	End     *RunResult `json:"end,omitempty"`
 }
 
 // History lists the recent runs of commands under a lock. It is stored as JSON in the znode LOCK.history.
@@ -63,21 +63,21 @@ type History struct {
 	Runs []PastRun `json:"runs"` // the oldest first
 }
 
-// ErrNoHistory means that a history znode contains some other kind of data.
-var ErrNoHistory = errors.New("the znode does not contain a valid run history")
+// ErrInvalidHistory means that a history znode contains some other kind of data.
+var ErrInvalidHistory = errors.New("the znode does not contain a valid run history")
 
 // ParseHistory parses the value of a history znode. An empty value is a history without runs.
 func ParseHistory(data []byte) (History, error) {
 	var h History
 	if len(data) > 0 && (json.Unmarshal(data, &h) != nil || h.Runs == nil) {
-		return History{}, ErrNoHistory
+		return History{}, ErrInvalidHistory
 	}
 	return h, nil
 }
 
 // WithRun returns a copy of h with run appended, or updated if it is already present. It drops the oldest
 // runs so that at most keep remain and the history fits in about maxHistoryBytes.
-func (h History) With(run PastRun, keep int) History {
+func (h History) WithRun(run PastRun, keep int) History {
 	runs := slices.Clone(h.Runs)
 	if i := slices.IndexFunc(runs, func(r PastRun) bool { return r.Fence == run.Fence }); i >= 0 {
 		runs[i] = run

@@ -46,8 +46,8 @@ func Recognize(children []string) []Kind {
 			add(Queue, has(QueueTaken) || has(QueuePushing) || has(QueueIdle) || has(QueueWorkers))
 		case QueueIdle:
 			add(Queue, has(QueueWorkers))
-		case PoolGiven:
-			add(Pool, !slices.ContainsFunc(ParentZnodes(Pool), func(folder string) bool { return !has(folder) }))
+		case PoolAssigned:
+			add(Pool, !slices.ContainsFunc(ParentZnodes(Pool), func(parent string) bool { return !has(parent) }))
 		case ShardMembers:
 			add(Shards, slices.ContainsFunc(children, IsShardKey))
 		case BarrierReady:
@@ -71,7 +71,7 @@ func IsEntry(name string) bool {
 
 // kindOfEntry returns the kind of recipe whose client or item znodes are named like name, or "".
 func kindOfEntry(name string) Kind {
-	if strings.HasPrefix(name, LatchHit) {
+	if strings.HasPrefix(name, LatchHitPrefix) {
 		return Latch
 	}
 	if len(name) <= SequenceDigits {
@@ -80,16 +80,16 @@ func kindOfEntry(name string) Kind {
 	if IsItem(name) {
 		return Queue
 	}
-	mark, _, queues := Split(name)
-	_, meets := MeetingNumber(name)
+	mark, _, isLockName := SplitLockName(name)
+	_, isMeetingName := ParseMeetingSequence(name)
 	switch {
 	case IsPermit(mark):
 		return Semaphore
 	case IsCandidate(mark):
 		return Election
-	case queues:
+	case isLockName:
 		return Lock
-	case meets:
+	case isMeetingName:
 		return Barrier
 	}
 	return ""
@@ -103,16 +103,16 @@ func ParentZnodes(kind Kind) []string {
 	case Queue:
 		return []string{QueueEntries, QueueTaken, QueueDelayed, QueueDead, QueueIDs, QueueIdle, QueueLines, QueuePushing, QueueWorkers}
 	case Pool:
-		return []string{PoolTasks, PoolWaiting, PoolGiven, PoolWorkers, PoolLeader, PoolDone, PoolDead}
+		return []string{PoolTasks, PoolWaiting, PoolAssigned, PoolWorkers, PoolLeader, PoolDone, PoolDead}
 	case Shards:
 		return []string{ShardMembers}
 	}
 	return nil
 }
 
-// Owner returns the root path of a recipe that was recognized at path. If path is a semaphore's "leases"
+// RecipeRoot returns the root path of a recipe that was recognized at path. If path is a semaphore's "leases"
 // znode or a queue's "entries" znode, the root is its parent.
-func Owner(kind Kind, path string) string {
+func RecipeRoot(kind Kind, path string) string {
 	slash := strings.LastIndexByte(path, '/')
 	name := path[slash+1:]
 	if (kind == Semaphore && name == Permits) || (kind == Queue && name == QueueEntries) {
@@ -126,13 +126,13 @@ const SequenceDigits = 10
 
 // The lengths of a UUID with and without hyphens.
 const (
-	GUIDLength = 36
-	hexLength  = 32
+	GUIDLength    = 36
+	hexUUIDLength = 32
 )
 
 // IsHexUUID reports whether id is a UUID without hyphens, as kazoo writes it.
 func IsHexUUID(id string) bool {
-	return len(id) == hexLength && strings.Trim(id, "0123456789abcdef") == ""
+	return len(id) == hexUUIDLength && strings.Trim(id, "0123456789abcdef") == ""
 }
 
 // IsUUID reports whether name is a UUID, with or without hyphens.

@@ -23,12 +23,12 @@ func FuzzNames(f *testing.F) {
 		if stem, _ := ParseSibling(name); !strings.HasPrefix(name, FirstLock(stem)) {
 			t.Errorf("%q is beside %q", name, stem)
 		}
-		mark, number, _ := Split(name)
+		mark, number, _ := SplitLockName(name)
 		if party := ContenderID(name, mark, number); party != name && !IsHexUUID(party) {
 			t.Errorf("%q is of the client %q", name, party)
 		}
 		ParseDelay(name)
-		CuratorDue(name)
+		CuratorDueTime(name)
 		ParseMeeting([]byte(name))
 		MemberID(name)
 	})

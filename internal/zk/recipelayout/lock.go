@@ -2,16 +2,16 @@ package recipelayout
 
 import "strings"
 
-// marks lists the strings that precede the sequence number in lock and election znodes, as used by zooctl,
+// lockNameMarks lists the strings that precede the sequence number in lock and election znodes, as used by zooctl,
 // Curator, kazoo and ZooKeeper's election example ("-n_"). A mark must be listed before any mark that is a
 // suffix of it.
-var marks = []string{"__READ__lock-", "__READ____lock__", "-lock-", "__lock__", "__rlock__", "__READ__", "__WRIT__", "-latch-", "-lease-", "-n_"}
+var lockNameMarks = []string{"__READ__lock-", "__READ____lock__", "-lock-", "__lock__", "__rlock__", "__READ__", "__WRIT__", "-latch-", "-lease-", "-n_"}
 
 const digits = "0123456789"
 
-// Split extracts the mark, such as "-lock-", and the sequence number from a lock znode's name. ok is false
+// SplitLockName extracts the mark, such as "-lock-", and the sequence number from a lock znode's name. ok is false
 // for other znodes. Every waiter parses the whole queue, so a regular expression would be too slow.
-func Split(name string) (mark, number string, ok bool) {
+func SplitLockName(name string) (mark, number string, ok bool) {
 	stem := strings.TrimRight(name, digits)
 	number = name[len(stem):]
 	if mark = markOf(stem); mark != "" && len(number) == 10 {
@@ -26,7 +26,7 @@ func Split(name string) (mark, number string, ok bool) {
 
 // markOf returns the mark at the end of stem, a name without its sequence number, or "".
 func markOf(stem string) string {
-	for _, mark := range marks {
+	for _, mark := range lockNameMarks {
 		if strings.HasSuffix(stem, mark) {
 			return mark
 		}
@@ -57,13 +57,13 @@ const (
 const KazooWaitersSuffix = "-__lock__"
 
 // RevokeRequest is the value that Curator's Revoker writes to a holder's znode to ask it to release the lock.
-const Revoke = "__REVOKE__"
+const RevokeRequest = "__REVOKE__"
 
 // ParseRevocation returns the client name in a lock znode's value, and whether the client has been asked to
 // release the lock. In Curator's own znodes, the revocation request overwrites the name.
-func ParseRevocation(data []byte) (who string, yes bool) {
-	who, yes = strings.CutSuffix(string(data), Revoke)
-	return strings.TrimSuffix(who, "\n"), yes
+func ParseRevocation(data []byte) (clientName string, revoked bool) {
+	clientName, revoked = strings.CutSuffix(string(data), RevokeRequest)
+	return strings.TrimSuffix(clientName, "\n"), revoked
 }
 
 // ContenderID returns an ID shared by all znodes of one client in a lock queue: the UUID in name, or the

@@ -8,7 +8,7 @@ import (
 // FuzzSplit compares the parser with the grammar of the names.
 func FuzzSplit(f *testing.F) {
 	grammar := regexp.MustCompile(`(__READ__lock-|__READ____lock__|(?:^|-)lock-|__lock__|__rlock__|__READ__|__WRIT__|^x-[0-9]+-|-latch-|-lease-|-n_)([0-9]{10}|-[0-9]{9,10})$`)
-	for _, mark := range append([]string{"", "lock-", "x-12-", "x--", "x-1a-", "x-12"}, marks...) {
+	for _, mark := range append([]string{"", "lock-", "x-12-", "x--", "x-1a-", "x-12"}, lockNameMarks...) {
 		for _, number := range []string{"", "0000000001", "000000001", "-000000001", "-2147483648", "00000000001"} {
 			f.Add(mark, number)
 		}
@@ -16,7 +16,7 @@ func FuzzSplit(f *testing.F) {
 	f.Fuzz(func(t *testing.T, mark, number string) {
 		for _, name := range []string{mark + number, "a" + mark + number} {
 			want := append(grammar.FindStringSubmatch(name), "", "", "")
-			if mark, number, _ := Split(name); mark != want[1] || number != want[2] {
+			if mark, number, _ := SplitLockName(name); mark != want[1] || number != want[2] {
 				t.Errorf("%q: got %q and %q, want %q", name, mark, number, want[1:3])
 			}
 		}

@@ -18,8 +18,8 @@ const (
 // ClientName formats a client ID for records and messages, as a single line of at most 256 characters.
 func ClientName(id string) string { return fmt.Sprintf("%.256s", strings.ReplaceAll(id, "\n", " ")) }
 
-// Run is the JSON value of a run record. Its times use the servers' clock.
-type Run struct {
+// RunRecord is the JSON value of a run record. Its times use the servers' clock.
+type RunRecord struct {
 	Began   time.Time `json:"began"`
 	Who     string    `json:"who"`
 	Process string    `json:"process,omitempty"` // HOST:PID of the client; omitted if it equals Who, the client's name
@@ -29,60 +29,60 @@ type Run struct {
 	Paths []string  `json:"paths,omitempty"` // the job's lock paths; if empty, the record applies to every job with the same first lock
 	Once  bool      `json:"once,omitempty"`  // the job must not run again
 
-	Failure *End `json:"failure,omitempty"` // in PATH.tried, the outcome of the last finished attempt
+	Failure *RunResult `json:"failure,omitempty"` // in PATH.tried, the outcome of the last finished attempt
 
 	// Copy marks a compatibility record. A job with several locks also records its success in the .done znode
 	// of its first lock, because releases up to 5b216d0 read only that znode. Covered preserves the record
 	// that the copy replaced, if any.
-	Copy    bool `json:"copy,omitempty"`
-	Covered *Run `json:"covered,omitempty"`
+	Copy    bool       `json:"copy,omitempty"`
+	Covered *RunRecord `json:"covered,omitempty"`
 }
 
 // Original returns r itself or, if r is a compatibility copy (see the Copy field), the record that the copy
 // replaced. The result is zero if the copy replaced nothing.
-func (r Run) Own() Run {
+func (r RunRecord) Original() RunRecord {
 	switch {
 	case !r.Copy:
 		return r
 	case r.Covered != nil:
 		return *r.Covered
 	}
-	return Run{}
+	return RunRecord{}
 }
 
 // CompatibilityCopy returns a copy of r to store in the .done znode of the job's first lock. own is the
 // record that is stored there now, or zero. Release 44c269e does not recognize copies and relies on Tick and
 // Paths, so these fields keep their values from own.
-func (r Run) CopyOver(own Run) Run {
+func (r RunRecord) CompatibilityCopy(own RunRecord) RunRecord {
 	if own.Began.IsZero() {
-		return Run{Began: r.Began, Who: r.Who, Tick: time.Time{}.AddDate(0, 0, 1), Paths: r.Paths, Copy: true}
+		return RunRecord{Began: r.Began, Who: r.Who, Tick: time.Time{}.AddDate(0, 0, 1), Paths: r.Paths, Copy: true}
 	}
-	return Run{Began: r.Began, Who: r.Who, Tick: cmp.Or(own.Tick, own.Began), Paths: own.Paths, Once: own.Once, Copy: true, Covered: &own}
+	return RunRecord{Began: r.Began, Who: r.Who, Tick: cmp.Or(own.Tick, own.Began), Paths: own.Paths, Once: own.Once, Copy: true, Covered: &own}
 }
 
-const stemHashBytes = 6
+const lockSetHashBytes = 6
 
-// RecordStem returns the path of a job's run records, without the suffix. Each set of locks gets a separate
+// RecordBasePath returns the path of a job's run records, without the suffix. Each set of locks gets a separate
 // path, since different jobs may share a lock.
-func RecordStem(locks []string) string {
+func RecordBasePath(locks []string) string {
 	if len(locks) == 1 {
 		return locks[0]
 	}
 	sum := sha256.Sum256([]byte(strings.Join(locks, "\n")))
-	return fmt.Sprintf("%s.%x", locks[0], sum[:stemHashBytes])
+	return fmt.Sprintf("%s.%x", locks[0], sum[:lockSetHashBytes])
 }
 
-// FirstLock recovers the first lock's path from the result of RecordStem.
+// FirstLock recovers the first lock's path from the result of RecordBasePath.
 func FirstLock(stem string) string {
-	dot := len(stem) - 2*stemHashBytes - 1
+	dot := len(stem) - 2*lockSetHashBytes - 1
 	if dot > 0 && stem[dot] == '.' && strings.Trim(stem[dot+1:], "0123456789abcdef") == "" {
 		return stem[:dot]
 	}
 	return stem
 }
 
-// siblings lists the suffixes of the znodes that recipes store next to their path.
-var siblings = [...]struct {
+// siblingSuffixes lists the suffixes of the znodes that recipes store next to their path.
+var siblingSuffixes = [...]struct {
 	suffix string
 	kind   Kind
 }{{DoneSuffix, Once}, {TriedSuffix, Once}, {QueueSiblingSuffix, Queue}, {KazooWaitersSuffix, Semaphore}}
@@ -90,7 +90,7 @@ var siblings = [...]struct {
 // ParseSibling recognizes a znode that a recipe stores next to its path. It returns the name or path without
 // the suffix, and the recipe kind. The kind is "" for other znodes.
 func ParseSibling(name string) (stem string, kind Kind) {
-	for _, s := range siblings {
+	for _, s := range siblingSuffixes {
 		if stem, ok := strings.CutSuffix(name, s.suffix); ok {
 			return stem, s.kind
 		}
@@ -101,7 +101,7 @@ func ParseSibling(name string) (stem string, kind Kind) {
 // Siblings returns all paths that ParseSibling would attribute to a recipe at path.
 func Siblings(path string) []string {
 	var all []string
-	for _, s := range siblings {
+	for _, s := range siblingSuffixes {
 		all = append(all, path+s.suffix)
 	}
 	return all

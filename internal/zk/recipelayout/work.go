@@ -25,9 +25,9 @@ const QueueSiblingSuffix = "-zooctl"
 
 // Name prefixes of queue items.
 const (
-	KazooItem   = "entry-"
-	CuratorItem = "queue-"
-	PlainItem   = "qn-"
+	KazooItemPrefix   = "entry-"
+	CuratorItemPrefix = "queue-"
+	PlainItemPrefix   = "qn-"
 )
 
 // IsItem reports whether name is a queue item.
@@ -35,7 +35,7 @@ func IsItem(name string) bool { return ItemNumber(name) != "" }
 
 // ItemNumber returns the sequence number in the name of an item, or "" for other names.
 func ItemNumber(name string) string {
-	if rest, ok := strings.CutPrefix(name, KazooItem); ok { // PRIORITY-SEQ, with a further suffix for delayed items
+	if rest, ok := strings.CutPrefix(name, KazooItemPrefix); ok { // PRIORITY-SEQ, with a further suffix for delayed items
 		priority, rest, _ := strings.Cut(rest, "-")
 		number, _, _ := strings.Cut(rest, "-")
 		if isNumber(priority) && len(number) == SequenceDigits && isNumber(number) {
@@ -45,7 +45,7 @@ func ItemNumber(name string) string {
 	}
 	cut := max(len(name)-SequenceDigits, 0)
 	stem, number := name[:cut], name[cut:]
-	if (stem == PlainItem || strings.HasPrefix(stem, CuratorItem)) && isNumber(number) {
+	if (stem == PlainItemPrefix || strings.HasPrefix(stem, CuratorItemPrefix)) && isNumber(number) {
 		return number
 	}
 	return ""
@@ -63,10 +63,10 @@ func ParseDelay(name string) (item string, due time.Time) {
 	return item, due
 }
 
-// CuratorDue returns the due time in an item name from Curator's DistributedDelayQueue, or zero.
+// CuratorDueTime returns the due time in an item name from Curator's DistributedDelayQueue, or zero.
 // DistributedIdQueue puts an ID in the same position, so only times from 2004 to 2109 are accepted.
-func CuratorDue(name string) time.Time {
-	rest, ok := strings.CutPrefix(name, CuratorItem+"|")
+func CuratorDueTime(name string) time.Time {
+	rest, ok := strings.CutPrefix(name, CuratorItemPrefix+"|")
 	if !ok {
 		return time.Time{}
 	}
@@ -79,30 +79,30 @@ func CuratorDue(name string) time.Time {
 }
 
 // failingSuffix is appended to a queue worker's znode value while the worker is backing off after failures.
-const failingMark = "\nfailing"
+const failingSuffix = "\nfailing"
 
 // FormatQueueWorker returns the value of a worker's znode below QueueWorkers.
-func QueueWorker(who string, failing bool) []byte {
+func FormatQueueWorker(clientName string, failing bool) []byte {
 	if failing {
-		who += failingMark
+		clientName += failingSuffix
 	}
-	return []byte(who)
+	return []byte(clientName)
 }
 
 // ParseQueueWorker parses the output of [FormatQueueWorker].
-func ParseQueueWorker(data []byte) (who string, failing bool) {
-	return strings.CutSuffix(string(data), failingMark)
+func ParseQueueWorker(data []byte) (clientName string, failing bool) {
+	return strings.CutSuffix(string(data), failingSuffix)
 }
 
 // Names of the fixed children of a worker pool's znode. docs/reference/znode-layouts.md describes their contents.
 const (
-	PoolTasks   = "tasks"
-	PoolWaiting = "waiting"
-	PoolGiven   = "given"
-	PoolWorkers = "workers"
-	PoolLeader  = "leader"
-	PoolDone    = "done"
-	PoolDead    = "dead"
+	PoolTasks    = "tasks"
+	PoolWaiting  = "waiting"
+	PoolAssigned = "given"
+	PoolWorkers  = "workers"
+	PoolLeader   = "leader"
+	PoolDone     = "done"
+	PoolDead     = "dead"
 )
 
 // TaskStarted reports whether an assigned task has started, given the version of its znode below
@@ -119,9 +119,9 @@ func WorkerName(znode string) string {
 
 // The children of a znode used by 'pool shard'.
 const (
-	ShardMembers = "members"
-	ShardKey     = "key-" // name prefix of the per-key locks
+	ShardMembers   = "members"
+	ShardKeyPrefix = "key-" // name prefix of the per-key locks
 )
 
 // IsShardKey reports whether name is a per-key lock.
-func IsShardKey(name string) bool { return strings.HasPrefix(name, ShardKey) }
+func IsShardKey(name string) bool { return strings.HasPrefix(name, ShardKeyPrefix) }

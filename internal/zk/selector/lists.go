@@ -18,8 +18,8 @@ var (
 // maxExpansions limits brace expansion, which grows exponentially.
 const maxExpansions = 1024
 
-// listMembers interprets text as a list of paths, such as "/a/b,/a/c", "/a/b,c" or "/a/{b,c}".
-func listMembers(text string) (members []string) {
+// splitPathList interprets text as a list of paths, such as "/a/b,/a/c", "/a/b,c" or "/a/{b,c}".
+func splitPathList(text string) (members []string) {
 	for _, list := range expandBraces(spaceBeforePath().ReplaceAllString(text, ",/")) {
 		previous := "/"
 		for member := range strings.FieldsFuncSeq(list, func(r rune) bool { return strings.ContainsRune(",;|", r) }) {
@@ -51,20 +51,20 @@ func expandBraces(text string) (expanded []string) {
 	return expanded
 }
 
-// ListCorrections suggests corrections for unmatched patterns that look like a list of paths, such as
+// FromLists suggests corrections for unmatched patterns that look like a list of paths, such as
 // "/a,/b". It returns each possible meaning of each path: as written, rebased from the source tree at other
 // to the tree at root, and relative to root.
 func (t *Tally) FromLists(root, other string) (all []Misspelt) {
 	for _, s := range t.patterns() {
-		members := listMembers(s.text)
-		if s.hit.Load() || slices.Equal(members, []string{s.text}) {
+		members := splitPathList(s.text)
+		if s.matched.Load() || slices.Equal(members, []string{s.text}) {
 			continue
 		}
 		var flags []string
 		meanings := slices.Concat(members, pattern.Rebase(members, other, root))
 		for _, member := range members {
 			flags = append(flags, s.flag, shellquote.Word(member))
-			meanings = append(meanings, pattern.Below(root, member))
+			meanings = append(meanings, pattern.JoinRoot(root, member))
 		}
 		list := strings.Join(flags, " ")
 		for _, meant := range meanings {

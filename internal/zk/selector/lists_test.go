@@ -10,7 +10,7 @@ func FuzzListMembersAreSinglePaths(f *testing.F) {
 		f.Add(seed)
 	}
 	f.Fuzz(func(t *testing.T, text string) {
-		for _, member := range listMembers(text) {
+		for _, member := range splitPathList(text) {
 			if !strings.HasPrefix(member, "/") || strings.Contains(member, ",") {
 				t.Errorf("%q has the member %q", text, member)
 			}

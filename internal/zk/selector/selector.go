@@ -2,7 +2,7 @@
 // out data, such as a path pattern or an ACL identity. Without a warning, a typo in a selector would look
 // like success.
 //
-// A command registers its selectors with a [Tracker], which is passed in the context to the code that does
+// A command registers its selectors with a [Tally], which is passed in the context to the code that does
 // the matching.
 package selector
 
@@ -15,35 +15,35 @@ import (
 
 // Selector tracks one user-supplied argument that selects znodes, entries or fields.
 type Selector struct {
-	miss      string // warning to show if nothing matches
-	hit       atomic.Bool
-	warned    atomic.Bool
-	mayBeIdle func() bool       // if set and it returns true, there is no warning for matching nothing
-	inValue   func([]byte) bool // set only for selectors that match inside values
+	noMatchWarning  string // warning to show if nothing matches
+	matched         atomic.Bool
+	warned          atomic.Bool
+	mayMatchNothing func() bool       // if set and it returns true, there is no warning for matching nothing
+	matchesValue    func([]byte) bool // set only for selectors that match inside values
 }
 
 // Hit records a match.
-func (s *Selector) Hit() { s.hit.Store(true) }
+func (s *Selector) Hit() { s.matched.Store(true) }
 
 // isPending reports whether the selector has neither matched nor been warned about.
-func (s *Selector) isPending() bool { return !s.hit.Load() && !s.warned.Load() }
+func (s *Selector) isPending() bool { return !s.matched.Load() && !s.warned.Load() }
 
-// Tracker records which selectors of one command have matched. A nil Tracker is empty.
+// Tally records which selectors of one command have matched. A nil Tally is empty.
 type Tally struct {
 	// Unattended indicates that no user is watching. An unmatched subtree pattern then gets a warning only if
 	// it looks like a mistake. The pattern may be meant for short-lived znodes such as locks, and under cron
 	// every warning is an email.
 	Unattended bool
 
-	warn    func(string)
-	partial atomic.Bool // see NotePartialSearch
+	warn          func(string)
+	partialSearch atomic.Bool // see NotePartialSearch
 
-	mu       sync.Mutex
-	all      []*Selector
-	subtrees []*subtreePattern
+	mu         sync.Mutex
+	registered []*Selector
+	subtrees   []*subtreePattern
 }
 
-// New returns a Tracker that calls warn with each warning.
+// New returns a Tally that calls warn with each warning.
 func New(warn func(string)) *Tally { return &Tally{warn: warn} }
 
 type key struct{}
@@ -51,30 +51,30 @@ type key struct{}
 // With returns a context that carries t.
 func With(ctx context.Context, t *Tally) context.Context { return context.WithValue(ctx, key{}, t) }
 
-// From returns the Tracker in ctx, or nil.
+// From returns the Tally in ctx, or nil.
 func From(ctx context.Context) *Tally {
 	t, _ := ctx.Value(key{}).(*Tally)
 	return t
 }
 
-// Add registers a selector. Unless the caller calls [Selector.RecordMatch], [Tracker.WarnUnmatched] shows
+// Add registers a selector. Unless the caller calls [Selector.Hit], [Tally.NameMisses] shows
 // noMatchWarning.
-func (t *Tally) Add(miss string) *Selector { return t.AddInValues(miss, nil) }
+func (t *Tally) Add(noMatchWarning string) *Selector { return t.AddInValues(noMatchWarning, nil) }
 
-// AddValueSelector is like [Tracker.Add] for a selector that is tested against znode values. It counts as
-// matched if matches returns true for any value passed to [Tracker.ObserveValue].
-func (t *Tally) AddInValues(miss string, has func([]byte) bool) *Selector {
+// AddInValues is like [Tally.Add] for a selector that is tested against znode values. It counts as
+// matched if matches returns true for any value passed to [Tally.SeeValue].
+func (t *Tally) AddInValues(noMatchWarning string, matches func([]byte) bool) *Selector {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	s := &Selector{miss: miss, inValue: has}
-	t.all = append(t.all, s)
+	s := &Selector{noMatchWarning: noMatchWarning, matchesValue: matches}
+	t.registered = append(t.registered, s)
 	return s
 }
 
-// ObserveValue tests data against the selectors registered with [Tracker.AddValueSelector].
+// SeeValue tests data against the selectors registered with [Tally.AddInValues].
 func (t *Tally) SeeValue(data []byte) {
 	for _, s := range t.selectors() {
-		if s.inValue != nil && s.isPending() && s.inValue(data) {
+		if s.matchesValue != nil && s.isPending() && s.matchesValue(data) {
 			s.Hit()
 		}
 	}
@@ -84,8 +84,8 @@ func (t *Tally) SeeValue(data []byte) {
 // checked.
 func (t *Tally) NameMisses() {
 	for _, s := range t.selectors() {
-		if !s.hit.Load() && (s.mayBeIdle == nil || !s.mayBeIdle()) {
-			t.warnOnce(s, s.miss)
+		if !s.matched.Load() && (s.mayMatchNothing == nil || !s.mayMatchNothing()) {
+			t.warnOnce(s, s.noMatchWarning)
 		}
 	}
 }
@@ -102,5 +102,5 @@ func (t *Tally) selectors() []*Selector {
 	}
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	return slices.Clip(t.all)
+	return slices.Clip(t.registered)
 }

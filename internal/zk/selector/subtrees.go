@@ -19,25 +19,25 @@ type subtreePattern struct {
 
 	flag, text string
 	pattern    *pattern.Path
-	spellings  []string       // text, and its equivalents rebased from another tree
-	names      []*patternName // the components of all spellings
+	spellings  []string            // text, and its equivalents rebased from another tree
+	components []*patternComponent // the components of all spellings
 }
 
 // AddSubtrees registers the subtree pattern text, which the user passed with flag. noMatchPhrase, such as "no
 // znode", completes the warning "FLAG TEXT matches ...". Malformed patterns are ignored.
-func (t *Tally) AddSubtrees(flag, text, nothing string) {
+func (t *Tally) AddSubtrees(flag, text, noMatchPhrase string) {
 	p, err := pattern.ParseSubtrees(text)
 	if err != nil {
 		return
 	}
-	miss := fmt.Sprintf("%s %s matches %s", flag, text, nothing)
+	noMatchWarning := fmt.Sprintf("%s %s matches %s", flag, text, noMatchPhrase)
 	if pathListSyntax().MatchString(text) {
-		miss += ": a pattern cannot list several paths, so give each subtree its own " + flag
+		noMatchWarning += ": a pattern cannot list several paths, so give each subtree its own " + flag
 	}
-	s := &subtreePattern{Selector: t.Add(miss), flag: flag, text: text, pattern: p}
+	s := &subtreePattern{Selector: t.Add(noMatchWarning), flag: flag, text: text, pattern: p}
 	s.addSpelling(text)
-	s.mayBeIdle = func() bool {
-		return (t.Unattended || t.partial.Load()) && !pathListSyntax().MatchString(text) && !t.resemblesSibling(s)
+	s.mayMatchNothing = func() bool {
+		return (t.Unattended || t.partialSearch.Load()) && !pathListSyntax().MatchString(text) && !t.looksLikeTypo(s)
 	}
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -74,14 +74,14 @@ func (t *Tally) HasPendingPatterns() bool {
 
 // NotePartialSearch records that some znodes were not tested against the subtree patterns. An unmatched
 // pattern might have matched one of those znodes, so it gets a warning only if it looks like a mistake.
-func (t *Tally) NotePartialSearch() { t.partial.Store(true) }
+func (t *Tally) NotePartialSearch() { t.partialSearch.Store(true) }
 
-// WarnUnmatchedPatterns calls warn for each unmatched subtree pattern, even if the pattern does not look like
+// NameUnmatchedPatterns calls warn for each unmatched subtree pattern, even if the pattern does not look like
 // a mistake. Call it before deleting znodes that a pattern may have been meant to protect.
 func (t *Tally) NameUnmatchedPatterns(warn func(string)) {
 	for _, s := range t.patterns() {
-		if !s.hit.Load() && !s.warned.Swap(true) {
-			warn(s.miss)
+		if !s.matched.Load() && !s.warned.Swap(true) {
+			warn(s.noMatchWarning)
 		}
 	}
 }
@@ -108,7 +108,7 @@ func suggestFullPath(root, text string) string {
 	if at := strings.Index(text, pattern.Escape(root)+"/"); at > 0 {
 		return text[at:]
 	}
-	return pattern.Below(root, text)
+	return pattern.JoinRoot(root, text)
 }
 
 // ForBothTrees returns patterns plus their equivalents rebased from other to root, so that the user can write
@@ -135,7 +135,7 @@ func (t *Tally) ForBothTrees(patterns []string, root, other string) []string {
 	return both
 }
 
-// Correction pairs an unmatched pattern (Given) with the pattern that the user probably intended (Meant).
+// Misspelt pairs an unmatched pattern (Given) with the pattern that the user probably intended (Meant).
 // Typically the user wrote it relative to the tree's root, as git and rsync would interpret it.
 type Misspelt struct {
 	Flag, Given, Meant string
@@ -148,11 +148,11 @@ type Misspelt struct {
 // otherwise interprets the pattern relative to root.
 func (t *Tally) FromRoot(root, chroot string) (all []Misspelt) {
 	for _, s := range t.patterns() {
-		meant := pattern.Below(root, s.text)
+		meant := pattern.JoinRoot(root, s.text)
 		if rest, ok := strings.CutPrefix(s.text, pattern.Escape(chroot)+"/"); ok && strings.HasPrefix("/"+rest, strings.TrimSuffix(pattern.Escape(root), "/")+"/") {
 			meant = "/" + rest
 		}
-		if p, err := pattern.ParseSubtrees(meant); err == nil && !s.hit.Load() {
+		if p, err := pattern.ParseSubtrees(meant); err == nil && !s.matched.Load() {
 			all = append(all, Misspelt{Flag: s.flag, Given: s.text, Meant: meant, Path: p})
 		}
 	}

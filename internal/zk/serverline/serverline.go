@@ -21,7 +21,7 @@ const Prefix = "server."
 
 var (
 	// ErrSyntax means that a server line has too few or too many colon-separated fields.
-	ErrForm = errors.New("it is not of the form HOST:PORT:ELECTION[:participant|observer][;[CLIENTHOST:]CLIENTPORT]")
+	ErrSyntax = errors.New("it is not of the form HOST:PORT:ELECTION[:participant|observer][;[CLIENTHOST:]CLIENTPORT]")
 	// ErrPortRange means that a port is outside 0 to 65535. Apache ZooKeeper returns a different error code
 	// for this than for other syntax errors.
 	ErrPortRange = errors.New("port out of range")
@@ -74,7 +74,7 @@ func parsePeer(text string) (Peer, error) {
 	text, observer, hasRole := cutRole(text)
 	parts := splitHost(text)
 	if len(parts) < 3 || len(parts) > 4 || (len(parts) == 4 && hasRole) {
-		return Peer{}, ErrForm
+		return Peer{}, ErrSyntax
 	}
 	if parts[1] == parts[2] {
 		return Peer{}, errors.New("the two ports of a server must differ")
@@ -115,7 +115,7 @@ func parseAddress(text string) (*Address, error) {
 		port, err := parsePort(parts[1])
 		return &Address{Host: parts[0], HasHost: true, Port: port}, err
 	}
-	return nil, ErrForm
+	return nil, ErrSyntax
 }
 
 func parsePort(text string) (int, error) {
@@ -150,9 +150,9 @@ type Line struct {
 	Client   string // everything after the first semicolon
 }
 
-// Split returns the servers and the version from the content of /zookeeper/config. It does not validate
+// SplitConfig returns the servers and the version from the content of /zookeeper/config. It does not validate
 // addresses, so it works for any server implementation.
-func Split(config string) (servers []Line, version string) {
+func SplitConfig(config string) (servers []Line, version string) {
 	for line := range strings.Lines(config) {
 		key, value, _ := strings.Cut(strings.TrimSpace(line), "=")
 		if key == "version" {
@@ -170,9 +170,9 @@ func Split(config string) (servers []Line, version string) {
 	return servers, version
 }
 
-// Clients returns a configuration's version and its comma-separated client addresses.
-func Clients(config string) (version, addresses string) {
-	servers, version := Split(config)
+// ClientAddresses returns a configuration's version and its comma-separated client addresses.
+func ClientAddresses(config string) (version, addresses string) {
+	servers, version := SplitConfig(config)
 	var all []string
 	for _, s := range servers {
 		if s.Client != "" {

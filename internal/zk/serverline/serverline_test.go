@@ -40,7 +40,7 @@ func FuzzRole(f *testing.F) {
 		if err != nil || strings.Contains(text, "\n") {
 			return
 		}
-		lines, _ := Split("server.1=" + text)
+		lines, _ := SplitConfig("server.1=" + text)
 		if len(lines) != 1 || lines[0].Observer != server.Peers[0].Observer {
 			t.Errorf("%q: %+v, but %+v", text, lines, server)
 		}

@@ -49,22 +49,22 @@ const (
 	// maxReasons limits how many distinct errors are reported immediately during one outage. The text may
 	// differ on every attempt, for example in a port number.
 	maxReasons = 5
-	// The interval between outage reminders doubles from firstReminder up to lastReminder.
-	firstReminder, lastReminder = 15 * time.Second, time.Hour
+	// The interval between outage reminders doubles from minReminderInterval up to maxReminderInterval.
+	minReminderInterval, maxReminderInterval = 15 * time.Second, time.Hour
 )
 
-// Outage rate-limits messages about a server outage. The zero value is ready to use, and it is safe for
+// OutageLimiter rate-limits messages about a server outage. The zero value is ready to use, and it is safe for
 // concurrent use.
-type Outage struct {
+type OutageLimiter struct {
 	mu         sync.Mutex
 	reasons    []string // errors already reported
 	reportedAt time.Time
 	interval   time.Duration
 }
 
-// IsDue reports whether the connection error why should be shown to the user. A new error is shown
+// ShouldReport reports whether the connection error why should be shown to the user. A new error is shown
 // immediately, and a repeated one at growing intervals. Passing nil marks the end of the outage.
-func (o *Outage) IsDue(why error) bool {
+func (o *OutageLimiter) ShouldReport(why error) bool {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	switch {
@@ -72,9 +72,9 @@ func (o *Outage) IsDue(why error) bool {
 		o.reasons, o.interval = nil, 0
 		return false
 	case len(o.reasons) < maxReasons && !slices.Contains(o.reasons, why.Error()):
-		o.reasons, o.interval = append(o.reasons, why.Error()), max(o.interval, firstReminder)
+		o.reasons, o.interval = append(o.reasons, why.Error()), max(o.interval, minReminderInterval)
 	case time.Since(o.reportedAt) >= o.interval:
-		o.interval = min(2*o.interval, lastReminder)
+		o.interval = min(2*o.interval, maxReminderInterval)
 	default:
 		return false
 	}

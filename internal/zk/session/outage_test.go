@@ -10,11 +10,11 @@ import (
 
 func TestOutageIsReportedAtGrowingIntervals(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		var o Outage
+		var o OutageLimiter
 		for range 2 {
 			var seconds []int
 			for second := range 240 {
-				if o.IsDue(errors.New("refused")) {
+				if o.ShouldReport(errors.New("refused")) {
 					seconds = append(seconds, second)
 				}
 				time.Sleep(time.Second)
@@ -22,7 +22,7 @@ func TestOutageIsReportedAtGrowingIntervals(t *testing.T) {
 			if want := []int{0, 15, 45, 105, 225}; !slices.Equal(seconds, want) {
 				t.Errorf("%v, want %v", seconds, want)
 			}
-			o.IsDue(nil)
+			o.ShouldReport(nil)
 		}
 	})
 }

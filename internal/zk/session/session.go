@@ -17,8 +17,8 @@ var (
 	ErrExpired  = errors.New("session expired")
 )
 
-// ErrCutAtWrite stops the retries of a write that loses the connection on every attempt.
-var ErrCutAtWrite = fmt.Errorf("%w for this write", ErrNoServer)
+// ErrWriteKeepsDisconnecting stops the retries of a write that loses the connection on every attempt.
+var ErrWriteKeepsDisconnecting = fmt.Errorf("%w for this write", ErrNoServer)
 
 // Conn is the session interface that Loop needs. C is *ops.Conn, which cannot be named here without an import
 // cycle.
@@ -39,7 +39,7 @@ type Loop[C Conn[C]] struct {
 	Dial func(ctx context.Context, waiting func(why error)) (C, error)
 	// IsLost reports whether work that failed with err needs a new session. By default, only ErrExpired does.
 	IsLost func(conn C, err error) bool
-	// OnChange, if set, is called when the state changes. NoServer is repeated at the rate that [Outage]
+	// OnChange, if set, is called when the state changes. NoServer is repeated at the rate that [OutageLimiter]
 	// allows. OnChange may be called from another goroutine while Dial runs.
 	OnChange func(Change)
 	// HoldsNothing indicates that the sessions create no ephemeral znodes, so a lost session can be left to
@@ -49,7 +49,7 @@ type Loop[C Conn[C]] struct {
 	current  C
 	previous C    // the last session, after Close
 	borrowed bool // another owner closes current
-	outage   Outage
+	outage   OutageLimiter
 }
 
 // Borrow makes conn the current session. The loop does not close it.
@@ -62,7 +62,7 @@ func (l *Loop[C]) Current() C { return l.current }
 // Run calls work with the current session. Whenever work fails because the session was lost, Run calls it
 // again with a new session. The last session stays open until Close.
 func (l *Loop[C]) Run(ctx context.Context, work func(C) error) error {
-	var pauses await.Backoff
+	var backoff await.Backoff
 	for {
 		conn, err := l.Conn(ctx)
 		if err != nil {
@@ -73,7 +73,7 @@ func (l *Loop[C]) Run(ctx context.Context, work func(C) error) error {
 		}
 		l.Close()
 		l.report(Change{State: Lost, Why: err})
-		if !await.Pause(ctx, pauses.Next()) {
+		if !await.Sleep(ctx, backoff.Next()) {
 			return context.Cause(ctx)
 		}
 	}
@@ -100,19 +100,19 @@ func (l *Loop[C]) Conn(ctx context.Context) (C, error) {
 	}
 	first := l.previous == none
 	waiting := func(why error) {
-		if l.outage.IsDue(why) {
+		if l.outage.ShouldReport(why) {
 			l.report(Change{State: NoServer, Why: why, First: first})
 		} else if why == nil {
 			l.report(Change{State: Connected, First: first})
 		}
 	}
-	var pauses await.Backoff
+	var backoff await.Backoff
 	for {
 		conn, err := l.Dial(ctx, waiting)
 		switch {
 		case err == nil:
 			l.current = conn
-			l.endPrevious(ctx)
+			l.closePrevious(ctx)
 			waiting(nil)
 			return conn, nil
 		case ctx.Err() != nil:
@@ -121,15 +121,15 @@ func (l *Loop[C]) Conn(ctx context.Context) (C, error) {
 			return none, err
 		}
 		waiting(err)
-		if !await.Pause(ctx, pauses.Next()) {
+		if !await.Sleep(ctx, backoff.Next()) {
 			return none, context.Cause(ctx)
 		}
 	}
 }
 
-// endPrevious closes the previous session on the servers. A session abandoned during an outage would
+// closePrevious closes the previous session on the servers. A session abandoned during an outage would
 // otherwise keep its locks for a full session timeout after the servers recover.
-func (l *Loop[C]) endPrevious(ctx context.Context) {
+func (l *Loop[C]) closePrevious(ctx context.Context) {
 	var none C
 	if l.previous != none && !l.HoldsNothing {
 		_ = l.current.EndPrevious(ctx, l.previous) // on failure, the session expires by itself

@@ -9,42 +9,42 @@ import (
 // WriteTracker records whether the writes sent with a context were answered. Retry loops and concurrent calls
 // often return the context's error in place of the write's error, so the final error alone does not show
 // whether an interrupted command may have changed something. A nil *WriteTracker records nothing.
-type Writes struct {
-	mu           sync.Mutex
-	unanswered   bool
-	unansweredAt time.Duration // when the client last gave up on a reply
-	continued    bool          // a write sent after unansweredAt was answered
+type WriteTracker struct {
+	mu                 sync.Mutex
+	unanswered         bool
+	unansweredAt       time.Duration // when the client last gave up on a reply
+	laterWriteAnswered bool          // a write sent after unansweredAt was answered
 }
 
 type writesKey struct{}
 
-// TrackWrites returns a context whose writes are tracked. [WritesOf] returns the tracker.
+// TrackWrites returns a context whose writes are tracked. [WriteTrackerOf] returns the tracker.
 func TrackWrites(ctx context.Context) context.Context {
-	return context.WithValue(ctx, writesKey{}, &Writes{})
+	return context.WithValue(ctx, writesKey{}, &WriteTracker{})
 }
 
-// WritesOf returns the tracker of ctx, or nil.
-func WritesOf(ctx context.Context) *Writes {
-	w, _ := ctx.Value(writesKey{}).(*Writes)
+// WriteTrackerOf returns the tracker of ctx, or nil.
+func WriteTrackerOf(ctx context.Context) *WriteTracker {
+	w, _ := ctx.Value(writesKey{}).(*WriteTracker)
 	return w
 }
 
 // Record adds a write that was pending from sent to finished, on a monotonic clock.
-func (w *Writes) Record(sent, finished time.Duration, answered bool) {
+func (w *WriteTracker) Record(sent, finished time.Duration, answered bool) {
 	if w == nil {
 		return
 	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if !answered {
-		w.unanswered, w.unansweredAt, w.continued = true, max(w.unansweredAt, finished), false
+		w.unanswered, w.unansweredAt, w.laterWriteAnswered = true, max(w.unansweredAt, finished), false
 	} else if sent > w.unansweredAt {
-		w.continued = true
+		w.laterWriteAnswered = true
 	}
 }
 
 // AnyUnanswered reports whether any write got no reply.
-func (w *Writes) AnyUnanswered() bool {
+func (w *WriteTracker) AnyUnanswered() bool {
 	if w == nil {
 		return false
 	}
@@ -55,11 +55,11 @@ func (w *Writes) AnyUnanswered() bool {
 
 // OutcomeUnknown reports whether a write got no reply and no later write was answered. A caller that
 // continues to write is assumed to have found out what happened, or to have retried the write safely.
-func (w *Writes) InDoubt() bool {
+func (w *WriteTracker) OutcomeUnknown() bool {
 	if w == nil {
 		return false
 	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	return w.unanswered && !w.continued
+	return w.unanswered && !w.laterWriteAnswered
 }

@@ -10,5 +10,5 @@ func Within[P string | []byte](path P, root string) bool {
 	return len(path) >= len(root) && string(path[:len(root)]) == root && (len(path) == len(root) || path[len(root)] == '/')
 }
 
-// Below reports whether path is a descendant of root. Unlike [Within], it is false for root itself.
-func Below(path, root string) bool { return len(path) > max(len(root), 1) && Within(path, root) }
+// IsDescendant reports whether path is a descendant of root. Unlike [Within], it is false for root itself.
+func IsDescendant(path, root string) bool { return len(path) > max(len(root), 1) && Within(path, root) }

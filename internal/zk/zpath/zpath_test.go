@@ -17,7 +17,7 @@ func TestPathsAreComparedByWholeNames(t *testing.T) {
 		{"/a", "", true, true},
 		{"/", "", true, false},
 	} {
-		if Within(c.path, c.root) != c.within || Within([]byte(c.path), c.root) != c.within || Below(c.path, c.root) != c.below {
+		if Within(c.path, c.root) != c.within || Within([]byte(c.path), c.root) != c.within || IsDescendant(c.path, c.root) != c.below {
 			t.Errorf("%q in %q: want within %t, below %t", c.path, c.root, c.within, c.below)
 		}
 	}

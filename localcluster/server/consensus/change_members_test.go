@@ -9,7 +9,7 @@ import (
 // A new server connects again when its first snapshot has made it a member, however long that snapshot took.
 func TestNewVoterThatReconnectsAfterASlowSnapshotIsWaitedFor(t *testing.T) {
 	t.Parallel()
-	n, l := &Node{newVoters: map[uint64]*newVoter{}}, &link{}
+	n, l := &Node{newVoters: map[uint64]*voterProgress{}}, &link{}
 	n.links.Store(&map[uint64]*link{2: l})
 	ticksWaited := func(up bool, state tracker.StateType, most int) (ticks int) {
 		l.up.Store(up)
@@ -18,19 +18,19 @@ func TestNewVoterThatReconnectsAfterASlowSnapshotIsWaitedFor(t *testing.T) {
 		}
 		return ticks
 	}
-	if got := ticksWaited(true, tracker.StateSnapshot, 2*absentTicks); got != 2*absentTicks {
+	if got := ticksWaited(true, tracker.StateSnapshot, 2*unreachableTimeoutTicks); got != 2*unreachableTimeoutTicks {
 		t.Fatalf("the leader has waited %d ticks for the snapshot", got)
 	}
-	if got := ticksWaited(false, tracker.StateProbe, idleTicks); got != absentTicks-1 {
-		t.Errorf("the leader has waited %d ticks for the connection, want %d", got, absentTicks-1)
+	if got := ticksWaited(false, tracker.StateProbe, noProgressTimeoutTicks); got != unreachableTimeoutTicks-1 {
+		t.Errorf("the leader has waited %d ticks for the connection, want %d", got, unreachableTimeoutTicks-1)
 	}
 }
 
 func TestProgressEndsTheAbsenceOfANewVoter(t *testing.T) {
 	t.Parallel()
-	n := &Node{newVoters: map[uint64]*newVoter{}}
+	n := &Node{newVoters: map[uint64]*voterProgress{}}
 	n.links.Store(&map[uint64]*link{2: {}})
-	for range absentTicks {
+	for range unreachableTimeoutTicks {
 		n.mayCatchUp(2, tracker.Progress{})
 	}
 	if !n.mayCatchUp(2, tracker.Progress{Match: 100}) {

@@ -7,7 +7,7 @@ import (
 
 func TestStallsOfABusyMachineDoNotAddUpToAnElection(t *testing.T) {
 	const tick = 20 * time.Millisecond
-	c := clock{last: time.Now(), sleep: heartbeatTicks}
+	c := tickClock{last: time.Now(), sleepTicks: heartbeatTicks}
 	if ticks, stalled := c.ticksElapsed(c.last.Add(heartbeatTicks*tick), tick); ticks != heartbeatTicks || stalled {
 		t.Errorf("on time: %d ticks, stalled %v", ticks, stalled)
 	}

@@ -122,9 +122,9 @@ var (
 // Size limits in bytes: maxPayload for one proposal, and maxBatch for an entry that batches several
 // proposals.
 const (
-	maxPayload    = 64 << 20
-	maxBatch      = 1 << 20
-	maxFirstBatch = 64 << 10 // upper limit on the capacity preallocated for a new batch
+	maxPayload       = 64 << 20
+	maxBatch         = 1 << 20
+	maxBatchPrealloc = 64 << 10 // upper limit on the capacity preallocated for a new batch
 )
 
 // Raft timing, in ticks.

@@ -24,8 +24,8 @@ import (
 // previousDataFormat, which cannot represent removed members that are still running, is upgraded when it is
 // opened. All other formats are rejected.
 const (
-	format         = "zooctl data 5\n"
-	previousFormat = "zooctl data 4\n"
+	dataFormat         = "zooctl data 5\n"
+	previousDataFormat = "zooctl data 4\n"
 )
 
 // disk is a node's data directory. The appender goroutine owns it.
@@ -36,19 +36,19 @@ const (
 //	peers     the peers' data IDs; see knownPeers
 //	returning exists if the node has lost its data before; see rejectsBootstrapVote
 type disk struct {
-	dir    string
-	logs   string // parent of wal/
-	dataID uint64 // random ID of this data directory; see knownPeers
-	wal    *wal.Log
-	hard   *pb.HardState
-	marks  []snapshotMark // the snapshots on disk, oldest first
-	buf    []byte
+	dir           string
+	logDir        string // parent of wal/
+	dataID        uint64 // random ID of this data directory; see knownPeers
+	wal           *wal.Log
+	hardState     *pb.HardState
+	snapshotMarks []snapshotMark // the snapshots on disk, oldest first
+	buf           []byte
 }
 
 // openDisk opens or creates the data directory, restores the machine from the newest snapshot, and returns the log
 // that follows it.
 func openDisk(cfg *Config) (*disk, *storage, error) {
-	d := &disk{dir: cfg.Dir, logs: cmp.Or(cfg.LogDir, cfg.Dir)}
+	d := &disk{dir: cfg.Dir, logDir: cmp.Or(cfg.LogDir, cfg.Dir)}
 	isNew := !wal.Exists(d.walDir())
 	if isNew && !cfg.Join && !slices.ContainsFunc(cfg.Peers, func(p Peer) bool { return p.ID == cfg.ID }) {
 		return nil, nil, fmt.Errorf("server %d is not among its peers", cfg.ID)
@@ -67,16 +67,16 @@ func openDisk(cfg *Config) (*disk, *storage, error) {
 		return nil, nil, err
 	}
 	p := &replayedLog{}
-	w, err := wal.Open(d.walDir(), wal.Options{NoSync: cfg.NoSync, Sync: cfg.sync, Head: d.segmentHead, Synced: cfg.Meter.Synced}, p.read)
+	w, err := wal.Open(d.walDir(), wal.Options{NoSync: cfg.NoSync, Sync: cfg.sync, Head: d.segmentHead, Synced: cfg.Meter.Synced}, p.replayRecord)
 	if err != nil {
 		return nil, nil, fmt.Errorf("cannot open the log: %w", err)
 	}
 	d.wal = w
 	if isNew {
-		p.hard = d.hard
-		p.marks = d.marks
+		p.hardState = d.hardState
+		p.marks = d.snapshotMarks
 		p.dataID = d.dataID
-		if err := wal.SyncDir(d.logs); err != nil {
+		if err := wal.SyncDir(d.logDir); err != nil {
 			return nil, nil, errors.Join(err, w.Close())
 		}
 	}
@@ -85,14 +85,14 @@ func openDisk(cfg *Config) (*disk, *storage, error) {
 	if err != nil {
 		return nil, nil, errors.Join(err, w.Close())
 	}
-	st, err := p.storage(m)
+	st, err := p.toStorage(m)
 	if err != nil {
 		return nil, nil, errors.Join(fmt.Errorf("log in %s: %w", d.walDir(), err), w.Close())
 	}
-	d.hard = p.hard
-	d.marks = p.marks
+	d.hardState = p.hardState
+	d.snapshotMarks = p.marks
 	d.dataID = p.dataID
-	st.keep = cfg.KeepBytes
+	st.keepBytes = cfg.KeepBytes
 	return d, st, nil
 }
 
@@ -106,22 +106,22 @@ func (d *disk) setInitialState(cfg *Config) error {
 	d.dataID = binary.LittleEndian.Uint64(dataID[:]) | 1 // 0 is reserved for an unknown data ID
 	one, none := uint64(1), uint64(0)
 	if cfg.Join {
-		d.hard = &pb.HardState{Term: &none, Commit: &none}
-		d.marks = []snapshotMark{{conf: &pb.ConfState{}, members: &membership{}}}
+		d.hardState = &pb.HardState{Term: &none, Commit: &none}
+		d.snapshotMarks = []snapshotMark{{conf: &pb.ConfState{}, members: &membership{}}}
 		return nil
 	}
-	m := &membership{version: 1, current: setAddedIndex(members(cfg.Peers), nil, 1)}
-	d.hard = &pb.HardState{Term: &one, Commit: &one}
-	d.marks = []snapshotMark{{index: 1, term: 1, conf: m.confState(), members: m}}
+	m := &membership{version: 1, current: setAddedIndex(toMembers(cfg.Peers), nil, 1)}
+	d.hardState = &pb.HardState{Term: &one, Commit: &one}
+	d.snapshotMarks = []snapshotMark{{index: 1, term: 1, conf: m.confState(), members: m}}
 	return nil
 }
 
 // segmentHead returns the first record of a new log segment. It repeats the data ID, hard state and snapshot
 // marks, so that older segments can be deleted.
 func (d *disk) segmentHead() []byte {
-	b := appendHardState(appendUints([]byte{itemDataID}, d.dataID), d.hard)
-	for _, m := range d.marks {
-		m.replaces = false // replaying this copy must not discard the entries logged since the snapshot
+	b := appendHardState(appendUints([]byte{itemDataID}, d.dataID), d.hardState)
+	for _, m := range d.snapshotMarks {
+		m.replacesLog = false // replaying this copy must not discard the entries logged since the snapshot
 		b = appendMark(b, m)
 	}
 	return b
@@ -130,13 +130,13 @@ func (d *disk) segmentHead() []byte {
 // Discard deletes the data of a node that stopped with [ErrNotFirst] or [ErrLostData]. dir and logDir are the
 // node's Config.Dir and Config.LogDir.
 func Discard(dir, logDir string) error {
-	d := &disk{dir: dir, logs: cmp.Or(logDir, dir)}
+	d := &disk{dir: dir, logDir: cmp.Or(logDir, dir)}
 	return errors.Join(os.RemoveAll(d.walDir()), os.RemoveAll(d.snapDir()), os.RemoveAll(knownPeersFile(dir)))
 }
 
 // prepare creates the directories and checks the format.
 func (d *disk) prepare() error {
-	for _, sub := range []string{d.dir, d.logs, d.snapDir()} {
+	for _, sub := range []string{d.dir, d.logDir, d.snapDir()} {
 		if err := os.MkdirAll(sub, 0o700); err != nil {
 			return err
 		}
@@ -144,34 +144,34 @@ func (d *disk) prepare() error {
 	file := filepath.Join(d.dir, "VERSION")
 	have, err := os.ReadFile(file)
 	switch {
-	case err == nil && string(have) == format:
+	case err == nil && string(have) == dataFormat:
 		return nil
-	case err == nil && string(have) == previousFormat:
+	case err == nil && string(have) == previousDataFormat:
 	case err == nil:
-		return fmt.Errorf("%s contains %q: this program supports only %q", file, bytes.TrimSpace(have), strings.TrimSpace(format))
+		return fmt.Errorf("%s contains %q: this program supports only %q", file, bytes.TrimSpace(have), strings.TrimSpace(dataFormat))
 	case !errors.Is(err, os.ErrNotExist):
 		return err
 	case wal.Exists(d.walDir()):
 		return fmt.Errorf("%s is missing beside a log: this is not a data directory of this program", file)
 	}
-	return atomicfile.ReplaceOwned(file, func(f *os.File) error {
-		_, err := f.WriteString(format)
+	return atomicfile.ReplaceSingleWriter(file, func(f *os.File) error {
+		_, err := f.WriteString(dataFormat)
 		return err
 	})
 }
 
-func (d *disk) walDir() string  { return filepath.Join(d.logs, "wal") }
+func (d *disk) walDir() string  { return filepath.Join(d.logDir, "wal") }
 func (d *disk) snapDir() string { return filepath.Join(d.dir, "snap") }
 
 // append persists the entries, hard state and received snapshots in the Raft messages ms, as well as the
 // marks for the snapshots that this node has written. It appends them to the write-ahead log with a single
 // fsync, and then updates the in-memory log st.
-func (d *disk) append(ms []*pb.Message, made []snapshotMark, st *storage) error {
-	hard := d.hard
+func (d *disk) append(ms []*pb.Message, localSnapshots []snapshotMark, st *storage) error {
+	hard := d.hardState
 	b := d.buf[:0]
 	tag := uint64(0)
 	var fresh []snapshotMark
-	for _, m := range made {
+	for _, m := range localSnapshots {
 		if m.index > d.newestSnapshot() {
 			fresh = append(fresh, m)
 			b = appendMark(b, m)
@@ -180,11 +180,11 @@ func (d *disk) append(ms []*pb.Message, made []snapshotMark, st *storage) error 
 	for _, m := range ms {
 		if !raft.IsEmptySnap(m.Snapshot) {
 			meta := m.Snapshot.GetMetadata()
-			members, _, err := splitState(m.Snapshot.GetData())
+			members, _, err := splitSnapshotData(m.Snapshot.GetData())
 			if err != nil {
 				return err
 			}
-			s := snapshotMark{index: meta.GetIndex(), term: meta.GetTerm(), conf: meta.GetConfState(), members: members, replaces: true}
+			s := snapshotMark{index: meta.GetIndex(), term: meta.GetTerm(), conf: meta.GetConfState(), members: members, replacesLog: true}
 			if _, err := d.saveSnapshot(s, writeBytes(m.Snapshot.GetData())); err != nil {
 				return err
 			}
@@ -199,13 +199,13 @@ func (d *disk) append(ms []*pb.Message, made []snapshotMark, st *storage) error 
 		}
 	}
 	// A new commit index alone is not worth an fsync, because the node learns it again after a restart.
-	if len(b) > 0 || hard.GetTerm() != d.hard.GetTerm() || hard.GetVote() != d.hard.GetVote() {
+	if len(b) > 0 || hard.GetTerm() != d.hardState.GetTerm() || hard.GetVote() != d.hardState.GetVote() {
 		b = appendHardState(b, hard)
 		if err := d.wal.Append(b, tag); err != nil {
 			return err
 		}
 	}
-	if d.hard, d.buf = hard, b; cap(b) > maxBatch {
+	if d.hardState, d.buf = hard, b; cap(b) > maxBatch {
 		d.buf = nil
 	}
 	if err := d.addToMemory(ms, st); err != nil {
@@ -215,7 +215,7 @@ func (d *disk) append(ms []*pb.Message, made []snapshotMark, st *storage) error 
 }
 
 // newestSnapshot returns the index of the newest snapshot.
-func (d *disk) newestSnapshot() uint64 { return d.marks[len(d.marks)-1].index }
+func (d *disk) newestSnapshot() uint64 { return d.snapshotMarks[len(d.snapshotMarks)-1].index }
 
 // addToMemory adds persisted entries and snapshots to the in-memory log.
 func (d *disk) addToMemory(ms []*pb.Message, st *storage) error {
@@ -229,7 +229,7 @@ func (d *disk) addToMemory(ms []*pb.Message, st *storage) error {
 			return err
 		}
 	}
-	return st.SetHardState(d.hard)
+	return st.SetHardState(d.hardState)
 }
 
 // compact records the new snapshots, then deletes all but the last two snapshots and the log segments that
@@ -238,9 +238,9 @@ func (d *disk) compact(fresh []snapshotMark) error {
 	if len(fresh) == 0 {
 		return nil
 	}
-	d.marks = append(d.marks, fresh...)
-	d.marks = d.marks[max(len(d.marks)-2, 0):]
-	if err := d.wal.DropBefore(d.marks[0].index + 1); err != nil {
+	d.snapshotMarks = append(d.snapshotMarks, fresh...)
+	d.snapshotMarks = d.snapshotMarks[max(len(d.snapshotMarks)-2, 0):]
+	if err := d.wal.DropBefore(d.snapshotMarks[0].index + 1); err != nil {
 		return err
 	}
 	return d.dropSnapshots()

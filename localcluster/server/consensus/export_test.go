@@ -17,7 +17,7 @@ func (n *Node) Lost(peer uint64) bool {
 	n.peersMu.Lock()
 	defer n.peersMu.Unlock()
 	for in := range n.inbounds {
-		if in.id == peer && in.lost.Load() {
+		if in.id == peer && in.droppedFrames.Load() {
 			return true
 		}
 	}
@@ -39,14 +39,14 @@ func (n *Node) LogBytes() int {
 // Left returns the number of removed servers that still receive the log.
 func (n *Node) Left() int {
 	m := n.members.Load()
-	return len(m.current) - len(peers(m.current))
+	return len(m.current) - len(toPeers(m.current))
 }
 
 // HasSnapshotForAFollower reports whether a snapshot is ready to be sent.
 func (n *Node) HasSnapshotForAFollower() bool {
 	n.log.mu.Lock()
 	defer n.log.mu.Unlock()
-	return n.log.ready != nil
+	return n.log.followerSnapshot != nil
 }
 
 // LastHeard returns the tick of the last frame from a peer.

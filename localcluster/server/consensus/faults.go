@@ -24,7 +24,7 @@ type Link struct {
 
 // isCut reports whether frames are dropped in either direction. New connections are then impossible, because
 // the handshake needs both directions.
-func (f Link) cut() bool { return f.Mute || f.Deaf }
+func (f Link) isCut() bool { return f.Mute || f.Deaf }
 
 // SetLinks replaces the faults of this node's links. It also applies to later connections and peers.
 func (n *Node) SetLinks(faults []Link) {
@@ -39,7 +39,7 @@ func (n *Node) SetLinks(faults []Link) {
 		l.setFault(table[id])
 	}
 	for in := range n.inbounds {
-		if f := table[in.id]; in.lost.Load() && !f.Deaf {
+		if f := table[in.id]; in.droppedFrames.Load() && !f.Deaf {
 			_ = in.nc.Close() // unblocks the receiving goroutine
 		}
 	}
@@ -54,7 +54,7 @@ func (n *Node) fault(peer uint64) Link {
 }
 
 // registerInbound adds a connection to those that SetLinks checks. The returned function removes it.
-func (n *Node) registerInbound(in *inbound) (forget func()) {
+func (n *Node) registerInbound(in *inboundConn) (forget func()) {
 	n.peersMu.Lock()
 	defer n.peersMu.Unlock()
 	n.inbounds[in] = struct{}{}
@@ -70,19 +70,19 @@ func (n *Node) registerInbound(in *inbound) (forget func()) {
 //
 // The fault is checked again after in.droppedFrames is set, to avoid a race with SetLinks: either this check
 // sees that the fault is over, or SetLinks sees the flag and closes the connection.
-func (n *Node) dropsIncoming(in *inbound) (lost, mustClose bool) {
+func (n *Node) dropsIncoming(in *inboundConn) (lost, mustClose bool) {
 	if !n.fault(in.id).Deaf {
-		return false, in.lost.Load()
+		return false, in.droppedFrames.Load()
 	}
-	in.lost.Store(true)
+	in.droppedFrames.Store(true)
 	return true, !n.fault(in.id).Deaf
 }
 
 // holdUntilHealed ignores a new connection on a cut link until the handshake times out or SetLinks removes
 // the fault.
-func (n *Node) holdUntilHealed(in *inbound) {
-	in.lost.Store(true)
-	if n.fault(in.id).cut() {
+func (n *Node) holdUntilHealed(in *inboundConn) {
+	in.droppedFrames.Store(true)
+	if n.fault(in.id).isCut() {
 		_, _ = io.Copy(io.Discard, in.nc)
 	}
 }
@@ -92,7 +92,7 @@ func (l *link) setFault(f Link) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.fault = f
-	if l.lost && !f.Mute && l.conn != nil {
+	if l.droppedFrames && !f.Mute && l.conn != nil {
 		_ = l.conn.Close() // the link then redials
 	}
 	wake(l.wakeSender)
@@ -102,7 +102,7 @@ func (l *link) setFault(f Link) {
 func (l *link) waitUntilHealed() {
 	for {
 		l.mu.Lock()
-		cut := l.fault.cut()
+		cut := l.fault.isCut()
 		l.mu.Unlock()
 		if !cut {
 			return
@@ -117,9 +117,9 @@ func (l *link) waitUntilHealed() {
 
 // delayedFrames is a batch of frames to be sent at the due time.
 type delayedFrames struct {
-	b     []byte
-	snaps int // number of Raft snapshot messages in the batch
-	due   time.Time
+	data          []byte
+	snapshotCount int // number of Raft snapshot messages in the batch
+	due           time.Time
 }
 
 // takeQueue removes and returns the queued frames, unless another goroutine is writing. isWriter means that
@@ -130,10 +130,10 @@ func (l *link) takeQueue(isWriter bool) (p delayedFrames, ok bool) {
 	if len(l.queue) == 0 || (l.busy && !isWriter) {
 		return p, false
 	}
-	p = delayedFrames{b: l.queue, snaps: l.snaps}
+	p = delayedFrames{data: l.queue, snapshotCount: l.queuedSnapshots}
 	l.busy = true
 	l.queue = l.spare[:0]
-	l.snaps = 0
+	l.queuedSnapshots = 0
 	l.spare = nil
 	if l.fault.Delay > 0 {
 		p.due = time.Now().Add(l.fault.Delay)
@@ -150,6 +150,6 @@ func (l *link) dropsOutgoing() bool {
 
 // dropsOutgoingLocked is dropsOutgoing for a caller that holds the lock.
 func (l *link) dropsOutgoingLocked() bool {
-	l.lost = l.lost || l.fault.Mute
+	l.droppedFrames = l.droppedFrames || l.fault.Mute
 	return l.fault.Mute
 }

@@ -29,23 +29,23 @@ const (
 	handshakeTimeout = 5 * time.Second
 	helloLen         = len(handshakeMagic) + 4*8 + challengeLen + 1
 	answerLen        = challengeLen + 2*8 + 1
-	maxAddr          = 255
+	maxAddrLen       = 255
 )
 
 // Verdicts that the accepting side returns about the dialing node.
 const (
-	verdictPeer     byte = 1
-	verdictNoMember byte = 2 // the node is not a member
-	verdictLostData byte = 3 // the node previously had a different data ID
+	verdictAccepted  byte = 1
+	verdictNotMember byte = 2 // the node is not a member
+	verdictLostData  byte = 3 // the node previously had a different data ID
 )
 
 // identity is the information that a node sends about itself in a handshake.
 type identity struct {
-	id, dataID, version uint64
-	addr                string
+	id, dataID, membershipVersion uint64
+	addr                          string
 }
 
-var errSecret = fmt.Errorf("%w: the peer does not know the secret of this cluster", errRejected)
+var errWrongSecret = fmt.Errorf("%w: the peer does not know the secret of this cluster", errRejected)
 
 // proof returns one side's HMAC. Including role prevents a reflection attack, in which one side sends back
 // the other's proof.
@@ -57,21 +57,21 @@ func proof(secret []byte, role string, hello, challenge []byte) []byte {
 	return h.Sum(nil)
 }
 
-// peerAnswer is the accepting side's handshake reply.
-type peerAnswer struct {
-	dataID, version uint64 // the peer's data ID and membership version
-	verdict         byte
+// handshakeReply is the accepting side's handshake reply.
+type handshakeReply struct {
+	dataID, membershipVersion uint64 // the peer's data ID and membership version
+	verdict                   byte
 }
 
 // dialHandshake performs the dialing side of the handshake.
-func dialHandshake(nc net.Conn, secret []byte, me identity, peer uint64) (g peerAnswer, err error) {
+func dialHandshake(nc net.Conn, secret []byte, me identity, peer uint64) (g handshakeReply, err error) {
 	_ = nc.SetDeadline(time.Now().Add(handshakeTimeout))
 	hello := []byte(handshakeMagic)
-	for _, v := range [...]uint64{me.id, peer, me.dataID, me.version} {
+	for _, v := range [...]uint64{me.id, peer, me.dataID, me.membershipVersion} {
 		hello = binary.BigEndian.AppendUint64(hello, v)
 	}
-	hello = append(hello, challenge()...)
-	addr := me.addr[:min(len(me.addr), maxAddr)]
+	hello = append(hello, newChallenge()...)
+	addr := me.addr[:min(len(me.addr), maxAddrLen)]
 	hello = append(append(hello, byte(len(addr))), addr...)
 	if _, err := nc.Write(hello); err != nil {
 		return g, err
@@ -82,30 +82,30 @@ func dialHandshake(nc net.Conn, secret []byte, me identity, peer uint64) (g peer
 	}
 	fields := answer[:answerLen]
 	if !hmac.Equal(answer[answerLen:], proof(secret, "accepts", hello, fields)) {
-		return g, errSecret
+		return g, errWrongSecret
 	}
 	if _, err := nc.Write(proof(secret, "dials", hello, fields)); err != nil {
 		return g, err
 	}
-	g.dataID, g.version = binary.BigEndian.Uint64(fields[challengeLen:]), binary.BigEndian.Uint64(fields[challengeLen+8:])
+	g.dataID, g.membershipVersion = binary.BigEndian.Uint64(fields[challengeLen:]), binary.BigEndian.Uint64(fields[challengeLen+8:])
 	g.verdict = fields[answerLen-1]
 	return g, nc.SetDeadline(time.Time{})
 }
 
-// inbound is a connection that a peer has dialled.
-type inbound struct {
+// inboundConn is a connection that a peer has dialled.
+type inboundConn struct {
 	identity
-	nc        net.Conn
-	hello     []byte
-	lost      atomic.Bool // a simulated fault has dropped a frame on this connection; see Link
-	nonMember bool        // the peer was not a member when it connected; guarded by peersMu
+	nc            net.Conn
+	hello         []byte
+	droppedFrames atomic.Bool // a simulated fault has dropped a frame on this connection; see Link
+	nonMember     bool        // the peer was not a member when it connected; guarded by peersMu
 }
 
 // acceptHandshake starts the accepting side of the handshake by reading the peer's hello. The caller must
 // then call finishHandshake on the result.
-func acceptHandshake(nc net.Conn, own uint64) (*inbound, error) {
+func acceptHandshake(nc net.Conn, own uint64) (*inboundConn, error) {
 	_ = nc.SetDeadline(time.Now().Add(handshakeTimeout))
-	hello := make([]byte, helloLen, helloLen+maxAddr)
+	hello := make([]byte, helloLen, helloLen+maxAddrLen)
 	if _, err := io.ReadFull(nc, hello); err != nil {
 		return nil, fmt.Errorf("handshake: %w", err)
 	}
@@ -117,10 +117,10 @@ func acceptHandshake(nc net.Conn, own uint64) (*inbound, error) {
 		return nil, fmt.Errorf("handshake: %w", err)
 	}
 	fields := hello[len(handshakeMagic):]
-	in := &inbound{nc: nc, hello: hello}
+	in := &inboundConn{nc: nc, hello: hello}
 	in.id = binary.BigEndian.Uint64(fields)
 	in.dataID = binary.BigEndian.Uint64(fields[16:])
-	in.version = binary.BigEndian.Uint64(fields[24:])
+	in.membershipVersion = binary.BigEndian.Uint64(fields[24:])
 	in.addr = string(hello[helloLen:])
 	if to := binary.BigEndian.Uint64(fields[8:]); to != own {
 		return nil, fmt.Errorf("it wants server %d, this is %d", to, own)
@@ -131,10 +131,10 @@ func acceptHandshake(nc net.Conn, own uint64) (*inbound, error) {
 	return in, nil
 }
 
-// answer completes the handshake: it sends the verdict and this node's proof, then verifies the peer's proof.
-func (in *inbound) answer(secret []byte, me identity, verdict byte) error {
-	fields := challenge()
-	for _, v := range [...]uint64{me.dataID, me.version} {
+// finishHandshake completes the handshake: it sends the verdict and this node's proof, then verifies the peer's proof.
+func (in *inboundConn) finishHandshake(secret []byte, me identity, verdict byte) error {
+	fields := newChallenge()
+	for _, v := range [...]uint64{me.dataID, me.membershipVersion} {
 		fields = binary.BigEndian.AppendUint64(fields, v)
 	}
 	fields = append(fields, verdict)
@@ -146,12 +146,12 @@ func (in *inbound) answer(secret []byte, me identity, verdict byte) error {
 		return fmt.Errorf("the peer closed the connection during the handshake; it may have another secret: %w", err)
 	}
 	if !hmac.Equal(theirs[:], proof(secret, "dials", in.hello, fields)) {
-		return errSecret
+		return errWrongSecret
 	}
 	return in.nc.SetDeadline(time.Time{})
 }
 
-func challenge() []byte {
+func newChallenge() []byte {
 	b := make([]byte, challengeLen)
 	_, _ = rand.Read(b) // crypto/rand.Read never returns an error
 	return b

@@ -58,7 +58,7 @@ func TestPeerWithAnotherSecret(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if err = in.answer([]byte("ours"), identity{id: 1}, verdictPeer); err == nil {
+		if err = in.finishHandshake([]byte("ours"), identity{id: 1}, verdictAccepted); err == nil {
 			t.Fatal("it is admitted")
 		}
 		refusals.Log(nc.RemoteAddr(), err)
@@ -100,10 +100,10 @@ func FuzzHandshake(f *testing.F) {
 	f.Fuzz(func(t *testing.T, b []byte) {
 		nc := answers{Reader: bytes.NewReader(b)}
 		if in, err := acceptHandshake(nc, 1); err == nil {
-			if in.id == 0 || in.id == 1 || len(in.addr) > maxAddr {
+			if in.id == 0 || in.id == 1 || len(in.addr) > maxAddrLen {
 				t.Errorf("%x is heard as server %d at %q", b, in.id, in.addr)
 			}
-			if in.answer([]byte("secret"), identity{id: 1}, verdictPeer) == nil {
+			if in.finishHandshake([]byte("secret"), identity{id: 1}, verdictAccepted) == nil {
 				t.Errorf("%x is admitted", b)
 			}
 		}

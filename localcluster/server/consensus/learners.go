@@ -10,7 +10,7 @@ func (n *Node) Learners() (all []Peer, left int) {
 	for _, m := range n.members.Load().current {
 		switch l := links[m.ID]; {
 		case l == nil || !l.up.Load() || n.ticks.Load()-l.lastFrameTick.Load() > electionTicks:
-		case m.left:
+		case m.removed:
 			left++
 		default:
 			all = append(all, m.Peer)

@@ -27,7 +27,7 @@ const (
 
 const (
 	maxFrame        = 1 << 30   // a snapshot is a single frame
-	maxQueue        = 256 << 20 // bytes that may be queued for a peer; beyond that the link is closed
+	maxQueueBytes   = 256 << 20 // bytes that may be queued for a peer; beyond that the link is closed
 	maxReusedBuffer = 64 << 10  // largest buffer that is kept for reuse
 	initialReadSize = 64 << 10  // initial allocation for an incoming frame, in bytes
 	minRedialPause  = 2 * time.Millisecond
@@ -44,19 +44,19 @@ var (
 // link is the outgoing connection to one peer. Traffic from the peer arrives on a separate connection, which
 // the peer dials. run keeps reconnecting for as long as the peer is a member.
 type link struct {
-	n       *Node
-	peer    uint64
-	up      atomic.Bool
-	ctx     context.Context // canceled when the node stops or the peer is removed
-	stop    context.CancelFunc
-	logged  atomic.Bool // the current connection failure has already been logged
-	refused atomic.Bool // the last dial was refused, which means that the peer's process has exited
+	n             *Node
+	peer          uint64
+	up            atomic.Bool
+	ctx           context.Context // canceled when the node stops or the peer is removed
+	stop          context.CancelFunc
+	failureLogged atomic.Bool // the current connection failure has already been logged
+	dialRefused   atomic.Bool // the last dial was refused, which means that the peer's process has exited
 
-	connections  atomic.Int64  // number of connections established so far
-	emptiedSince atomic.Uint64 // if the peer has lost its data and is waiting to rejoin, the index of the entry that added it; otherwise 0
+	connectionCount     atomic.Int64  // number of connections established so far
+	lostDataMemberIndex atomic.Uint64 // if the peer has lost its data and is waiting to rejoin, the index of the entry that added it; otherwise 0
 
 	lastFrameTick atomic.Int64 // tick of the last frame from the peer
-	leads         atomic.Bool  // the peer has acted as leader on its current connection
+	actedAsLeader atomic.Bool  // the peer has acted as leader on its current connection
 
 	mu               sync.Mutex
 	addrs            []string                  // addresses to try
@@ -66,9 +66,9 @@ type link struct {
 	busy             bool                      // a goroutine is writing, or holds delayed frames that must be sent before queue
 	queue            []byte
 	spare            []byte
-	snaps            int           // number of snapshots in queue
+	queuedSnapshots  int           // number of snapshots in queue
 	fault            Link          // simulated fault
-	lost             bool          // the fault has dropped frames on conn
+	droppedFrames    bool          // the fault has dropped frames on conn
 	wakeSender       chan struct{} // wakes sendLoop
 }
 
@@ -96,7 +96,7 @@ func (l *link) run() {
 		wait = minRedialPause
 		l.serve(nc)
 		l.n.mu.Lock()
-		l.n.broken = append(l.n.broken, l.peer)
+		l.n.disconnectedPeers = append(l.n.disconnectedPeers, l.peer)
 		l.n.mu.Unlock()
 		wake(l.n.wakeLoop)
 		l.pause(wait)
@@ -106,7 +106,7 @@ func (l *link) run() {
 // recordRefused records whether a dial was refused. On a change it wakes the Raft loop, which checks whether
 // the leader has died.
 func (l *link) recordRefused(err error) {
-	if dead := tcp.IsRefused(err); dead != l.refused.Swap(dead) {
+	if dead := tcp.IsRefused(err); dead != l.dialRefused.Swap(dead) {
 		wake(l.n.wakeLoop)
 	}
 }
@@ -129,13 +129,13 @@ func (l *link) dial(try int) (net.Conn, error) {
 	nc, err := d.DialContext(l.ctx, "tcp", addr)
 	if err == nil {
 		if err = l.handshake(nc); err == nil {
-			l.logged.Store(false)
+			l.failureLogged.Store(false)
 			return nc, nil
 		}
 		_ = nc.Close()
 	}
 	expected := tcp.IsRefused(err) || l.ctx.Err() != nil // the peer has not started yet, or the link was stopped
-	if !expected && !l.logged.Swap(true) {
+	if !expected && !l.failureLogged.Swap(true) {
 		l.n.cfg.logf("peer %d at %s: %v", l.peer, addr, err)
 	}
 	return nil, err
@@ -150,24 +150,24 @@ func (l *link) handshake(nc net.Conn) error {
 		return err
 	}
 	switch g.verdict {
-	case verdictNoMember:
-		if n.isUnused() {
+	case verdictNotMember:
+		if n.hasOnlyBootstrapState() {
 			n.fail(ErrNotFirst)
 			return ErrNotFirst
 		}
-		n.recordRemoval(g.version)
+		n.recordRemoval(g.membershipVersion)
 		return fmt.Errorf("%w: this server is not a member of the ensemble", errRejected)
 	case verdictLostData:
 		return n.handleLostDataVerdict(l.peer, g)
 	}
 	m := n.members.Load().member(l.peer)
 	if err := n.knownPeers.record(m, g.dataID); err != nil {
-		if errors.Is(err, ErrLostData) && g.version == 0 {
-			n.markEmptied(l, m)
+		if errors.Is(err, ErrLostData) && g.membershipVersion == 0 {
+			n.markLostData(l, m)
 		}
 		return fmt.Errorf("%w: %w", errRejected, err)
 	}
-	l.emptiedSince.Store(0)
+	l.lostDataMemberIndex.Store(0)
 	return nil
 }
 
@@ -179,16 +179,16 @@ func (l *link) serve(nc net.Conn) {
 	l.tryWrite = socket.TryWriter(nc)
 	l.busy = false
 	l.queue = nil
-	l.snaps = 0
-	l.lost = false
+	l.queuedSnapshots = 0
+	l.droppedFrames = false
 	l.mu.Unlock()
-	l.connections.Add(1)
+	l.connectionCount.Add(1)
 	l.up.Store(true)
 	l.n.mu.Lock()
-	l.n.connected = append(l.n.connected, l.peer)
+	l.n.connectedPeers = append(l.n.connectedPeers, l.peer)
 	l.n.mu.Unlock()
 	wake(l.n.wakeLoop)
-	defer closeOn(l.ctx.Done(), nc)() // unblock writes, so that Stop does not wait for a peer that is not reading
+	defer closeWhenDone(l.ctx.Done(), nc)() // unblock writes, so that Stop does not wait for a peer that is not reading
 	gone := make(chan struct{})
 	go func() { // exits when nc is closed; the deferred function below waits for it
 		defer close(gone)
@@ -196,7 +196,7 @@ func (l *link) serve(nc net.Conn) {
 	}()
 	defer func() {
 		l.up.Store(false)
-		l.leads.Store(false)
+		l.actedAsLeader.Store(false)
 		l.mu.Lock()
 		l.conn, l.queue = nil, nil
 		l.mu.Unlock()
@@ -228,7 +228,7 @@ func (l *link) sendLoop(nc net.Conn, gone <-chan struct{}) {
 			if !l.deliver(nc, delayed[0]) {
 				return
 			}
-			b := delayed[0].b
+			b := delayed[0].data
 			if delayed = delayed[1:]; len(delayed) == 0 {
 				l.mu.Lock()
 				l.finishWrite(b)
@@ -249,7 +249,7 @@ func (l *link) flush() {
 	if len(l.queue) == 0 || l.conn == nil {
 		return
 	}
-	if l.tryWrite == nil || l.busy || l.snaps > 0 || l.fault != (Link{}) {
+	if l.tryWrite == nil || l.busy || l.queuedSnapshots > 0 || l.fault != (Link{}) {
 		wake(l.wakeSender)
 		return
 	}
@@ -291,10 +291,10 @@ func (l *link) deliver(nc net.Conn, p delayedFrames) bool {
 	if l.dropsOutgoing() {
 		return true
 	}
-	if _, err := nc.Write(p.b); err != nil {
+	if _, err := nc.Write(p.data); err != nil {
 		return false
 	}
-	if p.snaps > 0 {
+	if p.snapshotCount > 0 {
 		l.n.mu.Lock()
 		l.n.snapshotSentTo = append(l.n.snapshotSentTo, l.peer)
 		l.n.mu.Unlock()
@@ -307,7 +307,7 @@ func (l *link) deliver(nc net.Conn, p delayedFrames) bool {
 func (l *link) send(kind byte, body []byte) error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if err := l.checkRoom(len(body)); err != nil || l.dropsOutgoingLocked() {
+	if err := l.checkCanQueue(len(body)); err != nil || l.dropsOutgoingLocked() {
 		return err
 	}
 	l.queue = binary.BigEndian.AppendUint32(l.queue, uint32(len(body)+1))
@@ -322,7 +322,7 @@ const termLen = 8
 func (l *link) propose(term uint64, payload []byte) error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if err := l.checkRoom(termLen + len(payload)); err != nil || l.dropsOutgoingLocked() {
+	if err := l.checkCanQueue(termLen + len(payload)); err != nil || l.dropsOutgoingLocked() {
 		return err
 	}
 	l.queue = binary.BigEndian.AppendUint32(l.queue, uint32(1+termLen+len(payload)))
@@ -334,7 +334,7 @@ func (l *link) propose(term uint64, payload []byte) error {
 func (l *link) sendRaft(m *pb.Message) error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if err := l.checkRoom(0); err != nil || l.dropsOutgoingLocked() {
+	if err := l.checkCanQueue(0); err != nil || l.dropsOutgoingLocked() {
 		return err
 	}
 	start := len(l.queue)
@@ -345,18 +345,18 @@ func (l *link) sendRaft(m *pb.Message) error {
 	binary.BigEndian.PutUint32(b[start:], uint32(len(b)-start-4))
 	l.queue = b
 	if m.GetType() == pb.MsgSnap {
-		l.snaps++
+		l.queuedSnapshots++
 	}
 	return nil
 }
 
-// checkRoom returns an error if the link is down or n more bytes would overflow the queue. An overflow also
+// checkCanQueue returns an error if the link is down or n more bytes would overflow the queue. An overflow also
 // closes the connection. The caller holds l.mu.
-func (l *link) checkRoom(n int) error {
+func (l *link) checkCanQueue(n int) error {
 	switch {
 	case l.conn == nil:
 		return fmt.Errorf("peer %d cannot be reached", l.peer)
-	case len(l.queue) > 0 && len(l.queue)+n > maxQueue:
+	case len(l.queue) > 0 && len(l.queue)+n > maxQueueBytes:
 		_ = l.conn.Close() // makes sendLoop return
 		return errQueueFull
 	}

@@ -13,21 +13,21 @@ import (
 // loop is the Raft loop, the only goroutine that uses the Raft state. It runs until n.ctx is done.
 func (n *Node) loop() {
 	defer func() {
-		n.publish(Status{ID: n.cfg.ID, Role: "follower", NoLeader: true, Term: n.status.Load().Term})
+		n.publishStatus(Status{ID: n.cfg.ID, Role: "follower", NoLeader: true, Term: n.status.Load().Term})
 	}()
-	clock := clock{last: n.cfg.now()}
+	clock := tickClock{last: n.cfg.now()}
 	tick := time.NewTimer(n.cfg.Tick)
 	defer tick.Stop()
-	eager := time.NewTicker(earlyElectionInterval)
-	defer eager.Stop()
+	earlyElection := time.NewTicker(earlyElectionInterval)
+	defer earlyElection.Stop()
 	for {
 		select {
 		case <-n.ctx.Done():
 			return
 		case <-tick.C:
-		case <-eager.C:
+		case <-earlyElection.C:
 			if n.hadLeader || time.Since(n.earlyElectionStart) > earlyElectionTime {
-				eager.Stop()
+				earlyElection.Stop()
 			}
 			n.campaignEarly()
 		case <-n.wakeLoop:
@@ -44,28 +44,28 @@ func (n *Node) loop() {
 				n.ticks.Add(1)
 				n.tick()
 				n.reconcileMembers()
-				n.log.trimAtRest(n.applied)
+				n.log.trimWhenIdle(n.applied)
 			}
 			n.updateStatus()
 		}
 		if n.forgetDeadLeader() {
-			eager.Reset(earlyElectionInterval)
+			earlyElection.Reset(earlyElectionInterval)
 		}
 		for again := true; again && n.ctx.Err() == nil; {
-			again = n.takeInputs()
-			for n.rn.HasReady() && n.ctx.Err() == nil {
+			again = n.processInputs()
+			for n.rawNode.HasReady() && n.ctx.Err() == nil {
 				n.handleReady()
 			}
 		}
-		clock.sleep = n.sleepTicks()
-		tick.Reset(clock.last.Add(time.Duration(clock.sleep) * n.cfg.Tick).Sub(n.cfg.now()))
+		clock.sleepTicks = n.sleepTicks()
+		tick.Reset(clock.last.Add(time.Duration(clock.sleepTicks) * n.cfg.Tick).Sub(n.cfg.now()))
 	}
 }
 
-// clock converts elapsed time into Raft ticks.
-type clock struct {
-	last  time.Time // time of the last tick
-	sleep int       // ticks until the loop wakes up by itself
+// tickClock converts elapsed time into Raft ticks.
+type tickClock struct {
+	last       time.Time // time of the last tick
+	sleepTicks int       // ticks until the loop wakes up by itself
 }
 
 // stalledTicks is the number of ticks that Raft is advanced by after this process has been suspended or
@@ -76,9 +76,9 @@ const stalledTicks = 3
 // ticksElapsed returns the number of ticks since the last call. If the process was suspended or starved of
 // CPU time, it returns only stalledTicks. This prevents a needless election while the peers' messages are
 // waiting to be read, or when the peers have stalled too.
-func (c *clock) ticksElapsed(now time.Time, tick time.Duration) (ticks int, stalled bool) {
+func (c *tickClock) ticksElapsed(now time.Time, tick time.Duration) (ticks int, stalled bool) {
 	ticks = int(now.Sub(c.last) / tick)
-	if ticks > max(c.sleep, heartbeatTicks)+1 {
+	if ticks > max(c.sleepTicks, heartbeatTicks)+1 {
 		c.last = now
 		return stalledTicks, true
 	}
@@ -91,7 +91,7 @@ func (c *clock) ticksElapsed(now time.Time, tick time.Duration) (ticks int, stal
 func (n *Node) sleepTicks() int {
 	st := n.status.Load()
 	switch {
-	case st.Leader == 0 || n.newVoters != nil || n.retryChangeIn > 0 || n.members.Load().next != nil:
+	case st.Leader == 0 || n.newVoters != nil || n.ticksUntilChangeRetry > 0 || n.members.Load().next != nil:
 		return 1
 	case st.Leader == n.cfg.ID && n.log.lastApplied != n.applied: // the new entries may have changed the target membership
 		return 1
@@ -101,24 +101,24 @@ func (n *Node) sleepTicks() int {
 	return max(2*heartbeatTicks+2-int(n.ticks.Load()-n.leaderHeardAt), 1)
 }
 
-// takeInputs feeds the messages, proposals and link events queued by other goroutines into the Raft state. It
+// processInputs feeds the messages, proposals and link events queued by other goroutines into the Raft state. It
 // reports whether the loop should check for more.
-func (n *Node) takeInputs() bool {
+func (n *Node) processInputs() bool {
 	n.mu.Lock()
 	inbox := n.inbox
 	batches := n.batches
-	broken := n.broken
-	connected := n.connected
+	broken := n.disconnectedPeers
+	connected := n.connectedPeers
 	sent := n.snapshotSentTo
 	snap := n.snapshot
-	to := n.transfer
+	to := n.transferTarget
 	n.inbox = nil
 	n.batches = nil
-	n.broken = nil
-	n.connected = nil
+	n.disconnectedPeers = nil
+	n.connectedPeers = nil
 	n.snapshotSentTo = nil
 	n.snapshot = nil
-	n.transfer = 0
+	n.transferTarget = 0
 	if k := len(batches); k > 0 {
 		n.lastBatchSize = len(batches[k-1])
 	}
@@ -127,15 +127,15 @@ func (n *Node) takeInputs() bool {
 		if isLeaderMessage(m) {
 			n.leaderHeardAt = n.ticks.Load()
 		}
-		_ = n.rn.Step(m) // an error only means that the message is stale
+		_ = n.rawNode.Step(m) // an error only means that the message is stale
 	}
 	for _, id := range sent {
-		n.rn.ReportSnapshot(id, raft.SnapshotFinish)
-		n.log.offer(nil) // free the snapshot; it is recreated if another follower needs it
+		n.rawNode.ReportSnapshot(id, raft.SnapshotFinish)
+		n.log.setFollowerSnapshot(nil) // free the snapshot; it is recreated if another follower needs it
 	}
 	for _, id := range broken {
-		n.rn.ReportUnreachable(id)
-		n.rn.ReportSnapshot(id, raft.SnapshotFailure)
+		n.rawNode.ReportUnreachable(id)
+		n.rawNode.ReportSnapshot(id, raft.SnapshotFailure)
 		if st := n.status.Load(); st.Leader == id {
 			n.cfg.Machine.Changed(*st)
 			n.updateStatus()
@@ -153,7 +153,7 @@ func (n *Node) takeInputs() bool {
 	lost := false
 	for _, b := range batches {
 		setTime(b, time.Now().UnixMilli())
-		lost = n.rn.Propose(b) != nil || lost
+		lost = n.rawNode.Propose(b) != nil || lost
 	}
 	if to != 0 {
 		n.startTransfer(to)
@@ -168,7 +168,7 @@ func (n *Node) takeInputs() bool {
 // sends a heartbeat response. Either prompts the leader to send missing entries without waiting for the next
 // regular heartbeat.
 func (n *Node) announceTo(peer uint64) {
-	s := n.rn.BasicStatus()
+	s := n.rawNode.BasicStatus()
 	typ, term := pb.MsgHeartbeatResp, s.GetTerm()
 	if s.RaftState == raft.StateLeader {
 		typ = pb.MsgHeartbeat
@@ -179,18 +179,18 @@ func (n *Node) announceTo(peer uint64) {
 // handleReady processes one raft.Ready: it sends messages to peers, passes new entries to the appender, and
 // applies committed entries.
 func (n *Node) handleReady() {
-	rd := n.rn.Ready()
+	rd := n.rawNode.Ready()
 	n.updateStatus()
 	var apply *pb.Message
 	queued, urgent := false, false
 	for _, m := range rd.Messages {
 		switch m.GetTo() {
 		case raft.LocalAppendThread:
-			if !n.restore(m) {
+			if !n.installLeaderSnapshot(m) {
 				return
 			}
 			n.mu.Lock()
-			n.appends = append(n.appends, m)
+			n.pendingAppends = append(n.pendingAppends, m)
 			n.mu.Unlock()
 			queued = true
 		case raft.LocalApplyThread:
@@ -226,9 +226,9 @@ func (n *Node) transmit(m *pb.Message) {
 	}
 	switch m.GetType() { // only the Raft loop sends these types, so using n.rn is safe
 	case pb.MsgSnap: // Raft resends other lost messages, but would wait forever for a snapshot's outcome
-		n.rn.ReportSnapshot(m.GetTo(), raft.SnapshotFailure)
+		n.rawNode.ReportSnapshot(m.GetTo(), raft.SnapshotFailure)
 	case pb.MsgApp: // a late acknowledgement may have made Raft consider the follower reachable again
-		n.rn.ReportUnreachable(m.GetTo())
+		n.rawNode.ReportUnreachable(m.GetTo())
 	}
 }
 
@@ -248,7 +248,7 @@ func (n *Node) apply(m *pb.Message) {
 		size += int64(len(x.Data)) + 32
 		if x.GetType() == pb.EntryNormal {
 			e.Index, e.Term = x.GetIndex(), x.GetTerm()
-			decode(x.Data, &e)
+			decodeEntry(x.Data, &e)
 			n.proposalsSinceSnapshot += uint64(len(e.Payloads))
 			n.cfg.Machine.Apply(e)
 		}
@@ -260,11 +260,11 @@ func (n *Node) apply(m *pb.Message) {
 		}
 	}
 	for _, r := range m.Responses {
-		_ = n.rn.Step(r) // must precede trim, because the library may still read these entries
+		_ = n.rawNode.Step(r) // must precede trim, because the library may still read these entries
 	}
 	n.log.trim(n.applied, size)
 	n.bytesSinceSnapshot += size
-	if !n.snapshotUnderWay && n.snapshotDue() {
+	if !n.snapshotInProgress && n.snapshotDue() {
 		n.makeSnapshot()
 	}
 }
@@ -273,19 +273,19 @@ func (n *Node) apply(m *pb.Message) {
 // last snapshot, so that snapshots cost a constant share of the writes, and a restart reads at most twice the
 // state.
 func (n *Node) snapshotDue() bool {
-	return n.bytesSinceSnapshot > max(n.cfg.SnapshotBytes, n.snapSize) || (n.cfg.SnapshotCount > 0 && n.proposalsSinceSnapshot > n.cfg.SnapshotCount)
+	return n.bytesSinceSnapshot > max(n.cfg.SnapshotBytes, n.lastSnapshotSize) || (n.cfg.SnapshotCount > 0 && n.proposalsSinceSnapshot > n.cfg.SnapshotCount)
 }
 
 // installLeaderSnapshot replaces the state machine's state with the leader's snapshot, if m carries one. A
 // snapshot contains only committed entries, so it can be installed before it is on disk. On failure the node
 // is stopped and the result is false.
-func (n *Node) restore(m *pb.Message) bool {
+func (n *Node) installLeaderSnapshot(m *pb.Message) bool {
 	if raft.IsEmptySnap(m.Snapshot) {
 		return true
 	}
 	meta := m.Snapshot.GetMetadata()
 	n.cfg.logf("taking over a snapshot of %d bytes at index %d", len(m.Snapshot.GetData()), meta.GetIndex())
-	ms, state, err := splitState(m.Snapshot.GetData())
+	ms, state, err := splitSnapshotData(m.Snapshot.GetData())
 	if err == nil {
 		err = n.cfg.Machine.Restore(bytes.NewReader(state))
 	}
@@ -311,8 +311,8 @@ func (n *Node) appender() {
 		}
 		for {
 			n.mu.Lock()
-			ms, marks := n.appends, n.marks
-			n.appends, n.marks = nil, nil
+			ms, marks := n.pendingAppends, n.pendingSnapshotMarks
+			n.pendingAppends, n.pendingSnapshotMarks = nil, nil
 			n.mu.Unlock()
 			if len(ms)+len(marks) == 0 {
 				break
@@ -344,9 +344,9 @@ func (n *Node) isDuplicateAck(r *pb.Message) bool {
 	}
 	a := ack{to: r.GetTo(), term: r.GetTerm(), index: r.GetIndex(), tick: n.ticks.Load()}
 	if l := n.link(a.to); l != nil {
-		a.connection = l.connections.Load()
+		a.connection = l.connectionCount.Load()
 	}
-	again := a == n.acked
-	n.acked = a
+	again := a == n.lastAck
+	n.lastAck = a
 	return again
 }

@@ -60,30 +60,30 @@ func HasMet(dir string, id uint64) bool {
 // handleLostDataVerdict handles a peer's report that this node's data ID has changed. It stops the node,
 // unless the node is already waiting to rejoin or the report is unreliable because the peer has an older
 // membership or has lost its own data.
-func (n *Node) handleLostDataVerdict(peer uint64, answer peerAnswer) error {
+func (n *Node) handleLostDataVerdict(peer uint64, answer handshakeReply) error {
 	err := &lostDataError{n.cfg.ID, ErrOtherData}
-	if n.isUnused() || n.lastAtStart == 0 {
+	if n.hasOnlyBootstrapState() || n.lastIndexAtStart == 0 {
 		err.reason = ErrLostData
-		n.markReturning()
+		n.markRejoining()
 	}
 	m := n.members.Load()
 	knownDataID := n.knownPeers.dataIDOf(m.member(peer))
-	if n.lastAtStart == 0 || answer.version < m.version || (knownDataID != 0 && knownDataID != answer.dataID) {
+	if n.lastIndexAtStart == 0 || answer.membershipVersion < m.version || (knownDataID != 0 && knownDataID != answer.dataID) {
 		return fmt.Errorf("%w: %w", errRejected, err)
 	}
 	n.fail(err)
 	return err
 }
 
-func returningFile(dir string) string { return filepath.Join(dir, "returning") }
+func rejoinMarkerFile(dir string) string { return filepath.Join(dir, "returning") }
 
-// markReturning records on disk that this node is rejoining an existing ensemble after losing its data. The
+// markRejoining records on disk that this node is rejoining an existing ensemble after losing its data. The
 // marker file survives [Discard].
-func (n *Node) markReturning() {
-	if n.returning.Swap(true) {
+func (n *Node) markRejoining() {
+	if n.rejoining.Swap(true) {
 		return
 	}
-	if err := atomicfile.ReplaceOwned(returningFile(n.cfg.Dir), func(*os.File) error { return nil }); err != nil {
+	if err := atomicfile.ReplaceSingleWriter(rejoinMarkerFile(n.cfg.Dir), func(*os.File) error { return nil }); err != nil {
 		n.fail(err)
 	}
 }
@@ -93,7 +93,7 @@ func (n *Node) markReturning() {
 // joining node that has never lost data may take part in a bootstrap.
 func (n *Node) rejectsBootstrapVote(m *pb.Message) bool {
 	asksForVote := m.GetType() == pb.MsgPreVote || m.GetType() == pb.MsgVote
-	if !asksForVote || m.GetIndex() > 1 || !n.returning.Load() || n.members.Load().version != 0 {
+	if !asksForVote || m.GetIndex() > 1 || !n.rejoining.Load() || n.members.Load().version != 0 {
 		return false
 	}
 	if !n.loggedBootstrapVote.Swap(true) {
@@ -102,10 +102,10 @@ func (n *Node) rejectsBootstrapVote(m *pb.Message) bool {
 	return true
 }
 
-// markEmptied records that a member has lost its data and is waiting to rejoin with no state. A member with
+// markLostData records that a member has lost its data and is waiting to rejoin with no state. A member with
 // log entries is never readmitted, because the entries may belong to another ensemble.
-func (n *Node) markEmptied(l *link, m *member) {
-	if l.emptiedSince.Swap(m.addedIndex) == m.addedIndex {
+func (n *Node) markLostData(l *link, m *member) {
+	if l.lostDataMemberIndex.Swap(m.addedIndex) == m.addedIndex {
 		return
 	}
 	voters, intact := 0, 0
@@ -113,7 +113,7 @@ func (n *Node) markEmptied(l *link, m *member) {
 		if p.Observer {
 			continue
 		}
-		if voters++; !n.isEmptied(p) {
+		if voters++; !n.hasLostData(p) {
 			intact++
 		}
 	}
@@ -122,24 +122,24 @@ func (n *Node) markEmptied(l *link, m *member) {
 	}
 }
 
-// isEmptied reports whether m has lost its data and is waiting to rejoin.
-func (n *Node) isEmptied(m member) bool {
+// hasLostData reports whether m has lost its data and is waiting to rejoin.
+func (n *Node) hasLostData(m member) bool {
 	l := n.link(m.ID)
-	return l != nil && l.emptiedSince.Load() == m.addedIndex
+	return l != nil && l.lostDataMemberIndex.Load() == m.addedIndex
 }
 
-// removeEmptied proposes removing a member that is waiting to rejoin without data, and reports whether such a
+// removeMemberWithLostData proposes removing a member that is waiting to rejoin without data, and reports whether such a
 // removal is pending.
-func (n *Node) removeEmptied(m *membership) bool {
-	i := slices.IndexFunc(m.current, n.isEmptied)
+func (n *Node) removeMemberWithLostData(m *membership) bool {
+	i := slices.IndexFunc(m.current, n.hasLostData)
 	if i < 0 || len(n.cfg.Machine.Target()) == 0 { // without a target membership, the server would never be added back
 		return false
 	}
-	if n.retryChangeIn > 0 {
-		n.retryChangeIn--
+	if n.ticksUntilChangeRetry > 0 {
+		n.ticksUntilChangeRetry--
 		return true
 	}
 	n.cfg.logf("server %d has lost its data: it is removed, and joins again", m.current[i].ID)
-	n.proposeMembers(m, peers(slices.Delete(slices.Clone(m.current), i, i+1)))
+	n.proposeMembers(m, toPeers(slices.Delete(slices.Clone(m.current), i, i+1)))
 	return true
 }

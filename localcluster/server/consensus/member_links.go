@@ -16,15 +16,15 @@ func (n *Node) updateLinks() {
 		}
 		l := old[p.ID]
 		if l == nil {
-			l = n.startLink(p.ID, n.addrs(p.Peer))
+			l = n.startLink(p.ID, n.dialAddrs(p.Peer))
 		}
-		l.setPeer(n.addrs(p.Peer), 0)
+		l.setPeer(n.dialAddrs(p.Peer), 0)
 		links[p.ID] = l
 	}
 	for id, l := range old {
 		switch {
 		case links[id] != nil:
-		case l.isNonMember(m.version):
+		case l.isNonMemberNewerThan(m.version):
 			links[id] = l
 		default:
 			l.stop()
@@ -41,7 +41,7 @@ func (n *Node) updateLinks() {
 // dialAddrs returns the addresses at which to dial p: the address in the replicated membership and, if
 // different, the address in the configuration. The latter is needed if all servers changed addresses while
 // they were down.
-func (n *Node) addrs(p Peer) []string {
+func (n *Node) dialAddrs(p Peer) []string {
 	addrs := []string{p.Addr}
 	for _, c := range n.cfg.Peers {
 		if c.ID == p.ID && c.Addr != p.Addr {
@@ -70,9 +70,9 @@ func (l *link) setPeer(addrs []string, nonMemberVersion uint64) {
 	l.addrs, l.nonMemberVersion = addrs, nonMemberVersion
 }
 
-// isNonMember reports whether the peer is missing from this node's membership but has reported a membership
+// isNonMemberNewerThan reports whether the peer is missing from this node's membership but has reported a membership
 // newer than version.
-func (l *link) isNonMember(version uint64) bool {
+func (l *link) isNonMemberNewerThan(version uint64) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.nonMemberVersion > version
@@ -81,7 +81,7 @@ func (l *link) isNonMember(version uint64) bool {
 // identity returns this node's handshake identity.
 func (n *Node) identity() identity {
 	m := n.members.Load()
-	me := identity{id: n.cfg.ID, dataID: n.disk.dataID, version: m.version}
+	me := identity{id: n.cfg.ID, dataID: n.disk.dataID, membershipVersion: m.version}
 	if p := m.member(n.cfg.ID); p != nil {
 		me.addr = p.Addr
 	}
@@ -91,24 +91,24 @@ func (n *Node) identity() identity {
 // admit completes the handshake of an incoming connection and reports whether to read its frames. An unknown
 // peer is admitted if it has a newer membership: this node may be missing the entry that added the peer, and
 // may need to receive that entry from it.
-func (n *Node) admit(in *inbound) (bool, error) {
+func (n *Node) admit(in *inboundConn) (bool, error) {
 	m := n.members.Load()
 	p := m.member(in.id)
-	verdict := verdictPeer
+	verdict := verdictAccepted
 	switch knownDataID := n.knownPeers.dataIDOf(p); {
-	case p == nil && in.version <= m.version, p != nil && p.left && knownDataID != 0 && knownDataID != in.dataID:
-		verdict = verdictNoMember
+	case p == nil && in.membershipVersion <= m.version, p != nil && p.removed && knownDataID != 0 && knownDataID != in.dataID:
+		verdict = verdictNotMember
 	case p != nil && knownDataID != 0 && knownDataID != in.dataID:
 		verdict = verdictLostData
 	}
-	if err := in.answer(n.cfg.Secret, n.identity(), verdict); err != nil {
+	if err := in.finishHandshake(n.cfg.Secret, n.identity(), verdict); err != nil {
 		return false, err
 	}
 	if err := n.checkFutureVoter(in, m); err != nil {
 		return false, err
 	}
 	switch verdict {
-	case verdictNoMember:
+	case verdictNotMember:
 		return false, nil // the peer logs the reason
 	case verdictLostData:
 		return false, &lostDataError{in.id, ErrLostData}
@@ -124,14 +124,14 @@ func (n *Node) admit(in *inbound) (bool, error) {
 }
 
 // linkNonMember creates a link to a server that is not in this node's membership.
-func (n *Node) linkNonMember(in *inbound) {
+func (n *Node) linkNonMember(in *inboundConn) {
 	n.peersMu.Lock()
 	defer n.peersMu.Unlock()
 	in.nonMember = true
-	old, addrs := *n.links.Load(), n.addrs(Peer{ID: in.id, Addr: in.addr})
+	old, addrs := *n.links.Load(), n.dialAddrs(Peer{ID: in.id, Addr: in.addr})
 	if l := old[in.id]; l != nil {
-		if l.isNonMember(0) {
-			l.setPeer(addrs, in.version)
+		if l.isNonMemberNewerThan(0) {
+			l.setPeer(addrs, in.membershipVersion)
 		}
 		return
 	}
@@ -140,7 +140,7 @@ func (n *Node) linkNonMember(in *inbound) {
 		links[id] = l
 	}
 	l := n.startLink(in.id, addrs)
-	l.setPeer(addrs, in.version)
+	l.setPeer(addrs, in.membershipVersion)
 	links[in.id] = l
 	n.links.Store(&links)
 }
@@ -148,29 +148,29 @@ func (n *Node) linkNonMember(in *inbound) {
 // recordRemoval records that a peer has reported a membership version that excludes this node.
 func (n *Node) recordRemoval(version uint64) {
 	for {
-		old := n.removedIn.Load()
-		if version <= old || n.removedIn.CompareAndSwap(old, version) {
+		old := n.removedInVersion.Load()
+		if version <= old || n.removedInVersion.CompareAndSwap(old, version) {
 			break
 		}
 	}
 	wake(n.wakeLoop)
 }
 
-// isUnused reports whether this node still has only the bootstrap state of an initial member and has never
+// hasOnlyBootstrapState reports whether this node still has only the bootstrap state of an initial member and has never
 // voted.
-func (n *Node) isUnused() bool {
+func (n *Node) hasOnlyBootstrapState() bool {
 	st := n.status.Load()
-	return n.members.Load().version == 1 && n.lastAtStart <= 1 && st.Leader == 0 && st.Term <= 1
+	return n.members.Load().version == 1 && n.lastIndexAtStart <= 1 && st.Leader == 0 && st.Term <= 1
 }
 
 // isRemoved reports whether this node is no longer a member, according to its own log or to a peer. It then
 // has no leader and starts no election. A removed server normally keeps receiving the log until it is
 // stopped. If it restarts before the leader notices, it learns from its own log that it must wait to be
 // added.
-func (n *Node) isRemoved() bool { return n.leftBeforeStart || n.removalReported() }
+func (n *Node) isRemoved() bool { return n.removedBeforeStart || n.removalReported() }
 
 // removalReported reports whether a peer has reported a removal that this node has not applied.
-func (n *Node) removalReported() bool { return n.removedIn.Load() > n.members.Load().version }
+func (n *Node) removalReported() bool { return n.removedInVersion.Load() > n.members.Load().version }
 
 // tick advances the Raft clock, unless a peer has reported that this node was removed, because a removed node
 // cannot win an election.
@@ -181,8 +181,8 @@ func (n *Node) removalReported() bool { return n.removedIn.Load() > n.members.Lo
 func (n *Node) tick() {
 	switch {
 	case !n.removalReported():
-		n.rn.Tick()
-	case !n.leaderReachable(n.rn.BasicStatus().Lead):
-		_ = n.rn.ForgetLeader() // best effort; repeated on the next tick
+		n.rawNode.Tick()
+	case !n.leaderReachable(n.rawNode.BasicStatus().Lead):
+		_ = n.rawNode.ForgetLeader() // best effort; repeated on the next tick
 	}
 }

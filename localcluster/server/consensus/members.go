@@ -14,9 +14,9 @@ type member struct {
 	Peer
 	addedIndex uint64 // index of the entry that added it; 1 for initial members
 
-	// left is set for a server that was removed but is still running. It keeps its clients and receives the
+	// removed is set for a server that was removed but is still running. It keeps its clients and receives the
 	// log like an observer, so Observer is also set.
-	left bool
+	removed bool
 }
 
 // membership lists the servers that receive the replicated log.
@@ -33,15 +33,15 @@ const maxMembers = 1 << 10
 func (m *membership) all() []member {
 	all := slices.Clone(m.next)
 	for _, p := range m.current {
-		if find(m.next, p.ID) == nil {
+		if findMember(m.next, p.ID) == nil {
 			all = append(all, p)
 		}
 	}
 	return all
 }
 
-// find returns the member with an id, or nil.
-func find(ms []member, id uint64) *member {
+// findMember returns the member with an id, or nil.
+func findMember(ms []member, id uint64) *member {
 	if i := slices.IndexFunc(ms, func(m member) bool { return m.ID == id }); i >= 0 {
 		return &ms[i]
 	}
@@ -50,10 +50,10 @@ func find(ms []member, id uint64) *member {
 
 // member returns the present or future member with an id, or nil.
 func (m *membership) member(id uint64) *member {
-	if p := find(m.next, id); p != nil {
+	if p := findMember(m.next, id); p != nil {
 		return p
 	}
-	return find(m.current, id)
+	return findMember(m.current, id)
 }
 
 // roleNone is the role of a node that is not in the membership.
@@ -64,7 +64,7 @@ func (m *membership) role(id uint64, voterRole string) string {
 	switch p := m.member(id); {
 	case p == nil:
 		return roleNone
-	case p.left:
+	case p.removed:
 		return "follower" // Apache ZooKeeper reports a removed server as a follower
 	case p.Observer:
 		return "observer"
@@ -73,26 +73,26 @@ func (m *membership) role(id uint64, voterRole string) string {
 }
 
 // toPeers converts members to peers, omitting the servers that were removed but are still running.
-func peers(ms []member) []Peer {
+func toPeers(ms []member) []Peer {
 	ps := make([]Peer, 0, len(ms))
 	for _, m := range ms {
-		if !m.left {
+		if !m.removed {
 			ps = append(ps, m.Peer)
 		}
 	}
 	return ps
 }
 
-// members returns peers as members, ordered by id.
-func members(ps []Peer) []member {
+// toMembers returns peers as members, ordered by id.
+func toMembers(ps []Peer) []member {
 	ms := make([]member, len(ps))
 	for i, p := range ps {
 		ms[i].Peer = p
 	}
-	return sorted(ms)
+	return sortMembersByID(ms)
 }
 
-func sorted(ms []member) []member {
+func sortMembersByID(ms []member) []member {
 	slices.SortFunc(ms, func(a, b member) int { return int(a.ID) - int(b.ID) })
 	return ms
 }
@@ -102,7 +102,7 @@ func sorted(ms []member) []member {
 func setAddedIndex(ms, old []member, index uint64) []member {
 	for i := range ms {
 		ms[i].addedIndex = index
-		if o := find(old, ms[i].ID); o != nil {
+		if o := findMember(old, ms[i].ID); o != nil {
 			ms[i].addedIndex = o.addedIndex
 		}
 	}
@@ -113,7 +113,7 @@ func setAddedIndex(ms, old []member, index uint64) []member {
 const (
 	roleVoter    byte = 0
 	roleObserver byte = 1
-	roleLeft     byte = 2
+	roleRemoved  byte = 2
 )
 
 func (m *membership) append(b []byte) []byte {
@@ -128,8 +128,8 @@ func appendMembers(b []byte, ms []member) []byte {
 		b = appendUints(b, m.ID, m.addedIndex)
 		role := roleVoter
 		switch {
-		case m.left:
-			role = roleLeft
+		case m.removed:
+			role = roleRemoved
 		case m.Observer:
 			role = roleObserver
 		}
@@ -142,11 +142,11 @@ func appendMembers(b []byte, ms []member) []byte {
 }
 
 // membership decodes the output of [membership.append].
-func (r *reader) membership() *membership {
+func (r *decoder) membership() *membership {
 	return &membership{version: r.uint(), current: r.members(), next: r.members()}
 }
 
-func (r *reader) members() []member {
+func (r *decoder) members() []member {
 	b := r.readBytes(4)
 	if b == nil {
 		return nil
@@ -160,7 +160,7 @@ func (r *reader) members() []member {
 	for range n {
 		m := member{Peer: Peer{ID: r.uint()}, addedIndex: r.uint()}
 		role := r.byte()
-		m.Observer, m.left = role != roleVoter, role == roleLeft
+		m.Observer, m.removed = role != roleVoter, role == roleRemoved
 		m.Addr = string(r.bytes())
 		m.Election = string(r.bytes())
 		m.Client = string(r.bytes())
@@ -172,9 +172,9 @@ func (r *reader) members() []member {
 	return ms
 }
 
-// splitState separates the membership from the machine's state in a snapshot.
-func splitState(data []byte) (*membership, []byte, error) {
-	r := reader{b: data}
+// splitSnapshotData separates the membership from the machine's state in a snapshot.
+func splitSnapshotData(data []byte) (*membership, []byte, error) {
+	r := decoder{b: data}
 	m := r.membership()
 	if r.truncated {
 		return nil, nil, fmt.Errorf("the snapshot has no members")
@@ -198,13 +198,13 @@ func (m *membership) confState() *pb.ConfState {
 
 // Members returns the members as of the last entry that this node has applied. The list is empty on a node that
 // waits to be added.
-func (n *Node) Members() []Peer { return peers(n.members.Load().current) }
+func (n *Node) Members() []Peer { return toPeers(n.members.Load().current) }
 
 // setMembers replaces the membership and adjusts the links.
 func (n *Node) setMembers(m *membership) {
-	me, was := m.member(n.cfg.ID), find(m.current, n.cfg.ID)
+	me, was := m.member(n.cfg.ID), findMember(m.current, n.cfg.ID)
 	votes := was != nil && !was.Observer // an outgoing voter keeps its vote until joint consensus completes
-	n.leftBeforeStart = me != nil && me.left && !votes && (n.leftBeforeStart || m.version <= n.lastAtStart)
+	n.removedBeforeStart = me != nil && me.removed && !votes && (n.removedBeforeStart || m.version <= n.lastIndexAtStart)
 	n.members.Store(m)
 	n.updateLinks()
 }
@@ -220,14 +220,14 @@ func (n *Node) applyMembers(x *pb.Entry) error {
 	if len(cc.Changes) == 0 {
 		m.current = old.next
 	}
-	r := reader{b: cc.Context}
+	r := decoder{b: cc.Context}
 	want := setAddedIndex(r.members(), old.current, x.GetIndex())
 	if r.truncated {
 		if len(cc.Changes) > 0 {
 			return fmt.Errorf("entry %d: cannot read the members", x.GetIndex())
 		}
 	}
-	n.log.conf = n.rn.ApplyConfChange(cc)
+	n.log.conf = n.rawNode.ApplyConfChange(cc)
 	switch {
 	case len(cc.Changes) == 0:
 	case len(n.log.conf.VotersOutgoing) > 0:
@@ -235,14 +235,14 @@ func (n *Node) applyMembers(x *pb.Entry) error {
 	default:
 		m.current = want
 	}
-	n.retryChangeIn = 0
+	n.ticksUntilChangeRetry = 0
 	if m.next != nil {
-		n.retryChangeIn = changeTicks
+		n.ticksUntilChangeRetry = memberChangeRetryTicks
 	}
 	n.setMembers(m)
 	if m.next == nil { // notify the machine before updateStatus tells a removed node that it has no leader
 		n.cfg.logf("members as of entry %d: %v", m.version, describeMembers(m.current))
-		n.cfg.Machine.Members(Entry{Index: x.GetIndex(), Term: x.GetTerm()}, peers(m.current))
+		n.cfg.Machine.Members(Entry{Index: x.GetIndex(), Term: x.GetTerm()}, toPeers(m.current))
 	}
 	n.updateStatus()
 	return nil
@@ -253,7 +253,7 @@ func describeMembers(ms []member) []string {
 	var s []string
 	for _, m := range ms {
 		switch {
-		case m.left:
+		case m.removed:
 			s = append(s, fmt.Sprint(m.ID, " (has left)"))
 		case m.Observer:
 			s = append(s, fmt.Sprint(m.ID, " (observer)"))

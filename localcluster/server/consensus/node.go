@@ -18,7 +18,7 @@ import (
 // Node is one member of the ensemble.
 type Node struct {
 	cfg          Config
-	rn           *raft.RawNode // owned by the Raft loop
+	rawNode      *raft.RawNode // owned by the Raft loop
 	log          *storage
 	disk         *disk
 	links        atomic.Pointer[map[uint64]*link] // by peer ID; copy-on-write
@@ -29,56 +29,56 @@ type Node struct {
 	wakeLoop     chan struct{}
 	wakeAppender chan struct{}
 
-	mu             sync.Mutex
-	inbox          []*pb.Message
-	batches        [][]byte // queued proposals; each batch becomes one log entry
-	lastBatchSize  int      // in bytes
-	broken         []uint64 // peers whose link broke since the last takeInputs
-	connected      []uint64 // peers whose link connected since the last takeInputs
-	snapshotSentTo []uint64 // peers to which a snapshot was sent
-	appends        []*pb.Message
-	transfer       uint64          // target of a requested leadership transfer, or 0
-	statusChanged  chan struct{}   // closed when the status changes
-	snapshot       *snapshotResult // result posted by a snapshot goroutine
-	marks          []snapshotMark  // new snapshots for the appender to record
+	mu                   sync.Mutex
+	inbox                []*pb.Message
+	batches              [][]byte // queued proposals; each batch becomes one log entry
+	lastBatchSize        int      // in bytes
+	disconnectedPeers    []uint64 // peers whose link broke since the last processInputs
+	connectedPeers       []uint64 // peers whose link connected since the last processInputs
+	snapshotSentTo       []uint64 // peers to which a snapshot was sent
+	pendingAppends       []*pb.Message
+	transferTarget       uint64          // target of a requested leadership transfer, or 0
+	statusChanged        chan struct{}   // closed when the status changes
+	snapshot             *snapshotResult // result posted by a snapshot goroutine
+	pendingSnapshotMarks []snapshotMark  // new snapshots for the appender to record
 
 	ticks               atomic.Int64                    // Raft ticks since the node started
 	faults              atomic.Pointer[map[uint64]Link] // simulated faults by peer; nil for none
 	peersMu             sync.Mutex                      // protects inbounds, and changes of links and faults
-	inbounds            map[*inbound]struct{}           // connections that peers have dialled
+	inbounds            map[*inboundConn]struct{}       // connections that peers have dialled
 	members             atomic.Pointer[membership]
 	knownPeers          *knownPeers
 	futureVoters        futureVoters
 	refusals            socket.Refusals
-	removedIn           atomic.Uint64 // membership version that excludes this node, as reported by a peer
-	returning           atomic.Bool   // this node is rejoining after losing its data
+	removedInVersion    atomic.Uint64 // membership version that excludes this node, as reported by a peer
+	rejoining           atomic.Bool   // this node is rejoining after losing its data
 	loggedBootstrapVote atomic.Bool   // rejectsBootstrapVote has already logged its message
-	lastAtStart         uint64        // index of the last log entry at startup
-	leftBeforeStart     bool          // this node was removed before it was started; owned by the loop
+	lastIndexAtStart    uint64        // index of the last log entry at startup
+	removedBeforeStart  bool          // this node was removed before it was started; owned by the loop
 
-	failed  chan struct{}
-	failErr error
-	once    sync.Once
+	failed   chan struct{}
+	failErr  error
+	failOnce sync.Once
 
-	acked ack // last acknowledgement sent; owned by the appender
+	lastAck ack // last acknowledgement sent; owned by the appender
 
 	earlyElectionStart     time.Time // see campaignEarly; the Raft loop owns this and all following fields
-	campaigns              int       // earlyElectionIntervals counted towards the next campaign; negative while waiting for votes
+	campaignIntervals      int       // earlyElectionIntervals counted towards the next campaign; negative while waiting for votes
 	campaignTerm           uint64    // term at the last early election
-	voteWait               int       // number of earlyElectionIntervals to wait for votes; doubles with each term
-	snapshotUnderWay       bool      // a snapshot is being written or read
+	voteWaitIntervals      int       // number of earlyElectionIntervals to wait for votes; doubles with each term
+	snapshotInProgress     bool      // a snapshot is being written or read
 	snapshotWanted         bool      // a follower needs a snapshot
 	applied                uint64
 	appliedTerm            uint64
-	bytesSinceSnapshot     int64                // bytes logged since the last snapshot
-	proposalsSinceSnapshot uint64               // proposals applied since the last snapshot
-	hadLeader              bool                 // a leader has been known, and its process has not exited
-	leaderDied             bool                 // the last leader's process has exited
-	leaderLostAt           int64                // tick at which the leader was lost, or -1 while there is a leader
-	leaderHeardAt          int64                // tick of the last message from a leader
-	snapSize               int64                // size in bytes of the last snapshot that this node wrote
-	retryChangeIn          int                  // ticks until a change of members is proposed again
-	newVoters              map[uint64]*newVoter // progress of the new voters that the leader waits for
+	bytesSinceSnapshot     int64                     // bytes logged since the last snapshot
+	proposalsSinceSnapshot uint64                    // proposals applied since the last snapshot
+	hadLeader              bool                      // a leader has been known, and its process has not exited
+	leaderDied             bool                      // the last leader's process has exited
+	leaderLostAt           int64                     // tick at which the leader was lost, or -1 while there is a leader
+	leaderHeardAt          int64                     // tick of the last message from a leader
+	lastSnapshotSize       int64                     // size in bytes of the last snapshot that this node wrote
+	ticksUntilChangeRetry  int                       // ticks until a change of members is proposed again
+	newVoters              map[uint64]*voterProgress // progress of the new voters that the leader waits for
 }
 
 // ack is an acknowledgement that a follower has sent to the leader.
@@ -100,12 +100,12 @@ func Start(cfg Config) (n *Node, err error) {
 		return nil, err
 	}
 	n = &Node{
-		cfg: cfg, inbounds: make(map[*inbound]struct{}), wakeLoop: make(chan struct{}, 1), wakeAppender: make(chan struct{}, 1),
+		cfg: cfg, inbounds: make(map[*inboundConn]struct{}), wakeLoop: make(chan struct{}, 1), wakeAppender: make(chan struct{}, 1),
 		failed: make(chan struct{}), leaderLostAt: -1, statusChanged: make(chan struct{}), refusals: socket.Refusals{OnMessage: cfg.OnMessage},
 	}
-	if _, err := os.Stat(returningFile(cfg.Dir)); err == nil {
+	if _, err := os.Stat(rejoinMarkerFile(cfg.Dir)); err == nil {
 		cfg.Join = true // the node has lost its data before, and must not bootstrap even if it crashed before rejoining
-		n.returning.Store(true)
+		n.rejoining.Store(true)
 	}
 	d, st, err := openDisk(&cfg)
 	if err != nil {
@@ -122,9 +122,9 @@ func Start(cfg Config) (n *Node, err error) {
 		return nil, errors.Join(err, d.close())
 	}
 	n.disk, n.log = d, st
-	n.applied, n.appliedTerm = st.start.GetIndex(), st.start.GetTerm()
-	n.log.request = n.wantSnapshot
-	n.rn, err = raft.NewRawNode(&raft.Config{
+	n.applied, n.appliedTerm = st.startSnapshot.GetIndex(), st.startSnapshot.GetTerm()
+	n.log.requestSnapshot = n.requestSnapshot
+	n.rawNode, err = raft.NewRawNode(&raft.Config{
 		ID: cfg.ID, ElectionTick: electionTicks, HeartbeatTick: heartbeatTicks, Storage: st, Applied: n.applied, AsyncStorageWrites: true,
 		MaxSizePerMsg: maxBatch, MaxInflightMsgs: 256, CheckQuorum: true, PreVote: true, DisableProposalForwarding: true,
 		StepDownOnRemoval: true, Logger: raftLogger{cfg.logf},
@@ -136,7 +136,7 @@ func Start(cfg Config) (n *Node, err error) {
 	n.ctx, n.cancel = context.WithCancel(context.Background())
 	n.links.Store(&map[uint64]*link{})
 	n.SetLinks(cfg.Links)
-	n.lastAtStart, _ = st.LastIndex() // a log in memory never fails
+	n.lastIndexAtStart, _ = st.LastIndex() // a log in memory never fails
 	n.setMembers(st.members)
 	if n.applied <= 1 {
 		cfg.Machine.Members(Entry{Index: n.applied, Term: n.appliedTerm}, n.Members())
@@ -172,7 +172,7 @@ func (n *Node) Enqueue(payload []byte) error {
 	case st.Leader == 0:
 		return ErrNoLeader
 	case st.Leader == n.cfg.ID:
-		n.enqueue(payload)
+		n.addToBatch(payload)
 		return nil
 	}
 	l := n.link(st.Leader)
@@ -195,11 +195,11 @@ func (n *Node) Flush() {
 func (n *Node) link(peer uint64) *link { return (*n.links.Load())[peer] }
 
 // addToBatch queues a proposal on the leader. The Raft loop turns each batch into one log entry.
-func (n *Node) enqueue(payload []byte) {
+func (n *Node) addToBatch(payload []byte) {
 	n.mu.Lock()
 	last := len(n.batches) - 1
 	if last < 0 || len(n.batches[last])+len(payload) > maxBatch {
-		n.batches = append(n.batches, newBatch(max(len(payload), min(n.lastBatchSize, maxFirstBatch))))
+		n.batches = append(n.batches, newBatch(max(len(payload), min(n.lastBatchSize, maxBatchPrealloc))))
 		last++
 	}
 	n.batches[last] = appendPayload(n.batches[last], payload)
@@ -247,7 +247,7 @@ func (n *Node) Err() error {
 
 // fail stops the node because of an error.
 func (n *Node) fail(err error) {
-	n.once.Do(func() {
+	n.failOnce.Do(func() {
 		if errors.Is(err, ErrLostData) || errors.Is(err, ErrNotFirst) { // recoverable: the server may restart the node in join mode
 			n.cfg.logf("%v", err)
 		} else {

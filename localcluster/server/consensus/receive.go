@@ -38,7 +38,7 @@ func (n *Node) accept() {
 
 // receive performs the handshake on an incoming peer connection, and then handles its frames until it closes.
 func (n *Node) receive(nc net.Conn) {
-	defer closeOn(n.ctx.Done(), nc)()
+	defer closeWhenDone(n.ctx.Done(), nc)()
 	defer nc.Close()
 	in, err := acceptHandshake(nc, n.cfg.ID)
 	if err != nil {
@@ -46,7 +46,7 @@ func (n *Node) receive(nc net.Conn) {
 		return
 	}
 	defer n.registerInbound(in)()
-	if n.fault(in.id).cut() {
+	if n.fault(in.id).isCut() {
 		n.holdUntilHealed(in)
 		return
 	}
@@ -58,7 +58,7 @@ func (n *Node) receive(nc net.Conn) {
 	}
 	defer func() {
 		if l := n.link(in.id); l != nil {
-			l.leads.Store(false)
+			l.actedAsLeader.Store(false)
 		}
 	}()
 	br := bufio.NewReaderSize(socket.Reader(nc), 64<<10)
@@ -111,7 +111,7 @@ func (n *Node) handleFrame(from uint64, frame []byte) error {
 			return nil
 		}
 		if l != nil && isLeaderMessage(m) {
-			l.leads.Store(true)
+			l.actedAsLeader.Store(true)
 		}
 		n.mu.Lock()
 		n.inbox = append(n.inbox, m)
@@ -124,7 +124,7 @@ func (n *Node) handleFrame(from uint64, frame []byte) error {
 			return errors.New("a proposal without a term")
 		}
 		if st := n.status.Load(); st.Leader == n.cfg.ID && st.Term == binary.BigEndian.Uint64(body) {
-			n.enqueue(body[termLen:])
+			n.addToBatch(body[termLen:])
 			wake(n.wakeLoop)
 		}
 	case frameMessage:
@@ -169,8 +169,8 @@ func readFrame(r io.Reader, buf []byte) ([]byte, error) {
 	return buf, nil
 }
 
-// closeOn closes nc when done is closed. The returned function cancels that and waits for the goroutine.
-func closeOn(done <-chan struct{}, nc net.Conn) (stop func()) {
+// closeWhenDone closes nc when done is closed. The returned function cancels that and waits for the goroutine.
+func closeWhenDone(done <-chan struct{}, nc net.Conn) (stop func()) {
 	end, ended := make(chan struct{}), make(chan struct{})
 	go func() { // exits when done is closed or stop is called
 		defer close(ended)

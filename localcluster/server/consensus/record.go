@@ -13,10 +13,10 @@ import (
 // A write-ahead log record is a sequence of items, each prefixed with one of these type bytes. Integers are
 // little-endian.
 const (
-	itemHardState = 1 // term, vote, commit
-	itemEntry     = 2 // index, term, type (1 byte), length of the data (4 bytes), data
-	itemMark      = 3 // index, term, whether earlier entries are invalidated (1 byte), ConfState length (4 bytes), ConfState, members
-	itemDataID    = 4 // the data directory's random ID
+	itemHardState    = 1 // term, vote, commit
+	itemEntry        = 2 // index, term, type (1 byte), length of the data (4 bytes), data
+	itemSnapshotMark = 3 // index, term, whether earlier entries are invalidated (1 byte), ConfState length (4 bytes), ConfState, members
+	itemDataID       = 4 // the data directory's random ID
 )
 
 // snapshotMark is the log item that records the existence of a snapshot file.
@@ -24,7 +24,7 @@ type snapshotMark struct {
 	index, term uint64
 	conf        *pb.ConfState
 	members     *membership
-	replaces    bool // the snapshot came from the leader and invalidates the preceding log
+	replacesLog bool // the snapshot came from the leader and invalidates the preceding log
 }
 
 func (m snapshotMark) meta() *pb.SnapshotMetadata {
@@ -43,9 +43,9 @@ func appendEntry(b []byte, e *pb.Entry) []byte {
 }
 
 func appendMark(b []byte, m snapshotMark) []byte {
-	b = appendUints(append(b, itemMark), m.index, m.term)
+	b = appendUints(append(b, itemSnapshotMark), m.index, m.term)
 	replaces := byte(0)
-	if m.replaces {
+	if m.replacesLog {
 		replaces = 1
 	}
 	conf, err := proto.Marshal(m.conf)
@@ -65,22 +65,22 @@ func appendUints(b []byte, all ...uint64) []byte {
 
 // replayedLog is the state reconstructed by replaying the write-ahead log.
 type replayedLog struct {
-	dataID  uint64 // the data directory's random ID
-	hard    *pb.HardState
-	marks   []snapshotMark
-	entries []*pb.Entry // the entries after the second newest snapshot
+	dataID    uint64 // the data directory's random ID
+	hardState *pb.HardState
+	marks     []snapshotMark
+	entries   []*pb.Entry // the entries after the second newest snapshot
 }
 
-// read replays one record. It does not retain data.
-func (p *replayedLog) read(data []byte) error {
-	r := reader{b: data}
+// replayRecord replays one record. It does not retain data.
+func (p *replayedLog) replayRecord(data []byte) error {
+	r := decoder{b: data}
 	for len(r.b) > 0 && !r.truncated {
 		switch kind := r.byte(); kind {
 		case itemHardState:
 			term := r.uint()
 			vote := r.uint()
 			commit := r.uint()
-			p.hard = &pb.HardState{Term: &term, Vote: &vote, Commit: &commit}
+			p.hardState = &pb.HardState{Term: &term, Vote: &vote, Commit: &commit}
 		case itemEntry:
 			index := r.uint()
 			term := r.uint()
@@ -89,11 +89,11 @@ func (p *replayedLog) read(data []byte) error {
 			if r.truncated {
 				break
 			}
-			if err := p.add(e); err != nil {
+			if err := p.addEntry(e); err != nil {
 				return err
 			}
-		case itemMark:
-			m := snapshotMark{index: r.uint(), term: r.uint(), replaces: r.byte() == 1, conf: new(pb.ConfState)}
+		case itemSnapshotMark:
+			m := snapshotMark{index: r.uint(), term: r.uint(), replacesLog: r.byte() == 1, conf: new(pb.ConfState)}
 			err := proto.Unmarshal(r.bytes(), m.conf)
 			if m.members = r.membership(); err != nil || r.truncated {
 				return errors.Join(errors.New("cannot read a mark"), err)
@@ -113,7 +113,7 @@ func (p *replayedLog) read(data []byte) error {
 
 // addEntry appends an entry. If its index is already present, a new leader has overwritten the log from that
 // index on, so the old entry and all later entries are discarded.
-func (p *replayedLog) add(e *pb.Entry) error {
+func (p *replayedLog) addEntry(e *pb.Entry) error {
 	n := len(p.entries)
 	if n > 0 {
 		first, last := p.entries[0].GetIndex(), p.entries[n-1].GetIndex()
@@ -139,16 +139,16 @@ func (p *replayedLog) addMark(m snapshotMark) {
 		}
 	}
 	p.marks = append(p.marks, m)
-	if m.replaces {
+	if m.replacesLog {
 		p.entries = nil
 	}
 	if n := len(p.marks); n > 1 {
-		p.forget(p.marks[n-2].index)
+		p.dropEntriesThrough(p.marks[n-2].index)
 	}
 }
 
-// forget drops the entries up to an index.
-func (p *replayedLog) forget(index uint64) {
+// dropEntriesThrough drops the entries up to an index.
+func (p *replayedLog) dropEntriesThrough(index uint64) {
 	k := 0
 	for k < len(p.entries) && p.entries[k].GetIndex() <= index {
 		k++
@@ -157,8 +157,8 @@ func (p *replayedLog) forget(index uint64) {
 }
 
 // toStorage validates the replayed entries that follow snapshot m and returns them as Raft's in-memory log.
-func (p *replayedLog) storage(m snapshotMark) (*storage, error) {
-	p.forget(m.index)
+func (p *replayedLog) toStorage(m snapshotMark) (*storage, error) {
+	p.dropEntriesThrough(m.index)
 	last := m.index
 	if n := len(p.entries); n > 0 {
 		if first := p.entries[0].GetIndex(); first != m.index+1 {
@@ -166,22 +166,22 @@ func (p *replayedLog) storage(m snapshotMark) (*storage, error) {
 		}
 		last = p.entries[n-1].GetIndex()
 	}
-	if p.hard == nil {
+	if p.hardState == nil {
 		return nil, errors.New("the log has no term")
 	}
-	if commit := p.hard.GetCommit(); commit > last {
+	if commit := p.hardState.GetCommit(); commit > last {
 		return nil, fmt.Errorf("the log ends at entry %d, but entry %d was committed", last, commit)
 	}
-	if p.hard.GetCommit() < m.index {
-		p.hard.Commit = &m.index // a snapshot holds committed entries only
+	if p.hardState.GetCommit() < m.index {
+		p.hardState.Commit = &m.index // a snapshot holds committed entries only
 	}
-	st := &storage{MemoryStorage: raft.NewMemoryStorage(), start: m.meta(), conf: m.conf, members: m.members}
+	st := &storage{MemoryStorage: raft.NewMemoryStorage(), startSnapshot: m.meta(), conf: m.conf, members: m.members}
 	var err error
 	if m.index > 0 {
 		err = st.ApplySnapshot(&pb.Snapshot{Metadata: m.meta()})
 	}
 	if err == nil {
-		err = st.SetHardState(p.hard)
+		err = st.SetHardState(p.hardState)
 	}
 	if err == nil {
 		err = st.Append(p.entries)
@@ -189,14 +189,14 @@ func (p *replayedLog) storage(m snapshotMark) (*storage, error) {
 	return st, err
 }
 
-// reader decodes integers and byte strings from b. If it runs out of input, it sets truncated and returns
+// decoder decodes integers and byte strings from b. If it runs out of input, it sets truncated and returns
 // zero values.
-type reader struct {
+type decoder struct {
 	b         []byte
 	truncated bool
 }
 
-func (r *reader) readBytes(n int) []byte {
+func (r *decoder) readBytes(n int) []byte {
 	if n > len(r.b) {
 		r.truncated, r.b = true, nil
 		return nil
@@ -206,14 +206,14 @@ func (r *reader) readBytes(n int) []byte {
 	return b
 }
 
-func (r *reader) byte() byte {
+func (r *decoder) byte() byte {
 	if b := r.readBytes(1); b != nil {
 		return b[0]
 	}
 	return 0
 }
 
-func (r *reader) uint() uint64 {
+func (r *decoder) uint() uint64 {
 	if b := r.readBytes(8); b != nil {
 		return binary.LittleEndian.Uint64(b)
 	}
@@ -221,7 +221,7 @@ func (r *reader) uint() uint64 {
 }
 
 // bytes returns a copy of the next length-prefixed byte string.
-func (r *reader) bytes() []byte {
+func (r *decoder) bytes() []byte {
 	b := r.readBytes(4)
 	if b == nil {
 		return nil

@@ -17,7 +17,7 @@ func hardOf(term, vote, commit uint64) []byte {
 }
 
 func markOf(index, term uint64, replaces bool) []byte {
-	return appendMark(nil, snapshotMark{index: index, term: term, replaces: replaces, conf: &pb.ConfState{Voters: []uint64{1, 2, 3}}, members: &membership{version: index}})
+	return appendMark(nil, snapshotMark{index: index, term: term, replacesLog: replaces, conf: &pb.ConfState{Voters: []uint64{1, 2, 3}}, members: &membership{version: index}})
 }
 
 // TestRecordsAddUpToAState: replaying records gives the expected state.
@@ -48,7 +48,7 @@ func TestRecordsAddUpToAState(t *testing.T) {
 			var err error
 			for _, r := range c.records {
 				if err == nil {
-					err = p.read(r)
+					err = p.replayRecord(r)
 				}
 			}
 			if c.err != "" || err != nil {
@@ -64,7 +64,7 @@ func TestRecordsAddUpToAState(t *testing.T) {
 			for _, e := range p.entries {
 				entries = append(entries, fmt.Sprintf("%d:%d%s", e.GetIndex(), e.GetTerm(), e.Data))
 			}
-			if have := fmt.Sprint(p.hard.GetTerm(), p.hard.GetVote(), p.hard.GetCommit(), marks, entries); have != c.want {
+			if have := fmt.Sprint(p.hardState.GetTerm(), p.hardState.GetVote(), p.hardState.GetCommit(), marks, entries); have != c.want {
 				t.Errorf("%s\nwant %s", have, c.want)
 			}
 		})
@@ -92,11 +92,11 @@ func TestStorageRefusesWhatIsNotThere(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			var p replayedLog
 			for _, r := range c.records {
-				if err := p.read(r); err != nil {
+				if err := p.replayRecord(r); err != nil {
 					t.Fatal(err)
 				}
 			}
-			st, err := p.storage(c.from)
+			st, err := p.toStorage(c.from)
 			if c.err != "" || err != nil {
 				if err == nil || c.err == "" || !strings.Contains(err.Error(), c.err) {
 					t.Errorf("%v, want %q", err, c.err)

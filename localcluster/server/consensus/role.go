@@ -12,8 +12,8 @@ import (
 const (
 	earlyElectionTime     = 2 * time.Second
 	earlyElectionInterval = 5 * time.Millisecond
-	// voteRounds is the initial number of intervals for which a candidate waits for votes.
-	voteRounds = 8
+	// initialVoteWaitIntervals is the initial number of intervals for which a candidate waits for votes.
+	initialVoteWaitIntervals = 8
 )
 
 // campaignEarly starts an election as soon as a quorum is connected, without waiting for the election
@@ -28,15 +28,15 @@ func (n *Node) campaignEarly() {
 	if n.hadLeader || time.Since(n.earlyElectionStart) > earlyElectionTime {
 		return
 	}
-	if term := n.rn.BasicStatus().GetTerm(); term != n.campaignTerm {
-		n.campaignTerm, n.voteWait = term, max(2*n.voteWait, voteRounds)
-		n.campaigns = -n.voteWait
+	if term := n.rawNode.BasicStatus().GetTerm(); term != n.campaignTerm {
+		n.campaignTerm, n.voteWaitIntervals = term, max(2*n.voteWaitIntervals, initialVoteWaitIntervals)
+		n.campaignIntervals = -n.voteWaitIntervals
 	}
 	m := n.members.Load()
-	if me := find(m.current, n.cfg.ID); me == nil || me.Observer || m.next != nil || n.isRemoved() {
+	if me := findMember(m.current, n.cfg.ID); me == nil || me.Observer || m.next != nil || n.isRemoved() {
 		return
 	}
-	reach := 1
+	reachable := 1
 	rank := 0
 	voters := 0
 	for _, p := range m.current {
@@ -46,44 +46,44 @@ func (n *Node) campaignEarly() {
 		voters++
 		l := n.link(p.ID)
 		if l != nil && l.up.Load() {
-			reach++
+			reachable++
 		}
-		if p.ID < n.cfg.ID && !(n.leaderDied && l != nil && l.refused.Load()) {
+		if p.ID < n.cfg.ID && !(n.leaderDied && l != nil && l.dialRefused.Load()) {
 			rank++
 		}
 	}
-	if reach <= voters/2 {
-		n.campaigns = 0
+	if reachable <= voters/2 {
+		n.campaignIntervals = 0
 		return
 	}
-	n.campaigns++
-	if n.campaigns > 6*rank {
-		_ = n.rn.Campaign() // best effort; retried on the next call
+	n.campaignIntervals++
+	if n.campaignIntervals > 6*rank {
+		_ = n.rawNode.Campaign() // best effort; retried on the next call
 	}
 }
 
 // forgetDeadLeader forgets the leader if its process has exited, and reports whether it did so. The other
 // nodes detect the exit in the same way, and a node without a leader grants votes immediately.
 func (n *Node) forgetDeadLeader() bool {
-	s := n.rn.BasicStatus()
+	s := n.rawNode.BasicStatus()
 	l := n.link(s.Lead)
-	if s.Lead == raft.None || l == nil || !l.refused.Load() {
+	if s.Lead == raft.None || l == nil || !l.dialRefused.Load() {
 		return false
 	}
 	n.hadLeader, n.leaderDied = false, true
 	n.skipElectionTimeout()
-	return n.rn.ForgetLeader() == nil
+	return n.rawNode.ForgetLeader() == nil
 }
 
 // skipElectionTimeout allows early elections for earlyElectionTime.
 func (n *Node) skipElectionTimeout() {
-	n.earlyElectionStart, n.campaignTerm = time.Now(), n.rn.BasicStatus().GetTerm()
-	n.campaigns, n.voteWait = 0, 0
+	n.earlyElectionStart, n.campaignTerm = time.Now(), n.rawNode.BasicStatus().GetTerm()
+	n.campaignIntervals, n.voteWaitIntervals = 0, 0
 }
 
 // updateStatus publishes the leader, term and role. A leader that this node cannot reach does not count.
 func (n *Node) updateStatus() {
-	s := n.rn.BasicStatus()
+	s := n.rawNode.BasicStatus()
 	st := Status{ID: n.cfg.ID, Leader: s.Lead, Term: s.GetTerm(), Commit: s.GetCommit(), Applied: n.applied, Role: "follower"}
 	m := n.members.Load()
 	me := m.member(n.cfg.ID)
@@ -102,12 +102,12 @@ func (n *Node) updateStatus() {
 	if n.isRemoved() {
 		st.Role = roleNone
 	}
-	st.NoLeader = n.noLeader(st.Leader != 0, st.Role != roleNone)
-	n.publish(st)
+	st.NoLeader = n.isLeaderlessTooLong(st.Leader != 0, st.Role != roleNone)
+	n.publishStatus(st)
 }
 
-// noLeader reports whether the node has been without a leader for longer than an election takes.
-func (n *Node) noLeader(hasLeader, member bool) bool {
+// isLeaderlessTooLong reports whether the node has been without a leader for longer than an election takes.
+func (n *Node) isLeaderlessTooLong(hasLeader, member bool) bool {
 	now := n.ticks.Load()
 	switch {
 	case hasLeader:
@@ -146,12 +146,12 @@ func (n *Node) leaderReachable(leader uint64) bool {
 		return true
 	}
 	l := n.link(leader)
-	return l != nil && l.up.Load() && l.leads.Load() && n.ticks.Load()-l.lastFrameTick.Load() <= 2*electionTicks
+	return l != nil && l.up.Load() && l.actedAsLeader.Load() && n.ticks.Load()-l.lastFrameTick.Load() <= 2*electionTicks
 }
 
-// publish stores the status, and notifies the state machine if the leader, term, role or NoLeader has
+// publishStatus stores the status, and notifies the state machine if the leader, term, role or NoLeader has
 // changed.
-func (n *Node) publish(st Status) {
+func (n *Node) publishStatus(st Status) {
 	old := n.status.Load()
 	st.Adrift = st.NoLeader
 	n.status.Store(&st)
@@ -166,5 +166,5 @@ func (n *Node) publish(st Status) {
 		n.cfg.logf("%s, term %d, role here: %s", leader, st.Term, st.Role)
 	}
 	n.cfg.Machine.Changed(st)
-	n.wakeAll()
+	n.notifyStatusChanged()
 }

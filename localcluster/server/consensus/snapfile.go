@@ -20,9 +20,9 @@ import (
 // the machine's state. It is named after the index, in hexadecimal. It is valid only if the log contains a
 // snapshotMark for it.
 const (
-	snapMagic  = "zooctlS1"
-	snapHead   = len(snapMagic) + 8 + 16
-	snapSuffix = ".snap"
+	snapMagic      = "zooctlS1"
+	snapHeaderSize = len(snapMagic) + 8 + 16
+	snapSuffix     = ".snap"
 )
 
 func (d *disk) snapFile(index uint64) string {
@@ -32,7 +32,7 @@ func (d *disk) snapFile(index uint64) string {
 // saveSnapshot writes a snapshot file and returns its size in bytes. The mark must be appended to the log
 // only afterwards.
 func (d *disk) saveSnapshot(m snapshotMark, write func(io.Writer) error) (size int64, err error) {
-	err = atomicfile.ReplaceOwned(d.snapFile(m.index), func(f *os.File) error {
+	err = atomicfile.ReplaceSingleWriter(d.snapFile(m.index), func(f *os.File) error {
 		sum := crc32.New(castagnoli())
 		b := bufio.NewWriterSize(io.MultiWriter(f, sum), 64<<10)
 		_, err := f.Write(make([]byte, len(snapMagic)+8))
@@ -64,7 +64,7 @@ func (d *disk) loadSnapshot(m snapshotMark) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	if len(b) < snapHead || string(b[:len(snapMagic)]) != snapMagic {
+	if len(b) < snapHeaderSize || string(b[:len(snapMagic)]) != snapMagic {
 		return nil, fmt.Errorf("%s is not a snapshot", name)
 	}
 	rest := b[len(snapMagic)+8:]
@@ -84,7 +84,7 @@ func (d *disk) restore(cfg *Config, marks []snapshotMark) (snapshotMark, error) 
 		}
 		data, err := d.loadSnapshot(m)
 		if err == nil {
-			_, data, err = splitState(data)
+			_, data, err = splitSnapshotData(data)
 		}
 		if err == nil {
 			err = cfg.Machine.Restore(bytes.NewReader(data))
@@ -106,7 +106,7 @@ func (d *disk) dropSnapshots() error {
 		return err
 	}
 	for _, name := range names {
-		if name < d.snapFile(d.marks[0].index) {
+		if name < d.snapFile(d.snapshotMarks[0].index) {
 			if err := os.Remove(name); err != nil {
 				return err
 			}

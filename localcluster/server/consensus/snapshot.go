@@ -20,7 +20,7 @@ type snapshotResult struct {
 // complete, a snapshotMark is added to the write-ahead log. makeSnapshot runs on the Raft loop, so no entry
 // is being applied concurrently.
 func (n *Node) makeSnapshot() {
-	n.snapshotUnderWay = true
+	n.snapshotInProgress = true
 	n.bytesSinceSnapshot, n.proposalsSinceSnapshot = 0, 0
 	m := snapshotResult{snapshotMark: snapshotMark{index: n.applied, term: n.appliedTerm, conf: n.log.conf, members: n.members.Load()}}
 	write := n.cfg.Machine.Snapshot()
@@ -42,7 +42,7 @@ func (n *Node) makeSnapshot() {
 // readSnapshot loads a snapshot for a follower in the background. Snapshots are kept in memory only while a
 // follower needs them.
 func (n *Node) readSnapshot(m snapshotMark) {
-	n.snapshotUnderWay, n.snapshotWanted = true, false
+	n.snapshotInProgress, n.snapshotWanted = true, false
 	n.wg.Go(func() {
 		data, err := n.disk.loadSnapshot(m)
 		n.postSnapshotResult(&snapshotResult{snapshotMark: m, data: data, err: err})
@@ -59,16 +59,16 @@ func (n *Node) postSnapshotResult(m *snapshotResult) {
 
 // handleSnapshotResult processes a finished snapshot read or write. It runs on the Raft loop.
 func (n *Node) handleSnapshotResult(m *snapshotResult) {
-	n.snapshotUnderWay = false
+	n.snapshotInProgress = false
 	switch {
 	case m.err != nil:
 		n.fail(fmt.Errorf("snapshot: %w", m.err))
 	case m.data != nil:
-		n.log.offer(&pb.Snapshot{Data: m.data, Metadata: m.meta()})
+		n.log.setFollowerSnapshot(&pb.Snapshot{Data: m.data, Metadata: m.meta()})
 	default:
-		n.snapSize = m.size
+		n.lastSnapshotSize = m.size
 		n.mu.Lock()
-		n.marks = append(n.marks, m.snapshotMark)
+		n.pendingSnapshotMarks = append(n.pendingSnapshotMarks, m.snapshotMark)
 		n.mu.Unlock()
 		wake(n.wakeAppender)
 		if n.snapshotWanted {
@@ -79,9 +79,9 @@ func (n *Node) handleSnapshotResult(m *snapshotResult) {
 
 // requestSnapshot starts preparing a snapshot for a follower that needs entries that are no longer in memory.
 // It is called by storage.Snapshot, on the Raft loop.
-func (n *Node) wantSnapshot() {
+func (n *Node) requestSnapshot() {
 	n.snapshotWanted = true
-	if !n.snapshotUnderWay {
+	if !n.snapshotInProgress {
 		n.makeSnapshot()
 	}
 }

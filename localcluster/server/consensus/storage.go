@@ -9,27 +9,27 @@ import (
 	pb "go.etcd.io/raft/v3/raftpb"
 )
 
-// keepEntries is the minimum number of applied entries that are kept for slow followers, and maxEntries the
+// minRetainedEntries is the minimum number of applied entries that are kept for slow followers, and maxRetainedEntries the
 // maximum.
 const (
-	keepEntries = 64
-	maxEntries  = 20_000
+	minRetainedEntries = 64
+	maxRetainedEntries = 20_000
 )
 
 // storage is the in-memory tail of the log. A follower that needs older entries is sent a snapshot.
 type storage struct {
 	*raft.MemoryStorage
-	start   *pb.SnapshotMetadata // the snapshot from which the node started
-	conf    *pb.ConfState        // as of the last applied entry; owned by the loop
-	members *membership          // the membership in startSnapshot
-	request func()               // starts preparing a snapshot, which is later passed to setFollowerSnapshot
-	keep    int64
+	startSnapshot   *pb.SnapshotMetadata // the snapshot from which the node started
+	conf            *pb.ConfState        // as of the last applied entry; owned by the loop
+	members         *membership          // the membership in startSnapshot
+	requestSnapshot func()               // starts preparing a snapshot, which is later passed to setFollowerSnapshot
+	keepBytes       int64
 
-	bytesSinceTrim int64  // bytes applied since the last trim; owned by the loop
-	lastApplied    uint64 // index of the last applied entry at the last tick; owned by the loop
-	ticksAtRest    int    // ticks without a new applied entry; owned by the loop
-	mu             sync.Mutex
-	ready          *pb.Snapshot
+	bytesSinceTrim   int64  // bytes applied since the last trim; owned by the loop
+	lastApplied      uint64 // index of the last applied entry at the last tick; owned by the loop
+	ticksIdle        int    // ticks without a new applied entry; owned by the loop
+	mu               sync.Mutex
+	followerSnapshot *pb.Snapshot
 }
 
 // Snapshot returns a recent snapshot for a follower. If none is loaded, it requests one and tells Raft to
@@ -40,19 +40,19 @@ func (s *storage) Snapshot() (*pb.Snapshot, error) {
 		return nil, err
 	}
 	s.mu.Lock()
-	snap := s.ready
+	snap := s.followerSnapshot
 	s.mu.Unlock()
 	if snap != nil && snap.GetMetadata().GetIndex()+1 >= first {
 		return snap, nil
 	}
-	s.request()
+	s.requestSnapshot()
 	return nil, raft.ErrSnapshotTemporarilyUnavailable
 }
 
-// offer stores the snapshot that Raft sends to lagging followers. A nil snapshot frees the previous one.
-func (s *storage) offer(snap *pb.Snapshot) {
+// setFollowerSnapshot stores the snapshot that Raft sends to lagging followers. A nil snapshot frees the previous one.
+func (s *storage) setFollowerSnapshot(snap *pb.Snapshot) {
 	s.mu.Lock()
-	s.ready = snap
+	s.followerSnapshot = snap
 	s.mu.Unlock()
 }
 
@@ -61,35 +61,35 @@ func (s *storage) offer(snap *pb.Snapshot) {
 func (s *storage) trim(applied uint64, size int64) {
 	s.bytesSinceTrim += size
 	first, err := s.FirstIndex()
-	if err != nil || applied < first+keepEntries || (s.bytesSinceTrim < s.keep && applied-first < maxEntries) {
+	if err != nil || applied < first+minRetainedEntries || (s.bytesSinceTrim < s.keepBytes && applied-first < maxRetainedEntries) {
 		return
 	}
 	s.bytesSinceTrim = 0
 	s.mu.Lock()
-	s.ready = nil // the cached snapshot may predate the remaining entries
+	s.followerSnapshot = nil // the cached snapshot may predate the remaining entries
 	s.mu.Unlock()
-	_ = s.Compact(applied - keepEntries) // never fails: the index is in range
+	_ = s.Compact(applied - minRetainedEntries) // never fails: the index is in range
 }
 
-// After restTicks without new entries, followers should have caught up, so the in-memory log is trimmed to
-// restBytes.
+// After idleTrimTicks without new entries, followers should have caught up, so the in-memory log is trimmed to
+// idleKeepBytes.
 const (
-	restTicks = 25
-	restBytes = 1 << 20
+	idleTrimTicks = 25
+	idleKeepBytes = 1 << 20
 )
 
-// trimAtRest drops most of the in-memory log once the node is idle. The Raft loop calls it on every tick.
-func (s *storage) trimAtRest(applied uint64) {
+// trimWhenIdle drops most of the in-memory log once the node is idle. The Raft loop calls it on every tick.
+func (s *storage) trimWhenIdle(applied uint64) {
 	if s.lastApplied != applied {
-		s.lastApplied, s.ticksAtRest = applied, 0
+		s.lastApplied, s.ticksIdle = applied, 0
 		return
 	}
-	s.ticksAtRest++
-	if s.ticksAtRest != restTicks || s.bytesSinceTrim < 2*restBytes {
+	s.ticksIdle++
+	if s.ticksIdle != idleTrimTicks || s.bytesSinceTrim < 2*idleKeepBytes {
 		return
 	}
 	first, err := s.FirstIndex()
-	if err != nil || applied < first+keepEntries {
+	if err != nil || applied < first+minRetainedEntries {
 		return
 	}
 	entries, err := s.Entries(first, applied+1, math.MaxUint64)
@@ -97,7 +97,7 @@ func (s *storage) trimAtRest(applied uint64) {
 		return
 	}
 	size, keep := 0, len(entries)-1
-	for ; keep > 0 && size < restBytes; keep-- {
+	for ; keep > 0 && size < idleKeepBytes; keep-- {
 		size += len(entries[keep].Data)
 	}
 	if keep > 0 && s.Compact(entries[keep].GetIndex()) == nil {

@@ -28,10 +28,10 @@ func (st *storage) storedMembers() StoredMembers {
 		if e.GetType() != pb.EntryConfChangeV2 || proto.Unmarshal(e.Data, change) != nil {
 			continue
 		}
-		r := reader{b: change.Context}
+		r := decoder{b: change.Context}
 		if ms := r.members(); !r.truncated {
-			return StoredMembers{peers(ms), true}
+			return StoredMembers{toPeers(ms), true}
 		}
 	}
-	return StoredMembers{peers(st.members.current), st.members.version > 1}
+	return StoredMembers{toPeers(st.members.current), st.members.version > 1}
 }

@@ -14,13 +14,13 @@ var ErrTransfer = errors.New("leadership was not transferred")
 // server does not become the leader, or the error of ctx.
 func (n *Node) TransferLeader(ctx context.Context, to uint64) error {
 	m := n.members.Load()
-	if p := find(m.current, to); p == nil || p.Observer {
+	if p := findMember(m.current, to); p == nil || p.Observer {
 		return fmt.Errorf("%w: server %d has no vote", ErrTransfer, to)
 	}
 	ctx, cancel := context.WithTimeout(ctx, n.cfg.Tick*transferTicks)
 	defer cancel()
 	n.requestTransfer(to)
-	err := n.await(ctx, func(st Status) bool { return st.Leader == to })
+	err := n.awaitStatus(ctx, func(st Status) bool { return st.Leader == to })
 	if errors.Is(err, context.DeadlineExceeded) {
 		return fmt.Errorf("%w: server %d did not become the leader in time", ErrTransfer, to)
 	}
@@ -43,7 +43,7 @@ func (n *Node) HandOver() {
 		n.requestTransfer(anyVoter)
 		// Use a short timeout and retry, because the chosen voter may have exited.
 		try, cancel := context.WithTimeout(ctx, n.cfg.Tick*handoverTicks)
-		_ = n.await(try, func(st Status) bool { return st.Leader != n.cfg.ID && st.Leader != 0 })
+		_ = n.awaitStatus(try, func(st Status) bool { return st.Leader != n.cfg.ID && st.Leader != 0 })
 		cancel()
 	}
 }
@@ -54,7 +54,7 @@ const handoverTicks = 3
 // requestTransfer asks the Raft loop to transfer leadership to the given server.
 func (n *Node) requestTransfer(to uint64) {
 	n.mu.Lock()
-	n.transfer = to
+	n.transferTarget = to
 	n.mu.Unlock()
 	wake(n.wakeLoop)
 }
@@ -66,11 +66,11 @@ func (n *Node) startTransfer(to uint64) {
 			return
 		}
 	}
-	n.rn.TransferLeader(to)
+	n.rawNode.TransferLeader(to)
 }
 
 // awaitStatus waits until ok returns true for the node's status, ctx is done, or the node stops.
-func (n *Node) await(ctx context.Context, ok func(Status) bool) error {
+func (n *Node) awaitStatus(ctx context.Context, ok func(Status) bool) error {
 	for {
 		n.mu.Lock()
 		changed := n.statusChanged
@@ -89,7 +89,7 @@ func (n *Node) await(ctx context.Context, ok func(Status) bool) error {
 }
 
 // notifyStatusChanged wakes all callers of awaitStatus.
-func (n *Node) wakeAll() {
+func (n *Node) notifyStatusChanged() {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	close(n.statusChanged)

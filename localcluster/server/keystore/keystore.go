@@ -23,16 +23,16 @@ type Store struct {
 }
 
 // Key returns the key in a store with its certificate chain.
-func Key(s Store) (tls.Certificate, error) { return keystore.Key(s.internal()) }
+func Key(s Store) (tls.Certificate, error) { return keystore.Key(s.toInternal()) }
 
 // Trusted returns the certificates in a store as a pool.
-func Trusted(s Store) (*x509.CertPool, error) { return keystore.Trusted(s.internal()) }
+func Trusted(s Store) (*x509.CertPool, error) { return keystore.Trusted(s.toInternal()) }
 
 // Certificates returns the trusted certificates in a store.
 func Certificates(s Store) ([]*x509.Certificate, error) {
-	return keystore.Certificates(s.internal())
+	return keystore.Certificates(s.toInternal())
 }
 
-func (s Store) internal() keystore.Store {
+func (s Store) toInternal() keystore.Store {
 	return keystore.Store{Name: s.Name, Type: s.Type, Password: s.Password, Data: s.Data}
 }

@@ -16,16 +16,16 @@ import (
 func TestBuckets(t *testing.T) {
 	last := -1
 	for n := int64(1); n > 0 && n < 1<<61; n += max(n/97, 1) {
-		b := bucket(n)
+		b := bucketIndex(n)
 		if b < last || b >= numBuckets {
 			t.Fatalf("%d is in bucket %d after %d", n, b, last)
 		}
 		last = b
-		if off := middle(b) - n; off*16 > n || -off*16 > n {
-			t.Fatalf("%d: the middle of its bucket is %d", n, middle(b))
+		if off := bucketMidpoint(b) - n; off*16 > n || -off*16 > n {
+			t.Fatalf("%d: the middle of its bucket is %d", n, bucketMidpoint(b))
 		}
 	}
-	if b := bucket(1<<63 - 1); b >= numBuckets {
+	if b := bucketIndex(1<<63 - 1); b >= numBuckets {
 		t.Fatalf("the longest duration is in bucket %d of %d", b, numBuckets)
 	}
 }

@@ -41,7 +41,7 @@ func NewRegistry(collect func() []Sample) *Registry {
 	r.set.RegisterMetricsWriter(func(w io.Writer) {
 		out := &writer{Writer: w}
 		for _, s := range collect() {
-			out.sample(s)
+			out.writeSample(s)
 		}
 	})
 	return r
@@ -58,28 +58,28 @@ func (r *Registry) Write(w io.Writer) {
 // writer formats samples, with one TYPE line before each run of samples that share a name.
 type writer struct {
 	io.Writer
-	last string // the name of the last sample
+	lastName string // the name of the last sample
 }
 
-func (w *writer) sample(s Sample) {
+func (w *writer) writeSample(s Sample) {
 	kind := map[Kind]string{Gauge: "gauge", Counter: "counter", Basic: "summary", Detailed: "summary"}[s.Kind]
-	if s.Name != w.last {
+	if s.Name != w.lastName {
 		fmt.Fprintf(w, "# TYPE %s %s\n", s.Name, kind)
-		w.last = s.Name
+		w.lastName = s.Name
 	}
 	switch {
 	case s.Digest != nil:
-		w.summary(s)
+		w.writeSummary(s)
 	case s.Key != "":
-		w.value(fmt.Sprintf("%s{key=%q}", s.Name, s.Key), s.Value)
+		w.writeValue(fmt.Sprintf("%s{key=%q}", s.Name, s.Key), s.Value)
 	default:
-		w.value(s.Name, s.Value)
+		w.writeValue(s.Name, s.Value)
 	}
 }
 
-// summary writes a summary in milliseconds, as Apache ZooKeeper does. The quantiles of an empty summary are
+// writeSummary writes a summary in milliseconds, as Apache ZooKeeper does. The quantiles of an empty summary are
 // NaN.
-func (w *writer) summary(s Sample) {
+func (w *writer) writeSummary(s Sample) {
 	quantiles := []float64{0.5}
 	if s.Kind == Detailed {
 		quantiles = []float64{0.5, 0.9, 0.99}
@@ -89,13 +89,13 @@ func (w *writer) summary(s Sample) {
 		if d, ok := s.Digest.Quantile(q); ok {
 			v = Millis(d)
 		}
-		w.value(fmt.Sprintf("%s{quantile=\"%g\"}", s.Name, q), v)
+		w.writeValue(fmt.Sprintf("%s{quantile=\"%g\"}", s.Name, q), v)
 	}
-	w.value(s.Name+"_count", float64(s.Digest.Count))
-	w.value(s.Name+"_sum", Millis(s.Digest.Sum))
+	w.writeValue(s.Name+"_count", float64(s.Digest.Count))
+	w.writeValue(s.Name+"_sum", Millis(s.Digest.Sum))
 }
 
-func (w *writer) value(name string, v float64) {
+func (w *writer) writeValue(name string, v float64) {
 	fmt.Fprintf(w, "%s %s\n", name, strconv.FormatFloat(v, 'f', -1, 64))
 }
 

@@ -6,11 +6,11 @@ import (
 	"time"
 )
 
-// The histogram is log-linear: a duration's highest set bit and the subBits bits below it select the bucket.
+// The histogram is log-linear: a duration's highest set bit and the subBucketBits bits below it select the bucket.
 // Quantiles therefore have a relative error of at most 1/16.
 const (
-	subBits    = 4
-	numBuckets = (63 - subBits + 1) << subBits
+	subBucketBits = 4
+	numBuckets    = (63 - subBucketBits + 1) << subBucketBits
 )
 
 // Summary is a histogram of the durations observed since the last Reset. The zero value is ready to use. It
@@ -21,29 +21,29 @@ type Summary struct {
 }
 
 // bucketIndex returns the index of the histogram bucket for a duration of n nanoseconds.
-func bucket(n int64) int {
+func bucketIndex(n int64) int {
 	u := uint64(n)
-	if u < 1<<subBits {
+	if u < 1<<subBucketBits {
 		return int(u)
 	}
-	shift := bits.Len64(u) - 1 - subBits
-	return shift<<subBits + int(u>>shift)
+	shift := bits.Len64(u) - 1 - subBucketBits
+	return shift<<subBucketBits + int(u>>shift)
 }
 
 // bucketMidpoint returns the midpoint of the range of bucket b, in nanoseconds.
-func middle(b int) int64 {
-	if b < 2<<subBits {
+func bucketMidpoint(b int) int64 {
+	if b < 2<<subBucketBits {
 		return int64(b)
 	}
-	shift := b>>subBits - 1
-	low := int64(b-shift<<subBits) << shift
+	shift := b>>subBucketBits - 1
+	low := int64(b-shift<<subBucketBits) << shift
 	return low + 1<<shift/2
 }
 
 // Observe adds a duration.
 func (s *Summary) Observe(d time.Duration) {
 	n := max(int64(d), 1)
-	s.buckets[bucket(n)].Add(1)
+	s.buckets[bucketIndex(n)].Add(1)
 	s.sum.Add(n)
 	for m := s.max.Load(); n > m && !s.max.CompareAndSwap(m, n); m = s.max.Load() {
 	}
@@ -96,7 +96,7 @@ func (d *Digest) Quantile(q float64) (time.Duration, bool) {
 	rank := int64(q * float64(d.Count))
 	for i, n := range d.buckets {
 		if rank -= n; rank < 0 {
-			return min(max(time.Duration(middle(i)), d.Min), d.Max), true
+			return min(max(time.Duration(bucketMidpoint(i)), d.Min), d.Max), true
 		}
 	}
 	return d.Max, true

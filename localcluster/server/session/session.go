@@ -17,16 +17,16 @@ import (
 // Touches are far more frequent than expiries, so the heap is updated lazily. Touch only changes a session's
 // deadline, at the cost of one map lookup. The heap position is corrected when the old deadline is reached.
 type Clock struct {
-	byID map[int64]*entry
-	due  queue
+	byID       map[int64]*entry
+	byDeadline deadlineHeap
 }
 
 type entry struct {
-	id        int64
-	timeout   time.Duration
-	deadline  time.Time // when it expires
-	queued    time.Time // sort key in the heap, never later than deadline
-	heapIndex int       // -1 after Expired has returned the session
+	id           int64
+	timeout      time.Duration
+	deadline     time.Time // when it expires
+	heapDeadline time.Time // sort key in the heap, never later than deadline
+	heapIndex    int       // -1 after Expired has returned the session
 }
 
 // NewClock returns a clock without sessions.
@@ -36,9 +36,9 @@ func NewClock() *Clock { return &Clock{byID: make(map[int64]*entry)} }
 func (c *Clock) Add(id int64, timeout time.Duration, now time.Time) {
 	c.Remove(id)
 	e := &entry{id: id, timeout: timeout, deadline: now.Add(timeout)}
-	e.queued = e.deadline
+	e.heapDeadline = e.deadline
 	c.byID[id] = e
-	heap.Push(&c.due, e)
+	heap.Push(&c.byDeadline, e)
 }
 
 // Touch restarts a session's timeout, even if Expired has already returned the session. It ignores unknown
@@ -52,8 +52,8 @@ func (c *Clock) Touch(id int64, now time.Time) {
 		e.deadline = d
 	}
 	if e.heapIndex < 0 {
-		e.queued = e.deadline
-		heap.Push(&c.due, e)
+		e.heapDeadline = e.deadline
+		heap.Push(&c.byDeadline, e)
 	}
 }
 
@@ -65,14 +65,14 @@ func (c *Clock) Remove(id int64) {
 	}
 	delete(c.byID, id)
 	if e.heapIndex >= 0 {
-		heap.Remove(&c.due, e.heapIndex)
+		heap.Remove(&c.byDeadline, e.heapIndex)
 	}
 }
 
 // Reset removes all sessions.
 func (c *Clock) Reset() {
 	clear(c.byID)
-	c.due = nil
+	c.byDeadline = nil
 }
 
 // Len returns the number of sessions.
@@ -82,14 +82,14 @@ func (c *Clock) Len() int { return len(c.byID) }
 // second time unless it is touched or added again.
 func (c *Clock) Expired(now time.Time) []int64 {
 	var ids []int64
-	for len(c.due) > 0 && !c.due[0].queued.After(now) {
-		e := c.due[0]
+	for len(c.byDeadline) > 0 && !c.byDeadline[0].heapDeadline.After(now) {
+		e := c.byDeadline[0]
 		if e.deadline.After(now) { // touched since it was queued
-			e.queued = e.deadline
-			heap.Fix(&c.due, 0)
+			e.heapDeadline = e.deadline
+			heap.Fix(&c.byDeadline, 0)
 			continue
 		}
-		heap.Pop(&c.due)
+		heap.Pop(&c.byDeadline)
 		ids = append(ids, e.id)
 	}
 	return ids
@@ -97,29 +97,29 @@ func (c *Clock) Expired(now time.Time) []int64 {
 
 // Next returns the earliest time at which Expired can return a session.
 func (c *Clock) Next() (time.Time, bool) {
-	if len(c.due) == 0 {
+	if len(c.byDeadline) == 0 {
 		return time.Time{}, false
 	}
-	return c.due[0].queued, true
+	return c.byDeadline[0].heapDeadline, true
 }
 
 // deadlineHeap is a min-heap of sessions, ordered by heapDeadline.
-type queue []*entry
+type deadlineHeap []*entry
 
-func (q queue) Len() int           { return len(q) }
-func (q queue) Less(i, j int) bool { return q[i].queued.Before(q[j].queued) }
-func (q queue) Swap(i, j int) {
+func (q deadlineHeap) Len() int           { return len(q) }
+func (q deadlineHeap) Less(i, j int) bool { return q[i].heapDeadline.Before(q[j].heapDeadline) }
+func (q deadlineHeap) Swap(i, j int) {
 	q[i], q[j] = q[j], q[i]
 	q[i].heapIndex, q[j].heapIndex = i, j
 }
 
-func (q *queue) Push(x any) {
+func (q *deadlineHeap) Push(x any) {
 	e := x.(*entry)
 	e.heapIndex = len(*q)
 	*q = append(*q, e)
 }
 
-func (q *queue) Pop() any {
+func (q *deadlineHeap) Pop() any {
 	old := *q
 	e := old[len(old)-1]
 	old[len(old)-1] = nil

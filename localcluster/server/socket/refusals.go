@@ -30,13 +30,13 @@ type Refusals struct {
 // Log logs that a connection from addr was refused because of err.
 func (r *Refusals) Log(addr net.Addr, err error) {
 	host, _, _ := net.SplitHostPort(addr.String()) // "" for an address without a port
-	if r.isNew(host+" "+err.Error(), time.Now()) {
+	if r.shouldLog(host+" "+err.Error(), time.Now()) {
 		callback.OrLogf(r.OnMessage, r.Logf)(fmt.Sprintf("connection from %v refused: %v", addr, err))
 	}
 }
 
-// isNew reports whether the rate limit allows logging reason, and records the time if so.
-func (r *Refusals) isNew(reason string, now time.Time) bool {
+// shouldLog reports whether the rate limit allows logging reason, and records the time if so.
+func (r *Refusals) shouldLog(reason string, now time.Time) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for old, at := range r.loggedAt {

@@ -40,13 +40,13 @@ func Reader(nc net.Conn) io.Reader {
 		return nc
 	}
 	r := &reader{rc: rc}
-	r.try = r.tryRead
+	r.tryReadFunc = r.tryRead
 	return r
 }
 
 type reader struct {
-	rc  syscall.RawConn
-	try func(fd uintptr) bool // r.tryRead, cached to avoid an allocation on each Read
+	rc          syscall.RawConn
+	tryReadFunc func(fd uintptr) bool // r.tryRead, cached to avoid an allocation on each Read
 
 	buf []byte // the buffer of the current Read
 	n   int    // number of bytes that tryRead stored in buf
@@ -58,7 +58,7 @@ func (r *reader) Read(b []byte) (int, error) {
 		return 0, nil
 	}
 	r.buf = b
-	err := r.rc.Read(r.try)
+	err := r.rc.Read(r.tryReadFunc)
 	r.buf = nil
 	switch {
 	case err != nil:

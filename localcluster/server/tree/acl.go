@@ -22,30 +22,30 @@ const (
 
 // aclTable interns ACLs with reference counting, because most znodes share a handful of ACLs.
 type aclTable struct {
-	ids  map[string]int32 // index into entries, keyed by the encoded ACL
-	all  []*Guard
-	free []int32 // unused indices in entries
+	ids     map[string]int32 // index into entries, keyed by the encoded ACL
+	entries []*Guard
+	free    []int32 // unused indices in entries
 }
 
 // Guard is a decoded ACL. The pointer remains valid after its znode is deleted, unlike the ACL's table index,
 // which may be reused.
 type Guard struct {
-	list   []wire.ACL
-	raw    string
-	anyone wire.Perm // permissions granted to world:anyone
-	refs   int       // reference count; see acquire, addRef and release
+	list       []wire.ACL
+	encoded    string
+	worldPerms wire.Perm // permissions granted to world:anyone
+	refs       int       // reference count; see acquire, addRef and release
 }
 
 // acquire interns an encoded ACL and returns its index, or false if the ACL is invalid. A successful call
 // adds a reference, which release removes.
 //
 // Entries with the "auth" scheme are expanded to the client's identities, which are encoded in who.
-func (a *aclTable) acquire(raw, who []byte, rules Rules) (int32, bool) {
-	if id, ok := a.ids[string(raw)]; ok {
-		a.all[id].refs++
+func (a *aclTable) acquire(encodedACL, who []byte, rules Rules) (int32, bool) {
+	if id, ok := a.ids[string(encodedACL)]; ok {
+		a.entries[id].refs++
 		return id, true
 	}
-	d := wire.NewDecoder(raw)
+	d := wire.NewDecoder(encodedACL)
 	list := make([]wire.ACL, d.Count(12))
 	for i := range list {
 		list[i].Decode(&d)
@@ -59,7 +59,7 @@ func (a *aclTable) acquire(raw, who []byte, rules Rules) (int32, bool) {
 	}
 	key := string(wire.AppendACLs(nil, list))
 	if id, ok := a.ids[key]; ok {
-		a.all[id].refs++
+		a.entries[id].refs++
 		return id, true
 	}
 	return a.add(key, list), true
@@ -67,50 +67,50 @@ func (a *aclTable) acquire(raw, who []byte, rules Rules) (int32, bool) {
 
 // add stores a new ACL with one reference and returns its index. key is the encoded form of list.
 func (a *aclTable) add(key string, list []wire.ACL) int32 {
-	id := int32(len(a.all))
+	id := int32(len(a.entries))
 	if k := len(a.free); k > 0 {
 		id, a.free = a.free[k-1], a.free[:k-1]
 	} else {
-		a.all = append(a.all, nil)
+		a.entries = append(a.entries, nil)
 	}
 	a.set(id, key, list)
-	a.all[id].refs = 1
+	a.entries[id].refs = 1
 	return id
 }
 
 func (a *aclTable) set(id int32, key string, list []wire.ACL) {
-	e := &Guard{list: list, raw: key}
+	e := &Guard{list: list, encoded: key}
 	for _, x := range list {
 		if x.Scheme == "world" {
-			e.anyone |= x.Perms
+			e.worldPerms |= x.Perms
 		}
 	}
 	if a.ids == nil {
 		a.ids = make(map[string]int32)
 	}
-	a.ids[key], a.all[id] = id, e
+	a.ids[key], a.entries[id] = id, e
 }
 
 // addRef adds a reference.
-func (a *aclTable) addRef(id int32) { a.all[id].refs++ }
+func (a *aclTable) addRef(id int32) { a.entries[id].refs++ }
 
 // String formats the ACL entries.
 func (e *Guard) String() string { return fmt.Sprint(e.list) }
 
 // release removes a reference.
 func (a *aclTable) release(id int32) {
-	e := a.all[id]
+	e := a.entries[id]
 	e.refs--
 	if e.refs > 0 {
 		return
 	}
-	delete(a.ids, e.raw)
-	a.all[id] = nil
+	delete(a.ids, e.encoded)
+	a.entries[id] = nil
 	a.free = append(a.free, id)
 }
 
 // ACL returns the znode's ACL. The caller must not modify it.
-func (t *Tree) ACL(n *Node) []wire.ACL { return t.acls.all[n.acl].list }
+func (t *Tree) ACL(n *Node) []wire.ACL { return t.acls.entries[n.acl].list }
 
 // Allowed reports whether a client has at least one of the permissions in perm on n. The who argument
 // contains the client's encoded [wire.Identities].
@@ -118,12 +118,12 @@ func (t *Tree) Allowed(n *Node, perm wire.Perm, who []byte) bool {
 	return t.aclOf(n).Permits(perm, who)
 }
 
-func (t *Tree) aclOf(n *Node) *Guard { return t.acls.all[n.acl] }
+func (t *Tree) aclOf(n *Node) *Guard { return t.acls.entries[n.acl] }
 
 // Permits reports whether this ACL grants a client at least one of the permissions in perm. The who argument
 // contains the client's encoded [wire.Identities].
 func (e *Guard) Permits(perm wire.Perm, who []byte) bool {
-	if e.anyone&perm != 0 {
+	if e.worldPerms&perm != 0 {
 		return true
 	}
 	var ids wire.Identities
@@ -136,7 +136,7 @@ func (e *Guard) Permits(perm wire.Perm, who []byte) bool {
 		return true
 	}
 	return slices.ContainsFunc(e.list, func(a wire.ACL) bool {
-		return a.Perms&perm != 0 && slices.ContainsFunc(ids, func(id wire.Identity) bool { return matches(a, id) })
+		return a.Perms&perm != 0 && slices.ContainsFunc(ids, func(id wire.Identity) bool { return aclEntryMatches(a, id) })
 	})
 }
 

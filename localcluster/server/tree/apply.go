@@ -64,13 +64,13 @@ func (t *Tree) Apply(txn *Txn, res *Result) {
 		t.createSession(txn, res)
 		return
 	case txn.Op == wire.OpAttach:
-		t.attach(txn, res)
+		t.attachSession(txn, res)
 		return
 	case txn.Op == wire.OpCloseSession && txn.Conn == 0:
-		t.expire(txn, res)
+		t.expireSession(txn, res)
 		return
 	case txn.Op == wire.OpDeleteContainer && txn.Conn == 0:
-		t.collect(txn, res)
+		t.deleteCollectable(txn, res)
 		return
 	case txn.Op == wire.OpReconfig && txn.Conn == 0:
 		t.abortReconfig(txn, res)
@@ -259,9 +259,9 @@ func (t *Tree) createSession(txn *Txn, res *Result) {
 	t.sessions[r.ID] = &session{Session: Session{ID: r.ID, Timeout: r.Timeout, Password: r.Password, Conn: txn.Conn}}
 }
 
-// attach moves a session to another connection if the password matches. It is idempotent. A session restored
+// attachSession moves a session to another connection if the password matches. It is idempotent. A session restored
 // from a snapshot without passwords cannot be resumed.
-func (t *Tree) attach(txn *Txn, res *Result) {
+func (t *Tree) attachSession(txn *Txn, res *Result) {
 	s := t.sessions[txn.Session]
 	if s == nil || s.Password == [wire.PasswordLen]byte{} || string(s.Password[:]) != string(txn.Body) {
 		res.Code = wire.CodeSessionExpired
@@ -276,7 +276,7 @@ func (t *Tree) attach(txn *Txn, res *Result) {
 
 // expireSession closes a session that has timed out. txn.Body identifies the connection that owned the
 // session when the expiry was proposed. If the client has reconnected since then, the session is kept.
-func (t *Tree) expire(txn *Txn, res *Result) {
+func (t *Tree) expireSession(txn *Txn, res *Result) {
 	s := t.sessions[txn.Session]
 	switch {
 	case len(txn.Body) != 8:

@@ -15,7 +15,7 @@ func (t *Tree) Sound() error {
 		switch {
 		case n.owner > 0:
 			eph++
-			if _, ok := t.sessions[n.owner].owned[n]; !ok {
+			if _, ok := t.sessions[n.owner].ephemerals[n]; !ok {
 				err = fmt.Errorf("%s is not in the list of its session", n.path)
 			}
 		case n.owner < 0:
@@ -32,10 +32,10 @@ func (t *Tree) Sound() error {
 		}
 	}
 	look(t.root)
-	if count != t.count || eph != t.ephCount || collected != len(t.collected) || size != t.dataSize {
-		return fmt.Errorf("there are %d znodes, %d ephemerals, %d to collect, %d bytes; the tables say %d, %d, %d, %d", count, eph, collected, size, t.count, t.ephCount, len(t.collected), t.dataSize)
+	if count != t.count || eph != t.ephemeralCount || collected != len(t.containersAndTTLs) || size != t.dataSize {
+		return fmt.Errorf("there are %d znodes, %d ephemerals, %d to collect, %d bytes; the tables say %d, %d, %d, %d", count, eph, collected, size, t.count, t.ephemeralCount, len(t.containersAndTTLs), t.dataSize)
 	}
-	for id, a := range t.acls.all {
+	for id, a := range t.acls.entries {
 		if a == nil {
 			if users[int32(id)] != 0 {
 				return fmt.Errorf("ACL %d is not there, but %d znodes have it", id, users[int32(id)])

@@ -66,22 +66,22 @@ func validACLEntry(a wire.ACL, rules Rules) bool {
 	case digestScheme: // user:hash; Apache ZooKeeper ignores trailing colons, because Java's String.split does
 		return strings.Count(strings.TrimRight(a.ID, ":"), ":") == 1
 	case "sasl":
-		return rules&RuleSASL != 0 && saslName(a.ID)
+		return rules&RuleSASL != 0 && isValidSASLName(a.ID)
 	case "x509":
 		return rules&RuleX509 != 0 && a.ID != ""
 	}
 	return false
 }
 
-// saslName reports whether id has the form of a Kerberos name, which servers require of every SASL id: a name
+// isValidSASLName reports whether id has the form of a Kerberos name, which servers require of every SASL id: a name
 // without @, or user[/host]@realm.
-func saslName(id string) bool {
+func isValidSASLName(id string) bool {
 	user, realm, full := strings.Cut(id, "@")
 	return !full || (strings.Count(user, "/") <= 1 && !strings.ContainsAny(realm, "@/"))
 }
 
-// matches reports whether an entry applies to an identity.
-func matches(a wire.ACL, id wire.Identity) bool {
+// aclEntryMatches reports whether an entry applies to an identity.
+func aclEntryMatches(a wire.ACL, id wire.Identity) bool {
 	if a.Scheme != id.Scheme {
 		return false
 	}

@@ -9,16 +9,16 @@ import (
 // Containers and TTL znodes are marked with special ephemeralOwner values, as in Apache ZooKeeper's on-disk
 // format. The top byte of a real session ID is a server ID.
 const (
-	container int64 = -1 << 63
-	ttlOwner  int64 = -1 << 56 // the low bits hold the TTL in milliseconds
-	maxTTL    int64 = 1<<40 - 1
+	containerOwner int64 = -1 << 63
+	ttlOwner       int64 = -1 << 56 // the low bits hold the TTL in milliseconds
+	maxTTL         int64 = 1<<40 - 1
 )
 
-// isCollected reports whether owner marks a container or TTL znode, which the leader garbage-collects.
-func isCollected(owner int64) bool { return owner == container || owner>>56 == -1 }
+// isContainerOrTTL reports whether owner marks a container or TTL znode, which the leader garbage-collects.
+func isContainerOrTTL(owner int64) bool { return owner == containerOwner || owner>>56 == -1 }
 
 // isEphemeralOwner reports whether owner is a session ID, which means that the znode is ephemeral.
-func isSession(owner int64) bool { return owner != 0 && !isCollected(owner) }
+func isEphemeralOwner(owner int64) bool { return owner != 0 && !isContainerOrTTL(owner) }
 
 // ownerForFlags validates the flags and TTL of a create request and returns the new znode's ephemeralOwner
 // value. The checks run in the same order as in Apache ZooKeeper, so that the error codes match.
@@ -37,7 +37,7 @@ func ownerForFlags(txn *Txn, op wire.Op, flags int32, ttl int64) (owner int64, c
 	case op == wire.OpCreateTTL:
 		return ttlOwner | ttl, wire.CodeOK
 	case op == wire.OpCreateContainer:
-		return container, wire.CodeOK
+		return containerOwner, wire.CodeOK
 	case flags == wire.FlagEphemeral || flags == wire.FlagEphemeral|wire.FlagSequential:
 		return txn.Session, wire.CodeOK
 	}
@@ -66,8 +66,8 @@ func multiCreateKind(op wire.Op, flags int32) (as wire.Op, ok bool) {
 	return op, true
 }
 
-// sequential reports whether flags ask for a sequence number.
-func sequential(flags int32) bool {
+// hasSequentialFlag reports whether flags ask for a sequence number.
+func hasSequentialFlag(flags int32) bool {
 	return flags == wire.FlagSequential || flags == wire.FlagEphemeral|wire.FlagSequential || flags == wire.FlagTTLSeq
 }
 
@@ -76,11 +76,11 @@ func sequential(flags int32) bool {
 // containers that never had a child and have been idle for longer than unused milliseconds.
 func (t *Tree) Collectable(now, unused int64) iter.Seq[*Node] {
 	return func(yield func(*Node) bool) {
-		for n := range t.collected {
+		for n := range t.containersAndTTLs {
 			idle := now - n.mtime
 			due := idle > n.owner&maxTTL
-			if n.owner == container {
-				due = n.creates > 0 || (unused > 0 && idle > unused)
+			if n.owner == containerOwner {
+				due = n.childrenCreated > 0 || (unused > 0 && idle > unused)
 			}
 			if due && len(n.children) == 0 && !yield(n) {
 				return
@@ -97,7 +97,7 @@ func (n *Node) Collect() []byte {
 
 // deleteCollectable applies a transaction built by [Node.Collect]. It deletes the empty container or expired
 // TTL znode, unless the znode has changed since then.
-func (t *Tree) collect(txn *Txn, res *Result) {
+func (t *Tree) deleteCollectable(txn *Txn, res *Result) {
 	d := wire.NewDecoder(txn.Body)
 	n := t.Node(d.String())
 	czxid := d.Int64()
@@ -106,7 +106,7 @@ func (t *Tree) collect(txn *Txn, res *Result) {
 	switch {
 	case d.Err() != nil:
 		res.Code = wire.CodeMarshallingError
-	case n == nil || !isCollected(n.owner) || n.czxid != czxid || n.mzxid != mzxid || n.pzxid != pzxid:
+	case n == nil || !isContainerOrTTL(n.owner) || n.czxid != czxid || n.mzxid != mzxid || n.pzxid != pzxid:
 		res.Code = wire.CodeBadVersion
 	case len(n.children) > 0:
 		res.Code = wire.CodeNotEmpty

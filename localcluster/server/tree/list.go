@@ -4,8 +4,8 @@ package tree
 func (t *Tree) AllEphemerals() map[int64][]string {
 	all := make(map[int64][]string)
 	for id, s := range t.sessions {
-		if len(s.owned) > 0 {
-			all[id] = s.paths("")
+		if len(s.ephemerals) > 0 {
+			all[id] = s.ephemeralPaths("")
 		}
 	}
 	return all

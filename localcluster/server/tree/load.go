@@ -18,7 +18,7 @@ var ErrSnapshot = errors.New("not an intact snapshot of a tree")
 // Load reads a snapshot and verifies its checksum and internal consistency. Memory is allocated in proportion
 // to the bytes actually read, not to the lengths that the input declares.
 func Load(r io.Reader) (*Tree, error) {
-	t := empty()
+	t := newEmptyTree()
 	l := loader{t: t, acls: make(map[int32]int32)}
 	var frame []byte
 	var crc uint32
@@ -36,21 +36,21 @@ func Load(r io.Reader) (*Tree, error) {
 		switch {
 		case first != (kind == recHead):
 		case kind == recHead:
-			ok = d.String() == magic && d.Int32() == version
+			ok = d.String() == snapshotMagic && d.Int32() == snapshotVersion
 			t.zxid = d.Int64()
 		case kind == recConfig:
 			ok = t.loadConfig(&d)
 		case kind == recSession:
 			ok = t.loadSession(&d)
 		case kind == recACL:
-			ok = l.acl(&d)
+			ok = l.readACL(&d)
 		case kind == recNode:
-			ok = l.node(&d)
+			ok = l.readNode(&d)
 		case kind == recEnd:
 			if uint32(d.Int32()) != crc || d.Err() != nil {
 				return nil, fmt.Errorf("%w: wrong checksum", ErrSnapshot)
 			}
-			if err := l.end(); err != nil {
+			if err := l.finish(); err != nil {
 				return nil, err
 			}
 			return t, nil
@@ -73,30 +73,30 @@ func (t *Tree) loadSession(d *wire.Decoder) bool {
 // loader rebuilds the tree from a snapshot. Znodes that changed while the snapshot was being written may
 // appear twice, or after their children.
 type loader struct {
-	t     *Tree
-	acls  map[int32]int32 // maps the snapshot's ACL indices to this tree's
-	early []*Node         // znodes that were read before their parents
+	t              *Tree
+	acls           map[int32]int32 // maps the snapshot's ACL indices to this tree's
+	awaitingParent []*Node         // znodes that were read before their parents
 }
 
 // readACL adds an ACL record to the tree's ACL table and reports whether the record is valid. The loader
 // holds a reference to the ACL until finish.
-func (l *loader) acl(d *wire.Decoder) bool {
+func (l *loader) readACL(d *wire.Decoder) bool {
 	id := d.Int32()
-	raw := string(d.Rest())
+	encodedACL := string(d.Rest())
 	list := make([]wire.ACL, d.Count(12))
 	for i := range list {
 		list[i].Decode(d)
 	}
 	_, duplicate := l.acls[id]
-	if _, twice := l.t.acls.ids[raw]; d.Err() != nil || len(list) == 0 || duplicate || twice {
+	if _, twice := l.t.acls.ids[encodedACL]; d.Err() != nil || len(list) == 0 || duplicate || twice {
 		return false
 	}
-	l.acls[id] = l.t.acls.add(raw, list)
+	l.acls[id] = l.t.acls.add(encodedACL, list)
 	return true
 }
 
-// node decodes a znode record and reports whether it is valid.
-func (l *loader) node(d *wire.Decoder) bool {
+// readNode decodes a znode record and reports whether it is valid.
+func (l *loader) readNode(d *wire.Decoder) bool {
 	t := l.t
 	n := &Node{path: d.String(), data: clone(d.Bytes())}
 	acl, known := l.acls[d.Int32()]
@@ -104,14 +104,14 @@ func (l *loader) node(d *wire.Decoder) bool {
 	for _, v := range [...]*int64{&n.czxid, &n.mzxid, &n.pzxid, &n.ctime, &n.mtime, &n.owner} {
 		*v = d.Int64()
 	}
-	for _, v := range [...]*int32{&n.version, &n.aversion, &n.creates} {
+	for _, v := range [...]*int32{&n.version, &n.aversion, &n.childrenCreated} {
 		*v = d.Int32()
 	}
-	if d.Err() != nil || !validPath(n.path) || !known || (isSession(n.owner) && t.sessions[n.owner] == nil) {
+	if d.Err() != nil || !validPath(n.path) || !known || (isEphemeralOwner(n.owner) && t.sessions[n.owner] == nil) {
 		return false
 	}
 	if n.path != "/" && t.Node(parent(n.path)) == nil {
-		l.early = append(l.early, n)
+		l.awaitingParent = append(l.awaitingParent, n)
 		return true
 	}
 	l.insert(n)
@@ -128,9 +128,9 @@ func (l *loader) insert(n *Node) {
 }
 
 // finish inserts the znodes that were read before their parents, and rebuilds the quota table.
-func (l *loader) end() error {
-	slices.SortStableFunc(l.early, func(a, b *Node) int { return strings.Compare(a.path, b.path) }) // a parent sorts before its children
-	for _, n := range l.early {
+func (l *loader) finish() error {
+	slices.SortStableFunc(l.awaitingParent, func(a, b *Node) int { return strings.Compare(a.path, b.path) }) // a parent sorts before its children
+	for _, n := range l.awaitingParent {
 		if l.t.Node(parent(n.path)) == nil {
 			return fmt.Errorf("%w: %q has no parent", ErrSnapshot, n.path)
 		}
@@ -142,6 +142,6 @@ func (l *loader) end() error {
 	for _, acl := range l.acls {
 		l.t.acls.release(acl) // drop the reference taken by readACL
 	}
-	l.t.findQuotas()
+	l.t.rebuildQuotaTable()
 	return nil
 }

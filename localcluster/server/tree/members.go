@@ -28,7 +28,7 @@ type Member struct {
 }
 
 // configLine returns the text that follows "server.N=" for this member in /zookeeper/config.
-func (m Member) line() string {
+func (m Member) configLine() string {
 	role := "participant"
 	election := m.Election
 	client := m.Client
@@ -52,17 +52,17 @@ func (m Member) line() string {
 func configData(ms []Member, version int64) []byte {
 	var b strings.Builder
 	for _, m := range ms {
-		fmt.Fprintf(&b, "server.%d=%s\n", m.ID, m.line())
+		fmt.Fprintf(&b, "server.%d=%s\n", m.ID, m.configLine())
 	}
 	fmt.Fprintf(&b, "version=%x", uint64(version))
 	return []byte(b.String())
 }
 
-// Errors in a reconfig request. Apache ZooKeeper reports most as BadArguments (errMembers), and unexpected
+// Errors in a reconfig request. Apache ZooKeeper reports most as BadArguments (errInvalidMembers), and unexpected
 // parser failures as MarshallingError (errParse).
 var (
-	errMembers = errors.New("bad arguments")
-	errParse   = errors.New("cannot be read")
+	errInvalidMembers = errors.New("bad arguments")
+	errParse          = errors.New("cannot be read")
 )
 
 // parseMember parses the value of "server.N=".
@@ -72,7 +72,7 @@ func parseMember(id uint64, value string) (Member, error) {
 	case errors.Is(err, serverline.ErrPortRange):
 		return Member{}, errParse
 	case err != nil, len(s.Peers) > 1: // Apache ZooKeeper refuses several addresses by default
-		return Member{}, errMembers
+		return Member{}, errInvalidMembers
 	}
 	peer := s.Peers[0]
 	m := Member{
@@ -107,13 +107,13 @@ func parseID(s string) (uint64, error) {
 	case err != nil:
 		return 0, errParse
 	case n < 1:
-		return 0, errMembers
+		return 0, errInvalidMembers
 	}
 	return uint64(n), nil
 }
 
 // allIDsSupported reports whether no member's ID exceeds maxMemberID.
-func isSupported(ms []Member) bool {
+func allIDsSupported(ms []Member) bool {
 	return !slices.ContainsFunc(ms, func(m Member) bool { return m.ID > maxMemberID })
 }
 
@@ -122,7 +122,7 @@ func isSupported(ms []Member) bool {
 const maxMemberID = 254
 
 // splitTrimmed splits s at sep, trims white space from each element, and drops empty elements.
-func split(s, sep string) []string {
+func splitTrimmed(s, sep string) []string {
 	all := strings.Split(s, sep)
 	for i := range all {
 		all[i] = strings.TrimSpace(all[i])
@@ -136,17 +136,17 @@ func applyIncremental(now []Member, joining, leaving string) ([]Member, error) {
 	without := func(id uint64) {
 		next = slices.DeleteFunc(next, func(m Member) bool { return m.ID == id })
 	}
-	for _, s := range split(leaving, ",") {
+	for _, s := range splitTrimmed(leaving, ",") {
 		id, err := strconv.ParseInt(s, 10, 64)
 		if err != nil {
 			return nil, errParse
 		}
 		without(uint64(id))
 	}
-	for _, s := range split(joining, ",") {
-		parts := split(s, "=")
+	for _, s := range splitTrimmed(joining, ",") {
+		parts := splitTrimmed(s, "=")
 		if len(parts) != 2 {
-			return nil, errMembers
+			return nil, errInvalidMembers
 		}
 		id, err := parseID(parts[0][strings.LastIndexByte(parts[0], '.')+1:])
 		if err != nil {
@@ -157,12 +157,12 @@ func applyIncremental(now []Member, joining, leaving string) ([]Member, error) {
 			return nil, err
 		}
 		if m.Client == "" {
-			return nil, errMembers // Apache ZooKeeper requires a client port for a joining server
+			return nil, errInvalidMembers // Apache ZooKeeper requires a client port for a joining server
 		}
 		without(id)
 		next = append(next, m)
 	}
-	return sorted(next), nil
+	return sortMembersByID(next), nil
 }
 
 // parseFullMembership parses the member list of a non-incremental reconfig: server.N lines separated by
@@ -173,14 +173,14 @@ func applyIncremental(now []Member, joining, leaving string) ([]Member, error) {
 // BadArguments.
 func parseFullMembership(s string, minVoters int) ([]Member, error) {
 	var next []Member
-	for _, prop := range split(strings.ReplaceAll(s, ",", "\n"), "\n") {
+	for _, prop := range splitTrimmed(strings.ReplaceAll(s, ",", "\n"), "\n") {
 		key, value, _ := strings.Cut(prop, "=")
 		key = strings.TrimSpace(key)
 		if key == "version" {
 			continue
 		}
 		if !strings.HasPrefix(key, serverline.Prefix) {
-			return nil, errMembers
+			return nil, errInvalidMembers
 		}
 		id, err := parseID(strings.TrimPrefix(key, serverline.Prefix))
 		if err != nil {
@@ -196,10 +196,10 @@ func parseFullMembership(s string, minVoters int) ([]Member, error) {
 	if n := countVoters(next); n < minVoters && (len(next) > n || minVoters == 1) {
 		return nil, errParse
 	}
-	return sorted(next), nil
+	return sortMembersByID(next), nil
 }
 
-func sorted(ms []Member) []Member {
+func sortMembersByID(ms []Member) []Member {
 	slices.SortFunc(ms, func(a, b Member) int { return cmp.Compare(a.ID, b.ID) })
 	return ms
 }
@@ -214,9 +214,9 @@ func countVoters(ms []Member) int {
 	return n
 }
 
-// sharesAddress reports whether two servers have the same address. As in Apache ZooKeeper, loopback and
+// hasDuplicateAddress reports whether two servers have the same address. As in Apache ZooKeeper, loopback and
 // wildcard addresses are ignored.
-func sharesAddress(ms []Member) bool {
+func hasDuplicateAddress(ms []Member) bool {
 	seen := make(map[string]uint64)
 	for _, m := range ms {
 		for _, a := range append([]string{m.Addr, m.Election}, strings.Split(m.Client, ";")...) {

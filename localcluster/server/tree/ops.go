@@ -13,13 +13,13 @@ import (
 // znode, an ephemeral parent, and quota.
 func (t *Tree) create(txn *Txn, op wire.Op, d *wire.Decoder, res *Result, out *wire.MultiResult) wire.Code {
 	path, data := d.String(), d.Bytes()
-	raw := d.Rest()
+	encodedACL := d.Rest()
 	for range d.Count(12) {
 		d.Int32()
 		d.Bytes()
 		d.Bytes()
 	}
-	raw = raw[:len(raw)-d.Len()]
+	encodedACL = encodedACL[:len(encodedACL)-d.Len()]
 	flags, ttl := d.Int32(), int64(-1)
 	if op == wire.OpCreateTTL {
 		ttl = d.Int64()
@@ -43,12 +43,12 @@ func (t *Tree) create(txn *Txn, op wire.Op, d *wire.Decoder, res *Result, out *w
 	case !strings.Contains(path, "/") || strings.Contains(path, "\x00"):
 		return wire.CodeBadArguments
 	}
-	acl, ok := t.acls.acquire(raw, txn.Who, txn.Rules)
+	acl, ok := t.acls.acquire(encodedACL, txn.Who, txn.Rules)
 	if !ok {
 		return wire.CodeInvalidACL
 	}
-	n := &Node{data: data, acl: acl, gen: t.gen, nodeMeta: nodeMeta{czxid: t.zxid, mzxid: t.zxid, pzxid: t.zxid, ctime: txn.Time, mtime: txn.Time, owner: owner}}
-	if code := t.createChecked(txn, n, path, sequential(flags), res); code != wire.CodeOK {
+	n := &Node{data: data, acl: acl, generation: t.snapshotGeneration, nodeMeta: nodeMeta{czxid: t.zxid, mzxid: t.zxid, pzxid: t.zxid, ctime: txn.Time, mtime: txn.Time, owner: owner}}
+	if code := t.createChecked(txn, n, path, hasSequentialFlag(flags), res); code != wire.CodeOK {
 		t.acls.release(acl)
 		return code
 	}
@@ -70,29 +70,29 @@ func (t *Tree) createChecked(txn *Txn, n *Node, path string, isSequential bool, 
 		return wire.CodeNoAuth
 	}
 	if isSequential {
-		path += formatSequence(p.creates)
+		path += formatSequence(p.childrenCreated)
 	}
 	switch {
 	case !validPath(path):
 		return wire.CodeBadArguments
 	case path == "/" || p.children[base(path)] != nil:
 		return wire.CodeNodeExists
-	case isSession(p.owner):
+	case isEphemeralOwner(p.owner):
 		return wire.CodeNoChildrenForEphemerals
 	case t.exceedsHardLimit(txn, path, int64(len(n.data)), 1, res):
 		return wire.CodeQuotaExceeded
 	}
 	n.path, n.data = path, clone(n.data)
-	t.save(p)
-	creates, pzxid := p.creates, p.pzxid
-	p.creates++
+	t.saveForSnapshots(p)
+	creates, pzxid := p.childrenCreated, p.pzxid
+	p.childrenCreated++
 	p.pzxid = t.zxid
 	t.insertChild(p, n)
 	if t.inMulti {
 		t.undo = append(t.undo, func() {
 			t.remove(n)
 			t.acls.release(n.acl)
-			p.creates, p.pzxid = creates, pzxid
+			p.childrenCreated, p.pzxid = creates, pzxid
 		})
 	}
 	return wire.CodeOK
@@ -101,7 +101,7 @@ func (t *Tree) createChecked(txn *Txn, n *Node, path string, isSequential bool, 
 // afterCreate updates quotas and reports the change after a znode was created.
 func (t *Tree) afterCreate(n *Node, res *Result) {
 	t.registerQuota(n)
-	t.charge(n.path, int64(len(n.data)), 1)
+	t.addQuotaUsage(n.path, int64(len(n.data)), 1)
 	res.Changes = append(res.Changes, Change{wire.EventNodeCreated, n.path, t.aclOf(n), t.aclOf(n.parent)})
 }
 
@@ -151,9 +151,9 @@ func (t *Tree) delete(txn *Txn, d *wire.Decoder, res *Result) wire.Code {
 
 // deleteNode removes a znode without children.
 func (t *Tree) deleteNode(n *Node, res *Result) {
-	p, gone := n.parent, t.aclOf(n)
-	t.save(n)
-	t.save(p)
+	p, deletedACL := n.parent, t.aclOf(n)
+	t.saveForSnapshots(n)
+	t.saveForSnapshots(p)
 	pzxid := p.pzxid
 	t.remove(n)
 	p.pzxid = t.zxid
@@ -167,8 +167,8 @@ func (t *Tree) deleteNode(n *Node, res *Result) {
 		t.acls.release(n.acl)
 	}
 	t.unregisterQuota(n)
-	t.charge(n.path, -int64(len(n.data)), -1)
-	res.Changes = append(res.Changes, Change{wire.EventNodeDeleted, n.path, gone, t.aclOf(p)})
+	t.addQuotaUsage(n.path, -int64(len(n.data)), -1)
+	res.Changes = append(res.Changes, Change{wire.EventNodeDeleted, n.path, deletedACL, t.aclOf(p)})
 }
 
 func (t *Tree) setData(txn *Txn, d *wire.Decoder, res *Result, out *wire.MultiResult) wire.Code {
@@ -193,7 +193,7 @@ func (t *Tree) setData(txn *Txn, d *wire.Decoder, res *Result, out *wire.MultiRe
 		return wire.CodeBadVersion
 	}
 	more -= int64(len(n.data))
-	t.save(n)
+	t.saveForSnapshots(n)
 	data, old := n.data, n.nodeMeta
 	t.dataSize += more
 	n.data = clone(r.Data)
@@ -208,7 +208,7 @@ func (t *Tree) setData(txn *Txn, d *wire.Decoder, res *Result, out *wire.MultiRe
 			n.mtime = old.mtime
 		})
 	}
-	t.charge(n.path, more, 0)
+	t.addQuotaUsage(n.path, more, 0)
 	res.Changes = append(res.Changes, Change{wire.EventNodeDataChanged, n.path, t.aclOf(n), t.aclOf(n)})
 	out.Stat = n.Stat()
 	return wire.CodeOK
@@ -217,13 +217,13 @@ func (t *Tree) setData(txn *Txn, d *wire.Decoder, res *Result, out *wire.MultiRe
 // setACL replaces a znode's ACL. It triggers no watches.
 func (t *Tree) setACL(txn *Txn, d *wire.Decoder, out *wire.MultiResult) wire.Code {
 	path := d.String()
-	raw := d.Rest()
+	encodedACL := d.Rest()
 	for range d.Count(12) {
 		d.Int32()
 		d.Bytes()
 		d.Bytes()
 	}
-	raw = raw[:len(raw)-d.Len()]
+	encodedACL = encodedACL[:len(encodedACL)-d.Len()]
 	version := d.Int32()
 	switch {
 	case d.Err() != nil:
@@ -231,7 +231,7 @@ func (t *Tree) setACL(txn *Txn, d *wire.Decoder, out *wire.MultiResult) wire.Cod
 	case !validPath(path):
 		return wire.CodeBadArguments
 	}
-	acl, ok := t.acls.acquire(raw, txn.Who, txn.Rules)
+	acl, ok := t.acls.acquire(encodedACL, txn.Who, txn.Rules)
 	if !ok {
 		return wire.CodeInvalidACL
 	}
@@ -248,7 +248,7 @@ func (t *Tree) setACL(txn *Txn, d *wire.Decoder, out *wire.MultiResult) wire.Cod
 		t.acls.release(acl)
 		return code
 	}
-	t.save(n)
+	t.saveForSnapshots(n)
 	t.acls.release(n.acl)
 	n.acl = acl
 	n.aversion++
@@ -281,8 +281,8 @@ func (t *Tree) checkVersion(txn *Txn, d *wire.Decoder) wire.Code {
 // result is deterministic.
 func (t *Tree) closeSession(txn *Txn, res *Result) {
 	s := t.sessions[txn.Session]
-	owned := make([]*Node, 0, len(s.owned))
-	for n := range s.owned {
+	owned := make([]*Node, 0, len(s.ephemerals))
+	for n := range s.ephemerals {
 		owned = append(owned, n)
 	}
 	slices.SortFunc(owned, func(a, b *Node) int { return strings.Compare(a.path, b.path) })

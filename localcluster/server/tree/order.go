@@ -29,8 +29,8 @@ type hashedChild struct {
 	bucket uint32
 }
 
-// fewChildren is the largest number of children for which a comparison sort is faster than byBucket.
-const fewChildren = 32
+// maxComparisonSortLen is the largest number of children for which a comparison sort is faster than sortByBucket.
+const maxComparisonSortLen = 32
 
 // Children returns the names of the children in the order in which Apache ZooKeeper lists them.
 func (n *Node) Children() iter.Seq[string] {
@@ -38,7 +38,7 @@ func (n *Node) Children() iter.Seq[string] {
 		if len(n.children) == 0 { // fast path, because most znodes in a recursive listing are leaves
 			return
 		}
-		var few [fewChildren]hashedChild // storage for small listings; it escapes to the heap, so it is declared after the fast path
+		var few [maxComparisonSortLen]hashedChild // storage for small listings; it escapes to the heap, so it is declared after the fast path
 		all := few[:0]
 		if len(n.children) > len(few) {
 			all = make([]hashedChild, 0, len(n.children))
@@ -48,13 +48,13 @@ func (n *Node) Children() iter.Seq[string] {
 			all = append(all, hashedChild{name, javaHash(name) & (buckets - 1)})
 		}
 		if len(all) > len(few) {
-			all = n.byBucket(all, buckets)
+			all = n.sortByBucket(all, buckets)
 		} else {
 			slices.SortFunc(all, func(a, b hashedChild) int {
 				if a.bucket != b.bucket {
 					return cmp.Compare(a.bucket, b.bucket)
 				}
-				return n.byAge(a, b)
+				return n.compareByAge(a, b)
 			})
 		}
 		for _, p := range all {
@@ -65,13 +65,13 @@ func (n *Node) Children() iter.Seq[string] {
 	}
 }
 
-// byAge orders two children in the same bucket: the older one comes first.
-func (n *Node) byAge(a, b hashedChild) int {
+// compareByAge orders two children in the same bucket: the older one comes first.
+func (n *Node) compareByAge(a, b hashedChild) int {
 	return cmp.Compare(n.children[a.name].siblingOrder, n.children[b.name].siblingOrder)
 }
 
-// byBucket orders children by bucket with a counting sort, and by age within each bucket.
-func (n *Node) byBucket(all []hashedChild, buckets uint32) []hashedChild {
+// sortByBucket orders children by bucket with a counting sort, and by age within each bucket.
+func (n *Node) sortByBucket(all []hashedChild, buckets uint32) []hashedChild {
 	next := make([]int32, buckets+1) // where the next child of each bucket goes
 	for _, p := range all {
 		next[p.bucket+1]++
@@ -90,7 +90,7 @@ func (n *Node) byBucket(all []hashedChild, buckets uint32) []hashedChild {
 			to++
 		}
 		if to > from+1 {
-			slices.SortFunc(sorted[from:to], n.byAge)
+			slices.SortFunc(sorted[from:to], n.compareByAge)
 		}
 		from = to
 	}

@@ -38,7 +38,7 @@ func (t quotaData) get(key string) int64 {
 	return -1
 }
 
-func (t quotaData) text() []byte {
+func (t quotaData) encode() []byte {
 	b := fmt.Appendf(nil, "count=%d,bytes=%d", t.get("count"), t.get("bytes"))
 	var more []string
 	for key := range t {
@@ -56,8 +56,8 @@ func (t quotaData) text() []byte {
 	return b
 }
 
-// quotaOf returns the nearest path at or above this one that has a quota, or "".
-func (t *Tree) quotaOf(path string) string {
+// nearestQuotaPath returns the nearest path at or above this one that has a quota, or "".
+func (t *Tree) nearestQuotaPath(path string) string {
 	if len(t.quotas) == 0 {
 		return ""
 	}
@@ -82,24 +82,24 @@ func quotaTarget(path, name string) string {
 // stats znode.
 func (t *Tree) registerQuota(n *Node) {
 	if p := quotaTarget(n.path, limitsName); p != "" {
-		t.updateQuotaUsage(func() { t.quotas[p] = struct{}{} })
+		t.runOrDeferQuotaUpdate(func() { t.quotas[p] = struct{}{} })
 	}
 	if p := quotaTarget(n.path, statsName); p != "" {
 		count, bytes := t.Node(p).subtreeSize()
-		t.updateQuotaUsage(func() { t.storeUsage(n, quotaData{"count": count, "bytes": bytes}) })
+		t.runOrDeferQuotaUpdate(func() { t.storeUsage(n, quotaData{"count": count, "bytes": bytes}) })
 	}
 }
 
 // unregisterQuota deactivates a quota if n is a deleted limits znode.
 func (t *Tree) unregisterQuota(n *Node) {
 	if p := quotaTarget(n.path, limitsName); p != "" {
-		t.updateQuotaUsage(func() { delete(t.quotas, p) })
+		t.runOrDeferQuotaUpdate(func() { delete(t.quotas, p) })
 	}
 }
 
-// updateQuotaUsage runs the quota update f. Within a multi, f is deferred until the multi succeeds, because
+// runOrDeferQuotaUpdate runs the quota update f. Within a multi, f is deferred until the multi succeeds, because
 // every operation is checked against the usage from before the multi.
-func (t *Tree) updateQuotaUsage(f func()) {
+func (t *Tree) runOrDeferQuotaUpdate(f func()) {
 	if t.inMulti {
 		t.quotaUpdates = append(t.quotaUpdates, f)
 		return
@@ -121,12 +121,12 @@ func (n *Node) subtreeSize() (count, bytes int64) {
 }
 
 // addQuotaUsage adds bytes and count, which may be negative, to the usage of the quota that covers path.
-func (t *Tree) charge(path string, bytes, count int64) {
+func (t *Tree) addQuotaUsage(path string, bytes, count int64) {
 	if len(t.quotas)+len(t.quotaUpdates) == 0 {
 		return
 	}
-	t.updateQuotaUsage(func() {
-		p := t.quotaOf(path)
+	t.runOrDeferQuotaUpdate(func() {
+		p := t.nearestQuotaPath(path)
 		if p == "" {
 			return
 		}
@@ -143,9 +143,9 @@ func (t *Tree) storeUsage(n *Node, now quotaData) {
 	if t.Node(n.path) != n { // deleted by the same multi
 		return
 	}
-	t.save(n)
+	t.saveForSnapshots(n)
 	old := len(n.data)
-	n.data = now.text()
+	n.data = now.encode()
 	t.dataSize += int64(len(n.data) - old)
 }
 
@@ -153,7 +153,7 @@ func (t *Tree) storeUsage(n *Node, now quotaData) {
 // because of a hard quota. If the exceeded limit is soft, or quotas are not enforced, it only stores a
 // warning in res.Over.
 func (t *Tree) exceedsHardLimit(txn *Txn, path string, bytes, count int64, res *Result) bool {
-	p := t.quotaOf(path)
+	p := t.nearestQuotaPath(path)
 	if p == "" {
 		return false
 	}
@@ -162,7 +162,7 @@ func (t *Tree) exceedsHardLimit(txn *Txn, path string, bytes, count int64, res *
 		return false
 	}
 	most, now := parseQuotaData(limits.data), parseQuotaData(stats.data)
-	beyond := func(what, hardKey string, more int64) bool {
+	exceeds := func(what, hardKey string, more int64) bool {
 		limit, hard := most.get(hardKey), true
 		if limit < 0 {
 			limit, hard = most.get(what), false
@@ -178,15 +178,15 @@ func (t *Tree) exceedsHardLimit(txn *Txn, path string, bytes, count int64, res *
 		res.Over = fmt.Sprintf("quota of %q exceeded: %s %d, %s limit %d", p, what, sum, kind, limit)
 		return hard && txn.Rules&RuleHardQuota != 0
 	}
-	refused := beyond("count", "countHardLimit", count) || beyond("bytes", "byteHardLimit", bytes)
+	refused := exceeds("count", "countHardLimit", count) || exceeds("bytes", "byteHardLimit", bytes)
 	if refused {
 		res.Refuser = p
 	}
 	return refused
 }
 
-// findQuotas builds the table of quotas from the tree.
-func (t *Tree) findQuotas() {
+// rebuildQuotaTable builds the table of quotas from the tree.
+func (t *Tree) rebuildQuotaTable() {
 	var visit func(n *Node)
 	visit = func(n *Node) {
 		if p := quotaTarget(n.path, limitsName); p != "" {

@@ -24,16 +24,16 @@ func (r ReconfigRules) Append(b []byte) []byte {
 
 // pendingReconfig is a reconfig that is under way.
 type pendingReconfig struct {
-	want    []Member
-	zxid    int64 // zxid of the reconfig request
-	time    int64
-	session int64 // session that is waiting for the reply
-	conn    uint64
+	targetMembers []Member
+	zxid          int64 // zxid of the reconfig request
+	time          int64
+	session       int64 // session that is waiting for the reply
+	conn          uint64
 }
 
-// firstVersion is the version of the initial configuration if reconfigEnabled is set. As in Apache ZooKeeper,
+// initialConfigVersion is the version of the initial configuration if reconfigEnabled is set. As in Apache ZooKeeper,
 // it is the first zxid of epoch 1. Without reconfigEnabled, the version is 0.
-const firstVersion = 1 << 32
+const initialConfigVersion = 1 << 32
 
 // SetMembers sets the initial members on a server without reconfigEnabled. See [Tree.Found].
 func (t *Tree) SetMembers(ms []Member) { t.Found(ms, false) }
@@ -41,7 +41,7 @@ func (t *Tree) SetMembers(ms []Member) { t.Found(ms, false) }
 // Found bootstraps (founds) the ensemble by setting its initial members. Call it before applying any
 // transaction. A standalone server has no members.
 func (t *Tree) Found(ms []Member, reconfigEnabled bool) {
-	t.members = sorted(slices.Clone(ms))
+	t.members = sortMembersByID(slices.Clone(ms))
 	n := t.Node(ConfigPath)
 	if n == nil || len(ms) == 0 {
 		return
@@ -49,7 +49,7 @@ func (t *Tree) Found(ms []Member, reconfigEnabled bool) {
 	// The initial version that clients see depends on this server's reconfigEnabled setting. It is not stored
 	// in t.configVersion, which must be identical on all servers.
 	if reconfigEnabled {
-		n.mzxid = firstVersion
+		n.mzxid = initialConfigVersion
 	}
 	data := configData(t.members, n.mzxid)
 	t.dataSize += int64(len(data) - len(n.data))
@@ -84,9 +84,9 @@ func (t *Tree) initConfigMtime(time int64) {
 	}
 }
 
-// isVersion reports whether v is the current configuration version.
-func (t *Tree) isVersion(v int64) bool {
-	return v == t.configVersion || (t.configVersion == 0 && v == firstVersion)
+// isCurrentConfigVersion reports whether v is the current configuration version.
+func (t *Tree) isCurrentConfigVersion(v int64) bool {
+	return v == t.configVersion || (t.configVersion == 0 && v == initialConfigVersion)
 }
 
 // Members returns the members as of the last reconfig.
@@ -96,7 +96,7 @@ func (t *Tree) Members() []Member { return t.members }
 // If none is pending, it returns the current members and 0.
 func (t *Tree) Target() (want []Member, zxid int64) {
 	if t.pending != nil {
-		return t.pending.want, t.pending.zxid
+		return t.pending.targetMembers, t.pending.zxid
 	}
 	return t.members, 0
 }
@@ -118,7 +118,7 @@ func (t *Tree) reconfig(txn *Txn, d *wire.Decoder, res *Result) wire.Code {
 		return wire.CodeUnimplemented
 	case t.pending != nil:
 		return wire.CodeReconfigInProgress
-	case r.Config != -1 && !t.isVersion(r.Config):
+	case r.Config != -1 && !t.isCurrentConfigVersion(r.Config):
 		return wire.CodeBadVersion
 	}
 	minVoters := 2
@@ -132,18 +132,18 @@ func (t *Tree) reconfig(txn *Txn, d *wire.Decoder, res *Result) wire.Code {
 	switch {
 	case errors.Is(err, errParse):
 		return wire.CodeMarshallingError
-	case err != nil || countVoters(want) < minVoters || (r.NewMembers == "" && sharesAddress(want)):
+	case err != nil || countVoters(want) < minVoters || (r.NewMembers == "" && hasDuplicateAddress(want)):
 		return wire.CodeBadArguments
 	case !t.txnAllowed(txn, n, wire.PermWrite):
 		return wire.CodeNoAuth
-	case !isSupported(want): // checked last, because Apache ZooKeeper has no such limit
+	case !allIDsSupported(want): // checked last, because Apache ZooKeeper has no such limit
 		return wire.CodeBadArguments
 	}
 	if slices.Equal(want, t.members) { // the Raft membership needs no change
 		t.updateConfigNode(want, txn.Time, res)
 		return wire.CodeOK
 	}
-	t.pending = &pendingReconfig{want: want, zxid: t.zxid, time: txn.Time, session: txn.Session, conn: txn.Conn}
+	t.pending = &pendingReconfig{targetMembers: want, zxid: t.zxid, time: txn.Time, session: txn.Session, conn: txn.Conn}
 	res.Pending = true
 	return wire.CodeOK
 }
@@ -154,11 +154,11 @@ func (t *Tree) reconfig(txn *Txn, d *wire.Decoder, res *Result) wire.Code {
 func (t *Tree) MembersAre(term uint64, now []Member, res *Result) (conn uint64) {
 	*res = Result{Zxid: t.zxid, Multi: res.Multi[:0], Changes: res.Changes[:0]}
 	p := t.pending
-	if p == nil || t.Node(ConfigPath) == nil || !slices.Equal(p.want, sorted(slices.Clone(now))) {
+	if p == nil || t.Node(ConfigPath) == nil || !slices.Equal(p.targetMembers, sortMembersByID(slices.Clone(now))) {
 		return 0
 	}
 	res.Zxid, t.pending = t.nextZxid(term), nil
-	t.updateConfigNode(p.want, p.time, res)
+	t.updateConfigNode(p.targetMembers, p.time, res)
 	return p.conn
 }
 
@@ -166,7 +166,7 @@ func (t *Tree) MembersAre(term uint64, now []Member, res *Result) (conn uint64) 
 // zxid as the configuration version.
 func (t *Tree) updateConfigNode(members []Member, time int64, res *Result) {
 	n := t.Node(ConfigPath)
-	t.save(n)
+	t.saveForSnapshots(n)
 	t.members, t.configVersion = members, t.zxid
 	data := configData(members, t.zxid)
 	t.dataSize += int64(len(data) - len(n.data))
@@ -215,7 +215,7 @@ func (t *Tree) appendConfig(b []byte) []byte {
 	if p == nil {
 		return wire.AppendBool(b, false)
 	}
-	b = appendMembers(wire.AppendBool(b, true), p.want)
+	b = appendMembers(wire.AppendBool(b, true), p.targetMembers)
 	b = wire.AppendInt64(wire.AppendInt64(b, p.zxid), p.time)
 	return wire.AppendInt64(wire.AppendInt64(b, p.session), int64(p.conn))
 }
@@ -223,7 +223,7 @@ func (t *Tree) appendConfig(b []byte) []byte {
 func (t *Tree) loadConfig(d *wire.Decoder) bool {
 	t.configVersion, t.members = d.Int64(), decodeMembers(d)
 	if d.Bool() {
-		t.pending = &pendingReconfig{want: decodeMembers(d), zxid: d.Int64(), time: d.Int64(), session: d.Int64(), conn: uint64(d.Int64())}
+		t.pending = &pendingReconfig{targetMembers: decodeMembers(d), zxid: d.Int64(), time: d.Int64(), session: d.Int64(), conn: uint64(d.Int64())}
 	}
 	return d.Err() == nil
 }

@@ -21,20 +21,20 @@ type Session struct {
 type session struct {
 	Session
 
-	owned map[*Node]struct{} // ephemeral znodes; nil until there is one
+	ephemerals map[*Node]struct{} // ephemeral znodes; nil until there is one
 }
 
-func (s *session) own(n *Node) {
-	if s.owned == nil {
-		s.owned = make(map[*Node]struct{})
+func (s *session) addEphemeral(n *Node) {
+	if s.ephemerals == nil {
+		s.ephemerals = make(map[*Node]struct{})
 	}
-	s.owned[n] = struct{}{}
+	s.ephemerals[n] = struct{}{}
 }
 
-// paths returns the paths of the session's ephemeral znodes that begin with prefix, sorted.
-func (s *session) paths(prefix string) []string {
+// ephemeralPaths returns the paths of the session's ephemeral znodes that begin with prefix, sorted.
+func (s *session) ephemeralPaths(prefix string) []string {
 	var all []string
-	for n := range s.owned {
+	for n := range s.ephemerals {
 		if strings.HasPrefix(n.path, prefix) {
 			all = append(all, n.path)
 		}
@@ -66,7 +66,7 @@ func (t *Tree) Sessions() iter.Seq[Session] {
 // not a path: "/a" matches "/ab" too.
 func (t *Tree) Ephemerals(id int64, prefix string) []string {
 	if s := t.sessions[id]; s != nil {
-		return s.paths(prefix)
+		return s.ephemeralPaths(prefix)
 	}
 	return nil
 }

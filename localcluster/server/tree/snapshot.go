@@ -11,8 +11,8 @@ import (
 )
 
 const (
-	magic   = "zooctl tree" // not advice: this text identifies the file format and is never shown
-	version = 3
+	snapshotMagic   = "zooctl tree" // not advice: this text identifies the file format and is never shown
+	snapshotVersion = 3
 	// maxRecord is the size limit for one snapshot record, in bytes. A znode's path and data must fit into
 	// one record.
 	maxRecord = 64 << 20
@@ -37,20 +37,20 @@ func castagnoli() *crc32.Table { return crc32.MakeTable(crc32.Castagnoli) } // h
 // Snapshot is a copy-on-write view of the tree at one point in time. Until it is written or closed, it
 // retains the old state of every znode that changes, so do not keep it open for long.
 type Snapshot struct {
-	t        *Tree
-	gen      uint64
-	zxid     int64
-	sessions []Session
-	acls     []indexedACL
-	config   []byte // members, encoded
-	saved    []savedNode
-	done     atomic.Bool
+	t          *Tree
+	generation uint64
+	zxid       int64
+	sessions   []Session
+	acls       []indexedACL
+	config     []byte // members, encoded
+	saved      []savedNode
+	done       atomic.Bool
 }
 
 // indexedACL is an encoded ACL and the table index by which znodes refer to it.
 type indexedACL struct {
-	id  int32
-	raw string
+	id      int32
+	encoded string
 }
 
 // savedNode is the state of a znode at the time of a snapshot.
@@ -64,17 +64,17 @@ type savedNode struct {
 // Snapshot captures the current tree. Its cost depends on the number of sessions and distinct ACLs, not on
 // the number of znodes.
 func (t *Tree) Snapshot() *Snapshot {
-	t.gen++
-	s := &Snapshot{t: t, gen: t.gen, zxid: t.zxid, sessions: make([]Session, 0, len(t.sessions)), config: t.appendConfig(nil)}
+	t.snapshotGeneration++
+	s := &Snapshot{t: t, generation: t.snapshotGeneration, zxid: t.zxid, sessions: make([]Session, 0, len(t.sessions)), config: t.appendConfig(nil)}
 	for _, sess := range t.sessions {
 		s.sessions = append(s.sessions, sess.Session)
 	}
-	for id, a := range t.acls.all {
+	for id, a := range t.acls.entries {
 		if a != nil {
-			s.acls = append(s.acls, indexedACL{int32(id), a.raw})
+			s.acls = append(s.acls, indexedACL{int32(id), a.encoded})
 		}
 	}
-	t.snaps = append(slices.DeleteFunc(t.snaps, func(s *Snapshot) bool { return s.done.Load() }), s)
+	t.openSnapshots = append(slices.DeleteFunc(t.openSnapshots, func(s *Snapshot) bool { return s.done.Load() }), s)
 	return s
 }
 
@@ -89,18 +89,18 @@ func (s *Snapshot) OmitPasswords() {
 // Close releases the snapshot. Any goroutine may call it at any time.
 func (s *Snapshot) Close() { s.done.Store(true) }
 
-// save implements copy-on-write and must be called before n is modified. It copies n's state into each open
+// saveForSnapshots implements copy-on-write and must be called before n is modified. It copies n's state into each open
 // snapshot taken since n last changed.
-func (t *Tree) save(n *Node) {
-	if n.gen == t.gen {
+func (t *Tree) saveForSnapshots(n *Node) {
+	if n.generation == t.snapshotGeneration {
 		return
 	}
-	for _, s := range t.snaps {
-		if n.gen < s.gen && !s.done.Load() {
+	for _, s := range t.openSnapshots {
+		if n.generation < s.generation && !s.done.Load() {
 			s.saved = append(s.saved, savedNode{n.path, n.data, n.acl, n.nodeMeta})
 		}
 	}
-	n.gen = t.gen
+	n.generation = t.snapshotGeneration
 }
 
 // WriteTo writes the snapshot to w and closes the snapshot. The caller must hold a lock that prevents changes
@@ -110,7 +110,7 @@ func (s *Snapshot) WriteTo(w io.Writer, yield func()) error {
 	defer s.Close()
 	out := &recordWriter{w: w}
 	out.begin(recHead)
-	out.b = wire.AppendInt32(wire.AppendString(out.b, magic), version)
+	out.b = wire.AppendInt32(wire.AppendString(out.b, snapshotMagic), snapshotVersion)
 	out.b = wire.AppendInt64(out.b, s.zxid)
 	out.end()
 	out.begin(recConfig)
@@ -124,12 +124,12 @@ func (s *Snapshot) WriteTo(w io.Writer, yield func()) error {
 	}
 	for _, a := range s.acls {
 		out.begin(recACL)
-		out.b = append(wire.AppendInt32(out.b, a.id), a.raw...)
+		out.b = append(wire.AppendInt32(out.b, a.id), a.encoded...)
 		out.end()
 	}
-	s.write(out, s.t.root, yield)
+	s.writeSubtree(out, s.t.root, yield)
 	for i := 0; i < len(s.saved); i++ { //nolint:intrange // s.saved can grow during yield
-		out.node(s.saved[i])
+		out.writeNode(s.saved[i])
 		out.yieldPeriodically(yield)
 	}
 	out.begin(recEnd)
@@ -141,14 +141,14 @@ func (s *Snapshot) WriteTo(w io.Writer, yield func()) error {
 // writeSubtree writes the znodes at and below n that are unchanged since the snapshot was taken. The tree may
 // change during yield. The old state of changed and deleted znodes is kept in s.saved, which WriteTo writes
 // afterwards.
-func (s *Snapshot) write(out *recordWriter, n *Node, yield func()) {
-	if n.gen < s.gen {
-		out.node(savedNode{n.path, n.data, n.acl, n.nodeMeta})
+func (s *Snapshot) writeSubtree(out *recordWriter, n *Node, yield func()) {
+	if n.generation < s.generation {
+		out.writeNode(savedNode{n.path, n.data, n.acl, n.nodeMeta})
 		out.yieldPeriodically(yield)
 	}
 	for name := range n.Children() { // loading the children in this order preserves their listing order
 		if child := n.children[name]; child != nil {
-			s.write(out, child, yield)
+			s.writeSubtree(out, child, yield)
 		}
 	}
 }
@@ -182,13 +182,13 @@ func (o *recordWriter) end() {
 	}
 }
 
-func (o *recordWriter) node(s savedNode) {
+func (o *recordWriter) writeNode(s savedNode) {
 	o.begin(recNode)
 	o.b = wire.AppendInt32(wire.AppendBytes(wire.AppendString(o.b, s.path), s.data), s.acl)
 	for _, v := range [...]int64{s.czxid, s.mzxid, s.pzxid, s.ctime, s.mtime, s.owner} {
 		o.b = wire.AppendInt64(o.b, v)
 	}
-	for _, v := range [...]int32{s.version, s.aversion, s.creates} {
+	for _, v := range [...]int32{s.version, s.aversion, s.childrenCreated} {
 		o.b = wire.AppendInt32(o.b, v)
 	}
 	o.end()

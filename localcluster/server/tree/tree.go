@@ -9,22 +9,22 @@ import (
 
 // Tree is the replicated state: znodes and sessions.
 type Tree struct {
-	root      *Node
-	count     int // number of znodes
-	sessions  map[int64]*session
-	collected map[*Node]struct{}  // containers and TTL znodes
-	quotas    map[string]struct{} // paths that have a quota
-	acls      aclTable
-	zxid      int64
-	dataSize  int64
-	ephCount  int
+	root              *Node
+	count             int // number of znodes
+	sessions          map[int64]*session
+	containersAndTTLs map[*Node]struct{}  // containers and TTL znodes
+	quotas            map[string]struct{} // paths that have a quota
+	acls              aclTable
+	zxid              int64
+	dataSize          int64
+	ephemeralCount    int
 
 	members       []Member         // ensemble members; empty on a standalone server
 	configVersion int64            // zxid of the last change of members, or 0
 	pending       *pendingReconfig // the reconfig that is under way, or nil
 
-	gen   uint64 // incremented by each snapshot, for copy-on-write
-	snaps []*Snapshot
+	snapshotGeneration uint64 // incremented by each snapshot, for copy-on-write
+	openSnapshots      []*Snapshot
 
 	inMulti       bool     // a multi is being applied
 	undo          []func() // undo log of the current multi
@@ -42,7 +42,7 @@ type Node struct {
 	parent   *Node            // nil for the root
 	children map[string]*Node // by name; nil until there is one
 	nodeMeta
-	gen           uint64 // the tree's snapshotGeneration when this znode last changed; see saveForSnapshots
+	generation    uint64 // the tree's snapshotGeneration when this znode last changed; see saveForSnapshots
 	acl           int32  // index in the table of ACLs
 	peakChildren  int32  // maximum number of children so far
 	childrenAdded int32  // number of children ever added
@@ -54,13 +54,13 @@ type nodeMeta struct {
 	czxid, mzxid, pzxid int64
 	ctime, mtime        int64
 	version, aversion   int32
-	creates             int32 // number of children ever created, which is the next sequence number
+	childrenCreated     int32 // number of children ever created, which is the next sequence number
 	owner               int64 // an ephemeral's session ID, a container or TTL marker (see kinds.go), or 0
 }
 
 // New returns the tree of a new ensemble: the root and the znodes below /zookeeper.
 func New() *Tree {
-	t := empty()
+	t := newEmptyTree()
 	world, _ := t.acls.acquire(wire.AppendACLs(nil, wire.WorldACL()), nil, 0)
 	readOnly, _ := t.acls.acquire(wire.AppendACLs(nil, []wire.ACL{{Perms: wire.PermRead, Scheme: "world", ID: "anyone"}}), nil, 0)
 	for _, path := range []string{"/", "/zookeeper", "/zookeeper/quota"} {
@@ -72,8 +72,8 @@ func New() *Tree {
 	return t
 }
 
-func empty() *Tree {
-	return &Tree{sessions: make(map[int64]*session), collected: make(map[*Node]struct{}), quotas: make(map[string]struct{})}
+func newEmptyTree() *Tree {
+	return &Tree{sessions: make(map[int64]*session), containersAndTTLs: make(map[*Node]struct{}), quotas: make(map[string]struct{})}
 }
 
 // insert adds n to the tree. Its parent must exist.
@@ -92,11 +92,11 @@ func (t *Tree) insertChild(p, n *Node) {
 	t.count++
 	t.dataSize += int64(len(n.path) + len(n.data))
 	switch {
-	case isSession(n.owner):
-		t.sessions[n.owner].own(n)
-		t.ephCount++
-	case isCollected(n.owner):
-		t.collected[n] = struct{}{}
+	case isEphemeralOwner(n.owner):
+		t.sessions[n.owner].addEphemeral(n)
+		t.ephemeralCount++
+	case isContainerOrTTL(n.owner):
+		t.containersAndTTLs[n] = struct{}{}
 	}
 	n.parent = p
 	p.addChild(n)
@@ -115,26 +115,26 @@ func (n *Node) addChild(child *Node) {
 	n.peakChildren = max(n.peakChildren, int32(len(n.children)))
 }
 
-// manyChildren is the peak size above which a children map is reallocated once it is mostly empty.
-const manyChildren = 1 << 10
+// shrinkMapThreshold is the peak size above which a children map is reallocated once it is mostly empty.
+const shrinkMapThreshold = 1 << 10
 
 // remove undoes insert.
 func (t *Tree) remove(n *Node) {
 	t.count--
 	t.dataSize -= int64(len(n.path) + len(n.data))
 	switch {
-	case isSession(n.owner):
-		delete(t.sessions[n.owner].owned, n)
-		t.ephCount--
-	case isCollected(n.owner):
-		delete(t.collected, n)
+	case isEphemeralOwner(n.owner):
+		delete(t.sessions[n.owner].ephemerals, n)
+		t.ephemeralCount--
+	case isContainerOrTTL(n.owner):
+		delete(t.containersAndTTLs, n)
 	}
 	p := n.parent
 	delete(p.children, base(n.path))
 	switch left := len(p.children); {
 	case left == 0:
 		p.children = nil
-	case p.peakChildren > manyChildren && left < int(p.peakChildren)/4: // a Go map never shrinks by itself
+	case p.peakChildren > shrinkMapThreshold && left < int(p.peakChildren)/4: // a Go map never shrinks by itself
 		p.children, p.peakChildren = maps.Clone(p.children), int32(left)
 	}
 }
@@ -166,7 +166,7 @@ func (t *Tree) NodeCount() int { return t.count + 1 }
 func (t *Tree) DataSize() int64 { return t.dataSize }
 
 // EphemeralCount returns the number of ephemeral znodes.
-func (t *Tree) EphemeralCount() int { return t.ephCount }
+func (t *Tree) EphemeralCount() int { return t.ephemeralCount }
 
 // Path returns the znode's path.
 func (n *Node) Path() string { return n.path }
@@ -192,12 +192,12 @@ func (n *Node) Descendants() int {
 // by one whenever a child is created or deleted, and EphemeralOwner is 0 for containers and TTL znodes.
 func (n *Node) Stat() wire.Stat {
 	owner := n.owner
-	if isCollected(owner) {
+	if isContainerOrTTL(owner) {
 		owner = 0
 	}
 	return wire.Stat{
 		Czxid: n.czxid, Mzxid: n.mzxid, Pzxid: n.pzxid, Ctime: n.ctime, Mtime: n.mtime,
-		Version: n.version, Cversion: 2*n.creates - int32(len(n.children)), Aversion: n.aversion,
+		Version: n.version, Cversion: 2*n.childrenCreated - int32(len(n.children)), Aversion: n.aversion,
 		EphemeralOwner: owner, DataLength: int32(len(n.data)), NumChildren: int32(len(n.children)),
 	}
 }

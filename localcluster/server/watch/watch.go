@@ -41,21 +41,21 @@ const (
 
 // Table holds the watches of watchers of type W.
 type Table[W comparable] struct {
-	mu        sync.Mutex
-	byPath    [numKinds]map[string]map[W]Mode
-	byWatcher map[W]map[key]struct{}
-	total     int
-	recursive int
+	mu             sync.Mutex
+	byPath         [numKinds]map[string]map[W]Mode
+	byWatcher      map[W]map[watchKey]struct{}
+	watchCount     int
+	recursiveCount int
 }
 
-type key struct {
+type watchKey struct {
 	kind Kind
 	path string
 }
 
 // New returns an empty table.
 func New[W comparable]() *Table[W] {
-	t := &Table[W]{byWatcher: make(map[W]map[key]struct{})}
+	t := &Table[W]{byWatcher: make(map[W]map[watchKey]struct{})}
 	for k := range t.byPath {
 		t.byPath[k] = make(map[string]map[W]Mode)
 	}
@@ -77,18 +77,18 @@ func (t *Table[W]) Add(k Kind, m Mode, path string, w W) {
 	}
 	ws[w] = had | m
 	if m&Recursive != 0 {
-		t.recursive++
+		t.recursiveCount++
 	}
 	if had != 0 {
 		return
 	}
 	keys := t.byWatcher[w]
 	if keys == nil {
-		keys = make(map[key]struct{})
+		keys = make(map[watchKey]struct{})
 		t.byWatcher[w] = keys
 	}
-	keys[key{k, path}] = struct{}{}
-	t.total++
+	keys[watchKey{k, path}] = struct{}{}
+	t.watchCount++
 }
 
 // Fire calls send for each watcher affected by a change to the znode at path, and removes the one-time
@@ -97,32 +97,32 @@ func (t *Table[W]) Add(k Kind, m Mode, path string, w W) {
 // Creating or changing a znode fires its data watches. Deleting a znode fires its data and child watches,
 // with a single event per watcher. A creation or deletion then fires the parent's child watches.
 func (t *Table[W]) Fire(typ wire.EventType, path string, send func(w W, typ wire.EventType, path string)) {
-	own := t.trigger(Data, path)
-	for _, w := range own {
+	dataWatchers := t.trigger(Data, path)
+	for _, w := range dataWatchers {
 		send(w, typ, path)
 	}
 	if typ == wire.EventNodeDataChanged {
 		return
 	}
 	if typ == wire.EventNodeDeleted {
-		others := t.trigger(Child, path)
-		if len(own) > 0 && len(others) > 0 {
-			notified := make(map[W]struct{}, len(own))
-			for _, w := range own {
+		childWatchers := t.trigger(Child, path)
+		if len(dataWatchers) > 0 && len(childWatchers) > 0 {
+			notified := make(map[W]struct{}, len(dataWatchers))
+			for _, w := range dataWatchers {
 				notified[w] = struct{}{}
 			}
-			others = slices.DeleteFunc(others, func(w W) bool { _, ok := notified[w]; return ok })
+			childWatchers = slices.DeleteFunc(childWatchers, func(w W) bool { _, ok := notified[w]; return ok })
 		}
-		for _, w := range others {
+		for _, w := range childWatchers {
 			send(w, typ, path)
 		}
 	}
 	if path == "/" {
 		return
 	}
-	above := parent(path)
-	for _, w := range t.trigger(Child, above) {
-		send(w, wire.EventNodeChildrenChanged, above)
+	parentPath := parent(path)
+	for _, w := range t.trigger(Child, parentPath) {
+		send(w, wire.EventNodeChildrenChanged, parentPath)
 	}
 }
 
@@ -138,10 +138,10 @@ func (t *Table[W]) trigger(k Kind, path string) []W {
 	for w, m := range ws {
 		all = append(all, w)
 		if m&Once != 0 {
-			t.removeModes(key{k, path}, w, Once)
+			t.removeModes(watchKey{k, path}, w, Once)
 		}
 	}
-	if k == Data && t.recursive > 0 {
+	if k == Data && t.recursiveCount > 0 {
 		all = t.appendRecursive(all, path)
 	}
 	return all
@@ -174,14 +174,14 @@ func (t *Table[W]) appendRecursive(all []W, path string) []W {
 }
 
 // removeModes removes modes of one watcher from one path, and reports whether any was set. The caller holds the lock.
-func (t *Table[W]) removeModes(at key, w W, m Mode) bool {
+func (t *Table[W]) removeModes(at watchKey, w W, m Mode) bool {
 	ws := t.byPath[at.kind][at.path]
 	had := ws[w]
 	if had&m == 0 {
 		return false
 	}
 	if had&m&Recursive != 0 {
-		t.recursive--
+		t.recursiveCount--
 	}
 	if left := had &^ m; left != 0 {
 		ws[w] = left
@@ -196,12 +196,12 @@ func (t *Table[W]) removeModes(at key, w W, m Mode) bool {
 	if len(keys) == 0 {
 		delete(t.byWatcher, w)
 	}
-	t.total--
+	t.watchCount--
 	return true
 }
 
-// modes returns the data and child watch modes that a checkWatches or removeWatches request refers to.
-func modes(typ wire.WatcherType) (data, child Mode) {
+// modesForType returns the data and child watch modes that a checkWatches or removeWatches request refers to.
+func modesForType(typ wire.WatcherType) (data, child Mode) {
 	switch typ {
 	case wire.WatcherChildren:
 		return 0, Once
@@ -219,16 +219,16 @@ func modes(typ wire.WatcherType) (data, child Mode) {
 func (t *Table[W]) Unwatch(typ wire.WatcherType, path string, w W) bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	data, child := modes(typ)
-	had := t.removeModes(key{Data, path}, w, data)
-	return t.removeModes(key{Child, path}, w, child) || had
+	data, child := modesForType(typ)
+	had := t.removeModes(watchKey{Data, path}, w, data)
+	return t.removeModes(watchKey{Child, path}, w, child) || had
 }
 
 // Watches reports whether w has watches of one type on a path.
 func (t *Table[W]) Watches(typ wire.WatcherType, path string, w W) bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	data, child := modes(typ)
+	data, child := modesForType(typ)
 	return t.byPath[Data][path][w]&data != 0 || t.byPath[Child][path][w]&child != 0
 }
 
@@ -251,5 +251,5 @@ func (t *Table[W]) Counts() (watchers, paths, watches int) {
 			paths++
 		}
 	}
-	return len(t.byWatcher), paths, t.total
+	return len(t.byWatcher), paths, t.watchCount
 }

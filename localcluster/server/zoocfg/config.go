@@ -126,18 +126,18 @@ func locationPrefix(file string, line int) string {
 
 // parser holds the state of one call to Parse.
 type parser struct {
-	in       Input
-	cfg      Config
-	lines    map[string]int // line number of each key in the file
-	warnings []Warning
-	stores   struct{ key, trust string } // paths of the password files for the key store and trust store
-	jaas     string
-	sasl     string // name of the JAAS section that lists the SASL users
-	fips     bool   // fips-mode=true
-	sessions struct{ min, max int }
-	clientAt struct{ host, secureHost string }
-	ports    struct{ client, secure int } // -1 where not set
-	metrics  struct {
+	in              Input
+	cfg             Config
+	lineByKey       map[string]int // line number of each key in the file
+	warnings        []Warning
+	passwordFiles   struct{ key, trust string } // paths of the password files for the key store and trust store
+	jaasFile        string
+	jaasSection     string // name of the JAAS section that lists the SASL users
+	fips            bool   // fips-mode=true
+	sessionTimeouts struct{ min, max int }
+	clientHosts     struct{ host, secureHost string }
+	ports           struct{ client, secure int } // -1 where not set
+	metrics         struct {
 		class, host string
 		port        int
 	}
@@ -147,8 +147,8 @@ type parser struct {
 
 // Parse parses a configuration. Any error is an [*Error], including a failure of in.Read.
 func Parse(in Input) (*Config, []Warning, error) {
-	p := &parser{in: in, lines: map[string]int{}, membersFile: in.Name}
-	p.defaults()
+	p := &parser{in: in, lineByKey: map[string]int{}, membersFile: in.Name}
+	p.setDefaults()
 	props, err := Properties(in.Text)
 	if err != nil {
 		return nil, nil, p.withLocation(err, 0)
@@ -159,7 +159,7 @@ func Parse(in Input) (*Config, []Warning, error) {
 	if err := p.applyFlags(lastOccurrences(in.Flags)); err != nil {
 		return nil, p.warnings, err
 	}
-	for _, step := range []func() error{p.validateMainFile, p.readReferencedFiles, p.members, p.timeouts} {
+	for _, step := range []func() error{p.validateMainFile, p.readReferencedFiles, p.resolveMembers, p.resolveSessionTimeouts} {
 		if err := step(); err != nil {
 			return nil, p.warnings, p.withLocation(err, 0)
 		}
@@ -167,16 +167,16 @@ func Parse(in Input) (*Config, []Warning, error) {
 	return &p.cfg, p.warnings, nil
 }
 
-func (p *parser) defaults() {
+func (p *parser) setDefaults() {
 	p.cfg = Config{
 		TickTime: 3 * time.Second, MaxConns: 60, MaxFrame: 0xfffff, MaxOutstanding: 1000, SnapCount: 100_000,
 		Standalone: true, Words: []string{"srvr"}, Admin: Admin{Enabled: true, Address: Address{Port: 8080}, Path: "/commands"},
 		TLS: TLS{Auth: "need"}, ContainerInterval: time.Minute, Text: p.in.Text,
 	}
-	p.sessions.min, p.sessions.max = -1, -1
+	p.sessionTimeouts.min, p.sessionTimeouts.max = -1, -1
 	p.ports.client, p.ports.secure = -1, -1
 	p.metrics.port = 7000
-	p.sasl = serverSection
+	p.jaasSection = defaultJAASSection
 }
 
 // lastOccurrences returns the last occurrence of each key, in the order of the file.
@@ -204,10 +204,10 @@ func canonicalKey(key string) string {
 	return strings.TrimSuffix(key, name) + javaconf.CanonicalKey(name)
 }
 
-// unknown handles an unrecognized key; name is the key without a flag's "zookeeper." prefix. An unknown
+// handleUnknownKey handles an unrecognized key; name is the key without a flag's "zookeeper." prefix. An unknown
 // security key is an error rather than a warning, because a typo would leave the server less secure than its
 // operator believes.
-func (p *parser) unknown(name string, prop Property) error {
+func (p *parser) handleUnknownKey(name string, prop Property) error {
 	label := prop.Key
 	if prop.Line == 0 {
 		label = "-D" + label
@@ -226,7 +226,7 @@ func (p *parser) unknown(name string, prop Property) error {
 // applyFile applies the properties of the file.
 func (p *parser) applyFile(props []Property) error {
 	for _, prop := range props {
-		p.lines[prop.Key] = prop.Line
+		p.lineByKey[prop.Key] = prop.Line
 	}
 	for _, prop := range props {
 		if strings.Contains(prop.Value, " #") {
@@ -236,7 +236,7 @@ func (p *parser) applyFile(props []Property) error {
 			p.warn(prop.Line, "%s=%s: only a shell expands ~ to the home directory; here it is a folder with the name ~", prop.Key, prop.Value)
 		} else if hasLostBackslash(prop) {
 			p.warn(prop.Line, "%s is read as %q: a backslash is an escape; write the path with /", prop.Key, prop.Value)
-		} else if isRelativeData(prop) {
+		} else if isRelativeDataDir(prop) {
 			p.warn(prop.Line, "%s=%s is relative: a start from another working directory finds no data; write an absolute path", prop.Key, prop.Value)
 		}
 		if err := p.applyProperty(prop); err != nil {
@@ -254,24 +254,24 @@ func hasLostBackslash(prop Property) bool {
 	return isPath && len(v) > 2 && v[1] == ':' && v[2] != '/' && v[2] != '\\'
 }
 
-// isRelativeData reports whether prop sets a data or log directory to a relative path.
-func isRelativeData(prop Property) bool {
+// isRelativeDataDir reports whether prop sets a data or log directory to a relative path.
+func isRelativeDataDir(prop Property) bool {
 	return (prop.Key == "dataDir" || prop.Key == "dataLogDir") && prop.Value != "" && !filepath.IsAbs(prop.Value) && !os.IsPathSeparator(prop.Value[0])
 }
 
 func (p *parser) applyProperty(prop Property) error {
-	if isMembership(prop.Key) {
-		if _, ok := p.lines["dynamicConfigFile"]; ok {
+	if isMembershipKey(prop.Key) {
+		if _, ok := p.lineByKey["dynamicConfigFile"]; ok {
 			return fmt.Errorf("%s: with dynamicConfigFile it must be in that file", prop.Key)
 		}
 		p.memberLines = append(p.memberLines, prop)
 		return nil
 	}
-	k, ok := lookUp(prop.Key)
+	k, ok := lookUpKey(prop.Key)
 	switch {
 	case !ok:
-		return p.unknown(prop.Key, prop)
-	case k.from == bareFlag:
+		return p.handleUnknownKey(prop.Key, prop)
+	case k.from == unprefixedFlag:
 		p.warn(prop.Line, "%s is ignored, as Apache ZooKeeper ignores it in a file: -D%s=%s sets it", k.name, k.name, redactedValue(prop))
 	default:
 		return p.apply(k, prop)
@@ -280,7 +280,7 @@ func (p *parser) applyProperty(prop Property) error {
 }
 
 // apply sets key k from prop, or warns that the key is ignored.
-func (p *parser) apply(k key, prop Property) error {
+func (p *parser) apply(k keyDef, prop Property) error {
 	if k.set == nil {
 		name := prop.Key
 		if prop.Line == 0 {
@@ -315,21 +315,21 @@ func (p *parser) applyFlags(props []Property) error {
 }
 
 func (p *parser) applyFlag(prop Property) error {
-	name, ours := strings.CutPrefix(prop.Key, "zookeeper.")
-	k, ok := lookUp(name)
-	_, inFile := p.lines[name]
+	name, hasZooKeeperPrefix := strings.CutPrefix(prop.Key, "zookeeper.")
+	k, ok := lookUpKey(name)
+	_, inFile := p.lineByKey[name]
 	switch {
-	case !ok && ours:
-		return p.unknown(name, prop)
-	case !ok || (!ours && k.from == fileOnly): // a property of the JVM or of a Java library
+	case !ok && hasZooKeeperPrefix:
+		return p.handleUnknownKey(name, prop)
+	case !ok || (!hasZooKeeperPrefix && k.from == fileOnly): // a property of the JVM or of a Java library
 	case k.from == fileOnly:
 		p.warn(0, "-D%s is ignored, as Apache ZooKeeper ignores it: %s must be in the file", prop.Key, name)
-	case ours && k.from == bareFlag:
+	case hasZooKeeperPrefix && k.from == unprefixedFlag:
 		p.warn(0, "-D%s is ignored, as Apache ZooKeeper ignores it: -D%s sets it", prop.Key, name)
-	case !ours && k.from == property:
+	case !hasZooKeeperPrefix && k.from == fileOrFlag:
 		p.warn(0, "-D%s is ignored, as Apache ZooKeeper ignores it: -Dzookeeper.%s sets it", prop.Key, name)
-	case ours && inFile:
-		p.warn(p.lines[name], "%s takes the place of -D%s", name, prop.Key)
+	case hasZooKeeperPrefix && inFile:
+		p.warn(p.lineByKey[name], "%s takes the place of -D%s", name, prop.Key)
 	default:
 		return p.apply(k, prop)
 	}

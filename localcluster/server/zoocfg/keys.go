@@ -11,56 +11,56 @@ import (
 )
 
 // keySource describes how a setting must be given for Apache ZooKeeper to read it.
-type source int
+type keySource int
 
 const (
-	fileOnly source = iota // only in zoo.cfg
-	property               // in zoo.cfg, or as -Dzookeeper.NAME
-	bareFlag               // as -DNAME only
+	fileOnly       keySource = iota // only in zoo.cfg
+	fileOrFlag                      // in zoo.cfg, or as -Dzookeeper.NAME
+	unprefixedFlag                  // as -DNAME only
 )
 
-// key describes a known configuration key. If set is nil, the key is ignored and ignoreReason explains why. A
+// keyDef describes a known configuration key. If set is nil, the key is ignored and ignoreReason explains why. A
 // name that ends in * matches a prefix.
-type key struct {
+type keyDef struct {
 	name         string
-	from         source
+	from         keySource
 	set          func(p *parser, value string) error
 	ignoreReason string
 }
 
 // lookUpKey returns the definition of the configuration key with the given name, and reports whether the key
 // is known.
-func lookUp(name string) (key, bool) {
-	for _, table := range [][]key{serverKeys, securityKeys, ignoredKeys} {
+func lookUpKey(name string) (keyDef, bool) {
+	for _, table := range [][]keyDef{serverKeys, securityKeys, ignoredKeys} {
 		for _, k := range table {
 			if head, ok := strings.CutSuffix(k.name, "*"); k.name == name || (ok && strings.HasPrefix(name, head)) {
 				return k, true
 			}
 		}
 	}
-	return key{}, false
+	return keyDef{}, false
 }
 
-// isMembership reports whether a key describes a member of the ensemble.
-func isMembership(name string) bool {
+// isMembershipKey reports whether a key describes a member of the ensemble.
+func isMembershipKey(name string) bool {
 	return strings.HasPrefix(name, "server.") || strings.HasPrefix(name, "group") || strings.HasPrefix(name, "weight")
 }
 
 // serverKeys lists the supported settings that are not related to security.
-var serverKeys = []key{
+var serverKeys = []keyDef{
 	{name: "tickTime", set: func(p *parser, v string) error { return parseMillis(&p.cfg.TickTime, v) }},
 	{name: "initLimit", set: func(p *parser, v string) error { return parseInt(&p.cfg.InitLimit, v) }},
 	{name: "syncLimit", set: func(p *parser, v string) error { return parseInt(&p.cfg.SyncLimit, v) }},
 	{name: "dataDir", set: func(p *parser, v string) error { return parseFileName(&p.cfg.DataDir, v) }},
 	{name: "dataLogDir", set: func(p *parser, v string) error { return parseFileName(&p.cfg.LogDir, v) }},
 	{name: "clientPort", set: func(p *parser, v string) error { return parsePort(&p.ports.client, v) }},
-	{name: "clientPortAddress", set: func(p *parser, v string) error { return parseHost(&p.clientAt.host, v) }},
+	{name: "clientPortAddress", set: func(p *parser, v string) error { return parseHost(&p.clientHosts.host, v) }},
 	{name: "secureClientPort", set: func(p *parser, v string) error { return parsePort(&p.ports.secure, v) }},
-	{name: "secureClientPortAddress", set: func(p *parser, v string) error { return parseHost(&p.clientAt.secureHost, v) }},
+	{name: "secureClientPortAddress", set: func(p *parser, v string) error { return parseHost(&p.clientHosts.secureHost, v) }},
 	{name: "maxClientCnxns", set: func(p *parser, v string) error { return parseLimit(&p.cfg.MaxConns, v) }},
-	{name: "maxCnxns", from: property, set: func(p *parser, v string) error { return parseLimit(&p.cfg.MaxTotal, v) }},
-	{name: "minSessionTimeout", set: func(p *parser, v string) error { return parseInt(&p.sessions.min, v) }},
-	{name: "maxSessionTimeout", set: func(p *parser, v string) error { return parseInt(&p.sessions.max, v) }},
+	{name: "maxCnxns", from: fileOrFlag, set: func(p *parser, v string) error { return parseLimit(&p.cfg.MaxTotal, v) }},
+	{name: "minSessionTimeout", set: func(p *parser, v string) error { return parseInt(&p.sessionTimeouts.min, v) }},
+	{name: "maxSessionTimeout", set: func(p *parser, v string) error { return parseInt(&p.sessionTimeouts.max, v) }},
 	{name: "peerType", set: setPeerType},
 	{name: "dynamicConfigFile", set: func(p *parser, v string) error { return parseFileName(&p.cfg.DynamicFile, v) }},
 	{name: "standaloneEnabled", set: func(p *parser, v string) error { return parseStrictBool(&p.cfg.Standalone, v) }},
@@ -68,32 +68,32 @@ var serverKeys = []key{
 	{name: "quorumListenOnAllIPs", set: func(p *parser, v string) error { return parseStrictBool(&p.cfg.ListenAll, v) }},
 	{name: "zooctl.join", set: func(p *parser, v string) error { return parseStrictBool(&p.cfg.Join, v) }},
 	{name: "zooctl.secretFile", set: func(p *parser, v string) error { return parseFileName(&p.cfg.SecretFile, v) }},
-	{name: "snapCount", from: property, set: setSnapCount},
-	{name: "globalOutstandingLimit", from: property, set: func(p *parser, v string) error { return parseInt(&p.cfg.MaxOutstanding, v) }},
-	{name: "4lw.commands.whitelist", from: property, set: setWords},
-	{name: "admin.enableServer", from: property, set: func(p *parser, v string) error { return parseJavaBool(&p.cfg.Admin.Enabled, v) }},
-	{name: "admin.serverPort", from: property, set: func(p *parser, v string) error {
+	{name: "snapCount", from: fileOrFlag, set: setSnapCount},
+	{name: "globalOutstandingLimit", from: fileOrFlag, set: func(p *parser, v string) error { return parseInt(&p.cfg.MaxOutstanding, v) }},
+	{name: "4lw.commands.whitelist", from: fileOrFlag, set: setFourLetterWords},
+	{name: "admin.enableServer", from: fileOrFlag, set: func(p *parser, v string) error { return parseJavaBool(&p.cfg.Admin.Enabled, v) }},
+	{name: "admin.serverPort", from: fileOrFlag, set: func(p *parser, v string) error {
 		p.cfg.Admin.Given = true
 		return parsePort(&p.cfg.Admin.Address.Port, v)
 	}},
-	{name: "admin.serverAddress", from: property, set: func(p *parser, v string) error { return parseHost(&p.cfg.Admin.Address.Host, v) }},
-	{name: "admin.commandURL", from: property, set: setAdminPath},
-	{name: "admin.snapshot.enabled", from: property, set: func(p *parser, v string) error { return parseNegatedJavaBool(&p.cfg.Admin.NoSnapshot, v) }},
-	{name: "admin.restore.enabled", from: property, set: func(p *parser, v string) error { return parseNegatedJavaBool(&p.cfg.Admin.NoRestore, v) }},
-	{name: "admin.rateLimiterIntervalInMS", from: property, set: setAdminInterval},
+	{name: "admin.serverAddress", from: fileOrFlag, set: func(p *parser, v string) error { return parseHost(&p.cfg.Admin.Address.Host, v) }},
+	{name: "admin.commandURL", from: fileOrFlag, set: setAdminPath},
+	{name: "admin.snapshot.enabled", from: fileOrFlag, set: func(p *parser, v string) error { return parseNegatedJavaBool(&p.cfg.Admin.NoSnapshot, v) }},
+	{name: "admin.restore.enabled", from: fileOrFlag, set: func(p *parser, v string) error { return parseNegatedJavaBool(&p.cfg.Admin.NoRestore, v) }},
+	{name: "admin.rateLimiterIntervalInMS", from: fileOrFlag, set: setAdminInterval},
 	{name: "metricsProvider.className", set: setMetrics},
 	{name: "metricsProvider.httpPort", set: func(p *parser, v string) error { return parsePort(&p.metrics.port, v) }},
 	{name: "metricsProvider.httpHost", set: func(p *parser, v string) error { return parseHost(&p.metrics.host, v) }},
-	{name: "extendedTypesEnabled", from: property, set: func(p *parser, v string) error { return parseJavaBool(&p.cfg.ExtendedTypes, v) }},
-	{name: "enforceQuota", from: property, set: func(p *parser, v string) error { return parseJavaBool(&p.cfg.EnforceQuota, v) }},
-	{name: "forceSync", from: property, set: func(p *parser, v string) error {
+	{name: "extendedTypesEnabled", from: fileOrFlag, set: func(p *parser, v string) error { return parseJavaBool(&p.cfg.ExtendedTypes, v) }},
+	{name: "enforceQuota", from: fileOrFlag, set: func(p *parser, v string) error { return parseJavaBool(&p.cfg.EnforceQuota, v) }},
+	{name: "forceSync", from: fileOrFlag, set: func(p *parser, v string) error {
 		p.cfg.NoSync = v == "no" // any other value keeps fsync enabled
 		return nil
 	}},
-	{name: "jute.maxbuffer", from: bareFlag, set: setMaxFrame},
-	{name: "readonlymode.enabled", from: bareFlag, set: func(p *parser, v string) error { return parseJavaBool(&p.cfg.ReadOnly, v) }},
-	{name: "zooctl.oldDates", from: bareFlag, set: func(p *parser, v string) error { return parseJavaBool(&p.cfg.OldDates, v) }},
-	{name: "znode.container.checkIntervalMs", from: bareFlag, set: func(p *parser, v string) error { return parseMillis(&p.cfg.ContainerInterval, v) }},
+	{name: "jute.maxbuffer", from: unprefixedFlag, set: setMaxFrame},
+	{name: "readonlymode.enabled", from: unprefixedFlag, set: func(p *parser, v string) error { return parseJavaBool(&p.cfg.ReadOnly, v) }},
+	{name: "zooctl.oldDates", from: unprefixedFlag, set: func(p *parser, v string) error { return parseJavaBool(&p.cfg.OldDates, v) }},
+	{name: "znode.container.checkIntervalMs", from: unprefixedFlag, set: func(p *parser, v string) error { return parseMillis(&p.cfg.ContainerInterval, v) }},
 	{name: "electionAlg", set: func(_ *parser, v string) error {
 		return requireValue(v, "3", "Apache ZooKeeper has no other election algorithm either")
 	}},
@@ -102,71 +102,71 @@ var serverKeys = []key{
 const noQuorumSASL = "SASL between servers is not supported; they authenticate with a shared secret, see zooctl.secretFile"
 
 // securityKeys lists the settings for TLS, authentication and authorization.
-var securityKeys = []key{
-	{name: "ssl.keyStore.location", from: property, set: func(p *parser, v string) error { return parseFileName(&p.cfg.TLS.Key.Location, v) }},
-	{name: "ssl.keyStore.type", from: property, set: func(p *parser, v string) error { return parseString(&p.cfg.TLS.Key.Type, v) }},
-	{name: "ssl.keyStore.password", from: property, set: func(p *parser, v string) error { return parseString(&p.cfg.TLS.Key.Password, v) }},
-	{name: "ssl.keyStore.passwordPath", from: property, set: func(p *parser, v string) error { return parseFileName(&p.stores.key, v) }},
-	{name: "ssl.trustStore.location", from: property, set: func(p *parser, v string) error { return parseFileName(&p.cfg.TLS.Trust.Location, v) }},
-	{name: "ssl.trustStore.type", from: property, set: func(p *parser, v string) error { return parseString(&p.cfg.TLS.Trust.Type, v) }},
-	{name: "ssl.trustStore.password", from: property, set: func(p *parser, v string) error { return parseString(&p.cfg.TLS.Trust.Password, v) }},
-	{name: "ssl.trustStore.passwordPath", from: property, set: func(p *parser, v string) error { return parseFileName(&p.stores.trust, v) }},
-	{name: "ssl.clientAuth", from: property, set: setClientAuth},
-	{name: "ssl.protocol", from: property, set: func(p *parser, v string) error { return setListIfEmpty(&p.cfg.TLS.Protocols, v) }},
-	{name: "jdk.tls.server.protocols", from: bareFlag, set: func(p *parser, v string) error { return setListIfEmpty(&p.cfg.TLS.Protocols, v) }},
-	{name: "jdk.tls.server.cipherSuites", from: bareFlag, set: func(p *parser, v string) error { return setListIfEmpty(&p.cfg.TLS.Ciphers, v) }},
-	{name: "client.certReload", from: property, set: func(p *parser, v string) error { return parseJavaBool(&p.cfg.TLS.Reload, v) }},
-	{name: "fips-mode", from: property, set: func(p *parser, v string) error { return parseJavaBool(&p.fips, v) }},
-	{name: "allowSaslFailedClients", from: property, set: func(p *parser, v string) error { return parseJavaBool(&p.cfg.SASLOptional, v) }},
-	{name: "ssl.enabledProtocols", from: property, set: func(p *parser, v string) error {
+var securityKeys = []keyDef{
+	{name: "ssl.keyStore.location", from: fileOrFlag, set: func(p *parser, v string) error { return parseFileName(&p.cfg.TLS.Key.Location, v) }},
+	{name: "ssl.keyStore.type", from: fileOrFlag, set: func(p *parser, v string) error { return parseString(&p.cfg.TLS.Key.Type, v) }},
+	{name: "ssl.keyStore.password", from: fileOrFlag, set: func(p *parser, v string) error { return parseString(&p.cfg.TLS.Key.Password, v) }},
+	{name: "ssl.keyStore.passwordPath", from: fileOrFlag, set: func(p *parser, v string) error { return parseFileName(&p.passwordFiles.key, v) }},
+	{name: "ssl.trustStore.location", from: fileOrFlag, set: func(p *parser, v string) error { return parseFileName(&p.cfg.TLS.Trust.Location, v) }},
+	{name: "ssl.trustStore.type", from: fileOrFlag, set: func(p *parser, v string) error { return parseString(&p.cfg.TLS.Trust.Type, v) }},
+	{name: "ssl.trustStore.password", from: fileOrFlag, set: func(p *parser, v string) error { return parseString(&p.cfg.TLS.Trust.Password, v) }},
+	{name: "ssl.trustStore.passwordPath", from: fileOrFlag, set: func(p *parser, v string) error { return parseFileName(&p.passwordFiles.trust, v) }},
+	{name: "ssl.clientAuth", from: fileOrFlag, set: setClientAuth},
+	{name: "ssl.protocol", from: fileOrFlag, set: func(p *parser, v string) error { return setListIfEmpty(&p.cfg.TLS.Protocols, v) }},
+	{name: "jdk.tls.server.protocols", from: unprefixedFlag, set: func(p *parser, v string) error { return setListIfEmpty(&p.cfg.TLS.Protocols, v) }},
+	{name: "jdk.tls.server.cipherSuites", from: unprefixedFlag, set: func(p *parser, v string) error { return setListIfEmpty(&p.cfg.TLS.Ciphers, v) }},
+	{name: "client.certReload", from: fileOrFlag, set: func(p *parser, v string) error { return parseJavaBool(&p.cfg.TLS.Reload, v) }},
+	{name: "fips-mode", from: fileOrFlag, set: func(p *parser, v string) error { return parseJavaBool(&p.fips, v) }},
+	{name: "allowSaslFailedClients", from: fileOrFlag, set: func(p *parser, v string) error { return parseJavaBool(&p.cfg.SASLOptional, v) }},
+	{name: "ssl.enabledProtocols", from: fileOrFlag, set: func(p *parser, v string) error {
 		p.cfg.TLS.Protocols = splitList(v)
 		return nil
 	}},
-	{name: "ssl.ciphersuites", from: property, set: func(p *parser, v string) error {
+	{name: "ssl.ciphersuites", from: fileOrFlag, set: func(p *parser, v string) error {
 		p.cfg.TLS.Ciphers = splitList(v)
 		return nil
 	}},
-	{name: "ssl.crl", from: property, set: rejectIfTrue("revocation lists are not supported")},
-	{name: "com.sun.net.ssl.checkRevocation", from: bareFlag, set: rejectIfTrue("revocation lists are not supported")},
-	{name: "ssl.ocsp", from: property, set: rejectIfTrue("OCSP is not supported")},
-	{name: "ssl.clientHostnameVerification", from: property, set: rejectIfTrue("verifying the host names of clients is not supported")},
-	{name: "ssl.authProvider", from: property, set: func(_ *parser, v string) error {
+	{name: "ssl.crl", from: fileOrFlag, set: rejectIfTrue("revocation lists are not supported")},
+	{name: "com.sun.net.ssl.checkRevocation", from: unprefixedFlag, set: rejectIfTrue("revocation lists are not supported")},
+	{name: "ssl.ocsp", from: fileOrFlag, set: rejectIfTrue("OCSP is not supported")},
+	{name: "ssl.clientHostnameVerification", from: fileOrFlag, set: rejectIfTrue("verifying the host names of clients is not supported")},
+	{name: "ssl.authProvider", from: fileOrFlag, set: func(_ *parser, v string) error {
 		return requireValue(v, "x509", "only the subject of a certificate can be the identity")
 	}},
-	{name: "ssl.context.supplier.class", from: property, set: reject("Java classes are not supported")},
-	{name: "client.portUnification", from: property, set: rejectIfTrue("a port serves clients either with or without TLS: use secureClientPort for TLS")},
+	{name: "ssl.context.supplier.class", from: fileOrFlag, set: rejectAlways("Java classes are not supported")},
+	{name: "client.portUnification", from: fileOrFlag, set: rejectIfTrue("a port serves clients either with or without TLS: use secureClientPort for TLS")},
 	{name: "sslQuorum", set: rejectIfTrue("TLS between servers is not supported; they authenticate with a shared secret, see zooctl.secretFile")},
 	{name: "portUnification", set: rejectIfTrue("TLS between servers is not supported; they authenticate with a shared secret, see zooctl.secretFile")},
 	{name: "quorum.auth.enableSasl", set: rejectIfTrue(noQuorumSASL)},
 	{name: "quorum.auth.learnerRequireSasl", set: rejectIfTrue(noQuorumSASL)},
 	{name: "quorum.auth.serverRequireSasl", set: rejectIfTrue(noQuorumSASL)},
-	{name: "oraclePath", set: reject("an ensemble of two with an oracle is not supported")},
-	{name: "authProvider.*", from: property, set: setAuthProvider},
-	{name: "DigestAuthenticationProvider.superDigest", from: property, set: setSuperDigest},
-	{name: "DigestAuthenticationProvider.enabled", from: property, set: rejectIfFalse("the scheme digest is always on")},
-	{name: "DigestAuthenticationProvider.digestAlg", from: property, set: func(_ *parser, v string) error {
+	{name: "oraclePath", set: rejectAlways("an ensemble of two with an oracle is not supported")},
+	{name: "authProvider.*", from: fileOrFlag, set: setAuthProvider},
+	{name: "DigestAuthenticationProvider.superDigest", from: fileOrFlag, set: setSuperDigest},
+	{name: "DigestAuthenticationProvider.enabled", from: fileOrFlag, set: rejectIfFalse("the scheme digest is always on")},
+	{name: "DigestAuthenticationProvider.digestAlg", from: fileOrFlag, set: func(_ *parser, v string) error {
 		return requireValue(v, "SHA1", "it is the default")
 	}},
-	{name: "SASLAuthenticationProvider.superPassword", from: property, set: reject("name the super user in DigestAuthenticationProvider.superDigest")},
-	{name: "X509AuthenticationProvider.superUser", from: property, set: reject("name the super user in DigestAuthenticationProvider.superDigest")},
-	{name: "superUser", from: property, set: addSuperUser},
-	{name: "superUser.*", from: property, set: addSuperUser},
-	{name: "letAnySaslUserDoX", from: property, set: reject("name the super user in DigestAuthenticationProvider.superDigest")},
-	{name: "IPAuthenticationProvider.usexforwardedfor", from: property, set: rejectIfTrue("the AdminServer's commands do not check the ip identity")},
-	{name: "skipACL", from: property, set: func(p *parser, v string) error {
+	{name: "SASLAuthenticationProvider.superPassword", from: fileOrFlag, set: rejectAlways("name the super user in DigestAuthenticationProvider.superDigest")},
+	{name: "X509AuthenticationProvider.superUser", from: fileOrFlag, set: rejectAlways("name the super user in DigestAuthenticationProvider.superDigest")},
+	{name: "superUser", from: fileOrFlag, set: addSuperUser},
+	{name: "superUser.*", from: fileOrFlag, set: addSuperUser},
+	{name: "letAnySaslUserDoX", from: fileOrFlag, set: rejectAlways("name the super user in DigestAuthenticationProvider.superDigest")},
+	{name: "IPAuthenticationProvider.usexforwardedfor", from: fileOrFlag, set: rejectIfTrue("the AdminServer's commands do not check the ip identity")},
+	{name: "skipACL", from: fileOrFlag, set: func(p *parser, v string) error {
 		p.cfg.SkipACL = v == "yes" // any other value keeps ACL checks enabled
 		return nil
 	}},
-	{name: "enforce.auth.enabled", from: property, set: rejectIfTrue("refusing sessions without an identity is not supported")},
-	{name: "sessionRequireClientSASLAuth", from: property, set: rejectIfTrue("refusing sessions without SASL is not supported")},
-	{name: "ensembleAuthName", from: property, set: reject("the scheme ensemble is not supported")},
-	{name: "sasl.serverconfig", from: property, set: func(p *parser, v string) error { return parseString(&p.sasl, v) }},
-	{name: "requireKerberosConfig", from: property, set: rejectIfTrue("Kerberos is not supported")},
-	{name: "java.security.auth.login.config", from: bareFlag, set: func(p *parser, v string) (err error) {
-		p.jaas, err = javaconf.JAASFile(v)
+	{name: "enforce.auth.enabled", from: fileOrFlag, set: rejectIfTrue("refusing sessions without an identity is not supported")},
+	{name: "sessionRequireClientSASLAuth", from: fileOrFlag, set: rejectIfTrue("refusing sessions without SASL is not supported")},
+	{name: "ensembleAuthName", from: fileOrFlag, set: rejectAlways("the scheme ensemble is not supported")},
+	{name: "sasl.serverconfig", from: fileOrFlag, set: func(p *parser, v string) error { return parseString(&p.jaasSection, v) }},
+	{name: "requireKerberosConfig", from: fileOrFlag, set: rejectIfTrue("Kerberos is not supported")},
+	{name: "java.security.auth.login.config", from: unprefixedFlag, set: func(p *parser, v string) (err error) {
+		p.jaasFile, err = javaconf.JAASFile(v)
 		return err
 	}},
-	{name: "snapshot.trust.empty", from: property, ignoreReason: "a log without its snapshot is never trusted"},
+	{name: "snapshot.trust.empty", from: fileOrFlag, ignoreReason: "a log without its snapshot is never trusted"},
 }
 
 // Parsers for value types
@@ -272,8 +272,8 @@ func requireValue(v, want, why string) error {
 	return nil
 }
 
-// reject returns a setter for an unsupported key. It fails with the given explanation for every value.
-func reject(why string) func(*parser, string) error {
+// rejectAlways returns a setter for an unsupported key. It fails with the given explanation for every value.
+func rejectAlways(why string) func(*parser, string) error {
 	return func(*parser, string) error { return errors.New("refused: " + why) }
 }
 
@@ -346,7 +346,7 @@ func setMaxFrame(p *parser, v string) error {
 	return nil
 }
 
-func setWords(p *parser, v string) error {
+func setFourLetterWords(p *parser, v string) error {
 	p.cfg.Words = splitList(v)
 	for _, w := range p.cfg.Words {
 		if w == "*" {

@@ -33,16 +33,16 @@ func (p *parser) validateMainFile() error {
 		return errors.New("dataDir is not set")
 	case c.TickTime <= 0:
 		return p.errorAtKey("tickTime", errors.New("tickTime is not above 0"))
-	case p.ports.client < 0 && p.clientAt.host != "":
+	case p.ports.client < 0 && p.clientHosts.host != "":
 		return p.errorAtKey("clientPortAddress", errors.New("clientPortAddress is set but clientPort is not set"))
-	case p.ports.secure < 0 && p.clientAt.secureHost != "":
+	case p.ports.secure < 0 && p.clientHosts.secureHost != "":
 		return p.errorAtKey("secureClientPortAddress", errors.New("secureClientPortAddress is set but secureClientPort is not set"))
 	}
 	if p.ports.client >= 0 {
-		c.Client = &Address{p.clientAt.host, p.ports.client}
+		c.Client = &Address{p.clientHosts.host, p.ports.client}
 	}
 	if p.ports.secure >= 0 {
-		c.Secure = &Address{p.clientAt.secureHost, p.ports.secure}
+		c.Secure = &Address{p.clientHosts.secureHost, p.ports.secure}
 	}
 	if strings.HasSuffix(p.metrics.class, ".PrometheusMetricsProvider") {
 		c.Metrics = &Address{p.metrics.host, p.metrics.port}
@@ -58,18 +58,18 @@ func (p *parser) validateMainFile() error {
 
 // errorAtKey annotates err with the file and line of key.
 func (p *parser) errorAtKey(key string, err error) error {
-	return &Error{File: p.in.Name, Line: p.lines[key], Reason: err.Error()}
+	return &Error{File: p.in.Name, Line: p.lineByKey[key], Reason: err.Error()}
 }
 
 // resolveSessionTimeouts sets and validates the session timeout bounds, which default to 2 and 20 ticks.
-func (p *parser) timeouts() error {
+func (p *parser) resolveSessionTimeouts() error {
 	bound := func(ms, ticks int) time.Duration {
 		if ms == -1 {
 			return time.Duration(ticks) * p.cfg.TickTime
 		}
 		return time.Duration(ms) * time.Millisecond
 	}
-	p.cfg.MinTimeout, p.cfg.MaxTimeout = bound(p.sessions.min, 2), bound(p.sessions.max, 20)
+	p.cfg.MinTimeout, p.cfg.MaxTimeout = bound(p.sessionTimeouts.min, 2), bound(p.sessionTimeouts.max, 20)
 	if p.cfg.MinTimeout > p.cfg.MaxTimeout {
 		return p.errorAtKey("minSessionTimeout", errors.New("minSessionTimeout must not be larger than maxSessionTimeout"))
 	}
@@ -80,7 +80,7 @@ func (p *parser) timeouts() error {
 }
 
 // resolveMembers parses and validates the server.N lines, and identifies this server's line.
-func (p *parser) members() error {
+func (p *parser) resolveMembers() error {
 	for _, prop := range p.memberLines {
 		if !strings.HasPrefix(prop.Key, serverline.Prefix) {
 			return p.errorAtMember(prop, errors.New("groups and weights of servers are not supported; a quorum is a majority"))
@@ -137,7 +137,7 @@ func (p *parser) findSelf() error {
 		return fmt.Errorf("the file myid is missing in %s: it holds the N of the server.N that this is, as --myid N says it", c.DataDir)
 	}
 	for _, key := range []string{"initLimit", "syncLimit"} {
-		p.warn(p.lines[key], "%s is ignored: %s", key, reasonQuorum)
+		p.warn(p.lineByKey[key], "%s is ignored: %s", key, reasonQuorum)
 	}
 	i := slices.IndexFunc(c.Members, func(m Member) bool { return m.ID == c.ID })
 	if i < 0 {
@@ -145,8 +145,8 @@ func (p *parser) findSelf() error {
 	}
 	me := &c.Members[i]
 	if me.Observer != c.Observer {
-		if _, ok := p.lines["peerType"]; ok || me.Observer {
-			p.warn(p.lines["peerType"], "peerType contradicts server.%d, which is used", c.ID)
+		if _, ok := p.lineByKey["peerType"]; ok || me.Observer {
+			p.warn(p.lineByKey["peerType"], "peerType contradicts server.%d, which is used", c.ID)
 		}
 		c.Observer = me.Observer
 	}
@@ -188,7 +188,7 @@ func ParseMember(key, value string) (Member, error) {
 	peer := s.Peers[0]
 	switch {
 	case peer.Host == "":
-		return m, serverline.ErrForm
+		return m, serverline.ErrSyntax
 	case s.Secure != nil:
 		return m, errors.New(`not supported: a port for TLS after the second ";"; remove it, and set secureClientPort`)
 	case peer.Port == 0, peer.Election == 0: // the other servers could not discover a random port

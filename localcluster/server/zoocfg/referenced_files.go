@@ -13,7 +13,7 @@ import (
 
 // readReferencedFiles reads the other files that make up the configuration.
 func (p *parser) readReferencedFiles() error {
-	for _, step := range []func() error{p.dynamicFile, p.myid, p.passwords, p.users} {
+	for _, step := range []func() error{p.readDynamicFile, p.readServerID, p.readPasswordFiles, p.readSASLUsers} {
 		if err := step(); err != nil {
 			return err
 		}
@@ -21,8 +21,8 @@ func (p *parser) readReferencedFiles() error {
 	return nil
 }
 
-// dynamicFile reads the members from the dynamic configuration file.
-func (p *parser) dynamicFile() error {
+// readDynamicFile reads the members from the dynamic configuration file.
+func (p *parser) readDynamicFile() error {
 	name := p.cfg.DynamicFile
 	if name == "" {
 		return nil
@@ -36,7 +36,7 @@ func (p *parser) dynamicFile() error {
 		return &Error{File: name, Line: lineOf(err), Reason: reasonOf(err)}
 	}
 	for _, prop := range lastOccurrences(props) {
-		if !isMembership(prop.Key) {
+		if !isMembershipKey(prop.Key) {
 			return &Error{File: name, Line: prop.Line, Reason: prop.Key + " is not allowed in a dynamic configuration"}
 		}
 		p.memberLines = append(p.memberLines, prop)
@@ -61,7 +61,7 @@ func reasonOf(err error) string {
 
 // readServerID sets the server ID from Input.ID or, if that is 0, from the myid file. A missing file is not
 // an error here, because a standalone server does not need one.
-func (p *parser) myid() error {
+func (p *parser) readServerID() error {
 	if p.cfg.ID = p.in.ID; p.cfg.ID != 0 {
 		return nil
 	}
@@ -82,8 +82,8 @@ func (p *parser) myid() error {
 	return nil
 }
 
-// passwords reads the passwords of key stores that are in separate files.
-func (p *parser) passwords() error {
+// readPasswordFiles reads the passwords of key stores that are in separate files.
+func (p *parser) readPasswordFiles() error {
 	if p.cfg.Secure == nil {
 		return nil
 	}
@@ -91,8 +91,8 @@ func (p *parser) passwords() error {
 		name, key string
 		to        *string
 	}{
-		{p.stores.key, "ssl.keyStore.passwordPath", &p.cfg.TLS.Key.Password},
-		{p.stores.trust, "ssl.trustStore.passwordPath", &p.cfg.TLS.Trust.Password},
+		{p.passwordFiles.key, "ssl.keyStore.passwordPath", &p.cfg.TLS.Key.Password},
+		{p.passwordFiles.trust, "ssl.trustStore.passwordPath", &p.cfg.TLS.Trust.Password},
 	} {
 		if f.name == "" {
 			continue
@@ -107,14 +107,14 @@ func (p *parser) passwords() error {
 }
 
 // defaultJAASSection is the JAAS section that a server reads unless sasl.serverconfig is set.
-const serverSection = "Server"
+const defaultJAASSection = "Server"
 
 // readSASLUsers reads the names and passwords of SASL users from the JAAS file, if one is configured.
-func (p *parser) users() error {
-	if p.jaas == "" {
+func (p *parser) readSASLUsers() error {
+	if p.jaasFile == "" {
 		return nil
 	}
-	content, err := p.in.Read(p.jaas)
+	content, err := p.in.Read(p.jaasFile)
 	if err != nil {
 		return &Error{File: "-Djava.security.auth.login.config", Reason: err.Error()}
 	}
@@ -122,18 +122,18 @@ func (p *parser) users() error {
 	for _, flag := range p.in.Flags {
 		system[flag.Key] = flag.Value
 	}
-	p.cfg.SASLUsers, err = javaconf.Users(content, p.sasl, system)
+	p.cfg.SASLUsers, err = javaconf.Users(content, p.jaasSection, system)
 	if err = convertError(err); err != nil {
-		return &Error{File: p.jaas, Line: lineOf(err), Reason: reasonOf(err)}
+		return &Error{File: p.jaasFile, Line: lineOf(err), Reason: reasonOf(err)}
 	}
-	missing := fmt.Sprintf("it has no section %s", p.sasl)
+	missing := fmt.Sprintf("it has no section %s", p.jaasSection)
 	switch found := p.cfg.SASLUsers != nil; {
 	case found && p.fips:
 		return p.errorAtKey("fips-mode", errors.New("fips-mode=true forbids DIGEST-MD5, which the JAAS file asks for: set it to false"))
-	case !found && p.sasl != serverSection:
-		return &Error{File: p.jaas, Reason: missing + ", which sasl.serverconfig names"}
+	case !found && p.jaasSection != defaultJAASSection:
+		return &Error{File: p.jaasFile, Reason: missing + ", which sasl.serverconfig names"}
 	case !found:
-		p.warnings = append(p.warnings, Warning{File: p.jaas, Text: missing + ", so SASL is off, as in Apache ZooKeeper"})
+		p.warnings = append(p.warnings, Warning{File: p.jaasFile, Text: missing + ", so SASL is off, as in Apache ZooKeeper"})
 	}
 	return nil
 }

@@ -16,7 +16,7 @@ type Change struct {
 // content is not a change.
 func (r *Recorder) Changes() ([]Change, error) {
 	c := comparison{Recorder: r}
-	err := c.compare(".", r.top, r.top)
+	err := c.compare(".", r.root, r.root)
 	slices.SortFunc(c.changes, func(a, b Change) int { return cmp.Compare(a.File, b.File) })
 	return c.changes, err
 }
@@ -41,21 +41,21 @@ func (c *comparison) compare(name string, old, now *node) error {
 		return cmp.Or(c.addAll("delete", name, old), c.addAll("create", name, now))
 	case now.mode.IsDir():
 		return c.compareEntries(name, old, now)
-	case !c.holds(old, now):
+	case !c.sameContent(old, now):
 		c.changes = append(c.changes, Change{"replace", name})
 	}
 	return nil
 }
 
 func (c *comparison) compareEntries(name string, old, now *node) error {
-	if _, err := c.list(old); err != nil {
+	if _, err := c.loadEntries(old); err != nil {
 		return err
 	}
-	entries, err := c.list(now)
+	entries, err := c.loadEntries(now)
 	for base, n := range entries {
-		err = cmp.Or(err, c.compare(path.Join(name, base), old.before[base], n))
+		err = cmp.Or(err, c.compare(path.Join(name, base), old.diskEntries[base], n))
 	}
-	for base, n := range old.before {
+	for base, n := range old.diskEntries {
 		if entries[base] == nil {
 			err = cmp.Or(err, c.compare(path.Join(name, base), n, nil))
 		}
@@ -69,9 +69,9 @@ func (c *comparison) addAll(action, name string, n *node) error {
 		c.changes = append(c.changes, Change{action, name})
 		return nil
 	}
-	entries, err := c.list(n)
+	entries, err := c.loadEntries(n)
 	if action == "delete" {
-		entries = n.before
+		entries = n.diskEntries
 	}
 	if len(entries) == 0 {
 		c.changes = append(c.changes, Change{action, name + "/"})

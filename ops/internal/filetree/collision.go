@@ -29,7 +29,7 @@ func (e *NameCollisionError) Error() string {
 
 // MessageFor returns an error message that mentions znode paths instead of file names. znode is the znode
 // whose file collided.
-func (e *NameCollisionError) For(znode string) string {
+func (e *NameCollisionError) MessageFor(znode string) string {
 	name, err := url.PathUnescape(path.Base(e.Other))
 	if err != nil || e.Other == "" {
 		return e.Error()
@@ -78,8 +78,8 @@ func swapCase(r rune) rune {
 	return r
 }
 
-// fold returns the case-folded form of a name.
-func fold(name string) string {
+// foldCase returns the case-folded form of a name.
+func foldCase(name string) string {
 	if runtime.GOOS == "darwin" { // macOS also equates composed and decomposed Unicode
 		name = norm.NFD.String(name)
 	}
@@ -90,7 +90,7 @@ func fold(name string) string {
 type collisionChecker struct {
 	Target
 
-	spellings map[string]map[string]string // directory -> folded name -> actual name
+	namesByDir map[string]map[string]string // directory -> folded name -> actual name
 }
 
 // check fails if any element of name collides with an existing name.
@@ -102,7 +102,7 @@ func (a *collisionChecker) check(name string) error {
 	if err := a.check(dir); err != nil {
 		return err
 	}
-	known, listed := a.spellings[dir][fold(base)], a.spellings[dir] != nil
+	known, listed := a.namesByDir[dir][foldCase(base)], a.namesByDir[dir] != nil
 	if known == base {
 		return nil
 	}
@@ -114,11 +114,11 @@ func (a *collisionChecker) check(name string) error {
 	if err != nil {
 		return nil //nolint:nilerr // the operation that follows reports an unusable directory
 	}
-	a.spellings[dir] = make(map[string]string, len(entries))
+	a.namesByDir[dir] = make(map[string]string, len(entries))
 	for _, e := range entries {
-		a.spellings[dir][fold(e.Name())] = e.Name()
+		a.namesByDir[dir][foldCase(e.Name())] = e.Name()
 	}
-	switch known = a.spellings[dir][fold(base)]; {
+	switch known = a.namesByDir[dir][foldCase(base)]; {
 	case known != "" && known != base:
 		return &NameCollisionError{path.Join(dir, known)}
 	case known == "" && statErr == nil:
@@ -132,8 +132,8 @@ func (a *collisionChecker) create(name string, write func() error) error {
 	if err == nil {
 		err = write()
 	}
-	if names := a.spellings[path.Dir(name)]; err == nil && names != nil {
-		names[fold(path.Base(name))] = path.Base(name)
+	if names := a.namesByDir[path.Dir(name)]; err == nil && names != nil {
+		names[foldCase(path.Base(name))] = path.Base(name)
 	}
 	return err
 }
@@ -142,9 +142,9 @@ func (a *collisionChecker) remove(name string, remove func(string) error) error 
 	if err := a.check(name); err != nil {
 		return errors.Join(fs.ErrNotExist, err)
 	}
-	delete(a.spellings[path.Dir(name)], fold(path.Base(name)))
-	if a.spellings[name] != nil {
-		maps.DeleteFunc(a.spellings, func(dir string, _ map[string]string) bool { return strings.HasPrefix(dir+"/", name+"/") })
+	delete(a.namesByDir[path.Dir(name)], foldCase(path.Base(name)))
+	if a.namesByDir[name] != nil {
+		maps.DeleteFunc(a.namesByDir, func(dir string, _ map[string]string) bool { return strings.HasPrefix(dir+"/", name+"/") })
 	}
 	return remove(name)
 }

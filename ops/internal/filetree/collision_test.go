@@ -7,7 +7,7 @@ import (
 )
 
 func TestNameInAnotherCaseReachesNoFile(t *testing.T) {
-	files := &collisionChecker{Record(nil), make(map[string]map[string]string)}
+	files := &collisionChecker{NewRecorder(nil), make(map[string]map[string]string)}
 	if err := errors.Join(files.Mkdir("DB"), files.Create("DB/Ü", nil)); err != nil {
 		t.Fatal(err)
 	}

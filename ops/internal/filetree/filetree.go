@@ -18,7 +18,7 @@ import (
 )
 
 // TempFileName is the temporary file that [Target.Replace] writes and then renames.
-const Temporary = ".zooctl-new"
+const TempFileName = ".zooctl-new"
 
 // Target is a writable directory tree. Names are relative and slash-separated; "." is the root. Symbolic
 // links are not followed. Mkdir and Create grant access only to the owner.
@@ -52,8 +52,8 @@ type Disk struct{ Dirs Dirs }
 // parent wraps Dirs.Parent. On Windows it checks the name length itself, because the system's errors do not
 // identify that cause.
 func (d Disk) parent(name string) (dir *os.Root, base string, err error) {
-	tooLong := func(part string) bool { return len(utf16.Encode([]rune(part))) > MaxName }
-	if runtime.GOOS == "windows" && len(name) > MaxName && slices.ContainsFunc(strings.Split(name, "/"), tooLong) {
+	tooLong := func(part string) bool { return len(utf16.Encode([]rune(part))) > MaxNameLength }
+	if runtime.GOOS == "windows" && len(name) > MaxNameLength && slices.ContainsFunc(strings.Split(name, "/"), tooLong) {
 		return nil, "", &fs.PathError{Op: "open", Path: name, Err: syscall.ENAMETOOLONG}
 	}
 	return d.Dirs.Parent(name)
@@ -118,7 +118,7 @@ func (d Disk) Create(name string, data []byte) error {
 
 func (d Disk) Replace(name string, data []byte, mode fs.FileMode) error {
 	return d.inParent(name, func(dir *os.Root, base string) error {
-		return atomicfile.WriteUnsyncedAs(dir, base, Temporary, data, mode)
+		return atomicfile.WriteUnsyncedMode(dir, base, TempFileName, data, mode)
 	})
 }
 

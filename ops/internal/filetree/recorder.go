@@ -11,57 +11,57 @@ import (
 	"time"
 )
 
-// MaxName is the maximum file name length on common file systems, in bytes.
-const MaxName = 255
+// MaxNameLength is the maximum file name length on common file systems, in bytes.
+const MaxNameLength = 255
 
 // Recorder is a [Target] for dry runs. It keeps writes in an in-memory overlay that later reads see. It
 // stores only hashes of the written data.
 type Recorder struct {
 	disk *Disk
-	top  *node
+	root *node
 }
 
-// Record returns a Recorder that overlays disk, or an empty tree if disk is nil.
-func Record(disk *Disk) *Recorder {
+// NewRecorder returns a Recorder that overlays disk, or an empty tree if disk is nil.
+func NewRecorder(disk *Disk) *Recorder {
 	top := &node{mode: fs.ModeDir | 0o700}
 	if disk != nil {
-		top.onDisk = "."
+		top.diskName = "."
 	}
 	return &Recorder{disk, top}
 }
 
 // node is a file or directory. Writing a file replaces its node.
 type node struct {
-	onDisk string // file name on disk; "" if the node exists only in the overlay
-	mode   fs.FileMode
-	size   int64
-	sum    [sha256.Size]byte // content hash of a file in the overlay
+	diskName string // file name on disk; "" if the node exists only in the overlay
+	mode     fs.FileMode
+	size     int64
+	sum      [sha256.Size]byte // content hash of a file in the overlay
 
-	entries map[string]*node // nil until the directory is listed
-	before  map[string]*node // the entries on disk
+	entries     map[string]*node // nil until the directory is listed
+	diskEntries map[string]*node // the entries on disk
 }
 
 // loadEntries returns the entries of a directory, reading them from disk on first use.
-func (r *Recorder) list(dir *node) (map[string]*node, error) {
+func (r *Recorder) loadEntries(dir *node) (map[string]*node, error) {
 	if dir.entries != nil {
 		return dir.entries, nil
 	}
-	dir.before = make(map[string]*node)
-	if dir.onDisk != "" {
-		found, err := r.disk.ReadDir(dir.onDisk)
+	dir.diskEntries = make(map[string]*node)
+	if dir.diskName != "" {
+		found, err := r.disk.ReadDir(dir.diskName)
 		if err != nil {
 			return nil, err
 		}
 		for _, e := range found {
-			name := path.Join(dir.onDisk, e.Name())
+			name := path.Join(dir.diskName, e.Name())
 			if info, err := r.disk.Lstat(name); err == nil {
-				dir.before[e.Name()] = &node{onDisk: name, mode: info.Mode(), size: info.Size()}
+				dir.diskEntries[e.Name()] = &node{diskName: name, mode: info.Mode(), size: info.Size()}
 			} else if !errors.Is(err, fs.ErrNotExist) {
 				return nil, err
 			}
 		}
 	}
-	dir.entries = maps.Clone(dir.before)
+	dir.entries = maps.Clone(dir.diskEntries)
 	return dir.entries, nil
 }
 
@@ -74,13 +74,13 @@ func (r *Recorder) entriesOf(name string) (map[string]*node, error) {
 	if !dir.mode.IsDir() {
 		return nil, &fs.PathError{Op: "open", Path: name, Err: syscall.ENOTDIR}
 	}
-	return r.list(dir)
+	return r.loadEntries(dir)
 }
 
 // parent returns the entries of the directory that contains name, and the base name.
 func (r *Recorder) parent(name string) (map[string]*node, string, error) {
 	base := name[strings.LastIndexByte(name, '/')+1:]
-	if len(base) > MaxName {
+	if len(base) > MaxNameLength {
 		return nil, "", &fs.PathError{Op: "open", Path: name, Err: syscall.ENAMETOOLONG}
 	}
 	entries, err := r.entriesOf(path.Dir(name))
@@ -89,7 +89,7 @@ func (r *Recorder) parent(name string) (map[string]*node, string, error) {
 
 func (r *Recorder) find(name string) (*node, error) {
 	if name == "." {
-		return r.top, nil
+		return r.root, nil
 	}
 	entries, base, err := r.parent(name)
 	if err == nil && entries[base] == nil {
@@ -115,14 +115,14 @@ func newFile(data []byte, mode fs.FileMode) *node {
 }
 
 // sameContent reports whether two files have the same content. The second, written, must be in the overlay.
-func (r *Recorder) holds(n, written *node) bool {
+func (r *Recorder) sameContent(n, written *node) bool {
 	if !n.mode.IsRegular() || n.size != written.size {
 		return false
 	}
-	if n.onDisk == "" {
+	if n.diskName == "" {
 		return n.sum == written.sum
 	}
-	data, err := r.disk.readFile(n.onDisk)
+	data, err := r.disk.readFile(n.diskName)
 	return err == nil && sha256.Sum256(data) == written.sum
 }
 
@@ -145,7 +145,7 @@ func (r *Recorder) ReadDir(name string) ([]fs.DirEntry, error) {
 
 func (r *Recorder) Holds(name string, data []byte) bool {
 	n, err := r.find(name)
-	return err == nil && r.holds(n, newFile(data, 0))
+	return err == nil && r.sameContent(n, newFile(data, 0))
 }
 
 func (r *Recorder) Mkdir(name string) error {

@@ -15,9 +15,9 @@ import (
 // Limits on flattening a value. Every field is stored with its full path, so a small but deeply nested value
 // could otherwise expand to gigabytes.
 const (
-	maxDepth   = 100
-	maxBytes   = 32 << 20
-	fieldBytes = 100 // estimated memory per field, excluding its path and value
+	maxDepth           = 100
+	maxBytes           = 32 << 20
+	fieldOverheadBytes = 100 // estimated memory per field, excluding its path and value
 )
 
 // Diff returns a line for each removed ("-") and added ("+") field. An empty value has no fields.
@@ -25,11 +25,11 @@ const (
 // ok is false if a value is not a JSON object or array, is ambiguous (for example, has duplicate keys), or is
 // too large or too deeply nested. The caller must then compare the bytes.
 func Diff(before, after []byte) (lines []string, ok bool) {
-	a, ok := fieldsOf(before)
+	a, ok := flatten(before)
 	if !ok {
 		return nil, false
 	}
-	b, ok := fieldsOf(after)
+	b, ok := flatten(after)
 	if !ok {
 		return nil, false
 	}
@@ -47,8 +47,8 @@ func Diff(before, after []byte) (lines []string, ok bool) {
 	return lines, true
 }
 
-// fieldsOf flattens a JSON value into a map from jq-style paths to leaf values.
-func fieldsOf(data []byte) (map[string]string, bool) {
+// flatten flattens a JSON value into a map from jq-style paths to leaf values.
+func flatten(data []byte) (map[string]string, bool) {
 	if len(data) == 0 {
 		return nil, true
 	}
@@ -58,21 +58,21 @@ func fieldsOf(data []byte) (map[string]string, bool) {
 	if first := bytes.TrimSpace(data)[0]; first != '{' && first != '[' {
 		return nil, false
 	}
-	l := lister{data: data, in: json.NewDecoder(bytes.NewReader(data)), fields: make(map[string]string)}
+	l := flattener{data: data, in: json.NewDecoder(bytes.NewReader(data)), fields: make(map[string]string)}
 	l.in.UseNumber() // avoids rounding to float64
-	return l.fields, l.value("", 0)
+	return l.fields, l.readValue("", 0)
 }
 
 // flattener collects the leaf fields of one JSON value. Its methods return false if the value is ambiguous or
 // exceeds a limit.
-type lister struct {
-	data   []byte
-	in     *json.Decoder
-	fields map[string]string
-	bytes  int
+type flattener struct {
+	data       []byte
+	in         *json.Decoder
+	fields     map[string]string
+	memoryUsed int
 }
 
-func (l *lister) token() (json.Token, bool) {
+func (l *flattener) nextToken() (json.Token, bool) {
 	from := l.in.InputOffset()
 	token, err := l.in.Token()
 	if s, ok := token.(string); ok && strings.ContainsRune(s, utf8.RuneError) {
@@ -84,52 +84,52 @@ func (l *lister) token() (json.Token, bool) {
 	return token, err == nil
 }
 
-func (l *lister) value(path string, depth int) bool {
-	l.bytes += fieldBytes + len(path)
-	token, ok := l.token()
-	if !ok || depth > maxDepth || l.bytes > maxBytes {
+func (l *flattener) readValue(path string, depth int) bool {
+	l.memoryUsed += fieldOverheadBytes + len(path)
+	token, ok := l.nextToken()
+	if !ok || depth > maxDepth || l.memoryUsed > maxBytes {
 		return false
 	}
 	switch token {
 	case json.Delim('{'):
-		ok = l.object(path, depth)
+		ok = l.readObject(path, depth)
 	case json.Delim('['):
-		ok = l.list(path, depth)
+		ok = l.readArray(path, depth)
 	default:
-		l.fields[path] = Encode(token)
+		l.fields[path] = EncodeScalar(token)
 		return true
 	}
 	if ok {
-		_, ok = l.token() // the closing bracket
+		_, ok = l.nextToken() // the closing bracket
 	}
 	return ok
 }
 
-func (l *lister) object(path string, depth int) bool {
+func (l *flattener) readObject(path string, depth int) bool {
 	if !l.in.More() {
 		l.fields[cmp.Or(path, ".")] = "{}"
 	}
 	seen := make(map[string]bool)
 	for l.in.More() {
-		token, ok := l.token()
+		token, ok := l.nextToken()
 		name, _ := token.(string)
 		if !ok || seen[name] { // parsers disagree on the value of a repeated name
 			return false
 		}
 		seen[name] = true
-		if !l.value(path+selector(name), depth+1) {
+		if !l.readValue(path+fieldSelector(name), depth+1) {
 			return false
 		}
 	}
 	return true
 }
 
-func (l *lister) list(path string, depth int) bool {
+func (l *flattener) readArray(path string, depth int) bool {
 	if !l.in.More() {
 		l.fields[cmp.Or(path, ".")] = "[]"
 	}
 	for i := 0; l.in.More(); i++ {
-		if !l.value(path+"["+strconv.Itoa(i)+"]", depth+1) {
+		if !l.readValue(path+"["+strconv.Itoa(i)+"]", depth+1) {
 			return false
 		}
 	}
@@ -137,7 +137,7 @@ func (l *lister) list(path string, depth int) bool {
 }
 
 // fieldSelector returns the jq-style selector for an object key: .name, or ["name"] if it needs quoting.
-func selector(name string) string {
+func fieldSelector(name string) string {
 	const plain = "_0123456789abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ"
 	if name == "" || strings.TrimLeft(name, plain) != "" {
 		return "[" + strconv.Quote(name) + "]"
@@ -145,8 +145,8 @@ func selector(name string) string {
 	return "." + name
 }
 
-// Encode returns a string, a number, a boolean or null as JSON, without the escapes that only HTML needs.
-func Encode(leaf json.Token) string {
+// EncodeScalar returns a string, a number, a boolean or null as JSON, without the escapes that only HTML needs.
+func EncodeScalar(leaf json.Token) string {
 	var b strings.Builder
 	enc := json.NewEncoder(&b)
 	enc.SetEscapeHTML(false)

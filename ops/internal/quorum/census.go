@@ -46,11 +46,11 @@ type Census struct {
 // maxUnknown is the largest number of members of unknown state for which all combinations are enumerated.
 const maxUnknown = 12
 
-// states returns every possible set of live members.
+// possibleLiveSets returns every possible set of live members.
 //
 // The facts can contradict each other, because they are not collected atomically and an unreachable address
 // may not belong to any member. In that case the least reliable facts are dropped until some state fits.
-func (c Census) states() []Set {
+func (c Census) possibleLiveSets() []Set {
 	var all []Set
 	for _, facts := range []Census{
 		c,
@@ -111,40 +111,40 @@ func (c Census) Now() Outcome { return c.Lose(nil, false) }
 // Lose predicts the outcome if the members in lost fail. If leader is true, the current leader fails too.
 func (c Census) Lose(lost Set, leader bool) Outcome {
 	var all []Outcome
-	for _, up := range c.states() {
+	for _, up := range c.possibleLiveSets() {
 		left := without(up, lost)
 		same := c.outcome(left)
-		for _, id := range c.leadersIn(up) {
+		for _, id := range c.possibleLeaders(up) {
 			o := same
 			if leader {
 				o = c.outcome(without(left, Set{id: true}))
 			}
-			o.Elects = answer(leader || lost[id])
+			o.Elects = answerFromBool(leader || lost[id])
 			all = append(all, o)
 		}
 	}
 	if len(all) == 0 {
 		return Outcome{Left: Range{0, len(c.Voters)}, Spare: Range{0, len(c.Voters)}}
 	}
-	return merge(all)
+	return mergeOutcomes(all)
 }
 
 // Under returns the outcome under a different quorum configuration. The members in joining are assumed to be
 // up.
 func (c Census) Under(next Quorum, joining Set) Outcome {
 	var all []Outcome
-	for _, up := range c.states() {
+	for _, up := range c.possibleLiveSets() {
 		both := make(Set)
 		maps.Copy(both, up)
 		maps.Copy(both, joining)
 		all = append(all, next.outcome(both))
 	}
-	return merge(all)
+	return mergeOutcomes(all)
 }
 
 // possibleLeaders returns the members of up that could be the current leader. A server of weight 0 is never
 // elected.
-func (c Census) leadersIn(up Set) []int64 {
+func (c Census) possibleLeaders(up Set) []int64 {
 	able := slices.DeleteFunc(slices.Clone(c.Voters), func(id int64) bool { return !up[id] || c.Weight(id) == 0 })
 	likely := slices.DeleteFunc(slices.Clone(able), func(id int64) bool { return !c.Leaders[id] })
 	if len(likely) == 0 { // the leader changed while the servers were being queried
@@ -155,12 +155,12 @@ func (c Census) leadersIn(up Set) []int64 {
 
 func (q Quorum) outcome(up Set) Outcome {
 	left, spare := q.Count(up), q.Spare(up)
-	return Outcome{Commits: answer(spare >= 0), Left: Range{left, left}, Spare: Range{max(spare, 0), max(spare, 0)}}
+	return Outcome{Commits: answerFromBool(spare >= 0), Left: Range{left, left}, Spare: Range{max(spare, 0), max(spare, 0)}}
 }
 
-// merge combines possible outcomes. Answers that disagree become CannotTell, and ranges widen to cover all
+// mergeOutcomes combines possible outcomes. Answers that disagree become CannotTell, and ranges widen to cover all
 // values.
-func merge(all []Outcome) Outcome {
+func mergeOutcomes(all []Outcome) Outcome {
 	sum := all[0]
 	for _, o := range all[1:] {
 		if o.Commits != sum.Commits {
@@ -175,7 +175,7 @@ func merge(all []Outcome) Outcome {
 	return sum
 }
 
-func answer(yes bool) Answer {
+func answerFromBool(yes bool) Answer {
 	if yes {
 		return Yes
 	}

@@ -72,8 +72,8 @@ func (h Hosts) Same(a, b string) bool {
 
 // SameAddress reports whether two HOST:PORT addresses refer to the same endpoint.
 func (h Hosts) SameAddress(a, b string) bool {
-	hostA, portA := Split(a)
-	hostB, portB := Split(b)
+	hostA, portA := SplitHostPorts(a)
+	hostB, portB := SplitHostPorts(b)
 	return portA == portB && h.Same(hostA, hostB)
 }
 
@@ -94,8 +94,8 @@ func (h Hosts) ComparePeers(a, b string) Match {
 	best := Different
 	for one := range strings.SplitSeq(a, "|") {
 		for other := range strings.SplitSeq(b, "|") {
-			hostA, portsA := Split(one)
-			hostB, portsB := Split(other)
+			hostA, portsA := SplitHostPorts(one)
+			hostB, portsB := SplitHostPorts(other)
 			switch {
 			case portsA != portsB:
 			case IsWildcard(hostA) || IsWildcard(hostB):
@@ -108,9 +108,9 @@ func (h Hosts) ComparePeers(a, b string) Match {
 	return best
 }
 
-// Split separates the host from the ports that follow it. Given several addresses joined by "|", it uses the
+// SplitHostPorts separates the host from the ports that follow it. Given several addresses joined by "|", it uses the
 // first.
-func Split(address string) (host, ports string) {
+func SplitHostPorts(address string) (host, ports string) {
 	address, _, _ = strings.Cut(address, "|")
 	if rest, ok := strings.CutPrefix(address, "["); ok {
 		host, ports, _ = strings.Cut(rest, "]:")
@@ -138,7 +138,7 @@ func ClientAddress(peer, client string, secure bool) string {
 		host, port = strings.Trim(address[:colon], "[]"), address[colon+1:]
 	}
 	if IsWildcard(host) {
-		host, _ = Split(peer)
+		host, _ = SplitHostPorts(peer)
 	}
 	if port == "" || IsWildcard(host) {
 		return ""

@@ -5,8 +5,8 @@ import (
 	"strings"
 )
 
-// Name formats server IDs as "server 3" or "servers 2, 3".
-func Name(ids []int64) string {
+// FormatServerIDs formats server IDs as "server 3" or "servers 2, 3".
+func FormatServerIDs(ids []int64) string {
 	numbers := make([]string, len(ids))
 	for i, id := range ids {
 		numbers[i] = strconv.FormatInt(id, 10)

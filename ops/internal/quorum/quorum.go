@@ -85,7 +85,7 @@ func (q Quorum) Spare(up Set) int {
 	counted := 0
 	var costs []int
 	for _, ids := range groups {
-		cost, hasWeight := q.lossesToBreak(ids, up)
+		cost, hasWeight := q.failuresToLoseMajority(ids, up)
 		if hasWeight { // Apache ZooKeeper ignores a group of weight 0
 			counted++
 			costs = append(costs, cost)
@@ -101,7 +101,7 @@ func (q Quorum) Spare(up Set) int {
 
 // failuresToLoseMajority returns the smallest number of failures among up that leaves a group with at most
 // half of its weight. hasWeight reports whether the group's total weight is non-zero.
-func (q Quorum) lossesToBreak(group []int64, up Set) (losses int, hasWeight bool) {
+func (q Quorum) failuresToLoseMajority(group []int64, up Set) (losses int, hasWeight bool) {
 	var total, present int64
 	var weights []int64
 	for _, id := range group {

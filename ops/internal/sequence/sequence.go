@@ -8,7 +8,7 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-const digits = 10
+const suffixDigits = 10
 
 // Next returns the number of a znode's next sequential child, which is how many children it has had.
 func Next(s ops.Stat) int64 {
@@ -18,15 +18,15 @@ func Next(s ops.Stat) int64 {
 }
 
 // HasSuffix reports whether a name or path ends with ten digits, as a sequential znode's does.
-func InName(name string) bool {
-	return len(name) >= digits && strings.TrimLeft(name[len(name)-digits:], "0123456789") == ""
+func HasSuffix(name string) bool {
+	return len(name) >= suffixDigits && strings.TrimLeft(name[len(name)-suffixDigits:], "0123456789") == ""
 }
 
-// After returns the sequence number that follows the number at the end of name, or 0 if there is none. Ten
+// NextAfterName returns the sequence number that follows the number at the end of name, or 0 if there is none. Ten
 // digits without a leading zero, and longer numbers, are assumed to be timestamps or IDs.
-func After(name string) int64 {
+func NextAfterName(name string) int64 {
 	number := name[len(strings.TrimRight(name, "0123456789")):]
-	if len(number) != digits || number[0] != '0' {
+	if len(number) != suffixDigits || number[0] != '0' {
 		return 0
 	}
 	n, _ := strconv.ParseInt(number, 10, 64) // ten digits cannot overflow

@@ -15,7 +15,7 @@ import (
 )
 
 const (
-	maxReply        = 1 << 30  // the list of a million children takes some tens of megabytes
+	maxReplyBytes   = 1 << 30  // the list of a million children takes some tens of megabytes
 	bufferSize      = 32 << 10 // per socket and direction
 	maxReusedBuffer = 1 << 20  // larger frame buffers are not reused
 )
@@ -34,11 +34,11 @@ type forwarder[T any] struct {
 	toClient, toServer     *bufio.Writer
 
 	mu      sync.Mutex
-	pending []pending[T] // unanswered requests, oldest first; not a map, because pings and auth requests reuse fixed xids
+	pending []pendingRequest[T] // unanswered requests, oldest first; not a map, because pings and auth requests reuse fixed xids
 	backlog *backlog
 }
 
-type pending[T any] struct {
+type pendingRequest[T any] struct {
 	xid    int32
 	size   int // frame size in bytes
 	answer *Answer
@@ -49,11 +49,11 @@ type pending[T any] struct {
 func serve[T any](link *Link, cfg Config[T]) {
 	handler := cfg.Accept(link)
 	if handler == nil {
-		link.end(ErrSevered)
+		link.closeWithCause(ErrSevered)
 		return
 	}
 	f := &forwarder[T]{link: link, handler: handler, maxRequest: max(cfg.MaxRequest, DefaultMaxRequest), linger: cfg.Linger, backlog: newBacklog()}
-	link.end(f.run(cfg.Dial))
+	link.closeWithCause(f.run(cfg.Dial))
 	unanswered := make([]T, len(f.pending))
 	for i, p := range f.pending {
 		unanswered[i] = p.state
@@ -89,9 +89,9 @@ func (f *forwarder[T]) run(dial func(context.Context) (net.Conn, error)) error {
 	var replying sync.WaitGroup
 	defer replying.Wait()
 	f.fromServer, f.toServer = buffered(server)
-	replying.Go(func() { f.link.end(f.forwardReplies()) })
+	replying.Go(func() { f.link.closeWithCause(f.forwardReplies()) })
 	cause := f.forwardRequests()
-	f.link.end(cause)
+	f.link.closeWithCause(cause)
 	return cause
 }
 
@@ -112,11 +112,11 @@ func (f *forwarder[T]) forwardWord(server net.Conn) error {
 		_, _ = answer.Peek(1)
 		answered()
 		_, _ = io.Copy(f.link.client, answer)
-		f.link.end(ErrServerClosed)
+		f.link.closeWithCause(ErrServerClosed)
 	})
 	_, _ = io.Copy(server, f.fromClient) // copy everything, because the word stmk is followed by an argument
 	if f.linger > 0 && sleep(unanswered, time.Now().Add(f.linger)) {
-		f.link.end(ErrClientClosed)
+		f.link.closeWithCause(ErrClientClosed)
 	}
 	return ErrClientClosed
 }
@@ -171,7 +171,7 @@ func (f *forwarder[T]) forwardRequest(frame []byte, isConnect bool) error {
 	}
 	f.backlog.add(r.Size)
 	f.mu.Lock()
-	f.pending = append(f.pending, pending[T]{r.Xid, r.Size, fate.Answer, state})
+	f.pending = append(f.pending, pendingRequest[T]{r.Xid, r.Size, fate.Answer, state})
 	f.mu.Unlock()
 	f.link.undelivered.Add(1)
 	if fate.Instead != nil {
@@ -201,7 +201,7 @@ func (f *forwarder[T]) forwardReplies() error {
 			f.link.countDelivered(answered)
 			answered = 0
 		}
-		frame, err := readFrame(f.fromServer, maxReply, &buf)
+		frame, err := readFrame(f.fromServer, maxReplyBytes, &buf)
 		f.link.awaitEndOfSilence(f.toClient.Flush)
 		if _, tooLong := errors.AsType[*wire.FrameTooLongError](err); tooLong {
 			return &FrameError{FromServer: true, Err: err}
@@ -241,19 +241,19 @@ func (f *forwarder[T]) forwardReplies() error {
 
 // removePending removes and returns the request with the given xid. This is normally the oldest request, but
 // Apache ZooKeeper answers authentication requests out of order.
-func (f *forwarder[T]) removePending(xid int32) (request pending[T], found bool) {
+func (f *forwarder[T]) removePending(xid int32) (request pendingRequest[T], found bool) {
 	if xid == wire.XidNotification {
 		return request, false
 	}
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	i := slices.IndexFunc(f.pending, func(p pending[T]) bool { return p.xid == xid })
+	i := slices.IndexFunc(f.pending, func(p pendingRequest[T]) bool { return p.xid == xid })
 	if i < 0 {
 		return request, false
 	}
 	request = f.pending[i]
 	copy(f.pending[1:], f.pending[:i])
-	f.pending[0] = pending[T]{}
+	f.pending[0] = pendingRequest[T]{}
 	f.pending = f.pending[1:]
 	return request, true
 }

@@ -139,8 +139,8 @@ func (l *Link) attach(server net.Conn) {
 	}
 }
 
-// end closes both connections. Only the first cause is recorded.
-func (l *Link) end(cause error) {
+// closeWithCause closes both connections. Only the first cause is recorded.
+func (l *Link) closeWithCause(cause error) {
 	l.cancel(cause)
 	_ = l.client.Close()
 	if server := l.server.Load(); server != nil {

@@ -21,7 +21,7 @@ const DefaultMaxRequest = 64 << 20
 
 // acceptRetryDelay is the delay after Accept fails, for example because the process has run out of file
 // descriptors.
-const acceptPause = 50 * time.Millisecond
+const acceptRetryDelay = 50 * time.Millisecond
 
 // Config configures a relay. T is the per-request state that a handler keeps until the reply arrives.
 type Config[T any] struct {
@@ -59,7 +59,7 @@ func Start[T any](listener net.Listener, cfg Config[T]) *Relay {
 				return
 			}
 			if err != nil {
-				time.Sleep(acceptPause)
+				time.Sleep(acceptRetryDelay)
 				continue
 			}
 			link := newLink(client)
@@ -90,7 +90,7 @@ func (r *Relay) Links() []*Link {
 // Sever closes the current connections.
 func (r *Relay) Sever() {
 	for _, link := range r.Links() {
-		link.end(ErrSevered)
+		link.closeWithCause(ErrSevered)
 	}
 }
 

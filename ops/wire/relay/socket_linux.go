@@ -15,16 +15,16 @@ import (
 // ordering from them.
 type socket struct {
 	raw           syscall.RawConn
-	reads, writes transfer
+	reads, writes syscallState
 }
 
-// transfer holds the system call state for one direction.
-type transfer struct {
-	call    uintptr
-	buf     []byte
-	done    int
-	errno   syscall.Errno
-	attempt func(fd uintptr) bool // the trySyscall method value, cached to avoid allocations
+// syscallState holds the system call state for one direction.
+type syscallState struct {
+	syscallNumber uintptr
+	buf           []byte
+	transferred   int
+	errno         syscall.Errno
+	attempt       func(fd uintptr) bool // the trySyscall method value, cached to avoid allocations
 }
 
 // streamOf returns the fastest available io.ReadWriter for conn. One goroutine may read while another writes.
@@ -37,18 +37,18 @@ func streamOf(conn net.Conn) io.ReadWriter {
 	if err != nil {
 		return conn
 	}
-	s := &socket{raw: raw, reads: transfer{call: syscall.SYS_READ}, writes: transfer{call: syscall.SYS_WRITE}}
-	s.reads.attempt, s.writes.attempt = s.reads.try, s.writes.try
+	s := &socket{raw: raw, reads: syscallState{syscallNumber: syscall.SYS_READ}, writes: syscallState{syscallNumber: syscall.SYS_WRITE}}
+	s.reads.attempt, s.writes.attempt = s.reads.trySyscall, s.writes.trySyscall
 	return s
 }
 
 // trySyscall performs the read or write and stores the result in t. It returns false if the socket is not
 // ready.
-func (t *transfer) try(fd uintptr) bool {
+func (t *syscallState) trySyscall(fd uintptr) bool {
 	for {
-		n, _, errno := syscall.RawSyscall(t.call, fd, uintptr(unsafe.Pointer(&t.buf[0])), uintptr(len(t.buf))) //nolint:gosec // as package syscall does
+		n, _, errno := syscall.RawSyscall(t.syscallNumber, fd, uintptr(unsafe.Pointer(&t.buf[0])), uintptr(len(t.buf))) //nolint:gosec // as package syscall does
 		if errno != syscall.EINTR {
-			t.done, t.errno = int(n), errno //nolint:gosec // at most len(buf), unless errno is set
+			t.transferred, t.errno = int(n), errno //nolint:gosec // at most len(buf), unless errno is set
 			return errno != syscall.EAGAIN
 		}
 	}
@@ -56,7 +56,7 @@ func (t *transfer) try(fd uintptr) bool {
 
 // run performs one read or write with buf, which must not be empty. whenReady is the RawConn's Read or Write
 // method.
-func (t *transfer) run(whenReady func(func(uintptr) bool) error, buf []byte) (int, error) {
+func (t *syscallState) run(whenReady func(func(uintptr) bool) error, buf []byte) (int, error) {
 	t.buf = buf
 	err := whenReady(t.attempt)
 	t.buf = nil
@@ -65,10 +65,10 @@ func (t *transfer) run(whenReady func(func(uintptr) bool) error, buf []byte) (in
 		return 0, err
 	case t.errno != 0:
 		return 0, t.errno
-	case t.done == 0:
+	case t.transferred == 0:
 		return 0, io.EOF
 	}
-	return t.done, nil
+	return t.transferred, nil
 }
 
 func (s *socket) Read(buf []byte) (int, error) {

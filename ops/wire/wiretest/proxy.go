@@ -21,16 +21,16 @@ type Proxy struct {
 
 	relay *relay.Relay
 
-	mu     sync.Mutex
-	wake   *sync.Cond // signalled when the fields below change
-	muted  map[*relay.Link]bool
-	counts Counts
-	held   bool                  // replies are being held back
-	closed bool                  // new connections are refused
-	unsent map[wire.Op]bool      // set by CutRequest
-	cut    map[wire.Op]int       // number of replies to drop; set by CutReply
-	refuse map[wire.Op]wire.Code // set by Refuse
-	traps  map[wire.Op]*trap
+	mu            sync.Mutex
+	changed       *sync.Cond // signalled when the fields below change
+	muted         map[*relay.Link]bool
+	counts        Counts
+	held          bool                  // replies are being held back
+	closed        bool                  // new connections are refused
+	requestsToCut map[wire.Op]bool      // set by CutRequest
+	repliesToCut  map[wire.Op]int       // number of replies to drop; set by CutReply
+	refusalCodes  map[wire.Op]wire.Code // set by Refuse
+	traps         map[wire.Op]*trap
 }
 
 // trap holds back one request; see Catch.
@@ -45,9 +45,9 @@ func NewProxy(t testing.TB, addr string) *Proxy {
 	}
 	p := &Proxy{
 		Addr: l.Addr().String(), muted: make(map[*relay.Link]bool), counts: make(Counts),
-		unsent: make(map[wire.Op]bool), cut: make(map[wire.Op]int), refuse: make(map[wire.Op]wire.Code), traps: make(map[wire.Op]*trap),
+		requestsToCut: make(map[wire.Op]bool), repliesToCut: make(map[wire.Op]int), refusalCodes: make(map[wire.Op]wire.Code), traps: make(map[wire.Op]*trap),
 	}
-	p.wake = sync.NewCond(&p.mu)
+	p.changed = sync.NewCond(&p.mu)
 	p.relay = relay.Start(l, relay.Config[request]{Dial: relay.TCP(addr), Accept: p.accept})
 	t.Cleanup(func() {
 		p.Release()
@@ -74,49 +74,49 @@ func (p *Proxy) Peek() Counts {
 
 // Hold delays all replies and events until Release. A test can use it to show that a client pipelines
 // requests, by counting those that arrive meanwhile.
-func (p *Proxy) Hold() { p.set(func() { p.held = true }) }
+func (p *Proxy) Hold() { p.update(func() { p.held = true }) }
 
 // Release undoes Hold.
-func (p *Proxy) Release() { p.set(func() { p.held = false }) }
+func (p *Proxy) Release() { p.update(func() { p.held = false }) }
 
 // Catch holds back the next request for op, and all later requests on its connection, until free is called.
 // caught is closed when the request reaches the proxy.
 func (p *Proxy) Catch(op wire.Op) (caught <-chan struct{}, free func()) {
 	t := &trap{make(chan struct{}), make(chan struct{})}
-	p.set(func() { p.traps[op] = t })
+	p.update(func() { p.traps[op] = t })
 	return t.caught, sync.OnceFunc(func() { close(t.free) })
 }
 
 // CutRequest closes the connection instead of forwarding the next request for op.
-func (p *Proxy) CutRequest(op wire.Op) { p.set(func() { p.unsent[op] = true }) }
+func (p *Proxy) CutRequest(op wire.Op) { p.update(func() { p.requestsToCut[op] = true }) }
 
 // CutReply forwards the next request for op, and then closes the connection instead of forwarding the reply.
-func (p *Proxy) CutReply(op wire.Op) { p.set(func() { p.cut[op]++ }) }
+func (p *Proxy) CutReply(op wire.Op) { p.update(func() { p.repliesToCut[op]++ }) }
 
 // Refuse answers the next request for op with code, without forwarding it.
-func (p *Proxy) Refuse(op wire.Op, code wire.Code) { p.set(func() { p.refuse[op] = code }) }
+func (p *Proxy) Refuse(op wire.Op, code wire.Code) { p.update(func() { p.refusalCodes[op] = code }) }
 
 // Mute drops everything that the server sends on the current connections.
 func (p *Proxy) Mute() {
 	for _, link := range p.relay.Links() {
-		p.set(func() { p.muted[link] = true })
+		p.update(func() { p.muted[link] = true })
 	}
 }
 
 // Close refuses new connections until Open.
-func (p *Proxy) Close() { p.set(func() { p.closed = true }) }
+func (p *Proxy) Close() { p.update(func() { p.closed = true }) }
 
 // Open accepts new connections again after Close.
-func (p *Proxy) Open() { p.set(func() { p.closed = false }) }
+func (p *Proxy) Open() { p.update(func() { p.closed = false }) }
 
 // Sever closes the current connections.
 func (p *Proxy) Sever() { p.relay.Sever() }
 
-func (p *Proxy) set(f func()) {
+func (p *Proxy) update(f func()) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	f()
-	p.wake.Broadcast()
+	p.changed.Broadcast()
 }
 
 func (p *Proxy) accept(link *relay.Link) relay.Handler[request] {
@@ -157,10 +157,10 @@ func (c connection) Request(r relay.Request) (relay.Fate, request) {
 	p := c.proxy
 	p.mu.Lock()
 	p.counts[r.Op]++
-	unsent := p.unsent[r.Op]
-	delete(p.unsent, r.Op)
-	code, refused := p.refuse[r.Op]
-	delete(p.refuse, r.Op)
+	unsent := p.requestsToCut[r.Op]
+	delete(p.requestsToCut, r.Op)
+	code, refused := p.refusalCodes[r.Op]
+	delete(p.refusalCodes, r.Op)
 	t := p.traps[r.Op]
 	delete(p.traps, r.Op)
 	p.mu.Unlock()
@@ -188,20 +188,20 @@ func isProbe(op wire.Op, d wire.Decoder) bool {
 	return path == "/keeper/api_version" || path == "/zookeeper/config"
 }
 
-func (c connection) Reply(r *relay.Reply, of request) relay.Action {
-	if of.probe || of.refused {
+func (c connection) Reply(r *relay.Reply, req request) relay.Action {
+	if req.probe || req.refused {
 		return relay.Pass
 	}
 	r.Flush()
 	p := c.proxy
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	for p.held && of.op != wire.OpCreateSession {
-		p.wake.Wait()
+	for p.held && req.op != wire.OpCreateSession {
+		p.changed.Wait()
 	}
 	switch {
-	case of.counted && p.cut[of.op] > 0:
-		p.cut[of.op]--
+	case req.counted && p.repliesToCut[req.op] > 0:
+		p.repliesToCut[req.op]--
 		return relay.Cut
 	case p.muted[c.link]:
 		return relay.Drop
@@ -209,4 +209,4 @@ func (c connection) Reply(r *relay.Reply, of request) relay.Action {
 	return relay.Pass
 }
 
-func (c connection) End(error, []request) { c.proxy.set(func() { delete(c.proxy.muted, c.link) }) }
+func (c connection) End(error, []request) { c.proxy.update(func() { delete(c.proxy.muted, c.link) }) }

@@ -15,23 +15,23 @@ import (
 // contain only locks.
 const maxReads = 100
 
-// search holds the state of a subtree walk.
-type search struct {
-	c      *ops.Conn
-	reads  int
-	locks  int  // number of lock znodes found
-	direct bool // whether a lock znode is a direct child of the subtree's root
+// subtreeWalk holds the state of a subtree walk.
+type subtreeWalk struct {
+	conn          *ops.Conn
+	reads         int
+	lockCount     int  // number of lock znodes found
+	hasLockAtRoot bool // whether a lock znode is a direct child of the subtree's root
 }
 
 // looksLikeContainer reports whether the znode at path has ever had a child, and each current child is either
 // a lock znode or looks like a container itself. isRoot is true for the znode at which the walk starts.
-func (s *search) mayVanish(ctx context.Context, path string, top bool) (bool, error) {
+func (s *subtreeWalk) looksLikeContainer(ctx context.Context, path string, isRoot bool) (bool, error) {
 	if s.reads++; s.reads > maxReads {
 		return true, nil
 	}
-	names, stat, err := s.c.Children(ctx, path)
+	names, stat, err := s.conn.Children(ctx, path)
 	switch {
-	case errors.Is(err, ops.ErrNoNode) && !top:
+	case errors.Is(err, ops.ErrNoNode) && !isRoot:
 		return true, nil
 	case errors.Is(err, ops.ErrNoAuth), err == nil && stat.Cversion == 0:
 		return false, nil
@@ -39,10 +39,10 @@ func (s *search) mayVanish(ctx context.Context, path string, top bool) (bool, er
 		return false, err
 	}
 	for _, name := range names {
-		if _, _, isClient := recipelayout.Split(name); isClient {
-			s.locks++
-			s.direct = s.direct || top
-		} else if vanishes, err := s.mayVanish(ctx, ops.Join(path, name), false); !vanishes {
+		if _, _, isLockNode := recipelayout.SplitLockName(name); isLockNode {
+			s.lockCount++
+			s.hasLockAtRoot = s.hasLockAtRoot || isRoot
+		} else if isContainer, err := s.looksLikeContainer(ctx, ops.Join(path, name), false); !isContainer {
 			return false, err
 		}
 	}
@@ -52,30 +52,30 @@ func (s *search) mayVanish(ctx context.Context, path string, top bool) (bool, er
 // IsLock reports whether path is in use as a lock: at least one child is a lock znode, and all other children
 // look like containers.
 func IsLock(ctx context.Context, c *ops.Conn, path string) (bool, error) {
-	s := search{c: c}
-	vanishes, err := s.mayVanish(ctx, path, true)
-	return vanishes && s.direct, err
+	s := subtreeWalk{conn: c}
+	isContainer, err := s.looksLikeContainer(ctx, path, true)
+	return isContainer && s.hasLockAtRoot, err
 }
 
 // MayBeContainer reports whether a znode looks like a container created for locks: it has had a child at some
 // time, and its subtree contains only lock znodes and other such containers.
-func MayVanish(ctx context.Context, c *ops.Conn, path string) (bool, error) {
+func MayBeContainer(ctx context.Context, c *ops.Conn, path string) (bool, error) {
 	if path == "/" {
 		return false, nil
 	}
-	return (&search{c: c}).mayVanish(ctx, path, true)
+	return (&subtreeWalk{conn: c}).looksLikeContainer(ctx, path, true)
 }
 
 // PreventDeletion adds a persistent placeholder child, so that the servers do not delete the znode if it is a
 // container. It does so only if the subtree contains nothing but active locks and the ACL permits it. It
 // sends no request if stat shows no children.
-func Keep(ctx context.Context, c *ops.Conn, path string, stat ops.Stat) error {
+func PreventDeletion(ctx context.Context, c *ops.Conn, path string, stat ops.Stat) error {
 	if stat.NumChildren == 0 || path == "/" {
 		return nil
 	}
 	err := ops.Retry(ctx, ops.Unanswered, func() error {
-		s := search{c: c}
-		if vanishes, err := s.mayVanish(ctx, path, true); !vanishes || s.locks == 0 {
+		s := subtreeWalk{conn: c}
+		if isContainer, err := s.looksLikeContainer(ctx, path, true); !isContainer || s.lockCount == 0 {
 			return err
 		}
 		_, err := c.Recipe(path).Create(ctx, ops.Join(path, recipelayout.Placeholder), nil, ops.CreateOptions{})

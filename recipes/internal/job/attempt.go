@@ -83,7 +83,7 @@ func (t Attempt) Run(ctx context.Context) Result {
 	if t.Item != nil {
 		var err error
 		if cmd, err = cmd.WithItem(*t.Item, t.Placeholder); err != nil {
-			return Result{Verdict: Bad, Code: CodeBad, Why: err.Error()}
+			return Result{Verdict: BadInput, Code: CodeBadInput, Why: err.Error()}
 		}
 	}
 	cmd.Env = t.environment(cmd.Env)
@@ -121,7 +121,7 @@ func (t Attempt) execute(ctx context.Context, cmd runner.Command) Result {
 		cmd.Stderr = t.Messages
 	}
 	stop, began := stopDetectorOf(ctx), time.Now()
-	stop.prepare()
+	stop.ensureSentinel()
 	out, err := t.runThrottled(ctx, cmd)
 	switch {
 	case out.Lost, errors.Is(err, runner.ErrNoLease):
@@ -138,7 +138,7 @@ func (t Attempt) execute(ctx context.Context, cmd runner.Command) Result {
 		return Result{Verdict: WorkerFault, Code: codeCannotRun, Why: err.Error(), Err: err}
 	case out.Code == 0:
 		return Result{Verdict: Done, Ran: true}
-	case out.Code != CodeLater && stop.interrupted(ctx, out, time.Since(began)):
+	case out.Code != CodeRetryLater && stop.wasInterrupted(ctx, out, time.Since(began)):
 		return Result{Verdict: Interrupted, Code: out.Code, Why: "the command was stopped together with the worker"}
 	case VerdictOf(out.Code) == Failed && (pipe.ReaderIsGone(cmd.Stdout) || pipe.ReaderIsGone(t.Command.Stderr)):
 		return Result{Verdict: WorkerFault, Code: out.Code, Why: errNoReader.Error(), Err: errNoReader}

@@ -11,9 +11,9 @@ type Backoff struct {
 	Longest time.Duration // the maximum delay, unless First is longer
 }
 
-// After returns the delay after the nth attempt. Jitter shortens it by up to 25%, so that work that failed
+// DelayAfter returns the delay after the nth attempt. Jitter shortens it by up to 25%, so that work that failed
 // together is not retried together.
-func (p Backoff) After(n int) time.Duration {
+func (p Backoff) DelayAfter(n int) time.Duration {
 	d := p.First
 	for ; n > 1 && d < p.Longest; n-- {
 		d *= 2

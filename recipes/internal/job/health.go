@@ -16,7 +16,7 @@ type FinalState int
 const (
 	Unfinished    FinalState = iota // not finished yet
 	DoneElsewhere                   // succeeded on another worker, so this worker was at fault
-	NoEvidence                      // failed permanently or was removed, which says nothing about this worker
+	Inconclusive                    // failed permanently or was removed, which says nothing about this worker
 )
 
 const (
@@ -32,8 +32,8 @@ func HealthMessage(failing bool) string {
 	return "the command has succeeded; this worker no longer backs off"
 }
 
-// FailingBackoff is the delay between attempts on a failing worker.
-var FailingBackoff = Backoff{First: time.Second, Longest: time.Minute}
+// FailingWorkerBackoff is the delay between attempts on a failing worker.
+var FailingWorkerBackoff = Backoff{First: time.Second, Longest: time.Minute}
 
 // pollBackoff is the delay between polls for the final state of failed work.
 var pollBackoff = Backoff{First: 250 * time.Millisecond, Longest: 10 * time.Second}
@@ -81,11 +81,11 @@ func (h *Health) IsFailing() bool {
 // Monitor polls finalStates for the work that failed on this worker, and calls publish whenever IsFailing
 // changes, until ctx is done. If either callback fails, it is retried. Monitor does not poll while there are
 // no unresolved failures.
-func (h *Health) Follow(ctx context.Context, finalStates func(context.Context, []string) (map[string]FinalState, error), publish func(ctx context.Context, failing bool) error) {
+func (h *Health) Monitor(ctx context.Context, finalStates func(context.Context, []string) (map[string]FinalState, error), publish func(ctx context.Context, failing bool) error) {
 	published := false
 	for rounds := 1; ; rounds++ {
-		if ids := h.openFailures(); len(ids) > 0 {
-			if found, err := finalStates(ctx, ids); err == nil && h.apply(found) {
+		if ids := h.unresolvedFailures(); len(ids) > 0 {
+			if found, err := finalStates(ctx, ids); err == nil && h.applyFinalStates(found) {
 				rounds = 1
 			}
 		}
@@ -93,8 +93,8 @@ func (h *Health) Follow(ctx context.Context, finalStates func(context.Context, [
 			published = failing
 		}
 		var repeat <-chan time.Time
-		if len(h.openFailures()) > 0 || h.IsFailing() != published {
-			repeat = time.After(pollBackoff.After(rounds))
+		if len(h.unresolvedFailures()) > 0 || h.IsFailing() != published {
+			repeat = time.After(pollBackoff.DelayAfter(rounds))
 		}
 		select {
 		case <-ctx.Done():
@@ -102,13 +102,13 @@ func (h *Health) Follow(ctx context.Context, finalStates func(context.Context, [
 		case <-repeat:
 		case <-h.changed:
 			rounds = 0
-			await.Pause(ctx, pollBackoff.First) // throttle polling, since a broken command can fail many times a second
+			await.Sleep(ctx, pollBackoff.First) // throttle polling, since a broken command can fail many times a second
 		}
 	}
 }
 
-// openFailures returns the IDs of failed work whose final state can still affect the worker's health.
-func (h *Health) openFailures() []string {
+// unresolvedFailures returns the IDs of failed work whose final state can still affect the worker's health.
+func (h *Health) unresolvedFailures() []string {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	if h.doneElsewhere >= failingThreshold {
@@ -117,9 +117,9 @@ func (h *Health) openFailures() []string {
 	return slices.Clone(h.tracked)
 }
 
-// apply stops tracking finished work, counts the work that succeeded elsewhere, and reports whether any had
+// applyFinalStates stops tracking finished work, counts the work that succeeded elsewhere, and reports whether any had
 // finished.
-func (h *Health) apply(finalStates map[string]FinalState) bool {
+func (h *Health) applyFinalStates(finalStates map[string]FinalState) bool {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	before := len(h.tracked)

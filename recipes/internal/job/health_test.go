@@ -24,10 +24,10 @@ func TestWorkerIsFailingWhileItsFailuresSucceedElsewhere(t *testing.T) {
 			ctx, cancel := context.WithCancel(t.Context())
 			h := job.NewHealth()
 			var published []bool
-			go h.Follow(ctx, func(_ context.Context, ids []string) (map[string]job.FinalState, error) {
+			go h.Monitor(ctx, func(_ context.Context, ids []string) (map[string]job.FinalState, error) {
 				fates := map[string]job.FinalState{}
 				for _, id := range ids {
-					fates[id] = map[string]job.FinalState{"done": job.DoneElsewhere, "dead": job.NoEvidence}[id[:4]]
+					fates[id] = map[string]job.FinalState{"done": job.DoneElsewhere, "dead": job.Inconclusive}[id[:4]]
 				}
 				return fates, nil
 			}, func(_ context.Context, failing bool) error {

@@ -40,12 +40,12 @@ func (o *Output) newDestination(w io.Writer) *destination {
 	if w == nil {
 		w = io.Discard
 	}
-	return &destination{to: w, buffer: bufio.NewWriterSize(w, 64<<10), separateLines: o.Prefix || !o.Group}
+	return &destination{writer: w, buffer: bufio.NewWriterSize(w, 64<<10), separateLines: o.Prefix || !o.Group}
 }
 
 // destination is the worker's own stdout or stderr, which all attempts share.
 type destination struct {
-	to               io.Writer
+	writer           io.Writer
 	buffer           *bufio.Writer
 	separateLines    bool    // never mix the output of two attempts on one line
 	partialLineOwner *stream // the stream that has printed an unterminated line, if any
@@ -68,8 +68,8 @@ type stream struct {
 	err     error // the first print error; output after it is discarded
 }
 
-func (o *Output) newPrinter(ctx context.Context, label []byte, onLoss func(error)) *printer {
-	p := &printer{Output: o, ctx: ctx, onPrintError: onLoss}
+func (o *Output) newPrinter(ctx context.Context, label []byte, onPrintError func(error)) *printer {
+	p := &printer{Output: o, ctx: ctx, onPrintError: onPrintError}
 	p.stdout, p.stderr = stream{printer: p, dest: o.stdout}, stream{printer: p, dest: o.stderr}
 	if o.Prefix {
 		p.prefix = prefixOf(label)
@@ -101,7 +101,7 @@ func (s *stream) Write(b []byte) (int, error) {
 		lines = bytes.LastIndexByte(b, '\n') + 1
 	}
 	if lines > 0 {
-		s.pending.recent = append(s.pending.recent, b[:lines]...)
+		s.pending.inMemory = append(s.pending.inMemory, b[:lines]...)
 		s.print(false, s)
 	}
 	if err := s.pending.add(b[lines:]); err != nil {
@@ -133,7 +133,7 @@ func (p *printer) print(last bool, streams ...*stream) {
 	var chunks []*chunk
 	for _, s := range streams {
 		if s.err == nil {
-			chunks = append(chunks, &chunk{from: s, spool: s.pending})
+			chunks = append(chunks, &chunk{source: s, spool: s.pending})
 		} else {
 			s.pending.close()
 		}
@@ -151,20 +151,20 @@ func (p *printer) print(last bool, streams ...*stream) {
 			c.err = c.print(last)
 		}
 	}()
-	inTime := p.await(printed)
+	inTime := p.awaitPrinted(printed)
 	for _, c := range chunks {
-		if c.from.err = context.Cause(p.ctx); inTime {
-			c.from.err = c.err
+		if c.source.err = context.Cause(p.ctx); inTime {
+			c.source.err = c.err
 		}
-		if c.from == &p.stdout && c.from.err != nil {
-			p.onPrintError(c.from.err)
+		if c.source == &p.stdout && c.source.err != nil {
+			p.onPrintError(c.source.err)
 		}
 	}
 }
 
 // awaitPrinted reports whether printed is closed in time. It gives up finalPrintTimeout after it finds p.ctx
 // done.
-func (p *printer) await(printed <-chan struct{}) bool {
+func (p *printer) awaitPrinted(printed <-chan struct{}) bool {
 	select {
 	case <-printed:
 		return true
@@ -181,18 +181,18 @@ func (p *printer) await(printed <-chan struct{}) bool {
 // chunk is a part of a stream's output that is printed without interleaving.
 type chunk struct {
 	spool
-	from *stream
-	err  error
+	source *stream
+	err    error
 }
 
 func (c *chunk) print(last bool) error {
 	defer c.close()
-	d := c.from.dest
-	d.buffer.Reset(d.to) // clear bufio's sticky error, so that a temporary failure such as a full disk does not affect later attempts
+	d := c.source.dest
+	d.buffer.Reset(d.writer) // clear bufio's sticky error, so that a temporary failure such as a full disk does not affect later attempts
 	if err := c.copyTo(c); err != nil {
 		return err
 	}
-	if last && c.from.Prefix && d.partialLineOwner == c.from {
+	if last && c.source.Prefix && d.partialLineOwner == c.source {
 		d.buffer.WriteByte('\n')
 		d.partialLineOwner = nil
 	}
@@ -201,21 +201,21 @@ func (c *chunk) print(last bool) error {
 
 // Write copies b to the chunk's destination, adding the prefix before each line.
 func (c *chunk) Write(b []byte) (int, error) {
-	d := c.from.dest
+	d := c.source.dest
 	if !d.separateLines {
 		return d.buffer.Write(b)
 	}
 	for line := range bytes.Lines(b) {
-		if d.partialLineOwner != c.from {
+		if d.partialLineOwner != c.source {
 			if d.partialLineOwner != nil {
 				d.buffer.WriteByte('\n')
 			}
-			d.buffer.WriteString(c.from.prefix)
+			d.buffer.WriteString(c.source.prefix)
 		}
 		if _, err := d.buffer.Write(line); err != nil {
 			return 0, err
 		}
-		if d.partialLineOwner = c.from; line[len(line)-1] == '\n' {
+		if d.partialLineOwner = c.source; line[len(line)-1] == '\n' {
 			d.partialLineOwner = nil
 		}
 	}

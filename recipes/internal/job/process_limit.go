@@ -15,29 +15,29 @@ import (
 
 const raiseProcessLimit hints.Hint = "the limit of processes is reached, so this worker runs fewer commands at a time: raise 'ulimit -u' or TasksMax, or lower -j"
 
-// growEvery is the interval at which a reduced concurrency limit is raised by one. Other programs may have
+// limitIncreaseInterval is the interval at which a reduced concurrency limit is raised by one. Other programs may have
 // used up the OS process limit only temporarily.
-const growEvery = 2 * time.Second
+const limitIncreaseInterval = 2 * time.Second
 
 // processLimiter adapts the number of concurrent commands to the OS process limit. The whole program shares
 // one instance.
 type processLimiter struct {
-	mu       sync.Mutex
-	running  int
-	limited  bool      // a command has failed to start with EAGAIN
-	limit    int       // the concurrency limit, if limited is set
-	waiting  list.List // holds chan struct{} values, each closed when its command may start
-	growing  bool      // a timer is pending that will raise limit
-	warnOnce sync.Once
+	mu                sync.Mutex
+	running           int
+	limited           bool      // a command has failed to start with EAGAIN
+	limit             int       // the concurrency limit, if limited is set
+	waiting           list.List // holds chan struct{} values, each closed when its command may start
+	increaseScheduled bool      // a timer is pending that will raise limit
+	warnOnce          sync.Once
 }
 
-var processes processLimiter
+var globalLimiter processLimiter
 
 // runThrottled runs the attempt's command with its timeout. If the command processes an item and hits the OS
 // process limit, it waits and starts again. The wait counts neither as an attempt nor towards the timeout.
 func (t Attempt) runThrottled(ctx context.Context, cmd runner.Command) (runner.Outcome, error) {
 	once := func() (runner.Outcome, error) {
-		limited, cancel := await.Within(ctx, t.Limit, errTimeout)
+		limited, cancel := await.WithOptionalTimeout(ctx, t.Limit, errTimeout)
 		defer cancel()
 		return runner.Run(limited, cmd, t.Lease)
 	}
@@ -48,19 +48,19 @@ func (t Attempt) runThrottled(ctx context.Context, cmd runner.Command) (runner.O
 	if t.Lease != nil {
 		lost = t.Lease.Lost()
 	}
-	for refused := false; ; refused = true {
-		processes.acquire(ctx, lost, refused)
+	for isRetry := false; ; isRetry = true {
+		globalLimiter.acquire(ctx, lost, isRetry)
 		out, err := once()
-		full := errors.Is(err, syscall.EAGAIN)
-		if processes.release(full); !full {
+		hitLimit := errors.Is(err, syscall.EAGAIN)
+		if globalLimiter.release(hitLimit); !hitLimit {
 			return out, err
 		}
 		stopDetectorOf(ctx).close() // free the process that the stop detector uses, to make room for a command
-		processes.warnOnce.Do(func() { explainLimit(cmd) })
+		globalLimiter.warnOnce.Do(func() { warnProcessLimit(cmd) })
 	}
 }
 
-func explainLimit(cmd runner.Command) {
+func warnProcessLimit(cmd runner.Command) {
 	warn := cmd.OnWarning
 	if warn == nil {
 		warn = cmd.OnMessage
@@ -73,11 +73,11 @@ func explainLimit(cmd runner.Command) {
 // acquire blocks until a command may start, and counts it as running. It also returns if ctx is done or lost
 // is closed; the caller must call release in every case. If isRetry is set, the command has already hit the
 // OS process limit and goes to the front of the queue.
-func (r *processLimiter) acquire(ctx context.Context, lost <-chan struct{}, refused bool) {
+func (r *processLimiter) acquire(ctx context.Context, lost <-chan struct{}, isRetry bool) {
 	turn := make(chan struct{})
 	r.mu.Lock()
 	place := r.waiting.PushBack(turn)
-	if refused {
+	if isRetry {
 		r.waiting.MoveToFront(place)
 	}
 	r.admit()
@@ -100,10 +100,10 @@ func (r *processLimiter) acquire(ctx context.Context, lost <-chan struct{}, refu
 
 // release stops counting a command. If hitLimit is set, the command failed to start because of the OS process
 // limit, and the concurrency limit drops to the number of commands still running.
-func (r *processLimiter) release(full bool) {
+func (r *processLimiter) release(hitLimit bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if r.running--; full {
+	if r.running--; hitLimit {
 		r.limited, r.limit = true, r.running
 	}
 	r.admit()
@@ -117,16 +117,16 @@ func (r *processLimiter) admit() {
 		close(turn)
 		r.running++
 	}
-	if r.waiting.Len() > 0 && !r.growing {
-		r.growing = true
-		time.AfterFunc(growEvery, r.grow)
+	if r.waiting.Len() > 0 && !r.increaseScheduled {
+		r.increaseScheduled = true
+		time.AfterFunc(limitIncreaseInterval, r.increaseLimit)
 	}
 }
 
-func (r *processLimiter) grow() {
+func (r *processLimiter) increaseLimit() {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.growing = false
+	r.increaseScheduled = false
 	r.limit++
 	r.admit()
 }

@@ -9,19 +9,19 @@ import (
 )
 
 // spoolMemoryLimit is the number of buffered bytes at which a spool spills to its temporary file.
-const spoolMemory = 256 << 10
+const spoolMemoryLimit = 256 << 10
 
 // spool buffers output of any size, in memory at first and then in a temporary file. The zero value is empty.
 type spool struct {
-	file   *os.File // holds the older bytes; unlinked, so that nothing is left behind after a kill
-	size   int64    // number of bytes in file
-	recent []byte
+	file     *os.File // holds the older bytes; unlinked, so that nothing is left behind after a kill
+	fileSize int64    // number of bytes in file
+	inMemory []byte
 }
 
 // add appends b. If spilling to the file fails, b stays in memory, and the caller must drain the spool to
 // bound memory use.
 func (s *spool) add(b []byte) (err error) {
-	if s.recent = append(s.recent, b...); len(s.recent) < spoolMemory {
+	if s.inMemory = append(s.inMemory, b...); len(s.inMemory) < spoolMemoryLimit {
 		return nil
 	}
 	if s.file == nil {
@@ -30,14 +30,14 @@ func (s *spool) add(b []byte) (err error) {
 		}
 		_ = os.Remove(s.file.Name()) // on failure, the temporary file is merely left behind
 	}
-	if _, err := s.file.WriteAt(s.recent, s.size); err != nil {
+	if _, err := s.file.WriteAt(s.inMemory, s.fileSize); err != nil {
 		return err
 	}
-	s.size, s.recent = s.size+int64(len(s.recent)), s.recent[:0]
+	s.fileSize, s.inMemory = s.fileSize+int64(len(s.inMemory)), s.inMemory[:0]
 	return nil
 }
 
-func (s *spool) isEmpty() bool { return s.size == 0 && len(s.recent) == 0 }
+func (s *spool) isEmpty() bool { return s.fileSize == 0 && len(s.inMemory) == 0 }
 
 func (s *spool) close() {
 	if s.file != nil {
@@ -47,10 +47,10 @@ func (s *spool) close() {
 
 func (s *spool) copyTo(w io.Writer) error {
 	if s.file != nil {
-		if _, err := io.Copy(w, io.NewSectionReader(s.file, 0, s.size)); err != nil {
+		if _, err := io.Copy(w, io.NewSectionReader(s.file, 0, s.fileSize)); err != nil {
 			return err
 		}
 	}
-	_, err := bytes.NewReader(s.recent).WriteTo(w)
+	_, err := bytes.NewReader(s.inMemory).WriteTo(w)
 	return err
 }

@@ -13,11 +13,11 @@ import (
 	"github.com/zooctl/zooctl/recipes/runner"
 )
 
-// signalSpread is the time allowed for a sender such as systemd to signal all processes of a unit.
-const signalSpread = 200 * time.Millisecond
+// signalDeliveryWindow is the time allowed for a sender such as systemd to signal all processes of a unit.
+const signalDeliveryWindow = 200 * time.Millisecond
 
-// stopDelay is the time allowed for a worker to react to a signal that has already reached its command.
-const stopDelay = time.Second
+// stopReactionTime is the time allowed for a worker to react to a signal that has already reached its command.
+const stopReactionTime = time.Second
 
 // stopDetector determines whether the signal that stops a worker also reached its commands, as happens when
 // systemd stops a unit. Such an attempt should not count as a failure.
@@ -39,7 +39,7 @@ type stopDetectorKey struct{}
 // WithStopDetector returns a context that carries a stop detector, to be passed to [Attempt.Run]. stopping
 // must be closed when the worker is asked to stop. If an attempt fails because the same signal reached its
 // command, its verdict is [Interrupted]. The worker must call release after its last attempt.
-func DetectStop(ctx context.Context, stopping <-chan struct{}) (_ context.Context, release func()) {
+func WithStopDetector(ctx context.Context, stopping <-chan struct{}) (_ context.Context, release func()) {
 	if stopping == nil {
 		return ctx, func() {}
 	}
@@ -52,8 +52,8 @@ func stopDetectorOf(ctx context.Context) *stopDetector {
 	return d
 }
 
-// prepare starts the sentinel unless it is running.
-func (d *stopDetector) prepare() {
+// ensureSentinel starts the sentinel unless it is running.
+func (d *stopDetector) ensureSentinel() {
 	if d == nil {
 		return
 	}
@@ -87,25 +87,25 @@ func (d *stopDetector) replaceSentinel() {
 	d.signalled = old.Finish() != 0 || d.signalled
 }
 
-// interrupted reports whether the worker's stop signal reached a command that failed after running for the
+// wasInterrupted reports whether the worker's stop signal reached a command that failed after running for the
 // given time. The sender may signal the worker, the sentinel and the command in any order.
-func (d *stopDetector) interrupted(ctx context.Context, out runner.Outcome, ran time.Duration) bool {
+func (d *stopDetector) wasInterrupted(ctx context.Context, out runner.Outcome, runTime time.Duration) bool {
 	if d == nil {
 		return false
 	}
 	stopSignals := []syscall.Signal{syscall.SIGTERM, syscall.SIGINT, syscall.SIGHUP, syscall.SIGQUIT}
 	if out.Caught != 0 || slices.Contains(stopSignals, syscall.Signal(out.Code-128)) {
-		return d.stopsWithin(stopDelay)
+		return d.stopsWithin(stopReactionTime)
 	}
-	if d.stopsWithin(min(ran/20, signalSpread)) { // waiting for 1/20 of the run time slows ordinary failures down by at most 5%
-		await.Pause(ctx, signalSpread)
+	if d.stopsWithin(min(runTime/20, signalDeliveryWindow)) { // waiting for 1/20 of the run time slows ordinary failures down by at most 5%
+		await.Sleep(ctx, signalDeliveryWindow)
 	}
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if !d.signalled {
 		d.replaceSentinel()
 	}
-	d.signalled = d.signalled && d.stopsWithin(stopDelay) // if the worker does not stop too, the signal was not a stop signal
+	d.signalled = d.signalled && d.stopsWithin(stopReactionTime) // if the worker does not stop too, the signal was not a stop signal
 	return d.signalled
 }
 

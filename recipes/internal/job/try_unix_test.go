@@ -32,12 +32,12 @@ func TestEndOfTheCommandDecidesTheVerdict(t *testing.T) {
 		why     string
 	}{
 		{job.Attempt{Command: shell("exit 0")}, job.Done, ""},
-		{job.Attempt{Command: shell("exit 75")}, job.Later, "exit code 75"},
-		{job.Attempt{Command: shell("exit 65")}, job.Bad, "exit code 65"},
+		{job.Attempt{Command: shell("exit 75")}, job.RetryLater, "exit code 75"},
+		{job.Attempt{Command: shell("exit 65")}, job.BadInput, "exit code 65"},
 		{job.Attempt{Command: shell("exit 127")}, job.Failed, "exit code 127"},
 		{job.Attempt{Command: shell("kill -9 $$")}, job.Failed, "signal: killed"},
 		{job.Attempt{Command: shell("exec sleep 60"), Limit: 50 * time.Millisecond}, job.Failed, "longer than 50ms"},
-		{job.Attempt{Command: shell(""), Item: &runner.Item{Data: []byte{0}}, Placeholder: "{}"}, job.Bad, "contains a NUL"},
+		{job.Attempt{Command: shell(""), Item: &runner.Item{Data: []byte{0}}, Placeholder: "{}"}, job.BadInput, "contains a NUL"},
 		{job.Attempt{Command: shell(""), Lease: lost}, job.LeaseLost, "lost"},
 		{job.Attempt{Command: runner.Command{Argv: []string{"./missing"}}}, job.WorkerFault, "command not found"},
 	} {
@@ -71,7 +71,7 @@ func TestPausesDoubleUpToTheLongest(t *testing.T) {
 	t.Parallel()
 	p := job.Backoff{First: time.Second, Longest: 5 * time.Second}
 	for n, want := range map[int]time.Duration{1: time.Second, 2: 2 * time.Second, 3: 4 * time.Second, 4: 5 * time.Second, 1000: 5 * time.Second} {
-		if got := p.After(n); got > want || got < want*3/4 {
+		if got := p.DelayAfter(n); got > want || got < want*3/4 {
 			t.Errorf("after try %d: %v, want a little less than %v", n, got, want)
 		}
 	}

@@ -6,8 +6,8 @@ type Verdict int
 // The possible outcomes of an attempt.
 const (
 	Done        Verdict = iota // the command succeeded
-	Later                      // retry later without counting this attempt
-	Bad                        // the input is invalid; give up without retrying
+	RetryLater                 // retry later without counting this attempt
+	BadInput                   // the input is invalid; give up without retrying
 	Failed                     // retry until the attempt limit is reached
 	LeaseLost                  // the worker may have lost its session, so the work passes to another worker
 	Cancelled                  // the caller canceled the command
@@ -17,8 +17,8 @@ const (
 
 // Exit codes with a special meaning: EX_DATAERR and EX_TEMPFAIL from sysexits.h.
 const (
-	CodeBad   = 65
-	CodeLater = 75
+	CodeBadInput   = 65
+	CodeRetryLater = 75
 )
 
 // Substitute exit codes for commands that timed out or could not start, following timeout(1) and the shell.
@@ -33,10 +33,10 @@ func VerdictOf(code int) Verdict {
 	switch code {
 	case 0:
 		return Done
-	case CodeLater:
-		return Later
-	case CodeBad:
-		return Bad
+	case CodeRetryLater:
+		return RetryLater
+	case CodeBadInput:
+		return BadInput
 	}
 	return Failed
 }

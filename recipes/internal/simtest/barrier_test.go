@@ -19,16 +19,16 @@ func TestMeetingLetsExactlyNPass(t *testing.T) {
 		n, total := w.Between(2, 3), w.Between(3, 7)
 		arrived, passed, unsure := 0, 0, 0
 		for i := range total {
-			w.Service(fmt.Sprint("member", i), w.Duration(sim.FaultTime), func(ctx context.Context, p *sim.Process) {
-				w.Check(func() { arrived++ })
+			w.StartService(fmt.Sprint("member", i), w.Duration(sim.FaultWindow), func(ctx context.Context, p *sim.Process) {
+				w.WithCheckLock(func() { arrived++ })
 				m := barrier.NewMeeting("/b", n)
 				if err := p.RetryOnExpiry(ctx, func(c *ops.Conn) error { return m.Join(ctx, c) }); err != nil {
 					expect(w, p, err, ops.ErrOutcomeUnknown)
-					w.Check(func() { unsure++ })
+					w.WithCheckLock(func() { unsure++ })
 					return
 				}
 				p.Logf("passes")
-				w.Check(func() {
+				w.WithCheckLock(func() {
 					if passed++; passed > arrived/n*n {
 						w.Failf("%d of %d processes have passed a barrier of %d", passed, arrived, n)
 					}
@@ -37,7 +37,7 @@ func TestMeetingLetsExactlyNPass(t *testing.T) {
 		}
 		w.AwaitFaultsOver()
 		w.Eventually(func() (unmet string) {
-			w.Check(func() {
+			w.WithCheckLock(func() {
 				if total-passed-unsure >= n || (n-passed%n)%n > unsure {
 					unmet = fmt.Sprintf("%d of %d processes have passed a barrier of %d", passed, total, n)
 				}
@@ -51,7 +51,7 @@ func TestDoubleBarrierAdmitsNAtATime(t *testing.T) {
 	testkind.Slow(t)
 	sim.Run(t, func(ctx context.Context, w *sim.World) {
 		n, total := w.Between(2, 3), w.Between(3, 7)
-		spread := []time.Duration{time.Millisecond, time.Second, sim.FaultTime}[w.Rand.IntN(3)]
+		spread := []time.Duration{time.Millisecond, time.Second, sim.FaultWindow}[w.Rand.IntN(3)]
 		arrived, finished, inside := 0, 0, map[*ops.Conn]string{}
 		hasZnode := func(c *ops.Conn) bool {
 			names, _, _ := w.Operator.Children(ctx, "/b")
@@ -63,8 +63,8 @@ func TestDoubleBarrierAdmitsNAtATime(t *testing.T) {
 			return false
 		}
 		for i := range total {
-			w.Service(fmt.Sprint("member", i), w.Duration(spread), func(ctx context.Context, p *sim.Process) {
-				w.Check(func() { arrived++ })
+			w.StartService(fmt.Sprint("member", i), w.Duration(spread), func(ctx context.Context, p *sim.Process) {
+				w.WithCheckLock(func() { arrived++ })
 				expect(w, p, p.RetryOnExpiry(ctx, func(c *ops.Conn) error {
 					m, err := barrier.Enter(ctx, c, "/b", n)
 					if err != nil {
@@ -72,7 +72,7 @@ func TestDoubleBarrierAdmitsNAtATime(t *testing.T) {
 					}
 					p.Logf("is inside")
 					var present []*ops.Conn
-					w.Check(func() {
+					w.WithCheckLock(func() {
 						if arrived < n {
 							w.Failf("%s is inside a barrier of %d, at which %d have arrived", p.Name, n, arrived)
 						}
@@ -90,18 +90,18 @@ func TestDoubleBarrierAdmitsNAtATime(t *testing.T) {
 					if members > n {
 						w.Failf("%d processes are inside a barrier of %d", members, n)
 					}
-					await.Pause(ctx, p.Duration(2*time.Second))
-					w.Check(func() { delete(inside, c) })
+					await.Sleep(ctx, p.Duration(2*time.Second))
+					w.WithCheckLock(func() { delete(inside, c) })
 					if err := m.Leave(ctx); err != nil {
 						p.Logf("has left with the error: %v", err)
 					}
 					return nil
 				}))
-				w.Check(func() { finished++ })
+				w.WithCheckLock(func() { finished++ })
 			})
 		}
 		w.Eventually(func() (unmet string) {
-			w.Check(func() {
+			w.WithCheckLock(func() {
 				if total-finished >= n || len(inside) > 0 {
 					unmet = fmt.Sprintf("%d processes stay at a barrier of %d", total-finished, n)
 				}
@@ -113,7 +113,7 @@ func TestDoubleBarrierAdmitsNAtATime(t *testing.T) {
 
 // awaitWatcher returns when the process has certainly read the state that it waits in.
 func awaitWatcher(ctx context.Context, p *sim.Process) {
-	for !p.IsIdle() && await.Pause(ctx, 100*time.Millisecond) {
+	for !p.IsIdle() && await.Sleep(ctx, 100*time.Millisecond) {
 	}
 }
 
@@ -122,18 +122,18 @@ func TestGateWaiterLearnsOfEveryOpening(t *testing.T) {
 	sim.Run(t, func(ctx context.Context, w *sim.World) {
 		w.Must(barrier.Close(ctx, w.Operator, "/gate"))
 		opened := false
-		waiter := w.Client("waiter", 0, func(ctx context.Context, p *sim.Process) {
+		waiter := w.StartClient("waiter", 0, func(ctx context.Context, p *sim.Process) {
 			gate := barrier.Waiter{Path: "/gate"}
 			expect(w, p, p.RetryOnExpiry(ctx, func(c *ops.Conn) error { return gate.PassGate(ctx, c, false) }))
-			w.Check(func() {
+			w.WithCheckLock(func() {
 				if !opened {
 					w.Failf("the waiter has passed a closed gate")
 				}
 			})
 		})
 		awaitWatcher(ctx, waiter)
-		await.Pause(ctx, w.Duration(sim.FaultTime))
-		w.Check(func() { opened = true })
+		await.Sleep(ctx, w.Duration(sim.FaultWindow))
+		w.WithCheckLock(func() { opened = true })
 		w.Logf("the operator opens the gate, and closes it again")
 		w.Must(barrier.Open(ctx, w.Operator, "/gate"))
 		w.Must(barrier.Close(ctx, w.Operator, "/gate"))
@@ -146,10 +146,10 @@ func TestLatchOpensAfterNHitsAndLeavesNoWaiter(t *testing.T) {
 		n, begun, removed := w.Between(1, 3), 0, false
 		_, err := barrier.MakeLatch(ctx, w.Operator, "/latch", n)
 		w.Must(err)
-		waiter := w.Client("waiter", 0, func(ctx context.Context, p *sim.Process) {
+		waiter := w.StartClient("waiter", 0, func(ctx context.Context, p *sim.Process) {
 			latch := barrier.Waiter{Path: "/latch"}
 			err := p.RetryOnExpiry(ctx, func(c *ops.Conn) error { return latch.PassLatch(ctx, c, false) })
-			w.Check(func() {
+			w.WithCheckLock(func() {
 				if (err == nil && begun < n) || (err != nil && !removed) {
 					w.Failf("after %d of %d hits the waiter returns: %v", begun, n, err)
 				}
@@ -157,8 +157,8 @@ func TestLatchOpensAfterNHitsAndLeavesNoWaiter(t *testing.T) {
 		})
 		awaitWatcher(ctx, waiter)
 		for i := range n {
-			w.Client(fmt.Sprint("hitter", i), w.Duration(5*time.Second), func(ctx context.Context, p *sim.Process) {
-				w.Check(func() { begun++ })
+			w.StartClient(fmt.Sprint("hitter", i), w.Duration(5*time.Second), func(ctx context.Context, p *sim.Process) {
+				w.WithCheckLock(func() { begun++ })
 				expect(w, p, p.RetryOnExpiry(ctx, func(c *ops.Conn) error {
 					_, err := barrier.Hit(ctx, c, "/latch", p.Name)
 					return err
@@ -171,7 +171,7 @@ func TestLatchOpensAfterNHitsAndLeavesNoWaiter(t *testing.T) {
 			}
 			return ""
 		})
-		w.Check(func() { removed = true })
+		w.WithCheckLock(func() { removed = true })
 		w.Logf("the operator removes the latch")
 		remove(ctx, w, "/latch")
 	})

@@ -38,14 +38,14 @@ func TestCounterHasEveryAdditionOnce(t *testing.T) {
 		lock := lockAround(w, "/total")
 		var sure, unknown int64 // each addition has two bits of its own, so one that is applied twice shows
 		for i := range w.Between(2, 4) {
-			w.Client(fmt.Sprint("client", i), w.Duration(time.Second), func(ctx context.Context, p *sim.Process) {
+			w.StartClient(fmt.Sprint("client", i), w.Duration(time.Second), func(ctx context.Context, p *sim.Process) {
 				for j := range 3 {
-					await.Pause(ctx, p.Duration(4*time.Second))
+					await.Sleep(ctx, p.Duration(4*time.Second))
 					bit := int64(1) << (2 * (3*i + j))
-					_ = p.Once(ctx, func(c *ops.Conn) error { // the sum is checked below
+					_ = p.WithSession(ctx, func(c *ops.Conn) error { // the sum is checked below
 						return mayLock(ctx, c, lock, func() error {
 							_, err := counter.New(c, "/total", counter.Text).Add(ctx, bit)
-							w.Check(func() {
+							w.WithCheckLock(func() {
 								if err == nil {
 									sure |= bit
 								} else if errors.Is(err, ops.ErrOutcomeUnknown) {
@@ -71,10 +71,10 @@ func TestNoNumberIsGivenTwice(t *testing.T) {
 	sim.Run(t, func(_ context.Context, w *sim.World) {
 		lock, given := lockAround(w, "/build"), map[uint32]string{}
 		for i := range w.Between(2, 4) {
-			w.Client(fmt.Sprint("client", i), 0, func(ctx context.Context, p *sim.Process) {
+			w.StartClient(fmt.Sprint("client", i), 0, func(ctx context.Context, p *sim.Process) {
 				for range 3 {
-					await.Pause(ctx, p.Duration(6*time.Second))
-					_ = p.Once(ctx, func(c *ops.Conn) error { // a failure only skips a number
+					await.Sleep(ctx, p.Duration(6*time.Second))
+					_ = p.WithSession(ctx, func(c *ops.Conn) error { // a failure only skips a number
 						return mayLock(ctx, c, lock, func() error {
 							counting := ctx
 							if lock == "" {
@@ -84,7 +84,7 @@ func TestNoNumberIsGivenTwice(t *testing.T) {
 							if err != nil {
 								return err
 							}
-							w.Check(func() {
+							w.WithCheckLock(func() {
 								if given[n] != "" {
 									w.Failf("%s and %s have got the number %d", given[n], p.Name, n)
 								}

@@ -29,7 +29,7 @@
 // half of the runs, clients that update counters, push items or submit tasks continue on a new session after
 // an expiry, as the commands do.
 //
-// To add a scenario, pass a function to [Run]. It starts processes with [World.Client] and [World.Service],
+// To add a scenario, pass a function to [Run]. It starts processes with [World.StartClient] and [World.StartService],
 // acts through World.Operator, and reports a violated guarantee with [World.Failf].
 //
 // # Limits

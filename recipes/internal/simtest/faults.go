@@ -11,8 +11,8 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// FaultTime is the initial period of a run during which faults may begin.
-const FaultTime = 15 * time.Second
+// FaultWindow is the initial period of a run during which faults may begin.
+const FaultWindow = 15 * time.Second
 
 // fault is a failure injected into a request.
 type fault string
@@ -44,19 +44,19 @@ func (l *link) chooseFault(write bool) (fault, time.Duration) {
 	if !write {
 		chance /= 5
 	}
-	if l.faults.Float64() >= chance || l.faultsLeft == 0 || l.world.Now() > FaultTime {
+	if l.faultRand.Float64() >= chance || l.faultsLeft == 0 || l.world.Now() > FaultWindow {
 		return noFault, 0
 	}
 	l.faultsLeft--
 	kinds := []fault{lostRequest, lostReply, lostReply, stall}
-	return kinds[l.faults.IntN(len(kinds))], faultDuration(l.faults)
+	return kinds[l.faultRand.IntN(len(kinds))], faultDuration(l.faultRand)
 }
 
 // scheduleFaults schedules the faults that are not triggered by a request, and so also affect idle clients.
 func (w *World) scheduleFaults() {
 	for range w.Rand.IntN(4) {
-		at, d, kind, victim := w.Duration(FaultTime), faultDuration(w.Rand), w.Rand.IntN(6), w.Rand.Int()
-		w.Operate(at, func(ctx context.Context) {
+		at, d, kind, victim := w.Duration(FaultWindow), faultDuration(w.Rand), w.Rand.IntN(6), w.Rand.Int()
+		w.Schedule(at, func(ctx context.Context) {
 			all := w.allProcesses()
 			if len(all) == 0 {
 				return
@@ -65,7 +65,7 @@ func (w *World) scheduleFaults() {
 			case 0:
 				w.Logf("FAULT outage for %v", d)
 				for _, p := range all {
-					p.link.cut(d)
+					p.link.disconnect(d)
 				}
 			case 1, 2:
 				p.Expire(ctx)
@@ -87,7 +87,7 @@ func (p *Process) Stall(d time.Duration) {
 // Disconnect cuts the process off from the server for d.
 func (p *Process) Disconnect(d time.Duration) {
 	p.Logf("FAULT is cut off for %v", d)
-	p.link.cut(d)
+	p.link.disconnect(d)
 }
 
 // Expire makes the server expire the process's session immediately, as an administrator could. A lease gives
@@ -108,18 +108,18 @@ func (w *World) Expired(c *ops.Conn) bool {
 
 // MaybeRevokePermission schedules a fault in a quarter of the runs: a random permission on one of the given
 // znodes is revoked for 5 to 10 seconds.
-func (w *World) MayDeny(paths ...string) {
+func (w *World) MaybeRevokePermission(paths ...string) {
 	if !w.Chance(0.25) {
 		return
 	}
 	path, d := paths[w.Rand.IntN(len(paths))], 5*time.Second+w.Duration(5*time.Second)
 	denied := []wire.Perm{wire.PermRead, wire.PermCreate, wire.PermDelete, wire.PermWrite}[w.Rand.IntN(4)]
-	w.Operate(w.Duration(FaultTime/2), func(ctx context.Context) {
+	w.Schedule(w.Duration(FaultWindow/2), func(ctx context.Context) {
 		if _, err := w.Operator.SetACL(ctx, path, []wire.ACL{{Perms: wire.PermAll &^ denied, Scheme: "world", ID: "anyone"}}, ops.Any); err != nil {
 			return // the znode does not exist now
 		}
 		w.Logf("FAULT permission %d on %s is denied for %v", denied, path, d)
-		await.Pause(ctx, d)
+		await.Sleep(ctx, d)
 		_, _ = w.Operator.SetACL(ctx, path, wire.WorldACL(), ops.Any) // fails if the znode has been deleted, which is harmless
 	})
 }
@@ -130,9 +130,9 @@ func (w *World) MayDeny(paths ...string) {
 func (w *World) AwaitQuiet(ctx context.Context) {
 	busy := func(p *Process) bool {
 		return slices.ContainsFunc(p.link.allConnections(), func(c *connection) bool {
-			return c.requests.carriesUrgent() || c.replies.carriesUrgent()
+			return c.requests.hasPacketAffectingWrite() || c.replies.hasPacketAffectingWrite()
 		})
 	}
-	for slices.ContainsFunc(w.allProcesses(), busy) && await.Pause(ctx, 7*time.Millisecond) {
+	for slices.ContainsFunc(w.allProcesses(), busy) && await.Sleep(ctx, 7*time.Millisecond) {
 	}
 }

@@ -24,25 +24,25 @@ const (
 // A client that sends more than busyLoopRequests requests within busyLoopWindow is considered to be in a busy
 // loop.
 const (
-	spinRequests = 1000
-	spinTime     = 4 * time.Second
+	busyLoopRequests = 1000
+	busyLoopWindow   = 4 * time.Second
 )
 
 // link simulates the network between one client process and the server.
 type link struct {
-	world   *World
-	name    string
-	perfect bool // no latency and no faults
+	world     *World
+	name      string
+	faultFree bool // no latency and no faults
 
 	mu           sync.Mutex
-	delays       *rand.Rand
-	faults       *rand.Rand // separate from latencyRand, so that an extra ping does not change which faults occur
+	latencyRand  *rand.Rand
+	faultRand    *rand.Rand // separate from latencyRand, so that an extra ping does not change which faults occur
 	faultsLeft   int
 	connections  []*connection
 	stalledUntil time.Time
 	downUntil    time.Time
-	dialled      time.Time
-	requestTimes []time.Time // times of the requests within the last spinTime
+	lastDialAt   time.Time
+	requestTimes []time.Time // times of the requests within the last busyLoopWindow
 }
 
 // connection is a simulated TCP connection, with one pipe for each direction.
@@ -53,12 +53,12 @@ type connection struct {
 }
 
 func (l *link) latency() time.Duration {
-	if l.perfect {
+	if l.faultFree {
 		return 0
 	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return minLatency + time.Duration(l.delays.Int64N(int64(maxLatency-minLatency)))
+	return minLatency + time.Duration(l.latencyRand.Int64N(int64(maxLatency-minLatency)))
 }
 
 func (l *link) stallEnd() time.Time {
@@ -73,7 +73,7 @@ func (l *link) dial(ctx context.Context) (net.Conn, error) {
 	down := time.Now().Before(l.downUntil)
 	if !down {
 		l.connections = append(l.connections, c)
-		l.dialled = time.Now()
+		l.lastDialAt = time.Now()
 	}
 	l.mu.Unlock()
 	if down {
@@ -104,16 +104,16 @@ func (l *link) stall(d time.Duration) {
 	}
 }
 
-// cut closes all connections once their in-flight packets are delivered, and refuses new connections for d.
-func (l *link) cut(d time.Duration) {
+// disconnect closes all connections once their in-flight packets are delivered, and refuses new connections for d.
+func (l *link) disconnect(d time.Duration) {
 	l.mu.Lock()
 	if until := time.Now().Add(d); until.After(l.downUntil) {
 		l.downUntil = until
 	}
 	l.mu.Unlock()
 	for _, c := range l.allConnections() {
-		c.requests.end()
-		c.replies.end()
+		c.requests.sendEOF()
+		c.replies.sendEOF()
 	}
 }
 
@@ -129,47 +129,47 @@ func (c *connection) sendRequest(frame []byte) {
 		return
 	}
 	l, op := c.link, wire.Op(int32At(frame, 8))
-	if l.perfect {
+	if l.faultFree {
 		c.requests.send(frame, false)
 		return
 	}
-	what, changes := describe(op, frame[12:])
-	l.countRequest(what)
-	if changes || l.world.verbose {
-		l.world.Logf("%s sends %s", l.name, what)
+	description, isWrite := describeRequest(op, frame[12:])
+	l.countRequest(description)
+	if isWrite || l.world.verbose {
+		l.world.Logf("%s sends %s", l.name, description)
 	}
-	fault, d := l.chooseFault(changes)
+	fault, d := l.chooseFault(isWrite)
 	if fault != noFault {
-		l.world.Logf("FAULT %s: %s at %s, for %v", l.name, fault, what, d)
+		l.world.Logf("FAULT %s: %s at %s, for %v", l.name, fault, description, d)
 	}
 	if fault != lostRequest {
-		c.requests.send(frame, changes)
+		c.requests.send(frame, isWrite)
 	}
 	switch fault {
 	case lostRequest, lostReply:
-		l.cut(d)
+		l.disconnect(d)
 	case stall:
 		l.stall(d)
 	}
 }
 
 // countRequest fails the run if the process is in a busy loop.
-func (l *link) countRequest(what string) {
+func (l *link) countRequest(description string) {
 	l.mu.Lock()
 	l.requestTimes = append(l.requestTimes, time.Now())
-	for time.Since(l.requestTimes[0]) > spinTime {
+	for time.Since(l.requestTimes[0]) > busyLoopWindow {
 		l.requestTimes = l.requestTimes[1:]
 	}
 	n := len(l.requestTimes)
 	l.mu.Unlock()
-	if n > spinRequests {
-		l.world.Failf("%s loops without a pause: %d requests in %v, the last is %s", l.name, n, spinTime, what)
+	if n > busyLoopRequests {
+		l.world.Failf("%s loops without a pause: %d requests in %v, the last is %s", l.name, n, busyLoopWindow, description)
 	}
 }
 
 // describeRequest formats a request for the log and reports whether it modifies znodes. A transaction that
 // contains only checks, such as a lease heartbeat, modifies nothing.
-func describe(op wire.Op, body []byte) (what string, changes bool) {
+func describeRequest(op wire.Op, body []byte) (description string, isWrite bool) {
 	d := wire.NewDecoder(body)
 	switch op {
 	case wire.OpCloseSession, wire.OpMultiRead:
@@ -180,9 +180,9 @@ func describe(op wire.Op, body []byte) (what string, changes bool) {
 		var parts []string
 		for _, o := range multi.Ops {
 			parts = append(parts, fmt.Sprintf("%v %s%s", o.Op, o.Path, o.Create.Path))
-			changes = changes || o.Op != wire.OpCheck
+			isWrite = isWrite || o.Op != wire.OpCheck
 		}
-		return "[" + strings.Join(parts, ", ") + "]", changes
+		return "[" + strings.Join(parts, ", ") + "]", isWrite
 	}
 	return fmt.Sprintf("%v %s", op, d.String()), op.IsWrite() && op != wire.OpSync
 }

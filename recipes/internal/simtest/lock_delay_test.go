@@ -19,7 +19,7 @@ func TestLockDelayFollowsEveryLostHolder(t *testing.T) {
 	sim.Run(t, func(_ context.Context, w *sim.World) {
 		unfinished := map[string]string{} // by path: the last holder, unless it has finished its work
 		for i := range w.Between(3, 5) {
-			w.Client(fmt.Sprint("client", i), w.Duration(3*time.Second), func(ctx context.Context, p *sim.Process) {
+			w.StartClient(fmt.Sprint("client", i), w.Duration(3*time.Second), func(ctx context.Context, p *sim.Process) {
 				paths := somePaths(p)
 				_ = p.RetryOnExpiry(ctx, func(c *ops.Conn) error { // a failure breaks no promise here
 					held, err := recipes.AcquireAll(ctx, c, paths, recipes.LockOptions{Terms: recipes.Terms{Delay: delay}})
@@ -31,7 +31,7 @@ func TestLockDelayFollowsEveryLostHolder(t *testing.T) {
 						return errors.Join(err, release(ctx, held))
 					}
 					p.Logf("works under %v", paths)
-					w.Check(func() {
+					w.WithCheckLock(func() {
 						for _, path := range paths {
 							if last := unfinished[path]; last != "" && time.Since(began) < delay && !w.Expired(c) {
 								w.Failf("%s works under %s without the delay, although %s was lost there", p.Name, path, last)
@@ -44,7 +44,7 @@ func TestLockDelayFollowsEveryLostHolder(t *testing.T) {
 						p.Expire(ctx)
 						finished = work(ctx, held, time.Minute)
 					}
-					w.Check(func() {
+					w.WithCheckLock(func() {
 						for _, path := range paths {
 							if finished && unfinished[path] == p.Name {
 								delete(unfinished, path)

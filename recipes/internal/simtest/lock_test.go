@@ -72,9 +72,9 @@ func TestLockHasOneHolderAndGrowingFences(t *testing.T) {
 	sim.Run(t, func(_ context.Context, w *sim.World) {
 		working := map[string]holders{"/l/a": {}, "/l/b": {}}
 		fences := map[string]int64{}
-		w.MayDeny("/l")
+		w.MaybeRevokePermission("/l")
 		for i := range w.Between(2, 5) {
-			w.Client(fmt.Sprint("client", i), w.Duration(5*time.Second), func(ctx context.Context, p *sim.Process) {
+			w.StartClient(fmt.Sprint("client", i), w.Duration(5*time.Second), func(ctx context.Context, p *sim.Process) {
 				for range 2 {
 					paths, opts := somePaths(p), recipes.LockOptions{Try: p.Chance(0.1)}
 					if p.Chance(0.3) {
@@ -90,7 +90,7 @@ func TestLockHasOneHolderAndGrowingFences(t *testing.T) {
 						}
 						h := &holder{p.Name, c, opts.Kind == recipes.Reader}
 						p.Logf("holds %v", paths)
-						w.Check(func() {
+						w.WithCheckLock(func() {
 							for _, path := range paths {
 								if rivals := working[path].rivals(w, h); len(rivals) > 0 {
 									w.Failf("%s holds %s beside %v", p.Name, path, rivals)
@@ -105,7 +105,7 @@ func TestLockHasOneHolderAndGrowingFences(t *testing.T) {
 							}
 						})
 						work(ctx, held, p.Duration(3*time.Second))
-						w.Check(func() {
+						w.WithCheckLock(func() {
 							for _, path := range paths {
 								delete(working[path], h)
 							}
@@ -125,14 +125,14 @@ func TestElectionNamesTheLeaderThatWorks(t *testing.T) {
 	sim.Run(t, func(_ context.Context, w *sim.World) {
 		leaders := holders{}
 		for i := range w.Between(2, 4) {
-			w.Client(fmt.Sprint("candidate", i), w.Duration(3*time.Second), func(ctx context.Context, p *sim.Process) {
+			w.StartClient(fmt.Sprint("candidate", i), w.Duration(3*time.Second), func(ctx context.Context, p *sim.Process) {
 				expect(w, p, p.RetryOnExpiry(ctx, func(c *ops.Conn) error {
 					held, err := recipes.Acquire(ctx, c, "/e", recipes.LockOptions{Kind: recipes.Latch, Data: []byte(p.Name)})
 					if err != nil {
 						return err
 					}
 					h := &holder{name: p.Name, conn: c}
-					w.Check(func() {
+					w.WithCheckLock(func() {
 						if rivals := leaders.rivals(w, h); len(rivals) > 0 {
 							w.Failf("%s leads beside %v", p.Name, rivals)
 						}
@@ -144,14 +144,14 @@ func TestElectionNamesTheLeaderThatWorks(t *testing.T) {
 					term, end := election.Term(ctx, c, held.Node())
 					work(term, held, 2*time.Second+p.Duration(5*time.Second))
 					end()
-					w.Check(func() { delete(leaders, h) })
+					w.WithCheckLock(func() { delete(leaders, h) })
 					_ = release(ctx, held) // the end of the session releases it, too
 					return nil
 				}))
 			})
 		}
-		w.Client("resigner", w.Duration(sim.FaultTime), func(ctx context.Context, p *sim.Process) {
-			_ = p.Once(ctx, func(c *ops.Conn) error { // a failure breaks no promise here
+		w.StartClient("resigner", w.Duration(sim.FaultWindow), func(ctx context.Context, p *sim.Process) {
+			_ = p.WithSession(ctx, func(c *ops.Conn) error { // a failure breaks no promise here
 				l, err := election.Current(ctx, c, "/e")
 				if err != nil || l == nil {
 					return err

@@ -20,12 +20,12 @@ func TestGroupListsEveryMemberAgain(t *testing.T) {
 	sim.Run(t, func(ctx context.Context, w *sim.World) {
 		n := w.Between(1, 3)
 		for i := range n {
-			w.Service(fmt.Sprint("member", i), w.Duration(5*time.Second), func(ctx context.Context, p *sim.Process) {
+			w.StartService(fmt.Sprint("member", i), w.Duration(5*time.Second), func(ctx context.Context, p *sim.Process) {
 				m := group.Member{ID: p.Name}
 				expect(w, p, p.RetryOnExpiry(ctx, func(c *ops.Conn) error { return m.Stay(ctx, c, "/g") }))
 			})
 		}
-		w.Operate(w.Duration(sim.FaultTime), func(ctx context.Context) {
+		w.Schedule(w.Duration(sim.FaultWindow), func(ctx context.Context) {
 			_ = w.Operator.Delete(ctx, "/g/member0", ops.Any) // it may not have joined yet
 		})
 		w.AwaitFaultsOver()
@@ -44,12 +44,12 @@ func TestShardsHaveOneMemberEachAndIgnoreARefusedOne(t *testing.T) {
 	sim.Run(t, func(ctx context.Context, w *sim.World) {
 		working, starts := map[string]holders{"a": {}, "b": {}, "c": {}}, 0
 		for i := range w.Between(1, 2) {
-			w.Service(fmt.Sprint("member", i), w.Duration(5*time.Second), func(ctx context.Context, p *sim.Process) {
-				p.Restart(ctx, func(c *ops.Conn) error {
+			w.StartService(fmt.Sprint("member", i), w.Duration(5*time.Second), func(ctx context.Context, p *sim.Process) {
+				p.RestartOnFailure(ctx, func(c *ops.Conn) error {
 					return shard.Join(ctx, c, "/s", keys, shard.Options{Name: p.Name, Do: func(ctx context.Context, key string, _ *recipes.Held) {
 						h := &holder{name: p.Name, conn: c}
 						p.Logf("works on %s", key)
-						w.Check(func() {
+						w.WithCheckLock(func() {
 							if rivals := working[key].rivals(w, h); len(rivals) > 0 {
 								w.Failf("%s works on %s beside %v", p.Name, key, rivals)
 							}
@@ -57,13 +57,13 @@ func TestShardsHaveOneMemberEachAndIgnoreARefusedOne(t *testing.T) {
 							starts++
 						})
 						<-ctx.Done()
-						w.Check(func() { delete(working[key], h) })
+						w.WithCheckLock(func() { delete(working[key], h) })
 					}})
 				})
 			})
 		}
 		allAtWork := func() (unmet string) {
-			w.Check(func() {
+			w.WithCheckLock(func() {
 				for _, key := range keys {
 					if len(working[key]) != 1 {
 						unmet = fmt.Sprintf("%d members work on %s", len(working[key]), key)
@@ -75,16 +75,16 @@ func TestShardsHaveOneMemberEachAndIgnoreARefusedOne(t *testing.T) {
 		w.AwaitFaultsOver()
 		w.Eventually(allAtWork)
 		var before int
-		w.Check(func() { before = starts })
-		w.Client("stranger", 0, func(ctx context.Context, p *sim.Process) {
-			expect(w, p, p.Once(ctx, func(c *ops.Conn) error {
+		w.WithCheckLock(func() { before = starts })
+		w.StartClient("stranger", 0, func(ctx context.Context, p *sim.Process) {
+			expect(w, p, p.WithSession(ctx, func(c *ops.Conn) error {
 				return shard.Join(ctx, c, "/s", []string{"x"}, shard.Options{Name: p.Name, Do: func(context.Context, string, *recipes.Held) {}})
 			}), recipes.ErrBadData)
 		})
 		w.Wait()
-		await.Pause(ctx, 2*time.Second)
+		await.Sleep(ctx, 2*time.Second)
 		w.Eventually(allAtWork)
-		w.Check(func() {
+		w.WithCheckLock(func() {
 			if starts != before {
 				w.Failf("a refused member has restarted the work on %d keys", starts-before)
 			}

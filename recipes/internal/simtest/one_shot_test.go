@@ -33,11 +33,11 @@ func TestPopDeletesItsOwnItemOrSaysSo(t *testing.T) {
 		w.Must(l.push(ctx, w.Operator, queue.PushOptions{}, "a", "b", "c", "d", "e", "f"))
 		deleted := map[string]bool{} // by the word of a client
 		for i := range w.Between(2, 4) {
-			w.Client(fmt.Sprint("popper", i), 0, func(ctx context.Context, p *sim.Process) {
+			w.StartClient(fmt.Sprint("popper", i), 0, func(ctx context.Context, p *sim.Process) {
 				for range 3 {
-					await.Pause(ctx, p.Duration(5*time.Second))
+					await.Sleep(ctx, p.Duration(5*time.Second))
 					popped := ""
-					err := p.Once(ctx, func(c *ops.Conn) error {
+					err := p.WithSession(ctx, func(c *ops.Conn) error {
 						k := openQueue(w, c).NewConsumer()
 						item, err := k.TryNext(ctx)
 						if err != nil {
@@ -50,7 +50,7 @@ func TestPopDeletesItsOwnItemOrSaysSo(t *testing.T) {
 						})
 					})
 					if err == nil {
-						w.Check(func() {
+						w.WithCheckLock(func() {
 							if deleted[popped] {
 								w.Failf("two pops of %s have succeeded", popped)
 							}
@@ -67,7 +67,7 @@ func TestPopDeletesItsOwnItemOrSaysSo(t *testing.T) {
 				w.Failf("the pop of %s has succeeded, and the item is still there (%v)", path, err)
 			}
 		}
-		w.Service("consumer", 0, func(ctx context.Context, p *sim.Process) { l.consume(ctx, p, 0) })
+		w.StartService("consumer", 0, func(ctx context.Context, p *sim.Process) { l.consume(ctx, p, 0) })
 		l.awaitDelivery()
 	})
 }
@@ -78,20 +78,20 @@ func TestPushThatOutlivesItsSessionAddsOneItemOrSaysSo(t *testing.T) {
 		l := newLedger(w)
 		w.Must(l.push(ctx, w.Operator, queue.PushOptions{ID: "first"}, "first"))
 		for i := range 3 {
-			w.Client(fmt.Sprint("pusher", i), 0, func(ctx context.Context, p *sim.Process) {
+			w.StartClient(fmt.Sprint("pusher", i), 0, func(ctx context.Context, p *sim.Process) {
 				for j := range 4 {
-					await.Pause(ctx, p.Duration(3*time.Second))
+					await.Sleep(ctx, p.Duration(3*time.Second))
 					item, o := fmt.Sprintf("item%d.%d", i, j), queue.PushOptions{}
 					if p.Chance(0.3) {
 						o.ID = item
 					}
-					_ = p.Once(ctx, func(c *ops.Conn) error { return l.push(disposable(ctx), c, o, item) }) // the ledger has the error
+					_ = p.WithSession(ctx, func(c *ops.Conn) error { return l.push(disposable(ctx), c, o, item) }) // the ledger has the error
 				}
 			})
 		}
 		w.Wait()
 		w.AwaitFaultsOver()
-		w.Service("consumer", 0, func(ctx context.Context, p *sim.Process) { l.consume(ctx, p, 0) })
+		w.StartService("consumer", 0, func(ctx context.Context, p *sim.Process) { l.consume(ctx, p, 0) })
 		l.awaitDelivery()
 	})
 }

@@ -11,30 +11,30 @@ import (
 
 // packet is data in flight, or the end of the stream.
 type packet struct {
-	data    []byte // nil means EOF
-	arrival time.Time
-	urgent  bool // the packet is a write request, or a reply that a write may depend on; see [World.AwaitQuiet]
+	data         []byte // nil means EOF
+	arrival      time.Time
+	affectsWrite bool // the packet is a write request, or a reply that a write may depend on; see [World.AwaitQuiet]
 }
 
 // pipe is one direction of a simulated connection. Writing never blocks.
 type pipe struct {
-	link *link
-	lag  time.Duration // extra delay after a stall, so that no two pipes resume at the same instant
+	link        *link
+	resumeDelay time.Duration // extra delay after a stall, so that no two pipes resume at the same instant
 
 	mu       sync.Mutex
 	packets  []packet
-	ended    bool // EOF has been queued
+	eofSent  bool // EOF has been queued
 	closed   bool // the reader has closed the pipe
 	deadline time.Time
 	changed  chan struct{}
 }
 
 func newPipe(l *link) *pipe {
-	return &pipe{link: l, lag: l.latency(), changed: make(chan struct{}, 1)}
+	return &pipe{link: l, resumeDelay: l.latency(), changed: make(chan struct{}, 1)}
 }
 
-// change calls f under the lock, and wakes the reader.
-func (p *pipe) change(f func()) {
+// updateAndWake calls f under the lock, and wakes the reader.
+func (p *pipe) updateAndWake(f func()) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	f()
@@ -45,34 +45,34 @@ func (p *pipe) change(f func()) {
 }
 
 // send queues a packet. Packets sent after EOF are dropped.
-func (p *pipe) send(data []byte, urgent bool) {
+func (p *pipe) send(data []byte, affectsWrite bool) {
 	latency := p.link.latency()
-	p.change(func() {
-		if p.ended || p.closed {
+	p.updateAndWake(func() {
+		if p.eofSent || p.closed {
 			return
 		}
 		arrival := time.Now().Add(latency)
 		if n := len(p.packets); n > 0 && !arrival.After(p.packets[n-1].arrival) {
 			arrival = p.packets[n-1].arrival.Add(latency / 100)
 		}
-		p.packets = append(p.packets, packet{slices.Clone(data), arrival, urgent})
-		p.ended = data == nil
+		p.packets = append(p.packets, packet{slices.Clone(data), arrival, affectsWrite})
+		p.eofSent = data == nil
 	})
 }
 
-func (p *pipe) end() { p.send(nil, false) }
+func (p *pipe) sendEOF() { p.send(nil, false) }
 
-func (p *pipe) carriesUrgent() bool {
+func (p *pipe) hasPacketAffectingWrite() bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	return slices.ContainsFunc(p.packets, func(k packet) bool { return k.urgent })
+	return slices.ContainsFunc(p.packets, func(k packet) bool { return k.affectsWrite })
 }
 
 // postpone delays all packets past the given time, preserving their order and keeping their arrival times
 // distinct.
 func (p *pipe) postpone(until time.Time) {
 	for i := range p.packets {
-		if until = until.Add(p.lag); p.packets[i].arrival.Before(until) {
+		if until = until.Add(p.resumeDelay); p.packets[i].arrival.Before(until) {
 			p.packets[i].arrival = until
 		}
 	}
@@ -156,13 +156,13 @@ func (s *socket) Write(b []byte) (int, error) {
 }
 
 func (s *socket) Close() error {
-	s.in.change(func() { s.in.closed, s.in.packets = true, nil })
-	s.out.end()
+	s.in.updateAndWake(func() { s.in.closed, s.in.packets = true, nil })
+	s.out.sendEOF()
 	return nil
 }
 
 func (s *socket) SetReadDeadline(t time.Time) error {
-	s.in.change(func() { s.in.deadline = t })
+	s.in.updateAndWake(func() { s.in.deadline = t })
 	return nil
 }
 

@@ -21,17 +21,17 @@ const taskTime = time.Second
 // startWorker starts a worker whose result is the payload. The payload "bad" makes its task dead.
 func startWorker(w *sim.World, name string, opts pool.WorkerOptions) *sim.Process {
 	opts.Name = name
-	return w.Service(name, w.Duration(time.Second), func(ctx context.Context, p *sim.Process) {
+	return w.StartService(name, w.Duration(time.Second), func(ctx context.Context, p *sim.Process) {
 		opts.OnMessage = func(line string) { p.Logf("says: %s", line) }
 		opts.Do = func(ctx context.Context, j pool.Job) pool.Ending {
 			p.Logf("runs %s with %s", j.Task, j.Payload)
-			await.Pause(ctx, taskTime)
+			await.Sleep(ctx, taskTime)
 			if string(j.Payload) == "bad" {
 				return pool.Ending{Code: 65}
 			}
 			return pool.Ending{Output: j.Payload}
 		}
-		p.Restart(ctx, func(c *ops.Conn) error { return pool.Work(ctx, c, "/p", opts) })
+		p.RestartOnFailure(ctx, func(c *ops.Conn) error { return pool.Work(ctx, c, "/p", opts) })
 	})
 }
 
@@ -55,24 +55,24 @@ func TestPoolRunsExactlyTheSubmittedTasks(t *testing.T) {
 	testkind.Slow(t)
 	sim.Run(t, func(ctx context.Context, w *sim.World) {
 		w.Must(pool.Init(ctx, w.Operator, "/p", manyTries))
-		w.MayDeny("/p/waiting", "/p/tasks", "/p/done", "/p/given", "/p/leader")
+		w.MaybeRevokePermission("/p/waiting", "/p/tasks", "/p/done", "/p/given", "/p/leader")
 		for i := range w.Between(1, 3) {
 			startWorker(w, fmt.Sprint("worker", i), pool.WorkerOptions{Slots: w.Between(1, 2)})
 		}
 		submit(ctx, w, pool.Task{ID: "used", Payload: []byte("used")})
 		submitted, refused := []string{"used"}, []string{}
 		for i := range 2 {
-			w.Client(fmt.Sprint("submitter", i), w.Duration(10*time.Second), func(ctx context.Context, p *sim.Process) {
+			w.StartClient(fmt.Sprint("submitter", i), w.Duration(10*time.Second), func(ctx context.Context, p *sim.Process) {
 				a, b := p.Name+"a", p.Name+"b"
 				batch := []pool.Task{{ID: a, Payload: []byte(a)}, {ID: b, Payload: []byte(b), After: []string{a}}}
 				if p.Chance(0.4) {
 					batch = slices.Insert(batch, 0, pool.Task{ID: "used", Payload: []byte("another")})
 				}
-				err := p.Once(ctx, func(c *ops.Conn) error {
+				err := p.WithSession(ctx, func(c *ops.Conn) error {
 					_, err := pool.Submit(mayDispose(ctx, p), c, "/p", batch)
 					return err
 				})
-				w.Check(func() {
+				w.WithCheckLock(func() {
 					if err == nil {
 						submitted = append(submitted, a, b)
 					} else if !errors.Is(err, ops.ErrOutcomeUnknown) {
@@ -107,7 +107,7 @@ func TestPoolLosesNoTaskThatYieldsToAnUrgentOne(t *testing.T) {
 				submit(ctx, w, pool.Task{ID: id, Payload: []byte(id), Priority: priority})
 				ids = append(ids, id)
 			}
-			await.Pause(ctx, w.Duration(2*taskTime))
+			await.Sleep(ctx, w.Duration(2*taskTime))
 		}
 		for _, id := range ids {
 			awaitResult(ctx, w, id, id)
@@ -119,12 +119,12 @@ func TestPoolKeepsTheSettingsOfInit(t *testing.T) {
 	testkind.Slow(t)
 	sim.Run(t, func(ctx context.Context, w *sim.World) {
 		var initErr error
-		w.Client("init", w.Duration(10*time.Millisecond), func(ctx context.Context, p *sim.Process) {
-			initErr = p.Once(ctx, func(c *ops.Conn) error { return pool.Init(ctx, c, "/p", pool.Settings{Tries: 1}) })
+		w.StartClient("init", w.Duration(10*time.Millisecond), func(ctx context.Context, p *sim.Process) {
+			initErr = p.WithSession(ctx, func(c *ops.Conn) error { return pool.Init(ctx, c, "/p", pool.Settings{Tries: 1}) })
 		})
 		for i := range 2 {
-			w.Client(fmt.Sprint("submitter", i), w.Duration(10*time.Millisecond), func(ctx context.Context, p *sim.Process) {
-				_ = p.Once(ctx, func(c *ops.Conn) error { // only the settings matter
+			w.StartClient(fmt.Sprint("submitter", i), w.Duration(10*time.Millisecond), func(ctx context.Context, p *sim.Process) {
+				_ = p.WithSession(ctx, func(c *ops.Conn) error { // only the settings matter
 					_, err := pool.Submit(ctx, c, "/p", []pool.Task{{}})
 					return err
 				})
@@ -147,7 +147,7 @@ func TestPoolTellsANewTaskFromAnOldOneOfItsName(t *testing.T) {
 		}
 		oldTag := []string{"t", "t", "nobody"}[w.Rand.IntN(3)]
 		submit(ctx, w, pool.Task{ID: "job", Payload: []byte("old"), Tags: []string{oldTag}})
-		await.Pause(ctx, w.Duration(2*time.Second))
+		await.Sleep(ctx, w.Duration(2*time.Second))
 		w.AwaitQuiet(ctx)
 		processes[w.Rand.IntN(2)].Stall(w.Duration(3 * time.Second))
 		w.Logf("the operator cancels the task, forgets it, and submits another of its name")
@@ -169,7 +169,7 @@ func TestPoolOutlivesADeletedPayload(t *testing.T) {
 		submit(ctx, w, first, pool.Task{ID: "second", After: []string{"first"}})
 		w.Must(w.Operator.Delete(ctx, "/p/tasks/second", ops.Any))
 		startWorker(w, "worker", pool.WorkerOptions{})
-		await.Pause(ctx, w.Duration(10*time.Second))
+		await.Sleep(ctx, w.Duration(10*time.Second))
 		submit(ctx, w, pool.Task{ID: "other", Payload: []byte("other")})
 		awaitResult(ctx, w, "other", "other")
 		w.Eventually(func() string {
@@ -185,10 +185,10 @@ func TestPoolWaiterNeverMissesADeadTask(t *testing.T) {
 	testkind.Slow(t)
 	sim.Run(t, func(ctx context.Context, w *sim.World) {
 		submit(ctx, w, pool.Task{ID: "job"})
-		waiter := w.Client("waiter", 0, func(ctx context.Context, p *sim.Process) {
+		waiter := w.StartClient("waiter", 0, func(ctx context.Context, p *sim.Process) {
 			wait := pool.Waiter{Path: "/p"}
 			var results []pool.Result
-			p.Restart(ctx, func(c *ops.Conn) (err error) {
+			p.RestartOnFailure(ctx, func(c *ops.Conn) (err error) {
 				if results, err = wait.Wait(ctx, c, 0); err == nil && len(results) == 0 {
 					w.Failf("the only task is dead, and the waiter reports neither a result nor an error")
 				}
@@ -199,10 +199,10 @@ func TestPoolWaiterNeverMissesADeadTask(t *testing.T) {
 			})
 		})
 		awaitWatcher(ctx, waiter)
-		await.Pause(ctx, w.Duration(sim.FaultTime))
+		await.Sleep(ctx, w.Duration(sim.FaultWindow))
 		w.Logf("the operator cancels the task, and soon forgets it")
 		w.Must(pool.Cancel(ctx, w.Operator, "/p", []string{"job"}))
-		await.Pause(ctx, w.Duration(time.Second))
+		await.Sleep(ctx, w.Duration(time.Second))
 		w.Must(pool.Forget(ctx, w.Operator, "/p", []pool.Result{{Task: "job", State: "dead"}}))
 	})
 }

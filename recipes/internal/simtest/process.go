@@ -58,8 +58,8 @@ func (p *Process) Dial(ctx context.Context) (*ops.Conn, error) {
 	return c, err
 }
 
-// Once calls f with a new session, like a one-shot zooctl command.
-func (p *Process) Once(ctx context.Context, f func(*ops.Conn) error) error {
+// WithSession calls f with a new session, like a one-shot zooctl command.
+func (p *Process) WithSession(ctx context.Context, f func(*ops.Conn) error) error {
 	c, err := p.Dial(ctx)
 	if err != nil {
 		return err
@@ -75,7 +75,7 @@ func (p *Process) Once(ctx context.Context, f func(*ops.Conn) error) error {
 // zooctl command.
 func (p *Process) RetryOnExpiry(ctx context.Context, f func(*ops.Conn) error) error {
 	for {
-		if err := p.Once(ctx, f); !errors.Is(err, ops.ErrSessionExpired) || ctx.Err() != nil {
+		if err := p.WithSession(ctx, f); !errors.Is(err, ops.ErrSessionExpired) || ctx.Err() != nil {
 			return err
 		}
 	}
@@ -83,8 +83,8 @@ func (p *Process) RetryOnExpiry(ctx context.Context, f func(*ops.Conn) error) er
 
 // RestartOnFailure calls f, each time with a new session, until f succeeds or ctx is done. It imitates a
 // service manager.
-func (p *Process) Restart(ctx context.Context, f func(*ops.Conn) error) {
-	for p.Once(ctx, f) != nil && await.Pause(ctx, time.Second) {
+func (p *Process) RestartOnFailure(ctx context.Context, f func(*ops.Conn) error) {
+	for p.WithSession(ctx, f) != nil && await.Sleep(ctx, time.Second) {
 	}
 }
 
@@ -98,5 +98,5 @@ func (p *Process) IsIdle() bool {
 	p.link.mu.Lock()
 	defer p.link.mu.Unlock()
 	times := p.link.requestTimes
-	return len(times) > 0 && time.Since(times[len(times)-1]) > 50*maxLatency && time.Since(p.link.dialled) > 50*maxLatency
+	return len(times) > 0 && time.Since(times[len(times)-1]) > 50*maxLatency && time.Since(p.link.lastDialAt) > 50*maxLatency
 }

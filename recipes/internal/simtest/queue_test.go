@@ -39,7 +39,7 @@ func (l *ledger) push(ctx context.Context, c *ops.Conn, o queue.PushOptions, ite
 		data = append(data, []byte(item))
 	}
 	_, err := openQueue(l.w, c).Push(ctx, data, o)
-	l.w.Check(func() {
+	l.w.WithCheckLock(func() {
 		for _, item := range items {
 			l.pushed[item] = err
 		}
@@ -49,7 +49,7 @@ func (l *ledger) push(ctx context.Context, c *ops.Conn, o queue.PushOptions, ite
 
 // consume works on items until the run ends. It puts some back, as after a failure.
 func (l *ledger) consume(ctx context.Context, p *sim.Process, retryChance float64) {
-	p.Restart(ctx, func(c *ops.Conn) error {
+	p.RestartOnFailure(ctx, func(c *ops.Conn) error {
 		k := openQueue(l.w, c).NewConsumer()
 		for {
 			item, err := k.Next(ctx, false)
@@ -61,7 +61,7 @@ func (l *ledger) consume(ctx context.Context, p *sim.Process, retryChance float6
 				err = item.Retry(ctx, p.Duration(time.Second))
 			} else {
 				l.deliver(item)
-				await.Pause(ctx, p.Duration(2*time.Second))
+				await.Sleep(ctx, p.Duration(2*time.Second))
 				err = item.Done(ctx)
 			}
 			if err != nil && !queue.Refused(err) {
@@ -72,7 +72,7 @@ func (l *ledger) consume(ctx context.Context, p *sim.Process, retryChance float6
 }
 
 func (l *ledger) deliver(item *queue.Item) {
-	l.w.Check(func() {
+	l.w.WithCheckLock(func() {
 		data := string(item.Data)
 		switch entry := l.entries[data]; entry {
 		case "":
@@ -88,7 +88,7 @@ func (l *ledger) deliver(item *queue.Item) {
 // awaitDelivery fails unless every item is delivered whose push has succeeded, and none whose push has failed.
 func (l *ledger) awaitDelivery() {
 	l.w.Eventually(func() (unmet string) {
-		l.w.Check(func() {
+		l.w.WithCheckLock(func() {
 			for item, err := range l.pushed {
 				if delivered := l.entries[item] != ""; delivered != (err == nil) && !errors.Is(err, ops.ErrOutcomeUnknown) {
 					unmet = fmt.Sprintf("%s was delivered: %v; but its push has returned: %v", item, delivered, err)
@@ -103,16 +103,16 @@ func TestQueueDeliversEveryItem(t *testing.T) {
 	testkind.Slow(t)
 	sim.Run(t, func(ctx context.Context, w *sim.World) {
 		l := newLedger(w)
-		w.MayDeny("/q/entries", "/q/taken", "/q/delayed", "/q/idle", "/q/lines", "/q/pushing")
+		w.MaybeRevokePermission("/q/entries", "/q/taken", "/q/delayed", "/q/idle", "/q/lines", "/q/pushing")
 		for i := range w.Between(1, 3) {
-			w.Service(fmt.Sprint("consumer", i), w.Duration(time.Second), func(ctx context.Context, p *sim.Process) { l.consume(ctx, p, 0.2) })
+			w.StartService(fmt.Sprint("consumer", i), w.Duration(time.Second), func(ctx context.Context, p *sim.Process) { l.consume(ctx, p, 0.2) })
 		}
 		for i := range 2 {
-			w.Client(fmt.Sprint("pusher", i), 0, func(ctx context.Context, p *sim.Process) {
+			w.StartClient(fmt.Sprint("pusher", i), 0, func(ctx context.Context, p *sim.Process) {
 				for j := range 3 {
-					await.Pause(ctx, p.Duration(4*time.Second))
+					await.Sleep(ctx, p.Duration(4*time.Second))
 					o := queue.PushOptions{Lines: p.Chance(0.5), Delay: time.Duration(p.Rand.IntN(2)) * time.Second}
-					_ = p.Once(ctx, func(c *ops.Conn) error { return l.push(mayDispose(ctx, p), c, o, fmt.Sprintf("item%d.%d", i, j)) }) // the ledger has the error
+					_ = p.WithSession(ctx, func(c *ops.Conn) error { return l.push(mayDispose(ctx, p), c, o, fmt.Sprintf("item%d.%d", i, j)) }) // the ledger has the error
 				}
 			})
 		}
@@ -131,15 +131,15 @@ func TestQueueKeepsTheOrderOfAPush(t *testing.T) {
 	testkind.Slow(t)
 	sim.Run(t, func(_ context.Context, w *sim.World) {
 		l := newLedger(w)
-		w.Client("pusher", 0, func(ctx context.Context, p *sim.Process) {
+		w.StartClient("pusher", 0, func(ctx context.Context, p *sim.Process) {
 			o := queue.PushOptions{Lines: p.Chance(0.5), Delay: time.Duration(p.Rand.IntN(2)) * time.Second}
-			_ = p.Once(ctx, func(c *ops.Conn) error { return l.push(ctx, c, o, "a", "b", "c", "d") }) // the ledger has the error
+			_ = p.WithSession(ctx, func(c *ops.Conn) error { return l.push(ctx, c, o, "a", "b", "c", "d") }) // the ledger has the error
 		})
 		w.Wait()
 		w.AwaitFaultsOver() // an item whose consumer is lost comes later
-		w.Service("consumer", 0, func(ctx context.Context, p *sim.Process) { l.consume(ctx, p, 0) })
+		w.StartService("consumer", 0, func(ctx context.Context, p *sim.Process) { l.consume(ctx, p, 0) })
 		l.awaitDelivery()
-		w.Check(func() {
+		w.WithCheckLock(func() {
 			if !slices.IsSorted(l.order) {
 				w.Failf("a, b, c and d came out as %v", l.order)
 			}
@@ -153,9 +153,9 @@ func TestQueueLosesNoItemAfterAPurge(t *testing.T) {
 		l := newLedger(w)
 		w.Must(newLedger(w).push(ctx, w.Operator, queue.PushOptions{}, "old0", "old1"))
 		for i := range w.Between(1, 2) {
-			w.Service(fmt.Sprint("consumer", i), 0, func(ctx context.Context, p *sim.Process) { l.consume(ctx, p, 0.3) })
+			w.StartService(fmt.Sprint("consumer", i), 0, func(ctx context.Context, p *sim.Process) { l.consume(ctx, p, 0.3) })
 		}
-		await.Pause(ctx, w.Duration(3*time.Second))
+		await.Sleep(ctx, w.Duration(3*time.Second))
 		w.AwaitQuiet(ctx)
 		w.Logf("the operator deletes the entries, and pushes new ones")
 		remove(ctx, w, "/q/entries")

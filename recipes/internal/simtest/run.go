@@ -31,7 +31,7 @@ const maxFailures = 3
 const realTimeLimit = 5 * time.Minute
 
 // installSimulation makes the client use the simulated network and clock.
-var install = sync.OnceFunc(func() {
+var installSimulation = sync.OnceFunc(func() {
 	epoch := time.Date(1999, time.December, 31, 0, 0, 0, 0, time.UTC) // a day before simulated time starts
 	session.SimulatedDial = dial
 	session.SimulatedNow = func() time.Duration { return time.Since(epoch) }
@@ -48,7 +48,7 @@ func Run(t *testing.T, scenario Scenario) {
 	t.Helper()
 	testkind.Embedded(t, "the simulator has a server of its own")
 	t.Parallel()
-	install()
+	installSimulation()
 	count := uint64(defaultSeeds)
 	switch {
 	case os.Getenv("SIM_SEED") != "":

@@ -19,21 +19,21 @@ func TestSemaphoreHasNoMoreHoldersThanPermits(t *testing.T) {
 	sim.Run(t, func(_ context.Context, w *sim.World) {
 		permits, working := w.Between(1, 3), holders{}
 		for i := range permits + w.Between(1, 3) {
-			w.Client(fmt.Sprint("client", i), w.Duration(3*time.Second), func(ctx context.Context, p *sim.Process) {
+			w.StartClient(fmt.Sprint("client", i), w.Duration(3*time.Second), func(ctx context.Context, p *sim.Process) {
 				expect(w, p, p.RetryOnExpiry(ctx, func(c *ops.Conn) error {
 					held, err := recipes.AcquirePermit(ctx, c, "/s", permits, recipes.LockOptions{})
 					if err != nil {
 						return err
 					}
 					h := &holder{name: p.Name, conn: c}
-					w.Check(func() {
+					w.WithCheckLock(func() {
 						if rivals := working.rivals(w, h); len(rivals) >= permits {
 							w.Failf("%s has one of %d permits beside %v", p.Name, permits, rivals)
 						}
 						working[h] = true
 					})
 					work(ctx, held, p.Duration(5*time.Second))
-					w.Check(func() { delete(working, h) })
+					w.WithCheckLock(func() { delete(working, h) })
 					_ = release(ctx, held) // the end of the session releases it, too
 					return nil
 				}))
@@ -49,7 +49,7 @@ func TestSemaphoreKeepsTheLatestNumberOfPermits(t *testing.T) {
 			_, err := recipes.TakePermit(ctx, w.Operator, "/s", id, 2, recipes.LockOptions{})
 			w.Must(err)
 		}
-		w.Service("waiter", 0, func(ctx context.Context, p *sim.Process) {
+		w.StartService("waiter", 0, func(ctx context.Context, p *sim.Process) {
 			request := recipes.PermitRequest{Permits: 2}
 			_ = p.RetryOnExpiry(ctx, func(c *ops.Conn) error { // it waits until the end of the run
 				_, err := request.Acquire(ctx, c, "/s", recipes.LockOptions{})
@@ -77,14 +77,14 @@ func TestTakenPermitIsHeldExactlyIfTakeSaysSo(t *testing.T) {
 	sim.Run(t, func(ctx context.Context, w *sim.World) {
 		permits, answers := w.Between(1, 3), map[string]error{}
 		for i := range permits + 1 {
-			w.Client(fmt.Sprint("host", i), w.Duration(5*time.Second), func(ctx context.Context, p *sim.Process) {
+			w.StartClient(fmt.Sprint("host", i), w.Duration(5*time.Second), func(ctx context.Context, p *sim.Process) {
 				ctx, cancel := context.WithTimeoutCause(ctx, time.Second+p.Duration(10*time.Second), recipes.ErrWaitTimeout)
 				defer cancel()
 				err := p.RetryOnExpiry(ctx, func(c *ops.Conn) error {
 					_, err := recipes.TakePermit(ctx, c, "/s", p.Name, permits, recipes.LockOptions{})
 					return err
 				})
-				w.Check(func() { answers[p.Name] = err })
+				w.WithCheckLock(func() { answers[p.Name] = err })
 			})
 		}
 		w.Wait()

@@ -37,8 +37,8 @@ type World struct {
 	listener    *listener
 	expired     sync.Map // the set of *ops.Conn expired by Process.Expire
 	clients     sync.WaitGroup
-	background  sync.WaitGroup
-	checks      sync.Mutex
+	services    sync.WaitGroup
+	checkMu     sync.Mutex
 
 	mu        sync.Mutex
 	processes []*Process
@@ -84,7 +84,7 @@ func (w *World) start(dir string) (err error) {
 	if err != nil {
 		return err
 	}
-	addr := w.register(&link{world: w, name: "operator", perfect: true})
+	addr := w.register(&link{world: w, name: "operator", faultFree: true})
 	w.Operator, err = ops.Dial(w.ctx, ops.Config{Servers: []string{addr}, SessionTimeout: time.Hour, Auth: []ops.Auth{{Scheme: "digest", Data: []byte(super)}}})
 	w.began = time.Now()
 	return err
@@ -94,7 +94,7 @@ func (w *World) start(dir string) (err error) {
 func (w *World) shutdown() error {
 	w.stop()
 	w.clients.Wait()
-	w.background.Wait()
+	w.services.Wait()
 	_ = w.Operator.Close() // the server stops anyway
 	err := w.server.Stop()
 	time.Sleep(time.Minute) // let the goroutines of closed sessions exit
@@ -133,10 +133,10 @@ func (w *World) Must(err error) {
 	}
 }
 
-// Check calls f under a mutex that protects the state shared by the scenario's assertions.
-func (w *World) Check(f func()) {
-	w.checks.Lock()
-	defer w.checks.Unlock()
+// WithCheckLock calls f under a mutex that protects the state shared by the scenario's assertions.
+func (w *World) WithCheckLock(f func()) {
+	w.checkMu.Lock()
+	defer w.checkMu.Unlock()
 	f()
 }
 
@@ -149,22 +149,22 @@ func (w *World) allProcesses() []*Process {
 func (w *World) newRand() *rand.Rand { return rand.New(rand.NewPCG(w.Rand.Uint64(), 0)) }
 
 func (w *World) spawn(group *sync.WaitGroup, name string, after time.Duration, f func(context.Context, *Process)) *Process {
-	l := &link{world: w, name: name, delays: w.newRand(), faults: w.newRand(), faultsLeft: maxRequestFaults}
+	l := &link{world: w, name: name, latencyRand: w.newRand(), faultRand: w.newRand(), faultsLeft: maxRequestFaults}
 	p := &Process{Dice: Dice{w.newRand()}, Name: name, world: w, link: l, addr: w.register(l)}
 	w.mu.Lock()
 	w.processes = append(w.processes, p)
 	w.mu.Unlock()
 	group.Go(func() {
 		defer p.done.Store(true)
-		if await.Pause(w.ctx, after) {
+		if await.Sleep(w.ctx, after) {
 			f(w.ctx, p)
 		}
 	})
 	return p
 }
 
-// Client starts a process after a delay. The process must finish by itself once the faults are over.
-func (w *World) Client(name string, after time.Duration, f func(context.Context, *Process)) *Process {
+// StartClient starts a process after a delay. The process must finish by itself once the faults are over.
+func (w *World) StartClient(name string, after time.Duration, f func(context.Context, *Process)) *Process {
 	return w.spawn(&w.clients, name, after, func(ctx context.Context, p *Process) {
 		limit := time.AfterFunc(finishTimeout, func() { w.Failf("%s neither continues nor fails, although the faults are over", name) })
 		defer limit.Stop()
@@ -174,15 +174,15 @@ func (w *World) Client(name string, after time.Duration, f func(context.Context,
 
 // StartService starts a process after a delay. Unlike a client, it need not finish by itself; its context is
 // canceled at the end of the run.
-func (w *World) Service(name string, after time.Duration, f func(context.Context, *Process)) *Process {
-	return w.spawn(&w.background, name, after, f)
+func (w *World) StartService(name string, after time.Duration, f func(context.Context, *Process)) *Process {
+	return w.spawn(&w.services, name, after, f)
 }
 
 // Schedule calls f in a new goroutine after a delay. It is used for faults and for actions through
 // w.Operator.
-func (w *World) Operate(after time.Duration, f func(context.Context)) {
+func (w *World) Schedule(after time.Duration, f func(context.Context)) {
 	w.clients.Go(func() {
-		if await.Pause(w.ctx, after) {
+		if await.Sleep(w.ctx, after) {
 			f(w.ctx)
 		}
 	})
@@ -199,23 +199,23 @@ func (w *World) Eventually(unmet func() string) {
 		if text != "" && time.Now().After(limit) {
 			w.Failf("%s", text)
 		}
-		if text == "" || !await.Pause(w.ctx, 2*time.Second) {
+		if text == "" || !await.Sleep(w.ctx, 2*time.Second) {
 			return
 		}
 	}
 }
 
 // AwaitFaultsOver blocks until all faults are over and the sessions that they broke have expired.
-func (w *World) AwaitFaultsOver() { await.Pause(w.ctx, FaultTime+4*SessionTimeout-w.Now()) }
+func (w *World) AwaitFaultsOver() { await.Sleep(w.ctx, FaultWindow+4*SessionTimeout-w.Now()) }
 
 // reportedHistoryLines is the number of most recent history lines in a failure report. Earlier lines are
 // included only if they describe a fault.
-const shortHistory = 30
+const reportedHistoryLines = 30
 
 func (w *World) report() string {
 	var lines []string
 	for i, line := range w.history {
-		if w.verbose || i >= len(w.history)-shortHistory || strings.Contains(line, "FAULT") {
+		if w.verbose || i >= len(w.history)-reportedHistoryLines || strings.Contains(line, "FAULT") {
 			lines = append(lines, line)
 		}
 	}

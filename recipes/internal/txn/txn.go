@@ -13,13 +13,13 @@ func Create(path string, data []byte) wire.MultiOp {
 }
 
 // CreateEphemeral returns an operation that creates an ephemeral znode.
-func Ephemeral(path string, data []byte) wire.MultiOp {
+func CreateEphemeral(path string, data []byte) wire.MultiOp {
 	return ops.CreateOp(path, data, ops.CreateOptions{Ephemeral: true})
 }
 
 // CreateSequential returns an operation that creates a persistent znode whose path is prefix plus a sequence
 // number.
-func Sequential(prefix string, data []byte) wire.MultiOp {
+func CreateSequential(prefix string, data []byte) wire.MultiOp {
 	return ops.CreateOp(prefix, data, ops.CreateOptions{Sequential: true})
 }
 
@@ -27,8 +27,8 @@ func Sequential(prefix string, data []byte) wire.MultiOp {
 func Delete(path string) wire.MultiOp { return ops.DeleteOp(path, ops.Any) }
 
 // CheckExists returns an operation that fails the transaction unless the znode exists.
-func Exists(path string) wire.MultiOp { return ops.CheckOp(path, ops.Any) }
+func CheckExists(path string) wire.MultiOp { return ops.CheckOp(path, ops.Any) }
 
 // CheckAbsent returns operations that fail the transaction if the znode exists. ZooKeeper has no such check,
 // so they create the znode and delete it again.
-func Absent(path string) []wire.MultiOp { return []wire.MultiOp{Create(path, nil), Delete(path)} }
+func CheckAbsent(path string) []wire.MultiOp { return []wire.MultiOp{Create(path, nil), Delete(path)} }

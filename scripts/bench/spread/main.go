@@ -42,22 +42,22 @@ func run(ctx context.Context) error {
 	}
 	defer func() { _ = cluster.Down(ctx, false) }() // the cluster cannot outlive this process anyway
 	random := make([]float64, rounds)
-	inTurn := make([]float64, rounds)
+	roundRobin := make([]float64, rounds)
 	share := make([]float64, rounds)
 	for i := range rounds {
-		dice := rand.New(rand.NewPCG(uint64(i), 0))
+		rng := rand.New(rand.NewPCG(uint64(i), 0))
 		skewed, equal := make([]time.Duration, tasks), make([]time.Duration, tasks)
 		for j := range tasks {
-			skewed[j] = time.Duration(25*min(1/(1-dice.Float64()), 60)) * time.Millisecond // Pareto distribution: a few tasks hold most of the work
+			skewed[j] = time.Duration(25*min(1/(1-rng.Float64()), 60)) * time.Millisecond // Pareto distribution: a few tasks hold most of the work
 			equal[j] = 20 * time.Millisecond
 		}
-		took, _, err := spread(ctx, status.Servers, "/skewed"+strconv.Itoa(i), skewed)
+		took, _, err := runPool(ctx, status.Servers, "/skewed"+strconv.Itoa(i), skewed)
 		if err != nil {
 			return err
 		}
-		random[i] = makespan(skewed, func(int) int { return dice.IntN(workers) }).Seconds() / took.Seconds()
-		inTurn[i] = makespan(skewed, func(j int) int { return j % workers }).Seconds() / took.Seconds()
-		_, counts, err := spread(ctx, status.Servers, "/equal"+strconv.Itoa(i), equal)
+		random[i] = makespan(skewed, func(int) int { return rng.IntN(workers) }).Seconds() / took.Seconds()
+		roundRobin[i] = makespan(skewed, func(j int) int { return j % workers }).Seconds() / took.Seconds()
+		_, counts, err := runPool(ctx, status.Servers, "/equal"+strconv.Itoa(i), equal)
 		if err != nil {
 			return err
 		}
@@ -65,7 +65,7 @@ func run(ctx context.Context) error {
 	}
 	fmt.Printf("%d tasks on %d workers, median of %d rounds\n", tasks, workers, rounds)
 	fmt.Printf("equal tasks: the largest share is %.3f of a fair one\n", median(share))
-	fmt.Printf("skewed tasks, time to the last end, the pool's being 1: random %.2f, in turn %.2f\n", median(random), median(inTurn))
+	fmt.Printf("skewed tasks, time to the last end, the pool's being 1: random %.2f, in turn %.2f\n", median(random), median(roundRobin))
 	return nil
 }
 
@@ -76,25 +76,25 @@ func median(values []float64) float64 {
 
 // makespan returns the total task time of the busiest worker, if each task runs on the worker that workerFor
 // returns.
-func makespan(long []time.Duration, to func(task int) int) time.Duration {
+func makespan(durations []time.Duration, workerFor func(task int) int) time.Duration {
 	sums := make([]time.Duration, workers)
-	for i, d := range long {
-		sums[to(i)] += d
+	for i, d := range durations {
+		sums[workerFor(i)] += d
 	}
 	return slices.Max(sums)
 }
 
 // runPool runs tasks of the given durations on a new worker pool at path. It returns the time from their
 // submission until the last task finished, and the number of tasks that each worker ran.
-func spread(ctx context.Context, servers []string, path string, long []time.Duration) (time.Duration, []int, error) {
+func runPool(ctx context.Context, servers []string, path string, durations []time.Duration) (time.Duration, []int, error) {
 	c, err := ops.Dial(ctx, ops.Config{Servers: servers})
 	if err != nil {
 		return 0, nil, err
 	}
 	defer func() { _ = c.Close() }() // best effort
 	ctx, stop := context.WithCancel(ctx)
-	var fleet sync.WaitGroup
-	defer fleet.Wait()
+	var workerGroup sync.WaitGroup
+	defer workerGroup.Wait()
 	defer stop()
 	var (
 		mu     sync.Mutex
@@ -106,7 +106,7 @@ func spread(ctx context.Context, servers []string, path string, long []time.Dura
 		if err != nil {
 			return 0, nil, err
 		}
-		fleet.Go(func() { // exits when ctx is cancelled
+		workerGroup.Go(func() { // exits when ctx is cancelled
 			defer func() { _ = conn.Close() }()
 			err := pool.Work(ctx, conn, path, pool.WorkerOptions{Name: strconv.Itoa(i), Do: func(_ context.Context, j pool.Job) pool.Ending {
 				d, _ := time.ParseDuration(string(j.Payload)) // the payloads are formatted below, so they are valid
@@ -127,8 +127,8 @@ func spread(ctx context.Context, servers []string, path string, long []time.Dura
 			joined = len(s.Workers)
 		}
 	}
-	list := make([]pool.Task, len(long))
-	for i, d := range long {
+	list := make([]pool.Task, len(durations))
+	for i, d := range durations {
 		list[i].Payload = []byte(d.String())
 	}
 	began := time.Now()

@@ -19,11 +19,11 @@ func compare(released, current []loadedPackage) []byte {
 		c.module = strings.TrimSuffix(old.Path(), old.dir)
 		i := slices.IndexFunc(current, func(p loadedPackage) bool { return p.dir == old.dir })
 		if i < 0 {
-			c.objects(old.dir, nil, nil)
+			c.compareObjects(old.dir, nil, nil)
 			continue
 		}
-		for _, o := range exported(old.Package) {
-			c.objects(old.dir+"."+o.Name(), o, current[i].Scope().Lookup(o.Name()))
+		for _, o := range exportedObjects(old.Package) {
+			c.compareObjects(old.dir+"."+o.Name(), o, current[i].Scope().Lookup(o.Name()))
 		}
 	}
 	return c.report.Bytes()
@@ -35,7 +35,7 @@ type comparison struct {
 	report bytes.Buffer
 }
 
-func (c *comparison) objects(path string, old, now types.Object) {
+func (c *comparison) compareObjects(path string, old, now types.Object) {
 	if now == nil {
 		fmt.Fprintf(&c.report, "%s: removed\n", path)
 	} else if !c.match(path, old.Type(), now.Type()) {
@@ -53,9 +53,9 @@ func (c *comparison) match(path string, old, now types.Type) bool {
 	case *types.Named:
 		return c.matchNamed(path, old, now.(*types.Named))
 	case *types.Struct, *types.Interface:
-		c.members(path, fieldsAndPromoted(old, map[types.Type]bool{}), old, now)
+		c.compareMembers(path, fieldsAndPromoted(old, map[types.Type]bool{}), old, now)
 		if types.IsInterface(old) {
-			c.members(path, methods(old), old, now)
+			c.compareMembers(path, exportedMethods(old), old, now)
 		}
 		return true
 	case *types.Signature:
@@ -91,17 +91,17 @@ func (c *comparison) matchNamed(path string, old, now *types.Named) bool {
 	}
 	c.seen[pair] = true
 	if !types.IsInterface(old) {
-		c.members(path, methods(old), old, now)
+		c.compareMembers(path, exportedMethods(old), old, now)
 	}
 	return c.match(path, old.Underlying(), now.Underlying())
 }
 
-func (c *comparison) members(path string, names []string, old, now types.Type) {
+func (c *comparison) compareMembers(path string, names []string, old, now types.Type) {
 	for _, name := range names {
-		was, _, _ := types.LookupFieldOrMethod(old, true, nil, name)
-		is, _, _ := types.LookupFieldOrMethod(now, true, nil, name)
-		if was != nil { // nil for an ambiguous promoted field
-			c.objects(path+"."+name, was, is)
+		oldMember, _, _ := types.LookupFieldOrMethod(old, true, nil, name)
+		newMember, _, _ := types.LookupFieldOrMethod(now, true, nil, name)
+		if oldMember != nil { // nil for an ambiguous promoted field
+			c.compareObjects(path+"."+name, oldMember, newMember)
 		}
 	}
 }
@@ -116,7 +116,7 @@ func fieldsAndPromoted(t types.Type, seen map[types.Type]bool) []string {
 		return nil
 	}
 	seen[all] = true
-	names := fields(all)
+	names := exportedFields(all)
 	for f := range all.Fields() {
 		if f.Embedded() {
 			names = append(names, fieldsAndPromoted(f.Type(), seen)...)

@@ -8,11 +8,11 @@ import (
 	"strings"
 )
 
-// declare returns a package's exported declarations without function bodies, and the import paths that they
+// packageDeclarations returns a package's exported declarations without function bodies, and the import paths that they
 // need. It includes the unexported types that those declarations refer to.
-func declare(pkg *types.Package) ([]byte, []string, error) {
-	s := newSource(pkg.Name())
-	s.self = pkg
+func packageDeclarations(pkg *types.Package) ([]byte, []string, error) {
+	s := newSourceFile(pkg.Name())
+	s.ownPackage = pkg
 	done := map[string]bool{}
 	for more := true; more; {
 		more = false
@@ -21,7 +21,7 @@ func declare(pkg *types.Package) ([]byte, []string, error) {
 			if done[name] || (!o.Exported() && !s.mentionsType(o)) {
 				continue
 			}
-			s.declare(o)
+			s.emitDeclaration(o)
 			done[name], more = true, true
 		}
 	}
@@ -30,42 +30,42 @@ func declare(pkg *types.Package) ([]byte, []string, error) {
 }
 
 // mentionsType reports whether o is a type whose name appears in the source generated so far.
-func (s *source) mentionsType(o types.Object) bool {
+func (s *sourceFile) mentionsType(o types.Object) bool {
 	_, ok := o.(*types.TypeName)
 	return ok && regexp.MustCompile(`(^|[^.\w])`+o.Name()+`\b`).Match(s.body.Bytes())
 }
 
-func (s *source) declare(o types.Object) {
+func (s *sourceFile) emitDeclaration(o types.Object) {
 	switch o := o.(type) {
 	case *types.Const:
 		kind := ""
 		if basic, ok := o.Type().(*types.Basic); !ok || basic.Info()&types.IsUntyped == 0 {
-			kind = s.typ(o.Type())
+			kind = s.formatType(o.Type())
 		}
 		s.printf("const %s %s = %s\n", o.Name(), kind, o.Val().ExactString())
 	case *types.Var:
-		s.printf("var %s %s\n", o.Name(), s.typ(o.Type()))
+		s.printf("var %s %s\n", o.Name(), s.formatType(o.Type()))
 	case *types.Func:
-		s.printf("func %s%s { panic(0) }\n", o.Name(), strings.TrimPrefix(s.typ(o.Type()), "func"))
+		s.printf("func %s%s { panic(0) }\n", o.Name(), strings.TrimPrefix(s.formatType(o.Type()), "func"))
 	case *types.TypeName:
 		if alias, ok := o.Type().(*types.Alias); ok {
-			s.printf("type %s = %s\n", o.Name(), s.typ(alias.Rhs()))
+			s.printf("type %s = %s\n", o.Name(), s.formatType(alias.Rhs()))
 			return
 		}
 		named := o.Type().(*types.Named)
-		s.printf("type %s%s %s\n", o.Name(), s.parameters(named.TypeParams()), s.typ(withoutUnexportedFields(named.Underlying())))
+		s.printf("type %s%s %s\n", o.Name(), s.formatTypeParams(named.TypeParams()), s.formatType(withoutUnexportedFields(named.Underlying())))
 		for m := range named.Methods() {
 			if m.Exported() {
-				s.printf("func (%s) %s%s { panic(0) }\n", s.typ(m.Signature().Recv().Type()), m.Name(), strings.TrimPrefix(s.typ(m.Type()), "func"))
+				s.printf("func (%s) %s%s { panic(0) }\n", s.formatType(m.Signature().Recv().Type()), m.Name(), strings.TrimPrefix(s.formatType(m.Type()), "func"))
 			}
 		}
 	}
 }
 
-func (s *source) parameters(list *types.TypeParamList) string {
+func (s *sourceFile) formatTypeParams(list *types.TypeParamList) string {
 	var all []string
 	for p := range list.TypeParams() {
-		all = append(all, p.Obj().Name()+" "+s.typ(p.Constraint()))
+		all = append(all, p.Obj().Name()+" "+s.formatType(p.Constraint()))
 	}
 	if all == nil {
 		return ""

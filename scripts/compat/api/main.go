@@ -25,7 +25,7 @@ func main() {
 	var describe func([]loadedPackage) ([]byte, error)
 	switch args := os.Args[1:]; {
 	case len(args) == 1:
-		describe = map[string]func([]loadedPackage) ([]byte, error){"names": names, "declarations": declarations, "uses": uses}[args[0]]
+		describe = map[string]func([]loadedPackage) ([]byte, error){"names": listNames, "declarations": declarations, "uses": generateUses}[args[0]]
 	case len(args) == 2 && args[0] == "compare":
 		describe = func(current []loadedPackage) ([]byte, error) {
 			released, err := load(args[1])
@@ -56,7 +56,7 @@ func declarations(packages []loadedPackage) ([]byte, error) {
 	var archive bytes.Buffer
 	for i := 0; i < len(packages); i++ {
 		pkg := packages[i]
-		text, imports, err := declare(pkg.Package)
+		text, imports, err := packageDeclarations(pkg.Package)
 		if err != nil {
 			return nil, err
 		}
@@ -78,10 +78,10 @@ func declarations(packages []loadedPackage) ([]byte, error) {
 }
 
 // generateUses returns a Go file that refers to every exported name of the packages.
-func uses(packages []loadedPackage) ([]byte, error) {
-	s := newSource("uses")
+func generateUses(packages []loadedPackage) ([]byte, error) {
+	s := newSourceFile("uses")
 	for _, pkg := range packages {
-		s.use(pkg.Package)
+		s.emitUses(pkg.Package)
 	}
 	return s.format()
 }

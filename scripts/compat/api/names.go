@@ -6,17 +6,17 @@ import (
 	"strings"
 )
 
-// names returns a sorted line for each exported name, field and method.
-func names(packages []loadedPackage) ([]byte, error) {
+// listNames returns a sorted line for each exported name, field and method.
+func listNames(packages []loadedPackage) ([]byte, error) {
 	var all []string
 	for _, pkg := range packages {
-		for _, o := range exported(pkg.Package) {
+		for _, o := range exportedObjects(pkg.Package) {
 			name := pkg.dir + "." + o.Name()
 			all = append(all, name)
 			if _, ok := o.(*types.TypeName); !ok {
 				continue
 			}
-			for _, member := range slices.Concat(fields(o.Type()), methods(o.Type())) {
+			for _, member := range slices.Concat(exportedFields(o.Type()), exportedMethods(o.Type())) {
 				all = append(all, name+"."+member)
 			}
 		}
@@ -25,7 +25,7 @@ func names(packages []loadedPackage) ([]byte, error) {
 	return []byte(strings.Join(all, "\n") + "\n"), nil
 }
 
-func fields(t types.Type) (names []string) {
+func exportedFields(t types.Type) (names []string) {
 	if all, ok := t.Underlying().(*types.Struct); ok {
 		for f := range all.Fields() {
 			if f.Exported() {
@@ -36,7 +36,7 @@ func fields(t types.Type) (names []string) {
 	return names
 }
 
-func methods(t types.Type) (names []string) {
+func exportedMethods(t types.Type) (names []string) {
 	if !types.IsInterface(t) {
 		t = types.NewPointer(t)
 	}

@@ -11,28 +11,30 @@ import (
 	"slices"
 )
 
-// source builds a Go file and tracks the imports that it needs.
-type source struct {
-	name    string // package name
-	self    *types.Package
-	body    bytes.Buffer
-	imports map[string]string // package names by import path
+// sourceFile builds a Go file and tracks the imports that it needs.
+type sourceFile struct {
+	name       string // package name
+	ownPackage *types.Package
+	body       bytes.Buffer
+	imports    map[string]string // package names by import path
 }
 
-func newSource(name string) *source { return &source{name: name, imports: map[string]string{}} }
+func newSourceFile(name string) *sourceFile {
+	return &sourceFile{name: name, imports: map[string]string{}}
+}
 
-func (s *source) printf(format string, args ...any) { fmt.Fprintf(&s.body, format, args...) }
+func (s *sourceFile) printf(format string, args ...any) { fmt.Fprintf(&s.body, format, args...) }
 
-// pkg returns the qualifier for p, adding an import if necessary. It returns "" for the file's own package.
-func (s *source) pkg(p *types.Package) string {
-	if p == s.self {
+// qualifier returns the qualifier for p, adding an import if necessary. It returns "" for the file's own package.
+func (s *sourceFile) qualifier(p *types.Package) string {
+	if p == s.ownPackage {
 		return ""
 	}
 	if name, ok := s.imports[p.Path()]; ok {
 		return name
 	}
 	taken := func(name string) bool {
-		return slices.Contains(slices.Collect(maps.Values(s.imports)), name) || (s.self != nil && s.self.Scope().Lookup(name) != nil)
+		return slices.Contains(slices.Collect(maps.Values(s.imports)), name) || (s.ownPackage != nil && s.ownPackage.Scope().Lookup(name) != nil)
 	}
 	name := p.Name()
 	for n := 2; taken(name); n++ {
@@ -42,14 +44,14 @@ func (s *source) pkg(p *types.Package) string {
 	return name
 }
 
-// typ formats a type for this file, without the compiler's placeholders for unnamed results.
-func (s *source) typ(t types.Type) string {
-	return unnamed.ReplaceAllString(types.TypeString(t, s.pkg), "_")
+// formatType formats a type for this file, without the compiler's placeholders for unnamed results.
+func (s *sourceFile) formatType(t types.Type) string {
+	return unnamedResultRE.ReplaceAllString(types.TypeString(t, s.qualifier), "_")
 }
 
-var unnamed = regexp.MustCompile(`#rv\d+`)
+var unnamedResultRE = regexp.MustCompile(`#rv\d+`)
 
-func (s *source) format() ([]byte, error) {
+func (s *sourceFile) format() ([]byte, error) {
 	var b bytes.Buffer
 	fmt.Fprintf(&b, "package %s\n\n", s.name)
 	if len(s.imports) > 0 {

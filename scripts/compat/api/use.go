@@ -10,10 +10,10 @@ import (
 // emitUses generates a function that refers to every name that pkg exports, with its type. Compiling the
 // function against a later version detects breaking changes that apidiff misses, since apidiff does not
 // compare the members of a type that has moved and left an alias behind.
-func (s *source) use(pkg *types.Package) {
-	name := s.pkg(pkg)
+func (s *sourceFile) emitUses(pkg *types.Package) {
+	name := s.qualifier(pkg)
 	s.printf("func _() {\n")
-	for _, o := range exported(pkg) {
+	for _, o := range exportedObjects(pkg) {
 		full := name + "." + o.Name()
 		switch o := o.(type) {
 		case *types.Const:
@@ -24,7 +24,7 @@ func (s *source) use(pkg *types.Package) {
 			if params := o.Signature().TypeParams(); params.Len() > 0 {
 				s.printf("_ = %s%s\n", full, typeArguments(params))
 			} else {
-				s.assign(full, o.Type())
+				s.emitAssignment(full, o.Type())
 			}
 		case *types.TypeName:
 			var params *types.TypeParamList
@@ -32,7 +32,7 @@ func (s *source) use(pkg *types.Package) {
 				params = named.TypeParams()
 			}
 			s.printf("{\nvar v %s%s\n_ = &v\n", full, typeArguments(params))
-			s.members(o, params.Len() > 0)
+			s.emitMemberUses(o, params.Len() > 0)
 			s.printf("}\n")
 		}
 	}
@@ -41,15 +41,15 @@ func (s *source) use(pkg *types.Package) {
 
 // emitMemberUses generates a reference to each exported field and method of the type o. The generated code
 // must already have declared a variable v of that type.
-func (s *source) members(o *types.TypeName, generic bool) {
-	for _, name := range slices.Concat(fields(o.Type()), methods(o.Type())) {
+func (s *sourceFile) emitMemberUses(o *types.TypeName, generic bool) {
+	for _, name := range slices.Concat(exportedFields(o.Type()), exportedMethods(o.Type())) {
 		member, _, _ := types.LookupFieldOrMethod(o.Type(), true, o.Pkg(), name)
 		if _, isField := member.(*types.Var); generic {
 			s.printf("_ = v.%s\n", name)
 		} else if isField {
-			s.assign("&v."+name, types.NewPointer(member.Type()))
+			s.emitAssignment("&v."+name, types.NewPointer(member.Type()))
 		} else {
-			s.assign("v."+name, member.Type())
+			s.emitAssignment("v."+name, member.Type())
 		}
 	}
 }
@@ -59,7 +59,7 @@ var unnameable = regexp.MustCompile(`INTERNAL|PUBLIC\.[a-z_]|(struct|interface)\
 
 // emitAssignment generates a statement that assigns expression to a variable of type t. If another module
 // could not name that type, the assignment is untyped.
-func (s *source) assign(expression string, t types.Type) {
+func (s *sourceFile) emitAssignment(expression string, t types.Type) {
 	text := types.TypeString(t, func(p *types.Package) string {
 		if strings.Contains(p.Path()+"/", "/internal/") {
 			return "INTERNAL"
@@ -70,10 +70,10 @@ func (s *source) assign(expression string, t types.Type) {
 		s.printf("_ = %s\n", expression)
 		return
 	}
-	s.printf("var _ %s = %s\n", s.typ(t), expression)
+	s.printf("var _ %s = %s\n", s.formatType(t), expression)
 }
 
-func exported(pkg *types.Package) []types.Object {
+func exportedObjects(pkg *types.Package) []types.Object {
 	var all []types.Object
 	for _, name := range pkg.Scope().Names() {
 		if o := pkg.Scope().Lookup(name); o.Exported() {

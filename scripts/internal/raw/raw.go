@@ -19,8 +19,8 @@ const maxFrame = 64 << 20
 var (
 	// ErrExpired means that the session to be resumed has expired or is unknown to the server.
 	ErrExpired = errors.New("the session has expired")
-	// ErrEnded means that the server closed the connection.
-	ErrEnded = errors.New("the server closed the connection")
+	// ErrClosedByServer means that the server closed the connection.
+	ErrClosedByServer = errors.New("the server closed the connection")
 )
 
 // Conn is one connection to a server. Its reads are buffered.
@@ -51,8 +51,8 @@ func Dial(ctx context.Context, addr string, timeout time.Duration) (*Conn, error
 // Read implements io.Reader.
 func (c *Conn) Read(b []byte) (int, error) { return c.in.Read(b) }
 
-// Hello performs the connect handshake, which opens a session or resumes req.SessionID.
-func (c *Conn) Hello(req wire.ConnectRequest) (wire.ConnectResponse, error) {
+// Handshake performs the connect handshake, which opens a session or resumes req.SessionID.
+func (c *Conn) Handshake(req wire.ConnectRequest) (wire.ConnectResponse, error) {
 	var resp wire.ConnectResponse
 	if req.Password == nil {
 		req.Password = make([]byte, wire.PasswordLen)
@@ -61,7 +61,7 @@ func (c *Conn) Hello(req wire.ConnectRequest) (wire.ConnectResponse, error) {
 	if _, err := c.Write(wire.Frame(&req)); err != nil {
 		return resp, err
 	}
-	frame, err := c.frame()
+	frame, err := c.readFrame()
 	if err != nil {
 		return resp, err
 	}
@@ -101,7 +101,7 @@ func (c *Conn) Send(op wire.Op, body []byte) (int32, error) {
 func (c *Conn) Receive(xid int32, onEvent func(Reply) error) (Reply, error) {
 	for {
 		var r Reply
-		frame, err := c.frame()
+		frame, err := c.readFrame()
 		if err != nil {
 			return r, err
 		}
@@ -133,10 +133,10 @@ func (c *Conn) Call(op wire.Op, request wire.Record, onEvent func(Reply) error) 
 	return c.Receive(xid, onEvent)
 }
 
-func (c *Conn) frame() ([]byte, error) {
+func (c *Conn) readFrame() ([]byte, error) {
 	frame, err := wire.ReadFrame(c.in, maxFrame, nil)
 	if err != nil && !errors.Is(err, os.ErrDeadlineExceeded) {
-		err = fmt.Errorf("%w: %w", ErrEnded, err)
+		err = fmt.Errorf("%w: %w", ErrClosedByServer, err)
 	}
 	return frame, err
 }

@@ -34,7 +34,7 @@ const stubFunction = `stub() { printf '#!/bin/sh\n%s\n' "${2-}" > "$1"; chmod +x
 func (b *block) commands() []string {
 	var lines, stdin []string
 	for _, line := range b.lines {
-		switch typed, last := input.FindStringSubmatch(line), len(lines)-1; {
+		switch typed, last := inputLineRE.FindStringSubmatch(line), len(lines)-1; {
 		case typed == nil:
 		case typed[1] == bashPrompt:
 			lines, stdin = append(lines, typed[2]), append(stdin, "")

@@ -29,13 +29,13 @@ type step struct {
 }
 
 var (
-	fence     = regexp.MustCompile("^( *)```")
-	unfenced  = regexp.MustCompile(`^[\s>]*\$ `)
-	directive = regexp.MustCompile(`(?s)<!-- (not run|varies|terminal|keeps running|setup|file):?\s(.*?)-->`)
+	codeFenceRE       = regexp.MustCompile("^( *)```")
+	unfencedCommandRE = regexp.MustCompile(`^[\s>]*\$ `)
+	directiveRE       = regexp.MustCompile(`(?s)<!-- (not run|varies|terminal|keeps running|setup|file):?\s(.*?)-->`)
 	// shellPrompt is the prompt of zooctl's shell.
 	shellPrompt = regexp.MustCompile(`^[\w.:-]+ /\S*> $`)
 	// inputLineRE splits a transcript line into the prompt and the text typed after it.
-	input = regexp.MustCompile(`^(\$ |> |[\w.:-]+ /\S*> |.*\[y/N\] )(.+)$`)
+	inputLineRE = regexp.MustCompile(`^(\$ |> |[\w.:-]+ /\S*> |.*\[y/N\] )(.+)$`)
 )
 
 const bashPrompt = "$ "
@@ -46,17 +46,17 @@ func parse(page string) ([]block, error) {
 	lines := strings.Split(page, "\n")
 	textStart := 0
 	for i := 0; i < len(lines); i++ {
-		opening := fence.FindStringSubmatch(lines[i])
+		opening := codeFenceRE.FindStringSubmatch(lines[i])
 		if opening == nil {
-			if unfenced.MatchString(lines[i]) {
+			if unfencedCommandRE.MatchString(lines[i]) {
 				return nil, fmt.Errorf("line %d: a transcript must be inside a ``` code block", i+1)
 			}
 			continue
 		}
 		b := block{line: i + 1, indent: opening[1]}
-		comments := directive.FindAllStringSubmatch(strings.Join(lines[textStart:i], "\n"), -1)
+		comments := directiveRE.FindAllStringSubmatch(strings.Join(lines[textStart:i], "\n"), -1)
 		isTranscript := strings.HasSuffix(lines[i], "```console")
-		for i++; i < len(lines) && !fence.MatchString(lines[i]); i++ {
+		for i++; i < len(lines) && !codeFenceRE.MatchString(lines[i]); i++ {
 			line := strings.TrimPrefix(lines[i], b.indent)
 			b.lines = append(b.lines, line)
 			isTranscript = isTranscript || strings.HasPrefix(strings.TrimSpace(line), bashPrompt)
@@ -65,7 +65,7 @@ func parse(page string) ([]block, error) {
 		if !isTranscript && len(comments) == 0 {
 			continue
 		}
-		if err := b.apply(comments); err != nil {
+		if err := b.applyDirectives(comments); err != nil {
 			return nil, fmt.Errorf("line %d: %w", b.line, err)
 		}
 		if isTranscript && b.file != "" {
@@ -76,7 +76,7 @@ func parse(page string) ([]block, error) {
 	return blocks, nil
 }
 
-func (b *block) apply(comments [][]string) error {
+func (b *block) applyDirectives(comments [][]string) error {
 	b.terminal = "1"
 	for _, c := range comments {
 		name, value := c[1], strings.TrimSpace(c[2])
@@ -110,9 +110,9 @@ func (b *block) steps() []step {
 	steps := []step{{line: b.line}}
 	for i, line := range b.lines {
 		last := &steps[len(steps)-1]
-		switch typed := input.FindStringSubmatch(line); {
+		switch typed := inputLineRE.FindStringSubmatch(line); {
 		case line == "^C":
-			steps = append(steps, step{line: b.line + i + 1, keys: interrupt})
+			steps = append(steps, step{line: b.line + i + 1, keys: ctrlC})
 		case typed != nil:
 			last.prompt = typed[1]
 			steps = append(steps, step{line: b.line + i + 1, keys: typed[2] + "\n"})
@@ -135,4 +135,4 @@ func promptAfter(steps []step) string {
 	return bashPrompt
 }
 
-const interrupt = "\x03"
+const ctrlC = "\x03"

@@ -93,8 +93,8 @@ func (s *Sandbox) playBlock(b block) (differences []Difference, err error) {
 			differences = append(differences, Difference{st.line + 1, st.output, shown.lines, b.indent})
 		}
 		statusIsShown := i+1 < len(steps) && steps[i+1].keys == "echo $?\n"
-		if err == nil && shown.status != "" && shown.status != "0" && !statusIsShown && st.keys != interrupt {
-			err = fmt.Errorf("the exit status is %s, and no 'echo $?' follows", shown.status)
+		if err == nil && shown.exitCode != "" && shown.exitCode != "0" && !statusIsShown && st.keys != ctrlC {
+			err = fmt.Errorf("the exit status is %s, and no 'echo $?' follows", shown.exitCode)
 		}
 		if err != nil {
 			return differences, fmt.Errorf("%d: %s: %w", st.line, strings.TrimSpace(st.keys), err)
@@ -111,16 +111,16 @@ func (s *Sandbox) playStep(term *terminal, st step, b block) (screen, error) {
 		}
 	}
 	shown, err := term.await(func(now screen) bool {
-		return now.prompt != "" || (st.prompt == "" && matches(st.output, s.asShown(now.lines), b.varies))
+		return now.prompt != "" || (st.prompt == "" && matches(st.output, s.replaceHomeDir(now.lines), b.varies))
 	}, s.Patience)
-	shown.lines = s.asShown(shown.lines)
-	if err == nil && !matches([]string{st.prompt}, s.asShown([]string{shown.prompt}), b.varies) {
+	shown.lines = s.replaceHomeDir(shown.lines)
+	if err == nil && !matches([]string{st.prompt}, s.replaceHomeDir([]string{shown.prompt}), b.varies) {
 		err = fmt.Errorf("the prompt is %q, not %q", shown.prompt, st.prompt)
 	}
 	return shown, err
 }
 
-func (s *Sandbox) asShown(lines []string) []string {
+func (s *Sandbox) replaceHomeDir(lines []string) []string {
 	shown := make([]string, len(lines))
 	for i, line := range lines {
 		shown[i] = strings.ReplaceAll(line, s.Home, shownHome)

@@ -26,13 +26,13 @@ func Main(m *testing.M) int {
 	if code, ok := localcluster.Child(); ok {
 		return code
 	}
-	if os.Getenv(asZooctl) != "" {
+	if os.Getenv(runAsZooctlEnvVar) != "" {
 		return cmd.Main(os.Args[1:])
 	}
 	return m.Run()
 }
 
-const asZooctl = "TRANSCRIPT_IS_ZOOCTL"
+const runAsZooctlEnvVar = "TRANSCRIPT_IS_ZOOCTL"
 
 // shownHome is the home directory that the manual shows. It replaces the sandbox's real home directory before
 // output is compared.
@@ -70,7 +70,7 @@ func NewSandbox(t *testing.T) *Sandbox {
 		t.Fatal(err)
 	}
 	s.env = []string{
-		asZooctl + "=yes", "HOME=" + home, "TMPDIR=" + home, "PATH=" + bin + ":" + os.Getenv("PATH"), "REPOSITORY=" + repository,
+		runAsZooctlEnvVar + "=yes", "HOME=" + home, "TMPDIR=" + home, "PATH=" + bin + ":" + os.Getenv("PATH"), "REPOSITORY=" + repository,
 		"TERM=dumb", "TZ=UTC", "LC_ALL=C.UTF-8", "GORACE=atexit_sleep_ms=0",
 	}
 	testport.HoldDefaultPort(t) // keep the page's clusters off the default port

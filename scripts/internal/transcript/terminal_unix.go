@@ -15,14 +15,14 @@ import (
 // columns is the terminal width. It matches the manual's line width.
 const columns = 100
 
-// statusMark is embedded in bash's prompt. It carries the exit code and distinguishes the prompt from output.
-const statusMark = `\001$?\002`
+// exitCodeMarker is embedded in bash's prompt. It carries the exit code and distinguishes the prompt from output.
+const exitCodeMarker = `\001$?\002`
 
 var (
-	markedPrompt = regexp.MustCompile("\x01(\\d+)\x02\\$ $")
-	otherPrompt  = regexp.MustCompile(`(^|\n)(> |[\w.:-]+ /\S*> |.*\[y/N\] )$`)
-	escapes      = regexp.MustCompile(`\x1b\[[0-9;?]*[A-Za-z]`)
-	overwritten  = regexp.MustCompile(`(?m)^.*\r`)
+	markedPrompt      = regexp.MustCompile("\x01(\\d+)\x02\\$ $")
+	otherPrompt       = regexp.MustCompile(`(^|\n)(> |[\w.:-]+ /\S*> |.*\[y/N\] )$`)
+	ansiEscapeRE      = regexp.MustCompile(`\x1b\[[0-9;?]*[A-Za-z]`)
+	overwrittenTextRE = regexp.MustCompile(`(?m)^.*\r`)
 )
 
 // terminal is an interactive bash on a pseudo-terminal.
@@ -36,14 +36,14 @@ type terminal struct {
 
 // screen is the terminal output that followed one input.
 type screen struct {
-	lines  []string
-	prompt string // empty while a command runs
-	status string // exit code of the last command; set only at bash's prompt
+	lines    []string
+	prompt   string // empty while a command runs
+	exitCode string // exit code of the last command; set only at bash's prompt
 }
 
 func (s *Sandbox) openTerminal() (*terminal, error) {
 	bash := s.Command("--norc", "--noprofile", "--noediting", "+H", "-i")
-	bash.Env = append(bash.Env, "PS1="+statusMark+bashPrompt, "PS2=> ", "HISTFILE=")
+	bash.Env = append(bash.Env, "PS1="+exitCodeMarker+bashPrompt, "PS2=> ", "HISTFILE=")
 	master, err := pty.StartWithSize(bash, &pty.Winsize{Rows: 50, Cols: columns})
 	if err != nil {
 		return nil, err
@@ -76,7 +76,7 @@ func (t *terminal) read() {
 
 func (t *terminal) send(keys string) error {
 	t.echo, t.lastPrompt = keys, ""
-	if keys == interrupt {
+	if keys == ctrlC {
 		t.echo = "^C"
 	}
 	_, err := t.master.WriteString(keys)
@@ -108,11 +108,11 @@ func (t *terminal) await(done func(screen) bool, limit time.Duration) (screen, e
 }
 
 func (t *terminal) screen() screen {
-	text := strings.ReplaceAll(escapes.ReplaceAllString(t.unread, ""), "\r\n", "\n")
-	text = overwritten.ReplaceAllString(strings.Replace(text, t.echo, "", 1), "")
+	text := strings.ReplaceAll(ansiEscapeRE.ReplaceAllString(t.unread, ""), "\r\n", "\n")
+	text = overwrittenTextRE.ReplaceAllString(strings.Replace(text, t.echo, "", 1), "")
 	var s screen
 	if m := markedPrompt.FindStringSubmatch(text); m != nil {
-		text, s.prompt, s.status = strings.TrimSuffix(text, m[0]), bashPrompt, m[1]
+		text, s.prompt, s.exitCode = strings.TrimSuffix(text, m[0]), bashPrompt, m[1]
 	} else if m := otherPrompt.FindStringSubmatch(text); m != nil {
 		text, s.prompt = strings.TrimSuffix(text, m[2]), m[2]
 	}

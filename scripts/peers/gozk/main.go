@@ -48,8 +48,8 @@ func run(out io.Writer, servers []string) error {
 		name string
 		do   func() error
 	}{
-		{"creating", p.creating}, {"reading", p.reading}, {"writing", p.writing}, {"deleting", p.deleting},
-		{"multi", p.multi}, {"watching", p.watching}, {"protected", p.protected}, {"locks", p.locks}, {"words", p.fourLetterWords},
+		{"creating", p.testCreate}, {"reading", p.testRead}, {"writing", p.testWrite}, {"deleting", p.testDelete},
+		{"multi", p.testMulti}, {"watching", p.testWatches}, {"protected", p.testProtectedCreate}, {"locks", p.testLocks}, {"words", p.fourLetterWords},
 	} {
 		p.printf("# " + part.name)
 		if err := part.do(); err != nil {
@@ -89,11 +89,11 @@ func (discardLogger) Printf(string, ...any) {}
 type peer struct {
 	*zk.Conn
 	transcript
-	servers []string
-	fences  int
+	servers     []string
+	markerCount int
 }
 
-func (p *peer) creating() error {
+func (p *peer) testCreate() error {
 	p.create("create", "/g", "one", 0)
 	p.create("create it again", "/g", "two", 0)
 	p.create("create without parent", "/g/no/x", "", 0)
@@ -119,7 +119,7 @@ func (p *peer) creating() error {
 	return nil
 }
 
-func (p *peer) reading() error {
+func (p *peer) testRead() error {
 	p.get("get", "/g")
 	p.get("get an ephemeral", "/g/e")
 	p.get("get the name in Greek", "/g/αβγ 1")
@@ -133,7 +133,7 @@ func (p *peer) reading() error {
 	return nil
 }
 
-func (p *peer) writing() error {
+func (p *peer) testWrite() error {
 	p.set("set", "/g", "two", -1)
 	p.set("set of version 1", "/g", "three", 1)
 	p.set("set of version 1", "/g", "four", 1)
@@ -162,7 +162,7 @@ func (p *peer) writing() error {
 	return nil
 }
 
-func (p *peer) deleting() error {
+func (p *peer) testDelete() error {
 	p.result("delete what has children", p.Delete("/g", -1))
 	p.result("delete of version 9", p.Delete("/g/e", 9))
 	p.result("delete what is not there", p.Delete("/g/no", -1))
@@ -181,7 +181,7 @@ func (p *peer) deleteAll(path string) error {
 	return errors.Join(err, p.Delete(path, -1))
 }
 
-func (p *peer) multi() error {
+func (p *peer) testMulti() error {
 	create := func(path string, flags int32) *zk.CreateRequest {
 		return &zk.CreateRequest{Path: path, Data: []byte("m"), Acl: openACL, Flags: flags}
 	}
@@ -210,7 +210,7 @@ func (p *peer) multi() error {
 		res, err := p.Multi(m.ops...)
 		var parts []string
 		for _, r := range res {
-			parts = append(parts, fmt.Sprintf("{%q %s %v}", r.String, showStat(r.Stat), r.Error))
+			parts = append(parts, fmt.Sprintf("{%q %s %v}", r.String, formatStat(r.Stat), r.Error))
 		}
 		p.result(m.label+" ["+strings.Join(parts, ", ")+"]", err)
 	}

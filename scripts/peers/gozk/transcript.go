@@ -23,7 +23,7 @@ func (t transcript) result(label string, err error) {
 	t.printf("%s: ok", label)
 }
 
-func showStat(s *zk.Stat) string {
+func formatStat(s *zk.Stat) string {
 	if s == nil {
 		return "no stat"
 	}
@@ -38,7 +38,7 @@ func showStat(s *zk.Stat) string {
 		s.Czxid, s.Mzxid, s.Pzxid, s.Version, s.Cversion, s.Aversion, s.DataLength, s.NumChildren, s.EphemeralOwner != 0, changed)
 }
 
-func showEvent(e zk.Event) string { return fmt.Sprintf("%v %s %v", e.Type, e.Path, e.Err) }
+func formatEvent(e zk.Event) string { return fmt.Sprintf("%v %s %v", e.Type, e.Path, e.Err) }
 
 func (p *peer) create(label, path, data string, flags int32) {
 	name, err := p.Create(path, []byte(data), flags, openACL)
@@ -51,7 +51,7 @@ func (p *peer) create(label, path, data string, flags int32) {
 func (p *peer) get(label, path string) {
 	data, st, err := p.Get(path)
 	if err == nil {
-		label += fmt.Sprintf(" %q null=%t %s mine=%t", data, data == nil, showStat(st), st.EphemeralOwner == p.SessionID())
+		label += fmt.Sprintf(" %q null=%t %s mine=%t", data, data == nil, formatStat(st), st.EphemeralOwner == p.SessionID())
 	}
 	p.result(label, err)
 }
@@ -59,7 +59,7 @@ func (p *peer) get(label, path string) {
 func (p *peer) exists(label, path string) {
 	there, st, err := p.Exists(path)
 	if there {
-		label += " " + showStat(st)
+		label += " " + formatStat(st)
 	}
 	p.result(fmt.Sprintf("%s %t", label, there), err)
 }
@@ -72,7 +72,7 @@ func (p *peer) children(label, path string) {
 		slices.Sort(names)
 		label += " [" + strings.Join(names, " ") + "]"
 		if path != "/" && path != "/zookeeper" {
-			label += " " + showStat(st)
+			label += " " + formatStat(st)
 		}
 	}
 	p.result(label, err)
@@ -81,7 +81,7 @@ func (p *peer) children(label, path string) {
 func (p *peer) set(label, path, data string, version int32) {
 	st, err := p.Set(path, []byte(data), version)
 	if err == nil {
-		label += " " + showStat(st)
+		label += " " + formatStat(st)
 	}
 	p.result(label, err)
 }

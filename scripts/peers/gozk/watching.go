@@ -18,13 +18,13 @@ type watches map[string]<-chan zk.Event
 // recordFired records which watches have fired. It first triggers a watch of its own and waits for that
 // event, because all earlier events arrive before it.
 func (p *peer) recordFired(label string, w watches) error {
-	p.fences++
-	fence := fmt.Sprintf("/fence-%d", p.fences)
-	_, _, passed, err := p.ExistsW(fence)
+	p.markerCount++
+	markerPath := fmt.Sprintf("/fence-%d", p.markerCount)
+	_, _, passed, err := p.ExistsW(markerPath)
 	if err != nil {
 		return err
 	}
-	if _, err := p.Create(fence, nil, zk.FlagEphemeral, openACL); err != nil {
+	if _, err := p.Create(markerPath, nil, zk.FlagEphemeral, openACL); err != nil {
 		return err
 	}
 	select {
@@ -36,14 +36,14 @@ func (p *peer) recordFired(label string, w watches) error {
 	for name, c := range w {
 		select {
 		case e := <-c:
-			all = append(all, name+": "+showEvent(e))
+			all = append(all, name+": "+formatEvent(e))
 			delete(w, name)
 		default:
 		}
 	}
 	slices.Sort(all)
 	p.printf("%s: [%s]", label, strings.Join(all, ", "))
-	return p.Delete(fence, -1)
+	return p.Delete(markerPath, -1)
 }
 
 // watch sets a data, an exists and a child watch on path. It skips those whose request fails.
@@ -62,7 +62,7 @@ func (w watches) add(name string, c <-chan zk.Event, err error) {
 	}
 }
 
-func (p *peer) watching() error {
+func (p *peer) testWatches() error {
 	b, err := connect(p.servers)
 	if err != nil {
 		return err
@@ -107,7 +107,7 @@ func setErr(_ *zk.Stat, err error) error { return err }
 
 var guid = regexp.MustCompile("[0-9a-f]{32}")
 
-func (p *peer) protected() error {
+func (p *peer) testProtectedCreate() error {
 	if _, err := p.Create("/p", nil, 0, openACL); err != nil {
 		return err
 	}
@@ -121,7 +121,7 @@ func (p *peer) protected() error {
 }
 
 // testLocks has two sessions acquire go-zookeeper's Lock one after the other.
-func (p *peer) locks() error {
+func (p *peer) testLocks() error {
 	b, err := connect(p.servers)
 	if err != nil {
 		return err

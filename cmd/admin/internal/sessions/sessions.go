@@ -40,19 +40,19 @@ func Find(ctx context.Context, cfg health.Config) (List, error) {
 	}
 	list := List{Notes: ClientNotes(p, p)}
 	var owned map[int64][]string
-	if NoneAnswers(p, "dump") {
+	if NoServerAnswered(p, "dump") {
 		var err error
 		if owned, err = readEphemerals(ctx, cfg.Ensemble, &list.Unread); err != nil {
 			return List{}, err
 		}
 	}
-	list.Sessions = join(p, owned)
+	list.Sessions = mergeSessions(p, owned)
 	return list, nil
 }
 
-// join merges the per-server data in p into a list of sessions. owned supplies additional ephemeral znodes by
+// mergeSessions merges the per-server data in p into a list of sessions. owned supplies additional ephemeral znodes by
 // session ID.
-func join(p *health.Picture, owned map[int64][]string) []Session {
+func mergeSessions(p *health.Picture, owned map[int64][]string) []Session {
 	all := make(map[int64]*Session)
 	sessionOf := func(id int64) *Session {
 		if all[id] == nil {
@@ -92,7 +92,7 @@ func join(p *health.Picture, owned map[int64][]string) []Session {
 // markUnknownWatches sets Watches to nil, meaning unknown, for each session that has no listed watches and
 // may be connected to a server that did not list any.
 func markUnknownWatches(p *health.Picture, all map[int64]*Session) {
-	silent := NotAnswering(p, "wchc")
+	silent := ServersNotAnswering(p, "wchc")
 	partial := len(silent) > 0 || p.Unasked() > 0 || slices.ContainsFunc(p.Servers, func(x health.Server) bool { return x.Err != nil && !x.OnlyLeads() })
 	for _, s := range all {
 		if len(s.Watches) == 0 && ((s.Server == "" && partial) || slices.Contains(silent, s.Server)) {

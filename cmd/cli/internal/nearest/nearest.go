@@ -18,7 +18,7 @@ const (
 )
 
 // Name returns the element of names closest to word, or "" if none is close enough.
-func Name(word string, names []string) string { return similar.Name(word, names) }
+func Name(word string, names []string) string { return similar.Closest(word, names) }
 
 // Path returns an existing path that is spelled similarly to path, or "".
 func Path(ctx context.Context, conn *ops.Conn, path string) string {
@@ -34,7 +34,7 @@ func Path(ctx context.Context, conn *ops.Conn, path string) string {
 			return ""
 		}
 		if !found {
-			name = child(ctx, conn, at, name)
+			name = nearestChild(ctx, conn, at, name)
 		}
 		if name == "" {
 			return ""
@@ -44,7 +44,7 @@ func Path(ctx context.Context, conn *ops.Conn, path string) string {
 	return at
 }
 
-func child(ctx context.Context, conn *ops.Conn, parent, name string) string {
+func nearestChild(ctx context.Context, conn *ops.Conn, parent, name string) string {
 	stat, err := conn.Stat(ctx, parent)
 	if err != nil || stat.NumChildren == 0 || stat.NumChildren > maxChildren {
 		return ""

@@ -46,7 +46,7 @@ func (s Screen) Show(ctx context.Context, write func(io.Writer) error) error {
 	}
 	p := &pager{Screen: s, ctx: ctx}
 	err := write(p)
-	if p.quit { // the user quit the pager early, which is not an error
+	if p.exitedEarly { // the user quit the pager early, which is not an error
 		err = nil
 	}
 	return cmp.Or(err, p.close())
@@ -58,16 +58,16 @@ type pager struct {
 
 	ctx context.Context
 
-	buffered bytes.Buffer
-	pipe     *os.File // nil until the program runs
-	exited   chan error
-	quit     bool // the program exited before reading all output
+	buffered    bytes.Buffer
+	pipe        *os.File // nil until the program runs
+	exited      chan error
+	exitedEarly bool // the program exited before reading all output
 }
 
 func (p *pager) Write(b []byte) (int, error) {
 	if p.pipe != nil {
 		n, err := p.pipe.Write(b)
-		p.quit = errors.Is(err, syscall.EPIPE)
+		p.exitedEarly = errors.Is(err, syscall.EPIPE)
 		return n, err
 	}
 	p.buffered.Write(b)

@@ -23,14 +23,14 @@ import (
 const protocolVersion = 1
 
 // maxLineBytes is the maximum length of a request line.
-const maxLine = 64 << 10
+const maxLineBytes = 64 << 10
 
 // Options holds the dependencies that the command passes to [Serve].
 type Options struct {
 	Getenv    func(string) string
 	Variables []string                                         // environment variables to set to the connection string
 	Records   func([]traffic.Event) ([]json.RawMessage, error) // encodes events like 'proxy -o json'
-	OpenSeed  func(ctx context.Context, location string, wanted *localcluster.Spec) (*seed.Seed, error)
+	OpenSeed  func(ctx context.Context, location string, clusterSpec *localcluster.Spec) (*seed.Seed, error)
 }
 
 // controller holds the protocol state. It is owned by the goroutine that runs [Serve], which executes
@@ -38,24 +38,24 @@ type Options struct {
 type controller struct {
 	Options
 
-	replies   chan fields
-	waits     sync.WaitGroup
-	waitSlots chan struct{}
+	replies        chan jsonObject
+	pendingAwaits  sync.WaitGroup
+	awaitSemaphore chan struct{}
 
-	ensembles table[*ensemble]
-	scopes    table[*scope]
-	faults    table[*scopeRule]
+	ensembles idTable[*ensemble]
+	scopes    idTable[*scope]
+	rules     idTable[*scopeRule]
 }
 
 // jsonObject holds the fields of a reply, by name.
-type fields map[string]any
+type jsonObject map[string]any
 
 // Serve reads requests from in and writes replies to out, until EOF or until the context is cancelled. It
 // then removes all ensembles that the requests started.
 func Serve(parent context.Context, in io.Reader, out io.Writer, o Options) error {
 	ctx, cancel := context.WithCancelCause(parent)
 	defer cancel(nil)
-	d := &controller{Options: o, replies: make(chan fields), waitSlots: make(chan struct{}, maxWaits)}
+	d := &controller{Options: o, replies: make(chan jsonObject), awaitSemaphore: make(chan struct{}, maxPendingAwaits)}
 	written := make(chan struct{})
 	go func() { // exits when replies is closed or a write fails
 		defer close(written)
@@ -63,13 +63,13 @@ func Serve(parent context.Context, in io.Reader, out io.Writer, o Options) error
 			cancel(err)
 		}
 	}()
-	d.send(ctx, fields{"protocol": protocolVersion, "version": version()})
-	err := d.answerLines(ctx, in)
+	d.send(ctx, jsonObject{"protocol": protocolVersion, "version": version()})
+	err := d.serveRequests(ctx, in)
 	for _, s := range d.scopes.items {
-		s.cancelWaits(errClosed)
+		s.cancelWaits(errScopeClosed)
 	}
 	removal := d.removeEnsembles(context.WithoutCancel(ctx))
-	d.waits.Wait()
+	d.pendingAwaits.Wait()
 	close(d.replies)
 	select {
 	case <-written:
@@ -85,19 +85,19 @@ func version() string {
 	return "dev"
 }
 
-// answerLines handles requests until EOF, and then returns nil. Reads from in must unblock when ctx is
+// serveRequests handles requests until EOF, and then returns nil. Reads from in must unblock when ctx is
 // cancelled.
-func (d *controller) answerLines(ctx context.Context, in io.Reader) error {
-	lines := bufio.NewReaderSize(in, maxLine+1)
+func (d *controller) serveRequests(ctx context.Context, in io.Reader) error {
+	lines := bufio.NewReaderSize(in, maxLineBytes+1)
 	for ctx.Err() == nil {
 		line, err := lines.ReadSlice('\n')
 		if errors.Is(err, bufio.ErrBufferFull) {
-			d.reply(ctx, leadingID(line), nil, usageErrorf("the line has more than %d bytes", maxLine))
+			d.reply(ctx, recoverRequestID(line), nil, usageErrorf("the line has more than %d bytes", maxLineBytes))
 			for errors.Is(err, bufio.ErrBufferFull) {
 				_, err = lines.ReadSlice('\n')
 			}
 		} else if len(line) > 0 && ctx.Err() == nil {
-			d.answer(ctx, bytes.TrimPrefix(line, []byte("\ufeff")))
+			d.handleRequest(ctx, bytes.TrimPrefix(line, []byte("\ufeff")))
 		}
 		if errors.Is(err, io.EOF) {
 			return nil
@@ -109,9 +109,9 @@ func (d *controller) answerLines(ctx context.Context, in io.Reader) error {
 	return nil
 }
 
-func (d *controller) answer(ctx context.Context, line []byte) {
+func (d *controller) handleRequest(ctx context.Context, line []byte) {
 	r, err := parseRequest(line)
-	var result fields
+	var result jsonObject
 	if err == nil {
 		result, err = operations[r.Op].run(d, ctx, r)
 	}
@@ -120,24 +120,24 @@ func (d *controller) answer(ctx context.Context, line []byte) {
 	}
 }
 
-func (d *controller) reply(ctx context.Context, id json.RawMessage, result fields, err error) {
+func (d *controller) reply(ctx context.Context, id json.RawMessage, result jsonObject, err error) {
 	if err != nil {
-		result = fields{"error": toReplyError(err)}
+		result = jsonObject{"error": toReplyError(err)}
 	} else if result == nil {
-		result = fields{}
+		result = jsonObject{}
 	}
 	result["id"] = id
 	d.send(ctx, result)
 }
 
-func (d *controller) send(ctx context.Context, line fields) {
+func (d *controller) send(ctx context.Context, line jsonObject) {
 	select {
 	case d.replies <- line:
 	case <-ctx.Done():
 	}
 }
 
-func writeLines(out io.Writer, lines <-chan fields) error {
+func writeLines(out io.Writer, lines <-chan jsonObject) error {
 	encoder := json.NewEncoder(out)
 	encoder.SetEscapeHTML(false)
 	for line := range lines {

@@ -18,47 +18,47 @@ const operationTimeout = 3 * time.Minute
 
 // ensemble is a temporary cluster. It never outlives this process.
 type ensemble struct {
-	cluster    *localcluster.Cluster
-	servers    []string
-	seeded     bool
-	super      string    // superuser's USER:PASSWORD, for deleting a test's znodes; empty if hasSeedData is set
-	admin      *ops.Conn // opened on demand by asAdmin
-	faultOwner *scope    // the test scope whose server faults have not been repaired yet, or nil
+	cluster       *localcluster.Cluster
+	servers       []string
+	hasSeedData   bool
+	superuserAuth string    // superuser's USER:PASSWORD, for deleting a test's znodes; empty if hasSeedData is set
+	adminConn     *ops.Conn // opened on demand by withAdminConn
+	faultOwner    *scope    // the test scope whose server faults have not been repaired yet, or nil
 }
 
-func (d *controller) up(ctx context.Context, r *request) (fields, error) {
+func (d *controller) handleUp(ctx context.Context, r *request) (jsonObject, error) {
 	ctx, cancel := context.WithTimeout(ctx, operationTimeout)
 	defer cancel()
 	tick, err := r.Tick.duration("tick", 0)
 	if err != nil {
 		return nil, err
 	}
-	wanted := localcluster.Spec{Size: 1, Engine: r.Engine, Tick: tick, Fsync: r.Fsync}
+	clusterSpec := localcluster.Spec{Size: 1, Engine: r.Engine, Tick: tick, Fsync: r.Fsync}
 	if r.Size != nil {
-		wanted.Size = *r.Size
+		clusterSpec.Size = *r.Size
 	}
 	switch {
-	case wanted.Size < 1:
-		return nil, usageErrorf("size is %d: an ensemble has at least 1 server", wanted.Size)
+	case clusterSpec.Size < 1:
+		return nil, usageErrorf("size is %d: an ensemble has at least 1 server", clusterSpec.Size)
 	case r.Seed == nil:
-		wanted.Super = "zooctl:" + rand.Text()
+		clusterSpec.Super = "zooctl:" + rand.Text()
 	case *r.Seed == "" || *r.Seed == "-":
 		return nil, usageErrorf("seed is %q: want a file, a folder, CONTEXT:/PATH or disk:DIR", *r.Seed)
 	case isMissingFile(*r.Seed):
 		return nil, &replyError{Code: exit.NotFound, Message: "the seed " + *r.Seed + ": no such file or folder"}
 	default:
-		source, err := d.OpenSeed(ctx, *r.Seed, &wanted)
+		source, err := d.OpenSeed(ctx, *r.Seed, &clusterSpec)
 		if err != nil {
 			return nil, err
 		}
 		defer source.Close()
 	}
-	cluster, status, err := localcluster.Temporary(ctx, wanted)
+	cluster, status, err := localcluster.Temporary(ctx, clusterSpec)
 	if err != nil {
 		return nil, err
 	}
-	e := &ensemble{cluster: cluster, servers: status.Servers, seeded: r.Seed != nil, super: wanted.Super}
-	return fields{"ensemble": d.ensembles.add(e), "servers": e.servers, "folder": cluster.Folder()}, nil
+	e := &ensemble{cluster: cluster, servers: status.Servers, hasSeedData: r.Seed != nil, superuserAuth: clusterSpec.Super}
+	return jsonObject{"ensemble": d.ensembles.add(e), "servers": e.servers, "folder": cluster.Folder()}, nil
 }
 
 // isMissingFile reports whether seed, the location of an ensemble's initial data, is an absolute path that
@@ -72,7 +72,7 @@ func isMissingFile(seed string) bool {
 	return err != nil
 }
 
-func (d *controller) down(ctx context.Context, r *request) (fields, error) {
+func (d *controller) handleDown(ctx context.Context, r *request) (jsonObject, error) {
 	if _, err := d.ensembles.get("ensemble", r.Ensemble); err != nil {
 		return nil, err
 	}
@@ -100,27 +100,27 @@ func (d *controller) removeEnsemble(ctx context.Context, id int64) error {
 
 // withAdminConn runs f on the controller's own session, which connects directly to the servers and so is not
 // affected by a test's fault rules. f is retried after connection errors, so it must be idempotent.
-func (e *ensemble) asAdmin(ctx context.Context, f func(*ops.Conn) error) error {
+func (e *ensemble) withAdminConn(ctx context.Context, f func(*ops.Conn) error) error {
 	interrupted := func(err error) bool {
-		return errors.Is(err, ops.ErrSessionExpired) || errors.Is(err, ops.ErrOutcomeUnknown) || (e.admin != nil && ops.Transient(err))
+		return errors.Is(err, ops.ErrSessionExpired) || errors.Is(err, ops.ErrOutcomeUnknown) || (e.adminConn != nil && ops.Transient(err))
 	}
 	return ops.Retry(ctx, interrupted, func() (err error) {
-		if e.admin != nil && e.admin.Err() != nil {
+		if e.adminConn != nil && e.adminConn.Err() != nil {
 			e.closeAdmin()
 		}
-		if e.admin == nil {
-			if e.admin, err = e.dial(ctx); err != nil {
+		if e.adminConn == nil {
+			if e.adminConn, err = e.dial(ctx); err != nil {
 				return err
 			}
 		}
-		return f(e.admin)
+		return f(e.adminConn)
 	})
 }
 
 func (e *ensemble) dial(ctx context.Context) (*ops.Conn, error) {
 	cfg := ops.Config{Servers: e.servers}
-	if e.super != "" {
-		cfg.Auth = []ops.Auth{{Scheme: "digest", Data: []byte(e.super)}}
+	if e.superuserAuth != "" {
+		cfg.Auth = []ops.Auth{{Scheme: "digest", Data: []byte(e.superuserAuth)}}
 	}
 	return ops.Dial(ctx, cfg)
 }
@@ -128,8 +128,8 @@ func (e *ensemble) dial(ctx context.Context) (*ops.Conn, error) {
 // closeAdmin closes the admin session. Call it before each server fault, or the session could hang on a
 // paused server.
 func (e *ensemble) closeAdmin() {
-	if e.admin != nil {
-		_ = e.admin.Close() // a failure is harmless, because the session has no ephemeral znodes
-		e.admin = nil
+	if e.adminConn != nil {
+		_ = e.adminConn.Close() // a failure is harmless, because the session has no ephemeral znodes
+		e.adminConn = nil
 	}
 }

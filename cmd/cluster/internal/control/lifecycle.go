@@ -11,40 +11,40 @@ const chrootNote = "note: the connection string ends in a chroot; if the client 
 // beginTest handles the "begin" request, which marks the start of a test in a scope (a proxy and chroot that
 // consecutive tests may share). With the "restore" option, it first takes a snapshot of all znodes, so that
 // writes outside the chroot can be reverted when the scope is closed.
-func (d *controller) beginTest(ctx context.Context, r *request) (fields, error) {
+func (d *controller) beginTest(ctx context.Context, r *request) (jsonObject, error) {
 	ctx, cancel := context.WithTimeout(ctx, operationTimeout)
 	defer cancel()
 	s, err := d.scopes.get("scope", r.Scope)
 	if err != nil {
 		return nil, err
 	}
-	if r.Restore && s.baseline == nil {
-		before, err := s.ensemble.readBaseline(ctx)
+	if r.Restore && s.snapshot == nil {
+		before, err := s.ensemble.takeSnapshot(ctx)
 		if err != nil {
 			return nil, err
 		}
-		s.baseline = before
+		s.snapshot = before
 		s.proxy.TrackWrites()
 	}
 	s.proxy.BeginTest()
-	s.repaired = nil
+	s.statesBeforeRepair = nil
 	if s.ensemble.faultOwner != s { // keep the history while server faults from shared setup code are still in effect
-		s.history = nil
+		s.faultHistory = nil
 	}
-	return fields{}, nil
+	return jsonObject{}, nil
 }
 
 // finishTest handles the "finish" request. It reports the fault rules that never fired and then undoes all
 // faults, so that the test's teardown code cannot hang on an outage. Znodes and sessions are kept.
-func (d *controller) finishTest(ctx context.Context, r *request) (fields, error) {
+func (d *controller) finishTest(ctx context.Context, r *request) (jsonObject, error) {
 	ctx, cancel := context.WithTimeout(ctx, operationTimeout)
 	defer cancel()
 	s, err := d.scopes.get("scope", r.Scope)
 	if err != nil {
 		return nil, err
 	}
-	verdict := s.verdict()
-	if s.proxy.SuspectsChroot() {
+	verdict := s.checkRulesAndReport()
+	if s.proxy.ChrootSeemsUnsupported() {
 		verdict["report"] = fmt.Sprint(verdict["report"], "\n", chrootNote)
 	}
 	s.proxy.CancelRules()

@@ -33,13 +33,13 @@ const Synopsis = `  up [size] [tick] [engine] [seed] [fsync]    start an ensembl
 // operation describes one request type: the fields that it accepts, and its handler.
 type operation struct {
 	required, optional string // space-separated field names
-	run                func(*controller, context.Context, *request) (fields, error)
+	run                func(*controller, context.Context, *request) (jsonObject, error)
 }
 
 var operations = map[string]operation{
-	"up":         {"", "size tick engine seed fsync", (*controller).up},
-	"down":       {"ensemble", "", (*controller).down},
-	"open":       {"ensemble", "chroot", (*controller).open},
+	"up":         {"", "size tick engine seed fsync", (*controller).handleUp},
+	"down":       {"ensemble", "", (*controller).handleDown},
+	"open":       {"ensemble", "chroot", (*controller).openScope},
 	"fault":      {"scope rule", "optional", (*controller).addRule},
 	"await":      {"fault", "timeout", (*controller).awaitRule},
 	"remove":     {"fault", "optional", (*controller).removeRule},
@@ -52,8 +52,8 @@ var operations = map[string]operation{
 	"heal":       {"scope", "", (*controller).changeServers},
 	"expire":     {"scope", "session path", (*controller).injectSessionFault},
 	"disconnect": {"scope", "session path", (*controller).injectSessionFault},
-	"trace":      {"scope", "after", (*controller).trace},
-	"verdict":    {"scope", "", (*controller).verdict},
+	"trace":      {"scope", "after", (*controller).handleTrace},
+	"verdict":    {"scope", "", (*controller).handleVerdict},
 	"begin":      {"scope", "restore", (*controller).beginTest},
 	"finish":     {"scope", "", (*controller).finishTest},
 	"close":      {"scope", "", (*controller).closeScope},
@@ -105,9 +105,9 @@ func (w *stringOrNumber) UnmarshalJSON(text []byte) error {
 
 // duration parses the value as a duration such as "200ms", or as a number of seconds. It returns defaultValue
 // if the request omitted the field. The field name is used in the error message.
-func (w stringOrNumber) duration(field string, absent time.Duration) (time.Duration, error) {
+func (w stringOrNumber) duration(field string, defaultValue time.Duration) (time.Duration, error) {
 	if w == "" {
-		return absent, nil
+		return defaultValue, nil
 	}
 	d, err := duration.Parse(string(w))
 	if err != nil {
@@ -121,7 +121,7 @@ func (w stringOrNumber) duration(field string, absent time.Duration) (time.Durat
 func parseRequest(line []byte) (*request, error) {
 	var given map[string]json.RawMessage
 	if json.Unmarshal(line, &given) != nil || given == nil {
-		return &request{ID: leadingID(line)}, usageErrorf("the line is not one JSON object")
+		return &request{ID: recoverRequestID(line)}, usageErrorf("the line is not one JSON object")
 	}
 	maps.DeleteFunc(given, func(_ string, value json.RawMessage) bool { return string(value) == "null" })
 	if !isID(given["id"]) {
@@ -158,9 +158,9 @@ func isID(value json.RawMessage) bool {
 	return len(value) > 0 && strings.IndexByte(`"-0123456789`, value[0]) >= 0
 }
 
-// leadingID extracts the ID from the valid prefix of a malformed line, so that the client does not wait
+// recoverRequestID extracts the ID from the valid prefix of a malformed line, so that the client does not wait
 // forever for its reply.
-func leadingID(line []byte) json.RawMessage {
+func recoverRequestID(line []byte) json.RawMessage {
 	decoder := json.NewDecoder(bytes.NewReader(line))
 	if first, err := decoder.Token(); err != nil || first != json.Delim('{') {
 		return nil

@@ -12,11 +12,11 @@ import (
 
 // treeSnapshot holds the znodes that existed before a test, by path. It is needed to revert the test's
 // writes, because the proxy sees which znodes a test overwrites, but not their previous values and ACLs.
-type baseline map[string]ops.Visit
+type treeSnapshot map[string]ops.Visit
 
-func (e *ensemble) readBaseline(ctx context.Context) (baseline, error) {
-	b := baseline{}
-	return b, e.asAdmin(ctx, func(conn *ops.Conn) error {
+func (e *ensemble) takeSnapshot(ctx context.Context) (treeSnapshot, error) {
+	b := treeSnapshot{}
+	return b, e.withAdminConn(ctx, func(conn *ops.Conn) error {
 		znodes, err := readTree(ctx, conn, ops.ScanOptions{Data: true, ACL: true})
 		clear(b)
 		for _, v := range znodes {
@@ -41,20 +41,20 @@ func readTree(ctx context.Context, conn *ops.Conn, opts ops.ScanOptions) (znodes
 }
 
 // restore reverts the given writes and leaves all other data alone. It is idempotent.
-func (b baseline) restore(ctx context.Context, conn *ops.Conn, writes fixture.Writes) error {
+func (b treeSnapshot) restore(ctx context.Context, conn *ops.Conn, writes fixture.Writes) error {
 	znodes, err := readTree(ctx, conn, ops.ScanOptions{Stat: true})
 	if err != nil {
 		return err
 	}
 	for _, v := range slices.Backward(znodes) {
-		if err := b.restoreZnode(ctx, conn, &v, writes.To(v.Path)); err != nil && !errors.Is(err, ops.ErrNoNode) {
+		if err := b.restoreZnode(ctx, conn, &v, writes.ForPath(v.Path)); err != nil && !errors.Is(err, ops.ErrNoNode) {
 			return err
 		}
 	}
 	return nil
 }
 
-func (b baseline) restoreZnode(ctx context.Context, conn *ops.Conn, v *ops.Visit, w fixture.Write) error {
+func (b treeSnapshot) restoreZnode(ctx context.Context, conn *ops.Conn, v *ops.Visit, w fixture.Write) error {
 	old, existed := b[v.Path]
 	if !existed {
 		old.ACL = wire.WorldACL()

@@ -10,8 +10,8 @@ import (
 	"github.com/zooctl/zooctl/internal/proxy/fixture"
 )
 
-// maxWaits limits the number of concurrent await requests.
-const maxWaits = 1000
+// maxPendingAwaits limits the number of concurrent await requests.
+const maxPendingAwaits = 1000
 
 // errRepliesLater is returned by a request handler that will send its reply asynchronously. It tells the
 // request loop not to send one.
@@ -25,7 +25,7 @@ type scopeRule struct {
 	scope *scope
 }
 
-func (d *controller) addRule(ctx context.Context, r *request) (fields, error) {
+func (d *controller) addRule(ctx context.Context, r *request) (jsonObject, error) {
 	s, err := d.scopes.get("scope", r.Scope)
 	if err != nil {
 		return nil, err
@@ -34,37 +34,37 @@ func (d *controller) addRule(ctx context.Context, r *request) (fields, error) {
 	if bad, ok := errors.AsType[*fault.SyntaxError](err); ok {
 		return nil, &replyError{Code: exit.Usage, Message: fmt.Sprintf("the rule %q: %s", r.Rule, bad.Reason), Hint: "for example: " + bad.Example}
 	}
-	id := d.faults.add(&scopeRule{rule, s})
-	s.faults = append(s.faults, id)
-	return fields{"fault": id}, nil
+	id := d.rules.add(&scopeRule{rule, s})
+	s.ruleIDs = append(s.ruleIDs, id)
+	return jsonObject{"fault": id}, nil
 }
 
 // awaitRule handles the "await" request. It waits in the background for a rule to fire, so that other
 // requests can be served meanwhile.
-func (d *controller) awaitRule(ctx context.Context, r *request) (fields, error) {
-	rule, err := d.faults.get("fault", r.Fault)
+func (d *controller) awaitRule(ctx context.Context, r *request) (jsonObject, error) {
+	rule, err := d.rules.get("fault", r.Fault)
 	if err != nil {
 		return nil, err
 	}
-	limit, err := r.Timeout.duration("timeout", fixture.DefaultWait)
+	limit, err := r.Timeout.duration("timeout", fixture.DefaultWaitTimeout)
 	if err != nil {
 		return nil, err
 	}
 	select {
-	case d.waitSlots <- struct{}{}:
+	case d.awaitSemaphore <- struct{}{}:
 	default:
-		return nil, &replyError{Code: exit.NotNow, Message: fmt.Sprintf("%d requests are waiting already", maxWaits)}
+		return nil, &replyError{Code: exit.NotNow, Message: fmt.Sprintf("%d requests are waiting already", maxPendingAwaits)}
 	}
-	d.waits.Go(func() { // exits at the latest when the scope is closed
+	d.pendingAwaits.Go(func() { // exits at the latest when the scope is closed
 		err := rule.Wait(rule.scope.waitCtx, limit)
 		d.reply(ctx, r.ID, rule.counts(), err)
-		<-d.waitSlots
+		<-d.awaitSemaphore
 	})
 	return nil, errRepliesLater
 }
 
-func (d *controller) removeRule(_ context.Context, r *request) (fields, error) {
-	rule, err := d.faults.get("fault", r.Fault)
+func (d *controller) removeRule(_ context.Context, r *request) (jsonObject, error) {
+	rule, err := d.rules.get("fault", r.Fault)
 	if err != nil {
 		return nil, err
 	}
@@ -74,7 +74,7 @@ func (d *controller) removeRule(_ context.Context, r *request) (fields, error) {
 	return rule.counts(), nil
 }
 
-func (r *scopeRule) counts() fields {
+func (r *scopeRule) counts() jsonObject {
 	tally := r.Tally()
-	return fields{"matched": tally.Matched, "fired": tally.Fired - tally.Refused}
+	return jsonObject{"matched": tally.Matched, "fired": tally.Fired - tally.Refused}
 }

@@ -18,26 +18,26 @@ import (
 // maxHistory is the number of recent server and session faults that a report lists.
 const maxHistory = 20
 
-// errClosed is the reply to await requests that are still pending when their scope is closed.
-var errClosed = &replyError{Code: exit.NotFound, Message: "the scope has ended before the rule has fired"}
+// errScopeClosed is the reply to await requests that are still pending when their scope is closed.
+var errScopeClosed = &replyError{Code: exit.NotFound, Message: "the scope has ended before the rule has fired"}
 
 // scope isolates a test from other tests that use the same ensemble. It consists of a proxy, an optional
 // chroot and the faults that the test injected. Consecutive tests may share a scope.
 type scope struct {
-	id       int64
-	ensemble *ensemble
-	chroot   string // empty if there is no chroot
-	proxy    *fixture.Proxy
-	faults   []int64                   // keys of the scope's fault rules in controller.rules
-	history  []string                  // server and session faults, for the report
-	baseline baseline                  // nil unless writes outside the chroot are to be reverted
-	repaired []localcluster.NodeStatus // server states before the last repairServers call; see takeRepaired
+	id                 int64
+	ensemble           *ensemble
+	chroot             string // empty if there is no chroot
+	proxy              *fixture.Proxy
+	ruleIDs            []int64                   // keys of the scope's fault rules in controller.rules
+	faultHistory       []string                  // server and session faults, for the report
+	snapshot           treeSnapshot              // nil unless writes outside the chroot are to be reverted
+	statesBeforeRepair []localcluster.NodeStatus // server states before the last repairServers call; see takeRepaired
 
 	waitCtx     context.Context
 	cancelWaits context.CancelCauseFunc
 }
 
-func (d *controller) open(parent context.Context, r *request) (fields, error) {
+func (d *controller) openScope(parent context.Context, r *request) (jsonObject, error) {
 	ctx, cancel := context.WithTimeout(parent, operationTimeout)
 	defer cancel()
 	e, err := d.ensembles.get("ensemble", r.Ensemble)
@@ -50,11 +50,11 @@ func (d *controller) open(parent context.Context, r *request) (fields, error) {
 		return nil, usageErrorf("%v", err)
 	case e.faultOwner != nil:
 		return nil, sharedEnsembleError(fmt.Sprintf("scope %d has disturbed the servers of this ensemble, and is still open", e.faultOwner.id))
-	case e.seeded && r.Chroot != nil && *r.Chroot:
+	case e.hasSeedData && r.Chroot != nil && *r.Chroot:
 		return nil, usageErrorf("a chroot would hide the seed of this ensemble")
 	}
 	s := &scope{ensemble: e}
-	if !e.seeded && (r.Chroot == nil || *r.Chroot) {
+	if !e.hasSeedData && (r.Chroot == nil || *r.Chroot) {
 		s.chroot = "/test-" + strings.ToLower(rand.Text()[:10])
 		if err := s.createChroot(ctx); err != nil {
 			return nil, err
@@ -70,11 +70,11 @@ func (d *controller) open(parent context.Context, r *request) (fields, error) {
 	for _, name := range d.Variables {
 		env[name] = connect
 	}
-	return fields{"scope": s.id, "connect": connect, "direct": direct, "chroot": s.chroot, "env": env}, nil
+	return jsonObject{"scope": s.id, "connect": connect, "direct": direct, "chroot": s.chroot, "env": env}, nil
 }
 
 func (s *scope) createChroot(ctx context.Context) error {
-	return s.ensemble.asAdmin(ctx, func(conn *ops.Conn) error {
+	return s.ensemble.withAdminConn(ctx, func(conn *ops.Conn) error {
 		if _, err := conn.Create(ctx, s.chroot, nil, ops.CreateOptions{}); !errors.Is(err, ops.ErrNodeExists) {
 			return err
 		}
@@ -92,55 +92,55 @@ func (d *controller) scopesOn(e *ensemble) (all []*scope) {
 }
 
 func (s *scope) addToHistory(format string, args ...any) {
-	s.history = append(s.history[max(0, len(s.history)+1-maxHistory):], fmt.Sprintf(format, args...))
+	s.faultHistory = append(s.faultHistory[max(0, len(s.faultHistory)+1-maxHistory):], fmt.Sprintf(format, args...))
 }
 
-func (d *controller) trace(_ context.Context, r *request) (fields, error) {
+func (d *controller) handleTrace(_ context.Context, r *request) (jsonObject, error) {
 	s, err := d.scopes.get("scope", r.Scope)
 	if err != nil {
 		return nil, err
 	}
 	events, next := s.proxy.Trace(r.After)
 	records, err := d.Records(events)
-	return fields{"records": records, "next": next}, err
+	return jsonObject{"records": records, "next": next}, err
 }
 
-func (d *controller) verdict(_ context.Context, r *request) (fields, error) {
+func (d *controller) handleVerdict(_ context.Context, r *request) (jsonObject, error) {
 	s, err := d.scopes.get("scope", r.Scope)
 	if err != nil {
 		return nil, err
 	}
-	return s.verdict(), nil
+	return s.checkRulesAndReport(), nil
 }
 
 // checkRulesAndReport removes the scope's fault rules. It returns a reply that lists the required rules that
 // never fired, with a report of the faults and traffic.
-func (s *scope) verdict() fields {
+func (s *scope) checkRulesAndReport() jsonObject {
 	unfired := []string{}
 	for _, err := range s.proxy.VerifyFired() {
 		unfired = append(unfired, err.Error())
 	}
 	var report strings.Builder
-	for _, line := range s.history {
+	for _, line := range s.faultHistory {
 		report.WriteString(line + "\n")
 	}
-	return fields{"unfired": unfired, "report": report.String() + s.proxy.Report()}
+	return jsonObject{"unfired": unfired, "report": report.String() + s.proxy.Report()}
 }
 
-func (d *controller) closeScope(ctx context.Context, r *request) (fields, error) {
+func (d *controller) closeScope(ctx context.Context, r *request) (jsonObject, error) {
 	ctx, cancel := context.WithTimeout(ctx, operationTimeout)
 	defer cancel()
 	s, err := d.scopes.get("scope", r.Scope)
 	if err != nil {
 		return nil, err
 	}
-	verdict := s.verdict()
+	verdict := s.checkRulesAndReport()
 	d.dropScope(s)
 	err = s.cleanUp(ctx)
 	// Revert the writes outside the chroot only if no other scope is open, because another test may depend on
 	// that data.
 	if writes := s.proxy.Writes(); err == nil && len(writes) > 0 && len(d.scopesOn(s.ensemble)) == 0 {
-		err = s.ensemble.asAdmin(ctx, func(conn *ops.Conn) error { return s.baseline.restore(ctx, conn, writes) })
+		err = s.ensemble.withAdminConn(ctx, func(conn *ops.Conn) error { return s.snapshot.restore(ctx, conn, writes) })
 	}
 	if err != nil {
 		return nil, fmt.Errorf("cannot clean up after the test: %w", err)
@@ -150,11 +150,11 @@ func (d *controller) closeScope(ctx context.Context, r *request) (fields, error)
 
 // dropScope releases the scope's resources in this process. It does not change the ensemble.
 func (d *controller) dropScope(s *scope) {
-	s.cancelWaits(errClosed)
+	s.cancelWaits(errScopeClosed)
 	s.proxy.Close()
 	delete(d.scopes.items, s.id)
-	for _, id := range s.faults {
-		delete(d.faults.items, id)
+	for _, id := range s.ruleIDs {
+		delete(d.rules.items, id)
 	}
 }
 
@@ -178,7 +178,7 @@ func (s *scope) cleanUp(ctx context.Context) error {
 	if s.chroot == "" {
 		return nil
 	}
-	return e.asAdmin(ctx, func(conn *ops.Conn) error {
+	return e.withAdminConn(ctx, func(conn *ops.Conn) error {
 		if err := conn.Sync(ctx, s.chroot); err != nil {
 			return err
 		}

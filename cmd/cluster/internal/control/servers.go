@@ -36,7 +36,7 @@ func sharedEnsembleError(message string) error {
 	return &replyError{Code: exit.NotNow, Message: message, Hint: "tests that run at the same time and disturb servers need an ensemble each: send another up"}
 }
 
-func (d *controller) changeServers(ctx context.Context, r *request) (fields, error) {
+func (d *controller) changeServers(ctx context.Context, r *request) (jsonObject, error) {
 	ctx, cancel := context.WithTimeout(ctx, operationTimeout)
 	defer cancel()
 	s, err := d.scopes.get("scope", r.Scope)
@@ -57,19 +57,19 @@ func (d *controller) changeServers(ctx context.Context, r *request) (fields, err
 	}
 	if change.isFault {
 		e.closeAdmin()
-		e.faultOwner, s.repaired = s, nil
+		e.faultOwner, s.statesBeforeRepair = s, nil
 	}
 	after, err := change.apply(e.cluster, ctx, selectors)
 	if err != nil {
 		return nil, err
 	}
-	line, hit := strings.TrimSpace(r.Op+" "+strings.Join(selectors, " ")), changedServers(before.Nodes, after.Nodes)
-	if change.isFault && len(hit) == 0 {
+	line, affected := strings.TrimSpace(r.Op+" "+strings.Join(selectors, " ")), changedServers(before.Nodes, after.Nodes)
+	if change.isFault && len(affected) == 0 {
 		return nil, &replyError{Code: exit.NotFound, Message: fmt.Sprintf("%s has changed no server; the ensemble has %d", line, len(e.servers))}
 	}
-	hit = append(hit, s.takeRepaired(r.Op, selectors)...)
-	s.addToHistory("%s: servers %v", line, hit)
-	return fields{"servers": hit}, nil
+	affected = append(affected, s.takeRepaired(r.Op, selectors)...)
+	s.addToHistory("%s: servers %v", line, affected)
+	return jsonObject{"servers": affected}, nil
 }
 
 // changedServers returns the IDs of the servers that exited, started, paused, resumed, became isolated or are
@@ -109,7 +109,7 @@ func (s *scope) repairServers(ctx context.Context) error {
 	if _, err := e.cluster.Start(ctx, []string{"all"}); err != nil {
 		return err
 	}
-	e.faultOwner, s.repaired = nil, before.Nodes
+	e.faultOwner, s.statesBeforeRepair = nil, before.Nodes
 	return nil
 }
 
@@ -120,7 +120,7 @@ func (s *scope) repairServers(ctx context.Context) error {
 // teardown code that restarts a killed server would be told that no server was affected.
 func (s *scope) takeRepaired(op string, selectors []string) (ids []int) {
 	onlyIDs := len(selectors) > 0 && strings.Trim(strings.Join(selectors, ""), "0123456789") == ""
-	s.repaired = slices.DeleteFunc(s.repaired, func(n localcluster.NodeStatus) bool {
+	s.statesBeforeRepair = slices.DeleteFunc(s.statesBeforeRepair, func(n localcluster.NodeStatus) bool {
 		paused, isolated := n.State == "paused", len(n.CutTo) > 0 && len(n.CutTo) == len(s.ensemble.servers)-1
 		undone := map[string]bool{"start": n.State == "killed", "resume": paused, "heal": paused || isolated}[op]
 		if !undone || (onlyIDs && !slices.Contains(selectors, strconv.Itoa(n.ID))) {

@@ -17,7 +17,7 @@ import (
 var equivalentRules = map[string]string{"expire": "expire ping once", "disconnect": "lose-request ping once"}
 
 // injectSessionFault handles the "expire" and "disconnect" requests.
-func (d *controller) injectSessionFault(ctx context.Context, r *request) (fields, error) {
+func (d *controller) injectSessionFault(ctx context.Context, r *request) (jsonObject, error) {
 	ctx, cancel := context.WithTimeout(ctx, operationTimeout)
 	defer cancel()
 	s, err := d.scopes.get("scope", r.Scope)
@@ -28,26 +28,26 @@ func (d *controller) injectSessionFault(ctx context.Context, r *request) (fields
 	if err != nil {
 		return nil, err
 	}
-	disturb := s.ensemble.cluster.Disconnect
+	injectFault := s.ensemble.cluster.Disconnect
 	if r.Op == "expire" {
-		disturb = s.ensemble.cluster.Expire
+		injectFault = s.ensemble.cluster.Expire
 	}
-	var hit []string
+	var affected []string
 	for _, session := range sessions {
-		switch _, err := disturb(ctx, session); {
+		switch _, err := injectFault(ctx, session); {
 		case err == nil:
-			hit = append(hit, fmt.Sprintf("%#x", uint64(session)))
+			affected = append(affected, fmt.Sprintf("%#x", uint64(session)))
 		case errors.Is(err, localcluster.ErrNotForEngine):
 			return nil, &replyError{Code: exit.Unavailable, Message: r.Op + " needs embedded servers", Hint: "add the rule: " + equivalentRules[r.Op]}
 		case !errors.Is(err, localcluster.ErrNoSession) || r.Session != nil || r.Path != nil:
 			return nil, err
 		}
 	}
-	if hit == nil {
+	if affected == nil {
 		return nil, &replyError{Code: exit.NotFound, Message: r.Op + ": no client has a session through the proxy of this test"}
 	}
-	s.addToHistory("%s: sessions %v", r.Op, hit)
-	return fields{"sessions": hit}, nil
+	s.addToHistory("%s: sessions %v", r.Op, affected)
+	return jsonObject{"sessions": affected}, nil
 }
 
 // chooseSessions returns the session that r selects by ID or by ephemeral znode. If r has neither, it returns
@@ -64,13 +64,13 @@ func (s *scope) chooseSessions(ctx context.Context, r *request) ([]int64, error)
 		}
 		return []int64{int64(id)}, nil
 	case r.Path != nil:
-		owner, err := s.ownerOf(ctx, *r.Path)
+		owner, err := s.ephemeralOwner(ctx, *r.Path)
 		return []int64{owner}, err
 	}
 	return s.proxy.Sessions(), nil
 }
 
-func (s *scope) ownerOf(ctx context.Context, path string) (int64, error) {
+func (s *scope) ephemeralOwner(ctx context.Context, path string) (int64, error) {
 	if err := ops.CheckPath(path); err != nil {
 		return 0, usageErrorf("path %q: %v", path, err)
 	}
@@ -80,7 +80,7 @@ func (s *scope) ownerOf(ctx context.Context, path string) (int64, error) {
 	}
 	var stat ops.Stat
 	var exists bool
-	err := s.ensemble.asAdmin(ctx, func(conn *ops.Conn) (err error) {
+	err := s.ensemble.withAdminConn(ctx, func(conn *ops.Conn) (err error) {
 		if err = conn.Sync(ctx, absolute); err == nil {
 			stat, exists, err = conn.Exists(ctx, absolute)
 		}

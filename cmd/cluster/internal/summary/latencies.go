@@ -9,48 +9,48 @@ import (
 // about 9% too high.
 const bucketsPerDoubling = 8
 
-// latencies is a logarithmic histogram. It stores only the buckets between its minimum and maximum, because a
+// latencyHistogram is a logarithmic histogram. It stores only the buckets between its minimum and maximum, because a
 // summary may hold 100,000 histograms.
-type latencies struct {
-	first   int // bucket number of counts[0]
-	counts  []int64
-	total   int64
-	longest time.Duration
+type latencyHistogram struct {
+	firstBucket int // bucket number of counts[0]
+	counts      []int64
+	total       int64
+	longest     time.Duration
 }
 
-func (l *latencies) add(d time.Duration) {
+func (l *latencyHistogram) add(d time.Duration) {
 	l.addToBucket(int(math.Ceil(bucketsPerDoubling*math.Log2(float64(max(d, time.Microsecond))))), 1)
 	l.longest = max(l.longest, d)
 }
 
-func (l *latencies) addToBucket(bucket int, n int64) {
+func (l *latencyHistogram) addToBucket(bucket int, n int64) {
 	switch {
 	case l.counts == nil:
-		l.first = bucket
-	case bucket < l.first:
-		l.counts = append(make([]int64, l.first-bucket), l.counts...)
-		l.first = bucket
+		l.firstBucket = bucket
+	case bucket < l.firstBucket:
+		l.counts = append(make([]int64, l.firstBucket-bucket), l.counts...)
+		l.firstBucket = bucket
 	}
-	if missing := bucket - l.first + 1 - len(l.counts); missing > 0 {
+	if missing := bucket - l.firstBucket + 1 - len(l.counts); missing > 0 {
 		l.counts = append(l.counts, make([]int64, missing)...)
 	}
-	l.counts[bucket-l.first] += n
+	l.counts[bucket-l.firstBucket] += n
 	l.total += n
 }
 
-func (l *latencies) merge(from *latencies) {
+func (l *latencyHistogram) merge(from *latencyHistogram) {
 	for i, n := range from.counts {
-		l.addToBucket(from.first+i, n)
+		l.addToBucket(from.firstBucket+i, n)
 	}
 	l.longest = max(l.longest, from.longest)
 }
 
 // quantile returns an upper bound for the q-quantile, where q is between 0 and 1.
-func (l *latencies) quantile(q float64) time.Duration {
-	left := int64(math.Ceil(q * float64(l.total)))
+func (l *latencyHistogram) quantile(q float64) time.Duration {
+	remaining := int64(math.Ceil(q * float64(l.total)))
 	for i, n := range l.counts {
-		if left -= n; left <= 0 {
-			return min(time.Duration(math.Exp2(float64(l.first+i)/bucketsPerDoubling)), l.longest)
+		if remaining -= n; remaining <= 0 {
+			return min(time.Duration(math.Exp2(float64(l.firstBucket+i)/bucketsPerDoubling)), l.longest)
 		}
 	}
 	return 0

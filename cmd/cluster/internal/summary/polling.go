@@ -14,31 +14,31 @@ const MinRepeats = 10
 // pollDetector finds clients that poll instead of setting a watch. It is a fixed-size hash table of the last
 // result for each session, operation and path. Colliding entries evict each other, which bounds memory and
 // can cause false negatives but no false positives.
-type readCache [1 << 16]struct {
+type pollDetector [1 << 16]struct {
 	key, digest uint64
 	last        time.Duration // relative to the start of the summary
 	repeats     int64
-	held        polls // unchanged reads that are reported only once repeats reaches MinRepeats
+	held        pollStats // unchanged reads that are reported only once repeats reaches MinRepeats
 }
 
-// polls counts reads that returned the same result as the previous read.
-type polls struct {
-	count  int64
-	pauses time.Duration // sum of the intervals before these reads
+// pollStats counts reads that returned the same result as the previous read.
+type pollStats struct {
+	count         int64
+	totalInterval time.Duration // sum of the intervals before these reads
 }
 
-func (p *polls) merge(from polls) {
+func (p *pollStats) merge(from pollStats) {
 	p.count += from.count
-	p.pauses += from.pauses
+	p.totalInterval += from.totalInterval
 }
 
-var seed = maphash.MakeSeed()
+var hashSeed = maphash.MakeSeed()
 
 // add records a read that completed at the given time since the start of the summary. It returns the reads
 // that newly count as polling: none until the session has seen an unchanged result MinRepeats times, then all
 // of those at once, and after that each unchanged read.
-func (r *readCache) add(session int64, s *traffic.Step, at time.Duration) (found polls) {
-	key := maphash.Comparable(seed, struct {
+func (r *pollDetector) add(session int64, s *traffic.Step, at time.Duration) (found pollStats) {
+	key := maphash.Comparable(hashSeed, struct {
 		session int64
 		op      wire.Op
 		path    string
@@ -46,11 +46,11 @@ func (r *readCache) add(session int64, s *traffic.Step, at time.Duration) (found
 	e := &r[key%uint64(len(r))]
 	switch {
 	case e.key != key:
-		e.key, e.repeats, e.held = key, 0, polls{}
+		e.key, e.repeats, e.held = key, 0, pollStats{}
 	case e.digest == s.Digest:
-		e.held.merge(polls{1, at - e.last})
+		e.held.merge(pollStats{1, at - e.last})
 		if e.repeats++; e.repeats >= MinRepeats {
-			found, e.held = e.held, polls{}
+			found, e.held = e.held, pollStats{}
 		}
 	}
 	e.digest, e.last = s.Digest, at

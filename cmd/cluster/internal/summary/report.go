@@ -67,7 +67,7 @@ type Herd struct {
 
 func (c *counters) metrics() Figures {
 	l := &c.latencies
-	return Figures{c.count, maps.Clone(c.errors), c.sent, c.received, milliseconds(l.quantile(0.5)), milliseconds(l.quantile(0.99)), milliseconds(l.longest)}
+	return Figures{c.count, maps.Clone(c.errors), c.sentBytes, c.receivedBytes, milliseconds(l.quantile(0.5)), milliseconds(l.quantile(0.99)), milliseconds(l.longest)}
 }
 
 // Report returns the statistics collected so far.
@@ -75,13 +75,13 @@ func (s *Summary) Report() Report {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	r := Report{
-		Type: "summary", Seconds: float64(time.Since(s.began).Milliseconds()) / 1000, Sessions: s.sessions, Events: s.events,
+		Type: "summary", Seconds: float64(time.Since(s.startedAt).Milliseconds()) / 1000, Sessions: s.sessions, Events: s.events,
 		Total: s.total.metrics(), Rows: []Row{}, Polling: []Polling{}, Herds: []Herd{},
 	}
 	for pattern, rows := range s.patterns.All() {
 		r.add(pattern, *rows)
 	}
-	r.add("", s.pathless)
+	r.add("", s.rowsWithoutPath)
 	slices.SortStableFunc(r.Rows, func(a, b Row) int { return cmp.Compare(b.Count, a.Count) })
 	slices.SortStableFunc(r.Polling, func(a, b Polling) int { return cmp.Compare(b.Repeats, a.Repeats) })
 	slices.SortStableFunc(r.Herds, func(a, b Herd) int { return cmp.Compare(b.Largest, a.Largest) })
@@ -93,10 +93,10 @@ func (r *Report) add(pattern string, all rows) {
 		subject := Subject{row.name(), pattern}
 		r.Rows = append(r.Rows, Row{subject, row.metrics()})
 		if p := row.polls; p.count > 0 {
-			r.Polling = append(r.Polling, Polling{subject, p.count, milliseconds(p.pauses / time.Duration(p.count))})
+			r.Polling = append(r.Polling, Polling{subject, p.count, milliseconds(p.totalInterval / time.Duration(p.count))})
 		}
 		if h := row.herds; h.changes > 0 {
-			r.Herds = append(r.Herds, Herd{subject, h.changes, h.largest})
+			r.Herds = append(r.Herds, Herd{subject, h.changes, h.maxSessions})
 		}
 	}
 }

@@ -17,46 +17,46 @@ const maxRows = 64
 
 // Summary accumulates statistics about the requests, watch events and sessions that pass through the proxy.
 type Summary struct {
-	began time.Time
+	startedAt time.Time
 
 	mu               sync.Mutex
 	patterns         *pathstats.Aggregator[rows]
-	pathless         rows
+	rowsWithoutPath  rows
 	total            counters // totals over all requests
 	sessions, events int64
-	reads            readCache
-	waves            waves
+	pollDetector     pollDetector
+	herdDetector     herdDetector
 }
 
 // operation is the key of a row: a request, an operation inside a multi, a watch event or a four-letter word.
 // The zero value is the overflow row, used once maxRows is reached.
 type operation struct {
-	kind     kind
-	op, part wire.Op
-	event    wire.EventType
-	word     string
+	kind           operationKind
+	op, subOp      wire.Op
+	event          wire.EventType
+	fourLetterWord string
 }
 
-type kind int
+type operationKind int
 
 const (
-	kindOther kind = iota
+	kindOther operationKind = iota
 	kindRequest
-	kindPart
+	kindMultiSubOp
 	kindEvent
-	kindWord
+	kindFourLetterWord
 )
 
 func (o operation) name() string {
 	switch o.kind {
 	case kindRequest:
 		return traffic.OpName(o.op)
-	case kindPart:
-		return traffic.PartName(o.op, o.part)
+	case kindMultiSubOp:
+		return traffic.MultiOpName(o.op, o.subOp)
 	case kindEvent:
 		return traffic.EventName(o.event)
-	case kindWord:
-		return "word:" + o.word
+	case kindFourLetterWord:
+		return "word:" + o.fourLetterWord
 	}
 	return "other"
 }
@@ -90,11 +90,11 @@ func mergeRows(into, from *rows) {
 }
 
 type counters struct {
-	count, sent, received int64
-	errors                map[string]int64 // number of failures by result name, such as "NoNode"
-	latencies             latencies
-	polls                 polls
-	herds                 herds
+	count, sentBytes, receivedBytes int64
+	errors                          map[string]int64 // number of failures by result name, such as "NoNode"
+	latencies                       latencyHistogram
+	polls                           pollStats
+	herds                           herdStats
 }
 
 func (c *counters) addErrors(result string, n int64) {
@@ -105,7 +105,7 @@ func (c *counters) addErrors(result string, n int64) {
 }
 
 func (c *counters) merge(from *counters) {
-	c.count, c.sent, c.received = c.count+from.count, c.sent+from.sent, c.received+from.received
+	c.count, c.sentBytes, c.receivedBytes = c.count+from.count, c.sentBytes+from.sentBytes, c.receivedBytes+from.receivedBytes
 	for result, n := range from.errors {
 		c.addErrors(result, n)
 	}
@@ -116,7 +116,7 @@ func (c *counters) merge(from *counters) {
 
 // addStep counts one operation of r, which is either the request itself or an operation inside a multi.
 func (c *counters) addStep(r *traffic.Request, s *traffic.Step, sent, received int) {
-	c.count, c.sent, c.received = c.count+1, c.sent+int64(sent), c.received+int64(received)
+	c.count, c.sentBytes, c.receivedBytes = c.count+1, c.sentBytes+int64(sent), c.receivedBytes+int64(received)
 	if r.Lost || r.Code != wire.CodeOK || s.Code != wire.CodeOK {
 		c.addErrors(r.Result(s), 1)
 	}
@@ -126,7 +126,7 @@ func (c *counters) addStep(r *traffic.Request, s *traffic.Step, sent, received i
 }
 
 // New returns an empty summary.
-func New() *Summary { return &Summary{began: time.Now(), patterns: pathstats.New(mergeRows)} }
+func New() *Summary { return &Summary{startedAt: time.Now(), patterns: pathstats.New(mergeRows)} }
 
 // Add counts an event. It is safe for concurrent use.
 func (s *Summary) Add(event traffic.Event) {
@@ -138,11 +138,11 @@ func (s *Summary) Add(event traffic.Event) {
 	case *traffic.Notification:
 		s.events++
 		c := s.countersFor(e.Path, operation{kind: kindEvent, event: e.Type})
-		c.count, c.received = c.count+1, c.received+int64(e.Received)
-		c.herds.merge(s.waves.add(e))
+		c.count, c.receivedBytes = c.count+1, c.receivedBytes+int64(e.Received)
+		c.herds.merge(s.herdDetector.add(e))
 	case *traffic.Word: // servers also count four-letter words as requests
 		s.total.count++
-		s.pathless.getOrAdd(operation{kind: kindWord, word: e.Word}).count++
+		s.rowsWithoutPath.getOrAdd(operation{kind: kindFourLetterWord, fourLetterWord: e.Word}).count++
 	case *traffic.SessionChange:
 		if e.State == traffic.Opened {
 			s.sessions++
@@ -160,7 +160,7 @@ func (s *Summary) addRequest(r *traffic.Request) {
 		} else if part.ValueSize != nil {
 			sent = *part.ValueSize
 		}
-		s.addStep(r, part, operation{kind: kindPart, op: r.Op, part: part.Op}, sent, received)
+		s.addStep(r, part, operation{kind: kindMultiSubOp, op: r.Op, subOp: part.Op}, sent, received)
 	}
 }
 
@@ -168,14 +168,14 @@ func (s *Summary) addStep(r *traffic.Request, step *traffic.Step, o operation, s
 	c := s.countersFor(step.Path, o)
 	c.addStep(r, step, sent, received)
 	if traffic.IsRead(step.Op) && !r.Lost {
-		c.polls.merge(s.reads.add(r.Session, step, r.Time.Sub(s.began)))
+		c.polls.merge(s.pollDetector.add(r.Session, step, r.Time.Sub(s.startedAt)))
 	}
 }
 
 // countersFor returns the counters for a path and operation. The pointer is valid only until the next call.
 func (s *Summary) countersFor(path string, o operation) *counters {
 	if !strings.HasPrefix(path, "/") {
-		return s.pathless.getOrAdd(o)
+		return s.rowsWithoutPath.getOrAdd(o)
 	}
-	return s.patterns.At(path).getOrAdd(o)
+	return s.patterns.CountersFor(path).getOrAdd(o)
 }

@@ -96,7 +96,7 @@ func TestHerdIsOneChangeThatWakesManySessions(t *testing.T) {
 	}{
 		"with zxids":           {sessions: 8, zxids: true, want: herd},
 		"without zxids":        {sessions: 8, want: herd},
-		"few sessions":         {sessions: MinHerd - 1, want: []Herd{}},
+		"few sessions":         {sessions: MinHerdSessions - 1, want: []Herd{}},
 		"one after the other":  {sessions: 8, msApart: 2000, want: []Herd{}},
 		"each its predecessor": {sessions: 8, ownPath: true, want: []Herd{}},
 	} {

@@ -11,8 +11,8 @@ import (
 	"github.com/zooctl/zooctl/cmd/render"
 )
 
-// screenRows limits the rows printed to a terminal, except with -o wide.
-const screenRows = 40
+// maxTerminalRows limits the rows printed to a terminal, except with -o wide.
+const maxTerminalRows = 40
 
 // View formats the report for p. For JSON and YAML it is a single record. Otherwise it is a table, followed
 // by any polling and thundering herds that were detected.
@@ -20,10 +20,10 @@ func (r Report) View(p render.Printer) render.View {
 	if p.Format == "json" || p.Format == "yaml" { // print it as one more record in the proxy's stream
 		return render.Stream[Report]{Events: render.Rows([]Report{r})}
 	}
-	rows, lines := r.Rows, r.findings()
-	if p.Terminal && p.Format != "wide" && len(rows) > screenRows {
-		lines = slices.Insert(lines, 0, fmt.Sprintf("the total includes %d more rows, which -o wide shows", len(rows)-screenRows))
-		rows = rows[:screenRows]
+	rows, lines := r.Rows, r.pollingAndHerdWarnings()
+	if p.Terminal && p.Format != "wide" && len(rows) > maxTerminalRows {
+		lines = slices.Insert(lines, 0, fmt.Sprintf("the total includes %d more rows, which -o wide shows", len(rows)-maxTerminalRows))
+		rows = rows[:maxTerminalRows]
 	}
 	rows = append(slices.Clip(rows), Row{Subject{Op: "total"}, r.Total})
 	views := []render.View{render.Table[Row]{Rows: render.Rows(rows), Columns: columns}}
@@ -64,7 +64,7 @@ func errorsText(errors map[string]int64) string {
 	return cmp.Or(strings.Join(parts, ", "), "-")
 }
 
-func (r Report) findings() (lines []string) {
+func (r Report) pollingAndHerdWarnings() (lines []string) {
 	for _, p := range r.Polling {
 		interval := p.Interval.duration()
 		if interval > 10*time.Millisecond {

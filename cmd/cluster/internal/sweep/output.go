@@ -8,10 +8,10 @@ import (
 	"github.com/zooctl/zooctl/cmd/render"
 )
 
-// maxOutput is the number of bytes of output kept for each run.
-const maxOutput = 32 << 10
+// maxOutputBytes is the number of bytes of output kept for each run.
+const maxOutputBytes = 32 << 10
 
-// tailBuffer keeps the last maxOutput bytes written to it. It is safe for concurrent use.
+// tailBuffer keeps the last maxOutputBytes bytes written to it. It is safe for concurrent use.
 type tailBuffer struct {
 	mu      sync.Mutex
 	data    []byte
@@ -22,7 +22,7 @@ func (b *tailBuffer) Write(p []byte) (int, error) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	b.data = append(b.data, p...)
-	if excess := len(b.data) - maxOutput; excess > 0 {
+	if excess := len(b.data) - maxOutputBytes; excess > 0 {
 		b.data = b.data[excess:]
 		b.omitted += int64(excess)
 	}

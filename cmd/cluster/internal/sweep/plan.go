@@ -23,8 +23,8 @@ const maxRuns = 1000
 // A run with a fault may take slowdownFactor times as long as the baseline (the initial run without faults),
 // plus reconnectTime.
 const (
-	slowdown      = 5
-	reconnectTime = 10 * time.Second
+	slowdownFactor = 5
+	reconnectTime  = 10 * time.Second
 )
 
 // Plan lists the runs of a sweep.
@@ -33,12 +33,12 @@ type Plan struct {
 	Estimate time.Duration // total time if every run takes as long as the baseline
 	Timeout  time.Duration // time limit of each run
 
-	trials []trial
+	runs []plannedRun
 }
 
 // Runs returns the number of planned runs. It does not count the baseline, or the reruns that confirm a
 // failure.
-func (p *Plan) Runs() int { return len(p.trials) }
+func (p *Plan) Runs() int { return len(p.runs) }
 
 // String summarizes the plan in one line for the user.
 func (p *Plan) String() string {
@@ -47,48 +47,48 @@ func (p *Plan) String() string {
 }
 
 // plannedRun is one run of the command, with a fault injected into a single request.
-type trial struct {
+type plannedRun struct {
 	rule    *fault.Rule // fires only on its Nth matching request ("at N")
-	request target      // the Nth matching request in the baseline
+	request faultTarget // the Nth matching request in the baseline
 }
 
 // faultTarget identifies a request that a rule matches. For a multi, it is the matching operation inside it.
-type target struct {
+type faultTarget struct {
 	op   wire.Op
 	path string
 }
 
 // isSkipped reports whether the sweep injects no fault into t. It skips a client library's housekeeping
 // (closeSession and requests under /zookeeper), unless the rule selects it explicitly.
-func (t target) isSkipped(rule *fault.Rule) bool {
+func (t faultTarget) isSkipped(rule *fault.Rule) bool {
 	return (t.op == wire.OpCloseSession && !rule.HasOperations()) || (isSystemPath(t.path) && !isSystemPath(rule.Pattern()))
 }
 
 func isSystemPath(path string) bool { return strings.HasPrefix(path+"/", "/zookeeper/") }
 
 // matchedRequest is a request from the baseline run that a rule matches.
-type match struct {
-	target
+type matchedRequest struct {
+	faultTarget
 
 	arrived time.Time
 }
 
 // ruleMatches holds the matches of one rule. It includes skipped requests, because "at N" counts them.
 type ruleMatches struct {
-	rule     *fault.Rule
-	required bool
-	matches  []match
+	rule      *fault.Rule
+	mustMatch bool
+	matches   []matchedRequest
 }
 
 // recorder collects the requests of the baseline. Its results may be read after the proxy is closed.
 type recorder struct {
-	mu             sync.Mutex
-	rules          []*ruleMatches
-	requests       int // all requests, including connects and pings
-	selected       int // requests that get at least one fault
-	runs           int
-	sessionTimeout time.Duration // longest timeout of any session
-	hasEphemerals  bool
+	mu               sync.Mutex
+	rules            []*ruleMatches
+	totalRequests    int // all requests, including connects and pings
+	targetedRequests int // requests that get at least one fault
+	runCount         int
+	sessionTimeout   time.Duration // longest timeout of any session
+	hasEphemerals    bool
 }
 
 func newRecorder(rules []*fault.Rule, withDefaults bool) (*recorder, error) {
@@ -110,7 +110,7 @@ func newRecorder(rules []*fault.Rule, withDefaults bool) (*recorder, error) {
 
 func (r *recorder) addRule(rule *fault.Rule, required bool) {
 	if !slices.ContainsFunc(r.rules, func(m *ruleMatches) bool { return m.rule.Text == rule.Text }) {
-		r.rules = append(r.rules, &ruleMatches{rule: rule, required: required})
+		r.rules = append(r.rules, &ruleMatches{rule: rule, mustMatch: required})
 	}
 }
 
@@ -126,24 +126,24 @@ func (r *recorder) observe(event traffic.Event) {
 }
 
 func (r *recorder) addRequest(request *traffic.Request) {
-	r.requests++
+	r.totalRequests++
 	r.hasEphemerals = r.hasEphemerals || isEphemeral(request.Step) || slices.ContainsFunc(request.Parts, isEphemeral)
-	runsBefore := r.runs
+	runsBefore := r.runCount
 	for _, m := range r.rules {
 		step := m.rule.Match(request)
 		if step == nil {
 			continue
 		}
-		t := target{step.Op, step.Path}
+		t := faultTarget{step.Op, step.Path}
 		if !t.isSkipped(m.rule) {
-			r.runs++
+			r.runCount++
 		}
-		if r.runs <= maxRuns { // a larger sweep will be rejected, so stop storing matches and only count them
-			m.matches = append(m.matches, match{t, request.Time.Add(-request.Latency)})
+		if r.runCount <= maxRuns { // a larger sweep will be rejected, so stop storing matches and only count them
+			m.matches = append(m.matches, matchedRequest{t, request.Time.Add(-request.Latency)})
 		}
 	}
-	if r.runs > runsBefore {
-		r.selected++
+	if r.runCount > runsBefore {
+		r.targetedRequests++
 	}
 }
 
@@ -155,7 +155,7 @@ func (r *recorder) timeLimit(baseline time.Duration) time.Duration {
 	for _, m := range r.rules {
 		longestFault = max(longestFault, m.rule.Time)
 	}
-	limit := slowdown*baseline + reconnectTime + longestFault
+	limit := slowdownFactor*baseline + reconnectTime + longestFault
 	if r.hasEphemerals { // correct code may have to wait until an abandoned session expires
 		limit += r.sessionTimeout
 	}
@@ -164,17 +164,17 @@ func (r *recorder) timeLimit(baseline time.Duration) time.Duration {
 
 // planRuns returns one run for each rule and matching request, or an error if the sweep would be empty or too
 // large.
-func (r *recorder) trials() ([]trial, error) {
-	if r.runs > maxRuns {
+func (r *recorder) planRuns() ([]plannedRun, error) {
+	if r.runCount > maxRuns {
 		return nil, &failure.UsageError{
-			Reason: fmt.Sprintf("--sweep would need %d runs for %d requests, but the limit is %d runs", r.runs, r.selected, maxRuns),
+			Reason: fmt.Sprintf("--sweep would need %d runs for %d requests, but the limit is %d runs", r.runCount, r.targetedRequests, maxRuns),
 			Hint:   "narrow it with a rule such as --sweep='lose-reply write /app/**', or send setup and checks to $ZOOCTL_DIRECT_SERVERS",
 		}
 	}
-	var all []trial
+	var all []plannedRun
 	for _, m := range r.rules {
-		trials := m.trials()
-		if len(trials) == 0 && m.required && r.requests > 0 {
+		trials := m.planRuns()
+		if len(trials) == 0 && m.mustMatch && r.totalRequests > 0 {
 			return nil, &failure.UsageError{
 				Reason: fmt.Sprintf("--sweep %q matched no request of the command", m.rule.Text),
 				Hint:   "a pattern must match the whole path, including any chroot",
@@ -191,13 +191,13 @@ func (r *recorder) trials() ([]trial, error) {
 	return all, nil
 }
 
-func (m *ruleMatches) trials() (trials []trial) {
+func (m *ruleMatches) planRuns() (trials []plannedRun) {
 	// Sort by arrival. The proxy reports requests in order of completion, but "at N" counts them as they
 	// arrive.
-	slices.SortStableFunc(m.matches, func(a, b match) int { return a.arrived.Compare(b.arrived) })
+	slices.SortStableFunc(m.matches, func(a, b matchedRequest) int { return a.arrived.Compare(b.arrived) })
 	for i, request := range m.matches {
 		if !request.isSkipped(m.rule) {
-			trials = append(trials, trial{m.rule.At(int64(i + 1)), request.target})
+			trials = append(trials, plannedRun{m.rule.At(int64(i + 1)), request.faultTarget})
 		}
 	}
 	return trials

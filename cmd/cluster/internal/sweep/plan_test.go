@@ -43,7 +43,7 @@ func TestPlanCountsHousekeepingButSkipsIt(t *testing.T) {
 		for i, step := range slices.Backward(requests) { // the first request to arrive completes last
 			r.observe(&traffic.Request{Step: step, Latency: time.Duration(len(requests) - i)})
 		}
-		trials, err := r.trials()
+		trials, err := r.planRuns()
 		var got []string
 		for _, trial := range trials {
 			got = append(got, trial.rule.Text)
@@ -68,7 +68,7 @@ func TestTimeLimitAllowsForTheFaultAndForSessionExpiry(t *testing.T) {
 
 func TestOnlyTheEndOfLongOutputIsKept(t *testing.T) {
 	var b tailBuffer
-	end := strings.Repeat("x", maxOutput)
+	end := strings.Repeat("x", maxOutputBytes)
 	for _, text := range []string{"start", end} {
 		if _, err := b.Write([]byte(text)); err != nil {
 			t.Fatal(err)

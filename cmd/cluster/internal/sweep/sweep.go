@@ -58,13 +58,13 @@ func (s *Sweep) Plan(ctx context.Context) (*Plan, error) {
 	if baseline.failed() {
 		return nil, &BaselineError{baseline}
 	}
-	trials, err := requests.trials()
+	trials, err := requests.planRuns()
 	if err != nil {
 		return nil, err
 	}
 	return &Plan{
-		Requests: requests.selected, Estimate: time.Since(began) * time.Duration(len(trials)),
-		Timeout: cmp.Or(s.Timeout, requests.timeLimit(baseline.elapsed)), trials: trials,
+		Requests: requests.targetedRequests, Estimate: time.Since(began) * time.Duration(len(trials)),
+		Timeout: cmp.Or(s.Timeout, requests.timeLimit(baseline.elapsed)), runs: trials,
 	}, nil
 }
 
@@ -72,8 +72,8 @@ func (s *Sweep) Plan(ctx context.Context) (*Plan, error) {
 // reproducible. If Run returns an error, the report holds the results so far.
 func (s *Sweep) Run(ctx context.Context, plan *Plan, progress func(*Report)) (*Report, error) {
 	report := &Report{Planned: plan.Runs(), Runs: []*Run{}}
-	for _, t := range plan.trials {
-		run, err := s.try(ctx, t, plan.Timeout)
+	for _, t := range plan.runs {
+		run, err := s.runWithFault(ctx, t, plan.Timeout)
 		if err != nil {
 			return report, err
 		}
@@ -82,17 +82,17 @@ func (s *Sweep) Run(ctx context.Context, plan *Plan, progress func(*Report)) (*R
 		if run.Result != Failed {
 			continue
 		}
-		again, err := s.try(ctx, t, plan.Timeout)
+		rerun, err := s.runWithFault(ctx, t, plan.Timeout)
 		if err != nil {
 			return report, err
 		}
-		run.Repeated = new(again.Result == Failed)
+		run.Repeated = new(rerun.Result == Failed)
 	}
 	return report, nil
 }
 
 // runWithFault executes one planned run and classifies its result.
-func (s *Sweep) try(ctx context.Context, t trial, timeout time.Duration) (*Run, error) {
+func (s *Sweep) runWithFault(ctx context.Context, t plannedRun, timeout time.Duration) (*Run, error) {
 	faults := fault.NewInjector([]*fault.Rule{t.rule}, 0)
 	outcome, err := s.runOnce(ctx, faults, func(traffic.Event) {}, timeout)
 	if err != nil {
@@ -102,7 +102,7 @@ func (s *Sweep) try(ctx context.Context, t trial, timeout time.Duration) (*Run, 
 	for _, f := range faults.Report().Recent {
 		// If the command sends fewer requests than in the baseline, the fault can hit the final closeSession
 		// instead of the intended request. Such a run counts as missed rather than passed.
-		hit := target{f.Op, f.Path}
+		hit := faultTarget{f.Op, f.Path}
 		if outcome.failed() {
 			result, request = Failed, hit
 		} else if !hit.isSkipped(t.rule) {

@@ -11,14 +11,14 @@ import (
 
 type line = traffic.Line
 
-func sizeText(n int) string { return render.Size(n).Text(true) }
+func formatSize(n int) string { return render.Size(n).Text(true) }
 
 // textView formats proxy events as text: one preformatted line each on a terminal, and separate columns
 // otherwise.
-func lines(events iter.Seq[traffic.Event], terminal bool) render.View {
+func textView(events iter.Seq[traffic.Event], terminal bool) render.View {
 	view := render.Stream[line]{Columns: pipedColumns, Events: func(yield func(line, error) bool) {
 		for e := range events {
-			for _, l := range traffic.Lines(e, sizeText) {
+			for _, l := range traffic.Lines(e, formatSize) {
 				if !yield(l, nil) {
 					return
 				}

@@ -11,8 +11,8 @@ import (
 	"github.com/zooctl/zooctl/internal/proxy/traffic"
 )
 
-// head holds the fields common to all JSON records.
-type head struct {
+// recordHeader holds the fields common to all JSON records.
+type recordHeader struct {
 	Type       string    `json:"type"`
 	Time       time.Time `json:"time"`
 	Connection int64     `json:"connection,omitempty"`
@@ -20,7 +20,7 @@ type head struct {
 }
 
 // operationRecord describes a request's operation, or one operation inside a multi.
-type stepRecord struct {
+type operationRecord struct {
 	Op      string `json:"op"`
 	Path    string `json:"path,omitempty"`
 	Result  string `json:"result"`
@@ -34,23 +34,23 @@ type stepRecord struct {
 }
 
 type requestRecord struct {
-	head
-	stepRecord
+	recordHeader
+	operationRecord
 
-	ServerResult string       `json:"server_result,omitempty"` // set if the proxy dropped the server's reply
-	Latency      float64      `json:"latency_ms"`
-	Xid          int32        `json:"xid"`
-	Zxid         int64        `json:"zxid,omitempty"`
-	Sent         int          `json:"sent_bytes"`
-	Received     int          `json:"received_bytes"`
-	Fault        string       `json:"fault,omitempty"`
-	Refused      bool         `json:"refused,omitempty"`
-	Parts        []stepRecord `json:"parts,omitempty"`
-	OmittedParts int          `json:"omitted_parts,omitempty"`
+	ServerResult string            `json:"server_result,omitempty"` // set if the proxy dropped the server's reply
+	Latency      float64           `json:"latency_ms"`
+	Xid          int32             `json:"xid"`
+	Zxid         int64             `json:"zxid,omitempty"`
+	Sent         int               `json:"sent_bytes"`
+	Received     int               `json:"received_bytes"`
+	Fault        string            `json:"fault,omitempty"`
+	Refused      bool              `json:"refused,omitempty"`
+	Parts        []operationRecord `json:"parts,omitempty"`
+	OmittedParts int               `json:"omitted_parts,omitempty"`
 }
 
 type eventRecord struct {
-	head
+	recordHeader
 
 	Event string `json:"event"`
 	Path  string `json:"path"`
@@ -58,7 +58,7 @@ type eventRecord struct {
 }
 
 type sessionRecord struct {
-	head
+	recordHeader
 
 	State   traffic.State `json:"state"`
 	Client  string        `json:"client"`
@@ -67,8 +67,8 @@ type sessionRecord struct {
 	Reason  string        `json:"reason,omitempty"`
 }
 
-type wordRecord struct {
-	head
+type fourLetterWordRecord struct {
+	recordHeader
 
 	Word    string `json:"word"`
 	Refused bool   `json:"refused,omitempty"`
@@ -76,12 +76,12 @@ type wordRecord struct {
 
 // gapRecord reports how many events were dropped because the output was read too slowly.
 type gapRecord struct {
-	head
+	recordHeader
 
 	Events int64 `json:"events"`
 }
 
-func records(events iter.Seq[traffic.Event]) render.View {
+func recordView(events iter.Seq[traffic.Event]) render.View {
 	return render.Stream[any]{Events: func(yield func(any, error) bool) {
 		for e := range events {
 			if !yield(recordOf(e), nil) {
@@ -94,7 +94,7 @@ func records(events iter.Seq[traffic.Event]) render.View {
 // JSON encodes events as 'proxy -o json' prints them.
 func JSON(events []traffic.Event) ([]json.RawMessage, error) {
 	var out bytes.Buffer
-	err := render.Printer{Out: &out, Format: "json"}.Print(records(slices.Values(events)))
+	err := render.Printer{Out: &out, Format: "json"}.Print(recordView(slices.Values(events)))
 	objects := make([]json.RawMessage, 0, len(events))
 	for object := range bytes.Lines(out.Bytes()) {
 		objects = append(objects, object)
@@ -104,22 +104,22 @@ func JSON(events []traffic.Event) ([]json.RawMessage, error) {
 
 func recordOf(event traffic.Event) any {
 	o := event.Source()
-	headOf := func(kind string) head {
-		return head{kind, o.Time.UTC().Truncate(time.Microsecond), o.Connection, o.Session}
+	headOf := func(kind string) recordHeader {
+		return recordHeader{kind, o.Time.UTC().Truncate(time.Microsecond), o.Connection, o.Session}
 	}
 	switch e := event.(type) {
 	case *traffic.Request:
 		r := requestRecord{
-			head: headOf("request"), stepRecord: stepRecordOf(e, &e.Step), Latency: float64(e.Latency.Microseconds()) / 1000,
+			recordHeader: headOf("request"), operationRecord: newOperationRecord(e, &e.Step), Latency: float64(e.Latency.Microseconds()) / 1000,
 			Xid: e.Xid, Zxid: max(e.Zxid, 0), Sent: e.Sent, Received: e.Received, Fault: e.Fault, Refused: e.Refused,
 		}
 		if e.Lost && e.Answered {
 			r.ServerResult = traffic.CodeName(e.Code)
 		}
 		parts, omitted := e.ShownParts()
-		r.Parts, r.OmittedParts = make([]stepRecord, len(parts)), omitted
+		r.Parts, r.OmittedParts = make([]operationRecord, len(parts)), omitted
 		for i := range parts {
-			r.Parts[i] = stepRecordOf(e, &parts[i])
+			r.Parts[i] = newOperationRecord(e, &parts[i])
 		}
 		return r
 	case *traffic.Notification:
@@ -127,15 +127,15 @@ func recordOf(event traffic.Event) any {
 	case *traffic.SessionChange:
 		return sessionRecord{headOf("session"), e.State, e.Client, e.Server, e.Timeout.Milliseconds(), e.Reason}
 	case *traffic.Word:
-		return wordRecord{headOf("word"), e.Word, e.Refused}
+		return fourLetterWordRecord{headOf("word"), e.Word, e.Refused}
 	case *traffic.Gap:
 		return gapRecord{headOf("gap"), e.Events}
 	}
 	return nil
 }
 
-func stepRecordOf(r *traffic.Request, s *traffic.Step) stepRecord {
-	record := stepRecord{
+func newOperationRecord(r *traffic.Request, s *traffic.Step) operationRecord {
+	record := operationRecord{
 		Op: traffic.OpName(s.Op), Path: s.Path, Result: r.Result(s), Watch: s.Watch, Mode: s.Mode, Version: s.Version,
 		Created: s.Created, Count: s.Count, Size: s.ValueSize,
 	}

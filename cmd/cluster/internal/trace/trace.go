@@ -27,7 +27,7 @@ type Trace struct {
 	printer render.Printer
 	onDrop  func()
 
-	queue       chan queued
+	queue       chan queuedEvent
 	queuedBytes atomic.Int64 // bytes in the queue
 	dropped     atomic.Int64 // events dropped since the last queued event
 	pending     atomic.Int64 // events that have been neither printed nor reported in a gap record
@@ -35,15 +35,15 @@ type Trace struct {
 	err         error // set before done is closed
 }
 
-type queued struct {
+type queuedEvent struct {
 	event traffic.Event
 	size  int64
 }
 
 // Start starts a trace that prints to p. onFirstDrop is called when the first event is dropped, and must not
 // block.
-func Start(p render.Printer, slow func()) *Trace {
-	t := &Trace{printer: p, onDrop: sync.OnceFunc(slow), queue: make(chan queued, maxQueuedBytes/traffic.EventBytes), done: make(chan struct{})}
+func Start(p render.Printer, onFirstDrop func()) *Trace {
+	t := &Trace{printer: p, onDrop: sync.OnceFunc(onFirstDrop), queue: make(chan queuedEvent, maxQueuedBytes/traffic.EventBytes), done: make(chan struct{})}
 	go func() { // exits when the queue is closed or a write fails
 		defer close(t.done)
 		t.err = t.print()
@@ -53,7 +53,7 @@ func Start(p render.Printer, slow func()) *Trace {
 
 // Add queues an event. It is safe for concurrent use until Close.
 func (t *Trace) Add(e traffic.Event) {
-	if t.hides(e) {
+	if t.shouldOmit(e) {
 		return
 	}
 	select {
@@ -64,15 +64,15 @@ func (t *Trace) Add(e traffic.Event) {
 	t.pending.Add(1)
 	// After a drop, keep dropping until the queue is half empty. Without this hysteresis, gaps and events
 	// would alternate.
-	room, size := int64(maxQueuedBytes), traffic.SizeOf(e)
+	byteLimit, size := int64(maxQueuedBytes), traffic.SizeOf(e)
 	if t.dropped.Load() > 0 {
-		room /= 2
+		byteLimit /= 2
 	}
-	if waiting := t.queuedBytes.Load(); waiting > 0 && waiting+size > room {
+	if waiting := t.queuedBytes.Load(); waiting > 0 && waiting+size > byteLimit {
 		t.drop(1)
 		return
 	}
-	if n := t.dropped.Swap(0); n > 0 && !t.enqueue(gapOf(n), traffic.EventBytes) {
+	if n := t.dropped.Swap(0); n > 0 && !t.enqueue(newGap(n), traffic.EventBytes) {
 		t.drop(n)
 	}
 	if !t.enqueue(e, size) {
@@ -80,16 +80,16 @@ func (t *Trace) Add(e traffic.Event) {
 	}
 }
 
-// hides reports whether e is omitted from the trace. The text format omits pings unless a fault was applied
+// shouldOmit reports whether e is omitted from the trace. The text format omits pings unless a fault was applied
 // to them.
-func (t *Trace) hides(e traffic.Event) bool {
+func (t *Trace) shouldOmit(e traffic.Event) bool {
 	r, ok := e.(*traffic.Request)
 	return ok && r.Op == wire.OpPing && r.Fault == "" && t.printer.Format == "text"
 }
 
 func (t *Trace) enqueue(e traffic.Event, size int64) bool {
 	select {
-	case t.queue <- queued{e, size}:
+	case t.queue <- queuedEvent{e, size}:
 		t.queuedBytes.Add(size)
 		return true
 	default:
@@ -102,7 +102,7 @@ func (t *Trace) drop(events int64) {
 	t.onDrop()
 }
 
-func gapOf(events int64) *traffic.Gap {
+func newGap(events int64) *traffic.Gap {
 	return &traffic.Gap{Origin: traffic.Origin{Time: time.Now()}, Events: events}
 }
 
@@ -143,20 +143,20 @@ func (t *Trace) print() error {
 				return
 			}
 		}
-		if n := t.dropped.Load(); n == 0 || yield(gapOf(n)) {
+		if n := t.dropped.Load(); n == 0 || yield(newGap(n)) {
 			batched += n
 			flush()
 		}
 	}
-	if err := p.Print(view(p, events)); err != nil {
+	if err := p.Print(viewForFormat(p, events)); err != nil {
 		return err
 	}
 	return failed
 }
 
-func view(p render.Printer, events iter.Seq[traffic.Event]) render.View {
+func viewForFormat(p render.Printer, events iter.Seq[traffic.Event]) render.View {
 	if p.Format == "json" || p.Format == "yaml" {
-		return records(events)
+		return recordView(events)
 	}
-	return lines(events, p.Terminal)
+	return textView(events, p.Terminal)
 }

@@ -77,7 +77,7 @@ func TestTextOfClientsStaysText(t *testing.T) {
 func TestHugeMultiSaysHowManyPartsAreLeftOut(t *testing.T) {
 	const maxParts = 60_000
 	multi := &traffic.Request{Step: traffic.Step{Op: wire.OpMulti}, Parts: make([]traffic.Step, maxParts+7)}
-	if all := traffic.Lines(multi, sizeText); len(all) != 1+maxParts || !strings.Contains(all[0].String(), "the last 7 of 60007 parts are left out") {
+	if all := traffic.Lines(multi, formatSize); len(all) != 1+maxParts || !strings.Contains(all[0].String(), "the last 7 of 60007 parts are left out") {
 		t.Errorf("%d lines, of which the first is %q", len(all), all[0].String())
 	}
 	if r, _ := recordOf(multi).(requestRecord); len(r.Parts) != maxParts || r.OmittedParts != 7 {

@@ -55,7 +55,7 @@ func (k Candidate) Run(ctx context.Context, c Client, r *Request, cmd runner.Com
 		if res.Lost {
 			c.Notice(fmt.Sprintf("leadership lost: %v; rejoining the election", res.LostErr))
 		}
-		if !await.Pause(ctx, time.Until(began.Add(minRestartInterval))) {
+		if !await.Sleep(ctx, time.Until(began.Add(minRestartInterval))) {
 			return Result{}, context.Cause(ctx)
 		}
 	}

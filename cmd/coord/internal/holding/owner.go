@@ -16,7 +16,7 @@ import (
 const LockFilePrefix = "zooctl-hold-"
 
 // maxLockFileSize is the size in bytes above which a file is assumed not to be a lock file.
-const maxLockFile = 1 << 20
+const maxLockFileSize = 1 << 20
 
 // Owner identifies a lock and the script for which 'lock hold' holds it. It is used to warn a script that is
 // waiting for its own lock. The owner is recorded in the local lock file, because with --id the lock's znode
@@ -26,7 +26,7 @@ type Owner struct {
 	Servers, Path string
 }
 
-func (o Owner) line() []byte {
+func (o Owner) lockFileLine() []byte {
 	return fmt.Appendf(nil, "\nowner %d %q %q\n", o.PID, o.Servers, o.Path)
 }
 
@@ -37,22 +37,22 @@ func (o Owner) Record(file string) error {
 	if err != nil {
 		return err
 	}
-	_, err = f.Write(o.line())
+	_, err = f.Write(o.lockFileLine())
 	return errors.Join(err, f.Close())
 }
 
-// Holds reports whether a lock file in dir shows that the script holds the lock already.
-func (o Owner) Holds(dir string) bool {
+// HoldsLock reports whether a lock file in dir shows that the script holds the lock already.
+func (o Owner) HoldsLock(dir string) bool {
 	entries, _ := os.ReadDir(dir) // the result is only used for a warning
 	return slices.ContainsFunc(entries, func(entry os.DirEntry) bool {
 		if !strings.HasPrefix(entry.Name(), LockFilePrefix) {
 			return false
 		}
-		if info, err := entry.Info(); err != nil || !info.Mode().IsRegular() || info.Size() > maxLockFile {
+		if info, err := entry.Info(); err != nil || !info.Mode().IsRegular() || info.Size() > maxLockFileSize {
 			return false
 		}
 		file := filepath.Join(dir, entry.Name())
 		data, err := os.ReadFile(file)
-		return err == nil && bytes.Contains(data, o.line()) && hold.Check(file) == nil
+		return err == nil && bytes.Contains(data, o.lockFileLine()) && hold.Check(file) == nil
 	})
 }

@@ -17,7 +17,7 @@ import (
 const (
 	positionDelay    = 300 * time.Millisecond // delay before the first update, so that short waits print nothing
 	positionInterval = 2 * time.Second
-	maxLine          = 79 // a longer line could wrap, and then could not be updated in place
+	maxLineWidth     = 79 // a longer line could wrap, and then could not be updated in place
 )
 
 // showPosition shows this session's queue position until hide is called. On a terminal it updates one line in
@@ -46,7 +46,7 @@ func (r *Request) showPosition(c Client, conn *ops.Conn) (hide func()) {
 			case position == "" || (position == shown && !onTerminal):
 			case onTerminal:
 				line := []rune(fmt.Sprintf("%s, there for %v", position, time.Since(since).Round(time.Second)))
-				fmt.Fprint(c.Terminal, "\r\x1b[K"+render.Escape(string(line[:min(len(line), maxLine)])))
+				fmt.Fprint(c.Terminal, "\r\x1b[K"+render.Escape(string(line[:min(len(line), maxLineWidth)])))
 				shown = position
 			default:
 				c.Notice(position)
@@ -64,7 +64,7 @@ func (r *Request) showPosition(c Client, conn *ops.Conn) (hide func()) {
 // which the lock request reports.
 func (r *Request) position(ctx context.Context, conn *ops.Conn) (position string, since time.Time) {
 	for _, path := range r.Paths {
-		queue, err := r.Resource.queue(ctx, conn, path)
+		queue, err := r.Resource.listQueue(ctx, conn, path)
 		if err != nil {
 			break
 		}

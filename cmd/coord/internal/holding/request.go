@@ -62,9 +62,9 @@ func (r *Request) Run(ctx context.Context, c Client, cmd runner.Command) (Result
 	}
 	wasHeld, err := r.whileHeld(ctx, c, func() { ready("waiting for") }, func(conn *ops.Conn, held *recipes.Held) (err error) {
 		ready("holding")
-		running, stop := r.Resource.runContext(ctx, conn, held)
+		runCtx, stop := r.Resource.runContext(ctx, conn, held)
 		defer stop()
-		out, err = held.Run(running, cmd)
+		out, err = held.Run(runCtx, cmd)
 		switch {
 		case out.Lost:
 			ready("lost")
@@ -78,7 +78,7 @@ func (r *Request) Run(ctx context.Context, c Client, cmd runner.Command) (Result
 }
 
 // Hold acquires the resource and calls keep, which is responsible for releasing it.
-func (r *Request) Keep(ctx context.Context, c Client, keep func(*recipes.Held) error) (Result, error) {
+func (r *Request) Hold(ctx context.Context, c Client, keep func(*recipes.Held) error) (Result, error) {
 	wasHeld, err := r.whileHeld(ctx, c, func() {}, func(_ *ops.Conn, held *recipes.Held) error {
 		if err := held.Settle(ctx); err != nil {
 			return err
@@ -99,27 +99,27 @@ func (r *Request) whileHeld(ctx context.Context, c Client, onWait func(), work f
 	c.OnEvent(runner.EventWaiting, r.Paths[0])
 	timeout := errtext.New(recipes.ErrWaitTimeout, "%s did not become free in time", r.Resource.Name)
 	sessions := 0
-	err = c.Sessions.RunFor(ctx, r.Wait, timeout, func(waiting context.Context, conn *ops.Conn) error {
+	err = c.Sessions.RunFor(ctx, r.Wait, timeout, func(waitCtx context.Context, conn *ops.Conn) error {
 		if sessions++; r.Try && sessions > maxTrySessions {
-			return errtext.New(session.ErrCutAtWrite, "the session was lost %d times while requesting %s", maxTrySessions, r.Resource.Name)
+			return errtext.New(session.ErrWriteKeepsDisconnecting, "the session was lost %d times while requesting %s", maxTrySessions, r.Resource.Name)
 		}
 		if why := session.TimeoutWarning(c.AskedTimeout, conn.SessionTimeout()); why != "" && sessions == 1 {
 			c.Notice(why)
 		}
 		onWait()
 		hide := r.showPosition(c, conn)
-		held, err := r.Resource.acquire(waiting, conn, r.Paths, opts)
+		held, err := r.Resource.acquire(waitCtx, conn, r.Paths, opts)
 		hide()
-		if err != nil && waiting.Err() != nil {
-			return context.Cause(waiting)
+		if err != nil && waitCtx.Err() != nil {
+			return context.Cause(waitCtx)
 		}
 		if err != nil {
 			return err
 		}
 		err = work(conn, held)
 		if wasHeld = !errors.Is(err, runner.ErrNoLease); !wasHeld {
-			if waiting.Err() != nil {
-				return context.Cause(waiting)
+			if waitCtx.Err() != nil {
+				return context.Cause(waitCtx)
 			}
 			return fmt.Errorf("%w: %w", ops.ErrSessionExpired, err)
 		}

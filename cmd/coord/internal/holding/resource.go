@@ -17,7 +17,7 @@ type Resource struct {
 
 	acquire func(ctx context.Context, conn *ops.Conn, paths []string, opts recipes.LockOptions) (*recipes.Held, error)
 	// listQueue returns the clients at path in queue order, starting with a holder.
-	queue func(ctx context.Context, conn *ops.Conn, path string) ([]recipes.Queued, error)
+	listQueue func(ctx context.Context, conn *ops.Conn, path string) ([]recipes.Queued, error)
 	// runContext returns the context for the command that runs while the resource is held, and a function
 	// that cancels it.
 	runContext func(ctx context.Context, conn *ops.Conn, held *recipes.Held) (context.Context, func())
@@ -25,7 +25,7 @@ type Resource struct {
 
 // Lock returns the resource that consists of the locks at all of a request's paths.
 func Lock() Resource {
-	return Resource{Name: "the lock", acquire: recipes.AcquireAll, queue: recipes.Contenders, runContext: sameContext}
+	return Resource{Name: "the lock", acquire: recipes.AcquireAll, listQueue: recipes.Contenders, runContext: sameContext}
 }
 
 // Permit returns the resource for one permit of a semaphore with the given size.
@@ -34,7 +34,7 @@ func Permit(permits int) Resource {
 	acquire := func(ctx context.Context, conn *ops.Conn, paths []string, opts recipes.LockOptions) (*recipes.Held, error) {
 		return request.Acquire(ctx, conn, paths[0], opts)
 	}
-	return Resource{Name: "a permit", acquire: acquire, queue: permitQueue, runContext: sameContext}
+	return Resource{Name: "a permit", acquire: acquire, listQueue: permitQueue, runContext: sameContext}
 }
 
 // Leadership returns the resource for an election. The leader's command is cancelled when the leader is asked
@@ -43,7 +43,7 @@ func Leadership() Resource {
 	term := func(ctx context.Context, conn *ops.Conn, held *recipes.Held) (context.Context, func()) {
 		return election.Term(ctx, conn, held.Node())
 	}
-	return Resource{Name: "leadership", acquire: acquireLeadership, queue: recipes.Contenders, runContext: term}
+	return Resource{Name: "leadership", acquire: acquireLeadership, listQueue: recipes.Contenders, runContext: term}
 }
 
 func sameContext(ctx context.Context, _ *ops.Conn, _ *recipes.Held) (context.Context, func()) {

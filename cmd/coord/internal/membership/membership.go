@@ -15,8 +15,8 @@ import (
 	"github.com/zooctl/zooctl/recipes/runner"
 )
 
-// rejoinPause is the delay before a failed attempt to rejoin is retried.
-const rejoinPause = time.Second
+// rejoinDelay is the delay before a failed attempt to rejoin is retried.
+const rejoinDelay = time.Second
 
 // Membership is a member of the group at Path. Member.OnMessage and Member.Joined must be set.
 type Membership struct {
@@ -27,12 +27,12 @@ type Membership struct {
 }
 
 // Maintain keeps the member in the group until ctx is cancelled or joining fails.
-func (m Membership) Stay(ctx context.Context) error {
+func (m Membership) Maintain(ctx context.Context) error {
 	defer m.Sessions.Close()
-	return m.stay(ctx)
+	return m.joinOnEachSession(ctx)
 }
 
-func (m Membership) stay(ctx context.Context) error {
+func (m Membership) joinOnEachSession(ctx context.Context) error {
 	return m.Sessions.Run(ctx, func(conn *ops.Conn) error {
 		m.OnSession(conn)
 		return m.Member.Stay(ctx, conn, m.Path)
@@ -48,29 +48,29 @@ func (m Membership) Run(ctx context.Context, cmd runner.Command) (runner.Outcome
 	if err := cmd.Check(); err != nil {
 		return runner.Outcome{}, err
 	}
-	staying, leave := context.WithCancel(ctx)
+	memberCtx, leave := context.WithCancel(ctx)
 	defer leave()
-	running, end := context.WithCancelCause(ctx)
-	defer end(nil)
-	first, failed := make(chan *ops.Conn, 1), make(chan error, 1)
+	runCtx, cancelRun := context.WithCancelCause(ctx)
+	defer cancelRun(nil)
+	firstSession, failed := make(chan *ops.Conn, 1), make(chan error, 1)
 	go func() { // exits when the member leaves; Run waits for its result below
-		err := m.stayWhileRunning(staying, func(conn *ops.Conn) {
+		err := m.maintainWhileRunning(memberCtx, func(conn *ops.Conn) {
 			select {
-			case first <- conn:
+			case firstSession <- conn:
 			default: // a session was already sent, and Run needs only the first
 			}
 		})
-		end(errNotJoined)
+		cancelRun(errNotJoined)
 		failed <- err
 	}()
 	select {
 	case err := <-failed:
 		return runner.Outcome{}, err
-	case conn := <-first:
-		out, err := runner.Run(running, cmd, group.Presence{Session: conn})
+	case conn := <-firstSession:
+		out, err := runner.Run(runCtx, cmd, group.Presence{Session: conn})
 		leave()
-		if why := <-failed; errors.Is(err, errNotJoined) {
-			return runner.Outcome{}, why
+		if joinErr := <-failed; errors.Is(err, errNotJoined) {
+			return runner.Outcome{}, joinErr
 		}
 		return out, err
 	}
@@ -78,7 +78,7 @@ func (m Membership) Run(ctx context.Context, cmd runner.Command) (runner.Outcome
 
 // maintainWhileRunning is like Maintain, but calls start when the command may start. After the first
 // successful join it retries all errors, because the command keeps running.
-func (m Membership) stayWhileRunning(ctx context.Context, start func(*ops.Conn)) error {
+func (m Membership) maintainWhileRunning(ctx context.Context, start func(*ops.Conn)) error {
 	defer m.Sessions.Close()
 	onSession, onJoined := m.OnSession, m.Member.Joined
 	hasJoined, lastError := false, ""
@@ -97,7 +97,7 @@ func (m Membership) stayWhileRunning(ctx context.Context, start func(*ops.Conn))
 		start(conn)
 	}
 	for {
-		err := m.stay(ctx)
+		err := m.joinOnEachSession(ctx)
 		if !hasJoined || ctx.Err() != nil {
 			return err
 		}
@@ -105,14 +105,14 @@ func (m Membership) stayWhileRunning(ctx context.Context, start func(*ops.Conn))
 			lastError = err.Error()
 			m.Member.OnMessage(fmt.Sprintf("%s is not in the group, and keeps trying to join: %v", m.Member.ID, err))
 		}
-		await.Pause(ctx, rejoinPause)
+		await.Sleep(ctx, rejoinDelay)
 	}
 }
 
 // HealthCheck returns a check for [group.Member] that runs a shell command, discards its output, and times
 // out after limit.
 func HealthCheck(line string, env []string, noGuard bool, limit time.Duration) func(context.Context) error {
-	cmd := runner.Command{Argv: shellquote.SystemLine(line), Env: env, NoGuard: noGuard, Grace: time.Second}
+	cmd := runner.Command{Argv: shellquote.ShellCommand(line), Env: env, NoGuard: noGuard, Grace: time.Second}
 	return func(ctx context.Context) error {
 		ctx, cancel := context.WithTimeoutCause(ctx, limit, fmt.Errorf("%q took longer than %v", line, limit))
 		defer cancel()

@@ -35,14 +35,14 @@ type Reader struct {
 	KeepSlash bool   // a trailing slash is significant, as for a sequential znode
 }
 
-var otherEnsemble = lazyregexp.New(`^(:|[^/@][^/]*:(?:\d{3,5})?)(/.*)$`)
+var ensemblePathPattern = lazyregexp.New(`^(:|[^/@][^/]*:(?:\d{3,5})?)(/.*)$`)
 
 // CutEnsemble splits CONTEXT:/PATH, HOST:PORT/PATH or :/PATH before the path.
 func CutEnsemble(arg string) (prefix, path string, found bool) {
 	if !strings.Contains(arg, ":") { // usually avoids compiling the regexp
 		return "", arg, false
 	}
-	if m := otherEnsemble().FindStringSubmatch(arg); m != nil {
+	if m := ensemblePathPattern().FindStringSubmatch(arg); m != nil {
 		return m[1], m[2], true
 	}
 	return "", arg, false
@@ -73,7 +73,7 @@ func Absolute(dir, arg string) string {
 func (r Reader) Znode(arg string) (string, target.Ensemble, error) {
 	prefix, path, _ := CutEnsemble(arg)
 	name, named := strings.CutSuffix(prefix, ":")
-	if _, _, onDisk := r.Disk(arg); onDisk || !named {
+	if _, _, onDisk := r.SplitDiskLocation(arg); onDisk || !named {
 		return r.trimTrailingSlash(arg), target.Ensemble{}, r.checkRelative(arg)
 	}
 	err := config.ErrNoContext
@@ -94,14 +94,14 @@ func (r Reader) Znode(arg string) (string, target.Ensemble, error) {
 // checkRelative rejects a relative path that was clearly meant as a data directory, a local file or a
 // context.
 func (r Reader) checkRelative(arg string) error {
-	dirs, _, onDisk := r.Disk(arg)
+	dirs, _, onDisk := r.SplitDiskLocation(arg)
 	dir, _, _ := strings.Cut(dirs, ",")
 	name, endsWithColon := strings.CutSuffix(arg, ":")
 	file, hasAt := strings.CutPrefix(arg, "@")
 	switch {
-	case onDisk && !r.OnlyReads && (isSpelledAsFile(arg[len(diskPrefix):]) || (arg != diskPrefix && exists(dir))):
+	case onDisk && !r.OnlyReads && (looksLikeFilePath(arg[len(diskPrefix):]) || (arg != diskPrefix && exists(dir))):
 		return rejectArgument(arg, "this command cannot work on a data directory", "") // a read fails with DiskHint instead
-	case hasAt && isSpelledAsFile(file) && exists(userdir.Expand(r.Getenv, file)):
+	case hasAt && looksLikeFilePath(file) && exists(userdir.Expand(r.Getenv, file)):
 		return rejectArgument(arg, "expected a znode, got a local file", "")
 	case endsWithColon && name != "" && !strings.Contains(name, "/") && r.isContext(name):
 		return rejectArgument(arg, "a context must be followed by an absolute path", "type "+name+":/; ")
@@ -109,8 +109,8 @@ func (r Reader) checkRelative(arg string) error {
 	return nil
 }
 
-// isSpelledAsFile reports whether name begins with /, ./, ../ or ~/, or on Windows with a drive.
-func isSpelledAsFile(name string) bool {
+// looksLikeFilePath reports whether name begins with /, ./, ../ or ~/, or on Windows with a drive.
+func looksLikeFilePath(name string) bool {
 	if filepath.IsAbs(name) {
 		return true
 	}
@@ -150,7 +150,7 @@ func (r Reader) Source(arg string) string {
 // Location normalizes a location argument. A bare relative name is a znode at the prompt and a local path
 // elsewhere. In a script that has used cd, it is rejected as ambiguous.
 func (r Reader) Location(arg string) (string, error) {
-	if _, _, ok := r.Disk(arg); ok {
+	if _, _, ok := r.SplitDiskLocation(arg); ok {
 		return arg, nil
 	}
 	if prefix, path, found := CutEnsemble(arg); found {

@@ -15,9 +15,9 @@ const readDisk hints.Hint = "this command reads an ensemble: `zooctl demo --seed
 
 const diskPrefix = "disk:"
 
-// Disk splits disk:DIR[:/PATH]. It reports false for any other argument, including one that refers to a
+// SplitDiskLocation splits disk:DIR[:/PATH]. It reports false for any other argument, including one that refers to a
 // context or host named "disk" or to an existing local file.
-func (r Reader) Disk(arg string) (dir, path string, ok bool) {
+func (r Reader) SplitDiskLocation(arg string) (dir, path string, ok bool) {
 	rest, ok := strings.CutPrefix(arg, diskPrefix)
 	if prefix, _, found := CutEnsemble(arg); !ok || (found && !strings.HasSuffix(prefix, ":")) {
 		return "", "", false

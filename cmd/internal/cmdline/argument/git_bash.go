@@ -17,7 +17,7 @@ func (r Reader) CheckGitBash(word string, kind spec.Kind) (warning string, err e
 	if r.Getenv("MSYSTEM") == "" || r.Getenv("MSYS_NO_PATHCONV") != "" || r.Getenv("MSYS2_ARG_CONV_EXCL") == "*" {
 		return "", nil
 	}
-	file, inList := r.belowGitBashRoot(word)
+	file, inList := r.pathUnderGitBashRoot(word)
 	onDrive := len(word) >= 3 && word[1:3] == ":/" && 'A' <= word[0] && word[0] <= 'Z' && !r.isContext(word[:1])
 	var refused bool
 	switch kind {
@@ -29,25 +29,25 @@ func (r Reader) CheckGitBash(word string, kind spec.Kind) (warning string, err e
 		refused = inList || onDrive && !exists(word[:3])
 	case spec.Word:
 		if refused = file != "" && !exists(file); file != "" && !refused {
-			warning = word + ": Git Bash may have rewritten an argument that began with /; to keep it as typed, " + keepPaths
+			warning = word + ": Git Bash may have rewritten an argument that began with /; to keep it as typed, " + disableConversionHint
 		}
 	case spec.File:
 	}
 	if refused {
 		err = &failure.UsageError{
 			Reason: word + ": Git Bash has rewritten an argument that began with /",
-			Hint:   keepPaths + ", or type the path of a znode without its first /",
+			Hint:   disableConversionHint + ", or type the path of a znode without its first /",
 		}
 	}
 	return warning, err
 }
 
-const keepPaths = "set MSYS_NO_PATHCONV=1 (in MSYS2, MSYS2_ARG_CONV_EXCL='*')"
+const disableConversionHint = "set MSYS_NO_PATHCONV=1 (in MSYS2, MSYS2_ARG_CONV_EXCL='*')"
 
-// belowGitBashRoot returns the path under Git Bash's installation directory that word contains, or "". Git
+// pathUnderGitBashRoot returns the path under Git Bash's installation directory that word contains, or "". Git
 // Bash writes such a path with slashes at the start of a word or after "=", and with backslashes in anything
 // that it treats as a path list.
-func (r Reader) belowGitBashRoot(word string) (file string, inList bool) {
+func (r Reader) pathUnderGitBashRoot(word string) (file string, inList bool) {
 	root := r.gitBashRoot() + "/"
 	if root == "/" {
 		return "", false

@@ -2,10 +2,10 @@ package argument
 
 import "strings"
 
-// Relative returns a child name in a form that is safe at the start of a relative path. It prepends "./" if
+// EscapeRelative returns a child name in a form that is safe at the start of a relative path. It prepends "./" if
 // the name could be parsed as a flag, operator, context or file. asLocation also covers the additional syntax
 // of location arguments.
-func Relative(name string, asLocation bool) string {
+func EscapeRelative(name string, asLocation bool) string {
 	prefix, _, elsewhere := CutEnsemble(name + "/")
 	switch {
 	case name == "":

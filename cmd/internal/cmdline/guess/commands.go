@@ -20,11 +20,11 @@ const (
 	openShell    hints.Hint = "`zooctl --servers {servers} shell` opens a shell on these servers"
 )
 
-// OperatorsNeedSpaces is the hint for a word that contains a shell operator.
-const OperatorsNeedSpaces = "put spaces around |, && and ||, after ; and before >"
+// OperatorSpacingHint is the hint for a word that contains a shell operator.
+const OperatorSpacingHint = "put spaces around |, && and ||, after ; and before >"
 
-// maxPages limits the number of help pages in a hint.
-const maxPages = 3
+// maxSuggestedPages limits the number of help pages in a hint.
+const maxSuggestedPages = 3
 
 // Suggestion holds the hint and example that accompany a usage error.
 type Suggestion struct {
@@ -41,15 +41,15 @@ var hostAndPort = lazyregexp.New(`^[\w.-]+:\d+[\w.,:/-]*$`)
 
 // SuggestCommand returns a suggestion for a word that is not a subcommand of parent. It also searches the
 // commands' help pages and the given help topics.
-func Command(parent *cobra.Command, word string, topics ...Page) Suggestion {
+func SuggestCommand(parent *cobra.Command, word string, topics ...Page) Suggestion {
 	if hint := zkcompat.Hint(strings.TrimSpace(fullName(parent)+" "+word), zkcompat.InShell(parent)); hint != "" {
 		return Suggestion{Hint: hint}
 	}
 	switch {
 	case strings.ContainsAny(word, "|>;&"):
-		return Suggestion{Hint: OperatorsNeedSpaces}
+		return Suggestion{Hint: OperatorSpacingHint}
 	case parent.HasParent():
-		s := subcommand(parent, word)
+		s := suggestSubcommand(parent, word)
 		list := listCommands.With(strings.Fields(fullName(parent))) + ": " + SubcommandNames(parent)
 		s.Hint = strings.TrimSpace(s.Hint + " " + list)
 		return s
@@ -58,16 +58,16 @@ func Command(parent *cobra.Command, word string, topics ...Page) Suggestion {
 	case hostAndPort().MatchString(word):
 		return Suggestion{Hint: openShell.With(word)}
 	}
-	return topLevelCommand(parent, word, topics)
+	return suggestTopLevelCommand(parent, word, topics)
 }
 
-func subcommand(group *cobra.Command, word string) Suggestion {
+func suggestSubcommand(group *cobra.Command, word string) Suggestion {
 	if run := ImpliedRun(group); run != nil && strings.Contains(word, "/") {
 		return Suggestion{"to run a program, put -- between the path and the program;", Example(run, "")}
 	}
-	meant := knownAs(children(group), word)
+	meant := filterByKeyword(visibleSubcommands(group), word)
 	if len(meant) == 0 && word != "help" { // "help" needs no suggestion, because the caller's hint already points to the help
-		meant = Misspelled(group, word)
+		meant = SimilarCommands(group, word)
 	}
 	if len(meant) == 0 {
 		return Suggestion{Example: Example(group, "")}
@@ -79,9 +79,9 @@ func subcommand(group *cobra.Command, word string) Suggestion {
 	return s
 }
 
-func topLevelCommand(root *cobra.Command, word string, topics []Page) Suggestion {
-	for _, candidates := range [][]*cobra.Command{children(root), descendants(root)} {
-		if meant := knownAs(candidates, word); len(meant) > 0 {
+func suggestTopLevelCommand(root *cobra.Command, word string, topics []Page) Suggestion {
+	for _, candidates := range [][]*cobra.Command{visibleSubcommands(root), descendants(root)} {
+		if meant := filterByKeyword(candidates, word); len(meant) > 0 {
 			return didYouMean(root, meant)
 		}
 	}
@@ -91,11 +91,11 @@ func topLevelCommand(root *cobra.Command, word string, topics []Page) Suggestion
 	}
 	var s Suggestion
 	if len(matches) == 0 || !matches[0].hasSubjectWord(word) { // a word with its own help page is not a typo: "tls" does not mean "ls"
-		s = didYouMean(root, Misspelled(root, word))
+		s = didYouMean(root, SimilarCommands(root, word))
 	}
 	var pages []string
-	for _, m := range matches[:min(len(matches), maxPages)] {
-		if m.IsSubject() == matches[0].IsSubject() {
+	for _, m := range matches[:min(len(matches), maxSuggestedPages)] {
+		if m.IsStrongMatch() == matches[0].IsStrongMatch() {
 			pages = append(pages, readPage.With(strings.Fields(m.Name))+" ("+m.Title+")")
 		}
 	}
@@ -108,15 +108,15 @@ func topLevelCommand(root *cobra.Command, word string, topics []Page) Suggestion
 // SubcommandNames returns the names of group's subcommands, separated by commas.
 func SubcommandNames(group *cobra.Command) string {
 	var names []string
-	for _, c := range children(group) {
+	for _, c := range visibleSubcommands(group) {
 		names = append(names, c.Name())
 	}
 	return strings.Join(names, ", ")
 }
 
-// Misspelled returns the subcommands of parent that word could be a misspelling or a prefix of.
-func Misspelled(parent *cobra.Command, word string) []*cobra.Command {
-	for _, c := range children(parent) {
+// SimilarCommands returns the subcommands of parent that word could be a misspelling or a prefix of.
+func SimilarCommands(parent *cobra.Command, word string) []*cobra.Command {
+	for _, c := range visibleSubcommands(parent) {
 		for i, name := 1, c.Name(); i < len(name); i++ {
 			if word == name[:i-1]+name[i:i+1]+name[i-1:i]+name[i+1:] {
 				return []*cobra.Command{c}
@@ -132,9 +132,9 @@ func Misspelled(parent *cobra.Command, word string) []*cobra.Command {
 	return near
 }
 
-// Sibling suggests a command in the same group that users often mean when they type cmd with missing or
+// SuggestSibling suggests a command in the same group that users often mean when they type cmd with missing or
 // invalid arguments, such as 'cluster up' for 'cluster start'.
-func Sibling(cmd *cobra.Command) Suggestion {
+func SuggestSibling(cmd *cobra.Command) Suggestion {
 	if !cmd.HasParent() || !cmd.Parent().HasParent() {
 		return Suggestion{}
 	}
@@ -148,11 +148,11 @@ func Sibling(cmd *cobra.Command) Suggestion {
 
 // confusedWith returns the siblings that list cmd in their SuggestFor.
 func confusedWith(cmd *cobra.Command) []*cobra.Command {
-	return slices.DeleteFunc(knownAs(children(cmd.Parent()), cmd.Name()), func(c *cobra.Command) bool { return c == cmd })
+	return slices.DeleteFunc(filterByKeyword(visibleSubcommands(cmd.Parent()), cmd.Name()), func(c *cobra.Command) bool { return c == cmd })
 }
 
-// knownAs filters commands in place, keeping those that declare word as a name, an alias or in SuggestFor.
-func knownAs(commands []*cobra.Command, word string) []*cobra.Command {
+// filterByKeyword filters commands in place, keeping those that declare word as a name, an alias or in SuggestFor.
+func filterByKeyword(commands []*cobra.Command, word string) []*cobra.Command {
 	return slices.DeleteFunc(commands, func(c *cobra.Command) bool { return !slices.Contains(keywords(c), strings.ToLower(word)) })
 }
 

@@ -11,7 +11,7 @@ import (
 	"github.com/zooctl/zooctl/internal/text/lazyregexp"
 )
 
-var flagInText = lazyregexp.New(`(?:^|\s)(--?\w[\w-]*)`)
+var flagPattern = lazyregexp.New(`(?:^|\s)(--?\w[\w-]*)`)
 
 // Example returns the first line of cmd's help examples that runs cmd, or "". It prefers a line that uses the
 // first flag that message mentions.
@@ -25,7 +25,7 @@ func Example(cmd *cobra.Command, message string) string {
 	if len(calls) == 0 {
 		return ""
 	}
-	flags, mentioned := token.FlagsOf(cmd), flagInText().FindStringSubmatch(message)
+	flags, mentioned := token.FlagsOf(cmd), flagPattern().FindStringSubmatch(message)
 	if mentioned == nil || flags(mentioned[1]) == nil {
 		return calls[0]
 	}

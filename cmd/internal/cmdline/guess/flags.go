@@ -67,7 +67,7 @@ func FlagSynonym(cmd *cobra.Command, typed string) (flag string, accepted bool) 
 			// For commands that change data or files, only suggest synonyms of their own flags. A wrong guess
 			// could make the command affect more than intended, as --recurse would for rm.
 			global := token.FlagsOf(cmd.Root())(row.flag) != nil
-			return row.flag, global || !spec.Has(cmd, spec.Gated|spec.ChangesFiles)
+			return row.flag, global || !spec.Has(cmd, spec.UsesMutationPipeline|spec.ChangesFiles)
 		}
 		if slices.Contains(strings.Fields(row.suggested), typed) {
 			return row.flag, false
@@ -94,18 +94,18 @@ func replaceSynonyms(cmd *cobra.Command, words []string) []string {
 
 // SuggestFlagOwner is called for a flag that cmd does not have. It suggests the subcommands or sibling
 // commands that do have it, if any.
-func FlagOwner(cmd *cobra.Command, typed string) Suggestion {
+func SuggestFlagOwner(cmd *cobra.Command, typed string) Suggestion {
 	if !cmd.HasParent() {
 		return Suggestion{}
 	}
-	candidates := [][]*cobra.Command{children(cmd), confusedWith(cmd)}
+	candidates := [][]*cobra.Command{visibleSubcommands(cmd), confusedWith(cmd)}
 	if run := ImpliedRun(cmd); run != nil {
 		candidates = slices.Insert(candidates, 0, []*cobra.Command{run})
 	}
 	if cmd.Parent().HasParent() {
-		candidates = append(candidates, children(cmd.Parent()))
+		candidates = append(candidates, visibleSubcommands(cmd.Parent()))
 	} else if strings.HasPrefix(typed, "--") { // long flags only: top-level commands use the same letters for unrelated things
-		candidates = append(candidates, slices.DeleteFunc(children(cmd.Parent()), func(c *cobra.Command) bool {
+		candidates = append(candidates, slices.DeleteFunc(visibleSubcommands(cmd.Parent()), func(c *cobra.Command) bool {
 			writes := spec.Of(c).Access == spec.AccessWrite
 			return c.GroupID != cmd.GroupID || writes != (spec.Of(cmd).Access == spec.AccessWrite)
 		}))
@@ -113,7 +113,7 @@ func FlagOwner(cmd *cobra.Command, typed string) Suggestion {
 	for _, owners := range candidates {
 		owners = slices.DeleteFunc(owners, func(c *cobra.Command) bool {
 			_, accepted := FlagSynonym(c, typed)
-			return !accepted && token.In(c.Flags())(typed) == nil
+			return !accepted && token.LookupIn(c.Flags())(typed) == nil
 		})
 		if len(owners) > 0 {
 			return Suggestion{"flag " + typed + " belongs to " + quoteNames(cmd.Root(), owners, " and "), Example(owners[0], typed)}

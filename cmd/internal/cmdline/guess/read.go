@@ -20,14 +20,14 @@ import (
 func Read(root *cobra.Command, words []string) token.Line {
 	line := token.Read(root, words)
 	cmd := line.Command
-	if run, at := ImpliedRun(cmd), token.CommandWord(root, words); run != nil && at >= 0 {
+	if run, at := ImpliedRun(cmd), token.CommandWordIndex(root, words); run != nil && at >= 0 {
 		explicit := slices.Insert(slices.Clone(words), at+1, run.Name())
-		if implied := token.Read(root, replaceSynonyms(run, explicit)); runsOnPaths(implied) {
+		if implied := token.Read(root, replaceSynonyms(run, explicit)); hasPathsAndProgram(implied) {
 			return implied
 		}
 	}
 	passesFlagsOn := cmd.DisableFlagParsing || spec.Has(cmd, spec.ShellOnly) // the flags may belong to a wrapped command, as in 'time ls -l'
-	if passesFlagsOn || line.UnknownWord() == "" {
+	if passesFlagsOn || line.FirstUnknownFlag() == "" {
 		return line
 	}
 	return token.Read(root, replaceSynonyms(cmd, words))
@@ -42,13 +42,13 @@ func ImpliedRun(group *cobra.Command) *cobra.Command {
 	return run
 }
 
-// runsOnPaths reports whether line has a program to run, and only absolute paths before it. Any other word is
+// hasPathsAndProgram reports whether line has a program to run, and only absolute paths before it. Any other word is
 // probably a wrong subcommand: 'lock try /l -- CMD' must not wait for the locks /try and /l.
-func runsOnPaths(line token.Line) bool {
+func hasPathsAndProgram(line token.Line) bool {
 	hasPath, hasShellLine := false, false
 	for i, t := range line.Tokens {
 		switch {
-		case t.Kind == token.Dash:
+		case t.Kind == token.DoubleDash:
 			return hasPath
 		case t.Is("command"): // -c, as in flock(1)
 			hasShellLine = true
@@ -69,16 +69,16 @@ func fullName(cmd *cobra.Command) string {
 	return name
 }
 
-// children returns the subcommands that help lists for parent.
-func children(parent *cobra.Command) []*cobra.Command {
+// visibleSubcommands returns the subcommands that help lists for parent.
+func visibleSubcommands(parent *cobra.Command) []*cobra.Command {
 	return slices.DeleteFunc(slices.Clone(parent.Commands()), func(c *cobra.Command) bool { return c.Hidden })
 }
 
 // descendants returns all non-hidden commands below parent, in breadth-first order.
 func descendants(parent *cobra.Command) []*cobra.Command {
-	all := children(parent)
+	all := visibleSubcommands(parent)
 	for i := 0; i < len(all); i++ {
-		all = append(all, children(all[i])...)
+		all = append(all, visibleSubcommands(all[i])...)
 	}
 	return all
 }

@@ -38,8 +38,8 @@ type Match struct {
 	score int
 }
 
-// IsSubject reports whether the page is about the search terms, rather than merely mentioning them.
-func (m Match) IsSubject() bool { return m.score >= titleScore }
+// IsStrongMatch reports whether the page is about the search terms, rather than merely mentioning them.
+func (m Match) IsStrongMatch() bool { return m.score >= titleScore }
 
 // Search returns the pages that contain every word of query, best match first. It ignores case and common
 // English suffixes. Pages that match equally well keep their order.

@@ -10,8 +10,8 @@ import (
 	"github.com/zooctl/zooctl/internal/sys/input"
 )
 
-// AddAt registers --at, which applies to each of cmd's disk: locations.
-func AddAt(cmd *cobra.Command) {
+// AddAtFlag registers --at, which applies to each of cmd's disk: locations.
+func AddAtFlag(cmd *cobra.Command) {
 	cmd.Flags().Var(new(location.At), "at", "read a disk: location as of `ZXID|TIME`, or before-delete")
 }
 

@@ -11,10 +11,10 @@ import (
 	"github.com/zooctl/zooctl/localcluster"
 )
 
-// AddSeed registers --seed and --at on cmd.
-func AddSeed(cmd *cobra.Command) {
+// AddSeedFlags registers --seed and --at on cmd.
+func AddSeedFlags(cmd *cobra.Command) {
 	spec.SourceVar(cmd.Flags(), new(string), "seed", "", "start with the znodes of `LOCATION`")
-	AddAt(cmd)
+	AddAtFlag(cmd)
 }
 
 // HasSeed reports whether --seed was given.
@@ -22,7 +22,7 @@ func HasSeed(cmd *cobra.Command) bool { return cmd.Flags().Changed("seed") }
 
 // OpenSeed calls [seed.Open] on the value of --seed. Without the flag it returns an empty seed.
 func OpenSeed(ctx context.Context, a *cli.App, cmd *cobra.Command, wanted *localcluster.Spec) (*seed.Seed, error) {
-	name, _ := cmd.Flags().GetString("seed") // AddSeed has defined it
+	name, _ := cmd.Flags().GetString("seed") // AddSeedFlags has defined it
 	switch {
 	case !HasSeed(cmd) && cmd.Flags().Changed("at"):
 		return nil, cli.UsageErrorf(cmd, "--at requires --seed disk:DIR")

@@ -17,7 +17,7 @@ const (
 	exitsKey      = "exits"
 	formatsKey    = "formats"
 	emptyKey      = "if-empty"
-	namesakeKey   = "like"
+	unixToolKey   = "like"
 	topicsKey     = "topics"
 	writeFlagsKey = "writes-with" // present for AccessMayWrite
 )
@@ -29,14 +29,14 @@ var traitAnnotations = [...]struct {
 	key, value string
 }{
 	{Program, "program", "yes"},
-	{Gated, "gate", "own"},
-	{AsksItself, "question", "own"},
+	{UsesMutationPipeline, "gate", "own"},
+	{OwnConfirmation, "question", "own"},
 	{NeverProtected, "protected", "refused"},
-	{OnlyHolds, "holds", "only"},
+	{TemporaryWritesOnly, "holds", "only"},
 	{ChangesFiles, "files", "changed"},
 	{rateLimited, "walks", "yes"},
 	{FiniteStream, "stream", "finite"},
-	{Evaluated, "answer", "evaluated"},
+	{OutputForEval, "answer", "evaluated"},
 	{NegativeNumbers, "numbers", "yes"},
 	{ReadsInput, "input", "stdin"},
 	{ShellOnly, "shell", "only"},
@@ -66,7 +66,7 @@ func (c Command) Annotations() map[string]string {
 	}
 	setIfAny(formatsKey, c.Formats...)
 	setIfAny(emptyKey, c.IfEmpty)
-	setIfAny(namesakeKey, c.Namesake)
+	setIfAny(unixToolKey, c.Namesake)
 	setIfAny(topicsKey, c.Topics...)
 	if c.Access == AccessNone {
 		return annotations
@@ -86,7 +86,7 @@ func Of(cmd *cobra.Command) Command {
 		Access:   Access(slices.Index(accessNames[1:], cmd.Annotations[accessKey]) + 1),
 		Formats:  strings.Fields(cmd.Annotations[formatsKey]),
 		IfEmpty:  cmd.Annotations[emptyKey],
-		Namesake: cmd.Annotations[namesakeKey],
+		Namesake: cmd.Annotations[unixToolKey],
 		Topics:   strings.Fields(cmd.Annotations[topicsKey]),
 	}
 	if flags, ok := cmd.Annotations[writeFlagsKey]; ok {

@@ -11,8 +11,8 @@ import (
 )
 
 var (
-	endOfCall  = lazyregexp.New(` (--|\||&&|\|\|) |; `)
-	flagInCall = lazyregexp.New(`(?:^|[ \[|])(--?)(\w[\w-]*)`)
+	commandEndPattern = lazyregexp.New(` (--|\||&&|\|\|) |; `)
+	flagPattern       = lazyregexp.New(`(?:^|[ \[|])(--?)(\w[\w-]*)`)
 )
 
 // CommonFlags returns the local flags that appear in cmd's usage line and examples, in order of appearance. Help
@@ -22,11 +22,11 @@ func CommonFlags(cmd *cobra.Command) (common []*pflag.Flag) {
 	calls := []string{cmd.Use}
 	for line := range strings.Lines(cmd.Example) {
 		if _, rest, ok := strings.Cut(line, " "+name+" "); ok {
-			calls = append(calls, endOfCall().Split(rest, 2)[0])
+			calls = append(calls, commandEndPattern().Split(rest, 2)[0])
 		}
 	}
 	flags := cmd.LocalFlags()
-	for _, m := range flagInCall().FindAllStringSubmatch(strings.Join(calls, " "), -1) {
+	for _, m := range flagPattern().FindAllStringSubmatch(strings.Join(calls, " "), -1) {
 		f := flags.Lookup(m[2])
 		if m[1] == "-" {
 			f = flags.ShorthandLookup(m[2][:1])

@@ -8,9 +8,9 @@ import (
 
 // Keys of the pflag annotations that this package stores on flags.
 const (
-	kindKey    = "zooctl-kind"
-	writtenKey = "zooctl-written"
-	choicesKey = "zooctl-choices"
+	kindKey       = "zooctl-kind"
+	outputFileKey = "zooctl-written"
+	choicesKey    = "zooctl-choices"
 )
 
 // FileVar declares a flag whose value is a [File].
@@ -19,14 +19,14 @@ func FileVar(flags *pflag.FlagSet, p *string, name, value, usage string) {
 	annotate(flags, name, kindKey, string(File))
 }
 
-// WrittenFileVar is like [FileVar] for an output file that cannot be "-" (stdout).
-func WrittenFileVar(flags *pflag.FlagSet, p *string, name, usage string) {
+// OutputFileVar is like [FileVar] for an output file that cannot be "-" (stdout).
+func OutputFileVar(flags *pflag.FlagSet, p *string, name, usage string) {
 	FileVar(flags, p, name, "", usage)
-	annotate(flags, name, writtenKey, "yes")
+	annotate(flags, name, outputFileKey, "yes")
 }
 
-// IsWritten reports whether a flag comes from [WrittenFileVar].
-func IsWritten(flag *pflag.Flag) bool { return flag.Annotations[writtenKey] != nil }
+// IsOutputFile reports whether a flag comes from [OutputFileVar].
+func IsOutputFile(flag *pflag.Flag) bool { return flag.Annotations[outputFileKey] != nil }
 
 // ZnodeVar declares a flag whose value is a [Znode].
 func ZnodeVar(flags *pflag.FlagSet, p *string, name, value, usage string) {
@@ -66,8 +66,8 @@ func ChoicesOf(flag *pflag.Flag) []string {
 	return flag.Annotations[choicesKey]
 }
 
-// Ignored declares a hidden no-op flag, for compatibility with existing scripts and other tools.
-func Ignored(flags *pflag.FlagSet, name, letter string) {
+// IgnoredFlag declares a hidden no-op flag, for compatibility with existing scripts and other tools.
+func IgnoredFlag(flags *pflag.FlagSet, name, letter string) {
 	flags.BoolP(name, letter, false, "")
 	flags.Lookup(name).Hidden = true
 }

@@ -7,7 +7,7 @@ import "github.com/spf13/cobra"
 func RateFlag(cmd *cobra.Command) {
 	Add(cmd, rateLimited)
 	cmd.Flags().Int("rate", 0, "read at most `N` znodes per second")
-	Ignored(cmd.Flags(), "small-values", "")
+	IgnoredFlag(cmd.Flags(), "small-values", "")
 }
 
 // RateOf returns the value of --rate and whether it was given.

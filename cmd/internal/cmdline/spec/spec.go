@@ -44,26 +44,26 @@ type Trait uint
 const (
 	// Program marks a command that accepts "-- CMD [ARG…]" and checks its own argument count.
 	Program Trait = 1 << iota
-	// Gated marks a command that makes all changes through package mutation, which applies the safeguards of
+	// UsesMutationPipeline marks a command that makes all changes through package mutation, which applies the safeguards of
 	// each affected ensemble and asks for confirmation.
-	Gated
-	// AsksItself marks a command with its own confirmation prompt for protected contexts, which shows the
+	UsesMutationPipeline
+	// OwnConfirmation marks a command with its own confirmation prompt for protected contexts, which shows the
 	// pending writes.
-	AsksItself
+	OwnConfirmation
 	// NeverProtected marks a command that may not run on a protected context, even with --yes.
 	NeverProtected
 	// TemporaryWritesOnly marks a command whose changes last only while it runs, such as holding a lock. It
 	// is not recorded in the undo journal, so that 'lock run -- zooctl undo' works.
-	OnlyHolds
+	TemporaryWritesOnly
 	// ChangesFiles marks a command that replaces or deletes local files.
 	ChangesFiles
 	// rateLimited marks a command that was passed to [RateFlag].
 	rateLimited
 	// FiniteStream marks a command whose streamed output is finite and may therefore be paged.
 	FiniteStream
-	// Evaluated marks a command whose output is meant for `eval "$(…)"`. That construct discards the exit
+	// OutputForEval marks a command whose output is meant for `eval "$(…)"`. That construct discards the exit
 	// code, so on failure the command prints "(exit N)".
-	Evaluated
+	OutputForEval
 	// NegativeNumbers marks a command for which words such as -1 are arguments, not flags.
 	NegativeNumbers
 	// ReadsInput marks a command that accepts "-" for stdin.
@@ -131,8 +131,8 @@ func IfEmpty(meaning string) Option {
 	return option(func(c *Command) { c.IfEmpty = meaning })
 }
 
-// Like makes a command accept the flags of a Unix tool, as translated by package unixcompat.
-func Like(tool string) Option {
+// LikeUnixTool makes a command accept the flags of a Unix tool, as translated by package unixcompat.
+func LikeUnixTool(tool string) Option {
 	return option(func(c *Command) { c.Namesake = tool })
 }
 

@@ -16,13 +16,13 @@ type Wait struct {
 	Given bool
 }
 
-// Once reports whether -w 0 was given, which means to check once and exit with code 75 instead of waiting.
-func (w Wait) Once() bool { return w.Given && w.Limit == 0 }
+// IsNonBlocking reports whether -w 0 was given, which means to check once and exit with code 75 instead of waiting.
+func (w Wait) IsNonBlocking() bool { return w.Given && w.Limit == 0 }
 
 // Context returns a context in which recipes fail with reason instead of waiting if -w 0 was given. Otherwise
 // it returns ctx.
 func (w Wait) Context(ctx context.Context, reason error) context.Context {
-	if w.Once() {
+	if w.IsNonBlocking() {
 		return await.NonBlocking(ctx, reason)
 	}
 	return ctx
@@ -37,12 +37,12 @@ func WaitVar(cmd *cobra.Command, limit *time.Duration) {
 }
 
 // optionalWaitKey is the annotation on the -w flag of a command that waits only if -w is given.
-const optionalWait = "optional"
+const optionalWaitKey = "optional"
 
 // OptionalWaitVar is [WaitVar] for a command that waits only with -w.
 func OptionalWaitVar(cmd *cobra.Command, limit *time.Duration) {
 	WaitVar(cmd, limit)
-	cmd.Flags().Lookup("wait").Annotations = map[string][]string{optionalWait: nil}
+	cmd.Flags().Lookup("wait").Annotations = map[string][]string{optionalWaitKey: nil}
 }
 
 // TryVar registers --try on a command that has -w. when completes the help text "exit with 75 if …".
@@ -58,10 +58,10 @@ func UntilEmptyVar(cmd *cobra.Command, untilEmpty *bool, when string) {
 // WaitsForOthers reports whether this invocation of cmd waits for other clients even without -w.
 func WaitsForOthers(cmd *cobra.Command) bool {
 	isOn := func(name string) bool { on, _ := cmd.Flags().GetBool(name); return on }
-	if !Waits(cmd) {
+	if !HasWaitFlag(cmd) {
 		return isOn("until-empty")
 	}
-	_, optional := cmd.Flags().Lookup("wait").Annotations[optionalWait]
+	_, optional := cmd.Flags().Lookup("wait").Annotations[optionalWaitKey]
 	return !optional && !isOn("try")
 }
 
@@ -75,8 +75,8 @@ func WaitOf(cmd *cobra.Command) Wait {
 	return Wait{}
 }
 
-// Waits reports whether cmd has the -w flag that [WaitFlag] registers.
-func Waits(cmd *cobra.Command) bool {
+// HasWaitFlag reports whether cmd has the -w flag that [WaitFlag] registers.
+func HasWaitFlag(cmd *cobra.Command) bool {
 	flag := cmd.Flags().Lookup("wait")
 	if flag == nil {
 		return false

@@ -18,7 +18,7 @@ type Line struct {
 	Tokens  []Token // all words except the command path
 
 	// reorderedWords is Words with the command path moved to the front.
-	namesFirst []string
+	reorderedWords []string
 }
 
 // Read finds the command that words invoke and tokenizes the remaining words using its flags.
@@ -26,7 +26,7 @@ func Read(root *cobra.Command, words []string) Line {
 	// Move the command names to the front. Otherwise cobra mistakes the HOST in "-yz HOST" for a command.
 	names, rest := []string{}, words
 	for parent := root; parent.HasSubCommands(); {
-		at := CommandWord(parent, rest)
+		at := CommandWordIndex(parent, rest)
 		if at < 0 {
 			break
 		}
@@ -36,18 +36,18 @@ func Read(root *cobra.Command, words []string) Line {
 		}
 		parent, names, rest = sub, append(names, rest[at]), slices.Concat(rest[:at], rest[at+1:])
 	}
-	l := Line{Words: words, namesFirst: append(names, rest...)}
-	l.Command, rest, _ = root.Find(l.namesFirst) // cobra reports an unknown command when the line runs
+	l := Line{Words: words, reorderedWords: append(names, rest...)}
+	l.Command, rest, _ = root.Find(l.reorderedWords) // cobra reports an unknown command when the line runs
 	l.Tokens = Split(FlagsOf(l.Command), rest)
 	return l
 }
 
 // FlagsOf returns a lookup function for the flags of cmd, including inherited flags.
-func FlagsOf(cmd *cobra.Command) Flags {
+func FlagsOf(cmd *cobra.Command) FlagLookup {
 	return func(name string) *pflag.Flag {
-		flag := In(cmd.Flags())(name)
+		flag := LookupIn(cmd.Flags())(name)
 		for c := cmd; flag == nil && c != nil; c = c.Parent() {
-			flag = In(c.PersistentFlags())(name)
+			flag = LookupIn(c.PersistentFlags())(name)
 		}
 		return flag
 	}
@@ -56,7 +56,7 @@ func FlagsOf(cmd *cobra.Command) Flags {
 // CommandWordIndex returns the index of the word that should name a subcommand of parent, or -1 if there is
 // none. Flags may precede that word. Like cobra, it assumes that an unknown flag without an attached value
 // consumes the next word.
-func CommandWord(parent *cobra.Command, words []string) int {
+func CommandWordIndex(parent *cobra.Command, words []string) int {
 	for flags, rest := FlagsOf(parent), words; len(rest) > 0; {
 		at := len(words) - len(rest)
 		var tokens []Token
@@ -75,7 +75,7 @@ func CommandWord(parent *cobra.Command, words []string) int {
 // nil, which would make cobra use os.Args.
 func (l Line) ForCobra() []string {
 	if !l.hasNegativeNumbers() {
-		return l.namesFirst
+		return l.reorderedWords
 	}
 	return l.NumbersLast()
 }
@@ -95,12 +95,12 @@ func (l Line) NumbersLast() []string {
 		case t.Kind == Argument:
 			others = append(others, t)
 		case t.LacksValue(): // the flag would consume "--" as its value
-			return append(l.names(), t.Name)
-		case t.Kind != Dash:
+			return append(l.commandPath(), t.Name)
+		case t.Kind != DoubleDash:
 			flags = append(flags, t)
 		}
 	}
-	return append(l.names(), Join(slices.Concat(flags, []Token{{Kind: Dash}}, others, numbers))...)
+	return append(l.commandPath(), Join(slices.Concat(flags, []Token{{Kind: DoubleDash}}, others, numbers))...)
 }
 
 // ForCompletion is like [Line.ForCobra] for an incomplete line. It drops negative numbers, because inserting
@@ -109,9 +109,9 @@ func (l Line) NumbersLast() []string {
 func (l Line) ForCompletion() []string {
 	last := len(l.Tokens) - 1
 	if endsWithValue := last >= 0 && l.Tokens[last].HasValue; !endsWithValue && !l.hasNegativeNumbers() {
-		return l.namesFirst
+		return l.reorderedWords
 	}
-	return append(l.names(), Join(slices.DeleteFunc(slices.Clone(l.Tokens), isNegativeNumber))...)
+	return append(l.commandPath(), Join(slices.DeleteFunc(slices.Clone(l.Tokens), isNegativeNumber))...)
 }
 
 // PartialValue returns the flag whose value is being typed in word, the incomplete word that follows l. Value
@@ -123,7 +123,7 @@ func (l Line) PartialValue(word string) Token {
 		t.Value = word
 		return t
 	}
-	if l.HasDash() || !strings.HasPrefix(word, "--") {
+	if l.HasDoubleDash() || !strings.HasPrefix(word, "--") {
 		return Token{}
 	}
 	if t := Split(FlagsOf(l.Command), []string{word})[0]; t.HasValue && TakesValue(t.Declared) {
@@ -138,10 +138,10 @@ func (l Line) hasNegativeNumbers() bool {
 
 func isNegativeNumber(t Token) bool { return t.Kind == Unknown && IsNumber(t.Word) }
 
-func (l Line) names() []string { return strings.Fields(l.Command.CommandPath())[1:] }
+func (l Line) commandPath() []string { return strings.Fields(l.Command.CommandPath())[1:] }
 
 // FirstUnknownFlag returns the first word that contains a flag the command does not have, or "".
-func (l Line) UnknownWord() string {
+func (l Line) FirstUnknownFlag() string {
 	for _, t := range l.Tokens {
 		if t.Kind == Unknown && !(isNegativeNumber(t) && spec.Has(l.Command, spec.NegativeNumbers)) {
 			return t.Word
@@ -154,25 +154,25 @@ func (l Line) UnknownWord() string {
 // for example, "lock" was mistaken for the value of -s.
 func (l Line) PrecedesCommand(flag string) bool {
 	for _, t := range l.Tokens {
-		if t.Kind == Dash {
+		if t.Kind == DoubleDash {
 			break
 		}
 		for _, sub := range l.Command.Commands() {
 			if t.Kind == Argument && (sub.Name() == t.Value || sub.HasAlias(t.Value)) {
-				return declaresBelow(sub, flag)
+				return subtreeHasFlag(sub, flag)
 			}
 		}
 	}
 	return false
 }
 
-func declaresBelow(cmd *cobra.Command, flag string) bool {
-	return FlagsOf(cmd)(flag) != nil || slices.ContainsFunc(cmd.Commands(), func(sub *cobra.Command) bool { return declaresBelow(sub, flag) })
+func subtreeHasFlag(cmd *cobra.Command, flag string) bool {
+	return FlagsOf(cmd)(flag) != nil || slices.ContainsFunc(cmd.Commands(), func(sub *cobra.Command) bool { return subtreeHasFlag(sub, flag) })
 }
 
-// HasDash reports whether "--" ends the flags.
-func (l Line) HasDash() bool {
-	return slices.ContainsFunc(l.Tokens, func(t Token) bool { return t.Kind == Dash })
+// HasDoubleDash reports whether "--" ends the flags.
+func (l Line) HasDoubleDash() bool {
+	return slices.ContainsFunc(l.Tokens, func(t Token) bool { return t.Kind == DoubleDash })
 }
 
 // Value returns the last value of the named flag, or "". It works even on a line that cobra rejects, such as
@@ -181,7 +181,7 @@ func (l Line) Value(name string) string {
 	others := func(spelled string) *pflag.Flag {
 		switch flag := FlagsOf(l.Command)(spelled); {
 		case flag == nil:
-			return Stub(false)
+			return StubFlag(false)
 		case flag.Name == name || !TakesValue(flag):
 			return flag
 		}
@@ -195,9 +195,9 @@ func (l Line) Value(name string) string {
 	return ""
 }
 
-// Repeated returns the single-valued flags that were given different values. Call it after cobra has parsed
+// RepeatedFlags returns the single-valued flags that were given different values. Call it after cobra has parsed
 // the line.
-func (l Line) Repeated() (repeated []string) {
+func (l Line) RepeatedFlags() (repeated []string) {
 	// Commands such as 'time' leave the flags after their first argument to an inner command. Cobra has then
 	// counted those as arguments.
 	isArgument := func(t Token) bool { return t.Kind == Argument }

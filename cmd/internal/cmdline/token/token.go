@@ -17,8 +17,8 @@ type Kind int
 const (
 	Argument Kind = iota
 	Flag
-	Unknown // an undeclared flag; it does not consume the next word
-	Dash    // "--", after which all words are arguments
+	Unknown    // an undeclared flag; it does not consume the next word
+	DoubleDash // "--", after which all words are arguments
 )
 
 // Token is an argument, a flag with its value, or "--".
@@ -47,11 +47,11 @@ func IsNumber(word string) bool {
 	return err == nil
 }
 
-// Flags looks up a flag by a name such as "-w" or "--wait". It returns nil for an unknown flag.
-type Flags func(name string) *pflag.Flag
+// FlagLookup looks up a flag by a name such as "-w" or "--wait". It returns nil for an unknown flag.
+type FlagLookup func(name string) *pflag.Flag
 
-// In returns a lookup function for set.
-func In(set *pflag.FlagSet) Flags {
+// LookupIn returns a lookup function for set.
+func LookupIn(set *pflag.FlagSet) FlagLookup {
 	return func(name string) *pflag.Flag {
 		if long, ok := strings.CutPrefix(name, "--"); ok {
 			return set.Lookup(long)
@@ -63,8 +63,8 @@ func In(set *pflag.FlagSet) Flags {
 	}
 }
 
-// Stub returns a dummy flag declaration, so that a [Flags] function can recognize another tool's flags.
-func Stub(takesValue bool) *pflag.Flag {
+// StubFlag returns a dummy flag declaration, so that a [FlagLookup] function can recognize another tool's flags.
+func StubFlag(takesValue bool) *pflag.Flag {
 	if takesValue {
 		return &pflag.Flag{}
 	}
@@ -72,7 +72,7 @@ func Stub(takesValue bool) *pflag.Flag {
 }
 
 // Split returns the tokens of words.
-func Split(flags Flags, words []string) (tokens []Token) {
+func Split(flags FlagLookup, words []string) (tokens []Token) {
 	for len(words) > 0 {
 		var some []Token
 		some, words = Next(flags, words)
@@ -83,11 +83,11 @@ func Split(flags Flags, words []string) (tokens []Token) {
 
 // Next returns the tokens that start in words[0], and the unconsumed words. "--" consumes all remaining
 // words.
-func Next(flags Flags, words []string) (tokens []Token, rest []string) {
+func Next(flags FlagLookup, words []string) (tokens []Token, rest []string) {
 	word, rest := words[0], words[1:]
 	switch {
 	case word == "--":
-		tokens = []Token{{Kind: Dash, Word: word}}
+		tokens = []Token{{Kind: DoubleDash, Word: word}}
 		for _, arg := range rest {
 			tokens = append(tokens, Token{Value: arg, Word: arg})
 		}
@@ -125,7 +125,7 @@ func Join(tokens []Token) []string {
 		switch {
 		case t.Kind == Argument:
 			words = append(words, t.Value)
-		case t.Kind == Dash:
+		case t.Kind == DoubleDash:
 			words = append(words, "--")
 		case t.Kind == Unknown:
 			words = append(words, t.Word)

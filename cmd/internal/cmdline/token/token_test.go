@@ -60,7 +60,7 @@ func readTokens(tokens []Token) reading {
 			return reading{flags: r.flags, mistake: "unknown"}
 		case t.LacksValue():
 			return reading{flags: r.flags, mistake: "no value"}
-		case t.Kind == Dash:
+		case t.Kind == DoubleDash:
 			r.dash = len(r.args)
 		case t.Kind == Argument:
 			r.args = append(r.args, t.Value)
@@ -77,11 +77,11 @@ func readTokens(tokens []Token) reading {
 func compareWithPflag(t *testing.T, line string) string {
 	t.Helper()
 	words := strings.Split(line, " ")
-	tokens, want := Split(In(someFlags()), words), readByPflag(words)
+	tokens, want := Split(LookupIn(someFlags()), words), readByPflag(words)
 	if got := readTokens(tokens); !want.equal(got) {
 		t.Errorf("%q: the tokens say %+v, and pflag %+v", words, got, want)
 	}
-	if joined := Join(tokens); !want.equal(readTokens(Split(In(someFlags()), joined))) || readByPflag(joined).mistake != want.mistake {
+	if joined := Join(tokens); !want.equal(readTokens(Split(LookupIn(someFlags()), joined))) || readByPflag(joined).mistake != want.mistake {
 		t.Errorf("%q: joined as %q, it means something else", words, joined)
 	}
 	return want.mistake

@@ -19,7 +19,7 @@ var findTests = map[string]string{
 }
 
 // negatableFindFlags lists the flags of 'zooctl find' that "!" can negate.
-const findConditions = "--name --iname --path --regex --type --older --newer --mtime --mmin --size --children --owner --acl --empty --ephemeral --sequential"
+const negatableFindFlags = "--name --iname --path --regex --type --older --newer --mtime --mmin --size --children --owner --acl --empty --ephemeral --sequential"
 
 var (
 	findDepths  = map[string]string{"-maxdepth": "--depth", "-mindepth": "--min-depth"}
@@ -28,20 +28,20 @@ var (
 
 // FindKeywords returns the supported find(1) keywords that start with prefix, for completion. It returns nil
 // for a single letter, which is treated as a zooctl shorthand.
-func FindWords(begin string) []string {
-	if len(begin) <= len("-x") {
+func FindKeywords(prefix string) []string {
+	if len(prefix) <= len("-x") {
 		return nil
 	}
 	all := slices.Concat(slices.Collect(maps.Keys(findTests)), slices.Collect(maps.Keys(findDepths)),
 		slices.Collect(maps.Keys(findActions)), []string{"-empty", "-exec", "-not"})
 	slices.Sort(all)
-	return slices.DeleteFunc(all, func(word string) bool { return !strings.HasPrefix(word, begin) })
+	return slices.DeleteFunc(all, func(word string) bool { return !strings.HasPrefix(word, prefix) })
 }
 
-const alternatives = "all conditions must hold: for alternatives use --regex 'A|B', or run find twice"
+const alternativesHint = "all conditions must hold: for alternatives use --regex 'A|B', or run find twice"
 
 var findHints = map[string]string{
-	"-or ( ) ,":                 alternatives,
+	"-or ( ) ,":                 alternativesHint,
 	"-prune":                    "! -path '/app/old*' leaves out a subtree",
 	"-regex -iregex -regextype": "--regex RE matches anywhere in the path, with the syntax of grep -E",
 	"-ipath -iwholename":        "--regex '(?i)RE' matches in the path, whatever the case",
@@ -57,7 +57,7 @@ var findHints = map[string]string{
 
 // findParser holds the state for translating a find(1) expression.
 type findParser struct {
-	flags        token.Flags
+	flags        token.FlagLookup
 	rest         []string // the words that are not translated yet
 	out          []string
 	argv         []string // "--" followed by the command to run for each match, or nil
@@ -68,7 +68,7 @@ type findParser struct {
 
 // translateFind translates a find(1) expression into zooctl's flags. It supports conditions that must all
 // hold, followed by at most one action.
-func translateFind(flags token.Flags, typed []string) ([]string, error) {
+func translateFind(flags token.FlagLookup, typed []string) ([]string, error) {
 	l := findParser{flags: flags, rest: typed}
 	for len(l.rest) > 0 {
 		if err := l.translateNext(); err != nil {
@@ -102,14 +102,14 @@ func (l *findParser) translateNext() error {
 	case findTests[text] != "":
 		l.sawCondition = true
 		return l.addCondition(text, "--"+findTests[text])
-	case slices.Contains(strings.Fields(findConditions), name):
+	case slices.Contains(strings.Fields(negatableFindFlags), name):
 		return l.addCondition(name, text)
 	case text == "-empty":
 		return l.addCondition(text, "--empty")
 	case refused:
 		return &UnsupportedError{text + " is not supported", hint}
 	case text == "-o" && (len(l.rest) == 0 || strings.IndexAny(l.rest[0], "-!(") == 0):
-		return &UnsupportedError{"-o selects the output format in zooctl and does not mean OR", alternatives}
+		return &UnsupportedError{"-o selects the output format in zooctl and does not mean OR", alternativesHint}
 	case l.negated:
 		return errNegation
 	case text == "-a", text == "-and":

@@ -12,7 +12,7 @@ import (
 
 // FilterByType adds find(1)'s -type test to f. A znode with children counts as a directory, and any other as
 // a file.
-func Type(f *find.Filter, letter string) error {
+func FilterByType(f *find.Filter, letter string) error {
 	switch letter {
 	case "d":
 		return f.Children(">0")
@@ -23,10 +23,10 @@ func Type(f *find.Filter, letter string) error {
 }
 
 // FilterEmpty adds find(1)'s -empty test to f. It matches znodes with no children and no data.
-func Empty(f *find.Filter) { _, _ = f.Children("=0"), f.Size("=0") } // these constants always parse
+func FilterEmpty(f *find.Filter) { _, _ = f.Children("=0"), f.Size("=0") } // these constants always parse
 
 // FilterByMtime adds find(1)'s -mtime test to f. The age is rounded down to whole days.
-func Mtime(f *find.Filter, text string) error {
+func FilterByMtime(f *find.Filter, text string) error {
 	sign, days, err := parseCount(text)
 	if sign != "-" {
 		f.ModifiedBefore(minutesAgo(24 * 60 * (days + int64(len(sign)))))
@@ -38,7 +38,7 @@ func Mtime(f *find.Filter, text string) error {
 }
 
 // FilterByMmin adds find(1)'s -mmin test to f. If text has no sign, the age is rounded up to whole minutes.
-func Mmin(f *find.Filter, text string) error {
+func FilterByMmin(f *find.Filter, text string) error {
 	sign, minutes, err := parseCount(text)
 	if sign != "-" {
 		f.ModifiedBefore(minutesAgo(minutes - 1 + int64(len(sign))))
@@ -56,7 +56,7 @@ func minutesAgo(n int64) time.Time {
 var sizeUnits = map[string]int64{"c": 1, "w": 2, "b": 512, "": 512, "k": 1 << 10, "M": 1 << 20, "G": 1 << 30}
 
 // FilterBySize adds find(1)'s -size test to f. The size is rounded up to the unit in text.
-func Size(f *find.Filter, text string) error {
+func FilterBySize(f *find.Filter, text string) error {
 	number := strings.TrimRight(text, "cwbkMG")
 	unit, known := sizeUnits[text[len(number):]]
 	sign, n, err := parseCount(number)

@@ -27,7 +27,7 @@ var tools = sync.OnceValue(func() map[string]*tool {
 				"-s --no-messages":                          "in sh, '2>/dev/null' hides the znodes that may not be read",
 				"-a --text":                                 grepBinary,
 			},
-			others: "bdDITuUVZ0123456789", hint: useOwnTool,
+			unsupportedLetters: "bdDITuUVZ0123456789", fallbackHint: useOwnTool,
 			finish: finishGrep,
 		},
 		"ls": {
@@ -40,19 +40,19 @@ var tools = sync.OnceValue(func() map[string]*tool {
 				"-i --inode":            showCzxid,
 				"-g -n -Z":              showACL,
 			},
-			others: "bBDfGHIkLmNqQTx", hint: listAsJSON,
+			unsupportedLetters: "bBDfGHIkLmNqQTx", fallbackHint: listAsJSON,
 			finish: finishLs,
 		},
 		"du": {
 			equivalents: map[string]string{
-				"-b --bytes --apparent-size -x": "", "-a --all": anyDepth,
+				"-b --bytes --apparent-size -x": "", "-a --all": unlimitedDepthFlag,
 				"-h": "--human-readable", "-d --max-depth": "--depth=",
 			},
 			hints: map[string]hints.Hint{
 				"-c --total":     "the row of PATH is the total",
 				"-t --threshold": "--limit N shows the largest subtrees",
 			},
-			others: "0BDHkLlmPSX", hint: "a pipe gets sizes in bytes, or with -h in units",
+			unsupportedLetters: "0BDHkLlmPSX", fallbackHint: "a pipe gets sizes in bytes, or with -h in units",
 			finish: finishDu,
 		},
 		"tree": {
@@ -64,7 +64,7 @@ var tools = sync.OnceValue(func() map[string]*tool {
 				"-J":    "-o json prints the tree as JSON",
 				"--du":  addUpSizes,
 			},
-			others: "AcDFgHNpqQrRStTuUvxX", hint: listTimes,
+			unsupportedLetters: "AcDFgHNpqQrRStTuUvxX", fallbackHint: listTimes,
 			finish: finishTree,
 		},
 		"rm": {
@@ -79,7 +79,7 @@ var tools = sync.OnceValue(func() map[string]*tool {
 				"-i -n --no-clobber":     showDifferences,
 				"-a -p --archive":        "cp always takes the whole subtree; the servers set times and versions",
 			},
-			others: "bdHlLPsStxZ", hint: copyOneSubtree,
+			unsupportedLetters: "bdHlLPsStxZ", fallbackHint: copyOneSubtree,
 		},
 		"mv": {
 			equivalents: map[string]string{"-v --verbose -T --no-target-directory": ""},
@@ -87,7 +87,7 @@ var tools = sync.OnceValue(func() map[string]*tool {
 				"-f --force -i -u": overwriteInstead,
 				"-n --no-clobber":  checkDestination,
 			},
-			others: "bStZ", hint: moveOneSubtree,
+			unsupportedLetters: "bStZ", fallbackHint: moveOneSubtree,
 		},
 		"diff": {
 			equivalents: map[string]string{"-u --unified -N --new-file --color": ""},
@@ -95,7 +95,7 @@ var tools = sync.OnceValue(func() map[string]*tool {
 				"-q --brief -s":   diffQuietly,
 				"-x -X --exclude": "--ignore PATTERN leaves out znodes, --ignore .FIELD a field of JSON",
 			},
-			others: "abBcCdDeEFiIlnpStTUwWZ", hint: useOwnTool,
+			unsupportedLetters: "abBcCdDeEFiIlnpStTUwWZ", fallbackHint: useOwnTool,
 		},
 	}
 })
@@ -114,7 +114,7 @@ func finishGrep(tokens []token.Token) ([]token.Token, error) {
 			expressions = append(expressions, w.Value)
 		case w.Kind == token.Argument:
 			paths = append(paths, w)
-		case w.Kind != token.Dash:
+		case w.Kind != token.DoubleDash:
 			flags = append(flags, w)
 		}
 	}
@@ -123,7 +123,7 @@ func finishGrep(tokens []token.Token) ([]token.Token, error) {
 	}
 	args := append([]token.Token{{Value: strings.Join(expressions, "\n")}}, paths...)
 	if slices.ContainsFunc(args, func(w token.Token) bool { return strings.HasPrefix(w.Value, "-") }) {
-		flags = append(flags, token.Token{Kind: token.Dash})
+		flags = append(flags, token.Token{Kind: token.DoubleDash})
 	}
 	return append(flags, args...), nil
 }
@@ -139,13 +139,13 @@ func finishLs(tokens []token.Token) ([]token.Token, error) {
 	return tokens, nil
 }
 
-// anyDepth is the translation of du -a. No path is this deep.
-const anyDepth = "--depth=1000000"
+// unlimitedDepthFlag is the translation of du -a. No path is this deep.
+const unlimitedDepthFlag = "--depth=1000000"
 
 // finishDu lets an explicit depth override -a.
 func finishDu(tokens []token.Token) ([]token.Token, error) {
 	if slices.ContainsFunc(tokens, func(w token.Token) bool { return w.Name == "--depth" }) {
-		tokens = slices.DeleteFunc(tokens, func(w token.Token) bool { return w.Name == anyDepth })
+		tokens = slices.DeleteFunc(tokens, func(w token.Token) bool { return w.Name == unlimitedDepthFlag })
 	}
 	return tokens, nil
 }

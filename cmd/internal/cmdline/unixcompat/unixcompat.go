@@ -19,17 +19,17 @@ func (r *UnsupportedError) Error() string { return r.Reason }
 // tool describes how to translate one Unix tool's flags. Map keys are space-separated lists of flags, with
 // their dashes.
 type tool struct {
-	equivalents map[string]string // the zooctl flag, or "" to drop it; a trailing "=" means that it takes a value
-	hints       map[string]hints.Hint
-	others      string     // the letters of the tool's other short flags, which zooctl does not support
-	hint        hints.Hint // the hint for unsupportedLetters
+	equivalents        map[string]string // the zooctl flag, or "" to drop it; a trailing "=" means that it takes a value
+	hints              map[string]hints.Hint
+	unsupportedLetters string     // the letters of the tool's other short flags, which zooctl does not support
+	fallbackHint       hints.Hint // the hint for unsupportedLetters
 
 	finish func([]token.Token) ([]token.Token, error) // optional post-processing
 }
 
 // Translate rewrites a command's arguments from the syntax of the named tool. Unrecognized words are left
 // unchanged.
-func Translate(name string, flags token.Flags, typed []string) ([]string, error) {
+func Translate(name string, flags token.FlagLookup, typed []string) ([]string, error) {
 	if name == Find {
 		return translateFind(flags, typed)
 	}
@@ -52,14 +52,14 @@ func lookUp[Text ~string](table map[string]Text, flag string) (Text, bool) {
 }
 
 // translate replaces each of the tool's flags with its zooctl equivalent.
-func (t *tool) translate(flags token.Flags, typed []string) (tokens []token.Token, err error) {
+func (t *tool) translate(flags token.FlagLookup, typed []string) (tokens []token.Token, err error) {
 	ourName := func(name string) (string, bool) {
 		native, ok := lookUp(t.equivalents, name)
 		return native, ok && (flags(name) == nil || name == "-h")
 	}
 	all := token.Split(func(name string) *pflag.Flag {
 		if native, ok := ourName(name); ok {
-			return token.Stub(strings.HasSuffix(native, "="))
+			return token.StubFlag(strings.HasSuffix(native, "="))
 		}
 		return flags(name)
 	}, typed)
@@ -83,8 +83,8 @@ func (t *tool) translate(flags token.Flags, typed []string) (tokens []token.Toke
 // returns nil.
 func (t *tool) checkUnsupported(flag string) error {
 	hint, ok := lookUp(t.hints, flag)
-	if !ok && len(flag) == 2 && strings.Contains(t.others, flag[1:]) {
-		hint, ok = t.hint, true
+	if !ok && len(flag) == 2 && strings.Contains(t.unsupportedLetters, flag[1:]) {
+		hint, ok = t.fallbackHint, true
 	}
 	if !ok {
 		return nil

@@ -14,7 +14,7 @@ import (
 func someFlags(name string) *pflag.Flag {
 	takesValue := slices.Contains(strings.Fields("-o -z -e --depth --name --type --rounded-size --regex"), name)
 	if takesValue || slices.Contains(strings.Fields("-h -l -i -r --empty --delete"), name) {
-		return token.Stub(takesValue)
+		return token.StubFlag(takesValue)
 	}
 	return nil
 }

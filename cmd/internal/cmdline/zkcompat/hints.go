@@ -6,7 +6,7 @@ import (
 	"github.com/zooctl/zooctl/internal/text/hints"
 )
 
-const nameEnsemble = "'-z HOST:PORT' names an ensemble"
+const serversFlagHint = "'-z HOST:PORT' names an ensemble"
 
 // hintsByWord maps other tools' commands and flags to hints. A key ending in "…" applies to surplus
 // arguments. Supported zkCli.sh commands are in [ZkCli] instead.
@@ -26,8 +26,8 @@ var hintsByWord = map[string]hints.Hint{
 	"reconfig -a":   addServer,
 	"reconfig -r":   removeServer,
 
-	"-s":        nameEnsemble,
-	"-server":   nameEnsemble,
+	"-s":        serversFlagHint,
+	"-server":   serversFlagHint,
 	"ls -w":     watchZnode,
 	"get -w":    watchValues,
 	"stat -w":   watchZnode,
@@ -63,7 +63,7 @@ var hintsByWord = map[string]hints.Hint{
 	"lock run -e": exclusiveAnyway, "lock hold -e": exclusiveAnyway,
 
 	// GNU parallel; not in workerHints, because for a pool --tag more likely means --tags
-	"queue work --tag": prefixLines,
+	"queue work --tag": prefixFlagHint,
 
 	// zk_shell
 	"add_auth":           "--auth SCHEME:@FILE or SCHEME:env:VAR adds an identity to the session",
@@ -108,7 +108,7 @@ var shellHints = map[string]hints.Hint{"add_auth": addIdentity, "loop": repeatCo
 // an unknown flag, such as "get -w".
 func Hint(word string, inShell bool) string {
 	name, letter, isFlag := strings.Cut(word, " -")
-	zk := zkCliNamed(name)
+	zk := lookupZkCli(name)
 	if hint, ok := shellHints[word]; ok && inShell {
 		return hint.With()
 	}

@@ -24,16 +24,16 @@ type Rewritten struct {
 // Rewrite translates a zkCli.sh command, or the flags of the Unix tool that a command resembles. Any error is
 // a [unixcompat.UnsupportedError]; the returned words then stop after the command name.
 func Rewrite(root *cobra.Command, words []string) (Rewritten, error) {
-	at := token.CommandWord(root, words)
+	at := token.CommandWordIndex(root, words)
 	if at < 0 {
 		return Rewritten{Words: words}, nil
 	}
 	before, name, after := words[:at], words[at], words[at+1:]
-	zk, native := zkCliNamed(name), NativeWords(name)
-	if HasWordFlag(name, after) && InShell(root) {
-		native, after = strings.Fields(zk.withWords), slices.Clone(after)
+	zk, native := lookupZkCli(name), NativeWords(name)
+	if HasLongFlag(name, after) && InShell(root) {
+		native, after = strings.Fields(zk.longFlagCommand), slices.Clone(after)
 		for i, word := range after {
-			if zk.hasWord(word) {
+			if zk.isLongFlag(word) {
 				after[i] = "-" + word
 			}
 		}
@@ -44,7 +44,7 @@ func Rewrite(root *cobra.Command, words []string) (Rewritten, error) {
 	}
 	flags := token.FlagsOf(cmd)
 	lasts := zk.persistent && zk.hasOnlyZkCliFlags(token.FlagsOf(root), slices.Concat(before, after))
-	if zk.native != "" || zk.replacement != nil {
+	if zk.nativeCommand != "" || zk.flagTranslators != nil {
 		after = zk.translate(flags, after)
 		native = withoutOverridden(flags, native, after)
 	} else if tool := spec.Of(cmd).Namesake; tool != "" {
@@ -62,33 +62,33 @@ func InShell(cmd *cobra.Command) bool {
 // NativeWords returns the zooctl words for a command name, such as "rm -r" for deleteall. Other names are
 // returned unchanged.
 func NativeWords(name string) []string {
-	if zk := zkCliNamed(name); zk.native != "" {
-		return strings.Fields(zk.native)
+	if zk := lookupZkCli(name); zk.nativeCommand != "" {
+		return strings.Fields(zk.nativeCommand)
 	}
 	return []string{name}
 }
 
 // withoutOverridden removes from native the implied flags that line sets explicitly.
-func withoutOverridden(flags token.Flags, native, line []string) []string {
+func withoutOverridden(flags token.FlagLookup, native, line []string) []string {
 	tokens := token.Split(flags, line)
 	return slices.DeleteFunc(native, func(word string) bool {
 		return slices.ContainsFunc(tokens, func(t token.Token) bool { return t.Kind == token.Flag && t.HasValue && t.Declared == flags(word) })
 	})
 }
 
-// HasWordFlag reports whether the arguments contain a single-dash long flag of zkCli.sh, such as -add, which
+// HasLongFlag reports whether the arguments contain a single-dash long flag of zkCli.sh, such as -add, which
 // acts as a subcommand.
-func HasWordFlag(name string, after []string) bool {
-	return slices.ContainsFunc(after, zkCliNamed(name).hasWord)
+func HasLongFlag(name string, after []string) bool {
+	return slices.ContainsFunc(after, lookupZkCli(name).isLongFlag)
 }
 
-func (zk ZkCliCommand) hasWord(word string) bool { return slices.Contains(zk.Words, word) }
+func (zk ZkCliCommand) isLongFlag(word string) bool { return slices.Contains(zk.Words, word) }
 
 // withZkCliFlags extends flags with those that only zkCli.sh has.
-func (zk ZkCliCommand) withZkCliFlags(flags token.Flags) token.Flags {
+func (zk ZkCliCommand) withZkCliFlags(flags token.FlagLookup) token.FlagLookup {
 	return func(name string) *pflag.Flag {
-		if zk.replacement[name] != nil {
-			return token.Stub(true)
+		if zk.flagTranslators[name] != nil {
+			return token.StubFlag(true)
 		}
 		return flags(name)
 	}
@@ -96,18 +96,18 @@ func (zk ZkCliCommand) withZkCliFlags(flags token.Flags) token.Flags {
 
 // hasOnlyZkCliFlags reports whether words contains only arguments, global flags and flags specific to
 // zkCli.sh.
-func (zk ZkCliCommand) hasOnlyZkCliFlags(global token.Flags, words []string) bool {
-	return !slices.ContainsFunc(token.Split(zk.withZkCliFlags(global), words), func(t token.Token) bool { return t.Kind == token.Unknown || t.Kind == token.Dash })
+func (zk ZkCliCommand) hasOnlyZkCliFlags(global token.FlagLookup, words []string) bool {
+	return !slices.ContainsFunc(token.Split(zk.withZkCliFlags(global), words), func(t token.Token) bool { return t.Kind == token.Unknown || t.Kind == token.DoubleDash })
 }
 
 // translate rewrites a zkCli.sh command's arguments. flags are those of the equivalent zooctl command.
-func (zk ZkCliCommand) translate(flags token.Flags, words []string) []string {
+func (zk ZkCliCommand) translate(flags token.FlagLookup, words []string) []string {
 	var line []token.Token
 	var args []int
 	for rest := token.Split(zk.withZkCliFlags(flags), words); len(rest) > 0; rest = rest[1:] {
 		t := rest[0]
-		switch replace := zk.replacement[t.Name]; {
-		case t.Kind == token.Argument && len(rest) > 1 && zk.drops(t.Value):
+		switch replace := zk.flagTranslators[t.Name]; {
+		case t.Kind == token.Argument && len(rest) > 1 && zk.dropsFlag(t.Value):
 			rest = rest[1:] // drop the flag and its value even after "--": 'deleteall -- /a -b 5' must not delete /5
 			continue
 		case t.Kind == token.Argument:
@@ -122,15 +122,15 @@ func (zk ZkCliCommand) translate(flags token.Flags, words []string) []string {
 		}
 		line = append(line, t)
 	}
-	if zk.extra != nil && len(args) == zk.maxArgs+1 {
+	if zk.extraArgToFlag != nil && len(args) == zk.maxArgs+1 {
 		last := args[zk.maxArgs]
-		if flag, ok := zk.extra(line[last].Value); ok {
+		if flag, ok := zk.extraArgToFlag(line[last].Value); ok {
 			return append([]string{flag}, token.Join(slices.Delete(line, last, last+1))...)
 		}
 	}
 	return token.Join(line)
 }
 
-func (zk ZkCliCommand) drops(flag string) bool {
-	return zk.replacement[flag] != nil && zk.replacement[flag]("") == ""
+func (zk ZkCliCommand) dropsFlag(flag string) bool {
+	return zk.flagTranslators[flag] != nil && zk.flagTranslators[flag]("") == ""
 }

@@ -19,19 +19,19 @@ type ZkCliCommand struct {
 	MinArgs int
 	Old     bool // no longer present in 3.9
 
-	Form        string                          // the zooctl equivalent to display, if the name differs
-	Remark      string                          // a note for the table in docs/guides/zkcli.md
-	ShellOnly   bool                            // operates on the shell's session
-	ShellFlags  string                          // short flags accepted only in the shell
-	native      string                          // the zooctl command to run if the name differs, such as "rm -r"
-	withWords   string                          // replaces nativeCommand if one of the flags in Words is given
-	persistent  bool                            // leaves a persistent watch in the background
-	replacement map[string]func(string) string  // translates value flags that zooctl lacks; returning "" drops the flag
-	maxArgs     int                             // the maximum number of arguments in zooctl
-	extra       func(arg string) (string, bool) // translates one surplus argument into a flag
+	Form            string                          // the zooctl equivalent to display, if the name differs
+	Remark          string                          // a note for the table in docs/guides/zkcli.md
+	ShellOnly       bool                            // operates on the shell's session
+	ShellFlags      string                          // short flags accepted only in the shell
+	nativeCommand   string                          // the zooctl command to run if the name differs, such as "rm -r"
+	longFlagCommand string                          // replaces nativeCommand if one of the flags in Words is given
+	persistent      bool                            // leaves a persistent watch in the background
+	flagTranslators map[string]func(string) string  // translates value flags that zooctl lacks; returning "" drops the flag
+	maxArgs         int                             // the maximum number of arguments in zooctl
+	extraArgToFlag  func(arg string) (string, bool) // translates one surplus argument into a flag
 }
 
-type replacements = map[string]func(string) string
+type translatorMap = map[string]func(string) string
 
 // ZkCli lists the zkCli.sh commands. The table drives the shell's translation, the parser of the zkCli.sh
 // shim, and docs/guides/zkcli.md.
@@ -44,32 +44,32 @@ var ZkCli = sync.OnceValue(func() []ZkCliCommand {
 		{Name: "stat", Usage: "[-w] path", Letters: "w", MinArgs: 1, ShellFlags: "w"},
 		{
 			Name: "create", Usage: "[-s] [-e] [-c] [-t ttl] path [data] [acl]", Letters: "sect:", MinArgs: 1, Remark: "`--ttl`, `--acl`",
-			replacement: replacements{"-t": asTTL}, maxArgs: 2, extra: asACL,
+			flagTranslators: translatorMap{"-t": toTTLFlag}, maxArgs: 2, extraArgToFlag: toACLFlag,
 		},
 		{Name: "set", Usage: "[-s] [-v version] [-b] path data", Letters: "sv:b", MinArgs: 2, ShellFlags: "b"},
-		{Name: "delete", Usage: "[-v version] path", Letters: "v:", MinArgs: 1, native: "rm", Form: "rm PATH", maxArgs: 1, extra: asVersion},
-		{Name: "deleteall", Usage: "path [-b batch size]", Letters: "b:", MinArgs: 1, native: "rm -r", Form: "rm -r PATH", replacement: replacements{"-b": dropped}},
-		{Name: "getAllChildrenNumber", Usage: "path", MinArgs: 1, native: "count", Form: "count PATH"},
+		{Name: "delete", Usage: "[-v version] path", Letters: "v:", MinArgs: 1, nativeCommand: "rm", Form: "rm PATH", maxArgs: 1, extraArgToFlag: toVersionFlag},
+		{Name: "deleteall", Usage: "path [-b batch size]", Letters: "b:", MinArgs: 1, nativeCommand: "rm -r", Form: "rm -r PATH", flagTranslators: translatorMap{"-b": dropFlag}},
+		{Name: "getAllChildrenNumber", Usage: "path", MinArgs: 1, nativeCommand: "count", Form: "count PATH"},
 		{Name: "getEphemerals", Usage: "[path]", ShellOnly: true},
 		{Name: "sync", Usage: "path", MinArgs: 1},
 
-		{Name: "getAcl", Usage: "[-s] path", Letters: "s", MinArgs: 1, native: "acl get", Form: "acl get PATH"},
-		{Name: "setAcl", Usage: "[-s] [-v version] [-R] path acl", Letters: "sv:R", MinArgs: 2, native: "acl set", Form: "acl set PATH ENTRY…"},
+		{Name: "getAcl", Usage: "[-s] path", Letters: "s", MinArgs: 1, nativeCommand: "acl get", Form: "acl get PATH"},
+		{Name: "setAcl", Usage: "[-s] [-v version] [-R] path acl", Letters: "sv:R", MinArgs: 2, nativeCommand: "acl set", Form: "acl set PATH ENTRY…"},
 		{Name: "addauth", Usage: "scheme auth", MinArgs: 1, ShellOnly: true, Remark: "`--auth`"},
 		{Name: "whoami"},
 
-		{Name: "setquota", Usage: "-n|-b|-N|-B val path", Letters: "n:b:N:B:", MinArgs: 1, native: "quota set", Form: "quota set PATH --znodes N --bytes N"},
-		{Name: "listquota", Usage: "path", MinArgs: 1, native: "quota get", Form: "quota get PATH"},
-		{Name: "delquota", Usage: "[-n|-b|-N|-B] path", Letters: "nbNB", MinArgs: 1, native: "quota rm", Form: "quota rm PATH"},
+		{Name: "setquota", Usage: "-n|-b|-N|-B val path", Letters: "n:b:N:B:", MinArgs: 1, nativeCommand: "quota set", Form: "quota set PATH --znodes N --bytes N"},
+		{Name: "listquota", Usage: "path", MinArgs: 1, nativeCommand: "quota get", Form: "quota get PATH"},
+		{Name: "delquota", Usage: "[-n|-b|-N|-B] path", Letters: "nbNB", MinArgs: 1, nativeCommand: "quota rm", Form: "quota rm PATH"},
 
-		{Name: "addWatch", Usage: "[-m mode] path", Letters: "m:", MinArgs: 1, native: "watch -r", Form: "watch -r PATH", persistent: true, replacement: replacements{"-m": asMode}},
+		{Name: "addWatch", Usage: "[-m mode] path", Letters: "m:", MinArgs: 1, nativeCommand: "watch -r", Form: "watch -r PATH", persistent: true, flagTranslators: translatorMap{"-m": toRecursiveFlag}},
 		{Name: "removewatches", Usage: "path [-c|-d|-a] [-l]", Letters: "cdpral", MinArgs: 1, ShellOnly: true},
 		{Name: "printwatches", Usage: "[on|off]", ShellOnly: true},
 
 		{Name: "config", Usage: "[-c] [-w] [-s]", Letters: "cws", ShellFlags: "cws"},
 		{
 			Name: "reconfig", Usage: "[-s] [-v version] [-add servers] [-remove ids] [-members servers] [-file path]",
-			Letters: "sv:a:r:m:f:", Words: []string{"-add", "-remove", "-members", "-file"}, ShellFlags: "svarmf", withWords: "reconfig change",
+			Letters: "sv:a:r:m:f:", Words: []string{"-add", "-remove", "-members", "-file"}, ShellFlags: "svarmf", longFlagCommand: "reconfig change",
 			Remark: "`reconfig add`, `reconfig rm`",
 		},
 
@@ -80,13 +80,13 @@ var ZkCli = sync.OnceValue(func() []ZkCliCommand {
 		{Name: "version"},
 		{Name: "quit", ShellOnly: true, Remark: "`exit`"},
 
-		{Name: "rmr", Old: true, native: "rm -r", Form: "rm -r PATH"},
-		{Name: "ls2", Old: true, native: "ls -s", Form: "ls -s PATH"},
+		{Name: "rmr", Old: true, nativeCommand: "rm -r", Form: "rm -r PATH"},
+		{Name: "ls2", Old: true, nativeCommand: "ls -s", Form: "ls -s PATH"},
 	}
 })
 
 // lookupZkCli returns the zkCli.sh command with the given name, or the zero value.
-func zkCliNamed(name string) ZkCliCommand {
+func lookupZkCli(name string) ZkCliCommand {
 	all := ZkCli()
 	if i := slices.IndexFunc(all, func(zk ZkCliCommand) bool { return zk.Name == name }); i >= 0 {
 		return all[i]
@@ -96,29 +96,29 @@ func zkCliNamed(name string) ZkCliCommand {
 
 // SetsPersistentWatch reports whether word is a command that leaves a watch running in the background of a
 // shell.
-func SetsPersistentWatch(word string) bool { return zkCliNamed(word).persistent }
+func SetsPersistentWatch(word string) bool { return lookupZkCli(word).persistent }
 
 // dropFlag is the translation for a flag that zooctl does not need, such as deleteall's batch size.
-func dropped(string) string { return "" }
+func dropFlag(string) string { return "" }
 
-// asTTL translates a value in milliseconds to --ttl.
-func asTTL(value string) string {
+// toTTLFlag translates a value in milliseconds to --ttl.
+func toTTLFlag(value string) string {
 	if _, err := strconv.ParseUint(value, 10, 63); err != nil {
 		return "--ttl=" + value // either has a unit or is rejected later
 	}
 	return "--ttl=" + value + "ms"
 }
 
-// asMode translates addWatch's mode to --recursive. Only PERSISTENT is non-recursive.
-func asMode(value string) string {
+// toRecursiveFlag translates addWatch's mode to --recursive. Only PERSISTENT is non-recursive.
+func toRecursiveFlag(value string) string {
 	return "--recursive=" + strconv.FormatBool(!strings.EqualFold(value, "PERSISTENT"))
 }
 
-// asVersion translates the positional version argument of old zkCli.sh releases to --version.
-func asVersion(arg string) (string, bool) { return "--version=" + arg, token.IsNumber(arg) }
+// toVersionFlag translates the positional version argument of old zkCli.sh releases to --version.
+func toVersionFlag(arg string) (string, bool) { return "--version=" + arg, token.IsNumber(arg) }
 
 // aclListPattern matches a list of ACL entries. It distinguishes create's ACL argument from the second word
 // of an unquoted value.
-var aclList = lazyregexp.New(`^[a-z0-9]+:[^ ]*:[cdrwa]+$`)
+var aclListPattern = lazyregexp.New(`^[a-z0-9]+:[^ ]*:[cdrwa]+$`)
 
-func asACL(arg string) (string, bool) { return "--acl=" + arg, aclList().MatchString(arg) }
+func toACLFlag(arg string) (string, bool) { return "--acl=" + arg, aclListPattern().MatchString(arg) }

@@ -16,7 +16,7 @@ func FuzzNoWordBecomesAHash(f *testing.F) {
 		f.Add(seed)
 	}
 	f.Fuzz(func(t *testing.T, text string) {
-		e, err := Read(text, fixedPassword)
+		e, err := ParseAndHash(text, fixedPassword)
 		if _, secret, _ := strings.Cut(e.ID, ":"); err == nil && e.Scheme == "digest" && !IsHash(secret) {
 			t.Errorf("%q is read as %v", text, e)
 		}

@@ -34,8 +34,8 @@ func decodedSize(text string) int {
 	return len(data)
 }
 
-// IsReference reports whether text is a reference to a secret: @FILE or env:VAR.
-func IsReference(text string) bool {
+// IsSecretReference reports whether text is a reference to a secret: @FILE or env:VAR.
+func IsSecretReference(text string) bool {
 	return strings.HasPrefix(text, "@") || strings.HasPrefix(text, "env:")
 }
 
@@ -52,26 +52,26 @@ func (e *PasswordError) Hint() string {
 
 // ErrInvalidEntry reports an entry that parses but is unusable, because of an invalid ID or invalid
 // permissions. It wraps [ops.ErrInvalidACL].
-var ErrRefused = errtext.New(ops.ErrInvalidACL, "invalid ACL entry")
+var ErrInvalidEntry = errtext.New(ops.ErrInvalidACL, "invalid ACL entry")
 
-// Parse parses one ACL entry. A password reference in a digest entry is left for [WithHash] to resolve.
+// Parse parses one ACL entry. A password reference in a digest entry is left for [HashPassword] to resolve.
 func Parse(text string) (wire.ACL, error) {
 	e, err := parseFields(text)
 	user, secret, _ := strings.Cut(e.ID, ":")
-	notOfAddress := func(r rune) bool { return !strings.ContainsRune("0123456789abcdefABCDEF.:/", r) }
+	isInvalidInAddress := func(r rune) bool { return !strings.ContainsRune("0123456789abcdefABCDEF.:/", r) }
 	switch {
 	case err != nil:
 		return e, err
 	case e.Scheme == "world" && e.ID != "anyone":
-		return e, errtext.New(ErrRefused, "invalid ACL: %q: want world:anyone:PERMISSIONS, such as world:anyone:r", text)
-	case e.Scheme == "ip" && (e.ID == "" || strings.ContainsFunc(e.ID, notOfAddress)):
-		return e, errtext.New(ErrRefused, "invalid ACL: %q: want ip:ADDRESS:PERMISSIONS, with no host name or brackets, such as ip:10.0.0.0/8:r", text)
+		return e, errtext.New(ErrInvalidEntry, "invalid ACL: %q: want world:anyone:PERMISSIONS, such as world:anyone:r", text)
+	case e.Scheme == "ip" && (e.ID == "" || strings.ContainsFunc(e.ID, isInvalidInAddress)):
+		return e, errtext.New(ErrInvalidEntry, "invalid ACL: %q: want ip:ADDRESS:PERMISSIONS, with no host name or brackets, such as ip:10.0.0.0/8:r", text)
 	case hasMistypedPerms(e, text):
-		return e, errtext.New(ErrRefused, "invalid ACL: %q: permissions are letters from cdrwa, such as :cdrwa for all of them", text)
+		return e, errtext.New(ErrInvalidEntry, "invalid ACL: %q: permissions are letters from cdrwa, such as :cdrwa for all of them", text)
 	case e.Scheme != "digest" || IsHash(secret):
 	case user == "":
 		return e, errors.New("digest: the user is missing")
-	case secret != "" && !IsReference(secret):
+	case secret != "" && !IsSecretReference(secret):
 		return e, &PasswordError{user}
 	}
 	return e, nil
@@ -85,9 +85,9 @@ func parseFields(text string) (wire.ACL, error) {
 	if err != nil || !endsWithColon || id == "" || hasPerms(e, text) {
 		return e, err
 	}
-	_, notAddress := netip.ParseAddr(e.ID)
+	_, addrErr := netip.ParseAddr(e.ID)
 	_, secret, _ := strings.Cut(id, ":")
-	colonIsInID := e.Scheme == "auth" || (e.Scheme == "ip" && notAddress == nil) || (e.Scheme == "digest" && !MayBeHash(secret))
+	colonIsInID := e.Scheme == "auth" || (e.Scheme == "ip" && addrErr == nil) || (e.Scheme == "digest" && !MayBeHash(secret))
 	if !colonIsInID {
 		e.ID, e.Perms = id, 0
 	}
@@ -99,25 +99,25 @@ func hasPerms(e wire.ACL, text string) bool { return text != e.Scheme+":"+e.ID }
 
 // PasswordFunc returns a user's password. It reads passwordRef, which is @FILE or env:VAR, or prompts if
 // passwordRef is empty.
-type Passwords func(user, where string) (string, error)
+type PasswordFunc func(user, passwordRef string) (string, error)
 
-// WithHash resolves and hashes the password of an entry returned by [Parse], giving the form that servers
+// HashPassword resolves and hashes the password of an entry returned by [Parse], giving the form that servers
 // store.
-func WithHash(e wire.ACL, passwords Passwords) (wire.ACL, error) {
-	user, where, _ := strings.Cut(e.ID, ":")
-	if e.Scheme != "digest" || IsHash(where) {
+func HashPassword(e wire.ACL, passwords PasswordFunc) (wire.ACL, error) {
+	user, passwordRef, _ := strings.Cut(e.ID, ":")
+	if e.Scheme != "digest" || IsHash(passwordRef) {
 		return e, nil
 	}
-	password, err := passwords(user, where)
+	password, err := passwords(user, passwordRef)
 	e.ID = ops.DigestID(user, password)
 	return e, err
 }
 
 // ParseAndHash parses one ACL entry and hashes its password, if it has one.
-func Read(text string, passwords Passwords) (wire.ACL, error) {
+func ParseAndHash(text string, passwords PasswordFunc) (wire.ACL, error) {
 	e, err := Parse(text)
 	if err != nil {
 		return e, err
 	}
-	return WithHash(e, passwords)
+	return HashPassword(e, passwords)
 }

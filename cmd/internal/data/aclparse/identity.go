@@ -13,12 +13,12 @@ type Identity struct {
 	hashed string // text with its password reference replaced by the hash, or ""
 }
 
-// ReadIdentity parses SCHEME:ID. It rejects nothing, because an ACL may store any text as a hash. A password
+// ParseIdentity parses SCHEME:ID. It rejects nothing, because an ACL may store any text as a hash. A password
 // reference that cannot be resolved is matched literally.
-func ReadIdentity(text string, passwords Passwords) Identity {
+func ParseIdentity(text string, passwords PasswordFunc) Identity {
 	id := Identity{text: text}
-	if user, where, isDigest := digestParts(text); isDigest && IsReference(where) {
-		if password, err := passwords(user, where); err == nil {
+	if user, passwordRef, isDigest := digestParts(text); isDigest && IsSecretReference(passwordRef) {
+		if password, err := passwords(user, passwordRef); err == nil {
 			id.hashed = "digest:" + ops.DigestID(user, password)
 		}
 	}
@@ -33,7 +33,7 @@ func digestParts(text string) (user, secret string, isDigest bool) {
 
 // StoredForms returns the strings under which the identity may appear in an ACL: the text as given, and the
 // hashed form if there is one.
-func (id Identity) Spellings() []string {
+func (id Identity) StoredForms() []string {
 	if id.hashed == "" {
 		return []string{id.text}
 	}
@@ -42,25 +42,25 @@ func (id Identity) Spellings() []string {
 
 // String returns the identity with any possible password redacted.
 func (id Identity) String() string {
-	if user, secret, isDigest := digestParts(id.text); isDigest && len(secret) > 1 && !IsReference(secret) && !IsHash(secret) {
+	if user, secret, isDigest := digestParts(id.text); isDigest && len(secret) > 1 && !IsSecretReference(secret) && !IsHash(secret) {
 		return "digest:" + user + " with that text as its hash"
 	}
 	return id.text
 }
 
-// Is reports whether an entry has exactly this identity.
-func (id Identity) Is(e wire.ACL) bool {
+// MatchesExactly reports whether an entry has exactly this identity.
+func (id Identity) MatchesExactly(e wire.ACL) bool {
 	have := e.Scheme + ":" + e.ID
 	return have == id.text || have == id.hashed
 }
 
-// Selects reports whether e has this identity or, for digest:USER, belongs to that user.
-func (id Identity) Selects(e wire.ACL) bool {
-	return id.Is(e) || (e.Scheme == "digest" && strings.HasPrefix("digest:"+e.ID, id.text+":"))
+// Matches reports whether e has this identity or, for digest:USER, belongs to that user.
+func (id Identity) Matches(e wire.ACL) bool {
+	return id.MatchesExactly(e) || (e.Scheme == "digest" && strings.HasPrefix("digest:"+e.ID, id.text+":"))
 }
 
 // IsCoveredBy is like Matches, but also accepts an ip entry whose network contains the identity's address.
-func (id Identity) IsNamedBy(e wire.ACL) bool {
+func (id Identity) IsCoveredBy(e wire.ACL) bool {
 	scheme, name, _ := strings.Cut(id.text, ":")
-	return id.Selects(e) || ops.ACLNames(e, wire.Identity{Scheme: scheme, ID: name})
+	return id.Matches(e) || ops.ACLNames(e, wire.Identity{Scheme: scheme, ID: name})
 }

@@ -11,9 +11,9 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// separator captures the text between two entries on a line. x509 IDs also contain commas and spaces, so a
+// entrySeparatorRegexp captures the text between two entries on a line. x509 IDs also contain commas and spaces, so a
 // separator must either precede a known scheme, or stand between permissions and any scheme.
-var separator = lazyregexp.New(`:[cdrwa]+([,;\s]+)\w+:|([,;\s]+)(?:world|auth|digest|ip|sasl|x509|super):`)
+var entrySeparatorRegexp = lazyregexp.New(`:[cdrwa]+([,;\s]+)\w+:|([,;\s]+)(?:world|auth|digest|ip|sasl|x509|super):`)
 
 // Split splits a list of entries that are separated by newlines, commas, semicolons or spaces. It returns at
 // least one element.
@@ -21,7 +21,7 @@ func Split(list string) []string {
 	var all []string
 	for line := range strings.Lines(list) {
 		line = strings.TrimSpace(line)
-		for at := separator().FindStringSubmatchIndex(line); at != nil; at = separator().FindStringSubmatchIndex(line) {
+		for at := entrySeparatorRegexp().FindStringSubmatchIndex(line); at != nil; at = entrySeparatorRegexp().FindStringSubmatchIndex(line) {
 			start, end := max(at[2], at[4]), max(at[3], at[5]) // the group that did not match has index -1
 			all = append(all, line[:start])
 			line = line[end:]
@@ -38,7 +38,7 @@ func Split(list string) []string {
 
 // ParseLists parses command-line arguments that each hold one or more entries. An argument may be the output
 // of "zooctl acl get". It calls warn for valid entries that probably contain a typo.
-func ReadLists(lists []string, passwords Passwords, warn func(string)) ([]wire.ACL, error) {
+func ParseLists(lists []string, passwords PasswordFunc, warn func(string)) ([]wire.ACL, error) {
 	var entries []wire.ACL
 	for _, list := range lists {
 		list, err := withoutPathColumn(list)
@@ -46,7 +46,7 @@ func ReadLists(lists []string, passwords Passwords, warn func(string)) ([]wire.A
 			return nil, err
 		}
 		for _, text := range Split(list) {
-			e, err := readPrinted(text, passwords)
+			e, err := parsePrintedEntry(text, passwords)
 			if err != nil {
 				return nil, err
 			}
@@ -65,7 +65,7 @@ func CheckGrants(entries []wire.ACL) error {
 	if len(entries) == 0 || slices.ContainsFunc(entries, func(e wire.ACL) bool { return e.Perms != 0 }) {
 		return nil
 	}
-	return errtext.New(ErrRefused, "invalid ACL: no entry grants a permission: add letters from cdrwa after the last colon")
+	return errtext.New(ErrInvalidEntry, "invalid ACL: no entry grants a permission: add letters from cdrwa after the last colon")
 }
 
 // parsePrintedEntry is like [ParseAndHash] for an entry that may have been copied from "zooctl acl get". It
@@ -74,8 +74,8 @@ func CheckGrants(entries []wire.ACL) error {
 //
 // Hashes from a non-default digestAlg setting are rejected. A base64 password looks the same and would be
 // stored in plain text.
-func readPrinted(text string, passwords Passwords) (wire.ACL, error) {
-	e, err := Read(text, passwords)
+func parsePrintedEntry(text string, passwords PasswordFunc) (wire.ACL, error) {
+	e, err := ParseAndHash(text, passwords)
 	if _, isPassword := errors.AsType[*PasswordError](err); !isPassword || !hasPerms(e, text) {
 		return e, err
 	}

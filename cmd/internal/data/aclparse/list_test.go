@@ -9,7 +9,7 @@ import (
 )
 
 func readList(list string) (printed []string, warnings string, err error) {
-	entries, err := ReadLists([]string{list}, fixedPassword, func(warning string) { warnings += warning })
+	entries, err := ParseLists([]string{list}, fixedPassword, func(warning string) { warnings += warning })
 	for _, e := range entries {
 		printed = append(printed, ops.FormatACL(e))
 	}

@@ -11,47 +11,47 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// mapping splits OLD=NEW at the first "=" before a scheme: hashes end with "=", too.
-var mapping = lazyregexp.New(`^(\w+:.*?)=(\w+:.*)$`)
+// mappingRegexp splits OLD=NEW at the first "=" before a scheme: hashes end with "=", too.
+var mappingRegexp = lazyregexp.New(`^(\w+:.*?)=(\w+:.*)$`)
 
 // Map holds the OLD=NEW identity replacements given with --map-acl.
 type Map []replacement
 
 // replacement is one OLD=NEW mapping.
 type replacement struct {
-	old  Identity
-	with wire.ACL
-	hits *selector.Selector // records whether OLD matched any entry
+	oldIdentity Identity
+	newIdentity wire.ACL
+	hits        *selector.Selector // records whether OLD matched any entry
 }
 
 // Add parses an OLD=NEW mapping and registers OLD with tally, which warns if it never matches. Errors do not
 // quote text, because it may contain a password.
-func (m *Map) Add(text string, passwords Passwords, tally *selector.Tally) error {
-	parts := mapping().FindStringSubmatch(text)
+func (m *Map) Add(text string, passwords PasswordFunc, tally *selector.Tally) error {
+	parts := mappingRegexp().FindStringSubmatch(text)
 	if parts == nil {
 		return errors.New("want OLD=NEW, each SCHEME:ID")
 	}
-	with, err := ops.ParseACL(parts[2])
-	if err != nil || with.Perms != wire.PermAll {
+	newIdentity, err := ops.ParseACL(parts[2])
+	if err != nil || newIdentity.Perms != wire.PermAll {
 		return errors.New("NEW must be SCHEME:ID without permissions, because each entry keeps its own")
 	}
-	if _, secret, _ := digestParts(with.Scheme + ":" + with.ID); with.Scheme != "digest" || !MayBeHash(secret) {
-		if with, err = Read(parts[2], passwords); err != nil {
+	if _, secret, _ := digestParts(newIdentity.Scheme + ":" + newIdentity.ID); newIdentity.Scheme != "digest" || !MayBeHash(secret) {
+		if newIdentity, err = ParseAndHash(parts[2], passwords); err != nil {
 			return err
 		}
 	}
-	if warning := TypoWarning(with); warning != "" {
+	if warning := TypoWarning(newIdentity); warning != "" {
 		tally.Add("--map-acl: " + warning) // an entry that never matches makes tally print the warning
 	}
-	old := ReadIdentity(parts[1], passwords)
-	if slices.ContainsFunc(*m, func(r replacement) bool { return r.old == old && r.with != with }) {
+	old := ParseIdentity(parts[1], passwords)
+	if slices.ContainsFunc(*m, func(r replacement) bool { return r.oldIdentity == old && r.newIdentity != newIdentity }) {
 		tally.Add(fmt.Sprintf("--map-acl names %v twice: only the last NEW counts", old)) // an entry that never matches makes tally print the warning
 	}
 	reason := "no ACL of the source has that identity"
 	if e, err := ops.ParseACL(parts[1]); err == nil && e.Scheme+":"+e.ID != parts[1] {
 		reason = "OLD must be SCHEME:ID, without permissions"
 	}
-	*m = append(*m, replacement{old, with, tally.Add(fmt.Sprintf("--map-acl replaces nothing for %v: %s", old, reason))})
+	*m = append(*m, replacement{old, newIdentity, tally.Add(fmt.Sprintf("--map-acl replaces nothing for %v: %s", old, reason))})
 	return nil
 }
 
@@ -62,13 +62,13 @@ func (m Map) Apply(acl []wire.ACL) []wire.ACL {
 	for i, e := range acl {
 		exact := false
 		for _, r := range m {
-			if !r.old.Selects(e) {
+			if !r.oldIdentity.Matches(e) {
 				continue
 			}
 			r.hits.Hit()
-			if !exact || r.old.Is(e) {
-				exact = r.old.Is(e)
-				mapped[i].Scheme, mapped[i].ID = r.with.Scheme, r.with.ID
+			if !exact || r.oldIdentity.MatchesExactly(e) {
+				exact = r.oldIdentity.MatchesExactly(e)
+				mapped[i].Scheme, mapped[i].ID = r.newIdentity.Scheme, r.newIdentity.ID
 			}
 		}
 	}

@@ -13,14 +13,14 @@ import (
 // another entry, would therefore be stored as a user who does not exist.
 
 var (
-	// permsLookalike matches a final field that is clearly an attempt to write permissions.
-	permsLookalike = lazyregexp.New(`(?i):(?:[\s,+|]*(?:all|full|none|read|write|create|delete|admin|ro|[cdrwax*-]))+[\s,;]*$`)
-	// fieldInCertificateName matches a colon that does not look like part of a URI or a distinguished name.
-	fieldInCertificateName = lazyregexp.New(`:[^=/]*$|:[cdrwa]+\W`)
+	// mistypedPermsRegexp matches a final field that is clearly an attempt to write permissions.
+	mistypedPermsRegexp = lazyregexp.New(`(?i):(?:[\s,+|]*(?:all|full|none|read|write|create|delete|admin|ro|[cdrwax*-]))+[\s,;]*$`)
+	// strayColonRegexp matches a colon that does not look like part of a URI or a distinguished name.
+	strayColonRegexp = lazyregexp.New(`:[^=/]*$|:[cdrwa]+\W`)
 )
 
 func hasMistypedPerms(e wire.ACL, text string) bool {
-	return (e.Scheme == "sasl" || e.Scheme == "x509") && !hasPerms(e, text) && permsLookalike().MatchString(e.ID)
+	return (e.Scheme == "sasl" || e.Scheme == "x509") && !hasPerms(e, text) && mistypedPermsRegexp().MatchString(e.ID)
 }
 
 // TypoWarning returns a warning if a valid entry probably does not mean what the user intended, or "". The
@@ -31,12 +31,12 @@ func TypoWarning(e wire.ACL) string {
 	case "sasl":
 		at = strings.IndexAny(e.ID, ":,;| \t")
 	case "x509":
-		if fieldInCertificateName().MatchString(e.ID) {
+		if strayColonRegexp().MatchString(e.ID) {
 			at = strings.IndexByte(e.ID, ':')
 		}
 	case "auth":
 		id := strings.ToLower(strings.TrimPrefix(e.ID, ":"))
-		if e.Perms == wire.PermAll && id != "all" && id != "cdrwa" && permsLookalike().MatchString(":"+id) {
+		if e.Perms == wire.PermAll && id != "all" && id != "cdrwa" && mistypedPermsRegexp().MatchString(":"+id) {
 			return "this auth entry grants all permissions: to grant fewer, write two colons and letters from cdrwa, as in auth::r"
 		}
 	}

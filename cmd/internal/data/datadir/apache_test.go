@@ -29,8 +29,8 @@ func TestApacheDoesWhatCheckSays(t *testing.T) {
 		t.Run(in.name, func(t *testing.T) {
 			server := newServers(t, "3.9", 1, 100_000)[0]
 			must(t, os.CopyFS(server.Dir, os.DirFS(filepath.Join(samplesDir, "3.9"))))
-			in.do(newVictim(t, server.Data()))
-			d := open(t, server.Data())
+			in.do(newVictim(t, server.DataDir()))
+			d := open(t, server.DataDir())
 			report, err := d.Check(t.Context())
 			must(t, err)
 			want := readFile(t, server.Dir, "end.yaml")
@@ -93,7 +93,7 @@ func raiseTheBuffer(t *testing.T, version string) {
 	want := writer.export()
 	must(t, c.Close())
 	stop(t, server)
-	d := open(t, server.Data())
+	d := open(t, server.DataDir())
 	wantTree(t, d, Point{}, want)
 	report, err := d.Check(t.Context())
 	must(t, err)
@@ -145,7 +145,7 @@ func killLeaderUnderLoad(t *testing.T, version string) {
 	end := c.export()
 	for _, s := range servers {
 		clustertest.Until(t, "the server has logged all", func() bool {
-			_, err := open(t, s.Data()).Load(t.Context(), "/", Point{Zxid: last})
+			_, err := open(t, s.DataDir()).Load(t.Context(), "/", Point{Zxid: last})
 			return err == nil
 		})
 	}
@@ -153,7 +153,7 @@ func killLeaderUnderLoad(t *testing.T, version string) {
 		stop(t, s)
 	}
 	for _, s := range servers {
-		d := open(t, s.Data())
+		d := open(t, s.DataDir())
 		wantTree(t, d, Point{}, end)
 		wantTree(t, d, Point{Zxid: middle}, before)
 		report, err := d.Check(t.Context())
@@ -171,13 +171,13 @@ func killLeaderUnderLoad(t *testing.T, version string) {
 func checkWhileInUse(t *testing.T, s *apachetest.Server) {
 	t.Helper()
 	if _, err := os.Stat("/proc/self/fd"); err == nil {
-		clustertest.Until(t, "the server is seen", func() bool { return open(t, s.Data()).WriterPID() != 0 })
+		clustertest.Until(t, "the server is seen", func() bool { return open(t, s.DataDir()).WriterPID() != 0 })
 	}
 	for range 20 {
-		tree, err := open(t, s.Data()).Load(t.Context(), "/", Point{})
+		tree, err := open(t, s.DataDir()).Load(t.Context(), "/", Point{})
 		must(t, err)
 		must(t, tree.Wrong)
-		report, err := open(t, s.Data()).Check(t.Context())
+		report, err := open(t, s.DataDir()).Check(t.Context())
 		must(t, err)
 		if !report.Healthy() {
 			t.Fatalf("in use: %+v", report.Findings)

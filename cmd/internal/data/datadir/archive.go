@@ -22,12 +22,12 @@ import (
 // Limits for unpacking an archive. Servers pad each log with up to 64 MiB of zeros. Padding is stored as
 // holes in a sparse file, so it has separate limits.
 const (
-	maxEntries      = 100_000
-	maxNameBytes    = 8 << 20   // total length of the data files' names
-	maxGrowth       = 100       // ratio of unpacked size to archive size, not counting padding
-	minUnpacked     = 256 << 20 // bytes allowed in addition to that ratio
-	maxPadding      = 1 << 30   // per file
-	maxTotalPadding = 32 << 30
+	maxEntries        = 100_000
+	maxNameBytes      = 8 << 20   // total length of the data files' names
+	maxExpansionRatio = 100       // ratio of unpacked size to archive size, not counting padding
+	baseUnpackLimit   = 256 << 20 // bytes allowed in addition to that ratio
+	maxPadding        = 1 << 30   // per file
+	maxTotalPadding   = 32 << 30
 )
 
 // IsArchive reports whether file is a tar archive, with or without compression.
@@ -44,11 +44,11 @@ func IsArchive(file io.ReaderAt) bool {
 func unsupportedArchiveFormat(file io.ReaderAt) string {
 	var start [6]byte
 	_, _ = file.ReadAt(start[:], 0) // a short read fails the comparison below
-	for magic, packer := range map[string]string{
+	for magic, format := range map[string]string{
 		"PK\x03\x04": "zip", "\xfd7zXZ\x00": "xz", "\x28\xb5\x2f\xfd": "zstd", "BZh": "bzip2", "7z\xbc\xaf\x27\x1c": "7z",
 	} {
 		if bytes.HasPrefix(start[:], []byte(magic)) {
-			return packer
+			return format
 		}
 	}
 	return ""
@@ -57,26 +57,26 @@ func unsupportedArchiveFormat(file io.ReaderAt) string {
 // unpacker copies the ZooKeeper data files in an archive into a single temporary file, the spool. Names from
 // the archive are therefore never used to create files.
 type unpacker struct {
-	name      string
-	spool     *os.File
-	end       int64 // current size of the spool
-	bytesLeft int64 // remaining budget for unpacked data, excluding padding
-	padding   int64
-	nameBytes int // total length of the stored files' names
-	buffer    []byte
-	dirs      map[string]*Dir
+	archivePath  string
+	spool        *os.File
+	spoolSize    int64 // current size of the spool
+	bytesLeft    int64 // remaining budget for unpacked data, excluding padding
+	paddingBytes int64
+	nameBytes    int // total length of the stored files' names
+	buffer       []byte
+	dirs         map[string]*Dir
 }
 
 func openArchive(ctx context.Context, name string, file *os.File, size int64) (*Dir, error) {
-	spool, err := localfile.Temporary()
+	spool, err := localfile.CreateTemp()
 	if err != nil {
 		return nil, err
 	}
-	u := &unpacker{name: name, spool: spool, bytesLeft: minUnpacked + maxGrowth*size, buffer: make([]byte, readBytes), dirs: make(map[string]*Dir)}
+	u := &unpacker{archivePath: name, spool: spool, bytesLeft: baseUnpackLimit + maxExpansionRatio*size, buffer: make([]byte, readBufferSize), dirs: make(map[string]*Dir)}
 	in, _ := decompress(file)
 	var d *Dir
 	if err = u.unpack(ctx, in); err == nil {
-		d, err = u.dir()
+		d, err = u.findDataDir()
 	}
 	if err != nil {
 		_ = spool.Close() // the spool is being discarded
@@ -110,7 +110,7 @@ func (u *unpacker) unpack(ctx context.Context, in io.Reader) error {
 		case errors.Is(err, io.EOF) && before-counted.N < 2*blockBytes: // no end marker: archive/tar reports truncation between files as a clean EOF
 			return io.ErrUnexpectedEOF
 		case errors.Is(err, io.EOF):
-			_, err = io.Copy(io.Discard, io.LimitReader(in, minUnpacked)) // read on to verify gzip's trailing checksum
+			_, err = io.Copy(io.Discard, io.LimitReader(in, baseUnpackLimit)) // read on to verify gzip's trailing checksum
 			return err
 		case err != nil && !errors.Is(err, tar.ErrInsecurePath):
 			return err
@@ -131,7 +131,7 @@ var errArchiveTooLarge = errtext.New(ErrData, "the unpacked archive exceeds the 
 // files.
 func (u *unpacker) add(ctx context.Context, h *tar.Header, content io.Reader) error {
 	const maxPath = 4096
-	folder, base := path.Split(path.Clean(h.Name))
+	dirPath, base := path.Split(path.Clean(h.Name))
 	kind, zxid := parseName(base)
 	wanted := (kind != "" || strings.HasPrefix(base, currentEpoch) || base == acceptedEpoch) && len(h.Name) <= maxPath
 	switch {
@@ -145,15 +145,15 @@ func (u *unpacker) add(ctx context.Context, h *tar.Header, content io.Reader) er
 	if u.nameBytes += len(h.Name); u.nameBytes > maxNameBytes {
 		return errtext.New(ErrData, "the file names in the archive total more than %d MiB: unpack it, and specify the data directory", maxNameBytes>>20)
 	}
-	start := u.end
+	start := u.spoolSize
 	if err := u.copy(ctx, content, true); err != nil {
 		return err
 	}
-	folder = filepath.Join(u.name, folder)
-	if u.dirs[folder] == nil {
-		u.dirs[folder] = &Dir{dataDir: folder, logDir: folder, archived: make(map[string]File)}
+	dirPath = filepath.Join(u.archivePath, dirPath)
+	if u.dirs[dirPath] == nil {
+		u.dirs[dirPath] = &Dir{dataDir: dirPath, logDir: dirPath, archived: make(map[string]File)}
 	}
-	u.dirs[folder].archived[base] = File{Path: filepath.Join(folder, base), Zxid: zxid, Size: h.Size, section: io.NewSectionReader(u.spool, start, h.Size)}
+	u.dirs[dirPath].archived[base] = File{Path: filepath.Join(dirPath, base), Zxid: zxid, Size: h.Size, section: io.NewSectionReader(u.spool, start, h.Size)}
 	return nil
 }
 
@@ -164,23 +164,23 @@ func (u *unpacker) copy(ctx context.Context, content io.Reader, store bool) erro
 		n, err := readChunk(content, u.buffer)
 		isPadding := bytes.Count(u.buffer[:n], []byte{0}) == n
 		if isPadding {
-			zeros, u.padding = zeros+int64(n), u.padding+int64(n)
+			zeros, u.paddingBytes = zeros+int64(n), u.paddingBytes+int64(n)
 		} else {
 			u.bytesLeft -= int64(n)
 		}
-		if u.bytesLeft < 0 || zeros > maxPadding || u.padding > maxTotalPadding {
+		if u.bytesLeft < 0 || zeros > maxPadding || u.paddingBytes > maxTotalPadding {
 			return errArchiveTooLarge
 		}
 		if store && !isPadding {
-			if _, err := u.spool.WriteAt(u.buffer[:n], u.end); err != nil {
+			if _, err := u.spool.WriteAt(u.buffer[:n], u.spoolSize); err != nil {
 				return err
 			}
 		}
 		if store {
-			u.end += int64(n)
+			u.spoolSize += int64(n)
 		}
 		if errors.Is(err, io.EOF) {
-			return u.spool.Truncate(u.end)
+			return u.spool.Truncate(u.spoolSize)
 		} else if err != nil {
 			return err
 		}
@@ -199,27 +199,27 @@ func readChunk(r io.Reader, b []byte) (n int, err error) {
 	return n, err
 }
 
-// dir returns the data directory in the archive. The archive must hold the files of exactly one server.
-func (u *unpacker) dir() (*Dir, error) {
+// findDataDir returns the data directory in the archive. The archive must hold the files of exactly one server.
+func (u *unpacker) findDataDir() (*Dir, error) {
 	var parts, regular []*Dir
-	for _, folder := range slices.Sorted(maps.Keys(u.dirs)) {
-		d := u.dirs[folder]
+	for _, dirPath := range slices.Sorted(maps.Keys(u.dirs)) {
+		d := u.dirs[dirPath]
 		for _, base := range slices.Sorted(maps.Keys(d.archived)) {
 			kind, _ := parseName(base)
 			d.addFile(kind, d.archived[base])
 		}
-		sorted(d.snapshots)
-		sorted(d.logs)
+		sortByZxid(d.snapshots)
+		sortByZxid(d.logs)
 		if d.empty() {
 			continue
 		}
 		parts = append(parts, d)
-		if filepath.Base(folder) == versionDir {
+		if filepath.Base(dirPath) == versionDir {
 			regular = append(regular, d)
 		}
 	}
 	if len(regular) > 0 { // ignore other directories, which are copies such as version-2.bak
 		parts = regular
 	}
-	return oneServer(parts, "unpack it, and name one")
+	return combineServerDirs(parts, "unpack it, and name one")
 }

@@ -43,7 +43,7 @@ type Filter struct {
 	Since, Until Point // inclusive bounds
 }
 
-func (f Filter) pathTest() func(path []byte) bool {
+func (f Filter) pathMatcher() func(path []byte) bool {
 	literal := subtreeMatcher(f.Path)
 	if f.Pattern == nil {
 		return literal
@@ -61,33 +61,33 @@ func (d *Dir) Changes(ctx context.Context, f Filter) iter.Seq2[*Change, error] {
 		case d.logsElsewhere():
 			yield(nil, errtext.New(ErrData, "no transaction logs found: %s", specifyBothDirs))
 		default:
-			l := &lister{Filter: f, inPath: f.pathTest(), yield: yield, owners: make(map[string]int64), owned: make(map[int64]map[string]bool)}
+			l := &changeLister{Filter: f, matchesPath: f.pathMatcher(), yield: yield, ownerByPath: make(map[string]int64), pathsByOwner: make(map[int64]map[string]bool)}
 			l.list(ctx, d)
 		}
 	}
 }
 
-// lister holds the state of one [Dir.Changes] iteration.
-type lister struct {
+// changeLister holds the state of one [Dir.Changes] iteration.
+type changeLister struct {
 	Filter
 
-	inPath func([]byte) bool
-	yield  func(*Change, error) bool
-	change Change
+	matchesPath func([]byte) bool
+	yield       func(*Change, error) bool
+	change      Change
 
 	// Ephemeral znodes, by path and by session. They are tracked because servers before 3.6 do not list them
 	// in the closeSession transaction.
-	owners map[string]int64
-	owned  map[int64]map[string]bool
+	ownerByPath  map[string]int64
+	pathsByOwner map[int64]map[string]bool
 }
 
-func (l *lister) list(ctx context.Context, d *Dir) {
+func (l *changeLister) list(ctx context.Context, d *Dir) {
 	var prev int64
 	var damage []*Damage // damage found since the transaction prev
 	report := func() bool {
 		return !slices.ContainsFunc(damage, func(bad *Damage) bool { return !l.yield(nil, bad) })
 	}
-	for t, err := range d.transactions(ctx, d.logsAround(ctx, l.Since)) {
+	for t, err := range d.transactions(ctx, d.logsSince(ctx, l.Since)) {
 		if bad, ok := errors.AsType[*Damage](err); ok {
 			damage = append(damage, bad)
 			continue
@@ -123,39 +123,39 @@ func (l *lister) list(ctx context.Context, d *Dir) {
 
 // trackEphemerals records the owners of ephemeral znodes, and adds the implied deletes to a closeSession
 // transaction. It only knows the znodes whose creation it has seen.
-func (l *lister) trackEphemerals(t *txn) {
+func (l *changeLister) trackEphemerals(t *txn) {
 	if t.op == wire.OpCloseSession && len(t.steps) == 0 {
-		for _, path := range slices.Sorted(maps.Keys(l.owned[t.session])) {
+		for _, path := range slices.Sorted(maps.Keys(l.pathsByOwner[t.session])) {
 			t.steps = append(t.steps, step{op: wire.OpDelete, path: []byte(path)})
 		}
 	}
 	for _, s := range t.steps {
 		switch {
-		case s.ephemeral && l.inPath(s.path):
-			if l.owned[t.session] == nil {
-				l.owned[t.session] = make(map[string]bool)
+		case s.ephemeral && l.matchesPath(s.path):
+			if l.pathsByOwner[t.session] == nil {
+				l.pathsByOwner[t.session] = make(map[string]bool)
 			}
-			l.owned[t.session][string(s.path)] = true
-			l.owners[string(s.path)] = t.session
+			l.pathsByOwner[t.session][string(s.path)] = true
+			l.ownerByPath[string(s.path)] = t.session
 		case s.op == wire.OpDelete:
-			delete(l.owned[l.owners[string(s.path)]], string(s.path))
-			delete(l.owners, string(s.path))
+			delete(l.pathsByOwner[l.ownerByPath[string(s.path)]], string(s.path))
+			delete(l.ownerByPath, string(s.path))
 		}
 	}
 	if t.op == wire.OpCloseSession {
-		delete(l.owned, t.session)
+		delete(l.pathsByOwner, t.session)
 	}
 }
 
 // emit yields the changes of a transaction, and reports whether to continue.
-func (l *lister) emit(t *txn) bool {
+func (l *changeLister) emit(t *txn) bool {
 	if l.Session != 0 && t.session != l.Session {
 		return true
 	}
 	c := &l.change
 	*c = Change{Zxid: t.zxid, Session: t.session, Millis: t.millis, Op: t.op, Timeout: t.timeout, Failure: t.failure}
 	alone := len(t.steps) == 0 || t.op == wire.OpCloseSession
-	if alone && l.inPath(nil) && !l.yield(c, nil) {
+	if alone && l.matchesPath(nil) && !l.yield(c, nil) {
 		return false
 	}
 	if t.op == wire.OpMulti || t.op == wire.OpCloseSession {
@@ -163,7 +163,7 @@ func (l *lister) emit(t *txn) bool {
 	}
 	for i := range t.steps {
 		s := &t.steps[i]
-		if !l.inPath(s.path) {
+		if !l.matchesPath(s.path) {
 			continue
 		}
 		c.Op, c.Path, c.Data, c.acl = s.op, s.path, s.data, s.acl

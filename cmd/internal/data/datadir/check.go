@@ -55,16 +55,16 @@ func (r *Report) Has(severities ...Severity) bool {
 // Healthy reports whether the server starts with all its data, and no file is damaged.
 func (r *Report) Healthy() bool { return !r.Has(Fatal, Loss, Warning) }
 
-// keptSnapshots is the minimum value of autopurge.snapRetainCount.
-const keptSnapshots = 3
+// minRetainedSnapshots is the minimum value of autopurge.snapRetainCount.
+const minRetainedSnapshots = 3
 
 // checker builds the Report for [Dir.Check].
 type checker struct {
 	*Dir
 	Report
 
-	intact []snapshot // undamaged snapshots, oldest first
-	replay *replay
+	intactSnapshots []snapshot // undamaged snapshots, oldest first
+	replay          *replay
 
 	lacksData bool // replaying the files yields no tree, or an incorrect tree
 }
@@ -76,7 +76,7 @@ func (c *checker) add(f Finding) {
 	c.Findings = append(c.Findings, f)
 }
 
-func (c *checker) addAt(s Severity, file, problem string, r remedy) {
+func (c *checker) addFileFinding(s Severity, file, problem string, r remedy) {
 	c.add(Finding{Severity: s, File: file, Problem: problem, Remedy: r.text, Command: r.command})
 }
 
@@ -98,7 +98,7 @@ func (d *Dir) Check(ctx context.Context) (*Report, error) {
 	}
 	c.checkDirs()
 	c.checkNames()
-	c.checkID()
+	c.checkMyID()
 	if d.spool == nil {
 		if err := c.checkIgnored(ctx); err != nil {
 			return nil, err
@@ -127,12 +127,12 @@ func (d *Dir) checkContent(ctx context.Context) (*checker, error) {
 		return nil, err
 	}
 	base := snapshot{endKnown: true}
-	if len(c.intact) > 0 {
-		base = c.intact[len(c.intact)-1]
+	if len(c.intactSnapshots) > 0 {
+		base = c.intactSnapshots[len(c.intactSnapshots)-1]
 	}
-	if base.longest > d.settings.maxRecordLength() {
-		bad := &Damage{File: base.Path, Offset: base.longestAt, Text: fmt.Sprintf("a value has %d bytes, more than jute.maxbuffer allows", base.longest)}
-		c.addDamage(Fatal, bad, "", remedy{text: raiseMaxBuffer(base.longest)})
+	if base.maxValueLen > d.settings.maxRecordLength() {
+		bad := &Damage{File: base.Path, Offset: base.maxValueOffset, Text: fmt.Sprintf("a value has %d bytes, more than jute.maxbuffer allows", base.maxValueLen)}
+		c.addDamage(Fatal, bad, "", remedy{text: raiseMaxBuffer(base.maxValueLen)})
 	}
 	var err error
 	c.replay, err = startReplay(ctx, base, func([]byte) bool { return false })
@@ -142,7 +142,7 @@ func (d *Dir) checkContent(ctx context.Context) (*checker, error) {
 	if err := c.checkLogs(ctx); err != nil {
 		return nil, err
 	}
-	c.At = c.replay.at
+	c.At = c.replay.position
 	c.At.Zxid = max(c.At.Zxid, 0) // the zxid is -1 if the snapshot's file name contains none
 	c.Snapshot = base.Path
 	c.Znodes = len(c.replay.znodes)
@@ -165,38 +165,38 @@ func (c *checker) checkSnapshots(ctx context.Context) error {
 		case damaged && bad.kind == truncated && running && i == len(c.snapshots)-1:
 			c.addDamage(Info, bad, "; the server may be writing it", textRemedy("none"))
 		case damaged:
-			c.addDamage(Warning, bad, "; the server skips it", moveAside(f.Path, ", since autopurge may count it as a good one"))
+			c.addDamage(Warning, bad, "; the server skips it", moveAsideRemedy(f.Path, ", since autopurge may count it as a good one"))
 		case err != nil:
 			return err
 		case nameForContent(f.Path, s.compression) != f.Path && !c.isSingleFile():
 			misnamed = true
 			name := nameForContent(f.Path, s.compression)
-			c.addAt(Warning, f.Path, "the name does not fit the compression; the server skips it", rename(f.Path, name, "rename the file to "+filepath.Base(name)))
+			c.addFileFinding(Warning, f.Path, "the name does not fit the compression; the server skips it", renameRemedy(f.Path, name, "rename the file to "+filepath.Base(name)))
 		default:
-			c.intact = append(c.intact, s)
+			c.intactSnapshots = append(c.intactSnapshots, s)
 		}
 	}
-	if len(c.intact) > 0 || c.isSingleFile() {
+	if len(c.intactSnapshots) > 0 || c.isSingleFile() {
 		return nil
 	}
-	problem, otherwise := "there is no intact snapshot", "restore a snapshot, or "+resync
-	trusted := c.settings.trustEmpty && len(c.snapshots) == 0
+	problem, nextStep := "there is no intact snapshot", "restore a snapshot, or "+resyncFromLeaderHint
+	trusted := c.settings.trustEmptySnapshot && len(c.snapshots) == 0
 	switch {
 	case trusted && c.hasFullHistory():
 		return nil
 	case trusted:
-		c.addAt(Loss, c.dataDir, problem+", and with snapshot.trust.empty the server starts from the rest of its logs", remedy{text: otherwise})
+		c.addFileFinding(Loss, c.dataDir, problem+", and with snapshot.trust.empty the server starts from the rest of its logs", remedy{text: nextStep})
 		return nil
 	case misnamed:
-		c.addAt(Fatal, c.dataDir, problem+" under its right name", textRemedy("rename the snapshots, as the other findings say"))
+		c.addFileFinding(Fatal, c.dataDir, problem+" under its right name", textRemedy("rename the snapshots, as the other findings say"))
 		return nil
 	case c.hasFullHistory():
-		otherwise = "since the logs begin with the first transaction, start once with -Dzookeeper.snapshot.trust.empty=true and without damaged snapshots; 3.4 needs no flag"
+		nextStep = "since the logs begin with the first transaction, start once with -Dzookeeper.snapshot.trust.empty=true and without damaged snapshots; 3.4 needs no flag"
 	}
-	if c.settings.file == "" {
-		otherwise = specifyBothDirs + "; otherwise " + otherwise
+	if c.settings.configFile == "" {
+		nextStep = specifyBothDirs + "; otherwise " + nextStep
 	}
-	c.addAt(Fatal, c.dataDir, problem, remedy{text: otherwise})
+	c.addFileFinding(Fatal, c.dataDir, problem, remedy{text: nextStep})
 	return nil
 }
 
@@ -204,29 +204,29 @@ func (c *checker) checkSnapshots(ctx context.Context) error {
 func (c *checker) checkTree() {
 	r := c.replay
 	c.Replayed = r.applied
-	c.Digests = r.matched
+	c.Digests = r.digestsMatched
 	if c.Has(Fatal, Loss) { // an earlier finding already explains any mismatch
 		return
 	}
 	if r.firstMismatch != nil {
-		c.addDamage(Loss, r.firstMismatch, "", textRemedy("%s; %s", c.compareWithReplica(), resync))
+		c.addDamage(Loss, r.firstMismatch, "", textRemedy("%s; %s", c.compareWithReplica(), resyncFromLeaderHint))
 	}
-	err := r.stopAtEnd(c.Dir, 0)
+	err := r.checkEndOfLogs(c.Dir, 0)
 	if err == nil {
-		err = c.checkLogsReach(r.at.Zxid)
+		err = c.checkLogsReach(r.position.Zxid)
 	}
 	if err != nil {
-		problem := fmt.Sprintf("the logs end at %#x, and the name or content of a file shows that there were later transactions", r.at.Zxid)
-		c.add(Finding{Severity: Loss, File: c.logDir, Problem: problem, Remedy: "restore the missing log; or " + resync})
+		problem := fmt.Sprintf("the logs end at %#x, and the name or content of a file shows that there were later transactions", r.position.Zxid)
+		c.add(Finding{Severity: Loss, File: c.logDir, Problem: problem, Remedy: "restore the missing log; or " + resyncFromLeaderHint})
 	}
 }
 
 // unneededFiles returns the files that the newest intact snapshots do not need.
 func (c *checker) unneededFiles() []File {
-	if len(c.intact) < keptSnapshots {
+	if len(c.intactSnapshots) < minRetainedSnapshots {
 		return nil
 	}
-	oldest := c.intact[len(c.intact)-keptSnapshots].File
+	oldest := c.intactSnapshots[len(c.intactSnapshots)-minRetainedSnapshots].File
 	snapshots := c.snapshots[:slices.Index(c.snapshots, oldest)]
 	logs := c.logs[:len(c.logs)-len(c.logsAfter(oldest.Zxid))]
 	return slices.Concat(snapshots, logs)

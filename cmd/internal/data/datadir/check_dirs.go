@@ -30,22 +30,22 @@ func (c *checker) checkDirs() {
 			}
 		}
 		problem := "with a dataLogDir, the server refuses logs among its snapshots, and snapshots among its logs"
-		c.addAt(Fatal, group.files[i].Path, problem, remedy{"move all such files to " + group.folder, moveInto(group.folder, words...)})
+		c.addFileFinding(Fatal, group.files[i].Path, problem, remedy{"move all such files to " + group.folder, moveCommand(group.folder, words...)})
 	}
 }
 
 // checkOwners reports files that the server cannot access, typically because root restored or created them.
 // It assumes that the server runs as the owner of the directory.
 func (c *checker) checkOwners() {
-	for _, folder := range slices.Compact([]string{c.dataDir, c.logDir}) {
-		user := max(ownerOf(folder), 0)
+	for _, dirPath := range slices.Compact([]string{c.dataDir, c.logDir}) {
+		user := max(ownerOf(dirPath), 0)
 		if user == 0 {
-			user = ownerOf(stripVersionDir(folder))
+			user = ownerOf(stripVersionDir(dirPath))
 		}
-		paths := append([]string{folder}, entryPaths(folder)...)
+		paths := append([]string{dirPath}, entryPaths(dirPath)...)
 		if i := slices.IndexFunc(paths, func(path string) bool { return user > 0 && deniesAccess(path, user) }); i >= 0 {
 			problem := fmt.Sprintf("it belongs to another user than its folder, and a server that runs as user %d cannot use it", user)
-			c.addAt(Warning, paths[i], problem, remedy{"give the files to the server's user", giveToUser.Line(user, hints.File(folder))})
+			c.addFileFinding(Warning, paths[i], problem, remedy{"give the files to the server's user", giveToUser.Line(user, hints.File(dirPath))})
 		}
 	}
 }
@@ -77,9 +77,9 @@ func deniesAccess(path string, user int) bool {
 // server still reads them.
 func (c *checker) checkNames() {
 	for _, f := range slices.Concat(c.snapshots, c.logs) {
-		if f.renamed() && !slices.ContainsFunc(c.Findings, func(found Finding) bool { return found.File == f.Path && found.Command != "" }) {
+		if f.hasUnexpectedSuffix() && !slices.ContainsFunc(c.Findings, func(found Finding) bool { return found.File == f.Path && found.Command != "" }) {
 			problem := "a suffix hides no file: the server takes it for one of its own"
-			c.addAt(Warning, f.Path, problem, textRemedy("if it is a copy, move the file out of %s; otherwise remove the suffix", versionDir))
+			c.addFileFinding(Warning, f.Path, problem, textRemedy("if it is a copy, move the file out of %s; otherwise remove the suffix", versionDir))
 		}
 	}
 }

@@ -14,18 +14,18 @@ import (
 
 // checkIgnored reports data files in directories that the server does not read.
 func (c *checker) checkIgnored(ctx context.Context) error {
-	for _, folder := range slices.Compact([]string{c.dataDir, c.logDir}) {
+	for _, dirPath := range slices.Compact([]string{c.dataDir, c.logDir}) {
 		switch {
 		case c.expectedDir != "":
 			problem := fmt.Sprintf("a server reads only %s, which has no data, so it starts without znodes", c.expectedDir)
-			c.addAt(Loss, folder, problem, moveData(folder, c.expectedDir))
-		case filepath.Base(folder) == versionDir:
-			if err := c.checkNeighbours(ctx, folder); err != nil {
+			c.addFileFinding(Loss, dirPath, problem, moveDataRemedy(dirPath, c.expectedDir))
+		case filepath.Base(dirPath) == versionDir:
+			if err := c.checkNeighbours(ctx, dirPath); err != nil {
 				return err
 			}
-		case c.settings.file != "":
-			expected := filepath.Join(folder, versionDir)
-			c.addAt(Loss, folder, "the server ignores these files: it reads only "+expected, moveData(folder, expected))
+		case c.settings.configFile != "":
+			expected := filepath.Join(dirPath, versionDir)
+			c.addFileFinding(Loss, dirPath, "the server ignores these files: it reads only "+expected, moveDataRemedy(dirPath, expected))
 		}
 	}
 	return nil
@@ -33,21 +33,21 @@ func (c *checker) checkIgnored(ctx context.Context) error {
 
 // moveDataRemedy returns a remedy that moves all snapshots, logs and epoch files between two directories. The
 // destination is expected to contain no data files.
-func moveData(from, to string) remedy {
+func moveDataRemedy(from, to string) remedy {
 	var words []string
 	for _, name := range []string{"snapshot.*", "log.*", "*Epoch"} {
 		if found, _ := fs.Glob(os.DirFS(from), name); len(found) > 0 { // the pattern is well-formed
 			words = append(words, shellPath(from)+"/"+name)
 		}
 	}
-	return remedy{"move the files to " + to, moveInto(to, words...)}
+	return remedy{"move the files to " + to, moveCommand(to, words...)}
 }
 
 // checkNeighbours looks for more data files next to and inside a version-2 directory, such as a backup
 // unpacked there.
-func (c *checker) checkNeighbours(ctx context.Context, folder string) error {
-	candidates := []string{filepath.Dir(folder)}
-	for _, path := range entryPaths(filepath.Dir(folder), folder) {
+func (c *checker) checkNeighbours(ctx context.Context, dirPath string) error {
+	candidates := []string{filepath.Dir(dirPath)}
+	for _, path := range entryPaths(filepath.Dir(dirPath), dirPath) {
 		candidates = append(candidates, path, filepath.Join(path, versionDir))
 	}
 	for _, path := range candidates {
@@ -58,7 +58,7 @@ func (c *checker) checkNeighbours(ctx context.Context, folder string) error {
 		if err != nil || other.empty() {
 			continue
 		}
-		if err := c.checkNeighbour(ctx, folder, other); err != nil {
+		if err := c.checkNeighbour(ctx, dirPath, other); err != nil {
 			return err
 		}
 	}
@@ -67,37 +67,37 @@ func (c *checker) checkNeighbours(ctx context.Context, folder string) error {
 
 // checkNeighbour adds a finding for other, a nearby directory that the server ignores. It classifies the
 // files there as misplaced files that the server needs, an older copy, or different data.
-func (c *checker) checkNeighbour(ctx context.Context, folder string, other *Dir) error {
+func (c *checker) checkNeighbour(ctx context.Context, dirPath string, other *Dir) error {
 	path := other.dataDir
 	span, err := other.Span(ctx) // read the logs, since a file name gives only the first zxid
 	if ctx.Err() != nil {
 		return context.Cause(ctx)
 	}
 	if err != nil {
-		c.addAt(Warning, path, "the server ignores these files, and they cannot be read to see whether it needs them: "+failure.ReasonOf(err), textRemedy("check as a user who may read them"))
+		c.addFileFinding(Warning, path, "the server ignores these files, and they cannot be read to see whether it needs them: "+failure.ReasonOf(err), textRemedy("check as a user who may read them"))
 		return nil
 	}
 	last := max(span.Last.Zxid, slices.MaxFunc(slices.Concat(other.snapshots, other.logs), byZxid).Zxid)
-	newer := last > c.At.Zxid || c.Znodes <= systemZnodes
+	newer := last > c.At.Zxid || c.Znodes <= systemZnodeCount
 	if newer || c.lacksData {
 		if needed, err := c.checkMisplaced(ctx, other); needed || err != nil {
 			return err
 		}
 	}
 	if !newer {
-		c.addAt(Info, path, fmt.Sprintf("the server ignores these older files, which go up to %#x", last), textRemedy("none"))
+		c.addFileFinding(Info, path, fmt.Sprintf("the server ignores these older files, which go up to %#x", last), textRemedy("none"))
 		return nil
 	}
 	problem := fmt.Sprintf("the server ignores these files, although they go up to %#x, and its own tree of %d znodes is at %#x", last, c.Znodes, c.At.Zxid)
 	switch {
 	case len(other.snapshots) == 0:
-		c.addAt(Warning, path, problem, remedy{text: listIgnored.With(hints.File(other.logs[len(other.logs)-1].Path))})
-	case path == filepath.Dir(folder): // disk:PATH would resolve to version-2, so the files must move before a diff
-		apart := moveData(path, filepath.Join(path, "ignored"))
+		c.addFileFinding(Warning, path, problem, remedy{text: listIgnored.With(hints.File(other.logs[len(other.logs)-1].Path))})
+	case path == filepath.Dir(dirPath): // disk:PATH would resolve to version-2, so the files must move before a diff
+		apart := moveDataRemedy(path, filepath.Join(path, "ignored"))
 		apart.text += " and check again, to compare them with the server's"
-		c.addAt(Warning, path, problem, apart)
+		c.addFileFinding(Warning, path, problem, apart)
 	default:
-		c.addAt(Warning, path, problem, remedy{text: compareIgnored.With(folder, path)})
+		c.addFileFinding(Warning, path, problem, remedy{text: compareIgnored.With(dirPath, path)})
 	}
 	return nil
 }
@@ -115,7 +115,7 @@ func (c *checker) checkMisplaced(ctx context.Context, other *Dir) (needed bool, 
 	if len(files) == 0 || shareAZxid(c.logs, other.logs) || shareAZxid(c.snapshots, other.snapshots) { // a duplicate file name means that other is a copy, not a missing part
 		return false, nil
 	}
-	*own = sorted(slices.Concat(*own, files))
+	*own = sortByZxid(slices.Concat(*own, files))
 	trial, err := whole.checkContent(ctx)
 	if err != nil {
 		return false, context.Cause(ctx) // unreadable files cannot help, so report only cancellation
@@ -126,8 +126,8 @@ func (c *checker) checkMisplaced(ctx context.Context, other *Dir) (needed bool, 
 		return false, nil
 	}
 	problem := fmt.Sprintf("the server ignores the %ss in this folder; with them it has %d znodes at %#x", kind, trial.Znodes, trial.At.Zxid)
-	move := moveInto(to, shellPath(other.dataDir)+"/"+string(kind)+".*")
-	c.addAt(Loss, other.dataDir, problem, remedy{"before the server starts, move them to " + to, move})
+	move := moveCommand(to, shellPath(other.dataDir)+"/"+string(kind)+".*")
+	c.addFileFinding(Loss, other.dataDir, problem, remedy{"before the server starts, move them to " + to, move})
 	return true, nil
 }
 
@@ -138,5 +138,5 @@ func shareAZxid(a, b []File) bool {
 	})
 }
 
-// systemZnodes is the number of znodes of a new server.
-const systemZnodes = 4
+// systemZnodeCount is the number of znodes of a new server.
+const systemZnodeCount = 4

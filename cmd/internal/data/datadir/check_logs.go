@@ -17,10 +17,10 @@ const maxFindingsPerLog = 3
 type logCheck struct {
 	*checker
 
-	prev        int64          // the last zxid that was read
-	possibleGap *Damage        // first damage since prev that may hide transactions
-	damaged     map[string]int // the number of damaged places, by file
-	fatalAt     []int          // indexes of the findings that suggest truncating the current log
+	prev             int64          // the last zxid that was read
+	possibleGap      *Damage        // first damage since prev that may hide transactions
+	damageCounts     map[string]int // the number of damaged places, by file
+	truncateFindings []int          // indexes of the findings that suggest truncating the current log
 
 	stopsAt     *Damage // damage at which a server stops reading the current log, or nil
 	skipped     int     // intact records after stopsAt that the snapshot does not cover
@@ -28,30 +28,30 @@ type logCheck struct {
 }
 
 func (c *checker) checkLogs(ctx context.Context) error {
-	l := &logCheck{checker: c, damaged: make(map[string]int)}
+	l := &logCheck{checker: c, damageCounts: make(map[string]int)}
 	for t, err := range c.transactions(ctx, c.logs) {
 		bad, damaged := errors.AsType[*Damage](err)
 		switch {
 		case damaged:
-			l.damage(bad)
+			l.handleDamage(bad)
 		case err != nil:
 			return err
 		default:
-			l.record(t)
+			l.handleRecord(t)
 		}
 	}
 	l.reportSkipped()
 	return nil
 }
 
-// record checks that the intact record t follows the previous record, and replays t if a server would.
-func (l *logCheck) record(t *txn) {
+// handleRecord checks that the intact record t follows the previous record, and replays t if a server would.
+func (l *logCheck) handleRecord(t *txn) {
 	l.Transactions++
 	if l.stopsAt != nil && l.stopsAt.File != t.file {
 		l.reportSkipped()
 	}
 	if l.prev != 0 && t.zxid <= l.prev {
-		l.damage(&Damage{File: t.file, Offset: t.offset, Text: fmt.Sprintf("transaction %#x comes after %#x", t.zxid, l.prev), kind: gap})
+		l.handleDamage(&Damage{File: t.file, Offset: t.offset, Text: fmt.Sprintf("transaction %#x comes after %#x", t.zxid, l.prev), kind: gap})
 	} else {
 		l.checkGap(t)
 	}
@@ -78,7 +78,7 @@ func (l *logCheck) checkGap(t *txn) {
 	if t.zxid > base.Zxid {
 		if bad := l.gapBefore(max(l.prev, base.Zxid), t); bad != nil {
 			l.addDamage(Loss, bad, "; the server starts without them, so changes are undone and deleted znodes come back",
-				textRemedy("restore the missing log; or %s", resync))
+				textRemedy("restore the missing log; or %s", resyncFromLeaderHint))
 			return
 		}
 	}
@@ -90,29 +90,29 @@ func (l *logCheck) checkGap(t *txn) {
 	}
 }
 
-// damage adds a finding for damage in a log. The severity depends on how a starting server reacts to it.
-func (l *logCheck) damage(bad *Damage) {
+// handleDamage adds a finding for damage in a log. The severity depends on how a starting server reacts to it.
+func (l *logCheck) handleDamage(bad *Damage) {
 	if bad.kind == overlong && bad.length <= l.settings.maxRecordLength() {
 		return
 	}
-	if len(l.fatalAt) > 0 && l.Findings[l.fatalAt[0]].File != bad.File {
-		l.fatalAt = nil
+	if len(l.truncateFindings) > 0 && l.Findings[l.truncateFindings[0]].File != bad.File {
+		l.truncateFindings = nil
 	}
 	l.possibleGap = firstPossibleGap(l.possibleGap, bad)
 	if l.stopsAt != nil && l.stopsAt.File != bad.File {
 		l.reportSkipped()
 	}
-	l.damaged[bad.File]++
-	if l.stopsAt != nil || l.damaged[bad.File] > maxFindingsPerLog {
+	l.damageCounts[bad.File]++
+	if l.stopsAt != nil || l.damageCounts[bad.File] > maxFindingsPerLog {
 		return
 	}
 	base := l.replay.base
 	opened := l.logsAfter(base.Zxid)
 	i := slices.IndexFunc(opened, func(f File) bool { return f.Path == bad.File })
-	replaced := i < 0 || (i+1 < len(opened) && opened[i+1].Zxid <= base.Zxid+1) // the snapshot covers this whole log
+	coveredBySnapshot := i < 0 || (i+1 < len(opened) && opened[i+1].Zxid <= base.Zxid+1) // the snapshot covers this whole log
 	switch {
 	case bad.kind == tornWrite && bad.Offset == 0:
-		l.addDamage(Info, bad, "; a crash leaves this, and 3.9 deletes it, but 3.8.0 ends with an EOFException", moveAside(bad.File, "; it has no transaction"))
+		l.addDamage(Info, bad, "; a crash leaves this, and 3.9 deletes it, but 3.8.0 ends with an EOFException", moveAsideRemedy(bad.File, "; it has no transaction"))
 	case bad.kind == tornWrite:
 		l.addDamage(Info, bad, "; a crash leaves this, before any client has the answer", textRemedy("none"))
 	case bad.kind == gap:
@@ -123,19 +123,19 @@ func (l *logCheck) damage(bad *Damage) {
 		l.addDamage(Warning, bad, "; the server starts without whatever followed", textRemedy("if the file is a copy, copy it again"))
 	case bad.kind == hidesRecords:
 		l.stopsAt = bad
-		l.lastApplied = l.replay.at.Zxid
+		l.lastApplied = l.replay.position.Zxid
 	case bad.kind == overlong:
 		l.addDamage(Fatal, bad, "", remedy{text: raiseMaxBuffer(bad.length)})
-	case bad.zipped:
-		l.addDamage(Fatal, bad, "", unzip(bad.File))
-	case replaced:
-		l.addDamage(Fatal, bad, "", moveAside(bad.File, "; nothing is lost, since "+base.Path+" has its changes"))
+	case bad.gzipped:
+		l.addDamage(Fatal, bad, "", gunzipRemedy(bad.File))
+	case coveredBySnapshot:
+		l.addDamage(Fatal, bad, "", moveAsideRemedy(bad.File, "; nothing is lost, since "+base.Path+" has its changes"))
 	case bad.atEndOfLogs():
-		l.addDamage(Fatal, bad, "", moveAside(bad.File, "; it has no transaction"))
+		l.addDamage(Fatal, bad, "", moveAsideRemedy(bad.File, "; it has no transaction"))
 	default:
-		l.addDamage(Fatal, bad, "", textRemedy("%s; otherwise, in a copy, %s, which loses all after %#x", resync, truncateHint(bad), max(l.prev, base.Zxid)))
+		l.addDamage(Fatal, bad, "", textRemedy("%s; otherwise, in a copy, %s, which loses all after %#x", resyncFromLeaderHint, truncateHint(bad), max(l.prev, base.Zxid)))
 		if bad.Offset > 0 {
-			l.fatalAt = append(l.fatalAt, len(l.Findings)-1)
+			l.truncateFindings = append(l.truncateFindings, len(l.Findings)-1)
 		}
 	}
 }
@@ -144,15 +144,15 @@ func (l *logCheck) damage(bad *Damage) {
 // t, the damaged part is not needed. The suggestion to truncate the log is then replaced with one to drop its
 // beginning.
 func (l *logCheck) preferLosslessFix(t *txn) {
-	if len(l.fatalAt) == 0 {
+	if len(l.truncateFindings) == 0 {
 		return
 	}
-	first := &l.Findings[l.fatalAt[0]]
+	first := &l.Findings[l.truncateFindings[0]]
 	if first.File != t.file || t.zxid > l.replay.base.Zxid+1 {
-		l.fatalAt = nil
+		l.truncateFindings = nil
 		return
 	}
-	for _, i := range l.fatalAt {
+	for _, i := range l.truncateFindings {
 		l.Findings[i].Remedy = "the same as for the first damage in this log"
 	}
 	r := dropLogPrefix(t)
@@ -178,7 +178,7 @@ func (l *logCheck) reportSkipped() {
 		l.addDamage(Warning, l.stopsAt, "; the snapshot has their changes", textRemedy("none for the server, but --at cannot pass this place"))
 	default:
 		effect := fmt.Sprintf("; the server silently skips it and the %d transactions up to %#x", l.skipped, l.prev)
-		l.addDamage(Loss, l.stopsAt, effect, textRemedy("%s; otherwise --at %#x reads the tree before the damage", resync, l.lastApplied))
+		l.addDamage(Loss, l.stopsAt, effect, textRemedy("%s; otherwise --at %#x reads the tree before the damage", resyncFromLeaderHint, l.lastApplied))
 	}
 	l.stopsAt = nil
 	l.skipped = 0

@@ -12,7 +12,7 @@ import (
 )
 
 const (
-	readBytes         = 64 << 10
+	readBufferSize    = 64 << 10
 	snappyHeaderBytes = 16
 	maxSnappyBlock    = 4 << 20 // servers write 32 KiB
 )
@@ -46,18 +46,18 @@ func decompress(file io.Reader) (content io.Reader, suffix string) {
 // snappyReader reads the non-standard framing of Java's snappy library: a sequence of length-prefixed raw
 // blocks.
 type snappyReader struct {
-	in                  io.Reader
-	packed, block, rest []byte
+	in                        io.Reader
+	compressed, block, unread []byte
 }
 
 func (r *snappyReader) Read(p []byte) (int, error) {
-	for len(r.rest) == 0 {
+	for len(r.unread) == 0 {
 		if err := r.nextBlock(); err != nil {
 			return 0, err
 		}
 	}
-	n := copy(p, r.rest)
-	r.rest = r.rest[n:]
+	n := copy(p, r.unread)
+	r.unread = r.unread[n:]
 	return n, nil
 }
 
@@ -69,19 +69,19 @@ func (r *snappyReader) nextBlock() error {
 	if length > maxSnappyBlock {
 		return errSnappy
 	}
-	r.packed = resized(r.packed, int(length))
-	if _, err := io.ReadFull(r.in, r.packed); err != nil {
+	r.compressed = resized(r.compressed, int(length))
+	if _, err := io.ReadFull(r.in, r.compressed); err != nil {
 		return noEOF(err)
 	}
-	size, err := s2.DecodedLen(r.packed)
+	size, err := s2.DecodedLen(r.compressed)
 	if err != nil || size > maxSnappyBlock {
 		return errSnappy
 	}
-	r.block, err = s2.Decode(resized(r.block, size), r.packed)
+	r.block, err = s2.Decode(resized(r.block, size), r.compressed)
 	if err != nil {
 		return errSnappy
 	}
-	r.rest = r.block
+	r.unread = r.block
 	return nil
 }
 

@@ -31,7 +31,7 @@ func openConfig(name string) (*Dir, error) {
 		return nil, errtext.New(ErrData, "not an Apache ZooKeeper snapshot, a transaction log, or a zoo.cfg with a dataDir")
 	}
 	logDir := cmp.Or(values["dataLogDir"], dataDir)
-	d, err := openPair(findRelativeDir(name, dataDir), findRelativeDir(name, logDir), join)
+	d, err := openPair(findRelativeDir(name, dataDir), findRelativeDir(name, logDir), joinDirs)
 	if err != nil {
 		return nil, err
 	}
@@ -41,15 +41,15 @@ func openConfig(name string) (*Dir, error) {
 
 // findRelativeDir resolves a relative directory from a zoo.cfg. The server's working directory is unknown, so
 // it tries the usual candidates: the directory of zoo.cfg, and its parent.
-func findRelativeDir(config, folder string) string {
-	if filepath.IsAbs(folder) {
-		return folder
+func findRelativeDir(config, dirPath string) string {
+	if filepath.IsAbs(dirPath) {
+		return dirPath
 	}
 	for _, up := range []string{".", ".."} {
-		path := filepath.Join(filepath.Dir(config), up, folder)
+		path := filepath.Join(filepath.Dir(config), up, dirPath)
 		if _, err := os.Stat(path); err == nil {
 			return path
 		}
 	}
-	return folder
+	return dirPath
 }

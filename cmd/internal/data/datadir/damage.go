@@ -28,7 +28,7 @@ type Damage struct {
 	kind        damageKind
 	inNewestLog bool // the file is the newest log
 	atEOF       bool // the file ends within its header or a record
-	zipped      bool // the whole log is compressed
+	gzipped     bool // the whole log is compressed
 	length      int  // record length, if kind is overlong
 }
 
@@ -51,7 +51,7 @@ func (d *Dir) gapBefore(prev int64, t *txn) *Damage {
 	}
 	between := func(f File) bool { return prev < f.Zxid && f.Zxid < t.zxid && counterOf(f.Zxid) != 0 }
 	newEpoch := epochOf(t.zxid) > epochOf(prev) && counterOf(t.zxid) == 1
-	if _, ahead := d.snapshotAhead(prev, t.zxid); newEpoch && !ahead && !slices.ContainsFunc(d.logs, between) {
+	if _, ahead := d.snapshotBetween(prev, t.zxid); newEpoch && !ahead && !slices.ContainsFunc(d.logs, between) {
 		return nil
 	}
 	text := fmt.Sprintf("the transactions between %#x and %#x are missing", prev, t.zxid)
@@ -61,17 +61,17 @@ func (d *Dir) gapBefore(prev int64, t *txn) *Damage {
 // gapAtEnd returns a Damage if a snapshot shows that there were transactions after last, the final zxid in
 // the logs. Otherwise it returns nil.
 func (d *Dir) gapAtEnd(last int64) *Damage {
-	f, ahead := d.snapshotAhead(last, math.MaxInt64)
+	f, ahead := d.snapshotBetween(last, math.MaxInt64)
 	if !ahead {
 		return nil
 	}
 	return &Damage{File: f.Path, Text: fmt.Sprintf("the transactions between %#x and %#x are missing in the logs", last, f.Zxid), kind: gap}
 }
 
-// snapshotAhead returns a snapshot proving that there was a transaction between the zxids prev and next. The
+// snapshotBetween returns a snapshot proving that there was a transaction between the zxids prev and next. The
 // file name is usually enough. But a snapshot sent by a newly elected leader is named after the new epoch, so
 // only the zxids in its znodes show where the old epoch ended.
-func (d *Dir) snapshotAhead(prev, next int64) (File, bool) {
+func (d *Dir) snapshotBetween(prev, next int64) (File, bool) {
 	for _, f := range d.snapshots {
 		if prev < f.Zxid && f.Zxid < next && (counterOf(f.Zxid) != 0 || d.lastChangeBefore(f) > prev) {
 			return f, true
@@ -87,7 +87,7 @@ func (d *Dir) lastChangeBefore(f File) int64 {
 	}
 	if _, known := d.lastBeforeEpoch[f]; !known {
 		s, _ := readSnapshot(context.Background(), f, nil) // quick enough to need no cancellation; a damaged file yields 0
-		d.lastBeforeEpoch[f] = s.lastBefore
+		d.lastBeforeEpoch[f] = s.lastEarlierZxid
 	}
 	return d.lastBeforeEpoch[f]
 }

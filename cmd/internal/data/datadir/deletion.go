@@ -13,8 +13,8 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// maxDeletePause is the longest time between two deletes of one recursive delete, in milliseconds.
-const maxDeletePause = 60_000
+// maxDeletePauseMillis is the longest time between two deletes of one recursive delete, in milliseconds.
+const maxDeletePauseMillis = 60_000
 
 // Deletion is a series of deletes by one session within the subtree at Path. ZooKeeper has no recursive
 // delete, so clients delete the children first, one by one or in batches.
@@ -58,30 +58,30 @@ func (c *Change) deletion() Deletion {
 // than maxDeletePauseMillis, or when the session makes another kind of write. T is the state kept per run,
 // which is passed to onRunEnd when the run ends.
 type deleteRuns[T any] struct {
-	end func(*T)
+	onRunEnd func(*T)
 
-	open    map[int64]*deleteRun[T] // unfinished runs by session ID
-	sweptAt int64
+	open            map[int64]*deleteRun[T] // unfinished runs by session ID
+	lastSweepMillis int64
 }
 
 type deleteRun[T any] struct {
-	state  T
-	millis int64
+	state            T
+	lastDeleteMillis int64
 }
 
 // runOf processes the next change and returns the state of the run that it belongs to, starting a new run if
 // necessary. It returns nil if c is not a client's delete.
 func (r *deleteRuns[T]) runOf(c *Change) *T {
-	if c.Millis-r.sweptAt > maxDeletePause { // expire idle runs, since most sessions never write again
-		r.sweptAt = c.Millis
-		r.endWhere(func(run *deleteRun[T]) bool { return c.Millis-run.millis > maxDeletePause })
+	if c.Millis-r.lastSweepMillis > maxDeletePauseMillis { // expire idle runs, since most sessions never write again
+		r.lastSweepMillis = c.Millis
+		r.endWhere(func(run *deleteRun[T]) bool { return c.Millis-run.lastDeleteMillis > maxDeletePauseMillis })
 	}
 	if c.Path == nil { // a failed write does not end the run: clients re-list the children and retry
 		return nil
 	}
 	run := r.open[c.Session]
-	if run != nil && (!c.isClientDelete() || c.Millis-run.millis > maxDeletePause) {
-		r.end(&run.state)
+	if run != nil && (!c.isClientDelete() || c.Millis-run.lastDeleteMillis > maxDeletePauseMillis) {
+		r.onRunEnd(&run.state)
 		delete(r.open, c.Session)
 		run = nil
 	}
@@ -95,14 +95,14 @@ func (r *deleteRuns[T]) runOf(c *Change) *T {
 		run = &deleteRun[T]{}
 		r.open[c.Session] = run
 	}
-	run.millis = c.Millis
+	run.lastDeleteMillis = c.Millis
 	return &run.state
 }
 
-func (r *deleteRuns[T]) endWhere(over func(*deleteRun[T]) bool) {
+func (r *deleteRuns[T]) endWhere(shouldEnd func(*deleteRun[T]) bool) {
 	for session, run := range r.open {
-		if over(run) {
-			r.end(&run.state)
+		if shouldEnd(run) {
+			r.onRunEnd(&run.state)
 			delete(r.open, session)
 		}
 	}
@@ -112,10 +112,10 @@ func (r *deleteRuns[T]) endAll() { r.endWhere(func(*deleteRun[T]) bool { return 
 
 // deletionSearch holds the candidates that findDeletion has seen so far.
 type deletionSearch struct {
-	ofRoot  Deletion   // latest run that deleted the subtree's root
-	largest partialRun // largest run after rootDeletion that left the root in place
-	former  Deletion   // largest run before rootDeletion that also deleted the root
-	recent  []Deletion // most recently ended partial runs
+	rootDeletion        Deletion   // latest run that deleted the subtree's root
+	largestPartial      partialRun // largest run after rootDeletion that left the root in place
+	earlierRootDeletion Deletion   // largest run before rootDeletion that also deleted the root
+	recent              []Deletion // most recently ended partial runs
 
 	beforeRoot, beforeLargest Deletion // totals of the runs shortly before rootDeletion and largestPartial
 }
@@ -125,12 +125,12 @@ type partialRun struct {
 	Deletion
 
 	createdBefore int // number of creates seen in the subtree before the run began
-	loss          int // deletes minus concurrent creates, so a queue consumer does not look like data loss
+	netDeleted    int // deletes minus concurrent creates, so a queue consumer does not look like data loss
 }
 
 // exceeds reports whether r removed more data than other. The later run wins a tie.
 func (r partialRun) exceeds(other partialRun) bool {
-	return other.Znodes == 0 || r.loss > other.loss || (r.loss == other.loss && r.Last.Zxid > other.Last.Zxid)
+	return other.Znodes == 0 || r.netDeleted > other.netDeleted || (r.netDeleted == other.netDeleted && r.Last.Zxid > other.Last.Zxid)
 }
 
 // findDeletion returns the last deletion of the znode at root. Because a recursive delete may have been
@@ -140,7 +140,7 @@ func (d *Dir) findDeletion(ctx context.Context, root string, until Point) (found
 	var s deletionSearch
 	var firstChange int64
 	created := 0
-	runs := deleteRuns[partialRun]{end: s.addPartial}
+	runs := deleteRuns[partialRun]{onRunEnd: s.addPartial}
 	for c, err := range d.Changes(ctx, Filter{Path: root, Until: until}) {
 		if _, damaged := errors.AsType[*Damage](err); damaged { // the replay rejects any damage that affects the result
 			continue
@@ -159,34 +159,34 @@ func (d *Dir) findDeletion(ctx context.Context, root string, until Point) (found
 			run.Path, run.createdBefore = root, created
 		}
 		run.add(c.deletion())
-		run.loss = run.Znodes - (created - run.createdBefore)
+		run.netDeleted = run.Znodes - (created - run.createdBefore)
 		if string(c.Path) == root {
 			whole := run.Deletion
 			*run = partialRun{}
 			runs.endAll()
-			if s.ofRoot.Znodes >= s.former.Znodes {
-				s.former = s.ofRoot
+			if s.rootDeletion.Znodes >= s.earlierRootDeletion.Znodes {
+				s.earlierRootDeletion = s.rootDeletion
 			}
-			s.ofRoot, s.largest, s.beforeRoot, s.recent = whole, partialRun{}, s.sumBefore(whole), nil
+			s.rootDeletion, s.largestPartial, s.beforeRoot, s.recent = whole, partialRun{}, s.sumBefore(whole), nil
 		}
 	}
 	runs.endAll()
-	found, earlier, rival := s.ofRoot, s.beforeRoot, s.largest.Deletion
-	if found.Znodes == 0 || s.largest.loss > found.Znodes {
-		found, earlier, rival = s.largest.Deletion, s.beforeLargest, s.ofRoot
+	found, earlier, alternative := s.rootDeletion, s.beforeRoot, s.largestPartial.Deletion
+	if found.Znodes == 0 || s.largestPartial.netDeleted > found.Znodes {
+		found, earlier, alternative = s.largestPartial.Deletion, s.beforeLargest, s.rootDeletion
 	}
 	// Mention the other candidates, since only the user knows which deletion is meant.
-	if s.former.Znodes > found.Znodes {
-		notes = append(notes, fmt.Sprintf("earlier, %v; --at %v reads the subtree before that", s.former, s.former.Before()))
+	if s.earlierRootDeletion.Znodes > found.Znodes {
+		notes = append(notes, fmt.Sprintf("earlier, %v; --at %v reads the subtree before that", s.earlierRootDeletion, s.earlierRootDeletion.Before()))
 	}
-	if rival.Znodes > 1 {
-		notes = append(notes, fmt.Sprintf("also, %v; --at %v reads the subtree before that", rival, rival.Before()))
+	if alternative.Znodes > 1 {
+		notes = append(notes, fmt.Sprintf("also, %v; --at %v reads the subtree before that", alternative, alternative.Before()))
 	}
 	if earlier.Znodes > 0 {
 		notes = append(notes, fmt.Sprintf("%d more znodes of %s were deleted shortly before; --at %v includes them too", earlier.Znodes, root, earlier.Before()))
 	}
 	if span, err := d.Span(ctx); err == nil && !span.FromTheStart && firstChange == found.First.Zxid &&
-		found.First.Time.Sub(span.First.Time).Milliseconds() <= maxDeletePause {
+		found.First.Time.Sub(span.First.Time).Milliseconds() <= maxDeletePauseMillis {
 		notes = append(notes, fmt.Sprintf("the deletion may have begun before the oldest log, which begins at %v", span.First))
 	}
 	return found, notes, nil
@@ -196,16 +196,16 @@ func (d *Dir) findDeletion(ctx context.Context, root string, until Point) (found
 const recentWindow = 10 * time.Minute
 
 // maxRecentRuns limits the length of deletionSearch.recent, since queue consumers delete constantly.
-const maxRecent = 256
+const maxRecentRuns = 256
 
 func (s *deletionSearch) addPartial(run *partialRun) {
 	if run.Znodes == 0 {
 		return
 	}
-	if run.exceeds(s.largest) {
-		s.largest, s.beforeLargest = *run, s.sumBefore(run.Deletion)
+	if run.exceeds(s.largestPartial) {
+		s.largestPartial, s.beforeLargest = *run, s.sumBefore(run.Deletion)
 	}
-	s.recent = append(s.recent[max(len(s.recent)-maxRecent, 0):], run.Deletion)
+	s.recent = append(s.recent[max(len(s.recent)-maxRecentRuns, 0):], run.Deletion)
 }
 
 // sumBefore adds up the runs that began before d and ended less than recentWindow before d began.
@@ -238,8 +238,8 @@ func (d *Dir) notFoundError(ctx context.Context, root string, at Point) error {
 	return e
 }
 
-// beforeDeletion sets l.target to the last zxid before the subtree at root was deleted.
-func (l *loader) beforeDeletion(ctx context.Context, root string) error {
+// setTargetBeforeDeletion sets l.target to the last zxid before the subtree at root was deleted.
+func (l *loader) setTargetBeforeDeletion(ctx context.Context, root string) error {
 	found, notes, err := l.findDeletion(ctx, root, Point{})
 	if err != nil {
 		return err

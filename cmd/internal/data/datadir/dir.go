@@ -70,15 +70,15 @@ func parseName(name string) (Kind, int64) {
 	return kind, int64(zxid)
 }
 
-// renamed reports whether a file has a suffix that no server writes, such as .bak.
-func (f File) renamed() bool {
+// hasUnexpectedSuffix reports whether a file has a suffix that no server writes, such as .bak.
+func (f File) hasUnexpectedSuffix() bool {
 	parts := strings.SplitN(filepath.Base(f.Path), ".", 3)
 	return len(parts) == 3 && (Kind(parts[0]) == Log || (parts[2] != "gz" && parts[2] != "snappy"))
 }
 
 func byZxid(a, b File) int { return cmp.Compare(a.Zxid, b.Zxid) }
 
-func sorted(files []File) []File {
+func sortByZxid(files []File) []File {
 	slices.SortStableFunc(files, byZxid)
 	return files
 }

@@ -11,11 +11,11 @@ import (
 type Listing struct {
 	Filter
 
-	dir       *Dir
-	changes   iter.Seq2[*Change, error]
-	fold      bool
-	recursive recursiveDeletes
-	listed    bool // at least one change matched the filter
+	dir        *Dir
+	changes    iter.Seq2[*Change, error]
+	fold       bool
+	recursive  recursiveDeletes
+	anyMatched bool // at least one change matched the filter
 }
 
 // List prepares a listing. If fold is true, each recursive delete is collapsed into one change, which
@@ -31,7 +31,7 @@ func (l *Listing) Changes() iter.Seq2[*Change, error] {
 			if err == nil && (l.fold || l.Path != "/") {
 				l.recursive.Add(c)
 			}
-			l.listed = l.listed || err == nil
+			l.anyMatched = l.anyMatched || err == nil
 			if !l.fold && !yield(c, err) {
 				return
 			}
@@ -43,7 +43,7 @@ func (l *Listing) Changes() iter.Seq2[*Change, error] {
 }
 
 // IsEmpty reports whether [Listing.Changes] has yielded no change.
-func (l *Listing) IsEmpty() bool { return !l.listed }
+func (l *Listing) IsEmpty() bool { return !l.anyMatched }
 
 // Deletions returns the recursive deletes found while iterating over [Listing.Changes]. They are detected
 // only if the listing collapses them or is limited to a subtree.
@@ -73,7 +73,7 @@ func (l *Listing) FullDeletion(ctx context.Context, d Deletion) (Deletion, error
 
 // Coverage returns the range of history that the logs cover. mayBeIncomplete is true if the user needs to see
 // that range, because the listing is empty or the logs do not cover the start of the requested range.
-func (l *Listing) Coverage(ctx context.Context) (s Span, misleads bool, err error) {
+func (l *Listing) Coverage(ctx context.Context) (s Span, mayBeIncomplete bool, err error) {
 	s, err = l.dir.Span(ctx)
-	return s, !l.listed || (s.MissesStartOf(l.Filter) && !l.dir.isSingleFile()), err
+	return s, !l.anyMatched || (s.MissesStartOf(l.Filter) && !l.dir.isSingleFile()), err
 }

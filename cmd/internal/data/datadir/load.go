@@ -13,12 +13,12 @@ import (
 // The error is a [*NotFoundError] if the znode did not exist, and an [*IncompleteError] if transactions are
 // missing.
 func (d *Dir) Load(ctx context.Context, root string, at Point) (*Subtree, error) {
-	if err := d.loadable(); err != nil {
+	if err := d.checkLoadable(); err != nil {
 		return nil, err
 	}
 	l := &loader{Dir: d, target: at.Zxid, needsValue: subtreeMatcher(root)}
 	if at.BeforeDelete {
-		if err := l.beforeDeletion(ctx, root); err != nil {
+		if err := l.setTargetBeforeDeletion(ctx, root); err != nil {
 			return nil, err
 		}
 	}
@@ -37,16 +37,16 @@ func (d *Dir) Load(ctx context.Context, root string, at Point) (*Subtree, error)
 	}
 	s := newSubtree(r, root)
 	s.Notes = l.notes
-	if s.top == nil && s.Wrong == nil {
-		return nil, d.notFoundError(ctx, root, r.at)
+	if s.rootNode == nil && s.Wrong == nil {
+		return nil, d.notFoundError(ctx, root, r.position)
 	}
-	if s.top == nil {
+	if s.rootNode == nil {
 		return nil, s.Wrong
 	}
 	return s, nil
 }
 
-func (d *Dir) loadable() error {
+func (d *Dir) checkLoadable() error {
 	switch {
 	case d.logsElsewhere():
 		newest := d.snapshots[len(d.snapshots)-1]
@@ -75,8 +75,8 @@ func (l *loader) load(ctx context.Context) (*replay, error) {
 	if err != nil {
 		return nil, err
 	}
-	if l.isSingleFile() && base.end > base.Zxid {
-		l.addNote("clients were writing during the snapshot: it has only some of the changes from %#x to %#x", base.Zxid+1, base.end)
+	if l.isSingleFile() && base.endZxid > base.Zxid {
+		l.addNote("clients were writing during the snapshot: it has only some of the changes from %#x to %#x", base.Zxid+1, base.endZxid)
 	}
 	if l.target == 0 || base.endKnown || base.Zxid == 0 || l.isSingleFile() {
 		return l.replayFrom(ctx, base)
@@ -108,12 +108,12 @@ func (l *loader) newestUsable(ctx context.Context, files []File) (snapshot, erro
 			damaged = append(damaged, err)
 		case err != nil:
 			return s, err
-		case l.target != 0 && s.end > l.target:
-			tooNew = s.end
+		case l.target != 0 && s.endZxid > l.target:
+			tooNew = s.endZxid
 		default:
 			l.noteSkipped(damaged)
 			if s.Zxid < 0 { // the file was renamed, and its name contains no zxid
-				s.Zxid = s.end
+				s.Zxid = s.endZxid
 			}
 			return s, nil
 		}
@@ -147,14 +147,14 @@ func (l *loader) replayFrom(ctx context.Context, base snapshot) (*replay, error)
 	if err != nil {
 		return nil, err
 	}
-	passed, err := r.run(ctx, l.Dir, l.target)
+	skippedDamage, err := r.run(ctx, l.Dir, l.target)
 	if err == nil && l.target == 0 {
-		err = l.checkLogsReach(r.at.Zxid)
+		err = l.checkLogsReach(r.position.Zxid)
 	}
 	if err != nil {
 		return nil, err
 	}
-	for _, bad := range passed {
+	for _, bad := range skippedDamage {
 		l.addNote("%v", bad)
 	}
 	return r, nil
@@ -166,13 +166,13 @@ func (d *Dir) checkLogsReach(end int64) error {
 	for _, f := range slices.Backward(d.snapshots) {
 		if f.Zxid > end && counterOf(f.Zxid) != 0 {
 			text := fmt.Sprintf("the snapshot is damaged, and the logs end before it, at %#x", end)
-			return incomplete(&Damage{File: f.Path, Text: text, kind: gap}, end)
+			return newIncompleteError(&Damage{File: f.Path, Text: text, kind: gap}, end)
 		}
 	}
 	for _, f := range d.logs {
 		if f.Zxid > end+1 && counterOf(f.Zxid) != 1 {
 			text := fmt.Sprintf("the transactions between %#x and %#x are missing", end, f.Zxid)
-			return incomplete(&Damage{File: f.Path, Text: text, kind: gap}, end)
+			return newIncompleteError(&Damage{File: f.Path, Text: text, kind: gap}, end)
 		}
 	}
 	return nil

@@ -104,9 +104,9 @@ func checkDigests(t *testing.T, d *Dir, hasDigests bool) {
 		must(t, err)
 		for x, err := range d.transactions(t.Context(), d.logsAfter(f.Zxid)) {
 			must(t, err)
-			matched := r.matched
+			matched := r.digestsMatched
 			r.applyTxn(x)
-			if r.firstMismatch != nil || (hasDigests && x.op != wire.OpError && x.zxid >= base.end && r.matched == matched) {
+			if r.firstMismatch != nil || (hasDigests && x.op != wire.OpError && x.zxid >= base.endZxid && r.digestsMatched == matched) {
 				t.Fatalf("from %s: %#x does not match: %v", f.Path, x.zxid, r.firstMismatch)
 			}
 		}
@@ -236,10 +236,10 @@ func TestSpareFilesAreNotNeeded(t *testing.T) {
 	for _, f := range report.Spare {
 		must(t, os.Remove(f.Path))
 	}
-	if d := open(t, dir); len(d.snapshots) != keptSnapshots || len(d.logs) == report.Logs {
+	if d := open(t, dir); len(d.snapshots) != minRetainedSnapshots || len(d.logs) == report.Logs {
 		t.Fatalf("left: %v %v", d.snapshots, d.logs)
 	}
-	for range keptSnapshots {
+	for range minRetainedSnapshots {
 		d := open(t, dir)
 		wantTree(t, d, Point{}, readFile(t, dir, "end.yaml"))
 		must(t, os.Remove(d.snapshots[len(d.snapshots)-1].Path))

@@ -29,9 +29,9 @@ const (
 // record. Any other error stops the iteration.
 func (d *Dir) transactions(ctx context.Context, logs []File) iter.Seq2[*txn, error] {
 	return func(yield func(*txn, error) bool) {
-		r := &logReader{in: bufio.NewReaderSize(nil, readBytes)}
+		r := &logReader{in: bufio.NewReaderSize(nil, readBufferSize)}
 		for i, f := range logs {
-			r.last = f == d.logs[len(d.logs)-1]
+			r.isNewestLog = f == d.logs[len(d.logs)-1]
 			r.nextLogZxid = 0
 			if i+1 < len(logs) {
 				r.nextLogZxid = logs[i+1].Zxid
@@ -49,13 +49,13 @@ func (d *Dir) transactions(ctx context.Context, logs []File) iter.Seq2[*txn, err
 
 // logReader reads the records of transaction logs, one file at a time.
 type logReader struct {
-	file        io.ReaderAt
-	in          *bufio.Reader
-	offset      int64  // file offset of the next record
-	last        bool   // the file is the newest log
-	nextLogZxid int64  // the first zxid of the next log, or 0
-	large       []byte // buffer for records larger than readBufferSize
-	txn         txn
+	file           io.ReaderAt
+	in             *bufio.Reader
+	offset         int64  // file offset of the next record
+	isNewestLog    bool   // the file is the newest log
+	nextLogZxid    int64  // the first zxid of the next log, or 0
+	largeRecordBuf []byte // buffer for records larger than readBufferSize
+	txn            txn
 }
 
 // readFile yields the records of one log, and reports whether yield wants more.
@@ -87,15 +87,15 @@ func (r *logReader) readFile(ctx context.Context, f File, yield func(*txn, error
 
 func (r *logReader) seek(offset int64) {
 	r.offset = offset
-	r.in.Reset(r.from(max(offset, 0)))
+	r.in.Reset(r.readerFrom(max(offset, 0)))
 }
 
-func (r *logReader) from(offset int64) io.Reader {
+func (r *logReader) readerFrom(offset int64) io.Reader {
 	return io.NewSectionReader(r.file, offset, math.MaxInt64-offset)
 }
 
-func (r *logReader) damage(h damageKind, format string, args ...any) *Damage {
-	return &Damage{File: r.txn.file, Offset: r.offset, Text: fmt.Sprintf(format, args...), kind: h, inNewestLog: r.last, atEOF: h == truncated}
+func (r *logReader) newDamage(h damageKind, format string, args ...any) *Damage {
+	return &Damage{File: r.txn.file, Offset: r.offset, Text: fmt.Sprintf(format, args...), kind: h, inNewestLog: r.isNewestLog, atEOF: h == truncated}
 }
 
 func (r *logReader) readHeader(ctx context.Context) (bad *Damage, err error) {
@@ -103,22 +103,22 @@ func (r *logReader) readHeader(ctx context.Context) (bad *Damage, err error) {
 	switch {
 	case err != nil && !errors.Is(err, io.EOF):
 		return nil, err
-	case len(header) == 0 && r.last:
-		bad = r.damage(tornWrite, "the log is empty")
+	case len(header) == 0 && r.isNewestLog:
+		bad = r.newDamage(tornWrite, "the log is empty")
 	case len(header) == 0:
-		bad = r.damage(corrupt, "the log is empty")
+		bad = r.newDamage(corrupt, "the log is empty")
 	case len(header) < headerBytes:
-		bad = r.damage(corrupt, "the log ends within its header")
+		bad = r.newDamage(corrupt, "the log ends within its header")
 		bad.atEOF = true
 	case bytes.HasPrefix(header, []byte(gzipMagic)):
-		bad = r.damage(corrupt, "the log is compressed with gzip, which no server reads")
-		bad.zipped = true
+		bad = r.newDamage(corrupt, "the log is compressed with gzip, which no server reads")
+		bad.gzipped = true
 	case string(header[:len(logMagic)]) != logMagic:
-		bad = r.damage(corrupt, "the file does not begin with the header of a log")
+		bad = r.newDamage(corrupt, "the file does not begin with the header of a log")
 	}
 	first := int64(headerBytes)
 	if bad != nil {
-		first, err = r.search(ctx, first, r.txn.zxid)
+		first, err = r.findIntactRecord(ctx, first, r.txn.zxid)
 	}
 	r.seek(first)
 	return bad, err
@@ -134,7 +134,7 @@ func (r *logReader) next(ctx context.Context) (intact bool, bad *Damage, err err
 	}
 	resume := int64(-1)
 	if bad != nil || prev+1 != r.nextLogZxid { // no need to search the padding if the next log continues without a gap
-		resume, err = r.search(ctx, start+1, prev)
+		resume, err = r.findIntactRecord(ctx, start+1, prev)
 		if err != nil {
 			return false, nil, err
 		}
@@ -147,7 +147,7 @@ func (r *logReader) next(ctx context.Context) (intact bool, bad *Damage, err err
 		}
 	}
 	if resume >= 0 && (bad == nil || bad.kind < hidesRecords) {
-		bad = r.damage(hidesRecords, "a record is unreadable, and intact ones follow it")
+		bad = r.newDamage(hidesRecords, "a record is unreadable, and intact ones follow it")
 	}
 	r.txn.zxid = prev
 	r.seek(resume)
@@ -166,9 +166,9 @@ func (r *logReader) readRecord() (intact bool, bad *Damage, err error) {
 	case length == 0 && sum == 0:
 		return false, nil, nil
 	case length == 0:
-		return false, r.damage(tornWrite, "the last record is incomplete"), nil
+		return false, r.newDamage(tornWrite, "the last record is incomplete"), nil
 	case length < 0 || (length > apacheMaxRecord && !r.verify(r.offset, sum, length)):
-		return false, r.damage(corrupt, "a record has the impossible length %d", length), nil
+		return false, r.newDamage(corrupt, "a record has the impossible length %d", length), nil
 	}
 	record, err := r.readBytes(recordHeadBytes + length + 1)
 	if err != nil {
@@ -177,15 +177,15 @@ func (r *logReader) readRecord() (intact bool, bad *Damage, err error) {
 	body := record[recordHeadBytes : recordHeadBytes+length]
 	switch {
 	case record[len(record)-1] != endMark:
-		return false, r.damage(tornWrite, "the last record is incomplete"), nil
+		return false, r.newDamage(tornWrite, "the last record is incomplete"), nil
 	case uint64(adler32.Checksum(body)) != sum:
-		return false, r.damage(corrupt, "a record has a wrong checksum"), nil
+		return false, r.newDamage(corrupt, "a record has a wrong checksum"), nil
 	}
 	if err := r.txn.decode(body); err != nil {
-		return false, r.damage(corrupt, "a record is no transaction: %v", err), nil
+		return false, r.newDamage(corrupt, "a record is no transaction: %v", err), nil
 	}
 	if length > apacheMaxRecord {
-		bad = r.damage(overlong, "a record has %d bytes, more than the default jute.maxbuffer allows", length)
+		bad = r.newDamage(overlong, "a record has %d bytes, more than the default jute.maxbuffer allows", length)
 		bad.length = length
 	}
 	r.txn.offset = r.offset
@@ -195,10 +195,10 @@ func (r *logReader) readRecord() (intact bool, bad *Damage, err error) {
 
 // readBytes returns the next n bytes, which are valid until the next read.
 func (r *logReader) readBytes(n int) ([]byte, error) {
-	if n > readBytes {
-		r.large = resized(r.large, n)
-		_, err := io.ReadFull(r.in, r.large)
-		return r.large, err
+	if n > readBufferSize {
+		r.largeRecordBuf = resized(r.largeRecordBuf, n)
+		_, err := io.ReadFull(r.in, r.largeRecordBuf)
+		return r.largeRecordBuf, err
 	}
 	b, err := r.in.Peek(n)
 	_, _ = r.in.Discard(len(b)) // cannot fail after Peek
@@ -210,7 +210,7 @@ func (r *logReader) endOfFile(err error, inRecord bool) (bool, *Damage, error) {
 	case !errors.Is(noEOF(err), io.ErrUnexpectedEOF):
 		return false, nil, err
 	case inRecord:
-		return false, r.damage(truncated, "the log ends within a record"), nil
+		return false, r.newDamage(truncated, "the log ends within a record"), nil
 	}
 	return false, nil, nil
 }
@@ -228,24 +228,24 @@ func (r *logReader) verify(offset int64, sum uint64, length int) bool {
 		return false
 	}
 	h := adler32.New()
-	_, err := io.CopyN(h, r.from(body), int64(length))
+	_, err := io.CopyN(h, r.readerFrom(body), int64(length))
 	return err == nil && uint64(h.Sum32()) == sum
 }
 
 // maxFalseMatches limits how many false candidates findIntactRecord verifies, since znode data can look like
 // records.
-const maxGuesses = 100
+const maxFalseMatches = 100
 
 // findIntactRecord resynchronizes after damage. It scans forward from offset and returns the position of the
 // first intact record whose zxid is greater than prev, or -1 if it finds none.
-func (r *logReader) search(ctx context.Context, offset, prev int64) (int64, error) {
+func (r *logReader) findIntactRecord(ctx context.Context, offset, prev int64) (int64, error) {
 	const window = recordHeadBytes + txnHeaderBytes
-	r.in.Reset(r.from(offset))
-	for guesses := 0; ctx.Err() == nil; {
-		chunk, err := r.in.Peek(readBytes)
+	r.in.Reset(r.readerFrom(offset))
+	for falseMatches := 0; ctx.Err() == nil; {
+		chunk, err := r.in.Peek(readBufferSize)
 		starts := len(chunk) - window + 1
 		if bytes.Count(chunk, []byte{0}) < len(chunk) {
-			for i := 0; i < starts && guesses < maxGuesses; i++ {
+			for i := 0; i < starts && falseMatches < maxFalseMatches; i++ {
 				if !looksLikeRecord(chunk[i:], prev) {
 					continue
 				}
@@ -253,7 +253,7 @@ func (r *logReader) search(ctx context.Context, offset, prev int64) (int64, erro
 				if r.verify(offset+int64(i), sum, length) {
 					return offset + int64(i), nil
 				}
-				guesses++
+				falseMatches++
 			}
 		}
 		if errors.Is(err, io.EOF) {

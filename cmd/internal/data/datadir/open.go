@@ -46,8 +46,8 @@ func openFile(ctx context.Context, name string, size int64) (*Dir, error) {
 	if content == "" && IsArchive(f) {
 		return openArchive(ctx, name, f, size)
 	}
-	if packer := unsupportedArchiveFormat(f); content == "" && packer != "" {
-		return nil, errtext.New(ErrData, "the archive is packed with %s, but only .tar and .tar.gz are supported: unpack it, and specify the data directory", packer)
+	if format := unsupportedArchiveFormat(f); content == "" && format != "" {
+		return nil, errtext.New(ErrData, "the archive is packed with %s, but only .tar and .tar.gz are supported: unpack it, and specify the data directory", format)
 	}
 	kind, zxid := parseName(filepath.Base(name))
 	files := []File{{Path: name, Zxid: zxid, Size: size}}
@@ -61,21 +61,21 @@ func openFile(ctx context.Context, name string, size int64) (*Dir, error) {
 }
 
 func openDir(name string) (*Dir, error) {
-	d, err := list(name)
+	d, err := listDataDir(name)
 	if err != nil || !d.empty() {
 		return d, err
 	}
 	var parts []*Dir
 	var denied error
-	for _, folder := range entryPaths(name, d.dataDir) {
-		switch part, err := list(folder); {
-		case errors.Is(err, fs.ErrPermission) && filepath.Base(folder) != "lost+found":
+	for _, dirPath := range entryPaths(name, d.dataDir) {
+		switch part, err := listDataDir(dirPath); {
+		case errors.Is(err, fs.ErrPermission) && filepath.Base(dirPath) != "lost+found":
 			denied = err
 		case err == nil && !part.empty() && !slices.ContainsFunc(parts, func(p *Dir) bool { return p.dataDir == part.dataDir }):
 			parts = append(parts, part)
 		}
 	}
-	found, err := oneServer(parts, "name one")
+	found, err := combineServerDirs(parts, "name one")
 	if denied != nil && (len(parts) == 0 || (err == nil && (len(found.logs) == 0 || len(found.snapshots) == 0))) {
 		return nil, denied
 	}
@@ -91,19 +91,19 @@ func openDir(name string) (*Dir, error) {
 
 // looksLikeDataDir reports whether dirPath, which has no data where a server expects it, looks like a dataDir
 // rather than the parent of a dataDir. data is the subdirectory where files were found.
-func looksLikeDataDir(folder, data string) bool {
-	_, err := os.Stat(filepath.Join(folder, versionDir))
-	renamed := filepath.Dir(data) == filepath.Clean(folder) && strings.HasPrefix(filepath.Base(data), versionDir)
-	return err == nil || renamed || filepath.Base(folder) == versionDir
+func looksLikeDataDir(dirPath, data string) bool {
+	_, err := os.Stat(filepath.Join(dirPath, versionDir))
+	renamed := filepath.Dir(data) == filepath.Clean(dirPath) && strings.HasPrefix(filepath.Base(data), versionDir)
+	return err == nil || renamed || filepath.Base(dirPath) == versionDir
 }
 
 // entryPaths returns the paths of all entries in the given directories, except asideDir.
-func entryPaths(folders ...string) (paths []string) {
-	for _, folder := range folders {
-		entries, _ := os.ReadDir(folder) // version-2 may not exist
+func entryPaths(dirPaths ...string) (paths []string) {
+	for _, dirPath := range dirPaths {
+		entries, _ := os.ReadDir(dirPath) // version-2 may not exist
 		for _, e := range entries {
 			if e.Name() != asideDir {
-				paths = append(paths, filepath.Join(folder, e.Name()))
+				paths = append(paths, filepath.Join(dirPath, e.Name()))
 			}
 		}
 	}
@@ -112,7 +112,7 @@ func entryPaths(folders ...string) (paths []string) {
 
 // combineServerDirs combines the directories in parts into one Dir. If they belong to several servers, it
 // returns an error that includes nextStep as a hint.
-func oneServer(parts []*Dir, otherwise string) (*Dir, error) {
+func combineServerDirs(parts []*Dir, nextStep string) (*Dir, error) {
 	switch {
 	case len(parts) == 0:
 		return nil, errtext.New(ErrData, "found no snapshot or log of Apache ZooKeeper, such as version-2/snapshot.0")
@@ -121,15 +121,15 @@ func oneServer(parts []*Dir, otherwise string) (*Dir, error) {
 	case len(parts) == 2 && parts[0].complements(parts[1]):
 		return joinInAnyOrder(parts[0], parts[1]), nil
 	}
-	return nil, errtext.New(ErrData, "found several data directories: %s, such as %s", otherwise, parts[0].dataDir)
+	return nil, errtext.New(ErrData, "found several data directories: %s, such as %s", nextStep, parts[0].dataDir)
 }
 
 func openPair(dataDir, logDir string, join func(data, logs *Dir) *Dir) (*Dir, error) {
-	data, err := list(dataDir)
+	data, err := listDataDir(dataDir)
 	if err != nil {
 		return nil, err
 	}
-	logs, err := list(logDir)
+	logs, err := listDataDir(logDir)
 	if err != nil {
 		return nil, err
 	}
@@ -151,16 +151,16 @@ func openPair(dataDir, logDir string, join func(data, logs *Dir) *Dir) (*Dir, er
 // joinInAnyOrder is like joinDirs, but swaps the arguments if the user gave the log directory first.
 func joinInAnyOrder(data, logs *Dir) *Dir {
 	if len(data.snapshots) == 0 && len(logs.snapshots) > 0 && len(logs.logs) == 0 {
-		return join(logs, data)
+		return joinDirs(logs, data)
 	}
-	return join(data, logs)
+	return joinDirs(data, logs)
 }
 
-// join combines a dataDir and a dataLogDir into one Dir.
-func join(data, logs *Dir) *Dir {
+// joinDirs combines a dataDir and a dataLogDir into one Dir.
+func joinDirs(data, logs *Dir) *Dir {
 	return &Dir{
-		snapshots: sorted(slices.Concat(data.snapshots, logs.snapshots)),
-		logs:      sorted(slices.Concat(data.logs, logs.logs)),
+		snapshots: sortByZxid(slices.Concat(data.snapshots, logs.snapshots)),
+		logs:      sortByZxid(slices.Concat(data.logs, logs.logs)),
 		dataDir:   data.dataDir,
 		logDir:    logs.dataDir,
 		archived:  data.archived,
@@ -169,14 +169,14 @@ func join(data, logs *Dir) *Dir {
 
 // listDataDir returns the data files in dirPath/version-2, falling back to dirPath itself. If there are none,
 // it returns an empty Dir for the directory that a server would read.
-func list(folder string) (*Dir, error) {
-	inner := filepath.Join(folder, versionDir)
-	outside, err := listFiles(folder)
+func listDataDir(dirPath string) (*Dir, error) {
+	inner := filepath.Join(dirPath, versionDir)
+	outside, err := listFiles(dirPath)
 	if err != nil {
 		return nil, err
 	}
 	inside, err := listFiles(inner)
-	isVersionDir, hasInner := filepath.Base(folder) == versionDir, err == nil
+	isVersionDir, hasInner := filepath.Base(dirPath) == versionDir, err == nil
 	switch {
 	case err != nil && !errors.Is(err, fs.ErrNotExist):
 		return nil, err
@@ -196,22 +196,22 @@ func list(folder string) (*Dir, error) {
 	return outside, nil
 }
 
-func listFiles(folder string) (*Dir, error) {
-	if info, err := os.Stat(folder); err == nil && !info.IsDir() { // a named pipe would block
-		return nil, errtext.New(ErrData, "%s is not a directory", folder)
+func listFiles(dirPath string) (*Dir, error) {
+	if info, err := os.Stat(dirPath); err == nil && !info.IsDir() { // a named pipe would block
+		return nil, errtext.New(ErrData, "%s is not a directory", dirPath)
 	}
-	entries, err := os.ReadDir(folder)
+	entries, err := os.ReadDir(dirPath)
 	if err != nil {
 		return nil, err
 	}
-	folder = filepath.Clean(folder)
-	d := &Dir{dataDir: folder, logDir: folder}
+	dirPath = filepath.Clean(dirPath)
+	d := &Dir{dataDir: dirPath, logDir: dirPath}
 	for _, e := range entries {
 		kind, zxid := parseName(e.Name())
 		if kind == "" {
 			continue
 		}
-		path := filepath.Join(folder, e.Name())
+		path := filepath.Join(dirPath, e.Name())
 		info, err := os.Stat(path)
 		switch {
 		case errors.Is(err, fs.ErrNotExist): // a running server purged the file after ReadDir
@@ -221,8 +221,8 @@ func listFiles(folder string) (*Dir, error) {
 			d.addFile(kind, File{Path: path, Zxid: zxid, Size: info.Size()})
 		}
 	}
-	sorted(d.snapshots)
-	sorted(d.logs)
+	sortByZxid(d.snapshots)
+	sortByZxid(d.logs)
 	return d, nil
 }
 

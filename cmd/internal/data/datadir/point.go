@@ -53,8 +53,8 @@ func (t *txn) before(p Point) bool {
 	return t.millis < p.Time.UnixMilli()
 }
 
-// logsAround returns the last log that begins before p, and all later logs.
-func (d *Dir) logsAround(ctx context.Context, p Point) []File {
+// logsSince returns the last log that begins before p, and all later logs.
+func (d *Dir) logsSince(ctx context.Context, p Point) []File {
 	if p.Time.IsZero() {
 		return d.logsAfter(p.Zxid - 1)
 	}
@@ -74,7 +74,7 @@ func (d *Dir) logsAround(ctx context.Context, p Point) []File {
 func (d *Dir) zxidAt(ctx context.Context, p Point) (int64, error) {
 	var last int64
 	var possibleGap *Damage
-	for t, err := range d.transactions(ctx, d.logsAround(ctx, p)) {
+	for t, err := range d.transactions(ctx, d.logsSince(ctx, p)) {
 		if bad, ok := errors.AsType[*Damage](err); ok {
 			possibleGap = firstPossibleGap(possibleGap, bad)
 			continue
@@ -90,7 +90,7 @@ func (d *Dir) zxidAt(ctx context.Context, p Point) (int64, error) {
 			return 0, errtext.New(ErrData, "%v is before the oldest logged transaction, %v", p, t.point())
 		}
 		if bad := d.discontinuityBefore(last, t, possibleGap); bad != nil {
-			return 0, fmt.Errorf("the tree at %v is unknown: %w", p, incomplete(bad, last))
+			return 0, fmt.Errorf("the tree at %v is unknown: %w", p, newIncompleteError(bad, last))
 		}
 		return last, nil
 	}
@@ -98,7 +98,7 @@ func (d *Dir) zxidAt(ctx context.Context, p Point) (int64, error) {
 		return 0, errtext.New(ErrData, "cannot look up a time: there are no logged transactions")
 	}
 	if bad := d.gapAtEnd(last); bad != nil {
-		return 0, fmt.Errorf("the tree at %v is unknown: %w", p, incomplete(bad, last))
+		return 0, fmt.Errorf("the tree at %v is unknown: %w", p, newIncompleteError(bad, last))
 	}
 	return 0, nil
 }

@@ -26,7 +26,7 @@ type deletedChildren struct {
 
 // Add processes the next change from the logs.
 func (r *recursiveDeletes) Add(c *Change) {
-	r.runs.end = r.endRun
+	r.runs.onRunEnd = r.endRun
 	run := r.runs.runOf(c)
 	if run == nil {
 		return
@@ -71,14 +71,14 @@ func foldDeletions(changes iter.Seq2[*Change, error], deletions []Deletion) iter
 		session int64
 		path    string
 	}
-	byTop := make(map[key][]*Deletion) // each list is in zxid order
+	byRoot := make(map[key][]*Deletion) // each list is in zxid order
 	for i := range deletions {
 		k := key{deletions[i].Session, deletions[i].Path}
-		byTop[k] = append(byTop[k], &deletions[i])
+		byRoot[k] = append(byRoot[k], &deletions[i])
 	}
 	deletionOf := func(c *Change) *Deletion {
 		for path := c.Path; len(path) > 0 && c.isClientDelete(); path = parentOf(path) {
-			list := byTop[key{c.Session, string(path)}]
+			list := byRoot[key{c.Session, string(path)}]
 			i := sort.Search(len(list), func(i int) bool { return list[i].Last.Zxid >= c.Zxid })
 			if i < len(list) && list[i].First.Zxid <= c.Zxid {
 				return list[i]

@@ -32,7 +32,7 @@ type remedy struct {
 
 func textRemedy(format string, args ...any) remedy { return remedy{text: fmt.Sprintf(format, args...)} }
 
-const resync = "in an ensemble with a healthy quorum, move this server's version-2 away, and it copies the leader's tree"
+const resyncFromLeaderHint = "in an ensemble with a healthy quorum, move this server's version-2 away, and it copies the leader's tree"
 
 // compareWithReplica returns a hint to verify the tree by comparing it with another server's.
 func (c *checker) compareWithReplica() string {
@@ -43,11 +43,11 @@ func (c *checker) compareWithReplica() string {
 const asideDir = "set-aside"
 
 // stripVersionDir removes a trailing version-2 element, giving the dataDir or dataLogDir as configured.
-func stripVersionDir(folder string) string {
-	if filepath.Base(folder) == versionDir {
-		return filepath.Dir(folder)
+func stripVersionDir(dirPath string) string {
+	if filepath.Base(dirPath) == versionDir {
+		return filepath.Dir(dirPath)
 	}
-	return folder
+	return dirPath
 }
 
 func asidePath(file string) string {
@@ -59,17 +59,17 @@ func shellPath(name string) string {
 	return shellquote.Word(hints.File(name))
 }
 
-// moveInto returns a command that moves files into a directory without overwriting. words must already be
+// moveCommand returns a command that moves files into a directory without overwriting. words must already be
 // quoted for sh.
-func moveInto(folder string, words ...string) string {
-	return moveFiles.Line(hints.File(folder), hints.Quoted(strings.Join(words, " ")))
+func moveCommand(dirPath string, words ...string) string {
+	return moveFiles.Line(hints.File(dirPath), hints.Quoted(strings.Join(words, " ")))
 }
 
-func moveAside(file, reason string) remedy {
-	return remedy{"move the file out of " + versionDir + reason, moveInto(filepath.Dir(asidePath(file)), shellPath(file))}
+func moveAsideRemedy(file, reason string) remedy {
+	return remedy{"move the file out of " + versionDir + reason, moveCommand(filepath.Dir(asidePath(file)), shellPath(file))}
 }
 
-func rename(file, to, text string) remedy {
+func renameRemedy(file, to, text string) remedy {
 	return remedy{text, renameFile.Line(hints.File(file), hints.File(to))}
 }
 
@@ -83,7 +83,7 @@ func dropLogPrefix(t *txn) remedy {
 	}
 }
 
-func unzip(log string) remedy {
+func gunzipRemedy(log string) remedy {
 	r := remedy{text: "unpack the file with gunzip; nothing is lost"}
 	if strings.HasSuffix(log, gzipSuffix) {
 		r.command = unpackLog.Line(hints.File(log))

@@ -166,7 +166,7 @@ func TestApacheStartsAfterALogIsCut(t *testing.T) {
 	for _, version := range []string{"3.8", "3.9"} {
 		server := newServers(t, version, 1, 100_000)[0]
 		must(t, os.CopyFS(server.Dir, os.DirFS(filepath.Join(samplesDir, "3.9"))))
-		promised := damageAndCut(t, server.Data())
+		promised := damageAndCut(t, server.DataDir())
 		start(t, server)
 		if got := dial(t, server).export(); got != promised {
 			t.Errorf("%s has\n%s", version, got)

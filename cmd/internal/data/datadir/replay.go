@@ -14,16 +14,16 @@ import (
 type replay struct {
 	*tree
 
-	base          snapshot // starting snapshot; Path is "" when starting from an empty tree
-	at            Point    // the most recently applied transaction
-	applied       int
-	matched       int     // number of transactions whose digest matched
-	firstMismatch *Damage // first transaction inconsistent with the tree; cleared if a later digest matches
-	lastGoodZxid  int64   // last zxid before firstMismatch
+	base           snapshot // starting snapshot; Path is "" when starting from an empty tree
+	position       Point    // the most recently applied transaction
+	applied        int
+	digestsMatched int     // number of transactions whose digest matched
+	firstMismatch  *Damage // first transaction inconsistent with the tree; cleared if a later digest matches
+	lastGoodZxid   int64   // last zxid before firstMismatch
 }
 
 func startReplay(ctx context.Context, base snapshot, needsValue func([]byte) bool) (*replay, error) {
-	r := &replay{tree: newTree(needsValue), base: base, at: Point{Zxid: base.Zxid}}
+	r := &replay{tree: newTree(needsValue), base: base, position: Point{Zxid: base.Zxid}}
 	if base.Path == "" {
 		r.createSystemNodes()
 		return r, nil
@@ -35,29 +35,29 @@ func startReplay(ctx context.Context, base snapshot, needsValue func([]byte) boo
 // applyTxn applies t unless it precedes the snapshot, and checks the resulting tree against the leader's
 // digest in t.
 func (r *replay) applyTxn(t *txn) {
-	if t.zxid < r.at.Zxid {
+	if t.zxid < r.position.Zxid {
 		return
 	}
-	prev := r.at.Zxid
-	fits := true
+	prev := r.position.Zxid
+	consistent := true
 	if t.zxid > prev {
-		fits = r.apply(t)
+		consistent = r.apply(t)
 		r.applied++
 	}
-	r.at = t.point()
+	r.position = t.point()
 	var text string
 	switch {
-	case t.zxid < r.base.end:
+	case t.zxid < r.base.endZxid:
 		return
 	case t.hasDigest && slices.Contains(r.digests[:], t.digest):
-		r.matched++
+		r.digestsMatched++
 		r.firstMismatch = nil // an earlier mismatch was spurious: the snapshot had changes beyond base.endZxid
 		return
 	case r.firstMismatch != nil:
 		return
 	case t.hasDigest:
 		text = "from %#x on, the tree differs from the leader's digest"
-	case !fits && r.pastBase(t): // without digests, this is the only trace of a lost log
+	case !consistent && r.isAfterSnapshot(t): // without digests, this is the only trace of a lost log
 		text = "transaction %#x does not fit the tree"
 	default:
 		return
@@ -67,10 +67,10 @@ func (r *replay) applyTxn(t *txn) {
 	r.lastGoodZxid = prev
 }
 
-// pastBase reports whether t is certainly newer than the snapshot, even if the snapshot does not record its
+// isAfterSnapshot reports whether t is certainly newer than the snapshot, even if the snapshot does not record its
 // last zxid.
-func (r *replay) pastBase(t *txn) bool {
-	return r.base.Path == "" || epochOf(t.zxid) > epochOf(r.base.end)
+func (r *replay) isAfterSnapshot(t *txn) bool {
+	return r.base.Path == "" || epochOf(t.zxid) > epochOf(r.base.endZxid)
 }
 
 // firstPossibleGap tracks the first Damage in a series that may hide transactions. earlier is the result so
@@ -100,69 +100,69 @@ type IncompleteError struct {
 
 func (e *IncompleteError) Unwrap() error { return e.Damage }
 
-func incomplete(bad *Damage, last int64) error { return &IncompleteError{bad, last} }
+func newIncompleteError(bad *Damage, last int64) error { return &IncompleteError{bad, last} }
 
 // run replays the logs up to the zxid target, or to their end if target is 0. It returns the harmless damage
 // that it skipped.
-func (r *replay) run(ctx context.Context, d *Dir, target int64) (passed []*Damage, err error) {
+func (r *replay) run(ctx context.Context, d *Dir, target int64) (skippedDamage []*Damage, err error) {
 	var possibleGap *Damage
 	for t, err := range d.transactions(ctx, d.logsAfter(r.base.Zxid)) {
 		if bad, ok := errors.AsType[*Damage](err); ok {
 			possibleGap = firstPossibleGap(possibleGap, bad)
 			if bad.kind == tornWrite && bad.inNewestLog && target == 0 {
-				passed = append(passed, bad)
+				skippedDamage = append(skippedDamage, bad)
 			}
 			continue
 		}
 		if err != nil {
 			return nil, err
 		}
-		if target != 0 && r.at.Zxid == target && t.zxid > target {
-			return passed, nil
+		if target != 0 && r.position.Zxid == target && t.zxid > target {
+			return skippedDamage, nil
 		}
-		if t.zxid > r.at.Zxid {
-			if bad := d.discontinuityBefore(r.at.Zxid, t, possibleGap); bad != nil {
-				return nil, incomplete(bad, r.at.Zxid)
+		if t.zxid > r.position.Zxid {
+			if bad := d.discontinuityBefore(r.position.Zxid, t, possibleGap); bad != nil {
+				return nil, newIncompleteError(bad, r.position.Zxid)
 			}
 		}
 		if target != 0 && t.zxid > target {
-			return passed, r.stopBefore(t, target)
+			return skippedDamage, r.checkTargetBetweenEpochs(t, target)
 		}
 		if possibleGap != nil {
-			passed = append(passed, possibleGap)
+			skippedDamage = append(skippedDamage, possibleGap)
 			possibleGap = nil
 		}
 		r.applyTxn(t)
 	}
 	switch {
-	case target != 0 && r.at.Zxid == target:
-		return passed, nil
+	case target != 0 && r.position.Zxid == target:
+		return skippedDamage, nil
 	case possibleGap != nil && !possibleGap.atEndOfLogs():
-		return nil, incomplete(possibleGap, r.at.Zxid)
+		return nil, newIncompleteError(possibleGap, r.position.Zxid)
 	case possibleGap != nil:
-		passed = append(passed, possibleGap)
+		skippedDamage = append(skippedDamage, possibleGap)
 	}
-	return passed, r.stopAtEnd(d, target)
+	return skippedDamage, r.checkEndOfLogs(d, target)
 }
 
-// stopBefore handles a target that falls between two epochs. That is an error unless its counter is 0, like
+// checkTargetBetweenEpochs handles a target that falls between two epochs. That is an error unless its counter is 0, like
 // the zxid that servers report right after an election.
-func (r *replay) stopBefore(next *txn, target int64) error {
+func (r *replay) checkTargetBetweenEpochs(next *txn, target int64) error {
 	if counterOf(target) == 0 {
 		return nil
 	}
-	return errtext.New(ErrData, "there is no transaction %#x: %v is followed by %#x", target, r.at, next.zxid)
+	return errtext.New(ErrData, "there is no transaction %#x: %v is followed by %#x", target, r.position, next.zxid)
 }
 
-// stopAtEnd is called once all logs are replayed. It returns an error if they ended before the snapshot's
+// checkEndOfLogs is called once all logs are replayed. It returns an error if they ended before the snapshot's
 // last change or before target.
-func (r *replay) stopAtEnd(d *Dir, target int64) error {
-	if r.at.Zxid < r.base.end && counterOf(r.base.end) != 0 && !d.isSingleFile() {
+func (r *replay) checkEndOfLogs(d *Dir, target int64) error {
+	if r.position.Zxid < r.base.endZxid && counterOf(r.base.endZxid) != 0 && !d.isSingleFile() {
 		advice := "name the snapshot to read it alone"
-		if !r.at.Time.IsZero() && d.snapshots[0].Zxid < r.base.Zxid {
-			advice = fmt.Sprintf("--at %#x reads a consistent tree, or %s", r.at.Zxid, advice)
+		if !r.position.Time.IsZero() && d.snapshots[0].Zxid < r.base.Zxid {
+			advice = fmt.Sprintf("--at %#x reads a consistent tree, or %s", r.position.Zxid, advice)
 		}
-		return errtext.New(ErrData, "the logs end at %#x, but %s has changes up to %#x: a log is missing; %s", r.at.Zxid, r.base.Path, r.base.end, advice)
+		return errtext.New(ErrData, "the logs end at %#x, but %s has changes up to %#x: a log is missing; %s", r.position.Zxid, r.base.Path, r.base.endZxid, advice)
 	}
 	if target == 0 {
 		return nil
@@ -170,5 +170,5 @@ func (r *replay) stopAtEnd(d *Dir, target int64) error {
 	if epoch, err := d.readEpoch(currentEpoch); err == nil && counterOf(target) == 0 && epochOf(target) <= epoch {
 		return nil
 	}
-	return errtext.New(ErrData, "%#x is after the last transaction, %v", target, r.at)
+	return errtext.New(ErrData, "%#x is after the last transaction, %v", target, r.position)
 }

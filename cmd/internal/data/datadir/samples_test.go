@@ -102,7 +102,7 @@ func await(t *testing.T, s *apachetest.Server) (string, error) {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), clustertest.Patience)
 	defer cancel()
-	return s.Await(ctx)
+	return s.WaitReady(ctx)
 }
 
 func start(t *testing.T, servers ...*apachetest.Server) {

@@ -18,12 +18,12 @@ import (
 // settings holds the server settings that affect whether it starts. They are read only if the user specified
 // a zoo.cfg.
 type settings struct {
-	file       string
-	maxBuffer  int // jute.maxbuffer; 0 is the default
-	extraSize  int // jute.maxbuffer.extrasize; 0 means the same as maxBuffer
-	trustEmpty bool
-	needsID    bool
-	ids        []string // member IDs; nil if another file lists the members
+	configFile         string
+	maxBuffer          int // jute.maxbuffer; 0 is the default
+	extraSize          int // jute.maxbuffer.extrasize; 0 means the same as maxBuffer
+	trustEmptySnapshot bool
+	needsMyID          bool
+	ids                []string // member IDs; nil if another file lists the members
 }
 
 // flagFiles are the files next to zoo.cfg that set JVM flags. Debian uses "environment".
@@ -32,7 +32,7 @@ var flagFiles = []string{"zookeeper-env.sh", "java.env", "environment"}
 var jvmProperty = lazyregexp.New(`-D([\w.]+)=(\w+)`)
 
 func readSettings(file string, config map[string]string) settings {
-	s := settings{file: file}
+	s := settings{configFile: file}
 	properties := make(map[string]string)
 	for _, name := range flagFiles {
 		text, _ := plaintext.ReadFile(filepath.Join(filepath.Dir(file), name), maxConfigBytes) // most do not exist
@@ -55,8 +55,8 @@ func readSettings(file string, config map[string]string) settings {
 		return int(max(n, 0))
 	}
 	s.maxBuffer, s.extraSize = size("jute.maxbuffer"), size("zookeeper.jute.maxbuffer.extrasize")
-	s.trustEmpty = strings.EqualFold(properties["zookeeper.snapshot.trust.empty"], "true")
-	s.needsID = len(s.ids) > 1 || (strings.EqualFold(config["standaloneEnabled"], "false") && (len(s.ids) > 0 || config["dynamicConfigFile"] != ""))
+	s.trustEmptySnapshot = strings.EqualFold(properties["zookeeper.snapshot.trust.empty"], "true")
+	s.needsMyID = len(s.ids) > 1 || (strings.EqualFold(config["standaloneEnabled"], "false") && (len(s.ids) > 0 || config["dynamicConfigFile"] != ""))
 	return s
 }
 
@@ -74,13 +74,13 @@ func raiseMaxBuffer(length int) string {
 	return raiseBuffer.With((length>>20 + 1) << 20)
 }
 
-// checkID verifies that an ensemble member has a valid myid file.
-func (c *checker) checkID() {
-	if !c.settings.needsID {
+// checkMyID verifies that an ensemble member has a valid myid file.
+func (c *checker) checkMyID() {
+	if !c.settings.needsMyID {
 		return
 	}
 	f := Finding{Severity: Fatal, File: filepath.Join(stripVersionDir(c.dataDir), "myid")}
-	f.Remedy = fmt.Sprintf("write the number of this host's server.N line of %s into the file", c.settings.file)
+	f.Remedy = fmt.Sprintf("write the number of this host's server.N line of %s into the file", c.settings.configFile)
 	if len(c.settings.ids) == 1 {
 		f.Command = writeNumber.Line(c.settings.ids[0], hints.File(f.File))
 	}

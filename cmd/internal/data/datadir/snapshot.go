@@ -27,13 +27,13 @@ const (
 type snapshot struct {
 	File
 
-	end      int64
+	endZxid  int64
 	endKnown bool // false before ZooKeeper 3.6, where endZxid is only a lower bound
 
-	lastBefore  int64  // highest zxid below Zxid in any znode's Stat
-	compression string // "", ".gz" or ".snappy"
-	longest     int    // the length of the longest value
-	longestAt   int64
+	lastEarlierZxid int64  // highest zxid below Zxid in any znode's Stat
+	compression     string // "", ".gz" or ".snappy"
+	maxValueLen     int    // the length of the longest value
+	maxValueOffset  int64
 }
 
 // readSnapshot loads the znodes of snapshot f into the given tree. If the tree is nil, it only verifies the
@@ -45,11 +45,11 @@ func readSnapshot(ctx context.Context, f File, into *tree) (snapshot, error) {
 	}
 	defer closeFile()
 	content, compression := decompress(io.NewSectionReader(file, 0, math.MaxInt64))
-	r := &snapshotReader{in: bufio.NewReaderSize(content, readBytes), sum: adler32.New(), tree: into}
-	r.found = snapshot{File: f, end: max(f.Zxid, 0), compression: compression}
+	r := &snapshotReader{in: bufio.NewReaderSize(content, readBufferSize), sum: adler32.New(), tree: into}
+	r.result = snapshot{File: f, endZxid: max(f.Zxid, 0), compression: compression}
 	r.read(ctx)
 	if _, unreadable := errors.AsType[*fs.PathError](r.err); unreadable || r.err == nil {
-		return r.found, r.err
+		return r.result, r.err
 	}
 	if ctx.Err() != nil {
 		return snapshot{}, context.Cause(ctx)
@@ -72,7 +72,7 @@ type snapshotReader struct {
 	tree       *tree
 	acls       map[int64]*[]wire.ACL
 	path, data []byte
-	found      snapshot
+	result     snapshot
 }
 
 func (r *snapshotReader) read(ctx context.Context) {
@@ -80,7 +80,7 @@ func (r *snapshotReader) read(ctx context.Context) {
 		r.fail("the file does not begin with the header of a snapshot")
 	}
 	r.readNext(headerBytes)
-	r.skip(int64(r.count()) * sessionBytes)
+	r.skip(int64(r.readLength()) * sessionBytes)
 	r.readACLs()
 	for n := 0; r.err == nil && r.readNode(); n++ {
 		if n%1024 == 0 && r.err == nil {
@@ -94,15 +94,15 @@ func (r *snapshotReader) read(ctx context.Context) {
 func (r *snapshotReader) readACLs() {
 	r.acls = make(map[int64]*[]wire.ACL)
 	if r.tree != nil {
-		r.acls[openACLKey] = r.tree.acl(wire.AppendACLs(nil, wire.WorldACL()))
+		r.acls[openACLKey] = r.tree.internACL(wire.AppendACLs(nil, wire.WorldACL()))
 	}
-	for lists := r.count(); lists > 0 && r.err == nil; lists-- {
+	for lists := r.readLength(); lists > 0 && r.err == nil; lists-- {
 		key := r.int64()
 		var acl []wire.ACL
-		for entries := r.count(); entries > 0 && r.err == nil; entries-- {
+		for entries := r.readLength(); entries > 0 && r.err == nil; entries-- {
 			e := wire.ACL{Perms: wire.Perm(r.int32())}
-			e.Scheme = string(r.buffer(&r.data))
-			e.ID = string(r.buffer(&r.data))
+			e.Scheme = string(r.readBuffer(&r.data))
+			e.ID = string(r.readBuffer(&r.data))
 			if r.tree != nil {
 				acl = append(acl, e)
 			}
@@ -121,8 +121,8 @@ func (r *snapshotReader) readNode() bool {
 		r.readNext(len(listEnd))
 		return false
 	}
-	path := r.buffer(&r.path)
-	data := r.buffer(&r.data)
+	path := r.readBuffer(&r.path)
+	data := r.readBuffer(&r.data)
 	d := wire.NewDecoder(r.readNext(nodeBytes))
 	key := d.Int64()
 	s := stat{czxid: d.Int64(), mzxid: d.Int64(), ctime: d.Int64(), mtime: d.Int64()}
@@ -131,10 +131,10 @@ func (r *snapshotReader) readNode() bool {
 	s.aversion = d.Int32()
 	s.owner = d.Int64()
 	s.pzxid = d.Int64()
-	r.found.end = max(r.found.end, s.mzxid, s.pzxid)
+	r.result.endZxid = max(r.result.endZxid, s.mzxid, s.pzxid)
 	for _, zxid := range [...]int64{s.czxid, s.mzxid, s.pzxid} {
-		if zxid < r.found.Zxid {
-			r.found.lastBefore = max(r.found.lastBefore, zxid)
+		if zxid < r.result.Zxid {
+			r.result.lastEarlierZxid = max(r.result.lastEarlierZxid, zxid)
 		}
 	}
 	if r.tree != nil && r.err == nil {
@@ -161,8 +161,8 @@ func (r *snapshotReader) readTrailers() {
 			r.readNext(digestTrailer - zxidTrailer)
 		}
 		r.readChecksum()
-		r.found.end = max(r.found.end, zxid)
-		r.found.endKnown = true
+		r.result.endZxid = max(r.result.endZxid, zxid)
+		r.result.endKnown = true
 	}
 }
 
@@ -182,7 +182,7 @@ func (r *snapshotReader) fail(format string, args ...any) {
 	}
 }
 
-// readNext returns the next n bytes, at most readBytes, which are valid until the next read.
+// readNext returns the next n bytes, at most readBufferSize, which are valid until the next read.
 func (r *snapshotReader) readNext(n int) []byte {
 	if r.err != nil {
 		return nil
@@ -200,8 +200,8 @@ func (r *snapshotReader) readNext(n int) []byte {
 }
 
 func (r *snapshotReader) skip(n int64) {
-	for ; n > 0 && r.err == nil; n -= readBytes {
-		r.readNext(int(min(n, readBytes)))
+	for ; n > 0 && r.err == nil; n -= readBufferSize {
+		r.readNext(int(min(n, readBufferSize)))
 	}
 }
 
@@ -220,7 +220,7 @@ func (r *snapshotReader) int64() int64 {
 }
 
 // readLength reads the length prefix of a list or byte string. -1 means null.
-func (r *snapshotReader) count() int {
+func (r *snapshotReader) readLength() int {
 	n := r.int32()
 	if n < -1 || n > maxRecord {
 		r.offset -= 4
@@ -232,20 +232,20 @@ func (r *snapshotReader) count() int {
 
 // readBuffer reads a length-prefixed byte string, reusing *scratch. It returns nil for null, or if the file
 // is only being verified.
-func (r *snapshotReader) buffer(memory *[]byte) []byte {
-	n := r.count()
-	if n > r.found.longest {
-		r.found.longest, r.found.longestAt = n, r.offset
+func (r *snapshotReader) readBuffer(scratch *[]byte) []byte {
+	n := r.readLength()
+	if n > r.result.maxValueLen {
+		r.result.maxValueLen, r.result.maxValueOffset = n, r.offset
 	}
 	if n < 0 || r.tree == nil {
 		r.skip(int64(n))
 		return nil
 	}
-	b := (*memory)[:0]
-	for ; n > 0 && r.err == nil; n -= readBytes {
-		b = append(b, r.readNext(min(n, readBytes))...)
+	b := (*scratch)[:0]
+	for ; n > 0 && r.err == nil; n -= readBufferSize {
+		b = append(b, r.readNext(min(n, readBufferSize))...)
 	}
-	*memory = b
+	*scratch = b
 	if b == nil {
 		return []byte{}
 	}

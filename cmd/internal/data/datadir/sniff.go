@@ -39,8 +39,8 @@ func Sniff(file io.ReaderAt) Kind {
 }
 
 // IsDir reports whether a directory or its version-2 subdirectory contains snapshots or logs.
-func IsDir(folder string) bool {
-	d, err := list(folder)
+func IsDir(dirPath string) bool {
+	d, err := listDataDir(dirPath)
 	if err != nil {
 		return false
 	}

@@ -25,7 +25,7 @@ type Subtree struct {
 	Wrong error
 
 	root     string
-	top      *znode
+	rootNode *znode
 	children map[*znode][]child // sorted by name
 }
 
@@ -36,16 +36,16 @@ type child struct {
 
 func newSubtree(r *replay, root string) *Subtree {
 	prefix := strings.TrimSuffix(root, "/")
-	s := &Subtree{At: r.at, root: root, top: r.znodes[prefix], children: make(map[*znode][]child)}
+	s := &Subtree{At: r.position, root: root, rootNode: r.znodes[prefix], children: make(map[*znode][]child)}
 	if r.firstMismatch != nil {
-		s.Wrong = incomplete(r.firstMismatch, r.lastGoodZxid)
+		s.Wrong = newIncompleteError(r.firstMismatch, r.lastGoodZxid)
 	}
 	prefix += "/"
 	for path, n := range r.znodes {
 		if limited, ok := quotaOf(path); ok && strings.HasPrefix(limited+"/", prefix) {
 			s.Quotas = append(s.Quotas, limited)
 		}
-		if n.owner != 0 && !n.ephemeral() && (n == s.top || strings.HasPrefix(path, prefix)) {
+		if n.owner != 0 && !n.ephemeral() && (n == s.rootNode || strings.HasPrefix(path, prefix)) {
 			s.Expiring++
 		}
 		if strings.HasPrefix(path, prefix) {
@@ -75,7 +75,7 @@ func (s *Subtree) Root() string { return s.root }
 
 // Nodes yields the znodes depth-first, with siblings sorted by name.
 func (s *Subtree) Nodes(ctx context.Context) iter.Seq2[backup.Node, error] {
-	return func(yield func(backup.Node, error) bool) { s.walk(ctx, s.root, s.top, yield) }
+	return func(yield func(backup.Node, error) bool) { s.walk(ctx, s.root, s.rootNode, yield) }
 }
 
 func (s *Subtree) walk(ctx context.Context, path string, n *znode, yield func(backup.Node, error) bool) bool {
@@ -98,7 +98,7 @@ func (s *Subtree) walk(ctx context.Context, path string, n *znode, yield func(ba
 }
 
 func (s *Subtree) node(path string, n *znode) (backup.Node, error) {
-	if err := ops.CheckPath(path); err != nil || (path == "/" && n != s.top) {
+	if err := ops.CheckPath(path); err != nil || (path == "/" && n != s.rootNode) {
 		return backup.Node{}, errtext.New(ErrData, "the data files contain a znode with the invalid path %q", path)
 	}
 	if n.acl == nil || len(*n.acl) == 0 {

@@ -85,7 +85,7 @@ func Summarize(changes iter.Seq2[*Change, error], root string) (*Summary, error)
 		case len(c.Path) == 0:
 			s.WithoutPath[c.Op.String()]++
 		default:
-			patterns.At(string(c.Path)).count(c)
+			patterns.CountersFor(string(c.Path)).count(c)
 			sessions.count(c)
 		}
 	}

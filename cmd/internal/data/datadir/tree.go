@@ -34,9 +34,9 @@ type digests [2]uint64
 type znode struct {
 	stat
 
-	content [len(digests{})]uint32 // CRC of path and value, so the digest can be updated without keeping the value
-	data    []byte
-	acl     *[]wire.ACL // nil if the ACL is missing from the snapshot's ACL table
+	contentCRC [len(digests{})]uint32 // CRC of path and value, so the digest can be updated without keeping the value
+	data       []byte
+	acl        *[]wire.ACL // nil if the ACL is missing from the snapshot's ACL table
 }
 
 // tree is a server's znode tree, rebuilt in memory. znodes is keyed by path, and the root's key is "".
@@ -60,13 +60,13 @@ func newTree(needsValue func(path []byte) bool) *tree {
 
 // createSystemNodes creates the znodes of a new server.
 func (t *tree) createSystemNodes() {
-	open := t.acl(wire.AppendACLs(nil, wire.WorldACL()))
+	open := t.internACL(wire.AppendACLs(nil, wire.WorldACL()))
 	for _, path := range []string{"", "/zookeeper", "/zookeeper/quota"} {
 		t.insert([]byte(path), []byte{}, open, stat{})
 	}
 }
 
-func (t *tree) acl(encoded []byte) *[]wire.ACL {
+func (t *tree) internACL(encoded []byte) *[]wire.ACL {
 	if known := t.acls[string(encoded)]; known != nil {
 		return known
 	}
@@ -94,10 +94,10 @@ func (t *tree) setData(path []byte, n *znode, data []byte) {
 	if t.needsValue(path) {
 		n.data = bytes.Clone(data)
 	}
-	n.content[0] = crc32.Update(crc32.ChecksumIEEE(path), crc32.IEEETable, data)
-	n.content[1] = n.content[0]
+	n.contentCRC[0] = crc32.Update(crc32.ChecksumIEEE(path), crc32.IEEETable, data)
+	n.contentCRC[1] = n.contentCRC[0]
 	if utf8.RuneCount(path) < len(path) {
-		n.content[1] = crc32.Update(crc32.ChecksumIEEE(toASCII(path)), crc32.IEEETable, data)
+		n.contentCRC[1] = crc32.Update(crc32.ChecksumIEEE(toASCII(path)), crc32.IEEETable, data)
 	}
 }
 
@@ -124,8 +124,8 @@ func (t *tree) updateDigests(path []byte, n *znode, sign int64) {
 	}
 	t.scratch = binary.BigEndian.AppendUint64(b, uint64(n.owner))
 	var crc uint32
-	for i, content := range n.content {
-		if i == 0 || content != n.content[0] {
+	for i, content := range n.contentCRC {
+		if i == 0 || content != n.contentCRC[0] {
 			crc = crc32.Update(content, crc32.IEEETable, t.scratch)
 		}
 		t.digests[i] += uint64(sign * int64(crc))
@@ -134,10 +134,10 @@ func (t *tree) updateDigests(path []byte, n *znode, sign int64) {
 
 // apply replays a transaction, and reports whether the tree was in the state that the transaction expects. A
 // mismatch is normal just after a fuzzy snapshot, which may already contain the change.
-func (t *tree) apply(x *txn) (fits bool) {
-	fits = true
+func (t *tree) apply(x *txn) (consistent bool) {
+	consistent = true
 	for i := range x.steps {
-		fits = t.applyStep(x, &x.steps[i]) && fits
+		consistent = t.applyStep(x, &x.steps[i]) && consistent
 	}
 	if x.op == wire.OpCloseSession {
 		for path := range t.ephemerals[x.session] {
@@ -145,10 +145,10 @@ func (t *tree) apply(x *txn) (fits bool) {
 		}
 		delete(t.ephemerals, x.session)
 	}
-	return fits
+	return consistent
 }
 
-func (t *tree) applyStep(x *txn, s *step) (fits bool) {
+func (t *tree) applyStep(x *txn, s *step) (consistent bool) {
 	path := bytes.TrimSuffix(s.path, []byte("/"))
 	switch s.op {
 	case wire.OpCreate, wire.OpCreateContainer, wire.OpCreateTTL:
@@ -163,34 +163,34 @@ func (t *tree) applyStep(x *txn, s *step) (fits bool) {
 	t.updateDigests(path, n, -1)
 	defer t.updateDigests(path, n, 1)
 	if s.op == wire.OpSetACL {
-		fits = s.version == n.aversion+1
-		n.acl = t.acl(s.acl)
+		consistent = s.version == n.aversion+1
+		n.acl = t.internACL(s.acl)
 		n.aversion = s.version
-		return fits
+		return consistent
 	}
-	fits = s.version == n.version+1 || s.op == wire.OpReconfig
+	consistent = s.version == n.version+1 || s.op == wire.OpReconfig
 	t.setData(path, n, s.data)
 	n.mzxid = x.zxid
 	n.mtime = x.millis
 	n.version = s.version
-	return fits
+	return consistent
 }
 
-func (t *tree) create(path []byte, x *txn, s *step) (fits bool) {
-	above := parentOf(path)
-	parent := t.znodes[string(above)]
+func (t *tree) create(path []byte, x *txn, s *step) (consistent bool) {
+	parentPath := parentOf(path)
+	parent := t.znodes[string(parentPath)]
 	if parent == nil {
 		return false
 	}
-	fits = s.version == parent.cversion+1
+	consistent = s.version == parent.cversion+1
 	if s.version > parent.cversion {
-		t.updateDigests(above, parent, -1)
+		t.updateDigests(parentPath, parent, -1)
 		parent.cversion = s.version
 		parent.pzxid = x.zxid
-		t.updateDigests(above, parent, 1)
+		t.updateDigests(parentPath, parent, 1)
 	}
 	if n := t.znodes[string(path)]; n != nil {
-		n.acl = t.acl(s.acl) // the snapshot's ACL table may have been written before this ACL existed
+		n.acl = t.internACL(s.acl) // the snapshot's ACL table may have been written before this ACL existed
 		return false
 	}
 	created := stat{czxid: x.zxid, mzxid: x.zxid, pzxid: x.zxid, ctime: x.millis, mtime: x.millis}
@@ -202,16 +202,16 @@ func (t *tree) create(path []byte, x *txn, s *step) (fits bool) {
 	case s.op == wire.OpCreateTTL:
 		created.owner = ttlOwner | s.ttl
 	}
-	t.insert(path, s.data, t.acl(s.acl), created)
-	return fits
+	t.insert(path, s.data, t.internACL(s.acl), created)
+	return consistent
 }
 
 func (t *tree) remove(path []byte, zxid int64) (existed bool) {
-	above := parentOf(path)
-	if parent := t.znodes[string(above)]; parent != nil && zxid > parent.pzxid {
-		t.updateDigests(above, parent, -1)
+	parentPath := parentOf(path)
+	if parent := t.znodes[string(parentPath)]; parent != nil && zxid > parent.pzxid {
+		t.updateDigests(parentPath, parent, -1)
 		parent.pzxid = zxid
-		t.updateDigests(above, parent, 1)
+		t.updateDigests(parentPath, parent, 1)
 	}
 	n := t.znodes[string(path)]
 	if n == nil {

@@ -51,7 +51,7 @@ func (t *txn) decode(body []byte) error {
 	case wire.OpCreateSession:
 		t.timeout = d.Int32()
 	case wire.OpCloseSession:
-		t.decodeClose(&d)
+		t.decodeCloseSession(&d)
 	case wire.OpMulti:
 		err = t.decodeMulti(&d)
 	default:
@@ -69,7 +69,7 @@ func (t *txn) decode(body []byte) error {
 
 // decodeCloseSession reads the paths of the closed session's ephemeral znodes. ZooKeeper 3.6 and later
 // include them in the transaction, unless that feature is disabled.
-func (t *txn) decodeClose(d *wire.Decoder) {
+func (t *txn) decodeCloseSession(d *wire.Decoder) {
 	ahead := *d
 	onlyDigest := d.Len() == digestBytes && ahead.Int32() == digestVersion // unambiguous: a list of two paths would be longer
 	if d.Len() == 0 || onlyDigest {
@@ -130,12 +130,12 @@ func (t *txn) decodeStep(op wire.Op, d *wire.Decoder) error {
 }
 
 // minACLEntryBytes is the encoded length of an ACL entry with an empty scheme and ID.
-const aclEntryBytes = 12
+const minACLEntryBytes = 12
 
 // encodedACL skips over an ACL and returns its encoded bytes.
 func encodedACL(d *wire.Decoder) []byte {
 	start := d.Rest()
-	for range d.Count(aclEntryBytes) {
+	for range d.Count(minACLEntryBytes) {
 		d.Int32()
 		d.Bytes()
 		d.Bytes()
@@ -145,7 +145,7 @@ func encodedACL(d *wire.Decoder) []byte {
 
 func decodeACL(encoded []byte) []wire.ACL {
 	d := wire.NewDecoder(encoded)
-	acl := make([]wire.ACL, d.Count(aclEntryBytes))
+	acl := make([]wire.ACL, d.Count(minACLEntryBytes))
 	for i := range acl {
 		acl[i].Decode(&d)
 	}

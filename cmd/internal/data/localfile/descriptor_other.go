@@ -4,7 +4,7 @@ package localfile
 
 import "os"
 
-// duplicate reopens the named file for appending, as a substitute for dup(2).
-func duplicate(_ int, name string) (*os.File, error) {
+// dupDescriptor reopens the named file for appending, as a substitute for dup(2).
+func dupDescriptor(_ int, name string) (*os.File, error) {
 	return os.OpenFile(name, os.O_WRONLY|os.O_APPEND, 0)
 }

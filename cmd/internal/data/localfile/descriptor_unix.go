@@ -9,9 +9,9 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// duplicate returns a file that shares its offset with fd. Reopening the file by name would start at offset
+// dupDescriptor returns a file that shares its offset with fd. Reopening the file by name would start at offset
 // 0.
-func duplicate(fd int, name string) (*os.File, error) {
+func dupDescriptor(fd int, name string) (*os.File, error) {
 	other, err := unix.FcntlInt(uintptr(fd), unix.F_DUPFD_CLOEXEC, 0)
 	if err != nil {
 		return nil, &fs.PathError{Op: "open", Path: name, Err: err}

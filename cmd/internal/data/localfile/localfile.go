@@ -13,7 +13,7 @@ import (
 
 // WriteError converts a file system error to a [failure.ErrNotWritten] error that mentions name, the file
 // name that the user gave. A broken pipe and all other errors are returned unchanged.
-func NotWritten(name string, err error) error {
+func WriteError(name string, err error) error {
 	var reason string
 	if pipe.IsBroken(err) {
 		return err
@@ -28,8 +28,8 @@ func NotWritten(name string, err error) error {
 	return errtext.New(failure.ErrNotWritten, "%s was not written: %s", name, reason)
 }
 
-// Temporary returns an unlinked temporary file, which disappears when it is closed.
-func Temporary() (*os.File, error) {
+// CreateTemp returns an unlinked temporary file, which disappears when it is closed.
+func CreateTemp() (*os.File, error) {
 	f, err := os.CreateTemp("", "zooctl.*") // mode 0600: values may be secrets
 	if err == nil {
 		_ = os.Remove(f.Name()) // fails on Windows, which cannot remove an open file

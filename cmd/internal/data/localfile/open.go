@@ -39,7 +39,7 @@ func awaitReader(ctx context.Context, name string, onWait func()) (*os.File, err
 		if first && onWait != nil {
 			onWait()
 		}
-		if !await.Pause(ctx, readerPollInterval) {
+		if !await.Sleep(ctx, readerPollInterval) {
 			return nil, context.Cause(ctx)
 		}
 	}

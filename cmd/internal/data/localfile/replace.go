@@ -17,7 +17,7 @@ import (
 // ReplaceBackup atomically replaces a file with the output of write. If write reports that its output is
 // incomplete, an existing non-empty file is preserved and keptOld is true. Devices, pipes and inherited file
 // descriptors are written in place.
-func ReplaceBackup(ctx context.Context, name string, write func(*os.File) (complete bool, err error)) (kept bool, err error) {
+func ReplaceBackup(ctx context.Context, name string, write func(*os.File) (complete bool, err error)) (keptOld bool, err error) {
 	writeAny := func(f *os.File) error {
 		_, err := write(f)
 		return err
@@ -26,11 +26,11 @@ func ReplaceBackup(ctx context.Context, name string, write func(*os.File) (compl
 		return false, writeDevice(ctx, name, writeAny)
 	}
 	if fd, ok := Descriptor(name); ok { // an inherited descriptor, possibly opened for appending
-		f, err := duplicate(fd, name)
+		f, err := dupDescriptor(fd, name)
 		if err == nil {
 			err = errors.Join(writeAny(f), f.Close())
 		}
-		return false, NotWritten(name, err)
+		return false, WriteError(name, err)
 	}
 	err = atomicfile.Replace(name, func(f *os.File) error {
 		complete, err := write(f)
@@ -38,15 +38,15 @@ func ReplaceBackup(ctx context.Context, name string, write func(*os.File) (compl
 			return err
 		}
 		if info, err := os.Stat(name); err == nil && info.Size() > 0 {
-			kept = true
+			keptOld = true
 			return fs.ErrExist
 		}
 		return nil
 	})
-	if kept {
+	if keptOld {
 		return true, nil
 	}
-	return false, NotWritten(name, err)
+	return false, WriteError(name, err)
 }
 
 // writeDevice writes in place to a device or pipe. Cancelling ctx interrupts both the wait for a reader and a
@@ -54,7 +54,7 @@ func ReplaceBackup(ctx context.Context, name string, write func(*os.File) (compl
 func writeDevice(ctx context.Context, name string, write func(*os.File) error) error {
 	f, err := OpenOutput(ctx, name, 0, nil)
 	if err != nil {
-		return NotWritten(name, err)
+		return WriteError(name, err)
 	}
 	if info, errStat := f.Stat(); runtime.GOOS == "darwin" && errStat == nil && info.Mode()&fs.ModeNamedPipe != 0 {
 		err = writeThroughPipe(ctx, f, write)
@@ -64,7 +64,7 @@ func writeDevice(ctx context.Context, name string, write func(*os.File) error) e
 	if errors.Is(err, os.ErrDeadlineExceeded) && ctx.Err() != nil {
 		return context.Cause(ctx)
 	}
-	return NotWritten(name, err)
+	return WriteError(name, err)
 }
 
 func writeAndClose(ctx context.Context, f *os.File, write func(*os.File) error) error {
@@ -96,7 +96,7 @@ func writeThroughPipe(ctx context.Context, named *os.File, write func(*os.File) 
 
 // Sync flushes a file, or a directory and its contents, to stable storage.
 func Sync(name string) error {
-	name = filepath.Clean(LinkTarget(name))
+	name = filepath.Clean(ResolveSymlinks(name))
 	err := filepath.WalkDir(name, func(name string, e fs.DirEntry, err error) error {
 		if err != nil || (!e.IsDir() && !e.Type().IsRegular()) {
 			return err
@@ -120,8 +120,8 @@ func syncFile(name string, isDir bool) error {
 	return errors.Join(f.Sync(), f.Close())
 }
 
-// LinkTarget resolves the symbolic links in the name of a file, if the file exists.
-func LinkTarget(name string) string {
+// ResolveSymlinks resolves the symbolic links in the name of a file, if the file exists.
+func ResolveSymlinks(name string) string {
 	if target, err := filepath.EvalSymlinks(name); err == nil {
 		return target
 	}

@@ -27,12 +27,12 @@ const (
 // of 100, the heap could grow to twice the size of the tree.
 const treeGCPercent = 25
 
-// openDisk loads the subtree at s from a data directory's snapshot and transaction logs.
-func (s Side) openDisk(ctx context.Context) (backup.Tree, func(), error) {
+// openDataDir loads the subtree at s from a data directory's snapshot and transaction logs.
+func (s Location) openDataDir(ctx context.Context) (backup.Tree, func(), error) {
 	if err := ops.CheckPath(s.Path); err != nil {
 		return nil, nil, s.Fail(s.Path, err, "")
 	}
-	dir, err := s.OpenDir(ctx, s.Disk)
+	dir, err := s.OpenDataDir(ctx, s.Disk)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -42,23 +42,23 @@ func (s Side) openDisk(ctx context.Context) (backup.Tree, func(), error) {
 	tree, err := dir.Load(ctx, s.Path, s.At)
 	if err != nil {
 		closeTree()
-		return nil, nil, s.DiskFailure(s.Disk, err)
+		return nil, nil, s.DataDirFailure(s.Disk, err)
 	}
 	for _, note := range tree.Notes {
 		s.Notice(note)
 	}
 	s.Notice(fmt.Sprintf("read %s up to %v", s.Disk, tree.At))
 	if tree.Wrong != nil {
-		return tree, closeTree, divergedError{s.DiskFailure(s.Disk, tree.Wrong)}
+		return tree, closeTree, divergedError{s.DataDirFailure(s.Disk, tree.Wrong)}
 	}
 	return tree, closeTree, nil
 }
 
-// OpenDir opens a ZooKeeper data directory. The caller must close it.
-func (e *Env) OpenDir(ctx context.Context, name string) (*datadir.Dir, error) {
+// OpenDataDir opens a ZooKeeper data directory. The caller must close it.
+func (e *Env) OpenDataDir(ctx context.Context, name string) (*datadir.Dir, error) {
 	dir, err := datadir.Open(ctx, name)
 	if err != nil {
-		return nil, e.DiskFailure(name, err)
+		return nil, e.DataDirFailure(name, err)
 	}
 	if pid := dir.WriterPID(); pid != 0 {
 		e.Notice(fmt.Sprintf("a server (process %d) is using %s: the last transactions may not be committed yet", pid, name))
@@ -66,8 +66,8 @@ func (e *Env) OpenDir(ctx context.Context, name string) (*datadir.Dir, error) {
 	return dir, nil
 }
 
-// DiskFailure gives an error about a data directory its exit code and hint.
-func (e *Env) DiskFailure(name string, err error) error {
+// DataDirFailure gives an error about a data directory its exit code and hint.
+func (e *Env) DataDirFailure(name string, err error) error {
 	if bad, ok := errors.AsType[*fs.PathError](err); ok {
 		return e.Fail("", failure.InputFileError(bad.Path, bad), "")
 	}
@@ -76,7 +76,7 @@ func (e *Env) DiskFailure(name string, err error) error {
 		hint = checkDisk.With(fmt.Sprintf("%#x", bad.Last), hints.File(name))
 	}
 	if absent, ok := errors.AsType[*datadir.NotFoundError](err); ok {
-		hint = absentHint(name, absent)
+		hint = notFoundHint(name, absent)
 	}
 	if _, ok := errors.AsType[*datadir.Damage](err); ok { // the error already includes the file name
 		name = ""
@@ -87,7 +87,7 @@ func (e *Env) DiskFailure(name string, err error) error {
 	return e.Fail(name, err, hint)
 }
 
-func absentHint(dir string, e *datadir.NotFoundError) string {
+func notFoundHint(dir string, e *datadir.NotFoundError) string {
 	if e.Deletion == nil {
 		return searchLogs.With(hints.File(dir), e.Path)
 	}
@@ -100,25 +100,25 @@ type divergedError struct{ error }
 
 func (d divergedError) Unwrap() error { return d.error }
 
-// Diverged reports whether err means that a tree was loaded but does not match the digests in its transaction
+// IsDiverged reports whether err means that a tree was loaded but does not match the digests in its transaction
 // logs.
-func Diverged(err error) bool {
+func IsDiverged(err error) bool {
 	_, ok := errors.AsType[divergedError](err)
 	return ok
 }
 
-// Trusted passes through the results of [Side.Open], except that it closes and rejects a diverged tree.
-func Trusted(tree backup.Tree, closeTree func(), err error) (backup.Tree, func(), error) {
-	if Diverged(err) {
+// RejectDiverged passes through the results of [Location.Open], except that it closes and rejects a diverged tree.
+func RejectDiverged(tree backup.Tree, closeTree func(), err error) (backup.Tree, func(), error) {
+	if IsDiverged(err) {
 		closeTree()
 		return nil, nil, err
 	}
 	return tree, closeTree, err
 }
 
-// missingDiskPrefix returns the error for a ZooKeeper data file or directory that was given without the disk:
+// missingDiskPrefixError returns the error for a ZooKeeper data file or directory that was given without the disk:
 // prefix.
-func (e *Env) missingDiskPrefix(name string, kind datadir.Kind) error {
+func (e *Env) missingDiskPrefixError(name string, kind datadir.Kind) error {
 	hint := addPrefix.With(shellquote.Word(name))
 	switch {
 	case name == "-":

@@ -56,9 +56,9 @@ func (e *Env) Fail(path string, err error, hint string) error {
 	return &failure.Failure{Op: e.Command, Path: path, Err: err, Hint: hint}
 }
 
-// FailWithoutFlag is like Fail with the hint "--FLAG EFFECT". The hint is shown only if the command supports
+// FailWithFlagHint is like Fail with the hint "--FLAG EFFECT". The hint is shown only if the command supports
 // the flag.
-func (e *Env) FailWithoutFlag(path string, err error, flag, effect string) error {
+func (e *Env) FailWithFlagHint(path string, err error, flag, effect string) error {
 	return &failure.Failure{Op: e.Command, Path: path, Err: err, Hint: "--" + flag + " " + effect, HintFlag: flag}
 }
 
@@ -68,9 +68,11 @@ func (e *Env) UsageErrorf(format string, args ...any) error {
 }
 
 // Subtree returns the location of a path in the default ensemble.
-func (e *Env) Subtree(path string) Side {
-	return Side{Env: e, Ensemble: e.Home, Znode: true, Path: path, Arg: path}
+func (e *Env) Subtree(path string) Location {
+	return Location{Env: e, Ensemble: e.Home, Znode: true, Path: path, Arg: path}
 }
 
 // File returns the location of a local file or directory.
-func (e *Env) File(name string) Side { return Side{Env: e, Ensemble: e.Home, Path: name, Arg: name} }
+func (e *Env) File(name string) Location {
+	return Location{Env: e, Ensemble: e.Home, Path: name, Arg: name}
+}

@@ -28,9 +28,9 @@ const copyQuota hints.Hint = "the quota of {path} is not copied: `zooctl quota s
 
 const storeAsValue hints.Hint = "if the file is a value, `zooctl create -p {path} --file {file}` stores it in a new znode"
 
-// Side is a parsed location argument, such as the source or destination of diff, cp or mv. It refers to a
+// Location is a parsed location argument, such as the source or destination of diff, cp or mv. It refers to a
 // live subtree, a subtree in a ZooKeeper data directory, an export file, or an export directory.
-type Side struct {
+type Location struct {
 	*Env
 
 	Ensemble Ensemble // Env.Home, unless the argument specifies another ensemble
@@ -46,7 +46,7 @@ type Side struct {
 var hostPortPath = lazyregexp.New(`^([^/]+:\d{3,5})(/.*)$`)
 
 // Parse parses a location argument.
-func (e *Env) Parse(arg string) Side {
+func (e *Env) Parse(arg string) Location {
 	s := e.File(arg)
 	if name, ok := strings.CutPrefix(arg, "@"); ok {
 		s.Marked, s.Path = true, name
@@ -62,8 +62,8 @@ func (e *Env) Parse(arg string) Side {
 	return s
 }
 
-// Local reports whether s is an export file or an export directory.
-func (s Side) Local() bool { return !s.Znode && s.Disk == "" }
+// IsLocal reports whether s is an export file or an export directory.
+func (s Location) IsLocal() bool { return !s.Znode && s.Disk == "" }
 
 func isDirectory(name string) bool {
 	info, err := os.Stat(name)
@@ -75,9 +75,9 @@ func isDirectory(name string) bool {
 // An export directory that does not record its znode path uses the path of other, or else the path recorded
 // in an enclosing directory. If [IsDiverged] is true for the error, the tree is still usable and must be
 // closed.
-func (s Side) Open(ctx context.Context, other Side) (backup.Tree, func(), error) {
+func (s Location) Open(ctx context.Context, other Location) (backup.Tree, func(), error) {
 	if s.Disk != "" {
-		return s.openDisk(ctx)
+		return s.openDataDir(ctx)
 	}
 	if !s.Znode {
 		root := ""
@@ -98,9 +98,9 @@ func (e *Env) OpenLocal(ctx context.Context, name, root string) (backup.Tree, fu
 // openLocal implements OpenLocal. fallback is the znode path of an export directory if root is empty and no
 // path is recorded.
 func (e *Env) openLocal(ctx context.Context, name, root, fallback string, maxValue int) (backup.Tree, func(), error) {
-	explain := func(err error) error { return e.treeFailure(name, err) }
+	explain := func(err error) error { return e.wrapFormatError(name, err) }
 	if isDirectory(name) && datadir.IsDir(name) {
-		return nil, nil, e.missingDiskPrefix(name, "data directory")
+		return nil, nil, e.missingDiskPrefixError(name, "data directory")
 	}
 	if isDirectory(name) {
 		f, err := folder.Open(name)
@@ -108,8 +108,8 @@ func (e *Env) openLocal(ctx context.Context, name, root, fallback string, maxVal
 			return nil, nil, explain(err)
 		}
 		f.MaxValue = maxValue
-		f.Ignored = e.noticeOnce(name, `is left out: dotfiles are not imported; replace the dot with "%2E" to include the file`)
-		f.Leftover = e.noticeOnce(name, "looks like an editor's backup, but is treated as a znode: delete the file if that is not intended")
+		f.Ignored = e.oncePerFileNotifier(name, `is left out: dotfiles are not imported; replace the dot with "%2E" to include the file`)
+		f.Leftover = e.oncePerFileNotifier(name, "looks like an editor's backup, but is treated as a znode: delete the file if that is not intended")
 		t := backup.OpenFolder(f, cmp.Or(root, f.Origin(), fallback))
 		t.Explain = explain
 		return t, f.Close, nil
@@ -120,7 +120,7 @@ func (e *Env) openLocal(ctx context.Context, name, root, fallback string, maxVal
 	}
 	if kind := datadir.Sniff(file); kind != "" {
 		_ = file.Close()
-		return nil, nil, e.missingDiskPrefix(name, kind)
+		return nil, nil, e.missingDiskPrefixError(name, kind)
 	}
 	t, err := backup.OpenFileLimit(file, maxValue)
 	if err != nil && datadir.IsArchive(file) {
@@ -138,7 +138,7 @@ func (e *Env) openLocal(ctx context.Context, name, root, fallback string, maxVal
 
 // oncePerFileNotifier returns a function that prints a notice about a file in dir. It suppresses duplicates,
 // because an import reads the directory several times.
-func (e *Env) noticeOnce(dir, text string) func(file string) {
+func (e *Env) oncePerFileNotifier(dir, text string) func(file string) {
 	reported := make(map[string]bool)
 	return func(file string) {
 		if !reported[file] {
@@ -148,8 +148,8 @@ func (e *Env) noticeOnce(dir, text string) func(file string) {
 	}
 }
 
-// treeFailure adds the file or directory name to a format error.
-func (e *Env) treeFailure(name string, err error) error {
+// wrapFormatError adds the file or directory name to a format error.
+func (e *Env) wrapFormatError(name string, err error) error {
 	if bad, ok := errors.AsType[*folder.Error](err); ok && !errors.Is(err, backup.ErrFormat) {
 		err = &backup.Error{Where: bad.File, Text: bad.Err.Error(), Err: bad}
 	}
@@ -181,22 +181,22 @@ func (e *Env) openSeekable(ctx context.Context, name string) (*os.File, error) {
 
 // spool copies r to an unlinked temporary file. name describes r in errors.
 func spool(r io.Reader, name string) (*os.File, error) {
-	f, err := localfile.Temporary()
+	f, err := localfile.CreateTemp()
 	if err != nil {
-		return nil, localfile.NotWritten("the copy of "+name, err)
+		return nil, localfile.WriteError("the copy of "+name, err)
 	}
 	if _, err := io.Copy(f, r); err != nil {
 		_ = f.Close()
-		return nil, localfile.NotWritten("the copy of "+name, err)
+		return nil, localfile.WriteError("the copy of "+name, err)
 	}
 	return f, nil
 }
 
 // Snapshot returns a stable view of the tree at s. A live subtree is first copied to a temporary file,
 // because other clients may change it and the other location may lie inside it.
-func (s Side) Snapshot(ctx context.Context, other Side, ignore backup.Ignore) (backup.Tree, func(), error) {
+func (s Location) Snapshot(ctx context.Context, other Location, ignore backup.Ignore) (backup.Tree, func(), error) {
 	tree, closeTree, err := s.Open(ctx, other)
-	if err != nil && !Diverged(err) {
+	if err != nil && !IsDiverged(err) {
 		return nil, nil, s.addValueHint(other, err)
 	}
 	if tally := selector.From(ctx); other.Znode && len(ignore.Paths) > 0 {
@@ -221,25 +221,25 @@ func (s Side) Snapshot(ctx context.Context, other Side, ignore backup.Ignore) (b
 	if !s.SkipQuotas {
 		s.WarnOfQuotas(ctx, live.Conn, s.Path)
 	}
-	f, err := localfile.Temporary()
+	f, err := localfile.CreateTemp()
 	if err != nil {
-		return nil, nil, localfile.NotWritten("the copy of "+s.Path, err)
+		return nil, nil, localfile.WriteError("the copy of "+s.Path, err)
 	}
 	bar := s.Progress("exported", 0)
 	defer bar.Stop()
 	c, err := live.Snapshot(ctx, f, bar.Show)
 	if c == nil {
 		_ = f.Close()
-		return nil, nil, localfile.NotWritten("the copy of "+s.Path, err)
+		return nil, nil, localfile.WriteError("the copy of "+s.Path, err)
 	}
 	return backup.Without(c, backup.Ignore{Counters: ignore.Counters}), func() { _ = f.Close() }, err
 }
 
 // addValueHint adds a hint to the error for a file that is not an export. The user may have meant to store
 // the file as the value of other.
-func (s Side) addValueHint(other Side, err error) error {
+func (s Location) addValueHint(other Location, err error) error {
 	bad, ok := errors.AsType[*failure.Failure](err)
-	if ok && bad.Hint == "" && errors.Is(err, backup.ErrFormat) && s.Local() && s.Path != "-" && !isDirectory(s.Path) && other.Znode {
+	if ok && bad.Hint == "" && errors.Is(err, backup.ErrFormat) && s.IsLocal() && s.Path != "-" && !isDirectory(s.Path) && other.Znode {
 		path := other.Path
 		if strings.HasSuffix(path, "/") {
 			path += filepath.Base(s.Path)

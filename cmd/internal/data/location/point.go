@@ -16,7 +16,7 @@ import (
 const PointHelp = `A ZXID is 0x100000007, or decimal. A TIME is local, as in 12:00 (the last time it was 12:00)
 and '2026-12-25 12:00:30'; or RFC 3339; or an age, such as 90m.`
 
-var errPoint = errors.New("not a zxid such as 0x100000007, or a time such as 12:00, '2026-12-25 12:00', 2026-12-25T11:00:00Z or 90m")
+var errInvalidPoint = errors.New("not a zxid such as 0x100000007, or a time such as 12:00, '2026-12-25 12:00', 2026-12-25T11:00:00Z or 90m")
 
 // Point is the value of a flag that takes a zxid or a time.
 type Point struct{ datadir.Point }
@@ -67,13 +67,13 @@ func parsePoint(s string, now time.Time) (datadir.Point, error) {
 			return datadir.Point{Time: t}, nil
 		}
 	}
-	return datadir.Point{}, errPoint
+	return datadir.Point{}, errInvalidPoint
 }
 
 func parseZxid(digits string, base int) (datadir.Point, error) {
 	zxid, err := strconv.ParseUint(digits, base, 63)
 	if err != nil || zxid == 0 {
-		return datadir.Point{}, errPoint
+		return datadir.Point{}, errInvalidPoint
 	}
 	return datadir.Point{Zxid: int64(zxid)}, nil
 }
@@ -103,9 +103,9 @@ func (a *At) Set(s string) error {
 	return nil
 }
 
-// CheckAt rejects --at if none of the locations is a data directory.
-func (e *Env) CheckAt(sides ...Side) error {
-	if e.At.IsZero() || slices.ContainsFunc(sides, func(s Side) bool { return s.Disk != "" }) {
+// CheckAtFlag rejects --at if none of the locations is a data directory.
+func (e *Env) CheckAtFlag(sides ...Location) error {
+	if e.At.IsZero() || slices.ContainsFunc(sides, func(s Location) bool { return s.Disk != "" }) {
 		return nil
 	}
 	return e.UsageErrorf("--at needs a data directory to read, as disk:DIR")

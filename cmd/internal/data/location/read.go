@@ -16,11 +16,11 @@ func (e *Env) Read(ctx context.Context, arg string) (backup.Tree, func(), error)
 	if _, err := os.Lstat(e.LocalPath(arg)); err == nil && arg != "/" {
 		s = e.File(arg)
 	}
-	if s.Local() {
+	if s.IsLocal() {
 		s.Path = e.LocalPath(s.Path)
 	}
-	if err := e.CheckAt(s); err != nil {
+	if err := e.CheckAtFlag(s); err != nil {
 		return nil, nil, err
 	}
-	return Trusted(s.Snapshot(ctx, e.Subtree("/"), backup.Ignore{}))
+	return RejectDiverged(s.Snapshot(ctx, e.Subtree("/"), backup.Ignore{}))
 }

@@ -33,7 +33,7 @@ func (g *Gate) ChangeACLs(paths []string, recursive bool, version int32, edit ac
 		for _, l := range lists {
 			selected = append(selected, l.Path)
 			if next, err := edit(l.Entries); err == nil {
-				addACL(c.draft, l.Path, l.Entries, next)
+				recordACLChange(c.draft, l.Path, l.Entries, next)
 			}
 		}
 		return err
@@ -45,24 +45,24 @@ func (g *Gate) ChangeACLs(paths []string, recursive bool, version int32, edit ac
 		if err := checkStorable(ctx, conn, lists, edit); err != nil {
 			return err
 		}
-		check := checkEdit(ctx, conn, lists, version, edit)
-		c.lockout = check.lockout()
+		check := checkEditedACLs(ctx, conn, lists, version, edit)
+		c.lockoutMessage = check.lockoutMessage()
 		if len(failures) == 0 && len(lists) > 0 {
 			selector.From(ctx).NameMisses()
 		}
-		return g.reportACLs(check)
+		return g.reportACLProblems(check)
 	})
 	if err != nil {
 		return nil, err
 	}
-	c.effect = fmt.Sprintf("changes the ACLs of %s (%s) in %s", c.subject, Znodes(len(selected)), g.Ensemble)
+	c.promptDescription = fmt.Sprintf("changes the ACLs of %s (%s) in %s", c.subject, FormatZnodeCount(len(selected)), g.Ensemble)
 	c.write = func(ctx context.Context, conn *ops.Conn) (err error) {
-		bar := g.writeProgress("changed", len(selected))
+		bar := g.newWriteProgressBar("changed", len(selected))
 		changed, err = acl.Change(ctx, conn, selected, version, edit, bar)
 		bar.Stop()
 		if err := failures.AddAll(err); err != nil {
 			if len(selected) > 1 {
-				g.reportStop(ctx, c.subject, partial.Count(countModified(changed), "ACL", "changed"), err)
+				g.reportPartialProgress(ctx, c.subject, partial.CountPhrase(countModified(changed), "ACL", "changed"), err)
 			}
 			if version == ops.Any && errors.Is(err, ops.ErrOutcomeUnknown) { // override the default hint, which advises against retrying
 				return &failure.Failure{Op: g.Command, Err: err, Hint: "run the command again to finish; repeating an ACL change is safe"}
@@ -71,13 +71,13 @@ func (g *Gate) ChangeACLs(paths []string, recursive bool, version int32, edit ac
 		}
 		c.draft = &journal.Draft{} // another client may have changed an ACL since it was saved
 		for _, l := range changed {
-			addACL(c.draft, l.Path, l.Old, l.Entries)
+			recordACLChange(c.draft, l.Path, l.Old, l.Entries)
 		}
-		g.save(c)
-		g.warnOfGaps(ctx, conn, roots, recursive, changed)
+		g.saveUndo(c)
+		g.warnIfRecipeUnprotected(ctx, conn, roots, recursive, changed)
 		return failures.OrNil()
 	}
-	err = g.admitAndRun(c)
+	err = g.confirmAndApply(c)
 	return changed, err
 }
 
@@ -103,8 +103,8 @@ func checkStorable(ctx context.Context, conn *ops.Conn, lists []acl.List, edit a
 	return nil
 }
 
-// addACL records an ACL change in the undo data, unless the ACL stays the same.
-func addACL(d *journal.Draft, path string, old, next []wire.ACL) {
+// recordACLChange records an ACL change in the undo data, unless the ACL stays the same.
+func recordACLChange(d *journal.Draft, path string, old, next []wire.ACL) {
 	if !slices.Equal(old, next) {
 		d.Add(journal.Change{Path: path, Old: &journal.State{ACL: old}, New: &journal.State{ACL: next}, OnlyACL: true})
 	}

@@ -18,46 +18,48 @@ import (
 // aclCheck inspects the ACLs that a change is about to write, looking for mistakes such as locking the
 // session out. Every ACL change goes through it.
 type aclCheck struct {
-	conn    *ops.Conn
-	digests []wire.ACL // the session's digest identities
+	conn           *ops.Conn
+	sessionDigests []wire.ACL // the session's digest identities
 
 	identitiesFetched bool            // whether WhoAmI has been called
 	serverIDs         []wire.Identity // result of WhoAmI; nil if unavailable
 
-	firstLockout string // the first znode that the session can no longer administer
-	lockouts     int
-	uncertain    bool   // a new admin entry may or may not match the session
-	mistyped     string // a user that the session logged in as, but whose password differs in a new ACL
-	noHash       string // warning for the first digest entry whose secret is not a hash
-	anonymous    string // first znode given an auth entry by an unauthenticated session
+	firstLockoutPath   string // the first znode that the session can no longer administer
+	lockouts           int
+	lockoutUncertain   bool   // a new admin entry may or may not match the session
+	wrongPasswordUser  string // a user that the session logged in as, but whose password differs in a new ACL
+	invalidHashWarning string // warning for the first digest entry whose secret is not a hash
+	anonymousAuthPath  string // first znode given an auth entry by an unauthenticated session
 }
 
-func newACLCheck(conn *ops.Conn) *aclCheck { return &aclCheck{conn: conn, digests: conn.Identities()} }
+func newACLCheck(conn *ops.Conn) *aclCheck {
+	return &aclCheck{conn: conn, sessionDigests: conn.Identities()}
+}
 
-// add checks one znode, given its ACL before and after the change. old is nil for a new znode.
-func (k *aclCheck) add(ctx context.Context, path string, old, next []wire.ACL) {
+// checkZnode checks one znode, given its ACL before and after the change. old is nil for a new znode.
+func (k *aclCheck) checkZnode(ctx context.Context, path string, old, next []wire.ACL) {
 	for _, e := range next {
 		user, secret, _ := strings.Cut(e.ID, ":")
 		switch {
-		case e.Scheme == "auth" && k.anonymous == "" && k.isAnonymous(ctx):
-			k.anonymous = path
-		case e.Scheme == "digest" && k.noHash == "" && !aclparse.MayBeHash(secret) && !backup.IsHidden(e) && !slices.Contains(old, e):
-			k.noHash = fmt.Sprintf("the entry for digest:%s at %s has other text than a hash: servers store it as it is, and no password fits", user, path)
+		case e.Scheme == "auth" && k.anonymousAuthPath == "" && k.isAnonymous(ctx):
+			k.anonymousAuthPath = path
+		case e.Scheme == "digest" && k.invalidHashWarning == "" && !aclparse.MayBeHash(secret) && !backup.IsHidden(e) && !slices.Contains(old, e):
+			k.invalidHashWarning = fmt.Sprintf("the entry for digest:%s at %s has other text than a hash: servers store it as it is, and no password fits", user, path)
 		}
 	}
 	// A new znode may be intended for other clients, so it counts as a lockout only if its ACL lists one of
 	// the session's users with a different password.
 	mistyped := k.userWithOtherPassword(next)
-	if (old == nil && mistyped == "") || k.administers(ctx, next) || (old != nil && !k.administers(ctx, old)) {
+	if (old == nil && mistyped == "") || k.grantsAdmin(ctx, next) || (old != nil && !k.grantsAdmin(ctx, old)) {
 		return
 	}
 	if k.lockouts++; k.lockouts == 1 {
-		k.firstLockout = path
+		k.firstLockoutPath = path
 	}
-	k.mistyped = cmp.Or(mistyped, k.mistyped)
+	k.wrongPasswordUser = cmp.Or(mistyped, k.wrongPasswordUser)
 	for _, e := range next {
 		if e.Perms&wire.PermAdmin != 0 && e.Scheme != "digest" && k.serverIDs == nil {
-			k.uncertain = true
+			k.lockoutUncertain = true
 		}
 	}
 }
@@ -71,7 +73,7 @@ func (k *aclCheck) userWithOtherPassword(entries []wire.ACL) string {
 			continue
 		}
 		user, _, _ := strings.Cut(e.ID, ":")
-		if slices.ContainsFunc(k.digests, func(own wire.ACL) bool { return own.ID != e.ID && strings.HasPrefix(own.ID, user+":") }) {
+		if slices.ContainsFunc(k.sessionDigests, func(own wire.ACL) bool { return own.ID != e.ID && strings.HasPrefix(own.ID, user+":") }) {
 			return user
 		}
 	}
@@ -92,28 +94,28 @@ func (k *aclCheck) serverIdentities(ctx context.Context) []wire.Identity {
 
 func (k *aclCheck) isAnonymous(ctx context.Context) bool {
 	hasLoggedIn := func(id wire.Identity) bool { return id.Scheme != "ip" }
-	return len(k.digests) == 0 && k.serverIdentities(ctx) != nil && !slices.ContainsFunc(k.serverIDs, hasLoggedIn)
+	return len(k.sessionDigests) == 0 && k.serverIdentities(ctx) != nil && !slices.ContainsFunc(k.serverIDs, hasLoggedIn)
 }
 
-// administers reports whether an ACL is known to grant the session the admin permission.
-func (k *aclCheck) administers(ctx context.Context, entries []wire.ACL) bool {
+// grantsAdmin reports whether an ACL is known to grant the session the admin permission.
+func (k *aclCheck) grantsAdmin(ctx context.Context, entries []wire.ACL) bool {
 	return k.permits(ctx, entries, wire.PermAdmin)
 }
 
 // permits reports whether the session is known to have a permission under an ACL.
 func (k *aclCheck) permits(ctx context.Context, entries []wire.ACL, perm wire.Perm) bool {
-	return ops.GrantedPerms(entries, k.digests, nil)&perm != 0 || // avoids a request in the common case
-		ops.GrantedPerms(entries, k.digests, k.serverIdentities(ctx))&perm != 0
+	return ops.GrantedPerms(entries, k.sessionDigests, nil)&perm != 0 || // avoids a request in the common case
+		ops.GrantedPerms(entries, k.sessionDigests, k.serverIdentities(ctx))&perm != 0
 }
 
-// lockout describes where the session would lose the admin permission. It returns "" if there is no such
+// lockoutMessage describes where the session would lose the admin permission. It returns "" if there is no such
 // znode.
-func (k *aclCheck) lockout() string {
+func (k *aclCheck) lockoutMessage() string {
 	if k.lockouts == 0 {
 		return ""
 	}
-	verb, znodes := "loses", k.firstLockout
-	if k.uncertain {
+	verb, znodes := "loses", k.firstLockoutPath
+	if k.lockoutUncertain {
 		verb = "may lose"
 	}
 	if k.lockouts > 1 {
@@ -122,30 +124,30 @@ func (k *aclCheck) lockout() string {
 	return fmt.Sprintf("this session %s the permission a on %s", verb, znodes)
 }
 
-// reportACLs prints the warnings of a check, even in a dry run. It returns an error if the servers would
+// reportACLProblems prints the warnings of a check, even in a dry run. It returns an error if the servers would
 // reject the change.
-func (g *Gate) reportACLs(k *aclCheck) error {
-	if k.anonymous != "" {
-		return &ops.Error{Op: g.Command, Path: k.anonymous, Err: errNoIdentity}
+func (g *Gate) reportACLProblems(k *aclCheck) error {
+	if k.anonymousAuthPath != "" {
+		return &ops.Error{Op: g.Command, Path: k.anonymousAuthPath, Err: errNoIdentity}
 	}
-	if k.noHash != "" {
-		g.Warn(k.noHash)
+	if k.invalidHashWarning != "" {
+		g.Warn(k.invalidHashWarning)
 	}
-	if lockout := k.lockout(); lockout != "" {
-		if k.mistyped != "" {
-			lockout += fmt.Sprintf(", because the new ACL has another password for %s than --auth", k.mistyped)
+	if lockout := k.lockoutMessage(); lockout != "" {
+		if k.wrongPasswordUser != "" {
+			lockout += fmt.Sprintf(", because the new ACL has another password for %s than --auth", k.wrongPasswordUser)
 		}
 		g.Warn(g.Command + ": " + lockout + "; it then cannot change the ACL again, not even with undo")
 	}
 	return nil
 }
 
-// checkEdit checks the ACLs that result from applying edit to lists.
-func checkEdit(ctx context.Context, conn *ops.Conn, lists []acl.List, version int32, edit acl.Edit) *aclCheck {
+// checkEditedACLs checks the ACLs that result from applying edit to lists.
+func checkEditedACLs(ctx context.Context, conn *ops.Conn, lists []acl.List, version int32, edit acl.Edit) *aclCheck {
 	k := newACLCheck(conn)
 	for _, l := range lists {
 		if next, err := edit(l.Entries); err == nil && (version == ops.Any || version == l.Version) {
-			k.add(ctx, l.Path, l.Entries, next)
+			k.checkZnode(ctx, l.Path, l.Entries, next)
 		}
 	}
 	return k
@@ -155,18 +157,18 @@ func checkEdit(ctx context.Context, conn *ops.Conn, lists []acl.List, version in
 // ignores errors, which that command will report.
 func (g *Gate) WarnOfACL(ctx context.Context, conn *ops.Conn, path string, recursive bool, version int32, entries []wire.ACL) {
 	k := newACLCheck(conn)
-	if k.administers(ctx, entries) {
-		k.add(ctx, path, nil, entries)
+	if k.grantsAdmin(ctx, entries) {
+		k.checkZnode(ctx, path, nil, entries)
 	} else {
 		lists, _ := acl.Read(ctx, conn, []string{path}, recursive, new(ops.Failures))
-		k = checkEdit(ctx, conn, lists, version, acl.Replace(entries))
+		k = checkEditedACLs(ctx, conn, lists, version, acl.Replace(entries))
 	}
-	_ = g.reportACLs(k)
+	_ = g.reportACLProblems(k)
 }
 
 // WarnOfNewACL is [Gate.WarnOfACL] for a znode that is about to be created.
 func (g *Gate) WarnOfNewACL(ctx context.Context, conn *ops.Conn, path string, entries []wire.ACL) {
 	k := newACLCheck(conn)
-	k.add(ctx, path, nil, entries)
-	_ = g.reportACLs(k)
+	k.checkZnode(ctx, path, nil, entries)
+	_ = g.reportACLProblems(k)
 }

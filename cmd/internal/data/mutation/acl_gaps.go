@@ -14,16 +14,16 @@ import (
 
 const keepACL hints.Hint = "if a lock has created {path}, it is a container, which the servers delete with this ACL when it is empty: `zooctl create {keeper} --default-acl parent` keeps it"
 
-// warnOfGaps warns when a newly restricted ACL on one of roots does not fully protect a recipe. The znode may
+// warnIfRecipeUnprotected warns when a newly restricted ACL on one of roots does not fully protect a recipe. The znode may
 // be a container that is deleted together with its ACL, or the recipe's children or sibling znodes may still
 // be unrestricted.
-func (g *Gate) warnOfGaps(ctx context.Context, conn *ops.Conn, roots []string, recursive bool, changed []acl.Changed) {
-	search := containerSearch{conn: conn, readsLeft: maxContainerReads}
+func (g *Gate) warnIfRecipeUnprotected(ctx context.Context, conn *ops.Conn, roots []string, recursive bool, changed []acl.Changed) {
+	search := containerDetector{conn: conn, readsLeft: maxContainerReads}
 	for _, c := range changed {
 		if search.readsLeft == 0 || ops.WorldPerms(c.Entries) == wire.PermAll || !slices.Contains(roots, c.Path) {
 			continue
 		}
-		if search.mayVanish(ctx, c.Path) {
+		if search.looksLikeContainer(ctx, c.Path) {
 			g.Notice(keepACL.With(c.Path, ops.Join(c.Path, recipelayout.Placeholder)))
 		}
 		if !recursive && ops.WorldPerms(c.Old) == wire.PermAll && hasRecipeChildren(ctx, conn, c.Path) {
@@ -54,38 +54,38 @@ func unrestrictedSiblings(ctx context.Context, conn *ops.Conn, path string) (ope
 // have their own ACLs.
 func hasRecipeChildren(ctx context.Context, conn *ops.Conn, path string) bool {
 	stat, err := conn.Stat(ctx, path)
-	if err != nil || stat.NumChildren > maxListed {
+	if err != nil || stat.NumChildren > maxChildrenToList {
 		return false
 	}
 	names, _, _ := conn.Children(ctx, path) // best effort: the new ACL may forbid listing
 	return slices.ContainsFunc(recipelayout.Recognize(names), func(kind recipelayout.Kind) bool {
-		return slices.ContainsFunc(recipelayout.ParentZnodes(kind), func(folder string) bool { return slices.Contains(names, folder) })
+		return slices.ContainsFunc(recipelayout.ParentZnodes(kind), func(parentName string) bool { return slices.Contains(names, parentName) })
 	})
 }
 
 // Limits on the reads made only to produce warnings.
 const (
 	maxContainerReads = 100
-	maxListed         = 1000 // znodes with more children are skipped, since the reply might be too large
+	maxChildrenToList = 1000 // znodes with more children are skipped, since the reply might be too large
 )
 
-// containerSearch guesses from its contents whether a znode is a container created by a lock. Servers report
+// containerDetector guesses from its contents whether a znode is a container created by a lock. Servers report
 // containers and persistent znodes identically.
-type containerSearch struct {
-	conn      *ops.Conn
-	readsLeft int
-	locks     int // number of znodes found in use by a recipe
+type containerDetector struct {
+	conn         *ops.Conn
+	readsLeft    int
+	recipesFound int // number of znodes found in use by a recipe
 }
 
-// mayVanish reports whether a znode looks like a lock's container: it has had children and contains only
+// looksLikeContainer reports whether a znode looks like a lock's container: it has had children and contains only
 // locks.
-func (s *containerSearch) mayVanish(ctx context.Context, path string) bool {
+func (s *containerDetector) looksLikeContainer(ctx context.Context, path string) bool {
 	if s.readsLeft == 0 {
 		return true // out of reads, and every znode so far belonged to a lock
 	}
 	s.readsLeft--
 	stat, err := s.conn.Stat(ctx, path)
-	if err != nil || stat.Cversion == 0 || stat.NumChildren > maxListed || path == "/" {
+	if err != nil || stat.Cversion == 0 || stat.NumChildren > maxChildrenToList || path == "/" {
 		return false
 	}
 	names, _, err := s.conn.Children(ctx, path)
@@ -93,9 +93,9 @@ func (s *containerSearch) mayVanish(ctx context.Context, path string) bool {
 		return false
 	}
 	if kinds := recipelayout.Recognize(names); len(kinds) > 0 {
-		s.locks++
+		s.recipesFound++
 		return len(kinds) == 1 && slices.Contains([]recipelayout.Kind{recipelayout.Lock, recipelayout.Election, recipelayout.Semaphore}, kinds[0])
 	}
-	stays := func(name string) bool { return !s.mayVanish(ctx, ops.Join(path, name)) }
-	return stat.DataLength == 0 && !slices.ContainsFunc(names, stays)
+	isPermanent := func(name string) bool { return !s.looksLikeContainer(ctx, ops.Join(path, name)) }
+	return stat.DataLength == 0 && !slices.ContainsFunc(names, isPermanent)
 }

@@ -18,20 +18,20 @@ const keepContainer hints.Hint = "if a lock has created {path}, it is a containe
 // empty. After the first write to a znode that looks like such a container, this function adds a placeholder
 // child to keep it non-empty. If no lock is currently in use there, it only prints a notice.
 func (g *Gate) preserveContainerValue(ctx context.Context, conn *ops.Conn, path string, stat ops.Stat) {
-	if stat.Version != 1 || stat.Cversion == 0 || stat.DataLength == 0 || stat.NumChildren > maxListed || path == "/" {
+	if stat.Version != 1 || stat.Cversion == 0 || stat.DataLength == 0 || stat.NumChildren > maxChildrenToList || path == "/" {
 		return
 	}
 	names, _, err := conn.Children(ctx, path)
-	search := containerSearch{conn: conn, readsLeft: maxContainerReads}
-	stays := func(name string) bool {
-		_, _, isClient := recipelayout.Split(name)
-		return !isClient && !search.mayVanish(ctx, ops.Join(path, name))
+	search := containerDetector{conn: conn, readsLeft: maxContainerReads}
+	isPermanent := func(name string) bool {
+		_, _, isClient := recipelayout.SplitLockName(name)
+		return !isClient && !search.looksLikeContainer(ctx, ops.Join(path, name))
 	}
 	isSemaphore := slices.Contains(names, recipelayout.Permits) // a semaphore's value is meant to be deleted with the container
-	if err != nil || isSemaphore || slices.ContainsFunc(names, stays) {
+	if err != nil || isSemaphore || slices.ContainsFunc(names, isPermanent) {
 		return
 	}
-	if slices.ContainsFunc(names, recipelayout.IsEntry) || search.locks > 0 {
+	if slices.ContainsFunc(names, recipelayout.IsEntry) || search.recipesFound > 0 {
 		_, err := conn.Recipe(path).Create(ctx, ops.Join(path, recipelayout.Placeholder), nil, ops.CreateOptions{})
 		if err == nil || errors.Is(err, ops.ErrNodeExists) {
 			return

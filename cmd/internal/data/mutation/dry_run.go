@@ -20,13 +20,13 @@ import (
 func (g *Gate) recordDryRun(c *change) error {
 	return g.Do(func(ctx context.Context, conn *ops.Conn) error {
 		err := c.write(dryrun.With(ctx, g.DryRun), conn)
-		g.warnOfRecorded(ctx, c.newACLs)
+		g.checkDryRunPermissions(ctx, c.pathsWithNewACL)
 		return err
 	})
 }
 
-// writeProgress returns the progress bar for a write phase. The bar is hidden in a dry run.
-func (g *Gate) writeProgress(phase string, total int) Bar {
+// newWriteProgressBar returns the progress bar for a write phase. The bar is hidden in a dry run.
+func (g *Gate) newWriteProgressBar(phase string, total int) Bar {
 	if g.DryRun != nil {
 		return hiddenBar{}
 	}
@@ -36,13 +36,13 @@ func (g *Gate) writeProgress(phase string, total int) Bar {
 // checkDryRunPermissions warns if the session lacks the permission for a create or delete recorded in
 // g.DryRun. It skips parents that the dry run creates and those in pathsWithNewACL, because their current ACL
 // would not apply.
-func (g *Gate) warnOfRecorded(ctx context.Context, newACLs map[string]bool) {
+func (g *Gate) checkDryRunPermissions(ctx context.Context, pathsWithNewACL map[string]bool) {
 	for _, action := range []dryrun.Action{dryrun.Create, dryrun.Delete} {
 		written := make(map[*ops.Conn][]string)
 		for w, session := range g.DryRun.All() {
 			parent := ops.Parent(w.Path)
 			isNew := action == dryrun.Create && g.DryRun.Has(dryrun.Write{Action: action, Path: parent})
-			if conn, ok := session.(*ops.Conn); ok && w.Action == action && !isNew && !newACLs[parent] {
+			if conn, ok := session.(*ops.Conn); ok && w.Action == action && !isNew && !pathsWithNewACL[parent] {
 				written[conn] = append(written[conn], w.Path)
 			}
 		}
@@ -52,9 +52,9 @@ func (g *Gate) warnOfRecorded(ctx context.Context, newACLs map[string]bool) {
 	}
 }
 
-// warnOfUndoSteps checks the parent ACL of each znode that an undo would create or delete. It skips the
+// checkUndoPermissions checks the parent ACL of each znode that an undo would create or delete. It skips the
 // parents that the undo itself restores or deletes.
-func (g *Gate) warnOfUndoSteps(ctx context.Context, conn *ops.Conn, steps []journal.Step) {
+func (g *Gate) checkUndoPermissions(ctx context.Context, conn *ops.Conn, steps []journal.Step) {
 	hasStep := make(map[string]bool)
 	paths := make(map[string][]string) // by action
 	for _, s := range steps {
@@ -102,7 +102,7 @@ func (k *aclCheck) denies(ctx context.Context, entries []wire.ACL, perm wire.Per
 	mayBeOwn := func(e wire.ACL) bool {
 		user, _, _ := strings.Cut(e.ID, ":")
 		isUser := func(own wire.ACL) bool { return strings.HasPrefix(own.ID, user+":") }
-		return e.Perms&perm != 0 && ((e.Scheme != "digest" && k.serverIDs == nil) || (backup.IsHidden(e) && slices.ContainsFunc(k.digests, isUser)))
+		return e.Perms&perm != 0 && ((e.Scheme != "digest" && k.serverIDs == nil) || (backup.IsHidden(e) && slices.ContainsFunc(k.sessionDigests, isUser)))
 	}
 	return !k.permits(ctx, entries, perm) && !slices.ContainsFunc(entries, mayBeOwn)
 }

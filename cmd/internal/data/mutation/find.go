@@ -21,7 +21,7 @@ func (g *Gate) DeleteFound(patterns []string, filter *find.Filter, noPreserveRoo
 	var failures ops.Failures
 	c := &change{subject: summarizePaths(patterns) + " --delete", draft: &journal.Draft{}}
 	err = g.Do(func(ctx context.Context, conn *ops.Conn) (err error) {
-		targets, failures, err = selectFound(ctx, conn, patterns, filter, noPreserveRoot)
+		targets, failures, err = selectForDeletion(ctx, conn, patterns, filter, noPreserveRoot)
 		if err != nil {
 			return err
 		}
@@ -35,25 +35,25 @@ func (g *Gate) DeleteFound(patterns []string, filter *find.Filter, noPreserveRoo
 	if err != nil || len(targets) == 0 {
 		return 0, cmp.Or(err, failures.OrNil())
 	}
-	c.risky = true
-	c.effect = fmt.Sprintf("--delete deletes %d znodes from %s", len(targets), g.Ensemble)
+	c.alwaysConfirm = true
+	c.promptDescription = fmt.Sprintf("--delete deletes %d znodes from %s", len(targets), g.Ensemble)
 	c.write = func(ctx context.Context, conn *ops.Conn) (err error) {
 		bar := g.Progress("deleted", len(targets))
 		deleted, err = conn.DeleteUnchanged(ctx, targets, ops.RemoveOptions{Progress: bar})
 		bar.Stop()
 		if partial.Aborted(err) && deleted > 0 {
-			g.reportStop(ctx, c.subject, partial.Count(deleted, "znode", "deleted"), err)
+			g.reportPartialProgress(ctx, c.subject, partial.CountPhrase(deleted, "znode", "deleted"), err)
 		}
 		g.forgetUndeleted(c, c.draft, err)
 		return failures.AddAll(err)
 	}
-	err = g.admitAndRun(c)
+	err = g.confirmAndApply(c)
 	return deleted, cmp.Or(err, failures.OrNil())
 }
 
 // selectForDeletion searches the subtrees selected by patterns and returns the deletable znodes that match
 // filter.
-func selectFound(ctx context.Context, conn *ops.Conn, patterns []string, filter *find.Filter, noPreserveRoot bool) ([]ops.Entry, ops.Failures, error) {
+func selectForDeletion(ctx context.Context, conn *ops.Conn, patterns []string, filter *find.Filter, noPreserveRoot bool) ([]ops.Entry, ops.Failures, error) {
 	roots, failures, err := find.Matches(ctx, conn, patterns)
 	if err == nil && filter.SelectsAll() && !noPreserveRoot {
 		err = rejectMatchAll(patterns, roots)
@@ -64,12 +64,12 @@ func selectFound(ctx context.Context, conn *ops.Conn, patterns []string, filter 
 	if err != nil {
 		return nil, nil, err
 	}
-	targets, err := deletable(conn, filter.Find(ctx, conn, roots, ops.ScanOptions{Stat: true, HideKeepers: true}, &failures))
+	targets, err := collectDeletable(conn, filter.Find(ctx, conn, roots, ops.ScanOptions{Stat: true, HideKeepers: true}, &failures))
 	return targets, failures, err
 }
 
-// deletable collects the found znodes, except for the root and ZooKeeper's internal znodes.
-func deletable(conn *ops.Conn, found iter.Seq2[ops.Visit, error]) ([]ops.Entry, error) {
+// collectDeletable collects the found znodes, except for the root and ZooKeeper's internal znodes.
+func collectDeletable(conn *ops.Conn, found iter.Seq2[ops.Visit, error]) ([]ops.Entry, error) {
 	var all []ops.Entry
 	for v, err := range found {
 		switch {

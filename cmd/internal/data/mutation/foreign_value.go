@@ -12,7 +12,7 @@ import (
 // SaveForeignValue protects user data that a recipe is about to overwrite. Call it before the recipe sets the
 // znode to next, or deletes it if next is nil. isRecipeValue reports whether a value was written by the
 // recipe. Any other value is saved in a full undo journal entry, which replaces m.
-func (m *Mark) SaveForeignValue(ctx context.Context, conn *ops.Conn, path string, next []byte, isOwn func([]byte) bool) error {
+func (m *Mark) SaveForeignValue(ctx context.Context, conn *ops.Conn, path string, next []byte, isRecipeValue func([]byte) bool) error {
 	var data []byte
 	err := ops.Retry(ctx, ops.Unanswered, func() (err error) {
 		data, _, err = conn.Get(ctx, path)
@@ -21,20 +21,20 @@ func (m *Mark) SaveForeignValue(ctx context.Context, conn *ops.Conn, path string
 	switch {
 	case errors.Is(err, ops.ErrNoNode), errors.Is(err, ops.ErrNoAuth): // writing does not require the read permission
 		return nil
-	case err != nil || len(data) == 0 || isOwn(data):
+	case err != nil || len(data) == 0 || isRecipeValue(data):
 		return err
 	}
-	m.g.discard(&m.c)
-	m.c.subject = path
+	m.gate.discardUndo(&m.change)
+	m.change.subject = path
 	for range maxSaveAttempts {
-		if m.c.draft, err = draftOfValue(ctx, conn, path, next); err != nil {
+		if m.change.draft, err = draftOfValue(ctx, conn, path, next); err != nil {
 			return err
 		}
-		m.g.save(&m.c)
-		if m.c.saved.ID == 0 && m.c.unmark != nil && !m.c.warned { // warn even without a terminal
-			m.g.Warn(m.g.entry(&m.c).Command + ": the value of " + path + " cannot be kept for undo")
+		m.gate.saveUndo(&m.change)
+		if m.change.savedEntry.ID == 0 && m.change.removeMarks != nil && !m.change.warnedNoUndo { // warn even without a terminal
+			m.gate.Warn(m.gate.newJournalEntry(&m.change).Command + ": the value of " + path + " cannot be kept for undo")
 		}
-		if err := m.c.draft.Verify(ctx, conn); m.c.saved.ID == 0 || !errors.Is(err, backup.ErrConflict) {
+		if err := m.change.draft.Verify(ctx, conn); m.change.savedEntry.ID == 0 || !errors.Is(err, backup.ErrConflict) {
 			return err
 		}
 	}

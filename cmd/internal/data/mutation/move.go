@@ -22,25 +22,25 @@ type MoveSteps struct {
 // Move moves a subtree of this ensemble to the destination of a plan, which may be on another ensemble. One
 // confirmation prompt and one journal entry cover both the source and the destination.
 func (g *Gate) Move(source *backup.Move, to *Plan, steps MoveSteps) error {
-	if err := to.g.Do(to.completeDraft); err != nil {
+	if err := to.gate.Do(to.completeDraft); err != nil {
 		return err
 	}
 	removal := to.draft
-	to.effect = fmt.Sprintf("moves %s (%s) from %s to %s", source.Root(), Znodes(source.Len()), g.Ensemble, to.subject)
+	to.promptDescription = fmt.Sprintf("moves %s (%s) from %s to %s", source.Root(), FormatZnodeCount(source.Len()), g.Ensemble, to.subject)
 	err := g.Do(func(ctx context.Context, conn *ops.Conn) error {
 		if conn != to.conn {
-			to.source = g
-			to.effect += " in " + to.g.Ensemble.String()
+			to.sourceGate = g
+			to.promptDescription += " in " + to.gate.Ensemble.String()
 			removal = to.draft.Source()
 		}
-		return g.addRemoval(ctx, conn, removal, source)
+		return g.recordSourceRemoval(ctx, conn, removal, source)
 	})
 	if err != nil {
 		return err
 	}
-	to.g.Ensemble.Protected = to.g.Ensemble.Protected || g.Ensemble.Protected // a protected and an unprotected context may share one session
+	to.gate.Ensemble.Protected = to.gate.Ensemble.Protected || g.Ensemble.Protected // a protected and an unprotected context may share one session
 	to.write = func(ctx context.Context, conn *ops.Conn) error {
-		if to.source == nil {
+		if to.sourceGate == nil {
 			if moved, err := source.AtOnce(ctx, to.subject); moved || err != nil {
 				to.discardIfRejected(ctx, conn, err)
 				if mayBeApplied(err) && steps.Copying(context.WithoutCancel(ctx)) == nil {
@@ -59,10 +59,10 @@ func (g *Gate) Move(source *backup.Move, to *Plan, steps MoveSteps) error {
 			return err
 		}
 		err := g.deleteSource(ctx, source)
-		to.g.forgetUndeleted(&to.change, removal, err)
+		to.gate.forgetUndeleted(&to.change, removal, err)
 		return err
 	}
-	return to.g.admitAndRun(&to.change)
+	return to.gate.confirmAndApply(&to.change)
 }
 
 // mayBeApplied reports whether a transaction may have been applied although its retries finally failed with
@@ -75,27 +75,29 @@ func mayBeApplied(err error) bool {
 // MoveOut deletes a subtree after store has written a durable copy to the named file or directory.
 func (g *Gate) MoveOut(source *backup.Move, name string, store func(context.Context) error) error {
 	c := &change{subject: source.Root(), draft: &journal.Draft{}}
-	c.effect = fmt.Sprintf("moves %s (%s) from %s to the local %s", source.Root(), Znodes(source.Len()), g.Ensemble, name)
+	c.promptDescription = fmt.Sprintf("moves %s (%s) from %s to the local %s", source.Root(), FormatZnodeCount(source.Len()), g.Ensemble, name)
 	c.refresh = c.draft.Verify
-	err := g.Do(func(ctx context.Context, conn *ops.Conn) error { return g.addRemoval(ctx, conn, c.draft, source) })
+	err := g.Do(func(ctx context.Context, conn *ops.Conn) error {
+		return g.recordSourceRemoval(ctx, conn, c.draft, source)
+	})
 	if err != nil {
 		return err
 	}
 	c.write = func(ctx context.Context, _ *ops.Conn) error {
 		if err := store(ctx); err != nil {
-			g.discard(c)
+			g.discardUndo(c)
 			return err
 		}
 		err := g.deleteSource(ctx, source)
 		g.forgetUndeleted(c, c.draft, err)
 		return err
 	}
-	return g.admitAndRun(c)
+	return g.confirmAndApply(c)
 }
 
-// addRemoval records the source of a move in the journal draft. A dry run saves nothing, so it skips the
+// recordSourceRemoval records the source of a move in the journal draft. A dry run saves nothing, so it skips the
 // reads.
-func (g *Gate) addRemoval(ctx context.Context, conn *ops.Conn, d *journal.Draft, source *backup.Move) error {
+func (g *Gate) recordSourceRemoval(ctx context.Context, conn *ops.Conn, d *journal.Draft, source *backup.Move) error {
 	if g.DryRun != nil {
 		return nil
 	}
@@ -103,7 +105,7 @@ func (g *Gate) addRemoval(ctx context.Context, conn *ops.Conn, d *journal.Draft,
 }
 
 func (g *Gate) deleteSource(ctx context.Context, source *backup.Move) error {
-	bar := g.writeProgress("deleted", source.Len())
+	bar := g.newWriteProgressBar("deleted", source.Len())
 	deleted := 0
 	err := source.DeleteSource(ctx, func(phase string, done int) {
 		deleted = max(deleted, done) // a retry counts from 0 again
@@ -111,7 +113,7 @@ func (g *Gate) deleteSource(ctx context.Context, source *backup.Move) error {
 	})
 	bar.Stop()
 	if err != nil && deleted > 0 {
-		g.reportStop(ctx, source.Root(), partial.Count(deleted, "source znode", "deleted"), err)
+		g.reportPartialProgress(ctx, source.Root(), partial.CountPhrase(deleted, "source znode", "deleted"), err)
 	}
 	return err
 }

@@ -1,6 +1,6 @@
 // Package mutation implements the pipeline through which commands modify znodes.
 //
-// Each method of [Gate] selects znodes, merges overlapping selections, and passes a change to admitAndRun.
+// Each method of [Gate] selects znodes, merges overlapping selections, and passes a change to confirmAndApply.
 // That function checks the safeguards (--read-only and --protected), prompts for confirmation at most once,
 // saves the old state in the undo journal, and writes. If the old state is not saved, the journal gets a mark
 // instead, which records only that the command ran.
@@ -102,15 +102,15 @@ func (g *Gate) Refusal(safeguard error) error {
 
 // Admit checks the safeguards, prompting if necessary, for a command whose writes are not known in advance.
 func (g *Gate) Admit() error {
-	_, err := g.admit(&change{})
+	_, err := g.checkAndConfirm(&change{})
 	return err
 }
 
 // Mark is a note in the undo journal that a command modified znodes without saving their old state. It lets
 // "zooctl undo" detect that the most recent change cannot be reverted.
 type Mark struct {
-	g *Gate
-	c change
+	gate   *Gate
+	change change
 }
 
 // Unsaved prepares for a command that writes directly and saves no undo data. It checks the safeguards with
@@ -119,15 +119,15 @@ func (g *Gate) Unsaved() (*Mark, error) {
 	if err := g.Admit(); err != nil {
 		return nil, err
 	}
-	m := &Mark{g: g}
-	g.save(&m.c)
+	m := &Mark{gate: g}
+	g.saveUndo(&m.change)
 	return m, nil
 }
 
 // Done removes the mark if err, the command's result, shows that nothing was written.
 func (m *Mark) Done(err error) {
 	if _, partial := errors.AsType[ops.Failures](err); !partial && isRejection(err) {
-		m.g.discard(&m.c)
+		m.gate.discardUndo(&m.change)
 	}
 }
 
@@ -140,38 +140,38 @@ func (g *Gate) needsConfirmation(risky bool) bool {
 
 // change holds the state of one mutation as it passes through the pipeline.
 type change struct {
-	subject string // summary of the affected paths, for the journal and messages
-	effect  string // for the prompt: "deletes /a from cluster dev"
-	risky   bool   // prompt even if the ensemble is not protected
-	lockout string // describes a loss of the admin permission, which undo cannot revert; or ""
-	source  *Gate  // source ensemble of a move between ensembles
+	subject           string // summary of the affected paths, for the journal and messages
+	promptDescription string // for the prompt: "deletes /a from cluster dev"
+	alwaysConfirm     bool   // prompt even if the ensemble is not protected
+	lockoutMessage    string // describes a loss of the admin permission, which undo cannot revert; or ""
+	sourceGate        *Gate  // source ensemble of a move between ensembles
 
-	draft   *journal.Draft // undo data; if nil, the journal gets only a mark
-	valueOf string         // the znode, if the change only sets one value
-	refresh Work           // rereads state that may have gone stale during a prompt; may be nil
-	write   Work
+	draft        *journal.Draft // undo data; if nil, the journal gets only a mark
+	setValuePath string         // the znode, if the change only sets one value
+	refresh      Work           // rereads state that may have gone stale during a prompt; may be nil
+	write        Work
 
-	newACLs map[string]bool // in a dry run, the existing znodes whose ACL would change
+	pathsWithNewACL map[string]bool // in a dry run, the existing znodes whose ACL would change
 
-	saved  journal.Entry // its ID is 0 until the draft is saved
-	unmark []func()
-	warned bool // the user has been warned that the change cannot be undone
+	savedEntry   journal.Entry // its ID is 0 until the draft is saved
+	removeMarks  []func()
+	warnedNoUndo bool // the user has been warned that the change cannot be undone
 }
 
-// gates returns the gates of all ensembles that c changes.
-func (g *Gate) gates(c *change) []*Gate {
-	if c.source == nil {
+// affectedGates returns the gates of all ensembles that c changes.
+func (g *Gate) affectedGates(c *change) []*Gate {
+	if c.sourceGate == nil {
 		return []*Gate{g}
 	}
-	return []*Gate{g, c.source}
+	return []*Gate{g, c.sourceGate}
 }
 
-// admitAndRun checks the safeguards, prompts if necessary, saves the undo data and then writes the change.
-func (g *Gate) admitAndRun(c *change) error {
+// confirmAndApply checks the safeguards, prompts if necessary, saves the undo data and then writes the change.
+func (g *Gate) confirmAndApply(c *change) error {
 	if g.DryRun != nil {
 		return g.recordDryRun(c)
 	}
-	asked, err := g.admit(c)
+	asked, err := g.checkAndConfirm(c)
 	if err != nil {
 		return err
 	}
@@ -181,29 +181,29 @@ func (g *Gate) admitAndRun(c *change) error {
 				return err
 			}
 		}
-		g.save(c)
+		g.saveUndo(c)
 		return c.write(ctx, conn)
 	})
 }
 
-// admit checks the safeguards of every ensemble that c modifies and prompts for confirmation if necessary. It
+// checkAndConfirm checks the safeguards of every ensemble that c modifies and prompts for confirmation if necessary. It
 // reports whether the user was prompted.
-func (g *Gate) admit(c *change) (asked bool, err error) {
-	for _, side := range g.gates(c) {
+func (g *Gate) checkAndConfirm(c *change) (asked bool, err error) {
+	for _, side := range g.affectedGates(c) {
 		if err := side.Check(); err != nil {
 			return false, err
 		}
-		asked = asked || side.needsConfirmation(c.risky || (c.lockout != "" && g.Typed)) // a lockout prompts only for typed commands; scripts get a warning
+		asked = asked || side.needsConfirmation(c.alwaysConfirm || (c.lockoutMessage != "" && g.Typed)) // a lockout prompts only for typed commands; scripts get a warning
 	}
 	if !asked {
 		return false, nil
 	}
-	question := g.Command + " " + cmp.Or(c.effect, "writes to "+g.Ensemble.String()) + "."
-	if c.lockout != "" {
-		question += " This cannot be undone: " + c.lockout + "."
+	question := g.Command + " " + cmp.Or(c.promptDescription, "writes to "+g.Ensemble.String()) + "."
+	if c.lockoutMessage != "" {
+		question += " This cannot be undone: " + c.lockoutMessage + "."
 	} else if err := g.checkUndoable(c); err != nil {
 		question += " This cannot be undone: " + err.Error() + "."
-		c.warned = true
+		c.warnedNoUndo = true
 	}
 	err = g.Ask(question)
 	g.Confirmed = err == nil

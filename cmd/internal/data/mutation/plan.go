@@ -18,23 +18,23 @@ import (
 type Plan struct {
 	change
 
-	g       *Gate
-	plan    *backup.Plan
-	conn    *ops.Conn
-	deleted []string
-	pruned  int // number of znodes deleted so far
-	started bool
-	bar     Bar // progress bar of the current phase
+	gate          *Gate
+	plan          *backup.Plan
+	conn          *ops.Conn
+	pathsToDelete []string
+	pruned        int // number of znodes deleted so far
+	started       bool
+	bar           Bar // progress bar of the current phase
 }
 
 // NewPlan compares a tree with the ensemble. It writes nothing, so the safeguards do not apply. If report is
 // not nil, it is called for every step that would write.
 func (g *Gate) NewPlan(ctx context.Context, conn *ops.Conn, tree backup.Tree, opts backup.ImportOptions, report func(backup.Step)) (*Plan, error) {
-	p := &Plan{g: g, conn: conn, bar: g.Progress("compared", 0)}
+	p := &Plan{gate: g, conn: conn, bar: g.Progress("compared", 0)}
 	defer p.bar.Stop()
 	p.subject = cmp.Or(opts.Path, tree.Root())
 	p.draft = &journal.Draft{}
-	p.newACLs = make(map[string]bool)
+	p.pathsWithNewACL = make(map[string]bool)
 	p.refresh = p.draft.Verify
 	opts.Memory = g.Imports
 	opts.OnMessage = g.Notice
@@ -47,11 +47,11 @@ func (g *Gate) NewPlan(ctx context.Context, conn *ops.Conn, tree backup.Tree, op
 	}
 	review := newPlanReview(ctx, conn, p.subject, tree.Root())
 	if len(opts.Ignore.Paths) > 0 {
-		review.tally.CheckReach(p.subject, tree.Root())
+		review.matchTally.CheckReach(p.subject, tree.Root())
 	}
 	opts.Report = func(s backup.Step) {
-		review.add(ctx, s)
-		p.add(s)
+		review.checkStep(ctx, s)
+		p.recordStep(s)
 		if report != nil && (s.Action == backup.Create || s.Action == backup.Change || s.Action == backup.Delete) {
 			p.bar.Stop() // from here on the output shows the progress
 			if s.Action == backup.Create && s.Path == p.subject {
@@ -67,7 +67,7 @@ func (g *Gate) NewPlan(ctx context.Context, conn *ops.Conn, tree backup.Tree, op
 		return p, err
 	}
 	p.bar.Stop()
-	p.lockout = review.acls.lockout()
+	p.lockoutMessage = review.acls.lockoutMessage()
 	return p, g.reportReview(review, p.Unread() == nil)
 }
 
@@ -94,8 +94,8 @@ func (p *Plan) Advances() int { return p.plan.Advances() }
 // Unread returns an [ops.Failures] that lists the znodes that could not be read for comparison, or nil.
 func (p *Plan) Unread() error { return p.plan.Unread() }
 
-// add records the undo data for one step of the plan.
-func (p *Plan) add(s backup.Step) {
+// recordStep records the undo data for one step of the plan.
+func (p *Plan) recordStep(s backup.Step) {
 	switch s.Action {
 	case backup.Create:
 		p.draft.Add(journal.Change{Path: s.Path, New: stateOf(s.New)})
@@ -108,13 +108,13 @@ func (p *Plan) add(s backup.Step) {
 		if s.Old.AnyACL {
 			next.ACL = s.Old.ACL
 		}
-		if p.g.DryRun != nil && !backup.SameACL(s.Old.ACL, next.ACL) {
-			p.newACLs[s.Path] = true
+		if p.gate.DryRun != nil && !backup.SameACL(s.Old.ACL, next.ACL) {
+			p.pathsWithNewACL[s.Path] = true
 		}
 		p.draft.Add(journal.Change{Path: s.Path, Old: stateOf(s.Old), New: next})
 	case backup.Delete:
-		if len(p.deleted) <= journal.MaxZnodes {
-			p.deleted = append(p.deleted, s.Path)
+		if len(p.pathsToDelete) <= journal.MaxZnodes {
+			p.pathsToDelete = append(p.pathsToDelete, s.Path)
 		}
 	}
 }
@@ -133,13 +133,13 @@ func stateOf(n *backup.Node) *journal.State {
 // completeDraft adds the undo data that the comparison did not read: the missing parents and the old state of
 // the znodes to prune. It does nothing in a dry run.
 func (p *Plan) completeDraft(ctx context.Context, conn *ops.Conn) error {
-	if p.g.DryRun != nil {
+	if p.gate.DryRun != nil {
 		return nil
 	}
 	if p.Counts()[backup.Create] > 0 {
-		addParents(ctx, conn, p.draft, p.subject)
+		addMissingParents(ctx, conn, p.draft, p.subject)
 	}
-	_, err := p.draft.AddDeletions(ctx, conn, p.deleted)
+	_, err := p.draft.AddDeletions(ctx, conn, p.pathsToDelete)
 	return err
 }
 
@@ -149,36 +149,36 @@ func (p *Plan) PreserveRoot() error {
 	n := p.plan.Counts()
 	shared := n[backup.Keep] + n[backup.Change] + n[backup.Finish] + n[backup.Unread] // includes "/" itself
 	if p.subject == "/" && n[backup.Delete] > 0 && shared <= 1 {
-		return &ops.Error{Op: p.g.Command, Path: "/", Err: ErrEverything}
+		return &ops.Error{Op: p.gate.Command, Path: "/", Err: ErrDeletesEverything}
 	}
 	return nil
 }
 
 // Run executes the plan. If ask is true, it prompts on a terminal even if the ensemble is not protected.
 func (p *Plan) Run(ask bool) error {
-	if err := p.g.Do(p.completeDraft); err != nil {
+	if err := p.gate.Do(p.completeDraft); err != nil {
 		return err
 	}
 	n := p.Counts()
 	if p.Changes() == 0 && n[backup.Finish]+p.plan.Advances() > 0 {
 		p.draft.Fail(errors.New("it only advances counters or finishes an earlier command"))
 	}
-	p.risky = ask && p.Changes() > 0
-	p.effect = fmt.Sprintf("creates %d, changes %d and deletes %d znodes in %s", n[backup.Create], n[backup.Change], n[backup.Delete], p.g.Ensemble)
+	p.alwaysConfirm = ask && p.Changes() > 0
+	p.promptDescription = fmt.Sprintf("creates %d, changes %d and deletes %d znodes in %s", n[backup.Create], n[backup.Change], n[backup.Delete], p.gate.Ensemble)
 	p.write = p.run
-	return p.g.admitAndRun(&p.change)
+	return p.gate.confirmAndApply(&p.change)
 }
 
 func (p *Plan) run(ctx context.Context, conn *ops.Conn) error {
-	p.bar = p.g.writeProgress("written", 0)
+	p.bar = p.gate.newWriteProgressBar("written", 0)
 	p.started = true
 	err := p.plan.Run(ctx)
 	p.bar.Stop()
 	if created, changed := p.plan.Written(); partial.Aborted(err) && created+changed+p.pruned > 0 {
-		progress := fmt.Sprintf("%s: created %d, changed %d, deleted %d", Znodes(created+changed+p.pruned), created, changed, p.pruned)
-		p.g.reportStop(ctx, p.subject, progress, err)
+		progress := fmt.Sprintf("%s: created %d, changed %d, deleted %d", FormatZnodeCount(created+changed+p.pruned), created, changed, p.pruned)
+		p.gate.reportPartialProgress(ctx, p.subject, progress, err)
 	}
-	p.g.forgetUndeleted(&p.change, p.draft, err)
+	p.gate.forgetUndeleted(&p.change, p.draft, err)
 	p.discardIfRejected(ctx, conn, err)
 	return err
 }
@@ -186,6 +186,6 @@ func (p *Plan) run(ctx context.Context, conn *ops.Conn) error {
 // discardIfRejected removes the plan's journal entry if the servers rejected its first write.
 func (p *Plan) discardIfRejected(ctx context.Context, conn *ops.Conn, err error) {
 	if isRejection(err) && p.draft.Err() == nil && p.draft.Verify(ctx, conn) == nil {
-		p.g.discard(&p.change)
+		p.gate.discardUndo(&p.change)
 	}
 }

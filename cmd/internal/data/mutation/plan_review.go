@@ -16,35 +16,35 @@ type planReview struct {
 	root       string
 	sourceRoot string
 	acls       *aclCheck
-	tally      *selector.Tally
+	matchTally *selector.Tally
 
-	misspelt []selector.Misspelt
-	pruning  bool
-	pruneErr error // set if --prune would delete a znode that a mistyped exclusion pattern was meant to protect
+	mistypedPatterns []selector.Misspelt
+	pruning          bool
+	pruneErr         error // set if --prune would delete a znode that a mistyped exclusion pattern was meant to protect
 }
 
 func newPlanReview(ctx context.Context, conn *ops.Conn, root, sourceRoot string) *planReview {
-	return &planReview{root: root, sourceRoot: sourceRoot, acls: newACLCheck(conn), tally: selector.From(ctx)}
+	return &planReview{root: root, sourceRoot: sourceRoot, acls: newACLCheck(conn), matchTally: selector.From(ctx)}
 }
 
-func (r *planReview) add(ctx context.Context, s backup.Step) {
+func (r *planReview) checkStep(ctx context.Context, s backup.Step) {
 	switch s.Action {
 	case backup.Create:
-		r.acls.add(ctx, s.Path, nil, s.New.ACL)
+		r.acls.checkZnode(ctx, s.Path, nil, s.New.ACL)
 	case backup.Change, backup.Finish:
 		if s.Old != nil && !s.Old.AnyACL {
-			r.acls.add(ctx, s.Path, s.Old.ACL, s.New.ACL)
+			r.acls.checkZnode(ctx, s.Path, s.Old.ACL, s.New.ACL)
 		}
 	case backup.Delete:
-		r.addDeletion(s.Path)
+		r.checkDeletion(s.Path)
 	}
 }
 
-func (r *planReview) addDeletion(path string) {
+func (r *planReview) checkDeletion(path string) {
 	if !r.pruning { // deletions are reported after all znodes were visited, so the match counts are final
-		r.pruning, r.misspelt = true, append(r.tally.FromLists(r.root, r.sourceRoot), r.tally.FromRoot(r.root, r.acls.conn.Absolute("/"))...)
+		r.pruning, r.mistypedPatterns = true, append(r.matchTally.FromLists(r.root, r.sourceRoot), r.matchTally.FromRoot(r.root, r.acls.conn.Absolute("/"))...)
 	}
-	for _, m := range r.misspelt {
+	for _, m := range r.mistypedPatterns {
 		if r.pruneErr == nil && m.Covers(path) {
 			r.pruneErr = &failure.UsageError{
 				Reason: fmt.Sprintf("refused: --prune would delete %s, which %s %s does not match; nothing has changed", path, m.Flag, m.Given),
@@ -70,10 +70,10 @@ func (g *Gate) reportReview(r *planReview, complete bool) error {
 		return &failure.Failure{Op: g.Command, Path: r.root, Err: r.pruneErr}
 	}
 	if r.pruning && complete {
-		r.tally.NameUnmatchedPatterns(g.Warn)
+		r.matchTally.NameUnmatchedPatterns(g.Warn)
 	}
 	if complete {
-		r.tally.NameMisses()
+		r.matchTally.NameMisses()
 	}
-	return g.reportACLs(r.acls)
+	return g.reportACLProblems(r.acls)
 }

@@ -23,7 +23,7 @@ type Removed struct {
 type removal struct {
 	change
 
-	g           *Gate
+	gate        *Gate
 	opts        ops.RemoveOptions
 	roots       []string
 	nodesByRoot map[string][]ops.Entry // znodes to delete under each root, at the versions saved for undo
@@ -36,22 +36,22 @@ type removal struct {
 
 // Remove deletes the znodes that patterns select. If some remain, the error is of the type [ops.Failures].
 func (g *Gate) Remove(patterns []string, opts ops.RemoveOptions) ([]Removed, error) {
-	r := &removal{g: g, opts: opts}
+	r := &removal{gate: g, opts: opts}
 	r.opts.Progress = r
 	r.opts.ExactVersion = true // version 0 is a real version, as in rm -v 0
-	r.refresh = r.readAll
+	r.refresh = r.readAllUndoState
 	r.write = r.deleteAll
 	err := g.Do(func(ctx context.Context, conn *ops.Conn) error {
 		if err := r.selectRoots(ctx, conn, patterns); err != nil {
 			return err
 		}
-		if err := r.describe(ctx, conn); err != nil {
+		if err := r.preparePrompt(ctx, conn); err != nil {
 			return err
 		}
-		return r.readAll(ctx, conn)
+		return r.readAllUndoState(ctx, conn)
 	})
 	if err == nil {
-		err = g.admitAndRun(&r.change)
+		err = g.confirmAndApply(&r.change)
 	}
 	return r.results, err
 }
@@ -64,7 +64,7 @@ func (r *removal) selectRoots(ctx context.Context, conn *ops.Conn, patterns []st
 		return err
 	}
 	r.failures = failures
-	r.risky = r.opts.Recursive || !slices.Equal(paths, patterns)
+	r.alwaysConfirm = r.opts.Recursive || !slices.Equal(paths, patterns)
 	if paths = recipelayout.WithoutPlaceholders(paths, patterns...); len(paths) == 0 {
 		r.results = []Removed{} // only recipe placeholder znodes matched, if any; report an empty list
 	}
@@ -72,7 +72,7 @@ func (r *removal) selectRoots(ctx context.Context, conn *ops.Conn, patterns []st
 		return err
 	}
 	r.subject = summarizePaths(r.roots)
-	childrenFirst(r.roots)
+	sortChildrenFirst(r.roots)
 	if r.opts.NoPreserveRoot {
 		return nil
 	}
@@ -87,9 +87,9 @@ func (r *removal) selectRoots(ctx context.Context, conn *ops.Conn, patterns []st
 	return nil
 }
 
-// describe counts the znodes for the confirmation prompt and the progress bar.
-func (r *removal) describe(ctx context.Context, conn *ops.Conn) error {
-	if !r.g.onTerminal() {
+// preparePrompt counts the znodes for the confirmation prompt and the progress bar.
+func (r *removal) preparePrompt(ctx context.Context, conn *ops.Conn) error {
+	if !r.gate.onTerminal() {
 		return nil
 	}
 	r.total = len(r.roots)
@@ -106,16 +106,16 @@ func (r *removal) describe(ctx context.Context, conn *ops.Conn) error {
 			r.total += below
 		}
 	}
-	r.risky = r.risky && r.total > 0
-	r.effect = fmt.Sprintf("deletes %s (%s) from %s", r.subject, Znodes(r.total), r.g.Ensemble)
+	r.alwaysConfirm = r.alwaysConfirm && r.total > 0
+	r.promptDescription = fmt.Sprintf("deletes %s (%s) from %s", r.subject, FormatZnodeCount(r.total), r.gate.Ensemble)
 	return nil
 }
 
-// readAll rebuilds the undo data for all roots. A script that deletes a single znode gets no undo data.
-func (r *removal) readAll(ctx context.Context, conn *ops.Conn) error {
+// readAllUndoState rebuilds the undo data for all roots. A script that deletes a single znode gets no undo data.
+func (r *removal) readAllUndoState(ctx context.Context, conn *ops.Conn) error {
 	r.nodesByRoot = make(map[string][]ops.Entry)
-	r.draft = r.g.interactiveDraft()
-	if r.risky || len(r.roots) > 1 {
+	r.draft = r.gate.interactiveDraft()
+	if r.alwaysConfirm || len(r.roots) > 1 {
 		r.draft = &journal.Draft{}
 	}
 	if r.draft == nil {
@@ -124,11 +124,11 @@ func (r *removal) readAll(ctx context.Context, conn *ops.Conn) error {
 	if slices.ContainsFunc(r.roots, conn.IsReserved) {
 		r.draft.Fail(errors.New("the znodes belong to the servers"))
 	}
-	return r.read(ctx, conn, r.roots...)
+	return r.readUndoState(ctx, conn, r.roots...)
 }
 
 // readUndoState saves the znodes to delete under roots in the undo data (r.draft) and in r.nodesByRoot.
-func (r *removal) read(ctx context.Context, conn *ops.Conn, roots ...string) error {
+func (r *removal) readUndoState(ctx context.Context, conn *ops.Conn, roots ...string) error {
 	if !r.opts.Recursive {
 		found, err := r.draft.AddDeletions(ctx, conn, roots)
 		for _, e := range found {
@@ -152,7 +152,7 @@ func (r *removal) read(ctx context.Context, conn *ops.Conn, roots ...string) err
 func (r *removal) Set(done int) { r.bar.Set(r.deleted + done) }
 
 func (r *removal) deleteAll(ctx context.Context, conn *ops.Conn) error {
-	r.bar = r.g.Progress("deleted", r.total)
+	r.bar = r.gate.Progress("deleted", r.total)
 	defer r.bar.Stop()
 	for _, root := range r.roots {
 		before := r.deleted
@@ -161,7 +161,7 @@ func (r *removal) deleteAll(ctx context.Context, conn *ops.Conn) error {
 		if err != nil {
 			r.bar.Stop()
 			if r.deleted > 0 || (r.opts.Recursive && ctx.Err() != nil) {
-				r.g.reportStop(ctx, r.subject, partial.Count(r.deleted, "znode", "deleted"), err)
+				r.gate.reportPartialProgress(ctx, r.subject, partial.CountPhrase(r.deleted, "znode", "deleted"), err)
 			}
 			return err
 		}
@@ -169,9 +169,9 @@ func (r *removal) deleteAll(ctx context.Context, conn *ops.Conn) error {
 	}
 	switch {
 	case r.deleted == 0:
-		r.g.discard(&r.change)
+		r.gate.discardUndo(&r.change)
 	case len(r.failures) > 0:
-		r.g.save(&r.change)
+		r.gate.saveUndo(&r.change)
 	}
 	return r.failures.OrNil()
 }
@@ -181,30 +181,30 @@ func (r *removal) deleteAll(ctx context.Context, conn *ops.Conn) error {
 // can be saved, it falls back to a plain removal.
 func (r *removal) deleteRoot(ctx context.Context, conn *ops.Conn, root string) error {
 	for attempt := 1; r.draft != nil && r.draft.Err() == nil; attempt++ {
-		again, err := r.deleteSaved(ctx, conn, root)
+		retry, err := r.deleteSavedVersions(ctx, conn, root)
 		if attempt > 1 && errors.Is(err, ops.ErrNoNode) {
 			return nil
 		}
-		if !again {
+		if !retry {
 			return err
 		}
 		if attempt == maxSaveAttempts {
-			r.draft.Fail(errBusy)
+			r.draft.Fail(errTooMuchContention)
 		}
 		delete(r.nodesByRoot, root)
-		if err := r.read(ctx, conn, root); err != nil {
+		if err := r.readUndoState(ctx, conn, root); err != nil {
 			return err
 		}
-		r.g.save(&r.change)
+		r.gate.saveUndo(&r.change)
 	}
 	n, err := conn.Remove(ctx, root, r.opts)
 	r.deleted += n
 	return err
 }
 
-// deleteSaved deletes the znodes under root at the versions saved for undo. It reports whether the caller
+// deleteSavedVersions deletes the znodes under root at the versions saved for undo. It reports whether the caller
 // should reread them and retry, because another client changed a znode or added a child.
-func (r *removal) deleteSaved(ctx context.Context, conn *ops.Conn, root string) (again bool, err error) {
+func (r *removal) deleteSavedVersions(ctx context.Context, conn *ops.Conn, root string) (retry bool, err error) {
 	targets, exists := r.nodesByRoot[root]
 	switch {
 	case !exists:

@@ -14,7 +14,7 @@ import (
 // After that the change is written without undo data, so that a busy client cannot block an operator.
 const maxSaveAttempts = 8
 
-var errBusy = errors.New("other clients change the znodes faster than they can be saved")
+var errTooMuchContention = errors.New("other clients change the znodes faster than they can be saved")
 
 var errOnlyEphemerals = errors.New("ephemeral znodes cannot be restored")
 
@@ -41,73 +41,73 @@ func isDiskFull(err error) bool {
 
 // saveUndo writes the undo data in c.draft to the journal. If there is none or saving fails, it records only
 // that the command ran (see [Mark]), and the command continues.
-func (g *Gate) save(c *change) {
+func (g *Gate) saveUndo(c *change) {
 	if g.DryRun != nil {
 		return
 	}
 	if c.draft != nil {
-		err := g.store(c)
+		err := g.writeJournalEntry(c)
 		if err == nil {
 			return
 		}
-		if !c.warned && (g.onTerminal() || errors.Is(err, errBusy) || isDiskFull(err)) {
-			g.Warn(g.entry(c).Command + ": this cannot be undone: " + err.Error())
-			c.warned = true
+		if !c.warnedNoUndo && (g.onTerminal() || errors.Is(err, errTooMuchContention) || isDiskFull(err)) {
+			g.Warn(g.newJournalEntry(c).Command + ": this cannot be undone: " + err.Error())
+			c.warnedNoUndo = true
 		}
 	}
-	if c.unmark != nil {
+	if c.removeMarks != nil {
 		return
 	}
-	for _, side := range g.gates(c) {
-		c.unmark = append(c.unmark, g.Journal.MarkUnsaved(side.Ensemble.Servers, g.entry(c).Command, c.valueOf))
+	for _, side := range g.affectedGates(c) {
+		c.removeMarks = append(c.removeMarks, g.Journal.MarkUnsaved(side.Ensemble.Servers, g.newJournalEntry(c).Command, c.setValuePath))
 	}
 }
 
-// store creates, updates or discards the journal entry of c so that it matches c.draft.
-func (g *Gate) store(c *change) error {
+// writeJournalEntry creates, updates or discards the journal entry of c so that it matches c.draft.
+func (g *Gate) writeJournalEntry(c *change) error {
 	switch {
 	case c.draft.Err() != nil:
 		return c.draft.Err()
 	case c.draft.Len() == 0 && c.draft.HasEphemerals():
 		return errOnlyEphemerals
 	case c.draft.Len() == 0:
-		g.discard(c)
+		g.discardUndo(c)
 		return nil
-	case c.saved.ID != 0:
-		return g.Journal.Amend(c.saved, c.draft)
+	case c.savedEntry.ID != 0:
+		return g.Journal.Amend(c.savedEntry, c.draft)
 	}
-	saved, err := g.Journal.Save(g.entry(c), c.draft)
+	saved, err := g.Journal.Save(g.newJournalEntry(c), c.draft)
 	if err == nil {
-		c.saved = saved
+		c.savedEntry = saved
 	}
 	return err
 }
 
-func (g *Gate) entry(c *change) journal.Entry {
+func (g *Gate) newJournalEntry(c *change) journal.Entry {
 	e := journal.Entry{Command: strings.TrimSpace(g.Command + " " + c.subject), Ensemble: g.Ensemble.Servers}
-	if c.source != nil {
+	if c.sourceGate != nil {
 		e.Context = g.Ensemble.Context
-		e.Source = c.source.Ensemble.Servers
-		e.SourceContext = c.source.Ensemble.Context
+		e.Source = c.sourceGate.Ensemble.Servers
+		e.SourceContext = c.sourceGate.Ensemble.Context
 	}
 	return e
 }
 
-// discard removes the journal entry and marks of a change that wrote nothing.
-func (g *Gate) discard(c *change) {
-	if c.saved.ID != 0 {
-		_ = g.Journal.Discard(c.saved.ID) // a leftover entry is harmless: undo finds nothing to do
+// discardUndo removes the journal entry and marks of a change that wrote nothing.
+func (g *Gate) discardUndo(c *change) {
+	if c.savedEntry.ID != 0 {
+		_ = g.Journal.Discard(c.savedEntry.ID) // a leftover entry is harmless: undo finds nothing to do
 	}
-	for _, unmark := range c.unmark {
+	for _, unmark := range c.removeMarks {
 		unmark()
 	}
-	c.saved, c.unmark = journal.Entry{}, nil
+	c.savedEntry, c.removeMarks = journal.Entry{}, nil
 }
 
 // discardIfFailed discards a single-request change if the request definitely failed. It returns err.
 func (g *Gate) discardIfFailed(c *change, err error) error {
 	if err != nil && !errors.Is(err, ops.ErrOutcomeUnknown) {
-		g.discard(c)
+		g.discardUndo(c)
 	}
 	return err
 }
@@ -122,7 +122,7 @@ func (g *Gate) forgetUndeleted(c *change, d *journal.Draft, err error) {
 	for _, k := range kept {
 		d.CancelDeletion(k.Path)
 	}
-	g.save(c)
+	g.saveUndo(c)
 }
 
 // interactiveDraft returns an empty draft to collect the undo data of a single-znode change. It returns nil,
@@ -148,7 +148,7 @@ func missingParents(ctx context.Context, conn *ops.Conn, path string) (missing [
 
 // addMissingParents records in d that the missing ancestors of a path will be created, so that undo deletes
 // them.
-func addParents(ctx context.Context, conn *ops.Conn, d *journal.Draft, below string) {
+func addMissingParents(ctx context.Context, conn *ops.Conn, d *journal.Draft, below string) {
 	for _, path := range missingParents(ctx, conn, below) {
 		acl, err := conn.DefaultACL(ctx, path)
 		if err != nil {

@@ -12,8 +12,8 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// ErrEverything reports an attempt to delete all znodes, which an unset variable in a script can cause.
-var ErrEverything = errtext.New(ops.ErrPreserved, "refused: this would delete every znode")
+// ErrDeletesEverything reports an attempt to delete all znodes, which an unset variable in a script can cause.
+var ErrDeletesEverything = errtext.New(ops.ErrPreserved, "refused: this would delete every znode")
 
 // distinct removes duplicates from a copy of paths, preserving order.
 func distinct(paths []string) []string {
@@ -46,8 +46,8 @@ func mergePaths(paths []string, recursive bool) ([]string, error) {
 	}), nil
 }
 
-// childrenFirst moves the paths that have a child among paths to the end, the deepest first.
-func childrenFirst(paths []string) {
+// sortChildrenFirst moves the paths that have a child among paths to the end, the deepest first.
+func sortChildrenFirst(paths []string) {
 	isParent := make(map[string]bool)
 	for _, path := range paths {
 		isParent[ops.Parent(path)] = true
@@ -66,7 +66,7 @@ func rejectMatchAll(patterns, matches []string) error {
 	for _, text := range patterns {
 		p, err := pattern.ParsePath(text)
 		if text == "/" || (err == nil && p.MatchesAll() && !slices.Contains(matches, text)) {
-			return &ops.Error{Op: "rm", Path: text, Err: ErrEverything}
+			return &ops.Error{Op: "rm", Path: text, Err: ErrDeletesEverything}
 		}
 	}
 	return nil

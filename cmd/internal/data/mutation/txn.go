@@ -22,15 +22,15 @@ type transaction struct {
 	createParents bool
 }
 
-// sender sends the writes of a transaction.
-type sender func(context.Context, *ops.Conn, []wire.MultiOp) error
+// sendFunc sends the writes of a transaction.
+type sendFunc func(context.Context, *ops.Conn, []wire.MultiOp) error
 
 // Multi applies all writes or none. See [ops.Conn.MultiWithKeepers].
 func (g *Gate) Multi(writes []wire.MultiOp) (results []wire.MultiResult, err error) {
 	t := &transaction{writes: writes}
 	t.draft = &journal.Draft{}
 	t.subject = summarizePaths(pathsOf(writes))
-	t.effect = fmt.Sprintf("applies %d operations to %s in %s", len(writes), t.subject, g.Ensemble)
+	t.promptDescription = fmt.Sprintf("applies %d operations to %s in %s", len(writes), t.subject, g.Ensemble)
 	err = g.commit(t, func(ctx context.Context, conn *ops.Conn, writes []wire.MultiOp) (err error) {
 		results, err = conn.MultiWithKeepers(ctx, writes)
 		return err
@@ -58,7 +58,7 @@ func (g *Gate) Multi(writes []wire.MultiOp) (results []wire.MultiResult, err err
 	if unread != nil {
 		t.draft.Fail(unread)
 	}
-	g.save(&t.change)
+	g.saveUndo(&t.change)
 	return results, err
 }
 
@@ -74,32 +74,32 @@ func pathsOf(writes []wire.MultiOp) []string {
 	return distinct(paths)
 }
 
-func (g *Gate) commit(t *transaction, send sender) error {
+func (g *Gate) commit(t *transaction, send sendFunc) error {
 	t.write = func(ctx context.Context, conn *ops.Conn) error {
 		return g.discardIfFailed(&t.change, g.saveAndSend(ctx, conn, t, send))
 	}
-	return g.admitAndRun(&t.change)
+	return g.confirmAndApply(&t.change)
 }
 
 // saveAndSend saves the old state and sends the writes as a compare-and-set on the saved versions. It starts
 // over if another client writes in between.
-func (g *Gate) saveAndSend(ctx context.Context, conn *ops.Conn, t *transaction, send sender) error {
+func (g *Gate) saveAndSend(ctx context.Context, conn *ops.Conn, t *transaction, send sendFunc) error {
 	for attempt := 1; t.draft != nil; attempt++ {
-		pinned, err := t.read(ctx, conn)
+		pinned, err := t.readAndPin(ctx, conn)
 		switch {
 		case errors.Is(err, ops.ErrNoAuth): // the session may still have the permission to write
 			t.draft.Fail(err)
 		case err != nil:
 			return err
 		case attempt > maxSaveAttempts:
-			t.draft.Fail(errBusy)
+			t.draft.Fail(errTooMuchContention)
 		}
 		if t.draft.Err() != nil {
-			g.discard(&t.change)
-			g.save(&t.change)
+			g.discardUndo(&t.change)
+			g.saveUndo(&t.change)
 			break
 		}
-		g.save(&t.change)
+		g.saveUndo(&t.change)
 		err = t.draft.Verify(ctx, conn)
 		if errors.Is(err, backup.ErrConflict) {
 			continue
@@ -125,7 +125,7 @@ const missingVersion = math.MaxInt32
 
 // readAndPin rebuilds the undo data from the current state of the znodes. It returns a copy of the writes
 // that is conditional on the versions that it read.
-func (t *transaction) read(ctx context.Context, conn *ops.Conn) ([]wire.MultiOp, error) {
+func (t *transaction) readAndPin(ctx context.Context, conn *ops.Conn) ([]wire.MultiOp, error) {
 	t.draft = &journal.Draft{}
 	needsNoState := func(w wire.MultiOp) bool { return w.Op == wire.OpCheck || isSequential(w) }
 	paths := pathsOf(slices.DeleteFunc(slices.Clone(t.writes), needsNoState))
@@ -158,7 +158,7 @@ func (t *transaction) read(ctx context.Context, conn *ops.Conn) ([]wire.MultiOp,
 	for i, path := range paths {
 		t.draft.Add(journal.Change{Path: path, Old: states[i], New: now[path]})
 		if t.createParents && states[i] == nil {
-			addParents(ctx, conn, t.draft, path)
+			addMissingParents(ctx, conn, t.draft, path)
 		}
 	}
 	return pinned, nil

@@ -33,24 +33,24 @@ func (g *Gate) Undo(e journal.Entry, source *Gate, opts journal.UndoOptions) (st
 		opts.OnRevert = func(znodes int) { reverted.Add(int64(znodes)) }
 		err := undo(ctx, conn)
 		if n := int(reverted.Load()); err != nil && n > 0 {
-			g.reportStop(ctx, strconv.Itoa(e.ID), partial.Count(n, "znode", "reverted"), err)
+			g.reportPartialProgress(ctx, strconv.Itoa(e.ID), partial.CountPhrase(n, "znode", "reverted"), err)
 		}
 		return err
 	}
-	c := &change{source: source, write: write, draft: &journal.Draft{}} // UndoWith saves its own journal entry
+	c := &change{sourceGate: source, write: write, draft: &journal.Draft{}} // UndoWith saves its own journal entry
 	if changed := g.changedACLs(e); len(changed) > 0 {
 		dryRun := opts.DryRun
 		opts.DryRun = true
 		err = g.Do(func(ctx context.Context, conn *ops.Conn) error {
-			if checkUndo(ctx, conn, changed, nil).lockouts == 0 {
+			if checkRestoredACLs(ctx, conn, changed, nil).lockouts == 0 {
 				return nil
 			}
 			if err := undo(ctx, conn); err != nil || len(steps) == 0 { // a dry run, to find the changes that still need undoing
 				return err
 			}
-			check := checkUndo(ctx, conn, changed, steps)
-			c.lockout = check.lockout()
-			return g.reportACLs(check)
+			check := checkRestoredACLs(ctx, conn, changed, steps)
+			c.lockoutMessage = check.lockoutMessage()
+			return g.reportACLProblems(check)
 		})
 		if opts.DryRun = dryRun; err != nil {
 			return nil, err
@@ -60,20 +60,20 @@ func (g *Gate) Undo(e journal.Entry, source *Gate, opts journal.UndoOptions) (st
 		err = g.Do(func(ctx context.Context, conn *ops.Conn) error {
 			err := undo(ctx, conn)
 			if err == nil && source == nil { // steps do not say which of two ensembles they belong to
-				g.warnOfUndoSteps(ctx, conn, steps)
+				g.checkUndoPermissions(ctx, conn, steps)
 			}
 			return err
 		})
 		return steps, err
 	}
-	c.effect = fmt.Sprintf("takes back '%s' (%s) in %s", e.Command, Znodes(e.Znodes), g.Ensemble)
+	c.promptDescription = fmt.Sprintf("takes back '%s' (%s) in %s", e.Command, FormatZnodeCount(e.Znodes), g.Ensemble)
 	if opts.Part != "" {
-		c.effect = fmt.Sprintf("takes back what '%s' has done at %s in %s", e.Command, opts.Part, g.Ensemble)
+		c.promptDescription = fmt.Sprintf("takes back what '%s' has done at %s in %s", e.Command, opts.Part, g.Ensemble)
 	}
 	if source != nil {
-		c.effect += " and " + source.Ensemble.String()
+		c.promptDescription += " and " + source.Ensemble.String()
 	}
-	err = g.admitAndRun(c)
+	err = g.confirmAndApply(c)
 	if err == nil && len(steps) == 0 && !e.Undone && opts.Part == "" { // record the no-op, so that the next undo moves on to the previous command
 		_, err = g.Journal.Save(journal.Entry{Command: fmt.Sprintf("undo %d", e.ID), Ensemble: e.Ensemble, Undoes: e.ID}, c.draft)
 	}
@@ -88,9 +88,9 @@ func (g *Gate) changedACLs(e journal.Entry) []journal.Change {
 	})
 }
 
-// checkUndo checks the ACLs that an undo would restore. If steps is not nil, it checks only the paths in
+// checkRestoredACLs checks the ACLs that an undo would restore. If steps is not nil, it checks only the paths in
 // steps.
-func checkUndo(ctx context.Context, conn *ops.Conn, changes []journal.Change, steps []journal.Step) *aclCheck {
+func checkRestoredACLs(ctx context.Context, conn *ops.Conn, changes []journal.Change, steps []journal.Step) *aclCheck {
 	hasStep := make(map[string]bool)
 	for _, s := range steps {
 		hasStep[s.Path] = true
@@ -98,7 +98,7 @@ func checkUndo(ctx context.Context, conn *ops.Conn, changes []journal.Change, st
 	k := newACLCheck(conn)
 	for _, c := range changes {
 		if steps == nil || hasStep[c.Path] {
-			k.add(ctx, c.Path, c.New.ACL, c.Old.ACL)
+			k.checkZnode(ctx, c.Path, c.New.ACL, c.Old.ACL)
 		}
 	}
 	return k

@@ -15,11 +15,11 @@ import (
 // If create is true, a missing znode is created together with its parents.
 func (g *Gate) Set(path string, data []byte, version int32, create bool) (stat ops.Stat, err error) {
 	t := &transaction{writes: []wire.MultiOp{ops.SetOp(path, data, version)}, createParents: create}
-	t.change = change{subject: path, valueOf: path, draft: g.interactiveDraft()}
+	t.change = change{subject: path, setValuePath: path, draft: g.interactiveDraft()}
 	if g.needsConfirmation(false) {
 		err := g.Do(func(ctx context.Context, conn *ops.Conn) error {
 			old, _, err := conn.Get(ctx, path)
-			t.effect = fmt.Sprintf("replaces %s by %s at %s in %s", excerpt(old), excerpt(data), path, g.Ensemble)
+			t.promptDescription = fmt.Sprintf("replaces %s by %s at %s in %s", excerpt(old), excerpt(data), path, g.Ensemble)
 			return err
 		})
 		if err != nil && !errors.Is(err, ops.ErrNoNode) {
@@ -49,11 +49,11 @@ func (g *Gate) Set(path string, data []byte, version int32, create bool) (stat o
 
 // excerpt quotes the beginning of a value for a confirmation prompt.
 func excerpt(data []byte) string {
-	const most = 60
-	if len(data) <= most {
+	const maxBytes = 60
+	if len(data) <= maxBytes {
 		return strconv.Quote(string(data))
 	}
-	return fmt.Sprintf("%q… (%d bytes)", data[:most], len(data))
+	return fmt.Sprintf("%q… (%d bytes)", data[:maxBytes], len(data))
 }
 
 // Update replaces the data of a znode with the result of edit. See [ops.Conn.Update].
@@ -72,7 +72,7 @@ func (g *Gate) Replace(path string, data []byte, seen ops.Stat) (ops.Stat, error
 }
 
 func (g *Gate) update(path string, draft *journal.Draft, edit func([]byte, ops.Stat) ([]byte, error)) (stat ops.Stat, err error) {
-	c := &change{subject: path, draft: draft, effect: fmt.Sprintf("changes %s in %s", path, g.Ensemble)}
+	c := &change{subject: path, draft: draft, promptDescription: fmt.Sprintf("changes %s in %s", path, g.Ensemble)}
 	c.write = func(ctx context.Context, conn *ops.Conn) (err error) {
 		stat, err = conn.Update(ctx, path, func(old []byte, seen ops.Stat) ([]byte, error) {
 			data, err := edit(old, seen)
@@ -83,7 +83,7 @@ func (g *Gate) update(path string, draft *journal.Draft, edit func([]byte, ops.S
 			states, err := journal.Current(ctx, conn, path)
 			if err == nil && states[0] != nil {
 				draft.Add(journal.Change{Path: path, Old: states[0], New: &journal.State{Data: data, ACL: states[0].ACL}})
-				g.save(c)
+				g.saveUndo(c)
 			}
 			return data, err
 		})
@@ -92,6 +92,6 @@ func (g *Gate) update(path string, draft *journal.Draft, edit func([]byte, ops.S
 		}
 		return g.discardIfFailed(c, err)
 	}
-	err = g.admitAndRun(c)
+	err = g.confirmAndApply(c)
 	return stat, err
 }

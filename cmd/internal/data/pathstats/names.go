@@ -1,14 +1,14 @@
 package pathstats
 
 const (
-	longestLiteral = 128 // in bytes; longer names become *, which bounds the size of a trie node
-	sequenceDigits = 10  // length of a sequence number or a Unix timestamp
-	idDigits       = 16  // hex digits in a session ID; UUIDs and hashes have more
+	maxLiteralLength = 128 // in bytes; longer names become *, which bounds the size of a trie node
+	sequenceDigits   = 10  // length of a sequence number or a Unix timestamp
+	idDigits         = 16  // hex digits in a session ID; UUIDs and hashes have more
 )
 
 // isGenerated reports whether name looks machine-generated. Such a name becomes * regardless of its siblings.
 func isGenerated(name string) bool {
-	if len(name) > longestLiteral {
+	if len(name) > maxLiteralLength {
 		return true
 	}
 	var decimal, hex int // lengths of the current runs of decimal and hex digits

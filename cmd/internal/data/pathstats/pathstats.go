@@ -21,23 +21,23 @@ import (
 )
 
 const (
-	maxNumbered = 4  // siblings that may differ only in their numbers before they are folded
-	maxStems    = 32 // distinct child names, ignoring numbers, before all children are folded
-	maxDepth    = 32
-	maxNodes    = 10_000
+	maxNumberedSiblings = 4  // siblings that may differ only in their numbers before they are folded
+	maxStems            = 32 // distinct child names, ignoring numbers, before all children are folded
+	maxDepth            = 32
+	maxNodes            = 10_000
 )
 
-// Rules describes the folding rules for help texts.
-const Rules = `A name becomes * if it has a sequence number, a UUID or a hash, if more than 4 siblings differ only
+// RulesHelp describes the folding rules for help texts.
+const RulesHelp = `A name becomes * if it has a sequence number, a UUID or a hash, if more than 4 siblings differ only
 in their numbers, or if it is one of more than 32 different names.`
 
 // Aggregator holds one set of caller-defined counters, of type C, for each of up to about 10,000 patterns. It
 // is not safe for concurrent use.
 type Aggregator[C any] struct {
-	merge  func(into, from *C)
-	prefix string // common prefix that is never folded; "" for the root
-	top    *node[C]
-	nodes  int
+	merge     func(into, from *C)
+	prefix    string // common prefix that is never folded; "" for the root
+	root      *node[C]
+	nodeCount int
 }
 
 // New returns an empty Aggregator. When two patterns are combined, it calls merge and then discards from.
@@ -45,20 +45,20 @@ func New[C any](merge func(into, from *C)) *Aggregator[C] { return NewBelow("/",
 
 // NewBelow is like [New] for paths at or below root. The elements of root are never folded.
 func NewBelow[C any](root string, merge func(into, from *C)) *Aggregator[C] {
-	return &Aggregator[C]{merge: merge, prefix: strings.TrimSuffix(root, "/"), top: &node[C]{}, nodes: 1}
+	return &Aggregator[C]{merge: merge, prefix: strings.TrimSuffix(root, "/"), root: &node[C]{}, nodeCount: 1}
 }
 
-// At returns the counters for the pattern that path belongs to. New counters start at zero. The pointer is
+// CountersFor returns the counters for the pattern that path belongs to. New counters start at zero. The pointer is
 // valid until the next call. At does not retain path.
-func (f *Aggregator[C]) At(path string) *C {
-	if f.nodes > maxNodes {
+func (f *Aggregator[C]) CountersFor(path string) *C {
+	if f.nodeCount > maxNodes {
 		f.shrink()
 	}
-	n := f.top
+	n := f.root
 	rest := strings.TrimPrefix(strings.TrimPrefix(path, f.prefix), "/")
 	for depth := 0; rest != ""; depth++ {
 		if depth == maxDepth {
-			n = f.starOf(n)
+			n = f.wildcardChild(n)
 			break
 		}
 		var name string
@@ -74,24 +74,24 @@ func (f *Aggregator[C]) At(path string) *C {
 // All yields each pattern that has counters. Parents come first, then their literal children in sorted order,
 // then *. A * stands for all siblings that are not listed by name. Glob characters in names are escaped.
 func (f *Aggregator[C]) All() iter.Seq2[string, *C] {
-	return func(yield func(string, *C) bool) { f.top.visit(pattern.Escape(f.prefix), 0, yield) }
+	return func(yield func(string, *C) bool) { f.root.visit(pattern.Escape(f.prefix), 0, yield) }
 }
 
 // node is a trie node, which represents one element of a pattern.
 type node[C any] struct {
-	counters  *C // nil if no path has ended here
-	literal   map[string]*node[C]
-	star      *node[C]
-	stems     map[string]int // number of child names per stem (see appendStem); a count above the limit means folded
-	allFolded bool           // all children have been folded into the wildcard child
+	counters        *C // nil if no path has ended here
+	literalChildren map[string]*node[C]
+	wildcard        *node[C]
+	stemCounts      map[string]int // number of child names per stem (see appendStem); a count above the limit means folded
+	allFolded       bool           // all children have been folded into the wildcard child
 }
 
 func (n *node[C]) visit(path string, depth int, yield func(string, *C) bool) bool {
 	if n.counters != nil && !yield(cmp.Or(path, "/"), n.counters) {
 		return false
 	}
-	for _, name := range slices.Sorted(maps.Keys(n.literal)) {
-		if !n.literal[name].visit(path+"/"+pattern.Escape(name), depth+1, yield) {
+	for _, name := range slices.Sorted(maps.Keys(n.literalChildren)) {
+		if !n.literalChildren[name].visit(path+"/"+pattern.Escape(name), depth+1, yield) {
 			return false
 		}
 	}
@@ -100,49 +100,49 @@ func (n *node[C]) visit(path string, depth int, yield func(string, *C) bool) boo
 	} else {
 		path += "/*"
 	}
-	return n.star == nil || n.star.visit(path, depth+1, yield)
+	return n.wildcard == nil || n.wildcard.visit(path, depth+1, yield)
 }
 
 // childOf returns the child of n for name, creating it if necessary. If adding name exceeds a limit, it folds
 // the affected siblings and returns the wildcard child.
 func (f *Aggregator[C]) childOf(n *node[C], name string) *node[C] {
-	if child := n.literal[name]; child != nil {
+	if child := n.literalChildren[name]; child != nil {
 		return child
 	}
 	if n.allFolded || isGenerated(name) {
-		return f.starOf(n)
+		return f.wildcardChild(n)
 	}
-	var buffer [longestLiteral]byte
+	var buffer [maxLiteralLength]byte
 	stem := appendStem(buffer[:0], name)
-	switch count := n.stems[string(stem)]; {
-	case count > maxNumbered:
-		return f.starOf(n)
-	case count == maxNumbered:
+	switch count := n.stemCounts[string(stem)]; {
+	case count > maxNumberedSiblings:
+		return f.wildcardChild(n)
+	case count == maxNumberedSiblings:
 		f.foldStem(n, string(stem))
-		return f.starOf(n)
-	case count == 0 && len(n.stems) == maxStems:
+		return f.wildcardChild(n)
+	case count == 0 && len(n.stemCounts) == maxStems:
 		f.foldAll(n)
-		return f.starOf(n)
+		return f.wildcardChild(n)
 	}
-	if n.literal == nil {
-		n.literal = make(map[string]*node[C])
+	if n.literalChildren == nil {
+		n.literalChildren = make(map[string]*node[C])
 	}
-	if n.stems == nil {
-		n.stems = make(map[string]int)
+	if n.stemCounts == nil {
+		n.stemCounts = make(map[string]int)
 	}
 	child := &node[C]{}
-	n.literal[strings.Clone(name)] = child
-	n.stems[string(stem)]++
-	f.nodes++
+	n.literalChildren[strings.Clone(name)] = child
+	n.stemCounts[string(stem)]++
+	f.nodeCount++
 	return child
 }
 
-func (f *Aggregator[C]) starOf(n *node[C]) *node[C] {
-	if n.star == nil {
-		n.star = &node[C]{}
-		f.nodes++
+func (f *Aggregator[C]) wildcardChild(n *node[C]) *node[C] {
+	if n.wildcard == nil {
+		n.wildcard = &node[C]{}
+		f.nodeCount++
 	}
-	return n.star
+	return n.wildcard
 }
 
 // foldStem merges the children of n that have this stem into the wildcard child. Future names with the stem
@@ -151,34 +151,34 @@ func (f *Aggregator[C]) foldStem(n *node[C], stem string) {
 	if n.allFolded {
 		return
 	}
-	if n.stems[stem] == 0 && len(n.stems) == maxStems {
+	if n.stemCounts[stem] == 0 && len(n.stemCounts) == maxStems {
 		f.foldAll(n)
 		return
 	}
-	if n.stems == nil {
-		n.stems = make(map[string]int)
+	if n.stemCounts == nil {
+		n.stemCounts = make(map[string]int)
 	}
-	n.stems[stem] = maxNumbered + 1
-	for name, child := range n.literal {
+	n.stemCounts[stem] = maxNumberedSiblings + 1
+	for name, child := range n.literalChildren {
 		if string(appendStem(nil, name)) == stem {
-			delete(n.literal, name)
-			f.absorb(f.starOf(n), child)
+			delete(n.literalChildren, name)
+			f.mergeSubtree(f.wildcardChild(n), child)
 		}
 	}
 }
 
 // foldAll merges all children of n into the wildcard child. Future names go there too.
 func (f *Aggregator[C]) foldAll(n *node[C]) {
-	children := n.literal
-	n.literal, n.stems, n.allFolded = nil, nil, true
+	children := n.literalChildren
+	n.literalChildren, n.stemCounts, n.allFolded = nil, nil, true
 	for _, child := range children {
-		f.absorb(f.starOf(n), child)
+		f.mergeSubtree(f.wildcardChild(n), child)
 	}
 }
 
 // mergeSubtree moves the counters and children of a detached node (from) to a node of the trie (into).
-func (f *Aggregator[C]) absorb(into, from *node[C]) {
-	f.nodes--
+func (f *Aggregator[C]) mergeSubtree(into, from *node[C]) {
+	f.nodeCount--
 	switch {
 	case into.counters == nil:
 		into.counters = from.counters
@@ -188,23 +188,23 @@ func (f *Aggregator[C]) absorb(into, from *node[C]) {
 	if from.allFolded {
 		f.foldAll(into)
 	}
-	for stem, count := range from.stems {
-		if count > maxNumbered {
+	for stem, count := range from.stemCounts {
+		if count > maxNumberedSiblings {
 			f.foldStem(into, stem)
 		}
 	}
-	for name, child := range from.literal {
-		f.absorb(f.childOf(into, name), child)
+	for name, child := range from.literalChildren {
+		f.mergeSubtree(f.childOf(into, name), child)
 	}
-	if from.star != nil {
-		f.absorb(f.starOf(into), from.star)
+	if from.wildcard != nil {
+		f.mergeSubtree(f.wildcardChild(into), from.wildcard)
 	}
 }
 
 // shrink folds the largest branches until at most maxNodes/2 nodes remain, so that it rarely has to run.
 func (f *Aggregator[C]) shrink() {
-	for f.nodes > maxNodes/2 {
-		_, crowded := f.top.lowestFork(f.nodes / 2)
+	for f.nodeCount > maxNodes/2 {
+		_, crowded := f.root.deepestLargeFork(f.nodeCount / 2)
 		f.foldAll(crowded)
 	}
 }
@@ -212,21 +212,21 @@ func (f *Aggregator[C]) shrink() {
 // deepestLargeFork picks a node to fold. It returns the size of the subtree at n, and the deepest node in it
 // that has several children and a subtree of at least minSize-maxDepth nodes. Subtracting maxDepth allows for
 // a chain of single-child nodes above that node.
-func (n *node[C]) lowestFork(least int) (size int, fork *node[C]) {
-	children := slices.Collect(maps.Values(n.literal))
-	if n.star != nil {
-		children = append(children, n.star)
+func (n *node[C]) deepestLargeFork(minSize int) (size int, fork *node[C]) {
+	children := slices.Collect(maps.Values(n.literalChildren))
+	if n.wildcard != nil {
+		children = append(children, n.wildcard)
 	}
 	size = 1
 	largest := 0
 	for _, child := range children {
-		below, found := child.lowestFork(least)
+		below, found := child.deepestLargeFork(minSize)
 		if found != nil && below > largest {
 			fork, largest = found, below
 		}
 		size += below
 	}
-	if fork == nil && len(children) > 1 && size >= least-maxDepth {
+	if fork == nil && len(children) > 1 && size >= minSize-maxDepth {
 		fork = n
 	}
 	return size, fork

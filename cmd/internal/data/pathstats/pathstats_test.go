@@ -16,7 +16,7 @@ func add(into, from *int) { *into += *from }
 
 func counts(f *Aggregator[int], paths ...string) map[string]int {
 	for _, path := range paths {
-		*f.At(path)++
+		*f.CountersFor(path)++
 	}
 	all := map[string]int{}
 	for p, n := range f.All() {
@@ -91,8 +91,8 @@ func TestOrderDoesNotMatter(t *testing.T) {
 		}
 		f := New(add)
 		first := counts(f, paths...)
-		if size, _ := f.top.lowestFork(0); size != f.nodes {
-			t.Fatalf("seed %d: %d nodes are counted as %d", seed, size, f.nodes)
+		if size, _ := f.root.deepestLargeFork(0); size != f.nodeCount {
+			t.Fatalf("seed %d: %d nodes are counted as %d", seed, size, f.nodeCount)
 		}
 		slices.Reverse(paths)
 		if second := counts(New(add), paths...); !maps.Equal(first, second) {
@@ -119,11 +119,11 @@ func TestTenMillionPathsNeedLittleMemory(t *testing.T) {
 	runtime.GC()
 	runtime.ReadMemStats(&before)
 	f := New(add)
-	*f.At("/app/config")++
+	*f.CountersFor("/app/config")++
 	for i := range total - 1 {
-		*f.At(narrowPath(i * 7919 % total))++
-		if f.nodes > maxNodes+maxDepth+1 {
-			t.Fatalf("%d nodes after %d paths", f.nodes, i)
+		*f.CountersFor(narrowPath(i * 7919 % total))++
+		if f.nodeCount > maxNodes+maxDepth+1 {
+			t.Fatalf("%d nodes after %d paths", f.nodeCount, i)
 		}
 	}
 	runtime.GC()
@@ -149,9 +149,9 @@ func TestDeepRandomPathsStayWithinTheLimit(t *testing.T) {
 		for range r.IntN(40) {
 			path.WriteString("/" + word(r.IntN(2)))
 		}
-		*f.At(path.String())++
-		if f.nodes > maxNodes+maxDepth+1 {
-			t.Fatalf("%d nodes", f.nodes)
+		*f.CountersFor(path.String())++
+		if f.nodeCount > maxNodes+maxDepth+1 {
+			t.Fatalf("%d nodes", f.nodeCount)
 		}
 	}
 }

@@ -16,9 +16,9 @@ type Usage struct {
 	Znodes  int    `json:"znodes"`
 }
 
-// Usages sums znode sizes by pattern. Each visit must include a Stat and lie at or below root. A znode deeper
+// UsageByPattern sums znode sizes by pattern. Each visit must include a Stat and lie at or below root. A znode deeper
 // than depth counts towards its ancestor at that depth. The result is sorted by descending znode count.
-func Usages(visits iter.Seq2[ops.Visit, error], root string, depth int) ([]Usage, error) {
+func UsageByPattern(visits iter.Seq2[ops.Visit, error], root string, depth int) ([]Usage, error) {
 	add := func(into, from *Usage) { into.Size, into.Znodes = into.Size+from.Size, into.Znodes+from.Znodes }
 	aggregator := NewBelow(root, add)
 	var usage *Usage
@@ -27,7 +27,7 @@ func Usages(visits iter.Seq2[ops.Visit, error], root string, depth int) ([]Usage
 			return nil, err
 		}
 		if v.Depth <= depth {
-			usage = aggregator.At(v.Path)
+			usage = aggregator.CountersFor(v.Path)
 		}
 		add(usage, &Usage{Size: int64(v.Stat.DataLength), Znodes: 1})
 	}
@@ -41,7 +41,7 @@ func Usages(visits iter.Seq2[ops.Visit, error], root string, depth int) ([]Usage
 
 // DisjointRoots sorts paths and drops duplicates and descendants of other paths. It also returns the lowest
 // common ancestor of the result.
-func Outermost(paths []string) (roots []string, ancestor string) {
+func DisjointRoots(paths []string) (roots []string, ancestor string) {
 	given := make(map[string]bool, len(paths))
 	for _, path := range paths {
 		given[path] = true

@@ -9,30 +9,30 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// noHash is a dummy password hash that no password matches.
-const noHash = "unknown"
+// dummyHash is a dummy password hash that no password matches.
+const dummyHash = "unknown"
 
 // aclPolicy preserves the source's ACLs to the extent that the local servers can store them.
 type aclPolicy struct {
-	x509       bool     // the servers support the x509 scheme
-	restricted int      // number of znodes with a restricted ACL
-	replaced   wire.ACL // the first entry that the servers cannot store
+	supportsX509    bool     // the servers support the x509 scheme
+	restrictedCount int      // number of znodes with a restricted ACL
+	firstReplaced   wire.ACL // the first entry that the servers cannot store
 }
 
 // count updates the statistics with the ACL of one znode.
 func (p *aclPolicy) count(acl []wire.ACL) {
 	for _, e := range acl {
-		if p.replaced.Scheme == "" && p.substitute(e) != e {
-			p.replaced = e
+		if p.firstReplaced.Scheme == "" && p.substitute(e) != e {
+			p.firstReplaced = e
 		}
 	}
 	if acl != nil && ops.WorldPerms(acl) != wire.PermAll {
-		p.restricted++
+		p.restrictedCount++
 	}
 }
 
-// storable returns an ACL that the servers accept.
-func (p *aclPolicy) storable(acl []wire.ACL) []wire.ACL {
+// makeStorable returns an ACL that the servers accept.
+func (p *aclPolicy) makeStorable(acl []wire.ACL) []wire.ACL {
 	acl = slices.Clone(acl)
 	for i, e := range acl {
 		acl[i] = p.substitute(e)
@@ -47,23 +47,23 @@ func (p *aclPolicy) substitute(e wire.ACL) wire.ACL {
 	switch {
 	case backup.IsHidden(e):
 		user, _, _ = strings.Cut(e.ID, ":")
-	case slices.Contains([]string{"world", "digest", "ip", "sasl"}, e.Scheme), e.Scheme == "x509" && p.x509:
+	case slices.Contains([]string{"world", "digest", "ip", "sasl"}, e.Scheme), e.Scheme == "x509" && p.supportsX509:
 		return e
 	}
-	return wire.ACL{Perms: e.Perms, Scheme: "digest", ID: user + ":" + noHash}
+	return wire.ACL{Perms: e.Perms, Scheme: "digest", ID: user + ":" + dummyHash}
 }
 
 // notices returns messages that explain how the copied ACLs differ from the source.
 func (p *aclPolicy) notices(super bool) (lines []string) {
 	switch {
-	case p.restricted > 0 && super:
+	case p.restrictedCount > 0 && super:
 		lines = append(lines, "the ACLs of the seed are enforced; the --super identity bypasses them")
-	case p.restricted > 0:
+	case p.restrictedCount > 0:
 		lines = append(lines, "the ACLs of the seed are copied but not enforced: every client may read and write every znode; --super enforces them")
 	}
-	if p.replaced.Scheme != "" {
+	if p.firstReplaced.Scheme != "" {
 		lines = append(lines, "ACL entries with a hidden hash or a scheme that these servers lack are replaced, such as "+
-			ops.FormatACL(p.replaced)+" by "+ops.FormatACL(p.substitute(p.replaced)))
+			ops.FormatACL(p.firstReplaced)+" by "+ops.FormatACL(p.substitute(p.firstReplaced)))
 	}
 	return lines
 }

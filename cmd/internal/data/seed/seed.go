@@ -22,21 +22,21 @@ const seedFromExport hints.Hint = "give the source an identity, or save what is 
 
 // Seed is an opened source of seed data. The zero value means that --seed was not given.
 type Seed struct {
-	env       *location.Env
-	name      string // the --seed argument
-	tree      backup.Tree
-	closeTree func()
-	super     string // superuser credentials as USER:PASSWORD, or ""
-	acls      aclPolicy
+	env              *location.Env
+	name             string // the --seed argument
+	tree             backup.Tree
+	closeTree        func()
+	superCredentials string // superuser credentials as USER:PASSWORD, or ""
+	acls             aclPolicy
 }
 
 // Open reads the entire --seed source, so that invalid input fails before any server starts, and configures
 // spec to populate the cluster from it. The caller must close the Seed after the cluster has started.
 func Open(ctx context.Context, env *location.Env, name string, spec *localcluster.Spec) (*Seed, error) {
-	s := &Seed{env: env, name: name, super: spec.Super}
-	s.acls.x509 = spec.TLS || spec.Engine == "apache" || (spec.Engine == "" && spec.Dist != "")
+	s := &Seed{env: env, name: name, superCredentials: spec.Super}
+	s.acls.supportsX509 = spec.TLS || spec.Engine == "apache" || (spec.Engine == "" && spec.Dist != "")
 	var err error
-	s.tree, s.closeTree, err = env.Read(ctx, wholeEnsemble(env, name))
+	s.tree, s.closeTree, err = env.Read(ctx, expandEnsembleName(env, name))
 	if unread, partial := errors.AsType[ops.Failures](err); partial && len(unread) > 0 {
 		s.Close()
 		return nil, s.incompleteError(unread)
@@ -44,18 +44,18 @@ func Open(ctx context.Context, env *location.Env, name string, spec *localcluste
 	if err != nil {
 		return nil, err
 	}
-	if err := s.survey(ctx); err != nil {
+	if err := s.scanACLs(ctx); err != nil {
 		s.Close()
 		return nil, err
 	}
-	spec.Seed = s.fill
-	spec.SkipACL = s.acls.restricted > 0 && spec.Super == ""
+	spec.Seed = s.populate
+	spec.SkipACL = s.acls.restrictedCount > 0 && spec.Super == ""
 	return s, nil
 }
 
-// wholeEnsemble turns a bare context name, cluster name or HOST:PORT into the location of that ensemble's
+// expandEnsembleName turns a bare context name, cluster name or HOST:PORT into the location of that ensemble's
 // root. Other arguments are returned unchanged.
-func wholeEnsemble(env *location.Env, arg string) string {
+func expandEnsembleName(env *location.Env, arg string) string {
 	if _, err := os.Lstat(env.LocalPath(arg)); err == nil {
 		return arg
 	}
@@ -87,7 +87,7 @@ func (s *Seed) incompleteError(unread ops.Failures) error {
 }
 
 // scanACLs reads the entire tree, which validates it, and collects statistics about its ACLs.
-func (s *Seed) survey(ctx context.Context) error {
+func (s *Seed) scanACLs(ctx context.Context) error {
 	for n, err := range s.tree.Nodes(ctx) {
 		if err != nil {
 			return err
@@ -99,12 +99,12 @@ func (s *Seed) survey(ctx context.Context) error {
 	return nil
 }
 
-// fill writes the tree to the servers. It bypasses package mutation, since a new cluster has nothing to
+// populate writes the tree to the servers. It bypasses package mutation, since a new cluster has nothing to
 // protect or undo.
-func (s *Seed) fill(ctx context.Context, servers []string) error {
+func (s *Seed) populate(ctx context.Context, servers []string) error {
 	// An import needs an identity to create children under a restricted ACL. The identity does not appear in
 	// the final ACLs.
-	identity := cmp.Or(s.super, "seed:"+rand.Text())
+	identity := cmp.Or(s.superCredentials, "seed:"+rand.Text())
 	conn, err := ops.Dial(ctx, ops.Config{Servers: servers, Auth: []ops.Auth{{Scheme: "digest", Data: []byte(identity)}}})
 	if err != nil {
 		return err
@@ -115,7 +115,7 @@ func (s *Seed) fill(ctx context.Context, servers []string) error {
 		return fmt.Errorf("--seed %s: %w", s.name, err)
 	}
 	s.env.Notice(s.summary(counts))
-	for _, line := range append(s.acls.notices(s.super != ""), warnings...) {
+	for _, line := range append(s.acls.notices(s.superCredentials != ""), warnings...) {
 		s.env.Notice(line)
 	}
 	return nil
@@ -124,7 +124,7 @@ func (s *Seed) fill(ctx context.Context, servers []string) error {
 func (s *Seed) write(ctx context.Context, conn *ops.Conn) (counts backup.Counts, warnings []string, err error) {
 	bar := s.env.Progress("seeded", 0)
 	defer bar.Stop()
-	opts := backup.ImportOptions{Overwrite: true, MapACL: s.acls.storable, Progress: bar.Show} // Overwrite affects only "/", because the cluster is new
+	opts := backup.ImportOptions{Overwrite: true, MapACL: s.acls.makeStorable, Progress: bar.Show} // Overwrite affects only "/", because the cluster is new
 	opts.OnMessage = func(line string) {
 		line, _, _ = strings.Cut(line, ": --max-advance") // drop the hint about an import flag that does not apply here
 		warnings = append(warnings, line)

@@ -18,25 +18,25 @@ const ShopSuggestions = `A small shop runs here. Try:
   browse /shop/config
 `
 
-// shopTimeout is a session timeout long enough to survive the faults that users inject in the demo.
-const shopTimeout = 40 * time.Second
+// shopSessionTimeout is a session timeout long enough to survive the faults that users inject in the demo.
+const shopSessionTimeout = 40 * time.Second
 
 // OpenShop creates the sample znodes for "zooctl demo". The ephemeral ones, two group members and a lock,
 // exist until closeSession is called.
-func OpenShop(ctx context.Context, servers []string) (leave func(), err error) {
-	conn, err := ops.Dial(ctx, ops.Config{Servers: servers, SessionTimeout: shopTimeout})
+func OpenShop(ctx context.Context, servers []string) (closeSession func(), err error) {
+	conn, err := ops.Dial(ctx, ops.Config{Servers: servers, SessionTimeout: shopSessionTimeout})
 	if err != nil {
 		return nil, err
 	}
-	leave = func() { _ = conn.Close() } // the ensemble is shutting down anyway
-	if err := fillShop(ctx, conn); err != nil {
-		leave()
+	closeSession = func() { _ = conn.Close() } // the ensemble is shutting down anyway
+	if err := populateShop(ctx, conn); err != nil {
+		closeSession()
 		return nil, err
 	}
-	return leave, nil
+	return closeSession, nil
 }
 
-func fillShop(ctx context.Context, conn *ops.Conn) error {
+func populateShop(ctx context.Context, conn *ops.Conn) error {
 	for _, z := range []struct {
 		path, data string
 		member     bool

@@ -16,7 +16,7 @@ func Visible(names []string) []string {
 
 // MaxScannedZnodes is the maximum number of znodes that a command scans in order to exclude placeholders from
 // a count. Monitoring scripts count large subtrees every few seconds and rely on that being cheap.
-const MaxWalked = 1000
+const MaxScannedZnodes = 1000
 
 // Counter is like [ops.Conn.Count] but excludes placeholder znodes.
 type Counter struct {

@@ -18,7 +18,7 @@ func TestCountWalksOnlySmallSubtrees(t *testing.T) {
 	for root, c := range map[string]struct {
 		names, want int
 	}{
-		"/large": {MaxWalked, MaxWalked + 2}, // the deeper keeper counts
+		"/large": {MaxScannedZnodes, MaxScannedZnodes + 2}, // the deeper keeper counts
 		"/small": {10, 11},
 	} {
 		txn := []ops.Op{}
@@ -33,7 +33,7 @@ func TestCountWalksOnlySmallSubtrees(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		if n, err := (&Counter{Walkable: MaxWalked}).Count(t.Context(), conn, root); n != c.want || err != nil {
+		if n, err := (&Counter{Walkable: MaxScannedZnodes}).Count(t.Context(), conn, root); n != c.want || err != nil {
 			t.Errorf("%s has %d znodes (%v), want %d", root, n, err, c.want)
 		}
 	}

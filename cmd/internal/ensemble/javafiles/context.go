@@ -71,7 +71,7 @@ func (im *Import) fillLogin(c *config.Context) error {
 	k.Service = cmp.Or(k.Service, login.Service)
 	k.ServerRealm = cmp.Or(k.ServerRealm, login.ServerRealm)
 	k.Canonicalize = cmp.Or(k.Canonicalize, login.Canonicalize)
-	k.Krb5Conf = cmp.Or(k.Krb5Conf, im.absolute(login.Krb5Conf))
+	k.Krb5Conf = cmp.Or(k.Krb5Conf, im.absolutePath(login.Krb5Conf))
 	if login.User == "" && !login.IsKerberos() {
 		return nil
 	}
@@ -87,11 +87,11 @@ func (im *Import) fillLogin(c *config.Context) error {
 	k.Canonicalize = cmp.Or(k.Canonicalize, new(true)) // Java's default, regardless of krb5.conf
 	k.Principal = cmp.Or(k.Principal, login.Principal)
 	if login.UseCache {
-		k.Cache = cmp.Or(k.Cache, im.absolute(login.Cache))
+		k.Cache = cmp.Or(k.Cache, im.absolutePath(login.Cache))
 		c.Auth = append(c.Auth, "kerberos")
 	}
 	if login.Keytab != "" {
-		c.Auth = append(c.Auth, "kerberos:@"+im.absolute(login.Keytab))
+		c.Auth = append(c.Auth, "kerberos:@"+im.absolutePath(login.Keytab))
 		im.readNamedFile("the keytab", login.Keytab)
 	}
 	return nil
@@ -102,9 +102,9 @@ func isSASL(identity string) bool {
 	return scheme == ops.SchemeSASL || scheme == "kerberos"
 }
 
-// absolute resolves a file name against the working directory, as Java does. A ticket cache name such as
+// absolutePath resolves a file name against the working directory, as Java does. A ticket cache name such as
 // KEYRING:1000 is returned unchanged.
-func (im *Import) absolute(name string) string {
+func (im *Import) absolutePath(name string) string {
 	kind, _, hasKind := strings.Cut(name, ":")
 	if name == "" || (hasKind && slices.Contains([]string{"DIR", "KEYRING", "KCM", "API", "MEMORY"}, kind)) {
 		return name
@@ -115,19 +115,19 @@ func (im *Import) absolute(name string) string {
 }
 
 // storeSecret writes a secret to a file and returns an @FILE reference to it.
-func (im *Import) storeSecret(kind, what, secret string) string {
-	file, err := im.secrets.write(kind, what, secret)
+func (im *Import) storeSecret(kind, description, secret string) string {
+	file, err := im.secrets.write(kind, description, secret)
 	im.err = cmp.Or(im.err, err)
-	im.notes = append(im.notes, "copied "+what+" to "+file+" (mode 0600), which is deleted with the context")
+	im.notes = append(im.notes, "copied "+description+" to "+file+" (mode 0600), which is deleted with the context")
 	return "@" + file
 }
 
 // readNamedFile reads a file that the context refers to. A failure only adds a note, since a context may be
 // created before its files are installed.
-func (im *Import) readNamedFile(what, file string) (content string, found bool) {
-	content, err := read(file)
+func (im *Import) readNamedFile(description, file string) (content string, found bool) {
+	content, err := readConfigFile(file)
 	if err != nil {
-		im.notes = append(im.notes, "cannot read "+what+" "+im.absolute(file)+": "+err.Error())
+		im.notes = append(im.notes, "cannot read "+description+" "+im.absolutePath(file)+": "+err.Error())
 	}
 	return content, err == nil
 }

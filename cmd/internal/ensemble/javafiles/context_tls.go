@@ -51,9 +51,9 @@ func (im *Import) fillStores(c *config.TLS, key, trust javaconf.Store) {
 	keyHasPassword := key.Password != "" || key.PasswordFile != ""
 	samePassword := key.File != "" && trust.Password == key.Password && trust.PasswordFile == key.PasswordFile
 	if key.File != "" {
-		c.Cert = im.absolute(key.File)
+		c.Cert = im.absolutePath(key.File)
 		if c.Password == "" && keyHasPassword {
-			c.Password = im.password("key-store", "the key store", key)
+			c.Password = im.passwordReference("key-store", "the key store", key)
 		}
 		im.checkStore("the key store", key, func(s keystore.Store) error {
 			_, err := keystore.Key(s)
@@ -63,7 +63,7 @@ func (im *Import) fillStores(c *config.TLS, key, trust javaconf.Store) {
 	if trust.File == "" {
 		return
 	}
-	c.CA = im.absolute(trust.File)
+	c.CA = im.absolutePath(trust.File)
 	isPEM := false
 	im.checkStore("the trust store", trust, func(s keystore.Store) error {
 		_, err := keystore.Certificates(s)
@@ -73,35 +73,35 @@ func (im *Import) fillStores(c *config.TLS, key, trust javaconf.Store) {
 		return err
 	})
 	// Even an empty trust store password must be stored, or the key store's password would be used.
-	needsOwn := trust.Password != "" || trust.PasswordFile != "" || keyHasPassword
-	if c.CAPassword == "" && needsOwn && !samePassword && !isPEM {
-		c.CAPassword = im.password("trust-store", "the trust store", trust)
+	needsOwnPassword := trust.Password != "" || trust.PasswordFile != "" || keyHasPassword
+	if c.CAPassword == "" && needsOwnPassword && !samePassword && !isPEM {
+		c.CAPassword = im.passwordReference("trust-store", "the trust store", trust)
 	}
 }
 
-// password returns an @FILE reference to a store's password, copying the password to a file if necessary.
-func (im *Import) password(kind, what string, store javaconf.Store) string {
+// passwordReference returns an @FILE reference to a store's password, copying the password to a file if necessary.
+func (im *Import) passwordReference(kind, description string, store javaconf.Store) string {
 	if store.PasswordFile != "" {
-		return "@" + im.absolute(store.PasswordFile)
+		return "@" + im.absolutePath(store.PasswordFile)
 	}
-	return im.storeSecret(kind, "the password of "+what, store.Password)
+	return im.storeSecret(kind, "the password of "+description, store.Password)
 }
 
 // checkStore tries to open a store, and adds a note if that fails.
-func (im *Import) checkStore(what string, store javaconf.Store, open func(keystore.Store) error) {
-	data, found := im.readNamedFile(what, store.File)
+func (im *Import) checkStore(description string, store javaconf.Store, open func(keystore.Store) error) {
+	data, found := im.readNamedFile(description, store.File)
 	if !found {
 		return
 	}
 	s := keystore.Store{Name: store.File, Password: store.Password, Data: []byte(data)}
 	if store.PasswordFile != "" {
-		password, found := im.readNamedFile("the password of "+what, store.PasswordFile)
+		password, found := im.readNamedFile("the password of "+description, store.PasswordFile)
 		if !found {
 			return
 		}
 		s.Password = string(plaintext.Secret([]byte(password)))
 	}
 	if err := open(s); err != nil {
-		im.notes = append(im.notes, "cannot use "+what+" "+err.Error())
+		im.notes = append(im.notes, "cannot use "+description+" "+err.Error())
 	}
 }

@@ -11,10 +11,10 @@ import (
 
 // NewLoader returns a loader that reads files from disk and environment variables through getenv.
 func NewLoader(getenv func(string) string) *javaconf.Loader {
-	return &javaconf.Loader{Getenv: getenv, Read: read}
+	return &javaconf.Loader{Getenv: getenv, Read: readConfigFile}
 }
 
-func read(name string) (string, error) {
+func readConfigFile(name string) (string, error) {
 	data, err := plaintext.ReadFile(name, javaconf.MaxFile)
 	return string(data), failure.Unreadable(err)
 }

@@ -49,12 +49,12 @@ func (s *Secrets) dir() string { return filepath.Join(s.dirs.Config, secretsDir)
 func secretFiles(c config.Context) []string {
 	references := []string{c.Password, c.CAPassword}
 	for _, identity := range c.Auth {
-		_, where, _ := strings.Cut(identity, ":")
-		references = append(references, where)
+		_, ref, _ := strings.Cut(identity, ":")
+		references = append(references, ref)
 	}
 	var files []string
-	for _, where := range references {
-		if file, ok := strings.CutPrefix(where, "@"); ok {
+	for _, ref := range references {
+		if file, ok := strings.CutPrefix(ref, "@"); ok {
 			files = append(files, filepath.Clean(file))
 		}
 	}
@@ -63,9 +63,9 @@ func secretFiles(c config.Context) []string {
 
 // write stores a secret in a file with a new random name, so that the old context keeps working until it is
 // replaced.
-func (s *Secrets) write(kind, what, secret string) (string, error) {
+func (s *Secrets) write(kind, description, secret string) (string, error) {
 	if string(plaintext.Secret([]byte(secret))) != secret || strings.Contains(secret, "\x00") {
-		return "", errtext.New(failure.ErrInput, "cannot store %s in a file: it contains a line ending, a NUL or only spaces", what)
+		return "", errtext.New(failure.ErrInput, "cannot store %s in a file: it contains a line ending, a NUL or only spaces", description)
 	}
 	if s.dirs.Config == "" {
 		return "", errtext.New(failure.ErrNotWritten, "no home directory is known: set HOME")
@@ -77,7 +77,7 @@ func (s *Secrets) write(kind, what, secret string) (string, error) {
 		err = atomicfile.WriteNoFollow(file, []byte(secret))
 	}
 	if err != nil {
-		return "", errtext.New(failure.ErrNotWritten, "cannot store %s: %v", what, err)
+		return "", errtext.New(failure.ErrNotWritten, "cannot store %s: %v", description, err)
 	}
 	return file, nil
 }

@@ -26,7 +26,7 @@ func (c *Changes) Next(r *Report) []Recipe {
 	for p := range c.last {
 		switch _, found := next[p]; {
 		case found:
-		case isHidden(p.path, unread):
+		case mayBeUnreadable(p.path, unread):
 			next[p] = Recipe{Path: p.path, Kind: p.kind, State: Unknown}
 		default:
 			changed = append(changed, Recipe{Path: p.path, Kind: p.kind, State: Gone})
@@ -42,8 +42,8 @@ func (c *Changes) Next(r *Report) []Recipe {
 	return changed
 }
 
-// isHidden reports whether the znodes of a recipe at path may be among those that cannot be read.
-func isHidden(path string, unread map[string]bool) bool {
+// mayBeUnreadable reports whether the znodes of a recipe at path may be among those that cannot be read.
+func mayBeUnreadable(path string, unread map[string]bool) bool {
 	if slices.ContainsFunc(recipelayout.Siblings(path), func(p string) bool { return unread[p] }) {
 		return true
 	}

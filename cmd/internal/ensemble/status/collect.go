@@ -39,8 +39,8 @@ func Collect(ctx context.Context, conn *ops.Conn, root string, limit time.Durati
 	if missing != nil && !errors.Is(missing, ops.ErrNoNode) {
 		return nil, missing
 	}
-	report := &Report{Unread: f.unread}
-	if err := report.read(ctx, conn, slices.Collect(maps.Keys(f.candidates))); err != nil {
+	report := &Report{Unread: f.unreadable}
+	if err := report.addRecipes(ctx, conn, slices.Collect(maps.Keys(f.candidates))); err != nil {
 		return nil, err
 	}
 	if missing != nil && len(report.Jobs) == 0 && len(report.Unread) == 0 { // root itself may be missing if it is an idle lock whose --once records are in sibling znodes
@@ -55,17 +55,17 @@ func Collect(ctx context.Context, conn *ops.Conn, root string, limit time.Durati
 }
 
 // addRecipes reads the candidates concurrently, and adds those that are confirmed as recipes to the report.
-func (r *Report) read(ctx context.Context, conn *ops.Conn, candidates []candidate) error {
+func (r *Report) addRecipes(ctx context.Context, conn *ops.Conn, candidates []candidate) error {
 	var results, bulk sync.Mutex
 	group, ctx := errgroup.WithContext(ctx)
 	group.SetLimit(parallelRecipes)
 	for _, p := range candidates {
 		group.Go(func() error {
-			reader := reader{ctx: ctx, conn: conn, bulk: &bulk}
-			recipe := reader.recipe(p)
+			reader := reader{ctx: ctx, conn: conn, bulkMu: &bulk}
+			recipe := reader.readRecipe(p)
 			results.Lock()
 			defer results.Unlock()
-			r.Unread = append(r.Unread, reader.unread...)
+			r.Unread = append(r.Unread, reader.unreadable...)
 			if recipe != nil {
 				r.Jobs = append(r.Jobs, *recipe)
 			}
@@ -77,34 +77,34 @@ func (r *Report) read(ctx context.Context, conn *ops.Conn, candidates []candidat
 
 // readRecipe reads the state of a candidate. It returns nil if the znodes turn out not to be a recipe, or if
 // the last client has left.
-func (r *reader) recipe(p candidate) *Recipe {
+func (r *reader) readRecipe(p candidate) *Recipe {
 	var recipe *Recipe
 	switch p.kind {
 	case recipelayout.Lock, recipelayout.Election:
-		recipe = r.lock(p.path, p.kind)
+		recipe = r.readLock(p.path, p.kind)
 	case recipelayout.Semaphore:
-		recipe = r.semaphore(p.path)
+		recipe = r.readSemaphore(p.path)
 	case recipelayout.Once:
-		recipe = r.once(p.path)
+		recipe = r.readOnce(p.path)
 	case recipelayout.Queue:
-		recipe = r.queue(p.path)
+		recipe = r.readQueue(p.path)
 	case recipelayout.Pool:
-		recipe = r.pool(p.path)
+		recipe = r.readPool(p.path)
 	case recipelayout.Shards:
-		recipe = r.shards(p.path)
+		recipe = r.readShards(p.path)
 	case recipelayout.Barrier:
-		recipe = r.barrier(p.path)
+		recipe = r.readBarrier(p.path)
 	case recipelayout.Latch:
-		recipe = r.latch(p.path)
+		recipe = r.readLatch(p.path)
 	case recipelayout.Group:
-		recipe = r.group(p.path)
+		recipe = r.readGroup(p.path)
 	}
 	if recipe == nil {
 		return nil
 	}
 	recipe.Path = p.path
 	recipe.Kind = cmp.Or(recipe.Kind, p.kind)
-	if len(r.unread) > 0 && recipe.State != Blocked {
+	if len(r.unreadable) > 0 && recipe.State != Blocked {
 		recipe.State = Unknown
 	}
 	return recipe

@@ -21,20 +21,20 @@ type candidate struct {
 type finder struct {
 	conn       *ops.Conn
 	candidates map[candidate]bool
-	unread     ops.Failures
+	unreadable ops.Failures
 }
 
 // walk finds the candidates in the subtree at root.
 func (f *finder) walk(ctx context.Context, root string) error {
 	groups := newGroupFinder(f.conn)
-	for v, err := range f.conn.ScanSome(ctx, root, ops.ScanOptions{}, f.choose) {
+	for v, err := range f.conn.ScanSome(ctx, root, ops.ScanOptions{}, f.childrenToVisit) {
 		if err != nil {
 			return err
 		}
 		if v.Err != nil {
-			f.unread = append(f.unread, &ops.Error{Op: "status", Path: v.Path, Err: v.Err})
+			f.unreadable = append(f.unreadable, &ops.Error{Op: "status", Path: v.Path, Err: v.Err})
 		}
-		recognized := f.recognize(v.Path, v.Children)
+		recognized := f.addCandidates(v.Path, v.Children)
 		if err := groups.visit(ctx, &v, recognized); err != nil {
 			return err
 		}
@@ -48,16 +48,16 @@ func (f *finder) walk(ctx context.Context, root string) error {
 
 // addCandidates records a candidate for each recipe whose layout matches the znode's name or its children's
 // names. It reports whether the children belong to such a recipe, and so cannot be group members.
-func (f *finder) recognize(path string, children []string) (recognized bool) {
+func (f *finder) addCandidates(path string, children []string) (recognized bool) {
 	add := func(path string, kind recipelayout.Kind) { f.candidates[candidate{strings.Clone(path), kind}] = true }
-	if stem, kind := owningRecipe(path, children); kind != "" {
-		add(stem, kind)
+	if basePath, kind := owningRecipe(path, children); kind != "" {
+		add(basePath, kind)
 		if kind != recipelayout.Once {
 			return true
 		}
 	}
 	for _, kind := range recipelayout.Recognize(children) {
-		add(recipelayout.Owner(kind, path), kind)
+		add(recipelayout.RecipeRoot(kind, path), kind)
 		recognized = recognized || kind != recipelayout.Latch // group members can be named like latch hits
 	}
 	return recognized
@@ -66,21 +66,21 @@ func (f *finder) recognize(path string, children []string) (recognized bool) {
 // owningRecipe returns the path and kind of the recipe that owns the znode at path. Some recipes keep
 // metadata in a sibling znode, whose name is the recipe's name plus a suffix. kind is "" if path is not such
 // a sibling.
-func owningRecipe(path string, children []string) (stem string, kind recipelayout.Kind) {
-	stem, kind = recipelayout.ParseSibling(path)
-	if kind == "" || ops.CheckPath(stem) != nil || stem == "/" {
+func owningRecipe(path string, children []string) (basePath string, kind recipelayout.Kind) {
+	basePath, kind = recipelayout.ParseSibling(path)
+	if kind == "" || ops.CheckPath(basePath) != nil || basePath == "/" {
 		return "", ""
 	}
 	foreign := func(name string) bool { return !slices.Contains(recipelayout.ParentZnodes(recipelayout.Queue), name) }
 	if kind == recipelayout.Queue && (len(children) == 0 || slices.ContainsFunc(children, foreign)) {
 		return "", ""
 	}
-	return stem, kind
+	return basePath, kind
 }
 
-// choose returns the children that the walk visits. It skips a recipe's clients, items and bookkeeping
+// childrenToVisit returns the children that the walk visits. It skips a recipe's clients, items and bookkeeping
 // znodes, so a long queue costs only one listing.
-func (f *finder) choose(path string, children []string) []string {
+func (f *finder) childrenToVisit(path string, children []string) []string {
 	if _, kind := owningRecipe(path, children); kind == recipelayout.Queue || f.conn.IsReserved(path) {
 		return nil
 	}
@@ -117,10 +117,10 @@ func (f *finder) checkSiblings(ctx context.Context, root string) error {
 			continue
 		}
 		if sibling.Err != nil {
-			f.unread = append(f.unread, &ops.Error{Op: "status", Path: paths[i], Err: sibling.Err})
+			f.unreadable = append(f.unreadable, &ops.Error{Op: "status", Path: paths[i], Err: sibling.Err})
 		}
-		if stem, kind := owningRecipe(paths[i], sibling.Children); kind != "" {
-			f.candidates[candidate{stem, kind}] = true
+		if basePath, kind := owningRecipe(paths[i], sibling.Children); kind != "" {
+			f.candidates[candidate{basePath, kind}] = true
 		}
 	}
 	return err
@@ -141,8 +141,8 @@ func (f *finder) siblings(ctx context.Context, root string) ([]string, error) {
 	}
 	var paths []string
 	for _, name := range names {
-		stem, kind := recipelayout.ParseSibling(name)
-		if (kind != "" && stem == ops.Base(root)) || (kind == recipelayout.Once && recipelayout.FirstLock(stem) == ops.Base(root)) {
+		basePath, kind := recipelayout.ParseSibling(name)
+		if (kind != "" && basePath == ops.Base(root)) || (kind == recipelayout.Once && recipelayout.FirstLock(basePath) == ops.Base(root)) {
 			paths = append(paths, ops.Join(parent, name))
 		}
 	}

@@ -12,38 +12,38 @@ import (
 // requires its Stat, which costs the server ten times as much as listing its name. groupFinder therefore
 // probes (reads the Stat of) just one child per parent, and only if all the children are leaves.
 type groupFinder struct {
-	conn      *ops.Conn
-	seed      maphash.Seed
-	ancestors []parentZnode // stack of the parent znodes that the walk is currently in
-	probes    []parentZnode
-	shapes    map[shape]probeResults
-	found     []string
+	conn          *ops.Conn
+	seed          maphash.Seed
+	ancestors     []parentZnode // stack of the parent znodes that the walk is currently in
+	pendingProbes []parentZnode
+	shapes        map[shape]probeResults
+	groupPaths    []string
 }
 
 // parentZnode is a znode with children.
 type parentZnode struct {
-	shape   shape
-	noGroup bool
-	child   string // path of the first readable child
+	shape         shape
+	cannotBeGroup bool
+	firstChild    string // path of the first readable child
 }
 
 // shape identifies parent znodes that have the same depth and the same child names.
 type shape struct {
-	depth int
-	names uint64 // order-independent hash of the child names
+	depth     int
+	namesHash uint64 // order-independent hash of the child names
 }
 
 // probeResults summarizes the probes of one shape.
 type probeResults struct {
-	persistent int
-	ephemeral  bool
+	persistentCount int
+	sawEphemeral    bool
 }
 
 const (
-	probeBatch = 200
-	// A shape is no longer probed after shapeSample persistent children and no ephemeral child. Kafka and
+	probeBatchSize = 200
+	// A shape is no longer probed after maxProbesPerShape persistent children and no ephemeral child. Kafka and
 	// ClickHouse repeat the same shape for each partition or part.
-	shapeSample = 100
+	maxProbesPerShape = 100
 )
 
 func newGroupFinder(conn *ops.Conn) *groupFinder {
@@ -56,19 +56,19 @@ func (g *groupFinder) visit(ctx context.Context, v *ops.Visit, recognized bool) 
 	g.popTo(v.Depth)
 	if v.Depth > 0 {
 		parent := &g.ancestors[v.Depth-1]
-		parent.noGroup = parent.noGroup || len(v.Children) > 0
-		if parent.child == "" && v.Err == nil {
-			parent.child = v.Path
+		parent.cannotBeGroup = parent.cannotBeGroup || len(v.Children) > 0
+		if parent.firstChild == "" && v.Err == nil {
+			parent.firstChild = v.Path
 		}
 	}
 	if len(v.Children) > 0 {
-		next := parentZnode{shape: shape{depth: v.Depth}, noGroup: recognized}
+		next := parentZnode{shape: shape{depth: v.Depth}, cannotBeGroup: recognized}
 		for _, name := range v.Children {
-			next.shape.names += maphash.String(g.seed, name) // a sum does not depend on the order
+			next.shape.namesHash += maphash.String(g.seed, name) // a sum does not depend on the order
 		}
 		g.ancestors = append(g.ancestors, next)
 	}
-	if len(g.probes) < probeBatch {
+	if len(g.pendingProbes) < probeBatchSize {
 		return nil
 	}
 	return g.probe(ctx)
@@ -78,9 +78,9 @@ func (g *groupFinder) visit(ctx context.Context, v *ops.Visit, recognized bool) 
 func (g *groupFinder) popTo(depth int) {
 	for _, f := range g.ancestors[depth:] {
 		known := g.shapes[f.shape]
-		isData := known.persistent >= shapeSample && !known.ephemeral
-		if !f.noGroup && f.child != "" && !isData {
-			g.probes = append(g.probes, f)
+		isData := known.persistentCount >= maxProbesPerShape && !known.sawEphemeral
+		if !f.cannotBeGroup && f.firstChild != "" && !isData {
+			g.pendingProbes = append(g.pendingProbes, f)
 		}
 	}
 	g.ancestors = g.ancestors[:depth]
@@ -89,22 +89,22 @@ func (g *groupFinder) popTo(depth int) {
 // probe reads one child of each queued parent, and keeps the parent if the child is ephemeral or has just
 // disappeared.
 func (g *groupFinder) probe(ctx context.Context) error {
-	paths := make([]string, len(g.probes))
-	for i, f := range g.probes {
-		paths[i] = f.child
+	paths := make([]string, len(g.pendingProbes))
+	for i, f := range g.pendingProbes {
+		paths[i] = f.firstChild
 	}
 	children, err := g.conn.ReadAll(ctx, paths, wantStat)
 	for i, child := range children {
-		known := g.shapes[g.probes[i].shape]
+		known := g.shapes[g.pendingProbes[i].shape]
 		if child.Err == nil && child.Stat.EphemeralOwner == 0 {
-			known.persistent++
+			known.persistentCount++
 		} else {
-			known.ephemeral = true
-			g.found = append(g.found, strings.Clone(ops.Parent(paths[i]))) // cloned because the walk's paths share memory
+			known.sawEphemeral = true
+			g.groupPaths = append(g.groupPaths, strings.Clone(ops.Parent(paths[i]))) // cloned because the walk's paths share memory
 		}
-		g.shapes[g.probes[i].shape] = known
+		g.shapes[g.pendingProbes[i].shape] = known
 	}
-	g.probes = g.probes[:0]
+	g.pendingProbes = g.pendingProbes[:0]
 	return err
 }
 
@@ -112,5 +112,5 @@ func (g *groupFinder) probe(ctx context.Context) error {
 func (g *groupFinder) finish(ctx context.Context) ([]string, error) {
 	g.popTo(0)
 	err := g.probe(ctx)
-	return g.found, err
+	return g.groupPaths, err
 }

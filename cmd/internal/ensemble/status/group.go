@@ -11,8 +11,8 @@ import (
 
 // readGroup reads a znode whose children are all ephemeral. Such a znode is normally a group. If the child
 // names are UUIDs, it may instead be a kazoo Semaphore or a double barrier that has not opened yet.
-func (r *reader) group(path string) *Recipe {
-	members, ok := r.children(path, wantStat)
+func (r *reader) readGroup(path string) *Recipe {
+	members, ok := r.readChildren(path, wantStat)
 	if (ok && len(members) == 0) || slices.ContainsFunc(members, isPersistent) {
 		return nil
 	}
@@ -20,40 +20,40 @@ func (r *reader) group(path string) *Recipe {
 	for _, z := range members {
 		names = append(names, z.name)
 	}
-	if ok && len(matching(names, recipelayout.IsUUID)) == len(names) {
-		if recipe := r.withRandomNames(path, names); recipe != nil {
+	if ok && len(filterNames(names, recipelayout.IsUUID)) == len(names) {
+		if recipe := r.readSemaphoreOrBarrier(path, names); recipe != nil {
 			return recipe
 		}
 	}
 	if slices.ContainsFunc(names, recipelayout.IsPartyMember) {
 		var read bool
-		members, read = r.all(childPaths(path, names), wantValue)
+		members, read = r.readZnodes(childPaths(path, names), wantValue)
 		ok = ok && read
 	}
-	return &Recipe{State: Active, Members: knownIf(clients(members, memberID), ok)}
+	return &Recipe{State: Active, Members: knownIf(clientsByAge(members, memberID), ok)}
 }
 
 // readSemaphoreOrBarrier reads a znode whose child names are UUIDs. It returns nil if the znode is neither a
 // semaphore nor a barrier.
-func (r *reader) withRandomNames(path string, names []string) *Recipe {
+func (r *reader) readSemaphoreOrBarrier(path string, names []string) *Recipe {
 	if recipelayout.IsHexUUID(names[0]) {
-		if recipe := r.semaphore(path); recipe != nil {
+		if recipe := r.readSemaphore(path); recipe != nil {
 			return recipe
 		}
 	}
-	first, _ := r.one(ops.Join(path, names[0]), wantValue)
+	first, _ := r.readZnode(ops.Join(path, names[0]), wantValue)
 	if strings.HasPrefix(string(first.Data), "{") { // an instance in Curator's ServiceDiscovery
 		return nil
 	}
-	return r.barrier(path)
+	return r.readBarrier(path)
 }
 
 func isPersistent(z znode) bool { return z.Stat.EphemeralOwner == 0 }
 
 func byCreation(a, b znode) int { return cmp.Compare(a.Stat.Czxid, b.Stat.Czxid) }
 
-// clients returns the clients that have created the znodes, the oldest first.
-func clients(all []znode, name func(znode) string) []Client {
+// clientsByAge returns the clients that have created the znodes, the oldest first.
+func clientsByAge(all []znode, name func(znode) string) []Client {
 	slices.SortFunc(all, byCreation)
 	list := make([]Client, len(all))
 	for i, z := range all {
@@ -62,7 +62,7 @@ func clients(all []znode, name func(znode) string) []Client {
 	return list
 }
 
-func byName(z znode) string { return z.name }
+func znodeName(z znode) string { return z.name }
 
 func memberID(z znode) string {
 	if recipelayout.IsPartyMember(z.name) {

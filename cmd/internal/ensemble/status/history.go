@@ -51,7 +51,7 @@ func History(ctx context.Context, conn *ops.Conn, lock string) ([]Run, error) {
 	}
 	runs := make([]Run, len(history.Runs))
 	for i, past := range history.Runs {
-		runs[i] = Run{Began: past.Began.UTC(), Who: clientName(past.Who), Process: clientName(past.Process), Status: recipelayout.RunLost, Fence: past.Fence}
+		runs[i] = Run{Began: past.Began.UTC(), Who: sanitizeName(past.Who), Process: sanitizeName(past.Process), Status: recipelayout.RunLost, Fence: past.Fence}
 		if end := past.End; end != nil {
 			runs[i].Status, runs[i].Code, runs[i].Seconds = end.Status, &end.Code, new(end.Took.Seconds())
 		} else if holders[past.Node] || past.Fence > listed {

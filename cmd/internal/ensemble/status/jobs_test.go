@@ -133,7 +133,7 @@ func TestRecipesAreToldFromOtherZnodes(t *testing.T) {
 			for _, e := range report.Unread {
 				unread = append(unread, strings.TrimPrefix(e.Path, root+"/"))
 			}
-			if !slices.Equal(unread, strings.Fields(ids.Replace(test.unread))) || (unread != nil && report.Verdict() == status.AllWell) {
+			if !slices.Equal(unread, strings.Fields(ids.Replace(test.unread))) || (unread != nil && report.Verdict() == status.VerdictOK) {
 				t.Errorf("unread: %q, verdict %s", unread, report.Verdict())
 			}
 		})
@@ -146,7 +146,7 @@ func TestOnlyWorkCanBeTooOld(t *testing.T) {
 	plant(t, c, "/", "~lock/lock-#0 ~leader/a-latch-#0 ~leader/b-latch-#1 ~group/a closed=2 closed/h-a open=1 open/h-a ~round/U1 "+
 		`q/qn-#0 later/queue-|3FFFFFFFFFF|#0 daily.done=`+oldRun+` never.tried=`+oldRun+` setup.done={"began":"2020-01-01T00:00:00Z","once":true} `+poolTree+" p/waiting/t")
 	troubled := func(limit time.Duration) (paths []string) {
-		for _, j := range look(t, c, "/", limit).Troubled() {
+		for _, j := range look(t, c, "/", limit).UnhealthyRecipes() {
 			paths = append(paths, j.Path)
 		}
 		return paths

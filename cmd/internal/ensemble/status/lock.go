@@ -13,26 +13,26 @@ import (
 
 // isShared reports whether a client in the queue of a lock is a reader.
 func isShared(z znode) bool {
-	mark, _, _ := recipelayout.Split(z.name)
+	mark, _, _ := recipelayout.SplitLockName(z.name)
 	return recipelayout.IsReader(mark)
 }
 
-var errOrderLost = errtext.New(ops.ErrBadArguments, "the sequence numbers are used up, so the order of the clients is lost; delete the path when it is not in use")
+var errSequenceOverflow = errtext.New(ops.ErrBadArguments, "the sequence numbers are used up, so the order of the clients is lost; delete the path when it is not in use")
 
 // maxListAttempts limits the attempts to list a queue whose znodes are all deleted before they can be read.
 const maxListAttempts = 3
 
-// contenders returns the clients of a lock, election or semaphore in queue order. A client with several
+// readContenders returns the clients of a lock, election or semaphore in queue order. A client with several
 // znodes is represented by its first znode.
-func (r *reader) contenders(path string) (contenders []znode, ok bool) {
+func (r *reader) readContenders(path string) (contenders []znode, ok bool) {
 	for range maxListAttempts {
-		names, listed := r.names(path)
-		names, ordered := firstZnodes(names)
+		names, listed := r.listChildren(path)
+		names, ordered := firstZnodePerClient(names)
 		if !ordered {
-			r.fail(path, errOrderLost)
+			r.recordUnreadable(path, errSequenceOverflow)
 		}
 		var read bool
-		contenders, read = r.all(childPaths(path, names), wantValue)
+		contenders, read = r.readZnodes(childPaths(path, names), wantValue)
 		ok = listed && ordered && read
 		if !ok || len(contenders) > 0 || len(names) == 0 {
 			break
@@ -43,11 +43,11 @@ func (r *reader) contenders(path string) (contenders []znode, ok bool) {
 
 // firstZnodePerClient returns the first znode of each client among names, in queue order. ordered is false if
 // the sequence numbers have overflowed.
-func firstZnodes(names []string) (first []string, ordered bool) {
+func firstZnodePerClient(names []string) (first []string, ordered bool) {
 	type entry struct{ name, number, party string }
 	var entries []entry
 	for _, name := range names {
-		mark, number, queues := recipelayout.Split(name)
+		mark, number, queues := recipelayout.SplitLockName(name)
 		if strings.HasPrefix(number, "-") {
 			return nil, false
 		}
@@ -66,9 +66,9 @@ func firstZnodes(names []string) (first []string, ordered bool) {
 	return first, true
 }
 
-// lock reads a lock or an election.
-func (r *reader) lock(path string, kind recipelayout.Kind) *Recipe {
-	contenders, ok := r.contenders(path)
+// readLock reads a lock or an election.
+func (r *reader) readLock(path string, kind recipelayout.Kind) *Recipe {
+	contenders, ok := r.readContenders(path)
 	if ok && len(contenders) == 0 {
 		return nil
 	}
@@ -99,10 +99,10 @@ func (j *Recipe) setHolders(holders []znode, ok bool) {
 		clients = append(clients, newClient(who, c.Stat))
 	}
 	j.Holders = knownIf(clients, ok)
-	j.Since = timeIf(oldest(holders), ok)
+	j.Since = knownTimeIf(oldestCreationTime(holders), ok)
 }
 
 func (j *Recipe) setWaiters(waiters []znode, ok bool) {
 	j.Waiters = knownIf(len(waiters), ok)
-	j.Oldest = timeIf(oldest(waiters), ok)
+	j.Oldest = knownTimeIf(oldestCreationTime(waiters), ok)
 }

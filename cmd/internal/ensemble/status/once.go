@@ -9,20 +9,20 @@ import (
 
 // readOnce reads the znodes in which 'lock run --once' and '--once-per' record the last success and the last
 // attempt. Their paths are basePath plus a suffix.
-func (r *reader) once(stem string) *Recipe {
-	done, _, doneRead := r.readRunRecord(stem + recipelayout.DoneSuffix)
-	tried, firstTry, triedRead := r.readRunRecord(stem + recipelayout.TriedSuffix)
+func (r *reader) readOnce(basePath string) *Recipe {
+	done, _, doneRead := r.readRunRecord(basePath + recipelayout.DoneSuffix)
+	tried, firstTry, triedRead := r.readRunRecord(basePath + recipelayout.TriedSuffix)
 	if doneRead && triedRead && done.Began.IsZero() && tried.Began.IsZero() {
 		return nil
 	}
-	recipe := &Recipe{State: Done, Success: timeIf(done.Began, doneRead), By: clientName(done.Who), Process: clientName(done.Process), Final: done.Once}
+	recipe := &Recipe{State: Done, Success: knownTimeIf(done.Began, doneRead), By: sanitizeName(done.Who), Process: sanitizeName(done.Process), Final: done.Once}
 	last := done
 	if tried.Began.After(done.Began) || !triedRead {
 		last = tried
 		recipe.State = Tried
-		recipe.Tried = timeIf(earlier(firstTry, tried.Began), triedRead)
+		recipe.Tried = knownTimeIf(earlier(firstTry, tried.Began), triedRead)
 		if end := tried.Failure; end != nil && isValidJSONTime(end.At) {
-			recipe.Failure = &Failure{At: end.At.UTC(), Who: clientName(end.Who), Process: clientName(end.Process), Reason: clientName(end.Reason())}
+			recipe.Failure = &Failure{At: end.At.UTC(), Who: sanitizeName(end.Who), Process: sanitizeName(end.Process), Reason: sanitizeName(end.Reason())}
 			recipe.State = Failed
 			recipe.Trouble = "the last try, by " + recipe.Failure.Who + ", has failed: " + recipe.Failure.Reason
 		}
@@ -35,17 +35,17 @@ func (r *reader) once(stem string) *Recipe {
 
 // readRunRecord returns a run record and its znode's creation time. Both are zero if the znode is missing or
 // is not a run record, since applications may use the same name suffixes.
-func (r *reader) readRunRecord(path string) (run recipelayout.Run, since time.Time, ok bool) {
-	z, ok := r.one(path, wantValue)
+func (r *reader) readRunRecord(path string) (run recipelayout.RunRecord, since time.Time, ok bool) {
+	z, ok := r.readZnode(path, wantValue)
 	err := json.Unmarshal(z.Data, &run)
-	run = run.Own()
+	run = run.Original()
 	if err != nil || run.Began.IsZero() {
-		return recipelayout.Run{}, time.Time{}, ok
+		return recipelayout.RunRecord{}, time.Time{}, ok
 	}
 	if !isValidJSONTime(run.Began) {
-		return recipelayout.Run{}, time.Time{}, ok
+		return recipelayout.RunRecord{}, time.Time{}, ok
 	}
-	return run, created(z.Stat), ok
+	return run, creationTime(z.Stat), ok
 }
 
 // isValidJSONTime reports whether t can be encoded in JSON.

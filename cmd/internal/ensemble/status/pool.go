@@ -9,31 +9,31 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// pool reads a worker pool. Task IDs are unordered, so finding the oldest takes a Stat of every unfinished
+// readPool reads a worker pool. Task IDs are unordered, so finding the oldest takes a Stat of every unfinished
 // task.
-func (r *reader) pool(path string) *Recipe {
+func (r *reader) readPool(path string) *Recipe {
 	recipe := &Recipe{
-		Workers: r.count(ops.Join(path, recipelayout.PoolWorkers)),
-		Done:    r.count(ops.Join(path, recipelayout.PoolDone)),
-		Dead:    r.count(ops.Join(path, recipelayout.PoolDead)),
+		Workers: r.countChildren(ops.Join(path, recipelayout.PoolWorkers)),
+		Done:    r.countChildren(ops.Join(path, recipelayout.PoolDone)),
+		Dead:    r.countChildren(ops.Join(path, recipelayout.PoolDead)),
 	}
 	recipe.Failing = r.failingWorkers(ops.Join(path, recipelayout.PoolWorkers), recipe.Workers, func(z znode) (string, bool) {
 		var profile struct{ Failing bool }
 		_ = json.Unmarshal(z.Data, &profile) // a worker with an invalid value is not reported as failing
 		return recipelayout.WorkerName(z.name), profile.Failing
 	})
-	candidates, ok := r.contenders(ops.Join(path, recipelayout.PoolLeader))
+	candidates, ok := r.readContenders(ops.Join(path, recipelayout.PoolLeader))
 	leader := []Client{}
 	if len(candidates) > 0 {
 		leader = append(leader, newClient(recipelayout.WorkerName(string(candidates[0].Data)), candidates[0].Stat))
 	}
 	recipe.Holders = knownIf(leader, ok)
 
-	waiting, waitingRead := r.children(ops.Join(path, recipelayout.PoolWaiting), wantStat)
-	given, givenRead := r.assignedTasks(ops.Join(path, recipelayout.PoolGiven))
+	waiting, waitingRead := r.readChildren(ops.Join(path, recipelayout.PoolWaiting), wantStat)
+	assigned, assignedRead := r.assignedTasks(ops.Join(path, recipelayout.PoolAssigned))
 	running := 0
 	var firstStart time.Time
-	for _, task := range given {
+	for _, task := range assigned {
 		if !recipelayout.TaskStarted(task.Stat.Version) {
 			waiting = append(waiting, task)
 			continue
@@ -41,48 +41,48 @@ func (r *reader) pool(path string) *Recipe {
 		running++
 		firstStart = earlier(firstStart, task.Stat.Modified())
 	}
-	recipe.Backlog = knownIf(len(waiting), waitingRead && givenRead)
-	recipe.Oldest = timeIf(oldest(waiting), waitingRead && givenRead)
-	recipe.Running = knownIf(running, givenRead)
-	recipe.Since = timeIf(firstStart, givenRead)
+	recipe.Backlog = knownIf(len(waiting), waitingRead && assignedRead)
+	recipe.Oldest = knownTimeIf(oldestCreationTime(waiting), waitingRead && assignedRead)
+	recipe.Running = knownIf(running, assignedRead)
+	recipe.Since = knownTimeIf(firstStart, assignedRead)
 	recipe.State = workState(running, len(waiting))
 	return recipe
 }
 
-// children reads all children of a znode.
-func (r *reader) children(path string, want ops.Want) ([]znode, bool) {
-	names, listed := r.names(path)
+// readChildren reads all children of a znode.
+func (r *reader) readChildren(path string, want ops.Want) ([]znode, bool) {
+	names, listed := r.listChildren(path)
 	slices.Sort(names)
-	all, read := r.all(childPaths(path, names), want)
+	all, read := r.readZnodes(childPaths(path, names), want)
 	return all, listed && read
 }
 
 // assignedTasks returns the tasks that are assigned to workers.
 func (r *reader) assignedTasks(path string) ([]znode, bool) {
-	workers, listed := r.children(path, wantNames)
+	workers, listed := r.readChildren(path, wantNames)
 	var paths []string
 	for _, w := range workers {
 		paths = append(paths, childPaths(ops.Join(path, w.name), w.Children)...)
 	}
-	tasks, read := r.all(paths, wantStat)
+	tasks, read := r.readZnodes(paths, wantStat)
 	return tasks, listed && read
 }
 
-// shards reads the members of 'pool shard', and counts the keys that they hold.
-func (r *reader) shards(path string) *Recipe {
-	members, membersRead := r.children(ops.Join(path, recipelayout.ShardMembers), wantStat)
+// readShards reads the members of 'pool shard', and counts the keys that they hold.
+func (r *reader) readShards(path string) *Recipe {
+	members, membersRead := r.readChildren(ops.Join(path, recipelayout.ShardMembers), wantStat)
 	if slices.ContainsFunc(members, isPersistent) {
 		return nil
 	}
-	names, listed := r.names(path)
-	keys, keysRead := r.all(childPaths(path, matching(names, recipelayout.IsShardKey)), wantNames)
+	names, listed := r.listChildren(path)
+	keys, keysRead := r.readZnodes(childPaths(path, filterNames(names, recipelayout.IsShardKey)), wantNames)
 	held := 0
 	for _, key := range keys {
 		if slices.ContainsFunc(key.Children, recipelayout.IsEntry) {
 			held++
 		}
 	}
-	recipe := &Recipe{State: Active, Members: knownIf(clients(members, byName), membersRead), Keys: knownIf(held, listed && keysRead)}
+	recipe := &Recipe{State: Active, Members: knownIf(clientsByAge(members, znodeName), membersRead), Keys: knownIf(held, listed && keysRead)}
 	if len(members) == 0 {
 		recipe.State = Idle
 	}

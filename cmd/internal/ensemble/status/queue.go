@@ -12,22 +12,22 @@ import (
 
 // readQueue reads a queue in the layout of zooctl, Curator or kazoo. It lists the items once, and reads the
 // Stat of only a few of them.
-func (r *reader) queue(path string) *Recipe {
-	children, listed := r.names(path)
+func (r *reader) readQueue(path string) *Recipe {
+	children, listed := r.listChildren(path)
 	dir, metaPath, dirs := path, path, children
-	items := matching(children, recipelayout.IsItem)
+	items := filterNames(children, recipelayout.IsItem)
 	if len(items) == 0 && slices.ContainsFunc(children, isQueueDir) {
 		dir = ops.Join(path, recipelayout.QueueEntries)
-		items, listed = r.names(dir)
-		items = matching(items, recipelayout.IsItem)
+		items, listed = r.listChildren(dir)
+		items = filterNames(items, recipelayout.IsItem)
 	}
 	metaListed := true
 	if dir == path {
 		metaPath = path + recipelayout.QueueSiblingSuffix
-		dirs, metaListed = r.names(metaPath)
+		dirs, metaListed = r.listChildren(metaPath)
 	}
-	taken, takenListed := r.namesIfPresent(metaPath, dirs, recipelayout.QueueTaken)
-	delays, delaysListed := r.namesIfPresent(metaPath, dirs, recipelayout.QueueDelayed)
+	taken, takenListed := r.listChildrenIfPresent(metaPath, dirs, recipelayout.QueueTaken)
+	delays, delaysListed := r.listChildrenIfPresent(metaPath, dirs, recipelayout.QueueDelayed)
 	ok := listed && metaListed && takenListed && delaysListed
 
 	b := classifyItems(items, taken, delays, time.Now())
@@ -36,18 +36,18 @@ func (r *reader) queue(path string) *Recipe {
 	recipe.Oldest = unknown[time.Time]()
 	recipe.Since = unknown[time.Time]()
 	if ok {
-		pushed, read := r.firstPush(dir, b.ready)
-		recipe.Oldest = timeIf(earlier(pushed, b.firstDue), read)
-		claims, read := r.all(childPaths(ops.Join(metaPath, recipelayout.QueueTaken), b.claimed), wantStat)
-		recipe.Since = timeIf(oldest(claims), read)
+		pushed, read := r.oldestPushTime(dir, b.ready)
+		recipe.Oldest = knownTimeIf(earlier(pushed, b.firstDue), read)
+		claims, read := r.readZnodes(childPaths(ops.Join(metaPath, recipelayout.QueueTaken), b.claimed), wantStat)
+		recipe.Since = knownTimeIf(oldestCreationTime(claims), read)
 	}
 	switch {
 	case !metaListed:
 		recipe.Dead = unknown[int]()
 		recipe.Workers = unknown[int]()
 	case slices.ContainsFunc(dirs, isZooctlQueueDir): // Curator and kazoo consumers create no znodes to count
-		recipe.Dead = r.count(ops.Join(metaPath, recipelayout.QueueDead))
-		recipe.Workers = r.count(ops.Join(metaPath, recipelayout.QueueWorkers))
+		recipe.Dead = r.countChildren(ops.Join(metaPath, recipelayout.QueueDead))
+		recipe.Workers = r.countChildren(ops.Join(metaPath, recipelayout.QueueWorkers))
 		recipe.Failing = r.failingWorkers(ops.Join(metaPath, recipelayout.QueueWorkers), recipe.Workers, func(z znode) (string, bool) {
 			return recipelayout.ParseQueueWorker(z.Data)
 		})
@@ -61,7 +61,7 @@ func (r *reader) failingWorkers(dir string, count Metric[int], parse func(znode)
 	if n, _ := count.Get(); n == 0 {
 		return Metric[[]Client]{}
 	}
-	workers, ok := r.children(dir, wantValue)
+	workers, ok := r.readChildren(dir, wantValue)
 	var failing []Client
 	for _, z := range workers {
 		if who, is := parse(z); is {
@@ -83,12 +83,12 @@ func isZooctlQueueDir(name string) bool {
 	return isQueueDir(name) && name != recipelayout.QueueEntries && name != recipelayout.QueueTaken
 }
 
-// namesIfPresent lists parent/name if name is among parent's children.
-func (r *reader) namesIfPresent(parent string, children []string, name string) ([]string, bool) {
+// listChildrenIfPresent lists parent/name if name is among parent's children.
+func (r *reader) listChildrenIfPresent(parent string, children []string, name string) ([]string, bool) {
 	if !slices.Contains(children, name) {
 		return nil, true
 	}
-	return r.names(ops.Join(parent, name))
+	return r.listChildren(ops.Join(parent, name))
 }
 
 func workState(running, all int) State {
@@ -101,8 +101,8 @@ func workState(running, all int) State {
 	return Idle
 }
 
-// backlog groups a queue's items by state.
-type backlog struct {
+// itemsByState groups a queue's items by state.
+type itemsByState struct {
 	ready    []string // items that are neither claimed by a consumer nor delayed
 	claimed  []string
 	delayed  int
@@ -111,7 +111,7 @@ type backlog struct {
 }
 
 // classifyItems groups items by state, given the names of the claim znodes and delay znodes.
-func classifyItems(items, taken, delays []string, now time.Time) (b backlog) {
+func classifyItems(items, taken, delays []string, now time.Time) (b itemsByState) {
 	claimed := make(map[string]bool, len(taken))
 	for _, name := range taken {
 		claimed[name] = true
@@ -125,7 +125,7 @@ func classifyItems(items, taken, delays []string, now time.Time) (b backlog) {
 	for _, name := range items {
 		due := ends[name]
 		if due.IsZero() {
-			due = recipelayout.CuratorDue(name)
+			due = recipelayout.CuratorDueTime(name)
 		}
 		switch {
 		case claimed[name]:
@@ -142,9 +142,9 @@ func classifyItems(items, taken, delays []string, now time.Time) (b backlog) {
 	return b
 }
 
-// firstPush returns when the oldest item was pushed. Consumers may be deleting the first items, so it reads
+// oldestPushTime returns when the oldest item was pushed. Consumers may be deleting the first items, so it reads
 // the 1st, 2nd, 4th, 8th and so on, and uses the first that still exists.
-func (r *reader) firstPush(dir string, names []string) (time.Time, bool) {
+func (r *reader) oldestPushTime(dir string, names []string) (time.Time, bool) {
 	type item struct{ number, name string }
 	items := make([]item, len(names))
 	for i, name := range names {
@@ -158,19 +158,19 @@ func (r *reader) firstPush(dir string, names []string) (time.Time, bool) {
 	for i, f := range r.fetch(paths, wantStat) {
 		switch {
 		case f.Err == nil:
-			return created(f.Stat), true
+			return creationTime(f.Stat), true
 		case !errors.Is(f.Err, ops.ErrNoNode):
-			r.fail(paths[i], f.Err)
+			r.recordUnreadable(paths[i], f.Err)
 			return time.Time{}, false
 		}
 	}
 	return time.Time{}, true
 }
 
-// oldest returns when the first of the znodes was created.
-func oldest(all []znode) (first time.Time) {
+// oldestCreationTime returns when the first of the znodes was created.
+func oldestCreationTime(all []znode) (first time.Time) {
 	for _, z := range all {
-		first = earlier(first, created(z.Stat))
+		first = earlier(first, creationTime(z.Stat))
 	}
 	return first
 }

@@ -12,12 +12,12 @@ import (
 // reader reads the znodes of one recipe. A missing znode counts as empty, because recipes create znodes
 // lazily and clients leave at any time. The methods return ok = false if a znode cannot be read.
 type reader struct {
-	ctx  context.Context
-	conn *ops.Conn
-	bulk *sync.Mutex // shared by a session's readers to serialize large reads
+	ctx    context.Context
+	conn   *ops.Conn
+	bulkMu *sync.Mutex // shared by a session's readers to serialize large reads
 
-	unread ops.Failures
-	err    error // a session error, which fails the whole report
+	unreadable ops.Failures
+	err        error // a session error, which fails the whole report
 }
 
 // maxConcurrentBatch is the largest number of znodes that a reader fetches concurrently with other readers.
@@ -36,21 +36,21 @@ func (r *reader) fetch(paths []string, want ops.Want) []ops.Found {
 		return nil
 	}
 	if len(paths) > maxConcurrentBatch {
-		r.bulk.Lock()
-		defer r.bulk.Unlock()
+		r.bulkMu.Lock()
+		defer r.bulkMu.Unlock()
 	}
 	var found []ops.Found
 	found, r.err = r.conn.ReadAll(r.ctx, paths, want)
 	return found
 }
 
-// fail records that a znode is unreadable or invalid.
-func (r *reader) fail(path string, err error) {
-	r.unread = append(r.unread, &ops.Error{Op: "status", Path: path, Err: err})
+// recordUnreadable records that a znode is unreadable or invalid.
+func (r *reader) recordUnreadable(path string, err error) {
+	r.unreadable = append(r.unreadable, &ops.Error{Op: "status", Path: path, Err: err})
 }
 
-// all returns the znodes at paths that exist, in order.
-func (r *reader) all(paths []string, want ops.Want) (all []znode, ok bool) {
+// readZnodes returns the znodes at paths that exist, in order.
+func (r *reader) readZnodes(paths []string, want ops.Want) (all []znode, ok bool) {
 	ok = true
 	found := r.fetch(paths, want)
 	for i, path := range paths[:len(found)] {
@@ -58,7 +58,7 @@ func (r *reader) all(paths []string, want ops.Want) (all []znode, ok bool) {
 		case f.Err == nil:
 			all = append(all, znode{ops.Base(path), f})
 		case !errors.Is(f.Err, ops.ErrNoNode):
-			r.fail(path, f.Err)
+			r.recordUnreadable(path, f.Err)
 			ok = false
 		}
 	}
@@ -66,8 +66,8 @@ func (r *reader) all(paths []string, want ops.Want) (all []znode, ok bool) {
 }
 
 // readZnode returns the znode at path, or the zero value if it does not exist.
-func (r *reader) one(path string, want ops.Want) (z znode, ok bool) {
-	all, ok := r.all([]string{path}, want)
+func (r *reader) readZnode(path string, want ops.Want) (z znode, ok bool) {
+	all, ok := r.readZnodes([]string{path}, want)
 	if len(all) == 0 {
 		return znode{}, ok
 	}
@@ -82,14 +82,14 @@ var (
 )
 
 // listChildren returns the names of a znode's children, unsorted.
-func (r *reader) names(path string) (names []string, ok bool) {
-	z, ok := r.one(path, wantNames)
+func (r *reader) listChildren(path string) (names []string, ok bool) {
+	z, ok := r.readZnode(path, wantNames)
 	return z.Children, ok
 }
 
-// count returns the number of children without listing them.
-func (r *reader) count(path string) Metric[int] {
-	z, ok := r.one(path, wantStat)
+// countChildren returns the number of children without listing them.
+func (r *reader) countChildren(path string) Metric[int] {
+	z, ok := r.readZnode(path, wantStat)
 	return knownIf(int(z.Stat.NumChildren), ok)
 }
 
@@ -102,7 +102,7 @@ func childPaths(parent string, names []string) []string {
 	return paths
 }
 
-// matching returns the names for which keep is true.
-func matching(names []string, keep func(string) bool) []string {
+// filterNames returns the names for which keep is true.
+func filterNames(names []string, keep func(string) bool) []string {
 	return slices.DeleteFunc(slices.Clone(names), func(name string) bool { return !keep(name) })
 }

@@ -82,12 +82,12 @@ type Client struct {
 	Session string    `json:"session,omitempty"` // "" for a persistent znode
 }
 
-// maxName limits the length of a client's name in bytes. The name is a znode value, in which other libraries
+// maxClientNameLen limits the length of a client's name in bytes. The name is a znode value, in which other libraries
 // store arbitrary data.
-const maxName = 200
+const maxClientNameLen = 200
 
 func newClient(who string, stat ops.Stat) Client {
-	c := Client{Who: clientName(who), Since: created(stat)}
+	c := Client{Who: sanitizeName(who), Since: creationTime(stat)}
 	if stat.EphemeralOwner != 0 {
 		c.Session = fmt.Sprintf("0x%x", uint64(stat.EphemeralOwner))
 	}
@@ -95,14 +95,14 @@ func newClient(who string, stat ops.Stat) Client {
 }
 
 // sanitizeName truncates text from a znode to maxClientNameLen bytes, and replaces invalid UTF-8.
-func clientName(who string) string {
-	if len(who) > maxName {
-		who = who[:maxName] + "…"
+func sanitizeName(who string) string {
+	if len(who) > maxClientNameLen {
+		who = who[:maxClientNameLen] + "…"
 	}
 	return strings.ToValidUTF8(who, "\uFFFD")
 }
 
-func created(stat ops.Stat) time.Time { return stat.Created().UTC() }
+func creationTime(stat ops.Stat) time.Time { return stat.Created().UTC() }
 
 // Metric is a value that is known, unknown, or not applicable to the recipe. The zero Metric is not
 // applicable.
@@ -124,8 +124,8 @@ func knownIf[T any](value T, ok bool) Metric[T] {
 	return Known(value)
 }
 
-// timeIf is like knownIf, but treats a known zero time as not applicable.
-func timeIf(t time.Time, ok bool) Metric[time.Time] {
+// knownTimeIf is like knownIf, but treats a known zero time as not applicable.
+func knownTimeIf(t time.Time, ok bool) Metric[time.Time] {
 	if ok && t.IsZero() {
 		return Metric[time.Time]{}
 	}

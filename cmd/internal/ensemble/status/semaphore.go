@@ -7,30 +7,30 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// semaphore reads a semaphore of zooctl, Curator or kazoo.
-func (r *reader) semaphore(path string) *Recipe {
-	top, read := r.one(path, ops.Want{Data: true, Children: true})
-	permits, counted := recipelayout.ParseCount(top.Data)
+// readSemaphore reads a semaphore of zooctl, Curator or kazoo.
+func (r *reader) readSemaphore(path string) *Recipe {
+	top, read := r.readZnode(path, ops.Want{Data: true, Children: true})
+	permits, hasCount := recipelayout.ParseCount(top.Data)
 	recipe := &Recipe{Kind: recipelayout.Semaphore, State: Idle}
-	if counted || !read { // Curator does not store the number of permits
+	if hasCount || !read { // Curator does not store the number of permits
 		recipe.Permits = knownIf(permits, read)
 	}
 	var holders, waiters []znode
 	var held, queued bool
 	if slices.Contains(top.Children, recipelayout.Permits) {
-		holders, held = r.contenders(ops.Join(path, recipelayout.Permits))
-		waiters, queued = r.contenders(ops.Join(path, recipelayout.PermitWaiters))
-		if !counted && held && len(holders) == 0 {
+		holders, held = r.readContenders(ops.Join(path, recipelayout.Permits))
+		waiters, queued = r.readContenders(ops.Join(path, recipelayout.PermitWaiters))
+		if !hasCount && held && len(holders) == 0 {
 			return nil // probably application znodes that happen to use a semaphore's names
 		}
 		holders = withoutFirstWaiter(holders, waiters, permits)
 	} else {
-		if read && !counted {
+		if read && !hasCount {
 			return nil
 		}
-		holders, held = r.all(childPaths(path, matching(top.Children, recipelayout.IsHexUUID)), wantValue) // kazoo's Semaphore layout
+		holders, held = r.readZnodes(childPaths(path, filterNames(top.Children, recipelayout.IsHexUUID)), wantValue) // kazoo's Semaphore layout
 		slices.SortFunc(holders, byCreation)
-		waiters, queued = r.contenders(path + recipelayout.KazooWaitersSuffix)
+		waiters, queued = r.readContenders(path + recipelayout.KazooWaitersSuffix)
 	}
 	recipe.setHolders(holders, read && held)
 	recipe.setWaiters(waiters, read && queued)

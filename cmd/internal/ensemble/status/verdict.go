@@ -46,24 +46,24 @@ type Verdict string
 
 // The verdicts.
 const (
-	AllWell     Verdict = "ok"
-	SomeStuck   Verdict = "stuck"   // a recipe is stuck, blocked, failed or overdue
-	SomeUnknown Verdict = "unknown" // no problem was found, but some znodes are unreadable
+	VerdictOK      Verdict = "ok"
+	VerdictStuck   Verdict = "stuck"   // a recipe is stuck, blocked, failed or overdue
+	VerdictUnknown Verdict = "unknown" // no problem was found, but some znodes are unreadable
 )
 
 // Verdict returns the overall result.
 func (r *Report) Verdict() Verdict {
 	switch {
-	case len(r.Troubled()) > 0:
-		return SomeStuck
+	case len(r.UnhealthyRecipes()) > 0:
+		return VerdictStuck
 	case len(r.Unread) > 0:
-		return SomeUnknown
+		return VerdictUnknown
 	}
-	return AllWell
+	return VerdictOK
 }
 
-// Troubled returns the recipes that are blocked, stuck, failed or overdue.
-func (r *Report) Troubled() []Recipe {
+// UnhealthyRecipes returns the recipes that are blocked, stuck, failed or overdue.
+func (r *Report) UnhealthyRecipes() []Recipe {
 	var some []Recipe
 	for _, j := range r.Jobs {
 		if j.Trouble != "" {

@@ -25,8 +25,8 @@ func (cr *Credentials) Identity(ctx context.Context, scheme, secret string) (id 
 		return id, &failure.UsageError{Reason: scheme + " logs in only when a session starts", Hint: "start the shell with --auth " + scheme}
 	case scheme == "" || strings.Contains(scheme, ":"): // scheme may contain the secret, so do not echo it
 		return id, &failure.UsageError{Reason: "want the scheme and the secret as two words, as in: digest USER:PASSWORD"}
-	case aclparse.IsReference(secret):
-		id.Data, err = cr.secret(ctx, label, userdir.ExpandReference(cr.Getenv, secret), scheme, "")
+	case aclparse.IsSecretReference(secret):
+		id.Data, err = cr.readSecret(ctx, label, userdir.ExpandReference(cr.Getenv, secret), scheme, "")
 	case secret == "" && cr.Ask == nil && !slices.Contains(secretlessSchemes, scheme):
 		return id, &failure.UsageError{Reason: "the secret is missing, and there is no terminal to ask on"}
 	case secret == "" && !slices.Contains(secretlessSchemes, scheme):
@@ -42,24 +42,24 @@ func (cr *Credentials) Identity(ctx context.Context, scheme, secret string) (id 
 // the connection.
 var secretlessSchemes = []string{"ip", "x509"}
 
-// addedKey returns the key in Credentials.Typed of the nth identity added for t.
-func addedKey(t *Target, n int) string { return fmt.Sprintf("added %d\n%s", n, t) }
+// addedIdentityKey returns the key in Credentials.Typed of the nth identity added for t.
+func addedIdentityKey(t *Target, n int) string { return fmt.Sprintf("added %d\n%s", n, t) }
 
 // Add registers an identity for all later sessions with t.
 func (cr *Credentials) Add(t *Target, id ops.Auth) {
-	cr.Typed.Keep(addedKey(t, len(cr.added(t))), append([]byte(id.Scheme+":"), id.Data...))
+	cr.Typed.Keep(addedIdentityKey(t, len(cr.addedIdentities(t))), append([]byte(id.Scheme+":"), id.Data...))
 }
 
 // ForgetAdded removes all identities that Add registered for t.
 func (cr *Credentials) ForgetAdded(t *Target) {
-	for n := range cr.added(t) {
-		cr.Typed.Forget(addedKey(t, n))
+	for n := range cr.addedIdentities(t) {
+		cr.Typed.Forget(addedIdentityKey(t, n))
 	}
 }
 
-func (cr *Credentials) added(t *Target) (all []ops.Auth) {
+func (cr *Credentials) addedIdentities(t *Target) (all []ops.Auth) {
 	for cr.Typed != nil {
-		kept, ok := cr.Typed.Get(addedKey(t, len(all)))
+		kept, ok := cr.Typed.Get(addedIdentityKey(t, len(all)))
 		if !ok {
 			break
 		}

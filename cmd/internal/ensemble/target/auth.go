@@ -28,7 +28,7 @@ func CheckAuth(value string) error {
 		return &failure.UsageError{Reason: "--auth: the scheme is missing", Hint: errLiteralSecret.Hint}
 	case scheme == schemeKerberos && ok && (!strings.HasPrefix(ref, "@") || ref == "@"):
 		return &failure.UsageError{Reason: "--auth: want kerberos for the ticket cache, or kerberos:@KEYTAB"}
-	case ok && !aclparse.IsReference(ref):
+	case ok && !aclparse.IsSecretReference(ref):
 		return errLiteralSecret
 	}
 	return nil
@@ -40,7 +40,7 @@ func splitIdentities(value string) []string {
 	var all []string
 	for part := range strings.SplitSeq(value, ",") {
 		_, ref, _ := strings.Cut(part, ":")
-		if len(all) == 0 || aclparse.IsReference(ref) || part == schemeKerberos {
+		if len(all) == 0 || aclparse.IsSecretReference(ref) || part == schemeKerberos {
 			all = append(all, part)
 		} else {
 			all[len(all)-1] += "," + part
@@ -60,23 +60,23 @@ func (cr *Credentials) identities(ctx context.Context, t *Target) ([]ops.Auth, e
 		if scheme == schemeKerberos {
 			continue
 		}
-		data, err := cr.secret(ctx, "--auth", ref, scheme, fmt.Sprint(t, t.settings.Auth[:i+1]))
+		data, err := cr.readSecret(ctx, "--auth", ref, scheme, fmt.Sprint(t, t.settings.Auth[:i+1]))
 		if err == nil && (scheme == "digest" || scheme == "sasl") {
 			err = checkPassword("--auth", ref, data)
 		}
 		if err != nil {
 			return nil, err
 		}
-		all = append(all, ops.Auth{Scheme: scheme, Data: data, File: rereadablePath(fileOf(ref))})
+		all = append(all, ops.Auth{Scheme: scheme, Data: data, File: rereadablePath(referencedFile(ref))})
 	}
 	return all, nil
 }
 
-// secret resolves ref, which is @FILE, env:VAR, or "" to prompt the user. A typed secret is cached under
+// readSecret resolves ref, which is @FILE, env:VAR, or "" to prompt the user. A typed secret is cached under
 // cacheKey, so the user is prompted only once.
-func (cr *Credentials) secret(ctx context.Context, flag, ref, what, cacheKey string) ([]byte, error) {
+func (cr *Credentials) readSecret(ctx context.Context, flag, ref, what, cacheKey string) ([]byte, error) {
 	if file, ok := strings.CutPrefix(ref, "@"); ok {
-		data, err := secretFile(flag, file)
+		data, err := readSecretFile(flag, file)
 		if len(bytes.TrimSpace(data)) < len(data) {
 			cr.Notice(flag + " " + ref + ": the secret begins or ends with a space, which counts as part of it")
 		}
@@ -92,7 +92,7 @@ func (cr *Credentials) secret(ctx context.Context, flag, ref, what, cacheKey str
 	if typed, ok := cr.Typed.Get(cacheKey); ok {
 		return typed, nil
 	}
-	data, err := cr.ask(ctx, flag, what)
+	data, err := cr.promptForSecret(ctx, flag, what)
 	if err == nil {
 		cr.Typed.Keep(cacheKey, data)
 	}
@@ -102,7 +102,7 @@ func (cr *Credentials) secret(ctx context.Context, flag, ref, what, cacheKey str
 // Password reads the password of a digest identity from ref: @FILE, env:VAR, or "" to prompt for it. A USER:
 // prefix is removed, so the same secret also works for --auth.
 func (cr *Credentials) Password(ctx context.Context, user, ref string) (string, error) {
-	data, err := cr.secret(ctx, "digest", ref, user, "password of "+user)
+	data, err := cr.readSecret(ctx, "digest", ref, user, "password of "+user)
 	if err == nil {
 		err = checkPassword("digest", ref, data)
 	}
@@ -121,9 +121,9 @@ func checkPassword(flag, ref string, data []byte) error {
 	return nil
 }
 
-// secretFile reads a secret from a file, removing editor artifacts such as a trailing newline. The result may
+// readSecretFile reads a secret from a file, removing editor artifacts such as a trailing newline. The result may
 // be empty, which is valid for a key store password.
-func secretFile(flag, name string) ([]byte, error) {
+func readSecretFile(flag, name string) ([]byte, error) {
 	data, err := readSmallFile(name)
 	if err != nil {
 		return nil, &failure.Failure{Op: flag, Path: name, Err: err}

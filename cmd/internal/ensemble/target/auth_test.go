@@ -34,7 +34,7 @@ func FuzzSplitIdentities(f *testing.F) {
 		}
 		for _, p := range parts {
 			_, where, named := strings.Cut(p, ":")
-			if err := CheckAuth(p); err == nil && named && !aclparse.IsReference(where) {
+			if err := CheckAuth(p); err == nil && named && !aclparse.IsSecretReference(where) {
 				t.Errorf("%q: %q is accepted", value, p)
 			}
 		}

@@ -31,9 +31,9 @@ func (r *Resolver) ChildEnvironment(t *Target) []string {
 	s.Auth = nil
 	for _, value := range t.settings.Auth {
 		_, ref, _ := strings.Cut(value, ":")
-		if name, ok := strings.CutPrefix(ref, "env:"); ok && !r.isExported(value) {
+		if name, ok := strings.CutPrefix(ref, "env:"); ok && !r.isListedInAuthEnv(value) {
 			env.set(name, "")
-		} else if !r.isTyped(value) {
+		} else if !r.isPromptedIdentity(value) {
 			s.Auth = append(s.Auth, value)
 		}
 	}
@@ -44,32 +44,32 @@ func (r *Resolver) ChildEnvironment(t *Target) []string {
 // command, so variables that hold secrets are kept.
 func (r *Resolver) ShellEnvironment(t *Target) []string {
 	s := t.settings
-	s.Auth = slices.DeleteFunc(slices.Clone(s.Auth), r.isTyped)
+	s.Auth = slices.DeleteFunc(slices.Clone(s.Auth), r.isPromptedIdentity)
 	return r.passSettings(r.baseEnvironment(t), t, s)
 }
 
 // BackgroundEnvironment returns the environment for a background process that continues this invocation. The
 // process shares the working directory and receives the typed secrets, so the settings are passed unchanged.
 func (r *Resolver) BackgroundEnvironment(t *Target) []string {
-	settings := t.settings.layer()
-	handed, _ := r.inherited() // CheckEnvironment reports the error
-	env := r.withInherited(os.Environ(), handed, t, settings, settings)
+	settings := t.settings.toLayer()
+	fromParent, _ := r.readInheritedSettings() // CheckEnvironment reports the error
+	env := r.withInherited(os.Environ(), fromParent, t, settings, settings)
 	if c := r.Shell; c.Count() > 0 && r.Named.Count() == 0 {
 		env = append(env, "ZOOCTL_SERVERS="+c.Servers, "ZOOCTL_CLUSTER="+c.Cluster, "ZOOCTL_CONTEXT="+c.Context)
 	}
 	return env
 }
 
-// isExported reports whether ZOOCTL_AUTH lists identity, which means that the user wants all commands to use
+// isListedInAuthEnv reports whether ZOOCTL_AUTH lists identity, which means that the user wants all commands to use
 // it.
-func (r *Resolver) isExported(identity string) bool {
+func (r *Resolver) isListedInAuthEnv(identity string) bool {
 	return slices.Contains(splitIdentities(r.Getenv(VariableOf("auth"))), identity)
 }
 
 // isPromptedIdentity reports whether identity is a bare scheme such as "digest", whose secret the user enters
 // at a prompt for this process only.
-func (r *Resolver) isTyped(identity string) bool {
-	return !strings.Contains(strings.TrimSuffix(identity, ":"), ":") && identity != schemeKerberos && !r.isExported(identity)
+func (r *Resolver) isPromptedIdentity(identity string) bool {
+	return !strings.Contains(strings.TrimSuffix(identity, ":"), ":") && identity != schemeKerberos && !r.isListedInAuthEnv(identity)
 }
 
 // baseEnvironment returns this process's environment plus t's servers and safeguards (read-only, protected).
@@ -89,26 +89,26 @@ func (r *Resolver) passSettings(env environment, t *Target, s Settings) []string
 	if UsesTLS(s.TLS) {
 		s.On = new(true)
 	}
-	portable, _ := s.absolute() // the child reports invalid settings
-	shown := portable
-	shown.Auth = s.Auth   // scripts see the identities as they were given
-	h, _ := r.inherited() // CheckEnvironment reports the error
-	h.Named = ensembleIn(os.Getenv)
+	portable, _ := s.withAbsolutePaths() // the child reports invalid settings
+	forScripts := portable
+	forScripts.Auth = s.Auth          // scripts see the identities as they were given
+	h, _ := r.readInheritedSettings() // CheckEnvironment reports the error
+	h.Named = readEnsembleEnv(os.Getenv)
 	h.Named.Servers = t.String()
-	return r.withInherited(env, h, t, portable.layer(), shown.layer())
+	return r.withInherited(env, h, t, portable.toLayer(), forScripts.toLayer())
 }
 
 // withInherited adds t's settings to h and stores the result in env as ZOOCTL_INHERITED. It also sets each
 // setting's own environment variable, such as ZOOCTL_AUTH, to the value in forScripts.
-func (r *Resolver) withInherited(env environment, h inherited, t *Target, settings, shown Layer) []string {
-	next := inherited{Variables: map[string]exportedVariable{}, Named: h.Named}
+func (r *Resolver) withInherited(env environment, h inheritedSettings, t *Target, settings, forScripts Layer) []string {
+	next := inheritedSettings{Variables: map[string]exportedVariable{}, Named: h.Named}
 	next.Ensembles = slices.DeleteFunc(h.Ensembles, func(e inheritedEnsemble) bool {
 		return slices.Equal(e.Servers, t.Servers) && e.Context == t.Context
 	})
 	next.Ensembles = append(next.Ensembles, inheritedEnsemble{t.Servers, t.Context, settings})
 	for _, name := range SettingFlags() {
 		variable := VariableOf(name)
-		v := exportedVariable{Shown: strings.ToValidUTF8(strings.Join(shown[name], ","), "\uFFFD"), Own: h.userValue(variable, r.Getenv(variable))}
+		v := exportedVariable{Shown: strings.ToValidUTF8(strings.Join(forScripts[name], ","), "\uFFFD"), Own: h.userValue(variable, r.Getenv(variable))}
 		env.set(variable, v.Shown)
 		if v != (exportedVariable{}) {
 			next.Variables[variable] = v

@@ -46,7 +46,7 @@ func (cr *Credentials) Config(ctx context.Context, t *Target) (c ops.Config, err
 		}
 	}
 	c.Auth, err = cr.identities(ctx, t)
-	c.Auth = append(c.Auth, cr.added(t)...)
+	c.Auth = append(c.Auth, cr.addedIdentities(t)...)
 	return c, err
 }
 
@@ -65,7 +65,7 @@ func (cr *Credentials) Pin(ctx context.Context, t *Target) error {
 	return nil
 }
 
-func (cr *Credentials) ask(ctx context.Context, flag, what string) ([]byte, error) {
+func (cr *Credentials) promptForSecret(ctx context.Context, flag, what string) ([]byte, error) {
 	if cr.Ask != nil {
 		return cr.Ask(ctx, what+" secret: ")
 	}

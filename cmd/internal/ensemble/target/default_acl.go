@@ -78,7 +78,7 @@ func (cr *Credentials) configureACL(ctx context.Context, text string, c *ops.Con
 		if warning := aclparse.TypoWarning(e); warning != "" {
 			cr.Notice("--default-acl: " + warning)
 		}
-		if entries[i], err = aclparse.WithHash(e, passwords); err != nil {
+		if entries[i], err = aclparse.HashPassword(e, passwords); err != nil {
 			return err
 		}
 	}

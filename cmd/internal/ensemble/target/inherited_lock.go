@@ -10,26 +10,26 @@ import (
 // LockTarget returns the target for e, the ensemble of a lock inherited from a parent process. Credentials
 // are sent only to the ensemble that they were given for. own is this invocation's target, or nil.
 func (r *Resolver) LockTarget(ctx context.Context, e lockenv.Ensemble, own *Target) (*Target, error) {
-	t, err := r.find(ctx, Ensemble{Servers: e.Servers})
+	t, err := r.lookupTarget(ctx, Ensemble{Servers: e.Servers})
 	if err != nil {
 		return nil, err
 	}
-	isLocks := func(server string) bool { return slices.Contains(t.Servers, server) }
-	if own != nil && slices.ContainsFunc(own.Servers, isLocks) {
+	isLockServer := func(server string) bool { return slices.Contains(t.Servers, server) }
+	if own != nil && slices.ContainsFunc(own.Servers, isLockServer) {
 		same := *own
 		same.Servers, same.Chroot = t.Servers, t.Chroot
 		return &same, nil
 	}
 	if e.Context != "" {
-		if named, err := r.find(ctx, Ensemble{Context: e.Context}); err == nil && named.String() == e.Servers {
+		if named, err := r.lookupTarget(ctx, Ensemble{Context: e.Context}); err == nil && named.String() == e.Servers {
 			t = named
 		}
 	}
-	h, _ := r.inherited() // CheckEnvironment reports the error
+	h, _ := r.readInheritedSettings() // CheckEnvironment reports the error
 	if settings, ok := h.settingsFor(t); ok {
 		t.settings.override(settings)
 	} else if t.Context == "" && r.Getenv("ZOOCTL_SERVERS") == e.Servers { // the parent is an older zooctl
-		t.settings.override(r.environmentFor(t))
+		t.settings.override(r.envSettingsFor(t))
 	}
 	return t, nil
 }

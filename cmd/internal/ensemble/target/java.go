@@ -147,7 +147,7 @@ func openJavaStore(what string, store javaconf.Store, read func(keystore.Store) 
 	}
 	s := keystore.Store{Name: store.File, Type: store.Type, Password: store.Password, Data: data}
 	if store.PasswordFile != "" {
-		password, err := secretFile("password of the "+what, store.PasswordFile)
+		password, err := readSecretFile("password of the "+what, store.PasswordFile)
 		if err != nil {
 			return err
 		}

@@ -48,8 +48,8 @@ func (r *Resolver) withNewSafeguards(t Target) *Target {
 // servers belong to it.
 func (t *Target) inherit(origin *Target) {
 	t.ReadOnly, t.Protected = origin.ReadOnly, origin.Protected
-	if t.isAmong(origin.Servers) {
-		t.settings.override(origin.settings.layer())
+	if t.usesOnlyServers(origin.Servers) {
+		t.settings.override(origin.settings.toLayer())
 		t.ConnectTimeout, t.SessionTimeout = origin.ConnectTimeout, origin.SessionTimeout
 	}
 }

@@ -26,8 +26,8 @@ func rereadablePath(file string) string {
 	return file
 }
 
-// fileOf returns FILE for a secret reference of the form @FILE, and "" otherwise.
-func fileOf(ref string) string {
+// referencedFile returns FILE for a secret reference of the form @FILE, and "" otherwise.
+func referencedFile(ref string) string {
 	if file, isFile := strings.CutPrefix(ref, "@"); isFile {
 		return file
 	}

@@ -40,11 +40,11 @@ type Timeout struct {
 // Resolve returns the target for a result of [Resolver.Choose]. If nothing is chosen, it defaults to
 // 127.0.0.1:2181, but fails if the previously chosen cluster was brought down.
 func (r *Resolver) Resolve(ctx context.Context, chosen Ensemble) (*Target, error) {
-	t, err := r.find(ctx, chosen)
+	t, err := r.lookupTarget(ctx, chosen)
 	if err != nil {
 		return nil, err
 	}
-	r.apply(ctx, t)
+	r.applyOverrides(ctx, t)
 	return t, nil
 }
 
@@ -61,9 +61,9 @@ func (r *Resolver) Choose() (chosen Ensemble, stored bool, err error) {
 		return r.Named, false, nil
 	}
 	if r.Shell.Count() > 0 {
-		return r.Shell, r.Kept != nil && r.Kept.stored && r.Kept.Ensemble == r.Shell, nil
+		return r.Shell, r.Kept != nil && r.Kept.fromStoredChoice && r.Kept.Ensemble == r.Shell, nil
 	}
-	if named := r.namedByVariables(); named.Count() > 0 {
+	if named := r.ensembleSelectedByEnv(); named.Count() > 0 {
 		return named, false, nil
 	}
 	if r.Kept != nil { // ignore the stored choice, which another process may have changed
@@ -86,10 +86,10 @@ func (r *Resolver) defaultTarget(ctx context.Context) (*Target, error) {
 		return nil, err
 	}
 	if former == "" && r.Kept != nil {
-		former = r.Kept.former
+		former = r.Kept.formerCluster
 	}
 	if former == "" {
-		return r.find(ctx, Ensemble{Servers: defaultEnsemble})
+		return r.lookupTarget(ctx, Ensemble{Servers: defaultEnsemble})
 	}
 	var up []string
 	all, _ := localcluster.List(ctx) // only for the hint
@@ -108,8 +108,8 @@ func (r *Resolver) defaultTarget(ctx context.Context) (*Target, error) {
 	}
 }
 
-// find looks up the target for c, without applying flags or environment variables.
-func (r *Resolver) find(ctx context.Context, c Ensemble) (*Target, error) {
+// lookupTarget looks up the target for c, without applying flags or environment variables.
+func (r *Resolver) lookupTarget(ctx context.Context, c Ensemble) (*Target, error) {
 	switch {
 	case c.Count() == 0:
 		return r.defaultTarget(ctx)
@@ -163,8 +163,8 @@ func contextTarget(name string, c config.Context) (*Target, error) {
 	}, nil
 }
 
-// apply overrides t's context settings with flags and environment variables.
-func (r *Resolver) apply(ctx context.Context, t *Target) {
+// applyOverrides overrides t's context settings with flags and environment variables.
+func (r *Resolver) applyOverrides(ctx context.Context, t *Target) {
 	t.WaitsForStart = r.ConnectTimeout.Given || t.ConnectTimeout != 0
 	if r.ConnectTimeout.Given || t.ConnectTimeout == 0 {
 		t.ConnectTimeout = r.ConnectTimeout.Value

@@ -24,9 +24,9 @@ type Sessions struct {
 	AllowDeparture func(*ops.Conn)                           // lets an interrupted command close the session while it is disconnected
 	WaitLeft       func(time.Duration) time.Duration         // subtracts the time spent connecting from a wait limit
 
-	config    atomic.Pointer[ops.Config]
-	hasDialed atomic.Bool
-	wasOpen   bool // OpenForLoop has succeeded at least once
+	config     atomic.Pointer[ops.Config]
+	hasDialed  atomic.Bool
+	hadSession bool // OpenForLoop has succeeded at least once
 }
 
 // RunFor calls Run and then Close. After wait, f's context is cancelled with timeout as its cause. A wait of
@@ -37,7 +37,7 @@ func (s *Sessions) RunFor(ctx context.Context, wait time.Duration, timeout error
 	if _, err := s.Conn(ctx); err != nil {
 		return err
 	}
-	waiting, cancel := await.Within(ctx, s.WaitLeft(wait), timeout)
+	waiting, cancel := await.WithOptionalTimeout(ctx, s.WaitLeft(wait), timeout)
 	defer cancel()
 	return s.Run(waiting, func(conn *ops.Conn) error { return f(waiting, conn) })
 }
@@ -60,14 +60,14 @@ func (s *Sessions) Open(ctx context.Context) (*ops.Conn, error) {
 // are right, so later calls wait indefinitely for the servers to come back.
 func (s *Sessions) OpenForLoop(ctx context.Context, waiting func(error)) (*ops.Conn, error) {
 	conn, err := s.OpenWith(ctx, func(c *ops.Config) {
-		if c.NoServer = waiting; s.wasOpen {
+		if c.NoServer = waiting; s.hadSession {
 			c.StartTimeout, c.Starting = Forever, waiting
 		} else if c.Starting != nil {
 			c.Starting = waiting
 		}
 	})
 	if err == nil {
-		s.wasOpen = true
+		s.hadSession = true
 		s.AllowDeparture(conn)
 	}
 	return conn, err

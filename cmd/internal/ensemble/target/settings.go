@@ -28,7 +28,7 @@ func settingsOf(c config.Context) Settings {
 	return Settings{c.Auth, c.DefaultACL, c.MaxBuffer, c.TLS, c.Kerberos}
 }
 
-func (s Settings) putInto(c *config.Context) {
+func (s Settings) copyToContext(c *config.Context) {
 	c.Auth, c.DefaultACL, c.MaxBuffer, c.TLS, c.Kerberos = s.Auth, s.DefaultACL, s.MaxBuffer, s.TLS, s.Kerberos
 }
 
@@ -58,7 +58,7 @@ func SettingFlags() (names []string) {
 type Layer map[string][]string
 
 // toLayer converts the non-zero fields of s to a Layer.
-func (s Settings) layer() Layer {
+func (s Settings) toLayer() Layer {
 	l := Layer{}
 	for name, field := range s.fields() {
 		if reflect.ValueOf(field).Elem().IsZero() {
@@ -110,13 +110,13 @@ func (s *Settings) override(l Layer) {
 func (l Layer) StoreIn(c *config.Context) error {
 	var given Settings
 	given.override(l)
-	given, err := given.absolute()
-	given.putInto(c)
+	given, err := given.withAbsolutePaths()
+	given.copyToContext(c)
 	return err
 }
 
-// absolute returns a copy of s with all file names made absolute.
-func (s Settings) absolute() (Settings, error) {
+// withAbsolutePaths returns a copy of s with all file names made absolute.
+func (s Settings) withAbsolutePaths() (Settings, error) {
 	var failed error
 	change := func(value *string, to func(string) (string, error)) {
 		if *value == "" {

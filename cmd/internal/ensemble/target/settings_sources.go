@@ -14,9 +14,9 @@ import (
 // applySettings overrides the settings from t's context. In increasing precedence, the sources are the
 // environment, the flags of an enclosing shell, and this invocation's flags.
 func (r *Resolver) applySettings(ctx context.Context, t *Target) {
-	t.settings.override(r.environmentFor(t))
+	t.settings.override(r.envSettingsFor(t))
 	for _, flags := range r.Flags {
-		if len(flags.Settings) > 0 && r.isEnsembleOf(ctx, flags, t) {
+		if len(flags.Settings) > 0 && r.flagsApplyTo(ctx, flags, t) {
 			t.settings.override(flags.Settings)
 		}
 	}
@@ -30,7 +30,7 @@ type BoundFlags struct {
 
 // flagsApplyTo reports whether flags were given for t's ensemble. Contexts are compared by name, because two
 // contexts may use the same servers with different identities.
-func (r *Resolver) isEnsembleOf(ctx context.Context, flags BoundFlags, t *Target) bool {
+func (r *Resolver) flagsApplyTo(ctx context.Context, flags BoundFlags, t *Target) bool {
 	e := flags.For
 	switch {
 	case e.Count() == 0, e.Cluster != "" && e.Cluster == t.Cluster:
@@ -38,25 +38,25 @@ func (r *Resolver) isEnsembleOf(ctx context.Context, flags BoundFlags, t *Target
 	case e.Context != "" && t.Context != "":
 		return e.Context == t.Context
 	}
-	owner, err := r.find(ctx, e)
-	return err == nil && t.isAmong(owner.Servers)
+	owner, err := r.lookupTarget(ctx, e)
+	return err == nil && t.usesOnlyServers(owner.Servers)
 }
 
-// isAmong reports whether all of t's servers are in servers. An overlap is not enough, because any additional
+// usesOnlyServers reports whether all of t's servers are in servers. An overlap is not enough, because any additional
 // server would also receive the secrets.
-func (t *Target) isAmong(servers []string) bool {
+func (t *Target) usesOnlyServers(servers []string) bool {
 	return !slices.ContainsFunc(t.Servers, func(s string) bool { return !slices.Contains(servers, s) })
 }
 
 // envInherited is the environment variable that passes [inheritedSettings] to child processes, as JSON.
 const envInherited = "ZOOCTL_INHERITED"
 
-// inherited holds the settings passed down by ancestor zooctl processes.
+// inheritedSettings holds the settings passed down by ancestor zooctl processes.
 //
 // A parent also exports its settings in variables such as ZOOCTL_AUTH, for scripts. Those values apply only
 // to the parent's ensemble, whereas a value set by the user applies to every ensemble. Variables lets a child
 // distinguish the two.
-type inherited struct {
+type inheritedSettings struct {
 	Ensembles []inheritedEnsemble         `json:"ensembles"` // the outermost first
 	Variables map[string]exportedVariable `json:"variables,omitempty"`
 	Named     Ensemble                    `json:"named,omitzero"` // ZOOCTL_SERVERS, ZOOCTL_CLUSTER and ZOOCTL_CONTEXT as the parent passed them
@@ -75,24 +75,24 @@ type exportedVariable struct {
 	Own   string `json:"own,omitempty"`   // the user's value, which the parent has replaced
 }
 
-func (r *Resolver) inherited() (h inherited, err error) {
+func (r *Resolver) readInheritedSettings() (h inheritedSettings, err error) {
 	text := r.Getenv(envInherited)
 	if text != "" && json.Unmarshal([]byte(text), &h) != nil {
-		return inherited{}, &failure.UsageError{Reason: envInherited + " is damaged", Hint: "zooctl sets it for the commands that it runs: pass it on unchanged, or unset it"}
+		return inheritedSettings{}, &failure.UsageError{Reason: envInherited + " is damaged", Hint: "zooctl sets it for the commands that it runs: pass it on unchanged, or unset it"}
 	}
 	return h, nil
 }
 
 // CheckEnvironment returns an error if ZOOCTL_INHERITED cannot be parsed.
 func (r *Resolver) CheckEnvironment() error {
-	_, err := r.inherited()
+	_, err := r.readInheritedSettings()
 	return err
 }
 
 // UserValues returns the values that the user set in a global flag's environment variable, ignoring values
 // exported by a parent zooctl.
 func (r *Resolver) UserValues(flag string) []string {
-	h, _ := r.inherited() // CheckEnvironment reports the error
+	h, _ := r.readInheritedSettings() // CheckEnvironment reports the error
 	variable := VariableOf(flag)
 	if value := h.userValue(variable, r.Getenv(variable)); value != "" {
 		return r.variableValues(flag, value)
@@ -100,12 +100,12 @@ func (r *Resolver) UserValues(flag string) []string {
 	return nil
 }
 
-// namedByVariables returns the ensemble selected by ZOOCTL_SERVERS, ZOOCTL_CLUSTER or ZOOCTL_CONTEXT, in that
+// ensembleSelectedByEnv returns the ensemble selected by ZOOCTL_SERVERS, ZOOCTL_CLUSTER or ZOOCTL_CONTEXT, in that
 // order. As an exception, a ZOOCTL_SERVERS set by a parent zooctl does not override a cluster or context that
 // a script selected afterwards.
-func (r *Resolver) namedByVariables() Ensemble {
-	named := ensembleIn(r.Getenv)
-	h, _ := r.inherited() // CheckEnvironment reports the error
+func (r *Resolver) ensembleSelectedByEnv() Ensemble {
+	named := readEnsembleEnv(r.Getenv)
+	h, _ := r.readInheritedSettings() // CheckEnvironment reports the error
 	if parent := h.Named; named.Servers != "" && named.Servers == parent.Servers {
 		switch {
 		case named.Cluster != "" && named.Cluster != parent.Cluster:
@@ -123,15 +123,15 @@ func (r *Resolver) namedByVariables() Ensemble {
 	return named
 }
 
-func ensembleIn(getenv func(string) string) Ensemble {
+func readEnsembleEnv(getenv func(string) string) Ensemble {
 	return Ensemble{Servers: getenv("ZOOCTL_SERVERS"), Cluster: getenv("ZOOCTL_CLUSTER"), Context: getenv("ZOOCTL_CONTEXT")}
 }
 
 // settingsFor returns the inherited settings for t. If t is a context, only settings for the same context
 // match.
-func (h inherited) settingsFor(t *Target) (Layer, bool) {
+func (h inheritedSettings) settingsFor(t *Target) (Layer, bool) {
 	for _, e := range slices.Backward(h.Ensembles) {
-		if t.isAmong(e.Servers) && (t.Context == "" || t.Context == e.Context) {
+		if t.usesOnlyServers(e.Servers) && (t.Context == "" || t.Context == e.Context) {
 			return e.Settings, true
 		}
 	}
@@ -140,21 +140,21 @@ func (h inherited) settingsFor(t *Target) (Layer, bool) {
 
 // userValue returns the value that the user gave an environment variable. If the current value is the one
 // that a parent zooctl exported, the result is the value that the parent replaced.
-func (h inherited) userValue(variable, value string) string {
+func (h inheritedSettings) userValue(variable, value string) string {
 	if v := h.Variables[variable]; value == v.Shown {
 		return v.Own
 	}
 	return value
 }
 
-// environmentFor returns the environment's settings for t: a parent's settings if the parent used the same
+// envSettingsFor returns the environment's settings for t: a parent's settings if the parent used the same
 // ensemble, and otherwise the user's variables. A variable that a script has since changed or unset overrides
 // the parent.
-func (r *Resolver) environmentFor(t *Target) Layer {
-	h, _ := r.inherited() // CheckEnvironment reports the error
-	handed, same := h.settingsFor(t)
+func (r *Resolver) envSettingsFor(t *Target) Layer {
+	h, _ := r.readInheritedSettings() // CheckEnvironment reports the error
+	fromParent, same := h.settingsFor(t)
 	l := Layer{}
-	maps.Copy(l, handed)
+	maps.Copy(l, fromParent)
 	for _, name := range SettingFlags() {
 		variable := VariableOf(name)
 		value := r.Getenv(variable)

@@ -19,7 +19,7 @@ func everySetting(t *testing.T) Settings {
 		},
 		Kerberos: config.Kerberos{Principal: "p", Service: "s", ServerRealm: "R", Canonicalize: new(false), Krb5Conf: "conf", Cache: "FILE:cc"},
 	}
-	if got, want := len(s.layer()), len(SettingFlags()); got != want {
+	if got, want := len(s.toLayer()), len(SettingFlags()); got != want {
 		t.Fatalf("%d of %d settings have a value", got, want)
 	}
 	return s
@@ -46,7 +46,7 @@ func TestEverySettingReachesItsEnsembleAndNoOther(t *testing.T) {
 	given := everySetting(t)
 	dir := t.TempDir()
 	t.Chdir(dir)
-	want, err := given.absolute()
+	want, err := given.withAbsolutePaths()
 	if files := strings.Count((&Target{settings: want}).Key(), dir); err != nil || files != 9 {
 		t.Fatalf("%d absolute names in %v: %v", files, want, err)
 	}
@@ -56,22 +56,22 @@ func TestEverySettingReachesItsEnsembleAndNoOther(t *testing.T) {
 		child := resolverIn(env)
 		child.Named.Servers = servers
 		if got := resolve(t, child); !reflect.DeepEqual(got.settings, want) {
-			t.Errorf("-z %s: %v", servers, got.settings.layer())
+			t.Errorf("-z %s: %v", servers, got.settings.toLayer())
 		}
 	}
 
 	// --fenced checks the outer lock from below a lock on another ensemble.
 	inner := resolverIn(resolverIn(env).ChildEnvironment(&Target{Servers: []string{"c:1"}}))
-	if got := resolve(t, inner); len(got.settings.layer()) > 0 {
-		t.Errorf("the inner ensemble: %v", got.settings.layer())
+	if got := resolve(t, inner); len(got.settings.toLayer()) > 0 {
+		t.Errorf("the inner ensemble: %v", got.settings.toLayer())
 	}
 	if got, err := inner.LockTarget(t.Context(), lockenv.Ensemble{Servers: "a:1,b:1"}, resolve(t, inner)); err != nil || !reflect.DeepEqual(got.settings, want) {
-		t.Errorf("the outer lock: %v, %v", got.settings.layer(), err)
+		t.Errorf("the outer lock: %v, %v", got.settings.toLayer(), err)
 	}
 }
 
 func TestSessionsWithDifferentSettingsAreNotShared(t *testing.T) {
-	for name, values := range everySetting(t).layer() {
+	for name, values := range everySetting(t).toLayer() {
 		var one Target
 		if one.settings.override(Layer{name: values}); one.Key() == new(Target).Key() {
 			t.Errorf("--%s does not count", name)

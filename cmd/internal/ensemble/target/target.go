@@ -73,7 +73,7 @@ func (t *Target) String() string { return strings.Join(t.Servers, ",") + t.Chroo
 // Hint returns a target-specific hint for err, or "" if there is none.
 func (t *Target) Hint(err error, path string) string {
 	switch {
-	case t.Cluster != "" && errors.Is(err, ops.ErrNoServer) && !errors.Is(err, session.ErrCutAtWrite):
+	case t.Cluster != "" && errors.Is(err, ops.ErrNoServer) && !errors.Is(err, session.ErrWriteKeepsDisconnecting):
 		return startServers.With(t.Cluster)
 	case t.Chroot != "" && path == "/" && errors.Is(err, ops.ErrNoNode):
 		return createChroot.With(t.Chroot)
@@ -85,7 +85,7 @@ func (t *Target) Hint(err error, path string) string {
 
 // Key returns a string that is equal for targets that can share a session.
 func (t *Target) Key() string {
-	return fmt.Sprint(t.String(), "\n", t.SessionTimeout, t.ReadOnly, t.settings.layer())
+	return fmt.Sprint(t.String(), "\n", t.SessionTimeout, t.ReadOnly, t.settings.toLayer())
 }
 
 // IsKeyOf reports whether key, a result of [Target.Key], belongs to a target with the same servers and chroot

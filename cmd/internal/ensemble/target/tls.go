@@ -38,10 +38,10 @@ func CheckTLS(t config.TLS) error {
 // tlsWithoutFiles validates t and returns a TLS configuration with only the server name, versions and cipher
 // suites. It does not load certificates or keys.
 func tlsWithoutFiles(t config.TLS) (*ops.TLS, error) {
-	if t.Password != "" && !aclparse.IsReference(t.Password) {
+	if t.Password != "" && !aclparse.IsSecretReference(t.Password) {
 		return nil, errLiteralPassword
 	}
-	if t.CAPassword != "" && !aclparse.IsReference(t.CAPassword) {
+	if t.CAPassword != "" && !aclparse.IsSecretReference(t.CAPassword) {
 		return nil, &failure.UsageError{Reason: "--tls-ca-password: a secret has no place on a command line", Hint: errLiteralPassword.Hint}
 	}
 	versions, err := javaconf.ClientTLSVersions(t.Versions)
@@ -108,16 +108,16 @@ func (cr *Credentials) openStore(ctx context.Context, t *Target, flag, file stri
 		passwordFlag, ref = "--tls-ca-password", t.settings.CAPassword //nolint:gosec // the name of a flag
 	}
 	if ref != "" {
-		password, err := cr.secret(ctx, passwordFlag, ref, "", "")
+		password, err := cr.readSecret(ctx, passwordFlag, ref, "", "")
 		if err != nil {
 			return err
 		}
 		s.Password = string(password)
 	}
-	err = read(s, fileOf(ref))
+	err = read(s, referencedFile(ref))
 	if errors.Is(err, keystore.ErrPassword) && ref == "" {
 		typed := fmt.Sprint("tls ", file)
-		password, failed := cr.secret(ctx, "--tls-password", "", file, typed)
+		password, failed := cr.readSecret(ctx, "--tls-password", "", file, typed)
 		if failed != nil {
 			return failed
 		}

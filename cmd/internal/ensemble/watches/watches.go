@@ -57,16 +57,16 @@ type Set struct {
 	// code. It is nil if the last command started none.
 	AwaitLast func(context.Context) int
 
-	mu  sync.Mutex // guards byKey; a watch removes itself when it finishes
-	all map[Key][]*watch
+	mu    sync.Mutex // guards byKey; a watch removes itself when it finishes
+	byKey map[Key][]*watch
 }
 
 type watch struct {
 	cancel context.CancelFunc
 	done   chan struct{}
 
-	created  int64      // the znode's czxid, for one-shot watches
-	deletion *sync.Once // shared by a znode's watches, since zkCli.sh reports a deletion only once
+	czxid          int64      // the znode's czxid, for one-shot watches
+	reportDeletion *sync.Once // shared by a znode's watches, since zkCli.sh reports a deletion only once
 }
 
 // Add registers a watch that can be stopped with cancel. The watch must call ended when it finishes.
@@ -78,18 +78,18 @@ func (s *Set) add(keys []Key, w *watch) (ended func()) {
 	w.done = make(chan struct{})
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.all == nil {
-		s.all = map[Key][]*watch{}
+	if s.byKey == nil {
+		s.byKey = map[Key][]*watch{}
 	}
 	for _, k := range keys {
-		s.all[k] = append(s.all[k], w)
+		s.byKey[k] = append(s.byKey[k], w)
 	}
 	return func() {
 		s.mu.Lock()
 		defer s.mu.Unlock()
 		for _, k := range keys {
-			if s.all[k] = slices.DeleteFunc(s.all[k], func(other *watch) bool { return other == w }); len(s.all[k]) == 0 {
-				delete(s.all, k)
+			if s.byKey[k] = slices.DeleteFunc(s.byKey[k], func(other *watch) bool { return other == w }); len(s.byKey[k]) == 0 {
+				delete(s.byKey, k)
 			}
 		}
 		close(w.done)
@@ -104,7 +104,7 @@ func (s *Set) Remove(match func(Key) bool) bool {
 	}
 	var chosen []*watch
 	s.mu.Lock()
-	for k, some := range s.all {
+	for k, some := range s.byKey {
 		if match(k) {
 			chosen = append(chosen, some...)
 		}
@@ -136,7 +136,7 @@ func (s *Set) Once(ctx context.Context, conn *ops.Conn, k Key, format string, re
 	}
 	lasting, cancel := context.WithCancel(context.WithoutCancel(ctx))
 	detach := context.AfterFunc(ctx, cancel)
-	stat, events, err := arm(lasting, conn, k)
+	stat, events, err := setWatch(lasting, conn, k)
 	if !detach() && err == nil {
 		err = context.Cause(ctx)
 	}
@@ -149,11 +149,11 @@ func (s *Set) Once(ctx context.Context, conn *ops.Conn, k Key, format string, re
 		k.Kind = Data // the server keeps both kinds in one watch table
 	}
 	s.mu.Lock()
-	earlier := slices.Clone(s.all[k])
-	w := &watch{cancel: cancel, created: stat.Czxid, deletion: new(sync.Once)}
-	for _, other := range slices.Concat(s.all[Key{k.Ensemble, k.Path, Data}], s.all[Key{k.Ensemble, k.Path, Children}]) {
-		if other.deletion != nil && other.created == w.created {
-			w.deletion = other.deletion
+	earlier := slices.Clone(s.byKey[k])
+	w := &watch{cancel: cancel, czxid: stat.Czxid, reportDeletion: new(sync.Once)}
+	for _, other := range slices.Concat(s.byKey[Key{k.Ensemble, k.Path, Data}], s.byKey[Key{k.Ensemble, k.Path, Children}]) {
+		if other.reportDeletion != nil && other.czxid == w.czxid {
+			w.reportDeletion = other.reportDeletion
 		}
 	}
 	s.mu.Unlock()
@@ -165,7 +165,7 @@ func (s *Set) Once(ctx context.Context, conn *ops.Conn, k Key, format string, re
 		defer cancel()
 		switch e := <-events; {
 		case e.Type == "deleted":
-			w.deletion.Do(func() { s.print(e, format) })
+			w.reportDeletion.Do(func() { s.print(e, format) })
 		case e.Err == nil:
 			s.print(e, format)
 		case !errors.Is(e.Err, context.Canceled):
@@ -175,7 +175,7 @@ func (s *Set) Once(ctx context.Context, conn *ops.Conn, k Key, format string, re
 	return nil
 }
 
-func arm(ctx context.Context, conn *ops.Conn, k Key) (stat ops.Stat, events <-chan ops.Event, err error) {
+func setWatch(ctx context.Context, conn *ops.Conn, k Key) (stat ops.Stat, events <-chan ops.Event, err error) {
 	switch k.Kind {
 	case Children:
 		_, stat, events, err = conn.ChildrenW(ctx, k.Path)
@@ -188,14 +188,14 @@ func arm(ctx context.Context, conn *ops.Conn, k Key) (stat ops.Stat, events <-ch
 }
 
 // eventJSON is the JSON and YAML form of a watch event.
-type change struct {
+type eventJSON struct {
 	Event string `json:"event"`
 	Path  string `json:"path"`
 }
 
 func (s *Set) print(e ops.Event, format string) {
 	var line bytes.Buffer
-	_ = render.Printer{Out: &line, Format: format, Terminal: s.Terminal}.Print(render.Text{Text: e.Type + " " + e.Path, Value: change{e.Type, e.Path}})
+	_ = render.Printer{Out: &line, Format: format, Terminal: s.Terminal}.Print(render.Text{Text: e.Type + " " + e.Path, Value: eventJSON{e.Type, e.Path}})
 	_, _ = s.UnlessMuted(s.Out).Write(line.Bytes()) // if stdout is closed, the next command notices
 }
 
@@ -216,13 +216,13 @@ func (m muteWriter) Write(b []byte) (int, error) {
 
 type readyKey struct{}
 
-// WithReady returns a context in which [Ready] calls f.
+// WithReady returns a context in which [NotifyReady] calls f.
 func WithReady(ctx context.Context, f func()) context.Context {
 	return context.WithValue(ctx, readyKey{}, f)
 }
 
-// Ready notifies the code that started a background command that its watch is now set.
-func Ready(ctx context.Context) {
+// NotifyReady notifies the code that started a background command that its watch is now set.
+func NotifyReady(ctx context.Context) {
 	if f, ok := ctx.Value(readyKey{}).(func()); ok {
 		f()
 	}

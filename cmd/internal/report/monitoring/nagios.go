@@ -26,10 +26,10 @@ const (
 
 var states = [...]string{"OK", "WARNING", "CRITICAL", "UNKNOWN"}
 
-// Nagios prints a plugin status line and returns code as a [failure.Exit] error. perfData is the performance
+// WriteNagiosStatus prints a plugin status line and returns code as a [failure.Exit] error. perfData is the performance
 // data, or "".
-func Nagios(out io.Writer, code int, text, perfData string) error {
-	text = Plain(text)
+func WriteNagiosStatus(out io.Writer, code int, text, perfData string) error {
+	text = SanitizeNagiosText(text)
 	if perfData != "" {
 		text += " | " + perfData
 	}
@@ -40,16 +40,18 @@ func Nagios(out io.Writer, code int, text, perfData string) error {
 }
 
 // WriteNagiosUnknown prints an UNKNOWN status line, which means that the check itself failed.
-func Unknown(out io.Writer, reason string) error { return Nagios(out, CodeUnknown, reason, "") }
+func WriteNagiosUnknown(out io.Writer, reason string) error {
+	return WriteNagiosStatus(out, CodeUnknown, reason, "")
+}
 
 // SanitizeNagiosText makes text safe for a status line. It replaces line breaks, control characters and "|",
 // which would start the performance data.
-func Plain(text string) string {
+func SanitizeNagiosText(text string) string {
 	return render.Escape(strings.NewReplacer("|", "/", "\n", " ", "\r", " ").Replace(text))
 }
 
 // PerfDataLabel converts text to a label for Nagios performance data. Some parsers reject labels that contain
 // spaces or quotes.
-func Label(text string) string {
-	return strings.NewReplacer(" ", "_", "=", "_", "'", "_").Replace(Plain(text))
+func PerfDataLabel(text string) string {
+	return strings.NewReplacer(" ", "_", "=", "_", "'", "_").Replace(SanitizeNagiosText(text))
 }

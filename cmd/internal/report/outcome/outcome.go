@@ -33,10 +33,10 @@ import (
 	"github.com/zooctl/zooctl/recipes/runner"
 )
 
-// ForDaemons is appended to the hint for a lost lock. zooctl cannot distinguish a job that lost its lock from
+// DaemonLockHint is appended to the hint for a lost lock. zooctl cannot distinguish a job that lost its lock from
 // a daemon that merely inherited a job's environment variables. Unsetting them is safe: a fenced write
 // without any lock still fails.
-const ForDaemons = "a daemon that has outlived its job needs 'unset ZOOCTL_FENCE_NODES ZOOCTL_LOCK_NODE ZOOCTL_HOLD', and then a lock of its own"
+const DaemonLockHint = "a daemon that has outlived its job needs 'unset ZOOCTL_FENCE_NODES ZOOCTL_LOCK_NODE ZOOCTL_HOLD', and then a lock of its own"
 
 // outcomes maps errors to exit codes and hints. The first matching row applies; any other failure is an
 // internal error.
@@ -80,13 +80,13 @@ var outcomes = []struct {
 	{ops.ErrNeedsTLS, exit.Unavailable, Hint{Text: "--tls or --tls-ca FILE connects with TLS", Flag: "tls"}},
 	{ops.ErrNoTLS, exit.Unavailable, Hint{Text: "--tls=false connects without TLS", Flag: "tls"}},
 	{ops.ErrCertificate, exit.Unavailable, Hint{Text: "--tls-ca names the certificates to trust, --tls-cert that of the client, --tls-name the name to expect", Flag: "tls-ca"}},
-	{session.ErrCutAtWrite, exit.Unavailable, Hint{Text: "the servers, or a proxy before them, accept connections and close them at this write: look in their logs for the reason"}},
+	{session.ErrWriteKeepsDisconnecting, exit.Unavailable, Hint{Text: "the servers, or a proxy before them, accept connections and close them at this write: look in their logs for the reason"}},
 	{ops.ErrNoServer, exit.Unavailable, Hint{Advice: otherEnsemble, Flag: "servers"}},
 	{ops.ErrConnLost, exit.Unavailable, Hint{}},
 	{ops.ErrSessionExpired, exit.Lost, Hint{Text: "its ephemeral znodes are gone"}},
 	{ops.ErrSessionMoved, exit.Lost, Hint{}},
 	{ops.ErrReadOnly, exit.NotAuthorized, Hint{}},
-	{ops.ErrFenced, exit.Lost, Hint{Text: "another client may hold the lock: end this job; " + ForDaemons}},
+	{ops.ErrFenced, exit.Lost, Hint{Text: "another client may hold the lock: end this job; " + DaemonLockHint}},
 	{ops.ErrNoFence, exit.Usage, Hint{}},
 	{ops.ErrUnsupported, exit.Unavailable, Hint{Text: "the servers are too old for this operation, or have it turned off"}},
 	{mutation.ErrReadOnly, exit.NotAuthorized, Hint{}},
@@ -158,8 +158,8 @@ type Hint struct {
 	Only spec.Trait // show the hint only for commands with these traits; it would mislead for a recipe's internal znodes
 }
 
-// For returns the hint text for a command with the given traits that failed at path. path is "" if unknown.
-func (h Hint) For(traits spec.Trait, path string) string {
+// TextFor returns the hint text for a command with the given traits that failed at path. path is "" if unknown.
+func (h Hint) TextFor(traits spec.Trait, path string) string {
 	if traits&h.Only != h.Only {
 		return ""
 	}
@@ -211,7 +211,7 @@ func kerberosCode(err *kerberos.Error) int {
 
 // codesBySeverity lists exit codes from most to least severe. It selects the exit code of a command that
 // failed in different ways on several znodes. Unlisted codes are the least severe.
-var severity = []int{exit.OutcomeUnknown, exit.Lost, exit.NotAuthorized, exit.Unavailable, exit.BadData, exit.NotFound}
+var codesBySeverity = []int{exit.OutcomeUnknown, exit.Lost, exit.NotAuthorized, exit.Unavailable, exit.BadData, exit.NotFound}
 
 // Worst combines the exit codes of a command's steps into the most severe one. It returns 0 if codes is
 // empty.
@@ -220,10 +220,10 @@ func Worst(codes []int) int {
 		return 0
 	}
 	rank := func(code int) int {
-		if i := slices.Index(severity, code); i >= 0 {
+		if i := slices.Index(codesBySeverity, code); i >= 0 {
 			return i
 		}
-		return len(severity)
+		return len(codesBySeverity)
 	}
 	return slices.MinFunc(codes, func(x, y int) int { return cmp.Compare(rank(x), rank(y)) })
 }

@@ -31,7 +31,7 @@ func TestAHintThatBeginsWithAFlagNamesIt(t *testing.T) {
 }
 
 func TestWriteThatCostsItsConnectionsDoesNotSuggestAnotherEnsemble(t *testing.T) {
-	if code, hint := Of(session.ErrCutAtWrite); code != exit.Unavailable || !strings.Contains(hint.For(0, "/a"), "logs") {
+	if code, hint := Of(session.ErrWriteKeepsDisconnecting); code != exit.Unavailable || !strings.Contains(hint.TextFor(0, "/a"), "logs") {
 		t.Errorf("exit %d, hint %+v", code, hint)
 	}
 }

@@ -20,14 +20,14 @@ func Aborted(err error) bool {
 // Message describes the progress of a command that failed with err. progress starts with the number of
 // confirmed changes, which is only a lower bound if a write went unanswered.
 func Message(ctx context.Context, command, subject, progress string, err error) string {
-	if errors.Is(err, ops.ErrOutcomeUnknown) || session.WritesOf(ctx).AnyUnanswered() {
+	if errors.Is(err, ops.ErrOutcomeUnknown) || session.WriteTrackerOf(ctx).AnyUnanswered() {
 		progress = "at least " + progress
 	}
 	return fmt.Sprintf("%s %s: stopped after %s", command, subject, progress)
 }
 
-// Count returns a phrase such as "1 item was deleted" or "2 items were deleted".
-func Count(n int, noun, participle string) string {
+// CountPhrase returns a phrase such as "1 item was deleted" or "2 items were deleted".
+func CountPhrase(n int, noun, participle string) string {
 	if n == 1 {
 		return fmt.Sprintf("1 %s was %s", noun, participle)
 	}

@@ -14,23 +14,23 @@ import (
 )
 
 const (
-	// arrivalsLead is how long before its deadline a waiter lists the members of a barrier.
-	arrivalsLead = 500 * time.Millisecond
+	// arrivalsLeadTime is how long before its deadline a waiter lists the members of a barrier.
+	arrivalsLeadTime = 500 * time.Millisecond
 	// arrivalsTimeout limits how long the list may delay a timeout error.
 	arrivalsTimeout = 2 * time.Second
 )
 
-// Arrivals runs wait, which waits at a barrier until ctx is done. If wait times out, Arrivals passes
+// ReportArrivalsOnTimeout runs wait, which waits at a barrier until ctx is done. If wait times out, Arrivals passes
 // the members that arrived to notice. self is the name of this member.
 //
 // Members often share a time limit and withdraw together, so they are also listed shortly before the deadline.
-func Arrivals(ctx context.Context, conn *ops.Conn, path, self string, notice func(string), wait func() (timedOut bool)) {
+func ReportArrivalsOnTimeout(ctx context.Context, conn *ops.Conn, path, self string, notice func(string), wait func() (timedOut bool)) {
 	var earlier []status.Client
 	var wg sync.WaitGroup
 	waiting, stop := context.WithCancel(ctx)
-	if deadline, ok := ctx.Deadline(); ok && time.Until(deadline) > arrivalsLead {
+	if deadline, ok := ctx.Deadline(); ok && time.Until(deadline) > arrivalsLeadTime {
 		wg.Go(func() {
-			if await.Pause(waiting, time.Until(deadline)-arrivalsLead) {
+			if await.Sleep(waiting, time.Until(deadline)-arrivalsLeadTime) {
 				earlier, _ = status.BarrierWaiters(waiting, conn, path)
 			}
 		})

@@ -18,8 +18,8 @@ import (
 const startWorker hints.Hint = "waiting until `zooctl pool worker {pool} -- COMMAND` starts one"
 
 const (
-	firstDelay = time.Second // shorter waits are not explained
-	interval   = 3 * time.Second
+	firstReportDelay = time.Second // shorter waits are not explained
+	pollInterval     = 3 * time.Second
 )
 
 // Reason returns why a command is still waiting, or "" if there is nothing to report.
@@ -32,7 +32,7 @@ func Report(reason Reason, notice func(string)) (stop func()) {
 	var wg sync.WaitGroup
 	wg.Go(func() {
 		last := ""
-		for pause := firstDelay; await.Pause(ctx, pause); pause = interval {
+		for pause := firstReportDelay; await.Sleep(ctx, pause); pause = pollInterval {
 			text, err := reason(ctx)
 			if err != nil || text == last {
 				continue

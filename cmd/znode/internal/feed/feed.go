@@ -59,8 +59,8 @@ func SaveTo(w *watch.Watcher, write func(*watch.State) error) func([]watch.Event
 func (f *Feed) Batches(ctx context.Context) iter.Seq2[[]watch.Event, error] {
 	f.minSaveInterval, f.wake = time.Second, make(chan struct{}, 1)
 	return func(yield func([]watch.Event, error) bool) {
-		allDelivered, err := f.follow(ctx, yield)
-		if err = f.finish(allDelivered, err); err != nil {
+		allDelivered, err := f.deliverEvents(ctx, yield)
+		if err = f.saveFinalCheckpoint(allDelivered, err); err != nil {
 			yield(nil, err)
 		}
 	}
@@ -78,30 +78,30 @@ func (f *Feed) Run(ctx context.Context, opts react.Options) (code int, err error
 	allDelivered := false
 	code, err = react.Run(ctx, func(yield func([]watch.Event, error) bool) {
 		var err error
-		if allDelivered, err = f.follow(following, yield); err != nil {
+		if allDelivered, err = f.deliverEvents(following, yield); err != nil {
 			yield(nil, err)
 		}
 	}, opts)
-	return code, f.finish(allDelivered, err) // checkpoint only now that the last command has exited
+	return code, f.saveFinalCheckpoint(allDelivered, err) // checkpoint only now that the last command has exited
 }
 
-// finish writes the final checkpoint, unless a batch may have been only partly delivered.
-func (f *Feed) finish(allDelivered bool, err error) error {
+// saveFinalCheckpoint writes the final checkpoint, unless a batch may have been only partly delivered.
+func (f *Feed) saveFinalCheckpoint(allDelivered bool, err error) error {
 	if !allDelivered {
 		return err
 	}
-	if failed := f.save(); failed != nil {
+	if failed := f.saveCheckpoint(); failed != nil {
 		return errors.Join(err, failed)
 	}
 	return err
 }
 
-// follow yields batches. It reports whether every event received from the watcher was delivered.
-func (f *Feed) follow(ctx context.Context, yield func([]watch.Event, error) bool) (allDelivered bool, err error) {
+// deliverEvents yields batches. It reports whether every event received from the watcher was delivered.
+func (f *Feed) deliverEvents(ctx context.Context, yield func([]watch.Event, error) bool) (allDelivered bool, err error) {
 	if len(f.First) > 0 && !yield(f.First, nil) {
 		return false, nil
 	}
-	if err := f.save(); err != nil {
+	if err := f.saveCheckpoint(); err != nil {
 		return false, err
 	}
 	timer := time.AfterFunc(time.Hour, f.wakeUp)
@@ -134,7 +134,7 @@ func (f *Feed) follow(ctx context.Context, yield func([]watch.Event, error) bool
 		case rest > 0:
 			timer.Reset(rest)
 		default:
-			if err := f.save(); err != nil {
+			if err := f.saveCheckpoint(); err != nil {
 				return false, err
 			}
 		}
@@ -159,8 +159,8 @@ func (f *Feed) wakeUp() {
 	}
 }
 
-// save calls Save and schedules the next call so that checkpointing takes at most 10% of the time.
-func (f *Feed) save() error {
+// saveCheckpoint calls Save and schedules the next call so that checkpointing takes at most 10% of the time.
+func (f *Feed) saveCheckpoint() error {
 	if f.Save == nil {
 		return nil
 	}

@@ -13,19 +13,19 @@ const excerptContext = 60
 // match.
 func (m *Matcher) Excerpt(line Match) palette.Text {
 	text := palette.Text{Plain: line.Text}
-	if line.at == nil {
+	if line.matchRange == nil {
 		return text
 	}
 	for _, at := range m.matchesIn(line.Text) {
 		text.Spans = append(text.Spans, palette.Span{From: at[0], To: at[1], Style: palette.Match})
 	}
 	if text.Spans == nil || m.opts.Line { // with -w or -x, matchesIn may find only a shorter alternative
-		text.Spans = []palette.Span{{From: line.at[0], To: line.at[1], Style: palette.Match}}
+		text.Spans = []palette.Span{{From: line.matchRange[0], To: line.matchRange[1], Style: palette.Match}}
 	}
 	if len(line.Text) <= 3*excerptContext {
 		return text
 	}
-	from, to := max(0, line.at[0]-excerptContext), min(len(line.Text), min(line.at[1], line.at[0]+excerptContext)+excerptContext)
+	from, to := max(0, line.matchRange[0]-excerptContext), min(len(line.Text), min(line.matchRange[1], line.matchRange[0]+excerptContext)+excerptContext)
 	for from > 0 && !utf8.RuneStart(line.Text[from]) {
 		from--
 	}

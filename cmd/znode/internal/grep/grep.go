@@ -40,20 +40,20 @@ type Match struct {
 	Line int    `json:"line"`
 	Text string `json:"text"`
 
-	at []int // start and end offsets of the match in Text
+	matchRange []int // start and end offsets of the match in Text
 }
 
 // Matcher searches values for an expression.
 type Matcher struct {
-	opts       Options
-	text       string
-	re         *regexp.Regexp // the expression itself
-	bounded    *regexp.Regexp // re with the boundaries required by Word or Line
-	spansLines bool           // the expression explicitly matches a newline
-	matched    bool           // the expression has matched at least once
+	opts          Options
+	expr          string
+	re            *regexp.Regexp // the expression itself
+	boundedRegexp *regexp.Regexp // re with the boundaries required by Word or Line
+	spansLines    bool           // the expression explicitly matches a newline
+	matched       bool           // the expression has matched at least once
 
-	basic        *regexp.Regexp // the expression as grep -G would read it, for SyntaxHint; nil if not needed or once it has matched
-	basicMatched bool
+	basicSyntaxRegexp *regexp.Regexp // the expression as grep -G would read it, for SyntaxHint; nil if not needed or once it has matched
+	basicMatched      bool
 }
 
 const nonWord = `[^\pL\pN_]`
@@ -62,7 +62,7 @@ const nonWord = `[^\pL\pN_]`
 func Compile(text string, opts Options) (*Matcher, error) {
 	var alternatives []string
 	for part := range strings.SplitSeq(text, "\n") {
-		part, err := toGo(part, opts.Syntax)
+		part, err := toGoSyntax(part, opts.Syntax)
 		if err == nil {
 			_, err = regexp.Compile(part) // compile each line separately, so that an error quotes only the user's text
 		}
@@ -79,17 +79,17 @@ func Compile(text string, opts Options) (*Matcher, error) {
 	if err != nil {
 		return nil, err
 	}
-	m := &Matcher{opts: opts, text: text, re: re, bounded: re}
+	m := &Matcher{opts: opts, expr: text, re: re, boundedRegexp: re}
 	if opts.Syntax == Go && strings.ContainsAny(text, basicOperators) {
 		if basic, err := Compile(text, Options{Syntax: Basic, IgnoreCase: opts.IgnoreCase}); err == nil {
-			m.basic = basic.re
+			m.basicSyntaxRegexp = basic.re
 		}
 	}
 	switch {
 	case opts.Line:
-		m.bounded, err = regexp.Compile("^" + source + "$")
+		m.boundedRegexp, err = regexp.Compile("^" + source + "$")
 	case opts.Word:
-		m.bounded, err = regexp.Compile("(?:^|" + nonWord + ")" + source + "(?:$|" + nonWord + ")")
+		m.boundedRegexp, err = regexp.Compile("(?:^|" + nonWord + ")" + source + "(?:$|" + nonWord + ")")
 	case !opts.Invert && opts.Syntax == Go:
 		m.spansLines = matchesNewline(source)
 	}
@@ -99,11 +99,11 @@ func Compile(text string, opts Options) (*Matcher, error) {
 	return m, err
 }
 
-// lines yields the selected lines of data.
-func (m *Matcher) lines(path string, data []byte) iter.Seq[Match] {
+// selectLines yields the selected lines of data.
+func (m *Matcher) selectLines(path string, data []byte) iter.Seq[Match] {
 	return func(yield func(Match) bool) {
-		if !m.matched && m.basic != nil && m.basic.Match(data) {
-			m.basic, m.basicMatched = nil, true
+		if !m.matched && m.basicSyntaxRegexp != nil && m.basicSyntaxRegexp.Match(data) {
+			m.basicSyntaxRegexp, m.basicMatched = nil, true
 		}
 		if prefix, _ := m.re.LiteralPrefix(); !m.opts.Invert && !bytes.Contains(data, []byte(prefix)) {
 			return
@@ -112,13 +112,13 @@ func (m *Matcher) lines(path string, data []byte) iter.Seq[Match] {
 		for line := range bytes.Lines(data) {
 			number++
 			line = bytes.TrimRight(line, "\r\n")
-			matches := m.bounded.Match(line)
+			matches := m.boundedRegexp.Match(line)
 			m.matched = m.matched || matches
 			if matches == m.opts.Invert {
 				continue
 			}
 			selected++
-			if !yield(Match{path, number, string(line), m.bounded.FindIndex(line)}) || selected == m.opts.MaxCount {
+			if !yield(Match{path, number, string(line), m.boundedRegexp.FindIndex(line)}) || selected == m.opts.MaxCount {
 				return
 			}
 		}
@@ -132,7 +132,7 @@ func (m *Matcher) lines(path string, data []byte) iter.Seq[Match] {
 // Count returns the number of selected lines.
 func (m *Matcher) Count(data []byte) int {
 	n := 0
-	for range m.lines("", data) {
+	for range m.selectLines("", data) {
 		n++
 	}
 	return n
@@ -142,13 +142,13 @@ func (m *Matcher) Count(data []byte) int {
 func (m *Matcher) Matches(path string, data []byte) iter.Seq[Match] {
 	return func(yield func(Match) bool) {
 		checked := false
-		for line := range m.lines(path, data) {
+		for line := range m.selectLines(path, data) {
 			if !checked && !utf8.Valid(data) {
 				yield(Match{Path: path, Line: 1, Text: fmt.Sprintf("(%d bytes that are no text)", len(data))})
 				return
 			}
 			checked = true
-			for _, part := range m.parts(line) {
+			for _, part := range m.outputMatches(line) {
 				if !yield(part) {
 					return
 				}
@@ -157,8 +157,8 @@ func (m *Matcher) Matches(path string, data []byte) iter.Seq[Match] {
 	}
 }
 
-// parts returns the line or, with OnlyMatching, its matches.
-func (m *Matcher) parts(line Match) []Match {
+// outputMatches returns the line or, with OnlyMatching, its matches.
+func (m *Matcher) outputMatches(line Match) []Match {
 	if !m.opts.OnlyMatching || (m.opts.Line && line.Text != "" && !m.opts.Invert) {
 		return []Match{line}
 	}
@@ -186,7 +186,7 @@ func (m *Matcher) SyntaxHint() string {
 	if m.matched || m.opts.Syntax != Go {
 		return ""
 	}
-	for _, escape := range escapes().FindAllString(m.text, -1) {
+	for _, escape := range escapeRegexp().FindAllString(m.expr, -1) {
 		if strings.Contains(basicOperators+"<>", escape[1:]) {
 			return escape + " stands for a plain " + escape[1:] + " here: -G reads the expression as grep does without -E"
 		}

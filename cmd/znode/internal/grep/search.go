@@ -51,8 +51,8 @@ func (s *Search) Counts(visits iter.Seq2[ops.Visit, error]) iter.Seq2[Count, err
 	}
 }
 
-// Misses yields the znodes without a selected line.
-func (s *Search) Misses(visits iter.Seq2[ops.Visit, error]) iter.Seq2[Count, error] {
+// WithoutMatch yields the znodes without a selected line.
+func (s *Search) WithoutMatch(visits iter.Seq2[ops.Visit, error]) iter.Seq2[Count, error] {
 	return func(yield func(Count, error) bool) {
 		for c, err := range s.Counts(visits) {
 			if c.Lines == 0 && !yield(c, err) {

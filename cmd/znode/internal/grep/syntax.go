@@ -19,23 +19,23 @@ const useGrep hints.Hint = "back-references such as \\1 are not supported: `zooc
 const basicOperators = "|+?(){}"
 
 var (
-	escapes = lazyregexp.New(`\\.`)
+	escapeRegexp = lazyregexp.New(`\\.`)
 	// fullEscapeRegexp matches a complete escape sequence: \Q...\E, a hex or octal escape, or a backslash and
 	// one character.
-	wholeEscapes = lazyregexp.New(`\\Q.*?(?:\\E|$)|\\x\{\w+\}|\\x\w\w|\\[0-7]{1,3}|\\.`)
-	// element matches an escape sequence, a POSIX bracket expression, or a single character.
-	element = lazyregexp.New(`(?s)\\.|\[\^?\]?(?:\[:[a-z]+:\]|[^\]])*\]|.`)
+	fullEscapeRegexp = lazyregexp.New(`\\Q.*?(?:\\E|$)|\\x\{\w+\}|\\x\w\w|\\[0-7]{1,3}|\\.`)
+	// elementRegexp matches an escape sequence, a POSIX bracket expression, or a single character.
+	elementRegexp = lazyregexp.New(`(?s)\\.|\[\^?\]?(?:\[:[a-z]+:\]|[^\]])*\]|.`)
 )
 
-// toGo translates an expression into Go's syntax.
-func toGo(text string, from Syntax) (string, error) {
+// toGoSyntax translates an expression into Go's syntax.
+func toGoSyntax(text string, from Syntax) (string, error) {
 	switch from {
 	case Go:
 		return text, nil
 	case Fixed:
 		return regexp.QuoteMeta(text), nil
 	}
-	elements := element().FindAllString(text, -1)
+	elements := elementRegexp().FindAllString(text, -1)
 	var out strings.Builder
 	for i, e := range elements {
 		switch {
@@ -80,7 +80,7 @@ func matchesNewline(text string) bool {
 		return true
 	}
 	// The parser simplifies [\s\n] to \s, so parse each escape sequence separately.
-	return slices.ContainsFunc(wholeEscapes().FindAllString(text, -1), func(escape string) bool {
+	return slices.ContainsFunc(fullEscapeRegexp().FindAllString(text, -1), func(escape string) bool {
 		parsed, err := syntax.Parse(escape, syntax.Perl)
 		return err == nil && parsed.Op == syntax.OpLiteral && slices.Contains(parsed.Rune, '\n')
 	})

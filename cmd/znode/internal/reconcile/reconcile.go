@@ -53,11 +53,11 @@ func Start(ctx context.Context, cfg Config) (*Loop, error) {
 			l.Close()
 			return nil, err
 		}
-		l.watchers.Go(func() { l.followZnodes(w) })
+		l.watchers.Go(func() { l.watchZnodes(w) })
 	}
 	last := fingerprint(l.File)
-	l.watchers.Go(func() { l.followFiles(last) })
-	l.markDue() // something may have changed since the caller's apply
+	l.watchers.Go(func() { l.pollFiles(last) })
+	l.scheduleApply() // something may have changed since the caller's apply
 	return l, nil
 }
 
@@ -67,27 +67,27 @@ func (l *Loop) Close() {
 	l.watchers.Wait()
 }
 
-func (l *Loop) followZnodes(w *watch.Watcher) {
+func (l *Loop) watchZnodes(w *watch.Watcher) {
 	defer w.Close()
 	for _, err := range w.Follow(l.ctx, watch.Limits{}) {
 		if err != nil {
 			l.cancel(err) // without the watch, changes would go unnoticed
 			return
 		}
-		l.markDue()
+		l.scheduleApply()
 	}
 }
 
-func (l *Loop) followFiles(last uint64) {
-	for await.Pause(l.ctx, l.FilePause) {
+func (l *Loop) pollFiles(last uint64) {
+	for await.Sleep(l.ctx, l.FilePause) {
 		if now := fingerprint(l.File); now != last {
 			last = now
-			l.markDue()
+			l.scheduleApply()
 		}
 	}
 }
 
-func (l *Loop) markDue() {
+func (l *Loop) scheduleApply() {
 	select {
 	case l.changed <- struct{}{}:
 	default: // an apply is already pending
@@ -117,7 +117,7 @@ func (l *Loop) awaitNextApply(err error) bool {
 		l.Notice(err.Error() + "; trying again")
 		retry = time.After(l.RetryAfter)
 		if IsRace(err) {
-			l.markDue()
+			l.scheduleApply()
 		}
 	}
 	select {
@@ -133,7 +133,7 @@ func (l *Loop) awaitNextApply(err error) bool {
 func (l *Loop) awaitQuietFiles() bool {
 	for {
 		before := fingerprint(l.File)
-		if !await.Pause(l.ctx, l.FilePause) {
+		if !await.Sleep(l.ctx, l.FilePause) {
 			return false
 		}
 		if fingerprint(l.File) == before {
@@ -154,7 +154,7 @@ func fingerprint(name string) uint64 {
 		return 0
 	}
 	h := fnv.New64a()
-	_ = filepath.WalkDir(localfile.LinkTarget(name), func(name string, e fs.DirEntry, err error) error { // errors are hashed too
+	_ = filepath.WalkDir(localfile.ResolveSymlinks(name), func(name string, e fs.DirEntry, err error) error { // errors are hashed too
 		if err == nil {
 			info, failed := e.Info()
 			if err = failed; err == nil {

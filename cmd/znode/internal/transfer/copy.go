@@ -24,8 +24,8 @@ const copyFromDisk hints.Hint = "`zooctl cp disk:{dir} TO` copies from it"
 // KeepOrOverwrite is the hint for existing znodes that differ from the source of a copy.
 const KeepOrOverwrite hints.Hint = "--keep-existing creates only the missing znodes; --overwrite also changes those that differ, which --dry-run lists as change"
 
-// Copied holds the znode counts of a finished copy.
-type Copied struct {
+// CopyResult holds the znode counts of a finished copy.
+type CopyResult struct {
 	Created   int `json:"created"`
 	Changed   int `json:"changed"`
 	Unchanged int `json:"unchanged"`
@@ -36,28 +36,28 @@ type Copied struct {
 	Flaw error `json:"-"`
 }
 
-func (n Copied) String() string {
+func (n CopyResult) String() string {
 	return fmt.Sprintf("created %d, changed %d, unchanged %d", n.Created, n.Changed, n.Unchanged)
 }
 
 // Copy copies the tree at from to the location to, skipping the parts selected by ignore. It never deletes a
 // znode.
-func Copy(ctx context.Context, from, to location.Side, ignore backup.Ignore, opts backup.ImportOptions) (Copied, error) {
-	if err := cmp.Or(checkWritable(to), from.CheckAt(from)); err != nil {
-		return Copied{}, err
+func Copy(ctx context.Context, from, to location.Location, ignore backup.Ignore, opts backup.ImportOptions) (CopyResult, error) {
+	if err := cmp.Or(checkWritable(to), from.CheckAtFlag(from)); err != nil {
+		return CopyResult{}, err
 	}
 	tree, closeTree, err := from.Snapshot(ctx, to, ignore)
 	var diverged error
-	if location.Diverged(err) && to.Local() { // writing a new file is harmless, and this may be the only data left
+	if location.IsDiverged(err) && to.IsLocal() { // writing a new file is harmless, and this may be the only data left
 		diverged, err = err, nil
 	}
-	tree, closeTree, err = location.Trusted(tree, closeTree, err)
+	tree, closeTree, err = location.RejectDiverged(tree, closeTree, err)
 	unread, partial := errors.AsType[ops.Failures](err)
 	if err != nil && !partial {
-		return Copied{}, err
+		return CopyResult{}, err
 	}
 	defer closeTree()
-	var n Copied
+	var n CopyResult
 	if to.Znode {
 		n, err = copyToSubtree(ctx, to, tree, opts)
 	} else {
@@ -67,14 +67,14 @@ func Copy(ctx context.Context, from, to location.Side, ignore backup.Ignore, opt
 	if more, partial := errors.AsType[ops.Failures](err); partial {
 		unread = append(unread, more...)
 	} else if err != nil {
-		return Copied{}, err
+		return CopyResult{}, err
 	}
 	switch {
 	case opts.DryRun:
 	case n.DeletedFiles > 0:
-		to.Notice(fmt.Sprintf("copied to %s; files deleted there: %d", describe(to), n.DeletedFiles))
+		to.Notice(fmt.Sprintf("copied to %s; files deleted there: %d", describeLocation(to), n.DeletedFiles))
 	default:
-		to.Notice("copied to " + describe(to))
+		to.Notice("copied to " + describeLocation(to))
 	}
 	n.Flaw = cmp.Or(diverged, unread.OrNil())
 	return n, nil
@@ -82,20 +82,20 @@ func Copy(ctx context.Context, from, to location.Side, ignore backup.Ignore, opt
 
 // explainUnfinishedMove replaces the --overwrite hint if the destination holds the only copy of znodes from
 // an unfinished move.
-func explainUnfinishedMove(from, to location.Side, err error) error {
-	if bad, ok := errors.AsType[*failure.Failure](err); ok && bad.HintFlag == "overwrite" && loadRecord(from, to).Copied {
+func explainUnfinishedMove(from, to location.Location, err error) error {
+	if bad, ok := errors.AsType[*failure.Failure](err); ok && bad.HintFlag == "overwrite" && loadMoveRecord(from, to).Copied {
 		bad.Hint, bad.HintFlag = finishMove.With(moveArguments(from, to, backup.ImportOptions{})), ""
 	}
 	return err
 }
 
-// describe describes a location for messages, including its kind. The kind may surprise the user: a shell
+// describeLocation describes a location for messages, including its kind. The kind may surprise the user: a shell
 // expands ~/backup to an absolute path, which zooctl treats as a znode.
-func describe(s location.Side) string {
+func describeLocation(s location.Location) string {
 	switch {
-	case s.Local() && isDirectory(s):
+	case s.IsLocal() && isDirectory(s):
 		return "the local folder " + s.Path
-	case s.Local():
+	case s.IsLocal():
 		return "the local file " + s.Path + ", as an export"
 	}
 	text := "the znode " + s.Path
@@ -109,7 +109,7 @@ func describe(s location.Side) string {
 }
 
 // checkWritable rejects a data directory, and a subtree whose safeguards forbid writing.
-func checkWritable(s location.Side) error {
+func checkWritable(s location.Location) error {
 	switch {
 	case s.Disk != "":
 		return s.UsageErrorf("cannot modify a data directory: %s", copyFromDisk.With(s.Disk))
@@ -119,49 +119,49 @@ func checkWritable(s location.Side) error {
 	return nil
 }
 
-func copyToLocal(ctx context.Context, to location.Side, tree backup.Tree, opts backup.ImportOptions, diverged error) (Copied, error) {
+func copyToLocal(ctx context.Context, to location.Location, tree backup.Tree, opts backup.ImportOptions, diverged error) (CopyResult, error) {
 	if opts.Overwrite {
 		if err := checkReplacement(ctx, to, tree, diverged); err != nil {
-			return Copied{}, err
+			return CopyResult{}, err
 		}
 	}
 	if opts.DryRun {
-		return Copied{}, previewLocal(ctx, to, tree, opts.Overwrite, opts.Report)
+		return CopyResult{}, dryRunLocal(ctx, to, tree, opts.Overwrite, opts.Report)
 	}
-	var refreshed *Copied
+	var refreshed *CopyResult
 	if opts.Overwrite && isDirectory(to) && hasEntries(to.Path) {
-		n, err := countRefresh(ctx, to, tree)
+		n, err := countDirectoryChanges(ctx, to, tree)
 		if err != nil {
-			return Copied{}, err
+			return CopyResult{}, err
 		}
 		refreshed = &n
 	}
 	written, err := writeLocal(ctx, to, tree, opts.Overwrite)
 	if err != nil {
-		return Copied{}, err
+		return CopyResult{}, err
 	}
 	WarnOfHiddenHashes(to.Notice, written)
 	if written.Denied > 0 {
-		to.Notice(fmt.Sprintf("%s lacks %s that could not be read, and any descendants", to.Path, mutation.Znodes(written.Denied)))
+		to.Notice(fmt.Sprintf("%s lacks %s that could not be read, and any descendants", to.Path, mutation.FormatZnodeCount(written.Denied)))
 	}
 	if refreshed != nil {
 		return *refreshed, nil
 	}
-	return Copied{Created: written.Znodes - written.Denied}, nil
+	return CopyResult{Created: written.Znodes - written.Denied}, nil
 }
 
-func copyToSubtree(ctx context.Context, to location.Side, tree backup.Tree, opts backup.ImportOptions) (Copied, error) {
+func copyToSubtree(ctx context.Context, to location.Location, tree backup.Tree, opts backup.ImportOptions) (CopyResult, error) {
 	plan, err := planSubtree(ctx, to, tree, opts)
 	if err != nil {
-		return Copied{}, explainParent(ctx, to, tree, err)
+		return CopyResult{}, addParentHint(ctx, to, tree, err)
 	}
 	n := plan.Counts()
-	return Copied{Created: n[backup.Create], Changed: n[backup.Change], Unchanged: n[backup.Keep] + n[backup.Finish]}, plan.Run(false)
+	return CopyResult{Created: n[backup.Create], Changed: n[backup.Change], Unchanged: n[backup.Keep] + n[backup.Finish]}, plan.Run(false)
 }
 
-// explainParent replaces the --overwrite hint if the destination differs and has unrelated children. The user
+// addParentHint replaces the --overwrite hint if the destination differs and has unrelated children. The user
 // probably meant it as the parent of the copy.
-func explainParent(ctx context.Context, to location.Side, tree backup.Tree, failed error) error {
+func addParentHint(ctx context.Context, to location.Location, tree backup.Tree, failed error) error {
 	bad, differs := errors.AsType[*backup.DiffersError](failed)
 	if !differs || bad.Path != to.Path || tree.Root() == "/" || ops.Base(tree.Root()) == ops.Base(to.Path) {
 		return failed
@@ -174,16 +174,16 @@ func explainParent(ctx context.Context, to location.Side, tree backup.Tree, fail
 		return failed
 	}
 	below := strings.TrimSuffix(to.Arg, "/") + "/" + ops.Base(tree.Root())
-	return to.Fail(to.Path, differsFromSource(bad), "TO is the path of the copy: "+below+" puts it below, and --overwrite changes "+to.Path+" itself")
+	return to.Fail(to.Path, differsFromSourceError(bad), "TO is the path of the copy: "+below+" puts it below, and --overwrite changes "+to.Path+" itself")
 }
 
-// differsFromSource rewords bad to say "the source" instead of "the file".
-func differsFromSource(bad *backup.DiffersError) error {
+// differsFromSourceError rewords bad to say "the source" instead of "the file".
+func differsFromSourceError(bad *backup.DiffersError) error {
 	return errtext.New(bad, "%s", strings.TrimSuffix(bad.Error(), "the file")+"the source")
 }
 
 // planSubtree plans the writes that make the live subtree s match tree.
-func planSubtree(ctx context.Context, s location.Side, tree backup.Tree, opts backup.ImportOptions) (*mutation.Plan, error) {
+func planSubtree(ctx context.Context, s location.Location, tree backup.Tree, opts backup.ImportOptions) (*mutation.Plan, error) {
 	g, err := s.Ensemble.Gate()
 	if err != nil {
 		return nil, err
@@ -195,7 +195,7 @@ func planSubtree(ctx context.Context, s location.Side, tree backup.Tree, opts ba
 	opts.Path = s.Path
 	plan, err := g.NewPlan(ctx, conn, tree, opts, opts.Report)
 	if bad, differs := errors.AsType[*backup.DiffersError](err); differs {
-		err = &failure.Failure{Op: s.Command, Path: s.Path, Err: differsFromSource(bad), Hint: KeepOrOverwrite.With(), HintFlag: "keep-existing"}
+		err = &failure.Failure{Op: s.Command, Path: s.Path, Err: differsFromSourceError(bad), Hint: KeepOrOverwrite.With(), HintFlag: "keep-existing"}
 	}
 	return plan, err
 }

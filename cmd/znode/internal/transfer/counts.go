@@ -11,8 +11,8 @@ import (
 
 // countDirectoryChanges counts the znodes and files that overwriting an existing export directory with tree
 // would create, change or delete.
-func countRefresh(ctx context.Context, to location.Side, tree backup.Tree) (n Copied, err error) {
-	changes, err := backup.PreviewFolder(ctx, localfile.LinkTarget(to.Path), tree, true)
+func countDirectoryChanges(ctx context.Context, to location.Location, tree backup.Tree) (n CopyResult, err error) {
+	changes, err := backup.PreviewFolder(ctx, localfile.ResolveSymlinks(to.Path), tree, true)
 	if err != nil {
 		return n, directoryFailure(to, tree, true, err)
 	}
@@ -28,7 +28,7 @@ func countRefresh(ctx context.Context, to location.Side, tree backup.Tree) (n Co
 		}
 		return [2]uint64{hashContent("data", "", z.Data), hashACL("", z.ACL)}
 	}
-	stored, closeTree := openStored(to.Path)
+	stored, closeTree := openExistingExport(to.Path)
 	defer closeTree()
 	if stored != nil {
 		for z, err := range stored.Nodes(ctx) {

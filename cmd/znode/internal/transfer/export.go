@@ -16,8 +16,8 @@ import (
 // maxExportAttempts limits how many times export --stable reads a subtree that keeps changing.
 const maxExportAttempts = 3
 
-// Exported is the result of an export to a file.
-type Exported struct {
+// ExportResult is the result of an export to a file.
+type ExportResult struct {
 	backup.Summary
 
 	Unread ops.Failures
@@ -25,7 +25,7 @@ type Exported struct {
 }
 
 // ExportFile writes a subtree to a file, in the format implied by the file extension.
-func ExportFile(ctx context.Context, conn *ops.Conn, path, name string, opts backup.ExportOptions) (e Exported, err error) {
+func ExportFile(ctx context.Context, conn *ops.Conn, path, name string, opts backup.ExportOptions) (e ExportResult, err error) {
 	opts.Format = FormatOf(name, opts.Format)
 	_, isStream := localfile.Descriptor(name) // treat an inherited descriptor as a pipe, even if it is a regular file
 	e.Kept, err = localfile.ReplaceBackup(ctx, name, func(f *os.File) (complete bool, err error) {
@@ -38,7 +38,7 @@ func ExportFile(ctx context.Context, conn *ops.Conn, path, name string, opts bac
 			return false, nil
 		}
 		if err == nil && e.Hidden > 0 && hasAllHashes(ctx, name) {
-			return false, hashesWouldBeLost("export", name)
+			return false, hashLossError("export", name)
 		}
 		return e.Stable || !opts.Stable, err
 	})
@@ -47,12 +47,12 @@ func ExportFile(ctx context.Context, conn *ops.Conn, path, name string, opts bac
 
 // retryUntilStable writes an export to f. If requireStable is true and the subtree changed during the export,
 // it truncates f and tries again.
-func retryUntilStable(f *os.File, wanted bool, export func(io.Writer) (backup.Summary, error)) (backup.Summary, error) {
+func retryUntilStable(f *os.File, requireStable bool, export func(io.Writer) (backup.Summary, error)) (backup.Summary, error) {
 	for attempt := 1; ; attempt++ {
 		out := bufio.NewWriterSize(f, 64<<10)
 		s, err := export(out)
 		err = cmp.Or(out.Flush(), err)
-		if !wanted || s.Stable || err != nil || attempt == maxExportAttempts || !localfile.IsRegular(f) { // a pipe cannot be rewound for another attempt
+		if !requireStable || s.Stable || err != nil || attempt == maxExportAttempts || !localfile.IsRegular(f) { // a pipe cannot be rewound for another attempt
 			return s, err
 		}
 		if _, err := f.Seek(0, io.SeekStart); err != nil {

@@ -18,13 +18,13 @@ import (
 
 // isDirectory reports whether a local destination is written as an export directory. It is a file only if it
 // has the "@" prefix, has no trailing slash, and is not an existing directory.
-func isDirectory(s location.Side) bool {
+func isDirectory(s location.Location) bool {
 	info, err := os.Stat(s.Path)
 	return !s.Marked || strings.HasSuffix(s.Path, "/") || (err == nil && info.IsDir())
 }
 
 // writeLocal writes tree to an export file or directory. If overwrite is true, it replaces an earlier copy.
-func writeLocal(ctx context.Context, s location.Side, tree backup.Tree, overwrite bool) (written backup.Summary, err error) {
+func writeLocal(ctx context.Context, s location.Location, tree backup.Tree, overwrite bool) (written backup.Summary, err error) {
 	bar := s.Progress("written", 0)
 	defer bar.Stop()
 	if isDirectory(s) {
@@ -32,11 +32,11 @@ func writeLocal(ctx context.Context, s location.Side, tree backup.Tree, overwrit
 		if overwrite {
 			write = backup.RefreshFolder
 		}
-		written, err = write(ctx, localfile.LinkTarget(s.Path), tree, bar.Show)
+		written, err = write(ctx, localfile.ResolveSymlinks(s.Path), tree, bar.Show)
 		return written, directoryFailure(s, tree, overwrite, err)
 	}
 	if _, err := os.Stat(s.Path); err == nil && !overwrite {
-		return written, fileExists(s)
+		return written, fileExistsError(s)
 	}
 	_, err = localfile.ReplaceBackup(ctx, s.Path, func(f *os.File) (complete bool, err error) {
 		written, err = writeExport(ctx, s, tree, f, bar.Show)
@@ -46,7 +46,7 @@ func writeLocal(ctx context.Context, s location.Side, tree backup.Tree, overwrit
 }
 
 // writeExport writes tree to w in the format implied by the file name of s.
-func writeExport(ctx context.Context, s location.Side, tree backup.Tree, w io.Writer, p backup.Progress) (backup.Summary, error) {
+func writeExport(ctx context.Context, s location.Location, tree backup.Tree, w io.Writer, p backup.Progress) (backup.Summary, error) {
 	out := bufio.NewWriterSize(w, 64<<10)
 	written, err := backup.Write(ctx, tree, out, FormatOf(s.Path, backup.Format{YAML: true}), p)
 	return written, errors.Join(err, out.Flush())
@@ -58,8 +58,8 @@ func hasEntries(dir string) bool {
 	return len(entries) > 0
 }
 
-func fileExists(s location.Side) error {
-	return s.FailWithoutFlag(s.Path, fmt.Errorf("%w: the file exists", failure.ErrNotWritten), "overwrite", "replaces it")
+func fileExistsError(s location.Location) error {
+	return s.FailWithFlagHint(s.Path, fmt.Errorf("%w: the file exists", failure.ErrNotWritten), "overwrite", "replaces it")
 }
 
 // FormatOf returns the format implied by a file's extensions. format.YAML applies if they indicate neither

@@ -25,21 +25,21 @@ const (
 
 // move holds the state of one call to Move.
 type move struct {
-	from, to location.Side
+	from, to location.Location
 	opts     backup.ImportOptions
 	gate     *mutation.Gate // mutation pipeline of the source ensemble
 	source   *backup.Move
 
-	record  *moveRecord
-	earlier moveRecord // the record as left by earlier, interrupted runs
-	resumed bool       // this run continues an interrupted move
-	begun   bool       // this run may have written to the destination
+	record         *moveRecord
+	previousRecord moveRecord // the record as left by earlier, interrupted runs
+	resumed        bool       // this run continues an interrupted move
+	startedWriting bool       // this run may have written to the destination
 }
 
 // Move copies a subtree and then deletes it, in a single transaction if possible. It returns the number of
 // znodes. An interrupted move can be finished by repeating the call, even if clients have changed the source
 // since.
-func Move(ctx context.Context, from, to location.Side, opts backup.ImportOptions) (int, error) {
+func Move(ctx context.Context, from, to location.Location, opts backup.ImportOptions) (int, error) {
 	if err := checkMove(from, to); err != nil {
 		return 0, err
 	}
@@ -51,12 +51,12 @@ func Move(ctx context.Context, from, to location.Side, opts backup.ImportOptions
 	if err != nil {
 		return 0, err
 	}
-	f, err := localfile.Temporary()
+	f, err := localfile.CreateTemp()
 	if err != nil {
-		return 0, localfile.NotWritten("the copy of "+from.Path, err)
+		return 0, localfile.WriteError("the copy of "+from.Path, err)
 	}
 	defer f.Close()
-	m := &move{from: from, to: to, opts: opts, gate: g, record: loadRecord(from, to)}
+	m := &move{from: from, to: to, opts: opts, gate: g, record: loadMoveRecord(from, to)}
 	bar := from.Progress("exported", 0)
 	m.source, err = backup.NewMove(ctx, conn, from.Path, f, bar.Show)
 	bar.Stop()
@@ -65,10 +65,10 @@ func Move(ctx context.Context, from, to location.Side, opts backup.ImportOptions
 		return 0, m.finish(nil)
 	}
 	if err != nil {
-		return 0, localfile.NotWritten("the copy of "+from.Path, err)
+		return 0, localfile.WriteError("the copy of "+from.Path, err)
 	}
 	if m.resumed = m.record.belongsTo(m.source); m.resumed {
-		m.earlier = *m.record
+		m.previousRecord = *m.record
 	} else {
 		m.record.Copied, m.record.Sums = false, nil
 	}
@@ -98,16 +98,16 @@ func (m *move) targetExists(ctx context.Context) bool {
 
 // recordStart saves the move record, which makes the move resumable, before the first write of a multi-step
 // move. own holds the identities of the destination session.
-func (m *move) begin(ctx context.Context, own []wire.ACL) error {
+func (m *move) recordStart(ctx context.Context, own []wire.ACL) error {
 	if m.opts.DryRun {
 		return nil
 	}
-	m.begun = true
+	m.startedWriting = true
 	if !m.resumed {
 		m.record.removeRecoveryFile()
 	}
 	m.record.Sums = slices.Clone(m.record.Sums) // m.previousRecord shares the slice
-	if err := m.record.add(ctx, m.source, own); err != nil {
+	if err := m.record.addHashes(ctx, m.source, own); err != nil {
 		return err
 	}
 	return m.record.save()
@@ -130,11 +130,11 @@ func (m *move) finish(err error) error {
 	if err != nil && m.record.Copied && !m.opts.DryRun {
 		target := m.to.Path
 		if m.to.Znode {
-			target = describe(m.to)
+			target = describeLocation(m.to)
 		}
 		m.gate.Warn(fmt.Sprintf("keep %s: it is the only copy of what mv has deleted from %s so far", target, m.from.Path))
 	}
-	if bad, ok := errors.AsType[*failure.Failure](err); err == nil || !m.begun || (ok && bad.Hint == moveElsewhere) {
+	if bad, ok := errors.AsType[*failure.Failure](err); err == nil || !m.startedWriting || (ok && bad.Hint == newDestinationHint) {
 		return err
 	}
 	if m.record.saveFailed {
@@ -149,7 +149,7 @@ func (m *move) finish(err error) error {
 }
 
 // moveArguments returns the arguments of the mv command that resumes this move, for use in hints.
-func moveArguments(from, to location.Side, opts backup.ImportOptions) []string {
+func moveArguments(from, to location.Location, opts backup.ImportOptions) []string {
 	args := []string{from.Arg, hints.File(to.Arg)}
 	if opts.MaxAdvance != 0 && opts.MaxAdvance != backup.DefaultMaxAdvance {
 		args = append(args, "--max-advance", strconv.FormatInt(max(opts.MaxAdvance, 0), 10))
@@ -157,9 +157,9 @@ func moveArguments(from, to location.Side, opts backup.ImportOptions) []string {
 	return args
 }
 
-func checkMove(from, to location.Side) error {
+func checkMove(from, to location.Location) error {
 	switch {
-	case from.Local():
+	case from.IsLocal():
 		return from.UsageErrorf("%s is not a subtree of an ensemble: %s", from.Arg, copyLocal.With(from.Arg, to.Arg))
 	case from.Znode && to.Znode && from.Ensemble == to.Ensemble && zpath.Within(to.Path, from.Path):
 		return from.UsageErrorf("%s cannot move into itself", from.Path)

@@ -13,26 +13,26 @@ import (
 	"github.com/zooctl/zooctl/ops/backup"
 )
 
-const moveElsewhere = "name a new file or folder; if an earlier mv has written this one, keep it: it has the znodes that were moved then"
+const newDestinationHint = "name a new file or folder; if an earlier mv has written this one, keep it: it has the znodes that were moved then"
 
 // toLocal moves the subtree to an export file or directory.
 func (m *move) toLocal(ctx context.Context) error {
-	store := m.store
+	store := m.writeDurableCopy
 	if m.opts.DryRun {
 		store = func(ctx context.Context) error {
 			return m.withLocalCopy(ctx, func(tree backup.Tree, overwrite bool) error {
-				return previewLocal(ctx, m.to, tree, overwrite, m.opts.Report)
+				return dryRunLocal(ctx, m.to, tree, overwrite, m.opts.Report)
 			})
 		}
 	}
 	return m.gate.MoveOut(m.source, m.to.Path, store)
 }
 
-// store writes a durable copy to the destination file or directory.
-func (m *move) store(ctx context.Context) error {
+// writeDurableCopy writes a durable copy to the destination file or directory.
+func (m *move) writeDurableCopy(ctx context.Context) error {
 	err := m.withLocalCopy(ctx, func(tree backup.Tree, overwrite bool) error {
 		if overwrite || !hasContent(m.to.Path) { // with a move record, a retry would mistake an unrelated existing export for its own
-			if err := m.begin(ctx, nil); err != nil {
+			if err := m.recordStart(ctx, nil); err != nil {
 				return err
 			}
 		}
@@ -44,18 +44,18 @@ func (m *move) store(ctx context.Context) error {
 		_, err := writeLocal(ctx, m.to, tree, overwrite)
 		return err
 	})
-	if err == nil && !m.begun {
-		err = m.begin(ctx, nil)
+	if err == nil && !m.startedWriting {
+		err = m.recordStart(ctx, nil)
 	}
 	if err == nil {
-		err = localfile.NotWritten(m.to.Path, localfile.Sync(m.to.Path)) // fsync before the source is deleted
+		err = localfile.WriteError(m.to.Path, localfile.Sync(m.to.Path)) // fsync before the source is deleted
 	}
 	switch {
 	case err == nil:
 		m.record.removeRecoveryFile()
 		return m.markCopied()
 	case !m.resumed && ctx.Err() == nil: // nothing has changed, and retrying would fail again
-		m.begun = false
+		m.startedWriting = false
 		_ = m.record.remove() // a leftover record is harmless without a copy
 	}
 	return err
@@ -69,20 +69,20 @@ func (m *move) saveRecoveryFile(ctx context.Context, tree backup.Tree) error {
 		_, err := backup.Write(ctx, tree, out, backup.Format{}, nil)
 		return errors.Join(err, out.Flush())
 	})
-	return localfile.NotWritten(m.record.recoveryFile(), err)
+	return localfile.WriteError(m.record.recoveryFile(), err)
 }
 
 // withLocalCopy calls write with the tree that the destination file or directory must contain. It does
 // nothing if the destination already contains the whole source. When resuming, the tree also includes the
 // znodes that earlier runs deleted from the source.
 func (m *move) withLocalCopy(ctx context.Context, write func(tree backup.Tree, overwrite bool) error) error {
-	if holdsAll(ctx, m.to.Path, m.source) {
+	if containsWholeSource(ctx, m.to.Path, m.source) {
 		return nil
 	}
-	if m.resumed && !followsSource(m.to.Path) {
-		earlier, closeTree := openStored(m.to.Path)
+	if m.resumed && !isMirrorOrSubdirectory(m.to.Path) {
+		earlier, closeTree := openExistingExport(m.to.Path)
 		if earlier == nil && isDirectory(m.to) {
-			earlier, closeTree = openStored(m.record.recoveryFile())
+			earlier, closeTree = openExistingExport(m.record.recoveryFile())
 		}
 		defer closeTree()
 		switch {
@@ -94,16 +94,16 @@ func (m *move) withLocalCopy(ctx context.Context, write func(tree backup.Tree, o
 	}
 	err := write(m.source, false)
 	if bad, ok := errors.AsType[*failure.Failure](err); ok && bad.HintFlag == "overwrite" {
-		bad.Hint, bad.HintFlag = moveElsewhere, ""
+		bad.Hint, bad.HintFlag = newDestinationHint, ""
 	}
 	return err
 }
 
 // checkUnedited returns an error if a znode in the local copy was edited after an earlier run wrote it.
 func (m *move) checkUnedited(n backup.Node) error {
-	if m.earlier.hasWritten(m.source.Root(), n) {
+	if m.previousRecord.isOwnCopy(m.source.Root(), n) {
 		return nil
 	}
 	err := errtext.New(failure.ErrNotWritten, "%s was edited in the local copy and differs from the source", n.Path)
-	return m.to.Fail(m.to.Path, err, moveElsewhere)
+	return m.to.Fail(m.to.Path, err, newDestinationHint)
 }

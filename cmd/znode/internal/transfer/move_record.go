@@ -36,8 +36,8 @@ type moveRecord struct {
 	saveFailed bool // the record could not be saved
 }
 
-// loadRecord loads the record of a move, or returns an empty record if there is none.
-func loadRecord(from, to location.Side) *moveRecord {
+// loadMoveRecord loads the record of a move, or returns an empty record if there is none.
+func loadMoveRecord(from, to location.Location) *moveRecord {
 	if from.StateDir == "" {
 		return &moveRecord{}
 	}
@@ -51,7 +51,7 @@ func loadRecord(from, to location.Side) *moveRecord {
 }
 
 // locationKey identifies a location independently of the working directory and context name.
-func locationKey(s location.Side) string {
+func locationKey(s location.Location) string {
 	if !s.Znode {
 		name, _ := filepath.Abs(s.Path) // Abs fails only without a working directory, and then so does the move
 		return "@" + name
@@ -75,7 +75,7 @@ func (r *moveRecord) belongsTo(source *backup.Move) bool {
 
 // addHashes records the hashes of the source's values and ACLs. own holds the destination session's
 // identities, which an import adds to restricted ACLs until it has finished; see [backup.Temporary].
-func (r *moveRecord) add(ctx context.Context, source *backup.Move, own []wire.ACL) error {
+func (r *moveRecord) addHashes(ctx context.Context, source *backup.Move, own []wire.ACL) error {
 	root := source.RootStat()
 	r.Czxid, r.Ctime = root.Czxid, root.Ctime
 	for n, err := range source.Nodes(ctx) {
@@ -93,9 +93,9 @@ func (r *moveRecord) add(ctx context.Context, source *backup.Move, own []wire.AC
 	return nil
 }
 
-// hasWritten reports whether n, a znode in the copy at root, has a value and ACL that the move intended to
+// isOwnCopy reports whether n, a znode in the copy at root, has a value and ACL that the move intended to
 // write.
-func (r *moveRecord) hasWritten(root string, n backup.Node) bool {
+func (r *moveRecord) isOwnCopy(root string, n backup.Node) bool {
 	below := strings.TrimSuffix(strings.TrimPrefix(n.Path, strings.TrimSuffix(root, "/")), "/")
 	has := func(sum uint64) bool {
 		_, found := slices.BinarySearch(r.Sums, sum)

@@ -31,26 +31,26 @@ func (m *move) toSubtree(ctx context.Context) error {
 	} else if err != nil {
 		return err
 	}
-	makePlan := m.planFirst
+	makePlan := m.planNewMove
 	if m.resumed {
 		makePlan = m.planResume
 	}
 	plan, err := makePlan(ctx, target)
 	if err == nil {
 		err = m.gate.Move(m.source, plan, mutation.MoveSteps{
-			Copying: func(ctx context.Context) error { return m.begin(ctx, target.Identities()) },
+			Copying: func(ctx context.Context) error { return m.recordStart(ctx, target.Identities()) },
 			Copied:  m.markCopied,
 		})
 	}
 	if err == nil && !m.opts.DryRun {
-		m.to.Notice(fmt.Sprintf("moved %s to %s", mutation.Znodes(m.source.Len()), describe(m.to)))
+		m.to.Notice(fmt.Sprintf("moved %s to %s", mutation.FormatZnodeCount(m.source.Len()), describeLocation(m.to)))
 	}
 	return err
 }
 
-// planFirst plans a new move. It fails rather than overwrite znodes or merge the source with unrelated
+// planNewMove plans a new move. It fails rather than overwrite znodes or merge the source with unrelated
 // children at the destination.
-func (m *move) planFirst(ctx context.Context, target *ops.Conn) (*mutation.Plan, error) {
+func (m *move) planNewMove(ctx context.Context, target *ops.Conn) (*mutation.Plan, error) {
 	unrelatedChild, shared, err := compareChildren(ctx, target, m.to.Path, m.source)
 	if err != nil {
 		return nil, err
@@ -58,7 +58,7 @@ func (m *move) planFirst(ctx context.Context, target *ops.Conn) (*mutation.Plan,
 	plan, err := planSubtree(ctx, m.to, m.source, m.opts)
 	bad, differs := errors.AsType[*backup.DiffersError](err)
 	if unrelatedChild == "" && differs {
-		return nil, m.to.Fail(m.to.Path, differsFromSource(bad), mergeFirst.With(m.from.Arg, m.to.Arg))
+		return nil, m.to.Fail(m.to.Path, differsFromSourceError(bad), mergeFirst.With(m.from.Arg, m.to.Arg))
 	}
 	if unrelatedChild == "" || (err != nil && !differs) || (err == nil && m.looksInterrupted(plan)) {
 		return plan, err
@@ -108,11 +108,11 @@ func compareChildren(ctx context.Context, conn *ops.Conn, path string, source ba
 
 // resumePlan is a plan that finishes an interrupted move.
 type resumePlan struct {
-	plan       *mutation.Plan
-	steps      []backup.Step // only Action and Path are set
-	deleted    []string
-	edited     string // first destination znode that matches neither the source nor the move record
-	incomplete bool   // the destination lacks a znode that the earlier run intended to write
+	plan          *mutation.Plan
+	steps         []backup.Step // only Action and Path are set
+	pathsToDelete []string
+	firstConflict string // first destination znode that matches neither the source nor the move record
+	incomplete    bool   // the destination lacks a znode that the earlier run intended to write
 }
 
 // planResume plans the writes that bring the copy of an interrupted move up to date.
@@ -123,15 +123,15 @@ type resumePlan struct {
 func (m *move) planResume(ctx context.Context, target *ops.Conn) (*mutation.Plan, error) {
 	prune := !m.record.Copied
 	r, err := m.compareForResume(ctx, prune)
-	if prune && (err != nil || r.plan.Unread() != nil || (len(r.deleted) > 0 && !(r.incomplete && m.hasWrittenAll(ctx, target, r.deleted)))) {
+	if prune && (err != nil || r.plan.Unread() != nil || (len(r.pathsToDelete) > 0 && !(r.incomplete && m.areOwnCopies(ctx, target, r.pathsToDelete)))) {
 		r, err = m.compareForResume(ctx, false)
 	}
 	switch {
 	case err != nil:
 		return nil, err
-	case r.edited != "":
+	case r.firstConflict != "":
 		err := errtext.New(ops.ErrNodeExists, "another client has written it, and it differs from the source")
-		return nil, m.to.Fail(r.edited, err, mergeFirst.With(m.from.Arg, m.to.Arg))
+		return nil, m.to.Fail(r.firstConflict, err, mergeFirst.With(m.from.Arg, m.to.Arg))
 	}
 	m.record.Copied = m.record.Copied || !r.incomplete
 	if m.opts.Report != nil {
@@ -151,29 +151,29 @@ func (m *move) compareForResume(ctx context.Context, prune bool) (r resumePlan, 
 		r.steps = append(r.steps, backup.Step{Action: s.Action, Path: s.Path})
 		switch {
 		case s.Action == backup.Delete:
-			r.deleted = append(r.deleted, s.Path)
+			r.pathsToDelete = append(r.pathsToDelete, s.Path)
 		case s.Action == backup.Create:
-			r.incomplete = r.incomplete || (s.New != nil && m.earlier.hasWritten(m.to.Path, *s.New))
-		case s.Old == nil || !m.earlier.hasWritten(m.to.Path, *s.Old):
-			r.edited = cmp.Or(r.edited, s.Path)
+			r.incomplete = r.incomplete || (s.New != nil && m.previousRecord.isOwnCopy(m.to.Path, *s.New))
+		case s.Old == nil || !m.previousRecord.isOwnCopy(m.to.Path, *s.Old):
+			r.firstConflict = cmp.Or(r.firstConflict, s.Path)
 		}
 	}
 	r.plan, err = planSubtree(ctx, m.to, m.source, opts)
 	return r, err
 }
 
-// hasWrittenAll reports whether the destination znodes at paths still have the values that the earlier run
+// areOwnCopies reports whether the destination znodes at paths still have the values that the earlier run
 // wrote. A later write cannot be lost, because the plan deletes only the versions that it saw before this
 // check.
-func (m *move) hasWrittenAll(ctx context.Context, target *ops.Conn, paths []string) bool {
-	const perRead = 1000
-	for some := range slices.Chunk(paths, perRead) {
+func (m *move) areOwnCopies(ctx context.Context, target *ops.Conn, paths []string) bool {
+	const batchSize = 1000
+	for some := range slices.Chunk(paths, batchSize) {
 		found, err := target.ReadAll(ctx, some, ops.Want{Data: true})
 		if err != nil {
 			return false
 		}
 		for i, f := range found {
-			if f.Err != nil || !m.earlier.hasWritten(m.to.Path, backup.Node{Path: some[i], Data: f.Data}) {
+			if f.Err != nil || !m.previousRecord.isOwnCopy(m.to.Path, backup.Node{Path: some[i], Data: f.Data}) {
 				return false
 			}
 		}

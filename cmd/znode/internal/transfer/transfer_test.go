@@ -45,7 +45,7 @@ func newEnsemble(t *testing.T) *ensemble {
 	return &ensemble{t: t, conn: clustertest.Dial(t, clustertest.Start(t, 1))}
 }
 
-func (e *ensemble) sides(from, to string) (_, _ location.Side) {
+func (e *ensemble) sides(from, to string) (_, _ location.Location) {
 	env := &location.Env{Names: e, Home: e, Notice: func(string) {}, Progress: mutation.NoProgress}
 	return env.Parse(from), env.Parse(to)
 }
@@ -57,7 +57,7 @@ func (e *ensemble) create(paths ...string) {
 	}
 }
 
-func (e *ensemble) copy(from, to string) (Copied, error) {
+func (e *ensemble) copy(from, to string) (CopyResult, error) {
 	a, b := e.sides(from, to)
 	return Copy(e.t.Context(), a, b, backup.Ignore{}, backup.ImportOptions{Overwrite: true})
 }

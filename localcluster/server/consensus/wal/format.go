@@ -7,11 +7,11 @@ import (
 )
 
 const (
-	suffix           = ".log"
+	segmentSuffix    = ".log"
 	magic            = "zooctlL1"
 	segmentHeaderLen = 40
 	recordHeaderLen  = 24
-	maxRecord        = 1<<31 - 1 // bytes
+	maxRecordSize    = 1<<31 - 1 // bytes
 	maxReusedBuffer  = 1 << 20   // a larger buffer is not kept for the next record
 )
 

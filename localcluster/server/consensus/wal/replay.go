@@ -14,7 +14,7 @@ func (l *Log) replay(names []string, fn func([]byte) error) error {
 		if err != nil {
 			return err
 		}
-		if err := l.checkSuccession(name, seg); err != nil {
+		if err := l.checkAndAddSegment(name, seg); err != nil {
 			return err
 		}
 		end, err := l.replayRecords(name, seg, fn)
@@ -22,7 +22,7 @@ func (l *Log) replay(names []string, fn func([]byte) error) error {
 			return err
 		}
 		if i == len(names)-1 {
-			return l.resume(name, seg, end)
+			return l.openForAppend(name, seg, end)
 		}
 	}
 	return nil
@@ -30,7 +30,7 @@ func (l *Log) replay(names []string, fn func([]byte) error) error {
 
 // checkAndAddSegment verifies that the header of seg continues the log without a gap, and adds the segment to
 // l.segments.
-func (l *Log) checkSuccession(name string, seg []byte) error {
+func (l *Log) checkAndAddSegment(name string, seg []byte) error {
 	salt, number, first, ok := parseHeader(seg)
 	if !ok {
 		return &DamagedError{name, 0, "the segment has no valid header"}
@@ -42,34 +42,34 @@ func (l *Log) checkSuccession(name string, seg []byte) error {
 			return &DamagedError{name, 0, "it belongs to another log"}
 		case number != last.number+1:
 			return &DamagedError{name, 0, fmt.Sprintf("it is segment %d and follows segment %d", number, last.number)}
-		case first != l.next:
+		case first != l.nextRecord:
 			// The missing records were at the end of the previous segment.
-			return &DamagedError{l.name(last.number), l.offset, fmt.Sprintf("record %d is not intact", l.next)}
+			return &DamagedError{l.segmentPath(last.number), l.offset, fmt.Sprintf("record %d is not intact", l.nextRecord)}
 		}
 	}
-	if l.name(number) != name {
+	if l.segmentPath(number) != name {
 		return &DamagedError{name, 0, fmt.Sprintf("its header says segment %d", number)}
 	}
-	l.salt, l.next = salt, first
-	l.segments = append(l.segments, segment{number: number, first: first})
+	l.salt, l.nextRecord = salt, first
+	l.segments = append(l.segments, segment{number: number, firstRecord: first})
 	return nil
 }
 
 // replayRecords calls fn for each record in a segment, and returns the offset after the last intact record.
 func (l *Log) replayRecords(name string, seg []byte, fn func([]byte) error) (int64, error) {
 	last := &l.segments[len(l.segments)-1]
-	for l.offset = segmentHeaderLen; ; l.next++ {
-		data, number, tag, ok := parseRecord(seg, l.offset, l.salt, l.next)
-		if !ok || number != l.next {
+	for l.offset = segmentHeaderLen; ; l.nextRecord++ {
+		data, number, tag, ok := parseRecord(seg, l.offset, l.salt, l.nextRecord)
+		if !ok || number != l.nextRecord {
 			break
 		}
 		if err := fn(data); err != nil {
 			return 0, &DamagedError{name, l.offset, err.Error()}
 		}
-		last.tag = max(last.tag, tag)
+		last.maxTag = max(last.maxTag, tag)
 		l.offset += recordLen(len(data))
 	}
-	if l.next == last.first {
+	if l.nextRecord == last.firstRecord {
 		return 0, &DamagedError{name, segmentHeaderLen, "the first record is not intact"}
 	}
 	if isZero(seg[min(l.offset, int64(len(seg))):]) {
@@ -78,8 +78,8 @@ func (l *Log) replayRecords(name string, seg []byte, fn func([]byte) error) (int
 	// Distinguish a torn write from corruption. An intact record further on proves that the damaged record
 	// had already been synced.
 	for at := l.offset; at+recordHeaderLen <= int64(len(seg)); at += 8 {
-		if _, number, _, ok := parseRecord(seg, at, l.salt, l.next); ok {
-			return 0, &DamagedError{name, l.offset, fmt.Sprintf("record %d is not intact, and record %d follows at offset %d", l.next, number, at)}
+		if _, number, _, ok := parseRecord(seg, at, l.salt, l.nextRecord); ok {
+			return 0, &DamagedError{name, l.offset, fmt.Sprintf("record %d is not intact, and record %d follows at offset %d", l.nextRecord, number, at)}
 		}
 	}
 	return l.offset, nil
@@ -89,9 +89,9 @@ func (l *Log) replayRecords(name string, seg []byte, fn func([]byte) error) (int
 // preallocated space.
 func isZero(b []byte) bool { return bytes.Count(b, []byte{0}) == len(b) }
 
-// resume opens the last segment for appending at offset end. It first erases the remains of any torn write,
+// openForAppend opens the last segment for appending at offset end. It first erases the remains of any torn write,
 // so that stale bytes cannot follow a new record.
-func (l *Log) resume(name string, seg []byte, end int64) error {
+func (l *Log) openForAppend(name string, seg []byte, end int64) error {
 	f, err := os.OpenFile(name, os.O_RDWR, 0)
 	if err != nil {
 		return err

@@ -42,22 +42,22 @@ func (e *DamagedError) Error() string {
 
 // Log is an open log. Only one goroutine at a time may use it.
 type Log struct {
-	dir      string
-	opt      Options
-	salt     uint64
-	segments []segment // in order; the last is open
-	file     *os.File
-	offset   int64  // file offset of the next record
-	next     uint64 // number of the next record
-	buf      []byte
-	err      error // the first disk error
+	dir        string
+	opt        Options
+	salt       uint64
+	segments   []segment // in order; the last is open
+	file       *os.File
+	offset     int64  // file offset of the next record
+	nextRecord uint64 // number of the next record
+	buf        []byte
+	err        error // the first disk error
 }
 
 // segment is one file of the log.
 type segment struct {
-	number uint64
-	first  uint64 // number of its first record
-	tag    uint64 // highest tag of any record in the segment
+	number      uint64
+	firstRecord uint64 // number of its first record
+	maxTag      uint64 // highest tag of any record in the segment
 }
 
 // Open opens or creates the log in dir and calls replay for every record. The data is valid only during the
@@ -74,7 +74,7 @@ func Open(dir string, opt Options, replay func(data []byte) error) (*Log, error)
 		return nil, err
 	}
 	_ = os.Remove(l.unfinishedPath()) // left by a crash; the log is complete without it
-	names, err := dirfiles.Match(dir, "*"+suffix)
+	names, err := dirfiles.Match(dir, "*"+segmentSuffix)
 	if err != nil {
 		return nil, err
 	}
@@ -91,7 +91,7 @@ func Open(dir string, opt Options, replay func(data []byte) error) (*Log, error)
 
 // Exists reports whether there is a log in dir.
 func Exists(dir string) bool {
-	names, err := dirfiles.Match(dir, "*"+suffix)
+	names, err := dirfiles.Match(dir, "*"+segmentSuffix)
 	return err == nil && len(names) > 0
 }
 
@@ -101,7 +101,7 @@ func (l *Log) create() error {
 	if _, err := rand.Read(b[:]); err != nil {
 		return err
 	}
-	l.salt, l.next = binary.LittleEndian.Uint64(b[:]), 1
+	l.salt, l.nextRecord = binary.LittleEndian.Uint64(b[:]), 1
 	return l.startSegment()
 }
 
@@ -111,7 +111,7 @@ func (l *Log) Append(data []byte, tag uint64) error {
 	if l.err != nil {
 		return l.err
 	}
-	if l.offset+recordLen(len(data)) > l.opt.SegmentBytes && l.next > l.segments[len(l.segments)-1].first+1 {
+	if l.offset+recordLen(len(data)) > l.opt.SegmentBytes && l.nextRecord > l.segments[len(l.segments)-1].firstRecord+1 {
 		if l.err = l.startSegment(); l.err != nil {
 			return l.err
 		}
@@ -128,10 +128,10 @@ func (l *Log) Append(data []byte, tag uint64) error {
 
 // write writes a record without fsync.
 func (l *Log) write(data []byte, tag uint64) error {
-	if len(data) == 0 || int64(len(data)) > maxRecord {
+	if len(data) == 0 || int64(len(data)) > maxRecordSize {
 		return fmt.Errorf("a record of %d bytes is too long", len(data))
 	}
-	l.buf = appendRecord(l.buf[:0], l.salt, l.next, tag, data)
+	l.buf = appendRecord(l.buf[:0], l.salt, l.nextRecord, tag, data)
 	if _, err := l.file.WriteAt(l.buf, l.offset); err != nil {
 		return err
 	}
@@ -139,9 +139,9 @@ func (l *Log) write(data []byte, tag uint64) error {
 		l.buf = nil
 	}
 	l.offset += recordLen(len(data))
-	l.next++
+	l.nextRecord++
 	last := &l.segments[len(l.segments)-1]
-	last.tag = max(last.tag, tag)
+	last.maxTag = max(last.maxTag, tag)
 	return nil
 }
 
@@ -165,10 +165,10 @@ func (l *Log) startSegment() error {
 	if err := preallocate(f, l.opt.SegmentBytes); err != nil {
 		return err
 	}
-	if _, err := f.WriteAt(appendHeader(nil, l.salt, number, l.next), 0); err != nil {
+	if _, err := f.WriteAt(appendHeader(nil, l.salt, number, l.nextRecord), 0); err != nil {
 		return err
 	}
-	l.segments = append(l.segments, segment{number: number, first: l.next})
+	l.segments = append(l.segments, segment{number: number, firstRecord: l.nextRecord})
 	if err := l.write(l.opt.Head(), 0); err != nil {
 		return err
 	}
@@ -181,10 +181,10 @@ func (l *Log) startSegment() error {
 	if err := f.Close(); err != nil { // Windows cannot rename an open file
 		return err
 	}
-	if err := atomicfile.Rename(l.unfinishedPath(), l.name(number)); err != nil {
+	if err := atomicfile.Rename(l.unfinishedPath(), l.segmentPath(number)); err != nil {
 		return err
 	}
-	if l.file, err = os.OpenFile(l.name(number), os.O_RDWR, 0); err != nil {
+	if l.file, err = os.OpenFile(l.segmentPath(number), os.O_RDWR, 0); err != nil {
 		return err
 	}
 	if l.opt.NoSync {
@@ -196,8 +196,8 @@ func (l *Log) startSegment() error {
 // DropBefore deletes segments from the start of the log for as long as all their records have tags less than
 // tag. It never deletes the last segment.
 func (l *Log) DropBefore(tag uint64) error {
-	for len(l.segments) > 1 && l.segments[0].tag < tag {
-		if err := atomicfile.RetryIfInUse(func() error { return os.Remove(l.name(l.segments[0].number)) }); err != nil {
+	for len(l.segments) > 1 && l.segments[0].maxTag < tag {
+		if err := atomicfile.RetryIfInUse(func() error { return os.Remove(l.segmentPath(l.segments[0].number)) }); err != nil {
 			return err
 		}
 		l.segments = l.segments[1:]
@@ -218,6 +218,6 @@ func (l *Log) Close() error {
 // unfinishedPath returns the temporary path of a segment that is being created.
 func (l *Log) unfinishedPath() string { return filepath.Join(l.dir, "unfinished") }
 
-func (l *Log) name(number uint64) string {
-	return filepath.Join(l.dir, fmt.Sprintf("%016x%s", number, suffix))
+func (l *Log) segmentPath(number uint64) string {
+	return filepath.Join(l.dir, fmt.Sprintf("%016x%s", number, segmentSuffix))
 }

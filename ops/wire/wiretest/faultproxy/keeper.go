@@ -34,7 +34,7 @@ func Keeper(multiRead bool) Rules {
 		Request: func(r Request) Fate {
 			switch value, isOwn := own[r.Path]; {
 			case r.Op == wire.OpMultiRead && multiRead:
-				return Fate{Rewrite: func(body []byte) []byte { return toKeeperErrors(store.multiReply(r.Ops, body), r.Ops[0].Op) }}
+				return Fate{Rewrite: func(body []byte) []byte { return toKeeperErrors(store.rewriteMultiReply(r.Ops, body), r.Ops[0].Op) }}
 			case !r.IsOld(), r.Op == wire.OpSetWatches, r.Op == wire.OpSASL:
 				return Fate{Cut: true}
 			case r.Op == wire.OpCloseSession:
@@ -46,7 +46,7 @@ func Keeper(multiRead bool) Rules {
 			case isOwn && r.Op == wire.OpGetData:
 				return Fate{Body: &wire.GetDataResponse{Data: []byte(value)}}
 			}
-			return store.fate(r)
+			return store.rewriteRequest(r)
 		},
 	}
 }

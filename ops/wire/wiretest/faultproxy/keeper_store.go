@@ -31,41 +31,41 @@ func keeperACL(acl []wire.ACL) []wire.ACL {
 	return wire.WorldACL()
 }
 
-// fate rewrites the ACLs in a request, and the ACL and Stat in its reply.
-func (k *keeperStore) fate(r Request) Fate {
-	fate := Fate{Rewrite: func(body []byte) []byte { return k.reply(r, body) }}
+// rewriteRequest rewrites the ACLs in a request, and the ACL and Stat in its reply.
+func (k *keeperStore) rewriteRequest(r Request) Fate {
+	fate := Fate{Rewrite: func(body []byte) []byte { return k.rewriteReply(r, body) }}
 	d := wire.NewDecoder(r.body)
 	switch r.Op {
 	case wire.OpCreate:
 		var create wire.CreateRequest
 		create.Decode(&d)
 		create.ACL = keeperACL(create.ACL)
-		fate.instead = &relay.Substitute{Op: r.Op, Body: &create}
+		fate.substitute = &relay.Substitute{Op: r.Op, Body: &create}
 	case wire.OpSetACL:
 		var set wire.SetACLRequest
 		set.Decode(&d)
 		set.ACL = keeperACL(set.ACL)
-		fate.instead = &relay.Substitute{Op: r.Op, Body: &set}
+		fate.substitute = &relay.Substitute{Op: r.Op, Body: &set}
 	case wire.OpMulti:
 		txn := slices.Clone(r.Ops)
 		for i := range txn {
 			txn[i].Create.ACL = keeperACL(txn[i].Create.ACL)
 		}
-		fate.instead = &relay.Substitute{Op: r.Op, Body: &wire.MultiRequest{Ops: txn}}
+		fate.substitute = &relay.Substitute{Op: r.Op, Body: &wire.MultiRequest{Ops: txn}}
 	}
 	return fate
 }
 
 const statSize = 68
 
-func (k *keeperStore) reply(r Request, body []byte) []byte {
+func (k *keeperStore) rewriteReply(r Request, body []byte) []byte {
 	if len(body) == 0 { // the request failed, or has no result
 		return body
 	}
 	var stat wire.Stat
 	switch r.Op {
 	case wire.OpMulti:
-		return k.multiReply(r.Ops, body)
+		return k.rewriteMultiReply(r.Ops, body)
 	case wire.OpCreate:
 		d := wire.NewDecoder(body)
 		k.observe(r.Op, d.String(), &stat)
@@ -82,7 +82,7 @@ func (k *keeperStore) reply(r Request, body []byte) []byte {
 	return body
 }
 
-func (k *keeperStore) multiReply(txn []wire.MultiOp, body []byte) []byte {
+func (k *keeperStore) rewriteMultiReply(txn []wire.MultiOp, body []byte) []byte {
 	var reply wire.MultiResponse
 	d := wire.NewDecoder(body)
 	reply.Decode(&d)

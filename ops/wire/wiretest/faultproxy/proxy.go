@@ -36,7 +36,7 @@ type Fate struct {
 	CutReply bool                // close the connection instead of passing the reply on
 	Rewrite  func([]byte) []byte // changes the body of the reply
 
-	instead *relay.Substitute // sent to the server in place of the request
+	substitute *relay.Substitute // sent to the server in place of the request
 }
 
 // Rules holds a proxy's callbacks. Each may be nil, and they never run concurrently.
@@ -59,9 +59,9 @@ type Proxy struct {
 
 	relay *relay.Relay
 
-	mu    sync.Mutex
-	rules Rules
-	peak  int
+	mu             sync.Mutex
+	rules          Rules
+	peakReplyBytes int
 }
 
 const maxRequest = 128 << 20
@@ -74,9 +74,9 @@ func New(t testing.TB, server string, rules Rules) *Proxy {
 		t.Fatal(err)
 	}
 	p := &Proxy{Addr: l.Addr().String(), rules: rules}
-	p.relay = relay.Start(l, relay.Config[*pending]{
+	p.relay = relay.Start(l, relay.Config[*pendingRequest]{
 		Dial: relay.TCP(server), MaxRequest: maxRequest,
-		Accept: func(*relay.Link) relay.Handler[*pending] { return &connection{proxy: p} },
+		Accept: func(*relay.Link) relay.Handler[*pendingRequest] { return &connection{proxy: p} },
 	})
 	t.Cleanup(func() { p.relay.Close(0) })
 	return p
@@ -89,20 +89,20 @@ func (p *Proxy) Sever() { p.relay.Sever() }
 func (p *Proxy) Peak() int {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	return p.peak
+	return p.peakReplyBytes
 }
 
 // connection applies the rules to one client. Proxy.mu protects its state.
 type connection struct {
-	proxy     *Proxy
-	connected bool // the server has answered the connect request
-	replied   int  // reply bytes so far
-	withWrite bool // Request.WithWrite for the next request
+	proxy      *Proxy
+	connected  bool // the server has answered the connect request
+	replyBytes int  // reply bytes so far
+	withWrite  bool // Request.WithWrite for the next request
 }
 
-type pending struct {
+type pendingRequest struct {
 	Fate
-	replied int // the connection's replyBytes when the request arrived
+	replyBytesBefore int // the connection's replyBytes when the request arrived
 }
 
 func (c *connection) Word(word string) (text string, answered bool) {
@@ -115,7 +115,7 @@ func (c *connection) Word(word string) (text string, answered bool) {
 	return p.rules.Word(word), true
 }
 
-func (c *connection) Request(frame relay.Request) (relay.Fate, *pending) {
+func (c *connection) Request(frame relay.Request) (relay.Fate, *pendingRequest) {
 	p := c.proxy
 	if p.rules.Request != nil {
 		frame.Flush() // send earlier requests first, because the rule may block or contact the server itself
@@ -144,7 +144,7 @@ func (c *connection) Request(frame relay.Request) (relay.Fate, *pending) {
 	if p.rules.Request != nil {
 		fate = p.rules.Request(r)
 	}
-	return fate.toRelayFate(), &pending{fate, c.replied}
+	return fate.toRelayFate(), &pendingRequest{fate, c.replyBytes}
 }
 
 func (f Fate) toRelayFate() relay.Fate {
@@ -158,7 +158,7 @@ func (f Fate) toRelayFate() relay.Fate {
 	case f.Body != nil:
 		return relay.Fate{Answer: &relay.Answer{Body: f.Body}}
 	}
-	return relay.Fate{Instead: f.instead}
+	return relay.Fate{Instead: f.substitute}
 }
 
 func (p *Proxy) connect(d *wire.Decoder) relay.Fate {
@@ -177,7 +177,7 @@ func (p *Proxy) connect(d *wire.Decoder) relay.Fate {
 	return relay.Fate{Instead: &relay.Substitute{Op: wire.OpCreateSession, Body: &hello}}
 }
 
-func (c *connection) Reply(r *relay.Reply, request *pending) relay.Action {
+func (c *connection) Reply(r *relay.Reply, request *pendingRequest) relay.Action {
 	p, size := c.proxy, r.Size-4
 	if request != nil && request.Rewrite != nil {
 		r.Flush() // send earlier replies first, because Rewrite may block
@@ -193,8 +193,8 @@ func (c *connection) Reply(r *relay.Reply, request *pending) relay.Action {
 	if request == nil {
 		return relay.Pass
 	}
-	c.replied += size
-	p.peak = max(p.peak, c.replied-request.replied) // these replies were all outstanding when the request arrived
+	c.replyBytes += size
+	p.peakReplyBytes = max(p.peakReplyBytes, c.replyBytes-request.replyBytesBefore) // these replies were all outstanding when the request arrived
 	if request.CutReply {
 		return relay.Cut
 	}
@@ -204,4 +204,4 @@ func (c *connection) Reply(r *relay.Reply, request *pending) relay.Action {
 	return relay.Pass
 }
 
-func (*connection) End(error, []*pending) {}
+func (*connection) End(error, []*pendingRequest) {}

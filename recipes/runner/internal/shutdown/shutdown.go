@@ -11,7 +11,7 @@ import (
 
 // reloadWindow is how long a command must survive a forwarded SIGHUP for the signal to count as a
 // configuration reload rather than as a request to exit.
-const reloadTime = time.Second
+const reloadWindow = time.Second
 
 // Leftovers selects what happens to processes that remain after the command exits on its own.
 type Leftovers int
@@ -66,7 +66,7 @@ const (
 	KilledOnRequest                        // a second signal asked to kill the job
 	TerminatingLeftovers                   // processes that outlived the command are being terminated
 	Waiting                                // processes that outlived the command are awaited without a timeout
-	DaemonsLiveOn                          // the job is over, but processes outside its process group keep running
+	DaemonsLeftRunning                     // the job is over, but processes outside its process group keep running
 )
 
 // Remaining describes the processes that still run after the main process has exited.
@@ -100,22 +100,22 @@ type Machine struct {
 	Lease Lease
 
 	stage          stage
-	due            time.Duration
-	mustEnd        Target // processes that must exit; Everyone unless the command exits on its own
+	stageDeadline  time.Duration
+	mustExit       Target // processes that must exit; Everyone unless the command exits on its own
 	exitedOnItsOwn bool   // the command exited without being asked to, so Rules.Leftovers applies
 	mainExited     bool
 	leaseExpired   bool
 
-	request   syscall.Signal                   // the termination signal received; SIGTERM takes precedence
-	forwarded map[syscall.Signal]time.Duration // when each termination signal was last forwarded
-	stopAsked time.Duration                    // the time of the first SIGTERM or SIGINT
+	exitSignal        syscall.Signal                   // the termination signal received; SIGTERM takes precedence
+	forwarded         map[syscall.Signal]time.Duration // when each termination signal was last forwarded
+	firstStopSignalAt time.Duration                    // the time of the first SIGTERM or SIGINT
 
 	step Step // actions accumulated for the next call of Step
 }
 
 // New returns the state machine for a job that has just started.
 func New(rules Rules, lease Lease) *Machine {
-	return &Machine{Rules: rules, Lease: lease, mustEnd: Everyone, forwarded: map[syscall.Signal]time.Duration{}}
+	return &Machine{Rules: rules, Lease: lease, mustExit: Everyone, forwarded: map[syscall.Signal]time.Duration{}}
 }
 
 // IsTermination reports whether s asks a program to exit.
@@ -125,22 +125,22 @@ func IsTermination(s syscall.Signal) bool {
 
 // Terminate sends SIGTERM to the whole job and schedules SIGKILL (rule 2 in the package comment).
 func (m *Machine) Terminate(now time.Duration) {
-	if m.stage >= terminating && m.mustEnd == Everyone {
+	if m.stage >= terminating && m.mustExit == Everyone {
 		return
 	}
-	m.mustEnd, m.exitedOnItsOwn = Everyone, false
+	m.mustExit, m.exitedOnItsOwn = Everyone, false
 	m.terminate(now + m.Grace)
 }
 
 func (m *Machine) terminate(killAt time.Duration) {
-	m.stage, m.due = terminating, killAt
-	m.step.Sends = append(m.step.Sends, Send{Signal: syscall.SIGTERM, To: m.mustEnd, Final: true})
+	m.stage, m.stageDeadline = terminating, killAt
+	m.step.Sends = append(m.step.Sends, Send{Signal: syscall.SIGTERM, To: m.mustExit, Final: true})
 }
 
 // OuterJobTerminating sends SIGTERM because this job is nested in another job that is being terminated. The
 // outer job's supervisor enforces the grace period.
 func (m *Machine) OuterJobTerminating() {
-	m.request = syscall.SIGTERM
+	m.exitSignal = syscall.SIGTERM
 	m.step.Sends = append(m.step.Sends, Send{Signal: syscall.SIGTERM, To: Everyone, Final: true})
 }
 
@@ -154,20 +154,20 @@ func (m *Machine) Signal(now time.Duration, s syscall.Signal) {
 		return
 	}
 	m.forwarded[s] = now
-	stops := s == syscall.SIGTERM || s == syscall.SIGINT
-	if stops && m.stopAsked == 0 {
-		m.stopAsked = now
+	isStopRequest := s == syscall.SIGTERM || s == syscall.SIGINT
+	if isStopRequest && m.firstStopSignalAt == 0 {
+		m.firstStopSignalAt = now
 	}
 	switch {
-	case stops && now-m.stopAsked >= leasetime.DuplicateSignalWindow:
-		m.notice(KilledOnRequest)
-		m.stage, m.mustEnd = killing, Everyone
+	case isStopRequest && now-m.firstStopSignalAt >= leasetime.DuplicateSignalWindow:
+		m.addNotice(KilledOnRequest)
+		m.stage, m.mustExit = killing, Everyone
 	case m.mainExited, m.stage >= terminating && s == syscall.SIGTERM:
 		m.Terminate(now)
 	default:
 		m.send(s, targetOf(s))
-		if s != syscall.SIGHUP && m.request != syscall.SIGTERM {
-			m.request = s
+		if s != syscall.SIGHUP && m.exitSignal != syscall.SIGTERM {
+			m.exitSignal = s
 		}
 	}
 }
@@ -187,21 +187,21 @@ func (m *Machine) forwardedWithin(now time.Duration, s syscall.Signal, span time
 }
 
 // MainExited handles the exit of the main process. killedBy is the signal that killed it, or 0.
-func (m *Machine) MainExited(now time.Duration, diedOf syscall.Signal) {
+func (m *Machine) MainExited(now time.Duration, killedBy syscall.Signal) {
 	m.mainExited = true
-	if m.request == 0 && (diedOf == syscall.SIGHUP || m.forwardedWithin(now, syscall.SIGHUP, reloadTime)) {
-		m.request = syscall.SIGHUP
-		m.notice(Interrupted)
+	if m.exitSignal == 0 && (killedBy == syscall.SIGHUP || m.forwardedWithin(now, syscall.SIGHUP, reloadWindow)) {
+		m.exitSignal = syscall.SIGHUP
+		m.addNotice(Interrupted)
 	}
-	if m.request == 0 && (diedOf == syscall.SIGINT || diedOf == syscall.SIGQUIT) {
-		m.request, m.stopAsked = diedOf, now
+	if m.exitSignal == 0 && (killedBy == syscall.SIGINT || killedBy == syscall.SIGQUIT) {
+		m.exitSignal, m.firstStopSignalAt = killedBy, now
 	}
 	switch {
 	case m.stage >= terminating:
-	case m.request == syscall.SIGTERM: // a second SIGTERM would interrupt cleanup commands
-		m.stage, m.due = terminating, now+m.Grace
-	case m.request != 0:
-		m.stage, m.due = finishing, now+m.Grace
+	case m.exitSignal == syscall.SIGTERM: // a second SIGTERM would interrupt cleanup commands
+		m.stage, m.stageDeadline = terminating, now+m.Grace
+	case m.exitSignal != 0:
+		m.stage, m.stageDeadline = finishing, now+m.Grace
 		m.terminateUnreached()
 	default:
 		m.applyLeftovers(now)
@@ -214,10 +214,10 @@ func (m *Machine) HasMainExited() bool { return m.mainExited }
 // terminateUnreached sends SIGTERM to the processes that did not receive the termination signal or that
 // ignore it. The others may be cleaning up and are spared.
 func (m *Machine) terminateUnreached() {
-	if _, ok := m.forwarded[m.request]; !ok || m.request == syscall.SIGHUP { // daemons missed the signal: neither a terminal's signals nor a forwarded SIGHUP go beyond the group
+	if _, ok := m.forwarded[m.exitSignal]; !ok || m.exitSignal == syscall.SIGHUP { // daemons missed the signal: neither a terminal's signals nor a forwarded SIGHUP go beyond the group
 		m.send(syscall.SIGTERM, Daemons)
 	}
-	if m.request == syscall.SIGHUP {
+	if m.exitSignal == syscall.SIGHUP {
 		m.send(syscall.SIGTERM, Nohup)
 	} else {
 		m.send(syscall.SIGTERM, Background)
@@ -228,27 +228,27 @@ func (m *Machine) applyLeftovers(now time.Duration) {
 	m.exitedOnItsOwn = true
 	switch m.Leftovers {
 	case LeaveAll:
-		m.mustEnd = Nobody
+		m.mustExit = Nobody
 	case WaitForAll:
-		m.notice(Waiting)
+		m.addNotice(Waiting)
 	case ReportDaemons:
-		m.mustEnd = Group
+		m.mustExit = Group
 		fallthrough
 	case TerminateDaemons:
-		m.stage, m.due = finishing, now+m.LeftoverGrace
+		m.stage, m.stageDeadline = finishing, now+m.LeftoverGrace
 	}
 }
 
 // Step returns the actions that are due at now. remainingProcs is ignored until MainExited has been called.
-func (m *Machine) Step(now time.Duration, left Remaining) Step {
-	if m.isOver(left) {
+func (m *Machine) Step(now time.Duration, remainingProcs Remaining) Step {
+	if m.isOver(remainingProcs) {
 		m.step.Sends, m.step.Over = nil, true
-		if left.Any && m.mustEnd == Group {
-			m.notice(DaemonsLiveOn)
+		if remainingProcs.Any && m.mustExit == Group {
+			m.addNotice(DaemonsLeftRunning)
 		}
 	} else {
 		m.applyLease(now)
-		m.advance(now, left)
+		m.advance(now, remainingProcs)
 		m.step.Next = m.nextTime()
 		m.step.Polls = m.mainExited || m.stage == killing
 	}
@@ -257,8 +257,8 @@ func (m *Machine) Step(now time.Duration, left Remaining) Step {
 	return step
 }
 
-func (m *Machine) isOver(left Remaining) bool {
-	return m.mainExited && (m.mustEnd == Nobody || (m.mustEnd == Group && !left.Group) || !left.Any)
+func (m *Machine) isOver(remainingProcs Remaining) bool {
+	return m.mainExited && (m.mustExit == Nobody || (m.mustExit == Group && !remainingProcs.Group) || !remainingProcs.Any)
 }
 
 func (m *Machine) applyLease(now time.Duration) {
@@ -266,7 +266,7 @@ func (m *Machine) applyLease(now time.Duration) {
 	termDue := m.Lease.Term > 0 && now >= m.Lease.Term
 	if (killDue || termDue) && !m.leaseExpired {
 		m.leaseExpired = true
-		m.notice(LeaseExpired)
+		m.addNotice(LeaseExpired)
 		m.Terminate(now)
 	}
 	if killDue {
@@ -274,21 +274,21 @@ func (m *Machine) applyLease(now time.Duration) {
 	}
 }
 
-func (m *Machine) advance(now time.Duration, left Remaining) {
-	onlyDaemons := m.exitedOnItsOwn && !left.Group // daemons are not expected to finish on their own
+func (m *Machine) advance(now time.Duration, remainingProcs Remaining) {
+	onlyDaemons := m.exitedOnItsOwn && !remainingProcs.Group // daemons are not expected to finish on their own
 	switch {
-	case m.stage == finishing && (now >= m.due || onlyDaemons):
-		m.notice(TerminatingLeftovers)
+	case m.stage == finishing && (now >= m.stageDeadline || onlyDaemons):
+		m.addNotice(TerminatingLeftovers)
 		if m.exitedOnItsOwn {
 			m.terminate(now + m.LeftoverGrace)
 		} else {
 			m.terminate(now + m.Grace)
 		}
-	case m.stage == terminating && now >= m.due:
+	case m.stage == terminating && now >= m.stageDeadline:
 		m.stage = killing
 	}
 	if m.stage == killing { // repeat SIGKILL on every step, because a process may have forked just before it was killed
-		m.send(syscall.SIGKILL, m.mustEnd)
+		m.send(syscall.SIGKILL, m.mustExit)
 	}
 }
 
@@ -296,7 +296,7 @@ func (m *Machine) nextTime() (next time.Duration) {
 	if m.stage == killing {
 		return 0
 	}
-	times := []time.Duration{m.due, m.Lease.Kill}
+	times := []time.Duration{m.stageDeadline, m.Lease.Kill}
 	if !m.leaseExpired {
 		times = append(times, m.Lease.Term)
 	}
@@ -312,4 +312,4 @@ func (m *Machine) send(s syscall.Signal, to Target) {
 	m.step.Sends = append(m.step.Sends, Send{Signal: s, To: to})
 }
 
-func (m *Machine) notice(n Notice) { m.step.Notices = append(m.step.Notices, n) }
+func (m *Machine) addNotice(n Notice) { m.step.Notices = append(m.step.Notices, n) }

@@ -21,10 +21,10 @@ var syscallMu sync.Mutex
 // Link is one end of the socket between a watchdog and the process that owns it. One goroutine may send while
 // another receives.
 type Link struct {
-	file     *os.File
-	raw      syscall.RawConn
-	received codec // bytes and descriptors that were received but not yet decoded
-	written  []byte
+	file       *os.File
+	raw        syscall.RawConn
+	received   codec // bytes and descriptors that were received but not yet decoded
+	sendBuffer []byte
 }
 
 // NewLink returns the owner's end of a new link and the descriptor of the watchdog's end. The link can buffer
@@ -50,7 +50,7 @@ func NewLink(firstSize int) (ours *Link, theirs int, err error) {
 
 func openLink(fd int) *Link {
 	_ = syscall.SetNonblock(fd, true) // a bad descriptor fails at its first use
-	l := &Link{file: os.NewFile(uintptr(fd), "guard"), received: codec{reading: true}}
+	l := &Link{file: os.NewFile(uintptr(fd), "guard"), received: codec{decoding: true}}
 	l.raw, _ = l.file.SyscallConn() // fails only for nil
 	return l
 }
@@ -64,19 +64,19 @@ func (l *Link) closeForWriting() {
 
 // Send writes a message. Its file descriptors are passed with SCM_RIGHTS, and stay open in this process.
 func (l *Link) Send(m Message) error {
-	c := codec{data: append(l.written[:0], make([]byte, numberSize)...)}
-	m.code(&c)
-	l.written = c.data
+	c := codec{data: append(l.sendBuffer[:0], make([]byte, intFieldSize)...)}
+	m.encodeOrDecode(&c)
+	l.sendBuffer = c.data
 	(&codec{data: c.data[:0]}).length(len(c.data))
 	var rights []byte
 	if len(c.fds) > 0 {
 		rights = syscall.UnixRights(c.fds...)
 	}
-	var failed error
+	var syscallErr error
 	err := l.raw.Write(func(fd uintptr) bool {
 		syscallMu.Lock()
 		defer syscallMu.Unlock()
-		for len(c.data) > 0 && failed == nil {
+		for len(c.data) > 0 && syscallErr == nil {
 			switch n, err := syscall.SendmsgN(int(fd), c.data, rights, nil, noSigpipe); err {
 			case nil:
 				c.data, rights = c.data[n:], nil
@@ -84,7 +84,7 @@ func (l *Link) Send(m Message) error {
 				return false
 			case syscall.EINTR:
 			default:
-				failed = err
+				syscallErr = err
 			}
 		}
 		return true
@@ -92,7 +92,7 @@ func (l *Link) Send(m Message) error {
 	if err != nil {
 		return err
 	}
-	return failed
+	return syscallErr
 }
 
 // Receive reads the next message into m. It returns io.EOF once the peer has closed the link or exited. On
@@ -104,13 +104,13 @@ func (l *Link) Receive(m Message) error {
 		}
 	}
 	l.received.length(0)
-	m.code(&l.received)
+	m.encodeOrDecode(&l.received)
 	return nil
 }
 
 func (l *Link) hasMessage() bool {
 	peek := l.received
-	return len(peek.data) >= numberSize && len(l.received.data) >= peek.length(0)
+	return len(peek.data) >= intFieldSize && len(l.received.data) >= peek.length(0)
 }
 
 func (l *Link) read() error {
@@ -120,20 +120,20 @@ func (l *Link) read() error {
 	}
 	control := make([]byte, syscall.CmsgSpace(4*maxFiles))
 	var n, controlSize int
-	var failed error
+	var syscallErr error
 	err := l.raw.Read(func(fd uintptr) bool {
 		syscallMu.Lock()
 		defer syscallMu.Unlock()
-		for failed = syscall.EINTR; failed == syscall.EINTR; {
-			n, controlSize, _, _, failed = syscall.Recvmsg(int(fd), c.data[len(c.data):cap(c.data)], control, closeOnExec)
+		for syscallErr = syscall.EINTR; syscallErr == syscall.EINTR; {
+			n, controlSize, _, _, syscallErr = syscall.Recvmsg(int(fd), c.data[len(c.data):cap(c.data)], control, closeOnExec)
 		}
-		return failed != syscall.EAGAIN
+		return syscallErr != syscall.EAGAIN
 	})
 	switch {
 	case err != nil:
 		return err
-	case failed != nil:
-		return failed
+	case syscallErr != nil:
+		return syscallErr
 	case n == 0:
 		return io.EOF
 	}

@@ -12,16 +12,16 @@ import (
 	"github.com/zooctl/zooctl/internal/sys/ownprocess"
 )
 
-// title is the prefix of a watchdog's command line. It appears in ps, and watchdogs recognize each other by
+// titlePrefix is the prefix of a watchdog's command line. It appears in ps, and watchdogs recognize each other by
 // it.
-const title = "guard of "
+const titlePrefix = "guard of "
 
 // processName is the watchdog's process name. It does not contain "zooctl", so the watchdog survives 'pkill
 // -9 zooctl' and can terminate the job.
 const processName = "guard"
 
 // Title returns the command line for a watchdog of this process.
-func Title() string { return title + strconv.Itoa(os.Getpid()) }
+func Title() string { return titlePrefix + strconv.Itoa(os.Getpid()) }
 
 // ownerVariable is the environment variable that makes a process a watchdog. It holds the PID of the owner:
 // the zooctl process that started the watchdog.
@@ -53,9 +53,9 @@ func Environment() []string {
 // watchdog closes the write end when its job is over. The watchdog that reads the token waits for EOF and
 // then closes the session.
 const (
-	linkFD     = 0
-	jobsLiveFD = 1 // write end of the shared pipe
-	jobsOverFD = 2 // read end of the shared pipe
+	linkFD             = 0
+	sessionPipeWriteFD = 1 // write end of the shared pipe
+	sessionPipeReadFD  = 2 // read end of the shared pipe
 )
 
 // SessionToClose is the encoded session handle if this process is a watchdog that must close its dead owner's
@@ -68,7 +68,7 @@ func runIfWatchdog() string {
 		return ""
 	}
 	handle := serve(owner)
-	if handle == "" || !isChosenToClose() {
+	if handle == "" || !awaitCloseToken() {
 		syscall.Exit(0)
 	}
 	return handle
@@ -82,14 +82,14 @@ func serve(owner int) (handle string) {
 	relaySignals(owner)
 	ownprocess.ReserveThreads() // before reading a request: if this crashes, the unread request shows the owner that no job was started
 	requests := receiveAll(link)
-	report, _ := reporter(link)
+	report, _ := newReporter(link)
 	s := NewSupervisor(requests, report, nil)
 	for r := range requests {
 		switch r.Kind {
 		case SetSessionHandle:
 			handle = r.Ticket
 		case Start:
-			allowStops(r.Job)
+			enableTerminalStops(r.Job)
 			s.Run(r.Job, r.Lease)
 		case AddSlot:
 			if !serveSlots(r, requests) {
@@ -116,14 +116,14 @@ func receiveAll(link *Link) <-chan Request {
 	return requests
 }
 
-var handleStops sync.Once
+var terminalStopsOnce sync.Once
 
-// allowStops makes sure that SIGTTIN and SIGTTOU stop the job, which is how it requests the terminal. Under
+// enableTerminalStops makes sure that SIGTTIN and SIGTTOU stop the job, which is how it requests the terminal. Under
 // tmux and in bash's $(…) these signals are inherited as ignored. Installing a handler makes exec reset them
 // to the default.
-func allowStops(job Job) {
+func enableTerminalStops(job Job) {
 	if job.Terminal {
-		handleStops.Do(func() { signal.Notify(make(chan os.Signal, 1), syscall.SIGTTIN, syscall.SIGTTOU) })
+		terminalStopsOnce.Do(func() { signal.Notify(make(chan os.Signal, 1), syscall.SIGTTIN, syscall.SIGTTOU) })
 	}
 }
 
@@ -132,7 +132,7 @@ func allowStops(job Job) {
 // cause any number of SignalDenied and SignalObserved reports, so those are dropped while the queue is at
 // least half full, which leaves room for the others. After finish, the owner reads the queued reports and
 // then EOF.
-func reporter(link *Link) (report func(Report), finish func()) {
+func newReporter(link *Link) (report func(Report), finish func()) {
 	waiting := make(chan Report, 128)
 	go func() { // exits once finish has been called and the queue is empty
 		defer link.closeForWriting()
@@ -141,21 +141,21 @@ func reporter(link *Link) (report func(Report), finish func()) {
 		}
 	}()
 	return func(r Report) {
-		repeats := r.Kind == Unsignalled || r.Kind == SignalObserved
+		repeats := r.Kind == SignalDenied || r.Kind == SignalObserved
 		if !repeats || len(waiting) < cap(waiting)/2 {
 			waiting <- r
 		}
 	}, sync.OnceFunc(func() { close(waiting) })
 }
 
-// relayed lists the signals that a job may send to its parent in order to reach zooctl.
-var relayed = []syscall.Signal{syscall.SIGTERM, syscall.SIGINT, syscall.SIGHUP, syscall.SIGQUIT, syscall.SIGUSR1, syscall.SIGUSR2}
+// relayedSignals lists the signals that a job may send to its parent in order to reach zooctl.
+var relayedSignals = []syscall.Signal{syscall.SIGTERM, syscall.SIGINT, syscall.SIGHUP, syscall.SIGQUIT, syscall.SIGUSR1, syscall.SIGUSR2}
 
 // relaySignals forwards signals to the owner, for jobs that signal their parent. A signal that the owner
 // inherited as ignored stays ignored, in the job too.
 func relaySignals(owner int) {
 	received := make(chan os.Signal, 8)
-	for _, s := range relayed {
+	for _, s := range relayedSignals {
 		if !signal.Ignored(s) {
 			signal.Notify(received, s)
 		}
@@ -171,10 +171,10 @@ func relaySignals(owner int) {
 
 // awaitCloseToken waits until the jobs of all the session's watchdogs are over. It reports whether this
 // watchdog read the token from their shared pipe, and so must close the session.
-func isChosenToClose() (chosen bool) {
-	_ = syscall.Close(jobsLiveFD)
+func awaitCloseToken() (chosen bool) {
+	_ = syscall.Close(sessionPipeWriteFD)
 	for {
-		switch n, err := syscall.Read(jobsOverFD, make([]byte, 1)); {
+		switch n, err := syscall.Read(sessionPipeReadFD, make([]byte, 1)); {
 		case err == syscall.EINTR:
 		case n > 0:
 			chosen = true

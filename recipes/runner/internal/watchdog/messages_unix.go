@@ -52,14 +52,14 @@ type ReportKind int
 // The kinds of report. The comments refer to fields of Report. A job's final report is StartFailed,
 // OutOfResources or JobDone.
 const (
-	Failed         ReportKind = iota // the command failed to start, with Errno
-	Unfit                            // the watchdog could not get a subreaper or file descriptors for the job; Errno is the cause
+	StartFailed    ReportKind = iota // the command failed to start, with Errno
+	OutOfResources                   // the watchdog could not get a subreaper or file descriptors for the job; Errno is the cause
 	Started                          // the command is running; First, Group and Keeper identify its processes
 	SignalObserved                   // Signal reached the command's process group or stopped the main process, no later than At
 	MainExited                       // the main process exited with Status
-	Decided                          // the shutdown state machine issued Notice; Names lists the affected processes, if relevant
-	Unsignalled                      // permission to signal the processes in Names was denied
-	Over                             // the job finished no later than At; Status is the main process's exit status
+	ShutdownNotice                   // the shutdown state machine issued Notice; Names lists the affected processes, if relevant
+	SignalDenied                     // permission to signal the processes in Names was denied
+	JobDone                          // the job finished no later than At; Status is the main process's exit status
 )
 
 // Report is a message from a Supervisor to its owner.
@@ -77,105 +77,105 @@ type Report struct {
 	ChecksSender bool     // for Started: the job has a signal sentinel that reports SIGINT and SIGQUIT only if they came from the keyboard
 }
 
-func (r *Request) code(c *codec) {
-	number(c, &r.Kind)
-	c.text(&r.Ticket)
-	c.text(&r.Job.Path)
-	c.text(&r.Job.Dir)
-	c.texts(&r.Job.Argv)
-	c.texts(&r.Job.Env)
-	c.files(&r.Job.Files)
-	c.flag(&r.Job.Terminal)
-	c.flag(&r.Job.Observed)
-	number(c, &r.Job.OwnerGroup)
-	number(c, &r.Job.Rules.Grace)
-	number(c, &r.Job.Rules.LeftoverGrace)
-	number(c, &r.Job.Rules.Leftovers)
-	number(c, &r.Lease.Term)
-	number(c, &r.Lease.Kill)
-	number(c, &r.Signal)
+func (r *Request) encodeOrDecode(c *codec) {
+	intField(c, &r.Kind)
+	c.stringField(&r.Ticket)
+	c.stringField(&r.Job.Path)
+	c.stringField(&r.Job.Dir)
+	c.stringsField(&r.Job.Argv)
+	c.stringsField(&r.Job.Env)
+	c.fdsField(&r.Job.Files)
+	c.boolField(&r.Job.Terminal)
+	c.boolField(&r.Job.Observed)
+	intField(c, &r.Job.OwnerGroup)
+	intField(c, &r.Job.Rules.Grace)
+	intField(c, &r.Job.Rules.LeftoverGrace)
+	intField(c, &r.Job.Rules.Leftovers)
+	intField(c, &r.Lease.Term)
+	intField(c, &r.Lease.Kill)
+	intField(c, &r.Signal)
 }
 
-func (r *Report) code(c *codec) {
-	number(c, &r.Kind)
-	number(c, &r.Errno)
-	number(c, &r.First)
-	number(c, &r.Group)
-	number(c, &r.Keeper)
-	number(c, &r.Signal)
-	number(c, &r.At)
-	number(c, &r.Status)
-	number(c, &r.Notice)
-	c.texts(&r.Names)
-	c.flag(&r.Childless)
-	c.flag(&r.ChecksSender)
+func (r *Report) encodeOrDecode(c *codec) {
+	intField(c, &r.Kind)
+	intField(c, &r.Errno)
+	intField(c, &r.First)
+	intField(c, &r.Group)
+	intField(c, &r.Keeper)
+	intField(c, &r.Signal)
+	intField(c, &r.At)
+	intField(c, &r.Status)
+	intField(c, &r.Notice)
+	c.stringsField(&r.Names)
+	c.boolField(&r.Childless)
+	c.boolField(&r.ChecksSender)
 }
 
 // Message is a *Request or a *Report.
-type Message interface{ code(*codec) }
+type Message interface{ encodeOrDecode(*codec) }
 
 // codec encodes or decodes the fields of a message, so that each message type lists its fields only once. It
 // does not validate its input, because both ends of a link run the same executable.
 type codec struct {
-	reading bool
-	data    []byte
-	fds     []int
+	decoding bool
+	data     []byte
+	fds      []int
 }
 
-const numberSize = 8
+const intFieldSize = 8
 
-func number[T ~int | ~int64 | ~uint32 | ~uintptr](c *codec, field *T) {
-	if !c.reading {
-		for i := range numberSize {
+func intField[T ~int | ~int64 | ~uint32 | ~uintptr](c *codec, field *T) {
+	if !c.decoding {
+		for i := range intFieldSize {
 			c.data = append(c.data, byte(uint64(*field)>>(8*i)))
 		}
 		return
 	}
 	var n uint64
-	for i, b := range c.data[:numberSize] {
+	for i, b := range c.data[:intFieldSize] {
 		n |= uint64(b) << (8 * i)
 	}
-	*field, c.data = T(n), c.data[numberSize:]
+	*field, c.data = T(n), c.data[intFieldSize:]
 }
 
 // length encodes and returns n. When decoding, it ignores n and returns the decoded number.
 func (c *codec) length(n int) int {
-	number(c, &n)
+	intField(c, &n)
 	return n
 }
 
-func (c *codec) flag(field *bool) {
+func (c *codec) boolField(field *bool) {
 	n := 0
 	if *field {
 		n = 1
 	}
-	if n = c.length(n); c.reading {
+	if n = c.length(n); c.decoding {
 		*field = n == 1
 	}
 }
 
-func (c *codec) text(field *string) {
-	if n := c.length(len(*field)); c.reading {
+func (c *codec) stringField(field *string) {
+	if n := c.length(len(*field)); c.decoding {
 		*field, c.data = string(c.data[:n]), c.data[n:]
 	} else {
 		c.data = append(c.data, *field...)
 	}
 }
 
-func (c *codec) texts(field *[]string) {
-	if n := c.length(len(*field)); c.reading && n > 0 {
+func (c *codec) stringsField(field *[]string) {
+	if n := c.length(len(*field)); c.decoding && n > 0 {
 		*field = make([]string, n)
 	}
 	for i := range *field {
-		c.text(&(*field)[i])
+		c.stringField(&(*field)[i])
 	}
 }
 
 // fdsField encodes or decodes a list of file descriptors. A descriptor that did not arrive, because the
 // receiver was at its open file limit, is decoded as -1.
-func (c *codec) files(field *[]int) {
+func (c *codec) fdsField(field *[]int) {
 	n := c.length(len(*field))
-	if !c.reading {
+	if !c.decoding {
 		c.fds = *field
 		return
 	}

@@ -20,22 +20,22 @@ type Process struct {
 	State              byte          // state letter as shown by ps; 0 if /proc has no information
 	Began              time.Duration // start time on the Now clock, rounded down to a ClockTick
 
-	ignored      uint64 // bit mask of ignored signals
-	handlesStops bool   // it blocks, ignores or catches SIGTTIN or SIGTTOU
-	ended        bool   // the process is a zombie and has no running threads
-	helper       helper
-	nested       bool // a descendant of a nested zooctl's watchdog
+	ignoredSignals uint64 // bit mask of ignored signals
+	handlesStops   bool   // it blocks, ignores or catches SIGTTIN or SIGTTOU
+	isZombie       bool   // the process is a zombie and has no running threads
+	helper         helperKind
+	nested         bool // a descendant of a nested zooctl's watchdog
 }
 
 // helperKind classifies the support processes of a nested zooctl, that is, a zooctl that runs inside the job.
 // They must outlive the job to release that zooctl's locks, and then exit on their own. They are therefore
 // neither terminated nor waited for.
-type helper int
+type helperKind int
 
 const (
-	noHelper helper = iota
+	noHelper helperKind = iota
 	nestedWatchdog
-	scriptHolder // the background process of 'lock hold' and similar commands
+	lockHolder // the background process of 'lock hold' and similar commands
 )
 
 // outerShutdownSignal notifies a nested watchdog that the outer job is being terminated. Watchdogs of older
@@ -50,38 +50,38 @@ type identity struct {
 
 func (p Process) identity() identity { return identity{p.PID, p.Began} }
 
-func (p Process) ignores(s syscall.Signal) bool { return p.ignored&(1<<(s-1)) != 0 }
+func (p Process) ignores(s syscall.Signal) bool { return p.ignoredSignals&(1<<(s-1)) != 0 }
 
 func (p Process) label() string { return p.Name + " (" + strconv.Itoa(max(p.PID, -p.PID)) + ")" }
 
 // processTree tracks the processes of a job.
 type processTree struct {
-	mainPID, group int
-	unreported     []int               // candidates for the job's group if the watchdog died before reporting it
-	roots          func() []int        // lists the job's top-level PIDs; nil in a watchdog, where all children count
-	subreaper      *subreaper          // the job's parent in a shared watchdog; nil if this process is the parent
-	status         *syscall.WaitStatus // exit status of the main process, or nil while it runs
-	leader         int                 // PID of the process group's zombie leader, or 0; see newGroupWithZombieLeader
-	childless      bool                // the job's parent is known to have no children left
+	mainPID, group  int
+	candidateGroups []int               // candidates for the job's group if the watchdog died before reporting it
+	roots           func() []int        // lists the job's top-level PIDs; nil in a watchdog, where all children count
+	subreaper       *subreaper          // the job's parent in a shared watchdog; nil if this process is the parent
+	mainStatus      *syscall.WaitStatus // exit status of the main process, or nil while it runs
+	zombieLeader    int                 // PID of the process group's zombie leader, or 0; see newGroupWithZombieLeader
+	childless       bool                // the job's parent is known to have no children left
 
-	ownerGroup int              // the owner's process group
-	modes      *syscall.Termios // terminal modes saved before the job started in the foreground, or nil
+	ownerGroup    int              // the owner's process group
+	terminalModes *syscall.Termios // terminal modes saved before the job started in the foreground, or nil
 
-	terminal observer         // sentinel in the command's process group; detects signals from the terminal
-	unit     observer         // sentinel in its own Unix session; detects a SIGTERM to the whole systemd unit
-	env      []string         // environment for signal sentinels
-	seen     []syscall.Signal // signals that reached a sentinel or stopped the main process; consumed by reportSignals
+	terminalObserver observer         // sentinel in the command's process group; detects signals from the terminal
+	unitObserver     observer         // sentinel in its own Unix session; detects a SIGTERM to the whole systemd unit
+	env              []string         // environment for signal sentinels
+	observedSignals  []syscall.Signal // signals that reached a sentinel or stopped the main process; consumed by reportSignals
 
-	terminated, refused map[identity]bool // processes that have had SIGTERM, and that may not be signalled
-	hasSigterm          bool              // the SIGTERM being forwarded already reached the whole systemd unit
+	sigtermSent, signalDenied map[identity]bool // processes that have had SIGTERM, and that may not be signalled
+	unitGotSigterm            bool              // the SIGTERM being forwarded already reached the whole systemd unit
 }
 
-// event is a message from a subreaper: the result of starting a job, or a state change of its children.
-type event struct {
+// subreaperEvent is a message from a subreaper: the result of starting a job, or a state change of its children.
+type subreaperEvent struct {
 	errno          syscall.Errno // why the start failed, or 0
 	mainPID, group int32
 	status         syscall.WaitStatus // status of the main process, if changed is set
-	changed        bool
+	statusChanged  bool
 	childless      bool
 }
 
@@ -94,20 +94,20 @@ func (f *processTree) reap() {
 			f.recordSentinel(o, seen, exited)
 		}
 	}
-	for _, target := range f.reapable() {
+	for _, target := range f.waitTargets() {
 		for {
 			var status syscall.WaitStatus
 			pid, err := syscall.Wait4(target, &status, syscall.WNOHANG|syscall.WUNTRACED, nil)
 			if err == syscall.EINTR {
 				continue
 			}
-			if err != nil && f.status == nil { // other code in this program has reaped the main process, so assume exit code 255
+			if err != nil && f.mainStatus == nil { // other code in this program has reaped the main process, so assume exit code 255
 				pid, status = f.mainPID, syscall.WaitStatus(0xff<<8)
 			}
 			if pid == f.mainPID {
 				f.recordMainStatus(status)
 			} else if o := f.observerOf(pid); o != nil {
-				seen, exited := o.Interpret(status)
+				seen, exited := o.HandleWaitStatus(status)
 				f.recordSentinel(o, seen, exited)
 			}
 			if pid <= 0 || err != nil {
@@ -120,11 +120,11 @@ func (f *processTree) reap() {
 
 func (f *processTree) recordMainStatus(status syscall.WaitStatus) {
 	switch by, stopped := sentinel.StoppedBy(status); {
-	case f.status != nil:
+	case f.mainStatus != nil:
 	case stopped:
-		f.seen = append(f.seen, by)
+		f.observedSignals = append(f.observedSignals, by)
 	default:
-		f.status = &status
+		f.mainStatus = &status
 		f.reapLeader()
 	}
 }
@@ -134,35 +134,35 @@ const anyChild = -1
 
 // waitTargets returns the PIDs to pass to wait4. A watchdog waits for any child, unless a subreaper does the
 // reaping. Outside a watchdog only the job's processes may be reaped, because other code has children too.
-func (f *processTree) reapable() []int {
+func (f *processTree) waitTargets() []int {
 	switch {
 	case f.subreaper != nil:
 		return nil
 	case f.roots == nil:
 		return []int{anyChild}
-	case f.status == nil:
+	case f.mainStatus == nil:
 		return []int{f.mainPID}
 	}
 	return f.roots()
 }
 
 func (f *processTree) reapLeader() {
-	if f.leader > 0 {
-		reapClone(f.leader)
-		f.leader = 0
+	if f.zombieLeader > 0 {
+		reapClone(f.zombieLeader)
+		f.zombieLeader = 0
 	}
 }
 
 // inGroup reports whether p is in the command's process group. That includes a new group that the main
 // process has created, as timeout(1) and setsid(1) do.
 func (f *processTree) inGroup(p Process) bool {
-	return p.Group == f.group || p.Group == f.mainPID || slices.Contains(f.unreported, p.Group)
+	return p.Group == f.group || p.Group == f.mainPID || slices.Contains(f.candidateGroups, p.Group)
 }
 
 // remaining reports which processes still run after the main process. A walk of the process tree can miss a
 // concurrent fork, so the results of wait4 and kill take precedence where available.
 func (f *processTree) remaining() shutdown.Remaining {
-	if f.status == nil || f.awaitsSentinel() {
+	if f.mainStatus == nil || f.awaitsSentinel() {
 		return shutdown.Remaining{Group: true, Any: true}
 	}
 	if f.childless {
@@ -174,7 +174,7 @@ func (f *processTree) remaining() shutdown.Remaining {
 		switch {
 		case p.helper != noHelper:
 			helpers = true
-		case p.ended && p.Parent != f.parent(): // ignore zombies, except direct children of the job's parent, which are about to be reaped
+		case p.isZombie && p.Parent != f.parentPID(): // ignore zombies, except direct children of the job's parent, which are about to be reaped
 			zombies = zombies || f.inGroup(p)
 		default:
 			left.Any = true
@@ -190,7 +190,7 @@ func (f *processTree) remaining() shutdown.Remaining {
 }
 
 // parentPID returns the PID of the job's parent: its subreaper if it has one, or else this process.
-func (f *processTree) parent() int {
+func (f *processTree) parentPID() int {
 	if f.subreaper != nil {
 		return f.subreaper.pid
 	}
@@ -202,7 +202,7 @@ func (f *processTree) parent() int {
 // equals a group ID must be unrelated to the job.
 func (f *processTree) liveGroups() []int {
 	return slices.DeleteFunc([]int{f.group, f.mainPID}, func(id int) bool {
-		return !groupExists(id) || (adoptsOrphans && f.status != nil && syscall.Kill(id, 0) != syscall.ESRCH)
+		return !groupExists(id) || (adoptsOrphans && f.mainStatus != nil && syscall.Kill(id, 0) != syscall.ESRCH)
 	})
 }
 
@@ -211,16 +211,16 @@ func groupExists(id int) bool { return id > 1 && syscall.Kill(-id, 0) != syscall
 // processes returns the job's processes. After the main process exits it omits the sentinels, which must not
 // count as leftovers.
 func (f *processTree) processes() []Process {
-	return slices.DeleteFunc(f.members(), func(p Process) bool { return f.status != nil && f.observerOf(p.PID) != nil })
+	return slices.DeleteFunc(f.members(), func(p Process) bool { return f.mainStatus != nil && f.observerOf(p.PID) != nil })
 }
 
 // liveProcesses returns the live processes that match the target, parents before children. It omits the
 // helper processes of a nested zooctl.
-func (f *processTree) living(to shutdown.Target) []Process {
-	return slices.DeleteFunc(f.processes(), func(p Process) bool { return p.ended || p.helper != noHelper || !f.selects(to, p) })
+func (f *processTree) liveProcesses(to shutdown.Target) []Process {
+	return slices.DeleteFunc(f.processes(), func(p Process) bool { return p.isZombie || p.helper != noHelper || !f.matchesTarget(to, p) })
 }
 
-func (f *processTree) selects(to shutdown.Target, p Process) bool {
+func (f *processTree) matchesTarget(to shutdown.Target, p Process) bool {
 	switch to {
 	case shutdown.Group:
 		return f.inGroup(p)
@@ -235,7 +235,7 @@ func (f *processTree) selects(to shutdown.Target, p Process) bool {
 }
 
 func (f *processTree) names(to shutdown.Target) (names []string) {
-	for _, p := range f.living(to) {
+	for _, p := range f.liveProcesses(to) {
 		names = append(names, p.label())
 	}
 	return names
@@ -246,21 +246,21 @@ func (f *processTree) names(to shutdown.Target) (names []string) {
 //
 // Where possible it signals a whole process group with one call. That also reaches a child that is being
 // forked, and keeps a script from seeing its child die, and continuing, before it is signalled itself.
-func (f *processTree) signal(send shutdown.Send) (refused []string) {
-	if f.terminated == nil {
-		f.terminated, f.refused = map[identity]bool{}, map[identity]bool{}
+func (f *processTree) signal(send shutdown.Send) (denied []string) {
+	if f.sigtermSent == nil {
+		f.sigtermSent, f.signalDenied = map[identity]bool{}, map[identity]bool{}
 	}
 	members := f.processes()
-	if send.Signal == syscall.SIGTERM && f.hasSigterm {
+	if send.Signal == syscall.SIGTERM && f.unitGotSigterm {
 		for _, p := range members {
-			f.terminated[p.identity()] = f.terminated[p.identity()] || isInOwnUnit(p.PID)
+			f.sigtermSent[p.identity()] = f.sigtermSent[p.identity()] || isInOwnUnit(p.PID)
 		}
 	}
 	targets, wholeGroups := f.targets(send, members)
 	for _, p := range targets {
-		if isFatal(send.Signal) && !f.refused[p.identity()] && isSignalDenied(p.PID) {
-			f.refused[p.identity()] = true
-			refused = append(refused, p.label())
+		if isFatal(send.Signal) && !f.signalDenied[p.identity()] && isSignalDenied(p.PID) {
+			f.signalDenied[p.identity()] = true
+			denied = append(denied, p.label())
 		}
 	}
 	signalled := map[int]bool{}
@@ -275,11 +275,11 @@ func (f *processTree) signal(send shutdown.Send) (refused []string) {
 		}
 	}
 	for _, p := range members {
-		if p.helper == nestedWatchdog && !p.nested && send.Final && send.To == shutdown.Everyone && !f.hasSigterm {
+		if p.helper == nestedWatchdog && !p.nested && send.Final && send.To == shutdown.Everyone && !f.unitGotSigterm {
 			_ = syscall.Kill(p.PID, outerShutdownSignal) // it may have exited
 		}
 	}
-	return refused
+	return denied
 }
 
 func isFatal(s syscall.Signal) bool { return s == syscall.SIGKILL || shutdown.IsTermination(s) }
@@ -288,19 +288,19 @@ func isFatal(s syscall.Signal) bool { return s == syscall.SIGKILL || shutdown.Is
 func (f *processTree) targets(send shutdown.Send, members []Process) (targets []Process, wholeGroups map[int]bool) {
 	wholeGroups = map[int]bool{f.group: true, f.mainPID: true}
 	var spared []int
-	passedOn := send.Signal != syscall.SIGKILL && send.Signal != syscall.SIGSTOP && send.Signal != syscall.SIGCONT
+	forwardable := send.Signal != syscall.SIGKILL && send.Signal != syscall.SIGSTOP && send.Signal != syscall.SIGCONT
 	for _, p := range members {
 		if p.PID == p.Group {
 			wholeGroups[p.Group] = true
 		}
 		switch {
-		case p.ended:
-		case p.helper != noHelper, !f.selects(send.To, p), p.nested && passedOn, // the nested zooctl forwards the signal
-			send.Signal == syscall.SIGTERM && f.terminated[p.identity()]:
+		case p.isZombie:
+		case p.helper != noHelper, !f.matchesTarget(send.To, p), p.nested && forwardable, // the nested zooctl forwards the signal
+			send.Signal == syscall.SIGTERM && f.sigtermSent[p.identity()]:
 			spared = append(spared, p.Group)
 		default:
 			targets = append(targets, p)
-			f.terminated[p.identity()] = f.terminated[p.identity()] || send.Signal == syscall.SIGTERM
+			f.sigtermSent[p.identity()] = f.sigtermSent[p.identity()] || send.Signal == syscall.SIGTERM
 		}
 	}
 	for _, group := range append(spared, 0) { // group 0 means that the group is unknown
@@ -320,4 +320,4 @@ func deliver(pid int, s syscall.Signal) {
 
 // groupAsProcess returns a pseudo-process that represents a whole process group, for systems on which the
 // members cannot be listed. Its PID is negative, as kill(2) expects for a group.
-func wholeGroup(id int) Process { return Process{PID: -id, Group: id, Name: "process group"} }
+func groupAsProcess(id int) Process { return Process{PID: -id, Group: id, Name: "process group"} }

@@ -24,7 +24,7 @@ func (f *processTree) members() (all []Process) {
 	// again. The passes are limited because a job may do that continuously.
 	for range 4 {
 		var queue []found
-		for _, pid := range f.rootsBy(children) {
+		for _, pid := range f.rootPIDs(children) {
 			queue = append(queue, found{pid: pid})
 		}
 		before := len(seen)
@@ -38,7 +38,7 @@ func (f *processTree) members() (all []Process) {
 			if !exists {
 				continue
 			}
-			p.nested, p.helper = next.nested, helperOf(p)
+			p.nested, p.helper = next.nested, helperKindOf(p)
 			all = append(all, p)
 			for _, pid := range children(p.PID) {
 				queue = append(queue, found{pid, p.nested || p.helper == nestedWatchdog})
@@ -48,32 +48,32 @@ func (f *processTree) members() (all []Process) {
 			break
 		}
 	}
-	if !hasProc() {
+	if !hasProcfs() {
 		for _, id := range f.liveGroups() {
-			all = append(all, wholeGroup(id))
+			all = append(all, groupAsProcess(id))
 		}
 	}
 	return all
 }
 
-func (f *processTree) rootsBy(children func(int) []int) []int {
+func (f *processTree) rootPIDs(children func(int) []int) []int {
 	if f.roots != nil {
 		return f.roots()
 	}
-	return children(f.parent())
+	return children(f.parentPID())
 }
 
 // holderVariable identifies the background process of 'lock hold', in older zooctl versions too.
 const holderVariable = "ZOOCTL_CHILD=background"
 
-func helperOf(p Process) helper {
+func helperKindOf(p Process) helperKind {
 	switch {
 	case p.PID != p.Group: // both kinds of helper lead a process group
 		return noHelper
 	case IsWatchdog(p):
 		return nestedWatchdog
 	case slices.Contains(Environ(p.PID), holderVariable):
-		return scriptHolder
+		return lockHolder
 	}
 	return noHelper
 }
@@ -84,34 +84,34 @@ func IsWatchdog(p Process) bool {
 	if len(line) == 0 { // cmdline is empty while a process exits
 		return p.Name == processName
 	}
-	words := splitAt(line, 0)
-	return len(words) == 3 && words[0]+" "+words[1]+" " == title
+	words := splitFields(line, 0)
+	return len(words) == 3 && words[0]+" "+words[1]+" " == titlePrefix
 }
 
 // Children returns the children of a process, including zombies.
 func Children(pid int) []int { return childLister()(pid) }
 
-var listsChildren = sync.OnceValue(func() bool { return syscall.Access("/proc/thread-self/children", 0) == nil })
+var hasChildrenFiles = sync.OnceValue(func() bool { return syscall.Access("/proc/thread-self/children", 0) == nil })
 
 // childLister returns a function that lists a process's children. If the kernel has no "children" files in
 // /proc, the function uses a snapshot of all processes taken now.
 func childLister() func(pid int) []int {
-	if listsChildren() {
-		return listedChildren
+	if hasChildrenFiles() {
+		return readChildrenFiles
 	}
-	return scannedChildren()
+	return snapshotChildren()
 }
 
-func listedChildren(pid int) (children []int) {
-	for _, thread := range numbersIn("/proc/" + strconv.Itoa(pid) + "/task") {
-		children = append(children, numbers(splitAt(readProc(pid, "task/"+strconv.Itoa(thread)+"/children"), ' '))...)
+func readChildrenFiles(pid int) (children []int) {
+	for _, thread := range numericEntries("/proc/" + strconv.Itoa(pid) + "/task") {
+		children = append(children, parseInts(splitFields(readProc(pid, "task/"+strconv.Itoa(thread)+"/children"), ' '))...)
 	}
 	return children
 }
 
-func scannedChildren() func(pid int) []int {
+func snapshotChildren() func(pid int) []int {
 	children := map[int][]int{}
-	for _, pid := range numbersIn("/proc") {
+	for _, pid := range numericEntries("/proc") {
 		if p, ok := parseStat(readProc(pid, "stat")); ok {
 			children[p.Parent] = append(children[p.Parent], pid)
 		}
@@ -149,7 +149,7 @@ func parseStat(text []byte) (p Process, ok bool) {
 		return p, false
 	}
 	const state, parent, group, threads, startTime, blocked, ignored, caught = 0, 1, 2, 17, 19, 29, 30, 31
-	fields := splitAt(text[end+1:], ' ')
+	fields := splitFields(text[end+1:], ' ')
 	if len(fields) <= caught {
 		return p, false
 	}
@@ -158,9 +158,9 @@ func parseStat(text []byte) (p Process, ok bool) {
 		return n
 	}
 	p = Process{Name: string(text[open+1 : end]), State: fields[state][0], Parent: int(field(parent)), Group: int(field(group))}
-	p.Began, p.ignored = time.Duration(field(startTime))*ClockTick, field(ignored)
+	p.Began, p.ignoredSignals = time.Duration(field(startTime))*ClockTick, field(ignored)
 	p.handlesStops = (field(blocked)|field(ignored)|field(caught))&(1<<(syscall.SIGTTIN-1)|1<<(syscall.SIGTTOU-1)) != 0
-	p.ended = (p.State == 'Z' || p.State == 'X') && field(threads) <= 1 // other threads can outlive the main one
+	p.isZombie = (p.State == 'Z' || p.State == 'X') && field(threads) <= 1 // other threads can outlive the main one
 	var err error
 	p.PID, err = strconv.Atoi(string(text[:open-1]))
 	return p, err == nil
@@ -169,14 +169,14 @@ func parseStat(text []byte) (p Process, ok bool) {
 // isInOwnUnit reports whether a process is in this process's systemd unit, and so is signalled when the unit
 // stops. 'su -' and 'systemd-run --scope' move a job to another unit.
 func isInOwnUnit(pid int) bool {
-	return isWithin(readProc(pid, "cgroup"), readProc(os.Getpid(), "cgroup"))
+	return isWithinCgroups(readProc(pid, "cgroup"), readProc(os.Getpid(), "cgroup"))
 }
 
 // isWithinCgroups compares two /proc/PID/cgroup files. It reports whether, for every cgroup in outer, inner
 // lists the same cgroup or a descendant.
-func isWithin(inner, outer []byte) bool {
-	groups := splitAt(inner, '\n')
-	for _, top := range splitAt(outer, '\n') {
+func isWithinCgroups(inner, outer []byte) bool {
+	groups := splitFields(inner, '\n')
+	for _, top := range splitFields(outer, '\n') {
 		if top[len(top)-1] != '/' {
 			top += "/"
 		}
@@ -188,35 +188,35 @@ func isWithin(inner, outer []byte) bool {
 }
 
 // Environ returns a process's initial environment, or nil if it cannot be read.
-func Environ(pid int) []string { return splitAt(readProc(pid, "environ"), 0) }
+func Environ(pid int) []string { return splitFields(readProc(pid, "environ"), 0) }
 
-// hasProc reports whether /proc is mounted and belongs to this program's PID namespace.
-var hasProc = sync.OnceValue(func() bool {
+// hasProcfs reports whether /proc is mounted and belongs to this program's PID namespace.
+var hasProcfs = sync.OnceValue(func() bool {
 	self, _ := os.Readlink("/proc/self")
 	return self == strconv.Itoa(os.Getpid())
 })
 
 // readProc returns the contents of /proc/PID/name, or nil.
 func readProc(pid int, name string) []byte {
-	if !hasProc() {
+	if !hasProcfs() {
 		return nil
 	}
 	text, _ := os.ReadFile("/proc/" + strconv.Itoa(pid) + "/" + name) // the process may have exited
 	return text
 }
 
-// numbersIn returns the numeric entry names of a directory.
-func numbersIn(path string) []int {
+// numericEntries returns the numeric entry names of a directory.
+func numericEntries(path string) []int {
 	dir, err := os.Open(path)
 	if err != nil {
 		return nil
 	}
 	defer dir.Close()
 	names, _ := dir.Readdirnames(-1) // on an error it returns the names so far
-	return numbers(names)
+	return parseInts(names)
 }
 
-func numbers(words []string) (all []int) {
+func parseInts(words []string) (all []int) {
 	for _, word := range words {
 		if n, err := strconv.Atoi(word); err == nil {
 			all = append(all, n)
@@ -227,7 +227,7 @@ func numbers(words []string) (all []int) {
 
 // splitFields splits text at separator and drops empty fields. This package cannot import strings or bytes;
 // see the package comment.
-func splitAt(text []byte, separator byte) (words []string) {
+func splitFields(text []byte, separator byte) (words []string) {
 	start := 0
 	for i := range len(text) + 1 {
 		if i == len(text) || text[i] == separator {

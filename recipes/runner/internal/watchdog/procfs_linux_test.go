@@ -16,7 +16,7 @@ func TestBothWaysToListChildrenFindOne(t *testing.T) {
 	defer child.Wait()
 	defer child.Process.Kill()
 	want := []int{child.Process.Pid}
-	if got := scannedChildren()(os.Getpid()); !slices.Equal(got, want) {
+	if got := snapshotChildren()(os.Getpid()); !slices.Equal(got, want) {
 		t.Errorf("a scan finds %v, want %v", got, want)
 	}
 	if got := Children(os.Getpid()); !slices.Equal(got, want) {
@@ -34,7 +34,7 @@ func TestJobInAnotherControlGroupIsNotPartOfTheUnit(t *testing.T) {
 		"1:cpu:/\n0::/\n": false,
 		"":                false, // a hidden process
 	} {
-		if got := isWithin([]byte(groups), []byte(unit)); got != want {
+		if got := isWithinCgroups([]byte(groups), []byte(unit)); got != want {
 			t.Errorf("%q: %v", groups, got)
 		}
 	}
@@ -51,7 +51,7 @@ func FuzzProcessName(f *testing.F) {
 	f.Fuzz(func(t *testing.T, name string) {
 		parseStat([]byte(name))
 		p, ok := parseStat([]byte("7 (" + name + ") S 5 6" + strings.Repeat(" 1", 45) + "\n"))
-		if !ok || p.PID != 7 || p.Name != name || p.Parent != 5 || p.Group != 6 || p.ended {
+		if !ok || p.PID != 7 || p.Name != name || p.Parent != 5 || p.Group != 6 || p.isZombie {
 			t.Errorf("%+v %v", p, ok)
 		}
 	})

@@ -18,7 +18,9 @@ type observer struct {
 	group  int
 }
 
-func (f *processTree) observers() [2]*observer { return [2]*observer{&f.terminal, &f.unit} }
+func (f *processTree) observers() [2]*observer {
+	return [2]*observer{&f.terminalObserver, &f.unitObserver}
+}
 
 // observerOf returns the observer whose sentinel has the given PID, or nil.
 func (f *processTree) observerOf(pid int) *observer {
@@ -32,20 +34,20 @@ func (f *processTree) observerOf(pid int) *observer {
 
 // maintainSentinels starts and dismisses sentinels as needed. The job continues if none can be started.
 func (f *processTree) maintainSentinels() {
-	if f.terminal.Sentinel != nil && (f.status != nil || f.terminal.group != f.commandGroup()) {
-		f.terminal.Dismiss()
+	if f.terminalObserver.Sentinel != nil && (f.mainStatus != nil || f.terminalObserver.group != f.commandGroup()) {
+		f.terminalObserver.Dismiss()
 	}
 	// Keep the unit sentinel until the whole job has exited, because systemd may terminate the main process
 	// before it signals the sentinel and the other processes.
-	if f.unit.Sentinel != nil && f.status != nil && len(f.living(shutdown.Everyone)) == 0 {
-		f.unit.Dismiss()
+	if f.unitObserver.Sentinel != nil && f.mainStatus != nil && len(f.liveProcesses(shutdown.Everyone)) == 0 {
+		f.unitObserver.Dismiss()
 	}
 	for _, o := range f.observers() {
-		if !o.wanted || o.Sentinel != nil || f.status != nil {
+		if !o.wanted || o.Sentinel != nil || f.mainStatus != nil {
 			continue
 		}
 		options := sentinel.Options{Group: sentinel.OwnSession, Env: f.env}
-		if o == &f.terminal {
+		if o == &f.terminalObserver {
 			if options.Group = f.commandGroup(); f.roots == nil { // fork without exec only in a watchdog, which uses little memory
 				options.ForkName = processName
 			}
@@ -69,19 +71,21 @@ func (f *processTree) recordSentinel(o *observer, s syscall.Signal, exited bool)
 	// Accept SIGTERM only from the unit sentinel, and other signals only from the terminal sentinel. A job's
 	// 'kill 0' does not mean that systemd is stopping the unit, and a signal to the whole unit is not a
 	// keypress.
-	if s != 0 && (s == syscall.SIGTERM) == (o == &f.unit) {
-		f.seen = append(f.seen, s)
+	if s != 0 && (s == syscall.SIGTERM) == (o == &f.unitObserver) {
+		f.observedSignals = append(f.observedSignals, s)
 	}
 	if exited {
 		// Do not restart a sentinel that failed or was terminated with the job, because that could loop.
-		failed := s == 0 && !o.IsDismissed()
-		o.wanted = o.wanted && !failed && s != syscall.SIGTERM && s != syscall.SIGKILL
+		syscallErr := s == 0 && !o.IsDismissed()
+		o.wanted = o.wanted && !syscallErr && s != syscall.SIGTERM && s != syscall.SIGKILL
 		o.Sentinel = nil
 	}
 }
 
 // awaitsSentinel reports whether a sentinel was asked to exit and is still running.
-func (f *processTree) awaitsSentinel() bool { return f.terminal.IsDismissed() || f.unit.IsDismissed() }
+func (f *processTree) awaitsSentinel() bool {
+	return f.terminalObserver.IsDismissed() || f.unitObserver.IsDismissed()
+}
 
 func (f *processTree) killSentinels() {
 	for _, o := range f.observers() {

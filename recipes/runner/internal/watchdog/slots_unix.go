@@ -12,8 +12,8 @@ import (
 // slots tracks the slots of a watchdog that parallel jobs share. Each slot has its own link to the owner, and
 // runs one job at a time. The watchdog's original link then carries only AddSlot requests.
 type slots struct {
-	serving sync.WaitGroup
-	lostJob atomic.Bool // a job may still be running, because both its subreaper and the owner were killed
+	serving         sync.WaitGroup
+	jobMayBeRunning atomic.Bool // a job may still be running, because both its subreaper and the owner were killed
 }
 
 // serveSlots starts a slot for each AddSlot request. After the owner dies, it waits for all slots to finish,
@@ -31,7 +31,7 @@ func serveSlots(first Request, further <-chan Request) (allJobsEnded bool) {
 		}
 	})
 	all.serving.Wait()
-	return !all.lostJob.Load()
+	return !all.jobMayBeRunning.Load()
 }
 
 // add starts serving the link passed in an AddSlot request.
@@ -44,15 +44,15 @@ func (all *slots) add(r Request) {
 // serve runs the jobs of one slot until the owner closes the link or dies.
 func (all *slots) serve(link *Link) {
 	requests := receiveAll(link)
-	report, finish := reporter(link)
+	report, finish := newReporter(link)
 	s := NewSupervisor(requests, report, nil)
 	s.inSlot = true
 	closed := false
 	for r := range requests {
 		switch {
 		case r.Kind == Start:
-			allowStops(r.Job)
-			if s.Run(r.Job, r.Lease); s.lostJob {
+			enableTerminalStops(r.Job)
+			if s.Run(r.Job, r.Lease); s.subreaperKilled {
 				finish()
 			}
 		case r.Kind == CloseSlot:
@@ -61,8 +61,8 @@ func (all *slots) serve(link *Link) {
 			finish()
 		}
 	}
-	if s.lostJob && !closed {
-		all.lostJob.Store(true)
+	if s.subreaperKilled && !closed {
+		all.jobMayBeRunning.Store(true)
 	}
 	s.Close()
 	finish()
@@ -79,9 +79,9 @@ func (s *Supervisor) startInSubreaper(job Job, f *processTree) Report {
 	if s.subreaper == nil {
 		var err error
 		if s.subreaper, err = startSubreaper(job); errors.Is(err, syscall.EAGAIN) {
-			return failure(Failed, err)
+			return failureReport(StartFailed, err)
 		} else if err != nil {
-			return failure(Unfit, err)
+			return failureReport(OutOfResources, err)
 		}
 	}
 	s.subreaper.startJob(job)
@@ -90,12 +90,12 @@ func (s *Supervisor) startInSubreaper(job Job, f *processTree) Report {
 		case e := <-s.subreaper.events:
 			if e.errno != 0 {
 				s.stopSubreaper() // free a process in case the process limit was reached
-				return failure(Failed, e.errno)
+				return failureReport(StartFailed, e.errno)
 			}
 			f.subreaper, f.mainPID, f.group = s.subreaper, int(e.mainPID), int(e.group)
 			return Report{Kind: Started, First: f.mainPID, Group: f.group, Keeper: s.subreaper.pid}
 		case <-s.sigchld:
-			if s.lostJob = !s.subreaper.isAlive(); s.lostJob {
+			if s.subreaperKilled = !s.subreaper.isAlive(); s.subreaperKilled {
 				return Report{}
 			}
 		}

@@ -12,25 +12,25 @@ import (
 	"github.com/zooctl/zooctl/internal/sys/rawpipe"
 )
 
-// CanShare reports whether one watchdog can run jobs in parallel. The subreaper's raw system calls support
+// SupportsParallelJobs reports whether one watchdog can run jobs in parallel. The subreaper's raw system calls support
 // only these architectures.
-const CanShare = runtime.GOARCH == "amd64" || runtime.GOARCH == "arm64"
+const SupportsParallelJobs = runtime.GOARCH == "amd64" || runtime.GOARCH == "arm64"
 
 // subreaper is the parent process of one job at a time in a shared watchdog. Each parallel job needs its own
 // subreaper so that its orphans can be told apart, and a full watchdog per job would cost six threads. A
 // subreaper is a single-threaded fork of the watchdog; see [sharedState.serve]. It makes no decisions and
 // dies with the watchdog.
 type subreaper struct {
-	pid    int
-	memory []byte // shared mapping: a sharedState followed by the data that it points to
-	shared *sharedState
-	pipe   *os.File
-	events chan event
-	writer int // write end of pipe; the watchdog and its subreapers share one descriptor table
+	pid         int
+	memory      []byte // shared mapping: a sharedState followed by the data that it points to
+	shared      *sharedState
+	pipe        *os.File
+	events      chan subreaperEvent
+	pipeWriteFD int // write end of pipe; the watchdog and its subreapers share one descriptor table
 }
 
-// spaceFor returns the shared memory size needed to start job.
-func spaceFor(job Job) int {
+// sharedMemorySize returns the shared memory size needed to start job.
+func sharedMemorySize(job Job) int {
 	size := int(unsafe.Sizeof(sharedState{})) + len(job.Path) + len(job.Dir) + 8*wordSize
 	for _, texts := range [][]string{job.Argv, job.Env} {
 		for _, text := range texts {
@@ -48,7 +48,7 @@ var reapMu sync.Mutex
 
 // startSubreaper starts a subreaper with enough shared memory for job and for most later jobs.
 func startSubreaper(job Job) (*subreaper, error) {
-	memory, err := syscall.Mmap(-1, 0, spaceFor(job)+256<<10, syscall.PROT_READ|syscall.PROT_WRITE, syscall.MAP_SHARED|syscall.MAP_ANON)
+	memory, err := syscall.Mmap(-1, 0, sharedMemorySize(job)+256<<10, syscall.PROT_READ|syscall.PROT_WRITE, syscall.MAP_SHARED|syscall.MAP_ANON)
 	if err != nil {
 		return nil, err
 	}
@@ -60,15 +60,15 @@ func startSubreaper(job Job) (*subreaper, error) {
 	_ = syscall.SetNonblock(ends[0], true) // cannot fail for an open descriptor
 	k := &subreaper{
 		memory: memory, shared: (*sharedState)(unsafe.Pointer(&memory[0])),
-		pipe: os.NewFile(uintptr(ends[0]), "keeper"), writer: ends[1], events: make(chan event, 1),
+		pipe: os.NewFile(uintptr(ends[0]), "keeper"), pipeWriteFD: ends[1], events: make(chan subreaperEvent, 1),
 	}
 	go k.receive() // runs until stop is called
 	o := k.shared
-	o.watchdogPID, o.events, o.fileLimit = uintptr(os.Getpid()), uintptr(k.writer), jobsFileLimit()
+	o.watchdogPID, o.eventFD, o.fileLimit = uintptr(os.Getpid()), uintptr(k.pipeWriteFD), jobsFileLimit()
 	o.pageSize = uintptr(syscall.Getpagesize())
 	copy(o.name[:], processName)
-	for _, s := range append([]syscall.Signal{syscall.SIGCHLD, syscall.SIGCONT}, relayed...) {
-		o.awaited |= 1 << (s - 1)
+	for _, s := range append([]syscall.Signal{syscall.SIGCHLD, syscall.SIGCONT}, relayedSignals...) {
+		o.awaitedSignals |= 1 << (s - 1)
 	}
 	pid, errno := o.fork()
 	if errno != 0 {
@@ -94,7 +94,7 @@ var jobsFileLimit = sync.OnceValue(func() (original syscall.Rlimit) {
 func (k *subreaper) receive() {
 	defer close(k.events)
 	for {
-		var e event
+		var e subreaperEvent
 		if _, err := io.ReadFull(k.pipe, unsafe.Slice((*byte)(unsafe.Pointer(&e)), unsafe.Sizeof(e))); err != nil {
 			return
 		}
@@ -102,7 +102,7 @@ func (k *subreaper) receive() {
 	}
 }
 
-func (k *subreaper) hasRoomFor(job Job) bool { return spaceFor(job) <= len(k.memory) }
+func (k *subreaper) hasRoomFor(job Job) bool { return sharedMemorySize(job) <= len(k.memory) }
 
 // startJob asks an idle subreaper to start a job. The next event carries the result.
 func (k *subreaper) startJob(job Job) {
@@ -115,26 +115,26 @@ func (k *subreaper) startJob(job Job) {
 	for i, text := range job.Env {
 		env[i] = free.cString(text)
 	}
-	calls := append(o.job[:0],
-		call{trap: syscall.SYS_CLONE, a: vforkFlags | uintptr(syscall.SIGCHLD)},
-		call{trap: syscall.SYS_SETPGID}, // at setpgidIndex; the subreaper fills in the group ID
-		call{trap: syscall.SYS_PRCTL, a: syscall.PR_SET_PDEATHSIG, b: uintptr(syscall.SIGTERM)},
+	calls := append(o.startCalls[:0],
+		syscallSpec{trap: syscall.SYS_CLONE, a: vforkFlags | uintptr(syscall.SIGCHLD)},
+		syscallSpec{trap: syscall.SYS_SETPGID}, // at setpgidIndex; the subreaper fills in the group ID
+		syscallSpec{trap: syscall.SYS_PRCTL, a: syscall.PR_SET_PDEATHSIG, b: uintptr(syscall.SIGTERM)},
 	)
 	if len(job.Files) > 3 {
-		calls = append(calls, call{trap: syscall.SYS_IOCTL, a: uintptr(job.Files[3]), b: syscall.TIOCSPGRP, c: uintptr(unsafe.Pointer(&o.event.group))})
+		calls = append(calls, syscallSpec{trap: syscall.SYS_IOCTL, a: uintptr(job.Files[3]), b: syscall.TIOCSPGRP, c: uintptr(unsafe.Pointer(&o.event.group))})
 	}
 	if job.Dir != "" {
-		calls = append(calls, call{trap: syscall.SYS_CHDIR, a: free.cString(job.Dir)})
+		calls = append(calls, syscallSpec{trap: syscall.SYS_CHDIR, a: free.cString(job.Dir)})
 	}
 	for to, from := range job.Files[:3] {
-		calls = append(calls, call{trap: syscall.SYS_DUP3, a: uintptr(from), b: uintptr(to)})
+		calls = append(calls, syscallSpec{trap: syscall.SYS_DUP3, a: uintptr(from), b: uintptr(to)})
 	}
 	_ = append(calls,
-		call{trap: syscall.SYS_PRLIMIT64, b: syscall.RLIMIT_NOFILE, c: uintptr(unsafe.Pointer(&o.fileLimit))},
-		call{trap: syscall.SYS_RT_SIGPROCMASK, a: setMask, b: uintptr(unsafe.Pointer(&o.mask)), d: maskSize},
-		call{trap: syscall.SYS_EXECVE, a: free.cString(job.Path), b: uintptr(unsafe.Pointer(&argv[0])), c: uintptr(unsafe.Pointer(&env[0]))},
+		syscallSpec{trap: syscall.SYS_PRLIMIT64, b: syscall.RLIMIT_NOFILE, c: uintptr(unsafe.Pointer(&o.fileLimit))},
+		syscallSpec{trap: syscall.SYS_RT_SIGPROCMASK, a: setMask, b: uintptr(unsafe.Pointer(&o.mask)), d: maskSize},
+		syscallSpec{trap: syscall.SYS_EXECVE, a: free.cString(job.Path), b: uintptr(unsafe.Pointer(&argv[0])), c: uintptr(unsafe.Pointer(&env[0]))},
 	)
-	atomic.StoreUint32(&o.pending, 1)
+	atomic.StoreUint32(&o.startRequested, 1)
 	k.wake()
 }
 
@@ -182,7 +182,7 @@ func (k *subreaper) stop() {
 		reapClone(k.pid)
 		reapMu.Unlock()
 	}
-	_ = syscall.Close(k.writer)
+	_ = syscall.Close(k.pipeWriteFD)
 	_ = k.pipe.Close()
 	for range k.events { // drain until the receive goroutine exits
 	}

@@ -4,12 +4,12 @@ package watchdog
 
 import "syscall"
 
-// CanShare reports whether one watchdog can run jobs in parallel. That needs Linux subreapers.
-const CanShare = false
+// SupportsParallelJobs reports whether one watchdog can run jobs in parallel. That needs Linux subreapers.
+const SupportsParallelJobs = false
 
 type subreaper struct {
 	pid    int
-	events chan event
+	events chan subreaperEvent
 }
 
 func startSubreaper(Job) (*subreaper, error) { return nil, syscall.ENOSYS }

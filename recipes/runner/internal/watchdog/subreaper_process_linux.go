@@ -11,45 +11,45 @@ import (
 // sharedState is the memory that a watchdog shares with a subreaper. The watchdog writes to it only while the
 // subreaper has no job.
 type sharedState struct {
-	watchdogPID, events uintptr // the watchdog's PID, and the write end of the event pipe
-	awaited             uint64  // mask of the signals that the subreaper waits for
-	name                [16]byte
-	pageSize            uintptr
-	fileLimit           syscall.Rlimit
-	pending             uint32   // set to 1 by the watchdog to request a start, and cleared by the subreaper
-	job                 [12]call // the system calls that start the command, from fork to exec
+	watchdogPID, eventFD uintptr // the watchdog's PID, and the write end of the event pipe
+	awaitedSignals       uint64  // mask of the signals that the subreaper waits for
+	name                 [16]byte
+	pageSize             uintptr
+	fileLimit            syscall.Rlimit
+	startRequested       uint32          // set to 1 by the watchdog to request a start, and cleared by the subreaper
+	startCalls           [12]syscallSpec // the system calls that start the command, from fork to exec
 
 	// The remaining fields are scratch space for fork and the subreaper.
-	mask   uint64    // signal mask for jobs
-	action [4]uint64 // buffer for a sigaction struct or a signal mask
-	leader [2]call   // clone and exit, which create the zombie group leader
-	status syscall.WaitStatus
-	event  event
+	mask        uint64         // signal mask for jobs
+	action      [4]uint64      // buffer for a sigaction struct or a signal mask
+	leaderCalls [2]syscallSpec // clone and exit, which create the zombie group leader
+	status      syscall.WaitStatus
+	event       subreaperEvent
 }
 
 // syscallSpec is a system call number with its arguments.
-type call struct{ trap, a, b, c, d uintptr }
+type syscallSpec struct{ trap, a, b, c, d uintptr }
 
 const (
-	joinGroup  = 1 // index of the setpgid call in sharedState.startCalls
-	vforkFlags = syscall.CLONE_VM | syscall.CLONE_VFORK
-	setMask    = 2 // SIG_SETMASK
-	maskSize   = 8
-	ignored    = 1 // SIG_IGN
+	setpgidIndex = 1 // index of the setpgid call in sharedState.startCalls
+	vforkFlags   = syscall.CLONE_VM | syscall.CLONE_VFORK
+	setMask      = 2 // SIG_SETMASK
+	maskSize     = 8
+	sigIgn       = 1 // SIG_IGN
 )
 
 //go:nosplit
 //go:norace
-func raw(trap, a, b, c, d uintptr) (uintptr, syscall.Errno) {
+func rawSyscall(trap, a, b, c, d uintptr) (uintptr, syscall.Errno) {
 	result, _, errno := syscall.RawSyscall6(trap, a, b, c, d, 0, 0)
 	return result, errno
 }
 
-// do makes a system call and ignores errors, from which the subreaper could not recover.
+// rawSyscallNoError makes a system call and ignores errors, from which the subreaper could not recover.
 //
 //go:nosplit
 //go:norace
-func do(trap, a, b, c, d uintptr) uintptr {
+func rawSyscallNoError(trap, a, b, c, d uintptr) uintptr {
 	result, _, _ := syscall.RawSyscall6(trap, a, b, c, d, 0, 0)
 	return result
 }
@@ -60,13 +60,13 @@ func do(trap, a, b, c, d uintptr) uintptr {
 //go:norace
 func (o *sharedState) fork() (pid uintptr, errno syscall.Errno) {
 	o.action[0] = ^uint64(0)
-	do(syscall.SYS_RT_SIGPROCMASK, setMask, uintptr(unsafe.Pointer(&o.action)), uintptr(unsafe.Pointer(&o.mask)), maskSize)
-	if pid, errno = raw(syscall.SYS_CLONE, syscall.CLONE_FILES|uintptr(syscall.SIGCHLD), 0, 0, 0); errno == 0 && pid == 0 {
+	rawSyscallNoError(syscall.SYS_RT_SIGPROCMASK, setMask, uintptr(unsafe.Pointer(&o.action)), uintptr(unsafe.Pointer(&o.mask)), maskSize)
+	if pid, errno = rawSyscall(syscall.SYS_CLONE, syscall.CLONE_FILES|uintptr(syscall.SIGCHLD), 0, 0, 0); errno == 0 && pid == 0 {
 		o.prepare()
 		o.dropHeap()
 		o.serve()
 	}
-	do(syscall.SYS_RT_SIGPROCMASK, setMask, uintptr(unsafe.Pointer(&o.mask)), 0, maskSize)
+	rawSyscallNoError(syscall.SYS_RT_SIGPROCMASK, setMask, uintptr(unsafe.Pointer(&o.mask)), 0, maskSize)
 	return pid, errno
 }
 
@@ -75,23 +75,23 @@ func (o *sharedState) fork() (pid uintptr, errno syscall.Errno) {
 //go:nosplit
 //go:norace
 func (o *sharedState) prepare() {
-	do(syscall.SYS_PRCTL, syscall.PR_SET_PDEATHSIG, uintptr(syscall.SIGKILL), 0, 0)
-	if do(syscall.SYS_GETPPID, 0, 0, 0, 0) != o.watchdogPID {
-		do(syscall.SYS_EXIT_GROUP, 0, 0, 0, 0)
+	rawSyscallNoError(syscall.SYS_PRCTL, syscall.PR_SET_PDEATHSIG, uintptr(syscall.SIGKILL), 0, 0)
+	if rawSyscallNoError(syscall.SYS_GETPPID, 0, 0, 0, 0) != o.watchdogPID {
+		rawSyscallNoError(syscall.SYS_EXIT_GROUP, 0, 0, 0, 0)
 	}
-	do(syscall.SYS_PRCTL, setChildSubreaper, 1, 0, 0)
-	do(syscall.SYS_PRCTL, syscall.PR_SET_NAME, uintptr(unsafe.Pointer(&o.name)), 0, 0) // the forking thread may be named zooctl
-	do(syscall.SYS_SETPGID, 0, 0, 0, 0)                                                // lead a process group, so that an ancestor zooctl recognizes this process as a watchdog
+	rawSyscallNoError(syscall.SYS_PRCTL, setChildSubreaper, 1, 0, 0)
+	rawSyscallNoError(syscall.SYS_PRCTL, syscall.PR_SET_NAME, uintptr(unsafe.Pointer(&o.name)), 0, 0) // the forking thread may be named zooctl
+	rawSyscallNoError(syscall.SYS_SETPGID, 0, 0, 0, 0)                                                // lead a process group, so that an ancestor zooctl recognizes this process as a watchdog
 	// Reset all signals that are not ignored to their default action. Otherwise a command could run Go's
 	// signal handlers between unblocking signals and exec.
 	for s := uintptr(1); s <= 8*maskSize; s++ {
-		if do(syscall.SYS_RT_SIGACTION, s, 0, uintptr(unsafe.Pointer(&o.action)), maskSize); o.action[0] != ignored {
+		if rawSyscallNoError(syscall.SYS_RT_SIGACTION, s, 0, uintptr(unsafe.Pointer(&o.action)), maskSize); o.action[0] != sigIgn {
 			o.action[0], o.action[1] = 0, 0
-			do(syscall.SYS_RT_SIGACTION, s, uintptr(unsafe.Pointer(&o.action)), 0, maskSize)
+			rawSyscallNoError(syscall.SYS_RT_SIGACTION, s, uintptr(unsafe.Pointer(&o.action)), 0, maskSize)
 		}
 	}
-	o.leader[0].trap, o.leader[0].a = syscall.SYS_CLONE, vforkFlags
-	o.leader[1].trap = syscall.SYS_EXIT_GROUP
+	o.leaderCalls[0].trap, o.leaderCalls[0].a = syscall.SYS_CLONE, vforkFlags
+	o.leaderCalls[1].trap = syscall.SYS_EXIT_GROUP
 }
 
 // dropHeap frees the subreaper's copy of the watchdog's heap, except for the pages of its stack.
@@ -104,8 +104,8 @@ func (o *sharedState) dropHeap() {
 	page := uintptr(unsafe.Pointer(&onStack)) &^ (o.pageSize - 1)
 	arena, low, high := page&^(arenaSize-1), page-o.pageSize, page+2*o.pageSize
 	if arena < low && high < arena+arenaSize {
-		do(syscall.SYS_MADVISE, arena, low-arena, syscall.MADV_DONTNEED, 0)
-		do(syscall.SYS_MADVISE, high, arena+arenaSize-high, syscall.MADV_DONTNEED, 0)
+		rawSyscallNoError(syscall.SYS_MADVISE, arena, low-arena, syscall.MADV_DONTNEED, 0)
+		rawSyscallNoError(syscall.SYS_MADVISE, high, arena+arenaSize-high, syscall.MADV_DONTNEED, 0)
 	}
 }
 
@@ -115,16 +115,16 @@ func (o *sharedState) dropHeap() {
 //go:norace
 func (o *sharedState) serve() {
 	for {
-		if o.pending == 1 {
-			o.pending = 0
+		if o.startRequested == 1 {
+			o.startRequested = 0
 			o.start()
 		}
-		switch s, errno := raw(syscall.SYS_RT_SIGTIMEDWAIT, uintptr(unsafe.Pointer(&o.awaited)), 0, 0, maskSize); {
+		switch s, errno := rawSyscall(syscall.SYS_RT_SIGTIMEDWAIT, uintptr(unsafe.Pointer(&o.awaitedSignals)), 0, 0, maskSize); {
 		case errno != 0:
 		case s == uintptr(syscall.SIGCHLD):
 			o.reap()
 		case s != uintptr(syscall.SIGCONT):
-			do(syscall.SYS_KILL, o.watchdogPID, s, 0, 0)
+			rawSyscallNoError(syscall.SYS_KILL, o.watchdogPID, s, 0, 0)
 		}
 	}
 }
@@ -136,20 +136,20 @@ func (o *sharedState) serve() {
 //go:norace
 func (o *sharedState) start() {
 	e := &o.event
-	e.mainPID, e.changed, e.childless = 0, false, false
-	leader := o.vfork(&o.leader[0])
+	e.mainPID, e.statusChanged, e.childless = 0, false, false
+	leader := o.vfork(&o.leaderCalls[0])
 	if leader > 0 {
-		do(syscall.SYS_SETPGID, leader, leader, 0, 0)
-		e.group, o.job[joinGroup].b = int32(leader), leader
-		first := o.vfork(&o.job[0])
-		do(syscall.SYS_WAIT4, leader, 0, syscall.WALL, 0)
+		rawSyscallNoError(syscall.SYS_SETPGID, leader, leader, 0, 0)
+		e.group, o.startCalls[setpgidIndex].b = int32(leader), leader
+		first := o.vfork(&o.startCalls[0])
+		rawSyscallNoError(syscall.SYS_WAIT4, leader, 0, syscall.WALL, 0)
 		if e.errno == 0 {
 			e.mainPID = int32(first)
 		} else if first > 0 {
-			do(syscall.SYS_WAIT4, first, 0, syscall.WALL, 0)
+			rawSyscallNoError(syscall.SYS_WAIT4, first, 0, syscall.WALL, 0)
 		}
 	}
-	do(syscall.SYS_WRITE, o.events, uintptr(unsafe.Pointer(e)), unsafe.Sizeof(*e), 0)
+	rawSyscallNoError(syscall.SYS_WRITE, o.eventFD, uintptr(unsafe.Pointer(e)), unsafe.Sizeof(*e), 0)
 }
 
 // vfork executes an array of system calls that begins at first, which must be a clone. The child executes the
@@ -163,20 +163,20 @@ func (o *sharedState) start() {
 //go:nosplit
 //go:norace
 //go:nocheckptr
-func (o *sharedState) vfork(first *call) uintptr {
+func (o *sharedState) vfork(first *syscallSpec) uintptr {
 	const maxChildResult = 2 // no call in the child returns more (dup3 to stderr returns 2), so a larger result is the PID from clone
 	o.event.errno = 0
 	for c := first; ; {
-		switch result, errno := raw(c.trap, c.a, c.b, c.c, c.d); {
+		switch result, errno := rawSyscall(c.trap, c.a, c.b, c.c, c.d); {
 		case errno == 0 && result > maxChildResult:
 			return result
 		case errno == 0:
-			c = (*call)(unsafe.Add(unsafe.Pointer(c), unsafe.Sizeof(*c)))
+			c = (*syscallSpec)(unsafe.Add(unsafe.Pointer(c), unsafe.Sizeof(*c)))
 		case c == first:
 			o.event.errno = errno
 			return 0
 		default:
-			o.event.errno, c = errno, &o.leader[1]
+			o.event.errno, c = errno, &o.leaderCalls[1]
 		}
 	}
 }
@@ -190,17 +190,17 @@ func (o *sharedState) reap() {
 	if e.mainPID == 0 || e.childless {
 		return
 	}
-	for e.changed = false; ; {
-		pid, errno := raw(syscall.SYS_WAIT4, ^uintptr(0), uintptr(unsafe.Pointer(&o.status)), syscall.WNOHANG|syscall.WUNTRACED|syscall.WALL, 0)
+	for e.statusChanged = false; ; {
+		pid, errno := rawSyscall(syscall.SYS_WAIT4, ^uintptr(0), uintptr(unsafe.Pointer(&o.status)), syscall.WNOHANG|syscall.WUNTRACED|syscall.WALL, 0)
 		if errno != 0 || pid == 0 {
 			e.childless = errno == syscall.ECHILD
 			break
 		}
 		if pid == uintptr(e.mainPID) {
-			e.changed, e.status = true, o.status
+			e.statusChanged, e.status = true, o.status
 		}
 	}
-	if e.changed || e.childless {
-		do(syscall.SYS_WRITE, o.events, uintptr(unsafe.Pointer(e)), unsafe.Sizeof(*e), 0)
+	if e.statusChanged || e.childless {
+		rawSyscallNoError(syscall.SYS_WRITE, o.eventFD, uintptr(unsafe.Pointer(e)), unsafe.Sizeof(*e), 0)
 	}
 }

@@ -31,11 +31,11 @@ type Supervisor struct {
 	sigchld       chan os.Signal
 	outerShutdown chan os.Signal // receives outerShutdownSignal; nil outside a watchdog
 
-	inSlot    bool       // jobs run under a subreaper in a shared watchdog
-	subreaper *subreaper // reused between jobs
-	lostJob   bool       // the job's subreaper was killed
+	inSlot          bool       // jobs run under a subreaper in a shared watchdog
+	subreaper       *subreaper // reused between jobs
+	subreaperKilled bool       // the job's subreaper was killed
 
-	sigtermSeen time.Duration // when SIGTERM killed the job's unit sentinel (see ObserveUnit), or 0
+	sigtermSeenAt time.Duration // when SIGTERM killed the job's unit sentinel (see ObserveUnit), or 0
 }
 
 // NewSupervisor returns a supervisor. In a watchdog, roots is nil. Elsewhere roots returns the children of
@@ -66,20 +66,20 @@ func (s *Supervisor) Run(job Job, lease shutdown.Lease) {
 	for range len(s.outerShutdown) { // discard a signal that was meant for an earlier job
 		<-s.outerShutdown
 	}
-	s.sigtermSeen = 0
-	f := &processTree{roots: s.roots, env: job.Env, terminal: observer{wanted: job.Observed}, ownerGroup: job.OwnerGroup}
+	s.sigtermSeenAt = 0
+	f := &processTree{roots: s.roots, env: job.Env, terminalObserver: observer{wanted: job.Observed}, ownerGroup: job.OwnerGroup}
 	if len(job.Files) > 3 {
-		f.modes = saveModes(job.Files[3])
+		f.terminalModes = saveModes(job.Files[3])
 	}
 	defer f.killSentinels()
-	answer := s.start(job, f)
-	if s.lostJob {
+	startReport := s.start(job, f)
+	if s.subreaperKilled {
 		return
 	}
-	if answer.Kind != Started {
+	if startReport.Kind != Started {
 		f.killSentinels() // the owner may kill the watchdog once it has the report
 	}
-	if s.report(answer); answer.Kind == Started {
+	if s.report(startReport); startReport.Kind == Started {
 		s.supervise(f, shutdown.New(job.Rules, lease))
 	}
 }
@@ -87,9 +87,9 @@ func (s *Supervisor) Run(job Job, lease shutdown.Lease) {
 // TerminateOrphans terminates a job whose watchdog was killed. The job's exit status is lost. group is 0 if
 // the watchdog had not yet answered the start request.
 func (s *Supervisor) TerminateOrphans(group int, requested time.Time, rules shutdown.Rules, lease shutdown.Lease) {
-	f := &processTree{group: group, roots: s.roots, status: new(syscall.WaitStatus(syscall.SIGKILL))}
+	f := &processTree{group: group, roots: s.roots, mainStatus: new(syscall.WaitStatus(syscall.SIGKILL))}
 	if group == 0 {
-		f.unreported = unreportedGroups(requested)
+		f.candidateGroups = unreportedGroups(requested)
 	}
 	m := shutdown.New(rules, lease)
 	m.Terminate(Now())
@@ -102,7 +102,7 @@ func (s *Supervisor) start(job Job, f *processTree) Report {
 	if s.inWatchdog() {
 		defer closeAll(job.Files)
 		if slices.Contains(job.Files, -1) {
-			return failure(Unfit, syscall.EMFILE)
+			return failureReport(OutOfResources, syscall.EMFILE)
 		}
 	}
 	if s.inSlot {
@@ -118,24 +118,24 @@ func (s *Supervisor) start(job Job, f *processTree) Report {
 	dieWithParent(attr.Sys, syscall.SIGKILL)
 	if s.inWatchdog() {
 		dieWithParent(attr.Sys, syscall.SIGTERM) // SIGTERM suffices: if the watchdog dies, the owner terminates the whole job
-		if f.leader = deadLeader(); f.leader > 0 {
-			f.group, attr.Sys.Pgid = f.leader, f.leader
+		if f.zombieLeader = newGroupWithZombieLeader(); f.zombieLeader > 0 {
+			f.group, attr.Sys.Pgid = f.zombieLeader, f.zombieLeader
 			f.maintainSentinels()
 		}
 	}
 	var err error
 	f.mainPID, err = syscall.ForkExec(job.Path, job.Argv, attr)
-	f.group = cmp.Or(f.leader, f.mainPID)
+	f.group = cmp.Or(f.zombieLeader, f.mainPID)
 	if err != nil || !job.Terminal { // with a terminal the group must stay alive: an interactive shell leaves it, but moves it back to the foreground on exit
 		f.reapLeader()
 	}
 	if err != nil {
-		return failure(Failed, err)
+		return failureReport(StartFailed, err)
 	}
-	return Report{Kind: Started, First: f.mainPID, Group: f.group, ChecksSender: f.terminal.ChecksSender()}
+	return Report{Kind: Started, First: f.mainPID, Group: f.group, ChecksSender: f.terminalObserver.ChecksSender()}
 }
 
-func failure(kind ReportKind, err error) Report {
+func failureReport(kind ReportKind, err error) Report {
 	errno, _ := err.(syscall.Errno) //nolint:errorlint // system calls return it bare
 	return Report{Kind: kind, Errno: errno}
 }
@@ -152,8 +152,8 @@ func (s *Supervisor) supervise(f *processTree, m *shutdown.Machine) {
 	requests := s.requests
 	timer := time.NewTimer(time.Hour)
 	defer timer.Stop()
-	var polling time.Duration // when polling began
-	var events <-chan event
+	var pollingSince time.Duration // when polling began
+	var events <-chan subreaperEvent
 	if f.subreaper != nil {
 		events = f.subreaper.events
 	}
@@ -162,11 +162,11 @@ func (s *Supervisor) supervise(f *processTree, m *shutdown.Machine) {
 		s.reportChanges(f, m)
 		now := Now()
 		step := m.Step(now, f.remaining())
-		s.perform(f, step)
-		f.hasSigterm = false
+		s.performStep(f, step)
+		f.unitGotSigterm = false
 		if step.Over {
 			f.killSentinels()
-			s.report(Report{Kind: Over, At: Now(), Status: *f.status, Childless: f.childless})
+			s.report(Report{Kind: JobDone, At: Now(), Status: *f.mainStatus, Childless: f.childless})
 			return
 		}
 		wait := time.Hour
@@ -174,10 +174,10 @@ func (s *Supervisor) supervise(f *processTree, m *shutdown.Machine) {
 			wait = step.Next - now
 		}
 		if step.Polls {
-			if polling == 0 {
-				polling = now
+			if pollingSince == 0 {
+				pollingSince = now
 			}
-			wait = min(wait, min(max((now-polling)/4, minPoll), maxPoll))
+			wait = min(wait, min(max((now-pollingSince)/4, minPoll), maxPoll))
 		}
 		timer.Reset(wait)
 		select {
@@ -186,15 +186,15 @@ func (s *Supervisor) supervise(f *processTree, m *shutdown.Machine) {
 				requests, r.Kind = nil, Terminate
 				f.returnTerminal()
 			}
-			s.apply(f, m, r)
+			s.handleRequest(f, m, r)
 		case e := <-events:
-			if f.childless = e.childless; e.changed {
+			if f.childless = e.childless; e.statusChanged {
 				f.recordMainStatus(e.status)
 			}
 		case <-s.outerShutdown:
 			m.OuterJobTerminating()
 		case <-s.sigchld:
-			if s.lostJob = f.subreaper != nil && !f.subreaper.isAlive(); s.lostJob {
+			if s.subreaperKilled = f.subreaper != nil && !f.subreaper.isAlive(); s.subreaperKilled {
 				return
 			}
 		case <-timer.C:
@@ -203,19 +203,19 @@ func (s *Supervisor) supervise(f *processTree, m *shutdown.Machine) {
 	}
 }
 
-func (s *Supervisor) apply(f *processTree, m *shutdown.Machine, r Request) {
+func (s *Supervisor) handleRequest(f *processTree, m *shutdown.Machine, r Request) {
 	switch r.Kind {
 	case Renew:
 		m.Lease = r.Lease
 	case Forward:
-		f.hasSigterm = r.Signal == syscall.SIGTERM && s.jobGetsSigtermToo(f, m.Lease)
+		f.unitGotSigterm = r.Signal == syscall.SIGTERM && s.jobGetsSigtermToo(f, m.Lease)
 		m.Signal(Now(), r.Signal)
 	case Terminate:
 		m.Terminate(Now())
 	case ObserveTerminal:
-		f.terminal.wanted = true
+		f.terminalObserver.wanted = true
 	case ObserveUnit:
-		f.unit.wanted = true
+		f.unitObserver.wanted = true
 	}
 }
 
@@ -232,12 +232,12 @@ func (s *Supervisor) jobGetsSigtermToo(f *processTree, lease shutdown.Lease) boo
 	if lease.Kill > 0 {
 		end = min(end, lease.Kill)
 	}
-	for s.sigtermSeen == 0 || began-s.sigtermSeen > leasetime.DuplicateSignalWindow {
-		if f.unit.Sentinel == nil || Now() >= end {
+	for s.sigtermSeenAt == 0 || began-s.sigtermSeenAt > leasetime.DuplicateSignalWindow {
+		if f.unitObserver.Sentinel == nil || Now() >= end {
 			return false
 		}
 		if Now() >= began+unitStopDelay { // on a busy machine the signal may still be pending, so make the sentinel exit and check its status
-			f.unit.Dismiss()
+			f.unitObserver.Dismiss()
 		}
 		time.Sleep(time.Millisecond)
 		f.reap()
@@ -249,41 +249,41 @@ func (s *Supervisor) jobGetsSigtermToo(f *processTree, lease shutdown.Lease) boo
 // reportSignals sends the owner the terminal signals that the job has received. For SIGTERM it only records
 // the time.
 func (s *Supervisor) reportSignals(f *processTree) {
-	for _, seen := range f.seen {
+	for _, seen := range f.observedSignals {
 		switch seen {
 		case syscall.SIGTERM:
-			s.sigtermSeen = Now()
+			s.sigtermSeenAt = Now()
 		case syscall.SIGINT, syscall.SIGQUIT, syscall.SIGTSTP, syscall.SIGTTIN, syscall.SIGTTOU:
 			s.report(Report{Kind: SignalObserved, Signal: seen, At: Now()})
 		}
 	}
-	f.seen = nil
+	f.observedSignals = nil
 }
 
 // reportChanges reports signals and the exit of the main process. The exit is held back until a dismissed
 // sentinel has exited, because the sentinel may have seen the signal that caused it.
 func (s *Supervisor) reportChanges(f *processTree, m *shutdown.Machine) {
 	s.reportSignals(f)
-	if f.status == nil || f.awaitsSentinel() || m.HasMainExited() {
+	if f.mainStatus == nil || f.awaitsSentinel() || m.HasMainExited() {
 		return
 	}
-	var diedOf syscall.Signal
-	if f.status.Signaled() {
-		diedOf = f.status.Signal()
+	var killedBy syscall.Signal
+	if f.mainStatus.Signaled() {
+		killedBy = f.mainStatus.Signal()
 	}
-	m.MainExited(Now(), diedOf)
+	m.MainExited(Now(), killedBy)
 	if !f.childless { // otherwise the JobDone report follows at once and carries the status
-		s.report(Report{Kind: MainExited, Status: *f.status})
+		s.report(Report{Kind: MainExited, Status: *f.mainStatus})
 	}
 }
 
-func (s *Supervisor) perform(f *processTree, step shutdown.Step) {
+func (s *Supervisor) performStep(f *processTree, step shutdown.Step) {
 	for _, notice := range step.Notices {
-		r := Report{Kind: Decided, Notice: notice}
+		r := Report{Kind: ShutdownNotice, Notice: notice}
 		switch notice {
 		case shutdown.TerminatingLeftovers:
 			r.Names = f.names(step.Sends[len(step.Sends)-1].To)
-		case shutdown.Waiting, shutdown.DaemonsLiveOn:
+		case shutdown.Waiting, shutdown.DaemonsLeftRunning:
 			if r.Names = f.names(shutdown.Everyone); len(r.Names) == 0 {
 				continue
 			}
@@ -291,8 +291,8 @@ func (s *Supervisor) perform(f *processTree, step shutdown.Step) {
 		s.report(r)
 	}
 	for _, send := range step.Sends {
-		if refused := f.signal(send); len(refused) > 0 {
-			s.report(Report{Kind: Unsignalled, Names: refused})
+		if denied := f.signal(send); len(denied) > 0 {
+			s.report(Report{Kind: SignalDenied, Names: denied})
 		}
 	}
 }

@@ -36,10 +36,10 @@ func becomeWatchdog() {
 // dieWithParent makes the kernel send s to the new process when its parent dies.
 func dieWithParent(attr *syscall.SysProcAttr, s syscall.Signal) { attr.Pdeathsig = s }
 
-// deadLeader creates a process group for a job to join and returns its ID, or 0. The command must not lead
+// newGroupWithZombieLeader creates a process group for a job to join and returns its ID, or 0. The command must not lead
 // the group: a leader cannot start a session, so setsid(1) would fork and return before its command exits.
 // The leader is therefore a process that exits at once. Its zombie keeps the group alive until reapClone.
-func deadLeader() int {
+func newGroupWithZombieLeader() int {
 	leader := forkAndExit()
 	if leader > 0 && syscall.Setpgid(leader, leader) != nil {
 		reapClone(leader)

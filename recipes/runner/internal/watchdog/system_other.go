@@ -31,7 +31,7 @@ func dieWithParent(*syscall.SysProcAttr, syscall.Signal) {}
 
 // newGroupWithZombieLeader returns 0 (no group) on this system. The command then leads its own process group,
 // and cannot leave it with setsid.
-func deadLeader() int { return 0 }
+func newGroupWithZombieLeader() int { return 0 }
 
 func reapClone(int) {}
 
@@ -41,9 +41,9 @@ func StopsForTerminal(int) bool { return false }
 func isInOwnUnit(int) bool { return true }
 
 func (f *processTree) members() (all []Process) {
-	for _, group := range append([]int{f.group}, f.unreported...) {
+	for _, group := range append([]int{f.group}, f.candidateGroups...) {
 		if groupExists(group) {
-			all = append(all, wholeGroup(group))
+			all = append(all, groupAsProcess(group))
 		}
 	}
 	return all

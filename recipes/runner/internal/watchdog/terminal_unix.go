@@ -20,7 +20,7 @@ func (f *processTree) returnTerminal() {
 	group := foregroundGroup(tty)
 	ofJob := group == f.group || group == f.mainPID || slices.ContainsFunc(f.members(), func(p Process) bool { return p.Group == group })
 	if ofJob && setForegroundGroup(tty, f.ownerGroup) {
-		restoreModes(tty, f.modes)
+		restoreModes(tty, f.terminalModes)
 		_ = syscall.Kill(-f.ownerGroup, syscall.SIGCONT) // the owner's caller may already have been suspended by a read
 	}
 }

@@ -7,7 +7,7 @@ import (
 )
 
 // launchdPID is the PID of launchd, which adopts every orphaned process.
-const launchd = 1
+const launchdPID = 1
 
 // unreportedGroups guesses the process group of a job whose watchdog was killed before reporting it. A group
 // matches if it is in this Unix session, all its members were started after the job was requested, and each
@@ -26,7 +26,7 @@ func unreportedGroups(requested time.Time) (groups []int) {
 			continue
 		}
 		young := p.Proc.P_starttime.Nano()/int64(time.Microsecond) >= requested.UnixMicro()
-		orphaned := p.Eproc.Ppid == launchd || groupOf[p.Eproc.Ppid] == p.Eproc.Pgid
+		orphaned := p.Eproc.Ppid == launchdPID || groupOf[p.Eproc.Ppid] == p.Eproc.Pgid
 		othersFit, hasOthers := fits[p.Eproc.Pgid]
 		fits[p.Eproc.Pgid] = young && orphaned && (othersFit || !hasOthers)
 	}

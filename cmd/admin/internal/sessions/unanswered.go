@@ -1,0 +1,82 @@
+package sessions
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/zooctl/zooctl/ops/health"
+)
+
+// unansweredReason returns why a server did not answer a four-letter word, or "" if no failure was recorded.
+func unansweredReason(x *health.Server, word string) string {
+	i := slices.IndexFunc(x.Unseen, func(u health.Unseen) bool { return u.What == word })
+	if i < 0 {
+		return ""
+	}
+	return x.Unseen[i].Why
+}
+
+// ServersNotAnswering returns the addresses of the servers that are serving but did not answer a four-letter word.
+func ServersNotAnswering(p *health.Picture, word string) []string {
+	var all []string
+	for _, x := range p.Servers {
+		if x.Err == nil && unansweredReason(&x, word) != "" {
+			all = append(all, x.Address)
+		}
+	}
+	return all
+}
+
+// NoServerAnswered reports whether no server answered a four-letter word.
+func NoServerAnswered(p *health.Picture, word string) bool {
+	return !slices.ContainsFunc(p.Servers, func(x health.Server) bool { return x.Err == nil && unansweredReason(&x, word) == "" })
+}
+
+// ClientNotes returns notes about the information missing from a client list. clients is the sample that
+// lists connections, and holdingsSample is the sample that lists watches.
+func ClientNotes(clients, holdingsSample *health.Picture) []string {
+	notes := clients.Gaps()
+	for _, x := range clients.Servers {
+		if x.Err != nil && !x.OnlyLeads() {
+			notes = append(notes, fmt.Sprintf("not seen: the clients of %s: %v", x.Address, x.Err))
+		}
+	}
+	for _, part := range []struct {
+		picture    *health.Picture
+		word, what string
+	}{{clients, "cons", "clients"}, {holdingsSample, "wchc", "watches"}} {
+		servers := ServersNotAnswering(part.picture, part.word)
+		if len(servers) == 0 {
+			continue
+		}
+		i := slices.IndexFunc(part.picture.Servers, func(x health.Server) bool { return x.Address == servers[0] })
+		x := &part.picture.Servers[i]
+		note := fmt.Sprintf("not seen: the %s of %s (%s: %s)", part.what, strings.Join(servers, ", "), part.word, unansweredReason(x, part.word))
+		if len(x.Behind) == 0 {
+			note += "; --admin-port 8080 asks the AdminServers"
+		}
+		notes = append(notes, note)
+	}
+	if n := unlistedWatches(holdingsSample); n > 0 {
+		notes = append(notes, fmt.Sprintf("not seen: watches on children, which servers do not list; they count %d more than they list", n))
+	}
+	return notes
+}
+
+// unlistedWatches returns the difference between the servers' watch count metric and the number of watches
+// that wchc lists. wchc omits child watches.
+func unlistedWatches(p *health.Picture) int {
+	sum := 0
+	for _, x := range p.Servers {
+		if x.Err != nil || unansweredReason(&x, "wchc") != "" {
+			continue
+		}
+		n := int(x.Metrics[health.Watches])
+		for _, h := range x.Holdings {
+			n -= len(h.Watches)
+		}
+		sum += max(n, 0)
+	}
+	return sum
+}

@@ -1,0 +1,86 @@
+package target
+
+import (
+	"cmp"
+	"errors"
+	"slices"
+
+	"github.com/zooctl/zooctl/cmd/config"
+	"github.com/zooctl/zooctl/localcluster"
+)
+
+// Kept is a snapshot of the ensemble selection, taken when the shell or the browse command chose its
+// ensemble. It keeps the selection stable if other processes change the configuration files.
+type Kept struct {
+	Ensemble         Ensemble
+	fromStoredChoice bool            // the ensemble was chosen by 'context use'
+	Demo             bool            // the ensemble is the one that 'zooctl demo' started with
+	formerCluster    string          // cluster to mention in the error if nothing is selected any more
+	context          *config.Context // the definition of Ensemble.Context
+
+	usedContexts []*Target // the contexts that the shell has selected, oldest first
+	origin       *Target   // context that the selected servers belong to; see Resolver.KeepAsMember
+}
+
+// Keep returns the snapshot that a shell needs to continue using e.
+func (r *Resolver) Keep(e Ensemble) *Kept {
+	kept := &Kept{}
+	if r.Kept != nil {
+		kept.usedContexts = slices.Clip(r.Kept.usedContexts)
+	}
+	if e.Context != "" {
+		if c, err := r.dirs().Context(e.Context); err == nil {
+			kept.context = &c
+			if t, err := contextTarget(e.Context, c); err == nil {
+				kept.usedContexts = append(kept.usedContexts, t)
+			}
+		} else {
+			e, _ = r.NamedEnsemble(e.Context) // the next command reports an error
+		}
+	}
+	kept.Ensemble, kept.formerCluster = e, e.Cluster
+	return kept
+}
+
+// KeepChosen returns a snapshot of the currently selected ensemble, as [Resolver.Keep] does. It returns nil
+// if r.Kept already covers the selection, or on an error, which the next command reports. named is false if
+// no ensemble was selected.
+func (r *Resolver) KeepChosen() (kept *Kept, named bool) {
+	chosen, stored, err := r.Choose()
+	if err != nil || (r.Kept != nil && chosen == r.Shell) {
+		return nil, false
+	}
+	named = chosen.Count() > 0
+	former, _ := r.dirs().Former() // the next command reports an error
+	if !named && former == "" {
+		chosen.Servers = defaultEnsemble
+	}
+	kept = r.Keep(chosen)
+	kept.fromStoredChoice, kept.formerCluster = stored, cmp.Or(kept.formerCluster, former)
+	return kept, named
+}
+
+// NamedEnsemble looks name up as a context, and then as a local cluster.
+func (r *Resolver) NamedEnsemble(name string) (Ensemble, error) {
+	_, err := r.dirs().Context(name)
+	if errors.Is(err, config.ErrNoContext) && name != "" {
+		if _, err := localcluster.Open(name); err == nil {
+			return Ensemble{Cluster: name}, nil
+		}
+	}
+	return Ensemble{Context: name}, err
+}
+
+// ContextNamed returns the definition of a context. A shell's current context ignores later edits to
+// config.yaml, except that newly added safeguards apply immediately.
+func (r *Resolver) ContextNamed(name string) (config.Context, error) {
+	now, err := r.dirs().Context(name)
+	kept := r.Kept
+	if kept == nil || kept.context == nil || kept.Ensemble.Context != name || r.Shell != kept.Ensemble {
+		return now, err
+	}
+	c := *kept.context
+	c.ReadOnly = c.ReadOnly || now.ReadOnly
+	c.Protected = c.Protected || now.Protected
+	return c, nil
+}

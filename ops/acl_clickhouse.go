@@ -1,0 +1,63 @@
+package ops
+
+import (
+	"context"
+	"slices"
+
+	"github.com/zooctl/zooctl/internal/text/errtext"
+	"github.com/zooctl/zooctl/ops/wire"
+)
+
+// CheckACL fails with [ErrInvalidACL] if the servers might accept acl but store a different list. ClickHouse
+// Keeper silently drops some entries, which can lock every client out. All writes make this check; call
+// CheckACL to fail before the first write of a series.
+func (c *Conn) CheckACL(ctx context.Context, acl []ACL) error {
+	dropped := droppedByKeeper(acl)
+	if dropped == "" || c.usesSASL() { // Keeper has no SASL, so skip the round trip that detects it
+		return nil
+	}
+	if kind, err := c.serverKind(ctx); kind != kindClickHouseKeeper {
+		return err
+	}
+	return errtext.New(ErrInvalidACL, "invalid ACL: ClickHouse Keeper %s, which could lock clients out", dropped)
+}
+
+func (c *Conn) usesSASL() bool {
+	return c.cfg.Kerberos != nil || slices.ContainsFunc(c.currentAuth(), func(a Auth) bool { return a.Scheme == "sasl" })
+}
+
+// droppedByKeeper describes what ClickHouse Keeper may drop from an ACL, or returns "".
+func droppedByKeeper(acl []ACL) string {
+	var open, others bool
+	for _, e := range acl {
+		switch {
+		case e.Scheme != "world" && e.Scheme != "digest" && e.Scheme != "auth":
+			return "drops " + e.Scheme + " entries"
+		case e.Scheme == "world" && e.Perms == wire.PermAll:
+			open = true
+		default:
+			others = true
+		}
+	}
+	if open && others {
+		return "may drop world:anyone:cdrwa from a list with other entries"
+	}
+	return ""
+}
+
+// checkRequestACLs calls CheckACL for each ACL in the body of a request.
+func (c *Conn) checkRequestACLs(ctx context.Context, body wire.Record) error {
+	switch body := body.(type) {
+	case *wire.CreateRequest:
+		return c.CheckACL(ctx, body.ACL)
+	case *wire.SetACLRequest:
+		return c.CheckACL(ctx, body.ACL)
+	case *wire.MultiRequest:
+		for i := range body.Ops {
+			if err := c.CheckACL(ctx, body.Ops[i].Create.ACL); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}

@@ -1,0 +1,146 @@
+package queue
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"hash/fnv"
+	"maps"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/zooctl/zooctl/internal/zk/recipelayout"
+	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/ops/wire"
+	"github.com/zooctl/zooctl/recipes/internal/txn"
+)
+
+// listing is the state of a queue as derived from its znode names.
+type listing struct {
+	entries []entry           // the items' znodes, in delivery order
+	claimed map[string]bool   // names of the entries that are claimed by a consumer or hidden by a delay
+	delayed map[string]string // maps an entry's name to the name of its znode under delayed/
+}
+
+// hashName returns the hash that assigns an entry to a bucket; see [Consumer]. It is the same in every
+// process.
+func hashName(name string) uint32 {
+	h := fnv.New32a()
+	_, _ = h.Write([]byte(name)) // writing to a hash cannot fail
+	return h.Sum32()
+}
+
+// readListing lists the entries, claims and delays concurrently.
+func (q *Queue) readListing(ctx context.Context) (listing, error) {
+	var (
+		wg   sync.WaitGroup
+		all  [3][]string
+		errs [3]error
+	)
+	for i, dir := range []string{q.entriesDir, q.claimsDir, q.metaPath(recipelayout.QueueDelayed)} {
+		wg.Go(func() { all[i], errs[i] = q.children(ctx, dir) })
+	}
+	wg.Wait()
+	n := listing{claimed: make(map[string]bool, len(all[1])), delayed: make(map[string]string, len(all[2]))}
+	if err := cmp.Or(errs[:]...); err != nil {
+		return n, err
+	}
+	for _, name := range all[0] {
+		if e, ok := q.layout.parseEntry(name); ok {
+			e.hash = hashName(name)
+			n.entries = append(n.entries, e)
+		}
+	}
+	slices.SortFunc(n.entries, func(a, b entry) int { return cmp.Compare(a.sortKey, b.sortKey) })
+	for _, name := range all[1] {
+		n.claimed[name] = true
+	}
+	for _, delayName := range all[2] {
+		if name, _ := recipelayout.ParseDelay(delayName); name != "" {
+			n.delayed[name] = delayName
+		}
+	}
+	return n, nil
+}
+
+// dueAt returns the time at which a delayed entry becomes available, or the zero time if it has no delay.
+func (n *listing) dueAt(e entry) time.Time {
+	if _, due := recipelayout.ParseDelay(n.delayed[e.name]); !due.IsZero() {
+		return due
+	}
+	return e.due
+}
+
+// orphanedDelays returns the entries that were deleted while they were delayed, once the delay has elapsed. A
+// delay hides its entry with a persistent claim, which would otherwise stay forever.
+func (n *listing) orphanedDelays() (orphans []entry) {
+	if len(n.delayed) == 0 {
+		return nil
+	}
+	delayNames := maps.Clone(n.delayed)
+	for _, e := range n.entries {
+		delete(delayNames, e.name)
+	}
+	for name := range delayNames {
+		if e := (entry{name: name}); time.Now().After(n.dueAt(e)) {
+			orphans = append(orphans, e)
+		}
+	}
+	return orphans
+}
+
+// refresh rereads the consumer's cached list of unclaimed entries. It also makes up to maxInFlight entries
+// available again whose delay has elapsed.
+func (k *Consumer) refresh(ctx context.Context) error {
+	marks := k.q.lineCache.get().names
+	var acl sync.WaitGroup
+	if !k.aclPrefetched { // prefetch the queue's ACL for the first claim; later claims read it along with their write
+		k.aclPrefetched = true
+		acl.Go(func() { k.q.conn.Prepare(ctx) })
+	}
+	n, err := k.q.readListing(ctx)
+	acl.Wait()
+	if err != nil {
+		return err
+	}
+	k.q.removeLineMarks(ctx, marks, n.entries)
+	k.candidates = k.candidates[:0]
+	k.cursor = 0
+	k.readAt = time.Now()
+	k.pickedSinceRead = false
+	k.totalEntries = len(n.entries)
+	k.nextDue = 0
+	k.collisions = 0
+	var elapsed []entry
+	for _, e := range n.entries {
+		due := n.dueAt(e)
+		wait := time.Until(due)
+		delayed := n.delayed[e.name] != ""
+		switch {
+		case !due.IsZero() && wait > 0:
+			if k.nextDue == 0 || wait < k.nextDue {
+				k.nextDue = wait
+			}
+			continue
+		case delayed && len(elapsed) == maxInFlight, !delayed && n.claimed[e.name]:
+			continue
+		case delayed:
+			elapsed = append(elapsed, e)
+		}
+		k.candidates = append(k.candidates, e)
+	}
+	elapsed = append(elapsed, n.orphanedDelays()...)
+	return forEachConcurrently(elapsed, func(_ int, e *entry) error { return k.q.endDelay(ctx, e.name, n.delayed[e.name]) })
+}
+
+// endDelay makes a delayed entry available by deleting its delay znode and its persistent claim. It is not an
+// error if another consumer has already done so.
+func (q *Queue) endDelay(ctx context.Context, name, delayName string) error {
+	path := q.metaPath(recipelayout.QueueDelayed, delayName)
+	err := q.write(ctx, []wire.MultiOp{txn.Delete(path), txn.Delete(q.claimPath(name))}, q.appliedIfDeleted(ctx, path))
+	if errors.Is(err, ops.ErrNoNode) {
+		return nil
+	}
+	return err
+}
