@@ -27,7 +27,7 @@ func withWarmUp(measure ensembleBenchmark) ensembleBenchmark {
 	}
 }
 
-// warmUpSummary sends batches of requests until the servers' CPU time per request has stopped falling. It returns
+// warmUp sends batches of requests until the servers' CPU time per request has stopped falling. It returns
 // the CPU time per request for each batch, in seconds.
 func (e *ensemble) warmUp(ctx context.Context, o *options) ([]float64, error) {
 	if o.skipWarmUp {
