@@ -54,7 +54,9 @@ func (a App) startJob(ctx context.Context, out io.Writer, words []string, line t
 		log = job.Err
 	}
 	shared.Jobs.Start(ctx, text, log, func(ctx context.Context) int {
-		defer ended()
+		// Start cancels ctx once the finished job has left the job list. If the watch were reported as finished
+		// any earlier, 'jobs' could still list it after 'removewatches' has returned.
+		defer context.AfterFunc(ctx, ended)
 		defer job.Shell.Close()
 		ctx, cancel := context.WithCancelCause(ctx)
 		defer cancel(nil)
