@@ -48,7 +48,7 @@ func measureCommands(ctx context.Context, o *options, stderr io.Writer, b *testb
 		}
 		fmt.Fprintf(stderr, "%d runs of each command\n", cmds[0].runs)
 	}
-	return fmt.Sprintf("%s; etcd %s; medians of %d runs in turn at 0 ms (%d of `zkCli.sh`), and of %d at 30 ms.\n\n%s",
+	return fmt.Sprintf("%s; etcd %s; medians of %d alternating runs at 0 ms (%d of `zkCli.sh`), and of %d at 30 ms.\n\n%s",
 		describeMachine(), version, o.runs, min(zkCliRuns, o.runs), farRuns, commandTable(loopback, delayed)), nil
 }
 
@@ -82,7 +82,7 @@ func (p clientPrograms) commands(servers, etcd string, runs int) []command {
 	theirs := func(args ...string) []string { return slices.Concat([]string{"etcdctl", "--endpoints", etcd}, args) }
 	return []command{
 		{title: "smallest Go program on go-zookeeper: connect, get, print", argv: []string{p.minimal, servers, "/bench-get"}, want: value, exact: true, runs: runs},
-		{title: "the same with zooctl's libraries, unused: the floor", argv: []string{p.minimalWithLibraries, servers, "/bench-get"}, want: value, exact: true, runs: runs},
+		{title: "the same program linked with zooctl's libraries", argv: []string{p.minimalWithLibraries, servers, "/bench-get"}, want: value, exact: true, runs: runs},
 		{title: "`zooctl get`", argv: ours("get", "/bench-get"), want: value, exact: true, runs: runs},
 		{title: "`etcdctl get`", argv: theirs("get", etcdKey), want: value, runs: runs},
 		{title: "`zkCli.sh get`", argv: []string{p.zkCli, "-server", servers, "get", "/bench-get"}, want: value, runs: min(zkCliRuns, runs)},
@@ -91,7 +91,7 @@ func (p clientPrograms) commands(servers, etcd string, runs int) []command {
 		{title: "`zooctl queue push`", argv: ours("queue", "push", "/bench-queue", value), runs: runs},
 		{title: "`zooctl queue pop`", argv: ours("queue", "pop", "/bench-queue"), want: value, runs: runs},
 		{title: "`zooctl counter next`", argv: ours("counter", "next", "/bench-counter"), runs: runs},
-		{title: "`zooctl version`: the start alone", argv: []string{p.zooctl, "version"}, want: "version", runs: runs},
+		{title: "`zooctl version` (startup only)", argv: []string{p.zooctl, "version"}, want: "version", runs: runs},
 	}
 }
 
@@ -99,7 +99,7 @@ func (p clientPrograms) commands(servers, etcd string, runs int) []command {
 // command. Each ratio is computed from runs of the same iteration.
 func commandTable(loopback, delayed []command) string {
 	var b strings.Builder
-	b.WriteString("| command | at 0 ms | to the first | at 30 ms | to the first | round trips |\n|---|---|---|---|---|---|\n")
+	b.WriteString("| command | at 0 ms | ratio to row 1 | at 30 ms | ratio to row 1 | round trips |\n|---|---|---|---|---|---|\n")
 	for i, c := range loopback {
 		fmt.Fprintf(&b, "| %s |", c.title)
 		for _, cmds := range [][]command{loopback, delayed} {

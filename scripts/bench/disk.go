@@ -176,7 +176,7 @@ func (c *diskCommand) run(ctx context.Context, dir string) error {
 // diskTable renders the results. Commands that list all transactions are compared with the first command.
 func diskTable(cmds []*diskCommand) string {
 	var b strings.Builder
-	b.WriteString("| command | processor time | times as fast | peak memory |\n|---|---|---|---|\n")
+	b.WriteString("| command | CPU time | times as fast | peak memory |\n|---|---|---|---|\n")
 	for i, c := range cmds {
 		ratio := "–"
 		if i > 0 && c.minLines == cmds[0].minLines {

@@ -26,8 +26,8 @@ var libraryRows = []metricRow{
 	{fmt.Sprintf("set, %d in flight", inFlight), perSecond},
 	{fmt.Sprintf("get, %d in flight", inFlight), perSecond},
 	{fmt.Sprintf("delete, %d in flight", inFlight), perSecond},
-	{"one create, nothing else under way (p50)", seconds},
-	{"one get, nothing else under way (p50)", seconds},
+	{"one create, no concurrent requests (p50)", seconds},
+	{"one get, no concurrent requests (p50)", seconds},
 }
 
 // cpuCostRows are extra metrics for go-zookeeper only. They show how much of a write's CPU cost a faster server

@@ -22,11 +22,11 @@ const measuredTests = 20
 
 // fixtureRows are the rows of the table, in the order of the results of fixtureRound.
 var fixtureRows = []string{
-	"three servers to the first write, first in the JVM | `TestingCluster(3)`",
-	"three servers to the first write, later | `TestingCluster(3)`",
-	"a further test to its first write | a new `TestingServer`",
-	"the same with the fixture's clean-up | a new `TestingServer`",
-	"a further test to its connection string, before any client | a new `TestingServer`",
+	"start three servers and write, in a new JVM | `TestingCluster(3)`",
+	"start three servers and write, in a warm JVM | `TestingCluster(3)`",
+	"set up an additional test and write | a new `TestingServer`",
+	"the same, including cleanup | a new `TestingServer`",
+	"set up an additional test, without a client | a new `TestingServer`",
 }
 
 // measureFixtures compares the startup time of zooctl's JUnit extension with that of Curator's test servers,
@@ -63,7 +63,7 @@ func measureFixtures(ctx context.Context, o *options, stderr io.Writer) (string,
 		}
 		fmt.Fprintf(stderr, "round %d of %d is measured\n", round+1, o.rounds)
 	}
-	text := fmt.Sprintf("%s; fsync off for zooctl and on for Curator (their defaults); rounds: %d.\n\n| | beside | zooctl | Curator | times as fast | the client alone | so at most |\n|---|---|---|---|---|---|---|\n", describeMachine(), o.rounds)
+	text := fmt.Sprintf("%s; fsync off for zooctl and on for Curator (their defaults); rounds: %d.\n\n| | compared with | zooctl | Curator | times as fast | client only | Curator ÷ client only |\n|---|---|---|---|---|---|---|\n", describeMachine(), o.rounds)
 	for row, title := range fixtureRows {
 		ours, theirs, alone := times[0][row], times[1][row], times[2][row]
 		bound := "– | –"
@@ -143,7 +143,7 @@ func measureManyTests(ctx context.Context, zooctl, dir string) (string, error) {
 	err = replies.Decode(&reply)
 	call(`"op":"up","size":3`)
 	var highest peakResources
-	text := "| highest up to test | memory of `cluster control` | its descriptors | memory of the three servers and their supervisor | their descriptors |\n|---|---|---|---|---|\n"
+	text := "| peak after this many tests | memory of `cluster control` | its descriptors | memory of the three servers and their supervisor | their descriptors |\n|---|---|---|---|---|\n"
 	for test := 1; test <= 10_000 && err == nil; test++ {
 		call(`"op":"open","ensemble":1`)
 		call(`"op":"fault","scope":%d,"rule":"delay 1ms create /first"`, reply.Scope)

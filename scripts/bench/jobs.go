@@ -29,7 +29,7 @@ func measureJobs(ctx context.Context, o *options, stderr io.Writer, b *testbed) 
 	}
 	rates, err := compareJobs(ctx, o, stderr, b.environment(), []command{
 		{title: "`zooctl lock run`, embedded", argv: []string{b.zooctl, "-z", b.servers, "lock", "run", "/job", "--", "true"}},
-		{title: "the floor, embedded", argv: []string{lowerBoundExe, b.servers, "/job", "true"}},
+		{title: "minimal program, embedded", argv: []string{lowerBoundExe, b.servers, "/job", "true"}},
 		{title: "`etcdctl lock` " + version, argv: []string{"etcdctl", "--endpoints", strings.Join(etcd, ","), "lock", "/job", "--", "true"}},
 	})
 	if err != nil {
@@ -54,7 +54,7 @@ func compareJobs(ctx context.Context, o *options, stderr io.Writer, env []string
 				if err != nil {
 					return "", err
 				}
-				f.add(fmt.Sprintf("scripts in line: %d", scripts), perSecond, rate)
+				f.add(fmt.Sprintf("competing scripts: %d", scripts), perSecond, rate)
 			}
 			if round > 0 {
 				r.add(c.title, f)

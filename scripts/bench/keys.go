@@ -163,4 +163,4 @@ func (t *terminalDriver) press(keys, text string) (time.Duration, error) {
 }
 
 // keyHeading is the heading of the keystroke latency table.
-const keyHeading = "From a key in the shell to the coloured line, %d keys each:\n\n| shell with"
+const keyHeading = "Time from keystroke to highlighted echo, %d keys each:\n\n| shell with"

@@ -196,7 +196,7 @@ func (r *results) scaleTable(engines []string) string {
 		return ""
 	}
 	var b strings.Builder
-	b.WriteString("\n| p50, nothing else under way | with |")
+	b.WriteString("\n| p50, no concurrent requests | with |")
 	for _, e := range engines {
 		fmt.Fprintf(&b, " %s: at a hundredth | at all of it | growth |", r.titles[e])
 	}

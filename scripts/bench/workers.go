@@ -291,7 +291,7 @@ func preciseCPUTime(pid int) (total time.Duration, err error) {
 // workerTable renders rates and costs, and their ratios to the last baseline above them.
 func (r *results) workerTable() string {
 	var b strings.Builder
-	b.WriteString("| worker | items | ratio | processor time for each | ratio |\n|---|---|---|---|---|\n")
+	b.WriteString("| worker | items | ratio | CPU time per item | ratio |\n|---|---|---|---|---|\n")
 	values, baseline := r.values[engineEmbedded], ""
 	for _, row := range r.rows {
 		if strings.HasSuffix(row, costRowSuffix) {
