@@ -85,14 +85,14 @@ func markedName(c *cobra.Command) string {
 // zkCliTable lists the commands of zkCli.sh, with what only the shell takes of them.
 func zkCliTable() string {
 	var b strings.Builder
-	b.WriteString("\n| zkCli.sh | only in the shell | zooctl's own |\n|---|---|---|\n")
+	b.WriteString("\n| zkCli.sh | Works only in the shell | zooctl equivalent |\n|---|---|---|\n")
 	for _, zk := range zkcompat.ZkCli() {
 		only, own := "", zk.Remark
 		switch {
 		case zk.ShellOnly:
-			only = "the command"
+			only = "the whole command"
 		case zk.Words != nil:
-			only = "the flags"
+			only = "all flags"
 		case zk.ShellFlags != "":
 			only = "`-" + strings.Join(strings.Split(zk.ShellFlags, ""), " -") + "`"
 		}
