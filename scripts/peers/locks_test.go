@@ -109,11 +109,11 @@ func exclusions(t *testing.T, e ensemble, c *ops.Conn, kazoo, curator *partner) 
 		kazoo.lock("kazoo's Election", "Election"),
 	}
 	var tables strings.Builder
-	tables.WriteString("\n| lock holder | shares the lock with | does **not** hold back |\n|---|---|---|\n")
+	tables.WriteString("\n| lock holder | shares the lock with | does **not** block |\n|---|---|---|\n")
 	for _, r := range exclusion(t, c, "/locks", locks) {
 		fmt.Fprintf(&tables, "| %s | %s | %s |\n", r.holder, list(r.readers), list(r.overlooked))
 	}
-	tables.WriteString("\n| leader | does **not** hold back |\n|---|---|\n")
+	tables.WriteString("\n| leader | does **not** block |\n|---|---|\n")
 	for _, r := range exclusion(t, c, "/elections", elections) {
 		fmt.Fprintf(&tables, "| %s | %s |\n", r.holder, list(r.overlooked))
 	}

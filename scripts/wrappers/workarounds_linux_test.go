@@ -10,7 +10,7 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 )
 
-// These tests check the workarounds that docs/reference/jobs.md gives for the differences from flock.
+// These tests check the workarounds that docs/guides/locks.md gives for the differences from flock.
 
 func TestWorkaroundForCtrlCInParallelSteps(t *testing.T) {
 	servers := ensemble(t)
