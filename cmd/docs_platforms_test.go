@@ -28,10 +28,10 @@ func TestDocsHaveThePlatforms(t *testing.T) {
 	built := builtProcessors(t)
 	var b strings.Builder
 	b.WriteString("| | Linux | macOS | Windows |\n|---|---|---|---|\n")
-	fmt.Fprintf(&b, "| built for | %s | %s | %s |\n", strings.Join(built["linux"], ", "), strings.Join(built["darwin"], ", "), strings.Join(built["windows"], ", "))
-	fmt.Fprintf(&b, "| the jobs of %s | yes | [by process group](jobs.md#limits) | refused: use WSL |\n", strings.Join(leased, ", "))
-	fmt.Fprintf(&b, "| `--pid` of %s | yes | yes | refused: use WSL |\n", strings.Join(held, ", "))
-	b.WriteString("| the rest, with the shell, local ensembles, the proxy and fixtures | yes | yes | yes |\n")
+	fmt.Fprintf(&b, "| CPU architectures | %s | %s | %s |\n", strings.Join(built["linux"], ", "), strings.Join(built["darwin"], ", "), strings.Join(built["windows"], ", "))
+	fmt.Fprintf(&b, "| Running a command with %s | yes | [yes, but child processes are tracked only by process group](jobs.md#limits) | no (use WSL) |\n", strings.Join(leased, ", "))
+	fmt.Fprintf(&b, "| The `--pid` flag of %s | yes | yes | no (use WSL) |\n", strings.Join(held, ", "))
+	b.WriteString("| Everything else, including the interactive shell, local clusters, the proxy and test fixtures | yes | yes | yes |\n")
 	checkGenerated(t, "../docs/reference/platforms.md", b.String())
 }
 

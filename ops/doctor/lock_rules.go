@@ -32,13 +32,13 @@ var lockRules = []Rule{
 		},
 	},
 	{
-		ID: "lock-cycle", Severity: Warning, Looks: "sessions that hold one lock and wait for another",
+		ID: "lock-cycle", Severity: Warning, Looks: "deadlocks between sessions that hold one lock and wait for another",
 		condition: "they wait for each other", Source: "as a deadlock: no client can continue",
 		hint:          lockAtOnce,
 		checkEnsemble: func(s *examination, _ int64) []evidence { return s.findDeadlocks() },
 	},
 	{
-		ID: "long-queue", Severity: Warning, Looks: "the clients in the queue of each lock",
+		ID: "long-queue", Severity: Warning, Looks: "the number of clients in each lock's queue",
 		condition: "more than %s", limit: 50, formatLimit: formatNumber, Source: "a lock serves one client after the other: the last one waits for all",
 		Advice: "hold the lock for less time, or give each part of the work a lock of its own",
 		checkParent: func(_ *examination, f *parentZnode, limit int64) string {
@@ -49,7 +49,7 @@ var lockRules = []Rule{
 		},
 	},
 	{
-		ID: "long-held-lock", Severity: Info, Looks: "the age of the first znode in the queue of each lock, when clients wait",
+		ID: "long-held-lock", Severity: Info, Looks: "the age of the holder's znode, for each lock that has waiters",
 		condition: "more than %s", limit: 3600, formatLimit: formatAge, Source: "few jobs take so long; leaders of elections do",
 		hint: showHolder,
 		checkParent: func(s *examination, f *parentZnode, limit int64) string {

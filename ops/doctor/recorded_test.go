@@ -157,7 +157,7 @@ func TestDocs(t *testing.T) {
 		t.Fatalf("%s has no place for the table of rules", file)
 	}
 	var table strings.Builder
-	table.WriteString("| rule | severity | looks at | fires when |\n|---|---|---|---|\n")
+	table.WriteString("| Rule | Severity | What it checks | Condition or threshold |\n|---|---|---|---|\n")
 	for _, r := range Rules() {
 		looks := r.Looks
 		if r.Deep {

@@ -24,19 +24,19 @@ const membersZnode = "/zookeeper/config"
 
 var serverRules = []Rule{
 	{
-		ID: "ensemble-down", Severity: Critical, Looks: "whether the servers form one ensemble that serves",
+		ID: "ensemble-down", Severity: Critical, Looks: "whether the servers form a single working ensemble",
 		condition: "clients cannot rely on it", Source: adminGuide + ", Clustered (Multi-Server) Setup",
 		hint:          showHealth,
 		checkEnsemble: func(s *examination, _ int64) []evidence { return s.servers.healthProblems(health.Down) },
 	},
 	{
-		ID: "server-trouble", Severity: Warning, Looks: "each server",
+		ID: "server-trouble", Severity: Warning, Looks: "whether each server is serving clients normally",
 		condition: "it does not serve, or not fully", Source: adminGuide + ", Supervision",
 		hint:          showHealth,
 		checkEnsemble: func(s *examination, _ int64) []evidence { return s.servers.healthProblems(health.Degraded) },
 	},
 	{
-		ID: "quorum-margin", Severity: Warning, Looks: "the voting servers that are in sync",
+		ID: "quorum-margin", Severity: Warning, Looks: "the number of voting servers that are in sync",
 		condition: "the ensemble has 3 or more, and cannot lose another one", Source: adminGuide + ", Clustered (Multi-Server) Setup: writes need a majority",
 		Advice: "bring the missing servers back before any other is restarted", requiredData: []string{membersZnode},
 		checkEnsemble: func(s *examination, _ int64) []evidence {
@@ -80,7 +80,7 @@ var serverRules = []Rule{
 		},
 	},
 	{
-		ID: "config-drift", Severity: Warning, Looks: "the timeouts, the limits and the members that each server is configured with",
+		ID: "config-drift", Severity: Warning, Looks: "the timeouts, limits and member list in each server's configuration",
 		condition: "servers differ", Source: adminGuide + ", Things to Avoid: Inconsistent lists of servers",
 		Advice: "give all servers the same zoo.cfg, and restart those that differ, one after the other", requiredData: []string{"conf", "tickTime", membersZnode},
 		checkEnsemble: func(s *examination, _ int64) []evidence { return s.servers.configDrift() },
@@ -100,13 +100,13 @@ var serverRules = []Rule{
 		checkEnsemble: func(s *examination, _ int64) []evidence { return s.servers.digestMismatches() },
 	},
 	{
-		ID: "slow-fsync", Severity: Warning, Looks: "how long each server takes to write its log to the disk, on average since its start",
+		ID: "slow-fsync", Severity: Warning, Looks: "each server's average fsync time since it started",
 		condition: "more than %s", limit: 100, formatLimit: formatMillis, Source: "ZooKeeper Monitor Guide: every write waits for it",
 		Advice: "give the log (dataLogDir) a disk of its own, and a fast one", requiredData: []string{"mntr", health.AvgFsync},
 		checkEnsemble: averageAboveLimit(health.AvgFsync, "cnt_fsynctime"),
 	},
 	{
-		ID: "slow-requests", Severity: Warning, Looks: "how long the requests of each server take, on average since its start",
+		ID: "slow-requests", Severity: Warning, Looks: "each server's average request latency since it started",
 		condition: "more than %s", limit: 300, formatLimit: formatMillis, Source: "ZooKeeper Monitor Guide", requiredData: []string{"srvr"},
 		hint:          showLoad,
 		checkEnsemble: averageAboveLimit(health.AvgLatency, health.Received),
@@ -118,7 +118,7 @@ var serverRules = []Rule{
 		checkEnsemble: func(s *examination, limit int64) []evidence { return s.servers.clockSkews(limit) },
 	},
 	{
-		ID: "zxid-rollover", Severity: Warning, Looks: "the transactions of this leader, which the lower half of the zxid counts",
+		ID: "zxid-rollover", Severity: Warning, Looks: "the current leader's transaction counter (the low 32 bits of the zxid)",
 		condition: "%s of 2^32", limit: 80, formatLimit: formatPercent, Source: "ZOOKEEPER-1277: at the end of the counter the leader resigns",
 		Advice: "restart the leader when a short election hurts least", requiredData: []string{"srvr"},
 		checkEnsemble: func(s *examination, limit int64) []evidence {

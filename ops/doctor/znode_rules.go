@@ -27,7 +27,7 @@ const leakedSequentialAge = 7 * 24 * time.Hour
 
 var znodeRules = []Rule{
 	{
-		ID: "large-znode", Severity: Warning, Looks: "the data of each znode",
+		ID: "large-znode", Severity: Warning, Looks: "the data size of each znode",
 		condition: "more than %s", limit: 100_000, formatLimit: formatBytes, Source: programmersGuide + ", Data Access: znodes are for kilobytes",
 		Advice: "keep the data elsewhere, and its address in the znode",
 		checkZnode: func(_ *examination, z *znode, limit int64) string {
@@ -38,7 +38,7 @@ var znodeRules = []Rule{
 		},
 	},
 	{
-		ID: "near-maxbuffer", Severity: Critical, Looks: "the replies that hold a znode's data or the names of its children",
+		ID: "near-maxbuffer", Severity: Critical, Looks: "the size of each znode's data and of its list of children",
 		condition: "%s of jute.maxbuffer", limit: 80, formatLimit: formatPercent, Source: adminGuide + ", jute.maxbuffer: clients and servers refuse longer messages",
 		Advice:     "divide the znode, or keep its data elsewhere, before it cannot be read any more; a higher jute.maxbuffer must be the same on all servers and clients",
 		checkZnode: nearMaxBuffer,
@@ -55,7 +55,7 @@ var znodeRules = []Rule{
 		},
 	},
 	{
-		ID: "leaked-sequentials", Severity: Warning, Looks: "persistent sequential znodes that are older than 7 days",
+		ID: "leaked-sequentials", Severity: Warning, Looks: "the number of persistent sequential znodes older than 7 days",
 		condition: "more than %s below one parent", limit: 100, formatLimit: formatNumber, Source: programmersGuide + ", Sequence Nodes: no server deletes persistent ones",
 		hint: listOld,
 		checkParent: func(_ *examination, f *parentZnode, limit int64) string {
@@ -66,19 +66,19 @@ var znodeRules = []Rule{
 		},
 	},
 	{
-		ID: "counter-overflow", Severity: Warning, Looks: "the number of children ever created, which sequence numbers count, and the version of the data",
+		ID: "counter-overflow", Severity: Warning, Looks: "each znode's sequence counter and data version",
 		condition: "%s of 2^31", limit: 80, formatLimit: formatPercent, Source: programmersGuide + ", Sequence Nodes: the counter is a signed int of 4 bytes",
 		Advice:     "when it is not in use, save its value and children, and create it anew: its counters start again at 0",
 		checkZnode: nearOverflow,
 	},
 	{
-		ID: "counter-behind", Severity: Warning, Looks: "the sequence counter of each znode, and the numbers of its persistent children",
+		ID: "counter-behind", Severity: Warning, Looks: "each znode's sequence counter, compared with the sequence numbers of its persistent children",
 		condition: "a new child would not get the highest number", Source: programmersGuide + ", Sequence Nodes: the parent counts, and a new parent starts at 0",
 		hint:        advanceCounter,
 		checkParent: counterBehind,
 	},
 	{
-		ID: "heavy-session", Severity: Critical, Looks: "the paths of the ephemeral znodes of each session",
+		ID: "heavy-session", Severity: Critical, Looks: "the total path length of each session's ephemeral znodes",
 		condition: "%s of jute.maxbuffer", limit: 80, formatLimit: formatPercent, Source: "Apache ZooKeeper 3.6 and later: the end of a session is one transaction that names them all",
 		Advice: "spread the ephemeral znodes over several sessions, or give them shorter paths",
 		checkEnsemble: func(s *examination, limit int64) []evidence {
