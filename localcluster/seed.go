@@ -25,7 +25,7 @@ func runSeed(ctx context.Context, spec Spec, st *Status) (*Status, error) {
 	if err := spec.Seed(ctx, st.Servers); err != nil {
 		return nil, err
 	}
-	// Do not cancel this call: without the reply, we would not know whether the cluster was kept. The
+	// Do not cancel this call: only the reply shows whether the supervisor has saved the cluster state. The
 	// supervisor applies its own timeout.
 	return sendControlRequest(context.WithoutCancel(ctx), st.Dir, controlRequest{Op: "seeded"})
 }

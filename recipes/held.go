@@ -32,7 +32,7 @@ type Held struct {
 	terms            Terms
 	onMessage        func(line string)
 	markerNodes      []string // the PATH.held znodes from [Held.Settle]; Release deletes them unless the lock was lost
-	recheckAtRelease []string // paths to check again on release; see watchIncompatibleClients
+	recheckAtRelease []string // lock paths to check for incompatible clients on release; see watchIncompatibleClients
 
 	mu       sync.Mutex
 	released bool

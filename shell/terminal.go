@@ -173,7 +173,7 @@ const (
 func (t *terminal) readPaste(n int) {
 	b := make([]byte, 4096)
 	for n > minPasteBytes || (n > 0 && t.inPaste()) {
-		n, _, _ = t.keyboard.Read(b, pasteTimeout) // an error recurs on the next read, and nextKey finds any injected key
+		n, _, _ = t.keyboard.Read(b, pasteTimeout) // ignore the error, which the next read returns again, and a wake-up, since nextKey checks for injected keys
 		t.mu.Lock()
 		t.keys.add(b[:n])
 		t.mu.Unlock()
@@ -192,7 +192,7 @@ func (t *terminal) nextKey(timedOut bool) ([]byte, bool) {
 	if t.paused || t.blocked {
 		return []byte{0}, true
 	}
-	if !timedOut && !t.hungUp && t.keys.inPaste() { // leaving raw mode now would damage the rest of the text
+	if !timedOut && !t.hungUp && t.keys.inPaste() { // deliver no key during a paste: it could make Input return and leave raw mode before the rest is read
 		return []byte{0}, false
 	}
 	if t.hasSelection { // a redraw would accept the selected suggestion

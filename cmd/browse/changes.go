@@ -78,8 +78,9 @@ func (p *page) undo() {
 	p.confirm(fmt.Sprintf("Take back '%s'?", last.Command), p.keyInWord, func() { p.run("undo", strconv.Itoa(last.ID)) })
 }
 
-// edit opens the selected value in an editor, unless the context is read-only. If the key was part of a word
-// typed by mistake, edit asks first, because the rest of the word would otherwise be typed into the editor.
+// edit opens the selected value in an editor, unless the connection is read-only or another command is
+// running. If the key may be part of a word typed by mistake, edit asks first, because the rest of the word
+// would otherwise be typed into the editor.
 func (p *page) edit() {
 	path := p.selected
 	if p.state.ReadOnly || p.runningCommand != "" {

@@ -49,7 +49,7 @@ type commandIO struct {
 }
 
 // Write displays the command's output as a message. Output without a final newline is displayed as a
-// confirmation prompt.
+// confirmation prompt. Once the window has closed, output is saved in page.outputAfterClose instead.
 func (t *commandIO) Write(b []byte) (int, error) {
 	text := string(b)
 	show := func() {

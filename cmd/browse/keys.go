@@ -59,7 +59,8 @@ func (p *page) bindings() []binding {
 	return treeBindings()
 }
 
-// Key handles a key press. Unbound keys are ignored.
+// Key passes a key press to the open question or prompt, or else runs the key's binding. Any key clears the
+// messages.
 func (p *page) Key(key string) {
 	p.messages, p.commandFailed, p.pendingSelection = nil, false, ""
 	p.keyCount++

@@ -26,7 +26,7 @@ type readCache struct {
 	stats              map[string]ops.Found // results for the visible rows, by path
 	requestedPaths     []string             // the paths that were visible when the last read began
 	readStartedAt      time.Time            // start of the read in flight; zero if there is none
-	err                error                // the last read's error
+	err                error                // error of the last read of the visible rows, or a later connection error from listing children
 	clients            map[int64]string     // client addresses by session ID
 	clientsRequestedAt time.Time            // when the servers were last asked for clients
 }
@@ -147,7 +147,7 @@ func isZnodeError(err error) bool {
 	return err != nil && failures.Add(err) == nil
 }
 
-// watchChildren keeps d's child list up to date until d is collapsed.
+// watchChildren keeps d's child list up to date until d is collapsed or its znode is deleted.
 func (p *page) watchChildren(d *branch) {
 	p.window.Do(func(ctx context.Context) func() {
 		var list children.List

@@ -70,7 +70,7 @@ func (p *page) startSearch(text string) {
 	})
 }
 
-// scan calls f for each znode until f returns false. It skips unreadable znodes.
+// scan calls f for each znode until f returns false. It skips the descendants of unreadable znodes.
 func (p *page) scan(ctx context.Context, f func(path string) bool) error {
 	conn, err := p.app.Conn(ctx)
 	if err != nil {
@@ -106,7 +106,7 @@ func matchesDecoded(path, text string) bool {
 // addMatches adds the new matches of a search.
 func (p *page) addMatches(s *search, visited int, found []string) {
 	if p.search != s {
-		return // a newer search has started
+		return // the user has ended this search or started another
 	}
 	current := ""
 	if len(s.found) > 0 {

@@ -186,8 +186,9 @@ func (d *dispatcher) moveOps(e *taskEntry) []wire.MultiOp {
 	return append(from, txn.Create(d.descriptorPath(&to), marshalJSON(e.desc)))
 }
 
-// reassign moves a dead worker's tasks to other workers and deletes its given/WORKER znode. Each task that
-// the worker had started is charged a failed attempt.
+// reassign moves a dead worker's tasks to other workers, or back to waiting/ if no worker can take them, and
+// deletes its given/WORKER znode. Each task that the worker had started is charged a failed attempt, and is
+// marked as dead if that was its last.
 func (d *dispatcher) reassign(ctx context.Context, m *workerState) error {
 	list, err := d.readDescriptors(ctx, newEntries(m.name, sortedKeys(m.assigned)))
 	if err != nil {
@@ -238,7 +239,7 @@ func (d *dispatcher) markDead(ctx context.Context, e *taskEntry) error {
 }
 
 // resolveDependencies unblocks the tasks whose dependencies are done, and marks those that depend on a dead
-// task as dead.
+// or missing task as dead.
 func (d *dispatcher) resolveDependencies(ctx context.Context) error {
 	unrunnable, err := d.dropFinishedDependencies(ctx)
 	if err != nil {

@@ -123,7 +123,7 @@ type Line struct {
 	After    []string  `json:"after,omitempty" yaml:"after,omitempty"` // tasks that must be done first
 	Failed   int       `json:"failed" yaml:"failed"`                   // number of failed attempts
 	Why      string    `json:"why,omitempty" yaml:"why,omitempty"`     // reason for the last failure
-	Changed  time.Time `json:"changed" yaml:"changed"`                 // when the state changed
+	Changed  time.Time `json:"changed" yaml:"changed"`                 // when the task last changed its state or its worker
 	Input    string    `json:"input,omitempty" yaml:"input,omitempty"` // the start of a dead task's payload, as one line
 }
 

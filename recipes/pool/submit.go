@@ -42,12 +42,13 @@ type Task struct {
 	Line     bool     // Payload is a line of text: a command reads it with a newline at the end
 }
 
-// Submit adds tasks to a pool and returns their IDs. It creates the pool if necessary. Tasks may depend on
-// each other, in any order, and on tasks that are already in the pool.
+// Submit adds tasks to a pool and returns their IDs, with each task after its dependencies. It creates the
+// pool if necessary. Tasks may depend on each other, in any order, and on tasks that are already in the pool.
 //
-// The error is ops.ErrNodeExists if an ID is already in use, ops.ErrNoNode if a dependency does not exist,
-// and recipes.ErrBadData if a task is invalid or the dependencies form a cycle. Some tasks may have been
-// submitted before an error; their IDs are returned.
+// The error is ops.ErrNodeExists if an ID is already in the pool, ops.ErrNoNode if a dependency does not
+// exist, and ops.ErrTooLarge if a payload exceeds MaxPayload. It is recipes.ErrBadData if a task is otherwise
+// invalid, list repeats an ID, or the dependencies form a cycle. Some tasks may have been submitted before an
+// error; their IDs are returned.
 func Submit(ctx context.Context, c *ops.Conn, path string, list []Task) ([]string, error) {
 	return new(Submitter).Submit(ctx, c, path, list)
 }

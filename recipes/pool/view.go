@@ -52,7 +52,7 @@ type workerState struct {
 	assigned    map[string]bool       // IDs of the tasks assigned to the worker
 	descriptors map[string]*taskEntry // cached descriptors of the tasks that the dispatcher has assigned or read
 
-	backoffCount int // number of tasks assigned since the worker started failing
+	backoffCount int // number of consecutive assignments made while the worker was failing
 	backoffUntil time.Time
 
 	profileCache, assignedCache cacheState // whether profile and assigned must be reread

@@ -17,7 +17,7 @@ import (
 
 const module = "github.com/zooctl/zooctl"
 
-// buildProgram compiles pkg into dir like a release build, and returns the path of the executable.
+// buildProgram compiles pkg into dir, with -trimpath and without cgo, and returns the path of the executable.
 func buildProgram(ctx context.Context, dir, pkg string) (string, error) {
 	return buildAs(ctx, filepath.Join(dir, path.Base(pkg)), pkg)
 }

@@ -8,8 +8,8 @@ import (
 	"strings"
 )
 
-// minHighLatencyRuns is the minimum number of runs with simulated network latency. It is small because those times
-// vary little.
+// minHighLatencyRuns is the minimum number of runs with simulated network latency, unless -runs is lower. It
+// is small because those times vary little.
 const minHighLatencyRuns = 7
 
 // measureCommands times interleaved runs of the commands, first on loopback and then with simulated network

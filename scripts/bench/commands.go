@@ -26,7 +26,7 @@ type command struct {
 	times []float64
 }
 
-// zkCliRuns limits the runs of findZkCli.sh, each of which starts a JVM.
+// zkCliRuns limits the runs of zkCli.sh, each of which starts a JVM.
 const zkCliRuns = 5
 
 // testbed is an embedded ensemble and a scratch directory for benchmarking commands.
@@ -124,7 +124,7 @@ func (c *command) run(ctx context.Context, dir string, env []string) (time.Durat
 
 var errNoZkCli = errors.New("zkCli.sh not found; specify the Apache ZooKeeper directory with -dist")
 
-// findZkCli returns the path of Apache's findZkCli.sh, or "" if it is not found.
+// findZkCli returns the path of Apache's zkCli.sh, or "" if it is not found.
 func findZkCli(dist string) string {
 	for _, dir := range []string{dist, os.Getenv("ZOOKEEPER_HOME"), "/usr/share/zookeeper"} {
 		if script := filepath.Join(dir, "bin", "zkCli.sh"); dir != "" && isFile(script) {

@@ -24,7 +24,8 @@ import (
 const (
 	// completionCandidates is the number of candidate znodes for path completion.
 	completionCandidates = 100000
-	// typedLine is the command line that is typed repeatedly. It uses every syntax highlighting colour.
+	// typedLine is the command line that is typed repeatedly. It contains commands, a flag, a quoted word and
+	// an operator, to exercise syntax highlighting.
 	typedLine = `ls -l '/a b' && get /keys/node-054321`
 	// keyTimeout limits the wait for the shell to echo a keystroke.
 	keyTimeout = 10 * time.Second

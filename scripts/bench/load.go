@@ -21,8 +21,8 @@ const (
 	hotNodes    = 16  // znodes per worker that are used for set and get
 )
 
-// sessionTimeout is the session timeout that clients request. It is long so that sessions survive on a busy
-// machine.
+// sessionTimeout is the session timeout that most of this program's clients request. It is long so that
+// sessions survive on a busy machine.
 const sessionTimeout = 30 * time.Second
 
 // operation is the type of request that the load generator sends.

@@ -7,9 +7,11 @@
 //     data in the temporary directory and fsync enabled. They get the same clients, six connections spread
 //     over the servers, and 100-byte values. While one engine is measured, the other is idle or stopped.
 //   - Before speed is compared, the servers are warmed up until their CPU time per request stops falling.
+//     The failover, hostile and trees benchmarks skip this warm-up.
 //   - Rounds alternate between the engines. A reported ratio is the median of the per-round ratios, with the
 //     minimum and maximum in parentheses.
-//   - Any failed operation aborts the run, so results never include errors.
+//   - A failed operation aborts the run, so results never include errors. The exceptions are writes during
+//     a failover and the requests of hostile clients, which are expected to fail.
 //   - Each section of the page is replaced atomically after its last measurement.
 //   - The ensembles are temporary and never outlive this process.
 //
@@ -33,7 +35,8 @@ import (
 	"github.com/zooctl/zooctl/localcluster"
 )
 
-// minRounds is the minimum number of rounds for published results.
+// minRounds is the default for -rounds, and its minimum with -readme. Some sections limit their rounds
+// further.
 const minRounds = 5
 
 // options are the parsed flags.
@@ -43,11 +46,11 @@ type options struct {
 	engines      []string      // server implementations in measurement order; ratios are first / second
 	apacheDir    string        // Apache ZooKeeper directory; "" means detect it
 	zooctl       string        // the program whose commands are measured; "" builds it
-	only         []string      // parts to measure; nil is all
+	only         []string      // parts to measure; nil selects all except optInParts
 	duration     time.Duration // how long each operation is measured in a round
 	skipWarmUp   bool          // skip the warm-up of the servers
 	runs         int           // how often each command is run
-	seed         uint64        // random seed for the garbage that the "hostile" benchmark sends
+	seed         uint64        // combined with the time to seed the garbage that the "hostile" benchmark sends
 	idleDuration time.Duration // how long to measure the CPU time of idle servers
 }
 

@@ -35,7 +35,8 @@ func pause(ctx context.Context, d time.Duration) error {
 	return nil
 }
 
-// ensembleTimeout limits the start and the shutdown of an ensemble.
+// ensembleTimeout limits the start and the shutdown of an ensemble, and most other waits for a server or a
+// process.
 const ensembleTimeout = 2 * time.Minute
 
 // ensemble is a running ensemble.

@@ -87,7 +87,7 @@ func measureQueues(ctx context.Context, o *options, e *ensemble, f *sampleSet) e
 }
 
 // withJavaClient compiles the Java source against Curator and ZooKeeper's client, and calls measure with a
-// trial whose classpath contains the result.
+// benchEnv whose classpath contains the result.
 func withJavaClient(ctx context.Context, o *options, e *ensemble, source string, measure func(benchEnv) error) (err error) {
 	dir, err := os.MkdirTemp("", "zooctl-bench-")
 	if err != nil {
@@ -133,8 +133,9 @@ func (s *benchEnv) deleteZnodes(ctx context.Context) error {
 }
 
 // runConsumers opens a session for each consumer and passes it to begin, which returns a function that
-// consumes one item. All consumers then call their functions in a loop, until s.duration has elapsed or the
-// queue is empty. runConsumers returns the number of successful calls and the elapsed time.
+// performs one operation, such as consuming an item or taking a lock. Each consumer then calls its function
+// in a loop, until s.duration has elapsed or the call fails. An empty queue is not reported as an error.
+// runConsumers returns the number of successful calls and the time until the last of them returned.
 func (s *benchEnv) runConsumers(ctx context.Context, begin func(*ops.Conn) (f func(context.Context) error, err error)) (int, time.Duration, error) {
 	var takers []func(context.Context) error
 	for i := range s.consumers {

@@ -19,7 +19,8 @@ type rawSession struct {
 	session wire.ConnectResponse
 }
 
-// connect opens or resumes the session, and replaces an expired one.
+// connect opens or resumes the session. If the session has expired, connect fails, and the next call opens a
+// new session.
 func (r *rawSession) connect(ctx context.Context) error {
 	if err := r.dial(ctx); err != nil {
 		return err

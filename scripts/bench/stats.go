@@ -18,17 +18,18 @@ const (
 	cpuShare              // fraction of one CPU core
 )
 
-// sample is one measured value for one server engine (embedded or Apache) in one round of the benchmark.
+// sample is one measured value for one table row.
 type sample struct {
 	row     string
 	unit    unit
 	value   float64
-	details []time.Duration // for a rate: p50 latency, p99 latency and server CPU time per request
+	details []time.Duration // optional; for a rate: p50, p99 and server CPU time per request; for a p50 latency: p99 and maximum
 }
 
-// sampleSet holds the samples of one engine in one round.
+// sampleSet holds samples of one of the things being compared: a server engine (embedded or Apache), a
+// command or a proxy route. It usually covers one round.
 type sampleSet struct {
-	title       string // engine name and version
+	title       string // column heading, such as the engine's name and version
 	javaVersion string // Java version, for Apache
 	samples     []sample
 }
@@ -37,12 +38,13 @@ func (f *sampleSet) add(row string, u unit, v float64, notes ...time.Duration) {
 	f.samples = append(f.samples, sample{row, u, v, notes})
 }
 
-// results holds the samples of all rounds, by engine.
+// results holds the samples of all rounds, by engine. Benchmarks that compare commands or proxy routes use
+// their titles in place of engine names.
 type results struct {
 	rows        []string // row names in insertion order
 	titles      map[string]string
 	javaVersion string
-	values      map[string]map[string][]sample // by engine and row, one for each round
+	values      map[string]map[string][]sample // by engine and row, in the order of measurement
 }
 
 func (r *results) add(engine string, f *sampleSet) {
@@ -172,7 +174,7 @@ func quantile(sorted []time.Duration, q float64) time.Duration {
 	return sorted[min(int(q*float64(len(sorted))), len(sorted)-1)]
 }
 
-// formatRatio formats a ratio with two significant digits.
+// formatRatio formats a ratio with up to three decimals. Ratios from 0.01 to 99 get two significant digits.
 func formatRatio(x float64) string {
 	switch {
 	case math.IsNaN(x) || math.IsInf(x, 0):

@@ -37,7 +37,7 @@ type treeCommand struct {
 }
 
 // treeCommands returns the commands to benchmark. The order matters, because the table compares each command
-// with the nearest baseline row above it, such as 'findZkCli.sh ls -R'.
+// with the nearest baseline row above it, such as 'zkCli.sh ls -R'.
 func treeCommands(zooctl, zkCli, server string, znodes int) []treeCommand {
 	own := func(t treeCommand, args ...string) treeCommand {
 		if t.tree == "" {

@@ -60,8 +60,8 @@ func measureWalks(ctx context.Context, o *options, stderr io.Writer) (string, er
 	return describeSetup(o, &r) + "\n\n" + r.treeTable([]string{engineApache}), nil
 }
 
-// measureZkCliWalk measures 'findZkCli.sh ls -R'. It subtracts JVM startup time, which would distort the rate for
-// findZkCli.sh's smaller subtree.
+// measureZkCliWalk measures 'zkCli.sh ls -R'. It subtracts JVM startup time, which would distort the rate for
+// zkCli.sh's smaller subtree.
 func measureZkCliWalk(ctx context.Context, zkCli []string, dir string, f *sampleSet) error {
 	idle := treeCommand{title: titleZkCliList, argv: slices.Concat(zkCli, []string{"ls", "-R", "/zookeeper/config"})}
 	start, _, err := idle.run(ctx, dir)

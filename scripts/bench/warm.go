@@ -73,7 +73,8 @@ func (e *ensemble) runBatch(ctx context.Context, g *loadGenerator) (time.Duratio
 	return after - before, err
 }
 
-// hasLevelledOff reports whether the last batches cost about as much as those before them.
+// hasLevelledOff reports whether the cost has stopped falling: the last window of batches is cheaper than the
+// previous window by at most warmTolerance. It is always false before warmMinBatches.
 func hasLevelledOff(costs []float64) bool {
 	n := len(costs)
 	if n < warmMinBatches {

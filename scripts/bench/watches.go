@@ -126,7 +126,8 @@ func (w *watcher) awaitReady(ctx context.Context) error {
 	return errors.New("timed out waiting for output")
 }
 
-// timeUntilPrinted writes a value and returns how long it took to be printed.
+// timeUntilPrinted writes a value and returns the time until the write has been both acknowledged and
+// printed.
 func (w *watcher) timeUntilPrinted(ctx context.Context, value string) (time.Duration, error) {
 	began := time.Now()
 	if err := w.write(ctx, value); err != nil {

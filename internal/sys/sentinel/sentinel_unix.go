@@ -13,7 +13,8 @@ import (
 // avoid a core file.
 const shellScript = `trap 'exit 131' QUIT; TMOUT=; read witness` // not advice: a shell runs it
 
-// Sentinel is a running signal sentinel. It exits with its parent.
+// Sentinel is an idle child process whose wait status reveals the signals that it receives. It exits with its
+// parent.
 type Sentinel struct {
 	PID       int
 	stdinFD   int // the write end of a shell sentinel's stdin, or -1 for a forked sentinel

@@ -15,7 +15,7 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// maxHistory is the number of recent server and session faults that a report lists.
+// maxHistory is the maximum length of scope.faultHistory. Older entries are dropped.
 const maxHistory = 20
 
 // errScopeClosed is the reply to await requests that are still pending when their scope is closed.
@@ -29,7 +29,7 @@ type scope struct {
 	chroot             string // empty if there is no chroot
 	proxy              *fixture.Proxy
 	ruleIDs            []int64                   // keys of the scope's fault rules in controller.rules
-	faultHistory       []string                  // server and session faults, for the report
+	faultHistory       []string                  // requests that injected or undid server and session faults, for the report
 	snapshot           treeSnapshot              // nil unless writes outside the chroot are to be reverted
 	statesBeforeRepair []localcluster.NodeStatus // server states before the last repairServers call; see takeRepaired
 

@@ -15,9 +15,9 @@ type Report struct {
 	Events   int64   `json:"events"`
 	Total    Figures `json:"total"` // all requests; a multi counts as one
 
-	Rows    []Row     `json:"rows"` // Rows, Polling and Herds are sorted by descending Count, Repeats and Largest
-	Polling []Polling `json:"polling"`
-	Herds   []Herd    `json:"herds"`
+	Rows    []Row     `json:"rows"`    // sorted by Count, descending
+	Polling []Polling `json:"polling"` // sorted by Repeats, descending
+	Herds   []Herd    `json:"herds"`   // sorted by Largest, descending
 }
 
 // Subject identifies a row by its operation or event type and its path pattern.
@@ -62,7 +62,7 @@ type Herd struct {
 	Subject
 
 	Changes int64 `json:"changes"`
-	Largest int64 `json:"most_sessions"`
+	Largest int64 `json:"most_sessions"` // the most sessions that one change woke
 }
 
 func (c *counters) metrics() Figures {

@@ -39,8 +39,8 @@ func (s Suggestion) UsageError(cmd *cobra.Command, reason string) error {
 
 var hostAndPort = lazyregexp.New(`^[\w.-]+:\d+[\w.,:/-]*$`)
 
-// SuggestCommand returns a suggestion for a word that is not a subcommand of parent. It also searches the
-// commands' help pages and the given help topics.
+// SuggestCommand returns a suggestion for a word that is not a subcommand of parent. If parent is the root
+// command, it also searches the commands' help pages and the given help topics.
 func SuggestCommand(parent *cobra.Command, word string, topics ...Page) Suggestion {
 	if hint := zkcompat.Hint(strings.TrimSpace(fullName(parent)+" "+word), zkcompat.InShell(parent)); hint != "" {
 		return Suggestion{Hint: hint}
@@ -105,7 +105,7 @@ func suggestTopLevelCommand(root *cobra.Command, word string, topics []Page) Sug
 	return s
 }
 
-// SubcommandNames returns the names of group's subcommands, separated by commas.
+// SubcommandNames returns the names of group's visible subcommands, separated by commas.
 func SubcommandNames(group *cobra.Command) string {
 	var names []string
 	for _, c := range visibleSubcommands(group) {
@@ -114,7 +114,8 @@ func SubcommandNames(group *cobra.Command) string {
 	return strings.Join(names, ", ")
 }
 
-// SimilarCommands returns the subcommands of parent that word could be a misspelling or a prefix of.
+// SimilarCommands returns the visible subcommands of parent that word could be a misspelling or a prefix of,
+// or that list word in SuggestFor.
 func SimilarCommands(parent *cobra.Command, word string) []*cobra.Command {
 	for _, c := range visibleSubcommands(parent) {
 		for i, name := 1, c.Name(); i < len(name); i++ {
@@ -132,8 +133,9 @@ func SimilarCommands(parent *cobra.Command, word string) []*cobra.Command {
 	return near
 }
 
-// SuggestSibling suggests a command in the same group that users often mean when they type cmd with missing or
-// invalid arguments, such as 'cluster up' for 'cluster start'.
+// SuggestSibling suggests a command in the same group that users often mean when they type cmd with missing
+// or invalid arguments, such as 'cluster up' for 'cluster start'. It suggests only commands that require no
+// arguments, and nothing for a top-level command.
 func SuggestSibling(cmd *cobra.Command) Suggestion {
 	if !cmd.HasParent() || !cmd.Parent().HasParent() {
 		return Suggestion{}
@@ -146,7 +148,7 @@ func SuggestSibling(cmd *cobra.Command) Suggestion {
 	return Suggestion{}
 }
 
-// confusedWith returns the siblings that list cmd in their SuggestFor.
+// confusedWith returns the visible siblings that have cmd's name as an alias or in SuggestFor.
 func confusedWith(cmd *cobra.Command) []*cobra.Command {
 	return slices.DeleteFunc(filterByKeyword(visibleSubcommands(cmd.Parent()), cmd.Name()), func(c *cobra.Command) bool { return c == cmd })
 }

@@ -13,8 +13,8 @@ import (
 
 var flagPattern = lazyregexp.New(`(?:^|\s)(--?\w[\w-]*)`)
 
-// Example returns the first line of cmd's help examples that runs cmd, or "". It prefers a line that uses the
-// first flag that message mentions.
+// Example returns the first line of cmd's help examples that contains cmd's name and is not a comment, or "".
+// It prefers a line that uses the first flag that message mentions.
 func Example(cmd *cobra.Command, message string) string {
 	var calls []string
 	for line := range strings.Lines(cmd.Example) {

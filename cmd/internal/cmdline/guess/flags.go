@@ -10,9 +10,9 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/token"
 )
 
-// flagSynonyms lists other tools' names for zooctl's flags. An accepted synonym works in place of the flag. A
-// suggested synonym is rejected with a "did you mean" hint. A row applies to each command that has the flag
-// and lacks the synonym, and the first such row wins.
+// flagSynonyms lists other tools' names for zooctl's flags. An accepted synonym works in place of the flag,
+// with one exception that FlagSynonym explains. A suggested synonym is rejected with a "did you mean" hint. A
+// row applies to each command that has the flag and lacks the synonym, and the first such row wins.
 var flagSynonyms = []struct{ flag, accepted, suggested string }{
 	{"--permits", "--limit --max --count --size --slots --leases --max-leases --concurrency", "-j"},
 	{"--members", "--count --size --parties --participants", "--min --nodes"},
@@ -64,8 +64,9 @@ func FlagSynonym(cmd *cobra.Command, typed string) (flag string, accepted bool) 
 			continue
 		}
 		if slices.Contains(strings.Fields(row.accepted), typed) {
-			// For commands that change data or files, only suggest synonyms of their own flags. A wrong guess
-			// could make the command affect more than intended, as --recurse would for rm.
+			// If a command changes local files, or changes znodes through package mutation, synonyms of its
+			// own flags are suggested but not accepted. A wrong guess could make the command affect more than
+			// intended, as --recurse would for rm.
 			global := token.FlagsOf(cmd.Root())(row.flag) != nil
 			return row.flag, global || !spec.Has(cmd, spec.UsesMutationPipeline|spec.ChangesFiles)
 		}

@@ -42,8 +42,9 @@ func ImpliedRun(group *cobra.Command) *cobra.Command {
 	return run
 }
 
-// hasPathsAndProgram reports whether line has a program to run, and only absolute paths before it. Any other word is
-// probably a wrong subcommand: 'lock try /l -- CMD' must not wait for the locks /try and /l.
+// hasPathsAndProgram reports whether line has "--" or -c to introduce a program, and its own arguments are
+// one or more absolute paths. Any other word is probably a wrong subcommand: 'lock try /l -- CMD' must not
+// wait for the locks /try and /l.
 func hasPathsAndProgram(line token.Line) bool {
 	hasPath, hasShellLine := false, false
 	for i, t := range line.Tokens {

@@ -15,7 +15,7 @@ type Page struct {
 	Text        string
 }
 
-// Pages returns the help pages of all commands below root.
+// Pages returns the help pages of all visible commands below root.
 func Pages(root *cobra.Command) []Page {
 	var pages []Page
 	for _, c := range descendants(root) {
@@ -24,8 +24,8 @@ func Pages(root *cobra.Command) []Page {
 	return pages
 }
 
-// Scores for a search term that appears in a page's keywords or title. Each occurrence in the body text
-// scores 1.
+// Scores for a search term that appears in a page's keywords, or in its name or title. A term that appears
+// only in the body text scores 1 per occurrence.
 const (
 	keywordScore = 1000
 	titleScore   = 100
@@ -38,7 +38,8 @@ type Match struct {
 	score int
 }
 
-// IsStrongMatch reports whether the page is about the search terms, rather than merely mentioning them.
+// IsStrongMatch reports whether the page is about at least one of the search terms, rather than merely
+// mentioning them.
 func (m Match) IsStrongMatch() bool { return m.score >= titleScore }
 
 // Search returns the pages that contain every word of query, best match first. It ignores case and common

@@ -12,8 +12,8 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// Change is a transaction's effect on one znode, or a transaction that affects no znode. Its byte slices are
-// valid only until the next Change is yielded.
+// Change is a transaction's effect on one znode, a closeSession transaction, or another transaction that
+// affects no znode. A Change and its byte slices are valid only until the next Change is yielded.
 type Change struct {
 	Zxid, Session, Millis int64
 

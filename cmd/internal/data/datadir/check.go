@@ -17,7 +17,7 @@ type Severity string
 const (
 	Fatal   Severity = "fatal"   // the server does not start
 	Loss    Severity = "loss"    // the server starts with an incorrect or outdated tree
-	Warning Severity = "warning" // the server starts, but a file is damaged
+	Warning Severity = "warning" // a file is damaged, misnamed, ignored or inaccessible, but no data loss was found
 	Info    Severity = "info"    // a harmless leftover of normal operation or a crash
 )
 
@@ -44,7 +44,7 @@ type Report struct {
 
 	Findings []Finding
 	Spare    []File // files that can be deleted; empty unless the report is healthy
-	OneFile  bool   // only the checksums of one file were verified
+	OneFile  bool   // a single file was verified, so the report does not predict whether a server starts
 }
 
 // Has reports whether any finding has one of the given severities.
@@ -52,7 +52,7 @@ func (r *Report) Has(severities ...Severity) bool {
 	return slices.ContainsFunc(r.Findings, func(f Finding) bool { return slices.Contains(severities, f.Severity) })
 }
 
-// Healthy reports whether the server starts with all its data, and no file is damaged.
+// Healthy reports whether no finding is more severe than Info.
 func (r *Report) Healthy() bool { return !r.Has(Fatal, Loss, Warning) }
 
 // minRetainedSnapshots is the minimum value of autopurge.snapRetainCount.
@@ -63,7 +63,7 @@ type checker struct {
 	*Dir
 	Report
 
-	intactSnapshots []snapshot // undamaged snapshots, oldest first
+	intactSnapshots []snapshot // undamaged snapshots that a server can read under their names, oldest first
 	replay          *replay
 
 	lacksData bool // replaying the files yields no tree, or an incorrect tree
@@ -154,8 +154,8 @@ func (d *Dir) checkContent(ctx context.Context) (*checker, error) {
 	return c, nil
 }
 
-// checkSnapshots verifies each snapshot and collects the usable ones. It also reports whether the server can
-// start if none is usable.
+// checkSnapshots verifies each snapshot and collects the usable ones. If none is usable, it adds a finding
+// unless the server can start from its logs alone without losing data.
 func (c *checker) checkSnapshots(ctx context.Context) error {
 	running, misnamed := c.WriterPID() != 0, false
 	for i, f := range c.snapshots {

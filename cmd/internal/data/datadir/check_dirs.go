@@ -34,8 +34,9 @@ func (c *checker) checkDirs() {
 	}
 }
 
-// checkOwners reports files that the server cannot access, typically because root restored or created them.
-// It assumes that the server runs as the owner of the directory.
+// checkOwners reports the first file in each directory that the server cannot access, typically because root
+// restored or created it. It assumes that the server runs as the owner of version-2 or, if that is root, as
+// the owner of the parent directory.
 func (c *checker) checkOwners() {
 	for _, dirPath := range slices.Compact([]string{c.dataDir, c.logDir}) {
 		user := max(ownerOf(dirPath), 0)

@@ -102,8 +102,8 @@ func (c *checker) checkNeighbour(ctx context.Context, dirPath string, other *Dir
 	return nil
 }
 
-// checkMisplaced replays the server's files together with those in other. If that recovers more data, it adds
-// a finding and returns true.
+// checkMisplaced replays the server's files together with those in other. If that recovers more data and
+// nothing is missing afterwards, it adds a finding and returns true.
 func (c *checker) checkMisplaced(ctx context.Context, other *Dir) (needed bool, err error) {
 	whole := *c.Dir
 	kind, files, to := Log, other.logs, c.logDir

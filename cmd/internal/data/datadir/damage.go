@@ -16,7 +16,7 @@ const (
 	hidesRecords                   // the server silently skips the rest of the log
 	corrupt                        // in a log, the server fails to start; a snapshot is skipped
 	overlong                       // an intact record exceeds the default jute.maxbuffer
-	gap                            // transactions are missing; the server does not notice
+	gap                            // transactions are missing, out of order or inconsistent with the tree; the server still starts
 )
 
 // Damage describes corrupt or missing data at a position in a file. It wraps [ErrData].
@@ -86,7 +86,7 @@ func (d *Dir) lastChangeBefore(f File) int64 {
 		d.lastBeforeEpoch = make(map[File]int64)
 	}
 	if _, known := d.lastBeforeEpoch[f]; !known {
-		s, _ := readSnapshot(context.Background(), f, nil) // quick enough to need no cancellation; a damaged file yields 0
+		s, _ := readSnapshot(context.Background(), f, nil) // reads the whole file and cannot be cancelled; a damaged file yields 0
 		d.lastBeforeEpoch[f] = s.lastEarlierZxid
 	}
 	return d.lastBeforeEpoch[f]

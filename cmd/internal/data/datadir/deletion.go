@@ -124,7 +124,7 @@ type deletionSearch struct {
 type partialRun struct {
 	Deletion
 
-	createdBefore int // number of creates seen in the subtree before the run began
+	createdBefore int // number of persistent znodes created in the subtree before the run began
 	netDeleted    int // deletes minus concurrent creates, so a queue consumer does not look like data loss
 }
 

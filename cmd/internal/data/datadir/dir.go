@@ -38,10 +38,10 @@ func (f File) open() (io.ReaderAt, func(), error) {
 // Dir is the set of snapshots and transaction logs of one server. Use [Open] to create a Dir.
 type Dir struct {
 	snapshots, logs []File // oldest first
-	dataDir, logDir string // including the version-2 element; "" for a single file
+	dataDir, logDir string // the directories that hold the files, usually named version-2; "" for a single file
 	logDirKnown     bool   // logDir was specified, so having no logs does not suggest a forgotten dataLogDir
 	inSubdir        bool   // the data was found in a subdirectory of the path that the user gave
-	expectedDir     string // the empty versionDir that a server would read instead of dataDir, or ""
+	expectedDir     string // if the files are misplaced, the empty or missing directory that a server reads; otherwise ""
 	settings        settings
 
 	spool    *os.File        // temporary file with the unpacked archive; nil if not an archive
@@ -104,7 +104,7 @@ func (d *Dir) logsElsewhere() bool { return len(d.logs) == 0 && !d.isSingleFile(
 const specifyBothDirs = "if the server has a dataLogDir, name both as DATADIR,DATALOGDIR, or name its zoo.cfg"
 
 // logsAfter returns the logs that a server replays after loading a snapshot with the given zxid: the last log
-// that begins at or before zxid, and all later logs.
+// that begins at or before zxid, if any, and all later logs.
 func (d *Dir) logsAfter(zxid int64) []File {
 	first := 0
 	for i, f := range d.logs {

@@ -53,7 +53,7 @@ func (t *txn) before(p Point) bool {
 	return t.millis < p.Time.UnixMilli()
 }
 
-// logsSince returns the last log that begins before p, and all later logs.
+// logsSince returns the last log that begins before p, if any, and all later logs.
 func (d *Dir) logsSince(ctx context.Context, p Point) []File {
 	if p.Time.IsZero() {
 		return d.logsAfter(p.Zxid - 1)

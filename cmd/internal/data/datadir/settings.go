@@ -16,14 +16,14 @@ import (
 )
 
 // settings holds the server settings that affect whether it starts. They are read only if the user specified
-// a zoo.cfg.
+// a zoo.cfg. [Dir.AssumeMaxBuffer] also sets maxBuffer.
 type settings struct {
 	configFile         string
 	maxBuffer          int // jute.maxbuffer; 0 is the default
 	extraSize          int // jute.maxbuffer.extrasize; 0 means the same as maxBuffer
 	trustEmptySnapshot bool
 	needsMyID          bool
-	ids                []string // member IDs; nil if another file lists the members
+	ids                []string // IDs from the server.N lines of zoo.cfg; nil if it has none
 }
 
 // flagFiles are the files next to zoo.cfg that set JVM flags. Debian uses "environment".

@@ -28,11 +28,11 @@ type snapshot struct {
 	File
 
 	endZxid  int64
-	endKnown bool // false before ZooKeeper 3.6, where endZxid is only a lower bound
+	endKnown bool // false if the file has no trailer, as before ZooKeeper 3.6; endZxid is then a lower bound
 
 	lastEarlierZxid int64  // highest zxid below Zxid in any znode's Stat
 	compression     string // "", ".gz" or ".snappy"
-	maxValueLen     int    // the length of the longest value
+	maxValueLen     int    // the length of the longest value, path or ACL string
 	maxValueOffset  int64
 }
 

@@ -10,7 +10,7 @@ import (
 // Span is the part of a server's history that its logs cover. It may have gaps.
 type Span struct {
 	First, Last  Point // zero if the logs have no transaction
-	FromTheStart bool  // no log was purged
+	FromTheStart bool  // the logs begin with the server's first transaction
 }
 
 func (s Span) String() string {

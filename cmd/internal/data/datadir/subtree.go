@@ -12,7 +12,7 @@ import (
 )
 
 // Subtree is a subtree recovered from a server's data files. It implements [backup.Tree]. Like an export, it
-// omits ephemeral znodes and /zookeeper.
+// omits ephemeral znodes by default, and /zookeeper if its root is "/".
 type Subtree struct {
 	At     Point
 	Notes  []string // warnings about the files, for the user

@@ -11,7 +11,7 @@ import (
 )
 
 const (
-	// BusiestSessions is the number of sessions in a [Summary].
+	// BusiestSessions is the maximum number of sessions in a [Summary].
 	BusiestSessions = 10
 	// maxSessionsCounted bounds the memory for logs of clients that open a session for each write.
 	maxSessionsCounted = 100_000

@@ -26,17 +26,18 @@ type Feed struct {
 	Limits  watch.Limits
 	// First, if set, is delivered before the watcher's events.
 	First []watch.Event
-	// Apply, if set, is called with each batch before it is delivered.
+	// Apply, if set, is called with each of the watcher's batches before it is delivered. It is not called
+	// for First.
 	Apply func([]watch.Event) error
 	// InitialIsApplied skips Apply for the watcher's first batch, which lists existing znodes that the caller
 	// has already applied.
 	InitialIsApplied bool
 	// Save, if set, writes a checkpoint. unfinished holds the events for which the command has not yet
-	// succeeded. Save is called in the watcher's goroutine at the start, at the end, and soon after any
-	// progress.
+	// succeeded. Save is called after First is delivered, soon after any progress, and at the end unless a
+	// batch may have been only partly delivered. The watcher does not advance during a call.
 	Save func(unfinished []watch.Event) error
 
-	minSaveInterval time.Duration // minimum time between calls to Save
+	minSaveInterval time.Duration // minimum time between calls to Save, except for the final call
 	nextSave        time.Time
 	wake            chan struct{}
 

@@ -3,13 +3,14 @@
 //
 // This package is an implementation detail of zooctl and is not meant for other programs.
 //
-// Guarantees:
+// Guarantees, unless [Options.NoSync] is set:
 //
-//   - When [Log.Append] returns nil, the record is durable. Each append costs one fdatasync.
+//   - When [Log.Append] returns nil, the record is durable. Each append costs one fdatasync (fsync outside
+//     Linux), plus two fsyncs if it starts a segment.
 //   - [Open] replays every acknowledged record, in order. It truncates a partial record left by a crash.
 //   - If a damaged record is followed by an intact record, Open fails and reports the file and offset. It
 //     does not attempt a repair.
-//   - After a disk error every later Append fails, because the state of the page cache is unknown.
+//   - Once an Append has failed, every later Append fails, because the state of the page cache is unknown.
 //
 // The package does not interpret records and does not lock the directory. The caller must ensure that only
 // one process uses it.
@@ -34,5 +35,6 @@
 //
 // Append syncs each record before writing the next. A damaged record that is followed by an intact record
 // must therefore have been acknowledged, and the log is rejected. A damaged final record is treated as a torn
-// write and discarded.
+// write and discarded, unless it is the first record of its segment, which was synced before the segment
+// became visible.
 package wal

@@ -80,7 +80,9 @@ func serve(owner int) (handle string) {
 	becomeWatchdog()
 	link := openLink(linkFD)
 	relaySignals(owner)
-	ownprocess.ReserveThreads() // before reading a request: if this crashes, the unread request shows the owner that no job was started
+	// Reserve threads before reading a request. If that crashes the watchdog, the owner finds its request
+	// unread and knows that no job was started.
+	ownprocess.ReserveThreads()
 	requests := receiveAll(link)
 	report, _ := newReporter(link)
 	s := NewSupervisor(requests, report, nil)
