@@ -170,6 +170,10 @@ func (dec Decoder) Reply(r *Request, header wire.ReplyHeader, body []byte) {
 	switch r.Op {
 	case wire.OpCreate, wire.OpCreate2, wire.OpCreateContainer, wire.OpCreateTTL:
 		r.Created = d.String()
+	case wire.OpSetACL:
+		var stat wire.Stat
+		stat.Decode(&d)
+		r.ACLVersion = stat.Aversion
 	case wire.OpGetData:
 		if value := d.Bytes(); d.Err() == nil {
 			dec.setValue(&r.Step, value)

@@ -34,6 +34,8 @@ type Step struct {
 
 	InChroot bool // the proxy stripped its chroot from Created or, if that is empty, from Path
 
+	ACLVersion int32 // the znode's ACL version after a successful setACL
+
 	Created string // path of the created znode
 	Count   *int   // number of children or znodes in a result, or of watches in a setWatches
 	Digest  uint64 // hash of a read's result; equal results have equal digests

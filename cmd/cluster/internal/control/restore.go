@@ -41,6 +41,9 @@ func readTree(ctx context.Context, conn *ops.Conn, opts ops.ScanOptions) (znodes
 }
 
 // restore reverts the given writes and leaves all other data alone. It is idempotent.
+//
+// Deleted znodes are not recreated. On a reused ensemble they are leftovers of earlier tests, and a test may
+// have deleted them so that they can be created again.
 func (b treeSnapshot) restore(ctx context.Context, conn *ops.Conn, writes fixture.Writes) error {
 	znodes, err := readTree(ctx, conn, ops.ScanOptions{Stat: true})
 	if err != nil {
@@ -60,20 +63,21 @@ func (b treeSnapshot) restoreZnode(ctx context.Context, conn *ops.Conn, v *ops.V
 		old.ACL = wire.WorldACL()
 	}
 	isNew := !existed || old.Stat.Czxid != v.Stat.Czxid
-	// Delete only znodes that the test created. If the czxid is higher than that of the test's last create,
-	// the znode was recreated by a client that bypassed the proxy.
-	if isNew && (w.MaybeCreated || v.Stat.Czxid <= w.CreateZxid) {
+	resetValue, resetACL := w.WroteValue(&v.Stat), w.WroteACL(&v.Stat)
+	if isNew && w.CreatedZnode(&v.Stat) {
 		if err := conn.Delete(ctx, v.Path, ops.Any); !errors.Is(err, ops.ErrNotEmpty) {
 			return err
 		}
-		w.Data, w.ACL = true, true // other clients created children, so reset the znode instead of deleting it
+		// Other clients created children, so the znode stays. Reset the value and ACL that it was created with.
+		resetValue = resetValue || v.Stat.Version == 0
+		resetACL = resetACL || v.Stat.Aversion == 0
 	}
-	if w.Data {
+	if resetValue {
 		if _, err := conn.Set(ctx, v.Path, old.Data, ops.Any); err != nil {
 			return err
 		}
 	}
-	if w.ACL {
+	if resetACL {
 		_, err := conn.SetACL(ctx, v.Path, old.ACL, ops.Any)
 		return err
 	}

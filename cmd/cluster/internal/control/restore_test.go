@@ -1,0 +1,71 @@
+package control
+
+import (
+	"errors"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/zooctl/zooctl/localcluster/clustertest"
+	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/ops/wire"
+)
+
+func TestCloseKeepsLaterDirectWritesAndDeletions(t *testing.T) {
+	t.Parallel()
+	b, ctx := newBinding(t), t.Context()
+	defer b.end()
+	direct := b.dial(b.call(0, `"op":"up","engine":%q`, clustertest.Engine()).Servers[0].(string))
+	defer direct.Close()
+	b.create(direct, "/direct-last", "/proxied-last", "/direct-value", "/direct-acl", "/recreated", "/deleted")
+	scope := b.call(0, `"op":"open","ensemble":1`)
+	b.call(0, `"op":"begin","scope":1,"restore":true`)
+	proxied := b.dial(strings.TrimSuffix(scope.Connect, scope.Chroot))
+
+	acls := map[string][]wire.ACL{
+		"initial": wire.WorldACL(),
+		"proxied": {{Perms: wire.PermAll &^ wire.PermDelete, Scheme: "world", ID: "anyone"}},
+		"direct":  {{Perms: wire.PermAll &^ wire.PermCreate, Scheme: "world", ID: "anyone"}},
+	}
+	overwrite := func(conn *ops.Conn, writer string, paths ...string) {
+		for _, path := range paths {
+			b.must(conn.Set(ctx, path, []byte(writer), ops.Any))
+			b.must(conn.SetACL(ctx, path, acls[writer], ops.Any))
+		}
+	}
+	overwrite(direct, "direct", "/proxied-last")
+	overwrite(proxied, "proxied", "/direct-last", "/proxied-last", "/direct-value", "/direct-acl", "/recreated")
+	b.create(proxied, "/parent")
+	b.must(proxied.Create(ctx, "/untouched-parent", []byte("proxied"), ops.CreateOptions{ACL: acls["proxied"]}))
+	b.must(nil, proxied.Delete(ctx, "/deleted", ops.Any))
+	b.must(nil, direct.Delete(ctx, "/recreated", ops.Any))
+	b.create(direct, "/recreated", "/parent/child", "/untouched-parent/child")
+	overwrite(direct, "direct", "/direct-last", "/recreated", "/parent")
+	b.must(direct.Set(ctx, "/direct-value", []byte("direct"), ops.Any))
+	b.must(direct.SetACL(ctx, "/direct-acl", acls["direct"], ops.Any))
+	proxied.Close()
+	b.call(0, `"op":"close","scope":1`)
+
+	znodes, err := readTree(ctx, direct, ops.ScanOptions{Data: true, ACL: true})
+	b.must(nil, err)
+	got := treeSnapshot{}
+	for _, v := range znodes {
+		got[v.Path] = v
+	}
+	for path, want := range map[string]struct{ value, acl string }{
+		"/direct-last":      {"direct", "direct"},
+		"/proxied-last":     {"initial", "initial"},
+		"/direct-value":     {"direct", "initial"},
+		"/direct-acl":       {"initial", "direct"},
+		"/recreated":        {"direct", "direct"},
+		"/parent":           {"direct", "direct"},
+		"/untouched-parent": {"", "initial"},
+	} {
+		if v := got[path]; string(v.Data) != want.value || !slices.Equal(v.ACL, acls[want.acl]) {
+			t.Errorf("%s has the value %q and the ACL %v, want %q and %v", path, v.Data, v.ACL, want.value, acls[want.acl])
+		}
+	}
+	if _, _, err := direct.Get(ctx, "/deleted"); !errors.Is(err, ops.ErrNoNode) {
+		t.Errorf("get /deleted: %v, want it to stay deleted", err)
+	}
+}
