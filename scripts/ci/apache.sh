@@ -34,7 +34,7 @@ fi
 
 gotest=(scripts/ci/gotest -short -count=1 -timeout 20m)
 (
-  "${gotest[@]}" -p 2 -parallel 2 ./cmd ./cmd/{cluster,coord,repl,work,zkcli,znode} || status=1
+  "${gotest[@]}" -p 2 -parallel 2 ./cmd ./cmd/{cluster,cluster/internal/control,coord,repl,work,zkcli,znode} || status=1
   "${gotest[@]}" -run '^TestScript$' ./cmd/{admin,browse} || status=1 # their other tests run on embedded servers
   exit "$status"
 ) & commands=$!
