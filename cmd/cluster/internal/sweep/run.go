@@ -10,6 +10,7 @@ import (
 	"github.com/zooctl/zooctl/internal/proxy"
 	"github.com/zooctl/zooctl/internal/proxy/fault"
 	"github.com/zooctl/zooctl/internal/proxy/traffic"
+	"github.com/zooctl/zooctl/internal/sys/tcp"
 	"github.com/zooctl/zooctl/internal/text/errtext"
 	"github.com/zooctl/zooctl/localcluster"
 )
@@ -45,8 +46,11 @@ func (s *Sweep) listen(n int) (proxy.Listeners, error) {
 		addresses[i] = fmt.Sprint("127.0.0.1:", port)
 	}
 	listeners, err := proxy.Listen(addresses, nil)
-	if err != nil {
+	switch {
+	case tcp.IsAddrInUse(err):
 		return nil, errtext.New(localcluster.ErrPortInUse, "the proxy %v", err)
+	case err != nil: // for example a privileged port, or too many open files
+		return nil, errtext.New(localcluster.ErrNotHere, "the proxy %v", err)
 	}
 	return listeners, nil
 }
