@@ -18,6 +18,15 @@ DESCRIPTIONS = {
     "fsync": "whether the ZooKeeper servers sync each write to disk",
 }
 
+_VARIABLES = {
+    "size": "ZOOCTL_TEST_SIZE",
+    "tick": "ZOOCTL_TEST_TICK",
+    # ZOOCTL_TEST_ENGINE is for Go tests. Setting it must not move Python tests to an engine without expire().
+    "engine": "ZOOCTL_FIXTURE_ENGINE",
+    "chroot": "ZOOCTL_TEST_CHROOT",
+    "fsync": "ZOOCTL_TEST_FSYNC",
+}
+
 
 @dataclass
 class RunSettings:
@@ -33,9 +42,8 @@ runs = [RunSettings()]  # a stack, because a test can call pytest.main()
 def resolve(explicit: Mapping[str, object]) -> dict[str, object]:
     """Merge explicit options, pytest's settings and environment variables, in that order of precedence."""
     options: dict[str, object] = {}
-    for name in DESCRIPTIONS:
-        variable = f"ZOOCTL_TEST_{name.upper()}"
-        if name != "seed" and os.environ.get(variable):
+    for name, variable in _VARIABLES.items():
+        if os.environ.get(variable):
             options[name] = parse(name, os.environ[variable], variable)
     options.update(runs[-1].values)
     options.update(explicit)

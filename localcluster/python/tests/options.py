@@ -49,3 +49,9 @@ def test_bad_options_are_rejected(monkeypatch):
     monkeypatch.setenv("ZOOCTL_TEST_CHROOT", "maybe")
     with pytest.raises(ZooctlError, match="ZOOCTL_TEST_CHROOT must be true or false"), shared_zookeeper():
         pass
+
+
+def test_the_environment_selects_the_engine(monkeypatch):
+    monkeypatch.setenv("ZOOCTL_FIXTURE_ENGINE", "nonesuch")
+    with pytest.raises(ZooctlError, match="nonesuch"), shared_zookeeper():
+        pass

@@ -20,7 +20,8 @@ final class Options {
       var source = "zooctl.test." + name;
       var text = System.getProperty(source, "");
       if (text.isEmpty() && !name.equals("seed")) {
-        source = "ZOOCTL_TEST_" + name.toUpperCase(Locale.ROOT);
+        // ZOOCTL_TEST_ENGINE is for Go tests. Setting it must not move Java tests to an engine without expire().
+        source = name.equals("engine") ? "ZOOCTL_FIXTURE_ENGINE" : "ZOOCTL_TEST_" + name.toUpperCase(Locale.ROOT);
         text = System.getenv().getOrDefault(source, "");
       }
       if (!text.isEmpty()) options.put(name, parse(name, text, source));
