@@ -15,12 +15,22 @@ const DefaultMaxOutstanding = 1000
 type limitCounters struct {
 	queuedRequests atomic.Int64 // requests queued on all connections
 
-	connsPerAddr     map[netip.Addr]int // connections per client address; guarded by connsMu
-	lastRejectionLog time.Time          // when a rejected connection was last logged
+	connsPerAddr     map[netip.Addr]int        // connections per client address; guarded by connsMu
+	lastRejectionLog atomic.Pointer[time.Time] // when a rejected connection was last logged
 }
 
 // rejectionLogInterval is the minimum interval between two log lines about refused connections.
 const rejectionLogInterval = time.Second
+
+// shouldLogRejection returns true at most once per rejectionLogInterval. The plaintext and TLS accept loops
+// call it concurrently.
+func (l *limitCounters) shouldLogRejection() bool {
+	last := l.lastRejectionLog.Load()
+	if last != nil && time.Since(*last) < rejectionLogInterval {
+		return false
+	}
+	return l.lastRejectionLog.CompareAndSwap(last, new(time.Now()))
+}
 
 // remoteIP returns the client's IP address, or the zero address if nc is not a TCP connection.
 func remoteIP(nc net.Conn) netip.Addr {
@@ -45,8 +55,7 @@ func (s *Server) refusalReason(addr netip.Addr) string {
 // receives a TCP reset and no reply.
 func (s *Server) rejectConn(nc net.Conn, reason string) {
 	s.stats.rejected.Add(1)
-	if now := time.Now(); now.Sub(s.limits.lastRejectionLog) >= rejectionLogInterval {
-		s.limits.lastRejectionLog = now
+	if s.limits.shouldLogRejection() {
 		s.cfg.logf("refused a connection: %s", reason)
 	}
 	if t, ok := nc.(*net.TCPConn); ok {
