@@ -17,7 +17,7 @@ func (s *Server) adminStats() jsonObject {
 	s.mu.RUnlock()
 	lat, replies := s.stats.latency(), sizeStatsJSON(s.replySizes())
 	o := jsonObject{
-		{"version", s.version()}, {"read_only", false},
+		{"version", s.version()}, {"read_only", s.mode(st) == modeReadOnly},
 		{"server_stats", jsonObject{
 			{"packets_sent", s.stats.sent.Load()}, {"packets_received", s.stats.received.Load()}, {"fsync_threshold_exceed_count", s.stats.slowSyncs.Load()},
 			{"client_response_stats", replies}, {"provider_null", false}, {"server_state", s.mode(st)}, {"outstanding_requests", s.outstandingRequests()},

@@ -1,6 +1,8 @@
 package server_test
 
 import (
+	"net/http"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -34,7 +36,7 @@ func (e *ensemble) reader(i int, timeout int32) *wiretest.Client {
 func TestReadOnlyMode(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
-	e := startWith(t, 3, tick, func(_ int, cfg *server.Config) { cfg.ReadOnly = true })
+	e := startAdmin(t, 3, func(cfg *server.Config) { cfg.ReadOnly = true })
 	global := e.connect(0)
 	global.Must(wire.OpCreate, wiretest.Create("/kept", "v", 0))
 	global.Must(wire.OpSync, wiretest.Read("/kept"))
@@ -55,6 +57,12 @@ func TestReadOnlyMode(t *testing.T) {
 	for word, want := range map[string]string{"isro": "ro", "srvr": "Mode: read-only", "mntr": "zk_server_state\tread-only"} {
 		if got, err := wiretest.Word(e.clients[0], word); err != nil || !strings.Contains(got, want) {
 			t.Errorf("%s says %q, %v", word, got, err)
+		}
+	}
+	readOnly := regexp.MustCompile(`"read_only" *: *true`)
+	for _, command := range []string{"isro", "srvr", "stat"} {
+		if _, body := ask(t, http.MethodGet, e.admins[0]+"/commands/"+command, "", nil); !readOnly.MatchString(body) {
+			t.Errorf("the admin command %s does not report read-only mode:\n%s", command, body)
 		}
 	}
 	for name, req := range map[string]wire.ConnectRequest{
