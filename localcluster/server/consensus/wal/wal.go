@@ -128,7 +128,10 @@ func (l *Log) Append(data []byte, tag uint64) error {
 
 // write writes a record without fsync.
 func (l *Log) write(data []byte, tag uint64) error {
-	if len(data) == 0 || int64(len(data)) > maxRecordSize {
+	if len(data) == 0 {
+		return errors.New("cannot write an empty record")
+	}
+	if int64(len(data)) > maxRecordSize {
 		return fmt.Errorf("a record of %d bytes is too long", len(data))
 	}
 	l.buf = appendRecord(l.buf[:0], l.salt, l.nextRecord, tag, data)

@@ -340,3 +340,13 @@ func BenchmarkAppend(b *testing.B) {
 		}
 	}
 }
+
+func TestEmptyRecordIsRejected(t *testing.T) {
+	l, _, err := open(t, t.TempDir(), 0)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := l.Append(nil, 1); err == nil || !strings.Contains(err.Error(), "empty record") {
+		t.Errorf("got %v, want an error about an empty record", err)
+	}
+}
