@@ -3,6 +3,7 @@ package main
 import (
 	"bytes"
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"sync"
@@ -130,7 +131,12 @@ func (c *sessionPool) waitForEvents(ctx context.Context, events int) error {
 func (c *sessionPool) waitUntil(ctx context.Context, done func() bool) error {
 	ctx, cancel := context.WithTimeout(ctx, ensembleTimeout)
 	defer cancel()
-	stop := context.AfterFunc(ctx, c.changed.Broadcast)
+	stop := context.AfterFunc(ctx, func() {
+		// Without the mutex, the broadcast could come between the check of ctx and Wait, and be lost.
+		c.mu.Lock()
+		defer c.mu.Unlock()
+		c.changed.Broadcast()
+	})
 	defer stop()
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -172,7 +178,7 @@ func (c *sessionPool) close() {
 	c.mu.Unlock()
 	close(c.stop)
 	for _, r := range c.sessions {
-		r.disconnect()
+		_ = r.conn.Close() // disconnect would clear r.conn, which the goroutines still use
 	}
 	c.wg.Wait()
 }
@@ -253,13 +259,30 @@ func (l *treeLoader) submit(ctx context.Context, ops *[]wire.MultiOp, waiting *i
 		if err != nil {
 			return err
 		}
-		var h wire.ReplyHeader
-		var res wire.MultiResponse
-		d := wire.NewDecoder(frame)
-		h.Decode(&d)
-		res.Decode(&d)
-		if d.Err() != nil || h.Err != wire.CodeOK || len(res.Results) == 0 || res.Results[0].Op == wire.OpError {
-			return fmt.Errorf("create znodes with a multi: %w, %w", d.Err(), h.Err)
+		if err := multiError(frame); err != nil {
+			return fmt.Errorf("create znodes with a multi: %w", err)
+		}
+	}
+	return nil
+}
+
+// multiError decodes the reply to a multi and returns the reason why it failed, or nil.
+func multiError(frame []byte) error {
+	var h wire.ReplyHeader
+	d := wire.NewDecoder(frame)
+	if h.Decode(&d); h.Err != wire.CodeOK {
+		return h.Err
+	}
+	var res wire.MultiResponse
+	if res.Decode(&d); d.Err() != nil {
+		return d.Err()
+	}
+	if len(res.Results) == 0 {
+		return errors.New("the reply has no results")
+	}
+	for _, result := range res.Results {
+		if result.Err != wire.CodeOK {
+			return result.Err
 		}
 	}
 	return nil

@@ -73,8 +73,12 @@ func (c *client) createWithQuota(path string) error {
 		wiretest.Create(path, "", 0), wiretest.Create(quotaPath, "", 0),
 		wiretest.Create(quotaPath+"/zookeeper_limits", "count=5,bytes=-1", 0), wiretest.Create(quotaPath+"/zookeeper_stats", "count=1,bytes=0", 0),
 	} {
-		if got, err := c.call(wire.OpCreate, r.Append(nil)); err != nil || got.Err != wire.CodeOK {
-			return fmt.Errorf("create %s: %w, %w", r.Path, err, got.Err)
+		got, err := c.call(wire.OpCreate, r.Append(nil))
+		if err == nil && got.Err != wire.CodeOK {
+			err = got.Err
+		}
+		if err != nil {
+			return fmt.Errorf("create %s: %w", r.Path, err)
 		}
 	}
 	return nil
