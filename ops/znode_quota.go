@@ -4,10 +4,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"strconv"
 	"strings"
 
 	"github.com/zooctl/zooctl/internal/text/errtext"
+	"github.com/zooctl/zooctl/internal/zk/quotadata"
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
@@ -83,12 +83,12 @@ func (c *Conn) quota(ctx context.Context, fullPath string) (Quota, error) {
 	if err == nil {
 		err = c.doAndDecode(ctx, "quota get", wire.OpGetData, q.Path, &wire.PathWatchRequest{Path: quotaRoot + fullPath + statsName}, &stats)
 	}
-	l, s := parseQuotaData(limits.Data), parseQuotaData(stats.Data)
-	q.Znodes, q.Bytes = s.get("count"), s.get("bytes")
-	q.SoftZnodes = l.get("count")
-	q.SoftBytes = l.get("bytes")
-	q.HardZnodes = l.get("countHardLimit")
-	q.HardBytes = l.get("byteHardLimit")
+	l, s := quotadata.Parse(limits.Data), quotadata.Parse(stats.Data)
+	q.Znodes, q.Bytes = s.Get("count"), s.Get("bytes")
+	q.SoftZnodes = l.Get("count")
+	q.SoftBytes = l.Get("bytes")
+	q.HardZnodes = l.Get("countHardLimit")
+	q.HardBytes = l.Get("byteHardLimit")
 	return q, err
 }
 
@@ -169,25 +169,4 @@ func (c *Conn) RemoveQuota(ctx context.Context, path string) error {
 		}
 	}
 	return nil
-}
-
-// quotaData is the data of a quota's znodes: "count=4,bytes=5=;byteHardLimit=10;countHardLimit=10".
-type quotaData map[string]int64
-
-func parseQuotaData(data []byte) quotaData {
-	t := make(quotaData)
-	for _, pair := range strings.FieldsFunc(string(data), func(r rune) bool { return r == ',' || r == ';' }) {
-		key, value, _ := strings.Cut(pair, "=")
-		if n, err := strconv.ParseInt(strings.TrimSuffix(value, "="), 10, 64); err == nil {
-			t[key] = n
-		}
-	}
-	return t
-}
-
-func (t quotaData) get(key string) int64 {
-	if n, ok := t[key]; ok {
-		return n
-	}
-	return -1
 }

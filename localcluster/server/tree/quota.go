@@ -2,9 +2,9 @@ package tree
 
 import (
 	"fmt"
-	"slices"
-	"strconv"
 	"strings"
+
+	"github.com/zooctl/zooctl/internal/zk/quotadata"
 )
 
 // A quota on the subtree /a is stored in two znodes. /zookeeper/quota/a/zookeeper_limits holds the limits,
@@ -14,47 +14,6 @@ const (
 	limitsName = "zookeeper_limits"
 	statsName  = "zookeeper_stats"
 )
-
-// quotaData is the parsed content of a limits or stats znode, such as
-// "count=4,bytes=5=;byteHardLimit=10;countHardLimit=10". get returns -1 for a missing key.
-type quotaData map[string]int64
-
-func parseQuotaData(data []byte) quotaData {
-	t := make(quotaData)
-	for _, pair := range strings.FieldsFunc(string(data), func(r rune) bool { return r == ',' || r == ';' }) {
-		key, value, _ := strings.Cut(pair, "=")
-		value, _, _ = strings.Cut(value, "=") // the second "=" in "bytes=5=" only terminates the value for older parsers
-		if n, err := strconv.ParseInt(value, 10, 64); err == nil {
-			t[key] = n
-		}
-	}
-	return t
-}
-
-func (t quotaData) get(key string) int64 {
-	if n, ok := t[key]; ok {
-		return n
-	}
-	return -1
-}
-
-func (t quotaData) encode() []byte {
-	b := fmt.Appendf(nil, "count=%d,bytes=%d", t.get("count"), t.get("bytes"))
-	var more []string
-	for key := range t {
-		if key != "count" && key != "bytes" {
-			more = append(more, key)
-		}
-	}
-	slices.Sort(more)
-	for i, key := range more {
-		if i == 0 {
-			b = append(b, '=')
-		}
-		b = fmt.Appendf(b, ";%s=%d", key, t[key])
-	}
-	return b
-}
 
 // nearestQuotaPath returns the nearest path at or above this one that has a quota, or "".
 func (t *Tree) nearestQuotaPath(path string) string {
@@ -86,7 +45,7 @@ func (t *Tree) registerQuota(n *Node) {
 	}
 	if p := quotaTarget(n.path, statsName); p != "" {
 		count, bytes := t.Node(p).subtreeSize()
-		t.runOrDeferQuotaUpdate(func() { t.storeUsage(n, quotaData{"count": count, "bytes": bytes}) })
+		t.runOrDeferQuotaUpdate(func() { t.storeUsage(n, quotadata.Fields{"count": count, "bytes": bytes}) })
 	}
 }
 
@@ -131,21 +90,21 @@ func (t *Tree) addQuotaUsage(path string, bytes, count int64) {
 			return
 		}
 		if n := t.Node(quotaRoot + p + "/" + statsName); n != nil {
-			now := parseQuotaData(n.data)
-			now["count"], now["bytes"] = now.get("count")+count, now.get("bytes")+bytes
+			now := quotadata.Parse(n.data)
+			now["count"], now["bytes"] = now.Get("count")+count, now.Get("bytes")+bytes
 			t.storeUsage(n, now)
 		}
 	})
 }
 
 // storeUsage writes the quota usage to the zookeeper_stats znode n, without changing its version or mzxid.
-func (t *Tree) storeUsage(n *Node, now quotaData) {
+func (t *Tree) storeUsage(n *Node, now quotadata.Fields) {
 	if t.Node(n.path) != n { // deleted by the same multi
 		return
 	}
 	t.saveForSnapshots(n)
 	old := len(n.data)
-	n.data = now.encode()
+	n.data = now.Encode()
 	t.dataSize += int64(len(n.data) - old)
 }
 
@@ -161,13 +120,13 @@ func (t *Tree) exceedsHardLimit(txn *Txn, path string, bytes, count int64, res *
 	if limits == nil || stats == nil {
 		return false
 	}
-	most, now := parseQuotaData(limits.data), parseQuotaData(stats.data)
+	most, now := quotadata.Parse(limits.data), quotadata.Parse(stats.data)
 	exceeds := func(what, hardKey string, more int64) bool {
-		limit, hard := most.get(hardKey), true
+		limit, hard := most.Get(hardKey), true
 		if limit < 0 {
-			limit, hard = most.get(what), false
+			limit, hard = most.Get(what), false
 		}
-		sum := now.get(what) + more
+		sum := now.Get(what) + more
 		if more == 0 || limit < 0 || sum <= limit {
 			return false
 		}

@@ -1,6 +1,10 @@
 package tree
 
-import "strings"
+import (
+	"strings"
+
+	"github.com/zooctl/zooctl/internal/zk/quotadata"
+)
 
 // QuotaUse holds the total quota limits and usage of a namespace, which is the first element of a path.
 type QuotaUse struct {
@@ -24,21 +28,13 @@ func (t *Tree) QuotaUses() []QuotaUse {
 			i, at[namespace] = len(all), len(all)
 			all = append(all, QuotaUse{Namespace: namespace})
 		}
-		u, most := &all[i], parseQuotaData(limits.data)
-		u.CountLimit += most.limit("count", "countHardLimit")
-		u.ByteLimit += most.limit("bytes", "byteHardLimit")
+		u, most := &all[i], quotadata.Parse(limits.data)
+		u.CountLimit += most.Limit("count", "countHardLimit")
+		u.ByteLimit += most.Limit("bytes", "byteHardLimit")
 		if stats != nil {
-			now := parseQuotaData(stats.data)
-			u.Count, u.Bytes = u.Count+now.get("count"), u.Bytes+now.get("bytes")
+			now := quotadata.Parse(stats.data)
+			u.Count, u.Bytes = u.Count+now.Get("count"), u.Bytes+now.Get("bytes")
 		}
 	}
 	return all
-}
-
-// limit returns the hard limit if it is set, and otherwise the soft limit.
-func (t quotaData) limit(soft, hard string) int64 {
-	if n := t.get(hard); n >= 0 {
-		return n
-	}
-	return t.get(soft)
 }
