@@ -85,7 +85,7 @@ func Open(ctx context.Context, dial Dial, opts Options) (*Watcher, error) {
 	w := &Watcher{dial: dial, opts: opts, selection: selection, nodes: make(map[string]*cacheEntry)}
 	w.sessions.Dial, w.sessions.OnChange, w.sessions.HoldsNothing = w.dialUpToDate, w.sessionChanged, true
 	if opts.Recursive {
-		w.opts.Paths = outermost(opts.Paths)
+		w.opts.Paths = zpath.Outermost(opts.Paths)
 	}
 	if opts.State != nil {
 		if err := w.restore(opts.State); err != nil {
@@ -112,17 +112,6 @@ func concat(older, newer []Event) []Event {
 		return newer
 	}
 	return append(older, newer...)
-}
-
-// outermost returns paths sorted, without duplicates and without descendants of other paths in the list.
-func outermost(paths []string) []string {
-	var tops []string
-	for _, p := range slices.Compact(slices.Sorted(slices.Values(paths))) {
-		if !slices.ContainsFunc(tops, func(top string) bool { return zpath.Within(p, top) }) {
-			tops = append(tops, p)
-		}
-	}
-	return tops
 }
 
 // Close closes the Watcher's session.

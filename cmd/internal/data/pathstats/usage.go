@@ -42,19 +42,7 @@ func UsageByPattern(visits iter.Seq2[ops.Visit, error], root string, depth int) 
 // DisjointRoots sorts paths and drops duplicates and descendants of other paths. It also returns the lowest
 // common ancestor of the result.
 func DisjointRoots(paths []string) (roots []string, ancestor string) {
-	given := make(map[string]bool, len(paths))
-	for _, path := range paths {
-		given[path] = true
-	}
-	hasGivenAncestor := func(path string) bool {
-		for len(path) > 1 {
-			if path = ops.Parent(path); given[path] {
-				return true
-			}
-		}
-		return false
-	}
-	roots = slices.DeleteFunc(slices.Compact(slices.Sorted(slices.Values(paths))), hasGivenAncestor)
+	roots = zpath.Outermost(paths)
 	for _, root := range roots {
 		ancestor = cmp.Or(ancestor, root)
 		for len(ancestor) > 1 && !zpath.Within(root, ancestor) {
