@@ -21,7 +21,7 @@ type Options struct {
 	// Synced receives the duration of each fsync of a record. It may be nil.
 	Synced func(time.Duration)
 
-	// Sync, if set, replaces fsync so that tests can inject disk errors.
+	// Sync, if set, replaces the fsync of each appended record, so that tests can inject disk errors.
 	Sync func(*os.File) error
 
 	// Head returns the first record of a new segment. The record must repeat any state that is still needed
@@ -50,7 +50,7 @@ type Log struct {
 	offset     int64  // file offset of the next record
 	nextRecord uint64 // number of the next record
 	buf        []byte
-	err        error // the first disk error
+	err        error // set by the first failed Append, and by Close; later appends return it
 }
 
 // segment is one file of the log.
@@ -105,8 +105,9 @@ func (l *Log) create() error {
 	return l.startSegment()
 }
 
-// Append adds a record to the log and returns when it is on disk. data must not be empty. tag is a number
-// chosen by the caller, such as a Raft index, by which [Log.DropBefore] finds obsolete records.
+// Append adds a record to the log and, unless NoSync is set, waits until it is on disk. data must not be
+// empty. tag is a number chosen by the caller, such as a Raft index, by which [Log.DropBefore] finds obsolete
+// records.
 func (l *Log) Append(data []byte, tag uint64) error {
 	if l.err != nil {
 		return l.err
@@ -149,7 +150,7 @@ func (l *Log) write(data []byte, tag uint64) error {
 }
 
 // startSegment starts a new segment. The file is renamed into place only after its header and first record
-// are on disk, so every visible segment is valid.
+// are written and, unless NoSync is set, synced. A crash therefore cannot leave a segment without them.
 func (l *Log) startSegment() error {
 	number := uint64(1)
 	if n := len(l.segments); n > 0 {
@@ -160,7 +161,7 @@ func (l *Log) startSegment() error {
 		return err
 	}
 	if l.file != nil {
-		if err := l.file.Close(); err != nil { // already synced
+		if err := l.file.Close(); err != nil { // Append has synced it, unless NoSync is set
 			return errors.Join(err, f.Close())
 		}
 	}
@@ -208,7 +209,7 @@ func (l *Log) DropBefore(tag uint64) error {
 	return nil
 }
 
-// Close closes the files. Everything that was acknowledged is on disk already.
+// Close closes the open segment file without syncing it. Append has synced each record, unless NoSync is set.
 func (l *Log) Close() error {
 	if l.file == nil {
 		return nil
