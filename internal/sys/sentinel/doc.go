@@ -6,6 +6,12 @@
 // only signals that are sent to every process, as when systemd stops a unit. A signal stops or terminates the
 // sentinel, and its parent reads the wait status.
 //
+// There are two kinds of sentinel, because neither can do the other's work. On Linux, the sentinel in a job's
+// group is a fork that never calls exec. Unlike a shell, it can see who sent a signal. It also cannot block its
+// parent, which would otherwise wait in vfork if the job's group were stopped before the exec. Every other
+// sentinel is a shell. A fork keeps its parent's executable and command line, so 'kill $(pidof zooctl)' would
+// reach it and look like a signal to every process. Other systems use only shells.
+//
 // This package must not import unicode, strings, bytes, fmt or reflect, which would delay the early
 // initialization of recipes/runner/internal/watchdog.
 package sentinel
@@ -20,7 +26,7 @@ type Options struct {
 	// by an environment variable signal the sentinel too.
 	Env []string
 	// ForkName, if set, asks for a sentinel that reports only terminal signals and ignores a SIGINT or
-	// SIGQUIT sent with kill. Such a sentinel is a fork of the caller with this process name, so the caller
-	// should be small. Only Linux supports it; see [Sentinel.ChecksSender].
+	// SIGQUIT sent with kill. Such a sentinel is a fork of the caller with this process name. It keeps a
+	// copy-on-write snapshot of the caller's memory. Only Linux supports it; see [Sentinel.ChecksSender].
 	ForkName string
 }

@@ -1,22 +1,23 @@
 package sentinel
 
 import (
+	"math/bits"
 	"runtime"
 	"syscall"
 	"unsafe"
 )
 
-// canFork reports whether the raw system calls in this file support the architecture.
-const canFork = runtime.GOARCH == "amd64" || runtime.GOARCH == "arm64"
+const canFork = true
+
+// isMIPS selects the signal ABI of MIPS, which has 128 signals instead of 64.
+const isMIPS = runtime.GOARCH == "mips" || runtime.GOARCH == "mipsle" || runtime.GOARCH == "mips64" || runtime.GOARCH == "mips64le"
 
 // dismissSignal asks a forked sentinel to exit. It is a real-time signal, so pending standard signals are
 // delivered first.
 const dismissSignal = syscall.Signal(40)
 
-const (
-	setMask  = 2 // SIG_SETMASK
-	maskSize = 8
-)
+// signalMask is the kernel's sigset_t.
+type signalMask [128 / bits.UintSize]uint
 
 // forkArgs holds the preallocated system call arguments of a sentinel that is forked without exec. Neither a
 // shell nor package os/signal can see who sent a signal, so the forked child calls sigtimedwait itself. The
@@ -25,26 +26,34 @@ type forkArgs struct {
 	parent uintptr
 	name   [16]byte
 
-	all, saved, allButStops, awaited, marker uint64 // signal masks
+	all, saved, allButStops, awaited, marker signalMask
 
 	zero [4]uint64 // serves as the default signal action and as a timeout of 0
 	info struct {  // siginfo_t
-		_, _, code int32
-		_          [116]byte
+		_, mipsCode, code int32
+		_                 [116]byte
 	}
 }
 
-func maskOf(signals ...syscall.Signal) (mask uint64) {
+func maskOf(signals ...syscall.Signal) (mask signalMask) {
 	for _, s := range signals {
-		mask |= 1 << (s - 1)
+		mask[(s-1)/bits.UintSize] |= 1 << ((s - 1) % bits.UintSize)
+	}
+	return mask
+}
+
+func maskWithout(signals ...syscall.Signal) signalMask {
+	mask := maskOf(signals...)
+	for i := range mask {
+		mask[i] = ^mask[i]
 	}
 	return mask
 }
 
 func startFork(o Options) (*Sentinel, error) {
 	f := &forkArgs{
-		parent: uintptr(syscall.Getpid()), all: ^maskOf(), marker: maskOf(relayMarker),
-		allButStops: ^maskOf(syscall.SIGTSTP, syscall.SIGTTIN, syscall.SIGTTOU),
+		parent: uintptr(syscall.Getpid()), all: maskWithout(), marker: maskOf(relayMarker),
+		allButStops: maskWithout(syscall.SIGTSTP, syscall.SIGTTIN, syscall.SIGTTOU),
 		awaited:     maskOf(syscall.SIGINT, syscall.SIGQUIT, dismissSignal),
 	}
 	copy(f.name[:], o.ForkName)
@@ -67,12 +76,16 @@ func startFork(o Options) (*Sentinel, error) {
 //go:nosplit
 //go:norace
 func (f *forkArgs) start() (pid uintptr, errno syscall.Errno) {
-	rawSyscall(syscall.SYS_RT_SIGPROCMASK, setMask, uintptr(unsafe.Pointer(&f.all)), uintptr(unsafe.Pointer(&f.saved)))
-	pid, _, errno = syscall.RawSyscall6(syscall.SYS_CLONE, syscall.CLONE_FILES|uintptr(syscall.SIGCHLD), 0, 0, 0, 0, 0)
+	first, second := syscall.CLONE_FILES|uintptr(syscall.SIGCHLD), uintptr(0)
+	if runtime.GOARCH == "s390x" { // clone takes the stack before the flags
+		first, second = second, first
+	}
+	rawSyscall(syscall.SYS_RT_SIGPROCMASK, setMask(), uintptr(unsafe.Pointer(&f.all)), uintptr(unsafe.Pointer(&f.saved)))
+	pid, _, errno = syscall.RawSyscall6(syscall.SYS_CLONE, first, second, 0, 0, 0, 0)
 	if errno == 0 && pid == 0 {
 		rawSyscall(syscall.SYS_EXIT_GROUP, f.awaitKeyboardSignal(), 0, 0)
 	}
-	rawSyscall(syscall.SYS_RT_SIGPROCMASK, setMask, uintptr(unsafe.Pointer(&f.saved)), 0)
+	rawSyscall(syscall.SYS_RT_SIGPROCMASK, setMask(), uintptr(unsafe.Pointer(&f.saved)), 0)
 	return pid, errno
 }
 
@@ -89,7 +102,7 @@ func (f *forkArgs) awaitKeyboardSignal() uintptr {
 	for s := syscall.SIGTSTP; s <= syscall.SIGTTOU; s++ {
 		rawSyscall(syscall.SYS_RT_SIGACTION, uintptr(s), uintptr(unsafe.Pointer(&f.zero)), 0)
 	}
-	rawSyscall(syscall.SYS_RT_SIGPROCMASK, setMask, uintptr(unsafe.Pointer(&f.allButStops)), 0)
+	rawSyscall(syscall.SYS_RT_SIGPROCMASK, setMask(), uintptr(unsafe.Pointer(&f.allButStops)), 0)
 	for {
 		switch s := rawSyscall(syscall.SYS_RT_SIGTIMEDWAIT, uintptr(unsafe.Pointer(&f.awaited)), uintptr(unsafe.Pointer(&f.info)), 0); s {
 		case uintptr(dismissSignal):
@@ -97,11 +110,22 @@ func (f *forkArgs) awaitKeyboardSignal() uintptr {
 		case uintptr(syscall.SIGINT), uintptr(syscall.SIGQUIT):
 			const sentByKernel = 0x80 // SI_KERNEL
 			marker := rawSyscall(syscall.SYS_RT_SIGTIMEDWAIT, uintptr(unsafe.Pointer(&f.marker)), 0, uintptr(unsafe.Pointer(&f.zero)))
-			if f.info.code == sentByKernel || marker == uintptr(relayMarker) {
+			if f.info.code == sentByKernel || (isMIPS && f.info.mipsCode == sentByKernel) || marker == uintptr(relayMarker) {
 				return 128 + s
 			}
 		}
 	}
+}
+
+// setMask returns SIG_SETMASK.
+//
+//go:nosplit
+//go:norace
+func setMask() uintptr {
+	if isMIPS {
+		return 3
+	}
+	return 2
 }
 
 // rawSyscall makes a system call. The signal calls need the mask size as their fourth argument, and the others
@@ -110,6 +134,10 @@ func (f *forkArgs) awaitKeyboardSignal() uintptr {
 //go:nosplit
 //go:norace
 func rawSyscall(trap, a, b, c uintptr) uintptr {
+	maskSize := uintptr(8)
+	if isMIPS {
+		maskSize = 16
+	}
 	result, _, _ := syscall.RawSyscall6(trap, a, b, c, maskSize, 0, 0)
 	return result
 }

@@ -48,8 +48,9 @@ func (f *processTree) maintainSentinels() {
 		}
 		options := sentinel.Options{Group: sentinel.OwnSession, Env: f.env}
 		if o == &f.terminalObserver {
-			if options.Group = f.commandGroup(); f.roots == nil { // fork without exec only in a watchdog, which uses little memory
-				options.ForkName = processName
+			options.Group, options.ForkName = f.commandGroup(), processName
+			if f.roots != nil { // a fork of the owner must not be mistaken for a watchdog
+				options.ForkName = "sentinel"
 			}
 		}
 		var err error
