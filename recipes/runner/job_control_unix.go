@@ -179,6 +179,7 @@ func (r *run) wasJustContinued() bool {
 func (r *run) maintainTerminal() {
 	if r.tty.isGivenToJob() {
 		r.noteForeground(r.tty.foregroundGroup())
+		r.noteTerminalModes()
 	}
 	if r.neighbourWaits && r.tty.inForeground() {
 		r.neighbourWaits = false

@@ -91,6 +91,15 @@ func (r *run) noteForeground(group int) {
 	r.seesAllKeySignals = r.seesAllKeySignals && group == r.group
 }
 
+// noteTerminalModes records whether the job has turned off the terminal's keyboard signals. sudo does that to
+// pass Ctrl-C to its own pseudo-terminal, where no sentinel sees the signal. The modes must be checked while
+// the job runs, because sudo restores them before it exits.
+func (r *run) noteTerminalModes() {
+	if modes := r.tty.readModes(); modes != nil && modes.Lflag&unix.ISIG == 0 {
+		r.seesAllKeySignals = false
+	}
+}
+
 // timeoutExitCode is the exit code of timeout(1) when the time is up. timeout can send SIGINT to its own
 // process group, which must not be mistaken for Ctrl-C.
 const timeoutExitCode = 124

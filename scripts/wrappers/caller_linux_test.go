@@ -49,6 +49,7 @@ var dialogues = []struct {
 	{`bash -c 'for h in a b c; do HOLD sh -c "./ask; exec ./careful $h" | tee output; done'`, append(answer, ctrlC...)},
 	{`bash -c 'for h in a b; do HOLD bash -c "trap \"exit 1\" INT; INNER ./careful $h; :"; done'`, ctrlC},
 	{`bash -c 'for h in a b; do HOLD sh -c "trap \"exit 124\" INT; ./careful $h; :"; done'`, ctrlC},
+	{`bash -c 'for h in a b; do HOLD script -qec "./careful $h" /dev/null; done'`, ctrlC},
 	{`bash -c 'HOLD timeout -s INT 0.5 sleep 600; echo after $? >> log'`, nil},
 	{`bash -c 'HOLD timeout --preserve-status -s INT 0.5 sleep 600; echo after $? >> log'`, nil},
 	{`bash -c 'HOLD INNER timeout -s INT 0.5 sleep 600; echo after $? >> log'`, nil},
@@ -194,6 +195,28 @@ func TestJobsOwnSigintSparesTheCaller(t *testing.T) {
 	}
 }
 
+// With use_pty, sudo reads Ctrl-C as a byte and later kills itself with the signal that killed its command.
+// The script "relay" does the same, whatever the machine's sudoers file says.
+func TestCtrlCInTheJobsOwnTerminalStopsTheCaller(t *testing.T) {
+	servers := ensemble(t)
+	t.Parallel()
+	for _, line := range []string{"HOLD sudo ./step", "HOLD ./relay", "HOLD INNER ./relay"} {
+		t.Run(line, func(t *testing.T) {
+			t.Parallel()
+			s := stage(t, servers, false)
+			// The first sleep lets zooctl poll the terminal's modes, which a test cannot observe. Without the trap,
+			// bash would ignore a SIGINT that arrives just as touch exits.
+			s.script("step", `trap 'trap - INT; kill -INT $$' INT; sleep 2; touch ready; while :; do sleep 0.1; done`)
+			s.script("relay", "script -qec ./step /dev/null; kill -INT $$")
+			s.script("caller", line+"; echo after $? >> log")
+			s.converse("./caller", ctrlC)
+			if log := s.read("log"); log != "" {
+				t.Errorf("the caller continued: %q", log)
+			}
+		})
+	}
+}
+
 func TestCallerHasItsTerminalAfterZooctlIsKilled(t *testing.T) {
 	s := stage(t, ensemble(t), false)
 	t.Parallel()
@@ -234,14 +257,20 @@ func TestJobOfAWorkerSharesTheTerminal(t *testing.T) {
 // TestSentinelThatIsStoppedAtItsStartHoldsNothingUp: the watchdog must not wait for a sentinel that the
 // terminal has stopped. These jobs signal their group all the time, as a read of the terminal does once.
 func TestSentinelThatIsStoppedAtItsStartHoldsNothingUp(t *testing.T) {
-	s := stage(t, ensemble(t), false)
+	servers := ensemble(t)
 	t.Parallel()
-	s.script("insist", `trap '' TTIN; end=$((${EPOCHREALTIME/[.,]} + 200000))
-		while ((${EPOCHREALTIME/[.,]} < end)); do kill -TTIN 0; done; echo ends >> log`)
-	s.run("seq 20 | zooctl queue push $P --lines")
-	s.converse("zooctl queue work $P --until-empty --pause 1h -- ./insist", nil)
-	if log := s.read("log"); log != strings.Repeat("ends\n", 20) {
-		t.Errorf("the log has %q", log)
+	for _, flag := range []string{"--no-guard=false", "--no-guard"} {
+		t.Run(flag, func(t *testing.T) {
+			t.Parallel()
+			s := stage(t, servers, false)
+			s.script("insist", `trap '' TTIN; end=$((${EPOCHREALTIME/[.,]} + 200000))
+				while ((${EPOCHREALTIME/[.,]} < end)); do kill -TTIN 0; done; echo ends >> log`)
+			s.run("seq 20 | zooctl queue push $P --lines")
+			s.converse("zooctl queue work $P --until-empty --pause 1h "+flag+" -- ./insist", nil)
+			if log := s.read("log"); log != strings.Repeat("ends\n", 20) {
+				t.Errorf("the log has %q", log)
+			}
+		})
 	}
 }
 
