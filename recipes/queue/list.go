@@ -89,7 +89,8 @@ type Counts struct {
 }
 
 // Count returns the number of items in each state. It uses the child counts in the parents' stats, so its
-// cost does not depend on the number of items.
+// cost does not depend on the number of items. In the CuratorDelay layout it must also list the items,
+// because their names hold the delays.
 func (q *Queue) Count(ctx context.Context) (Counts, error) {
 	dirs := []string{q.entriesDir, q.claimsDir, q.metaPath(recipelayout.QueueDelayed), q.metaPath(recipelayout.QueueDead)}
 	n := make([]int, len(dirs))
@@ -101,7 +102,17 @@ func (q *Queue) Count(ctx context.Context) (Counts, error) {
 	if err == nil {
 		err = q.checkLayout(ctx, n[0])
 	}
-	return Counts{Items: n[0], Taken: max(n[1]-n[2], 0), Delayed: n[2], Dead: n[3]}, err
+	counts := Counts{Items: n[0], Taken: max(n[1]-n[2], 0), Delayed: n[2], Dead: n[3]}
+	if err != nil || q.layout != CuratorDelay {
+		return counts, err
+	}
+	names, err := q.children(ctx, q.entriesDir)
+	for _, name := range names {
+		if e, ok := q.layout.parseEntry(name); ok && time.Until(e.due) > 0 {
+			counts.Delayed++
+		}
+	}
+	return counts, err
 }
 
 // Peek returns the item that would be taken next, without claiming it. It fails with ErrEmpty if

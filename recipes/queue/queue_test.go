@@ -262,3 +262,20 @@ func TestQueueWithALongListOfNamesWorks(t *testing.T) {
 		t.Errorf("%+v %v", got, err)
 	}
 }
+
+func TestCountIncludesDelayedItems(t *testing.T) {
+	t.Parallel()
+	for _, layout := range []queue.Layout{queue.Kazoo, queue.CuratorDelay} {
+		q := open(t, dial(t, servers(t)), layout)
+		push(t, q, queue.PushOptions{}, "retried", "taken", "waiting")
+		push(t, q, queue.PushOptions{Delay: time.Hour}, "later")
+		k := q.NewConsumer()
+		if err := next(t, k).Retry(t.Context(), time.Hour); err != nil {
+			t.Fatal(err)
+		}
+		next(t, k)
+		if n, err := q.Count(t.Context()); err != nil || n != (queue.Counts{Items: 4, Taken: 1, Delayed: 2}) {
+			t.Errorf("%s: %+v, %v", layout, n, err)
+		}
+	}
+}
