@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -17,6 +18,7 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/localcluster/server"
+	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/ops/wire/wiretest/faultproxy"
 )
 
@@ -80,6 +82,39 @@ func TestWaitsReturnWhileServersAreSilent(t *testing.T) {
 			unknown := got.status == exit.OutcomeUnknown && strings.Contains(stderr, "may")
 			if got.ephemerals > 0 && !unknown && !strings.Contains(stderr, "may remain until its session expires") {
 				t.Errorf("%s does not mention the znode that it leaves: %s", words, stderr)
+			}
+		})
+	}
+	lines.Wait()
+}
+
+// The outage begins with the write that would end the wait, so the command cannot know its outcome.
+func TestWaitsReturnIfTheirLastWriteIsUnanswered(t *testing.T) {
+	testkind.Slow(t)
+	t.Parallel()
+	lab := &faultLab{conn: clustertest.Dial(t, clustertest.Embedded(t, 1, func(c *server.Config) { c.MaxTimeout = time.Hour }))}
+	createsTaken := func(op wire.MultiOp) bool { return strings.Contains(op.Create.Path, "/taken") }
+	var lines sync.WaitGroup
+	for _, line := range []faultLine{
+		{text: "semaphore take /s --id me", given: givenPermits},
+		{text: "queue pop /q", given: "zooctl queue push /q a"},
+	} {
+		lines.Go(func() {
+			var silent atomic.Bool
+			p := faultproxy.New(t, lab.conn.Server(), faultproxy.Rules{Request: func(r faultproxy.Request) faultproxy.Fate {
+				silent.CompareAndSwap(false, slices.ContainsFunc(r.Ops, createsTaken))
+				return faultproxy.Fate{Drop: silent.Load()}
+			}})
+			line.text += " -w 3s --session-timeout 1h"
+			began := time.Now()
+			got, stderr := lab.run(t.Context(), t, p, line)
+			t.Logf("%s: after %v: %s", line.text, time.Since(began), stderr)
+			want := exit.OutcomeUnknown
+			if !silent.Load() { // on a busy machine, the wait can expire before the write
+				want = exit.NotNow
+			}
+			if got.status != want {
+				t.Errorf("%s: exit code %d, want %d", line.text, got.status, want)
 			}
 		})
 	}

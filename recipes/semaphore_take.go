@@ -13,6 +13,7 @@ import (
 
 	"github.com/zooctl/zooctl/internal/await"
 	"github.com/zooctl/zooctl/internal/text/errtext"
+	"github.com/zooctl/zooctl/internal/zk/cleanup"
 	"github.com/zooctl/zooctl/internal/zk/recipelayout"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
@@ -76,13 +77,21 @@ func (s *semaphore) acquirePersistent(ctx context.Context) error {
 	return s.persist(ctx, h)
 }
 
-// persist replaces a permit's ephemeral znode with a persistent one. The new znode keeps the sequence number,
-// so waiters stay behind it. The transaction is safe to retry because it cannot be applied twice.
-func (s *semaphore) persist(ctx context.Context, h *Held) error {
+// persist makes a permit persistent. If that fails, it releases the permit.
+func (s *semaphore) persist(ctx context.Context, h *Held) (err error) {
 	h.Stop()
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), s.conn.SessionTimeout())
-	defer cancel()
-	node := h.Node()
+	cleanupErr := cleanup.Finish(ctx, s.conn, s.path, func(ctx context.Context) error {
+		if err = s.replaceEphemeral(ctx, h.Node()); err == nil || errors.Is(err, lease.ErrDeleted) {
+			return nil
+		}
+		return s.conn.DeleteSurely(ctx, h.Nodes()...)
+	})
+	return cmp.Or(err, cleanupErr)
+}
+
+// replaceEphemeral replaces a permit's ephemeral znode with a persistent one. The new znode keeps the sequence
+// number, so waiters stay behind it. The transaction is safe to retry because it cannot be applied twice.
+func (s *semaphore) replaceEphemeral(ctx context.Context, node string) error {
 	taken := ops.Join(ops.Parent(node), s.permitPrefix+node[strings.LastIndexByte(node, '-')+1:])
 	swap := []wire.MultiOp{ops.CreateOp(taken, s.opts.Data, ops.CreateOptions{}), ops.DeleteOp(node, ops.Any)}
 	unanswered := false
@@ -99,11 +108,7 @@ func (s *semaphore) persist(ctx context.Context, h *Held) error {
 		return nil
 	case errors.Is(err, ops.ErrNoNode):
 		return lease.ErrDeleted
-	}
-	if s.conn.DeleteSurely(ctx, h.Nodes()...) != nil {
-		_ = s.conn.Close() // the session expires even if this fails
-	}
-	if unanswered {
+	case unanswered:
 		return errMayHavePermit
 	}
 	return err

@@ -272,10 +272,10 @@ func (k *Consumer) nextItems(ctx context.Context, drain bool, capacity func() in
 		case err == nil, !errors.Is(err, ErrEmpty), drain && k.totalEntries == 0:
 			// Leave the wait queue of idle consumers, so that the next one starts watching for items.
 			if cause := k.idle.leave(ctx); cause != nil && err == nil {
-				last, cancel := k.q.cleanupContext(ctx)
-				// If this fails, the claims are deleted when the session ends.
-				_ = forEachConcurrently(items, func(_ int, i **Item) error { return (*i).Release(last) })
-				cancel()
+				_ = forEachConcurrently(items, func(_ int, i **Item) error {
+					k.q.undoClaims(ctx, (*i).Name)
+					return nil
+				})
 				return nil, cause
 			}
 			return items, err

@@ -108,14 +108,14 @@ func (q *Queue) claimAll(ctx context.Context, names []string) ([]*Item, error) {
 	}
 	err := q.write(ctx, claims, func() (bool, error) { return q.holdsClaim(ctx, names[0]) })
 	if isOutcomeUnknown(err) {
-		q.undoClaims(names...)
+		q.undoClaims(ctx, names...)
 	}
 	if err != nil {
 		return nil, err
 	}
 	found, err := q.conn.ReadAll(ctx, paths, ops.Want{Data: true})
 	if err != nil {
-		q.undoClaims(names...)
+		q.undoClaims(ctx, names...)
 		return nil, err
 	}
 	var items []*Item

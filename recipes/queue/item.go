@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/zk/cleanup"
 	"github.com/zooctl/zooctl/internal/zk/recipelayout"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
@@ -57,7 +58,7 @@ func (q *Queue) claimEntry(ctx context.Context, name string) (*Item, error) {
 	case errors.Is(err, ops.ErrNodeExists), errors.Is(err, ops.ErrNoNode):
 		return nil, errTaken
 	case isOutcomeUnknown(err):
-		q.undoClaims(name)
+		q.undoClaims(ctx, name)
 		return nil, &ops.Error{Op: "queue", Path: q.path, Err: ErrClaimUnconfirmed}
 	case err != nil:
 		return nil, err
@@ -69,7 +70,7 @@ func (q *Queue) claimEntry(ctx context.Context, name string) (*Item, error) {
 			return err
 		})
 		if err != nil {
-			q.undoClaims(name)
+			q.undoClaims(ctx, name)
 			return nil, err
 		}
 	}
@@ -103,30 +104,33 @@ func (q *Queue) holdsClaim(ctx context.Context, name string) (bool, error) {
 
 // undoClaims releases the named entries if this session has claimed them. Unlike dropClaimsIfHeld, it does
 // not count the claims as attempts, so it is used when work on the items never started.
-func (q *Queue) undoClaims(names ...string) { q.cleanUpClaims(names, q.releaseUntried) }
+func (q *Queue) undoClaims(ctx context.Context, names ...string) {
+	// Drop the other values of ctx, so that the cleanup is not reported as a write of the caller.
+	q.cleanUpClaims(cleanup.WithExit(context.Background(), cleanup.ExitOf(ctx)), names, q.releaseUntried)
+}
 
 // dropClaimsIfHeld deletes the claims on the named entries if this session holds them. If it cannot do that
 // within the session timeout, it closes the session, which deletes them.
-func (q *Queue) dropClaimsIfHeld(names ...string) { q.cleanUpClaims(names, q.deleteClaims) }
+func (q *Queue) dropClaimsIfHeld(names ...string) {
+	q.cleanUpClaims(context.Background(), names, q.deleteClaims)
+}
 
 // cleanUpClaims calls release if this session holds the claims on the named entries. The claims were created
 // in one transaction, so it checks only the first. On any error it closes the session.
-func (q *Queue) cleanUpClaims(names []string, release func(context.Context, []string) error) {
-	ctx, cancel := q.cleanupContext(context.Background())
-	defer cancel()
-	isHeld := false
-	err := q.retryRead(ctx, func() (err error) {
-		if err = q.conn.Sync(ctx, q.path); err == nil {
-			isHeld, err = q.holdsClaim(ctx, names[0])
+func (q *Queue) cleanUpClaims(ctx context.Context, names []string, release func(context.Context, []string) error) {
+	_ = cleanup.Finish(ctx, q.conn, q.path, func(ctx context.Context) error {
+		isHeld := false
+		err := q.retryRead(ctx, func() (err error) {
+			if err = q.conn.Sync(ctx, q.path); err == nil {
+				isHeld, err = q.holdsClaim(ctx, names[0])
+			}
+			return err
+		})
+		if err != nil || !isHeld {
+			return err
 		}
-		return err
+		return release(ctx, names)
 	})
-	if err == nil && isHeld {
-		err = release(ctx, names)
-	}
-	if err != nil {
-		_ = q.conn.Close() // otherwise the claims would keep other consumers from taking the items
-	}
 }
 
 // releaseUntried returns claimed entries to the queue as [Item.Release] does. If that fails for an entry, it

@@ -47,10 +47,25 @@ func ExitOf(ctx context.Context) *Exit {
 // to exit. If remove fails, Run closes the session, because the znodes would otherwise block other clients
 // for as long as the session lives.
 func Run(c Conn, exit *Exit, path string, remove func(context.Context) error) error {
+	return run(context.Background(), c, exit, path, remove)
+}
+
+// Finish is like [Run] for the last step of a wait, which converts or returns what the wait has acquired. The
+// context passed to step has the values of ctx. Only the deadline of ctx's Exit shortens the step. A signal does
+// not, because abandoning the step loses more than the time until the session expires.
+func Finish(ctx context.Context, c Conn, path string, step func(context.Context) error) error {
+	exit := ExitOf(ctx)
+	if exit != nil {
+		exit = &Exit{Deadline: exit.Deadline, OnAbandon: exit.OnAbandon}
+	}
+	return run(context.WithoutCancel(ctx), c, exit, path, step)
+}
+
+func run(ctx context.Context, c Conn, exit *Exit, path string, remove func(context.Context) error) error {
 	if err := c.Err(); err != nil {
 		return err
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), c.SessionTimeout())
+	ctx, cancel := context.WithTimeout(ctx, c.SessionTimeout())
 	defer cancel()
 	if exit != nil {
 		go func() { // exits when ctx is done
