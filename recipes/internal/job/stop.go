@@ -94,14 +94,24 @@ func (d *stopDetector) wasInterrupted(ctx context.Context, out runner.Outcome, r
 		return false
 	}
 	stopSignals := []syscall.Signal{syscall.SIGTERM, syscall.SIGINT, syscall.SIGHUP, syscall.SIGQUIT}
-	if out.Caught != 0 || slices.Contains(stopSignals, syscall.Signal(out.Code-128)) {
+	if out.Caught != 0 || slices.Contains(stopSignals, out.Signal) {
 		return d.stopsWithin(stopReactionTime)
 	}
-	if d.stopsWithin(min(runTime/20, signalDeliveryWindow)) { // waiting for 1/20 of the run time slows ordinary failures down by at most 5%
+	// An exit code such as 143 suggests a signal but does not prove one: git exits with 129 after a usage error.
+	suggestsSignal := slices.Contains(stopSignals, syscall.Signal(out.Code-128))
+	patience := min(runTime/20, signalDeliveryWindow) // slows ordinary failures down by at most 5%
+	if suggestsSignal {
+		patience = stopReactionTime
+	}
+	stopping := d.stopsWithin(patience)
+	if stopping {
 		await.Sleep(ctx, signalDeliveryWindow)
 	}
 	d.mu.Lock()
 	defer d.mu.Unlock()
+	if d.sentinel == nil && suggestsSignal { // the exit code is the only evidence
+		return stopping
+	}
 	if !d.signalled {
 		d.replaceSentinel()
 	}
