@@ -6,6 +6,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"os"
 	"strings"
 	"sync"
 	"time"
@@ -33,14 +34,32 @@ func NewOutput(c runner.Command, s runner.Streams) *Output {
 	}
 	o := &Output{Streams: s, printLock: make(chan struct{}, 1), onWarning: c.OnWarning}
 	o.stdout, o.stderr = o.newDestination(c.Stdout), o.newDestination(c.Stderr)
+	if o.showsProgress() && os.SameFile(fileInfo(c.Stdout), fileInfo(c.Stderr)) {
+		o.stderr = o.stdout // a line on one stream must not continue a progress line on the other
+	}
 	return o
+}
+
+// showsProgress reports whether text that ends in a carriage return is printed without waiting for a newline.
+func (o *Output) showsProgress() bool { return !o.LineBuffer && !o.Group }
+
+// fileInfo returns nil unless w is an open file.
+func fileInfo(w io.Writer) (info os.FileInfo) {
+	if f, ok := w.(*os.File); ok {
+		info, _ = f.Stat()
+	}
+	return info
 }
 
 func (o *Output) newDestination(w io.Writer) *destination {
 	if w == nil {
 		w = io.Discard
 	}
-	return &destination{writer: w, buffer: bufio.NewWriterSize(w, 64<<10), separateLines: o.Prefix || !o.Group}
+	info := fileInfo(w)
+	return &destination{
+		writer: w, buffer: bufio.NewWriterSize(w, 64<<10), separateLines: o.Prefix || !o.Group,
+		isTerminal: info != nil && info.Mode()&os.ModeCharDevice != 0,
+	}
 }
 
 // destination is the worker's own stdout or stderr, which all attempts share.
@@ -48,6 +67,7 @@ type destination struct {
 	writer           io.Writer
 	buffer           *bufio.Writer
 	separateLines    bool    // never mix the output of two attempts on one line
+	isTerminal       bool    // text after a carriage return overwrites the prefix
 	partialLineOwner *stream // the stream that has printed an unterminated line, if any
 }
 
@@ -66,6 +86,9 @@ type stream struct {
 	dest    *destination
 	pending spool
 	err     error // the first print error; output after it is discarded
+
+	inProgressLine bool // the text that Write last passed on ends in a carriage return
+	printedCR      bool // the last printed byte is a carriage return; guarded by printLock
 }
 
 func (o *Output) newPrinter(ctx context.Context, label []byte, onPrintError func(error)) *printer {
@@ -97,10 +120,13 @@ func prefixOf(item []byte) string {
 // Write implements io.Writer. It never fails; print errors are reported by finish.
 func (s *stream) Write(b []byte) (int, error) {
 	lines := 0
-	if !s.Group {
+	if s.showsProgress() {
+		lines = bytes.LastIndexAny(b, "\r\n") + 1
+	} else if !s.Group {
 		lines = bytes.LastIndexByte(b, '\n') + 1
 	}
 	if lines > 0 {
+		s.inProgressLine = b[lines-1] == '\r'
 		s.pending.inMemory = append(s.pending.inMemory, b[:lines]...)
 		s.print(false, s)
 	}
@@ -118,7 +144,7 @@ func (s *stream) Write(b []byte) (int, error) {
 // finish prints any buffered output. It returns an error if any part of the attempt's stdout could not be
 // printed.
 func (p *printer) finish() error {
-	if !p.stdout.pending.isEmpty() || !p.stderr.pending.isEmpty() {
+	if !p.stdout.pending.isEmpty() || !p.stderr.pending.isEmpty() || p.stdout.inProgressLine || p.stderr.inProgressLine {
 		p.print(true, &p.stdout, &p.stderr)
 	}
 	return p.stdout.err
@@ -205,11 +231,29 @@ func (c *chunk) Write(b []byte) (int, error) {
 	if !d.separateLines {
 		return d.buffer.Write(b)
 	}
-	for line := range bytes.Lines(b) {
-		if d.partialLineOwner != c.source {
+	lineEnds := "\n"
+	if d.isTerminal {
+		lineEnds = "\r\n"
+	}
+	for rest := b; len(rest) > 0; {
+		line := rest
+		if end := bytes.IndexAny(rest, lineEnds); end >= 0 {
+			line = rest[:end+1]
+		}
+		rest = rest[len(line):]
+		afterCR := c.source.printedCR
+		c.source.printedCR = line[len(line)-1] == '\r'
+		switch continues := d.partialLineOwner == c.source; {
+		case afterCR && line[0] == '\n':
+			if !continues { // another stream has already terminated the line
+				continue
+			}
+		case !continues:
 			if d.partialLineOwner != nil {
 				d.buffer.WriteByte('\n')
 			}
+			d.buffer.WriteString(c.source.prefix)
+		case afterCR && d.isTerminal:
 			d.buffer.WriteString(c.source.prefix)
 		}
 		if _, err := d.buffer.Write(line); err != nil {
