@@ -33,7 +33,7 @@ type Streams struct {
 	NoStdin    bool // stdin is empty, as under xargs
 	LineBuffer bool // output appears in whole lines
 	Group      bool // hold a command's output until it exits, then print its stdout followed by its stderr
-	Prefix     bool // each line begins with the item and a tab; without Group, it implies LineBuffer
+	Prefix     bool // each line begins with the item and a tab; on its own, it buffers up to a newline or carriage return
 }
 
 // WithItem returns a copy of c that receives item on stdin and in the environment variable [EnvItem]. The
@@ -78,10 +78,14 @@ func (c Command) WithItem(item Item, placeholder string) (Command, error) {
 // shell would execute the item.
 func (c Command) CheckPlaceholder(placeholder string) error {
 	found, shell := false, false
+	var scripts []int // indexes in c.Argv
 	for i, arg := range c.Argv {
 		switch programName(arg) {
 		case "sh", "bash", "dash", "ksh", "zsh", "ash":
 			shell = true
+			if n, ok := shellScriptIndex(c.Argv[i:]); ok {
+				scripts = append(scripts, i+n)
+			}
 			continue
 		}
 		if i == 0 || !strings.Contains(arg, placeholder) {
@@ -91,7 +95,9 @@ func (c Command) CheckPlaceholder(placeholder string) error {
 		if name := windowsShell(c.Argv[:i]); name != "" {
 			return fmt.Errorf("%s is part of a command line for %s, which would execute the item as code: pass it to a batch file, or to a script after -File", placeholder, name)
 		}
-		if option := c.Argv[i-1]; shell && strings.HasPrefix(option, "-") && !strings.HasPrefix(option, "--") && strings.HasSuffix(option, "c") {
+		option := c.Argv[i-1] // it may belong to a wrapper, as in 'su -s /bin/sh USER -c SCRIPT'
+		followsC := strings.HasPrefix(option, "-") && !strings.HasPrefix(option, "--") && strings.HasSuffix(option, "c")
+		if slices.Contains(scripts, i) || (shell && followsC) {
 			return fmt.Errorf(`%s is part of a shell script, which would execute the item as code: use "$%s" there`, placeholder, EnvItem)
 		}
 	}
@@ -102,6 +108,27 @@ func (c Command) CheckPlaceholder(placeholder string) error {
 		return fmt.Errorf("no argument of the command contains %s", placeholder)
 	}
 	return nil
+}
+
+// shellScriptIndex returns the index of the script in the argv of a POSIX shell, and whether there is one. The
+// script is not the value of -c. It is the first operand, provided that -c is among the options.
+func shellScriptIndex(argv []string) (index int, ok bool) {
+	hasC := false
+	for i := 1; i < len(argv); i++ {
+		switch arg := argv[i]; {
+		case arg == "--", arg == "-":
+			return i + 1, hasC && i+1 < len(argv)
+		case arg == "--rcfile", arg == "--init-file", arg == "--emulate":
+			i++
+		case strings.HasPrefix(arg, "--"):
+		case strings.HasPrefix(arg, "-"), strings.HasPrefix(arg, "+"):
+			hasC = hasC || strings.Contains(arg, "c")
+			i += strings.Count(arg, "o") + strings.Count(arg, "O") // each takes the name of an option
+		default:
+			return i, hasC
+		}
+	}
+	return 0, false
 }
 
 // programName returns the base name of an executable, lowercased and without ".exe" on Windows.

@@ -67,6 +67,17 @@ func TestItemIsNeverPartOfAShellScript(t *testing.T) {
 		{"rsync --file={} host", true},
 		{"sh -c rm|{}", false},
 		{"env A=1 /bin/bash -ec rm|{}", false},
+		{"sh -c -- rm|{}", false},
+		{"sh -c - rm|{}", false},
+		{"sh -ce rm|{}", false},
+		{"sh -c -e +x rm|{}", false},
+		{"bash -c -euo pipefail -O extglob rm|{}", false},
+		{"bash --norc --rcfile file -cx rm|{}", false},
+		{"su -s /bin/sh user -c rm|{}", false},
+		{"sh -c -- script name {}", true},
+		{"bash --norc -o noclobber {}", true},
+		{"sh -e -- {}", true},
+		{"sh file -cx {}", true},
 		{"convert", false},
 		{"{}", false},
 	} {
@@ -75,4 +86,14 @@ func TestItemIsNeverPartOfAShellScript(t *testing.T) {
 			t.Errorf("%s: %v", test.argv, err)
 		}
 	}
+}
+
+func FuzzCheckPlaceholder(f *testing.F) {
+	f.Add("bash --rcfile x -co pipefail --")
+	f.Fuzz(func(t *testing.T, before string) {
+		c := runner.Command{Argv: append(strings.Split(before, " "), "sh", "-c", "--", "echo {}")}
+		if c.CheckPlaceholder("{}") == nil {
+			t.Errorf("accepted %q", c.Argv)
+		}
+	})
 }
