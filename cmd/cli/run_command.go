@@ -14,6 +14,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/report/failure"
 	"github.com/zooctl/zooctl/cmd/internal/subprocess"
 	"github.com/zooctl/zooctl/internal/text/errtext"
+	"github.com/zooctl/zooctl/internal/text/hints"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes/runner"
 )
@@ -77,6 +78,8 @@ func CutAtDash(cmd *cobra.Command, args []string) (before, argv []string, err er
 	}
 }
 
+const keepLeftovers hints.Hint = "to keep them running, use --leftovers leave"
+
 // Child returns a command that runs argv with the environment env and the invocation's streams and signal
 // handling. If the shell is reading a script from stdin, the child gets no stdin, so that it cannot consume
 // the rest of the script.
@@ -84,7 +87,7 @@ func Child(a *App, argv, env []string) runner.Command {
 	run := runner.Command{
 		Argv: argv, Env: subprocess.WithZooctlOnPath(env), Stdout: a.Out, Stderr: a.Err, Grace: time.Duration(a.Line.Running.Grace),
 		SuspendSignals: a.Shell.signals.Suspend, IgnoreSignals: a.Shell.isBackgroundJob, JobControl: !a.Shell.InShell,
-		OnMessage: a.Notice, OnWarning: a.Warn,
+		OnMessage: a.Notice, OnWarning: a.Warn, SurvivorsHint: keepLeftovers.With(),
 		OnGuardKilled: subprocess.KillSelf, // a job's 'kill -9 $PPID' hits the watchdog but is meant for zooctl
 	}
 	if a.Line.offlineExit != nil {

@@ -201,6 +201,7 @@ func runSystem(ctx context.Context, a *cli.App, text string, in io.Reader) int {
 	}
 	run := cli.Child(a, shellquote.ShellCommand(text), env)
 	run.Stdin = in
+	run.SurvivorsHint = "" // a system command takes no zooctl flags
 	o, err := runner.Run(ctx, run, nil)
 	return a.Report(ctx, a.ChildResult(ctx, nil, "", o, err))
 }

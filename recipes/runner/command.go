@@ -7,11 +7,7 @@ import (
 	"os/exec"
 	"syscall"
 	"time"
-
-	"github.com/zooctl/zooctl/internal/text/hints"
 )
-
-const keepLeftovers hints.Hint = "to keep them running, use --leftovers leave"
 
 // DefaultGrace is the default of [Command].Grace.
 const DefaultGrace = 5 * time.Second
@@ -46,6 +42,9 @@ type Command struct {
 	// Survivors selects what happens to processes that remain after the command exits on its own. After a
 	// signal or the loss of the lease, Run terminates all of them.
 	Survivors Survivors
+	// SurvivorsHint, if set, is appended to the warning that such processes are being terminated. It tells the
+	// user how to keep them running.
+	SurvivorsHint string
 	// OnSuspend selects what happens while the session is suspended, that is, while a quorum of the servers
 	// has not confirmed it for longer than [ops.Conn.SuspectAfter].
 	OnSuspend OnSuspend
@@ -109,6 +108,13 @@ func (c Command) withDefaults() Command {
 		c.OnWarning = c.OnMessage
 	}
 	return c
+}
+
+func (c Command) withSurvivorsHint(warning string) string {
+	if c.SurvivorsHint == "" {
+		return warning
+	}
+	return warning + "; " + c.SurvivorsHint
 }
 
 // Values of [Event].Event, which describe the life cycle of a lease.

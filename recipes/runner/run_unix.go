@@ -216,8 +216,8 @@ func (r *run) handleNotice(notice shutdown.Notice, processes string) {
 	case shutdown.KilledOnRequest:
 		r.message("second signal: killing the command")
 	case shutdown.TerminatingLeftovers:
-		if !r.wasInterrupted && !isKeySignal(r.outcome.Signal) { // --leftovers does not apply after a signal
-			processes += "; " + keepLeftovers.With()
+		if !r.wasInterrupted && !isKeySignal(r.outcome.Signal) { // Survivors does not apply after a signal
+			processes = r.withSurvivorsHint(processes)
 		}
 		r.warn("the command has exited; terminating its remaining processes: %s", processes)
 	case shutdown.Waiting:

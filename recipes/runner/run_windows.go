@@ -167,7 +167,7 @@ func (r *run) eventLoop(ctx context.Context, mainProcess *os.Process) (cause err
 		case <-check:
 		case <-graceExpired:
 			if r.OnWarning != nil {
-				r.OnWarning("the command has exited; terminating its remaining processes; " + keepLeftovers.With())
+				r.OnWarning(r.withSurvivorsHint("the command has exited; terminating its remaining processes"))
 			}
 			r.job.Kill(killedExitCode)
 		case <-done:

@@ -86,9 +86,19 @@ func TestLeftoversFlagKeepsAService(t *testing.T) {
 			s := stage(t, servers, false)
 			s.script("restart", "nohup ./slow &> /dev/null & echo started")
 			s.run("zooctl create $P; zooctl " + command + " -- ./restart 2> stderr")
-			hinttest.Values(t, "runner.keepLeftovers", s.read("stderr"))
+			hinttest.Values(t, "cli.keepLeftovers", s.read("stderr"))
 			s.run("zooctl " + command + " --leftovers leave -- ./restart; touch finish")
 			s.until("the service to finish", func() bool { return strings.Contains(s.read("log"), "ends") })
 		})
+	}
+}
+
+func TestShellEscapeDoesNotSuggestAFlag(t *testing.T) {
+	s := stage(t, ensemble(t), false)
+	t.Parallel()
+	s.script("restart", "nohup ./slow &> /dev/null &")
+	s.run("echo '!./restart' | zooctl shell 2> stderr")
+	if text := s.read("stderr"); !strings.Contains(text, "remaining processes") || strings.Contains(text, "--leftovers") {
+		t.Errorf("stderr: %q", text)
 	}
 }
