@@ -193,7 +193,7 @@ func (s *submission) submitFromStdin(ctx context.Context, a *cli.App, first *ops
 		sessions := a.Keep(ctx, false)
 		sessions.Borrow(first)
 		defer sessions.Close()
-		sum := 0
+		sum, stopped := 0, false
 		err := s.stdinItems.forEachBatch(a, func(batch [][]byte) error {
 			list := make([]pool.Task, len(batch))
 			for i, data := range batch {
@@ -207,14 +207,14 @@ func (s *submission) submitFromStdin(ctx context.Context, a *cli.App, first *ops
 				return err
 			})
 			for _, id := range ids {
-				if !yield(submittedTask{id}, nil) {
+				if stopped = !yield(submittedTask{id}, nil); stopped {
 					return io.ErrClosedPipe
 				}
 			}
 			sum += len(ids)
 			return describeUnconfirmed(err, sum, len(list)-len(ids))
 		})
-		if err != nil {
+		if err != nil && !stopped {
 			yield(submittedTask{}, err)
 		}
 	}

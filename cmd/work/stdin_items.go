@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"time"
 	"unicode/utf8"
 
 	"github.com/spf13/cobra"
@@ -46,10 +47,11 @@ func (i *stdinFlags) newItemReader(r io.Reader) itemReader {
 }
 
 // forEachBatch reads the items on stdin and passes them to f in batches, in order. A partial batch is passed on
-// whenever an item empties the input buffer, so that a slow producer does not delay earlier items. With --lines,
-// it finally warns about empty lines and invalid UTF-8.
+// whenever an item empties the input buffer or stdin stalls, so that a slow producer does not delay earlier
+// items. With --lines, it finally warns about empty lines and invalid UTF-8.
 func (i *stdinFlags) forEachBatch(a *cli.App, f func([][]byte) error) error {
-	from := i.newItemReader(a.Input())
+	in := &stallReader{in: a.Input()}
+	from := i.newItemReader(in)
 	if lines, ok := from.(*lineReader); ok {
 		defer func() {
 			if lines.empty > 0 {
@@ -71,7 +73,13 @@ func (i *stdinFlags) forEachBatch(a *cli.App, f func([][]byte) error) error {
 		return err
 	}
 	for {
+		if in.onStall = nil; len(batch) > 0 { // the buffer may hold only empty lines or part of an item
+			in.onStall = flush
+		}
 		item, err := from.next()
+		if in.err != nil {
+			return in.err
+		}
 		if errors.Is(err, io.EOF) {
 			return flush()
 		}
@@ -90,6 +98,41 @@ func (i *stdinFlags) forEachBatch(a *cli.App, f func([][]byte) error) error {
 			}
 		}
 	}
+}
+
+// stallTime is how long a read may take before the input counts as stalled. Flushing before every read instead
+// would limit the batches of a fast producer to the size of the input buffer.
+const stallTime = 50 * time.Millisecond
+
+// stallReader calls onStall, if it is set, when a read takes longer than stallTime.
+type stallReader struct {
+	in      io.Reader
+	onStall func() error
+	err     error // the error of onStall; the reader must not be used after it
+}
+
+func (r *stallReader) Read(p []byte) (int, error) {
+	if r.onStall == nil {
+		return r.in.Read(p)
+	}
+	var (
+		n   int
+		err error
+	)
+	buffer, done := make([]byte, len(p)), make(chan struct{}) // the read outlives this call if onStall fails
+	go func() {
+		defer close(done)
+		n, err = r.in.Read(buffer) // returns at the latest when the command is cancelled
+	}()
+	select {
+	case <-done:
+	case <-time.After(stallTime):
+		if r.err = r.onStall(); r.err != nil {
+			return 0, r.err
+		}
+		<-done
+	}
+	return copy(p, buffer[:n]), err
 }
 
 // lineReader is an itemReader that returns each non-empty line.
