@@ -5,6 +5,7 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -119,22 +120,39 @@ func (p pool) listAssigned(ctx context.Context) ([]*taskEntry, error) {
 	return list, err
 }
 
-// unfinishedTasks returns the waiting and assigned tasks in scheduling order. The result is not an atomic
-// snapshot, so it may omit a task that moves during the call.
+// maxListingPasses limits the search for tasks that keep moving or have no valid descriptor.
+const maxListingPasses = 5
+
+// unfinishedTasks returns the waiting and assigned tasks in scheduling order. A descriptor can move between
+// two reads, so that neither finds it. A task's payload stays in tasks/ meanwhile, which reveals the tasks that
+// need another pass.
 func (p pool) unfinishedTasks(ctx context.Context) ([]*taskEntry, error) {
-	// List the assigned tasks first. A task that fails between the two listings moves to waiting/, so the
-	// second listing still finds it.
-	list, err := p.listAssigned(ctx)
-	if err != nil {
-		return nil, err
+	found := make(map[string]*taskEntry)
+	for range maxListingPasses {
+		list, err := p.listAssigned(ctx)
+		if err != nil {
+			return nil, err
+		}
+		waiting, err := p.children(ctx, waitingDir)
+		if err != nil {
+			return nil, err
+		}
+		list = slices.DeleteFunc(append(list, newEntries("", waiting)...), func(e *taskEntry) bool { return found[e.id] != nil })
+		if list, err = p.readDescriptors(ctx, list); err != nil {
+			return nil, err
+		}
+		for _, e := range list {
+			found[e.id] = e
+		}
+		ids, err := p.children(ctx, tasksDir)
+		if err != nil {
+			return nil, err
+		}
+		if !slices.ContainsFunc(ids, func(id string) bool { return found[id] == nil }) {
+			break
+		}
 	}
-	names, err := p.children(ctx, waitingDir)
-	if err != nil {
-		return nil, err
-	}
-	list, err = p.readDescriptors(ctx, append(list, newEntries("", names)...))
-	slices.SortFunc(list, compareSchedulingOrder)
-	return slices.CompactFunc(list, func(a, b *taskEntry) bool { return a.id == b.id }), err
+	return slices.SortedFunc(maps.Values(found), compareSchedulingOrder), nil
 }
 
 // readStates maps each task ID to the name of the parent znode that contains the task: "tasks" (unfinished),

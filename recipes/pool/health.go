@@ -2,7 +2,6 @@ package pool
 
 import (
 	"context"
-	"encoding/json"
 	"math"
 	"slices"
 	"time"
@@ -88,17 +87,7 @@ func (w *worker) finalStates(ctx context.Context, ids []string) (map[string]job.
 // publishHealth stores this worker's health in its znode, which the dispatcher watches, and notifies the
 // user.
 func (w *worker) publishHealth(ctx context.Context, failing bool) error {
-	node := w.subpath(workersDir, w.name)
-	data, stat, err := w.conn.Get(ctx, node) // use compare-and-set, because [Drain] also writes this znode
-	if err != nil {
-		return err
-	}
-	var current workerProfile
-	if err := json.Unmarshal(data, &current); err != nil {
-		return err
-	}
-	current.Failing = failing
-	if _, err := w.conn.Set(ctx, node, marshalJSON(current), stat.Version); err != nil {
+	if err := w.updateProfile(ctx, w.name, func(p *workerProfile) { p.Failing = failing }); err != nil {
 		return err
 	}
 	w.notify("%s", job.HealthMessage(failing))

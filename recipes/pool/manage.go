@@ -83,17 +83,29 @@ func (p pool) workersNamed(ctx context.Context, names []string) ([]string, error
 
 // requestDrain sets the Drain flag in a worker's znode, which the worker watches.
 func (p pool) requestDrain(ctx context.Context, name string) error {
-	node := p.subpath(workersDir, name)
-	data, _, err := p.conn.Get(ctx, node)
-	if err == nil {
-		var current workerProfile
-		if err = json.Unmarshal(data, &current); err == nil {
-			current.Drain = true
-			_, err = p.conn.Set(ctx, node, marshalJSON(current), ops.Any)
-		}
-	}
+	err := p.updateProfile(ctx, name, func(w *workerProfile) { w.Drain = true })
 	if errors.Is(err, ops.ErrNoNode) {
 		return nil // the worker has already exited
 	}
 	return err
+}
+
+// updateProfile changes a worker's znode. It uses compare-and-set, because a drain and a health report may
+// change the znode concurrently.
+func (p pool) updateProfile(ctx context.Context, name string, change func(*workerProfile)) error {
+	node := p.subpath(workersDir, name)
+	for {
+		data, stat, err := p.conn.Get(ctx, node)
+		if err != nil {
+			return err
+		}
+		var profile workerProfile
+		if err := json.Unmarshal(data, &profile); err != nil {
+			return err
+		}
+		change(&profile)
+		if _, err := p.conn.Set(ctx, node, marshalJSON(profile), stat.Version); !errors.Is(err, ops.ErrBadVersion) {
+			return err
+		}
+	}
 }

@@ -323,10 +323,8 @@ func (w *worker) watchLocalDrain(ctx context.Context, drainRequested <-chan stru
 		return
 	}
 	w.assignments.close()
-	current := w.profile
-	current.Drain = true
 	// If this fails, the dispatcher may assign more tasks, which the worker requeues when it exits.
-	_, _ = w.conn.Set(ctx, w.subpath(workersDir, w.name), marshalJSON(current), ops.Any)
+	_ = w.requestDrain(ctx, w.name)
 }
 
 // awaitEmpty blocks until all tasks in the pool have finished. It watches one task at a time, to avoid
