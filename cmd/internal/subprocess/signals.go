@@ -188,7 +188,7 @@ func (s *Signals) TwoSteps(parent context.Context, onMessage func(string)) (ctx,
 				}
 			case <-duplicateWindow:
 				duplicateWindow = nil
-				onMessage("shutting down after the running commands finish; another signal ends them")
+				onMessage("shutting down when the last of the running commands finishes; another signal ends them")
 			}
 		}
 	}()
