@@ -243,8 +243,9 @@ func (w *worker) checkNameUnused(ctx context.Context, name string) error {
 	return nil
 }
 
-// leave moves the worker's tasks back to waiting/ and deletes the worker's znodes. If that fails, the
-// dispatcher cleans up after the session has ended.
+// leave moves the worker's tasks back to waiting/ and deletes the worker's znodes. If the worker is
+// disconnected, leave closes the session instead. In that case, and after a failure, the dispatcher cleans up
+// once the session has ended.
 func (w *worker) leave(ctx context.Context) {
 	if !w.conn.Connected() {
 		_ = w.conn.Close() // the session expires even if this fails

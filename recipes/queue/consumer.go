@@ -33,8 +33,8 @@ type Consumer struct {
 	nextDue         time.Duration // time from readAt until the first delay ends; 0 if there is none
 
 	bucketCount uint32    // number of buckets that the entries are partitioned into
-	bucket      uint32    // selects this consumer's bucket, modulo buckets
-	collidedAt  time.Time // time of the last collision, or of the last halving of buckets
+	bucket      uint32    // selects this consumer's bucket, modulo bucketCount
+	collidedAt  time.Time // time of the last collision, or of the last halving of bucketCount
 	collisions  int       // number of consecutive collisions
 
 	// entriesToSkip, if set, returns the names of the entries that this consumer should leave to other

@@ -28,7 +28,7 @@ type forkArgs struct {
 
 	all, saved, allButStops, awaited, marker signalMask
 
-	zero [4]uint64 // serves as the default signal action and as a timeout of 0
+	zero [4]uint64 // passed as a zeroed struct sigaction (SIG_DFL) and as a zero struct timespec
 	info struct {  // siginfo_t
 		_, mipsCode, code int32
 		_                 [116]byte
