@@ -34,7 +34,7 @@ var (
 	shellBlock = regexp.MustCompile("(?s)```(?:sh|bash)\n(.*?)```")
 	typedLine  = regexp.MustCompile(`(?m)^ *(\$ .*|\| bash \|.*)`)
 	commented  = regexp.MustCompile(`(?m)^ *(\$ )?(zooctl|for) .*  # .*`)
-	hintText   = regexp.MustCompile(`advice\.Hint = (".*")`)
+	hintText   = regexp.MustCompile(`hints\.Hint = (".*")`)
 	quoted     = regexp.MustCompile("`[^`]*`")
 )
 
@@ -47,10 +47,14 @@ func TestExamplesNeedNoMoreThanAMacHas(t *testing.T) {
 			typed = append(typed, found[1])
 		}
 	}
+	withoutHints := len(typed)
 	for _, source := range textsOf(t, "../[a-z]*/*.go", "../[a-z]*/*/*.go", "../[a-z]*/*/*/*.go", "../[a-z]*/*/*/*/*.go") {
 		for _, hint := range hintText.FindAllString(source, -1) {
 			typed = append(typed, quoted.FindAllString(hint, -1)...)
 		}
+	}
+	if len(typed) == withoutHints {
+		t.Error("found no suggested commands in the hints")
 	}
 	for _, text := range typed {
 		if strings.Contains(text, "$HOSTNAME") && !strings.Contains(text, "#!/bin/bash") {
