@@ -59,13 +59,13 @@ translate() {
   fi
   sed -e "$calls" -e 's#^//go:build .*#//go:build linux#' \
     -e 's#runtime\.GOOS#"darwin"#g' \
-    -e 's#Files: *chosen(t, files)#Files: notLinux(t, chosen(t, files))#' \
+    -e 's#Files: *selectScripts(t, files)#Files: notLinux(t, selectScripts(t, files))#' \
     -e 's#\b\([A-Za-z.]*[sS]tatus\)\.Stopped()#(& \&\& \1.StopSignal() != 19)#g' \
     -e 's#return p\.Signal(syscall\.SIGSTOP)#return standin.Stop(p)#' \
     -e 's#os\.ReadDir("/dev/fd")#os.ReadDir("/dev/null")#' \
     -e 's#"/proc\([/"]\)#"/no-proc\1#g' \
     -e 's#unix\.TIOCGETA\b#unix.TCGETS#; s#unix\.TIOCSETAW\b#unix.TCSETSW#; s#unix\.TIOCSETA\b#unix.TCSETS#' \
-    -e 's#countUnread = 0x4004667f#countUnread = 0x541b#' \
+    -e 's#= 0x4004667f#= 0x541b#' \
     -e 's#GetsockoptXucred(fd, unix.SOL_LOCAL, unix.LOCAL_PEERCRED)#GetsockoptUcred(fd, unix.SOL_SOCKET, unix.SO_PEERCRED)#' "$1"
   if grep -q 'runtime\.GOOS' "$1"; then echo 'var _ = runtime.GOOS'; fi
 }
@@ -92,7 +92,7 @@ project() {
   LC_ALL=C comm -13 "$cache/linux.$$" "$cache/darwin.$$" | while read -r file; do
     translate "$file" | put "${file%/*}/$(sed 's/_darwin\(_test\)\?\.go$/_standin\1.go/' <<<"${file##*/}")"
   done
-  LC_ALL=C comm -12 "$cache/linux.$$" "$cache/darwin.$$" | xargs -d '\n' grep -lE 'runtime\.GOOS|"/proc[/"]|ReadDir\("/dev/fd|tatus\.Stopped\(|chosen\(t, files|'"$imitated" |
+  LC_ALL=C comm -12 "$cache/linux.$$" "$cache/darwin.$$" | xargs -d '\n' grep -lE 'runtime\.GOOS|"/proc[/"]|ReadDir\("/dev/fd|tatus\.Stopped\(|selectScripts\(t, files|'"$imitated" |
     grep -v /testproc/testproc.go | # only Apple's ps can list environments, so tests read them in /proc
     while read -r file; do translate "$file" | put "$file"; done
   rm "$cache/linux.$$" "$cache/darwin.$$"
