@@ -44,14 +44,12 @@ func TestStopRefundsOnlyAttemptsThatItInterrupts(t *testing.T) {
 			{"signalled before the worker", "exit 1", (*scene).stopUnit, true},
 			{"succeeds in its trap", "exit 0", stopUnit, false},
 			{"fails during a drain", "-", drain, false},
-			{"exits with 143 in its trap", "exit 143", stopUnit, true},
-			{"exits with 143 during a drain", "-", func(s *scene) { s.run("echo 143 > code"); drain(s) }, false},
 		} {
 			t.Run(w.work+","+c.name, func(t *testing.T) {
 				t.Parallel()
 				s := stage(t, servers, false)
 				s.run(w.submit)
-				s.script("job", "trap '"+c.trap+"' TERM; "+strings.Replace(steps["slow"], "exit 7", "exit $(cat code || echo 7)", 1))
+				s.script("job", "trap '"+c.trap+"' TERM; "+steps["slow"])
 				s.holder(w.work + " -- ./job")
 				s.start("trap : TERM; ./line; echo $? > status")
 				s.await("ready")

@@ -94,24 +94,14 @@ func (d *stopDetector) wasInterrupted(ctx context.Context, out runner.Outcome, r
 		return false
 	}
 	stopSignals := []syscall.Signal{syscall.SIGTERM, syscall.SIGINT, syscall.SIGHUP, syscall.SIGQUIT}
-	if out.Caught != 0 || slices.Contains(stopSignals, out.Signal) {
+	if out.Caught != 0 || slices.Contains(stopSignals, syscall.Signal(out.Code-128)) {
 		return d.stopsWithin(stopReactionTime)
 	}
-	// An exit code such as 143 suggests a signal but does not prove one: git exits with 129 after a usage error.
-	suggestsSignal := slices.Contains(stopSignals, syscall.Signal(out.Code-128))
-	patience := min(runTime/20, signalDeliveryWindow) // slows ordinary failures down by at most 5%
-	if suggestsSignal {
-		patience = stopReactionTime
-	}
-	stopping := d.stopsWithin(patience)
-	if stopping {
+	if d.stopsWithin(min(runTime/20, signalDeliveryWindow)) { // waiting for 1/20 of the run time slows ordinary failures down by at most 5%
 		await.Sleep(ctx, signalDeliveryWindow)
 	}
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	if d.sentinel == nil && suggestsSignal { // the exit code is the only evidence
-		return stopping
-	}
 	if !d.signalled {
 		d.replaceSentinel()
 	}
