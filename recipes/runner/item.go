@@ -33,7 +33,7 @@ type Streams struct {
 	NoStdin    bool // stdin is empty, as under xargs
 	LineBuffer bool // output appears in whole lines
 	Group      bool // hold a command's output until it exits, then print its stdout followed by its stderr
-	Prefix     bool // each line begins with the item and a tab; on its own, it buffers up to a newline or carriage return
+	Prefix     bool // each line begins with the item and a tab; without Group, it implies LineBuffer except for progress lines on a terminal
 }
 
 // WithItem returns a copy of c that receives item on stdin and in the environment variable [EnvItem]. The

@@ -34,14 +34,11 @@ func NewOutput(c runner.Command, s runner.Streams) *Output {
 	}
 	o := &Output{Streams: s, printLock: make(chan struct{}, 1), onWarning: c.OnWarning}
 	o.stdout, o.stderr = o.newDestination(c.Stdout), o.newDestination(c.Stderr)
-	if o.showsProgress() && os.SameFile(fileInfo(c.Stdout), fileInfo(c.Stderr)) {
+	if o.stdout.showsProgress && os.SameFile(fileInfo(c.Stdout), fileInfo(c.Stderr)) {
 		o.stderr = o.stdout // a line on one stream must not continue a progress line on the other
 	}
 	return o
 }
-
-// showsProgress reports whether text that ends in a carriage return is printed without waiting for a newline.
-func (o *Output) showsProgress() bool { return !o.LineBuffer && !o.Group }
 
 // fileInfo returns nil unless w is an open file.
 func fileInfo(w io.Writer) (info os.FileInfo) {
@@ -56,9 +53,10 @@ func (o *Output) newDestination(w io.Writer) *destination {
 		w = io.Discard
 	}
 	info := fileInfo(w)
+	isTerminal := info != nil && info.Mode()&os.ModeCharDevice != 0
 	return &destination{
 		writer: w, buffer: bufio.NewWriterSize(w, 64<<10), separateLines: o.Prefix || !o.Group,
-		isTerminal: info != nil && info.Mode()&os.ModeCharDevice != 0,
+		isTerminal: isTerminal, showsProgress: isTerminal && !o.LineBuffer && !o.Group,
 	}
 }
 
@@ -68,6 +66,7 @@ type destination struct {
 	buffer           *bufio.Writer
 	separateLines    bool    // never mix the output of two attempts on one line
 	isTerminal       bool    // text after a carriage return overwrites the prefix
+	showsProgress    bool    // print text that ends in a carriage return without waiting for a newline
 	partialLineOwner *stream // the stream that has printed an unterminated line, if any
 }
 
@@ -120,7 +119,7 @@ func prefixOf(item []byte) string {
 // Write implements io.Writer. It never fails; print errors are reported by finish.
 func (s *stream) Write(b []byte) (int, error) {
 	lines := 0
-	if s.showsProgress() {
+	if s.dest.showsProgress {
 		lines = bytes.LastIndexAny(b, "\r\n") + 1
 	} else if !s.Group {
 		lines = bytes.LastIndexByte(b, '\n') + 1

@@ -16,12 +16,12 @@ func TestPrefixShowsProgress(t *testing.T) {
 		writes               []string // the first byte selects the stream: a or b for stdout, A for a's stderr
 		running, atExit      string
 	}{
-		{name: "file", writes: []string{"a1\r", "a2\r"}, running: "a\t1\r2\r", atExit: "\n"},
+		{name: "file", writes: []string{"a1\r", "bx\n", "a2\r"}, running: "b\tx\n", atExit: "a\t1\r2\r\n"},
 		{name: "terminal", terminal: true, writes: []string{"a1\r2\r", "a\n"}, running: "a\t1\ra\t2\r\n"},
-		{name: "two jobs", writes: []string{"a1\r", "bx\n", "a2\n"}, running: "a\t1\r\nb\tx\na\t2\n"},
-		{name: "two streams", writes: []string{"A1\r", "ax\n"}, running: "a\t1\r\na\tx\n"},
-		{name: "split CRLF", writes: []string{"a1\r", "bx\r\n", "a\n"}, running: "a\t1\r\nb\tx\r\n"},
-		{name: "whole lines", lineBuffer: true, writes: []string{"a1\r", "bx\n", "a2"}, running: "b\tx\n", atExit: "a\t1\r2\n"},
+		{name: "two jobs", terminal: true, writes: []string{"a1\r", "bx\n", "a2\n"}, running: "a\t1\r\nb\tx\na\t2\n"},
+		{name: "two streams", terminal: true, writes: []string{"A1\r", "ax\n"}, running: "a\t1\r\na\tx\n"},
+		{name: "split CRLF", terminal: true, writes: []string{"a1\r", "bx\r\n", "a\n"}, running: "a\t1\r\nb\tx\r\n"},
+		{name: "whole lines", terminal: true, lineBuffer: true, writes: []string{"a1\r", "bx\n", "a2"}, running: "b\tx\n", atExit: "a\t1\ra\t2\n"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			file, err := os.Create(filepath.Join(t.TempDir(), "output"))
@@ -35,8 +35,16 @@ func TestPrefixShowsProgress(t *testing.T) {
 					t.Errorf("got %q (%v), want %q", got, err, want)
 				}
 			}
-			o := NewOutput(runner.Command{Stdout: file, Stderr: file}, runner.Streams{Prefix: true, LineBuffer: c.lineBuffer})
-			o.stdout.isTerminal = c.terminal
+			device := file
+			if c.terminal { // any character device counts as a terminal
+				if device, err = os.OpenFile(os.DevNull, os.O_WRONLY, 0); err != nil {
+					t.Fatal(err)
+				}
+				defer func() { _ = device.Close() }()
+			}
+			o := NewOutput(runner.Command{Stdout: device, Stderr: device}, runner.Streams{Prefix: true, LineBuffer: c.lineBuffer})
+			o.stdout.writer = file
+			o.stdout.buffer.Reset(file)
 			fail := func(err error) { t.Error(err) }
 			a, b := o.newPrinter(t.Context(), []byte("a"), fail), o.newPrinter(t.Context(), []byte("b"), fail)
 			streams := map[byte]*stream{'a': &a.stdout, 'A': &a.stderr, 'b': &b.stdout}
