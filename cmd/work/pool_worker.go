@@ -41,7 +41,7 @@ kills its workers ends up dead.`,
 		}
 		warnOfPlaceholders(a, argv, replace, `"$ZOOCTL_TASK"`)
 		warnOfFFmpegStdin(a, argv, replace, streams)
-		if err := cmp.Or(validateReplaceFlag(cmd, replace, argv), validateStreamFlags(cmd, streams)); err != nil {
+		if err := cmp.Or(validateReplaceFlag(a, cmd, replace, argv), validateStreamFlags(cmd, streams)); err != nil {
 			return err
 		}
 		opts.NeverLead = !mayLead

@@ -46,7 +46,7 @@ Exit codes:
 		}
 		warnOfPlaceholders(a, argv, opts.Placeholder, `"${ZOOCTL_QUEUE_NODE##*/}"`)
 		warnOfFFmpegStdin(a, argv, opts.Placeholder, opts.Streams)
-		if err := cmp.Or(validateReplaceFlag(cmd, opts.Placeholder, argv), validateStreamFlags(cmd, opts.Streams)); err != nil {
+		if err := cmp.Or(validateReplaceFlag(a, cmd, opts.Placeholder, argv), validateStreamFlags(cmd, opts.Streams)); err != nil {
 			return err
 		}
 		return runQueueWorker(a, cmd, paths[0], flags, opts, argv)

@@ -18,14 +18,14 @@ func addReplaceFlag(cmd *cobra.Command, placeholder *string) {
 
 // validateReplaceFlag rejects -I if no argument contains the placeholder, or if the item would be substituted
 // into a shell script and so be executed as code.
-func validateReplaceFlag(cmd *cobra.Command, placeholder string, argv []string) error {
+func validateReplaceFlag(a *cli.App, cmd *cobra.Command, placeholder string, argv []string) error {
 	if !cmd.Flags().Changed("replace") {
 		return nil
 	}
 	if placeholder == "" {
 		return cli.UsageErrorf(cmd, "-I needs the text to replace, such as {}")
 	}
-	if err := (runner.Command{Argv: argv}).CheckPlaceholder(placeholder); err != nil {
+	if err := (runner.Command{Argv: argv, OnWarning: a.Warn}).CheckPlaceholder(placeholder); err != nil {
 		return cli.UsageErrorf(cmd, "%v", err)
 	}
 	return nil

@@ -76,7 +76,7 @@ CMD fails, and exits with the last failure's status.`,
 			case w.delete:
 				return w.deleteFound(a, cmd, roots, filter)
 			case argv != nil:
-				err = validateFindCommand(cmd, runner.Command{Argv: argv})
+				err = validateFindCommand(cmd, runner.Command{Argv: argv, OnWarning: a.Warn})
 			}
 			if err != nil {
 				return err

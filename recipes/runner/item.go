@@ -75,7 +75,8 @@ func (c Command) WithItem(item Item, placeholder string) (Command, error) {
 }
 
 // CheckPlaceholder returns an error if no argument contains placeholder, or if it is inside a shell script: a
-// shell would execute the item.
+// shell would execute the item. If the script does not directly follow -c, as in "sh -ce SCRIPT", the command
+// is accepted for backward compatibility, and the problem is reported to c.OnWarning instead.
 func (c Command) CheckPlaceholder(placeholder string) error {
 	found, shell := false, false
 	var scripts []int // indexes in c.Argv
@@ -97,8 +98,12 @@ func (c Command) CheckPlaceholder(placeholder string) error {
 		}
 		option := c.Argv[i-1] // it may belong to a wrapper, as in 'su -s /bin/sh USER -c SCRIPT'
 		followsC := strings.HasPrefix(option, "-") && !strings.HasPrefix(option, "--") && strings.HasSuffix(option, "c")
-		if slices.Contains(scripts, i) || (shell && followsC) {
-			return fmt.Errorf(`%s is part of a shell script, which would execute the item as code: use "$%s" there`, placeholder, EnvItem)
+		const inScript = `%s is part of a shell script, which would execute the item as code: use "$%s" there`
+		if shell && followsC {
+			return fmt.Errorf(inScript, placeholder, EnvItem)
+		}
+		if slices.Contains(scripts, i) && c.OnWarning != nil {
+			c.OnWarning(fmt.Sprintf(inScript, placeholder, EnvItem))
 		}
 	}
 	if !found && len(c.Argv) == 1 && strings.Contains(c.Argv[0], placeholder) {

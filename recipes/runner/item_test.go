@@ -67,12 +67,6 @@ func TestItemIsNeverPartOfAShellScript(t *testing.T) {
 		{"rsync --file={} host", true},
 		{"sh -c rm|{}", false},
 		{"env A=1 /bin/bash -ec rm|{}", false},
-		{"sh -c -- rm|{}", false},
-		{"sh -c - rm|{}", false},
-		{"sh -ce rm|{}", false},
-		{"sh -c -e +x rm|{}", false},
-		{"bash -c -euo pipefail -O extglob rm|{}", false},
-		{"bash --norc --rcfile file -cx rm|{}", false},
 		{"su -s /bin/sh user -c rm|{}", false},
 		{"sh -c -- script name {}", true},
 		{"bash --norc -o noclobber {}", true},
@@ -81,9 +75,27 @@ func TestItemIsNeverPartOfAShellScript(t *testing.T) {
 		{"convert", false},
 		{"{}", false},
 	} {
-		c := runner.Command{Argv: strings.Fields(test.argv)}
+		c := runner.Command{Argv: strings.Fields(test.argv), OnWarning: func(text string) { t.Errorf("%s: %s", test.argv, text) }}
 		if err := c.CheckPlaceholder("{}"); (err == nil) != test.ok {
 			t.Errorf("%s: %v", test.argv, err)
+		}
+	}
+}
+
+func TestItemInAScriptAfterOtherOptionsGetsAWarning(t *testing.T) {
+	t.Parallel()
+	for _, argv := range []string{
+		"sh -c -- rm|{}",
+		"sh -c - rm|{}",
+		"sh -ce rm|{}",
+		"sh -c -e +x rm|{}",
+		"bash -c -euo pipefail -O extglob rm|{}",
+		"bash --norc --rcfile file -cx rm|{}",
+	} {
+		warned := false
+		c := runner.Command{Argv: strings.Fields(argv), OnWarning: func(string) { warned = true }}
+		if err := c.CheckPlaceholder("{}"); err != nil || !warned {
+			t.Errorf("%s: error %v, warned %t", argv, err, warned)
 		}
 	}
 }
@@ -92,8 +104,10 @@ func FuzzCheckPlaceholder(f *testing.F) {
 	f.Add("bash --rcfile x -co pipefail --")
 	f.Fuzz(func(t *testing.T, before string) {
 		c := runner.Command{Argv: append(strings.Split(before, " "), "sh", "-c", "--", "echo {}")}
-		if c.CheckPlaceholder("{}") == nil {
-			t.Errorf("accepted %q", c.Argv)
+		warned := false
+		c.OnWarning = func(string) { warned = true }
+		if c.CheckPlaceholder("{}") == nil && !warned {
+			t.Errorf("silently accepted %q", c.Argv)
 		}
 	})
 }
