@@ -67,8 +67,10 @@ func (l *faultLab) sweepLateReplies(t *testing.T, line faultLine) {
 		case exit.OutcomeUnknown:
 			truthful = true
 		case exit.NotNow:
-			exactCount := strings.Contains(stderr, "stopped after") && !strings.Contains(stderr, "at least")
-			truthful = got.tree == untouched.tree || exactCount || (!write.Load() && (got.tree != want.tree || line.repeatable))
+			truthful = got.tree == untouched.tree || (!write.Load() && (got.tree != want.tree || line.repeatable))
+			if strings.Contains(stderr, " delivered") { // for queue pop, 75 means that nothing was taken
+				truthful = false
+			}
 		case exit.Unavailable: // on a slow machine, the time can run out while connecting
 			truthful = got.tree == untouched.tree
 		}

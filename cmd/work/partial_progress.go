@@ -2,11 +2,14 @@ package work
 
 import (
 	"context"
+	"errors"
+	"io"
 
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/report/partial"
+	"github.com/zooctl/zooctl/internal/sys/pipe"
 )
 
 // reportPartialProgress warns that a command had already handled n items when it failed with err. noun and
@@ -16,3 +19,7 @@ func reportPartialProgress(ctx context.Context, a *cli.App, cmd *cobra.Command, 
 		a.Warn(partial.Message(ctx, cli.CommandName(cmd), a.Path(cmd.Flags().Arg(0)), partial.CountPhrase(n, noun, pastTense), err))
 	}
 }
+
+// isReaderGone reports whether err means that the reader of stdout has closed the pipe. That needs no
+// report, because programs such as head do it on purpose.
+func isReaderGone(err error) bool { return pipe.IsBroken(err) || errors.Is(err, io.ErrClosedPipe) }

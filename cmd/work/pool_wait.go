@@ -59,7 +59,7 @@ Exit codes:
 			w.Path = a.Path(args[0])
 			w.Tasks = args[1:]
 			w.wait = spec.WaitOf(cmd)
-			return runPoolOp(a, cmd, w.Path, func(ctx context.Context, conn *ops.Conn) error { return w.run(ctx, a, conn) })
+			return runPoolOp(a, cmd, w.Path, func(ctx context.Context, conn *ops.Conn) error { return w.run(ctx, a, cmd, conn) })
 		},
 	}
 	f := cmd.Flags()
@@ -72,7 +72,7 @@ Exit codes:
 	return cmd
 }
 
-func (w *poolWait) run(ctx context.Context, a *cli.App, conn *ops.Conn) error {
+func (w *poolWait) run(ctx context.Context, a *cli.App, cmd *cobra.Command, conn *ops.Conn) error {
 	sessions := a.Keep(ctx, true)
 	sessions.Borrow(conn)
 	defer sessions.Close()
@@ -96,7 +96,8 @@ func (w *poolWait) run(ctx context.Context, a *cli.App, conn *ops.Conn) error {
 	}
 	halted := failed && w.Halt // after --halt, keep the results, because unfinished tasks may depend on them
 	if w.forget && !halted {
-		if err := pool.Forget(ctx, sessions.Current(), w.Path, list); err != nil {
+		if n, err := pool.ForgetInBatches(ctx, sessions.Current(), w.Path, list); err != nil {
+			reportPartialProgress(ctx, a, cmd, err, n, "result", "removed")
 			return err
 		}
 	}
@@ -126,7 +127,7 @@ func (w *poolWait) printWhenDone(ctx context.Context, a *cli.App, sessions *targ
 	return list, a.Print(resultsView(list, w.outputOnly, a.Terminal))
 }
 
-// errNotPrinted aborts the wait when printing fails. The printer returns the actual error.
+// errNotPrinted stops an iterator when printing fails. The printer returns the actual error.
 var errNotPrinted = errors.New("the result was not printed")
 
 // printAsCompleted prints each result as soon as its task finishes, and returns the final results.

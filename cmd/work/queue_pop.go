@@ -3,15 +3,16 @@ package work
 import (
 	"context"
 	"errors"
-	"io"
 	"time"
 
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
+	"github.com/zooctl/zooctl/cmd/internal/report/failure"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/internal/sys/pipe"
+	"github.com/zooctl/zooctl/internal/text/errtext"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes/queue"
 )
@@ -124,11 +125,19 @@ func pop(ctx context.Context, a *cli.App, cmd *cobra.Command, conn *ops.Conn, at
 		}
 		return err
 	})
-	if maxItems != 1 && !pipe.IsBroken(err) && !errors.Is(err, io.ErrClosedPipe) { // a broken pipe needs no report, because readers such as head close it on purpose
+	if maxItems != 1 && !isReaderGone(err) {
 		reportPartialProgress(cmd.Context(), a, cmd, err, delivered, "item", "delivered") // ctx would also report unconfirmed claims, which do not affect the number delivered
 	}
 	if errors.Is(err, ops.ErrOutcomeUnknown) && !errors.Is(err, queue.ErrClaimUnconfirmed) {
 		return &cli.Failure{Err: err, Hint: "what was printed may still be in the queue, so another consumer may get it too"}
+	}
+	// After exit code 75 a script assumes that nothing was taken, and would discard the printed items.
+	if cause := context.Cause(ctx); err != nil && delivered > 0 && errors.Is(cause, failure.ErrTimedOut) {
+		return &cli.Failure{
+			Op:   cli.CommandName(cmd),
+			Err:  errtext.New(ops.ErrOutcomeUnknown, "%v; some items were already taken", cause),
+			Hint: "process the printed items, then run the command again for the rest",
+		}
 	}
 	return err
 }

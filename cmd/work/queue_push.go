@@ -3,7 +3,6 @@ package work
 import (
 	"context"
 	"errors"
-	"fmt"
 
 	"github.com/spf13/cobra"
 
@@ -118,10 +117,8 @@ func pushFromStdin(a *cli.App, cmd *cobra.Command, path string, flags queueFlags
 			})
 			return describeUnconfirmed(err, sum, len(batch))
 		})
-		if err != nil && sum > 0 && !errors.Is(err, queue.ErrOptions) {
-			a.Notice(fmt.Sprintf("the first %d items were pushed", sum))
-		}
 		if err != nil {
+			reportPartialProgress(ctx, a, cmd, err, sum, "item", "pushed")
 			return err
 		}
 		return a.Print(render.Silent{Value: pushResult{path, sum}})

@@ -131,6 +131,13 @@ func (p pool) allResults(ctx context.Context, dirs ...string) ([]Result, error) 
 // Forget deletes results. It skips results that are already gone, and leaves a newer result with the same
 // task ID alone. After a connection loss, it retries for up to the session timeout.
 func Forget(ctx context.Context, c *ops.Conn, path string, list []Result) error {
+	_, err := ForgetInBatches(ctx, c, path, list)
+	return err
+}
+
+// ForgetInBatches is like [Forget], but also reports its progress: the first n results in list are gone,
+// even if err is not nil.
+func ForgetInBatches(ctx context.Context, c *ops.Conn, path string, list []Result) (n int, err error) {
 	p := newPool(c, path)
 	for batch := range slices.Chunk(list, 2*assignBatchSize) {
 		began := time.Now()
@@ -138,10 +145,11 @@ func Forget(ctx context.Context, c *ops.Conn, path string, list []Result) error 
 			return errors.Is(err, ops.ErrNoNode) || (ops.Unanswered(err) && time.Since(began) < c.SessionTimeout())
 		}
 		if err := ops.Retry(ctx, retryable, func() error { return p.deleteResults(ctx, batch) }); err != nil {
-			return err
+			return n, err
 		}
+		n += len(batch)
 	}
-	return nil
+	return n, nil
 }
 
 // deleteResults deletes the results in batch in one transaction, skipping those that were already deleted or
