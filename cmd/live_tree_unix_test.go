@@ -10,6 +10,7 @@ import (
 	"testing"
 	"unicode/utf16"
 
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 )
@@ -72,6 +73,17 @@ func TestExportWithANetworkACLCanBeImported(t *testing.T) {
 	o.must("export /app ~/app.yaml")
 	o.must("import ~/app.yaml /copy")
 	o.must("diff /app /copy")
+}
+
+func TestPermissionsAfterAnIPv6AddressRoundTrip(t *testing.T) {
+	testkind.Embedded(t, "not every version of Apache ZooKeeper accepts IPv6 addresses in ACLs")
+	t.Parallel()
+	o := newOperator(t, clustertest.Start(t, 1))
+	o.create("/one/app", "")
+	o.must("acl set /app world:anyone ip:::1:a")
+	o.must("export /app ~/app.yaml")
+	o.must("import ~/app.yaml /copy")
+	o.mentions("acl get /copy", "ip:::1:a\n", true)
 }
 
 func TestQuietDoesNotHideALockout(t *testing.T) {

@@ -71,6 +71,20 @@ func ParseACL(s string) (wire.ACL, error) {
 	return e, nil
 }
 
+// ParseFormattedACL is like [ParseACL] for an entry that is expected to end with its permissions. It
+// therefore also accepts an empty permission list, and entries such as "ip:::1:a", whose permissions could be
+// the last group of an IPv6 address.
+func ParseFormattedACL(s string) (wire.ACL, error) {
+	scheme, rest, _ := strings.Cut(s, ":")
+	if i := strings.LastIndexByte(rest, ':'); scheme != "" && i >= 0 {
+		id, letters := rest[:i], rest[i+1:]
+		if perms := parsePerms(letters); letters == "" || (perms != 0 && isIPOrCIDR(id)) {
+			return wire.ACL{Scheme: scheme, ID: id, Perms: perms}, nil
+		}
+	}
+	return ParseACL(s)
+}
+
 func isIPOrCIDR(s string) bool {
 	if _, err := netip.ParseAddr(s); err == nil {
 		return true

@@ -2,6 +2,7 @@ package ops_test
 
 import (
 	"errors"
+	"net"
 	"testing"
 
 	"github.com/zooctl/zooctl/ops"
@@ -46,4 +47,26 @@ func FuzzParseACL(f *testing.F) {
 			t.Errorf("%q: %+v, then %+v %v", s, e, again, err)
 		}
 	})
+}
+
+func FuzzFormattedACLIsReadBack(f *testing.F) {
+	for _, s := range []string{"world:anyone", "ip:::1", "ip:fe80::", "ip:fe80::ad", "ip:fe80::/64", "x509:CN=a:r:r"} {
+		f.Add(s)
+	}
+	f.Fuzz(func(t *testing.T, s string) {
+		e, err := ops.ParseFormattedACL(s + ":r")
+		if err != nil || (e.Scheme == "ip" && !isAddressOrNetwork(e.ID)) {
+			return
+		}
+		for e.Perms = range wire.PermAll + 1 {
+			if again, err := ops.ParseFormattedACL(ops.FormatACL(e)); err != nil || again != e {
+				t.Errorf("%+v is read back as %+v, %v", e, again, err)
+			}
+		}
+	})
+}
+
+func isAddressOrNetwork(s string) bool {
+	_, _, err := net.ParseCIDR(s)
+	return err == nil || net.ParseIP(s) != nil
 }

@@ -125,7 +125,7 @@ func (r *record) toNode(maxValue int) (Node, error) {
 		return n, err
 	}
 	for _, s := range r.ACL {
-		e, err := parseACL(s)
+		e, err := ops.ParseFormattedACL(s)
 		if err != nil {
 			return n, err
 		}
@@ -163,16 +163,4 @@ func (r *record) checkHeader(badField error) error {
 		return fmt.Errorf("%w: root %q: %w", ErrFormat, r.Root, ops.CheckPath(r.Root))
 	}
 	return nil
-}
-
-// parseACL parses an entry written by [ops.FormatACL]. Unlike [ops.ParseACL], it accepts an empty permission
-// list, which is valid in an export but a mistake on the command line.
-func parseACL(s string) (wire.ACL, error) {
-	none, ok := strings.CutSuffix(s, ":")
-	if !ok {
-		return ops.ParseACL(s)
-	}
-	e, err := ops.ParseACL(none + ":r")
-	e.Perms = 0
-	return e, err
 }

@@ -1,5 +1,5 @@
 // Package aclparse parses ACL entries and identities from the command line. All commands and flags use it, so
-// they accept the same syntax and never store a plaintext password in place of its hash.
+// they accept the same syntax and never silently store a plaintext password in place of its hash.
 package aclparse
 
 import (

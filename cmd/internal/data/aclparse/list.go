@@ -8,12 +8,34 @@ import (
 
 	"github.com/zooctl/zooctl/internal/text/errtext"
 	"github.com/zooctl/zooctl/internal/text/lazyregexp"
+	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
 // entrySeparatorRegexp captures the text between two entries on a line. x509 IDs also contain commas and spaces, so a
 // separator must either precede a known scheme, or stand between permissions and any scheme.
-var entrySeparatorRegexp = lazyregexp.New(`:[cdrwa]+([,;\s]+)\w+:|([,;\s]+)(?:world|auth|digest|ip|sasl|x509|super):`)
+var entrySeparatorRegexp = lazyregexp.New(`:[cdrwa]+([,;\s]+)\w+:|([,;\s]+)(?:` + knownSchemes + `):`)
+
+const knownSchemes = "world|auth|digest|ip|sasl|x509|super"
+
+// continuesName reports whether an apparent separator is inside a name, as in "digest:ada lovelace:HASH" or
+// "x509:CN=client auth:r".
+func continuesName(before, separator, after string) bool {
+	scheme, id, _ := strings.Cut(before, ":")
+	word, rest, _ := strings.Cut(after, ":")
+	switch {
+	case strings.Contains(id, ":"):
+		return false
+	case !slices.Contains(strings.Split(knownSchemes, "|"), word):
+		return true // the apparent permissions are the beginning of the ID
+	case separator == ",":
+		return false
+	case scheme == "digest":
+		secret, _, _ := strings.Cut(rest, ":")
+		return IsHash(secret) || IsSecretReference(rest)
+	}
+	return scheme == "x509" && rest != "" && strings.Trim(rest, "cdrwa") == ""
+}
 
 // Split splits a list of entries that are separated by newlines, commas, semicolons or spaces. It returns at
 // least one element.
@@ -21,10 +43,18 @@ func Split(list string) []string {
 	var all []string
 	for line := range strings.Lines(list) {
 		line = strings.TrimSpace(line)
-		for at := entrySeparatorRegexp().FindStringSubmatchIndex(line); at != nil; at = entrySeparatorRegexp().FindStringSubmatchIndex(line) {
-			start, end := max(at[2], at[4]), max(at[3], at[5]) // the group that did not match has index -1
+		for from := 0; ; {
+			at := entrySeparatorRegexp().FindStringSubmatchIndex(line[from:])
+			if at == nil {
+				break
+			}
+			start, end := from+max(at[2], at[4]), from+max(at[3], at[5]) // the group that did not match has index -1
+			if continuesName(line[:start], line[start:end], line[end:]) {
+				from = end
+				continue
+			}
 			all = append(all, line[:start])
-			line = line[end:]
+			line, from = line[end:], 0
 		}
 		if line != "" {
 			all = append(all, line)
@@ -46,7 +76,7 @@ func ParseLists(lists []string, passwords PasswordFunc, warn func(string)) ([]wi
 			return nil, err
 		}
 		for _, text := range Split(list) {
-			e, err := parsePrintedEntry(text, passwords)
+			e, err := parsePrintedEntry(text, passwords, warn)
 			if err != nil {
 				return nil, err
 			}
@@ -68,22 +98,37 @@ func CheckGrants(entries []wire.ACL) error {
 	return errtext.New(ErrInvalidEntry, "invalid ACL: no entry grants a permission: add letters from cdrwa after the last colon")
 }
 
-// parsePrintedEntry is like [ParseAndHash] for an entry that may have been copied from "zooctl acl get". It
-// returns a specific error for digest:USER:x, the redacted form that servers send to clients without the
-// admin permission.
+// parsePrintedEntry is like [ParseAndHash] for an entry that may have been copied from "zooctl acl get", and
+// so ends with its permissions. Two printed forms could also be typing mistakes, so they are accepted with a
+// warning: permissions that could be part of an IPv6 address, and a hash from a non-default digestAlg
+// setting, which looks like a base64 password.
 //
-// Hashes from a non-default digestAlg setting are rejected. A base64 password looks the same and would be
-// stored in plain text.
-func parsePrintedEntry(text string, passwords PasswordFunc) (wire.ACL, error) {
+// It rejects digest:USER:x, the redacted form that servers send to clients without the admin permission.
+func parsePrintedEntry(text string, passwords PasswordFunc, warn func(string)) (wire.ACL, error) {
+	if _, err := ops.ParseACL(text); err != nil {
+		e, err := ops.ParseFormattedACL(text)
+		if err == nil {
+			warn(fmt.Sprintf("%s grants the permissions %q to the address %s; if they are part of the address, write %[1]s:cdrwa", text, ops.FormatPerms(e.Perms), e.ID))
+		}
+		return e, err
+	}
 	e, err := ParseAndHash(text, passwords)
 	if _, isPassword := errors.AsType[*PasswordError](err); !isPassword || !hasPerms(e, text) {
 		return e, err
 	}
-	if user, secret, _ := strings.Cut(e.ID, ":"); secret == "x" {
+	switch user, secret, _ := strings.Cut(e.ID, ":"); {
+	case secret == "x":
 		return e, fmt.Errorf("digest:%[1]s:x is a hash that the servers have hidden: read the ACL with the admin permission, or use digest:%[1]s:@FILE", user)
+	case MayBeHash(secret) && !isHex(secret):
+		warn(fmt.Sprintf("the text after digest:%[1]s is stored as a hash, which works only on servers with a non-default digestAlg; if it is a password, change it and use digest:%[1]s:@FILE", user))
+		return e, nil
 	}
 	return e, err
 }
+
+// isHex reports whether s has only hexadecimal digits. A generated password often does, and a base64 hash
+// practically never.
+func isHex(s string) bool { return strings.Trim(s, "0123456789abcdefABCDEF") == "" }
 
 // withoutPathColumn removes the path that precedes each entry when ACLs are printed for a glob or a subtree.
 func withoutPathColumn(list string) (string, error) {

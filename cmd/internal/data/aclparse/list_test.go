@@ -29,11 +29,37 @@ func TestPrintedEntriesAreReadBack(t *testing.T) {
 	}
 }
 
+func TestNameWithASpaceIsNotSplit(t *testing.T) {
+	for _, entry := range []string{
+		"digest:" + ops.DigestID("ada lovelace", "secret") + ":r", "digest:" + ops.DigestID("web auth", "secret") + ":r",
+		"x509:CN=client auth:rw", "sasl:a b:r",
+	} {
+		want := []string{"sasl:a:cdrwa", entry, "world:anyone:r"}
+		if got, _, err := readList("sasl:a " + entry + "\nworld:anyone:r"); !slices.Equal(got, want) || err != nil {
+			t.Errorf("%s: got %q, %v", entry, got, err)
+		}
+	}
+}
+
+func TestAmbiguousPrintedEntriesAreReadBackWithAWarning(t *testing.T) {
+	sha256, sha384 := strings.Repeat("Z", 42)+"A=", strings.Repeat("Z", 64)
+	for _, entry := range []string{"ip:::1:a", "ip:fe80::1:cda", "digest:ann:" + sha256 + ":r", "digest:ann:" + sha384 + ":cdrwa"} {
+		got, warnings, err := readList(entry)
+		if !slices.Equal(got, []string{entry}) || warnings == "" || strings.Contains(warnings, "ZZ") || err != nil {
+			t.Errorf("%s: got %q, %q, %v", entry, got, warnings, err)
+		}
+	}
+	if got, warnings, err := readList("ip:::1:a:cdrwa"); warnings != "" || err != nil {
+		t.Errorf("the suggested form: got %q, %q, %v", got, warnings, err)
+	}
+}
+
 func TestMistypedEntryIsNeverSilent(t *testing.T) {
 	for _, list := range []string{
 		"", "sasl:kafka:all", "sasl:kafka:RW", "sasl:kafka:rwx", "sasl:kafka:r,w", "sasl:kafka:r,", "x509:CN=a:read", "sasl:kafka:",
 		"world:anyone:", "digest:bob:x:r", "/a\tsasl:a:r\n/b\tsasl:b:r",
-		"digest:ann:" + strings.Repeat("A", 43) + "=:r", // may be a base64 password
+		"digest:ann:" + strings.Repeat("A", 43) + "=", // not printed without permissions, so probably a base64 password
+		"digest:ann:" + strings.Repeat("0f", 32) + ":r",
 	} {
 		if got, _, err := readList(list); err == nil {
 			t.Errorf("%q is accepted as %q", list, got)
@@ -41,6 +67,7 @@ func TestMistypedEntryIsNeverSilent(t *testing.T) {
 	}
 	for _, list := range []string{
 		"sasl:kafka:hunter2", "sasl:kafka:hunter2:r", "sasl:kafka,bob:r", "sasl:kafka:31", "x509:CN=a:cdrwq", "auth:r", "auth::read",
+		"x509:CN=system:admin",
 	} {
 		if _, warnings, err := readList(list); err != nil || warnings == "" || strings.Contains(warnings, "hunter2") {
 			t.Errorf("%q: warnings %q, error %v", list, warnings, err)

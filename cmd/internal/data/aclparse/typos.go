@@ -20,6 +20,9 @@ var (
 )
 
 func hasMistypedPerms(e wire.ACL, text string) bool {
+	if e.Scheme == "x509" && strings.HasSuffix(e.ID, ":admin") { // real certificates have names such as CN=system:admin
+		return false
+	}
 	return (e.Scheme == "sasl" || e.Scheme == "x509") && !hasPerms(e, text) && mistypedPermsRegexp().MatchString(e.ID)
 }
 
