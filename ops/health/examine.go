@@ -2,6 +2,7 @@ package health
 
 import (
 	"context"
+	"fmt"
 	"slices"
 	"time"
 
@@ -59,18 +60,22 @@ func (m *Monitor) resampleServing(ctx context.Context, last *Sample, limit time.
 	return &s
 }
 
+// errWaitExpired distinguishes the limit of [Monitor.Await] from the connect timeout. Only the connect timeout
+// is long enough to show that a quorum is missing.
+var errWaitExpired = fmt.Errorf("%w", context.DeadlineExceeded)
+
 // Await calls [Monitor.Examine] until the verdict is healthy or limit has passed. It returns the last
 // examination that was not interrupted, if there is one. If limit is 0, it examines once.
 func (m *Monitor) Await(ctx context.Context, limit time.Duration) (*Sample, Verdict) {
 	if limit == 0 {
 		return m.Examine(ctx)
 	}
-	ctx, cancel := context.WithTimeout(ctx, limit)
+	ctx, cancel := context.WithTimeoutCause(ctx, limit, errWaitExpired)
 	defer cancel()
 	s, v := m.Examine(ctx)
 	for v.Level != Healthy && await.Sleep(ctx, awaitPollInterval) {
 		m.Close() // reconnect, to verify that the servers still accept new sessions
-		if next, verdict := m.Examine(ctx); ctx.Err() == nil {
+		if next, verdict := m.Examine(ctx); ctx.Err() == nil && !timedOut(ctx) {
 			s, v = next, verdict
 		}
 	}

@@ -1,6 +1,8 @@
 package health_test
 
 import (
+	"errors"
+	"fmt"
 	"io"
 	"net"
 	"strings"
@@ -13,6 +15,8 @@ import (
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/health"
+	"github.com/zooctl/zooctl/ops/wire"
+	"github.com/zooctl/zooctl/ops/wire/wiretest/faultproxy"
 )
 
 func hang(c net.Conn) { _, _ = io.Copy(io.Discard, c) }
@@ -107,5 +111,19 @@ func TestAloneAndAwaitJudgeOneServer(t *testing.T) {
 		if look > 15*time.Second {
 			t.Fatalf("open: %+v", v)
 		}
+	}
+}
+
+func TestExpiredWaitIsNotALostQuorum(t *testing.T) {
+	t.Parallel()
+	server, _, _ := strings.Cut(clustertest.Start(t, 3), ",")
+	p := faultproxy.New(t, server, faultproxy.Rules{Request: func(r faultproxy.Request) faultproxy.Fate {
+		return faultproxy.Fate{Drop: r.Op == wire.OpMulti, Cut: r.Op == wire.OpCloseSession}
+	}})
+	m := health.NewMonitor(health.Config{Ensemble: ops.Config{Servers: []string{p.Addr}, ConnectTimeout: clustertest.Patience}})
+	defer m.Close()
+	s, v := m.Await(t.Context(), 500*time.Millisecond)
+	if v.Level == health.Healthy || errors.Is(s.Servers[0].Err, ops.ErrNoQuorum) || strings.Contains(fmt.Sprint(v.Troubles), "quorum") {
+		t.Errorf("verdict %+v, error %v", v, s.Servers[0].Err)
 	}
 }

@@ -63,10 +63,10 @@ func (t *target) isServerFailure(err error) bool {
 // is not enough, because with local sessions neither needs a quorum.
 func (t *target) commitNoop(ctx context.Context) error {
 	err := t.conn.Confirm(ctx, "/")
-	switch {
+	switch cause := context.Cause(ctx); {
 	case !t.isServerFailure(err):
 		return nil
-	case errors.Is(context.Cause(ctx), context.DeadlineExceeded):
+	case errors.Is(cause, context.DeadlineExceeded) && !errors.Is(cause, errWaitExpired):
 		return errNoCommit
 	case ctx.Err() != nil: // the caller cancelled the check, so the state of the quorum is unknown
 		return errCheckInterrupted
