@@ -42,3 +42,12 @@ func TestProtectedQuestionShowsWhatIsWritten(t *testing.T) {
 	w.Send("y\r")
 	w.Expect("it is gone\r\n")
 }
+
+func TestProtectedContextAllowsSettingAWriteOnlyZnode(t *testing.T) {
+	t.Parallel()
+	w := ptytest.Start(t, cmdtest.ScriptInContext(t, "{servers: ["+clustertest.Start(t, 1)+"], protected: true}",
+		`"$0" create /w old --acl world:anyone:wa --yes; "$0" set /w new; "$0" acl set /w world:anyone --yes; echo "value: $("$0" get /w)"`))
+	w.Expect(`set replaces an unreadable value by "new" at /w in the protected context prod. Go on? [y/N] `)
+	w.Send("y\r")
+	w.Expect("value: new\r\n")
+}

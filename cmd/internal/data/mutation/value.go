@@ -19,7 +19,11 @@ func (g *Gate) Set(path string, data []byte, version int32, create bool) (stat o
 	if g.needsConfirmation(false) {
 		err := g.Do(func(ctx context.Context, conn *ops.Conn) error {
 			old, _, err := conn.Get(ctx, path)
-			t.promptDescription = fmt.Sprintf("replaces %s by %s at %s in %s", excerpt(old), excerpt(data), path, g.Ensemble)
+			oldText := excerpt(old)
+			if errors.Is(err, ops.ErrNoAuth) { // the session may still have the permission to write
+				oldText, err = "an unreadable value", nil
+			}
+			t.promptDescription = fmt.Sprintf("replaces %s by %s at %s in %s", oldText, excerpt(data), path, g.Ensemble)
 			return err
 		})
 		if err != nil && !errors.Is(err, ops.ErrNoNode) {
