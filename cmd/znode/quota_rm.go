@@ -37,7 +37,7 @@ The znodes stay.`,
 					return &ops.Error{Op: "quota rm", Path: path, Err: ops.ErrNoNode}
 				}
 				for _, l := range quotaLimits {
-					if cmd.Flags().Changed(l.name) {
+					if remove, _ := cmd.Flags().GetBool(l.name); remove {
 						*l.field(&all[i]) = -1
 					}
 				}
