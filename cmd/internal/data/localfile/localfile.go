@@ -5,6 +5,7 @@ import (
 	"errors"
 	"io/fs"
 	"os"
+	"runtime"
 
 	"github.com/zooctl/zooctl/cmd/internal/report/failure"
 	"github.com/zooctl/zooctl/internal/sys/pipe"
@@ -28,11 +29,22 @@ func WriteError(name string, err error) error {
 	return errtext.New(failure.ErrNotWritten, "%s was not written: %s", name, reason)
 }
 
-// CreateTemp returns an unlinked temporary file, which disappears when it is closed.
+// CreateTemp returns a temporary file that disappears when it is closed or the process exits.
 func CreateTemp() (*os.File, error) {
 	f, err := os.CreateTemp("", "zooctl.*") // mode 0600: values may be secrets
-	if err == nil {
-		_ = os.Remove(f.Name()) // fails on Windows, which cannot remove an open file
+	if err != nil {
+		return nil, err
+	}
+	if runtime.GOOS != "windows" {
+		_ = os.Remove(f.Name()) // the file is usable even if this fails
+		return f, nil
+	}
+	// Windows cannot remove an open file, but can open one for deletion on close.
+	const deleteOnClose = 0x04000000 // FILE_FLAG_DELETE_ON_CLOSE
+	name := f.Name()
+	_ = f.Close() // nothing was written
+	if f, err = os.OpenFile(name, os.O_RDWR|deleteOnClose, 0o600); err != nil {
+		_ = os.Remove(name)
 	}
 	return f, err
 }
