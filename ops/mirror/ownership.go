@@ -39,6 +39,9 @@ func (o Options) checkExists(w *watch.Watcher, top, dir string) error {
 			return err
 		}
 	}
+	if w.IsDenied(top) {
+		return &ops.Error{Op: "mirror", Path: top, Err: ops.ErrNoAuth}
+	}
 	return &ops.Error{Op: "mirror", Path: top, Err: ops.ErrNoNode}
 }
 

@@ -232,3 +232,12 @@ func TestMirrorThatWasKilledWhileItClaimedTheDirectory(t *testing.T) {
 		t.Errorf("beside other files: %v", err)
 	}
 }
+
+func TestUnreadableRootIsNotMissing(t *testing.T) {
+	k := start(t, "/m/secret")
+	k.permit("/m/secret", wire.PermAdmin)
+	w, _ := k.open(mirror.Options{}, "secret: not authorized")
+	if _, err := mirror.New(w, "/m/secret", t.TempDir(), mirror.Options{MustExist: true}); !errors.Is(err, ops.ErrNoAuth) {
+		t.Errorf("got %v, want ErrNoAuth", err)
+	}
+}
