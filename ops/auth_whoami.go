@@ -2,7 +2,9 @@ package ops
 
 import (
 	"context"
+	"slices"
 
+	"github.com/zooctl/zooctl/internal/zk/zpath"
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
@@ -18,7 +20,10 @@ func (c *Conn) WhoAmI(ctx context.Context) ([]wire.Identity, error) {
 // before 3.6.
 func (c *Conn) Ephemerals(ctx context.Context) ([]string, error) {
 	var r wire.GetChildrenResponse
-	err := c.doAndDecode(ctx, "ephemerals", wire.OpGetEphemerals, "", &wire.PathRequest{Path: addChroot(c.cfg.Chroot, "/")}, &r)
+	root := addChroot(c.cfg.Chroot, "/")
+	err := c.doAndDecode(ctx, "ephemerals", wire.OpGetEphemerals, "", &wire.PathRequest{Path: root}, &r)
+	// Servers match a plain prefix, so the reply for the chroot /app may include /apple.
+	r.Children = slices.DeleteFunc(r.Children, func(path string) bool { return !zpath.Within(path, root) })
 	for i, path := range r.Children {
 		r.Children[i] = stripChroot(c.cfg.Chroot, path)
 	}
