@@ -77,10 +77,11 @@ func (r *run) awaitNextRequest(ctx context.Context, a *alarm) (from time.Time, o
 		return now, now.Before(r.end) && ctx.Err() == nil
 	}
 	n := r.claimedRequests.Add(1) - 1
-	planned := r.began.Add(time.Duration(float64(n) / r.plan.Rate * float64(time.Second)))
-	if !planned.Before(r.end) || ctx.Err() != nil {
+	offset := float64(n) / r.plan.Rate * float64(time.Second) // with a tiny rate, too large for a Duration
+	if offset >= float64(r.end.Sub(r.began)) || ctx.Err() != nil {
 		return now, false
 	}
+	planned := r.began.Add(time.Duration(offset))
 	if wait := planned.Sub(now); wait > 0 {
 		if !a.wait(ctx, wait) {
 			return now, false

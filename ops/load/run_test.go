@@ -14,3 +14,13 @@ func TestRunWithoutARateMissesNoRequest(t *testing.T) {
 		}
 	}
 }
+
+func TestTinyRateSchedulesNoSecondRequest(t *testing.T) {
+	for _, rate := range []float64{1e-12, 5e-324} {
+		r := run{plan: &Plan{Rate: rate}, began: time.Now(), end: time.Now().Add(time.Hour)}
+		r.claimedRequests.Store(1)
+		if at, ok := r.awaitNextRequest(t.Context(), nil); ok {
+			t.Errorf("rate %v: a request is scheduled for %v", rate, at)
+		}
+	}
+}
