@@ -16,6 +16,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
 	"github.com/zooctl/zooctl/cmd/internal/report/failure"
 	"github.com/zooctl/zooctl/internal/auth/kerberos"
+	"github.com/zooctl/zooctl/internal/sys/pipe"
 	"github.com/zooctl/zooctl/internal/text/hints"
 	"github.com/zooctl/zooctl/internal/zk/session"
 	"github.com/zooctl/zooctl/localcluster"
@@ -194,6 +195,9 @@ func Of(err error) (code int, hint Hint) {
 			return o.code, Hint{Text: "--connect-timeout says how long a server may take to answer, and --timeout how long the command may take"}
 		}
 		return o.code, o.hint
+	}
+	if bad, ok := errors.AsType[*fs.PathError](err); ok && bad.Op == "write" && !pipe.IsBroken(err) { // such as stdout on a full disk
+		return exit.CannotCreate, Hint{}
 	}
 	return exit.Internal, Hint{}
 }
