@@ -52,7 +52,7 @@ that it holds return when the session expires, so up to 256 may be printed twice
 nothing is taken; to discard items, redirect to /dev/null.
 
 Exit codes:
-  74  the session ended with a write unanswered; if an item was printed, another consumer may get it too
+  74  a write got no reply, or --timeout expired partway; a printed item may be delivered again
   75  there is no item, at once or after -w`,
 		Example: `  job=$(zooctl queue pop /todo -w 1m)
   zooctl queue pop /todo --all -0 | xargs -0 -n1 echo`,
