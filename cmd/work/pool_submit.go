@@ -40,6 +40,7 @@ type submission struct {
 	ifMissing  bool
 
 	withoutPayload int // number of JSON tasks with a missing or null payload
+	submitted      int // number of tasks that the servers have confirmed
 }
 
 func newPoolSubmit(a *cli.App) *cobra.Command {
@@ -77,9 +78,13 @@ Exit codes:
 				if err != nil {
 					return err
 				}
-				return a.Print(render.Stream[submittedTask]{Events: ids, Columns: []render.Column[submittedTask]{
+				err = a.Print(render.Stream[submittedTask]{Events: ids, Columns: []render.Column[submittedTask]{
 					{Name: "task", Cell: func(t submittedTask) any { return t.Task }},
 				}})
+				if !isReaderGone(err) {
+					reportPartialProgress(ctx, a, cmd, err, s.submitted, "task", "submitted")
+				}
+				return err
 			})
 			return wrapPoolError(cmd, path, hintIfOutcomeUnknown(cmd, path, err, listTasks))
 		},
@@ -130,7 +135,7 @@ func (s *submission) submit(ctx context.Context, a *cli.App, cmd *cobra.Command,
 	case inputModes > 1:
 		return nil, cli.UsageErrorf(cmd, "--lines, -0, --json, --again and --file exclude each other")
 	case s.retryDead:
-		return yieldNames(pool.Revive(ctx, conn, path, args)), nil
+		return s.yieldNames(pool.Revive(ctx, conn, path, args)), nil
 	case len(args) > 1 || ((s.stdinItems.enabled() || s.json) && len(args) > 0 && args[0] != "-"):
 		return nil, cli.UsageErrorf(cmd, "too many arguments: want one task, or tasks from stdin")
 	case s.json:
@@ -141,7 +146,7 @@ func (s *submission) submit(ctx context.Context, a *cli.App, cmd *cobra.Command,
 		if s.withoutPayload > 0 {
 			a.Notice(fmt.Sprintf(`tasks with a missing or null "payload": %d; they get empty input, so write "payload":"" if that is intended`, s.withoutPayload))
 		}
-		return yieldNames(add(list)), nil
+		return s.yieldNames(add(list)), nil
 	case s.stdinItems.enabled() && s.ID != "":
 		return nil, cli.UsageErrorf(cmd, "--id cannot be used with --lines or -0")
 	case s.stdinItems.enabled():
@@ -155,7 +160,7 @@ func (s *submission) submit(ctx context.Context, a *cli.App, cmd *cobra.Command,
 		return nil, cli.UsageErrorf(cmd, "specify a task: a VALUE, - for stdin, --file, --lines, -0 or --json")
 	}
 	s.Payload = data
-	return yieldNames(add([]pool.Task{s.Task})), nil
+	return s.yieldNames(add([]pool.Task{s.Task})), nil
 }
 
 // submitMissing submits the tasks that are not in the pool yet. On success it returns the IDs of all tasks,
@@ -173,8 +178,10 @@ func (s *submission) submitMissing(ctx context.Context, a *cli.App, conn *ops.Co
 	return ids, nil
 }
 
-// yieldNames returns an iterator over the task names in ids, followed by err if it is not nil.
-func yieldNames(ids []string, err error) iter.Seq2[submittedTask, error] {
+// yieldNames counts the tasks in ids as submitted. It returns an iterator over their names, followed by err
+// if it is not nil.
+func (s *submission) yieldNames(ids []string, err error) iter.Seq2[submittedTask, error] {
+	s.submitted += len(ids)
 	return func(yield func(submittedTask, error) bool) {
 		for _, id := range ids {
 			if !yield(submittedTask{id}, nil) {
@@ -193,7 +200,7 @@ func (s *submission) submitFromStdin(ctx context.Context, a *cli.App, first *ops
 		sessions := a.Keep(ctx, false)
 		sessions.Borrow(first)
 		defer sessions.Close()
-		sum, stopped := 0, false
+		stopped := false
 		err := s.stdinItems.forEachBatch(a, func(batch [][]byte) error {
 			list := make([]pool.Task, len(batch))
 			for i, data := range batch {
@@ -206,13 +213,13 @@ func (s *submission) submitFromStdin(ctx context.Context, a *cli.App, first *ops
 				ids = append(ids, more...)
 				return err
 			})
+			s.submitted += len(ids)
 			for _, id := range ids {
 				if stopped = !yield(submittedTask{id}, nil); stopped {
 					return io.ErrClosedPipe
 				}
 			}
-			sum += len(ids)
-			return describeUnconfirmed(err, sum, len(list)-len(ids))
+			return describeUnconfirmed(err, s.submitted, len(list)-len(ids))
 		})
 		if err != nil && !stopped {
 			yield(submittedTask{}, err)

@@ -127,7 +127,7 @@ func (w *poolWait) printWhenDone(ctx context.Context, a *cli.App, sessions *targ
 	return list, a.Print(resultsView(list, w.outputOnly, a.Terminal))
 }
 
-// errNotPrinted stops an iterator when printing fails. The printer returns the actual error.
+// errNotPrinted aborts the wait when printing fails. The printer returns the actual error.
 var errNotPrinted = errors.New("the result was not printed")
 
 // printAsCompleted prints each result as soon as its task finishes, and returns the final results.
