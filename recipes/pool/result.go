@@ -28,7 +28,7 @@ type Result struct {
 	Tries   int           `json:"tries" yaml:"tries"`                       // number of failed and successful attempts; postponed runs do not count
 	Worker  string        `json:"worker,omitempty" yaml:"worker,omitempty"` // the worker that the task was assigned to when it finished, if any
 	Ended   time.Time     `json:"ended" yaml:"ended"`                       // when the result was stored, on the server clock
-	Took    time.Duration `json:"took" yaml:"took"`                         // duration of the last attempt; nanoseconds in JSON
+	Took    time.Duration `json:"took" yaml:"took"`                         // duration of the attempt that finished the task, or 0 if none did; nanoseconds in JSON
 	Cut     int64         `json:"cut,omitempty" yaml:"cut,omitempty"`       // number of output bytes discarded before Output
 	Output  []byte        `json:"-" yaml:"-"`                               // the tail of the task's output
 	Payload []byte        `json:"-" yaml:"-"`                               // kept only for a dead task, so that it can be revived
