@@ -68,7 +68,7 @@ bash needs nothing else. zsh needs compinit first.`,
 			if ok, err := CompletionScript(cmd.Root(), args[0], a.Out); ok {
 				return err
 			}
-			return cli.UsageErrorf(cmd, "unknown shell %q: want bash, zsh, fish or powershell", args[0])
+			return cli.UsageErrorf(cmd, "unknown shell %q: expected bash, zsh, fish or powershell", args[0])
 		},
 	}
 	cmd.Flags().StringVar(&request.line, "line", "", "")

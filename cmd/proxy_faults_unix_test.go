@@ -47,7 +47,7 @@ func TestServerThatClosesEveryConnectionGetsFew(t *testing.T) {
 		p.Store(faultproxy.New(t, lab.conn.Server(), rules))
 		began, statuses := time.Now(), []int{exit.Unavailable, exit.OutcomeUnknown, exit.Lost}
 		got, stderr := lab.run(ctx, t, p.Load(), faultLine{text: line})
-		if strings.Contains(stderr, "--connect-timeout says") && time.Since(began) >= ops.DefaultConnectTimeout {
+		if strings.Contains(stderr, "--connect-timeout sets") && time.Since(began) >= ops.DefaultConnectTimeout {
 			statuses = append(statuses, exit.NotNow) // that time began before the window did
 		}
 		if cuts.Load() > most || (ctx.Err() == nil && !slices.Contains(statuses, got.status)) {

@@ -150,7 +150,7 @@ func services(t *testing.T, servers, plain, dir string, flags ...string) map[str
 		t.Helper()
 		clustertest.Until(t, what, func() bool {
 			for name, l := range all {
-				if strings.Contains(l.OutputSoFar(), "client.pem expired at") {
+				if strings.Contains(l.OutputSoFar(), "client.pem, which expired at") {
 					l.ExpectExit(69)
 					all[name] = cmdtest.Start(t, servers, l.Args[1:]...)
 				}
@@ -234,7 +234,7 @@ func TestServicesOutliveTheirCertificates(t *testing.T) {
 		warning string
 	}{
 		{func() {}, ""},
-		{func() { cmdtest.WriteFile(t, client, "-----BEGIN PRIVATE KEY-----\nMIGH") }, "client.pem: it contains no key; continuing with the previous certificate"},
+		{func() { cmdtest.WriteFile(t, client, "-----BEGIN PRIVATE KEY-----\nMIGH") }, "client.pem: the file contains no key; continuing with the previous certificate"},
 		{func() { newAuthority(t, dir+"/other.pem").issue(t, client, time.Hour) }, "refuses the renewed credentials"},
 	} {
 		bad.spoil()
@@ -266,7 +266,7 @@ func TestServicesOutliveTheirCertificates(t *testing.T) {
 		t.Errorf("doctor warns of %d certificates; want the client's and the server's: %s", found, doctor.OutputSoFar())
 	}
 	ca.issue(t, client, -time.Minute)
-	if got := cmdtest.Run(t, 69, servers, append(flags, "ls", "/")...); !strings.Contains(got, client+" expired at") {
+	if got := cmdtest.Run(t, 69, servers, append(flags, "ls", "/")...); !strings.Contains(got, client+", which expired at") {
 		t.Error(got)
 	}
 }

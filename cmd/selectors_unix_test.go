@@ -73,7 +73,7 @@ func TestEverySelectorIsNamedIfItMatchesNothing(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
-	named := regexp.MustCompile(`(?m)^zooctl: .*(matches no|match nothing|s nothing for|no entry of).*$`)
+	named := regexp.MustCompile(`(?m)^zooctl: .*(matches no|cannot match anything|s nothing for|no entry of).*$`)
 	each(Tree(), func(c *cobra.Command) {
 		name := cli.CommandName(c)
 		var keys []string

@@ -40,17 +40,17 @@ func TestCommandsUseTLS(t *testing.T) {
 		"not on another ensemble":     {"{servers: ['" + secure + "'], " + pair + "}", `"$0" lock run /n -- "$0" -z ` + plain + ` exists /zookeeper && echo yes`, "yes"},
 		"common suite":                {"{servers: ['" + secure + "'], " + pair + ", tls_ciphers: TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384}", `"$0" exists /zookeeper && echo yes`, "yes"},
 		"no common suite":             {"{servers: ['" + secure + "'], " + pair + ", tls_ciphers: TLS_ECDHE_RSA_WITH_AES_256_GCM_SHA384}", `"$0" exists /`, "do not agree on a TLS version and cipher suite"},
-		"suite of another version":    {"{servers: ['" + secure + "'], " + pair + ", tls_versions: TLSv1.2, tls_ciphers: TLS_AES_128_GCM_SHA256}", `"$0" exists /`, "no allowed suite belongs to an allowed version"},
-		"old version":                 {"{servers: ['" + secure + "'], tls_versions: TLSv1.1}", `"$0" exists /; echo $?`, "want TLSv1.2 or TLSv1.3\nhint: example: zooctl exists /app/ready && ./start.sh\n64\n"},
-		"password of the trust store": {"{servers: ['" + secure + "'], tls_ca: ../internal/auth/keystore/testdata/trust.p12, tls_password: 'env:KEY', tls_ca_password: 'env:TRUST'}", `KEY=other TRUST=apassword "$0" exists /`, "that of the server: x509"},
+		"suite of another version":    {"{servers: ['" + secure + "'], " + pair + ", tls_versions: TLSv1.2, tls_ciphers: TLS_AES_128_GCM_SHA256}", `"$0" exists /`, "none of the allowed cipher suites works with an allowed TLS version"},
+		"old version":                 {"{servers: ['" + secure + "'], tls_versions: TLSv1.1}", `"$0" exists /; echo $?`, "expected TLSv1.2 or TLSv1.3\nhint: example: zooctl exists /app/ready && ./start.sh\n64\n"},
+		"password of the trust store": {"{servers: ['" + secure + "'], tls_ca: ../internal/auth/keystore/testdata/trust.p12, tls_password: 'env:KEY', tls_ca_password: 'env:TRUST'}", `KEY=other TRUST=apassword "$0" exists /`, "cannot verify the server certificate: x509"},
 		"no TLS":                      {"{servers: ['" + secure + "']}", `"$0" exists /; echo $?`, "connect " + secure + ": no server can be reached: the server expects TLS on this port\nhint: --tls "},
 		"TLS on plain":                {"{servers: ['" + plain + "'], " + pair + "}", `"$0" exists /; echo $?`, "the server does not use TLS on this port\nhint: --tls=false "},
 		"TLS off":                     {"{servers: ['" + plain + "'], " + pair + "}", `"$0" --tls=false exists /zookeeper && echo yes`, "yes"},
 		"unknown issuer":              {"{servers: ['" + secure + "'], tls: true}", `SSL_CERT_FILE=/dev/null SSL_CERT_DIR=/none "$0" exists /; echo $?`, "certificate signed by unknown authority\nhint: --tls-ca "},
 		"missing file":                {"{servers: ['" + secure + "'], tls_ca: /none}", `"$0" exists /; echo $?`, "--tls-ca /none: no such file or directory\n66\n"},
-		"no key store":                {"{servers: ['" + secure + "'], tls_ca: " + cfg + "}", `"$0" exists /; echo $?`, "zoo.cfg: it is no PEM, PKCS12 or JKS file\n"},
-		"no certificate":              {"{servers: ['" + secure + "'], tls_ca: " + certs + "/ca.pem}", `"$0" exists /; echo $?`, "the server asks for one of the client"},
-		"password needed":             {"{servers: ['" + secure + "'], tls_ca: ../internal/auth/keystore/testdata/trust.p12}", `"$0" exists /; echo $?`, "trust.p12: there is no terminal to ask on\nhint: give @FILE "},
+		"no key store":                {"{servers: ['" + secure + "'], tls_ca: " + cfg + "}", `"$0" exists /; echo $?`, "zoo.cfg: not a PEM, PKCS12 or JKS file\n"},
+		"no certificate":              {"{servers: ['" + secure + "'], tls_ca: " + certs + "/ca.pem}", `"$0" exists /; echo $?`, "the server requires a client"},
+		"password needed":             {"{servers: ['" + secure + "'], tls_ca: ../internal/auth/keystore/testdata/trust.p12}", `"$0" exists /; echo $?`, "trust.p12: there is no terminal to prompt for it\nhint: use @FILE "},
 	} {
 		t.Run(name, func(t *testing.T) {
 			out, _ := cmdtest.ScriptInContext(t, k.context, k.line).CombinedOutput() // the text tells

@@ -23,7 +23,7 @@ func (apacheEngine) inheritsSockets() bool { return false }
 func (apacheEngine) checkLinkFaults() error {
 	// Not advice: the quoted words name faults, so the check for commands suggested outside a hint does not
 	// apply.
-	return fmt.Errorf("%w: only the engine embedded can cut or delay links; 'pause' and 'kill' also work with Apache ZooKeeper", ErrNotForEngine)
+	return fmt.Errorf("%w: only the embedded engine can cut or delay links; 'pause' and 'kill' also work with Apache ZooKeeper", ErrNotForEngine)
 }
 
 func (apacheEngine) checkInstalled(dist string) error {
@@ -132,7 +132,7 @@ func javaPath() (string, error) {
 	}
 	java, err := exec.LookPath("java")
 	if err != nil {
-		return "", fmt.Errorf("%w: Apache ZooKeeper needs Java, and there is no java in JAVA_HOME or PATH; the embedded engine needs none", ErrNotHere)
+		return "", fmt.Errorf("%w: Apache ZooKeeper needs Java, and there is no java in JAVA_HOME or PATH; the embedded engine does not need Java", ErrNotHere)
 	}
 	return java, nil
 }
@@ -147,7 +147,7 @@ func classpath(dist string) (string, error) {
 		if cp, ok := classpathInDir(named.dir); ok {
 			return cp, nil
 		}
-		return "", fmt.Errorf("%w: %s %s has no zookeeper-*.jar, neither itself nor in its lib", ErrNotHere, named.what, named.dir)
+		return "", fmt.Errorf("%w: %s %s has no zookeeper-*.jar at its top level or in lib", ErrNotHere, named.what, named.dir)
 	}
 	if debian := "/usr/share/java/zookeeper.jar"; isFile(debian) {
 		// The jar's manifest lists its dependencies, except for a logging library.
@@ -164,8 +164,8 @@ func classpath(dist string) (string, error) {
 			}
 		}
 	}
-	return "", fmt.Errorf("%w: no Apache ZooKeeper found; install one ('apt-get install zookeeper', 'brew install zookeeper', or unpack a release from zookeeper.apache.org) "+
-		"and name its folder with --dist or ZOOKEEPER_HOME if it is elsewhere", ErrNotHere)
+	return "", fmt.Errorf("%w: no Apache ZooKeeper found; install one ('apt-get install zookeeper', 'brew install zookeeper', or unpack a "+
+		"release from zookeeper.apache.org) and specify its directory with --dist or ZOOKEEPER_HOME if it is elsewhere", ErrNotHere)
 }
 
 // classpathInDir returns the classpath entry for the distribution in dir, which is either an unpacked release with its

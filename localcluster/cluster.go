@@ -16,7 +16,7 @@ import (
 	"github.com/zooctl/zooctl/internal/text/hints"
 )
 
-const stopToMove hints.Hint = "it can move after `zooctl cluster down {name} --keep-data`"
+const stopToMove hints.Hint = "to change the address, first run `zooctl cluster down {name} --keep-data`"
 
 // Cluster is a local ensemble.
 type Cluster struct {

@@ -178,11 +178,11 @@ func sendControlRequest(ctx context.Context, dir string, r controlRequest) (*Sta
 	stop := context.AfterFunc(ctx, func() { _ = c.Close() })
 	defer stop()
 	if err := json.NewEncoder(c).Encode(r); err != nil {
-		return nil, errors.Join(ctx.Err(), fmt.Errorf("%w: its supervisor has ended: %w", ErrNotRunning, err))
+		return nil, errors.Join(ctx.Err(), fmt.Errorf("%w: the cluster's supervisor process has exited: %w", ErrNotRunning, err))
 	}
 	var rep supervisorReport
 	if err := json.NewDecoder(c).Decode(&rep); err != nil {
-		return nil, errors.Join(ctx.Err(), fmt.Errorf("%w: its supervisor has ended: %w", ErrNotRunning, err))
+		return nil, errors.Join(ctx.Err(), fmt.Errorf("%w: the cluster's supervisor process has exited: %w", ErrNotRunning, err))
 	}
 	if r.Op == "down" || r.Op == "keep" {
 		_, _ = io.Copy(io.Discard, c) // blocks until the supervisor exits

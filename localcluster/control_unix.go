@@ -90,7 +90,7 @@ func dialControl(ctx context.Context, dir string) (net.Conn, error) {
 	u, _ := c.(*net.UnixConn) // the control socket is always a Unix socket
 	uid, err := peerUID(u)
 	if err == nil && !isTrustedUser(uid) {
-		err = fmt.Errorf("%w: user %d answers at %s", ErrUntrusted, uid, controlFile(dir))
+		err = fmt.Errorf("%w: a process of user %d is listening on %s", ErrUntrusted, uid, controlFile(dir))
 	}
 	if err != nil {
 		_ = u.Close() // nothing was sent

@@ -158,7 +158,7 @@ func runEmbeddedServer(logf func(string, ...any)) error {
 	select {
 	case <-term:
 	case <-orphaned:
-		logf("the supervisor is gone, or has closed the input")
+		logf("the supervisor exited or closed this server's stdin")
 	case <-s.Failed():
 		return fmt.Errorf("server failed: %w", s.Err())
 	}

@@ -63,7 +63,7 @@ func engineByName(name string) (engine, error) {
 	case "apache":
 		return apacheEngine{}, nil
 	}
-	return nil, fmt.Errorf("%w: engine %q: want embedded or apache", ErrBadSpec, name)
+	return nil, fmt.Errorf("%w: engine %q: expected embedded or apache", ErrBadSpec, name)
 }
 
 // portOf returns the port of l.

@@ -53,7 +53,7 @@ func TestClientsUseTLS(t *testing.T) {
 				"common name":        {named, ops.TLS{Roots: roots, ServerName: "ensemble"}, nil, ""},
 				"not by common name": {named, ops.TLS{Roots: roots}, ops.ErrCertificate, `"ensemble", not 127.0.0.1`},
 				"unknown authority":  {secure, ops.TLS{Certificate: &key}, ops.ErrCertificate, "unknown authority"},
-				"no client's":        {secure, ops.TLS{Roots: roots}, ops.ErrCertificate, "asks for one of the client"},
+				"no client's":        {secure, ops.TLS{Roots: roots}, ops.ErrCertificate, "requires a client"},
 				"plain port":         {plain, ops.TLS{Roots: roots}, ops.ErrNoTLS, "does not use TLS"},
 			} {
 				t.Run(name, func(t *testing.T) {

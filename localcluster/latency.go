@@ -25,7 +25,7 @@ func (s *supervisor) setLatency(ctx context.Context, selectors []string, delay t
 	case delay < 0 || delay > maxDelay:
 		return errtext.New(ErrBadSpec, "invalid delay %v: must be between 0 and %v", delay, maxDelay)
 	case len(s.nodes) == 1:
-		return errtext.New(ErrBadSpec, "a single server has no links")
+		return errtext.New(ErrBadSpec, "a single-server cluster has no links between servers")
 	}
 	nodes, err := s.selectNodes(ctx, selectors, anyNode)
 	if err != nil {

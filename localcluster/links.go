@@ -120,7 +120,7 @@ func (s *supervisor) cutLinks(ctx context.Context, links []directedLink) error {
 		return err
 	}
 	if len(s.nodes) == 1 {
-		return errtext.New(ErrBadSpec, "a single server has no links")
+		return errtext.New(ErrBadSpec, "a single-server cluster has no links between servers")
 	}
 	return s.updateLinks(ctx, func(f linkFaults) {
 		for _, w := range links {

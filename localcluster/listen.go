@@ -28,7 +28,7 @@ func parseListen(text string) (string, error) {
 	}
 	ip, err := netip.ParseAddr(text)
 	if err != nil || ip.Zone() != "" || ip.IsMulticast() {
-		return "", fmt.Errorf("%w: listen address %q: want an IP address of this machine without a port, or 0.0.0.0 for all", ErrBadSpec, text)
+		return "", fmt.Errorf("%w: listen address %q: expected an IP address of this machine without a port, or 0.0.0.0 for all", ErrBadSpec, text)
 	}
 	return ip.Unmap().String(), nil
 }

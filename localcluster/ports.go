@@ -38,7 +38,7 @@ type portBlock struct {
 
 // reserveBlock reserves a free block that contains none of the ports in avoid.
 func reserveBlock(avoid ...int) (*portBlock, error) {
-	last := errors.New("stopped clusters keep them")
+	last := errors.New("the ports are reserved for stopped clusters")
 	for range maxBlockAttempts {
 		first := lowPort + rand.IntN((highPort-lowPort)/portBlockSize)*portBlockSize
 		if portsOverlap(portRange(first, portBlockSize), avoid) {
@@ -71,7 +71,7 @@ func (b *portBlock) listen(host string, n int) ([]net.Listener, error) {
 	}
 	if len(all) < n {
 		closeAll(all)
-		return nil, fmt.Errorf("%w: too few are free from %s on: %w", ErrPortInUse, address(host, portOf(b.reservation)), errors.Unwrap(last))
+		return nil, fmt.Errorf("%w: not enough free ports starting at %s: %w", ErrPortInUse, address(host, portOf(b.reservation)), errors.Unwrap(last))
 	}
 	return all, nil
 }

@@ -24,7 +24,7 @@ func makePrivate(dir string) error {
 		err = windows.SetNamedSecurityInfo(dir, windows.SE_FILE_OBJECT, windows.DACL_SECURITY_INFORMATION|windows.PROTECTED_DACL_SECURITY_INFORMATION, nil, nil, list, nil)
 	}
 	if err != nil {
-		return fmt.Errorf("%w: cannot close %s to other users: %w", ErrNoFolder, dir, err)
+		return fmt.Errorf("%w: cannot restrict %s to the current user: %w", ErrNoFolder, dir, err)
 	}
 	return nil
 }
@@ -47,5 +47,5 @@ func checkWindowsOwner(path string) error {
 	if err != nil || (owner != nil && (owner.Equals(me.User.Sid) || owner.IsWellKnown(windows.WinLocalSystemSid) || owner.IsWellKnown(windows.WinBuiltinAdministratorsSid))) {
 		return err
 	}
-	return fmt.Errorf("%w: %s belongs to another account; set XDG_STATE_HOME to a folder of your own", ErrUntrusted, path)
+	return fmt.Errorf("%w: %s belongs to another account; set XDG_STATE_HOME to a directory that you own", ErrUntrusted, path)
 }

@@ -66,7 +66,7 @@ func pollUntil(ctx context.Context, f func() (bool, error)) error {
 }
 
 // errNotReady is the fallback cause of a startup failure.
-var errNotReady = errors.New("it is not ready")
+var errNotReady = errors.New("the server is not ready")
 
 // checkReplication creates a znode through the first server in addrs and waits until every other server can
 // read it.

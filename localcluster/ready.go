@@ -60,7 +60,7 @@ func (s *supervisor) isOwnServer(ctx context.Context, n *node) bool {
 func (s *supervisor) startupError(nodes []*node, err error) error {
 	for _, n := range nodes {
 		if !s.isRunning(n) {
-			return &StartError{n.id, fmt.Sprintf("it ended (%v)", n.proc.cmd.ProcessState), tailLog(logFile(s.Dir, n.id), 10)}
+			return &StartError{n.id, fmt.Sprintf("the process exited (%v)", n.proc.cmd.ProcessState), tailLog(logFile(s.Dir, n.id), 10)}
 		}
 	}
 	return &StartError{nodes[0].id, err.Error(), tailLog(logFile(s.Dir, nodes[0].id), 10)}
@@ -76,7 +76,7 @@ func (s *supervisor) awaitSrvrAnswer(ctx context.Context, n *node, wanted func(s
 		return err == nil && wanted(a), nil
 	})
 	if errors.Is(err, context.DeadlineExceeded) {
-		return &StartError{n.id, fmt.Sprintf("it is not ready after %v", operationTimeout), tailLog(logFile(s.Dir, n.id), 10)}
+		return &StartError{n.id, fmt.Sprintf("not ready after %v", operationTimeout), tailLog(logFile(s.Dir, n.id), 10)}
 	}
 	return err
 }

@@ -22,7 +22,7 @@ const Selectors = "1 2 … leader followers one minority majority all"
 // operation can act on a server.
 func (s *supervisor) selectNodes(ctx context.Context, selectors []string, eligible func(*node) bool) ([]*node, error) {
 	if len(selectors) == 0 {
-		return nil, errtext.New(ErrBadSpec, "no server given: want %s", Selectors)
+		return nil, errtext.New(ErrBadSpec, "no server given: expected %s", Selectors)
 	}
 	var chosen []*node
 	for _, sel := range selectors {
@@ -53,7 +53,7 @@ func (s *supervisor) selectIdleNodes(ctx context.Context, selectors []string, is
 	if !hasRole || idle < 0 || slices.ContainsFunc(chosen, isIdle) || errors.Is(err, ErrBadSpec) {
 		return chosen, err
 	}
-	return nil, fmt.Errorf("%w: server %d is %s, and has no role then; name it by its number, or as all", ErrNoNode, s.nodes[idle].id, state)
+	return nil, fmt.Errorf("%w: server %d is %s, so it has no role; select it by number, or use all", ErrNoNode, s.nodes[idle].id, state)
 }
 
 // replaceFormerRoles replaces each role selector with the IDs of the idle servers that were last selected by
@@ -97,11 +97,11 @@ func (s *supervisor) resolveSelector(ctx context.Context, sel string, eligible f
 	}
 	modes := roleModes[sel]
 	if modes == nil {
-		return nil, errtext.New(ErrBadSpec, "%q names no server: want %s", sel, Selectors)
+		return nil, errtext.New(ErrBadSpec, "%q does not select a server: expected %s", sel, Selectors)
 	}
 	found = s.nodesWithRole(ctx, modes)
 	if len(found) == 0 {
-		return nil, fmt.Errorf("%w: none is %s now", ErrNoNode, strings.TrimSuffix(sel, "s"))
+		return nil, fmt.Errorf("%w: there is currently no %s", ErrNoNode, strings.TrimSuffix(sel, "s"))
 	}
 	return found, nil
 }

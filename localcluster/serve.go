@@ -205,7 +205,7 @@ func parseProperties(words []string) ([]zoocfg.Property, error) {
 	for _, w := range words {
 		key, value, _ := strings.Cut(w, "=")
 		if key == "" {
-			return nil, errtext.New(ErrBadSpec, "a property is KEY=VALUE, and this one has no key")
+			return nil, errtext.New(ErrBadSpec, "a property has an empty key: expected KEY=VALUE")
 		}
 		all = append(all, zoocfg.Property{Key: key, Value: value})
 	}
@@ -263,7 +263,7 @@ func (s *serverRunner) listenOptional(ctx context.Context) error {
 	}
 	s.cfg.Admin, err = s.listenAt(ctx, "the AdminServer", s.zooCfg.Admin.Address)
 	if err != nil && !s.zooCfg.Admin.Given {
-		s.logf("no AdminServer: %v", err)
+		s.logf("cannot start the AdminServer: %v", err)
 		s.cfg.Admin, err = nil, nil
 	}
 	return err

@@ -21,8 +21,8 @@ import (
 )
 
 const (
-	importApacheData hints.Hint = "another dataDir starts an empty ensemble, and `zooctl --servers SERVERS import disk:{folders} --overwrite` copies the znodes into it"
-	restrictMode     hints.Hint = "`chmod 600 {file}` keeps it secret"
+	importApacheData hints.Hint = "start an empty ensemble with another dataDir; then `zooctl --servers SERVERS import disk:{folders} --overwrite` copies the znodes into it"
+	restrictMode     hints.Hint = "`chmod 600 {file}` makes it private"
 )
 
 // dataSubdir is the subdirectory of dataDir that holds this server's data, next to Apache ZooKeeper's
@@ -71,7 +71,7 @@ func listenError(addr string, err error) error {
 func (s *serverRunner) lockDataDirs() error {
 	for _, dir := range []string{s.zooCfg.DataDir, s.zooCfg.LogDir} {
 		if name := findApacheData(dir); name != "" {
-			return fmt.Errorf("%w: %s is data of Apache ZooKeeper, which this server does not read; %s", ErrData, name, importApacheData.With(s.apacheDirs()))
+			return fmt.Errorf("%w: %s contains Apache ZooKeeper data, which this server cannot read; %s", ErrData, name, importApacheData.With(s.apacheDirs()))
 		}
 	}
 	for _, dir := range []string{s.cfg.DataDir, s.cfg.LogDir} {
@@ -141,8 +141,8 @@ func (s *serverRunner) loadSecret(ctx context.Context) error {
 	}
 	for _, m := range s.zooCfg.Members {
 		if s.zooCfg.ListenAll || !isLoopback(ctx, m.Host) {
-			return fmt.Errorf("%w: server.%d is at %s, and servers on other than loopback addresses must authenticate each other: "+
-				"zooctl.secretFile=FILE names a file with the same %d characters or more on all of them", ErrConfig, m.ID, m.Host, minSecretLen)
+			return fmt.Errorf("%w: server.%d is at %s, and servers on non-loopback addresses must authenticate each other: set "+
+				"zooctl.secretFile=FILE on every server, with a shared secret of at least %d characters in FILE", ErrConfig, m.ID, m.Host, minSecretLen)
 		}
 	}
 	var err error

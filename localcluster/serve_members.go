@@ -19,7 +19,7 @@ const (
 		"`zooctl --servers SERVERS reconfig rm ID` removes one; both need the superuser or skipACL=yes; if the stored members are right, update the file"
 	addToSingle hints.Hint = "to add one, start it and run `zooctl --servers SERVER reconfig add --force \"LINE\"` with its server.N line, which must end in ;CLIENT-PORT; " +
 		"that needs the superuser or skipACL=yes"
-	startWithoutData hints.Hint = "if the other servers have the right data, move {folder} away and start this one again: it then gets theirs"
+	startWithoutData hints.Hint = "if the other servers have the right data, move {folder} away and start this one again: it will copy their data"
 )
 
 // checkMembers compares the members in zoo.cfg with the members stored in the data directory, which take
@@ -34,7 +34,7 @@ func (s *serverRunner) checkMembers(stored server.StoredMembers) error {
 	if len(stored.Peers) == 1 && !stored.Changed {
 		only := stored.Peers[0].ID
 		if !canGrow && slices.ContainsFunc(s.cfg.Peers, func(p server.Peer) bool { return p.ID != only && !p.Observer }) && len(s.cfg.Peers) > 1 {
-			return fmt.Errorf("%s lists the members %s, but the data is that of a single server, which would serve a tree of its own; %s",
+			return fmt.Errorf("%s lists the members %s, but the data belongs to a standalone server and would diverge from the ensemble; %s",
 				s.configPath, want, growStandalone.With(s.dataDirs()))
 		}
 		if len(s.cfg.Peers) == 1 && s.cfg.ID == only { // a single server has no peer that needs its address
@@ -47,7 +47,7 @@ func (s *serverRunner) checkMembers(stored server.StoredMembers) error {
 	} else if canGrow && stored.Peers[0].Addr != "" {
 		hint = addToSingle.With()
 	}
-	s.logf("%s lists the members %s, but the stored members %s stay in force; %s", s.configPath, want, have, hint)
+	s.logf("%s lists the members %s, but the stored members %s remain in effect; %s", s.configPath, want, have, hint)
 	return nil
 }
 

@@ -50,7 +50,7 @@ func parseTLSVersions(names []string) ([]uint16, error) {
 		case known:
 			versions = append(versions, version)
 		case name != "TLS":
-			return nil, fmt.Errorf("%w: ssl.enabledProtocols: %s is not supported: want TLSv1.2 or TLSv1.3", ErrConfig, name)
+			return nil, fmt.Errorf("%w: ssl.enabledProtocols: %s is not supported: expected TLSv1.2 or TLSv1.3", ErrConfig, name)
 		}
 	}
 	if len(versions) == 0 {

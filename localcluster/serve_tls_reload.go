@@ -30,7 +30,7 @@ func reloadingTLSConfig(z zoocfg.TLS, first *tls.Config, logf func(string, ...an
 		}
 		config, err := tlsConfig(z)
 		if err != nil {
-			logf("the former certificates stay in use: %v", err)
+			logf("cannot reload the certificates, so the previous ones stay in use: %v", err)
 		} else {
 			next.config = config
 		}

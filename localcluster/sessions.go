@@ -90,7 +90,7 @@ func (s *supervisor) sendSessionOp(ctx context.Context, nodes []*node, op string
 		p := n.proc
 		s.mu.Unlock()
 		if p.control == nil {
-			return 0, fmt.Errorf("%w: %s, or use a cluster with the engine embedded", ErrNotForEngine, apacheAlternatives[op])
+			return 0, fmt.Errorf("%w: %s, or use a cluster with the embedded engine", ErrNotForEngine, apacheAlternatives[op])
 		}
 		affected, err := p.execute(ctx, instruction{Op: op, Session: session})
 		if err != nil && !p.hasExited() {

@@ -106,7 +106,7 @@ var (
 	ErrNoNode       = errors.New("no such server")
 	ErrPortInUse    = errors.New("port is in use")
 	ErrNotForEngine = errors.New("not possible with this engine")
-	ErrNoFolder     = errors.New("no directory for the state of clusters")
+	ErrNoFolder     = errors.New("cannot determine the cluster state directory")
 )
 
 // StartError is the failure of one server to start.
@@ -169,16 +169,16 @@ func (s *Spec) applyDefaultsAndValidate() error {
 		return err
 	}
 	if s.Size < 1 || s.Size > maxServers {
-		return fmt.Errorf("%w: %d servers: want 1 to %d", ErrBadSpec, s.Size, maxServers)
+		return fmt.Errorf("%w: %d servers: expected 1 to %d", ErrBadSpec, s.Size, maxServers)
 	}
 	if s.Tick != 0 && (s.Tick < time.Millisecond || s.Tick > maxTick) {
-		return fmt.Errorf("%w: a tick of %v: want 1ms to %v", ErrBadSpec, s.Tick, maxTick)
+		return fmt.Errorf("%w: tick time %v: expected 1ms to %v", ErrBadSpec, s.Tick, maxTick)
 	}
 	if s.TLS && s.Engine != "embedded" {
 		return fmt.Errorf("%w: TLS requires the embedded engine, which is the default", ErrNotForEngine)
 	}
 	if user, password, _ := strings.Cut(s.Super, ":"); s.Super != "" && (user == "" || password == "") {
-		return fmt.Errorf("%w: the super user is not of the form USER:PASSWORD", ErrBadSpec) // omit the value, which may contain a password
+		return fmt.Errorf("%w: the superuser must have the form USER:PASSWORD", ErrBadSpec) // omit the value, which may contain a password
 	}
 	if err := checkPorts(s.Ports, s.Size); err != nil {
 		return err

@@ -104,13 +104,13 @@ func readState(dir string) (*clusterState, error) {
 	}
 	var s clusterState
 	if err := json.Unmarshal(b, &s); err != nil {
-		return nil, &StateError{file, fmt.Errorf("it is corrupt: %w", err)}
+		return nil, &StateError{file, fmt.Errorf("the file is corrupt: %w", err)}
 	}
 	switch {
 	case s.Format != stateFormat:
-		return nil, &StateError{file, fmt.Errorf("its format is %d, this program reads %d", s.Format, stateFormat)}
+		return nil, &StateError{file, fmt.Errorf("the file has format version %d, but this zooctl supports version %d", s.Format, stateFormat)}
 	case s.Size < 1 || s.Size > maxServers || len(s.Ports) != s.Size || checkName(s.Name) != nil || net.ParseIP(s.bindHost()) == nil:
-		return nil, &StateError{file, errors.New("it is corrupt: its values are invalid")}
+		return nil, &StateError{file, errors.New("the file is corrupt: its values are invalid")}
 	}
 	if _, err := engineByName(s.Engine); err != nil {
 		return nil, &StateError{file, err}

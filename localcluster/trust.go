@@ -46,9 +46,9 @@ func checkMode(path string, forbidden fs.FileMode, chmod string) error {
 		case !known:
 			return checkWindowsOwner(path)
 		case !isTrustedUser(uid):
-			return fmt.Errorf("%w: %s belongs to user %d; set XDG_STATE_HOME to a folder of your own", ErrUntrusted, path, uid)
+			return fmt.Errorf("%w: %s belongs to user %d; set XDG_STATE_HOME to a directory that you own", ErrUntrusted, path, uid)
 		case info.Mode()&fs.ModeSymlink == 0 && info.Mode()&forbidden != 0:
-			return fmt.Errorf("%w: others have access to %s; %s", ErrUntrusted, path, closeToOthers.With(chmod, hints.File(path)))
+			return fmt.Errorf("%w: other users have access to %s; %s", ErrUntrusted, path, closeToOthers.With(chmod, hints.File(path)))
 		}
 	}
 	return nil

@@ -12,7 +12,7 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-const closeOthers hints.Hint = "{path} is open to every client: --default-acl closes only new znodes; `zooctl acl set -r {path} ENTRY` closes the others"
+const closeOthers hints.Hint = "{path} is open to every client: --default-acl applies only to new znodes; `zooctl acl set -r {path} ENTRY` restricts existing ones"
 
 // DefaultACL returns the ACL that a znode at path, and any missing parents, would get if created without an
 // explicit ACL. It contacts the server only if [Config.ParentACL] is set.
@@ -146,9 +146,9 @@ func (a *aclResolver) recipeACL(ctx context.Context, recipePath, path string) ([
 	case a.c.cfg.ParentACL:
 		return nil, a.cannotCopyError(recipePath)
 	case a.c.hasACLSetting():
-		a.addWarning("new znodes of %s get the ACL of --default-acl, because "+hiddenACLReason+"; clients that it does not name cannot use them", recipePath)
+		a.addWarning("new znodes of %s get the ACL of --default-acl, because "+hiddenACLReason+"; clients that the ACL does not list cannot use them", recipePath)
 	default:
-		a.addWarning("new znodes of %s are open to every client, because "+hiddenACLReason+"; grant it the permission a there, or set --default-acl", recipePath)
+		a.addWarning("new znodes of %s are open to every client, because "+hiddenACLReason+"; grant it ADMIN permission there, or set --default-acl", recipePath)
 	}
 	return a.configuredACL(ctx, path)
 }
@@ -178,7 +178,7 @@ func (a *aclResolver) configuredACL(ctx context.Context, path string) ([]wire.AC
 }
 
 func (a *aclResolver) cannotCopyError(path string) error {
-	return errtext.New(ErrNoAuth, "the ACL of %s cannot be copied, because "+hiddenACLReason+"; grant it the permission a there, or list the entries in --default-acl", a.displayPath(path))
+	return errtext.New(ErrNoAuth, "the ACL of %s cannot be copied, because "+hiddenACLReason+"; grant it ADMIN permission there, or list the entries in --default-acl", a.displayPath(path))
 }
 
 // lookUp returns the ACL of a znode. If the result is cached or assumed, or the znode is missing, the result

@@ -61,7 +61,7 @@ func ParseACL(s string) (wire.ACL, error) {
 	perms := parsePerms(id[i+1:])
 	if scheme == "ip" && isIPOrCIDR(id) {
 		if perms != 0 && isIPOrCIDR(id[:i]) {
-			return wire.ACL{}, fmt.Errorf("%w: %q ends with a part of the address or with permissions: add all permissions, as in %s:cdrwa", ErrInvalidACL, s, s)
+			return wire.ACL{}, fmt.Errorf("%w: %q is ambiguous, because its last part could be address digits or permissions: append the permissions, as in %s:cdrwa", ErrInvalidACL, s, s)
 		}
 		return e, nil
 	}

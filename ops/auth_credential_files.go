@@ -30,7 +30,7 @@ const maxCredentialFileBytes = 1 << 20
 func readCredentialFile(name string) ([]byte, error) {
 	info, err := os.Stat(name)
 	if err == nil && !info.Mode().IsRegular() {
-		err = errors.New("it is not a regular file")
+		err = errors.New("not a regular file")
 	}
 	var data []byte
 	if err == nil {

@@ -179,9 +179,9 @@ func (c credentials) annotateError(err error) error {
 	refused := isClientCertRejection(err) || errors.Is(err, errClosedByServer) || errors.Is(err, errConnectionLimit)
 	switch {
 	case refused && isCertExpired(c.tls.Certificate):
-		return fmt.Errorf("%w%s expired at %s", errClientCertificate, where, c.tls.Certificate.Leaf.NotAfter.Format(time.RFC3339))
+		return fmt.Errorf("%w%s, which expired at %s", errClientCertificate, where, c.tls.Certificate.Leaf.NotAfter.Format(time.RFC3339))
 	case errors.Is(err, errClientCertificate) && where != "":
-		return fmt.Errorf("%w; it is%s", err, where)
+		return fmt.Errorf("%w; the certificate is%s", err, where)
 	}
 	return err
 }

@@ -31,7 +31,7 @@ var errSASLUnsupported = fmt.Errorf("%w: the server offers no SASL DIGEST-MD5: Z
 func (a *connectAttempt) authenticateDigestMD5(identity string) error {
 	user, password, ok := strings.Cut(identity, ":")
 	if !ok || user == "" {
-		return fmt.Errorf("%w: the secret of a SASL identity is USER:PASSWORD", ErrNoAuth)
+		return fmt.Errorf("%w: a SASL secret must have the form USER:PASSWORD", ErrNoAuth)
 	}
 	challenge, err := a.exchangeSASLToken(nil)
 	if errors.Is(err, errSASLRejected) { // no credentials were sent yet, so the server rejected the mechanism itself
@@ -52,7 +52,7 @@ func (a *connectAttempt) authenticateDigestMD5(identity string) error {
 		return err
 	}
 	if got, err := wire.ParseDigest(string(last)); err != nil || got["rspauth"] != proof {
-		return fmt.Errorf("%w: the server does not know the password", ErrNoAuth)
+		return fmt.Errorf("%w: the server failed to prove that it knows the SASL password", ErrNoAuth)
 	}
 	return nil
 }
@@ -64,7 +64,7 @@ func answerDigest(challenge, cnonce, user, password string) (response, proof str
 		return "", "", err
 	}
 	if f["nonce"] == "" {
-		return "", "", fmt.Errorf("%w: the server wants another kind of SASL than DIGEST-MD5", ErrNoAuth)
+		return "", "", fmt.Errorf("%w: the server requires a SASL mechanism other than DIGEST-MD5", ErrNoAuth)
 	}
 	f = wire.Digest{
 		"username": user, "realm": f["realm"], "nonce": f["nonce"], "cnonce": cnonce, "nc": "00000001", "qop": "auth", "digest-uri": saslURI,

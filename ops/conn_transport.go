@@ -151,7 +151,7 @@ func (s *zkTransport) readFrame() error {
 	case h.Xid == wire.XidAuth:
 		err := s.applyReplyCode(h.Err, false)
 		if err != nil && !isRetryable(err) {
-			s.c.markEnded(fmt.Errorf("%w: the server refused the identity", ErrNoAuth))
+			s.c.markEnded(fmt.Errorf("%w: the server rejected the credentials", ErrNoAuth))
 		}
 		return err
 	case h.Xid == wire.XidSetWatches:

@@ -33,8 +33,8 @@ var (
 	ErrOverloaded              = errors.New("the server is overloaded; nothing was written")
 	ErrTimeout                 = errors.New("timed out")
 	ErrReadOnly                = errors.New("writing is not allowed here")
-	ErrPreserved               = errors.New("refused: znode is reserved")            // see RemoveOptions.NoPreserveRoot
-	ErrRecreated               = errors.New("its client creates it again and again") // a client keeps recreating an ephemeral znode during Conn.Remove
+	ErrPreserved               = errors.New("refused: znode is reserved")                    // see RemoveOptions.NoPreserveRoot
+	ErrRecreated               = errors.New("a client keeps recreating the ephemeral znode") // a client keeps recreating an ephemeral znode during Conn.Remove
 	ErrClosed                  = errors.New("session is closed")
 	ErrFenced                  = errors.New("refused, because the lock is lost") // see Fence
 	ErrNoFence                 = errors.New("operation cannot be fenced")        // the write is not allowed in a transaction, which Fence requires

@@ -19,27 +19,27 @@ func CheckPath(path string) error {
 func checkPath(path string) error {
 	switch {
 	case path == "":
-		return fmt.Errorf("it is empty")
+		return fmt.Errorf("must not be empty")
 	case path[0] != '/':
-		return fmt.Errorf("it does not begin with /")
+		return fmt.Errorf("must begin with /")
 	case path == "/":
 		return nil
 	case strings.HasSuffix(path, "/"):
-		return fmt.Errorf("it ends with /")
+		return fmt.Errorf("must not end with /")
 	case !utf8.ValidString(path):
-		return fmt.Errorf("it is not UTF-8")
+		return fmt.Errorf("invalid UTF-8")
 	}
 	for name := range strings.SplitSeq(path[1:], "/") {
 		switch name {
 		case "":
-			return fmt.Errorf("it has an empty part")
+			return fmt.Errorf("must not contain an empty component")
 		case ".", "..":
-			return fmt.Errorf("it has a part %q", name)
+			return fmt.Errorf("must not contain the component %q", name)
 		}
 	}
 	for _, r := range path {
 		if r <= 0x1f || (r >= 0x7f && r <= 0x9f) || (r >= 0xd800 && r <= 0xf8ff) || r >= 0xfff0 {
-			return fmt.Errorf("it has the character %U, which ZooKeeper refuses", r)
+			return fmt.Errorf("contains the character %U, which ZooKeeper does not allow", r)
 		}
 	}
 	return nil

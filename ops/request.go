@@ -152,7 +152,7 @@ func (c *Conn) encode(ctx context.Context, calls []call) (frames []byte, err err
 		frames = wire.PutLength(frames, start)
 		k.frameEnd = len(frames)
 		if n := k.frameEnd - start - 4; n > c.cfg.MaxBuffer {
-			return nil, fmt.Errorf("%w: the request has %d bytes, the server takes %d", ErrTooLarge, n, c.cfg.MaxBuffer)
+			return nil, fmt.Errorf("%w: the request has %d bytes, but the server's limit is %d", ErrTooLarge, n, c.cfg.MaxBuffer)
 		}
 		if isWriteOp(k.op) {
 			k.encoded = frames[start+8:]

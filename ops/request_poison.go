@@ -21,7 +21,7 @@ func poisonWriteError(length int) error {
 	if length > safeWriteBytes {
 		suspicion = "; it may be larger than the servers' jute.maxbuffer"
 	}
-	return errtext.New(session.ErrWriteKeepsDisconnecting, "the connection was lost %d times at this write of %d bytes%s", maxUnansweredAttempts, length, suspicion)
+	return errtext.New(session.ErrWriteKeepsDisconnecting, "the connection was lost %d times during this write of %d bytes%s", maxUnansweredAttempts, length, suspicion)
 }
 
 // maxPoisonWrites bounds the size of the disconnects map, which would otherwise accumulate writes that are

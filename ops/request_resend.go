@@ -13,7 +13,7 @@ import (
 // maxDisconnects is the number of connection losses after which a request is no longer retried.
 const maxDisconnects = 5
 
-var errTooManyDisconnects = errtext.New(ErrConnLost, "the connection was lost %d times at this request; nothing was written", maxDisconnects)
+var errTooManyDisconnects = errtext.New(ErrConnLost, "the connection was lost %d times during this request; nothing was written", maxDisconnects)
 
 // retryBudget limits the retries of one request.
 type retryBudget struct {

@@ -23,10 +23,10 @@ func AdminCommand(ctx context.Context, server string, port int, command string) 
 		Error any `json:"error"`
 	}
 	if err := json.Unmarshal(text, &answer); err != nil {
-		return nil, fmt.Errorf("the answer at port %d is not that of an AdminServer: %w", port, err)
+		return nil, fmt.Errorf("the response on port %d is not from an AdminServer: %w", port, err)
 	}
 	if answer.Error != nil {
-		return nil, fmt.Errorf("the AdminServer answers: %v", answer.Error)
+		return nil, fmt.Errorf("the AdminServer returned an error: %v", answer.Error)
 	}
 	return text, nil
 }

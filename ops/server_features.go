@@ -247,7 +247,7 @@ func (k *call) recordOpSupport(out callOutcome) {
 		known.lastLostConn = k.transport
 		known.lostConnections++
 		if known.lostConnections == unsupportedAfterDisconnects {
-			known.unsupportedErr = fmt.Errorf("%w: it closes the connection at %v", ErrUnsupported, op)
+			known.unsupportedErr = fmt.Errorf("%w: the server closes the connection when it receives %v", ErrUnsupported, op)
 		}
 	}
 }

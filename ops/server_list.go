@@ -15,7 +15,7 @@ const DefaultPort = "2181"
 
 // errCredentialsInAddress rejects an address of the form USER:PASSWORD@HOST. It does not quote the address,
 // so that the password is not leaked.
-var errCredentialsInAddress = errors.New("a server's address holds no user and no password: --auth adds an identity to the session")
+var errCredentialsInAddress = errors.New("a server address must not contain a user or password: use --auth to authenticate")
 
 // ParseServers parses a ZooKeeper connection string: HOST[:PORT],…[/chroot]. The returned chroot is "" if
 // there is none.
@@ -54,7 +54,7 @@ func parseServerAndChroot(part string) (server, root string, err error) {
 	scheme, rest, hasScheme := strings.Cut(part, "://")
 	if hasScheme && !strings.Contains(scheme, "/") {
 		if s := strings.ToLower(scheme); s != "zk" && s != "zookeeper" {
-			return "", "", fmt.Errorf("%s:// is not ZooKeeper's: want HOST:PORT", scheme)
+			return "", "", fmt.Errorf("%s:// is not a supported scheme: expected HOST:PORT", scheme)
 		}
 		if strings.Contains(rest, "@") {
 			return "", "", errCredentialsInAddress
@@ -81,10 +81,10 @@ func parseServerAndChroot(part string) (server, root string, err error) {
 
 func parseServer(s string) (string, error) {
 	if s == "" {
-		return "", errors.New("it is empty")
+		return "", errors.New("must not be empty")
 	}
 	if strings.ContainsFunc(s, func(r rune) bool { return unicode.IsSpace(r) || !unicode.IsPrint(r) }) {
-		return "", errors.New("want HOST:PORT, with commas between servers")
+		return "", errors.New("expected HOST:PORT, with commas between servers")
 	}
 	host, port := splitIPv6(s)
 	if host == "" {
@@ -93,14 +93,14 @@ func parseServer(s string) (string, error) {
 		}
 		var err error
 		if host, port, err = net.SplitHostPort(s); err != nil {
-			return "", errors.New("want HOST:PORT, and an IPv6 address in brackets: [::1]:2181")
+			return "", errors.New("expected HOST:PORT, and an IPv6 address in brackets: [::1]:2181")
 		}
 	}
 	if n, err := strconv.ParseUint(port, 10, 16); err != nil || n == 0 {
-		return "", errors.New("want a port from 1 to 65535")
+		return "", errors.New("expected a port from 1 to 65535")
 	}
 	if host == "" || strings.ContainsAny(host, "[]") {
-		return "", errors.New("it has no host")
+		return "", errors.New("the host is missing")
 	}
 	return net.JoinHostPort(host, port), nil
 }

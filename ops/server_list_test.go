@@ -16,15 +16,15 @@ func TestParseServers(t *testing.T) {
 		"127.0.0.1/":       "[127.0.0.1:2181]",
 		"[::1]:5,::1, h:7": "[[::1]:5 [::1]:2181 h:7]",
 		"[::1":             "[[::1]:2181]",
-		"":                 "error: it is empty",
-		"a:0":              "error: want a port",
-		"a:b":              "error: want a port",
-		":1":               "error: no host",
-		"a,,b":             "error: it is empty",
-		"a/x//y":           "error: it has an empty part",
-		"a/x/":             "error: it ends with /",
-		"a:1:2:3:g":        "error: want HOST:PORT",
-		"a b":              "error: want HOST:PORT",
+		"":                 "error: must not be empty",
+		"a:0":              "error: expected a port",
+		"a:b":              "error: expected a port",
+		":1":               "error: the host is missing",
+		"a,,b":             "error: must not be empty",
+		"a/x//y":           "error: must not contain an empty component",
+		"a/x/":             "error: must not end with /",
+		"a:1:2:3:g":        "error: expected HOST:PORT",
+		"a b":              "error: expected HOST:PORT",
 	} {
 		checkServers(t, in, want)
 	}
@@ -45,7 +45,7 @@ func TestParseServersReadsOtherWaysToWriteThem(t *testing.T) {
 		"a/prod,b":                     "error: put the chroot after the last server: a:2181,b:2181/prod",
 		"a/prod,b/test":                "error: /prod and /test",
 		"a/,b/prod":                    "error: / and /prod",
-		"http://a:2181":                "error: http:// is not ZooKeeper's",
+		"http://a:2181":                "error: http:// is not a supported scheme",
 	} {
 		checkServers(t, in, want)
 	}

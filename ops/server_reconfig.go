@@ -9,7 +9,7 @@ import (
 )
 
 // ErrReconfigDisabled means that reconfigEnabled is not set on the servers.
-var ErrReconfigDisabled = errors.New("the servers allow no reconfiguration: it takes reconfigEnabled=true in zoo.cfg")
+var ErrReconfigDisabled = errors.New("reconfiguration is disabled: set reconfigEnabled=true in zoo.cfg")
 
 // reconfigErrors maps the reply codes that are specific to reconfig to the errors that callers see.
 var reconfigErrors = map[wire.Code]error{

@@ -13,7 +13,7 @@ import (
 
 // errSessionReplaced means that the server opened a new session instead of resuming the old one, as ClickHouse
 // Keeper always does.
-var errSessionReplaced = fmt.Errorf("%w: the server has answered with another session", ErrSessionExpired)
+var errSessionReplaced = fmt.Errorf("%w: the server responded with a different session ID", ErrSessionExpired)
 
 // checkSession verifies that resp grants the session with the given ID. An ID of 0 accepts any new session.
 func checkSession(resp wire.ConnectResponse, id int64) error {

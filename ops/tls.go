@@ -83,7 +83,7 @@ var (
 	ErrNoTLS = errors.New("the server does not use TLS on this port")
 	// ErrCertificate means that one side does not accept the certificate of the other.
 	ErrCertificate       = errors.New("certificate refused")
-	errClientCertificate = fmt.Errorf("%w: that of the client", ErrCertificate)
+	errClientCertificate = fmt.Errorf("%w: the server rejected the client certificate", ErrCertificate)
 	errHandshake         = errors.New("it closed the connection during the TLS handshake")
 )
 
@@ -153,7 +153,7 @@ func (t *TLS) verifyServerChain(chain []*x509.Certificate, name string) error {
 	}
 	leaf := chain[0]
 	if _, err := leaf.Verify(opts); err != nil {
-		return fmt.Errorf("%w: that of the server: %w", ErrCertificate, err)
+		return fmt.Errorf("%w: cannot verify the server certificate: %w", ErrCertificate, err)
 	}
 	hasNames := len(leaf.DNSNames)+len(leaf.IPAddresses)+len(leaf.URIs)+len(leaf.EmailAddresses) > 0
 	if name == "*" || (!hasNames && matchesCommonName(leaf.Subject.CommonName, name)) {
@@ -161,9 +161,9 @@ func (t *TLS) verifyServerChain(chain []*x509.Certificate, name string) error {
 	}
 	if err := leaf.VerifyHostname(name); err != nil {
 		if !hasNames {
-			err = fmt.Errorf("it is for %q, not %s", leaf.Subject.CommonName, name)
+			err = fmt.Errorf("the certificate is valid for %q, not %s", leaf.Subject.CommonName, name)
 		}
-		return fmt.Errorf("%w: that of the server: %w", ErrCertificate, err)
+		return fmt.Errorf("%w: cannot verify the server certificate: %w", ErrCertificate, err)
 	}
 	return nil
 }
@@ -197,7 +197,7 @@ func (t *TLS) tlsError(ctx context.Context, addr string, err error) error {
 	case isNet && refused.Op == "remote error" && t.isNegotiationAlert(refused.Err):
 		return fmt.Errorf("%w (%w)", errTLSNegotiation, refused.Err)
 	case isNet && refused.Op == "remote error" && t.Certificate == nil:
-		return fmt.Errorf("%w: the server asks for one of the client (%w)", ErrCertificate, refused.Err)
+		return fmt.Errorf("%w: the server requires a client certificate (%w)", ErrCertificate, refused.Err)
 	case isNet && refused.Op == "remote error":
 		return fmt.Errorf("%w: %w", errClientCertificate, refused.Err)
 	case !isClosedByPeer(err):

@@ -13,7 +13,7 @@ var errTLSNegotiation = errors.New("client and server do not agree on a TLS vers
 func (t *TLS) applyVersionsAndCiphers(cfg *tls.Config) error {
 	versions := slices.DeleteFunc([]uint16{tls.VersionTLS12, tls.VersionTLS13}, func(v uint16) bool { return !t.allowsVersion(v) })
 	if len(versions) == 0 {
-		return fmt.Errorf("%w: no allowed suite belongs to an allowed version", errTLSNegotiation)
+		return fmt.Errorf("%w: none of the allowed cipher suites works with an allowed TLS version", errTLSNegotiation)
 	}
 	cfg.MinVersion = slices.Min(versions)
 	cfg.MaxVersion = slices.Max(versions)

@@ -100,10 +100,10 @@ func (c *Conn) SetQuota(ctx context.Context, q Quota) error {
 	}
 	fullPath := strings.TrimSuffix(addChroot(c.cfg.Chroot, q.Path), "/")
 	if fullPath == "" {
-		return wrapError("quota set", q.Path, fmt.Errorf("%w: they keep no quota of the root", ErrBadArguments))
+		return wrapError("quota set", q.Path, fmt.Errorf("%w: ZooKeeper does not support a quota on the root", ErrBadArguments))
 	}
 	if pathCovers(quotaRoot, fullPath, true) {
-		return wrapError("quota set", q.Path, errtext.New(ErrBadArguments, "the servers keep the quotas there, so it cannot have one"))
+		return wrapError("quota set", q.Path, errtext.New(ErrBadArguments, "ZooKeeper stores its quotas under this path, so the path cannot have a quota"))
 	}
 	others, err := c.quotas(ctx, fullPath)
 	if err != nil {
@@ -112,7 +112,7 @@ func (c *Conn) SetQuota(ctx context.Context, q Quota) error {
 	exists := false
 	for _, o := range others {
 		if o.Path != q.Path {
-			return wrapError("quota set", q.Path, fmt.Errorf("%w: %s has one", ErrNested, o.Path))
+			return wrapError("quota set", q.Path, fmt.Errorf("%w: %s already has a quota", ErrNested, o.Path))
 		}
 		exists = true
 	}
@@ -120,7 +120,7 @@ func (c *Conn) SetQuota(ctx context.Context, q Quota) error {
 		up = up[:strings.LastIndexByte(up, '/')]
 		err := c.doAndDecode(ctx, "quota set", wire.OpExists, q.Path, &wire.PathWatchRequest{Path: quotaRoot + up + limitsName}, nil)
 		if err == nil {
-			return wrapError("quota set", q.Path, fmt.Errorf("%w: %s has one", ErrNested, max(up, "/")))
+			return wrapError("quota set", q.Path, fmt.Errorf("%w: %s already has a quota", ErrNested, max(up, "/")))
 		}
 		if !errors.Is(err, ErrNoNode) {
 			return err

@@ -104,7 +104,7 @@ func resolveOwnedSymlinks(file string) (string, error) {
 		}
 		file = to
 	}
-	return "", &fs.PathError{Op: "open", Path: file, Err: errors.New("too many links")}
+	return "", &fs.PathError{Op: "open", Path: file, Err: errors.New("too many levels of symbolic links")}
 }
 
 // openOwned opens a regular file that belongs to the user of this process.

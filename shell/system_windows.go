@@ -37,7 +37,7 @@ func (s *Shell) runSystemWithInput(ctx context.Context, line string, in io.Reade
 	case len(name) > 2 && strings.Contains(`"'`, name[:1]) && strings.IndexByte(name[1:], name[0]) == len(name)-2:
 		name = name[1 : len(name)-1] // strip the quotes but keep backslashes, as cmd.exe does
 	case strings.ContainsAny(name, " \t\"'<>|"):
-		return s.fail(&SyntaxError{Column: 1, Reason: "> takes the name of one file, in quotes if it has blanks"})
+		return s.fail(&SyntaxError{Column: 1, Reason: "> requires one file name; quote it if it contains spaces"})
 	}
 	f, err := os.OpenFile(userdir.Expand(os.Getenv, name), os.O_WRONLY|os.O_CREATE|mode, 0o600)
 	if err == nil {

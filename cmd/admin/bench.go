@@ -100,7 +100,7 @@ func (f *benchFlags) parse(cmd *cobra.Command) (err error) {
 func warnAboutBench(a *cli.App, result, before *load.Result) {
 	all := result.Requests[len(result.Requests)-1]
 	if all.Failed > 0 {
-		a.Notice(fmt.Sprintf("%d requests failed, the first with: %s", all.Failed, all.Why))
+		a.Notice(fmt.Sprintf("%d requests failed; first error: %s", all.Failed, all.Why))
 	}
 	if all.Unsent > 0 {
 		a.Notice(fmt.Sprintf("the servers answered %.0f requests per second of the planned %.0f: %d were never sent", all.Rate, result.Plan.Rate, all.Unsent))

@@ -21,7 +21,7 @@ import (
 func standaloneError(cmd *cobra.Command) error {
 	return &cli.Failure{
 		Op: cli.CommandName(cmd), Err: errtext.New(ops.ErrUnsupported, "the server is standalone: it has no other members"),
-		Hint: "its zoo.cfg has to name the servers of an ensemble",
+		Hint: "to form an ensemble, list its servers in zoo.cfg",
 	}
 }
 

@@ -11,7 +11,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
 )
 
-var errNoPrevious = fmt.Errorf("%w: nothing was in use before", config.ErrNoContext)
+var errNoPrevious = fmt.Errorf("%w: there is no previous context", config.ErrNoContext)
 
 func newContextUse(a *cli.App) *cobra.Command {
 	return &cobra.Command{

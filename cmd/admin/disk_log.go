@@ -23,8 +23,8 @@ import (
 )
 
 const (
-	bringBack     hints.Hint = "`zooctl cp {source} {path} --at {zxid}` brings them back"
-	checkAllFiles hints.Hint = "there may be more damage: `zooctl disk check {dir}` looks at every file"
+	bringBack     hints.Hint = "`zooctl cp {source} {path} --at {zxid}` restores the deleted znodes"
+	checkAllFiles hints.Hint = "there may be more damage: `zooctl disk check {dir}` checks every file"
 )
 
 // maxDamageShown limits the number of messages when the logs are corrupt in many places.
@@ -168,7 +168,7 @@ func (f *diskLogFlags) parse(a *cli.App, cmd *cobra.Command, args []string) (dir
 		filter.Pattern, _ = pattern.ParseSubtrees(filter.Path) // a malformed pattern is still a valid literal path
 	}
 	if f.summary && f.fold {
-		return "", filter, cli.UsageErrorf(cmd, "--summary and --fold exclude each other")
+		return "", filter, cli.UsageErrorf(cmd, "--summary and --fold cannot be used together")
 	}
 	reversedZxids := f.until.Zxid != 0 && f.since.Zxid > f.until.Zxid
 	if reversedZxids || (!f.until.Time.IsZero() && f.since.Time.After(f.until.Time)) {

@@ -76,7 +76,7 @@ Exit codes:
 				return context.Cause(ctx) // do not report servers as down because their queries were cancelled
 			}
 			if err := sessions.CheckAnyServing(servers.Sample); err != nil && ctx.Err() != nil {
-				return &cli.Failure{Err: err, Hint: "--timeout ran out, so the state of the ensemble is unknown"}
+				return &cli.Failure{Err: err, Hint: "--timeout expired, so the state of the ensemble is unknown"}
 			}
 			if lose != "" {
 				return runWhatIf(a, cmd, servers, lose)

@@ -99,10 +99,10 @@ func reconfigFailure(cmd *cobra.Command, err error) error {
 		return &cli.Failure{Op: name, Path: failed.Path, Err: localcluster.ErrNoNode, Hint: listMembers.With()}
 	case errors.Is(err, members.ErrNoMajority):
 		temporary := errtext.New(context.DeadlineExceeded, "%v", err)
-		return &cli.Failure{Op: name, Err: temporary, Hint: "start them, or if they run, name them in --servers or add --discover; --force skips the check"}
+		return &cli.Failure{Op: name, Err: temporary, Hint: "start the missing servers; if they are running, list them in --servers or add --discover; --force skips the check"}
 	case errors.Is(err, ops.ErrNoAuth) && errors.As(err, &failed) && failed.Op == "reconfig":
 		reason := errtext.New(ops.ErrNoAuth, "not authorized: reconfig requires write permission on /zookeeper/config, which by default only the superuser has")
-		return &cli.Failure{Op: name, Err: reason, Hint: "give --auth with the identity of the servers' superDigest, or let the superuser grant w on /zookeeper/config to yours"}
+		return &cli.Failure{Op: name, Err: reason, Hint: "use --auth with the identity in the servers' superDigest, or have the superuser grant you write permission on /zookeeper/config"}
 	case errors.Is(err, ops.ErrOutcomeUnknown):
 		return &cli.Failure{Op: name, Err: err, Hint: checkChange.With()}
 	}

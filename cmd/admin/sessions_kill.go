@@ -18,7 +18,7 @@ import (
 const listSessions hints.Hint = "`zooctl sessions` lists the sessions"
 
 // errForeignSession means that the servers do not let one client close the session of another.
-var errForeignSession = fmt.Errorf("%w: these servers let only the client itself end its session", localcluster.ErrNotForEngine)
+var errForeignSession = fmt.Errorf("%w: these servers do not let one client close another client's session", localcluster.ErrNotForEngine)
 
 func newSessionsKill(a *cli.App, p *sourceFlags) *cobra.Command {
 	return &cobra.Command{
@@ -96,9 +96,9 @@ func explainForeignSession(ctx context.Context, cmd *cobra.Command, a *cli.App, 
 	if i < 0 {
 		return noSessionError(cmd, id)
 	}
-	hint := "stop the client; its ephemeral znodes go when the session expires"
+	hint := "stop the client; its ephemeral znodes are deleted when the session expires"
 	if all[i].Client != "" {
-		hint = "stop the client at " + all[i].Client + ", which is connected to " + all[i].Server + "; its ephemeral znodes go when the session expires"
+		hint = "stop the client at " + all[i].Client + ", which is connected to " + all[i].Server + "; its ephemeral znodes are deleted when the session expires"
 	}
 	return &cli.Failure{Op: cli.CommandName(cmd), Path: formatSessionID(id), Err: errForeignSession, Hint: hint}
 }

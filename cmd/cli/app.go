@@ -143,7 +143,7 @@ func (a *App) Begin(cmd *cobra.Command) error {
 	a.Line.cmd = cmd
 	if rate, given := spec.RateOf(cmd); given {
 		if rate <= 0 {
-			return UsageErrorf(cmd, "--rate: want a number above 0")
+			return UsageErrorf(cmd, "--rate must be greater than 0")
 		}
 		cmd.SetContext(ops.WithPace(cmd.Context(), ops.Pace{Rate: rate}))
 	}

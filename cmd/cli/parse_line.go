@@ -62,7 +62,7 @@ func (a *App) checkRepeatedFlags(cmd *cobra.Command) error {
 	for _, name := range a.Line.parsed.RepeatedFlags() {
 		global := cmd.Root().PersistentFlags().Lookup(name) != nil
 		if spec.Has(cmd, spec.UsesMutationPipeline) && (!global || slices.Contains([]string{"servers", "cluster", "context", "read-only"}, name)) {
-			return UsageErrorf(cmd, "--%s is given twice, with different values: give it once", name)
+			return UsageErrorf(cmd, "--%s is given twice with different values", name)
 		}
 		a.Warn(Label(CommandName(cmd), "") + "--" + name + " is given twice; only the last value counts")
 	}

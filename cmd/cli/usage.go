@@ -73,9 +73,9 @@ func Between(least, most int) cobra.PositionalArgs {
 		case len(args) < least:
 			s := guess.SuggestSibling(cmd)
 			s.Hint = cmp.Or(s.Hint, failure.HelpHint(CommandName(cmd)))
-			return s.UsageError(cmd, "an argument is missing: want "+wanted)
+			return s.UsageError(cmd, "an argument is missing: expected "+wanted)
 		}
-		return tooManyArgumentsError(cmd, "too many arguments: want %s, got %d", wanted, len(args))
+		return tooManyArgumentsError(cmd, "too many arguments: expected %s, got %d", wanted, len(args))
 	}
 }
 
@@ -94,7 +94,7 @@ func CommandGroup(cmd *cobra.Command, subs ...*cobra.Command) *cobra.Command {
 		return nil
 	}
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
-		return UsageErrorf(cmd, "a command is missing: want %s", guess.SubcommandNames(cmd))
+		return UsageErrorf(cmd, "a command is missing: expected %s", guess.SubcommandNames(cmd))
 	}
 	own := spec.Of(cmd)
 	cmd.Annotations = spec.Command{Traits: spec.Group | own.Traits&spec.ImpliesRun, Topics: own.Topics}.Annotations()
@@ -105,7 +105,7 @@ func CommandGroup(cmd *cobra.Command, subs ...*cobra.Command) *cobra.Command {
 // describes the argument.
 func CheckName(cmd *cobra.Command, what, name string, use func(string)) error {
 	if name == "" || ops.Base("/"+name) != name || ops.CheckPath("/"+name) != nil {
-		return UsageErrorf(cmd, "%s %q cannot be the name of a znode", what, name)
+		return UsageErrorf(cmd, "%s %q is not a valid znode name", what, name)
 	}
 	use(name)
 	return nil

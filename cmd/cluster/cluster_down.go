@@ -13,7 +13,7 @@ import (
 	"github.com/zooctl/zooctl/localcluster"
 )
 
-const endDemo hints.Hint = "the ensemble of the demo ends with its shell: `exit`"
+const endDemo hints.Hint = "the demo ensemble stops when you leave its shell with `exit`"
 
 func newClusterDown(a *cli.App) *cobra.Command {
 	var all, keepData bool

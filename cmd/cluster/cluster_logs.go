@@ -73,7 +73,7 @@ func selectedServerIDs(cmd *cobra.Command, c *localcluster.Cluster, words []stri
 		if n, err := strconv.Atoi(w); (err == nil && n >= 1 && n <= size) || slices.Contains([]string{"all", "leader", "followers"}, w) {
 			continue
 		}
-		return nil, cli.UsageErrorf(cmd, "%s is not a server: want 1 to %d, leader, followers or all", w, size)
+		return nil, cli.UsageErrorf(cmd, "%s is not a server: expected 1 to %d, leader, followers or all", w, size)
 	}
 	return ids, nil
 }

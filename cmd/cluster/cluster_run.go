@@ -67,7 +67,7 @@ Exit codes:
 			case err != nil:
 				return err
 			case argv == nil:
-				return cli.UsageErrorf(cmd, "a command is missing: want -- CMD [ARG…]")
+				return cli.UsageErrorf(cmd, "a command is missing: expected -- CMD [ARG…]")
 			case len(before) == 1 && faults.enabled:
 				return cli.UsageErrorf(cmd, "unexpected argument %q before --; a seed is written --chaos=SEED", before[0])
 			case len(before) > 0 && len(sweepRules) > 0:

@@ -16,7 +16,7 @@ import (
 	"github.com/zooctl/zooctl/localcluster"
 )
 
-const listenHint = "want PORT or HOST:PORT, such as 127.0.0.1:3181; further servers get the next ports, or give an address for each, with commas"
+const listenHint = "expected PORT or HOST:PORT, such as 127.0.0.1:3181; further servers get the next ports, or give an address for each, with commas"
 
 // listenAddresses parses the value of --listen and returns one proxy address per server. The value lists
 // either an address for each server, or a single address from which the ports count upwards.
@@ -60,11 +60,11 @@ func listenFailure(err error) error {
 	case !ok:
 		return err
 	case errors.Is(e, proxy.ErrAddressOfServer):
-		return &failure.UsageError{Reason: "--listen: " + e.Address + " is the address of a server", Hint: "give the proxy other ports"}
+		return &failure.UsageError{Reason: "--listen: " + e.Address + " is the address of a server", Hint: "choose other ports for the proxy"}
 	case tcp.IsAddrInUse(e):
 		return &failure.Failure{
 			Op: "--listen", Path: e.Address, Err: errtext.New(localcluster.ErrPortInUse, "the port is in use"),
-			Hint: "without --listen, free ports are found",
+			Hint: "omit --listen to use free ports",
 		}
 	}
 	return &failure.UsageError{Reason: "--listen: " + e.Error(), Hint: listenHint}

@@ -108,7 +108,7 @@ func (r *proxyRun) warnAboutAccess() {
 	if r.direct.ReadOnly {
 		r.app.Notice("the proxy refuses writes: the connection is read-only")
 	} else if r.cfg.ReadOnly {
-		r.app.Notice("the proxy refuses writes to " + r.direct.Name() + "; --yes lets them pass")
+		r.app.Notice("the proxy refuses writes to " + r.direct.Name() + "; --yes allows them")
 	}
 }
 

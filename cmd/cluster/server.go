@@ -39,7 +39,7 @@ belong to one user.`,
 		Annotations: spec.LocalCluster(),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if o.Config == "" {
-				return cli.UsageErrorf(cmd, "--config is missing: want the path of a zoo.cfg")
+				return cli.UsageErrorf(cmd, "--config is missing: expected the path of a zoo.cfg")
 			}
 			if cmd.Flags().Changed("myid") && o.ID < 1 {
 				return cli.UsageErrorf(cmd, "--myid %d: the server ID must be positive", o.ID)
@@ -59,7 +59,7 @@ belong to one user.`,
 			case err == nil:
 				return nil
 			case errors.Is(err, localcluster.ErrPortInUse):
-				return &cli.Failure{Op: cli.CommandName(cmd), Err: err, Hint: "another program listens there: perhaps this server runs already"}
+				return &cli.Failure{Op: cli.CommandName(cmd), Err: err, Hint: "another program is listening on that address; this server may already be running"}
 			}
 			return &cli.Failure{Op: cli.CommandName(cmd), Err: err}
 		},

@@ -27,7 +27,7 @@ func TestMemberThatWaitsForItsDataFoundsNoSecondEnsemble(t *testing.T) {
 		if strings.Contains(f.awaitLog(3, ""), "leader 3") {
 			t.Fatal("the two emptied servers serve a tree of their own")
 		}
-		return strings.Contains(f.awaitLog(2, ""), "server 3 has no data either")
+		return strings.Contains(f.awaitLog(2, ""), "server 3, which also has no data")
 	})
 	f.start(three, 1)
 	f.awaitLog(1, "2 of 3 voters have lost their data")

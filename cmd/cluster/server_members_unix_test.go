@@ -183,7 +183,7 @@ func TestSingleServerThatListsOtherVotersAddsThem(t *testing.T) {
 	f.start(three, 2, 1)
 	f.want("kept", 1)
 	f.start([]int{1, 3}, 3)
-	said := f.awaitLog(1, "stay in force")
+	said := f.awaitLog(1, "remain in effect")
 	for _, id := range []int{2, 3} {
 		f.awaitLog(id, "waiting to be added")
 		hinttest.Follow(t, "localcluster.addToSingle", said, "SERVER="+f.address(1), fmt.Sprintf("LINE=server.%d=127.0.0.1:%d:%d;%s", id, f.ports[5+id], f.ports[10+id], f.address(id)))
@@ -218,7 +218,7 @@ func TestStoredMembersStayAndMovedOnesAreShown(t *testing.T) {
 	f.ports[5+2] = f.ports[0]
 	replaced := []int{1, 2, 4}
 	f.start(replaced, replaced...)
-	said, backup := f.awaitLog(1, "lists the members 1, 2, 4, but the stored members 1, 2, 3 stay in force"), "FILE="+f.file("backup", 0)+".yaml"
+	said, backup := f.awaitLog(1, "lists the members 1, 2, 4, but the stored members 1, 2, 3 remain in effect"), "FILE="+f.file("backup", 0)+".yaml"
 	f.through(1, func(conn *ops.Conn) error {
 		config, _, err := conn.EnsembleConfig(t.Context())
 		if err == nil && !strings.Contains(string(config), fmt.Sprintf("server.2=127.0.0.1:%d:", f.ports[0])) {
@@ -247,14 +247,14 @@ func TestLogSaysHowToReconfigure(t *testing.T) {
 	f.start(three, 3)
 	f.want("kept", three...)
 	f.awaitLog(4, "waiting to be added")
-	said, servers := f.awaitLog(1, "stay in force"), "SERVERS="+strings.Join([]string{f.address(1), f.address(2), f.address(3), f.address(4)}, ",")
+	said, servers := f.awaitLog(1, "remain in effect"), "SERVERS="+strings.Join([]string{f.address(1), f.address(2), f.address(3), f.address(4)}, ",")
 	hinttest.Follow(t, "localcluster.reconfigureMembers", said, servers, fmt.Sprintf("LINE=server.4=127.0.0.1:%d:%d;%s", f.ports[5+4], f.ports[10+4], f.address(4)))
 	f.want("kept", 4)
 	hinttest.Follow(t, "localcluster.reconfigureMembers:2", said, servers, "ID=3")
 	f.awaitLog(1, "3 (has left)")
 	f.stop(1)
 	f.start([]int{1, 2, 4}, 1)
-	if said := f.awaitLog(1, "serves clients"); strings.Contains(said, "stay in force") {
+	if said := f.awaitLog(1, "serves clients"); strings.Contains(said, "remain in effect") {
 		t.Error("the file still differs from the members")
 	}
 }

@@ -29,7 +29,7 @@ Exit codes:
 		Annotations: spec.Local(spec.Exits(exit.No, exit.BadData, exit.NotFound)),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if o.Config == "" {
-				return cli.UsageErrorf(cmd, "--config is missing: want the path of a zoo.cfg")
+				return cli.UsageErrorf(cmd, "--config is missing: expected the path of a zoo.cfg")
 			}
 			var err error
 			if o.Properties, err = jvmSystemProperties(a); err != nil {
@@ -45,7 +45,7 @@ Exit codes:
 				return cli.Exit(exit.No)
 			}
 			if errors.Is(err, ops.ErrCertificate) {
-				return &cli.Failure{Op: cli.CommandName(cmd), Err: err, Hint: "-D flags in CLIENT_JVMFLAGS turn TLS on and name a client's stores"}
+				return &cli.Failure{Op: cli.CommandName(cmd), Err: err, Hint: "use -D flags in CLIENT_JVMFLAGS to enable TLS and set the client's key store and trust store"}
 			}
 			if err != nil {
 				return &cli.Failure{Op: cli.CommandName(cmd), Err: err}

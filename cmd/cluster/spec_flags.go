@@ -87,7 +87,7 @@ func (s *secretFlag) Set(text string) error {
 	}
 	name, ok := strings.CutPrefix(text, "@")
 	if !ok {
-		return errors.New("want @FILE or env:VAR, so that other users do not see the password")
+		return errors.New("expected @FILE or env:VAR, so that other users do not see the password")
 	}
 	data, err := plaintext.ReadFile(name, maxSecretBytes)
 	if err != nil {

@@ -46,7 +46,7 @@ func (d Dirs) ContextFile() string {
 }
 
 // errNoHome means that there is no directory to write to.
-var errNoHome = errors.New("no home directory is known: set HOME")
+var errNoHome = errors.New("cannot determine the home directory: set HOME")
 
 // readOptionalFile returns the content of a file, or nil if it does not exist. Files over 1 MiB are rejected.
 func readOptionalFile(dir, name string) ([]byte, error) {

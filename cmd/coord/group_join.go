@@ -53,7 +53,7 @@ Exit codes:
 			j.path = a.Path(args[0])
 			switch byFlag := cmd.Flags().Changed("id"); {
 			case byFlag && len(args) == 2:
-				return cli.UsageErrorf(cmd, "ID and --id exclude each other")
+				return cli.UsageErrorf(cmd, "ID and --id cannot be used together")
 			case len(args) == 2:
 				j.ID = args[1]
 			case !byFlag:
@@ -63,13 +63,13 @@ Exit codes:
 				return err
 			}
 			if j.Every <= 0 {
-				return cli.UsageErrorf(cmd, "--every must be above 0")
+				return cli.UsageErrorf(cmd, "--every must be greater than 0")
 			}
 			if !cmd.Flags().Changed("pid") {
 				return j.join(cmd.Context(), a, cmd, argv, func() { sdnotify.Ready("member of " + j.path) })
 			}
 			if len(argv) > 0 {
-				return cli.UsageErrorf(cmd, "--pid and a command exclude each other")
+				return cli.UsageErrorf(cmd, "--pid and a command cannot be used together")
 			}
 			return a.InBackground(cmd, j.holdFor, []string{j.path, j.ID}, func(ctx context.Context, held func()) error {
 				if j.healthCommand == "" { // a health check needs the script's working directory and descriptors

@@ -49,7 +49,7 @@ type holdFunc func(context.Context, holding.Client, runner.Command) (holding.Res
 func (f *lockFlags) run(a *cli.App, cmd *cobra.Command, paths, argv []string, hold holdFunc) error {
 	wait := spec.WaitOf(cmd)
 	if f.Try && wait.Given {
-		return cli.UsageErrorf(cmd, "--try and --wait exclude each other")
+		return cli.UsageErrorf(cmd, "--try and --wait cannot be used together")
 	}
 	if strings.ContainsRune(f.id, '\n') {
 		return cli.UsageErrorf(cmd, "--id must not contain a newline")
@@ -150,7 +150,7 @@ func commandUnderLocks(a *cli.App, cmd *cobra.Command, argv []string, paths ...s
 		}
 		if wouldDeadlock {
 			return runner.Command{}, &cli.Failure{Op: cli.CommandName(cmd), Path: path, Err: &cli.UsageError{
-				Reason: "this process runs under that lock already, and would wait for itself", Hint: "release it first, or take another lock",
+				Reason: "this process already runs under that lock and would deadlock", Hint: "release it first, or take another lock",
 			}}
 		}
 		inherited += "\n" + entry

@@ -18,7 +18,7 @@ import (
 	"github.com/zooctl/zooctl/recipes/hold"
 )
 
-const holdLock hints.Hint = "`zooctl lock hold PATH --pid $$` takes one, and prints what the script has to evaluate"
+const holdLock hints.Hint = "`zooctl lock hold PATH --pid $$` acquires a lock and prints shell code for the script to evaluate"
 
 var errNotHeld = errtext.New(ops.ErrNoNode, "the script does not hold that lock")
 

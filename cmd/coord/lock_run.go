@@ -43,10 +43,10 @@ Exit codes:
 			return err
 		}
 		if shared && (lock.Terms.Once || lock.Terms.OncePer > 0 || lock.Terms.Delay > 0) {
-			return cli.UsageErrorf(cmd, "--shared excludes --once, --once-per and --lock-delay, which require an exclusive lock")
+			return cli.UsageErrorf(cmd, "--shared cannot be used with --once, --once-per or --lock-delay, which require an exclusive lock")
 		}
 		if lock.Terms.Once && cmd.Flags().Changed("once-per") {
-			return cli.UsageErrorf(cmd, "--once and --once-per exclude each other")
+			return cli.UsageErrorf(cmd, "--once and --once-per cannot be used together")
 		}
 		if lock.skipCode.code != nil && !lock.Terms.Once && lock.Terms.OncePer == 0 {
 			return cli.UsageErrorf(cmd, "--skip-exit-code needs --once or --once-per")

@@ -15,7 +15,7 @@ import (
 	"github.com/zooctl/zooctl/recipes"
 )
 
-const listHolders hints.Hint = "`zooctl semaphore ls {path}` names the holders"
+const listHolders hints.Hint = "`zooctl semaphore ls {path}` lists the holders"
 
 // namedPermit is the JSON output of 'semaphore take' and 'semaphore give'.
 type namedPermit struct {
@@ -65,7 +65,7 @@ Exit codes:
 			case request.Permits < 1 && cmd.Flags().Changed("permits"):
 				return cli.UsageErrorf(cmd, "--permits must be at least 1")
 			case try && spec.WaitOf(cmd).Given:
-				return cli.UsageErrorf(cmd, "--try and --wait exclude each other")
+				return cli.UsageErrorf(cmd, "--try and --wait cannot be used together")
 			}
 			p.Path = a.Path(args[0])
 			err := a.Await(cmd, w, p.Path, "no permit is free; "+a.Addressed(listHolders.With(p.Path)), func(ctx context.Context, conn *ops.Conn, now bool) (err error) {

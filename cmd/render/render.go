@@ -15,7 +15,7 @@ import (
 func Formats() []string { return []string{"text", "json", "yaml", "table", "wide"} }
 
 // ErrFormat is returned for an unknown output format.
-var ErrFormat = errors.New("unknown output format: want one of " + strings.Join(Formats(), ", "))
+var ErrFormat = errors.New("unknown output format: expected one of " + strings.Join(Formats(), ", "))
 
 // CheckFormat returns ErrFormat unless format is one of Formats.
 func CheckFormat(format string) error {

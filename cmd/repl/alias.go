@@ -44,7 +44,7 @@ an interactive shell runs first.`,
 			case err != nil:
 				return cli.UsageErrorf(cmd, "%v", err)
 			case remove && len(args) != 1:
-				return cli.UsageErrorf(cmd, "want one NAME, got %d arguments", len(args))
+				return cli.UsageErrorf(cmd, "expected one NAME, got %d arguments", len(args))
 			case remove && a.Shell.Aliases[args[0]] == nil:
 				return &cli.Failure{Op: "alias", Path: args[0], Err: errtext.New(cli.ErrNoJob, "no such alias")}
 			case remove:

@@ -44,7 +44,7 @@ until one fails. At the end, even after a signal, no process or file is left.`,
 				return cli.UsageErrorf(cmd, "demo starts its own ensemble and cannot be used with --servers, --cluster or --context")
 			}
 			if wanted.Size < 1 {
-				return cli.UsageErrorf(cmd, "-n %d: an ensemble has at least 1 server", wanted.Size)
+				return cli.UsageErrorf(cmd, "-n %d: an ensemble must have at least 1 server", wanted.Size)
 			}
 			if empty && locationflags.HasSeed(cmd) {
 				return cli.UsageErrorf(cmd, "--empty and --seed cannot be used together")

@@ -26,7 +26,7 @@ Its session ends too, and with it the ephemeral znodes that you created here.`,
 			if len(args) == 1 {
 				n, err := strconv.Atoi(args[0])
 				if err != nil || n < 0 || n > 255 {
-					return cli.UsageErrorf(cmd, "%q is not a status from 0 to 255", args[0])
+					return cli.UsageErrorf(cmd, "%q is not an exit code from 0 to 255", args[0])
 				}
 				status = n
 			}

@@ -18,7 +18,7 @@ Each has a session of its own, prints above the prompt, and ends with the shell 
 		Example: `  watch -r /app &
   jobs`,
 		GroupID:     cli.GroupShell,
-		Annotations: spec.Local(spec.ShellOnly, spec.IfEmpty("nothing runs in the background")),
+		Annotations: spec.Local(spec.ShellOnly, spec.IfEmpty("no background jobs")),
 		RunE: func(*cobra.Command, []string) error {
 			return a.Print(render.Table[*cli.Job]{Rows: render.Rows(a.Shell.Jobs.List()), Columns: []render.Column[*cli.Job]{
 				{Name: "number", Cell: func(j *cli.Job) any { return j.Number }},

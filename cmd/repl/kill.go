@@ -13,7 +13,7 @@ import (
 	"github.com/zooctl/zooctl/internal/text/hints"
 )
 
-const listJobs hints.Hint = "`jobs` lists those that run"
+const listJobs hints.Hint = "`jobs` lists the running jobs"
 
 func newKill(a *cli.App) *cobra.Command {
 	return &cobra.Command{

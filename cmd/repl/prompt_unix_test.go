@@ -56,7 +56,7 @@ func TestPromptOfAContext(t *testing.T) {
 	w.Expect("12345")
 	w.Expect("prod /> ")
 	w.Send("ls / --auth digest:bob:PW\r")
-	w.Expect("no place on a command line")
+	w.Expect("secrets are not accepted on the command line")
 	w.Expect("prod /> ")
 	w.Send("exit\r")
 	w.Ends()

@@ -78,13 +78,13 @@ func TestEmptyAnswersSaySoOnATerminal(t *testing.T) {
 	cmdtest.Create(t, clustertest.Dial(t, server), "/e", "/app/one")
 	w := shellOn(t, server)
 	for line, says := range map[string]string{
-		"ls /e": "ls /e: no children", "find /e --name x": "find /e: no znode fulfils", "grep x /e": "grep: no match",
+		"ls /e": "ls /e: no children", "find /e --name x": "find /e: no znode matches", "grep x /e": "grep: no match",
 		"lock ls /e": "lock ls /e: no holder", "semaphore ls /e": "semaphore ls /e: no holder", "group ls /e": "group ls /e: no members",
 		"elect who /e": "elect who /e: no leader", "queue ls /e": "queue ls /e: no items", "queue dead /e": "queue dead /e: no dead letters",
-		"status /e": "status /e: no recipe", "jobs": "jobs: nothing runs", "alias": "alias: no aliases", "context ls": "context ls: no contexts",
-		"undo ls": "undo ls: no command", "cp --dry-run /e /app/one": "cp: nothing would change",
+		"status /e": "status /e: no recipe", "jobs": "jobs: no background jobs", "alias": "alias: no aliases", "context ls": "context ls: no contexts",
+		"undo ls": "undo ls: the undo journal is empty", "cp --dry-run /e /app/one": "cp: nothing would change",
 		"set /e @shell.go":          "hint: --file shell.go reads the file", // a file of this folder
-		"lock run '/app/*' -- true": "hint: name one znode at a time",
+		"lock run '/app/*' -- true": "hint: specify one znode at a time",
 	} {
 		w.Send("clear; " + line + "\r")
 		w.Shows(says)

@@ -13,7 +13,7 @@ import (
 
 const (
 	tryAgain  hints.Hint = "give another id; if the task is dead, `zooctl pool submit {pool} --again ID` tries it again"
-	listTasks hints.Hint = "another submission may double a task: `zooctl pool ls {pool} --state waiting,ready,running,done,dead` lists them all"
+	listTasks hints.Hint = "submitting again may duplicate a task: `zooctl pool ls {pool} --state waiting,ready,running,done,dead` lists them all"
 )
 
 func newPool(a *cli.App) *cobra.Command {

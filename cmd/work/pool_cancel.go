@@ -34,7 +34,7 @@ Exit codes:
 			path, ids := a.Path(args[0]), args[1:]
 			switch {
 			case all && len(ids) > 0:
-				return cli.UsageErrorf(cmd, "--all and TASK exclude each other")
+				return cli.UsageErrorf(cmd, "--all and TASK cannot be used together")
 			case !all && len(ids) == 0:
 				return cli.UsageErrorf(cmd, "specify a task name or --all")
 			}

@@ -37,7 +37,7 @@ Exit codes:
 				sessions.Borrow(conn)
 				defer sessions.Close()
 				drainer := pool.Drainer{Path: path, Workers: args[1:]}
-				errTimeout := errtext.New(recipes.ErrWaitTimeout, "the workers have not ended in time")
+				errTimeout := errtext.New(recipes.ErrWaitTimeout, "the workers did not exit in time")
 				err := waitThroughOutages(ctx, sessions, wait, errTimeout, func(conn *ops.Conn) error {
 					return drainer.Drain(spec.WaitOf(cmd).Context(ctx, errTimeout), conn, a.WaitLeft(wait))
 				})

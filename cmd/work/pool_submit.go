@@ -131,13 +131,13 @@ func (s *submission) submit(ctx context.Context, a *cli.App, cmd *cobra.Command,
 	}
 	switch {
 	case s.ifMissing && (s.retryDead || (s.ID == "" && !s.json)):
-		return nil, cli.UsageErrorf(cmd, "--if-missing finds tasks by their id: it needs --id or --json, and excludes --again")
+		return nil, cli.UsageErrorf(cmd, "--if-missing finds tasks by their id: it needs --id or --json, and cannot be used with --again")
 	case inputModes > 1:
-		return nil, cli.UsageErrorf(cmd, "--lines, -0, --json, --again and --file exclude each other")
+		return nil, cli.UsageErrorf(cmd, "--lines, -0, --json, --again and --file cannot be used together")
 	case s.retryDead:
 		return s.yieldNames(pool.Revive(ctx, conn, path, args)), nil
 	case len(args) > 1 || ((s.stdinItems.enabled() || s.json) && len(args) > 0 && args[0] != "-"):
-		return nil, cli.UsageErrorf(cmd, "too many arguments: want one task, or tasks from stdin")
+		return nil, cli.UsageErrorf(cmd, "too many arguments: expected one task, or tasks from stdin")
 	case s.json:
 		list, err := s.readJSONTasks(a.Input())
 		if err != nil {
@@ -279,7 +279,7 @@ func describeJSONError(err error) string {
 	case !ok:
 		return strings.TrimPrefix(err.Error(), "json: ")
 	case bad.Field == "":
-		return fmt.Sprintf("want a JSON object for each task, not %s", bad.Value)
+		return fmt.Sprintf("expected a JSON object for each task, not %s", bad.Value)
 	}
 	return fmt.Sprintf("%q cannot be %s", bad.Field, bad.Value)
 }

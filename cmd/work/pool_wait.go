@@ -21,7 +21,7 @@ import (
 	"github.com/zooctl/zooctl/recipes/pool"
 )
 
-const keepMore hints.Hint = "after `zooctl pool init {pool} --keep {most}`, later tasks keep more"
+const keepMore hints.Hint = "after `zooctl pool init {pool} --keep {most}`, new tasks store more of their output"
 
 // taskResult is the JSON and YAML form of a task's result.
 type taskResult struct {
@@ -108,7 +108,7 @@ func (w *poolWait) run(ctx context.Context, a *cli.App, cmd *cobra.Command, conn
 }
 
 func (w *poolWait) awaitResults(ctx context.Context, a *cli.App, sessions *target.Sessions) (list []pool.Result, err error) {
-	errTimeout := errtext.New(recipes.ErrWaitTimeout, "not all tasks have ended in time")
+	errTimeout := errtext.New(recipes.ErrWaitTimeout, "not all tasks finished in time")
 	err = waitThroughOutages(ctx, sessions, w.wait.Limit, errTimeout, func(conn *ops.Conn) error {
 		defer waitreason.Report(waitreason.NoWorker(conn, w.Path), func(line string) { a.Notice(a.Addressed(line)) })()
 		list, err = w.Wait(w.wait.Context(ctx, errTimeout), conn, a.WaitLeft(w.wait.Limit))

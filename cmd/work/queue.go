@@ -17,7 +17,7 @@ import (
 
 const (
 	listDeadLetters hints.Hint = "`zooctl queue dead {queue}` lists the dead letters"
-	listItems       hints.Hint = "another push may double an item: `zooctl queue ls {queue}` lists those that no consumer has finished"
+	listItems       hints.Hint = "pushing again may duplicate an item: `zooctl queue ls {queue}` lists those that no consumer has finished"
 )
 
 func newQueue(a *cli.App) *cobra.Command {
@@ -66,7 +66,7 @@ func wrapQueueError(cmd *cobra.Command, path string, err error) error {
 		return &cli.Failure{Op: cli.CommandName(cmd), Path: path, Err: cli.TrimPath(err, path), Hint: listDeadLetters.With(path)}
 	}
 	if errors.Is(err, queue.ErrClaimUnconfirmed) {
-		return &cli.Failure{Op: cli.CommandName(cmd), Path: path, Err: err, Hint: "run the command again; the lost claim may count as a try"}
+		return &cli.Failure{Op: cli.CommandName(cmd), Path: path, Err: err, Hint: "run the command again; the lost claim may count as an attempt"}
 	}
 	if err == nil || !queue.Refused(err) {
 		return err
@@ -81,7 +81,7 @@ func wrapQueueError(cmd *cobra.Command, path string, err error) error {
 	case errors.Is(err, queue.ErrEmpty):
 		bad.Hint, bad.HintFlag = "-w TIME waits for an item", "wait"
 	case errors.Is(err, queue.ErrLayout):
-		bad.Hint, bad.HintFlag = "--layout names the client that the queue is for", "layout"
+		bad.Hint, bad.HintFlag = "--layout selects the client library whose queue layout to use", "layout"
 	}
 	return bad
 }

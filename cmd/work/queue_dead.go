@@ -40,7 +40,7 @@ listed with its problem, and can only be deleted.`,
 		Annotations: spec.MayWrite(spec.Znode, spec.Word.ZeroOrMore(), spec.WritesWith("retry", "remove"), spec.IfEmpty("no dead letters"), spec.CreatesNothing),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if retry && drop {
-				return cli.UsageErrorf(cmd, "--retry and --remove exclude each other")
+				return cli.UsageErrorf(cmd, "--retry and --remove cannot be used together")
 			}
 			retry, drop := retry && !dryRun, drop && !dryRun
 			if retry || drop {

@@ -62,7 +62,7 @@ Exit codes:
 			case opts.count < 1:
 				return cli.UsageErrorf(cmd, "-n must be at least 1")
 			case opts.all && cmd.Flags().Changed("count"):
-				return cli.UsageErrorf(cmd, "-n and --all exclude each other")
+				return cli.UsageErrorf(cmd, "-n and --all cannot be used together")
 			case isStdoutClosed(a.Out):
 				return cli.UsageErrorf(cmd, "stdout is closed, so no item was taken; to discard items, redirect stdout to /dev/null")
 			}
@@ -129,7 +129,7 @@ func pop(ctx context.Context, a *cli.App, cmd *cobra.Command, conn *ops.Conn, at
 		reportPartialProgress(cmd.Context(), a, cmd, err, delivered, "item", "delivered") // ctx would also report unconfirmed claims, which do not affect the number delivered
 	}
 	if errors.Is(err, ops.ErrOutcomeUnknown) && !errors.Is(err, queue.ErrClaimUnconfirmed) {
-		return &cli.Failure{Err: err, Hint: "what was printed may still be in the queue, so another consumer may get it too"}
+		return &cli.Failure{Err: err, Hint: "the printed item may still be in the queue, so it may be delivered again"}
 	}
 	// After exit code 75 a script assumes that nothing was taken, and would discard the printed items.
 	if cause := context.Cause(ctx); err != nil && delivered > 0 && errors.Is(cause, failure.ErrTimedOut) {

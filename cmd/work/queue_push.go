@@ -50,7 +50,7 @@ for thousands of small items.`,
 			path := a.Path(args[0])
 			opts.Prioritized = cmd.Flags().Changed("priority")
 			if stdinItems.lines && stdinItems.null {
-				return cli.UsageErrorf(cmd, "--lines and -0 exclude each other")
+				return cli.UsageErrorf(cmd, "--lines and -0 cannot be used together")
 			}
 			if stdinItems.enabled() && opts.ID != "" {
 				return cli.UsageErrorf(cmd, "--id cannot be used with --lines or -0")

@@ -81,9 +81,9 @@ Exit codes:
 func (f statusFlags) validate(cmd *cobra.Command, format string) error {
 	switch {
 	case cmd.Flags().Changed("older") && f.maxAge <= 0:
-		return cli.UsageErrorf(cmd, "--older: want a time above 0")
+		return cli.UsageErrorf(cmd, "--older must be greater than 0")
 	case f.interval <= 0:
-		return cli.UsageErrorf(cmd, "--interval: want a time above 0")
+		return cli.UsageErrorf(cmd, "--interval must be greater than 0")
 	case cmd.Flags().Changed("interval") && !f.follow:
 		return cli.UsageErrorf(cmd, "--interval needs -f")
 	case f.follow && (format == monitoring.FormatNagios || format == monitoring.FormatPrometheus):

@@ -22,7 +22,7 @@ func addStreamFlags(cmd *cobra.Command, s *runner.Streams, output string) {
 
 func validateStreamFlags(cmd *cobra.Command, s runner.Streams) error {
 	if s.LineBuffer && s.Group {
-		return cli.UsageErrorf(cmd, "--line-buffer and --group exclude each other")
+		return cli.UsageErrorf(cmd, "--line-buffer and --group cannot be used together")
 	}
 	return nil
 }

@@ -45,7 +45,7 @@ parent. The superuser may do everything, whatever the ACL says.`,
 				if len(as) == 0 {
 					own, err := conn.WhoAmI(ctx)
 					if err != nil {
-						return &cli.Failure{Op: cli.CommandName(cmd), Path: path, Err: err, Hint: "--as SCHEME:ID names an identity"}
+						return &cli.Failure{Op: cli.CommandName(cmd), Path: path, Err: err, Hint: "specify an identity with --as SCHEME:ID"}
 					}
 					for _, i := range own {
 						as = append(as, i.Scheme+":"+i.ID)

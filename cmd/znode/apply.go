@@ -57,13 +57,13 @@ Exit codes:
 				return err
 			}
 			if watch && isPipe(w.file) {
-				return cli.UsageErrorf(cmd, "--watch needs a file or folder, not stdin or a pipe")
+				return cli.UsageErrorf(cmd, "--watch needs a file or directory, not stdin or a pipe")
 			}
 			if watch && w.source.Disk != "" {
 				return cli.UsageErrorf(cmd, "--watch does not follow a data directory")
 			}
 			if watch && dryRun {
-				return cli.UsageErrorf(cmd, "--watch and --dry-run exclude each other")
+				return cli.UsageErrorf(cmd, "--watch and --dry-run cannot be used together")
 			}
 			if dryRun {
 				return w.runPlan(a, cmd)

@@ -49,10 +49,10 @@ Exit codes:
 			env := locationflags.Env(a, cmd)
 			from, to := env.Parse(args[0]), env.Parse(args[1])
 			if len(maps) > 0 && to.IsLocal() {
-				return cli.UsageErrorf(cmd, "--map-acl needs a subtree as TO")
+				return cli.UsageErrorf(cmd, "--map-acl requires a znode path as the destination")
 			}
 			if opts.KeepExisting && to.IsLocal() {
-				return cli.UsageErrorf(cmd, "--keep-existing needs a subtree as TO")
+				return cli.UsageErrorf(cmd, "--keep-existing requires a znode path as the destination")
 			}
 			ignore, err := parseIgnoreForCopy(a, cmd, omit)
 			if err != nil {

@@ -176,11 +176,11 @@ func (c *createFlags) validate(cmd *cobra.Command, args []string) error {
 	background := cmd.Flags().Changed("pid")
 	switch {
 	case c.Container && (c.Ephemeral || c.Sequential || c.TTL != 0):
-		return cli.UsageErrorf(cmd, "--container excludes -e, -s and --ttl")
+		return cli.UsageErrorf(cmd, "--container cannot be used with -e, -s or --ttl")
 	case c.TTL != 0 && c.Ephemeral:
-		return cli.UsageErrorf(cmd, "--ttl and -e exclude each other")
+		return cli.UsageErrorf(cmd, "--ttl and -e cannot be used together")
 	case cmd.Flags().Changed("ttl") && (c.TTL <= 0 || c.TTL > maxTTL):
-		return cli.UsageErrorf(cmd, "--ttl: want more than 0 and at most %v", maxTTL)
+		return cli.UsageErrorf(cmd, "--ttl must be greater than 0 and at most %v", maxTTL)
 	case background && !c.Ephemeral:
 		return cli.UsageErrorf(cmd, "--pid is for ephemeral znodes: add -e")
 	case background && len(args) > 1 && args[1] == "-":

@@ -24,7 +24,7 @@ func addDecodeFlag(cmd *cobra.Command, encoding *string, what string) {
 
 func validateDecodeFlag(cmd *cobra.Command, encoding string) error {
 	if cmd.Flags().Changed("decode") && !slices.Contains(content.Encodings(), encoding) {
-		return cli.UsageErrorf(cmd, "--decode %s: want one of %s", encoding, strings.Join(content.Encodings(), ", "))
+		return cli.UsageErrorf(cmd, "--decode %s: expected one of %s", encoding, strings.Join(content.Encodings(), ", "))
 	}
 	return nil
 }

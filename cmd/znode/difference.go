@@ -66,7 +66,7 @@ func parseIgnoreValues(cmd *cobra.Command, values []string, fields bool) (ignore
 		case strings.HasPrefix(v, ".") && fields:
 			g.fields = append(g.fields, v)
 		default:
-			return g, cli.UsageErrorf(cmd, "--ignore %s: want acl, newline or /PATTERN", v)
+			return g, cli.UsageErrorf(cmd, "--ignore %s: expected acl, newline or /PATTERN", v)
 		}
 	}
 	if err := g.Check(); err != nil {
@@ -83,7 +83,7 @@ const copyIgnoreHelp = "`WHAT`: leave out acl, or the subtrees of the source tha
 func parseIgnoreForCopy(a *cli.App, cmd *cobra.Command, values []string) (backup.Ignore, error) {
 	for _, v := range values {
 		if v != "acl" && !strings.HasPrefix(v, "/") {
-			return backup.Ignore{}, cli.UsageErrorf(cmd, "--ignore %s: want acl or /PATTERN", v)
+			return backup.Ignore{}, cli.UsageErrorf(cmd, "--ignore %s: expected acl or /PATTERN", v)
 		}
 	}
 	g, err := parseIgnoreValues(cmd, values, false)

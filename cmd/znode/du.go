@@ -39,7 +39,7 @@ with the most znodes first. ` + pathstats.RulesHelp,
 				return cli.UsageErrorf(cmd, "--depth and --limit must not be negative")
 			}
 			if summarize && cmd.Flags().Changed("depth") && depth != 0 {
-				return cli.UsageErrorf(cmd, "-s and --depth exclude each other")
+				return cli.UsageErrorf(cmd, "-s and --depth cannot be used together")
 			}
 			if summarize {
 				depth = 0

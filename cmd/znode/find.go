@@ -54,7 +54,7 @@ CMD fails, and exits with the last failure's status.`,
   zooctl find /app/jobs --older 30d --empty --delete
   zooctl find / --size '>100k' -- sh -c 'echo "$ZOOCTL_PATH"; head -c 80'`,
 		GroupID:     cli.GroupZnode,
-		Annotations: spec.MayWrite(spec.Pattern.ZeroOrMore(), spec.LikeUnixTool("find"), spec.Program, spec.UsesMutationPipeline, spec.WritesWith("delete"), spec.IfEmpty("no znode fulfils the conditions")),
+		Annotations: spec.MayWrite(spec.Pattern.ZeroOrMore(), spec.LikeUnixTool("find"), spec.Program, spec.UsesMutationPipeline, spec.WritesWith("delete"), spec.IfEmpty("no znode matches the conditions")),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			roots, argv, err := cli.CutAtDash(cmd, args)
 			if err != nil {
@@ -66,13 +66,13 @@ CMD fails, and exits with the last failure's status.`,
 			case err != nil:
 				return err
 			case w.delete && argv != nil:
-				return cli.UsageErrorf(cmd, "--delete and a command exclude each other")
+				return cli.UsageErrorf(cmd, "--delete and a command cannot be used together")
 			case w.dryRun && !w.delete:
 				return cli.UsageErrorf(cmd, "--dry-run requires --delete")
 			case w.limit < 0 || (w.limit > 0 && w.delete):
 				return cli.UsageErrorf(cmd, "--limit must not be negative and cannot be used with --delete")
 			case w.print0 && (w.delete || w.long || argv != nil || a.Output == "json" || a.Output == "yaml"):
-				return cli.UsageErrorf(cmd, "--print0 prints only paths: it excludes -l, -o, --delete and a command")
+				return cli.UsageErrorf(cmd, "--print0 prints only paths and cannot be used with -l, -o, --delete or a command")
 			case w.delete:
 				return w.deleteFound(a, cmd, roots, filter)
 			case argv != nil:

@@ -98,9 +98,9 @@ Exit codes:
 func (g *grepFlags) compile(cmd *cobra.Command, text string) (*grep.Matcher, error) {
 	switch {
 	case btoi(g.fixed)+btoi(g.extended)+btoi(g.basic) > 1:
-		return nil, cli.UsageErrorf(cmd, "-E, -F and -G exclude each other")
+		return nil, cli.UsageErrorf(cmd, "-E, -F and -G cannot be used together")
 	case g.pathsOnly && g.withoutMatch:
-		return nil, cli.UsageErrorf(cmd, "-l and -L exclude each other")
+		return nil, cli.UsageErrorf(cmd, "-l and -L cannot be used together")
 	case cmd.Flags().Changed("max-count") && g.MaxCount < 1:
 		return nil, cli.UsageErrorf(cmd, "-m must be at least 1")
 	case g.fixed:

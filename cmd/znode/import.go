@@ -153,7 +153,7 @@ func addKeepExistingFlag(cmd *cobra.Command, keep *bool) {
 
 func rejectKeepWithOverwrite(cmd *cobra.Command, opts backup.ImportOptions) error {
 	if opts.KeepExisting && opts.Overwrite {
-		return cli.UsageErrorf(cmd, "--keep-existing and --overwrite exclude each other")
+		return cli.UsageErrorf(cmd, "--keep-existing and --overwrite cannot be used together")
 	}
 	return nil
 }

@@ -59,7 +59,7 @@ The child zooctl_keep__…, which keeps a value on the path of a lock, is neithe
 		RunE: func(cmd *cobra.Command, args []string) error {
 			switch _, known := sortOrders[l.order]; {
 			case !known:
-				return cli.UsageErrorf(cmd, "--sort %s: want one of %s", l.order, orderNames())
+				return cli.UsageErrorf(cmd, "--sort %s: expected one of %s", l.order, orderNames())
 			case l.limit < 0:
 				return cli.UsageErrorf(cmd, "--limit must not be negative")
 			case cmd.Flags().Changed("depth") && (l.depth < 1 || !l.recursive):

@@ -24,7 +24,7 @@ func addMaxAdvanceFlag(cmd *cobra.Command, steps *int64) {
 func (m *maxAdvance) Set(text string) error {
 	n, err := strconv.ParseInt(text, 10, 64)
 	if err != nil || n < 0 {
-		return errors.New("want a number, 0 or more")
+		return errors.New("must be a non-negative integer")
 	}
 	*m = maxAdvance(cmp.Or(n, -1))
 	return nil

@@ -28,7 +28,7 @@ import (
 	"github.com/zooctl/zooctl/ops/watch"
 )
 
-const allowMissing hints.Hint = "--allow-missing takes a missing path for an empty one, and removes its files; `zooctl mirror {path} {dir} {flags} --dry-run` lists them"
+const allowMissing hints.Hint = "--allow-missing treats a missing path as empty and removes its files; `zooctl mirror {path} {dir} {flags} --dry-run` lists them"
 
 // mirrorFlags are the flags and arguments of mirror.
 type mirrorFlags struct {
@@ -81,7 +81,7 @@ Exit codes:
 			case err != nil:
 				return err
 			case len(args) != 2:
-				return cli.UsageErrorf(cmd, "want PATH DIR, got %d arguments", len(args))
+				return cli.UsageErrorf(cmd, "expected PATH DIR, got %d arguments", len(args))
 			case argv != nil && m.dryRun:
 				return cli.UsageErrorf(cmd, "--dry-run takes no command")
 			case argv != nil && m.once:

@@ -58,7 +58,7 @@ Exit codes:
 				return err
 			}
 			if to.IsLocal() { // warn even with --quiet: the user may have meant a znode and forgotten the leading "/"
-				a.Warn(fmt.Sprintf("moved %s out of the ensemble to the local file or folder %s", mutation.FormatZnodeCount(n), to.Path))
+				a.Warn(fmt.Sprintf("moved %s out of the ensemble to the local file or directory %s", mutation.FormatZnodeCount(n), to.Path))
 			}
 			return a.Print(render.Silent{Value: mutation.Removed{Path: from.Path, Removed: n}})
 		},

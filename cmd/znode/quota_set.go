@@ -57,7 +57,7 @@ Limits that you do not give stay as they are, and -1 means none. Quotas cannot b
 			}
 		}
 		if !some {
-			return cli.UsageErrorf(cmd, "a limit is missing: want --znodes, --hard-znodes, --bytes or --hard-bytes")
+			return cli.UsageErrorf(cmd, "a limit is missing: expected --znodes, --hard-znodes, --bytes or --hard-bytes")
 		}
 		return a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
 			q := ops.Quota{SoftZnodes: -1, HardZnodes: -1, SoftBytes: -1, HardBytes: -1}

@@ -41,9 +41,9 @@ Exit codes:
 			case err != nil:
 				return err
 			case !given:
-				return cli.UsageErrorf(cmd, "a value is missing: want VALUE, - or --file F")
+				return cli.UsageErrorf(cmd, "a value is missing: expected VALUE, - or --file F")
 			case create && version != ops.Any:
-				return cli.UsageErrorf(cmd, "-v and --create exclude each other")
+				return cli.UsageErrorf(cmd, "-v and --create cannot be used together")
 			}
 			if inBase64 { // padding is optional, as in Java
 				if data, err = base64.RawStdEncoding.AppendDecode(nil, bytes.TrimRight(data, "=\r\n")); err != nil {

@@ -65,7 +65,7 @@ comment. zooctl prints the paths that it creates, or names the line that failed.
 				return &cli.Failure{Op: "txn", Path: name, Err: err}
 			}
 			if len(txn) == 0 {
-				return cli.UsageErrorf(cmd, "%s has no operation", name)
+				return cli.UsageErrorf(cmd, "%s contains no operations", name)
 			}
 			g, err := a.OpenGate(cmd)
 			if err != nil {
@@ -123,7 +123,7 @@ func parseTxnOp(a *cli.App, words []string) (wire.MultiOp, error) {
 		flags       string
 	}{"create": {1, 2, "sc"}, "set": {2, 2, "v"}, "rm": {1, 1, "v"}, "check": {1, 1, "v"}}[words[0]]
 	if !known {
-		return wire.MultiOp{}, fmt.Errorf("unknown operation %q: want create, set, rm or check", words[0])
+		return wire.MultiOp{}, fmt.Errorf("unknown operation %q: expected create, set, rm or check", words[0])
 	}
 	var flagErr error
 	flags.Visit(func(f *pflag.Flag) {
@@ -140,7 +140,7 @@ func parseTxnOp(a *cli.App, words []string) (wire.MultiOp, error) {
 	case words[0] == "check" && *version == ops.Any:
 		return wire.MultiOp{}, errors.New("check needs -v N")
 	case *sequential && *container:
-		return wire.MultiOp{}, errors.New("-s and -c exclude each other")
+		return wire.MultiOp{}, errors.New("-s and -c cannot be used together")
 	}
 	path := a.Path(args[0])
 	sent := path

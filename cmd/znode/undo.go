@@ -20,7 +20,7 @@ import (
 
 const (
 	undoPart      hints.Hint = "`zooctl undo show {entry}` lists its znodes, and `zooctl undo {entry} PATH` restores a part"
-	undoEarlier   hints.Hint = "`zooctl undo {entry}` takes back the last saved command: {command}"
+	undoEarlier   hints.Hint = "`zooctl undo {entry}` reverts the last saved command: {command}"
 	undoElsewhere hints.Hint = "`zooctl --servers {servers} undo {entry}` undoes it"
 	listEntries   hints.Hint = "`zooctl undo ls` lists them"
 )

@@ -20,7 +20,7 @@ Each has its number for 'undo N', its count of znodes and its ensemble. A star m
 undone.`,
 		Example: `  zooctl undo ls
   zooctl undo ls -o json`,
-		Annotations: spec.Local(spec.IfEmpty("no command is saved")),
+		Annotations: spec.Local(spec.IfEmpty("the undo journal is empty")),
 		RunE: func(*cobra.Command, []string) error {
 			all, err := a.Journal().List()
 			if err != nil {

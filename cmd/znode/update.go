@@ -47,9 +47,9 @@ and exits with 65.`,
 			case err != nil:
 				return err
 			case len(args) != 1:
-				return cli.UsageErrorf(cmd, "want one PATH, got %d arguments", len(args))
+				return cli.UsageErrorf(cmd, "expected one PATH, got %d arguments", len(args))
 			case (argv == nil) == (len(fields) == 0):
-				return cli.UsageErrorf(cmd, "want either --field or a command after --")
+				return cli.UsageErrorf(cmd, "expected either --field or a command after --")
 			}
 			path := a.Path(args[0])
 			code := 0
@@ -90,7 +90,7 @@ func setFields(cmd *cobra.Command, assignments []string) (func([]byte) ([]byte, 
 	for _, text := range assignments {
 		name, value, ok := cutAssignment(text)
 		if !ok {
-			return nil, cli.UsageErrorf(cmd, "--field %s: want NAME=VALUE", text)
+			return nil, cli.UsageErrorf(cmd, "--field %s: expected NAME=VALUE", text)
 		}
 		if operator := operatorAtEnd().FindString(name); operator != "" {
 			return nil, operatorError(cmd, text, strings.TrimSuffix(name, operator), operator, value)

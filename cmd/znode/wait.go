@@ -50,7 +50,7 @@ until nothing matches. While a znode has the pattern as its very path, only that
 				opts.All = append(opts.All, condition)
 			}
 			if opts.Gone && (len(opts.All) > 0 || f.Changed("exists")) {
-				return cli.UsageErrorf(cmd, "--gone excludes the other conditions")
+				return cli.UsageErrorf(cmd, "--gone cannot be used with other conditions")
 			}
 			opts.Paths, opts.OnMessage = a.Paths(args), a.Notice
 			return runWait(a, cmd, opts)

@@ -105,7 +105,7 @@ func (w *watchFlags) parseAndValidate(cmd *cobra.Command, args []string) (paths,
 	}
 	switch {
 	case len(paths) == 0:
-		return nil, nil, cli.UsageErrorf(cmd, "an argument is missing: want PATH…")
+		return nil, nil, cli.UsageErrorf(cmd, "an argument is missing: expected PATH…")
 	case f.Changed("state") && w.stateFile == "":
 		return nil, nil, cli.UsageErrorf(cmd, "--state requires a file name")
 	case w.limits.Count < 0:
@@ -142,11 +142,11 @@ func (w *watchFlags) parseAndValidate(cmd *cobra.Command, args []string) (paths,
 }
 
 func parseEventKinds(names []string) (*watch.Kinds, error) {
-	const want = "want created, changed, deleted, children, denied or gap"
+	const want = "expected created, changed, deleted, children, denied or gap"
 	var kinds watch.Kinds
 	for _, name := range names {
 		if !slices.Contains(watch.AllKinds(), watch.Kind(name)) {
-			return nil, fmt.Errorf("there is no event %q: %s", name, want)
+			return nil, fmt.Errorf("unknown event %q: %s", name, want)
 		}
 		kinds = append(kinds, watch.Kind(name))
 	}

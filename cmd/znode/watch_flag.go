@@ -34,7 +34,7 @@ func (l *lsFlags) watchKeys(ctx context.Context, conn *ops.Conn, path string) (a
 		case err != nil:
 			return nil, err
 		case len(all) == maxRecursiveWatches:
-			return nil, &cli.UsageError{Reason: "-w: the subtree is too large for a watch on each znode", Hint: "the command watch needs only one, with -r"}
+			return nil, &cli.UsageError{Reason: "-w: the subtree is too large for a watch on each znode", Hint: "use the watch command with -r, which needs only one recursive watch"}
 		}
 		all = append(all, watches.Key{Path: v.Path, Kind: watches.Children})
 	}

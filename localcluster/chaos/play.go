@@ -39,7 +39,7 @@ func Mend(ctx context.Context, c *localcluster.Cluster, r Round) error {
 	}
 	for _, step := range steps {
 		if _, err := step(ctx); err != nil {
-			return fmt.Errorf("a server did not come back: %w", err)
+			return fmt.Errorf("a server did not restart: %w", err)
 		}
 	}
 	return nil

@@ -165,7 +165,7 @@ func parseSnapshot(body []byte) (*tree.Tree, error) {
 	in := bytes.NewReader(body)
 	t, err := tree.Load(in)
 	if err == nil && in.Len() > 0 {
-		err = fmt.Errorf("%w: %d bytes follow it", tree.ErrSnapshot, in.Len())
+		err = fmt.Errorf("%w: %d bytes of trailing data", tree.ErrSnapshot, in.Len())
 	}
 	return t, err
 }

@@ -60,7 +60,7 @@ func (s *Server) rebindClientListener(addr string) {
 	}
 	l, err := tcp.Listen(context.Background(), "tcp", addr)
 	if err != nil {
-		s.cfg.logf("clients continue at %s, not at %s as the reconfig says: %v", oldAddr, addr, err)
+		s.cfg.logf("still serving clients at %s: cannot listen on the reconfigured address %s: %v", oldAddr, addr, err)
 		return
 	}
 	s.connsMu.Lock()

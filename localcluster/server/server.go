@@ -218,7 +218,7 @@ func Start(cfg Config) (*Server, error) {
 
 func (cfg *Config) validateAndDefault() error {
 	if cfg.ID < 1 || cfg.ID > MaxID {
-		return fmt.Errorf("server id %d: want 1 to %d", cfg.ID, MaxID)
+		return fmt.Errorf("server id %d: expected 1 to %d", cfg.ID, MaxID)
 	}
 	if cfg.Client == nil && cfg.Secure == nil {
 		return errors.New("no listener for clients")

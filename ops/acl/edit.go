@@ -48,7 +48,7 @@ func Remove(identities []string) Edit {
 			}
 		}
 		if len(remaining) == 0 {
-			return nil, fmt.Errorf("%w: no entry would be left", ops.ErrInvalidACL)
+			return nil, fmt.Errorf("%w: the ACL would have no entries left", ops.ErrInvalidACL)
 		}
 		return remaining, nil
 	}

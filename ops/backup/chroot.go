@@ -69,6 +69,6 @@ func (i *importer) warnOfOtherChroot(t Tree) {
 	}
 	if was, now := absolutePath(relativePath(i.root, "/"), chroot), i.conn.Absolute(i.root); was != now {
 		ours := cmp.Or(strings.TrimSuffix(i.conn.Absolute("/"), "/"), "none")
-		i.warn("the source was read with the chroot %s, and this session has %s: what was %s on the servers goes to %s", chroot, ours, was, now)
+		i.warn("the source was read with the chroot %s, and this session has %s: the server path %s is copied to %s", chroot, ours, was, now)
 	}
 }

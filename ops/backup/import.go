@@ -19,14 +19,14 @@ var (
 	// ErrHidden reports an ACL entry that lacks its password hash.
 	ErrHidden = errors.New("the password hash is hidden")
 	// ErrLockedOut reports a new ACL that would prevent the importing session from finishing.
-	ErrLockedOut = errors.New("its ACL does not permit this session")
+	ErrLockedOut = errors.New("the znode's ACL denies access to this session")
 	// ErrConflict reports that another client changed a znode after it was compared with the tree.
-	ErrConflict = errors.New("another client has changed it meanwhile")
+	ErrConflict = errors.New("another client modified the znode concurrently")
 	// ErrEmpty reports that pruning would delete everything because the source has nothing below its root.
 	// The source was probably chosen by mistake.
-	ErrEmpty = errors.New("the folder is empty, and everything below the path would be deleted")
+	ErrEmpty = errors.New("the directory is empty, and everything below the path would be deleted")
 	// ErrEdited reports that the source changed between planning and writing.
-	ErrEdited = errors.New("the file has changed meanwhile")
+	ErrEdited = errors.New("the file changed while it was being imported")
 )
 
 // ImportOptions are the options of Import and Apply.

@@ -12,7 +12,7 @@ import (
 )
 
 // ErrImmovable reports a znode that cannot be moved.
-var ErrImmovable = errors.New("the znode cannot move")
+var ErrImmovable = errors.New("the znode cannot be moved")
 
 // Move is a snapshot of a subtree that is to be deleted once it has been copied.
 type Move struct {

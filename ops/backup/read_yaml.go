@@ -57,7 +57,7 @@ func (r *record) fromYAML(n *yaml.Node) error {
 // level of YAML merge key ("<<").
 func checkMapping(n *yaml.Node, mayMerge bool) error {
 	if n.Kind != yaml.MappingNode {
-		return fmt.Errorf("line %d: want fields such as 'path: /a'", n.Line)
+		return fmt.Errorf("line %d: expected fields such as 'path: /a'", n.Line)
 	}
 	var seen []string
 	for pair := range slices.Chunk(n.Content, 2) {

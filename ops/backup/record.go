@@ -115,7 +115,7 @@ func (r *record) toNode(maxValue int) (Node, error) {
 	}
 	n.Null = r.Null && len(n.Data) == 0
 	if r.ACL != nil && len(r.ACL) == 0 {
-		return n, fmt.Errorf("%w: acl is empty: name its entries, or remove it for a znode that is open to every client", ops.ErrInvalidACL)
+		return n, fmt.Errorf("%w: acl is empty: list its entries, or remove the field for a znode that is open to every client", ops.ErrInvalidACL)
 	}
 	aclBytes := 0 // bounded separately, because YAML aliases can multiply entries in a small file
 	for _, s := range r.ACL {
@@ -130,7 +130,7 @@ func (r *record) toNode(maxValue int) (Node, error) {
 			return n, err
 		}
 		if (e.Scheme == "world" && e.ID != "anyone") || (e.Scheme == "digest" && !strings.Contains(e.ID, ":")) {
-			return n, fmt.Errorf("%w: %q: want world:anyone:PERMISSIONS or digest:USER:HASH:PERMISSIONS", ops.ErrInvalidACL, s)
+			return n, fmt.Errorf("%w: %q: expected world:anyone:PERMISSIONS or digest:USER:HASH:PERMISSIONS", ops.ErrInvalidACL, s)
 		}
 		n.ACL = append(n.ACL, e)
 	}
@@ -154,7 +154,7 @@ func (r *record) checkHeader(badField error) error {
 	case !ok || err != nil:
 		return fmt.Errorf("%w: the format header is missing", ErrFormat)
 	case n > formatVersion:
-		return fmt.Errorf("%w that this program can read: it has format %d, and this program knows %d; use a newer zooctl", ErrFormat, n, formatVersion)
+		return fmt.Errorf("%w that this program can read: the file has format version %d, but the newest supported version is %d; use a newer zooctl", ErrFormat, n, formatVersion)
 	case badField != nil:
 		return badField
 	case r.Path != "":

@@ -15,7 +15,7 @@ import (
 	"github.com/zooctl/zooctl/ops/internal/quorum"
 )
 
-const nameServer hints.Hint = "name a server by its id, or as `zooctl health` shows it"
+const nameServer hints.Hint = "specify a server by its id, or as `zooctl health` shows it"
 
 // The values of [Loss.Answer].
 const (
@@ -200,7 +200,7 @@ func findLostServers(p *health.Picture, names string) (*lostServers, error) {
 			v.includesUnknownLeader, v.includesUnqueried = true, true
 			v.add("the leader")
 		case slices.ContainsFunc(p.Servers, func(x health.Server) bool { return len(x.Behind) > 0 && matchesName(&x, name) }):
-			return nil, fmt.Errorf("%w: %q leads to several servers; name one by its id", ErrNoSuchServer, name)
+			return nil, fmt.Errorf("%w: %q resolves to several servers; specify one by its id", ErrNoSuchServer, name)
 		default:
 			return nil, fmt.Errorf("%w: %q; %s", ErrNoSuchServer, name, nameServer.With())
 		}

@@ -100,8 +100,8 @@ func readRootAndMetadata(top *os.Root) (owner string, l *metadata, err error) {
 	return owner, l, err
 }
 
-var errUnfinished = errors.New("the mirror or cp that writes this folder has not finished, so znodes may be missing: " +
-	"run it again, or delete this file to use the folder as it is")
+var errUnfinished = errors.New("the mirror or cp that writes this directory has not finished, so znodes may " +
+	"be missing: run it again, or delete this file to use the directory as it is")
 
 func parsePathFile(text []byte) string {
 	return strings.TrimRight(string(plaintext.Normalize(text)), "\r\n")
@@ -242,7 +242,7 @@ func (f *Folder) listDir(name, znode string) (list []entry, value string, err er
 		case file.Type()&fs.ModeSymlink != 0:
 			return nil, "", &Error{e.name, errors.New("symbolic links are not supported: replace the link with a copy of the file")}
 		case !e.isFile && !file.IsDir():
-			return nil, "", &Error{e.name, errors.New("it is neither a file nor a directory")}
+			return nil, "", &Error{e.name, errors.New("not a regular file or directory")}
 		}
 		if e.znodeName, err = f.metadata.znodeName(file.Name()); err != nil {
 			return nil, "", &Error{e.name, fmt.Errorf("invalid znode name: %w", err)}
@@ -282,7 +282,7 @@ func (f *Folder) readFile(name string) ([]byte, error) {
 	case err != nil:
 		return nil, err
 	case !info.Mode().IsRegular():
-		return nil, errors.New("it is not a file")
+		return nil, errors.New("not a regular file")
 	case info.Size() > int64(limit):
 		return nil, fmt.Errorf("%w: it has %d bytes, and the request limit is %d", ops.ErrTooLarge, info.Size(), limit)
 	}

@@ -17,15 +17,15 @@ func TestFilesThatStandForNoZnodeAreRefused(t *testing.T) {
 			return os.Symlink("../a", filepath.Join(dir, "sub", "link"))
 		},
 		"dirlink: symbolic links are not supported: replace the link with a copy of the file": func(dir string) error { return os.Symlink("/", filepath.Join(dir, "dirlink")) },
-		"sub/.value: it is not a file":               func(dir string) error { return os.Symlink("../a", filepath.Join(dir, "sub", ".value")) },
-		"fifo: it is neither a file nor a directory": func(dir string) error { return syscall.Mkfifo(filepath.Join(dir, "fifo"), 0o600) },
+		"sub/.value: not a regular file":        func(dir string) error { return os.Symlink("../a", filepath.Join(dir, "sub", ".value")) },
+		"fifo: not a regular file or directory": func(dir string) error { return syscall.Mkfifo(filepath.Join(dir, "fifo"), 0o600) },
 		`100%: invalid znode name: "%" in a file name must be escaped as "%25"`: func(dir string) error {
 			return os.WriteFile(filepath.Join(dir, "100%"), nil, 0o600)
 		},
-		"b\n: invalid znode name: bad path: it has the character U+000A, which ZooKeeper refuses": func(dir string) error {
+		"b\n: invalid znode name: bad path: contains the character U+000A, which ZooKeeper does not allow": func(dir string) error {
 			return os.WriteFile(filepath.Join(dir, "b\n"), nil, 0o600)
 		},
-		"caf\xe9: invalid znode name: bad path: it is not UTF-8": func(dir string) error {
+		"caf\xe9: invalid znode name: bad path: invalid UTF-8": func(dir string) error {
 			return os.WriteFile(filepath.Join(dir, "caf\xe9"), nil, 0o600)
 		},
 		"a: %61 maps to the same znode": func(dir string) error { return os.WriteFile(filepath.Join(dir, "%61"), nil, 0o600) },

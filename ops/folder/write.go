@@ -17,7 +17,7 @@ import (
 )
 
 // ErrExists reports that the destination directory is not empty.
-var ErrExists = errors.New("the folder exists and is not empty")
+var ErrExists = errors.New("the directory exists and is not empty")
 
 // Write creates an export directory from znodes, which must yield parents before children. znode is the path
 // of the root. A new directory appears only once it is complete. An existing directory must be empty except

@@ -272,7 +272,7 @@ func (j Journal) ensureDir() error {
 	case err != nil:
 		return err
 	case !info.IsDir():
-		return fmt.Errorf("%s is not a folder", j.dir)
+		return fmt.Errorf("%s is not a directory", j.dir)
 	case !userdir.OwnedByCurrentUser(info):
 		return fmt.Errorf("%s belongs to another user", j.dir)
 	case info.Mode().Perm()&0o077 != 0:

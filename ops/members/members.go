@@ -18,7 +18,7 @@ import (
 
 // Errors with which [Change.Apply] rejects a change.
 var (
-	ErrStandalone = errors.New("a standalone server has no members")
+	ErrStandalone = errors.New("a standalone server has no ensemble configuration")
 	ErrNoMember   = errors.New("no such server")
 	ErrNoMajority = errors.New("refused: too few voters of the new configuration are serving")
 )
@@ -48,7 +48,7 @@ func (c *Change) Add(line string) error {
 	m := health.ParseMembers(line)
 	several := strings.ContainsAny(strings.TrimSpace(line), ",\n")
 	if m == nil || several || strings.Count(m.Servers[0].Peer, ":") < 2 || m.Servers[0].Client == "" {
-		return errtext.New(ops.ErrBadArguments, "%s is not a server: want server.ID=HOST:PORT:ELECTION-PORT;CLIENT-PORT", line)
+		return errtext.New(ops.ErrBadArguments, "%s is not a valid server line: expected server.ID=HOST:PORT:ELECTION-PORT;CLIENT-PORT", line)
 	}
 	c.lines = append(c.lines, line)
 	c.joining = slices.DeleteFunc(c.joining, withID(m.Servers[0].ID)) // if an ID is repeated, ZooKeeper uses the last line
@@ -66,7 +66,7 @@ func (c *Change) Replace(lines []string) error {
 	for _, line := range lines {
 		kind, _, _ := strings.Cut(line, ".")
 		if m == nil || (kind != "group" && kind != "weight" && health.ParseMembers(line) == nil) {
-			return errtext.New(ops.ErrBadArguments, "%s is not a server: want server.ID=HOST:PORT:ELECTION-PORT;CLIENT-PORT", line)
+			return errtext.New(ops.ErrBadArguments, "%s is not a valid server line: expected server.ID=HOST:PORT:ELECTION-PORT;CLIENT-PORT", line)
 		}
 	}
 	if m == nil {
@@ -188,7 +188,7 @@ func (c *Change) checkMajority(current *health.Members, p *health.Picture) error
 		for _, gap := range p.Gaps() {
 			c.warn("%s", gap)
 		}
-		return fmt.Errorf("%w: %d of %d, without %s", ErrNoMajority, after.Left.Min, len(voters), strings.Join(notServing, ", "))
+		return fmt.Errorf("%w: %d of %d; not serving: %s", ErrNoMajority, after.Left.Min, len(voters), strings.Join(notServing, ", "))
 	}
 	return nil
 }

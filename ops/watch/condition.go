@@ -37,12 +37,12 @@ func ParseCondition(text string) (Condition, error) {
 	}
 	at := strings.IndexAny(text, "=!~<>")
 	if at < 0 {
-		return bad("want FIELD=VALUE, or !=, ~, <, <=, > or >= in place of =")
+		return bad("expected FIELD=VALUE, or !=, ~, <, <=, > or >= in place of =")
 	}
 	name := strings.TrimSpace(text[:at])
 	field := conditionFields[name]
 	if field == nil {
-		return bad("want event, path, value, version, size or children before %q", text[at:at+1])
+		return bad("expected event, path, value, version, size or children before %q", text[at:at+1])
 	}
 	op := text[at : at+1]
 	if at+1 < len(text) && text[at+1] == '=' && op != "=" && op != "~" {

@@ -46,7 +46,7 @@ func (d *Drainer) Drain(ctx context.Context, c *ops.Conn, wait time.Duration) er
 			return err
 		}
 	}
-	ctx, cancel := await.WithOptionalTimeout(ctx, wait, errtext.New(recipes.ErrWaitTimeout, "the workers have not ended in time"))
+	ctx, cancel := await.WithOptionalTimeout(ctx, wait, errtext.New(recipes.ErrWaitTimeout, "the workers did not exit in time"))
 	defer cancel()
 	for _, name := range d.selectedWorkers {
 		err := reread.Until(ctx, false, func(ctx context.Context, _ ops.Event) (bool, <-chan ops.Event, error) {

@@ -53,7 +53,7 @@ func (w *Waiter) Wait(ctx context.Context, c *ops.Conn, limit time.Duration) ([]
 		}
 		w.outstanding = make(map[string]bool)
 	}
-	waiting, cancel := await.WithOptionalTimeout(ctx, limit, errtext.New(recipes.ErrWaitTimeout, "not all tasks have ended in time"))
+	waiting, cancel := await.WithOptionalTimeout(ctx, limit, errtext.New(recipes.ErrWaitTimeout, "not all tasks finished in time"))
 	defer cancel()
 	for {
 		halted, err := w.awaitFinished(waiting, p)

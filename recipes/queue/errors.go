@@ -33,7 +33,7 @@ var (
 	ErrBad = newError(recipes.ErrBadData, "unexpected data under the path of the queue")
 	// ErrLayout means that the existing items use a different [Layout] than the one requested. It matches
 	// ErrBad.
-	ErrLayout = newError(ErrBad, "the queue has another layout")
+	ErrLayout = newError(ErrBad, "the queue uses a different layout")
 )
 
 // queueError is an error that originates in this package. It wraps kind but has its own message.

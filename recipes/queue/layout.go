@@ -68,7 +68,7 @@ func (l Layout) newEntryPrefix(o PushOptions, now time.Time) (string, error) {
 	case o.Prioritized && (l == Plain || l == CuratorDelay):
 		return "", newError(ErrOptions, "items of the layout %s have no priority", l)
 	case o.Prioritized && l == Curator && o.ID != "":
-		return "", newError(ErrOptions, "an item of the layout %s has a priority or an id, not both", l)
+		return "", newError(ErrOptions, "an item in the %s layout can have a priority or an id, but not both", l)
 	}
 	switch l {
 	case Kazoo, KazooQueue:
@@ -93,7 +93,7 @@ func (l Layout) newEntryPrefix(o PushOptions, now time.Time) (string, error) {
 func curatorName(o PushOptions) (string, error) {
 	switch {
 	case o.Prioritized && (o.Priority < math.MinInt32 || o.Priority > math.MaxInt32):
-		return "", newError(ErrOptions, "a priority of the layout %s must fit in 32 bits", Curator)
+		return "", newError(ErrOptions, "a priority in the %s layout must fit in 32 bits", Curator)
 	case o.Prioritized && o.Priority < 0:
 		return fmt.Sprintf(recipelayout.CuratorItemPrefix+"0%08X", uint32(o.Priority)), nil
 	case o.Prioritized:

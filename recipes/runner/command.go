@@ -202,7 +202,7 @@ var (
 	// ErrGuardKilled means that Run terminated the job because its parent, the watchdog, was killed.
 	ErrGuardKilled = errors.New("the watchdog of the command was killed")
 	// ErrUnsupported means that this system, such as Windows, cannot run a command under a lease.
-	ErrUnsupported = errors.New("Windows cannot tell a job to end when its lease is lost, so run this in WSL")
+	ErrUnsupported = errors.New("Windows cannot tell a job to stop when its lease is lost, so run this in WSL")
 )
 
 // SignalError reports a termination signal that arrived before the command was started.

@@ -16,7 +16,7 @@ import (
 	"github.com/zooctl/zooctl/recipes/runner/internal/watchdog"
 )
 
-const runAsOwner hints.Hint = "not permitted to signal {processes}: waiting for the end, which may come after the lock is lost; run zooctl as the user of the job, or as root"
+const runAsOwner hints.Hint = "not permitted to signal {processes}: waiting for the job to exit, which may happen after the lock is lost; run zooctl as the user of the job, or as root"
 
 // Supported reports whether Run can run commands on this system.
 func Supported() bool { return true }

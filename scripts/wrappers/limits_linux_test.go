@@ -30,7 +30,7 @@ func TestWorkerDoesAllItemsAtAnyLimitOfProcesses(t *testing.T) {
 				[ "$(zooctl queue len $P)$(zooctl queue dead $P)" = 0 ]`, user, c.limit, c.sleep))
 			if said := s.read("stderr"); !c.fits {
 				hinttest.Values(t, "job.raiseProcessLimit", said) // the first row follows it
-			} else if strings.Contains(said, "limit of processes") {
+			} else if strings.Contains(said, "process limit") {
 				t.Errorf("it says %q", said)
 			}
 		})

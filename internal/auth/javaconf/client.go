@@ -29,10 +29,10 @@ func (l *Loader) Client() (*Client, error) {
 			s.Value = strings.TrimSpace(s.Value)
 			c.byName[name] = s
 		case !isZooKeeperKey && CanonicalKey(key) == "client.secure", !isZooKeeperKey && isMalformedTLSKey(s):
-			return nil, s.errorf("it does not turn TLS on: want a line %sclient.secure=true", zookeeperPrefix)
+			return nil, s.errorf("the file does not enable TLS: expected the line %sclient.secure=true", zookeeperPrefix)
 		case !isZooKeeperKey && IsSecurityKey(key) && !warned[s.File]:
 			warned[s.File] = true
-			c.warn(s, "no effect, as in Java: the keys of ZooKeeper's client begin with %q", zookeeperPrefix)
+			c.warn(s, "no effect, as in Java: ZooKeeper client properties begin with %q", zookeeperPrefix)
 		case !isZooKeeperKey, slices.Contains(ignoredKeys(), lower), strings.HasPrefix(lower, "ssl.quorum."):
 		case IsSecurityKey(key), strings.HasPrefix(lower, "client.sec"):
 			return nil, s.errorf("not a known setting: correct or remove it")
@@ -104,7 +104,7 @@ func (c *Client) boolean(name string, fallback bool) (bool, error) {
 func (s Setting) boolean() (bool, error) {
 	on := strings.EqualFold(s.Value, "true")
 	if !on && !strings.EqualFold(s.Value, "false") {
-		return false, s.errorf("want true or false, and nothing else")
+		return false, s.errorf("must be exactly true or false")
 	}
 	return on, nil
 }
@@ -148,7 +148,7 @@ func (c *Client) positiveInt(name string) (int, error) {
 	}
 	n, err := strconv.ParseInt(s.Value, base, 32)
 	if err != nil || n < 1 {
-		return 0, s.errorf("want a number from 1 to 2147483647")
+		return 0, s.errorf("expected a number from 1 to 2147483647")
 	}
 	return int(n), nil
 }

@@ -38,7 +38,7 @@ func (c *Client) Login() (Login, error) {
 	}
 	if on, err := c.boolean("sasl.client", true); err != nil || !on {
 		if err == nil && len(c.loader.jaas) > 0 {
-			c.warn(c.byName["sasl.client"], "it turns the login of %s off", c.loader.jaas[0].name)
+			c.warn(c.byName["sasl.client"], "this setting disables the login of %s", c.loader.jaas[0].name)
 		}
 		return login, err
 	}
@@ -47,7 +47,7 @@ func (c *Client) Login() (Login, error) {
 		return login, err
 	}
 	if len(found.modules) != 1 {
-		return login, withFileName(file, errorAt(found.line, "the section has %d login modules: want one", len(found.modules)))
+		return login, withFileName(file, errorAt(found.line, "the section has %d login modules: expected one", len(found.modules)))
 	}
 	err = c.applyModule(file, found.modules[0], &login)
 	return login, withFileName(file, err)
@@ -68,11 +68,11 @@ func (c *Client) clientSection() (string, *section, error) {
 	}
 	if len(files) == 0 {
 		if chosen.Value != "" {
-			return "", nil, chosen.errorf("no JAAS file is named: set %s", keyJAAS)
+			return "", nil, chosen.errorf("no JAAS file is specified: set %s", keyJAAS)
 		}
 		return "", nil, nil
 	}
-	missing := &Error{File: files[len(files)-1].name, Reason: fmt.Sprintf("it has no section %.60s", name)}
+	missing := &Error{File: files[len(files)-1].name, Reason: fmt.Sprintf("the JAAS file has no section %.60s", name)}
 	if chosen.Value != "" || len(c.loader.jaas) > 0 {
 		missing.Reason += "; " + zookeeperPrefix + "sasl.clientconfig names the section"
 		return "", nil, missing
@@ -116,7 +116,7 @@ func (c *Client) applyModule(file string, m module, login *Login) error {
 			"storeKey", "doNotPrompt", "renewTGT", "renewTicket", "refreshKrb5Config", "client", "storePass", "clearPass", "useFirstPass", "tryFirstPass")
 		read = c.applyKerberosModule
 	default:
-		return errorAt(m.line, "%.100s is not supported: want DigestLoginModule, PlainLoginModule or Sun's Krb5LoginModule", m.class)
+		return errorAt(m.line, "%.100s is not supported: expected DigestLoginModule, PlainLoginModule or Sun's Krb5LoginModule", m.class)
 	}
 	expanded, err := m.expand(c.loader.systemProperties())
 	if err != nil {
@@ -142,11 +142,11 @@ func (c *Client) applyPasswordModule(line int, o moduleOptions, login *Login) er
 	login.Password = o["password"].Value
 	switch _, hasPassword := o["password"]; {
 	case fips:
-		return c.byName["fips-mode"].errorf("it forbids DIGEST-MD5, which the JAAS file asks for: set it to false, or use Kerberos")
+		return c.byName["fips-mode"].errorf("this setting disables DIGEST-MD5, which the JAAS file requires: set it to false, or use Kerberos")
 	case login.User == "" || !hasPassword:
 		return errorAt(line, "the module needs the options username and password")
 	case strings.Contains(login.User, ":"):
-		return o["username"].errorf("a name with a colon is not supported")
+		return o["username"].errorf("a user name that contains a colon is not supported")
 	}
 	return nil
 }
@@ -170,13 +170,13 @@ func (c *Client) applyKerberosModule(line int, o moduleOptions, login *Login) er
 	case realm.Value != "":
 		return realm.errorf("not supported: put the realm and its KDC into a krb5.conf, and name that with java.security.krb5.conf")
 	case !initiates:
-		return o["isInitiator"].errorf("false is for servers")
+		return o["isInitiator"].errorf("must be true for a client")
 	case !useKeytab && !useCache:
-		return errorAt(line, "a login with a typed password is not supported: set useKeyTab=true, or run kinit and set useTicketCache=true")
+		return errorAt(line, "an interactive password login is not supported: set useKeyTab=true, or run kinit and set useTicketCache=true")
 	case useKeytab && keytab.Value == "":
 		return o["useKeyTab"].errorf("the option keyTab is missing")
 	case !useCache && o["ticketCache"].Value != "":
-		return o["ticketCache"].errorf("it needs useTicketCache=true")
+		return o["ticketCache"].errorf("this option requires useTicketCache=true")
 	case useKeytab:
 		login.Keytab = withoutFileScheme(keytab.Value)
 	case keytab.Value != "":

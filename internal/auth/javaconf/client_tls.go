@@ -48,7 +48,7 @@ func (c *Client) TLS() (t TLS, err error) {
 		return t, err
 	}
 	if s := c.firstSet("javax.net.ssl.keyStore"); s.Value != "" && t.Key.File == "" {
-		c.warn(s, "no effect, as in Java: %sssl.keyStore.location names the client's key", zookeeperPrefix)
+		c.warn(s, "no effect, as in Java: %sssl.keyStore.location sets the client's key store", zookeeperPrefix)
 	}
 	if t.Trust, err = c.storeWithPrefix("ssl.trustStore."); err != nil {
 		return t, err
@@ -83,11 +83,11 @@ func (c *Client) rejectUnsupportedTLS() error {
 			return err
 		}
 		if on {
-			return c.byName[name].errorf("checking for revoked certificates is not supported: set it to false to connect without")
+			return c.byName[name].errorf("checking for revoked certificates is not supported: set it to false to skip the check")
 		}
 	}
 	if s := c.firstSet("ssl.context.supplier.class"); s.Value != "" {
-		return s.errorf("Java classes are not supported: name a key store and a trust store")
+		return s.errorf("Java classes are not supported: specify a key store and a trust store")
 	}
 	return nil
 }
@@ -120,7 +120,7 @@ func (c *Client) skipsHostnameCheck() (bool, error) {
 		return !checks, err
 	}
 	if s.Value != "" && !strings.EqualFold(s.Value, "https") {
-		return false, s.errorf("want HTTPS, or nothing to turn the check of host names off")
+		return false, s.errorf("expected HTTPS, or an empty value to disable host name verification")
 	}
 	return s.Value == "", nil
 }

@@ -77,7 +77,7 @@ func (l *Loader) addFlagFile(file, text string) error {
 		}
 		for _, word := range words {
 			if _, named := flagFileOf(word); named {
-				return errorAt(line, "a file of flags cannot name another one")
+				return errorAt(line, "a JVM argument file cannot include another argument file")
 			}
 			if err := l.addFlag(word, Setting{File: file, Property: Property{Line: line}}); err != nil {
 				return err
@@ -102,7 +102,7 @@ func (l *Loader) addFlag(word string, s Setting) error {
 	key = strings.TrimLeftFunc(key, func(r rune) bool { return !unicode.IsLetter(r) })
 	s.Key = strings.TrimLeft(key, "Dd")
 	if hasValue && (strings.HasPrefix(s.Key, zookeeperPrefix) || strings.HasPrefix(s.Key, "java.security.")) {
-		return s.errorf("its flag does not begin with -D")
+		return s.errorf("a property flag must begin with -D")
 	}
 	return nil
 }
@@ -139,7 +139,7 @@ func splitQuotedWords(text string, isFile bool) ([]string, error) {
 		}
 	}
 	if quote != 0 {
-		return nil, errorAt(0, "a quote does not end")
+		return nil, errorAt(0, "unterminated quoted string")
 	}
 	flush()
 	return words, nil

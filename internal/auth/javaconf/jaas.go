@@ -56,7 +56,7 @@ func (s *jaasScanner) parseModules() ([]module, error) {
 		case class.isPunctuation("}"):
 			return all, nil
 		case class.kind == endOfText:
-			return nil, errorAt(s.line, "a section does not end")
+			return nil, errorAt(s.line, "unterminated section")
 		}
 		m := module{class: class.text, line: s.line}
 		flag, err := s.next()
@@ -64,9 +64,9 @@ func (s *jaasScanner) parseModules() ([]module, error) {
 		case err != nil:
 			return nil, err
 		case flag.isPunctuation("="):
-			return nil, errorAt(m.line, "an option stands outside a module: only the last option ends with a semicolon")
+			return nil, errorAt(m.line, "an option appears outside a login module: only the last option ends with a semicolon")
 		case !slices.Contains([]string{"required", "requisite", "sufficient", "optional"}, strings.ToLower(flag.text)):
-			return nil, errorAt(m.line, "a module is a class and one of required, requisite, sufficient and optional")
+			return nil, errorAt(m.line, "expected a login module class followed by required, requisite, sufficient or optional")
 		}
 		if m.options, err = s.parseOptions(); err != nil {
 			return nil, err
@@ -86,7 +86,7 @@ func (s *jaasScanner) parseOptions() ([]Property, error) {
 		case name.isPunctuation(";"):
 			return all, nil
 		case name.kind != word:
-			return nil, errorAt(s.line, "a module does not end with a semicolon")
+			return nil, errorAt(s.line, "missing semicolon after a login module")
 		}
 		line := s.line
 		if err := s.expect("="); err != nil {

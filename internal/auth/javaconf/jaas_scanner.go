@@ -68,14 +68,14 @@ func (s *jaasScanner) scanQuoted(quote byte) (token, error) {
 			s.text = rest
 			return token{word, b.String()}, nil
 		case c == '\n' || c == '\r':
-			return token{}, errorAt(s.line, "a quote does not end on its line")
+			return token{}, errorAt(s.line, "unterminated quoted string at the end of the line")
 		case c == '\\' && rest != "":
 			rest = writeEscape(&b, rest)
 		default:
 			b.WriteByte(c)
 		}
 	}
-	return token{}, errorAt(s.line, "a quote does not end")
+	return token{}, errorAt(s.line, "unterminated quoted string")
 }
 
 // writeEscape decodes the escape sequence after a backslash into b, and returns the remaining text. Like
@@ -111,7 +111,7 @@ func (s *jaasScanner) skipSpaceAndComments() error {
 		case strings.HasPrefix(s.text, "/*"):
 			i := strings.Index(s.text[2:], "*/")
 			if i < 0 {
-				return errorAt(s.line, "a comment does not end")
+				return errorAt(s.line, "unterminated comment")
 			}
 			end = i + 4
 		default:

@@ -109,7 +109,7 @@ func (l *Loader) AddFile(file string) error {
 	case slices.ContainsFunc(added, func(s Setting) bool { return s.Key == "dataDir" }):
 		return &Error{File: file, Reason: "the file configures a server: specify a client's configuration files"}
 	case !slices.ContainsFunc(added, Setting.isForClient):
-		return &Error{File: file, Reason: "it has no setting of a ZooKeeper client: want zookeeper.* properties, -D flags or a JAAS section"}
+		return &Error{File: file, Reason: "the file contains no ZooKeeper client settings: expected zookeeper.* properties, -D flags or a JAAS section"}
 	}
 	return nil
 }

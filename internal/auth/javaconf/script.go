@@ -178,7 +178,7 @@ func (s *scriptParser) parseWord() (variable, error) {
 		}
 	}
 	if quote != 0 {
-		return variable{}, errors.New("a quote does not end")
+		return variable{}, errors.New("unterminated quoted string")
 	}
 	return variable{value: b.String(), evalErr: unknown}, nil
 }

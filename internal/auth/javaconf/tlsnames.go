@@ -22,14 +22,14 @@ func ClientTLSVersions(list string) ([]uint16, error) {
 	for _, name := range splitNames(list) {
 		version, known := TLSVersion(name)
 		if !known && !strings.HasPrefix(name, "SSLv") {
-			return nil, fmt.Errorf("%.40q is not a TLS version: want TLSv1.2 or TLSv1.3", name)
+			return nil, fmt.Errorf("%.40q is not a TLS version: expected TLSv1.2 or TLSv1.3", name)
 		}
 		if version >= tls.VersionTLS12 {
 			versions = append(versions, version)
 		}
 	}
 	if list != "" && len(versions) == 0 {
-		return nil, fmt.Errorf("%.40q is not supported: want TLSv1.2 or TLSv1.3", list)
+		return nil, fmt.Errorf("%.40q is not supported: expected TLSv1.2 or TLSv1.3", list)
 	}
 	return versions, nil
 }

@@ -29,7 +29,7 @@ func Users(text, name string, system map[string]string) (map[string]string, erro
 	users := make(map[string]string)
 	for _, m := range found.modules {
 		if !m.isPasswordBased() {
-			return nil, errorAt(m.line, "%.100s is not supported: only the users of a DigestLoginModule or a PlainLoginModule are", m.class)
+			return nil, errorAt(m.line, "%.100s is not supported: expected DigestLoginModule or PlainLoginModule", m.class)
 		}
 		options, err := m.expand(system)
 		if err != nil {
@@ -49,7 +49,7 @@ func Users(text, name string, system map[string]string) (map[string]string, erro
 func JAASFile(value string) (string, error) {
 	value = strings.TrimPrefix(value, "=")
 	if value == "" {
-		return "", errors.New("it is not a file name")
+		return "", errors.New("the value is not a file name")
 	}
 	if !strings.HasPrefix(value, "file:") && !strings.Contains(value, "://") {
 		return value, nil

@@ -115,11 +115,11 @@ func missingCacheError(name string) *Error {
 }
 
 func damagedCacheError(name string) *Error {
-	return loginErrorf("%s is cut off or is no ticket cache; run %s", name, kinitCommand(runtime.GOOS, name))
+	return loginErrorf("%s is truncated or is not a ticket cache; run %s", name, kinitCommand(runtime.GOOS, name))
 }
 
 func unreadableCacheError(name string, err error) *Error {
-	return loginErrorf("cannot read the ticket cache %s: %v; name another with --kerberos-cache", name, err)
+	return loginErrorf("cannot read the ticket cache %s: %v; specify another with --kerberos-cache", name, err)
 }
 
 // find returns the client's latest-expiring ticket for a service.

@@ -51,14 +51,14 @@ func loadKCM(ctx context.Context, socket, name string, client principal) (*cache
 		err = sys
 	}
 	if err != nil {
-		return nil, loginErrorf("no KCM daemon answers at %s: %v; start sssd-kcm, or name another ticket cache with --kerberos-cache", socket, err)
+		return nil, loginErrorf("no KCM daemon answers at %s: %v; start sssd-kcm, or specify another ticket cache with --kerberos-cache", socket, err)
 	}
 	defer conn.Close()
 	stop := context.AfterFunc(ctx, func() { _ = conn.Close() })
 	defer stop()
 	c, err := chooseCache(&kcm{conn, maxFileBytes}, name, client)
 	if err != nil && ctx.Err() != nil {
-		err = loginErrorf("the KCM daemon at %s does not answer; restart it, or name another ticket cache with --kerberos-cache", socket)
+		err = loginErrorf("the KCM daemon at %s does not answer; restart it, or specify another ticket cache with --kerberos-cache", socket)
 	}
 	return c, err
 }
@@ -82,7 +82,7 @@ func (k *kcm) call(op kcmOperation, arguments string) ([]byte, error) {
 		return nil, head.Status
 	}
 	if k.bytesLeft -= int64(head.Length); k.bytesLeft < 0 || head.Length < 4 {
-		return nil, errors.New("the socket is not that of a KCM daemon")
+		return nil, errors.New("the socket does not belong to a KCM daemon")
 	}
 	reply := make([]byte, head.Length)
 	if _, err := io.ReadFull(k.conn, reply); err != nil {

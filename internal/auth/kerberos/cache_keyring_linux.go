@@ -69,7 +69,7 @@ func keyringAnchor(anchor, group string) (id int, name string, err error) {
 	case "persistent":
 		uid, err := strconv.Atoi(cmp.Or(group, strconv.Itoa(os.Geteuid())))
 		if err != nil {
-			return 0, "", errors.New("want KEYRING:persistent:UID")
+			return 0, "", errors.New("expected KEYRING:persistent:UID")
 		}
 		id, err = unix.KeyctlInt(unix.KEYCTL_GET_PERSISTENT, uid, unix.KEY_SPEC_PROCESS_KEYRING, 0, 0)
 		if errors.Is(err, unix.EOPNOTSUPP) && uid == os.Getuid() { // without kernel support for persistent keyrings, kinit uses the user keyring
@@ -77,7 +77,7 @@ func keyringAnchor(anchor, group string) (id int, name string, err error) {
 		}
 		return id, "_krb", err
 	}
-	return 0, "", errors.New("only the keyrings persistent, user and session pass from kinit to other programs")
+	return 0, "", errors.New("only the persistent, user and session keyrings are shared between kinit and other programs")
 }
 
 func (k keyring) primary() (string, error) {

@@ -35,7 +35,7 @@ func TestKeyringCaches(t *testing.T) {
 	r.Kinit(persistent, "alice")
 	defer r.RunClient(persistent, "kdestroy")
 	expect(t, "persistent", Settings{Config: r.Config, Cache: persistent}, aliceIsIn)
-	expect(t, "private", Settings{Config: r.Config, Cache: "KEYRING:thread:x"}, "only the keyrings persistent, user and session")
+	expect(t, "private", Settings{Config: r.Config, Cache: "KEYRING:thread:x"}, "only the persistent, user and session keyrings")
 	testCollection(t, r, user)
 }
 

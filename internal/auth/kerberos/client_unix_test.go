@@ -102,14 +102,14 @@ func TestConfigurationsThatKinitAcceptsWork(t *testing.T) {
 	expect(t, "list", s, aliceIsIn)
 
 	for want, text := range map[string]string{
-		"has no settings":            "",
-		"ends inside a block":        defaults + "[realms]\nZOO.TEST = {\nkdc = 127.0",
-		"line 3: ] is missing":       defaults + "[real",
-		"line 3: want NAME = VALUE":  defaults + "default_re",
-		"perhaps in a circle":        "include " + dir + "/krb5.conf",
-		"no KDC of the realm ZOO.TE": defaults,
-		"only KDC proxies":           defaults + "[realms]\nZOO.TEST = {\nkdc = https://127.0.0.1/\n}\n",
-		"RC4 and DES are not":        defaults + "default_tgs_enctypes = rc4-hmac\n" + realm(""),
+		"has no settings":                      "",
+		"ends inside a block":                  defaults + "[realms]\nZOO.TEST = {\nkdc = 127.0",
+		"line 3: ] is missing":                 defaults + "[real",
+		"line 3: expected NAME = VALUE":        defaults + "default_re",
+		"possibly because of an include cycle": "include " + dir + "/krb5.conf",
+		"no KDC of the realm ZOO.TE":           defaults,
+		"only KDC proxies":                     defaults + "[realms]\nZOO.TEST = {\nkdc = https://127.0.0.1/\n}\n",
+		"RC4 and DES are not":                  defaults + "default_tgs_enctypes = rc4-hmac\n" + realm(""),
 	} {
 		s.Config = write(t, dir+"/krb5.conf", text)
 		expect(t, text, s, want)
@@ -135,13 +135,13 @@ func TestKeytabs(t *testing.T) {
 	r.Keytab("app/host")
 	r.Admin("ktadd", "-k", s.Keytab, "app/host")
 	expect(t, "second principal", with(s.Keytab, "app/host"), "app/host@ZOO.TEST for")
-	expect(t, "other principal", with(s.Keytab, "bob@ZOO.TEST"), "has no key of bob@ZOO.TEST, but of alice@ZOO.TEST")
+	expect(t, "other principal", with(s.Keytab, "bob@ZOO.TEST"), "has no key for bob@ZOO.TEST, only for alice@ZOO.TEST")
 	r.Admin("delprinc", "app/host")
 	expect(t, "deleted principal", with(write(t, t.TempDir()+"/copy", read(t, s.Keytab)), "app/host"), "does not know app/host@ZOO.TEST")
 
 	whole := read(t, stale)
 	for n := range len(whole) {
-		expect(t, fmt.Sprint(n, " bytes"), with(write(t, stale, whole[:n]), ""), "is empty, cut off or no keytab")
+		expect(t, fmt.Sprint(n, " bytes"), with(write(t, stale, whole[:n]), ""), "is empty, truncated or not a keytab")
 	}
 }
 

@@ -61,7 +61,7 @@ func recoverPanic(parse func() error) (err error) {
 func explainKRBError(r *krbError, client, service principal) *Error {
 	switch r.Code {
 	case errorcode.KDC_ERR_C_PRINCIPAL_UNKNOWN:
-		return loginErrorf("the KDC does not know %s; name another principal with --kerberos-principal, or use a newer keytab", client)
+		return loginErrorf("the KDC does not know %s; specify another principal with --kerberos-principal, or use a newer keytab", client)
 	case errorcode.KDC_ERR_S_PRINCIPAL_UNKNOWN:
 		if service.isTGS() {
 			return loginErrorf("the KDC does not know %s, so the realms share no trust; check --kerberos-server-realm and krb5.conf", service)
@@ -82,7 +82,7 @@ func explainKRBError(r *krbError, client, service principal) *Error {
 			return clockSkewError(r.Time)
 		}
 	}
-	return loginErrorf("the KDC refuses %s a ticket for %s with error %d (%.200q); its log says more", client, service, r.Code, cmp.Or(r.Text, errorcode.Lookup(r.Code)))
+	return loginErrorf("the KDC denied %s a ticket for %s with error %d (%.200q); see the KDC's log", client, service, r.Code, cmp.Or(r.Text, errorcode.Lookup(r.Code)))
 }
 
 // rejectsTGT reports whether the error is about the ticket-granting ticket presented, rather than the
@@ -93,7 +93,7 @@ func (r *krbError) rejectsTGT() bool {
 }
 
 func unknownServiceError(names string) *Error {
-	return loginErrorf("the KDC does not know the service %s; name the servers' principal with --kerberos-service NAME or NAME/HOST@REALM", names).withCause(errUnknownService)
+	return loginErrorf("the KDC does not know the service %s; specify the servers' principal with --kerberos-service NAME or NAME/HOST@REALM", names).withCause(errUnknownService)
 }
 
 func staleKeytabError(client principal) *Error {

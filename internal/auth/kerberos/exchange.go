@@ -260,7 +260,7 @@ func (r *kdcReply) credential(g encKDCRepPart, client principal, request request
 }
 
 func mismatchedReplyError(realm string) *Error {
-	return loginErrorf("the reply from the KDC of %s does not answer the request; check its address in krb5.conf", realm)
+	return loginErrorf("the reply from the KDC of %s does not match the request; check its address in krb5.conf", realm)
 }
 
 func unusableTicketError(client principal) *Error {

@@ -26,7 +26,7 @@ func readFile(name string) (data []byte, err error) {
 		return nil, err
 	}
 	if info.Mode()&fs.ModeNamedPipe != 0 {
-		return nil, errors.New("it is a pipe, and each login reads it again")
+		return nil, errors.New("a pipe cannot be used, because the file is reread at every login")
 	}
 	f, err := os.Open(name)
 	if err != nil {
@@ -35,7 +35,7 @@ func readFile(name string) (data []byte, err error) {
 	defer f.Close()
 	data, err = io.ReadAll(io.LimitReader(f, maxFileBytes+1))
 	if len(data) > maxFileBytes {
-		return nil, fmt.Errorf("it is larger than %d MiB", maxFileBytes>>20)
+		return nil, fmt.Errorf("the file is larger than %d MiB", maxFileBytes>>20)
 	}
 	return data, err
 }

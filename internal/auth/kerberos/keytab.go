@@ -39,7 +39,7 @@ func loadKeys(file string, client principal, defaultRealm string) (*clientKeys, 
 	}
 	entries, ok := parseKeytab(data)
 	if !ok {
-		return nil, loginErrorf("%s is empty, cut off or no keytab; export it again with kadmin's ktadd", file)
+		return nil, loginErrorf("%s is empty, truncated or not a keytab; export it again with kadmin's ktadd", file)
 	}
 	at := -1
 	if client.Name != "" && client.Realm == "" {
@@ -49,7 +49,7 @@ func loadKeys(file string, client principal, defaultRealm string) (*clientKeys, 
 		at = slices.IndexFunc(entries, func(e keytab.Entry) bool { return client.matches(entryPrincipal(e)) })
 	}
 	if at < 0 {
-		return nil, loginErrorf("the keytab %s has no key of %s, but of %s; name one of its principals with --kerberos-principal", file, client, entryPrincipal(entries[0]))
+		return nil, loginErrorf("the keytab %s has no key for %s, only for %s; select one of its principals with --kerberos-principal", file, client, entryPrincipal(entries[0]))
 	}
 	k := &clientKeys{client: entryPrincipal(entries[at]), version: keytabVersion{content: sha256.Sum256(data)}}
 	if info, err := os.Stat(file); err == nil {

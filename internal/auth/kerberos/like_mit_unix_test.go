@@ -221,8 +221,8 @@ func TestBadKeytabFallsBackToTheLastGoodOne(t *testing.T) {
 	var last LastKeytab
 	for _, step := range []struct{ text, warning string }{
 		{good, ""},
-		{"\x05\x02\x00", s.Keytab + " is empty, cut off or no keytab"},
-		{read(t, r.Keytab("bob")), "has no key of alice@ZOO.TEST, but of bob@ZOO.TEST"},
+		{"\x05\x02\x00", s.Keytab + " is empty, truncated or not a keytab"},
+		{read(t, r.Keytab("bob")), "has no key for alice@ZOO.TEST, only for bob@ZOO.TEST"},
 		{stale, "the keytab is out of date"},
 	} {
 		write(t, s.Keytab, step.text)

@@ -59,15 +59,15 @@ func loadProfile(list string) (profile, error) {
 			read = r.loadDir
 		}
 		if err := read(file); err != nil {
-			return nil, loginErrorf("%v; correct it, or name another krb5.conf with --kerberos-config", err)
+			return nil, loginErrorf("%v; correct it, or specify another krb5.conf with --kerberos-config", err)
 		}
 	}
 	switch {
 	case list == "", list == os.DevNull:
 	case !found:
-		return nil, loginErrorf("%s: no such file; name a krb5.conf with --kerberos-config or KRB5_CONFIG", list).withCause(fs.ErrNotExist)
+		return nil, loginErrorf("%s: no such file; specify a krb5.conf with --kerberos-config or KRB5_CONFIG", list).withCause(fs.ErrNotExist)
 	case len(r.profile) == 0:
-		return nil, loginErrorf("%s has no settings; name a krb5.conf with --kerberos-config or KRB5_CONFIG", list)
+		return nil, loginErrorf("%s has no settings; specify a krb5.conf with --kerberos-config or KRB5_CONFIG", list)
 	}
 	return r.profile, nil
 }
@@ -113,7 +113,7 @@ func (r *profileReader) loadFile(name string) error {
 	r.files++
 	r.bytes += len(data)
 	if r.files > maxIncludes || r.bytes > maxTextBytes {
-		return fmt.Errorf("%s: more than %d files or %d MiB are included, perhaps in a circle", name, maxIncludes, maxTextBytes>>20)
+		return fmt.Errorf("%s: more than %d files or %d MiB are included, possibly because of an include cycle", name, maxIncludes, maxTextBytes>>20)
 	}
 	return r.profile.parse(name, string(data), r.include)
 }
@@ -175,7 +175,7 @@ func (at *parserState) parseLine(p profile, line string) error {
 		at.openKeys = append(at.openKeys, empty)
 	case line[0] == '}':
 		if len(at.openKeys) == 1 {
-			return errors.New("} closes no block")
+			return errors.New("unexpected } outside a block")
 		}
 		at.openKeys = at.openKeys[:len(at.openKeys)-1]
 	default:
@@ -189,11 +189,11 @@ func (at *parserState) parseAssignment(p profile, line string) error {
 	name, value, ok := strings.Cut(line, "=")
 	name = strings.TrimRight(name, " \t*")
 	if !ok || name == "" {
-		return errors.New("want NAME = VALUE")
+		return errors.New("expected NAME = VALUE")
 	}
 	key := at.openKeys[len(at.openKeys)-1] + "\n" + name
 	if len(key) > maxKeyBytes {
-		return errors.New("the name is too long, or in too many blocks")
+		return errors.New("the setting name is too long or nested too deeply")
 	}
 	value = strings.TrimSpace(value)
 	switch {

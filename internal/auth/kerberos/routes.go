@@ -41,7 +41,7 @@ func (k kdcClient) routes(ctx context.Context, realm string) ([]route, error) {
 		}
 	}
 	if len(listed) == 0 {
-		return nil, loginErrorf("no KDC of the realm %s is known; add one under [realms] in krb5.conf, or name another file with --kerberos-config", realm)
+		return nil, loginErrorf("no KDC of the realm %s is known; add one under [realms] in krb5.conf, or specify another file with --kerberos-config", realm)
 	}
 	routes := k.routesTo(listed)
 	if len(routes) == 0 {

@@ -20,7 +20,7 @@ func TestOneStoreHasAKeyAndTrustedCertificates(t *testing.T) {
 	for name, want := range map[string]string{
 		"both.p12":   "[localhost]",
 		"chain.p12":  "[issuer]",
-		"legacy.p12": "too old",
+		"legacy.p12": "legacy encryption",
 	} {
 		key, err := keystore.Key(store(t, name))
 		if err != nil {

@@ -22,11 +22,11 @@ const (
 )
 
 var (
-	errTruncated = errors.New("it is incomplete")
-	ErrPassword  = errors.New("the password is wrong, or the file was changed or cut off")
-	errNotJKS    = errors.New("it is not a JKS file")
+	errTruncated = errors.New("the file is truncated")
+	ErrPassword  = errors.New("the password is wrong, or the file was modified or truncated")
+	errNotJKS    = errors.New("not a JKS file")
 
-	errUnsupportedKeyEncryption = errors.New("the encryption of its key is not supported")
+	errUnsupportedKeyEncryption = errors.New("the private key's encryption algorithm is not supported")
 )
 
 // jksKeyProtectorOID identifies the algorithm with which keytool encrypts keys in a JKS file.
@@ -65,7 +65,7 @@ func (s *Store) parseJKS() ([]jksEntry, error) {
 			e.key = r.readBlob()
 			certs = r.readUint32()
 		} else if e.tag != jksTrusted {
-			return nil, errors.New("it has an entry of an unknown type")
+			return nil, errors.New("the key store has an entry of an unknown type")
 		}
 		for ; certs > 0 && r.err == nil; certs-- {
 			if version == 2 {
@@ -106,7 +106,7 @@ func (s *Store) jksKey() (tls.Certificate, error) {
 		key, err := parseKey(der)
 		return tls.Certificate{Certificate: e.certs, PrivateKey: key}, err
 	}
-	return tls.Certificate{}, errors.New("it contains no key")
+	return tls.Certificate{}, errors.New("the file contains no key")
 }
 
 // decryptKey decrypts a private key in a JKS file. The ciphertext consists of a salt, the key XORed with a
@@ -121,7 +121,7 @@ func (s *Store) decryptKey(encrypted []byte) ([]byte, error) {
 		Data []byte
 	}
 	if rest, err := asn1.Unmarshal(encrypted, &info); err != nil || len(rest) > 0 {
-		return nil, errors.New("the format of its key is unknown")
+		return nil, errors.New("unknown private key format")
 	}
 	if !info.Algorithm.ID.Equal(jksKeyProtectorOID) {
 		return nil, errUnsupportedKeyEncryption

@@ -44,14 +44,14 @@ func (s *Store) detectFormat() (string, error) {
 	}
 	switch kind := strings.ToUpper(s.Type); kind {
 	case "BCFKS":
-		return "", s.errorf("BCFKS is not supported: %s, and give keytool the provider of BCFKS", ConvertHint(s.Name))
+		return "", s.errorf("BCFKS is not supported: %s, and pass the BCFKS provider to keytool", ConvertHint(s.Name))
 	case "", "PEM", "JKS", "PKCS12":
 		if found == "" || (kind != "" && (kind == "PEM") != (found == "PEM")) {
-			return "", s.errorf("it is no %s file", cmp.Or(kind, "PEM, PKCS12 or JKS"))
+			return "", s.errorf("not a %s file", cmp.Or(kind, "PEM, PKCS12 or JKS"))
 		}
 		return found, nil
 	}
-	return "", s.errorf("%s is not a type of key store", s.Type)
+	return "", s.errorf("unknown key store type %s", s.Type)
 }
 
 // passwordText returns the password as UTF-8. Invalid UTF-8 is decoded as ISO 8859-1, the encoding of Java
@@ -99,7 +99,7 @@ func readKey(s Store) (tls.Certificate, error) {
 // checkKeyMatchesCert checks that a key and its certificate belong together.
 func checkKeyMatchesCert(c *tls.Certificate) error {
 	if len(c.Certificate) == 0 {
-		return errors.New("it contains no certificate")
+		return errors.New("the file contains no certificate")
 	}
 	leaf, err := x509.ParseCertificate(c.Certificate[0])
 	if err != nil {
@@ -111,10 +111,10 @@ func checkKeyMatchesCert(c *tls.Certificate) error {
 	type public interface{ Equal(x crypto.PublicKey) bool }
 	privateKey, ok := c.PrivateKey.(key)
 	if !ok {
-		return errors.New("the type of its key is not supported")
+		return errors.New("unsupported private key type")
 	}
 	if certKey, ok := leaf.PublicKey.(public); !ok || !certKey.Equal(privateKey.Public()) {
-		return errors.New("its key does not match its certificate")
+		return errors.New("the private key does not match the certificate")
 	}
 	c.Leaf = leaf
 	return nil
@@ -147,7 +147,7 @@ func readCertificates(s Store) ([]*x509.Certificate, error) {
 	}
 	ders, err := map[string]func() ([][]byte, error){"PEM": s.pemTrusted, "JKS": s.jksTrusted, "PKCS12": s.pkcs12Trusted}[kind]()
 	if err == nil && len(ders) == 0 {
-		err = errors.New("it contains no certificate")
+		err = errors.New("the file contains no certificate")
 	}
 	var certs []*x509.Certificate
 	for _, der := range ders {
@@ -200,7 +200,7 @@ func (s *Store) pemTrusted() ([][]byte, error) {
 func (s *Store) pemKey() (tls.Certificate, error) {
 	key, certs := s.pemBlocks()
 	if key == nil {
-		return tls.Certificate{}, errors.New("it contains no key")
+		return tls.Certificate{}, errors.New("the file contains no key")
 	}
 	der, err := s.decryptPEM(key)
 	if err != nil {
@@ -229,7 +229,7 @@ func (s *Store) decryptPEM(key *pem.Block) ([]byte, error) {
 	d.decode(key.Bytes, &encrypted)
 	plain := d.decryptPBES2(encrypted.Algorithm, encrypted.Data, s.passwordText())
 	if d.err != nil {
-		return nil, fmt.Errorf("its key is encrypted, and not with AES in PKCS #8: %s", encryptAnew.With(hints.File(cmp.Or(s.KeyName, s.Name))))
+		return nil, fmt.Errorf("an encrypted private key must use PKCS #8 with AES: %s", encryptAnew.With(hints.File(cmp.Or(s.KeyName, s.Name))))
 	}
 	return plain, nil
 }
@@ -245,5 +245,5 @@ func parseKey(der []byte) (crypto.PrivateKey, error) {
 	if k, err := x509.ParseECPrivateKey(der); err == nil {
 		return k, nil
 	}
-	return nil, errors.New("the format of its key is unknown")
+	return nil, errors.New("unknown private key format")
 }

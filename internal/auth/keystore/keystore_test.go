@@ -72,26 +72,26 @@ func TestUnreadableStoresAreRefused(t *testing.T) {
 		return s
 	}
 	for want, s := range map[string]keystore.Store{
-		"server.jks: the password is wrong":                           with(func(s *keystore.Store) { s.Password = "another" }),
-		"changed.jks: the password is wrong, or the file was changed": with(func(s *keystore.Store) { s.Name = "changed.jks"; s.Data[100] ^= 1 }),
-		"server.jks: it is not a JKS file":                            with(func(s *keystore.Store) { s.Data = s.Data[:20] }),
-		"other.jks: it is no PEM, PKCS12 or JKS file":                 with(func(s *keystore.Store) { s.Name = "other.jks"; s.Data[0] = 0 }),
-		"trust.jks: it contains no key":                               store(t, "trust.jks"),
-		"cert.pem: it contains no key":                                store(t, "cert.pem"),
-		"encrypted.pem: the password is wrong":                        {Name: "encrypted.pem", Data: store(t, "encrypted.pem").Data, Password: "x"},
-		"a.p12: it is no PEM, PKCS12 or JKS file":                     {Name: "a.p12"},
-		"other.p12: the password is wrong":                            {Name: "other.p12", Data: store(t, "server.p12").Data, Password: "x"},
-		"cut.p12: it cannot be read: ":                                {Name: "cut.p12", Data: store(t, "server.p12").Data[:300], Password: password},
-		"a.bcfks: BCFKS is not supported: convert it":                 {Name: "a.bcfks", Type: "BCFKS"},
-		"server.jks: it is no PEM file":                               {Name: "server.jks", Type: "PEM", Data: jks.Data},
-		"a.pem: ZIP is not a type of key store":                       {Name: "a.pem", Type: "ZIP"},
+		"server.jks: the password is wrong":                            with(func(s *keystore.Store) { s.Password = "another" }),
+		"changed.jks: the password is wrong, or the file was modified": with(func(s *keystore.Store) { s.Name = "changed.jks"; s.Data[100] ^= 1 }),
+		"server.jks: not a JKS file":                                   with(func(s *keystore.Store) { s.Data = s.Data[:20] }),
+		"other.jks: not a PEM, PKCS12 or JKS file":                     with(func(s *keystore.Store) { s.Name = "other.jks"; s.Data[0] = 0 }),
+		"trust.jks: the file contains no key":                          store(t, "trust.jks"),
+		"cert.pem: the file contains no key":                           store(t, "cert.pem"),
+		"encrypted.pem: the password is wrong":                         {Name: "encrypted.pem", Data: store(t, "encrypted.pem").Data, Password: "x"},
+		"a.p12: not a PEM, PKCS12 or JKS file":                         {Name: "a.p12"},
+		"other.p12: the password is wrong":                             {Name: "other.p12", Data: store(t, "server.p12").Data, Password: "x"},
+		"cut.p12: cannot parse the PKCS12 file: ":                      {Name: "cut.p12", Data: store(t, "server.p12").Data[:300], Password: password},
+		"a.bcfks: BCFKS is not supported: convert it":                  {Name: "a.bcfks", Type: "BCFKS"},
+		"server.jks: not a PEM file":                                   {Name: "server.jks", Type: "PEM", Data: jks.Data},
+		"a.pem: unknown key store type ZIP":                            {Name: "a.pem", Type: "ZIP"},
 	} {
 		_, err := keystore.Key(s)
 		if err == nil || !strings.HasPrefix(err.Error(), want) || strings.Contains(err.Error(), password) {
 			t.Errorf("%s: %v, want %q", s.Name, err, want)
 		}
 	}
-	if _, err := keystore.Trusted(store(t, "server.jks")); err == nil || err.Error() != "server.jks: it contains no certificate" {
+	if _, err := keystore.Trusted(store(t, "server.jks")); err == nil || err.Error() != "server.jks: the file contains no certificate" {
 		t.Errorf("a store of keys to trust: %v", err)
 	}
 	if _, err := keystore.Key(keystore.Store{Name: "x", Type: "pkcs12", Data: jks.Data, Password: password}); err != nil {

@@ -68,5 +68,5 @@ func pkcs12Error(err error) error {
 	if errors.Is(err, pkcs12.ErrIncorrectPassword) {
 		return ErrPassword
 	}
-	return fmt.Errorf("it cannot be read: %s", strings.TrimPrefix(err.Error(), "pkcs12: "))
+	return fmt.Errorf("cannot parse the PKCS12 file: %s", strings.TrimPrefix(err.Error(), "pkcs12: "))
 }

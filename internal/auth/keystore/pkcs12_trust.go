@@ -25,7 +25,7 @@ const (
 	oidJavaTrusted = "2.16.840.1.113894.746875.1.1"
 )
 
-var errOldEncryption = errors.New("it holds a key, and its encryption is too old for a trust store with a key")
+var errOldEncryption = errors.New("a trust store that contains a private key cannot use legacy encryption")
 
 // typedContent is the ASN.1 shape shared by ContentInfo, SafeBag and CertBag.
 type typedContent struct {

@@ -17,7 +17,7 @@ func DefaultSeed(getenv func(string) string) (uint64, error) {
 	}
 	seed, err := strconv.ParseUint(text, 10, 64)
 	if err != nil {
-		return 0, fmt.Errorf("%s is %q: want a whole number, 0 or more", SeedEnvVar, text)
+		return 0, fmt.Errorf("%s is %q: expected a non-negative integer", SeedEnvVar, text)
 	}
 	return seed, nil
 }

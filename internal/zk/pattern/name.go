@@ -73,13 +73,13 @@ func (n Name) MatchesAll() bool {
 func parseName(text string) (Name, error) {
 	switch {
 	case text == "":
-		return Name{}, errors.New("a name is empty")
+		return Name{}, errors.New("a path component is empty")
 	case text == "." || text == "..":
-		return Name{}, fmt.Errorf("no znode has the name %q", text)
+		return Name{}, fmt.Errorf("%q is not a valid znode name", text)
 	case strings.Contains(text, "/"):
 		return Name{}, errors.New(`a name cannot contain "/"`)
 	case !utf8.ValidString(text):
-		return Name{}, errors.New("it is not UTF-8")
+		return Name{}, errors.New("invalid UTF-8")
 	case !HasMeta(text):
 		return Name{text: text}, nil
 	}
@@ -121,7 +121,7 @@ func (t *translator) element() (err error) {
 
 func (t *translator) character() (rune, error) {
 	if t.consume(`\`) && t.rest == "" {
-		return 0, errors.New("a name ends with a backslash")
+		return 0, errors.New("a path component ends with a backslash")
 	}
 	r, size := utf8.DecodeRuneInString(t.rest)
 	t.rest = t.rest[size:]

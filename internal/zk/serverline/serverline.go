@@ -21,7 +21,7 @@ const Prefix = "server."
 
 var (
 	// ErrSyntax means that a server line has too few or too many colon-separated fields.
-	ErrSyntax = errors.New("it is not of the form HOST:PORT:ELECTION[:participant|observer][;[CLIENTHOST:]CLIENTPORT]")
+	ErrSyntax = errors.New("expected HOST:PORT:ELECTION[:participant|observer][;[CLIENTHOST:]CLIENTPORT]")
 	// ErrPortRange means that a port is outside 0 to 65535. Apache ZooKeeper returns a different error code
 	// for this than for other syntax errors.
 	ErrPortRange = errors.New("port out of range")
@@ -58,7 +58,7 @@ func Parse(value string) (Server, error) {
 		}
 		s.Peers = append(s.Peers, peer)
 		if peer.Observer != s.Peers[0].Observer {
-			return s, errors.New("its addresses have different roles")
+			return s, errors.New("the server's addresses have different roles")
 		}
 	}
 	plain, secure, _ := strings.Cut(clients, ";")
@@ -77,7 +77,7 @@ func parsePeer(text string) (Peer, error) {
 		return Peer{}, ErrSyntax
 	}
 	if parts[1] == parts[2] {
-		return Peer{}, errors.New("the two ports of a server must differ")
+		return Peer{}, errors.New("a server's quorum port and election port must differ")
 	}
 	port, err := parsePort(parts[1])
 	if err != nil {

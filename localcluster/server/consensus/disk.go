@@ -152,7 +152,7 @@ func (d *disk) prepare() error {
 	case !errors.Is(err, os.ErrNotExist):
 		return err
 	case wal.Exists(d.walDir()):
-		return fmt.Errorf("%s is missing beside a log: this is not a data directory of this program", file)
+		return fmt.Errorf("%s is missing although a log exists: this is not a zooctl data directory", file)
 	}
 	return atomicfile.ReplaceSingleWriter(file, func(f *os.File) error {
 		_, err := f.WriteString(dataFormat)

@@ -16,7 +16,7 @@ import (
 
 // ErrSecondEnsemble stops the only member of an ensemble if its configuration lists a voter that belongs to
 // another ensemble.
-var ErrSecondEnsemble = errors.New("the data is that of a single server, which would serve a tree of its own")
+var ErrSecondEnsemble = errors.New("the data belongs to a standalone server and would diverge from the ensemble")
 
 // attemptsBeforeLog is the number of probes after which the node logs that it is waiting for a server.
 const attemptsBeforeLog = 60

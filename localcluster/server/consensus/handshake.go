@@ -110,7 +110,7 @@ func acceptHandshake(nc net.Conn, own uint64) (*inboundConn, error) {
 		return nil, fmt.Errorf("handshake: %w", err)
 	}
 	if string(hello[:len(handshakeMagic)]) != handshakeMagic {
-		return nil, errors.New("not a peer of this program")
+		return nil, errors.New("the peer is not a zooctl server")
 	}
 	hello = hello[:helloLen+int(hello[helloLen-1])]
 	if _, err := io.ReadFull(nc, hello[helloLen:]); err != nil {
@@ -123,7 +123,7 @@ func acceptHandshake(nc net.Conn, own uint64) (*inboundConn, error) {
 	in.membershipVersion = binary.BigEndian.Uint64(fields[24:])
 	in.addr = string(hello[helloLen:])
 	if to := binary.BigEndian.Uint64(fields[8:]); to != own {
-		return nil, fmt.Errorf("it wants server %d, this is %d", to, own)
+		return nil, fmt.Errorf("the peer expected server %d, but this is server %d", to, own)
 	}
 	if in.id == own || in.id == 0 {
 		return nil, fmt.Errorf("server %d cannot be its own peer", in.id)

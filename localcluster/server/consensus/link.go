@@ -37,7 +37,7 @@ const (
 )
 
 var (
-	errQueueFull = errors.New("peer does not keep up")
+	errQueueFull = errors.New("the peer is reading too slowly")
 	errRejected  = errors.New("refused")
 )
 

@@ -284,7 +284,7 @@ func (n *Node) installLeaderSnapshot(m *pb.Message) bool {
 		return true
 	}
 	meta := m.Snapshot.GetMetadata()
-	n.cfg.logf("taking over a snapshot of %d bytes at index %d", len(m.Snapshot.GetData()), meta.GetIndex())
+	n.cfg.logf("installing a snapshot of %d bytes at index %d", len(m.Snapshot.GetData()), meta.GetIndex())
 	ms, state, err := splitSnapshotData(m.Snapshot.GetData())
 	if err == nil {
 		err = n.cfg.Machine.Restore(bytes.NewReader(state))

@@ -23,15 +23,15 @@ import (
 //   - The server is still listed in [Machine.Target], so reconcileMembers adds it back. Only then can it vote
 //     again.
 
-const continueWithThisData hints.Hint = "to go on with the data of this server, and without any write that it lacks, start all other servers without data; then stop this one, run `rm {file}` and start it again"
+const continueWithThisData hints.Hint = "to continue with this server's data and discard any writes that it lacks, start all other servers without data; then stop this one, run `rm {file}` and start it again"
 
 // Errors for a member that its peers reject because its data directory is not the one they remember.
 var (
 	// ErrLostData stops a node whose data directory is now empty. After [Discard], it can restart with
 	// Config.Join and the ensemble readmits it.
-	ErrLostData = errors.New("it is known with another log")
+	ErrLostData = errors.New("the server has lost the log that the ensemble recorded for it")
 	// ErrOtherData stops a node whose unrecognized data directory contains entries or votes.
-	ErrOtherData = errors.New("it is known with another log than the one that it has")
+	ErrOtherData = errors.New("the server's log is not the one that the ensemble recorded for it")
 )
 
 // lostDataError means that a member has returned without its log.
@@ -97,7 +97,7 @@ func (n *Node) rejectsBootstrapVote(m *pb.Message) bool {
 		return false
 	}
 	if !n.loggedBootstrapVote.Swap(true) {
-		n.cfg.logf("server %d has no data either, and gets no vote: the two would serve a new, empty tree beside the one that another server has", m.GetFrom())
+		n.cfg.logf("refusing to vote for server %d, which also has no data: the two servers would serve an empty tree while another server has the data", m.GetFrom())
 	}
 	return true
 }
@@ -139,7 +139,7 @@ func (n *Node) removeMemberWithLostData(m *membership) bool {
 		n.ticksUntilChangeRetry--
 		return true
 	}
-	n.cfg.logf("server %d has lost its data: it is removed, and joins again", m.current[i].ID)
+	n.cfg.logf("server %d has lost its data: removing it so that it can rejoin", m.current[i].ID)
 	n.proposeMembers(m, toPeers(slices.Delete(slices.Clone(m.current), i, i+1)))
 	return true
 }

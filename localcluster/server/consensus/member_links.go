@@ -118,7 +118,7 @@ func (n *Node) admit(in *inboundConn) (bool, error) {
 		return true, nil
 	}
 	if err := n.knownPeers.record(p, in.dataID); err != nil {
-		return false, fmt.Errorf("cannot be noted: %w", err)
+		return false, fmt.Errorf("cannot record the peer's identity: %w", err)
 	}
 	return true, nil
 }

@@ -90,7 +90,7 @@ func (n *Node) receive(nc net.Conn) {
 
 func (n *Node) handleFrame(from uint64, frame []byte) error {
 	if len(frame) == 0 {
-		return errors.New("an empty frame")
+		return errors.New("received an empty frame")
 	}
 	l := n.link(from)
 	if l != nil {
@@ -105,7 +105,7 @@ func (n *Node) handleFrame(from uint64, frame []byte) error {
 		// The sender must be the connected peer. Leadership transfer requests are exempt, because Raft stores
 		// the transfer target in their From field.
 		if (m.GetFrom() != from && m.GetType() != pb.MsgTransferLeader) || m.GetTo() != n.cfg.ID {
-			return fmt.Errorf("a message from %d to %d on its connection", m.GetFrom(), m.GetTo())
+			return fmt.Errorf("received a message from %d to %d on the wrong connection", m.GetFrom(), m.GetTo())
 		}
 		if n.rejectsBootstrapVote(m) {
 			return nil
@@ -121,7 +121,7 @@ func (n *Node) handleFrame(from uint64, frame []byte) error {
 		// Drop the proposal unless this node is the leader in the proposal's term. The sender will learn of
 		// the leader change and treat its proposals as possibly lost.
 		if len(body) < termLen {
-			return errors.New("a proposal without a term")
+			return errors.New("received a proposal without a term")
 		}
 		if st := n.status.Load(); st.Leader == n.cfg.ID && st.Term == binary.BigEndian.Uint64(body) {
 			n.addToBatch(body[termLen:])
@@ -130,7 +130,7 @@ func (n *Node) handleFrame(from uint64, frame []byte) error {
 	case frameMessage:
 		n.cfg.Machine.Receive(from, body)
 	default:
-		return fmt.Errorf("a frame of unknown kind %d", frame[0])
+		return fmt.Errorf("received a frame of unknown kind %d", frame[0])
 	}
 	return nil
 }

@@ -96,17 +96,17 @@ func (p *replayedLog) replayRecord(data []byte) error {
 			m := snapshotMark{index: r.uint(), term: r.uint(), replacesLog: r.byte() == 1, conf: new(pb.ConfState)}
 			err := proto.Unmarshal(r.bytes(), m.conf)
 			if m.members = r.membership(); err != nil || r.truncated {
-				return errors.Join(errors.New("cannot read a mark"), err)
+				return errors.Join(errors.New("cannot decode a snapshot marker in the log"), err)
 			}
 			p.addMark(m)
 		case itemDataID:
 			p.dataID = r.uint()
 		default:
-			return fmt.Errorf("an item of unknown kind %d", kind)
+			return fmt.Errorf("a log item has the unknown kind %d", kind)
 		}
 	}
 	if r.truncated {
-		return errors.New("an item is incomplete")
+		return errors.New("a log item is truncated")
 	}
 	return nil
 }

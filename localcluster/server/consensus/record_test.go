@@ -39,9 +39,9 @@ func TestRecordsAddUpToAState(t *testing.T) {
 		"from the leader":  {[][]byte{first, entryOf(2, 2, ""), entryOf(3, 2, ""), markOf(90, 7, true), entryOf(91, 7, "n"), hardOf(7, 0, 90)}, "7 0 90 [1 90] [91:7n]", ""},
 		"a gap":            {[][]byte{first, entryOf(2, 2, ""), entryOf(4, 2, "")}, "", "entry 4 follows entry 2"},
 		"an unknown kind":  {[][]byte{{9}}, "", "unknown kind 9"},
-		"an entry cut off": {[][]byte{entryOf(2, 2, "abcdef")[:25]}, "", "an item is incomplete"},
+		"an entry cut off": {[][]byte{entryOf(2, 2, "abcdef")[:25]}, "", "a log item is truncated"},
 		"a mark cut off":   {[][]byte{first[:20]}, "", "mark"},
-		"a length too big": {[][]byte{append(entryOf(2, 2, "")[:18], 0xff, 0xff, 0xff, 0xff)}, "", "an item is incomplete"},
+		"a length too big": {[][]byte{append(entryOf(2, 2, "")[:18], 0xff, 0xff, 0xff, 0xff)}, "", "a log item is truncated"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			var p replayedLog

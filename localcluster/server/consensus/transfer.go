@@ -15,7 +15,7 @@ var ErrTransfer = errors.New("leadership was not transferred")
 func (n *Node) TransferLeader(ctx context.Context, to uint64) error {
 	m := n.members.Load()
 	if p := findMember(m.current, to); p == nil || p.Observer {
-		return fmt.Errorf("%w: server %d has no vote", ErrTransfer, to)
+		return fmt.Errorf("%w: server %d is not a voter", ErrTransfer, to)
 	}
 	ctx, cancel := context.WithTimeout(ctx, n.cfg.Tick*transferTicks)
 	defer cancel()

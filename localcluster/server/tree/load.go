@@ -13,7 +13,7 @@ import (
 )
 
 // ErrSnapshot means that a snapshot is incomplete or damaged.
-var ErrSnapshot = errors.New("not an intact snapshot of a tree")
+var ErrSnapshot = errors.New("corrupt tree snapshot")
 
 // Load reads a snapshot and verifies its checksum and internal consistency. Memory is allocated in proportion
 // to the bytes actually read, not to the lengths that the input declares.

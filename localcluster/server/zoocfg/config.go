@@ -233,11 +233,11 @@ func (p *parser) applyFile(props []Property) error {
 			p.warn(prop.Line, "%s: the # and the text after it are part of the value; a comment needs its own line", prop.Key)
 		}
 		if prop.Value == "~" || strings.HasPrefix(prop.Value, "~/") {
-			p.warn(prop.Line, "%s=%s: only a shell expands ~ to the home directory; here it is a folder with the name ~", prop.Key, prop.Value)
+			p.warn(prop.Line, "%s=%s: only a shell expands ~ to the home directory; here it is a directory named ~", prop.Key, prop.Value)
 		} else if hasLostBackslash(prop) {
 			p.warn(prop.Line, "%s is read as %q: a backslash is an escape; write the path with /", prop.Key, prop.Value)
 		} else if isRelativeDataDir(prop) {
-			p.warn(prop.Line, "%s=%s is relative: a start from another working directory finds no data; write an absolute path", prop.Key, prop.Value)
+			p.warn(prop.Line, "%s=%s is relative: the server will not find its data if started from another directory; use an absolute path", prop.Key, prop.Value)
 		}
 		if err := p.applyProperty(prop); err != nil {
 			return p.withLocation(err, prop.Line)
@@ -262,7 +262,7 @@ func isRelativeDataDir(prop Property) bool {
 func (p *parser) applyProperty(prop Property) error {
 	if isMembershipKey(prop.Key) {
 		if _, ok := p.lineByKey["dynamicConfigFile"]; ok {
-			return fmt.Errorf("%s: with dynamicConfigFile it must be in that file", prop.Key)
+			return fmt.Errorf("%s: must be in the dynamic configuration file when dynamicConfigFile is set", prop.Key)
 		}
 		p.memberLines = append(p.memberLines, prop)
 		return nil

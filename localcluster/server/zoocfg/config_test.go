@@ -144,16 +144,16 @@ func TestUnsupportedKeysAreRefused(t *testing.T) {
 	for _, c := range []struct{ text, want string }{
 		{"clientPort=1", "zoo.cfg: dataDir is not set"},
 		{"dataDir=/d", "zoo.cfg: neither clientPort nor secureClientPort is set"},
-		{"dataDir=\n", "zoo.cfg:1: dataDir=: it is not a file name"},
-		{single + "tickTime=0", "zoo.cfg:3: tickTime is not above 0"},
+		{"dataDir=\n", "zoo.cfg:1: dataDir=: the value is not a file name"},
+		{single + "tickTime=0", "zoo.cfg:3: tickTime must be greater than 0"},
 		{single + "tickTime=2s", "zoo.cfg:3: tickTime=2s: it is not a number in the allowed range"},
 		{single + "tickTime=99999999999", "zoo.cfg:3: tickTime=99999999999: it is not a number in the allowed range"},
-		{"dataDir=/d\nclientPort=70000", "zoo.cfg:2: clientPort=70000: it is not a port, 0 to 65535"},
+		{"dataDir=/d\nclientPort=70000", "zoo.cfg:2: clientPort=70000: expected a port from 0 to 65535"},
 		{"dataDir=/d\nclientPortAddress=x", "zoo.cfg:2: clientPortAddress is set but clientPort is not set"},
 		{single + "minSessionTimeout=9\nmaxSessionTimeout=8", "zoo.cfg:3: minSessionTimeout must not be larger than maxSessionTimeout"},
-		{single + "reconfigEnabled=yes", "zoo.cfg:3: reconfigEnabled=yes: it is not true or false"},
+		{single + "reconfigEnabled=yes", "zoo.cfg:3: reconfigEnabled=yes: expected true or false"},
 		{single + "electionAlg=1", "zoo.cfg:3: electionAlg=1: only 3 is supported"},
-		{single + "peerType=leader", "zoo.cfg:3: peerType=leader: it is neither participant nor observer"},
+		{single + "peerType=leader", "zoo.cfg:3: peerType=leader: expected participant or observer"},
 		{single + "sslQuorum=true", "zoo.cfg:3: sslQuorum=true: refused: TLS between servers"},
 		{single + "quorum.auth.enableSasl=true", "zoo.cfg:3: quorum.auth.enableSasl=true: refused: "},
 		{single + "quorum.auth.serverRequireSasl=true", "zoo.cfg:3: quorum.auth.serverRequireSasl=true: refused: "},
@@ -167,22 +167,22 @@ func TestUnsupportedKeysAreRefused(t *testing.T) {
 		{single + "secureClientPort=2281\nssl.keyStore.location=/k", "zoo.cfg:3: ssl.clientAuth is need but ssl.trustStore.location is not set"},
 		{single + `dataDir=C:\users\me`, `zoo.cfg:3: \u needs four hexadecimal digits; in a path, write / for \`},
 		{single + "a=\\u1", `zoo.cfg:3: \u needs four hexadecimal digits`},
-		{single + "dynamicConfigFile=/x\nserver.1=a:1:2", "zoo.cfg:4: server.1: with dynamicConfigFile it must be in that file"},
+		{single + "dynamicConfigFile=/x\nserver.1=a:1:2", "zoo.cfg:4: server.1: must be in the dynamic configuration file when dynamicConfigFile is set"},
 		{single + "dynamicConfigFile=/x", "zoo.cfg:3: open /x: file does not exist"},
 		{single + "standaloneEnabled=false", "zoo.cfg: standaloneEnabled is false, but no server is a voter"},
 		{single + "server.1=a:1:2:observer", "zoo.cfg: observers need an ensemble"},
 		{strings.Replace(ensemble, "initLimit=5", "", 1), "zoo.cfg: initLimit is not set"},
 		{strings.Replace(ensemble, "syncLimit=2", "", 1), "zoo.cfg: syncLimit is not set"},
-		{strings.Replace(ensemble, "dataDir=/d", "dataDir=/e", 1), "zoo.cfg: the file myid is missing in /e"},
+		{strings.Replace(ensemble, "dataDir=/d", "dataDir=/e", 1), "zoo.cfg: the myid file is missing in /e"},
 		{strings.Replace(ensemble, "server.1", "server.3", 1), "zoo.cfg: this server's id is 1, but there is no server.1"},
 		{strings.Replace(ensemble, "server.1", "server.x", 1), "zoo.cfg:5: server.x=a:1:2: a server id must be a number from 1 to 254"},
 		{strings.Replace(ensemble, "server.1", "server.0", 1), "zoo.cfg:5: server.0=a:1:2: a server id must be a number from 1 to 254; renumber"},
 		{strings.Replace(ensemble, "server.1", "server.255", 1), "zoo.cfg:5: server.255=a:1:2: a server id must be a number from 1 to 254"},
-		{strings.Replace(ensemble, "a:1:2", "a:1", 1), "zoo.cfg:5: server.1=a:1: it is not of the form HOST:PORT:ELECTION"},
-		{strings.Replace(ensemble, "a:1:2", "a:1:1", 1), "zoo.cfg:5: server.1=a:1:1: the two ports of a server must differ"},
+		{strings.Replace(ensemble, "a:1:2", "a:1", 1), "zoo.cfg:5: server.1=a:1: expected HOST:PORT:ELECTION"},
+		{strings.Replace(ensemble, "a:1:2", "a:1:1", 1), "zoo.cfg:5: server.1=a:1:1: a server's quorum port and election port must differ"},
 		{strings.Replace(ensemble, "a:1:2", "a:1:2:learner", 1), `zoo.cfg:5: server.1=a:1:2:learner: "learner" is neither participant nor observer`},
 		{strings.Replace(ensemble, "a:1:2", "a:1:2;9;10", 1), `zoo.cfg:5: server.1=a:1:2;9;10: not supported: a port for TLS after the second ";"; remove it, and set secureClientPort`},
-		{strings.Replace(ensemble, "a:1:2", "a:1:2;9", 1), "zoo.cfg:2: the address for clients differs from that of server.1"},
+		{strings.Replace(ensemble, "a:1:2", "a:1:2;9", 1), "zoo.cfg:2: the client address differs from the one in server.1"},
 		{ensemble + "group.1=1:2", "zoo.cfg:7: group.1=1:2: groups and weights of servers are not supported"},
 		{ensemble + "server.01=c:1:2", "zoo.cfg: two servers have the id 1"},
 	} {
@@ -291,10 +291,10 @@ Server {
 	}
 	for text, want := range map[string]string{
 		"Server {\n com.sun.security.auth.module.Krb5LoginModule required;\n};": "/jaas:2: com.sun.security.auth.module.Krb5LoginModule is not supported",
-		"Server {": "/jaas:1: a section does not end",
+		"Server {": "/jaas:1: unterminated section",
 		"Server x": `/jaas:1: "{" is missing`,
-		"\n/* x":   "/jaas:2: a comment does not end",
-		"Server { a.DigestLoginModule required user_a=\"x": "/jaas:1: a quote does not end",
+		"\n/* x":   "/jaas:2: unterminated comment",
+		"Server { a.DigestLoginModule required user_a=\"x": "/jaas:1: unterminated quoted string",
 		"Server { a.DigestLoginModule required user_a":     `/jaas:1: "=" is missing`,
 	} {
 		if _, _, err := parse(single, files{"/jaas": text}, flag); err == nil || !strings.HasPrefix(err.Error(), want) {
@@ -314,7 +314,7 @@ func TestSASLThatCannotBeHadIsNamed(t *testing.T) {
 	}
 	for line, want := range map[string]string{
 		"fips-mode=true":          "zoo.cfg:3: fips-mode=true forbids DIGEST-MD5",
-		"sasl.serverconfig=Other": "/jaas: it has no section Other",
+		"sasl.serverconfig=Other": "/jaas: the JAAS file has no section Other",
 	} {
 		if _, _, err := parse(single+line, other, jaas, password); err == nil || !strings.HasPrefix(err.Error(), want) {
 			t.Errorf("%s: %v, want %q", line, err, want)

@@ -140,18 +140,18 @@ var securityKeys = []keyDef{
 	{name: "quorum.auth.enableSasl", set: rejectIfTrue(noQuorumSASL)},
 	{name: "quorum.auth.learnerRequireSasl", set: rejectIfTrue(noQuorumSASL)},
 	{name: "quorum.auth.serverRequireSasl", set: rejectIfTrue(noQuorumSASL)},
-	{name: "oraclePath", set: rejectAlways("an ensemble of two with an oracle is not supported")},
+	{name: "oraclePath", set: rejectAlways("oracle quorums are not supported")},
 	{name: "authProvider.*", from: fileOrFlag, set: setAuthProvider},
 	{name: "DigestAuthenticationProvider.superDigest", from: fileOrFlag, set: setSuperDigest},
-	{name: "DigestAuthenticationProvider.enabled", from: fileOrFlag, set: rejectIfFalse("the scheme digest is always on")},
+	{name: "DigestAuthenticationProvider.enabled", from: fileOrFlag, set: rejectIfFalse("the digest scheme is always enabled")},
 	{name: "DigestAuthenticationProvider.digestAlg", from: fileOrFlag, set: func(_ *parser, v string) error {
 		return requireValue(v, "SHA1", "it is the default")
 	}},
-	{name: "SASLAuthenticationProvider.superPassword", from: fileOrFlag, set: rejectAlways("name the super user in DigestAuthenticationProvider.superDigest")},
-	{name: "X509AuthenticationProvider.superUser", from: fileOrFlag, set: rejectAlways("name the super user in DigestAuthenticationProvider.superDigest")},
+	{name: "SASLAuthenticationProvider.superPassword", from: fileOrFlag, set: rejectAlways("set the superuser in DigestAuthenticationProvider.superDigest")},
+	{name: "X509AuthenticationProvider.superUser", from: fileOrFlag, set: rejectAlways("set the superuser in DigestAuthenticationProvider.superDigest")},
 	{name: "superUser", from: fileOrFlag, set: addSuperUser},
 	{name: "superUser.*", from: fileOrFlag, set: addSuperUser},
-	{name: "letAnySaslUserDoX", from: fileOrFlag, set: rejectAlways("name the super user in DigestAuthenticationProvider.superDigest")},
+	{name: "letAnySaslUserDoX", from: fileOrFlag, set: rejectAlways("set the superuser in DigestAuthenticationProvider.superDigest")},
 	{name: "IPAuthenticationProvider.usexforwardedfor", from: fileOrFlag, set: rejectIfTrue("the AdminServer's commands do not check the ip identity")},
 	{name: "skipACL", from: fileOrFlag, set: func(p *parser, v string) error {
 		p.cfg.SkipACL = v == "yes" // any other value keeps ACL checks enabled
@@ -159,7 +159,7 @@ var securityKeys = []keyDef{
 	}},
 	{name: "enforce.auth.enabled", from: fileOrFlag, set: rejectIfTrue("refusing sessions without an identity is not supported")},
 	{name: "sessionRequireClientSASLAuth", from: fileOrFlag, set: rejectIfTrue("refusing sessions without SASL is not supported")},
-	{name: "ensembleAuthName", from: fileOrFlag, set: rejectAlways("the scheme ensemble is not supported")},
+	{name: "ensembleAuthName", from: fileOrFlag, set: rejectAlways("the ensemble authentication scheme is not supported")},
 	{name: "sasl.serverconfig", from: fileOrFlag, set: func(p *parser, v string) error { return parseString(&p.jaasSection, v) }},
 	{name: "requireKerberosConfig", from: fileOrFlag, set: rejectIfTrue("Kerberos is not supported")},
 	{name: "java.security.auth.login.config", from: unprefixedFlag, set: func(p *parser, v string) (err error) {
@@ -202,7 +202,7 @@ func parseMillis(d *time.Duration, v string) error {
 
 func parsePort(n *int, v string) error {
 	if err := parseInt(n, v); err != nil || *n < 0 || *n > 65535 {
-		return errors.New("it is not a port, 0 to 65535")
+		return errors.New("expected a port from 0 to 65535")
 	}
 	return nil
 }
@@ -222,7 +222,7 @@ func parseHost(s *string, v string) error {
 
 func parseFileName(s *string, v string) error {
 	if v == "" {
-		return errors.New("it is not a file name")
+		return errors.New("the value is not a file name")
 	}
 	return parseString(s, v)
 }
@@ -236,7 +236,7 @@ func parseStrictBool(b *bool, v string) error {
 	case "false":
 		*b = false
 	default:
-		return errors.New("it is not true or false")
+		return errors.New("expected true or false")
 	}
 	return nil
 }
@@ -323,7 +323,7 @@ func setPeerType(p *parser, v string) error {
 	case "participant":
 		p.cfg.Observer = false
 	default:
-		return errors.New("it is neither participant nor observer")
+		return errors.New("expected participant or observer")
 	}
 	return nil
 }
@@ -340,7 +340,7 @@ func setSnapCount(p *parser, v string) error {
 func setMaxFrame(p *parser, v string) error {
 	n, err := strconv.ParseInt(v, 0, 32)
 	if err != nil || n < 1 {
-		return errors.New("it is not a number of bytes from 1 to 2147483647")
+		return errors.New("expected a number of bytes from 1 to 2147483647")
 	}
 	p.cfg.MaxFrame = int(n)
 	return nil
@@ -360,7 +360,7 @@ func setFourLetterWords(p *parser, v string) error {
 
 func setAdminPath(p *parser, v string) error {
 	if !strings.HasPrefix(v, "/") || len(v) < 2 {
-		return errors.New("it is not a path that begins with /")
+		return errors.New("expected a path that begins with /")
 	}
 	return parseString(&p.cfg.Admin.Path, strings.TrimSuffix(v, "/"))
 }
@@ -380,7 +380,7 @@ func setClientAuth(p *parser, v string) error {
 	case "need", "want", "none":
 		return parseString(&p.cfg.TLS.Auth, v)
 	}
-	return errors.New("it is none of need, want and none")
+	return errors.New("expected one of need, want or none")
 }
 
 func setAuthProvider(_ *parser, v string) error {
@@ -404,7 +404,7 @@ func addSuperUser(p *parser, v string) error {
 func setSuperDigest(p *parser, v string) error {
 	name, hash, ok := strings.Cut(v, ":")
 	if !ok || name == "" || hash == "" {
-		return errors.New("it is not of the form NAME:HASH")
+		return errors.New("expected NAME:HASH")
 	}
 	return parseString(&p.cfg.SuperDigest, v)
 }

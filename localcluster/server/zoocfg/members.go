@@ -32,7 +32,7 @@ func (p *parser) validateMainFile() error {
 	case c.DataDir == "":
 		return errors.New("dataDir is not set")
 	case c.TickTime <= 0:
-		return p.errorAtKey("tickTime", errors.New("tickTime is not above 0"))
+		return p.errorAtKey("tickTime", errors.New("tickTime must be greater than 0"))
 	case p.ports.client < 0 && p.clientHosts.host != "":
 		return p.errorAtKey("clientPortAddress", errors.New("clientPortAddress is set but clientPort is not set"))
 	case p.ports.secure < 0 && p.clientHosts.secureHost != "":
@@ -74,7 +74,7 @@ func (p *parser) resolveSessionTimeouts() error {
 		return p.errorAtKey("minSessionTimeout", errors.New("minSessionTimeout must not be larger than maxSessionTimeout"))
 	}
 	if p.cfg.MinTimeout < 0 {
-		return p.errorAtKey("minSessionTimeout", errors.New("minSessionTimeout is below 0"))
+		return p.errorAtKey("minSessionTimeout", errors.New("minSessionTimeout must not be negative"))
 	}
 	return nil
 }
@@ -134,7 +134,7 @@ func (p *parser) findSelf() error {
 	case c.SyncLimit == 0:
 		return errors.New("syncLimit is not set")
 	case c.ID == 0:
-		return fmt.Errorf("the file myid is missing in %s: it holds the N of the server.N that this is, as --myid N says it", c.DataDir)
+		return fmt.Errorf("the myid file is missing in %s: write the N of this server's server.N line to it, or pass --myid N", c.DataDir)
 	}
 	for _, key := range []string{"initLimit", "syncLimit"} {
 		p.warn(p.lineByKey[key], "%s is ignored: %s", key, reasonQuorum)
@@ -155,7 +155,7 @@ func (p *parser) findSelf() error {
 	case c.Client == nil:
 		c.Client = me.Client
 	case c.Client.Port != me.Client.Port || (c.Client.Host != "" && !isWildcard(c.Client.Host) && c.Client.Host != me.Client.Host):
-		return p.errorAtKey("clientPort", fmt.Errorf("the address for clients differs from that of server.%d", c.ID))
+		return p.errorAtKey("clientPort", fmt.Errorf("the client address differs from the one in server.%d", c.ID))
 	default:
 		c.Client = me.Client
 	}

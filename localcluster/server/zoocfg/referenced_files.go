@@ -126,7 +126,7 @@ func (p *parser) readSASLUsers() error {
 	if err = convertError(err); err != nil {
 		return &Error{File: p.jaasFile, Line: lineOf(err), Reason: reasonOf(err)}
 	}
-	missing := fmt.Sprintf("it has no section %s", p.jaasSection)
+	missing := fmt.Sprintf("the JAAS file has no section %s", p.jaasSection)
 	switch found := p.cfg.SASLUsers != nil; {
 	case found && p.fips:
 		return p.errorAtKey("fips-mode", errors.New("fips-mode=true forbids DIGEST-MD5, which the JAAS file asks for: set it to false"))

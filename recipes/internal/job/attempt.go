@@ -69,7 +69,7 @@ type Result struct {
 
 var (
 	errTimeout  = errors.New("the command took too long")
-	errNoReader = fmt.Errorf("the reader of this worker's output has gone: %w", syscall.EPIPE)
+	errNoReader = fmt.Errorf("this worker's output pipe was closed: %w", syscall.EPIPE)
 )
 
 // TimedOut returns the result of an attempt that exceeded its timeout.

@@ -99,22 +99,22 @@ func TestBadLineGetsAnErrorAndTheDialogueGoesOn(t *testing.T) {
 		id      any
 		message string
 	}{
-		{"", nil, "not one JSON object"},
-		{"null", nil, "not one JSON object"},
-		{"\xff\x00[", nil, "not one JSON object"},
-		{`{"id":1,"op":"up"} {}`, 1.0, "not one JSON object"},
+		{"", nil, "must be a single JSON object"},
+		{"null", nil, "must be a single JSON object"},
+		{"\xff\x00[", nil, "must be a single JSON object"},
+		{`{"id":1,"op":"up"} {}`, 1.0, "must be a single JSON object"},
 		{`{"op":"up"}`, nil, "id is missing"},
 		{`{"id":{},"op":"up"}`, nil, "id is missing"},
-		{`{"id":"a","op":7}`, "a", "is no op"},
+		{`{"id":"a","op":7}`, "a", "unknown op"},
 		{`{"id":2,"op":"up","Size":3}`, 2.0, `no field "Size"`},
 		{`{"id":2,"op":"up","size":"3"}`, 2.0, "size must be a whole number"},
 		{`{"id":2,"op":"up","size":0}`, 2.0, "at least 1"},
-		{`{"id":2,"op":"up","size":10}`, 2.0, "want 1 to 9"},
-		{`{"id":2,"op":"up","tick":[]}`, 2.0, "want a time"},
-		{`{"id":2,"op":"up","seed":"-"}`, 2.0, "want a file"},
+		{`{"id":2,"op":"up","size":10}`, 2.0, "expected 1 to 9"},
+		{`{"id":2,"op":"up","tick":[]}`, 2.0, "expected a time"},
+		{`{"id":2,"op":"up","seed":"-"}`, 2.0, "expected a file"},
 		{`{"id":3,"op":"fault","scope":1,"rule":null}`, 3.0, "needs the field rule"},
 		{"\ufeff" + `{"id":4,"op":"close","scope":1}` + "\r", 4.0, "there is no scope 1"},
-		{`{"op":"fault","id":5,"rule":"` + strings.Repeat("x", 10*maxLineBytes) + `"}`, 5.0, "more than 65536 bytes"},
+		{`{"op":"fault","id":5,"rule":"` + strings.Repeat("x", 10*maxLineBytes) + `"}`, 5.0, "exceeds 65536 bytes"},
 		{`{"id":6,"op":"await","fault":-1}`, 6.0, "there is no fault -1"},
 	} {
 		go io.WriteString(b.in, c.line+"\n")

@@ -39,11 +39,11 @@ func (d *controller) handleUp(ctx context.Context, r *request) (jsonObject, erro
 	}
 	switch {
 	case clusterSpec.Size < 1:
-		return nil, usageErrorf("size is %d: an ensemble has at least 1 server", clusterSpec.Size)
+		return nil, usageErrorf("size is %d: an ensemble must have at least 1 server", clusterSpec.Size)
 	case r.Seed == nil:
 		clusterSpec.Super = "zooctl:" + rand.Text()
 	case *r.Seed == "" || *r.Seed == "-":
-		return nil, usageErrorf("seed is %q: want a file, a folder, CONTEXT:/PATH or disk:DIR", *r.Seed)
+		return nil, usageErrorf("seed is %q: expected a file, a directory, CONTEXT:/PATH or disk:DIR", *r.Seed)
 	case isMissingFile(*r.Seed):
 		return nil, &replyError{Code: exit.NotFound, Message: "the seed " + *r.Seed + ": no such file or folder"}
 	default:

@@ -111,7 +111,7 @@ func (w stringOrNumber) duration(field string, defaultValue time.Duration) (time
 	}
 	d, err := duration.Parse(string(w))
 	if err != nil {
-		return 0, usageErrorf(`%s is %q: want a time such as "200ms", or a number of seconds`, field, w)
+		return 0, usageErrorf(`%s is %q: expected a time such as "200ms", or a number of seconds`, field, w)
 	}
 	return d, nil
 }
@@ -121,17 +121,17 @@ func (w stringOrNumber) duration(field string, defaultValue time.Duration) (time
 func parseRequest(line []byte) (*request, error) {
 	var given map[string]json.RawMessage
 	if json.Unmarshal(line, &given) != nil || given == nil {
-		return &request{ID: recoverRequestID(line)}, usageErrorf("the line is not one JSON object")
+		return &request{ID: recoverRequestID(line)}, usageErrorf("the request line must be a single JSON object")
 	}
 	maps.DeleteFunc(given, func(_ string, value json.RawMessage) bool { return string(value) == "null" })
 	if !isID(given["id"]) {
-		return &request{}, usageErrorf("id is missing: want a number or a string")
+		return &request{}, usageErrorf("id is missing: expected a number or a string")
 	}
 	r := &request{ID: given["id"]}
 	_ = json.Unmarshal(given["op"], &r.Op) // a non-string leaves Op empty, which is rejected below
 	op, ok := operations[r.Op]
 	if !ok {
-		return r, usageErrorf("%q is no op: want one of %s", r.Op, strings.Join(slices.Sorted(maps.Keys(operations)), ", "))
+		return r, usageErrorf("unknown op %q: expected one of %s", r.Op, strings.Join(slices.Sorted(maps.Keys(operations)), ", "))
 	}
 	known := strings.Fields("id op " + op.required + " " + op.optional)
 	for _, name := range slices.Sorted(maps.Keys(given)) {

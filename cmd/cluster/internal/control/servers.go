@@ -33,7 +33,7 @@ var serverChanges = map[string]serverChange{
 }
 
 func sharedEnsembleError(message string) error {
-	return &replyError{Code: exit.NotNow, Message: message, Hint: "tests that run at the same time and disturb servers need an ensemble each: send another up"}
+	return &replyError{Code: exit.NotNow, Message: message, Hint: "parallel tests that disturb servers each need their own ensemble: send another up request"}
 }
 
 func (d *controller) changeServers(ctx context.Context, r *request) (jsonObject, error) {

@@ -60,7 +60,7 @@ func (s *scope) chooseSessions(ctx context.Context, r *request) ([]int64, error)
 		digits, isHex := strings.CutPrefix(*r.Session, "0x")
 		id, err := strconv.ParseUint(digits, 16, 64)
 		if !isHex || err != nil || id == 0 {
-			return nil, usageErrorf("%q is no session: want its id, such as 0x100001f2b3c0001", *r.Session)
+			return nil, usageErrorf("%q is not a session ID such as 0x100001f2b3c0001", *r.Session)
 		}
 		return []int64{int64(id)}, nil
 	case r.Path != nil:

@@ -157,7 +157,7 @@ func (r Reader) Location(arg string) (string, error) {
 		return prefix + r.trimTrailingSlash(path), nil
 	}
 	if name, ok := strings.CutSuffix(arg, ":"); ok && name != "" && !strings.ContainsAny(name, "/@") && (r.isContext(name) || (!r.AtPrompt && !exists(arg))) {
-		return "", &failure.UsageError{Reason: arg + ": the path after a context is missing", Hint: "type " + arg + "/PATH; @" + arg + "/ is the local folder of that name"}
+		return "", &failure.UsageError{Reason: arg + ": the path after a context is missing", Hint: "type " + arg + "/PATH; @" + arg + "/ is the local directory of that name"}
 	}
 	switch local := userdir.Expand(r.Getenv, arg); {
 	case arg == "" || arg == "-":

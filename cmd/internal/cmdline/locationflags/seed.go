@@ -29,7 +29,7 @@ func OpenSeed(ctx context.Context, a *cli.App, cmd *cobra.Command, wanted *local
 	case !HasSeed(cmd):
 		return &seed.Seed{}, nil
 	case name == "":
-		return nil, cli.UsageErrorf(cmd, "--seed is empty: want a file, a directory, CONTEXT:/PATH or disk:DIR")
+		return nil, cli.UsageErrorf(cmd, "--seed is empty: expected a file, a directory, CONTEXT:/PATH or disk:DIR")
 	}
 	return seed.Open(ctx, Env(a, cmd), name, wanted)
 }

@@ -24,7 +24,7 @@ func (w *oneOf[T]) Choices() []string { return w.names }
 func (w *oneOf[T]) Set(s string) error {
 	i := slices.Index(w.names, s)
 	if i < 0 {
-		return fmt.Errorf("none of %s", strings.Join(w.names, ", "))
+		return fmt.Errorf("must be one of %s", strings.Join(w.names, ", "))
 	}
 	*w.value = T(i)
 	return nil

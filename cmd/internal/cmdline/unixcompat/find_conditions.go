@@ -19,7 +19,7 @@ func FilterByType(f *find.Filter, letter string) error {
 	case "f":
 		return f.Children("=0")
 	}
-	return fmt.Errorf("want d for a znode with children or f for one without, got %q", letter)
+	return fmt.Errorf("expected d for a znode with children or f for one without, got %q", letter)
 }
 
 // FilterEmpty adds find(1)'s -empty test to f. It matches znodes with no children and no data.
@@ -77,7 +77,7 @@ func parseCount(text string) (sign string, n int64, err error) {
 	sign = text[:len(text)-len(digits)]
 	n, err = strconv.ParseInt(digits, 10, 32)
 	if err != nil || len(sign) > 1 {
-		return "", 0, fmt.Errorf("want a whole number as +N, -N or N, got %q; --older and --newer take any time", text)
+		return "", 0, fmt.Errorf("expected a whole number as +N, -N or N, got %q; --older and --newer take any time", text)
 	}
 	return sign, n, nil
 }

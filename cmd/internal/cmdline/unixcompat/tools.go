@@ -52,7 +52,7 @@ var tools = sync.OnceValue(func() map[string]*tool {
 				"-c --total":     "the row of PATH is the total",
 				"-t --threshold": "--limit N shows the largest subtrees",
 			},
-			unsupportedLetters: "0BDHkLlmPSX", fallbackHint: "a pipe gets sizes in bytes, or with -h in units",
+			unsupportedLetters: "0BDHkLlmPSX", fallbackHint: "piped output shows sizes in bytes; add -h for units",
 			finish: finishDu,
 		},
 		"tree": {

@@ -22,7 +22,7 @@ const (
 	watchOrWait         hints.Hint = "`zooctl watch PATH` reports changes, `zooctl wait PATH` waits for a znode"
 	pipeToBase64        hints.Hint = "a pipe gets the exact bytes: `zooctl get PATH | base64`"
 	pipeToOd            hints.Hint = "a pipe gets the exact bytes: `zooctl get PATH | od -t x1`"
-	setFromFile         hints.Hint = "`zooctl set PATH - < FILE` takes bytes as they are"
+	setFromFile         hints.Hint = "`zooctl set PATH - < FILE` stores the bytes unchanged"
 	setIfVersion        hints.Hint = "`zooctl set -v N PATH VALUE` sets it only if it has version N; a value with spaces takes quotes"
 	watchLeader         hints.Hint = "`zooctl elect watch PATH` prints each new leader"
 	watchGroup          hints.Hint = "`zooctl group watch PATH` prints who joins and leaves"

@@ -6,7 +6,7 @@ import (
 	"github.com/zooctl/zooctl/internal/text/hints"
 )
 
-const serversFlagHint = "'-z HOST:PORT' names an ensemble"
+const serversFlagHint = "'-z HOST:PORT' selects an ensemble"
 
 // hintsByWord maps other tools' commands and flags to hints. A key ending in "…" applies to surplus
 // arguments. Supported zkCli.sh commands are in [ZkCli] instead.

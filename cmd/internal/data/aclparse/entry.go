@@ -63,9 +63,9 @@ func Parse(text string) (wire.ACL, error) {
 	case err != nil:
 		return e, err
 	case e.Scheme == "world" && e.ID != "anyone":
-		return e, errtext.New(ErrInvalidEntry, "invalid ACL: %q: want world:anyone:PERMISSIONS, such as world:anyone:r", text)
+		return e, errtext.New(ErrInvalidEntry, "invalid ACL: %q: expected world:anyone:PERMISSIONS, such as world:anyone:r", text)
 	case e.Scheme == "ip" && (e.ID == "" || strings.ContainsFunc(e.ID, isInvalidInAddress)):
-		return e, errtext.New(ErrInvalidEntry, "invalid ACL: %q: want ip:ADDRESS:PERMISSIONS, with no host name or brackets, such as ip:10.0.0.0/8:r", text)
+		return e, errtext.New(ErrInvalidEntry, "invalid ACL: %q: expected ip:ADDRESS:PERMISSIONS, with no host name or brackets, such as ip:10.0.0.0/8:r", text)
 	case hasMistypedPerms(e, text):
 		return e, errtext.New(ErrInvalidEntry, "invalid ACL: %q: permissions are letters from cdrwa, such as :cdrwa for all of them", text)
 	case e.Scheme != "digest" || IsHash(secret):

@@ -94,7 +94,7 @@ func archiveError(ctx context.Context, err error) error {
 	case unreadable || errors.Is(err, ErrData) || ctx.Err() != nil:
 		return err
 	case errors.Is(err, io.ErrUnexpectedEOF):
-		return errtext.New(ErrData, "the archive is cut off: copy it again")
+		return errtext.New(ErrData, "the archive is truncated: copy it again")
 	}
 	return errtext.New(ErrData, "the archive is damaged: %v", err)
 }

@@ -46,10 +46,10 @@ func TestBadArchivesAreRefused(t *testing.T) {
 		content []byte
 		reason  string
 	}{
-		{plain[:len(plain)/2+1], "cut off"},
-		{two[:512], "cut off"},
-		{zipped[:len(zipped)/2], "cut off"},
-		{zipped[:len(zipped)-4], "cut off"},
+		{plain[:len(plain)/2+1], "truncated"},
+		{two[:512], "truncated"},
+		{zipped[:len(zipped)/2], "truncated"},
+		{zipped[:len(zipped)-4], "truncated"},
 		{tarOf(t, tar.Header{Name: "a/../../log.1"}), "may escape its directory"},
 		{tarOf(t, tar.Header{Name: "log.1", Size: 1 << 40}), "exceeds the size limit"},
 		{tarOf(t, tar.Header{Name: "log.1", Typeflag: tar.TypeSymlink, Linkname: "elsewhere"}), "only a link"},

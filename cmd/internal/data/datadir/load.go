@@ -125,7 +125,7 @@ func (l *loader) newestUsable(ctx context.Context, files []File) (snapshot, erro
 	case len(damaged) > 0:
 		return snapshot{}, damaged[0]
 	case tooNew != 0:
-		return snapshot{}, errtext.New(ErrData, "%#x is before the oldest snapshot, which has changes up to %#x", l.target, tooNew)
+		return snapshot{}, errtext.New(ErrData, "%#x is before the oldest snapshot, which includes changes up to %#x", l.target, tooNew)
 	}
 	return snapshot{}, errtext.New(ErrData, "found transaction logs but no snapshot: %s", specifyBothDirs)
 }

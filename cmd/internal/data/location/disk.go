@@ -17,10 +17,10 @@ import (
 )
 
 const (
-	checkDisk  hints.Hint = "the tree is known up to --at {zxid}; `zooctl disk check {dir}` says more"
-	searchLogs hints.Hint = "`zooctl disk log {dir} {path}` shows what the logs have about it"
+	checkDisk  hints.Hint = "the tree is known up to --at {zxid}; `zooctl disk check {dir}` shows details"
+	searchLogs hints.Hint = "`zooctl disk log {dir} {path}` shows its logged changes"
 	listLog    hints.Hint = "`zooctl disk log {file}` lists its transactions, and disk:DIR reads the tree of its data directory"
-	addPrefix  hints.Hint = "disk:{name} reads it"
+	addPrefix  hints.Hint = "use disk:{name} to read it"
 )
 
 // treeGCPercent is the GOGC setting while a tree loaded from a data directory is in memory. With the default

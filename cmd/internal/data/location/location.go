@@ -24,7 +24,7 @@ import (
 	"github.com/zooctl/zooctl/ops/folder"
 )
 
-const copyQuota hints.Hint = "the quota of {path} is not copied: `zooctl quota set COPY LIMITS` gives the copy one"
+const copyQuota hints.Hint = "the quota of {path} is not copied: `zooctl quota set COPY LIMITS` sets a quota on the copy"
 
 const storeAsValue hints.Hint = "if the file is a value, `zooctl create -p {path} --file {file}` stores it in a new znode"
 

@@ -122,7 +122,7 @@ func (r *removal) readAllUndoState(ctx context.Context, conn *ops.Conn) error {
 		return nil
 	}
 	if slices.ContainsFunc(r.roots, conn.IsReserved) {
-		r.draft.Fail(errors.New("the znodes belong to the servers"))
+		r.draft.Fail(errors.New("the znodes are reserved by ZooKeeper"))
 	}
 	return r.readUndoState(ctx, conn, r.roots...)
 }

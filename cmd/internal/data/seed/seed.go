@@ -18,7 +18,7 @@ import (
 	"github.com/zooctl/zooctl/ops/backup"
 )
 
-const seedFromExport hints.Hint = "give the source an identity, or save what is readable with `zooctl cp {source} @FILE`, and seed from that file"
+const seedFromExport hints.Hint = "authenticate to the source, or export the readable znodes with `zooctl cp {source} @FILE`, and seed from that file"
 
 // Seed is an opened source of seed data. The zero value means that --seed was not given.
 type Seed struct {

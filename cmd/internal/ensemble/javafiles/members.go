@@ -27,11 +27,11 @@ func Members(file string) (lines []string, err error) {
 			lines = append(lines, p.Key+"="+strings.TrimSpace(p.Value))
 		case "version": // ignored: the servers assign the new version
 		default:
-			err = fmt.Errorf("line %d is no server, group or weight", p.Line)
+			err = fmt.Errorf("line %d is not a server, group or weight entry", p.Line)
 		}
 	}
 	if err == nil && lines == nil {
-		err = errors.New("it names no server")
+		err = errors.New("the file lists no servers")
 	}
 	if err != nil {
 		return nil, &failure.Failure{Op: "reconfig", Path: file, Err: fmt.Errorf("%w: %w", failure.ErrInput, err)}

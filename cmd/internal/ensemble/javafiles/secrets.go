@@ -68,7 +68,7 @@ func (s *Secrets) write(kind, description, secret string) (string, error) {
 		return "", errtext.New(failure.ErrInput, "cannot store %s in a file: it contains a line ending, a NUL or only spaces", description)
 	}
 	if s.dirs.Config == "" {
-		return "", errtext.New(failure.ErrNotWritten, "no home directory is known: set HOME")
+		return "", errtext.New(failure.ErrNotWritten, "cannot determine the home directory: set HOME")
 	}
 	file := filepath.Join(s.dir(), fmt.Sprintf("%.60s.%s.%.8s", url.QueryEscape(s.context), kind, rand.Text()))
 	err := os.MkdirAll(s.dir(), 0o700)

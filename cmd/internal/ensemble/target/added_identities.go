@@ -24,16 +24,16 @@ func (cr *Credentials) Identity(ctx context.Context, scheme, secret string) (id 
 	case scheme == "sasl", scheme == schemeKerberos:
 		return id, &failure.UsageError{Reason: scheme + " logs in only when a session starts", Hint: "start the shell with --auth " + scheme}
 	case scheme == "" || strings.Contains(scheme, ":"): // scheme may contain the secret, so do not echo it
-		return id, &failure.UsageError{Reason: "want the scheme and the secret as two words, as in: digest USER:PASSWORD"}
+		return id, &failure.UsageError{Reason: "expected the scheme and the secret as two words, as in: digest USER:PASSWORD"}
 	case aclparse.IsSecretReference(secret):
 		id.Data, err = cr.readSecret(ctx, label, userdir.ExpandReference(cr.Getenv, secret), scheme, "")
 	case secret == "" && cr.Ask == nil && !slices.Contains(secretlessSchemes, scheme):
-		return id, &failure.UsageError{Reason: "the secret is missing, and there is no terminal to ask on"}
+		return id, &failure.UsageError{Reason: "the secret is missing, and there is no terminal to prompt for it"}
 	case secret == "" && !slices.Contains(secretlessSchemes, scheme):
 		id.Data, err = cr.Ask(ctx, scheme+" secret: ")
 	}
 	if err == nil && scheme == "digest" && (!slices.Contains(id.Data, ':') || slices.Contains(id.Data, 0)) {
-		err = &failure.UsageError{Reason: "the secret of digest is USER:PASSWORD"} // servers would treat it as a user name
+		err = &failure.UsageError{Reason: "a digest secret must have the form USER:PASSWORD"} // servers would treat it as a user name
 	}
 	return id, err
 }

@@ -16,8 +16,8 @@ import (
 // errLiteralSecret rejects a secret on the command line, where every local user can read it. The message does
 // not echo the secret.
 var errLiteralSecret = &failure.UsageError{
-	Reason: "--auth: a secret has no place on a command line",
-	Hint:   "give SCHEME:@FILE, SCHEME:env:VAR, or SCHEME alone to be asked for it",
+	Reason: "--auth: secrets are not accepted on the command line",
+	Hint:   "use SCHEME:@FILE or SCHEME:env:VAR, or SCHEME alone to be prompted",
 }
 
 // CheckAuth validates a value of --auth. It rejects a value that contains the secret itself.
@@ -27,7 +27,7 @@ func CheckAuth(value string) error {
 	case scheme == "":
 		return &failure.UsageError{Reason: "--auth: the scheme is missing", Hint: errLiteralSecret.Hint}
 	case scheme == schemeKerberos && ok && (!strings.HasPrefix(ref, "@") || ref == "@"):
-		return &failure.UsageError{Reason: "--auth: want kerberos for the ticket cache, or kerberos:@KEYTAB"}
+		return &failure.UsageError{Reason: "--auth: expected kerberos for the ticket cache, or kerberos:@KEYTAB"}
 	case ok && !aclparse.IsSecretReference(ref):
 		return errLiteralSecret
 	}

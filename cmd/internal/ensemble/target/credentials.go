@@ -73,5 +73,5 @@ func (cr *Credentials) promptForSecret(ctx context.Context, flag, what string) (
 	if flag == "--tls-password" {
 		hint = errLiteralPassword.Hint
 	}
-	return nil, &failure.UsageError{Reason: flag + " " + what + ": there is no terminal to ask on", Hint: hint}
+	return nil, &failure.UsageError{Reason: flag + " " + what + ": there is no terminal to prompt for it", Hint: hint}
 }

@@ -43,7 +43,7 @@ func checkKerberos(auth []string) error {
 		}
 	}
 	if keytabs > 1 || passwords > 0 {
-		return &failure.UsageError{Reason: "--auth: a session has one SASL identity: give one keytab, the ticket cache, or sasl"}
+		return &failure.UsageError{Reason: "--auth: a session can have only one SASL identity: specify one keytab, the ticket cache, or sasl"}
 	}
 	return nil
 }

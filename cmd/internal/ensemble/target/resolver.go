@@ -103,7 +103,7 @@ func (r *Resolver) defaultTarget(ctx context.Context) (*Target, error) {
 		others = "running: " + strings.Join(up, ", ")
 	}
 	return nil, &failure.Failure{
-		Op: "cluster", Path: former, Err: fmt.Errorf("%w, and nothing else is chosen; %s", localcluster.ErrNotRunning, others),
+		Op: "cluster", Path: former, Err: fmt.Errorf("%w, and no other ensemble is selected; %s", localcluster.ErrNotRunning, others),
 		Hint: chooseCluster.With(former, defaultEnsemble),
 	}
 }

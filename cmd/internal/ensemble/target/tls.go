@@ -16,8 +16,8 @@ import (
 // errLiteralPassword rejects a password on the command line, where every local user can read it. The message
 // does not echo the password.
 var errLiteralPassword = &failure.UsageError{
-	Reason: "--tls-password: a secret has no place on a command line",
-	Hint:   "give @FILE or env:VAR, or leave the flag out to be asked on a terminal",
+	Reason: "--tls-password: secrets are not accepted on the command line",
+	Hint:   "use @FILE or env:VAR, or omit the flag to be prompted on a terminal",
 }
 
 // UsesTLS reports whether connections are encrypted. An explicit "tls" setting takes precedence. Otherwise,
@@ -42,7 +42,7 @@ func tlsWithoutFiles(t config.TLS) (*ops.TLS, error) {
 		return nil, errLiteralPassword
 	}
 	if t.CAPassword != "" && !aclparse.IsSecretReference(t.CAPassword) {
-		return nil, &failure.UsageError{Reason: "--tls-ca-password: a secret has no place on a command line", Hint: errLiteralPassword.Hint}
+		return nil, &failure.UsageError{Reason: "--tls-ca-password: secrets are not accepted on the command line", Hint: errLiteralPassword.Hint}
 	}
 	versions, err := javaconf.ClientTLSVersions(t.Versions)
 	if err != nil {
@@ -127,7 +127,7 @@ func (cr *Credentials) openStore(ctx context.Context, t *Target, flag, file stri
 		}
 	}
 	if errors.Is(err, keystore.ErrPassword) && flag == "--tls-ca" && t.settings.CAPassword == "" {
-		return &failure.Failure{Op: flag, Err: &failure.UsageError{Reason: err.Error(), Hint: "--tls-ca-password gives the trust store a password of its own"}}
+		return &failure.Failure{Op: flag, Err: &failure.UsageError{Reason: err.Error(), Hint: "use --tls-ca-password if the trust store has a different password"}}
 	}
 	if err != nil {
 		return &failure.Failure{Op: flag, Err: &failure.UsageError{Reason: err.Error()}}

@@ -12,7 +12,7 @@ import (
 	"github.com/zooctl/zooctl/internal/text/lazyregexp"
 )
 
-const useGrep hints.Hint = "back-references such as \\1 are not supported: `zooctl get PATH | grep RE` has them"
+const useGrep hints.Hint = "back-references such as \\1 are not supported: `zooctl get PATH | grep RE` supports them"
 
 // basicOperators lists the characters that POSIX basic regular expressions treat as operators only after a
 // backslash.

@@ -20,7 +20,7 @@ import (
 )
 
 // KeepEarlierCopy is the hint shown when a copy with unreadable znodes would replace an earlier copy.
-const KeepEarlierCopy hints.Hint = "give the copy a new name, or --auth an identity that may read them: {file} may have their only copy, and would lose it with --ignore"
+const KeepEarlierCopy hints.Hint = "export to a new name, or use --auth with an identity that can read those znodes: {file} may hold their only copy, which --ignore would discard"
 
 // openExistingExport opens an existing export file or directory. It returns a nil tree for anything else, including
 // pipes and devices.
@@ -97,8 +97,8 @@ func hasAllHashes(ctx context.Context, name string) bool {
 // hashLossError returns the error for replacing a copy that has password hashes with a copy that lacks
 // them.
 func hashLossError(command, name string) error {
-	err := errtext.New(ops.ErrNoAuth, "it is not replaced, because the servers hide password hashes from this session, and no import could restore those ACLs")
-	return &failure.Failure{Op: command, Path: name, Err: err, Hint: "name a new file, or give --auth an identity with ADMIN permission"}
+	err := errtext.New(ops.ErrNoAuth, "the existing export was not replaced, because the servers hide password hashes from this session, and no import could restore those ACLs")
+	return &failure.Failure{Op: command, Path: name, Err: err, Hint: "specify a new file, or use --auth with an identity that has ADMIN permission"}
 }
 
 // checkReplacement prevents an existing export from being replaced by a worse one. It returns an error if
@@ -110,13 +110,13 @@ func checkReplacement(ctx context.Context, to location.Location, tree backup.Tre
 	}
 	if diverged != nil {
 		to.Notice(diverged.Error())
-		return to.Fail(to.Path, errtext.New(failure.ErrInput, "it is not replaced, because the source does not match its digests"), "name a new file")
+		return to.Fail(to.Path, errtext.New(failure.ErrInput, "the existing export was not replaced, because the source does not match its digests"), "name a new file")
 	}
 	switch denied, hidden, err := countIncompleteZnodes(ctx, tree); {
 	case err != nil:
 		return err
 	case denied > 0:
-		err := errtext.New(ops.ErrNoAuth, "it is not replaced, because %s of the source could not be read", mutation.FormatZnodeCount(denied))
+		err := errtext.New(ops.ErrNoAuth, "the existing export was not replaced, because %s of the source could not be read", mutation.FormatZnodeCount(denied))
 		return to.Fail(to.Path, err, KeepEarlierCopy.With(to.Path))
 	case hidden > 0 && hasAllHashes(ctx, to.Path):
 		return hashLossError(to.Command, to.Path)

@@ -19,7 +19,7 @@ import (
 )
 
 const (
-	copyLocal  hints.Hint = "`zooctl cp {from} {to}` copies files and folders"
+	copyLocal  hints.Hint = "`zooctl cp {from} {to}` copies files and directories"
 	finishMove hints.Hint = "the move is unfinished: `zooctl mv {arguments}` finishes it"
 )
 
@@ -162,7 +162,7 @@ func checkMove(from, to location.Location) error {
 	case from.IsLocal():
 		return from.UsageErrorf("%s is not a subtree of an ensemble: %s", from.Arg, copyLocal.With(from.Arg, to.Arg))
 	case from.Znode && to.Znode && from.Ensemble == to.Ensemble && zpath.Within(to.Path, from.Path):
-		return from.UsageErrorf("%s cannot move into itself", from.Path)
+		return from.UsageErrorf("%s cannot be moved into itself", from.Path)
 	}
 	if err := checkWritable(from); err != nil {
 		return err

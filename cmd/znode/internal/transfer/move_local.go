@@ -13,7 +13,7 @@ import (
 	"github.com/zooctl/zooctl/ops/backup"
 )
 
-const newDestinationHint = "name a new file or folder; if an earlier mv has written this one, keep it: it has the znodes that were moved then"
+const newDestinationHint = "specify a new file or directory; if an earlier mv wrote this one, keep it, because it contains the znodes that were moved"
 
 // toLocal moves the subtree to an export file or directory.
 func (m *move) toLocal(ctx context.Context) error {

@@ -39,16 +39,16 @@ func (l *Log) checkAndAddSegment(name string, seg []byte) error {
 		last := l.segments[n-1]
 		switch {
 		case salt != l.salt:
-			return &DamagedError{name, 0, "it belongs to another log"}
+			return &DamagedError{name, 0, "the segment belongs to another log"}
 		case number != last.number+1:
-			return &DamagedError{name, 0, fmt.Sprintf("it is segment %d and follows segment %d", number, last.number)}
+			return &DamagedError{name, 0, fmt.Sprintf("segment %d is out of sequence after segment %d", number, last.number)}
 		case first != l.nextRecord:
 			// The missing records were at the end of the previous segment.
-			return &DamagedError{l.segmentPath(last.number), l.offset, fmt.Sprintf("record %d is not intact", l.nextRecord)}
+			return &DamagedError{l.segmentPath(last.number), l.offset, fmt.Sprintf("record %d is corrupt", l.nextRecord)}
 		}
 	}
 	if l.segmentPath(number) != name {
-		return &DamagedError{name, 0, fmt.Sprintf("its header says segment %d", number)}
+		return &DamagedError{name, 0, fmt.Sprintf("the header identifies the file as segment %d", number)}
 	}
 	l.salt, l.nextRecord = salt, first
 	l.segments = append(l.segments, segment{number: number, firstRecord: first})
@@ -70,7 +70,7 @@ func (l *Log) replayRecords(name string, seg []byte, fn func([]byte) error) (int
 		l.offset += recordLen(len(data))
 	}
 	if l.nextRecord == last.firstRecord {
-		return 0, &DamagedError{name, segmentHeaderLen, "the first record is not intact"}
+		return 0, &DamagedError{name, segmentHeaderLen, "the first record is corrupt"}
 	}
 	if isZero(seg[min(l.offset, int64(len(seg))):]) {
 		return l.offset, nil
@@ -79,7 +79,7 @@ func (l *Log) replayRecords(name string, seg []byte, fn func([]byte) error) (int
 	// had already been synced.
 	for at := l.offset; at+recordHeaderLen <= int64(len(seg)); at += 8 {
 		if _, number, _, ok := parseRecord(seg, at, l.salt, l.nextRecord); ok {
-			return 0, &DamagedError{name, l.offset, fmt.Sprintf("record %d is not intact, and record %d follows at offset %d", l.nextRecord, number, at)}
+			return 0, &DamagedError{name, l.offset, fmt.Sprintf("record %d is corrupt, and record %d follows at offset %d", l.nextRecord, number, at)}
 		}
 	}
 	return l.offset, nil

@@ -210,17 +210,17 @@ func TestSegments(t *testing.T) {
 		spoil func(t *testing.T, names []string)
 		want  string
 	}{
-		"missing in the middle": {func(t *testing.T, names []string) { os.Remove(names[1]) }, "it is segment 3 and follows segment 1"},
-		"renamed":               {func(t *testing.T, names []string) { os.Rename(names[1], names[0]) }, "its header says segment 2"},
+		"missing in the middle": {func(t *testing.T, names []string) { os.Remove(names[1]) }, "segment 3 is out of sequence after segment 1"},
+		"renamed":               {func(t *testing.T, names []string) { os.Rename(names[1], names[0]) }, "the header identifies the file as segment 2"},
 		"empty":                 {func(t *testing.T, names []string) { write(t, names[0], nil) }, "the segment has no valid header"},
 		"of another log": {func(t *testing.T, names []string) {
 			other := t.TempDir()
 			fill(t, other, 512, 30)
 			write(t, names[1], read(t, segments(t, other)[1]))
-		}, "it belongs to another log"},
-		"cut in the middle": {func(t *testing.T, names []string) { write(t, names[1], read(t, names[1])[:300]) }, "is not intact"},
+		}, "the segment belongs to another log"},
+		"cut in the middle": {func(t *testing.T, names []string) { write(t, names[1], read(t, names[1])[:300]) }, "is corrupt"},
 		"of zeros behind its header": {func(t *testing.T, names []string) { b := read(t, names[2]); clear(b[40:]); write(t, names[2], b) },
-			"is not intact"},
+			"is corrupt"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			dir := t.TempDir()
