@@ -50,8 +50,8 @@ type controller struct {
 // jsonObject holds the fields of a reply, by name.
 type jsonObject map[string]any
 
-// Serve reads requests from in and writes replies to out, until EOF or until the context is cancelled. It
-// then removes all ensembles that the requests started.
+// Serve reads requests from in and writes replies to out, until EOF, an I/O error or the cancellation of the
+// context. It then removes all ensembles that the requests started.
 func Serve(parent context.Context, in io.Reader, out io.Writer, o Options) error {
 	ctx, cancel := context.WithCancelCause(parent)
 	defer cancel(nil)

@@ -61,9 +61,9 @@ func (d *controller) handleUp(ctx context.Context, r *request) (jsonObject, erro
 	return jsonObject{"ensemble": d.ensembles.add(e), "servers": e.servers, "folder": cluster.Folder()}, nil
 }
 
-// isMissingFile reports whether seed, the location of an ensemble's initial data, is an absolute path that
-// does not exist locally. Such a path must be rejected, because OpenSeed would treat it as a znode path and
-// copy data from the user's current ensemble.
+// isMissingFile reports whether seed, the location of an ensemble's initial data, is an absolute path that is
+// missing or inaccessible locally. Such a path must be rejected, because OpenSeed could treat it as a znode
+// path and copy data from the user's current ensemble.
 func isMissingFile(seed string) bool {
 	if !strings.HasPrefix(seed, "/") {
 		return false

@@ -114,7 +114,8 @@ func (s *scope) repairServers(ctx context.Context) error {
 }
 
 // takeRepaired returns the IDs of the servers that op ("start", "resume" or "heal") would have changed if
-// repairServers had not already repaired them. Each server is returned only once.
+// repairServers had not already repaired them. Each server is returned only once. selectors limits the result
+// only if all its elements are server IDs.
 //
 // The servers are repaired as soon as a test finishes, before its teardown code runs. Without this function,
 // teardown code that restarts a killed server would be told that no server was affected.

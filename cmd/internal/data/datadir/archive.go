@@ -19,8 +19,8 @@ import (
 	"github.com/zooctl/zooctl/internal/text/errtext"
 )
 
-// Limits for unpacking an archive. Servers pad each log with up to 64 MiB of zeros. Padding is stored as
-// holes in a sparse file, so it has separate limits.
+// Limits for unpacking an archive. By default, servers pad each log with up to 64 MiB of zeros. Padding is
+// stored as holes in a sparse file, so it has separate limits.
 const (
 	maxEntries        = 100_000
 	maxNameBytes      = 8 << 20   // total length of the data files' names

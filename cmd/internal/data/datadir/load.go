@@ -10,8 +10,8 @@ import (
 )
 
 // Load returns the subtree at root as it was at the given point. The zero Point means the end of the logs.
-// The error is a [*NotFoundError] if the znode did not exist, and an [*IncompleteError] if transactions are
-// missing.
+// The error is a [*NotFoundError] if the znode did not exist, and an [*IncompleteError] if the logs have a
+// gap. A tree that fails the digest check is still returned, with [Subtree.Wrong] set.
 func (d *Dir) Load(ctx context.Context, root string, at Point) (*Subtree, error) {
 	if err := d.checkLoadable(); err != nil {
 		return nil, err
@@ -93,7 +93,9 @@ func (l *loader) load(ctx context.Context) (*replay, error) {
 	return l.replayFrom(ctx, base)
 }
 
-// newestUsable returns the newest snapshot in files that is intact and contains no change after the target.
+// newestUsable returns the newest snapshot in files that is intact and has no known change after the target.
+// If there is none but the logs begin with the first transaction, it returns a snapshot with an empty Path,
+// which stands for an empty tree.
 func (l *loader) newestUsable(ctx context.Context, files []File) (snapshot, error) {
 	var damaged []error
 	var tooNew int64
