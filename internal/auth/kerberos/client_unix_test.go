@@ -219,7 +219,7 @@ func TestServicePrincipals(t *testing.T) {
 		"name":          {Settings{Service: "zk"}, local, " for zk/localhost@ZOO.TEST"},
 		"whole":         {Settings{Service: "zk/localhost@ZOO.TEST"}, address, " for zk/localhost@ZOO.TEST"},
 		"_HOST":         {Settings{Service: "zk/_HOST"}, Server{"LocalHost.", "127.0.0.1"}, " for zk/localhost@ZOO.TEST"},
-		"address":       {Settings{}, address, "does not know the service zookeeper/127.0.0.1@ZOO.TEST; name"},
+		"address":       {Settings{}, address, "does not know the service zookeeper/127.0.0.1@ZOO.TEST; specify"},
 		"realm":         {Settings{Config: both, ServerRealm: "OTHER.TEST"}, local, " for zookeeper/localhost@OTHER.TEST"},
 		"domain_realm":  {Settings{Config: mapped}, local, " for zookeeper/localhost@OTHER.TEST"},
 		"without trust": {Settings{ServerRealm: "NONE.TEST"}, local, "the realms share no trust"},
