@@ -143,7 +143,7 @@ func TestKerberos(t *testing.T) {
 	t.Run("a failure is one line", func(t *testing.T) {
 		realm.Keytab("other/localhost")
 		for want, flags := range map[string][]string{
-			"does not know the service zk/localhost@ZOO.TEST; name":    with(alice, "--kerberos-service", "zk"),
+			"does not know the service zk/localhost@ZOO.TEST; specify": with(alice, "--kerberos-service", "zk"),
 			"refused the ticket of alice@ZOO.TEST for other/localhost": with(alice, "--kerberos-service", "other"),
 			"caches of type API are not supported":                     with("kerberos", "--kerberos-cache", "API:"),
 		} {
