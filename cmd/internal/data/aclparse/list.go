@@ -75,7 +75,10 @@ func ParseLists(lists []string, passwords PasswordFunc, warn func(string)) ([]wi
 		if err != nil {
 			return nil, err
 		}
-		for _, text := range Split(list) {
+		for i, text := range Split(list) {
+			if i > 0 && !strings.Contains(text, ":") {
+				return nil, errtext.New(ErrInvalidEntry, "invalid ACL: entry %d is not of the form SCHEME:ID:PERMISSIONS", i+1)
+			}
 			e, err := parsePrintedEntry(text, passwords, warn)
 			if err != nil {
 				return nil, err

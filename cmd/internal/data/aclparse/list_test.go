@@ -1,6 +1,7 @@
 package aclparse
 
 import (
+	"errors"
 	"slices"
 	"strings"
 	"testing"
@@ -87,4 +88,11 @@ func FuzzNoNameSilentlyContainsAnEntry(f *testing.F) {
 			}
 		}
 	})
+}
+
+func TestStrayLineInAListIsAnInvalidEntry(t *testing.T) {
+	t.Parallel()
+	if _, err := ParseLists([]string{"world:anyone:r\nstray\n"}, nil, nil); !errors.Is(err, ErrInvalidEntry) {
+		t.Errorf("got %v, want ErrInvalidEntry", err)
+	}
 }
