@@ -55,7 +55,7 @@ func newCompletion(a *cli.App) *cobra.Command {
 		Long: `Print a script that makes Tab complete zooctl's commands, flags, contexts, clusters
 and znodes.
 
-bash needs nothing else. zsh needs compinit first.`,
+In bash, the script has no dependencies. In zsh, run compinit before you load the script.`,
 		Example: `  eval "$(zooctl completion bash)"
   zooctl completion fish > ~/.config/fish/completions/zooctl.fish`,
 		GroupID:     cli.GroupMore,

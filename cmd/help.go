@@ -32,8 +32,8 @@ func newHelp(a *cli.App) *cobra.Command {
 		Short:   "Explain a command or a topic",
 		Long: `Explain a command or a topic, with examples.
 
-Without a name, help lists the commands and topics. At the prompt of the shell it lists the keys. Any other
-word is looked up in all help pages.`,
+Without an argument, help lists the commands and topics. In the interactive shell, it lists the key
+bindings instead. If the argument is not a command or topic, help searches all pages for it.`,
 		Example: `  zooctl help lock run
   zooctl help patterns
   zooctl help backup`,

@@ -2,17 +2,19 @@ package cmd
 
 import "github.com/zooctl/zooctl/internal/proxy/fault"
 
-const faultsHelp = `A fault rule tells the proxy which requests to disturb, and how.
+const faultsHelp = `A fault rule tells the proxy which fault to inject, and into which requests.
 
-A RULE is ` + fault.Grammar + `:
+The syntax of a rule is ` + fault.Grammar + `. ACTION is one of:
 
-  lose-request   close the connection; the server does not get the request
-  lose-reply     close the connection; the server has carried the request out
-  delay TIME     hold the reply back until TIME after the request
-  error CODE     answer with an error, such as NoAuth, in the server's place
-  silence TIME   let nothing pass for this session, in either direction
-  expire         end the session; the server does not get the request
+  lose-request   close the connection before the server receives the request
+  lose-reply     close the connection after the server executes the request
+  delay TIME     deliver the reply TIME after the request was sent
+  error CODE     return an error, such as NoAuth, without forwarding the request
+  silence TIME   block the session's traffic in both directions for TIME
+  expire         expire the session before the server receives the request
 
-An OPERATION is a name from the trace, or read or write; create includes its variants. A rule also
-matches the parts of a multi. By default it fires on every match, and with "at N" only on the Nth. A
-write that the server rejects does not use up the "once" of lose-reply.`
+OPERATION is read, write, or an operation name shown in the proxy's trace. The name create matches
+all variants of the create request. Rules also match the operations inside a multi request.
+
+By default, a rule fires on every matching request. With "at N", it fires only on the Nth match. A
+lose-reply rule with "once" stays active if the server rejects the matching write.`

@@ -7,25 +7,25 @@ import (
 )
 
 var promptKeys = [][2]string{
-	{"Tab, Down", "complete a word; choose in the menu, where PgDn turns pages"},
-	{"Up", "earlier lines that begin with what you typed"},
-	{"Right", "accept the grey text; Alt-F accepts a word of it"},
+	{"Tab, Down", "complete a word or select a menu item; PgDn shows more items"},
+	{"Up", "recall earlier commands that start with the typed text"},
+	{"Right", "accept the grey suggestion; Alt-F accepts one word"},
 	{"Ctrl-R", "search the history; Ctrl-G cancels"},
-	{"Alt-B, Alt-F", "move by a word or a name; Alt-Backspace and Alt-D cut one"},
-	{"Ctrl-U, Ctrl-K", "cut to the start, to the end; Ctrl-Y inserts what was cut"},
+	{"Alt-B, Alt-F", "move by one word; Alt-Backspace and Alt-D cut one word"},
+	{"Ctrl-U, Ctrl-K", "cut to the start or end of the line; Ctrl-Y pastes"},
 	{"Alt-.", "insert the last word of the previous line"},
-	{"Ctrl-_", "undo the last change of the line"},
+	{"Ctrl-_", "undo the last edit"},
 	{"Alt-E", "open the line in $EDITOR"},
-	{"Ctrl-C", "drop the line, or stop the foreground command"},
-	{"Ctrl-D", "leave the shell"},
+	{"Ctrl-C", "discard the line, or stop the foreground command"},
+	{"Ctrl-D", "exit the shell"},
 }
 
 // writeShellHelp adds the page that "help" shows at the shell's prompt. It fits a window of 24 rows.
 func (p *helpPage) writeShellHelp(*cli.App, *cobra.Command) {
 	const column = 18
-	p.writeProse(`Type commands without the word zooctl: ls, get, set, create, rm, watch, lock. cd changes the
-working znode, and use the ensemble. | and > work as in sh, & runs a line in the background, and !
-gives it to sh.`)
+	p.writeProse(`Type commands without the word zooctl: ls, get, set, create, rm, watch, lock. Run 'cd
+PATH' to change the current znode, and 'use NAME' to switch ensembles. Pipes (|) and redirection (>)
+work as in sh. End a command with & to run it in the background, or start it with ! to run it in sh.`)
 	p.writeHeading("Keys")
 	for _, key := range promptKeys {
 		p.writeItem(key[0], column, key[1])

@@ -4,9 +4,10 @@ const sweepHelp = `A sweep finds bugs in the way a program handles broken connec
 
   zooctl cluster run --sweep -- python check_counter.py
 
-It runs the command once to record its requests. Then it reruns the command on a fresh ensemble for
-each request, and loses that request or its reply. For each failure, it prints the request, the fault,
-the command's output and a command line that reproduces it. A fault that did not fire counts as missed.
+zooctl runs the command once to record its requests. For each request, zooctl then reruns the
+command on a fresh ensemble and drops that request or its reply. For each failed run, it prints the
+request, the fault, the command's output and a command line that reproduces the failure. A run in
+which the fault was never triggered is reported as missed.
 
 The command should allow connection errors and check an invariant, such as "no job runs twice".
 Otherwise most failures are false alarms. The code under test must connect to ZK_HOSTS or

@@ -4,176 +4,202 @@ import "github.com/zooctl/zooctl/cmd/internal/data/location"
 
 // This file contains the texts of the help topics.
 
-const flagsHelp = `Every command takes these flags, before or after its name. zooctl picks the ensemble in this order:
+const flagsHelp = `Every command accepts these flags, before or after the command name. zooctl
+connects to the ensemble given by the first of these that is set:
 
   1. --servers, --cluster or --context
   2. ZOOCTL_SERVERS, ZOOCTL_CLUSTER or ZOOCTL_CONTEXT
   3. your last 'context use', 'cluster use' or 'cluster up'
   4. 127.0.0.1:2181
 
-Each flag but --yes has a variable, such as ZOOCTL_CONNECT_TIMEOUT for --connect-timeout.
-'zooctl help auth' has the flags for passwords, TLS and Kerberos.`
+You can set every global flag except --yes with an environment variable, such as
+ZOOCTL_CONNECT_TIMEOUT for --connect-timeout. See 'zooctl help auth' for the password, TLS and
+Kerberos flags.`
 
-const authHelp = `Every command can log in and use TLS. 'zooctl context add' stores these flags under a name.
+const authHelp = `Every command accepts these authentication and TLS flags. Use 'zooctl context add'
+to save them under a name.
 
-  --auth digest:@FILE      read USER:PASSWORD from a file; sasl works the same
-  --auth digest:env:VAR    read it from a variable
-  --auth digest            ask for it
+  --auth digest:@FILE      read USER:PASSWORD from a file (also for sasl)
+  --auth digest:env:VAR    read USER:PASSWORD from an environment variable
+  --auth digest            prompt for the credentials
   --auth kerberos          use your ticket cache
   --auth kerberos:@KEYTAB  use a keytab
 
-Passwords on the command line are refused. Each --tls-… flag turns TLS on, except those for the key and
-the passwords. Certificates may be PEM, PKCS12 or JKS.`
+zooctl does not accept passwords on the command line. Any --tls-… flag enables TLS, except the key
+and password flags. Certificates may be in PEM, PKCS12 or JKS format.`
 
-const patternsHelp = `A pattern is a PATH that selects many znodes. Quote it, or your shell may replace it with names of
-local files.
+const patternsHelp = `A glob pattern is a PATH with wildcards that matches multiple znodes. Quote the
+pattern so that your shell does not expand it to local file names.
 
   '/brokers/ids/*'  every child of /brokers/ids
-  '/app/job-?'      one character in the place of ?
-  '/app/[a-k]*'     one character of a set; [!a-k] is one outside it
-  '/app/**/state'   state, at any depth below /app
+  '/app/job-?'      ? matches any single character
+  '/app/[a-k]*'     [a-k] matches one character in the range; [!a-k] negates it
+  '/app/**/state'   znodes named state at any depth below /app
   '/app/**'         everything below /app
-  '/app/\*'         the znode that is named *
+  '/app/\*'         the znode that is literally named *
 
-"*" stays within one name. If a znode has the pattern as its exact path, such as /s/[::1]:8080, that
-znode is meant.`
+"*" does not match "/". If a znode exists whose path is exactly the pattern, such as /s/[::1]:8080,
+only that znode is selected.`
 
-const locationsHelp = `A location is a subtree, or a copy of one. cp, mv, diff, plan, apply and --seed take locations:
+const conditionsHelp = `'zooctl find' accepts these conditions in addition to those in 'zooctl help find'.
+A znode is selected only if it meets every condition. To negate a condition, put ! before it.`
+
+const enginesHelp = `'cluster up' and 'cluster run' can start two kinds of server, called engines. The
+embedded engine is built into zooctl. The apache engine runs an installed Apache ZooKeeper and
+requires Java. These flags select the engine and configure the servers.`
+
+const locationsHelp = `A location identifies a subtree in ZooKeeper, or a copy of a subtree on disk.
+cp, mv, diff, plan, apply and --seed accept these locations:
 
   /app               a subtree of the current ensemble
-  prod:/app          a subtree of the context or local cluster prod
-  zk1:2181/app       a subtree on these servers
-  @app.yaml          an exported file; with its full path, @/backup/app.yaml
-  conf/              a folder; with its full path, @/backup/conf/
-  disk:DIR           the tree in a data directory of Apache ZooKeeper
-  disk:DIR:/app      a subtree of that
+  prod:/app          a subtree in the context or local cluster named prod
+  zk1:2181/app       a subtree on the given servers
+  @app.yaml          an export file (absolute form: @/backup/app.yaml)
+  conf/              a local directory (absolute form: @/backup/conf/)
+  disk:DIR           the whole tree in an Apache ZooKeeper data directory
+  disk:DIR:/app      a subtree in an Apache ZooKeeper data directory
 
-So /backup is a znode, and @/backup/ is a local folder. At the prompt of the shell, a relative name is a
-znode too. plan, apply and --seed need no "@": there, a local file or folder wins over a znode with the same
-path, and :/app always means the znode.
+For example, /backup is a znode and @/backup/ is a local directory. In the interactive shell, a
+relative path also refers to a znode. For plan, apply and --seed, the "@" is optional, and a local
+file or directory takes precedence over a znode with the same path. Write :/app to refer to the
+znode explicitly.
 
-disk: can only be a source, and not of mv. It has no ephemeral znodes, except in a diff of two data
-directories. 'zooctl help disk' explains DIR. If the logs are complete, --at goes back in time:
+A disk: location is read-only, so it cannot be a destination or be used with mv. Its ephemeral
+znodes are skipped, except when diff compares two data directories. See 'zooctl help disk' for the
+forms of DIR. If the transaction logs are complete, --at reads the tree at an earlier point in time:
 
-  --at ZXID|TIME      the tree as it was then
+  --at ZXID|TIME      the tree as of that zxid or time
   --at before-delete  a subtree just before its last recursive delete began
 
 ` + location.PointHelp + `
 
---seed fills a new ensemble from a location, which it only reads. It copies the ACLs, but the servers
-enforce them only with --super.`
+--seed copies the znodes from a location into a new ensemble, without changing the source. ACLs are
+copied too, but the new servers enforce them only if you pass --super.`
 
-const runningJobsHelp = `zooctl runs CMD no longer than it holds the lock, permit, leadership or item that CMD needs. The job
-is CMD and, on Linux, all its descendants. Signals to zooctl go to the job, and zooctl releases what it
-holds only after the job has ended.
+const runningJobsHelp = `zooctl lets CMD run only while it holds the lock, permit, leadership or work
+item for CMD. A job consists of CMD and, on Linux, all its descendant processes. zooctl forwards
+signals to the job, and releases the lock or other resource only after the job has exited.
 
-If the session is lost, each process gets SIGTERM, and SIGKILL after --grace, before another client can
-take over. If zooctl itself is killed, its watchdog process ends the job in the same way and then frees
-the lock at once. A member of a group holds nothing, so its job outlives a lost session.
+If the session is lost, zooctl stops the job before another client can take over. Each process
+receives SIGTERM, followed by SIGKILL after the grace period (--grace). If zooctl itself is killed,
+a watchdog process stops the job in the same way and then releases the lock immediately. A job
+started by 'group join' holds no lock, so it keeps running after a lost session.
 
-When CMD exits by itself, --leftovers decides about the processes that remain:
+--leftovers controls what happens to processes that are still running after CMD exits:
 
-  warn   end CMD's process group after --grace; name daemons and let them live
-  kill   the same, but end the daemons too
-  wait   wait for all of them
-  leave  let all of them live
+  warn   terminate CMD's process group after --grace; report daemons but leave them running
+  kill   like warn, but also terminate daemons
+  wait   wait for all remaining processes to exit
+  leave  leave all remaining processes running
 
-While zooctl cannot confirm its session, and before it is lost, --on-suspend decides:
+--on-suspend controls what happens while zooctl has no contact with ZooKeeper but the session may
+still be alive:
 
   wait   keep the job running
-  stop   pause it with SIGSTOP
-  term   end it with SIGTERM`
+  stop   pause the job with SIGSTOP
+  term   terminate the job with SIGTERM`
 
-const onceHelp = `'lock run' can skip a job that has already succeeded, on any machine. So every machine can have the same
-line in its deployment script or crontab.
+const onceHelp = `'lock run' can skip a job that has already succeeded on any machine. You can
+therefore put the same command in every machine's deployment script or crontab.
 
-  --once         succeed once, as a migration must
-  --once-per 1d  succeed once per period
+  --once         skip the job if it has ever succeeded, as for a migration
+  --once-per 1d  skip the job if it has succeeded in the current period
 
-A skipped job exits with 0, or with --skip-exit-code, and stderr names the machine that did the work. A job
-that fails or is interrupted has not succeeded: the next machine runs it, and 'zooctl status' reports the
-failure. A job counts as interrupted, even if it exits with 0, after SIGTERM, SIGINT or SIGQUIT to zooctl,
-and if it exits within a second of SIGHUP.
+When zooctl skips a job, it reports on stderr which machine ran the job, and exits with code 0 or
+--skip-exit-code. If a job fails or is interrupted, the next machine runs it again, and 'zooctl
+status' reports the failure. A job counts as interrupted if zooctl receives SIGTERM, SIGINT or
+SIGQUIT, or if the job exits within a second of SIGHUP. This applies even if the job exits with code
+0.
 
-The period starts when the first machine tries the job. The job can run again after nine tenths of it,
-21 h 36 min for 1d, so that a cron job that starts a little early is not skipped.
+The period starts when the first machine attempts the job. The job can run again after 90% of the
+period (21 h 36 min for 1d), so that a cron job that starts slightly early is not skipped.
 
-The znode PATH.done records the success; delete it to run the job again. If that znode is not writable,
-the job does not start. If the servers fail between the job and its record, zooctl exits with 74, and the
-job will run again. Each set of several lock paths has its own record.
+zooctl records the success in the znode PATH.done. Delete that znode to run the job again. If the
+znode is not writable, the job does not start. If ZooKeeper fails after the job finishes but before
+the success is recorded, zooctl exits with code 74 (outcome unknown) and the job will run again. For
+jobs with several locks, each combination of lock paths has its own record.
 
---history N keeps the start, host, duration and status of the last N runs in PATH.history.
-'zooctl lock ls PATH --history' lists them. Skipped jobs and missing commands leave no entry. If the
-history cannot be written, zooctl warns and runs the job.`
+--history N stores the start time, host, duration and status of the last N runs in PATH.history.
+List the runs with 'zooctl lock ls PATH --history'. Nothing is recorded if the job is skipped or its
+command is not found. If the history cannot be written, zooctl prints a warning and still runs the
+job.`
 
-const fencingHelp = `A former holder of a lock can still write late: its machine was paused, a request was on its way, or its
-container ended together with the watchdog. No client can prevent that, so the target must reject late
-writes.
+const fencingHelp = `A write can arrive after the writer has lost its lock. For example, the writer's
+machine was paused, a request was still in flight, or a container was stopped together with zooctl's
+watchdog process. No lock client can prevent such late writes, so the system that receives them must
+reject them:
 
-  ZooKeeper      run zooctl with --fenced; it exits with 79 once the lock is lost
-  other targets  send ZOOCTL_FENCE with each write, and refuse a smaller one than the last
+  ZooKeeper      write with zooctl --fenced, which exits with code 79 if the lock was lost
+  other systems  send ZOOCTL_FENCE with each write, and reject any token lower than the last one accepted
 
-A job under a lock, permit or leadership has these variables. With several locks, each is on a line of
-its own.
+A job that holds a lock, permit or leadership receives these environment variables. If the job holds
+several locks, the values for each lock are on separate lines.
 
-  ZOOCTL_FENCE      the fencing token, greater than that of every earlier holder
-  ZOOCTL_LOCK_PATH  the path of the lock
+  ZOOCTL_FENCE      the fencing token, which increases with each new holder
+  ZOOCTL_LOCK_PATH  the lock path
   ZOOCTL_LOCK_NODE  the holder's znode
-  ZOOCTL_SERVERS    the ensemble
+  ZOOCTL_SERVERS    the connection string
 
-If the target cannot check tokens, use --lock-delay of 'lock run' or 'lock hold': after a holder was lost,
-the next one first waits for its work to drain. Every client of the lock needs the flag. It uses the
-znode PATH.held.`
+If the receiving system cannot check fencing tokens, pass --lock-delay to 'lock run' or 'lock hold'.
+After a holder loses the lock, the next holder then waits for the given time so that pending writes
+can finish. Every client of the lock must pass the flag. zooctl uses the znode PATH.held to detect a
+lost lock.`
 
-const workersHelp = `'queue work' and 'pool worker' run CMD once for each item or task, and pass it on stdin. With -I {} it
-also replaces {} in the arguments, as in xargs; --no-stdin gives CMD /dev/null. The exit status of CMD
-decides what happens next:
+const workersHelp = `'queue work' and 'pool worker' run CMD for each item or task, and pass the item
+on stdin. With -I {}, the item also replaces {} in the arguments, as in xargs. With --no-stdin,
+CMD's stdin is /dev/null. CMD's exit code determines what happens to the item:
 
-  0      done
-  75     not now: try it again later
-  65     bad input: it is dead at once
-  other  failed, also by a signal: try it again, until it has no tries left
+  0      success: the item is done
+  75     temporary failure: the item is retried later
+  65     bad input: the item is marked dead and is not retried
+  other  failure or signal: the item is retried up to the attempt limit
 
-CMD has these variables:
+CMD receives these environment variables:
 
-  ZOOCTL_ITEM        the input, unless it has a NUL or more than 128 KiB
-  ZOOCTL_TRY         the number of this try, from 1
-  ZOOCTL_SLOT        1 to -j; no other running command of the worker has the same
-  ZOOCTL_SERVERS     the ensemble
-  ZOOCTL_QUEUE_PATH  in a queue, its path
-  ZOOCTL_QUEUE_NODE  in a queue, the item's path, which is never used again
-  ZOOCTL_TASK        in a pool, the name of the task
-  ZOOCTL_FENCE       in a pool, a number greater than that of every earlier try
+  ZOOCTL_ITEM        the input, unless it contains a NUL or exceeds 128 KiB
+  ZOOCTL_TRY         the attempt number, starting at 1
+  ZOOCTL_SLOT        a number from 1 to the -j value, unique among the worker's running commands
+  ZOOCTL_SERVERS     the connection string
+  ZOOCTL_QUEUE_PATH  the queue's path (queues only)
+  ZOOCTL_QUEUE_NODE  the item's path, which is never reused (queues only)
+  ZOOCTL_TASK        the task name (pools only)
+  ZOOCTL_FENCE       a fencing token that grows with each attempt (pools only)
 
-If a worker dies or loses its session, other workers get its items, perhaps half done. So CMD must cope
-with the same input twice. A worker that loses its session ends its commands first, and then rejoins.
+Delivery is at-least-once, so CMD should be idempotent. If a worker dies or loses its session, its
+items go to other workers, even if they were partly processed. A worker that loses its session
+terminates its commands and then rejoins.
 
-A failed item goes to another worker, if there is one. A worker whose failures succeed elsewhere gets
-little work until it succeeds again, and 'zooctl status' names it. If CMD cannot start, the worker gives its
-items back untried, and exits with 126 or 127.
+A failed item is retried on another worker if possible. If items fail on one worker but succeed on
+others, 'zooctl status' reports that worker, and the worker receives less work until it succeeds
+again. If CMD cannot start, the worker returns its items without counting an attempt, and exits with
+code 126 (not executable) or 127 (not found).
 
-With --line-buffer, --group or --prefix, output that must wait goes to a temporary file beyond 256 KiB.
---prefix shows the first KiB of the item.
+With --line-buffer, --group or --prefix, buffered output beyond 256 KiB is stored in a temporary
+file. --prefix shows at most the first KiB of the item.
 
-After the first SIGTERM or SIGINT, a worker takes nothing new, waits for its commands, and exits with 0.
-The second signal ends the commands. If a signal also reaches CMD and makes it fail, as when systemd
-stops a whole unit, the attempt does not count.`
+On the first SIGTERM or SIGINT, a worker stops taking items, waits for its running commands, and
+exits with code 0. A second signal terminates the commands. If the signal also reaches CMD and makes
+it fail, for example when systemd stops a whole unit, the attempt is not counted.`
 
-const outputHelp = `Every command prints for people on a terminal, for scripts in a pipe, and JSON or YAML with -o.
+const outputHelp = `Output is formatted for people on a terminal, and for scripts when piped. Use -o
+to get JSON or YAML.
 
-On a terminal, tables fit the window, and -o wide shows them whole. A long answer to a typed command goes to
-$ZOOCTL_PAGER, $PAGER or less; PAGER=cat turns that off. A pipe gets every row, with tabs between the cells,
-and the exact bytes of values.
+On a terminal, tables are shortened to fit the window unless you pass -o wide. Long output from an
+interactive command is shown in $ZOOCTL_PAGER, $PAGER or less. Set PAGER=cat to disable paging.
+Piped output contains every row with tab-separated columns, and values are written byte for byte.
 
--o json prints one document, and -o yaml the same data. jq and JavaScript round large numbers, so each zxid
-and session id also comes as a string, such as czxid_hex.
+-o json prints one JSON document, and -o yaml prints the same data as YAML. Because jq and
+JavaScript round large numbers, each zxid and session ID is also provided in a string field, such as
+czxid_hex.
 
 These commands print one line of JSON, or one YAML document, for each event:
 
   watch, elect watch, group watch, top, cluster logs, disk log, diff, plan, apply --dry-run, apply --watch, import --dry-run, cp --dry-run, mv --dry-run, pool submit, pool wait --follow, pool status --follow, status --follow, queue pop, proxy
 
-'export' prints its file format, which in JSON is a line for each znode. 'help' and 'completion' print
-text. A command that runs a program leaves stdout to it, and one without an answer prints nothing.`
+'export' prints the export file format, which in JSON has one line per znode. 'help' and
+'completion' always print text. When zooctl runs your command, stdout carries only that command's
+output. Commands that have no result print nothing.`
 
-const exitCodesHelp = `All commands share these exit codes. The page of a command lists only those that have a special meaning there.
+const exitCodesHelp = `All commands share these exit codes. A command's help page lists only the
+codes that have a specific meaning for that command.
 `

@@ -22,26 +22,30 @@ type topic struct {
 }
 
 var topics = []topic{
-	{name: "commands", title: "All commands, each in a line", text: "'zooctl help COMMAND' explains a command.",
+	{name: "commands", title: "All commands, with one-line summaries", text: "'zooctl help COMMAND' explains a command.",
 		write: func(p *helpPage, _ *cli.App, root *cobra.Command) { p.writeSubcommands(root) }},
-	{name: "flags", title: "The flags of every command, and the choice of the ensemble", text: flagsHelp,
+	{name: "flags", title: "Global flags, and how zooctl selects an ensemble", text: flagsHelp,
 		keywords: "options environment variables timeout",
 		write:    func(p *helpPage, _ *cli.App, root *cobra.Command) { p.writeGlobalFlags(root, false) }},
 	{name: "auth", title: "Passwords, TLS and Kerberos", text: authHelp,
 		keywords: "authentication login credentials security ssl mtls sasl digest certificate keytab keystore",
 		write:    func(p *helpPage, _ *cli.App, root *cobra.Command) { p.writeGlobalFlags(root, true) }},
-	{name: "contexts", title: "The file of contexts, with an example", write: (*helpPage).writeContextsHelp},
-	{name: "patterns", title: "Paths with * and **", keywords: "glob wildcard", text: patternsHelp, appliesTo: takesArgKind(spec.Pattern)},
-	{name: "locations", title: "Subtrees, files, folders and data directories as arguments", text: locationsHelp,
+	{name: "contexts", title: "The configuration file for contexts, with an example", write: (*helpPage).writeContextsHelp},
+	{name: "patterns", title: "Glob patterns: paths with * and **", keywords: "glob wildcard", text: patternsHelp, appliesTo: takesArgKind(spec.Pattern)},
+	{name: "conditions", title: "More ways to select znodes with find", text: conditionsHelp, appliesTo: hasFlag("min-depth"),
+		flags: []string{"iname", "path", "regex", "type", "children", "ephemeral", "sequential", "owner", "acl"}},
+	{name: "locations", title: "Subtrees, files and directories as arguments", text: locationsHelp,
 		appliesTo: func(c *cobra.Command) bool { return takesArgKind(spec.Location, spec.Source)(c) || hasFlag("at")(c) }},
-	{name: "running", title: "Signals, the watchdog, and how a job ends", text: runningJobsHelp, appliesTo: hasFlag("no-guard"),
+	{name: "running", title: "Signals, the watchdog, and how jobs are stopped", text: runningJobsHelp, appliesTo: hasFlag("no-guard"),
 		flags: []string{"grace", "leftovers", "on-suspend", "no-guard", "status-fd"}},
 	{name: "once", title: "Jobs that must succeed once, or once per period", keywords: "cron", text: onceHelp, appliesTo: hasFlag("once-per")},
 	{name: "fencing", title: "Fencing tokens and late writes", text: fencingHelp},
 	{name: "workers", title: "How workers of queues and pools run a command", text: workersHelp, appliesTo: hasFlag("until-empty")},
+	{name: "engines", title: "Embedded and Apache servers in local clusters", text: enginesHelp, appliesTo: hasFlag("super"),
+		flags: []string{"engine", "dist", "tick", "super"}},
 	{name: "faults", title: "Rules that inject faults into requests", text: faultsHelp, appliesTo: hasFlag("fault")},
-	{name: "sweep", title: "Finding client bugs by disturbing each request", text: sweepHelp, appliesTo: hasFlag("sweep")},
-	{name: "keys", title: "The prompt of the shell, and its keys", write: (*helpPage).writeShellHelp},
+	{name: "sweep", title: "Finding client bugs by making each request fail in turn", text: sweepHelp, appliesTo: hasFlag("sweep")},
+	{name: "keys", title: "Key bindings of the interactive shell", write: (*helpPage).writeShellHelp},
 	{name: "output", title: "Terminals, pipes, JSON and YAML", keywords: "format", text: outputHelp},
 	{name: "exit-codes", title: "The exit codes of all commands", text: exitCodesHelp,
 		write: func(p *helpPage, _ *cli.App, _ *cobra.Command) { p.writeExitCodes(nil) }},
@@ -93,8 +97,8 @@ func firstCommand(c *cobra.Command, matches func(*cobra.Command) bool) *cobra.Co
 
 func (p *helpPage) writeContextsHelp(a *cli.App, _ *cobra.Command) {
 	p.writeProse("A context stores the servers and settings of an ensemble under a name. 'zooctl context add' writes it to " +
-		a.Dirs().ContextFile() + `, which you can also edit. Only servers is required, and flags and variables
-override the other fields. The file never holds a secret.
+		a.Dirs().ContextFile() + `, which you can also edit. Only the "servers" field is required. Flags
+and environment variables override the other fields. The file never contains secrets.
 `)
 	for line := range strings.Lines(config.Example) {
 		field, comment, ok := strings.Cut(line, "# ")

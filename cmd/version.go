@@ -23,7 +23,7 @@ func newVersion(a *cli.App) *cobra.Command {
 	return &cobra.Command{
 		Use:   "version",
 		Short: "Show the version of zooctl",
-		Long:  `Show the version of zooctl, its source commit, and the Go that built it.`,
+		Long:  `Show the zooctl version, its source commit, and the Go version that it was built with.`,
 		Example: `  zooctl version
   zooctl version -o json`,
 		GroupID:     cli.GroupMore,

@@ -51,10 +51,11 @@ func newAdmin(a *cli.App) *cobra.Command {
 		Use:        "admin WORD",
 		SuggestFor: []string{"4lw", "ruok", "mntr", "srvr", "cons", "envi", "wchs", "stats"},
 		Short:      "Send a four-letter word or an AdminServer command",
-		Long: `Send a four-letter word to each server, and print the answers.
+		Long: `Send a four-letter word to each server, and print the responses.
 
-Apache ZooKeeper answers srvr, and the words in 4lw.commands.whitelist. With --admin-port, other
-commands go to the AdminServers, which local clusters do not run. Tab completes both kinds.`,
+Apache ZooKeeper accepts srvr and the words listed in 4lw.commands.whitelist. With --admin-port,
+zooctl sends other commands to each server's AdminServer. Local clusters do not run an AdminServer.
+Tab completion covers both kinds of command.`,
 		Example: `  zooctl admin srvr
   zooctl admin mntr -o json
   zooctl -z zk1,zk2,zk3 admin voting_view --admin-port 8080`,

@@ -30,12 +30,13 @@ func newBench(a *cli.App) *cobra.Command {
 		Short:      "Put load on an ensemble and measure its latency",
 		Long: `Measure the throughput and latency of an ensemble under load.
 
-The load uses ephemeral znodes below PATH or /, so nothing stays behind. Protected contexts are
-refused.
+The benchmark uses ephemeral znodes below PATH (default /), so it leaves no data behind. It does not
+run against a protected context.
 
-Without --rate, a connection waits for each answer, so a server that stalls delays only a few
-requests. With --rate, latency counts from the planned time of each request, as for independent
-clients. That includes requests that are still unsent at the end.`,
+Without --rate, each connection waits for responses before it sends more requests, so a stalled
+server delays only a few requests. With --rate, latency is measured from the time each request was
+scheduled, which avoids coordinated omission. Requests that are still unsent when the benchmark
+stops are included.`,
 		Example: `  zooctl bench --mix get=90,set=10 --rate 500 --duration 2s -o json > old.json
   zooctl bench --mix get=90,set=10 --rate 500 --duration 2s --compare old.json`,
 		GroupID:     cli.GroupHealth,
@@ -64,16 +65,16 @@ clients. That includes requests that are still unsent at the end.`,
 		},
 	}
 	f := cmd.Flags()
-	f.StringVar(&flags.mix, "mix", "get=90,set=10", "`REQUEST=WEIGHT,...`: the mix of get, set, exists, ls and create; create also deletes")
-	f.StringVar(&flags.sizes, "size", "100", "`BYTES,...`: the sizes of values, used equally often")
+	f.StringVar(&flags.mix, "mix", "get=90,set=10", "`REQUEST=WEIGHT,...`: relative weights of get, set, exists, ls and create requests; each create is followed by a delete")
+	f.StringVar(&flags.sizes, "size", "100", "`BYTES,...`: value sizes to use, in equal proportions")
 	f.IntVar(&flags.plan.Znodes, "znodes", 1000, "spread the requests over `N` znodes")
 	f.IntVar(&flags.plan.Connections, "connections", 10, "open `N` sessions")
-	f.IntVar(&flags.plan.InFlight, "in-flight", 1, "allow `N` open requests per connection")
+	f.IntVar(&flags.plan.InFlight, "in-flight", 1, "allow `N` outstanding requests per connection")
 	f.Float64Var(&flags.plan.Rate, "rate", 0, "send `N` requests per second in total; by default as many as possible")
 	flags.plan.Duration = 10 * time.Second
 	f.Var((*cli.Duration)(&flags.plan.Duration), "duration", "send requests for `TIME`")
 	spec.AliasFlag(f, "duration", "for")
-	spec.FileVar(f, &flags.baselineFile, "compare", "", "compare with the run whose -o json is in `FILE`")
+	spec.FileVar(f, &flags.baselineFile, "compare", "", "compare the results with an earlier run, saved in `FILE` with -o json")
 	f.BoolVar(&flags.histogram, "histogram", false, "show the distribution of latencies")
 	return cmd
 }

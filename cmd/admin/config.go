@@ -46,7 +46,7 @@ func newConfig(a *cli.App) *cobra.Command {
 		Aliases:    []string{"members"},
 		SuggestFor: []string{"member", "servers", "peers"},
 		Short:      "Show the members of the ensemble",
-		Long: `Show the members of the ensemble: their ids, roles and addresses.
+		Long: `Show the ID, role and addresses of each member of the ensemble.
 
 For the settings of a server, such as tickTime, use 'admin conf'.`,
 		Example: `  zooctl config

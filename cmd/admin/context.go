@@ -16,10 +16,11 @@ func newContext(a *cli.App) *cobra.Command {
 		Aliases:    []string{"ctx"},
 		SuggestFor: []string{"contexts", "profile"},
 		Short:      "Store connection settings under a name",
-		Long: `Store the servers and credentials of an ensemble under a name.
+		Long: `Manage contexts. A context stores an ensemble's connection string and authentication
+settings under a name.
 
---context NAME uses a context for one command. 'context use NAME' makes it the default, in scripts
-too.`,
+Pass --context NAME to use a context for one command. Run 'context use NAME' to make it the default
+for all later commands, including those in scripts.`,
 		Example: `  zooctl context add prod -z zk1,zk2,zk3/app --auth digest:@~/.zk
   zooctl context use prod`,
 		GroupID:     cli.GroupMore,

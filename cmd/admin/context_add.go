@@ -28,15 +28,16 @@ func newContextAdd(a *cli.App) *cobra.Command {
 		Use:        "add NAME --servers SERVERS [--from FILE…] [FLAG…]",
 		Aliases:    []string{"create"},
 		SuggestFor: []string{"set", "set-context"},
-		Short:      "Store how to connect to an ensemble",
-		Long: `Store the connection flags of this command line under a name.
+		Short:      "Save connection settings as a context",
+		Long: `Save the given connection flags as a named context.
 
-A context holds no secret, only its place, such as digest:@FILE. With --read-only it refuses
-commands that write.
+A context stores only references to secrets, such as digest:@FILE, and never the secrets themselves.
+A context saved with --read-only rejects commands that write.
 
---from reads the files of a Java client: ZooKeeper or Kafka properties, JAAS, JVM flags and
-java.env. Flags override them, and zookeeper.connect can replace --servers. Passwords are copied to
-files that only you can read. A security setting is either honoured or refused, never ignored.`,
+--from imports settings from a Java client's files: ZooKeeper or Kafka properties, JAAS
+configuration, JVM flags and java.env. Flags override the imported settings. If the files set
+zookeeper.connect, you can omit --servers. Passwords are copied to files that only you can read. An
+unsupported security setting causes an error.`,
 		Example: `  zooctl context add dev -z localhost:2181
   zooctl context add prod -z zk1,zk2,zk3/app --auth digest:@~/.zk --protected
   zooctl context add kafka --from server.properties jaas.conf`,
@@ -63,8 +64,8 @@ files that only you can read. A security setting is either honoured or refused, 
 		},
 	}
 	o.from.flags = cmd.Flags()
-	cmd.Flags().Var(&o.from, "from", "read the settings of a Java client from `FILE` and the files after it")
-	cmd.Flags().BoolVar(&o.protected, "protected", false, "make commands that write ask first, or need --yes")
+	cmd.Flags().Var(&o.from, "from", "import a Java client's settings from `FILE`; more files may follow as arguments")
+	cmd.Flags().BoolVar(&o.protected, "protected", false, "require confirmation or --yes for commands that write")
 	cmd.Flags().BoolVar(&o.replace, "replace", false, "replace a context of the same name")
 	return cmd
 }

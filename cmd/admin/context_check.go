@@ -22,11 +22,12 @@ func newContextCheck(a *cli.App) *cobra.Command {
 	return &cobra.Command{
 		Use:     "check [NAME…]",
 		Aliases: []string{"test"},
-		Short:   "Connect to the ensembles of contexts",
-		Long: `Test that contexts work, by default the one in use.
+		Short:   "Test the connection settings of contexts",
+		Long: `Test the connection settings of the given contexts, or of the current context.
 
-For each, zooctl connects with its TLS settings and identities, reads the top of the chroot, and
-prints which server answered. The exit status is that of the worst failure.`,
+zooctl connects with each context's TLS settings and credentials, reads the root znode of the
+chroot, and prints which server responded. If several contexts fail, the most serious failure
+determines the exit code.`,
 		Example: `  zooctl context check
   zooctl context check dev prod`,
 		Annotations:       spec.Reads(spec.Word.ZeroOrMore(), spec.Exits(exit.BadData)),

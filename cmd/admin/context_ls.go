@@ -25,7 +25,7 @@ func newContextLs(a *cli.App) *cobra.Command {
 		Use:     "ls",
 		Aliases: []string{"list"},
 		Short:   "List the contexts",
-		Long:    `List the stored contexts, with a star at the one in use.`,
+		Long:    `List the stored contexts. An asterisk marks the current context.`,
 		Example: `  zooctl context ls
   zooctl context ls -o json`,
 		Annotations: spec.Local(spec.Exits(exit.BadData), spec.IfEmpty("no contexts")),

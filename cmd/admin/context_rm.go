@@ -19,7 +19,7 @@ func newContextRm(a *cli.App) *cobra.Command {
 		Short:      "Remove a context",
 		Long: `Remove a context, and the passwords that 'context add --from' copied for it.
 
-The ensemble is not touched.`,
+The data in ZooKeeper is not affected.`,
 		Example: `  zooctl context rm stage
   zooctl context rm dev && zooctl context ls`,
 		Annotations:       spec.Local(spec.Word, spec.Exits(exit.BadData, exit.NotFound, exit.CannotCreate)),

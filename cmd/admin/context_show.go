@@ -47,10 +47,10 @@ func newContextShow(a *cli.App) *cobra.Command {
 		Use:        "show [NAME]",
 		Aliases:    []string{"view", "get"},
 		SuggestFor: []string{"current", "current-context"},
-		Short:      "Show how a context connects",
-		Long: `Show the settings of a context, by default the one in use.
+		Short:      "Show the settings of a context",
+		Long: `Show the settings of the given context, or of the current context.
 
-It prints where secrets are, never the secrets.`,
+The output shows where secrets are stored, but never the secrets themselves.`,
 		Example: `  zooctl context show
   zooctl context show prod -o json`,
 		Annotations:       spec.Local(spec.Word.Optional(), spec.Exits(exit.BadData, exit.NotFound)),

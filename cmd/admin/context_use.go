@@ -19,9 +19,10 @@ func newContextUse(a *cli.App) *cobra.Command {
 		Aliases:    []string{"switch", "select"},
 		SuggestFor: []string{"set", "use-context"},
 		Short:      "Make a context the default",
-		Long: `Choose the default ensemble for later commands, in scripts too.
+		Long: `Set the default ensemble for later commands, including those in scripts.
 
-NAME is a context or a local cluster, and "-" is the previous one. Open shells keep their ensembles.`,
+NAME is a context or a local cluster. Use "-" to return to the previous default. zooctl shells that
+are already open do not switch.`,
 		Example: `  zooctl context use prod
   zooctl context use -`,
 		Annotations:       spec.Local(spec.Word, spec.Exits(exit.BadData, exit.NotFound)),

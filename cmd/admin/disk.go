@@ -12,12 +12,12 @@ func newDisk(a *cli.App) *cobra.Command {
 		Short: "Read the snapshots and logs of Apache ZooKeeper",
 		Long: `Read the data files of Apache ZooKeeper 3.4 to 3.9, without Java or a server.
 
-zooctl never writes to them, so the server may be running. DIR is a dataDir, its version-2, a
-zoo.cfg, a .tar or .tar.gz, or one snapshot or log. With a dataLogDir, give DATADIR,DATALOGDIR or
-the folder that has both.
+zooctl only reads the files, so you do not need to stop the server. DIR can be a dataDir, its
+version-2 subdirectory, a zoo.cfg, a .tar or .tar.gz archive, or a single snapshot or log file. If
+the server has a separate dataLogDir, specify DATADIR,DATALOGDIR or a directory that contains both.
 
-To read or restore znodes, use the location disk:DIR with cp, diff, import, plan or apply: see
-'zooctl help locations'.`,
+To read or restore znodes from these files, pass disk:DIR as the source to cp, diff, import, plan or
+apply. See 'zooctl help locations'.`,
 		Example: `  zooctl disk log /var/lib/zookeeper /app/config --since 1h
   zooctl cp disk:/var/lib/zookeeper:/app /app --at before-delete`,
 		GroupID: cli.GroupHealth,

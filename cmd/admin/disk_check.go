@@ -38,26 +38,28 @@ type diskReport struct {
 func newDiskCheck(a *cli.App) *cobra.Command {
 	return &cobra.Command{
 		Use:   "check DIR",
-		Short: "Check whether a server would start, and what it would lose",
-		Long: `Check whether a server would start from its data directory, and what it would lose.
+		Short: "Check a data directory for corruption and data loss",
+		Long: `Check whether a server could start from a data directory, and whether it would lose data.
 
 zooctl verifies checksums, looks for missing transactions, replays the logs, and compares digests
-and epochs. It repairs and deletes nothing. Each finding has a file, an offset, a remedy and a
-severity:
+and epochs. It does not repair or delete any files. Each finding shows the file, the offset, a
+suggested fix and one of these severities:
 
-  fatal    the server does not start
-  loss     it starts with a wrong or older tree
-  warning  it starts, but a file is damaged
-  info     a crash or normal operation leaves this
+  fatal    the server cannot start
+  loss     the server starts with incorrect or outdated data
+  warning  the server starts, but a file is damaged
+  info     a harmless result of a crash or of normal operation
 
-A remedy that loses nothing comes with a command; run it while the server is stopped. If all is
-well, files that the three newest snapshots do not need are listed as spare.
+If a problem can be fixed without losing data, zooctl prints the repair command. Stop the server
+before you run that command. If there are no problems, zooctl lists as "spare" the old files that
+the three newest snapshots do not need.
 
-Given a zoo.cfg, zooctl also uses its folders, myid, snapshot.trust.empty, and the jute.maxbuffer of
-the java.env beside it. If that is set elsewhere, give --maxbuffer.
+If DIR is a zoo.cfg, the check uses the configured directories, myid and snapshot.trust.empty. It
+also reads jute.maxbuffer from a java.env in the same directory. If you set jute.maxbuffer
+elsewhere, pass --maxbuffer.
 
 Exit codes:
-  1   a finding is worse than info`,
+  1   at least one finding is more severe than info`,
 		Example: `  zooctl disk check /var/lib/zookeeper
   zooctl disk check /data,/datalog -o json`,
 		Annotations: spec.Local(spec.File, spec.Exits(exit.No, exit.BadData, exit.NotFound, exit.NotNow)),

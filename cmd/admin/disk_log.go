@@ -44,20 +44,23 @@ func newDiskLog(a *cli.App) *cobra.Command {
 		Short: "List the transactions in the logs",
 		Long: `Find out which session changed what, and when, from a server's transaction logs.
 
-Each change at or below PATH gets a line; -o wide and -o json add values and ACLs. The changes of a
-multi share a zxid, and a failed write has no path. The logs have no user or address, but the top
-byte of a session is the id of its first server.
+zooctl prints one line for each change at or below PATH. Use -o wide or -o json to include values
+and ACLs. All changes in a multi request have the same zxid. Failed writes are shown without a path.
+The logs do not record users or client addresses, but the top byte of a session ID identifies the
+server that created the session.
 
-With PATH, stderr names each recursive delete and the command that reverts it. It also says which
-time the logs cover, on a terminal or if older changes may be missing.
+If you specify PATH, zooctl reports each recursive delete on stderr, with a command that restores
+the deleted znodes. It also reports the time range of the logs when it runs on a terminal, or when
+older changes may be missing.
 
---summary counts by pattern, such as /tables/*/log/*, and for the 10 busiest sessions.
+--summary counts the changes for each path pattern, such as /tables/*/log/*, and for the 10 busiest
+sessions.
 ` + pathstats.RulesHelp + `
 
 ` + location.PointHelp + `
 
 Exit codes:
-  65  transactions are damaged or missing; each place is named, and the rest is printed`,
+  65  some transactions are damaged or missing; zooctl reports where, and prints the readable transactions`,
 		Example: `  zooctl disk log /var/lib/zookeeper /app/config
   zooctl disk log zoo.cfg --session 0x100000a2f3c0001 --since 11:55
   zooctl disk log /var/lib/zookeeper --summary --since 1h`,
@@ -96,10 +99,10 @@ Exit codes:
 			return damage.report(a, env, name)
 		},
 	}
-	cmd.Flags().StringVar(&flags.session, "session", "", "`ID`: show only this session")
-	cmd.Flags().Var(&flags.since, "since", "`ZXID|TIME`: start here")
-	cmd.Flags().Var(&flags.until, "until", "`ZXID|TIME`: stop here")
-	cmd.Flags().BoolVar(&flags.fold, "fold", false, "show a recursive delete as one line; the default on a terminal")
+	cmd.Flags().StringVar(&flags.session, "session", "", "`ID`: show only the changes made by this session")
+	cmd.Flags().Var(&flags.since, "since", "`ZXID|TIME`: start at this zxid or time")
+	cmd.Flags().Var(&flags.until, "until", "`ZXID|TIME`: stop at this zxid or time")
+	cmd.Flags().BoolVar(&flags.fold, "fold", false, "show each recursive delete as one line (default on a terminal)")
 	cmd.Flags().BoolVar(&flags.summary, "summary", false, "count the changes by pattern and by session")
 	return cmd
 }

@@ -33,23 +33,25 @@ func newDoctor(a *cli.App) *cobra.Command {
 	var flags doctorFlags
 	cmd := &cobra.Command{
 		Use:   "doctor [PATH]",
-		Short: "Find what is wrong with an ensemble, or soon will be",
-		Long: `Find problems in the servers, their configuration, their clients and the znodes, each
-with its evidence and remedy.
+		Short: "Diagnose problems and risks in an ensemble",
+		Long: `Check the servers, configuration, clients and znodes for problems. Each finding includes the
+evidence and a suggested fix.
 
-It changes nothing, and names the rules that it could not check. With PATH it examines only that
-subtree. -o wide adds each rule's threshold and its source.
+doctor makes no changes. It reports any diagnostic rules that it could not check. Specify PATH to
+examine only that subtree. Use -o wide to see each rule's threshold and where the threshold comes
+from.
 
---whatif takes "leader", or hosts, addresses or ids of servers, separated by commas. The answer is
-"goes on", "stops" or "cannot tell".
+--whatif predicts whether the ensemble would keep serving if some servers failed. Specify "leader"
+or a comma-separated list of server hosts, addresses or IDs. The prediction is "goes on", "stops" or
+"cannot tell".
 
 ` + sourcesHelp + `
 
 Exit codes:
-  1   a finding is worse than info, or --whatif does not answer "goes on"`,
+  1   a finding is more severe than info, or --whatif predicts "stops" or "cannot tell"`,
 		Example: `  zooctl doctor --context prod
   zooctl doctor --whatif lose=leader
-  # Report only what is new.
+  # Report only the findings that are new since an earlier run.
   zooctl doctor -o json > known.json; zooctl doctor --baseline known.json`,
 		GroupID:     cli.GroupHealth,
 		Annotations: spec.Reads(spec.Znode.Optional(), spec.Exits(exit.No, exit.BadData)),
@@ -90,9 +92,9 @@ Exit codes:
 	}
 	f := cmd.Flags()
 	f.BoolVar(&flags.deep, "deep", false, "also check the ACL of every znode")
-	f.StringVar(&flags.explain, "explain", "", "explain `RULE` instead of examining")
+	f.StringVar(&flags.explain, "explain", "", "describe the diagnostic rule `RULE` and exit")
 	spec.Choices(f, "explain", ruleIDs()...)
-	spec.FileVar(f, &flags.baseline, "baseline", "", "omit the findings of the run whose -o json is in `FILE`")
+	spec.FileVar(f, &flags.baseline, "baseline", "", "hide the findings of an earlier run, saved in `FILE` with -o json")
 	f.StringVar(&flags.whatIf, "whatif", "", "`lose=SERVER`: predict the effect of losing servers")
 	flags.sources.register(f)
 	spec.RateFlag(cmd)

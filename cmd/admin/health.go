@@ -20,23 +20,24 @@ func newHealth(a *cli.App) *cobra.Command {
 		Aliases:    []string{"ping"},
 		SuggestFor: []string{"ruok", "info", "endpoint", "cluster-info", "healthcheck", "metrics"},
 		Short:      "Check whether an ensemble is healthy",
-		Long: `Check whether an ensemble works, by hand or from a monitor.
+		Long: `Check the health of an ensemble, manually or from a monitoring system.
 
-zooctl asks all servers at once, and proves that each can reach a quorum. It answers within
---connect-timeout, or twice that with --discover.
+zooctl queries all servers in parallel and verifies that each server can reach a quorum. The check
+finishes within --connect-timeout, or twice that time with --discover. The result is one of:
 
-  healthy   all is well
-  degraded  clients can work, but something is wrong
-  down      clients cannot work
-  unknown   zooctl could not see all voting servers
+  healthy   no problems were found
+  degraded  the ensemble serves clients, but has a problem
+  down      the ensemble cannot serve clients
+  unknown   zooctl could not check all voting servers
 
--w waits for healthy. -o prometheus prints metrics. -o nagios acts as a plugin, and exits with 0 to
-3 in the order above; 3 also means a mistyped flag or wrong TLS settings.
+Use -w to wait until the ensemble is healthy, or -o prometheus to print metrics. With -o nagios,
+zooctl acts as a Nagios plugin and exits with code 0 (healthy), 1 (degraded), 2 (down) or 3
+(unknown). Invalid flags or TLS settings also result in code 3.
 
 ` + sourcesHelp + `
 
 Exit codes:
-  1   the verdict is not healthy`,
+  1   the ensemble is degraded or down, or its state is unknown`,
 		Example: `  zooctl health -z zk1,zk2,zk3
   zooctl health -z zk.example.com --discover
   zooctl health -z localhost --alone -w 2m
@@ -68,7 +69,7 @@ Exit codes:
 		},
 	}
 	p.register(cmd.Flags())
-	cmd.Flags().BoolVar(&alone, "alone", false, "check only that the one named server serves and commits, as a probe does")
+	cmd.Flags().BoolVar(&alone, "alone", false, "check only that the specified server is serving and can commit, for example in a readiness probe")
 	spec.WaitFlag(cmd)
 	return cmd
 }

@@ -29,9 +29,9 @@ func newReconfig(a *cli.App) *cobra.Command {
 		Short: "Add servers to the ensemble, or remove them",
 		Long: `Change the members of a running ensemble.
 
-zooctl first checks that a majority of the future voters is serving. Apache ZooKeeper needs
-reconfigEnabled=true, and an identity that may write /zookeeper/config: by default, only the
-superuser.`,
+zooctl first checks that a majority of the voting servers in the new configuration is serving.
+Apache ZooKeeper requires reconfigEnabled=true. You also need write permission on /zookeeper/config,
+which by default only the superuser has.`,
 		Example: `  zooctl reconfig add 'server.4=zk4:2888:3888;2181'
   zooctl reconfig rm 4`,
 		GroupID: cli.GroupHealth,

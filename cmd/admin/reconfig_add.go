@@ -12,9 +12,10 @@ func newReconfigAdd(a *cli.App) *cobra.Command {
 	return reconfigCommand(a, &cobra.Command{
 		Use:   "add SERVER…",
 		Short: "Add servers to the ensemble, or change them",
-		Long: `Add servers to a running ensemble, or replace the members with the same ids.
+		Long: `Add servers to a running ensemble, or replace existing members that have the same IDs.
 
-Start the new server first. Write SERVER as in zoo.cfg, in quotes because of the semicolon:
+Start the new server first. SERVER uses the zoo.cfg syntax, and must be quoted because it contains a
+semicolon:
 
   server.ID=HOST:PORT:ELECTION-PORT[:observer];CLIENT-PORT`,
 		Example: `  zooctl reconfig add 'server.4=zk4:2888:3888;2181'

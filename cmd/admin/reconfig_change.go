@@ -30,10 +30,10 @@ func newReconfigChange(a *cli.App) *cobra.Command {
 	var checks reconfigFlags
 	cmd := &cobra.Command{
 		Use:   "change",
-		Short: "Change the members with the flags of zkCli.sh",
+		Short: "Change the membership using zkCli.sh-style flags",
 		Long: `Add and remove servers in one step, or replace all of them.
 
-The shell runs this for a reconfig with -add, -remove, -members or -file.`,
+In the zooctl shell, reconfig with -add, -remove, -members or -file runs this command.`,
 		Example: `  reconfig -add server.4=zk4:2888:3888;2181
   reconfig -s -remove 4`,
 		Hidden:      true,
@@ -62,10 +62,10 @@ The shell runs this for a reconfig with -add, -remove, -members or -file.`,
 	}
 	f := cmd.Flags()
 	f.StringSliceVar(&c.add, "add", nil, "add `SERVERS`, separated by commas")
-	f.StringSliceVar(&c.remove, "remove", nil, "remove the servers with `IDS`")
-	f.StringSliceVar(&c.members, "members", nil, "replace all members by `SERVERS`")
-	spec.FileVar(f, &c.file, "file", "", "replace all members by those in `FILE`")
-	f.StringVarP(&c.version, "config-version", "v", "", "only if the configuration has the version `HEX`")
+	f.StringSliceVar(&c.remove, "remove", nil, "remove the servers with these `IDS`")
+	f.StringSliceVar(&c.members, "members", nil, "replace all members with `SERVERS`")
+	spec.FileVar(f, &c.file, "file", "", "replace all members with the servers listed in `FILE`")
+	f.StringVarP(&c.version, "config-version", "v", "", "make the change only if the current configuration version is `HEX`")
 	f.BoolVarP(&c.stat, "stat", "s", false, "also show the Stat of the configuration")
 	checks.register(cmd)
 	return cmd

@@ -16,9 +16,9 @@ func newReconfigRm(a *cli.App) *cobra.Command {
 		Use:        "rm ID…",
 		SuggestFor: []string{"remove", "delete"},
 		Short:      "Remove servers from the ensemble",
-		Long: `Remove servers from a running ensemble, by the ids that 'config' shows.
+		Long: `Remove servers from a running ensemble by ID. Run 'config' to see the IDs.
 
-A removed server keeps running without a vote until you stop it.`,
+A removed server no longer votes, but keeps running until you stop it.`,
 		Example: `  zooctl config
   zooctl reconfig rm 4`,
 		Annotations: spec.Writes(spec.Word.OneOrMore()),

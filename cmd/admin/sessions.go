@@ -37,14 +37,15 @@ func newSessions(a *cli.App) *cobra.Command {
 		Use:        "sessions [SESSION]",
 		Aliases:    []string{"clients", "connections", "session"},
 		SuggestFor: []string{"client"},
-		Short:      "Show which clients are connected where, and what they hold",
+		Short:      "List client sessions with their ephemeral znodes and watches",
 		Long: `List the clients of an ensemble, with their servers, ephemeral znodes and watches.
 
-With SESSION it lists the paths that this session holds, ignoring any chroot. A session without a
-client is disconnected, or on a server that was not asked.
+Specify SESSION to list the paths of that session's ephemeral znodes and watches. These paths ignore
+any chroot. If a session has no client address, the client is either disconnected or connected to a
+server that zooctl did not query.
 
-This needs the four-letter words cons, dump and wchc, or --admin-port. Without dump, zooctl reads
-the tree to find the owners of ephemeral znodes.`,
+This command requires --admin-port, or servers that allow the four-letter words cons, dump and wchc.
+If dump is unavailable, zooctl scans the tree to find the owners of ephemeral znodes.`,
 		Example: `  zooctl sessions
   zooctl sessions 0x100001f2b3c0001`,
 		GroupID:     cli.GroupHealth,

@@ -23,11 +23,11 @@ var errForeignSession = fmt.Errorf("%w: these servers do not let one client clos
 func newSessionsKill(a *cli.App, p *sourceFlags) *cobra.Command {
 	return &cobra.Command{
 		Use:   "kill SESSION…",
-		Short: "End sessions of other clients on embedded servers",
-		Long: `End the sessions of other clients on the embedded servers of a local cluster.
+		Short: "Expire other clients' sessions on embedded servers",
+		Long: `Expire other clients' sessions in a local cluster that runs embedded servers.
 
-Their ephemeral znodes are deleted, and the clients see their sessions expire. Apache ZooKeeper does
-not allow this; there, zooctl says which client to stop.`,
+The sessions' ephemeral znodes are deleted, and the clients see a session expiry. Apache ZooKeeper
+does not support this operation, so zooctl tells you which client to stop instead.`,
 		Example: `  zooctl sessions
   zooctl sessions kill 0x100001f2b3c0001`,
 		Annotations: spec.Writes(spec.Word.OneOrMore()),

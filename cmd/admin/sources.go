@@ -17,9 +17,9 @@ type sourceFlags struct {
 }
 
 // sourcesHelp is the help paragraph shared by the commands that accept all of sourceFlags.
-const sourcesHelp = `Servers answer few four-letter words unless 4lw.commands.whitelist allows more.
---admin-port and --metrics-port get the missing
-numbers in other ways.`
+const sourcesHelp = `Servers reject most four-letter words that are not listed in
+4lw.commands.whitelist. If statistics are missing for that reason, use --admin-port or
+--metrics-port to read them over HTTP.`
 
 func (p *sourceFlags) register(flags *pflag.FlagSet) {
 	p.registerAdminPort(flags)
@@ -28,11 +28,11 @@ func (p *sourceFlags) register(flags *pflag.FlagSet) {
 }
 
 func (p *sourceFlags) registerAdminPort(flags *pflag.FlagSet) {
-	flags.Uint16Var(&p.adminPort, "admin-port", 0, "also ask the AdminServers at port `N`, usually 8080")
+	flags.Uint16Var(&p.adminPort, "admin-port", 0, "also query each server's AdminServer on port `N`, usually 8080")
 }
 
 func (p *sourceFlags) registerDiscover(flags *pflag.FlagSet) {
-	flags.BoolVar(&p.discover, "discover", false, "also ask the other members of the ensemble")
+	flags.BoolVar(&p.discover, "discover", false, "discover the other members of the ensemble and query them too")
 }
 
 func (p *sourceFlags) healthConfig(cfg ops.Config) health.Config {

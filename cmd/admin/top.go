@@ -26,12 +26,13 @@ func newTop(a *cli.App) *cobra.Command {
 	count := 0
 	cmd := &cobra.Command{
 		Use:   "top",
-		Short: "Watch the load of the servers and what their clients do",
+		Short: "Monitor server load and client activity",
 		Long: `Watch the load of each server live: requests, latency, connections, watches and lag.
 
-Tab switches to the clients, with their requests, watches and ephemeral znodes. A server that takes
-more than a second, or a --connect-timeout that you give, shows "no answer" and delays no other. A
-pipe gets a line for each server and interval.
+Press Tab to see each client's requests, watches and ephemeral znodes. A server that does not
+respond within one second (or --connect-timeout, if set) is shown as "no answer". A slow server does
+not delay updates for the other servers. When output is piped, top prints one line per server for
+each sample.
 
 ` + sourcesHelp,
 		Example: `  zooctl top

@@ -7,24 +7,24 @@ import (
 )
 
 const topHelp = `Keys
-  q            leave
+  q            quit
   Tab          switch between servers and clients
-  s, r         sort by the next column; reverse the order
+  s, r         sort by the next column (s), or reverse the order (r)
   ↑ ↓          scroll
 
 Columns
-  REQ/S        requests in a second, since the sample before
-  LATENCY      how long the server takes for a request, in milliseconds
-  OUTSTANDING  requests that wait for the server
-  CONNECTIONS  clients that are connected to it
-  WATCHES      watches that they have set there
-  BEHIND       transactions that it lacks of the newest server's
-  LAST         the last request of a client
-  HOLDS        its ephemeral znodes and watches
+  REQ/S        requests per second since the previous sample
+  LATENCY      time to process a request, in milliseconds
+  OUTSTANDING  requests queued on the server
+  CONNECTIONS  clients connected to the server
+  WATCHES      watches set on the server
+  BEHIND       lag behind the most up-to-date server, in transactions
+  LAST         the client's most recent request
+  HOLDS        the client's ephemeral znodes and watches
 
-A chart has a bar for each sample. PEAK is the value of its highest bar.
+Charts show one bar per sample. PEAK is the highest value in the chart.
 
-Esc goes back.`
+Press Esc to go back.`
 
 // helpRows returns top's help page, which the "?" key opens.
 func helpRows() (rows []screen.Row) {

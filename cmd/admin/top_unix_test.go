@@ -119,7 +119,7 @@ func TestTopShowsAServerThatHangs(t *testing.T) {
 	s.Shows("no answer")
 	s.Shows("degraded: " + l.Addr().String() + ": it does not answer")
 	s.Send("?")
-	s.Shows("requests that wait for the server")
+	s.Shows("requests queued on the server")
 	s.Send("q") // back
 	s.Shows("OUTSTANDING  CONNECTIONS")
 	s.Shows("leader")

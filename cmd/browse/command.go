@@ -31,12 +31,13 @@ var Catalog = catalog.List{{Name: "browse", New: newBrowse}}
 func newBrowse(a *cli.App) *cobra.Command {
 	return &cobra.Command{
 		Use:   "browse [PATH]",
-		Short: "Look through the tree of znodes in full screen",
-		Long: `Explore and edit the tree of znodes in full screen.
+		Short: "Browse znodes in a full-screen view",
+		Long: `Browse and edit znodes in a full-screen view.
 
-The selected znode shows its value, ACL, Stat and owner, and follows the changes of other clients.
-"?" explains the keys. Adding, editing, copying, deleting and undoing have the same safeguards as
-the commands. If a stray word may have asked for a change, only Tab followed by y says yes.`,
+The browser shows the value, ACL, Stat and owner of the selected znode, and updates when other
+clients make changes. Press "?" to list the keys. Adding, editing, copying, deleting and undoing
+have the same safeguards as the equivalent zooctl commands. To prevent accidental changes, some
+confirmations require Tab and then y.`,
 		Example: `  zooctl browse
   zooctl --context prod --read-only browse /app`,
 		GroupID:     cli.GroupShell,

@@ -58,10 +58,10 @@ func pagerBindings() []binding {
 		return func(p *page) { p.pager.top = max(0, p.pager.top+rows(p.height)) }
 	}
 	return []binding{
-		{[]string{"esc", "q", "left"}, "Esc", "back", "go back; so do q and ←", func(p *page) { p.pager = p.pager.previous }},
-		{[]string{"up", "k"}, "↑↓", "scroll", "scroll; so do j, k, and b, Space, u, d, g, G as in less", scroll(func(int) int { return -1 })},
-		{[]string{"/"}, "/", "find", "search the text, in any case", (*page).promptPagerSearch},
-		{[]string{"n"}, "n N", "next, previous", "go to the next match, or the one before", func(p *page) { p.showMatch(p.pager.match + 1) }},
+		{[]string{"esc", "q", "left"}, "Esc", "back", "go back (also q or ←)", func(p *page) { p.pager = p.pager.previous }},
+		{[]string{"up", "k"}, "↑↓", "scroll", "scroll (also j, k, b, Space, u, d, g and G, as in less)", scroll(func(int) int { return -1 })},
+		{[]string{"/"}, "/", "find", "search the text, ignoring case", (*page).promptPagerSearch},
+		{[]string{"n"}, "n N", "next, previous", "go to the next or previous match", func(p *page) { p.showMatch(p.pager.match + 1) }},
 		{[]string{"y"}, "y", "clipboard", "copy the value to the clipboard", (*page).copyValueToClipboard},
 		{keys: []string{"N"}, action: func(p *page) { p.showMatch(p.pager.match - 1) }},
 		{keys: []string{"down", "j", "enter"}, action: scroll(func(int) int { return 1 })},

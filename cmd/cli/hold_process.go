@@ -22,7 +22,7 @@ type HoldFor struct{ PID int }
 
 // Flag registers --pid on cmd.
 func (h *HoldFor) Flag(cmd *cobra.Command) {
-	cmd.Flags().IntVar(&h.PID, "pid", 0, "`PID`: hold on in the background until this process ends; $$ is the script itself")
+	cmd.Flags().IntVar(&h.PID, "pid", 0, "`PID`: keep the session open in the background until this process exits; use $$ for the calling script")
 }
 
 // InBackground runs keep in a holder process and returns once keep calls held. keep's context is cancelled

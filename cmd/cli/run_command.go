@@ -63,7 +63,7 @@ const shellLineFlag = "command"
 // ShellLineFlag adds -c to a command configured by [App.RunsCommand]. As in flock(1), the value is run by the
 // user's shell.
 func ShellLineFlag(cmd *cobra.Command) {
-	cmd.Flags().StringP(shellLineFlag, "c", "", "run `LINE` with $SHELL -c instead of -- CMD")
+	cmd.Flags().StringP(shellLineFlag, "c", "", "run `LINE` with $SHELL -c, as an alternative to -- CMD")
 }
 
 // CutAtDash splits the arguments into those before "--" and the command after it, if any.

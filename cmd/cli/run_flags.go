@@ -18,10 +18,10 @@ type runFlags struct {
 func (a *App) RunFlags(cmd *cobra.Command) {
 	r, flags := &a.Line.Running, cmd.Flags()
 	r.Grace = Duration(runner.DefaultGrace)
-	flags.Var(&r.Grace, "grace", "`TIME`: the time between SIGTERM and SIGKILL, and for leftovers to finish")
-	flags.Var(spec.OneOf(&r.options.OnSuspend, "wait", "stop", "term"), "on-suspend", "`wait|stop|term`: what the job does while the session is in doubt")
+	flags.Var(&r.Grace, "grace", "`TIME`: the grace period between SIGTERM and SIGKILL; leftover processes also get this long to finish")
+	flags.Var(spec.OneOf(&r.options.OnSuspend, "wait", "stop", "term"), "on-suspend", "`wait|stop|term`: what to do with the job while zooctl cannot confirm that its session is alive")
 	LeftoversFlag(a, cmd)
-	flags.BoolVar(&r.options.NoGuard, "no-guard", false, "start no watchdog")
+	flags.BoolVar(&r.options.NoGuard, "no-guard", false, "do not start the watchdog process that stops the job if zooctl is killed")
 	flags.Var(&r.options.Status, "status-fd", "write a line of JSON to file descriptor `N` for each event: waiting, acquired, suspended, resumed, lost, released")
 }
 

@@ -37,7 +37,7 @@ type chaosFlag struct {
 }
 
 func (f *chaosFlag) addTo(cmd *cobra.Command) {
-	cmd.Flags().Var(f, "chaos", "keep killing, pausing and cutting off a minority of the servers; the same SEED repeats the schedule")
+	cmd.Flags().Var(f, "chaos", "repeatedly kill, pause and isolate a minority of the servers; reuse a SEED to get the same sequence of faults")
 	cmd.Flags().Lookup("chaos").NoOptDefVal = randomSeedPlaceholder
 }
 

@@ -19,15 +19,20 @@ func newCluster(a *cli.App) *cobra.Command {
 		Short: "Run ensembles on this machine",
 		Long: `Run ensembles on this machine for development and tests, and inject faults into them.
 
-The embedded servers need nothing but zooctl. Apache ZooKeeper works too, where it is installed.
+By default, a local cluster runs the ZooKeeper-compatible server embedded in zooctl, so there is
+nothing to install. You can also use an installed Apache ZooKeeper.
 
-Commands act on the cluster in use, or on that of --cluster. If there is none, up, status, env and
-logs mean "dev", and down and the faults refuse. A SERVER is one of: ` + localcluster.Selectors + `.
+These commands act on the current cluster, or on the cluster given by --cluster. If no cluster is
+selected, up, status, env and logs use the cluster named "dev", while down and the fault commands
+(such as kill) fail. SERVER is one of: ` + localcluster.Selectors + `.
 
-down and the faults exit with 66 if the cluster is gone, if the ensemble in use is no local cluster, or if
-ZOOCTL_CLUSTER is set but empty. After 'up --unique' without -o env, they need a name until that cluster is
-down or you choose one. A context with the servers of "dev" stands for that cluster; one with those of
-another cluster does so only as --context NAME.`,
+down and the fault commands exit with code 66 (not found) if the cluster no longer exists, the
+current ensemble is not a local cluster, or ZOOCTL_CLUSTER is set but empty. After 'up --unique'
+without -o env, these commands require an explicit cluster name until you remove the new cluster or
+select a cluster.
+
+A context that points at the servers of "dev" selects that cluster. A context that points at any
+other local cluster selects it only if you pass --context NAME.`,
 		Example: `  zooctl cluster up -n 3
   zooctl cluster kill leader`,
 		GroupID: cli.GroupCluster,

@@ -18,14 +18,16 @@ import (
 func newClusterControl(a *cli.App) *cobra.Command {
 	return &cobra.Command{
 		Use:   "control",
-		Short: "Serve a test framework by lines of JSON",
-		Long: `Start ensembles and inject faults for a test framework, by lines of JSON on stdin and stdout.
+		Short: "Let a test framework control ensembles over JSON lines",
+		Long: `Let a test framework start ensembles and inject faults, using JSON lines on stdin and
+stdout.
 
-The plugins for pytest and JUnit run this command. Each test gets a chroot and a proxy of its own.
-The end of stdin, or a signal, removes all servers and their files.
+The pytest and JUnit plugins run this command. Each test gets its own chroot and proxy. When stdin
+is closed or a signal arrives, zooctl removes all servers and their files.
 
-The first line of stdout has the version of the protocol. Each request has an id and an op, and gets
-one reply with that id. A reply with "error" does not end the dialogue. The ops are:
+The first output line contains the protocol version. Each request has "id" and "op" fields, and
+receives one reply with the same "id". You can keep sending requests after an "error" reply. The
+operations are:
 
 ` + control.Synopsis + `
 

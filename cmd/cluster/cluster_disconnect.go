@@ -12,10 +12,11 @@ func newClusterDisconnect(a *cli.App) *cobra.Command {
 	all := false
 	cmd := newSessionCommand(a, &cobra.Command{
 		Use:   "disconnect SESSION|--path EPHEMERAL|--all",
-		Short: "End the connections of clients",
+		Short: "Drop client connections",
 		Long: `Drop the connection of a client, to test how it handles a network failure.
 
-The client reconnects and keeps its session. This needs embedded servers.`,
+The client reconnects and keeps its session. This command works only with embedded servers, not with
+Apache ZooKeeper.`,
 		Example: `  zooctl cluster disconnect --all
   zooctl cluster disconnect --path /members/web-1`,
 		Annotations: spec.LocalCluster(spec.Word.Optional()),

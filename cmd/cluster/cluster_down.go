@@ -23,8 +23,8 @@ func newClusterDown(a *cli.App) *cobra.Command {
 		Short:      "Stop an ensemble and delete its data",
 		Long: `Stop a local cluster and delete its data.
 
-Without NAME it takes the cluster in use, and never another in its place. Afterwards, commands that
-name no ensemble fail until you choose one.`,
+Without NAME, only the current cluster is removed. After you remove the current cluster, commands
+fail until you specify or select another ensemble.`,
 		Example: `  zooctl cluster down
   zooctl cluster down --all`,
 		Annotations:       spec.LocalCluster(spec.Word.Optional()),
@@ -57,7 +57,7 @@ name no ensemble fail until you choose one.`,
 			return err
 		},
 	}
-	cmd.Flags().BoolVar(&all, "all", false, "take down all your clusters")
+	cmd.Flags().BoolVar(&all, "all", false, "stop and remove all your local clusters")
 	cmd.Flags().BoolVar(&keepData, "keep-data", false, "keep the data for the next 'cluster up'")
 	return cmd
 }

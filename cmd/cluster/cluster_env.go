@@ -24,11 +24,11 @@ type clusterEnvRecord struct {
 func newClusterEnv(a *cli.App) *cobra.Command {
 	return &cobra.Command{
 		Use:   "env [NAME]",
-		Short: "Print what a script needs to use an ensemble",
-		Long: `Point a script at a local cluster, with a line for sh that sets ZOOCTL_SERVERS.
+		Short: "Print the environment variables for a local cluster",
+		Long: `Print a shell command that sets ZOOCTL_SERVERS to the connection string of a local cluster.
 
--o env prints all variables of 'cluster run'. JSON has the servers as a list and as a connection
-string.`,
+Use -o env to print all the environment variables that 'cluster run' sets. JSON output contains the
+servers both as a list and as a connection string.`,
 		Example: `  eval "$(zooctl cluster env)"
   zooctl cluster env -o json`,
 		Annotations:       spec.LocalCluster(spec.Word.Optional(), spec.Formats(render.FormatEnv)),

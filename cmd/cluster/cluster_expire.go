@@ -14,11 +14,11 @@ import (
 func newClusterExpire(a *cli.App) *cobra.Command {
 	return newSessionCommand(a, &cobra.Command{
 		Use:   "expire SESSION|--path EPHEMERAL",
-		Short: "Let the session of a client expire",
+		Short: "Expire a client's session",
 		Long: `Expire the session of a client, to test how it recovers.
 
-Its ephemeral znodes are deleted, as if it had been silent for too long. 'sessions' lists the
-sessions. This needs embedded servers.`,
+The session's ephemeral znodes are deleted, as they would be after a session timeout. Run 'sessions'
+to list the sessions. This command works only with embedded servers, not with Apache ZooKeeper.`,
 		Example: `  zooctl cluster expire 0x100001f2b3c0001
   zooctl cluster expire --path /members/web-1`,
 		Annotations: spec.LocalCluster(spec.Word.Optional()),
@@ -57,6 +57,6 @@ func newSessionCommand(a *cli.App, cmd *cobra.Command, all *bool, act func(c *lo
 			return err
 		})
 	}
-	spec.ZnodeVar(cmd.Flags(), &path, "path", "", "choose the session that owns the ephemeral znode `PATH`")
+	spec.ZnodeVar(cmd.Flags(), &path, "path", "", "expire the session that owns the ephemeral znode `PATH`")
 	return cmd
 }

@@ -11,11 +11,11 @@ import (
 func newClusterHeal(a *cli.App) *cobra.Command {
 	return &cobra.Command{
 		Use:   "heal [NAME]",
-		Short: "End every fault of an ensemble",
-		Long: `Repair all links of a local cluster, and resume its paused servers.
+		Short: "Remove network faults and resume paused servers",
+		Long: `Restore all network links between the servers of a local cluster, and resume paused servers.
 
-Stopped servers stay down. It returns when all running servers have a new write or, without a
-quorum, when they answer.`,
+Stopped servers are not restarted. The command waits until a new write has been replicated to all
+running servers. If there is no quorum, it waits only until the servers respond.`,
 		Example: `  zooctl cluster heal
   zooctl cluster heal dev -o json`,
 		Annotations:       spec.LocalCluster(spec.Word.Optional()),

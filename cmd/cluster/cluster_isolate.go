@@ -14,12 +14,13 @@ func newClusterIsolate(a *cli.App) *cobra.Command {
 	var opts localcluster.CutOptions
 	cmd := newNodeCommand(a, &cobra.Command{
 		Use:   "isolate SERVER…",
-		Short: "Cut servers off from all others",
-		Long: `Cut servers off from all others, as a network partition would.
+		Short: "Isolate servers from the rest of the ensemble",
+		Long: `Isolate servers from the rest of the ensemble, as a network partition would.
 
-Messages are dropped, but no connection breaks. Clients still reach an isolated server, which stops
-serving once it misses its leader or quorum. Cuts add up and outlast restarts, until 'cluster heal'.
-This needs embedded servers.`,
+Messages between servers are dropped, but connections stay open. Clients can still reach an isolated
+server, which stops serving when it detects the loss of the leader or quorum. Partitions accumulate
+and survive server restarts until you run 'cluster heal'. This command works only with embedded
+servers, not with Apache ZooKeeper.`,
 		Example: `  zooctl cluster isolate leader
   zooctl cluster isolate 3 --one-way`,
 		Annotations: spec.LocalCluster(spec.Word.OneOrMore()),
@@ -32,5 +33,5 @@ This needs embedded servers.`,
 
 // addPartitionFlags adds the flags shared by the commands that cut links between servers.
 func addPartitionFlags(cmd *cobra.Command, opts *localcluster.CutOptions) {
-	cmd.Flags().BoolVar(&opts.OneWay, "one-way", false, "drop only the messages from the servers named first")
+	cmd.Flags().BoolVar(&opts.OneWay, "one-way", false, "drop messages in one direction only, from the first servers specified to the others")
 }

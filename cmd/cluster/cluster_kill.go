@@ -14,7 +14,7 @@ func newClusterKill(a *cli.App) *cobra.Command {
 		Short: "Kill servers with SIGKILL",
 		Long: `Crash servers with SIGKILL.
 
-Their data stays as it is on disk, and 'cluster start' brings them back.`,
+The servers' data stays on disk. Run 'cluster start' to start them again.`,
 		Example: `  zooctl cluster kill leader
   zooctl cluster kill majority`,
 		Annotations: spec.LocalCluster(spec.Word.OneOrMore()),

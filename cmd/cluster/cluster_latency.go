@@ -14,13 +14,13 @@ import (
 func newClusterLatency(a *cli.App) *cobra.Command {
 	cmd := newNodeCommand(a, &cobra.Command{
 		Use:   "latency TIME [SERVER…]",
-		Short: "Slow the links between servers down",
-		Long: `Delay the messages between servers by TIME in each direction, as between distant
-sites.
+		Short: "Add network latency between servers",
+		Long: `Delay messages between servers by TIME in each direction, to simulate distant data centers.
 
-Without SERVER it delays all links. Clients are not delayed. Followers start an election after half
-a second without their leader. The delay lasts until 'cluster heal', or a TIME of 0. This needs
-embedded servers.`,
+Without SERVER, all links between servers are delayed. Client connections are not delayed. Followers
+start an election if they hear nothing from the leader for half a second. To remove the delay, run
+'cluster heal' or set TIME to 0. This command works only with embedded servers, not with Apache
+ZooKeeper.`,
 		Example: `  zooctl cluster latency 30ms
   zooctl cluster latency 100ms 3`,
 		Annotations: spec.LocalCluster(spec.Word, spec.Word.ZeroOrMore()),

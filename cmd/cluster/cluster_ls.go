@@ -37,13 +37,14 @@ func newClusterLs(a *cli.App) *cobra.Command {
 		Use:     "ls",
 		Aliases: []string{"list"},
 		Short:   "List your ensembles on this machine",
-		Long: `List your local clusters, with a star at the one in use.
+		Long: `List your local clusters. An asterisk marks the current cluster.
 
-A cluster is up, down, broken, or no-quorum if it runs but no server serves. Its age helps to spot
-clusters that cancelled jobs left behind; in a pipe, -o wide adds the time of creation.
+The state is up, down, broken or no-quorum. The no-quorum state means that the cluster is running
+but cannot serve clients. Use the age column to spot clusters left behind by cancelled jobs. When
+output is piped, -o wide adds the creation time.
 
-In JSON and YAML, "state" has this word. "up" says only that the cluster's supervisor runs, so it is
-true without a quorum too.`,
+In JSON and YAML output, check the "state" field. The "up" field is true whenever the cluster's
+supervisor process is running, even without a quorum.`,
 		Example: `  zooctl cluster ls
   zooctl cluster ls -o json`,
 		Annotations: spec.LocalCluster(spec.IfEmpty("no local clusters")),

@@ -15,12 +15,13 @@ func newClusterPartition(a *cli.App) *cobra.Command {
 	var opts localcluster.CutOptions
 	cmd := newNodeCommand(a, &cobra.Command{
 		Use:   "partition SERVER[,SERVER]… …",
-		Short: "Cut the links between groups of servers",
+		Short: "Create a network partition between groups of servers",
 		Long: `Split a local cluster into groups of servers that cannot reach each other.
 
-Each argument is a group, and the remaining servers form one more. Messages are dropped, but no
-connection breaks, and clients still reach every server. Cuts add up and outlast restarts, until
-'cluster heal'. This needs embedded servers.`,
+Each argument is a group of servers. Any servers that you do not list form another group. Messages
+between groups are dropped, but connections stay open and clients can still reach every server.
+Partitions accumulate and survive server restarts until you run 'cluster heal'. This command works
+only with embedded servers, not with Apache ZooKeeper.`,
 		Example: `  zooctl cluster partition 1,2 3
   zooctl cluster partition leader --one-way`,
 		Annotations: spec.LocalCluster(spec.Word.OneOrMore()),

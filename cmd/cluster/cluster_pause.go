@@ -12,10 +12,10 @@ func newClusterPause(a *cli.App) *cobra.Command {
 	return newNodeCommand(a, &cobra.Command{
 		Use:   "pause SERVER…",
 		Short: "Pause servers with SIGSTOP",
-		Long: `Freeze servers with SIGSTOP, like a machine that hangs.
+		Long: `Freeze servers with SIGSTOP to simulate a hung machine.
 
-Their connections stay open, and nothing is answered until 'cluster resume' or 'cluster heal'. A
-paused server can still be stopped or killed.`,
+A paused server keeps its connections open, but does not respond until you run 'cluster resume' or
+'cluster heal'. You can still stop or kill a paused server.`,
 		Example: `  zooctl cluster pause leader
   zooctl cluster pause 2 3`,
 		Annotations: spec.LocalCluster(spec.Word.OneOrMore()),

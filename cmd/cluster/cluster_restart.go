@@ -11,10 +11,11 @@ import (
 func newClusterRestart(a *cli.App) *cobra.Command {
 	return newNodeCommand(a, &cobra.Command{
 		Use:   "restart SERVER…",
-		Short: "Restart servers one after the other",
+		Short: "Perform a rolling restart of servers",
 		Long: `Restart servers one at a time, so that the ensemble keeps its quorum.
 
-Each gets SIGTERM once the previous one serves again, and keeps its data.`,
+Each server is stopped with SIGTERM only after the previous server is serving again. The servers
+keep their data.`,
 		Example: `  zooctl cluster restart leader
   zooctl cluster restart all`,
 		Annotations: spec.LocalCluster(spec.Word.OneOrMore()),

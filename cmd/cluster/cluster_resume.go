@@ -12,10 +12,11 @@ func newClusterResume(a *cli.App) *cobra.Command {
 	return newNodeCommand(a, &cobra.Command{
 		Use:     "resume SERVER…",
 		Aliases: []string{"unpause"},
-		Short:   "Let paused servers continue",
-		Long: `Let paused servers continue.
+		Short:   "Resume paused servers",
+		Long: `Resume servers that were paused with 'cluster pause'.
 
-It returns when all reachable servers have a new write or, without a quorum, when they answer.`,
+The command waits until a new write has been replicated to all reachable servers. If there is no
+quorum, it waits only until the servers respond.`,
 		Example: `  zooctl cluster resume all
   zooctl cluster resume 2`,
 		Annotations: spec.LocalCluster(spec.Word.OneOrMore()),

@@ -35,19 +35,20 @@ func newClusterRun(a *cli.App) *cobra.Command {
 	var sweepRules sweepFlag
 	cmd := &cobra.Command{
 		Use:   "run [-n N] [--chaos[=SEED]] [--sweep[=RULE]] -- CMD [ARG…]",
-		Short: "Run a command on an ensemble of its own",
+		Short: "Run a command against a temporary ensemble",
 		Long: `Run a test suite or another command on a fresh ensemble, and remove the ensemble
 afterwards.
 
-The exit status is that of CMD. If CMD fails, stderr says where the server logs are kept. Within
-CMD, 'zooctl cluster kill leader' and the other faults act on this ensemble.
+zooctl returns CMD's exit code. If CMD fails, zooctl keeps the server logs and prints their
+location. CMD can inject faults into the ensemble with commands such as 'zooctl cluster kill
+leader'.
 
-CMD finds the servers in ZOOCTL_SERVERS, ` + strings.Join(connectionStringEnvVars, ", ") + `. --tls adds
-ZOOCTL_TLS_SERVERS, ZOOCTL_TLS_CA and ZOOCTL_TLS_CERT, a certificate with its key. zooctl in CMD
-then needs -z $ZOOCTL_TLS_SERVERS, or --tls=false.
+CMD receives the connection string in the environment variables ZOOCTL_SERVERS, ` + strings.Join(connectionStringEnvVars, ", ") + `. --tls
+also sets ZOOCTL_TLS_SERVERS, ZOOCTL_TLS_CA and ZOOCTL_TLS_CERT (a certificate and key). With --tls,
+zooctl commands inside CMD need -z $ZOOCTL_TLS_SERVERS or --tls=false.
 
-If CMD fails under --chaos, stderr shows the faults and elections, and the line that repeats them.
-Apache's servers are only killed and paused.
+If CMD fails with --chaos, zooctl prints the faults, the elections and a command that replays the
+faults. --chaos does not isolate Apache servers.
 
 Exit codes:
   1   with --sweep, CMD failed or hung in some run, or no fault fired
@@ -90,7 +91,7 @@ Exit codes:
 	}
 	cmd.Flags().IntVarP(&clusterSpec.Size, "size", "n", clusterSpec.Size, "start `N` servers")
 	addClusterSpecFlags(a, cmd, &clusterSpec)
-	cmd.Flags().BoolVar(&clusterSpec.Fsync, "fsync", false, "sync each write to disk, as persistent ensembles do; for measurements and timing-sensitive suites")
+	cmd.Flags().BoolVar(&clusterSpec.Fsync, "fsync", false, "sync each write to disk, as persistent ensembles do; useful for benchmarks and timing-sensitive tests")
 	faults.addTo(cmd)
 	sweepRules.addTo(cmd)
 	cli.LeftoversFlag(a, cmd)

@@ -14,8 +14,11 @@ func newClusterStart(a *cli.App) *cobra.Command {
 		Short: "Start servers that are down",
 		Long: `Start stopped or killed servers again, with their data. To create an ensemble, use 'cluster up'.
 
-leader and followers name the servers that were stopped or killed by that word.
-It returns when all running servers have a new write or, without a quorum, when they have started.`,
+Here, "leader" and "followers" refer to the servers that you stopped or killed using those names.
+For example, 'cluster start leader' reverses 'cluster kill leader'.
+
+The command waits until a new write has been replicated to all running servers. If there is no
+quorum, it waits only until the servers have started.`,
 		Example: `  zooctl cluster start 2
   zooctl cluster start all`,
 		Annotations: spec.LocalCluster(spec.Word.OneOrMore()),

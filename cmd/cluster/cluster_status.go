@@ -14,10 +14,10 @@ func newClusterStatus(a *cli.App) *cobra.Command {
 		Aliases:    []string{"show", "info", "ps"},
 		SuggestFor: []string{"health", "members", "leader"},
 		Short:      "Show the servers of an ensemble",
-		Long: `Show the state of each server of a local cluster, and the links that are cut.
+		Long: `Show the state of each server in a local cluster, and any network partitions.
 
-A server is leader, follower, standalone, waiting for a quorum, paused, stopped, killed, or dead if
-it ended by itself.`,
+The possible states are leader, follower, standalone, waiting (for a quorum), paused, stopped,
+killed and dead (exited unexpectedly).`,
 		Example: `  zooctl cluster status
   zooctl cluster status dev -o json`,
 		Annotations:       spec.LocalCluster(spec.Word.Optional()),

@@ -12,9 +12,10 @@ func newClusterStop(a *cli.App) *cobra.Command {
 	return newNodeCommand(a, &cobra.Command{
 		Use:   "stop SERVER…",
 		Short: "Stop servers",
-		Long: `Shut servers down cleanly with SIGTERM, and wait until they have ended.
+		Long: `Shut servers down cleanly with SIGTERM, and wait for them to exit.
 
-Their data stays, and 'cluster start' brings them back. To remove the ensemble, use 'cluster down'.`,
+The servers keep their data, and 'cluster start' starts them again. To remove the ensemble, use
+'cluster down'.`,
 		Example: `  zooctl cluster stop followers
   zooctl cluster stop all`,
 		Annotations: spec.LocalCluster(spec.Word.OneOrMore()),

@@ -29,21 +29,23 @@ func newClusterUp(a *cli.App) *cobra.Command {
 		Aliases:    []string{"create"},
 		SuggestFor: []string{"start", "new", "init"},
 		Short:      "Start an ensemble and wait until it is ready",
-		Long: `Start an ensemble on this machine, wait until it serves, and make it the default.
+		Long: `Start an ensemble on this machine, wait until it is ready, and make it the default.
 
-It runs until 'cluster down', even if you log out. If the cluster exists, servers that are down
-start again with their data, and --seed is refused.
+The cluster keeps running until you run 'cluster down', even if you log out. If the cluster already
+exists, its stopped servers are restarted with their data. You cannot use --seed with an existing
+cluster.
 
-Clients find it on 127.0.0.1, from port 2181 on if those ports are free and --unique is not given.
-After 'down --keep-data' a cluster keeps its ports and address, and no other cluster gets them by
-default. --ports and --listen then move it with its data.
+The servers listen on 127.0.0.1. Client ports start at 2181, unless those ports are in use or you
+pass --unique. After 'down --keep-data', the cluster keeps its address and ports, and by default
+other clusters avoid those ports. To change them without losing data, start the cluster again with
+--ports or --listen.
 
--o env prints the variables of 'cluster run' for eval. If the start fails, that eval ends the
-script.`,
+-o env prints shell code for eval that sets the same environment variables as 'cluster run'. If the
+cluster fails to start, the printed code makes your script exit.`,
 		Example: `  zooctl cluster up -n 3
   zooctl cluster up copy --seed prod:/app
   zooctl cluster up real --engine apache --dist /opt/zookeeper
-  # Jobs that run side by side each get their own.
+  # Give each parallel job its own cluster.
   eval "$(zooctl cluster up --unique -o env)"; make test; zooctl cluster down`,
 		Annotations:       spec.LocalCluster(spec.Word.Optional(), spec.Formats(render.FormatEnv)),
 		ValidArgsFunction: a.CompleteClusters,
@@ -98,7 +100,7 @@ script.`,
 		},
 	}
 	cmd.Flags().IntVarP(&clusterSpec.Size, "size", "n", 0, "start `N` servers (default 3)")
-	cmd.Flags().BoolVar(&unique, "unique", false, "pick an unused name and print it; keep the default ensemble")
+	cmd.Flags().BoolVar(&unique, "unique", false, "generate and print an unused cluster name, and do not change the default ensemble")
 	addClusterSpecFlags(a, cmd, &clusterSpec)
 	return cmd
 }

@@ -29,17 +29,22 @@ func newProxy(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "proxy [--summary] [--fault RULE]… [-- CMD [ARG…]]",
 		Short: "Show a client's requests, and inject faults",
-		Long: `Show what a program asks of ZooKeeper, and test it with lost replies and other faults.
+		Long: `Trace a program's ZooKeeper requests, and test the program with lost replies and other
+faults.
 
-The proxy opens a port for each server. It prints each request with its result and latency, each
-watch event and each session change, but never passwords or SASL tokens. It is not for production.
-The TLS flags are for the servers; clients log in by themselves. Writes are refused if the connection
-is read-only, or protected and without --yes.
+The proxy listens on one port per server. It prints requests with their results and latencies, watch
+events and session changes. It never prints passwords or SASL tokens. Do not use the proxy in
+production.
 
-Without CMD, it prints the connection string and then the trace, until you interrupt it. With CMD,
-the trace goes to stderr unless --quiet is set, and the proxy exits as CMD does, even if the trace
-cannot be written. CMD finds the proxy in ZOOCTL_SERVERS, ` + strings.Join(connectionStringEnvVars, ", ") + `,
-and the servers themselves in ` + target.EnvDirect + `.
+The TLS flags apply to the connection from the proxy to the servers. Clients authenticate with their
+own credentials. The proxy rejects writes in read-only mode, and in a protected context unless you
+pass --yes.
+
+Without CMD, the proxy prints its connection string and then traces requests until you interrupt it.
+With CMD, the trace goes to stderr unless --quiet is set. zooctl returns CMD's exit code, even if
+the trace cannot be written. CMD receives the proxy's connection string in the environment variables
+ZOOCTL_SERVERS, ` + strings.Join(connectionStringEnvVars, ", ") + `. To
+bypass the proxy, CMD can connect to ` + target.EnvDirect + `.
 
 A RULE is ` + fault.Grammar + `.
 'zooctl help faults' lists the faults, such as lose-reply and expire.
@@ -63,13 +68,13 @@ Exit codes:
 		},
 	}
 	f := cmd.Flags()
-	f.StringVar(&p.listenAddress, "listen", "", "`ADDRESS`: listen at this PORT or HOST:PORT, and at the next ports for further servers (default: free ports on loopback)")
-	f.BoolVar(&p.showSummary, "summary", false, "in place of the trace, print figures by operation and path at the end, and name polling and herds")
+	f.StringVar(&p.listenAddress, "listen", "", "`ADDRESS`: listen on this PORT or HOST:PORT, using consecutive ports for additional servers (default: free ports on loopback)")
+	f.BoolVar(&p.showSummary, "summary", false, "instead of the trace, print statistics by operation and path on exit, and report polling and thundering herds")
 	f.BoolVar(&p.showValues, "values", false, "show the values that are read and written")
-	spec.FileVar(f, &p.logFile, "log", "", "`FILE`: append the trace to this file, also with --summary")
-	f.StringArrayVar(&p.ruleTexts, "fault", nil, "`RULE`: disturb the requests that match; may be repeated")
-	f.Uint64Var(&p.seed, "fault-seed", 0, "`N`: the seed from which rules with P% choose their requests (default: $"+fault.SeedEnvVar+", or random)")
-	f.BoolVar(&p.requireFaults, "require-faults", false, "fail if a rule has never fired, since the run has then not tested it")
+	spec.FileVar(f, &p.logFile, "log", "", "`FILE`: append the trace to this file, even with --summary")
+	f.StringArrayVar(&p.ruleTexts, "fault", nil, "`RULE`: inject a fault into matching requests; may be repeated")
+	f.Uint64Var(&p.seed, "fault-seed", 0, "`N`: the random seed for fault rules that have a probability (default: $"+fault.SeedEnvVar+", or random)")
+	f.BoolVar(&p.requireFaults, "require-faults", false, "fail if any fault rule was never triggered")
 	cli.LeftoversFlag(a, cmd)
 	return cmd
 }

@@ -24,15 +24,16 @@ func newServer(a *cli.App) *cobra.Command {
 		Long: `Run one ZooKeeper server in the foreground from a zoo.cfg, in place of 'zkServer.sh
 start-foreground'.
 
-It prints its client address once it listens, logs to stderr, and shuts down cleanly on SIGINT or
-SIGTERM. Its data is in the folder zooctl of dataDir.
+The server prints its client address when it starts listening, logs to stderr, and shuts down
+cleanly on SIGINT or SIGTERM. It stores its data in the zooctl subdirectory of dataDir.
 
-It warns about keys that have no effect, and refuses unsupported features. Java's system properties
-come from -D, JVMFLAGS, SERVER_JVMFLAGS and KAFKA_OPTS.
+Settings that have no effect cause a warning, and unsupported features cause an error. Java system
+properties are read from -D flags and from the environment variables JVMFLAGS, SERVER_JVMFLAGS and
+KAFKA_OPTS.
 
-It listens on 127.0.0.1 unless the file names an address. The servers of an ensemble authenticate
-each other with the secret in zooctl.secretFile. Without that key they must all be on loopback and
-belong to one user.`,
+The server listens on 127.0.0.1 unless zoo.cfg specifies an address. The servers of an ensemble
+authenticate each other with a shared secret, read from the file set by zooctl.secretFile. Without
+that setting, all servers must use loopback addresses and run as the same user.`,
 		Example: `  zooctl server --config zoo.cfg
   zooctl server --config zoo.cfg --myid 2 -D zookeeper.extendedTypesEnabled=true`,
 		GroupID:     cli.GroupCluster,
@@ -66,7 +67,7 @@ belong to one user.`,
 	}
 	cmd.AddCommand(newServerShim(a), newServerStatus(a))
 	spec.FileVar(cmd.Flags(), &o.Config, "config", "", "read the configuration from `FILE`")
-	cmd.Flags().IntVar(&o.ID, "myid", 0, "be server `N`, whatever dataDir's myid says")
+	cmd.Flags().IntVar(&o.ID, "myid", 0, "use server ID `N` instead of the ID in the myid file")
 	cmd.Flags().StringArrayVarP(&o.Properties, "define", "D", nil, "set the system property `KEY=VALUE`")
 	return cmd
 }

@@ -18,16 +18,17 @@ import (
 func newServerShim(a *cli.App) *cobra.Command {
 	return &cobra.Command{
 		Use:   "shim DIR",
-		Short: "Write a stand-in for a distribution of Apache ZooKeeper",
-		Long: `Write a folder that passes for Apache ZooKeeper, for test harnesses that start a
-distribution.
+		Short: "Create drop-in replacements for Apache ZooKeeper's scripts",
+		Long: `Create a directory that imitates an Apache ZooKeeper distribution, for test harnesses that
+expect one.
 
-Its bin has these scripts, which need no Java. They run this zooctl, or $ZOOCTL.
+The bin subdirectory contains the following scripts, which do not need Java. The scripts run this
+zooctl binary, or $ZOOCTL if it is set.
 
-  zkServer.sh     start, start-foreground, stop, restart, status and version
-  zkCli.sh        the same flags, commands and output as Apache's
-  java            first on PATH, it replaces ZooKeeper's classes, and runs the real java for the rest
-  zookeeper-*.sh  Kafka's server-start, server-stop and shell`,
+  zkServer.sh     supports start, start-foreground, stop, restart, status and version
+  zkCli.sh        has the same flags, commands and output as Apache's script
+  java            when first on PATH, runs zooctl for ZooKeeper's main classes and the real java for all others
+  zookeeper-*.sh  replace Kafka's server-start, server-stop and shell scripts`,
 		Example: `  zooctl server shim ~/zookeeper
   PATH=$HOME/zookeeper/bin:$PATH ZOOKEEPER_PATH=$HOME/zookeeper pytest
   ~/zookeeper/bin/zkCli.sh -server zk1:2181 ls /`,

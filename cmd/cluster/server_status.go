@@ -20,10 +20,11 @@ func newServerStatus(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "status --config FILE",
 		Short: "Show the role of the server that a zoo.cfg describes",
-		Long: `Ask the server of a zoo.cfg for its role, in the words of 'zkServer.sh status'.
+		Long: `Print the role of the server that a zoo.cfg describes, in the same format as 'zkServer.sh
+status'.
 
 Exit codes:
-  1   the server is unreachable, or serves no clients`,
+  1   the server is unreachable or is not serving clients`,
 		Example: `  zooctl server status --config zoo.cfg
   zooctl server status --config zoo.cfg -o json`,
 		Annotations: spec.Local(spec.Exits(exit.No, exit.BadData, exit.NotFound)),
@@ -54,6 +55,6 @@ Exit codes:
 		},
 	}
 	spec.FileVar(cmd.Flags(), &o.Config, "config", "", "read the configuration from `FILE`")
-	cmd.Flags().IntVar(&o.ID, "myid", 0, "ask server `N`, whatever dataDir's myid says")
+	cmd.Flags().IntVar(&o.ID, "myid", 0, "query server ID `N` instead of the ID in the myid file")
 	return cmd
 }

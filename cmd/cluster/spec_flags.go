@@ -17,14 +17,14 @@ import (
 
 // addClusterSpecFlags adds the flags that describe a new ensemble, except for its size.
 func addClusterSpecFlags(a *cli.App, cmd *cobra.Command, clusterSpec *localcluster.Spec) {
-	cmd.Flags().StringVar(&clusterSpec.Engine, "engine", "", "`ENGINE`: embedded, the default, or apache")
+	cmd.Flags().StringVar(&clusterSpec.Engine, "engine", "", "`ENGINE`: the server to run: embedded (default) or apache")
 	spec.Choices(cmd.Flags(), "engine", "embedded", "apache")
-	spec.FileVar(cmd.Flags(), &clusterSpec.Dist, "dist", "", "use the Apache distribution in `DIR`; implies --engine apache, which otherwise tries ZOOKEEPER_HOME and installed packages")
-	cmd.Flags().Var((*cli.Duration)(&clusterSpec.Tick), "tick", "`TIME`: the servers' tickTime; sessions last 2 to 20 ticks (default 2s)")
-	cmd.Flags().BoolVar(&clusterSpec.TLS, "tls", false, "add TLS ports, with certificates for servers and clients; embedded only")
-	cmd.Flags().Var(&secretFlag{value: &clusterSpec.Super, getenv: a.Shell.Getenv}, "super", "`@FILE|env:VAR`: where the superuser's USER:PASSWORD is")
-	cmd.Flags().StringVar(&clusterSpec.Listen, "listen", "", "open the client ports, and no others, on the IP `ADDRESS`, such as 0.0.0.0 for containers")
-	cmd.Flags().Var((*portList)(&clusterSpec.Ports), "ports", "`PORTS`: fixed client ports, one per server: 2181,2182,2183")
+	spec.FileVar(cmd.Flags(), &clusterSpec.Dist, "dist", "", "use the Apache distribution in `DIR` instead of ZOOKEEPER_HOME or an installed package; implies --engine apache")
+	cmd.Flags().Var((*cli.Duration)(&clusterSpec.Tick), "tick", "`TIME`: the servers' tickTime; session timeouts range from 2 to 20 ticks (default 2s)")
+	cmd.Flags().BoolVar(&clusterSpec.TLS, "tls", false, "add TLS ports, and generate server and client certificates (embedded servers only)")
+	cmd.Flags().Var(&secretFlag{value: &clusterSpec.Super, getenv: a.Shell.Getenv}, "super", "`@FILE|env:VAR`: read the superuser's USER:PASSWORD from a file or environment variable")
+	cmd.Flags().StringVar(&clusterSpec.Listen, "listen", "", "bind the client ports (only) to this IP `ADDRESS`, such as 0.0.0.0 for containers")
+	cmd.Flags().Var((*portList)(&clusterSpec.Ports), "ports", "`PORTS`: client ports, one per server, such as 2181,2182")
 	locationflags.AddSeedFlags(cmd)
 }
 

@@ -26,7 +26,7 @@ const sweepRuleHint = "for example: --sweep='lose-reply write /app/**'"
 type sweepFlag []string
 
 func (f *sweepFlag) addTo(cmd *cobra.Command) {
-	cmd.Flags().Var(f, "sweep", "rerun CMD once for each of its requests and each fault; RULE selects them and may be repeated")
+	cmd.Flags().Var(f, "sweep", "rerun CMD for each combination of request and fault; RULE selects the combinations and may be repeated")
 	cmd.Flags().Lookup("sweep").NoOptDefVal = defaultRulePlaceholder
 }
 

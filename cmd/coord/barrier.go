@@ -12,8 +12,10 @@ func newBarrier(a *cli.App) *cobra.Command {
 		Short: "Let processes on several machines wait for each other",
 		Long: `Make processes on several machines wait for each other.
 
-There are three kinds. set, clear and wait work a gate by hand. enter waits until N processes have
-arrived. run also runs a command, and waits until all N commands have ended.`,
+There are three kinds of barrier. 'barrier set', 'barrier clear' and 'barrier wait' operate a
+barrier that you close and open manually. 'barrier enter' waits until N processes have arrived.
+'barrier run' is a double barrier: it waits for N processes, runs a command in each, and waits until
+all N commands have exited.`,
 		Example: `  zooctl barrier enter /phases/map -n 3
   zooctl barrier run /phases/reduce -n 3 -- ./reduce.sh`,
 		GroupID: cli.GroupRecipe,

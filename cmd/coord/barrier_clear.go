@@ -19,8 +19,8 @@ func newBarrierClear(a *cli.App) *cobra.Command {
 		Short:      "Open a barrier for all waiters",
 		Long: `Open a barrier, so that all processes that wait there continue.
 
-This deletes the barrier's znode; if that has a value, 'undo' restores it. A barrier that is already
-open is no error.`,
+This command deletes the barrier's znode. If the znode had a value, you can restore it with 'undo'.
+Clearing a barrier that is already open succeeds.`,
 		Example: `  zooctl barrier clear /maintenance
   zooctl barrier clear /maintenance && echo "the services may start"`,
 		Annotations: spec.Writes(spec.Znode, spec.CreatesNothing),

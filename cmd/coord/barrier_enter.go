@@ -27,9 +27,9 @@ type barrierFlags struct {
 }
 
 func (c *barrierFlags) addFlags(cmd *cobra.Command) {
-	cmd.Flags().IntVarP(&c.memberCount, "members", "n", 0, "wait for `N` processes, this one included")
-	cmd.Flags().StringVar(&c.round, "round", "", "`NAME`: meet in this round only, which has its own path below PATH")
-	cmd.Flags().StringVar(&c.id, "id", "", "count processes with the same `ID` once, such as a restarted one")
+	cmd.Flags().IntVarP(&c.memberCount, "members", "n", 0, "wait for `N` processes, including this one")
+	cmd.Flags().StringVar(&c.round, "round", "", "`NAME`: wait only for processes that use the same round name; each round has its own znode below PATH")
+	cmd.Flags().StringVar(&c.id, "id", "", "count processes with the same `ID` only once, for example after a restart")
 }
 
 // barrierPath validates the flags and returns the barrier's path, including --round.
@@ -67,22 +67,25 @@ func newBarrierEnter(a *cli.App) *cobra.Command {
 		Long: `Wait until N processes have arrived, so that they start the next phase of a job
 together.
 
-They continue in the order of arrival, and further processes wait for the next N. So one path serves
-all phases. To give PATH an ACL beforehand, create it with the value 'N -1'.
+Processes pass the barrier in groups of N, in order of arrival. Later arrivals wait for the next
+group, so you can reuse one path for every phase. To set an ACL on PATH in advance, create the znode
+with the value 'N -1', for example '3 -1'.
 
-A process that gives up or dies does not count. If it is killed together with its watchdog, as in a
-container, it counts until its session expires. Give each member its own --id, so that a restarted
-member replaces the dead one.
+A process that times out or dies is no longer counted. However, if zooctl's watchdog process is also
+killed (for example, when a container stops), the dead process is counted until its session expires.
+Give each member its own --id so that a restarted member replaces the dead one.
 
-The wait outlasts outages. After a lost session, a process finds out whether it was counted, or exits
-with 74. That needs permission to create a sibling of PATH; without it, the process continues if a
-round has opened.
+zooctl keeps waiting through outages. After a session expires, zooctl checks whether this process
+was part of a group that passed, and exits with code 74 (outcome unknown) if it cannot tell. The
+check requires permission to create a sibling znode of PATH. Without that permission, the process
+continues if any group has passed in the meantime.
 
-To meet Curator's DistributedDoubleBarrier or kazoo's DoubleBarrier, use 'barrier run'.
+To share a barrier with Curator's DistributedDoubleBarrier or kazoo's DoubleBarrier, use 'barrier
+run'.
 
 Exit codes:
-  65  the other processes wait for a different N, or PATH is empty or has another value
-  75  -w has run out; stderr lists the members that arrived`,
+  65  the other processes specified a different N, or the value of PATH is empty or is not a barrier's value
+  75  the -w timeout expired; the members that arrived are listed on stderr`,
 		Example: `  zooctl barrier enter /job/phase -n 3
   ./map.sh && zooctl barrier enter /job/phase -n 3 -w 1h && ./reduce.sh`,
 		Annotations: spec.Writes(spec.Znode),

@@ -26,23 +26,24 @@ func newBarrierRun(a *cli.App) *cobra.Command {
 	var halt bool
 	cmd := a.RunsCommand(&cobra.Command{
 		Use:   "run PATH -n N [-w TIME] [--leave-wait TIME] [--halt] -- CMD [ARG…]",
-		Short: "Run a command together with N-1 others, and wait for all N",
-		Long: `Start a command on N machines together, and return when all N commands have ended.
+		Short: "Start a command in N processes together, and wait for all N",
+		Long: `Start a command on N machines together, and return when all N commands have exited.
 
-The first N processes form a round, and further ones wait for the next. If a member dies, the others
-wait until its session has ended. With --halt, which every member needs, a failed command or a dead
-member stops the whole round.
+The first N processes form a round, and later arrivals wait for the next round. If a member dies,
+the others wait until its session is closed or expires. If every member passes --halt, a failed
+command or a dead member stops the whole round.
 
-Curator's DistributedDoubleBarrier and kazoo's DoubleBarrier can take part. Give every round its own
---round then, or members that leave and members that arrive wait for each other. If one of theirs is
-waiting, all waiters enter, even more than N.
+Curator's DistributedDoubleBarrier and kazoo's DoubleBarrier can share the barrier. With those
+clients, use a different --round name for every round, or departing and arriving members will block
+each other. If a Curator or kazoo client is waiting, the barrier admits all waiting processes, even
+if there are more than N.
 
-The exit status is that of CMD, or one of these.
+zooctl returns CMD's exit code, or one of the codes below.
 
 Exit codes:
-  1   --halt has stopped the round
-  65  the other processes wait for a different N
-  75  -w has run out; or --leave-wait has, and CMD had succeeded`,
+  1   --halt stopped the round
+  65  the other processes specified a different N
+  75  the -w timeout expired, or CMD succeeded but the --leave-wait timeout expired`,
 		Example: `  zooctl barrier run /job/reduce -n 3 -- ./reduce.sh
   zooctl barrier run /job/nightly -n 3 --round "$(date +%F)" -w 10m -- ./job.sh`,
 		Annotations: spec.Writes(spec.Znode, spec.Program, spec.Exits(exit.No)),
@@ -56,7 +57,7 @@ Exit codes:
 	})
 	w.Flag(cmd)
 	barrierOpts.addFlags(cmd)
-	cmd.Flags().Var((*cli.Duration)(&leaveTimeout), "leave-wait", "`TIME`: wait at most this long for the other commands to end")
+	cmd.Flags().Var((*cli.Duration)(&leaveTimeout), "leave-wait", "`TIME`: wait at most this long for the other members' commands to exit")
 	cmd.Flags().BoolVar(&halt, "halt", false, "stop CMD if the command of any member fails")
 	return cmd
 }

@@ -27,8 +27,8 @@ func newBarrierSet(a *cli.App) *cobra.Command {
 		Long: `Close a barrier, so that 'barrier wait' blocks until 'barrier clear'.
 
 The barrier is closed while its znode exists, as with Curator's DistributedBarrier and kazoo's
-Barrier. One that is already closed is no error. Its missing parents are created and stay, so do
-not put one barrier below another.`,
+Barrier. Setting a barrier that is already closed succeeds. Do not nest barriers: zooctl creates
+missing parent znodes and leaves them in place, which would close the outer barrier.`,
 		Example: `  zooctl barrier set /maintenance
   zooctl barrier set /maintenance && ./migrate.sh; zooctl barrier clear /maintenance`,
 		Annotations: spec.Writes(spec.Znode),

@@ -15,10 +15,10 @@ func newBarrierWait(a *cli.App) *cobra.Command {
 	return waiterCommand(a, &cobra.Command{
 		Use:   "wait PATH [-w TIME]",
 		Short: "Wait until a barrier is open",
-		Long: `Wait until a barrier is open, such as at the end of maintenance.
+		Long: `Wait until a barrier is open, for example until maintenance is over.
 
-The wait outlasts outages and lost sessions, and also ends if the barrier was open in between.
-To wait until N processes have arrived, use 'barrier enter'.`,
+zooctl keeps waiting through outages and session expiry. It also stops waiting if the barrier was
+opened and then closed again. To wait until N processes have arrived, use 'barrier enter'.`,
 		Example: `  zooctl barrier wait /maintenance && ./start.sh
   zooctl barrier wait /maintenance -w 10m`,
 		Annotations: spec.Reads(spec.Znode),

@@ -18,8 +18,8 @@ import (
 func newCounter(a *cli.App) *cobra.Command {
 	return cli.CommandGroup(&cobra.Command{
 		Use:   "counter",
-		Short: "Share counters, and draw unique numbers",
-		Long:  `Share numbers between processes, also with services in Java and Python.`,
+		Short: "Share counters and generate unique numbers",
+		Long:  `Share atomic counters between processes, including Java and Python services.`,
 		Example: `  zooctl counter add /stats/done
   id=$(zooctl counter next /ids/invoice)`,
 		GroupID: cli.GroupRecipe,

@@ -17,13 +17,13 @@ func newCounterAdd(a *cli.App) *cobra.Command {
 		Aliases:    []string{"incr", "inc", "increment", "incrby"},
 		SuggestFor: []string{"decr", "dec", "decrement", "sub"},
 		Short:      "Add to a counter",
-		Long: `Add N, or 1, to a counter and print the sum.
+		Long: `Atomically add N (default 1) to a counter, and print the new value.
 
-N may be negative. A missing counter starts at 0. Processes that add at the same time get different
-sums.
+N may be negative. A missing counter starts at 0. Concurrent additions are applied one at a time, so
+each process sees its own result.
 
-After a lost connection, zooctl checks whether the write was applied, and repeats it if not. It
-cannot know that if another client has changed the counter meanwhile.
+If the connection is lost, zooctl checks whether the write was applied, and retries only if it was
+not. If another client has changed the counter in the meantime, the outcome is unknown.
 
 Exit codes:
   74  the outcome is unknown: N was added once or not at all`,

@@ -17,13 +17,13 @@ func newCounterCas(a *cli.App) *cobra.Command {
 	return counterCommand(a, &cobra.Command{
 		Use:   "cas PATH OLD NEW",
 		Short: "Set a counter if it has a given value",
-		Long: `Change a counter from OLD to NEW, only if no other process has changed it.
+		Long: `Set a counter to NEW only if its current value is OLD (compare-and-set).
 
 On success it prints NEW.
 
 Exit codes:
-  1   the value is not OLD; stderr shows it, and nothing has changed
-  66  there is no counter`,
+  1   the value is not OLD; the counter is unchanged, and its value is printed on stderr
+  66  the counter does not exist`,
 		Example: `  zooctl counter cas /schema/version 4 5 && ./migrate-to-5.sh
   zooctl counter cas /schema/version 4 5 --format int64`,
 		Annotations: spec.Writes(spec.Znode, spec.Word, spec.Word, spec.Exits(exit.No)),

@@ -22,8 +22,8 @@ func newCounterGet(a *cli.App) *cobra.Command {
 A znode without data counts as 0.
 
 Exit codes:
-  65  the znode holds no number in this --format
-  66  there is no counter`,
+  65  the znode's value is not a number in the given --format
+  66  the counter does not exist`,
 		Example: `  zooctl counter get /stats/done
   zooctl counter get /stock/apples --format int64`,
 		Annotations: spec.Reads(spec.Znode, spec.Exits(exit.BadData)),

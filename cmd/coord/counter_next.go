@@ -16,12 +16,12 @@ import (
 func newCounterNext(a *cli.App) *cobra.Command {
 	return &cobra.Command{
 		Use:   "next PATH",
-		Short: "Print a number that no other process gets",
+		Short: "Generate a unique number",
 		Long: `Print a unique number, such as an invoice or build number.
 
-Each number is greater than all earlier ones of PATH, on any machine, but some may be skipped. The
-number is the version of the znode, which is created if it is missing and must have no data. There
-are 4294967295 numbers.`,
+Each number is greater than all earlier numbers from the same PATH, across all machines. The
+sequence may have gaps. zooctl uses the znode's data version as the number. The znode is created if
+necessary, and must not contain data. One path can generate 4294967295 numbers.`,
 		Example: `  id=$(zooctl counter next /ids/invoice)
   zooctl counter next /ids/build > BUILD`,
 		Annotations: spec.Writes(spec.Znode),

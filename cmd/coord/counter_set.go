@@ -16,10 +16,10 @@ func newCounterSet(a *cli.App) *cobra.Command {
 		Use:        "set PATH VALUE",
 		SuggestFor: []string{"reset", "create", "init"},
 		Short:      "Set a counter to a value",
-		Long: `Set a counter, whatever its value was, and print the new value.
+		Long: `Set a counter unconditionally, and print the new value.
 
-A missing counter is created. If the value was no number, 'undo' restores it. To change only a value
-that you know, use 'counter cas'.`,
+A missing counter is created. If you overwrite a value that was not a number, you can restore it
+with 'undo'. For a conditional update, use 'counter cas'.`,
 		Example: `  zooctl counter set /stats/done 0
   zooctl counter set /stock/apples 120 --format int64`,
 		Annotations: spec.Writes(spec.Znode, spec.Word),

@@ -14,8 +14,8 @@ func newElect(a *cli.App) *cobra.Command {
 		Short:   "Elect one of many processes as the leader",
 		Long: `Run a service on one machine, with standbys on others.
 
-When the leader is gone, the candidate that has waited longest takes over. Curator's LeaderLatch can
-take part.
+When the leader exits or fails, the candidate that has waited longest takes over. Clients that use
+Curator's LeaderLatch can join the same election.
 
 'elect /PATH -- CMD' is short for 'elect run /PATH -- CMD'.`,
 		Example: `  zooctl elect run /leaders/billing --id "$(hostname)" -- ./billing

@@ -23,14 +23,15 @@ func newElectResign(a *cli.App) *cobra.Command {
 		Use:        "resign PATH [--id ID] [-w TIME] [--now]",
 		SuggestFor: []string{"step-down", "stepdown", "leave", "failover"},
 		Short:      "Ask the leader to resign",
-		Long: `Ask the leader to hand over, and wait until its work has ended.
+		Long: `Ask the leader to resign, and wait until its job has stopped.
 
-A service that uses Curator's LeaderLatch ignores the request. --now deletes the znode of a leader
-that does not answer within 3 seconds, and --now -w 0 does so without asking. That leader notices
-only after the next one has started.
+A service that uses Curator's LeaderLatch ignores the request. With --now, zooctl deletes the
+leader's znode if the leader does not respond within 3 seconds. With --now -w 0, zooctl deletes the
+znode immediately. In both cases, the new leader starts before the old leader notices, so the two
+overlap briefly.
 
 Exit codes:
-  1   there is no leader, or it does not have this --id`,
+  1   there is no leader, or the leader's ID does not match --id`,
 		Example: `  zooctl elect resign /leaders/billing
   zooctl elect resign /leaders/billing --id db2 -w 30s`,
 		Annotations: spec.Writes(spec.Znode, spec.Exits(exit.No), spec.CreatesNothing),
@@ -64,7 +65,7 @@ Exit codes:
 		},
 	}
 	w.Flag(cmd)
-	cmd.Flags().StringVar(&id, "id", "", "`ID`: ask only if this candidate leads")
-	cmd.Flags().BoolVar(&now, "now", false, "delete the znode of a leader that does not answer")
+	cmd.Flags().StringVar(&id, "id", "", "`ID`: send the request only if the leader has this ID")
+	cmd.Flags().BoolVar(&now, "now", false, "delete the leader's znode if the leader does not respond")
 	return cmd
 }

@@ -24,15 +24,18 @@ func newElectRun(a *cli.App) *cobra.Command {
 		Use:        "run PATH [--id ID] [--rejoin] [--on-lost CMD] -- CMD [ARG…]",
 		Aliases:    []string{"exec", "campaign"},
 		SuggestFor: []string{"join", "start", "try"},
-		Short:      "Run a command while leading",
-		Long: `Run a command while this machine is the leader, and stand by until then.
+		Short:      "Run a command while this process is the leader",
+		Long: `Wait to be elected leader, and then run a command for as long as this process remains the
+leader.
 
-When CMD exits, zooctl resigns and exits with its status. With --rejoin it queues again instead,
-until SIGTERM or SIGINT. If leadership is lost, or after 'elect resign', the job is ended before the
-next candidate leads. SIGHUP is a reload: the leader passes it to CMD, and a standby ignores it.
+When CMD exits, zooctl resigns and returns CMD's exit code. With --rejoin, zooctl keeps rejoining
+the election until it receives SIGTERM or SIGINT. If leadership is lost or someone runs 'elect
+resign', zooctl terminates the job before the next candidate takes over. The leader forwards SIGHUP
+to CMD as a reload signal, and standbys ignore SIGHUP.
 
-Curator's LeaderLatch takes part in the election. Curator's LeaderSelector and kazoo's Election wait
-for this leader only with --layout both; without it, zooctl warns when one of them joins.
+Clients that use Curator's LeaderLatch can join the same election. Curator's LeaderSelector and
+kazoo's Election recognize a zooctl leader only if you pass --layout both. Without that flag, zooctl
+prints a warning when such a client joins.
 
 Exit codes:
   79  leadership was lost`,
@@ -54,10 +57,10 @@ Exit codes:
 		})
 	})
 	electionFlags.addFlags(cmd, holding.Leadership())
-	cmd.Flags().BoolVar(&candidate.Rejoin, "rejoin", false, "stand by again when CMD has ended or leadership was lost")
-	cmd.Flags().StringVar(&onLost, "on-lost", "", "`CMD`: a line for sh to run after leadership was lost and the job has ended; ZOOCTL_LOST has the reason, ZOOCTL_LOCK_PATH the path")
-	cmd.Flags().Var(&electionFlags.Layout, "layout", "`LAYOUT`: which other clients wait for this leader: curator or both")
+	cmd.Flags().BoolVar(&candidate.Rejoin, "rejoin", false, "rejoin the election after CMD exits or leadership is lost")
+	cmd.Flags().StringVar(&onLost, "on-lost", "", "`CMD`: a shell command to run after leadership is lost and the job has stopped; it receives the reason in ZOOCTL_LOST and the election path in ZOOCTL_LOCK_PATH")
+	cmd.Flags().Var(&electionFlags.Layout, "layout", "`LAYOUT`: the client libraries to be compatible with: curator, or both (Curator and kazoo)")
 	spec.Choices(cmd.Flags(), "layout", recipes.Curator, recipes.Both)
-	cmd.Flags().BoolVar(&selector, "selector", false, "take part in elections of Curator's LeaderSelector instead of LeaderLatch")
+	cmd.Flags().BoolVar(&selector, "selector", false, "join a Curator LeaderSelector election instead of a LeaderLatch election")
 	return cmd
 }

@@ -26,12 +26,13 @@ func newElectWatch(a *cli.App) *cobra.Command {
 		Use:        "watch PATH",
 		Aliases:    []string{"observe"},
 		SuggestFor: []string{"listen"},
-		Short:      "Print the leader, and every change",
-		Long: `Follow an election, with a line for each new leader.
+		Short:      "Print the leader whenever it changes",
+		Long: `Watch an election, and print a line for each new leader.
 
-A line has the leader's ID and fencing token, or "-" and 0 if there is no leader. JSON adds the
-time. The watch outlasts outages and lost sessions, and never prints a former leader. A slow reader
-may miss leaders, but never the last one.`,
+Each line contains the leader's ID and fencing token, or "-" and 0 if there is no leader. JSON
+output also includes the time. The watch survives outages and session expiry, and never reports a
+stale leader. If the output is read slowly, intermediate leaders may be skipped, but the latest
+leader is always printed.`,
 		Example: `  zooctl elect watch /leaders/db
   zooctl elect watch /leaders/db | while read -r id _; do ./dns.sh "$id"; done`,
 		Annotations: spec.Reads(spec.Znode, spec.Exits(exit.BadData)),

@@ -20,9 +20,9 @@ func newElectWho(a *cli.App) *cobra.Command {
 		Short:   "Print the leader",
 		Long: `Print the ID of the current leader.
 
-The answer is never a former leader, whichever server gives it. Curator's LeaderLatch and
-LeaderSelector are seen too. For a leader without an ID, such as Solr's overseer, zooctl prints what
-the name of its znode says.
+The result is never stale, even if the connected server lags behind. Leaders elected with Curator's
+LeaderLatch or LeaderSelector are also recognized. If the leader stores no ID, as with Solr's
+overseer, zooctl derives one from the znode name.
 
 Exit codes:
   1   there is no leader`,

@@ -10,11 +10,12 @@ func newGroup(a *cli.App) *cobra.Command {
 	return cli.CommandGroup(&cobra.Command{
 		Use:        "group",
 		SuggestFor: []string{"service", "services", "discovery"},
-		Short:      "Keep lists of running processes",
+		Short:      "Track which instances of a service are running",
 		Long: `Keep a list of the running instances of a service.
 
-A process is a member while it lives and is healthy. Curator's GroupMember uses the same znodes. A
-group is no lock: for one process at a time, use 'zooctl lock'.`,
+A process stays in the group while it is running and healthy. Groups are compatible with Curator's
+GroupMember. A group does not provide mutual exclusion. To run one process at a time, use 'zooctl
+lock'.`,
 		Example: `  zooctl group join /services/web web1 --data 10.0.0.7:8080 -- ./server
   zooctl group ls -l /services/web`,
 		GroupID: cli.GroupRecipe,

@@ -24,19 +24,20 @@ func newGroupJoin(a *cli.App) *cobra.Command {
 		Aliases:    []string{"register"},
 		SuggestFor: []string{"add", "run"},
 		Short:      "Join a group",
-		Long: `Be a member of a group while a command or script runs.
+		Long: `Join a group for as long as a command or script runs.
 
-The member leaves when CMD or the process of --pid ends, or else at a signal. The exit status is
-that of CMD. ID is HOST:PID unless you give one.
+The member leaves the group when CMD or the --pid process exits. If you specify neither, the member
+stays until zooctl receives a signal. zooctl returns CMD's exit code. ID defaults to HOST:PID.
 
-If the ID is taken, as it is for a while after a crash, zooctl waits until it is free. A member
-whose znode or session is lost joins again by itself, and CMD keeps running.
+If the ID is already in use, for example shortly after a crash, zooctl waits until it is free. If
+the member's znode or session is lost, zooctl rejoins automatically and CMD keeps running.
 
-CMD starts once the member has joined. With --health it starts at once, and the member is in the
-group only while the check succeeds within --every, or ten seconds.
+CMD normally starts after the member has joined. With --health, CMD starts immediately, and the
+member is in the group only while the health check passes. Each check must finish within the --every
+interval or ten seconds, whichever is longer.
 
 Exit codes:
-  75  the ID is taken, with --unique`,
+  75  the ID is already in use and --unique was given`,
 		Example: `  zooctl group join /services/web web1 --data 10.0.0.7:8080 -- ./server
   zooctl group join /services/web --health 'curl -fs localhost' -- ./server
   # Stay a member for the rest of this script.
@@ -81,10 +82,10 @@ Exit codes:
 			})
 		},
 	}
-	cmd.Flags().StringVar(&j.ID, "id", "", "`ID`: the member's name, in place of the argument")
-	cmd.Flags().StringVar(&j.data, "data", "", "`VALUE`: data for others to read, such as an address")
-	cmd.Flags().BoolVar(&j.Unique, "unique", false, "do not wait if the ID is taken")
-	cmd.Flags().StringVar(&j.healthCommand, "health", "", "`CMD`: the health check, a line for sh")
+	cmd.Flags().StringVar(&j.ID, "id", "", "`ID`: the member's name, as an alternative to the ID argument")
+	cmd.Flags().StringVar(&j.data, "data", "", "`VALUE`: data to publish with the membership, such as an address")
+	cmd.Flags().BoolVar(&j.Unique, "unique", false, "fail instead of waiting if the ID is already in use")
+	cmd.Flags().StringVar(&j.healthCommand, "health", "", "`CMD`: a shell command to run as the health check")
 	j.holdFor.Flag(cmd)
 	j.Every = defaultHealthInterval
 	cmd.Flags().Var((*cli.Duration)(&j.Every), "every", "`TIME`: how often to run the health check")

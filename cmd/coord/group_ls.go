@@ -30,7 +30,7 @@ func newGroupLs(a *cli.App) *cobra.Command {
 		Short:      "List the members of a group",
 		Long: `List the members of a group.
 
-A group without members is no error.`,
+The command succeeds even if the group is empty.`,
 		Example: `  zooctl group ls /services/web
   zooctl group ls -l -o json /services/web`,
 		Annotations: spec.Reads(spec.Znode, spec.IfEmpty("no members")),
@@ -44,7 +44,7 @@ A group without members is no error.`,
 			})
 		},
 	}
-	cmd.Flags().BoolVarP(&long, "long", "l", false, "add each member's join time and data")
+	cmd.Flags().BoolVarP(&long, "long", "l", false, "also show each member's join time and data")
 	return cmd
 }
 

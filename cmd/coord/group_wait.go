@@ -22,7 +22,8 @@ func newGroupWait(a *cli.App) *cobra.Command {
 		Short: "Wait until a group has N members",
 		Long: `Wait until a group has at least N members, and print how many it has.
 
-The group need not exist. The wait outlasts outages and lost sessions.`,
+You can start waiting before the group exists. zooctl keeps waiting through outages and session
+expiry.`,
 		Example: `  zooctl group wait /services/web -n 3 -w 5m && ./switch-traffic.sh
   zooctl group wait /workers -w 0 || echo "no worker is running"`,
 		Annotations: spec.Reads(spec.Znode),

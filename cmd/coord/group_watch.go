@@ -31,14 +31,15 @@ func newGroupWatch(a *cli.App) *cobra.Command {
 	return &cobra.Command{
 		Use:   "watch PATH",
 		Short: "Print the members of a group, and every change",
-		Long: `Follow a group, with a line for each member and then for each change.
+		Long: `Print the current members of a group, and then print a line for each change.
 
-  +ID  has joined
-  -ID  has left
-  =ID  has new data
+  +ID  the member joined
+  -ID  the member left
+  =ID  the member's data changed
 
--o wide and JSON add the time and the data. After an outage or a lost session, the watch prints what
-has changed meanwhile. It may miss a member that came and went.`,
+Use -o wide or -o json to include the time and the member's data. After an outage or session expiry,
+zooctl prints the changes that happened in the meantime. A member that joins and quickly leaves may
+not be reported.`,
 		Example: `  zooctl group watch /services/web
   zooctl group watch /services/web | while read -r _; do ./reload.sh; done`,
 		Annotations: spec.Reads(spec.Znode),

@@ -10,10 +10,10 @@ func newLatch(a *cli.App) *cobra.Command {
 	return cli.CommandGroup(&cobra.Command{
 		Use:   "latch",
 		Short: "Wait until something has happened N times",
-		Long: `Wait until something has happened N times, such as N parts being loaded.
+		Long: `Use a countdown latch to wait for N events, for example until N files have been loaded.
 
-A latch opens at the Nth hit, and stays open. A process that hits it does not wait, and one that
-waits does not count.`,
+Processes report events with 'latch hit'. The latch opens after N hits and stays open. 'latch hit'
+does not block, and 'latch wait' does not count as a hit.`,
 		Example: `  zooctl latch create /loaded 4
   zooctl latch wait /loaded && ./serve.sh`,
 		GroupID: cli.GroupRecipe,

@@ -19,8 +19,8 @@ func newLatchHit(a *cli.App) *cobra.Command {
 		Use:        "hit PATH [--id ID]",
 		Aliases:    []string{"countdown", "count-down"},
 		SuggestFor: []string{"done", "decr"},
-		Short:      "Count one hit for a latch",
-		Long: `Count one hit for a latch, without waiting.
+		Short:      "Count a latch down by one",
+		Long: `Record one hit (event) on a countdown latch, without waiting for the latch to open.
 
 The Nth hit opens the latch, and later hits have no effect.`,
 		Example: `  ./load.sh part1 && zooctl latch hit /loaded --id part1
@@ -41,7 +41,7 @@ The Nth hit opens the latch, and later hits have no effect.`,
 			})
 		},
 	}
-	cmd.Flags().StringVar(&id, "id", id, "count hits with the same `ID` once, so that a job can safely run again")
+	cmd.Flags().StringVar(&id, "id", id, "count hits with the same `ID` only once, which makes the command idempotent")
 	cmd.Flags().Lookup("id").DefValue = "" // hide the random default from help
 	return cmd
 }

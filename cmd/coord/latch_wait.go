@@ -13,12 +13,13 @@ func newLatchWait(a *cli.App) *cobra.Command {
 		Use:     "wait PATH [-w TIME]",
 		Aliases: []string{"await"},
 		Short:   "Wait until a latch is open",
-		Long: `Wait until a latch has had all its hits.
+		Long: `Wait until a countdown latch has received the required number of hits.
 
-The latch may be created later. The wait outlasts outages and lost sessions.
+You can start waiting before the latch exists. zooctl keeps waiting through outages and session
+expiry.
 
 Exit codes:
-  66  the latch was deleted before it was seen open`,
+  66  the latch was deleted before zooctl saw it open`,
 		Example: `  zooctl latch wait /loaded && ./serve.sh
   zooctl latch wait /loaded -w 10m`,
 		Annotations: spec.MayWrite(spec.Znode),

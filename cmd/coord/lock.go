@@ -15,8 +15,8 @@ func newLock(a *cli.App) *cobra.Command {
 		Short:      "Run a job on one machine at a time",
 		Long: `Run a job on one machine at a time.
 
-Clients get a lock in the order in which they asked. The locks of Apache Curator, kazoo and
-go-zookeeper on the same path are excluded too.
+Locks are exclusive by default, and are granted in request order. They are compatible with Apache
+Curator, kazoo and go-zookeeper locks on the same path.
 
 'lock /PATH -- CMD' is short for 'lock run /PATH -- CMD'.`,
 		Example: `  zooctl lock run /locks/nightly -- ./nightly.sh

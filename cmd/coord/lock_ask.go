@@ -17,8 +17,9 @@ func newLockAsk(a *cli.App) *cobra.Command {
 		Short: "Ask the holder of a lock to release it",
 		Long: `Ask the holder of a lock to release it soon, and print the holder.
 
-The holder may ignore the request. A script under 'lock run' sees it with 'lock contended', and
-Curator's Revocable lock through its listener. To take the lock away, use 'lock break'.`,
+The holder may ignore the request. A script started by 'lock run' can check for requests with 'lock
+contended'. A Curator Revocable lock is notified through its listener. To release the lock by force,
+use 'lock break'.`,
 		Example: `  zooctl lock ask /locks/index
   zooctl lock ask /locks/index && zooctl lock run /locks/index -- ./job.sh`,
 		Annotations: spec.Writes(spec.Znode, spec.CreatesNothing),

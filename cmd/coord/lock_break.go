@@ -26,11 +26,12 @@ func newLockBreak(a *cli.App) *cobra.Command {
 		Short:      "Take a lock away from its holder",
 		Long: `Take a lock away from a holder that is stuck, and print the holder.
 
-With CLIENT, a name or znode from 'lock ls', it removes that client from the queue instead. On a
-terminal, zooctl asks first.
+To remove a specific client from the lock's queue, specify CLIENT as a name or znode shown by 'lock
+ls'. On a terminal, zooctl asks for confirmation.
 
-The next client gets the lock at once. The old holder notices within a tenth of its session timeout,
-usually two seconds, and only then ends its job. So two jobs may overlap; 'lock ask' avoids that.`,
+The next client acquires the lock immediately. The old holder keeps running its job until it notices
+the loss, which takes up to a tenth of its session timeout (usually two seconds). The two jobs may
+therefore overlap. Use 'lock ask' to avoid an overlap.`,
 		Example: `  zooctl lock break /locks/nightly
   zooctl lock break /locks/nightly db2:4711 --yes`,
 		Annotations: spec.Writes(spec.Znode, spec.Word.Optional(), spec.CreatesNothing),

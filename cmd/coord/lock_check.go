@@ -20,13 +20,13 @@ func newLockCheck(a *cli.App) *cobra.Command {
 	return &cobra.Command{
 		Use:   "check",
 		Short: "Check that a script still holds its locks",
-		Long: `Check that this script still holds the locks of its 'lock hold'.
+		Long: `Check that this script still holds the locks that it acquired with 'lock hold'.
 
-The check reads a local file and asks no server, so you can afford it before every step. A lock
-counts as lost early enough to finish a step as long as the --grace of 'lock hold'.
+The check only reads a local file, so it is cheap enough to run before every step of a script. After
+a successful check, the script has the time set by 'lock hold --grace' to finish its next step.
 
-A job under 'lock run' needs no check, since zooctl ends it. There, the check asks the servers and
-names the lock.
+A job started by 'lock run' does not need this check, because zooctl terminates the job if the lock
+is lost. Inside such a job, 'lock check' queries ZooKeeper and reports which lock it checked.
 
 Exit codes:
   79  a lock is lost`,

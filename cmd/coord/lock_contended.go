@@ -25,14 +25,15 @@ func newLockContended(a *cli.App) *cobra.Command {
 	return &cobra.Command{
 		Use:   "contended",
 		Short: "Check whether other clients want the lock",
-		Long: `Let a long job under 'lock run' check whether it should give way.
+		Long: `Check, from a long job started by 'lock run', whether another client wants the lock.
 
-A terminal and JSON also show the number of waiters. zooctl finds the lock through ZOOCTL_LOCK_NODE.
+Terminal and JSON output also show the number of waiting clients. The environment variable
+ZOOCTL_LOCK_NODE identifies the lock.
 
 Exit codes:
-  0   a client waits, or has used 'lock ask'
+  0   another client is waiting or has run 'lock ask'
   1   no other client wants the lock
-  79  the lock is lost`,
+  79  the lock was lost`,
 		Example: `  for f in *.csv; do ./load "$f"; if zooctl lock contended; then break; fi; done
   zooctl lock contended || echo "nobody is waiting"`,
 		Annotations: spec.Reads(spec.Exits(exit.No)),

@@ -28,15 +28,19 @@ type finding struct {
 func newLockDoctor(a *cli.App) *cobra.Command {
 	return &cobra.Command{
 		Use:   "doctor PATH",
-		Short: "Find out why a lock does not work, or soon will not",
-		Long: `Find out why a lock does not work, or soon will not, and what to do about it.
+		Short: "Diagnose problems with a lock",
+		Long: `Diagnose current and potential problems with a lock, and suggest fixes.
 
-zooctl changes nothing. It looks for znodes without a session, which block the lock for ever; znodes
-that break Curator or go-zookeeper; clients that do not see each other's locks; sequence numbers
-that are nearly used up; and a session timeout that is too short.
+This command makes no changes. It looks for:
+
+  - persistent znodes that block the lock forever
+  - znodes that cause errors in Curator or go-zookeeper
+  - clients that do not recognize each other's locks
+  - sequence numbers that are about to overflow
+  - a session timeout that is too short
 
 Exit codes:
-  1   there is a problem; mere notes give 0`,
+  1   a problem was found (informational notes do not count)`,
 		Example: `  zooctl lock doctor /locks/nightly
   zooctl lock doctor /locks/nightly --session-timeout 4s -o json`,
 		Annotations: spec.Reads(spec.Znode, spec.Exits(exit.No), spec.IfEmpty("no problem found")),

@@ -34,11 +34,11 @@ type lockFlags struct {
 
 func (f *lockFlags) addFlags(cmd *cobra.Command, resource holding.Resource) {
 	f.Resource = resource
-	spec.TryVar(cmd, &f.Try, "it cannot get "+resource.Name)
+	spec.TryVar(cmd, &f.Try, "zooctl cannot acquire "+resource.Name)
 	spec.WaitVar(cmd, &f.Wait)
-	cmd.Flags().StringVar(&f.id, "id", "", "`ID`: the name that others see; HOST:PID by default")
-	cmd.Flags().VarP(&f.conflictCode, "conflict-exit-code", "E", "exit with `N` instead of 75 if "+resource.Name+" is not obtained")
-	cmd.Flags().BoolVarP(&f.Verbose, "verbose", "v", false, "show the place in the queue, also in a pipe")
+	cmd.Flags().StringVar(&f.id, "id", "", "`ID`: the name shown to other clients (default HOST:PID)")
+	cmd.Flags().VarP(&f.conflictCode, "conflict-exit-code", "E", "exit with code `N` instead of 75 (busy) if "+resource.Name+" is not acquired")
+	cmd.Flags().BoolVarP(&f.Verbose, "verbose", "v", false, "report the queue position while waiting, even without a terminal")
 }
 
 // holdFunc acquires a resource and does work while holding it, like [holding.Request.Run].

@@ -49,19 +49,22 @@ func newLockHold(a *cli.App) *cobra.Command {
 		Use:        "hold PATH --pid PID [-n|--try] [-w TIME]",
 		SuggestFor: []string{"acquire", "take"},
 		Short:      "Hold a lock for the rest of a script",
-		Long: `Take a lock in the middle of a script, and hold it until the script ends.
+		Long: `Acquire a lock in the middle of a script, and hold it until the script exits.
 
-A background process keeps the lock until process PID ends, however it ends, or until 'lock
-release'. That process ignores SIGTERM, so the lock lasts through the script's traps. In a subshell,
-set me=$BASHPID first and pass $me: within $(…), $BASHPID is another process. The bash of macOS
-lacks it; me=$(exec sh -c 'echo $PPID') works in every shell.
+A background process holds the lock until process PID exits for any reason, or until you run 'lock
+release'. The background process ignores SIGTERM, so the lock is still held while the script's trap
+handlers run.
 
-The output is a line for eval. Take it in two steps as shown, since eval alone would continue if
-zooctl is missing. The lock can be lost while the script runs: call 'lock check' before each step,
-let --term end the script, or write with --fenced.
+In a subshell, set me=$BASHPID first and pass $me as the PID, because $BASHPID refers to a different
+process inside $(…). If your shell has no BASHPID, as on macOS, use me=$(exec sh -c 'echo $PPID').
+
+The output is shell code for eval. Assign it to a variable first, as in the examples, because a
+direct eval would succeed even if zooctl were not installed. The lock can be lost while the script
+runs. To handle that, run 'lock check' before each step, pass --term to terminate the script, or
+write with --fenced.
 
 Exit codes:
-  75  the lock is busy, with --try or after -w`,
+  75  the lock is busy (with --try), or the -w timeout expired`,
 		Example: `  lock=$(zooctl lock hold /locks/nightly --pid $$ -w 30s) || exit; eval "$lock"
   for f in *.csv; do zooctl lock check || exit; ./load "$f"; done`,
 		Annotations: spec.Writes(spec.Znode, spec.OutputForEval, spec.TemporaryWritesOnly, spec.Exits(exit.CannotCreate), spec.Topic("fencing")),
@@ -98,9 +101,9 @@ Exit codes:
 	}
 	h.addFlags(cmd, holding.Lock())
 	script.Flag(cmd)
-	cmd.Flags().Var((*cli.Duration)(&h.Terms.Delay), "lock-delay", "`TIME`: wait this long first if the last holder was lost")
+	cmd.Flags().Var((*cli.Duration)(&h.Terms.Delay), "lock-delay", "`TIME`: wait this long before starting if the previous holder lost the lock instead of releasing it")
 	cmd.Flags().BoolVar(&term, "term", false, "send SIGTERM to the script if the lock is lost")
-	cmd.Flags().Var(&a.Line.Running.Grace, "grace", "`TIME`: the longest step of the script; the lock counts as lost this long before another client can get it, if the session timeout allows")
+	cmd.Flags().Var(&a.Line.Running.Grace, "grace", "`TIME`: the duration of the script's longest step; the lock is reported as lost this long before another client can acquire it, if the session timeout allows")
 	return cmd
 }
 

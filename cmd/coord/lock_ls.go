@@ -28,13 +28,15 @@ func newLockLs(a *cli.App) *cobra.Command {
 		Aliases:    []string{"list", "status", "who", "show", "info", "holder", "holders", "owner", "waiters"},
 		SuggestFor: []string{"get", "history"},
 		Short:      "List the holder of a lock, and the waiters",
-		Long: `Show who holds a lock and who waits for it, in the order of the queue.
+		Long: `Show which clients hold a lock and which are waiting for it, in queue order.
 
-Clients choose their names; zooctl uses HOST:PID. -o wide adds the znode and the session. JSON also
-shows which clients share the lock, and which were asked to release it.
+Each client chooses its own name, which for zooctl defaults to HOST:PID. Use -o wide to include each
+client's znode and session. JSON output also shows which clients share the lock and which were asked
+to release it.
 
---history lists the oldest run first. Its status is ok, failed, running, interrupted, "timed out" by
---max-hold, aborted if the command did not start, or lost with the lock or the machine.`,
+--history lists recorded runs, oldest first. The status of a run is ok, failed, running,
+interrupted, timed out (exceeded --max-hold), aborted (the command did not start) or lost (the lock
+was lost or the machine failed).`,
 		Example: `  zooctl lock ls /locks/nightly
   zooctl lock ls /locks/nightly --history`,
 		Annotations: spec.Reads(spec.Znode, spec.Exits(exit.BadData), spec.IfEmpty("no holder and no waiter")),

@@ -31,10 +31,11 @@ func newLockRelease(a *cli.App) *cobra.Command {
 	return &cobra.Command{
 		Use:        "release [PATH…]",
 		SuggestFor: []string{"unlock"},
-		Short:      "Release the locks of a script before it ends",
-		Long: `Release the locks of 'lock hold' before the script ends, all of them or those at PATH.
+		Short:      "Release locks acquired with 'lock hold'",
+		Long: `Release locks acquired with 'lock hold' before the script exits. Without PATH, all of the
+script's locks are released.
 
-It returns once other clients can get the locks. The output is a line for eval.
+The command returns when other clients can acquire the locks. The output is shell code for eval.
 
 Exit codes:
   79  a lock was lost earlier, so another client may have held it meanwhile`,

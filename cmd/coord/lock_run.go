@@ -25,15 +25,16 @@ func newLockRun(a *cli.App) *cobra.Command {
 		Short:      "Run a command while holding a lock",
 		Long: `Wait for a lock, run a command, and release the lock, as flock does on one machine.
 
-Waiters are served in order. With several paths zooctl takes all locks or none, so clients that
-ask for the same ones do not deadlock. The exit status is that of CMD, or one of those below.
+Locks are granted in request order. With several paths, zooctl acquires all the locks or none, which
+prevents deadlocks. zooctl returns CMD's exit code, or one of the codes below.
 
-The locks of Curator, kazoo and go-zookeeper on the same path are excluded too. With --shared
---layout kazoo, kazoo's plain Lock does not wait, and zooctl warns if it meets one.
+The lock is compatible with Curator, kazoo and go-zookeeper locks on the same path. However, kazoo's
+plain Lock ignores a holder that uses --shared --layout kazoo. zooctl prints a warning if it detects
+that conflict.
 
 Exit codes:
-  75  the lock is busy, with --try or after -w; or --max-hold has ended CMD
-  79  the lock was lost, and CMD was ended; the hint says whether before another client got it`,
+  75  the lock is busy (with --try or -w), or CMD exceeded --max-hold
+  79  the lock was lost and CMD was terminated; zooctl reports whether CMD stopped before another client acquired the lock`,
 		Example: `  zooctl lock run /locks/nightly -w 30s -- ./nightly.sh
   zooctl lock run /locks/schema-42 --once -- ./migrate.sh 42
   zooctl lock run /locks/report --once-per 1d -- ./report`,
@@ -61,19 +62,19 @@ Exit codes:
 	})
 	lock.addFlags(cmd, holding.Lock())
 	flags := cmd.Flags()
-	flags.BoolVarP(&shared, "shared", "s", false, "run alongside other --shared holders")
-	spec.NegatedFlag(flags, &shared, "exclusive", "x", "run alone, the default; undoes --shared")
+	flags.BoolVarP(&shared, "shared", "s", false, "acquire a shared (read) lock")
+	spec.NegatedFlag(flags, &shared, "exclusive", "x", "acquire an exclusive lock (default); overrides an earlier --shared")
 	cli.ShellLineFlag(cmd)
-	flags.Var(&lock.Layout, "layout", "`LAYOUT`: whose readers to share with: curator, kazoo or both")
+	flags.Var(&lock.Layout, "layout", "`LAYOUT`: the library to share read locks with: curator, kazoo or both")
 	spec.Choices(flags, "layout", recipes.Curator, recipes.Kazoo, recipes.Both)
-	flags.BoolVar(&lock.Strict, "strict-layout", false, "exit with 65 if another client ignores this lock")
+	flags.BoolVar(&lock.Strict, "strict-layout", false, "exit with code 65 (bad data) if an incompatible client is ignoring this lock")
 	flags.BoolVar(&lock.Terms.Once, "once", false, "skip CMD if it has ever succeeded")
-	flags.Var((*cli.Duration)(&lock.Terms.OncePer), "once-per", "`TIME`: skip CMD if it has succeeded in this period")
-	flags.Var(&lock.skipCode, "skip-exit-code", "exit with `N` instead of 0 if CMD is skipped")
+	flags.Var((*cli.Duration)(&lock.Terms.OncePer), "once-per", "`TIME`: skip CMD if it already succeeded within TIME")
+	flags.Var(&lock.skipCode, "skip-exit-code", "use exit code `N` instead of 0 if CMD is skipped")
 	flags.IntVar(&lock.Terms.History, "history", 0, "record the last `N` runs for 'lock ls --history'")
-	flags.Var((*cli.Duration)(&lock.Terms.Delay), "lock-delay", "`TIME`: wait this long first if the last holder was lost")
+	flags.Var((*cli.Duration)(&lock.Terms.Delay), "lock-delay", "`TIME`: wait this long before starting if the previous holder lost the lock instead of releasing it")
 	flags.Var((*cli.Duration)(&lock.Terms.MinHold), "min-hold", "`TIME`: keep the lock at least this long")
-	flags.Var((*cli.Duration)(&lock.Terms.MaxHold), "max-hold", "`TIME`: end CMD after this long")
+	flags.Var((*cli.Duration)(&lock.Terms.MaxHold), "max-hold", "`TIME`: terminate CMD after this long")
 	return cmd
 }
 

@@ -11,11 +11,11 @@ func newSemaphore(a *cli.App) *cobra.Command {
 	return cli.CommandGroup(&cobra.Command{
 		Use:     "semaphore",
 		Aliases: []string{"sem"},
-		Short:   "Limit how many processes on all machines work at once",
+		Short:   "Limit how many jobs run at once across machines",
 		Long: `Limit how many jobs run at once, across all machines.
 
-A semaphore has N permits, and clients queue for them. Curator's InterProcessSemaphoreV2 shares the
-permits.
+A semaphore has N permits, and clients wait in a queue to acquire one. Semaphores are compatible
+with Curator's InterProcessSemaphoreV2.
 
 'semaphore /PATH -- CMD' is short for 'semaphore run /PATH -- CMD'.`,
 		Example: `  zooctl semaphore run /limits/downloads --permits 3 -- ./download.sh

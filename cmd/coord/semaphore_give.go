@@ -17,10 +17,11 @@ func newSemaphoreGive(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:        "give PATH --id ID",
 		SuggestFor: []string{"release"},
-		Short:      "Give back a permit of 'semaphore take'",
-		Long: `Give back the permit that 'semaphore take' has assigned to an ID.
+		Short:      "Release a permit acquired with 'semaphore take'",
+		Long: `Release the permit that 'semaphore take' assigned to an ID.
 
-If the ID has none, zooctl says so and exits with 0. So a machine can run this at every boot.`,
+If the ID holds no permit, zooctl prints a notice and succeeds. The command is idempotent, so a
+machine can run it at every boot.`,
 		Example: `  zooctl semaphore give /reboots --id "$(hostname)"
   zooctl semaphore give /reboots --id web1 -o json`,
 		Annotations: spec.Writes(spec.Znode, spec.CreatesNothing),

@@ -59,8 +59,8 @@ func newSemaphoreLs(a *cli.App) *cobra.Command {
 		Short:   "List the holders of permits, and the waiters",
 		Long: `Show who holds the permits of a semaphore, and who waits for one.
 
-Waiters are listed in the order of the queue. JSON adds the number of permits, and how many are
-free.`,
+Waiting clients are listed in queue order. JSON output also includes the total and free permit
+counts.`,
 		Example: `  zooctl semaphore ls /limits/downloads
   zooctl semaphore ls -o json /limits/downloads`,
 		Annotations: spec.Reads(spec.Znode, spec.Exits(exit.BadData), spec.IfEmpty("no holder and no waiter")),

@@ -16,16 +16,18 @@ func newSemaphoreRun(a *cli.App) *cobra.Command {
 		Aliases:    []string{"exec"},
 		SuggestFor: []string{"acquire", "try", "create"},
 		Short:      "Run a command while holding one of N permits",
-		Long: `Run a command once a permit is free, so that at most N run at once on all machines.
+		Long: `Wait for a permit and run a command, so that at most N commands run at once across all
+machines.
 
-The --permits of the last command to start applies to all. If the number shrinks, running commands
-keep their permits. Curator's InterProcessSemaphoreV2 shares the permits, with a limit of its own.
-The exit status is that of CMD, or one of those below.
+If clients specify different --permits values, the most recently started client sets the limit for
+all of them. Lowering the limit does not affect running commands. Curator's InterProcessSemaphoreV2
+can share the semaphore, but applies its own configured limit. zooctl returns CMD's exit code, or
+one of the codes below.
 
 Exit codes:
-  65  PATH is in use by kazoo's Semaphore, which needs a path of its own
-  75  all permits are taken, with --try or after -w
-  79  the permit was lost, and CMD was ended; the hint says whether before another client got it`,
+  65  PATH is in use by kazoo's Semaphore, which is not compatible
+  75  no permit is free (with --try), or the -w timeout expired
+  79  the permit was lost and CMD was terminated; zooctl reports whether CMD stopped before another client acquired the permit`,
 		Example: `  zooctl semaphore run /limits/downloads --permits 3 -- ./download.sh
   zooctl semaphore run /limits/reindex --permits 1 -w 10m -- ./reindex.sh`,
 		Annotations: spec.Writes(spec.Znode, spec.Program, spec.TemporaryWritesOnly, spec.Topic("fencing")),

@@ -45,16 +45,17 @@ func newSemaphoreTake(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:        "take PATH --id ID [--permits N] [-n|--try] [-w TIME]",
 		SuggestFor: []string{"acquire"},
-		Short:      "Take a permit that stays until it is given back",
-		Long: `Take a permit that outlasts the process and a reboot, such as for a rolling restart.
+		Short:      "Acquire a permit that is held until explicitly released",
+		Long: `Acquire a permit that survives process exits and reboots, for example during a rolling
+restart.
 
-The permit belongs to ID and never expires. 'semaphore give' releases it, from any machine. If the
-ID already has a permit, zooctl exits with 0 at once. While it waits, it names the holders on
-stderr.
+The permit belongs to ID and never expires. Release it from any machine with 'semaphore give'. If
+the ID already holds a permit, the command succeeds immediately. While waiting, zooctl lists the
+current holders on stderr.
 
 Exit codes:
-  74  the ID may have a permit: take it again, or give it back
-  75  all permits are taken, with --try or after -w`,
+  74  the outcome is unknown; run 'semaphore take' again, or run 'semaphore give'
+  75  no permit is free (with --try), or the -w timeout expired`,
 		Example: `  zooctl semaphore take /reboots --id "$(hostname)" --permits 2
   zooctl semaphore take /reboots --id web1 -w 1h`,
 		Annotations: spec.Writes(spec.Znode),
@@ -82,6 +83,6 @@ Exit codes:
 	p.addFlags(cmd)
 	w.Flag(cmd)
 	spec.TryVar(cmd, &try, "every permit is taken")
-	cmd.Flags().IntVar(&request.Permits, "permits", 0, "`N`: the number of permits; by default it stays as it is, or is 1 for an unused semaphore")
+	cmd.Flags().IntVar(&request.Permits, "permits", 0, "`N`: the total number of permits (default: the current number, or 1 for an unused semaphore)")
 	return cmd
 }

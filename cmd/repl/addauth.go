@@ -11,12 +11,13 @@ import (
 func newAddAuth(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "addauth SCHEME [SECRET]",
-		Short: "Add an identity to the session",
-		Long: `Add an identity to the session, and to the background lines that start later.
+		Short: "Add credentials to the session",
+		Long: `Add credentials to the shell's session, and to background commands that you start later.
 
-SECRET is USER:PASSWORD for digest, or @FILE or env:VAR. Without it, the shell asks and hides what you
-type. The history omits the line. The identity lasts until 'close' or 'connect', and reaches no other
-ensemble and no program that the shell runs.`,
+SECRET is @FILE, env:VAR or, for the digest scheme, USER:PASSWORD. If you omit SECRET, the shell
+prompts for it without echoing your input. The command is not saved in the history. The credentials
+apply until you run 'close' or 'connect'. They are never passed to another ensemble or to programs
+that the shell runs.`,
 		Example: `  addauth digest @secret
   addauth digest ann:s3cret`,
 		GroupID:     cli.GroupShell,

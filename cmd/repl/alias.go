@@ -27,11 +27,11 @@ func newAlias(a *cli.App) *cobra.Command {
 	var remove bool
 	cmd := &cobra.Command{
 		Use:   "alias [NAME COMMAND [ARG…]]",
-		Short: "Give a command a name of your own",
+		Short: "Define or list command aliases",
 		Long: `Give a command and its first arguments a short name, or list the aliases.
 
-Aliases end with the shell. To keep them, put them into the file shellrc beside config.yaml, which
-an interactive shell runs first.`,
+Aliases last until the shell exits. To make them permanent, define them in a file named shellrc in
+the same directory as config.yaml. The interactive shell runs that file at startup.`,
 		Example: `  alias ll ls -l
   alias t='tree --values'
   alias --delete ll`,

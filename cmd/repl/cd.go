@@ -14,10 +14,10 @@ import (
 func newCd(a *cli.App) *cobra.Command {
 	return &cobra.Command{
 		Use:   "cd [PATH|-]",
-		Short: "Change the znode where relative paths start",
-		Long: `Change the working directory, where relative paths start.
+		Short: "Change the current znode",
+		Long: `Change the current znode, which is the working directory for relative paths.
 
-Without PATH it goes to the root, and "-" goes back.`,
+Without PATH, cd changes to the root. 'cd -' returns to the previous znode.`,
 		Example: `  cd /app
   cd ..`,
 		GroupID:     cli.GroupShell,

@@ -15,7 +15,7 @@ func newClear(a *cli.App) *cobra.Command {
 		Short: "Clear the window",
 		Long: `Clear the window, as Ctrl-L does.
 
-A pipe or a file gets nothing.`,
+Nothing is printed if the output is a pipe or a file.`,
 		Example: `  clear
   clear; health`,
 		GroupID:     cli.GroupShell,

@@ -10,8 +10,9 @@ import (
 func newClose(a *cli.App) *cobra.Command {
 	return foregroundOnly(a, &cobra.Command{
 		Use:   "close",
-		Short: "End the session, and keep the shell",
-		Long: `End the session, with its ephemeral znodes, its watches and the identities of 'addauth'.
+		Short: "Close the session without exiting the shell",
+		Long: `Close the session. This removes its ephemeral znodes, its watches and any credentials added
+with 'addauth'.
 
 The next command opens a new session.`,
 		Example: `  create -e /mine; close

@@ -19,10 +19,11 @@ const connectElsewhere hints.Hint = "`connect SERVERS` connects this shell to ot
 func newConnect(a *cli.App) *cobra.Command {
 	return foregroundOnly(a, &cobra.Command{
 		Use:   "connect [HOST:PORT|NAME]",
-		Short: "End the session and open a new one, as in zkCli.sh",
-		Long: `End the session as 'close' does, and open a new one.
+		Short: "Close the session and open a new one, as in zkCli.sh",
+		Long: `Close the session as 'close' does, and open a new one.
 
-With an argument the shell switches as with 'use', also if no server answers there.`,
+If you specify an ensemble, the shell switches to it as 'use' does, even if none of its servers
+responds.`,
 		Example: `  connect zk1:2181
   connect`,
 		GroupID:           cli.GroupShell,

@@ -25,12 +25,13 @@ func newDemo(a *cli.App) *cobra.Command {
 	empty := false
 	cmd := &cobra.Command{
 		Use:   "demo",
-		Short: "Open a shell on a throw-away ensemble",
-		Long: `Try zooctl in a shell on a throw-away ensemble, with no server or setup.
+		Short: "Open a shell on a temporary ensemble",
+		Long: `Try zooctl in a shell on a temporary ensemble, without installing or configuring a server.
 
-On a terminal it starts with a sample application below /shop: a configuration, a group, a held lock
-and a queue. Other terminals reach it with --cluster demo. Lines on stdin run on an empty tree,
-until one fails. At the end, even after a signal, no process or file is left.`,
+On a terminal, the ensemble starts with sample data below /shop: a configuration, a group, a held
+lock and a queue. To connect from another terminal, pass --cluster demo. If you pipe commands to
+stdin, they run on an empty tree and stop at the first failure. The demo removes all its processes
+and files when it exits, even after a signal.`,
 		Example: `  zooctl demo
   zooctl demo --seed disk:/backups/zookeeper --at 12:00
   printf 'create /a hello\nget /a\n' | zooctl demo -n 1`,
@@ -73,10 +74,10 @@ until one fails. At the end, even after a signal, no process or file is left.`,
 		},
 	}
 	cmd.Flags().IntVarP(&wanted.Size, "size", "n", 3, "start `N` servers")
-	cmd.Flags().StringVar(&wanted.Engine, "engine", "embedded", "`ENGINE`: embedded or apache")
+	cmd.Flags().StringVar(&wanted.Engine, "engine", "embedded", "`ENGINE`: the server to run: embedded or apache")
 	spec.Choices(cmd.Flags(), "engine", "embedded", "apache")
 	spec.FileVar(cmd.Flags(), &wanted.Dist, "dist", "", "use the Apache distribution in `DIR`")
-	cmd.Flags().BoolVar(&empty, "empty", false, "start without the sample application")
+	cmd.Flags().BoolVar(&empty, "empty", false, "start without the sample data")
 	locationflags.AddSeedFlags(cmd)
 	return cmd
 }

@@ -13,10 +13,10 @@ func newExit(a *cli.App) *cobra.Command {
 	return &cobra.Command{
 		Use:     "exit [STATUS]",
 		Aliases: []string{"quit", `\q`},
-		Short:   "End the shell",
-		Long: `End the shell with STATUS, or 0.
+		Short:   "Exit the shell",
+		Long: `Exit the shell with exit code STATUS (default 0).
 
-Its session ends too, and with it the ephemeral znodes that you created here.`,
+Exiting closes the session, which deletes the ephemeral znodes that you created in this shell.`,
 		Example: `  exit
   exit 1`,
 		GroupID:     cli.GroupShell,

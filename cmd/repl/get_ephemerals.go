@@ -23,9 +23,10 @@ func newGetEphemerals(a *cli.App) *cobra.Command {
 	return foregroundOnly(a, &cobra.Command{
 		Use:   "getEphemerals [PATH]",
 		Short: "List the ephemeral znodes of the session",
-		Long: `List the ephemeral znodes of this session, or those whose path begins like PATH.
+		Long: `List this session's ephemeral znodes, optionally only those whose path starts with PATH.
 
-This needs ZooKeeper 3.6 or later. 'find --owner' lists those of other sessions.`,
+This command requires ZooKeeper 3.6 or later. To list another session's ephemeral znodes, use 'find
+--owner'.`,
 		Example: `  create -e /app/mine; getEphemerals
   getEphemerals /app`,
 		GroupID:     cli.GroupShell,

@@ -19,11 +19,11 @@ type historyEntry struct {
 func newHistory(a *cli.App) *cobra.Command {
 	return &cobra.Command{
 		Use:   "history [N]",
-		Short: "List the lines that were typed",
-		Long: `List the lines that you typed, all or the last N.
+		Short: "Show the command history",
+		Long: `Show the command history, or only the last N commands.
 
-They are kept from one shell to the next, except those that begin with a space. At the prompt, !N
-brings line N back into the editor, and !! the last line.`,
+The history is saved between shells, except for commands that start with a space. Type !N to recall
+command N for editing, or !! to recall the last command.`,
 		Example: `  history
   history 10 -o json`,
 		GroupID:     cli.GroupShell,

@@ -11,10 +11,11 @@ import (
 func newJobs(a *cli.App) *cobra.Command {
 	return &cobra.Command{
 		Use:   "jobs",
-		Short: "List the lines that run in the background",
-		Long: `List the lines that & has sent to the background.
+		Short: "List background commands",
+		Long: `List the commands that were started in the background with &.
 
-Each has a session of its own, prints above the prompt, and ends with the shell at the latest.`,
+Each background command has its own session and prints its output above the prompt. Background
+commands are stopped when the shell exits.`,
 		Example: `  watch -r /app &
   jobs`,
 		GroupID:     cli.GroupShell,

@@ -18,9 +18,8 @@ const listJobs hints.Hint = "`jobs` lists the running jobs"
 func newKill(a *cli.App) *cobra.Command {
 	return &cobra.Command{
 		Use:   "kill %N…",
-		Short: "End lines that run in the background",
-		Long: `End background lines, by the numbers that 'jobs' shows, and wait until they have
-ended.`,
+		Short: "Stop background commands",
+		Long:  `Stop background commands and wait for them to exit. Specify the job numbers shown by 'jobs'.`,
 		Example: `  kill %1
   kill %2 %3`,
 		GroupID:     cli.GroupShell,

@@ -11,10 +11,10 @@ import (
 func newPrintWatches(a *cli.App) *cobra.Command {
 	return foregroundOnly(a, &cobra.Command{
 		Use:   "printwatches [on|off]",
-		Short: "Show or hide what watches report",
-		Long: `Show or hide the changes that watches report in the background, or say which holds.
+		Short: "Show or hide watch events",
+		Long: `Show or hide events from background watches. Without an argument, print the current setting.
 
-Hidden changes are not shown later.`,
+Events that occur while printing is off are not shown later.`,
 		Example: `  printwatches off
   printwatches`,
 		GroupID:     cli.GroupShell,

@@ -10,8 +10,8 @@ import (
 func newPwd(a *cli.App) *cobra.Command {
 	return &cobra.Command{
 		Use:   "pwd",
-		Short: "Print the znode where relative paths start",
-		Long:  `Print the working directory, where relative paths start.`,
+		Short: "Print the path of the current znode",
+		Long:  `Print the path of the current znode, which is the working directory for relative paths.`,
 		Example: `  pwd
   pwd -o json`,
 		GroupID:     cli.GroupShell,

@@ -15,11 +15,11 @@ import (
 func newRedo(a *cli.App) *cobra.Command {
 	return foregroundOnly(a, &cobra.Command{
 		Use:   "redo N",
-		Short: "Run an earlier line again",
-		Long: `Run line N of 'history' again.
+		Short: "Rerun a command from the history",
+		Long: `Rerun command number N from 'history'.
 
-For a line that only an earlier shell has run, it asks first. Lines on stdin count from 0, as in
-zkCli.sh.`,
+redo asks for confirmation if the command was run only in an earlier shell. When commands are read
+from stdin, they are numbered from 0, as in zkCli.sh.`,
 		Example: `  redo 0
   redo 1`,
 		GroupID:     cli.GroupShell,

@@ -18,10 +18,11 @@ func newRemoveWatches(a *cli.App) *cobra.Command {
 	var all bool
 	cmd := &cobra.Command{
 		Use:   "removewatches PATH",
-		Short: "End the watches of a znode",
-		Long: `End the watches of a znode: those of -w and addWatch, and 'watch' in the background.
+		Short: "Remove the watches on a znode",
+		Long: `Remove the watches that were set on a znode with -w, addWatch or a background 'watch'
+command.
 
-A watch that runs a command stays; 'kill' ends it.`,
+A watch that runs a command is not removed. Use 'kill' to stop it.`,
 		Example: `  get -w /app/config; removewatches /app/config
   ls -w /app; removewatches /app -c`,
 		GroupID:     cli.GroupShell,
@@ -38,11 +39,11 @@ A watch that runs a command stays; 'kill' ends it.`,
 		},
 	}
 	f := cmd.Flags()
-	f.BoolVarP(&only[watches.Data], "data", "d", false, "those of get -w and stat -w")
-	f.BoolVarP(&only[watches.Children], "children", "c", false, "those of ls -w")
-	f.BoolVarP(&only[watches.Persistent], "persistent", "p", false, "the lasting ones of the znode alone")
-	f.BoolVarP(&only[watches.Recursive], "recursive", "r", false, "the lasting ones of its subtree")
-	f.BoolVarP(&all, "all", "a", false, "all kinds, as without a flag")
+	f.BoolVarP(&only[watches.Data], "data", "d", false, "remove data watches, which are set by get -w and stat -w")
+	f.BoolVarP(&only[watches.Children], "children", "c", false, "remove child watches, which are set by ls -w")
+	f.BoolVarP(&only[watches.Persistent], "persistent", "p", false, "remove persistent, non-recursive watches")
+	f.BoolVarP(&only[watches.Recursive], "recursive", "r", false, "remove persistent recursive watches")
+	f.BoolVarP(&all, "all", "a", false, "remove all kinds of watches (default)")
 	spec.IgnoredFlag(f, "local", "l") // removal is always local
 	return foregroundOnly(a, cmd)
 }

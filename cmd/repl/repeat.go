@@ -18,7 +18,8 @@ func newRepeat(a *cli.App) *cobra.Command {
 		Short: "Run a command several times",
 		Long: `Run a command N times, with a pause of TIME in between.
 
-A failure does not stop it, but Ctrl-C does. The status is that of the last run.`,
+repeat continues even if a run fails. Press Ctrl-C to stop it. repeat returns the exit code of the
+last run.`,
 		Example: `  repeat 3 1s stat /app
   repeat 2 500ms ls -l /app`,
 		GroupID:           cli.GroupShell,

@@ -28,25 +28,27 @@ func newShell(a *cli.App) *cobra.Command {
 		Use:        "shell",
 		Aliases:    []string{"repl", "cli"},
 		SuggestFor: []string{"console", "interactive"},
-		Short:      "Open a shell in which znodes complete as you type",
+		Short:      "Open an interactive shell with znode completion",
 		Long: `Work with an ensemble interactively, with completion of commands and znodes.
 
 On a terminal, --servers, --context or --cluster without a command also opens the shell.
 
-Type commands without the word zooctl. All lines share one session, so ephemeral znodes live until
-the shell ends. A relative name is always a znode; write a local file as @FILE.
+Type commands without the word zooctl. Commands share one session, so ephemeral znodes exist until
+the shell exits. A relative path always refers to a znode. To refer to a local file, write @FILE.
 
   'a b' "a b"  quote whole words as in bash; {"a":1} and C:\temp need no quotes
-  $?           the last status; nothing else is expanded
+  $?           the last exit code; no other variables are expanded
   ; && ||      separate commands
-  &            run the line in the background; see jobs and kill
-  | > !        give the rest to sh
-  <<EOF        continue on the next lines, as an open quote does
+  &            run the command in the background; see 'jobs' and 'kill'
+  | > !        pipe, redirect or run a program; sh handles the rest of the line
+  <<EOF        start a here-document; quoted text can also span lines
 
-A pipe may lead back into zooctl: get /a | sed s/x/y/ | set /a -. Pasted text runs only after Enter.
+You can pipe output back into a zooctl command, as in: get /a | sed s/x/y/ | set /a -. Pasted text
+runs only after you press Enter.
 
-With -c or lines on stdin, the shell stops at the first failure and exits with its status. With
-lines on stdin, it prints a newline after a value that lacks one, before the next line.`,
+When commands come from -c or stdin, the shell stops at the first failed command and returns its
+exit code. When commands come from stdin, the shell also prints a newline between commands if a
+value does not end with one.`,
 		Example: `  zooctl shell
   zooctl shell -c 'get /app/config | wc -c'
   zooctl shell < commands.txt`,
@@ -68,7 +70,7 @@ lines on stdin, it prints a newline after a value that lacks one, before the nex
 			return cli.Exit(runShell(cmd.Context(), a, historyFile(a)))
 		},
 	}
-	cmd.Flags().StringVarP(&text, "command", "c", "", "run `LINE` and exit with its status")
+	cmd.Flags().StringVarP(&text, "command", "c", "", "run the commands in `LINE`, and return their exit code")
 	return cmd
 }
 

@@ -19,10 +19,10 @@ const maxSourceLine = 32 << 20
 func newSource(a *cli.App) *cobra.Command {
 	return &cobra.Command{
 		Use:   "source FILE",
-		Short: "Run the lines of a file in this shell",
-		Long: `Run the lines of a file as if you had typed them, cd and exit included.
+		Short: "Run commands from a file in this shell",
+		Long: `Run commands from a file as if you had typed them, including cd and exit.
 
-It stops at the first line that fails, with its status.`,
+source stops at the first failed command and returns its exit code.`,
 		Example: `  source commands.txt
   source commands.txt > answers`,
 		GroupID:     cli.GroupShell,

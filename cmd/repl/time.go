@@ -16,7 +16,8 @@ func newTime(a *cli.App) *cobra.Command {
 		Short: "Run a command and report how long it took",
 		Long: `Run a command, and report on stderr how long it took.
 
-The time runs from the first request to the end of the answer. The status is that of the command.`,
+The time is measured from the first request until the result is complete. The timed command's exit
+code is returned unchanged.`,
 		Example: `  time get /app
   time ls -R /app > /dev/null`,
 		GroupID:           cli.GroupShell,

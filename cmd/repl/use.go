@@ -21,12 +21,15 @@ func newUse(a *cli.App) *cobra.Command {
 	return &cobra.Command{
 		Use:   "use NAME|HOST:PORT|-",
 		Short: "Switch to another context, local cluster or server",
-		Long: `Switch this shell to a context, a local cluster or servers, at their root.
+		Long: `Switch this shell to a context, local cluster or connection string, and change to the root
+znode.
 
-"-" goes back. Other shells and commands are not affected; 'context use' chooses for them.
+'use -' returns to the previous ensemble. Only this shell is affected. To change the default for
+other shells and commands, run 'context use'.
 
-At the prompt, the servers of a context that this shell has used keep its identity, and stay
-read-only or protected. A script loses these safeguards and gets a warning.`,
+If you specify the server addresses of a context that you used earlier in an interactive shell, the
+context's credentials and its read-only or protected setting still apply. In a script, those
+safeguards do not apply, and zooctl prints a warning.`,
 		Example: `  use prod
   use zk1:2181/app`,
 		GroupID:           cli.GroupShell,

@@ -22,11 +22,13 @@ func newPool(a *cli.App) *cobra.Command {
 		Short: "Spread tasks over workers on several machines",
 		Long: `Spread tasks over workers on several machines, and collect their results.
 
-Unlike a queue, a pool has dependencies, tags and results. One worker is elected as the dispatcher.
-It assigns each task to the least loaded worker, and reassigns the tasks of workers that die.
-Results stay until 'pool wait --forget'.
+Unlike a queue, a pool supports task dependencies, tags and stored results. One worker is elected as
+the dispatcher. The dispatcher assigns each task to the least loaded worker, and reassigns the tasks
+of workers that die, so execution is at-least-once. Results are kept until you run 'pool wait
+--forget'.
 
-init, submit and worker create a missing pool. The other commands exit with 66.`,
+init, submit and worker create the pool if it does not exist. The other commands exit with code 66
+(not found) if the pool is missing.`,
 		Example: `  zooctl pool submit /jobs --lines < jobs.txt
   zooctl pool worker /jobs -j 4 --until-empty -- ./job.sh
   zooctl pool wait /jobs`,

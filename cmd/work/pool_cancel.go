@@ -18,14 +18,14 @@ func newPoolCancel(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:        "cancel PATH {TASK…|--all}",
 		SuggestFor: []string{"rm", "delete", "kill"},
-		Short:      "End tasks that wait or run",
-		Long: `Cancel tasks that wait or run.
+		Short:      "Cancel waiting or running tasks",
+		Long: `Cancel waiting or running tasks.
 
-They become dead, and so do the tasks that need them. A running command is ended, with SIGTERM
-first. 'pool submit --again' revives them.
+Cancelled tasks, and the tasks that depend on them, are marked dead (permanently failed). Running
+commands are terminated, starting with SIGTERM. Use 'pool submit --again' to retry cancelled tasks.
 
 Exit codes:
-  66  a task has already ended; the others are cancelled`,
+  66  one of the tasks had already finished; the other tasks were cancelled`,
 		Example: `  zooctl pool cancel /jobs backup
   zooctl pool ls /jobs --state waiting | cut -f1 | xargs zooctl pool cancel /jobs
   zooctl pool cancel /jobs --all`,
@@ -54,6 +54,6 @@ Exit codes:
 			})
 		},
 	}
-	cmd.Flags().BoolVar(&all, "all", false, "cancel all tasks that wait or run")
+	cmd.Flags().BoolVar(&all, "all", false, "cancel all waiting and running tasks")
 	return cmd
 }

@@ -19,14 +19,15 @@ func newPoolDrain(a *cli.App) *cobra.Command {
 	var wait time.Duration
 	cmd := &cobra.Command{
 		Use:   "drain PATH [WORKER…] [-w TIME]",
-		Short: "Let workers finish their tasks, and end",
-		Long: `Let workers finish their running tasks and exit, such as before a deployment.
+		Short: "Tell workers to finish their running tasks and exit",
+		Long: `Tell workers to finish their running tasks and exit, for example before a deployment.
 
-It drains the named workers, or all, and returns when they have exited. 'pool status' shows the
-names. Tasks that they have not started go to other workers.
+zooctl drains the specified workers (by default, all workers) and waits for them to exit. Run 'pool
+status' to see the worker names. Tasks that a drained worker has not started are reassigned to other
+workers.
 
 Exit codes:
-  75  -w has run out; the workers keep draining`,
+  75  the -w timeout expired; the workers continue to drain`,
 		Example: `  zooctl pool drain /jobs db1:4711
   zooctl pool drain /jobs -w 5m`,
 		Annotations: spec.Writes(spec.Znode, spec.Word.ZeroOrMore(), spec.CreatesNothing),

@@ -20,9 +20,9 @@ func newPoolInit(a *cli.App) *cobra.Command {
 		Use:        "init PATH",
 		SuggestFor: []string{"create"},
 		Short:      "Create a pool, or change its settings",
-		Long: `Create a pool with settings other than the defaults, or change those of a pool.
+		Long: `Create a pool with custom settings, or change the settings of an existing pool.
 
-Only the settings that you give change. Existing tasks keep their number of tries.`,
+Settings that you do not specify are unchanged. Existing tasks keep their attempt limit.`,
 		Example: `  zooctl pool init /jobs --tries 3
   zooctl pool init /reports --keep 65536`,
 		Annotations: spec.Writes(spec.Znode),
@@ -52,7 +52,7 @@ Only the settings that you give change. Existing tasks keep their number of trie
 			})
 		},
 	}
-	cmd.Flags().IntVar(&s.Tries, "tries", pool.DefaultTries, "try a task `N` times before it is dead")
+	cmd.Flags().IntVar(&s.Tries, "tries", pool.DefaultTries, "attempt each task up to `N` times before marking it dead (permanently failed)")
 	cmd.Flags().Var(spec.Size(&s.Output, pool.DefaultOutput), "keep", "keep the last `BYTES` of each task's output, such as 64k")
 	return cmd
 }

@@ -21,10 +21,11 @@ func newPoolLs(a *cli.App) *cobra.Command {
 		Use:     "ls PATH [--state STATE,…]",
 		Aliases: []string{"list"},
 		Short:   "List the tasks of a pool",
-		Long: `List the tasks of a pool that are not done, in the order of their assignment.
+		Long: `List the tasks of a pool that have not completed successfully, in scheduling order.
 
-A task is waiting until it is assigned, ready until its worker starts it, then running, and finally
-done or dead. A terminal and JSON also show the start of a dead task's input.`,
+A task's state is waiting (not assigned to a worker), ready (assigned but not started), running,
+done or dead (permanently failed). Terminal and JSON output also show the beginning of each dead
+task's input.`,
 		Example: `  zooctl pool ls /jobs
   zooctl pool ls /jobs --state dead -o json`,
 		Annotations: spec.Reads(spec.Znode, spec.Exits(exit.BadData), spec.IfEmpty("no task in these states; use --state to select other states")),

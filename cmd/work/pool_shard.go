@@ -16,16 +16,17 @@ func newPoolShard(a *cli.App) *cobra.Command {
 	var opts shard.Options
 	cmd := &cobra.Command{
 		Use:   "shard PATH KEY… -- CMD [ARG…]",
-		Short: "Divide fixed keys among several machines",
-		Long: `Divide fixed keys, such as tenants or partitions, among machines, and keep a command
-running for each key.
+		Short: "Distribute a fixed set of keys across machines",
+		Long: `Distribute a fixed set of keys, such as tenants or partitions, across machines, and keep one
+command running for each key.
 
-Run it with the same PATH and keys on every machine. CMD finds its key in ZOOCTL_KEY, and is
-restarted if it exits. Each key has a lock, so its old CMD ends before the new one starts.
+Run 'pool shard' with the same PATH and keys on every machine. CMD receives its key in the
+environment variable ZOOCTL_KEY, and is restarted if it exits. Each key is protected by a lock, so
+when a key moves, the old CMD exits before the new CMD starts.
 
-Few keys move when a process joins or leaves. No process gets more than 1.25 times the average,
-rounded up, and none is idle while another has two. With --name, a restarted process gets the same
-keys again.`,
+Only a few keys move when a process joins or leaves. No process gets more than 1.25 times the
+average number of keys, rounded up. No process is idle while another has two or more keys. With
+--name, a restarted process gets the same keys again.`,
 		Example: `  zooctl pool shard /tenants acme globex initech -- ./sync-tenant.sh
   zooctl pool shard /parts $(seq 0 7) --name "$(hostname)" -- ./consume`,
 		Annotations: spec.Writes(spec.Znode, spec.Word.OneOrMore(), spec.Program, spec.Topic("fencing")),
@@ -48,7 +49,7 @@ keys again.`,
 			return wrapPoolError(cmd, path, runPoolShard(a, cmd, path, args[1:], opts, argv))
 		},
 	}
-	cmd.Flags().StringVar(&opts.Name, "name", "", "`NAME`: the name of this process; host and PID by default; --id is the same")
+	cmd.Flags().StringVar(&opts.Name, "name", "", "`NAME`: the name of this process (default: host name and PID; alias: --id)")
 	spec.AliasFlag(cmd.Flags(), "name", "id")
 	a.RunFlags(cmd)
 	return cmd

@@ -24,10 +24,10 @@ func newPoolStatus(a *cli.App) *cobra.Command {
 		Aliases:    []string{"show", "info"},
 		SuggestFor: []string{"workers"},
 		Short:      "Show the state of a pool and its workers",
-		Long: `Show how far a pool has come, and what each worker is doing.
+		Long: `Show the progress of a pool, and what each worker is doing.
 
-It counts the tasks in each state, names the dispatcher (leader), and lists each worker's slots,
-running tasks and ready tasks.`,
+The output shows the number of tasks in each state, and which worker is the dispatcher (leader). For
+each worker, it shows the capacity (slots), the running tasks and the tasks that are ready to start.`,
 		Example: `  zooctl pool status /jobs
   zooctl pool status /jobs -f`,
 		Annotations: spec.Reads(spec.Znode),
@@ -45,7 +45,7 @@ running tasks and ready tasks.`,
 			})
 		},
 	}
-	cmd.Flags().BoolVarP(&follow, "follow", "f", false, "repeat every second, and add how many tasks end per second")
+	cmd.Flags().BoolVarP(&follow, "follow", "f", false, "update every second, and show the number of tasks finished per second")
 	return cmd
 }
 

@@ -41,14 +41,15 @@ func newPoolWait(a *cli.App) *cobra.Command {
 	var w poolWait
 	cmd := &cobra.Command{
 		Use:   "wait PATH [TASK…] [-w TIME]",
-		Short: "Wait until tasks have ended, and show their results",
-		Long: `Wait until the named tasks, or all, have ended, and show their results.
+		Short: "Wait for tasks to finish, and show their results",
+		Long: `Wait for the specified tasks (by default, all tasks) to finish, and show their results.
 
-A pool keeps only the end of a long output; see 'pool init --keep'. stderr says when output was cut,
-and when the pool has no worker. The wait outlasts a lost session.
+A pool stores only the last part of a task's output, up to the size set by 'pool init --keep'.
+zooctl reports on stderr if output was truncated, or if the pool has no workers. It keeps waiting if
+its session expires.
 
 Exit codes:
-  1   a task is dead`,
+  1   at least one task is dead (permanently failed)`,
 		Example: `  zooctl pool wait /jobs -w 1h
   zooctl pool wait /counts --text --forget | awk '{ sum += $1 } END { print sum }'`,
 		Annotations: spec.Writes(spec.Znode, spec.Word.ZeroOrMore(), spec.Exits(exit.No)),
@@ -65,9 +66,9 @@ Exit codes:
 	f := cmd.Flags()
 	spec.WaitFlag(cmd)
 	f.BoolVar(&w.outputOnly, "text", false, "print only the tasks' output, in the order of submission")
-	f.BoolVar(&w.follow, "follow", false, "print each result as soon as its task has ended; -f is the same")
+	f.BoolVar(&w.follow, "follow", false, "print each result as soon as the task finishes (alias: -f)")
 	spec.AliasShorthand(f, "follow", "f")
-	f.BoolVar(&w.Halt, "halt", false, "stop at the first dead task and remove no result; the other tasks continue")
+	f.BoolVar(&w.Halt, "halt", false, "stop waiting when a task fails permanently; other tasks keep running, and no results are removed")
 	f.BoolVar(&w.forget, "forget", false, "remove the results afterwards, so that the next wait shows only new ones")
 	return cmd
 }

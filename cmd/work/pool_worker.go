@@ -26,12 +26,12 @@ func newPoolWorker(a *cli.App) *cobra.Command {
 		Use:        "worker PATH [-j N] [--tags TAG,…] [--until-empty] -- CMD [ARG…]",
 		Aliases:    []string{"work"},
 		SuggestFor: []string{"run", "join"},
-		Short:      "Do tasks of a pool by running a command",
-		Long: `Join a pool, and run a command for each task that this machine gets.
+		Short:      "Run a command for each task in a pool",
+		Long: `Join a pool as a worker, and run a command for each task assigned to this worker.
 
-CMD reads the task on stdin, and the end of its output is the result. A failed task is tried again
-as often as the pool allows. The started tasks of a worker that dies count as tried, so a task that
-kills its workers ends up dead.`,
+CMD receives the task's payload on stdin. The last part of CMD's output is stored as the result. A
+failed task is retried up to the pool's attempt limit. If a worker dies, each task that it was
+running uses up one attempt, so a task that crashes workers is not retried forever.`,
 		Example: `  zooctl pool worker /jobs -j 4 -- ./job.sh
   zooctl pool worker /jobs --tags gpu --no-stdin -I {} -- ./render --input {}`,
 		Annotations: spec.Writes(spec.Znode, spec.Program, spec.Topic("fencing")),
@@ -51,12 +51,12 @@ kills its workers ends up dead.`,
 	addStreamFlags(cmd, &streams, "the stderr")
 	f := cmd.Flags()
 	f.IntVarP(&opts.Slots, "jobs", "j", 1, "run up to `N` tasks at once")
-	spec.UntilEmptyVar(cmd, &opts.UntilEmpty, "all tasks have ended, also those of other workers")
-	f.Var((*cli.Duration)(&opts.Limit), "limit", "`TIME`: end a command after this long, as a failure")
+	spec.UntilEmptyVar(cmd, &opts.UntilEmpty, "all tasks in the pool have finished, including other workers' tasks")
+	f.Var((*cli.Duration)(&opts.Limit), "limit", "`TIME`: terminate a command after this long, and count the attempt as failed")
 	f.StringSliceVar(&opts.Tags, "tags", nil, "also accept tasks that need these `TAGS`")
-	f.StringVar(&opts.Name, "name", "", "`NAME`: the worker's name; host and PID by default; --id is the same")
+	f.StringVar(&opts.Name, "name", "", "`NAME`: the worker's name (default: host name and PID; alias: --id)")
 	spec.AliasFlag(f, "name", "id")
-	f.BoolVar(&mayLead, "may-lead", true, "stand for election as the dispatcher")
+	f.BoolVar(&mayLead, "may-lead", true, "allow this worker to be elected as the dispatcher, which assigns tasks")
 	return cmd
 }
 

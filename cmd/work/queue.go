@@ -26,9 +26,10 @@ func newQueue(a *cli.App) *cobra.Command {
 		Short: "Share work items among several machines",
 		Long: `Share a list of items among workers, without losing an item when a worker dies.
 
-An item stays in the queue until a consumer has finished it. Only push creates a queue. Consumers
-may start before that, but ls, len and dead exit with 66. The znodes are those of kazoo's
-LockingQueue, unless --layout names another client.`,
+An item stays in the queue until a consumer has finished processing it, so delivery is
+at-least-once. The first 'queue push' creates the queue. Consumers can start before the queue
+exists, but the ls, len and dead subcommands exit with code 66 (not found). By default, queues are
+compatible with kazoo's LockingQueue. Use --layout to share a queue with another client library.`,
 		Example: `  zooctl queue push /todo --lines < todo.txt
   zooctl queue work /todo -j 4 --until-empty -- ./job.sh`,
 		GroupID: cli.GroupRecipe,
@@ -39,9 +40,9 @@ LockingQueue, unless --layout names another client.`,
 type queueFlags struct{ layout, lockPath string }
 
 func (f *queueFlags) addFlags(cmd *cobra.Command) {
-	cmd.Flags().StringVar(&f.layout, "layout", string(queue.Kazoo), "`LAYOUT`: the client to share the queue with: "+strings.Join(queue.Layouts(), ", "))
+	cmd.Flags().StringVar(&f.layout, "layout", string(queue.Kazoo), "`LAYOUT`: the client library whose queue format to use: "+strings.Join(queue.Layouts(), ", "))
 	spec.Choices(cmd.Flags(), "layout", queue.Layouts()...)
-	spec.ZnodeVar(cmd.Flags(), &f.lockPath, "lock-path", "", "keep claims below `PATH`; for Curator, the lockPath of its consumers")
+	spec.ZnodeVar(cmd.Flags(), &f.lockPath, "lock-path", "", "store the consumers' item locks below `PATH`; with Curator, use the consumers' lockPath")
 }
 
 func (f *queueFlags) location(path string) queue.Place {

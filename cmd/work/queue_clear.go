@@ -29,8 +29,9 @@ func newQueueClear(a *cli.App) *cobra.Command {
 		Short:      "Delete the waiting items of a queue",
 		Long: `Delete the waiting and delayed items of a queue.
 
-This is safe while workers run: taken items stay, and the numbering continues. Dead letters stay
-too; 'queue dead --remove' deletes them. 'undo' cannot bring the items back.`,
+You can safely clear a queue while workers are running. Items that are being processed are kept, and
+sequence numbers are not reset. Dead letters (permanently failed items) are also kept, unless you
+delete them with 'queue dead --remove'. 'undo' cannot restore cleared items.`,
 		Example: `  zooctl queue clear /todo --dry-run
   zooctl queue clear /todo`,
 		Annotations: spec.Writes(spec.Znode, spec.IfEmpty("there is nothing to delete"), spec.CreatesNothing),
@@ -56,6 +57,6 @@ too; 'queue dead --remove' deletes them. 'undo' cannot bring the items back.`,
 		},
 	}
 	flags.addFlags(cmd)
-	cmd.Flags().BoolVar(&dryRun, "dry-run", false, "list the items, and delete nothing")
+	cmd.Flags().BoolVar(&dryRun, "dry-run", false, "list the items that would be deleted, without deleting them")
 	return cmd
 }

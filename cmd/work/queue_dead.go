@@ -29,12 +29,13 @@ func newQueueDead(a *cli.App) *cobra.Command {
 		Use:        "dead PATH [LETTER…] [--retry|--remove]",
 		Aliases:    []string{"failed", "dlq"},
 		SuggestFor: []string{"retry", "requeue"},
-		Short:      "List dead letters, and try them again",
-		Long: `List the items that workers gave up on, then retry or delete them.
+		Short:      "List, retry or delete failed items (dead letters)",
+		Long: `List, retry or delete dead letters, which are the items that workers gave up on.
 
-Each dead letter has its number of tries and the reason. A terminal also shows the start of the item,
-and JSON has all of it. Without a LETTER, --retry and --remove take all. An unreadable letter is
-listed with its problem, and can only be deleted.`,
+The list shows the number of attempts and the failure reason for each dead letter. Terminal output
+includes the beginning of the item, and JSON output includes the whole item. Without a LETTER
+argument, --retry and --remove apply to all dead letters. An unreadable dead letter is listed with
+the error, and can be deleted but not retried.`,
 		Example: `  zooctl queue dead /todo
   zooctl queue dead /todo --retry`,
 		Annotations: spec.MayWrite(spec.Znode, spec.Word.ZeroOrMore(), spec.WritesWith("retry", "remove"), spec.IfEmpty("no dead letters"), spec.CreatesNothing),
@@ -64,9 +65,9 @@ listed with its problem, and can only be deleted.`,
 		},
 	}
 	flags.addFlags(cmd)
-	cmd.Flags().BoolVar(&retry, "retry", false, "put the letters back into the queue, as new items")
-	cmd.Flags().BoolVar(&drop, "remove", false, "delete the letters")
-	cmd.Flags().BoolVar(&dryRun, "dry-run", false, "list the letters, and change nothing")
+	cmd.Flags().BoolVar(&retry, "retry", false, "put the dead letters back into the queue as new items")
+	cmd.Flags().BoolVar(&drop, "remove", false, "delete the dead letters")
+	cmd.Flags().BoolVar(&dryRun, "dry-run", false, "list the affected dead letters without changing them")
 	return cmd
 }
 

@@ -20,9 +20,10 @@ func newQueueLen(a *cli.App) *cobra.Command {
 		Aliases:    []string{"length", "size", "count"},
 		SuggestFor: []string{"llen"},
 		Short:      "Count the items of a queue",
-		Long: `Print how many items of a queue are waiting, taken or delayed.
+		Long: `Print the total number of items that are waiting, being processed or delayed.
 
-JSON counts each state, and the dead letters. This is fast even for a long queue.`,
+JSON output has a separate count for each state and for dead letters. Counting is fast even for a
+long queue.`,
 		Example: `  zooctl queue len /todo
   zooctl queue len /todo -o json`,
 		Annotations: spec.Reads(spec.Znode, spec.Exits(exit.BadData)),

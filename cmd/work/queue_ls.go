@@ -24,7 +24,7 @@ func newQueueLs(a *cli.App) *cobra.Command {
 		Short:   "List the items of a queue",
 		Long: `List the items of a queue, in the order in which they will be taken.
 
-An item is waiting, taken by a consumer, or delayed.`,
+An item's state is waiting, taken (being processed by a consumer) or delayed.`,
 		Example: `  zooctl queue ls /todo
   zooctl queue ls -l /todo`,
 		Annotations: spec.Reads(spec.Znode, spec.Exits(exit.BadData), spec.IfEmpty("no items")),
@@ -39,7 +39,7 @@ An item is waiting, taken by a consumer, or delayed.`,
 		},
 	}
 	flags.addFlags(cmd)
-	cmd.Flags().BoolVarP(&long, "long", "l", false, "add tries, size, time of the push and consumer")
+	cmd.Flags().BoolVarP(&long, "long", "l", false, "also show each item's attempt count, size, push time and consumer")
 	return cmd
 }
 

@@ -19,10 +19,10 @@ func newQueuePeek(a *cli.App) *cobra.Command {
 		Aliases:    []string{"head"},
 		SuggestFor: []string{"get"},
 		Short:      "Print the next item of a queue without taking it",
-		Long: `Print the next item of a queue, and leave it there.
+		Long: `Print the next item in a queue without removing it.
 
 Exit codes:
-  75  there is no item`,
+  75  no item is available`,
 		Example: `  zooctl queue peek /todo
   zooctl queue peek /todo -o json`,
 		Annotations: spec.Reads(spec.Znode, spec.Exits(exit.BadData)),

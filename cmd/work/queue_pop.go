@@ -44,16 +44,19 @@ func newQueuePop(a *cli.App) *cobra.Command {
 		Long: `Take items out of a queue and print them. To keep items whose processing fails, use
 'queue work'.
 
-One item is printed as its exact bytes, and several a line each.
+A single item is printed byte for byte. Multiple items are printed one per line.
 
-An item is deleted only after it was printed, and on Linux after it was read from the pipe: 'pop
---all | head -3' takes three. On macOS it may take a fourth. If zooctl is killed in between, the items
-that it holds return when the session expires, so up to 256 may be printed twice. With a closed stdout
-nothing is taken; to discard items, redirect to /dev/null.
+An item is deleted only after it has been printed. On Linux, zooctl also waits until the item has
+been read from the pipe, so 'pop --all | head -3' removes exactly three items. On macOS, that
+command may remove a fourth item.
+
+If zooctl is killed before it deletes printed items, they return to the queue when the session
+expires. Up to 256 items may then be delivered twice. If stdout is closed, no items are removed. To
+discard items, redirect the output to /dev/null.
 
 Exit codes:
   74  a write got no reply, or --timeout expired partway; a printed item may be delivered again
-  75  there is no item, at once or after -w`,
+  75  no item is available, or none arrived before the -w timeout`,
 		Example: `  job=$(zooctl queue pop /todo -w 1m)
   zooctl queue pop /todo --all -0 | xargs -0 -n1 echo`,
 		Annotations: spec.Writes(spec.Znode),

@@ -34,16 +34,17 @@ func newQueuePush(a *cli.App) *cobra.Command {
 		Short:      "Add items to a queue",
 		Long: `Add items to a queue, which is created if it is missing.
 
-The item is VALUE, stdin for "-", or --file. --lines and -0 push many items as they arrive, and
-replace a lost session. --lines reads UTF-8 or UTF-16, with Unix or Windows line ends; workers get
-each item with a final newline, as sh's read needs.
+Pass the item as an argument, on stdin with "-", or in a file with --file. With --lines or -0,
+zooctl pushes items as they arrive on stdin, and reconnects if its session expires. --lines accepts
+UTF-8 or UTF-16, with Unix or Windows line endings. Workers receive each line with a trailing
+newline, which the shell's read command requires.
 
-If a server fails, zooctl finds out whether the items have arrived, so none is lost or doubled. If
-the session ends during a write, zooctl exits with 74 and names the items in doubt. A queue is made
-for thousands of small items.`,
+If a server fails, zooctl checks whether the items were stored, so no item is lost or duplicated. If
+the session expires during a write, zooctl exits with code 74 (outcome unknown) and lists the
+affected items. Queues are designed for thousands of small items.`,
 		Example: `  zooctl queue push /todo --lines < todo.txt
   find . -name '*.wav' -print0 | zooctl queue push /todo -0
-  # Several machines may run this; the queue gets one item.
+  # The item is added only once, even if several machines run this command.
   zooctl queue push /todo report.csv --id "report-$(date +%F)"`,
 		Annotations: spec.Writes(spec.Znode, spec.Word.Optional(), spec.ReadsInput),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -84,9 +85,9 @@ for thousands of small items.`,
 	flags.addFlags(cmd)
 	v.Flag(cmd)
 	stdinItems.addFlags(cmd)
-	cmd.Flags().IntVarP(&opts.Priority, "priority", "p", queue.DefaultPriority, "`N`: from 0 to 999; lower numbers come first")
-	cmd.Flags().StringVar(&opts.ID, "id", "", "do nothing if this `ID` was pushed today or yesterday, even if that item is done")
-	cmd.Flags().Var((*cli.Duration)(&opts.Delay), "delay", "`TIME`: hold the item back this long")
+	cmd.Flags().IntVarP(&opts.Priority, "priority", "p", queue.DefaultPriority, "`N`: the priority, from 0 to 999; lower numbers are processed first")
+	cmd.Flags().StringVar(&opts.ID, "id", "", "skip the push if an item with this `ID` was pushed today or yesterday, even if it has been processed")
+	cmd.Flags().Var((*cli.Duration)(&opts.Delay), "delay", "`TIME`: make the item available to consumers only after this delay")
 	cmd.Flags().BoolVar(&opts.Force, "force", false, "allow more than 10000 items, or an item of more than 256 kB")
 	return cmd
 }

@@ -26,14 +26,16 @@ func newQueueWork(a *cli.App) *cobra.Command {
 		Short:      "Run a command for each item of a queue",
 		Long: `Run a command for each item of a queue, on as many machines as you like.
 
-CMD reads the item on stdin. A failed item is tried again after a pause, and after --tries failures
-it becomes a dead letter, which 'queue dead' lists. Exit status 75 is not counted as a failure, nor
-is a command that a second signal to the worker ends. With -I, an item that no argument can hold is
-dead at once.
+CMD receives the item on stdin. A failed item is retried after a pause. After --tries failures, the
+item becomes a dead letter, which you can list with 'queue dead'.
+
+An attempt does not count as a failure if CMD exits with code 75 (try again later), or if you
+terminate CMD by signalling the worker twice. With -I, an item that cannot be passed as a
+command-line argument becomes a dead letter immediately.
 
 Exit codes:
-  1    with --halt, the queue has a dead letter, from any worker or run
-  141  the reader of the output has gone, and CMD failed or its output was lost; the item is back, untried`,
+  1    with --halt, the queue has a dead letter, even one from another worker or an earlier run
+  141  the output pipe was closed, and CMD failed or its output was lost; the item is requeued without counting an attempt`,
 		Example: `  zooctl queue work /todo -j 4 --prefix --until-empty -- ./convert.sh
   zooctl queue work /videos --no-stdin -I {} -- ffmpeg -i {} {}.webm`,
 		Annotations: spec.Writes(spec.Znode, spec.Program, spec.Exits(exit.No)),
@@ -53,15 +55,15 @@ Exit codes:
 	})
 	flags.addFlags(cmd)
 	cmd.Flags().IntVarP(&opts.Jobs, "jobs", "j", 1, "run up to `N` commands at once")
-	spec.UntilEmptyVar(cmd, &opts.Drain, "no item is left, not even a delayed or taken one")
+	spec.UntilEmptyVar(cmd, &opts.Drain, "the queue is empty, with no delayed or in-progress items")
 	cmd.Flags().BoolVar(&opts.Halt, "halt", false, "take no more items once there is a dead letter")
 	cmd.Flags().IntVar(&opts.Tries, "tries", queue.DefaultTries, "give up on an item after `N` failures")
-	cmd.Flags().StringVar(&opts.ID, "id", "", "`ID`: the name that others see; HOST:PID by default")
+	cmd.Flags().StringVar(&opts.ID, "id", "", "`ID`: the name shown to other clients (default HOST:PID)")
 	addReplaceFlag(cmd, &opts.Placeholder)
 	addStreamFlags(cmd, &opts.Streams, "the output")
 	opts.Pause = queue.DefaultPause
-	cmd.Flags().Var((*cli.Duration)(&opts.Pause), "pause", "`TIME`: the pause after the first failure; it doubles each time")
-	cmd.Flags().Var((*cli.Duration)(&opts.Limit), "limit", "`TIME`: end a command after this long, as a failure")
+	cmd.Flags().Var((*cli.Duration)(&opts.Pause), "pause", "`TIME`: the delay before the first retry; it doubles after each failure")
+	cmd.Flags().Var((*cli.Duration)(&opts.Limit), "limit", "`TIME`: terminate a command after this long, and count the attempt as failed")
 	return cmd
 }
 

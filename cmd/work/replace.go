@@ -13,7 +13,7 @@ import (
 
 // addReplaceFlag adds -I, which substitutes the item into the command's arguments as in xargs.
 func addReplaceFlag(cmd *cobra.Command, placeholder *string) {
-	cmd.Flags().StringVarP(placeholder, "replace", "I", "", "replace `TEXT` in the arguments of CMD with the item; {} is usual; unlike in xargs, stdin has the item too")
+	cmd.Flags().StringVarP(placeholder, "replace", "I", "", "replace `TEXT` (usually {}) in CMD's arguments with the item; unlike in xargs, the item is also passed on stdin")
 }
 
 // validateReplaceFlag rejects -I if no argument contains the placeholder, or if the item would be substituted

@@ -30,20 +30,22 @@ func newStatus(a *cli.App) *cobra.Command {
 		Short: "Show all locks, queues and other recipes at a glance",
 		Long: `See what all jobs are doing, and get an alert for those that are stuck or overdue.
 
-It finds the locks, semaphores, elections, barriers, latches, queues, pools and groups at and below
-PATH, also those of Curator and kazoo. Each gets a line with its holder, waiters, backlog, dead
-items, workers or last success.
+zooctl finds the locks, semaphores, elections, barriers, latches, queues, pools and groups at and
+below PATH, including those created by Curator and kazoo. It prints one line for each, with details
+such as the holder, waiters, backlog, failed items, workers or last successful run.
 
---older checks the age of holders, waiters, items, closed latches and the last success of
---once-per. Leaders and group members may have any age. It also reports a --once or --once-per job
-whose last try failed.
+--older reports lock holders, waiting clients, work items and unopened latches that are older than
+the given time. It also reports --once-per jobs that have not succeeded within that time, and --once
+or --once-per jobs whose last attempt failed. Leaders and group members are never reported as too
+old.
 
--o prometheus prints metrics. -o nagios acts as a plugin: 0 is OK; 1 stuck, failed or overdue; 2
-overdue after a failed try; 3 unknown, also for a mistyped flag.
+Use -o prometheus to print metrics. With -o nagios, zooctl acts as a Nagios plugin and exits with
+code 0 (OK), 1 (stuck, failed or overdue), 2 (overdue after a failed attempt) or 3 (unknown state or
+invalid flag).
 
 Exit codes:
   1   with --older, something is stuck, failed or overdue
-  77  a number could not be read, and is shown as "-"`,
+  77  permission to read some counts was denied; they are shown as "-"`,
 		Example: `  zooctl status
   zooctl status /jobs -f
   zooctl status /locks/nightly --older 26h -o nagios`,
@@ -70,8 +72,8 @@ Exit codes:
 			return printStatus(a, root, report, flags)
 		},
 	}
-	cmd.Flags().BoolVarP(&flags.follow, "follow", "f", false, "keep the table up to date; in a pipe, print each line that changes")
-	cmd.Flags().Var(&flags.interval, "interval", "`TIME`: the shortest pause between two updates of -f")
+	cmd.Flags().BoolVarP(&flags.follow, "follow", "f", false, "keep updating the table; when output is piped, print each row that changes")
+	cmd.Flags().Var(&flags.interval, "interval", "`TIME`: the minimum time between updates with -f")
 	spec.AliasFlag(cmd.Flags(), "interval", "every")
 	cmd.Flags().Var(&flags.maxAge, "older", "report what has been stuck or overdue for more than `TIME`")
 	spec.RateFlag(cmd)

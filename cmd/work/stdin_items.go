@@ -20,7 +20,7 @@ type stdinFlags struct{ lines, null bool }
 
 func (i *stdinFlags) addFlags(cmd *cobra.Command) {
 	cmd.Flags().BoolVar(&i.lines, "lines", false, "read an item from each line of stdin; skip empty lines")
-	cmd.Flags().BoolVarP(&i.null, "null", "0", false, "read items from stdin that each end with a NUL")
+	cmd.Flags().BoolVarP(&i.null, "null", "0", false, "read NUL-terminated items from stdin")
 }
 
 func (i *stdinFlags) enabled() bool { return i.lines || i.null }

@@ -15,8 +15,8 @@ import (
 func addStreamFlags(cmd *cobra.Command, s *runner.Streams, output string) {
 	f := cmd.Flags()
 	f.BoolVar(&s.NoStdin, "no-stdin", false, "give CMD /dev/null as stdin, as xargs does")
-	f.BoolVar(&s.LineBuffer, "line-buffer", false, "print "+output+" of the commands in whole lines")
-	f.BoolVar(&s.Group, "group", false, "print "+output+" of each command in one piece, when it has ended")
+	f.BoolVar(&s.LineBuffer, "line-buffer", false, "print "+output+" of the commands one complete line at a time")
+	f.BoolVar(&s.Group, "group", false, "print "+output+" of each command all at once, after the command exits")
 	f.BoolVar(&s.Prefix, "prefix", false, "begin each line of "+output+" with the command's input and a tab")
 }
 

@@ -24,11 +24,11 @@ var Catalog = catalog.List{{Name: "zkcli", New: newZkCli}}
 func newZkCli(a *cli.App) *cobra.Command {
 	return &cobra.Command{
 		Use:   "zkcli [-server SERVERS] [COMMAND [ARG…]]",
-		Short: "Pass for zkCli.sh",
-		Long: `Run the flags and commands of zkCli.sh, with the same output.
+		Short: "Emulate zkCli.sh",
+		Long: `Emulate zkCli.sh, with the same flags, commands and output.
 
-Without COMMAND it reads one command per line from stdin. 'zooctl server shim' writes a zkCli.sh
-that runs this.
+Without COMMAND, zooctl reads one command per line from stdin. 'zooctl server shim' creates a
+zkCli.sh script that runs this emulation.
 
 Exit codes:
   1   the command has failed`,

@@ -24,16 +24,17 @@ func newACL(a *cli.App) *cobra.Command {
 		Short:      "Show and change access control lists",
 		Long: `Control who may read and change znodes.
 
-A znode does not inherit the access control list (ACL) of its parent. An ENTRY of an ACL is
-SCHEME:ID:PERMISSIONS, and without the last part gives all permissions: c(reate), d(elete), r(ead),
-w(rite) and a(dmin).
+A znode does not inherit its parent's access control list (ACL). Each ENTRY in an ACL has the form
+SCHEME:ID:PERMISSIONS. The permissions are c (create), d (delete), r (read), w (write) and a
+(admin). If you omit PERMISSIONS, the entry grants all of them.
 
   world:anyone:r       every client may read
-  ip:10.0.0.0/8:rw     this network may read and write
-  auth::cdrwa          the identities of this session may do everything
-  digest:bob:@FILE:rw  bob, with the password in FILE; or digest:bob:env:VAR
+  ip:10.0.0.0/8:rw     clients in this network may read and write
+  auth::cdrwa          the users you are authenticated as have all permissions
+  digest:bob:@FILE:rw  bob may read and write; the password is read from FILE (or use env:VAR)
 
-With digest:bob alone, zooctl asks for the password. Only its hash is sent.`,
+If you write only digest:bob, zooctl prompts for the password. Only the password hash is sent to
+ZooKeeper.`,
 		GroupID: cli.GroupZnode,
 	}, newACLGet(a), newACLSet(a), newACLAdd(a), newACLRm(a), newACLWhy(a))
 }
@@ -67,10 +68,10 @@ type aclFlags struct {
 }
 
 func (f *aclFlags) register(cmd *cobra.Command) {
-	cmd.Flags().BoolVarP(&f.recursive, "recursive", "r", false, "include everything below; -R is the same")
+	cmd.Flags().BoolVarP(&f.recursive, "recursive", "r", false, "also change the ACLs of all descendants (alias: -R)")
 	spec.AliasShorthand(cmd.Flags(), "recursive", "R")
-	cmd.Flags().Int32VarP(&f.version, "aversion", "v", ops.Any, "only if the znode's aversion is `N`; -1 is any")
-	cmd.Flags().BoolVar(&f.dryRun, "dry-run", false, "print the new ACLs, and change nothing")
+	cmd.Flags().Int32VarP(&f.version, "aversion", "v", ops.Any, "make the change only if the ACL version (aversion) is `N`; -1 matches any version")
+	cmd.Flags().BoolVar(&f.dryRun, "dry-run", false, "print the new ACLs without applying them")
 	addStatFlag(cmd)
 	spec.RateFlag(cmd)
 }

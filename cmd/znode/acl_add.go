@@ -15,7 +15,8 @@ func newACLAdd(a *cli.App) *cobra.Command {
 		Short:      "Add entries to the ACL of a znode",
 		Long: `Add entries to the ACL of a znode, and keep the other entries.
 
-An entry replaces the one that the same identity has. 'zooctl help acl' explains ENTRY.`,
+A new entry replaces any existing entry for the same identity. See 'zooctl help acl' for the ENTRY
+syntax.`,
 		Example: `  zooctl acl add /app ip:10.0.0.0/8:r
   zooctl acl add -r /app digest:bob:@password:rw`,
 		Annotations: spec.Writes(spec.Pattern, spec.Word.OneOrMore(), spec.UsesMutationPipeline, spec.IfEmpty("no ACL would change"), spec.ChecksVersion),

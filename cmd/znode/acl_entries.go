@@ -63,7 +63,7 @@ func parseIdentities(a *cli.App, cmd *cobra.Command, label string, words []strin
 
 // addMapACLFlag registers --map-acl. Parse its values with [parseACLMap].
 func addMapACLFlag(cmd *cobra.Command, maps *[]string) {
-	cmd.Flags().StringArrayVar(maps, "map-acl", nil, "`OLD=NEW`: replace one SCHEME:ID with another in all ACLs, written as in 'acl rm' and 'acl set'; auth: is the identity of --auth; may be repeated")
+	cmd.Flags().StringArrayVar(maps, "map-acl", nil, "`OLD=NEW`: replace the identity OLD with NEW in all ACLs; both are SCHEME:ID, as in 'acl rm' and 'acl set'; \"auth:\" means your --auth identity; may be repeated")
 }
 
 // parseACLMap parses the --map-acl values and returns a function that applies them to an ACL. It returns nil

@@ -41,7 +41,7 @@ Servers hide password hashes from clients without the admin permission.`,
 			})
 		},
 	}
-	cmd.Flags().BoolVarP(&recursive, "recursive", "r", false, "include everything below")
+	cmd.Flags().BoolVarP(&recursive, "recursive", "r", false, "also print the ACLs of all descendants")
 	addStatFlag(cmd)
 	addSyncFlag(cmd)
 	spec.RateFlag(cmd)

@@ -22,8 +22,9 @@ func newACLRm(a *cli.App) *cobra.Command {
 		Short:      "Remove an identity from the ACL of a znode",
 		Long: `Remove an identity from the ACL of a znode.
 
-digest:bob stands for every password of bob. An identity that no ACL has is named on stderr. The
-last entry stays, because servers refuse an empty ACL.`,
+digest:bob matches all of bob's entries, regardless of password. zooctl reports on stderr any
+identity that is not in the ACLs. The last entry of an ACL cannot be removed, because ZooKeeper
+rejects an empty ACL.`,
 		Example: `  zooctl acl rm /app world:anyone
   zooctl acl rm -r /app digest:bob`,
 		Annotations: spec.Writes(spec.Pattern, spec.Word.OneOrMore(), spec.UsesMutationPipeline, spec.IfEmpty("no ACL would change"), spec.ChecksVersion),

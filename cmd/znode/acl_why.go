@@ -26,8 +26,8 @@ func newACLWhy(a *cli.App) *cobra.Command {
 		Short:      "Explain what an identity may do with a znode, and why",
 		Long: `Find out what a client may do with a znode, and which ACL entry allows it.
 
-Without --as, the client is this session. The permission to delete a znode is in the ACL of its
-parent. The superuser may do everything, whatever the ACL says.`,
+Without --as, zooctl explains the permissions of the current session. Permission to delete a znode
+comes from the parent's ACL. The superuser bypasses all ACLs.`,
 		Example: `  zooctl acl why /app/config --as digest:bob
   zooctl acl why /app/config --as ip:10.1.2.3`,
 		Annotations: spec.Reads(spec.Znode),

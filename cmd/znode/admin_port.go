@@ -8,14 +8,14 @@ import (
 )
 
 // clientAddressHelp is the help text on the requirements for looking up client addresses.
-const clientAddressHelp = `Addresses need the four-letter word cons on the servers,
-or --admin-port.`
+const clientAddressHelp = `To look up client addresses, zooctl needs --admin-port or servers that
+allow the four-letter word cons.`
 
 // adminPort is the value of --admin-port. Zero means that no AdminServer is queried.
 type adminPort int
 
 func (p *adminPort) register(cmd *cobra.Command) {
-	cmd.Flags().Var(p, "admin-port", "also ask the AdminServers at port `N`, usually 8080, for the addresses of clients")
+	cmd.Flags().Var(p, "admin-port", "also look up client addresses through the AdminServers on port `N`, usually 8080")
 }
 
 // Set implements pflag.Value.

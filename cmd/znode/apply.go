@@ -36,18 +36,19 @@ func newApply(a *cli.App) *cobra.Command {
 	var watch, dryRun bool
 	cmd := &cobra.Command{
 		Use:   "apply LOCATION|- [PATH]",
-		Short: "Make the ensemble match an exported file or a folder",
-		Long: `Make the ensemble match a folder or an exported file, such as configuration in git.
+		Short: "Make the ensemble match an exported file or a directory",
+		Long: `Make the ensemble match a directory or an exported file, such as configuration in git.
 
-It does what 'plan' shows. On a terminal it shows the plan and asks first. After an interruption,
-run the same command again; 'undo' restores the old state.
+apply makes the changes that 'plan' shows. On a terminal, it shows the plan and asks for
+confirmation. If the command is interrupted, run it again to finish. Use 'undo' to restore the
+previous state.
 
-With --watch it keeps running: it reverts the changes of other clients and applies those of the
-source. It outlasts outages and invalid files.
+With --watch, zooctl keeps running, applies changes to the source as they happen, and reverts
+changes made by other clients. Outages and invalid source files do not make it exit.
 
 Exit codes:
-  1   with --dry-run, there is something to change
-  65  another client has written a znode since the comparison; that znode is left as it is`,
+  1   with --dry-run, changes are needed
+  65  another client changed a znode after the comparison; that znode was not overwritten`,
 		Example: `  zooctl apply conf/ /app --prune
   zooctl apply app.yaml --watch --yes`,
 		GroupID:     cli.GroupZnode,
@@ -83,9 +84,9 @@ Exit codes:
 		},
 	}
 	w.register(cmd)
-	cmd.Flags().BoolVar(&watch, "watch", false, "keep the ensemble in line with the source")
+	cmd.Flags().BoolVar(&watch, "watch", false, "keep running, and keep the ensemble in sync with the source")
 	cmd.Flags().BoolVar(&w.noPreserveRoot, "no-preserve-root", false, "allow --prune to delete everything below /")
-	cmd.Flags().BoolVar(&dryRun, "dry-run", false, "change nothing, like 'plan'")
+	cmd.Flags().BoolVar(&dryRun, "dry-run", false, "show the changes without applying them, like 'plan'")
 	spec.RateFlag(cmd)
 	return cmd
 }

@@ -27,11 +27,12 @@ func newCount(a *cli.App) *cobra.Command {
 		Short:      "Count the znodes below a path",
 		Long: `Count the znodes below PATH, at all levels.
 
-Without PATH it counts below the shell's working directory, or the root.
+PATH defaults to the root, or to the current znode in the shell.
 
-The child zooctl_keep__…, which keeps a value on the path of a lock, does not count. To find such
-children below those of PATH, it reads at most ` + strconv.Itoa(children.MaxScannedZnodes) + ` znodes in all, or --rate if that is less. In a
-larger subtree they count.`,
+When you store a value on a lock's path, zooctl may add a placeholder child named zooctl_keep__… to
+prevent ZooKeeper from deleting that path. Placeholders are not counted. To find placeholders deeper
+than the direct children of PATH, zooctl scans at most ` + strconv.Itoa(children.MaxScannedZnodes) + ` znodes
+(or the --rate value, if lower). In a larger subtree, the count includes the deeper placeholders.`,
 		Example: `  zooctl count /app
   zooctl count '/brokers/*'`,
 		GroupID:     cli.GroupZnode,

@@ -24,19 +24,20 @@ func newCp(a *cli.App) *cobra.Command {
 		Use:        "cp FROM TO",
 		SuggestFor: []string{"clone", "migrate"},
 		Aliases:    []string{"copy"},
-		Short:      "Copy a subtree to another path, ensemble, file or folder",
-		Long: `Copy a subtree, with its data, ACLs and counters, to another path, ensemble, file or
-folder.
+		Short:      "Copy a subtree to another path, ensemble, file or directory",
+		Long: `Copy a subtree, with its data, ACLs and sequence counters, to another path, ensemble, file
+or directory.
 
-TO is the copy itself, not its parent. Equal znodes are skipped, ephemeral ones are left out, and
-none is deleted. A subtree of less than 256 KiB and 1000 znodes appears in one transaction.
+TO is the path of the copy, not the parent to copy into. cp skips ephemeral znodes and znodes that
+are already identical. It never deletes znodes. A subtree smaller than 256 KiB and 1000 znodes is
+copied in one transaction.
 
-A folder as TO must be new or empty. With --overwrite it may be an earlier copy of the same znode,
-whose files are then replaced; other files are deleted, except dot files. An incomplete copy never
-replaces a file or folder.
+A destination directory must be new or empty. With --overwrite, it may also contain an earlier copy
+of the same subtree. In that case, the earlier files are replaced, and all other files except
+dotfiles are deleted. An incomplete copy never replaces an existing file or directory.
 
 Exit codes:
-  73  znodes at TO differ; nothing has changed`,
+  73  existing znodes at TO differ from the source; nothing was changed`,
 		Example: `  zooctl cp /app /copies/app
   zooctl cp prod:/app conf/
   zooctl cp disk:/var/lib/zookeeper:/app /app --at before-delete`,
@@ -88,7 +89,7 @@ Exit codes:
 			return cmp.Or(a.Print(render.Text{Text: n.String(), Value: n}), n.Flaw)
 		},
 	}
-	cmd.Flags().BoolVar(&opts.Overwrite, "overwrite", false, "change znodes that differ, or replace a file or folder")
+	cmd.Flags().BoolVar(&opts.Overwrite, "overwrite", false, "overwrite znodes that differ, or replace an existing file or directory")
 	cmd.Flags().BoolVar(&noCounters, "no-counters", false, noCountersHelp)
 	cmd.Flags().StringArrayVar(&omit, "ignore", nil, copyIgnoreHelp)
 	addKeepExistingFlag(cmd, &opts.KeepExisting)

@@ -18,7 +18,7 @@ import (
 
 // addDecodeFlag registers --decode. The parameter what describes its effect for the help text.
 func addDecodeFlag(cmd *cobra.Command, encoding *string, what string) {
-	cmd.Flags().StringVar(encoding, "decode", "", "`"+strings.Join(content.Encodings(), "|")+"`: "+what+"; auto detects how")
+	cmd.Flags().StringVar(encoding, "decode", "", "`"+strings.Join(content.Encodings(), "|")+"`: "+what+"; auto detects the compression format")
 	spec.Choices(cmd.Flags(), "decode", content.Encodings()...)
 }
 

@@ -20,16 +20,17 @@ func newDiff(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:     "diff A B",
 		Aliases: []string{"compare"},
-		Short:   "Compare two subtrees, exported files or folders",
-		Long: `Compare the data and ACLs of two subtrees, files or folders, and print what would turn
-A into B.
+		Short:   "Compare two subtrees, exported files or directories",
+		Long: `Compare the data and ACLs of two subtrees, files or directories, and print the changes from
+A to B.
 
-JSON is compared by field, so its formatting does not matter. ACLs that a folder or an 'export
---no-acl' lacks are not compared.
+JSON values are compared field by field, so formatting differences are ignored. ACLs are compared
+only where both A and B include them. For example, a file from 'export --no-acl' has no ACLs, and a
+directory may have none.
 
 Exit codes:
   1   A and B differ
-  77  a znode is unreadable, or was when the file was exported; it is named`,
+  77  a znode is unreadable, or was unreadable during the export; zooctl reports its path`,
 		Example: `  zooctl diff prod:/app stage:/app --ignore .host --ignore '/app/*/lock'
   zooctl diff /app @yesterday.yaml`,
 		GroupID:     cli.GroupZnode,
@@ -90,7 +91,7 @@ Exit codes:
 			return nil
 		},
 	}
-	cmd.Flags().StringArrayVar(&ignore, "ignore", nil, ignoreHelp+", or .FIELD of JSON; may be repeated")
+	cmd.Flags().StringArrayVar(&ignore, "ignore", nil, ignoreHelp+", or .FIELD (a JSON field); may be repeated")
 	locationflags.AddAtFlag(cmd)
 	spec.RateFlag(cmd)
 	spec.IgnoredFlag(cmd.Flags(), "recursive", "r") // diff is always recursive

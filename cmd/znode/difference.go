@@ -34,7 +34,7 @@ type ignoreFlags struct {
 	fields []string // JSON fields, such as .host
 }
 
-const ignoreHelp = "`WHAT`: ignore differences in: acl, newline (at the end of a value), /PATTERN (subtrees)"
+const ignoreHelp = "`WHAT`: ignore differences in acl (ACLs), newline (trailing newlines), /PATTERN (matching subtrees)"
 
 // parseIgnoreForCompare parses --ignore for diff, plan and apply. fields says whether .FIELD values are
 // allowed. It registers each pattern and field so that the user is warned if it matches nothing.
@@ -75,9 +75,9 @@ func parseIgnoreValues(cmd *cobra.Command, values []string, fields bool) (ignore
 	return g, nil
 }
 
-const noCountersHelp = "omit sequence counters and versions, so that the copy changes only with the data"
+const noCountersHelp = "omit sequence counters and versions, so that the output changes only when the data changes"
 
-const copyIgnoreHelp = "`WHAT`: leave out acl, or the subtrees of the source that match /PATTERN; may be repeated"
+const copyIgnoreHelp = "`WHAT`: leave out ACLs (\"acl\") or the source subtrees that match /PATTERN; may be repeated"
 
 // parseIgnoreForCopy parses --ignore for cp and export, which accept only "acl" and path patterns.
 func parseIgnoreForCopy(a *cli.App, cmd *cobra.Command, values []string) (backup.Ignore, error) {

@@ -21,7 +21,7 @@ type plannedStep struct {
 }
 
 func addDryRunFlag(cmd *cobra.Command, dryRun *bool) {
-	cmd.Flags().BoolVar(dryRun, "dry-run", false, "change nothing, and print what would change")
+	cmd.Flags().BoolVar(dryRun, "dry-run", false, "print what would change, without changing anything")
 }
 
 // printDryRun calls run and prints the writes that it recorded in the dryrun.Log of ctx. It returns the error

@@ -25,10 +25,10 @@ func newDu(a *cli.App) *cobra.Command {
 		Short:      "Show which subtrees hold the most data",
 		Long: `Find the subtrees that hold the most data, largest first.
 
-Without PATH it measures the shell's working directory, or the root.
+PATH defaults to the root, or to the current znode in the shell.
 
---patterns counts each znode once, under a pattern such as /tables/*/log/*, and lists the patterns
-with the most znodes first. ` + pathstats.RulesHelp,
+--patterns groups similar paths into patterns such as /tables/*/log/*, and sorts the patterns by
+znode count, highest first. Each znode is counted once. ` + pathstats.RulesHelp,
 		Example: `  zooctl du /app
   zooctl du / --depth 3 --limit 20
   zooctl du /clickhouse --patterns --limit 10`,
@@ -74,11 +74,11 @@ with the most znodes first. ` + pathstats.RulesHelp,
 			})
 		},
 	}
-	cmd.Flags().IntVar(&depth, "depth", 1, "show subtrees down to `N` levels below PATH; -d is the same")
+	cmd.Flags().IntVar(&depth, "depth", 1, "show subtrees down to `N` levels below PATH (alias: -d)")
 	cmd.Flags().BoolVarP(&summarize, "summarize", "s", false, "show only the total of each PATH")
-	cmd.Flags().BoolVar(&patterns, "patterns", false, "add up by pattern instead of by subtree; at all levels, unless --depth is given")
+	cmd.Flags().BoolVar(&patterns, "patterns", false, "show totals by path pattern instead of by subtree; covers all levels unless --depth is given")
 	addHumanReadableFlag(cmd, &withUnits)
-	cmd.Flags().IntVar(&limit, "limit", 0, "show only the `N` largest")
+	cmd.Flags().IntVar(&limit, "limit", 0, "show only the `N` largest entries")
 	addSyncFlag(cmd)
 	spec.RateFlag(cmd)
 	return cmd

@@ -35,9 +35,10 @@ func newEdit(a *cli.App) *cobra.Command {
 		Short: "Edit the data of a znode in an editor",
 		Long: `Change the value of a znode in $VISUAL, $EDITOR or vi.
 
-One-line JSON is indented while you edit it. Nothing is written if the editor fails, or if another
-client has changed the znode meanwhile. If the value is no longer valid JSON, zooctl asks first. In
-each of these cases it keeps your text in a file, and names the file.`,
+Single-line JSON is indented for editing. Nothing is written if the editor fails, or if another
+client changes the znode while you edit. If your edit makes a JSON value invalid, zooctl asks for
+confirmation. Whenever your edit is not written for one of these reasons, zooctl saves it in a file
+and prints the file name.`,
 		Example: `  zooctl edit /app/config
   EDITOR='code --wait' zooctl edit /app/config`,
 		GroupID:     cli.GroupZnode,

@@ -22,12 +22,12 @@ func newExists(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "exists PATH…",
 		Short: "Check whether znodes exist",
-		Long: `Check in a script whether znodes exist.
+		Long: `Check whether znodes exist, and report the result in the exit code.
 
-A terminal also shows the answer in words, and JSON has it for each path.
+On a terminal, zooctl also prints the result. JSON output contains a result for each path.
 
 Exit codes:
-  1   at least one of them is missing`,
+  1   at least one of the znodes does not exist`,
 		Example: `  zooctl exists /app/ready && ./start.sh
   zooctl exists /app/config /app/ready -o json`,
 		GroupID:     cli.GroupZnode,

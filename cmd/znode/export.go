@@ -33,24 +33,27 @@ func newExport(a *cli.App) *cobra.Command {
 		Use:        "export PATH [FILE]",
 		SuggestFor: []string{"backup", "dump", "save"},
 		Short:      "Back up a subtree to a file, with ACLs",
-		Long: `Back up a subtree with its data, ACLs and counters, to FILE, or for "-" or without
-FILE to stdout. 'import' restores it.
+		Long: `Back up a subtree with its data, ACLs and sequence counters. Use 'import' to restore the
+backup.
 
-The format is YAML, or for large subtrees a line of JSON per znode. Choose it with -o or the name of
-FILE: .yaml, .json or .jsonl, plus .zst or .gz to compress. FILE is replaced only by a complete
-export, and only you can read it.
+If FILE is omitted or is "-", the export goes to stdout. The format is YAML or JSON lines (one line
+per znode), which suits large subtrees. Select the format with -o or with the file extension: .yaml,
+.json or .jsonl. Append .zst or .gz to compress the file. An existing FILE is replaced only if the
+export is complete. Only you can read the file.
 
-If clients write meanwhile, the file can mix two states. --stable reads everything twice, up to
-three attempts with a FILE, and writes 'stable: true' if nothing has changed.
+An export is not an atomic snapshot, so concurrent writes can make it inconsistent. --stable reads
+the subtree twice, and records 'stable: true' if nothing changed. When writing to a FILE, --stable
+makes up to three attempts.
 
-The file records what it lacks, so that 'apply --prune' spares that. Password hashes need an --auth
-with the admin permission. Containers and znodes with a TTL come back as persistent znodes. Quotas
-are named, but not exported. FILE records the session's chroot, and 'import' warns if its own
-differs; stdout does not.
+The export records which znodes were omitted, so that 'apply --prune' does not delete them. To
+export the password hashes in ACLs, use --auth with an identity that has the admin permission.
+Container and TTL znodes are restored as persistent znodes. Quotas are reported but not exported. An
+export to FILE (but not to stdout) records the chroot, and 'import' warns if you restore under a
+different chroot.
 
 Exit codes:
   1   with --stable, the subtree changed during every attempt
-  77  znodes are unreadable; they are named, and a new file has all others`,
+  77  some znodes are unreadable; zooctl lists them and, if FILE is new, exports the rest`,
 		Example: `  zooctl export /app app.yaml --stable
   zooctl export / -o json | zstd > everything.jsonl.zst`,
 		GroupID:     cli.GroupZnode,
@@ -76,7 +79,7 @@ Exit codes:
 	}
 	cmd.Flags().BoolVar(&opts.Stable, "stable", false, "check that nothing changed during the export")
 	cmd.Flags().BoolVar(&opts.Ephemerals, "ephemerals", false, "include ephemeral znodes, which 'import' skips")
-	cmd.Flags().BoolVar(&opts.NoACL, "no-acl", false, "omit ACLs; on import, existing znodes keep theirs and new ones get the default ACL")
+	cmd.Flags().BoolVar(&opts.NoACL, "no-acl", false, "omit ACLs; on import, existing znodes keep their ACLs and new znodes get the default ACL")
 	cmd.Flags().BoolVar(&opts.NoCounters, "no-counters", false, noCountersHelp)
 	cmd.Flags().StringArrayVar(&ignore, "ignore", nil, copyIgnoreHelp)
 	spec.RateFlag(cmd)

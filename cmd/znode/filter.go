@@ -25,23 +25,23 @@ type findCondition struct {
 }
 
 var findConditions = []findCondition{
-	{flag: "name", usage: "its name matches `PATTERN`", applyValue: (*find.Filter).Name},
-	{flag: "iname", usage: "its name matches `PATTERN`, ignoring case", applyValue: (*find.Filter).NameInAnyCase},
-	{flag: "path", usage: "its whole path matches `PATTERN`, in which * also matches /", applyValue: (*find.Filter).Path},
-	{flag: "regex", usage: "its path matches the regular expression `RE`", applyValue: (*find.Filter).Regex},
-	{flag: "older", usage: "its data last changed more than `TIME` ago", applyValue: ageCondition((*find.Filter).ModifiedBefore)},
-	{flag: "newer", usage: "its data changed within the last `TIME`", applyValue: ageCondition((*find.Filter).ModifiedAfter)},
-	{flag: "size", usage: "`EXPR`: its size is, for example, '>=10k'; k, M and G work", applyValue: (*find.Filter).Size},
-	{flag: "children", usage: "`EXPR`: its number of children is, for example, '>1000'", applyValue: (*find.Filter).Children},
-	{flag: "owner", usage: "`SESSION`: it belongs to this session, or to a client with this address", applyValue: (*find.Filter).Owner},
-	{flag: "acl", usage: "its ACL grants at least `ENTRY`, such as world:anyone:w", applyValue: (*find.Filter).ACL},
-	{flag: "type", usage: "`TYPE`: d has children, f has none", applyValue: unixcompat.FilterByType},
+	{flag: "name", usage: "select znodes whose name matches the glob `PATTERN`", applyValue: (*find.Filter).Name},
+	{flag: "iname", usage: "select znodes whose name matches `PATTERN`, ignoring case", applyValue: (*find.Filter).NameInAnyCase},
+	{flag: "path", usage: "select znodes whose full path matches `PATTERN`, where * also matches /", applyValue: (*find.Filter).Path},
+	{flag: "regex", usage: "select paths that match the regular expression `RE`", applyValue: (*find.Filter).Regex},
+	{flag: "older", usage: "select znodes last modified more than `TIME` ago", applyValue: ageCondition((*find.Filter).ModifiedBefore)},
+	{flag: "newer", usage: "select znodes modified within the last `TIME`", applyValue: ageCondition((*find.Filter).ModifiedAfter)},
+	{flag: "size", usage: "`EXPR`: select by data size, such as '>=10k' (units: k, M, G)", applyValue: (*find.Filter).Size},
+	{flag: "children", usage: "`EXPR`: select by number of children, such as '>1000'", applyValue: (*find.Filter).Children},
+	{flag: "owner", usage: "`SESSION`: select znodes owned by this session or client address", applyValue: (*find.Filter).Owner},
+	{flag: "acl", usage: "select znodes whose ACL grants at least `ENTRY`, such as world:anyone:w", applyValue: (*find.Filter).ACL},
+	{flag: "type", usage: "`TYPE`: select znodes with children (d) or without (f)", applyValue: unixcompat.FilterByType},
 	{flag: "mtime", applyValue: unixcompat.FilterByMtime},
 	{flag: "mmin", applyValue: unixcompat.FilterByMmin},
 	{flag: "rounded-size", applyValue: unixcompat.FilterBySize},
-	{flag: "empty", usage: "it has neither data nor children", applySwitch: unixcompat.FilterEmpty},
-	{flag: "ephemeral", usage: "it is ephemeral", applySwitch: (*find.Filter).Ephemeral},
-	{flag: "sequential", usage: "its name ends with a sequence number", applySwitch: (*find.Filter).Sequential},
+	{flag: "empty", usage: "select znodes with no data and no children", applySwitch: unixcompat.FilterEmpty},
+	{flag: "ephemeral", usage: "select ephemeral znodes", applySwitch: (*find.Filter).Ephemeral},
+	{flag: "sequential", usage: "select znodes whose name ends in a sequence number", applySwitch: (*find.Filter).Sequential},
 }
 
 func ageCondition(add func(*find.Filter, time.Time)) func(*find.Filter, string) error {
@@ -90,8 +90,8 @@ func (f *filterFlags) register(cmd *cobra.Command) {
 	spec.Choices(flags, "type", "d", "f")
 	flags.StringArrayVar(&f.negated, "not", nil, "")
 	flags.Lookup("not").Hidden = true
-	flags.IntVar(&f.depth, "depth", 0, "it is at most `N` levels below PATH")
-	flags.IntVar(&f.minDepth, "min-depth", 0, "it is at least `N` levels below PATH")
+	flags.IntVar(&f.depth, "depth", 0, "search at most `N` levels below PATH")
+	flags.IntVar(&f.minDepth, "min-depth", 0, "select znodes at least `N` levels below PATH")
 	f.adminPort.register(cmd)
 }
 

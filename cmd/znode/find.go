@@ -40,16 +40,18 @@ func newFind(a *cli.App) *cobra.Command {
 		Long: `Find the znodes at and below PATH that meet all conditions, and list them, delete them
 or run a command for each.
 
-Without PATH it searches the shell's working directory, or the root. Conditions may be repeated, and
-a ! before one negates it. The words of find(1) work too: -name, -iname, -path, -type, -empty,
--size, -mtime, -mmin, -maxdepth, -mindepth, -not, -print, -print0, -ls, -delete and -exec.
+PATH defaults to the root, or to the current znode in the shell. You can repeat conditions, and
+negate a condition by putting ! before it. These find(1) options also work: -name, -iname, -path,
+-type, -empty, -size, -mtime, -mmin, -maxdepth, -mindepth, -not, -print, -print0, -ls, -delete and
+-exec.
 ` + clientAddressHelp + `
 
---delete needs a condition or a PATH other than /. It spares /, /zookeeper and znodes that have
-changed since they were found. 'undo' restores the others.
+--delete requires a condition or a PATH other than /. It never deletes /, /zookeeper or znodes that
+changed after they were found. Use 'undo' to restore deleted znodes.
 
-CMD gets the value on stdin, and the path in ZOOCTL_PATH and in place of {}. The search continues if
-CMD fails, and exits with the last failure's status.`,
+CMD receives the znode's value on stdin and its path in ZOOCTL_PATH. The path also replaces {} in
+the arguments. If CMD fails, the search continues, and zooctl returns the exit code of the last
+failed run.`,
 		Example: `  zooctl find /app --name '*.json' --newer 1h
   zooctl find /app/jobs --older 30d --empty --delete
   zooctl find / --size '>100k' -- sh -c 'echo "$ZOOCTL_PATH"; head -c 80'`,
@@ -100,8 +102,8 @@ CMD fails, and exits with the last failure's status.`,
 		},
 	}
 	w.filter.register(cmd)
-	cmd.Flags().BoolVarP(&w.long, "long", "l", false, "add size, children, version, time and owner")
-	cmd.Flags().BoolVar(&w.delete, "delete", false, "delete what is found, children first")
+	cmd.Flags().BoolVarP(&w.long, "long", "l", false, "also show size, child count, version, time and owner")
+	cmd.Flags().BoolVar(&w.delete, "delete", false, "delete the matching znodes, children first")
 	cmd.Flags().BoolVar(&w.noPreserveRoot, "no-preserve-root", false, "allow --delete to delete every znode")
 	cmd.Flags().BoolVar(&w.dryRun, "dry-run", false, "list what --delete would delete")
 	cmd.Flags().BoolVar(&w.print0, "print0", false, "end each path with NUL, for xargs -0")

@@ -42,9 +42,12 @@ func newGet(a *cli.App) *cobra.Command {
 		Short:      "Print the data of znodes",
 		Long: `Print the values of znodes.
 
-A pipe gets the exact bytes, with nothing between several values; -o json keeps them apart.
-A terminal shows JSON indented, binary data shortened, and control
-bytes escaped. -o json has the Stat, and the value in "data" if it is UTF-8, or else in "data_b64".`,
+When output is piped, values are written byte for byte, with no separator between them. Use -o json
+to keep multiple values apart. On a terminal, zooctl indents JSON, truncates binary data and escapes
+control characters.
+
+JSON output includes the Stat. A UTF-8 value is in the "data" field, and any other value is
+base64-encoded in "data_b64".`,
 		Example: `  zooctl get /app/config
   zooctl get --field .port '/brokers/ids/*'`,
 		GroupID:     cli.GroupZnode,
@@ -80,7 +83,7 @@ bytes escaped. -o json has the Stat, and the value in "data" if it is UTF-8, or 
 			})
 		},
 	}
-	cmd.Flags().StringVar(&field, "field", "", "`NAME`: print one field of each JSON value: .a.b, .servers[0] or .\"a b\"")
+	cmd.Flags().StringVar(&field, "field", "", "`NAME`: print one field of each JSON value, such as .a.b, .servers[0] or .\"a b\"")
 	addDecodeFlag(cmd, &encoding, "decompress the value first")
 	cli.ZkCliFlag(a, cmd, &as.base64, "base64", "b")
 	cli.ZkCliFlag(a, cmd, &as.hex, "hex", "x")

@@ -33,15 +33,17 @@ func newGrep(a *cli.App) *cobra.Command {
 		Long: `Search the values at and below PATH, and print each matching line with its path and
 line number.
 
-RE has Go's syntax, which is close to grep -E. Each line of RE is an alternative, and a match spans
-lines only with \n, [\s\S] or the flag s, as in (?is). Without PATH it searches the shell's working
-directory, or the root. A terminal shortens long lines. -r and -n have no effect.
+RE uses Go's regular expression syntax, which is similar to grep -E. If RE has several lines, each
+line is a separate pattern. A match can span lines only if RE contains \n, [\s\S] or the s flag, as
+in (?is). PATH defaults to the root, or to the current znode in the shell. Long lines are truncated
+on a terminal. -r and -n are accepted but have no effect.
 
-grep says how many compressed values it did not open. --decode searches them, up to the size that
-'get --decode' takes, and all other values as they are.
+By default, grep does not decompress values, and reports how many compressed values it found. With
+--decode, grep searches both compressed and uncompressed values. The size limit for decompression is
+the same as for 'get --decode'.
 
 Exit codes:
-  1   no line was selected`,
+  1   no matching line was found`,
 		Example: `  zooctl grep 'host(name)?=db1' /app
   zooctl grep -l -F 10.0.0.7 /`,
 		GroupID:     cli.GroupZnode,
@@ -75,20 +77,20 @@ Exit codes:
 	}
 	f := cmd.Flags()
 	f.BoolVarP(&g.IgnoreCase, "ignore-case", "i", false, "ignore case")
-	f.BoolVarP(&g.fixed, "fixed-strings", "F", false, "take RE as literal text")
-	f.BoolVarP(&g.extended, "extended-regexp", "E", false, `read RE as grep -E does, with \< and \>`)
-	f.BoolVarP(&g.basic, "basic-regexp", "G", false, `read RE as plain grep does, with \| and \+`)
+	f.BoolVarP(&g.fixed, "fixed-strings", "F", false, "treat RE as literal text")
+	f.BoolVarP(&g.extended, "extended-regexp", "E", false, `use grep -E syntax, including \< and \>`)
+	f.BoolVarP(&g.basic, "basic-regexp", "G", false, `use basic grep syntax, including \| and \+`)
 	f.StringArrayP("regexp", "e", nil, "search for `RE`, in place of the first argument; may be repeated") // package unixcompat rewrites it to the first argument
 	f.BoolVarP(&g.Invert, "invert-match", "v", false, "select the lines that do not match")
 	f.BoolVarP(&g.Word, "word-regexp", "w", false, "match whole words only")
 	f.BoolVarP(&g.Line, "line-regexp", "x", false, "match whole lines only")
-	f.IntVarP(&g.MaxCount, "max-count", "m", 0, "select no more than `N` lines of a znode")
-	f.BoolVar(&g.OnlyMatching, "only-matching", false, "print each match instead of its line")
-	f.BoolVar(&g.noPath, "no-path", false, "print only the text of the lines; -h before RE is the same")
-	f.BoolVarP(&g.pathsOnly, "paths-only", "l", false, "print only the paths")
-	f.BoolVarP(&g.withoutMatch, "files-without-match", "L", false, "print the paths of the znodes without a selected line")
-	f.BoolVarP(&g.count, "count", "c", false, "print the number of selected lines of each znode")
-	f.BoolVarP(&g.silent, "silent", "q", false, "print nothing, and stop at the first selected line")
+	f.IntVarP(&g.MaxCount, "max-count", "m", 0, "stop after `N` matching lines in each znode")
+	f.BoolVar(&g.OnlyMatching, "only-matching", false, "print only the matching part of each line")
+	f.BoolVar(&g.noPath, "no-path", false, "print matching lines without their paths (alias: -h, if placed before RE)")
+	f.BoolVarP(&g.pathsOnly, "paths-only", "l", false, "print only the paths of matching znodes")
+	f.BoolVarP(&g.withoutMatch, "files-without-match", "L", false, "print only the paths of znodes with no match")
+	f.BoolVarP(&g.count, "count", "c", false, "print the number of matching lines per znode")
+	f.BoolVarP(&g.silent, "silent", "q", false, "print nothing, and stop at the first match")
 	addDecodeFlag(cmd, &g.encoding, "decompress the values first")
 	addSyncFlag(cmd)
 	spec.RateFlag(cmd)

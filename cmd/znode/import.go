@@ -39,18 +39,19 @@ func newImport(a *cli.App) *cobra.Command {
 		Use:        "import FILE|DIR|- [PATH]",
 		SuggestFor: []string{"restore", "load"},
 		Short:      "Restore a subtree from an exported file or directory",
-		Long: `Restore a subtree from an export or a folder, at its old path or at PATH.
+		Long: `Restore a subtree from an export file or a directory, to its original path or to PATH.
 
-It also reads the JSON of zk_shell and zoocreeper, folders made by hand, and disk:DIR. Equal znodes
-are skipped, and none is deleted. After an interruption, run the same command again.
+import also reads JSON files from zk_shell and zoocreeper, manually created directories, and
+ZooKeeper data directories (disk:DIR). It skips znodes that are already identical, and never deletes
+znodes. If the command is interrupted, run it again to finish.
 
-Znodes get their final ACL at once. If that would lock the import out, zooctl adds the identity of
---auth until the end; without one it refuses. --map-acl helps where the export lacks a password
-hash.
+Each znode is created with its final ACL. If that ACL would block the rest of the import, zooctl
+temporarily adds your --auth identity to the ACL. Without --auth, such an import is rejected. If the
+export lacks a password hash, use --map-acl to supply a replacement identity.
 
 Exit codes:
-  73  existing znodes differ from the file; nothing has changed
-  77  a znode is unreadable and cannot be compared; it is named and left as it is`,
+  73  existing znodes differ from the file; nothing was changed
+  77  an existing znode is unreadable and cannot be compared; zooctl reports it and leaves it unchanged`,
 		Example: `  zooctl import app.yaml --dry-run
   zooctl import app.yaml --overwrite
   zooctl export /app -o json | zooctl --context stage import - /copies/app`,
@@ -99,7 +100,7 @@ Exit codes:
 			return runImport(a, plan)
 		},
 	}
-	cmd.Flags().BoolVar(&opts.Overwrite, "overwrite", false, "change znodes that differ from the file")
+	cmd.Flags().BoolVar(&opts.Overwrite, "overwrite", false, "overwrite existing znodes that differ from the file")
 	addKeepExistingFlag(cmd, &opts.KeepExisting)
 	addDryRunFlag(cmd, &opts.DryRun)
 	addMapACLFlag(cmd, &maps)
@@ -148,7 +149,7 @@ func importFailure(file string, err error) error {
 }
 
 func addKeepExistingFlag(cmd *cobra.Command, keep *bool) {
-	cmd.Flags().BoolVar(keep, "keep-existing", false, "create only the missing znodes, and keep those that differ")
+	cmd.Flags().BoolVar(keep, "keep-existing", false, "create only the missing znodes, and leave existing znodes unchanged")
 }
 
 func rejectKeepWithOverwrite(cmd *cobra.Command, opts backup.ImportOptions) error {

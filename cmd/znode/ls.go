@@ -41,17 +41,20 @@ func newLs(a *cli.App) *cobra.Command {
 		Aliases:    []string{"list", "children", "dir"},
 		SuggestFor: []string{"keys", "scan", "kv", "ll"},
 		Short:      "List the children of znodes",
-		Long: `List the children of znodes, by default those of the shell's working directory or the
-root.
+		Long: `List the children of znodes. PATH defaults to the root, or to the current znode in the
+shell.
 
-A pipe gets one name per line, or full paths with -R or several paths. JSON has both, and with -l
-the whole Stat; with -s it is one object of children and stats.
+When output is piped, ls prints one name per line. With -R or several paths, it prints full paths
+instead. JSON output contains both names and paths, and -l adds the full Stat. With -s, the JSON
+output is a single object that contains the children and the stats.
 
-A terminal shows columns, with node-2 before node-10, "/" after a parent and "*" after an ephemeral
-znode. It decodes URLs in names, unless you add -o wide. With -l or a pattern, it lists a znode
-without children itself.
+On a terminal, names are shown in columns and sorted naturally (node-2 before node-10). A "/" marks
+a znode with children, and a "*" marks an ephemeral znode. URL-encoded names are decoded unless you
+pass -o wide. With -l or a glob pattern, the terminal output shows the znode itself if it has no
+children.
 
-The child zooctl_keep__…, which keeps a value on the path of a lock, is neither listed nor counted.`,
+When you store a value on a lock's path, zooctl may add a placeholder child named zooctl_keep__… to
+prevent ZooKeeper from deleting that path. ls does not list or count placeholders.`,
 		Example: `  zooctl ls /app
   zooctl ls -l -R /app --sort size --limit 10`,
 		GroupID:     cli.GroupZnode,
@@ -82,15 +85,15 @@ The child zooctl_keep__…, which keeps a value on the path of a lock, is neithe
 			})
 		},
 	}
-	cmd.Flags().BoolVarP(&l.recursive, "recursive", "R", false, "list the whole subtree; -r is the same")
+	cmd.Flags().BoolVarP(&l.recursive, "recursive", "R", false, "list the whole subtree (alias: -r)")
 	cmd.Flags().IntVar(&l.depth, "depth", 0, "with -R, list `N` levels")
-	cmd.Flags().BoolVarP(&l.long, "long", "l", false, "add size, children, version, time and owner")
+	cmd.Flags().BoolVarP(&l.long, "long", "l", false, "also show size, child count, version, time and owner")
 	cmd.Flags().BoolVarP(&l.listSelf, "directory", "d", false, "list each PATH itself, not its children")
-	cmd.Flags().BoolVarP(&l.oneColumn, "one-column", "1", false, "print one name per line, also on a terminal")
-	cmd.Flags().BoolVar(&l.reverse, "reverse", false, "reverse the order")
-	cmd.Flags().StringVar(&l.order, "sort", "name", "`KEY`: sort by "+orderNames()+"; largest or newest first; -S is size, -t is modified")
+	cmd.Flags().BoolVarP(&l.oneColumn, "one-column", "1", false, "print one name per line, even on a terminal")
+	cmd.Flags().BoolVar(&l.reverse, "reverse", false, "reverse the sort order")
+	cmd.Flags().StringVar(&l.order, "sort", "name", "`KEY`: sort by "+orderNames()+", with the largest or newest first; -S sorts by size, and -t by modification time")
 	spec.Choices(cmd.Flags(), "sort", slices.Sorted(maps.Keys(sortOrders))...)
-	cmd.Flags().IntVar(&l.limit, "limit", 0, "list only the first `N`")
+	cmd.Flags().IntVar(&l.limit, "limit", 0, "list only the first `N` znodes")
 	spec.AliasShorthand(cmd.Flags(), "recursive", "r")
 	addHumanReadableFlag(cmd, &l.withUnits)
 	addWatchFlag(a, cmd, l.watchKeys)

@@ -17,7 +17,7 @@ type maxAdvance int64
 
 func addMaxAdvanceFlag(cmd *cobra.Command, steps *int64) {
 	*steps = backup.DefaultMaxAdvance
-	cmd.Flags().Var((*maxAdvance)(steps), "max-advance", "`STEPS`: the most writes to spend on restoring counters and versions; 0 restores none")
+	cmd.Flags().Var((*maxAdvance)(steps), "max-advance", "`STEPS`: the maximum number of writes used to restore sequence counters and versions; 0 skips restoring them")
 }
 
 // Set implements pflag.Value.

@@ -47,26 +47,27 @@ func newMirror(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "mirror PATH DIR [-- CMD [ARG…]]",
 		Short: "Copy a subtree into a directory and keep it up to date",
-		Long: `Keep a local folder in step with a subtree, such as for a service that reads its
+		Long: `Keep a local directory in sync with a subtree, for example for a service that reads its
 configuration from files.
 
-A znode without children is a file. One with children is a folder, with its value in .value. Files
-are replaced atomically and keep their mode; only you can read new ones.
+A znode without children becomes a file. A znode with children becomes a directory, with its value
+in a file named .value. Files are replaced atomically and keep their permissions. Only you can read
+new files.
 
-DIR must be empty, or a mirror of the same PATH. zooctl changes only the files that it has written,
-and names the others. A znode that becomes unreadable keeps its file. Ephemeral znodes get files
-too, which 'apply' and 'import' skip.
+DIR must be empty or an existing mirror of the same PATH. zooctl changes only the files that it
+created, and reports any other files. If a znode becomes unreadable, its file is kept. Ephemeral
+znodes are mirrored too, but 'apply' and 'import' skip their files.
 
-zooctl warns if DIR was written from other servers or another chroot. If PATH is missing there, it
-keeps the files and waits for PATH.
+zooctl warns if DIR was mirrored from different servers or a different chroot. If PATH is missing on
+the new source, zooctl keeps the files and waits for PATH.
 
-CMD runs after each change, and at the start if there are znodes or files were removed. It gets the
-changes as it does from 'watch'.
+CMD runs after each change, and receives the same input as with 'watch'. CMD also runs at startup if
+there are znodes to mirror or if files were removed.
 
 Exit codes:
-  66  with --once and without --allow-missing, PATH does not exist; DIR is left as it is
-  73  with --once, other files are in the way
-  77  with --once, znodes are unreadable`,
+  66  with --once, PATH does not exist and --allow-missing is not set; DIR is unchanged
+  73  with --once, files that zooctl did not create conflict with the mirror
+  77  with --once, some znodes are unreadable`,
 		Example: `  zooctl mirror /nginx conf.d --once
   zooctl mirror /nginx conf.d --mode 644 --settle 1s -- nginx -s reload`,
 		GroupID: cli.GroupZnode,
@@ -95,13 +96,13 @@ Exit codes:
 			return m.run(a, cmd)
 		},
 	}
-	cmd.Flags().BoolVar(&m.once, "once", false, "exit when the folder matches the subtree")
-	cmd.Flags().BoolVar(&m.allowMissing, "allow-missing", false, "remove the files of a missing PATH, also with --once or on other servers")
+	cmd.Flags().BoolVar(&m.once, "once", false, "synchronize the directory once and exit")
+	cmd.Flags().BoolVar(&m.allowMissing, "allow-missing", false, "remove the mirrored files if PATH does not exist, even with --once or after switching servers")
 	cmd.Flags().BoolVar(&m.dryRun, "dry-run", false, "list the files that would change, and exit")
-	cmd.Flags().BoolVar(&m.mirrorOpts.DeleteExtra, "delete-extra", false, "make an exact copy: also replace and delete other files")
+	cmd.Flags().BoolVar(&m.mirrorOpts.DeleteExtra, "delete-extra", false, "make an exact copy by also replacing or deleting files that zooctl did not create")
 	cmd.Flags().Var((*cli.Duration)(&m.watchOpts.Pause), "debounce", "collect changes for `TIME` before writing them")
-	cmd.Flags().Var((*cli.Duration)(&m.watchOpts.Settle), "settle", "wait until nothing has changed for `TIME`")
-	cmd.Flags().Var((*fileMode)(&m.mirrorOpts.Mode), "mode", "give files the octal `MODE`, and folders one that fits")
+	cmd.Flags().Var((*cli.Duration)(&m.watchOpts.Settle), "settle", "delay updates until nothing has changed for `TIME`")
+	cmd.Flags().Var((*fileMode)(&m.mirrorOpts.Mode), "mode", "set file permissions to the octal `MODE`, and give directories corresponding permissions")
 	m.onChange.register(cmd)
 	spec.RateFlag(cmd)
 	cli.LeftoversFlag(a, cmd)

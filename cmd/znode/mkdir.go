@@ -19,7 +19,7 @@ func newMkdir(a *cli.App) *cobra.Command {
 		Short: "Create empty znodes",
 		Long: `Create empty znodes.
 
-Every znode can have both a value and children. To give it a value, use 'create'.`,
+Every znode can have both a value and children. To create a znode with a value, use 'create'.`,
 		Example: `  zooctl mkdir /app /locks
   zooctl mkdir -p /app/jobs/done`,
 		GroupID:     cli.GroupZnode,
@@ -39,6 +39,6 @@ Every znode can have both a value and children. To give it a value, use 'create'
 			})
 		},
 	}
-	cmd.Flags().BoolVarP(&opts.Parents, "parents", "p", false, "create missing parents, and accept a znode that exists")
+	cmd.Flags().BoolVarP(&opts.Parents, "parents", "p", false, "create missing parents, and succeed if the znode already exists")
 	return cmd
 }

@@ -20,20 +20,22 @@ func newMv(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:        "mv FROM TO",
 		SuggestFor: []string{"move", "rename"},
-		Short:      "Move a subtree to another path, ensemble, file or folder",
+		Short:      "Move a subtree to another path, ensemble, file or directory",
 		Long: `Move or rename a subtree, with its data and ACLs.
 
-TO is the new path, not its parent, and must not overlap FROM. FROM is a subtree of an ensemble.
-zooctl refuses one that it cannot copy completely: with ephemeral znodes, unreadable ones, or hidden
-password hashes.
+TO is the new path, not the parent to move into, and must not overlap FROM. FROM must be a subtree
+in a running ensemble. zooctl refuses to move a subtree that contains ephemeral znodes, unreadable
+znodes or ACLs with hidden password hashes, because the copy would be incomplete.
 
-Within one ensemble, a subtree of less than 256 KiB, 1000 znodes and 1000 counter steps moves in one
-transaction. Otherwise zooctl copies it, and then deletes the znodes that have not changed since.
-After an interruption, the same command finishes the move, with what clients have changed at FROM.
+Within one ensemble, a small subtree is moved in one transaction. The subtree must be smaller than
+256 KiB and 1000 znodes, and restoring its sequence counters and versions must take fewer than 1000
+increments. Otherwise, zooctl copies the subtree and then deletes the source znodes that have not
+changed since the copy. If the move is interrupted, run the same command again. The second run
+includes any changes made at FROM in the meantime.
 
 Exit codes:
-  65  znodes changed during the move; they are named, and stay at FROM until the next run
-  73  TO differs or has other children; nothing has changed`,
+  65  some znodes changed during the move; zooctl lists them and leaves them at FROM until you rerun the command
+  73  TO already exists with different contents or extra children; nothing was changed`,
 		Example: `  zooctl mv /app/old /app/new
   zooctl mv /app/retired @retired.yaml`,
 		GroupID:     cli.GroupZnode,

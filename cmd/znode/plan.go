@@ -32,7 +32,7 @@ type applyFlags struct {
 }
 
 func (w *applyFlags) register(cmd *cobra.Command) {
-	cmd.Flags().BoolVar(&w.opts.Prune, "prune", false, "also delete znodes that the source lacks, except ephemeral ones")
+	cmd.Flags().BoolVar(&w.opts.Prune, "prune", false, "also delete znodes that are not in the source, except ephemeral znodes")
 	cmd.Flags().StringArrayVar(&w.ignore, "ignore", nil, ignoreHelp+"; may be repeated")
 	addMapACLFlag(cmd, &w.aclMappings)
 	addMaxAdvanceFlag(cmd, &w.opts.MaxAdvance)
@@ -147,15 +147,15 @@ func newPlan(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "plan LOCATION|- [PATH]",
 		Short: "Show what apply would change",
-		Long: `Show how the ensemble differs from a folder or an exported file, and so what 'apply'
-would change.
+		Long: `Compare the ensemble with a directory or an exported file, and show what 'apply' would
+change.
 
-JSON is compared by field, and other text by line. Without PATH, the znodes belong where the source
-says that they came from. They keep their ACLs where a folder names none. Use --ignore newline if
-your editor adds a final newline to files.
+JSON values are compared field by field, and other text line by line. PATH defaults to the original
+path recorded in the source. If a source directory specifies no ACL for a znode, the znode keeps its
+current ACL. Use --ignore newline if your editor adds a trailing newline to files.
 
 Exit codes:
-  1   there is something to change, so a monitor can notice drift`,
+  1   changes are needed; use this exit code to monitor configuration drift`,
 		Example: `  zooctl plan conf/ /app
   zooctl plan app.yaml --prune --ignore /app/locks`,
 		GroupID:     cli.GroupZnode,

@@ -9,11 +9,11 @@ import (
 func newQuota(a *cli.App) *cobra.Command {
 	return cli.CommandGroup(&cobra.Command{
 		Use:   "quota",
-		Short: "Limit the number of znodes and the bytes of subtrees",
+		Short: "Limit the znode count and data size of subtrees",
 		Long: `Limit the number of znodes and bytes in a subtree.
 
-Beyond a soft limit the servers log a warning. Beyond a hard limit they refuse writes, if they run
-with enforceQuota=true.`,
+When a soft limit is exceeded, ZooKeeper logs a warning. ZooKeeper rejects writes that would exceed
+a hard limit, but only if the servers run with enforceQuota=true.`,
 		GroupID: cli.GroupZnode,
 	}, newQuotaGet(a), newQuotaSet(a), newQuotaRm(a))
 }

@@ -17,8 +17,9 @@ func newQuotaGet(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:     "get [PATH]",
 		Aliases: []string{"ls", "list", "show", "status"},
-		Short:   "Show quotas and what is used of them",
-		Long: `Show the quotas at and below PATH, or all, and how much of each is used.
+		Short:   "Show quotas and their usage",
+		Long: `Show the limits and current usage of the quotas at and below PATH. Without PATH, show all
+quotas.
 
 Exit codes:
   1   there is no quota`,

@@ -18,7 +18,7 @@ func newQuotaRm(a *cli.App) *cobra.Command {
 		Short:      "Remove the limits of a subtree",
 		Long: `Remove the quota of a subtree, or only some of its limits.
 
-The znodes stay.`,
+The znodes in the subtree are not deleted.`,
 		Example: `  zooctl quota rm /app
   zooctl quota rm --hard-bytes /app`,
 		Annotations: spec.Writes(spec.Znode, spec.CreatesNothing),
@@ -46,7 +46,7 @@ The znodes stay.`,
 		},
 	}
 	for _, l := range quotaLimits {
-		cmd.Flags().BoolP(l.name, l.shorthand, false, "remove only the limit of 'quota set --"+l.name+"'")
+		cmd.Flags().BoolP(l.name, l.shorthand, false, "remove only the limit set by 'quota set --"+l.name+"'")
 	}
 	return cmd
 }

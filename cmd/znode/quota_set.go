@@ -22,10 +22,10 @@ type quotaLimit struct {
 
 // quotaLimits lists the limit flags. Their short options match zkCli.sh.
 var quotaLimits = []quotaLimit{
-	{"znodes", "n", "warn beyond `N` znodes", func(q *ops.Quota) *int64 { return &q.SoftZnodes }},
-	{"hard-znodes", "N", "refuse more than `N` znodes", func(q *ops.Quota) *int64 { return &q.HardZnodes }},
-	{"bytes", "b", "warn beyond `N` bytes of data", func(q *ops.Quota) *int64 { return &q.SoftBytes }},
-	{"hard-bytes", "B", "refuse more than `N` bytes of data", func(q *ops.Quota) *int64 { return &q.HardBytes }},
+	{"znodes", "n", "set a soft limit of `N` znodes", func(q *ops.Quota) *int64 { return &q.SoftZnodes }},
+	{"hard-znodes", "N", "set a hard limit of `N` znodes", func(q *ops.Quota) *int64 { return &q.HardZnodes }},
+	{"bytes", "b", "set a soft limit of `N` bytes of data", func(q *ops.Quota) *int64 { return &q.SoftBytes }},
+	{"hard-bytes", "B", "set a hard limit of `N` bytes of data", func(q *ops.Quota) *int64 { return &q.HardBytes }},
 }
 
 func newQuotaSet(a *cli.App) *cobra.Command {
@@ -33,10 +33,11 @@ func newQuotaSet(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:        "set PATH",
 		SuggestFor: []string{"add", "create"},
-		Short:      "Limit a subtree",
-		Long: `Limit the znodes or bytes of a subtree.
+		Short:      "Set a quota on a subtree",
+		Long: `Limit the znode count or data size of a subtree.
 
-Limits that you do not give stay as they are, and -1 means none. Quotas cannot be nested.`,
+Exceeding a soft limit only logs a warning, while a hard limit can reject writes. Limits that you do
+not specify are unchanged. A value of -1 means no limit. Quotas cannot be nested.`,
 		Example: `  zooctl quota set /app --znodes 10000 --hard-znodes 20000
   zooctl quota set /app --hard-bytes 50M`,
 		Annotations: spec.Writes(spec.Znode, spec.Exits(exit.CannotCreate), spec.CreatesNothing),

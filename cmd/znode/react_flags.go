@@ -17,8 +17,8 @@ type onChangeFlags struct {
 func (r *onChangeFlags) register(cmd *cobra.Command) {
 	f := cmd.Flags()
 	f.BoolVar(&r.skip, "skip", false, "drop the changes that arrive while CMD runs")
-	f.BoolVar(&r.restart, "restart", false, "on new changes, end CMD and run it again for all")
-	f.Bool("queue", false, "keep changes for the next run of CMD, the default")
+	f.BoolVar(&r.restart, "restart", false, "if changes arrive while CMD runs, restart CMD with both the old and the new changes")
+	f.Bool("queue", false, "save changes that arrive while CMD runs for its next run (default)")
 	f.IntVar(&r.Retry, "retry", 0, "retry a failed CMD up to `N` times")
 }
 

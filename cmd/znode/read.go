@@ -20,7 +20,7 @@ import (
 
 // addSyncFlag registers --sync, which makes the server catch up with the leader before the command reads.
 func addSyncFlag(cmd *cobra.Command) {
-	cmd.Flags().Bool("sync", false, "let the server catch up with the leader first")
+	cmd.Flags().Bool("sync", false, "sync the server with the leader before reading")
 }
 
 func syncIfRequested(ctx context.Context, cmd *cobra.Command, conn *ops.Conn) error {
@@ -140,7 +140,7 @@ func childrenWithLeafNotice(a *cli.App, visits iter.Seq2[ops.Visit, error]) iter
 
 // addHumanReadableFlag registers --human-readable. -h is an alias for it unless -h is the last argument.
 func addHumanReadableFlag(cmd *cobra.Command, p *bool) {
-	cmd.Flags().BoolVar(p, "human-readable", false, "print sizes with units, also in a pipe; or -h before PATH")
+	cmd.Flags().BoolVar(p, "human-readable", false, "print sizes with units, even when output is piped (alias: -h, if placed before PATH)")
 }
 
 // visitsToEntries converts visits to the rows of a listing.

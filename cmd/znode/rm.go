@@ -22,13 +22,15 @@ func newRm(a *cli.App) *cobra.Command {
 		Use:        "rm PATH…",
 		SuggestFor: []string{"remove", "unlink", "destroy", "purge"},
 		Short:      "Delete znodes",
-		Long: `Delete znodes, or with -r whole subtrees.
+		Long: `Delete znodes. Use -r to delete whole subtrees.
 
-On a terminal, -r and patterns show the number of znodes and ask first. 'undo' restores up to
-` + fmt.Sprint(journal.MaxZnodes) + ` znodes. zooctl names the znodes that it may not delete, and
-deletes the rest. After an interruption, run the same command again.
+On a terminal, rm shows the number of znodes and asks for confirmation if you use -r or a glob
+pattern. 'undo' can restore up to
+` + fmt.Sprint(journal.MaxZnodes) + ` znodes. If you lack permission to delete some znodes, zooctl
+reports them and deletes the rest. If the command is interrupted, run it again to finish.
 
-The child zooctl_keep__…, which keeps a value on the path of a lock, goes with its parent.`,
+When you store a value on a lock's path, zooctl may add a placeholder child named zooctl_keep__… to
+prevent ZooKeeper from deleting that path. rm deletes the placeholder together with its parent.`,
 		Example: `  zooctl rm /app/old
   zooctl rm -r '/app/jobs/*' --dry-run
   zooctl rm -r /app --rate 1000`,
@@ -56,11 +58,11 @@ The child zooctl_keep__…, which keeps a value on the path of a lock, goes with
 			return cmp.Or(a.Print(render.Silent{Value: all}), ignoreMissing(force, err))
 		},
 	}
-	cmd.Flags().BoolVarP(&opts.Recursive, "recursive", "r", false, "delete everything below too; -R is the same")
-	cmd.Flags().BoolVar(&dryRun, "dry-run", false, "list the znodes, and delete nothing")
+	cmd.Flags().BoolVarP(&opts.Recursive, "recursive", "r", false, "also delete all descendants (alias: -R)")
+	cmd.Flags().BoolVar(&dryRun, "dry-run", false, "list the znodes that would be deleted, without deleting them")
 	cmd.Flags().BoolVarP(&force, "force", "f", false, "ignore missing znodes")
-	cmd.Flags().Int32VarP(&opts.Version, "version", "v", ops.Any, "only if the version is `N`; -1 is any")
-	cmd.Flags().BoolVar(&opts.NoPreserveRoot, "no-preserve-root", false, "allow /, /* and /zookeeper")
+	cmd.Flags().Int32VarP(&opts.Version, "version", "v", ops.Any, "make the change only if the znode's data version is `N`; -1 matches any version")
+	cmd.Flags().BoolVar(&opts.NoPreserveRoot, "no-preserve-root", false, "allow deleting /, /* and /zookeeper")
 	cmd.Flags().IntVar(&opts.Rate, "rate", 0, "with -r, delete at most `N` znodes per second")
 	return cmd
 }

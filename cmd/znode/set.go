@@ -26,10 +26,11 @@ func newSet(a *cli.App) *cobra.Command {
 		Short:      "Replace the data of a znode",
 		Long: `Replace the value of a znode.
 
-The value is VALUE, stdin for "-", or --file, byte for byte.
+Pass the value as an argument, on stdin with "-", or in a file with --file. The value is stored byte
+for byte.
 
 Exit codes:
-  65  with -v, the znode has another version`,
+  65  the znode's version does not match -v`,
 		Example: `  zooctl set /app/config '{"replicas":5}'
   zooctl set -v 3 /app/config - < config.json`,
 		GroupID:     cli.GroupZnode,
@@ -75,7 +76,7 @@ Exit codes:
 		},
 	}
 	v.Flag(cmd)
-	cmd.Flags().Int32VarP(&version, "version", "v", ops.Any, "only if the version is `N`; -1 is any")
+	cmd.Flags().Int32VarP(&version, "version", "v", ops.Any, "make the change only if the znode's data version is `N`; -1 matches any version")
 	cmd.Flags().BoolVar(&create, "create", false, "create the znode and its parents if they are missing")
 	cli.ZkCliFlag(a, cmd, &inBase64, "base64", "b")
 	addStatFlag(cmd)

@@ -31,7 +31,7 @@ func newStat(a *cli.App) *cobra.Command {
 		Short:      "Show the metadata (Stat) of znodes",
 		Long: `Show the versions, zxids, times, owner, size and number of children of znodes.
 
-Several znodes make a table. ` + clientAddressHelp,
+Multiple znodes are shown as a table. ` + clientAddressHelp,
 		Example: `  zooctl stat /app/config
   zooctl stat -o json /app/config`,
 		GroupID:     cli.GroupZnode,
@@ -70,7 +70,7 @@ Several znodes make a table. ` + clientAddressHelp,
 			})
 		},
 	}
-	cmd.Flags().BoolVar(&owner, "owner", false, "add the address of the client that owns an ephemeral znode")
+	cmd.Flags().BoolVar(&owner, "owner", false, "also show the address of the client that owns an ephemeral znode")
 	admin.register(cmd)
 	addWatchFlag(a, cmd, existsWatchKeys)
 	addSyncFlag(cmd)

@@ -14,10 +14,11 @@ func newSync(a *cli.App) *cobra.Command {
 	return &cobra.Command{
 		Use:   "sync [PATH]",
 		Short: "Have the server catch up with the leader",
-		Long: `Let the server catch up with the leader, so that later reads of this shell see all
-earlier writes.
+		Long: `Wait for the connected server to catch up with the leader, so that later reads in this shell
+see all earlier writes.
 
-PATH makes no difference to ZooKeeper. On the command line, give --sync to the command that reads.`,
+ZooKeeper syncs the whole tree regardless of PATH. Outside the shell, pass --sync to the read
+command instead.`,
 		Example: `  zooctl sync
   zooctl get --sync /app/config`,
 		GroupID:     cli.GroupZnode,

@@ -21,10 +21,11 @@ func newTouch(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "touch PATH…",
 		Short: "Create znodes, or mark them as changed",
-		Long: `Create znodes with their parents, or fire the watches of those that exist.
+		Long: `Create missing znodes and their parents. For existing znodes, trigger their watches without
+changing the data.
 
-An existing znode gets a new version and time, and keeps its value, even if another client writes at
-the same moment.`,
+An existing znode gets a new version and modification time. touch never overwrites a concurrent
+change by another client.`,
 		Example: `  zooctl touch /app/flags/maintenance
   zooctl touch --no-create /app/config`,
 		GroupID:     cli.GroupZnode,

@@ -43,9 +43,9 @@ func newTree(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "tree [PATH]",
 		Short: "Draw a subtree",
-		Long: `Draw a subtree, by default the shell's working directory or the root.
+		Long: `Draw a subtree. PATH defaults to the root, or to the current znode in the shell.
 
-JSON has the same shape, with whole values.`,
+JSON output is nested like the tree, and does not truncate values.`,
 		Example: `  zooctl tree --values /app
   zooctl tree --depth 2 -l /`,
 		GroupID:     cli.GroupZnode,
@@ -76,9 +76,9 @@ JSON has the same shape, with whole values.`,
 			})
 		},
 	}
-	cmd.Flags().IntVar(&opts.Depth, "depth", 0, "draw `N` levels; 0 is all; -L is the same")
-	cmd.Flags().BoolVarP(&opts.Stat, "long", "l", false, "add sizes, and the number of children that --depth hides")
-	cmd.Flags().BoolVar(&opts.Data, "values", false, "add the start of each value")
+	cmd.Flags().IntVar(&opts.Depth, "depth", 0, "show at most `N` levels; 0 means no limit (alias: -L)")
+	cmd.Flags().BoolVarP(&opts.Stat, "long", "l", false, "also show data sizes, and the number of children hidden by --depth")
+	cmd.Flags().BoolVar(&opts.Data, "values", false, "also show the beginning of each value")
 	addHumanReadableFlag(cmd, &opts.withUnits)
 	addSyncFlag(cmd)
 	spec.RateFlag(cmd)

@@ -34,18 +34,19 @@ func newTxn(a *cli.App) *cobra.Command {
 	return &cobra.Command{
 		Use:        "txn [FILE|-]",
 		SuggestFor: []string{"multi", "batch"},
-		Short:      "Apply several operations together, or none of them",
-		Long: `Apply several operations in one transaction: all of them, or none.
+		Short:      "Apply several operations in one atomic transaction",
+		Long: `Apply several operations in one atomic transaction. If any operation fails, none is applied.
 
-FILE or stdin has one operation per line:
+zooctl reads one operation per line from FILE or stdin:
 
-  create [-s|-c] PATH [VALUE]  -s is sequential, -c a container
+  create [-s|-c] PATH [VALUE]  create a znode (-s: sequential, -c: container)
   set [-v N] PATH VALUE
   rm [-v N] PATH
-  check -v N PATH              the znode must have this version
+  check -v N PATH              fail unless the znode has version N
 
-Words are quoted as in zooctl's shell, $'a\nb' included. JSON needs no quotes, and # begins a
-comment. zooctl prints the paths that it creates, or names the line that failed.`,
+Quoting works as in the zooctl shell, including $'a\nb'. JSON values do not need quotes, and #
+starts a comment. On success, zooctl prints the created paths. On failure, it reports which line
+failed.`,
 		Example: `  zooctl txn changes.txt
   printf 'check -v 3 /app/config\nset /app/state ready\n' | zooctl txn`,
 		GroupID:     cli.GroupZnode,

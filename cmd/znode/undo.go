@@ -40,18 +40,20 @@ func newUndo(a *cli.App) *cobra.Command {
 		Use:        "undo [N [PATH]]",
 		SuggestFor: []string{"rollback", "revert", "undelete"},
 		Short:      "Restore znodes as they were before a command",
-		Long: `Take back your last change on this ensemble, or number N of 'undo ls'.
+		Long: `Undo your last change to this ensemble, or change number N from 'undo ls'.
 
-It restores data and ACLs, but no ephemeral znodes. With PATH it restores only that subtree, and
-missing parents. An undo can itself be undone, by its number.
+undo restores data and ACLs, but does not restore ephemeral znodes. With PATH, it restores only that
+subtree and any missing parents. To reverse an undo, find its number in 'undo ls' and undo that
+number.
 
-zooctl saves the old state before rm, find --delete, txn, import, apply, cp, mv, edit and ACL
-changes, up to ` + fmt.Sprint(journal.MaxZnodes) + ` znodes and ` + fmt.Sprint(journal.MaxBytes>>20) + `
-MiB. It saves set, update and rm of one znode only on a terminal. The journal keeps 100 commands for
-30 days, in a folder that only you can read.
+zooctl saves the previous state in a local journal before rm, find --delete, txn, import, apply, cp,
+mv, edit and ACL changes. For each command, it saves up to ` + fmt.Sprint(journal.MaxZnodes) + ` znodes and ` + fmt.Sprint(journal.MaxBytes>>20) + `
+MiB. For set, update and rm of a single znode, the previous state is saved only when you run the
+command on a terminal. The journal keeps the last 100 commands for 30 days, in a directory that only
+you can read.
 
 Exit codes:
-  65  nothing was undone: a znode has changed since, or N is missing and the last command was not saved`,
+  65  nothing was undone, because a znode has changed since the command ran, or because you omitted N and the last command was not saved`,
 		Example: `  zooctl undo --dry-run
   zooctl undo 12
   zooctl undo 12 /app/config`,

@@ -16,8 +16,8 @@ func newUndoLs(a *cli.App) *cobra.Command {
 		Short:   "List the commands that can be undone",
 		Long: `List the commands that you can undo, the latest first.
 
-Each has its number for 'undo N', its count of znodes and its ensemble. A star marks those that are
-undone.`,
+Each row shows the number to pass to 'undo N', the number of affected znodes, and the ensemble. An
+asterisk marks commands that have already been undone.`,
 		Example: `  zooctl undo ls
   zooctl undo ls -o json`,
 		Annotations: spec.Local(spec.IfEmpty("the undo journal is empty")),

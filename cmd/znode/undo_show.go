@@ -27,9 +27,10 @@ func newUndoShow(a *cli.App) *cobra.Command {
 	return &cobra.Command{
 		Use:   "show N",
 		Short: "List the znodes that a saved command has changed",
-		Long: `List what command N of 'undo ls' created, changed and deleted.
+		Long: `List the znodes that were created, changed and deleted by command number N in 'undo ls'.
 
-This reads only the local journal. -o wide and -o json add the earlier data and ACL of each znode.`,
+This command reads only the local undo journal. Use -o wide or -o json to include each znode's
+previous data and ACL.`,
 		Example: `  zooctl undo show 12
   zooctl undo show 12 -o json`,
 		Annotations: spec.Local(spec.Word, spec.Exits(exit.NotFound)),

@@ -28,15 +28,15 @@ func newUpdate(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:        "update PATH [--field NAME=VALUE] [-- CMD [ARG…]]",
 		SuggestFor: []string{"patch", "modify"},
-		Short:      "Change a value without overwriting other writers",
-		Long: `Change a value without overwriting the change of another client.
+		Short:      "Change a value without overwriting concurrent changes",
+		Long: `Change a value without overwriting another client's concurrent change (optimistic locking).
 
 zooctl reads the value, changes it and writes it back. If another client has written meanwhile, it
 starts over.
 
-CMD gets the value on stdin and prints the new one; it may run more than once. If it fails, nothing
-is written, and zooctl exits with its status. If it prints more than a znode holds, zooctl ends it
-and exits with 65.`,
+CMD receives the current value on stdin and must print the new value. CMD may run more than once. If
+CMD fails, nothing is written and zooctl returns CMD's exit code. If the output exceeds the maximum
+znode size, zooctl terminates CMD and exits with code 65 (bad data).`,
 		Example: `  zooctl update /app/config --field .replicas=5
   zooctl update /app/config -- sed 's/debug/info/'`,
 		GroupID:     cli.GroupZnode,
@@ -75,7 +75,7 @@ and exits with 65.`,
 			return a.Print(render.Silent{Value: statResult{Path: path, Stat: stat}})
 		},
 	}
-	cmd.Flags().StringArrayVar(&fields, "field", nil, "`NAME=VALUE`: set one field of a JSON value: .a.b, .servers[0] or .\"a b\"; VALUE is JSON, or else a string; may be repeated")
+	cmd.Flags().StringArrayVar(&fields, "field", nil, "`NAME=VALUE`: set one field of a JSON value, such as .a.b, .servers[0] or .\"a b\"; a VALUE that is not valid JSON is stored as a string; may be repeated")
 	cli.LeftoversFlag(a, cmd)
 	return cmd
 }

@@ -24,10 +24,11 @@ func newWait(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "wait PATH… [-w TIME]",
 		Short: "Wait until znodes meet conditions",
-		Long: `Wait until znodes exist, or until they all meet the conditions of the flags at once.
+		Long: `Wait until znodes exist, or until they all meet the given conditions at the same time.
 
-A pattern needs at least one match, and every match must meet the conditions. With --gone it waits
-until nothing matches. While a znode has the pattern as its very path, only that znode counts.`,
+A glob pattern must match at least one znode, and every match must meet the conditions. With --gone,
+zooctl waits until nothing matches. While a znode exists whose path is exactly the pattern, only
+that znode is checked.`,
 		Example: `  zooctl wait /app/ready /app/config -w 60s
   zooctl wait /app/workers --children '>=3' --stable 1s`,
 		GroupID:     cli.GroupZnode,
@@ -57,13 +58,13 @@ until nothing matches. While a znode has the pattern as its very path, only that
 		},
 	}
 	f := cmd.Flags()
-	f.Bool("exists", false, "it exists; every condition but --gone implies this")
-	f.BoolVar(&opts.Gone, "gone", false, "it does not exist")
-	f.StringVar(&value, "value", "", "its value is exactly `TEXT`")
-	f.StringVar(&re, "value-re", "", "its value matches the regular expression `RE`")
-	f.StringVar(&childrenExpr, "children", "", "`EXPR`: its number of children is, for example, '>=3'")
-	f.IntVar(&above, "version-gt", 0, "its version is greater than `N`")
-	f.Var((*cli.Duration)(&opts.Stable), "stable", "the conditions hold for `TIME` without a break")
+	f.Bool("exists", false, "wait until the znode exists (implied by every condition except --gone)")
+	f.BoolVar(&opts.Gone, "gone", false, "wait until the znode does not exist")
+	f.StringVar(&value, "value", "", "wait until the value is exactly `TEXT`")
+	f.StringVar(&re, "value-re", "", "wait until the value matches the regular expression `RE`")
+	f.StringVar(&childrenExpr, "children", "", "`EXPR`: wait until the number of children satisfies a comparison, such as '>=3'")
+	f.IntVar(&above, "version-gt", 0, "wait until the data version is greater than `N`")
+	f.Var((*cli.Duration)(&opts.Stable), "stable", "wait until the conditions have been met continuously for `TIME`")
 	spec.WaitFlag(cmd)
 	return cmd
 }

@@ -41,19 +41,21 @@ func newWatch(a *cli.App) *cobra.Command {
 		Use:        "watch PATH… [-r] [-- CMD [ARG…]]",
 		Aliases:    []string{"tail", "subscribe"},
 		SuggestFor: []string{"monitor", "follow", "events"},
-		Short:      "Report changes of znodes, or run a command for them",
-		Long: `Print each change of znodes, or run a command when they change.
+		Short:      "Watch znodes, and print changes or run a command",
+		Long: `Print each change to znodes, or run a command when they change.
 
-PATH need not exist, and a pattern also matches later znodes. After an outage, the watch prints
-"gap" and then all differences, marked synthetic. A change is marked coalesced if faster ones were
-left out. The last state is never missed. 'zooctl tail' is watch --values.
+PATH does not have to exist, and a glob pattern also matches znodes that are created later. After an
+outage, watch prints a "gap" event and then reports the differences as events marked "synthetic".
+Rapid changes may be merged into one event marked "coalesced". The final state is always reported.
+'zooctl tail' is short for watch --values.
 
-CMD runs for all changes since its last run, one run at a time. It gets them as lines of JSON on
-stdin, their paths in ZOOCTL_PATHS, and the last one in ZOOCTL_EVENT, ZOOCTL_PATH, ZOOCTL_VERSION
-and ZOOCTL_ZXID. The watch continues if CMD fails, and exits with the last failure's status.
+Only one CMD runs at a time. Each run receives the changes since the previous run as JSON lines on
+stdin, and the changed paths in the environment variable ZOOCTL_PATHS. ZOOCTL_EVENT, ZOOCTL_PATH,
+ZOOCTL_VERSION and ZOOCTL_ZXID describe the latest change. If CMD fails, watch continues, and
+eventually returns the exit code of the last failed run.
 
 Exit codes:
-  75  --for ran out before --count or --until was reached`,
+  75  the --for time elapsed before --count or --until was satisfied`,
 		Example: `  zooctl watch -r --diff /app/config
   zooctl watch /app/config --initial --settle 1s -- ./reload.sh
   zooctl watch '/services/*/config' --event created,deleted`,
@@ -75,18 +77,18 @@ Exit codes:
 		},
 	}
 	f := cmd.Flags()
-	f.BoolVarP(&w.opts.Recursive, "recursive", "r", false, "watch the whole subtree; -R is the same")
+	f.BoolVarP(&w.opts.Recursive, "recursive", "r", false, "watch the whole subtree (alias: -R)")
 	spec.AliasShorthand(f, "recursive", "R")
 	f.BoolVar(&w.values, "values", false, "print the new value")
-	f.BoolVar(&w.diff, "diff", false, "print the difference to the old value")
-	f.BoolVar(&w.opts.Initial, "initial", false, "first report the existing znodes")
-	spec.OutputFileVar(f, &w.stateFile, "state", "save the position in `FILE`, and resume there; repeats changes for which CMD has not succeeded")
-	f.IntVar(&w.limits.Count, "count", 0, "end after `N` changes")
-	f.StringVar(&w.until, "until", "", "`EXPR`: end after a change such as 'value=ready', 'path~/job-' or 'children>=3'; also event, version, size")
-	f.Var((*cli.Duration)(&w.limits.For), "for", "end after `TIME`")
+	f.BoolVar(&w.diff, "diff", false, "print a diff between the old and new values")
+	f.BoolVar(&w.opts.Initial, "initial", false, "report the existing znodes at startup")
+	spec.OutputFileVar(f, &w.stateFile, "state", "save progress in `FILE` and resume from it; changes that CMD did not process successfully are delivered again")
+	f.IntVar(&w.limits.Count, "count", 0, "exit after `N` changes")
+	f.StringVar(&w.until, "until", "", "`EXPR`: exit after a change that matches a condition, such as 'value=ready', 'path~/job-' or 'children>=3'; you can also test event, version and size")
+	f.Var((*cli.Duration)(&w.limits.For), "for", "exit after `TIME`")
 	spec.AliasFlag(f, "for", "duration")
-	f.Var((*cli.Duration)(&w.opts.Pause), "debounce", "collect changes for `TIME` first; limits --settle")
-	f.Var((*cli.Duration)(&w.opts.Settle), "settle", "wait until nothing has changed for `TIME`")
+	f.Var((*cli.Duration)(&w.opts.Pause), "debounce", "collect changes for `TIME` before reporting them; with --settle, this is the maximum delay")
+	f.Var((*cli.Duration)(&w.opts.Settle), "settle", "delay updates until nothing has changed for `TIME`")
 	f.StringSliceVar(&w.events, "event", nil, "report only these `KINDS`: created, changed, deleted, children, denied, gap")
 	spec.Choices(f, "event", watch.AllKinds()...)
 	f.StringArrayVar(&w.opts.Ignore, "ignore", nil, "skip subtrees that match `PATTERN`: a path, or a name at any depth; may be repeated")

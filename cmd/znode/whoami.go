@@ -21,10 +21,10 @@ func newWhoAmI(a *cli.App) *cobra.Command {
 	return &cobra.Command{
 		Use:   "whoami",
 		Short: "Show the identities of the session",
-		Long: `Show the identities of this session, which decide what ACLs allow it.
+		Long: `Show the identities of this session, which ZooKeeper checks against ACLs.
 
-They are the address that the servers see, and those of --auth or the context. This needs ZooKeeper
-3.7 or later.`,
+The identities are the client's IP address as seen by the server, and any users authenticated
+through --auth or the context. This command requires ZooKeeper 3.7 or later.`,
 		Example: `  zooctl whoami
   zooctl whoami --auth digest:@secret`,
 		GroupID:     cli.GroupZnode,

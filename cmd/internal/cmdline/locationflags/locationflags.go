@@ -12,7 +12,7 @@ import (
 
 // AddAtFlag registers --at, which applies to each of cmd's disk: locations.
 func AddAtFlag(cmd *cobra.Command) {
-	cmd.Flags().Var(new(location.At), "at", "read a disk: location as of `ZXID|TIME`, or before-delete")
+	cmd.Flags().Var(new(location.At), "at", "read a disk: location as of `ZXID|TIME`; \"before-delete\" selects the state before the last recursive delete")
 }
 
 // Env returns the environment for opening cmd's location arguments. Call it after flag parsing.

@@ -13,7 +13,7 @@ import (
 
 // AddSeedFlags registers --seed and --at on cmd.
 func AddSeedFlags(cmd *cobra.Command) {
-	spec.SourceVar(cmd.Flags(), new(string), "seed", "", "start with the znodes of `LOCATION`")
+	spec.SourceVar(cmd.Flags(), new(string), "seed", "", "load the initial znodes from `LOCATION`")
 	AddAtFlag(cmd)
 }
 

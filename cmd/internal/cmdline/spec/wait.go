@@ -33,7 +33,7 @@ func WaitFlag(cmd *cobra.Command) { WaitVar(cmd, new(time.Duration)) }
 
 // WaitVar is like [WaitFlag], but also stores the flag's value in limit.
 func WaitVar(cmd *cobra.Command, limit *time.Duration) {
-	cmd.Flags().VarP((*waitValue)(limit), "wait", "w", "`TIME`: exit with 75 after this long; 0 checks once")
+	cmd.Flags().VarP((*waitValue)(limit), "wait", "w", "`TIME`: wait at most this long, then exit with code 75 (timed out); 0 checks once without waiting")
 }
 
 // optionalWaitKey is the annotation on the -w flag of a command that waits only if -w is given.
@@ -47,7 +47,7 @@ func OptionalWaitVar(cmd *cobra.Command, limit *time.Duration) {
 
 // TryVar registers --try on a command that has -w. when completes the help text "exit with 75 if …".
 func TryVar(cmd *cobra.Command, try *bool, when string) {
-	cmd.Flags().BoolVarP(try, "try", "n", false, "do not wait; exit with 75 if "+when)
+	cmd.Flags().BoolVarP(try, "try", "n", false, "do not wait; exit with code 75 (busy) if "+when)
 }
 
 // UntilEmptyVar registers --until-empty on a worker command. when completes the help text "exit when …".

@@ -13,8 +13,9 @@ import (
 )
 
 // PointHelp explains the value of a [Point].
-const PointHelp = `A ZXID is 0x100000007, or decimal. A TIME is local, as in 12:00 (the last time it was 12:00)
-and '2026-12-25 12:00:30'; or RFC 3339; or an age, such as 90m.`
+const PointHelp = `ZXID is hexadecimal, such as 0x100000007, or decimal. TIME is a local time such as
+'2026-12-25 12:00:30', an RFC 3339 timestamp, or an age such as 90m. A time without a date, such as
+12:00, means its most recent occurrence.`
 
 var errInvalidPoint = errors.New("not a zxid such as 0x100000007, or a time such as 12:00, '2026-12-25 12:00', 2026-12-25T11:00:00Z or 90m")
 

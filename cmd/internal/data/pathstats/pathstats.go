@@ -28,8 +28,9 @@ const (
 )
 
 // RulesHelp describes the folding rules for help texts.
-const RulesHelp = `A name becomes * if it has a sequence number, a UUID or a hash, if more than 4 siblings differ only
-in their numbers, or if it is one of more than 32 different names.`
+const RulesHelp = `In these patterns, * replaces znode names that contain a sequence number, UUID or
+hash. It also replaces sibling names if more than 4 differ only in their digits, or if there are
+more than 32 different names.`
 
 // Aggregator holds one set of caller-defined counters, of type C, for each of up to about 10,000 patterns. It
 // is not safe for concurrent use.
