@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/zooctl/zooctl/ops"
 )
@@ -13,35 +14,77 @@ type watch struct {
 	kind byte            // the matching removewatches flag: c, d, p or r
 	ctx  context.Context // done once the watch has finished or was removed
 	stop context.CancelFunc
+
+	// Only one-shot watches have these fields.
+	probes   chan chan bool // see isPending
+	deletion *sync.Once     // shared by a znode's watches, since zkCli.sh reports a deletion only once
 }
 
 func (w watch) isDone() bool { return w.ctx.Err() != nil }
+
+// isPending reports whether w is a one-shot watch whose event has not arrived. It asks the watch's goroutine,
+// because isDone is still false while an event waits to be printed.
+func (w watch) isPending() bool {
+	if w.probes == nil || w.isDone() {
+		return false
+	}
+	reply := make(chan bool)
+	select {
+	case w.probes <- reply:
+		return <-reply
+	case <-w.ctx.Done():
+		return false
+	}
+}
 
 // eventNames maps event types to their Java names.
 var eventNames = map[string]string{"created": "NodeCreated", "deleted": "NodeDeleted", "changed": "NodeDataChanged", "children": "NodeChildrenChanged"}
 
 // printOnEvent registers a one-shot watch and prints its event in the background. It does nothing if events
-// is nil.
+// is nil, or if the same watch is already set.
 func (c *client) printOnEvent(path string, kind byte, events <-chan ops.Event) {
 	if events == nil {
 		return
 	}
-	w := c.registerWatch(path, kind)
+	w := watch{kind: kind, probes: make(chan chan bool), deletion: new(sync.Once)}
+	for _, other := range c.watches[path] {
+		if !other.isPending() {
+			continue
+		}
+		if other.kind == kind {
+			return
+		}
+		w.deletion = other.deletion
+	}
+	w = c.registerWatch(path, w)
 	c.wg.Go(func() {
 		defer w.stop()
-		select {
-		case e := <-events:
-			if e.Err == nil && !w.isDone() {
-				c.printEvent("SyncConnected", eventNames[e.Type], e.Path)
-			}
-		case <-w.ctx.Done():
+		e, ok := w.await(events)
+		report := func() { c.printEvent("SyncConnected", eventNames[e.Type], e.Path) }
+		if ok && e.Type == "deleted" {
+			w.deletion.Do(report)
+		} else if ok {
+			report()
 		}
 	})
 }
 
+// await answers probes until the event arrives. It reports false if the watch ends without a change.
+func (w watch) await(events <-chan ops.Event) (ops.Event, bool) {
+	for {
+		select {
+		case reply := <-w.probes:
+			reply <- len(events) == 0
+		case e := <-events:
+			return e, e.Err == nil && !w.isDone()
+		case <-w.ctx.Done():
+			return ops.Event{}, false
+		}
+	}
+}
+
 // registerWatch records a watch so that removewatches can cancel it.
-func (c *client) registerWatch(path string, kind byte) watch {
-	w := watch{kind: kind}
+func (c *client) registerWatch(path string, w watch) watch {
 	w.ctx, w.stop = context.WithCancel(c.sessionCtx)
 	c.watches[path] = append(slices.DeleteFunc(c.watches[path], watch.isDone), w)
 	return w
@@ -69,7 +112,7 @@ func addWatch(ctx context.Context, c *client, line parsedArgs) error {
 		_ = conn.Close() // the session is unused
 		return err
 	}
-	w := c.registerWatch(path, kind)
+	w := c.registerWatch(path, watch{kind: kind})
 	c.wg.Go(func() {
 		defer func() { _ = conn.Close() }() // the error does not matter, since the session wrote nothing
 		defer w.stop()
