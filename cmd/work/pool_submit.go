@@ -243,13 +243,13 @@ func (s *submission) readJSONTasks(in io.Reader) ([]pool.Task, error) {
 	lines.DisallowUnknownFields()
 	for n := 1; ; n++ {
 		t := struct {
-			ID       string   `json:"id"`
-			Payload  *string  `json:"payload"`
-			Bytes    []byte   `json:"payload_b64"`
-			Priority int      `json:"priority"`
-			Tags     []string `json:"tags"`
-			After    []string `json:"after"`
-			Tries    int      `json:"tries"`
+			ID       string         `json:"id"`
+			Payload  nullableString `json:"payload"`
+			Bytes    []byte         `json:"payload_b64"`
+			Priority int            `json:"priority"`
+			Tags     []string       `json:"tags"`
+			After    []string       `json:"after"`
+			Tries    int            `json:"tries"`
 		}{Priority: s.Priority, Tags: slices.Clone(s.Tags), After: slices.Clone(s.After), Tries: s.Tries} // the slices are cloned because Decode overwrites their elements
 		limited.N = maxJSONTaskSize
 		switch err := lines.Decode(&t); {
@@ -261,15 +261,26 @@ func (s *submission) readJSONTasks(in io.Reader) ([]pool.Task, error) {
 			return nil, errtext.New(cli.ErrInput, "task %d on stdin: %s", n, describeJSONError(err))
 		}
 		payload := ""
-		if t.Payload != nil {
-			payload = *t.Payload
-		} else if t.Bytes == nil {
+		if t.Payload.value != nil {
+			payload = *t.Payload.value
+		} else if t.Bytes == nil && (t.Payload.present || t.ID == "") { // an ID alone can describe the work
 			s.withoutPayload++
 		}
 		list = append(list, pool.Task{
 			ID: t.ID, Payload: bytes.Join([][]byte{[]byte(payload), t.Bytes}, nil), Priority: t.Priority, Tags: t.Tags, After: t.After, Tries: t.Tries,
 		})
 	}
+}
+
+// nullableString distinguishes an omitted JSON field from null, which jq produces for a misspelled field name.
+type nullableString struct {
+	value   *string
+	present bool
+}
+
+func (s *nullableString) UnmarshalJSON(data []byte) error {
+	s.present = true
+	return json.Unmarshal(data, &s.value)
 }
 
 // describeJSONError describes an error of a JSON decoder without the names of Go types.
