@@ -124,6 +124,7 @@ func (a App) Run(ctx context.Context, words []string) (status int) {
 	root.SetArgs(a.wordsForCobra(root))
 	cmd, err := root.ExecuteContextC(token.WithLine(ctx, a.Line.parsed))
 	a.Line.cmd = cmd
+	a.restoreSafeguards()
 	a.warnIfTimeoutExceeded()
 	a.reportUnmatched(err)
 	a.explainEmptyResult(err)

@@ -47,6 +47,7 @@ func (a *App) Conn(ctx context.Context) (*ops.Conn, error) {
 			c.Trace = &a.Shell.trace
 		}
 	})
+	a.Shell.recordDial(key, err)
 	if err == nil && a.Shell.Opened != nil {
 		a.Shell.Opened(a, conn)
 	}

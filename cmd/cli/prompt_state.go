@@ -8,7 +8,7 @@ type PromptState struct {
 	Context      string // the context name, or "" if the ensemble was not selected by context
 	ReadOnly     bool   // write commands are rejected
 	Protected    bool   // write commands need confirmation
-	Disconnected bool   // the session is currently disconnected
+	Disconnected bool   // the session is disconnected, or could not be opened
 
 	Session *ops.Conn // the session last used with this ensemble, or nil
 }
@@ -17,8 +17,9 @@ type PromptState struct {
 func (a *App) PromptState() PromptState {
 	s := PromptState{Name: "zooctl", ReadOnly: a.readOnly}
 	chosen, err := a.ChosenEnsemble()
-	s.Session = a.Shell.lastSessionWith(chosen)
-	s.Disconnected = s.Session != nil && !s.Session.Connected()
+	if s.Session, s.Disconnected = a.Shell.lastSessionWith(chosen); s.Session != nil {
+		s.Disconnected = !s.Session.Connected()
+	}
 	switch {
 	case a.Shell.isDemo(chosen.Servers):
 		s.Name = "demo"
@@ -52,8 +53,18 @@ func (s *ShellState) recordSessionKey(e Ensemble, key string) {
 	s.sessionKeys[e] = key
 }
 
-func (s *ShellState) lastSessionWith(e Ensemble) *ops.Conn {
+func (s *ShellState) recordDial(key string, err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.conns[s.sessionKeys[e]]
+	if s.dialFailed == nil {
+		s.dialFailed = map[string]bool{}
+	}
+	s.dialFailed[key] = err != nil
+}
+
+func (s *ShellState) lastSessionWith(e Ensemble) (conn *ops.Conn, dialFailed bool) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	key := s.sessionKeys[e]
+	return s.conns[key], s.dialFailed[key]
 }

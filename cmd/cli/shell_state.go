@@ -22,9 +22,10 @@ import (
 type ShellState struct {
 	Getenv           func(string) string
 	newRoot          func(*App) *cobra.Command // builds the command tree for one invocation
-	mu               sync.Mutex                // guards conns, sessionKeys and Secrets, which completion reads, too
+	mu               sync.Mutex                // guards conns, sessionKeys, dialFailed and Secrets, which completion reads, too
 	conns            map[string]*ops.Conn      // open sessions, by target key
 	sessionKeys      map[Ensemble]string       // the key in conns that was last used for each ensemble
+	dialFailed       map[string]bool           // the keys for which the last attempt to open a session failed
 	trace            traceSwitch               // the trace output of conns
 	Secrets          map[string][]byte         // secrets entered at --auth prompts
 	Dir              string                    // the working znode, where relative paths start
@@ -33,6 +34,7 @@ type ShellState struct {
 	Ensemble         Ensemble                  // the shell's current ensemble
 	PreviousEnsemble Ensemble                  // where 'use -' goes
 	pinned           *target.Kept              // the ensemble fixed by [App.KeepEnsemble]; nil outside a shell and browse
+	originIgnored    bool                      // a script selected servers of a context without that context's safeguards
 	Interactive      bool                      // a user enters the commands, at a prompt or in browse
 	Background       bool                      // this is a holder process; see [App.InBackground]
 	Sources          int                       // depth of nested source commands

@@ -78,7 +78,8 @@ func (a *App) KeepEnsemble() (restore func()) {
 func (a *App) UseEnsemble(e Ensemble) {
 	r := resolverOf(a)
 	kept, origin := r.KeepAsMember(e)
-	if !a.Shell.Interactive {
+	a.Shell.originIgnored = origin != nil && !a.atPrompt()
+	if a.Shell.originIgnored {
 		kept = r.Keep(e)
 	}
 	a.Shell.pinEnsemble(kept)
@@ -89,10 +90,17 @@ func (a *App) UseEnsemble(e Ensemble) {
 	if origin.ReadOnly {
 		safeguard = "read-only"
 	}
-	if a.Shell.Interactive {
+	if a.atPrompt() {
 		a.Notice(fmt.Sprintf("%s belongs to %s and stays %s", e.Servers, origin.Label(), safeguard))
 	} else {
 		a.Warn(fmt.Sprintf("%s belongs to the %s %s, but that safeguard does not apply to the following commands", e.Servers, safeguard, origin.Label()))
+	}
+}
+
+// restoreSafeguards applies the safeguards that a sourced script dropped, once the shell is back at the prompt.
+func (a *App) restoreSafeguards() {
+	if a.atPrompt() && a.Shell.originIgnored {
+		a.UseEnsemble(a.Shell.Ensemble)
 	}
 }
 

@@ -26,8 +26,8 @@ func TestServersOfAContextKeepItsSafeguardsAndIdentity(t *testing.T) {
 	w.Shows("(read-only) " + members[1] + " />")
 	w.Send("use " + members[2] + "; create /allowed\r") // the context does not list this server
 	w.Shows("\n/allowed\n" + members[2] + " />")
-	w.Send("context add careful -z " + servers + " --protected; use careful; connect " + members[0] + "; create /refused\r")
-	w.Shows("the protected " + members[0])
+	w.Send("context add careful -z " + servers + " --protected; use careful; connect " + members[2] + "; create /refused\r")
+	w.Shows("the protected " + members[2])
 	if _, exists, err := clustertest.Dial(t, members[2]).Exists(t.Context(), "/refused"); exists || err != nil {
 		t.Errorf("/refused exists: %v, %v", exists, err)
 	}
@@ -46,6 +46,31 @@ func TestPromptDescribesTheCurrentEnsemble(t *testing.T) {
 	w.Send("clear; use -; pwd\r")
 	w.Hides("/here")
 	w.Shows("(not connected)")
+}
+
+func TestReadOnlyContextGuardsItsServerUnderAnyName(t *testing.T) {
+	t.Parallel()
+	server, home := clustertest.First(clustertest.Start(t, 1)), t.TempDir()
+	alias, script := strings.Replace(server, "127.0.0.1", "localhost", 1), filepath.Join(home, "script")
+	w := shellIn(t, home, "-z", server, "shell")
+	w.Send(fmt.Sprintf("context add ro -z %[1]s --read-only; context add rw -z %[1]s; use ro; use rw; use %s\r", server, alias))
+	w.Shows("(read-only) " + alias + " />")
+
+	// A sourced script may write, but the safeguard returns with the prompt.
+	cmdtest.WriteFile(t, script, "connect "+server+"\ncreate /scripted\n")
+	w.Send("source " + script + "\r")
+	w.Shows("\n/scripted\n")
+	w.Shows("(read-only) " + server + " />")
+}
+
+func TestPromptShowsAFailedConnect(t *testing.T) {
+	t.Parallel()
+	server, down := clustertest.First(clustertest.Start(t, 1)), fmt.Sprint("127.0.0.1:", cmdtest.FreePorts(t, 1)[0])
+	w := shellOn(t, server)
+	w.Send("connect " + down + "\r")
+	w.Shows("(not connected) " + down + " />")
+	w.Send("connect " + server + "; create /back\r")
+	w.Shows("\n/back\n" + server + " />")
 }
 
 func TestCancelledLineIsMarked(t *testing.T) {

@@ -53,6 +53,9 @@ func (r *Resolver) inheritSafeguards(t *Target) {
 func (t *Target) overlaps(ensemble string) bool {
 	servers, chroot, err := ops.ParseServers(ensemble)
 	shared := slices.ContainsFunc(servers, func(s string) bool { return slices.Contains(t.Servers, s) })
-	nested := strings.HasPrefix(t.Chroot+"/", chroot+"/") || strings.HasPrefix(chroot+"/", t.Chroot+"/")
-	return err == nil && shared && nested
+	return err == nil && shared && chrootsOverlap(t.Chroot, chroot)
+}
+
+func chrootsOverlap(a, b string) bool {
+	return strings.HasPrefix(a+"/", b+"/") || strings.HasPrefix(b+"/", a+"/")
 }

@@ -9,32 +9,43 @@ import (
 // KeepAsMember is like [Resolver.Keep] for a shell that switches to e. It prevents a user from accidentally
 // bypassing a read-only or protected context by connecting to one of its servers by address.
 //
-// If e shares a server with a context that the shell has used, and their chroots overlap, the snapshot
-// inherits that context's safeguards and settings. The context is returned as origin. The most recently used
-// context takes precedence.
+// The snapshot inherits the safeguards of every context that the shell has used, if the context shares a server
+// with e and their chroots overlap. origin is the value that [Resolver.Origin] will return.
 func (r *Resolver) KeepAsMember(e Ensemble) (kept *Kept, origin *Target) {
 	kept = r.Keep(e)
 	servers, chroot, err := ops.ParseServers(e.Servers)
 	if err != nil {
 		return kept, nil
 	}
-	member := Target{Servers: servers, Chroot: chroot}
 	for _, used := range slices.Backward(kept.usedContexts) {
-		if member.overlaps(used.String()) {
-			kept.origin = used
-			return kept, r.withNewSafeguards(*used)
+		replaced := slices.ContainsFunc(kept.origins, func(t *Target) bool { return t.Context == used.Context })
+		if !replaced && chrootsOverlap(chroot, used.Chroot) && shareServer(servers, used.Servers) {
+			kept.origins = append(kept.origins, used)
 		}
 	}
-	return kept, nil
+	return kept, r.strictest(kept.origins)
 }
 
 // Origin returns the context from which e inherits its read-only and protected settings, or nil if there is
 // none. See [Resolver.KeepAsMember].
 func (r *Resolver) Origin(e Ensemble) *Target {
-	if r.Kept == nil || r.Kept.origin == nil || r.Kept.Ensemble != e {
+	if r.Kept == nil || r.Kept.Ensemble != e {
 		return nil
 	}
-	return r.withNewSafeguards(*r.Kept.origin)
+	return r.strictest(r.Kept.origins)
+}
+
+// strictest returns the first read-only context, or else the first protected one, or else the first one.
+func (r *Resolver) strictest(contexts []*Target) (best *Target) {
+	for _, t := range contexts {
+		switch t = r.withNewSafeguards(*t); {
+		case t.ReadOnly:
+			return t
+		case best == nil, t.Protected && !best.Protected:
+			best = t
+		}
+	}
+	return best
 }
 
 // withNewSafeguards adds the safeguards that a context has gained since t was resolved.

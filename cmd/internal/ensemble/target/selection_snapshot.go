@@ -19,7 +19,7 @@ type Kept struct {
 	context          *config.Context // the definition of Ensemble.Context
 
 	usedContexts []*Target // the contexts that the shell has selected, oldest first
-	origin       *Target   // context that the selected servers belong to; see Resolver.KeepAsMember
+	origins      []*Target // contexts that the selected servers belong to, newest first; see Resolver.KeepAsMember
 }
 
 // Keep returns the snapshot that a shell needs to continue using e.
