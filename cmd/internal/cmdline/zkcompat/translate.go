@@ -43,6 +43,13 @@ func Rewrite(root *cobra.Command, words []string) (Rewritten, error) {
 		return Rewritten{Words: words}, nil // cobra reports the unknown command
 	}
 	flags := token.FlagsOf(cmd)
+	if zk.checkFlag != nil {
+		for _, t := range token.Split(zk.withZkCliFlags(flags), after) {
+			if err := zk.checkFlag(t); err != nil {
+				return Rewritten{Words: slices.Concat(before, native)}, err
+			}
+		}
+	}
 	lasts := zk.persistent && zk.hasOnlyZkCliFlags(token.FlagsOf(root), slices.Concat(before, after))
 	if zk.nativeCommand != "" || zk.flagTranslators != nil {
 		after = zk.translate(flags, after)
@@ -127,6 +134,9 @@ func (zk ZkCliCommand) translate(flags token.FlagLookup, words []string) []strin
 		if flag, ok := zk.extraArgToFlag(line[last].Value); ok {
 			return append([]string{flag}, token.Join(slices.Delete(line, last, last+1))...)
 		}
+	}
+	if !slices.ContainsFunc(words, func(word string) bool { return zk.flagTranslators[word] != nil }) {
+		return words // error messages depend on whether a value was attached to its flag
 	}
 	return token.Join(line)
 }

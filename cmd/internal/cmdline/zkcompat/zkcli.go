@@ -7,6 +7,7 @@ import (
 	"sync"
 
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/token"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/unixcompat"
 	"github.com/zooctl/zooctl/internal/text/lazyregexp"
 )
 
@@ -27,6 +28,7 @@ type ZkCliCommand struct {
 	longFlagCommand string                          // replaces nativeCommand if one of the flags in Words is given
 	persistent      bool                            // leaves a persistent watch in the background
 	flagTranslators map[string]func(string) string  // translates value flags that zooctl lacks; returning "" drops the flag
+	checkFlag       func(token.Token) error         // validates a flag before it is translated
 	maxArgs         int                             // the maximum number of arguments in zooctl
 	extraArgToFlag  func(arg string) (string, bool) // translates one surplus argument into a flag
 }
@@ -62,7 +64,7 @@ var ZkCli = sync.OnceValue(func() []ZkCliCommand {
 		{Name: "listquota", Usage: "path", MinArgs: 1, nativeCommand: "quota get", Form: "quota get PATH"},
 		{Name: "delquota", Usage: "[-n|-b|-N|-B] path", Letters: "nbNB", MinArgs: 1, nativeCommand: "quota rm", Form: "quota rm PATH"},
 
-		{Name: "addWatch", Usage: "[-m mode] path", Letters: "m:", MinArgs: 1, nativeCommand: "watch -r", Form: "watch -r PATH", persistent: true, flagTranslators: translatorMap{"-m": toRecursiveFlag}},
+		{Name: "addWatch", Usage: "[-m mode] path", Letters: "m:", MinArgs: 1, nativeCommand: "watch -r", Form: "watch -r PATH", persistent: true, flagTranslators: translatorMap{"-m": toRecursiveFlag}, checkFlag: checkWatchMode},
 		{Name: "removewatches", Usage: "path [-c|-d|-a] [-l]", Letters: "cdpral", MinArgs: 1, ShellOnly: true},
 		{Name: "printwatches", Usage: "[on|off]", ShellOnly: true},
 
@@ -107,6 +109,14 @@ func toTTLFlag(value string) string {
 		return "--ttl=" + value // either has a unit or is rejected later
 	}
 	return "--ttl=" + value + "ms"
+}
+
+// checkWatchMode rejects an unknown mode of addWatch, which would otherwise watch the whole subtree.
+func checkWatchMode(t token.Token) error {
+	if mode := strings.ToUpper(t.Value); t.Name != "-m" || !t.HasValue || mode == "PERSISTENT" || mode == "PERSISTENT_RECURSIVE" {
+		return nil
+	}
+	return &unixcompat.UnsupportedError{Reason: "-m must be PERSISTENT or PERSISTENT_RECURSIVE, got " + strconv.Quote(t.Value)}
 }
 
 // toRecursiveFlag translates addWatch's mode to --recursive. Only PERSISTENT is non-recursive.
