@@ -11,6 +11,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/cluster"
 	"github.com/zooctl/zooctl/cmd/coord"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/catalog"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/guess"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/token"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/zkcompat"
 	"github.com/zooctl/zooctl/cmd/repl"
@@ -32,7 +33,7 @@ func allCommands() catalog.List {
 func commandsFor(a *cli.App, root *cobra.Command) catalog.List {
 	all := allCommands()
 	at := token.CommandWordIndex(root, a.Line.Words)
-	if at < 0 {
+	if at < 0 || guess.NeedsOtherCommands(a.Line.Words[at:]) {
 		return all
 	}
 	name := zkcompat.NativeWords(a.Line.Words[at])[0]

@@ -30,6 +30,29 @@ func TestObviousGuessesAreAccepted(t *testing.T) {
 		"counter incr /c":                   "counter add /c",
 		"cluster create --nodes=3":          "cluster up -n 3",
 		"--endpoints h ls / --recurse":      "-z h ls / -R",
+		"watch --prefix /a":                 "watch -r /a",
+		"watch -type=keyprefix -key=/a":     "watch -r /a",
+		"import /to -f b.json":              "import b.json /to",
+		"restore --to /to --file=b.json":    "import b.json /to",
+		"elect /e node1 -- job":             "elect run /e --id node1 -- job",
+		"elect --listen /e":                 "elect watch /e",
+		"leader /e":                         "elect who /e",
+		"barrier /b --count 2":              "barrier enter /b -n 2",
+		"barrier /b 2 -- job":               "barrier run /b -n 2 -- job",
+		"sem acquire /s 3 -- job":           "semaphore run /s --permits 3 -- job",
+		"flock -n /l -c job":                "lock run /l --try -c job",
+		"endpoint status -w table":          "health -o table",
+		"config set-context dev --server h": "context add dev -z h",
+		"config use-context dev":            "context use dev",
+		"-server h:1 getAcl /a":             "acl get /a -z h:1",
+		"ls / -server h:1":                  "ls / -z h:1",
+		"kv get -keys /a":                   "ls /a",
+		"GET /a --json":                     "get /a -o json",
+		"create /a --data x":                "create /a x",
+		"decr /c":                           "counter add /c -1",
+		"incr /c --by 5":                    "counter add /c 5",
+		"lock --nonblock /l -- job":         "lock run /l --try -- job",
+		"ruok":                              "admin ruok",
 		"set /a -- --server":                "set -- /a --server",
 	} {
 		got, out := meaningOf(t, strings.Fields(line))
@@ -45,31 +68,57 @@ var noEnsemble = map[string]string{"ZOOCTL_CONTEXT": "missing"}
 func TestWrongGuessesShowWhatToType(t *testing.T) {
 	t.Parallel()
 	for line, want := range map[string]string{
-		"lock try /l -- job":       "did you mean 'run --try'?",
-		"lock /l run -- job":       "example: zooctl lock run ",
-		"lock /l /bin/job":         "put -- between",
-		"lock -n /l job":           "-n belongs to 'lock run'",
-		"lock /l --tyr 1 -- job":   "did you mean '--try'?",
-		"lock xyzzy":               "ask, break, check,",
-		"cluster delete":           "did you mean 'down'?",
-		"cluster start":            "did you mean 'cluster up'",
-		"cluster start -n 3":       "-n belongs to 'cluster up'",
-		"barrier wait /b -n 3":     "-n belongs to 'barrier enter'\nhint: example: zooctl barrier enter ",
-		"set /a x --ttl 1m":        "--ttl belongs to 'create'",
-		"create /a --data x":       "example: zooctl create ",
-		"lock help":                "hint: 'zooctl help lock'",
-		"queue get /q":             "did you mean 'peek' or 'pop'?",
-		"rm --recurse /a":          "did you mean '--recursive'?",
-		"backup /app":              "example: zooctl export ",
-		"dump":                     "did you mean 'export'?",
-		"restore --typo":           "did you mean 'import'?",
-		"unlock /l":                "'lock release'",
-		"tls":                      "hint: see 'zooctl help auth'",
-		"ls --limit x":             "run 'zooctl help ls' for usage\nhint: example: zooctl ls ",
-		"pool submit /p x --after": "example: zooctl pool submit /jobs video.webm --after render",
+		"lock try /l -- job":        "did you mean 'zooctl lock run --try /l -- job'?",
+		"lock /l run -- job":        "'zooctl lock run /l -- job'",
+		"lock /l /bin/job":          "'zooctl lock run /l -- /bin/job'",
+		"lock -n /l job":            "'zooctl lock run -n /l -- job'",
+		"lock /l --tyr 1 -- job":    "did you mean '--try'?",
+		"lock xyzzy":                "ask, break, check,",
+		"cluster delete":            "did you mean 'down'?",
+		"cluster start":             "did you mean 'cluster up'",
+		"cluster start -n 3":        "-n belongs to 'cluster up'",
+		"barrier wait /b -n 3":      "'zooctl barrier enter /b -n 3'",
+		"barrier wait -n 3":         "-n belongs to 'barrier enter'\nhint: example: zooctl barrier enter ",
+		"set /a x --ttl 1m":         "'zooctl create -p /a VALUE --ttl 1m'",
+		"set --ttl 1m":              "--ttl belongs to 'create'",
+		"create /a --xyzzy x":       "example: zooctl create ",
+		"lock help":                 "hint: 'zooctl help lock'",
+		"queue get /q":              "did you mean 'zooctl queue peek /q' or 'zooctl queue pop /q'?",
+		"rm --recurse /a":           "did you mean 'zooctl rm --recursive /a'?",
+		"backup /app":               "'zooctl export /app'",
+		"kv delete -recurse /a":     "'zooctl rm --recursive /a'",
+		"apply -f b.json":           "'zooctl apply b.json'",
+		"import -f b --overwrite":   "'zooctl import b --overwrite'",
+		"export /a -f b.json":       "'zooctl export /a b.json'",
+		"counter set /c --value 1":  "'zooctl counter set /c 1'",
+		"config delete-context a":   "'zooctl context rm a'",
+		"elect /e node1":            "'zooctl elect run /e --id node1 -- CMD'",
+		"elect /e try -- job":       "'zooctl elect run --try /e -- job'",
+		"lock /l status":            "'zooctl lock ls /l'",
+		"decr":                      "'counter add'",
+		"import --to /a":            "unknown flag --to",
+		"addWatch -m PERSISTANT /a": "must be PERSISTENT or",
+		"dump":                      "did you mean 'export'?",
+		"restore --typo":            "did you mean 'import'?",
+		"unlock /l":                 "'zooctl lock release /l'",
+		"tls":                       "hint: see 'zooctl help auth'",
+		"ls --limit x":              "run 'zooctl help ls' for usage\nhint: example: zooctl ls ",
+		"pool submit /p x --after":  "example: zooctl pool submit /jobs video.webm --after render",
 	} {
 		if status, out := runLine(t, noEnsemble, strings.Fields(line)...); status != exit.Usage || !strings.Contains(out, want) {
 			t.Errorf("%s: exit %d, want a usage error with %q:\n%s", line, status, want, out)
+		}
+	}
+}
+
+func TestCorrectionsKeepSecretsOutOfLogs(t *testing.T) {
+	t.Parallel()
+	for _, line := range []string{
+		"put /a hush", "set /a --value hush", "del /a --auth digest:bob:hush", "del /a --tls-password hush", "del /a -z bob:hush@h",
+		"lock /l job --password hush", "lock try /l -c hush", "acl grant /a digest:bob:hush:r", "patch /a --field .pw=hush",
+	} {
+		if _, out := runLine(t, noEnsemble, strings.Fields(line)...); strings.Contains(out, "hush") || !strings.Contains(out, "did you mean 'zooctl ") {
+			t.Errorf("%s: %s", line, out)
 		}
 	}
 }
@@ -91,7 +140,7 @@ func TestValueWithADashGetsAHintAndIsNotEchoed(t *testing.T) {
 	for _, command := range []string{"set", "create", "queue push", "pool submit"} {
 		for _, value := range []string{
 			"-----BEGIN KEY-----\nhush\n", "---\na: hush", "-- hush", "--x9Zq7hush", "--a b hush", "--key=hush", "--=hush", "-Xmx2g hush", "-very hush",
-			"-pw-hush", "-oh hush", "- hush", "-éhush",
+			"-pw-hush", "-oh hush", "-zoo hush", "-z9:hush", "- hush", "-éhush",
 		} {
 			status, out := runLine(t, noEnsemble, append(strings.Fields(command), "/a", value)...)
 			if status != exit.Usage || strings.Contains(out, "hush") || !strings.Contains(out, command+" PATH -- VALUE") {
@@ -129,14 +178,15 @@ func TestAliasesAreUniqueAndHarmless(t *testing.T) {
 }
 
 func FuzzGuessesLeaveValidLinesAlone(f *testing.F) {
-	for _, line := range []string{"lock -n /l -- job", "lock run /l --id --name -- job --read", "--server h ls", "-- lock /l", "lock  --"} {
+	for _, line := range []string{"lock -n /l -- job", "lock run /l --id --name -- job --read", "--server h ls", "-- lock /l", "lock  --", "kv put -cas /a", "import /a -f b", "elect /e a b", "-server h decr"} {
 		f.Add(line)
 	}
 	root := Tree()
 	f.Fuzz(func(t *testing.T, line string) {
 		words := strings.Split(line, " ")
+		guess.CorrectionHint(root, words, guess.HintOptions{HasInput: true, SimilarFlag: func(*cobra.Command, string) string { return "" }}) // must not panic
 		plain, got := token.Read(root, words), guess.Read(root, words)
-		if plain.FirstUnknownFlag() == "" && !spec.Has(plain.Command, spec.Group) && !slices.Equal(got.Words, words) {
+		if !guess.IsMalformed(plain) && !spec.Has(plain.Command, spec.Group) && !slices.Equal(got.Words, words) {
 			t.Errorf("%q became %q", words, got.Words)
 		}
 	})

@@ -237,10 +237,10 @@ func TestBrokenLineFailsInTheFormatThatItNames(t *testing.T) {
 		"-w 1 -s lock run /l -- true":    "zooctl: unknown flag -w\nhint: put the flags of a command after its name",
 		"lock --try run /l -- true":      "zooctl: lock: unknown flag --try\nhint: put the flags of a command after its name",
 		"counter add /c -1 -2.5":         "zooctl: counter add: unknown flag -2.5\n",
-		"--quite ls /":                   "zooctl: unknown flag --quite\nhint: did you mean '--quiet'?",
+		"--quite ls /":                   "zooctl: unknown flag --quite\nhint: did you mean 'zooctl ls --quiet /'?",
 		"--json ls /":                    "zooctl: unknown flag --json\nhint: '-o json'",
-		"-server h:1 ls /":               "zooctl: unknown flag -s\nhint: '-z HOST:PORT'",
-		"ls / -server h:1":               "zooctl: ls: unknown flag -e\nhint: '-z HOST:PORT'",
+		"-server h:1 lss":                "zooctl: unknown flag -s\nhint: '-z HOST:PORT'",
+		"ls / -server":                   "zooctl: ls: unknown flag -e\nhint: '-z HOST:PORT'",
 		"deleteall /a -batch 5":          "zooctl: rm: unknown flag -b",
 	} {
 		if status, out := runLine(t, nil, strings.Fields(line)...); status == 0 || !strings.HasPrefix(strings.TrimPrefix(out, "ZOOKEEPER "), begin) {

@@ -127,13 +127,21 @@ func (a *App) lacksZnodeValue(cmd *cobra.Command) bool {
 // checkValueReadAsFlag is called when the named flag has an invalid value. It returns an error if the whole
 // word was probably meant as znode data: "-very secret" is parsed as -v with the value "ery secret".
 func (a *App) checkValueReadAsFlag(cmd *cobra.Command, name string) error {
+	if t, ok := a.valueReadAsFlag(cmd, name); ok {
+		return dashValueError(cmd, abbreviate(t.Word)+" is read as flag "+t.Name+" with an invalid value")
+	}
+	return nil
+}
+
+// valueReadAsFlag returns the named flag if it is a single word in a line that lacks a znode value.
+func (a *App) valueReadAsFlag(cmd *cobra.Command, name string) (token.Token, bool) {
 	for _, t := range a.Line.parsed.Tokens {
 		attached := t.Value != "" && !strings.HasPrefix(t.Word, "--") && strings.HasSuffix(t.Word, t.Value)
 		if t.Is(name) && attached && a.lacksZnodeValue(cmd) {
-			return dashValueError(cmd, abbreviate(t.Word)+" is read as flag "+t.Name+" with an invalid value")
+			return t, true
 		}
 	}
-	return nil
+	return token.Token{}, false
 }
 
 // dashValueError returns the usage error for a word that was parsed as a flag but may be a value that starts

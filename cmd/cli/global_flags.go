@@ -12,6 +12,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/cmd/internal/ensemble/target"
 	"github.com/zooctl/zooctl/cmd/render"
+	"github.com/zooctl/zooctl/ops"
 )
 
 // GlobalFlags registers the flags that every command accepts. The only global shorthands are -z, -o and -y,
@@ -51,6 +52,12 @@ func (a *App) resolveSettings(cmd *cobra.Command) error {
 	for _, s := range []struct{ flag, value string }{{"servers", a.Line.Ensemble.Servers}, {"cluster", a.Line.Ensemble.Cluster}, {"context", a.Line.Ensemble.Context}, {"default-acl", a.defaultACL}} {
 		if cmd.Flags().Changed(s.flag) && s.value == "" {
 			return UsageErrorf(cmd, "--%s is empty", s.flag)
+		}
+	}
+	if err := a.checkValueReadAsFlag(cmd, "servers"); err != nil {
+		if _, _, invalid := ops.ParseServers(a.Line.Ensemble.Servers); invalid != nil {
+			a.Line.Ensemble.Servers = "" // keep the value out of the hint
+			return err
 		}
 	}
 	if err := render.CheckFormat(a.Output); err != nil && !spec.HasFormat(cmd, a.Output) {

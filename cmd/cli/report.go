@@ -163,6 +163,9 @@ func (a *App) Explain(err error) Problem {
 		}
 	}
 	p.Hint = a.adaptForShell(a.Addressed(p.Hint))
+	if correction := a.correctionFor(err, p); correction != "" { // it already has the user's connection flags
+		p.Hint, p.example = correction, ""
+	}
 	if p.Code == exit.Usage { // only usage errors: other messages may quote the user's own commands
 		p.Reason = a.adaptForShell(a.Addressed(p.Reason))
 	}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/guess"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/token"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/zkcompat"
@@ -20,6 +21,7 @@ func findCommand(root *cobra.Command, aliases map[string][]string, words []strin
 	if words[0] == root.Name() {
 		names, next = []int{0}, 1
 	}
+	start := next
 	for cmd := root; cmd.HasSubCommands(); {
 		at := token.CommandWordIndex(cmd, words[next:])
 		if at < 0 {
@@ -35,7 +37,7 @@ func findCommand(root *cobra.Command, aliases map[string][]string, words []strin
 		}
 		names, next = append(names, at), at+1
 		if sub == nil {
-			return names, false
+			return names, !spec.Has(guess.Read(root, words[start:]).Command, spec.Group)
 		}
 		if zkcompat.HasLongFlag(words[at], words[next:]) {
 			break

@@ -50,8 +50,7 @@ func SuggestCommand(parent *cobra.Command, word string, topics ...Page) Suggesti
 		return Suggestion{Hint: OperatorSpacingHint}
 	case parent.HasParent():
 		s := suggestSubcommand(parent, word)
-		list := listCommands.With(strings.Fields(fullName(parent))) + ": " + SubcommandNames(parent)
-		s.Hint = strings.TrimSpace(s.Hint + " " + list)
+		s.Hint = strings.TrimSpace(s.Hint + " " + subcommandList(parent))
 		return s
 	case strings.HasPrefix(word, "/"):
 		return Suggestion{Hint: inspectPath.With(word)}
@@ -61,9 +60,13 @@ func SuggestCommand(parent *cobra.Command, word string, topics ...Page) Suggesti
 	return suggestTopLevelCommand(parent, word, topics)
 }
 
+func subcommandList(group *cobra.Command) string {
+	return listCommands.With(strings.Fields(fullName(group))) + ": " + SubcommandNames(group)
+}
+
 func suggestSubcommand(group *cobra.Command, word string) Suggestion {
 	if run := ImpliedRun(group); run != nil && strings.Contains(word, "/") {
-		return Suggestion{"to run a program, put -- between the path and the program;", Example(run, "")}
+		return Suggestion{"to run a program, use '" + run.Use + "';", Example(run, "")}
 	}
 	meant := filterByKeyword(visibleSubcommands(group), word)
 	if len(meant) == 0 && word != "help" { // "help" needs no suggestion, because the caller's hint already points to the help

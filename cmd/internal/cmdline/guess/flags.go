@@ -25,7 +25,7 @@ var flagSynonyms = []struct{ flag, accepted, suggested string }{
 	{"--shared", "--read", ""},
 	{"--id", "--name --identity", "--value --data --proposal"},
 	{"--data", "--value --payload", "--address --addr --meta"},
-	{"--recursive", "--recurse", "--prefix --children --all"},
+	{"--recursive", "--recurse --prefix", "--children --all"},
 	{"--parents", "--recursive --makepath", "-r"},
 	{"--create", "", "--parents --force --upsert"},
 	{"--sequential", "--sequence", ""},

@@ -2,7 +2,8 @@
 // ones, and derives suggestions for the others from the command declarations.
 //
 // A command declares harmless synonyms as cobra Aliases. A word that is ambiguous, or that could make the user
-// delete or overwrite data by accident, belongs in SuggestFor.
+// delete or overwrite data by accident, belongs in SuggestFor. Guesses that span several words, such as
+// "endpoint health", are listed in phrases.go.
 package guess
 
 import (
@@ -15,9 +16,22 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/token"
 )
 
-// Read is like [token.Read], but it also accepts flag synonyms, and inserts "run" for a [spec.ImpliesRun]
-// group. It changes only lines that would otherwise be usage errors.
+// Read is like [token.Read], but it also accepts guesses that are unambiguous and harmless. It changes only
+// lines that would otherwise be usage errors.
 func Read(root *cobra.Command, words []string) token.Line {
+	line := readSynonyms(root, words)
+	if passesFlagsOn(line.Command) || !IsMalformed(line) {
+		return line
+	}
+	if corrected, ok := accept(root, line.Words); ok {
+		return corrected
+	}
+	return line
+}
+
+// readSynonyms replaces flag synonyms, and inserts "run" for a [spec.ImpliesRun] group. Unlike [accept], it also
+// applies to an incomplete line, so that completion and error messages refer to the intended command.
+func readSynonyms(root *cobra.Command, words []string) token.Line {
 	line := token.Read(root, words)
 	cmd := line.Command
 	if run, at := ImpliedRun(cmd), token.CommandWordIndex(root, words); run != nil && at >= 0 {
@@ -26,8 +40,7 @@ func Read(root *cobra.Command, words []string) token.Line {
 			return implied
 		}
 	}
-	passesFlagsOn := cmd.DisableFlagParsing || spec.Has(cmd, spec.ShellOnly) // the flags may belong to a wrapped command, as in 'time ls -l'
-	if passesFlagsOn || line.FirstUnknownFlag() == "" {
+	if passesFlagsOn(cmd) || line.FirstUnknownFlag() == "" {
 		return line
 	}
 	return token.Read(root, replaceSynonyms(cmd, words))

@@ -1,0 +1,56 @@
+package cli
+
+import (
+	"errors"
+	"os"
+	"strings"
+
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/guess"
+	"github.com/zooctl/zooctl/cmd/internal/report/exit"
+	"github.com/zooctl/zooctl/cmd/internal/report/failure"
+	"github.com/zooctl/zooctl/internal/sys/input"
+	"github.com/zooctl/zooctl/ops"
+)
+
+// correctionFor returns a hint that corrects the command line that caused p, or "" to keep p's own hint.
+func (a *App) correctionFor(err error, p Problem) string {
+	line := a.Line.parsed
+	cmd := line.Command
+	if cmd == nil || cmd != a.Line.cmd {
+		return ""
+	}
+	lacksHint := p.Hint == "" || p.Hint == a.adaptForShell(failure.HelpHint(CommandName(cmd)))
+	if _, ok := a.valueReadAsFlag(cmd, "servers"); ok { // "-zebra" is valid syntax for the server "ebra"
+		switch hint := a.adaptForShell(dashValueHint(cmd)); {
+		case p.Code == exit.Usage && lacksHint:
+			return hint
+		case errors.Is(err, ops.ErrNoServer):
+			return strings.TrimPrefix(p.Hint+"; "+hint, "; ")
+		}
+		return ""
+	}
+	switch {
+	case line.FirstUnknownFlag() != "" && a.lacksZnodeValue(cmd): // the flag may be the value, which must not be echoed
+		return ""
+	case p.Code == exit.Usage && (lacksHint || guess.IsMalformed(line)):
+	case p.Code == exit.NotFound && lacksHint && guess.TakesFileAndPath(cmd):
+	default:
+		return ""
+	}
+	opts := guess.HintOptions{HasInput: a.hasRedirectedInput(), Interactive: a.CanPrompt(), SimilarFlag: similarFlag}
+	return a.adaptForShell(guess.CorrectionHint(a.Command(nil), line.Words, opts))
+}
+
+// hasRedirectedInput reports whether the command's stdin is a pipe or a file. It reads nothing.
+func (a *App) hasRedirectedInput() bool {
+	if a.Shell.InShell {
+		ctx := a.Line.cmd.Context()
+		return ctx != nil && input.IsRedirected(ctx)
+	}
+	f, ok := a.In.(*os.File)
+	if !ok {
+		return false
+	}
+	info, err := f.Stat()
+	return err == nil && (info.Mode()&os.ModeNamedPipe != 0 || input.IsUnreadFile(f))
+}
