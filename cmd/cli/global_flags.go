@@ -21,19 +21,19 @@ func (a *App) GlobalFlags(flags *pflag.FlagSet) {
 	flags.StringVarP(&a.Line.Ensemble.Servers, "servers", "z", "", "`SERVERS`: connect to HOST:PORT,…[/chroot]")
 	flags.StringVar(&a.Line.Ensemble.Cluster, "cluster", "", "use the local cluster `NAME`")
 	flags.StringVar(&a.Line.Ensemble.Context, "context", "", "use the stored context `NAME`")
-	flags.StringArrayVar(&a.auth, "auth", a.auth, "`SCHEME:@FILE`: log in, as shown above; may be repeated")
-	flags.StringVar(&a.defaultACL, "default-acl", a.defaultACL, "`ACL`: the ACL of new znodes and recipes, such as auth::cdrwa; \"parent\" copies the parent's")
+	flags.StringArrayVar(&a.auth, "auth", a.auth, "`SCHEME:@FILE`: authenticate with these credentials; may be repeated")
+	flags.StringVar(&a.defaultACL, "default-acl", a.defaultACL, "`ACL`: the ACL for new znodes, including locks and queues, such as auth::cdrwa; \"parent\" copies the parent znode's ACL")
 	a.tls.register(flags)
 	a.kerberos.register(flags)
 	flags.Var(&a.maxBuffer, "maxbuffer", "`BYTES`: the servers' jute.maxbuffer, such as 4m")
 	flags.StringVarP(&a.Output, "output", "o", a.Output, "`FORMAT`: one of "+strings.Join(render.Formats(), ", "))
-	flags.BoolVarP(&a.Yes, "yes", "y", a.Yes, "answer every question with yes")
-	flags.Var(&a.connectTimeout, "connect-timeout", "`TIME`: how long to wait for a connection; if you set it, servers that refuse are retried too")
-	flags.Var(&a.sessionTimeout, "session-timeout", "`TIME`: how long the session lasts without contact")
-	flags.Var(&a.timeout, "timeout", "`TIME`: limit the command's ZooKeeper work; does not apply to a job, a watch or a shell")
-	flags.BoolVar(&a.readOnly, "read-only", a.readOnly, "refuse commands that write")
-	flags.BoolVar(&a.fenced, "fenced", a.fenced, "write only while the enclosing locks are held; exit with 79 once one is lost")
-	flags.BoolVar(&a.Quiet, "quiet", a.Quiet, "print errors only, for cron; a busy lock or a timeout shows only in the exit status")
+	flags.BoolVarP(&a.Yes, "yes", "y", a.Yes, "answer yes to all confirmation prompts")
+	flags.Var(&a.connectTimeout, "connect-timeout", "`TIME`: how long to wait for a connection; setting this flag also makes zooctl retry refused connections")
+	flags.Var(&a.sessionTimeout, "session-timeout", "`TIME`: how long the session survives without contact with a server")
+	flags.Var(&a.timeout, "timeout", "`TIME`: time limit for the command's ZooKeeper operations; does not apply to jobs, watches or the shell")
+	flags.BoolVar(&a.readOnly, "read-only", a.readOnly, "reject commands that write")
+	flags.BoolVar(&a.fenced, "fenced", a.fenced, "write only if the calling script still holds its locks; otherwise exit with code 79 (lost)")
+	flags.BoolVar(&a.Quiet, "quiet", a.Quiet, "print only errors, for example under cron; a busy lock or a timeout is reported only by the exit code")
 	flags.BoolVar(&a.trace, "trace", a.trace, "print each request on stderr")
 }
 
@@ -115,14 +115,14 @@ type tlsFlags struct {
 
 func (f *tlsFlags) register(flags *pflag.FlagSet) {
 	flags.BoolVar(&f.enabled, "tls", f.enabled, "use TLS")
-	spec.FileVar(flags, &f.CA, "tls-ca", f.CA, "trust the certificates in `FILE` instead of the system's")
-	spec.FileVar(flags, &f.Cert, "tls-cert", f.Cert, "`FILE`: the client certificate, with its key")
-	spec.FileVar(flags, &f.Key, "tls-key", f.Key, "`FILE`: the key, if it has a PEM file of its own")
-	flags.StringVar(&f.Password, "tls-password", f.Password, "`@FILE`: the password of the certificate files; or env:VAR")
-	flags.StringVar(&f.CAPassword, "tls-ca-password", f.CAPassword, "`@FILE`: the password of --tls-ca, if it differs; or env:VAR")
-	flags.StringVar(&f.Versions, "tls-versions", f.Versions, "`LIST`: the allowed versions, such as TLSv1.2,TLSv1.3")
+	spec.FileVar(flags, &f.CA, "tls-ca", f.CA, "trust the CA certificates in `FILE` instead of the system certificates")
+	spec.FileVar(flags, &f.Cert, "tls-cert", f.Cert, "`FILE`: the client certificate and its private key")
+	spec.FileVar(flags, &f.Key, "tls-key", f.Key, "`FILE`: the client's private key, if it is in a separate PEM file")
+	flags.StringVar(&f.Password, "tls-password", f.Password, "`@FILE`: read the password for the certificate files from @FILE or env:VAR")
+	flags.StringVar(&f.CAPassword, "tls-ca-password", f.CAPassword, "`@FILE`: read a separate password for --tls-ca from @FILE or env:VAR")
+	flags.StringVar(&f.Versions, "tls-versions", f.Versions, "`LIST`: the allowed TLS versions, such as TLSv1.2,TLSv1.3")
 	flags.StringVar(&f.Ciphers, "tls-ciphers", f.Ciphers, "`LIST`: the allowed cipher suites, by IANA name")
-	flags.StringVar(&f.Name, "tls-name", f.Name, "`NAME`: the name to expect in server certificates instead of the host's; '*' accepts any")
+	flags.StringVar(&f.Name, "tls-name", f.Name, "`NAME`: verify server certificates against this name instead of the host name; '*' accepts any name")
 }
 
 type kerberosFlags struct {
@@ -131,12 +131,12 @@ type kerberosFlags struct {
 }
 
 func (f *kerberosFlags) register(flags *pflag.FlagSet) {
-	flags.StringVar(&f.Principal, "kerberos-principal", f.Principal, "`PRINCIPAL`: who logs in; by default the ticket cache's principal, or the keytab's first")
-	flags.StringVar(&f.Service, "kerberos-service", f.Service, "`NAME`: the servers' service instead of zookeeper, or their whole NAME/HOST@REALM")
-	flags.StringVar(&f.ServerRealm, "kerberos-server-realm", f.ServerRealm, "`REALM`: the servers' realm, if it is not the client's")
-	flags.BoolVar(&f.canonicalize, "kerberos-canonicalize", f.canonicalize, "use canonical host names in the servers' principals; =false keeps them as given")
+	flags.StringVar(&f.Principal, "kerberos-principal", f.Principal, "`PRINCIPAL`: the client principal (default: the principal in the ticket cache, or the first one in the keytab)")
+	flags.StringVar(&f.Service, "kerberos-service", f.Service, "`NAME`: the servers' service name (default zookeeper), or their full principal as NAME/HOST@REALM")
+	flags.StringVar(&f.ServerRealm, "kerberos-server-realm", f.ServerRealm, "`REALM`: the servers' realm, if it differs from the client's realm")
+	flags.BoolVar(&f.canonicalize, "kerberos-canonicalize", f.canonicalize, "use canonical host names in server principals; set to false to use the host names as given")
 	spec.FileVar(flags, &f.Krb5Conf, "kerberos-config", f.Krb5Conf, "read `FILE` instead of KRB5_CONFIG or /etc/krb5.conf")
-	spec.FileVar(flags, &f.Cache, "kerberos-cache", f.Cache, "use the ticket cache `FILE` instead of KRB5CCNAME or the user's")
+	spec.FileVar(flags, &f.Cache, "kerberos-cache", f.Cache, "use the ticket cache `FILE` instead of KRB5CCNAME or the default cache")
 }
 
 // explicitConnectionFlags returns the connection settings set explicitly in flags, which may be nil.

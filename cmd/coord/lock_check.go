@@ -23,7 +23,8 @@ func newLockCheck(a *cli.App) *cobra.Command {
 		Long: `Check that this script still holds the locks that it acquired with 'lock hold'.
 
 The check only reads a local file, so it is cheap enough to run before every step of a script. After
-a successful check, the script has the time set by 'lock hold --grace' to finish its next step.
+a successful check, the script has the time set by 'lock hold --grace' to finish its next
+step, provided that the session timeout is long enough.
 
 A job started by 'lock run' does not need this check, because zooctl terminates the job if the lock
 is lost. Inside such a job, 'lock check' queries ZooKeeper and reports which lock it checked.

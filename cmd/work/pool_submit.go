@@ -51,20 +51,22 @@ func newPoolSubmit(a *cli.App) *cobra.Command {
 		Short:   "Add tasks to a pool",
 		Long: `Add tasks to a pool, and print their names.
 
-The payload is VALUE, stdin for "-", or --file. --lines and -0 submit many, as 'queue push' does.
-With --json each line is an object with "payload" or "payload_b64", and optionally "id", "priority",
-"tags", "after" and "tries". Such tasks may need each other in any order, but not in a circle.
+Pass the payload as an argument, on stdin with "-", or in a file with --file. Use --lines or -0 to
+submit many tasks from stdin, as with 'queue push'. With --json, each input line is an object with a
+"payload" or "payload_b64" field, and optional "id", "priority", "tags", "after" and "tries" fields.
+A task may depend on tasks on earlier or later lines, but dependency cycles are not allowed.
 
-A task is dead if one that it needs is dead. --again revives the named dead tasks, or all, together
-with those that died only because of them.
+If a task is dead (permanently failed), the tasks that depend on it are also marked dead. --again
+retries the specified dead tasks, or all dead tasks by default. It also retries tasks that are dead
+only because they depend on a retried task.
 
-If a server fails, zooctl finds out whether the tasks have arrived, or else exits with 74. A pool is
-made for thousands of small tasks, so zooctl warns beyond 10000 unfinished tasks, or a payload of
-256 kB.
+If a server fails, zooctl checks whether the tasks were stored, and exits with code 74 (outcome
+unknown) if it cannot tell. Pools are designed for thousands of small tasks. zooctl prints a warning
+if there are more than 10000 unfinished tasks, or if a payload exceeds 256 kB.
 
 Exit codes:
-  65  with --again, a task needs another one that stays dead
-  73  the id was used in this pool before`,
+  65  with --again, a task depends on a dead task that is not being retried
+  73  the task ID has already been used in this pool`,
 		Example: `  zooctl pool submit /jobs --lines < jobs.txt
   zooctl pool submit /jobs video.mp4 --id render --tags gpu
   zooctl pool submit /jobs video.webm --after render
@@ -93,13 +95,13 @@ Exit codes:
 	s.stdinItems.addFlags(cmd)
 	f := cmd.Flags()
 	f.BoolVar(&s.json, "json", false, "read a task from each line of stdin, as a JSON object")
-	f.BoolVar(&s.retryDead, "again", false, "try dead tasks again")
-	f.BoolVar(&s.ifMissing, "if-missing", false, "skip tasks whose id is in the pool, in any state, and print their names too")
+	f.BoolVar(&s.retryDead, "again", false, "retry dead (permanently failed) tasks")
+	f.BoolVar(&s.ifMissing, "if-missing", false, "skip tasks whose ID already exists in the pool in any state, but still print their names")
 	f.StringVar(&s.ID, "id", "", "`NAME`: the name of the task")
-	f.IntVarP(&s.Priority, "priority", "p", pool.DefaultPriority, "`N`: from 0 to 999; lower numbers come first")
+	f.IntVarP(&s.Priority, "priority", "p", pool.DefaultPriority, "`N`: the priority, from 0 to 999; lower numbers are processed first")
 	f.StringSliceVar(&s.Tags, "tags", nil, "run only on workers with all of these `TAGS`, separated by commas")
-	f.StringSliceVar(&s.After, "after", nil, "`NAMES`: wait until these tasks are done")
-	f.IntVar(&s.Tries, "tries", 0, "try the task `N` times; 0 uses the pool's setting")
+	f.StringSliceVar(&s.After, "after", nil, "`NAMES`: start the task only after these tasks have succeeded")
+	f.IntVar(&s.Tries, "tries", 0, "attempt the task up to `N` times; 0 uses the pool's setting")
 	return cmd
 }
 

@@ -37,16 +37,18 @@ func newCreate(a *cli.App) *cobra.Command {
 		Short:      "Create a znode",
 		Long: `Create a znode and print its path.
 
-The value is VALUE, stdin for "-", --file, or empty. The ACL is that of --acl, or else of
---default-acl, or else world-writable. 'zooctl help acl' explains ENTRY.
+Pass the value as an argument, on stdin with "-", or in a file with --file. The default value is
+empty. The ACL comes from --acl or, if that is not set, from --default-acl. Without either flag, the
+znode is world-writable. See 'zooctl help acl' for the ENTRY syntax.
 
-An ephemeral znode lives as long as its session. In the shell, that is until the shell ends. On the
-command line, zooctl keeps running until a signal; with --pid $$ it returns, and the znode lives
-until the script ends.
+An ephemeral znode exists only as long as its session. In the zooctl shell, the session lasts until
+the shell exits. On the command line, zooctl keeps running to hold the session open until it
+receives a signal. With --pid $$, zooctl returns immediately, and the znode exists until the calling
+script exits.
 
 Exit codes:
-  73  exists already, even with -p
-  79  the session of an ephemeral znode was lost`,
+  73  the znode already exists (an error even with -p)
+  79  the ephemeral znode's session was lost`,
 		Example: `  zooctl create -p /app/config '{"replicas":3}'
   zooctl create -p -s /app/jobs/job- - < job.json
   zooctl create -p -e /services/web/1 10.0.0.7:8080 --pid $$`,
@@ -89,9 +91,9 @@ Exit codes:
 	cmd.Flags().BoolVarP(&c.Ephemeral, "ephemeral", "e", false, "delete the znode when the session ends")
 	cmd.Flags().BoolVarP(&c.Sequential, "sequential", "s", false, "append a ten-digit sequence number to the name")
 	cmd.Flags().BoolVarP(&c.Parents, "parents", "p", false, "create missing parents, with the same ACL")
-	cmd.Flags().BoolVarP(&c.Container, "container", "c", false, "let the servers delete it some time after its last child is gone")
-	cmd.Flags().Var((*cli.Duration)(&c.TTL), "ttl", "let the servers delete it after `TIME` without children and changes")
-	cmd.Flags().StringArrayVar(&c.acl, "acl", nil, "add `ENTRY` to its ACL; may be repeated")
+	cmd.Flags().BoolVarP(&c.Container, "container", "c", false, "create a container znode, which ZooKeeper eventually deletes after its last child is deleted")
+	cmd.Flags().Var((*cli.Duration)(&c.TTL), "ttl", "create a TTL znode, which ZooKeeper deletes if it has no children and is unchanged for `TIME`")
+	cmd.Flags().StringArrayVar(&c.acl, "acl", nil, "add `ENTRY` to the new znode's ACL; may be repeated")
 	c.ownerProcess.Flag(cmd)
 	return cmd
 }

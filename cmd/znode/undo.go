@@ -40,7 +40,7 @@ func newUndo(a *cli.App) *cobra.Command {
 		Use:        "undo [N [PATH]]",
 		SuggestFor: []string{"rollback", "revert", "undelete"},
 		Short:      "Restore znodes as they were before a command",
-		Long: `Undo your last change to this ensemble, or change number N from 'undo ls'.
+		Long: `Undo your last change to this ensemble, or the command numbered N in 'undo ls'.
 
 undo restores data and ACLs, but does not restore ephemeral znodes. With PATH, it restores only that
 subtree and any missing parents. To reverse an undo, find its number in 'undo ls' and undo that
