@@ -20,12 +20,12 @@ func supported() error {
 
 const inheritsFiles = true
 
-func detachAttrs() []*syscall.SysProcAttr    { return nil }
+func detachAttrs() []*syscall.SysProcAttr      { return nil }
 func exitWithSupervisor(*exec.Cmd, bool) error { return supported() }
-func terminate(*process) error                { return supported() }
-func suspend(*os.Process) error               { return supported() }
-func resumeProcess(*os.Process) error         { return supported() }
-func isSuspended(int) bool                    { return false }
-func peerUID(*net.UnixConn) (int, error)      { return 0, supported() }
-func closeInherited()                         {}
-func reservePort(string) (io.Closer, error)   { return nil, supported() }
+func terminate(*process) error                 { return supported() }
+func suspend(*os.Process) error                { return supported() }
+func resumeProcess(*os.Process) error          { return supported() }
+func isSuspended(int) bool                     { return false }
+func peerUID(*net.UnixConn) (int, error)       { return 0, supported() }
+func closeInherited()                          {}
+func reservePort(string) (io.Closer, error)    { return nil, supported() }

@@ -23,16 +23,16 @@ type Held struct {
 	*lease.Lease
 	conn             *ops.Conn
 	paths            []string
-	primaryNodes     []string // the holder's first znode under each path
+	firstNodePerPath []string // the holder's first znode under each path
 	clientName       string   // the name that identifies this client in PATH.done, PATH.history and similar records
 	kind             Kind
 	layout           Layout
 	fence            int64 // the fencing token; see [Held.Fence]
 	clock            serverClock
-	terms            Terms
+	runPolicy        Terms
 	onMessage        func(line string)
 	markerNodes      []string // the PATH.held znodes from [Held.Settle]; Release deletes them unless the lock was lost
-	recheckAtRelease []string // lock paths to check for incompatible clients on release; see watchIncompatibleClients
+	pathsToRecheck   []string // lock paths to check for incompatible clients on release; see watchIncompatibleClients
 
 	mu       sync.Mutex
 	released bool

@@ -49,11 +49,11 @@ func (h *Held) endRecord(began time.Time, o runner.Outcome, err error, interrupt
 // twice: with a nil end before the command starts, so that the run is recorded even if the machine crashes,
 // and with the result afterwards.
 func (h *Held) recordInHistory(ctx context.Context, began time.Time, end *recipelayout.RunResult) {
-	if h.terms.History <= 0 {
+	if h.runPolicy.History <= 0 {
 		return
 	}
 	for i, path := range h.paths {
-		run := recipelayout.PastRun{Began: began, Who: h.clientName, Process: h.processLabel(), Node: h.primaryNodes[i], Fence: h.fence, End: end}
+		run := recipelayout.PastRun{Began: began, Who: h.clientName, Process: h.processLabel(), Node: h.firstNodePerPath[i], Fence: h.fence, End: end}
 		path += recipelayout.HistorySuffix
 		h.recordOrWarn(ctx, "record the run in "+path, func(ctx context.Context) error { return h.addToHistory(ctx, path, run) })
 	}
@@ -85,7 +85,7 @@ func (h *Held) addToHistory(ctx context.Context, path string, run recipelayout.P
 		if err != nil {
 			return err
 		}
-		if data, err = json.Marshal(history.WithRun(run, h.terms.History)); err == nil {
+		if data, err = json.Marshal(history.WithRun(run, h.runPolicy.History)); err == nil {
 			_, err = h.siblingConn(path).Multi(ctx, []ops.Op{node.writeOp(data)})
 		}
 		return err

@@ -90,7 +90,7 @@ type onceRun struct {
 // if an earlier success makes the command unnecessary. It also fails if the servers would reject the success
 // record.
 func (h *Held) beginOnceRun(ctx context.Context) (run *onceRun, err error) {
-	if !h.terms.Once && h.terms.OncePer <= 0 {
+	if !h.runPolicy.Once && h.runPolicy.OncePer <= 0 {
 		return nil, nil
 	}
 	ctx, stop := h.contextWhileHeld(ctx)
@@ -112,15 +112,15 @@ func (h *Held) beginOnceRun(ctx context.Context) (run *onceRun, err error) {
 		return nil, err
 	}
 	// Round strips the monotonic clock reading, which does not advance while the machine sleeps.
-	next := recipelayout.RunRecord{Began: h.serverNow(), Who: h.clientName, Process: h.processLabel(), Tick: h.terms.Asked.Round(0).Add(h.clock.offset()), Paths: h.paths, Once: h.terms.Once}
+	next := recipelayout.RunRecord{Began: h.serverNow(), Who: h.clientName, Process: h.processLabel(), Tick: h.runPolicy.Asked.Round(0).Add(h.clock.offset()), Paths: h.paths, Once: h.runPolicy.Once}
 	if err := h.checkDone(ctx, run.lastSuccess, next.Tick); err != nil {
 		return nil, err
 	}
-	if triedErr != nil && !h.terms.Once && !errors.Is(triedErr, ops.ErrNoAuth) {
+	if triedErr != nil && !h.runPolicy.Once && !errors.Is(triedErr, ops.ErrNoAuth) {
 		return nil, triedErr
 	}
-	run.recordsAttempts = !h.terms.Once || (triedErr == nil && (!tried.exists || !tried.Began.IsZero()))
-	if !h.terms.Once && h.terms.inSamePeriod(tried, next.Tick) {
+	run.recordsAttempts = !h.runPolicy.Once || (triedErr == nil && (!tried.exists || !tried.Began.IsZero()))
+	if !h.runPolicy.Once && h.runPolicy.inSamePeriod(tried, next.Tick) {
 		next.Tick = tried.Tick
 	}
 	run.record = next
@@ -168,11 +168,11 @@ func (h *Held) checkDone(ctx context.Context, done recordNode, requestedAt time.
 		if err != nil {
 			return err
 		}
-		if first.Paths == nil && h.terms.inSamePeriod(first, requestedAt) {
+		if first.Paths == nil && h.runPolicy.inSamePeriod(first, requestedAt) {
 			last, remark = first, "; "+first.path+" does not name its locks: delete it if it is about another job"
 		}
 	}
-	if h.terms.inSamePeriod(last, requestedAt) {
+	if h.runPolicy.inSamePeriod(last, requestedAt) {
 		return errtext.New(ErrDone, "done already by %s, at %s%s", last.Who, last.Began.Format(time.RFC3339), remark)
 	}
 	return nil

@@ -126,7 +126,7 @@ func (h *Held) watchIncompatibleClients(ctx context.Context) (stop func()) {
 		waitBriefly(all.Wait)
 		for i, path := range h.paths {
 			if !warned[i].Load() && h.Err() == nil {
-				h.recheckAtRelease = append(h.recheckAtRelease, path)
+				h.pathsToRecheck = append(h.pathsToRecheck, path)
 			}
 		}
 	}
@@ -136,7 +136,7 @@ func (h *Held) watchIncompatibleClients(ctx context.Context) (stop func()) {
 // holds the children of each path in h.recheckAtRelease.
 func (h *Held) warnIncompatibleClients(listed [][]string) {
 	for i, names := range listed {
-		path := h.recheckAtRelease[i]
+		path := h.pathsToRecheck[i]
 		if warning := incompatibleClientWarning(path, names, h.kind, h.layout); warning != "" {
 			waitBriefly(func() { h.onMessage(path + ": " + warning) })
 		}

@@ -303,8 +303,8 @@ func (p *Place) Nodes() (nodes []string) {
 	return nodes
 }
 
-// primaryNodes returns the client's first znode in each queue. These are the znodes shown in messages.
-func (p *Place) primaryNodes() (names []string) {
+// firstNodePerPath returns the client's first znode in each queue. These are the znodes shown in messages.
+func (p *Place) firstNodePerPath() (names []string) {
 	for _, s := range p.entries {
 		names = append(names, s.nodes[0])
 	}
@@ -322,8 +322,8 @@ func (p *Place) Hold(ctx context.Context) (*Held, error) {
 		l.Stop()
 		return nil, err
 	}
-	return &Held{Lease: l, conn: p.conn.Conn, paths: p.paths(), primaryNodes: p.primaryNodes(), kind: p.opts.Kind, layout: p.opts.Layout,
-		clientName: cmp.Or(recipelayout.ClientName(string(p.opts.Data)), Who()), fence: p.fence, clock: p.clock, terms: p.opts.Terms, onMessage: p.opts.OnMessage}, nil
+	return &Held{Lease: l, conn: p.conn.Conn, paths: p.paths(), firstNodePerPath: p.firstNodePerPath(), kind: p.opts.Kind, layout: p.opts.Layout,
+		clientName: cmp.Or(recipelayout.ClientName(string(p.opts.Data)), Who()), fence: p.fence, clock: p.clock, runPolicy: p.opts.Terms, onMessage: p.opts.OnMessage}, nil
 }
 
 // Leave deletes the znodes, even if their create request got no answer. It takes at most the session timeout.

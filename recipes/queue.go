@@ -91,7 +91,7 @@ func (p *Place) isOwnNodeDeleted(ctx context.Context, limit time.Duration) bool 
 	changed := p.conn.Changed()
 	requestCtx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
-	for _, node := range p.primaryNodes() {
+	for _, node := range p.firstNodePerPath() {
 		if _, exists, err := p.conn.Exists(requestCtx, node); err == nil && !exists {
 			return true
 		}

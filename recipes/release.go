@@ -28,9 +28,9 @@ func (h *Held) releaseAfterRun(ctx context.Context, o runner.Outcome) (lost erro
 	}
 	deleteOnce := h.deleteOnce
 	var listed [][]string
-	if len(h.recheckAtRelease) > 0 {
+	if len(h.pathsToRecheck) > 0 {
 		deleteOnce = func(ctx context.Context, nodes []string) (err error) {
-			_, listed, err = h.conn.MultiThenChildren(ctx, deleteOps(nodes), h.recheckAtRelease...)
+			_, listed, err = h.conn.MultiThenChildren(ctx, deleteOps(nodes), h.pathsToRecheck...)
 			return err
 		}
 	}

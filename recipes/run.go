@@ -51,7 +51,7 @@ func RunLocked(ctx context.Context, c *ops.Conn, path string, opts LockOptions, 
 func (h *Held) Run(ctx context.Context, cmd runner.Command) (runner.Outcome, error) {
 	var o runner.Outcome
 	once, err := h.beginOnceRun(ctx)
-	if err == nil && h.terms.History > 0 {
+	if err == nil && h.runPolicy.History > 0 {
 		held, stop := h.contextWhileHeld(ctx)
 		err = preferContextCause(held, h.readClock(held))
 		stop()
@@ -64,7 +64,7 @@ func (h *Held) Run(ctx context.Context, cmd runner.Command) (runner.Outcome, err
 		o, err = h.runAndRecord(ctx, cmd, once)
 	}
 	ran := err == nil
-	if rest := h.terms.MinHold - time.Since(began); rest > 0 && ran && !o.Lost {
+	if rest := h.runPolicy.MinHold - time.Since(began); rest > 0 && ran && !o.Lost {
 		ran = false // losing the lock from here on does not affect the command's outcome
 		if errors.Is(h.sleepWhileHeld(ctx, rest), runner.ErrNoLease) && h.onMessage != nil {
 			h.onMessage(fmt.Sprintf("%s was lost after the command had ended: %v", h.Path(), h.Err()))
@@ -92,7 +92,7 @@ func (h *Held) runAndRecord(ctx context.Context, cmd runner.Command, once *onceR
 	}
 	began := h.serverNow()
 	h.recordInHistory(ctx, began, nil)
-	limited, cancel := await.WithOptionalTimeout(ctx, h.terms.MaxHold, ErrHeldLong)
+	limited, cancel := await.WithOptionalTimeout(ctx, h.runPolicy.MaxHold, ErrHeldLong)
 	defer cancel()
 	stop := h.watchIncompatibleClients(limited)
 	o, err := runner.Run(limited, cmd, h)
@@ -116,9 +116,9 @@ func (h *Held) environment(env []string) []string {
 	if env == nil {
 		env = os.Environ()
 	}
-	return append(lockenv.Add(env, h.primaryNodes...), // for duplicate variables, the last value wins
+	return append(lockenv.Add(env, h.firstNodePerPath...), // for duplicate variables, the last value wins
 		EnvLockPath+"="+strings.Join(h.Paths(), "\n"),
-		EnvLockNode+"="+strings.Join(h.primaryNodes, "\n"),
+		EnvLockNode+"="+strings.Join(h.firstNodePerPath, "\n"),
 		EnvFence+"="+strconv.FormatInt(h.Fence(), 10),
 		fmt.Sprintf("%s=0x%x", EnvSession, uint64(h.conn.SessionID())),
 		fmt.Sprintf("%s=%d", EnvTimeout, h.conn.SessionTimeout().Milliseconds()))

@@ -45,7 +45,7 @@ const heldMarkerSuffix = ".held"
 // it instead of releasing it. It then creates the marker znodes that let the next holder make the same check.
 // [Held.Run] calls Settle.
 func (h *Held) Settle(ctx context.Context) error {
-	if h.terms.Delay == 0 {
+	if h.runPolicy.Delay == 0 {
 		return nil
 	}
 	ctx, stop := h.contextWhileHeld(ctx)
@@ -62,9 +62,9 @@ func (h *Held) Settle(ctx context.Context) error {
 	}
 	if len(lostAt) > 0 {
 		if h.onMessage != nil {
-			h.onMessage(fmt.Sprintf("the last holder of %s was lost: waiting %v for work that it may still have in progress", strings.Join(lostAt, " and "), h.terms.Delay))
+			h.onMessage(fmt.Sprintf("the last holder of %s was lost: waiting %v for work that it may still have in progress", strings.Join(lostAt, " and "), h.runPolicy.Delay))
 		}
-		if err := h.sleepWhileHeld(ctx, h.terms.Delay); err != nil {
+		if err := h.sleepWhileHeld(ctx, h.runPolicy.Delay); err != nil {
 			return err
 		}
 	}

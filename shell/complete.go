@@ -36,12 +36,12 @@ type completer struct {
 	callToken    chan struct{} // a semaphore held during each call to Complete
 	wg           sync.WaitGroup
 
-	mu          sync.Mutex
-	pendingLine string // the line of the pending request, or ""
-	cancel      context.CancelFunc
-	lateResult  *completionResult // a result that arrived after the line was drawn
-	outdated    bool              // the shown suggestions must be computed again
-	hidden      bool              // show nothing until the next key
+	mu                  sync.Mutex
+	pendingLine         string // the line of the pending request, or ""
+	cancel              context.CancelFunc
+	lateResult          *completionResult // a result that arrived after the line was drawn
+	suggestionsOutdated bool              // the shown suggestions must be computed again
+	hiddenUntilNextKey  bool              // show nothing until the next key
 
 	// The suggestions on the screen.
 	shownFor          string
@@ -70,7 +70,7 @@ func (c *completer) reset() {
 // invalidate triggers a recomputation of the suggestions. The old ones stay visible until it finishes.
 func (c *completer) invalidate() {
 	c.mu.Lock()
-	c.outdated = true
+	c.suggestionsOutdated = true
 	c.mu.Unlock()
 	c.wake()
 }
@@ -78,7 +78,7 @@ func (c *completer) invalidate() {
 // hide hides the suggestions until the next key.
 func (c *completer) hide() {
 	c.mu.Lock()
-	c.outdated, c.hidden = true, true
+	c.suggestionsOutdated, c.hiddenUntilNextKey = true, true
 	c.mu.Unlock()
 	c.wake()
 }
@@ -88,7 +88,7 @@ func (c *completer) cancelPending() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.cancel()
-	c.pendingLine, c.lateResult, c.outdated, c.hidden = "", nil, false, false
+	c.pendingLine, c.lateResult, c.suggestionsOutdated, c.hiddenUntilNextKey = "", nil, false, false
 }
 
 // awaitIdle waits until no call to Complete is running. It returns false if ctx is done.
@@ -141,14 +141,14 @@ func (c *completer) suggest(doc prompt.Document) []prompt.Suggest {
 func (c *completer) isOutdated() bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return c.outdated || c.lateResult != nil
+	return c.suggestionsOutdated || c.lateResult != nil
 }
 
 // isHidden reports whether the suggestions are hidden until the next key.
 func (c *completer) isHidden() bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return c.hidden
+	return c.hiddenUntilNextKey
 }
 
 // isPending reports whether a request for line is pending.
@@ -162,13 +162,13 @@ func (c *completer) isPending(line string) bool {
 // editor is then woken when they do.
 func (c *completer) lookup(line string, words []string) ([]Suggestion, bool) {
 	c.mu.Lock()
-	lateResult, pending := c.lateResult, c.pendingLine == line && line != "" && !c.outdated
+	lateResult, pending := c.lateResult, c.pendingLine == line && line != "" && !c.suggestionsOutdated
 	c.mu.Unlock()
 	switch {
 	case lateResult != nil && lateResult.line == line:
 		c.mu.Lock()
 		c.lateResult = nil
-		outdated := c.outdated
+		outdated := c.suggestionsOutdated
 		c.mu.Unlock()
 		if outdated { // the wake-ups for the result and for a later invalidation may have been coalesced
 			c.wake()

@@ -161,7 +161,7 @@ func (e *editor) paste(b *prompt.Buffer) {
 		return
 	}
 	text = strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(text) // terminals send a line break as Enter
-	if !e.continuation && e.search == nil {
+	if !e.isContinuationLine && e.search == nil {
 		text = quotePaste(fromEditor(b.Document().TextBeforeCursor()), text)
 	}
 	b.InsertText(toEditor(text), false, true)

@@ -34,18 +34,18 @@ type editor struct {
 	warningPrompt bool   // draw the prompt as a warning; see Shell.Warn
 
 	// Only go-prompt's loop and its callbacks use the fields below.
-	text             string // the line being edited
-	submitted        bool   // the line was submitted with Enter
-	exitInput        bool   // make go-prompt's Input return without submitting the line
-	continuation     bool   // the line continues a statement
-	discarded        bool   // Ctrl-C discarded a multi-line statement
-	suspendRequested bool   // Ctrl-Z was pressed
-	acceptedLine     string // the line after a single suggestion is accepted
-	suffix           string // text to insert after the accepted suggestion
-	pendingTabLine   string // the line when Tab was pressed, if its suggestions were still pending
-	recalledLine     string // the expansion of !! or !N, which prefills the next line
-	size             prompt.WinSize
-	search           *search // the active Ctrl-R search, or nil
+	text               string // the line being edited
+	lineSubmitted      bool   // the line was submitted with Enter
+	exitInput          bool   // make go-prompt's Input return without submitting the line
+	isContinuationLine bool   // the line continues a statement
+	statementDiscarded bool   // Ctrl-C discarded a multi-line statement
+	suspendRequested   bool   // Ctrl-Z was pressed
+	acceptedLine       string // the line after a single suggestion is accepted
+	suffix             string // text to insert after the accepted suggestion
+	pendingTabLine     string // the line when Tab was pressed, if its suggestions were still pending
+	recalledLine       string // the expansion of !! or !N, which prefills the next line
+	size               prompt.WinSize
+	search             *search // the active Ctrl-R search, or nil
 	editing
 
 	foreground foreground
@@ -64,7 +64,7 @@ func newEditor(ctx context.Context, s *Shell, term *terminal) *editor {
 		prompt.OptionMaxSuggestion(0), // reserve no rows for go-prompt's menu
 		prompt.OptionBreakLineCallback(func(doc *prompt.Document) { e.writer.endLine(doc.LastKeyStroke() == prompt.ControlC) }),
 		prompt.OptionAddKeyBind(
-			prompt.KeyBind{Key: prompt.ControlM, Fn: func(*prompt.Buffer) { e.submitted = true }},
+			prompt.KeyBind{Key: prompt.ControlM, Fn: func(*prompt.Buffer) { e.lineSubmitted = true }},
 			prompt.KeyBind{Key: prompt.F23, Fn: e.interruptInput},
 			prompt.KeyBind{Key: prompt.ControlLeft, Fn: moveWordLeft},
 			prompt.KeyBind{Key: prompt.ControlRight, Fn: e.moveWordRight},
@@ -95,8 +95,8 @@ func newEditor(ctx context.Context, s *Shell, term *terminal) *editor {
 // read lets the user edit a line. more is false at EOF or when the shell must exit.
 func (e *editor) read(ctx context.Context, continuing bool) (line string, more bool) {
 	e.text = ""
-	e.continuation = continuing
-	e.discarded = false
+	e.isContinuationLine = continuing
+	e.statementDiscarded = false
 	e.search = nil
 	e.editing = editing{killBuffer: e.killBuffer}
 	e.filterHistory("")
@@ -107,7 +107,7 @@ func (e *editor) read(ctx context.Context, continuing bool) (line string, more b
 	defer e.background.setInterrupt(nil)
 	for {
 		e.background.setInterrupt(func() { e.term.inject(exitInputKey) })
-		e.submitted, e.exitInput = false, false
+		e.lineSubmitted, e.exitInput = false, false
 		e.updatePrompt()
 		e.size = *e.term.GetWinSize()
 		e.writer.hint, e.writer.columns, e.writer.menu = "", int(e.size.Col), nil
@@ -116,9 +116,9 @@ func (e *editor) read(ctx context.Context, continuing bool) (line string, more b
 		switch {
 		case e.exitStatus() != 0:
 			return "", false
-		case e.submitted:
+		case e.lineSubmitted:
 			return strings.TrimSuffix(fromEditor(line), "\n"), true // drop the trailing newline of pasted text
-		case e.discarded:
+		case e.statementDiscarded:
 			fmt.Fprint(e.Out, "\x1b[1A\r\x1b[J") // erase the empty line that go-prompt drew
 			return "", true
 		case !e.exitInput: // Ctrl-D
@@ -139,7 +139,7 @@ func (e *editor) updatePrompt() {
 	if e.Prompt != nil {
 		e.normalPrompt = e.Prompt()
 	}
-	if e.continuation {
+	if e.isContinuationLine {
 		e.normalPrompt = continuationPrompt
 	}
 	if e.search == nil {
@@ -154,7 +154,7 @@ func (e *editor) styled(marker prompt.Color, text string) palette.Text {
 	case !palette.Enabled(os.Getenv):
 	case marker == promptMarker && e.warningPrompt:
 		return palette.Danger.Text(text)
-	case e.FindCommand == nil || e.search != nil || e.continuation:
+	case e.FindCommand == nil || e.search != nil || e.isContinuationLine:
 	case marker == promptMarker:
 		return highlightPrompt(text)
 	default:
@@ -201,7 +201,7 @@ func (e *editor) beforeDraw(doc prompt.Document) []prompt.Suggest {
 
 // suggest returns the menu for a line, or nil if it has none.
 func (e *editor) suggest(doc prompt.Document) *menu {
-	if e.continuation { // a continuation line is usually part of a value, so offer no completions
+	if e.isContinuationLine { // a continuation line is usually part of a value, so offer no completions
 		return nil
 	}
 	line, list := doc.TextBeforeCursor(), e.completer.suggest(doc)
@@ -260,7 +260,7 @@ func displayWidth(text string) int {
 func (e *editor) handleFirstTab(b *prompt.Buffer) {
 	defer e.term.unblockKeys(false)
 	e.menuClosed = false
-	if e.continuation && e.search == nil { // a continuation line is usually part of a value, so insert a literal tab
+	if e.isContinuationLine && e.search == nil { // a continuation line is usually part of a value, so insert a literal tab
 		b.InsertText(toEditor("\t"), false, true)
 		return
 	}
@@ -311,8 +311,8 @@ func (e *editor) discardStatement(*prompt.Buffer) {
 	e.editing, e.writer.hint = editing{killBuffer: e.killBuffer}, ""
 	e.completer.reset()
 	e.filterHistory("")
-	if e.continuation {
-		e.discarded, e.exitInput = true, true
+	if e.isContinuationLine {
+		e.statementDiscarded, e.exitInput = true, true
 	}
 }
 

@@ -16,7 +16,7 @@ type hint struct{ typed, rest string }
 // updateHint finds the hint for the line that is about to be drawn.
 func (e *editor) updateHint(doc prompt.Document) {
 	e.hint, e.writer.hint = hint{}, ""
-	if doc.Text == "" || doc.TextAfterCursor() != "" || e.search != nil || e.continuation || e.fromHistory || isSelectionKey(doc.LastKeyStroke()) {
+	if doc.Text == "" || doc.TextAfterCursor() != "" || e.search != nil || e.isContinuationLine || e.fromHistory || isSelectionKey(doc.LastKeyStroke()) {
 		return
 	}
 	typed := fromEditor(doc.Text)

@@ -92,7 +92,7 @@ func (e *editor) readStatement(ctx context.Context) (text string, more bool) {
 			return "", false
 		case !more: // Ctrl-D: running the incomplete text reports the error
 			return st.text.String(), true
-		case e.discarded:
+		case e.statementDiscarded:
 			st = statement{}
 		case st.add(line), st.text.Len() > maxLine:
 			return st.text.String(), true

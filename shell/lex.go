@@ -225,7 +225,7 @@ type wordReader struct {
 	quoteOffset   int    // offset of the open quote
 
 	hasUnquoted        bool // the word has characters that are neither quoted nor escaped
-	quoted             bool // some part is quoted
+	hasQuoted          bool // some part is quoted
 	quotedName         bool // the word starts with a quoted path component, as in 'a b'/c
 	afterClosingQuote  bool // a quote has just been closed
 	usefulBackslash    bool // there is a backslash before a character that needs one
@@ -308,7 +308,7 @@ func (w *wordReader) readQuoted(quote string) {
 		switch {
 		case c == end:
 			w.at++
-			w.quoted, w.afterClosingQuote = true, true
+			w.hasQuoted, w.afterClosingQuote = true, true
 			if !w.hasUnquoted && !w.quotedName && strings.HasPrefix(w.line[w.at:], "/") {
 				w.quotedName = w.text.Len() > 0 && needsQuotes(w.text.String())
 			}
@@ -365,11 +365,11 @@ func (w *wordReader) interpret(text string) (string, *SyntaxError) {
 		return text, &SyntaxError{Column: w.at, Reason: "nothing follows the backslash", fix: quote(raw)}
 	case raw[0] == '#':
 		return text, w.ambiguityError("a comment needs a space after #, and a value needs quotes", raw, "")
-	case w.ambiguousAt >= 0, w.needlessBackslash && (w.quoted || w.usefulBackslash):
+	case w.ambiguousAt >= 0, w.needlessBackslash && (w.hasQuoted || w.usefulBackslash):
 		return text, w.ambiguityError("quotes and backslashes inside a word are ambiguous", raw, text)
-	case !w.needlessBackslash && w.hasDoubleBackslash && !w.quoted && !w.usefulBackslash && strings.HasPrefix(raw, `\\`) && !strings.HasPrefix(raw, `\\\`):
+	case !w.needlessBackslash && w.hasDoubleBackslash && !w.hasQuoted && !w.usefulBackslash && strings.HasPrefix(raw, `\\`) && !strings.HasPrefix(raw, `\\\`):
 		return text, w.ambiguityError("two backslashes before a name are ambiguous", raw, text)
-	case !w.isCommandName && !w.quoted && raw != ";" && strings.HasPrefix(w.line[w.at:], ";") && strings.TrimSpace(w.line[w.at+1:]) == "":
+	case !w.isCommandName && !w.hasQuoted && raw != ";" && strings.HasPrefix(w.line[w.at:], ";") && strings.TrimSpace(w.line[w.at+1:]) == "":
 		return text, w.ambiguityError("a ; at the end of a line is ambiguous", raw+";", raw)
 	case w.needlessBackslash: // keep the backslashes, as in C:\temp
 		return raw, nil

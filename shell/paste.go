@@ -93,15 +93,15 @@ func splitStatements(text string) []string {
 	var all []string
 	for text != "" {
 		var some []string
-		some, text = statementsUpToSystem(text)
+		some, text = splitThroughShellEscape(text)
 		all = append(all, some...)
 	}
 	return all
 }
 
-// statementsUpToSystem splits text into statements, stopping after the first "!" line, whose quoting rules
+// splitThroughShellEscape splits text into statements, stopping after the first "!" line, whose quoting rules
 // differ. rest is the remaining text.
-func statementsUpToSystem(text string) (all []string, rest string) {
+func splitThroughShellEscape(text string) (all []string, rest string) {
 	l := lexer{line: text, dialect: native}
 	start := 0
 	first := true // the token begins a command

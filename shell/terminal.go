@@ -22,21 +22,21 @@ type terminal struct {
 	keyboard *input.Keyboard
 	size     prompt.WinSize // the size at the last read, to detect resizes without SIGWINCH
 
-	started  atomic.Bool   // Read has returned a key since Setup
-	keyReady chan struct{} // receives a token for each key after the first; see awaitKey
+	firstKeyDelivered atomic.Bool   // Read has returned a key since Setup
+	keyReady          chan struct{} // receives a token for each key after the first; see awaitKey
 
-	mu           sync.Mutex
-	keys         keyDecoder
-	injected     []string    // keys that the shell generates
-	pasted       []string    // texts that the editor has yet to insert
-	hungUp       bool        // the terminal was closed
-	blocked      bool        // a key in blockingKeys is still being handled
-	searching    bool        // Enter accepts the line that Ctrl-R has found
-	hasSelection bool        // a suggestion is selected, so Tab, Up and Down move the selection
-	inColumns    bool        // the menu has several columns, so Left and Right move the selection too
-	addedSlash   bool        // Tab has added a / to a word, so ignore a typed one
-	delayTimer   *time.Timer // non-nil while keys are delayed after Tab; see delayKeys
-	paused       bool        // return no keys until the next Setup
+	mu                 sync.Mutex
+	keys               keyDecoder
+	injectedKeys       []string    // keys that the shell generates
+	pendingPastes      []string    // texts that the editor has yet to insert
+	hungUp             bool        // the terminal was closed
+	awaitingKeyHandler bool        // a key in blockingKeys is still being handled
+	inHistorySearch    bool        // Enter accepts the line that Ctrl-R has found
+	hasSelection       bool        // a suggestion is selected, so Tab, Up and Down move the selection
+	menuHasColumns     bool        // the menu has several columns, so Left and Right move the selection too
+	addedSlash         bool        // Tab has added a / to a word, so ignore a typed one
+	delayTimer         *time.Timer // non-nil while keys are delayed after Tab; see delayKeys
+	awaitingSetup      bool        // return no keys until the next Setup
 }
 
 func openTerminal(f *os.File) (*terminal, error) {
@@ -56,10 +56,10 @@ func (t *terminal) close() {
 // Setup sets the terminal to raw mode.
 func (t *terminal) Setup() error {
 	t.mu.Lock()
-	t.paused, t.blocked = false, false
-	t.pasted = nil // go-prompt has dropped the keys that it read ahead
+	t.awaitingSetup, t.awaitingKeyHandler = false, false
+	t.pendingPastes = nil // go-prompt has dropped the keys that it read ahead
 	t.mu.Unlock()
-	t.started.Store(false)
+	t.firstKeyDelivered.Store(false)
 	for len(t.keyReady) > 0 { // drain the tokens left over from the previous line
 		<-t.keyReady
 	}
@@ -113,7 +113,7 @@ const maxReadAheadKeys = 1024
 // Read returns the next key, or a zero byte if there is none yet.
 func (t *terminal) Read() ([]byte, error) {
 	key := t.read()
-	if key[0] != 0 && t.started.Swap(true) {
+	if key[0] != 0 && t.firstKeyDelivered.Swap(true) {
 		t.keyReady <- struct{}{}
 	}
 	return key, nil
@@ -123,7 +123,7 @@ func (t *terminal) Read() ([]byte, error) {
 // every 10 ms, which delays the echo. awaitKey is reached only after a redraw, so Setup injects a first key
 // to trigger one.
 func (t *terminal) awaitKey() {
-	if t.started.Load() {
+	if t.firstKeyDelivered.Load() {
 		<-t.keyReady
 		time.Sleep(handoffDelay)
 	}
@@ -189,20 +189,20 @@ func (t *terminal) readPaste(n int) {
 func (t *terminal) nextKey(timedOut bool) ([]byte, bool) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if t.paused || t.blocked {
+	if t.awaitingSetup || t.awaitingKeyHandler {
 		return []byte{0}, true
 	}
 	if !timedOut && !t.hungUp && t.keys.inPaste() { // deliver no key during a paste: it could make Input return and leave raw mode before the rest is read
 		return []byte{0}, false
 	}
 	if t.hasSelection { // a redraw would accept the selected suggestion
-		t.injected = slices.DeleteFunc(t.injected, func(key string) bool { return key == redrawKey })
+		t.injectedKeys = slices.DeleteFunc(t.injectedKeys, func(key string) bool { return key == redrawKey })
 	}
 	var key []byte
-	pressed := len(t.injected) > 0
+	pressed := len(t.injectedKeys) > 0
 	if pressed {
-		key = []byte(t.injected[0])
-		t.injected = t.injected[1:]
+		key = []byte(t.injectedKeys[0])
+		t.injectedKeys = t.injectedKeys[1:]
 	} else if t.delayTimer == nil {
 		key = t.nextTypedKey(timedOut)
 	}
@@ -213,8 +213,8 @@ func (t *terminal) nextKey(timedOut bool) ([]byte, bool) {
 		return []byte{0}, false
 	}
 	t.hasSelection = false // the handler of a menu key sets it again
-	t.blocked = blockingKeys[string(key)] || menuMoves[string(key)] != nil
-	t.paused = key[0] == '\r' || key[0] == keySuspend || string(key) == exitInputKey
+	t.awaitingKeyHandler = blockingKeys[string(key)] || menuMoves[string(key)] != nil
+	t.awaitingSetup = key[0] == '\r' || key[0] == keySuspend || string(key) == exitInputKey
 	return key, true
 }
 
@@ -229,17 +229,17 @@ func (t *terminal) translate(key []byte) []byte {
 		return []byte(nextEntryKey)
 	case k == keyUp && t.hasSelection, k == keyShiftTab:
 		return []byte(previousEntryKey)
-	case k == keyRight && t.hasSelection && t.inColumns:
+	case k == keyRight && t.hasSelection && t.menuHasColumns:
 		return []byte(nextColumnKey)
-	case k == keyLeft && t.hasSelection && t.inColumns:
+	case k == keyLeft && t.hasSelection && t.menuHasColumns:
 		return []byte(previousColumnKey)
 	case k == keyPageDown:
 		return []byte(nextPageKey)
 	case k == keyPageUp:
 		return []byte(previousPageKey)
-	case k == keyUp && t.searching:
+	case k == keyUp && t.inHistorySearch:
 		return []byte{keySearch}
-	case k == "\r" && t.searching:
+	case k == "\r" && t.inHistorySearch:
 		return []byte(acceptMatchKey)
 	}
 	return key
@@ -249,7 +249,7 @@ func (t *terminal) translate(key []byte) []byte {
 func (t *terminal) setSelection(choosing, inColumns bool) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	t.hasSelection, t.inColumns = choosing, inColumns
+	t.hasSelection, t.menuHasColumns = choosing, inColumns
 }
 
 // blockingKeys are the keys whose handlers may inject a key or change the meaning of later keys. No further
@@ -264,7 +264,7 @@ func (t *terminal) nextTypedKey(timedOut bool) []byte {
 		key = bytes.TrimPrefix(key, []byte("/"))
 	}
 	if text, ok := bytes.CutPrefix(key, []byte(pasteBegin)); ok {
-		t.pasted = append(t.pasted, string(text))
+		t.pendingPastes = append(t.pendingPastes, string(text))
 		return []byte(pasteBegin)
 	}
 	return key
@@ -274,8 +274,8 @@ func (t *terminal) nextTypedKey(timedOut bool) []byte {
 func (t *terminal) takePasted() string {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	text := t.pasted[0]
-	t.pasted = slices.Delete(t.pasted, 0, 1)
+	text := t.pendingPastes[0]
+	t.pendingPastes = slices.Delete(t.pendingPastes, 0, 1)
 	return text
 }
 
@@ -319,8 +319,8 @@ func (t *terminal) swallowSlash() {
 // inject queues a synthetic key, unless the same key is already queued.
 func (t *terminal) inject(key string) {
 	t.mu.Lock()
-	if !slices.Contains(t.injected, key) {
-		t.injected = append(t.injected, key)
+	if !slices.Contains(t.injectedKeys, key) {
+		t.injectedKeys = append(t.injectedKeys, key)
 	}
 	t.mu.Unlock()
 	t.wake()
@@ -334,14 +334,14 @@ func (t *terminal) wake() { t.keyboard.Wake() }
 func (t *terminal) unblockKeys(searching bool) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	t.blocked, t.searching = false, searching
+	t.awaitingKeyHandler, t.inHistorySearch = false, searching
 }
 
 func (t *terminal) hangUp() {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.hungUp = true
-	t.injected = []string{exitInputKey}
+	t.injectedKeys = []string{exitInputKey}
 }
 
 // hasPartialKey reports whether the input ends with an incomplete key.

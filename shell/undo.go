@@ -17,9 +17,9 @@ type lineState struct{ before, after string }
 
 // undoStack holds earlier states of the line. Consecutive characters typed within a word count as one change.
 type undoStack struct {
-	earlier []lineState
-	current lineState
-	typing  bool // the last change has added one character
+	earlier             []lineState
+	current             lineState
+	lastChangeAddedChar bool // the last change has added one character
 }
 
 // record notes the state of the line after a key.
@@ -27,21 +27,21 @@ func (u *undoStack) record(doc prompt.Document) {
 	last := u.current
 	u.current = lineState{doc.TextBeforeCursor(), doc.TextAfterCursor()}
 	if doc.Text == last.before+last.after {
-		u.typing = u.typing && u.current == last
+		u.lastChangeAddedChar = u.lastChangeAddedChar && u.current == last
 		return
 	}
 	added, grown := strings.CutPrefix(u.current.before, last.before)
 	typed := grown && u.current.after == last.after && utf8.RuneCountInString(added) == 1
-	if !typed || !u.typing || added == " " || added == "/" {
+	if !typed || !u.lastChangeAddedChar || added == " " || added == "/" {
 		u.earlier = append(u.earlier[max(0, len(u.earlier)+1-maxUndo):], last)
 	}
-	u.typing = typed
+	u.lastChangeAddedChar = typed
 }
 
 // undo restores the line before its last change.
 func (u *undoStack) undo(b *prompt.Buffer) {
 	if n := len(u.earlier); n > 0 {
-		u.current, u.earlier, u.typing = u.earlier[n-1], u.earlier[:n-1], false
+		u.current, u.earlier, u.lastChangeAddedChar = u.earlier[n-1], u.earlier[:n-1], false
 		replaceLine(b, u.current.before)
 		b.InsertText(u.current.after, false, false)
 	}

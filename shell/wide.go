@@ -47,7 +47,7 @@ func (w *writer) placeCursor() {
 // CursorUp moves the cursor up. go-prompt calls it first when returning to the start of the line, so it
 // corrects the distance if placeCursor moved the cursor.
 func (w *writer) CursorUp(rows int) {
-	if w.cursorPlaced && !w.drawing {
+	if w.cursorPlaced && !w.isDrawingLine {
 		rows, w.cursorPlaced = w.placedRow, false
 		w.WriteRawStr("\r")
 	}
@@ -57,7 +57,7 @@ func (w *writer) CursorUp(rows int) {
 // WriteRaw is called by go-prompt to wrap a line that exactly fills a row. It is ignored for a line with
 // gaps, which EraseDown wraps instead.
 func (w *writer) WriteRaw(data []byte) {
-	if !w.inLine || !w.gaps {
+	if !w.inLine || !w.hasWrapGaps {
 		w.ConsoleWriter.WriteRaw(data)
 	}
 }

@@ -27,11 +27,11 @@ const (
 // line wrapping. It infers the drawing phase from the order of go-prompt's calls.
 type writer struct {
 	prompt.ConsoleWriter
-	term    *terminal
-	hint    string   // dimmed text after the line, truncated to fit the row
-	menu    []string // the styled rows below the line
-	drawing bool     // go-prompt is drawing the line being edited
-	drawn   bool     // the whole line has been drawn
+	term           *terminal
+	hint           string   // dimmed text after the line, truncated to fit the row
+	menu           []string // the styled rows below the line
+	isDrawingLine  bool     // go-prompt is drawing the line being edited
+	lineFullyDrawn bool     // the whole line has been drawn
 
 	highlight  func(marker prompt.Color, text string) palette.Text // colours the prompt or the line
 	nextMarker prompt.Color                                        // the text colour that go-prompt set last
@@ -42,7 +42,7 @@ type writer struct {
 
 	inLine       bool // go-prompt is writing the prompt or the line
 	endCell      int  // the cell after the prompt and line text written so far
-	gaps         bool // wrapped double-width characters left gaps in the line; see fillGaps
+	hasWrapGaps  bool // wrapped double-width characters left gaps in the line; see fillGaps
 	cursorPlaced bool // placeCursor moved the cursor to placedRow, unknown to go-prompt
 	placedRow    int
 	savedWriter  prompt.ConsoleWriter // the real writer, while go-prompt's cursor moves are discarded
@@ -67,7 +67,7 @@ func (w *writer) WriteStr(text string) {
 	if text == "Your console window is too small..." {
 		text = normalText + "The line is longer than the window. Enter runs it, Ctrl-C drops it.\r\n"
 		w.WriteRawStr(text)
-		w.drawn = true
+		w.lineFullyDrawn = true
 		return
 	}
 	if w.nextMarker != promptMarker && w.nextMarker != lineMarker {
@@ -108,28 +108,28 @@ func (w *writer) writePlain(text string) {
 	if w.inLine {
 		length := len(text)
 		text, w.endCell = fillGaps(text, w.endCell, w.columns)
-		w.gaps = w.gaps || len(text) > length
+		w.hasWrapGaps = w.hasWrapGaps || len(text) > length
 	}
 	w.ConsoleWriter.WriteStr(text)
 }
 
 // HideCursor is go-prompt's first call when it draws a line.
 func (w *writer) HideCursor() {
-	w.drawing, w.inLine, w.endCell, w.gaps = true, true, 0, false
+	w.isDrawingLine, w.inLine, w.endCell, w.hasWrapGaps = true, true, 0, false
 	w.ConsoleWriter.HideCursor()
 }
 
 // EraseDown is called by go-prompt after the line's text, so this is where the hint and the menu are drawn
 // and gaps are handled.
 func (w *writer) EraseDown() {
-	hasGaps := w.inLine && w.gaps
+	hasGaps := w.inLine && w.hasWrapGaps
 	wraps := hasGaps || (!goPromptWrapsLines && w.inLine && w.endCell > 0)
 	w.inLine = false
 	if wraps && w.endCell%w.columns == 0 {
 		w.WriteRawStr("\r\n")
 	}
 	w.ConsoleWriter.EraseDown()
-	if w.drawing && len(w.menu) > 0 {
+	if w.isDrawingLine && len(w.menu) > 0 {
 		w.writeMenu()
 	}
 	if hasGaps {
@@ -137,7 +137,7 @@ func (w *writer) EraseDown() {
 		w.savedWriter, w.ConsoleWriter = w.ConsoleWriter, &discardWriter{}
 		return
 	}
-	if w.drawing && w.hint != "" {
+	if w.isDrawingLine && w.hint != "" {
 		w.WriteRawStr(faintText)
 		w.WriteStr(w.hint)
 		w.WriteRawStr(normalText)
@@ -150,7 +150,7 @@ func (w *writer) ShowCursor() {
 	if w.savedWriter != nil {
 		w.ConsoleWriter, w.savedWriter = w.savedWriter, nil
 	}
-	w.drawing, w.drawn = false, true
+	w.isDrawingLine, w.lineFullyDrawn = false, true
 	w.ConsoleWriter.ShowCursor()
 }
 
@@ -158,8 +158,8 @@ func (w *writer) ShowCursor() {
 // wakes the keyboard read, because go-prompt may be about to wait for that read to return.
 func (w *writer) Flush() error {
 	err := w.ConsoleWriter.Flush()
-	if w.drawn {
-		w.drawn = false
+	if w.lineFullyDrawn {
+		w.lineFullyDrawn = false
 		w.term.awaitKey()
 	} else {
 		w.term.wake()

@@ -77,9 +77,9 @@ type invocation struct {
 	printedYAML                bool   // a YAML document was printed
 	missingPath, suggestedPath string // a path that does not exist, and a similar existing path to suggest
 
-	confirmed   bool            // the user has confirmed the command's writes
-	journalMark *mutation.Mark  // journal mark for a command whose writes are not saved for undo, or nil
-	selectors   *selector.Tally // match counts of the command's patterns and other selectors, or nil
+	writesConfirmed bool            // the user has confirmed the command's writes
+	journalMark     *mutation.Mark  // journal mark for a command whose writes are not saved for undo, or nil
+	selectors       *selector.Tally // match counts of the command's patterns and other selectors, or nil
 
 	timeoutUse *timeoutUse // nil without --timeout
 

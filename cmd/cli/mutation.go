@@ -112,7 +112,7 @@ func (a *App) CheckWritable(cmd *cobra.Command) error {
 	} else {
 		a.Line.journalMark, err = g.Unsaved()
 	}
-	a.Line.confirmed = g.Confirmed
+	a.Line.writesConfirmed = g.Confirmed
 	return err
 }
 

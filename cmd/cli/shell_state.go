@@ -33,7 +33,7 @@ type ShellState struct {
 	InShell          bool                      // commands are run by zooctl's shell
 	Ensemble         Ensemble                  // the shell's current ensemble
 	PreviousEnsemble Ensemble                  // where 'use -' goes
-	pinned           *target.Kept              // the ensemble fixed by [App.KeepEnsemble]; nil outside a shell and browse
+	pinnedEnsemble   *target.Kept              // the ensemble fixed by [App.KeepEnsemble]; nil outside a shell and browse
 	originIgnored    bool                      // a script selected servers of a context without that context's safeguards
 	Interactive      bool                      // a user enters the commands, at a prompt or in browse
 	Background       bool                      // this is a holder process; see [App.InBackground]

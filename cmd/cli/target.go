@@ -20,11 +20,11 @@ type (
 // resolverOf returns an ensemble resolver configured from the invocation's flags and shell state.
 func resolverOf(a *App) *target.Resolver {
 	return &target.Resolver{
-		Getenv: a.Shell.Getenv, Named: a.Line.Ensemble, Shell: a.Shell.Ensemble, Kept: a.Shell.pinned,
+		Getenv: a.Shell.Getenv, Named: a.Line.Ensemble, Shell: a.Shell.Ensemble, Kept: a.Shell.pinnedEnsemble,
 		Flags:          append(slices.Clip(a.outerFlags), a.Line.boundFlags()),
 		ConnectTimeout: target.Timeout{Value: time.Duration(a.connectTimeout), Given: a.IsSet["connect-timeout"]},
 		SessionTimeout: target.Timeout{Value: time.Duration(a.sessionTimeout), Given: a.IsSet["session-timeout"]},
-		ReadOnly:       a.readOnly, Confirmed: a.Yes || a.Line.confirmed,
+		ReadOnly:       a.readOnly, Confirmed: a.Yes || a.Line.writesConfirmed,
 	}
 }
 
@@ -63,14 +63,14 @@ func (a *App) NamedEnsemble(name string) (Ensemble, error) { return resolverOf(a
 // KeepEnsemble pins the current ensemble for subsequent commands, even if another process changes the
 // default. restore undoes this.
 func (a *App) KeepEnsemble() (restore func()) {
-	ensemble, before := a.Shell.Ensemble, a.Shell.pinned
+	ensemble, before := a.Shell.Ensemble, a.Shell.pinnedEnsemble
 	if kept, named := resolverOf(a).KeepChosen(); kept != nil {
 		a.Shell.pinEnsemble(kept)
 		if named {
 			a.Line.authFlagsScope = kept.Ensemble // authentication and TLS flags do not carry over to another ensemble after 'use'
 		}
 	}
-	return func() { a.Shell.Ensemble, a.Shell.pinned = ensemble, before }
+	return func() { a.Shell.Ensemble, a.Shell.pinnedEnsemble = ensemble, before }
 }
 
 // UseEnsemble switches the shell's subsequent commands to e. If e names servers of a context that the shell has
@@ -105,13 +105,13 @@ func (a *App) restoreSafeguards() {
 }
 
 func (s *ShellState) pinEnsemble(kept *target.Kept) {
-	kept.Demo = s.Demo != nil && s.pinned == nil
-	s.Ensemble, s.pinned = kept.Ensemble, kept
+	kept.Demo = s.Demo != nil && s.pinnedEnsemble == nil
+	s.Ensemble, s.pinnedEnsemble = kept.Ensemble, kept
 }
 
 // isDemo reports whether servers is the connection string of this shell's demo cluster.
 func (s *ShellState) isDemo(servers string) bool {
-	return s.pinned != nil && s.pinned.Demo && s.pinned.Ensemble.Servers == servers
+	return s.pinnedEnsemble != nil && s.pinnedEnsemble.Demo && s.pinnedEnsemble.Ensemble.Servers == servers
 }
 
 // ShellEnvironment returns the environment for a system shell command that should use ensemble t.

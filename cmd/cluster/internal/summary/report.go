@@ -9,19 +9,19 @@ import (
 
 // Report is a snapshot of a Summary, in the form used for JSON output.
 type Report struct {
-	Type     string  `json:"type"` // always "summary"; distinguishes it from the proxy's other records
-	Seconds  float64 `json:"seconds"`
-	Sessions int64   `json:"sessions"` // number of sessions opened
-	Events   int64   `json:"events"`
-	Total    Figures `json:"total"` // all requests; a multi counts as one
+	Type     string         `json:"type"` // always "summary"; distinguishes it from the proxy's other records
+	Seconds  float64        `json:"seconds"`
+	Sessions int64          `json:"sessions"` // number of sessions opened
+	Events   int64          `json:"events"`
+	Total    RequestMetrics `json:"total"` // all requests; a multi counts as one
 
 	Rows    []Row     `json:"rows"`    // sorted by Count, descending
 	Polling []Polling `json:"polling"` // sorted by Repeats, descending
 	Herds   []Herd    `json:"herds"`   // sorted by Largest, descending
 }
 
-// Subject identifies a row by its operation or event type and its path pattern.
-type Subject struct {
+// RowKey identifies a row by its operation or event type and its path pattern.
+type RowKey struct {
 	Op      string `json:"op"`
 	Pattern string `json:"pattern,omitempty"`
 }
@@ -29,12 +29,12 @@ type Subject struct {
 // Row holds the metrics for one operation and path pattern. For an operation inside a multi, the byte counts
 // include only the znode data.
 type Row struct {
-	Subject
-	Figures
+	RowKey
+	RequestMetrics
 }
 
-// Figures holds request metrics. The latencies cover only requests that were answered.
-type Figures struct {
+// RequestMetrics holds request metrics. The latencies cover only requests that were answered.
+type RequestMetrics struct {
 	Count    int64            `json:"count"`
 	Errors   map[string]int64 `json:"errors,omitempty"`
 	Sent     int64            `json:"sent_bytes"`
@@ -51,7 +51,7 @@ func milliseconds(d time.Duration) Milliseconds { return Milliseconds(d.Microsec
 
 // Polling describes repeated reads that returned an unchanged result to the same session.
 type Polling struct {
-	Subject
+	RowKey
 
 	Repeats  int64        `json:"repeats"`
 	Interval Milliseconds `json:"interval_ms"` // mean time between reads
@@ -59,15 +59,15 @@ type Polling struct {
 
 // Herd describes a thundering herd: changes that each woke many sessions.
 type Herd struct {
-	Subject
+	RowKey
 
 	Changes int64 `json:"changes"`
 	Largest int64 `json:"most_sessions"` // the most sessions that one change woke
 }
 
-func (c *counters) metrics() Figures {
+func (c *counters) metrics() RequestMetrics {
 	l := &c.latencies
-	return Figures{c.count, maps.Clone(c.errors), c.sentBytes, c.receivedBytes, milliseconds(l.quantile(0.5)), milliseconds(l.quantile(0.99)), milliseconds(l.longest)}
+	return RequestMetrics{c.count, maps.Clone(c.errors), c.sentBytes, c.receivedBytes, milliseconds(l.quantile(0.5)), milliseconds(l.quantile(0.99)), milliseconds(l.longest)}
 }
 
 // Report returns the statistics collected so far.
@@ -90,7 +90,7 @@ func (s *Summary) Report() Report {
 
 func (r *Report) add(pattern string, all rows) {
 	for _, row := range all {
-		subject := Subject{row.name(), pattern}
+		subject := RowKey{row.name(), pattern}
 		r.Rows = append(r.Rows, Row{subject, row.metrics()})
 		if p := row.polls; p.count > 0 {
 			r.Polling = append(r.Polling, Polling{subject, p.count, milliseconds(p.totalInterval / time.Duration(p.count))})

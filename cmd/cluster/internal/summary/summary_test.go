@@ -44,10 +44,10 @@ func TestFiguresSurviveFolding(t *testing.T) {
 	first.P50, first.P99 = 0, 0
 	lost := map[string]int64{"lost": 1}
 	want := []Row{
-		{Subject{"getData", "/tables/*/log/*"}, Figures{Count: 100, Errors: map[string]int64{"NoNode": 4}, Sent: 1000, Received: 3000, Max: 100}},
-		{Subject{"multi:create", "/x"}, Figures{Count: 1, Errors: lost, Sent: 7}},
-		{Subject{"multi", ""}, Figures{Count: 1, Errors: lost, Sent: 50}},
-		{Subject{"word:ruok", ""}, Figures{Count: 1}},
+		{RowKey{"getData", "/tables/*/log/*"}, RequestMetrics{Count: 100, Errors: map[string]int64{"NoNode": 4}, Sent: 1000, Received: 3000, Max: 100}},
+		{RowKey{"multi:create", "/x"}, RequestMetrics{Count: 1, Errors: lost, Sent: 7}},
+		{RowKey{"multi", ""}, RequestMetrics{Count: 1, Errors: lost, Sent: 50}},
+		{RowKey{"word:ruok", ""}, RequestMetrics{Count: 1}},
 	}
 	if !reflect.DeepEqual(report.Rows, want) || report.Total.Count != 102 || report.Total.Sent != 1050 {
 		t.Errorf("got %+v", report)
@@ -71,8 +71,8 @@ func TestPollingIsTheSameAnswerAgainInOneSession(t *testing.T) {
 		nth  func(i int) *traffic.Request
 		want []Polling
 	}{
-		"no change":      {func(i int) *traffic.Request { return read(at(1, 100*i), "/a", 0) }, []Polling{{Subject{"getData", "/a"}, 29, 100}}},
-		"some changes":   {func(i int) *traffic.Request { return read(at(1, 100*i), "/a", i/3) }, []Polling{{Subject{"getData", "/a"}, 20, 100}}},
+		"no change":      {func(i int) *traffic.Request { return read(at(1, 100*i), "/a", 0) }, []Polling{{RowKey{"getData", "/a"}, 29, 100}}},
+		"some changes":   {func(i int) *traffic.Request { return read(at(1, 100*i), "/a", i/3) }, []Polling{{RowKey{"getData", "/a"}, 20, 100}}},
 		"always changed": {func(i int) *traffic.Request { return read(at(1, i), "/a", i) }, []Polling{}},
 		"many sessions":  {func(i int) *traffic.Request { return read(at(i/MinRepeats, i), "/a", 0) }, []Polling{}},
 		"a walk":         {func(i int) *traffic.Request { return read(at(1, i), fmt.Sprint("/a/", i), 0) }, []Polling{}},
@@ -88,7 +88,7 @@ func TestPollingIsTheSameAnswerAgainInOneSession(t *testing.T) {
 }
 
 func TestHerdIsOneChangeThatWakesManySessions(t *testing.T) {
-	herd := []Herd{{Subject{"NodeDeleted", "/lock"}, 4, 8}}
+	herd := []Herd{{RowKey{"NodeDeleted", "/lock"}, 4, 8}}
 	for name, k := range map[string]struct {
 		sessions, msApart int
 		ownPath, zxids    bool

@@ -25,7 +25,7 @@ func (r Report) View(p render.Printer) render.View {
 		lines = slices.Insert(lines, 0, fmt.Sprintf("the total includes %d more rows, which -o wide shows", len(rows)-maxTerminalRows))
 		rows = rows[:maxTerminalRows]
 	}
-	rows = append(slices.Clip(rows), Row{Subject{Op: "total"}, r.Total})
+	rows = append(slices.Clip(rows), Row{RowKey{Op: "total"}, r.Total})
 	views := []render.View{render.Table[Row]{Rows: render.Rows(rows), Columns: columns}}
 	if len(lines) > 0 {
 		views = append(views, render.Text{Text: strings.Join(lines, "\n")})

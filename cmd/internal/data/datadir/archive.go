@@ -86,17 +86,17 @@ func openArchive(ctx context.Context, name string, file *os.File, size int64) (*
 	return d, nil
 }
 
-// archiveError converts a tar or decompression error to [ErrData]. It leaves file system errors and
+// archiveError converts a tar or decompression error to [ErrBadData]. It leaves file system errors and
 // cancellation unchanged.
 func archiveError(ctx context.Context, err error) error {
 	_, unreadable := errors.AsType[*fs.PathError](err)
 	switch {
-	case unreadable || errors.Is(err, ErrData) || ctx.Err() != nil:
+	case unreadable || errors.Is(err, ErrBadData) || ctx.Err() != nil:
 		return err
 	case errors.Is(err, io.ErrUnexpectedEOF):
-		return errtext.New(ErrData, "the archive is truncated: copy it again")
+		return errtext.New(ErrBadData, "the archive is truncated: copy it again")
 	}
-	return errtext.New(ErrData, "the archive is damaged: %v", err)
+	return errtext.New(ErrBadData, "the archive is damaged: %v", err)
 }
 
 func (u *unpacker) unpack(ctx context.Context, in io.Reader) error {
@@ -115,17 +115,17 @@ func (u *unpacker) unpack(ctx context.Context, in io.Reader) error {
 		case err != nil && !errors.Is(err, tar.ErrInsecurePath):
 			return err
 		case slices.Contains(strings.Split(h.Name, "/"), ".."):
-			return errtext.New(ErrData, "the archive has the path %.200q, which may escape its directory", h.Name)
+			return errtext.New(ErrBadData, "the archive has the path %.200q, which may escape its directory", h.Name)
 		}
 		u.bytesLeft -= before - counted.N // count headers too, since long names can make them large
 		if err := u.add(ctx, h, archive); err != nil {
 			return err
 		}
 	}
-	return errtext.New(ErrData, "the archive has more than %d files: unpack it, and specify the data directory", maxEntries)
+	return errtext.New(ErrBadData, "the archive has more than %d files: unpack it, and specify the data directory", maxEntries)
 }
 
-var errArchiveTooLarge = errtext.New(ErrData, "the unpacked archive exceeds the size limit: unpack it yourself, and specify the data directory")
+var errArchiveTooLarge = errtext.New(ErrBadData, "the unpacked archive exceeds the size limit: unpack it yourself, and specify the data directory")
 
 // add processes one archive entry. It stores snapshots, logs and epoch files in the spool, and skips other
 // files.
@@ -133,17 +133,17 @@ func (u *unpacker) add(ctx context.Context, h *tar.Header, content io.Reader) er
 	const maxPath = 4096
 	dirPath, base := path.Split(path.Clean(h.Name))
 	kind, zxid := parseName(base)
-	wanted := (kind != "" || strings.HasPrefix(base, currentEpoch) || base == acceptedEpoch) && len(h.Name) <= maxPath
+	wanted := (kind != "" || strings.HasPrefix(base, currentEpochFile) || base == acceptedEpochFile) && len(h.Name) <= maxPath
 	switch {
 	case u.bytesLeft < 0 || h.Size > u.bytesLeft+maxPadding:
 		return errArchiveTooLarge
 	case wanted && (h.Typeflag == tar.TypeSymlink || h.Typeflag == tar.TypeLink):
-		return errtext.New(ErrData, "%.200q in the archive is only a link: pack the files themselves, with tar -h --hard-dereference", h.Name)
+		return errtext.New(ErrBadData, "%.200q in the archive is only a link: pack the files themselves, with tar -h --hard-dereference", h.Name)
 	case !wanted || !h.FileInfo().Mode().IsRegular():
 		return u.copy(ctx, content, false)
 	}
 	if u.nameBytes += len(h.Name); u.nameBytes > maxNameBytes {
-		return errtext.New(ErrData, "the file names in the archive total more than %d MiB: unpack it, and specify the data directory", maxNameBytes>>20)
+		return errtext.New(ErrBadData, "the file names in the archive total more than %d MiB: unpack it, and specify the data directory", maxNameBytes>>20)
 	}
 	start := u.spoolSize
 	if err := u.copy(ctx, content, true); err != nil {
@@ -151,9 +151,9 @@ func (u *unpacker) add(ctx context.Context, h *tar.Header, content io.Reader) er
 	}
 	dirPath = filepath.Join(u.archivePath, dirPath)
 	if u.dirs[dirPath] == nil {
-		u.dirs[dirPath] = &Dir{dataDir: dirPath, logDir: dirPath, archived: make(map[string]File)}
+		u.dirs[dirPath] = &Dir{dataDir: dirPath, logDir: dirPath, archivedFiles: make(map[string]File)}
 	}
-	u.dirs[dirPath].archived[base] = File{Path: filepath.Join(dirPath, base), Zxid: zxid, Size: h.Size, section: io.NewSectionReader(u.spool, start, h.Size)}
+	u.dirs[dirPath].archivedFiles[base] = File{Path: filepath.Join(dirPath, base), Zxid: zxid, Size: h.Size, section: io.NewSectionReader(u.spool, start, h.Size)}
 	return nil
 }
 
@@ -204,9 +204,9 @@ func (u *unpacker) findDataDir() (*Dir, error) {
 	var parts, regular []*Dir
 	for _, dirPath := range slices.Sorted(maps.Keys(u.dirs)) {
 		d := u.dirs[dirPath]
-		for _, base := range slices.Sorted(maps.Keys(d.archived)) {
+		for _, base := range slices.Sorted(maps.Keys(d.archivedFiles)) {
 			kind, _ := parseName(base)
-			d.addFile(kind, d.archived[base])
+			d.addFile(kind, d.archivedFiles[base])
 		}
 		sortByZxid(d.snapshots)
 		sortByZxid(d.logs)

@@ -61,7 +61,7 @@ func TestBadArchivesAreRefused(t *testing.T) {
 	} {
 		name := filepath.Join(dir, "bad")
 		must(t, os.WriteFile(name, c.content, 0o600))
-		if _, err := Open(t.Context(), name); !errors.Is(err, ErrData) || !strings.Contains(err.Error(), c.reason) {
+		if _, err := Open(t.Context(), name); !errors.Is(err, ErrBadData) || !strings.Contains(err.Error(), c.reason) {
 			t.Errorf("%v, want %q", err, c.reason)
 		}
 	}
@@ -77,7 +77,7 @@ func FuzzArchive(f *testing.F) {
 			return
 		}
 		defer d.Close()
-		if _, err := d.Check(t.Context()); err != nil && !errors.Is(err, ErrData) {
+		if _, err := d.Check(t.Context()); err != nil && !errors.Is(err, ErrBadData) {
 			t.Error(err)
 		}
 	})

@@ -57,9 +57,9 @@ func (d *Dir) Changes(ctx context.Context, f Filter) iter.Seq2[*Change, error] {
 	return func(yield func(*Change, error) bool) {
 		switch {
 		case d.isSingleFile() && len(d.logs) == 0:
-			yield(nil, errtext.New(ErrData, "the file is a snapshot, which contains no transactions: specify the data directory or a transaction log"))
+			yield(nil, errtext.New(ErrBadData, "the file is a snapshot, which contains no transactions: specify the data directory or a transaction log"))
 		case d.logsElsewhere():
-			yield(nil, errtext.New(ErrData, "no transaction logs found: %s", specifyBothDirs))
+			yield(nil, errtext.New(ErrBadData, "no transaction logs found: %s", specifyBothDirs))
 		default:
 			l := &changeLister{Filter: f, matchesPath: f.pathMatcher(), yield: yield, ownerByPath: make(map[string]int64), pathsByOwner: make(map[int64]map[string]bool)}
 			l.list(ctx, d)

@@ -87,7 +87,7 @@ func (c *checker) addDamage(s Severity, bad *Damage, effect string, r remedy) {
 // Check verifies all snapshots, logs and epoch files, and reports the problems found.
 func (d *Dir) Check(ctx context.Context) (*Report, error) {
 	if d.logsElsewhere() {
-		return nil, errtext.New(ErrData, "no transaction logs found: %s", specifyBothDirs)
+		return nil, errtext.New(ErrBadData, "no transaction logs found: %s", specifyBothDirs)
 	}
 	c, err := d.checkContent(ctx)
 	if err != nil {
@@ -203,7 +203,7 @@ func (c *checker) checkSnapshots(ctx context.Context) error {
 // checkTree reports digest mismatches from the replay, and transactions missing at the end of the logs.
 func (c *checker) checkTree() {
 	r := c.replay
-	c.Replayed = r.applied
+	c.Replayed = r.appliedTxns
 	c.Digests = r.digestsMatched
 	if c.Has(Fatal, Loss) { // an earlier finding already explains any mismatch
 		return

@@ -24,7 +24,7 @@ func (c *checker) checkDirs() {
 		}
 		from := filepath.Dir(group.files[i].Path)
 		words := []string{shellPath(from) + "/" + string(group.kind) + ".*"}
-		for _, name := range []string{currentEpoch, acceptedEpoch} {
+		for _, name := range []string{currentEpochFile, acceptedEpochFile} {
 			if _, err := os.Stat(filepath.Join(from, name)); err == nil && group.kind == Snapshot {
 				words = append(words, shellPath(filepath.Join(from, name)))
 			}

@@ -16,9 +16,9 @@ import (
 func (c *checker) checkIgnored(ctx context.Context) error {
 	for _, dirPath := range slices.Compact([]string{c.dataDir, c.logDir}) {
 		switch {
-		case c.expectedDir != "":
-			problem := fmt.Sprintf("a server reads only %s, which has no data, so it starts without znodes", c.expectedDir)
-			c.addFileFinding(Loss, dirPath, problem, moveDataRemedy(dirPath, c.expectedDir))
+		case c.dirServerReads != "":
+			problem := fmt.Sprintf("a server reads only %s, which has no data, so it starts without znodes", c.dirServerReads)
+			c.addFileFinding(Loss, dirPath, problem, moveDataRemedy(dirPath, c.dirServerReads))
 		case filepath.Base(dirPath) == versionDir:
 			if err := c.checkNeighbours(ctx, dirPath); err != nil {
 				return err

@@ -17,14 +17,14 @@ const maxFindingsPerLog = 3
 type logCheck struct {
 	*checker
 
-	prev             int64          // the last zxid that was read
+	prevZxid         int64          // the last zxid that was read
 	possibleGap      *Damage        // first damage since prev that may hide transactions
 	damageCounts     map[string]int // the number of damaged places, by file
 	truncateFindings []int          // indexes of the findings that suggest truncating the current log
 
-	stopsAt     *Damage // damage at which a server stops reading the current log, or nil
-	skipped     int     // intact records after stopsAt that the snapshot does not cover
-	lastApplied int64   // last zxid applied before stopsAt
+	stopsAt         *Damage // damage at which a server stops reading the current log, or nil
+	skippedRecords  int     // intact records after stopsAt that the snapshot does not cover
+	lastAppliedZxid int64   // last zxid applied before stopsAt
 }
 
 func (c *checker) checkLogs(ctx context.Context) error {
@@ -50,21 +50,21 @@ func (l *logCheck) handleRecord(t *txn) {
 	if l.stopsAt != nil && l.stopsAt.File != t.file {
 		l.reportSkipped()
 	}
-	if l.prev != 0 && t.zxid <= l.prev {
-		l.handleDamage(&Damage{File: t.file, Offset: t.offset, Text: fmt.Sprintf("transaction %#x comes after %#x", t.zxid, l.prev), kind: gap})
+	if l.prevZxid != 0 && t.zxid <= l.prevZxid {
+		l.handleDamage(&Damage{File: t.file, Offset: t.offset, Text: fmt.Sprintf("transaction %#x comes after %#x", t.zxid, l.prevZxid), kind: gap})
 	} else {
 		l.checkGap(t)
 	}
 	if l.possibleGap != nil {
 		l.preferLosslessFix(t)
 	}
-	l.prev = t.zxid
+	l.prevZxid = t.zxid
 	l.possibleGap = nil
 	switch {
 	case l.stopsAt == nil:
 		l.replay.applyTxn(t)
 	case t.zxid > l.replay.base.Zxid:
-		l.skipped++
+		l.skippedRecords++
 	}
 }
 
@@ -72,20 +72,20 @@ func (l *logCheck) handleRecord(t *txn) {
 // covers it.
 func (l *logCheck) checkGap(t *txn) {
 	base := l.replay.base
-	if (l.possibleGap != nil && l.possibleGap.kind != truncated) || (l.prev == 0 && base.Path == "") { // already reported as damage, or t has no predecessor
+	if (l.possibleGap != nil && l.possibleGap.kind != truncated) || (l.prevZxid == 0 && base.Path == "") { // already reported as damage, or t has no predecessor
 		return
 	}
 	if t.zxid > base.Zxid {
-		if bad := l.gapBefore(max(l.prev, base.Zxid), t); bad != nil {
+		if bad := l.gapBefore(max(l.prevZxid, base.Zxid), t); bad != nil {
 			l.addDamage(Loss, bad, "; the server starts without them, so changes are undone and deleted znodes come back",
 				textRemedy("restore the missing log; or %s", resyncFromLeaderHint))
 			return
 		}
 	}
-	if l.prev == 0 {
+	if l.prevZxid == 0 {
 		return
 	}
-	if bad := l.gapBefore(l.prev, t); bad != nil {
+	if bad := l.gapBefore(l.prevZxid, t); bad != nil {
 		l.addDamage(Info, bad, "; a later snapshot has their changes, as after a copy from the leader", textRemedy("none, but --at cannot reach them"))
 	}
 }
@@ -123,7 +123,7 @@ func (l *logCheck) handleDamage(bad *Damage) {
 		l.addDamage(Warning, bad, "; the server starts without whatever followed", textRemedy("if the file is a copy, copy it again"))
 	case bad.kind == hidesRecords:
 		l.stopsAt = bad
-		l.lastApplied = l.replay.position.Zxid
+		l.lastAppliedZxid = l.replay.position.Zxid
 	case bad.kind == overlong:
 		l.addDamage(Fatal, bad, "", remedy{text: raiseMaxBuffer(bad.length)})
 	case bad.gzipped:
@@ -133,7 +133,7 @@ func (l *logCheck) handleDamage(bad *Damage) {
 	case bad.atEndOfLogs():
 		l.addDamage(Fatal, bad, "", moveAsideRemedy(bad.File, "; it has no transaction"))
 	default:
-		l.addDamage(Fatal, bad, "", textRemedy("%s; otherwise, in a copy, %s, which loses all after %#x", resyncFromLeaderHint, truncateHint(bad), max(l.prev, base.Zxid)))
+		l.addDamage(Fatal, bad, "", textRemedy("%s; otherwise, in a copy, %s, which loses all after %#x", resyncFromLeaderHint, truncateHint(bad), max(l.prevZxid, base.Zxid)))
 		if bad.Offset > 0 {
 			l.truncateFindings = append(l.truncateFindings, len(l.Findings)-1)
 		}
@@ -174,12 +174,12 @@ func truncateHint(bad *Damage) string {
 func (l *logCheck) reportSkipped() {
 	switch {
 	case l.stopsAt == nil:
-	case l.skipped == 0:
+	case l.skippedRecords == 0:
 		l.addDamage(Warning, l.stopsAt, "; the snapshot has their changes", textRemedy("none for the server, but --at cannot pass this place"))
 	default:
-		effect := fmt.Sprintf("; the server silently skips it and the %d transactions up to %#x", l.skipped, l.prev)
-		l.addDamage(Loss, l.stopsAt, effect, textRemedy("%s; otherwise --at %#x reads the tree before the damage", resyncFromLeaderHint, l.lastApplied))
+		effect := fmt.Sprintf("; the server silently skips it and the %d transactions up to %#x", l.skippedRecords, l.prevZxid)
+		l.addDamage(Loss, l.stopsAt, effect, textRemedy("%s; otherwise --at %#x reads the tree before the damage", resyncFromLeaderHint, l.lastAppliedZxid))
 	}
 	l.stopsAt = nil
-	l.skipped = 0
+	l.skippedRecords = 0
 }

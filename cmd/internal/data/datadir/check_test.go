@@ -71,7 +71,7 @@ func injuries() []injury {
 			v.write(v.snapshot, strings.Replace(readFile(v.t, v.snapshot), "root", "ROOT", 1))
 		}},
 		{"no epoch files", "", "", false, func(v victim) {
-			must(v.t, errors.Join(os.Remove(v.path(currentEpoch)), os.Remove(v.path(acceptedEpoch))))
+			must(v.t, errors.Join(os.Remove(v.path(currentEpochFile)), os.Remove(v.path(acceptedEpochFile))))
 		}},
 		{"no end mark in mid-log", Loss, "silently skips it and the 2 transactions", true, func(v victim) { v.patch(v.log, v.fromEnd(2)-1, 0) }},
 		{"zeros in mid-log", Loss, "silently skips", true, func(v victim) { v.patch(v.log, v.fromEnd(3), make([]byte, 40)...) }},
@@ -88,13 +88,13 @@ func injuries() []injury {
 		{"cut log header", Fatal, "within its header", false, func(v victim) { v.write(v.nextLog(), logMagic) }},
 		{"foreign log", Fatal, "header of a log", true, func(v victim) { v.write(v.nextLog(), strings.Repeat("text ", 20)) }},
 		{"logs but no snapshot", Fatal, "no intact snapshot", false, func(v victim) { removeSnapshotsFrom(v.t, v.Dir, 0) }},
-		{"empty currentEpoch", Fatal, "no number", false, func(v victim) { v.write(v.path(currentEpoch), "") }},
-		{"low currentEpoch", Fatal, "below that of the last zxid", false, func(v victim) { v.write(v.path(currentEpoch), "1") }},
+		{"empty currentEpoch", Fatal, "no number", false, func(v victim) { v.write(v.path(currentEpochFile), "") }},
+		{"low currentEpoch", Fatal, "below that of the last zxid", false, func(v victim) { v.write(v.path(currentEpochFile), "1") }},
 		{"low currentEpoch before its renaming", "", "", false, func(v victim) {
-			v.write(v.path(currentEpoch), "1")
-			v.write(v.path(currentEpoch+".tmp"), "2")
+			v.write(v.path(currentEpochFile), "1")
+			v.write(v.path(currentEpochFile+".tmp"), "2")
 		}},
-		{"currentEpoch above acceptedEpoch", Fatal, "below currentEpoch", false, func(v victim) { v.write(v.path(currentEpoch), "3") }},
+		{"currentEpoch above acceptedEpoch", Fatal, "below currentEpoch", false, func(v victim) { v.write(v.path(currentEpochFile), "3") }},
 	}
 }
 

@@ -28,7 +28,7 @@ func openConfig(name string) (*Dir, error) {
 	}
 	dataDir := values["dataDir"]
 	if dataDir == "" {
-		return nil, errtext.New(ErrData, "not an Apache ZooKeeper snapshot, a transaction log, or a zoo.cfg with a dataDir")
+		return nil, errtext.New(ErrBadData, "not an Apache ZooKeeper snapshot, a transaction log, or a zoo.cfg with a dataDir")
 	}
 	logDir := cmp.Or(values["dataLogDir"], dataDir)
 	d, err := openPair(findRelativeDir(name, dataDir), findRelativeDir(name, logDir), joinDirs)

@@ -19,7 +19,7 @@ const (
 	gap                            // transactions are missing, out of order or inconsistent with the tree; the server still starts
 )
 
-// Damage describes corrupt or missing data at a position in a file. It wraps [ErrData].
+// Damage describes corrupt or missing data at a position in a file. It wraps [ErrBadData].
 type Damage struct {
 	File   string
 	Offset int64 // offset in the uncompressed content
@@ -33,7 +33,7 @@ type Damage struct {
 }
 
 func (d *Damage) Error() string { return fmt.Sprintf("%s, offset %d: %s", d.File, d.Offset, d.Text) }
-func (d *Damage) Unwrap() error { return ErrData }
+func (d *Damage) Unwrap() error { return ErrBadData }
 
 // MayHideTxns reports whether transactions may have been lost at the damaged position.
 func (d *Damage) MayHideTxns() bool { return d.kind != tornWrite && d.kind != overlong }
@@ -82,14 +82,14 @@ func (d *Dir) snapshotBetween(prev, next int64) (File, bool) {
 
 // lastChangeBefore returns the highest zxid in snapshot f's znodes that is below the zxid in its file name.
 func (d *Dir) lastChangeBefore(f File) int64 {
-	if d.lastBeforeEpoch == nil {
-		d.lastBeforeEpoch = make(map[File]int64)
+	if d.lastZxidBeforeEpoch == nil {
+		d.lastZxidBeforeEpoch = make(map[File]int64)
 	}
-	if _, known := d.lastBeforeEpoch[f]; !known {
+	if _, known := d.lastZxidBeforeEpoch[f]; !known {
 		s, _ := readSnapshot(context.Background(), f, nil) // reads the whole file and cannot be cancelled; a damaged file yields 0
-		d.lastBeforeEpoch[f] = s.lastEarlierZxid
+		d.lastZxidBeforeEpoch[f] = s.lastEarlierZxid
 	}
-	return d.lastBeforeEpoch[f]
+	return d.lastZxidBeforeEpoch[f]
 }
 
 // atEndOfLogs reports whether the damage is a truncation of the newest log, which a crash or a full disk can

@@ -117,7 +117,7 @@ type deletionSearch struct {
 	earlierRootDeletion Deletion   // largest run before rootDeletion that also deleted the root
 	recent              []Deletion // most recently ended partial runs
 
-	beforeRoot, beforeLargest Deletion // totals of the runs shortly before rootDeletion and largestPartial
+	deletesBeforeRootDeletion, deletesBeforeLargestPartial Deletion // totals of the runs shortly before rootDeletion and largestPartial
 }
 
 // partialRun is a run of deletes that removed descendants of the subtree's root, but not the root itself.
@@ -167,13 +167,13 @@ func (d *Dir) findDeletion(ctx context.Context, root string, until Point) (found
 			if s.rootDeletion.Znodes >= s.earlierRootDeletion.Znodes {
 				s.earlierRootDeletion = s.rootDeletion
 			}
-			s.rootDeletion, s.largestPartial, s.beforeRoot, s.recent = whole, partialRun{}, s.sumBefore(whole), nil
+			s.rootDeletion, s.largestPartial, s.deletesBeforeRootDeletion, s.recent = whole, partialRun{}, s.sumBefore(whole), nil
 		}
 	}
 	runs.endAll()
-	found, earlier, alternative := s.rootDeletion, s.beforeRoot, s.largestPartial.Deletion
+	found, earlier, alternative := s.rootDeletion, s.deletesBeforeRootDeletion, s.largestPartial.Deletion
 	if found.Znodes == 0 || s.largestPartial.netDeleted > found.Znodes {
-		found, earlier, alternative = s.largestPartial.Deletion, s.beforeLargest, s.rootDeletion
+		found, earlier, alternative = s.largestPartial.Deletion, s.deletesBeforeLargestPartial, s.rootDeletion
 	}
 	// Mention the other candidates, since only the user knows which deletion is meant.
 	if s.earlierRootDeletion.Znodes > found.Znodes {
@@ -203,7 +203,7 @@ func (s *deletionSearch) addPartial(run *partialRun) {
 		return
 	}
 	if run.exceeds(s.largestPartial) {
-		s.largestPartial, s.beforeLargest = *run, s.sumBefore(run.Deletion)
+		s.largestPartial, s.deletesBeforeLargestPartial = *run, s.sumBefore(run.Deletion)
 	}
 	s.recent = append(s.recent[max(len(s.recent)-maxRecentRuns, 0):], run.Deletion)
 }
@@ -253,7 +253,7 @@ func (l *loader) setTargetBeforeDeletion(ctx context.Context, root string) error
 		if !span.FromTheStart {
 			older = "; an earlier delete would be in older logs, of another server or a backup"
 		}
-		return errtext.New(ErrData, "no client has deleted %s or a znode below it in these logs; %v%s", root, span, older)
+		return errtext.New(ErrBadData, "no client has deleted %s or a znode below it in these logs; %v%s", root, span, older)
 	}
 	l.target = found.Before().Zxid
 	l.notes = slices.Concat(l.notes, []string{found.String()}, notes)

@@ -11,8 +11,8 @@ import (
 	"strings"
 )
 
-// ErrData means that the files are damaged, incomplete, or not ZooKeeper data.
-var ErrData = errors.New("bad data")
+// ErrBadData means that the files are damaged, incomplete, or not ZooKeeper data.
+var ErrBadData = errors.New("bad data")
 
 // versionDir is the subdirectory of dataDir and dataLogDir that contains the files.
 const versionDir = "version-2"
@@ -41,13 +41,13 @@ type Dir struct {
 	dataDir, logDir string // the directories that hold the files, usually named version-2; "" for a single file
 	logDirKnown     bool   // logDir was specified, so having no logs does not suggest a forgotten dataLogDir
 	inSubdir        bool   // the data was found in a subdirectory of the path that the user gave
-	expectedDir     string // if the files are misplaced, the empty or missing directory that a server reads; otherwise ""
+	dirServerReads  string // if the files are misplaced, the empty or missing directory that a server reads; otherwise ""
 	settings        settings
 
-	spool    *os.File        // temporary file with the unpacked archive; nil if not an archive
-	archived map[string]File // the archive's files in dataDir, by base name
+	spool         *os.File        // temporary file with the unpacked archive; nil if not an archive
+	archivedFiles map[string]File // the archive's files in dataDir, by base name
 
-	lastBeforeEpoch map[File]int64 // cache for lastChangeBefore
+	lastZxidBeforeEpoch map[File]int64 // cache for lastChangeBefore
 }
 
 // Close releases the temporary file of an unpacked archive, if any.

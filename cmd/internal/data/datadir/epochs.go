@@ -15,17 +15,17 @@ import (
 
 // Names of the files in which an ensemble member stores its epoch numbers.
 const (
-	currentEpoch  = "currentEpoch"
-	acceptedEpoch = "acceptedEpoch"
+	currentEpochFile  = "currentEpoch"
+	acceptedEpochFile = "acceptedEpoch"
 )
 
 var errNoNumber = errors.New("the file has no number")
 
 func (d *Dir) readEpoch(name string) (int64, error) {
-	if f, ok := d.archived[name]; ok {
+	if f, ok := d.archivedFiles[name]; ok {
 		return parseNumber(io.NewSectionReader(f.section, 0, f.Size))
 	}
-	if d.isSingleFile() || d.archived != nil {
+	if d.isSingleFile() || d.archivedFiles != nil {
 		return 0, fs.ErrNotExist
 	}
 	return readNumber(filepath.Join(d.dataDir, name))
@@ -63,13 +63,13 @@ func (c *checker) checkEpochs(lastZxid int64) error {
 	logged := epochOf(lastZxid)
 	least := logged
 	reason := "that of the last zxid"
-	for _, name := range []string{currentEpoch, acceptedEpoch} {
+	for _, name := range []string{currentEpochFile, acceptedEpochFile} {
 		epoch, err := c.readEpoch(name)
 		if errors.Is(err, fs.ErrNotExist) {
 			epoch, err = logged, nil
 		}
-		if name == currentEpoch && err == nil && epoch < least {
-			if next, err := c.readEpoch(currentEpoch + ".tmp"); err == nil { // the server stopped before renaming the temporary file
+		if name == currentEpochFile && err == nil && epoch < least {
+			if next, err := c.readEpoch(currentEpochFile + ".tmp"); err == nil { // the server stopped before renaming the temporary file
 				epoch = next
 			}
 		}
@@ -84,9 +84,9 @@ func (c *checker) checkEpochs(lastZxid int64) error {
 		case epoch < least:
 			f.Problem = fmt.Sprintf("the epoch %d is below %s, %d", epoch, reason, least)
 			c.add(f)
-		case name == currentEpoch:
+		case name == currentEpochFile:
 			least = epoch
-			reason = currentEpoch
+			reason = currentEpochFile
 		}
 	}
 	return nil

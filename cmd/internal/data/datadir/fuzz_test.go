@@ -22,7 +22,7 @@ func readEverything(t *testing.T, name string, content []byte) {
 	d := open(t, dir+","+dir)
 	expected := func(err error) {
 		t.Helper()
-		if err != nil && !errors.Is(err, ErrData) && !errors.Is(err, ops.ErrNoNode) {
+		if err != nil && !errors.Is(err, ErrBadData) && !errors.Is(err, ops.ErrNoNode) {
 			t.Fatal(err)
 		}
 	}
@@ -94,7 +94,7 @@ func TestNoCutOfASnapshotPassesForAnother(t *testing.T) {
 		for size := f.Size - 1; size >= 0; size -= 7 {
 			must(t, os.Truncate(f.Path, size))
 			r, err := startReplay(t.Context(), snapshot{File: f}, subtreeMatcher("/"))
-			if (err == nil && r.digests != whole.digests) || (err != nil && !errors.Is(err, ErrData)) { // trailers are optional
+			if (err == nil && r.digests != whole.digests) || (err != nil && !errors.Is(err, ErrBadData)) { // trailers are optional
 				t.Fatalf("%s cut to %d bytes: %v", f.Path, size, err)
 			}
 		}

@@ -11,32 +11,32 @@ import (
 type Listing struct {
 	Filter
 
-	dir        *Dir
-	changes    iter.Seq2[*Change, error]
-	fold       bool
-	recursive  recursiveDeletes
-	anyMatched bool // at least one change matched the filter
+	dir                   *Dir
+	changes               iter.Seq2[*Change, error]
+	foldsRecursiveDeletes bool
+	recursive             recursiveDeletes
+	anyMatched            bool // at least one change matched the filter
 }
 
 // List prepares a listing. If fold is true, each recursive delete is collapsed into one change, which
 // requires reading the logs twice.
 func (d *Dir) List(ctx context.Context, f Filter, fold bool) *Listing {
-	return &Listing{Filter: f, dir: d, changes: d.Changes(ctx, f), fold: fold}
+	return &Listing{Filter: f, dir: d, changes: d.Changes(ctx, f), foldsRecursiveDeletes: fold}
 }
 
 // Changes returns a single-use iterator over the changes.
 func (l *Listing) Changes() iter.Seq2[*Change, error] {
 	return func(yield func(*Change, error) bool) {
 		for c, err := range l.changes {
-			if err == nil && (l.fold || l.Path != "/") {
+			if err == nil && (l.foldsRecursiveDeletes || l.Path != "/") {
 				l.recursive.Add(c)
 			}
 			l.anyMatched = l.anyMatched || err == nil
-			if !l.fold && !yield(c, err) {
+			if !l.foldsRecursiveDeletes && !yield(c, err) {
 				return
 			}
 		}
-		if l.fold {
+		if l.foldsRecursiveDeletes {
 			foldDeletions(l.changes, l.Deletions())(yield)
 		}
 	}
@@ -59,7 +59,7 @@ func (l *Listing) FullDeletion(ctx context.Context, d Deletion) (Deletion, error
 	for c, err := range l.dir.Changes(ctx, Filter{Path: d.Path, Session: d.Session, Until: Point{Zxid: d.Last.Zxid}}) {
 		if err == nil {
 			all.Add(c)
-		} else if !errors.Is(err, ErrData) { // ignore damage, which may lie before the listed range
+		} else if !errors.Is(err, ErrBadData) { // ignore damage, which may lie before the listed range
 			return d, err
 		}
 	}

@@ -50,9 +50,9 @@ func (d *Dir) checkLoadable() error {
 	switch {
 	case d.logsElsewhere():
 		newest := d.snapshots[len(d.snapshots)-1]
-		return errtext.New(ErrData, "no transaction logs found, so changes after the last snapshot are unknown: %s; or read %s alone", specifyBothDirs, newest.Path)
+		return errtext.New(ErrBadData, "no transaction logs found, so changes after the last snapshot are unknown: %s; or read %s alone", specifyBothDirs, newest.Path)
 	case d.isSingleFile() && len(d.logs) > 0:
-		return errtext.New(ErrData, "cannot rebuild znodes from a transaction log without a snapshot: specify the data directory")
+		return errtext.New(ErrBadData, "cannot rebuild znodes from a transaction log without a snapshot: specify the data directory")
 	}
 	return nil
 }
@@ -106,7 +106,7 @@ func (l *loader) newestUsable(ctx context.Context, files []File) (snapshot, erro
 		}
 		s, err := readSnapshot(ctx, f, nil)
 		switch {
-		case errors.Is(err, ErrData):
+		case errors.Is(err, ErrBadData):
 			damaged = append(damaged, err)
 		case err != nil:
 			return s, err
@@ -127,9 +127,9 @@ func (l *loader) newestUsable(ctx context.Context, files []File) (snapshot, erro
 	case len(damaged) > 0:
 		return snapshot{}, damaged[0]
 	case tooNew != 0:
-		return snapshot{}, errtext.New(ErrData, "%#x is before the oldest snapshot, which includes changes up to %#x", l.target, tooNew)
+		return snapshot{}, errtext.New(ErrBadData, "%#x is before the oldest snapshot, which includes changes up to %#x", l.target, tooNew)
 	}
-	return snapshot{}, errtext.New(ErrData, "found transaction logs but no snapshot: %s", specifyBothDirs)
+	return snapshot{}, errtext.New(ErrBadData, "found transaction logs but no snapshot: %s", specifyBothDirs)
 }
 
 func (l *loader) noteSkipped(damaged []error) {

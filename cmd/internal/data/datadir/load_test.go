@@ -61,7 +61,7 @@ func wantRefusal(t *testing.T, d *Dir, at Point, text string) {
 	if err == nil {
 		err = tree.Wrong
 	}
-	if !errors.Is(err, ErrData) || !strings.Contains(err.Error(), text) {
+	if !errors.Is(err, ErrBadData) || !strings.Contains(err.Error(), text) {
 		t.Errorf("at %v: %v, want %q", at, err, text)
 	}
 }

@@ -21,8 +21,8 @@ const (
 	recordHeadBytes = 12
 	endMark         = 0x42
 
-	apacheMaxRecord = 2 * wire.DefaultMaxFrame // largest record that a server reads with the default jute.maxbuffer
-	maxRecord       = 256 << 20
+	apacheMaxRecordBytes = 2 * wire.DefaultMaxFrame // largest record that a server reads with the default jute.maxbuffer
+	maxRecordBytes       = 256 << 20
 )
 
 // transactions yields the records in logs. After yielding a [*Damage] error, it resumes at the next intact
@@ -167,7 +167,7 @@ func (r *logReader) readRecord() (intact bool, bad *Damage, err error) {
 		return false, nil, nil
 	case length == 0:
 		return false, r.newDamage(tornWrite, "the last record is incomplete"), nil
-	case length < 0 || (length > apacheMaxRecord && !r.verify(r.offset, sum, length)):
+	case length < 0 || (length > apacheMaxRecordBytes && !r.verify(r.offset, sum, length)):
 		return false, r.newDamage(corrupt, "a record has the impossible length %d", length), nil
 	}
 	record, err := r.readBytes(recordHeadBytes + length + 1)
@@ -184,7 +184,7 @@ func (r *logReader) readRecord() (intact bool, bad *Damage, err error) {
 	if err := r.txn.decode(body); err != nil {
 		return false, r.newDamage(corrupt, "a record is no transaction: %v", err), nil
 	}
-	if length > apacheMaxRecord {
+	if length > apacheMaxRecordBytes {
 		bad = r.newDamage(overlong, "a record has %d bytes, more than the default jute.maxbuffer allows", length)
 		bad.length = length
 	}
@@ -224,7 +224,7 @@ func (r *logReader) verify(offset int64, sum uint64, length int) bool {
 	var mark [1]byte
 	body := offset + recordHeadBytes
 	_, _ = r.file.ReadAt(mark[:], body+int64(length)) // a failed read fails the comparison below
-	if mark[0] != endMark || length > maxRecord {
+	if mark[0] != endMark || length > maxRecordBytes {
 		return false
 	}
 	h := adler32.New()
@@ -270,7 +270,7 @@ func (r *logReader) findIntactRecord(ctx context.Context, offset, prev int64) (i
 
 func looksLikeRecord(b []byte, prev int64) bool {
 	sum, length := parseHead(b)
-	if sum == 0 || sum > math.MaxUint32 || length < txnHeaderBytes || length > maxRecord {
+	if sum == 0 || sum > math.MaxUint32 || length < txnHeaderBytes || length > maxRecordBytes {
 		return false
 	}
 	zxid := int64(binary.BigEndian.Uint64(b[recordHeadBytes+12:]))

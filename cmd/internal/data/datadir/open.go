@@ -31,7 +31,7 @@ func Open(ctx context.Context, name string) (*Dir, error) {
 	case info.IsDir():
 		return openDir(name)
 	case !info.Mode().IsRegular():
-		return nil, errtext.New(ErrData, "not a regular file: save the data to a file first")
+		return nil, errtext.New(ErrBadData, "not a regular file: save the data to a file first")
 	}
 	return openFile(ctx, name, info.Size())
 }
@@ -47,7 +47,7 @@ func openFile(ctx context.Context, name string, size int64) (*Dir, error) {
 		return openArchive(ctx, name, f, size)
 	}
 	if format := unsupportedArchiveFormat(f); content == "" && format != "" {
-		return nil, errtext.New(ErrData, "the archive is packed with %s, but only .tar and .tar.gz are supported: unpack it, and specify the data directory", format)
+		return nil, errtext.New(ErrBadData, "the archive is packed with %s, but only .tar and .tar.gz are supported: unpack it, and specify the data directory", format)
 	}
 	kind, zxid := parseName(filepath.Base(name))
 	files := []File{{Path: name, Zxid: zxid, Size: size}}
@@ -84,7 +84,7 @@ func openDir(name string) (*Dir, error) {
 	}
 	found.inSubdir = true
 	if looksLikeDataDir(name, found.dataDir) {
-		found.expectedDir = d.dataDir
+		found.dirServerReads = d.dataDir
 	}
 	return found, nil
 }
@@ -115,13 +115,13 @@ func entryPaths(dirPaths ...string) (paths []string) {
 func combineServerDirs(parts []*Dir, nextStep string) (*Dir, error) {
 	switch {
 	case len(parts) == 0:
-		return nil, errtext.New(ErrData, "found no snapshot or log of Apache ZooKeeper, such as version-2/snapshot.0")
+		return nil, errtext.New(ErrBadData, "found no snapshot or log of Apache ZooKeeper, such as version-2/snapshot.0")
 	case len(parts) == 1:
 		return parts[0], nil
 	case len(parts) == 2 && parts[0].complements(parts[1]):
 		return joinInAnyOrder(parts[0], parts[1]), nil
 	}
-	return nil, errtext.New(ErrData, "found several data directories: %s, such as %s", nextStep, parts[0].dataDir)
+	return nil, errtext.New(ErrBadData, "found several data directories: %s, such as %s", nextStep, parts[0].dataDir)
 }
 
 func openPair(dataDir, logDir string, join func(data, logs *Dir) *Dir) (*Dir, error) {
@@ -141,7 +141,7 @@ func openPair(dataDir, logDir string, join func(data, logs *Dir) *Dir) (*Dir, er
 		if d, err = openDir(dataDir); err != nil {
 			return nil, err
 		}
-		d.expectedDir = data.dataDir
+		d.dirServerReads = data.dataDir
 		return d, nil
 	}
 	d.logDirKnown = true
@@ -159,11 +159,11 @@ func joinInAnyOrder(data, logs *Dir) *Dir {
 // joinDirs combines a dataDir and a dataLogDir into one Dir.
 func joinDirs(data, logs *Dir) *Dir {
 	return &Dir{
-		snapshots: sortByZxid(slices.Concat(data.snapshots, logs.snapshots)),
-		logs:      sortByZxid(slices.Concat(data.logs, logs.logs)),
-		dataDir:   data.dataDir,
-		logDir:    logs.dataDir,
-		archived:  data.archived,
+		snapshots:     sortByZxid(slices.Concat(data.snapshots, logs.snapshots)),
+		logs:          sortByZxid(slices.Concat(data.logs, logs.logs)),
+		dataDir:       data.dataDir,
+		logDir:        logs.dataDir,
+		archivedFiles: data.archivedFiles,
 	}
 }
 
@@ -181,12 +181,12 @@ func listDataDir(dirPath string) (*Dir, error) {
 	case err != nil && !errors.Is(err, fs.ErrNotExist):
 		return nil, err
 	case isVersionDir && hasInner && outside.empty() && !inside.empty():
-		inside.expectedDir = outside.dataDir
+		inside.dirServerReads = outside.dataDir
 		return inside, nil
 	case isVersionDir:
 		return outside, nil
 	case hasInner && inside.empty() && !outside.empty():
-		outside.expectedDir = inner
+		outside.dirServerReads = inner
 		return outside, nil
 	case hasInner:
 		return inside, nil
@@ -198,7 +198,7 @@ func listDataDir(dirPath string) (*Dir, error) {
 
 func listFiles(dirPath string) (*Dir, error) {
 	if info, err := os.Stat(dirPath); err == nil && !info.IsDir() { // a named pipe would block
-		return nil, errtext.New(ErrData, "%s is not a directory", dirPath)
+		return nil, errtext.New(ErrBadData, "%s is not a directory", dirPath)
 	}
 	entries, err := os.ReadDir(dirPath)
 	if err != nil {

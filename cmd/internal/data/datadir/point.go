@@ -87,7 +87,7 @@ func (d *Dir) zxidAt(ctx context.Context, p Point) (int64, error) {
 			possibleGap = nil
 			continue
 		case last == 0:
-			return 0, errtext.New(ErrData, "%v is before the oldest logged transaction, %v", p, t.point())
+			return 0, errtext.New(ErrBadData, "%v is before the oldest logged transaction, %v", p, t.point())
 		}
 		if bad := d.discontinuityBefore(last, t, possibleGap); bad != nil {
 			return 0, fmt.Errorf("the tree at %v is unknown: %w", p, newIncompleteError(bad, last))
@@ -95,7 +95,7 @@ func (d *Dir) zxidAt(ctx context.Context, p Point) (int64, error) {
 		return last, nil
 	}
 	if last == 0 {
-		return 0, errtext.New(ErrData, "cannot look up a time: there are no logged transactions")
+		return 0, errtext.New(ErrBadData, "cannot look up a time: there are no logged transactions")
 	}
 	if bad := d.gapAtEnd(last); bad != nil {
 		return 0, fmt.Errorf("the tree at %v is unknown: %w", p, newIncompleteError(bad, last))

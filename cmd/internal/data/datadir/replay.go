@@ -16,7 +16,7 @@ type replay struct {
 
 	base           snapshot // starting snapshot; Path is "" when starting from an empty tree
 	position       Point    // the most recently applied transaction
-	applied        int
+	appliedTxns    int
 	digestsMatched int     // number of transactions whose digest matched
 	firstMismatch  *Damage // first transaction inconsistent with the tree; cleared if a later digest matches
 	lastGoodZxid   int64   // last zxid before firstMismatch
@@ -42,7 +42,7 @@ func (r *replay) applyTxn(t *txn) {
 	consistent := true
 	if t.zxid > prev {
 		consistent = r.apply(t)
-		r.applied++
+		r.appliedTxns++
 	}
 	r.position = t.point()
 	var text string
@@ -151,7 +151,7 @@ func (r *replay) checkTargetBetweenEpochs(next *txn, target int64) error {
 	if counterOf(target) == 0 {
 		return nil
 	}
-	return errtext.New(ErrData, "there is no transaction %#x: %v is followed by %#x", target, r.position, next.zxid)
+	return errtext.New(ErrBadData, "there is no transaction %#x: %v is followed by %#x", target, r.position, next.zxid)
 }
 
 // checkEndOfLogs is called once all logs are replayed. It returns an error if they ended before the snapshot's
@@ -162,13 +162,13 @@ func (r *replay) checkEndOfLogs(d *Dir, target int64) error {
 		if !r.position.Time.IsZero() && d.snapshots[0].Zxid < r.base.Zxid {
 			advice = fmt.Sprintf("--at %#x reads a consistent tree, or %s", r.position.Zxid, advice)
 		}
-		return errtext.New(ErrData, "the logs end at %#x, but %s has changes up to %#x: a log is missing; %s", r.position.Zxid, r.base.Path, r.base.endZxid, advice)
+		return errtext.New(ErrBadData, "the logs end at %#x, but %s has changes up to %#x: a log is missing; %s", r.position.Zxid, r.base.Path, r.base.endZxid, advice)
 	}
 	if target == 0 {
 		return nil
 	}
-	if epoch, err := d.readEpoch(currentEpoch); err == nil && counterOf(target) == 0 && epochOf(target) <= epoch {
+	if epoch, err := d.readEpoch(currentEpochFile); err == nil && counterOf(target) == 0 && epochOf(target) <= epoch {
 		return nil
 	}
-	return errtext.New(ErrData, "%#x is after the last transaction, %v", target, r.position)
+	return errtext.New(ErrBadData, "%#x is after the last transaction, %v", target, r.position)
 }

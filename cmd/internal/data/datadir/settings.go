@@ -23,7 +23,7 @@ type settings struct {
 	extraSize          int // jute.maxbuffer.extrasize; 0 means the same as maxBuffer
 	trustEmptySnapshot bool
 	needsMyID          bool
-	ids                []string // IDs from the server.N lines of zoo.cfg; nil if it has none
+	memberIDs          []string // IDs from the server.N lines of zoo.cfg; nil if it has none
 }
 
 // flagFiles are the files next to zoo.cfg that set JVM flags. Debian uses "environment".
@@ -46,17 +46,17 @@ func readSettings(file string, config map[string]string) settings {
 	for key, value := range config {
 		properties["zookeeper."+key] = value // because of this prefix, zoo.cfg cannot set jute.maxbuffer
 		if id, ok := strings.CutPrefix(key, "server."); ok {
-			s.ids = append(s.ids, id)
+			s.memberIDs = append(s.memberIDs, id)
 		}
 	}
-	slices.Sort(s.ids)
+	slices.Sort(s.memberIDs)
 	size := func(key string) int {
 		n, _ := strconv.ParseInt(properties[key], 0, 32) // like Java, use the default if the value is not a number
 		return int(max(n, 0))
 	}
 	s.maxBuffer, s.extraSize = size("jute.maxbuffer"), size("zookeeper.jute.maxbuffer.extrasize")
 	s.trustEmptySnapshot = strings.EqualFold(properties["zookeeper.snapshot.trust.empty"], "true")
-	s.needsMyID = len(s.ids) > 1 || (strings.EqualFold(config["standaloneEnabled"], "false") && (len(s.ids) > 0 || config["dynamicConfigFile"] != ""))
+	s.needsMyID = len(s.memberIDs) > 1 || (strings.EqualFold(config["standaloneEnabled"], "false") && (len(s.memberIDs) > 0 || config["dynamicConfigFile"] != ""))
 	return s
 }
 
@@ -81,15 +81,15 @@ func (c *checker) checkMyID() {
 	}
 	f := Finding{Severity: Fatal, File: filepath.Join(stripVersionDir(c.dataDir), "myid")}
 	f.Remedy = fmt.Sprintf("write the number of this host's server.N line of %s into the file", c.settings.configFile)
-	if len(c.settings.ids) == 1 {
-		f.Command = writeNumber.Line(c.settings.ids[0], hints.File(f.File))
+	if len(c.settings.memberIDs) == 1 {
+		f.Command = writeNumber.Line(c.settings.memberIDs[0], hints.File(f.File))
 	}
 	id, err := readNumber(f.File)
 	switch {
 	case err != nil:
 		f.Problem = "a member of an ensemble needs its id: " + failure.ReasonOf(err)
-	case c.settings.ids != nil && !slices.Contains(c.settings.ids, strconv.FormatInt(id, 10)):
-		f.Problem = fmt.Sprintf("the id %d is none of the members %s", id, strings.Join(c.settings.ids, ", "))
+	case c.settings.memberIDs != nil && !slices.Contains(c.settings.memberIDs, strconv.FormatInt(id, 10)):
+		f.Problem = fmt.Sprintf("the id %d is none of the members %s", id, strings.Join(c.settings.memberIDs, ", "))
 	default:
 		return
 	}

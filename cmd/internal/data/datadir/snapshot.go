@@ -222,7 +222,7 @@ func (r *snapshotReader) int64() int64 {
 // readLength reads the length prefix of a list or byte string. -1 means null.
 func (r *snapshotReader) readLength() int {
 	n := r.int32()
-	if n < -1 || n > maxRecord {
+	if n < -1 || n > maxRecordBytes {
 		r.offset -= 4
 		r.fail("the snapshot has the impossible length %d", n)
 		return 0

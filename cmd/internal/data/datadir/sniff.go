@@ -38,8 +38,8 @@ func Sniff(file io.ReaderAt) Kind {
 	return ""
 }
 
-// IsDir reports whether a directory or its version-2 subdirectory contains snapshots or logs.
-func IsDir(dirPath string) bool {
+// HasDataFiles reports whether a directory or its version-2 subdirectory contains snapshots or logs.
+func HasDataFiles(dirPath string) bool {
 	d, err := listDataDir(dirPath)
 	if err != nil {
 		return false

@@ -41,7 +41,7 @@ func (d *Dir) Span(ctx context.Context) (Span, error) {
 		if err == nil {
 			s.First = t.point()
 			break
-		} else if !errors.Is(err, ErrData) {
+		} else if !errors.Is(err, ErrBadData) {
 			return s, err
 		}
 	}
@@ -49,7 +49,7 @@ func (d *Dir) Span(ctx context.Context) (Span, error) {
 		for t, err := range d.transactions(ctx, []File{log}) {
 			if err == nil {
 				s.Last = t.point()
-			} else if !errors.Is(err, ErrData) {
+			} else if !errors.Is(err, ErrBadData) {
 				return s, err
 			}
 		}

@@ -99,10 +99,10 @@ func (s *Subtree) walk(ctx context.Context, path string, n *znode, yield func(ba
 
 func (s *Subtree) node(path string, n *znode) (backup.Node, error) {
 	if err := ops.CheckPath(path); err != nil || (path == "/" && n != s.rootNode) {
-		return backup.Node{}, errtext.New(ErrData, "the data files contain a znode with the invalid path %q", path)
+		return backup.Node{}, errtext.New(ErrBadData, "the data files contain a znode with the invalid path %q", path)
 	}
 	if n.acl == nil || len(*n.acl) == 0 {
-		return backup.Node{}, errtext.New(ErrData, "the ACL of %s is missing from the snapshot; it is recorded in the later transaction logs", path)
+		return backup.Node{}, errtext.New(ErrBadData, "the ACL of %s is missing from the snapshot; it is recorded in the later transaction logs", path)
 	}
 	found := ops.Found{Data: n.data}
 	for _, c := range s.children[n] {

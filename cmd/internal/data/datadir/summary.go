@@ -11,8 +11,8 @@ import (
 )
 
 const (
-	// BusiestSessions is the maximum number of sessions in a [Summary].
-	BusiestSessions = 10
+	// MaxSummarySessions is the maximum number of sessions in a [Summary].
+	MaxSummarySessions = 10
 	// maxSessionsCounted bounds the memory for logs of clients that open a session for each write.
 	maxSessionsCounted = 100_000
 )
@@ -93,7 +93,7 @@ func Summarize(changes iter.Seq2[*Change, error], root string) (*Summary, error)
 		s.Patterns = append(s.Patterns, PatternWrites{pattern, *writes})
 	}
 	slices.SortStableFunc(s.Patterns, func(x, y PatternWrites) int { return mostWritesFirst(x.Writes, y.Writes) })
-	for _, session := range sessions.busiestFirst()[:min(len(sessions), BusiestSessions)] {
+	for _, session := range sessions.busiestFirst()[:min(len(sessions), MaxSummarySessions)] {
 		s.Sessions = append(s.Sessions, *session)
 	}
 	return s, nil

@@ -26,7 +26,7 @@ func TestSummaryFindsABusySessionAmongMoreThanItCounts(t *testing.T) {
 	if want := []PatternWrites{{"/tables/*/log/*", Writes{Total: brief, Creates: brief}}, {"/state", sets}}; !slices.Equal(s.Patterns, want) {
 		t.Errorf("got %v, want %v", s.Patterns, want)
 	}
-	if len(s.Sessions) != BusiestSessions || s.Sessions[0] != (SessionWrites{busy, sets}) {
+	if len(s.Sessions) != MaxSummarySessions || s.Sessions[0] != (SessionWrites{busy, sets}) {
 		t.Errorf("the sessions are %v", s.Sessions)
 	}
 }

@@ -81,7 +81,7 @@ func (e *Env) DataDirFailure(name string, err error) error {
 	if _, ok := errors.AsType[*datadir.Damage](err); ok { // the error already includes the file name
 		name = ""
 	}
-	if errors.Is(err, datadir.ErrData) {
+	if errors.Is(err, datadir.ErrBadData) {
 		err = errtext.New(failure.ErrInput, "%v", err)
 	}
 	return e.Fail(name, err, hint)

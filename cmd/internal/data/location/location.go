@@ -99,7 +99,7 @@ func (e *Env) OpenLocal(ctx context.Context, name, root string) (backup.Tree, fu
 // path is recorded.
 func (e *Env) openLocal(ctx context.Context, name, root, fallback string, maxValue int) (backup.Tree, func(), error) {
 	explain := func(err error) error { return e.wrapFormatError(name, err) }
-	if isDirectory(name) && datadir.IsDir(name) {
+	if isDirectory(name) && datadir.HasDataFiles(name) {
 		return nil, nil, e.missingDiskPrefixError(name, "data directory")
 	}
 	if isDirectory(name) {
