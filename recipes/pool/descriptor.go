@@ -175,7 +175,7 @@ func (p pool) readStates(ctx context.Context, ids []string) (map[string]string, 
 			return nil, err
 		}
 		for i, f := range found {
-			if f.Err == nil {
+			if f.Err == nil || errors.Is(f.Err, ops.ErrNoAuth) { // an unreadable znode exists
 				in[remaining[i]] = dir
 			}
 		}

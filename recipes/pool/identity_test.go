@@ -123,3 +123,16 @@ func TestTaskWithoutAPayloadDiesAndIsNotRevived(t *testing.T) {
 		t.Errorf("a task without a payload is revived: %v", err)
 	}
 }
+
+func TestUnreadableDependencyIsNotMissing(t *testing.T) {
+	t.Parallel()
+	c := dial(t, clustertest.Start(t, 1))
+	submit(t, c, pool.Task{ID: "secret"})
+	unreadable := []wire.ACL{{Perms: wire.PermAll &^ wire.PermRead, Scheme: "world", ID: "anyone"}}
+	if _, err := c.SetACL(t.Context(), "/pool/tasks/secret", unreadable, ops.Any); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := pool.Submit(t.Context(), c, "/pool", []pool.Task{{ID: "next", After: []string{"secret"}}}); err != nil {
+		t.Error(err)
+	}
+}
