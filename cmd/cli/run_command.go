@@ -48,9 +48,9 @@ func (a *App) RunsCommand(cmd *cobra.Command, most int, run func(cmd *cobra.Comm
 		case argv == nil && len(paths) > 1:
 			return UsageErrorf(cmd, "a command is missing: put -- before it, as in %s -- CMD [ARG…]", wanted)
 		case argv == nil:
-			return UsageErrorf(cmd, "a command is missing: want %s -- CMD [ARG…]", wanted)
+			return UsageErrorf(cmd, "a command is missing: expected %s -- CMD [ARG…]", wanted)
 		case len(paths) == 0, len(paths) > most:
-			return UsageErrorf(cmd, "want %s before --, got %d arguments", wanted, len(paths))
+			return UsageErrorf(cmd, "expected %s before --, got %d arguments", wanted, len(paths))
 		}
 		return run(cmd, a.Paths(paths), argv)
 	}
