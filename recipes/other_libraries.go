@@ -133,7 +133,7 @@ func (h *Held) watchIncompatibleClients(ctx context.Context) (stop func()) {
 }
 
 // warnIncompatibleClients performs the final check for incompatible clients when the lock is released. listed
-// holds the children of each path in h.recheckAtRelease.
+// holds the children of each path in h.pathsToRecheck.
 func (h *Held) warnIncompatibleClients(listed [][]string) {
 	for i, names := range listed {
 		path := h.pathsToRecheck[i]

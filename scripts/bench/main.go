@@ -121,7 +121,7 @@ func parseFlags(args []string) (options, error) {
 	fs.StringVar(&engines, "engines", "embedded,apache", "what to measure, in the order of a round")
 	fs.StringVar(&o.apacheDir, "dist", "", "`folder` of Apache ZooKeeper, if it is not found by itself")
 	fs.StringVar(&o.zooctl, "zooctl", "", "`program` whose commands are measured, such as an earlier release; the servers stay those of this source")
-	fs.StringVar(&only, "only", "", "parts to measure: "+strings.Join(allParts(), ",")+" (default: those on the benchmarks page)")
+	fs.StringVar(&only, "only", "", "parts to measure: "+strings.Join(allParts(), ",")+" (default: all except "+strings.Join(optInParts(), ",")+")")
 	fs.DurationVar(&o.duration, "duration", 3*time.Second, "how long each operation is measured in a round")
 	fs.BoolVar(&o.skipWarmUp, "cold", false, "skip the warm-up of the servers, for a quick trial")
 	fs.DurationVar(&o.idleDuration, "idle", time.Minute, "how long idle servers are watched in a round")
