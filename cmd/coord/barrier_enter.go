@@ -76,9 +76,8 @@ killed (for example, when a container stops), the dead process is counted until 
 Give each member its own --id so that a restarted member replaces the dead one.
 
 zooctl keeps waiting through outages. After a session expires, zooctl checks whether this process
-was part of a group that passed, and exits with code 74 (outcome unknown) if it cannot tell. The
-check requires permission to create a sibling znode of PATH. Without that permission, the process
-continues if any group has passed in the meantime.
+was part of a group that passed, and exits with code 74 (outcome unknown) if it cannot tell. Without
+permission to write a sibling znode of PATH, the outcome is unknown more often.
 
 To share a barrier with Curator's DistributedDoubleBarrier or kazoo's DoubleBarrier, use 'barrier
 run'.

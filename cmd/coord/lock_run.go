@@ -28,9 +28,8 @@ func newLockRun(a *cli.App) *cobra.Command {
 Locks are granted in request order. With several paths, zooctl acquires all the locks or none, which
 prevents deadlocks. zooctl returns CMD's exit code, or one of the codes below.
 
-The lock is compatible with Curator, kazoo and go-zookeeper locks on the same path. However, kazoo's
-plain Lock ignores a holder that uses --shared --layout kazoo. zooctl prints a warning if it detects
-that conflict.
+The lock works with Curator, kazoo and go-zookeeper locks on the same path. zooctl warns if
+kazoo's plain Lock ignores a --shared --layout kazoo holder.
 
 Exit codes:
   75  the lock is busy (with --try or -w), or CMD exceeded --max-hold
@@ -69,7 +68,7 @@ Exit codes:
 	spec.Choices(flags, "layout", recipes.Curator, recipes.Kazoo, recipes.Both)
 	flags.BoolVar(&lock.Strict, "strict-layout", false, "exit with code 65 (bad data) if an incompatible client is ignoring this lock")
 	flags.BoolVar(&lock.Terms.Once, "once", false, "skip CMD if it has ever succeeded")
-	flags.Var((*cli.Duration)(&lock.Terms.OncePer), "once-per", "`TIME`: skip CMD if it already succeeded within TIME")
+	flags.Var((*cli.Duration)(&lock.Terms.OncePer), "once-per", "`TIME`: skip CMD if it already succeeded in the current period")
 	flags.Var(&lock.skipCode, "skip-exit-code", "use exit code `N` instead of 0 if CMD is skipped")
 	flags.IntVar(&lock.Terms.History, "history", 0, "record the last `N` runs for 'lock ls --history'")
 	flags.Var((*cli.Duration)(&lock.Terms.Delay), "lock-delay", "`TIME`: wait this long before starting if the previous holder lost the lock instead of releasing it")

@@ -43,7 +43,7 @@ apply makes the changes that 'plan' shows. On a terminal, it shows the plan and 
 confirmation. If the command is interrupted, run it again to finish. Use 'undo' to restore the
 previous state.
 
-With --watch, zooctl keeps running, applies changes to the source as they happen, and reverts
+With --watch, zooctl keeps running, applies changes from the source as they happen, and reverts
 changes made by other clients. Outages and invalid source files do not make it exit.
 
 Exit codes:

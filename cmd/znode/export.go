@@ -53,7 +53,7 @@ different chroot.
 
 Exit codes:
   1   with --stable, the subtree changed during every attempt
-  77  some znodes are unreadable; zooctl lists them and, if FILE is new, exports the rest`,
+  77  some znodes are unreadable; the rest is exported, but an existing FILE is not replaced`,
 		Example: `  zooctl export /app app.yaml --stable
   zooctl export / -o json | zstd > everything.jsonl.zst`,
 		GroupID:     cli.GroupZnode,

@@ -25,9 +25,8 @@ func newRm(a *cli.App) *cobra.Command {
 		Long: `Delete znodes. Use -r to delete whole subtrees.
 
 On a terminal, rm shows the number of znodes and asks for confirmation if you use -r or a glob
-pattern. 'undo' can restore up to
-` + fmt.Sprint(journal.MaxZnodes) + ` znodes. If you lack permission to delete some znodes, zooctl
-reports them and deletes the rest. If the command is interrupted, run it again to finish.
+pattern. Deleting over ` + fmt.Sprint(journal.MaxZnodes) + ` znodes or ` + fmt.Sprint(journal.MaxBytes>>20) + ` MiB cannot be undone at all.
+rm reports znodes that you may not delete, and deletes the rest. If interrupted, run it again.
 
 When you store a value on a lock's path, zooctl may add a placeholder child named zooctl_keep__… to
 prevent ZooKeeper from deleting that path. rm deletes the placeholder together with its parent.`,

@@ -47,10 +47,10 @@ subtree and any missing parents. To reverse an undo, find its number in 'undo ls
 number.
 
 zooctl saves the previous state in a local journal before rm, find --delete, txn, import, apply, cp,
-mv, edit and ACL changes. For each command, it saves up to ` + fmt.Sprint(journal.MaxZnodes) + ` znodes and ` + fmt.Sprint(journal.MaxBytes>>20) + `
-MiB. For set, update and rm of a single znode, the previous state is saved only when you run the
-command on a terminal. The journal keeps the last 100 commands for 30 days, in a directory that only
-you can read.
+mv, edit and ACL changes. A command that affects over ` + fmt.Sprint(journal.MaxZnodes) + ` znodes or ` + fmt.Sprint(journal.MaxBytes>>20) + `
+MiB cannot be undone at all. For set, update and rm of a single znode, the state is saved only on a
+terminal. The journal keeps the last 100 commands for 30 days, in a directory that only you can
+read.
 
 Exit codes:
   65  nothing was undone, because a znode has changed since the command ran, or because you omitted N and the last command was not saved`,
