@@ -1,4 +1,4 @@
-# What the compiler and vet do not say. 'make lint' runs it.
+# Configuration for golangci-lint, which 'make lint' runs.
 version: "2"
 linters:
   default: none
@@ -38,21 +38,21 @@ linters:
       analyze-types: true
       forbid:
         - pattern: ^fmt\.Print
-          msg: stdout is the answer, and goes through a writer
+          msg: write results to the command's output writer
         - pattern: ^os\.Exit$
-          msg: only package main exits
+          msg: only package main may call os.Exit
     staticcheck:
       checks: [all, -QF*, -ST*]
     gosec:
       excludes:
-        - G103 # a system call takes what it takes
-        - G104 # errcheck's business
-        - G115 # the wire's integers are what they are
-        - G204 # to run commands is the purpose of some of this
-        - G304 # and to read the files that the user names
-        - G306 # modes are chosen with care where they matter
-        - G404 # jitter and free ports need no secrets
-        - G703 # as G304, for names from variables
+        - G103 # system calls require unsafe pointers
+        - G104 # errcheck already reports unchecked errors
+        - G115 # the wire protocol requires fixed-width integer conversions
+        - G204 # zooctl runs user-supplied commands by design
+        - G304 # zooctl reads user-supplied file paths by design
+        - G306 # files that hold no secrets may have modes wider than 0600
+        - G404 # jitter and port selection do not need cryptographic randomness
+        - G703 # like G304, for paths from environment variables
   exclusions:
     rules:
       - path: ^(cmd/zooctl|scripts/)

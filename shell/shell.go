@@ -38,7 +38,8 @@ type Shell struct {
 	// Run runs the words of a line and returns its status. It reports errors itself.
 	Run func(ctx context.Context, words []string) int
 	// Start runs a command followed by & in the background and returns immediately. The command should write
-	// to Beside. If Start is nil, background commands are rejected.
+	// its output to [Shell.Beside], so that it does not overwrite the line being edited. If Start is nil,
+	// background commands are rejected.
 	Start func(ctx context.Context, words []string) int
 	// Redirect is like Run with redirected input or output. A nil in or out means the shell's own stream. If
 	// Redirect is nil, redirection is rejected.
@@ -59,9 +60,9 @@ type Shell struct {
 	// them is not a valid command. It is called on every key press and must not block. If it is nil, there is
 	// no syntax highlighting.
 	FindCommand func(words []string) (names []int, known bool)
-	// IsMissingPath reports whether word is a path argument of the command and does not exist. Together with
-	// FindCommand, it lets the shell reject an operator typed without spaces, as in "rm /old;get /keep". It
-	// may be nil.
+	// IsMissingPath reports whether word is a path argument of the command and does not exist. The shell uses
+	// it with FindCommand to detect an operator typed without spaces. For example, "rm /old;get /keep" would
+	// delete /keep, so it is rejected if "/old;get" does not exist and "get" is a command. IsMissingPath may be nil.
 	IsMissingPath func(words []string, word string) bool
 	// OnLine is called with each line before it runs. It may be nil.
 	OnLine func(line string)

@@ -60,7 +60,7 @@ func (f *lockFlags) run(a *cli.App, cmd *cobra.Command, paths, argv []string, ho
 	if !runner.Supported() {
 		return f.exitError(a, cmd, paths[0], holding.Result{}, runner.ErrUnsupported)
 	}
-	if !a.Shell.InShell { // later commands in zooctl's shell may need more processors
+	if !a.Shell.InShell { // the limit is process-wide and would slow down the shell's later commands
 		subprocess.UseOneProcessor()
 	}
 	job, err := commandUnderLocks(a, cmd, argv, paths...)

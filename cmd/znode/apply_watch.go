@@ -21,7 +21,9 @@ func (w *applyFlags) applyContinuously(a *cli.App, cmd *cobra.Command, g *mutati
 	if firstErr != nil && !reconcile.IsRace(firstErr) { // probably a usage error, so do not retry
 		return firstErr
 	}
-	if err := g.Admit(); err != nil { // a race may have aborted the first apply before its prompt
+	// A concurrent write may have aborted the first apply before it asked for confirmation. Later applies never
+	// prompt, so make sure that the user has confirmed.
+	if err := g.Admit(); err != nil {
 		return err
 	}
 	cfg := reconcile.Config{File: w.file, FilePause: time.Second, RetryAfter: 10 * time.Second, Notice: a.Notice}

@@ -35,8 +35,8 @@ func (m *Mirror) setDirMode(name string) error {
 	return m.files.Chmod(name, m.opts.dirMode()|info.Mode()&fs.ModeSetgid)
 }
 
-// makeDirs creates dir and its missing parents. Regardless of the umask, they are accessible to everyone whom
-// Options.Mode allows to read.
+// makeDirs creates dir and its missing parents. If Options.Mode is set, the new directories get dirMode
+// regardless of the umask, so that users who may read the files can also reach them.
 func (o Options) makeDirs(dir string) error {
 	dir = filepath.Clean(dir)
 	if _, err := os.Stat(dir); o.Mode == 0 || !errors.Is(err, fs.ErrNotExist) || dir == filepath.Dir(dir) {

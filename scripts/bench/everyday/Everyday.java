@@ -10,7 +10,7 @@ import org.apache.zookeeper.Watcher;
 import org.apache.zookeeper.ZooDefs.Ids;
 import org.apache.zookeeper.ZooKeeper;
 
-/** Measures what the client of Apache ZooKeeper gets done, and prints what everyday.py prints. */
+/** Measures the throughput and latency of Apache ZooKeeper's client. See everyday.py for usage and output. */
 public final class Everyday {
     private static final byte[] VALUE = new byte[100];
     private static final List<ZooKeeper> CLIENTS = new ArrayList<>();
@@ -19,7 +19,7 @@ public final class Everyday {
 
     private Everyday() {}
 
-    /** One request, of a number; done takes the code of its answer. */
+    /** Sends request number i asynchronously and passes its result code to done. */
     private interface Request {
         void send(int i, Answer done);
     }
@@ -67,7 +67,7 @@ public final class Everyday {
         }
         Load creates = load(Integer.MAX_VALUE, (i, done) ->
                 of(i).create(top + "/" + i, VALUE, Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT, (code, p, context, name) -> done.come(code), null));
-        int whole = creates.sent - creates.sent % CLIENTS.size(); // so that a znode keeps its client
+        int whole = creates.sent - creates.sent % CLIENTS.size(); // each znode is always used by the same client
         Load sets = load(Integer.MAX_VALUE, (i, done) ->
                 of(i).setData(top + "/" + i % whole, VALUE, -1, (code, p, context, stat) -> done.come(code), null));
         Load gets = load(Integer.MAX_VALUE, (i, done) ->
@@ -83,7 +83,7 @@ public final class Everyday {
         return CLIENTS.get(i % CLIENTS.size());
     }
 
-    /** Keeps requests under way until the time is up, or as many are sent as limit says. */
+    /** Keeps inFlight requests outstanding until the time is up or limit requests have been sent. */
     private static Load load(int limit, Request request) throws Exception {
         Semaphore slots = new Semaphore(inFlight);
         int[] failure = new int[1];

@@ -1,8 +1,8 @@
-"""Measures what kazoo gets done: everyday.py SERVERS CLIENTS SECONDS IN-FLIGHT.
+"""Measures kazoo's throughput and latency: everyday.py SERVERS CLIENTS SECONDS IN-FLIGHT.
 
-It prints how many znodes are created, set, read and deleted in a second, with so many requests
-under way, and the median seconds of one create and one get with nothing else under way. It does
-so for each line of its input, which names a new znode to work below.
+Each line on stdin starts a run and names the parent znode to create for it. A run prints the
+creates, sets, gets and deletes per second with IN-FLIGHT requests outstanding, followed by the
+median latency in seconds of a create and of a get sent one at a time.
 """
 
 import sys
@@ -22,7 +22,7 @@ value = b"v" * 100
 
 
 def load(ask, limit=None):
-    """Keeps requests under way until the time is up, or as many are sent as limit says."""
+    """Keeps in_flight requests outstanding until the time is up or limit requests are sent."""
     slots, failures, i = threading.Semaphore(in_flight), [], 0
 
     def answered(result):
@@ -56,7 +56,7 @@ def measure(top):
     for client in clients:
         client.sync(top)
     made, creates = load(lambda i: clients[i % count].create_async(f"{top}/{i}", value))
-    whole = made - made % count  # so that a znode keeps its client
+    whole = made - made % count  # each znode is always used by the same client
     _, sets = load(lambda i: clients[i % count].set_async(f"{top}/{i % whole}", value))
     _, gets = load(lambda i: clients[i % count].get_async(f"{top}/{i % whole}"))
     _, deletes = load(lambda i: clients[i % count].delete_async(f"{top}/{i}"), made)

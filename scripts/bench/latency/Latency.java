@@ -13,11 +13,11 @@ import org.apache.zookeeper.ZooDefs.Ids;
 import org.apache.zookeeper.ZooKeeper;
 
 /**
- * Measures how long the requests of Apache ZooKeeper's client take: Latency SERVERS PATH CONNECTIONS SECONDS.
+ * Measures the request latency of Apache ZooKeeper's client: Latency SERVERS PATH CONNECTIONS SECONDS.
  *
- * <p>Each line that it reads is a rate, at which it plans requests for so many seconds: one in ten is a set, and
- * the others are gets. Each connection sends one at a time. It prints the median and the 99th percentile in
- * seconds, and the rate at which the requests were answered.
+ * <p>Each line on stdin is a target rate in requests per second. Requests are scheduled at that rate for SECONDS:
+ * 10% sets and 90% gets, with at most one outstanding per connection. Each run prints the median and 99th
+ * percentile latency in seconds, and the achieved rate.
  */
 public final class Latency {
     private static final int ZNODES = 1000;
@@ -91,7 +91,10 @@ public final class Latency {
         System.out.println(times[times.length / 2] / 1e9 + " " + times[times.length * 99 / 100] / 1e9 + " " + answered);
     }
 
-    /** Returns the time from which a request counts: the planned one, unless the timer alone is late. */
+    /**
+     * Waits until the planned time and returns the start time for measuring latency. An overdue request is measured
+     * from its planned time, to avoid coordinated omission. Oversleeping is not counted as latency.
+     */
     private static long await(long planned) {
         if (System.nanoTime() >= planned) {
             return planned;

@@ -9,7 +9,7 @@ import org.apache.curator.framework.CuratorFrameworkFactory;
 import org.apache.curator.framework.recipes.locks.InterProcessMutex;
 import org.apache.curator.retry.RetryNTimes;
 
-/** Measures Curator's InterProcessMutex, and prints what locks.py prints. */
+/** Measures Curator's InterProcessMutex. See locks.py for usage and output. */
 public final class Locks {
     private static final List<InterProcessMutex> LOCKS = new ArrayList<>();
     private static volatile long freed;
@@ -30,7 +30,7 @@ public final class Locks {
     }
 
     private static double[] contend(int n, double length) throws Exception {
-        List<Long> times = new ArrayList<>(); // the holder's
+        List<Long> times = new ArrayList<>(); // guarded by the lock under test
         List<Future<?>> all = new ArrayList<>();
         ExecutorService threads = Executors.newFixedThreadPool(n);
         long start = System.nanoTime();
@@ -42,7 +42,7 @@ public final class Locks {
                     lock.acquire();
                     times.add(System.nanoTime() - Math.max(begun, freed));
                     if (n == 2) {
-                        Thread.sleep(50); // the other waits then
+                        Thread.sleep(50); // give the other client time to start waiting
                     }
                     freed = System.nanoTime();
                     lock.release();

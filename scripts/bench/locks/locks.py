@@ -1,7 +1,7 @@
 """Measures kazoo's Lock: locks.py SERVERS PATH CLIENTS SECONDS.
 
-It prints the median time to get a free lock, and that to get it from another client, both in
-seconds, and how often in a second it changes hands among all clients.
+It prints the median time to acquire a free lock and the median handoff time between two clients,
+both in seconds, followed by the acquisitions per second when all clients contend.
 """
 
 import sys
@@ -29,7 +29,7 @@ def contend(n):
             lock.acquire()
             times.append(time.monotonic() - max(begun, freed))
             if n == 2:
-                time.sleep(0.05)  # the other waits then
+                time.sleep(0.05)  # give the other client time to start waiting
             freed = time.monotonic()
             lock.release()
 

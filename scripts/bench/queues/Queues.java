@@ -13,9 +13,9 @@ import org.apache.curator.framework.recipes.queue.SimpleDistributedQueue;
 import org.apache.curator.retry.RetryNTimes;
 
 /**
- * Takes items from a queue with Curator's SimpleDistributedQueue, and prints how many in how many
- * seconds: Queues SERVERS PATH CONSUMERS SECONDS. Each consumer has a client and a thread of its
- * own. It stops when the queue is empty, or when the time is up.
+ * Measures consumer throughput of Curator's SimpleDistributedQueue: Queues SERVERS PATH CONSUMERS SECONDS.
+ * Each consumer has its own client and thread, and stops when the queue is empty or the time is up.
+ * The output is the number of items consumed and the elapsed seconds.
  */
 public final class Queues {
     private Queues() {}

@@ -1,9 +1,8 @@
-"""Takes items from a queue with kazoo, and prints how many in how many seconds.
+"""Consumes a queue with kazoo, and prints the number of items and the elapsed seconds.
 
     queues.py SERVERS PATH CONSUMERS SECONDS locking|simple
 
-Each consumer has a client and a thread of its own. It stops when the queue is empty, or when
-the time is up.
+Each consumer has its own client and thread, and stops when the queue is empty or the time is up.
 """
 
 import sys

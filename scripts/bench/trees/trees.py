@@ -6,7 +6,7 @@ from kazoo.client import KazooClient
 
 
 def walk(client, path):
-    """Prints the path of every znode, with the requests for all siblings under way."""
+    """Prints the path of every znode breadth-first, pipelining the requests for each level."""
     level = [path]
     while level:
         lists = [(parent, client.get_children_async(parent)) for parent in level]

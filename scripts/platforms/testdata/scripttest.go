@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-// notLinux returns copies of scripts in which the condition linux is false.
+// notLinux returns temporary copies of the test scripts with the [linux] and [darwin] conditions swapped.
 func notLinux(t *testing.T, files []string) (copies []string) {
 	dir, swap := t.TempDir(), strings.NewReplacer("linux] ", "darwin] ", "darwin] ", "linux] ")
 	for _, file := range files {

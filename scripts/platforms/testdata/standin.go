@@ -1,4 +1,4 @@
-// Package standin imitates macOS.
+// Package standin emulates macOS system calls on Linux, so that the macOS code can be tested there.
 package standin
 
 import (
@@ -16,8 +16,9 @@ import (
 
 var off = strings.Contains(os.Getenv("MACOS_STANDIN_WITHOUT"), "poll")
 
-// Poll is poll(2) as XNU builds it on kqueue: no filter is registered for a descriptor without events, and
-// the read filter of a named pipe fires only while there are bytes. No filter takes /dev/tty.
+// Poll emulates poll(2) in XNU, the macOS kernel, which implements it with kqueue. Unlike Linux, XNU ignores a
+// descriptor with no requested events, does not report a hangup on an empty named pipe, and reports POLLNVAL
+// for /dev/tty.
 func Poll(fds []unix.PollFd, milliseconds int) (int, error) {
 	if off {
 		return unix.Poll(fds, milliseconds)
@@ -68,7 +69,8 @@ func isDevTTY(fd int) bool {
 	return unix.Fstat(fd, &file) == nil && file.Mode&unix.S_IFMT == unix.S_IFCHR && file.Rdev == unix.Mkdev(5, 0)
 }
 
-// Fstat gives a pipe the size of its unread bytes, which are freed with the reading end.
+// Fstat reports the number of unread bytes as the size of a pipe, as XNU does. The size is zero once the read
+// end is closed.
 func Fstat(fd int, file *unix.Stat_t) error {
 	err := unix.Fstat(fd, file)
 	if err == nil && file.Mode&unix.S_IFMT == unix.S_IFIFO {
@@ -81,13 +83,14 @@ func Fstat(fd int, file *unix.Stat_t) error {
 	return err
 }
 
-// Bind leaves connections to the port unanswered, as XNU does until listen(2). Linux would refuse them.
+// Bind binds fd and silently drops incoming connection attempts, as XNU does until listen(2) is called. Linux
+// would refuse them.
 func Bind(fd int, at unix.Sockaddr) error {
 	drop := unix.SockFprog{Len: 1, Filter: &unix.SockFilter{Code: unix.BPF_RET}}
 	return errors.Join(unix.Bind(fd, at), unix.SetsockoptSockFprog(fd, unix.SOL_SOCKET, unix.SO_ATTACH_FILTER, &drop), unix.Listen(fd, 1))
 }
 
-// KinfoProc is a process, with what zooctl reads of it.
+// KinfoProc holds the fields of the macOS kinfo_proc structure that zooctl uses.
 type KinfoProc struct {
 	Proc struct {
 		P_pid       int32
@@ -97,7 +100,7 @@ type KinfoProc struct {
 	zombie bool
 }
 
-// SysctlKinfoProcSlice knows only "kern.proc.all" and "kern.proc.pgrp".
+// SysctlKinfoProcSlice lists processes from /proc. It supports only "kern.proc.all" and "kern.proc.pgrp".
 func SysctlKinfoProcSlice(name string, group ...int) (members []KinfoProc, err error) {
 	entries, err := os.ReadDir("/proc")
 	for _, entry := range entries {
@@ -116,7 +119,7 @@ func SysctlKinfoProcSlice(name string, group ...int) (members []KinfoProc, err e
 	return members, err
 }
 
-// inspect rounds the start of a process up to Linux's clock tick.
+// inspect reads /proc/PID/stat. The process start time is rounded up to the next clock tick.
 func inspect(pid string) (p KinfoProc, exists bool) {
 	stat, _ := os.ReadFile("/proc/" + pid + "/stat")
 	fields := strings.Fields(string(stat[bytes.LastIndexByte(stat, ')')+1:]))
@@ -134,7 +137,8 @@ func inspect(pid string) (p KinfoProc, exists bool) {
 	return p, true
 }
 
-// reaperOfOrphans returns the process that plays launchd: on Linux any ancestor may adopt orphans.
+// reaperOfOrphans returns the PID of the process that adopts orphans. On macOS this is always launchd (PID 1),
+// but on Linux any ancestor can be a subreaper.
 func reaperOfOrphans() int32 {
 	out, _ := exec.Command("/bin/sh", "-c", "sleep 60 >/dev/null 2>&1 & echo $!").Output()
 	orphan, exists := inspect(strings.TrimSpace(string(out)))
@@ -144,7 +148,7 @@ func reaperOfOrphans() int32 {
 	return orphan.Eproc.Ppid
 }
 
-// Kill leaves out the zombies of a group, as XNU does, and fails with EPERM if it has signalled nobody.
+// Kill is like unix.Kill, but signal 0 fails with EPERM if a process group contains only zombies, as on macOS.
 func Kill(pid int, s unix.Signal) error {
 	err := unix.Kill(pid, s)
 	if err == nil && pid < -1 && s == 0 {
@@ -155,8 +159,8 @@ func Kill(pid int, s unix.Signal) error {
 	return err
 }
 
-// Stop sends SIGSTOP to a child and waits until all its threads have stopped. XNU suspends them within kill(2), where
-// Linux only asks them to stop.
+// Stop sends SIGSTOP to a child and waits until all its threads have stopped. XNU suspends the threads before
+// kill(2) returns, whereas Linux stops them asynchronously.
 func Stop(child *os.Process) error {
 	if err := child.Signal(unix.SIGSTOP); err != nil {
 		return err
@@ -164,7 +168,7 @@ func Stop(child *os.Process) error {
 	for {
 		err := unix.Waitid(unix.P_PID, child.Pid, new(unix.Siginfo), unix.WSTOPPED|unix.WEXITED|unix.WNOWAIT, nil)
 		if !errors.Is(err, unix.EINTR) {
-			return nil // the child may have ended
+			return nil // the child may have exited
 		}
 	}
 }

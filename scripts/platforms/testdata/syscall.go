@@ -5,7 +5,8 @@ import (
 	"unsafe"
 )
 
-// standinBind binds as BSD does.
+// standinBind emulates bind(2) on BSD. The only IPv4 loopback address is 127.0.0.1, and SO_REUSEADDR allows
+// the wildcard address and a specific address to share a port.
 func standinBind(fd int, sa Sockaddr, ptr unsafe.Pointer, n _Socklen) error {
 	if without, _ := Getenv("MACOS_STANDIN_WITHOUT"); stringslite.Index(without, "bind") >= 0 {
 		return bind(fd, ptr, n)
@@ -27,7 +28,7 @@ func standinBind(fd int, sa Sockaddr, ptr unsafe.Pointer, n _Socklen) error {
 	if reuse, _ := GetsockoptInt(fd, SOL_SOCKET, SO_REUSEADDR); err != EADDRINUSE || reuse == 0 {
 		return err
 	}
-	// The tables of sockets have "ADDRESS:PORT PEER:PORT STATE" in hexadecimal; 0A is listening.
+	// /proc/net/tcp lists sockets as "ADDRESS:PORT PEER:PORT STATE" in hexadecimal. State 0A is LISTEN.
 	var local []byte
 	for i, b := range []byte{address[3], address[2], address[1], address[0], byte(port >> 8), byte(port)} {
 		if i == 4 {
@@ -35,7 +36,7 @@ func standinBind(fd int, sa Sockaddr, ptr unsafe.Pointer, n _Socklen) error {
 		}
 		local = append(local, "0123456789ABCDEF"[b>>4], "0123456789ABCDEF"[b&15])
 	}
-	const zeros = "000000000000000000000000" // what an address of IPv6 has in addition
+	const zeros = "000000000000000000000000" // pads an IPv4 address to the length of an IPv6 address
 	if standinHas("/proc/net/tcp", " "+string(local)+" 00000000:0000 0A") ||
 		standinHas("/proc/net/tcp6", " "+zeros+string(local)+" "+zeros+"00000000:0000 0A") {
 		return err

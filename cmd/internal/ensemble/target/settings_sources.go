@@ -53,9 +53,9 @@ const envInherited = "ZOOCTL_INHERITED"
 
 // inheritedSettings holds the settings passed down by ancestor zooctl processes.
 //
-// A parent also exports its settings in variables such as ZOOCTL_AUTH, for scripts. Those values apply only
-// to the parent's ensemble, whereas a value set by the user applies to every ensemble. Variables lets a child
-// distinguish the two.
+// A parent process also exports its settings to scripts, in environment variables such as ZOOCTL_AUTH. An
+// exported value applies only to the parent's ensemble, whereas a value that the user set applies to every
+// ensemble. The Variables field records what the parent exported, so that a child can tell who set a value.
 type inheritedSettings struct {
 	Ensembles []inheritedEnsemble         `json:"ensembles"` // the outermost first
 	Variables map[string]exportedVariable `json:"variables,omitempty"`

@@ -63,12 +63,13 @@ func (f *processTree) rootPIDs(children func(int) []int) []int {
 	return children(f.parentPID())
 }
 
-// holderVariable identifies the background process of 'lock hold', in older zooctl versions too.
+// holderVariable is the environment entry that marks the background process of 'lock hold'. It must not
+// change, because a job may run an older zooctl that sets the same entry.
 const holderVariable = "ZOOCTL_CHILD=background"
 
 func helperKindOf(p Process) helperKind {
 	switch {
-	case p.PID != p.Group: // both kinds of helper lead a process group
+	case p.PID != p.Group: // watchdogs and 'lock hold' processes are always process group leaders
 		return noHelper
 	case IsWatchdog(p):
 		return nestedWatchdog
