@@ -189,7 +189,7 @@ func (in *serverInput) listenerForFD(fd uintptr) (net.Listener, error) {
 	}
 	f := os.NewFile(fd, "socket")
 	if f == nil {
-		return nil, fmt.Errorf("descriptor %d was not passed", fd)
+		return nil, fmt.Errorf("file descriptor %d was not inherited from the parent process", fd)
 	}
 	defer f.Close() // FileListener has duplicated it
 	l, err := net.FileListener(f)

@@ -186,13 +186,13 @@ func userSecret() ([]byte, error) {
 			return []byte(text), nil
 		}
 		if err == nil {
-			return nil, fmt.Errorf("%w: %s is too short for a secret; remove it while no server runs", ErrConfig, name)
+			return nil, fmt.Errorf("%w: the secret in %s is too short; stop all servers, then delete the file to generate a new secret", ErrConfig, name)
 		}
 		if !errors.Is(err, fs.ErrNotExist) {
 			return nil, err
 		}
 		if created {
-			return nil, fmt.Errorf("%w: %s is a link to a missing file; restore that file, or remove the link while no server runs", ErrConfig, name)
+			return nil, fmt.Errorf("%w: %s is a link to a missing file; restore that file, or stop all servers and remove the link", ErrConfig, name)
 		}
 		if err := createSecretFile(name); err != nil && !errors.Is(err, fs.ErrExist) {
 			return nil, err

@@ -197,7 +197,7 @@ func checkPorts(ports []int, servers int) error {
 	}
 	for i, port := range ports {
 		if slices.Contains(ports[:i], port) {
-			return fmt.Errorf("%w: port %d is given to two servers", ErrBadSpec, port)
+			return fmt.Errorf("%w: port %d is assigned to two servers", ErrBadSpec, port)
 		}
 	}
 	return nil

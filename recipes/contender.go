@@ -40,7 +40,7 @@ func parseContenders(path string, children []string) ([]contender, error) {
 		n, err := strconv.ParseInt(number, 10, 64)
 		switch {
 		case err != nil || n > math.MaxInt32 || n < math.MinInt32:
-			return nil, &ops.Error{Op: "lock", Path: path, Err: fmt.Errorf("%w: the znode %q has a sequence number that no server gives", ErrBadLock, name)}
+			return nil, &ops.Error{Op: "lock", Path: path, Err: fmt.Errorf("%w: the znode %q has an invalid sequence number", ErrBadLock, name)}
 		case n < 0, n == math.MaxInt32:
 			which := "a negative"
 			if n > 0 {

@@ -19,7 +19,7 @@ import (
 )
 
 var (
-	errNoFreePermit  = errtext.New(ErrBusy, "every permit is taken")
+	errNoFreePermit  = errtext.New(ErrBusy, "all permits are in use")
 	errPathIsLock    = errtext.New(ErrBadLock, "the path is in use by a lock or an election; use another path")
 	errPermitTimeout = errtext.New(ErrWaitTimeout, "no permit became free in time")
 )
@@ -257,7 +257,7 @@ func (s *semaphore) parseLimit(data []byte) (int, error) {
 	}
 	n, ok := recipelayout.ParseCount(data)
 	if !ok {
-		return 0, &ops.Error{Op: "semaphore", Path: s.path, Err: errtext.New(ErrBadData, "its data is not a number of permits")}
+		return 0, &ops.Error{Op: "semaphore", Path: s.path, Err: errtext.New(ErrBadData, "the znode does not contain a valid permit count")}
 	}
 	return n, nil
 }

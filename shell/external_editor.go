@@ -39,7 +39,7 @@ func (e *editor) runEditor(ctx context.Context, text string) (string, error) {
 		return "", err
 	}
 	if e.System(ctx, editorCommand(f.Name()), nil) != 0 {
-		return "", errors.New("the editor has failed")
+		return "", errors.New("the editor exited with an error")
 	}
 	if info, err := os.Stat(f.Name()); err == nil && info.Size() > maxLine {
 		return "", errTooLong

@@ -76,7 +76,7 @@ func (c *changeFlags) buildChange() (*members.Change, error) {
 	if c.version != "" && c.version != "-1" {
 		version, err := strconv.ParseUint(strings.TrimPrefix(c.version, "0x"), 16, 63)
 		if err != nil {
-			return nil, fmt.Errorf("-v %s: want a version in hexadecimal digits", c.version)
+			return nil, fmt.Errorf("-v %s: expected a hexadecimal version number", c.version)
 		}
 		change.RequireVersion(int64(version))
 	}

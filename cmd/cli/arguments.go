@@ -111,7 +111,7 @@ func (l *argumentResolver) chooseEnsemble(cmd *cobra.Command, byFlag Ensemble) e
 	on := l.ensembles[i]
 	switch name := on.Context; {
 	case spec.Of(cmd).Access == spec.AccessLocal, spec.Has(cmd, spec.ShellOnly):
-		return UsageErrorf(cmd, "this command takes a path without an ensemble: leave out %[1]s:, or type ./%[1]s:/PATH for the znode of that name", name)
+		return UsageErrorf(cmd, "this command does not accept an ensemble prefix: remove %[1]s:, or type ./%[1]s:/PATH for the znode of that name", name)
 	case byFlag == on && !slices.ContainsFunc(l.ensembles, func(e Ensemble) bool { return e != on && e.Count() > 0 }):
 		return nil
 	case byFlag.Count() > 0, slices.ContainsFunc(l.ensembles, func(e Ensemble) bool { return e != on }):

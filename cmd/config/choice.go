@@ -42,7 +42,7 @@ func (d Dirs) readChoice(file string) (Choice, error) {
 	case kind == "cluster":
 		return Choice{Cluster: name}, nil
 	}
-	return Choice{}, &FileError{filepath.Join(d.State, file), errors.New(`want one line, "context NAME" or "cluster NAME"; remove the file to choose nothing`)}
+	return Choice{}, &FileError{filepath.Join(d.State, file), errors.New(`expected one line, "context NAME" or "cluster NAME"; remove the file to clear the selection`)}
 }
 
 // Choose stores c as the default ensemble and remembers the old default for [Dirs.Previous]. The zero Choice

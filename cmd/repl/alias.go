@@ -87,7 +87,7 @@ func splitDefinition(args []string) ([]string, error) {
 	words, err := shell.Split(text)
 	for _, word := range words {
 		if slices.Contains([]string{"|", "||", "&", "&&", ">", ">>"}, word) || strings.HasSuffix(word, ";") {
-			return nil, fmt.Errorf("an alias stands for one command, so it cannot contain %q", word)
+			return nil, fmt.Errorf("an alias must be a single command, so it cannot contain %q", word)
 		}
 	}
 	return slices.Concat([]string{name}, words, args[1:]), err

@@ -38,7 +38,7 @@ command N for editing, or !! to recall the last command.`,
 			if len(args) == 1 {
 				n, err := strconv.Atoi(args[0])
 				if err != nil || n < 0 {
-					return cli.UsageErrorf(cmd, "%q is not a number of lines", args[0])
+					return cli.UsageErrorf(cmd, "invalid line count %q", args[0])
 				}
 				all = all[max(0, len(all)-n):]
 			}

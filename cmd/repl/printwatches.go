@@ -28,7 +28,7 @@ Events that occur while printing is off are not shown later.`,
 			case len(args) == 0:
 				return a.Print(render.Text{Text: "printwatches is on", Value: map[string]bool{"on": true}})
 			case args[0] != "on" && args[0] != "off":
-				return cli.UsageErrorf(cmd, "%q is neither on nor off", args[0])
+				return cli.UsageErrorf(cmd, "expected on or off, got %q", args[0])
 			}
 			muted.Store(args[0] == "off")
 			return nil

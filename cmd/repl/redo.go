@@ -70,7 +70,7 @@ func (e *redoHistory) redo(cmd *cobra.Command, a *cli.App, n int) error {
 	line := lines[n-first]
 	if !slices.Contains(e.lines, line) { // from an earlier shell; zkCli.sh restarts its numbering each run, so the user may mean another line
 		if !a.CanPrompt() {
-			return cli.UsageErrorf(cmd, "line %d is from an earlier shell: !%[1]d recalls it", n)
+			return cli.UsageErrorf(cmd, "line %d is from an earlier shell session: use !%[1]d to recall it", n)
 		}
 		if err := a.Confirm(cmd.Context(), "Line "+strconv.Itoa(n)+" is from an earlier shell: "+line+"."); err != nil {
 			return err

@@ -28,7 +28,7 @@ last run.`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			n, err := strconv.Atoi(args[0])
 			if err != nil || n < 1 {
-				return cli.UsageErrorf(cmd, "%q is not a number of runs", args[0])
+				return cli.UsageErrorf(cmd, "invalid repeat count %q", args[0])
 			}
 			var pause cli.Duration
 			if err := pause.Set(args[1]); err != nil {

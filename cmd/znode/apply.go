@@ -61,7 +61,7 @@ Exit codes:
 				return cli.UsageErrorf(cmd, "--watch needs a file or directory, not stdin or a pipe")
 			}
 			if watch && w.source.Disk != "" {
-				return cli.UsageErrorf(cmd, "--watch does not follow a data directory")
+				return cli.UsageErrorf(cmd, "--watch cannot be used with a data directory")
 			}
 			if watch && dryRun {
 				return cli.UsageErrorf(cmd, "--watch and --dry-run cannot be used together")

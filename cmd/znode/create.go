@@ -184,9 +184,9 @@ func (c *createFlags) validate(cmd *cobra.Command, args []string) error {
 	case cmd.Flags().Changed("ttl") && (c.TTL <= 0 || c.TTL > maxTTL):
 		return cli.UsageErrorf(cmd, "--ttl must be greater than 0 and at most %v", maxTTL)
 	case background && !c.Ephemeral:
-		return cli.UsageErrorf(cmd, "--pid is for ephemeral znodes: add -e")
+		return cli.UsageErrorf(cmd, "--pid requires an ephemeral znode: add -e")
 	case background && len(args) > 1 && args[1] == "-":
-		return cli.UsageErrorf(cmd, "--pid cannot take the value from stdin: give it as an argument or by --file")
+		return cli.UsageErrorf(cmd, "--pid cannot be used with a value from stdin: pass the value as an argument or with --file")
 	}
 	return nil
 }

@@ -124,7 +124,7 @@ func (v valueTransformer) transform(data []byte) ([]byte, error) {
 		data, err = content.Field(data, v.field)
 	}
 	if err == nil && v.compression != "" && !v.rawOutput && tooLargeToFormat(data) {
-		return nil, errtext.New(content.ErrEncoding, "it expands to more than %d MiB of output: send it to a file or pipe, without -o", maxFormattedBytes>>20)
+		return nil, errtext.New(content.ErrEncoding, "the value expands to more than %d MiB of output: send it to a file or pipe, without -o", maxFormattedBytes>>20)
 	}
 	return v.textEncoding.format(data), err
 }

@@ -84,7 +84,7 @@ Exit codes:
 			case len(args) != 2:
 				return cli.UsageErrorf(cmd, "expected PATH DIR, got %d arguments", len(args))
 			case argv != nil && m.dryRun:
-				return cli.UsageErrorf(cmd, "--dry-run takes no command")
+				return cli.UsageErrorf(cmd, "--dry-run cannot be used with a command")
 			case argv != nil && m.once:
 				return cli.UsageErrorf(cmd, "--once cannot be used with a command; append '&& CMD' instead")
 			}

@@ -12,7 +12,7 @@ import (
 
 var (
 	errRestoreUnknown = errors.New("the snapshot may or may not have been restored")
-	errRestoreDropped = errors.New("an election dropped the snapshot, and nothing was restored")
+	errRestoreDropped = errors.New("a leader election interrupted the restore, and nothing was restored")
 )
 
 // pendingRestore tracks an AdminServer restore command whose snapshot has been proposed but not yet applied.

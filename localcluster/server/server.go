@@ -221,7 +221,7 @@ func (cfg *Config) validateAndDefault() error {
 		return fmt.Errorf("server id %d: expected 1 to %d", cfg.ID, MaxID)
 	}
 	if cfg.Client == nil && cfg.Secure == nil {
-		return errors.New("no listener for clients")
+		return errors.New("no client listener is configured")
 	}
 	if cfg.TickTime <= 0 {
 		cfg.TickTime = DefaultTickTime
@@ -245,7 +245,7 @@ func (cfg *Config) validateAndDefault() error {
 		cfg.ContainerInterval = time.Second
 	}
 	if cfg.Secure != nil && cfg.TLS == nil {
-		return errors.New("the listener for TLS has no TLS configuration")
+		return errors.New("the TLS listener has no TLS configuration")
 	}
 	if cfg.AdminPath == "" {
 		cfg.AdminPath = DefaultAdminPath

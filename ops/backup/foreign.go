@@ -108,7 +108,7 @@ func readForeign(dec *json.Decoder, limit *limitedReader, compressed bool) ([]re
 // asTruncated converts an EOF error into an error that reports a truncated file.
 func asTruncated(err error) error {
 	if errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) {
-		return errors.New("the file was cut off")
+		return errors.New("the file is truncated")
 	}
 	return err
 }

@@ -44,7 +44,7 @@ func TestFilesOfOtherToolsAreRead(t *testing.T) {
 		}
 	}
 	for _, cut := range []string{zkShell[:150], strings.TrimSuffix(zoocreeper, "}")} {
-		if _, err := read(cut); err == nil || !strings.Contains(err.Error(), "the file was cut off") {
+		if _, err := read(cut); err == nil || !strings.Contains(err.Error(), "the file is truncated") {
 			t.Errorf("%s: %v", cut, err)
 		}
 	}

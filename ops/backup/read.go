@@ -28,7 +28,7 @@ const maxZstdWindow = 128 << 20
 // fieldError reports a well-formed record with an invalid field.
 type fieldError struct{ error }
 
-var errTruncated = errors.New("the file was cut off here")
+var errTruncated = errors.New("the file is truncated here")
 
 // Reader reads a file that [Export] has written, in any format, and the JSON files of zk_shell and
 // zoocreeper.
@@ -144,9 +144,9 @@ func (f *Reader) Next() (Node, error) {
 		f.sawEndRecord, f.stable = true, r.Stable != nil && *r.Stable
 		return Node{}, f.checkEnd(r)
 	case r.Format != "":
-		return Node{}, f.errorAtPosition(errors.New("a second header follows: the first export was cut off here"))
+		return Node{}, f.errorAtPosition(errors.New("unexpected second header: the first export is truncated here"))
 	case r.Path == "":
-		return Node{}, f.errorAtPosition(errors.New("the path is missing, or the file was cut off here"))
+		return Node{}, f.errorAtPosition(errors.New("the path is missing, or the file is truncated here"))
 	}
 	n, err := r.toNode(f.maxValue)
 	if err == nil && !zpath.Within(n.Path, f.root) {
@@ -167,7 +167,7 @@ func (f *Reader) checkEnd(r record) error {
 		err = f.readRecord(&r)
 	}
 	if err == nil || (errors.Is(err, errTruncated) && f.limit.err == nil) {
-		return f.errorAtPosition(errors.New("the record 'end' must be the last one: move it to the end of the file"))
+		return f.errorAtPosition(errors.New("the 'end' record must be the last one: move it to the end of the file"))
 	}
 	return err
 }

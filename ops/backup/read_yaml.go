@@ -100,11 +100,11 @@ func checkScalar(field string, n *yaml.Node) error {
 }
 
 func duplicateFieldError(field string) error {
-	return fmt.Errorf("the record has a second %s: put a line '---' between records", field)
+	return fmt.Errorf("duplicate field %s: separate records with a '---' line", field)
 }
 
 func unquotedValueError(field string) error {
-	return fmt.Errorf("YAML does not read the value of %s as text: put it in quotes", field)
+	return fmt.Errorf("the value of %s is not a YAML string: put it in quotes", field)
 }
 
 // yamlLineChecker is a reader that validates lines before the YAML library parses them. It bounds the number of

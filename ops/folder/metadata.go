@@ -138,7 +138,7 @@ func (l *metadata) addACL(line aclLine) error {
 		return errors.New("the ACL is empty")
 	}
 	if old, ok := l.acls[znode]; ok && !slices.Equal(old, line.ACL) {
-		return fmt.Errorf("an earlier line gives %q another ACL", line.Path)
+		return fmt.Errorf("an earlier line sets a different ACL for %q", line.Path)
 	}
 	l.acls[znode] = line.ACL
 	return nil

@@ -144,4 +144,4 @@ func unescapeName(file string) (string, error) {
 
 // ErrSameFile reports that two znodes map to the same file, such as DB and db on a case-insensitive file
 // system.
-var ErrSameFile = errors.New("two znodes would share a file")
+var ErrSameFile = errors.New("two znodes map to the same file")

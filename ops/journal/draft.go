@@ -21,7 +21,7 @@ const (
 
 // The reasons why a command cannot be undone. Test for them with errors.Is.
 var (
-	ErrTooMuch = fmt.Errorf("more than %d znodes or %d MiB would have to be kept", MaxZnodes, MaxBytes>>20)
+	ErrTooMuch = fmt.Errorf("the undo journal entry would exceed the limit of %d znodes or %d MiB", MaxZnodes, MaxBytes>>20)
 	ErrHidden  = errors.New("the servers hide password hashes in the ACLs from this identity")
 )
 

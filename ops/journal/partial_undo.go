@@ -39,7 +39,7 @@ func selectPart(ctx context.Context, ensembles []*ensembleChanges, part string) 
 		selected += len(s.changes)
 	}
 	if selected == 0 {
-		return errtext.New(ops.ErrNoNode, "the command has changed nothing at %s", part)
+		return errtext.New(ops.ErrNoNode, "the command made no changes at %s", part)
 	}
 	return nil
 }

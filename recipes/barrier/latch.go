@@ -77,7 +77,7 @@ func PassLatch(ctx context.Context, c *ops.Conn, path string, try bool) error {
 	return (&Waiter{Path: path}).PassLatch(ctx, c, try)
 }
 
-var errLatchDeleted = errtext.New(ops.ErrNoNode, "the latch was deleted during the wait; it may have opened before")
+var errLatchDeleted = errtext.New(ops.ErrNoNode, "the latch was deleted during the wait; it may have opened before it was deleted")
 
 // PassLatch is like the function [PassLatch], but also detects a latch that was deleted or recreated since
 // the first call on w.

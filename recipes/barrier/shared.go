@@ -10,7 +10,7 @@ import (
 
 // ErrOther means that the path contains unrelated data, or that other processes use it with a different
 // barrier size.
-var ErrOther = errtext.New(recipes.ErrBadData, "the path is used for another barrier")
+var ErrOther = errtext.New(recipes.ErrBadData, "the path is in use by another barrier")
 
 // maxCheckBytes is the maximum encoded size of one member's check operation, excluding the barrier's path.
 const maxCheckBytes = 80

@@ -28,7 +28,7 @@ var (
 	// ErrFormat means that the znode's data is not a number in the requested format.
 	ErrFormat = errtext.New(recipes.ErrBadData, "the value is not a number in this format")
 	// ErrRange means that a number is outside the range of the format.
-	ErrRange = errtext.New(recipes.ErrBadData, "the number does not fit into the format")
+	ErrRange = errtext.New(recipes.ErrBadData, "the number is out of range for this format")
 )
 
 // Decode parses znode data in format f.

@@ -19,7 +19,7 @@ func Next(ctx context.Context, c *ops.Conn, path string) (uint32, error) {
 			continue // if the write was applied, its number is skipped
 		}
 		if err == nil && stat.Version == 0 { // the version has wrapped around
-			err = errtext.New(ErrRange, "all numbers are used up; delete the znode to start again from 1")
+			err = errtext.New(ErrRange, "the sequence is exhausted; delete the znode to start again from 1")
 		}
 		return uint32(stat.Version), wrapError(path, err)
 	}

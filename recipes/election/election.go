@@ -75,7 +75,7 @@ func candidateID(data []byte) string {
 // ackTimeout limits the wait for a leader to confirm a request to resign.
 var ackTimeout = 3 * time.Second
 
-var errAckTimeout = errors.New("the leader does not answer")
+var errAckTimeout = errors.New("the leader did not acknowledge the request to resign")
 
 // Resign asks a leader to resign, and blocks until the leader has stopped its work and stepped down. If try
 // is set, it fails with [recipes.ErrBusy] instead of blocking.

@@ -105,7 +105,7 @@ func Init(ctx context.Context, c *ops.Conn, path string, s Settings) error {
 }
 
 // errSameSettings aborts an update that would not change the settings.
-var errSameSettings = errors.New("the pool has these settings")
+var errSameSettings = errors.New("the pool settings are unchanged")
 
 // mergeFunc returns an update function that merges the non-zero fields of s into a pool's stored settings.
 func (s Settings) mergeFunc(path string) func([]byte, ops.Stat) ([]byte, error) {

@@ -32,7 +32,7 @@ type Item struct {
 func (i *Item) Path() string { return i.q.entryPath(i.Name) }
 
 // errTaken means that another consumer has claimed or finished the entry.
-var errTaken = errors.New("another consumer has the item")
+var errTaken = errors.New("another consumer has claimed the item")
 
 // claimEntry claims an entry (an item's znode) by creating an ephemeral znode of the same name under taken/.
 // It fails with errTaken if another consumer was faster.

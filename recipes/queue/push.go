@@ -181,7 +181,7 @@ func (q *Queue) delayedPushOps(name string, number int64, item []byte, o PushOpt
 }
 
 // errDuplicateID means that PushOptions.ID has been used before.
-var errDuplicateID = errors.New("an item with this id was pushed before")
+var errDuplicateID = errors.New("an item with this id has already been pushed")
 
 // pushOnce applies a push exactly once. The transaction writes a random push ID to this session's marker
 // znode and, if id is set, to the deduplication znode. After a lost reply, reading it back shows whether the

@@ -30,7 +30,7 @@ func quoteForCmd(cmd *exec.Cmd) error {
 	words := append([]string{filepath.FromSlash(cmd.Path)}, cmd.Args[1:]...) // keep any leading .\, or cmd.exe may search the PATH
 	for i, word := range words {
 		if strings.ContainsAny(word, "\r\n") {
-			return errors.New("a batch file cannot take a line break in an argument")
+			return errors.New("an argument to a batch file cannot contain a line break")
 		}
 		words[i] = quoteBatchArg(word)
 	}

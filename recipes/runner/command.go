@@ -196,7 +196,7 @@ var (
 	// ErrCannotRun means that the command exists but cannot be executed (exit code 126).
 	ErrCannotRun = errors.New("cannot be run")
 	// ErrNoLease means that the command was not started because the lease is lost or expires too soon.
-	ErrNoLease = errors.New("the lease is over")
+	ErrNoLease = errors.New("the lease is no longer valid")
 	// ErrUnconfirmed means that the lease was not confirmed before its deadline.
 	ErrUnconfirmed = errors.New("not confirmed in time")
 	// ErrGuardKilled means that Run terminated the job because its parent, the watchdog, was killed.

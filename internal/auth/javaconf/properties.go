@@ -124,7 +124,7 @@ func cutKey(line string) (key, value string) {
 	return line[:end], value
 }
 
-var errEscape = errors.New(`\u needs four hexadecimal digits; in a path, write / for \`)
+var errEscape = errors.New(`\u must be followed by four hexadecimal digits; use forward slashes instead of backslashes in file paths`)
 
 // unescape resolves escapes. Before any other character, a backslash is dropped.
 func unescape(s string) (string, error) {

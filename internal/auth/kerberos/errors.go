@@ -38,8 +38,8 @@ func (e *Error) withCause(cause error) *Error {
 
 var (
 	errUnknownService = errors.New("unknown service")
-	errKeyRefused     = errors.New("the KDC refuses the key")
-	errTGTRefused     = errors.New("the KDC refuses the ticket-granting ticket")
+	errKeyRefused     = errors.New("the KDC rejected the key")
+	errTGTRefused     = errors.New("the KDC rejected the ticket-granting ticket")
 	errMalformed      = errors.New("malformed")
 )
 

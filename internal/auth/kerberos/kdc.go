@@ -83,7 +83,7 @@ func (r route) exchange(ctx context.Context, request []byte) (kdcResponse, error
 	case err != nil && ctx.Err() != nil:
 		return kdcResponse{}, errors.New("timed out")
 	case errors.Is(err, io.EOF), errors.Is(err, io.ErrUnexpectedEOF):
-		return kdcResponse{}, errors.New("it closed the connection")
+		return kdcResponse{}, errors.New("the KDC closed the connection")
 	case err != nil:
 		return kdcResponse{}, err
 	}

@@ -156,7 +156,7 @@ func (cfg *Config) validateAndDefault() error {
 		}
 	}
 	if (len(cfg.Peers) > 1 || cfg.Join) && (cfg.Listener == nil || len(cfg.Secret) == 0) {
-		return errors.New("an ensemble needs a listener for peers and a secret")
+		return errors.New("an ensemble requires a peer listener and a shared secret")
 	}
 	setDefault(&cfg.Tick, 20*time.Millisecond)
 	setDefault(&cfg.SnapshotBytes, 16<<20)

@@ -51,7 +51,7 @@ func openDisk(cfg *Config) (*disk, *storage, error) {
 	d := &disk{dir: cfg.Dir, logDir: cmp.Or(cfg.LogDir, cfg.Dir)}
 	isNew := !wal.Exists(d.walDir())
 	if isNew && !cfg.Join && !slices.ContainsFunc(cfg.Peers, func(p Peer) bool { return p.ID == cfg.ID }) {
-		return nil, nil, fmt.Errorf("server %d is not among its peers", cfg.ID)
+		return nil, nil, fmt.Errorf("server %d is not in the configured peer list", cfg.ID)
 	}
 	if err := d.prepare(); err != nil {
 		return nil, nil, err

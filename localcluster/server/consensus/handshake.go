@@ -143,7 +143,7 @@ func (in *inboundConn) finishHandshake(secret []byte, me identity, verdict byte)
 	}
 	var theirs [sha256.Size]byte
 	if _, err := io.ReadFull(in.nc, theirs[:]); err != nil {
-		return fmt.Errorf("the peer closed the connection during the handshake; it may have another secret: %w", err)
+		return fmt.Errorf("the peer closed the connection during the handshake; check that both servers use the same shared secret: %w", err)
 	}
 	if !hmac.Equal(theirs[:], proof(secret, "dials", in.hello, fields)) {
 		return errWrongSecret

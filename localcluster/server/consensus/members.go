@@ -224,7 +224,7 @@ func (n *Node) applyMembers(x *pb.Entry) error {
 	want := setAddedIndex(r.members(), old.current, x.GetIndex())
 	if r.truncated {
 		if len(cc.Changes) > 0 {
-			return fmt.Errorf("entry %d: cannot read the members", x.GetIndex())
+			return fmt.Errorf("log entry %d: cannot decode the member list", x.GetIndex())
 		}
 	}
 	n.log.conf = n.rawNode.ApplyConfChange(cc)

@@ -69,7 +69,7 @@ func (d *disk) loadSnapshot(m snapshotMark) ([]byte, error) {
 	}
 	rest := b[len(snapMagic)+8:]
 	if binary.LittleEndian.Uint64(b[len(snapMagic):]) != uint64(crc32.Checksum(rest, castagnoli())) || !bytes.Equal(rest[:16], appendUints(nil, m.index, m.term)) {
-		return nil, fmt.Errorf("%s is damaged: its checksum is wrong", name)
+		return nil, fmt.Errorf("%s is damaged: checksum mismatch", name)
 	}
 	return rest[16:], nil
 }

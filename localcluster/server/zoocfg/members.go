@@ -190,7 +190,7 @@ func ParseMember(key, value string) (Member, error) {
 	case peer.Host == "":
 		return m, serverline.ErrSyntax
 	case s.Secure != nil:
-		return m, errors.New(`not supported: a port for TLS after the second ";"; remove it, and set secureClientPort`)
+		return m, errors.New(`not supported: a TLS port after the second ";"; remove it, and set secureClientPort`)
 	case peer.Port == 0, peer.Election == 0: // the other servers could not discover a random port
 		return m, errors.New(`"0" is not a port`)
 	}

@@ -129,7 +129,7 @@ func (p *parser) readSASLUsers() error {
 	missing := fmt.Sprintf("the JAAS file has no section %s", p.jaasSection)
 	switch found := p.cfg.SASLUsers != nil; {
 	case found && p.fips:
-		return p.errorAtKey("fips-mode", errors.New("fips-mode=true forbids DIGEST-MD5, which the JAAS file asks for: set it to false"))
+		return p.errorAtKey("fips-mode", errors.New("fips-mode=true forbids DIGEST-MD5, which the JAAS file requires: set fips-mode to false"))
 	case !found && p.jaasSection != defaultJAASSection:
 		return &Error{File: p.jaasFile, Reason: missing + ", which sasl.serverconfig names"}
 	case !found:

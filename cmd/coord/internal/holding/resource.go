@@ -53,7 +53,7 @@ func sameContext(ctx context.Context, _ *ops.Conn, _ *recipes.Held) (context.Con
 func acquireLeadership(ctx context.Context, conn *ops.Conn, paths []string, opts recipes.LockOptions) (*recipes.Held, error) {
 	held, err := recipes.Acquire(ctx, conn, paths[0], opts)
 	if errors.Is(err, recipes.ErrBusy) {
-		err = errtext.New(recipes.ErrBusy, "somebody else leads")
+		err = errtext.New(recipes.ErrBusy, "another candidate is the leader")
 	}
 	return held, err
 }

@@ -14,7 +14,7 @@ import (
 // After that the change is written without undo data, so that a busy client cannot block an operator.
 const maxSaveAttempts = 8
 
-var errTooMuchContention = errors.New("other clients change the znodes faster than they can be saved")
+var errTooMuchContention = errors.New("other clients are changing the znodes faster than they can be saved for undo")
 
 var errOnlyEphemerals = errors.New("ephemeral znodes cannot be restored")
 

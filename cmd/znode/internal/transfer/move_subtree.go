@@ -130,7 +130,7 @@ func (m *move) planResume(ctx context.Context, target *ops.Conn) (*mutation.Plan
 	case err != nil:
 		return nil, err
 	case r.firstConflict != "":
-		err := errtext.New(ops.ErrNodeExists, "another client has written it, and it differs from the source")
+		err := errtext.New(ops.ErrNodeExists, "another client modified the destination, which now differs from the source")
 		return nil, m.to.Fail(r.firstConflict, err, mergeFirst.With(m.from.Arg, m.to.Arg))
 	}
 	m.record.Copied = m.record.Copied || !r.incomplete
