@@ -55,12 +55,13 @@ func (r *Resolver) withNewSafeguards(t Target) *Target {
 	return &t
 }
 
-// inherit applies the safeguards of the context origin to t. The context's credentials apply only if all of t's
-// servers belong to it.
-func (t *Target) inherit(origin *Target) {
-	t.ReadOnly, t.Protected = origin.ReadOnly, origin.Protected
-	if t.usesOnlyServers(origin.Servers) {
-		t.settings.override(origin.settings.toLayer())
-		t.ConnectTimeout, t.SessionTimeout = origin.ConnectTimeout, origin.SessionTimeout
+// inheritSettings gives t the credentials and timeouts of the first context in origins that lists all of t's servers.
+func (t *Target) inheritSettings(origins []*Target) {
+	for _, origin := range origins {
+		if t.usesOnlyServers(origin.Servers) {
+			t.settings.override(origin.settings.toLayer())
+			t.ConnectTimeout, t.SessionTimeout = origin.ConnectTimeout, origin.SessionTimeout
+			return
+		}
 	}
 }

@@ -120,7 +120,8 @@ func (r *Resolver) lookupTarget(ctx context.Context, c Ensemble) (*Target, error
 		}
 		t := &Target{Servers: servers, Chroot: chroot, rawServers: c.Servers}
 		if origin := r.Origin(c); origin != nil {
-			t.inherit(origin)
+			t.ReadOnly, t.Protected = origin.ReadOnly, origin.Protected
+			t.inheritSettings(r.Kept.origins)
 		}
 		return t, nil
 	case c.Cluster != "":
