@@ -50,5 +50,5 @@ func (a *App) explainEmptyResult(err error) {
 	if args := cmd.Flags().Args(); declared.KindAt(0).IsZnode() && len(args) <= 1 {
 		path = a.Paths(args)[0]
 	}
-	a.Notice(Label(CommandName(cmd), path) + cmp.Or(declared.IfEmpty, "the list is empty"))
+	a.noticeWithHint(Label(CommandName(cmd), path) + cmp.Or(declared.IfEmpty, "the list is empty"))
 }

@@ -50,7 +50,7 @@ Exit codes:
   zooctl status /jobs -f
   zooctl status /locks/nightly --older 26h -o nagios`,
 		GroupID:     cli.GroupRecipe,
-		Annotations: spec.Reads(spec.Znode.Optional(), spec.Formats(monitoring.FormatPrometheus, monitoring.FormatNagios), spec.Exits(exit.No, exit.BadData), spec.IfEmpty("no recipe is in use here or below")),
+		Annotations: spec.Reads(spec.Znode.Optional(), spec.Formats(monitoring.FormatPrometheus, monitoring.FormatNagios), spec.Exits(exit.No, exit.BadData), spec.IfEmpty(checkServers.With())),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			root := a.Paths(args)[0]
 			err := flags.validate(cmd, a.Output)
@@ -104,6 +104,9 @@ func collectStatus(cmd *cobra.Command, a *cli.App, root string, flags statusFlag
 	}
 	return report, err
 }
+
+// checkServers explains an empty result, since users often expect 'status' to describe the ensemble.
+const checkServers hints.Hint = "no recipe is in use here or below; to check the servers, run `zooctl health`"
 
 // keepIdlePath is the hint for a missing path, which may be mistyped or belong to an idle lock. It warns
 // against creating the path for a job that has never run, because monitoring would then report that job as

@@ -13,6 +13,7 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
 	"github.com/zooctl/zooctl/cmd/render"
+	"github.com/zooctl/zooctl/internal/testutil/hinttest"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/localcluster/server"
@@ -25,6 +26,17 @@ func statusCommand(t *testing.T, servers string, args ...string) *exec.Cmd {
 	c := exec.Command(self, append([]string{"status", "-z", servers}, args...)...)
 	c.Env = append(cmdtest.Env(t.TempDir()), "NO_COLOR=1")
 	return c
+}
+
+func TestStatusWithoutRecipesPointsToHealth(t *testing.T) {
+	t.Parallel()
+	conn := clustertest.Dial(t, clustertest.Embedded(t, 1, func(*server.Config) {}))
+	w := ptytest.Start(t, statusCommand(t, conn.Server()))
+	w.Until("the hint", func() bool { return strings.Contains(w.Seen(), "health'") })
+	if status := w.Ends(); status != 0 {
+		t.Errorf("status %d", status)
+	}
+	hinttest.Follow(t, "work.checkServers", w.Seen())
 }
 
 func TestStatusFollowsWithinTheWindow(t *testing.T) {
