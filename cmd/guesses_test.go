@@ -34,7 +34,6 @@ func TestObviousGuessesAreAccepted(t *testing.T) {
 		"watch -type=keyprefix -key=/a":     "watch -r /a",
 		"import /to -f b.json":              "import b.json /to",
 		"restore --to /to --file=b.json":    "import b.json /to",
-		"elect /e node1 -- job":             "elect run /e --id node1 -- job",
 		"elect --listen /e":                 "elect watch /e",
 		"leader /e":                         "elect who /e",
 		"barrier /b --count 2":              "barrier enter /b -n 2",
@@ -54,6 +53,16 @@ func TestObviousGuessesAreAccepted(t *testing.T) {
 		"lock --nonblock /l -- job":         "lock run /l --try -- job",
 		"ruok":                              "admin ruok",
 		"set /a -- --server":                "set -- /a --server",
+
+		"-timeout 3000 -server h rm /a":          "rm /a -z h --session-timeout 3000ms",
+		"stat / -timeout=3000":                   "stat / --session-timeout 3000ms",
+		"-quiet pool wait /p --forget":           "pool wait /p --forget --quiet",
+		"watch /a --once":                        "watch /a --count 1",
+		"wait --for=create /x --timeout=30s":     "wait /x -w 30s",
+		"lock /l -timeout=5s -- job":             "lock run /l -w 5s -- job",
+		"lock /l --timeout 5 -- job --timeout 1": "lock run /l -w 5 -- job --timeout 1",
+		"lock /l --timeout 5 -w 1 -- job":        "lock run /l --timeout 5 -w 1 -- job",
+		"--server h wait /x --timeout 5":         "wait /x -z h --timeout 5",
 	} {
 		got, out := meaningOf(t, strings.Fields(line))
 		if want, _ := meaningOf(t, strings.Fields(same)); !got.equal(want) || want.command == "" {
@@ -104,6 +113,16 @@ func TestWrongGuessesShowWhatToType(t *testing.T) {
 		"tls":                       "hint: see 'zooctl help auth'",
 		"ls --limit x":              "run 'zooctl help ls' for usage\nhint: example: zooctl ls ",
 		"pool submit /p x --after":  "example: zooctl pool submit /jobs video.webm --after render",
+
+		"lock acquire try /l -- job":      `unknown command "acquire"`,
+		"lock acquire try -- job":         `unknown command "acquire"`,
+		"elect /e sudo -- job":            "'zooctl elect run /e --id sudo -- job'",
+		"pool wait /p --forget -quiet":    "'zooctl pool wait /p --forget --quiet'",
+		"get --key k.pem /a":              "'zooctl get --tls-key k.pem /a'",
+		"watch /a --key=/k.pem":           "'zooctl watch /a --tls-key /k.pem'",
+		"wait /a -timeout 3000":           "'zooctl wait /a --session-timeout 3000ms'",
+		"mirror /a m -once -delete-extra": "'zooctl mirror /a m --once --delete-extra'",
+		"queue take /q --timeout 10s":     "'zooctl queue pop /q -w 10s'",
 	} {
 		if status, out := runLine(t, noEnsemble, strings.Fields(line)...); status != exit.Usage || !strings.Contains(out, want) {
 			t.Errorf("%s: exit %d, want a usage error with %q:\n%s", line, status, want, out)
@@ -116,8 +135,9 @@ func TestCorrectionsKeepSecretsOutOfLogs(t *testing.T) {
 	for _, line := range []string{
 		"put /a hush", "set /a --value hush", "del /a --auth digest:bob:hush", "del /a --tls-password hush", "del /a -z bob:hush@h",
 		"lock /l job --password hush", "lock try /l -c hush", "acl grant /a digest:bob:hush:r", "patch /a --field .pw=hush",
+		"sett /a hush", "sett /a /hush", "lock /l mysql\t-phush", "lock /l PW=hush ./job", "del /a --auth hush", "wait /a --valeu-re hush",
 	} {
-		if _, out := runLine(t, noEnsemble, strings.Fields(line)...); strings.Contains(out, "hush") || !strings.Contains(out, "did you mean 'zooctl ") {
+		if _, out := runLine(t, noEnsemble, strings.Split(line, " ")...); strings.Contains(out, "hush") || !strings.Contains(out, "did you mean 'zooctl ") {
 			t.Errorf("%s: %s", line, out)
 		}
 	}

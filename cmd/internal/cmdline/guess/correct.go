@@ -33,7 +33,7 @@ func accept(root *cobra.Command, words []string) (token.Line, bool) {
 		return line, true // only a global flag was spelled differently
 	}
 	if found := c.search(globals, translation{words: rest}, 0); len(found) == 1 && !isDestructive(found[0]) {
-		return found[0], true
+		return timeoutAsWait(found[0]), true
 	}
 	return token.Line{}, false
 }
@@ -45,7 +45,7 @@ func (c corrector) cutGlobalFlags(words []string) (globals, rest []string) {
 		rest = slices.Replace(rest, 0, 4, "-z", net.JoinHostPort(rest[1], rest[3]))
 	}
 	for len(rest) > 0 {
-		rest[0] = c.correctFlag(c.root, rest)
+		c.correctFirstFlag(c.root, rest)
 		tokens, next := token.Next(token.FlagsOf(c.root), rest)
 		if tokens[0].Kind != token.Flag {
 			break

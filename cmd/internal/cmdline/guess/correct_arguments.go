@@ -19,8 +19,8 @@ var plainName = lazyregexp.New(`^\w[\w.:@-]*$`)
 // the argument could also mean something else.
 func flagForArgument(cmd *cobra.Command, arg string) (flag string, certain bool) {
 	switch name, isNumber := fullName(cmd), token.IsNumber(arg); {
-	case name == "elect run" && plainName().MatchString(arg):
-		return "--id", true
+	case name == "elect run" && plainName().MatchString(arg): // it may be a misplaced part of the program, such as sudo
+		return "--id", false
 	case name == "semaphore run" && isNumber:
 		return "--permits", true
 	case isOneOf(name, "barrier enter|barrier run|group wait") && isNumber:

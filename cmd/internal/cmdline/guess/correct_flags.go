@@ -33,7 +33,28 @@ func isOneOf(word, alternatives string) bool {
 
 // correctFlags tokenizes the words after cmd's name. It corrects the flags, turns flags into arguments where
 // necessary, and inserts a missing "--".
-func (c corrector) correctFlags(cmd *cobra.Command, words []string) (tokens []token.Token) {
+func (c corrector) correctFlags(cmd *cobra.Command, words []string) []token.Token {
+	// --key is the path in consul, but the TLS key in etcdctl. It can be the path only if there is no other.
+	if at := slices.IndexFunc(words, isKeyFlag); at >= 0 && !slices.Contains(words[:at], "--") {
+		if _, key, rest := cutArgumentFlag(cmd, words[at:]); key != "" {
+			others := c.correctEachFlag(cmd, slices.Concat(words[:at], rest))
+			if len(argumentIndexes(cmd, others)) > 0 || hasFlag(others, "tls-cert") {
+				if !c.suggests() {
+					return token.Split(token.FlagsOf(cmd), words)
+				}
+				words = slices.Concat(words[:at], []string{"--tls-key", key}, rest)
+			}
+		}
+	}
+	return c.correctEachFlag(cmd, words)
+}
+
+func isKeyFlag(word string) bool {
+	name, _, _ := strings.Cut(word, "=")
+	return isOneOf(name, "--key|-key")
+}
+
+func (c corrector) correctEachFlag(cmd *cobra.Command, words []string) (tokens []token.Token) {
 	var moved [2][]token.Token
 	for words = slices.Clone(words); len(words) > 0; {
 		if index, value, rest := cutArgumentFlag(cmd, words); value != "" && moved[index] == nil {
@@ -43,7 +64,7 @@ func (c corrector) correctFlags(cmd *cobra.Command, words []string) (tokens []to
 		if c.suggests() && startsProgram(cmd, tokens, words) {
 			words = slices.Insert(words, 0, "--")
 		}
-		words[0] = c.correctFlag(cmd, words)
+		c.correctFirstFlag(cmd, words)
 		next, rest := token.Next(token.FlagsOf(cmd), words)
 		tokens, words = append(tokens, next...), rest
 	}
@@ -75,6 +96,24 @@ func cutArgumentFlag(cmd *cobra.Command, words []string) (index int, value strin
 	return 0, "", nil
 }
 
+// correctFirstFlag corrects the flag at the start of words in place. zkCli.sh's -timeout is the session timeout in
+// milliseconds, so its value changes too.
+func (c corrector) correctFirstFlag(cmd *cobra.Command, words []string) {
+	name, value, attached := strings.Cut(words[0], "=")
+	if !attached && len(words) > 1 {
+		value = words[1]
+	}
+	switch {
+	case name != "-timeout" || !token.IsNumber(value):
+		words[0] = c.correctFlag(cmd, words)
+	case !c.suggests() && (takesValue(cmd) || hasWaitFlag(cmd)): // it may be the value, or mean -w
+	case attached:
+		words[0] = "--session-timeout=" + value + "ms"
+	default:
+		words[0], words[1] = "--session-timeout", value+"ms"
+	}
+}
+
 // correctFlag returns words[0], with the name corrected if it is an unknown flag.
 func (c corrector) correctFlag(cmd *cobra.Command, words []string) string {
 	word, flags := words[0], token.FlagsOf(cmd)
@@ -89,10 +128,15 @@ func (c corrector) correctFlag(cmd *cobra.Command, words []string) string {
 	if name == "-w" && isFormat { // as in etcdctl
 		return renameFlag(word, "-o")
 	}
-	if tokens, _ := token.Next(flags, words); tokens[0].Kind != token.Unknown {
+	if isOneOf(word, "--once|-once") && fullName(cmd) == "watch" {
+		return "--count=1"
+	}
+	hasOneDash := len(name) > len("-xy") && name[0] == '-' && name[1] != '-'
+	namesLongFlag := hasOneDash && flags("-"+name) != nil // -once is also valid syntax for -o=nce
+	if tokens, _ := token.Next(flags, words); tokens[0].Kind != token.Unknown && !namesLongFlag {
 		return word
 	}
-	if len(name) > len("-xy") && name[1] != '-' { // a long flag with one dash, as in zkCli.sh and consul
+	if hasOneDash { // a long flag with one dash, as in zkCli.sh and consul
 		if takesValue(cmd) && !c.suggests() {
 			return word // it may be the value
 		}

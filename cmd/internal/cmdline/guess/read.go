@@ -20,8 +20,14 @@ import (
 // lines that would otherwise be usage errors.
 func Read(root *cobra.Command, words []string) token.Line {
 	line := readSynonyms(root, words)
-	if passesFlagsOn(line.Command) || !IsMalformed(line) {
+	switch {
+	case passesFlagsOn(line.Command):
 		return line
+	case IsMalformed(line):
+	case slices.Equal(line.Words, words), slices.Equal(line.Words, replaceSynonyms(root, words)):
+		return line // at most a global flag was spelled differently
+	default:
+		return timeoutAsWait(line)
 	}
 	if corrected, ok := accept(root, line.Words); ok {
 		return corrected

@@ -32,7 +32,8 @@ func isComplete(line token.Line) bool {
 	}
 	for n, i := range args {
 		// A relative path is probably something else here: 'lock /l try -- CMD' must not wait for the lock /try.
-		if needsProgram(cmd) && spec.Of(cmd).KindAt(n).IsZnode() && n > 0 && !strings.HasPrefix(tokens[i].Value, "/") {
+		isRelative := spec.Of(cmd).KindAt(n).IsZnode() && !strings.HasPrefix(tokens[i].Value, "/")
+		if needsProgram(cmd) && isRelative && (len(args) > 1 || isVerb(cmd.Parent(), tokens[i].Value)) {
 			return false
 		}
 		if isProgram := i > 0 && tokens[i-1].Kind == token.DoubleDash && n > 0 && !strings.HasPrefix(tokens[i].Value, "-"); isProgram {
@@ -65,8 +66,11 @@ func hasInvalidValue(t token.Token) bool {
 // isDestructive reports whether line could delete or overwrite znodes, files or contexts.
 func isDestructive(line token.Line) bool {
 	cmd, declared := line.Command, spec.Of(line.Command)
+	isDestructiveFlag := func(t token.Token) bool {
+		return t.Kind == token.Flag && isOneOf(t.Declared.Name, "overwrite|replace|forget|delete|delete-extra|prune|remove")
+	}
 	switch {
-	case hasFlag(line.Tokens, "overwrite"), hasFlag(line.Tokens, "replace"):
+	case slices.ContainsFunc(line.Tokens, isDestructiveFlag):
 		return true
 	case declared.KindAt(1) == spec.File && len(argumentIndexes(cmd, line.Tokens)) > 1: // an output file
 		return true
