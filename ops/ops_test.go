@@ -104,7 +104,7 @@ func TestErrors(t *testing.T) {
 		{just(c.Create(ctx, "/no/p", nil, ops.CreateOptions{})), ops.ErrNoNode, "create /no/p: no such znode"},
 		{just(c.Create(ctx, "/e/c", nil, ops.CreateOptions{})), ops.ErrNoChildrenForEphemerals, ""},
 		{just(c.Create(ctx, "bad", nil, ops.CreateOptions{})), ops.ErrBadPath, "create bad: bad path: must begin with /"},
-		{just(c.Create(ctx, "/x", make([]byte, 2<<20), ops.CreateOptions{})), ops.ErrTooLarge, "takes 1048575"},
+		{just(c.Create(ctx, "/x", make([]byte, 2<<20), ops.CreateOptions{})), ops.ErrTooLarge, "limit is 1048575"},
 		{just(c.Set(ctx, "/a", nil, 5)), ops.ErrBadVersion, ""},
 		{just(c.Set(ctx, "/none", nil, ops.Any)), ops.ErrNoNode, ""},
 		{c.Delete(ctx, "/a", ops.Any), ops.ErrNotEmpty, "rm /a: znode has children"},
