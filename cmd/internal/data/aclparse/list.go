@@ -102,11 +102,11 @@ func CheckGrants(entries []wire.ACL) error {
 }
 
 // parsePrintedEntry is like [ParseAndHash] for an entry that may have been copied from "zooctl acl get", and
-// so ends with its permissions. Two printed forms could also be typing mistakes, so they are accepted with a
-// warning: permissions that could be part of an IPv6 address, and a hash from a non-default digestAlg
-// setting, which looks like a base64 password.
+// so ends with its permissions. Permissions that could be part of an IPv6 address are accepted with a warning.
 //
 // It rejects digest:USER:x, the redacted form that servers send to clients without the admin permission.
+// It also rejects a hash from a non-default digestAlg setting, because a base64 password looks the same and
+// would be stored in plain text.
 func parsePrintedEntry(text string, passwords PasswordFunc, warn func(string)) (wire.ACL, error) {
 	if _, err := ops.ParseACL(text); err != nil {
 		e, err := ops.ParseFormattedACL(text)
@@ -119,19 +119,11 @@ func parsePrintedEntry(text string, passwords PasswordFunc, warn func(string)) (
 	if _, isPassword := errors.AsType[*PasswordError](err); !isPassword || !hasPerms(e, text) {
 		return e, err
 	}
-	switch user, secret, _ := strings.Cut(e.ID, ":"); {
-	case secret == "x":
+	if user, secret, _ := strings.Cut(e.ID, ":"); secret == "x" {
 		return e, fmt.Errorf("digest:%[1]s:x is a hash that the servers have hidden: read the ACL with the admin permission, or use digest:%[1]s:@FILE", user)
-	case MayBeHash(secret) && !isHex(secret):
-		warn(fmt.Sprintf("the text after digest:%[1]s is stored as a hash, which works only on servers with a non-default digestAlg; if it is a password, change it and use digest:%[1]s:@FILE", user))
-		return e, nil
 	}
 	return e, err
 }
-
-// isHex reports whether s has only hexadecimal digits. A generated password often does, and a base64 hash
-// practically never.
-func isHex(s string) bool { return strings.Trim(s, "0123456789abcdefABCDEF") == "" }
 
 // withoutPathColumn removes the path that precedes each entry when ACLs are printed for a glob or a subtree.
 func withoutPathColumn(list string) (string, error) {

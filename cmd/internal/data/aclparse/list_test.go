@@ -43,10 +43,9 @@ func TestNameWithASpaceIsNotSplit(t *testing.T) {
 }
 
 func TestAmbiguousPrintedEntriesAreReadBackWithAWarning(t *testing.T) {
-	sha256, sha384 := strings.Repeat("Z", 42)+"A=", strings.Repeat("Z", 64)
-	for _, entry := range []string{"ip:::1:a", "ip:fe80::1:cda", "digest:ann:" + sha256 + ":r", "digest:ann:" + sha384 + ":cdrwa"} {
+	for _, entry := range []string{"ip:::1:a", "ip:fe80::1:cda"} {
 		got, warnings, err := readList(entry)
-		if !slices.Equal(got, []string{entry}) || warnings == "" || strings.Contains(warnings, "ZZ") || err != nil {
+		if !slices.Equal(got, []string{entry}) || warnings == "" || err != nil {
 			t.Errorf("%s: got %q, %q, %v", entry, got, warnings, err)
 		}
 	}
@@ -59,7 +58,7 @@ func TestMistypedEntryIsNeverSilent(t *testing.T) {
 	for _, list := range []string{
 		"", "sasl:kafka:all", "sasl:kafka:RW", "sasl:kafka:rwx", "sasl:kafka:r,w", "sasl:kafka:r,", "x509:CN=a:read", "sasl:kafka:",
 		"world:anyone:", "digest:bob:x:r", "/a\tsasl:a:r\n/b\tsasl:b:r",
-		"digest:ann:" + strings.Repeat("A", 43) + "=", // not printed without permissions, so probably a base64 password
+		"digest:ann:" + strings.Repeat("A", 43) + "=:r", // may be a base64 password
 		"digest:ann:" + strings.Repeat("0f", 32) + ":r",
 	} {
 		if got, _, err := readList(list); err == nil {
