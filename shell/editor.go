@@ -53,7 +53,7 @@ type editor struct {
 
 func newEditor(ctx context.Context, s *Shell, term *terminal) *editor {
 	e := &editor{Shell: s, term: term, foreground: foreground{childHasSignals: s.Busy}}
-	e.completer = newCompleter(ctx, term.restoreOnPanic(s.completeAny), func() { term.inject(redrawKey) })
+	e.completer = newCompleter(ctx, term.restoreOnPanic(s.completeWords), func() { term.inject(redrawKey) })
 	e.writer = &writer{ConsoleWriter: prompt.NewStdoutWriter(), term: term, prefix: func() string { return e.prefix }, highlight: e.styled}
 	options := []prompt.Option{
 		prompt.OptionParser(term),

@@ -95,8 +95,8 @@ type Shell struct {
 	activeCompleter atomic.Pointer[completer] // non-nil while the line editor is active
 }
 
-// completeAny completes the words returned by [splitPartial]. It offers nothing for system shell commands.
-func (s *Shell) completeAny(ctx context.Context, words []string) []Suggestion {
+// completeWords completes the words returned by [splitPartial]. It offers nothing for system shell commands.
+func (s *Shell) completeWords(ctx context.Context, words []string) []Suggestion {
 	switch operator := words[0]; {
 	case systemPrefixByOperator[operator] == "":
 	case operator == "|" && len(words) > 2 && s.ReadsInput != nil && s.ReadsInput(words[1:len(words)-1]):

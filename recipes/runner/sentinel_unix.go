@@ -59,7 +59,7 @@ func (r *run) maintainSentinel() {
 	switch {
 	case !r.IgnoreSignals:
 		r.sendRequest(watchdog.Request{Kind: watchdog.ObserveUnit})
-	case watchdog.StopsForTerminal(r.mainPID): // terminal access would stop the main process, which its parent can see without a sentinel
+	case watchdog.StopsOnTTYAccess(r.mainPID): // terminal access would stop the main process, which its parent can see without a sentinel
 		r.sentinelDueAt = time.Now().Add(watchdogWakeInterval)
 	default: // a wrapper such as su does not stop when its child accesses the terminal
 		r.ensureJobSentinel()

@@ -48,7 +48,7 @@ func (t *Tree) create(txn *Txn, op wire.Op, d *wire.Decoder, res *Result, out *w
 		return wire.CodeInvalidACL
 	}
 	n := &Node{data: data, acl: acl, generation: t.snapshotGeneration, nodeMeta: nodeMeta{czxid: t.zxid, mzxid: t.zxid, pzxid: t.zxid, ctime: txn.Time, mtime: txn.Time, owner: owner}}
-	if code := t.createChecked(txn, n, path, hasSequentialFlag(flags), res); code != wire.CodeOK {
+	if code := t.checkAndCreate(txn, n, path, hasSequentialFlag(flags), res); code != wire.CodeOK {
 		t.acls.release(acl)
 		return code
 	}
@@ -60,8 +60,8 @@ func (t *Tree) create(txn *Txn, op wire.Op, d *wire.Decoder, res *Result, out *w
 	return wire.CodeOK
 }
 
-// createChecked checks whether a znode may be created at path, and creates it.
-func (t *Tree) createChecked(txn *Txn, n *Node, path string, isSequential bool, res *Result) wire.Code {
+// checkAndCreate checks whether a znode may be created at path, and creates it.
+func (t *Tree) checkAndCreate(txn *Txn, n *Node, path string, isSequential bool, res *Result) wire.Code {
 	p := t.Node(parent(path))
 	if p == nil || path[0] != '/' {
 		return wire.CodeNoNode

@@ -130,9 +130,9 @@ func Inspect(pid int) (p Process, exists bool) {
 	return Process{PID: pid, Group: group, Name: "hidden process"}, err == nil
 }
 
-// StopsForTerminal reports whether a process is certain to stop when its process group uses the terminal from
+// StopsOnTTYAccess reports whether a process is certain to stop when its process group uses the terminal from
 // the background. A process that waits in vfork, in state D, cannot stop.
-func StopsForTerminal(pid int) bool {
+func StopsOnTTYAccess(pid int) bool {
 	p, ok := parseStat(readProc(pid, "stat"))
 	return ok && !p.handlesStops && p.State != 'D'
 }

@@ -35,8 +35,8 @@ func newGroupWithZombieLeader() int { return 0 }
 
 func reapClone(int) {}
 
-// StopsForTerminal returns false, because the answer needs Linux's /proc.
-func StopsForTerminal(int) bool { return false }
+// StopsOnTTYAccess returns false, because the answer needs Linux's /proc.
+func StopsOnTTYAccess(int) bool { return false }
 
 func isInOwnUnit(int) bool { return true }
 
