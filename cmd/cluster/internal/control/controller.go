@@ -92,7 +92,7 @@ func (d *controller) serveRequests(ctx context.Context, in io.Reader) error {
 	for ctx.Err() == nil {
 		line, err := lines.ReadSlice('\n')
 		if errors.Is(err, bufio.ErrBufferFull) {
-			d.reply(ctx, recoverRequestID(line), nil, usageErrorf("the request line exceeds %d bytes", maxLineBytes))
+			d.reply(ctx, recoverRequestID(line), nil, usageErrorf("the line has more than %d bytes", maxLineBytes))
 			for errors.Is(err, bufio.ErrBufferFull) {
 				_, err = lines.ReadSlice('\n')
 			}
