@@ -121,7 +121,7 @@ func (p pool) listAssigned(ctx context.Context) ([]*taskEntry, error) {
 }
 
 // maxListingPasses limits the search for tasks that keep moving or have no valid descriptor.
-const maxListingPasses = 5
+const maxListingPasses = 2
 
 // unfinishedTasks returns the waiting and assigned tasks in scheduling order. A descriptor can move between
 // two reads, so that neither finds it. A task's payload stays in tasks/ meanwhile, which reveals the tasks that
