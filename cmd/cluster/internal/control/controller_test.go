@@ -114,7 +114,7 @@ func TestBadLineGetsAnErrorAndTheDialogueGoesOn(t *testing.T) {
 		{`{"id":2,"op":"up","seed":"-"}`, 2.0, "expected a file"},
 		{`{"id":3,"op":"fault","scope":1,"rule":null}`, 3.0, "needs the field rule"},
 		{"\ufeff" + `{"id":4,"op":"close","scope":1}` + "\r", 4.0, "there is no scope 1"},
-		{`{"op":"fault","id":5,"rule":"` + strings.Repeat("x", 10*maxLineBytes) + `"}`, 5.0, "exceeds 65536 bytes"},
+		{`{"op":"fault","id":5,"rule":"` + strings.Repeat("x", 10*maxLineBytes) + `"}`, 5.0, "more than 65536 bytes"},
 		{`{"id":6,"op":"await","fault":-1}`, 6.0, "there is no fault -1"},
 	} {
 		go io.WriteString(b.in, c.line+"\n")
