@@ -127,12 +127,16 @@ func (m *stateMachine) Changed(st consensus.Status) {
 		s.restartSessionTimeouts(time.Now())
 	}
 	s.clockMu.Unlock()
+	if old.Leader != 0 && st.Leader == 0 {
+		// A client that is disconnected below must not reconnect and find that the server still reports a leader.
+		s.status.Store(&st)
+	}
 	for _, c := range s.clients() {
 		if (st.NoLeader && c.hasConnectRequest()) || (lost && c.hasPendingWrite() && !c.reconfigPredatesTerm(st.Term)) {
 			c.closeNow()
 		}
 	}
-	// Publish the status only after closing those connections, so that writes that were waiting for the new
+	// Publish a new leader only after closing those connections, so that writes that were waiting for that
 	// leader are not mistaken for lost writes.
 	s.status.Store(&st)
 	s.wakeSweep() // the leader may have sent a snapshot with sessions

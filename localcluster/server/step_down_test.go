@@ -1,0 +1,57 @@
+package server_test
+
+import (
+	"net"
+	"sync/atomic"
+	"testing"
+
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/localcluster/server"
+	"github.com/zooctl/zooctl/ops/wire"
+	"github.com/zooctl/zooctl/ops/wire/wiretest"
+)
+
+// closeHookListener calls a function after the server closes an accepted connection.
+type closeHookListener struct {
+	net.Listener
+	hook *atomic.Pointer[func()] // consumed by the next accepted connection
+}
+
+func (l closeHookListener) Accept() (net.Conn, error) {
+	c, err := l.Listener.Accept()
+	if hook := l.hook.Swap(nil); err == nil && hook != nil {
+		return closeHookConn{c, *hook}, nil
+	}
+	return c, err
+}
+
+type closeHookConn struct {
+	net.Conn
+	hook func()
+}
+
+func (c closeHookConn) Close() error {
+	defer c.hook()
+	return c.Conn.Close()
+}
+
+// The hook pauses the server just after it disconnects the client, so that the client's next request always
+// arrives before the server has finished stepping down.
+func TestLeaderStopsServingBeforeItDisconnectsClients(t *testing.T) {
+	testkind.Slow(t)
+	t.Parallel()
+	var hook atomic.Pointer[func()]
+	e := startWith(t, 3, tick, func(_ int, cfg *server.Config) { cfg.Client = closeHookListener{cfg.Client, &hook} })
+	lead := e.leader()
+	pause := func() { <-t.Context().Done() }
+	hook.Store(&pause)
+	c := e.connect(lead)
+
+	e.alone(lead)
+	c.Send(wire.OpCreate, wiretest.Create("/lost", "", 0))
+	c.Closed()
+	got, err := wiretest.Word(e.clients[lead], "srvr")
+	if err != nil || got != "This ZooKeeper instance is not currently serving requests\n" {
+		t.Errorf("srvr returned %q, %v", got, err)
+	}
+}
