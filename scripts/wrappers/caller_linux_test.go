@@ -31,6 +31,8 @@ var (
 	ctrlC  = []turn{{"ready", "\x03"}}
 	answer = []turn{{"asked", "yes\n"}}
 	paging = []turn{{"asked", "yes\n"}, {"printed", "q"}}
+
+	answerAfterFg = []turn{{"asked", ". ./before-fg; touch back; fg\r"}, {"back", "yes\n"}}
 )
 
 // dialogues are typed into an interactive bash. HOLD and INNER take a lock each.
@@ -64,8 +66,9 @@ var dialogues = []struct {
 	{`HOLD INNER ./pages | { less; touch quit; }`, paging},
 	{`HOLD sh -c 'INNER ./pages | { less; touch quit; }'`, paging},
 
-	{`HOLD ./ask &`, []turn{{"asked", "touch back; fg\r"}, {"back", "yes\n"}}},
-	{`HOLD INNER ./ask | tee output &`, []turn{{"asked", "touch back; fg\r"}, {"back", "yes\n"}}},
+	{`HOLD ./ask &`, answerAfterFg},
+	// The job waits for the reader to start, because a process that bash has just forked still ignores SIGTTIN.
+	{`HOLD INNER sh -c 'until [ -e piped ]; do sleep 0.1; done; exec ./ask' | { : > piped; exec tee output; } &`, answerAfterFg},
 	{`HOLD ./slow &`, []turn{{"ready", "touch finish; wait $!\r"}}},
 	{`nohup HOLD ./slow &`, []turn{{"ready", "kill -HUP %1; touch finish; wait $!\r"}}},
 }
@@ -84,6 +87,13 @@ func stage(t *testing.T, servers string, withFlock bool) *scene {
 	outer, inner := holders(withFlock)
 	s.script("HOLD", outer)
 	s.script("INNER", inner)
+	// bash's fg sends SIGCONT only if it has seen the whole job stop, so an earlier fg would leave flock stopped
+	// with the lock held. zooctl resumes its job itself, and must do so whenever fg arrives.
+	beforeFg := ""
+	if withFlock {
+		beforeFg = `until [ -n "$(jobs -s)" ]; do sleep 0.1; done`
+	}
+	s.script("before-fg", beforeFg)
 	for name, text := range steps {
 		s.script(name, text)
 	}

@@ -114,10 +114,14 @@ func (s *scene) clear() {
 	if s.t.Failed() {
 		s.t.Logf("stderr:\n%s\noutput:\n%s", s.read("stderr"), s.output())
 	}
+	s.killProcesses()
+	_ = os.RemoveAll(s.dir) // which ends work, too
+}
+
+func (s *scene) killProcesses() {
 	for _, p := range testproc.WithEnvironment("SCENE=" + s.dir + "\x00") {
 		_ = syscall.Kill(p.PID, syscall.SIGKILL)
 	}
-	_ = os.RemoveAll(s.dir) // which ends work, too
 }
 
 func (s *scene) must(err error) {
@@ -177,8 +181,11 @@ func (s *scene) bash(line string) *exec.Cmd {
 	return c
 }
 
+// run runs a line that must succeed. If the line hangs, the scene's processes are killed, so that the test fails
+// with its output instead of reaching the timeout of the whole package.
 func (s *scene) run(line string) {
 	s.t.Helper()
+	defer time.AfterFunc(patience, s.killProcesses).Stop()
 	if out, err := s.bash("set -e; " + line).CombinedOutput(); err != nil {
 		s.t.Fatalf("%s: %v\n%s", line, err, out)
 	}
