@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"unicode"
 
 	"github.com/zooctl/zooctl/internal/text/shellquote"
 )
@@ -148,10 +149,21 @@ func continueTyped(raw, word string) (text, closing string, ok bool) {
 		return text, closing, ok && parsesAs(text+closing, word)
 	}
 	ok = strings.HasPrefix(word, raw) || strings.HasPrefix(word, "./"+raw)
+	if isLiteral(word) {
+		return word, "", ok
+	}
 	if text, _, _ = native.complete("", word); parsesAs(text, word) && parsesAs(text+"/x", word+"/x") {
 		return text, "", ok
 	}
 	return strings.TrimSuffix(singleQuoted(word), "'"), "'", ok
+}
+
+// isLiteral reports whether word consists of characters that never need quoting. It lets the completion menu
+// avoid parsing hundreds of suggestions after each key.
+func isLiteral(word string) bool {
+	return word != "" && !strings.ContainsFunc(word, func(r rune) bool {
+		return !unicode.IsLetter(r) && !unicode.IsDigit(r) && !strings.ContainsRune("/-_.:", r)
+	})
 }
 
 // requoteForSlash returns the raw last word of line, and an equivalent form to which a slash can be appended. The

@@ -296,3 +296,19 @@ func TestCommandsOfALine(t *testing.T) {
 		}
 	}
 }
+
+// Completion skips the parser for literal words, so the parser must agree that they need no quoting.
+func FuzzLiteralWordsNeedNoQuoting(f *testing.F) {
+	for _, word := range []string{"", "/app/node-01", "./_a.b", "host:2181", "größe", "--", "a\u00a0b", "\xff"} {
+		f.Add(word)
+	}
+	f.Fuzz(func(t *testing.T, stem string) {
+		for c := range rune(128) {
+			for _, word := range []string{stem + string(c), string(c) + stem} {
+				if isLiteral(word) && (!parsesAs(word, word) || !parsesAs(word+"/x", word+"/x")) {
+					t.Errorf("%q is treated as literal, but the parser reads it differently", word)
+				}
+			}
+		}
+	})
+}
