@@ -99,10 +99,10 @@ func TestBadLineGetsAnErrorAndTheDialogueGoesOn(t *testing.T) {
 		id      any
 		message string
 	}{
-		{"", nil, "must be a single JSON object"},
-		{"null", nil, "must be a single JSON object"},
-		{"\xff\x00[", nil, "must be a single JSON object"},
-		{`{"id":1,"op":"up"} {}`, 1.0, "must be a single JSON object"},
+		{"", nil, "is not one JSON object"},
+		{"null", nil, "is not one JSON object"},
+		{"\xff\x00[", nil, "is not one JSON object"},
+		{`{"id":1,"op":"up"} {}`, 1.0, "is not one JSON object"},
 		{`{"op":"up"}`, nil, "id is missing"},
 		{`{"id":{},"op":"up"}`, nil, "id is missing"},
 		{`{"id":"a","op":7}`, "a", "unknown op"},

@@ -121,7 +121,7 @@ func (w stringOrNumber) duration(field string, defaultValue time.Duration) (time
 func parseRequest(line []byte) (*request, error) {
 	var given map[string]json.RawMessage
 	if json.Unmarshal(line, &given) != nil || given == nil {
-		return &request{ID: recoverRequestID(line)}, usageErrorf("the request line must be a single JSON object")
+		return &request{ID: recoverRequestID(line)}, usageErrorf("the line is not one JSON object")
 	}
 	maps.DeleteFunc(given, func(_ string, value json.RawMessage) bool { return string(value) == "null" })
 	if !isID(given["id"]) {
