@@ -143,9 +143,9 @@ func killStarted() bool {
 // isBusy reports whether one of these processes runs, or waits for a processor.
 func isBusy() bool {
 	for _, pid := range startedProcesses() {
-		threads, _ := filepath.Glob("/proc/" + strconv.Itoa(pid) + "/task/*/stat")
-		for _, name := range threads {
-			if stat, _ := os.ReadFile(name); bytes.Contains(stat, []byte(") R ")) || bytes.Contains(stat, []byte(") D ")) {
+		threads, _ := filepath.Glob("/proc/" + strconv.Itoa(pid) + "/task/*") // "*/stat" would list each thread's directory
+		for _, dir := range threads {
+			if stat, _ := os.ReadFile(dir + "/stat"); bytes.Contains(stat, []byte(") R ")) || bytes.Contains(stat, []byte(") D ")) {
 				return true
 			}
 		}
