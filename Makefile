@@ -60,7 +60,7 @@ compat: ## check backward compatibility: Go API, scripts, stored data, fixtures 
 	scripts/ci/install.sh apidiff fixture-jars fixture-python
 	ZOOCTL_TEST_COMPAT=required $(gotest) -count=1 ./scripts/compat
 
-compat-all: ## compare all inputs and all their variants with the last release; takes half an hour
+compat-all: ## compare all inputs and all their variants with the last release; takes about an hour
 	ZOOCTL_TEST_COMPAT=required ZOOCTL_TEST_NIGHTLY=1 $(gotest) -count=1 -timeout 3h -run '^TestBehaviour$$' ./scripts/compat
 
 compat-fixtures: ## run the fixture tests of all releases, with both the released and the current plugins; needs 'make tools'
