@@ -34,7 +34,7 @@ type trial struct {
 }
 
 var (
-	needsEnsemble = regexp.MustCompile(`ENSEMBLE|zooctl (admin|config|doctor|health|proxy|reconfig|sessions|top)\b`)
+	needsEnsemble = regexp.MustCompile(`ENSEMBLE|'reconfig |zooctl (admin|config|doctor|health|proxy|reconfig|sessions|top)\b`)
 	needsReaping  = regexp.MustCompile(`(?s)(--container|ttl).*(--gone|until ! zooctl|while zooctl exists)`)
 	stderrFile    = regexp.MustCompile(`(?:2|&)>>? *([\w.-]+)|> *([\w.-]+) 2>&1|--log[ =]([\w.-]+)`)
 	// background finds an & that is no part of && or of a redirection.
