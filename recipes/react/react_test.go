@@ -164,6 +164,7 @@ func TestGapWithoutAChangeRunsNothing(t *testing.T) {
 }
 
 func TestFailedCommandNeedsNoOnMessage(t *testing.T) {
+	testkind.Unix(t, "sh")
 	dir := t.TempDir()
 	code, err := react.Run(t.Context(), batches(t, dir, "/a"), react.Options{Command: script(dir, "exit 3")})
 	if code != 3 || err != nil {
