@@ -18,3 +18,5 @@ func forgetChild(int)                                           {}
 
 // hasLowProcessLimit returns false: only Linux counts threads against the process limit.
 func hasLowProcessLimit() bool { return false }
+
+func hasRoomForThreads(int) bool { return true }

@@ -61,6 +61,7 @@ func (r *run) launch(job watchdog.Job) error {
 	if r.NoGuard {
 		return r.launchDirectly(job)
 	}
+	hadOtherJobs := leasedJobs.Load() > 1
 	err := r.launchWithWatchdog(job)
 	if errors.Is(err, errNoWatchdog) { // retry once, because the idle watchdog may just have been killed
 		err = r.launchWithWatchdog(job)
@@ -68,6 +69,9 @@ func (r *run) launch(job watchdog.Job) error {
 	if (r.IgnoreSignals || hasLowProcessLimit()) && r.session != nil && isAtProcessLimit(err) {
 		if r.IgnoreSignals && leasedJobs.Load() > 1 { // a worker should run fewer parallel jobs rather than run them without a watchdog
 			return syscall.EAGAIN
+		}
+		if r.IgnoreSignals && hadOtherJobs { // they exited during the attempt, so there may be room now
+			return r.launch(job)
 		}
 		disableWatchdogs(r.session.Conn())
 		err = fmt.Errorf("%w: %w", errNoWatchdog, errProcessLimit)

@@ -106,6 +106,9 @@ func (p *watchdogPool) selectWatchdog(parallel bool) (g *watchdogProcess, err er
 	if p.shared != nil && !p.shared.isAlive() {
 		p.stopShared()
 	}
+	if n := p.threadsNeeded(parallel); n > 0 && !hasRoomForThreads(n) {
+		return nil, syscall.EAGAIN
+	}
 	sharing := watchdog.SupportsParallelJobs && p.conn != nil && !p.slotsDisabled
 	if g = p.takeUsable(); g == nil && sharing && p.shared != nil && p.shared.canTakeJob() {
 		return p.shared.addSlot()
@@ -118,6 +121,31 @@ func (p *watchdogPool) selectWatchdog(parallel bool) (g *watchdogProcess, err er
 	}
 	p.shared = g
 	return g.addSlot()
+}
+
+// threadsNeeded estimates how many additional threads and processes the next job needs.
+func (p *watchdogPool) threadsNeeded(parallel bool) (n int) {
+	const (
+		perWatchdog = 8 // including its reserved threads
+		perSlot     = 2 // the subreaper and the command
+	)
+	pools.mu.Lock()
+	idle, onlyJob := len(p.idle) > 0, p.borrowed <= 1
+	pools.mu.Unlock()
+	switch {
+	case p.shared != nil && idle && onlyJob:
+		return 0 // skip the check, because rejecting the only job would disable the watchdog
+	case p.shared != nil && idle:
+		return 1 // the command
+	case p.shared != nil && !p.slotsDisabled && p.shared.canTakeJob():
+		return perSlot
+	case !idle && p.spare.Load() == nil:
+		n = perWatchdog
+	}
+	if parallel {
+		n += perSlot
+	}
+	return n
 }
 
 func (p *watchdogPool) stopShared() {

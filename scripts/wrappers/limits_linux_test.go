@@ -55,6 +55,26 @@ func TestWorkersLeaveRoomForThreads(t *testing.T) {
 	}
 }
 
+// A worker that finds the limit by trial and error crashes if the Go runtime needs a thread at that moment.
+// The crash is rare, so this test looks for its precondition: a fork that the kernel rejects.
+func TestWorkerStaysBelowTheProcessLimit(t *testing.T) {
+	s := newScene(t, ensemble(t))
+	t.Parallel()
+	s.run(fmt.Sprintf(`cp zooctl copy; seq 20 | zooctl queue push $P --lines
+		strace -f -qq --seccomp-bpf -e trace=clone,clone3 -e signal=none -o forks \
+			setpriv --reuid %d --regid %[1]d --clear-groups prlimit --nproc=34 bash -c \
+			'GOMAXPROCS=1 exec -a zooctl ./copy queue work $P -j 20 --until-empty --tries 1 -- sleep 1' 2> stderr
+		[ "$(zooctl queue len $P)$(zooctl queue dead $P)" = 0 ]`, 400_000_000+os.Getpid()))
+	if forks := s.read("forks"); !strings.Contains(forks, "clone") || strings.Contains(forks, "EAGAIN") {
+		t.Errorf("want only successful forks, got:\n%s", forks)
+	}
+	stderr := s.read("stderr")
+	hinttest.Values(t, "job.raiseProcessLimit", stderr)
+	if strings.Contains(stderr, "no watchdog") {
+		t.Errorf("the worker disabled its watchdog: %s", stderr)
+	}
+}
+
 func TestHolderSurvivesAJobAtTheProcessLimit(t *testing.T) {
 	s := newScene(t, ensemble(t))
 	t.Parallel()
