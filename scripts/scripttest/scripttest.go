@@ -12,6 +12,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"runtime"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -41,6 +42,9 @@ func Main(m *testing.M) {
 // (see [Ensemble.Run]). The "shell" and "demo" commands are not rewritten.
 func wrapInShell(args []string) []string {
 	if os.Getenv("VIA") != "shell" || len(args) == 0 || args[0] == "shell" || args[0] == "demo" {
+		return args
+	}
+	if strings.HasPrefix(args[0], "-") && slices.Contains(args, "shell") { // global flags precede the command
 		return args
 	}
 	return []string{"shell", "-c", shell.Quote(args)}
