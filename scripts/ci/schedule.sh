@@ -53,19 +53,20 @@ each_change() {
 # nightly repeats the tests with more samples, through the shell, on a second Apache ZooKeeper version, with the race
 # detector and for the other operating systems. It also checks that the release build is reproducible.
 nightly() {
-  # compat-all uses private network namespaces, so it can run in the background at low priority.
+  # These targets can run in the background: compat-all uses private network namespaces, and reproduce opens no ports.
   niceness=12 part compat-all &
+  niceness=19 part reproduce &
+  # apache-slow runs first because it mostly waits, which leaves the CPU to the background targets.
+  part apache-slow
   part test-all
   part test-shell
   part keeper
   part compat-fixtures
   part histories
   ZOOCTL_TEST_REPEATED=skip part apache-3.8
-  part apache-slow
   part race
   part macos
   part windows
-  part reproduce
   wait
 }
 
