@@ -54,7 +54,7 @@ func describeUnconfirmed(err error, done, pending int) error {
 	if pending == 1 {
 		items = fmt.Sprintf("item %d", done+1)
 	}
-	return errtext.New(ops.ErrOutcomeUnknown, "no server has confirmed %s of stdin, which may have been added; later items were not", items)
+	return errtext.New(ops.ErrOutcomeUnknown, "no server confirmed the write of %s from stdin, so its outcome is unknown; later items were not added", items)
 }
 
 // wroteNothing reports whether a write failed for lack of a connection or session and was certainly not

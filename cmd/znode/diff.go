@@ -86,7 +86,7 @@ Exit codes:
 			case found:
 				return cli.Exit(exit.No)
 			case diverged != nil:
-				return &cli.Failure{Op: "diff", Err: errtext.New(cli.ErrInput, "the locations are equal, but one does not match its digest")}
+				return &cli.Failure{Op: "diff", Err: errtext.New(cli.ErrInput, "the locations are equal, but the data in one location does not match its recorded digest")}
 			}
 			return nil
 		},

@@ -126,7 +126,7 @@ func (e *Env) missingDiskPrefixError(name string, kind datadir.Kind) error {
 	case kind == datadir.Log:
 		hint = listLog.With(hints.File(name))
 	}
-	err := errtext.New(backup.ErrFormat, "it is a %s of Apache ZooKeeper, not an export", kind)
+	err := errtext.New(backup.ErrFormat, "the file is an Apache ZooKeeper %s, not an export", kind)
 	return e.Fail(name, err, hint)
 }
 
@@ -136,6 +136,6 @@ func (e *Env) archiveError(name string) error {
 	if name == "-" {
 		file = "FILE"
 	}
-	err := errtext.New(backup.ErrFormat, "it is a tar archive, not an export")
+	err := errtext.New(backup.ErrFormat, "the file is a tar archive, not an export")
 	return e.Fail(name, err, "unpack it if it contains an export; if it contains a data directory, "+addPrefix.With(file))
 }
