@@ -109,7 +109,7 @@ func readSecret(file string, previous []byte) ([]byte, error) {
 	case bytes.HasPrefix(previous, data):
 		return nil, fmt.Errorf("%s: the file is truncated", file)
 	case isUserPasswordPair(previous) && !bytes.Equal(userOf(secret), userOf(previous)):
-		return nil, fmt.Errorf("%s: the user name has changed, which requires a restart", file)
+		return nil, fmt.Errorf("%s: the user name has changed; restart the command to use the new name", file)
 	}
 	return secret, nil
 }

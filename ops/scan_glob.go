@@ -21,7 +21,7 @@ func (c *Conn) Glob(ctx context.Context, text string) ([]string, error) {
 	}
 	parsed, err := pattern.ParsePath(text)
 	if err != nil {
-		return nil, wrapError("ls", text, fmt.Errorf("%w: not a valid pattern either: %w", ErrBadPath, errors.Unwrap(err)))
+		return nil, wrapError("ls", text, fmt.Errorf("%w: no znode has this exact path, and it is not a valid pattern either: %w", ErrBadPath, errors.Unwrap(err)))
 	}
 	g := glob{c: c}
 	found := []string{"/"}

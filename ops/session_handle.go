@@ -85,7 +85,7 @@ func (c *Conn) EndPrevious(ctx context.Context, previous *Conn) error {
 	return t.End(ctx)
 }
 
-var errNotResumed = errtext.New(ErrUnsupported, "the servers cannot resume a session, so it cannot be closed and will expire after its timeout")
+var errNotResumed = errtext.New(ErrUnsupported, "the session cannot be closed, because the servers do not support reconnecting to a session; the session will expire after its timeout")
 
 // closeAttemptTimeout limits each attempt of [SessionHandle.End] to close the session on one server.
 const closeAttemptTimeout = 2 * time.Second

@@ -64,7 +64,7 @@ func (h *Held) readRecord(ctx context.Context, path string) (recordNode, error) 
 		return n, err
 	}
 	if err := json.Unmarshal(data, &n.RunRecord); err != nil {
-		return n, &ops.Error{Op: "lock", Path: h.Path(), Err: errtext.New(ErrBadData, "%s is not a valid run record", path)}
+		return n, &ops.Error{Op: "lock", Path: h.Path(), Err: errtext.New(ErrBadData, "cannot tell when the command last ran: %s contains invalid data", path)}
 	}
 	n.copyOnly = n.Copy && n.Covered == nil
 	n.RunRecord = n.Original()
@@ -220,7 +220,7 @@ func (h *Held) recordDone(ctx context.Context, run *onceRun) error {
 			}
 			return nil
 		case ctx.Err() != nil, h.conn.Err() != nil:
-			return errtext.New(ops.ErrOutcomeUnknown, "the command has succeeded, but no server confirmed the success record: it will run again")
+			return errtext.New(ops.ErrOutcomeUnknown, "the command has succeeded, but may run again, because no server confirmed that the success was recorded")
 		}
 		if cause, ok := errors.AsType[*ops.Error](err); ok {
 			err = cause.Err

@@ -69,7 +69,7 @@ Exit codes:
 				return err
 			}
 			if path != "/" {
-				return cli.UsageErrorf(cmd, "the whole data directory %s is checked: omit the znode path :%s", name, path)
+				return cli.UsageErrorf(cmd, "this command always checks the whole data directory %s: omit the znode path :%s", name, path)
 			}
 			ctx, cancel := a.WithTimeout(cmd.Context())
 			defer cancel()

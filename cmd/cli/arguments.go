@@ -111,11 +111,11 @@ func (l *argumentResolver) chooseEnsemble(cmd *cobra.Command, byFlag Ensemble) e
 	on := l.ensembles[i]
 	switch name := on.Context; {
 	case spec.Of(cmd).Access == spec.AccessLocal, spec.Has(cmd, spec.ShellOnly):
-		return UsageErrorf(cmd, "this command does not accept an ensemble prefix: remove %[1]s:, or type ./%[1]s:/PATH for the znode of that name", name)
+		return UsageErrorf(cmd, "this command does not accept an ensemble prefix: remove '%[1]s:', or type ./%[1]s:/PATH if the prefix is really a znode name", name)
 	case byFlag == on && !slices.ContainsFunc(l.ensembles, func(e Ensemble) bool { return e != on && e.Count() > 0 }):
 		return nil
 	case byFlag.Count() > 0, slices.ContainsFunc(l.ensembles, func(e Ensemble) bool { return e != on }):
-		return UsageErrorf(cmd, "this command works on one ensemble: put %[1]s: before every path and specify no other ensemble, or type ./%[1]s:/PATH for the znode of that name", name)
+		return UsageErrorf(cmd, "this command works on one ensemble: put '%[1]s:' before every path and specify no other ensemble, or type ./%[1]s:/PATH if the prefix is really a znode name", name)
 	}
 	return cmd.Flags().Set("context", on.Context)
 }

@@ -70,7 +70,7 @@ func (a *App) Await(cmd *cobra.Command, w WaitFlag, path, timeoutText string, f 
 	case errors.Is(err, recipes.ErrBusy):
 		err = reason
 	case errors.Is(err, reason) && !connected:
-		err = errtext.New(reason, "%s, as far as is known: no server can be reached", timeoutText)
+		err = errtext.New(reason, "%s; the current state is unknown, because no server can be reached", timeoutText)
 	}
 	return &Failure{Op: CommandName(cmd), Path: path, Err: TrimPath(err, path)}
 }

@@ -70,7 +70,7 @@ func (a *App) applyFencing(cmd *cobra.Command) error {
 		ctx = ops.FenceAt(ctx, t.Servers, path.Join(t.Chroot, node), func(ctx context.Context) (bool, error) {
 			held, err := on.LockHeld(ctx, node)
 			if err != nil {
-				return false, fmt.Errorf("--fenced cannot check %s: %w", node, err)
+				return false, fmt.Errorf("--fenced cannot check whether the lock %s is still held: %w", node, err)
 			}
 			return held, nil
 		})

@@ -35,7 +35,7 @@ func (a *App) InBackground(cmd *cobra.Command, h HoldFor, args []string, keep fu
 		return runner.ErrUnsupported
 	}
 	if !cmd.Flags().Changed("pid") {
-		return UsageErrorf(cmd, "--pid is required; use --pid $$ to hold until the script exits")
+		return UsageErrorf(cmd, "--pid is required; use --pid $$ for the calling script")
 	}
 	if !hold.Lives(h.PID) {
 		return UsageErrorf(cmd, "--pid: there is no process %d; use --pid $$ for the calling script", h.PID)

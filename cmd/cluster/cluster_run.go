@@ -70,9 +70,9 @@ Exit codes:
 			case argv == nil:
 				return cli.UsageErrorf(cmd, "a command is missing: expected -- CMD [ARG…]")
 			case len(before) == 1 && faults.enabled:
-				return cli.UsageErrorf(cmd, "unexpected argument %q before --; a seed is written --chaos=SEED", before[0])
+				return cli.UsageErrorf(cmd, "unexpected argument %q before --; to specify a seed, use --chaos=SEED", before[0])
 			case len(before) > 0 && len(sweepRules) > 0:
-				return cli.UsageErrorf(cmd, "unexpected argument %q before --; a rule is written --sweep='RULE'", before[0])
+				return cli.UsageErrorf(cmd, "unexpected argument %q before --; to specify a rule, use --sweep='RULE'", before[0])
 			case len(before) > 0:
 				return cli.UsageErrorf(cmd, "expected no arguments before --, got %d", len(before))
 			case a.Line.Ensemble.Count() > 0:

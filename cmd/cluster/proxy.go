@@ -97,7 +97,7 @@ func (p *proxyFlags) validate(cmd *cobra.Command, before []string, getenv func(s
 	case p.showValues && p.showSummary && p.logFile == "":
 		return cli.UsageErrorf(cmd, "--values applies only to the trace, which --summary turns off; add --log FILE to get both")
 	case cmd.Flag("fenced").Value.String() == "true":
-		return cli.UsageErrorf(cmd, "--fenced cannot be used with the proxy, because it forwards writes unchanged")
+		return cli.UsageErrorf(cmd, "--fenced cannot be used with the proxy, which forwards writes without checking any lock")
 	}
 	for _, text := range p.ruleTexts {
 		rule, err := fault.Parse(text)

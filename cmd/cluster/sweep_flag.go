@@ -79,7 +79,7 @@ func (f *sweepFlag) parse(cmd *cobra.Command, clusterSpec localcluster.Spec) (*s
 		}
 		rule, err := fault.Parse(text)
 		if err == nil && rule.HasFrequency() {
-			err = errors.New("the rule must not have a frequency, because the sweep tries every match in turn")
+			err = errors.New("the rule must not have a frequency such as 'once', because --sweep injects the fault into each matching request in turn")
 		}
 		if err != nil {
 			return nil, &cli.UsageError{Reason: fmt.Sprintf("--sweep %q: %v", text, err), Hint: sweepRuleHint}

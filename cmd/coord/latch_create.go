@@ -36,7 +36,7 @@ Exit codes:
 		RunE: func(cmd *cobra.Command, args []string) error {
 			n, err := strconv.Atoi(args[1])
 			if err != nil || n < 1 {
-				return cli.UsageErrorf(cmd, "the number of hits must be a positive integer, got %q", args[1])
+				return cli.UsageErrorf(cmd, "the latch count N must be a positive integer, got %q", args[1])
 			}
 			return a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
 				l, err := barrier.MakeLatch(ctx, conn, a.Path(args[0]), n)

@@ -17,7 +17,7 @@ import (
 )
 
 // errNoHolder means that no client holds the lock.
-var errNoHolder = errtext.New(ops.ErrNoNode, "no client holds it")
+var errNoHolder = errtext.New(ops.ErrNoNode, "no client holds the lock")
 
 func newLockBreak(a *cli.App) *cobra.Command {
 	return &cobra.Command{
@@ -48,6 +48,10 @@ therefore overlap. Use 'lock ask' to avoid an overlap.`,
 					}
 					return args[1] != q.Who && args[1] != q.Node && args[1] != ops.Base(q.Node)
 				})
+				if len(victims) == 0 && len(args) > 1 {
+					err := errtext.New(ops.ErrNoNode, "no client named %q holds or waits for the lock", args[1])
+					return &cli.Failure{Op: cli.CommandName(cmd), Path: path, Err: err}
+				}
 				if len(victims) == 0 {
 					return &cli.Failure{Op: cli.CommandName(cmd), Path: path, Err: errNoHolder}
 				}

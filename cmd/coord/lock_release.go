@@ -20,7 +20,7 @@ import (
 
 const holdLock hints.Hint = "`zooctl lock hold PATH --pid $$` acquires a lock and prints shell code for the script to evaluate"
 
-var errNotHeld = errtext.New(ops.ErrNoNode, "the script does not hold that lock")
+var errNotHeld = errtext.New(ops.ErrNoNode, "the calling script does not hold a lock at this path")
 
 // releasedLocks is the JSON output of 'lock release'.
 type releasedLocks struct {

@@ -61,7 +61,7 @@ func (e *redoHistory) redo(cmd *cobra.Command, a *cli.App, n int) error {
 	}
 	switch {
 	case n >= len(lines) && first == 0 && e.size > maxRedoBytes:
-		return cli.UsageErrorf(cmd, "only the first %d MiB of lines are kept", maxRedoBytes>>20)
+		return cli.UsageErrorf(cmd, "the line is not in the history, which keeps only the first %d MiB of input", maxRedoBytes>>20)
 	case n < first || n-first >= len(lines):
 		return cli.UsageErrorf(cmd, "there is no line %d", n)
 	case slices.Contains(e.running, n):

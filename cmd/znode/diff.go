@@ -86,7 +86,7 @@ Exit codes:
 			case found:
 				return cli.Exit(exit.No)
 			case diverged != nil:
-				return &cli.Failure{Op: "diff", Err: errtext.New(cli.ErrInput, "the locations are equal, but the data in one location does not match its recorded digest")}
+				return &cli.Failure{Op: "diff", Err: errtext.New(cli.ErrInput, "no differences found, but a data directory may be corrupt: its znodes do not match the digest that the server recorded")}
 			}
 			return nil
 		},

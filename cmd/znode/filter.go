@@ -61,7 +61,7 @@ func (c findCondition) addTo(filter *find.Filter, value string) error {
 	case c.applyValue != nil:
 		return c.applyValue(filter, value)
 	case value != "":
-		return fmt.Errorf("a negated boolean flag takes no value, got %q", value)
+		return fmt.Errorf("this condition takes no value, got %q", value)
 	}
 	c.applySwitch(filter)
 	return nil

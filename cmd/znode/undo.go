@@ -159,7 +159,7 @@ func entryToUndo(g *mutation.Gate, cmd *cobra.Command, args []string) (journal.E
 func parseEntryNumber(cmd *cobra.Command, text string) (int, error) {
 	n, err := strconv.Atoi(text)
 	if err != nil || n <= 0 {
-		return 0, cli.UsageErrorf(cmd, "%q is not a valid entry number: %s", text, listEntries.With())
+		return 0, cli.UsageErrorf(cmd, "%q is not a valid undo entry number: %s", text, listEntries.With())
 	}
 	return n, nil
 }

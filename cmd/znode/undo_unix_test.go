@@ -45,7 +45,7 @@ func TestQuestionSaysWhatCannotBeUndone(t *testing.T) {
 	}
 	w := ptytest.Start(t, cmdtest.ScriptInContext(t, "{servers: ["+servers+"]}", `"$0" rm -r /many; test -z "$("$0" undo ls)" && echo "nothing to undo"`))
 	w.Expect("(10001 znodes)")
-	w.Expect("This cannot be undone: the undo journal entry would exceed the limit of 10000 znodes or 64 MiB. Go on? [y/N] ")
+	w.Expect("This cannot be undone: the change exceeds the undo limit of 10000 znodes or 64 MiB. Go on? [y/N] ")
 	w.Send("y\r")
 	w.Expect("nothing to undo")
 	w.Ends()

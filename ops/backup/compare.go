@@ -80,7 +80,7 @@ func (i *importer) compareNode(ctx context.Context, n Node, f ops.Found, acl ops
 	case f.Err != nil:
 		return comparison{}, &ops.Error{Op: "import", Path: n.Path, Err: f.Err}
 	case f.Stat.EphemeralOwner != 0 && i.Overwrite:
-		return comparison{}, &ops.Error{Op: "import", Path: n.Path, Err: fmt.Errorf("%w: an ephemeral znode cannot become persistent", ops.ErrNodeExists)}
+		return comparison{}, &ops.Error{Op: "import", Path: n.Path, Err: fmt.Errorf("%w: an ephemeral znode cannot be overwritten with a persistent one", ops.ErrNodeExists)}
 	}
 	anyACL := i.acceptsAnyACL(n)
 	old := Node{Path: n.Path, Data: f.Data, AnyACL: anyACL, Ephemeral: f.Stat.EphemeralOwner != 0, Null: f.Data == nil}

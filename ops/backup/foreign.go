@@ -77,7 +77,7 @@ func readForeign(dec *json.Decoder, limit *limitedReader, compressed bool) ([]re
 	for dec.More() {
 		limit.bytesRead = 0
 		if compressed && dec.InputOffset()+int64(len(all))*recordBytes > maxDecompressedBytes {
-			return nil, fmt.Errorf("the file expands to more than %d MiB, which would be kept in memory: decompress it first", maxDecompressedBytes>>20)
+			return nil, fmt.Errorf("the file expands to more than %d MiB, which is too much to keep in memory: decompress the file first", maxDecompressedBytes>>20)
 		}
 		path, err := dec.Token()
 		var n foreignNode
@@ -115,7 +115,7 @@ func asTruncated(err error) error {
 
 func (n *foreignNode) record(path string) (record, error) {
 	if n.Content.present == n.Data.present {
-		return record{}, fmt.Errorf(`%s needs either "content", as zk_shell writes it, or "data", as zoocreeper does`, path)
+		return record{}, fmt.Errorf(`%s needs either a "content" field (zk_shell format) or a "data" field (zoocreeper format)`, path)
 	}
 	data := n.Content.bytes
 	if n.Data.present {

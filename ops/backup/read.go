@@ -146,11 +146,11 @@ func (f *Reader) Next() (Node, error) {
 	case r.Format != "":
 		return Node{}, f.errorAtPosition(errors.New("unexpected second header: the first export is truncated here"))
 	case r.Path == "":
-		return Node{}, f.errorAtPosition(errors.New("the path is missing, or the file is truncated here"))
+		return Node{}, f.errorAtPosition(errors.New("the record has no path, or the file is truncated here"))
 	}
 	n, err := r.toNode(f.maxValue)
 	if err == nil && !zpath.Within(n.Path, f.root) {
-		err = fmt.Errorf("%s is not below %s, the root of the file", n.Path, f.root)
+		err = fmt.Errorf("%s is not below %s, the root path in the file header", n.Path, f.root)
 	}
 	if err != nil {
 		return Node{}, f.errorAtPosition(err)

@@ -59,20 +59,20 @@ func TestFileThatAnEditorHasChangedIsRead(t *testing.T) {
 
 func TestFileThatIsNoExportIsRefused(t *testing.T) {
 	for _, test := range []struct{ file, want string }{
-		{"", "not an export: the format header is missing"},
-		{"replicas: 3\n", "not an export: the format header is missing"},
-		{`{"replicas":3}`, "not an export: the format header is missing"},
-		{"hello\n", "not an export: the format header is missing"},
+		{"", "not an export file: the format header is missing"},
+		{"replicas: 3\n", "not an export file: the format header is missing"},
+		{`{"replicas":3}`, "not an export file: the format header is missing"},
+		{"hello\n", "not an export file: the format header is missing"},
 		{strings.Replace(written, "two", "na\xefve", 1), "line 8: is not UTF-8: if it was saved as Windows-1252"},
-		{"format: zooctl-export/2\nroot: /\nnew: 1\n", "not an export that this program can read: the file has format version 2, but the newest supported version is 1; use a newer zooctl"},
-		{written[:len(written)-22], "in record 4, after /a/b: the path is missing, or the file is truncated here"},
+		{"format: zooctl-export/2\nroot: /\nnew: 1\n", "not an export file that this program can read: the file has format version 2, but the newest supported version is 1; use a newer zooctl"},
+		{written[:len(written)-22], "in record 4, after /a/b: the record has no path, or the file is truncated here"},
 		{`{"format":"zooctl-export/1","root":"/a"}` + "\n" + `{"path":"/a","da`, "in record 2: the file is truncated here"},
 		{strings.Replace(written, "data: |\n  two", "data: |\n\ttwo", 1), "in record 3, after /a: line 7: found a tab character where an indentation space is expected"},
-		{strings.Replace(written, "data:", "date:", 1), "in record 3, after /a: line 7: field date not found"},
-		{strings.Replace(written, "/a/b", "/b", 1), "in record 3, after /a: /b is not below /a, the root of the file"},
+		{strings.Replace(written, "data:", "date:", 1), "in record 3, after /a: line 7: unknown field date"},
+		{strings.Replace(written, "/a/b", "/b", 1), "in record 3, after /a: /b is not below /a, the root path in the file header"},
 		{strings.Replace(written, "/a/b", "/a//b", 1), `in record 3, after /a: path "/a//b": bad path: must not contain an empty component`},
 		{strings.Replace(written, "anyone:r", "", 1), `in record 3, after /a: invalid ACL: "world:": expected world:anyone:PERMISSIONS`},
-		{"\xff\xfe" + "f\x00o\x00", "not an export: the format header is missing"},
+		{"\xff\xfe" + "f\x00o\x00", "not an export file: the format header is missing"},
 	} {
 		_, err := read(test.file)
 		if !errors.Is(err, backup.ErrFormat) || !strings.HasPrefix(err.Error(), test.want) {

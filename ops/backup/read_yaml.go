@@ -65,7 +65,7 @@ func checkMapping(n *yaml.Node, mayMerge bool) error {
 		var err error
 		switch {
 		case !slices.Contains(yamlFields, key.Value):
-			err = fmt.Errorf("line %d: field %.40s not found", key.Line, key.Value)
+			err = fmt.Errorf("line %d: unknown field %.40s", key.Line, key.Value)
 		case slices.Contains(seen, key.Value):
 			err = fmt.Errorf("line %d: %w", key.Line, duplicateFieldError(key.Value))
 		case key.Value == "<<" && mayMerge:

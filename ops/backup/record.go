@@ -20,7 +20,7 @@ const (
 )
 
 // ErrFormat reports a file that is not an export or is corrupt.
-var ErrFormat = errors.New("not an export")
+var ErrFormat = errors.New("not an export file")
 
 // Node is a znode in a [Tree].
 type Node struct {

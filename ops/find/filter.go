@@ -66,7 +66,7 @@ func (f *Filter) Path(text string) error {
 	whole, err := pattern.ParseName(strings.ReplaceAll(text, "/", slash))
 	switch {
 	case strings.IndexAny(text, "/*?[") != 0:
-		return fmt.Errorf("%q matches no path: begin it with / or *", text)
+		return fmt.Errorf("%q matches no path: the pattern must begin with / or *", text)
 	case err != nil:
 		return fmt.Errorf("%q is not a valid pattern: %w", text, errors.Unwrap(err))
 	case strings.Trim(text, "/*") != "" || text == "/":

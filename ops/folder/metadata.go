@@ -164,7 +164,7 @@ func (l *metadata) addMissing(line missingLine) error {
 		return err
 	}
 	if line.Reason != Denied && line.Reason != Omitted && (line.Reason != Unfinished || znode != "") {
-		return fmt.Errorf("the reason must be %q or %q", Denied, Omitted)
+		return fmt.Errorf("the 'reason' field must be %q or %q", Denied, Omitted)
 	}
 	l.markMissing(znode, line.Reason)
 	return nil

@@ -100,7 +100,7 @@ func readRootAndMetadata(top *os.Root) (owner string, l *metadata, err error) {
 	return owner, l, err
 }
 
-var errUnfinished = errors.New("the mirror or cp that writes this directory has not finished, so znodes may " +
+var errUnfinished = errors.New("the mirror or cp command that writes this directory has not finished, so znodes may " +
 	"be missing: run it again, or delete this file to use the directory as it is")
 
 func parsePathFile(text []byte) string {
@@ -232,7 +232,7 @@ func (f *Folder) listDir(name, znode string) (list []entry, value string, err er
 		switch {
 		case file.Name() == Value, file.Name() == solrValueFile && e.isFile && f.origin == "":
 			if value != "" {
-				return nil, "", &Error{e.name, fmt.Errorf("%s holds the value of the same znode", value)}
+				return nil, "", &Error{e.name, fmt.Errorf("this file and %s both hold the value of the same znode", value)}
 			}
 			value = e.name
 			continue
@@ -255,7 +255,7 @@ func (f *Folder) listDir(name, znode string) (list []entry, value string, err er
 	slices.SortFunc(list, byZnode)
 	for i := 1; i < len(list); i++ {
 		if list[i].znodeName == list[i-1].znodeName {
-			return nil, "", &Error{list[i].name, fmt.Errorf("%s maps to the same znode", list[i-1].name)}
+			return nil, "", &Error{list[i].name, fmt.Errorf("this name and %s map to the same znode", list[i-1].name)}
 		}
 	}
 	return list, value, nil

@@ -28,7 +28,7 @@ func TestFilesThatStandForNoZnodeAreRefused(t *testing.T) {
 		"caf\xe9: invalid znode name: bad path: invalid UTF-8": func(dir string) error {
 			return os.WriteFile(filepath.Join(dir, "caf\xe9"), nil, 0o600)
 		},
-		"a: %61 maps to the same znode": func(dir string) error { return os.WriteFile(filepath.Join(dir, "%61"), nil, 0o600) },
+		"a: this name and %61 map to the same znode": func(dir string) error { return os.WriteFile(filepath.Join(dir, "%61"), nil, 0o600) },
 		"big: value is too large: it has 1048577 bytes, and the request limit is 1048575": func(dir string) error {
 			return os.WriteFile(filepath.Join(dir, "big"), make([]byte, ops.MaxRequest+2), 0o600)
 		},

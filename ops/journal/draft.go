@@ -21,8 +21,8 @@ const (
 
 // The reasons why a command cannot be undone. Test for them with errors.Is.
 var (
-	ErrTooMuch = fmt.Errorf("the undo journal entry would exceed the limit of %d znodes or %d MiB", MaxZnodes, MaxBytes>>20)
-	ErrHidden  = errors.New("the servers hide password hashes in the ACLs from this identity")
+	ErrTooMuch = fmt.Errorf("the change exceeds the undo limit of %d znodes or %d MiB", MaxZnodes, MaxBytes>>20)
+	ErrHidden  = errors.New("the ACL cannot be saved, because the servers hide password hashes from clients without ADMIN permission")
 )
 
 // State is the restorable state of a znode.

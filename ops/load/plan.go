@@ -122,7 +122,7 @@ func (p *Plan) Check() error {
 	}
 	switch {
 	case len(p.Mix) == 0 || len(p.Sizes) == 0 || p.Znodes < 1 || p.Connections < 1 || p.InFlight < 1 || p.Duration <= 0:
-		return fmt.Errorf("%w: it needs a duration, and at least one znode, connection and request in flight", ErrPlan)
+		return fmt.Errorf("%w: the duration and the numbers of znodes, connections and requests in flight must be positive, and at least one request type and size is required", ErrPlan)
 	case math.IsNaN(p.Rate) || p.Rate < 0 || p.Rate > maxRate:
 		return fmt.Errorf("%w: the rate must be from 0 to %d requests per second", ErrPlan, maxRate)
 	case p.Znodes > maxZnodesPerConn*p.Connections:

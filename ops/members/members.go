@@ -20,7 +20,7 @@ import (
 var (
 	ErrStandalone = errors.New("a standalone server has no ensemble configuration")
 	ErrNoMember   = errors.New("no such server")
-	ErrNoMajority = errors.New("refused: too few voters of the new configuration are serving")
+	ErrNoMajority = errors.New("refused: the new configuration might have no quorum, because too few voters are serving")
 )
 
 var errWeighted = errtext.New(ops.ErrBadArguments,
@@ -88,7 +88,7 @@ func (c *Change) Apply(ctx context.Context, conn *ops.Conn) (*health.Members, er
 		return nil, err
 	}
 	if c.requiredVersion != nil && *c.requiredVersion != current.Version {
-		return nil, errtext.New(ops.ErrBadVersion, "the configuration has version %x, not %x", current.Version, *c.requiredVersion)
+		return nil, errtext.New(ops.ErrBadVersion, "the configuration has version %x, but version %x was expected", current.Version, *c.requiredVersion)
 	}
 	if c.replacesAll {
 		c.leaving = nil

@@ -44,7 +44,7 @@ func (c *Change) resolveOutcome(ctx context.Context, conn *ops.Conn, oldVersion 
 	case current.Version != oldVersion: // another change may have followed this one
 		return nil, unknownErr
 	}
-	return nil, &ops.Error{Op: "reconfig", Err: errtext.New(ops.ErrConnLost, "the connection was lost, and the members are unchanged")}
+	return nil, &ops.Error{Op: "reconfig", Err: errtext.New(ops.ErrConnLost, "the change failed because the connection was lost; the members are unchanged")}
 }
 
 // readWhenIdle waits until no reconfiguration is in progress, and then returns the member list. It calls

@@ -26,7 +26,7 @@ import (
 )
 
 // ErrForeign means that the directory is not empty and is not a mirror of this znode.
-var ErrForeign = errors.New("the directory is neither empty nor the mirror of this znode")
+var ErrForeign = errors.New("the directory is not empty and is not an existing mirror of this znode")
 
 // Options configures a Mirror.
 type Options struct {

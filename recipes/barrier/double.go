@@ -101,7 +101,7 @@ func (m *Member) awaitPreviousRound(ctx context.Context) error {
 		return false, nil, m.deleteReady(ctx, parent)
 	})
 	if running && errors.Is(err, recipes.ErrWaitTimeout) {
-		return errtext.New(recipes.ErrWaitTimeout, "another round is in progress")
+		return errtext.New(recipes.ErrWaitTimeout, "an earlier group of processes is still using the barrier")
 	}
 	return err
 }

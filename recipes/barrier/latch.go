@@ -30,7 +30,7 @@ type Latch struct {
 // znode exists.
 func MakeLatch(ctx context.Context, c *ops.Conn, path string, n int) (Latch, error) {
 	if n < 1 {
-		return Latch{}, errtext.New(ops.ErrBadArguments, "a latch needs at least 1 hit, got %d", n)
+		return Latch{}, errtext.New(ops.ErrBadArguments, "the latch count must be at least 1, got %d", n)
 	}
 	_, err := c.Recipe(path).Create(ctx, path, strconv.AppendInt(nil, int64(n), 10), ops.CreateOptions{Parents: true})
 	return Latch{Path: path, N: n}, err

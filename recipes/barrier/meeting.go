@@ -19,7 +19,7 @@ import (
 )
 
 // ErrUnprepared means that the path of a [Meeting] is an existing znode without data. It matches [ErrOther].
-var ErrUnprepared = errtext.New(ErrOther, "the znode exists and is empty, so it may be a closed gate or belong to another recipe")
+var ErrUnprepared = errtext.New(ErrOther, "cannot use an existing empty znode as a barrier: the znode may be a closed gate or have another purpose")
 
 // Meeting is one process's handle on a cyclic barrier of size n. The first n processes to join continue
 // together, and later arrivals start the next round, so a path can be reused for many rounds.
@@ -70,7 +70,7 @@ func (m *Meeting) Join(ctx context.Context, c *ops.Conn) error {
 	case errors.Is(unknown, errMayBeCounted):
 		return unknown
 	case unknown != nil:
-		return errtext.New(ops.ErrOutcomeUnknown, "%v; no server answers, so this process may still be counted", err)
+		return errtext.New(ops.ErrOutcomeUnknown, "%v; no server confirmed that this process left the barrier, so the process may still be counted as waiting", err)
 	}
 	return err
 }
@@ -172,7 +172,7 @@ func (m *Meeting) createParent(ctx context.Context, c *ops.Conn) error {
 	return err
 }
 
-var errMayBeCounted = errtext.New(ops.ErrOutcomeUnknown, "the session ended before the servers had confirmed the arrival, and the barrier has opened since: this process may have been counted")
+var errMayBeCounted = errtext.New(ops.ErrOutcomeUnknown, "cannot tell whether the barrier counted this process when it opened: the session ended before the servers confirmed that this process had arrived")
 
 // arrive creates this process's znode, unless an earlier znode of the process was already admitted. If the
 // new znode completes a round, arrive opens the round. n is the stored barrier size, and last is the highest

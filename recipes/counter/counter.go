@@ -177,7 +177,7 @@ func (k *Counter) write(ctx context.Context, data []byte, version int32) error {
 	set := ops.SetOp(k.path, data, version)
 	switch version {
 	case ops.Any:
-		return wrapError(k.path, errtext.New(ErrRange, "the version of the znode has reached -1, where ZooKeeper cannot detect changes by other clients; "+
+		return wrapError(k.path, errtext.New(ErrRange, "cannot update the counter safely: the znode version has wrapped around to -1, which disables the version check; "+
 			"set the counter once while no other client uses it"))
 	case ops.Any - 1:
 		secondSet := set

@@ -134,7 +134,7 @@ func (m *Member) join(ctx context.Context, c *ops.Conn, node string) error {
 		return false, gone, nil
 	})
 	if errors.Is(err, recipes.ErrBusy) {
-		err = errtext.New(recipes.ErrBusy, "there is a member %s already", m.id())
+		err = errtext.New(recipes.ErrBusy, "the group already has a member named %s", m.id())
 	}
 	return err
 }

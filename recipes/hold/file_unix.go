@@ -50,7 +50,7 @@ func writeHolder(f *os.File, h Holder) error {
 func openLockFile(file string) (*os.File, error) {
 	f, err := os.Open(file)
 	if errors.Is(err, os.ErrNotExist) {
-		return nil, fmt.Errorf("%w: it has no holder", ErrLost)
+		return nil, fmt.Errorf("%w: the background process that held the lock has exited, or its lock file was deleted", ErrLost)
 	}
 	return f, err
 }
@@ -99,9 +99,9 @@ func checkHolder(f *os.File) error {
 	case err != nil:
 		return err
 	case !isHolderRunning(f):
-		return fmt.Errorf("%w: its holder was killed", ErrLost)
+		return fmt.Errorf("%w: the background process that held the lock was killed", ErrLost)
 	case int64(ops.MonotonicNow()) >= deadline:
-		return fmt.Errorf("%w: its holder was stopped", ErrLost)
+		return fmt.Errorf("%w: the background process that held the lock was suspended or did not renew the lock in time", ErrLost)
 	}
 	return nil
 }

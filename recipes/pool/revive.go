@@ -36,7 +36,7 @@ func Revive(ctx context.Context, c *ops.Conn, path string, ids []string) ([]stri
 			return nil, errtext.New(ops.ErrNoNode, "there is no dead task %s", r.Task)
 		}
 		if r.Why == reasonPayloadDeleted && !all {
-			return nil, errtext.New(recipes.ErrBadData, "task %s cannot run, because %s: forget it and submit it again", r.Task, reasonPayloadDeleted)
+			return nil, errtext.New(recipes.ErrBadData, "task %s cannot run, because %s: remove the task's result and submit the task again", r.Task, reasonPayloadDeleted)
 		}
 	}
 	// The dispatcher may still be marking dependents as dead, so look again until there are none.

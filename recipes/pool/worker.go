@@ -173,7 +173,7 @@ func sessionLostError(why error) error { return errtext.New(ops.ErrSessionExpire
 
 // errWorkerRemoved means that another client has deleted workers/WORKER or given/WORKER, so this worker no
 // longer owns any tasks.
-var errWorkerRemoved = errtext.New(ops.ErrSessionExpired, "the dispatcher considers this worker dead")
+var errWorkerRemoved = errtext.New(ops.ErrSessionExpired, "this worker was removed from the pool: another client deleted the worker's znode")
 
 func (w *worker) notify(format string, args ...any) {
 	if w.OnMessage != nil {

@@ -28,7 +28,7 @@ var (
 	ErrNotClaimed = newError(lease.ErrDeleted, "the claim on the item is gone")
 	// ErrClaimUnconfirmed means that a claim request got no reply and was abandoned. It may have been counted
 	// as an attempt, so the error matches [ops.ErrOutcomeUnknown].
-	ErrClaimUnconfirmed = errtext.New(ops.ErrOutcomeUnknown, "no server has confirmed the claim on an item; the item stays in the queue")
+	ErrClaimUnconfirmed = errtext.New(ops.ErrOutcomeUnknown, "no server answered the request to claim an item; the item stays in the queue")
 	// ErrBad means that there is unexpected data under the path of a queue. It matches [recipes.ErrBadData].
 	ErrBad = newError(recipes.ErrBadData, "unexpected data under the path of the queue")
 	// ErrLayout means that the existing items use a different [Layout] than the one requested. It matches

@@ -11,7 +11,7 @@ import (
 	"github.com/zooctl/zooctl/recipes/internal/reread"
 )
 
-var errHalted = errtext.New(recipes.ErrHalted, "halted: the queue has a dead letter")
+var errHalted = errtext.New(recipes.ErrHalted, "halted: the queue has a dead letter (an item that failed permanently)")
 
 // checkHalt returns errHalted if WorkOptions.Halt is set and the queue has a dead letter, which is an item
 // that failed permanently.

@@ -196,13 +196,13 @@ var (
 	// ErrCannotRun means that the command exists but cannot be executed (exit code 126).
 	ErrCannotRun = errors.New("cannot be run")
 	// ErrNoLease means that the command was not started because the lease is lost or expires too soon.
-	ErrNoLease = errors.New("the lease is no longer valid")
+	ErrNoLease = errors.New("the lock or membership was lost or is about to expire")
 	// ErrUnconfirmed means that the lease was not confirmed before its deadline.
 	ErrUnconfirmed = errors.New("not confirmed in time")
 	// ErrGuardKilled means that Run terminated the job because its parent, the watchdog, was killed.
 	ErrGuardKilled = errors.New("the watchdog of the command was killed")
 	// ErrUnsupported means that this system, such as Windows, cannot run a command under a lease.
-	ErrUnsupported = errors.New("Windows cannot tell a job to stop when its lease is lost, so run this in WSL")
+	ErrUnsupported = errors.New("not supported on Windows, where zooctl cannot signal a command to stop when the session is lost; run zooctl in WSL")
 )
 
 // SignalError reports a termination signal that arrived before the command was started.

@@ -107,7 +107,7 @@ func (c Command) CheckPlaceholder(placeholder string) error {
 		}
 	}
 	if !found && len(c.Argv) == 1 && strings.Contains(c.Argv[0], placeholder) {
-		return fmt.Errorf("%s is not replaced in the program name: pass the program and each argument as separate words", placeholder)
+		return fmt.Errorf("the placeholder %s cannot be part of the program name: pass the program and each argument as separate words", placeholder)
 	}
 	if !found {
 		return fmt.Errorf("no argument of the command contains %s", placeholder)

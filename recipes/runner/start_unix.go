@@ -87,7 +87,7 @@ func (r *run) launch(job watchdog.Job) error {
 	return r.launchDirectly(job)
 }
 
-var errProcessLimit = errors.New("the process limit is too low to start one")
+var errProcessLimit = errors.New("the process limit is too low to start the helper process that supervises the command")
 
 // isAtProcessLimit reports whether the process limit kept a job from starting. A watchdog that cannot create
 // a thread exits without reporting why.

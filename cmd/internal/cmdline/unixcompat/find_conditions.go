@@ -62,7 +62,7 @@ func FilterBySize(f *find.Filter, text string) error {
 	sign, n, err := parseCount(number)
 	switch {
 	case err != nil || !known:
-		return fmt.Errorf("-size takes +N, -N or N with c, k or M, and --size a comparison such as '>10k'; got %q", text)
+		return fmt.Errorf("invalid size %q: -size takes +N, -N or N followed by c (bytes), k or M; --size takes a comparison such as '>10k'", text)
 	case sign == "+":
 		return f.Size(fmt.Sprint(">", n*unit))
 	case sign == "-":
@@ -77,7 +77,7 @@ func parseCount(text string) (sign string, n int64, err error) {
 	sign = text[:len(text)-len(digits)]
 	n, err = strconv.ParseInt(digits, 10, 32)
 	if err != nil || len(sign) > 1 {
-		return "", 0, fmt.Errorf("expected a whole number as +N, -N or N, got %q; --older and --newer take any time", text)
+		return "", 0, fmt.Errorf("expected a whole number as +N, -N or N, got %q; for other time formats, use --older or --newer", text)
 	}
 	return sign, n, nil
 }

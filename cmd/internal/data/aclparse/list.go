@@ -120,7 +120,7 @@ func parsePrintedEntry(text string, passwords PasswordFunc, warn func(string)) (
 		return e, err
 	}
 	if user, secret, _ := strings.Cut(e.ID, ":"); secret == "x" {
-		return e, fmt.Errorf("digest:%[1]s:x is a hash that the servers have hidden: read the ACL with the admin permission, or use digest:%[1]s:@FILE", user)
+		return e, fmt.Errorf("the x in digest:%[1]s:x stands for a password hash that the servers have hidden: read the ACL with the admin permission, or use digest:%[1]s:@FILE", user)
 	}
 	return e, err
 }

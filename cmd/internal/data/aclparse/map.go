@@ -33,7 +33,7 @@ func (m *Map) Add(text string, passwords PasswordFunc, tally *selector.Tally) er
 	}
 	newIdentity, err := ops.ParseACL(parts[2])
 	if err != nil || newIdentity.Perms != wire.PermAll {
-		return errors.New("NEW must be SCHEME:ID without permissions, because each entry keeps its own")
+		return errors.New("in OLD=NEW, NEW must be SCHEME:ID without permissions, because only the identity is replaced")
 	}
 	if _, secret, _ := digestParts(newIdentity.Scheme + ":" + newIdentity.ID); newIdentity.Scheme != "digest" || !MayBeHash(secret) {
 		if newIdentity, err = ParseAndHash(parts[2], passwords); err != nil {

@@ -115,7 +115,7 @@ func (u *unpacker) unpack(ctx context.Context, in io.Reader) error {
 		case err != nil && !errors.Is(err, tar.ErrInsecurePath):
 			return err
 		case slices.Contains(strings.Split(h.Name, "/"), ".."):
-			return errtext.New(ErrBadData, "the archive has the path %.200q, which may escape its directory", h.Name)
+			return errtext.New(ErrBadData, "the archive contains the unsafe path %.200q, which may escape its directory", h.Name)
 		}
 		u.bytesLeft -= before - counted.N // count headers too, since long names can make them large
 		if err := u.add(ctx, h, archive); err != nil {

@@ -127,7 +127,7 @@ func (l *loader) newestUsable(ctx context.Context, files []File) (snapshot, erro
 	case len(damaged) > 0:
 		return snapshot{}, damaged[0]
 	case tooNew != 0:
-		return snapshot{}, errtext.New(ErrBadData, "%#x is before the oldest snapshot, which includes changes up to %#x", l.target, tooNew)
+		return snapshot{}, errtext.New(ErrBadData, "zxid %#x is before the oldest snapshot, which includes changes up to %#x", l.target, tooNew)
 	}
 	return snapshot{}, errtext.New(ErrBadData, "found transaction logs but no snapshot: %s", specifyBothDirs)
 }

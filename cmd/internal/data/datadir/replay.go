@@ -151,7 +151,7 @@ func (r *replay) checkTargetBetweenEpochs(next *txn, target int64) error {
 	if counterOf(target) == 0 {
 		return nil
 	}
-	return errtext.New(ErrBadData, "there is no transaction %#x: %v is followed by %#x", target, r.position, next.zxid)
+	return errtext.New(ErrBadData, "there is no transaction %#x: in the logs, %v is followed directly by %#x", target, r.position, next.zxid)
 }
 
 // checkEndOfLogs is called once all logs are replayed. It returns an error if they ended before the snapshot's
@@ -170,5 +170,5 @@ func (r *replay) checkEndOfLogs(d *Dir, target int64) error {
 	if epoch, err := d.readEpoch(currentEpochFile); err == nil && counterOf(target) == 0 && epochOf(target) <= epoch {
 		return nil
 	}
-	return errtext.New(ErrBadData, "%#x is after the last transaction, %v", target, r.position)
+	return errtext.New(ErrBadData, "zxid %#x is after the last transaction, %v", target, r.position)
 }

@@ -126,7 +126,7 @@ func (e *Env) missingDiskPrefixError(name string, kind datadir.Kind) error {
 	case kind == datadir.Log:
 		hint = listLog.With(hints.File(name))
 	}
-	err := errtext.New(backup.ErrFormat, "the file is an Apache ZooKeeper %s, not an export", kind)
+	err := errtext.New(backup.ErrFormat, "the source is an Apache ZooKeeper %s, not an export", kind)
 	return e.Fail(name, err, hint)
 }
 

@@ -109,5 +109,5 @@ func (e *Env) CheckAtFlag(sides ...Location) error {
 	if e.At.IsZero() || slices.ContainsFunc(sides, func(s Location) bool { return s.Disk != "" }) {
 		return nil
 	}
-	return e.UsageErrorf("--at needs a data directory to read, as disk:DIR")
+	return e.UsageErrorf("--at needs a data directory as the source: specify one as disk:DIR")
 }

@@ -81,7 +81,7 @@ func (k *aclCheck) userWithOtherPassword(entries []wire.ACL) string {
 }
 
 // errNoIdentity reports an auth entry from an unauthenticated session. It wraps [ops.ErrInvalidACL].
-var errNoIdentity = errtext.New(ops.ErrInvalidACL, "invalid ACL: auth: requires an authenticated session; specify --auth")
+var errNoIdentity = errtext.New(ops.ErrInvalidACL, "invalid ACL: the auth scheme requires an authenticated session; specify --auth")
 
 // serverIdentities returns the session's identities as the server sees them, or nil before ZooKeeper 3.7.
 func (k *aclCheck) serverIdentities(ctx context.Context) []wire.Identity {

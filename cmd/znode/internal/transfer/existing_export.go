@@ -110,7 +110,7 @@ func checkReplacement(ctx context.Context, to location.Location, tree backup.Tre
 	}
 	if diverged != nil {
 		to.Notice(diverged.Error())
-		return to.Fail(to.Path, errtext.New(failure.ErrInput, "the existing export was not replaced, because the source does not match its digests"), "name a new file")
+		return to.Fail(to.Path, errtext.New(failure.ErrInput, "the existing export was not replaced, because the source data directory may be corrupt: its znodes do not match the digests that the server recorded"), "name a new file")
 	}
 	switch denied, hidden, err := countIncompleteZnodes(ctx, tree); {
 	case err != nil:

@@ -160,7 +160,7 @@ func moveArguments(from, to location.Location, opts backup.ImportOptions) []stri
 func checkMove(from, to location.Location) error {
 	switch {
 	case from.IsLocal():
-		return from.UsageErrorf("%s is not a subtree of an ensemble: %s", from.Arg, copyLocal.With(from.Arg, to.Arg))
+		return from.UsageErrorf("the source %s is a local path, not a znode: %s", from.Arg, copyLocal.With(from.Arg, to.Arg))
 	case from.Znode && to.Znode && from.Ensemble == to.Ensemble && zpath.Within(to.Path, from.Path):
 		return from.UsageErrorf("%s cannot be moved into itself", from.Path)
 	}
