@@ -60,5 +60,8 @@ func Within(ctx context.Context, limit time.Duration, why error) (context.Contex
 //
 // Deprecated: use errgroup.
 func Parallel(ctx context.Context, n int, f func(ctx context.Context, i int) error) error {
-	return await.ForEach(ctx, n, f)
+	if err := await.ForEach(ctx, n, f); err != nil {
+		return err
+	}
+	return context.Cause(ctx)
 }

@@ -8,7 +8,7 @@ import (
 	"golang.org/x/sync/errgroup"
 )
 
-// parallelCalls is the maximum number of concurrent calls in All.
+// parallelCalls is the maximum number of concurrent calls in ForEach.
 const parallelCalls = 64
 
 // Sleep waits for d, or until ctx is done. It returns false if ctx is done.
@@ -32,7 +32,7 @@ func WithOptionalTimeout(ctx context.Context, limit time.Duration, cause error) 
 }
 
 // ForEach calls f concurrently for each index from 0 to n-1. The first error cancels the other calls and is
-// returned.
+// returned. If every call succeeds, ForEach returns nil even if ctx has been cancelled in the meantime.
 func ForEach(ctx context.Context, n int, f func(ctx context.Context, i int) error) error {
 	g, running := errgroup.WithContext(ctx)
 	g.SetLimit(parallelCalls)
@@ -47,5 +47,5 @@ func ForEach(ctx context.Context, n int, f func(ctx context.Context, i int) erro
 	if g.Wait() != nil {
 		return context.Cause(running) // the first error, or ctx's cause if ctx was cancelled earlier
 	}
-	return context.Cause(ctx)
+	return nil
 }

@@ -1,0 +1,33 @@
+package await
+
+import (
+	"context"
+	"errors"
+	"testing"
+)
+
+// A timeout just after the last reply must not turn completed writes into a failure.
+func TestForEachSucceedsIfEveryCallSucceeded(t *testing.T) {
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
+	err := ForEach(ctx, 1, func(context.Context, int) error {
+		cancel()
+		return nil
+	})
+	if err != nil {
+		t.Errorf("got %v, want success", err)
+	}
+}
+
+func TestForEachReportsSkippedCalls(t *testing.T) {
+	cause := errors.New("timed out")
+	ctx, cancel := context.WithCancelCause(t.Context())
+	cancel(cause)
+	err := ForEach(ctx, 3, func(_ context.Context, i int) error {
+		t.Errorf("call %d ran after the cancellation", i)
+		return nil
+	})
+	if !errors.Is(err, cause) {
+		t.Errorf("got %v, want %v", err, cause)
+	}
+}
