@@ -42,7 +42,7 @@ func CountersOf(path string, f ops.Found) Counters {
 
 func (c Counters) validate() error {
 	if c.Sequence < 0 || c.Sequence > math.MaxInt32 || c.Version < 0 || c.Version > math.MaxUint32 {
-		return errors.New("the 'sequence' or 'version' field is outside the range that ZooKeeper supports")
+		return errors.New("the sequence field or the version field is outside the range that ZooKeeper supports")
 	}
 	return nil
 }
