@@ -106,9 +106,9 @@ apache-3.8: ## run the tests on 3.8 only
 apache-3.9: ## run the tests on 3.9, and some scripts on 3.4
 	scripts/ci/apache.sh 3.9
 
+# These tests mostly wait, so both versions run at the same time.
 apache-slow: ## run the tests that 'apache' leaves out: they restart JVMs again and again
-	scripts/ci/apache.sh 3.8 slow
-	scripts/ci/apache.sh 3.9 slow
+	scripts/ci/apache.sh 3.8 slow & scripts/ci/apache.sh 3.9 slow; status=$$?; wait $$! && exit $$status
 
 apache-all: apache apache-slow ## run 'apache' and 'apache-slow'; use it before a release
 
