@@ -40,9 +40,12 @@ func TestConformance(t *testing.T) {
 			ctx := fresh(t)
 			cluster, st := up(t, ctx, localcluster.Spec{Name: "conform", Size: 3, Engine: engine})
 			s := &subject{engine: engine, servers: st.Servers, cluster: cluster, ctx: ctx}
+			// This test runs first because it expects consecutive zxids. The other tests abandon sessions, and
+			// the expiry of a session takes a zxid.
+			t.Run("stat", func(t *testing.T) { conformStat(t, s) })
 			for name, test := range map[string]func(*testing.T, *subject){
 				"connect": conformConnect, "stale": conformStale, "attach": conformAttach, "close": conformClose, "expiry": conformExpiry,
-				"order": conformOrder, "yours": conformReadYourWrites, "codes": conformCodes, "sequence": conformSequence, "stat": conformStat,
+				"order": conformOrder, "yours": conformReadYourWrites, "codes": conformCodes, "sequence": conformSequence,
 				"null": conformNull, "sync": conformSync, "multi": conformMulti, "watches": conformWatches, "events": conformEventFirst,
 				"rearm": conformSetWatches, "children": conformChildrenOrder, "words": conformWords, "garbage": conformGarbage, "limit": conformLimit, "memory": conformMemory, "config": conformConfig,
 				"word texts": conformWordTexts, "word cons": conformWordCons, "word dump": conformWordDump, "word mntr": conformWordMonitor,
