@@ -268,7 +268,7 @@ func TestLogHasItsOwnDirectory(t *testing.T) {
 		t.Fatal(err)
 	}
 	err := localcluster.Serve(t.Context(), localcluster.ServeOptions{Config: cfg, Log: io.Discard})
-	if err == nil || !strings.Contains(err.Error(), "has no transaction log") {
+	if err == nil || !strings.Contains(err.Error(), "has no log") {
 		t.Errorf("without the log: %v", err)
 	}
 }

@@ -65,7 +65,7 @@ func checkCaller(c net.Conn) error {
 	u, _ := c.(*net.UnixConn) // the control socket is always a Unix socket
 	uid, err := peerUID(u)
 	if err == nil && uid != os.Getuid() && uid != 0 {
-		err = fmt.Errorf("the request came from another user (uid %d)", uid)
+		err = fmt.Errorf("the caller is another user (uid %d)", uid)
 	}
 	return err
 }

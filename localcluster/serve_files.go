@@ -131,7 +131,7 @@ func (s *serverRunner) loadSecret(ctx context.Context) error {
 			return configFileError(err)
 		}
 		if text = strings.TrimSpace(text); len(text) < minSecretLen {
-			return fmt.Errorf("%w: the shared secret in %s has fewer than %d characters", ErrConfig, name, minSecretLen)
+			return fmt.Errorf("%w: %s has fewer than %d characters", ErrConfig, name, minSecretLen)
 		}
 		if info, err := os.Stat(name); err == nil && info.Mode().Perm()&0o077 != 0 && runtime.GOOS != "windows" {
 			s.logf("other users can read %s: %s", name, restrictMode.With(hints.File(name)))

@@ -33,7 +33,7 @@ func limitTLS(c *tls.Config, z zoocfg.TLS) error {
 	// handshake.
 	c.VerifyConnection = func(s tls.ConnectionState) error {
 		if !slices.Contains(versions, s.Version) || (len(suites) > 0 && !slices.Contains(suites, s.CipherSuite)) {
-			return fmt.Errorf("%s with cipher suite %s is not enabled on this server", tls.VersionName(s.Version), tls.CipherSuiteName(s.CipherSuite))
+			return fmt.Errorf("%s with %s is not enabled", tls.VersionName(s.Version), tls.CipherSuiteName(s.CipherSuite))
 		}
 		return nil
 	}

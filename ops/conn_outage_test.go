@@ -111,7 +111,7 @@ func TestReadOnlyServerIsTheLastResortOfReaders(t *testing.T) {
 	t.Parallel()
 	server := clustertest.Start(t, 1)
 	readOnly := frontOf(t, server, asReadOnly)
-	if _, err := ops.Dial(t.Context(), ops.Config{Servers: []string{readOnly}, ConnectTimeout: 2 * time.Second}); !errors.Is(err, ops.ErrNoQuorum) || !strings.Contains(err.Error(), "has no quorum and is read-only") {
+	if _, err := ops.Dial(t.Context(), ops.Config{Servers: []string{readOnly}, ConnectTimeout: 2 * time.Second}); !errors.Is(err, ops.ErrNoQuorum) || !strings.Contains(err.Error(), "it is read-only") {
 		t.Error(err)
 	}
 	var hasQuorum atomic.Bool
@@ -165,7 +165,7 @@ func TestSessionSaysWhyItHasNoServer(t *testing.T) {
 	defer c.Close()
 	noQuorum.Store(true)
 	c.Cut()
-	clustertest.Until(t, "the reason is reported", func() bool { return said.count("has no quorum and is read-only") > 0 })
+	clustertest.Until(t, "the reason is reported", func() bool { return said.count("it is read-only") > 0 })
 	over := said.count("over")
 	noQuorum.Store(false)
 	clustertest.Until(t, "the end is reported", func() bool { return said.count("over") > over })

@@ -36,8 +36,8 @@ var (
 	ErrPreserved               = errors.New("refused: znode is reserved")                    // see RemoveOptions.NoPreserveRoot
 	ErrRecreated               = errors.New("a client keeps recreating the ephemeral znode") // a client keeps recreating an ephemeral znode during Conn.Remove
 	ErrClosed                  = errors.New("session is closed")
-	ErrFenced                  = errors.New("the write was refused: it depends on holding a lock, and the lock is lost") // see Fence
-	ErrNoFence                 = errors.New("the operation cannot be fenced (made conditional on holding the lock)")     // the write is not allowed in a transaction, which Fence requires
+	ErrFenced                  = errors.New("refused, because the lock is lost")                                     // see Fence
+	ErrNoFence                 = errors.New("the operation cannot be fenced (made conditional on holding the lock)") // the write is not allowed in a transaction, which Fence requires
 )
 
 // ErrExistsBelowClosed means that the znode already exists, below a parent whose restricted ("closed") ACL

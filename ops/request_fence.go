@@ -119,7 +119,7 @@ func (w *wireRequest) unwrapReply(reply []byte) ([]byte, error) {
 		case wire.CodeNoNode:
 			return nil, fmt.Errorf("%w: %s is gone", ErrFenced, n)
 		default:
-			return nil, fmt.Errorf("cannot check that the lock znode %s still exists: %w", n, codeError(code))
+			return nil, fmt.Errorf("cannot check the fencing znode %s: %w", n, codeError(code))
 		}
 	}
 	if w.wrapsSingleOp {

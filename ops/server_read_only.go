@@ -15,8 +15,8 @@ import (
 const readOnlyModeText = "Mode: read-only"
 
 var (
-	errNoLocalSessions = errtext.New(ErrNoQuorum, "the server has no quorum and is read-only; read-only sessions require localSessionsEnabled=true in zoo.cfg")
-	errReadOnlyServer  = errtext.New(ErrNoQuorum, "the server has no quorum and is read-only; use --read-only to read possibly stale data")
+	errNoLocalSessions = errtext.New(ErrNoQuorum, "it is read-only, because it has no quorum, and opens no session without localSessionsEnabled=true in zoo.cfg")
+	errReadOnlyServer  = errtext.New(ErrNoQuorum, "it is read-only, because it has no quorum; --read-only reads what it has")
 	errReadOnlySession = errtext.New(ErrSessionExpired, "the session with a read-only server has ended")
 )
 

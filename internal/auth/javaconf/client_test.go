@@ -231,7 +231,7 @@ func TestWhatCannotBeHonouredIsRefused(t *testing.T) {
 		"from:2: useKeyTab: the option keyTab is missing":                   {"from": client(kerberos + "useKeyTab=true")},
 		"from:2: an interactive password login ":                            {"from": client(kerberos + "principal=a")},
 		"from:1: shell commands are not supported":                          {"from": "JVMFLAGS=\"-Dzookeeper.ssl.keyStore.password=$(cat hush)\""},
-		"from:1: the script has a statement that is not a variable":         {"from": "if true; then\nJVMFLAGS=-Da=hush\nfi"},
+		"from:1: not a variable assignment":                                 {"from": "if true; then\nJVMFLAGS=-Da=hush\nfi"},
 		"from:1: $DIR is not set":                                           {"from": "JVMFLAGS=" + jaasFlag + "$DIR/j"},
 		"from:1: $… is not set":                                             {"from": "JVMFLAGS=-Dpassword=a$hush"},
 		"JVMFLAGS: zookeeper.fips-mode: this setting disables DIGEST-MD5":   {"from": login, "$JVMFLAGS": "-Dzookeeper.fips-mode=true"},

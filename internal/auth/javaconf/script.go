@@ -100,7 +100,7 @@ func (s *scriptParser) parseStatement() error {
 			word.line = line
 			s.variables[last] = s.variables[last].concat(word)
 		default:
-			return errors.New("the script has a statement that is not a variable assignment")
+			return errors.New("not a variable assignment")
 		}
 		if s.expansionBudget -= len(s.variables[last].value) / 16; s.expansionBudget < 0 { // charge for copying, since repeated appends take quadratic time
 			return errTooLarge

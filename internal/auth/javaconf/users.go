@@ -49,7 +49,7 @@ func Users(text, name string, system map[string]string) (map[string]string, erro
 func JAASFile(value string) (string, error) {
 	value = strings.TrimPrefix(value, "=")
 	if value == "" {
-		return "", errors.New("the file name is empty")
+		return "", errors.New("the value is not a file name")
 	}
 	if !strings.HasPrefix(value, "file:") && !strings.Contains(value, "://") {
 		return value, nil

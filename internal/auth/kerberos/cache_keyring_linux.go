@@ -77,7 +77,7 @@ func keyringAnchor(anchor, group string) (id int, name string, err error) {
 		}
 		return id, "_krb", err
 	}
-	return 0, "", errors.New("unsupported keyring type: zooctl can read only the persistent, user and session keyrings")
+	return 0, "", errors.New("only the persistent, user and session keyrings are shared between kinit and other programs")
 }
 
 func (k keyring) primary() (string, error) {

@@ -118,7 +118,7 @@ func (r route) roundTrip(ctx context.Context, request []byte) ([]byte, error) {
 	}
 	length := binary.BigEndian.Uint32(head)
 	if length > maxResponseBytes {
-		return nil, errors.New("the reply is too large, so the server is probably not a KDC")
+		return nil, errors.New("the peer is not a KDC")
 	}
 	reply := make([]byte, length)
 	_, err = io.ReadFull(conn, reply)

@@ -37,7 +37,7 @@ func (dec Decoder) Request(header wire.RequestHeader, body []byte) (*Request, er
 			n = countMultiOps(d)
 		}
 		if n > wire.MaxMultiOps {
-			return nil, fmt.Errorf("%s: the request has more than %d operations", OpName(r.Op), wire.MaxMultiOps)
+			return nil, fmt.Errorf("%s: it has more than %d parts", OpName(r.Op), wire.MaxMultiOps)
 		}
 		r.Parts = make([]Step, 0, n)
 		for op := new(wire.MultiOp); op.Next(&d); {

@@ -162,7 +162,7 @@ func (t *translator) bracketItem() error {
 	t.out.WriteString("-")
 	high, err := t.character()
 	if err == nil && high < low {
-		return fmt.Errorf("the character range %c-%c is in reverse order", low, high)
+		return fmt.Errorf("the range %c-%c is empty", low, high)
 	}
 	return err
 }

@@ -20,7 +20,7 @@ type Path struct {
 func ParsePath(text string) (*Path, error) {
 	rest, absolute := strings.CutPrefix(text, "/")
 	if !absolute {
-		return nil, wrapSyntaxError(text, errors.New(`a path pattern must begin with "/"`))
+		return nil, wrapSyntaxError(text, errors.New(`it does not begin with "/"`))
 	}
 	p := &Path{text: text}
 	if rest == "" {

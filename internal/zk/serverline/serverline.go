@@ -58,7 +58,7 @@ func Parse(value string) (Server, error) {
 		}
 		s.Peers = append(s.Peers, peer)
 		if peer.Observer != s.Peers[0].Observer {
-			return s, errors.New("the server's addresses have different roles: all must be participant, or all observer")
+			return s, errors.New("the server's addresses have different roles")
 		}
 	}
 	plain, secure, _ := strings.Cut(clients, ";")

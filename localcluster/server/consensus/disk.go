@@ -61,7 +61,7 @@ func openDisk(cfg *Config) (*disk, *storage, error) {
 		return nil, nil, err
 	}
 	if isNew && len(snaps) > 0 {
-		return nil, nil, fmt.Errorf("%s has snapshots, but %s has no transaction log", d.snapDir(), d.walDir())
+		return nil, nil, fmt.Errorf("%s has snapshots, but %s has no log", d.snapDir(), d.walDir())
 	}
 	if err := d.setInitialState(cfg); err != nil {
 		return nil, nil, err
@@ -69,7 +69,7 @@ func openDisk(cfg *Config) (*disk, *storage, error) {
 	p := &replayedLog{}
 	w, err := wal.Open(d.walDir(), wal.Options{NoSync: cfg.NoSync, Sync: cfg.sync, Head: d.segmentHead, Synced: cfg.Meter.Synced}, p.replayRecord)
 	if err != nil {
-		return nil, nil, fmt.Errorf("cannot open the transaction log: %w", err)
+		return nil, nil, fmt.Errorf("cannot open the log: %w", err)
 	}
 	d.wal = w
 	if isNew {
@@ -148,11 +148,11 @@ func (d *disk) prepare() error {
 		return nil
 	case err == nil && string(have) == previousDataFormat:
 	case err == nil:
-		return fmt.Errorf("%s contains %q: this version of zooctl supports only the data format %q", file, bytes.TrimSpace(have), strings.TrimSpace(dataFormat))
+		return fmt.Errorf("%s contains %q: this program supports only %q", file, bytes.TrimSpace(have), strings.TrimSpace(dataFormat))
 	case !errors.Is(err, os.ErrNotExist):
 		return err
 	case wal.Exists(d.walDir()):
-		return fmt.Errorf("%s is missing although a transaction log exists: this is not a zooctl data directory", file)
+		return fmt.Errorf("%s is missing although a log exists: this is not a zooctl data directory", file)
 	}
 	return atomicfile.ReplaceSingleWriter(file, func(f *os.File) error {
 		_, err := f.WriteString(dataFormat)

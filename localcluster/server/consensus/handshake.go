@@ -126,7 +126,7 @@ func acceptHandshake(nc net.Conn, own uint64) (*inboundConn, error) {
 		return nil, fmt.Errorf("the peer expected server %d, but this is server %d", to, own)
 	}
 	if in.id == own || in.id == 0 {
-		return nil, fmt.Errorf("the connecting server has id %d, which is invalid or is this server's own id", in.id)
+		return nil, fmt.Errorf("server %d cannot be its own peer", in.id)
 	}
 	return in, nil
 }

@@ -290,7 +290,7 @@ func (n *Node) installLeaderSnapshot(m *pb.Message) bool {
 		err = n.cfg.Machine.Restore(bytes.NewReader(state))
 	}
 	if err != nil {
-		n.fail(fmt.Errorf("cannot load the snapshot from the leader: %w", err))
+		n.fail(fmt.Errorf("snapshot from the leader: %w", err))
 		return false
 	}
 	n.log.conf = meta.GetConfState()

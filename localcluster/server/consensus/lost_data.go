@@ -29,9 +29,9 @@ const continueWithThisData hints.Hint = "to continue with this server's data and
 var (
 	// ErrLostData stops a node whose data directory is now empty. After [Discard], it can restart with
 	// Config.Join and the ensemble readmits it.
-	ErrLostData = errors.New("the transaction log that the server previously used in this ensemble is missing")
+	ErrLostData = errors.New("the server has lost the log that the ensemble recorded for it")
 	// ErrOtherData stops a node whose unrecognized data directory contains entries or votes.
-	ErrOtherData = errors.New("the transaction log is not the one that the server previously used in this ensemble")
+	ErrOtherData = errors.New("the server's log is not the one that the ensemble recorded for it")
 )
 
 // lostDataError means that a member has returned without its log.

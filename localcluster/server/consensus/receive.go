@@ -156,7 +156,7 @@ func readFrame(r io.Reader, buf []byte) ([]byte, error) {
 	n := int(binary.BigEndian.Uint32(buf))
 	buf = buf[:0]
 	if n > maxFrame {
-		return nil, fmt.Errorf("cannot receive a message of %d bytes: %w", n, errFrameTooLarge)
+		return nil, fmt.Errorf("a frame of %d bytes: %w", n, errFrameTooLarge)
 	}
 	for len(buf) < n {
 		have := len(buf)

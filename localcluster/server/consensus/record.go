@@ -119,7 +119,7 @@ func (p *replayedLog) addEntry(e *pb.Entry) error {
 		first, last := p.entries[0].GetIndex(), p.entries[n-1].GetIndex()
 		switch {
 		case e.GetIndex() > last+1:
-			return fmt.Errorf("log entries are missing: entry %d follows entry %d", e.GetIndex(), last)
+			return fmt.Errorf("entry %d follows entry %d", e.GetIndex(), last)
 		case e.GetIndex() < first:
 			n = 0
 		default:
@@ -162,15 +162,15 @@ func (p *replayedLog) toStorage(m snapshotMark) (*storage, error) {
 	last := m.index
 	if n := len(p.entries); n > 0 {
 		if first := p.entries[0].GetIndex(); first != m.index+1 {
-			return nil, fmt.Errorf("entries are missing: the log continues with entry %d after the snapshot at %d", first, m.index)
+			return nil, fmt.Errorf("the log continues with entry %d after the snapshot at %d", first, m.index)
 		}
 		last = p.entries[n-1].GetIndex()
 	}
 	if p.hardState == nil {
-		return nil, errors.New("the log is incomplete: the leader election state is missing")
+		return nil, errors.New("the log has no term")
 	}
 	if commit := p.hardState.GetCommit(); commit > last {
-		return nil, fmt.Errorf("entries are missing: the log ends at entry %d, but entry %d was committed", last, commit)
+		return nil, fmt.Errorf("the log ends at entry %d, but entry %d was committed", last, commit)
 	}
 	if p.hardState.GetCommit() < m.index {
 		p.hardState.Commit = &m.index // a snapshot holds committed entries only

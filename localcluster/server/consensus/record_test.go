@@ -87,7 +87,7 @@ func TestStorageRefusesWhatIsNotThere(t *testing.T) {
 		"the snapshot is committed": {[][]byte{entryOf(2, 2, ""), entryOf(3, 2, ""), entryOf(4, 2, ""), hardOf(2, 1, 1)}, at(3), 4, 3, ""},
 		"entries are missing":       {[][]byte{entryOf(5, 2, ""), hardOf(2, 1, 1)}, at(3), 0, 0, "entry 5 after the snapshot at 3"},
 		"the end is missing":        {[][]byte{entryOf(4, 2, ""), hardOf(2, 1, 9)}, at(3), 0, 0, "ends at entry 4, but entry 9 was committed"},
-		"no term":                   {[][]byte{entryOf(4, 2, "")}, at(3), 0, 0, "the log is incomplete: the leader election state is missing"},
+		"no term":                   {[][]byte{entryOf(4, 2, "")}, at(3), 0, 0, "the log has no term"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			var p replayedLog

@@ -144,7 +144,7 @@ func TestUnsupportedKeysAreRefused(t *testing.T) {
 	for _, c := range []struct{ text, want string }{
 		{"clientPort=1", "zoo.cfg: dataDir is not set"},
 		{"dataDir=/d", "zoo.cfg: neither clientPort nor secureClientPort is set"},
-		{"dataDir=\n", "zoo.cfg:1: dataDir=: the file name is empty"},
+		{"dataDir=\n", "zoo.cfg:1: dataDir=: the value is not a file name"},
 		{single + "tickTime=0", "zoo.cfg:3: tickTime must be greater than 0"},
 		{single + "tickTime=2s", "zoo.cfg:3: tickTime=2s: it is not a number in the allowed range"},
 		{single + "tickTime=99999999999", "zoo.cfg:3: tickTime=99999999999: it is not a number in the allowed range"},
@@ -181,9 +181,9 @@ func TestUnsupportedKeysAreRefused(t *testing.T) {
 		{strings.Replace(ensemble, "a:1:2", "a:1", 1), "zoo.cfg:5: server.1=a:1: expected HOST:PORT:ELECTION"},
 		{strings.Replace(ensemble, "a:1:2", "a:1:1", 1), "zoo.cfg:5: server.1=a:1:1: a server's quorum port and election port must differ"},
 		{strings.Replace(ensemble, "a:1:2", "a:1:2:learner", 1), `zoo.cfg:5: server.1=a:1:2:learner: "learner" is neither participant nor observer`},
-		{strings.Replace(ensemble, "a:1:2", "a:1:2;9;10", 1), `zoo.cfg:5: server.1=a:1:2;9;10: a TLS port after the second ";" is not supported; remove that port and set secureClientPort`},
-		{strings.Replace(ensemble, "a:1:2", "a:1:2;9", 1), "zoo.cfg:2: clientPort or clientPortAddress differs from the client address in server.1"},
-		{ensemble + "group.1=1:2", "zoo.cfg:7: group.1=1:2: hierarchical quorums (groups and weights) are not supported"},
+		{strings.Replace(ensemble, "a:1:2", "a:1:2;9;10", 1), `zoo.cfg:5: server.1=a:1:2;9;10: not supported: a TLS port after the second ";"; remove it, and set secureClientPort`},
+		{strings.Replace(ensemble, "a:1:2", "a:1:2;9", 1), "zoo.cfg:2: the client address differs from the one in server.1"},
+		{ensemble + "group.1=1:2", "zoo.cfg:7: group.1=1:2: groups and weights of servers are not supported"},
 		{ensemble + "server.01=c:1:2", "zoo.cfg: two servers have the id 1"},
 	} {
 		cfg, _, err := parse(c.text, me)

@@ -222,7 +222,7 @@ func parseHost(s *string, v string) error {
 
 func parseFileName(s *string, v string) error {
 	if v == "" {
-		return errors.New("the file name is empty")
+		return errors.New("the value is not a file name")
 	}
 	return parseString(s, v)
 }

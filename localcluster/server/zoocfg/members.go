@@ -83,7 +83,7 @@ func (p *parser) resolveSessionTimeouts() error {
 func (p *parser) resolveMembers() error {
 	for _, prop := range p.memberLines {
 		if !strings.HasPrefix(prop.Key, serverline.Prefix) {
-			return p.errorAtMember(prop, errors.New("hierarchical quorums (groups and weights) are not supported"))
+			return p.errorAtMember(prop, errors.New("groups and weights of servers are not supported; a quorum is a majority"))
 		}
 		m, err := ParseMember(prop.Key, prop.Value)
 		if err != nil {
@@ -105,7 +105,7 @@ func (p *parser) resolveMembers() error {
 	case voters == 0 && !p.cfg.Standalone:
 		return errors.New("standaloneEnabled is false, but no server is a voter")
 	case voters <= 1 && voters < len(p.cfg.Members) && p.cfg.Standalone:
-		return errors.New("observers need an ensemble with at least two voting servers, or with one voting server and standaloneEnabled=false")
+		return errors.New("observers need an ensemble: two voters or more, or standaloneEnabled=false")
 	}
 	if voters == 1 && p.cfg.Standalone {
 		p.warnings = append(p.warnings, Warning{p.membersFile, p.memberLines[0].Line, "server.N is ignored, as in Apache ZooKeeper when there is only one: this is a standalone server"})
@@ -155,7 +155,7 @@ func (p *parser) findSelf() error {
 	case c.Client == nil:
 		c.Client = me.Client
 	case c.Client.Port != me.Client.Port || (c.Client.Host != "" && !isWildcard(c.Client.Host) && c.Client.Host != me.Client.Host):
-		return p.errorAtKey("clientPort", fmt.Errorf("clientPort or clientPortAddress differs from the client address in server.%d", c.ID))
+		return p.errorAtKey("clientPort", fmt.Errorf("the client address differs from the one in server.%d", c.ID))
 	default:
 		c.Client = me.Client
 	}
@@ -190,7 +190,7 @@ func ParseMember(key, value string) (Member, error) {
 	case peer.Host == "":
 		return m, serverline.ErrSyntax
 	case s.Secure != nil:
-		return m, errors.New(`a TLS port after the second ";" is not supported; remove that port and set secureClientPort`)
+		return m, errors.New(`not supported: a TLS port after the second ";"; remove it, and set secureClientPort`)
 	case peer.Port == 0, peer.Election == 0: // the other servers could not discover a random port
 		return m, errors.New(`"0" is not a port`)
 	}

@@ -23,7 +23,7 @@ const (
 	snappySuffix = ".snappy"
 )
 
-var errSnappy = errors.New("a Snappy-compressed block is corrupt")
+var errSnappy = errors.New("a block of snappy is damaged")
 
 // decompress detects whether file is plain, gzip or snappy. It returns the decompressed content and the file
 // name suffix for that compression.
