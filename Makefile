@@ -108,7 +108,7 @@ apache-3.9: ## run the tests on 3.9, and some scripts on 3.4
 
 # These tests mostly wait, so both versions run at the same time.
 apache-slow: ## run the tests that 'apache' leaves out: they restart JVMs again and again
-	scripts/ci/apache.sh 3.8 slow & scripts/ci/apache.sh 3.9 slow; status=$$?; wait $$! && exit $$status
+	printf '%s\n' 3.8 3.9 | xargs -P 2 -I VERSION scripts/ci/apache.sh VERSION slow
 
 apache-all: apache apache-slow ## run 'apache' and 'apache-slow'; use it before a release
 
