@@ -56,7 +56,8 @@ nightly() {
   # These targets can run in the background: compat-all uses private network namespaces, and reproduce opens no ports.
   niceness=12 part compat-all &
   niceness=19 part reproduce &
-  # apache-slow runs first because it mostly waits, which leaves the CPU to the background targets.
+  part windows
+  # apache-slow runs early because it mostly waits, which leaves the CPU to the background targets.
   part apache-slow
   part test-all
   part test-shell
@@ -66,7 +67,6 @@ nightly() {
   ZOOCTL_TEST_REPEATED=skip part apache-3.8
   part race
   part macos
-  part windows
   wait
 }
 
