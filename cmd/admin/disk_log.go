@@ -91,7 +91,7 @@ Exit codes:
 				return err
 			}
 			if _, err := pattern.ParsePath(filter.Path); err != nil && listing.IsEmpty() {
-				return cli.UsageErrorf(cmd, "no changes found at the literal path %s, which is not a valid pattern either: %v", filter.Path, errors.Unwrap(err))
+				return cli.UsageErrorf(cmd, "the logs have no transaction with the exact path %s, and the path is not a valid pattern either: %v", filter.Path, errors.Unwrap(err))
 			}
 			if err := printListingNotices(ctx, a, listing, name); err != nil {
 				return env.DataDirFailure(name, err)

@@ -37,7 +37,7 @@ docs/reference/control-protocol.md describes their replies.`,
 		Annotations: spec.LocalCluster(),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if a.Line.Ensemble.Count() > 0 {
-				return cli.UsageErrorf(cmd, "cluster control starts its own ensembles and cannot be used with --servers, --cluster or --context")
+				return cli.UsageErrorf(cmd, "this command starts its own ensembles and cannot be used with --servers, --cluster or --context")
 			}
 			seeds := locationflags.Env(a.Nested(cli.Streams{In: cli.NoInput, Out: a.Err, Err: a.Err}), cmd)
 			out := a.Out

@@ -121,7 +121,7 @@ func (n *Node) handleFrame(from uint64, frame []byte) error {
 		// Drop the proposal unless this node is the leader in the proposal's term. The sender will learn of
 		// the leader change and treat its proposals as possibly lost.
 		if len(body) < termLen {
-			return errors.New("received a proposal without a term")
+			return errors.New("the peer sent a malformed proposal: the Raft term is missing")
 		}
 		if st := n.status.Load(); st.Leader == n.cfg.ID && st.Term == binary.BigEndian.Uint64(body) {
 			n.addToBatch(body[termLen:])

@@ -101,7 +101,7 @@ func (s *Secrets) Prune() error {
 			continue
 		}
 		if err := os.Remove(file); err != nil && !errors.Is(err, fs.ErrNotExist) {
-			return errtext.New(failure.ErrNotWritten, "cannot remove a copied password file: %v", err)
+			return errtext.New(failure.ErrNotWritten, "cannot remove a saved password file that is no longer used: %v", err)
 		}
 	}
 	return nil
