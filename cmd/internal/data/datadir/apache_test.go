@@ -136,6 +136,7 @@ func killLeaderUnderLoad(t *testing.T, version string) {
 		leader.Kill()
 		progress()
 	})
+	removeUnfinishedSnapshot(t, leader)
 	start(t, leader)
 	c := dial(t, leader)
 	middle := c.set("/", "middle")
@@ -166,6 +167,27 @@ func killLeaderUnderLoad(t *testing.T, version string) {
 		}
 		t.Logf("%d znodes, %d snapshots, %d transactions, findings: %v", report.Znodes, report.Snapshots, report.Transactions, report.Findings)
 	}
+}
+
+// removeUnfinishedSnapshot removes the snapshot that a server was writing when it was killed, if any.
+// Apache ZooKeeper never completes or deletes that file, so stop would wait for it forever.
+func removeUnfinishedSnapshot(t *testing.T, s *apachetest.Server) {
+	t.Helper()
+	d := open(t, s.DataDir())
+	newest := d.snapshots[len(d.snapshots)-1]
+	_, err := readSnapshot(t.Context(), newest, nil)
+	if bad, ok := errors.AsType[*Damage](err); !ok || bad.kind != truncated {
+		must(t, err)
+		return
+	}
+	report, err := d.Check(t.Context())
+	must(t, err)
+	warns := slices.ContainsFunc(report.Findings, func(f Finding) bool { return f.File == newest.Path && f.Severity == Warning })
+	if !warns || report.Has(Fatal, Loss) {
+		t.Fatalf("got %+v, want a warning about %s and no data loss", report.Findings, newest.Path)
+	}
+	t.Logf("removing the unfinished snapshot %s", newest.Path)
+	must(t, os.Remove(newest.Path))
 }
 
 func checkWhileInUse(t *testing.T, s *apachetest.Server) {
