@@ -182,10 +182,18 @@ func describeInvalidValue(flag *pflag.Flag, value string, why error) string {
 			return fmt.Sprintf("%q is out of range", value)
 		}
 		return fmt.Sprintf("must be an integer, got %q", value)
+	case "float64":
+		if errors.Is(why, strconv.ErrRange) {
+			return fmt.Sprintf("%q is out of range", value)
+		}
+		return fmt.Sprintf("must be a number, got %q", value)
 	case "bool":
 		return fmt.Sprintf("%q is neither true nor false", value)
 	case "secret": // the value may be the secret itself
 		return why.Error()
 	}
-	return fmt.Sprintf("%q is %v", value, why)
+	if strings.HasPrefix(why.Error(), "not ") { // a phrase such as "not a duration" needs a subject
+		return fmt.Sprintf("%q is %v", value, why)
+	}
+	return fmt.Sprintf("invalid value %q: %v", value, why)
 }
