@@ -72,7 +72,7 @@ Exit codes:
 			case len(before) == 1 && faults.enabled:
 				return cli.UsageErrorf(cmd, "unexpected argument %q before --; to specify a seed, use --chaos=SEED", before[0])
 			case len(before) > 0 && len(sweepRules) > 0:
-				return cli.UsageErrorf(cmd, "unexpected argument %q before --; to specify a rule, use --sweep='RULE'", before[0])
+				return cli.UsageErrorf(cmd, "unexpected argument %q; the value of --sweep needs an equals sign, as in --sweep='RULE'", before[0])
 			case len(before) > 0:
 				return cli.UsageErrorf(cmd, "expected no arguments before --, got %d", len(before))
 			case a.Line.Ensemble.Count() > 0:

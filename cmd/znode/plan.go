@@ -82,7 +82,7 @@ func (w *applyFlags) open(a *cli.App, cmd *cobra.Command) (backup.Tree, func(), 
 	w.opts.Path = cmp.Or(w.opts.Path, tree.Root())
 	if w.opts.Path == "" {
 		closeTree()
-		return nil, nil, cli.UsageErrorf(cmd, "%s does not record a znode path: specify the destination, as in DIR PATH", w.file)
+		return nil, nil, cli.UsageErrorf(cmd, "%s has no default destination: specify a znode path after the directory", w.file)
 	}
 	return tree, closeTree, nil
 }

@@ -39,7 +39,7 @@ func selectPart(ctx context.Context, ensembles []*ensembleChanges, part string) 
 		selected += len(s.changes)
 	}
 	if selected == 0 {
-		return errtext.New(ops.ErrNoNode, "the command made no changes at %s", part)
+		return errtext.New(ops.ErrNoNode, "nothing to undo at %s: the original command made no changes there", part)
 	}
 	return nil
 }

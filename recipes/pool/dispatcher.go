@@ -46,7 +46,7 @@ func serveTerm(ctx context.Context, p pool, name string, onMessage func(string, 
 }
 
 // errDeposed means that this dispatcher's election znode no longer exists, so it is no longer the leader.
-var errDeposed = errors.New("another worker has been elected")
+var errDeposed = errors.New("another worker has been elected to assign tasks")
 
 // dispatcher assigns tasks to workers while it is the elected leader. Its view of the pool may be stale. This
 // is safe because every transaction deletes the task's old znode and checks the dispatcher's election znode,

@@ -177,7 +177,7 @@ func splitSnapshotData(data []byte) (*membership, []byte, error) {
 	r := decoder{b: data}
 	m := r.membership()
 	if r.truncated {
-		return nil, nil, fmt.Errorf("the snapshot has no members")
+		return nil, nil, fmt.Errorf("the snapshot does not list the servers of the ensemble")
 	}
 	return m, r.b, nil
 }

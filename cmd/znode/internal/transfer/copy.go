@@ -19,7 +19,7 @@ import (
 	"github.com/zooctl/zooctl/ops/backup"
 )
 
-const copyFromDisk hints.Hint = "`zooctl cp disk:{dir} TO` copies from it"
+const copyFromDisk hints.Hint = "it can only be a source, as in `zooctl cp disk:{dir} TO`"
 
 // KeepOrOverwrite is the hint for existing znodes that differ from the source of a copy.
 const KeepOrOverwrite hints.Hint = "--keep-existing creates only the missing znodes; --overwrite also changes those that differ, which --dry-run lists as change"
