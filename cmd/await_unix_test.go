@@ -21,7 +21,7 @@ func TestAWaitThatEndsWithoutAServerSaysSo(t *testing.T) {
 	withCommand := func(a *cli.App) *cobra.Command {
 		var w cli.WaitFlag
 		cmd := &cobra.Command{Use: "cut-off", Annotations: spec.Reads(), RunE: func(cmd *cobra.Command, _ []string) error {
-			return a.Await(cmd, w, "/gate", "it is still closed", func(ctx context.Context, conn *ops.Conn, _ bool) error {
+			return a.Await(cmd, w, "/gate", "the barrier is still closed", func(ctx context.Context, conn *ops.Conn, _ bool) error {
 				_ = conn.Close()
 				<-ctx.Done()
 				return ctx.Err()

@@ -104,7 +104,7 @@ const (
 // missingCommandError returns the error for a shell line that has flags but no command. The user probably
 // expects the flags to apply to later lines, which they do not.
 func missingCommandError(a *cli.App, root *cobra.Command) error {
-	hint := "put the flag on a command, or start the shell with it"
+	hint := "add the flag to each command, or pass it when you start the shell"
 	if a.Line.Ensemble.Count() > 0 {
 		hint = switchEnsemble.With()
 	} else if root.Flags().Changed("auth") {

@@ -15,7 +15,7 @@ import (
 )
 
 // errClusterLocked means that another supervisor holds the lock of the cluster.
-var errClusterLocked = errors.New("another supervisor holds the lock of this cluster")
+var errClusterLocked = errors.New("another zooctl process is already running this cluster")
 
 // lockDir creates a cluster directory if necessary and locks it. The kernel releases the lock when the
 // process exits, so unlike a PID file it cannot go stale.

@@ -34,7 +34,7 @@ var shimFiles = []string{
 // It returns ErrBadSpec if dir is not empty, unless WriteShim created its contents.
 func WriteShim(dir, program string) error {
 	if strings.ContainsAny(program, "\n\x00") {
-		return errtext.New(ErrBadSpec, "%q cannot be used in a script", program)
+		return errtext.New(ErrBadSpec, "cannot write the wrapper scripts: the program path %q contains a newline or NUL character", program)
 	}
 	entries, err := os.ReadDir(dir)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {

@@ -18,7 +18,7 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-const replaceCluster hints.Hint = "give another name; `zooctl cluster down {name}` deletes this one with its data"
+const replaceCluster hints.Hint = "choose another name, or run `zooctl cluster down {name}` to delete the existing cluster and its data"
 
 // stateFormat is the format version of cluster.json.
 const stateFormat = 1

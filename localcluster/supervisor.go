@@ -101,7 +101,7 @@ func supervisorMain() int {
 	go func() { // waits for the owner to close stdin or exit
 		_, _ = io.Copy(io.Discard, io.MultiReader(dec.Buffered(), os.Stdin))
 		if s := booted.Load(); s == nil || o.Temporary || s.awaitingSeed.Load() { // otherwise the cluster outlives the owner
-			abort(errors.New("the owner process exited"))
+			abort(errors.New("the process that started the cluster has exited"))
 		}
 	}()
 	s, status, err := bootSupervisor(ctx, o)

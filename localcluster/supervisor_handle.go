@@ -39,7 +39,7 @@ func launchSupervisor(ctx context.Context, o supervisorInput) (*supervisorHandle
 	var rep supervisorReport
 	err = json.NewEncoder(stdin).Encode(o)
 	if e := json.NewDecoder(stdout).Decode(&rep); e != nil {
-		err = fmt.Errorf("the supervisor exited without responding: %w", errors.Join(err, e))
+		err = fmt.Errorf("the background process that runs the cluster exited during startup: %w", errors.Join(err, e))
 	} else if rep.Fault != nil {
 		err = rep.Fault.decode()
 	} else {

@@ -23,7 +23,7 @@ import (
 // errHasPermit means that the ID passed to [TakePermit] already holds a permit.
 var errHasPermit = errors.New("the id already holds a permit")
 
-var errMayHavePermit = errtext.New(ops.ErrOutcomeUnknown, "no server confirmed the request, so this ID may or may not hold a permit; take the permit again, or give it back")
+var errMayHavePermit = errtext.New(ops.ErrOutcomeUnknown, "no server confirmed the request, so this ID may or may not hold a permit; repeat the request with the same ID, or release the permit")
 
 // persistentPermitPrefix returns the znode name of id's permit, without the sequence number.
 func persistentPermitPrefix(id string) string {

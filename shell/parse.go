@@ -36,13 +36,13 @@ func parse(line string) ([]command, error) {
 				return nil, &SyntaxError{Column: t.from + 1, Reason: "a command is missing after !"}
 			}
 			if historyReference().MatchString(line[t.from:]) {
-				return nil, &SyntaxError{Column: t.from + 1, Reason: "!! and !N recall a line only at the start of a line in the editor"}
+				return nil, &SyntaxError{Column: t.from + 1, Reason: "!! and !N recall a command only at the start of a line in an interactive shell"}
 			}
 			return append(all, c), nil
 		case t.err != nil:
 			return nil, t.err
 		case streamRedirectPattern().MatchString(line[t.from:t.to]):
-			return nil, &SyntaxError{Column: t.from + 1, Reason: "only > and >> redirect in this shell, and a value like this needs quotes", fix: quote(t.text)}
+			return nil, &SyntaxError{Column: t.from + 1, Reason: "this shell supports only the redirections > and >>; quote the text to use it as a value", fix: quote(t.text)}
 		case t.hereDoc:
 			c.hereDoc = &t.body
 		case !t.operator:

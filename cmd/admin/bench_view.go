@@ -15,7 +15,7 @@ import (
 	"github.com/zooctl/zooctl/ops/plaintext"
 )
 
-const saveRun hints.Hint = "`zooctl bench -o json > FILE` saves one"
+const saveRun hints.Hint = "run `zooctl bench -o json > FILE` to save results for comparison"
 
 // readBenchResult reads the saved JSON output of an earlier run. It returns nil if name is empty.
 func readBenchResult(name string) (*load.Result, error) {

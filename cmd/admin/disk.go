@@ -28,7 +28,7 @@ apply. See 'zooctl help locations'.`,
 // path defaults to "/".
 func parseDirArgument(a *cli.App, cmd *cobra.Command, arg string) (dir, path string, err error) {
 	if arg == "" {
-		return "", "", cli.UsageErrorf(cmd, "DIR is empty")
+		return "", "", cli.UsageErrorf(cmd, "the DIR argument is an empty string: specify a data directory")
 	}
 	if dir, path, ok := a.DiskSide(arg); ok {
 		return dir, path, nil

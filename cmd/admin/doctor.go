@@ -20,7 +20,7 @@ import (
 	"github.com/zooctl/zooctl/recipes"
 )
 
-const saveBaseline hints.Hint = "`zooctl doctor -o json > FILE` saves one"
+const saveBaseline hints.Hint = "run `zooctl doctor -o json > FILE` to save a baseline"
 
 // doctorFlags are the flags of doctor.
 type doctorFlags struct {

@@ -41,7 +41,7 @@ func (a *App) InBackground(cmd *cobra.Command, h HoldFor, args []string, keep fu
 		return UsageErrorf(cmd, "--pid: there is no process %d; use --pid $$ for the calling script", h.PID)
 	}
 	if h.PID == os.Getpid() {
-		return UsageErrorf(cmd, "--pid: %d is this command itself; if you used $BASHPID inside $(…), set me=$BASHPID beforehand and pass $me", h.PID)
+		return UsageErrorf(cmd, "--pid: %d is this command itself, not the calling script; inside $(…), $BASHPID is the PID of the subshell, so save it in a variable first", h.PID)
 	}
 	if !a.Shell.Background {
 		return startHolder(a, cmd, args)

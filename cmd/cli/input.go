@@ -18,6 +18,6 @@ type noInput struct{}
 func (noInput) Read([]byte) (int, error) {
 	return 0, &UsageError{
 		Reason: "stdin is not available to this command",
-		Hint:   "give the value as an argument, by --file, or in the lines that follow: - <<EOF",
+		Hint:   "give the value as an argument, with --file, or as a here-document: - <<EOF",
 	}
 }

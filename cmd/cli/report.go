@@ -154,7 +154,7 @@ func (a *App) Explain(err error) Problem {
 	}
 	if _, ok := errors.AsType[*panicError](err); ok {
 		p.Reason = "internal error: " + p.Reason
-		p.Hint = "this is a bug in zooctl: --trace prints the stack for a report"
+		p.Hint = "this is a bug in zooctl: add --trace to print a stack trace for a bug report"
 	}
 	if p.Code == exit.Usage {
 		p.example = a.adaptForShell(a.exampleFor(err, p))

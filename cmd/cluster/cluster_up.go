@@ -17,8 +17,8 @@ import (
 )
 
 const (
-	seedElsewhere hints.Hint = "give another name; `zooctl cluster down {name}` deletes this one with its data"
-	movePorts     hints.Hint = "a cluster keeps its ports: stop the program that uses this one, or move the cluster with `zooctl cluster up {name} --ports PORTS`"
+	seedElsewhere hints.Hint = "choose another name, or run `zooctl cluster down {name}` to delete the existing cluster and its data"
+	movePorts     hints.Hint = "a cluster keeps its ports across restarts: stop the program that uses this port, or change the ports with `zooctl cluster up {name} --ports PORTS`"
 )
 
 func newClusterUp(a *cli.App) *cobra.Command {

@@ -95,7 +95,7 @@ func (p *proxyFlags) validate(cmd *cobra.Command, before []string, getenv func(s
 	case p.requireFaults && p.ruleTexts == nil:
 		return cli.UsageErrorf(cmd, "--require-faults needs --fault")
 	case p.showValues && p.showSummary && p.logFile == "":
-		return cli.UsageErrorf(cmd, "--values applies only to the trace, which --summary turns off; add --log FILE to get both")
+		return cli.UsageErrorf(cmd, "--values has no effect with --summary, which does not print individual requests; add --log FILE to write the requests and their values to a file")
 	case cmd.Flag("fenced").Value.String() == "true":
 		return cli.UsageErrorf(cmd, "--fenced cannot be used with the proxy, which forwards writes without checking any lock")
 	}

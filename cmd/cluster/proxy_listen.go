@@ -16,7 +16,7 @@ import (
 	"github.com/zooctl/zooctl/localcluster"
 )
 
-const listenHint = "expected PORT or HOST:PORT, such as 127.0.0.1:3181; further servers get the next ports, or give an address for each, with commas"
+const listenHint = "expected PORT or HOST:PORT, such as 127.0.0.1:3181; specify the first of several consecutive ports, or a comma-separated address for each server"
 
 // listenAddresses parses the value of --listen and returns one proxy address per server. The value lists
 // either an address for each server, or a single address from which the ports count upwards.

@@ -17,7 +17,7 @@ import (
 	"github.com/zooctl/zooctl/recipes/barrier"
 )
 
-const prepareMeeting hints.Hint = "if it was made for this barrier, `zooctl set {path} {value}` prepares it and keeps its ACL; otherwise use a path that does not exist yet"
+const prepareMeeting hints.Hint = "if the znode was created for this barrier, run `zooctl set {path} {value}` to mark it as a barrier and keep its ACL; otherwise use a path that does not exist yet"
 
 // barrierFlags are the flags that 'barrier enter' and 'barrier run' share.
 type barrierFlags struct {

@@ -22,7 +22,7 @@ opened and then closed again. To wait until N processes have arrived, use 'barri
 		Example: `  zooctl barrier wait /maintenance && ./start.sh
   zooctl barrier wait /maintenance -w 10m`,
 		Annotations: spec.Reads(spec.Znode),
-	}, "it is still closed", (*barrier.Waiter).PassGate)
+	}, "the barrier is still closed", (*barrier.Waiter).PassGate)
 }
 
 // waiterCommand sets up cmd to wait for a barrier or latch by calling pass.

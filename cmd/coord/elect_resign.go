@@ -46,7 +46,7 @@ Exit codes:
 				switch {
 				case err != nil:
 				case leader == nil:
-					notResigned = "nobody leads"
+					notResigned = "the election has no leader"
 				case id != "" && leader.ID != id:
 					notResigned = leader.ID + " leads"
 				default:

@@ -54,7 +54,7 @@ Exit codes:
 			j.path = a.Path(args[0])
 			switch byFlag := cmd.Flags().Changed("id"); {
 			case byFlag && len(args) == 2:
-				return cli.UsageErrorf(cmd, "ID and --id cannot be used together")
+				return cli.UsageErrorf(cmd, "the member ID is specified twice: use either the ID argument or --id")
 			case len(args) == 2:
 				j.ID = args[1]
 			case !byFlag:

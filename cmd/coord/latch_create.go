@@ -16,7 +16,7 @@ import (
 	"github.com/zooctl/zooctl/recipes/barrier"
 )
 
-const inspectTaken hints.Hint = "`zooctl tree {path}` shows what is there; if it is an old latch, `zooctl rm -r {path}` removes it with its hits"
+const inspectTaken hints.Hint = "run `zooctl tree {path}` to inspect the existing znode; if it is an old latch, delete it with `zooctl rm -r {path}`"
 
 func newLatchCreate(a *cli.App) *cobra.Command {
 	return &cobra.Command{

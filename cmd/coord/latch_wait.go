@@ -23,5 +23,5 @@ Exit codes:
 		Example: `  zooctl latch wait /loaded && ./serve.sh
   zooctl latch wait /loaded -w 10m`,
 		Annotations: spec.MayWrite(spec.Znode),
-	}, "it has not opened", (*barrier.Waiter).PassLatch)
+	}, "the latch has not opened", (*barrier.Waiter).PassLatch)
 }

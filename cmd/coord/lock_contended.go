@@ -40,7 +40,7 @@ Exit codes:
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			nodes := a.Shell.Getenv(recipes.EnvLockNode)
 			if nodes == "" {
-				return cli.UsageErrorf(cmd, "%s is not set: this process does not run under a lock", recipes.EnvLockNode)
+				return cli.UsageErrorf(cmd, "%s is not set: run this command from a job that holds a lock", recipes.EnvLockNode)
 			}
 			first, _, _ := strings.Cut(nodes, "\n") // one command acquired all these locks, so the first identifies the ensemble
 			lockApp, err := a.OnLock(cmd.Context(), first)

@@ -63,7 +63,7 @@ func (e *redoHistory) redo(cmd *cobra.Command, a *cli.App, n int) error {
 	case n >= len(lines) && first == 0 && e.size > maxRedoBytes:
 		return cli.UsageErrorf(cmd, "the line is not in the history, which keeps only the first %d MiB of input", maxRedoBytes>>20)
 	case n < first || n-first >= len(lines):
-		return cli.UsageErrorf(cmd, "there is no line %d", n)
+		return cli.UsageErrorf(cmd, "there is no line %d in the command history", n)
 	case slices.Contains(e.running, n):
 		return cli.UsageErrorf(cmd, "history line %d would repeat itself forever", n)
 	}

@@ -32,7 +32,7 @@ last run.`,
 			}
 			var pause cli.Duration
 			if err := pause.Set(args[1]); err != nil {
-				return cli.UsageErrorf(cmd, "%q is not a valid duration: %v", args[1], err)
+				return cli.UsageErrorf(cmd, "%q is %v", args[1], err)
 			}
 			a.NoPager = true
 			status := 0

@@ -13,7 +13,7 @@ import (
 )
 
 const (
-	openShell     hints.Hint = "in another terminal, `zooctl shell` opens one that can change it"
+	openShell     hints.Hint = "run `zooctl shell` in another terminal to open a shell that can switch ensembles"
 	listEnsembles hints.Hint = "`context ls` lists the contexts, `cluster ls` the local clusters"
 )
 

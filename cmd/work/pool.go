@@ -12,7 +12,7 @@ import (
 )
 
 const (
-	tryAgain  hints.Hint = "give another id; if the task is dead, `zooctl pool submit {pool} --again ID` tries it again"
+	tryAgain  hints.Hint = "choose another id; if the task has failed permanently, retry it with `zooctl pool submit {pool} --again ID`"
 	listTasks hints.Hint = "submitting again may duplicate a task: `zooctl pool ls {pool} --state waiting,ready,running,done,dead` lists them all"
 )
 

@@ -133,7 +133,7 @@ func (s *submission) submit(ctx context.Context, a *cli.App, cmd *cobra.Command,
 	}
 	switch {
 	case s.ifMissing && (s.retryDead || (s.ID == "" && !s.json)):
-		return nil, cli.UsageErrorf(cmd, "--if-missing finds tasks by their id: it needs --id or --json, and cannot be used with --again")
+		return nil, cli.UsageErrorf(cmd, "--if-missing requires task ids from --id or --json, and cannot be used with --again")
 	case inputModes > 1:
 		return nil, cli.UsageErrorf(cmd, "--lines, -0, --json, --again and --file cannot be used together")
 	case s.retryDead:
@@ -294,5 +294,5 @@ func describeJSONError(err error) string {
 	case bad.Field == "":
 		return fmt.Sprintf("expected a JSON object for each task, not %s", bad.Value)
 	}
-	return fmt.Sprintf("%q cannot be %s", bad.Field, bad.Value)
+	return fmt.Sprintf("the field %q has the wrong type: got %s", bad.Field, bad.Value)
 }

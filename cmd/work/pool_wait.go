@@ -21,7 +21,7 @@ import (
 	"github.com/zooctl/zooctl/recipes/pool"
 )
 
-const keepMore hints.Hint = "after `zooctl pool init {pool} --keep {most}`, new tasks store more of their output"
+const keepMore hints.Hint = "run `zooctl pool init {pool} --keep {most}` to store more of the output of future tasks"
 
 // taskResult is the JSON and YAML form of a task's result.
 type taskResult struct {

@@ -17,7 +17,7 @@ import (
 
 const (
 	listDeadLetters hints.Hint = "`zooctl queue dead {queue}` lists the dead letters"
-	listItems       hints.Hint = "pushing again may duplicate an item: `zooctl queue ls {queue}` lists those that no consumer has finished"
+	listItems       hints.Hint = "pushing again may duplicate an item: run `zooctl queue ls {queue}` to list the unprocessed items"
 )
 
 func newQueue(a *cli.App) *cobra.Command {
@@ -67,7 +67,7 @@ func wrapQueueError(cmd *cobra.Command, path string, err error) error {
 		return &cli.Failure{Op: cli.CommandName(cmd), Path: path, Err: cli.TrimPath(err, path), Hint: listDeadLetters.With(path)}
 	}
 	if errors.Is(err, queue.ErrClaimUnconfirmed) {
-		return &cli.Failure{Op: cli.CommandName(cmd), Path: path, Err: err, Hint: "run the command again; the lost claim may count as an attempt"}
+		return &cli.Failure{Op: cli.CommandName(cmd), Path: path, Err: err, Hint: "run the command again; this failure may count as one of the item's delivery attempts"}
 	}
 	if err == nil || !queue.Refused(err) {
 		return err
@@ -78,7 +78,7 @@ func wrapQueueError(cmd *cobra.Command, path string, err error) error {
 	bad := &cli.Failure{Op: cli.CommandName(cmd), Path: path, Err: cli.TrimPath(err, path)}
 	switch {
 	case errors.Is(err, queue.ErrFull), errors.Is(err, queue.ErrTooLong):
-		bad.Hint, bad.HintFlag = "--force pushes it, up to the limits of the servers", "force"
+		bad.Hint, bad.HintFlag = "use --force to push anyway; the limits of the servers still apply", "force"
 	case errors.Is(err, queue.ErrEmpty):
 		bad.Hint, bad.HintFlag = "-w TIME waits for an item", "wait"
 	case errors.Is(err, queue.ErrLayout):

@@ -138,7 +138,7 @@ func pop(ctx context.Context, a *cli.App, cmd *cobra.Command, conn *ops.Conn, at
 	if cause := context.Cause(ctx); err != nil && delivered > 0 && errors.Is(cause, failure.ErrTimedOut) {
 		return &cli.Failure{
 			Op:   cli.CommandName(cmd),
-			Err:  errtext.New(ops.ErrOutcomeUnknown, "%v; some items were already taken", cause),
+			Err:  errtext.New(ops.ErrOutcomeUnknown, "%v; some items were already taken from the queue", cause),
 			Hint: "process the printed items, then run the command again for the rest",
 		}
 	}

@@ -23,7 +23,7 @@ func validateReplaceFlag(a *cli.App, cmd *cobra.Command, placeholder string, arg
 		return nil
 	}
 	if placeholder == "" {
-		return cli.UsageErrorf(cmd, "-I needs the text to replace, such as {}")
+		return cli.UsageErrorf(cmd, "-I needs a placeholder, such as {}, that marks where the item goes in the command")
 	}
 	if err := (runner.Command{Argv: argv, OnWarning: a.Warn}).CheckPlaceholder(placeholder); err != nil {
 		return cli.UsageErrorf(cmd, "%v", err)
@@ -60,7 +60,7 @@ func warnOfPlaceholders(a *cli.App, argv []string, replaced, uniqueExpr string) 
 		} else if braces {
 			suggestions = append(suggestions, item+" for {}")
 		}
-		a.Notice(fmt.Sprintf("the command gets GNU parallel's %s as text; if you mean the item, run the command as sh -c '…', and write %s",
+		a.Notice(fmt.Sprintf("zooctl does not expand GNU parallel's %s; to refer to the item, run the command as sh -c '…', and write %s",
 			strings.Join(found, " and "), strings.Join(suggestions, ", ")))
 	case !braces || replaced != "":
 	case (runner.Command{Argv: argv}).CheckPlaceholder("{}") != nil:

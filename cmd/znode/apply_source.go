@@ -66,7 +66,7 @@ func rejectOverlap(ctx context.Context, cmd *cobra.Command, from, to location.Lo
 	}
 	overlap, err := (&backup.Subtree{Conn: source, Path: from.Path}).Overlaps(ctx, target, to.Path)
 	if overlap {
-		return cli.UsageErrorf(cmd, "%s and %s overlap: copy the source to another path first", from.Path, to.Path)
+		return cli.UsageErrorf(cmd, "%s and %s overlap: the source and the destination must not contain each other; copy the source to another path first", from.Path, to.Path)
 	}
 	return err
 }

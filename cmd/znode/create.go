@@ -16,7 +16,7 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-const makeParentsFirst hints.Hint = "`zooctl mkdir -p {parent}` makes the parents without --acl; then create the znode"
+const makeParentsFirst hints.Hint = "run `zooctl mkdir -p {parent}` to create the parents without --acl, then create the znode"
 
 const storeStdin hints.Hint = "`zooctl set {path} - < FILE` stores the value"
 
@@ -119,7 +119,7 @@ func (c *createFlags) create(a *cli.App, cmd *cobra.Command, path string, value 
 		case byNewParent && errors.Is(err, ops.ErrNoAuth) && c.ACL != nil:
 			return &cli.Failure{Err: err, Hint: makeParentsFirst.With(parent)}
 		case errors.Is(err, ops.ErrInvalidACL):
-			return &cli.Failure{Err: err, Hint: "the servers must know the scheme of each entry, and auth: needs --auth"}
+			return &cli.Failure{Err: err, Hint: "check that the servers support the scheme of each ACL entry; the auth scheme also requires --auth"}
 		case errors.Is(err, ops.ErrNoNode):
 			return missingParentError(err, parent)
 		case errors.Unwrap(err) == ops.ErrUnsupported && c.TTL > 0: //nolint:errorlint // a wrapped ErrUnsupported already explains that the server lacks TTLs
@@ -182,7 +182,7 @@ func (c *createFlags) validate(cmd *cobra.Command, args []string) error {
 	case c.TTL != 0 && c.Ephemeral:
 		return cli.UsageErrorf(cmd, "--ttl and -e cannot be used together")
 	case cmd.Flags().Changed("ttl") && (c.TTL <= 0 || c.TTL > maxTTL):
-		return cli.UsageErrorf(cmd, "--ttl must be greater than 0 and at most %v", maxTTL)
+		return cli.UsageErrorf(cmd, "--ttl must be greater than 0 and at most %d days", maxTTL/(24*time.Hour))
 	case background && !c.Ephemeral:
 		return cli.UsageErrorf(cmd, "--pid requires an ephemeral znode: add -e")
 	case background && len(args) > 1 && args[1] == "-":

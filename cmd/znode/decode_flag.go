@@ -80,7 +80,7 @@ func (e *decompressor) warning() string {
 	case 0:
 		return ""
 	case 1:
-		return "1 compressed value was not opened; --decode auto searches it"
+		return "1 compressed value was not decompressed; use --decode auto to search it"
 	}
-	return fmt.Sprintf("%d compressed values were not opened; --decode auto searches them", e.skipped)
+	return fmt.Sprintf("%d compressed values were not decompressed; use --decode auto to search them", e.skipped)
 }

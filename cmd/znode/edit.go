@@ -27,7 +27,7 @@ import (
 	"github.com/zooctl/zooctl/ops/content"
 )
 
-const editAsFile hints.Hint = "`zooctl get {path} > FILE` and `zooctl set {path} --file FILE` keep every byte"
+const editAsFile hints.Hint = "to edit the exact bytes, run `zooctl get {path} > FILE`, edit the file, and run `zooctl set {path} --file FILE`"
 
 func newEdit(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{

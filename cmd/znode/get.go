@@ -23,7 +23,7 @@ import (
 	"github.com/zooctl/zooctl/ops/content"
 )
 
-const separateValues hints.Hint = "`zooctl get -o json {paths}` keeps them apart, and `zooctl grep --no-path . {paths}` prints the subtrees line by line"
+const separateValues hints.Hint = "use `zooctl get -o json {paths}` to print the values separately, or `zooctl grep --no-path . {paths}` to print the subtrees line by line"
 
 // getResult is the JSON and YAML output of get for one znode.
 type getResult struct {

@@ -77,7 +77,7 @@ Exit codes:
 			}
 			defer closeTree()
 			if tree.Root() == "" { // neither the export directory nor the arguments specify a path
-				return cli.UsageErrorf(cmd, "%s has no default destination: specify a znode path after the directory", args[0])
+				return cli.UsageErrorf(cmd, "%s does not record which znode it was exported from: specify a destination path after the directory", args[0])
 			}
 			var plan *mutation.Plan
 			compare := func(report func(backup.Step)) error {

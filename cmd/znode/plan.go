@@ -82,7 +82,7 @@ func (w *applyFlags) open(a *cli.App, cmd *cobra.Command) (backup.Tree, func(), 
 	w.opts.Path = cmp.Or(w.opts.Path, tree.Root())
 	if w.opts.Path == "" {
 		closeTree()
-		return nil, nil, cli.UsageErrorf(cmd, "%s has no default destination: specify a znode path after the directory", w.file)
+		return nil, nil, cli.UsageErrorf(cmd, "%s does not record which znode it was exported from: specify a destination path after the directory", w.file)
 	}
 	return tree, closeTree, nil
 }

@@ -139,7 +139,7 @@ func parseTxnOp(a *cli.App, words []string) (wire.MultiOp, error) {
 	case len(args) < rule.least || len(args) > rule.most:
 		return wire.MultiOp{}, fmt.Errorf("%s takes a path%s, got %d arguments", words[0], map[bool]string{true: " and a value"}[rule.most == 2], len(args))
 	case words[0] == "check" && *version == ops.Any:
-		return wire.MultiOp{}, errors.New("check needs -v N")
+		return wire.MultiOp{}, errors.New("the check operation requires the expected znode version: add -v N")
 	case *sequential && *container:
 		return wire.MultiOp{}, errors.New("-s and -c cannot be used together")
 	}

@@ -14,7 +14,7 @@ import (
 const loopback = "127.0.0.1"
 
 // ErrAddressOfServer means that a listen address is also the address of an upstream server.
-var ErrAddressOfServer = errors.New("the address belongs to an upstream server")
+var ErrAddressOfServer = errors.New("the proxy cannot listen on the address of a server that it forwards to")
 
 // ListenError is the failure to listen on an address.
 type ListenError struct {

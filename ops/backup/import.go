@@ -24,7 +24,7 @@ var (
 	ErrConflict = errors.New("another client modified the znode concurrently")
 	// ErrEmpty reports that pruning would delete everything because the source has nothing below its root.
 	// The source was probably chosen by mistake.
-	ErrEmpty = errors.New("the directory is empty, and everything below the path would be deleted")
+	ErrEmpty = errors.New("the directory is empty, so applying it would delete every znode below the destination")
 	// ErrEdited reports that the source changed between planning and writing.
 	ErrEdited = errors.New("the file changed while it was being imported")
 )

@@ -35,7 +35,7 @@ func NewMove(ctx context.Context, c *ops.Conn, path string, file io.ReadWriteSee
 	tree := &Subtree{Conn: c, Path: path, onVisit: func(v ops.Visit) {
 		switch {
 		case v.Stat.EphemeralOwner != 0:
-			refuse(&ops.Error{Op: "mv", Path: v.Path, Err: fmt.Errorf("%w: it is ephemeral, and belongs to its session", ErrImmovable)})
+			refuse(&ops.Error{Op: "mv", Path: v.Path, Err: fmt.Errorf("%w: it is ephemeral, and only the session that owns it could recreate it at the new path", ErrImmovable)})
 		case slices.ContainsFunc(v.ACL, IsHidden):
 			refuse(&ops.Error{Op: "mv", Path: v.Path, Err: ErrHidden})
 		}

@@ -171,7 +171,7 @@ func (i *importer) plan(ctx context.Context) error {
 		i.warn("%s is open to every client in the source, and so is its copy; with --ignore acl, new znodes get the ACL of --default-acl", i.firstUnrestricted)
 	}
 	if len(lacking) > 0 {
-		i.warn("the source lacks %s, which the export could not read or excluded: nothing is compared or changed there", summarizePaths(lacking))
+		i.warn("the source lacks %s, which could not be read or was excluded: that part of the destination is skipped", summarizePaths(lacking))
 	}
 	if err := i.planCounters(); err != nil {
 		return err
@@ -228,7 +228,7 @@ func (i *importer) validateNode(ctx context.Context, known pathIndex, n sourceNo
 		t.missingPerms = i.missingPerms(ctx, i.temporaryACL(n.ACL))
 	}
 	if t.writeData && t.missingPerms&wire.PermWrite != 0 && i.Overwrite {
-		return &ops.Error{Op: "import", Path: n.Path, Err: fmt.Errorf("%w to write its data", ErrLockedOut)}
+		return &ops.Error{Op: "import", Path: n.Path, Err: fmt.Errorf("%w: cannot write its data", ErrLockedOut)}
 	}
 	if n.Path == i.root {
 		return nil
@@ -238,7 +238,7 @@ func (i *importer) validateNode(ctx context.Context, known pathIndex, n sourceNo
 		return fmt.Errorf("%w: the parent of %s must appear before it", ErrFormat, n.Path)
 	}
 	if t.action == Create && i.tasks[parent].missingPerms&wire.PermCreate != 0 {
-		return &ops.Error{Op: "import", Path: ops.Parent(n.Path), Err: fmt.Errorf("%w to create its children", ErrLockedOut)}
+		return &ops.Error{Op: "import", Path: ops.Parent(n.Path), Err: fmt.Errorf("%w: cannot create its children", ErrLockedOut)}
 	}
 	return nil
 }

@@ -19,7 +19,7 @@ import (
 const DefaultMaxAdvance = 1_000_000
 
 // ErrCounters reports that advancing the [Counters] would exceed [ImportOptions.MaxAdvance].
-var ErrCounters = errors.New("the copy would repeat sequence numbers")
+var ErrCounters = errors.New("the copy would repeat sequence numbers that the source has already used")
 
 // counterLag describes a destination znode whose counters may be behind the source's.
 type counterLag struct {
@@ -80,7 +80,7 @@ func (i *importer) planCounters() error {
 	byCost := func(a, b *counterLag) int { return cmp.Compare(a.cost, b.cost) }
 	limit := max(cmp.Or(i.MaxAdvance, DefaultMaxAdvance), 0)
 	if cost > limit {
-		err := fmt.Errorf("%w: advancing its counters takes %d steps, and the limit is %d", ErrCounters, cost, limit)
+		err := fmt.Errorf("%w: restoring the sequence and version counters takes %d increments, and the limit is %d", ErrCounters, cost, limit)
 		return &ops.Error{Op: "import", Path: slices.MaxFunc(needed, byCost).path, Err: err}
 	}
 	i.countersToAdvance = needed
@@ -133,7 +133,7 @@ func (i *importer) advanceCounters(ctx context.Context) error {
 		switch {
 		case refusals[k] == nil:
 		case l.required:
-			reason := fmt.Errorf("its counter was not advanced, so sequence numbers may repeat: %w", refusals[k])
+			reason := fmt.Errorf("cannot restore the znode's sequence counter, so sequence numbers may repeat: %w", refusals[k])
 			i.failures = append(i.failures, &ops.Error{Op: "import", Path: l.path, Err: reason})
 		default:
 			i.warn("the counter of %s was not advanced, so sequence numbers may repeat: %v", l.path, refusals[k])

@@ -62,7 +62,7 @@ func (i *importer) findZnodesToPrune(ctx context.Context, known pathIndex, denie
 			}
 			parent := ops.Parent(e.Path)
 			if at, ok := known.find(parent); ok && i.tasks[at].missingPerms&wire.PermDelete != 0 {
-				return &ops.Error{Op: "import", Path: parent, Err: fmt.Errorf("%w to delete its children", ErrLockedOut)}
+				return &ops.Error{Op: "import", Path: parent, Err: fmt.Errorf("%w: cannot delete its children", ErrLockedOut)}
 			}
 			i.toPrune = append(i.toPrune, e)
 			i.counts[Delete]++

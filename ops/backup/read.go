@@ -144,7 +144,7 @@ func (f *Reader) Next() (Node, error) {
 		f.sawEndRecord, f.stable = true, r.Stable != nil && *r.Stable
 		return Node{}, f.checkEnd(r)
 	case r.Format != "":
-		return Node{}, f.errorAtPosition(errors.New("unexpected second header: the first export is truncated here"))
+		return Node{}, f.errorAtPosition(errors.New("found the header of a second export before the end of the first: the first export is truncated here"))
 	case r.Path == "":
 		return Node{}, f.errorAtPosition(errors.New("the record has no path, or the file is truncated here"))
 	}

@@ -158,7 +158,7 @@ func (r *record) checkHeader(badField error) error {
 	case badField != nil:
 		return badField
 	case r.Path != "":
-		return fmt.Errorf("%w: the header has a path: each znode needs its own record; in YAML, separate records with a '---' line", ErrFormat)
+		return fmt.Errorf("%w: the header record contains a 'path' field: put each znode in its own record; in YAML, separate records with a '---' line", ErrFormat)
 	case ops.CheckPath(r.Root) != nil:
 		return fmt.Errorf("%w: root %q: %w", ErrFormat, r.Root, ops.CheckPath(r.Root))
 	}

@@ -211,7 +211,7 @@ func comparePaths(a, b string) int {
 // maxSortBytes limits the memory used to sort an export file whose znodes are out of order.
 const maxSortBytes = 256 << 20
 
-var errUnordered = fmt.Errorf("a file of more than %d MiB must list its znodes sorted by name", maxSortBytes>>20)
+var errUnordered = fmt.Errorf("the export is not sorted by znode name, and a file of more than %d MiB is too large to sort in memory", maxSortBytes>>20)
 
 // sortedNodes returns the znodes of a tree sorted by comparePaths. A hand-edited file may be out of order, in
 // which case it is sorted in memory.

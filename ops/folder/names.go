@@ -125,7 +125,7 @@ func (l *metadata) znodeName(file string) (string, error) {
 		return name, nil
 	}
 	if strings.Contains(file, shortNameSeparator) {
-		return "", fmt.Errorf("the file name is a shortened znode name, but the full name is missing from %s", Metadata)
+		return "", fmt.Errorf("this file name was shortened from a long znode name, but the full name is missing from %s", Metadata)
 	}
 	return unescapeName(file)
 }

@@ -100,8 +100,7 @@ func readRootAndMetadata(top *os.Root) (owner string, l *metadata, err error) {
 	return owner, l, err
 }
 
-var errUnfinished = errors.New("the mirror or cp command that writes this directory has not finished, so znodes may " +
-	"be missing: run it again, or delete this file to use the directory as it is")
+var errUnfinished = errors.New("the directory may be incomplete, because the mirror or cp command that writes it has not finished: run that command again, or delete this marker file to use the directory as it is")
 
 func parsePathFile(text []byte) string {
 	return strings.TrimRight(string(plaintext.Normalize(text)), "\r\n")

@@ -217,7 +217,7 @@ func (j Journal) readEntry(id int, changes bool) (Entry, []Change, error) {
 	dec := json.NewDecoder(bufio.NewReader(f))
 	var h header
 	if err := dec.Decode(&h); err != nil || (h.Format != formatName && h.Format != moveFormatName) {
-		return Entry{}, nil, damaged(errors.Join(err, fmt.Errorf("it does not begin with %s", formatName)))
+		return Entry{}, nil, damaged(errors.Join(err, fmt.Errorf("the file does not begin with a %s header", formatName)))
 	}
 	h.ID = id
 	if !changes {

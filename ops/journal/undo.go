@@ -66,7 +66,7 @@ func (j Journal) UndoWith(ctx context.Context, target *ops.Conn, id int, o UndoO
 			return nil, err
 		}
 		if strings.HasPrefix(entry.Command, "mv ") && deletesMoreThanItRestores(ensembles) {
-			return nil, errtext.New(ops.ErrBadArguments, "%s has moved znodes to %s, and undoing only that part would delete them: specify their original path", entry.Command, o.Part)
+			return nil, errtext.New(ops.ErrBadArguments, "cannot undo '%s' only at the destination %s, because the moved znodes would be lost: specify their original path", entry.Command, o.Part)
 		}
 	}
 	if slices.ContainsFunc(ensembles[1].changes, func(c Change) bool { return c.New == nil }) {

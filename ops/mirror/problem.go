@@ -15,7 +15,7 @@ import (
 // Possible causes of a [Problem]. Others are [ops.ErrNoAuth] and file names that the file system rejects.
 var (
 	ErrInTheWay = errors.New("a file or directory that the mirror did not write is in the way")
-	ErrExtra    = errors.New("no znode has this name, and the mirror command did not create this file or directory")
+	ErrExtra    = errors.New("this local file or directory does not correspond to any znode and was not created by this mirror")
 )
 
 // Problem is a difference between the directory and the subtree.

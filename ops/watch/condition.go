@@ -112,7 +112,7 @@ func (c Condition) Check(opts Options) error {
 	fulfils := func(k Kind) bool { return c.holds(Znode{}, k) }
 	switch {
 	case isEquality && meant != c.operand && (c.operand[0] == '=' || c.operand[0] == ' '):
-		return bad("write '%s%s%s'; for a %[1]s that begins with %[4]q, use ~ and a regular expression", c.field, c.op, meant, c.operand[:1])
+		return bad("did you mean '%s%s%s'? To match a %[1]s that begins with %[4]q, use ~ and a regular expression", c.field, c.op, meant, c.operand[:1])
 	case isEquality && isNumeric(c.field) && notNumber != nil:
 		return bad("%q is not a number", c.operand)
 	case c.field == "event" && (!slices.ContainsFunc(AllKinds(), fulfils) || (isEquality && !slices.Contains(AllKinds(), Kind(c.operand)))):

@@ -25,7 +25,7 @@ func Close(ctx context.Context, c *ops.Conn, path string) error {
 		locks, err := container.IsLock(ctx, c, path)
 		switch {
 		case locks:
-			return pathConflictError(path, "the path is in use by a lock, and the servers may delete it after the lock is released, which would open the gate; use another path")
+			return pathConflictError(path, "the path is in use by a lock, so it cannot also be used for a barrier; use another path")
 		case !errors.Is(err, ops.ErrNoNode) && !reread.ShouldRetry(ctx, err):
 			return err
 		}

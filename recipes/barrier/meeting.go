@@ -19,7 +19,7 @@ import (
 )
 
 // ErrUnprepared means that the path of a [Meeting] is an existing znode without data. It matches [ErrOther].
-var ErrUnprepared = errtext.New(ErrOther, "cannot use an existing empty znode as a barrier: the znode may be a closed gate or have another purpose")
+var ErrUnprepared = errtext.New(ErrOther, "cannot use an existing empty znode as a barrier, because another application may be using it")
 
 // Meeting is one process's handle on a cyclic barrier of size n. The first n processes to join continue
 // together, and later arrivals start the next round, so a path can be reused for many rounds.
@@ -172,7 +172,7 @@ func (m *Meeting) createParent(ctx context.Context, c *ops.Conn) error {
 	return err
 }
 
-var errMayBeCounted = errtext.New(ops.ErrOutcomeUnknown, "cannot tell whether the barrier counted this process when it opened: the session ended before the servers confirmed that this process had arrived")
+var errMayBeCounted = errtext.New(ops.ErrOutcomeUnknown, "cannot tell whether this process passed the barrier: the session ended before the servers confirmed the arrival of this process")
 
 // arrive creates this process's znode, unless an earlier znode of the process was already admitted. If the
 // new znode completes a round, arrive opens the round. n is the stored barrier size, and last is the highest
@@ -354,7 +354,7 @@ func parseState(path string, data []byte) (n int, last int64, err error) {
 		return 0, 0, &ops.Error{Op: "barrier", Path: path, Err: ErrUnprepared}
 	}
 	if !ok {
-		return 0, 0, pathConflictError(path, "the path is used for something else")
+		return 0, 0, pathConflictError(path, "the path is used for something else: its znode contains data that does not belong to this type of barrier")
 	}
 	return n, last, nil
 }

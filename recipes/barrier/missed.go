@@ -106,7 +106,7 @@ func (m *Meeting) recordGapsOp(ctx context.Context, c *ops.Conn, more []gap) (wi
 	return ops.CreateOp(gapRecordPath(m.path), data, ops.CreateOptions{}), err
 }
 
-var errMayBeSkipped = errtext.New(errMayBeCounted, "cannot tell whether the barrier counted this process when it opened: there is no record of which processes were left out")
+var errMayBeSkipped = errtext.New(errMayBeCounted, "cannot tell whether this process passed the barrier: the barrier opened, but there is no record of which waiting processes it admitted")
 
 // wasCounted reports whether a round counted this process's znode. It is called when the znode is gone and
 // the barrier has advanced to or past its sequence number. n, last and version describe the barrier's

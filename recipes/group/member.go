@@ -43,7 +43,7 @@ func (m *Member) healthCheckInterval() time.Duration {
 }
 
 // errPersistentZnode means that the member's name is taken by a persistent znode.
-var errPersistentZnode = errtext.New(recipes.ErrBadData, "the name is taken by a persistent znode, which is not a member")
+var errPersistentZnode = errtext.New(recipes.ErrBadData, "cannot join the group: a persistent znode with this member's name already exists")
 
 // Stay joins the group at path and keeps m in it until ctx is done, then leaves. It returns the cause of ctx,
 // or the error that prevents membership. If the session is lost, Stay can be called again with a new one.

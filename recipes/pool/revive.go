@@ -81,7 +81,7 @@ func selectTasksToRevive(results []Result, requested, revived map[string]bool) (
 		case revived[t.ID], r.Why == reasonPayloadDeleted:
 		case requested[t.ID] && blocker >= 0:
 			dep := t.After[blocker]
-			return nil, errtext.New(recipes.ErrBadData, "task %s needs %s, which is dead: retry %s as well", t.ID, dep, dep)
+			return nil, errtext.New(recipes.ErrBadData, "task %s depends on %s, which is dead (failed permanently): retry %s as well", t.ID, dep, dep)
 		case requested[t.ID], diedOfDependency && dependencyRevived && blocker < 0:
 			chosen = append(chosen, *r)
 			revived[t.ID] = true

@@ -64,9 +64,9 @@ const (
 func (l Layout) newEntryPrefix(o PushOptions, now time.Time) (string, error) {
 	switch {
 	case o.Delay > 0 && l != Kazoo && l != CuratorDelay:
-		return "", newError(ErrOptions, "items of the layout %s cannot be delayed", l)
+		return "", newError(ErrOptions, "the %s queue layout does not support delayed items", l)
 	case o.Prioritized && (l == Plain || l == CuratorDelay):
-		return "", newError(ErrOptions, "items of the layout %s have no priority", l)
+		return "", newError(ErrOptions, "the %s queue layout does not support priorities", l)
 	case o.Prioritized && l == Curator && o.ID != "":
 		return "", newError(ErrOptions, "an item in the %s layout can have a priority or an id, but not both", l)
 	}

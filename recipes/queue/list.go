@@ -160,11 +160,11 @@ func (q *Queue) checkLayout(ctx context.Context, entries int) error {
 	for _, name := range names {
 		for _, l := range []Layout{KazooQueue, Curator, Plain} {
 			if _, ok := l.parseEntry(name); (ok && l.prefix() != q.layout.prefix()) || (ok && l == KazooQueue && q.layout.hasEntriesDir()) {
-				return newError(ErrLayout, "%s has items of another layout, such as %s", q.path, name)
+				return newError(ErrLayout, "%s has items of another layout (queue format), such as %s", q.path, name)
 			}
 		}
 		if name == recipelayout.QueueEntries && !q.layout.hasEntriesDir() {
-			return newError(ErrLayout, "%s has its items in %s, as the layout %s does", q.path, ops.Join(q.path, name), Kazoo)
+			return newError(ErrLayout, "%s uses a different layout (queue format): its items are in %s, which indicates the %s layout", q.path, ops.Join(q.path, name), Kazoo)
 		}
 	}
 	return nil

@@ -162,7 +162,7 @@ func (q *Queue) statEntries(ctx context.Context) (next int64, count int, err err
 }
 
 func (q *Queue) errSequenceExhausted() error {
-	return newError(ErrBad, "the sequence numbers of its items are used up; delete %s when the queue is empty, and they start again at 0", q.entriesDir)
+	return newError(ErrBad, "the queue's sequence numbers are used up; to reset them, delete %s when the queue is empty", q.entriesDir)
 }
 
 // delayedPushOps returns the operations that push a delayed item. The item's znode cannot be sequential,

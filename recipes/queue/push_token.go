@@ -35,7 +35,7 @@ const (
 	tokenDeleteTimeout = time.Second
 )
 
-var errTokenInconclusive = errors.New("another client may have deleted the push's idempotency token")
+var errTokenInconclusive = errors.New("cannot verify the push: another client may have deleted the znode that records whether the push succeeded")
 
 // createToken creates an idempotency token. It returns nil if the push has to proceed without one: the queue
 // is new, the client lacks delete permission, or the token would cost an extra round trip.

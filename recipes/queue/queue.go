@@ -59,9 +59,9 @@ func Open(c *ops.Conn, at Place) (*Queue, error) {
 	switch {
 	case at.Locks == "":
 	case l.hasEntriesDir():
-		return nil, newError(ErrOptions, "the layout %s always stores its claims in %s", l, q.claimsDir)
+		return nil, newError(ErrOptions, "the %s layout does not support a custom lock path: it always locks items under %s", l, q.claimsDir)
 	case ops.CheckPath(at.Locks) != nil:
-		return nil, &ops.Error{Op: "queue", Path: at.Path, Err: fmt.Errorf("claims in %s: %w", at.Locks, ops.CheckPath(at.Locks))}
+		return nil, &ops.Error{Op: "queue", Path: at.Path, Err: fmt.Errorf("invalid lock path %s: %w", at.Locks, ops.CheckPath(at.Locks))}
 	default:
 		q.claimsDir = at.Locks
 	}

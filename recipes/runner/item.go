@@ -94,7 +94,7 @@ func (c Command) CheckPlaceholder(placeholder string) error {
 		}
 		found = true
 		if name := windowsShell(c.Argv[:i]); name != "" {
-			return fmt.Errorf("%s is part of a command line for %s, which would execute the item as code: pass it to a batch file, or to a script after -File", placeholder, name)
+			return fmt.Errorf("the placeholder %s is part of a command line for %s, which would execute the item as code: pass the item as an argument to a batch file or to 'powershell -File SCRIPT'", placeholder, name)
 		}
 		option := c.Argv[i-1] // it may belong to a wrapper, as in 'su -s /bin/sh USER -c SCRIPT'
 		followsC := strings.HasPrefix(option, "-") && !strings.HasPrefix(option, "--") && strings.HasSuffix(option, "c")
@@ -110,7 +110,7 @@ func (c Command) CheckPlaceholder(placeholder string) error {
 		return fmt.Errorf("the placeholder %s cannot be part of the program name: pass the program and each argument as separate words", placeholder)
 	}
 	if !found {
-		return fmt.Errorf("no argument of the command contains %s", placeholder)
+		return fmt.Errorf("no argument of the command contains the placeholder %s", placeholder)
 	}
 	return nil
 }

@@ -125,7 +125,7 @@ func TestAllClearOnlyIfItWasSeen(t *testing.T) {
 			proxy.Sever()
 			s.run("HOLD touch finish")
 			s.await("ended")
-			if said := s.read("stderr"); strings.Contains(said, "ended before another") != inTime || strings.Contains(said, "may have taken over") == inTime {
+			if said := s.read("stderr"); strings.Contains(said, "exited before another") != inTime || strings.Contains(said, "may have taken over") == inTime {
 				t.Errorf("it says %q", said)
 			}
 		})

@@ -164,7 +164,7 @@ func TestProcessThatMayNotBeSignalledIsNamed(t *testing.T) {
 	}
 	c.touch("slot-a/finish")
 	c.until("status 79", func() bool { return strings.Contains(c.output(), "status 79") })
-	if said := c.read("stderr"); strings.Contains(said, "ended before another client") || !strings.Contains(said, "may have taken over") {
+	if said := c.read("stderr"); strings.Contains(said, "exited before another client") || !strings.Contains(said, "may have taken over") {
 		t.Error("zooctl does not admit the overlap")
 	}
 

@@ -41,10 +41,10 @@ var statusFiles = struct {
 func (s *StatusFile) Set(text string) error {
 	n, err := strconv.Atoi(text)
 	if err != nil || n < 0 {
-		return errors.New("not a file descriptor")
+		return errors.New("not a file descriptor number")
 	}
 	if !wasInherited(n) {
-		return errors.New("not open")
+		return errors.New("the file descriptor is not open")
 	}
 	statusFiles.Lock()
 	defer statusFiles.Unlock()

@@ -13,9 +13,9 @@ import (
 // LeaseLostError returns the failure of a job that has lost its lock, permit or leadership at path.
 func LeaseLostError(op, path string, o runner.Outcome) error {
 	why := cmp.Or(o.LostErr, failure.ErrExpired)
-	hint := "its command ended before another client could take over"
+	hint := "the command exited before another client could take over"
 	if o.Overdue || o.Unsignalled || errors.Is(why, lease.ErrDeleted) || errors.Is(why, ops.ErrSessionExpired) {
-		hint = "another client may have taken over before its command had ended"
+		hint = "another client may have taken over while the command was still running"
 	}
 	return &failure.Failure{Op: op, Path: path, Err: &lockLostError{why}, Hint: hint}
 }

@@ -64,7 +64,7 @@ type History struct {
 }
 
 // ErrInvalidHistory means that a history znode contains some other kind of data.
-var ErrInvalidHistory = errors.New("the znode does not contain a valid run history")
+var ErrInvalidHistory = errors.New("the znode that stores the lock's history contains invalid data")
 
 // ParseHistory parses the value of a history znode. An empty value is a history without runs.
 func ParseHistory(data []byte) (History, error) {

@@ -168,7 +168,7 @@ func (r *recorder) planRuns() ([]plannedRun, error) {
 	if r.runCount > maxRuns {
 		return nil, &failure.UsageError{
 			Reason: fmt.Sprintf("--sweep would need %d runs for %d requests, but the limit is %d runs", r.runCount, r.targetedRequests, maxRuns),
-			Hint:   "narrow it with a rule such as --sweep='lose-reply write /app/**', or send setup and checks to $ZOOCTL_DIRECT_SERVERS",
+			Hint:   "select fewer requests with a rule such as --sweep='lose-reply write /app/**', or connect setup code to $ZOOCTL_DIRECT_SERVERS, which bypasses fault injection",
 		}
 	}
 	var all []plannedRun

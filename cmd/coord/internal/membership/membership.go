@@ -40,7 +40,7 @@ func (m Membership) joinOnEachSession(ctx context.Context) error {
 }
 
 // errNotJoined cancels the command if the member fails before it has ever joined.
-var errNotJoined = errors.New("the member cannot join")
+var errNotJoined = errors.New("this process could not join the group")
 
 // Run runs a command, and keeps the member in the group meanwhile. The command starts when the member has
 // joined, or at once if it has a health check.

@@ -122,7 +122,7 @@ func rejectArgument(arg, reason, hint string) error {
 	return &failure.UsageError{Reason: arg + ": " + reason, Hint: hint + znodeHint(arg)}
 }
 
-func znodeHint(arg string) string { return "./" + arg + " is the znode of that name" }
+func znodeHint(arg string) string { return "./" + arg + " refers to the znode of that name" }
 
 // File returns the local path for FILE or @FILE. In a script, an existing file whose name starts with "@"
 // takes precedence.

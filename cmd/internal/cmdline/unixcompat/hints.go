@@ -15,10 +15,10 @@ const (
 	findByName       hints.Hint = "`zooctl find PATH -name PATTERN` selects by name, and ! before -name excludes the matches"
 	addUpSizes       hints.Hint = "`zooctl du PATH` adds up the sizes"
 	listTimes        hints.Hint = "`zooctl ls -R -l PATH` shows times and owners, and accepts --sort"
-	showDifferences  hints.Hint = "without --overwrite, cp changes no znode that exists; `zooctl diff FROM TO` shows those that differ"
+	showDifferences  hints.Hint = "cp does not change existing znodes without --overwrite; `zooctl diff FROM TO` shows the znodes that differ"
 	copyOneSubtree   hints.Hint = "`zooctl cp FROM TO` copies one subtree, and TO is the path of the copy"
 	moveOneSubtree   hints.Hint = "`zooctl mv FROM TO` moves one subtree, and TO is its new path"
-	overwriteInstead hints.Hint = "mv replaces nothing: `zooctl cp --overwrite FROM TO` changes the znodes that differ"
-	checkDestination hints.Hint = "mv replaces nothing, but deletes FROM if TO is equal already; `zooctl exists TO` tells whether TO is there"
+	overwriteInstead hints.Hint = "mv never overwrites znodes: use `zooctl cp --overwrite FROM TO` to overwrite them"
+	checkDestination hints.Hint = "mv never overwrites znodes, but it deletes FROM if TO is already identical; use `zooctl exists TO` to check for the destination first"
 	diffQuietly      hints.Hint = "use the exit code: `zooctl diff A B >/dev/null` exits with 1 if they differ"
 )

@@ -22,7 +22,7 @@ var hintsByWord = map[string]hints.Hint{
 	// zkCli.sh
 	"getEphemerals": findEphemerals,
 	"connect":       "--servers HOST:PORT names an ensemble",
-	"addauth":       "--auth SCHEME:@FILE or SCHEME:env:VAR adds an identity to the session",
+	"addauth":       "--auth SCHEME:@FILE or SCHEME:env:VAR authenticates the session",
 	"reconfig -a":   addServer,
 	"reconfig -r":   removeServer,
 
@@ -66,7 +66,7 @@ var hintsByWord = map[string]hints.Hint{
 	"queue work --tag": prefixFlagHint,
 
 	// zk_shell
-	"add_auth":           "--auth SCHEME:@FILE or SCHEME:env:VAR adds an identity to the session",
+	"add_auth":           "--auth SCHEME:@FILE or SCHEME:env:VAR authenticates the session",
 	"get_acls":           getACL,
 	"set_acls":           setACL,
 	"child_count":        countZnodes,

@@ -70,7 +70,7 @@ func Parse(text string) (wire.ACL, error) {
 		return e, errtext.New(ErrInvalidEntry, "invalid ACL: %q: permissions are letters from cdrwa, such as :cdrwa for all of them", text)
 	case e.Scheme != "digest" || IsHash(secret):
 	case user == "":
-		return e, errors.New("digest: the user is missing")
+		return e, errors.New("the digest ACL entry has no user name")
 	case secret != "" && !IsSecretReference(secret):
 		return e, &PasswordError{user}
 	}

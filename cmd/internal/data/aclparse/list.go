@@ -120,7 +120,7 @@ func parsePrintedEntry(text string, passwords PasswordFunc, warn func(string)) (
 		return e, err
 	}
 	if user, secret, _ := strings.Cut(e.ID, ":"); secret == "x" {
-		return e, fmt.Errorf("the x in digest:%[1]s:x stands for a password hash that the servers have hidden: read the ACL with the admin permission, or use digest:%[1]s:@FILE", user)
+		return e, fmt.Errorf("digest:%[1]s:x has no password hash, because the servers replace it with x for clients without the admin permission: read the ACL with that permission, or use digest:%[1]s:@FILE", user)
 	}
 	return e, err
 }
@@ -132,7 +132,7 @@ func withoutPathColumn(list string) (string, error) {
 	for line := range strings.Lines(list) {
 		if path, entry, ok := strings.Cut(line, "\t"); ok && strings.HasPrefix(path, "/") {
 			if znode != "" && path != znode {
-				return "", fmt.Errorf("the list has the ACLs of both %s and %s: specify the entries of one znode", znode, path)
+				return "", fmt.Errorf("the input lists the ACLs of two znodes, %s and %s: specify the entries of one znode", znode, path)
 			}
 			znode, line = path, entry
 		}

@@ -29,7 +29,7 @@ type replacement struct {
 func (m *Map) Add(text string, passwords PasswordFunc, tally *selector.Tally) error {
 	parts := mappingRegexp().FindStringSubmatch(text)
 	if parts == nil {
-		return errors.New("expected OLD=NEW, each SCHEME:ID")
+		return errors.New("expected OLD=NEW, where OLD and NEW are identities of the form SCHEME:ID")
 	}
 	newIdentity, err := ops.ParseACL(parts[2])
 	if err != nil || newIdentity.Perms != wire.PermAll {

@@ -50,7 +50,7 @@ func (d *Dir) checkLoadable() error {
 	switch {
 	case d.logsElsewhere():
 		newest := d.snapshots[len(d.snapshots)-1]
-		return errtext.New(ErrBadData, "no transaction logs found, so changes after the last snapshot are unknown: %s; or read %s alone", specifyBothDirs, newest.Path)
+		return errtext.New(ErrBadData, "no transaction logs found, so changes after the last snapshot are unknown: %s; to read only the snapshot, specify %s", specifyBothDirs, newest.Path)
 	case d.isSingleFile() && len(d.logs) > 0:
 		return errtext.New(ErrBadData, "cannot rebuild znodes from a transaction log without a snapshot: specify the data directory")
 	}

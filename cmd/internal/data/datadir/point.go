@@ -90,15 +90,15 @@ func (d *Dir) zxidAt(ctx context.Context, p Point) (int64, error) {
 			return 0, errtext.New(ErrBadData, "%v is before the oldest logged transaction, %v", p, t.point())
 		}
 		if bad := d.discontinuityBefore(last, t, possibleGap); bad != nil {
-			return 0, fmt.Errorf("the tree at %v is unknown: %w", p, newIncompleteError(bad, last))
+			return 0, fmt.Errorf("cannot reconstruct the znodes as they were at %v: %w", p, newIncompleteError(bad, last))
 		}
 		return last, nil
 	}
 	if last == 0 {
-		return 0, errtext.New(ErrBadData, "cannot look up a time: there are no logged transactions")
+		return 0, errtext.New(ErrBadData, "cannot look up a time, because the data directory contains no logged transactions")
 	}
 	if bad := d.gapAtEnd(last); bad != nil {
-		return 0, fmt.Errorf("the tree at %v is unknown: %w", p, newIncompleteError(bad, last))
+		return 0, fmt.Errorf("cannot reconstruct the znodes as they were at %v: %w", p, newIncompleteError(bad, last))
 	}
 	return 0, nil
 }

@@ -102,7 +102,7 @@ func (s *Subtree) node(path string, n *znode) (backup.Node, error) {
 		return backup.Node{}, errtext.New(ErrBadData, "the data files contain a znode with the invalid path %q", path)
 	}
 	if n.acl == nil || len(*n.acl) == 0 {
-		return backup.Node{}, errtext.New(ErrBadData, "the ACL of %s is missing from the snapshot; it is recorded in the later transaction logs", path)
+		return backup.Node{}, errtext.New(ErrBadData, "the ACL of %s is missing from the snapshot: read the snapshot together with the transaction logs that follow it", path)
 	}
 	found := ops.Found{Data: n.data}
 	for _, c := range s.children[n] {

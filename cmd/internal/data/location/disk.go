@@ -17,9 +17,9 @@ import (
 )
 
 const (
-	checkDisk  hints.Hint = "the tree is known up to --at {zxid}; `zooctl disk check {dir}` shows details"
+	checkDisk  hints.Hint = "use --at {zxid} to read the last state that can be reconstructed; `zooctl disk check {dir}` shows details"
 	searchLogs hints.Hint = "`zooctl disk log {dir} {path}` shows its logged changes"
-	listLog    hints.Hint = "`zooctl disk log {file}` lists its transactions, and disk:DIR reads the tree of its data directory"
+	listLog    hints.Hint = "run `zooctl disk log {file}` to list its transactions, or specify the data directory as disk:DIR to read the znodes"
 	addPrefix  hints.Hint = "use disk:{name} to read it"
 )
 
@@ -122,7 +122,7 @@ func (e *Env) missingDiskPrefixError(name string, kind datadir.Kind) error {
 	hint := addPrefix.With(shellquote.Word(name))
 	switch {
 	case name == "-":
-		hint = "save it to a file, which disk:FILE reads"
+		hint = "save the data to a file, and specify it as disk:FILE"
 	case kind == datadir.Log:
 		hint = listLog.With(hints.File(name))
 	}

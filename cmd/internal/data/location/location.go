@@ -26,7 +26,7 @@ import (
 
 const copyQuota hints.Hint = "the quota of {path} is not copied: `zooctl quota set COPY LIMITS` sets a quota on the copy"
 
-const storeAsValue hints.Hint = "if the file is a value, `zooctl create -p {path} --file {file}` stores it in a new znode"
+const storeAsValue hints.Hint = "to store the file's contents as the value of a new znode, run `zooctl create -p {path} --file {file}`"
 
 // Location is a parsed location argument, such as the source or destination of diff, cp or mv. It refers to a
 // live subtree, a subtree in a ZooKeeper data directory, an export file, or an export directory.
@@ -157,7 +157,7 @@ func (e *Env) wrapFormatError(name string, err error) error {
 		return err
 	}
 	if errors.Is(err, ops.ErrTooLarge) {
-		return e.Fail(name, err, "if it is from servers with a larger jute.maxbuffer, give that with --maxbuffer")
+		return e.Fail(name, err, "if the data is from servers with a larger jute.maxbuffer, pass that limit with --maxbuffer")
 	}
 	return e.Fail(name, err, "")
 }

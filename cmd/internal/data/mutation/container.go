@@ -10,7 +10,7 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-const keepContainer hints.Hint = "if a lock has created {path}, it is a container, which the servers delete with this value when it is empty: `zooctl create {keeper}` keeps it"
+const keepContainer hints.Hint = "if a lock has created {path}, it is a container znode, and the servers delete it and its value when it has no children: run `zooctl create {keeper}` to prevent that"
 
 // preserveContainerValue protects a value that was just written to path. stat is the result of that write.
 //

@@ -41,9 +41,9 @@ func parseDefaultEntry(text string) (wire.ACL, error) {
 	user, secret, _ := strings.Cut(e.ID, ":")
 	switch {
 	case e.Scheme == "digest" && (err != nil || secret == ""): // a service cannot prompt for the password
-		return e, errors.New("expected digest:USER:HASH, digest:USER:@FILE or digest:USER:env:VAR, never a password")
+		return e, errors.New("expected digest:USER:HASH, digest:USER:@FILE or digest:USER:env:VAR; plain-text passwords are not accepted")
 	case err != nil, e.Scheme == "auth" && e.ID != "": // servers ignore an auth entry's ID, so mistyped permissions would grant everything
-		return e, errors.New("expected parent, or entries SCHEME:ID:PERMISSIONS such as auth::cdrwa,world:anyone:r")
+		return e, errors.New("expected \"parent\" or a list of SCHEME:ID:PERMISSIONS entries, such as auth::cdrwa,world:anyone:r")
 	case e.Scheme != "digest" || aclparse.IsHash(secret):
 		return e, nil
 	}

@@ -15,7 +15,7 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-const chooseCluster hints.Hint = "`zooctl cluster use NAME` chooses another cluster, `zooctl cluster up {name}` starts this one, and --servers {servers} names other servers"
+const chooseCluster hints.Hint = "`zooctl cluster use NAME` chooses another cluster, `zooctl cluster up {name}` starts this one, and --servers {servers} connects to other servers"
 
 // Resolver selects an ensemble and its settings from flags, shell state, environment variables and stored
 // contexts.

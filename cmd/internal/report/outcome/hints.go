@@ -5,7 +5,7 @@ import "github.com/zooctl/zooctl/internal/text/hints"
 // Hint templates for the errors in outcome.go. A parameter in braces is replaced with the path or name that
 // failed.
 const (
-	removeTree        hints.Hint = "`zooctl tree {path}` shows them; `zooctl rm -r {path}` removes the znode with everything below it"
+	removeTree        hints.Hint = "run `zooctl tree {path}` to list the children, or `zooctl rm -r {path}` to delete the znode and all its descendants"
 	setValue          hints.Hint = "`zooctl get {path}` shows its value, and `zooctl set {path} VALUE` replaces it"
 	findClient        hints.Hint = "stop the client first: `zooctl stat --owner {path}` identifies it"
 	showVersion       hints.Hint = "the znode has been modified: `zooctl stat {path}` shows its version"
@@ -16,6 +16,6 @@ const (
 	listUndo          hints.Hint = "`zooctl undo ls` lists what can be undone"
 	createCluster     hints.Hint = "`zooctl cluster ls` lists the clusters, `zooctl cluster up {name}` creates this one"
 	startCluster      hints.Hint = "`zooctl cluster up {name}` starts it"
-	addContext        hints.Hint = "`zooctl context ls` lists the contexts, `zooctl context add {name} --servers SERVERS` stores this one"
+	addContext        hints.Hint = "`zooctl context ls` lists the contexts, `zooctl context add {name} --servers SERVERS` creates this one"
 	dropBrokenCluster hints.Hint = "restore the file, or use the zooctl that wrote it; `zooctl cluster down {name}` deletes the cluster with its data"
 )

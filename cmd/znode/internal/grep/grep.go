@@ -188,11 +188,11 @@ func (m *Matcher) SyntaxHint() string {
 	}
 	for _, escape := range escapeRegexp().FindAllString(m.expr, -1) {
 		if strings.Contains(basicOperators+"<>", escape[1:]) {
-			return escape + " stands for a plain " + escape[1:] + " here: -G reads the expression as grep does without -E"
+			return escape + " matches a literal " + escape[1:] + ", because the default syntax is that of grep -E: use -G for basic regular expressions"
 		}
 	}
 	if m.basicMatched {
-		return "+ ? | ( ) { } are operators here: -G, which reads the expression as grep does without -E, finds a match"
+		return "nothing matched, because + ? | ( ) { } are operators by default, as in grep -E: -G treats them as literal characters and finds a match"
 	}
 	return ""
 }

@@ -22,7 +22,7 @@ import (
 const copyFromDisk hints.Hint = "it can only be a source, as in `zooctl cp disk:{dir} TO`"
 
 // KeepOrOverwrite is the hint for existing znodes that differ from the source of a copy.
-const KeepOrOverwrite hints.Hint = "--keep-existing creates only the missing znodes; --overwrite also changes those that differ, which --dry-run lists as change"
+const KeepOrOverwrite hints.Hint = "use --keep-existing to create only the missing znodes, or --overwrite to also update the znodes that differ; add --dry-run to preview the changes"
 
 // CopyResult holds the znode counts of a finished copy.
 type CopyResult struct {

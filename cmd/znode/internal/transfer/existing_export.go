@@ -20,7 +20,7 @@ import (
 )
 
 // KeepEarlierCopy is the hint shown when a copy with unreadable znodes would replace an earlier copy.
-const KeepEarlierCopy hints.Hint = "export to a new name, or use --auth with an identity that can read those znodes: {file} may hold their only copy, which --ignore would discard"
+const KeepEarlierCopy hints.Hint = "export to a new name, or use --auth with an identity that can read those znodes; do not exclude them with --ignore, because {file} may be their only backup"
 
 // openExistingExport opens an existing export file or directory. It returns a nil tree for anything else, including
 // pipes and devices.
@@ -97,7 +97,7 @@ func hasAllHashes(ctx context.Context, name string) bool {
 // hashLossError returns the error for replacing a copy that has password hashes with a copy that lacks
 // them.
 func hashLossError(command, name string) error {
-	err := errtext.New(ops.ErrNoAuth, "the existing export was not replaced, because the servers hide password hashes from this session, and no import could restore those ACLs")
+	err := errtext.New(ops.ErrNoAuth, "the existing export was not replaced, because the new export would have incomplete ACLs: the servers hide password hashes from this session")
 	return &failure.Failure{Op: command, Path: name, Err: err, Hint: "specify a new file, or use --auth with an identity that has ADMIN permission"}
 }
 
@@ -110,7 +110,7 @@ func checkReplacement(ctx context.Context, to location.Location, tree backup.Tre
 	}
 	if diverged != nil {
 		to.Notice(diverged.Error())
-		return to.Fail(to.Path, errtext.New(failure.ErrInput, "the existing export was not replaced, because the source data directory may be corrupt: its znodes do not match the digests that the server recorded"), "name a new file")
+		return to.Fail(to.Path, errtext.New(failure.ErrInput, "the existing export was not replaced, because the source data directory may be corrupt: its znodes do not match the digests that the server recorded"), "specify a new file")
 	}
 	switch denied, hidden, err := countIncompleteZnodes(ctx, tree); {
 	case err != nil:

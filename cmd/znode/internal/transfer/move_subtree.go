@@ -16,8 +16,8 @@ import (
 )
 
 const (
-	moveBelow  hints.Hint = "`zooctl mv {from} {below}` moves the znode below it; `zooctl cp {from} {to}` merges the two"
-	mergeFirst hints.Hint = "`zooctl diff {from} {to}` compares the two; `zooctl cp {from} {to} --overwrite` merges them, with the values of the source; after that, `zooctl mv {from} {to}` deletes the source"
+	moveBelow  hints.Hint = "run `zooctl mv {from} {below}` to move the znode into the destination, or `zooctl cp {from} {to}` to merge the two subtrees"
+	mergeFirst hints.Hint = "compare the subtrees with `zooctl diff {from} {to}`; to merge them and keep the source's values, run `zooctl cp {from} {to} --overwrite` and then `zooctl mv {from} {to}`"
 )
 
 // toSubtree moves the subtree within its ensemble or to another one.
@@ -27,7 +27,7 @@ func (m *move) toSubtree(ctx context.Context) error {
 		return err
 	}
 	if overlap, err := m.source.Overlaps(ctx, target, m.to.Path); overlap {
-		return m.to.UsageErrorf("%s and %s overlap: move the subtree to a third path first", m.from.Path, m.to.Path)
+		return m.to.UsageErrorf("%s and %s overlap: one path contains the other; move the subtree to a temporary path first", m.from.Path, m.to.Path)
 	} else if err != nil {
 		return err
 	}
