@@ -30,6 +30,7 @@ type menu struct {
 	entries  []prompt.Suggest // each replaces the text after the last space in typed
 	sources  []Suggestion     // the source of each entry
 	total    int              // the number of matches, including those that have no entry
+	hasTotal bool             // the completer reported a Total, possibly in a hidden entry
 	selected int
 
 	labels           []string // the text shown for each entry, before elision
@@ -50,6 +51,7 @@ func newMenu(typed string, entries []prompt.Suggest, sources []Suggestion) *menu
 		return nil
 	}
 	m.total = max(len(m.entries), sources[0].Total)
+	m.hasTotal = sources[0].Total > 0
 	return m
 }
 
@@ -85,7 +87,7 @@ func (m *menu) arrange(areaWidth, areaHeight int) {
 	}
 	// Omit descriptions from a multi-column list that reports a Total, such as a list of znodes. Those
 	// descriptions arrive asynchronously and would shift the columns.
-	if long && m.sources[0].Total > 0 && 2*(m.labelWidth+cellPadding) <= areaWidth {
+	if long && m.hasTotal && 2*(m.labelWidth+cellPadding) <= areaWidth {
 		m.descriptionWidth = 0
 	}
 	m.descriptionWidth = max(0, min(m.descriptionWidth, areaWidth-m.labelWidth-2*cellPadding))
