@@ -36,7 +36,7 @@ var hintsByWord = map[string]hints.Hint{
 	"get -x":    pipeToOd,
 	"set -b":    setFromFile,
 	"set …":     setIfVersion,
-	"create …":  "a value with spaces takes quotes; --acl takes the ACL",
+	"create …":  "quote a value that contains spaces; use --acl to set the ACL",
 
 	// flags and subcommands that similar zooctl commands have
 	"--json":          "'-o json' prints JSON",

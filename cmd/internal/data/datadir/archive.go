@@ -138,7 +138,7 @@ func (u *unpacker) add(ctx context.Context, h *tar.Header, content io.Reader) er
 	case u.bytesLeft < 0 || h.Size > u.bytesLeft+maxPadding:
 		return errArchiveTooLarge
 	case wanted && (h.Typeflag == tar.TypeSymlink || h.Typeflag == tar.TypeLink):
-		return errtext.New(ErrBadData, "%.200q in the archive is only a link: create the archive with 'tar -h --hard-dereference' to include the file's contents", h.Name)
+		return errtext.New(ErrBadData, "%.200q in the archive is only a link: create the archive with tar -h --hard-dereference to include the file's contents", h.Name)
 	case !wanted || !h.FileInfo().Mode().IsRegular():
 		return u.copy(ctx, content, false)
 	}
