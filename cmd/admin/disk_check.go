@@ -69,7 +69,7 @@ Exit codes:
 				return err
 			}
 			if path != "/" {
-				return cli.UsageErrorf(cmd, "this command always checks the whole data directory %s: omit the znode path :%s", name, path)
+				return cli.UsageErrorf(cmd, "this command always checks the whole data directory '%s': omit the suffix ':%s'", name, path)
 			}
 			ctx, cancel := a.WithTimeout(cmd.Context())
 			defer cancel()

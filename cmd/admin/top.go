@@ -40,8 +40,11 @@ each sample.
 		GroupID:     cli.GroupHealth,
 		Annotations: spec.Reads(),
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			if interval <= 0 || count < 0 {
-				return cli.UsageErrorf(cmd, "--interval must be positive, and -n must not be negative")
+			if interval <= 0 {
+				return cli.UsageErrorf(cmd, "--interval must be positive")
+			}
+			if count < 0 {
+				return cli.UsageErrorf(cmd, "-n must not be negative")
 			}
 			m, err := newEnsembleMonitor(cmd.Context(), a, p)
 			if err != nil {

@@ -18,7 +18,7 @@ import (
 	"github.com/zooctl/zooctl/ops/journal"
 )
 
-const tryLocally hints.Hint = "try it on a local ensemble: `zooctl cluster up` starts one"
+const tryLocally hints.Hint = "this command never runs in a protected context, even with --yes; run `zooctl cluster up` to start a local ensemble for it"
 
 // Journal returns the user's undo journal.
 func (a *App) Journal() journal.Journal {

@@ -49,8 +49,10 @@ func (a *App) RunsCommand(cmd *cobra.Command, most int, run func(cmd *cobra.Comm
 			return UsageErrorf(cmd, "a command is missing: put -- before it, as in %s -- CMD [ARG…]", wanted)
 		case argv == nil:
 			return UsageErrorf(cmd, "a command is missing: expected %s -- CMD [ARG…]", wanted)
-		case len(paths) == 0, len(paths) > most:
-			return UsageErrorf(cmd, "expected %s before --, got %d arguments", wanted, len(paths))
+		case len(paths) == 0:
+			return UsageErrorf(cmd, "an argument is missing: expected %s before --", wanted)
+		case len(paths) > most:
+			return UsageErrorf(cmd, "unexpected argument %q: expected only %s before --", abbreviate(paths[most]), wanted)
 		}
 		return run(cmd, a.Paths(paths), argv)
 	}

@@ -22,7 +22,7 @@ func (a *App) checkUnknownEnsembles(cmd *cobra.Command) error {
 		if !found || !declared.KindAt(i).IsZnode() || strings.Contains(prefix, "*") || !a.isMissing(cmd, a.Path(prefix)) {
 			continue
 		}
-		reason := prefix + " is not a context, so the argument refers to the znode " + a.Path(arg)
+		reason := "the prefix '" + prefix + "' is not a context, so the argument refers to the znode " + a.Path(arg)
 		if gone, _ := cmd.Flags().GetBool("gone"); gone { // false also if the command lacks the flag
 			return UsageErrorf(cmd, "%s; use that absolute path if this is intended", reason)
 		}

@@ -75,7 +75,8 @@ func Between(least, most int) cobra.PositionalArgs {
 			s.Hint = cmp.Or(s.Hint, failure.HelpHint(CommandName(cmd)))
 			return s.UsageError(cmd, "an argument is missing: expected "+wanted)
 		}
-		return tooManyArgumentsError(cmd, "too many arguments: expected %s, got %d", wanted, len(args))
+		// The extra arguments are not shown, because they may be part of a secret value.
+		return tooManyArgumentsError(cmd, "too many arguments (%d more than allowed): expected %s", len(args)-most, wanted)
 	}
 }
 

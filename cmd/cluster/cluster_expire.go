@@ -36,7 +36,7 @@ func newSessionCommand(a *cli.App, cmd *cobra.Command, all *bool, act func(c *lo
 			}
 		}
 		if given != 1 {
-			return cli.UsageErrorf(cmd, "specify either a SESSION or exactly one flag that selects sessions")
+			return cli.UsageErrorf(cmd, "specify either a SESSION or one flag that selects sessions, such as --path")
 		}
 		return onUnambiguousCluster(a, cmd, nil, func(ctx context.Context, c *localcluster.Cluster, _ string) error {
 			var session int64

@@ -70,7 +70,7 @@ Exit codes:
 			case argv == nil:
 				return cli.UsageErrorf(cmd, "a command is missing: expected -- CMD [ARG…]")
 			case len(before) == 1 && faults.enabled:
-				return cli.UsageErrorf(cmd, "unexpected argument %q before --; to specify a seed, use --chaos=SEED", before[0])
+				return cli.UsageErrorf(cmd, "unexpected argument %q before --; the value of --chaos needs an equals sign, as in --chaos=SEED", before[0])
 			case len(before) > 0 && len(sweepRules) > 0:
 				return cli.UsageErrorf(cmd, "unexpected argument %q; the value of --sweep needs an equals sign, as in --sweep='RULE'", before[0])
 			case len(before) > 0:

@@ -57,9 +57,9 @@ func (f *sweepFlag) parse(cmd *cobra.Command, clusterSpec localcluster.Spec) (*s
 	case cmd.Flags().Changed("chaos"):
 		return nil, cli.UsageErrorf(cmd, "--sweep cannot be used with --chaos, because each run must have exactly one fault")
 	case clusterSpec.TLS:
-		return nil, cli.UsageErrorf(cmd, "--sweep cannot be used with --tls, because the proxy does not accept TLS connections")
+		return nil, cli.UsageErrorf(cmd, "--sweep cannot be used with --tls, because --sweep injects faults through a proxy that does not support TLS")
 	case clusterSpec.Listen != "":
-		return nil, cli.UsageErrorf(cmd, "--sweep cannot be used with --listen, because its proxy accepts only local connections")
+		return nil, cli.UsageErrorf(cmd, "--sweep cannot be used with --listen, because --sweep chooses its own loopback addresses")
 	case clusterSpec.Ports != nil && len(clusterSpec.Ports) != clusterSpec.Size:
 		return nil, cli.UsageErrorf(cmd, "--ports must list one port for each server: got %d, but -n is %d", len(clusterSpec.Ports), clusterSpec.Size)
 	}
@@ -79,7 +79,7 @@ func (f *sweepFlag) parse(cmd *cobra.Command, clusterSpec localcluster.Spec) (*s
 		}
 		rule, err := fault.Parse(text)
 		if err == nil && rule.HasFrequency() {
-			err = errors.New("the rule must not have a frequency such as 'once', because --sweep injects the fault into each matching request in turn")
+			err = errors.New("the rule must not have a frequency such as 'once', 'at 2' or '5%', because --sweep injects the fault into each matching request in turn")
 		}
 		if err != nil {
 			return nil, &cli.UsageError{Reason: fmt.Sprintf("--sweep %q: %v", text, err), Hint: sweepRuleHint}

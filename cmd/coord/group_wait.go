@@ -32,7 +32,7 @@ expiry.`,
 				return cli.UsageErrorf(cmd, "-n must be at least 1, got %d", n)
 			}
 			path := a.Path(args[0])
-			return a.Await(cmd, w, path, fmt.Sprintf("the member count is below %d", n), func(ctx context.Context, conn *ops.Conn, try bool) error {
+			return a.Await(cmd, w, path, fmt.Sprintf("timed out waiting for the member count to reach %d", n), func(ctx context.Context, conn *ops.Conn, try bool) error {
 				count, err := members.Gather(ctx, conn, path, n, try)
 				if err != nil {
 					return err

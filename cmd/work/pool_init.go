@@ -27,8 +27,11 @@ Settings that you do not specify are unchanged. Existing tasks keep their attemp
   zooctl pool init /reports --keep 65536`,
 		Annotations: spec.Writes(spec.Znode),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if s.Tries < 1 || s.Output < 1 || s.Output > pool.MaxOutput {
-				return cli.UsageErrorf(cmd, "--tries must be at least 1, and --keep must be between 1 and %d", pool.MaxOutput)
+			if s.Tries < 1 {
+				return cli.UsageErrorf(cmd, "--tries must be at least 1")
+			}
+			if s.Output < 1 || s.Output > pool.MaxOutput {
+				return cli.UsageErrorf(cmd, "--keep must be between 1 and %d bytes", pool.MaxOutput)
 			}
 			path, given := a.Path(args[0]), s
 			if !cmd.Flags().Changed("tries") {

@@ -132,10 +132,12 @@ func (s *submission) submit(ctx context.Context, a *cli.App, cmd *cobra.Command,
 		add = func(list []pool.Task) ([]string, error) { return s.submitMissing(ctx, a, conn, path, list) }
 	}
 	switch {
-	case s.ifMissing && (s.retryDead || (s.ID == "" && !s.json)):
-		return nil, cli.UsageErrorf(cmd, "--if-missing requires task ids from --id or --json, and cannot be used with --again")
+	case s.ifMissing && s.retryDead:
+		return nil, cli.UsageErrorf(cmd, "--if-missing and --again cannot be used together")
+	case s.ifMissing && s.ID == "" && !s.json:
+		return nil, cli.UsageErrorf(cmd, "--if-missing requires task ids from --id or --json")
 	case inputModes > 1:
-		return nil, cli.UsageErrorf(cmd, "--lines, -0, --json, --again and --file cannot be used together")
+		return nil, cli.UsageErrorf(cmd, "specify only one of --lines, -0, --json, --again and --file")
 	case s.retryDead:
 		return s.yieldNames(pool.Revive(ctx, conn, path, args)), nil
 	case len(args) > 1 || ((s.stdinItems.enabled() || s.json) && len(args) > 0 && args[0] != "-"):
@@ -287,6 +289,9 @@ func (s *nullableString) UnmarshalJSON(data []byte) error {
 
 // describeJSONError describes an error of a JSON decoder without the names of Go types.
 func describeJSONError(err error) string {
+	if _, ok := errors.AsType[*json.SyntaxError](err); ok {
+		return "invalid JSON: " + err.Error()
+	}
 	bad, ok := errors.AsType[*json.UnmarshalTypeError](err)
 	switch {
 	case !ok:

@@ -171,7 +171,7 @@ func (w *poolWait) warnOfTruncation(a *cli.App, printed ...pool.Result) {
 	if len(cut) == 0 || (!w.outputOnly && a.Output != "json" && a.Output != "yaml") {
 		return
 	}
-	line := fmt.Sprintf("the output of task %s was cut: its first %d bytes are missing", cut[0].Task, cut[0].Cut)
+	line := fmt.Sprintf("the output of task %q exceeded the size limit and was cut: its first %d bytes are missing", cut[0].Task, cut[0].Cut)
 	if len(cut) > 1 {
 		line += fmt.Sprintf(" (%d tasks have cut output)", len(cut))
 	}

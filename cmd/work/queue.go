@@ -82,7 +82,7 @@ func wrapQueueError(cmd *cobra.Command, path string, err error) error {
 	case errors.Is(err, queue.ErrEmpty):
 		bad.Hint, bad.HintFlag = "-w TIME waits for an item", "wait"
 	case errors.Is(err, queue.ErrLayout):
-		bad.Hint, bad.HintFlag = "--layout selects the client library whose queue layout to use", "layout"
+		bad.Hint, bad.HintFlag = "use --layout to select the format of the client library that created the queue", "layout"
 	}
 	return bad
 }

@@ -35,8 +35,11 @@ znode count, highest first. Each znode is counted once. ` + pathstats.RulesHelp,
 		GroupID:     cli.GroupZnode,
 		Annotations: spec.Reads(spec.Pattern.ZeroOrMore(), spec.LikeUnixTool("du")),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if depth < 0 || limit < 0 {
-				return cli.UsageErrorf(cmd, "--depth and --limit must not be negative")
+			if depth < 0 {
+				return cli.UsageErrorf(cmd, "--depth must not be negative")
+			}
+			if limit < 0 {
+				return cli.UsageErrorf(cmd, "--limit must not be negative")
 			}
 			if summarize && cmd.Flags().Changed("depth") && depth != 0 {
 				return cli.UsageErrorf(cmd, "-s and --depth cannot be used together")

@@ -71,8 +71,10 @@ failed run.`,
 				return cli.UsageErrorf(cmd, "--delete and a command cannot be used together")
 			case w.dryRun && !w.delete:
 				return cli.UsageErrorf(cmd, "--dry-run requires --delete")
-			case w.limit < 0 || (w.limit > 0 && w.delete):
-				return cli.UsageErrorf(cmd, "--limit must not be negative and cannot be used with --delete")
+			case w.limit < 0:
+				return cli.UsageErrorf(cmd, "--limit must not be negative")
+			case w.limit > 0 && w.delete:
+				return cli.UsageErrorf(cmd, "--limit cannot be used with --delete")
 			case w.print0 && (w.delete || w.long || argv != nil || a.Output == "json" || a.Output == "yaml"):
 				return cli.UsageErrorf(cmd, "--print0 prints only paths and cannot be used with -l, -o, --delete or a command")
 			case w.delete:

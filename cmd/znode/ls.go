@@ -65,8 +65,10 @@ prevent ZooKeeper from deleting that path. ls does not list or count placeholder
 				return cli.UsageErrorf(cmd, "--sort %s: expected one of %s", l.order, orderNames())
 			case l.limit < 0:
 				return cli.UsageErrorf(cmd, "--limit must not be negative")
-			case cmd.Flags().Changed("depth") && (l.depth < 1 || !l.recursive):
-				return cli.UsageErrorf(cmd, "--depth must be at least 1 and requires -R")
+			case cmd.Flags().Changed("depth") && l.depth < 1:
+				return cli.UsageErrorf(cmd, "--depth must be at least 1")
+			case cmd.Flags().Changed("depth") && !l.recursive:
+				return cli.UsageErrorf(cmd, "--depth requires -R")
 			}
 			return withExpandedPaths(a, cmd, args, func(ctx context.Context, conn *ops.Conn, paths []string) error {
 				var failures ops.Failures

@@ -246,7 +246,7 @@ func (m *fileMode) String() string { return strconv.FormatUint(uint64(*m), 8) }
 func (m *fileMode) Set(text string) error {
 	mode, err := strconv.ParseUint(text, 8, 9)
 	if err != nil || mode&0o400 == 0 {
-		return errors.New("not an octal file mode with owner read permission, such as 644 or 640")
+		return errors.New("not an octal file mode from 400 to 777, such as 644 or 640")
 	}
 	*m = fileMode(mode)
 	return nil

@@ -33,7 +33,7 @@ func (r *onChangeFlags) validate(cmd *cobra.Command, argv []string) error {
 	}
 	switch {
 	case chosen > 1:
-		return cli.UsageErrorf(cmd, "--skip, --restart and --queue cannot be used together")
+		return cli.UsageErrorf(cmd, "specify only one of --skip, --restart and --queue")
 	case argv == nil && (chosen > 0 || f.Changed("retry")):
 		return cli.UsageErrorf(cmd, "--skip, --restart, --queue and --retry require a command after --")
 	case r.Retry < 0:

@@ -39,8 +39,10 @@ prevent ZooKeeper from deleting that path. rm deletes the placeholder together w
 			switch {
 			case opts.Recursive && opts.Version != ops.Any:
 				return cli.UsageErrorf(cmd, "-v applies to a single znode and cannot be used with -r")
-			case cmd.Flags().Changed("rate") && (opts.Rate <= 0 || !opts.Recursive):
-				return cli.UsageErrorf(cmd, "--rate must be at least 1 and requires -r")
+			case cmd.Flags().Changed("rate") && opts.Rate <= 0:
+				return cli.UsageErrorf(cmd, "--rate must be at least 1")
+			case cmd.Flags().Changed("rate") && !opts.Recursive:
+				return cli.UsageErrorf(cmd, "--rate requires -r")
 			}
 			g, err := a.OpenGate(cmd)
 			if err != nil {

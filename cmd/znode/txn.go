@@ -66,7 +66,7 @@ failed.`,
 				return &cli.Failure{Op: "txn", Path: name, Err: err}
 			}
 			if len(txn) == 0 {
-				return cli.UsageErrorf(cmd, "%s contains no operations", name)
+				return cli.UsageErrorf(cmd, "the input (%s) contains no operations", name)
 			}
 			g, err := a.OpenGate(cmd)
 			if err != nil {
@@ -88,6 +88,9 @@ failed.`,
 // readTxn parses the operations of a transaction, with their positions in the input.
 func readTxn(a *cli.App, in io.Reader, maxValue int) (txn []wire.MultiOp, steps []txnStep, err error) {
 	text, err := plaintext.ReadAll(in, 4*maxValue) // escaping can make a value four times as long
+	if errors.Is(err, plaintext.ErrTooLarge) {
+		err = fmt.Errorf("the input is %w, which is too large for one transaction", err)
+	}
 	if err == nil {
 		lines := plaintext.NewReader(bytes.NewReader(text))
 		lines.RefuseCR = true

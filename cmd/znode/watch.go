@@ -120,7 +120,7 @@ func (w *watchFlags) parseAndValidate(cmd *cobra.Command, args []string) (paths,
 		} else if strings.Contains(word, "/") {
 			znode = "its absolute path"
 		}
-		return nil, nil, cli.UsageErrorf(cmd, "%s could be a command to run or a znode to watch: put -- before a command, or type %s for the znode", word, znode)
+		return nil, nil, cli.UsageErrorf(cmd, "'%s' could be a command to run or a znode to watch: put -- before a command, or type %s for the znode", word, znode)
 	}
 	if err := w.onChange.validate(cmd, argv); err != nil {
 		return nil, nil, err

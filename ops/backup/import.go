@@ -17,7 +17,7 @@ import (
 // Errors that reject an import. Test for them with errors.Is.
 var (
 	// ErrHidden reports an ACL entry that lacks its password hash.
-	ErrHidden = errors.New("the password hash is hidden")
+	ErrHidden = errors.New("cannot copy the znode's digest ACL, because the password hash is hidden")
 	// ErrLockedOut reports a new ACL that would prevent the importing session from finishing.
 	ErrLockedOut = errors.New("the znode's ACL denies access to this session")
 	// ErrConflict reports that another client changed a znode after it was compared with the tree.

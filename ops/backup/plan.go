@@ -171,7 +171,7 @@ func (i *importer) plan(ctx context.Context) error {
 		i.warn("%s is open to every client in the source, and so is its copy; with --ignore acl, new znodes get the ACL of --default-acl", i.firstUnrestricted)
 	}
 	if len(lacking) > 0 {
-		i.warn("the source lacks %s, which could not be read or was excluded: that part of the destination is skipped", summarizePaths(lacking))
+		i.warn("skipping %s: the source lacks the corresponding znodes, which could not be read or were excluded", summarizePaths(lacking))
 	}
 	if err := i.planCounters(); err != nil {
 		return err

@@ -198,14 +198,14 @@ func (f *Reader) errorAtPosition(err error) error {
 	if strings.Contains(err.Error(), "character that cannot start any token") {
 		err = fmt.Errorf("%w, like a tab or a backquote", err)
 	}
-	where := "at the beginning"
+	where := "in the first record"
 	if f.recordsRead > 1 {
 		where = fmt.Sprintf("in record %d", f.recordsRead)
 	}
 	if f.lastPath != "" {
 		where += ", after " + f.lastPath
 	}
-	text := strings.NewReplacer("yaml: ", "", "json: ", "", "unmarshal errors:\n  ", "", " in type backup.record", "", " into backup.record", "", " Go struct field record.Counters.", " field ", " Go struct field record.", " field ", "\n", ";").Replace(err.Error())
+	text := strings.NewReplacer("yaml: unmarshal errors:\n  ", "", "yaml: ", "invalid YAML: ", "json: ", "", "unmarshal errors:\n  ", "", " in type backup.record", "", " into backup.record", "", " Go struct field record.Counters.", " field ", " Go struct field record.", " field ", "\n", ";").Replace(err.Error())
 	return &Error{where, text, err}
 }
 

@@ -126,7 +126,7 @@ func (p *Plan) Check() error {
 	case math.IsNaN(p.Rate) || p.Rate < 0 || p.Rate > maxRate:
 		return fmt.Errorf("%w: the rate must be from 0 to %d requests per second", ErrPlan, maxRate)
 	case p.Znodes > maxZnodesPerConn*p.Connections:
-		return fmt.Errorf("%w: %d znodes need %d connections, because each connection is limited to %d ephemeral znodes", ErrPlan, p.Znodes, (p.Znodes+maxZnodesPerConn-1)/maxZnodesPerConn, maxZnodesPerConn)
+		return fmt.Errorf("%w: %d znodes need at least %d connections, because each connection is limited to %d ephemeral znodes", ErrPlan, p.Znodes, (p.Znodes+maxZnodesPerConn-1)/maxZnodesPerConn, maxZnodesPerConn)
 	case sum/len(p.Sizes) > maxTotalValueBytes/p.Znodes:
 		return fmt.Errorf("%w: %d values of this size need more than %d MB of the servers' memory", ErrPlan, p.Znodes, maxTotalValueBytes>>20)
 	}

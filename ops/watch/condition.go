@@ -120,7 +120,7 @@ func (c Condition) Check(opts Options) error {
 	case c.field == "path" && !isEquality && c.op != "~":
 		return bad("paths cannot be compared numerically: use =, != or ~")
 	case c.field == "path" && c.op == "=" && !opts.includes(c.operand):
-		return bad("the path is not being watched; specify an absolute path, and add -r to watch descendants")
+		return bad("the path is not being watched; the condition needs the absolute path of a watched znode, and descendants are watched only with -r")
 	}
 	return nil
 }

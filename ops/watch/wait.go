@@ -154,15 +154,15 @@ func (o WaitOptions) unmetConditions(now *waitState) string {
 		z := now.paths[p]
 		switch {
 		case o.Gone && z != nil:
-			return p + " is there"
+			return p + " still exists"
 		case o.Gone:
 			continue
 		case z == nil:
-			return p + " is not there"
+			return p + " does not exist"
 		}
 		for _, c := range o.All {
 			if !c.holds(*z, "") {
-				return fmt.Sprintf("%s does not have %s", p, c)
+				return fmt.Sprintf("%s does not satisfy '%s'", p, c)
 			}
 		}
 	}

@@ -38,14 +38,14 @@ func (p *patternState) hasLiteralMatch() bool { return p.matches[p.text] }
 // describeUnmet describes one unmet condition, or returns "" if all hold.
 func (p *patternState) describeUnmet(gone bool) string {
 	if c, fails := p.failing[p.text]; fails {
-		return fmt.Sprintf("%s does not have %s", p.text, c)
+		return fmt.Sprintf("%s does not satisfy '%s'", p.text, c)
 	}
 	if p.hasLiteralMatch() && !gone {
 		return ""
 	}
 	if gone {
 		for path := range p.matches {
-			return path + " is there"
+			return path + " still exists"
 		}
 		return ""
 	}
@@ -53,7 +53,7 @@ func (p *patternState) describeUnmet(gone bool) string {
 		return "no znode matches " + p.text
 	}
 	for path, c := range p.failing {
-		return fmt.Sprintf("%s does not have %s", path, c)
+		return fmt.Sprintf("%s does not satisfy '%s'", path, c)
 	}
 	return ""
 }

@@ -26,7 +26,7 @@ func Cancel(ctx context.Context, c *ops.Conn, path string, ids []string) error {
 	for i, id := range ids {
 		err := p.cancel(ctx, id)
 		if errors.Is(err, ops.ErrOutcomeUnknown) && len(ids) > 1 {
-			err = errtext.New(ops.ErrOutcomeUnknown, "no server has confirmed that task %s is cancelled", id)
+			err = errtext.New(ops.ErrOutcomeUnknown, "no server has confirmed that task %q is cancelled", id)
 		} else if p.isOutage(ctx, err) && len(ids) > 1 {
 			return errors.Join(append(failures, err, errors.New("not cancelled: "+strings.Join(ids[i:], " ")))...)
 		}
@@ -119,7 +119,7 @@ func (p pool) tryCancel(ctx context.Context, id string) (moved bool, err error) 
 	}
 	payload, _, err := p.conn.Get(ctx, p.subpath(tasksDir, id))
 	if errors.Is(err, ops.ErrNoNode) {
-		return false, errtext.New(ops.ErrNoNode, "task %s is not waiting or running", id)
+		return false, errtext.New(ops.ErrNoNode, "task %q is not waiting or running", id)
 	}
 	if err != nil {
 		return false, err

@@ -74,7 +74,7 @@ func (p pool) workersNamed(ctx context.Context, names []string) ([]string, error
 	for _, name := range names {
 		i := slices.IndexFunc(all, func(w string) bool { return w == name || recipelayout.WorkerName(w) == name })
 		if i < 0 {
-			return nil, errtext.New(ops.ErrNoNode, "there is no worker %s", name)
+			return nil, errtext.New(ops.ErrNoNode, "there is no worker %q", name)
 		}
 		chosen = append(chosen, all[i])
 	}

@@ -81,9 +81,9 @@ func TestInvalidTasksAreRefused(t *testing.T) {
 		text string
 	}{
 		{[]pool.Task{{ID: "a", After: []string{"b"}}, {ID: "b", After: []string{"c"}}, {ID: "c", After: []string{"b"}}}, recipes.ErrBadData, "dependency cycle: b needs c needs b"},
-		{[]pool.Task{{ID: "a", After: []string{"a"}}}, recipes.ErrBadData, "task a cannot depend on itself"},
-		{[]pool.Task{{ID: "a", After: []string{"nobody"}}}, ops.ErrNoNode, "there is no task nobody to wait for"},
-		{[]pool.Task{{ID: "there"}}, ops.ErrNodeExists, "task there has already been submitted"},
+		{[]pool.Task{{ID: "a", After: []string{"a"}}}, recipes.ErrBadData, `task "a" cannot depend on itself`},
+		{[]pool.Task{{ID: "a", After: []string{"nobody"}}}, ops.ErrNoNode, `there is no task "nobody" to wait for`},
+		{[]pool.Task{{ID: "there"}}, ops.ErrNodeExists, `task "there" has already been submitted`},
 		{[]pool.Task{{ID: "a"}, {ID: "a"}}, recipes.ErrBadData, "duplicate task name a"},
 		{[]pool.Task{{ID: "a/b"}}, recipes.ErrBadData, `invalid task name "a/b": must be a valid znode name without a slash`},
 		{[]pool.Task{{Priority: 1000}}, recipes.ErrBadData, "invalid priority 1000: must be between 0 and 999"},

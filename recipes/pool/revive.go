@@ -33,10 +33,10 @@ func Revive(ctx context.Context, c *ops.Conn, path string, ids []string) ([]stri
 	}
 	for _, r := range requested {
 		if r.State == "" {
-			return nil, errtext.New(ops.ErrNoNode, "there is no dead task %s", r.Task)
+			return nil, errtext.New(ops.ErrNoNode, "there is no dead task %q", r.Task)
 		}
 		if r.Why == reasonPayloadDeleted && !all {
-			return nil, errtext.New(recipes.ErrBadData, "task %s cannot run, because %s: remove the task's result and submit the task again", r.Task, reasonPayloadDeleted)
+			return nil, errtext.New(recipes.ErrBadData, "task %q cannot run, because %s: remove the task's result and submit the task again", r.Task, reasonPayloadDeleted)
 		}
 	}
 	// The dispatcher may still be marking dependents as dead, so look again until there are none.
@@ -81,7 +81,7 @@ func selectTasksToRevive(results []Result, requested, revived map[string]bool) (
 		case revived[t.ID], r.Why == reasonPayloadDeleted:
 		case requested[t.ID] && blocker >= 0:
 			dep := t.After[blocker]
-			return nil, errtext.New(recipes.ErrBadData, "task %s depends on %s, which is dead (failed permanently): retry %s as well", t.ID, dep, dep)
+			return nil, errtext.New(recipes.ErrBadData, "task %q depends on %q, which is dead (failed permanently): retry %q as well", t.ID, dep, dep)
 		case requested[t.ID], diedOfDependency && dependencyRevived && blocker < 0:
 			chosen = append(chosen, *r)
 			revived[t.ID] = true

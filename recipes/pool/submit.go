@@ -120,7 +120,7 @@ func (t Task) Check() error {
 	case len(t.Payload) > MaxPayload:
 		return errtext.New(ops.ErrTooLarge, "the payload is %d bytes, but the limit is %d: store the data where the workers can read it, and submit its location", len(t.Payload), MaxPayload)
 	case slices.Contains(t.After, t.ID) && t.ID != "":
-		return bad("task %s cannot depend on itself", t.ID)
+		return bad("task %q cannot depend on itself", t.ID)
 	}
 	return nil
 }
@@ -212,7 +212,7 @@ func (p pool) checkDependencies(ctx context.Context, list []Task) error {
 		t := &list[i]
 		for _, dep := range t.After {
 			if others[dep] && states[dep] == "" {
-				return errtext.New(ops.ErrNoNode, "there is no task %s to wait for", dep)
+				return errtext.New(ops.ErrNoNode, "there is no task %q to wait for", dep)
 			}
 		}
 		t.After = slices.DeleteFunc(slices.Clone(t.After), func(dep string) bool { return others[dep] && states[dep] == doneDir })
@@ -253,7 +253,7 @@ func (p pool) commitBatch(ctx context.Context, batch []Task, all []wire.MultiOp)
 				return nil
 			}
 		case errors.Is(err, ops.ErrNodeExists):
-			return errtext.New(ops.ErrNodeExists, "task %s has already been submitted", ops.Base(failedPath(err)))
+			return errtext.New(ops.ErrNodeExists, "task %q has already been submitted", ops.Base(failedPath(err)))
 		default:
 			return err
 		}

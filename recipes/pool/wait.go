@@ -94,7 +94,7 @@ func (w *Waiter) checkNoMissedFailure(ctx context.Context, p pool, list []Result
 	if removed, err := p.removedDeadTasks(ctx); err != nil || removed == w.removedDeadAtStart {
 		return err
 	}
-	return errtext.New(ops.ErrNoNode, "task %s may have failed: another client deleted its result before it could be read", sortedKeys(w.outstanding)[0])
+	return errtext.New(ops.ErrNoNode, "task %q may have failed: another client deleted its result before it could be read", sortedKeys(w.outstanding)[0])
 }
 
 // awaitFinished blocks until all the tasks have finished. It returns halted=true if it stopped early because of Halt.
@@ -156,7 +156,7 @@ func (p pool) resultPathsOf(ctx context.Context, ids []string) ([]string, error)
 	for _, id := range ids {
 		switch state := states[id]; state {
 		case "":
-			return nil, errtext.New(ops.ErrNoNode, "there is no task %s", id)
+			return nil, errtext.New(ops.ErrNoNode, "there is no task %q", id)
 		case doneDir, deadDir:
 			nodes = append(nodes, p.subpath(state, id))
 		}

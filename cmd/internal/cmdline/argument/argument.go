@@ -86,7 +86,7 @@ func (r Reader) Znode(arg string) (string, target.Ensemble, error) {
 	case r.OnlyReads && (name == "" || !r.mayBeContext(name)): // for a read, a misspelled context can safely be treated as a path
 		return r.trimTrailingSlash(arg), target.Ensemble{}, nil
 	case name == "":
-		return "", target.Ensemble{}, rejectArgument(arg, "the name of a context is missing", "")
+		return "", target.Ensemble{}, rejectArgument(arg, "the name of a context is missing before the colon: expected CONTEXT:/PATH", "")
 	}
 	return "", target.Ensemble{}, &failure.Failure{Op: "context", Path: name, Err: err, Hint: listContexts.With() + "; " + znodeHint(arg)}
 }
@@ -104,7 +104,7 @@ func (r Reader) checkRelative(arg string) error {
 	case hasAt && looksLikeFilePath(file) && exists(userdir.Expand(r.Getenv, file)):
 		return rejectArgument(arg, "expected a znode, got a local file", "")
 	case endsWithColon && name != "" && !strings.Contains(name, "/") && r.isContext(name):
-		return rejectArgument(arg, "a context must be followed by an absolute path", "type "+name+":/; ")
+		return rejectArgument(arg, "a context must be followed by an absolute path", "write '"+name+":/' for the root of the context; ")
 	}
 	return nil
 }
@@ -122,7 +122,7 @@ func rejectArgument(arg, reason, hint string) error {
 	return &failure.UsageError{Reason: arg + ": " + reason, Hint: hint + znodeHint(arg)}
 }
 
-func znodeHint(arg string) string { return "./" + arg + " refers to the znode of that name" }
+func znodeHint(arg string) string { return "if you mean a znode with that name, write './" + arg + "'" }
 
 // File returns the local path for FILE or @FILE. In a script, an existing file whose name starts with "@"
 // takes precedence.
@@ -157,7 +157,7 @@ func (r Reader) Location(arg string) (string, error) {
 		return prefix + r.trimTrailingSlash(path), nil
 	}
 	if name, ok := strings.CutSuffix(arg, ":"); ok && name != "" && !strings.ContainsAny(name, "/@") && (r.isContext(name) || (!r.AtPrompt && !exists(arg))) {
-		return "", &failure.UsageError{Reason: arg + ": the path after a context is missing", Hint: "type " + arg + "/PATH; @" + arg + "/ is the local directory of that name"}
+		return "", &failure.UsageError{Reason: arg + ": the path after a context is missing", Hint: "write '" + arg + "/PATH' for a znode in the context, or '@" + arg + "/' for a local directory"}
 	}
 	switch local := userdir.Expand(r.Getenv, arg); {
 	case arg == "" || arg == "-":
@@ -171,7 +171,7 @@ func (r Reader) Location(arg string) (string, error) {
 	case r.AfterCd:
 		name := strings.TrimSuffix(arg, "/")
 		return "", &failure.UsageError{Reason: fmt.Sprintf(
-			"after cd, %s is ambiguous: type %s for the znode, or @%s for a local file (@%s/ for a folder)", arg, Absolute(r.Dir, name), name, name)}
+			"the relative path %q is ambiguous: type %s for the znode, or @%s for a local file (@%s/ for a directory)", arg, Absolute(r.Dir, name), name, name)}
 	}
 	return arg, nil
 }

@@ -118,7 +118,7 @@ func (l *findParser) translateNext() error {
 	case text == "--" && l.argv == nil:
 		l.argv, l.rest = append([]string{text}, l.rest...), nil
 	case l.sawCondition && !strings.HasPrefix(text, "-"): // probably an unquoted glob that the shell expanded to several names
-		return &UnsupportedError{"paths go before the conditions, and " + text + " comes after one", "quote a pattern, as in -name 'keep*'"}
+		return &UnsupportedError{"unexpected argument '" + text + "': paths go before the conditions", "quote a pattern, as in -name 'keep*'"}
 	default:
 		l.passThrough(text)
 	}

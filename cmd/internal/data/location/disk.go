@@ -47,7 +47,7 @@ func (s Location) openDataDir(ctx context.Context) (backup.Tree, func(), error) 
 	for _, note := range tree.Notes {
 		s.Notice(note)
 	}
-	s.Notice(fmt.Sprintf("read %s up to %v", s.Disk, tree.At))
+	s.Notice(fmt.Sprintf("read '%s' up to zxid %v", s.Disk, tree.At))
 	if tree.Wrong != nil {
 		return tree, closeTree, divergedError{s.DataDirFailure(s.Disk, tree.Wrong)}
 	}
@@ -91,7 +91,7 @@ func notFoundHint(dir string, e *datadir.NotFoundError) string {
 	if e.Deletion == nil {
 		return searchLogs.With(hints.File(dir), e.Path)
 	}
-	return fmt.Sprintf("%v; --at before-delete reads it as it was before, like --at %v", e.Deletion, e.Deletion.Before())
+	return fmt.Sprintf("%v; to read the data from before the deletion, use --at before-delete or --at %v", e.Deletion, e.Deletion.Before())
 }
 
 // divergedError is returned together with a tree that was loaded from a data directory but does not match the

@@ -108,7 +108,7 @@ func (e *Env) openLocal(ctx context.Context, name, root, fallback string, maxVal
 			return nil, nil, explain(err)
 		}
 		f.MaxValue = maxValue
-		f.Ignored = e.oncePerFileNotifier(name, `is left out: dotfiles are not imported; replace the dot with "%2E" to include the file`)
+		f.Ignored = e.oncePerFileNotifier(name, `is left out: dotfiles are not imported; to include the file, rename it so that it begins with "%2E" instead of the dot`)
 		f.Leftover = e.oncePerFileNotifier(name, "looks like an editor's backup, but is treated as a znode: delete the file if that is not intended")
 		t := backup.OpenFolder(f, cmp.Or(root, f.Origin(), fallback))
 		t.Explain = explain

@@ -22,7 +22,7 @@ func (im *Import) fillTLS(c *config.TLS) error {
 	}
 	if !target.UsesTLS(*c) {
 		if unused := im.client.UnusedTLS(); unused != nil && c.On == nil {
-			return errtext.New(failure.ErrInput, "%s: add --tls, or --tls=false", unused)
+			return errtext.New(failure.ErrInput, "%s; add --tls to enable TLS with these settings, or --tls=false to ignore them", unused)
 		}
 		return nil
 	}

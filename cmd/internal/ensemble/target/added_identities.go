@@ -22,7 +22,7 @@ func (cr *Credentials) Identity(ctx context.Context, scheme, secret string) (id 
 	id = ops.Auth{Scheme: scheme, Data: []byte(secret)}
 	switch {
 	case scheme == "sasl", scheme == schemeKerberos:
-		return id, &failure.UsageError{Reason: scheme + " logs in only when a session starts", Hint: "start the shell with --auth " + scheme}
+		return id, &failure.UsageError{Reason: "cannot add " + scheme + " authentication to a session that is already open", Hint: "start the shell with --auth " + scheme}
 	case scheme == "" || strings.Contains(scheme, ":"): // scheme may contain the secret, so do not echo it
 		return id, &failure.UsageError{Reason: "expected the scheme and the secret as two words, as in: digest USER:PASSWORD"}
 	case aclparse.IsSecretReference(secret):

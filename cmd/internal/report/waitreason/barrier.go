@@ -53,5 +53,5 @@ func ReportArrivalsOnTimeout(ctx context.Context, conn *ops.Conn, path, self str
 	}
 	slices.Sort(names)
 	names = slices.Compact(names)
-	notice(fmt.Sprintf("%d arrived at %s: %s", len(names), path, listNames(names, maxMembersListed)))
+	notice(fmt.Sprintf("processes that arrived at %s (%d): %s", path, len(names), listNames(names, maxMembersListed)))
 }

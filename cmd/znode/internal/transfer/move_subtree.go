@@ -70,7 +70,7 @@ func (m *move) planNewMove(ctx context.Context, target *ops.Conn) (*mutation.Pla
 	case m.hasHadChildren():
 		hint = mergeFirst.With(m.from.Arg, m.to.Arg)
 	}
-	err = errtext.New(ops.ErrNodeExists, "the destination already has children that the source lacks, such as %s; the destination must be the new path of the znode, not its parent", unrelatedChild)
+	err = errtext.New(ops.ErrNodeExists, "the destination must be the new path of the znode, not its parent; this destination already has other children, such as %q", unrelatedChild)
 	return nil, m.to.Fail(m.to.Path, err, hint)
 }
 
