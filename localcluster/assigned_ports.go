@@ -39,7 +39,7 @@ func withPortOwner(err error, dir string, wanted []int) error {
 	clusterByPort := assignedPorts(dir)
 	for _, port := range wanted {
 		if name, ok := clusterByPort[port]; ok {
-			return fmt.Errorf("%w; cluster %s is also configured to use port %d", err, name, port)
+			return fmt.Errorf("%w; cluster %s has port %d too", err, name, port)
 		}
 	}
 	return err

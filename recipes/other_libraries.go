@@ -54,7 +54,7 @@ func isIgnoredBy(a, b []contender) bool {
 }
 
 // kazooSemaphoreWarning is shown if kazoo's Semaphore uses the same path.
-const kazooSemaphoreWarning = "kazoo's Semaphore is in use at this path and counts its permits separately: use a different path for each"
+const kazooSemaphoreWarning = "kazoo's Semaphore is in use at this path, and kazoo and zooctl do not count each other's permits: use a different path for each client library"
 
 // incompatibleClientWarning examines the children of a lock or semaphore. It returns a warning if one of them
 // belongs to a client that would not wait for a holder of kind k and layout l, and "" otherwise.

@@ -35,7 +35,7 @@ are already open do not switch.`,
 					return err
 				}
 				if choice.IsZero() {
-					return contextError(cmd, "-", errNoPrevious)
+					return &cli.Failure{Op: cli.CommandName(cmd), Path: "-", Err: errNoPrevious, Hint: "specify a context name instead of -"}
 				}
 			}
 			if choice.Context != "" {

@@ -115,7 +115,7 @@ func (l *argumentResolver) chooseEnsemble(cmd *cobra.Command, byFlag Ensemble) e
 	case byFlag == on && !slices.ContainsFunc(l.ensembles, func(e Ensemble) bool { return e != on && e.Count() > 0 }):
 		return nil
 	case byFlag.Count() > 0, slices.ContainsFunc(l.ensembles, func(e Ensemble) bool { return e != on }):
-		return UsageErrorf(cmd, "this command works on one ensemble, but '%[1]s:' conflicts with another path or flag: put '%[1]s:' before every path; if the prefix is part of a znode name, type ./%[1]s:/PATH", name)
+		return UsageErrorf(cmd, "this command works on one ensemble, but '%[1]s:' conflicts with another path or flag: put '%[1]s:' before every path, and omit flags that select an ensemble; if the prefix is part of a znode name, type ./%[1]s:/PATH", name)
 	}
 	return cmd.Flags().Set("context", on.Context)
 }

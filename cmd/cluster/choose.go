@@ -83,7 +83,7 @@ func selectClusterByContext(a *cli.App, name string) (clusterSelection, error) {
 	case isFlag:
 		return clusterSelection{name: cluster}, nil
 	case cluster == "":
-		return clusterSelection{name: localcluster.DefaultName, guessReason: "the context " + name + " is in use, and is not a local cluster"}, nil
+		return clusterSelection{name: localcluster.DefaultName, guessReason: "the context " + name + " is selected, and is not a local cluster"}, nil
 	case cluster != localcluster.DefaultName:
 		// Scripts rely on up, status, env and logs using the default cluster "dev" in this case. If down used
 		// the context's cluster instead, "down; up" would delete one cluster and start another.

@@ -101,7 +101,7 @@ func exportFile(ctx context.Context, a *cli.App, conn *ops.Conn, path, name stri
 	case e.Kept:
 		a.Notice(name + " is not replaced, because this export is not stable: name a new file")
 	case len(e.Unread) > 0:
-		a.Notice(name + " is written, but lacks " + unread + " that could not be read; their descendants are missing too")
+		a.Notice(name + " is written, but lacks " + unread + " that could not be read; any descendants are missing too")
 	}
 	if !e.Kept {
 		if err := a.Print(render.Silent{Value: exportResult{path, name, e.Summary}}); err != nil {

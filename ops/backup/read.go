@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"github.com/klauspost/compress/zstd"
+	"gopkg.in/yaml.v3"
 
 	"github.com/zooctl/zooctl/internal/zk/zpath"
 	"github.com/zooctl/zooctl/ops"
@@ -198,14 +199,17 @@ func (f *Reader) errorAtPosition(err error) error {
 	if strings.Contains(err.Error(), "character that cannot start any token") {
 		err = fmt.Errorf("%w, like a tab or a backquote", err)
 	}
-	where := "in the first record"
+	where := "near the start of the file"
 	if f.recordsRead > 1 {
 		where = fmt.Sprintf("in record %d", f.recordsRead)
 	}
 	if f.lastPath != "" {
-		where += ", after " + f.lastPath
+		where += " (after the znode " + f.lastPath + ")"
 	}
-	text := strings.NewReplacer("yaml: unmarshal errors:\n  ", "", "yaml: ", "invalid YAML: ", "json: ", "", "unmarshal errors:\n  ", "", " in type backup.record", "", " into backup.record", "", " Go struct field record.Counters.", " field ", " Go struct field record.", " field ", "\n", ";").Replace(err.Error())
+	text := strings.NewReplacer("yaml: ", "", "json: ", "", "unmarshal errors:\n  ", "", " in type backup.record", "", " into backup.record", "", " Go struct field record.Counters.", " field ", " Go struct field record.", " field ", "\n", ";").Replace(err.Error())
+	if _, wrongType := errors.AsType[*yaml.TypeError](err); !wrongType && strings.HasPrefix(err.Error(), "yaml: ") {
+		text = "invalid YAML: " + text
+	}
 	return &Error{where, text, err}
 }
 

@@ -39,7 +39,7 @@ func decodeLetter(name string, data []byte) Letter {
 	l := Letter{}
 	err := json.Unmarshal(head, &l)
 	if !ok || err != nil || l.Entry == "" {
-		return Letter{Name: name, encodedItem: data, err: newError(ErrBad, "the dead letter %q cannot be read: it was not written by zooctl, or was changed", name)}
+		return Letter{Name: name, encodedItem: data, err: newError(ErrBad, "the dead letter %s cannot be read: it was not written by zooctl, or was changed", name)}
 	}
 	l.Name, l.encodedItem = name, raw
 	return l

@@ -11,7 +11,7 @@ const (
 	pageValue           hints.Hint = "`zooctl get PATH` pages a long value"
 	removeLeaf          hints.Hint = "`zooctl rm PATH` deletes a znode without children"
 	editValue           hints.Hint = "`zooctl edit PATH` opens the value in $EDITOR"
-	openShell           hints.Hint = "this works in `zooctl shell`, as in zkCli.sh"
+	openShell           hints.Hint = "this zkCli.sh syntax is available only inside `zooctl shell`"
 	addServer           hints.Hint = "`zooctl reconfig add SERVER` adds a server"
 	removeServer        hints.Hint = "`zooctl reconfig rm ID` removes a server"
 	addIdentity         hints.Hint = "did you mean `addauth SCHEME SECRET`?"

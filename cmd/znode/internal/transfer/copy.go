@@ -142,7 +142,7 @@ func copyToLocal(ctx context.Context, to location.Location, tree backup.Tree, op
 	}
 	WarnOfHiddenHashes(to.Notice, written)
 	if written.Denied > 0 {
-		to.Notice(fmt.Sprintf("%s lacks %s that could not be read; their descendants are missing too", to.Path, mutation.FormatZnodeCount(written.Denied)))
+		to.Notice(fmt.Sprintf("%s lacks %s that could not be read; any descendants are missing too", to.Path, mutation.FormatZnodeCount(written.Denied)))
 	}
 	if refreshed != nil {
 		return *refreshed, nil
