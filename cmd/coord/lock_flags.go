@@ -150,7 +150,7 @@ func commandUnderLocks(a *cli.App, cmd *cobra.Command, argv []string, paths ...s
 		}
 		if wouldDeadlock {
 			return runner.Command{}, &cli.Failure{Op: cli.CommandName(cmd), Path: path, Err: &cli.UsageError{
-				Reason: "this process already runs under a zooctl command that holds this path, and would deadlock if it had to wait for that command", Hint: "release it first, or use another path",
+				Reason: "this process already runs under a command that holds this path, and would deadlock if it had to wait for that command", Hint: "release it first, or use another path",
 			}}
 		}
 		inherited += "\n" + entry

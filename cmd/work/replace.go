@@ -60,7 +60,7 @@ func warnOfPlaceholders(a *cli.App, argv []string, replaced, uniqueExpr string) 
 		} else if braces {
 			suggestions = append(suggestions, item+" for {}")
 		}
-		a.Notice(fmt.Sprintf("zooctl does not expand GNU parallel's %s; to refer to the item, run the command as sh -c '…', and write %s",
+		a.Notice(fmt.Sprintf("the worker does not expand GNU parallel's %s; to refer to the item, run the command as sh -c '…', and write %s",
 			strings.Join(found, " and "), strings.Join(suggestions, ", ")))
 	case !braces || replaced != "":
 	case (runner.Command{Argv: argv}).CheckPlaceholder("{}") != nil:
