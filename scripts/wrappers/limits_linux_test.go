@@ -11,6 +11,14 @@ import (
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
 )
 
+// On a busy machine, short jobs can exit as fast as a worker starts them, so that it never reaches the process limit.
+// The jobs therefore wait for a file lock, which is released once the background worker has reported the limit.
+const (
+	blockJobs          = `exec 9> gate; chmod a+r gate; flock 9`
+	blockedJob         = `flock --no-fork --shared gate sleep`
+	unblockJobsAtLimit = `until grep -qs 'process limit is reached' stderr; do kill -0 $!; sleep 0.1; done; flock -u 9`
+)
+
 // TestWorkerDoesAllItemsAtAnyLimitOfProcesses: threads count against 'ulimit -u' too. At 64, xargs runs 20 at a time.
 func TestWorkerDoesAllItemsAtAnyLimitOfProcesses(t *testing.T) {
 	servers := ensemble(t)
@@ -24,10 +32,15 @@ func TestWorkerDoesAllItemsAtAnyLimitOfProcesses(t *testing.T) {
 			t.Parallel()
 			s := newScene(t, servers)
 			user := 1_000_000 + os.Getpid()*4 + i // one without other processes
-			s.run(fmt.Sprintf(`seq 20 | zooctl queue push $P --lines; cp zooctl copy
+			unblockJobs := unblockJobsAtLimit
+			if c.fits {
+				unblockJobs = "flock -u 9"
+			}
+			s.run(fmt.Sprintf(`seq 20 | zooctl queue push $P --lines; cp zooctl copy; `+blockJobs+`
 				setpriv --reuid %d --regid %[1]d --clear-groups prlimit --nproc=%d bash -c \
-					'GOMAXPROCS=2 exec -a zooctl ./copy queue work $P -j 20 --until-empty --tries 1 -- sleep %s' 2> stderr
-				[ "$(zooctl queue len $P)$(zooctl queue dead $P)" = 0 ]`, user, c.limit, c.sleep))
+					'GOMAXPROCS=2 exec -a zooctl ./copy queue work $P -j 20 --until-empty --tries 1 -- `+blockedJob+` %s' 2> stderr &
+				%s; wait $!
+				[ "$(zooctl queue len $P)$(zooctl queue dead $P)" = 0 ]`, user, c.limit, c.sleep, unblockJobs))
 			if said := s.read("stderr"); !c.fits {
 				hinttest.Values(t, "job.raiseProcessLimit", said) // the first row follows it
 			} else if strings.Contains(said, "process limit") {
@@ -60,10 +73,11 @@ func TestWorkersLeaveRoomForThreads(t *testing.T) {
 func TestWorkerStaysBelowTheProcessLimit(t *testing.T) {
 	s := newScene(t, ensemble(t))
 	t.Parallel()
-	s.run(fmt.Sprintf(`cp zooctl copy; seq 20 | zooctl queue push $P --lines
+	s.run(fmt.Sprintf(`cp zooctl copy; seq 20 | zooctl queue push $P --lines; `+blockJobs+`
 		strace -f -qq --seccomp-bpf -e trace=clone,clone3 -e signal=none -o forks \
 			setpriv --reuid %d --regid %[1]d --clear-groups prlimit --nproc=34 bash -c \
-			'GOMAXPROCS=1 exec -a zooctl ./copy queue work $P -j 20 --until-empty --tries 1 -- sleep 1' 2> stderr
+			'GOMAXPROCS=1 exec -a zooctl ./copy queue work $P -j 20 --until-empty --tries 1 -- `+blockedJob+` 1' 2> stderr &
+		`+unblockJobsAtLimit+`; wait $!
 		[ "$(zooctl queue len $P)$(zooctl queue dead $P)" = 0 ]`, 400_000_000+os.Getpid()))
 	if forks := s.read("forks"); !strings.Contains(forks, "clone") || strings.Contains(forks, "EAGAIN") {
 		t.Errorf("want only successful forks, got:\n%s", forks)
