@@ -51,11 +51,13 @@ func removeIdentitiesEdit(tally *selector.Tally, ids []aclparse.Identity) acl.Ed
 	}
 	remove := acl.Remove(spellings)
 	return func(old []wire.ACL) ([]wire.ACL, error) {
+		remaining, err := remove(old)
 		for i, id := range ids {
-			if slices.ContainsFunc(old, id.Matches) {
+			// If the edit is rejected, a warning about a missing identity would distract from the error.
+			if err != nil || slices.ContainsFunc(old, id.Matches) {
 				hits[i].Hit()
 			}
 		}
-		return remove(old)
+		return remaining, err
 	}
 }

@@ -159,7 +159,7 @@ func edit(a *cli.App, cmd *cobra.Command, g *mutation.Gate, path string, seen op
 	}
 	text, err := os.ReadFile(file)
 	if err != nil {
-		return &cli.Failure{Op: "edit", Path: path, Err: cli.FileError("file", file, err)}
+		return &cli.Failure{Op: "edit", Path: path, Err: fmt.Errorf("cannot read the edited file: %w", cli.FileError("", file, err))}
 	}
 	data := d.toZnodeData(text)
 	switch {

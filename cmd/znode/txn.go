@@ -56,7 +56,7 @@ failed.`,
 			if len(args) == 1 && args[0] != "-" {
 				f, err := input.Open(cmd.Context(), args[0])
 				if err != nil {
-					return &cli.Failure{Op: "txn", Err: cli.FileError("file", args[0], err)}
+					return &cli.Failure{Op: "txn", Err: cli.FileError("", args[0], err)}
 				}
 				defer f.Close()
 				in, name = f, args[0]

@@ -10,10 +10,14 @@ import (
 // ErrNoFile means that a file could not be read.
 var ErrNoFile = errors.New("no such file")
 
-// FileError wraps an error from reading the file given by a flag.
+// FileError wraps an error from reading the file given by a flag. If flag is empty, the message names only
+// the file.
 func FileError(flag, name string, err error) error {
 	if _, ok := errors.AsType[*fs.PathError](err); !ok {
 		return err
+	}
+	if flag == "" {
+		return InputFileError(name, err)
 	}
 	return errtext.New(ErrNoFile, "--%s %s: %s", flag, name, ReasonOf(err))
 }
