@@ -110,7 +110,7 @@ func missingCommandError(a *cli.App, root *cobra.Command) error {
 	} else if root.Flags().Changed("auth") {
 		hint = addIdentity.With()
 	}
-	return &cli.UsageError{Reason: "a command is missing: flags do not carry over to later lines", Hint: hint}
+	return &cli.UsageError{Reason: "this line has flags but no command; flags do not carry over to later lines", Hint: hint}
 }
 
 // App holds the streams and settings of one invocation.

@@ -108,7 +108,7 @@ func (s *supervisor) resolveGroups(ctx context.Context, selectors [][]string) ([
 		groups = append(groups, rest)
 	}
 	if len(groups) < 2 {
-		return nil, errtext.New(ErrBadSpec, "all servers are in one group, so there are no links between groups")
+		return nil, errtext.New(ErrBadSpec, "at least two groups are required, but all servers are in one group")
 	}
 	return groups, nil
 }

@@ -62,7 +62,7 @@ func (s *supervisor) expire(ctx context.Context, session int64) error {
 func (s *supervisor) disconnect(ctx context.Context, session int64) error {
 	done, err := s.sendSessionOp(ctx, s.nodes, "disconnect", session)
 	if err == nil && done == 0 && session != 0 {
-		err = fmt.Errorf("%w with a connection: 0x%x", ErrNoSession, uint64(session))
+		err = fmt.Errorf("%w: 0x%x is not connected to any server", ErrNoSession, uint64(session))
 	}
 	return err
 }

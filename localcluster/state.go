@@ -145,7 +145,7 @@ func (s *clusterState) checkCompatible(spec Spec) error {
 	case spec.SkipACL && !s.SkipACL:
 		difference = ", and enforces ACLs"
 	case spec.Size != 0 && spec.Size != s.Size:
-		difference = fmt.Sprintf(" with %d servers, not %d", s.Size, spec.Size)
+		difference = fmt.Sprintf(" with a server count of %d, not %d", s.Size, spec.Size)
 	case spec.Engine != "" && spec.Engine != s.Engine:
 		difference = fmt.Sprintf(" with engine %s, not %s", s.Engine, spec.Engine)
 	case spec.Tick != 0 && spec.Tick != s.Tick:

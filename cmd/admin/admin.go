@@ -72,7 +72,7 @@ Tab completion covers both kinds of command.`,
 			isWord := slices.ContainsFunc(fourLetterWords, func(w string) bool { return strings.HasPrefix(w, word+"\t") })
 			switch {
 			case !isWord && !slices.Contains(adminServerCommands, word):
-				return cli.UsageErrorf(cmd, "%s is neither a four-letter word nor a read-only command of the AdminServer", word)
+				return cli.UsageErrorf(cmd, "%s is not a known server command: expected a four-letter word such as srvr, or a read-only AdminServer command", word)
 			case !isWord && p.adminPort == 0:
 				return cli.UsageErrorf(cmd, "%s is an AdminServer command: specify the port with --admin-port, usually 8080", word)
 			}

@@ -65,7 +65,7 @@ func showReport(a *cli.App, r *doctor.Report, complete bool) error {
 func uncheckedText(u doctor.Unchecked) string {
 	why := u.Why
 	if len(u.Words) > 0 {
-		why = fmt.Sprintf("no answer to %s: %s", strings.Join(u.Words, ", "), why)
+		why = fmt.Sprintf("no result from the server command %s: %s", strings.Join(u.Words, ", "), why)
 	}
 	return fmt.Sprintf("not checked on %s: %s; %s", strings.Join(u.Servers, ", "), strings.Join(u.Rules, ", "), why)
 }

@@ -47,7 +47,7 @@ func (a *App) resolveSettings(cmd *cobra.Command) error {
 		return err
 	}
 	if a.Line.Ensemble.Count() > 1 {
-		return UsageErrorf(cmd, "--servers, --cluster and --context name one ensemble each: give one of them")
+		return UsageErrorf(cmd, "only one of --servers, --cluster and --context can be used")
 	}
 	for _, s := range []struct{ flag, value string }{{"servers", a.Line.Ensemble.Servers}, {"cluster", a.Line.Ensemble.Cluster}, {"context", a.Line.Ensemble.Context}, {"default-acl", a.defaultACL}} {
 		if cmd.Flags().Changed(s.flag) && s.value == "" {

@@ -92,7 +92,7 @@ func (f *chaosFlag) start(ctx context.Context, a *cli.App, c *localcluster.Clust
 		if report.Err != nil {
 			fmt.Fprintf(a.Err, "zooctl: --chaos=%d stopped early: %s\n", f.seed, render.Escape(report.Err.Error()))
 		}
-		a.Notice(fmt.Sprintf("--chaos=%d: faults %d, elections %d", f.seed, report.Faults, report.Elections))
+		a.Notice(fmt.Sprintf("--chaos=%d: injected faults: %d, leader elections: %d", f.seed, report.Faults, report.Elections))
 		return &report
 	}
 }

@@ -13,7 +13,7 @@ import (
 	"github.com/zooctl/zooctl/localcluster"
 )
 
-const endDemo hints.Hint = "the demo ensemble stops when you leave its shell with `exit`"
+const endDemo hints.Hint = "cannot stop the demo ensemble from its own shell; it stops when you leave the shell with `exit`"
 
 func newClusterDown(a *cli.App) *cobra.Command {
 	var all, keepData bool

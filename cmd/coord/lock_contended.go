@@ -2,6 +2,7 @@ package coord
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"strings"
 
@@ -13,6 +14,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes"
+	"github.com/zooctl/zooctl/recipes/lease"
 )
 
 // contention is the JSON output of 'lock contended'.
@@ -51,6 +53,9 @@ Exit codes:
 				var all contention
 				for node := range strings.SplitSeq(nodes, "\n") {
 					waiting, asked, err := recipes.Contended(ctx, conn, node)
+					if errors.Is(err, lease.ErrDeleted) {
+						err = fmt.Errorf("this job no longer holds the lock: %w", err)
+					}
 					if err != nil {
 						return &cli.Failure{Op: cli.CommandName(cmd), Path: ops.Parent(node), Err: err}
 					}

@@ -82,7 +82,7 @@ Exit codes:
 			case err != nil:
 				return err
 			case len(args) != 2:
-				return cli.UsageErrorf(cmd, "expected PATH DIR, got %d arguments", len(args))
+				return cli.UsageErrorf(cmd, "expected two arguments (PATH DIR), got %d", len(args))
 			case argv != nil && m.dryRun:
 				return cli.UsageErrorf(cmd, "--dry-run cannot be used with a command")
 			case argv != nil && m.once:

@@ -38,7 +38,7 @@ prevent ZooKeeper from deleting that path. rm deletes the placeholder together w
 		RunE: func(cmd *cobra.Command, args []string) error {
 			switch {
 			case opts.Recursive && opts.Version != ops.Any:
-				return cli.UsageErrorf(cmd, "-v applies to a single znode and cannot be used with -r")
+				return cli.UsageErrorf(cmd, "-v (expected version) applies to a single znode and cannot be used with -r")
 			case cmd.Flags().Changed("rate") && opts.Rate <= 0:
 				return cli.UsageErrorf(cmd, "--rate must be at least 1")
 			case cmd.Flags().Changed("rate") && !opts.Recursive:

@@ -68,7 +68,7 @@ func (i *importer) warnOfOtherChroot(t Tree) {
 		return
 	}
 	if was, now := absolutePath(relativePath(i.root, "/"), chroot), i.conn.Absolute(i.root); was != now {
-		ours := cmp.Or(strings.TrimSuffix(i.conn.Absolute("/"), "/"), "none")
-		i.warn("the source was read with the chroot %s, and this session has %s: the server path %s is copied to %s", chroot, ours, was, now)
+		ours := cmp.Or(strings.TrimSuffix(i.conn.Absolute("/"), "/"), "/")
+		i.warn("the source was saved under the chroot %s, but this session uses %s as its root, so the server path %s is copied to %s", chroot, ours, was, now)
 	}
 }

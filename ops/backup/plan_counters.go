@@ -80,7 +80,7 @@ func (i *importer) planCounters() error {
 	byCost := func(a, b *counterLag) int { return cmp.Compare(a.cost, b.cost) }
 	limit := max(cmp.Or(i.MaxAdvance, DefaultMaxAdvance), 0)
 	if cost > limit {
-		err := fmt.Errorf("%w: advancing the counters of the copy to match the source takes %d steps, but the limit is %d", ErrCounters, cost, limit)
+		err := fmt.Errorf("%w: restoring the sequence counters requires advancing them by %d steps, but the limit is %d", ErrCounters, cost, limit)
 		return &ops.Error{Op: "import", Path: slices.MaxFunc(needed, byCost).path, Err: err}
 	}
 	i.countersToAdvance = needed

@@ -58,7 +58,7 @@ func (i *importer) findZnodesToPrune(ctx context.Context, known pathIndex, denie
 	for _, e := range all {
 		if !kept[e.Path] {
 			if len(i.tasks) == 0 || (len(i.tasks) == 1 && i.RefuseEmpty) {
-				return errtext.New(ErrEmpty, "the source is empty, and everything below %s would be deleted", i.root)
+				return errtext.New(ErrEmpty, "refusing to prune: the source is empty, and everything below %s would be deleted", i.root)
 			}
 			parent := ops.Parent(e.Path)
 			if at, ok := known.find(parent); ok && i.tasks[at].missingPerms&wire.PermDelete != 0 {

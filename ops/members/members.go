@@ -188,7 +188,7 @@ func (c *Change) checkMajority(current *health.Members, p *health.Picture) error
 		for _, gap := range p.Gaps() {
 			c.warn("%s", gap)
 		}
-		return fmt.Errorf("%w: %d of %d; not serving: %s", ErrNoMajority, after.Left.Min, len(voters), strings.Join(notServing, ", "))
+		return fmt.Errorf("%w: %d of %d; IDs of the servers that are not serving: %s", ErrNoMajority, after.Left.Min, len(voters), strings.Join(notServing, ", "))
 	}
 	return nil
 }

@@ -26,7 +26,7 @@ func Cancel(ctx context.Context, c *ops.Conn, path string, ids []string) error {
 	for i, id := range ids {
 		err := p.cancel(ctx, id)
 		if errors.Is(err, ops.ErrOutcomeUnknown) && len(ids) > 1 {
-			err = errtext.New(ops.ErrOutcomeUnknown, "no server has confirmed that task %q is cancelled", id)
+			err = errtext.New(ops.ErrOutcomeUnknown, "task %q may or may not have been cancelled: no server has confirmed the request", id)
 		} else if p.isOutage(ctx, err) && len(ids) > 1 {
 			return errors.Join(append(failures, err, errors.New("not cancelled: "+strings.Join(ids[i:], " ")))...)
 		}

@@ -11,7 +11,7 @@ import (
 	"github.com/zooctl/zooctl/internal/text/hints"
 )
 
-const readDisk hints.Hint = "this command requires running servers: run `zooctl demo --seed disk:{dir}` to start servers from a data directory, or `zooctl cp disk:{dir} @FILE` to export its znodes"
+const readDisk hints.Hint = "this command cannot read a data directory (disk:DIR); run `zooctl demo --seed disk:{dir}` to start servers from a data directory, or `zooctl cp disk:{dir} @FILE` to export its znodes"
 
 const diskPrefix = "disk:"
 

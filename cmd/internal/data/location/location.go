@@ -210,7 +210,7 @@ func (s Location) Snapshot(ctx context.Context, other Location, ignore backup.Ig
 			s.Notice(copyQuota.With(path))
 		}
 		if stored.Expiring > 0 {
-			s.Notice(fmt.Sprintf("%d containers or znodes with a TTL become ordinary znodes in the copy, which no server deletes", stored.Expiring))
+			s.Notice(fmt.Sprintf("%d container or TTL znodes are copied as persistent znodes, so the copies will not be deleted automatically", stored.Expiring))
 		}
 	}
 	live, ok := tree.(*backup.Subtree)

@@ -17,5 +17,5 @@ const (
 	createCluster     hints.Hint = "`zooctl cluster ls` lists the clusters, `zooctl cluster up {name}` creates this one"
 	startCluster      hints.Hint = "`zooctl cluster up {name}` starts it"
 	addContext        hints.Hint = "`zooctl context ls` lists the contexts, `zooctl context add {name} --servers SERVERS` creates this one"
-	dropBrokenCluster hints.Hint = "restore the file, or use the zooctl that wrote it; `zooctl cluster down {name}` deletes the cluster with its data"
+	dropBrokenCluster hints.Hint = "restore the file, or use the zooctl version that wrote it; `zooctl cluster down {name}` deletes the cluster with its data"
 )

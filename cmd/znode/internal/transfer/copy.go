@@ -174,7 +174,7 @@ func addParentHint(ctx context.Context, to location.Location, tree backup.Tree, 
 		return failed
 	}
 	below := strings.TrimSuffix(to.Arg, "/") + "/" + ops.Base(tree.Root())
-	return to.Fail(to.Path, differsFromSourceError(bad), "TO is the path of the copy: "+below+" puts it below, and --overwrite changes "+to.Path+" itself")
+	return to.Fail(to.Path, differsFromSourceError(bad), "to copy into "+to.Path+", specify "+below+" as the destination; to change "+to.Path+" itself, add --overwrite")
 }
 
 // differsFromSourceError rewords bad to say "the source" instead of "the file".
