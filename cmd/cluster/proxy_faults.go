@@ -42,7 +42,7 @@ func (r *proxyRun) reportFaults(failed []string) (unfiredErr error) {
 // whyNoMatch returns possible reasons why a rule matched no request, as a message suffix.
 func (r *proxyRun) whyNoMatch() (reasons string) {
 	if r.direct.Chroot != "" {
-		reasons += "; any path in a fault rule must begin with the chroot " + r.direct.Chroot
+		reasons += "; fault rules are matched against the full path, including the chroot " + r.direct.Chroot
 	}
 	if r.cfg.ReadOnly {
 		reasons += "; rules do not see the writes that the proxy refuses"

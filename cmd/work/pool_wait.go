@@ -92,7 +92,7 @@ func (w *poolWait) run(ctx context.Context, a *cli.App, cmd *cobra.Command, conn
 		}
 		failed = true
 		if w.outputOnly { // without --text, the table shows the reason
-			a.Warn(fmt.Sprintf("task %q failed permanently and is dead: %s", r.Task, r.Why))
+			a.Warn(fmt.Sprintf("task %q is dead: %s", r.Task, r.Why))
 		}
 	}
 	halted := failed && w.Halt // after --halt, keep the results, because unfinished tasks may depend on them

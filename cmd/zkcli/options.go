@@ -55,10 +55,10 @@ func parseOptions(args []string) (options, error) {
 		default:
 			name, _, _ := strings.Cut(flag, "=")
 			if strings.HasPrefix(flag, "--") {
-				return o, fmt.Errorf("flag %s is not a zkCli.sh option; zkcli accepts only the options of zkCli.sh", name)
+				return o, fmt.Errorf("flag %s is none of zkCli.sh", name)
 			}
 			if name == propertiesFlag || name == kafkaFlag { // ignoring it would silently disable TLS
-				return o, fmt.Errorf("flag %s takes its file as the next argument; use a space instead of =", name)
+				return o, fmt.Errorf("flag %s takes its file as the next argument", name)
 			}
 			if strings.HasPrefix(name, "-Dzookeeper.") || strings.HasPrefix(name, "-Djava.security.") {
 				return o, fmt.Errorf("flag %s has no effect here: put it into CLIENT_JVMFLAGS", name)

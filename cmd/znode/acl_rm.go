@@ -51,13 +51,13 @@ func removeIdentitiesEdit(tally *selector.Tally, ids []aclparse.Identity) acl.Ed
 	}
 	remove := acl.Remove(spellings)
 	return func(old []wire.ACL) ([]wire.ACL, error) {
-		remaining, err := remove(old)
 		for i, id := range ids {
-			// If the edit is rejected, a warning about a missing identity would distract from the error.
+			// An identity that causes an error, such as one with permissions appended, needs no warning as well.
+			_, err := acl.Remove(id.StoredForms())(old)
 			if err != nil || slices.ContainsFunc(old, id.Matches) {
 				hits[i].Hit()
 			}
 		}
-		return remaining, err
+		return remove(old)
 	}
 }
