@@ -87,7 +87,7 @@ func (f *benchFlags) parse(cmd *cobra.Command) (err error) {
 	for word := range strings.SplitSeq(f.sizes, ",") {
 		size, err := config.ParseSize(word)
 		if err != nil {
-			return cli.UsageErrorf(cmd, "--size: %q is %v", word, err)
+			return cli.UsageErrorf(cmd, "--size: %q is not a size of at least 1 byte and less than 2g, such as 100 or 4k", word)
 		}
 		f.plan.Sizes = append(f.plan.Sizes, int(size))
 	}

@@ -47,7 +47,8 @@ func (a *App) resolveSettings(cmd *cobra.Command) error {
 		return err
 	}
 	if a.Line.Ensemble.Count() > 1 {
-		return UsageErrorf(cmd, "only one of --servers, --cluster and --context can be used")
+		// This text is part of the Nagios output, which scripts match.
+		return UsageErrorf(cmd, "--servers, --cluster and --context name one ensemble each: give one of them")
 	}
 	for _, s := range []struct{ flag, value string }{{"servers", a.Line.Ensemble.Servers}, {"cluster", a.Line.Ensemble.Cluster}, {"context", a.Line.Ensemble.Context}, {"default-acl", a.defaultACL}} {
 		if cmd.Flags().Changed(s.flag) && s.value == "" {

@@ -98,7 +98,7 @@ func checkFields(n *yaml.Node) error {
 			continue
 		}
 		if !contextFields()[key.Value] {
-			return fmt.Errorf("line %d: unknown context setting %q", key.Line, key.Value)
+			return fmt.Errorf("line %d: field %s not found in a context", key.Line, key.Value)
 		}
 	}
 	return nil

@@ -83,7 +83,7 @@ func TestCorruptFileIsNamedInOneLine(t *testing.T) {
 	for content, want := range map[string]string{
 		"contexts: [":                  "line 1",
 		"contexts: 7":                  "line 1",
-		"contexts: {a: {server: [x]}}": `unknown context setting "server"`,
+		"contexts: {a: {server: [x]}}": "server not found",
 		"contexts: {a: {}}":            `"a" has no servers`,
 		"contexts: {a: 7}":             "line 1",
 		"contexts: &c {<<: *c}":        "nested too deeply",

@@ -12,7 +12,7 @@ type Size int
 // maxSize is the size limit of a frame in ZooKeeper's protocol.
 const maxSize = 1<<31 - 1
 
-var errSize = errors.New("not a size of at least 1 byte and less than 2g, such as 1048575, 0xfffff, 512k or 4m")
+var errSize = errors.New("not a number of bytes such as 1048575, 0xfffff, 512k or 4m")
 
 // ParseSize parses a positive byte count. Like jute.maxbuffer in Java, it accepts decimal and hexadecimal
 // numbers. A decimal number may also have the suffix k, m or g, for powers of 1024.
