@@ -13,9 +13,9 @@ import (
 // patience limits each wait in these tests. It is no measurement: a working server is far faster.
 const patience = time.Minute
 
-// lives is the timeout of a session that must not end by itself, in milliseconds: on a
-// busy machine a client may say nothing for seconds.
-const lives = 30_000
+// lives is the timeout, in milliseconds, of a session that must not expire. A wiretest.Client sends no pings, so
+// the timeout must exceed the duration of any test. With the race detector, some tests take minutes.
+const lives = 3_600_000
 
 // peerTick gives an election timeout of 2.5 s. The servers share the Go scheduler with all tests, which can delay a
 // leader for longer than the usual half second, and an election cuts pending writes.
