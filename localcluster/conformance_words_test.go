@@ -125,7 +125,15 @@ func conformWordCons(t *testing.T, s *subject) {
 
 // conformWordDump: sessions, ephemeral znodes, connections, and watches of data.
 func conformWordDump(t *testing.T, s *subject) {
-	c := s.connect(t, 1)
+	// Apache ZooKeeper's dump can miss a session that is being renewed. The leader renews a follower's sessions
+	// later, when the follower answers a ping, but renews its own sessions before it replies to a request.
+	leader := slices.IndexFunc(s.servers, func(addr string) bool {
+		return strings.Contains(sendFourLetterWord(t, addr, "srvr"), "Mode: leader")
+	})
+	if leader < 0 {
+		t.Fatal("the ensemble has no leader")
+	}
+	c := s.connect(t, leader)
 	sid := fmt.Sprintf("0x%x", uint64(c.Resp.SessionID))
 	root := s.root(t, c)
 	c.Must(wire.OpCreate, wiretest.Create(root+"/e", "", 1))
@@ -148,10 +156,10 @@ func conformWordDump(t *testing.T, s *subject) {
 		} else {
 			sessions["follower"] += strings.Count(got, sid+"\t20000ms\n")
 		}
-		equal(t, "connections of the session", strings.Count(got, "sessionId: "+sid+"\n"), map[bool]int{true: 1, false: 0}[i == 1])
+		equal(t, "connections of the session", strings.Count(got, "sessionId: "+sid+"\n"), map[bool]int{true: 1, false: 0}[i == leader])
 	}
 	equal(t, "the session, as told", sessions, map[string]int{"leader": 1, "follower": 2})
-	byPath, bySession := sendFourLetterWord(t, s.servers[1], "wchp"), sendFourLetterWord(t, s.servers[1], "wchc")
+	byPath, bySession := sendFourLetterWord(t, s.servers[leader], "wchp"), sendFourLetterWord(t, s.servers[leader], "wchc")
 	matches(t, "wchp", byPath, `(/\S*\n(\t0x[0-9a-f]+\n)+)+\n`)
 	matches(t, "wchc", bySession, `(0x[0-9a-f]+\n(\t/\S*\n)+)+\n`)
 	for _, path := range []string{root, root + "/none"} {
@@ -159,7 +167,7 @@ func conformWordDump(t *testing.T, s *subject) {
 			t.Errorf("the watch on %s is not in %q and %q", path, byPath, bySession)
 		}
 	}
-	matches(t, "wchs", sendFourLetterWord(t, s.servers[1], "wchs"), fmt.Sprintf("%d connections watching %d paths\nTotal watches:%d\n",
+	matches(t, "wchs", sendFourLetterWord(t, s.servers[leader], "wchs"), fmt.Sprintf("%d connections watching %d paths\nTotal watches:%d\n",
 		strings.Count(bySession, "0x"), strings.Count(byPath, "/c")-strings.Count(byPath, "\t/"), strings.Count(byPath, "0x")))
 }
 
