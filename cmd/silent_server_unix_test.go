@@ -26,7 +26,8 @@ func TestInterruptionIsNotReportedAsAnOutage(t *testing.T) {
 		unanswered wire.Op
 		status     int
 	}{
-		{"doctor --timeout 500ms", wire.OpMulti, exit.Unavailable},
+		{"doctor --timeout 500ms", wire.OpSync, exit.NotNow},
+		{"doctor --timeout 500ms", wire.OpMulti, exit.NotNow},
 		{"sessions --timeout 500ms", wire.OpMulti, exit.NotNow},
 		{"doctor", wire.OpMulti, 130},
 		{"health", wire.OpMulti, 130},

@@ -16,8 +16,6 @@ var (
 	errNoCommit = errtext.New(ops.ErrNoQuorum, "it opens sessions, but no quorum commits a write")
 )
 
-var errCheckInterrupted = errors.New("the check timed out or was interrupted before the server answered")
-
 // testSession checks that the server is serving, using the existing session or a new one. It returns the
 // reason if the server is not serving.
 func (t *target) testSession(ctx context.Context, a *replyCollector, r *round) error {
@@ -68,8 +66,8 @@ func (t *target) commitNoop(ctx context.Context) error {
 		return nil
 	case errors.Is(cause, context.DeadlineExceeded) && !errors.Is(cause, errWaitExpired):
 		return errNoCommit
-	case ctx.Err() != nil: // the caller cancelled the check, so the state of the quorum is unknown
-		return errCheckInterrupted
+	case cause != nil: // the caller cancelled the check, so the state of the quorum is unknown
+		return errtext.New(cause, "the check timed out or was interrupted before the server answered")
 	}
 	return underlyingCause(err)
 }
