@@ -66,6 +66,7 @@ func (a *App) warnOfIgnoredTimeout() {
 		return
 	}
 	switch flags := cmd.Flags(); {
+	case flags.Changed("sweep"): // a sweep applies --timeout to each of its runs
 	case spec.HasWaitFlag(cmd) && !spec.WaitOf(cmd).Given && !flags.Changed("try"): // in flock(1), --timeout limits the wait
 		a.Notice(fmt.Sprintf("--timeout does not limit a wait; to give up after %v, use -w %[1]v", limit))
 	case isWorker(cmd) && !flags.Changed("limit"): // in GNU parallel, --timeout limits each job
