@@ -49,6 +49,9 @@ determines the exit code.`,
 				began := time.Now()
 				server, err := a.CheckContext(cmd, name)
 				if err != nil {
+					if len(args) > 1 && cmd.Context().Err() == nil { // the error names the servers, but not the context
+						a.Notice("context " + name + " failed the check")
+					}
 					codes = append(codes, a.Report(cmd.Context(), err))
 					continue
 				}

@@ -70,7 +70,7 @@ func (a *App) unknownFlag(cmd *cobra.Command, flag string) error {
 	takesText := spec.Of(cmd).Takes(spec.Word) && !spec.Has(cmd, spec.Program)
 	switch wordHint := zkcompat.Hint(word, inShell); {
 	case wordHint != "" && word != flag: // a long name after a single dash, as in zkCli.sh's -server
-		s.Hint = wordHint
+		reason, s.Hint = "unknown flag "+word, wordHint
 	case a.Line.parsed.PrecedesCommand(flag):
 		s.Hint = "put the flags of a command after its name"
 	case token.IsNumber(flag), takesText && similar == "" && !isLong && !shortFlagsPattern().MatchString(word):

@@ -48,6 +48,9 @@ func newFixture(ctx context.Context, dial Dial, parent string, plan *Plan) (*fix
 	if errors.Is(err, ops.ErrUnsupported) {
 		_, err = f.setupConn.Create(ctx, f.parentPath, nil, ops.CreateOptions{})
 	}
+	if errors.Is(err, ops.ErrNoNode) { // report the missing parent, because the user does not know the generated name
+		return f, &ops.Error{Op: "create", Path: parent, Err: ops.ErrNoNode}
+	}
 	if err != nil {
 		return f, err
 	}
