@@ -76,7 +76,7 @@ Exit codes:
 			case len(before) > 0:
 				return cli.UsageErrorf(cmd, "expected no arguments before --, got %d", len(before))
 			case a.Line.Ensemble.Count() > 0:
-				return cli.UsageErrorf(cmd, "cluster run starts its own ensemble and cannot be used with --servers, --cluster or --context")
+				return cli.UsageErrorf(cmd, "this command starts its own ensemble and cannot be used with --servers, --cluster or --context")
 			case clusterSpec.Size < 1:
 				return cli.UsageErrorf(cmd, "-n %d: an ensemble must have at least 1 server", clusterSpec.Size)
 			case faults.enabled && clusterSpec.Size < chaos.MinSize:

@@ -25,6 +25,9 @@ func (r *proxyRun) reportFaults(failed []string) (unfiredErr error) {
 		if t.Matched == 0 {
 			text += r.whyNoMatch()
 		}
+		if t.Refused > 0 {
+			text += "; the rule counts as fired only if the server accepts the write"
+		}
 		r.app.Warn(text) // warn, because the run has not tested this fault even if it passed
 		if r.flags.requireFaults {
 			unfiredErr = cli.Exit(exit.No)

@@ -42,7 +42,7 @@ and files when it exits, even after a signal.`,
 				return cli.UsageErrorf(cmd, "cannot start a shell inside a shell")
 			}
 			if a.Line.Ensemble.Count() > 0 {
-				return cli.UsageErrorf(cmd, "demo starts its own ensemble and cannot be used with --servers, --cluster or --context")
+				return cli.UsageErrorf(cmd, "this command starts its own ensemble and cannot be used with --servers, --cluster or --context")
 			}
 			if wanted.Size < 1 {
 				return cli.UsageErrorf(cmd, "-n %d: an ensemble must have at least 1 server", wanted.Size)

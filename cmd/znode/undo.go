@@ -14,6 +14,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/data/mutation"
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
 	"github.com/zooctl/zooctl/cmd/render"
+	"github.com/zooctl/zooctl/internal/text/errtext"
 	"github.com/zooctl/zooctl/internal/text/hints"
 	"github.com/zooctl/zooctl/ops/journal"
 )
@@ -136,6 +137,9 @@ func entryToUndo(g *mutation.Gate, cmd *cobra.Command, args []string) (journal.E
 		if unsaved, ok := errors.AsType[*journal.UnsavedError](err); ok {
 			hint := undoEarlier.With(unsaved.Before.ID, unsaved.Before.Command)
 			return e, &cli.Failure{Op: "undo", Err: err, Hint: hint}
+		}
+		if errors.Is(err, journal.ErrNoEntry) {
+			err = errtext.New(err, "nothing to undo: the undo journal has no command left to revert for this connection string")
 		}
 		return e, err
 	}

@@ -171,7 +171,8 @@ func (i *importer) plan(ctx context.Context) error {
 		i.warn("%s is open to every client in the source, and so is its copy; with --ignore acl, new znodes get the ACL of --default-acl", i.firstUnrestricted)
 	}
 	if len(lacking) > 0 {
-		i.warn("skipping %s: the source lacks the corresponding znodes, which could not be read or were excluded", summarizePaths(lacking))
+		// Scripts match the word "lacks".
+		i.warn("skipping %s: the source lacks the corresponding znodes, because they could not be read or stored, or were excluded", summarizePaths(lacking))
 	}
 	if err := i.planCounters(); err != nil {
 		return err

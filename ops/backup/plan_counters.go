@@ -19,7 +19,7 @@ import (
 const DefaultMaxAdvance = 1_000_000
 
 // ErrCounters reports that advancing the [Counters] would exceed [ImportOptions.MaxAdvance].
-var ErrCounters = errors.New("the copy would repeat sequence numbers that the source has already used")
+var ErrCounters = errors.New("the destination would repeat sequence numbers or counter values that have already been used")
 
 // counterLag describes a destination znode whose counters may be behind the source's.
 type counterLag struct {

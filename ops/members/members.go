@@ -113,7 +113,7 @@ func (c *Change) Apply(ctx context.Context, conn *ops.Conn) (*health.Members, er
 		}
 		if err := c.checkMajority(current, picture); err != nil {
 			if errors.Is(probeReconfig(ctx, conn), ops.ErrReconfigDisabled) {
-				c.warn("%v", ops.ErrReconfigDisabled) // mention this too, since starting the missing servers would not be enough
+				c.warn("the change would also fail for a second reason: %v", ops.ErrReconfigDisabled) // mention this too, since starting the missing servers would not be enough
 			}
 			return nil, err
 		}

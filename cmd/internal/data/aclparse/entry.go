@@ -47,7 +47,7 @@ func (*PasswordError) Error() string { return "passwords are not accepted on the
 
 // Hint lists the accepted ways to supply a password.
 func (e *PasswordError) Hint() string {
-	return fmt.Sprintf("give digest:%[1]s:@FILE, digest:%[1]s:env:VAR, or digest:%[1]s alone to be asked for it", e.User)
+	return fmt.Sprintf("use digest:%[1]s:@FILE or digest:%[1]s:env:VAR, or digest:%[1]s alone to be prompted for the password", e.User)
 }
 
 // ErrInvalidEntry reports an entry that parses but is unusable, because of an invalid ID or invalid

@@ -87,7 +87,7 @@ var outcomes = []struct {
 	{ops.ErrSessionExpired, exit.Lost, Hint{Text: "the session's ephemeral znodes are gone"}},
 	{ops.ErrSessionMoved, exit.Lost, Hint{}},
 	{ops.ErrReadOnly, exit.NotAuthorized, Hint{}},
-	{ops.ErrFenced, exit.Lost, Hint{Text: "another client may hold the lock: end this job; " + DaemonLockHint}},
+	{ops.ErrFenced, exit.Lost, Hint{Text: "this command runs under a lock that another client may hold now: stop the job; " + DaemonLockHint}},
 	{ops.ErrNoFence, exit.Usage, Hint{}},
 	{ops.ErrUnsupported, exit.Unavailable, Hint{Text: "the servers are too old for this operation, or have it turned off"}},
 	{mutation.ErrReadOnly, exit.NotAuthorized, Hint{Text: "writes are disabled by --read-only or by the settings of the selected context"}},
