@@ -16,6 +16,7 @@ import (
 	"github.com/zooctl/zooctl/localcluster/server"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
+	"github.com/zooctl/zooctl/ops/wire/wiretest"
 )
 
 // tripLab runs command lines through flight proxies, on one server.
@@ -335,17 +336,18 @@ func TestPushLeavesNoTicketWhoseReplyWasLost(t *testing.T) {
 	}
 }
 
+// The search for a similar path gives up after a second. This test therefore uses a proxy that forwards requests
+// immediately: on a busy machine, a flightProxy can hold them for longer than that.
 func TestHintAfterTheLastRequestGetsANewSession(t *testing.T) {
 	testkind.SkipIfShort(t)
 	t.Parallel()
-	lab := newTripLab(t)
-	res := lab.start(t, "get /countre", noLoss)()
-	if res.status != 66 || !strings.Contains(res.stderr, "/counter") {
-		t.Errorf("exit status %d: %s", res.status, res.stderr)
+	proxy := wiretest.NewProxy(t, newTripLab(t).server)
+	cmd := exec.CommandContext(t.Context(), os.Args[0], "--servers", proxy.Addr, "get", "/countre")
+	cmd.Env = append(os.Environ(), "ZOOCTL_TEST_MAIN=1", "HOME="+t.TempDir(), "XDG_STATE_HOME=", "XDG_CONFIG_HOME=", "GORACE=atexit_sleep_ms=0")
+	if output, err := cmd.CombinedOutput(); cmd.ProcessState.ExitCode() != 66 || !strings.Contains(string(output), "/counter") {
+		t.Fatalf("%v: %s", err, output)
 	}
-	if last := res.flights[len(res.flights)-1]; !slices.Contains(last.requests, wire.OpCloseSession) {
-		t.Errorf("the second session is not closed: %v", res.flights)
-	}
+	clustertest.Until(t, "both sessions are closed", func() bool { return proxy.Peek()[wire.OpCloseSession] == 2 })
 }
 
 // With one claim for each round trip, more slots would not make a distant worker faster.
