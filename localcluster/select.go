@@ -53,7 +53,8 @@ func (s *supervisor) selectIdleNodes(ctx context.Context, selectors []string, is
 	if !hasRole || idle < 0 || slices.ContainsFunc(chosen, isIdle) || errors.Is(err, ErrBadSpec) {
 		return chosen, err
 	}
-	return nil, fmt.Errorf("%w: server %d is %s, so it has no role such as leader or follower; select it by number, or use all", ErrNoNode, s.nodes[idle].id, state)
+	return nil, fmt.Errorf("%w: %q matches no server that is %s, because only a running server has a role; specify a server number, such as %d, or use all",
+		ErrNoNode, strings.Join(selectors, " "), state, s.nodes[idle].id)
 }
 
 // replaceFormerRoles replaces each role selector with the IDs of the idle servers that were last selected by

@@ -7,6 +7,9 @@ import (
 	"sync"
 
 	"gopkg.in/yaml.v3"
+
+	"github.com/zooctl/zooctl/cmd/internal/report/failure"
+	"github.com/zooctl/zooctl/internal/text/errtext"
 )
 
 // catalog maps names to contexts. It decodes the entries itself, because the YAML library compares every pair
@@ -98,7 +101,7 @@ func checkFields(n *yaml.Node) error {
 			continue
 		}
 		if !contextFields()[key.Value] {
-			return fmt.Errorf("line %d: field %s not found in a context", key.Line, key.Value)
+			return errtext.New(failure.ErrContextField, "line %d: field %s not found in a context", key.Line, key.Value)
 		}
 	}
 	return nil

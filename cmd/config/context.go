@@ -11,6 +11,8 @@ import (
 	"time"
 
 	"gopkg.in/yaml.v3"
+
+	"github.com/zooctl/zooctl/internal/text/errtext"
 )
 
 const contextFile = "config.yaml"
@@ -94,7 +96,7 @@ func shortenYAMLError(err error) error {
 		return errors.New(many.Errors[0])
 	}
 	line, _, _ := bytes.Cut([]byte(err.Error()), []byte("\n"))
-	return errors.New(string(bytes.TrimPrefix(line, []byte("yaml: "))))
+	return errtext.New(err, "%s", bytes.TrimPrefix(line, []byte("yaml: ")))
 }
 
 // Context returns the named context, or [ErrNoContext] if it does not exist.

@@ -175,6 +175,9 @@ func Of(err error) (code int, hint Hint) {
 	if bad, ok := errors.AsType[*failure.UsageError](err); ok {
 		return exit.Usage, Hint{Text: bad.Hint}
 	}
+	if errors.Is(err, failure.ErrContextField) {
+		return exit.BadData, Hint{Text: "the file contains a field that a context cannot have: correct the spelling of the field, or remove it"}
+	}
 	if _, ok := errors.AsType[*config.FileError](err); ok {
 		return exit.BadData, Hint{}
 	}
