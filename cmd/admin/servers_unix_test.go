@@ -126,7 +126,7 @@ func TestReconfigAddsANewServer(t *testing.T) {
 	}
 	healthy(three)
 	joining := newMember(t, 5).line + " " + newMember(t, 6).line + " " + newMember(t, 7).line
-	if code, text := zooctl(t, three, "reconfig add "+joining); code != 75 || !strings.Contains(text, "3 of 6; IDs of the servers that are not serving: 5, 6, 7") {
+	if code, text := zooctl(t, three, "reconfig add "+joining); code != 75 || !strings.Contains(text, "3 of its 6 voters; IDs of the servers that are not serving: 5, 6, 7") {
 		t.Errorf("more new servers than there are: %d, %s", code, text)
 	}
 	start(t, 4, members)

@@ -150,7 +150,8 @@ func commandUnderLocks(a *cli.App, cmd *cobra.Command, argv []string, paths ...s
 		}
 		if wouldDeadlock {
 			return runner.Command{}, &cli.Failure{Op: cli.CommandName(cmd), Path: path, Err: &cli.UsageError{
-				Reason: "this process already runs under a command that holds this path, and would deadlock if it had to wait for that command", Hint: "release it first, or use another path",
+				Reason: "an enclosing command or script already holds this path, so a nested request for the same path would deadlock if it had to wait",
+				Hint:   "remove the nested request, move it outside the command that holds the path, or use another path",
 			}}
 		}
 		inherited += "\n" + entry

@@ -66,7 +66,7 @@ func parseIgnoreValues(cmd *cobra.Command, values []string, fields bool) (ignore
 		case strings.HasPrefix(v, ".") && fields:
 			g.fields = append(g.fields, v)
 		default:
-			return g, cli.UsageErrorf(cmd, "--ignore %s: expected acl, newline or /PATTERN", v)
+			return g, cli.UsageErrorf(cmd, `--ignore %s: expected "acl", "newline" or a znode path pattern such as /app/locks`, v)
 		}
 	}
 	if err := g.Check(); err != nil {

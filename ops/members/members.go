@@ -113,7 +113,7 @@ func (c *Change) Apply(ctx context.Context, conn *ops.Conn) (*health.Members, er
 		}
 		if err := c.checkMajority(current, picture); err != nil {
 			if errors.Is(probeReconfig(ctx, conn), ops.ErrReconfigDisabled) {
-				c.warn("the change would also fail for a second reason: %v", ops.ErrReconfigDisabled) // mention this too, since starting the missing servers would not be enough
+				c.warn("even with a quorum, the servers would reject this change: %v", ops.ErrReconfigDisabled) // mention this too, since starting the missing servers would not be enough
 			}
 			return nil, err
 		}
@@ -188,7 +188,7 @@ func (c *Change) checkMajority(current *health.Members, p *health.Picture) error
 		for _, gap := range p.Gaps() {
 			c.warn("%s", gap)
 		}
-		return fmt.Errorf("%w: %d of %d; IDs of the servers that are not serving: %s", ErrNoMajority, after.Left.Min, len(voters), strings.Join(notServing, ", "))
+		return fmt.Errorf("%w: %d of its %d voters; IDs of the servers that are not serving: %s", ErrNoMajority, after.Left.Min, len(voters), strings.Join(notServing, ", "))
 	}
 	return nil
 }

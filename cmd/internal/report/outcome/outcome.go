@@ -53,7 +53,7 @@ var outcomes = []struct {
 	{backup.ErrEmpty, exit.BadData, Hint{Text: "check that the source is the right one"}},
 	{backup.ErrEdited, exit.BadData, Hint{Text: "run the command again to import the file's new content"}},
 	{backup.ErrHidden, exit.BadData, Hint{Text: "the servers show password hashes only to clients with ADMIN permission; to replace the ACL entry during import, apply or cp, use --map-acl OLD=NEW"}},
-	{backup.ErrLockedOut, exit.NotAuthorized, Hint{Text: "use --auth with an identity in the ACL that is being copied; any digest user also works, because zooctl grants that user access until the copy is complete"}},
+	{backup.ErrLockedOut, exit.NotAuthorized, Hint{Text: "the znode gets its ACL from the source: use --auth with an identity in that ACL, or with any digest user, whom zooctl adds to the ACL until the copy is complete"}},
 	{ops.ErrOutcomeUnknown, exit.OutcomeUnknown, Hint{Text: "read the znode to learn whether the write was applied; repeating it blindly may apply it twice"}},
 	{ops.ErrOverloaded, exit.NotNow, Hint{Text: "try again later; --connect-timeout sets how long a throttled request is retried"}},
 	{failure.ErrTimedOut, exit.NotNow, Hint{Text: "--timeout sets how long a command may take", Flag: "timeout"}},

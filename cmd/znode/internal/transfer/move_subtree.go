@@ -27,7 +27,7 @@ func (m *move) toSubtree(ctx context.Context) error {
 		return err
 	}
 	if overlap, err := m.source.Overlaps(ctx, target, m.to.Path); overlap {
-		return m.to.UsageErrorf("%s and %s overlap: they are on the same ensemble, and one path contains the other; move the subtree to a temporary path first", m.from.Path, m.to.Path)
+		return m.to.UsageErrorf("%s and %s overlap: they are on the same ensemble, and one path contains the other after any chroot is applied; move the subtree to a temporary path first", m.from.Path, m.to.Path)
 	} else if err != nil {
 		return err
 	}
