@@ -67,7 +67,7 @@ func uncheckedText(u doctor.Unchecked) string {
 	if len(u.Words) > 0 {
 		why = fmt.Sprintf("these rules need data that is not available ('%s'): %s", strings.Join(u.Words, "', '"), why)
 	}
-	return fmt.Sprintf("rules not checked on %s: %s; %s", strings.Join(u.Servers, ", "), strings.Join(u.Rules, ", "), why)
+	return fmt.Sprintf("not checked on %s: %s; %s", strings.Join(u.Servers, ", "), strings.Join(u.Rules, ", "), why)
 }
 
 // summarizeReport returns a one-sentence summary that counts the findings by severity and mentions skipped
