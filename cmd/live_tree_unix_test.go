@@ -54,7 +54,7 @@ func TestUndoDeletesACopyWithARestrictedParent(t *testing.T) {
 	defer o.must("acl set -r / world:anyone")
 	o.create("/one/app/closed/x", "1")
 	o.must("acl set /app/closed world:anyone:cra")
-	o.mentions("rm -r /app --dry-run", "permission d on /app/closed", true)
+	o.mentions("rm -r /app --dry-run", "permission d (delete) on /app/closed", true)
 	before := o.contents()
 	o.must("cp /app /copy")
 	o.must("undo")
@@ -62,7 +62,7 @@ func TestUndoDeletesACopyWithARestrictedParent(t *testing.T) {
 
 	o.must("acl set /app/closed world:anyone:dra")
 	o.must("mv /app/closed/x /moved")
-	o.mentions("undo --dry-run", "permission c on /app/closed", true)
+	o.mentions("undo --dry-run", "permission c (create) on /app/closed", true)
 }
 
 func TestExportWithANetworkACLCanBeImported(t *testing.T) {
@@ -133,7 +133,7 @@ func TestPruneStopsAtTheMembersOfAList(t *testing.T) {
 	before := o.contents()
 	const line = "apply ~/app.yaml /stage --prune --quiet "
 	for _, list := range []string{"/stage/extra,/stage/state", "/app/{extra,state}", "/stage/extra,state", "/app/{x,{ex,st}*}", "/stage/extra;/app/state/"} {
-		hint := regexp.MustCompile(`several paths: (.*) spares it`).FindStringSubmatch(o.outputOf(64, line+"--ignore "+list))
+		hint := regexp.MustCompile(`several paths: (.*) keeps the znode`).FindStringSubmatch(o.outputOf(64, line+"--ignore "+list))
 		if hint == nil {
 			t.Fatalf("%s: no hint", list)
 		}

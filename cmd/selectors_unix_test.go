@@ -146,7 +146,7 @@ func TestPruneStopsAtWhatAPatternWasMeantToSpare(t *testing.T) {
 		d := &dialog{}
 		o.expect(64, line+" ~/app.yaml /stage --prune", d)
 		o.holds(before, line)
-		meant := regexp.MustCompile(`--ignore '?([^ ']+)'? spares it`).FindStringSubmatch(d.output.String())
+		meant := regexp.MustCompile(`--ignore '?([^ ']+)'? keeps the znode`).FindStringSubmatch(d.output.String())
 		if meant == nil {
 			t.Fatalf("%s has no hint:\n%s", line, &d.output)
 		}

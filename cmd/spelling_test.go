@@ -238,9 +238,9 @@ func TestBrokenLineFailsInTheFormatThatItNames(t *testing.T) {
 		"lock --try run /l -- true":      "zooctl: lock: unknown flag --try\nhint: put the flags of a command after its name",
 		"counter add /c -1 -2.5":         "zooctl: counter add: unknown flag -2.5\n",
 		"--quite ls /":                   "zooctl: unknown flag --quite\nhint: did you mean 'zooctl ls --quiet /'?",
-		"--json ls /":                    "zooctl: unknown flag --json\nhint: '-o json'",
-		"-server h:1 lss":                "zooctl: unknown flag -server\nhint: '-z HOST:PORT'",
-		"ls / -server":                   "zooctl: ls: unknown flag -server\nhint: '-z HOST:PORT'",
+		"--json ls /":                    "zooctl: unknown flag --json\nhint: use '-o json'",
+		"-server h:1 lss":                "zooctl: unknown flag -server\nhint: use '-z HOST:PORT'",
+		"ls / -server":                   "zooctl: ls: unknown flag -server\nhint: use '-z HOST:PORT'",
 		"deleteall /a -batch 5":          "zooctl: rm: unknown flag -b",
 	} {
 		if status, out := runLine(t, nil, strings.Fields(line)...); status == 0 || !strings.HasPrefix(strings.TrimPrefix(out, "ZOOKEEPER "), begin) {

@@ -98,7 +98,7 @@ func TestAKeptFileKnowsItsTree(t *testing.T) {
 			warns   bool
 		}{{"one", false}, {"protected", false}, {"two", true}, {"two", false}} {
 			line, d := strings.Replace(file.line, "F", "~/"+strings.Fields(name)[0], 1)+" --context "+run.context, &dialog{}
-			if o.expect(exit.OK, line, d); strings.Contains(d.output.String(), "was written from") != run.warns {
+			if o.expect(exit.OK, line, d); strings.Contains(d.output.String(), "holds data from") != run.warns {
 				t.Errorf("%s: %q", line, &d.output)
 			}
 		}

@@ -18,11 +18,14 @@ import (
 // isolate and partition.
 const Selectors = "1 2 … leader followers one minority majority all"
 
+// selectorChoices describes [Selectors] in error messages.
+const selectorChoices = `a server number, "leader", "followers", "one", "minority", "majority" or "all"`
+
 // selectNodes returns the selected servers, sorted by ID and without duplicates. eligible reports whether the
 // operation can act on a server.
 func (s *supervisor) selectNodes(ctx context.Context, selectors []string, eligible func(*node) bool) ([]*node, error) {
 	if len(selectors) == 0 {
-		return nil, errtext.New(ErrBadSpec, "no server given: expected %s", Selectors)
+		return nil, errtext.New(ErrBadSpec, "no server given: expected %s", selectorChoices)
 	}
 	var chosen []*node
 	for _, sel := range selectors {
@@ -53,7 +56,7 @@ func (s *supervisor) selectIdleNodes(ctx context.Context, selectors []string, is
 	if !hasRole || idle < 0 || slices.ContainsFunc(chosen, isIdle) || errors.Is(err, ErrBadSpec) {
 		return chosen, err
 	}
-	return nil, fmt.Errorf("%w: %q matches no server that is %s, because only a running server has a role; specify a server number, such as %d, or use all",
+	return nil, fmt.Errorf(`%w: cannot select a server with %q, because a server that is %s has no role; specify a server number, such as %d, or "all"`,
 		ErrNoNode, strings.Join(selectors, " "), state, s.nodes[idle].id)
 }
 
@@ -98,7 +101,7 @@ func (s *supervisor) resolveSelector(ctx context.Context, sel string, eligible f
 	}
 	modes := roleModes[sel]
 	if modes == nil {
-		return nil, errtext.New(ErrBadSpec, "%q does not select a server: expected %s", sel, Selectors)
+		return nil, errtext.New(ErrBadSpec, "%q does not select a server: expected %s", sel, selectorChoices)
 	}
 	found = s.nodesWithRole(ctx, modes)
 	if len(found) == 0 {

@@ -149,7 +149,7 @@ func (h *Held) recordAttempt(ctx context.Context, run *onceRun, tried recordNode
 		return nil
 	}
 	if err := h.dryRun(ctx, run.conn, run.lastSuccess.writeOp(run.recordJSON)); err != nil {
-		return &ops.Error{Op: "lock", Path: run.lastSuccess.path, Err: fmt.Errorf("the command was not run, because its success cannot be recorded: %w", err)}
+		return &ops.Error{Op: "lock", Path: run.lastSuccess.path, Err: fmt.Errorf("the command was not run, because its success cannot be recorded in this marker znode: %w", err)}
 	}
 	if run.recordsAttempts && write() != nil {
 		if err := h.putIfHeld(ctx, tried.path, data); errors.Is(err, ops.ErrFenced) {
@@ -173,7 +173,7 @@ func (h *Held) checkDone(ctx context.Context, done recordNode, requestedAt time.
 		}
 	}
 	if h.runPolicy.inSamePeriod(last, requestedAt) {
-		return errtext.New(ErrDone, "done already by %s, at %s%s", last.Who, last.Began.Format(time.RFC3339), remark)
+		return errtext.New(ErrDone, "skipped: the job was done already by %s, at %s%s", last.Who, last.Began.Format(time.RFC3339), remark)
 	}
 	return nil
 }

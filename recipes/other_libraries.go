@@ -78,7 +78,7 @@ func incompatibleClientWarning(path string, children []string, k Kind, l Layout)
 		switch {
 		case size[c.clientID] > 1 || c.waitsFor(markers, k == Reader):
 		case k == Reader:
-			return "kazoo's Lock is in use at this path and ignores shared locks in the selected layout, so two clients may hold the lock at once; omit --layout, or use kazoo's WriteLock in the other client"
+			return "kazoo's Lock is in use at this path and does not recognize the shared locks that this --layout creates, so two clients may hold the lock at once; omit --layout, or use kazoo's WriteLock in the other client"
 		default:
 			return "a candidate that uses another library does not wait for this leader: there may be two leaders at once; use --layout both to make it wait"
 		}

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/text/errtext"
 	"github.com/zooctl/zooctl/internal/zk/leasetime"
 	"github.com/zooctl/zooctl/internal/zk/recipelayout"
 	"github.com/zooctl/zooctl/ops"
@@ -214,14 +215,14 @@ func (p *Place) checkLockPath(ctx context.Context, path string, names []string, 
 	case err != nil:
 		return err
 	case there:
-		return &ops.Error{Op: "lock", Path: path, Err: fmt.Errorf("%w: the path is in use by a semaphore", ErrBadLock)}
+		return &ops.Error{Op: "lock", Path: path, Err: errtext.New(ErrBadLock, "the path is in use by a semaphore; use another path")}
 	}
 	if p.opts.OnMessage == nil && !p.opts.Strict {
 		return nil
 	}
 	if warning := incompatibleClientWarning(path, names, p.opts.Kind, p.opts.Layout); warning != "" {
 		if p.opts.Strict {
-			return &ops.Error{Op: "lock", Path: path, Err: fmt.Errorf("%w: %s", ErrBadLock, warning)}
+			return &ops.Error{Op: "lock", Path: path, Err: errtext.New(ErrBadLock, "%s", warning)}
 		}
 		p.warnOnce(path + ": " + warning)
 	}

@@ -106,7 +106,7 @@ func TestMigrationRunsOnce(t *testing.T) {
 	if _, err := c.Set(t.Context(), "/j.done", []byte(`{"began":"2001-02-03T04:05:06Z","who":"db1:7"}`), ops.Any); err != nil {
 		t.Fatal(err)
 	}
-	if _, _, err := sh(t, c, once, "exit 4"); !errors.Is(err, recipes.ErrDone) || err.Error() != "done already by db1:7, at 2001-02-03T04:05:06Z" {
+	if _, _, err := sh(t, c, once, "exit 4"); !errors.Is(err, recipes.ErrDone) || err.Error() != "skipped: the job was done already by db1:7, at 2001-02-03T04:05:06Z" {
 		t.Errorf("%v", err)
 	}
 }

@@ -42,7 +42,7 @@ func parse(line string) ([]command, error) {
 		case t.err != nil:
 			return nil, t.err
 		case streamRedirectPattern().MatchString(line[t.from:t.to]):
-			return nil, &SyntaxError{Column: t.from + 1, Reason: "this shell supports only the redirections > and >>; quote the text to use it as a value", fix: quote(t.text)}
+			return nil, &SyntaxError{Column: t.from + 1, Reason: "this shell supports only the redirections > and >>, which apply to stdout; if this word is a value, it must be quoted", fix: quote(t.text)}
 		case t.hereDoc:
 			c.hereDoc = &t.body
 		case !t.operator:

@@ -38,7 +38,7 @@ func (s *Shell) runStages(ctx context.Context, c command, in io.Reader, stages [
 	text, _ := os.ReadFile(failures) // it is missing if no stage has failed
 	for word := range strings.FieldsSeq(string(text)) {
 		if status, err := strconv.Atoi(word); err == nil && status != exitBrokenPipe {
-			s.notice(fmt.Sprintf("a program in the pipe failed with status %d, so the command after it did not run", status))
+			s.notice(fmt.Sprintf("a program in the pipe failed with status %d, so the zooctl command that reads its output did not run", status))
 			return status
 		}
 	}

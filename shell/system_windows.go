@@ -61,7 +61,7 @@ func (s *Shell) runStages(ctx context.Context, c command, in io.Reader, stages [
 			c = command{systemCommand: c.systemCommand + ` < "` + last + `"`}
 		}
 		if status := s.runDirectly(ctx, c, in); status != 0 {
-			s.notice(fmt.Sprintf("a program in the pipe failed with status %d, so the command after it did not run", status))
+			s.notice(fmt.Sprintf("a program in the pipe failed with status %d, so the zooctl command that reads its output did not run", status))
 			return status
 		}
 		last = file

@@ -39,7 +39,7 @@ determines the exit code.`,
 					return err
 				}
 				if name == "" {
-					return cli.UsageErrorf(cmd, "no context is in use: specify a context name")
+					return cli.UsageErrorf(cmd, "no context (saved connection) is selected: specify a context name as the argument")
 				}
 				args = []string{name}
 			}

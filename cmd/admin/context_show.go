@@ -64,7 +64,7 @@ The output shows where secrets are stored, but never the secrets themselves.`,
 			case err != nil:
 				return err
 			case name == "":
-				return cli.UsageErrorf(cmd, "no context is in use: specify a context name")
+				return cli.UsageErrorf(cmd, "no context (saved connection) is selected: specify a context name as the argument")
 			}
 			if named, _ := a.NamedEnsemble(name); named.Cluster != "" {
 				t, err := a.InContext(name).Target(cmd.Context())

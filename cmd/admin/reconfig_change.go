@@ -82,7 +82,7 @@ func (c *changeFlags) buildChange() (*members.Change, error) {
 	}
 	switch steps, listed := len(c.add)+len(c.remove) > 0, len(c.members) > 0; {
 	case steps == (listed || c.file != ""), listed && c.file != "":
-		return nil, errors.New("specify the change in exactly one way: with -members, with -file, or with -add, -remove or both")
+		return nil, errors.New("specify the change in exactly one way: -members, -file, or -add and -remove (which may be combined)")
 	case listed:
 		return change, change.Replace(addServerPrefix(c.members))
 	case !steps:

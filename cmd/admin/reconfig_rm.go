@@ -28,7 +28,7 @@ A removed server no longer votes, but keeps running until you stop it.`,
 func removeMember(change *members.Change, arg string) error {
 	id, err := strconv.ParseInt(arg, 10, 64)
 	if err != nil || id < 0 {
-		return fmt.Errorf("%s is not a server id", arg)
+		return fmt.Errorf("%q is not a server ID; specify a number, such as 4", arg)
 	}
 	change.Remove(id)
 	return nil

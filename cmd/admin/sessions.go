@@ -84,7 +84,7 @@ func formatSessionID(id int64) string { return fmt.Sprintf("0x%x", uint64(id)) }
 func parseSession(cmd *cobra.Command, s string) (int64, error) {
 	id, err := strconv.ParseUint(s, 0, 64)
 	if err != nil || id == 0 {
-		return 0, cli.UsageErrorf(cmd, "%s is not a session ID; specify an ID such as 0x100001f2b3c0001", s)
+		return 0, cli.UsageErrorf(cmd, "%q is not a session ID; specify an ID such as 0x100001f2b3c0001", s)
 	}
 	return int64(id), nil
 }

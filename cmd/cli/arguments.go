@@ -115,6 +115,9 @@ func (l *argumentResolver) chooseEnsemble(cmd *cobra.Command, byFlag Ensemble) e
 	case byFlag == on && !slices.ContainsFunc(l.ensembles, func(e Ensemble) bool { return e != on && e.Count() > 0 }):
 		return nil
 	case byFlag.Count() > 0, slices.ContainsFunc(l.ensembles, func(e Ensemble) bool { return e != on }):
+		if byFlag.Count() == 0 {
+			return UsageErrorf(cmd, "all paths must be on one ensemble, but only some of them have the prefix '%[1]s:', which selects the context (saved connection) %[1]s: put '%[1]s:' before every path, or run a separate command for each ensemble; if the prefix is part of a znode name, type ./%[1]s:/PATH", name)
+		}
 		return UsageErrorf(cmd, "this command works on one ensemble, but '%[1]s:' conflicts with another path or flag: put '%[1]s:' before every path, and omit flags that select an ensemble; if the prefix is part of a znode name, type ./%[1]s:/PATH", name)
 	}
 	return cmd.Flags().Set("context", on.Context)

@@ -15,7 +15,7 @@ import (
 	"github.com/zooctl/zooctl/recipes"
 )
 
-const runUnderLock hints.Hint = "run it with `zooctl lock run PATH -- COMMAND`, or under a semaphore, an election or a worker"
+const runUnderLock hints.Hint = "with --fenced, a write is allowed only while a lock is held; run the command with `zooctl lock run PATH -- COMMAND`, or as the job of a semaphore, an election, a queue or a pool"
 
 // EnclosingLocks returns the znodes of the locks inherited from parent processes, outermost first.
 func (a *App) EnclosingLocks() (nodes []string) {

@@ -49,7 +49,7 @@ func (f *chaosFlag) Set(text string) (err error) {
 		return nil
 	}
 	if f.seed, err = strconv.ParseUint(text, 10, 64); err != nil {
-		return errors.New("the random seed must be a non-negative integer")
+		return errors.New("the value seeds the random choice of faults, and must be a non-negative integer")
 	}
 	return nil
 }

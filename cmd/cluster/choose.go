@@ -18,7 +18,7 @@ import (
 )
 
 const (
-	listClusterServers hints.Hint = "the command needs a local cluster: `zooctl cluster ls` lists the clusters and their servers"
+	listClusterServers hints.Hint = "the command needs a local cluster that zooctl started, and this value matches none; `zooctl cluster ls` lists the clusters and their servers"
 	nameCluster        hints.Hint = "name the cluster with --cluster NAME; `zooctl cluster ls` lists them"
 	showServers        hints.Hint = "`zooctl cluster status {name}` shows the servers"
 	listSessions       hints.Hint = "`zooctl --cluster {name} sessions` lists the sessions"

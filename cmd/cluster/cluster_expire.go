@@ -36,7 +36,7 @@ func newSessionCommand(a *cli.App, cmd *cobra.Command, all *bool, act func(c *lo
 			}
 		}
 		if given != 1 {
-			return cli.UsageErrorf(cmd, "specify either a SESSION or one flag that selects sessions, such as --path")
+			return cli.UsageErrorf(cmd, "specify either a session ID or one flag that selects sessions, such as --path for the session that owns an ephemeral znode")
 		}
 		return onUnambiguousCluster(a, cmd, nil, func(ctx context.Context, c *localcluster.Cluster, _ string) error {
 			var session int64
@@ -47,7 +47,7 @@ func newSessionCommand(a *cli.App, cmd *cobra.Command, all *bool, act func(c *lo
 			case !*all:
 				var id uint64
 				if id, err = strconv.ParseUint(args[0], 0, 64); err != nil || id == 0 {
-					return cli.UsageErrorf(cmd, "%s is not a session ID; specify an ID such as 0x100001f2b3c0001", args[0])
+					return cli.UsageErrorf(cmd, "%q is not a session ID; specify an ID such as 0x100001f2b3c0001", args[0])
 				}
 				session = int64(id)
 			}

@@ -27,7 +27,7 @@ ZooKeeper.`,
 	}, func(c *localcluster.Cluster, ctx context.Context, args []string) (localcluster.Status, error) {
 		delay, err := config.ParseDuration(args[0])
 		if err != nil {
-			return localcluster.Status{}, &cli.UsageError{Reason: args[0] + " is not a duration; specify a value such as 30ms"}
+			return localcluster.Status{}, &cli.UsageError{Reason: "'" + args[0] + "' is not a duration; specify a value such as 30ms"}
 		}
 		nodes := args[1:]
 		if len(nodes) == 0 {

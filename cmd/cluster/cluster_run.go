@@ -119,6 +119,9 @@ func runOnNewEnsemble(cmd *cobra.Command, a *cli.App, clusterSpec localcluster.S
 	o, err := runner.Run(ctx, run, nil)
 	report := stopFaults()
 	if err != nil || o.Code != 0 {
+		if err == nil {
+			a.Notice(fmt.Sprintf("cluster run: the command failed with exit code %d", o.Code))
+		}
 		logDir := saveServerLogs(a, c)
 		if report != nil {
 			printChaosReport(a, report, logDir, reproCommand(cmd, argv))

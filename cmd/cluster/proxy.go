@@ -97,7 +97,7 @@ func (p *proxyFlags) validate(cmd *cobra.Command, before []string, getenv func(s
 	case p.showValues && p.showSummary && p.logFile == "":
 		return cli.UsageErrorf(cmd, "--values has no effect with --summary, which does not print individual requests; add --log FILE to write the requests and their values to a file")
 	case cmd.Flag("fenced").Value.String() == "true":
-		return cli.UsageErrorf(cmd, "--fenced cannot be used with the proxy, which forwards writes without checking any lock")
+		return cli.UsageErrorf(cmd, "--fenced cannot be used with the proxy: --fenced allows a write only while a lock is held, and the proxy does not check locks")
 	}
 	for _, text := range p.ruleTexts {
 		rule, err := fault.Parse(text)

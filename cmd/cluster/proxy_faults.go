@@ -23,7 +23,7 @@ func (r *proxyRun) reportFaults(failed []string) (unfiredErr error) {
 			continue
 		}
 		if t.Matched == 0 {
-			text += r.whyNoMatch()
+			text += r.whyNoMatch(t.Rule)
 		}
 		if t.Refused > 0 {
 			text += "; the rule counts as fired only if the server accepts the write"
@@ -34,17 +34,18 @@ func (r *proxyRun) reportFaults(failed []string) (unfiredErr error) {
 		}
 	}
 	if failed != nil && report.Total > 0 {
+		r.app.Warn("the command failed after the proxy injected the faults that are listed below")
 		fmt.Fprintf(r.app.Err, "%sto repeat them:\n  %s\n", formatFaults(report), r.reproCommand(failed))
 	}
 	if failed == nil && unfiredErr != nil {
-		r.app.Warn("--require-faults: the run fails, since a rule has never fired")
+		r.app.Warn("--require-faults: the run fails, because at least one --fault rule has never fired")
 	}
 	return unfiredErr
 }
 
 // whyNoMatch returns possible reasons why a rule matched no request, as a message suffix.
-func (r *proxyRun) whyNoMatch() (reasons string) {
-	if r.direct.Chroot != "" {
+func (r *proxyRun) whyNoMatch(rule *fault.Rule) (reasons string) {
+	if r.direct.Chroot != "" && rule.Pattern() != "" {
 		reasons += "; fault rules are matched against the full path, including the chroot " + r.direct.Chroot
 	}
 	if r.cfg.ReadOnly {

@@ -106,7 +106,7 @@ func (r *proxyRun) warnAboutAccess() {
 		r.app.Warn("warning: while the proxy runs, " + users + " can act with your client certificate")
 	}
 	if r.direct.ReadOnly {
-		r.app.Notice("the proxy refuses writes: the connection is read-only")
+		r.app.Notice("note: the proxy will refuse all writes, because the connection is read-only")
 	} else if r.cfg.ReadOnly {
 		r.app.Notice("the proxy refuses writes to " + r.direct.Name() + "; --yes allows them")
 	}

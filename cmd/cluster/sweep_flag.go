@@ -79,7 +79,7 @@ func (f *sweepFlag) parse(cmd *cobra.Command, clusterSpec localcluster.Spec) (*s
 		}
 		rule, err := fault.Parse(text)
 		if err == nil && rule.HasFrequency() {
-			err = errors.New("the rule must not have a frequency such as 'once', 'at 2' or '5%', because --sweep injects the fault into each matching request in turn")
+			err = errors.New("remove the part of the rule that says when to inject the fault (such as 'once', 'at 2' or '5%'), because --sweep tries every matching request")
 		}
 		if err != nil {
 			return nil, &cli.UsageError{Reason: fmt.Sprintf("--sweep %q: %v", text, err), Hint: sweepRuleHint}

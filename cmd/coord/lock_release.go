@@ -65,7 +65,7 @@ func scriptLockFiles(a *cli.App, cmd *cobra.Command) ([]string, error) {
 	files := a.Shell.Getenv(hold.EnvHold)
 	if files == "" {
 		return nil, &cli.Failure{Op: cli.CommandName(cmd), Err: &cli.UsageError{
-			Reason: "the script holds no lock", Hint: holdLock.With(),
+			Reason: "the calling shell or script holds no lock", Hint: holdLock.With(),
 		}}
 	}
 	return strings.Split(files, ":"), nil
@@ -87,7 +87,7 @@ func releaseLocks(ctx context.Context, cmd *cobra.Command, files, paths []string
 			lockErr = hold.Release(ctx, file)
 		}
 		if lockErr != nil {
-			err = errors.Join(err, &cli.Failure{Op: cli.CommandName(cmd), Path: lock.Path, Err: lockErr, Hint: "another client may have held it"})
+			err = errors.Join(err, &cli.Failure{Op: cli.CommandName(cmd), Path: lock.Path, Err: lockErr, Hint: "another client may have held the lock while the script was still working"})
 		}
 	}
 	for _, path := range missing {

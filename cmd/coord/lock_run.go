@@ -87,7 +87,7 @@ func checkDurationAfterTryFlag(a *cli.App, cmd *cobra.Command, paths []string) e
 			break
 		}
 		if _, err := config.ParseDuration(t.Value); try.Word != "" && t.Kind == token.Argument && (err == nil || token.IsNumber(t.Value)) {
-			reason := fmt.Sprintf("%s takes no number: use '-w %[2]s' to set a timeout; if you meant a lock named %[2]s, specify its absolute path", try.Name, t.Value)
+			reason := fmt.Sprintf("%s means \"do not wait\" and takes no number: use '-w %[2]s' to set a timeout; to acquire a second lock named %[2]s, specify its absolute path", try.Name, t.Value)
 			if try.Word == "-n" && afterPath && token.IsNumber(t.Value) {
 				return cli.UsageErrorf(cmd, "%s", reason)
 			}

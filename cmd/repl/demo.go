@@ -39,7 +39,7 @@ and files when it exits, even after a signal.`,
 		Annotations: spec.LocalCluster(spec.Topic("keys")),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if a.Shell.InShell {
-				return cli.UsageErrorf(cmd, "cannot start a shell inside a shell")
+				return cli.UsageErrorf(cmd, "this command opens its own zooctl shell, and cannot start a shell inside a shell")
 			}
 			if a.Line.Ensemble.Count() > 0 {
 				return cli.UsageErrorf(cmd, "this command starts its own ensemble and cannot be used with --servers, --cluster or --context")

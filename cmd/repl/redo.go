@@ -65,7 +65,7 @@ func (e *redoHistory) redo(cmd *cobra.Command, a *cli.App, n int) error {
 	case n < first || n-first >= len(lines):
 		return cli.UsageErrorf(cmd, "there is no line %d in the command history", n)
 	case slices.Contains(e.running, n):
-		return cli.UsageErrorf(cmd, "history line %d would repeat itself forever", n)
+		return cli.UsageErrorf(cmd, "history line %d is a redo command that would repeat itself forever", n)
 	}
 	line := lines[n-first]
 	if !slices.Contains(e.lines, line) { // from an earlier shell; zkCli.sh restarts its numbering each run, so the user may mean another line

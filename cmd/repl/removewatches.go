@@ -33,7 +33,7 @@ A watch that runs a command is not removed. Use 'kill' to stop it.`,
 			if !a.Shell.Watches.Remove(func(k watches.Key) bool {
 				return k.Ensemble == a.Shell.Ensemble && k.Path == znode && (all || only[k.Kind])
 			}) {
-				return &cli.Failure{Op: cli.CommandName(cmd), Path: znode, Err: errtext.New(cli.ErrNoJob, "no such watch")}
+				return &cli.Failure{Op: cli.CommandName(cmd), Path: znode, Err: errtext.New(cli.ErrNoJob, "no such watch in this session")}
 			}
 			return nil
 		},

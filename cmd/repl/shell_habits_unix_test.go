@@ -84,7 +84,7 @@ func TestEmptyAnswersSaySoOnATerminal(t *testing.T) {
 		"status /e": "status /e: no recipe", "jobs": "jobs: no background jobs", "alias": "alias: no aliases", "context ls": "context ls: no contexts",
 		"undo ls": "undo ls: the undo journal is empty", "cp --dry-run /e /app/one": "cp: nothing would change",
 		"set /e @shell.go":          "hint: --file shell.go reads the file", // a file of this folder
-		"lock run '/app/*' -- true": "hint: specify one znode at a time",
+		"lock run '/app/*' -- true": "hint: this command does not expand wildcards",
 	} {
 		w.Send("clear; " + line + "\r")
 		w.Shows(says)

@@ -29,7 +29,7 @@ source stops at the first failed command and returns its exit code.`,
 		Annotations: spec.Local(spec.File, spec.ShellOnly, spec.ExitsLikeAnyCommand()),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if a.Shell.Sources == maxSourceDepth {
-				return cli.UsageErrorf(cmd, "%s: source is nested more than %d levels deep", args[0], maxSourceDepth)
+				return cli.UsageErrorf(cmd, "cannot read the file %q: source is nested more than %d levels deep", args[0], maxSourceDepth)
 			}
 			f, err := input.Open(cmd.Context(), args[0])
 			if err != nil {

@@ -13,7 +13,7 @@ import (
 
 const (
 	tryAgain  hints.Hint = "choose another id; if the task has failed permanently, retry it with `zooctl pool submit {pool} --again ID`"
-	listTasks hints.Hint = "submitting again may duplicate a task: `zooctl pool ls {pool} --state waiting,ready,running,done,dead` lists them all"
+	listTasks hints.Hint = "submitting again may duplicate a task: run `zooctl pool ls {pool} --state waiting,ready,running,done,dead` to see which tasks were added"
 )
 
 func newPool(a *cli.App) *cobra.Command {

@@ -258,11 +258,11 @@ func (s *submission) readJSONTasks(in io.Reader) ([]pool.Task, error) {
 		limited.N = maxJSONTaskSize
 		switch err := lines.Decode(&t); {
 		case err != nil && limited.N == 0:
-			return nil, errtext.New(cli.ErrInput, "task %d on stdin has more than %d bytes", n, maxJSONTaskSize)
+			return nil, errtext.New(cli.ErrInput, "task number %d on stdin has more than %d bytes", n, maxJSONTaskSize)
 		case errors.Is(err, io.EOF):
 			return list, nil
 		case err != nil:
-			return nil, errtext.New(cli.ErrInput, "task %d on stdin: %s", n, describeJSONError(err))
+			return nil, errtext.New(cli.ErrInput, "task number %d on stdin: %s", n, describeJSONError(err))
 		}
 		payload := ""
 		if t.Payload.value != nil {

@@ -92,7 +92,7 @@ func (w *poolWait) run(ctx context.Context, a *cli.App, cmd *cobra.Command, conn
 		}
 		failed = true
 		if w.outputOnly { // without --text, the table shows the reason
-			a.Warn(fmt.Sprintf("task %q is dead: %s", r.Task, r.Why))
+			a.Warn(fmt.Sprintf("task %q is dead (it failed permanently): %s", r.Task, r.Why))
 		}
 	}
 	halted := failed && w.Halt // after --halt, keep the results, because unfinished tasks may depend on them
@@ -171,7 +171,7 @@ func (w *poolWait) warnOfTruncation(a *cli.App, printed ...pool.Result) {
 	if len(cut) == 0 || (!w.outputOnly && a.Output != "json" && a.Output != "yaml") {
 		return
 	}
-	line := fmt.Sprintf("the output of task %q exceeded the size limit and was cut: its first %d bytes are missing", cut[0].Task, cut[0].Cut)
+	line := fmt.Sprintf("warning: the output of task %q exceeded the size limit and was cut: its first %d bytes are missing", cut[0].Task, cut[0].Cut)
 	if len(cut) > 1 {
 		line += fmt.Sprintf(" (%d tasks have cut output)", len(cut))
 	}

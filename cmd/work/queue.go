@@ -80,7 +80,7 @@ func wrapQueueError(cmd *cobra.Command, path string, err error) error {
 	case errors.Is(err, queue.ErrFull), errors.Is(err, queue.ErrTooLong):
 		bad.Hint, bad.HintFlag = "use --force to push anyway; the limits of the servers still apply", "force"
 	case errors.Is(err, queue.ErrEmpty):
-		bad.Hint, bad.HintFlag = "-w TIME waits for an item", "wait"
+		bad.Hint, bad.HintFlag = "no item is available now; use -w TIME to wait for one", "wait"
 	case errors.Is(err, queue.ErrLayout):
 		bad.Hint, bad.HintFlag = "use --layout to select the format of the client library that created the queue", "layout"
 	}

@@ -61,7 +61,7 @@ affected items. Queues are designed for thousands of small items.`,
 			}
 			if stdinItems.enabled() {
 				if v.File != "" || (len(args) == 2 && args[1] != "-") {
-					return cli.UsageErrorf(cmd, "--lines and -0 read stdin, and cannot be used with VALUE or --file")
+					return cli.UsageErrorf(cmd, "the flags --lines and -0 read stdin, and cannot be used with VALUE or --file")
 				}
 				return hintIfOutcomeUnknown(cmd, path, pushFromStdin(a, cmd, path, flags, opts, stdinItems), listItems)
 			}

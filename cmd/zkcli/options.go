@@ -45,7 +45,7 @@ func parseOptions(args []string) (options, error) {
 		case "-timeout":
 			ms, err := strconv.ParseUint(args[i], 10, 31)
 			if err != nil {
-				return o, fmt.Errorf("-timeout %s: want milliseconds", args[i])
+				return o, fmt.Errorf("-timeout must be a number of milliseconds, got %q", args[i])
 			}
 			o.timeout = time.Duration(ms) * time.Millisecond
 		case propertiesFlag, kafkaFlag:
@@ -55,10 +55,10 @@ func parseOptions(args []string) (options, error) {
 		default:
 			name, _, _ := strings.Cut(flag, "=")
 			if strings.HasPrefix(flag, "--") {
-				return o, fmt.Errorf("flag %s is none of zkCli.sh", name)
+				return o, fmt.Errorf("unknown flag %s: this command accepts only the flags of zkCli.sh", name)
 			}
 			if name == propertiesFlag || name == kafkaFlag { // ignoring it would silently disable TLS
-				return o, fmt.Errorf("flag %s takes its file as the next argument", name)
+				return o, fmt.Errorf("flag %s must be followed by a space and the file name, without an equals sign", name)
 			}
 			if strings.HasPrefix(name, "-Dzookeeper.") || strings.HasPrefix(name, "-Djava.security.") {
 				return o, fmt.Errorf("flag %s has no effect here: put it into CLIENT_JVMFLAGS", name)

@@ -47,7 +47,7 @@ func removeIdentitiesEdit(tally *selector.Tally, ids []aclparse.Identity) acl.Ed
 	hits := make([]*selector.Selector, len(ids))
 	for i, id := range ids {
 		spellings = append(spellings, id.StoredForms()...)
-		hits[i] = tally.Add(fmt.Sprintf("acl rm removes nothing for %v: no ACL there has that identity", id))
+		hits[i] = tally.Add(fmt.Sprintf("warning: acl rm removes nothing for '%v', because none of the selected znodes has that identity in its ACL", id))
 	}
 	remove := acl.Remove(spellings)
 	return func(old []wire.ACL) ([]wire.ACL, error) {

@@ -80,7 +80,7 @@ func (e *decompressor) warning() string {
 	case 0:
 		return ""
 	case 1:
-		return "1 compressed value was not decompressed; use --decode auto to search it"
+		return "note: 1 value is compressed, so its text was not searched; use --decode auto to search it"
 	}
-	return fmt.Sprintf("%d compressed values were not decompressed; use --decode auto to search them", e.skipped)
+	return fmt.Sprintf("note: %d values are compressed, so their text was not searched; use --decode auto to search them", e.skipped)
 }

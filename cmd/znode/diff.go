@@ -86,7 +86,7 @@ Exit codes:
 			case found:
 				return cli.Exit(exit.No)
 			case diverged != nil:
-				return &cli.Failure{Op: "diff", Err: errtext.New(cli.ErrInput, "no differences found, but a data directory may be corrupt: its znodes do not match the digest that the server recorded")}
+				return &cli.Failure{Op: "diff", Err: errtext.New(cli.ErrInput, "no differences found, but the result is unreliable, because a data directory may be corrupt: its znodes do not match the digest that the server recorded")}
 			}
 			return nil
 		},

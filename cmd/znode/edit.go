@@ -76,7 +76,7 @@ and prints the file name.`,
 			if now, readErr := os.ReadFile(file); errors.Is(readErr, os.ErrNotExist) || (readErr == nil && bytes.Equal(now, d.text)) {
 				return errors.Join(err, os.RemoveAll(filepath.Dir(file))) // there are no edits to preserve
 			}
-			a.Notice("edit " + path + ": your text is in " + file)
+			a.Notice("edit " + path + ": the edit did not complete; your text is in " + file)
 			return err
 		},
 	}

@@ -28,7 +28,7 @@ import (
 	"github.com/zooctl/zooctl/ops/watch"
 )
 
-const allowMissing hints.Hint = "--allow-missing treats a missing path as empty and removes its files; `zooctl mirror {path} {dir} {flags} --dry-run` lists them"
+const allowMissing hints.Hint = "check the path; if the znode was deleted on purpose, --allow-missing deletes its mirrored files too, and `zooctl mirror {path} {dir} {flags} --dry-run` lists those files"
 
 // mirrorFlags are the flags and arguments of mirror.
 type mirrorFlags struct {
@@ -86,7 +86,7 @@ Exit codes:
 			case argv != nil && m.dryRun:
 				return cli.UsageErrorf(cmd, "--dry-run cannot be used with a command")
 			case argv != nil && m.once:
-				return cli.UsageErrorf(cmd, "--once cannot be used with a command; append '&& CMD' instead")
+				return cli.UsageErrorf(cmd, "--once cannot be used with a command; to run a command afterwards, replace '-- CMD' with '&& CMD'")
 			}
 			m.dir, m.argv, m.once = args[1], argv, m.once || m.dryRun
 			m.watchOpts.Paths = []string{a.Path(args[0])}

@@ -30,7 +30,7 @@ func warnOfOtherSource(a *cli.App, file, recorded, source string) bool {
 	if mayBeSameTree(recorded, source) {
 		return false
 	}
-	a.Warn(fmt.Sprintf("%s was written from %s, but this command reads %s: check the servers and the chroot", file, recorded, source))
+	a.Warn(fmt.Sprintf("warning: '%s' holds data from %s, but this command connects to %s; check the servers and the chroot", file, recorded, source))
 	return true
 }
 

@@ -20,7 +20,7 @@ import (
 )
 
 const (
-	undoPart      hints.Hint = "`zooctl undo show {entry}` lists its znodes, and `zooctl undo {entry} PATH` restores a part"
+	undoPart      hints.Hint = "`zooctl undo show {entry}` lists the znodes that the command changed, and `zooctl undo {entry} PATH` restores only those at PATH"
 	undoEarlier   hints.Hint = "`zooctl undo {entry}` reverts the last saved command: {command}"
 	undoElsewhere hints.Hint = "`zooctl --servers {servers} undo {entry}` undoes it"
 	listEntries   hints.Hint = "`zooctl undo ls` lists them"
@@ -139,7 +139,7 @@ func entryToUndo(g *mutation.Gate, cmd *cobra.Command, args []string) (journal.E
 			return e, &cli.Failure{Op: "undo", Err: err, Hint: hint}
 		}
 		if errors.Is(err, journal.ErrNoEntry) {
-			err = errtext.New(err, "nothing to undo: the undo journal has no command left to revert for this connection string")
+			err = errtext.New(err, "nothing to undo: the undo journal has no command left to revert for these servers and this chroot")
 		}
 		return e, err
 	}

@@ -114,13 +114,11 @@ func (w *watchFlags) parseAndValidate(cmd *cobra.Command, args []string) (paths,
 		return nil, nil, cli.UsageErrorf(cmd, "--count must not be negative")
 	}
 	if word := findUnseparatedCommand(paths); word != "" && argv == nil {
-		znode := "./" + word
-		if strings.HasPrefix(word, "/") {
-			znode = "." + word
-		} else if strings.Contains(word, "/") {
+		znode := "the relative znode path './" + strings.TrimPrefix(word, "/") + "'"
+		if !strings.HasPrefix(word, "/") && strings.Contains(word, "/") {
 			znode = "its absolute path"
 		}
-		return nil, nil, cli.UsageErrorf(cmd, "'%s' could be a command to run or a znode to watch: put -- before a command, or type %s for the znode", word, znode)
+		return nil, nil, cli.UsageErrorf(cmd, "'%s' could be a command to run or a znode to watch: to run it, put -- before it; to watch the znode, write %s", word, znode)
 	}
 	if err := w.onChange.validate(cmd, argv); err != nil {
 		return nil, nil, err
@@ -279,7 +277,7 @@ func runWatch(a *cli.App, cmd *cobra.Command, w watchFlags, argv []string) error
 // wrapTimeout adds the command name and path to err if the watch timed out.
 func (w *watchFlags) wrapTimeout(cmd *cobra.Command, err error) error {
 	if errors.Is(err, watch.ErrNotYet) {
-		return &cli.Failure{Op: cli.CommandName(cmd), Path: w.paths[0], Err: err}
+		return &cli.Failure{Op: cli.CommandName(cmd), Path: w.paths[0], Err: err, Hint: "the time given with --for ran out before --until or --count was satisfied"}
 	}
 	return err
 }

@@ -44,7 +44,7 @@ func Remove(identities []string) Edit {
 		for _, id := range identities {
 			bare := permissionsSuffix().ReplaceAllString(id, "")
 			if slices.ContainsFunc(remaining, func(e wire.ACL) bool { return matchesIdentity(e, bare) && strings.Contains(bare, ":") }) {
-				return nil, fmt.Errorf("%w: cannot remove individual permissions with %s: specify %s to remove the whole entry, or add the entry again with the permissions to keep", ops.ErrInvalidACL, id, bare)
+				return nil, fmt.Errorf("%w: cannot remove individual permissions with '%s'; specify '%s' to remove the whole entry, or add the entry again with the permissions to keep", ops.ErrInvalidACL, id, bare)
 			}
 		}
 		if len(remaining) == 0 {

@@ -20,7 +20,7 @@ var ErrEncoding = errors.New("cannot decompress the value")
 // gigabytes.
 const MaxDecoded = 64 << 20
 
-var errTooLong = fmt.Errorf("%w: the result has more than %d bytes", ErrEncoding, MaxDecoded)
+var errTooLong = fmt.Errorf("%w: the result has more than %d bytes, which is zooctl's limit", ErrEncoding, MaxDecoded)
 
 // Encodings returns the encoding names that [Decode] accepts. "auto" recognizes gzip, zlib, zstd and snappy's
 // stream format, and leaves any other data unchanged.

@@ -136,7 +136,7 @@ func (f *Folder) Znodes() iter.Seq2[Znode, error] {
 		for _, znode := range slices.Sorted(maps.Keys(f.metadata.acls)) {
 			if !used[znode] && !f.metadata.isMissing(znode) { // the file may have been renamed, which would leave its znode unrestricted
 				file, below := f.nearestACLFile(znode)
-				yield(Znode{}, &Error{file, fmt.Errorf("%q has an ACL but no file in this directory: correct the path, or delete its line from the ACL list", below)})
+				yield(Znode{}, &Error{file, fmt.Errorf("this file lists an ACL for the znode %q, but the directory has no file for that znode: correct the path, or delete its line", below)})
 				return
 			}
 		}

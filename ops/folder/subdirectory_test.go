@@ -115,7 +115,7 @@ func TestFolderHasWhatIsRecordedInACopyWithinIt(t *testing.T) {
 		t.Errorf("%+v, %v", got, err)
 	}
 	must(t, os.Rename(filepath.Join(dir, "db", "password"), filepath.Join(dir, "db", "secret")))
-	if _, _, err := read(t, dir); err == nil || !strings.Contains(err.Error(), `db/.zooctl-acl: "/password" has an ACL but no file`) {
+	if _, _, err := read(t, dir); err == nil || !strings.Contains(err.Error(), `db/.zooctl-acl: this file lists an ACL for the znode "/password", but the directory has no file`) {
 		t.Errorf("after a rename: %v", err)
 	}
 }

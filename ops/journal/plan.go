@@ -22,7 +22,7 @@ type ChangedError struct {
 
 func (e *ChangedError) Error() string {
 	if e.N == 1 {
-		return e.Path + " has changed since the original command, so nothing is undone"
+		return e.Path + " has changed since the command that you want to undo, so nothing is undone"
 	}
 	return fmt.Sprintf("%s and %d more znodes have changed since, so nothing is undone", e.Path, e.N-1)
 }

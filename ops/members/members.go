@@ -48,7 +48,7 @@ func (c *Change) Add(line string) error {
 	m := health.ParseMembers(line)
 	several := strings.ContainsAny(strings.TrimSpace(line), ",\n")
 	if m == nil || several || strings.Count(m.Servers[0].Peer, ":") < 2 || m.Servers[0].Client == "" {
-		return errtext.New(ops.ErrBadArguments, "%s is not a valid server line: expected server.ID=HOST:PORT:ELECTION-PORT;CLIENT-PORT", line)
+		return errtext.New(ops.ErrBadArguments, "%q is not a valid server line: expected server.ID=HOST:PORT:ELECTION-PORT;CLIENT-PORT", line)
 	}
 	c.lines = append(c.lines, line)
 	c.joining = slices.DeleteFunc(c.joining, withID(m.Servers[0].ID)) // if an ID is repeated, ZooKeeper uses the last line
@@ -66,7 +66,7 @@ func (c *Change) Replace(lines []string) error {
 	for _, line := range lines {
 		kind, _, _ := strings.Cut(line, ".")
 		if m == nil || (kind != "group" && kind != "weight" && health.ParseMembers(line) == nil) {
-			return errtext.New(ops.ErrBadArguments, "%s is not a valid server line: expected server.ID=HOST:PORT:ELECTION-PORT;CLIENT-PORT", line)
+			return errtext.New(ops.ErrBadArguments, "%q is not a valid server line: expected server.ID=HOST:PORT:ELECTION-PORT;CLIENT-PORT", line)
 		}
 	}
 	if m == nil {
@@ -113,7 +113,7 @@ func (c *Change) Apply(ctx context.Context, conn *ops.Conn) (*health.Members, er
 		}
 		if err := c.checkMajority(current, picture); err != nil {
 			if errors.Is(probeReconfig(ctx, conn), ops.ErrReconfigDisabled) {
-				c.warn("even with a quorum, the servers would reject this change: %v", ops.ErrReconfigDisabled) // mention this too, since starting the missing servers would not be enough
+				c.warn("in addition to the error below, the servers would reject this change because %v", ops.ErrReconfigDisabled) // mention this too, since starting the missing servers would not be enough
 			}
 			return nil, err
 		}

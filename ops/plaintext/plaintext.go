@@ -148,7 +148,7 @@ func (r *Reader) skipBOM() error {
 func (r *Reader) checkEncoding(line []byte) error {
 	switch {
 	case bytes.IndexByte(line, 0) >= 0:
-		return r.lineError(ErrText, `contains a NUL, so the input is binary data or UTF-16 without a byte-order mark: `+convertEncoding.With("UTF-16LE"))
+		return r.lineError(ErrText, `contains a NUL byte, which text cannot contain; if the input is UTF-16 without a byte-order mark, `+convertEncoding.With("UTF-16LE"))
 	case r.utf16 && bytes.ContainsRune(line, utf8.RuneError):
 		return r.lineError(ErrText, "is not valid UTF-16: the text is damaged or cut off")
 	case r.UTF8 && !utf8.Valid(line):

@@ -77,11 +77,11 @@ func TestUnclearTextIsRefused(t *testing.T) {
 		utf8       bool
 		want       string
 	}{
-		{"UTF-16 without a mark", utf16Of("a\nb\n", false), false, `line 1 contains a NUL, so the input is binary data or UTF-16 without a byte-order mark: convert it with 'iconv -f UTF-16LE -t UTF-8 FILE > NEW'`},
+		{"UTF-16 without a mark", utf16Of("a\nb\n", false), false, `line 1 contains a NUL byte, which text cannot contain; if the input is UTF-16 without a byte-order mark, convert it with 'iconv -f UTF-16LE -t UTF-8 FILE > NEW'`},
 		{"UTF-16 cut off", utf16Of("\ufeffa\nbc", false)[:9], false, "line 2 is not valid UTF-16: the text is damaged or cut off"},
 		{"Latin-1", "a\ncaf\xe9\n", true, `line 2 is not UTF-8: if it was saved as Windows-1252, convert it with 'iconv -f WINDOWS-1252 -t UTF-8 FILE > NEW'`},
 		{"old Mac", "a\rb\r", false, `line 1 ends with CR alone (classic Mac OS line endings): convert the text with 'tr "\r" "\n" < FILE > NEW'`},
-		{"binary", "a\nb\x00\n", false, `line 2 contains a NUL, so the input is binary data or UTF-16 without a byte-order mark: convert it with 'iconv -f UTF-16LE -t UTF-8 FILE > NEW'`},
+		{"binary", "a\nb\x00\n", false, `line 2 contains a NUL byte, which text cannot contain; if the input is UTF-16 without a byte-order mark, convert it with 'iconv -f UTF-16LE -t UTF-8 FILE > NEW'`},
 	} {
 		r := plaintext.NewReader(strings.NewReader(test.text))
 		r.UTF8 = test.utf8

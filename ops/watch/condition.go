@@ -112,7 +112,7 @@ func (c Condition) Check(opts Options) error {
 	fulfils := func(k Kind) bool { return c.holds(Znode{}, k) }
 	switch {
 	case isEquality && meant != c.operand && (c.operand[0] == '=' || c.operand[0] == ' '):
-		return bad("did you mean '%s%s%s'? To match a %[1]s that begins with %[4]q, use ~ and a regular expression", c.field, c.op, meant, c.operand[:1])
+		return bad("unexpected %[4]q after the operator; did you mean '%[1]s%[2]s%[3]s'? To match a %[1]s that begins with that character, use ~ and a regular expression", c.field, c.op, meant, c.operand[:1])
 	case isEquality && isNumeric(c.field) && notNumber != nil:
 		return bad("%q is not a number", c.operand)
 	case c.field == "event" && (!slices.ContainsFunc(AllKinds(), fulfils) || (isEquality && !slices.Contains(AllKinds(), Kind(c.operand)))):
@@ -120,7 +120,7 @@ func (c Condition) Check(opts Options) error {
 	case c.field == "path" && !isEquality && c.op != "~":
 		return bad("paths cannot be compared numerically: use =, != or ~")
 	case c.field == "path" && c.op == "=" && !opts.includes(c.operand):
-		return bad("the path is not being watched; the condition needs the absolute path of a watched znode, and descendants are watched only with -r")
+		return bad("that znode is not being watched; specify the absolute path of a watched znode, or add -r to watch descendants")
 	}
 	return nil
 }

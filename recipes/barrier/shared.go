@@ -21,7 +21,7 @@ func checkSize(path string, n int) error {
 		return errtext.New(ops.ErrBadArguments, "the barrier size must be at least 1, got %d", n)
 	}
 	if maxSize := ops.MaxRequest / (len(path) + maxCheckBytes); n > maxSize {
-		return errtext.New(ops.ErrTooLarge, "the barrier is too large: %d members do not fit into one request; the limit is %d", n, maxSize)
+		return errtext.New(ops.ErrTooLarge, "the barrier is too large: it would have %d members, but the servers' maximum request size allows only %d", n, maxSize)
 	}
 	return nil
 }

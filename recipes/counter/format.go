@@ -44,7 +44,7 @@ func (f Format) Decode(data []byte) (int64, error) {
 	case f == Text && errors.Is(err, strconv.ErrRange):
 		return 0, errtext.New(ErrRange, "the value %s is out of range", data)
 	case f == Text:
-		return 0, errtext.New(ErrFormat, "the %d-byte value is not a decimal number; it may have another format", len(data))
+		return 0, errtext.New(ErrFormat, "the %d-byte value is not a decimal number; if it is a binary integer, select its format with --format", len(data))
 	case isText:
 		// This also rejects the rare binary integers whose bytes are all ASCII digits. Misreading text as
 		// binary would be worse: the result would be off by hundreds of millions.

@@ -28,7 +28,7 @@ func Cancel(ctx context.Context, c *ops.Conn, path string, ids []string) error {
 		if errors.Is(err, ops.ErrOutcomeUnknown) && len(ids) > 1 {
 			err = errtext.New(ops.ErrOutcomeUnknown, "task %q may or may not have been cancelled: no server has confirmed the request", id)
 		} else if p.isOutage(ctx, err) && len(ids) > 1 {
-			return errors.Join(append(failures, err, errors.New("not cancelled: "+strings.Join(ids[i:], " ")))...)
+			return errors.Join(append(failures, err, errors.New("because of this error, these tasks were not cancelled: "+strings.Join(ids[i:], " ")))...)
 		}
 		failures = append(failures, err)
 	}

@@ -33,7 +33,7 @@ func Revive(ctx context.Context, c *ops.Conn, path string, ids []string) ([]stri
 	}
 	for _, r := range requested {
 		if r.State == "" {
-			return nil, errtext.New(ops.ErrNoNode, "there is no dead task %q", r.Task)
+			return nil, errtext.New(ops.ErrNoNode, "there is no dead (permanently failed) task %q to retry", r.Task)
 		}
 		if r.Why == reasonPayloadDeleted && !all {
 			return nil, errtext.New(recipes.ErrBadData, "task %q cannot run, because %s: remove the task's result and submit the task again", r.Task, reasonPayloadDeleted)

@@ -173,7 +173,7 @@ func (w *worker) runTask(ctx context.Context, j *assignment) *finishedAttempt {
 	}
 	o := &end.Order
 	if e.Err != nil {
-		w.notify("task %s is returned to the pool, and this worker stops taking tasks: %v", j.Task, e.Err)
+		w.notify("task %q is returned to the pool, and this worker stops taking tasks: %v", j.Task, e.Err)
 		w.assignments.close()
 		w.beginDrain(e.Err)
 		last.resultOps = append(last.resultOps, txn.Create(w.subpath(waitingDir, j.Task), marshalJSON(o)))

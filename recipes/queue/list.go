@@ -160,7 +160,7 @@ func (q *Queue) checkLayout(ctx context.Context, entries int) error {
 	for _, name := range names {
 		for _, l := range []Layout{KazooQueue, Curator, Plain} {
 			if _, ok := l.parseEntry(name); (ok && l.prefix() != q.layout.prefix()) || (ok && l == KazooQueue && q.layout.hasEntriesDir()) {
-				return newError(ErrLayout, "%s has items of another layout: the item name %q does not match the %s layout (queue format) that this command uses", q.path, name, q.layout)
+				return newError(ErrLayout, "%s has items of another layout: it contains %q, but this command expects the item names of the %q queue format", q.path, name, q.layout)
 			}
 		}
 		if name == recipelayout.QueueEntries && !q.layout.hasEntriesDir() {

@@ -318,7 +318,7 @@ func (w *worker) handleFailure(i *Item, why string) error {
 }
 
 func (w *worker) deadLetter(i *Item, why string) error {
-	w.notify("%s is moved to the dead letters after %d of %d tries: %s; %s", i.Name, i.Try, w.Tries, why, listDeadLetter.With(w.q.path))
+	w.notify("the item %s failed permanently and is moved to the dead letters after %d of %d tries: %s; %s", i.Name, i.Try, w.Tries, why, listDeadLetter.With(w.q.path))
 	return w.finishItem(i, "given up", func(ctx context.Context) error { return i.Bury(ctx, why) })
 }
 

@@ -98,7 +98,7 @@ func (c Command) CheckPlaceholder(placeholder string) error {
 		}
 		option := c.Argv[i-1] // it may belong to a wrapper, as in 'su -s /bin/sh USER -c SCRIPT'
 		followsC := strings.HasPrefix(option, "-") && !strings.HasPrefix(option, "--") && strings.HasSuffix(option, "c")
-		const inScript = `%s is not allowed in a shell script, which would execute the item as code: use "$%s" there`
+		const inScript = `%s is not allowed in a shell script, because the shell would execute the substituted text as code: use "$%s" there`
 		if shell && followsC {
 			return fmt.Errorf(inScript, placeholder, EnvItem)
 		}

@@ -194,7 +194,7 @@ func (m *member) membersWithSameKeys(ctx context.Context, names []string) (same 
 		}
 	}
 	if oldest >= 0 && !slices.Contains(same, names[oldest]) {
-		return nil, errtext.New(recipes.ErrBadData, "the member %q uses a different set of keys: all members must specify the same keys", names[oldest])
+		return nil, errtext.New(recipes.ErrBadData, "another process in this pool (%q) uses a different set of keys: all processes must specify the same KEY arguments", names[oldest])
 	}
 	return same, nil
 }

@@ -3,6 +3,7 @@ package subprocess
 import (
 	"cmp"
 	"errors"
+	"strings"
 
 	"github.com/zooctl/zooctl/cmd/internal/report/failure"
 	"github.com/zooctl/zooctl/ops"
@@ -17,12 +18,33 @@ func LeaseLostError(op, path string, o runner.Outcome) error {
 	if o.Overdue || o.Unsignalled || errors.Is(why, lease.ErrDeleted) || errors.Is(why, ops.ErrSessionExpired) {
 		hint = "another client may have taken over while the command was still running"
 	}
-	return &failure.Failure{Op: op, Path: path, Err: &lockLostError{why}, Hint: hint}
+	return &failure.Failure{Op: op, Path: path, Err: &lockLostError{heldBy(op), why}, Hint: hint}
 }
 
 // lockLostError reports a lost lock. It deliberately has no Unwrap method, so that the exit code is 79 (lock
 // lost) whatever the cause.
-type lockLostError struct{ cause error }
+type lockLostError struct {
+	held  string // what was lost, such as "the lock"
+	cause error
+}
 
-func (l *lockLostError) Error() string        { return "lost while running: " + l.cause.Error() }
+func (l *lockLostError) Error() string {
+	return l.held + " was lost while running: " + l.cause.Error()
+}
+
 func (l *lockLostError) Is(target error) bool { return target == failure.ErrExpired }
+
+// heldBy names what the command op, such as "lock run", holds while its job runs.
+func heldBy(op string) string {
+	switch recipe, _, _ := strings.Cut(op, " "); recipe {
+	case "lock":
+		return "the lock"
+	case "elect":
+		return "the leadership"
+	case "semaphore":
+		return "the permit"
+	case "barrier", "group":
+		return "the membership"
+	}
+	return "the job's lease"
+}

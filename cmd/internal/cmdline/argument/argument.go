@@ -86,7 +86,7 @@ func (r Reader) Znode(arg string) (string, target.Ensemble, error) {
 	case r.OnlyReads && (name == "" || !r.mayBeContext(name)): // for a read, a misspelled context can safely be treated as a path
 		return r.trimTrailingSlash(arg), target.Ensemble{}, nil
 	case name == "":
-		return "", target.Ensemble{}, rejectArgument(arg, "the name of a context is missing before the colon: expected CONTEXT:/PATH", "")
+		return "", target.Ensemble{}, rejectArgument(arg, "the name of a context is missing before the colon: expected CONTEXT:/PATH", "put the name of a context (a saved connection) before the colon; ")
 	}
 	return "", target.Ensemble{}, &failure.Failure{Op: "context", Path: name, Err: err, Hint: listContexts.With() + "; " + znodeHint(arg)}
 }
@@ -100,11 +100,11 @@ func (r Reader) checkRelative(arg string) error {
 	file, hasAt := strings.CutPrefix(arg, "@")
 	switch {
 	case onDisk && !r.OnlyReads && (looksLikeFilePath(arg[len(diskPrefix):]) || (arg != diskPrefix && exists(dir))):
-		return rejectArgument(arg, "this command cannot work on a data directory", "") // a read fails with DiskHint instead
+		return rejectArgument(arg, "this command cannot work on a data directory", "the prefix 'disk:' selects the files of a ZooKeeper server; ") // a read fails with DiskHint instead
 	case hasAt && looksLikeFilePath(file) && exists(userdir.Expand(r.Getenv, file)):
-		return rejectArgument(arg, "expected a znode, got a local file", "")
+		return rejectArgument(arg, "expected a znode, got a local file", "the prefix '@' selects a local file; ")
 	case endsWithColon && name != "" && !strings.Contains(name, "/") && r.isContext(name):
-		return rejectArgument(arg, "a context must be followed by an absolute path", "write '"+name+":/' for the root of the context; ")
+		return rejectArgument(arg, "a context must be followed by an absolute path", "'"+name+"' is the name of a context (a saved connection); write '"+name+":/' for its root znode; ")
 	}
 	return nil
 }
@@ -122,7 +122,9 @@ func rejectArgument(arg, reason, hint string) error {
 	return &failure.UsageError{Reason: arg + ": " + reason, Hint: hint + znodeHint(arg)}
 }
 
-func znodeHint(arg string) string { return "if you mean a znode with that name, write './" + arg + "'" }
+func znodeHint(arg string) string {
+	return "if you mean a znode with that name, write './" + arg + "' (a relative znode path)"
+}
 
 // File returns the local path for FILE or @FILE. In a script, an existing file whose name starts with "@"
 // takes precedence.
@@ -157,7 +159,7 @@ func (r Reader) Location(arg string) (string, error) {
 		return prefix + r.trimTrailingSlash(path), nil
 	}
 	if name, ok := strings.CutSuffix(arg, ":"); ok && name != "" && !strings.ContainsAny(name, "/@") && (r.isContext(name) || (!r.AtPrompt && !exists(arg))) {
-		return "", &failure.UsageError{Reason: arg + ": the path after a context is missing", Hint: "write '" + arg + "/PATH' for a znode in the context, or '@" + arg + "/' for a local directory"}
+		return "", &failure.UsageError{Reason: "the path is missing after '" + arg + "'", Hint: "NAME:/PATH means a znode in the context (saved connection) NAME; write '" + arg + "/PATH' for a znode, or '@" + arg + "/' for a local directory with that name"}
 	}
 	switch local := userdir.Expand(r.Getenv, arg); {
 	case arg == "" || arg == "-":

@@ -11,7 +11,7 @@ import (
 	"github.com/zooctl/zooctl/internal/text/hints"
 )
 
-const readDisk hints.Hint = "this command cannot read a data directory (disk:DIR); run `zooctl demo --seed disk:{dir}` to start servers from a data directory, or `zooctl cp disk:{dir} @FILE` to export its znodes"
+const readDisk hints.Hint = "this command cannot read a data directory (disk:DIR), so it treated the argument as a znode path; run `zooctl demo --seed disk:{dir}` to explore the data in a temporary ensemble, or `zooctl cp disk:{dir} @FILE` to export it"
 
 const diskPrefix = "disk:"
 

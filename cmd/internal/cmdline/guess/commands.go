@@ -21,7 +21,7 @@ const (
 )
 
 // OperatorSpacingHint is the hint for a word that contains a shell operator.
-const OperatorSpacingHint = "put spaces around |, && and ||, after ; and before >"
+const OperatorSpacingHint = "the shell recognizes operators only as separate words: put spaces around '|', '&&' and '||', a space after ';', and a space before '>'"
 
 // maxSuggestedPages limits the number of help pages in a hint.
 const maxSuggestedPages = 3

@@ -7,7 +7,7 @@ const (
 	useOwnTool       hints.Hint = "`zooctl cp PATH @DIR/` exports a subtree as files that other tools can read"
 	grepWithContext  hints.Hint = "for the lines around a match: `zooctl get PATH | grep -C N RE`"
 	grepBinary       hints.Hint = "for the lines of binary data: `zooctl get PATH | grep -a RE`"
-	showCzxid        hints.Hint = "`zooctl stat PATH` shows the czxid, which identifies a znode"
+	showCzxid        hints.Hint = "znodes have no inode number; the closest equivalent is the czxid, which `zooctl stat PATH` shows"
 	showACL          hints.Hint = "`zooctl acl get PATH` shows the permissions"
 	listAsJSON       hints.Hint = "`zooctl ls -l -o json` prints all metadata of each child, and `zooctl find` filters znodes"
 	findParents      hints.Hint = "`zooctl find PATH -type d` lists the znodes that have children"

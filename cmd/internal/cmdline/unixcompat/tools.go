@@ -75,7 +75,7 @@ var tools = sync.OnceValue(func() map[string]*tool {
 		"cp": {
 			equivalents: map[string]string{"-v --verbose -T --no-target-directory": ""},
 			hints: map[string]hints.Hint{
-				"-f --force -u --update": "--overwrite changes the znodes that differ",
+				"-f --force -u --update": "use --overwrite instead to replace existing znodes",
 				"-i -n --no-clobber":     showDifferences,
 				"-a -p --archive":        "cp always takes the whole subtree; the servers set times and versions",
 			},
@@ -107,7 +107,7 @@ func finishGrep(tokens []token.Token) ([]token.Token, error) {
 	for _, w := range tokens {
 		switch {
 		case w.Name == "-o" && !slices.Contains(render.Formats(), w.Value):
-			return nil, &UnsupportedError{"-o selects the output format in zooctl", "--only-matching prints only the parts that match"}
+			return nil, &UnsupportedError{"-o selects the output format in zooctl", "use --only-matching to print only the parts that match"}
 		case w.LacksValue(): // after reordering, the flag would consume the first argument
 			return tokens, nil
 		case w.Name == "-e" || w.Name == "--regexp":
@@ -134,7 +134,7 @@ func finishLs(tokens []token.Token) ([]token.Token, error) {
 		return slices.ContainsFunc(tokens, func(w token.Token) bool { return w.Name == name && !w.HasValue })
 	}
 	if (has("--sort=modified") || has("--sort=size")) && has("-r") {
-		return nil, &UnsupportedError{"-r means recursive in zooctl, not reverse", "--reverse reverses the order, and -R lists the subtree"}
+		return nil, &UnsupportedError{"-r means recursive in zooctl, not reverse", "use --reverse to reverse the order, or -R to list the subtree"}
 	}
 	return tokens, nil
 }

@@ -6,13 +6,14 @@ import (
 	"github.com/zooctl/zooctl/internal/text/hints"
 )
 
-const serversFlagHint = "'-z HOST:PORT' selects an ensemble"
+const serversFlagHint = "use '-z HOST:PORT' to specify the servers"
 
 // hintsByWord maps other tools' commands and flags to hints. A key ending in "…" applies to surplus
 // arguments. Supported zkCli.sh commands are in [ZkCli] instead.
 var hintsByWord = map[string]hints.Hint{
 	// sh
 	"echo":  "in a shell, '!echo $?' runs the system's echo",
+	"cd":    openShell,
 	"fg":    controlJobs,
 	"less":  pageValue,
 	"rmdir": removeLeaf,
@@ -22,7 +23,7 @@ var hintsByWord = map[string]hints.Hint{
 	// zkCli.sh
 	"getEphemerals": findEphemerals,
 	"connect":       "--servers HOST:PORT names an ensemble",
-	"addauth":       "--auth SCHEME:@FILE or SCHEME:env:VAR authenticates the session",
+	"addauth":       "use --auth SCHEME:@FILE or --auth SCHEME:env:VAR to authenticate",
 	"reconfig -a":   addServer,
 	"reconfig -r":   removeServer,
 
@@ -39,7 +40,7 @@ var hintsByWord = map[string]hints.Hint{
 	"create …":  "quote a value that contains spaces; use --acl to set the ACL",
 
 	// flags and subcommands that similar zooctl commands have
-	"--json":          "'-o json' prints JSON",
+	"--json":          "use '-o json' for JSON output",
 	"set -p":          "--create makes the znode if there is none",
 	"watch -n":        "--initial prints the present state first, and --count N ends after N changes",
 	"ls -f":           watchZnode,
@@ -66,7 +67,7 @@ var hintsByWord = map[string]hints.Hint{
 	"queue work --tag": prefixFlagHint,
 
 	// zk_shell
-	"add_auth":           "--auth SCHEME:@FILE or SCHEME:env:VAR authenticates the session",
+	"add_auth":           "use --auth SCHEME:@FILE or --auth SCHEME:env:VAR to authenticate",
 	"get_acls":           getACL,
 	"set_acls":           setACL,
 	"child_count":        countZnodes,
@@ -120,7 +121,7 @@ func Hint(word string, inShell bool) string {
 	}
 	switch {
 	case zk.Form != "" && !isFlag:
-		return "it is a command of zkCli.sh; here it stands for 'zooctl " + zk.Form + "'" // not advice: the command comes from the ZkCli table, so it cannot be a hint constant
+		return "this is a zkCli.sh command; the zooctl equivalent is 'zooctl " + zk.Form + "'" // not advice: the command comes from the ZkCli table, so it cannot be a hint constant
 	case !inShell && ((zk.ShellOnly && !isFlag) || (len(letter) == 1 && strings.Contains(zk.ShellFlags, letter))):
 		return openShell.With()
 	}

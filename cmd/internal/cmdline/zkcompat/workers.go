@@ -1,9 +1,9 @@
 package zkcompat
 
 const (
-	jobsFlagHint   = "-j N runs N commands at once"
-	oneItemHint    = "each command gets one item, on stdin; -I {} makes it an argument"
-	prefixFlagHint = "--prefix begins each line with the item"
+	jobsFlagHint   = "use -j N to run N commands in parallel"
+	oneItemHint    = "unlike xargs, the worker always passes one item to each command, on stdin; use -I {} to pass the item as an argument"
+	prefixFlagHint = "use --prefix instead: it starts each line of the command's output with the item that is being processed"
 	groupFlagHint  = "--group prints each output in one piece, in the order in which the commands end"
 )
 
@@ -13,6 +13,6 @@ var workerHints = map[string]string{
 	"-n": oneItemHint, "--max-args": oneItemHint, "-L": oneItemHint, "-N": oneItemHint, "-X": oneItemHint, "-i": oneItemHint,
 	"--tagstring": prefixFlagHint,
 	"-k":          groupFlagHint, "--keep-order": groupFlagHint,
-	"--lb":               "--line-buffer prints whole lines",
+	"--lb":               "use --line-buffer instead, to keep the output lines of parallel commands separate",
 	"--process-slot-var": "each command has its slot in ZOOCTL_SLOT, from 1 to -j",
 }

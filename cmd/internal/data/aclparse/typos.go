@@ -46,6 +46,6 @@ func TypoWarning(e wire.ACL) string {
 	if at < 0 {
 		return ""
 	}
-	return fmt.Sprintf("the ACL entry may have a typo: the text after %s:%s becomes part of the user name, which gets the permissions %q; an ACL entry is SCHEME:ID:PERMISSIONS",
+	return fmt.Sprintf("warning: the ACL entry may have a typo, because it is not in the form SCHEME:ID:PERMISSIONS; the text after '%s:%s' becomes part of the user name, which gets the permissions %q",
 		e.Scheme, e.ID[:at], ops.FormatPerms(e.Perms))
 }

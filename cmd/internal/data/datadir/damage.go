@@ -1,6 +1,7 @@
 package datadir
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"math"
@@ -25,6 +26,7 @@ type Damage struct {
 	Offset int64 // offset in the uncompressed content
 	Text   string
 
+	explanation string // replaces Text in error messages; Text is part of the output of 'disk check'
 	kind        damageKind
 	inNewestLog bool // the file is the newest log
 	atEOF       bool // the file ends within its header or a record
@@ -32,7 +34,10 @@ type Damage struct {
 	length      int  // record length, if kind is overlong
 }
 
-func (d *Damage) Error() string { return fmt.Sprintf("%s, offset %d: %s", d.File, d.Offset, d.Text) }
+func (d *Damage) Error() string {
+	return fmt.Sprintf("%s, offset %d: %s", d.File, d.Offset, cmp.Or(d.explanation, d.Text))
+}
+
 func (d *Damage) Unwrap() error { return ErrBadData }
 
 // MayHideTxns reports whether transactions may have been lost at the damaged position.

@@ -33,7 +33,7 @@ func (d Deletion) String() string {
 	if d.Znodes > 1 {
 		what = fmt.Sprintf("%d znodes of %s", d.Znodes, d.Path)
 	}
-	return fmt.Sprintf("session 0x%x deleted %s at %v", uint64(d.Session), what, d.First)
+	return fmt.Sprintf("the logs show that session 0x%x deleted %s at %v", uint64(d.Session), what, d.First)
 }
 
 func (d *Deletion) add(part Deletion) {
@@ -226,7 +226,7 @@ type NotFoundError struct {
 }
 
 func (e *NotFoundError) Error() string {
-	return fmt.Sprintf("there is no znode %s at %v", e.Path, e.At)
+	return fmt.Sprintf("the data directory has no znode %s as of zxid %v", e.Path, e.At)
 }
 func (e *NotFoundError) Unwrap() error { return ops.ErrNoNode }
 

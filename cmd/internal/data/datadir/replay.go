@@ -64,6 +64,10 @@ func (r *replay) applyTxn(t *txn) {
 	}
 	text = fmt.Sprintf(text, t.zxid) + ": a log is missing, or this server has diverged"
 	r.firstMismatch = &Damage{File: t.file, Offset: t.offset, Text: text, kind: gap}
+	if t.hasDigest {
+		r.firstMismatch.explanation = fmt.Sprintf("starting at zxid %#x, the znodes do not match the checksums that are recorded in the log; "+
+			"a log file is missing, or this server had different data than the other servers", t.zxid)
+	}
 	r.lastGoodZxid = prev
 }
 

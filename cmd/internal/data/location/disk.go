@@ -47,7 +47,7 @@ func (s Location) openDataDir(ctx context.Context) (backup.Tree, func(), error) 
 	for _, note := range tree.Notes {
 		s.Notice(note)
 	}
-	s.Notice(fmt.Sprintf("read '%s' up to zxid %v", s.Disk, tree.At))
+	s.Notice(fmt.Sprintf("note: using the znodes in '%s' as of zxid %v", s.Disk, tree.At))
 	if tree.Wrong != nil {
 		return tree, closeTree, divergedError{s.DataDirFailure(s.Disk, tree.Wrong)}
 	}
@@ -79,7 +79,7 @@ func (e *Env) DataDirFailure(name string, err error) error {
 		hint = notFoundHint(name, absent)
 	}
 	if _, ok := errors.AsType[*datadir.Damage](err); ok { // the error already includes the file name
-		name = ""
+		err, name = fmt.Errorf("the data in '%s' is incomplete or damaged: %w", name, err), ""
 	}
 	if errors.Is(err, datadir.ErrBadData) {
 		err = errtext.New(failure.ErrInput, "%v", err)

@@ -24,7 +24,7 @@ import (
 	"github.com/zooctl/zooctl/ops/folder"
 )
 
-const copyQuota hints.Hint = "the quota of {path} is not copied: `zooctl quota set COPY LIMITS` sets a quota on the copy"
+const copyQuota hints.Hint = "note: the quota of {path} is not copied; to set one, run `zooctl quota set COPY LIMITS`, where COPY is the new path of {path}"
 
 const storeAsValue hints.Hint = "to store the file's contents as the value of a new znode, run `zooctl create -p {path} --file {file}`"
 

@@ -70,9 +70,9 @@ func (g *Gate) checkUndoPermissions(ctx context.Context, conn *ops.Conn, steps [
 // warnOfRestrictedParents warns if a parent's ACL does not let the session create or delete the znodes at
 // paths. This is not an error, because servers can be configured to skip ACL checks.
 func (g *Gate) warnOfRestrictedParents(ctx context.Context, conn *ops.Conn, action dryrun.Action, paths []string) {
-	perm, letter := wire.PermCreate, "c"
+	perm, name := wire.PermCreate, "c (create)"
 	if action == dryrun.Delete {
-		perm, letter = wire.PermDelete, "d"
+		perm, name = wire.PermDelete, "d (delete)"
 	}
 	set := make(map[string]bool)
 	for _, path := range paths {
@@ -94,7 +94,7 @@ func (g *Gate) warnOfRestrictedParents(ctx context.Context, conn *ops.Conn, acti
 	if len(restricted) > 1 {
 		where += fmt.Sprintf(" and %d more", len(restricted)-1)
 	}
-	g.Notice(fmt.Sprintf("%s: this session lacks the permission %s on %s, so the servers would refuse to %s children there", g.Command, letter, where, action))
+	g.Notice(fmt.Sprintf("%s: this session lacks the permission %s on %s, so the servers would refuse to %s children there", g.Command, name, where, action))
 }
 
 // denies reports whether the session is known to lack a permission under an ACL.

@@ -48,7 +48,7 @@ func (r *planReview) checkDeletion(path string) {
 		if r.pruneErr == nil && m.Covers(path) {
 			r.pruneErr = &failure.UsageError{
 				Reason: fmt.Sprintf("refused: --prune would delete %s, which %s %s does not match; nothing has changed", path, m.Flag, m.Given),
-				Hint:   correctedFlags(m) + " spares it; leave the pattern out to delete it",
+				Hint:   correctedFlags(m) + " keeps the znode; to delete the znode, omit the pattern",
 			}
 		}
 	}

@@ -15,7 +15,7 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-const chooseCluster hints.Hint = "`zooctl cluster use NAME` chooses another cluster, `zooctl cluster up {name}` starts this one, and --servers {servers} connects to other servers"
+const chooseCluster hints.Hint = "the local cluster that you used last has stopped; run `zooctl cluster use NAME` to select a running cluster by name, run `zooctl cluster up {name}` to start the stopped one, or connect to other servers with --servers {servers}"
 
 // Resolver selects an ensemble and its settings from flags, shell state, environment variables and stored
 // contexts.

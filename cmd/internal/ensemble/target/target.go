@@ -78,7 +78,7 @@ func (t *Target) Hint(err error, path string) string {
 	case t.Chroot != "" && path == "/" && errors.Is(err, ops.ErrNoNode):
 		return createChroot.With(t.Chroot)
 	case errors.Is(err, ops.ErrInvalidACL) && strings.Contains(t.settings.DefaultACL, "auth:") && len(t.settings.Auth) == 0:
-		return "the default ACL " + t.settings.DefaultACL + " needs an identity: give one with --auth"
+		return "the default ACL " + t.settings.DefaultACL + " grants access to the authenticated user, but this session is not authenticated; use --auth"
 	}
 	return ""
 }

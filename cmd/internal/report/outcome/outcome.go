@@ -37,7 +37,7 @@ import (
 // DaemonLockHint is appended to the hint for a lost lock. zooctl cannot distinguish a job that lost its lock from
 // a daemon that merely inherited a job's environment variables. Unsetting them is safe: a fenced write
 // without any lock still fails.
-const DaemonLockHint = "if this is a daemon that inherited the lock from a finished job, run 'unset ZOOCTL_FENCE_NODES ZOOCTL_LOCK_NODE ZOOCTL_HOLD' and acquire a new lock"
+const DaemonLockHint = "if the job that held the lock has already finished, run 'unset ZOOCTL_FENCE_NODES ZOOCTL_LOCK_NODE ZOOCTL_HOLD' to forget that lock, and acquire a new one"
 
 // outcomes maps errors to exit codes and hints. The first matching row applies; any other failure is an
 // internal error.
@@ -46,17 +46,17 @@ var outcomes = []struct {
 	code int
 	hint Hint
 }{
-	{backup.ErrCounters, exit.BadData, Hint{Text: "raise the limit with --max-advance STEPS, or continue without the counters with --max-advance 0"}},
+	{backup.ErrCounters, exit.BadData, Hint{Text: "each step is a write that raises a counter by one; raise the limit with --max-advance STEPS, or continue without the counters with --max-advance 0"}},
 	{backup.ErrFormat, exit.BadData, Hint{}},
 	{backup.ErrConflict, exit.BadData, Hint{Text: "run the command again to apply the remaining changes"}},
 	{backup.ErrImmovable, exit.BadData, Hint{}},
 	{backup.ErrEmpty, exit.BadData, Hint{Text: "check that the source is the right one"}},
 	{backup.ErrEdited, exit.BadData, Hint{Text: "run the command again to import the file's new content"}},
 	{backup.ErrHidden, exit.BadData, Hint{Text: "the servers show password hashes only to clients with ADMIN permission; to replace the ACL entry during import, apply or cp, use --map-acl OLD=NEW"}},
-	{backup.ErrLockedOut, exit.NotAuthorized, Hint{Text: "the znode gets its ACL from the source: use --auth with an identity in that ACL, or with any digest user, whom zooctl adds to the ACL until the copy is complete"}},
+	{backup.ErrLockedOut, exit.NotAuthorized, Hint{Text: "the new znode gets its ACL from the source data; use --auth with an identity that this ACL allows, or authenticate as any digest user, so that zooctl can grant that user access during the copy"}},
 	{ops.ErrOutcomeUnknown, exit.OutcomeUnknown, Hint{Text: "read the znode to learn whether the write was applied; repeating it blindly may apply it twice"}},
 	{ops.ErrOverloaded, exit.NotNow, Hint{Text: "try again later; --connect-timeout sets how long a throttled request is retried"}},
-	{failure.ErrTimedOut, exit.NotNow, Hint{Text: "--timeout sets how long a command may take", Flag: "timeout"}},
+	{failure.ErrTimedOut, exit.NotNow, Hint{Text: "the whole command took longer than --timeout allows; increase the timeout to give it more time"}},
 	{ops.ErrTimeout, exit.NotNow, Hint{Text: "--timeout sets how long a command may take", Flag: "timeout"}},
 	{context.DeadlineExceeded, exit.NotNow, Hint{}},
 	{ops.ErrNoNode, exit.NotFound, Hint{}},
@@ -65,8 +65,8 @@ var outcomes = []struct {
 	{ops.ErrNotEmpty, exit.BadData, Hint{Advice: removeTree, Only: spec.Deletes}},
 	{ops.ErrRecreated, exit.BadData, Hint{Advice: findClient, Only: spec.Deletes}},
 	{ops.ErrBadVersion, exit.BadData, Hint{Advice: showVersion, Only: spec.ChecksVersion}},
-	{backup.ErrNotInCopy, exit.NotAuthorized, Hint{Text: "the export lacks the znode, because it was unreadable during the export; use --ignore with its path to compare the rest", Flag: "ignore"}},
-	{ops.ErrNoAuth, exit.NotAuthorized, Hint{Text: "--auth SCHEME:@FILE or SCHEME:env:VAR authenticates the session", InShell: addIdentity, Flag: "auth"}},
+	{backup.ErrNotInCopy, exit.NotAuthorized, Hint{Text: "access was denied when the export was made, so the export lacks the znode; use --ignore with its path to compare the rest", Flag: "ignore"}},
+	{ops.ErrNoAuth, exit.NotAuthorized, Hint{Text: "use --auth SCHEME:@FILE or --auth SCHEME:env:VAR to authenticate", InShell: addIdentity, Flag: "auth"}},
 	{ops.ErrNoChildrenForEphemerals, exit.BadData, Hint{}},
 	{ops.ErrBadPath, exit.Usage, Hint{Text: "a path must be absolute, such as /a/b, with no empty, '.' or '..' component and no trailing '/'"}},
 	{ops.ErrTooLarge, exit.BadData, Hint{Text: "if the servers have a larger jute.maxbuffer, pass that limit with --maxbuffer"}},
@@ -84,14 +84,14 @@ var outcomes = []struct {
 	{session.ErrWriteKeepsDisconnecting, exit.Unavailable, Hint{Text: "the servers, or a proxy in front of them, close the connection whenever this write is sent: look in their logs for the reason"}},
 	{ops.ErrNoServer, exit.Unavailable, Hint{Advice: otherEnsemble, Flag: "servers"}},
 	{ops.ErrConnLost, exit.Unavailable, Hint{}},
-	{ops.ErrSessionExpired, exit.Lost, Hint{Text: "the session's ephemeral znodes are gone"}},
+	{ops.ErrSessionExpired, exit.Lost, Hint{Text: "the servers have deleted any ephemeral znodes of the session"}},
 	{ops.ErrSessionMoved, exit.Lost, Hint{}},
 	{ops.ErrReadOnly, exit.NotAuthorized, Hint{}},
-	{ops.ErrFenced, exit.Lost, Hint{Text: "this command runs under a lock that another client may hold now: stop the job; " + DaemonLockHint}},
+	{ops.ErrFenced, exit.Lost, Hint{Text: "this command was started under a lock that another client may hold now, so stop the work that the lock protects; " + DaemonLockHint}},
 	{ops.ErrNoFence, exit.Usage, Hint{}},
 	{ops.ErrUnsupported, exit.Unavailable, Hint{Text: "the servers are too old for this operation, or have it turned off"}},
 	{mutation.ErrReadOnly, exit.NotAuthorized, Hint{Text: "writes are disabled by --read-only or by the settings of the selected context"}},
-	{mutation.ErrProtected, exit.NotAuthorized, Hint{Text: "changes in a protected context require confirmation: use --yes to confirm the change", Flag: "yes"}},
+	{mutation.ErrProtected, exit.NotAuthorized, Hint{Text: "the context (saved connection) is marked as protected, so every change needs confirmation; use --yes to confirm the change", Flag: "yes"}},
 	{failure.ErrNotConfirmed, exit.Usage, Hint{Text: "use --yes to skip the confirmation prompt", Flag: "yes"}},
 	{ops.ErrClientsUnavailable, exit.Unavailable, Hint{Text: "use --admin-port 8080 to query the AdminServers instead, or add cons to 4lw.commands.whitelist", Flag: "admin-port"}},
 	{ops.ErrWordNotAllowed, exit.Unavailable, Hint{Text: "use --admin-port 8080 to query the AdminServers instead, or add the command to 4lw.commands.whitelist", Flag: "admin-port"}},
@@ -104,7 +104,7 @@ var outcomes = []struct {
 	{ops.ErrNested, exit.CannotCreate, Hint{Advice: showQuotas}},
 	{content.ErrNoField, exit.NotFound, Hint{}},
 	{content.ErrNotText, exit.BadData, Hint{}},
-	{content.ErrNotJSON, exit.BadData, Hint{Text: "--decode auto decompresses a value first", Flag: "decode"}},
+	{content.ErrNotJSON, exit.BadData, Hint{Text: "if the value is compressed, add --decode auto", Flag: "decode"}},
 	{content.ErrEncoding, exit.BadData, Hint{}},
 	{watch.ErrNotYet, exit.NotNow, Hint{}},
 	{watch.ErrInUse, exit.NotNow, Hint{Text: "use a separate state file for each watch"}},
@@ -113,15 +113,15 @@ var outcomes = []struct {
 	{folder.ErrExists, exit.CannotCreate, Hint{Text: "specify a new or empty directory"}},
 	{folder.ErrSameFile, exit.CannotCreate, Hint{Text: "export to a single file, which can hold both znodes"}},
 	{mirror.ErrForeign, exit.BadData, Hint{Text: "specify a new or empty directory"}},
-	{mirror.ErrInTheWay, exit.CannotCreate, Hint{Text: "move it away, or replace it with --delete-extra"}},
+	{mirror.ErrInTheWay, exit.CannotCreate, Hint{Text: "the copy of this znode needs that local name; move the file or directory away, or add --delete-extra to delete it"}},
 	{syscall.ENAMETOOLONG, exit.CannotCreate, Hint{}},
 	{failure.ErrNotWritten, exit.CannotCreate, Hint{}},
 	{watch.ErrState, exit.BadData, Hint{Text: "use a separate state file for each watch: to resume a watch, use the same paths and flags as before"}},
 	{failure.ErrNoJob, exit.NotFound, Hint{}},
 	{failure.ErrNoFile, exit.NotFound, Hint{}},
-	{failure.ErrExpired, exit.Lost, Hint{Text: "the session's ephemeral znodes are gone"}},
+	{failure.ErrExpired, exit.Lost, Hint{Text: "the servers have deleted any ephemeral znodes of the session"}},
 	{recipes.ErrHalted, exit.No, Hint{}},
-	{recipes.ErrHeldLong, exit.NotNow, Hint{Text: "--max-hold sets the limit", Flag: "max-hold"}},
+	{recipes.ErrHeldLong, exit.NotNow, Hint{Text: "the command was terminated when the time given with --max-hold ran out"}},
 	{recipes.ErrBusy, exit.NotNow, Hint{Text: "use -w TIME to wait instead of failing", Flag: "wait"}},
 	{recipes.ErrWaitTimeout, exit.NotNow, Hint{}},
 	{recipes.ErrBadLock, exit.BadData, Hint{}},
@@ -145,7 +145,7 @@ var outcomes = []struct {
 	{localcluster.ErrUntrusted, exit.NotAuthorized, Hint{}},
 	{localcluster.ErrNoFolder, exit.CannotCreate, Hint{Text: "set HOME or XDG_STATE_HOME to a writable directory"}},
 	{config.ErrNoContext, exit.NotFound, Hint{Advice: addContext}},
-	{config.ErrContextExists, exit.CannotCreate, Hint{Text: "--replace replaces it", Flag: "replace"}},
+	{config.ErrContextExists, exit.CannotCreate, Hint{Text: "use --replace to overwrite the existing context", Flag: "replace"}},
 	{exec.ErrNotFound, exit.NoProgram, Hint{}},
 }
 
@@ -176,7 +176,7 @@ func Of(err error) (code int, hint Hint) {
 		return exit.Usage, Hint{Text: bad.Hint}
 	}
 	if errors.Is(err, failure.ErrContextField) {
-		return exit.BadData, Hint{Text: "the file contains a field that a context cannot have: correct the spelling of the field, or remove it"}
+		return exit.BadData, Hint{Text: "that field name is unknown: correct its spelling in the file, or remove the field"}
 	}
 	if _, ok := errors.AsType[*config.FileError](err); ok {
 		return exit.BadData, Hint{}
@@ -195,7 +195,7 @@ func Of(err error) (code int, hint Hint) {
 			continue
 		}
 		if errors.Is(o.err, ops.ErrTimeout) && errors.Is(err, ops.ErrNoServer) {
-			return o.code, Hint{Text: "--connect-timeout sets how long a server may take to answer, and --timeout how long the command may take"}
+			return o.code, Hint{Text: "no server answered in time; --connect-timeout sets how long a server may take to answer, and --timeout how long the command may take"}
 		}
 		return o.code, o.hint
 	}

@@ -188,11 +188,11 @@ func (m *Matcher) SyntaxHint() string {
 	}
 	for _, escape := range escapeRegexp().FindAllString(m.expr, -1) {
 		if strings.Contains(basicOperators+"<>", escape[1:]) {
-			return escape + " matches a literal " + escape[1:] + ", because the default syntax is that of grep -E: use -G for basic regular expressions"
+			return "note: " + escape + " matches a literal " + escape[1:] + ", because the default syntax is that of grep -E; use -G for basic regular expressions"
 		}
 	}
 	if m.basicMatched {
-		return "nothing matched, because + ? | ( ) { } are operators by default, as in grep -E: -G treats them as literal characters and finds a match"
+		return "nothing matched, because the characters + ? | ( ) { } are operators by default, as in grep -E; add -G to treat them as literal characters, which finds a match"
 	}
 	return ""
 }

@@ -69,12 +69,16 @@ func Copy(ctx context.Context, from, to location.Location, ignore backup.Ignore,
 	} else if err != nil {
 		return CopyResult{}, err
 	}
+	copied := "copied to " + describeLocation(to)
+	if len(unread) > 0 {
+		copied = "only partly " + copied
+	}
 	switch {
 	case opts.DryRun:
 	case n.DeletedFiles > 0:
-		to.Notice(fmt.Sprintf("copied to %s; files deleted there: %d", describeLocation(to), n.DeletedFiles))
+		to.Notice(fmt.Sprintf("%s; files deleted there: %d", copied, n.DeletedFiles))
 	default:
-		to.Notice("copied to " + describeLocation(to))
+		to.Notice(copied)
 	}
 	n.Flaw = cmp.Or(diverged, unread.OrNil())
 	return n, nil
@@ -142,7 +146,7 @@ func copyToLocal(ctx context.Context, to location.Location, tree backup.Tree, op
 	}
 	WarnOfHiddenHashes(to.Notice, written)
 	if written.Denied > 0 {
-		to.Notice(fmt.Sprintf("%s lacks %s that could not be read; any descendants are missing too", to.Path, mutation.FormatZnodeCount(written.Denied)))
+		to.Notice(fmt.Sprintf("the copy in '%s' lacks %s that could not be read; any descendants are missing too", to.Path, mutation.FormatZnodeCount(written.Denied)))
 	}
 	if refreshed != nil {
 		return *refreshed, nil

@@ -85,7 +85,7 @@ func dryRunDirectory(ctx context.Context, to location.Location, tree backup.Tree
 // directoryFailure explains why an export directory was not written. It returns nil if err is nil.
 func directoryFailure(s location.Location, tree backup.Tree, overwrite bool, err error) error {
 	if errors.Is(err, folder.ErrExists) && !overwrite && exportRoot(s.Path) == tree.Root() {
-		return s.FailWithFlagHint("", err, "overwrite", "replaces the contents of the directory, and deletes files that are not in the source; --dry-run previews the changes")
+		return s.FailWithFlagHint("", err, "overwrite", "replaces the contents of the directory, and deletes files that are not in the source; use it with --dry-run to preview the changes")
 	}
 	return localfile.WriteError(s.Path, err)
 }

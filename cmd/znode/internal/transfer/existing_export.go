@@ -20,7 +20,7 @@ import (
 )
 
 // KeepEarlierCopy is the hint shown when a copy with unreadable znodes would replace an earlier copy.
-const KeepEarlierCopy hints.Hint = "export to a new name, or use --auth with an identity that can read those znodes; do not exclude them with --ignore, because {file} may be their only backup"
+const KeepEarlierCopy hints.Hint = "export to a new name, or use --auth with an identity that can read those znodes; keep the existing {file}, because it may be their only backup"
 
 // openExistingExport opens an existing export file or directory. It returns a nil tree for anything else, including
 // pipes and devices.

@@ -59,7 +59,7 @@ func hasEntries(dir string) bool {
 }
 
 func fileExistsError(s location.Location) error {
-	return s.FailWithFlagHint(s.Path, fmt.Errorf("%w: the file exists", failure.ErrNotWritten), "overwrite", "replaces it")
+	return s.FailWithFlagHint(s.Path, fmt.Errorf("%w: the file exists", failure.ErrNotWritten), "overwrite", "replaces the file")
 }
 
 // FormatOf returns the format implied by a file's extensions. format.YAML applies if they indicate neither

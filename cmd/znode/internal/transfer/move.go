@@ -132,7 +132,7 @@ func (m *move) finish(err error) error {
 		if m.to.Znode {
 			target = describeLocation(m.to)
 		}
-		m.gate.Warn(fmt.Sprintf("keep %s: it is the only copy of what mv has deleted from %s so far", target, m.from.Path))
+		m.gate.Warn(fmt.Sprintf("warning: do not delete %s: it holds the only copy of the znodes that mv has already removed from %s", target, m.from.Path))
 	}
 	if bad, ok := errors.AsType[*failure.Failure](err); err == nil || !m.startedWriting || (ok && bad.Hint == newDestinationHint) {
 		return err

@@ -13,7 +13,7 @@ import (
 	"github.com/zooctl/zooctl/ops/backup"
 )
 
-const newDestinationHint = "specify a new file or directory; if an earlier mv wrote this one, keep it, because it contains the znodes that were moved"
+const newDestinationHint = "specify a new file or directory; do not delete the existing one if an earlier mv created it, because it may be the only copy of the moved znodes"
 
 // toLocal moves the subtree to an export file or directory.
 func (m *move) toLocal(ctx context.Context) error {

@@ -27,7 +27,7 @@ func (m *move) toSubtree(ctx context.Context) error {
 		return err
 	}
 	if overlap, err := m.source.Overlaps(ctx, target, m.to.Path); overlap {
-		return m.to.UsageErrorf("%s and %s overlap: they are on the same ensemble, and one path contains the other after any chroot is applied; move the subtree to a temporary path first", m.from.Path, m.to.Path)
+		return m.to.UsageErrorf("the source %s and the destination %s overlap: one is inside the other on the same ensemble; move the subtree to a temporary path first", m.from.Path, m.to.Path)
 	} else if err != nil {
 		return err
 	}
@@ -70,7 +70,7 @@ func (m *move) planNewMove(ctx context.Context, target *ops.Conn) (*mutation.Pla
 	case m.hasHadChildren():
 		hint = mergeFirst.With(m.from.Arg, m.to.Arg)
 	}
-	err = errtext.New(ops.ErrNodeExists, "the destination must be the new path of the znode, not its parent; this destination already has other children, such as %q", unrelatedChild)
+	err = errtext.New(ops.ErrNodeExists, "the destination already exists and has other children, such as %q; unlike Unix mv, this command needs the full new path of the znode", unrelatedChild)
 	return nil, m.to.Fail(m.to.Path, err, hint)
 }
 
