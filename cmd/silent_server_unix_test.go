@@ -3,6 +3,7 @@
 package cmd_test
 
 import (
+	"net"
 	"strings"
 	"sync/atomic"
 	"syscall"
@@ -49,6 +50,22 @@ func TestInterruptionIsNotReportedAsAnOutage(t *testing.T) {
 			if out := process.OutputSoFar(); strings.Contains(out, "quorum") || strings.Contains(out, "down") {
 				t.Errorf("it says %q", out)
 			}
+		})
+	}
+}
+
+func TestTimeoutDuringTheHandshakeIsATimeout(t *testing.T) {
+	testkind.Slow(t)
+	t.Parallel()
+	// The kernel accepts connections for a listener, so this server is reachable but never answers.
+	silent, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = silent.Close() })
+	for _, line := range []string{"ls /", "sessions", "doctor", "doctor --whatif lose=1", "reconfig rm 3", "config", "cp /a /b", "mv /a /b", "diff /a /b", "sessions kill 0x1"} {
+		t.Run(line, func(t *testing.T) {
+			cmdtest.Start(t, silent.Addr().String(), strings.Fields("--connect-timeout 1m --timeout 500ms "+line)...).ExpectExit(exit.NotNow)
 		})
 	}
 }

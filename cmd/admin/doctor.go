@@ -77,7 +77,7 @@ Exit codes:
 			if cmd.Context().Err() != nil || (ctx.Err() != nil && lose != "") {
 				return context.Cause(ctx) // do not report servers as down because their queries were cancelled
 			}
-			if err := sessions.CheckAnyServing(servers.Sample); err != nil && ctx.Err() != nil {
+			if err := sessions.CheckAnyServing(ctx, servers.Sample); err != nil && ctx.Err() != nil {
 				return &cli.Failure{Err: err, Hint: "--timeout expired, so the state of the ensemble is unknown"}
 			}
 			if lose != "" {
@@ -103,7 +103,7 @@ Exit codes:
 
 // runDoctor examines the tree and the servers. If no session can be opened, it examines only the servers.
 func runDoctor(a *cli.App, cmd *cobra.Command, servers *doctor.Servers, o doctor.Options) error {
-	if err := sessions.CheckAnyServing(servers.Sample); err != nil { // no session can be opened
+	if err := sessions.CheckAnyServing(cmd.Context(), servers.Sample); err != nil { // no session can be opened
 		return cmp.Or(showReport(a, doctor.ExamineServers(servers, o), false), err)
 	}
 	connected := false

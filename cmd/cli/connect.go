@@ -14,6 +14,7 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/cmd/internal/ensemble/target"
+	"github.com/zooctl/zooctl/cmd/internal/report/failure"
 	"github.com/zooctl/zooctl/internal/zk/leasetime"
 	"github.com/zooctl/zooctl/internal/zk/session"
 	"github.com/zooctl/zooctl/ops"
@@ -93,7 +94,8 @@ func (a *App) dial(ctx context.Context, fallback time.Duration, adjust func(*ops
 	if adjust != nil {
 		adjust(&c)
 	}
-	return ops.Dial(ctx, c)
+	conn, err := ops.Dial(ctx, c)
+	return conn, failure.WithTimeoutCause(ctx, err)
 }
 
 // DialConfig returns the invocation's connection settings, for code that contacts the servers without the

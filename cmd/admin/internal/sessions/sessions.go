@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/zooctl/zooctl/cmd/internal/report/failure"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/health"
 )
@@ -35,7 +36,7 @@ func Find(ctx context.Context, cfg health.Config) (List, error) {
 	m := health.NewMonitor(cfg)
 	defer m.Close()
 	p := m.Sample(ctx, health.Detail{Clients: true, Holdings: true}).Picture()
-	if err := CheckAnyServing(&p.Sample); err != nil {
+	if err := CheckAnyServing(ctx, &p.Sample); err != nil {
 		return List{}, err
 	}
 	list := List{Notes: ClientNotes(p, p)}
@@ -102,13 +103,13 @@ func markUnknownWatches(p *health.Picture, all map[int64]*Session) {
 }
 
 // CheckAnyServing returns an error if no server is serving clients. If the servers failed differently, it
-// prefers "no quorum" as the most informative cause.
-func CheckAnyServing(s *health.Sample) error {
+// prefers "no quorum" as the most informative cause. ctx is the context in which s was taken.
+func CheckAnyServing(ctx context.Context, s *health.Sample) error {
 	if slices.ContainsFunc(s.Servers, func(x health.Server) bool { return x.Err == nil }) {
 		return nil
 	}
 	x := s.Servers[max(0, slices.IndexFunc(s.Servers, func(x health.Server) bool { return errors.Is(x.Err, ops.ErrNoQuorum) }))]
-	return &ops.Error{Op: "connect", Path: x.Address, Err: fmt.Errorf("%w: %w", ops.ErrNoServer, x.Err)}
+	return failure.WithTimeoutCause(ctx, &ops.Error{Op: "connect", Path: x.Address, Err: fmt.Errorf("%w: %w", ops.ErrNoServer, x.Err)})
 }
 
 // readEphemerals scans the tree and returns its ephemeral znodes by owner session.

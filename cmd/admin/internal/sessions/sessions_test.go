@@ -35,11 +35,11 @@ func TestJoinTellsUnknownWatchesFromNone(t *testing.T) {
 
 func TestNoneServesPrefersTheServerWithoutAQuorum(t *testing.T) {
 	s := &health.Sample{Servers: []health.Server{{Address: "a:1", Err: errors.New("refused")}, {Address: "b:1", Err: ops.ErrNoQuorum}}}
-	if err := CheckAnyServing(s); !errors.Is(err, ops.ErrNoQuorum) || !errors.Is(err, ops.ErrNoServer) {
+	if err := CheckAnyServing(t.Context(), s); !errors.Is(err, ops.ErrNoQuorum) || !errors.Is(err, ops.ErrNoServer) {
 		t.Error(err)
 	}
 	s.Servers[0].Err = nil
-	if err := CheckAnyServing(s); err != nil {
+	if err := CheckAnyServing(t.Context(), s); err != nil {
 		t.Error(err)
 	}
 }
