@@ -3,6 +3,7 @@
 package cmd_test
 
 import (
+	"regexp"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -21,6 +22,14 @@ func (l faultLine) withFlags(flags string) faultLine {
 
 func changesZnodes(op wire.Op) bool {
 	return op.IsWrite() && op != wire.OpSync && op != wire.OpCloseSession
+}
+
+var queueEntryVersion = regexp.MustCompile(`(?m)^(/q/entries/\S+ ".*") \d+ `)
+
+// withoutReturnedClaims removes the versions of queue entries from a tree. A consumer that times out after it has
+// claimed an item returns the item, which increments the entry's version and changes nothing else.
+func withoutReturnedClaims(tree string) string {
+	return queueEntryVersion.ReplaceAllString(tree, "$1 ")
 }
 
 // sweepLateReplies delays each reply past --timeout, starting at the line's first write. Exit code 75 invites
@@ -67,7 +76,9 @@ func (l *faultLab) sweepLateReplies(t *testing.T, line faultLine) {
 		case exit.OutcomeUnknown:
 			truthful = true
 		case exit.NotNow:
-			truthful = got.tree == untouched.tree || (!write.Load() && (got.tree != want.tree || line.repeatable))
+			// On a busy machine, the command may handle the late reply before its own timer.
+			unchanged := withoutReturnedClaims(got.tree) == withoutReturnedClaims(untouched.tree)
+			truthful = unchanged || (!write.Load() && (got.tree != want.tree || line.repeatable))
 			if strings.Contains(stderr, " delivered") { // for queue pop, 75 means that nothing was taken
 				truthful = false
 			}
