@@ -141,6 +141,10 @@ type fault struct {
 	name string
 	fate faultproxy.Fate
 	ends bool // the session has ended when the client comes back
+
+	// onWrite moves the fault to the next write if the chosen request is a read. The order of concurrent requests
+	// varies, so a request number that belonged to a write in one run may belong to a read in the next.
+	onWrite bool
 }
 
 var (
@@ -196,6 +200,7 @@ func (l *faultLab) sweep(t *testing.T, line faultLine) {
 		}
 		if write {
 			for _, f := range faultsOfAWrite {
+				f.onWrite = true
 				s.try(t, n, f)
 			}
 		}
@@ -224,11 +229,11 @@ func (s baseline) try(t *testing.T, n int, f fault) (write bool) {
 		hit faultproxy.Request
 	)
 	rules := faultproxy.Rules{Request: func(r faultproxy.Request) faultproxy.Fate {
-		if r.N != n {
-			return faultproxy.Fate{}
-		}
 		mu.Lock()
 		defer mu.Unlock()
+		if r.N < n || hit.N != 0 || (f.onWrite && !changesZnodes(r.Op)) {
+			return faultproxy.Fate{}
+		}
 		hit = r
 		return f.fate
 	}}
@@ -251,7 +256,7 @@ func (s baseline) try(t *testing.T, n int, f fault) (write bool) {
 	if hit.Op == wire.OpCloseSession || (s.line.hurries && f.fate.Code != wire.CodeThrottled) { // then they stay until the session expires
 		got.ephemerals = s.want.ephemerals
 	}
-	write = hit.Op.IsWrite() && hit.Op != wire.OpSync && hit.Op != wire.OpCloseSession
+	write = changesZnodes(hit.Op)
 	admitted, connections := false, s.connections+2+strangers.Load()
 	switch got.status {
 	case exit.OutcomeUnknown:
@@ -265,7 +270,7 @@ func (s baseline) try(t *testing.T, n int, f fault) (write bool) {
 		connections++ // to make sure that the old session has ended
 	}
 	if (got != s.want && !admitted) || p.Connections.Load() > connections {
-		t.Errorf("request %d (%v %s) %s, %d connections: %s\ngot  %+v\nwant %+v", n, hit.Op, hit.Path, f.name, p.Connections.Load(), stderr, got, s.want)
+		t.Errorf("request %d (%v %s) %s, %d connections: %s\ngot  %+v\nwant %+v", hit.N, hit.Op, hit.Path, f.name, p.Connections.Load(), stderr, got, s.want)
 	}
 	return write
 }
