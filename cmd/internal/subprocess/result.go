@@ -34,7 +34,8 @@ func (l *lockLostError) Error() string {
 
 func (l *lockLostError) Is(target error) bool { return target == failure.ErrExpired }
 
-// heldBy names what the command op, such as "lock run", holds while its job runs.
+// heldBy returns a description of what a command holds while its job runs. For example, it returns "the lock" if
+// op is "lock run".
 func heldBy(op string) string {
 	switch recipe, _, _ := strings.Cut(op, " "); recipe {
 	case "lock":

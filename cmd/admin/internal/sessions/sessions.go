@@ -103,7 +103,8 @@ func markUnknownWatches(p *health.Picture, all map[int64]*Session) {
 }
 
 // CheckAnyServing returns an error if no server is serving clients. If the servers failed differently, it
-// prefers "no quorum" as the most informative cause. ctx is the context in which s was taken.
+// prefers "no quorum" as the most informative cause. If --timeout has cancelled ctx, the error also
+// matches [failure.ErrTimedOut].
 func CheckAnyServing(ctx context.Context, s *health.Sample) error {
 	if slices.ContainsFunc(s.Servers, func(x health.Server) bool { return x.Err == nil }) {
 		return nil

@@ -5,9 +5,11 @@ import (
 	"errors"
 )
 
-// WithTimeoutCause returns an error with err's message that also matches [ErrTimedOut], if --timeout has ended
-// ctx. Otherwise it returns err. A connection error describes the step that was pending, so without this the exit
-// code would depend on how far the handshake had got when the timeout expired.
+// WithTimeoutCause wraps err so that it also matches [ErrTimedOut] if --timeout has cancelled ctx. Otherwise it
+// returns err unchanged. The message stays the same in both cases.
+//
+// Each step of opening a connection fails with a different error. Wrapping the error gives every timeout the
+// same exit code, whichever step it interrupted.
 func WithTimeoutCause(ctx context.Context, err error) error {
 	if err == nil || !errors.Is(context.Cause(ctx), ErrTimedOut) {
 		return err
