@@ -15,6 +15,7 @@ import (
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/localcluster/server"
 	"github.com/zooctl/zooctl/ops/wire"
+	"github.com/zooctl/zooctl/ops/wire/wiretest"
 	"github.com/zooctl/zooctl/ops/wire/wiretest/faultproxy"
 )
 
@@ -68,4 +69,23 @@ func TestTimeoutDuringTheHandshakeIsATimeout(t *testing.T) {
 			cmdtest.Start(t, silent.Addr().String(), strings.Fields("--connect-timeout 1m --timeout 500ms "+line)...).ExpectExit(exit.NotNow)
 		})
 	}
+}
+
+func TestDoctorMentionsATimeoutAfterPartialAnswers(t *testing.T) {
+	testkind.Slow(t)
+	t.Parallel()
+	address := clustertest.Dial(t, clustertest.Embedded(t, 3, func(*server.Config) {})).Server()
+	// This address answers doctor's first round of queries, but never lists its clients.
+	slow := faultproxy.New(t, address, faultproxy.Rules{Word: func(word string) string {
+		if word == "cons" {
+			<-t.Context().Done()
+			return ""
+		}
+		answer, _ := wiretest.Word(address, word) // doctor treats an empty answer as a failure
+		return answer
+	}})
+	process := cmdtest.Start(t, address+","+slow.Addr, "--connect-timeout", "1m", "--timeout", "2s", "doctor")
+	clustertest.Until(t, "doctor mentions the timeout", func() bool {
+		return strings.Contains(process.OutputSoFar(), "--timeout expired")
+	})
 }

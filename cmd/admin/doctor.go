@@ -80,6 +80,9 @@ Exit codes:
 			if err := sessions.CheckAnyServing(ctx, servers.Sample); err != nil && ctx.Err() != nil {
 				return &cli.Failure{Err: err, Hint: "--timeout expired, so the state of the ensemble is unknown"}
 			}
+			if ctx.Err() != nil {
+				a.Warn("warning: --timeout expired before all servers had answered, so the findings may describe a slow server as unavailable")
+			}
 			if lose != "" {
 				return runWhatIf(a, cmd, servers, lose)
 			}
