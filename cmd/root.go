@@ -97,8 +97,8 @@ func runWithoutCommand(a *cli.App, root *cobra.Command) error {
 }
 
 const (
-	switchEnsemble hints.Hint = "`use HOST:PORT` or `use NAME` switches this shell"
-	addIdentity    hints.Hint = "`addauth SCHEME @FILE` adds an identity to its session"
+	switchEnsemble hints.Hint = "to switch this shell to another ensemble, run `use HOST:PORT` or `use NAME`"
+	addIdentity    hints.Hint = "to authenticate the session of this shell, run `addauth SCHEME @FILE`"
 )
 
 // missingCommandError returns the error for a shell line that has flags but no command. The user probably

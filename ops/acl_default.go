@@ -178,7 +178,7 @@ func (a *aclResolver) configuredACL(ctx context.Context, path string) ([]wire.AC
 }
 
 func (a *aclResolver) cannotCopyError(path string) error {
-	return errtext.New(ErrNoAuth, "the ACL of %s cannot be copied, because "+hiddenACLReason+"; grant your identity ADMIN permission on that path, or list the entries in --default-acl", a.displayPath(path))
+	return errtext.New(ErrNoAuth, "the ACL of %s cannot be copied, because "+hiddenACLReason+"; --default-acl parent needs ADMIN permission on that path; alternatively, pass explicit ACL entries to --default-acl", a.displayPath(path))
 }
 
 // lookUp returns the ACL of a znode. If the result is cached or assumed, or the znode is missing, the result

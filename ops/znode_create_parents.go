@@ -65,7 +65,7 @@ func (c *Conn) createAtomically(ctx context.Context, op wire.MultiOp, acl []wire
 	case errors.Is(err, ErrNoNode), errors.Is(err, ErrNodeExists) && refused.Index < last:
 		return "", errParentsChanged
 	case errors.Is(err, ErrNoAuth) && refused.Index > 0:
-		reason := errtext.New(ErrNoAuth, "not authorized: the ACL for the missing parents would not allow this session to create children, so nothing was created")
+		reason := errtext.New(ErrNoAuth, "not authorized: the missing parents would get an ACL that does not allow this session to create children, so nothing was created")
 		return "", &RefusedError{refused.Index, reason}
 	}
 	return "", refused.Err

@@ -149,7 +149,7 @@ func (h *Held) recordAttempt(ctx context.Context, run *onceRun, tried recordNode
 		return nil
 	}
 	if err := h.dryRun(ctx, run.conn, run.lastSuccess.writeOp(run.recordJSON)); err != nil {
-		return &ops.Error{Op: "lock", Path: run.lastSuccess.path, Err: fmt.Errorf("the command was not run, because its success cannot be recorded in this marker znode: %w", err)}
+		return &ops.Error{Op: "lock", Path: run.lastSuccess.path, Err: fmt.Errorf("the command was not run, because zooctl cannot write this znode, in which --once and --once-per record a successful run: %w", err)}
 	}
 	if run.recordsAttempts && write() != nil {
 		if err := h.putIfHeld(ctx, tried.path, data); errors.Is(err, ops.ErrFenced) {

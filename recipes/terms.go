@@ -29,7 +29,7 @@ type Terms struct {
 
 // ErrHeldLong means that the command was terminated because it exceeded Terms.MaxHold. It matches
 // [ErrWaitTimeout].
-var ErrHeldLong = errtext.New(ErrWaitTimeout, "the command took longer than the lock may be held")
+var ErrHeldLong = errtext.New(ErrWaitTimeout, "the command exceeded the time limit for holding the lock")
 
 // deletedBeforeStartError returns the error for a fenced write that found the lock znode deleted before the
 // command started. The caller may request the lock again.

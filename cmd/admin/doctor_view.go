@@ -65,9 +65,9 @@ func showReport(a *cli.App, r *doctor.Report, complete bool) error {
 func uncheckedText(u doctor.Unchecked) string {
 	why := u.Why
 	if len(u.Words) > 0 {
-		why = fmt.Sprintf("the data from '%s' is not available: %s", strings.Join(u.Words, "', '"), why)
+		why = fmt.Sprintf("the data from server commands ('%s') is missing or incomplete: %s", strings.Join(u.Words, "', '"), why)
 	}
-	return fmt.Sprintf("not checked on %s: %s; skipped rules: %s", strings.Join(u.Servers, ", "), why, strings.Join(u.Rules, ", "))
+	return fmt.Sprintf("not checked on %s: %s; skipped diagnostic rules: %s", strings.Join(u.Servers, ", "), why, strings.Join(u.Rules, ", "))
 }
 
 // summarizeReport returns a one-sentence summary that counts the findings by severity and mentions skipped

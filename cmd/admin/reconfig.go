@@ -15,8 +15,8 @@ import (
 )
 
 const (
-	listMembers hints.Hint = "`zooctl config` lists the servers"
-	checkChange hints.Hint = "`zooctl config` shows whether the change was made"
+	listMembers hints.Hint = "run `zooctl config` to list the servers"
+	checkChange hints.Hint = "run `zooctl config` to see whether the change was made"
 )
 
 func newReconfig(a *cli.App) *cobra.Command {

@@ -15,7 +15,7 @@ import (
 	"github.com/zooctl/zooctl/localcluster"
 )
 
-const listSessions hints.Hint = "`zooctl sessions` lists the sessions"
+const listSessions hints.Hint = "run `zooctl sessions` to list the sessions"
 
 // errForeignSession means that the servers do not let one client close the session of another.
 var errForeignSession = fmt.Errorf("%w: these servers do not let one client close another client's session", localcluster.ErrNotForEngine)

@@ -146,7 +146,7 @@ func TestEveryFormatSaysWhatWasNotAsked(t *testing.T) {
 		{"health -o json", 1, `"verdict":"unknown".*"voters":3,"in_sync":null,"unasked":2,"gaps":\["not asked: servers 2, 3`},
 		{"health -o nagios", 3, `^ZOOKEEPER UNKNOWN - 1 of 3 servers serve, 2 not seen; .*not asked: servers 2, 3.*mntr \|`},
 		{"health -o prometheus", 1, `(?s)zooctl_health 3\n.*zooctl_unasked_servers 2\n.*what="mntr"} 1\n`},
-		{"doctor", 0, `not checked on server 2, server 3: .*; skipped rules: server-trouble, quorum-margin`},
+		{"doctor", 0, `not checked on server 2, server 3: .*; skipped diagnostic rules: server-trouble, quorum-margin`},
 		{"doctor -o json", 0, `"servers":\["server 2","server 3"\]`},
 		{"doctor --whatif lose=1", 1, `(?s)not asked: servers 2, 3.*\nclients\t-\nsessions\t-\nanswer\tcannot tell\n`},
 		{"doctor --whatif lose=1 -o json", 1, `"answer":"cannot tell".*"left":null,.*"moving":null`},

@@ -20,7 +20,7 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-const printTree hints.Hint = "`zooctl tree {path}` prints the tree"
+const printTree hints.Hint = "run `zooctl tree {path}` to print the tree instead"
 
 // Commands returns the commands of this package.
 func Commands(a *cli.App) []*cobra.Command { return Catalog.Build(a) }

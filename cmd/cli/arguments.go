@@ -36,7 +36,7 @@ func (a *App) resolveArguments(cmd *cobra.Command) (err error) {
 	}
 	for i := 0; i < len(args) && err == nil; i++ {
 		if args[i] == "!" && declared.KindAt(i) == spec.Pattern && len(args) > 1 && !l.OnlyReads {
-			return UsageErrorf(cmd, "only find supports ! for negation; use ./! for a znode of that name")
+			return UsageErrorf(cmd, "this command cannot exclude paths with an exclamation mark, which only the find command supports; use ./! for a znode of that name")
 		}
 		args[i], err = l.resolve(declared.KindAt(i), args[i])
 	}

@@ -11,7 +11,7 @@ import (
 	"github.com/zooctl/zooctl/internal/text/hints"
 )
 
-const listMatches hints.Hint = "this command does not expand wildcards, so specify one znode at a time; `zooctl ls -d {pattern}` lists the matches"
+const listMatches hints.Hint = "this command does not expand wildcards, so specify one znode at a time; run `zooctl ls -d {pattern}` to list the matching znodes"
 
 // checkGlobs detects a glob in an argument that does not support patterns. "*" is legal in a znode name, so a
 // path counts as a glob only if it does not exist literally and matches other znodes.

@@ -18,6 +18,6 @@ type noInput struct{}
 func (noInput) Read([]byte) (int, error) {
 	return 0, &UsageError{
 		Reason: "stdin is not available to this command",
-		Hint:   "this command cannot share stdin with the zooctl shell; give the value as an argument, with --file, or as a here-document by ending the line with '- <<EOF'",
+		Hint:   "the zooctl shell reads its own commands from stdin; give the value as an argument, with --file, or as a here-document by ending the line with '- <<EOF'",
 	}
 }

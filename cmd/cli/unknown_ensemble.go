@@ -22,9 +22,9 @@ func (a *App) checkUnknownEnsembles(cmd *cobra.Command) error {
 		if !found || !declared.KindAt(i).IsZnode() || strings.Contains(prefix, "*") || !a.isMissing(cmd, a.Path(prefix)) {
 			continue
 		}
-		reason := "there is no context (saved connection) for the prefix '" + prefix + "', so the argument is read as the znode " + a.Path(arg)
+		reason := "there is no context (saved connection) for the prefix '" + prefix + "', so zooctl treats the whole argument as the znode " + a.Path(arg)
 		if gone, _ := cmd.Flags().GetBool("gone"); gone { // false also if the command lacks the flag
-			return UsageErrorf(cmd, "%s; with a mistyped context, --gone would succeed immediately, so specify the absolute path if you mean that znode", reason)
+			return UsageErrorf(cmd, "%s; correct the context name, or specify the absolute path if you want --gone to wait for that znode", reason)
 		}
 		a.Warn(Label(CommandName(cmd), "") + reason + ", which does not exist")
 	}

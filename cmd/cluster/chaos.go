@@ -49,7 +49,7 @@ func (f *chaosFlag) Set(text string) (err error) {
 		return nil
 	}
 	if f.seed, err = strconv.ParseUint(text, 10, 64); err != nil {
-		return errors.New("the value seeds the random choice of faults, and must be a non-negative integer")
+		return errors.New("must be a non-negative integer, which is used as the random seed")
 	}
 	return nil
 }
@@ -85,7 +85,7 @@ func (f *chaosFlag) start(ctx context.Context, a *cli.App, c *localcluster.Clust
 	if canPartition {
 		kinds = "killed, paused or cut off"
 	}
-	a.Notice(fmt.Sprintf("--chaos=%d: a minority of the servers is %s while the command runs", f.seed, kinds))
+	a.Notice(fmt.Sprintf("--chaos=%d: while the command runs, random servers are %s, but never a majority at once", f.seed, kinds))
 	run := chaos.Start(ctx, c, status, chaos.Schedule(f.seed, chaos.Minority(len(status.Servers), canPartition)))
 	return func() *chaos.Report {
 		report := run.Stop()

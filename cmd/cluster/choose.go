@@ -18,10 +18,10 @@ import (
 )
 
 const (
-	listClusterServers hints.Hint = "the command needs a local cluster that zooctl started, and this value matches none; `zooctl cluster ls` lists the clusters and their servers"
-	nameCluster        hints.Hint = "name the cluster with --cluster NAME; `zooctl cluster ls` lists them"
-	showServers        hints.Hint = "`zooctl cluster status {name}` shows the servers"
-	listSessions       hints.Hint = "`zooctl --cluster {name} sessions` lists the sessions"
+	listClusterServers hints.Hint = "this command works only on local clusters that zooctl has started; run `zooctl cluster ls` to list those clusters and their servers"
+	nameCluster        hints.Hint = "select a local cluster with --cluster NAME; run `zooctl cluster ls` to list the clusters"
+	showServers        hints.Hint = "run `zooctl cluster status {name}` to list the servers"
+	listSessions       hints.Hint = "run `zooctl --cluster {name} sessions` to list the sessions"
 )
 
 // clusterSelection identifies the local cluster that a command should act on.
@@ -83,7 +83,7 @@ func selectClusterByContext(a *cli.App, name string) (clusterSelection, error) {
 	case isFlag:
 		return clusterSelection{name: cluster}, nil
 	case cluster == "":
-		return clusterSelection{name: localcluster.DefaultName, guessReason: "the context " + name + " is selected, and is not a local cluster"}, nil
+		return clusterSelection{name: localcluster.DefaultName, guessReason: "the selected context " + name + " is not a local cluster"}, nil
 	case cluster != localcluster.DefaultName:
 		// Scripts rely on up, status, env and logs using the default cluster "dev" in this case. If down used
 		// the context's cluster instead, "down; up" would delete one cluster and start another.

@@ -85,7 +85,7 @@ func (p *proxyFlags) validate(cmd *cobra.Command, before []string, getenv func(s
 	f := cmd.Flags()
 	switch {
 	case len(before) > 0 && f.Changed("fault") && cmd.ArgsLenAtDash() >= 0:
-		return cli.UsageErrorf(cmd, "unexpected argument %q before --; quote the rule so that it is one argument", before[0])
+		return cli.UsageErrorf(cmd, "unexpected argument %q before --; put the whole value of --fault in quotes", before[0])
 	case len(before) > 0:
 		return cli.UsageErrorf(cmd, "unexpected argument %q; a command goes after --, servers go after -z, and a --fault rule must be quoted", before[0])
 	case f.Changed("log") && (p.logFile == "" || p.logFile == "-"):

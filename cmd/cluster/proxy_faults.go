@@ -26,7 +26,7 @@ func (r *proxyRun) reportFaults(failed []string) (unfiredErr error) {
 			text += r.whyNoMatch(t.Rule)
 		}
 		if t.Refused > 0 {
-			text += "; the rule counts as fired only if the server accepts the write"
+			text += "; the rule does not count as fired, because it is meant to test a write that succeeds"
 		}
 		r.app.Warn(text) // warn, because the run has not tested this fault even if it passed
 		if r.flags.requireFaults {

@@ -16,7 +16,7 @@ import (
 	"github.com/zooctl/zooctl/localcluster"
 )
 
-const listenHint = "expected PORT or HOST:PORT, such as 127.0.0.1:3181; the proxy needs one port for each server, so specify the first of several consecutive ports, or a comma-separated address for each server"
+const listenHint = "expected PORT or HOST:PORT, such as 127.0.0.1:3181; the proxy listens on one port per ZooKeeper server, so specify the first of several consecutive ports, or a comma-separated list of addresses"
 
 // listenAddresses parses the value of --listen and returns one proxy address per server. The value lists
 // either an address for each server, or a single address from which the ports count upwards.

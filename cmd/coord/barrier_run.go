@@ -108,5 +108,5 @@ func backUpReadyZnode(ctx context.Context, a *cli.App, conn *ops.Conn, path stri
 
 // barrierTimeoutMessage returns the timeout message for a barrier of n members.
 func barrierTimeoutMessage(n int) string {
-	return fmt.Sprintf("timed out waiting for the barrier (size %d) to open", n)
+	return fmt.Sprintf("timed out waiting for the barrier to open (number of processes required: %d)", n)
 }

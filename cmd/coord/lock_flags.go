@@ -150,7 +150,7 @@ func commandUnderLocks(a *cli.App, cmd *cobra.Command, argv []string, paths ...s
 		}
 		if wouldDeadlock {
 			return runner.Command{}, &cli.Failure{Op: cli.CommandName(cmd), Path: path, Err: &cli.UsageError{
-				Reason: "this command runs inside another zooctl command or script that already holds this path, so waiting for it could deadlock",
+				Reason: "a parent zooctl command or script already holds a lock or permit at this path, so waiting for another one could deadlock",
 				Hint:   "remove the nested request, move it outside the command that holds the path, or use another path",
 			}}
 		}

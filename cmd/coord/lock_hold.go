@@ -84,7 +84,7 @@ Exit codes:
 				return h.run(a, cmd, []string{path}, nil, func(ctx context.Context, c holding.Client, run runner.Command) (holding.Result, error) {
 					owner := holding.Owner{PID: script.PID, Servers: a.Line.Target.String(), Path: path}
 					if !h.Try && owner.HoldsLock(dir) {
-						a.Notice(fmt.Sprintf("warning: the script (process %d) already holds %s and may be waiting for itself; if parallel subshells request the lock, give each its own process ID: set me=$BASHPID in each one and pass --pid $me", script.PID, path))
+						a.Notice(fmt.Sprintf("warning: the script (process %d) already holds %s and may be waiting for itself; in parallel subshells, $$ is the same for all of them, so assign me=$BASHPID in each subshell and pass --pid $me instead", script.PID, path))
 					}
 					return h.Hold(ctx, c, func(held *recipes.Held) error {
 						warnOfShortGrace(a, h.Grace, held)

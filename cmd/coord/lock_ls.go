@@ -19,7 +19,7 @@ import (
 	"github.com/zooctl/zooctl/recipes"
 )
 
-const keepHistory hints.Hint = "`zooctl lock run {path} --history N -- COMMAND` keeps the last N runs"
+const keepHistory hints.Hint = "history is recorded only on request: use `zooctl lock run {path} --history N -- COMMAND` to record the last N runs"
 
 func newLockLs(a *cli.App) *cobra.Command {
 	history := false

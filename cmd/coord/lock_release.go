@@ -18,7 +18,7 @@ import (
 	"github.com/zooctl/zooctl/recipes/hold"
 )
 
-const holdLock hints.Hint = "`zooctl lock hold PATH --pid $$` acquires a lock and prints shell code for the script to evaluate"
+const holdLock hints.Hint = "to acquire a lock first, run `zooctl lock hold PATH --pid $$` and pass its output to eval"
 
 var errNotHeld = errtext.New(ops.ErrNoNode, "the calling script does not hold a lock at this path")
 

@@ -15,7 +15,7 @@ import (
 	"github.com/zooctl/zooctl/recipes"
 )
 
-const listHolders hints.Hint = "`zooctl semaphore ls {path}` lists the holders"
+const listHolders hints.Hint = "run `zooctl semaphore ls {path}` to list the holders"
 
 // namedPermit is the JSON output of 'semaphore take' and 'semaphore give'.
 type namedPermit struct {

@@ -14,7 +14,7 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-const connectElsewhere hints.Hint = "the shell keeps this address, so the next commands will try it too; use `connect SERVERS` to switch to other servers"
+const connectElsewhere hints.Hint = "the shell now uses this address although the connection failed; use `connect SERVERS` to switch to other servers"
 
 func newConnect(a *cli.App) *cobra.Command {
 	return foregroundOnly(a, &cobra.Command{

@@ -13,7 +13,7 @@ import (
 	"github.com/zooctl/zooctl/internal/text/hints"
 )
 
-const listJobs hints.Hint = "`jobs` lists the running jobs"
+const listJobs hints.Hint = "run `jobs` to list the running jobs"
 
 func newKill(a *cli.App) *cobra.Command {
 	return &cobra.Command{

@@ -14,7 +14,7 @@ import (
 
 const (
 	openShell     hints.Hint = "run `zooctl shell` in another terminal to open a shell that can switch ensembles"
-	listEnsembles hints.Hint = "`context ls` lists the contexts, `cluster ls` the local clusters"
+	listEnsembles hints.Hint = "run `context ls` to list the saved connections, or `cluster ls` to list the local clusters"
 )
 
 func newUse(a *cli.App) *cobra.Command {

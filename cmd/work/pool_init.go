@@ -31,7 +31,7 @@ Settings that you do not specify are unchanged. Existing tasks keep their attemp
 				return cli.UsageErrorf(cmd, "--tries must be at least 1")
 			}
 			if s.Output < 1 || s.Output > pool.MaxOutput {
-				return cli.UsageErrorf(cmd, "--keep must be between 1 and %d bytes", pool.MaxOutput)
+				return cli.UsageErrorf(cmd, "--keep must be between 1 and %d bytes of output per task", pool.MaxOutput)
 			}
 			path, given := a.Path(args[0]), s
 			if !cmd.Flags().Changed("tries") {

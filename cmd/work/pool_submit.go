@@ -135,7 +135,7 @@ func (s *submission) submit(ctx context.Context, a *cli.App, cmd *cobra.Command,
 	case s.ifMissing && s.retryDead:
 		return nil, cli.UsageErrorf(cmd, "--if-missing and --again cannot be used together")
 	case s.ifMissing && s.ID == "" && !s.json:
-		return nil, cli.UsageErrorf(cmd, "--if-missing requires task ids from --id or --json")
+		return nil, cli.UsageErrorf(cmd, "--if-missing needs a task ID to check whether the task exists: use --id, or --json with an ID for each task")
 	case inputModes > 1:
 		return nil, cli.UsageErrorf(cmd, "specify only one of --lines, -0, --json, --again and --file")
 	case s.retryDead:
@@ -161,7 +161,7 @@ func (s *submission) submit(ctx context.Context, a *cli.App, cmd *cobra.Command,
 		return nil, err
 	}
 	if !given {
-		return nil, cli.UsageErrorf(cmd, "specify a task: a VALUE, - for stdin, --file, --lines, -0 or --json")
+		return nil, cli.UsageErrorf(cmd, "specify a task: pass its value as an argument, pass - to read it from stdin, or use one of the flags --file, --lines, -0 and --json")
 	}
 	s.Payload = data
 	return s.yieldNames(add([]pool.Task{s.Task})), nil
@@ -297,7 +297,7 @@ func describeJSONError(err error) string {
 	case !ok:
 		return strings.TrimPrefix(err.Error(), "json: ")
 	case bad.Field == "":
-		return fmt.Sprintf("expected a JSON object for each task, not %s", bad.Value)
+		return fmt.Sprintf("expected one JSON object per line, got a JSON %s", bad.Value)
 	}
 	return fmt.Sprintf("the field %q has the wrong type: got %s", bad.Field, bad.Value)
 }

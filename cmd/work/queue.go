@@ -16,7 +16,7 @@ import (
 )
 
 const (
-	listDeadLetters hints.Hint = "`zooctl queue dead {queue}` lists the dead letters"
+	listDeadLetters hints.Hint = "run `zooctl queue dead {queue}` to list the dead letters"
 	listItems       hints.Hint = "pushing again may duplicate an item: run `zooctl queue ls {queue}` to list the unprocessed items"
 )
 

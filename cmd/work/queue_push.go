@@ -70,7 +70,7 @@ affected items. Queues are designed for thousands of small items.`,
 				return err
 			}
 			if !given {
-				return cli.UsageErrorf(cmd, "specify an item: a VALUE, - for stdin, --file, --lines or -0")
+				return cli.UsageErrorf(cmd, "specify an item: pass its value as an argument, pass - to read it from stdin, or use one of the flags --file, --lines and -0")
 			}
 			err = runQueueOp(a, cmd, path, flags, func(ctx context.Context, q *queue.Queue) error {
 				n, err := q.Push(cli.Disposable(ctx, a), [][]byte{data}, opts)

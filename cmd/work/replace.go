@@ -56,11 +56,11 @@ func warnOfPlaceholders(a *cli.App, argv []string, replaced, uniqueExpr string) 
 	switch {
 	case len(found) > 0:
 		if replaced != "" {
-			suggestions = append(suggestions, item+" for "+replaced+", without -I")
+			suggestions = append(suggestions, item+" for "+replaced+", and remove -I")
 		} else if braces {
 			suggestions = append(suggestions, item+" for {}")
 		}
-		a.Notice(fmt.Sprintf("the worker does not expand GNU parallel's %s; to refer to the item, run the command as sh -c '…', and write %s",
+		a.Notice(fmt.Sprintf("the worker does not expand GNU parallel's %s; use shell variables instead: run the command with sh -c '…', and write %s",
 			strings.Join(found, " and "), strings.Join(suggestions, ", ")))
 	case !braces || replaced != "":
 	case (runner.Command{Argv: argv}).CheckPlaceholder("{}") != nil:

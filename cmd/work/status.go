@@ -100,7 +100,11 @@ func collectStatus(cmd *cobra.Command, a *cli.App, root string, flags statusFlag
 		return err
 	})
 	if errors.Is(err, ops.ErrNoNode) {
-		err = &cli.Failure{Op: "status", Path: root, Err: err, Hint: keepIdlePath.With(root)}
+		hint := keepIdlePath
+		if a.Output == monitoring.FormatNagios {
+			hint = keepIdlePathForNagios
+		}
+		err = &cli.Failure{Op: "status", Path: root, Err: err, Hint: hint.With(root)}
 	}
 	return report, err
 }
@@ -108,10 +112,13 @@ func collectStatus(cmd *cobra.Command, a *cli.App, root string, flags statusFlag
 // checkServers explains an empty result, since users often expect 'status' to describe the ensemble.
 const checkServers hints.Hint = "no recipe is in use here or below; to check the servers, run `zooctl health`"
 
-// keepIdlePath is the hint for a missing path, which may be mistyped or belong to an idle lock. It warns
-// against creating the path for a job that has never run, because monitoring would then report that job as
+// keepIdlePath is the hint for a missing path, which may be mistyped or belong to an idle lock. It does not
+// suggest creating the path for a job that has never run, because monitoring would then report that job as
 // healthy.
-const keepIdlePath hints.Hint = "an idle lock has no znode: keep its path with `zooctl create -p {path}`, or check a parent that stays; do neither for a job that has never run"
+const keepIdlePath hints.Hint = "if this path is a lock, the lock may be idle, because ZooKeeper deletes unused lock znodes; run `zooctl create -p {path}` to keep the znode, but only if the job has run before, or monitoring will report a job that has never run as healthy"
+
+// keepIdlePathForNagios is the form of keepIdlePath in the Nagios status line, which scripts match.
+const keepIdlePathForNagios hints.Hint = "an idle lock has no znode: keep its path with `zooctl create -p {path}`, or check a parent that stays; do neither for a job that has never run"
 
 // unreadableRootReport returns a report that marks root as unreadable because of err.
 func unreadableRootReport(a *cli.App, root string, err error) *status.Report {

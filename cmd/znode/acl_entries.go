@@ -54,7 +54,7 @@ func parseIdentities(a *cli.App, cmd *cobra.Command, label string, words []strin
 	var all []aclparse.Identity
 	for _, word := range words {
 		if !strings.Contains(word, ":") {
-			return nil, cli.UsageErrorf(cmd, "%s%q is not SCHEME:ID", label, word)
+			return nil, cli.UsageErrorf(cmd, "%s%q is not SCHEME:ID, such as sasl:alice or world:anyone", label, word)
 		}
 		all = append(all, aclparse.ParseIdentity(word, passwordReader(cmd.Context(), a)))
 	}

@@ -23,7 +23,7 @@ import (
 	"github.com/zooctl/zooctl/ops/content"
 )
 
-const separateValues hints.Hint = "use `zooctl get -o json {paths}` to print the values separately, or `zooctl grep --no-path . {paths}` to print them line by line, with those of all descendants"
+const separateValues hints.Hint = "to tell them apart, use `zooctl get -o json {paths}`; for plain lines, use `zooctl grep --no-path . {paths}`, which also prints the values of all descendants"
 
 // getResult is the JSON and YAML output of get for one znode.
 type getResult struct {

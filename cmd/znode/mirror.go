@@ -28,7 +28,7 @@ import (
 	"github.com/zooctl/zooctl/ops/watch"
 )
 
-const allowMissing hints.Hint = "check the path; if the znode was deleted on purpose, --allow-missing deletes its mirrored files too, and `zooctl mirror {path} {dir} {flags} --dry-run` lists those files"
+const allowMissing hints.Hint = "check the path; if the znode was deleted on purpose, add --allow-missing to delete its local copy too; run `zooctl mirror {path} {dir} {flags} --dry-run` to preview that deletion"
 
 // mirrorFlags are the flags and arguments of mirror.
 type mirrorFlags struct {
@@ -84,7 +84,7 @@ Exit codes:
 			case len(args) != 2:
 				return cli.UsageErrorf(cmd, "expected two arguments (PATH DIR), got %d", len(args))
 			case argv != nil && m.dryRun:
-				return cli.UsageErrorf(cmd, "--dry-run cannot be used with a command")
+				return cli.UsageErrorf(cmd, "--dry-run cannot be used with a command after --")
 			case argv != nil && m.once:
 				return cli.UsageErrorf(cmd, "--once cannot be used with a command; to run a command afterwards, replace '-- CMD' with '&& CMD'")
 			}
@@ -266,14 +266,14 @@ func (m *mirrorFlags) wrapWriteError(cmd *cobra.Command, err error) error {
 	}
 	reason := err.Error()
 	if _, gone := os.Stat(m.dir); errors.Is(gone, fs.ErrNotExist) && errors.Is(err, fs.ErrNotExist) {
-		reason = "the folder was removed"
+		reason = "the directory was removed"
 	} else if bad, ok := errors.AsType[*fs.PathError](err); ok {
 		reason = strings.TrimPrefix(bad.Path+": ", m.dir+": ") + bad.Err.Error()
 	}
 	if errors.Is(err, syscall.ENOTDIR) {
 		err = &cli.UsageError{Reason: reason}
 	} else {
-		err = errtext.New(cli.ErrNotWritten, "%s", reason)
+		err = errtext.New(cli.ErrNotWritten, "cannot write the local copy: %s", reason)
 	}
 	return &cli.Failure{Op: cli.CommandName(cmd), Path: m.dir, Err: err}
 }

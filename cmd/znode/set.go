@@ -42,7 +42,7 @@ Exit codes:
 			case err != nil:
 				return err
 			case !given:
-				return cli.UsageErrorf(cmd, "a value is missing: expected VALUE, - or --file F")
+				return cli.UsageErrorf(cmd, "a value is missing: pass it as an argument, pass - to read it from stdin, or use --file FILE")
 			case create && version != ops.Any:
 				return cli.UsageErrorf(cmd, "-v and --create cannot be used together")
 			}

@@ -66,7 +66,7 @@ failed.`,
 				return &cli.Failure{Op: "txn", Path: name, Err: err}
 			}
 			if len(txn) == 0 {
-				return cli.UsageErrorf(cmd, "the input (%s) contains no operations", name)
+				return cli.UsageErrorf(cmd, "the input %q contains no operations", name)
 			}
 			g, err := a.OpenGate(cmd)
 			if err != nil {

@@ -20,10 +20,10 @@ import (
 )
 
 const (
-	undoPart      hints.Hint = "`zooctl undo show {entry}` lists the znodes that the command changed, and `zooctl undo {entry} PATH` restores only those at PATH"
-	undoEarlier   hints.Hint = "`zooctl undo {entry}` reverts the last saved command: {command}"
-	undoElsewhere hints.Hint = "`zooctl --servers {servers} undo {entry}` undoes it"
-	listEntries   hints.Hint = "`zooctl undo ls` lists them"
+	undoPart      hints.Hint = "run `zooctl undo show {entry}` to list the znodes that the command changed, and `zooctl undo {entry} PATH` to restore only one subtree"
+	undoEarlier   hints.Hint = "run `zooctl undo {entry}` to undo an earlier command instead, which was: {command}"
+	undoElsewhere hints.Hint = "run `zooctl --servers {servers} undo {entry}` to undo it"
+	listEntries   hints.Hint = "run `zooctl undo ls` to list the entries"
 )
 
 // undoResult is the JSON and YAML output of undo.

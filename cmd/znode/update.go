@@ -123,9 +123,9 @@ var operatorAtEnd = lazyregexp.New(`\s*(?:[-+*/%|]|//)\s*$|\s+$`)
 // of the field name.
 func operatorError(cmd *cobra.Command, text, name, operator, value string) error {
 	if strings.TrimSpace(operator) == "" {
-		return cli.UsageErrorf(cmd, "--field %s: leave out the spaces around =: --field %s", text, shellquote.Word(name+"="+strings.TrimSpace(value)))
+		return cli.UsageErrorf(cmd, "--field %s: remove the spaces around the equals sign, as in --field %s", text, shellquote.Word(name+"="+strings.TrimSpace(value)))
 	}
-	return cli.UsageErrorf(cmd, `--field %s: only plain assignment with = is supported; to compute a value, use: update PATH -- jq %s; to set a field whose name ends in a symbol, put the name in double quotes`, text, shellquote.Quote(text))
+	return cli.UsageErrorf(cmd, `--field %s: only plain assignment with = is supported; to compute a value, use: update PATH -- jq %s; if the character before = is part of the field name, put the name in double quotes`, text, shellquote.Quote(text))
 }
 
 // fieldName matches up to the first "=" outside quotes.

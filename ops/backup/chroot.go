@@ -69,6 +69,6 @@ func (i *importer) warnOfOtherChroot(t Tree) {
 	}
 	if was, now := absolutePath(relativePath(i.root, "/"), chroot), i.conn.Absolute(i.root); was != now {
 		ours := cmp.Or(strings.TrimSuffix(i.conn.Absolute("/"), "/"), "/")
-		i.warn("the source was saved under the chroot %s, but this session uses %s as its root, so the server path %s is copied to %s", chroot, ours, was, now)
+		i.warn("note: the source was exported with the chroot %s, but the destination has the chroot %s, so the full path %s changes to %s", chroot, ours, was, now)
 	}
 }

@@ -172,7 +172,7 @@ func (i *importer) plan(ctx context.Context) error {
 	}
 	if len(lacking) > 0 {
 		// Scripts match the word "lacks".
-		i.warn("skipping %s: zooctl lacks the data to write there, because the source znodes were unreadable or ignored", summarizePaths(lacking))
+		i.warn("skipping %s: the source lacks the data, because its znodes were unreadable or ignored", summarizePaths(lacking))
 	}
 	if err := i.planCounters(); err != nil {
 		return err

@@ -19,7 +19,7 @@ import (
 const DefaultMaxAdvance = 1_000_000
 
 // ErrCounters reports that advancing the [Counters] would exceed [ImportOptions.MaxAdvance].
-var ErrCounters = errors.New("the destination would repeat sequence numbers or counter values that have already been used")
+var ErrCounters = errors.New("cannot preserve the counters of the source znodes, such as the next sequence number")
 
 // counterLag describes a destination znode whose counters may be behind the source's.
 type counterLag struct {
@@ -80,7 +80,7 @@ func (i *importer) planCounters() error {
 	byCost := func(a, b *counterLag) int { return cmp.Compare(a.cost, b.cost) }
 	limit := max(cmp.Or(i.MaxAdvance, DefaultMaxAdvance), 0)
 	if cost > limit {
-		err := fmt.Errorf("%w: restoring the sequence counters requires advancing them by %d steps, but the limit is %d", ErrCounters, cost, limit)
+		err := fmt.Errorf("%w: advancing them at the destination would take %d steps, but the limit is %d", ErrCounters, cost, limit)
 		return &ops.Error{Op: "import", Path: slices.MaxFunc(needed, byCost).path, Err: err}
 	}
 	i.countersToAdvance = needed

@@ -25,7 +25,7 @@ var (
 // ParseField parses the name of a field, such as .a.b, .servers[0].host or ."a.b", for [Field] and [SetField].
 func ParseField(name string) (FieldPath, error) {
 	bad := func() (FieldPath, error) {
-		return "", fmt.Errorf("%w %q: expected .a.b, .a[0] or .\"a b\"", ErrBadField, name)
+		return "", fmt.Errorf("%w %q: expected a path such as .a.b, .a[0] or .\"a b\"", ErrBadField, name)
 	}
 	var parts []string
 	for rest := name; rest != ""; {

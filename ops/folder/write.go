@@ -31,7 +31,7 @@ func Write(dir, znode string, znodes iter.Seq2[Znode, error]) (n int, err error)
 func checkWritable(dir, znode string, refresh bool) (exists bool, err error) {
 	if owner, err := os.ReadFile(filepath.Join(dir, Owner)); err == nil && refresh {
 		if from := parsePathFile(owner); from != znode {
-			return true, fmt.Errorf("%s already contains a copy of a different znode (%s): %w", dir, from, ErrExists)
+			return true, errtext.New(ErrExists, "the directory %s already contains a copy of a different znode (%s)", dir, from)
 		}
 		return true, nil
 	}

@@ -22,9 +22,9 @@ type ChangedError struct {
 
 func (e *ChangedError) Error() string {
 	if e.N == 1 {
-		return e.Path + " has changed since the command that you want to undo, so nothing is undone"
+		return e.Path + " has changed since the original command ran, so zooctl cannot undo that command; nothing was changed"
 	}
-	return fmt.Sprintf("%s and %d more znodes have changed since, so nothing is undone", e.Path, e.N-1)
+	return fmt.Sprintf("%s and %d more znodes have changed since the original command ran, so zooctl cannot undo that command; nothing was changed", e.Path, e.N-1)
 }
 
 // Unwrap returns [ops.ErrBadVersion].

@@ -23,7 +23,7 @@ type UnsavedError struct {
 }
 
 func (e *UnsavedError) Error() string {
-	return fmt.Sprintf("the last command, '%s', was not saved for undo, so nothing is undone", e.Command)
+	return fmt.Sprintf("the last command, '%s', cannot be undone, because zooctl did not record its changes", e.Command)
 }
 
 // Unwrap returns [ops.ErrBadVersion].

@@ -101,7 +101,7 @@ type Plan struct {
 }
 
 // ErrPlan indicates that a [Plan] is invalid or would harm the servers.
-var ErrPlan = errors.New("invalid load plan")
+var ErrPlan = errors.New("invalid benchmark settings")
 
 // Limits on a Plan. Ephemeral znodes are limited per connection because closing a session is a single
 // transaction that lists all of them, and a transaction cannot exceed jute.maxbuffer, usually 1 MB.

@@ -20,7 +20,7 @@ import (
 var (
 	ErrStandalone = errors.New("a standalone server has no ensemble configuration")
 	ErrNoMember   = errors.New("no such server")
-	ErrNoMajority = errors.New("refused: the new configuration might have no quorum, because too few voters are serving")
+	ErrNoMajority = errors.New("refused: the new configuration might have no quorum, because too few voting servers are up")
 )
 
 var errWeighted = errtext.New(ops.ErrBadArguments,
@@ -113,7 +113,7 @@ func (c *Change) Apply(ctx context.Context, conn *ops.Conn) (*health.Members, er
 		}
 		if err := c.checkMajority(current, picture); err != nil {
 			if errors.Is(probeReconfig(ctx, conn), ops.ErrReconfigDisabled) {
-				c.warn("in addition to the error below, the servers would reject this change because %v", ops.ErrReconfigDisabled) // mention this too, since starting the missing servers would not be enough
+				c.warn("warning: the servers will reject any change, because %v", ops.ErrReconfigDisabled) // mention this too, since starting the missing servers would not be enough
 			}
 			return nil, err
 		}

@@ -37,7 +37,7 @@ func ParseCondition(text string) (Condition, error) {
 	}
 	at := strings.IndexAny(text, "=!~<>")
 	if at < 0 {
-		return bad("expected FIELD=VALUE, or !=, ~, <, <=, > or >= in place of =")
+		return bad("expected a field, an operator and a value, such as version=3 (operators: = != ~ < <= > >=)")
 	}
 	name := strings.TrimSpace(text[:at])
 	field := conditionFields[name]

@@ -10,7 +10,7 @@ import (
 )
 
 // ErrState means that a State does not match the Options.
-var ErrState = errors.New("the saved state belongs to another watch")
+var ErrState = errors.New("the saved state does not match this watch")
 
 // State is a checkpoint from which a new Watcher can resume; see Options.State. It can be encoded as JSON.
 type State struct {

@@ -354,7 +354,7 @@ func parseState(path string, data []byte) (n int, last int64, err error) {
 		return 0, 0, &ops.Error{Op: "barrier", Path: path, Err: ErrUnprepared}
 	}
 	if !ok {
-		return 0, 0, pathConflictError(path, "the path is used for something else: its znode contains data that this command did not write; choose another path")
+		return 0, 0, pathConflictError(path, "cannot use the znode as a barrier, because it contains unrelated data; choose another path")
 	}
 	return n, last, nil
 }

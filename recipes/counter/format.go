@@ -48,7 +48,7 @@ func (f Format) Decode(data []byte) (int64, error) {
 	case isText:
 		// This also rejects the rare binary integers whose bytes are all ASCII digits. Misreading text as
 		// binary would be worse: the result would be off by hundreds of millions.
-		return 0, errtext.New(ErrFormat, "the znode contains the text %q, not an %s", data, f)
+		return 0, errtext.New(ErrFormat, "the znode contains the text %q, not a binary %s", data, f)
 	case f == Int32 && len(data) == 4:
 		return int64(int32(binary.BigEndian.Uint32(data))), nil
 	case f == Int64 && len(data) == 8:

@@ -43,7 +43,7 @@ func incrementVersion(ctx context.Context, c *ops.Conn, path string) (ops.Stat, 
 		return ops.Stat{}, err
 	}
 	if len(data) > 0 {
-		return ops.Stat{}, errtext.New(ErrFormat, "the znode contains data, but this command requires an empty znode, because it counts with the znode's version; use a separate znode for the counter")
+		return ops.Stat{}, errtext.New(ErrFormat, "the znode contains data, but this command needs an empty znode and would erase the data; use a separate znode for the counter")
 	}
 	return c.Set(ctx, path, nil, ops.Any)
 }

@@ -77,7 +77,7 @@ func (l Layout) newEntryPrefix(o PushOptions, now time.Time) (string, error) {
 			p = o.Priority
 		}
 		if p < 0 || p > maxPriority {
-			return "", newError(ErrOptions, "in a queue with the %q layout (format), the priority must be between 0 (most urgent) and %d", l, maxPriority)
+			return "", newError(ErrOptions, "for the %q queue layout, the priority must be between 0 (most urgent) and %d", l, maxPriority)
 		}
 		return fmt.Sprintf(recipelayout.KazooItemPrefix+"%03d-", p), nil
 	case CuratorDelay:

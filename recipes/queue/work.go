@@ -19,7 +19,7 @@ import (
 	"github.com/zooctl/zooctl/recipes/runner"
 )
 
-const listDeadLetter hints.Hint = "`zooctl queue dead {queue}` lists it"
+const listDeadLetter hints.Hint = "run `zooctl queue dead {queue}` to see it"
 
 // Environment variables passed to the command that processes an item.
 const (
@@ -318,7 +318,7 @@ func (w *worker) handleFailure(i *Item, why string) error {
 }
 
 func (w *worker) deadLetter(i *Item, why string) error {
-	w.notify("the item %s failed permanently and is moved to the dead letters after %d of %d tries: %s; %s", i.Name, i.Try, w.Tries, why, listDeadLetter.With(w.q.path))
+	w.notify("the item %s will not be retried and is set aside as a dead letter after %d of %d tries: %s; %s", i.Name, i.Try, w.Tries, why, listDeadLetter.With(w.q.path))
 	return w.finishItem(i, "given up", func(ctx context.Context) error { return i.Bury(ctx, why) })
 }
 

@@ -42,7 +42,7 @@ func (p *Plan) Runs() int { return len(p.runs) }
 
 // String summarizes the plan in one line for the user.
 func (p *Plan) String() string {
-	return fmt.Sprintf("injecting faults into %s, in %s of the command (about %v, time limit %v per run)",
+	return fmt.Sprintf("injecting faults into %s, one fault at a time, which takes %s of the command (about %v, time limit %v per run)",
 		plural(p.Requests, "request"), plural(p.Runs(), "run"), max(p.Estimate.Round(time.Second), time.Second), p.Timeout)
 }
 
@@ -167,7 +167,7 @@ func (r *recorder) timeLimit(baseline time.Duration) time.Duration {
 func (r *recorder) planRuns() ([]plannedRun, error) {
 	if r.runCount > maxRuns {
 		return nil, &failure.UsageError{
-			Reason: fmt.Sprintf("--sweep runs the command once for each fault in each request, so it would need %d runs for %d requests, but the limit is %d runs", r.runCount, r.targetedRequests, maxRuns),
+			Reason: fmt.Sprintf("--sweep runs the command once for each combination of a request and a fault, so it would need %d runs for %d requests, but the limit is %d runs", r.runCount, r.targetedRequests, maxRuns),
 			Hint:   "select fewer requests with a rule such as --sweep='lose-reply write /app/**', or connect setup code to $ZOOCTL_DIRECT_SERVERS, which bypasses fault injection",
 		}
 	}

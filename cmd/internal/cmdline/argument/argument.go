@@ -21,8 +21,8 @@ import (
 )
 
 const (
-	listContexts hints.Hint = "`zooctl context ls` lists the contexts"
-	copyInstead  hints.Hint = "`zooctl cp FROM TO` copies between ensembles and files"
+	listContexts hints.Hint = "run `zooctl context ls` to list the contexts"
+	copyInstead  hints.Hint = "use `zooctl cp FROM TO` to copy between ensembles, or between an ensemble and a file"
 )
 
 // Reader parses the arguments of one invocation.
@@ -131,7 +131,7 @@ func znodeHint(arg string) string {
 func (r Reader) File(arg string) (string, error) {
 	if prefix, _, found := CutEnsemble(arg); found && !exists(prefix) && r.isContext(strings.TrimSuffix(prefix, ":")) {
 		return "", &failure.UsageError{
-			Reason: arg + ": expected a local file, got a znode in a context", Hint: copyInstead.With(),
+			Reason: arg + ": expected a local file, but an argument of the form CONTEXT:/PATH is a znode", Hint: copyInstead.With(),
 		}
 	}
 	if name, hasAt := strings.CutPrefix(arg, "@"); hasAt && name != "" && name != "-" && (r.AtPrompt || !exists(arg)) {

@@ -16,12 +16,12 @@ import (
 const (
 	listCommands hints.Hint = "`zooctl help {group}` lists the commands"
 	readPage     hints.Hint = "see `zooctl help {page}`"
-	inspectPath  hints.Hint = "`zooctl ls {path}` lists its children, and `zooctl get {path}` prints its value"
-	openShell    hints.Hint = "`zooctl --servers {servers} shell` opens a shell on these servers"
+	inspectPath  hints.Hint = "put a command before the path: run `zooctl ls {path}` to list the children, or `zooctl get {path}` to print the value"
+	openShell    hints.Hint = "run `zooctl --servers {servers} shell` to open a shell on these servers"
 )
 
 // OperatorSpacingHint is the hint for a word that contains a shell operator.
-const OperatorSpacingHint = "the shell recognizes operators only as separate words: put spaces around '|', '&&' and '||', a space after ';', and a space before '>'"
+const OperatorSpacingHint = "the zooctl shell recognizes operators only as separate words: put spaces around '|', '&&' and '||', a space after ';', and a space before '>'"
 
 // maxSuggestedPages limits the number of help pages in a hint.
 const maxSuggestedPages = 3

@@ -134,7 +134,7 @@ func finishLs(tokens []token.Token) ([]token.Token, error) {
 		return slices.ContainsFunc(tokens, func(w token.Token) bool { return w.Name == name && !w.HasValue })
 	}
 	if (has("--sort=modified") || has("--sort=size")) && has("-r") {
-		return nil, &UnsupportedError{"-r means recursive in zooctl, not reverse", "use --reverse to reverse the order, or -R to list the subtree"}
+		return nil, &UnsupportedError{"-r is ambiguous: it means reverse in Unix ls, but recursive in other zooctl commands", "use --reverse to reverse the order, or -R to list the subtree"}
 	}
 	return tokens, nil
 }

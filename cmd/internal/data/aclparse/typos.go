@@ -46,6 +46,6 @@ func TypoWarning(e wire.ACL) string {
 	if at < 0 {
 		return ""
 	}
-	return fmt.Sprintf("warning: the ACL entry may have a typo, because it is not in the form SCHEME:ID:PERMISSIONS; the text after '%s:%s' becomes part of the user name, which gets the permissions %q",
+	return fmt.Sprintf("warning: the ACL entry may have a typo, because it is not in the form SCHEME:ID:PERMISSIONS; zooctl reads everything after '%s:%s' as part of the user name, and grants that user the permissions %q",
 		e.Scheme, e.ID[:at], ops.FormatPerms(e.Perms))
 }

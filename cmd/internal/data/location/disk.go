@@ -17,10 +17,10 @@ import (
 )
 
 const (
-	checkDisk  hints.Hint = "use --at {zxid} to read the last state that can be reconstructed; `zooctl disk check {dir}` shows details"
-	searchLogs hints.Hint = "`zooctl disk log {dir} {path}` shows its logged changes"
+	checkDisk  hints.Hint = "use --at {zxid} to read the last state that can be reconstructed; run `zooctl disk check {dir}` for details"
+	searchLogs hints.Hint = "run `zooctl disk log {dir} {path}` to search the transaction logs for this znode"
 	listLog    hints.Hint = "run `zooctl disk log {file}` to list its transactions, or specify the data directory as disk:DIR to read the znodes"
-	addPrefix  hints.Hint = "use disk:{name} to read it"
+	addPrefix  hints.Hint = "to read it, specify the source as disk:{name}"
 )
 
 // treeGCPercent is the GOGC setting while a tree loaded from a data directory is in memory. With the default
@@ -47,7 +47,7 @@ func (s Location) openDataDir(ctx context.Context) (backup.Tree, func(), error) 
 	for _, note := range tree.Notes {
 		s.Notice(note)
 	}
-	s.Notice(fmt.Sprintf("note: using the znodes in '%s' as of zxid %v", s.Disk, tree.At))
+	s.Notice(fmt.Sprintf("note: reading the server data in '%s' as it was at transaction %v", s.Disk, tree.At))
 	if tree.Wrong != nil {
 		return tree, closeTree, divergedError{s.DataDirFailure(s.Disk, tree.Wrong)}
 	}

@@ -24,7 +24,7 @@ import (
 	"github.com/zooctl/zooctl/ops/folder"
 )
 
-const copyQuota hints.Hint = "note: the quota of {path} is not copied; to set one, run `zooctl quota set COPY LIMITS`, where COPY is the new path of {path}"
+const copyQuota hints.Hint = "note: the quota of {path} is not copied; to set the quota again, run `zooctl quota set COPY LIMITS`, where COPY stands for the new znode path of {path}"
 
 const storeAsValue hints.Hint = "to store the file's contents as the value of a new znode, run `zooctl create -p {path} --file {file}`"
 
@@ -108,7 +108,7 @@ func (e *Env) openLocal(ctx context.Context, name, root, fallback string, maxVal
 			return nil, nil, explain(err)
 		}
 		f.MaxValue = maxValue
-		f.Ignored = e.oncePerFileNotifier(name, `is left out: dotfiles are not imported; to include the file, rename it so that it begins with "%2E" instead of the dot`)
+		f.Ignored = e.oncePerFileNotifier(name, `is skipped: dotfiles are not imported; to include the file, rename it so that it begins with "%2E" instead of the dot`)
 		f.Leftover = e.oncePerFileNotifier(name, "looks like an editor's backup, but is treated as a znode: delete the file if that is not intended")
 		t := backup.OpenFolder(f, cmp.Or(root, f.Origin(), fallback))
 		t.Explain = explain

@@ -57,9 +57,9 @@ func (p *aclPolicy) substitute(e wire.ACL) wire.ACL {
 func (p *aclPolicy) notices(super bool) (lines []string) {
 	switch {
 	case p.restrictedCount > 0 && super:
-		lines = append(lines, "the ACLs of the seed are enforced; the --super identity bypasses them")
+		lines = append(lines, "the ACLs from --seed are enforced; the --super identity bypasses them")
 	case p.restrictedCount > 0:
-		lines = append(lines, "the ACLs of the seed are copied but not enforced: every client may read and write every znode; to enforce them, define a superuser with --super")
+		lines = append(lines, "the ACLs from --seed are copied but not enforced: every client may read and write every znode; to enforce them, define a superuser with --super")
 	}
 	if p.firstReplaced.Scheme != "" {
 		lines = append(lines, "ACL entries with a hidden hash or a scheme that these servers lack are replaced, such as "+

@@ -27,7 +27,7 @@ func Members(file string) (lines []string, err error) {
 			lines = append(lines, p.Key+"="+strings.TrimSpace(p.Value))
 		case "version": // ignored: the servers assign the new version
 		default:
-			err = fmt.Errorf("line %d is not a server, group or weight entry", p.Line)
+			err = fmt.Errorf("line %d must start with server.N=, group.N= or weight.N=", p.Line)
 		}
 	}
 	if err == nil && lines == nil {

@@ -37,7 +37,7 @@ import (
 // DaemonLockHint is appended to the hint for a lost lock. zooctl cannot distinguish a job that lost its lock from
 // a daemon that merely inherited a job's environment variables. Unsetting them is safe: a fenced write
 // without any lock still fails.
-const DaemonLockHint = "if the job that held the lock has already finished, run 'unset ZOOCTL_FENCE_NODES ZOOCTL_LOCK_NODE ZOOCTL_HOLD' to forget that lock, and acquire a new one"
+const DaemonLockHint = "if the lock variables in your environment are left over from a finished job, run 'unset ZOOCTL_FENCE_NODES ZOOCTL_LOCK_NODE ZOOCTL_HOLD' and acquire a new lock"
 
 // outcomes maps errors to exit codes and hints. The first matching row applies; any other failure is an
 // internal error.
@@ -46,14 +46,14 @@ var outcomes = []struct {
 	code int
 	hint Hint
 }{
-	{backup.ErrCounters, exit.BadData, Hint{Text: "each step is a write that raises a counter by one; raise the limit with --max-advance STEPS, or continue without the counters with --max-advance 0"}},
+	{backup.ErrCounters, exit.BadData, Hint{Text: "ZooKeeper cannot set a counter directly, so zooctl advances it step by step; raise the limit with --max-advance STEPS, or use --max-advance 0 to skip the counters, in which case old numbers may be issued again"}},
 	{backup.ErrFormat, exit.BadData, Hint{}},
 	{backup.ErrConflict, exit.BadData, Hint{Text: "run the command again to apply the remaining changes"}},
 	{backup.ErrImmovable, exit.BadData, Hint{}},
 	{backup.ErrEmpty, exit.BadData, Hint{Text: "check that the source is the right one"}},
 	{backup.ErrEdited, exit.BadData, Hint{Text: "run the command again to import the file's new content"}},
-	{backup.ErrHidden, exit.BadData, Hint{Text: "the servers show password hashes only to clients with ADMIN permission; to replace the ACL entry during import, apply or cp, use --map-acl OLD=NEW"}},
-	{backup.ErrLockedOut, exit.NotAuthorized, Hint{Text: "the new znode gets its ACL from the source data; use --auth with an identity that this ACL allows, or authenticate as any digest user, so that zooctl can grant that user access during the copy"}},
+	{backup.ErrHidden, exit.BadData, Hint{Text: "the servers show password hashes only to clients with ADMIN permission on the znode; use --auth to read the source with that permission, or replace the ACL entry with --map-acl OLD=NEW (a flag of import, apply and cp)"}},
+	{backup.ErrLockedOut, exit.NotAuthorized, Hint{Text: "the znode gets its ACL from the source; use --auth to authenticate as a user in that ACL; alternatively, authenticate as any digest user, and zooctl adds that user to the ACL until the copy is complete"}},
 	{ops.ErrOutcomeUnknown, exit.OutcomeUnknown, Hint{Text: "read the znode to learn whether the write was applied; repeating it blindly may apply it twice"}},
 	{ops.ErrOverloaded, exit.NotNow, Hint{Text: "try again later; --connect-timeout sets how long a throttled request is retried"}},
 	{failure.ErrTimedOut, exit.NotNow, Hint{Text: "the whole command took longer than --timeout allows; increase the timeout to give it more time"}},
@@ -84,10 +84,10 @@ var outcomes = []struct {
 	{session.ErrWriteKeepsDisconnecting, exit.Unavailable, Hint{Text: "the servers, or a proxy in front of them, close the connection whenever this write is sent: look in their logs for the reason"}},
 	{ops.ErrNoServer, exit.Unavailable, Hint{Advice: otherEnsemble, Flag: "servers"}},
 	{ops.ErrConnLost, exit.Unavailable, Hint{}},
-	{ops.ErrSessionExpired, exit.Lost, Hint{Text: "the servers have deleted any ephemeral znodes of the session"}},
+	{ops.ErrSessionExpired, exit.Lost, Hint{Text: "the servers have ended the session and deleted any ephemeral znodes that it owned"}},
 	{ops.ErrSessionMoved, exit.Lost, Hint{}},
 	{ops.ErrReadOnly, exit.NotAuthorized, Hint{}},
-	{ops.ErrFenced, exit.Lost, Hint{Text: "this command was started under a lock that another client may hold now, so stop the work that the lock protects; " + DaemonLockHint}},
+	{ops.ErrFenced, exit.Lost, Hint{Text: "this write was not applied; stop the work that the lock protects, because another client may hold the lock now; " + DaemonLockHint}},
 	{ops.ErrNoFence, exit.Usage, Hint{}},
 	{ops.ErrUnsupported, exit.Unavailable, Hint{Text: "the servers are too old for this operation, or have it turned off"}},
 	{mutation.ErrReadOnly, exit.NotAuthorized, Hint{Text: "writes are disabled by --read-only or by the settings of the selected context"}},
@@ -102,7 +102,7 @@ var outcomes = []struct {
 	{wire.CodeNewConfigNoQuorum, exit.Unavailable, Hint{}},
 	{wire.CodeEphemeralOnLocalSession, exit.Unavailable, Hint{}},
 	{ops.ErrNested, exit.CannotCreate, Hint{Advice: showQuotas}},
-	{content.ErrNoField, exit.NotFound, Hint{}},
+	{content.ErrNoField, exit.NotFound, Hint{Text: "the znode's JSON value does not contain the requested field"}},
 	{content.ErrNotText, exit.BadData, Hint{}},
 	{content.ErrNotJSON, exit.BadData, Hint{Text: "if the value is compressed, add --decode auto", Flag: "decode"}},
 	{content.ErrEncoding, exit.BadData, Hint{}},
@@ -113,13 +113,13 @@ var outcomes = []struct {
 	{folder.ErrExists, exit.CannotCreate, Hint{Text: "specify a new or empty directory"}},
 	{folder.ErrSameFile, exit.CannotCreate, Hint{Text: "export to a single file, which can hold both znodes"}},
 	{mirror.ErrForeign, exit.BadData, Hint{Text: "specify a new or empty directory"}},
-	{mirror.ErrInTheWay, exit.CannotCreate, Hint{Text: "the copy of this znode needs that local name; move the file or directory away, or add --delete-extra to delete it"}},
+	{mirror.ErrInTheWay, exit.CannotCreate, Hint{Text: "the destination directory already has an entry with the name of this znode; move that entry away, or add --delete-extra to delete it"}},
 	{syscall.ENAMETOOLONG, exit.CannotCreate, Hint{}},
 	{failure.ErrNotWritten, exit.CannotCreate, Hint{}},
 	{watch.ErrState, exit.BadData, Hint{Text: "use a separate state file for each watch: to resume a watch, use the same paths and flags as before"}},
 	{failure.ErrNoJob, exit.NotFound, Hint{}},
 	{failure.ErrNoFile, exit.NotFound, Hint{}},
-	{failure.ErrExpired, exit.Lost, Hint{Text: "the servers have deleted any ephemeral znodes of the session"}},
+	{failure.ErrExpired, exit.Lost, Hint{Text: "the servers have ended the session and deleted any ephemeral znodes that it owned"}},
 	{recipes.ErrHalted, exit.No, Hint{}},
 	{recipes.ErrHeldLong, exit.NotNow, Hint{Text: "the command was terminated when the time given with --max-hold ran out"}},
 	{recipes.ErrBusy, exit.NotNow, Hint{Text: "use -w TIME to wait instead of failing", Flag: "wait"}},

@@ -15,7 +15,7 @@ import (
 	"github.com/zooctl/zooctl/recipes"
 )
 
-const startWorker hints.Hint = "waiting until `zooctl pool worker {pool} -- COMMAND` starts one"
+const startWorker hints.Hint = "waiting for one to start; run `zooctl pool worker {pool} -- COMMAND` to start a worker"
 
 const (
 	firstReportDelay = time.Second // shorter waits are not explained

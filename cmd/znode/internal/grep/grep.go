@@ -192,7 +192,7 @@ func (m *Matcher) SyntaxHint() string {
 		}
 	}
 	if m.basicMatched {
-		return "nothing matched, because the characters + ? | ( ) { } are operators by default, as in grep -E; add -G to treat them as literal characters, which finds a match"
+		return "nothing matched, because the characters + ? | ( ) { } are operators by default, as in grep -E; the pattern does match if you add -G, which treats them as literal characters"
 	}
 	return ""
 }

@@ -12,7 +12,7 @@ import (
 	"github.com/zooctl/zooctl/internal/text/lazyregexp"
 )
 
-const useGrep hints.Hint = "back-references such as \\1 are not supported: `zooctl get PATH | grep RE` supports them"
+const useGrep hints.Hint = "back-references such as \\1 are not supported; use the system grep instead, as in `zooctl get PATH | grep RE`"
 
 // basicOperators lists the characters that POSIX basic regular expressions treat as operators only after a
 // backslash.

@@ -19,7 +19,7 @@ import (
 	"github.com/zooctl/zooctl/ops/backup"
 )
 
-const copyFromDisk hints.Hint = "it can only be a source, as in `zooctl cp disk:{dir} TO`"
+const copyFromDisk hints.Hint = "zooctl can only read from it, as in `zooctl cp disk:{dir} TO`"
 
 // KeepOrOverwrite is the hint for existing znodes that differ from the source of a copy.
 const KeepOrOverwrite hints.Hint = "use --keep-existing to create only the missing znodes, or --overwrite to also update the znodes that differ; add --dry-run to preview the changes"
@@ -98,7 +98,7 @@ func explainUnfinishedMove(from, to location.Location, err error) error {
 func describeLocation(s location.Location) string {
 	switch {
 	case s.IsLocal() && isDirectory(s):
-		return "the local folder " + s.Path
+		return "the local directory " + s.Path
 	case s.IsLocal():
 		return "the local file " + s.Path + ", as an export"
 	}
@@ -116,7 +116,7 @@ func describeLocation(s location.Location) string {
 func checkWritable(s location.Location) error {
 	switch {
 	case s.Disk != "":
-		return s.UsageErrorf("cannot modify a data directory: %s", copyFromDisk.With(s.Disk))
+		return s.UsageErrorf("cannot write to disk:DIR, which is the data directory of a ZooKeeper server: %s", copyFromDisk.With(s.Disk))
 	case s.Znode:
 		return s.Ensemble.CheckGuards()
 	}

@@ -20,7 +20,7 @@ import (
 )
 
 // KeepEarlierCopy is the hint shown when a copy with unreadable znodes would replace an earlier copy.
-const KeepEarlierCopy hints.Hint = "export to a new name, or use --auth with an identity that can read those znodes; keep the existing {file}, because it may be their only backup"
+const KeepEarlierCopy hints.Hint = "export to a new name, or use --auth to get read access; do not delete {file}, because it may be the only backup of the unreadable data"
 
 // openExistingExport opens an existing export file or directory. It returns a nil tree for anything else, including
 // pipes and devices.

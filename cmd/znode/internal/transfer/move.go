@@ -19,8 +19,8 @@ import (
 )
 
 const (
-	copyLocal  hints.Hint = "`zooctl cp {from} {to}` copies files and directories"
-	finishMove hints.Hint = "the move is unfinished: `zooctl mv {arguments}` finishes it"
+	copyLocal  hints.Hint = "run `zooctl cp {from} {to}` to copy it into ZooKeeper instead"
+	finishMove hints.Hint = "a move to this destination is unfinished: run `zooctl mv {arguments}` to resume it"
 )
 
 // move holds the state of one call to Move.
@@ -132,7 +132,7 @@ func (m *move) finish(err error) error {
 		if m.to.Znode {
 			target = describeLocation(m.to)
 		}
-		m.gate.Warn(fmt.Sprintf("warning: do not delete %s: it holds the only copy of the znodes that mv has already removed from %s", target, m.from.Path))
+		m.gate.Warn(fmt.Sprintf("warning: do not delete %s: it may hold the only complete copy, because mv may already have deleted part of the source %s", target, m.from.Path))
 	}
 	if bad, ok := errors.AsType[*failure.Failure](err); err == nil || !m.startedWriting || (ok && bad.Hint == newDestinationHint) {
 		return err

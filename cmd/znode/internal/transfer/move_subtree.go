@@ -70,7 +70,7 @@ func (m *move) planNewMove(ctx context.Context, target *ops.Conn) (*mutation.Pla
 	case m.hasHadChildren():
 		hint = mergeFirst.With(m.from.Arg, m.to.Arg)
 	}
-	err = errtext.New(ops.ErrNodeExists, "the destination already exists and has other children, such as %q; unlike Unix mv, this command needs the full new path of the znode", unrelatedChild)
+	err = errtext.New(ops.ErrNodeExists, "the destination already exists and has children that the source lacks, such as %q; unlike Unix mv, this command does not move the source into an existing destination", unrelatedChild)
 	return nil, m.to.Fail(m.to.Path, err, hint)
 }
 
