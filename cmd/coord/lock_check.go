@@ -53,7 +53,7 @@ Exit codes:
 }
 
 func lockLostError(cmd *cobra.Command, path string, err error) error {
-	return &cli.Failure{Op: cli.CommandName(cmd), Path: path, Err: err, Hint: "another client may hold the lock now; " + outcome.DaemonLockHint}
+	return &cli.Failure{Op: cli.CommandName(cmd), Path: path, Err: err, Hint: "this process cannot rely on the lock any longer, and another client may hold it now; " + outcome.DaemonLockHint}
 }
 
 // checkInheritedLocks checks that the lock znodes of the zooctl that runs this script still exist.

@@ -150,7 +150,7 @@ func commandUnderLocks(a *cli.App, cmd *cobra.Command, argv []string, paths ...s
 		}
 		if wouldDeadlock {
 			return runner.Command{}, &cli.Failure{Op: cli.CommandName(cmd), Path: path, Err: &cli.UsageError{
-				Reason: "a parent zooctl command or script already holds a lock or permit at this path, so waiting for another one could deadlock",
+				Reason: "a parent zooctl command or script is already using this path and will not release it before this command exits, so waiting could deadlock",
 				Hint:   "remove the nested request, move it outside the command that holds the path, or use another path",
 			}}
 		}

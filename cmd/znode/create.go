@@ -119,7 +119,7 @@ func (c *createFlags) create(a *cli.App, cmd *cobra.Command, path string, value 
 		case byNewParent && errors.Is(err, ops.ErrNoAuth) && c.ACL != nil:
 			return &cli.Failure{Err: err, Hint: makeParentsFirst.With(parent)}
 		case errors.Is(err, ops.ErrInvalidACL):
-			return &cli.Failure{Err: err, Hint: "check that the servers support the scheme of each ACL entry; the auth scheme also requires --auth"}
+			return &cli.Failure{Err: err, Hint: "the servers rejected an ACL entry: check that its ID is valid and that the servers support its scheme; an entry that starts with 'auth:' also requires --auth"}
 		case errors.Is(err, ops.ErrNoNode):
 			return missingParentError(err, parent)
 		case errors.Unwrap(err) == ops.ErrUnsupported && c.TTL > 0: //nolint:errorlint // a wrapped ErrUnsupported already explains that the server lacks TTLs

@@ -95,7 +95,7 @@ func (t *Tally) CheckReach(root string, others ...string) {
 		case s.pattern.Covers(root):
 			t.warnOnce(s.Selector, fmt.Sprintf("%s %s matches all of %s", s.flag, s.text, root))
 		case !slices.ContainsFunc(roots, s.pattern.Reaches):
-			t.warnOnce(s.Selector, fmt.Sprintf("%s %s cannot match anything in %s: a pattern must match the whole path, such as %s",
+			t.warnOnce(s.Selector, fmt.Sprintf("%s %s cannot match anything in %s: a pattern must match the absolute znode path without any chroot, such as %s",
 				s.flag, s.text, strings.Join(roots, " or "), suggestFullPath(root, s.text)))
 		}
 	}

@@ -46,6 +46,6 @@ func TypoWarning(e wire.ACL) string {
 	if at < 0 {
 		return ""
 	}
-	return fmt.Sprintf("warning: the ACL entry may have a typo, because it is not in the form SCHEME:ID:PERMISSIONS; zooctl reads everything after '%s:%s' as part of the user name, and grants that user the permissions %q",
+	return fmt.Sprintf("warning: the ACL entry may have a typo, because its user name contains a separator; the text after '%s:%s' is read as part of the name, and the permissions are %q; the expected form is SCHEME:ID:PERMISSIONS",
 		e.Scheme, e.ID[:at], ops.FormatPerms(e.Perms))
 }

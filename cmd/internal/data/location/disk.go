@@ -45,7 +45,7 @@ func (s Location) openDataDir(ctx context.Context) (backup.Tree, func(), error) 
 		return nil, nil, s.DataDirFailure(s.Disk, err)
 	}
 	for _, note := range tree.Notes {
-		s.Notice(note)
+		s.Notice("note: " + note)
 	}
 	s.Notice(fmt.Sprintf("note: reading the server data in '%s' as it was at transaction %v", s.Disk, tree.At))
 	if tree.Wrong != nil {

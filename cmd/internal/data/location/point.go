@@ -109,5 +109,5 @@ func (e *Env) CheckAtFlag(sides ...Location) error {
 	if e.At.IsZero() || slices.ContainsFunc(sides, func(s Location) bool { return s.Disk != "" }) {
 		return nil
 	}
-	return e.UsageErrorf("--at needs a data directory as the source: specify one as disk:DIR")
+	return e.UsageErrorf("--at selects a point in a server's transaction logs, so it needs a data directory: specify disk:DIR in place of the file or znode to read")
 }

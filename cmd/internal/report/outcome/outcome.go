@@ -195,7 +195,7 @@ func Of(err error) (code int, hint Hint) {
 			continue
 		}
 		if errors.Is(o.err, ops.ErrTimeout) && errors.Is(err, ops.ErrNoServer) {
-			return o.code, Hint{Text: "no server answered in time; --connect-timeout sets how long a server may take to answer, and --timeout how long the command may take"}
+			return o.code, Hint{Text: "no server answered in time, so the servers may be slow rather than down; increase --connect-timeout to wait longer for each server, and increase --timeout too if you have set it"}
 		}
 		return o.code, o.hint
 	}
