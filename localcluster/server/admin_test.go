@@ -186,15 +186,12 @@ func TestAdminWithoutLeader(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	e := startAdmin(t, 3, asIs)
-	wiretest.Connect(t, e.clients[0], lives)
-	e.stop(1)
-	e.stop(2)
-	waitWord(t, e.clients[0], "srvr", "not currently serving")
+	survivor := e.loseQuorum(t)
 	for path, want := range map[string]string{
 		"srvr": "{\n  \"command\" : \"srvr\",\n  \"error\" : \"This ZooKeeper instance is not currently serving requests\"\n}", "ruok": "not currently serving requests",
 		"snapshot": "not currently serving requests", "env": "zookeeper.version", "gtmk": "306", "zabstate": "\"zabstate\" : \"\"", "mntr": "\"server_state\"", "sysp": "\"system_properties\"",
 	} {
-		if res, body := ask(t, "GET", e.admins[0]+"/commands/"+path, "", nil); res.StatusCode != http.StatusOK || !strings.Contains(body, want) {
+		if res, body := ask(t, "GET", e.admins[survivor]+"/commands/"+path, "", nil); res.StatusCode != http.StatusOK || !strings.Contains(body, want) {
 			t.Errorf("%s: %d %q, without %q", path, res.StatusCode, body, want)
 		}
 	}

@@ -54,11 +54,8 @@ func TestWordsWithoutLeader(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	e := startEnsemble(t, 3, tick)
-	wiretest.Connect(t, e.clients[0], lives)
-	e.stop(1)
-	e.stop(2)
+	survivor := e.loseQuorum(t)
 	const not = "This ZooKeeper instance is not currently serving requests"
-	waitWord(t, e.clients[0], "srvr", not)
 	for _, w := range strings.Fields(allWords) {
 		want := not + "\n"
 		switch w {
@@ -75,7 +72,7 @@ func TestWordsWithoutLeader(t *testing.T) {
 		case "envi":
 			want = "Environment:\n"
 		}
-		got, err := wiretest.Word(e.clients[0], w)
+		got, err := wiretest.Word(e.clients[survivor], w)
 		if err != nil || (got != want && (w != "envi" || !strings.HasPrefix(got, want))) {
 			t.Errorf("%s: %q, %v; want %q", w, got, err, want)
 		}

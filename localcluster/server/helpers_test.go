@@ -108,6 +108,23 @@ func (e *ensemble) stop(i int) {
 	}
 }
 
+// loseQuorum stops the followers, waits until the leader has stopped serving, and returns its index.
+//
+// Stopping the leader instead would start an election. The survivor could then win with a vote that is still
+// in flight, and serve again after it has reported that it has no leader.
+func (e *ensemble) loseQuorum(t *testing.T) (survivor int) {
+	t.Helper()
+	survivor = e.leader()
+	e.connect(survivor)
+	for i := range e.servers {
+		if i != survivor {
+			e.stop(i)
+		}
+	}
+	waitWord(t, e.clients[survivor], "srvr", "not currently serving")
+	return survivor
+}
+
 func (e *ensemble) stopAll() {
 	for i := range e.servers {
 		e.stop(i)

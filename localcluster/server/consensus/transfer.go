@@ -35,7 +35,8 @@ const transferTicks = 3 * electionTicks
 const anyVoter = ^uint64(0)
 
 // HandOver transfers leadership to another voter, if this node is the leader. It returns when there is a new
-// leader, when no other voter is connected, or after an election timeout.
+// leader, when no other voter is connected, or after an election timeout. If this node has stepped down but the
+// election takes longer than handoverTicks, HandOver returns before the election is complete.
 func (n *Node) HandOver() {
 	ctx, cancel := context.WithTimeout(n.ctx, n.cfg.Tick*electionTicks)
 	defer cancel()
