@@ -21,7 +21,7 @@ func TestOnlyCommandsOnAnEnsembleAreAddressed(t *testing.T) {
 		"'zooctl health' or 'zooctl ls /'":      "'zooctl --context p health' or 'zooctl --context p ls /'",
 		"zooctl rm /a":                          "zooctl --context p rm /a",
 		"'zooctl cluster ls', 'zooctl help'":    "'zooctl cluster ls', 'zooctl help'",
-		"run 'zooctl --servers h:1 undo' to undo it": "run 'zooctl --servers h:1 undo' to undo it",
+		"'zooctl --servers h:1 undo' undoes it": "'zooctl --servers h:1 undo' undoes it",
 	} {
 		if got := WithTargetFlags(text, []string{"--context", "p"}); got != want {
 			t.Errorf("got  %s\nwant %s", got, want)
