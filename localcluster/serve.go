@@ -12,8 +12,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/zooctl/zooctl/internal/sys/tcp"
-
 	"github.com/gofrs/flock"
 
 	"github.com/zooctl/zooctl/internal/text/errtext"
@@ -100,6 +98,7 @@ func (s *serverRunner) serve(ctx context.Context, started func(Served)) error {
 	if err != nil {
 		return fmt.Errorf("%w: %w", ErrData, err)
 	}
+	defer recordClosedPorts(s.ownedListeners)
 	s.handOverListeners()
 	s.logf("binding to port /%s", s.serverInfo().Address) // test fixtures wait for this exact text
 	s.logf("server %d serves clients on %s; its data is in %s", s.cfg.ID, s.serverInfo().Address, s.cfg.DataDir)
@@ -147,6 +146,7 @@ type serverRunner struct {
 // close releases the directory locks and closes any listeners that were not handed over.
 func (s *serverRunner) close() {
 	closeAll(s.ownedListeners)
+	recordClosedPorts(s.ownedListeners)
 	for _, l := range s.locks {
 		_ = l.Close() // on failure, the lock is still released at exit
 	}
@@ -285,7 +285,7 @@ func (s *serverRunner) listenAt(ctx context.Context, purpose string, a zoocfg.Ad
 		a.Host = "127.0.0.1"
 		s.logf("no address is named for %s: listening on %s alone", purpose, a.Host)
 	}
-	l, err := tcp.Listen(ctx, "tcp", joinHostPort(a.Host, a.Port))
+	l, err := s.bind(ctx, a.Host, a.Port)
 	if err != nil {
 		return nil, listenError(joinHostPort(a.Host, a.Port), err)
 	}
