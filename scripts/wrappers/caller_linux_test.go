@@ -17,7 +17,7 @@ import (
 // steps are the jobs of the dialogues. They write what happens to them into the file "log".
 var steps = map[string]string{
 	// It cleans up after Ctrl-C or Ctrl-\, and fails.
-	"careful": `trap 'echo cleans up >> log; exit 1' INT QUIT; echo step $1 >> log
+	"careful": dashScript + `trap 'echo cleans up >> log; exit 1' INT QUIT; echo step $1 >> log
 		[ -e ready ] && exit; touch ready; while :; do sleep 0.1; done`,
 	"ask":   `touch asked; read -r answer < /dev/tty; echo "got $answer" >> log; echo output`,
 	"pages": `./ask; seq 500; touch printed; until [ -e quit ]; do sleep 0.1; done; echo ends >> log`,
@@ -144,6 +144,7 @@ func TestUserSeesTheSameAsWithFlock(t *testing.T) {
 			t.Parallel()
 			result := func(withFlock bool) []string {
 				s := stage(t, servers, withFlock)
+				t.Logf("with flock: %v", withFlock)
 				statuses := s.converse(d.line, d.turns)
 				if strings.Contains(s.output(), "Stopped") && !strings.HasSuffix(d.line, "&") {
 					t.Fatalf("the shell has found the line stopped; with flock: %v", withFlock)
@@ -161,7 +162,7 @@ func TestUserSeesTheSameAsWithFlock(t *testing.T) {
 func TestJobThatGoesOnAfterCtrlCIsNotInterrupted(t *testing.T) {
 	s := stage(t, ensemble(t), false)
 	t.Parallel()
-	s.script("psql", `trap 'echo >> cancelled' INT; touch ready; until [ -s cancelled ]; do sleep 0.1; done
+	s.script("psql", dashScript+`trap 'echo >> cancelled' INT; touch ready; until [ -s cancelled ]; do sleep 0.1; done
 		sleep 1.2; touch again; until [ $(wc -l < cancelled) = 2 ]; do sleep 0.1; done; echo quits >> log`)
 	line := `bash -c 'for h in a b; do zooctl lock run $P --once -- ./psql; echo status $? >> log; done'`
 	s.converse(line, []turn{{"ready", "\x03"}, {"again", "\x03"}})
@@ -214,9 +215,8 @@ func TestCtrlCInTheJobsOwnTerminalStopsTheCaller(t *testing.T) {
 		t.Run(line, func(t *testing.T) {
 			t.Parallel()
 			s := stage(t, servers, false)
-			// The first sleep lets zooctl poll the terminal's modes, which a test cannot observe. Without the trap,
-			// bash would ignore a SIGINT that arrives just as touch exits.
-			s.script("step", `trap 'trap - INT; kill -INT $$' INT; sleep 2; touch ready; while :; do sleep 0.1; done`)
+			// The first sleep lets zooctl poll the terminal's modes, which a test cannot observe.
+			s.script("step", dashScript+`sleep 2; touch ready; while :; do sleep 0.1; done`)
 			s.script("relay", "script -qec ./step /dev/null; kill -INT $$")
 			s.script("caller", line+"; echo after $? >> log")
 			s.converse("./caller", ctrlC)

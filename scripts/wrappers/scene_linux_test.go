@@ -145,11 +145,19 @@ func (s *scene) exists(name string) bool {
 
 func (s *scene) touch(name string) { s.must(os.WriteFile(s.path(name), nil, 0o644)) }
 
-// script writes a program. A process that another test forks meanwhile must not inherit it, open for writing.
+// dashScript is the first line of a script that must react to SIGINT while it runs short commands. bash
+// sometimes ignores the signal, even with a trap, if it arrives just as a command exits.
+const dashScript = "#!/bin/dash\n"
+
+// script writes a program. The program runs with bash unless the text names another interpreter.
 func (s *scene) script(name, text string) {
+	if !strings.HasPrefix(text, "#!") {
+		text = "#!/bin/bash\n" + text
+	}
+	// A process that another test forks meanwhile must not inherit the file while it is open for writing.
 	syscall.ForkLock.RLock()
 	defer syscall.ForkLock.RUnlock()
-	s.must(os.WriteFile(s.path(name), []byte("#!/bin/bash\n"+text+"\n"), 0o755))
+	s.must(os.WriteFile(s.path(name), []byte(text+"\n"), 0o755))
 }
 
 // holder writes the program "line", which becomes the process of a command line whatever environment it gets.

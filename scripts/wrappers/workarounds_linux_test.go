@@ -24,7 +24,7 @@ func TestWorkaroundForCtrlCInParallelSteps(t *testing.T) {
 				s.run(`echo a b c > hosts; echo 'a b c: ; ./locked $@' > Makefile`)
 				s.script("locked", "exec "+hold+" ./deploy $1 < /dev/null")
 				// Each step's cleanup waits for the other's, so both must get the signal at once.
-				s.script("deploy", `trap 'touch $1.stops; until [ -e a.stops -a -e b.stops ]; do sleep 0.1; done; exit 1' INT
+				s.script("deploy", dashScript+`trap 'touch $1.stops; until [ -e a.stops -a -e b.stops ]; do sleep 0.1; done; exit 1' INT
 					touch $1.began; while :; do sleep 0.1; done`)
 				s.converse(line, []turn{{"a.began", ""}, {"b.began", "\x03"}})
 				s.await("a.stops")
