@@ -16,13 +16,6 @@ import (
 	"github.com/zooctl/zooctl/ops/wire/wiretest/faultproxy"
 )
 
-// behindProxy returns a session with the server of direct, through a proxy.
-func behindProxy(t *testing.T, direct *ops.Conn, rules faultproxy.Rules) (*ops.Conn, *faultproxy.Proxy) {
-	t.Helper()
-	p := faultproxy.New(t, direct.Server(), rules)
-	return dial(t, p.Addr), p
-}
-
 // atFirst gives the first n requests for op a fate.
 func atFirst(n int, op wire.Op, fate faultproxy.Fate) faultproxy.Rules {
 	return faultproxy.Rules{Request: func(r faultproxy.Request) faultproxy.Fate {
@@ -206,9 +199,10 @@ func TestSessionReturnsToTheFirstServerThatAnswers(t *testing.T) {
 	t.Parallel()
 	server := clustertest.Start(t, 1)
 	var resumed atomic.Int32
+	var session atomic.Int64
 	bothAsked := make(chan struct{})
 	rules := faultproxy.Rules{Connect: func(hello *wire.ConnectRequest) *wire.ConnectResponse {
-		if hello.SessionID == 0 {
+		if hello.SessionID == 0 || hello.SessionID != session.Load() {
 			return nil
 		}
 		switch resumed.Add(1) {
@@ -223,6 +217,7 @@ func TestSessionReturnsToTheFirstServerThatAnswers(t *testing.T) {
 	servers := []string{faultproxy.New(t, server, rules).Addr, faultproxy.New(t, server, rules).Addr}
 	c := must(ops.Dial(t.Context(), ops.Config{Servers: servers, ConnectTimeout: time.Hour}))(t)
 	defer c.Close()
+	session.Store(c.SessionID())
 	c.Cut()
 	must(c.Create(t.Context(), "/a", nil, ops.CreateOptions{}))(t)
 	if n := resumed.Load(); n != 3 {
