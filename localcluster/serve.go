@@ -92,6 +92,9 @@ func Serve(ctx context.Context, o ServeOptions) error {
 // serve runs the server until ctx is done or the server fails.
 func (s *serverRunner) serve(ctx context.Context, started func(Served)) error {
 	if err := s.listen(ctx); err != nil {
+		if ctx.Err() != nil && errors.Is(err, ctx.Err()) {
+			return nil
+		}
 		return err
 	}
 	srv, err := server.Start(s.cfg)

@@ -6,6 +6,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/await"
 	"github.com/zooctl/zooctl/internal/sys/tcp"
 )
 
@@ -38,12 +39,14 @@ func (s *serverRunner) bind(ctx context.Context, host string, port int) (net.Lis
 	addr := joinHostPort(host, port)
 	for attempt := 0; ; attempt++ {
 		l, err := tcp.Listen(ctx, "tcp", addr)
-		if !tcp.IsAddrInUse(err) || !recentlyClosed(port) || ctx.Err() != nil {
+		if !tcp.IsAddrInUse(err) || !recentlyClosed(port) {
 			return l, err
 		}
 		if attempt == 0 {
 			s.logf("waiting for %s to be released", addr)
 		}
-		time.Sleep(portRetryInterval)
+		if !await.Sleep(ctx, portRetryInterval) {
+			return nil, ctx.Err()
+		}
 	}
 }

@@ -23,7 +23,7 @@ func (f onPortWait) Write(line []byte) (int, error) {
 }
 
 // serveOnce starts a standalone server on port, and stops it as soon as it has started.
-func serveOnce(t *testing.T, port int, log onPortWait) error {
+func serveOnce(ctx context.Context, t *testing.T, port int, log onPortWait) error {
 	t.Helper()
 	dir := t.TempDir()
 	config := filepath.Join(dir, "zoo.cfg")
@@ -31,7 +31,7 @@ func serveOnce(t *testing.T, port int, log onPortWait) error {
 	if err := os.WriteFile(config, text, 0o600); err != nil {
 		t.Fatal(err)
 	}
-	ctx, stop := context.WithCancel(t.Context())
+	ctx, stop := context.WithCancel(ctx)
 	defer stop()
 	return Serve(ctx, ServeOptions{Config: config, Log: log, Started: func(Served) { stop() }})
 }
@@ -54,16 +54,22 @@ func TestServeWaitsOnlyForPortThatItHasJustClosed(t *testing.T) {
 	mustNotWait := func() { t.Error("the server waited for a port that it never had") }
 
 	release := occupy()
-	if err := serveOnce(t, port, mustNotWait); !errors.Is(err, ErrPortInUse) {
+	if err := serveOnce(t.Context(), t, port, mustNotWait); !errors.Is(err, ErrPortInUse) {
 		t.Fatalf("start on another program's port: got %v, want %v", err, ErrPortInUse)
 	}
 	release()
-	if err := serveOnce(t, port, mustNotWait); err != nil {
+	if err := serveOnce(t.Context(), t, port, mustNotWait); err != nil {
 		t.Fatal(err)
 	}
 
 	// This listener stands in for a child process that has inherited the stopped server's socket.
-	if err := serveOnce(t, port, occupy()); err != nil {
+	release = occupy()
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
+	if err := serveOnce(ctx, t, port, onPortWait(cancel)); err != nil || ctx.Err() == nil {
+		t.Errorf("cancel during the wait: got %v, want nil; the server waited: %v", err, ctx.Err() != nil)
+	}
+	if err := serveOnce(t.Context(), t, port, release); err != nil {
 		t.Errorf("restart while the old socket is still open: %v", err)
 	}
 }
