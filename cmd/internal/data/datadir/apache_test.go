@@ -71,6 +71,7 @@ func TestSettingsThatChangeTheFormat(t *testing.T) {
 }
 
 func TestLargeRecordsNeedALargerBuffer(t *testing.T) {
+	testkind.SlowOnApache(t)
 	needServers(t)
 	raiseTheBuffer(t, "3.9")
 }
