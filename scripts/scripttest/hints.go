@@ -16,7 +16,7 @@ import (
 // environment of [Ensemble.Run], scripts get a context named prod for their default ensemble; $NAME, a name
 // that needs shell quoting; $ODD, which is /$NAME; and the command
 //
-//	follow STEP [WORD=VALUE…] [cmdExits=STATUS] [while=SCRIPT | via=SCRIPT]
+//	follow STEP [WORD=VALUE…] [exits=STATUS] [while=SCRIPT | via=SCRIPT]
 //
 // follow looks for the hint step STEP (see hinttest.Find) in the last command's output, and then in the
 // output that the previous follow used. It replaces each WORD in the suggested command and runs the command

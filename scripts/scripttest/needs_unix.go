@@ -1,10 +1,7 @@
 package scripttest
 
 import (
-	"os"
-	"path/filepath"
 	"runtime"
-	"strings"
 
 	"github.com/rogpeppe/go-internal/testscript"
 
@@ -16,17 +13,11 @@ import (
 var unixOnly = lazyregexp.New(`(?m)^(?:\[\S+\] )*(?:! )?(?:(?:exec|exits \d+) (?:[^z]|zsh)|(?:exec|exits \d+) zooctl.* (?:-- |--pid|\| |/dev/)|kill\b|symlink |chmod |follow )`)
 
 // skipIfUnixIsNeeded skips the current script on Windows if it matches unixOnly.
-func skipIfUnixIsNeeded(env *testscript.Env, files []string) {
+func skipIfUnixIsNeeded(env *testscript.Env, script []byte) {
 	if runtime.GOOS != "windows" {
 		return
 	}
-	for _, file := range files {
-		if "script-"+strings.TrimSuffix(filepath.Base(file), ".txtar") != filepath.Base(env.WorkDir) {
-			continue
-		}
-		text, _ := os.ReadFile(file) // testscript reports unreadable files
-		if found := unixOnly().Find(text); found != nil {
-			env.T().Skip("needs Unix: " + string(found) + "…")
-		}
+	if found := unixOnly().Find(script); found != nil {
+		env.T().Skip("needs Unix: " + string(found) + "…")
 	}
 }

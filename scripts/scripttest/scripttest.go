@@ -15,6 +15,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 	"testing"
 
 	"github.com/rogpeppe/go-internal/testscript"
@@ -55,6 +56,7 @@ type Ensemble struct {
 	engine  string
 	servers string
 	conn    *ops.Conn
+	inUse   *sync.RWMutex // held by running scripts; a pointer, because AsKeeper copies the Ensemble
 }
 
 // Start starts an ensemble that runs until the test finishes. ZOOCTL_TEST_ENGINE selects the engine (default
@@ -80,7 +82,7 @@ func Start(t *testing.T) *Ensemble {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = conn.Close() })
-	return &Ensemble{engine: spec.Engine, servers: strings.Join(status.Servers, ","), conn: conn}
+	return &Ensemble{engine: spec.Engine, servers: strings.Join(status.Servers, ","), conn: conn, inUse: new(sync.RWMutex)}
 }
 
 // Run runs script files. In mode "cli", zooctl commands run directly. In mode "shell", they run through
@@ -112,7 +114,12 @@ func (e *Ensemble) params(t *testing.T, mode string, update bool, files []string
 			return e.condition(name)
 		},
 		Setup: func(env *testscript.Env) error {
-			skipIfUnixIsNeeded(env, files)
+			script, err := readScript(env, files)
+			if err != nil {
+				return err
+			}
+			skipIfUnixIsNeeded(env, script)
+			e.reserve(env, script)
 			root := fmt.Sprintf("/%s-%019d", mode, rand.Int64()) // random, because the Windows clock is too coarse for unique names
 			if _, err := e.conn.Create(t.Context(), root, nil, ops.CreateOptions{}); err != nil {
 				return err
@@ -127,6 +134,17 @@ func (e *Ensemble) params(t *testing.T, mode string, update bool, files []string
 			return setUpHome(env, homePattern)
 		},
 	}
+}
+
+// readScript returns the text of the script that env belongs to. During setup, testscript reveals the
+// script's name only in the name of the working directory.
+func readScript(env *testscript.Env, files []string) ([]byte, error) {
+	for _, file := range files {
+		if "script-"+strings.TrimSuffix(filepath.Base(file), ".txtar") == filepath.Base(env.WorkDir) {
+			return os.ReadFile(file)
+		}
+	}
+	return nil, fmt.Errorf("cannot find the script for %s: script names must be unique and end in .txtar", env.WorkDir)
 }
 
 // awkwardName exposes quoting bugs. It does not match itself as a glob, and it splits into several words if
