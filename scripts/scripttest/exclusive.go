@@ -6,7 +6,7 @@ import (
 	"github.com/zooctl/zooctl/internal/text/lazyregexp"
 )
 
-// exclusiveMarker matches the comment line of a script that must be the only client of the ensemble. A chroot
+// exclusiveMarker matches the comment line of a script that must not overlap with other scripts. A chroot
 // hides the znodes of other scripts, but commands such as doctor still see their sessions.
 var exclusiveMarker = lazyregexp.New(`(?m)^# ensemble: exclusive$`)
 

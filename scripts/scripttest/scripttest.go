@@ -88,6 +88,9 @@ func Start(t *testing.T) *Ensemble {
 // Run runs script files. In mode "cli", zooctl commands run directly. In mode "shell", they run through
 // 'zooctl shell -c', and the working, home and temporary directories have names with spaces and glob
 // characters.
+//
+// The file names must be unique and end in .txtar. The scripts run in parallel, except for those that contain
+// the line "# ensemble: exclusive".
 func (e *Ensemble) Run(t *testing.T, mode string, update bool, files []string) {
 	t.Helper()
 	testscript.Run(t, e.params(t, mode, update, files))
