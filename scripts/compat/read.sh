@@ -68,6 +68,13 @@ recipes() {
     run zooctl queue push /queues/tickets after
     run zooctl queue work /queues/tickets --until-empty -- sh -c 'cat; echo "|"'
   fi
+  if since 5bf8e039; then
+    run zooctl lock ls /named --history -o json
+    run zooctl lock run /named --history 3 -- echo a second run
+    run sh -c 'zooctl lock ls /named --history -o json | grep -oE "\"process\":\"released[^\"]*\""'
+    run zooctl lock run /named-once --once -- echo again
+    run zooctl lock run /named-failed --once-per 36500d -- echo again
+  fi
   run zooctl semaphore run /semaphore --permits 2 --try -- echo permitted
 }
 
@@ -85,6 +92,11 @@ trees() {
   for name in removed changed moved; do run content "/$name"; done
   run zooctl exists /moved-away
   run zooctl exists /imported
+  if since 5bf8e039; then
+    run zooctl undo show 3 -o json
+    run zooctl undo 5 -o json
+    run zooctl acl get /acl-only
+  fi
 
   for file in tree.yaml tree.jsonl tree.yaml.zst tree.jsonl.zst no-acl.yaml folder; do
     run zooctl import "$file" "/from-$file" -o json

@@ -56,6 +56,9 @@ recipes() {
   zooctl semaphore take /taken --id web1 --permits 1
   zooctl lock run /history --history 3 -- true
   zooctl lock run /history --history 3 -- sh -c 'exit 4' || true
+  zooctl lock run /named --id web1 --history 3 -- true
+  zooctl lock run /named-once --id web1 --once -- true
+  zooctl lock run /named-failed --id web1 --once-per 36500d -- false || true
   zooctl lock run /kept -- zooctl set /kept 'set under its lock'
   zooctl queue push /queues/tickets before
   kill_a_push /queues/tickets
@@ -94,6 +97,12 @@ trees() {
   zooctl create /faults/open secret
   head -c 110000 /dev/zero | zooctl create /faults/large -
   zooctl doctor /faults -o json >baseline.json || test $? = 1
+
+  # These journal entries change only ACLs. One is for an ephemeral znode, and undo itself writes another.
+  zooctl create /acl-only value
+  printf 'create -e /ephemeral\nacl set /ephemeral world:anyone:ra\n' | zooctl shell
+  zooctl acl set /acl-only world:anyone:rwa
+  zooctl undo
 
   # Each command adds an entry to the undo journal. Keep them last, because read.sh undoes the newest entries.
   for name in removed changed moved undone; do zooctl cp /tree "/$name"; done
