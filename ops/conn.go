@@ -18,7 +18,7 @@ import (
 	"github.com/zooctl/zooctl/internal/auth/kerberos"
 	"github.com/zooctl/zooctl/internal/await"
 	"github.com/zooctl/zooctl/internal/callback"
-	"github.com/zooctl/zooctl/internal/sys/tcp"
+	"github.com/zooctl/zooctl/internal/sys/dns"
 	"github.com/zooctl/zooctl/internal/zk/leasetime"
 	"github.com/zooctl/zooctl/ops/wire"
 )
@@ -112,8 +112,9 @@ type Conn struct {
 }
 
 // Dial opens a session. It fails with [ErrNoServer] if no server opens a session within cfg.ConnectTimeout,
-// or as soon as every server has refused the connection twice. If cfg.StartTimeout is set, Dial keeps
-// retrying refused connections until the longer of the two timeouts has passed.
+// or as soon as every server has refused several connections. If cfg.StartTimeout is set, Dial keeps
+// retrying refused connections until the longer of the two timeouts has passed. The default ConnectTimeout
+// starts once a DNS lookup has finished, or after 15 seconds.
 func Dial(ctx context.Context, cfg Config) (*Conn, error) {
 	cfg.OnMessage = callback.Or(cfg.OnMessage, cfg.Warn)
 	if len(cfg.Servers) == 0 {
@@ -128,6 +129,7 @@ func Dial(ctx context.Context, cfg Config) (*Conn, error) {
 	cfg.Chroot = strings.TrimSuffix(cfg.Chroot, "/")
 	if cfg.ConnectTimeout <= 0 {
 		cfg.ConnectTimeout = DefaultConnectTimeout
+		dns.AwaitFirst(ctx, cfg.Servers)
 	}
 	if cfg.MaxBuffer <= 0 {
 		cfg.MaxBuffer = MaxRequest
@@ -163,41 +165,8 @@ func Dial(ctx context.Context, cfg Config) (*Conn, error) {
 	if c.kerberos != nil {
 		c.wg.Go(c.renewTickets)
 	}
+	c.wg.Go(c.recheckWatchesPeriodically)
 	return c, nil
-}
-
-// connectError returns the most informative reason why no server could be used.
-func (c *Conn) connectError(err error) error {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	where := strings.Join(c.cfg.Servers, ",")
-	notZooKeeper, why := 0, error(nil)
-	for _, s := range c.cfg.Servers {
-		r := c.serverErrs[s]
-		if errors.Is(r, ErrNotZooKeeper) {
-			notZooKeeper++
-		}
-		silent := tcp.IsRefused(r) && !isKerberosError(r) // "connection refused" is the least informative error
-		if r != nil && !silent && len(c.cfg.Servers) > 1 {
-			r = fmt.Errorf("%s: %w", s, r)
-		}
-		if why == nil || (r != nil && !silent) {
-			why = r
-		}
-	}
-	switch {
-	case c.err != nil && !errors.Is(c.err, ErrClosed):
-		return wrapError("connect", where, c.err)
-	case notZooKeeper == len(c.cfg.Servers):
-		return wrapError("connect", where, ErrNotZooKeeper)
-	case isKerberosError(why) && !errors.Is(err, context.Canceled):
-		return wrapError("connect", where, why)
-	case why != nil && !errors.Is(err, context.Canceled):
-		return wrapError("connect", where, fmt.Errorf("%w: %w", ErrNoServer, why))
-	case errors.Is(err, ErrConnLost):
-		err = ErrNoServer
-	}
-	return wrapError("connect", where, err)
 }
 
 // Close closes the session, which deletes its ephemeral znodes. If no server is connected, they exist until
@@ -330,6 +299,9 @@ func (c *Conn) SessionTimeout() time.Duration {
 	defer c.mu.Unlock()
 	return time.Duration(c.session.Timeout) * time.Millisecond
 }
+
+// RequestedTimeout returns the session timeout that the client has asked for.
+func (c *Conn) RequestedTimeout() time.Duration { return c.cfg.SessionTimeout }
 
 // Seen returns the highest zxid that the session has seen.
 func (c *Conn) Seen() int64 { return c.zxid.Load() }

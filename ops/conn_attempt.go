@@ -9,12 +9,9 @@ import (
 	"io"
 	"net"
 	"slices"
-	"syscall"
 	"time"
 
 	"github.com/zooctl/zooctl/internal/auth/kerberos"
-	"github.com/zooctl/zooctl/internal/sys/tcp"
-	"github.com/zooctl/zooctl/internal/zk/session"
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
@@ -27,6 +24,7 @@ type connectAttempt struct {
 	previousErr  error         // result of the previous attempt at this address
 	connected    chan struct{} // closed when the connection is established
 	startedAt    time.Time
+	isRedial     bool // an earlier attempt at this address was still pending
 	dialWasSlow  bool // the TCP connect was slow, so errNoAnswer was recorded for the server
 	mayDiagnose  bool // may open extra connections to find out why the server hangs up
 	readOnly     bool // accept a server in read-only mode
@@ -81,7 +79,7 @@ func (a *connectAttempt) isConnected() bool {
 func (f *serverSearch) connectOnce(a *connectAttempt) error {
 	ctx, cancel := context.WithTimeout(f.ctx, f.stepTimeout())
 	defer cancel()
-	conn, err := dialTCP(ctx, a.addr)
+	conn, err := raceConnects(ctx, []string{a.addr}, f.redialInterval)
 	switch {
 	case isClosedByPeer(err): // the server closed the connection immediately
 		return f.diagnoseClose(a)
@@ -121,28 +119,6 @@ func (f *serverSearch) connectOnce(a *connectAttempt) error {
 		return f.diagnoseClose(a)
 	}
 	return cmp.Or(a.credentials.tls.tlsError(f.ctx, a.addr, err), err)
-}
-
-// dialTCP connects to addr. Its errors omit the address.
-func dialTCP(ctx context.Context, addr string) (net.Conn, error) {
-	if session.SimulatedDial != nil {
-		return session.SimulatedDial(ctx, addr)
-	}
-	var d net.Dialer
-	conn, err := d.DialContext(ctx, "tcp", addr)
-	if err == nil {
-		return conn, nil
-	}
-	if errors.Is(err, context.DeadlineExceeded) {
-		return nil, errNoAnswer
-	}
-	if op, ok := errors.AsType[*net.OpError](err); ok {
-		err = op.Err
-	}
-	if sys, ok := errors.AsType[syscall.Errno](err); ok {
-		err = tcp.NormalizeErrno(sys)
-	}
-	return nil, err
 }
 
 // abandon closes the connection of an unneeded attempt, and any session that the attempt may have created. It

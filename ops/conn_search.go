@@ -1,17 +1,22 @@
 package ops
 
 import (
+	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"math/rand/v2"
 	"net"
 	"net/netip"
 	"slices"
+	"sync"
 	"sync/atomic"
 	"time"
 
 	"github.com/zooctl/zooctl/internal/await"
+	"github.com/zooctl/zooctl/internal/sys/dns"
 	"github.com/zooctl/zooctl/internal/sys/tcp"
+	"github.com/zooctl/zooctl/internal/zk/session"
 )
 
 const (
@@ -21,11 +26,15 @@ const (
 	// minSessionHeadStart is the minimum time for a server to open a session before the next one is asked in
 	// parallel.
 	minSessionHeadStart = 500 * time.Millisecond
-	// initialSilenceTimeout is how long a server may stay silent after accepting a connection. After that,
-	// the search moves on to the next address and may also open a second connection to this one, because
-	// Apache ZooKeeper forgets connections that arrive while it loads its database. The timeout doubles with
-	// each connection, since the server may just be slow.
-	initialSilenceTimeout = 3 * time.Second
+	// maxSessionHeadStart is the maximum of that time for a new session.
+	maxSessionHeadStart = 3 * time.Second
+	// maxPendingAttempts is the number of pending attempts at which silent addresses get no further connections.
+	maxPendingAttempts = 8
+	// minRefusals is the number of refused connections that Dial needs to conclude that no server is running.
+	// Behind a load balancer, each connection may reach a different server.
+	minRefusals = 8
+	// slowRetryInterval is the time between retries, before jitter, once an outage has lasted for a session timeout.
+	slowRetryInterval = 2 * time.Second
 	// outageReportDelay is the time without a server after which Config.NoServer is called. Most elections are shorter.
 	outageReportDelay = 2 * time.Second
 	// diagnosisInterval is the minimum time between attempts to find out why a server closes connections.
@@ -47,11 +56,17 @@ type serverSearch struct {
 	pending          map[string]*connectAttempt // latest unfinished attempt for each address
 	failures         map[string]addressFailures // by address
 	tcpHeadStart     time.Duration
-	dnsTimeout       time.Duration
-	requestCount     atomic.Int32 // connect requests so far
+	pendingCount     int           // all unfinished attempts
+	refusals         int           // refused connections, at any address
+	slowAfter        time.Duration // duration of the outage at which retries slow down
+	requestCount     atomic.Int32  // connect requests so far
 	reportedStarting bool
 	startedAt        time.Time
 	readOnly         bool // accept servers in read-only mode
+
+	dataLostAt    atomic.Pointer[time.Time] // when the ensemble was found to have lost data
+	mu            sync.Mutex                // guards serversBehind
+	serversBehind map[string]bool
 }
 
 // stepTimeout returns the time limit for each step of an attempt.
@@ -103,10 +118,10 @@ func (s *zkTransport) connect() error {
 
 func (s *zkTransport) newSearch() *serverSearch {
 	cfg := &s.c.cfg
-	share := max(cfg.ConnectTimeout/time.Duration(2*len(cfg.Servers)), minSessionHeadStart)
+	share := max(cfg.ConnectTimeout/time.Duration(max(2*len(cfg.Servers), 5)), minSessionHeadStart)
 	f := &serverSearch{
-		transport: s, resuming: s.c.SessionID() != 0, sessionHeadStart: min(share, initialSilenceTimeout), tcpHeadStart: tcpHeadStart, dnsTimeout: share,
-		startedAt:        time.Now(),
+		transport: s, resuming: s.c.SessionID() != 0, sessionHeadStart: min(share, maxSessionHeadStart), tcpHeadStart: tcpHeadStart,
+		startedAt: time.Now(), slowAfter: cmp.Or(s.c.SessionTimeout(), cfg.SessionTimeout), serversBehind: make(map[string]bool),
 		finishedAttempts: make(chan *connectAttempt), pending: make(map[string]*connectAttempt), failures: make(map[string]addressFailures),
 	}
 	if f.resuming {
@@ -131,15 +146,21 @@ func (f *serverSearch) run() *connectAttempt {
 	f.ctx = ctx
 	var pause await.Backoff
 	for reported := false; ctx.Err() == nil; {
+		began, earlierRefusals := time.Now(), f.refusals
 		winner, outlook := f.tryEachAddress()
-		switch outlook {
-		case outlookPermanent:
+		switch {
+		case outlook != outlookUnknown && f.refusals > earlierRefusals && f.mayFindAnotherBackend():
+			continue
+		case outlook == outlookPermanent:
 			c.failDial()
-		case outlookStarting:
+		case outlook == outlookStarting:
 			f.reportStarting()
 		}
 		if winner == nil {
-			winner = f.awaitWinner(nil, pause.Next())
+			winner = f.awaitWinner(nil, max(f.retryInterval(pause.Next())-time.Since(began), await.MinBackoff))
+		}
+		if f.endAfterDataLoss(winner) {
+			return nil
 		}
 		if winner != nil {
 			if reported {
@@ -149,16 +170,34 @@ func (f *serverSearch) run() *connectAttempt {
 		}
 		if c.cfg.NoServer != nil && (f.resuming || c.cfg.Starting != nil) && time.Since(f.startedAt) >= outageReportDelay && ctx.Err() == nil {
 			reported = true
-			c.cfg.NoServer(c.connectError(ErrNoServer))
+			c.cfg.NoServer(&session.OutageError{Err: c.connectError(ErrNoServer), Since: f.startedAt})
 		}
 		f.readOnly = c.cfg.ReadOnly && !f.resuming
-		f.dnsTimeout = min(2*f.dnsTimeout, f.stepTimeout())
 		if f.resuming {
 			f.shortenTimeouts()
 		}
 	}
 	return nil
 }
+
+// mayFindAnotherBackend reports whether a new session should retry refused connections without a pause.
+func (f *serverSearch) mayFindAnotherBackend() bool {
+	return !f.resuming && f.refusals < minRefusals && time.Since(f.startedAt) < time.Second
+}
+
+// isLongOutage reports whether fast retries can no longer save a session. From then on, a large fleet would
+// only flood the servers while they recover.
+func (f *serverSearch) isLongOutage() bool { return time.Since(f.startedAt) > f.slowAfter }
+
+// retryInterval returns usual, or a longer interval in a long outage.
+func (f *serverSearch) retryInterval(usual time.Duration) time.Duration {
+	if f.isLongOutage() {
+		return await.Jitter(slowRetryInterval)
+	}
+	return usual
+}
+
+func (f *serverSearch) redialInterval() time.Duration { return f.retryInterval(redialInterval) }
 
 // failDial makes Dial fail. It has no effect on an established session, which keeps reconnecting.
 func (c *Conn) failDial() {
@@ -193,12 +232,17 @@ const (
 func (f *serverSearch) tryEachAddress() (winner *connectAttempt, all retryOutlook) {
 	c := f.transport.c
 	all = outlookPermanent
+	lookups := make(map[string]dns.Lookup)
+	for _, server := range c.cfg.Servers {
+		host, _, _ := net.SplitHostPort(server) // resolve reports an invalid address
+		lookups[server] = dns.Start(host)
+	}
 	for range c.cfg.Servers {
 		c.mu.Lock()
 		server := c.cfg.Servers[c.nextServer%len(c.cfg.Servers)]
 		c.nextServer++
 		c.mu.Unlock()
-		addrs, err := f.resolve(server)
+		addrs, err := f.resolve(server, lookups[server])
 		if err != nil {
 			c.recordServerErr(server, err)
 			all = min(all, f.outlookForUnresolved(server, err))
@@ -218,14 +262,15 @@ func (f *serverSearch) tryEachAddress() (winner *connectAttempt, all retryOutloo
 }
 
 // shouldRedialSilent reports whether the pending attempt at addr has been silent long enough to justify
-// another connection. If so, it doubles the timeout for the next one.
+// another connection. A load balancer may have passed the first one to a hung server, and Apache ZooKeeper
+// forgets connections that arrive while it loads its database.
 func (f *serverSearch) shouldRedialSilent(addr string) bool {
 	a, past := f.pending[addr], f.failures[addr]
-	silenceTimeout := initialSilenceTimeout << min(past.unansweredCount, 10)
+	pace := minSessionHeadStart
 	if f.resuming { // each connect request moves the session, undoing a slow server's progress
-		silenceTimeout = max(silenceTimeout, DefaultConnectTimeout, f.sessionHeadStart)
+		pace = 2*f.sessionHeadStart + time.Duration(past.unansweredCount)*minSessionHeadStart/2
 	}
-	if !a.isConnected() || time.Since(a.startedAt) < silenceTimeout {
+	if !a.isConnected() || f.pendingCount >= maxPendingAttempts || time.Since(a.startedAt) < pace*time.Duration(len(f.pending)) {
 		return false
 	}
 	past.unansweredCount++
@@ -253,16 +298,11 @@ func (f *serverSearch) outlookForAddress(addr string) retryOutlook {
 func (f *serverSearch) outlookForUnresolved(server string, err error) retryOutlook {
 	past := f.failures[server]
 	past.refusedCount++
-	if !isDNSNotFound(err) {
+	if !dns.IsNotFound(err) {
 		past.refusedCount = 0
 	}
 	f.failures[server] = past
 	return f.outlookForAddress(server)
-}
-
-func isDNSNotFound(err error) bool {
-	dns, ok := errors.AsType[*net.DNSError](err)
-	return ok && dns.IsNotFound
 }
 
 // outlookForTemporary returns outlookStarting if Dial was asked to wait for starting servers, and
@@ -276,24 +316,21 @@ func (f *serverSearch) outlookForTemporary() retryOutlook {
 
 // resolve resolves a server name. It shuffles the addresses to spread the load, but keeps the resolver's
 // preferred address family first.
-func (f *serverSearch) resolve(server string) ([]string, error) {
-	host, port, err := net.SplitHostPort(server)
+func (f *serverSearch) resolve(server string, lookup dns.Lookup) ([]string, error) {
+	_, port, err := net.SplitHostPort(server)
 	if err != nil {
 		return nil, err
 	}
-	if _, err := netip.ParseAddr(host); err == nil {
-		return []string{server}, nil
-	}
-	ctx, cancel := context.WithTimeout(f.ctx, f.dnsTimeout)
-	defer cancel()
-	ips, err := net.DefaultResolver.LookupNetIP(ctx, "ip", host)
+	// Only its own ensemble can resume a session, so the old addresses of a removed name are safe for that.
+	ips, err := lookup.Poll(f.ctx, f.resuming)
 	if err != nil {
-		return nil, err
+		return nil, fmt.Errorf("%w %w", errDNS, err)
 	}
-	first := ips[0].Unmap().Is4()
+	f.transport.c.forgetServerErr(server, errDNS)
+	first := ips[0].Is4()
 	rand.Shuffle(len(ips), func(i, j int) { ips[i], ips[j] = ips[j], ips[i] })
 	slices.SortStableFunc(ips, func(a, b netip.Addr) int {
-		switch at, bt := a.Unmap().Is4() == first, b.Unmap().Is4() == first; {
+		switch at, bt := a.Is4() == first, b.Is4() == first; {
 		case at == bt:
 			return 0
 		case at:
@@ -301,23 +338,29 @@ func (f *serverSearch) resolve(server string) ([]string, error) {
 		}
 		return 1
 	})
-	var addrs []string
-	for _, ip := range ips {
-		addrs = append(addrs, net.JoinHostPort(ip.Unmap().String(), port))
-	}
-	return addrs, nil
+	return withPort(ips, port), nil
 }
 
 // startAttempt runs an attempt in a goroutine, which sends the result to f.finishedAttempts. If the attempt
 // fails or the search finishes first, the goroutine abandons the attempt.
 func (f *serverSearch) startAttempt(server, addr string) *connectAttempt {
 	past := f.failures[addr]
+	interval := diagnosisInterval
+	if f.isLongOutage() && !f.resuming { // this diagnosis needs up to three connections
+		interval *= 6
+	}
 	a := &connectAttempt{
-		server: server, addr: addr, previousErr: past.lastErr, connected: make(chan struct{}), startedAt: time.Now(),
-		mayDiagnose: time.Since(f.startedAt) >= outageReportDelay/2 && time.Since(past.diagnosedAt) >= diagnosisInterval,
+		isRedial: f.pending[addr] != nil,
+		server:   server, addr: addr, previousErr: past.lastErr, connected: make(chan struct{}), startedAt: time.Now(),
+		mayDiagnose: time.Since(f.startedAt) >= outageReportDelay/2 && time.Since(past.diagnosedAt) >= interval,
 		readOnly:    f.readOnly && errors.Is(past.lastErr, errReadOnlyServer),
 	}
+	if a.mayDiagnose { // an overlapping attempt must not repeat the diagnosis
+		past.diagnosedAt = a.startedAt
+		f.failures[addr] = past
+	}
 	f.pending[addr] = a
+	f.pendingCount++
 	f.transport.c.wg.Go(func() {
 		a.err = f.requestSession(a)
 		select {
@@ -345,6 +388,7 @@ func (f *serverSearch) awaitWinner(a *connectAttempt, lead time.Duration) *conne
 	for {
 		select {
 		case got := <-f.finishedAttempts:
+			f.pendingCount--
 			if f.pending[got.addr] == got {
 				delete(f.pending, got.addr)
 			}
@@ -360,7 +404,11 @@ func (f *serverSearch) awaitWinner(a *connectAttempt, lead time.Duration) *conne
 			if a.previousCloseReason() == nil {
 				f.transport.c.recordServerErr(a.server, errUnresponsive) // provisional, until the server responds
 			}
-			t.Reset(f.sessionHeadStart)
+			if a.isRedial && !f.resuming { // halve the wait, so that more backends are tried before the timeout
+				t.Reset(max(f.sessionHeadStart/2, minSessionHeadStart))
+			} else {
+				t.Reset(f.sessionHeadStart)
+			}
 		case <-t.C:
 			if connected != nil && a.previousCloseReason() == nil {
 				a.dialWasSlow = true
@@ -377,12 +425,13 @@ func (f *serverSearch) awaitWinner(a *connectAttempt, lead time.Duration) *conne
 func (f *serverSearch) recordFailure(a *connectAttempt) {
 	past := f.failures[a.addr]
 	if tcp.IsRefused(a.err) {
+		f.refusals++
 		f.transport.c.forgetServerErr(a.server, past.lastErr)
 		if a.dialWasSlow {
 			f.transport.c.forgetServerErr(a.server, errNoAnswer)
 		}
 	}
-	if a.mayDiagnose || (!f.resuming && a.previousCloseReason() == nil) {
+	if !f.resuming && a.previousCloseReason() == nil {
 		past.diagnosedAt = time.Now()
 	}
 	past.lastErr, past.permanent = a.err, isPermanentConnectError(a.err)
@@ -392,39 +441,4 @@ func (f *serverSearch) recordFailure(a *connectAttempt) {
 	}
 	f.failures[a.addr] = past
 	f.transport.c.recordServerErr(a.server, a.err)
-}
-
-// isPermanentConnectError reports whether a connection error is permanent, so that retrying cannot help.
-func isPermanentConnectError(err error) bool {
-	for _, e := range []error{ErrNotZooKeeper, ErrNeedsTLS, ErrNoTLS, ErrCertificate, errTLSNegotiation, ErrNoAuth} {
-		if errors.Is(err, e) {
-			return true
-		}
-	}
-	return false
-}
-
-// recordServerErr records why a server cannot be used. A host name may have several addresses, so "connection
-// refused" from one does not overwrite a more informative error from another.
-func (c *Conn) recordServerErr(server string, err error) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if isKerberosError(c.serverErrs[server]) && errors.Is(err, errNoAnswer) {
-		return // the delay is probably the KDC again, so keep the Kerberos error
-	}
-	if isPermanentConnectError(c.serverErrs[server]) && (errors.Is(err, errUnresponsive) || errors.Is(err, errNoAnswer)) {
-		return // a provisional error must not hide a permanent one
-	}
-	if c.serverErrs[server] == nil || isKerberosError(err) || !tcp.IsRefused(err) {
-		c.serverErrs[server] = err
-	}
-}
-
-// forgetServerErr clears the server's recorded error if it matches err, which a newer failure has superseded.
-func (c *Conn) forgetServerErr(server string, err error) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if err != nil && errors.Is(c.serverErrs[server], err) {
-		delete(c.serverErrs, server)
-	}
 }

@@ -1,8 +1,6 @@
 package ops_test
 
 import (
-	"context"
-	"encoding/binary"
 	"errors"
 	"io"
 	"net"
@@ -11,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/testutil/dnstest"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
@@ -85,7 +84,7 @@ func TestEveryAddressOfANameIsTried(t *testing.T) {
 		}
 	}()
 	defer func() { _ = l.Close(); <-done }()
-	resolve(t, "127.0.0.1", "127.0.0.2")
+	dnstest.Install(t, dnstest.Zone{Hosts: map[string][]string{"zookeeper.test": {"127.0.0.1", "127.0.0.2"}}})
 	for range 10 {
 		c, err := ops.Dial(t.Context(), ops.Config{Servers: []string{"zookeeper.test:" + port}})
 		if err != nil {
@@ -97,63 +96,11 @@ func TestEveryAddressOfANameIsTried(t *testing.T) {
 
 // TestUnknownNamesAreNotWaitedFor: a misspelled server is named at once.
 func TestUnknownNamesAreNotWaitedFor(t *testing.T) {
-	resolve(t)
+	dnstest.Install(t, dnstest.Zone{})
 	_, err := ops.Dial(t.Context(), ops.Config{Servers: []string{"zookeper.test:2181"}, ConnectTimeout: time.Hour})
 	if !errors.Is(err, ops.ErrNoServer) || !strings.Contains(err.Error(), "zookeper.test") {
 		t.Error(err)
 	}
-}
-
-// resolve has every name stand for these IPv4 addresses, in the whole process: its tests run alone.
-func resolve(t *testing.T, ips ...string) {
-	t.Helper()
-	dns, err := net.ListenPacket("udp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	done := make(chan struct{})
-	go func() { // ends with the test
-		defer close(done)
-		for {
-			b := make([]byte, 512)
-			n, from, err := dns.ReadFrom(b)
-			if err != nil {
-				return
-			}
-			_, _ = dns.WriteTo(dnsAnswer(b[:n], ips), from)
-		}
-	}()
-	usual := net.DefaultResolver
-	net.DefaultResolver = &net.Resolver{PreferGo: true, Dial: func(ctx context.Context, _, _ string) (net.Conn, error) {
-		return (&net.Dialer{Resolver: usual}).DialContext(ctx, "udp", dns.LocalAddr().String()) // a lookup may outlive the test
-	}}
-	t.Cleanup(func() {
-		net.DefaultResolver = usual
-		_ = dns.Close()
-		<-done
-	})
-}
-
-// dnsAnswer answers a query that asks one question (RFC 1035, 4.1).
-func dnsAnswer(query []byte, ips []string) []byte {
-	const header = 12
-	end := header
-	for query[end] != 0 {
-		end += 1 + int(query[end])
-	}
-	end += 5 // the root label, type and class
-	answer := append([]byte{}, query[:end]...)
-	answer[2], answer[3] = 0x84, 0 // a response, with authority
-	clear(answer[6:header])
-	if binary.BigEndian.Uint16(query[end-4:]) != 1 { // only A records
-		return answer
-	}
-	binary.BigEndian.PutUint16(answer[6:], uint16(len(ips)))
-	for _, ip := range ips {
-		answer = append(answer, 0xc0, header, 0, 1, 0, 1, 0, 0, 0, 0, 0, 4)
-		answer = append(answer, net.ParseIP(ip).To4()...)
-	}
-	return answer
 }
 
 // TestDialWaitsForServersThatStart: with a StartTimeout, a server that refuses connections is waited

@@ -15,3 +15,6 @@ func FailWrites(c *Conn) {
 type unwritable struct{ net.Conn }
 
 func (unwritable) Write([]byte) (int, error) { return 0, net.ErrClosed }
+
+// RecheckWatches looks for hidden events now, instead of after about a minute.
+func RecheckWatches(c *Conn) { c.recheckWatches() }

@@ -262,7 +262,7 @@ func (c *Conn) completeCall(xid int32, out callOutcome) {
 	if out.err == nil {
 		k.transport.noteRoundTrip(time.Since(k.startedAt))
 		if k.watch != nil { // register it before reading the next frame, which may be its event
-			c.watches.add(k.watch, k.op, out.code)
+			c.watches.add(k.watch, k.op, out.code, c.Seen())
 		}
 	}
 	if k.closesSession && k.op == wire.OpCloseSession {

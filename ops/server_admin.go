@@ -43,8 +43,9 @@ func Page(ctx context.Context, server string, port int, path string) ([]byte, er
 	if err != nil {
 		return nil, err
 	}
+	dial := func(_ context.Context, _, addr string) (net.Conn, error) { return dialTCP(ctx, addr) }
 	direct := http.Client{
-		Transport:     &http.Transport{DisableKeepAlives: true},
+		Transport:     &http.Transport{DisableKeepAlives: true, DialContext: dial},
 		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
 	}
 	resp, err := direct.Do(req)

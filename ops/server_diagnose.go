@@ -62,6 +62,7 @@ func (f *serverSearch) diagnoseClose(a *connectAttempt) error {
 	case strings.Contains(text, readOnlyModeText):
 		return errReadOnlyServer
 	case isBehind(text, f.transport.c.Seen()):
+		f.checkDataLoss(a.server, strings.Contains(text, "Mode: standalone"))
 		return errServerBehind
 	}
 	return errClosedByServer
@@ -94,11 +95,10 @@ func querySrvr(ctx context.Context, server, addr string, secure *TLS) string {
 	return text
 }
 
-// speaksTLS reports whether a server responds to a TLS handshake, even with an alert. A timeout also counts:
-// a plaintext server closes the connection immediately, whereas Java can take seconds for its first
-// handshake.
+// speaksTLS reports whether a server responds to a TLS handshake, even with an alert. Java can take seconds
+// for its first handshake. Silence proves nothing, because a load balancer without a backend is silent too.
 func speaksTLS(ctx context.Context, addr string) bool {
-	ctx, cancel := context.WithTimeout(ctx, diagnosisTimeout)
+	ctx, cancel := context.WithTimeout(ctx, DefaultConnectTimeout)
 	defer cancel()
 	conn, err := dialTCP(ctx, addr)
 	if err != nil {
@@ -107,5 +107,5 @@ func speaksTLS(ctx context.Context, addr string) bool {
 	defer conn.Close()
 	err = tls.Client(conn, &tls.Config{InsecureSkipVerify: true}).HandshakeContext(ctx) //nolint:gosec // nothing is sent
 	refused, ok := errors.AsType[*net.OpError](err)
-	return err == nil || errors.Is(err, context.DeadlineExceeded) || (ok && refused.Op == "remote error")
+	return err == nil || (ok && refused.Op == "remote error")
 }

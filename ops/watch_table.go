@@ -34,6 +34,7 @@ type watcher struct {
 	events         chan Event
 	stop           func() bool // stops ctx from cancelling the watch
 	added          bool        // already registered in a watchTable
+	zxid           int64       // the latest transaction that the session had seen when the watch was set
 }
 
 type watchKey struct {
@@ -50,7 +51,7 @@ type watchTable struct {
 }
 
 // add registers w if the reply code shows that the server has set a watch.
-func (t *watchTable) add(w *watcher, op wire.Op, code wire.Code) {
+func (t *watchTable) add(w *watcher, op wire.Op, code wire.Code, zxid int64) {
 	key := watchKey{w.fullPath, dataWatch}
 	switch {
 	case op == wire.OpExists && code == wire.CodeNoNode:
@@ -65,7 +66,7 @@ func (t *watchTable) add(w *watcher, op wire.Op, code wire.Code) {
 	if w.added { // a pipelined read is retried with its transaction, but w.events can hold only one event
 		return
 	}
-	w.added = true
+	w.added, w.zxid = true, zxid
 	if t.sessionErr != nil {
 		w.events <- Event{Path: w.path, Err: t.sessionErr}
 		return

@@ -12,7 +12,7 @@ func TestWatcherOfARepeatedReadGetsOneEvent(t *testing.T) {
 	var table watchTable
 	w := &watcher{ctx: t.Context(), path: "/a", fullPath: "/a", events: make(chan Event, 2)}
 	for range 2 {
-		table.add(w, wire.OpGetData, wire.CodeOK)
+		table.add(w, wire.OpGetData, wire.CodeOK, 1)
 		table.fire(wire.WatcherEvent{Type: wire.EventNodeDataChanged, Path: "/a"})
 	}
 	if len(w.events) != 1 {

@@ -84,10 +84,11 @@ type invocation struct {
 	timeoutUse *timeoutUse // nil without --timeout
 
 	offlineExit      *subprocess.OfflineExit
-	lastSession      *ops.Conn // the previous session, for the dialer in deprecated.go
-	isService        bool      // the command is a long-running service, so it waits for servers indefinitely
-	usesSavedContext bool      // the ensemble comes from 'context use', not from a flag or environment variable
-	Running          runFlags  // flags for running a child command under a lock
+	lastSession      *ops.Conn       // the previous session, for the dialer in deprecated.go
+	isService        bool            // the command is a long-running service, so it waits for servers indefinitely
+	onOutage         func(why error) // set by ReportOutages
+	usesSavedContext bool            // the ensemble comes from 'context use', not from a flag or environment variable
+	Running          runFlags        // flags for running a child command under a lock
 }
 
 // New returns a top-level App with default settings. newRoot builds the command tree for each invocation.

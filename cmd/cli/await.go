@@ -60,7 +60,9 @@ func (a *App) Await(cmd *cobra.Command, w WaitFlag, path, timeoutText string, f 
 	reason := errtext.New(recipes.ErrWaitTimeout, "%s", timeoutText)
 	try := w.Time == 0 && cmd.Flags().Changed("wait")
 	connected := true
-	err := a.Keep(cmd.Context(), false).RunFor(cmd.Context(), time.Duration(w.Time), reason, func(ctx context.Context, conn *ops.Conn) error {
+	sessions := a.Keep(cmd.Context(), false)
+	sessions.FailAfterDataLoss = true
+	err := sessions.RunFor(cmd.Context(), time.Duration(w.Time), reason, func(ctx context.Context, conn *ops.Conn) error {
 		defer func() { connected = conn.Connected() }()
 		return TimeoutCause(ctx, f(ctx, conn, try))
 	})

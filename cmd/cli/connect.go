@@ -15,6 +15,8 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/cmd/internal/ensemble/target"
 	"github.com/zooctl/zooctl/cmd/internal/report/failure"
+	"github.com/zooctl/zooctl/internal/await"
+	"github.com/zooctl/zooctl/internal/sys/dns"
 	"github.com/zooctl/zooctl/internal/zk/leasetime"
 	"github.com/zooctl/zooctl/internal/zk/session"
 	"github.com/zooctl/zooctl/ops"
@@ -95,6 +97,9 @@ func (a *App) dial(ctx context.Context, fallback time.Duration, adjust func(*ops
 		adjust(&c)
 	}
 	conn, err := ops.Dial(ctx, c)
+	if err == nil && c.NoServer != nil {
+		c.NoServer(nil) // end an outage that Starting or an earlier session has reported
+	}
 	return conn, failure.WithTimeoutCause(ctx, err)
 }
 
@@ -115,9 +120,16 @@ func (a *App) DialConfig(ctx context.Context, fallback time.Duration) (ops.Confi
 	if c.StartTimeout = a.serverStartTimeout(t); c.StartTimeout > maxSilentWait {
 		c.Starting = outageReporter(a)
 		c.NoServer = c.Starting
+	} else if !a.Shell.InShell { // a shell's session outlives the command
+		c.NoServer = a.Line.onOutage
+	}
+	if !t.WaitsForStart && (a.Line.cmd == nil || !spec.WaitOf(a.Line.cmd).Given) {
+		resolving, cancel := await.WithOptionalTimeout(ctx, time.Duration(a.timeout), nil)
+		dns.AwaitFirst(resolving, c.Servers)
+		cancel()
 	}
 	if a.trace {
-		c.Trace = a.Err
+		c.Trace = messageWriter{a.Err}
 	}
 	if c.Kerberos == nil && a.Line.authFlagsScope.Count() == 0 {
 		for _, flag := range slices.Sorted(maps.Keys(explicitConnectionFlags(a.Line.flags))) {

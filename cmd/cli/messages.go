@@ -2,13 +2,37 @@ package cli
 
 import (
 	"fmt"
+	"io"
 	"os"
+	"sync/atomic"
+	"time"
 
 	"golang.org/x/term"
 
 	"github.com/zooctl/zooctl/cmd/render"
+	"github.com/zooctl/zooctl/internal/sys/logqueue"
 	"github.com/zooctl/zooctl/internal/text/palette"
 )
+
+// Once a command keeps a session alive, its messages go through a queue, so that a stalled log collector
+// delays neither a reconnect nor the release of a lease. Other commands write directly and lose no message.
+var (
+	stderrQueue    = logqueue.Queue{Out: os.Stderr}
+	stderrIsQueued atomic.Bool
+)
+
+// maxFlushTime is how long queued messages may delay the exit.
+const maxFlushTime = time.Second
+
+// messageWriter writes messages to an invocation's stderr, through the queue if that is in use.
+type messageWriter struct{ stderr io.Writer }
+
+func (w messageWriter) Write(message []byte) (int, error) {
+	if stderrIsQueued.Load() && w.stderr == stderrQueue.Out {
+		return stderrQueue.Write(message)
+	}
+	return w.stderr.Write(message)
+}
 
 // Notice writes a message to stderr, unless --quiet is set.
 func (a *App) Notice(line string) {
@@ -19,7 +43,7 @@ func (a *App) Notice(line string) {
 
 // Warn writes a message to stderr, even if --quiet is set.
 func (a *App) Warn(line string) {
-	fmt.Fprintln(a.Err, a.paintMessage(palette.Warning, "zooctl:"), render.Escape(a.adaptForShell(line)))
+	fmt.Fprintln(messageWriter{a.Err}, a.paintMessage(palette.Warning, "zooctl:"), render.Escape(a.adaptForShell(line)))
 }
 
 // paintMessage applies style to text if stderr is a terminal and colour is enabled.

@@ -209,24 +209,25 @@ func (a *App) ShowProblem(p Problem) {
 	if a.Quiet && p.busyOrTimedOut {
 		return
 	}
+	stderr := messageWriter{a.Err}
 	if a.wantsFormat("json") {
-		enc := json.NewEncoder(render.JSONWriter(a.Err))
+		enc := json.NewEncoder(render.JSONWriter(stderr))
 		enc.SetEscapeHTML(false)
 		_ = enc.Encode(p) // stderr may be closed
 		return
 	}
-	fmt.Fprintln(a.Err, a.paintMessage(palette.Bad, "zooctl: "+render.Escape(Label(p.Op, p.Path)+p.Reason)))
+	fmt.Fprintln(stderr, a.paintMessage(palette.Bad, "zooctl: "+render.Escape(Label(p.Op, p.Path)+p.Reason)))
 	if len(p.Log) > 0 {
-		fmt.Fprintln(a.Err, "its log ends with:")
+		fmt.Fprintln(stderr, "its log ends with:")
 	}
 	for _, line := range p.Log {
-		fmt.Fprintf(a.Err, "  %s\n", render.Escape(line))
+		fmt.Fprintf(stderr, "  %s\n", render.Escape(line))
 	}
 	if p.Hint != "" {
-		fmt.Fprintln(a.Err, a.paintMessage(palette.Hint, "hint:"), render.Escape(p.Hint))
+		fmt.Fprintln(stderr, a.paintMessage(palette.Hint, "hint:"), render.Escape(p.Hint))
 	}
 	if p.example != "" {
-		fmt.Fprintln(a.Err, a.paintMessage(palette.Hint, "hint:"), "example:", p.example)
+		fmt.Fprintln(stderr, a.paintMessage(palette.Hint, "hint:"), "example:", p.example)
 	}
 }
 

@@ -17,6 +17,9 @@ import (
 // In a script, Keep prints a notice if the ensemble was selected only by 'context use'.
 func (a *App) Keep(ctx context.Context, service bool) *target.Sessions {
 	a.Line.isService = a.Line.isService || service
+	if service {
+		stderrIsQueued.Store(true)
+	}
 	if _, err := a.Target(ctx); err == nil { // opening the first session reports the error
 		a.noticeSavedContext()
 	}
@@ -26,9 +29,12 @@ func (a *App) Keep(ctx context.Context, service bool) *target.Sessions {
 func (a *App) newSessions() *target.Sessions {
 	s := &target.Sessions{
 		Config:         func(ctx context.Context) (ops.Config, error) { return a.DialConfig(ctx, ops.DefaultSessionTimeout) },
-		AllowDeparture: a.allowOfflineExit, WaitLeft: a.WaitLeft,
+		AllowDeparture: a.allowOfflineExit, WaitLeft: a.WaitLeft, OnOutage: outageReporter(a),
 	}
-	s.Dial, s.OnChange = s.OpenForLoop, func(c session.Change) { reportSession(a, c) }
+	s.Dial, s.OnChange = s.OpenForLoop, func(c session.Change) {
+		stderrIsQueued.Store(true)
+		reportSession(a, c)
+	}
 	return s
 }
 
@@ -62,24 +68,28 @@ func WorkerSignals(a *App) (ctx, begin context.Context, stop func()) {
 
 // reportSession notifies the user and systemd of a change in the connection state.
 func reportSession(a *App, c session.Change) {
+	if c.State != session.Connected || c.Outage > 0 {
+		stderrIsQueued.Store(true)
+		a.Notice(c.String())
+	}
 	if c.State == session.Connected {
 		sdnotify.Connected()
-		return
-	}
-	a.Notice(c.String())
-	if SpeaksForUnit(a) {
+	} else if SpeaksForUnit(a) {
 		sdnotify.Waiting(c.String())
 	}
 }
 
-// outageReporter returns a function that reports why no server is reachable, at increasing intervals.
+// ReportOutages makes the session of [App.Do] report its outages, as the sessions of [App.Keep] do. It is for
+// long-running commands, and must be called before the session is opened.
+func ReportOutages(a *App) { a.Line.onOutage = outageReporter(a) }
+
+// outageReporter returns a function that reports why no server is reachable, at increasing intervals. Called
+// with nil, the function reports the end of the outage.
 func outageReporter(a *App) func(why error) {
 	var outage session.OutageLimiter
 	return func(why error) {
-		if outage.ShouldReport(why) {
-			reportSession(a, session.Change{State: session.NoServer, Why: why, First: true})
-		} else if why == nil {
-			reportSession(a, session.Change{State: session.Connected})
+		if change, ok := outage.Observe(why); ok {
+			reportSession(a, change)
 		}
 	}
 }

@@ -82,4 +82,5 @@ func (s *ShellState) Close() {
 	for _, conn := range all {
 		_ = conn.Close() // if Close fails, the session expires
 	}
+	stderrQueue.Flush(maxFlushTime)
 }

@@ -35,6 +35,7 @@ Exit codes:
 			path := a.Path(args[0])
 			return runPoolOp(a, cmd, path, func(ctx context.Context, conn *ops.Conn) error {
 				sessions := a.Keep(ctx, true)
+				sessions.FailAfterDataLoss = true
 				sessions.Borrow(conn)
 				defer sessions.Close()
 				drainer := pool.Drainer{Path: path, Workers: args[1:]}

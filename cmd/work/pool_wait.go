@@ -75,6 +75,7 @@ Exit codes:
 
 func (w *poolWait) run(ctx context.Context, a *cli.App, cmd *cobra.Command, conn *ops.Conn) error {
 	sessions := a.Keep(ctx, true)
+	sessions.FailAfterDataLoss = true
 	sessions.Borrow(conn)
 	defer sessions.Close()
 	show := w.printWhenDone

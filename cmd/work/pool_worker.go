@@ -71,6 +71,7 @@ func runPoolWorker(a *cli.App, cmd *cobra.Command, path string, opts pool.Worker
 	opts.Do, opts.Drain = pool.CommandWithStreams(run, replace, streams), acceptCtx.Done()
 	opts.OnMessage = a.Notice
 	sessions := a.Keep(ctx, !opts.UntilEmpty)
+	sessions.FailAfterDataLoss = opts.UntilEmpty
 	defer sessions.Close()
 	err = sessions.Run(acceptCtx, func(conn *ops.Conn) error {
 		a.StartGuard(conn)

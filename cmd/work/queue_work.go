@@ -78,10 +78,10 @@ func runQueueWorker(a *cli.App, cmd *cobra.Command, path string, flags queueFlag
 	defer stop()
 	opts.Stop, opts.OnMessage = acceptCtx.Done(), func(line string) { a.Notice(a.Addressed(line)) }
 	sessions := a.Keep(ctx, !opts.Drain)
+	sessions.FailAfterDataLoss = opts.Drain
 	dial := func(ctx context.Context) (*ops.Conn, error) {
-		conn, err := sessions.Open(ctx)
+		conn, err := sessions.OpenForLoop(ctx, sessions.OnOutage)
 		if err == nil {
-			sessions.AllowDeparture(conn)
 			sdnotify.Ready("working on the queue " + path)
 		}
 		return conn, err

@@ -31,6 +31,7 @@ func followStatus(cmd *cobra.Command, a *cli.App, root string, flags statusFlags
 	cmd.SetContext(ctx)
 	reports := statusReports(cmd, a, root, flags)
 	if !a.Terminal || (a.Output != "text" && a.Output != "wide") {
+		cli.ReportOutages(a)
 		return a.Print(changeStream(a, reports))
 	}
 	defer a.HoldNotices()()

@@ -59,7 +59,8 @@ created, and reports any other files. If a znode becomes unreadable, its file is
 znodes are mirrored too, but 'apply' and 'import' skip their files.
 
 zooctl warns if DIR was mirrored from different servers or a different chroot. If PATH is missing on
-the new source, zooctl keeps the files and waits for PATH.
+the new source, zooctl keeps the files and waits for PATH. If the servers lose their data, zooctl
+keeps the files until PATH exists again and is not empty.
 
 CMD runs after each change, and receives the same input as with 'watch'. CMD also runs at startup if
 there are znodes to mirror or if files were removed.
@@ -97,7 +98,7 @@ Exit codes:
 		},
 	}
 	cmd.Flags().BoolVar(&m.once, "once", false, "synchronize the directory once and exit")
-	cmd.Flags().BoolVar(&m.allowMissing, "allow-missing", false, "remove the mirrored files if PATH does not exist, even with --once or after switching servers")
+	cmd.Flags().BoolVar(&m.allowMissing, "allow-missing", false, "remove the mirrored files if PATH does not exist, even with --once, after switching servers or after a data loss")
 	cmd.Flags().BoolVar(&m.dryRun, "dry-run", false, "list the files that would change, and exit")
 	cmd.Flags().BoolVar(&m.mirrorOpts.DeleteExtra, "delete-extra", false, "make an exact copy by also replacing or deleting files that zooctl did not create")
 	cmd.Flags().Var((*cli.Duration)(&m.watchOpts.Pause), "debounce", "collect changes for `TIME` before writing them")
@@ -117,7 +118,9 @@ func (m *mirrorFlags) run(a *cli.App, cmd *cobra.Command) error {
 	defer debug.SetGCPercent(debug.SetGCPercent(mirrorGCPercent))
 	ctx := cmd.Context()
 	w, err := m.openWatcher(ctx, a)
-	if err != nil {
+	if errors.Is(err, ops.ErrNoNode) {
+		return m.wrapWriteError(cmd, err)
+	} else if err != nil {
 		return err
 	}
 	defer w.Close()
@@ -198,7 +201,15 @@ func (m *mirrorFlags) openWatcher(ctx context.Context, a *cli.App) (w *watch.Wat
 	if m.mirrorOpts.Source, err = sourceConnString(ctx, a); err != nil {
 		return nil, err
 	}
-	mustExist := warnOfOtherSource(a, m.dir, mirror.SourceOf(top, m.dir), m.mirrorOpts.Source) && !m.once && !m.allowMissing
+	otherSource := warnOfOtherSource(a, m.dir, mirror.SourceOf(top, m.dir), m.mirrorOpts.Source)
+	mustExist := otherSource && !m.once && !m.allowMissing
+	guard := m.newGuard(a)
+	m.watchOpts.OnEmpty = func(ctx context.Context, conn *ops.Conn, dataLost bool) error {
+		if m.allowMissing || (otherSource && !dataLost) { // the zxids of different ensembles are not comparable
+			return nil
+		}
+		return guard.OnEmpty(ctx, conn, dataLost)
+	}
 	isMissing := func() bool {
 		_, exists := w.Get(top)
 		return !exists && !w.IsDenied(top)
@@ -217,6 +228,22 @@ func (m *mirrorFlags) openWatcher(ctx context.Context, a *cli.App) (w *watch.Wat
 			return nil, cmp.Or(context.Cause(ctx), err)
 		}
 	}
+}
+
+// newGuard returns the guard that keeps the files after a data loss.
+func (m *mirrorFlags) newGuard(a *cli.App) mirror.Guard {
+	guard := mirror.Guard{Top: m.watchOpts.Paths[0], Dir: m.dir}
+	var warnedAt time.Time
+	if !m.once {
+		guard.OnWait = func() {
+			if time.Since(warnedAt) > time.Minute { // the guard waits again after each reconnect
+				warnedAt = time.Now()
+				a.Warn("the servers have lost " + guard.Top + ", so " + m.dir + " keeps its files until the znode exists and is not empty; --allow-missing removes them")
+			}
+			sdnotify.Ready("mirroring " + guard.Top) // the kept files are usable
+		}
+	}
+	return guard
 }
 
 // printDryRun lists the files that the mirror would change.

@@ -3,12 +3,11 @@ package health
 import (
 	"cmp"
 	"context"
-	"net"
-	"net/netip"
 	"slices"
 	"sync"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/sys/dns"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/internal/quorum"
 )
@@ -38,6 +37,7 @@ type Detail struct {
 type Monitor struct {
 	cfg           Config
 	lookUp        quorum.LookUp
+	awaitsDNS     bool      // the timeout is the default, which excludes the first DNS lookup
 	targets       []*target // configured targets first, then discovered ones
 	nextRound     round
 	resolvedHosts map[string]bool // hosts that were looked up
@@ -72,14 +72,12 @@ type Sample struct {
 // NewMonitor returns a Monitor for cfg. It does not connect until the first sample is taken.
 func NewMonitor(cfg Config) *Monitor {
 	e := &cfg.Ensemble
+	awaitsDNS := e.ConnectTimeout <= 0
 	e.ConnectTimeout = cmp.Or(max(e.ConnectTimeout, 0), ops.DefaultConnectTimeout)
 	e.Chroot, e.StartTimeout, e.Starting = "", 0, nil // report on the servers as they are, without waiting for them to start
 	e.ReadOnly = false                                // allow commitNoop, which changes nothing
-	m := &Monitor{cfg: cfg, resolvedHosts: make(map[string]bool)}
+	m := &Monitor{cfg: cfg, lookUp: dns.Resolve, awaitsDNS: awaitsDNS, resolvedHosts: make(map[string]bool)}
 	m.nextRound.secure = e.TLS != nil
-	m.lookUp = func(ctx context.Context, host string) ([]netip.Addr, error) {
-		return net.DefaultResolver.LookupNetIP(ctx, "ip", host)
-	}
 	return m
 }
 
@@ -93,6 +91,9 @@ func (m *Monitor) Sample(ctx context.Context, detail Detail) *Sample {
 // reported with [ErrSilent] while its query continues in the background. Later calls do not wait for that
 // server, but return its answer once it has arrived.
 func (m *Monitor) Glance(ctx context.Context, detail Detail, timeout time.Duration) *Sample {
+	if len(m.targets) == 0 && m.awaitsDNS {
+		dns.AwaitFirst(ctx, m.cfg.Ensemble.Servers)
+	}
 	if len(m.targets) == 0 || m.nextRound.hadFailure { // a server that failed may have a new address
 		m.buildTargets(ctx)
 	}

@@ -53,6 +53,7 @@ type Mirror struct {
 	dirs          *folder.Dirs    // used for the mirror's metadata files
 	files         filetree.Target // used for the znodes' files
 	written       *manifest
+	pzxidEntry    string                    // the manifest entry that recordPzxid has written
 	adoptExisting bool                      // the directory is a mirror but has no manifest, so treat existing files that match znodes as the mirror's own
 	problems      map[string]Problem        // by file
 	unreported    map[string]bool           // files whose problems have not been reported yet
@@ -86,6 +87,10 @@ func New(w *watch.Watcher, top, dir string, opts Options) (*Mirror, error) {
 	}
 	if err == nil {
 		err = m.markFinished()
+	}
+	if err == nil {
+		m.pzxidEntry = pzxidEntryPrefix + m.written.value(pzxidEntryPrefix)
+		err = m.recordPzxid(nil)
 	}
 	if err != nil {
 		m.Close()
@@ -219,6 +224,9 @@ func (m *Mirror) Apply(events []watch.Event) error {
 		}
 	}
 	m.reportNewProblems()
+	if err := m.recordPzxid(events); err != nil {
+		return err
+	}
 	return m.recordMissing()
 }
 

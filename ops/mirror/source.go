@@ -15,19 +15,28 @@ const sourceEntryPrefix = "/source/"
 // SourceOf returns the [Options.Source] recorded in dir. It returns "" if dir is not a mirror of top or has
 // no recorded source.
 func SourceOf(top, dir string) string {
+	written := manifestOf(top, dir)
+	if written == nil {
+		return ""
+	}
+	_ = written.root.Close() // nothing was written, so the error is irrelevant
+	return written.source()
+}
+
+// manifestOf reads the manifest in dir. The caller must close its root. The result is nil if dir is not a
+// readable mirror of top; [New] reports the reason.
+func manifestOf(top, dir string) *manifest {
 	root, err := os.OpenRoot(dir)
 	if err != nil {
-		return ""
+		return nil
 	}
-	defer func() { _ = root.Close() }() // nothing was written, so the error is irrelevant
-	if known, _ := isMirrorOf(top, root); !known {
-		return ""
+	if known, _ := isMirrorOf(top, root); known {
+		if written, _, err := openManifest(root); err == nil {
+			return written
+		}
 	}
-	written, _, err := openManifest(root)
-	if err != nil {
-		return "" // New will report the error
-	}
-	return written.source()
+	_ = root.Close() // nothing was written, so the error is irrelevant
+	return nil
 }
 
 // SetSource updates the [Options.Source] recorded in dir, for callers that write into a mirror's directory
@@ -49,10 +58,13 @@ func SetSource(dir, source string) error {
 	return written.compact()
 }
 
-func (l *manifest) source() string {
+func (l *manifest) source() string { return l.value(sourceEntryPrefix) }
+
+// value returns the rest of the entry that begins with prefix, or "".
+func (l *manifest) value(prefix string) string {
 	for name := range l.names {
-		if source, ok := strings.CutPrefix(name, sourceEntryPrefix); ok {
-			return source
+		if rest, ok := strings.CutPrefix(name, prefix); ok {
+			return rest
 		}
 	}
 	return ""

@@ -30,12 +30,10 @@ func (w *Watcher) needsReconnect(err error) bool {
 	return false
 }
 
-// reportReachability passes line to Options.OnMessage if unreachable differs from the last reported state.
-func (w *Watcher) reportReachability(unreachable bool, line string) {
-	if w.reportedUnreachable != unreachable && w.opts.OnMessage != nil {
+func (w *Watcher) report(line string) {
+	if w.opts.OnMessage != nil {
 		w.opts.OnMessage(line)
 	}
-	w.reportedUnreachable = unreachable
 }
 
 // resume sets the watch, reads all watched znodes and returns the differences from the cache.
@@ -50,6 +48,9 @@ func (w *Watcher) resume(ctx context.Context) ([]Event, error) {
 	}
 	w.tail = tail
 	reads, err := w.read(ctx, w.opts.Paths, true)
+	if err == nil {
+		err = w.checkRoots(ctx, reads[:len(w.opts.Paths)])
+	}
 	if err != nil {
 		w.tail = nil
 		return nil, err
@@ -61,11 +62,44 @@ func (w *Watcher) resume(ctx context.Context) ([]Event, error) {
 			}
 		}
 	}
-	w.reportReachability(false, "a server is reachable again")
+	if w.dataLost {
+		w.dataLost = false
+		w.dataLosses++
+	}
 	events := w.reconcileFullRead(reads, tail.Seen())
 	w.polls = pollSchedule{}
 	w.polls.recordPoll(w.nodes)
 	return events, nil
+}
+
+// checkRoots checks whether a watched path has gone back in time, and calls Options.OnEmpty. A restored
+// ensemble starts a new epoch, so its zxid alone often does not reveal the loss.
+func (w *Watcher) checkRoots(ctx context.Context, roots []readResult) error {
+	for _, r := range roots {
+		if r.Err != nil && !errors.Is(r.Err, ops.ErrNoNode) {
+			continue
+		}
+		if old := w.nodes[r.path]; old != nil && r.Stat.Pzxid < old.stat.Pzxid && !w.dataLost {
+			if lost, err := w.conn.RolledBack(ctx, r.path, old.stat.Pzxid); err != nil {
+				return err
+			} else if lost {
+				w.acceptDataLoss()
+			}
+		}
+		if w.opts.OnEmpty != nil && r.Stat.NumChildren == 0 && r.Stat.DataLength == 0 {
+			w.calledOnEmpty = true
+			if err := w.opts.OnEmpty(ctx, w.conn, w.dataLost); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// acceptDataLoss makes the Watcher continue from the servers' older state.
+func (w *Watcher) acceptDataLoss() {
+	w.report("the servers have lost their data or belong to a different ensemble; comparing with their current state")
+	w.reportedUpTo.Zxid, w.readUpTo, w.dataLost = 1, 0, true
 }
 
 // openTail opens a Tail that outlives ctx, since ctx covers only one call to Next.
@@ -85,19 +119,16 @@ func (w *Watcher) openTail(ctx context.Context) (*ops.Tail, error) {
 
 // dialUpToDate opens a session on a server that has every transaction the Watcher has seen. If the servers
 // turn out to have lost data, it accepts their state instead.
-func (w *Watcher) dialUpToDate(ctx context.Context, waiting func(error)) (*ops.Conn, error) {
+func (w *Watcher) dialUpToDate(ctx context.Context, _ func(error)) (*ops.Conn, error) {
 	seen := max(w.reportedUpTo.Zxid, w.readUpTo)
-	// A server that lacks the requested zxid just closes the connection, which looks like an outage. The dial
-	// during Open may wait out an outage indefinitely, so it starts without requiring a zxid.
-	requireZxid := w.opened || seen == 0
+	// A server that lacks the requested zxid just closes the connection, which looks like an outage. The first
+	// dial may wait out an outage indefinitely, so it does not require a zxid.
+	requireZxid := seen == 0
 	for refused := 1; ; refused++ {
 		if requireZxid {
 			conn, err := w.dial(ctx, seen)
 			if err == nil || ctx.Err() != nil || seen == 0 || !w.needsReconnect(err) {
 				return conn, err
-			}
-			if w.opened {
-				waiting(err)
 			}
 		}
 		// Servers that refuse a client because it has seen later transactions either lag behind and will catch
@@ -111,23 +142,20 @@ func (w *Watcher) dialUpToDate(ctx context.Context, waiting func(error)) (*ops.C
 		case !requireZxid && conn.Seen() >= seen:
 			return conn, nil
 		case refused > 1 && synced && conn.Seen() < seen:
-			w.reportedUnreachable = true // force the next message, even if no outage was reported
-			w.reportReachability(false, "the servers have lost their data or belong to a different ensemble; comparing with their current state")
-			w.reportedUpTo.Zxid, w.readUpTo = 1, 0
+			w.acceptDataLoss()
 			return conn, nil
 		}
 		_ = conn.Close() // this session was only a probe
-		requireZxid = requireZxid || !synced
+		requireZxid = requireZxid || !synced || w.opened
 		if !await.Sleep(ctx, retryPause) {
 			return nil, ctx.Err()
 		}
 	}
 }
 
-// sessionChanged reports a server outage. resume reports the recovery once the watch is restored.
+// sessionChanged reports the start and the end of an outage that made Dial fail.
 func (w *Watcher) sessionChanged(c session.Change) {
-	if c.State == session.NoServer {
-		w.reportedUnreachable = false // force the message; session.Loop already limits the rate
-		w.reportReachability(true, c.String())
+	if c.State == session.NoServer || c.Outage > 0 {
+		w.report(c.String())
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/zooctl/zooctl/internal/callback"
+	"github.com/zooctl/zooctl/internal/zk/session"
 	"github.com/zooctl/zooctl/ops"
 )
 
@@ -36,7 +37,8 @@ type WaitOptions struct {
 }
 
 // Wait blocks until the conditions in opts hold. If the deadline of ctx passes first, it returns an
-// [ErrNotYet] that describes an unmet condition, or [ops.ErrNoServer] if no server was ever reached.
+// [ErrNotYet] that describes an unmet condition, or [ops.ErrNoServer] if no server was ever reached. It also
+// fails if the servers lose znodes whose absence could satisfy the conditions, as in a restore from a backup.
 func Wait(ctx context.Context, dial Dial, opts WaitOptions) error {
 	values := slices.ContainsFunc(opts.All, Condition.Valued)
 	w, err := Open(ctx, dial, Options{Paths: opts.Paths, Patterns: opts.Patterns, Values: values, HideKeepers: true, OnMessage: callback.Or(opts.OnMessage, opts.Tell)})
@@ -66,9 +68,13 @@ func Wait(ctx context.Context, dial Dial, opts WaitOptions) error {
 		if opts.Once {
 			return opts.unmetError(missing)
 		}
+		losses := w.dataLosses
 		events, err := opts.nextEvents(ctx, w, since)
 		if err != nil {
 			return opts.timeoutError(ctx, err, missing)
+		}
+		if w.dataLosses > losses && slices.ContainsFunc(events, opts.gainsFromRemoval) {
+			return session.ErrDataLost
 		}
 		for _, e := range events { // check every event, because a condition may be fulfilled only briefly
 			if err := opts.applyEvent(now, e); err != nil {
@@ -79,6 +85,15 @@ func Wait(ctx context.Context, dial Dial, opts WaitOptions) error {
 			}
 		}
 	}
+}
+
+// gainsFromRemoval reports whether e removes znodes whose absence could satisfy the conditions.
+func (o WaitOptions) gainsFromRemoval(e Event) bool {
+	if e.Kind == Deleted && (o.Gone || len(o.Patterns) > 0) {
+		return true
+	}
+	limitsChildren := func(c Condition) bool { return c.field == "children" && c.op != ">" && c.op != ">=" }
+	return (e.Kind == Deleted || len(e.Removed) > 0) && slices.ContainsFunc(o.All, limitsChildren)
 }
 
 // nextEvents waits for events. If since is not zero, it returns no later than Stable after since.

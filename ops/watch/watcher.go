@@ -39,6 +39,11 @@ type Options struct {
 	// HideKeepers hides placeholder znodes, as in [ops.ScanOptions], unless a path or pattern names them
 	// explicitly.
 	HideKeepers bool
+	// OnEmpty, if set, is called when a full read finds that a path is missing, or has neither a value nor
+	// children. A full read happens at the start and after each reconnect. dataLost is true if the servers are
+	// known to have lost data since the previous one. If OnEmpty fails, the read is discarded;
+	// [ops.ErrMissed] makes the Watcher read again.
+	OnEmpty func(ctx context.Context, c *ops.Conn, dataLost bool) error
 
 	// OnMessage, if set, receives a message for the user when the servers become unreachable and when they
 	// recover. It runs on the goroutine that calls Next.
@@ -50,26 +55,28 @@ type Options struct {
 // Watcher tracks changes to znodes. It makes progress only during calls to Next, and is not safe for
 // concurrent use.
 type Watcher struct {
-	dial                Dial
-	opts                Options
-	sessions            session.Loop[*ops.Conn]
-	conn                *ops.Conn // the current session
-	tail                *ops.Tail // delivers watch notifications; nil if the watch must be set again
-	nodes               map[string]*cacheEntry
-	reportedUpTo        ops.Mark     // every change up to here has been reported, or is covered by a Gap event
-	readUpTo            int64        // nodes may reflect changes up to this zxid, which can be after reportedUpTo
-	loaded              bool         // nodes has been loaded and reflects reportedUpTo
-	batch               []ops.Notice // taken from tail but not yet processed
-	batchUpTo           ops.Mark     // becomes reportedUpTo once batch is processed
-	deferred            []ops.Notice // postponed to the next batch; see compareAll
-	queued              []Event      // returned by the next call to Next
-	initialPaths        []string     // the znodes that Options.Initial has yet to report, oldest first
-	opened              bool         // Open has returned
-	selection           selection
-	debounce            debouncer
-	limits              Limits // set by Follow
-	polls               pollSchedule
-	reportedUnreachable bool // the user was told that no server is reachable
+	dial          Dial
+	opts          Options
+	sessions      session.Loop[*ops.Conn]
+	conn          *ops.Conn // the current session
+	tail          *ops.Tail // delivers watch notifications; nil if the watch must be set again
+	nodes         map[string]*cacheEntry
+	reportedUpTo  ops.Mark     // every change up to here has been reported, or is covered by a Gap event
+	readUpTo      int64        // nodes may reflect changes up to this zxid, which can be after reportedUpTo
+	loaded        bool         // nodes has been loaded and reflects reportedUpTo
+	batch         []ops.Notice // taken from tail but not yet processed
+	batchUpTo     ops.Mark     // becomes reportedUpTo once batch is processed
+	deferred      []ops.Notice // postponed to the next batch; see compareAll
+	queued        []Event      // returned by the next call to Next
+	initialPaths  []string     // the znodes that Options.Initial has yet to report, oldest first
+	opened        bool         // Open has returned
+	selection     selection
+	debounce      debouncer
+	limits        Limits // set by Follow
+	polls         pollSchedule
+	calledOnEmpty bool
+	dataLost      bool // the servers have lost data since the last full read
+	dataLosses    int  // the number of full reads that followed a data loss
 
 	closeTail context.CancelFunc
 }
@@ -98,7 +105,8 @@ func Open(ctx context.Context, dial Dial, opts Options) (*Watcher, error) {
 			w.queued, w.opened = concat(w.queued, w.filterEvents(events)), true
 			return w, nil
 		}
-		if !errors.Is(err, ops.ErrMissed) {
+		// OnEmpty may wait for a long time, so it must survive outages.
+		if !errors.Is(err, ops.ErrMissed) && (!w.calledOnEmpty || !w.needsReconnect(err)) {
 			w.Close()
 			return nil, err
 		}

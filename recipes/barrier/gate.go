@@ -73,16 +73,23 @@ func (w *Waiter) PassGate(ctx context.Context, c *ops.Conn, try bool) error {
 	if err := syncWithRetry(ctx, c, w.Path); err != nil {
 		return err
 	}
+	wasDeleted := false
 	return reread.Until(ctx, try, func(ctx context.Context, last ops.Event) (bool, <-chan ops.Event, error) {
-		if last.Type == "deleted" {
-			return true, nil, nil // the gate was open, even if it is closed again
+		if wasDeleted = wasDeleted || last.Type == "deleted"; wasDeleted {
+			err := w.rollback.Check(ctx, c)
+			return err == nil, nil, err // the gate was open, even if it is closed again
 		}
 		// Unlike exists, getData leaves no watch on a missing znode.
 		_, stat, change, err := c.GetW(ctx, w.Path)
-		if errors.Is(err, ops.ErrNoNode) {
-			return true, nil, nil
+		missing := errors.Is(err, ops.ErrNoNode)
+		if err == nil || missing {
+			err = w.rollback.Check(ctx, c)
 		}
-		return err == nil && w.wasRecreated(stat), change, err // a recreated znode means that the gate was open in between
+		if err != nil || missing {
+			return err == nil, nil, err
+		}
+		w.rollback.Observe(w.Path, stat)
+		return w.wasRecreated(stat), change, nil // a recreated znode means that the gate was open in between
 	})
 }
 

@@ -4,6 +4,7 @@ import (
 	"cmp"
 
 	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/recipes/internal/rollback"
 )
 
 // Waiter waits at a gate or a latch and can resume on a new session. It remembers the znode's czxid, so it
@@ -11,7 +12,8 @@ import (
 type Waiter struct {
 	Path string
 
-	czxid int64 // 0 until the waiter has seen the znode
+	czxid    int64 // 0 until the waiter has seen the znode
+	rollback rollback.Detector
 }
 
 // wasRecreated reports whether stat belongs to a different znode than the one the waiter saw first.

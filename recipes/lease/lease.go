@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -212,22 +213,44 @@ func (l *Lease) timeLeft() time.Duration {
 
 // watchDeadline marks the lease as lost when the session has ended or may expire soon.
 func (l *Lease) watchDeadline(ctx context.Context) {
+	var paused time.Duration // time for which this process has not run since the last confirmation
 	for {
 		remaining := l.timeLeft()
 		if remaining <= 0 {
-			l.markLost(ErrSilent)
+			l.markLost(l.explain(ErrSilent, paused))
 			return
 		}
-		timer := time.NewTimer(min(remaining, maxPollInterval))
+		before := l.conn.Elapsed()
+		ended := false
 		select {
-		case <-timer.C:
+		case <-time.After(min(remaining, maxPollInterval)):
 		case <-l.conn.Lost():
-			timer.Stop()
-			l.markLost(l.conn.Err())
-			return
+			ended = true
 		case <-ctx.Done():
-			timer.Stop()
+			return
+		}
+		if step := l.conn.Elapsed() - before; step < 0 {
+			paused = 0
+		} else if step >= minPause {
+			paused += step
+		}
+		if ended {
+			l.markLost(l.explain(l.conn.Err(), paused))
 			return
 		}
 	}
+}
+
+// minPause is the shortest delay of a clock check that counts as a pause of the process.
+const minPause = 2 * time.Second
+
+// explain adds the known causes to the reason for a loss.
+func (l *Lease) explain(why error, paused time.Duration) error {
+	if c := l.Conn(); c != nil && errors.Is(why, ErrSilent) && c.SessionTimeout() < c.RequestedTimeout().Truncate(time.Millisecond) {
+		why = fmt.Errorf("%w (the servers' maxSessionTimeout reduced the session timeout from %v to %v)", why, c.RequestedTimeout(), c.SessionTimeout())
+	}
+	if paused > 0 {
+		why = fmt.Errorf("%w (this process or its host was paused for %v)", why, paused.Round(time.Second))
+	}
+	return why
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes"
 	"github.com/zooctl/zooctl/recipes/internal/reread"
+	"github.com/zooctl/zooctl/recipes/internal/rollback"
 )
 
 // Wait blocks until the tasks with the given IDs have finished, and returns their results. If ids is empty,
@@ -33,6 +34,7 @@ type Waiter struct {
 	OnResult func(Result) error
 
 	reported map[string]int64 // the zxid of each result passed to OnResult, by path
+	rollback rollback.Detector
 
 	outstanding        map[string]bool // IDs seen as unfinished whose results are still outstanding; used only if Tasks is empty
 	removedDeadAtStart uint32          // the result of removedDeadTasks when the wait began
@@ -103,10 +105,14 @@ func (w *Waiter) awaitFinished(ctx context.Context, p pool) (halted bool, err er
 	err = reread.Until(ctx, false, func(ctx context.Context, _ ops.Event) (bool, <-chan ops.Event, error) {
 		await.Sleep(ctx, pause)
 		began := time.Now()
-		names, _, change, err := p.conn.ChildrenW(ctx, p.subpath(tasksDir))
+		names, stat, change, err := p.conn.ChildrenW(ctx, p.subpath(tasksDir))
+		if err == nil {
+			err = w.rollback.Check(ctx, p.conn.Conn)
+		}
 		if err != nil {
 			return false, nil, err
 		}
+		w.rollback.Observe(p.subpath(tasksDir), stat)
 		remaining := toSet(names)
 		if w.outstanding != nil {
 			maps.Copy(w.outstanding, remaining)

@@ -32,7 +32,7 @@ func Serve(ctx context.Context, dial func(context.Context) (*ops.Conn, error), a
 	sessions := session.Loop[*ops.Conn]{
 		Dial: func(ctx context.Context, _ func(error)) (*ops.Conn, error) {
 			c, err := dial(ctx)
-			if err != nil && connected && !errors.Is(err, ops.ErrNoServer) {
+			if err != nil && connected && !errors.Is(err, ops.ErrNoServer) && !errors.Is(err, session.ErrDataLost) {
 				err = fmt.Errorf("%w: %w", ops.ErrNoServer, err) // session.Loop retries the dial after ErrNoServer
 			}
 			connected = connected || err == nil
@@ -46,7 +46,7 @@ func Serve(ctx context.Context, dial func(context.Context) (*ops.Conn, error), a
 			case o.OnMessage == nil:
 			case c.State == session.Lost:
 				o.OnMessage("the session was lost, so other workers get its items; continuing with a new session")
-			case c.State == session.NoServer:
+			case c.State == session.NoServer, c.Outage > 0:
 				o.OnMessage(c.String())
 			}
 		},

@@ -23,27 +23,33 @@ type Change struct {
 	State State
 	Why   error // nil for Connected
 	First bool  // the change concerns the loop's first session
+
+	Outage time.Duration // for Connected, the duration of the reported outage that has ended, or 0
 }
 
 // String describes the change for the user.
 func (c Change) String() string {
 	switch {
+	case c.Outage > 0:
+		return fmt.Sprintf("a server is reachable again after %v", c.Outage.Round(100*time.Millisecond))
 	case c.State == Connected:
 		return "connected"
+	case c.State == Lost && errors.Is(c.Why, ErrDataLost):
+		return ErrDataLost.Error() + "; continuing with a new session"
 	case c.State == Lost:
 		return "the session was lost; continuing with a new one"
-	case c.First:
-		return fmt.Sprintf("%v; waiting for a server", c.Why)
 	}
-	text := ErrNoServer.Error() + "; waiting for one"
-	var joined interface{ Unwrap() []error }
-	if errors.As(c.Why, &joined) {
-		if parts := joined.Unwrap(); len(parts) == 2 && errors.Is(parts[0], ErrNoServer) {
-			text += fmt.Sprintf(" (%v)", parts[1])
-		}
-	}
-	return text
+	return fmt.Sprintf("%v; waiting for a server", c.Why)
 }
+
+// OutageError is a connection error that knows when the outage began.
+type OutageError struct {
+	Err   error
+	Since time.Time
+}
+
+func (e *OutageError) Error() string { return e.Err.Error() }
+func (e *OutageError) Unwrap() error { return e.Err }
 
 const (
 	// maxReasons limits how many distinct errors are reported immediately during one outage. The text may
@@ -60,6 +66,28 @@ type OutageLimiter struct {
 	reasons    []string // errors already reported
 	reportedAt time.Time
 	interval   time.Duration
+	since      time.Time // the start of the reported outage; zero if there is none
+}
+
+// Observe returns the change to report for the connection error why, if any. Passing nil marks the end of
+// the outage, and always yields a change.
+func (o *OutageLimiter) Observe(why error) (c Change, ok bool) {
+	ok = o.ShouldReport(why)
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	switch {
+	case why == nil && o.since.IsZero():
+		return Change{State: Connected}, true
+	case why == nil:
+		c, o.since = Change{State: Connected, Outage: time.Since(o.since)}, time.Time{}
+		return c, true
+	case o.since.IsZero():
+		o.since = time.Now()
+		if outage, known := errors.AsType[*OutageError](why); known {
+			o.since = outage.Since
+		}
+	}
+	return Change{State: NoServer, Why: why}, ok
 }
 
 // ShouldReport reports whether the connection error why should be shown to the user. A new error is shown

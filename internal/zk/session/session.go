@@ -7,8 +7,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"time"
 
 	"github.com/zooctl/zooctl/internal/await"
+	"github.com/zooctl/zooctl/internal/zk/leasetime"
 )
 
 // The errors that make a [Loop] dial again. Package ops re-exports them.
@@ -17,8 +19,14 @@ var (
 	ErrExpired  = errors.New("session expired")
 )
 
+// ErrDataLost means that the ensemble lacks transactions that a client has seen.
+var ErrDataLost = errors.New("the servers have lost data, as after a restore from a backup")
+
 // ErrWriteKeepsDisconnecting stops the retries of a write that loses the connection on every attempt.
 var ErrWriteKeepsDisconnecting = fmt.Errorf("%w for this write", ErrNoServer)
+
+// longOutagePause is the time between calls of Dial once they have failed for the default session timeout.
+const longOutagePause = 3 * time.Second
 
 // Conn is the session interface that Loop needs. C is *ops.Conn, which cannot be named here without an import
 // cycle.
@@ -100,12 +108,12 @@ func (l *Loop[C]) Conn(ctx context.Context) (C, error) {
 	}
 	first := l.previous == none
 	waiting := func(why error) {
-		if l.outage.ShouldReport(why) {
-			l.report(Change{State: NoServer, Why: why, First: first})
-		} else if why == nil {
-			l.report(Change{State: Connected, First: first})
+		if change, ok := l.outage.Observe(why); ok {
+			change.First = first
+			l.report(change)
 		}
 	}
+	began := time.Now()
 	var backoff await.Backoff
 	for {
 		conn, err := l.Dial(ctx, waiting)
@@ -121,7 +129,11 @@ func (l *Loop[C]) Conn(ctx context.Context) (C, error) {
 			return none, err
 		}
 		waiting(err)
-		if !await.Sleep(ctx, backoff.Next()) {
+		pause := backoff.Next()
+		if time.Since(began) > leasetime.DefaultTimeout {
+			pause = await.Jitter(longOutagePause)
+		}
+		if !await.Sleep(ctx, pause) {
 			return none, context.Cause(ctx)
 		}
 	}

@@ -16,7 +16,7 @@ func TimeoutWarning(wanted, granted time.Duration) string {
 	case wanted > 0 && granted > wanted:
 		return fmt.Sprintf("the servers do not grant a session timeout of %v; using their minimum of %v (two ticks by default)", wanted, granted)
 	case granted < safeSessionTimeout:
-		return fmt.Sprintf("a session timeout of %v is short: if a ZooKeeper leader election takes longer, the command will be terminated", granted)
+		return fmt.Sprintf("a session timeout of %v is short: even a brief outage, such as a ZooKeeper leader election, can terminate the command", granted)
 	}
 	return ""
 }

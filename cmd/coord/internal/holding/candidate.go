@@ -30,6 +30,10 @@ type Candidate struct {
 // Run waits for leadership and runs cmd while leading. With Rejoin, it repeats until an error or a signal
 // occurs.
 func (k Candidate) Run(ctx context.Context, c Client, r *Request, cmd runner.Command) (Result, error) {
+	restarts := restartLog{notice: c.Notice}
+	if k.Rejoin || r.Verbose {
+		r.onAcquired = func() { restarts.reportTakeover(r.Paths[0]) }
+	}
 	for {
 		began := time.Now()
 		k.WasSignalled()
@@ -38,7 +42,8 @@ func (k Candidate) Run(ctx context.Context, c Client, r *Request, cmd runner.Com
 		if sig, ok := errors.AsType[*runner.SignalError](err); ok && sig.Signal == syscall.SIGHUP && !signalled {
 			continue // a reload signal arrived just before the command started
 		}
-		if errors.Is(err, election.ErrResign) {
+		resigned := errors.Is(err, election.ErrResign)
+		if resigned {
 			err = nil
 			c.Notice("resigned, as requested")
 		}
@@ -54,6 +59,8 @@ func (k Candidate) Run(ctx context.Context, c Client, r *Request, cmd runner.Com
 		}
 		if res.Lost {
 			c.Notice(fmt.Sprintf("leadership lost: %v; rejoining the election", res.LostErr))
+		} else if !resigned {
+			restarts.reportExit(res.Outcome)
 		}
 		if !await.Sleep(ctx, time.Until(began.Add(minRestartInterval))) {
 			return Result{}, context.Cause(ctx)

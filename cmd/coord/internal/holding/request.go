@@ -35,6 +35,8 @@ type Request struct {
 	Resource Resource
 	Paths    []string // the resource's znode paths; only locks support more than one
 	Verbose  bool     // show the queue position even without a terminal
+
+	onAcquired func() // if set, Run calls it before it starts the command
 }
 
 // Result is the outcome of a request.
@@ -62,6 +64,9 @@ func (r *Request) Run(ctx context.Context, c Client, cmd runner.Command) (Result
 	}
 	wasHeld, err := r.whileHeld(ctx, c, func() { ready("waiting for") }, func(conn *ops.Conn, held *recipes.Held) (err error) {
 		ready("holding")
+		if r.onAcquired != nil {
+			r.onAcquired()
+		}
 		runCtx, stop := r.Resource.runContext(ctx, conn, held)
 		defer stop()
 		out, err = held.Run(runCtx, cmd)

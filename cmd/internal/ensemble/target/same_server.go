@@ -3,9 +3,12 @@ package target
 import (
 	"context"
 	"net"
+	"net/netip"
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/zooctl/zooctl/internal/sys/dns"
 )
 
 // lookupTimeout limits the name lookups for one comparison, during which the shell does not respond.
@@ -34,7 +37,7 @@ func sameServer(ctx context.Context, a, b string) bool {
 		return true
 	}
 	// A name that does not resolve has no addresses to match.
-	ipsA, _ := net.DefaultResolver.LookupIP(ctx, "ip", hostA)
-	ipsB, _ := net.DefaultResolver.LookupIP(ctx, "ip", hostB)
-	return slices.ContainsFunc(ipsA, func(ip net.IP) bool { return slices.ContainsFunc(ipsB, ip.Equal) })
+	ipsA, _ := dns.Resolve(ctx, hostA)
+	ipsB, _ := dns.Resolve(ctx, hostB)
+	return slices.ContainsFunc(ipsA, func(ip netip.Addr) bool { return slices.Contains(ipsB, ip) })
 }

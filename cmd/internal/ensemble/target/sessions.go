@@ -2,6 +2,7 @@ package target
 
 import (
 	"context"
+	"errors"
 	"math"
 	"sync/atomic"
 	"time"
@@ -24,9 +25,20 @@ type Sessions struct {
 	AllowDeparture func(*ops.Conn)                           // lets an interrupted command close the session while it is disconnected
 	WaitLeft       func(time.Duration) time.Duration         // subtracts the time spent connecting from a wait limit
 
-	config     atomic.Pointer[ops.Config]
-	hasDialed  atomic.Bool
-	hadSession bool // OpenForLoop has succeeded at least once
+	// OnOutage reports the outages of sessions that the Loop does not own. It is called like ops.Config.NoServer.
+	OnOutage func(why error)
+	// FailAfterDataLoss makes opening a session fail with session.ErrDataLost if the servers have lost data
+	// since the previous session. Work that waits for a znode to disappear would otherwise succeed wrongly.
+	FailAfterDataLoss bool
+
+	config atomic.Pointer[ops.Config]
+	latest atomic.Pointer[ops.Conn] // nil until a session was opened or borrowed
+}
+
+// Borrow makes conn the current session, which Close leaves open.
+func (s *Sessions) Borrow(conn *ops.Conn) {
+	s.Loop.Borrow(conn)
+	s.latest.Store(conn)
 }
 
 // RunFor calls Run and then Close. After wait, f's context is cancelled with timeout as its cause. A wait of
@@ -56,38 +68,38 @@ func (s *Sessions) Open(ctx context.Context) (*ops.Conn, error) {
 	return s.OpenWith(ctx, func(*ops.Config) {})
 }
 
-// OpenForLoop is the dial function of the embedded Loop. A first successful session proves that the settings
-// are right, so later calls wait indefinitely for the servers to come back.
+// OpenForLoop is the dial function of the embedded Loop.
 func (s *Sessions) OpenForLoop(ctx context.Context, waiting func(error)) (*ops.Conn, error) {
+	conn, err := s.openWaiting(ctx, waiting)
+	if err == nil {
+		s.AllowDeparture(conn)
+	}
+	return conn, err
+}
+
+// openWaiting opens a session that reports its outages to waiting. A first successful session proves that
+// the settings are right, so later calls wait indefinitely for the servers to come back.
+func (s *Sessions) openWaiting(ctx context.Context, waiting func(error)) (*ops.Conn, error) {
 	conn, err := s.OpenWith(ctx, func(c *ops.Config) {
-		if c.NoServer = waiting; s.hadSession {
+		if c.NoServer = waiting; s.latest.Load() != nil {
 			c.StartTimeout, c.Starting = Forever, waiting
 		} else if c.Starting != nil {
 			c.Starting = waiting
 		}
 	})
 	if err == nil {
-		s.hadSession = true
-		s.AllowDeparture(conn)
+		waiting(nil)
 	}
 	return conn, err
 }
 
-// OpenForWatch is the dial function for package watch. Only the first call waits for servers to start,
-// because the watcher retries and reports later failures itself.
+// OpenForWatch is the dial function for package watch. A dial that requires a zxid does not wait out an
+// outage, because servers that have lost data would refuse it forever.
 func (s *Sessions) OpenForWatch(ctx context.Context, seen int64) (*ops.Conn, error) {
-	return s.OpenWith(ctx, func(c *ops.Config) {
-		if c.Seen = seen; s.hasDialed.Load() {
-			c.StartTimeout, c.Starting = 0, nil
-		}
-		if report := c.NoServer; report != nil {
-			c.NoServer = func(why error) {
-				if !s.hasDialed.Load() {
-					report(why)
-				}
-			}
-		}
-	})
+	if seen == 0 {
+		return s.openWaiting(ctx, s.OnOutage)
+	}
+	return s.OpenWith(ctx, func(c *ops.Config) { c.Seen, c.StartTimeout, c.Starting, c.NoServer = seen, 0, nil, s.OnOutage })
 }
 
 // OpenWith is like Open, but lets adjust modify the configuration for this session.
@@ -101,6 +113,15 @@ func (s *Sessions) OpenWith(ctx context.Context, adjust func(*ops.Config)) (*ops
 	}
 	c := *s.config.Load()
 	adjust(&c)
-	defer s.hasDialed.Store(true)
-	return ops.Dial(ctx, c)
+	conn, err := ops.Dial(ctx, c)
+	if err != nil {
+		return nil, err
+	}
+	if previous := s.latest.Swap(conn); previous != nil && s.FailAfterDataLoss {
+		if errors.Is(previous.Err(), session.ErrDataLost) || (conn.Sync(ctx, "/") == nil && conn.Seen() < previous.Seen()) {
+			_ = conn.Close() // the session owns nothing
+			return nil, session.ErrDataLost
+		}
+	}
+	return conn, nil
 }

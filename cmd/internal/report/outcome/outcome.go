@@ -84,6 +84,7 @@ var outcomes = []struct {
 	{session.ErrWriteKeepsDisconnecting, exit.Unavailable, Hint{Text: "the servers, or a proxy in front of them, close the connection whenever this write is sent: look in their logs for the reason"}},
 	{ops.ErrNoServer, exit.Unavailable, Hint{Advice: otherEnsemble, Flag: "servers"}},
 	{ops.ErrConnLost, exit.Unavailable, Hint{}},
+	{session.ErrDataLost, exit.Lost, Hint{Text: "a missing znode may have been lost rather than deleted; check the restored data, and then run the command again"}},
 	{ops.ErrSessionExpired, exit.Lost, Hint{Text: "the servers have ended the session and deleted any ephemeral znodes that it owned"}},
 	{ops.ErrSessionMoved, exit.Lost, Hint{}},
 	{ops.ErrReadOnly, exit.NotAuthorized, Hint{}},

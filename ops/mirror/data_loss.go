@@ -1,0 +1,116 @@
+package mirror
+
+import (
+	"context"
+	"errors"
+	"os"
+	"slices"
+	"strconv"
+
+	"github.com/zooctl/zooctl/internal/text/errtext"
+	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/ops/folder"
+	"github.com/zooctl/zooctl/ops/watch"
+)
+
+// These manifest entries let a restarted mirror distinguish a data loss from a deletion. Like the source
+// entry, they cannot collide with a file name.
+const (
+	pzxidEntryPrefix = "/pzxid/"    // followed by the Pzxid of the subtree's root
+	dataLostEntry    = "/data-lost" // the files are being kept; later writes could hide the loss from the Pzxid
+)
+
+// Guard keeps a mirror's files while the servers have lost the subtree. The files may be the last copy.
+type Guard struct {
+	Top, Dir string
+	// OnWait is called before the guard waits for the subtree. If it is nil, the guard changes no file, and
+	// fails with [ops.ErrNoNode] instead of waiting.
+	OnWait func()
+}
+
+// OnEmpty is a function for [watch.Options.OnEmpty]. After a data loss, it waits until Top has a value or a
+// child again.
+func (g Guard) OnEmpty(ctx context.Context, c *ops.Conn, dataLost bool) error {
+	if keep, err := g.mustKeepFiles(ctx, c, dataLost); err != nil || !keep {
+		return err
+	}
+	if g.OnWait == nil {
+		return &ops.Error{Op: "mirror", Path: g.Top, Err: errLostSubtree}
+	}
+	g.OnWait()
+	ctx, cancelWatches := context.WithCancel(ctx)
+	defer cancelWatches()
+	stat, exists, changed, err := c.ExistsW(ctx, g.Top)
+	var childAdded <-chan ops.Event
+	if exists {
+		_, stat, childAdded, err = c.ChildrenW(ctx, g.Top)
+	}
+	if err == nil && stat.NumChildren == 0 && stat.DataLength == 0 {
+		select {
+		case <-changed:
+		case <-childAdded:
+		}
+	} else if err != nil && !errors.Is(err, ops.ErrNoNode) && !errors.Is(err, ops.ErrNoAuth) {
+		return err
+	}
+	return ops.ErrMissed // the watcher reads the subtree again
+}
+
+var errLostSubtree = errtext.New(ops.ErrNoNode, "%v, or it is empty: the servers have lost data, so the files are kept", ops.ErrNoNode)
+
+// mustKeepFiles reports whether Dir has files from before a data loss, and records the loss in the manifest.
+func (g Guard) mustKeepFiles(ctx context.Context, c *ops.Conn, dataLost bool) (bool, error) {
+	written := manifestOf(g.Top, g.Dir)
+	if written == nil {
+		return false, nil
+	}
+	defer func() { _ = written.root.Close() }() // the manifest is not buffered
+	defer written.close()
+	if written.has(dataLostEntry) {
+		return true, nil
+	}
+	recorded := written.value(pzxidEntryPrefix)
+	if recorded == "" {
+		return false, nil
+	}
+	var err error
+	if !dataLost {
+		pzxid, _ := strconv.ParseInt(recorded, 10, 64) // a damaged entry yields 0, which detects nothing
+		dataLost, err = c.RolledBack(ctx, g.Top, pzxid)
+	}
+	if !dataLost || g.OnWait == nil {
+		return dataLost, err
+	}
+	// Append instead of compacting, because a running Mirror has the same file open.
+	if written.file, err = written.root.OpenFile(folder.Written, os.O_WRONLY|os.O_APPEND, 0); err == nil {
+		_, err = written.file.WriteString("+" + dataLostEntry + "\n")
+	}
+	return true, err
+}
+
+// recordPzxid records which state of the subtree the directory holds after events. An empty subtree has no
+// files to protect, and gets no entry.
+func (m *Mirror) recordPzxid(events []watch.Event) error {
+	if m.watcher.IsDenied(m.rootZnode) {
+		return nil
+	}
+	// A Guard may have marked the manifest during a gap, without this Mirror's knowledge.
+	if m.written.has(dataLostEntry) || slices.ContainsFunc(events, func(e watch.Event) bool { return e.Kind == watch.Gap }) {
+		delete(m.written.names, dataLostEntry)
+		if err := m.written.compact(); err != nil {
+			return err
+		}
+	}
+	entry := ""
+	if root, _ := m.watcher.Get(m.rootZnode); root.Stat.NumChildren > 0 || len(root.Data) > 0 {
+		entry = pzxidEntryPrefix + strconv.FormatInt(root.Stat.Pzxid, 10)
+	}
+	if entry == m.pzxidEntry {
+		return nil
+	}
+	err := m.written.remove(m.pzxidEntry)
+	if m.pzxidEntry = entry; err != nil || entry == "" {
+		return err
+	}
+	return m.written.add(entry)
+}
