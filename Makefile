@@ -72,6 +72,10 @@ everyday: ## check that jobs finish, with default flags and many processes; slee
 wrappers: ## run jobs under wrappers such as su, sudo, timeout and cron, and stop them in every way; needs 'make tools' and root
 	ZOOCTL_TEST_WRAPPERS=required $(gotest) -count=1 -parallel 24 ./scripts/wrappers
 
+fleet: ## run the long-running commands on several hosts under faults ('nightly' runs all faults); needs 'make tools' and root
+	$(cache)/fixtures/bin/ruff check --no-cache scripts/fleet
+	ZOOCTL_TEST_FLEET=required $(gotest) -count=1 -parallel 6 $(flags) ./scripts/fleet
+
 suites: ## run the tests of kazoo and go-zookeeper on embedded servers; needs 'make tools'
 	ZOOCTL_TEST_SUITES=required $(gotest) -count=1 -v ./scripts/suites
 

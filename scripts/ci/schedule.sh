@@ -37,8 +37,11 @@ each_change() {
     part wrappers
     wait
   )
-  # This runs alone, because the recorded cluster has fixed ports that another test could take.
+  # compat shares its network with no other target, because the recorded cluster has fixed ports.
+  part fleet & # it uses private network namespaces, and mostly waits
+  fleet=$!
   part compat
+  wait "$fleet"
   (
     part race &
     part fixtures
@@ -59,6 +62,7 @@ nightly() {
   part windows
   # apache-slow runs early because it mostly waits, which leaves the CPU to the background targets.
   part apache-slow
+  part fleet
   part test-all
   part test-shell
   part keeper

@@ -1,0 +1,177 @@
+package fleet
+
+import (
+	"strings"
+	"time"
+
+	"github.com/zooctl/zooctl/internal/testutil/dnstest"
+)
+
+// A fault lasts longer than a session timeout, so that a job would be stopped if zooctl did not reconnect.
+const faultDuration = 40 * time.Second
+
+// effect is the worst that a fault may do.
+type effect int
+
+const (
+	harmless effect = iota
+	stopsJobs
+	losesData
+)
+
+type fault struct {
+	name    string
+	nightly bool
+	effect  effect
+	servers string       // the clients' connection string; the default is namedServers
+	prepare func(*fleet) // optional; runs before the clients start
+	inject  func(*fleet)
+}
+
+var faults = []fault{
+	{name: "restored-backup", effect: losesData, prepare: func(f *fleet) { f.backUp(2) }, inject: (*fleet).restore},
+	{name: "empty-ensemble", effect: losesData, inject: (*fleet).restore, prepare: func(f *fleet) {
+		f.backUp(1)
+		f.sh("rm -r backup/*/version-2")
+	}},
+	{name: "silent-name-server", prepare: func(f *fleet) { f.nameServers[0].Set(dnstest.Zone{Silent: true}) }, inject: (*fleet).reconnectAndQuery},
+	{name: "failing-dns", inject: func(f *fleet) {
+		for _, broken := range []dnstest.Zone{{Fail: true}, {Hosts: nil}} {
+			f.setZone(broken)
+			f.resetConnections()
+			time.Sleep(faultDuration / 2)
+		}
+		f.setZone(zone("10.0.0.2"))
+	}},
+	{name: "dead-backend", servers: balancer, prepare: (*fleet).startDNAT, inject: func(f *fleet) {
+		defer f.filter("drop", f.follower())()
+		f.checkCommandsSucceed()
+	}},
+	{name: "starting-backends", servers: balancer, inject: (*fleet).checkCommandsSucceed, prepare: func(f *fleet) {
+		f.stopServers(serverHosts...)
+		f.startHAProxy()
+		f.startServices(services)
+		time.Sleep(faultDuration / 2)
+		f.startServers(serverHosts...)
+	}},
+
+	// The restored servers start a later epoch than the clients have seen, so they refuse no client.
+	{name: "restored-recent-backup", nightly: true, effect: losesData, prepare: func(f *fleet) { f.backUp(0) }, inject: func(f *fleet) {
+		f.stopServers(serverHosts...)
+		time.Sleep(faultDuration) // the documented procedure stops the lock holders first
+		f.restore()
+	}},
+	{name: "acl-mistake", nightly: true, effect: stopsJobs, inject: func(f *fleet) {
+		// The standby gets no event when the leader's unreadable znode is deleted.
+		f.sh(`node=$(zooctl grep -l web1 /leader); SECRET=operator:secret zooctl --auth digest:env:SECRET -y acl set "$node" auth::cdrwa`)
+		f.awaitJob("leader", "web2", true)
+	}},
+	{name: "long-outage", nightly: true, effect: stopsJobs, inject: func(f *fleet) {
+		f.stopServers(serverHosts...)
+		time.Sleep(faultDuration)
+		since := time.Now()
+		time.Sleep(faultDuration / 2)
+		if running := f.jobs(since); len(running) > 0 {
+			f.t.Errorf("jobs after a session timeout without servers = %+v, want none", running)
+		}
+		f.startServers(serverHosts...)
+	}},
+	{name: "slow-dns", nightly: true, inject: (*fleet).reconnectAndQuery, prepare: func(f *fleet) {
+		f.sh(`printf 'search a.test b.test c.test d.test\noptions ndots:5\n' >>resolv.conf`)
+		slow := zone("10.0.0.2")
+		slow.Delay = 800 * time.Millisecond
+		f.setZone(slow)
+	}},
+	{name: "stopped-backend", nightly: true, servers: balancer, prepare: (*fleet).startDNAT, inject: func(f *fleet) {
+		host := f.follower()
+		f.stopServers(host)
+		f.checkCommandsSucceed()
+		f.startServers(host)
+	}},
+	// The thawed server handles the connect requests that it has queued, and so moves sessions.
+	{name: "frozen-backend", nightly: true, servers: balancer, prepare: (*fleet).startHAProxy, inject: func(f *fleet) {
+		host := f.follower()
+		f.signalHosts("STOP", host)
+		time.Sleep(9 * time.Second) // less than syncLimit, so that the server stays in the quorum
+		f.signalHosts("CONT", host)
+		f.sh("zooctl health -w 2m")
+		f.signalHosts("STOP", host)
+		f.checkCommandsSucceed()
+		f.signalHosts("CONT", host)
+	}},
+	{name: "rolling-restart", nightly: true, inject: func(f *fleet) {
+		for _, host := range serverHosts {
+			f.stopServers(host)
+			time.Sleep(faultDuration / 3)
+			f.startServers(host)
+		}
+	}},
+	{name: "new-addresses", nightly: true, inject: func(f *fleet) {
+		f.sh("for id in 1 2 3; do ip -n zk$id address add 10.0.0.3$id/24 dev eth0; ip -n zk$id address delete 10.0.0.2$id/24 dev eth0; done")
+		f.setZone(zone("10.0.0.3"))
+		time.Sleep(faultDuration)
+	}},
+	{name: "partitioned-server", nightly: true, inject: func(f *fleet) {
+		defer f.filter("ip saddr 10.0.0.11-10.0.0.13 drop", f.follower())()
+		time.Sleep(faultDuration)
+	}},
+	{name: "partitioned-host", nightly: true, effect: stopsJobs, inject: func(f *fleet) {
+		defer f.filter("drop", "web1")()
+		f.awaitTakeover()
+	}},
+	{name: "frozen-host", nightly: true, effect: stopsJobs, inject: func(f *fleet) {
+		f.signalHosts("STOP", "web1")
+		f.awaitTakeover()
+		f.thawedAt = time.Now()
+		f.signalHosts("CONT", "web1")
+		f.awaitScript("grep 'was paused for' logs/web1.elect")
+	}},
+}
+
+// backUp copies the idle servers' data, and then restarts the ensemble to begin the given number of new epochs.
+func (f *fleet) backUp(epochs int) {
+	f.sh("zooctl create /gates; cp -r data backup")
+	for range epochs {
+		f.stopServers(serverHosts...)
+		f.startServers(serverHosts...)
+	}
+}
+
+// restore restarts the ensemble from a backup that has none of the workload's znodes.
+func (f *fleet) restore() {
+	f.stopServers(serverHosts...)
+	f.sh("rm -r data; mv backup data")
+	f.startServers(serverHosts...)
+	for _, host := range clientHosts {
+		f.awaitScript("grep 'keeps its files' logs/" + host + ".mirror || ! test -e " + host + ".config/version")
+		f.sh("grep before " + host + ".config/version")
+	}
+}
+
+func (f *fleet) awaitTakeover() {
+	for _, resource := range contested {
+		f.awaitJob(resource, "web2", false)
+	}
+}
+
+// reconnectAndQuery makes the clients reconnect, and runs new commands that have to resolve the servers' names.
+func (f *fleet) reconnectAndQuery() {
+	end := time.After(faultDuration)
+	f.resetConnections()
+	for _, command := range []string{"get /config/version", "health", "admin srvr"} {
+		f.sh("ip netns exec web1 zooctl -z " + namedServers + " " + command)
+	}
+	<-end
+}
+
+// checkCommandsSucceed runs 100 short commands through the load balancer.
+func (f *fleet) checkCommandsSucceed() {
+	end := time.After(faultDuration)
+	out := f.sh(`seq 100 | xargs -P 4 -I N ip netns exec web1 zooctl -z ` + balancer + ` get /config/version || true`)
+	got := strings.Count(out, "before")
+	f.t.Logf("%d of 100 commands succeeded", got)
+	if got < 99 {
+		f.t.Errorf("%d of 100 commands succeeded, want at least 99:\n%s", got, out)
+	}
+	<-end
+}
