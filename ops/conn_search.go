@@ -145,6 +145,7 @@ func (f *serverSearch) run() *connectAttempt {
 	defer stop() // cancels the other attempts
 	f.ctx = ctx
 	var pause await.Backoff
+	nextReport := f.startedAt.Add(outageReportDelay)
 	for reported := false; ctx.Err() == nil; {
 		began, earlierRefusals := time.Now(), f.refusals
 		winner, outlook := f.tryEachAddress()
@@ -168,8 +169,8 @@ func (f *serverSearch) run() *connectAttempt {
 			}
 			return winner
 		}
-		if c.cfg.NoServer != nil && (f.resuming || c.cfg.Starting != nil) && time.Since(f.startedAt) >= outageReportDelay && ctx.Err() == nil {
-			reported = true
+		if c.cfg.NoServer != nil && (f.resuming || c.cfg.Starting != nil) && !time.Now().Before(nextReport) && ctx.Err() == nil {
+			reported, nextReport = true, time.Now().Add(diagnosisInterval) // the causes change rapidly while servers start
 			c.cfg.NoServer(&session.OutageError{Err: c.connectError(ErrNoServer), Since: f.startedAt})
 		}
 		f.readOnly = c.cfg.ReadOnly && !f.resuming
@@ -187,7 +188,9 @@ func (f *serverSearch) mayFindAnotherBackend() bool {
 
 // isLongOutage reports whether fast retries can no longer save a session. From then on, a large fleet would
 // only flood the servers while they recover.
-func (f *serverSearch) isLongOutage() bool { return time.Since(f.startedAt) > f.slowAfter }
+func (f *serverSearch) isLongOutage() bool {
+	return time.Since(f.startedAt) > f.slowAfter || f.dataLostAt.Load() != nil
+}
 
 // retryInterval returns usual, or a longer interval in a long outage.
 func (f *serverSearch) retryInterval(usual time.Duration) time.Duration {

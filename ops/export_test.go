@@ -18,3 +18,9 @@ func (unwritable) Write([]byte) (int, error) { return 0, net.ErrClosed }
 
 // RecheckWatches looks for hidden events now, instead of after about a minute.
 func RecheckWatches(c *Conn) { c.recheckWatches() }
+
+// ReconnectWithZxid makes c reconnect as if it had seen zxid.
+func ReconnectWithZxid(c *Conn, zxid int64) {
+	c.zxid.Store(zxid)
+	c.Cut()
+}

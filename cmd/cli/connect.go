@@ -41,7 +41,9 @@ func (a *App) Conn(ctx context.Context) (*ops.Conn, error) {
 		}
 		a.Shell.storeConn(key, nil)
 		_ = conn.Close() // the session is already lost, so an error does not matter
-		if a.Shell.Opened == nil {
+		if !a.Shell.InShell {
+			a.Notice(session.Change{State: session.Lost, Why: conn.Err()}.String())
+		} else if a.Shell.Opened == nil {
 			a.Notice("the session was lost, and its ephemeral znodes with it; this line starts a new one")
 		}
 	}

@@ -4,13 +4,11 @@ import (
 	"context"
 	"errors"
 	"os"
-	"slices"
 	"strconv"
 
 	"github.com/zooctl/zooctl/internal/text/errtext"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/folder"
-	"github.com/zooctl/zooctl/ops/watch"
 )
 
 // These manifest entries let a restarted mirror distinguish a data loss from a deletion. Like the source
@@ -88,29 +86,26 @@ func (g Guard) mustKeepFiles(ctx context.Context, c *ops.Conn, dataLost bool) (b
 	return true, err
 }
 
-// recordPzxid records which state of the subtree the directory holds after events. An empty subtree has no
-// files to protect, and gets no entry.
-func (m *Mirror) recordPzxid(events []watch.Event) error {
+// recordPzxid records which state of the subtree the directory holds. An empty subtree has no files to
+// protect, and gets no entry. After a full read, it also removes the mark that a Guard may have appended.
+func (m *Mirror) recordPzxid(afterFullRead bool) error {
 	if m.watcher.IsDenied(m.rootZnode) {
 		return nil
-	}
-	// A Guard may have marked the manifest during a gap, without this Mirror's knowledge.
-	if m.written.has(dataLostEntry) || slices.ContainsFunc(events, func(e watch.Event) bool { return e.Kind == watch.Gap }) {
-		delete(m.written.names, dataLostEntry)
-		if err := m.written.compact(); err != nil {
-			return err
-		}
 	}
 	entry := ""
 	if root, _ := m.watcher.Get(m.rootZnode); root.Stat.NumChildren > 0 || len(root.Data) > 0 {
 		entry = pzxidEntryPrefix + strconv.FormatInt(root.Stat.Pzxid, 10)
 	}
-	if entry == m.pzxidEntry {
-		return nil
+	var err error
+	if entry != m.pzxidEntry {
+		err = m.written.remove(m.pzxidEntry)
 	}
-	err := m.written.remove(m.pzxidEntry)
-	if m.pzxidEntry = entry; err != nil || entry == "" {
+	if m.pzxidEntry = entry; err == nil && entry != "" {
+		err = m.written.add(entry)
+	}
+	if err != nil || !afterFullRead {
 		return err
 	}
-	return m.written.add(entry)
+	delete(m.written.names, dataLostEntry)
+	return m.written.compact()
 }

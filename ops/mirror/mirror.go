@@ -90,7 +90,7 @@ func New(w *watch.Watcher, top, dir string, opts Options) (*Mirror, error) {
 	}
 	if err == nil {
 		m.pzxidEntry = pzxidEntryPrefix + m.written.value(pzxidEntryPrefix)
-		err = m.recordPzxid(nil)
+		err = m.recordPzxid(true)
 	}
 	if err != nil {
 		m.Close()
@@ -224,7 +224,7 @@ func (m *Mirror) Apply(events []watch.Event) error {
 		}
 	}
 	m.reportNewProblems()
-	if err := m.recordPzxid(events); err != nil {
+	if err := m.recordPzxid(slices.ContainsFunc(events, func(e watch.Event) bool { return e.Kind == watch.Gap })); err != nil {
 		return err
 	}
 	return m.recordMissing()

@@ -246,7 +246,7 @@ const minPause = 2 * time.Second
 
 // explain adds the known causes to the reason for a loss.
 func (l *Lease) explain(why error, paused time.Duration) error {
-	if c := l.Conn(); c != nil && errors.Is(why, ErrSilent) && c.SessionTimeout() < c.RequestedTimeout().Truncate(time.Millisecond) {
+	if c := l.Conn(); c != nil && (paused > 0 || errors.Is(why, ErrSilent)) && c.SessionTimeout() < c.RequestedTimeout().Truncate(time.Millisecond) {
 		why = fmt.Errorf("%w (the servers' maxSessionTimeout reduced the session timeout from %v to %v)", why, c.RequestedTimeout(), c.SessionTimeout())
 	}
 	if paused > 0 {

@@ -164,6 +164,22 @@ func (r *run) setSuspended(suspended bool) {
 	}
 }
 
+// maxExplanationWait is longer than the interval at which package lease checks its deadline.
+const maxExplanationWait = 500 * time.Millisecond
+
+// explainExpiry returns the reason why the supervisor has begun to terminate the job at the lease's deadline.
+// After a pause of this process, that report can arrive just before the lease reports the cause.
+func (r *run) explainExpiry() error {
+	if r.session != nil {
+		select {
+		case <-r.lease.Lost():
+			return fmt.Errorf("%w: %w", ErrUnconfirmed, r.lease.Err())
+		case <-time.After(maxExplanationWait):
+		}
+	}
+	return ErrUnconfirmed
+}
+
 var errLostWithoutReason = errors.New("lost")
 
 // handleLeaseLoss terminates the job because the lease is lost.

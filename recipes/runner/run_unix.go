@@ -210,7 +210,7 @@ func (r *run) handleReport(report watchdog.Report) (over bool) {
 func (r *run) handleNotice(notice shutdown.Notice, processes string) {
 	switch notice {
 	case shutdown.LeaseExpired:
-		r.handleLeaseLoss(ErrUnconfirmed)
+		r.handleLeaseLoss(r.explainExpiry())
 	case shutdown.Interrupted:
 		r.interrupt(syscall.SIGHUP)
 	case shutdown.KilledOnRequest:

@@ -35,7 +35,7 @@ func (c Change) String() string {
 	case c.State == Connected:
 		return "connected"
 	case c.State == Lost && errors.Is(c.Why, ErrDataLost):
-		return ErrDataLost.Error() + "; continuing with a new session"
+		return ErrDataLost.Error() + "; giving up the session"
 	case c.State == Lost:
 		return "the session was lost; continuing with a new one"
 	}

@@ -1,0 +1,86 @@
+//go:build unix
+
+package coord_test
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"syscall"
+	"testing"
+	"time"
+
+	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/localcluster/clustertest"
+	"github.com/zooctl/zooctl/localcluster/server"
+	"github.com/zooctl/zooctl/ops/wire/wiretest"
+)
+
+func awaitLog(t *testing.T, p *cmdtest.Process, text string) {
+	t.Helper()
+	clustertest.Until(t, strings.Join(p.Args[1:], " ")+" logs: "+text, func() bool { return strings.Contains(p.OutputSoFar(), text) })
+}
+
+func TestLongRunningCommandsLogTheStartAndEndOfAnOutage(t *testing.T) {
+	testkind.Slow(t)
+	t.Parallel()
+	proxy := wiretest.NewProxy(t, clustertest.Start(t, 1))
+	var processes []*cmdtest.Process
+	for _, line := range []string{"elect run /e -- sleep 600", "group join /g a", "queue work /q -- true", "pool worker /p -- true", "watch /w -- true", "latch wait /l"} {
+		p := cmdtest.Start(t, proxy.Addr, strings.Fields("--trace --session-timeout 5m "+line)...)
+		awaitLog(t, p, " /") // the trace shows the first request
+		processes = append(processes, p)
+	}
+	proxy.Close()
+	proxy.Sever()
+	for _, p := range processes {
+		awaitLog(t, p, "; waiting for a server")
+	}
+	proxy.Open()
+	for _, p := range processes {
+		awaitLog(t, p, "a server is reachable again after ")
+	}
+}
+
+func TestLostLeaseNamesItsCauses(t *testing.T) {
+	testkind.Slow(t)
+	t.Parallel()
+	servers := clustertest.Embedded(t, 1, func(c *server.Config) { c.MaxSession = 10 * time.Second })
+	p := cmdtest.Start(t, servers, "lock", "run", "/l", "--", "sh", "-c", "echo started; sleep 600")
+	awaitLog(t, p, "started")
+	p.Signal(syscall.SIGSTOP)
+	cmdtest.AwaitContenders(t, clustertest.Dial(t, servers), "/l", 0)
+	p.Signal(syscall.SIGCONT)
+	p.ExpectExit(79)
+	for _, want := range []string{"was paused for", "maxSessionTimeout reduced the session timeout from 32s to 10s"} {
+		if got := p.OutputSoFar(); !strings.Contains(got, want) {
+			t.Errorf("the output is %q, want it to contain %q", got, want)
+		}
+	}
+}
+
+func TestBlockedStderrDelaysNeitherRestartsNorTheExit(t *testing.T) {
+	testkind.Slow(t)
+	t.Parallel()
+	r, w, err := os.Pipe()
+	if err != nil {
+		t.Fatalf("Pipe: %v", err)
+	}
+	defer w.Close()
+	defer r.Close()
+	go w.Write(make([]byte, 1<<20)) // fills the pipe, and fails when the pipe is closed
+	home := t.TempDir()
+	c := cmdtest.Command(home, "-z", clustertest.Start(t, 1), "--trace", "elect", "run", "/e", "--rejoin", "--",
+		"sh", "-c", "mkdir first 2>/dev/null && exit 1; touch second; exec sleep 600")
+	c.Dir, c.Stderr = home, w
+	if err := c.Start(); err != nil {
+		t.Fatalf("Start: %v", err)
+	}
+	defer c.Process.Kill()
+	clustertest.Until(t, "the command is restarted", cmdtest.FileExists(filepath.Join(home, "second")))
+	c.Process.Signal(syscall.SIGTERM)
+	if err := c.Wait(); c.ProcessState.ExitCode() != 143 {
+		t.Errorf("Wait: %v, want exit code 143", err)
+	}
+}

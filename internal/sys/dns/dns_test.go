@@ -1,0 +1,68 @@
+package dns
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"testing"
+	"time"
+
+	"github.com/zooctl/zooctl/internal/testutil/dnstest"
+)
+
+const host = "zk.test"
+
+func zone(ip string) dnstest.Zone { return dnstest.Zone{Hosts: map[string][]string{host: {ip}}} }
+
+// lookUpAgain discards the freshness of the last answer, and waits for a new lookup.
+func lookUpAgain() Lookup {
+	mu.Lock()
+	e := entries[host]
+	e.answeredAt = time.Time{}
+	entries[host] = e
+	mu.Unlock()
+	l := Start(host)
+	<-l.known.pending
+	return l
+}
+
+func TestRememberedAddresses(t *testing.T) {
+	server := dnstest.Install(t, dnstest.Zone{})
+	for _, step := range []struct {
+		name              string
+		zone              dnstest.Zone
+		forNew, forResume string
+	}{
+		{"the first answer", zone("127.0.0.1"), "[127.0.0.1]", "[127.0.0.1]"},
+		{"SERVFAIL", dnstest.Zone{Fail: true}, "[127.0.0.1]", "[127.0.0.1]"},
+		{"NXDOMAIN", dnstest.Zone{}, "[]", "[127.0.0.1]"},
+		{"SERVFAIL following NXDOMAIN", dnstest.Zone{Fail: true}, "[]", "[127.0.0.1]"},
+		{"a new answer", zone("127.0.0.2"), "[127.0.0.2]", "[127.0.0.2]"},
+	} {
+		server.Set(step.zone)
+		l := lookUpAgain()
+		for allowRemoved, want := range map[bool]string{false: step.forNew, true: step.forResume} {
+			if got, err := l.Poll(t.Context(), allowRemoved); fmt.Sprint(got) != want {
+				t.Errorf("after %s: Poll(allowRemoved=%v) = %v, %v, want %s", step.name, allowRemoved, got, err, want)
+			}
+		}
+	}
+}
+
+func TestLookupOutlivesItsCaller(t *testing.T) {
+	mu.Lock()
+	clear(entries)
+	mu.Unlock()
+	slow := zone("127.0.0.1")
+	slow.Delay = time.Second
+	dnstest.Install(t, slow)
+	cancelled, cancel := context.WithCancel(t.Context())
+	cancel()
+	if _, err := Resolve(cancelled, host); !errors.Is(err, context.DeadlineExceeded) {
+		t.Errorf("Resolve before the answer: %v, want a timeout", err)
+	}
+	AwaitFirst(t.Context(), []string{host + ":2181"})
+	if got, err := Resolve(cancelled, host); len(got) != 1 {
+		t.Errorf("Resolve after AwaitFirst = %v, %v, want one address", got, err)
+	}
+}

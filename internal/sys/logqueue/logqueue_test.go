@@ -1,0 +1,35 @@
+package logqueue
+
+import (
+	"fmt"
+	"io"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+)
+
+func TestStalledReaderDelaysOnlyTheFirstMessage(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		r, w := io.Pipe()
+		q := &Queue{Out: w}
+		large := strings.Repeat("x", maxPending)
+		began := time.Now()
+		for _, message := range []string{"first", "second", large, "lost", "lost"} {
+			fmt.Fprintln(q, message)
+		}
+		q.Flush(time.Second)
+		if got, want := time.Since(began), stallAfter+time.Second; got != want {
+			t.Errorf("five writes and a flush took %v of simulated time, want %v", got, want)
+		}
+		go func() {
+			q.Flush(time.Hour)
+			w.Close()
+		}()
+		text, _ := io.ReadAll(r)
+		got := strings.Replace(string(text), large, "large", 1)
+		if want := "first\nsecond\nlarge\nzooctl: 2 messages were dropped because stderr was blocked\n"; got != want {
+			t.Errorf("the reader got %q, want %q", got, want)
+		}
+	})
+}

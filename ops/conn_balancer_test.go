@@ -1,0 +1,92 @@
+package ops_test
+
+import (
+	"context"
+	"errors"
+	"io"
+	"net"
+	"sync/atomic"
+	"syscall"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/zooctl/zooctl/internal/zk/session"
+	"github.com/zooctl/zooctl/ops"
+)
+
+// deadBackends are the ways in which a server can fail to open a session.
+var deadBackends = map[string]func(context.Context) (net.Conn, error){
+	"refusing": func(context.Context) (net.Conn, error) { return nil, syscall.ECONNREFUSED },
+	"unreachable": func(ctx context.Context) (net.Conn, error) {
+		<-ctx.Done()
+		return nil, ctx.Err()
+	},
+	"hung":             func(context.Context) (net.Conn, error) { return closeAfter(time.Minute), nil },
+	"closing":          func(context.Context) (net.Conn, error) { return closeAfter(time.Millisecond), nil },
+	"retrying haproxy": func(context.Context) (net.Conn, error) { return closeAfter(3 * time.Second), nil },
+}
+
+// closeAfter returns a connection whose peer never answers.
+func closeAfter(d time.Duration) net.Conn {
+	client, server := net.Pipe()
+	time.AfterFunc(d, func() { server.Close() })
+	go io.Copy(io.Discard, server)
+	return client
+}
+
+// forEachDeadBackend runs test in simulated time. The test must not be parallel, because it replaces the network.
+func forEachDeadBackend(t *testing.T, test func(t *testing.T, dials *atomic.Int32)) {
+	for name, backend := range deadBackends {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				var dials atomic.Int32
+				session.SimulatedDial = func(ctx context.Context, _ string) (net.Conn, error) {
+					dials.Add(1)
+					return backend(ctx)
+				}
+				test(t, &dials)
+				time.Sleep(time.Hour) // let the abandoned attempts finish
+				synctest.Wait()
+			})
+			session.SimulatedDial = nil
+		})
+	}
+}
+
+// With one dead backend of three, all of seven connections fail for less than one command in 2,000.
+func TestOneAddressIsTriedSevenTimes(t *testing.T) {
+	forEachDeadBackend(t, func(t *testing.T, dials *atomic.Int32) {
+		_, err := ops.Dial(t.Context(), ops.Config{Servers: []string{"127.0.0.1:1"}})
+		if !errors.Is(err, ops.ErrNoServer) {
+			t.Errorf("Dial: %v, want %v", err, ops.ErrNoServer)
+		}
+		if got := dials.Load(); got < 7 || got > 25 {
+			t.Errorf("Dial made %d connections, want 7 to 25", got)
+		}
+	})
+}
+
+func TestLongOutageSlowsTheRetries(t *testing.T) {
+	forEachDeadBackend(t, func(t *testing.T, dials *atomic.Int32) {
+		ctx, cancel := context.WithCancel(t.Context())
+		defer cancel()
+		go func() {
+			if _, err := ops.Dial(ctx, ops.Config{Servers: []string{"127.0.0.1:1"}, StartTimeout: time.Hour}); ctx.Err() == nil {
+				t.Errorf("Dial: %v, want it to keep waiting", err)
+			}
+		}()
+		time.Sleep(ops.DefaultSessionTimeout + time.Second)
+		dials.Store(0)
+		for range 12 {
+			before := dials.Load()
+			time.Sleep(5 * time.Second)
+			if dials.Load() == before {
+				t.Error("got no connection in 5 s, want at least one")
+			}
+		}
+		if got := dials.Load(); got >= 60 {
+			t.Errorf("got %d connections in a minute, want fewer than 60", got)
+		}
+	})
+}
