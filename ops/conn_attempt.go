@@ -24,10 +24,11 @@ type connectAttempt struct {
 	previousErr  error         // result of the previous attempt at this address
 	connected    chan struct{} // closed when the connection is established
 	startedAt    time.Time
-	isRedial     bool // an earlier attempt at this address was still pending
-	dialWasSlow  bool // the TCP connect was slow, so errNoAnswer was recorded for the server
-	mayDiagnose  bool // may open extra connections to find out why the server hangs up
-	readOnly     bool // accept a server in read-only mode
+	timeout      time.Duration // limits each step
+	isRedial     bool          // an earlier attempt at this address was still pending
+	dialWasSlow  bool          // the TCP connect was slow, so errNoAnswer was recorded for the server
+	mayDiagnose  bool          // may open extra connections to find out why the server hangs up
+	readOnly     bool          // accept a server in read-only mode
 
 	credentials   credentials
 	login         *kerberos.Login // nil without Kerberos
@@ -77,7 +78,7 @@ func (a *connectAttempt) isConnected() bool {
 
 // connectOnce opens one connection, with the attempt's credentials.
 func (f *serverSearch) connectOnce(a *connectAttempt) error {
-	ctx, cancel := context.WithTimeout(f.ctx, f.stepTimeout())
+	ctx, cancel := context.WithTimeout(f.ctx, a.timeout)
 	defer cancel()
 	conn, err := raceConnects(ctx, []string{a.addr}, f.redialInterval)
 	switch {
@@ -101,7 +102,7 @@ func (f *serverSearch) connectOnce(a *connectAttempt) error {
 	if f.ctx.Err() != nil {
 		return f.ctx.Err() // the search is over, and a late request would move the session away from the chosen server
 	}
-	_ = a.conn.SetDeadline(time.Now().Add(f.stepTimeout()))
+	_ = a.conn.SetDeadline(time.Now().Add(a.timeout))
 	stop := context.AfterFunc(f.ctx, func() { _ = a.conn.SetDeadline(time.Now()) })
 	a.requestSentAt, a.mayOwnSession = MonotonicNow(), !f.resuming
 	err = f.transport.exchangeConnect(a)

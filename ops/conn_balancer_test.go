@@ -72,7 +72,7 @@ func TestLongOutageSlowsTheRetries(t *testing.T) {
 		ctx, cancel := context.WithCancel(t.Context())
 		defer cancel()
 		go func() {
-			if _, err := ops.Dial(ctx, ops.Config{Servers: []string{"127.0.0.1:1"}, StartTimeout: time.Hour}); ctx.Err() == nil {
+			if _, err := ops.Dial(ctx, ops.Config{Servers: []string{"127.0.0.1:1"}, ConnectTimeout: time.Hour, StartTimeout: time.Hour}); ctx.Err() == nil {
 				t.Errorf("Dial: %v, want it to keep waiting", err)
 			}
 		}()

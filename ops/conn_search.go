@@ -358,6 +358,10 @@ func (f *serverSearch) startAttempt(server, addr string) *connectAttempt {
 		mayDiagnose: time.Since(f.startedAt) >= outageReportDelay/2 && time.Since(past.diagnosedAt) >= interval,
 		readOnly:    f.readOnly && errors.Is(past.lastErr, errReadOnlyServer),
 	}
+	a.timeout = f.stepTimeout()
+	if past.unansweredCount > 0 && f.pendingCount >= maxPendingAttempts/2 { // a long connect timeout must not block all further attempts
+		a.timeout = min(a.timeout, DefaultConnectTimeout)
+	}
 	if a.mayDiagnose { // an overlapping attempt must not repeat the diagnosis
 		past.diagnosedAt = a.startedAt
 		f.failures[addr] = past
@@ -429,6 +433,9 @@ func (f *serverSearch) recordFailure(a *connectAttempt) {
 	past := f.failures[a.addr]
 	if tcp.IsRefused(a.err) {
 		f.refusals++
+		if f.resuming { // a server that returns may have been restored, so diagnose it at once
+			past.diagnosedAt = time.Time{}
+		}
 		f.transport.c.forgetServerErr(a.server, past.lastErr)
 		if a.dialWasSlow {
 			f.transport.c.forgetServerErr(a.server, errNoAnswer)

@@ -8,6 +8,7 @@ import (
 
 	"github.com/zooctl/zooctl/internal/await"
 	"github.com/zooctl/zooctl/internal/zk/session"
+	"github.com/zooctl/zooctl/ops/wire"
 )
 
 // A server refuses a client that has seen a later zxid than its own. An ensemble that was restored from a
@@ -15,7 +16,10 @@ import (
 // client has to give the session up itself. It first waits for a full session timeout, so that every lease
 // from before the restore has ended by the time it competes for a lock again.
 
-var errSessionAhead = fmt.Errorf("%w: %w", ErrSessionExpired, session.ErrDataLost)
+// ErrDataLost means that the ensemble lacks transactions that this client has seen.
+var ErrDataLost = session.ErrDataLost
+
+var errSessionAhead = fmt.Errorf("%w: %w", ErrSessionExpired, ErrDataLost)
 
 // checkDataLoss is called when a server has refused the session because the server is behind. It records
 // whether the whole ensemble is behind.
@@ -74,16 +78,15 @@ func (c *Conn) RolledBack(ctx context.Context, path string, pzxid int64) (bool, 
 	if err := c.Sync(ctx, path); err != nil || c.Seen() < pzxid {
 		return err == nil, err
 	}
-	for ; ; path = Parent(path) {
-		stat, exists, err := c.Exists(ctx, path)
+	for full := addChroot(c.cfg.Chroot, path); ; full = Parent(full) { // the chroot may be lost too
+		var stat wire.Stat
+		err := c.doAndDecode(ctx, "exists", wire.OpExists, path, &wire.PathWatchRequest{Path: full}, &stat)
 		switch {
-		case errors.Is(err, ErrNoAuth):
-			return false, nil
-		case exists && stat.Pzxid < pzxid:
+		case err == nil && stat.Pzxid < pzxid:
 			kind, err := c.serverKind(ctx)
 			return err == nil && kind != kindClickHouseKeeper, err // on Keeper, a deletion does not raise the Pzxid
-		case err != nil, exists, path == "/":
-			return false, err
+		case !errors.Is(err, ErrNoNode), full == "/":
+			return false, ignoreZnodeError(err)
 		}
 	}
 }

@@ -14,8 +14,8 @@ import (
 	"github.com/zooctl/zooctl/internal/text/palette"
 )
 
-// Once a command keeps a session alive, its messages go through a queue, so that a stalled log collector
-// delays neither a reconnect nor the release of a lease. Other commands write directly and lose no message.
+// Once a command keeps a session alive, the process's messages go through a queue, so that a stalled log
+// collector delays neither a reconnect nor the release of a lease. Until then, no message can be dropped.
 var (
 	stderrQueue    = logqueue.Queue{Out: os.Stderr}
 	stderrIsQueued atomic.Bool

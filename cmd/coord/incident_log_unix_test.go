@@ -46,7 +46,7 @@ func TestLongRunningCommandsLogTheStartAndEndOfAnOutage(t *testing.T) {
 func TestLostLeaseNamesItsCauses(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
-	servers := clustertest.Embedded(t, 1, func(c *server.Config) { c.MaxSession = 10 * time.Second })
+	servers := clustertest.Embedded(t, 1, func(c *server.Config) { c.MaxTimeout = 10 * time.Second })
 	p := cmdtest.Start(t, servers, "lock", "run", "/l", "--", "sh", "-c", "echo started; sleep 600")
 	awaitLog(t, p, "started")
 	p.Signal(syscall.SIGSTOP)

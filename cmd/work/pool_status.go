@@ -111,6 +111,9 @@ const sparklineWidth = 40
 
 // followPool prints the pool's status every second until ctx is cancelled or a non-transient error occurs.
 func followPool(ctx context.Context, a *cli.App, path string) error {
+	if !a.Terminal {
+		cli.ReportOutages(a)
+	}
 	conn, err := a.Conn(ctx)
 	if err != nil {
 		return err

@@ -203,12 +203,8 @@ func (m *mirrorFlags) openWatcher(ctx context.Context, a *cli.App) (w *watch.Wat
 	}
 	otherSource := warnOfOtherSource(a, m.dir, mirror.SourceOf(top, m.dir), m.mirrorOpts.Source)
 	mustExist := otherSource && !m.once && !m.allowMissing
-	guard := m.newGuard(a)
-	m.watchOpts.OnEmpty = func(ctx context.Context, conn *ops.Conn, dataLost bool) error {
-		if m.allowMissing || (otherSource && !dataLost) { // the zxids of different ensembles are not comparable
-			return nil
-		}
-		return guard.OnEmpty(ctx, conn, dataLost)
+	if !m.allowMissing {
+		m.watchOpts.OnEmpty = m.newGuard(a, otherSource).OnEmpty
 	}
 	isMissing := func() bool {
 		_, exists := w.Get(top)
@@ -231,8 +227,8 @@ func (m *mirrorFlags) openWatcher(ctx context.Context, a *cli.App) (w *watch.Wat
 }
 
 // newGuard returns the guard that keeps the files after a data loss.
-func (m *mirrorFlags) newGuard(a *cli.App) mirror.Guard {
-	guard := mirror.Guard{Top: m.watchOpts.Paths[0], Dir: m.dir}
+func (m *mirrorFlags) newGuard(a *cli.App, otherSource bool) mirror.Guard {
+	guard := mirror.Guard{Top: m.watchOpts.Paths[0], Dir: m.dir, OtherSource: otherSource}
 	var warnedAt time.Time
 	if !m.once {
 		guard.OnWait = func() {

@@ -3,12 +3,15 @@ package mirror
 import (
 	"context"
 	"errors"
+	"fmt"
 	"os"
+	"slices"
 	"strconv"
 
 	"github.com/zooctl/zooctl/internal/text/errtext"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/folder"
+	"github.com/zooctl/zooctl/ops/watch"
 )
 
 // These manifest entries let a restarted mirror distinguish a data loss from a deletion. Like the source
@@ -21,6 +24,8 @@ const (
 // Guard keeps a mirror's files while the servers have lost the subtree. The files may be the last copy.
 type Guard struct {
 	Top, Dir string
+	// OtherSource means that Dir was mirrored from other servers, whose zxids are not comparable.
+	OtherSource bool
 	// OnWait is called before the guard waits for the subtree. If it is nil, the guard changes no file, and
 	// fails with [ops.ErrNoNode] instead of waiting.
 	OnWait func()
@@ -40,10 +45,12 @@ func (g Guard) OnEmpty(ctx context.Context, c *ops.Conn, dataLost bool) error {
 	defer cancelWatches()
 	stat, exists, changed, err := c.ExistsW(ctx, g.Top)
 	var childAdded <-chan ops.Event
+	var names []string
 	if exists {
-		_, stat, childAdded, err = c.ChildrenW(ctx, g.Top)
+		names, stat, childAdded, err = c.ChildrenW(ctx, g.Top)
 	}
-	if err == nil && stat.NumChildren == 0 && stat.DataLength == 0 {
+	names = slices.DeleteFunc(names, func(name string) bool { return ops.Join(g.Top, name) == "/zookeeper" })
+	if err == nil && len(names) == 0 && stat.DataLength == 0 {
 		select {
 		case <-changed:
 		case <-childAdded:
@@ -67,13 +74,12 @@ func (g Guard) mustKeepFiles(ctx context.Context, c *ops.Conn, dataLost bool) (b
 	if written.has(dataLostEntry) {
 		return true, nil
 	}
-	recorded := written.value(pzxidEntryPrefix)
-	if recorded == "" {
+	pzxid := written.pzxid()
+	if pzxid == 0 {
 		return false, nil
 	}
 	var err error
-	if !dataLost {
-		pzxid, _ := strconv.ParseInt(recorded, 10, 64) // a damaged entry yields 0, which detects nothing
+	if !dataLost && !g.OtherSource {
 		dataLost, err = c.RolledBack(ctx, g.Top, pzxid)
 	}
 	if !dataLost || g.OnWait == nil {
@@ -86,26 +92,42 @@ func (g Guard) mustKeepFiles(ctx context.Context, c *ops.Conn, dataLost bool) (b
 	return true, err
 }
 
-// recordPzxid records which state of the subtree the directory holds. An empty subtree has no files to
-// protect, and gets no entry. After a full read, it also removes the mark that a Guard may have appended.
-func (m *Mirror) recordPzxid(afterFullRead bool) error {
+// recordPzxid records which state of the subtree the directory holds after events, which are nil for the first
+// copy. An empty subtree has no files to protect, and gets no entry. After a full read, recordPzxid also
+// removes the mark that a Guard may have appended.
+func (m *Mirror) recordPzxid(events []watch.Event) (err error) {
 	if m.watcher.IsDenied(m.rootZnode) {
 		return nil
 	}
-	entry := ""
-	if root, _ := m.watcher.Get(m.rootZnode); root.Stat.NumChildren > 0 || len(root.Data) > 0 {
-		entry = pzxidEntryPrefix + strconv.FormatInt(root.Stat.Pzxid, 10)
+	root, _ := m.watcher.Get(m.rootZnode)
+	afterFullRead := events == nil || slices.ContainsFunc(events, func(e watch.Event) bool { return e.Kind == watch.Gap })
+	pzxid := root.Stat.Pzxid
+	if !afterFullRead {
+		pzxid = max(pzxid, m.pzxid)
+		for _, e := range events { // the watcher does not reread the parent of a new child
+			if ops.Parent(e.Path) == m.rootZnode {
+				pzxid = max(pzxid, e.Stat.Czxid)
+			}
+		}
 	}
-	var err error
-	if entry != m.pzxidEntry {
-		err = m.written.remove(m.pzxidEntry)
+	if root.Stat.NumChildren == 0 && len(root.Data) == 0 {
+		pzxid = 0
 	}
-	if m.pzxidEntry = entry; err == nil && entry != "" {
-		err = m.written.add(entry)
+	if pzxid != m.pzxid {
+		err = m.written.remove(fmt.Sprint(pzxidEntryPrefix, m.pzxid))
+	}
+	if m.pzxid = pzxid; err == nil && pzxid != 0 {
+		err = m.written.add(fmt.Sprint(pzxidEntryPrefix, pzxid))
 	}
 	if err != nil || !afterFullRead {
 		return err
 	}
 	delete(m.written.names, dataLostEntry)
 	return m.written.compact()
+}
+
+// pzxid returns the recorded Pzxid, or 0 if the entry is missing or damaged.
+func (l *manifest) pzxid() int64 {
+	n, _ := strconv.ParseInt(l.value(pzxidEntryPrefix), 10, 64)
+	return n
 }

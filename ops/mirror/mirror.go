@@ -53,7 +53,7 @@ type Mirror struct {
 	dirs          *folder.Dirs    // used for the mirror's metadata files
 	files         filetree.Target // used for the znodes' files
 	written       *manifest
-	pzxidEntry    string                    // the manifest entry that recordPzxid has written
+	pzxid         int64                     // as recorded in the manifest
 	adoptExisting bool                      // the directory is a mirror but has no manifest, so treat existing files that match znodes as the mirror's own
 	problems      map[string]Problem        // by file
 	unreported    map[string]bool           // files whose problems have not been reported yet
@@ -89,8 +89,8 @@ func New(w *watch.Watcher, top, dir string, opts Options) (*Mirror, error) {
 		err = m.markFinished()
 	}
 	if err == nil {
-		m.pzxidEntry = pzxidEntryPrefix + m.written.value(pzxidEntryPrefix)
-		err = m.recordPzxid(true)
+		m.pzxid = m.written.pzxid()
+		err = m.recordPzxid(nil)
 	}
 	if err != nil {
 		m.Close()
@@ -224,7 +224,7 @@ func (m *Mirror) Apply(events []watch.Event) error {
 		}
 	}
 	m.reportNewProblems()
-	if err := m.recordPzxid(slices.ContainsFunc(events, func(e watch.Event) bool { return e.Kind == watch.Gap })); err != nil {
+	if err := m.recordPzxid(events); err != nil {
 		return err
 	}
 	return m.recordMissing()

@@ -3,6 +3,7 @@ package watch
 import (
 	"context"
 	"errors"
+	"slices"
 	"strings"
 	"time"
 
@@ -79,14 +80,15 @@ func (w *Watcher) checkRoots(ctx context.Context, roots []readResult) error {
 		if r.Err != nil && !errors.Is(r.Err, ops.ErrNoNode) {
 			continue
 		}
-		if old := w.nodes[r.path]; old != nil && r.Stat.Pzxid < old.stat.Pzxid && !w.dataLost {
-			if lost, err := w.conn.RolledBack(ctx, r.path, old.stat.Pzxid); err != nil {
+		if pzxid := w.cachedPzxid(r.path); r.Stat.Pzxid < pzxid && !w.dataLost {
+			if lost, err := w.conn.RolledBack(ctx, r.path, pzxid); err != nil {
 				return err
 			} else if lost {
 				w.acceptDataLoss()
 			}
 		}
-		if w.opts.OnEmpty != nil && r.Stat.NumChildren == 0 && r.Stat.DataLength == 0 {
+		onlyBuiltIn := r.path == "/" && slices.Equal(r.Children, []string{"zookeeper"})
+		if w.opts.OnEmpty != nil && (r.Stat.NumChildren == 0 || onlyBuiltIn) && r.Stat.DataLength == 0 {
 			w.calledOnEmpty = true
 			if err := w.opts.OnEmpty(ctx, w.conn, w.dataLost); err != nil {
 				return err
@@ -94,6 +96,22 @@ func (w *Watcher) checkRoots(ctx context.Context, roots []readResult) error {
 		}
 	}
 	return nil
+}
+
+// cachedPzxid returns the highest Pzxid that the znode at path is known to have had. A recursive watch does
+// not reread the parent of a new child.
+func (w *Watcher) cachedPzxid(path string) int64 {
+	n := w.nodes[path]
+	if n == nil {
+		return 0
+	}
+	pzxid := n.stat.Pzxid
+	for name := range n.cachedChildren {
+		if child := w.nodes[ops.Join(path, name)]; child != nil {
+			pzxid = max(pzxid, child.stat.Czxid)
+		}
+	}
+	return pzxid
 }
 
 // acceptDataLoss makes the Watcher continue from the servers' older state.

@@ -145,6 +145,7 @@ func (f *fleet) restore() {
 	for _, host := range clientHosts {
 		f.awaitScript("grep 'keeps its files' logs/" + host + ".mirror || ! test -e " + host + ".config/version")
 		f.sh("grep before " + host + ".config/version")
+		f.awaitScript("grep 'keeps its files' logs/" + host + ".mirror-root && grep before " + host + ".chroot/version")
 	}
 }
 

@@ -13,16 +13,17 @@ import (
 
 // services run on every client host and must never exit. The loops stand for cron or a service manager.
 var services = map[string]string{
-	"elect":     `zooctl elect run /leader --id $HOST --rejoin -- job leader`,
-	"lock":      `while :; do zooctl lock run /lock -- job lock || sleep 1; done`,
-	"semaphore": `while :; do zooctl semaphore run /permit --permits 1 -- job permit || sleep 1; done`,
-	"shard":     `zooctl pool shard /shards A B --name $HOST -- job shard`,
-	"member":    `zooctl group join /members $HOST`,
-	"queue":     `zooctl queue work /queue -- sh -ec 'sleep 0.2; echo "$(cat) $HOST" >>done.log'`,
-	"pool":      `zooctl pool worker /pool --tags $HOST -- sh -ec 'echo "$(cat) $HOST" >>done.log'`,
-	"mirror":    `zooctl mirror /config $HOST.config`,
-	"watch":     `zooctl watch /config/version --values -- cat`,
-	"apply":     `zooctl apply source /applied-$HOST --watch --yes`,
+	"elect":       `zooctl elect run /leader --id $HOST --rejoin -- job leader`,
+	"lock":        `while :; do zooctl lock run /lock -- job lock || sleep 1; done`,
+	"semaphore":   `while :; do zooctl semaphore run /permit --permits 1 -- job permit || sleep 1; done`,
+	"shard":       `zooctl pool shard /shards A B --name $HOST -- job shard`,
+	"member":      `zooctl group join /members $HOST`,
+	"queue":       `zooctl queue work /queue -- sh -ec 'sleep 0.2; echo "$(cat) $HOST" >>done.log'`,
+	"pool":        `zooctl pool worker /pool --tags $HOST -- sh -ec 'echo "$(cat) $HOST" >>done.log'`,
+	"mirror":      `zooctl mirror /config $HOST.config`,
+	"mirror-root": `zooctl -z $ZOOCTL_SERVERS/config mirror / $HOST.chroot`,
+	"watch":       `zooctl watch /config/version --values -- cat`,
+	"apply":       `zooctl apply source /applied-$HOST --watch --yes`,
 }
 
 // observers are services that need a server when they start.
@@ -137,7 +138,7 @@ func (f *fleet) checkServicesWork(tag string) {
 		f.sh(fill("zooctl pool submit /pool task-TAG --tags HOST"))
 		f.awaitScript(fill("grep 'task-TAG HOST' done.log"))
 		f.awaitScript(fill("zooctl get /applied-HOST/version | grep TAG"))
-		for _, file := range []string{"config/version", "watch.out", "group-watch.out", "elect-watch.out", "status.out"} {
+		for _, file := range []string{"config/version", "chroot/version", "watch.out", "group-watch.out", "elect-watch.out", "status.out"} {
 			f.awaitScript(fill("grep TAG HOST." + file))
 		}
 		f.awaitJob("shard", host, false)

@@ -2,14 +2,14 @@
 package logqueue
 
 import (
-	"fmt"
 	"io"
 	"sync"
 	"time"
 )
 
 const (
-	// maxPending is the number of bytes that wait for a stalled reader. Later messages are dropped.
+	// maxPending is the number of bytes that wait for a stalled reader. Beyond it, the older messages
+	// are dropped, because the last one usually explains an exit.
 	maxPending = 1 << 20
 	// stallAfter is how long a write may take before the reader counts as stalled.
 	stallAfter = 100 * time.Millisecond
@@ -21,7 +21,6 @@ type Queue struct {
 
 	mu        sync.Mutex
 	pending   []byte
-	dropped   int
 	drained   chan struct{} // closed when everything is written; nil while nothing is pending
 	busySince time.Time
 }
@@ -30,11 +29,10 @@ type Queue struct {
 // message keeps its place among the output of child processes.
 func (q *Queue) Write(message []byte) (int, error) {
 	q.mu.Lock()
-	if len(q.pending) < maxPending {
-		q.pending = append(q.pending, message...)
-	} else {
-		q.dropped++
+	if len(q.pending) >= maxPending {
+		q.pending = []byte("zooctl: earlier messages were dropped because stderr was blocked\n")
 	}
+	q.pending = append(q.pending, message...)
 	if q.drained == nil {
 		q.drained, q.busySince = make(chan struct{}), time.Now()
 		go q.drain() // exits when nothing is pending
@@ -50,10 +48,7 @@ func (q *Queue) drain() {
 	defer q.mu.Unlock()
 	for len(q.pending) > 0 {
 		text := q.pending
-		if q.dropped > 0 {
-			text = fmt.Appendf(text, "zooctl: %d messages were dropped because stderr was blocked\n", q.dropped)
-		}
-		q.pending, q.dropped = nil, 0
+		q.pending = nil
 		q.mu.Unlock()
 		_, _ = q.Out.Write(text) // there is nowhere to report the error
 		q.mu.Lock()

@@ -15,7 +15,7 @@ func TestStalledReaderDelaysOnlyTheFirstMessage(t *testing.T) {
 		q := &Queue{Out: w}
 		large := strings.Repeat("x", maxPending)
 		began := time.Now()
-		for _, message := range []string{"first", "second", large, "lost", "lost"} {
+		for _, message := range []string{"first", "second", large, "next", "last"} {
 			fmt.Fprintln(q, message)
 		}
 		q.Flush(time.Second)
@@ -28,7 +28,7 @@ func TestStalledReaderDelaysOnlyTheFirstMessage(t *testing.T) {
 		}()
 		text, _ := io.ReadAll(r)
 		got := strings.Replace(string(text), large, "large", 1)
-		if want := "first\nsecond\nlarge\nzooctl: 2 messages were dropped because stderr was blocked\n"; got != want {
+		if want := "first\nzooctl: earlier messages were dropped because stderr was blocked\nnext\nlast\n"; got != want {
 			t.Errorf("the reader got %q, want %q", got, want)
 		}
 	})

@@ -32,7 +32,7 @@ type Candidate struct {
 func (k Candidate) Run(ctx context.Context, c Client, r *Request, cmd runner.Command) (Result, error) {
 	restarts := restartLog{notice: c.Notice}
 	if k.Rejoin || r.Verbose {
-		r.onAcquired = func() { restarts.reportTakeover(r.Paths[0]) }
+		r.onAcquired = restarts.reportTakeover
 	}
 	for {
 		began := time.Now()

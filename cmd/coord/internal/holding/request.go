@@ -36,7 +36,7 @@ type Request struct {
 	Paths    []string // the resource's znode paths; only locks support more than one
 	Verbose  bool     // show the queue position even without a terminal
 
-	onAcquired func() // if set, Run calls it before it starts the command
+	onAcquired func(path string) (done func()) // if set, Run calls it before the command starts, and done afterwards
 }
 
 // Result is the outcome of a request.
@@ -65,7 +65,7 @@ func (r *Request) Run(ctx context.Context, c Client, cmd runner.Command) (Result
 	wasHeld, err := r.whileHeld(ctx, c, func() { ready("waiting for") }, func(conn *ops.Conn, held *recipes.Held) (err error) {
 		ready("holding")
 		if r.onAcquired != nil {
-			r.onAcquired()
+			defer r.onAcquired(path)()
 		}
 		runCtx, stop := r.Resource.runContext(ctx, conn, held)
 		defer stop()

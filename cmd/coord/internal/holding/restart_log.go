@@ -8,7 +8,7 @@ import (
 	"github.com/zooctl/zooctl/recipes/runner"
 )
 
-// crashLoopWindow is the time within which an identical exit counts as a repetition.
+// crashLoopWindow is the time within which another exit counts as part of a crash loop.
 const crashLoopWindow = 30 * time.Second
 
 // restartLog reports a candidate's takeovers and the exits of its command. In a crash loop, it reports only
@@ -17,32 +17,38 @@ type restartLog struct {
 	notice     func(string)
 	lastExit   string
 	lastExitAt time.Time
-	count      uint // consecutive identical exits
+	count      uint // exits in the current crash loop
 }
 
 func (l *restartLog) isMuted() bool {
 	return bits.OnesCount(l.count) > 1 && time.Since(l.lastExitAt) < crashLoopWindow
 }
 
-func (l *restartLog) reportTakeover(path string) {
+// reportTakeover reports a takeover. In a crash loop, it does so only if the command keeps running. Call done
+// when the command has exited.
+func (l *restartLog) reportTakeover(path string) (done func()) {
+	text := "became the leader of " + path
 	if !l.isMuted() {
-		l.notice("became the leader of " + path + "; starting the command")
+		l.notice(text + "; starting the command")
+		return func() {}
 	}
+	text += fmt.Sprintf(" %v ago, after %s", crashLoopWindow, l.lastExit)
+	timer := time.AfterFunc(crashLoopWindow, func() { l.notice(text) })
+	return func() { timer.Stop() }
 }
 
 func (l *restartLog) reportExit(o runner.Outcome) {
-	text := fmt.Sprintf("the command exited with code %d", o.Code)
-	if o.Signal != 0 {
-		text += fmt.Sprintf(" (signal: %v)", o.Signal)
-	}
-	if text != l.lastExit || time.Since(l.lastExitAt) >= crashLoopWindow {
+	if time.Since(l.lastExitAt) >= crashLoopWindow {
 		l.count = 0
 	}
-	l.lastExit, l.lastExitAt = text, time.Now()
+	l.lastExit, l.lastExitAt = fmt.Sprintf("the command exited with code %d", o.Code), time.Now()
+	if o.Signal != 0 {
+		l.lastExit += fmt.Sprintf(" (signal: %v)", o.Signal)
+	}
 	if l.count++; l.count > 1 {
-		text += fmt.Sprintf(", %d times in a row", l.count)
+		l.lastExit += fmt.Sprintf(" (%d exits in a row)", l.count)
 	}
 	if !l.isMuted() {
-		l.notice(text + "; rejoining the election")
+		l.notice(l.lastExit + "; rejoining the election")
 	}
 }

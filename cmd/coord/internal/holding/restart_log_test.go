@@ -17,16 +17,21 @@ func TestCrashLoopIsLoggedLessAndLessOften(t *testing.T) {
 			runs, code int
 			runTime    time.Duration
 			want       int
-		}{{100, 3, time.Second, 7}, {1, 4, time.Second, 1}, {5, 4, time.Hour, 5}} {
+		}{{100, 3, time.Second, 7}, {1, 4, time.Second, 0}, {5, 4, time.Hour, 5}} {
 			log.Reset()
 			for range step.runs {
-				l.reportTakeover("/leader")
+				done := l.reportTakeover("/leader")
 				time.Sleep(step.runTime)
+				synctest.Wait()
+				done()
 				l.reportExit(runner.Outcome{Code: step.code})
 			}
-			if got := strings.Count(log.String(), "exited with code"); got != step.want {
+			if got := strings.Count(log.String(), "rejoining"); got != step.want {
 				t.Errorf("%d runs of %v logged %d exits, want %d:\n%s", step.runs, step.runTime, got, step.want, &log)
 			}
+		}
+		if got := strings.Count(log.String(), "became the leader"); got != 5 {
+			t.Errorf("five long runs after a crash loop logged %d takeovers, want 5:\n%s", got, &log)
 		}
 	})
 }

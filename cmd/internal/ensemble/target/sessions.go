@@ -3,6 +3,7 @@ package target
 import (
 	"context"
 	"errors"
+	"fmt"
 	"math"
 	"sync/atomic"
 	"time"
@@ -117,11 +118,22 @@ func (s *Sessions) OpenWith(ctx context.Context, adjust func(*ops.Config)) (*ops
 	if err != nil {
 		return nil, err
 	}
-	if previous := s.latest.Swap(conn); previous != nil && s.FailAfterDataLoss {
-		if errors.Is(previous.Err(), session.ErrDataLost) || (conn.Sync(ctx, "/") == nil && conn.Seen() < previous.Seen()) {
+	if previous := s.latest.Load(); previous != nil && s.FailAfterDataLoss {
+		if err := checkNoDataLoss(ctx, previous, conn); err != nil {
 			_ = conn.Close() // the session owns nothing
-			return nil, session.ErrDataLost
+			return nil, err
 		}
 	}
+	s.latest.Store(conn)
 	return conn, nil
+}
+
+func checkNoDataLoss(ctx context.Context, previous, next *ops.Conn) error {
+	switch err := next.Sync(ctx, "/"); {
+	case ops.Transient(err), errors.Is(err, ops.ErrSessionExpired):
+		return fmt.Errorf("%w: %w", ops.ErrNoServer, err) // the Loop dials again
+	case errors.Is(previous.Err(), ops.ErrDataLost), err == nil && next.Seen() < previous.Seen():
+		return ops.ErrDataLost
+	}
+	return nil
 }
