@@ -7,14 +7,13 @@ import (
 	"testing"
 )
 
-// TestConnectError: of several servers, one that is there tells more than those that are not;
-// and the end of the time is no reason where there is a better one.
+// TestConnectError checks that the error lists each server's cause instead of the timeout.
 func TestConnectError(t *testing.T) {
 	t.Parallel()
 	closed := errors.New("it closed the connection")
 	c := &Conn{cfg: Config{Servers: []string{"a:1", "b:2", "c:3"}}, serverErrs: map[string]error{"a:1": syscall.ECONNREFUSED, "b:2": closed, "c:3": syscall.ECONNREFUSED}}
 	err := c.connectError(context.DeadlineExceeded)
-	if want := "connect a:1,b:2,c:3: no server can be reached: b:2: it closed the connection"; !errors.Is(err, ErrNoServer) || err.Error() != want {
+	if want := "connect a:1,b:2,c:3: no server can be reached: a:1, c:3: connection refused; b:2: it closed the connection"; !errors.Is(err, ErrNoServer) || err.Error() != want {
 		t.Errorf("%v, want %s", err, want)
 	}
 	if err := c.connectError(context.Canceled); !errors.Is(err, context.Canceled) {

@@ -2,6 +2,7 @@ package cli
 
 import (
 	"context"
+	"sync/atomic"
 
 	"github.com/zooctl/zooctl/cmd/internal/ensemble/target"
 	"github.com/zooctl/zooctl/cmd/internal/subprocess"
@@ -87,8 +88,11 @@ func ReportOutages(a *App) { a.Line.onOutage = outageReporter(a) }
 // with nil, the function reports the end of the outage.
 func outageReporter(a *App) func(why error) {
 	var outage session.OutageLimiter
+	var wasConnected atomic.Bool
 	return func(why error) {
 		if change, ok := outage.Observe(why); ok {
+			change.First = !wasConnected.Load()
+			wasConnected.CompareAndSwap(false, why == nil)
 			reportSession(a, change)
 		}
 	}

@@ -27,15 +27,18 @@ func TestLongRunningCommandsLogTheStartAndEndOfAnOutage(t *testing.T) {
 	t.Parallel()
 	proxy := wiretest.NewProxy(t, clustertest.Start(t, 1))
 	var processes []*cmdtest.Process
-	for _, line := range []string{"elect run /e -- sleep 600", "group join /g a", "queue work /q -- true", "pool worker /p -- true", "watch /w -- true", "latch wait /l"} {
+	for _, line := range []string{"elect run /e -- sleep 600", "group join /g a", "queue work /q -- true", "pool worker /p -- true", "latch wait /l"} {
 		p := cmdtest.Start(t, proxy.Addr, strings.Fields("--trace --session-timeout 5m "+line)...)
-		awaitLog(t, p, " /") // the trace shows the first request
+		awaitLog(t, p, "ms ok") // the trace shows a reply
 		processes = append(processes, p)
 	}
+	watcher := cmdtest.Start(t, proxy.Addr, "watch", "/zookeeper", "--initial")
+	awaitLog(t, watcher, "/zookeeper")
+	processes = append(processes, watcher)
 	proxy.Close()
 	proxy.Sever()
 	for _, p := range processes {
-		awaitLog(t, p, "; waiting for a server")
+		awaitLog(t, p, "no server can be reached")
 	}
 	proxy.Open()
 	for _, p := range processes {

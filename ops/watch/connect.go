@@ -139,9 +139,9 @@ func (w *Watcher) openTail(ctx context.Context) (*ops.Tail, error) {
 // turn out to have lost data, it accepts their state instead.
 func (w *Watcher) dialUpToDate(ctx context.Context, _ func(error)) (*ops.Conn, error) {
 	seen := max(w.reportedUpTo.Zxid, w.readUpTo)
-	// A server that lacks the requested zxid just closes the connection, which looks like an outage. The first
-	// dial may wait out an outage indefinitely, so it does not require a zxid.
-	requireZxid := seen == 0
+	// A server that lacks the requested zxid just closes the connection, which looks like an outage. A dial
+	// without a zxid may wait out an outage indefinitely, so Open starts with one.
+	requireZxid := w.opened || seen == 0
 	for refused := 1; ; refused++ {
 		if requireZxid {
 			conn, err := w.dial(ctx, seen)
@@ -157,14 +157,14 @@ func (w *Watcher) dialUpToDate(ctx context.Context, _ func(error)) (*ops.Conn, e
 		}
 		synced := conn.Sync(ctx, "/") == nil
 		switch {
-		case !requireZxid && conn.Seen() >= seen:
+		case conn.Seen() >= seen:
 			return conn, nil
 		case refused > 1 && synced && conn.Seen() < seen:
 			w.acceptDataLoss()
 			return conn, nil
 		}
 		_ = conn.Close() // this session was only a probe
-		requireZxid = requireZxid || !synced || w.opened
+		requireZxid = requireZxid || !synced
 		if !await.Sleep(ctx, retryPause) {
 			return nil, ctx.Err()
 		}

@@ -38,8 +38,20 @@ func (c Change) String() string {
 		return ErrDataLost.Error() + "; giving up the session"
 	case c.State == Lost:
 		return "the session was lost; continuing with a new one"
+	case c.First:
+		return fmt.Sprintf("%v; waiting for a server", c.Why)
 	}
-	return fmt.Sprintf("%v; waiting for a server", c.Why)
+	text := ErrNoServer.Error() + "; waiting for one" // scripts match this text
+	for why := c.Why; ; {
+		var joined interface{ Unwrap() []error }
+		if !errors.As(why, &joined) || len(joined.Unwrap()) != 2 {
+			return text
+		}
+		parts := joined.Unwrap()
+		if why = parts[1]; errors.Is(parts[0], ErrNoServer) { // otherwise a timeout wraps the error
+			return fmt.Sprintf("%s (%v)", text, why)
+		}
+	}
 }
 
 // OutageError is a connection error that knows when the outage began.

@@ -78,8 +78,8 @@ func TestWorkContinuesAfterAnOutageAndEachReasonIsSaidOnce(t *testing.T) {
 			t.Fatal(err)
 		}
 		s.Close()
-		s.expect(t, "connected", "close 1", lost, "no server can be reached: refused; waiting for a server",
-			"no server can be reached: bad certificate; waiting for a server", "end 1", "a server is reachable again after 100ms", "close 5")
+		s.expect(t, "connected", "close 1", lost, "no server can be reached; waiting for one (refused)",
+			"no server can be reached; waiting for one (bad certificate)", "end 1", "a server is reachable again after 100ms", "close 5")
 	})
 }
 

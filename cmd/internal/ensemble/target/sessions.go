@@ -100,7 +100,11 @@ func (s *Sessions) OpenForWatch(ctx context.Context, seen int64) (*ops.Conn, err
 	if seen == 0 {
 		return s.openWaiting(ctx, s.OnOutage)
 	}
-	return s.OpenWith(ctx, func(c *ops.Config) { c.Seen, c.StartTimeout, c.Starting, c.NoServer = seen, 0, nil, s.OnOutage })
+	conn, err := s.OpenWith(ctx, func(c *ops.Config) { c.Seen, c.StartTimeout, c.Starting, c.NoServer = seen, 0, nil, s.OnOutage })
+	if err == nil {
+		s.OnOutage(nil)
+	}
+	return conn, err
 }
 
 // OpenWith is like Open, but lets adjust modify the configuration for this session.
