@@ -21,6 +21,7 @@ func (a *App) RunFlags(cmd *cobra.Command) {
 	flags.Var(&r.Grace, "grace", "`TIME`: the grace period between SIGTERM and SIGKILL; leftover processes also get this long to finish")
 	flags.Var(spec.OneOf(&r.options.OnSuspend, "wait", "stop", "term"), "on-suspend", "`wait|stop|term`: what to do with the job while zooctl cannot confirm that its session is alive")
 	LeftoversFlag(a, cmd)
+	flags.Var(spec.OneOf(&r.options.SignalScope, "group", "command"), "signal-scope", "`group|command`: which processes receive a forwarded SIGHUP, SIGUSR1 or SIGUSR2")
 	flags.BoolVar(&r.options.NoGuard, "no-guard", false, "do not start the watchdog process that stops the job if zooctl is killed")
 	flags.Var(&r.options.Status, "status-fd", "write a line of JSON to file descriptor `N` for each event: waiting, acquired, suspended, resumed, lost, released")
 }

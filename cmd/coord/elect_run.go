@@ -31,7 +31,8 @@ leader.
 When CMD exits, zooctl resigns and returns CMD's exit code. With --rejoin, zooctl keeps rejoining
 the election until it receives SIGTERM or SIGINT. If leadership is lost or someone runs 'elect
 resign', zooctl terminates the job before the next candidate takes over. The leader forwards SIGHUP
-to CMD as a reload signal, and standbys ignore SIGHUP.
+as a reload signal to CMD's process group, or only to CMD with --signal-scope command. Standbys
+ignore SIGHUP.
 
 Clients that use Curator's LeaderLatch can join the same election. Curator's LeaderSelector and
 kazoo's Election recognize a zooctl leader only if you pass --layout both. Without that flag, zooctl

@@ -58,6 +58,9 @@ type Command struct {
 	// for commands that run in parallel. If Ctrl-C or Ctrl-\ makes such a command fail while it owns the
 	// terminal, Run sends that signal to this program's process group.
 	IgnoreSignals bool
+	// SignalCommandOnly forwards SIGHUP, SIGUSR1 and SIGUSR2 to the command's main process instead of its
+	// process group. The SIGHUP of a terminal hangup still reaches the group.
+	SignalCommandOnly bool
 	// SuspendSignals, if set, is called when Run starts to handle signals, before the command
 	// starts. Other parts of the program must ignore signals until Run calls the function
 	// that it returns.

@@ -8,6 +8,7 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/sys/ownprocess"
 	"github.com/zooctl/zooctl/recipes/runner/internal/shutdown"
 	"github.com/zooctl/zooctl/recipes/runner/internal/watchdog"
 )
@@ -51,6 +52,11 @@ func (r *run) forwardPending() {
 // forwardSignal forwards a signal that this program received to the job.
 func (r *run) forwardSignal(s syscall.Signal) {
 	switch s {
+	case syscall.SIGHUP, syscall.SIGUSR1, syscall.SIGUSR2:
+		if r.SignalCommandOnly && !r.isHangup(s) {
+			r.sendRequest(watchdog.Request{Kind: watchdog.ForwardToMain, Signal: s})
+			return
+		}
 	case syscall.SIGTSTP:
 		r.suspendWithJob()
 		return
@@ -65,6 +71,11 @@ func (r *run) forwardSignal(s syscall.Signal) {
 	if shutdown.IsTermination(s) && (s != syscall.SIGHUP || r.mainExited) { // for SIGHUP, the supervisor decides whether it only caused a reload
 		r.interrupt(s)
 	}
+}
+
+// isHangup reports whether s announces the loss of the terminal, rather than requesting a reload.
+func (r *run) isHangup(s syscall.Signal) bool {
+	return s == syscall.SIGHUP && r.tty != nil && !ownprocess.HasTerminal()
 }
 
 func (r *run) signal(s syscall.Signal) {

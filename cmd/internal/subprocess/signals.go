@@ -140,22 +140,13 @@ func (s *Signals) OutlastReloads() (restore func()) {
 	if s == nil {
 		return func() {}
 	}
-	s.hadTerminal.Store(hasTerminal())
+	s.hadTerminal.Store(ownprocess.HasTerminal())
 	s.reloadModeCount.Add(1)
 	return func() { s.reloadModeCount.Add(-1) }
 }
 
 func (s *Signals) isReload() bool {
-	return s.reloadModeCount.Load() > 0 && (!s.hadTerminal.Load() || hasTerminal())
-}
-
-// hasTerminal reports whether this process has a controlling terminal that is not hung up.
-func hasTerminal() bool {
-	tty, err := os.Open("/dev/tty")
-	if err == nil {
-		_ = tty.Close()
-	}
-	return err == nil
+	return s.reloadModeCount.Load() > 0 && (!s.hadTerminal.Load() || ownprocess.HasTerminal())
 }
 
 // TwoSteps implements a worker's two-step shutdown. The first signal cancels acceptCtx, so that no new work

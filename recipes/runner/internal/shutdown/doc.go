@@ -10,7 +10,8 @@
 //
 // Rule 3: SIGTERM, SIGINT, SIGQUIT, SIGSTOP and SIGCONT go to all processes, and other signals to the
 // command's process group. A termination signal repeated within a second counts once; a later SIGTERM or
-// SIGINT kills the job. After the main process exits, the others get the grace period.
+// SIGINT kills the job. After the main process exits, the others get the grace period. The lease
+// holder can also direct a reload signal to the main process alone.
 //
 // Rule 4: When the command exits on its own, daemons keep running. Processes still in its group have the
 // grace period to finish and are then terminated by rule 2. [Leftovers] selects other policies.

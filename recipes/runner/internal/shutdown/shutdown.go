@@ -44,6 +44,7 @@ const (
 	Daemons           // processes outside the command's process group
 	Background        // processes that ignore SIGINT and SIGQUIT, as a script's "cmd &" does
 	Nohup             // processes that ignore SIGHUP
+	Main              // the main process
 	Everyone
 )
 
@@ -109,6 +110,7 @@ type Machine struct {
 	exitSignal        syscall.Signal                   // the termination signal received; SIGTERM takes precedence
 	forwarded         map[syscall.Signal]time.Duration // when each termination signal was last forwarded
 	firstStopSignalAt time.Duration                    // the time of the first SIGTERM or SIGINT
+	mainReloadedAt    time.Duration                    // when SIGHUP was last sent to the main process alone
 
 	step Step // actions accumulated for the next call of Step
 }
@@ -172,6 +174,17 @@ func (m *Machine) Signal(now time.Duration, s syscall.Signal) {
 	}
 }
 
+// SignalMain handles a forwarded reload signal that is meant for the main process alone.
+func (m *Machine) SignalMain(now time.Duration, s syscall.Signal) {
+	if m.mainExited {
+		return
+	}
+	if s == syscall.SIGHUP {
+		m.mainReloadedAt = now
+	}
+	m.send(s, Main)
+}
+
 // targetOf returns the recipients of s. Daemons are spared signals meant only for the command, because a
 // reload signal would kill them.
 func targetOf(s syscall.Signal) Target {
@@ -189,6 +202,11 @@ func (m *Machine) forwardedWithin(now time.Duration, s syscall.Signal, span time
 // MainExited handles the exit of the main process. killedBy is the signal that killed it, or 0.
 func (m *Machine) MainExited(now time.Duration, killedBy syscall.Signal) {
 	m.mainExited = true
+	if m.exitSignal == 0 && m.mainReloadedAt != 0 && now-m.mainReloadedAt < reloadWindow {
+		m.addNotice(Interrupted)
+		m.Terminate(now) // the other processes did not receive the signal, so they are not about to exit
+		return
+	}
 	if m.exitSignal == 0 && (killedBy == syscall.SIGHUP || m.forwardedWithin(now, syscall.SIGHUP, reloadWindow)) {
 		m.exitSignal = syscall.SIGHUP
 		m.addNotice(Interrupted)

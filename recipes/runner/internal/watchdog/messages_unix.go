@@ -24,6 +24,7 @@ const (
 	ObserveUnit     // start a signal sentinel in its own Unix session, to detect systemd stopping the whole unit
 	AddSlot         // serve the link in Job.Files as a slot for parallel jobs
 	CloseSlot       // close the slot; the last request on its link
+	ForwardToMain   // forward Signal to the main process alone
 )
 
 // Request is a message to a Supervisor from its owner, the zooctl process on whose behalf it runs jobs.

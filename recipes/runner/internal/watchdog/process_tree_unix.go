@@ -247,6 +247,12 @@ func (f *processTree) names(to shutdown.Target) (names []string) {
 // Where possible it signals a whole process group with one call. That also reaches a child that is being
 // forked, and keeps a script from seeing its child die, and continuing, before it is signalled itself.
 func (f *processTree) signal(send shutdown.Send) (denied []string) {
+	if send.To == shutdown.Main {
+		if f.mainStatus == nil { // the PID of a reaped process may have been reused
+			_ = syscall.Kill(f.mainPID, send.Signal) // it may have exited
+		}
+		return nil
+	}
 	if f.sigtermSent == nil {
 		f.sigtermSent, f.signalDenied = map[identity]bool{}, map[identity]bool{}
 	}

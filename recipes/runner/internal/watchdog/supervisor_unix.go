@@ -210,6 +210,8 @@ func (s *Supervisor) handleRequest(f *processTree, m *shutdown.Machine, r Reques
 	case Forward:
 		f.unitGotSigterm = r.Signal == syscall.SIGTERM && s.jobGetsSigtermToo(f, m.Lease)
 		m.Signal(Now(), r.Signal)
+	case ForwardToMain:
+		m.SignalMain(Now(), r.Signal)
 	case Terminate:
 		m.Terminate(Now())
 	case ObserveTerminal:
