@@ -89,8 +89,11 @@ func (d *stopDetector) replaceSentinel() {
 
 // wasInterrupted reports whether the worker's stop signal reached a command that failed after running for the
 // given time. The sender may signal the worker, the sentinel and the command in any order.
+//
+// SIGKILL is never the stop signal. It usually means that the command ran out of memory, and systemd reacts by
+// stopping the whole unit. If that attempt did not count, the item would be retried without limit.
 func (d *stopDetector) wasInterrupted(ctx context.Context, out runner.Outcome, runTime time.Duration) bool {
-	if d == nil {
+	if d == nil || out.Code == 128+int(syscall.SIGKILL) {
 		return false
 	}
 	stopSignals := []syscall.Signal{syscall.SIGTERM, syscall.SIGINT, syscall.SIGHUP, syscall.SIGQUIT}
