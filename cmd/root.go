@@ -8,7 +8,6 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
-	"github.com/zooctl/zooctl/cmd/internal/report/monitoring"
 	"github.com/zooctl/zooctl/cmd/repl"
 	"github.com/zooctl/zooctl/internal/text/hints"
 )
@@ -45,11 +44,6 @@ machines, and runs local ensembles for tests.`,
 		&cobra.Group{ID: cli.GroupMore, Title: "More"},
 	)
 	root.AddCommand(commandsFor(a, root).Build(a)...)
-	for _, cmd := range root.Commands() {
-		if spec.HasFormat(cmd, monitoring.FormatNagios) {
-			reportUsageErrorsToNagios(a, cmd)
-		}
-	}
 	if a.Shell.InShell {
 		root.AddCommand(repl.ShellCommands(a)...)
 	}

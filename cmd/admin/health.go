@@ -7,6 +7,7 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/token"
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
 	"github.com/zooctl/zooctl/cmd/internal/report/monitoring"
 	"github.com/zooctl/zooctl/ops/health"
@@ -47,14 +48,12 @@ Exit codes:
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			s, v, err := checkEnsembleHealth(a, cmd, p, alone)
 			switch {
-			case err != nil && a.Output == monitoring.FormatNagios:
-				return monitoring.WriteNagiosUnknown(a.Out, a.Explain(err).Reason)
 			case err != nil:
-				return err
+				return printUnknownHealth(a, cmd, a.Output, err)
 			case a.Output == monitoring.FormatNagios:
 				return monitoring.WriteNagiosStatus(a.Out, int(v.Level), nagiosSummary(s, v), nagiosPerfData(s))
 			case a.Output == monitoring.FormatPrometheus:
-				if _, err := io.WriteString(a.Out, formatPrometheus(s, v)); err != nil {
+				if _, err := io.WriteString(a.Out, verdictMetrics(ensembleLabel(a, cmd), v.Level)+serverMetrics(s)); err != nil {
 					return err
 				}
 			default:
@@ -71,7 +70,19 @@ Exit codes:
 	p.register(cmd.Flags())
 	cmd.Flags().BoolVar(&alone, "alone", false, "check only that the specified server is serving and can commit, for example in a readiness probe")
 	spec.WaitFlag(cmd)
+	token.OnRejected(cmd, func(format string, err error) error { return printUnknownHealth(a, cmd, format, err) })
 	return cmd
+}
+
+// printUnknownHealth tells a monitoring system that err prevented the check, and returns the command's error.
+func printUnknownHealth(a *cli.App, cmd *cobra.Command, format string, err error) error {
+	switch format {
+	case monitoring.FormatNagios:
+		return monitoring.WriteNagiosUnknown(a.Out, a.Explain(err).Reason)
+	case monitoring.FormatPrometheus:
+		_, _ = io.WriteString(a.Out, verdictMetrics(ensembleLabel(a, cmd), health.Unknown)) // err is more useful than a print error
+	}
+	return err
 }
 
 // checkEnsembleHealth samples the selected ensemble and returns its state and the health verdict. With -w, it keeps

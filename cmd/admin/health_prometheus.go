@@ -1,6 +1,12 @@
 package admin
 
 import (
+	"cmp"
+
+	"github.com/spf13/cobra"
+
+	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/token"
 	"github.com/zooctl/zooctl/cmd/internal/report/monitoring"
 	"github.com/zooctl/zooctl/ops/health"
 )
@@ -22,11 +28,32 @@ var prometheusMetrics = []struct {
 	{"fsync_seconds", "gauge", "Average time of an fsync since the server has started.", health.AvgFsync, 1e-3},
 }
 
-// formatPrometheus formats the ensemble's state in the Prometheus text format. Unknown metrics are omitted.
-func formatPrometheus(p *health.Picture, v health.Verdict) string {
+// verdictMetrics formats the verdict with and without an ensemble label. If several files contain the same
+// series, node_exporter serves only the first, so the unlabelled verdict can hide another ensemble's outage.
+func verdictMetrics(ensemble string, level health.Level) string {
 	var m monitoring.Metrics
 	m.WriteHeader("health", "gauge", "0 for a healthy ensemble, 1 for a degraded one, 2 for one that is down, 3 if that is unknown.")
-	m.WriteSample("health", float64(v.Level))
+	m.WriteSample("health", float64(level))
+	m.WriteHeader("ensemble_health", "gauge", "The value of zooctl_health, labelled with the ensemble.")
+	m.WriteSample("ensemble_health", float64(level), "ensemble", ensemble)
+	return m.String()
+}
+
+// ensembleLabel returns the name by which the user selected the ensemble. It does not resolve the name, so
+// that a check with an invalid flag or a missing context keeps its label.
+func ensembleLabel(a *cli.App, cmd *cobra.Command) string {
+	chosen, _ := a.ChosenEnsemble() // the check reports this error
+	label := cmp.Or(chosen.Context, chosen.Cluster, chosen.Servers, "default")
+	if a.Line.Ensemble.Count() > 0 {
+		return label
+	}
+	line := token.LineOf(cmd) // cobra does not parse the flags after an invalid one
+	return cmp.Or(line.Value("context"), line.Value("cluster"), line.Value("servers"), label)
+}
+
+// serverMetrics formats the state of the servers. Unknown metrics are omitted.
+func serverMetrics(p *health.Picture) string {
+	var m monitoring.Metrics
 	quorumMetrics(&m, p)
 	m.WriteHeader("up", "gauge", "1 if the server opens sessions.")
 	for _, x := range p.Servers {

@@ -25,7 +25,7 @@ func sample() (*health.Picture, health.Verdict) {
 func TestPrometheusReadsTheMetrics(t *testing.T) {
 	s, v := sample()
 	parser := expfmt.NewTextParser(model.LegacyValidation)
-	families, err := parser.TextToMetricFamilies(strings.NewReader(formatPrometheus(s, v)))
+	families, err := parser.TextToMetricFamilies(strings.NewReader(verdictMetrics("prod", v.Level) + serverMetrics(s)))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/token"
 	"github.com/zooctl/zooctl/cmd/internal/ensemble/status"
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
 	"github.com/zooctl/zooctl/cmd/internal/report/monitoring"
@@ -77,6 +78,12 @@ Exit codes:
 	spec.AliasFlag(cmd.Flags(), "interval", "every")
 	cmd.Flags().Var(&flags.maxAge, "older", "report what has been stuck or overdue for more than `TIME`")
 	spec.RateFlag(cmd)
+	token.OnRejected(cmd, func(format string, err error) error {
+		if format == monitoring.FormatNagios { // Nagios treats exit codes above 3 as a missing plugin
+			return monitoring.WriteNagiosUnknown(a.Out, a.Explain(err).Reason)
+		}
+		return err
+	})
 	return cmd
 }
 

@@ -103,3 +103,11 @@ func TestStatusFollowsThroughAnOutage(t *testing.T) {
 	ensemble.Start("all")
 	await("/q\tqueue\twaiting")
 }
+
+func TestStatusLabelsTimeOfJoining(t *testing.T) {
+	t.Parallel()
+	servers := clustertest.Start(t, 1)
+	cmdtest.Start(t, servers, "elect", "run", "/leader", "--id", "one", "--", "sleep", "1000")
+	cmdtest.AwaitContenders(t, clustertest.Dial(t, servers), "/leader", 1)
+	ptytest.Start(t, statusCommand(t, servers, "/leader")).Expect("leader one (joined ")
+}

@@ -76,7 +76,11 @@ func (w recipeFormatter) details(j status.Recipe) string {
 			add("leader", w.clientNames(j.Holders), "")
 		}
 	case recipelayout.Lock, recipelayout.Election:
-		add(holderNoun(j), w.clientNames(j.Holders), w.ageSuffix(j.Since))
+		age := w.ageSuffix(j.Since)
+		if _, known := j.Since.Get(); known && w.terminal && j.Kind == recipelayout.Election { // no znode records the time of a takeover
+			age = " (joined " + w.timestamp(j.Since) + ")"
+		}
+		add(holderNoun(j), w.clientNames(j.Holders), age)
 		add("waiters", formatNonZero(j.Waiters), w.ageSuffix(j.Oldest))
 	case recipelayout.Semaphore:
 		add("permits", clientCount(j.Holders), totalSuffix(j.Permits))
