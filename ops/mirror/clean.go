@@ -35,7 +35,7 @@ func (c *cleaner) cleanEntry(name string, isDir, belowDenied bool) error {
 	belowDenied = belowDenied || c.denied[name]
 	wanted := c.wanted[name] || (belowDenied && (c.adoptExisting || c.written.has(name)))
 	switch {
-	case folder.IsRecord(name):
+	case folder.IsRecord(name), isLostAndFound(name, isDir) && !c.wanted[name] && !c.written.has(name):
 		return nil
 	case path.Base(name) == filetree.TempFileName: // left by a mirror that was killed
 		return c.files.Remove(name)

@@ -5,12 +5,16 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
+	"slices"
 	"strings"
 
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/folder"
 	"github.com/zooctl/zooctl/ops/watch"
 )
+
+// isLostAndFound reports whether name is the directory that mkfs creates at the root of a new volume.
+func isLostAndFound(name string, isDir bool) bool { return isDir && name == "lost+found" }
 
 // isMirrorOf reports whether dir is a mirror of the subtree at top. It returns false for an empty directory,
 // and fails with ErrForeign for a directory with any other content.
@@ -21,6 +25,7 @@ func isMirrorOf(top string, dir *os.Root) (bool, error) {
 	}
 	halfClaimed := err == nil && len(owner) == 0 // a mirror was killed between creating the owner file and writing to it
 	entries, err := fs.ReadDir(dir.FS(), ".")
+	entries = slices.DeleteFunc(entries, func(e fs.DirEntry) bool { return isLostAndFound(e.Name(), e.IsDir()) })
 	if err == nil && len(entries) > 0 && (!halfClaimed || len(entries) > 1) {
 		err = fmt.Errorf("%s: %w", dir.Name(), ErrForeign)
 	}

@@ -83,7 +83,8 @@ func commit(f *os.File, name string, write func(*os.File) error) error {
 }
 
 // WriteUnsynced replaces a file below root through the temporary file temp, without fsync. It is for large
-// numbers of files that are recreated after a crash, where syncing each would be too slow.
+// numbers of files that are recreated after a crash, where syncing each would be too slow. The file keeps its
+// owner and group if this process is permitted to set them.
 func WriteUnsynced(root *os.Root, name, temp string, data []byte) error {
 	return WriteUnsyncedMode(root, name, temp, data, 0o600)
 }
@@ -91,8 +92,8 @@ func WriteUnsynced(root *os.Root, name, temp string, data []byte) error {
 // WriteUnsyncedMode is like [WriteUnsynced], but sets the given mode regardless of the umask.
 func WriteUnsyncedMode(root *os.Root, name, temp string, data []byte, mode fs.FileMode) error {
 	err := root.WriteFile(temp, data, 0o600)
-	if err == nil && mode != 0o600 {
-		err = root.Chmod(temp, mode)
+	if err == nil {
+		err = setAccess(root, name, temp, mode)
 	}
 	if err == nil {
 		err = RetryIfInUse(func() error { return root.Rename(temp, name) })
@@ -101,6 +102,20 @@ func WriteUnsyncedMode(root *os.Root, name, temp string, data []byte, mode fs.Fi
 		_ = root.Remove(temp) // the first error is the useful one
 	}
 	return err
+}
+
+// setAccess gives temp the mode, and the owner and group of the file that it will replace. The group is set
+// first, so that the mode never applies to the wrong group. The owner is set last, because this process may
+// not be able to change the file afterwards.
+func setAccess(root *os.Root, name, temp string, mode fs.FileMode) error {
+	if uid, gid, ok := ownerOf(root, name); ok {
+		_ = root.Lchown(temp, -1, gid) // an unprivileged process must still replace the file
+		defer func() { _ = root.Lchown(temp, uid, -1) }()
+	}
+	if mode == 0o600 {
+		return nil
+	}
+	return root.Chmod(temp, mode)
 }
 
 // SyncDir flushes a directory's entries to disk.
