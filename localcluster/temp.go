@@ -30,7 +30,7 @@ func createLockedTempDir(name string) (string, *flock.Flock, error) {
 	for {
 		dir, err := os.MkdirTemp("", tempPrefix+name)
 		if err != nil {
-			return "", nil, err
+			return "", nil, userdir.TempError(ErrNoFolder, err)
 		}
 		lock, err := lockDir(dir)
 		if errors.Is(err, errClusterLocked) { // removeAbandonedTempDirs in another process is deleting the directory

@@ -12,6 +12,7 @@ import (
 
 	"gopkg.in/yaml.v3"
 
+	"github.com/zooctl/zooctl/internal/sys/userdir"
 	"github.com/zooctl/zooctl/internal/text/errtext"
 )
 
@@ -99,8 +100,12 @@ func shortenYAMLError(err error) error {
 	return errtext.New(err, "%s", bytes.TrimPrefix(line, []byte("yaml: ")))
 }
 
-// Context returns the named context, or [ErrNoContext] if it does not exist.
+// Context returns the named context, or [ErrNoContext] if it does not exist. If d.Config is "", as in
+// a systemd unit without User=, it looks in the home directory that the password database lists.
 func (d Dirs) Context(name string) (Context, error) {
+	if d.Config == "" {
+		return contextWithoutHome(name)
+	}
 	all, err := d.readContexts()
 	if err != nil {
 		return Context{}, err
@@ -110,6 +115,23 @@ func (d Dirs) Context(name string) (Context, error) {
 		return Context{}, ErrNoContext
 	}
 	return c, nil
+}
+
+// contextWithoutHome reports every failure as [ErrNoContext], because the name may turn out to be a local
+// cluster or part of a path, and a file that the user never selected must not break those.
+func contextWithoutHome(name string) (Context, error) {
+	d := Dirs{Config: userdir.AccountConfig()}
+	if d.Config == "" {
+		return Context{}, errtext.New(ErrNoContext, "%v: %v", ErrNoContext, errNoHome)
+	}
+	c, err := d.Context(name)
+	switch {
+	case errors.Is(err, ErrNoContext):
+		err = fmt.Errorf("%w in %s (HOME is not set)", err, d.ContextFile())
+	case err != nil:
+		err = errtext.New(ErrNoContext, "%v (HOME is not set): %v", ErrNoContext, err)
+	}
+	return c, err
 }
 
 // Duration is a time.Duration whose text form is parsed by [ParseDuration].

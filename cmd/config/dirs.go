@@ -32,7 +32,8 @@ type Dirs struct {
 // Directory Specification, these default to $HOME/.config and $HOME/.local/state, and relative paths are
 // ignored. On Windows the defaults are %AppData% and %LocalAppData%.
 //
-// A directory is "" if the environment does not determine it. Reads then find nothing, and writes fail.
+// A directory is "" if the environment does not determine it. Writes then fail, and reads other than
+// [Dirs.Context] find nothing.
 func Find(getenv func(string) string) Dirs {
 	return Dirs{Config: userdir.Config(getenv), State: userdir.State(getenv)}
 }

@@ -17,6 +17,7 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
+	"github.com/zooctl/zooctl/cmd/internal/data/localfile"
 	"github.com/zooctl/zooctl/cmd/internal/data/mutation"
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
 	"github.com/zooctl/zooctl/cmd/render"
@@ -67,7 +68,7 @@ and prints the file name.`,
 			d := newEditBuffer(data)
 			file, err := d.writeTempFile(ops.Base(path))
 			if err != nil {
-				return err
+				return localfile.TempError(err)
 			}
 			err = edit(a, cmd, g, path, stat, d, file)
 			if err == nil {

@@ -5,7 +5,10 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
+	"runtime"
 	"strings"
+
+	"github.com/zooctl/zooctl/internal/text/errtext"
 )
 
 // CreateTemp is like [os.CreateTemp], but falls back to other directories if the temporary directory is
@@ -28,6 +31,23 @@ func CreateTemp(pattern string) (*os.File, error) {
 		first = cmp.Or(first, err)
 	}
 	return nil, first
+}
+
+// TempError explains a failure to create or write a temporary file, as an error that matches kind. Other
+// errors, such as a failure to read the file's source, are returned unchanged.
+func TempError(kind, err error) error {
+	bad, ok := errors.AsType[*os.PathError](err)
+	if !ok || bad.Op == "read" {
+		return err
+	}
+	dir, variable := bad.Path, "TMPDIR"
+	if dir != os.TempDir() { // MkdirTemp reports a missing parent under the parent's name
+		dir = filepath.Dir(dir)
+	}
+	if runtime.GOOS == "windows" {
+		variable = "TMP"
+	}
+	return errtext.New(kind, "cannot write a temporary file in %s: %v; set %s to a writable directory with free space", dir, bad.Err, variable)
 }
 
 func createIn(dir, pattern string) (*os.File, error) {

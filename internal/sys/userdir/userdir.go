@@ -6,13 +6,26 @@ package userdir
 import (
 	"io/fs"
 	"os"
+	"os/user"
 	"path/filepath"
 	"runtime"
+	"strconv"
 )
 
 // Config returns the configuration directory, or "" if the environment does not define one.
 func Config(getenv func(string) string) string {
 	return resolveDir(getenv, "XDG_CONFIG_HOME", ".config", "AppData")
+}
+
+// AccountConfig returns the configuration directory below the home directory that the password database lists
+// for the current user, or "" if there is none.
+func AccountConfig() string {
+	account, err := user.LookupId(strconv.Itoa(os.Geteuid()))
+	if err != nil {
+		return ""
+	}
+	env := map[string]string{"HOME": account.HomeDir}
+	return Config(func(name string) string { return env[name] })
 }
 
 // State returns the directory for history, undo data and local clusters, or "" if the environment does not

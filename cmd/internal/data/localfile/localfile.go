@@ -9,6 +9,7 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/internal/report/failure"
 	"github.com/zooctl/zooctl/internal/sys/pipe"
+	"github.com/zooctl/zooctl/internal/sys/userdir"
 	"github.com/zooctl/zooctl/internal/text/errtext"
 )
 
@@ -29,11 +30,15 @@ func WriteError(name string, err error) error {
 	return errtext.New(failure.ErrNotWritten, "%s was not written: %s", name, reason)
 }
 
+// TempError is like [WriteError] for a temporary file. It names the directory and explains how to choose
+// another one.
+func TempError(err error) error { return userdir.TempError(failure.ErrNotWritten, err) }
+
 // CreateTemp returns a temporary file that disappears when it is closed or the process exits.
 func CreateTemp() (*os.File, error) {
-	f, err := os.CreateTemp("", "zooctl.*") // mode 0600: values may be secrets
+	f, err := userdir.CreateTemp("zooctl.*") // mode 0600: values may be secrets
 	if err != nil {
-		return nil, err
+		return nil, TempError(err)
 	}
 	if runtime.GOOS != "windows" {
 		_ = os.Remove(f.Name()) // the file is usable even if this fails

@@ -183,11 +183,11 @@ func (e *Env) openSeekable(ctx context.Context, name string) (*os.File, error) {
 func spool(r io.Reader, name string) (*os.File, error) {
 	f, err := localfile.CreateTemp()
 	if err != nil {
-		return nil, localfile.WriteError("the copy of "+name, err)
+		return nil, err
 	}
 	if _, err := io.Copy(f, r); err != nil {
 		_ = f.Close()
-		return nil, localfile.WriteError("the copy of "+name, err)
+		return nil, localfile.WriteError("the copy of "+name, localfile.TempError(err))
 	}
 	return f, nil
 }
@@ -223,14 +223,14 @@ func (s Location) Snapshot(ctx context.Context, other Location, ignore backup.Ig
 	}
 	f, err := localfile.CreateTemp()
 	if err != nil {
-		return nil, nil, localfile.WriteError("the copy of "+s.Path, err)
+		return nil, nil, err
 	}
 	bar := s.Progress("exported", 0)
 	defer bar.Stop()
 	c, err := live.Snapshot(ctx, f, bar.Show)
 	if c == nil {
 		_ = f.Close()
-		return nil, nil, localfile.WriteError("the copy of "+s.Path, err)
+		return nil, nil, localfile.TempError(err)
 	}
 	return backup.Without(c, backup.Ignore{Counters: ignore.Counters}), func() { _ = f.Close() }, err
 }

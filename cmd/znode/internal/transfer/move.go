@@ -53,7 +53,7 @@ func Move(ctx context.Context, from, to location.Location, opts backup.ImportOpt
 	}
 	f, err := localfile.CreateTemp()
 	if err != nil {
-		return 0, localfile.WriteError("the copy of "+from.Path, err)
+		return 0, err
 	}
 	defer f.Close()
 	m := &move{from: from, to: to, opts: opts, gate: g, record: loadMoveRecord(from, to)}
@@ -65,7 +65,7 @@ func Move(ctx context.Context, from, to location.Location, opts backup.ImportOpt
 		return 0, m.finish(nil)
 	}
 	if err != nil {
-		return 0, localfile.WriteError("the copy of "+from.Path, err)
+		return 0, localfile.TempError(err)
 	}
 	if m.resumed = m.record.belongsTo(m.source); m.resumed {
 		m.previousRecord = *m.record

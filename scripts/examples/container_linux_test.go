@@ -1,0 +1,159 @@
+package examples_test
+
+import (
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"syscall"
+	"testing"
+
+	"gopkg.in/yaml.v3"
+
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/localcluster/clustertest"
+)
+
+// container returns a command that runs argv as PID 1, without capabilities or HOME, on a read-only root.
+// The shell command setup runs first, in the container's mount namespace.
+func (p *place) container(setup string, argv ...string) *exec.Cmd {
+	p.t.Helper()
+	testkind.Linux(p.t, "namespaces")
+	if out, err := exec.Command("unshare", "-rpf", "--mount-proc", "true").CombinedOutput(); err != nil {
+		p.t.Skipf("cannot create namespaces: %v: %s", err, out)
+	}
+	script := `mount -t proc none /proc; mount -t tmpfs none /dev/shm; mount -o remount,bind,ro /
+		unset HOME XDG_CONFIG_HOME XDG_STATE_HOME XDG_RUNTIME_DIR; export TMPDIR=/etc
+		` + setup + `
+		exec setpriv --no-new-privs --bounding-set -all "$@"`
+	c := exec.CommandContext(p.t.Context(), "sh", append([]string{"-ec", script, "sh"}, argv...)...)
+	c.Dir, c.Env = p.dir, p.env
+	c.SysProcAttr = &syscall.SysProcAttr{
+		Cloneflags:  syscall.CLONE_NEWUSER | syscall.CLONE_NEWNS | syscall.CLONE_NEWPID,
+		UidMappings: []syscall.SysProcIDMap{{HostID: os.Getuid(), Size: 1}},
+		GidMappings: []syscall.SysProcIDMap{{HostID: os.Getgid(), Size: 1}},
+	}
+	return c
+}
+
+// pod returns a container that runs the command of the object of the given kind in kubernetes.yaml.
+func (p *place) pod(kind, name string) *exec.Cmd {
+	p.t.Helper()
+	manifest, err := os.Open("kubernetes.yaml")
+	if err != nil {
+		p.t.Fatal(err)
+	}
+	defer manifest.Close()
+	type object struct {
+		Kind string
+		Spec struct {
+			JobTemplate *object `yaml:"jobTemplate"`
+			Template    *object
+			Containers  []struct{ Command []string }
+		}
+	}
+	o := new(object)
+	for decoder := yaml.NewDecoder(manifest); o.Kind != kind; {
+		if err := decoder.Decode(o); err != nil {
+			p.t.Fatalf("cannot find a %s in the manifest: %v", kind, err)
+		}
+	}
+	if o.Spec.JobTemplate != nil {
+		o = o.Spec.JobTemplate
+	}
+	argv := o.Spec.Template.Spec.Containers[0].Command
+	if i := slices.Index(argv, "$(POD_NAME)"); i >= 0 {
+		argv[i] = name
+	}
+	return p.container("export POD_NAME="+name, argv...)
+}
+
+func TestDeploymentHandsOverOnSIGTERM(t *testing.T) {
+	p := newPlace(t)
+	p.script("billing", `trap 'echo "$POD_NAME stops"; exit 0' TERM; echo "$POD_NAME leads"; while :; do sleep 0.05; done`)
+	log, err := os.Create(filepath.Join(p.dir, "log"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer log.Close()
+	names := []string{"first", "second"}
+	var pods []*exec.Cmd
+	for i, name := range names {
+		pod := p.pod("Deployment", name)
+		pod.Stdout, pod.Stderr = log, os.Stderr
+		if err := pod.Start(); err != nil {
+			t.Fatal(err)
+		}
+		pods = append(pods, pod)
+		if _, err := p.run("zooctl", "wait", "/leaders/billing", "--children", fmt.Sprint(">=", i+1), "-w", patience.String()); err != nil {
+			t.Fatal(err)
+		}
+	}
+	for i, name := range names {
+		clustertest.Until(t, name+" leads", func() bool { return strings.Contains(p.read("log"), name+" leads") })
+		if err := pods[i].Process.Signal(syscall.SIGTERM); err != nil {
+			t.Fatal(err)
+		}
+		if err := pods[i].Wait(); err != nil {
+			t.Errorf("the %s pod ended with %v, want exit code 0", name, err)
+		}
+	}
+	if got, want := p.read("log"), "first leads\nfirst stops\nsecond leads\nsecond stops\n"; got != want {
+		t.Errorf("log = %q, want %q", got, want)
+	}
+}
+
+func TestCronJobRunsUntilItSucceeds(t *testing.T) {
+	p := newPlace(t)
+	p.script("report", `echo ran; [ "$POD_NAME" != failing ]`)
+	for _, want := range []struct {
+		pod, output string
+		code        int
+	}{{"failing", "ran\n", 1}, {"retry", "ran\n", 0}, {"duplicate", "", 0}} {
+		pod := p.pod("CronJob", want.pod)
+		pod.Stderr = t.Output()
+		out, _ := pod.Output()
+		if code := pod.ProcessState.ExitCode(); string(out) != want.output || code != want.code {
+			t.Errorf("the %s pod printed %q and exited with %d, want %q and %d", want.pod, out, code, want.output, want.code)
+		}
+	}
+}
+
+func TestCommandsWorkInContainerOrNameWhatIsMissing(t *testing.T) {
+	p := newPlace(t)
+	p.script("prepare", `set -e; unset XDG_CONFIG_HOME XDG_STATE_HOME
+		seq 50000 | zooctl create -p /a/x -
+		zooctl context add prod -z "$ZOOCTL_SERVERS"; zooctl context use prod
+		echo "root:x:0:0::$HOME:/bin/sh" > passwd`)
+	if _, err := p.run("prepare"); err != nil {
+		t.Fatal(err)
+	}
+	const (
+		noShm    = "mount -o remount,bind,ro /dev/shm"
+		smallShm = "mount -t tmpfs -o size=4k none /dev/shm"
+		account  = "mount --bind passwd /etc/passwd; unset ZOOCTL_SERVERS"
+	)
+	for _, c := range []struct {
+		setup, line string
+		code        int
+		output      string
+	}{
+		{"", "cp -r /a /b", 0, ""},
+		{"", "mv /b /c --yes", 0, ""},
+		{noShm, "rm -r /c --yes", 0, ""},
+		{noShm, "cp -r /a /d", 73, "in /etc: read-only file system; set TMPDIR"},
+		{smallShm, "cp -r /a /d", 73, "in /dev/shm: no space left on device; set TMPDIR"},
+		{"export VISUAL=true", "edit /a/x", 73, "set TMPDIR"},
+		{"", "cluster run -n 1 -- true", 73, "TMPDIR"},
+		{account, "--context prod ls /a", 0, "x"},
+		{account, "--context other ls /a", 66, "HOME"},
+	} {
+		command := p.container(c.setup, strings.Fields("zooctl "+c.line)...)
+		out, _ := command.CombinedOutput()
+		if code := command.ProcessState.ExitCode(); code != c.code || !strings.Contains(string(out), c.output) {
+			t.Errorf("after %q, %q exited with %d and printed %q, want %d and %q", c.setup, c.line, code, out, c.code, c.output)
+		}
+	}
+}
