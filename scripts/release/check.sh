@@ -50,6 +50,7 @@ contained() {
     exec env -i HOME=/tmp ZOOCTL_SERVERS="$ZOOCTL_SERVERS" "$(command -v chroot)" "$0" /zooctl "$@"' "$tmp/image" "$@"
 }
 has_version contained
+openssl verify -no-CApath -no-CAstore -CAfile image/etc/ssl/certs/ca-certificates.crt /usr/share/ca-certificates/mozilla/ISRG_Root_X1.crt
 same "$(contained lock run /locks/job -- /zooctl get /app/config)" hello 'lock run in the image'
 same "$(printf 'create /a b\nget /a\n' | contained demo | tail -1)" b 'demo in the image'
 echo "the image $version runs a job under a lock, and the demo"

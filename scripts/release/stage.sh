@@ -14,3 +14,8 @@ mkdir -p "$image/licenses"
 mkdir -m 1777 "$image/tmp"
 ln "$program" "$image"
 cp LICENSE "$staged/THIRD_PARTY_LICENSES" "$image/licenses"
+
+# The build machine's own bundle may include private CAs, so take only the public ones from ca-certificates.
+export LC_ALL=C # the order of the files must not depend on the locale
+awk 1 /usr/share/ca-certificates/mozilla/*.crt | install -D -m 644 /dev/stdin "$image/etc/ssl/certs/ca-certificates.crt"
+install -m 644 /usr/share/doc/ca-certificates/copyright "$image/licenses/CA_CERTIFICATES_LICENSE"
