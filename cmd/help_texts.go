@@ -97,7 +97,24 @@ still be alive:
 
   wait   keep the job running
   stop   pause the job with SIGSTOP
-  term   terminate the job with SIGTERM`
+  term   terminate the job with SIGTERM
+
+--signal-scope controls who receives a forwarded SIGHUP, SIGUSR1 or SIGUSR2. It has no effect on
+queue and pool commands, which do not forward these signals.
+
+  group    CMD's process group
+  command  only CMD, so that a reload does not kill its child processes`
+
+const deploymentHelp = `The deployment guide has systemd units, a Kubernetes manifest and Prometheus alert
+rules that you can copy. It also covers load balancers and read-only file systems:
+
+  https://github.com/zooctl/zooctl/blob/main/docs/guides/deployment.md
+
+Under systemd, start from an example unit. With systemd's defaults, a stopped service counts as
+failed, and one job that runs out of memory stops its whole worker.
+
+In Kubernetes, copy zooctl into your image and make it the container's command. Use 'elect run
+--rejoin' in a Deployment, and 'lock run --once-per' in a CronJob. zooctl can run as PID 1.`
 
 const onceHelp = `'lock run' can skip a job that has already succeeded on any machine. You can
 therefore put the same command in every machine's deployment script or crontab.
@@ -140,6 +157,9 @@ several locks, the values for each lock are on separate lines.
   ZOOCTL_LOCK_NODE  the holder's znode
   ZOOCTL_SERVERS    the connection string
 
+Tokens are zxids (transaction IDs), so they can decrease after you restore a backup or migrate to
+another ensemble. Reset the stored tokens when you do either.
+
 If the receiving system cannot check fencing tokens, pass --lock-delay to 'lock run' or 'lock hold'.
 After a holder loses the lock, the next holder then waits for the given time so that pending writes
 can finish. Every client of the lock must pass the flag. zooctl uses the znode PATH.held to detect a
@@ -179,7 +199,8 @@ file. --prefix shows at most the first KiB of the item.
 
 On the first SIGTERM or SIGINT, a worker stops taking items, waits for its running commands, and
 exits with code 0. A second signal terminates the commands. If the signal also reaches CMD and makes
-it fail, for example when systemd stops a whole unit, the attempt is not counted.`
+it fail, for example when systemd stops a whole unit, the attempt is not counted. An attempt that
+ends in SIGKILL does count, unless zooctl sent that signal.`
 
 const outputHelp = `Output is formatted for people on a terminal, and for scripts when piped. Use -o
 to get JSON or YAML.
