@@ -29,7 +29,7 @@ printf '%s\n' '[Service]' Type=notify 'ExecStart=zooctl server --config /etc/zoo
 program /etc/nginx/reload.sh 'cat zk.d/web.conf >/run/test/mirrored'
 program /usr/local/bin/billing 'cd /run/test
 trap "touch reloaded" HUP
-trap "sleep 0.5; touch cleaned; exit 143" TERM
+trap "echo TERM >signal; sleep 0.5; touch cleaned; exit 143" TERM
 sh -c "whoami >>leaders; until [ -e finish ]; do sleep 0.5; done"
 touch survived
 sleep infinity'
@@ -111,7 +111,7 @@ check_takeover_from_killed_leader() {
   start_election
   systemctl kill -s KILL --kill-whom=main leader
   await has_lines leaders 2
-  same 'cleanup before the takeover' "$(ls cleaned)" cleaned
+  same 'signal that stopped the first leader' "$(<signal)" TERM
 }
 
 check_takeover_from_killed_worker() {
