@@ -76,6 +76,10 @@ fleet: ## run the long-running commands on several hosts under faults ('nightly'
 	$(cache)/fixtures/bin/ruff check --no-cache scripts/fleet
 	ZOOCTL_TEST_FLEET=required $(gotest) -count=1 -parallel 6 $(flags) ./scripts/fleet
 
+systemd: ## run the example units under systemd in an emulated guest; needs Debian on amd64, and root
+	scripts/ci/install.sh systemd-guest
+	ZOOCTL_TEST_SYSTEMD=required $(gotest) -count=1 -timeout 30m ./scripts/systemd
+
 suites: ## run the tests of kazoo and go-zookeeper on embedded servers; needs 'make tools'
 	ZOOCTL_TEST_SUITES=required $(gotest) -count=1 -v ./scripts/suites
 

@@ -51,8 +51,8 @@ func newMirror(a *cli.App) *cobra.Command {
 configuration from files.
 
 A znode without children becomes a file. A znode with children becomes a directory, with its value
-in a file named .value. Files are replaced atomically and keep their permissions. Only you can read
-new files.
+in a file named .value. Files are replaced atomically and keep their permissions and, where
+possible, their owner and group. Only you can read new files.
 
 DIR must be empty or an existing mirror of the same PATH. zooctl changes only the files that it
 created, and reports any other files. If a znode becomes unreadable, its file is kept. Ephemeral

@@ -3,7 +3,7 @@
 # MIT Kerberos, Wine and the linters. The script is idempotent.
 #
 # Usage: install.sh [PART…], where PART is wine, fixture-jars, fixture-python, packages (the tools that check
-# a release), or the name of a Go tool. The default is everything.
+# a release), systemd-guest, or the name of a Go tool. The default is everything except systemd-guest.
 #
 # Tools that are not Debian packages go into a directory that all clones share. .cache contains links to them.
 set -euo pipefail
@@ -120,6 +120,25 @@ node_packages() {
   npm install --prefix "$1" --no-audit --no-fund --silent
 }
 
+# Installing the package would also start a Prometheus server.
+unpack_promtool() (
+  mkdir "$1"
+  cd "$1"
+  as_root apt-get update -qq
+  apt-get download -qq prometheus
+  dpkg-deb --fsys-tarfile prometheus_*.deb | tar -x ./usr/bin/promtool
+  rm prometheus_*.deb
+)
+
+build_with() { "$2" "$1"; }
+systemd_guest() {
+  command -v qemu-system-x86_64 >/dev/null || need+=(qemu-system-x86)
+  [ -x /usr/sbin/debootstrap ] || need+=(debootstrap)
+  [ -x /sbin/mke2fs ] || need+=(e2fsprogs)
+  install_needed
+  provide systemd-guest build_with scripts/systemd/build-guest.sh
+}
+
 if [ $# -gt 0 ]; then
   for name; do
     case $name in
@@ -127,6 +146,7 @@ if [ $# -gt 0 ]; then
       fixture-jars) need_java; install_needed; fixture_jars ;;
       fixture-python) need_python; install_needed; fixture_python ;;
       packages) need_for_packages; install_needed; fixture_python ;;
+      systemd-guest) systemd_guest ;;
       *) tool "$name" ;;
     esac
   done
@@ -166,6 +186,8 @@ trap 'kill "$building" 2>/dev/null || true' EXIT
 fixture_jars
 provide zookeeper-3.9 jars scripts/ci/zookeeper-3.9.xml
 provide others other_versions scripts/ci/zookeeper-others.xml "$(readlink "$cache/zookeeper-3.9")"
+provide promtool unpack_promtool
+link ../promtool/usr/bin/promtool "$cache/bin/promtool"
 provide curator jars scripts/peers/curator/pom.xml
 provide node node_packages scripts/peers/node/package.json
 python_with venv "$kazoo"

@@ -66,6 +66,7 @@ nightly() {
   part test-all
   part test-shell
   part keeper
+  part systemd
   part compat-fixtures
   part histories
   ZOOCTL_TEST_REPEATED=skip part apache-3.8

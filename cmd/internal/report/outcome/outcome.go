@@ -144,9 +144,10 @@ var outcomes = []struct {
 	{localcluster.ErrNotHere, exit.Unavailable, Hint{}},
 	{localcluster.ErrNotForEngine, exit.Unavailable, Hint{}},
 	{localcluster.ErrUntrusted, exit.NotAuthorized, Hint{}},
-	{localcluster.ErrNoFolder, exit.CannotCreate, Hint{Text: "set HOME or XDG_STATE_HOME to a writable directory"}},
+	{localcluster.ErrNoFolder, exit.CannotCreate, Hint{Text: "set HOME or XDG_STATE_HOME to a writable directory; a temporary cluster uses TMPDIR"}},
 	{config.ErrNoContext, exit.NotFound, Hint{Advice: addContext}},
 	{config.ErrContextExists, exit.CannotCreate, Hint{Text: "use --replace to overwrite the existing context", Flag: "replace"}},
+	{syscall.EROFS, exit.CannotCreate, Hint{}},
 	{exec.ErrNotFound, exit.NoProgram, Hint{}},
 }
 
