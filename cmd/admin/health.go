@@ -24,7 +24,8 @@ func newHealth(a *cli.App) *cobra.Command {
 		Long: `Check the health of an ensemble, manually or from a monitoring system.
 
 zooctl queries all servers in parallel and verifies that each server can reach a quorum. The check
-finishes within --connect-timeout, or twice that time with --discover. The result is one of:
+finishes within --connect-timeout, or twice that time with --discover. Unless you set that flag,
+slow DNS can add up to 15 seconds. The result is one of:
 
   healthy   no problems were found
   degraded  the ensemble serves clients, but has a problem
