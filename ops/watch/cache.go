@@ -20,6 +20,15 @@ type cacheEntry struct {
 	cachedChildren map[string]bool // names of the cached children
 	listedChildren map[string]bool // child names as last listed by the server; see usesChildLists
 	denied         bool            // the last read was denied
+	expected       *ops.Stat       // if set, the Stat that a poll will find unless a change was hidden; see dropUnchanged
+}
+
+// countChild records in n.expected that a child was created (+1) or deleted (-1).
+func (n *cacheEntry) countChild(delta int32) {
+	if n.expected != nil {
+		n.expected.Cversion++
+		n.expected.NumChildren += delta
+	}
 }
 
 // Znode is the last known state of a znode.
@@ -214,5 +223,6 @@ func (w *Watcher) addToCache(path string, n *cacheEntry) {
 			up.cachedChildren = make(map[string]bool)
 		}
 		up.cachedChildren[ops.Base(path)] = true
+		up.countChild(1)
 	}
 }

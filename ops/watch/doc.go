@@ -23,8 +23,9 @@
 //
 // An unreadable znode is reported as [Denied]. Since 3.8.4 and 3.9.2, servers send no events for such znodes,
 // so the Watcher also polls: two seconds after a change, then at growing intervals of up to a minute. It
-// polls less often if necessary to stay below 20 KB per second. Changes found by polling are marked Synthetic
-// and Coalesced.
+// polls less often if necessary to stay below 20 KB per second. With more than 20 znodes, that schedule covers
+// only Options.Paths and the unreadable znodes. The others are polled in rotation, 60 a minute, parents first.
+// Changes found by polling are marked Synthetic and Coalesced.
 //
 // The package never writes znodes. It reports an ACL change only if that makes a znode unreadable.
 package watch

@@ -1,6 +1,7 @@
 package watch
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"maps"
@@ -11,13 +12,16 @@ import (
 )
 
 // Since 3.8.4 and 3.9.2, servers send no events for znodes that the session may not read, and ACL changes
-// never trigger events. The Watcher therefore polls all watched znodes: soon after a change, and with
-// exponential backoff while nothing changes.
+// never trigger events. The Watcher therefore polls: soon after a change, and with exponential backoff while
+// nothing changes. In a large tree, most znodes are polled in rotation instead, so that the cost does not depend
+// on the size of the tree.
 const (
 	minPollInterval = 2 * time.Second
 	maxPollInterval = time.Minute
 	maxPollRate     = 20 << 10 // maximum average rate of these reads, in bytes per second
 	statBytes       = 200      // estimated reply size without the value
+	smallTree       = 20       // up to this many znodes, every poll reads all of them
+	rotationSize    = 60       // znodes of a larger tree that are polled per maxPollInterval
 )
 
 // pollSchedule determines when to poll next.
@@ -25,6 +29,9 @@ type pollSchedule struct {
 	next      time.Time
 	notBefore time.Time     // earliest time that maxPollRate allows
 	interval  time.Duration // current interval between polls
+
+	rotation []string  // the znodes that the current rotation has yet to poll
+	rotateAt time.Time // when the rotation may continue
 }
 
 // recordPoll schedules the next poll after nodes have been read.
@@ -36,7 +43,11 @@ func (s *pollSchedule) recordPoll(nodes map[string]*cacheEntry) {
 	now := time.Now()
 	s.interval = min(max(2*s.interval, minPollInterval), maxPollInterval)
 	s.notBefore = now.Add(time.Duration(bytes) * time.Second / maxPollRate)
-	s.next = laterOf(now.Add(s.interval), s.notBefore)
+	s.next = now.Add(s.interval)
+	if s.rotateAt.After(now) && s.rotateAt.Before(s.next) {
+		s.next = s.rotateAt
+	}
+	s.next = laterOf(s.next, s.notBefore)
 }
 
 // recordChange brings the next poll forward, because more changes may follow, some without an event.
@@ -45,6 +56,29 @@ func (s *pollSchedule) recordChange() {
 	if soon := laterOf(time.Now().Add(minPollInterval), s.notBefore); soon.Before(s.next) {
 		s.next = soon
 	}
+}
+
+// rotate returns the znodes whose turn it is. Parents come first, because one read of a parent reveals the
+// creation or deletion of any child.
+func (s *pollSchedule) rotate(nodes map[string]*cacheEntry) (paths []string) {
+	if s.rotateAt.IsZero() { // the whole tree has just been read
+		s.rotateAt = time.Now().Add(maxPollInterval - minPollInterval)
+	}
+	if time.Now().Before(s.rotateAt) {
+		return nil
+	}
+	s.rotateAt = time.Now().Add(maxPollInterval)
+	if len(s.rotation) == 0 {
+		s.rotation = slices.SortedFunc(maps.Keys(nodes), func(a, b string) int {
+			return cmp.Or(len(nodes[b].cachedChildren)-len(nodes[a].cachedChildren), cmp.Compare(a, b))
+		})
+	}
+	for ; len(s.rotation) > 0 && len(paths) < rotationSize; s.rotation = s.rotation[1:] {
+		if nodes[s.rotation[0]] != nil {
+			paths = append(paths, s.rotation[0])
+		}
+	}
+	return paths
 }
 
 func laterOf(a, b time.Time) time.Time {
@@ -62,11 +96,7 @@ func (w *Watcher) awaitNotices(ctx context.Context) ([]ops.Notice, ops.Mark, err
 		err := w.tail.Wait(timed)
 		cancel()
 		if errors.Is(err, context.DeadlineExceeded) && ctx.Err() == nil {
-			silent, err := w.pollChanges(ctx)
-			w.polls.recordPoll(w.nodes)
-			if len(silent) > 0 {
-				w.polls.recordChange()
-			}
+			silent, err := w.poll(ctx)
 			return silent, w.reportedUpTo, err
 		}
 	}
@@ -79,48 +109,29 @@ func (w *Watcher) awaitNotices(ctx context.Context) ([]ops.Notice, ops.Mark, err
 	return notices, seen, err
 }
 
-// pollChanges reads every watched znode without its value, and returns those that have changed without a pending
-// notice.
-func (w *Watcher) pollChanges(ctx context.Context) (silent []ops.Notice, err error) {
-	paths := slices.AppendSeq(make([]string, 0, len(w.nodes)+len(w.opts.Paths)), maps.Keys(w.nodes))
+// poll checks the znodes that are due, and schedules the next poll.
+func (w *Watcher) poll(ctx context.Context) ([]ops.Notice, error) {
+	always := make(map[string]*cacheEntry)
+	for p, n := range w.nodes {
+		if n.denied || len(w.nodes) <= smallTree {
+			always[p] = n
+		}
+	}
 	for _, p := range w.opts.Paths {
-		if w.nodes[p] == nil {
-			paths = append(paths, p)
-		}
+		always[p] = cmp.Or(w.nodes[p], &cacheEntry{})
 	}
-	for len(paths) > 0 {
-		some := paths[:min(len(paths), pathsPerRead)]
-		paths = paths[len(some):]
-		found, err := w.tail.Read(ctx, some, ops.Want{Stat: true, Children: true})
-		if err != nil {
-			return nil, err
-		}
-		for i, f := range found {
-			p := some[i]
-			if w.differsFromCache(p, f) && w.tail.Pending(p) == (ops.Notice{Path: p}) {
-				silent = append(silent, ops.Notice{Path: p})
-			}
-			if !w.opts.Recursive {
-				continue
-			}
-			for _, name := range f.Children {
-				if child := ops.Join(p, name); w.nodes[child] == nil && w.selection.tracks(child) {
-					paths = append(paths, child)
-				}
-			}
-		}
+	paths := slices.Collect(maps.Keys(always))
+	schedule := w.polls // a copy, so that an interrupted poll does not cost znodes their turn
+	if len(w.nodes) > smallTree && !w.opts.NoRotation {
+		paths = append(paths, schedule.rotate(w.nodes)...)
 	}
-	return silent, nil
-}
-
-// differsFromCache reports whether the znode at path has changed since it was read.
-func (w *Watcher) differsFromCache(path string, f ops.Found) bool {
-	n := w.nodes[path]
-	switch {
-	case errors.Is(f.Err, ops.ErrNoNode):
-		return n != nil
-	case f.Err != nil:
-		return n == nil || !n.denied
+	silent, err := w.pollChanges(ctx, toSet(paths))
+	if err == nil {
+		w.polls = schedule
 	}
-	return n == nil || n.denied || !n.isSameZnode(f.Stat) || n.stat.Mzxid != f.Stat.Mzxid || (!w.opts.Recursive && n.stat.Cversion != f.Stat.Cversion)
+	w.polls.recordPoll(always)
+	if len(silent) > 0 {
+		w.polls.recordChange()
+	}
+	return silent, err
 }

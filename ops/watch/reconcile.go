@@ -196,6 +196,7 @@ func (d *reconciler) remove(path string, recreated ops.Stat) {
 	delete(d.nodes, path)
 	if up := d.nodes[ops.Parent(path)]; up != nil && path != "/" && d.opts.Recursive {
 		delete(up.cachedChildren, ops.Base(path))
+		up.countChild(-1)
 	}
 	d.removed[path] = old
 	if !old.everRead { // the znode was never readable, so there is no Stat or value to report

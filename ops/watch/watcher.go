@@ -28,6 +28,9 @@ type Options struct {
 	// Settle debounces events: they are held until there has been no change for this long. Pause, if set, is
 	// then the maximum delay.
 	Settle time.Duration
+	// NoRotation makes a watch of more than 20 znodes poll only Paths and the znodes that are known to be
+	// unreadable. If another znode becomes unreadable, its changes may be missed until the next reconnect.
+	NoRotation bool
 
 	// Patterns are globs. Every znode that matches now or later is watched like those in Paths. See
 	// [ops.Conn.Glob].
