@@ -1,6 +1,8 @@
 package shard_test
 
 import (
+	"crypto/sha256"
+	"encoding/hex"
 	"fmt"
 	"maps"
 	"slices"
@@ -73,5 +75,28 @@ func TestNoMemberIsWithoutKeysWhileAnotherHasTwo(t *testing.T) {
 				t.Errorf("%d keys: %d of %d members have none, one has %d", keys, n-len(load), n, most)
 			}
 		}
+	}
+}
+
+// Members of different releases must agree on the assignment. The digest is that of the released Divide.
+func TestDivisionNeverChanges(t *testing.T) {
+	t.Parallel()
+	digest := sha256.New()
+	for _, keys := range []int{0, 1, 2, 3, 7, 16, 40, 64, 160, 256} {
+		for _, members := range []int{1, 2, 3, 5, 20, 50, 159, 200} {
+			fmt.Fprint(digest, shard.Divide(names("key-", keys), names("host", members)))
+			fmt.Fprint(digest, shard.Divide(append(names("é", keys), "", "é0"), append(names("", members), "", "0", "0")))
+		}
+	}
+	const want = "c530b1db0a02f4f5d24312a9b4c6b6d6e3ef77972d01db5b998bef67bd3e5d1f"
+	if got := hex.EncodeToString(digest.Sum(nil)); got != want {
+		t.Errorf("digest of the assignments = %s, want %s", got, want)
+	}
+}
+
+func BenchmarkDivide(b *testing.B) {
+	keys, members := names("key-", 2000), names("host", 2000)
+	for b.Loop() {
+		shard.Divide(keys, members)
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"maps"
 	"net/url"
 	"os"
 	"slices"
@@ -119,7 +120,7 @@ func (m *member) register(ctx context.Context, node string) error {
 	return reread.Until(ctx, false, func(ctx context.Context, _ ops.Event) (bool, <-chan ops.Event, error) {
 		names, _, err := m.conn.Children(ctx, membersPath(m.path))
 		if err == nil { // check the key set before joining: older zooctl releases would assign keys even to a member with a different set
-			_, err = m.membersWithSameKeys(ctx, slices.DeleteFunc(names, func(name string) bool { return name == m.name }))
+			_, err = m.membersWithSameKeys(ctx, slices.DeleteFunc(names, func(name string) bool { return name == m.name }), nil)
 		}
 		if err != nil && !errors.Is(err, ops.ErrNoNode) {
 			return false, nil, err
@@ -149,54 +150,31 @@ func deletedEvent() <-chan ops.Event {
 }
 
 // watchMembers recomputes the key assignment whenever a member joins or leaves.
-func (m *member) watchMembers(ctx context.Context) error {
-	return reread.Until(ctx, false, func(ctx context.Context, _ ops.Event) (bool, <-chan ops.Event, error) {
-		names, _, change, err := m.conn.ChildrenW(ctx, membersPath(m.path))
+func (m *member) watchMembers(work context.Context) error {
+	var r roster
+	return reread.Until(work, false, func(ctx context.Context, _ ops.Event) (bool, <-chan ops.Event, error) {
+		names, parent, change, err := m.conn.ChildrenW(ctx, membersPath(m.path))
 		if err != nil {
 			return false, nil, err
 		}
 		if !slices.Contains(names, m.name) {
 			return false, nil, errtext.New(ops.ErrSessionExpired, "the znode of this member was deleted")
 		}
-		if names, err = m.membersWithSameKeys(ctx, names); err != nil {
+		r.update(names, parent)
+		if r.czxids, err = m.membersWithSameKeys(ctx, names, r.czxids); err != nil {
 			return false, nil, err
 		}
-		m.rebalance(ctx, names)
-		return false, change, nil
+		m.rebalance(work, slices.Collect(maps.Keys(r.czxids)))
+		if !r.inDoubt {
+			return false, change, nil
+		}
+		select {
+		case ev := <-change:
+			return false, nil, ev.Err
+		case <-time.After(await.Jitter(quietPeriod)):
+			return false, nil, nil
+		}
 	})
-}
-
-// membersWithSameKeys returns the members in names that use the same key set as this one. It fails if the oldest
-// member does not.
-func (m *member) membersWithSameKeys(ctx context.Context, names []string) (same []string, err error) {
-	nodes := make([]string, len(names))
-	for i, name := range names {
-		nodes[i] = ops.Join(membersPath(m.path), name)
-	}
-	found, err := m.conn.ReadAll(ctx, nodes, ops.Want{Data: true})
-	if err != nil {
-		return nil, err
-	}
-	oldest := -1
-	for i, f := range found {
-		if errors.Is(f.Err, ops.ErrNoNode) {
-			continue
-		}
-		if f.Err != nil {
-			return nil, &ops.Error{Op: "get", Path: nodes[i], Err: f.Err}
-		}
-		var other memberData
-		if json.Unmarshal(f.Data, &other) == nil && other == m.profile {
-			same = append(same, names[i])
-		}
-		if oldest < 0 || f.Stat.Czxid < found[oldest].Stat.Czxid {
-			oldest = i
-		}
-	}
-	if oldest >= 0 && !slices.Contains(same, names[oldest]) {
-		return nil, errtext.New(recipes.ErrBadData, "another process in this pool (%q) uses a different set of keys: all processes must specify the same KEY arguments", names[oldest])
-	}
-	return same, nil
 }
 
 // rebalance starts work on newly assigned keys, and stops work on keys that have moved to other members.
