@@ -109,7 +109,11 @@ func (m *Member) awaitPreviousRound(ctx context.Context) error {
 // create creates the member's znode. The name is unique, so a request with an unknown outcome is safe to
 // retry.
 func (m *Member) create(ctx context.Context) error {
-	m.node = ops.Join(m.path, newGUID(m.n, m.id))
+	name := newGUID(m.n, m.id)
+	if m.isHalting() {
+		name = supervisorPrefix + name[len(supervisorPrefix):]
+	}
+	m.node = ops.Join(m.path, name)
 	for {
 		_, err := m.conn.Recipe(m.path).Create(ctx, m.node, m.nodeData(), ops.CreateOptions{Ephemeral: true, Parents: true})
 		switch {

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"maps"
 	"strings"
+	"time"
 
 	"github.com/zooctl/zooctl/internal/text/errtext"
 	"github.com/zooctl/zooctl/internal/zk/recipelayout"
@@ -26,11 +27,6 @@ const verdictSucceeded = recipelayout.ReadySucceeded // any other verdict descri
 // member crashes, [Member.Run] terminates its own command and fails with [recipes.ErrHalted].
 func EnterHalting(ctx context.Context, c *ops.Conn, path string, n int) (*Member, error) {
 	return EnterWith(ctx, c, path, n, Options{Halt: true})
-}
-
-// haltingPeers lists the halting members of a round.
-type haltingPeers struct {
-	names map[string]string // maps znode name to display name
 }
 
 func (m *Member) isHalting() bool { return m.peers != nil }
@@ -53,17 +49,14 @@ func (m *Member) watchVerdict(ctx context.Context) (_ context.Context, stop func
 	if !m.isHalting() {
 		return ctx, func() { end(nil) }
 	}
-	// List the peers before the command starts, because a peer that crashes before this read is never
-	// noticed.
-	err := retryWhileUnreachable(ctx, func() (err error) {
-		m.peers.names, _, err = m.haltingMembers(ctx)
-		return err
-	})
+	// List the peers before the command starts, because a peer that crashes before any supervisor has read it
+	// is never noticed.
+	err := retryWhileUnreachable(ctx, func() error { return m.findPeers(ctx) })
 	done := make(chan struct{})
 	go func() { // exits when ctx is done
 		defer close(done)
-		if err == nil {
-			err = retryWhileUnreachable(ctx, func() error { return m.awaitVerdict(ctx) })
+		for err == nil {
+			err = retryWhileUnreachable(ctx, func() error { return m.checkVerdict(ctx) })
 		}
 		end(err)
 	}()
@@ -92,6 +85,11 @@ func (m *Member) readMembers(ctx context.Context) (all map[string]ops.Found, adm
 	if err != nil {
 		return nil, 0, err
 	}
+	return m.readNamedMembers(ctx, names)
+}
+
+// readNamedMembers is like readMembers, but reads only the given children.
+func (m *Member) readNamedMembers(ctx context.Context, names []string) (all map[string]ops.Found, admitted int64, err error) {
 	var nodes []string
 	for _, name := range memberNames(names) {
 		nodes = append(nodes, ops.Join(m.path, name))
@@ -108,52 +106,55 @@ func (m *Member) readMembers(ctx context.Context) (all map[string]ops.Found, adm
 	return all, admitted, err
 }
 
-// haltingMembers returns the round's halting members as a map from znode name to display name, and the number
-// of them that have succeeded.
-func (m *Member) haltingMembers(ctx context.Context) (round map[string]string, done int, err error) {
-	all, admitted, err := m.readMembers(ctx)
+// haltingMembers returns the round's halting members among names, as a map from znode name to display name.
+func (m *Member) haltingMembers(ctx context.Context, names []string) (round map[string]string, err error) {
+	all, admitted, err := m.readNamedMembers(ctx, names)
 	round = make(map[string]string)
 	for name, f := range all {
 		if who, halts := strings.CutSuffix(string(f.Data), recipelayout.HaltOnFailureSuffix); halts && f.Stat.Czxid <= admitted {
 			round[name] = who
-			done += int(min(f.Stat.Version, 1))
 		}
 	}
-	return round, done, err
+	return round, err
 }
 
-// awaitVerdict waits for the verdict and returns it as an error. If a member disappears, it writes the
-// verdict itself.
-func (m *Member) awaitVerdict(ctx context.Context) error {
-	for ctx.Err() == nil {
-		names, _, membersChanged, err := m.conn.ChildrenW(ctx, m.path)
-		if err != nil {
+// checkVerdict returns the verdict as an error. If there is none yet, it writes the verdict if it can, waits
+// for a change and returns nil.
+func (m *Member) checkVerdict(ctx context.Context) error {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel() // releases the watches
+	data, stat, verdictChanged, err := m.conn.GetW(ctx, m.readyPath())
+	switch verdict, _ := parseReady(data, stat); {
+	case err != nil:
+		return err
+	case verdict == verdictSucceeded:
+		return errRoundSucceeded
+	case stat.Version > 0:
+		return errtext.New(recipes.ErrHalted, "halted: %s", verdict)
+	}
+	names, _, membersChanged, err := m.conn.ChildrenW(ctx, m.path)
+	if err != nil {
+		return err
+	}
+	gone := maps.Clone(m.peers.names)
+	for _, name := range names {
+		delete(gone, name)
+	}
+	for _, who := range gone {
+		return m.writeVerdict(ctx, who+" has left before the end of the round")
+	}
+	var progressed <-chan ops.Event
+	if m.peers.supervising {
+		if progressed, err = m.watchProgress(ctx); err != nil {
 			return err
 		}
-		data, stat, verdictChanged, err := m.conn.GetW(ctx, m.readyPath())
-		verdict, _ := parseReady(data, stat)
-		switch {
-		case err != nil:
-			return err
-		case verdict == verdictSucceeded:
-			return errRoundSucceeded
-		case stat.Version > 0:
-			return errtext.New(recipes.ErrHalted, "halted: %s", verdict)
-		}
-		gone := maps.Clone(m.peers.names)
-		for _, name := range names {
-			delete(gone, name)
-		}
-		for _, who := range gone {
-			if err := m.writeVerdict(ctx, who+" has left before the end of the round"); err != nil {
-				return err
-			}
-		}
-		select {
-		case <-membersChanged:
-		case <-verdictChanged:
-		case <-ctx.Done():
-		}
+	}
+	select {
+	case <-membersChanged:
+	case <-verdictChanged:
+	case <-progressed:
+	case <-time.After(time.Minute): // an ACL may have hidden an event
+	case <-ctx.Done():
 	}
 	return context.Cause(ctx)
 }
@@ -183,7 +184,7 @@ func (m *Member) failureVerdict(o runner.Outcome, interrupted bool) string {
 }
 
 // publishResult makes the command's result visible to the halting members. failure is "" if the command
-// succeeded. The last halting member to succeed writes the verdict. publishResult is safe to retry.
+// succeeded. publishResult is safe to retry.
 func (m *Member) publishResult(ctx context.Context, failure string) error {
 	if failure != "" {
 		return m.writeVerdict(ctx, failure)
@@ -191,13 +192,8 @@ func (m *Member) publishResult(ctx context.Context, failure string) error {
 	if !m.isHalting() {
 		return nil
 	}
-	if _, err := m.conn.Set(ctx, m.node, m.nodeData(), ops.Any); err != nil {
-		return err
-	}
-	if _, done, err := m.haltingMembers(ctx); err != nil || done < len(m.peers.names) {
-		return err
-	}
-	return m.writeVerdict(ctx, verdictSucceeded)
+	_, err := m.conn.Set(ctx, m.node, m.nodeData(), ops.Any)
+	return err
 }
 
 // publishAndAwaitVerdict publishes the command's result. A halting member then waits until round, the context

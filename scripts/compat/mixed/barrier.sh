@@ -22,3 +22,22 @@ done
 [ -e a.done ]
 wait "$other"
 [ -e b.done ]
+
+# A large halting round reaches the same verdict in both versions, whichever version finishes last.
+if since 5bf8e039; then
+  for ending in succeeds crashes; do
+    members=()
+    for i in {1..7}; do
+      "$A" barrier run "/$ending" -n 8 -w 90s --halt -- touch "$ending.$i.done" & members+=($!)
+    done
+    "$B" barrier run "/$ending" -n 8 -w 90s --halt -- "${busy[@]}" "$ending" & last=$!
+    await '[ -s "$ending.began" ] && [ "$(find . -name "$ending.*.done" | wc -l)" = 7 ]'
+    if [ "$ending" = succeeds ]; then
+      touch "$ending.go"
+      for member in "${members[@]}" "$last"; do wait "$member"; done
+    else
+      kill -9 "$last"
+      for member in "${members[@]}"; do exits 1 wait "$member"; done
+    fi
+  done
+fi

@@ -1,0 +1,108 @@
+package barrier
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"golang.org/x/sync/errgroup"
+
+	"github.com/zooctl/zooctl/internal/testutil/meter"
+	"github.com/zooctl/zooctl/localcluster/clustertest"
+	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/ops/wire/wiretest"
+	"github.com/zooctl/zooctl/recipes"
+)
+
+// runningMember is a member at the point where Run would start its command.
+type runningMember struct {
+	*Member
+	round context.Context
+	stop  func()
+}
+
+// allAtOnce makes n calls of f with no limit on concurrency, because the members wait for each other.
+func allAtOnce(ctx context.Context, n int, f func(context.Context, int) error) error {
+	group, ctx := errgroup.WithContext(ctx)
+	for i := range n {
+		group.Go(func() error { return f(ctx, i) })
+	}
+	return group.Wait()
+}
+
+// startRound opens a round at path and returns its members, sorted by znode name.
+func startRound(t *testing.T, c *ops.Conn, path string, halting, plain int) []runningMember {
+	t.Helper()
+	ctx, cancel := context.WithTimeout(t.Context(), clustertest.Patience)
+	t.Cleanup(cancel)
+	all := make([]runningMember, halting+plain)
+	if err := allAtOnce(ctx, len(all), func(ctx context.Context, i int) (err error) {
+		all[i].Member, err = EnterWith(ctx, c, path, len(all), Options{ID: fmt.Sprint("host", i), Halt: i < halting})
+		return err
+	}); err != nil {
+		t.Fatal(err)
+	}
+	for i, m := range all {
+		all[i].round, all[i].stop = m.watchVerdict(ctx)
+		t.Cleanup(all[i].stop)
+	}
+	slices.SortFunc(all, func(a, b runningMember) int { return strings.Compare(a.node, b.node) })
+	return all
+}
+
+func finishRound(t *testing.T, all []runningMember) {
+	t.Helper()
+	if err := allAtOnce(t.Context(), len(all), func(ctx context.Context, i int) error {
+		if err := all[i].publishAndAwaitVerdict(ctx, all[i].round, ""); err != nil {
+			return err
+		}
+		return all[i].Leave(ctx)
+	}); err != nil {
+		t.Fatalf("the round failed with %v, want success", err)
+	}
+}
+
+func TestHaltingCostPerMemberDoesNotGrow(t *testing.T) {
+	t.Parallel()
+	var m meter.Meter
+	proxy := m.Proxy(wiretest.Listen(t), clustertest.First(clustertest.Start(t, 1)))
+	t.Cleanup(func() { proxy.Close(0) })
+	c := clustertest.Dial(t, proxy.Addr())
+	cost := func(n int) int {
+		finishRound(t, startRound(t, c, fmt.Sprint("/b", n), n, 0))
+		load := m.Take()
+		return (load.Reads + load.Writes) / n
+	}
+	if small, large := cost(20), cost(200); large > 2*small {
+		t.Errorf("reads and writes per member: got %d with 200 members, want at most twice the %d with 20", large, small)
+	}
+}
+
+func TestLargeRoundSucceedsWithMembersThatDoNotHalt(t *testing.T) {
+	t.Parallel()
+	finishRound(t, startRound(t, clustertest.Dial(t, clustertest.Start(t, 1)), "/b", 10, 10))
+}
+
+func TestLargeRoundHaltsWhicheverMembersCrash(t *testing.T) {
+	t.Parallel()
+	c := clustertest.Dial(t, clustertest.Start(t, 1))
+	for name, crashed := range map[string][2]int{"first": {0, 1}, "last": {11, 12}, "all-but-last": {0, 11}} {
+		t.Run(name, func(t *testing.T) {
+			all := startRound(t, c, "/"+name, 12, 0)
+			for _, m := range all[crashed[0]:crashed[1]] {
+				m.stop()
+			}
+			for _, m := range all[crashed[0]:crashed[1]] {
+				m.withdraw(t.Context())
+			}
+			for _, m := range slices.Delete(all, crashed[0], crashed[1]) {
+				if err := m.publishAndAwaitVerdict(t.Context(), m.round, ""); !errors.Is(err, recipes.ErrHalted) || !strings.Contains(err.Error(), "host") {
+					t.Errorf("got %v, want ErrHalted with the name of a crashed member", err)
+				}
+			}
+		})
+	}
+}
