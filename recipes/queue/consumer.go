@@ -25,12 +25,12 @@ import (
 // number of buckets is halved after each second without a collision.
 type Consumer struct {
 	q               *Queue
-	candidates      []entry       // cached list of the unclaimed entries, in delivery order
-	cursor          int           // entries before this index are taken or belong to other buckets
-	readAt          time.Time     // when the list was read; zero if it must be read again
-	pickedSinceRead bool          // an entry has been picked since the list was read
-	totalEntries    int           // total number of entries when the list was read
-	nextDue         time.Duration // time from readAt until the first delay ends; 0 if there is none
+	candidates      []entry   // cached list of the unclaimed entries, in delivery order
+	cursor          int       // entries before this index are taken or belong to other buckets
+	readAt          time.Time // when the list was read; zero if it must be read again
+	pickedSinceRead bool      // an entry has been picked since the list was read
+	listing         listing   // the source of the list
+	nextDue         time.Time // when the first delay ends; zero if there is none
 
 	bucketCount uint32    // number of buckets that the entries are partitioned into
 	bucket      uint32    // selects this consumer's bucket, modulo bucketCount
@@ -169,7 +169,7 @@ func (k *Consumer) refreshAndFilter(ctx context.Context) error {
 // waitForItems returns when there may be an item to take.
 func (k *Consumer) waitForItems(ctx context.Context) error {
 	if k.recheckDelay == 0 {
-		return k.idle.wait(ctx, k.totalEntries > 0, k.nextDue)
+		return k.idle.wait(ctx, &k.listing, k.nextDue)
 	}
 	// Only the first idle consumer watches the queue. This consumer is skipping entries, so it must not block
 	// the idle consumers behind it.
@@ -186,7 +186,7 @@ func (k *Consumer) checkLayout(ctx context.Context) error {
 	if k.layoutChecked {
 		return nil
 	}
-	err := k.q.checkLayout(ctx, k.totalEntries)
+	err := k.q.checkLayout(ctx, len(k.listing.entries))
 	k.layoutChecked = err == nil
 	return noNodeAsErrNone(err)
 }
@@ -269,7 +269,7 @@ func (k *Consumer) nextItems(ctx context.Context, drain bool, capacity func() in
 	for {
 		items, err := k.tryClaim(ctx, drain, capacity()) // without drain, a watch reports later pushes
 		switch {
-		case err == nil, !errors.Is(err, ErrEmpty), drain && k.totalEntries == 0:
+		case err == nil, !errors.Is(err, ErrEmpty), drain && len(k.listing.entries) == 0:
 			// Leave the wait queue of idle consumers, so that the next one starts watching for items.
 			if cause := k.idle.leave(ctx); cause != nil && err == nil {
 				_ = forEachConcurrently(items, func(_ int, i **Item) error {

@@ -6,6 +6,7 @@
 // the item. No item is lost, but an unfinished one may be processed twice. A consumer that has lost its claim
 // cannot report the item as done. Items are taken by priority and then in push order; consumers that collide
 // spread out over the first few entries instead of competing for one. A push wakes one waiting consumer.
+// If that consumer does not respond, the next one takes the item a few seconds later.
 //
 // The transaction that claims an item also increments its attempt count, before any work starts. An item that
 // crashes its consumers is therefore not retried forever.

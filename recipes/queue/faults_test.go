@@ -230,7 +230,7 @@ func TestOnePushWakesOneConsumer(t *testing.T) {
 	got := make(chan string, waiting)
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
-	before := watchCount(t, s)
+	watches := watchCount(t, s)
 	for n := 1; n <= waiting; n++ {
 		k := open(t, dial(t, s), queue.Kazoo).NewConsumer()
 		go func() {
@@ -240,8 +240,9 @@ func TestOnePushWakesOneConsumer(t *testing.T) {
 			}
 			got <- fmt.Sprint(err)
 		}()
-		// Each watches the one before it, and the first one the queue.
-		until(t, "it waits", func() bool { return len(children(t, c, "/q/idle")) == n && watchCount(t, s) == before+n })
+		// The first consumer watches the queue. Each of the others watches up to three predecessors.
+		watches += max(1, min(n-1, 3))
+		until(t, "it waits", func() bool { return len(children(t, c, "/q/idle")) == n && watchCount(t, s) == watches })
 	}
 	for left := waiting - 1; left >= 0; left-- {
 		push(t, q, queue.PushOptions{}, "x")

@@ -21,6 +21,9 @@ type listing struct {
 	entries []entry           // the items' znodes, in delivery order
 	claimed map[string]bool   // names of the entries that are claimed by a consumer or hidden by a delay
 	delayed map[string]string // maps an entry's name to the name of its znode under delayed/
+
+	entriesStat, claimsStat ops.Stat // of the parent znodes
+	deleted                 int      // number of entries that no longer existed at entriesStat; see updateListing
 }
 
 // hashName returns the hash that assigns an entry to a bucket; see [Consumer]. It is the same in every
@@ -32,36 +35,39 @@ func hashName(name string) uint32 {
 }
 
 // readListing lists the entries, claims and delays concurrently.
-func (q *Queue) readListing(ctx context.Context) (listing, error) {
-	var (
-		wg   sync.WaitGroup
-		all  [3][]string
-		errs [3]error
-	)
-	for i, dir := range []string{q.entriesDir, q.claimsDir, q.metaPath(recipelayout.QueueDelayed)} {
-		wg.Go(func() { all[i], errs[i] = q.children(ctx, dir) })
-	}
+func (q *Queue) readListing(ctx context.Context) (n listing, err error) {
+	var wg sync.WaitGroup
+	var names []string
+	wg.Go(func() { names, n.entriesStat, err = q.childrenAndStat(ctx, q.entriesDir) })
+	claimsErr := q.readClaims(ctx, &n)
 	wg.Wait()
-	n := listing{claimed: make(map[string]bool, len(all[1])), delayed: make(map[string]string, len(all[2]))}
-	if err := cmp.Or(errs[:]...); err != nil {
-		return n, err
-	}
-	for _, name := range all[0] {
+	for _, name := range names {
 		if e, ok := q.layout.parseEntry(name); ok {
 			e.hash = hashName(name)
 			n.entries = append(n.entries, e)
 		}
 	}
 	slices.SortFunc(n.entries, func(a, b entry) int { return cmp.Compare(a.sortKey, b.sortKey) })
-	for _, name := range all[1] {
+	return n, cmp.Or(err, claimsErr)
+}
+
+// readClaims lists the claims and delays concurrently, and stores them in n.
+func (q *Queue) readClaims(ctx context.Context, n *listing) (err error) {
+	var wg sync.WaitGroup
+	var claims []string
+	wg.Go(func() { claims, n.claimsStat, err = q.childrenAndStat(ctx, q.claimsDir) })
+	delays, delaysErr := q.children(ctx, q.metaPath(recipelayout.QueueDelayed))
+	wg.Wait()
+	n.claimed, n.delayed = make(map[string]bool, len(claims)), make(map[string]string, len(delays))
+	for _, name := range claims {
 		n.claimed[name] = true
 	}
-	for _, delayName := range all[2] {
+	for _, delayName := range delays {
 		if name, _ := recipelayout.ParseDelay(delayName); name != "" {
 			n.delayed[name] = delayName
 		}
 	}
-	return n, nil
+	return cmp.Or(err, delaysErr)
 }
 
 // dueAt returns the time at which a delayed entry becomes available, or the zero time if it has no delay.
@@ -99,7 +105,7 @@ func (k *Consumer) refresh(ctx context.Context) error {
 		k.aclPrefetched = true
 		acl.Go(func() { k.q.conn.Prepare(ctx) })
 	}
-	n, err := k.q.readListing(ctx)
+	n, err := k.q.updateListing(ctx, k.listing)
 	acl.Wait()
 	if err != nil {
 		return err
@@ -109,18 +115,17 @@ func (k *Consumer) refresh(ctx context.Context) error {
 	k.cursor = 0
 	k.readAt = time.Now()
 	k.pickedSinceRead = false
-	k.totalEntries = len(n.entries)
-	k.nextDue = 0
+	k.listing = n
+	k.nextDue = time.Time{}
 	k.collisions = 0
 	var elapsed []entry
 	for _, e := range n.entries {
 		due := n.dueAt(e)
-		wait := time.Until(due)
 		delayed := n.delayed[e.name] != ""
 		switch {
-		case !due.IsZero() && wait > 0:
-			if k.nextDue == 0 || wait < k.nextDue {
-				k.nextDue = wait
+		case time.Now().Before(due):
+			if k.nextDue.IsZero() || due.Before(k.nextDue) {
+				k.nextDue = due
 			}
 			continue
 		case delayed && len(elapsed) == maxInFlight, !delayed && n.claimed[e.name]:

@@ -195,15 +195,21 @@ func (q *Queue) createParent(ctx context.Context, dir string) error {
 }
 
 // children returns the names of dir's children, or nil if dir does not exist.
-func (q *Queue) children(ctx context.Context, dir string) (names []string, err error) {
+func (q *Queue) children(ctx context.Context, dir string) ([]string, error) {
+	names, _, err := q.childrenAndStat(ctx, dir)
+	return names, err
+}
+
+// childrenAndStat is like children, but also returns the Stat of dir.
+func (q *Queue) childrenAndStat(ctx context.Context, dir string) (names []string, stat ops.Stat, err error) {
 	err = q.retryRead(ctx, func() (err error) {
-		names, _, err = q.conn.Children(ctx, dir)
+		names, stat, err = q.conn.Children(ctx, dir)
 		return err
 	})
 	if errors.Is(err, ops.ErrNoNode) {
-		return nil, nil
+		err = nil
 	}
-	return names, err
+	return names, stat, err
 }
 
 // awaitCreation blocks until the queue exists. It does not create the queue, because the path may be a typo.

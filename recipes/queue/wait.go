@@ -13,17 +13,20 @@ import (
 	"github.com/zooctl/zooctl/internal/zk/cleanup"
 	"github.com/zooctl/zooctl/internal/zk/recipelayout"
 	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/recipes/internal/reread"
 	"github.com/zooctl/zooctl/recipes/runner"
 )
 
 // idleWaiter is a consumer's position in the wait queue under idle/. The first idle consumer watches the
-// items, and each of the others watches its predecessor, so that a push wakes only one consumer.
+// items, so that a push wakes only one consumer. The others stand by; see standby.go.
 type idleWaiter struct {
 	q               *Queue
 	node            string                      // path of the consumer's znode under idle/; "" if it is not in the wait queue
+	ahead           []string                    // names of the preceding consumers, nearest first; some may have left
+	placeKnownAt    time.Time                   // when idle/ was listed; zero if it must be listed again
 	events          map[string]<-chan ops.Event // watches that have not fired yet, by path
 	spuriousWakeups int                         // consecutive wakeups that found no item
-	noWatchdog      bool                        // do not start a watchdog process; see awaitTurn
+	noWatchdog      bool                        // do not start a watchdog process; see findPlace
 	processExit     *cleanup.Exit               // limits how long Consumer.Close may take when the process is about to exit; may be nil
 }
 
@@ -37,16 +40,31 @@ const (
 // A server drops the event if the client lacks read permission at that moment.
 const maxIdleWait = time.Minute
 
-// wait blocks until an item may be available: the queue changes, or a timer fires. after, if not 0, is the
-// time until the next delayed item is due. If claimed is set, some items are claimed, so wait also watches
-// for the release of a claim.
-//
-// If wait has to set a new watch, it returns immediately. The caller must then reread the queue, because the
-// watch does not report earlier changes.
-func (l *idleWaiter) wait(ctx context.Context, claimed bool, after time.Duration) error {
-	if err := l.awaitTurn(ctx); err != nil {
-		return err
+// wait blocks until an item may be available. last is the consumer's latest listing, which has no available
+// item. due, if not zero, is when the next delayed item is due.
+func (l *idleWaiter) wait(ctx context.Context, last *listing, due time.Time) error {
+	for {
+		// The first consumer lists idle/ again now and then, to rejoin if its znode was deleted.
+		if l.node == "" || l.placeKnownAt.IsZero() || (len(l.ahead) == 0 && time.Since(l.placeKnownAt) >= maxIdleWait) {
+			if err := l.findPlace(ctx); err != nil {
+				return err
+			}
+		}
+		if len(l.ahead) == 0 {
+			return l.awaitChange(ctx, len(last.entries) > 0, due)
+		}
+		if found, err := l.standBy(ctx, last, due); found || (err != nil && !reread.ShouldRetry(ctx, err)) {
+			return cmp.Or(context.Cause(ctx), err)
+		}
 	}
+}
+
+// awaitChange is the wait of the first idle consumer. It blocks until the queue changes or a timer fires. If
+// claimed is set, some items are claimed, so it also watches for the release of a claim.
+//
+// If awaitChange has to set a new watch, it returns immediately. The caller must then reread the queue, because
+// the watch does not report earlier changes.
+func (l *idleWaiter) awaitChange(ctx context.Context, claimed bool, due time.Time) error {
 	dirs := []string{l.q.entriesDir}
 	if claimed {
 		dirs = append(dirs, l.q.claimsDir)
@@ -64,7 +82,11 @@ func (l *idleWaiter) wait(ctx context.Context, claimed bool, after time.Duration
 	if addedWatch {
 		return nil
 	}
-	timer := time.NewTimer(min(cmp.Or(after, maxIdleWait), maxIdleWait))
+	limit := maxIdleWait
+	if !due.IsZero() {
+		limit = min(limit, time.Until(due))
+	}
+	timer := time.NewTimer(limit)
 	defer timer.Stop()
 	var ev ops.Event
 	dir := l.q.entriesDir
@@ -113,8 +135,9 @@ func (l *idleWaiter) watch(ctx context.Context, dir string) error {
 	}
 }
 
-// awaitTurn joins the wait queue under idle/ if necessary, and blocks until this consumer is at the front.
-func (l *idleWaiter) awaitTurn(ctx context.Context) error {
+// findPlace joins the wait queue under idle/ if necessary, and lists the consumers ahead of this one.
+func (l *idleWaiter) findPlace(ctx context.Context) error {
+	l.placeKnownAt = time.Time{}
 	for {
 		if l.node == "" {
 			if !l.noWatchdog {
@@ -135,16 +158,12 @@ func (l *idleWaiter) awaitTurn(ctx context.Context) error {
 			return err
 		}
 		slices.SortFunc(names, ops.BySequence)
-		switch place := slices.Index(names, ops.Base(l.node)); {
-		case place == 0:
+		if place := slices.Index(names, ops.Base(l.node)); place >= 0 {
+			l.ahead, l.placeKnownAt = names[:place], time.Now()
+			slices.Reverse(l.ahead)
 			return nil
-		case place < 0:
-			l.node = "" // another client has deleted the znode, so rejoin
-		default:
-			if err := l.awaitDeletion(ctx, ops.Join(ops.Parent(l.node), names[place-1])); err != nil {
-				return err
-			}
 		}
+		l.node = "" // another client has deleted the znode, so rejoin
 	}
 }
 
@@ -163,27 +182,6 @@ func (l *idleWaiter) removeDuplicates(ctx context.Context, names []string) ([]st
 		}
 	}
 	return rest, nil
-}
-
-// awaitDeletion blocks until the znode is deleted or changed.
-func (l *idleWaiter) awaitDeletion(ctx context.Context, before string) error {
-	var events <-chan ops.Event
-	err := l.q.retryRead(ctx, func() (err error) {
-		_, _, events, err = l.q.conn.GetW(ctx, before)
-		return err
-	})
-	if errors.Is(err, ops.ErrNoNode) {
-		return nil
-	}
-	if err != nil {
-		return err
-	}
-	select {
-	case ev := <-events:
-		return ev.Err
-	case <-ctx.Done():
-		return context.Cause(ctx)
-	}
 }
 
 // leave deletes the consumer's znode, so that the next waiting consumer watches the queue.

@@ -48,3 +48,15 @@ echo dead | "$A" queue push /d --lines
 "$A" queue dead /d --retry
 "$B" queue work /d --until-empty -- "${record[@]}"
 prints "dead$line|" cat got
+
+# Idle consumers of both versions share one wait queue, and each gets an item.
+"$A" queue push /idle first
+prints first "$B" queue pop /idle
+consumers=()
+for program in "$A" "$B" "$A" "$B" "$B"; do
+  "$program" queue pop /idle -w 90s >/dev/null & consumers+=($!)
+  await '[ "$(zooctl ls /idle/idle 2>/dev/null | wc -l)" = "${#consumers[@]}" ]'
+done
+seq 5 | "$A" queue push /idle --lines
+for consumer in "${consumers[@]}"; do wait "$consumer"; done
+prints 0 "$B" queue len /idle

@@ -1,0 +1,98 @@
+package queue
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"time"
+
+	"github.com/zooctl/zooctl/ops"
+)
+
+// The first idle consumer may be frozen or cut off, and then keeps its place until its session expires. The
+// consumers behind it therefore stand by: they poll the queue's Stat, and claim items that are left waiting.
+// The interval grows with the distance from the front, which keeps a long wait queue cheap.
+//
+// Each consumer watches several predecessors, so that it learns when it nears the front even if its immediate
+// predecessor is the silent one.
+const (
+	watchedPredecessors  = 3
+	standbyDelay         = 2 * time.Second
+	standbyDelayPerPlace = time.Second
+)
+
+// standBy waits until a predecessor leaves or a poll finds an item. It reports whether the consumer should
+// reread the queue. last is its latest listing, and due is when the first delay in it ends, if there is one.
+func (l *idleWaiter) standBy(ctx context.Context, last *listing, due time.Time) (bool, error) {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel() // releases the watches
+	var left [watchedPredecessors]<-chan ops.Event
+	for i, name := range l.ahead[:min(len(l.ahead), len(left))] {
+		var err error
+		if _, _, left[i], err = l.q.conn.GetW(ctx, ops.Join(ops.Parent(l.node), name)); errors.Is(err, ops.ErrNoNode) {
+			return l.predecessorLeft(ctx, i, last, due)
+		} else if err != nil {
+			return false, err
+		}
+	}
+	interval := min(standbyDelay+time.Duration(len(l.ahead))*standbyDelayPerPlace, maxIdleWait)
+	for range maxIdleWait / interval { // then reread the predecessors, in case an ACL has hidden an event
+		var ev ops.Event
+		i := 0
+		select {
+		case ev = <-left[0]:
+		case ev = <-left[1]:
+			i = 1
+		case ev = <-left[2]:
+			i = 2
+		case <-time.After(interval):
+			if found, err := l.mayHaveItems(ctx, last, due); found || err != nil {
+				return found, err
+			}
+			continue
+		}
+		if ev.Type != "deleted" {
+			return false, ev.Err
+		}
+		return l.predecessorLeft(ctx, i, last, due)
+	}
+	return false, nil
+}
+
+// predecessorLeft handles the departure of l.ahead[i]. The results are those of standBy.
+func (l *idleWaiter) predecessorLeft(ctx context.Context, i int, last *listing, due time.Time) (bool, error) {
+	if i > 0 && len(l.ahead) <= watchedPredecessors { // all predecessors are watched, so no listing is needed
+		l.ahead = slices.Delete(l.ahead, i, i+1)
+		return false, nil
+	}
+	l.placeKnownAt = time.Time{}
+	if i > 0 || len(l.ahead) == 1 {
+		return false, nil
+	}
+	// The immediate predecessor may have passed a silent consumer. Follow it at once, so that a burst of
+	// items is delayed only once.
+	return l.mayHaveItems(ctx, last, due)
+}
+
+// mayHaveItems reports whether an item may have become available since the last listing.
+func (l *idleWaiter) mayHaveItems(ctx context.Context, last *listing, due time.Time) (bool, error) {
+	entries, _, err := l.q.conn.Exists(ctx, l.q.entriesDir)
+	var claims ops.Stat
+	if err == nil && entries.NumChildren > 0 {
+		claims, _, err = l.q.conn.Exists(ctx, l.q.claimsDir)
+	}
+	switch {
+	case errors.Is(err, ops.ErrNoAuth): // the first consumer reports this; a brief ACL change must not stop them all
+		return false, nil
+	case err != nil:
+		return false, err
+	case entries.NumChildren == 0:
+		return len(last.entries) > 0, nil // a draining consumer can exit now
+	case !due.IsZero() && time.Now().After(due):
+		return true, nil
+	case entries.Pzxid == last.entriesStat.Pzxid && claims.Pzxid == last.claimsStat.Pzxid:
+		return false, nil
+	}
+	// The counts do not reveal new delayed items, so consumers near the front look after any change.
+	return entries.NumChildren > claims.NumChildren || len(l.ahead) < watchedPredecessors, nil
+}
