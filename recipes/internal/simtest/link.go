@@ -12,6 +12,7 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/testutil/meter"
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
@@ -33,6 +34,7 @@ type link struct {
 	world     *World
 	name      string
 	faultFree bool // no latency and no faults
+	meter     meter.Meter
 
 	mu           sync.Mutex
 	latencyRand  *rand.Rand
@@ -44,6 +46,9 @@ type link struct {
 	lastDialAt   time.Time
 	requestTimes []time.Time // times of the requests within the last busyLoopWindow
 }
+
+// TakeLoad returns the process's traffic since the last call, without handshakes and pings.
+func (p *Process) TakeLoad() meter.Load { return p.link.meter.Take() }
 
 // connection is a simulated TCP connection, with one pipe for each direction.
 type connection struct {
@@ -118,6 +123,9 @@ func (l *link) disconnect(d time.Duration) {
 }
 
 func (c *connection) sendReply(frame []byte) {
+	if xid := int32At(frame, 4); c.handshakeAnswered && xid >= wire.XidNotification {
+		c.link.meter.CountReply(xid, len(frame))
+	}
 	c.replies.send(frame, c.handshakeAnswered && int32At(frame, 4) > 0)
 	c.handshakeAnswered = true
 }
@@ -135,6 +143,7 @@ func (c *connection) sendRequest(frame []byte) {
 	}
 	description, isWrite := describeRequest(op, frame[12:])
 	l.countRequest(description)
+	l.meter.CountRequest(op, frame[12:], len(frame))
 	if isWrite || l.world.verbose {
 		l.world.Logf("%s sends %s", l.name, description)
 	}

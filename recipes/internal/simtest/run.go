@@ -59,12 +59,23 @@ func Run(t *testing.T, scenario Scenario) {
 	first, count := numberFromEnv(t, "SIM_SEED", 1), numberFromEnv(t, "SIM_SEEDS", count)
 	began, failures, seed := time.Now(), 0, first
 	for ; seed < first+count && failures < maxFailures; seed++ {
-		if report := runSeed(t, seed, count == 1, scenario); report != "" {
+		if report := runSeed(t, seed, count == 1, true, scenario); report != "" {
 			failures++
 			t.Errorf("seed %d: %s\nrepeat it: SIM_SEED=%d go test -count=20 -failfast -run '^%s$' ./recipes/internal/simtest", seed, report, seed, t.Name())
 		}
 	}
 	t.Logf("%d seeds from %d, %.0f a second", seed-first, first, float64(seed-first)/time.Since(began).Seconds())
+}
+
+// RunWithoutFaults runs a scenario once and injects no random faults, so that the scenario can count requests.
+func RunWithoutFaults(t *testing.T, scenario Scenario) {
+	t.Helper()
+	testkind.Embedded(t, "the simulator has a server of its own")
+	t.Parallel()
+	installSimulation()
+	if report := runSeed(t, 1, false, false, scenario); report != "" {
+		t.Error(report)
+	}
 }
 
 func numberFromEnv(t *testing.T, name string, otherwise uint64) uint64 {
@@ -82,7 +93,7 @@ func numberFromEnv(t *testing.T, name string, otherwise uint64) uint64 {
 
 // runSeed runs the scenario with one seed. It returns the failure message and the event log, or "" if the run
 // passed.
-func runSeed(t *testing.T, seed uint64, verbose bool, scenario Scenario) (report string) {
+func runSeed(t *testing.T, seed uint64, verbose, faults bool, scenario Scenario) (report string) {
 	t.Helper()
 	dir, err := os.MkdirTemp("", "zooctl-sim") // t.TempDir would keep every seed's directory until the test ends
 	if err != nil {
@@ -105,7 +116,11 @@ func runSeed(t *testing.T, seed uint64, verbose bool, scenario Scenario) (report
 		if err := w.start(dir); err != nil {
 			t.Fatal(err)
 		}
-		w.scheduleFaults()
+		if faults {
+			w.scheduleFaults()
+		} else {
+			w.faultChance = 0
+		}
 		scenario(w.ctx, w)
 		w.Wait()
 		if err := w.shutdown(); err != nil {

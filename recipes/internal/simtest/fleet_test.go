@@ -1,0 +1,303 @@
+package simtest_test
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/zooctl/zooctl/internal/await"
+	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/ops/watch"
+	"github.com/zooctl/zooctl/ops/wire"
+	"github.com/zooctl/zooctl/recipes"
+	"github.com/zooctl/zooctl/recipes/group"
+	sim "github.com/zooctl/zooctl/recipes/internal/simtest"
+	"github.com/zooctl/zooctl/recipes/queue"
+	"github.com/zooctl/zooctl/recipes/shard"
+)
+
+// These tests limit the load that a process causes in a large fleet. They use the simulator because polling
+// takes minutes to observe. All durations are simulated.
+
+var unreadableACL = []wire.ACL{{Perms: wire.PermAll &^ wire.PermRead, Scheme: "world", ID: "anyone"}}
+
+func wantAtMost(w *sim.World, what string, got, limit int) {
+	if got > limit {
+		w.Failf("%s: got %d, want at most %d", what, got, limit)
+	}
+}
+
+func numberedNames(prefix string, n int) (names []string) {
+	for i := range n {
+		names = append(names, fmt.Sprintf("%s%04d", prefix, i))
+	}
+	return names
+}
+
+func createZnodes(ctx context.Context, w *sim.World, data []byte, paths ...string) {
+	for _, path := range paths {
+		_, err := w.Operator.Create(ctx, path, data, ops.CreateOptions{Parents: true})
+		w.Must(err)
+	}
+}
+
+func replaceACL(ctx context.Context, w *sim.World, path string, acl []wire.ACL) {
+	_, err := w.Operator.SetACL(ctx, path, acl, ops.Any)
+	w.Must(err)
+}
+
+func watchDialer(p *sim.Process) watch.Dial {
+	return func(ctx context.Context, _ int64) (*ops.Conn, error) { return p.Dial(ctx) }
+}
+
+func TestFleetGroupWatcherPaysPerChange(t *testing.T) {
+	sim.RunWithoutFaults(t, func(ctx context.Context, w *sim.World) {
+		createZnodes(ctx, w, nil, numberedNames("/g/host", 200)...)
+		p := w.StartService("watcher", 0, func(ctx context.Context, p *sim.Process) {
+			for _, err := range group.Follow(ctx, watchDialer(p), "/g", nil) {
+				w.Must(err)
+			}
+		})
+		await.Sleep(ctx, time.Second)
+		p.TakeLoad()
+		for range 3 {
+			await.Sleep(ctx, time.Minute)
+			wantAtMost(w, "reads in an idle minute", p.TakeLoad().Reads, 5)
+		}
+		for _, path := range numberedNames("/g/new", 6) {
+			createZnodes(ctx, w, nil, path)
+			await.Sleep(ctx, time.Second)
+			wantAtMost(w, "reads for a join", p.TakeLoad().Reads, 3)
+			await.Sleep(ctx, 9*time.Second)
+			wantAtMost(w, "bytes of the polls after a join", p.TakeLoad().Bytes, 500)
+		}
+	})
+}
+
+func TestFleetWatcherFindsHiddenChangesWithinItsBudget(t *testing.T) {
+	sim.RunWithoutFaults(t, func(ctx context.Context, w *sim.World) {
+		createZnodes(ctx, w, nil, append(numberedNames("/t/n", 200), "/t/z/child")...)
+		var events []string
+		p := w.StartService("watcher", 0, func(ctx context.Context, p *sim.Process) {
+			watcher, err := watch.Open(ctx, watchDialer(p), watch.Options{Paths: []string{"/t"}, Recursive: true})
+			if w.Must(err); err != nil {
+				return
+			}
+			defer watcher.Close()
+			for batch := range watcher.Follow(ctx, watch.Limits{}) {
+				for _, e := range batch {
+					w.WithCheckLock(func() { events = append(events, fmt.Sprint(e.Kind, " ", e.Path)) })
+				}
+			}
+		})
+		expectAfter := func(d time.Duration, want ...string) {
+			await.Sleep(ctx, d)
+			w.WithCheckLock(func() {
+				if !slices.Equal(events, want) {
+					w.Failf("events after %v: got %q, want %q", d, events, want)
+				}
+				events = nil
+			})
+		}
+		expectAfter(10 * time.Second)
+
+		// Parents come first in the rotation, although this one has the last name.
+		replaceACL(ctx, w, "/t/z/child", unreadableACL)
+		w.Must(w.Operator.Delete(ctx, "/t/z/child", ops.Any))
+		expectAfter(time.Minute, "deleted /t/z/child")
+
+		// The root reveals these changes, although its number of children stays the same.
+		replaceACL(ctx, w, "/t/n0198", unreadableACL)
+		_, err := w.Operator.Multi(ctx, []ops.Op{ops.DeleteOp("/t/n0198", ops.Any), ops.CreateOp("/t/secret", nil, ops.CreateOptions{ACL: unreadableACL})})
+		w.Must(err)
+		expectAfter(15*time.Second, "deleted /t/n0198", "denied /t/secret")
+		replaceACL(ctx, w, "/t/secret", wire.WorldACL())
+		expectAfter(15*time.Second, "created /t/secret")
+
+		replaceACL(ctx, w, "/t/n0199", unreadableACL)
+		expectAfter(4*time.Minute, "denied /t/n0199")
+		p.TakeLoad()
+		expectAfter(5 * time.Minute)
+		wantAtMost(w, "reads in five idle minutes", p.TakeLoad().Reads, 5*65)
+
+		replaceACL(ctx, w, "/t", unreadableACL)
+		expectAfter(61*time.Second, "denied /t")
+	})
+}
+
+// startShardMember starts the first member of /s. It returns the member's znode data and a live count of its keys.
+func startShardMember(ctx context.Context, w *sim.World, keys ...string) (p *sim.Process, data []byte, owned *atomic.Int32) {
+	owned = new(atomic.Int32)
+	p = w.StartService("first", 0, func(ctx context.Context, p *sim.Process) {
+		w.Must(p.WithSession(ctx, func(c *ops.Conn) error {
+			return shard.Join(ctx, c, "/s", keys, shard.Options{Name: p.Name, Do: func(ctx context.Context, _ string, _ *recipes.Held) {
+				owned.Add(1)
+				<-ctx.Done()
+				owned.Add(-1)
+			}})
+		}))
+	})
+	await.Sleep(ctx, time.Second)
+	data, _, err := w.Operator.Get(ctx, "/s/members/first")
+	w.Must(err)
+	return p, data, owned
+}
+
+func recreateAtomically(ctx context.Context, w *sim.World, path string, data []byte) {
+	_, err := w.Operator.Multi(ctx, []ops.Op{ops.DeleteOp(path, ops.Any), ops.CreateOp(path, data, ops.CreateOptions{})})
+	w.Must(err)
+}
+
+func TestFleetShardMemberReadsOnlyNewMembers(t *testing.T) {
+	sim.RunWithoutFaults(t, func(ctx context.Context, w *sim.World) {
+		p, data, _ := startShardMember(ctx, w, "key")
+		createZnodes(ctx, w, data, numberedNames("/s/members/host", 200)...)
+		reads := func() int {
+			await.Sleep(ctx, 2*time.Second)
+			return p.TakeLoad().Reads
+		}
+		reads()
+		createZnodes(ctx, w, data, "/s/members/new")
+		wantAtMost(w, "reads for a join", reads(), 5)
+		recreateAtomically(ctx, w, "/s/members/new", data)
+		wantAtMost(w, "reads for a restart", reads(), 5)
+		w.Must(w.Operator.Delete(ctx, "/s/members/new", ops.Any))
+		wantAtMost(w, "reads for a departure", reads(), 5)
+	})
+}
+
+func TestFleetShardMemberNoticesReusedNames(t *testing.T) {
+	sim.RunWithoutFaults(t, func(ctx context.Context, w *sim.World) {
+		_, sameKeys, owned := startShardMember(ctx, w, "a", "b")
+		otherKeys := []byte(`{"keys":"other"}`)
+		createZnodes(ctx, w, otherKeys, "/s/members/second")
+		for _, step := range []struct {
+			data []byte
+			wait time.Duration
+			want int32
+		}{{otherKeys, time.Second, 2}, {sameKeys, time.Second, 1}, {otherKeys, 90 * time.Second, 2}} {
+			recreateAtomically(ctx, w, "/s/members/second", step.data)
+			await.Sleep(ctx, step.wait)
+			if got := owned.Load(); got != step.want {
+				w.Failf("next to a member with %s, the first member has %d keys, want %d", step.data, got, step.want)
+			}
+		}
+	})
+}
+
+// startConsumers starts n consumers of /q one after the other, and returns a live count of the started items.
+func startConsumers(ctx context.Context, w *sim.World, n int, jobTime time.Duration) (all []*sim.Process, started *atomic.Int32) {
+	started = new(atomic.Int32)
+	for _, name := range numberedNames("consumer", n) {
+		all = append(all, w.StartService(name, 0, func(ctx context.Context, p *sim.Process) {
+			w.Must(p.WithSession(ctx, func(c *ops.Conn) error {
+				for k := openQueue(w, c).NewConsumer(); ; {
+					item, err := k.Next(ctx, false)
+					if err != nil {
+						return err
+					}
+					started.Add(1)
+					await.Sleep(ctx, jobTime)
+					w.Must(item.Done(ctx))
+				}
+			}))
+		}))
+		await.Sleep(ctx, 100*time.Millisecond)
+	}
+	return all, started
+}
+
+func pushItems(ctx context.Context, w *sim.World, items ...string) {
+	w.Must(newLedger(w).push(ctx, w.Operator, queue.PushOptions{}, items...))
+}
+
+func TestFleetQueuePassesSilentConsumers(t *testing.T) {
+	for _, c := range []struct{ ahead, silent int }{{0, 1}, {0, 5}, {20, 2}} {
+		t.Run(fmt.Sprintf("%d silent behind %d healthy", c.silent, c.ahead), func(t *testing.T) {
+			sim.RunWithoutFaults(t, func(ctx context.Context, w *sim.World) {
+				createZnodes(ctx, w, nil, "/q/entries", "/q/taken", "/q/idle")
+				startConsumers(ctx, w, c.ahead, time.Hour)
+				for range c.silent {
+					_, err := w.Operator.Create(ctx, "/q/idle/silent-", nil, ops.CreateOptions{Ephemeral: true, Sequential: true})
+					w.Must(err)
+				}
+				all, started := startConsumers(ctx, w, 20, time.Hour)
+				for _, item := range numberedNames("early", c.ahead) {
+					pushItems(ctx, w, item)
+				}
+				for range 3 {
+					pushItems(ctx, w, numberedNames("item", 4)...)
+					await.Sleep(ctx, 10*time.Second)
+					if got := started.Swap(0); got != 4 {
+						w.Failf("the healthy consumers started %d items, want 4", got)
+					}
+				}
+				wantAtMost(w, "events for the last consumer", all[len(all)-1].TakeLoad().Events, 3)
+			})
+		})
+	}
+}
+
+func TestFleetQueuePushWakesFewConsumers(t *testing.T) {
+	sim.RunWithoutFaults(t, func(ctx context.Context, w *sim.World) {
+		createZnodes(ctx, w, nil, "/q/entries", "/q/taken")
+		all, _ := startConsumers(ctx, w, 60, time.Hour)
+		last := all[len(all)-1]
+		last.TakeLoad()
+		await.Sleep(ctx, 61*time.Second)
+		wantAtMost(w, "reads of the last consumer in an idle minute", last.TakeLoad().Reads, 5)
+		pushItems(ctx, w, "item")
+		await.Sleep(ctx, time.Second)
+		woken := slices.DeleteFunc(all, func(p *sim.Process) bool { return p.TakeLoad().Events == 0 })
+		wantAtMost(w, "consumers woken by a push", len(woken), 4)
+	})
+}
+
+func TestFleetQueueIsNotListedForEachItem(t *testing.T) {
+	sim.RunWithoutFaults(t, func(ctx context.Context, w *sim.World) {
+		pushItems(ctx, w, numberedNames("item", 3000)...) // one listing is 72 kB
+		all, started := startConsumers(ctx, w, 20, 15*time.Second)
+		takeBytes := func() (sum int) {
+			for _, p := range all {
+				sum += p.TakeLoad().Bytes
+			}
+			return sum
+		}
+		takeBytes()
+		started.Store(0)
+		await.Sleep(ctx, time.Minute)
+		wantAtMost(w, "bytes per item", takeBytes()/max(int(started.Load()), 1), 8000)
+	})
+}
+
+func TestFleetQueueKeepsOrderWithACachedList(t *testing.T) {
+	sim.RunWithoutFaults(t, func(ctx context.Context, w *sim.World) {
+		pushItems(ctx, w, numberedNames("item", 500)...)
+		q := openQueue(w, w.Operator)
+		slow, other := q.NewConsumer(), q.NewConsumer()
+		take := func(k *queue.Consumer, want string) *queue.Item {
+			await.Sleep(ctx, 5*time.Second)
+			item, err := k.TryNext(context.WithoutCancel(ctx))
+			if err != nil {
+				panic(err)
+			}
+			if string(item.Data) != want {
+				w.Failf("the next item is %s, want %s", item.Data, want)
+			}
+			return item
+		}
+		failing := take(other, "item0000")
+		w.Must(take(slow, "item0001").Done(ctx))
+		w.Must(take(other, "item0002").Done(ctx))
+		w.Must(failing.Retry(ctx, 0))
+		w.Must(take(slow, "item0000").Retry(ctx, 7*time.Second))
+		w.Must(take(slow, "item0003").Done(ctx))
+		w.Must(take(slow, "item0000").Done(ctx))
+		w.Must(newLedger(w).push(ctx, w.Operator, queue.PushOptions{Prioritized: true, Priority: 1}, "urgent"))
+		take(slow, "urgent")
+		take(slow, "item0004")
+	})
+}
