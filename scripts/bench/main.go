@@ -51,7 +51,8 @@ type options struct {
 	skipWarmUp   bool          // skip the warm-up of the servers
 	runs         int           // how often each command is run
 	seed         uint64        // combined with the time to seed the garbage that the "hostile" benchmark sends
-	idleDuration time.Duration // how long to measure the CPU time of idle servers
+	idleDuration time.Duration // how long to measure the CPU time of idle servers, or the load of an idle fleet
+	fleets       string        // regular expression that selects rows of the "fleet" benchmark
 }
 
 // The names of the benchmarks ("parts") that -only can select. The first group runs by default. The second
@@ -81,6 +82,7 @@ const (
 	partScale   = "scale"
 	partHostile = "hostile"
 	partIdle    = "idle"
+	partFleet   = "fleet"
 )
 
 func allParts() []string {
@@ -88,7 +90,7 @@ func allParts() []string {
 }
 
 func optInParts() []string {
-	return []string{partQueues, partWatch, partBarrier, partLocks, partJobs, partKeys, partTrees, partWalks, partWorkers, partLatency, partDisk, partProxy, partSummary, partScale, partHostile, partIdle}
+	return []string{partQueues, partWatch, partBarrier, partLocks, partJobs, partKeys, partTrees, partWalks, partWorkers, partLatency, partDisk, partProxy, partSummary, partScale, partHostile, partIdle, partFleet}
 }
 
 func main() {
@@ -124,7 +126,8 @@ func parseFlags(args []string) (options, error) {
 	fs.StringVar(&only, "only", "", "parts to measure: "+strings.Join(allParts(), ",")+" (default: all except "+strings.Join(optInParts(), ",")+")")
 	fs.DurationVar(&o.duration, "duration", 3*time.Second, "how long each operation is measured in a round")
 	fs.BoolVar(&o.skipWarmUp, "cold", false, "skip the warm-up of the servers, for a quick trial")
-	fs.DurationVar(&o.idleDuration, "idle", time.Minute, "how long idle servers are watched in a round")
+	fs.DurationVar(&o.idleDuration, "idle", time.Minute, "how long idle servers or fleets are watched in a round")
+	fs.StringVar(&o.fleets, "fleets", "", "measure only the fleets whose title and size match this `regexp`, such as 'shard.* 200$'")
 	fs.Uint64Var(&o.seed, "seed", 1, "of the random bytes that bad clients send")
 	fs.IntVar(&o.runs, "runs", 60, "how often each command is run")
 	if err := fs.Parse(args); err != nil {
@@ -146,6 +149,8 @@ func parseFlags(args []string) (options, error) {
 		return o, fmt.Errorf("-engines %s: want embedded, apache or both", engines)
 	case o.rounds < 1 || o.runs < 1 || o.duration <= 0 || o.idleDuration <= 0:
 		return o, errors.New("counts and durations must be above 0")
+	case o.resultsFile != "" && o.fleets != "":
+		return o, errors.New("-readme replaces whole tables, so it cannot be used with -fleets")
 	case o.resultsFile != "" && o.zooctl != "":
 		return o, errors.New("-readme cannot be used with -zooctl, because it records the results of this checkout")
 	case o.resultsFile != "" && (o.skipWarmUp || o.rounds < minRounds):

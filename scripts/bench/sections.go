@@ -37,6 +37,7 @@ func sections() []section {
 		{[]string{partTrees}, ignoringDuration(compareEngines(treeRounds, measureTrees(100_000), (*results).treeTable))},
 		{[]string{partWalks}, ignoringDuration(measureWalks)},
 		{[]string{partWorkers}, withTestbed(measureWorkers)},
+		{[]string{partFleet}, measureFleets},
 		{[]string{partKeys}, withPercentileTable(measureKeystrokes, keyHeading)},
 		{[]string{partDisk}, measureDisk},
 		{[]string{partProxy}, withTestbed(measureProxy)},
