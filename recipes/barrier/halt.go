@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"maps"
 	"strings"
-	"time"
 
 	"github.com/zooctl/zooctl/internal/text/errtext"
 	"github.com/zooctl/zooctl/internal/zk/recipelayout"
@@ -153,7 +152,6 @@ func (m *Member) checkVerdict(ctx context.Context) error {
 	case <-membersChanged:
 	case <-verdictChanged:
 	case <-progressed:
-	case <-time.After(time.Minute): // an ACL may have hidden an event
 	case <-ctx.Done():
 	}
 	return context.Cause(ctx)

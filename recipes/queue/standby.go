@@ -36,7 +36,7 @@ func (l *idleWaiter) standBy(ctx context.Context, last *listing, due time.Time) 
 		}
 	}
 	interval := min(standbyDelay+time.Duration(len(l.ahead))*standbyDelayPerPlace, maxIdleWait)
-	for range maxIdleWait / interval { // then reread the predecessors, in case an ACL has hidden an event
+	for {
 		var ev ops.Event
 		i := 0
 		select {
@@ -56,7 +56,6 @@ func (l *idleWaiter) standBy(ctx context.Context, last *listing, due time.Time) 
 		}
 		return l.predecessorLeft(ctx, i, last, due)
 	}
-	return false, nil
 }
 
 // predecessorLeft handles the departure of l.ahead[i]. The results are those of standBy.
