@@ -136,6 +136,9 @@ func (k *Consumer) claimEach(ctx context.Context, names []string) ([]*Item, erro
 		return err
 	})
 	items = slices.DeleteFunc(items, func(i *Item) bool { return i == nil })
+	for _, name := range names { // this consumer or another has claimed them; see dropDeleted
+		k.listing.claimed[name] = true
+	}
 	if collided.Load() {
 		k.recordCollision()
 	}

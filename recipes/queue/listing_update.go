@@ -11,6 +11,7 @@ import (
 const (
 	minEntriesToReuse = 100 // a shorter list is not worth the extra round trips
 	namesPerProbe     = 2   // checking one entry transfers about as many bytes as this many names in a listing
+	extraProbes       = 16  // consumers that have collided take entries from behind the front
 )
 
 // updateListing is like readListing, but reuses the entries of old if nothing has been pushed since. It always
@@ -34,43 +35,38 @@ func (q *Queue) updateListing(ctx context.Context, old listing) (listing, error)
 	if err := q.readClaims(ctx, &n); err != nil {
 		return n, err
 	}
-	if err := q.dropDeleted(ctx, &n); err != nil {
+	if ok, err := q.dropDeleted(ctx, &n, old.claimed); ok || err != nil {
 		return n, err
 	}
-	if deleted > 0 && n.deleted == deleted { // without progress, a consumer could try the same deleted entries forever
-		return q.readListing(ctx)
-	}
-	return n, nil
+	return q.readListing(ctx)
 }
 
-// dropDeleted removes finished entries from n. Consumers work from the front, so it checks growing batches of
-// unclaimed entries from there, until it has passed the deleted ones. A deleted entry that it misses costs only
-// a failed claim.
-func (q *Queue) dropDeleted(ctx context.Context, n *listing) error {
-	unchecked := slices.DeleteFunc(slices.Clone(n.entries), func(e entry) bool { return n.claimed[e.name] })
-	unchecked = unchecked[:min(len(unchecked), len(n.entries)/namesPerProbe)]
+// dropDeleted removes finished entries from n. It checks the entries that have lost their claim, and then those
+// at the front, where other consumers work. A deleted entry that it misses costs a failed claim. It reports
+// false if it has missed some and found none at the front, as when a user has deleted an item.
+func (q *Queue) dropDeleted(ctx context.Context, n *listing, wasClaimed map[string]bool) (ok bool, err error) {
+	var paths, front []string
+	for _, e := range n.entries {
+		switch {
+		case n.claimed[e.name]:
+		case wasClaimed[e.name]:
+			paths = append(paths, q.entryPath(e.name))
+		case len(front) < 2*n.deleted+extraProbes:
+			front = append(front, q.entryPath(e.name))
+		}
+	}
+	if unexplained := n.deleted - len(paths); unexplained > 0 {
+		paths = append(paths, front[:min(2*unexplained+extraProbes, len(front))]...)
+	}
+	found, err := q.readAll(ctx, paths, ops.Want{Children: true}) // unlike exists, this read is batched
 	gone := make(map[string]bool)
-	for extra := 1; len(gone) < n.deleted && len(unchecked) > 0; extra *= 2 {
-		paths := make([]string, min(n.deleted-len(gone)+extra-1, len(unchecked)))
-		for i := range paths {
-			paths[i] = q.entryPath(unchecked[i].name)
+	for i, f := range found {
+		if errors.Is(f.Err, ops.ErrNoNode) {
+			name := ops.Base(paths[i])
+			gone[name], ok = true, ok || !wasClaimed[name]
 		}
-		found, err := q.readAll(ctx, paths, ops.Want{Children: true}) // unlike exists, this read is batched
-		if err != nil {
-			return err
-		}
-		before := len(gone)
-		for i, f := range found {
-			if errors.Is(f.Err, ops.ErrNoNode) {
-				gone[unchecked[i].name] = true
-			}
-		}
-		if before > 0 && len(gone) == before {
-			break
-		}
-		unchecked = unchecked[len(paths):]
 	}
 	n.entries = slices.DeleteFunc(n.entries, func(e entry) bool { return gone[e.name] })
 	n.deleted -= len(gone)
-	return nil
+	return ok || n.deleted <= 0, err
 }

@@ -200,7 +200,7 @@ func startConsumers(ctx context.Context, w *sim.World, n int, jobTime time.Durat
 						return err
 					}
 					started.Add(1)
-					await.Sleep(ctx, jobTime)
+					await.Sleep(ctx, jobTime/2+p.Duration(jobTime))
 					w.Must(item.Done(ctx))
 				}
 			}))
@@ -278,8 +278,9 @@ func TestFleetQueueKeepsOrderWithACachedList(t *testing.T) {
 		pushItems(ctx, w, numberedNames("item", 500)...)
 		q := openQueue(w, w.Operator)
 		slow, other := q.NewConsumer(), q.NewConsumer()
+		pause := 5 * time.Second // long enough for a cached list to expire
 		take := func(k *queue.Consumer, want string) *queue.Item {
-			await.Sleep(ctx, 5*time.Second)
+			await.Sleep(ctx, pause)
 			item, err := k.TryNext(context.WithoutCancel(ctx))
 			if err != nil {
 				panic(err)
@@ -298,6 +299,14 @@ func TestFleetQueueKeepsOrderWithACachedList(t *testing.T) {
 		w.Must(take(slow, "item0000").Done(ctx))
 		w.Must(newLedger(w).push(ctx, w.Operator, queue.PushOptions{Prioritized: true, Priority: 1}, "urgent"))
 		take(slow, "urgent")
-		take(slow, "item0004")
+		w.Must(take(slow, "item0004").Done(ctx))
+
+		// An item that a user has deleted must not look like a collision, which would change the order.
+		w.Must(w.Operator.Delete(ctx, "/q/entries/entry-100-0000000050", ops.Any))
+		take(slow, "item0005")
+		pause = 0
+		for _, want := range slices.Delete(numberedNames("item", 60), 50, 51)[6:] {
+			take(slow, want)
+		}
 	})
 }
