@@ -7,7 +7,7 @@ import os
 import sys
 import threading
 
-from kazoo.client import KazooClient
+from kazoo.client import KazooClient  # type: ignore[import-untyped]
 
 
 def job() -> None:
