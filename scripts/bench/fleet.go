@@ -54,7 +54,7 @@ func measureFleets(ctx context.Context, o *options, stderr io.Writer) (_ string,
 	group, running := errgroup.WithContext(ctx)
 	for _, recipe := range fleetRecipes() {
 		for _, size := range recipe.sizes() {
-			weight := int64(min(size, maxFleetProcesses/2))
+			weight := int64(min(size, maxFleetProcesses)) // the largest fleets run alone
 			if !selected.MatchString(fmt.Sprint(recipe.title, " ", size)) || room.Acquire(running, weight) != nil {
 				continue
 			}
