@@ -73,7 +73,6 @@ wrappers: ## run jobs under wrappers such as su, sudo, timeout and cron, and sto
 	ZOOCTL_TEST_WRAPPERS=required $(gotest) -count=1 -parallel 24 ./scripts/wrappers
 
 fleet: ## run the long-running commands on several hosts under faults ('nightly' runs all faults); needs 'make tools' and root
-	$(cache)/fixtures/bin/ruff check --no-cache scripts/fleet
 	ZOOCTL_TEST_FLEET=required $(gotest) -count=1 -parallel 6 $(flags) ./scripts/fleet
 
 systemd: ## run the example units under systemd in an emulated guest; needs Debian on amd64, and root
@@ -134,9 +133,12 @@ windows: ## run the platform-specific tests with the Windows build, under Wine; 
 
 # Checks of the source and the release
 
-lint: ## check formatting, and lint the Go code and the GitHub workflows; needs 'make tools'
+lint: ## check formatting, and lint the Go code, the Python scripts and the GitHub workflows; needs 'make tools'
 	! gofmt -l . | grep .
 	$(cache)/bin/actionlint .github/workflows/*.yml
+	$(cache)/fixtures/bin/ruff check --no-cache --config localcluster/python/pyproject.toml scripts/bench/fleet
+	$(cache)/fixtures/bin/ruff check --no-cache scripts/fleet
+	$(cache)/fixtures/bin/mypy --strict --cache-dir $(cache)/mypy scripts/bench/fleet
 	scripts/ci/lint.sh
 
 cross: ## check the code for other systems; 'packages' builds it

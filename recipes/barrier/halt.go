@@ -22,6 +22,9 @@ import (
 // its own znode, which increments the version.
 const verdictSucceeded = recipelayout.ReadySucceeded // any other verdict describes the first failure
 
+// leftEarly follows a member's name in a verdict.
+const leftEarly = " has left before the end of the round"
+
 // EnterHalting is like [Enter], but the member fails fast. If any member's command fails, or another halting
 // member crashes, [Member.Run] terminates its own command and fails with [recipes.ErrHalted].
 func EnterHalting(ctx context.Context, c *ops.Conn, path string, n int) (*Member, error) {
@@ -140,7 +143,7 @@ func (m *Member) checkVerdict(ctx context.Context) error {
 		delete(gone, name)
 	}
 	for _, who := range gone {
-		return m.writeVerdict(ctx, who+" has left before the end of the round")
+		return m.writeVerdict(ctx, who+leftEarly)
 	}
 	var progressed <-chan ops.Event
 	if m.peers.supervising {

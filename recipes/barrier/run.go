@@ -44,6 +44,12 @@ func (m *Member) Run(ctx context.Context, cmd runner.Command, timeout time.Durat
 		o.Lost, o.LostErr = true, err
 		return o, nil
 	}
+	if err != nil && m.isHalting() && m.conn.Connected() {
+		// The supervisors may not have read this member's znode yet, and would then not miss it.
+		reporting, cancel := context.WithTimeout(round, time.Second)
+		_ = m.writeVerdict(reporting, displayName(m.id)+leftEarly)
+		cancel()
+	}
 	if err != nil || o.Lost {
 		m.withdraw(ctx)
 		return o, err

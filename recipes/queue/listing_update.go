@@ -43,7 +43,7 @@ func (q *Queue) updateListing(ctx context.Context, old listing) (listing, error)
 
 // dropDeleted removes finished entries from n. It checks the entries that have lost their claim, and then those
 // at the front, where other consumers work. A deleted entry that it misses costs a failed claim. It reports
-// false if it has missed some and found none at the front, as when a user has deleted an item.
+// false if the caller must list all entries again, as when a user has deleted an item.
 func (q *Queue) dropDeleted(ctx context.Context, n *listing, wasClaimed map[string]bool) (ok bool, err error) {
 	var paths, front []string
 	for _, e := range n.entries {

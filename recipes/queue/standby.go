@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/zooctl/zooctl/ops"
@@ -14,11 +15,14 @@ import (
 // The interval grows with the distance from the front, which keeps a long wait queue cheap.
 //
 // Each consumer watches several predecessors, so that it learns when it nears the front even if its immediate
-// predecessor is the silent one.
+// predecessor is the silent one. A frozen host can silence all of those at once, so the front of the line and
+// every tenth later consumer, by sequence number, never wait longer than lookoutDelay.
 const (
 	watchedPredecessors  = 3
 	standbyDelay         = 2 * time.Second
 	standbyDelayPerPlace = time.Second
+	frontPlaces          = 20
+	lookoutDelay         = 7 * time.Second
 )
 
 // standBy waits until a predecessor leaves or a poll finds an item. It reports whether the consumer should
@@ -36,6 +40,9 @@ func (l *idleWaiter) standBy(ctx context.Context, last *listing, due time.Time) 
 		}
 	}
 	interval := min(standbyDelay+time.Duration(len(l.ahead))*standbyDelayPerPlace, maxIdleWait)
+	if len(l.ahead) < frontPlaces || strings.HasSuffix(l.node, "0") {
+		interval = min(interval, lookoutDelay)
+	}
 	for {
 		var ev ops.Event
 		i := 0
@@ -87,11 +94,11 @@ func (l *idleWaiter) mayHaveItems(ctx context.Context, last *listing, due time.T
 		return false, err
 	case entries.NumChildren == 0:
 		return len(last.entries) > 0, nil // a draining consumer can exit now
-	case !due.IsZero() && time.Now().After(due):
+	case !due.IsZero() && time.Now().After(due) && len(l.ahead) <= watchedPredecessors: // a due item must not wake the whole fleet
 		return true, nil
 	case entries.Pzxid == last.entriesStat.Pzxid && claims.Pzxid == last.claimsStat.Pzxid:
 		return false, nil
 	}
-	// The counts do not reveal new delayed items, so consumers near the front look after any change.
+	// The counts do not reveal new delayed items, so consumers near the front reread the queue after any change.
 	return entries.NumChildren > claims.NumChildren || len(l.ahead) < watchedPredecessors, nil
 }

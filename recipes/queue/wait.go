@@ -46,8 +46,15 @@ func (l *idleWaiter) wait(ctx context.Context, last *listing, due time.Time) err
 	for {
 		// The first consumer lists idle/ again now and then, to rejoin if its znode was deleted.
 		if l.node == "" || l.placeKnownAt.IsZero() || (len(l.ahead) == 0 && time.Since(l.placeKnownAt) >= maxIdleWait) {
+			wasInLine, before := l.node != "", l.ahead
 			if err := l.findPlace(ctx); err != nil {
 				return err
+			}
+			// In a burst, the immediate predecessor can pass a silent consumer before this one sees the event.
+			if wasInLine && len(before) > 0 && len(l.ahead) > 0 && before[0] != l.ahead[0] {
+				if found, _ := l.mayHaveItems(ctx, last, due); found { // standBy reports an error
+					return nil
+				}
 			}
 		}
 		if len(l.ahead) == 0 {

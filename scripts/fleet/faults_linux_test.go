@@ -129,8 +129,10 @@ var faults = []fault{
 }
 
 // backUp copies the idle servers' data, and then restarts the ensemble to begin the given number of new epochs.
+// The gates and the mirrored subtree get their own parents. In a later epoch, the recipes that rejoin under the
+// root would hide the loss of a top-level znode, as the backup guide explains.
 func (f *fleet) backUp(epochs int) {
-	f.sh("zooctl create /gates; cp -r data backup")
+	f.sh("zooctl create /gates; zooctl create /app; cp -r data backup")
 	for range epochs {
 		f.stopServers(serverHosts...)
 		f.startServers(serverHosts...)
@@ -159,7 +161,7 @@ func (f *fleet) awaitTakeover() {
 func (f *fleet) reconnectAndQuery() {
 	end := time.After(faultDuration)
 	f.resetConnections()
-	for _, command := range []string{"get /config/version", "health", "admin srvr"} {
+	for _, command := range []string{"get /app/config/version", "health", "admin srvr"} {
 		f.sh("ip netns exec web1 zooctl -z " + namedServers + " " + command)
 	}
 	<-end
@@ -168,7 +170,7 @@ func (f *fleet) reconnectAndQuery() {
 // checkCommandsSucceed runs 100 short commands through the load balancer.
 func (f *fleet) checkCommandsSucceed() {
 	end := time.After(faultDuration)
-	out := f.sh(`seq 100 | xargs -P 4 -I N ip netns exec web1 zooctl -z ` + balancer + ` get /config/version || true`)
+	out := f.sh(`seq 100 | xargs -P 4 -I N ip netns exec web1 zooctl -z ` + balancer + ` get /app/config/version || true`)
 	got := strings.Count(out, "before")
 	f.t.Logf("%d of 100 commands succeeded", got)
 	if got < 99 {

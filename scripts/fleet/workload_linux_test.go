@@ -20,9 +20,9 @@ var services = map[string]string{
 	"member":      `zooctl group join /members $HOST`,
 	"queue":       `zooctl queue work /queue -- sh -ec 'sleep 0.2; echo "$(cat) $HOST" >>done.log'`,
 	"pool":        `zooctl pool worker /pool --tags $HOST -- sh -ec 'echo "$(cat) $HOST" >>done.log'`,
-	"mirror":      `zooctl mirror /config $HOST.config`,
-	"mirror-root": `zooctl -z $ZOOCTL_SERVERS/config mirror / $HOST.chroot`,
-	"watch":       `zooctl watch /config/version --values -- cat`,
+	"mirror":      `zooctl mirror /app/config $HOST.config`,
+	"mirror-root": `zooctl -z $ZOOCTL_SERVERS/app/config mirror / $HOST.chroot`,
+	"watch":       `zooctl watch /app/config/version --values -- cat`,
 	"apply":       `zooctl apply source /applied-$HOST --watch --yes`,
 }
 
@@ -62,7 +62,7 @@ func (f *fleet) startServices(commands map[string]string) {
 
 // startWorkload starts everything that is not running yet, and waits until it is at work.
 func (f *fleet) startWorkload() {
-	f.sh(`zooctl create -p /config/version first; zooctl create /observed; zooctl queue push /queue first
+	f.sh(`zooctl create -p /app/config/version first; zooctl create /observed; zooctl queue push /queue first
 		zooctl barrier set /gates/a; zooctl barrier set /gates/b; zooctl latch create /latch 1; zooctl pool submit /batch task`)
 	if f.services == nil {
 		f.startServices(services)
@@ -129,8 +129,8 @@ func (f *fleet) awaitJob(resource, host string, handOver bool) (found job) {
 // Afterwards, web1 holds the contested resources.
 func (f *fleet) checkServicesWork(tag string) {
 	f.awaitScript(`test "$(zooctl ls /leader | wc -l)" = 2 && zooctl exists /members/web1 && zooctl exists /members/web2`)
-	f.sh(strings.ReplaceAll(`zooctl exists /config/version || zooctl create -p /config/version
-		zooctl set /config/version TAG; zooctl create /members/TAG; printf TAG >source/version
+	f.sh(strings.ReplaceAll(`zooctl exists /app/config/version || zooctl create -p /app/config/version
+		zooctl set /app/config/version TAG; zooctl create /members/TAG; printf TAG >source/version
 		zooctl elect run /observed --id TAG -- sh -c 'until [ -e TAG.seen ]; do sleep 1; done' >/dev/null 2>&1 &`, "TAG", tag))
 	for _, host := range slices.Backward(clientHosts) {
 		fill := strings.NewReplacer("TAG", tag, "HOST", host).Replace

@@ -241,6 +241,25 @@ func TestFleetQueuePassesSilentConsumers(t *testing.T) {
 	}
 }
 
+// A frozen host silences several consecutive consumers, so no event tells the others that they are needed.
+func TestFleetQueuePassesAFrozenHost(t *testing.T) {
+	sim.RunWithoutFaults(t, func(ctx context.Context, w *sim.World) {
+		createZnodes(ctx, w, nil, "/q/entries", "/q/taken", "/q/idle")
+		for range 25 {
+			_, err := w.Operator.Create(ctx, "/q/idle/silent-", nil, ops.CreateOptions{Ephemeral: true, Sequential: true})
+			w.Must(err)
+		}
+		_, started := startConsumers(ctx, w, 30, time.Hour)
+		for range 2 {
+			pushItems(ctx, w, numberedNames("item", 4)...)
+			await.Sleep(ctx, 10*time.Second)
+			if got := started.Swap(0); got != 4 {
+				w.Failf("the healthy consumers started %d items, want 4", got)
+			}
+		}
+	})
+}
+
 func TestFleetQueuePushWakesFewConsumers(t *testing.T) {
 	sim.RunWithoutFaults(t, func(ctx context.Context, w *sim.World) {
 		createZnodes(ctx, w, nil, "/q/entries", "/q/taken")
