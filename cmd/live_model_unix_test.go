@@ -159,3 +159,42 @@ func TestADryRunOnALiveTreeWarnsOfRestrictedParents(t *testing.T) {
 		}
 	})
 }
+
+// TestUndoRestoresCountersOfRecreatedParents deletes a parent of sequential znodes in a random tree. The
+// application then recreates the parent and may use some numbers before the undo. No number may be issued again.
+func TestUndoRestoresCountersOfRecreatedParents(t *testing.T) {
+	testkind.Slow(t)
+	t.Parallel()
+	lines := []string{
+		"rm -r P/app", "rm -r P/app/*", "find P/app --name * --delete --yes", "mv P/app /moved", "mv P/app two:/moved",
+	}
+	forEachLiveTree(t, lines, func(m *liveModel, line, _ string) {
+		parent := "/one" + line[strings.Index(line, "/"):strings.Index(line, "/app")] + "/app/jobs"
+		highest := m.issueNumbers(parent, 3+m.random.IntN(5), m.random.IntN(3))
+		m.must(line)
+		if strings.HasSuffix(line, " /moved") {
+			highest = max(highest, m.issueNumbers("/one/moved/jobs", 2, 0))
+		}
+		highest = max(highest, m.issueNumbers(parent, []int{1, 1, 20}[m.random.IntN(3)], 0))
+		m.must("undo --yes")
+		if next := m.issueNumbers(parent, 1, 0); next <= highest {
+			t.Errorf("%s: the first znode after undo is %s, want one that sorts after %s", line, next, highest)
+		}
+	})
+}
+
+// issueNumbers creates n sequential children of parent, and parent itself if it is missing. It deletes all but
+// the last keep children, and returns the name of the last child.
+func (m *liveModel) issueNumbers(parent string, n, keep int) (last string) {
+	for i := range n {
+		created, err := m.other.Create(m.t.Context(), parent+"/j-", nil, ops.CreateOptions{Parents: true, Sequential: true})
+		if err == nil && i < n-keep {
+			err = m.other.Delete(m.t.Context(), created, ops.Any)
+		}
+		if err != nil {
+			m.t.Fatalf("issuing a number under %s: %v", parent, err)
+		}
+		last = ops.Base(created)
+	}
+	return last
+}

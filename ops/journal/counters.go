@@ -10,24 +10,23 @@ import (
 // carryCounters preserves sequence counters and versions when a move is undone, so that numbers issued since
 // the move are not reused.
 //
-// Undoing a move deletes the copy and recreates the source. Both subtrees appear in steps in the same order,
+// Undoing a move deletes the copy and recreates the source. Both subtrees are listed in the same order,
 // but the copy may be preceded by parents that the move created. The function therefore pairs deletions with
 // creations from the end, and copies the counters within each pair. If the command was not a move, an
 // accidental pairing only skips some numbers.
-func carryCounters(steps []Step) {
-	var created, deleted []Step
+//
+// created lists the znodes that the command deleted, including those that another client has recreated.
+func carryCounters(steps []Step, created []Change) {
+	var deleted []Step
 	children := make(map[string][]string)
 	for _, s := range slices.Backward(steps) {
-		switch {
-		case s.current == nil:
-			created = append(created, s)
-		case s.desired == nil:
+		if s.desired == nil {
 			deleted = append(deleted, s)
 			children[ops.Parent(s.Path)] = append(children[ops.Parent(s.Path)], ops.Base(s.Path))
 		}
 	}
 	for i := range min(len(created), len(deleted)) {
-		from, to := deleted[i], created[i].desired
+		from, to := deleted[i], created[len(created)-1-i].Old
 		if !from.current.hasSameData(to) {
 			return
 		}
@@ -35,4 +34,9 @@ func carryCounters(steps []Step) {
 		to.counters.Sequence = max(to.counters.Sequence, used.Sequence)
 		to.counters.Version = max(to.counters.Version, used.Version)
 	}
+}
+
+// deletions returns the changes that deleted a znode, parents before children.
+func deletions(changes []Change) []Change {
+	return slices.DeleteFunc(sortedChanges(changes), func(c Change) bool { return c.Old == nil || c.New != nil })
 }

@@ -35,6 +35,11 @@ func selectPart(ctx context.Context, ensembles []*ensembleChanges, part string) 
 		if err := addMissingParents(ctx, s.conn, wanted, deleted); err != nil {
 			return err
 		}
+		for _, c := range s.changes {
+			if missing, checked := wanted[c.Path]; checked && !missing {
+				s.existingParents = append(s.existingParents, c)
+			}
+		}
 		s.changes = slices.DeleteFunc(s.changes, func(c Change) bool { return !wanted[c.Path] })
 		selected += len(s.changes)
 	}
@@ -44,8 +49,8 @@ func selectPart(ctx context.Context, ensembles []*ensembleChanges, part string) 
 	return nil
 }
 
-// addMissingParents adds the deleted ancestors of the wanted znodes to wanted, except those that have been
-// recreated since.
+// addMissingParents adds the deleted ancestors of the wanted znodes to wanted. The value is false for those
+// that have been recreated since.
 func addMissingParents(ctx context.Context, c *ops.Conn, wanted, deleted map[string]bool) error {
 	var parents []string
 	seen := make(map[string]bool)

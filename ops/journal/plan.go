@@ -44,9 +44,7 @@ type Step struct {
 // planUndo compares the current znodes with a command's changes, and returns the steps that revert the changes
 // still in effect. Parents come before children.
 func planUndo(ctx context.Context, c *ops.Conn, changes []Change) ([]Step, error) {
-	changes = slices.Clone(changes)
-	slices.SortFunc(changes, func(a, b Change) int { return strings.Compare(sortKey(a.Path), sortKey(b.Path)) })
-	changes = slices.CompactFunc(changes, func(a, b Change) bool { return a.Path == b.Path }) // an entry file may list a znode twice
+	changes = sortedChanges(changes)
 	if err := c.Sync(ctx, "/"); err != nil {
 		return nil, err
 	}
@@ -121,6 +119,13 @@ func planACL(change Change, now *State, conflicts *ChangedError) []Step {
 		conflicts.add(change.Path)
 	}
 	return nil
+}
+
+// sortedChanges returns a copy of changes in depth-first order.
+func sortedChanges(changes []Change) []Change {
+	changes = slices.Clone(changes)
+	slices.SortFunc(changes, func(a, b Change) int { return strings.Compare(sortKey(a.Path), sortKey(b.Path)) })
+	return slices.CompactFunc(changes, func(a, b Change) bool { return a.Path == b.Path }) // an entry file may list a znode twice
 }
 
 // sortKey returns a key that sorts paths depth-first. It replaces "/" with NUL, which no znode name contains.

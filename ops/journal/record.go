@@ -7,6 +7,7 @@ import (
 
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/backup"
+	"github.com/zooctl/zooctl/ops/internal/sequence"
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
@@ -43,6 +44,9 @@ func (d *Draft) records() []changeRecord {
 		all[i] = recordOf(c)
 		if c.Old != nil && c.New == nil {
 			all[i].Old.Counters = backup.CountersOf(path, ops.Found{Data: c.Old.Data, Stat: c.Old.stat, Children: children[path]})
+			if len(children[path]) == 0 { // any children were ephemeral, like the members of a barrier, and are not saved
+				all[i].Old.Sequence = sequence.Next(c.Old.stat)
+			}
 		}
 	}
 	if d.source != nil {

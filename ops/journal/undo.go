@@ -73,20 +73,12 @@ func (j Journal) UndoWith(ctx context.Context, target *ops.Conn, id int, o UndoO
 		slices.Reverse(ensembles)
 	}
 	ensembles = slices.DeleteFunc(ensembles, func(s *ensembleChanges) bool { return len(s.changes) == 0 })
-	var steps []Step
-	for _, s := range ensembles {
-		if s.steps, err = planUndo(ctx, s.conn, s.changes); err != nil {
-			return nil, err
-		}
-		steps = append(steps, s.steps...)
+	steps, err := planEnsembles(ctx, ensembles, o.MaxAdvance)
+	if err != nil {
+		return nil, err
 	}
-	carryCounters(steps)
-	for _, s := range ensembles {
-		if err := s.checkRestorable(ctx, o.MaxAdvance); err != nil {
-			return nil, err
-		}
-	}
-	if o.DryRun || len(steps) == 0 {
+	raisesCounters := slices.ContainsFunc(ensembles, func(s *ensembleChanges) bool { return len(s.recreated) > 0 })
+	if o.DryRun || (len(steps) == 0 && !raisesCounters) {
 		return steps, nil
 	}
 	for i, s := range ensembles {
@@ -107,17 +99,46 @@ func (j Journal) UndoWith(ctx context.Context, target *ops.Conn, id int, o UndoO
 	return steps, nil
 }
 
+// planEnsembles plans the undo on each ensemble, checks that it is feasible, and returns all steps.
+func planEnsembles(ctx context.Context, ensembles []*ensembleChanges, maxAdvance int64) (steps []Step, err error) {
+	var deleted []Change
+	for _, s := range ensembles {
+		if s.steps, err = planUndo(ctx, s.conn, s.changes); err != nil {
+			return nil, err
+		}
+		steps, deleted = append(steps, s.steps...), append(deleted, deletions(s.changes)...)
+	}
+	carryCounters(steps, deleted)
+	for _, s := range ensembles {
+		if s.recreated, err = s.findRecreated(ctx, s.steps); err != nil {
+			return nil, err
+		}
+		if err := s.checkRestorable(ctx, maxAdvance); err != nil {
+			return nil, err
+		}
+	}
+	return steps, nil
+}
+
 // ensembleChanges holds the part of an entry that applies to one ensemble.
 type ensembleChanges struct {
 	conn    *ops.Conn
 	changes []Change
 	steps   []Step
 	redo    *Draft // the undo's own changes, saved so that it can be undone in turn
+
+	existingParents []Change // the recreated ancestors of UndoOptions.Part, which need only their counters
+	recreated       []recreatedZnode
 }
 
 // checkRestorable fails, before anything is written, if restoring the counters would take more than limit
 // increments, or if the saved ACLs do not let the session recreate a subtree.
 func (s *ensembleChanges) checkRestorable(ctx context.Context, limit int64) error {
+	for _, z := range s.recreated {
+		if err := z.raiseCounters(ctx, s.conn, UndoOptions{DryRun: true, MaxAdvance: limit}); err != nil {
+			return err
+		}
+	}
 	for _, tree := range subtreesOf(s.steps) {
 		if !tree.hasCounters() && (len(tree) == 1 || !tree.isRestricted()) {
 			continue
@@ -141,14 +162,17 @@ func (s *ensembleChanges) undo(ctx context.Context, stale bool, o UndoOptions) e
 			if left, err = planUndo(ctx, s.conn, s.changes); err != nil {
 				return err
 			}
+			if s.recreated, err = s.findRecreated(ctx, left); err != nil {
+				return err
+			}
 		}
 		stale = true
-		return applySteps(ctx, s.conn, left, o)
+		return applySteps(ctx, s.conn, left, s.recreated, o)
 	})
 }
 
 // applySteps executes steps. Deletions come first, children before parents.
-func applySteps(ctx context.Context, c *ops.Conn, steps []Step, o UndoOptions) error {
+func applySteps(ctx context.Context, c *ops.Conn, steps []Step, recreated []recreatedZnode, o UndoOptions) error {
 	if err := ensureParentAccess(ctx, c, steps); err != nil {
 		return err
 	}
@@ -174,6 +198,11 @@ func applySteps(ctx context.Context, c *ops.Conn, steps []Step, o UndoOptions) e
 	}
 	for _, tree := range trees {
 		if err := restoreRelaxed(ctx, c, tree, o); err != nil {
+			return err
+		}
+	}
+	for _, z := range recreated {
+		if err := z.raiseCounters(ctx, c, o); err != nil {
 			return err
 		}
 	}

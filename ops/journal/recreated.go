@@ -1,0 +1,71 @@
+package journal
+
+import (
+	"context"
+	"slices"
+
+	"github.com/zooctl/zooctl/internal/text/errtext"
+	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/ops/backup"
+	"github.com/zooctl/zooctl/ops/internal/sequence"
+)
+
+// recreatedZnode is a deleted znode that exists again, with lower counters than it had. Live clients routinely
+// recreate their parents, and an interrupted undo leaves such znodes too. Unless the counters are raised, new
+// sequential children sort before the restored ones and eventually collide with them.
+type recreatedZnode struct {
+	Change
+
+	required bool // clients would misbehave without the counters, so failing to raise them is an error
+}
+
+// findRecreated returns the deleted znodes whose counters steps would leave too low.
+func (s *ensembleChanges) findRecreated(ctx context.Context, steps []Step) ([]recreatedZnode, error) {
+	toCreate, newChildren, hasSequential := make(map[string]bool), make(map[string]int64), make(map[string]bool)
+	for _, step := range steps {
+		if step.current == nil {
+			toCreate[step.Path] = true
+			newChildren[ops.Parent(step.Path)]++
+		}
+	}
+	var candidates []Change
+	var paths []string
+	for _, c := range deletions(slices.Concat(s.changes, s.existingParents)) {
+		if sequence.HasSuffix(c.Path) {
+			hasSequential[ops.Parent(c.Path)] = true
+		}
+		if !toCreate[c.Path] && c.Old.counters != (backup.Counters{}) {
+			candidates, paths = append(candidates, c), append(paths, c.Path)
+		}
+	}
+	found, err := s.conn.ReadAll(ctx, paths, ops.Want{Stat: true})
+	var behind []recreatedZnode
+	for i, f := range found {
+		c, want := candidates[i], candidates[i].Old.counters
+		if f.Err == nil && (sequence.Next(f.Stat)+newChildren[c.Path] < want.Sequence || int64(uint32(f.Stat.Version)) < want.Version) {
+			behind = append(behind, recreatedZnode{c, hasSequential[c.Path] || want.Version > 0})
+		}
+	}
+	return behind, err
+}
+
+// raiseCounters imports the znode onto itself, which advances its counters and never lowers them. With
+// o.DryRun, it only checks that o.MaxAdvance allows this.
+func (z recreatedZnode) raiseCounters(ctx context.Context, c *ops.Conn, o UndoOptions) error {
+	var warning string
+	plan, err := backup.NewPlan(ctx, c, subtree{{Path: z.Path, desired: z.Old}}, backup.ImportOptions{
+		KeepExisting: true, Ignore: backup.Ignore{ACL: true}, MaxAdvance: o.MaxAdvance, OnMessage: func(line string) { warning = line },
+	})
+	if err == nil && !o.DryRun && plan.Counts()[backup.Keep] == 1 { // otherwise it has been deleted again
+		err = plan.Run(ctx)
+	}
+	switch {
+	case err != nil || warning == "":
+		return err
+	case z.required && o.MaxAdvance >= 0:
+		return errtext.New(backup.ErrCounters, "%s", warning)
+	case o.OnMessage != nil:
+		o.OnMessage(warning)
+	}
+	return nil
+}
