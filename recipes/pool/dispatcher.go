@@ -97,6 +97,9 @@ func (d *dispatcher) serve(ctx context.Context) error {
 				await.Sleep(ctx, pause.Next())
 			}
 			_ = d.conn.Sync(ctx, d.path) // the server may lag, so sync before rereading
+			if errors.Is(err, ops.ErrNoNode) && d.repair(ctx) != nil {
+				await.Sleep(ctx, pause.Next()) // the whole pool may be gone, in which case the worker is about to stop
+			}
 			d.invalidate()
 		}
 	}

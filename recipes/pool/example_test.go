@@ -17,7 +17,8 @@ func Example() {
 	conn, stop := clustertest.Sandbox() // a program calls ops.Dial
 	defer stop()
 
-	ids, err := pool.Submit(ctx, conn, "/jobs", []pool.Task{
+	// Unlike Submit, SubmitMissing lets the program continue after a restart.
+	_, err := pool.SubmitMissing(ctx, conn, "/jobs", []pool.Task{
 		{ID: "build", Payload: []byte("compile")},
 		{ID: "ship", Payload: []byte("upload"), After: []string{"build"}},
 	})
@@ -38,7 +39,7 @@ func Example() {
 		}
 	})
 
-	results, err := pool.Wait(ctx, conn, "/jobs", ids, 0)
+	results, err := pool.Wait(ctx, conn, "/jobs", []string{"build", "ship"}, 0)
 	if err != nil {
 		log.Fatal(err)
 	}

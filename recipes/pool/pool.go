@@ -13,9 +13,7 @@ import (
 	"github.com/zooctl/zooctl/internal/text/errtext"
 	"github.com/zooctl/zooctl/internal/zk/recipelayout"
 	"github.com/zooctl/zooctl/ops"
-	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/recipes"
-	"github.com/zooctl/zooctl/recipes/internal/txn"
 )
 
 // Default values for the fields of [Settings].
@@ -133,7 +131,7 @@ func (p pool) create(ctx context.Context, s Settings) (created bool, err error) 
 	if err != nil {
 		return false, err
 	}
-	return true, p.createChildren(ctx)
+	return true, p.createDirs(ctx, allDirs())
 }
 
 func parseSettings(path string, data []byte) (s Settings, err error) {
@@ -145,26 +143,6 @@ func parseSettings(path string, data []byte) (s Settings, err error) {
 	return s, nil
 }
 
-// createChildren creates the children of the pool's znode, unless they exist.
-func (p pool) createChildren(ctx context.Context) error {
-	var all []wire.MultiOp
-	for _, name := range recipelayout.ParentZnodes(recipelayout.Pool) {
-		all = append(all, txn.Create(p.subpath(name), nil))
-	}
-	err := ops.Retry(ctx, isOutcomeUnknown, func() error { // safe to retry: a duplicate create is rejected
-		_, err := p.conn.Multi(ctx, all)
-		return err
-	})
-	if !errors.Is(err, ops.ErrNodeExists) {
-		return err
-	}
-	_, ok, err := p.conn.Exists(ctx, p.subpath(deadDir)) // the children are created atomically, so checking one is enough
-	if err == nil && !ok {
-		err = errtext.New(recipes.ErrBadData, "%s is not a pool: the znode has unrelated children", p.path)
-	}
-	return err
-}
-
 // openPool returns a handle for the pool at path, and the pool's settings. If create is set, it creates a
 // missing pool.
 func openPool(ctx context.Context, c *ops.Conn, path string, create bool) (pool, Settings, error) {
@@ -173,37 +151,52 @@ func openPool(ctx context.Context, c *ops.Conn, path string, create bool) (pool,
 	return p, s, err
 }
 
-// open reads the pool's settings, and creates a missing pool if create is set. It takes one round trip if the
-// pool exists.
+// inspectPool is like openPool for a caller that must not write.
+func inspectPool(ctx context.Context, c *ops.Conn, path string) (pool, error) {
+	p := newPool(c, path)
+	_, _, err := p.read(ctx, false)
+	return p, err
+}
+
+// open reads the pool's settings, recreates any missing children, and creates a missing pool if create is set.
+// It takes one round trip if the pool is intact.
 func (p pool) open(ctx context.Context, create bool) (Settings, error) {
-	var complete bool
-	var dirRead sync.WaitGroup
-	dirRead.Go(func() { _, complete, _ = p.conn.Exists(ctx, p.subpath(deadDir)) }) // on error, the check is repeated below
-	data, _, err := p.conn.Get(ctx, p.path)
-	dirRead.Wait()
+	s, missing, err := p.read(ctx, create)
 	if errors.Is(err, ops.ErrNoNode) && create {
 		if created, err := p.create(ctx, Settings{}); created || err != nil {
 			return Settings{}.withDefaults(), err
 		}
-		data, _, err = p.conn.Get(ctx, p.path) // another client has created it, perhaps with other settings
+		s, missing, err = p.read(ctx, create) // another client has created it, perhaps with other settings
 	}
-	if err != nil {
-		return Settings{}, err
-	}
-	s, err := parseSettings(p.path, data)
 	if err != nil {
 		return s, err
 	}
-	if !complete {
-		_, complete, err = p.conn.Exists(ctx, p.subpath(deadDir))
+	err = p.createDirs(ctx, missing)
+	if errors.Is(err, ops.ErrNoAuth) && len(missing) < len(allDirs()) {
+		err = nil // the caller may not need the missing znodes
 	}
-	switch {
-	case complete || err != nil:
-		return s.withDefaults(), err
-	case !create:
-		return s, errtext.New(ops.ErrNoNode, "%s is not a pool", p.path)
+	return s.withDefaults(), err
+}
+
+// read returns the pool's stored settings and the names of its missing children. It fails if the znode is not
+// a pool, unless mayAdopt is set and the znode can become one.
+func (p pool) read(ctx context.Context, mayAdopt bool) (s Settings, missing []string, err error) {
+	var listErr error
+	var listing sync.WaitGroup
+	listing.Go(func() { missing, listErr = p.missingDirs(ctx) })
+	data, _, err := p.conn.Get(ctx, p.path)
+	listing.Wait()
+	if err = cmp.Or(err, listErr); err != nil {
+		return s, nil, err
 	}
-	return s.withDefaults(), p.createChildren(ctx)
+	switch s, err = parseSettings(p.path, data); {
+	case err != nil, isPool(s, missing):
+	case !mayAdopt:
+		err = errtext.New(ops.ErrNoNode, "%s is not a pool", p.path)
+	case len(missing) < len(allDirs()):
+		err = errtext.New(recipes.ErrBadData, "%s is not a pool: the znode has unrelated children", p.path)
+	}
+	return s, missing, err
 }
 
 // marshalJSON returns v as JSON. It is called only with types that cannot fail.

@@ -94,6 +94,10 @@ func (w *worker) finishAndStart(ctx context.Context, last *finishedAttempt, next
 			}
 		case at == w.subpath(workersDir, w.name), at == w.subpath(assignedDir, w.name):
 			return false, errWorkerRemoved
+		case lacksDir(all, err):
+			if err := w.repair(ctx); err != nil && !ops.Transient(err) && !errors.Is(err, ops.ErrNoNode) {
+				return false, err
+			}
 		case last != nil && len(last.resultOps) > 1 && isConflict(err):
 			w.notify("cannot store a task's result, because the pool's znodes were modified externally: %v", err)
 			last.resultOps = last.resultOps[:1]

@@ -43,7 +43,7 @@ type WorkerStatus struct {
 
 // Look returns the current status of the pool at path.
 func Look(ctx context.Context, c *ops.Conn, path string) (Status, error) {
-	p, _, err := openPool(ctx, c, path, false)
+	p, err := inspectPool(ctx, c, path)
 	if err != nil {
 		return Status{}, err
 	}
@@ -138,7 +138,7 @@ func List(ctx context.Context, c *ops.Conn, path string, states []string) ([]Lin
 			return nil, errtext.New(recipes.ErrBadData, "%q is not a task state: expected one of %s", s, strings.Join(States(), ", "))
 		}
 	}
-	p, _, err := openPool(ctx, c, path, false)
+	p, err := inspectPool(ctx, c, path)
 	if err != nil {
 		return nil, err
 	}

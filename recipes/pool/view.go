@@ -25,6 +25,7 @@ type view struct {
 	done    <-chan struct{} // closed when the dispatcher stops
 	watches sync.WaitGroup
 
+	assigneesCache   cacheState              // whether the children of given/ must be reread
 	liveWorkersCache cacheState              // whether liveWorkers must be reread
 	liveWorkers      []string                // the children of workers/
 	workers          map[string]*workerState // by znode name: the live workers, and dead ones that have not been cleaned up yet
@@ -38,8 +39,9 @@ type view struct {
 // cacheState tracks whether a cached znode or child list has to be reread.
 type cacheState struct {
 	stale      atomic.Bool
-	nextReadAt time.Time // earliest time of the next read
-	stat       ops.Stat  // for a child list, the parent's stat at the last read
+	eventDelay time.Duration // how long after a watch event the cache becomes stale
+	nextReadAt time.Time     // earliest time of the next read
+	stat       ops.Stat      // for a child list, the parent's stat at the last read
 }
 
 func (s *cacheState) mustRead() bool { return s.stale.Load() && !time.Now().Before(s.nextReadAt) }
@@ -59,21 +61,37 @@ type workerState struct {
 }
 
 func newView(p pool) *view {
-	return &view{pool: p, wake: make(chan struct{}, 1), workers: make(map[string]*workerState), backlog: newBacklog()}
+	return &view{
+		pool: p, wake: make(chan struct{}, 1), workers: make(map[string]*workerState), backlog: newBacklog(),
+		assigneesCache: cacheState{eventDelay: assigneesDelay},
+	}
 }
 
-// loadWorkers adds every worker that has a given/WORKER znode, including dead workers, whose tasks must be
-// reassigned. The list of live workers is read afterwards. A worker creates both of its znodes atomically, so
-// this order never mistakes a new worker for a dead one.
+// loadWorkers starts a dispatcher's term with an up-to-date list of workers.
 func (v *view) loadWorkers(ctx context.Context) error {
 	if err := v.conn.Sync(ctx, v.path); err != nil {
 		return err
 	}
-	names, err := v.children(ctx, assignedDir)
-	for _, name := range names {
-		v.addWorker(name)
-	}
 	v.invalidate()
+	return v.readAssignees(ctx)
+}
+
+// assigneesDelay postpones rereading given/. Workers that join or leave are noticed through workers/, so only
+// restored znodes wait this long. The delay lets a restore finish before the dispatcher moves its tasks.
+const assigneesDelay = 2 * time.Second
+
+// readAssignees adds every worker that has a given/WORKER znode. That includes dead workers, whose tasks must be
+// reassigned, and which an undo or import can bring back at any time. The list of live workers is read
+// afterwards. A worker creates both of its znodes atomically, so this order never mistakes a new worker for a
+// dead one.
+func (v *view) readAssignees(ctx context.Context) error {
+	names, err := v.watchChildren(ctx, &v.assigneesCache, assignedDir)
+	for _, name := range names {
+		if v.workers[name] == nil {
+			v.addWorker(name)
+			v.liveWorkersCache.stale.Store(true)
+		}
+	}
 	return err
 }
 
@@ -98,6 +116,11 @@ func (v *view) invalidate() {
 // refresh concurrently rereads the cached state that is stale and due for a read, until there is none left.
 func (v *view) refresh(ctx context.Context) error {
 	for {
+		if v.assigneesCache.mustRead() {
+			if err := v.readAssignees(ctx); err != nil {
+				return err
+			}
+		}
 		var reads []func(context.Context) error
 		if v.liveWorkersCache.mustRead() {
 			reads = append(reads, func(ctx context.Context) (err error) {
@@ -175,6 +198,10 @@ func (v *view) watchChildren(ctx context.Context, s *cacheState, names ...string
 	s.stale.Store(false)
 	list, stat, events, err := v.conn.ChildrenW(ctx, v.subpath(names...))
 	s.stat = stat
+	if errors.Is(err, ops.ErrNoNode) && len(names) == 1 { // no watch is set, so the dispatcher must recreate this child of the pool
+		s.stale.Store(true)
+		return nil, err
+	}
 	return list, v.markStaleOnEvent(s, events, err)
 }
 
@@ -212,6 +239,13 @@ func (v *view) markStaleOnEvent(s *cacheState, events <-chan ops.Event, err erro
 		case <-events:
 		case <-v.done:
 			return
+		}
+		if s.eventDelay > 0 {
+			select {
+			case <-time.After(s.eventDelay):
+			case <-v.done:
+				return
+			}
 		}
 		s.stale.Store(true)
 		select {
