@@ -119,11 +119,7 @@ func (p *Proxy) OptionalFault(rule string) *Fault {
 
 func (p *Proxy) addRule(text string, optional bool) *Fault {
 	p.t.Helper()
-	ctx := p.t.Context()  // cancelled just before the cleanup functions run
-	if ctx.Err() != nil { // a cleanup function is adding the rule
-		ctx = context.WithoutCancel(ctx)
-	}
-	rule, err := p.proxy.Add(ctx, text, optional)
+	rule, err := p.proxy.Add(ruleContext(p.t), text, optional)
 	if bad, ok := errors.AsType[*fault.SyntaxError](err); ok {
 		p.t.Fatalf("invalid fault rule %q: %s; for example: %s", text, bad.Reason, bad.Example)
 	}
@@ -135,6 +131,18 @@ func (p *Proxy) addRule(text string, optional bool) *Fault {
 		}
 	})
 	return &Fault{p.t, rule}
+}
+
+// ruleContext returns a context that is cancelled just before t's cleanup functions run. The context is never
+// cancelled if they are already running, or if t does not implement Context.
+func ruleContext(t testing.TB) (ctx context.Context) {
+	defer func() {
+		// A hand-written TB often embeds a nil interface, so that the methods it omits panic.
+		if recover() != nil || ctx == nil || ctx.Err() != nil {
+			ctx = context.Background()
+		}
+	}()
+	return t.Context()
 }
 
 // Wait blocks until the rule has fired. It fails the test after the timeout, which defaults to 30s.

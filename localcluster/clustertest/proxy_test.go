@@ -77,3 +77,22 @@ func TestCleanUpCannotFireARuleOfTheTest(t *testing.T) {
 		t.Errorf("the test fails with %q", judged.errors)
 	}
 }
+
+// partialTB is a hand-written testing.TB that predates the Context method.
+type partialTB struct {
+	testing.TB // nil
+
+	real *testing.T
+}
+
+func (partialTB) Helper()            {}
+func (partialTB) Failed() bool       { return false }
+func (p partialTB) Cleanup(f func()) { p.real.Cleanup(f) }
+
+func TestOptionalFaultWorksWithoutTBContext(t *testing.T) {
+	proxy := clustertest.New(t).Proxy()
+	proxy.For(partialTB{real: t}).OptionalFault("error NoAuth getData")
+	if _, _, err := proxy.Connect().Get(t.Context(), "/"); !errors.Is(err, ops.ErrNoAuth) {
+		t.Errorf("Get(/) = %v, want %v", err, ops.ErrNoAuth)
+	}
+}

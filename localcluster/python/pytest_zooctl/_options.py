@@ -18,6 +18,8 @@ DESCRIPTIONS = {
     "fsync": "whether the ZooKeeper servers sync each write to disk",
 }
 
+_MAX_SIZE = 9
+
 _VARIABLES = {
     "size": "ZOOCTL_TEST_SIZE",
     "tick": "ZOOCTL_TEST_TICK",
@@ -64,6 +66,21 @@ def parse(name: str, text: str, source: str) -> object:
             raise ZooctlError(f"{source} must be true or false, got {text!r}", USAGE)
         return text.lower() in ("true", "1")
     return text
+
+
+def is_usable(name: str, value: object) -> bool:
+    """Report whether a value makes sense for the option."""
+    if value is None:
+        return True
+    if name == "size":
+        return isinstance(value, int) and 1 <= value <= _MAX_SIZE
+    if name == "tick":
+        return str(value).lstrip(".")[:1].isdecimal()
+    if name == "engine":
+        return value in ("embedded", "apache")
+    if name == "seed":
+        return ":" in str(value) or os.path.exists(_locate_seed(str(value)).removeprefix("@"))
+    return isinstance(value, bool)
 
 
 def _locate_seed(seed: str) -> str:

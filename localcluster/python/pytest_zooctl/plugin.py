@@ -84,9 +84,18 @@ def _test_options(request: pytest.FixtureRequest) -> dict[str, object]:
         options.update(marker.kwargs)
     # A parameter that is not a mapping of options belongs to a fixture that overrides this one.
     parameter = getattr(request, "param", None)
-    if isinstance(parameter, Mapping) and all(key in _options.DESCRIPTIONS for key in parameter):
+    if not isinstance(parameter, Mapping) or not all(key in _options.DESCRIPTIONS for key in parameter):
+        return options
+    # Such a fixture may also use the same names for other things, as in {"seed": 42}.
+    if all(_options.is_usable(*item) for item in parameter.items()) or not _is_overridden(request):
         options.update(parameter)
     return options
+
+
+def _is_overridden(request: pytest.FixtureRequest) -> bool:
+    """Report whether the test has its own zookeeper fixture. pytest has no public API for this."""
+    info = getattr(request.node, "_fixtureinfo", None)
+    return len(getattr(info, "name2fixturedefs", {}).get("zookeeper", ())) > 1
 
 
 @pytest.hookimpl(wrapper=True)

@@ -7,7 +7,7 @@ import subprocess
 import pytest
 from clients import connect
 
-from pytest_zooctl import ZooctlError, shared_zookeeper
+from pytest_zooctl import ZooctlError, ZooKeeper, shared_zookeeper
 
 
 def syncs(zookeeper):
@@ -35,6 +35,17 @@ class TestOverridingFixture:
 
     def test_keeps_its_own_parameter(self, zookeeper):
         assert zookeeper[1] == {"user": "ann"}
+
+
+class TestOverridingFixtureWithOptionNames:
+    @pytest.fixture(params=[{"seed": 42}, {"chroot": "/app"}, {"size": 1000}, {"engine": "innodb"}, {"size": 3}])
+    def zookeeper(self, zookeeper: ZooKeeper, request: pytest.FixtureRequest) -> tuple[int, object]:
+        return len(zookeeper.connect.split(",")), request.param
+
+    @pytest.mark.zookeeper(size=1)
+    def test_only_usable_values_are_options(self, zookeeper: tuple[int, object]) -> None:
+        size, parameter = zookeeper
+        assert size == (3 if parameter == {"size": 3} else 1)
 
 
 @pytest.mark.parametrize(("seed", "value"), [("only-root", b"root"), ("both", b"cwd")])

@@ -34,6 +34,9 @@ func continuesName(before, separator, after string) bool {
 		secret, _, _ := strings.Cut(rest, ":")
 		return IsHash(secret) || IsSecretReference(rest)
 	}
+	if end := strings.IndexAny(rest, ",; \t"); end >= 0 { // more entries follow
+		rest = rest[:end]
+	}
 	return scheme == "x509" && rest != "" && strings.Trim(rest, "cdrwa") == ""
 }
 
@@ -83,7 +86,7 @@ func ParseLists(lists []string, passwords PasswordFunc, warn func(string)) ([]wi
 			if err != nil {
 				return nil, err
 			}
-			if warning := TypoWarning(e); warning != "" {
+			if warning := TypoWarning(e, text); warning != "" {
 				warn(warning)
 			}
 			entries = append(entries, e)

@@ -95,3 +95,15 @@ func TestStrayLineInAListIsAnInvalidEntry(t *testing.T) {
 		t.Errorf("got %v, want ErrInvalidEntry", err)
 	}
 }
+
+func TestValidCertificateNamesAreAcceptedSilently(t *testing.T) {
+	for _, entry := range []string{"x509:CN=system:node:a1:cdrwa", "x509:CN=system:node:a-1,O=system:nodes:r", "x509:CN=web auth:r"} {
+		for _, separator := range []string{",", " ", ";"} {
+			want := []string{entry, "world:anyone:cdrwa"}
+			list := strings.Join(want, separator)
+			if got, warnings, err := readList(list); !slices.Equal(got, want) || warnings != "" || err != nil {
+				t.Errorf("%s: got %q, warnings %q, error %v; want %q", list, got, warnings, err, want)
+			}
+		}
+	}
+}

@@ -17,6 +17,8 @@ var (
 	mistypedPermsRegexp = lazyregexp.New(`(?i):(?:[\s,+|]*(?:all|full|none|read|write|create|delete|admin|ro|[cdrwax*-]))+[\s,;]*$`)
 	// strayColonRegexp matches a colon that does not look like part of a URI or a distinguished name.
 	strayColonRegexp = lazyregexp.New(`:[^=/]*$|:[cdrwa]+\W`)
+	// joinedEntryRegexp matches permissions that are followed by a second entry.
+	joinedEntryRegexp = lazyregexp.New(`:[cdrwa]+\W+(?:` + knownSchemes + `):`)
 )
 
 func hasMistypedPerms(e wire.ACL, text string) bool {
@@ -27,14 +29,15 @@ func hasMistypedPerms(e wire.ACL, text string) bool {
 }
 
 // TypoWarning returns a warning if a valid entry probably does not mean what the user intended, or "". The
-// warning omits the doubtful text, which may be a password.
-func TypoWarning(e wire.ACL) string {
+// warning omits the doubtful text, which may be a password. text is the entry as it was typed.
+func TypoWarning(e wire.ACL, text string) string {
 	at := -1
 	switch e.Scheme {
 	case "sasl":
 		at = strings.IndexAny(e.ID, ":,;| \t")
 	case "x509":
-		if strayColonRegexp().MatchString(e.ID) {
+		// If the entry ends with permissions, earlier colons belong to the name, as in CN=system:node:a1.
+		if joinedEntryRegexp().MatchString(e.ID) || (!hasPerms(e, text) && strayColonRegexp().MatchString(e.ID)) {
 			at = strings.IndexByte(e.ID, ':')
 		}
 	case "auth":

@@ -75,7 +75,7 @@ func (cr *Credentials) configureACL(ctx context.Context, text string, c *ops.Con
 	}
 	passwords := func(user, ref string) (string, error) { return cr.Password(ctx, user, ref) }
 	for i, e := range entries {
-		if warning := aclparse.TypoWarning(e); warning != "" {
+		if warning := aclparse.TypoWarning(e, aclparse.Split(text)[i]); warning != "" {
 			cr.Notice("--default-acl: " + warning)
 		}
 		if entries[i], err = aclparse.HashPassword(e, passwords); err != nil {
