@@ -3,6 +3,7 @@
 package cmd_test
 
 import (
+	"os"
 	"slices"
 	"strings"
 	"sync"
@@ -115,6 +116,28 @@ func TestWaitsReturnIfTheirLastWriteIsUnanswered(t *testing.T) {
 			}
 			if got.status != want {
 				t.Errorf("%s: exit code %d, want %d", line.text, got.status, want)
+			}
+		})
+	}
+	lines.Wait()
+}
+
+// The outage begins when the member leaves the barrier. The session timeout is an hour, as above.
+func TestLeaveWaitReturnsWhileServersAreSilent(t *testing.T) {
+	testkind.Slow(t)
+	t.Parallel()
+	lab := &faultLab{conn: clustertest.Dial(t, clustertest.Embedded(t, 1, func(c *server.Config) { c.MaxTimeout = time.Hour }))}
+	var lines sync.WaitGroup
+	for _, flag := range []string{"", "--halt"} {
+		lines.Go(func() {
+			finished := t.TempDir() + "/finished"
+			p := faultproxy.New(t, lab.conn.Server(), faultproxy.Rules{Request: func(faultproxy.Request) faultproxy.Fate {
+				_, err := os.Stat(finished)
+				return faultproxy.Fate{Drop: err == nil}
+			}})
+			line := faultLine{text: "barrier run /n -n 1 --leave-wait 1s --session-timeout 1h " + flag + " -- touch " + finished}
+			if got, stderr := lab.run(t.Context(), t, p, line); got.status != exit.NotNow {
+				t.Errorf("%s: exit code %d, want %d: %s", line.text, got.status, exit.NotNow, stderr)
 			}
 		})
 	}

@@ -85,7 +85,7 @@ func ExampleAcquirePermit() {
 			log.Fatal(err)
 		}
 		defer held.Release(ctx)
-		fmt.Println("held")
+		fmt.Println("held") // do the work with held.Context(ctx), which is canceled if the permit is lost
 	}
 	// Output:
 	// held

@@ -2,15 +2,18 @@ package barrier_test
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"log"
 	"sync"
 
 	"github.com/zooctl/zooctl/localcluster/clustertest"
+	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes/barrier"
 )
 
-// No worker starts the second phase before all have finished the first.
+// No worker starts the second phase before all have finished the first. Each phase has its own path, so that
+// a restarted worker cannot open the barrier of a later phase.
 func ExampleMeeting() {
 	ctx := context.Background()
 	conn, stop := clustertest.Sandbox() // a program calls ops.Dial
@@ -20,7 +23,7 @@ func ExampleMeeting() {
 	for range 2 {
 		workers.Go(func() {
 			fmt.Println("map")
-			if err := barrier.NewMeeting("/job/phase", 2).Join(ctx, conn); err != nil {
+			if err := barrier.NewMeeting("/job/phase/map", 2).Join(ctx, conn); err != nil {
 				log.Fatal(err)
 			}
 			fmt.Println("reduce")
@@ -40,7 +43,7 @@ func ExampleHit() {
 	conn, stop := clustertest.Sandbox() // a program calls ops.Dial
 	defer stop()
 
-	if _, err := barrier.MakeLatch(ctx, conn, "/loaded", 2); err != nil {
+	if _, err := barrier.MakeLatch(ctx, conn, "/loaded", 2); err != nil && !errors.Is(err, ops.ErrNodeExists) {
 		log.Fatal(err)
 	}
 	for _, job := range []string{"users", "users", "orders"} {

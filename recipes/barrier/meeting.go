@@ -23,6 +23,8 @@ var ErrUnprepared = errtext.New(ErrOther, "cannot use an existing empty znode as
 
 // Meeting is one process's handle on a cyclic barrier of size n. The first n processes to join continue
 // together, and later arrivals start the next round, so a path can be reused for many rounds.
+// Give each phase of a job its own path, because a restarted process would otherwise be counted for a phase
+// that it has not reached.
 //
 // Every process creates an ephemeral sequential znode under the path. The parent's data holds n and the
 // sequence number of the last admitted process.

@@ -9,6 +9,7 @@ import (
 
 	"github.com/zooctl/zooctl/internal/await"
 	"github.com/zooctl/zooctl/internal/text/errtext"
+	"github.com/zooctl/zooctl/internal/zk/cleanup"
 	"github.com/zooctl/zooctl/internal/zk/lockenv"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes"
@@ -56,6 +57,7 @@ func (m *Member) Run(ctx context.Context, cmd runner.Command, timeout time.Durat
 	}
 	ctx, cancel := await.WithOptionalTimeout(ctx, timeout, errtext.New(recipes.ErrWaitTimeout, "the other members have not finished in time"))
 	defer cancel()
+	ctx = cleanup.WithDeadlineOf(ctx)
 	if err = m.publishAndAwaitVerdict(ctx, round, m.failureVerdict(o, interrupted)); err == nil {
 		err = m.Leave(ctx)
 	} else {

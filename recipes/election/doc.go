@@ -9,6 +9,13 @@
 // [Follow] reports changes. Neither returns a stale leader, even if the connected server lags behind the
 // others.
 //
-// [Resign] asks a leader to step down. To honor such requests, a leader runs its work with the context from
-// [Term]. The next candidate takes over after that work has stopped.
+// A leader must run its work with a context that combines [recipes.Held.Context] and [Term]:
+//
+//	defer h.Release(ctx)
+//	term, stop := election.Term(h.Context(ctx), conn, h.Node())
+//	defer stop()
+//	return work(term, h.Fence())
+//
+// That context is canceled when leadership is lost, and when [Resign] asks the leader to step down. After such a
+// request, the next candidate takes over once the leader has called Release.
 package election

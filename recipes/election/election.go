@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -13,6 +14,8 @@ import (
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes"
 	"github.com/zooctl/zooctl/recipes/internal/reread"
+	"github.com/zooctl/zooctl/recipes/lease"
+	"github.com/zooctl/zooctl/recipes/runner"
 )
 
 // ErrResign is the cause with which a [Term] context is canceled when the leader is asked to resign.
@@ -136,8 +139,14 @@ func removeLeader(ctx context.Context, c *ops.Conn, l *Leader) error {
 }
 
 // Term returns a context for the work of the leader that owns node. The context is canceled with cause
-// ErrResign when the leader is asked to resign. The caller must call the returned function, which also
-// cancels the context.
+// ErrResign when the leader is asked to resign. If the znode is deleted or can no longer be watched, the cause
+// matches [runner.ErrNoLease]. The caller must call the returned function, which also cancels the context.
+//
+// Derive ctx from [recipes.Held.Context]. A leader that is cut off from the servers receives no events, so only
+// its lease can stop the work before a successor is elected:
+//
+//	term, stop := election.Term(held.Context(ctx), conn, held.Node())
+//	defer stop()
 func Term(ctx context.Context, c *ops.Conn, node string) (context.Context, func()) {
 	term, end := context.WithCancelCause(ctx)
 	listening, stop := context.WithCancel(ctx)
@@ -150,6 +159,12 @@ func Term(ctx context.Context, c *ops.Conn, node string) (context.Context, func(
 			data, stat, change, err = c.GetW(ctx, node)
 			return err == nil && stat.Version > 0, change, err
 		})
+		if errors.Is(err, ops.ErrNoNode) {
+			err = lease.ErrDeleted
+		}
+		if err != nil && listening.Err() == nil {
+			end(fmt.Errorf("%w: %w", runner.ErrNoLease, err))
+		}
 		if err == nil {
 			end(ErrResign)
 			_, _ = c.Set(listening, node, []byte(candidateID(data)), stat.Version) // acknowledge the request, so that Resign does not forcibly delete the znode

@@ -21,6 +21,7 @@ import (
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
 	"github.com/zooctl/zooctl/recipes"
 	"github.com/zooctl/zooctl/recipes/election"
+	"github.com/zooctl/zooctl/recipes/runner"
 )
 
 const patience = clustertest.Patience
@@ -403,5 +404,28 @@ func TestFollowNamesNoFormerLeader(t *testing.T) {
 		case <-time.After(patience):
 			t.Fatal("no leader was reported")
 		}
+	}
+}
+
+func TestTermEndsWhenLeadershipIsLost(t *testing.T) {
+	for _, loss := range []string{"deleted", "expired"} {
+		t.Run(loss, func(t *testing.T) {
+			ensemble := clustertest.New(t)
+			proxy, other := ensemble.Proxy(), ensemble.Connect()
+			leader := stand(t, proxy.Servers(), "a", other)
+			held := leader.leads(t)
+			term, stop := election.Term(t.Context(), leader.c, held.Node())
+			defer stop()
+			if loss == "expired" {
+				proxy.Fault("expire sync once")
+				_ = leader.c.Sync(t.Context(), "/") // fires the rule
+			} else if err := other.Delete(t.Context(), held.Node(), ops.Any); err != nil {
+				t.Fatal(err)
+			}
+			clustertest.Until(t, "the term ends", func() bool { return term.Err() != nil })
+			if cause := context.Cause(term); !errors.Is(cause, runner.ErrNoLease) {
+				t.Errorf("the term ended with %v, want %v", cause, runner.ErrNoLease)
+			}
+		})
 	}
 }

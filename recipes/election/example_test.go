@@ -21,9 +21,11 @@ func Example() {
 		log.Fatal(err)
 	}
 	defer held.Release(ctx)
-	// Lead, and stop when held.Lost() is closed.
+	term, endTerm := election.Term(held.Context(ctx), conn, held.Node())
+	defer endTerm()
 
-	leader, err := election.Current(ctx, conn, "/scheduler")
+	// All of the leader's work uses term, which is canceled when it must stop leading.
+	leader, err := election.Current(term, conn, "/scheduler")
 	if err != nil {
 		log.Fatal(err)
 	}

@@ -36,6 +36,18 @@ func WithExit(ctx context.Context, exit *Exit) context.Context {
 	return context.WithValue(ctx, exitKey{}, exit)
 }
 
+// WithDeadlineOf returns a context whose Exit, if it has one, is due at the deadline of ctx. It is for a second
+// wait with its own time limit.
+func WithDeadlineOf(ctx context.Context) context.Context {
+	deadline, ok := ctx.Deadline()
+	if !ok || ExitOf(ctx) == nil {
+		return ctx
+	}
+	exit := *ExitOf(ctx)
+	exit.Deadline = deadline
+	return WithExit(ctx, &exit)
+}
+
 // ExitOf returns the Exit of ctx, or nil.
 func ExitOf(ctx context.Context) *Exit {
 	exit, _ := ctx.Value(exitKey{}).(*Exit)

@@ -41,7 +41,19 @@ func Permit(permits int) Resource {
 // to resign.
 func Leadership() Resource {
 	term := func(ctx context.Context, conn *ops.Conn, held *recipes.Held) (context.Context, func()) {
-		return election.Term(ctx, conn, held.Node())
+		// Only a request to resign cancels the command. The runner watches the lease itself, and would report a
+		// loss that it learned of through the context as an ordinary stop.
+		run, cancel := context.WithCancelCause(ctx)
+		term, endTerm := election.Term(ctx, conn, held.Node())
+		context.AfterFunc(term, func() {
+			if cause := context.Cause(term); errors.Is(cause, election.ErrResign) {
+				cancel(cause)
+			}
+		})
+		return run, func() {
+			endTerm()
+			cancel(nil)
+		}
 	}
 	return Resource{Name: "leadership", acquire: acquireLeadership, listQueue: recipes.Contenders, runContext: term}
 }
