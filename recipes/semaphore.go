@@ -12,6 +12,7 @@ import (
 	"github.com/zooctl/zooctl/internal/await"
 	"github.com/zooctl/zooctl/internal/callback"
 	"github.com/zooctl/zooctl/internal/text/errtext"
+	"github.com/zooctl/zooctl/internal/zk/permitlimit"
 	"github.com/zooctl/zooctl/internal/zk/recipelayout"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes/internal/reread"
@@ -235,6 +236,9 @@ func (s *semaphore) syncLimit(ctx context.Context, prefetched ops.Found, checkFo
 			if n == s.limit || (s.useStoredLimit && n > 0) {
 				s.limit, s.useStoredLimit = n, true
 				return nil
+			}
+			if err := permitlimit.CheckChange(ctx, n); err != nil {
+				return err
 			}
 			if _, err = s.conn.Set(ctx, s.path, []byte(strconv.Itoa(s.limit)), stat.Version); err == nil {
 				s.useStoredLimit = true

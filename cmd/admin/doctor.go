@@ -81,7 +81,7 @@ Exit codes:
 				return &cli.Failure{Err: err, Hint: "--timeout expired, so the state of the ensemble is unknown"}
 			}
 			if ctx.Err() != nil {
-				a.Warn("warning: --timeout expired before all servers had answered, so the findings may describe a slow server as unavailable")
+				a.ErrorWarning("warning: --timeout expired before all servers had answered, so the findings may describe a slow server as unavailable")
 			}
 			if lose != "" {
 				return runWhatIf(a, cmd, servers, lose)

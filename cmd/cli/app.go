@@ -81,7 +81,8 @@ type invocation struct {
 	journalMark     *mutation.Mark  // journal mark for a command whose writes are not saved for undo, or nil
 	selectors       *selector.Tally // match counts of the command's patterns and other selectors, or nil
 
-	timeoutUse *timeoutUse // nil without --timeout
+	timeoutUse   *timeoutUse     // nil without --timeout
+	errorNotices *pendingNotices // see [App.ErrorWarning]
 
 	offlineExit      *subprocess.OfflineExit
 	lastSession      *ops.Conn       // the previous session, for the dialer in deprecated.go
@@ -108,7 +109,7 @@ func New(in io.Reader, out, err io.Writer, getenv func(string) string, newRoot f
 func (a App) Run(ctx context.Context, words []string) (status int) {
 	words = a.withoutProgramName(words)
 	a.outerFlags = append(slices.Clip(a.outerFlags), a.Line.boundFlags())
-	a.Line = invocation{startedAt: time.Now(), offlineExit: subprocess.NewOfflineExit(), Words: slices.Clone(words)}
+	a.Line = invocation{startedAt: time.Now(), offlineExit: subprocess.NewOfflineExit(), Words: slices.Clone(words), errorNotices: &pendingNotices{}}
 	a.IsSet = maps.Collect(maps.All(a.IsSet)) // unlike maps.Clone, this never returns nil
 	a.auth = slices.Clone(a.auth)
 	defer a.Shell.trace.save()()
@@ -132,6 +133,9 @@ func (a App) Run(ctx context.Context, words []string) (status int) {
 	a.findNearestPath(ctx, err)
 	a.finishJournalMark(err)
 	status = a.Report(ctx, err)
+	for _, line := range a.Line.errorNotices.close() {
+		a.Warn(line)
+	}
 	a.printEnvFailureScript(cmd, status)
 	if status != 0 && spec.Has(cmd, spec.OutputForEval) && a.Output == "text" {
 		fmt.Fprintf(a.Out, "(exit %d)\n", status)

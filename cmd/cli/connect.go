@@ -136,7 +136,7 @@ func (a *App) DialConfig(ctx context.Context, fallback time.Duration) (ops.Confi
 	if c.Kerberos == nil && a.Line.authFlagsScope.Count() == 0 {
 		for _, flag := range slices.Sorted(maps.Keys(explicitConnectionFlags(a.Line.flags))) {
 			if strings.HasPrefix(flag, "kerberos-") {
-				a.Notice("--" + flag + " has no effect without --auth kerberos or --auth kerberos:@KEYTAB")
+				a.ErrorNotice("--" + flag + " has no effect without --auth kerberos or --auth kerberos:@KEYTAB")
 			}
 		}
 	}

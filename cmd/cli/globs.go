@@ -42,7 +42,7 @@ func (a *App) checkGlobs(cmd *cobra.Command) error {
 		isSource := kind == spec.Location && i == 0
 		mayCreate := declared.Access >= spec.AccessMayWrite && !spec.Has(cmd, spec.CreatesNothing) && !isSource
 		if !hasBareStar(path) || (mayCreate && (!a.atPrompt() || spec.Has(cmd, spec.NamesNewZnodes))) {
-			a.Warn(Label(CommandName(cmd), path) + reason + "; it is part of the name")
+			a.ErrorWarning(Label(CommandName(cmd), path) + reason + "; it is part of the name")
 			continue
 		}
 		return &Failure{Op: CommandName(cmd), Path: path, Err: &UsageError{Reason: reason, Hint: listMatches.With(globPrefix(path))}}

@@ -48,12 +48,15 @@ func (a *App) Warn(line string) {
 
 // paintMessage applies style to text if stderr is a terminal and colour is enabled.
 func (a *App) paintMessage(style palette.Style, text string) string {
-	f, isFile := a.Err.(*os.File)
-	onTerminal := (isFile && term.IsTerminal(int(f.Fd()))) || (a.Shell.isBackgroundJob && a.Terminal)
-	if !onTerminal || !palette.Enabled(a.Shell.Getenv) {
+	if !a.stderrIsTerminal() || !palette.Enabled(a.Shell.Getenv) {
 		return text
 	}
 	return style.Paint(text)
+}
+
+func (a *App) stderrIsTerminal() bool {
+	f, isFile := a.Err.(*os.File)
+	return (isFile && term.IsTerminal(int(f.Fd()))) || (a.Shell.isBackgroundJob && a.Terminal)
 }
 
 // HoldNotices defers the shell's notices and background job output until release is called. Full-screen

@@ -57,6 +57,10 @@ func (a *App) Gate(cmd *cobra.Command) (*mutation.Gate, error) {
 		return nil, err
 	}
 	servers := target.BehindProxy(a.Shell.Getenv, t.String()) // a proxy's ports are temporary, so journal the real servers
+	warn := a.ErrorWarning
+	if cmd.Flags().Changed("watch") { // the command keeps running, so its warnings cannot wait for the outcome
+		warn = a.Warn
+	}
 	g := &mutation.Gate{
 		Command:   CommandName(cmd),
 		Ensemble:  mutation.Ensemble{Servers: servers, Name: t.Label(), Context: t.Context, ReadOnly: t.ReadOnly, Protected: t.Protected},
@@ -64,7 +68,7 @@ func (a *App) Gate(cmd *cobra.Command) (*mutation.Gate, error) {
 		Confirmed: a.Yes,
 		Typed:     a.atPrompt(),
 		Notice:    a.noticeWithHint,
-		Warn:      func(message string) { a.Warn(a.Addressed(message)) },
+		Warn:      func(message string) { warn(a.Addressed(message)) },
 		Progress:  func(phase string, total int) mutation.Bar { return a.Progress(phase, total) },
 		Do:        a.doWithSharedTimeout(cmd),
 		DryRun:    dryrun.From(cmd.Context()),

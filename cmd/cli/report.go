@@ -16,6 +16,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/guess"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/cmd/internal/data/mutation"
+	"github.com/zooctl/zooctl/cmd/internal/ensemble/target"
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
 	"github.com/zooctl/zooctl/cmd/internal/report/failure"
 	"github.com/zooctl/zooctl/cmd/internal/report/outcome"
@@ -45,7 +46,8 @@ type Problem struct {
 	Code   int    `json:"code"`
 	Hint   string `json:"hint,omitempty"`
 
-	Log []string `json:"log,omitempty"` // the log tail of a server that failed to start
+	Log     []string `json:"log,omitempty"`     // the log tail of a server that failed to start
+	Notices []string `json:"notices,omitempty"` // see [App.ErrorWarning]
 
 	example        string // a valid command line, shown after a usage error
 	busyOrTimedOut bool   // a lock was busy or a wait timed out; --quiet hides such problems
@@ -141,7 +143,13 @@ func (a *App) Explain(err error) Problem {
 		p.Hint = hints.WithTargetFlags(p.Hint, destinationFlags(a.Line.cmd))
 	}
 	if t := a.Line.Target; t != nil {
+		if hint.Flag == "auth" && p.Op != "connect" {
+			p.Hint = cmp.Or(target.DeniedHint(t), p.Hint)
+		}
 		p.Hint = cmp.Or(t.Hint(err, p.Path), p.Hint)
+	}
+	if p.busyOrTimedOut && guess.TimeoutLimitsWait(a.Line.parsed) {
+		p.Hint = cmp.Or(p.Hint, "in this form of the command, --timeout limits the wait, as -w does")
 	}
 	if errors.Is(err, ops.ErrNoNode) {
 		p.Hint = cmp.Or(p.Hint, argument.DiskHint(p.Path))
@@ -211,6 +219,7 @@ func (a *App) ShowProblem(p Problem) {
 	}
 	stderr := messageWriter{a.Err}
 	if a.wantsFormat("json") {
+		p.Notices = append(p.Notices, a.Line.errorNotices.close()...)
 		enc := json.NewEncoder(render.JSONWriter(stderr))
 		enc.SetEscapeHTML(false)
 		_ = enc.Encode(p) // stderr may be closed

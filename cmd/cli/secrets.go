@@ -12,7 +12,7 @@ import (
 
 // credentialsOf returns the invocation's credential loader, which prompts on the terminal if there is one.
 func credentialsOf(a *App) *target.Credentials {
-	c := &target.Credentials{Getenv: a.Shell.Getenv, Notice: a.noticeWithHint, Typed: promptedSecretCache{a.Shell}}
+	c := &target.Credentials{Getenv: a.Shell.Getenv, Notice: func(line string) { a.ErrorNotice(a.Addressed(line)) }, Typed: promptedSecretCache{a.Shell}}
 	if in, ok := a.In.(*os.File); ok && a.CanPrompt() {
 		c.Ask = func(ctx context.Context, prompt string) ([]byte, error) {
 			defer fmt.Fprintln(a.Err)

@@ -68,13 +68,13 @@ func (a *App) warnOfIgnoredTimeout() {
 	switch flags := cmd.Flags(); {
 	case flags.Changed("sweep"): // a sweep applies --timeout to each of its runs
 	case spec.HasWaitFlag(cmd) && !spec.WaitOf(cmd).Given && !flags.Changed("try"): // in flock(1), --timeout limits the wait
-		a.Notice(fmt.Sprintf("--timeout does not limit a wait; to give up after %v, use -w %[1]v", limit))
+		a.ErrorNotice(fmt.Sprintf("--timeout does not limit a wait; to give up after %v, use -w %[1]v", limit))
 	case isWorker(cmd) && !flags.Changed("limit"): // in GNU parallel, --timeout limits each job
-		a.Notice(fmt.Sprintf("--timeout does not limit the command; to end it after %v, use --limit %[1]v", limit))
+		a.ErrorNotice(fmt.Sprintf("--timeout does not limit the command; to end it after %v, use --limit %[1]v", limit))
 	case spec.Has(cmd, spec.Watches) && flags.Lookup("for") != nil:
-		a.Notice(CommandName(cmd) + ": --timeout does not end a watch; --for TIME does")
+		a.ErrorNotice(CommandName(cmd) + ": --timeout does not end a watch; --for TIME does")
 	default:
-		a.Notice(CommandName(cmd) + ": --timeout does not limit how long this command runs")
+		a.ErrorNotice(CommandName(cmd) + ": --timeout does not limit how long this command runs")
 	}
 }
 

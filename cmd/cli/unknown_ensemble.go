@@ -9,25 +9,46 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 )
 
-// checkUnknownEnsembles warns about NAME:/PATH and HOST:PORT/PATH arguments that are being treated as
-// relative paths although their first component does not exist. A command that tolerates missing znodes would
-// otherwise hide the mistake.
-func (a *App) checkUnknownEnsembles(cmd *cobra.Command) error {
+// checkUnknownEnsembles questions NAME:/PATH and HOST:PORT/PATH arguments that are being treated as relative
+// paths. Otherwise a write would silently go to the wrong ensemble, and a read that tolerates missing znodes
+// would hide the mistake.
+func (a *App) checkUnknownEnsembles(cmd *cobra.Command) (err error) {
 	declared := spec.Of(cmd)
-	if declared.Access != spec.AccessRead {
-		return nil
-	}
+	loadsTree := spec.Has(cmd, spec.ReadsInput) && (declared.KindAt(0) == spec.Source || declared.KindAt(0) == spec.File)
+	writes := declared.Access != spec.AccessLocal && declared.Access != spec.AccessRead && !spec.OnlyReads(cmd)
 	for i, arg := range ownArguments(cmd) {
-		prefix, _, found := argument.CutEnsemble(arg)
-		if !found || !declared.KindAt(i).IsZnode() || strings.Contains(prefix, "*") || !a.isMissing(cmd, a.Path(prefix)) {
-			continue
+		prefix, path, found := argument.CutEnsemble(arg)
+		switch {
+		case err != nil, !found, !declared.KindAt(i).IsZnode(), strings.Contains(prefix, "*"), a.Shell.Background:
+		case (loadsTree || writes) && a.Shell.Dir == "/" && !strings.HasSuffix(prefix, ":"):
+			err = a.checkAddressAsTarget(cmd, prefix, path, loadsTree)
+		case declared.Access == spec.AccessRead && a.isMissing(cmd, a.Path(prefix)):
+			err = a.reportMissingPrefix(cmd, prefix, arg)
 		}
-		reason := "there is no context (saved connection) for the prefix '" + prefix + "', so zooctl treats the whole argument as the znode " + a.Path(arg)
-		if gone, _ := cmd.Flags().GetBool("gone"); gone { // false also if the command lacks the flag
-			return UsageErrorf(cmd, "%s; correct the context name, or specify the absolute path if you want --gone to wait for that znode", reason)
-		}
-		a.Warn(Label(CommandName(cmd), "") + reason + ", which does not exist")
 	}
+	return err
+}
+
+// checkAddressAsTarget warns about a write to HOST:PORT/PATH. Service registries have such names, so it rejects
+// the write only for a command that loads a tree, and only if the znode /HOST:PORT does not exist.
+func (a *App) checkAddressAsTarget(cmd *cobra.Command, address, path string, loadsTree bool) error {
+	arg := address + path
+	reason := arg + " is the znode " + a.Path(arg) + " in the current ensemble, not a path on the server " + address
+	hint := "to use that server, write -z " + address + " " + path + "; if you mean the znode, write ./" + arg
+	if loadsTree && a.isMissing(cmd, a.Path(address)) {
+		return &Failure{Op: CommandName(cmd), Err: &UsageError{Reason: reason, Hint: hint}}
+	}
+	a.ErrorWarning(Label(CommandName(cmd), "") + reason + "; " + hint)
+	return nil
+}
+
+// reportMissingPrefix warns about a read whose prefix is neither a context nor a znode.
+func (a *App) reportMissingPrefix(cmd *cobra.Command, prefix, arg string) error {
+	reason := "there is no context (saved connection) for the prefix '" + prefix + "', so zooctl treats the whole argument as the znode " + a.Path(arg)
+	if gone, _ := cmd.Flags().GetBool("gone"); gone { // false also if the command lacks the flag
+		return UsageErrorf(cmd, "%s; correct the context name, or specify the absolute path if you want --gone to wait for that znode", reason)
+	}
+	a.ErrorWarning(Label(CommandName(cmd), "") + reason + ", which does not exist")
 	return nil
 }
 

@@ -49,7 +49,7 @@ func (c *barrierFlags) barrierPath(cmd *cobra.Command, path string) (string, err
 // listArrivalsOnTimeout calls enter. If enter times out, it prints the members that have arrived at the
 // barrier.
 func listArrivalsOnTimeout(ctx context.Context, a *cli.App, conn *ops.Conn, path, id string, enter func() error) (err error) {
-	waitreason.ReportArrivalsOnTimeout(ctx, conn, path, cmp.Or(recipelayout.ClientName(id), recipes.Who()), a.Notice, func() bool {
+	waitreason.ReportArrivalsOnTimeout(ctx, conn, path, cmp.Or(recipelayout.ClientName(id), recipes.Who()), a.ErrorNotice, func() bool {
 		err = enter()
 		return errors.Is(cli.TimeoutCause(ctx, err), recipes.ErrWaitTimeout) || errors.Is(err, recipes.ErrBusy)
 	})
@@ -68,8 +68,9 @@ func newBarrierEnter(a *cli.App) *cobra.Command {
 together.
 
 Processes pass the barrier in groups of N, in order of arrival. Later arrivals wait for the next
-group, so you can reuse one path for every phase. To set an ACL on PATH in advance, create the znode
-with the value 'N -1', for example '3 -1'.
+group. Give each phase of a job its own --round, or a restarted member can open the barrier of a
+later phase. To set an ACL on PATH in advance, create the znode with the value 'N -1', for example
+'3 -1'.
 
 A process that times out or dies is no longer counted. However, if zooctl's watchdog process is also
 killed (for example, when a container stops), the dead process is counted until its session expires.
@@ -85,8 +86,8 @@ run'.
 Exit codes:
   65  the other processes specified a different N, or the value of PATH is empty or is not a barrier's value
   75  the -w timeout expired; the members that arrived are listed on stderr`,
-		Example: `  zooctl barrier enter /job/phase -n 3
-  ./map.sh && zooctl barrier enter /job/phase -n 3 -w 1h && ./reduce.sh`,
+		Example: `  zooctl barrier enter /job/start -n 3
+  ./map.sh && zooctl barrier enter /job/phase --round map -n 3 -w 1h && ./reduce.sh`,
 		Annotations: spec.Writes(spec.Znode),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			path, err := barrierOpts.barrierPath(cmd, a.Path(args[0]))

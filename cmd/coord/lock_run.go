@@ -91,7 +91,7 @@ func checkDurationAfterTryFlag(a *cli.App, cmd *cobra.Command, paths []string) e
 			if try.Word == "-n" && afterPath && token.IsNumber(t.Value) {
 				return cli.UsageErrorf(cmd, "%s", reason)
 			}
-			a.Warn(cli.Label(cli.CommandName(cmd), a.Path(t.Value)) + "treated as another lock path, because " + reason)
+			a.ErrorWarning(cli.Label(cli.CommandName(cmd), a.Path(t.Value)) + "treated as another lock path, because " + reason)
 		}
 		if t.Is("try") {
 			try = t

@@ -1,10 +1,14 @@
 package coord
 
 import (
+	"fmt"
+
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/guess"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
+	"github.com/zooctl/zooctl/internal/zk/permitlimit"
 )
 
 func newSemaphore(a *cli.App) *cobra.Command {
@@ -23,4 +27,19 @@ with Curator's InterProcessSemaphoreV2.
 		GroupID:     cli.GroupRecipe,
 		Annotations: spec.Parent(spec.ImpliesRun),
 	}, newSemaphoreRun(a), newSemaphoreTake(a), newSemaphoreGive(a), newSemaphoreLs(a))
+}
+
+// protectStoredPermits keeps a synonym of --permits from changing the limit for all clients. For example, the
+// user may have meant --limit as a time limit.
+func protectStoredPermits(cmd *cobra.Command) {
+	synonym := guess.SynonymUsed(cmd, "permits")
+	if synonym == "" {
+		return
+	}
+	cmd.SetContext(permitlimit.Protect(cmd.Context(), func(stored int) error {
+		return &cli.UsageError{
+			Reason: fmt.Sprintf("%s stands for the number of permits, which is %d for this semaphore", synonym, stored),
+			Hint:   fmt.Sprintf("write --permits %d to keep that number, or --permits N to change it for all clients", stored),
+		}
+	}))
 }

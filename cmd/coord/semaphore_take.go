@@ -7,6 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/guess"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/cmd/internal/report/waitreason"
 	"github.com/zooctl/zooctl/cmd/render"
@@ -69,6 +70,7 @@ Exit codes:
 				return cli.UsageErrorf(cmd, "--try and --wait cannot be used together")
 			}
 			p.Path = a.Path(args[0])
+			protectStoredPermits(cmd)
 			err := a.Await(cmd, w, p.Path, "no permit is free; "+a.Addressed(listHolders.With(p.Path)), func(ctx context.Context, conn *ops.Conn, now bool) (err error) {
 				defer waitreason.Report(waitreason.PermitHolders(conn, p.Path), a.Notice)()
 				p.Changed, err = request.Take(ctx, conn, p.Path, p.ID, recipes.LockOptions{Try: try || now, Guard: true, OnMessage: a.Notice})
@@ -76,6 +78,9 @@ Exit codes:
 			})
 			if err != nil {
 				return err
+			}
+			if !p.Changed {
+				guess.WarnOfDuplicateID(cmd, a.Warn, "no further permit was taken")
 			}
 			return a.Print(render.Silent{Value: p})
 		},

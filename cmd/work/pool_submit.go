@@ -119,10 +119,10 @@ func (s *submission) submit(ctx context.Context, a *cli.App, cmd *cobra.Command,
 		return nil, cli.UsageErrorf(cmd, "%v", err)
 	}
 	if cmd.Flags().Changed("id") && s.ID == "" && !s.ifMissing {
-		a.Notice("--id is empty, so this task is not deduplicated; check the variable, or leave --id out")
+		a.ErrorNotice("--id is empty, so this task is not deduplicated; check the variable, or leave --id out")
 	}
 	if cmd.Flags().Changed("after") && len(s.After) == 0 {
-		a.Notice("--after is empty, so the task has no dependencies; check the variable, or leave --after out")
+		a.ErrorNotice("--after is empty, so the task has no dependencies; check the variable, or leave --after out")
 	}
 	s.submitter.OnMessage = a.Notice
 	add := func(list []pool.Task) ([]string, error) {

@@ -12,6 +12,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/cmd/internal/ensemble/target"
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
+	"github.com/zooctl/zooctl/cmd/internal/report/separator"
 	"github.com/zooctl/zooctl/cmd/internal/report/waitreason"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/internal/text/errtext"
@@ -27,7 +28,22 @@ const keepMore hints.Hint = "run `zooctl pool init {pool} --keep {most}` to stor
 type taskResult struct {
 	pool.Result
 	render.Payload
+
+	// The complete input of a dead task, as text or as base64.
+	Input    *string `json:"input,omitempty"`
+	InputB64 *string `json:"input_b64,omitempty"`
 }
+
+func newTaskResult(r pool.Result) taskResult {
+	t := taskResult{Result: r, Payload: render.Bytes(r.Output)}
+	if isDead(r) {
+		input := render.Bytes(r.Payload)
+		t.Input, t.InputB64 = input.Data, input.DataB64
+	}
+	return t
+}
+
+func isDead(r pool.Result) bool { return r.State == "dead" }
 
 // poolWait holds the flags and state of one 'pool wait' command.
 type poolWait struct {
@@ -35,6 +51,7 @@ type poolWait struct {
 
 	wait                       spec.Wait
 	outputOnly, follow, forget bool
+	separators                 separator.Detector
 }
 
 func newPoolWait(a *cli.App) *cobra.Command {
@@ -47,6 +64,9 @@ func newPoolWait(a *cli.App) *cobra.Command {
 A pool stores only the last part of a task's output, up to the size set by 'pool init --keep'.
 zooctl reports on stderr if output was truncated, or if the pool has no workers. It keeps waiting if
 its session expires.
+
+JSON and YAML output include the input of each dead task. With --text or --forget, other formats
+show it on stderr.
 
 Exit codes:
   1   at least one task is dead (permanently failed)`,
@@ -86,16 +106,13 @@ func (w *poolWait) run(ctx context.Context, a *cli.App, cmd *cobra.Command, conn
 	if err != nil {
 		return err
 	}
-	failed := false
-	for _, r := range list {
-		if r.State != "dead" {
-			continue
-		}
-		failed = true
-		if w.outputOnly { // without --text, the table shows the reason
-			a.Warn(fmt.Sprintf("task %q is dead (it failed permanently): %s", r.Task, r.Why))
-		}
+	if w.outputOnly && a.Output == "text" && !a.Terminal && w.separators.Missing() {
+		a.Notice("pool wait: the results were printed without a separator; end each task's output with a newline, or use -o json")
 	}
+	if err := w.reportDeadTasks(a, list); err != nil {
+		return err
+	}
+	failed := slices.ContainsFunc(list, isDead)
 	halted := failed && w.Halt // after --halt, keep the results, because unfinished tasks may depend on them
 	if w.forget && !halted {
 		if n, err := pool.ForgetInBatches(ctx, sessions.Current(), w.Path, list); err != nil {
@@ -105,6 +122,24 @@ func (w *poolWait) run(ctx context.Context, a *cli.App, cmd *cobra.Command, conn
 	}
 	if failed {
 		return cli.Exit(exit.No)
+	}
+	return nil
+}
+
+// reportDeadTasks prints the reason and input of each dead task, unless stdout shows enough. After --forget, this
+// is the only copy of the input, so it bypasses the message queue, which may drop lines, and must be written.
+func (w *poolWait) reportDeadTasks(a *cli.App, list []pool.Result) error {
+	if !w.outputOnly && (!w.forget || a.Output == "json" || a.Output == "yaml") {
+		return nil
+	}
+	for _, r := range list {
+		if !isDead(r) {
+			continue
+		}
+		line := fmt.Sprintf("zooctl: task %q is dead (it failed permanently): %s; its input was %q", r.Task, r.Why, r.Payload)
+		if _, err := fmt.Fprintln(a.Err, render.Escape(line)); err != nil && w.forget {
+			return cli.Exit(exit.No)
+		}
 	}
 	return nil
 }
@@ -126,6 +161,9 @@ func (w *poolWait) printWhenDone(ctx context.Context, a *cli.App, sessions *targ
 		return nil, err
 	}
 	defer w.warnOfTruncation(a, list...)
+	for _, r := range list {
+		w.separators.Add(r.Output)
+	}
 	return list, a.Print(resultsView(list, w.outputOnly, a.Terminal))
 }
 
@@ -140,10 +178,11 @@ func (w *poolWait) printAsCompleted(ctx context.Context, a *cli.App, sessions *t
 	outcomes := func(yield func(taskResult, error) bool) {
 		stopped := false
 		w.OnResult = func(r pool.Result) error {
-			if stopped = !yield(taskResult{r, render.Bytes(r.Output)}, nil); stopped {
+			if stopped = !yield(newTaskResult(r), nil); stopped {
 				return errNotPrinted
 			}
 			w.warnOfTruncation(a, r)
+			w.separators.Add(r.Output)
 			return nil
 		}
 		var err error
@@ -184,13 +223,13 @@ func resultsView(list []pool.Result, text, terminal bool) render.View {
 	if text {
 		data := render.Data{Many: true}
 		for _, r := range list {
-			data.Items = append(data.Items, render.Datum{Name: r.Task, Bytes: r.Output, Value: taskResult{r, render.Bytes(r.Output)}})
+			data.Items = append(data.Items, render.Datum{Name: r.Task, Bytes: r.Output, Value: newTaskResult(r)})
 		}
 		return data
 	}
 	rows := make([]taskResult, len(list))
 	for i, r := range list {
-		rows[i] = taskResult{r, render.Bytes(r.Output)}
+		rows[i] = newTaskResult(r)
 	}
 	hasInput := slices.ContainsFunc(list, func(r pool.Result) bool { return len(r.Payload) > 0 })
 	return render.Table[taskResult]{Rows: render.Rows(rows), Columns: taskResultColumns(terminal && hasInput)}

@@ -7,6 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/guess"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/internal/text/hints"
@@ -57,7 +58,7 @@ affected items. Queues are designed for thousands of small items.`,
 				return cli.UsageErrorf(cmd, "--id cannot be used with --lines or -0")
 			}
 			if cmd.Flags().Changed("id") && opts.ID == "" {
-				a.Notice("--id is empty, so this push is not deduplicated; check the variable, or leave --id out")
+				a.ErrorNotice("--id is empty, so this push is not deduplicated; check the variable, or leave --id out")
 			}
 			if stdinItems.enabled() {
 				if v.File != "" || (len(args) == 2 && args[1] != "-") {
@@ -76,6 +77,9 @@ affected items. Queues are designed for thousands of small items.`,
 				n, err := q.Push(cli.Disposable(ctx, a), [][]byte{data}, opts)
 				if err != nil {
 					return err
+				}
+				if n == 0 {
+					guess.WarnOfDuplicateID(cmd, a.Warn, "the item was dropped")
 				}
 				return a.Print(render.Silent{Value: pushResult{path, n}})
 			})
@@ -106,6 +110,9 @@ func pushFromStdin(a *cli.App, cmd *cobra.Command, path string, flags queueFlags
 		sum, opened := 0, first
 		err = stdinItems.forEachBatch(a, func(batch [][]byte) error {
 			err := writeThroughOutages(ctx, sessions, func(conn *ops.Conn) (err error) {
+				if len(batch) == 0 {
+					return createEmptyQueue(ctx, conn, path)
+				}
 				if conn != opened {
 					if q, err = queue.Open(conn, flags.location(path)); err != nil {
 						return err
@@ -124,6 +131,21 @@ func pushFromStdin(a *cli.App, cmd *cobra.Command, path string, flags queueFlags
 		}
 		return a.Print(render.Silent{Value: pushResult{path, sum}})
 	}))
+}
+
+// createEmptyQueue creates the queue's znode if it is missing. An empty znode is an empty queue in every layout.
+func createEmptyQueue(ctx context.Context, conn *ops.Conn, path string) error {
+	isUnknown := func(err error) bool { return errors.Is(err, ops.ErrOutcomeUnknown) }
+	return ops.Retry(ctx, isUnknown, func() error { // safe to retry: a duplicate create is rejected
+		_, exists, err := conn.Exists(ctx, path)
+		if err == nil && !exists {
+			_, err = conn.Recipe(path).Create(ctx, path, nil, ops.CreateOptions{Parents: true})
+		}
+		if errors.Is(err, ops.ErrNodeExists) {
+			return nil
+		}
+		return err
+	})
 }
 
 // hintIfOutcomeUnknown adds a hint to an "outcome unknown" error that explains how to check which items were added.

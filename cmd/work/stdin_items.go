@@ -48,7 +48,8 @@ func (i *stdinFlags) newItemReader(r io.Reader) itemReader {
 
 // forEachBatch reads the items on stdin and passes them to f in batches, in order. A partial batch is passed on
 // whenever an item empties the input buffer or stdin stalls, so that a slow producer does not delay earlier
-// items. With --lines, it finally warns about empty lines and invalid UTF-8.
+// items. With --lines, it finally warns about empty lines and invalid UTF-8. If there are no items, f
+// gets one empty batch, so that it can create the queue or pool.
 func (i *stdinFlags) forEachBatch(a *cli.App, f func([][]byte) error) error {
 	in := &stallReader{in: a.Input()}
 	from := i.newItemReader(in)
@@ -63,7 +64,7 @@ func (i *stdinFlags) forEachBatch(a *cli.App, f func([][]byte) error) error {
 		}()
 	}
 	var batch [][]byte
-	size := 0
+	size, hasItems := 0, false
 	flush := func() error {
 		if len(batch) == 0 {
 			return nil
@@ -80,6 +81,11 @@ func (i *stdinFlags) forEachBatch(a *cli.App, f func([][]byte) error) error {
 		if in.err != nil {
 			return in.err
 		}
+		if errors.Is(err, io.EOF) && !hasItems {
+			if err := f(nil); !errors.Is(err, ops.ErrNoAuth) { // adding nothing needs no permission
+				return err
+			}
+		}
 		if errors.Is(err, io.EOF) {
 			return flush()
 		}
@@ -91,7 +97,7 @@ func (i *stdinFlags) forEachBatch(a *cli.App, f func([][]byte) error) error {
 				return err
 			}
 		}
-		batch, size = append(batch, item), size+len(item)
+		batch, size, hasItems = append(batch, item), size+len(item), true
 		if len(batch) == maxBatchItems || from.mayBlock() {
 			if err := flush(); err != nil {
 				return err

@@ -14,7 +14,7 @@ import (
 
 // parseACL reads entries of an access control list, and hashes the passwords of digest identities.
 func parseACL(ctx context.Context, a *cli.App, cmd *cobra.Command, lists []string) ([]wire.ACL, error) {
-	entries, err := aclparse.ParseLists(lists, passwordReader(ctx, a), a.Warn)
+	entries, err := aclparse.ParseLists(lists, passwordReader(ctx, a), a.ErrorWarning)
 	if err != nil {
 		return nil, aclParseFailure(cmd, "", err)
 	}

@@ -97,11 +97,11 @@ func exportFile(ctx context.Context, a *cli.App, conn *ops.Conn, path, name stri
 	}
 	switch unread := mutation.FormatZnodeCount(len(e.Unread)); {
 	case e.Kept && len(e.Unread) > 0:
-		a.Notice(name + " was not replaced, because " + unread + " could not be read; " + transfer.KeepEarlierCopy.With(name))
+		a.ErrorNotice(name + " was not replaced, because " + unread + " could not be read; " + transfer.KeepEarlierCopy.With(name))
 	case e.Kept:
-		a.Notice(name + " was not replaced, because this export is not stable: name a new file")
+		a.ErrorNotice(name + " was not replaced, because this export is not stable: name a new file")
 	case len(e.Unread) > 0:
-		a.Notice(name + " is written, but lacks " + unread + " that could not be read; any descendants are missing too")
+		a.ErrorNotice(name + " is written, but lacks " + unread + " that could not be read; any descendants are missing too")
 	}
 	if !e.Kept {
 		if err := a.Print(render.Silent{Value: exportResult{path, name, e.Summary}}); err != nil {

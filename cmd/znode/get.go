@@ -1,7 +1,6 @@
 package znode
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"encoding/base64"
@@ -9,13 +8,13 @@ import (
 	"errors"
 	"runtime"
 	"strings"
-	"unicode/utf8"
 
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
+	"github.com/zooctl/zooctl/cmd/internal/report/separator"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/internal/text/errtext"
 	"github.com/zooctl/zooctl/internal/text/hints"
@@ -76,7 +75,7 @@ base64-encoded in "data_b64".`,
 				if err := a.Print(render.Data{Many: isList(a, args, paths), Lines: lines, Stream: values.all}); err != nil {
 					return err
 				}
-				if v.rawOutput && !lines && values.missingSeparator.found {
+				if v.rawOutput && !lines && values.missingSeparator.Missing() {
 					a.Notice("get: the values were printed without a separator; " + a.Addressed(separateValues.With(args)))
 				}
 				return cmp.Or(printStatsIfRequested(a, cmd, values.stats), values.failures.OrNil())
@@ -154,7 +153,7 @@ type valueIterator struct {
 	current          render.Datum
 	stats            []statResult
 	failures         ops.Failures
-	missingSeparator missingSeparatorDetector
+	missingSeparator separator.Detector
 }
 
 // next moves to the next value that can be shown, and reports whether there is one.
@@ -178,7 +177,7 @@ func (s *valueIterator) next() bool {
 		}
 		s.stats = append(s.stats, statResult{Path: path, Stat: f.Stat})
 		s.current = render.Datum{Name: path, Bytes: data}
-		s.missingSeparator.add(data)
+		s.missingSeparator.Add(data)
 		if !s.transformer.rawOutput {
 			s.current.Value = getResult{path, render.Bytes(data), f.Stat}
 		}
@@ -194,20 +193,4 @@ func (s *valueIterator) all(yield func(render.Datum) bool) {
 			return
 		}
 	}
-}
-
-// missingSeparatorDetector finds text values that end up on the same line when they are concatenated. It ignores binary
-// values, which are probably chunks of one large value.
-type missingSeparatorDetector struct {
-	midLine bool // the last non-empty value is text without a final newline
-	found   bool
-}
-
-func (d *missingSeparatorDetector) add(value []byte) {
-	if d.found || len(value) == 0 {
-		return
-	}
-	isText := utf8.Valid(value) && bytes.IndexByte(value, 0) < 0
-	d.found = d.midLine && isText && value[0] != '\n'
-	d.midLine = isText && value[len(value)-1] != '\n'
 }

@@ -43,7 +43,7 @@ change by another client.`,
 						all = append(all, statResult{Path: path, Stat: stat})
 					} else if err = failures.Add(err); err != nil {
 						if len(all) > 0 {
-							a.Warn(partial.Message(ctx, "touch", path, partial.CountPhrase(len(all), "znode", "touched"), err))
+							a.ErrorWarning(partial.Message(ctx, "touch", path, partial.CountPhrase(len(all), "znode", "touched"), err))
 						}
 						return err
 					}

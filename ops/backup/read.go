@@ -138,7 +138,7 @@ func (f *Reader) Next() (Node, error) {
 	}
 	switch {
 	case errors.Is(err, io.EOF) && !f.sawEndRecord:
-		return Node{}, f.errorAtPosition(io.ErrUnexpectedEOF)
+		return Node{}, f.errorAtPosition(fmt.Errorf("%w, or its final 'end' record is missing", errTruncated))
 	case err != nil:
 		return Node{}, err
 	case r.End != nil:

@@ -59,10 +59,10 @@ func TestFileThatAnEditorHasChangedIsRead(t *testing.T) {
 
 func TestFileThatIsNoExportIsRefused(t *testing.T) {
 	for _, test := range []struct{ file, want string }{
-		{"", "not an export file: the format header is missing"},
-		{"replicas: 3\n", "not an export file: the format header is missing"},
-		{`{"replicas":3}`, "not an export file: the format header is missing"},
-		{"hello\n", "not an export file: the format header is missing"},
+		{"", missingHeader},
+		{"replicas: 3\n", missingHeader},
+		{`{"replicas":3}`, missingHeader},
+		{"hello\n", missingHeader},
 		{strings.Replace(written, "two", "na\xefve", 1), "line 8: is not UTF-8: if it was saved as Windows-1252"},
 		{"format: zooctl-export/2\nroot: /\nnew: 1\n", "not an export file that this program can read: the file has format version 2, but the newest supported version is 1; use a newer zooctl"},
 		{written[:len(written)-22], "in record 4 (after the znode /a/b): the record has no path, or the file is truncated here"},
@@ -72,7 +72,7 @@ func TestFileThatIsNoExportIsRefused(t *testing.T) {
 		{strings.Replace(written, "/a/b", "/b", 1), "in record 3 (after the znode /a): /b is not below /a, the root path in the file header"},
 		{strings.Replace(written, "/a/b", "/a//b", 1), `in record 3 (after the znode /a): path "/a//b": bad path: must not contain an empty component`},
 		{strings.Replace(written, "anyone:r", "", 1), `in record 3 (after the znode /a): invalid ACL: "world:": expected world:anyone:PERMISSIONS`},
-		{"\xff\xfe" + "f\x00o\x00", "not an export file: the format header is missing"},
+		{"\xff\xfe" + "f\x00o\x00", missingHeader},
 	} {
 		_, err := read(test.file)
 		if !errors.Is(err, backup.ErrFormat) || !strings.HasPrefix(err.Error(), test.want) {
@@ -131,3 +131,5 @@ func TestCompressedFileThatIsCutAnywhereIsRefused(t *testing.T) {
 		}
 	}
 }
+
+const missingHeader = "not an export file: the format header is missing; the export command shows the format, and a directory with one plain file per znode also works"

@@ -152,7 +152,7 @@ func (r *record) checkHeader(badField error) error {
 	n, err := strconv.Atoi(version)
 	switch {
 	case !ok || err != nil:
-		return fmt.Errorf("%w: the format header is missing", ErrFormat)
+		return fmt.Errorf("%w: the format header is missing; the export command shows the format, and a directory with one plain file per znode also works", ErrFormat)
 	case n > formatVersion:
 		return fmt.Errorf("%w that this program can read: the file has format version %d, but the newest supported version is %d; use a newer zooctl", ErrFormat, n, formatVersion)
 	case badField != nil:

@@ -38,7 +38,12 @@ func Ask(ctx context.Context, cfg health.Config, deep bool) *Servers {
 	sample, verdict := m.Examine(ctx)
 	began := sample.Time
 	if verdict.Level != health.Down && len(sample.Picture().Serving()) > 0 { // otherwise there are no clients to list
-		sample = m.Sample(ctx, health.Detail{Clients: true})
+		// A hung server can use up the time limit. A sample that was cut short may show healthy servers as
+		// failed, so it must not replace the first one.
+		detailed := m.Sample(ctx, health.Detail{Clients: true})
+		if ctx.Err() == nil || len(detailed.Picture().Serving()) >= len(sample.Picture().Serving()) {
+			sample = detailed
+		}
 	}
 	s := newServers(sample, verdict)
 	s.sampleStart, s.certificates = began, clientCertificates(cfg.Ensemble.TLS)

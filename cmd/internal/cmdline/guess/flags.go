@@ -13,6 +13,9 @@ import (
 // flagSynonyms lists other tools' names for zooctl's flags. An accepted synonym works in place of the flag,
 // with one exception that FlagSynonym explains. A suggested synonym is rejected with a "did you mean" hint. A
 // row applies to each command that has the flag and lacks the synonym, and the first such row wins.
+//
+// Add new guesses only as suggestions. An accepted synonym can never be withdrawn, and it may mean something
+// else to the user than it does here.
 var flagSynonyms = []struct{ flag, accepted, suggested string }{
 	{"--permits", "--limit --max --count --size --slots --leases --max-leases --concurrency", "-j"},
 	{"--members", "--count --size --parties --participants", "--min --nodes"},
@@ -23,18 +26,18 @@ var flagSynonyms = []struct{ flag, accepted, suggested string }{
 	{"--size", "--nodes --members --replicas", "--count"},
 	{"--try", "--no-wait --nowait --non-blocking --nonblocking", "--skip --fail-fast"},
 	{"--shared", "--read", ""},
-	{"--id", "--name --identity", "--value --data --proposal"},
+	{"--id", "--name --identity", ""},
 	{"--data", "--value --payload", "--address --addr --meta"},
-	{"--recursive", "--recurse --prefix", "--children --all"},
+	{"--recursive", "--recurse --prefix", ""},
 	{"--parents", "--recursive --makepath", "-r"},
-	{"--create", "", "--parents --force --upsert"},
+	{"--create", "", "--parents --upsert"},
 	{"--sequential", "--sequence", ""},
 	{"--depth", "--max-depth --maxdepth --level", ""},
 	{"--values", "--data", ""},
-	{"--follow", "--watch", "--tail -w"},
+	{"--follow", "--watch", "-w"},
 	{"--older", "--older-than", ""},
 	{"--newer", "--newer-than", "--since"},
-	{"--gone", "--deleted --absent", "--delete --for"},
+	{"--gone", "--deleted --absent", "--delete"},
 	{"--value", "--equals", "--data"},
 	{"--file", "--from-file", "--input -f"},
 	{"--field", "", "--jq --jsonpath --query"},
@@ -45,7 +48,6 @@ var flagSynonyms = []struct{ flag, accepted, suggested string }{
 	{"--limit", "", "--top --head --max --count"},
 	{"--count", "", "--once --limit --max"},
 	{"--wait", "", "--wait-timeout --block --deadline"},
-	{"--max-hold", "", "--ttl --lease"},
 	{"--servers", "--server --endpoints --endpoint --zookeeper", "--host --hosts --zk --connect --addr --address --http-addr --url"},
 	{"--auth", "", "--user --username --password --pass --digest --token --keytab"},
 	{"--tls", "", "--ssl --secure"},
@@ -56,9 +58,27 @@ var flagSynonyms = []struct{ flag, accepted, suggested string }{
 	{"--trace", "", "--debug"},
 }
 
+// commandSuggestions overrides flagSynonyms where a word's meaning depends on the command. The words are
+// rejected, with a suggestion of flag unless that is empty.
+var commandSuggestions = []struct{ commands, words, flag string }{
+	{"lock run|lock hold|elect run|semaphore run|group join", "--ttl|--lease", "--session-timeout"}, // as in etcdctl
+	{"lock run|lock hold|elect run|semaphore run", "--value|--data|--proposal", "--id"},
+	{"group join", "--value", "--data"},
+	{"queue work|pool worker", "--top|--head|--max|--count", ""}, // --limit is a duration
+	{"bench", "--members|--replicas|--count|--limit", ""},        // --size is the size of a value
+	{"find", "--count", ""},                                      // --children and --size are conditions
+	{"grep|top", "--limit|--max", ""},                            // --count does not limit the rows
+	{"grep", "--once", ""},
+}
+
 // FlagSynonym returns the flag of cmd that typed is another name for, or "". Both names include their dashes.
 // accepted reports whether typed may be used in place of the flag.
 func FlagSynonym(cmd *cobra.Command, typed string) (flag string, accepted bool) {
+	for _, row := range commandSuggestions {
+		if isOneOf(typed, row.words) && isOneOf(fullName(cmd), row.commands) {
+			return row.flag, false
+		}
+	}
 	for _, row := range flagSynonyms {
 		if token.FlagsOf(cmd)(row.flag) == nil {
 			continue

@@ -19,6 +19,12 @@ import (
 // Read is like [token.Read], but it also accepts guesses that are unambiguous and harmless. It changes only
 // lines that would otherwise be usage errors.
 func Read(root *cobra.Command, words []string) token.Line {
+	line := readGuesses(root, words)
+	line.Typed = words
+	return line
+}
+
+func readGuesses(root *cobra.Command, words []string) token.Line {
 	line := readSynonyms(root, words)
 	switch {
 	case passesFlagsOn(line.Command):

@@ -28,3 +28,8 @@ func timeoutAsWait(line token.Line) token.Line {
 	}
 	return token.Read(cmd.Root(), append(strings.Fields(fullName(cmd)), spell(tokens)...))
 }
+
+// TimeoutLimitsWait reports whether [Read] has replaced --timeout with -w in line.
+func TimeoutLimitsWait(line token.Line) bool {
+	return hasFlag(line.Tokens, "wait") && len(Spellings(line, "wait")) == 0 && len(Spellings(line, "timeout")) > 0
+}

@@ -15,7 +15,8 @@ import (
 type Line struct {
 	Words   []string // the original words
 	Command *cobra.Command
-	Tokens  []Token // all words except the command path
+	Tokens  []Token  // all words except the command path
+	Typed   []string // the words before package guess replaced any synonyms; nil if it has not read the line
 
 	// reorderedWords is Words with the command path moved to the front.
 	reorderedWords []string

@@ -22,5 +22,8 @@ func (e *Env) Read(ctx context.Context, arg string) (backup.Tree, func(), error)
 	if err := e.CheckAtFlag(s); err != nil {
 		return nil, nil, err
 	}
+	if s.IsLocal() { // Snapshot would suggest storing an invalid file as a value, which a flag cannot mean
+		return s.Open(ctx, e.Subtree("/"))
+	}
 	return RejectDiverged(s.Snapshot(ctx, e.Subtree("/"), backup.Ignore{}))
 }

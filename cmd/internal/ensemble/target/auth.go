@@ -5,10 +5,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/zooctl/zooctl/cmd/internal/data/aclparse"
 	"github.com/zooctl/zooctl/cmd/internal/report/failure"
+	"github.com/zooctl/zooctl/internal/text/hints"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/plaintext"
 )
@@ -17,7 +19,20 @@ import (
 // not echo the secret.
 var errLiteralSecret = &failure.UsageError{
 	Reason: "--auth: secrets are not accepted on the command line",
-	Hint:   "use SCHEME:@FILE or SCHEME:env:VAR, or SCHEME alone to be prompted",
+	Hint:   "use SCHEME:@FILE or SCHEME:env:VAR, or SCHEME alone to be prompted; for digest and sasl, the secret is USER:PASSWORD",
+}
+
+const showIdentities hints.Hint = "run `zooctl whoami` to see the identities of this session, and compare them with the znode's ACL"
+
+// DeniedHint returns the next step after the servers denied access despite t's credentials, or "" if t has none.
+func DeniedHint(t *Target) string {
+	switch {
+	case len(t.settings.Auth) == 0:
+		return ""
+	case slices.ContainsFunc(t.settings.Auth, func(value string) bool { return strings.HasPrefix(value, "digest") }):
+		return showIdentities.With() + "; ZooKeeper accepts a digest login even if the password is wrong, and a user from a JAAS file needs --auth sasl"
+	}
+	return showIdentities.With()
 }
 
 // CheckAuth validates a value of --auth. It rejects a value that contains the secret itself.
@@ -66,6 +81,9 @@ func (cr *Credentials) identities(ctx context.Context, t *Target) ([]ops.Auth, e
 		}
 		if err != nil {
 			return nil, err
+		}
+		if scheme == "digest" && bytes.IndexByte(data, ':') < 0 {
+			cr.Notice("--auth " + value + ": the secret should have the form USER:PASSWORD; the servers treat all of it as a user name, which other clients can read in ACLs")
 		}
 		all = append(all, ops.Auth{Scheme: scheme, Data: data, File: rereadablePath(referencedFile(ref))})
 	}

@@ -77,6 +77,8 @@ func Copy(ctx context.Context, from, to location.Location, ignore backup.Ignore,
 	case opts.DryRun:
 	case n.DeletedFiles > 0:
 		to.Notice(fmt.Sprintf("%s; files deleted there: %d", copied, n.DeletedFiles))
+	case from.Znode && n.Created+n.Changed+n.Unchanged == 1 && looksLikeLocalFile(to):
+		to.Notice(copied + "; to save only the value in a plain file, redirect the output of the get command")
 	default:
 		to.Notice(copied)
 	}
@@ -106,10 +108,16 @@ func describeLocation(s location.Location) string {
 	if g, err := s.Ensemble.Gate(); err == nil {
 		text += " in " + g.Ensemble.Name
 	}
-	if info, err := os.Stat(filepath.Dir(s.Arg)); err == nil && info.IsDir() && ops.Parent(s.Path) != "/" && s.Arg == s.Path {
+	if looksLikeLocalFile(s) {
 		text += fmt.Sprintf("; a local folder is written as @%s/", s.Arg)
 	}
 	return text
+}
+
+// looksLikeLocalFile reports whether s is local, or is a znode whose parent path is also a local directory.
+func looksLikeLocalFile(s location.Location) bool {
+	info, err := os.Stat(filepath.Dir(s.Arg))
+	return s.IsLocal() || (err == nil && info.IsDir() && ops.Parent(s.Path) != "/" && s.Arg == s.Path)
 }
 
 // checkWritable rejects a data directory, and a subtree whose safeguards forbid writing.

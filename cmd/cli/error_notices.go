@@ -1,0 +1,53 @@
+package cli
+
+import (
+	"slices"
+	"sync"
+)
+
+// ErrorNotice is like [App.ErrorWarning], but --quiet hides the message.
+func (a *App) ErrorNotice(line string) {
+	if !a.Quiet {
+		a.ErrorWarning(line)
+	}
+}
+
+// ErrorWarning is like [App.Warn] for a message that explains a failure or concerns the command line. If a
+// script expects errors as JSON, the message becomes part of the error object, so that stderr can be parsed.
+// Without an error, it is printed when the command finishes.
+func (a *App) ErrorWarning(line string) {
+	if a.Output != "json" || a.stderrIsTerminal() || !a.Line.errorNotices.add(line) {
+		a.Warn(line)
+	}
+}
+
+// pendingNotices holds messages until a command's outcome is known. A nil value accepts no messages.
+type pendingNotices struct {
+	mu     sync.Mutex
+	lines  []string
+	closed bool
+}
+
+// add reports whether it has accepted line.
+func (p *pendingNotices) add(line string) bool {
+	if p == nil {
+		return false
+	}
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if !p.closed && !slices.Contains(p.lines, line) {
+		p.lines = append(p.lines, line)
+	}
+	return !p.closed
+}
+
+// close removes and returns the messages, and rejects later ones.
+func (p *pendingNotices) close() (lines []string) {
+	if p == nil {
+		return nil
+	}
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	lines, p.lines, p.closed = p.lines, nil, true
+	return lines
+}

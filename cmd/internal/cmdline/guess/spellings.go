@@ -1,0 +1,69 @@
+package guess
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/token"
+)
+
+// correctedFlags maps the synonyms that only [corrector.correctFlag] accepts to their flags.
+var correctedFlags = map[string]string{
+	"--json": "--output=json", "--yaml": "--output=yaml", "--format": "--output", "--write-out": "--output", "--once": "--count=1",
+}
+
+// Spellings returns the distinct names under which the user typed a flag, such as "--permits" and "--limit" for
+// "permits". A shorthand counts as the flag's own name. line must come from [Read].
+func Spellings(line token.Line, flag string) (names []string) {
+	for rest := slices.Clone(line.Typed); len(rest) > 0 && rest[0] != "--"; {
+		typed, meant := resolveLongFlag(line.Command, rest[0])
+		if meant != "" {
+			rest[0] = renameFlag(rest[0], meant)
+		}
+		var tokens []token.Token
+		tokens, rest = token.Next(token.FlagsOf(line.Command), rest)
+		if typed = cmp.Or(typed, "--"+flag); hasFlag(tokens, flag) && !slices.Contains(names, typed) {
+			names = append(names, typed)
+		}
+	}
+	return names
+}
+
+// resolveLongFlag returns the long flag in word, and the flag of cmd that it stands for. Both are "" if word is
+// neither a long flag nor an accepted synonym.
+func resolveLongFlag(cmd *cobra.Command, word string) (typed, meant string) {
+	if !strings.HasPrefix(word, "-") {
+		return "", ""
+	}
+	typed, _, _ = strings.Cut("--"+strings.TrimLeft(word, "-"), "=")
+	if token.FlagsOf(cmd)(typed) != nil {
+		return typed, typed
+	}
+	if flag, accepted := FlagSynonym(cmd, typed); accepted {
+		return typed, flag
+	}
+	if flag, ok := correctedFlags[typed]; ok {
+		return typed, flag
+	}
+	return "", ""
+}
+
+// SynonymUsed returns the synonym that the user typed instead of a flag of the running command, or "".
+func SynonymUsed(cmd *cobra.Command, flag string) string {
+	names := Spellings(token.LineOf(cmd), flag)
+	if len(names) == 0 || slices.Contains(names, "--"+flag) {
+		return ""
+	}
+	return names[0]
+}
+
+// WarnOfDuplicateID is called when a command did nothing because its --id had been used before. It warns if
+// the ID came from a synonym such as --name, which the user may have meant as a mere label.
+func WarnOfDuplicateID(cmd *cobra.Command, warn func(string), consequence string) {
+	if synonym := SynonymUsed(cmd, "id"); synonym != "" {
+		warn(fullName(cmd) + ": " + consequence + ", because " + synonym + " stands for --id, and this ID has already been used; write --id if that is intended")
+	}
+}

@@ -1,0 +1,102 @@
+package cmd
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/spf13/cobra"
+
+	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/guess"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/token"
+	"github.com/zooctl/zooctl/cmd/internal/report/exit"
+)
+
+// checkedSynonyms lists the commands on which each synonym is known to be safe. A command that gains one of these
+// flags gains its synonyms too. Check what they would mean there before you extend this list.
+var checkedSynonyms = []struct{ flag, synonyms, commands string }{
+	{"--permits", "--limit --max --count --size --slots --leases --max-leases --concurrency", "semaphore run,semaphore take"},
+	{"--members", "--count --size --parties --participants", "barrier enter,barrier run,group wait,reconfig change"},
+	{"--jobs", "--concurrency --parallel --workers", "pool worker,queue work"},
+	{"--connections", "--clients", "bench"},
+	{"--size", "--nodes --members --replicas", "cluster run,cluster up,demo"},
+	{"--try", "--no-wait --nowait --non-blocking --nonblocking", "elect run,lock hold,lock run,semaphore run,semaphore take"},
+	{"--shared", "--read", "lock run"},
+	{"--id", "--name --identity", "barrier enter,barrier run,elect resign,elect run,group join,latch hit,lock hold,lock run," +
+		"pool shard,pool submit,pool worker,queue push,queue work,semaphore give,semaphore run,semaphore take"},
+	{"--data", "--value --payload", "group join,removewatches"},
+	{"--recursive", "--recurse --prefix", "acl get,diff,ls,removewatches,watch"},
+	{"--parents", "--recursive --makepath", "create,mkdir"},
+	{"--sequential", "--sequence", "create"},
+	{"--depth", "--max-depth --maxdepth --level", "du,ls,tree"},
+	{"--values", "--data", "proxy,tree,watch"},
+	{"--follow", "--watch", "cluster logs,pool status,pool wait,status,watch"},
+	{"--older", "--older-than", "status"},
+	{"--newer", "--newer-than", ""},
+	{"--gone", "--deleted --absent", "wait"},
+	{"--value", "--equals", "wait"},
+	{"--file", "--from-file", "create,pool submit,queue push,reconfig change"},
+}
+
+func TestEveryAcceptedSynonymHasBeenChecked(t *testing.T) {
+	t.Parallel()
+	root := Tree()
+	for _, row := range checkedSynonyms {
+		var commands []string
+		each(root, func(c *cobra.Command) {
+			for synonym := range strings.FieldsSeq(row.synonyms) {
+				if flag, accepted := guess.FlagSynonym(c, synonym); !accepted || flag != row.flag || token.FlagsOf(c)(synonym) != nil {
+					continue
+				}
+				commands = append(commands, cli.CommandName(c))
+				words := append(strings.Fields(cli.CommandName(c)), row.flag+"=1", synonym+"=0")
+				got, want := guess.Spellings(guess.Read(root, words), row.flag[len("--"):]), []string{row.flag, synonym}
+				if !slices.Equal(got, want) {
+					t.Errorf("%q: the spellings are %q, want %q", words, got, want)
+				}
+			}
+		})
+		slices.Sort(commands)
+		if got := strings.Join(slices.Compact(commands), ","); got != row.commands {
+			t.Errorf("synonyms of %s are accepted by %q, want %q", row.flag, got, row.commands)
+		}
+	}
+}
+
+func TestSynonymNeverOverridesItsFlag(t *testing.T) {
+	t.Parallel()
+	for _, line := range []string{
+		"semaphore run /s --permits 1 --limit 600 -- true", "semaphore /s --limit=600 --slots 1 -- true",
+		"semaphore run /s -limit 600 --permits 1 -- true", "barrier enter /b -n2 --count 3", "queue push /q x --id 1 --name resize",
+		"lock run /l --try=false --nowait -- true", "get /a --json -o yaml", "watch /a --once --count 2",
+		"--server 127.0.0.1:1 version -z 127.0.0.1:2",
+	} {
+		const want = "are names for the same flag"
+		if status, out := runLine(t, noEnsemble, strings.Fields(line)...); status != exit.Usage || !strings.Contains(out, want) {
+			t.Errorf("%s: exit code %d, want a usage error with %q:\n%s", line, status, want, out)
+		}
+	}
+}
+
+func TestHintsDoNotSuggestFlagsWithAnotherMeaning(t *testing.T) {
+	t.Parallel()
+	for line, wrong := range map[string]string{
+		"lock /l --ttl 10 -- job":       "--max-hold",
+		"queue work /q --max 10 -- job": "--limit 10",
+		"bench --replicas 3":            "--size 3",
+		"bench --count 3":               "--znodes 3",
+		"grep x /a --max 3":             "--count",
+		"rm /a --children":              "--recursive",
+		"wait /a --for=ready":           "--gone",
+		"group join /g a --value x":     "--id",
+		"latch hit /l --value 2":        "--id 2",
+		"cluster logs --tail=10":        "--follow",
+		"set /a x --force":              "--create",
+	} {
+		status, out := runLine(t, noEnsemble, strings.Fields(line)...)
+		if out, _, _ = strings.Cut(out, "example:"); status != exit.Usage || strings.Contains(out, wrong) {
+			t.Errorf("%s: exit code %d, want a usage error without %q:\n%s", line, status, wrong, out)
+		}
+	}
+}
