@@ -12,6 +12,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
+	"github.com/zooctl/zooctl/cmd/internal/report/failure"
 	"github.com/zooctl/zooctl/internal/text/errtext"
 	"github.com/zooctl/zooctl/internal/text/hints"
 	"github.com/zooctl/zooctl/ops"
@@ -115,6 +116,9 @@ func runDoctor(a *cli.App, cmd *cobra.Command, servers *doctor.Servers, o doctor
 		report, err := doctor.Examine(ctx, conn, servers, o)
 		if report == nil {
 			return err
+		}
+		if servers.TimedOut {
+			err = cmp.Or(err, failure.ErrTimedOut)
 		}
 		return cmp.Or(showReport(a, report, err == nil), err, cli.Exit(min(int(report.Worst()), 1)))
 	})

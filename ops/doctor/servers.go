@@ -17,8 +17,9 @@ import (
 
 // Servers holds the data that [Ask] collected from an ensemble's servers.
 type Servers struct {
-	Sample  *health.Sample
-	Verdict health.Verdict
+	Sample   *health.Sample
+	Verdict  health.Verdict
+	TimedOut bool // the context was done before the first round of queries had finished
 
 	cachedPicture     *health.Picture             // result of Sample.Picture
 	listedWatchCounts map[string]int              // how many watches each server has listed
@@ -36,7 +37,7 @@ func Ask(ctx context.Context, cfg health.Config, deep bool) *Servers {
 	m := health.NewMonitor(cfg)
 	defer m.Close()
 	sample, verdict := m.Examine(ctx)
-	began := sample.Time
+	began, timedOut := sample.Time, ctx.Err() != nil
 	if verdict.Level != health.Down && len(sample.Picture().Serving()) > 0 { // otherwise there are no clients to list
 		// A hung server can use up the time limit. A sample that was cut short may show healthy servers as
 		// failed, so it must not replace the first one.
@@ -46,6 +47,7 @@ func Ask(ctx context.Context, cfg health.Config, deep bool) *Servers {
 		}
 	}
 	s := newServers(sample, verdict)
+	s.TimedOut = timedOut
 	s.sampleStart, s.certificates = began, clientCertificates(cfg.Ensemble.TLS)
 	var wg sync.WaitGroup
 	var mu sync.Mutex
