@@ -38,7 +38,9 @@ class TestOverridingFixture:
 
 
 class TestOverridingFixtureWithOptionNames:
-    @pytest.fixture(params=[{"seed": 42}, {"chroot": "/app"}, {"size": 1000}, {"engine": "innodb"}, {"size": 3}])
+    @pytest.fixture(
+        params=[{"seed": 42}, {"chroot": "/app"}, {"size": 1000}, {"engine": "innodb"}, {"size": 3}]
+    )
     def zookeeper(self, zookeeper: ZooKeeper, request: pytest.FixtureRequest) -> tuple[int, object]:
         return len(zookeeper.connect.split(",")), request.param
 

@@ -15,4 +15,4 @@ zooctl rm /app/j-0000000000 /app/j-0000000001
 zooctl rm -r /app
 zooctl mkdir /app
 zooctl undo
-zooctl create -s /app/j- new
+zooctl create -s /app/j- new | tail -c 2
