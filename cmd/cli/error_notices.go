@@ -3,6 +3,7 @@ package cli
 import (
 	"slices"
 	"sync"
+	"time"
 )
 
 // ErrorNotice is like [App.ErrorWarning], but --quiet hides the message.
@@ -14,12 +15,26 @@ func (a *App) ErrorNotice(line string) {
 
 // ErrorWarning is like [App.Warn] for a message that explains a failure or concerns the command line. If a
 // script expects errors as JSON, the message becomes part of the error object, so that stderr can be parsed.
-// Without an error, it is printed when the command finishes.
+// Without an error, it is printed when the command finishes or after maxNoticeDelay.
 func (a *App) ErrorWarning(line string) {
 	if a.Output != "json" || a.stderrIsTerminal() || !a.Line.errorNotices.add(line) {
 		a.Warn(line)
+		return
 	}
+	pending := a.Line.errorNotices
+	time.AfterFunc(maxNoticeDelay, func() {
+		pending.mu.Lock()
+		lines := pending.lines
+		pending.lines = nil
+		pending.mu.Unlock()
+		for _, line := range lines {
+			a.Warn(line)
+		}
+	})
 }
+
+// maxNoticeDelay keeps a service or a long wait from withholding its warnings.
+const maxNoticeDelay = time.Minute
 
 // pendingNotices holds messages until a command's outcome is known. A nil value accepts no messages.
 type pendingNotices struct {

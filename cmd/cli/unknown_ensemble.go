@@ -30,13 +30,15 @@ func (a *App) checkUnknownEnsembles(cmd *cobra.Command) (err error) {
 }
 
 // checkAddressAsTarget warns about a write to HOST:PORT/PATH. Service registries have such names, so it rejects
-// the write only for a command that loads a tree, and only if the znode /HOST:PORT does not exist.
+// the write only for a command that loads a tree, and only if the znode /HOST:PORT is not known to exist.
 func (a *App) checkAddressAsTarget(cmd *cobra.Command, address, path string, loadsTree bool) error {
 	arg := address + path
 	reason := arg + " is the znode " + a.Path(arg) + " in the current ensemble, not a path on the server " + address
 	hint := "to use that server, write -z " + address + " " + path + "; if you mean the znode, write ./" + arg
-	if loadsTree && a.isMissing(cmd, a.Path(address)) {
-		return &Failure{Op: CommandName(cmd), Err: &UsageError{Reason: reason, Hint: hint}}
+	if loadsTree {
+		if exists, _ := a.znodeExists(cmd, a.Path(address)); !exists {
+			return &Failure{Op: CommandName(cmd), Err: &UsageError{Reason: reason, Hint: hint}}
+		}
 	}
 	a.ErrorWarning(Label(CommandName(cmd), "") + reason + "; " + hint)
 	return nil
@@ -54,12 +56,17 @@ func (a *App) reportMissingPrefix(cmd *cobra.Command, prefix, arg string) error 
 
 // isMissing reports whether the servers confirm that path does not exist.
 func (a *App) isMissing(cmd *cobra.Command, path string) bool {
+	exists, err := a.znodeExists(cmd, path)
+	return err == nil && !exists // the command itself will report an error or wait for the servers
+}
+
+func (a *App) znodeExists(cmd *cobra.Command, path string) (bool, error) {
 	ctx, cancel := a.WithTimeout(cmd.Context())
 	defer cancel()
 	conn, err := a.Conn(ctx)
 	if err != nil {
-		return false // the command itself will report the error or wait for the servers
+		return false, err
 	}
 	_, exists, err := conn.Exists(ctx, path)
-	return err == nil && !exists
+	return exists, err
 }

@@ -138,7 +138,7 @@ func (w *poolWait) reportDeadTasks(a *cli.App, list []pool.Result) error {
 		}
 		line := fmt.Sprintf("zooctl: task %q is dead (it failed permanently): %s; its input was %q", r.Task, r.Why, r.Payload)
 		if _, err := fmt.Fprintln(a.Err, render.Escape(line)); err != nil && w.forget {
-			return cli.Exit(exit.No)
+			return err
 		}
 	}
 	return nil

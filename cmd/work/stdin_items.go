@@ -13,6 +13,8 @@ import (
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/plaintext"
+	"github.com/zooctl/zooctl/ops/wire"
+	"github.com/zooctl/zooctl/recipes"
 )
 
 // stdinFlags holds --lines and -0, which read newline- or NUL-terminated items from stdin.
@@ -82,7 +84,8 @@ func (i *stdinFlags) forEachBatch(a *cli.App, f func([][]byte) error) error {
 			return in.err
 		}
 		if errors.Is(err, io.EOF) && !hasItems {
-			if err := f(nil); !errors.Is(err, ops.ErrNoAuth) { // adding nothing needs no permission
+			// Adding nothing succeeds even where the queue or pool cannot be created.
+			if err := f(nil); !errors.Is(err, ops.ErrNoAuth) && !errors.Is(err, wire.CodeQuotaExceeded) && !errors.Is(err, recipes.ErrBadData) {
 				return err
 			}
 		}

@@ -202,7 +202,10 @@ func (d *Draft) AddSubtree(ctx context.Context, c *ops.Conn, root string) ([]ops
 			d.skippedEphemerals = d.skippedEphemerals || old.isEphemeral()
 			all = append(all, ops.Entry{Path: v.Path})
 		default:
-			d.Add(Change{Path: v.Path, Old: old})
+			// If a client has recreated a parent during the removal, the first state has the data and counters.
+			if first := d.changes[v.Path].Old; first == nil || first.stat.Czxid == v.Stat.Czxid || len(v.Data) > 0 {
+				d.Add(Change{Path: v.Path, Old: old})
+			}
 			all = append(all, ops.Entry{Path: v.Path, Stat: &old.stat})
 		}
 		if d.err != nil {

@@ -1,6 +1,7 @@
 package journal
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -78,6 +79,9 @@ func (j Journal) UndoWith(ctx context.Context, target *ops.Conn, id int, o UndoO
 		return nil, err
 	}
 	raisesCounters := slices.ContainsFunc(ensembles, func(s *ensembleChanges) bool { return len(s.recreated) > 0 })
+	if len(steps) == 0 && raisesCounters && o.OnMessage != nil {
+		o.OnMessage("the znodes exist again, so this undo only raises their counters")
+	}
 	if o.DryRun || (len(steps) == 0 && !raisesCounters) {
 		return steps, nil
 	}
@@ -201,12 +205,12 @@ func applySteps(ctx context.Context, c *ops.Conn, steps []Step, recreated []recr
 			return err
 		}
 	}
+	var counterErr error // a counter that cannot be raised must not keep the values from being restored
 	for _, z := range recreated {
-		if err := z.raiseCounters(ctx, c, o); err != nil {
-			return err
-		}
+		counterErr = cmp.Or(counterErr, z.raiseCounters(ctx, c, o))
 	}
-	return revertUpdates(ctx, c, slices.DeleteFunc(slices.Clone(steps), func(s Step) bool { return s.current == nil || s.desired == nil }), o.OnRevert)
+	updates := slices.DeleteFunc(slices.Clone(steps), func(s Step) bool { return s.current == nil || s.desired == nil })
+	return cmp.Or(revertUpdates(ctx, c, updates, o.OnRevert), counterErr)
 }
 
 // subtree adapts a list of create steps to [backup.Tree].

@@ -45,7 +45,11 @@ func (w *Waiter) Wait(ctx context.Context, c *ops.Conn, limit time.Duration) ([]
 	if err := c.Sync(ctx, w.Path); err != nil {
 		return nil, err
 	}
-	p, _, err := openPool(ctx, c, w.Path, false)
+	p := newPool(c, w.Path)
+	_, missing, err := p.read(ctx, false)
+	if len(missing) > 0 && err == nil && !slices.Contains(missing, tasksDir) { // a new, empty tasks/ would look like success
+		_, err = p.open(ctx, false)
+	}
 	if err != nil {
 		return nil, err
 	}

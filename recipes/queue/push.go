@@ -82,7 +82,7 @@ func (q *Queue) push(ctx context.Context, items [][]byte, o PushOptions, atomic 
 		preparing.Go(func() { q.conn.DetectServers(ctx) }) // the write must know the server type, because ClickHouse Keeper cannot store lineACL
 	}
 	if session.IsOneShot(ctx) && !o.Lines && o.ID == "" { // a push with an ID needs no pushToken, because the ID's persistent znode serves the same purpose
-		preparing.Go(func() { t = q.createToken(ctx) })
+		preparing.Go(func() { t = q.createToken(session.TrackWrites(ctx)) }) // tracked separately, because an unanswered token leaves no doubt about the item
 	}
 	var next int64
 	if !o.Force || clientChoosesName {
