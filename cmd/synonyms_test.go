@@ -69,12 +69,22 @@ func TestSynonymNeverOverridesItsFlag(t *testing.T) {
 	for _, line := range []string{
 		"semaphore run /s --permits 1 --limit 600 -- true", "semaphore /s --limit=600 --slots 1 -- true",
 		"semaphore run /s -limit 600 --permits 1 -- true", "barrier enter /b -n2 --count 3", "queue push /q x --id 1 --name resize",
-		"lock run /l --try=false --nowait -- true", "get /a --json -o yaml", "watch /a --once --count 2",
-		"--server 127.0.0.1:1 version -z 127.0.0.1:2",
+		"lock run /l --try=false --nowait -- true", "watch /a --once --count 2",
 	} {
 		const want = "are names for the same flag"
 		if status, out := runLine(t, noEnsemble, strings.Fields(line)...); status != exit.Usage || !strings.Contains(out, want) {
 			t.Errorf("%s: exit code %d, want a usage error with %q:\n%s", line, status, want, out)
+		}
+	}
+}
+
+// A shell alias may supply a global flag, which the user then overrides under any of its names.
+func TestSynonymMayOverrideAGlobalFlag(t *testing.T) {
+	t.Parallel()
+	for _, line := range []string{"-o yaml version --json", "-z 127.0.0.1:1 version --server 127.0.0.1:2"} {
+		const want = "only the last value counts"
+		if status, out := runLine(t, noEnsemble, strings.Fields(line)...); status != 0 || !strings.Contains(out, want) {
+			t.Errorf("%s: exit code %d, want success with %q:\n%s", line, status, want, out)
 		}
 	}
 }

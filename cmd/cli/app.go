@@ -87,7 +87,7 @@ type invocation struct {
 	offlineExit      *subprocess.OfflineExit
 	lastSession      *ops.Conn       // the previous session, for the dialer in deprecated.go
 	isService        bool            // the command is a long-running service, so it waits for servers indefinitely
-	onOutage         func(why error) // set by ReportOutages
+	onOutage         func(why error) // reports the outages of the session of App.Do; may be nil
 	usesSavedContext bool            // the ensemble comes from 'context use', not from a flag or environment variable
 	Running          runFlags        // flags for running a child command under a lock
 }

@@ -50,6 +50,11 @@ func (a *App) Conn(ctx context.Context) (*ops.Conn, error) {
 	conn, err := a.dial(ctx, 0, func(c *ops.Config) {
 		if a.Shell.InShell {
 			c.Trace = &a.Shell.trace
+		} else if c.Starting != nil { // share the reporter, because a later session may see the end of an outage
+			if a.Line.onOutage == nil {
+				a.Line.onOutage = c.Starting
+			}
+			c.Starting, c.NoServer = a.Line.onOutage, a.Line.onOutage
 		}
 	})
 	a.Shell.recordDial(key, err)

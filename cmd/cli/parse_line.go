@@ -54,17 +54,17 @@ func (a *App) wordsForCobra(root *cobra.Command) []string {
 
 // checkRepeatedFlags detects single-valued flags that were given different values. For a [spec.UsesMutationPipeline]
 // command, it rejects flags that determine what is changed. Otherwise the last value wins, with a warning,
-// because a shell alias may have supplied the first as a default. A synonym never competes with another
-// name for its flag, because the user evidently took them for two different flags.
+// because a shell alias may have supplied the first as a default. Two names for one of the command's own
+// flags are rejected, because the user evidently took them for two different flags.
 func (a *App) checkRepeatedFlags(cmd *cobra.Command) error {
 	if cmd.DisableFlagParsing || cmd != a.Line.parsed.Command {
 		return nil
 	}
 	for _, name := range a.Line.parsed.RepeatedFlags() {
-		if names := guess.Spellings(a.Line.parsed, name); len(names) > 1 {
+		global := cmd.Root().PersistentFlags().Lookup(name) != nil
+		if names := guess.Spellings(a.Line.parsed, name); len(names) > 1 && !global {
 			return UsageErrorf(cmd, "%s and %s are names for the same flag, but have different values; specify only --%s", names[0], names[1], name)
 		}
-		global := cmd.Root().PersistentFlags().Lookup(name) != nil
 		if spec.Has(cmd, spec.UsesMutationPipeline) && (!global || slices.Contains([]string{"servers", "cluster", "context", "read-only"}, name)) {
 			return UsageErrorf(cmd, "--%s is given twice with different values", name)
 		}

@@ -32,9 +32,13 @@ func (a *App) newSessions() *target.Sessions {
 		Config:         func(ctx context.Context) (ops.Config, error) { return a.DialConfig(ctx, ops.DefaultSessionTimeout) },
 		AllowDeparture: a.allowOfflineExit, WaitLeft: a.WaitLeft, OnOutage: outageReporter(a),
 	}
+	borrowedOutage := a.Line.onOutage // the loop may replace the session of App.Do
 	s.Dial, s.OnChange = s.OpenForLoop, func(c session.Change) {
 		stderrIsQueued.Store(true)
 		reportSession(a, c)
+		if c.State == session.Connected && borrowedOutage != nil {
+			borrowedOutage(nil)
+		}
 	}
 	return s
 }

@@ -18,7 +18,9 @@ func newBarrierWait(a *cli.App) *cobra.Command {
 		Long: `Wait until a barrier is open, for example until maintenance is over.
 
 zooctl keeps waiting through outages and session expiry. It also stops waiting if the barrier was
-opened and then closed again. To wait until N processes have arrived, use 'barrier enter'.`,
+opened and then closed again. To wait until N processes have arrived, use 'barrier enter'.
+
+If zooctl detects that the servers have lost data, as after a restore, it exits with code 79.`,
 		Example: `  zooctl barrier wait /maintenance && ./start.sh
   zooctl barrier wait /maintenance -w 10m`,
 		Annotations: spec.Reads(spec.Znode),

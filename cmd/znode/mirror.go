@@ -234,7 +234,7 @@ func (m *mirrorFlags) newGuard(a *cli.App, otherSource bool) mirror.Guard {
 		guard.OnWait = func() {
 			if time.Since(warnedAt) > time.Minute { // the guard waits again after each reconnect
 				warnedAt = time.Now()
-				a.Warn("the servers have lost " + guard.Top + ", so " + m.dir + " keeps its files until the znode exists and is not empty; --allow-missing removes them")
+				a.Warn("the servers have lost the subtree " + guard.Top + ", so " + m.dir + " keeps its files until the znode exists and is not empty; --allow-missing removes them")
 			}
 			sdnotify.Ready("mirroring " + guard.Top) // the kept files are usable
 		}
