@@ -53,7 +53,7 @@ func topFolder(pkg string) string {
 }
 
 func isTestHelper(pkg string) bool {
-	return strings.HasSuffix(pkg, "test") || within(pkg, "scripts", "ops/wire/wiretest")
+	return strings.HasSuffix(pkg, "test") || within(pkg, "scripts", "internal/testutil", "ops/wire/wiretest")
 }
 
 // brokenRule returns the rule that forbids an import, or "". Our packages are named without the module.

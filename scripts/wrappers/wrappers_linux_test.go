@@ -92,11 +92,14 @@ func (c *trial) checkEnding(t *testing.T, servers string) {
 	c.launch(line + " --")
 	if c.ending.name == keyTaken {
 		c.await("slot-b/started")
-	} else if c.command.next && c.ending.then == "" {
+	}
+	if c.ending.cause != nil {
+		c.endsFrom = time.Now() // before the rival starts, because a new shard member may take the key at once
+	}
+	if c.ending.name != keyTaken && c.command.next && c.ending.then == "" {
 		c.start("zooctl " + c.command.args + " -- ./job")
 	}
 	if c.ending.cause != nil {
-		c.endsFrom = time.Now()
 		c.ending.cause(c)
 	}
 	slot := c.awaitSigterm()

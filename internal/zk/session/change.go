@@ -31,7 +31,7 @@ type Change struct {
 func (c Change) String() string {
 	switch {
 	case c.Outage > 0:
-		return fmt.Sprintf("a server is reachable again after %v", c.Outage.Round(100*time.Millisecond))
+		return fmt.Sprintf("a server is reachable again after %v", c.Outage.Truncate(100*time.Millisecond))
 	case c.State == Connected:
 		return "connected"
 	case c.State == Lost && errors.Is(c.Why, ErrDataLost):
