@@ -37,11 +37,9 @@ each_change() {
     part wrappers
     wait
   )
-  # compat shares its network with no other target, because the recorded cluster has fixed ports.
-  part fleet & # it uses private network namespaces, and mostly waits
-  fleet=$!
+  part fleet
+  # This runs alone, because the recorded cluster has fixed ports that another test could take.
   part compat
-  wait "$fleet"
   (
     part race &
     part fixtures

@@ -53,12 +53,24 @@ func checkPytest(t *testing.T, released, plugin string) {
 
 var extensionDependency = regexp.MustCompile(`(?s)<dependency>\s*<groupId>io\.github\.zooctl<.*?</dependency>`)
 
+// springDependencies are the libraries with which the released Spring tests ran.
+const springDependencies = `
+<dependency><groupId>org.springframework</groupId><artifactId>spring-context</artifactId><version>5.3.39</version></dependency>
+<dependency><groupId>org.springframework</groupId><artifactId>spring-test</artifactId><version>5.3.39</version></dependency>`
+
+// junitParallel enables concurrency, because some released tests wait for each other.
+const junitParallel = `junit.jupiter.execution.parallel.enabled=true
+junit.jupiter.execution.parallel.config.strategy=fixed
+junit.jupiter.execution.parallel.config.fixed.parallelism=4
+`
+
 // checkJUnit is like checkPytest. It compiles the extension together with the tests, which avoids building the jars.
 func checkJUnit(t *testing.T, released, plugin string) {
 	dir := exampleProject(t, released, `\.java$|^pom\.xml$`)
-	writeFile(t, dir+"/pom.xml", extensionDependency.ReplaceAllString(readFile(t, dir+"/pom.xml"), ""))
+	writeFile(t, dir+"/pom.xml", extensionDependency.ReplaceAllString(readFile(t, dir+"/pom.xml"), springDependencies))
 	must(t, os.CopyFS(dir+"/src/test", os.DirFS(released+"/localcluster/java/src/test")))
 	must(t, os.CopyFS(dir+"/src/test", os.DirFS(plugin+"/localcluster/java/src/main")))
+	writeFile(t, dir+"/src/test/resources/junit-platform.properties", junitParallel)
 	runSuite(t, dir, "target/surefire-reports/*.xml", "mvn", "-q", "-B", "test")
 }
 
@@ -90,9 +102,10 @@ func isolatedEnv(t *testing.T) []string {
 }
 
 var (
-	// The plugins' tests of failure reporting fail on purpose, because of an unfired rule or a missing znode.
+	// The plugins' tests of failure reporting fail on purpose, because of an unfired rule, a missing znode or
+	// a failed setup.
 	failsOnPurpose  = regexp.MustCompile(`^(test_)?fails`)
-	intendedFailure = regexp.MustCompile(`never fired|NoNode(Error|Exception)`)
+	intendedFailure = regexp.MustCompile(`never fired|NoNode(Error|Exception)|IllegalStateException outage`)
 )
 
 // runSuite runs a test runner in dir, and checks the JUnit XML reports that match the glob reports.
