@@ -1,12 +1,14 @@
 # Usage: zooctl cluster run -n 1 -- bash recipes.bash CHECK kill|expire
 #
 # Each check takes a recipe from the manual or from scripts/examples, interrupts participant a, and verifies the
-# result. 'cluster run' terminates the participants that are still running afterwards.
+# result.
 # shellcheck shell=bash disable=SC2016
 set -eu
 root=${0%/scripts/*} fault=$2
 examples=$root/scripts/examples
 declare -A pid line
+# Participants have their own Unix sessions, so 'cluster run' would leave them running.
+trap 'for group in $(jobs -pr); do kill -9 -- "-$group" || true; done' EXIT
 
 fail() { echo "$*" >&2; exit 1; }
 expect() { [[ $2 =~ ^($3)$ ]] || fail "$1: got '$2', want '$3'"; }
