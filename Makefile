@@ -58,32 +58,32 @@ race: ## test the concurrent packages with the race detector ('nightly' tests al
 compat: ## check backward compatibility: Go API, scripts, stored data, fixtures and mixed versions
 	@test "$$(git rev-parse --is-shallow-repository)" = false || echo "NOT CHECKED: scripts and mixed fleets need 'git fetch --unshallow'"
 	scripts/ci/install.sh apidiff fixture-jars fixture-python
-	ZOOCTL_TEST_COMPAT=required $(gotest) -count=1 ./scripts/compat
+	ZOOCTL_TEST_COMPAT=required $(gotest) -count=1 ./scripts/e2e/compat
 
 compat-all: ## compare all inputs and all their variants with the last release; takes about an hour
-	ZOOCTL_TEST_COMPAT=required ZOOCTL_TEST_NIGHTLY=1 $(gotest) -count=1 -timeout 3h -run '^TestBehaviour$$' ./scripts/compat
+	ZOOCTL_TEST_COMPAT=required ZOOCTL_TEST_NIGHTLY=1 $(gotest) -count=1 -timeout 3h -run '^TestBehaviour$$' ./scripts/e2e/compat
 
 compat-fixtures: ## run the fixture tests of all releases, with both the released and the current plugins; needs 'make tools'
-	ZOOCTL_TEST_COMPAT=required ZOOCTL_TEST_NIGHTLY=1 $(gotest) -count=1 -run '^Test(Fixtures|Control)$$' ./scripts/compat
+	ZOOCTL_TEST_COMPAT=required ZOOCTL_TEST_NIGHTLY=1 $(gotest) -count=1 -run '^Test(Fixtures|Control)$$' ./scripts/e2e/compat
 
 everyday: ## check that jobs finish, with default flags and many processes; sleeps for two minutes
-	ZOOCTL_TEST_EVERYDAY=required $(gotest) -count=1 -v ./scripts/everyday
+	ZOOCTL_TEST_EVERYDAY=required $(gotest) -count=1 -v ./scripts/e2e/everyday
 
 wrappers: ## run jobs under wrappers such as su, sudo, timeout and cron, and stop them in every way; needs 'make tools' and root
-	ZOOCTL_TEST_WRAPPERS=required $(gotest) -count=1 -parallel 24 ./scripts/wrappers
+	ZOOCTL_TEST_WRAPPERS=required $(gotest) -count=1 -parallel 24 ./scripts/e2e/wrappers
 
 fleet: ## run the long-running commands on several hosts under faults ('nightly' runs all faults); needs 'make tools' and root
-	ZOOCTL_TEST_FLEET=required $(gotest) -count=1 -parallel 6 $(flags) ./scripts/fleet
+	ZOOCTL_TEST_FLEET=required $(gotest) -count=1 -parallel 6 $(flags) ./scripts/e2e/fleet
 
 systemd: ## run the example units under systemd in an emulated guest; needs Debian on amd64, and root
 	scripts/ci/install.sh systemd-guest
-	ZOOCTL_TEST_SYSTEMD=required $(gotest) -count=1 -timeout 30m ./scripts/systemd
+	ZOOCTL_TEST_SYSTEMD=required $(gotest) -count=1 -timeout 30m ./scripts/e2e/systemd
 
 suites: ## run the tests of kazoo and go-zookeeper on embedded servers; needs 'make tools'
-	ZOOCTL_TEST_SUITES=required $(gotest) -count=1 -v ./scripts/suites
+	ZOOCTL_TEST_SUITES=required $(gotest) -count=1 -v ./scripts/e2e/suites
 
 fixtures: ## build the plugins for pytest and JUnit, and use them and docs/guides/testing.md outside the clone; needs 'make tools'
-	ZOOCTL_TEST_FIXTURES=required $(gotest) -count=1 ./scripts/fixtures
+	ZOOCTL_TEST_FIXTURES=required $(gotest) -count=1 ./scripts/e2e/fixtures
 
 histories: ## check linearizability under faults for a minute
 	HISTORY_SECONDS=$${HISTORY_SECONDS:-60} HISTORY_KILLS=$${HISTORY_KILLS:-30} $(gotest) -count=1 -v ./scripts/histories
@@ -99,7 +99,7 @@ soak: soak-recipes ## run 'soak-recipes' and 'histories' for hours: SIM_SEEDS, H
 
 fuzz: ## run every fuzz target for FUZZTIME (10s); 'test' runs their known inputs
 	scripts/ci/fuzz.sh
-	COMPLETION_SEED=$$(date +%s) COMPLETION_NAMES=85 go test -count=1 -v -run TestCompletionKeepsNamesAsText ./cmd
+	COMPLETION_SEED=$$(date +%s) COMPLETION_NAMES=85 go test -count=1 -v -run TestCompletionKeepsNamesAsText ./cmd/internal/e2e
 
 # Tests on Apache ZooKeeper
 
@@ -137,7 +137,7 @@ lint: ## check formatting, and lint the Go code, the Python scripts and the GitH
 	! gofmt -l . | grep .
 	$(cache)/bin/actionlint .github/workflows/*.yml
 	$(cache)/fixtures/bin/ruff check --no-cache --config localcluster/python/pyproject.toml scripts/bench/fleet
-	$(cache)/fixtures/bin/ruff check --no-cache scripts/fleet
+	$(cache)/fixtures/bin/ruff check --no-cache scripts/e2e/fleet
 	$(cache)/fixtures/bin/mypy --strict --cache-dir $(cache)/mypy scripts/bench/fleet
 	scripts/ci/lint.sh
 
@@ -172,10 +172,10 @@ docs: ## rewrite the tables of the manual that come from the code
 
 update: ## rewrite the expected output of the scripts and transcripts; look at what changed
 	go test $(scripted) -run TestScript -update
-	go test ./scripts/manual -run TestTranscripts -update
+	go test ./scripts/e2e/manual -run TestTranscripts -update
 
 exports: ## rewrite the list of exported names that no release has yet; look at what changed
-	ZOOCTL_TEST_COMPAT=required go test -count=1 ./scripts/compat -run 'TestAPI/new_names' -rewrite
+	ZOOCTL_TEST_COMPAT=required go test -count=1 ./scripts/e2e/compat -run 'TestAPI/new_names' -rewrite
 
 bench: ## run the benchmarks and rewrite docs/reference/benchmarks.md; only=NAME selects sections; needs 'make tools'
 	go run ./scripts/bench -readme docs/reference/benchmarks.md -only "$(only)" $(flags)

@@ -23,7 +23,7 @@ import (
 	"github.com/zooctl/zooctl/recipes"
 )
 
-// These tests follow the hints that only a race or a fault provokes. The scripts in testdata/advice have the others.
+// These tests follow the hints that only a race or a fault provokes. The scripts in testdata/hints have the others.
 
 // steered collects what a line prints, and calls a function at each write. With --trace, that is at each request.
 type steered struct {

@@ -79,7 +79,7 @@ func hasAnchor(page, anchor string) bool {
 	return false
 }
 
-// Transcripts run in scripts/manual. This covers the other command lines too: in sentences, tables and scripts.
+// Transcripts run in scripts/e2e/manual. This covers the other command lines too: in sentences, tables and scripts.
 func TestManualUsesCommandsAndFlagsThatExist(t *testing.T) {
 	t.Parallel()
 	for file, text := range manualPages(t) {

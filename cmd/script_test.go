@@ -14,12 +14,12 @@ func TestMain(m *testing.M) { scripttest.Main(m) }
 // TestScript runs the scripts that are about the commands of several groups.
 func TestScript(t *testing.T) { cmdtest.Scripts(t) }
 
-// TestAdvice runs the scripts that provoke hints and follow them.
-func TestAdvice(t *testing.T) {
+// TestHintScripts runs the scripts that provoke hints and follow them.
+func TestHintScripts(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	t.Parallel()
-	scripts, err := filepath.Glob("../testdata/advice/*.txtar")
+	scripts, err := filepath.Glob("../testdata/hints/*.txtar")
 	if err != nil || len(scripts) == 0 {
 		t.Fatal(scripts, err)
 	}

@@ -44,7 +44,7 @@ func TestEachLineOfZkCliHasTheSameEffect(t *testing.T) {
 	if jars != "" {
 		all, _ := filepath.Glob(filepath.Join(jars, "*.jar"))
 		all = slices.DeleteFunc(all, func(jar string) bool { return strings.HasPrefix(filepath.Base(jar), "jline-") }) // it would draw a prompt
-		path := strings.Join(append(all, "../../scripts/peers/zkcli"), ":")                                            // that folder keeps the log quiet
+		path := strings.Join(append(all, "../../scripts/e2e/peers/zkcli"), ":")                                            // that folder keeps the log quiet
 		java := exec.Command("java", "-cp", path, "org.apache.zookeeper.ZooKeeperMain", "-server", l.address)
 		programs = slices.Insert(programs, 0, program{name: "zkCli.sh", cmd: java, original: true})
 	}

@@ -34,12 +34,12 @@ fi
 
 gotest=(scripts/ci/gotest -short -count=1 -timeout 20m)
 (
-  "${gotest[@]}" -p 2 -parallel 2 ./cmd ./cmd/{cluster,cluster/internal/control,coord,repl,work,zkcli,znode} || status=1
+  "${gotest[@]}" -p 2 -parallel 2 ./cmd ./cmd/{cluster,cluster/internal/control,coord,internal/e2e,repl,work,zkcli,znode} || status=1
   "${gotest[@]}" -run '^TestScript$' ./cmd/{admin,browse} || status=1 # their other tests run on embedded servers
   exit "$status"
 ) & commands=$!
 # Tests that run one after the other share an ensemble. Each parallel test would start its own JVMs.
 "${gotest[@]}" -parallel 1 -p $((1 + 2 * $(getconf _NPROCESSORS_ONLN))) \
-  ./localcluster ./scripts/peers ./recipes/... ./ops/... ./scripts/differ ./scripts/examples || status=1
+  ./localcluster ./scripts/e2e/peers ./recipes/... ./ops/... ./scripts/differ ./scripts/examples || status=1
 wait "$commands" || status=1
 exit "$status"

@@ -136,7 +136,7 @@ systemd_guest() {
   [ -x /usr/sbin/debootstrap ] || need+=(debootstrap)
   [ -x /sbin/mke2fs ] || need+=(e2fsprogs)
   install_needed
-  provide systemd-guest build_with scripts/systemd/build-guest.sh
+  provide systemd-guest build_with scripts/e2e/systemd/build-guest.sh
 }
 
 if [ $# -gt 0 ]; then
@@ -188,10 +188,10 @@ provide zookeeper-3.9 jars scripts/ci/zookeeper-3.9.xml
 provide others other_versions scripts/ci/zookeeper-others.xml "$(readlink "$cache/zookeeper-3.9")"
 provide promtool unpack_promtool
 link ../promtool/usr/bin/promtool "$cache/bin/promtool"
-provide curator jars scripts/peers/curator/pom.xml
-provide node node_packages scripts/peers/node/package.json
+provide curator jars scripts/e2e/peers/curator/pom.xml
+provide node node_packages scripts/e2e/peers/node/package.json
 python_with venv "$kazoo"
 fixture_python
-python_with suites kazoo==2.10.0 -r scripts/suites/requirements.txt # the version whose tests docs/reference/embedded-server.md lists
+python_with suites kazoo==2.10.0 -r scripts/e2e/suites/requirements.txt # the version whose tests docs/reference/embedded-server.md lists
 
 wait "$building"

@@ -39,7 +39,7 @@ func followedInScript(script string) (steps []string) {
 func followed(root string) map[string]int {
 	tests := map[string]int{}
 	count := func(step string) { tests[strings.TrimSuffix(step, ":1")]++ }
-	for _, file := range must(filepath.Glob(filepath.Join(root, "testdata", "advice", "*.txtar"))) {
+	for _, file := range must(filepath.Glob(filepath.Join(root, "testdata", "hints", "*.txtar"))) {
 		for _, step := range followedInScript(string(must(os.ReadFile(file)))) {
 			count(step)
 		}
@@ -77,7 +77,7 @@ func TestEveryHintIsFollowed(t *testing.T) {
 	t.Parallel()
 	missing, summary := unfollowed(must(moduleRoot()))
 	for _, step := range missing {
-		t.Errorf("no test follows %[1]s: add 'follow %[1]s' to a script in testdata/advice", step)
+		t.Errorf("no test follows %[1]s: add 'follow %[1]s' to a script in testdata/hints", step)
 	}
 	t.Log(summary)
 }
@@ -156,9 +156,9 @@ func TestNoFreeStringGivesAdvice(t *testing.T) {
 func TestTheChecksFindUntestedAdvice(t *testing.T) {
 	t.Parallel()
 	root := t.TempDir()
-	must(0, os.MkdirAll(filepath.Join(root, "testdata", "advice"), 0o700))
+	must(0, os.MkdirAll(filepath.Join(root, "testdata", "hints"), 0o700))
 	for name, text := range map[string]string{
-		"testdata/advice/a.txtar": "follow p.two\n[linux] follow p.two:2\nskip\nfollow p.skipped\n",
+		"testdata/hints/a.txtar": "follow p.two\n[linux] follow p.two:2\nskip\nfollow p.skipped\n",
 		"p_test.go":               `package p; func f() { hinttest.Follow(t, "p.inGo", out) }`,
 		"p.go": "package p\nconst two hints.Hint = \"`zooctl ls` or `zooctl rm`\"\n" + `
 			const skipped hints.Hint = "remove {file}"

@@ -1,4 +1,4 @@
-"""scripts/fixtures runs these tests with both unittest and pytest, and knows which must fail."""
+"""scripts/e2e/fixtures runs these tests with both unittest and pytest, and knows which must fail."""
 
 import asyncio
 import unittest

@@ -1,4 +1,4 @@
-"""Shared scopes and isolation. scripts/fixtures runs these tests in order, and knows which must fail."""
+"""Shared scopes and isolation. scripts/e2e/fixtures runs these tests in order, and knows which must fail."""
 
 import unittest
 

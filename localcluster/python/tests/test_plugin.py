@@ -1,4 +1,4 @@
-"""scripts/fixtures runs these on the installed wheel, and knows which of them must fail."""
+"""scripts/e2e/fixtures runs these on the installed wheel, and knows which of them must fail."""
 
 import os
 import threading

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
 
-/** scripts/fixtures runs these on the installed jars, and knows which of them must fail. */
+/** scripts/e2e/fixtures runs these on the installed jars, and knows which of them must fail. */
 @ZooKeeperTest
 class ExtensionTest {
   private CuratorFramework client;

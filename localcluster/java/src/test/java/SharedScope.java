@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 
-/** Tests that apply to every way of sharing an ensemble. scripts/fixtures knows which of them must fail. */
+/** Tests that apply to every way of sharing an ensemble. scripts/e2e/fixtures knows which of them must fail. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 abstract class SharedScope {
   private final String member = "/" + getClass().getName();

@@ -2,7 +2,7 @@ import io.github.zooctl.junit.TestZooKeeper;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** scripts/fixtures runs this without JUnit on the class path, and kills it. */
+/** scripts/e2e/fixtures runs this without JUnit on the class path, and kills it. */
 class WaitsToBeKilled {
   public static void main(String[] args) throws Exception {
     try (var zk = TestZooKeeper.builder().size(3).start()) {

@@ -1,0 +1,92 @@
+//go:build unix
+
+package e2e_test
+
+import (
+	"regexp"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/zooctl/zooctl/cmd/internal/report/exit"
+	"github.com/zooctl/zooctl/ops/wire"
+	"github.com/zooctl/zooctl/ops/wire/wiretest/faultproxy"
+)
+
+// withFlags returns the line with more flags for its command.
+func (l faultLine) withFlags(flags string) faultLine {
+	l.text = flags + " " + l.text
+	return l
+}
+
+func changesZnodes(op wire.Op) bool {
+	return op.IsWrite() && op != wire.OpSync && op != wire.OpCloseSession
+}
+
+var queueEntryVersion = regexp.MustCompile(`(?m)^(/q/entries/\S+ ".*") \d+ `)
+
+// withoutReturnedClaims removes the versions of queue entries from a tree. A consumer that times out after it has
+// claimed an item returns the item, which increments the entry's version and changes nothing else.
+func withoutReturnedClaims(tree string) string {
+	return queueEntryVersion.ReplaceAllString(tree, "$1 ")
+}
+
+// sweepLateReplies delays each reply past --timeout, starting at the line's first write. Exit code 75 invites
+// a retry, so it must not follow a write that may have been applied.
+func (l *faultLab) sweepLateReplies(t *testing.T, line faultLine) {
+	const timeout = 300 * time.Millisecond
+	var firstWrite atomic.Int64
+	plain := faultproxy.New(t, l.conn.Server(), faultproxy.Rules{Request: func(r faultproxy.Request) faultproxy.Fate {
+		if r.N > 0 && changesZnodes(r.Op) {
+			firstWrite.CompareAndSwap(0, int64(r.N))
+		}
+		return faultproxy.Fate{}
+	}})
+	want, stderr := l.run(t.Context(), t, plain, line.withFlags("--timeout 1h"))
+	if want.status != line.status {
+		t.Fatalf("without a fault: %+v %s", want, stderr)
+	}
+	if firstWrite.Load() == 0 || strings.Contains(stderr, "--timeout does not limit") {
+		return
+	}
+	requests := int(plain.Requests.Load())
+	idle := line
+	idle.text, idle.within = "exists /", ""
+	untouched, _ := l.run(t.Context(), t, plain, idle)
+	for n := int(firstWrite.Load()); n < requests; n++ { // the last request closes the session
+		var write atomic.Bool
+		began := time.Now()
+		p := faultproxy.New(t, l.conn.Server(), faultproxy.Rules{Request: func(r faultproxy.Request) faultproxy.Fate {
+			if r.N != n {
+				return faultproxy.Fate{}
+			}
+			// On a slow machine the time may have run out already, and a queue then writes only to clean up.
+			mayBeCleanup := strings.HasPrefix(line.text, "queue") && time.Since(began) > timeout
+			write.Store(changesZnodes(r.Op) && !mayBeCleanup)
+			return faultproxy.Fate{Rewrite: func(body []byte) []byte {
+				time.Sleep(timeout) // the command's timer started before this request
+				return body
+			}}
+		}})
+		got, stderr := l.run(t.Context(), t, p, line.withFlags("--timeout "+timeout.String()))
+		got.ephemerals = want.ephemerals // a command that times out may leave its session to expire
+		truthful := got == want
+		switch got.status {
+		case exit.OutcomeUnknown:
+			truthful = true
+		case exit.NotNow:
+			// On a busy machine, the command may handle the late reply before its own timer.
+			unchanged := withoutReturnedClaims(got.tree) == withoutReturnedClaims(untouched.tree)
+			truthful = unchanged || (!write.Load() && (got.tree != want.tree || line.repeatable))
+			if strings.Contains(stderr, " delivered") { // for queue pop, 75 means that nothing was taken
+				truthful = false
+			}
+		case exit.Unavailable: // on a slow machine, the time can run out while connecting
+			truthful = got.tree == untouched.tree
+		}
+		if !truthful {
+			t.Errorf("late reply to request %d (write: %t): %s\ngot  %+v\nwant %+v", n, write.Load(), stderr, got, want)
+		}
+	}
+}

@@ -1,0 +1,124 @@
+//go:build linux || darwin
+
+package e2e_test
+
+import (
+	"net"
+	"os"
+	"os/signal"
+	"path/filepath"
+	"strings"
+	"syscall"
+	"testing"
+	"time"
+
+	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/internal/zk/recipelayout"
+	"github.com/zooctl/zooctl/localcluster/clustertest"
+	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/ops/wire"
+	"github.com/zooctl/zooctl/ops/wire/wiretest"
+)
+
+func TestReloadEndsNeitherStandbyNorRejoin(t *testing.T) {
+	if signal.Ignored(syscall.SIGHUP) { // under nohup; children inherit that unless there is a handler
+		signal.Notify(make(chan os.Signal, 1), syscall.SIGHUP)
+		defer signal.Ignore(syscall.SIGHUP)
+	}
+	servers := clustertest.Start(t, 1)
+	c := clustertest.Dial(t, servers)
+	leader := cmdtest.AcquireLock(t, c, "/e")
+	l := cmdtest.Start(t, servers, "elect", "run", "/e", "--rejoin", "--", "sh", "-c", "trap 'exit 0' HUP; echo leads; while :; do sleep 0.05; done")
+	cmdtest.AwaitContenders(t, c, "/e", 2)
+	l.Signal(syscall.SIGHUP)
+	cmdtest.ReleaseLock(t, leader)
+	terms := func() int { return strings.Count(l.OutputSoFar(), "leads") }
+	clustertest.Until(t, "the standby leads", func() bool { return terms() >= 1 })
+	l.Signal(syscall.SIGHUP)
+	clustertest.Until(t, "it leads again", func() bool { return terms() >= 2 })
+	l.Signal(syscall.SIGTERM)
+	l.ExpectExit(143)
+}
+
+func TestServicesTellSystemdThatTheyAreReady(t *testing.T) {
+	testkind.Linux(t, "systemd")
+	servers := clustertest.Start(t, 1)
+	c := clustertest.Dial(t, servers)
+	defer cmdtest.ReleaseLock(t, cmdtest.AcquireLock(t, c, "/e"))
+	for line, status := range map[string]string{
+		"elect run /e":    "waiting for leadership at /e",
+		"queue work /q":   "working on the queue /q",
+		"pool worker /p":  "working in the pool /p",
+		"pool shard /s a": "sharing the keys of /s",
+		"group join /g":   "member of /g",
+		"watch /w":        "watching /w",
+		"mirror /e " + filepath.Join(t.TempDir(), "copy"): "mirroring /e",
+	} {
+		name := "@" + recipelayout.NewID()
+		socket, err := net.ListenPacket("unixgram", name)
+		if err != nil {
+			t.Fatal(err)
+		}
+		t.Setenv("NOTIFY_SOCKET", name)
+		l := cmdtest.Start(t, servers, append(strings.Fields(line), "--", "sleep", "1000")...)
+		socket.SetDeadline(time.Now().Add(clustertest.Patience))
+		got := make([]byte, 1000)
+		n, _, err := socket.ReadFrom(got)
+		if want := "READY=1\nSTATUS=" + status + "\n"; string(got[:n]) != want {
+			t.Errorf("%s: got %q, want %q: %v", line, got[:n], want, err)
+		}
+		socket.Close()
+		l.Signal(syscall.SIGTERM)
+		l.Wait()
+	}
+}
+
+func TestIdleWorkersAndStandbysWriteNothing(t *testing.T) {
+	testkind.Slow(t)
+	t.Parallel()
+	servers := clustertest.Start(t, 1)
+	c := clustertest.Dial(t, servers)
+	defer cmdtest.ReleaseLock(t, cmdtest.AcquireLock(t, c, "/e"))
+	if _, err := c.Create(t.Context(), "/q", nil, ops.CreateOptions{}); err != nil {
+		t.Fatal(err)
+	}
+	proxy := wiretest.NewProxy(t, clustertest.First(servers))
+	for _, line := range []string{"queue work /q", "pool worker /p", "elect run /e"} {
+		cmdtest.Start(t, proxy.Addr, append(strings.Fields(line), "--session-timeout", "6s", "--", "true")...)
+	}
+	cmdtest.AwaitContenders(t, c, "/e", 2)
+	cmdtest.AwaitContenders(t, c, "/p/leader", 1)
+	writes, checks := 0, 0
+	clustertest.Until(t, "the standby checks its znode six times, with no transaction meanwhile", func() bool {
+		now := proxy.Peek()
+		if now[wire.OpMulti] != writes {
+			writes, checks = now[wire.OpMulti], now[wire.OpExists]
+		}
+		return now[wire.OpExists] >= checks+6
+	})
+}
+
+func TestNextSessionEndsTheOneThatWasGivenUp(t *testing.T) {
+	t.Parallel()
+	servers := clustertest.Start(t, 1)
+	proxy := wiretest.NewProxy(t, clustertest.First(servers))
+	var a cli.App
+	old, err := a.DialAfter(t.Context(), ops.Config{Servers: []string{proxy.Addr}}) //nolint:staticcheck // it tests the released name
+	if err != nil {
+		t.Fatal(err)
+	}
+	cmdtest.AcquireLock(t, old, "/l").Stop()
+	proxy.Close()
+	proxy.Sever()
+	old.Close()                                                                                      // reaches no server
+	next, err := a.DialAfter(t.Context(), ops.Config{Servers: []string{clustertest.First(servers)}}) //nolint:staticcheck // it tests the released name
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer next.Close()
+	if left := clustertest.Children(t, next, "/l"); len(left) > 0 {
+		t.Errorf("the old session still has %q", left)
+	}
+}

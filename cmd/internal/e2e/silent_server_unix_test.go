@@ -1,0 +1,91 @@
+//go:build linux || darwin
+
+package e2e_test
+
+import (
+	"net"
+	"strings"
+	"sync/atomic"
+	"syscall"
+	"testing"
+
+	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
+	"github.com/zooctl/zooctl/cmd/internal/report/exit"
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/localcluster/clustertest"
+	"github.com/zooctl/zooctl/localcluster/server"
+	"github.com/zooctl/zooctl/ops/wire"
+	"github.com/zooctl/zooctl/ops/wire/wiretest"
+	"github.com/zooctl/zooctl/ops/wire/wiretest/faultproxy"
+)
+
+func TestInterruptionIsNotReportedAsAnOutage(t *testing.T) {
+	testkind.Slow(t)
+	t.Parallel()
+	address := clustertest.Dial(t, clustertest.Embedded(t, 3, func(*server.Config) {})).Server()
+	for _, c := range []struct {
+		line       string
+		unanswered wire.Op
+		status     int
+	}{
+		{"doctor --timeout 500ms", wire.OpSync, exit.NotNow},
+		{"doctor --timeout 500ms", wire.OpMulti, exit.NotNow},
+		{"sessions --timeout 500ms", wire.OpMulti, exit.NotNow},
+		{"doctor", wire.OpMulti, 130},
+		{"health", wire.OpMulti, 130},
+		{"reconfig rm 3", wire.OpMulti, 130},
+		{"queue work /q -- true", wire.OpSync, 0},
+	} {
+		t.Run(c.line, func(t *testing.T) {
+			var stalled atomic.Bool
+			p := faultproxy.New(t, address, faultproxy.Rules{Request: func(r faultproxy.Request) faultproxy.Fate {
+				stalled.CompareAndSwap(false, r.Op == c.unanswered)
+				return faultproxy.Fate{Drop: r.Op == c.unanswered}
+			}})
+			process := cmdtest.Start(t, p.Addr, strings.Fields("--connect-timeout 1m "+c.line)...)
+			if !strings.Contains(c.line, "--timeout") {
+				clustertest.Until(t, "a request is unanswered", stalled.Load)
+				process.Signal(syscall.SIGINT)
+			}
+			process.ExpectExit(c.status)
+			if out := process.OutputSoFar(); strings.Contains(out, "quorum") || strings.Contains(out, "down") {
+				t.Errorf("it says %q", out)
+			}
+		})
+	}
+}
+
+func TestTimeoutDuringTheHandshakeIsATimeout(t *testing.T) {
+	testkind.Slow(t)
+	t.Parallel()
+	// The kernel accepts connections for a listener, so this server is reachable but never answers.
+	silent, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = silent.Close() })
+	for _, line := range []string{"ls /", "sessions", "doctor", "doctor --whatif lose=1", "reconfig rm 3", "config", "cp /a /b", "mv /a /b", "diff /a /b", "sessions kill 0x1"} {
+		t.Run(line, func(t *testing.T) {
+			cmdtest.Start(t, silent.Addr().String(), strings.Fields("--connect-timeout 1m --timeout 500ms "+line)...).ExpectExit(exit.NotNow)
+		})
+	}
+}
+
+func TestDoctorMentionsATimeoutAfterPartialAnswers(t *testing.T) {
+	testkind.Slow(t)
+	t.Parallel()
+	address := clustertest.Dial(t, clustertest.Embedded(t, 3, func(*server.Config) {})).Server()
+	// This address answers doctor's first round of queries, but never lists its clients.
+	slow := faultproxy.New(t, address, faultproxy.Rules{Word: func(word string) string {
+		if word == "cons" {
+			<-t.Context().Done()
+			return ""
+		}
+		answer, _ := wiretest.Word(address, word) // doctor treats an empty answer as a failure
+		return answer
+	}})
+	process := cmdtest.Start(t, address+","+slow.Addr, "--connect-timeout", "1m", "--timeout", "2s", "doctor")
+	clustertest.Until(t, "doctor mentions the timeout", func() bool {
+		return strings.Contains(process.OutputSoFar(), "--timeout expired")
+	})
+}

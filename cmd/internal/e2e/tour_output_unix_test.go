@@ -1,0 +1,207 @@
+//go:build linux || darwin
+
+package e2e_test
+
+import (
+	"bufio"
+	"bytes"
+	"encoding/json"
+	"fmt"
+	"io"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+	"testing"
+
+	"gopkg.in/yaml.v3"
+
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
+	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
+	"github.com/zooctl/zooctl/cmd/render"
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/shell"
+	"github.com/zooctl/zooctl/shell/ptytest"
+)
+
+// tourist runs lines in a home of its own, on the local cluster "tour".
+type tourist struct{ home string }
+
+func newTourist(t *testing.T) tourist {
+	home, err := os.MkdirTemp("", "zt-") // short enough for a socket
+	if err != nil {
+		t.Fatal(err)
+	}
+	u := tourist{home}
+	t.Cleanup(func() {
+		u.zooctl("cluster", "down", "--all").Run()
+		os.RemoveAll(home)
+	})
+	cmdtest.WriteFile(t, filepath.Join(home, "changes.txt"), "create /together 1\n")
+	if err := os.CopyFS(filepath.Join(home, "apache"), os.DirFS("../../../testdata/datadir/3.9/data")); err != nil {
+		t.Fatal(err)
+	}
+	return u
+}
+
+func (u tourist) zooctl(args ...string) *exec.Cmd {
+	c := cmdtest.Command(u.home, args...)
+	c.Dir = u.home
+	c.Env = append(c.Env, "ZOOCTL_CLUSTER=tour", "VISUAL=true", "ZOOCTL_PAGER=cat", "NO_COLOR=1")
+	return c
+}
+
+func (u tourist) command(t *testing.T, s stop, format string) *exec.Cmd {
+	words := slices.Concat(strings.Fields(s.name), []string{"-o", format}, s.args)
+	for i, word := range words {
+		switch word {
+		case "PID":
+			words[i] = strconv.Itoa(os.Getpid())
+		case "PORTS":
+			ports := cmdtest.FreePorts(t, 3)
+			words[i] = fmt.Sprintf("%d,%d,%d", ports[0], ports[1], ports[2])
+		case "SERVERS":
+			out, _ := u.zooctl("cluster", "env").Output()
+			words[i] = regexp.MustCompile(`127\.0\.0\.1:\d+`).FindString(string(out))
+		}
+	}
+	if spec.Has(s.command, spec.ShellOnly) {
+		words = []string{"shell", "-c", shell.Quote(words)}
+	}
+	return u.zooctl(words...)
+}
+
+// TestTour checks the answer of every command as JSON, as YAML and as text in a window. A line that writes can
+// run only once on an ensemble, so each format has its own, and they pass each stop together.
+func TestTour(t *testing.T) {
+	testkind.Slow(t)
+	testkind.SkipIfShort(t)
+	t.Parallel()
+	inJSON, inYAML, inText := newTourist(t), newTourist(t), newTourist(t)
+	help, _ := inText.zooctl("help", "output").Output()
+	_, list, _ := strings.Cut(string(help), "for each event:\n\n")
+	list, _, _ = strings.Cut(list, "\n\n")
+	streams := strings.Split(strings.Join(strings.Fields(list), " "), ", ")
+	var documents []any
+	for _, s := range stops(tour) {
+		t.Run(s.name, func(t *testing.T) {
+			name := s.name
+			if slices.Contains(s.args, "--follow") {
+				name += " --follow"
+			}
+			stream := slices.Contains(streams, name)
+			asJSON, asYAML := inJSON.command(t, s, "json"), inYAML.command(t, s, "yaml")
+			var formats sync.WaitGroup
+			defer formats.Wait()
+			formats.Go(func() {
+				out := output(t, s, asJSON)
+				d := json.NewDecoder(bytes.NewReader(out))
+				d.UseNumber()
+				documents = append(documents, checkDocuments(t, "JSON", out, d.Decode, stream)...)
+			})
+			formats.Go(func() {
+				out := output(t, s, asYAML)
+				checkDocuments(t, "YAML", out, yaml.NewDecoder(bytes.NewReader(out)).Decode, stream)
+			})
+			checkFitsTheWindow(t, s, inText.command(t, s, "text"))
+		})
+	}
+	t.Run("PyYAML reads the same data", func(t *testing.T) { checkWithPyYAML(t, documents) })
+}
+
+// output returns what the command of a stop prints to a pipe.
+func output(t *testing.T, s stop, c *exec.Cmd) []byte {
+	messages, _ := os.Create(filepath.Join(c.Dir, "stderr")) // a holder would keep a pipe open
+	defer messages.Close()
+	c.Stderr = messages
+	pipe, _ := c.StdoutPipe()
+	if err := c.Start(); err != nil {
+		t.Error(err)
+		return nil
+	}
+	r := bufio.NewReader(pipe)
+	if s.endless {
+		r.Peek(1)
+		c.Process.Signal(os.Interrupt)
+	}
+	out, _ := io.ReadAll(r)
+	c.Wait()
+	if status := ptytest.Status(c.ProcessState); !slices.Contains([]int{0, 1, 75, 130}, status) {
+		said, _ := os.ReadFile(messages.Name())
+		t.Errorf("%q ends with %d: %s", c.Args[1:], status, said)
+	}
+	return out
+}
+
+// checkDocuments returns the documents that decode finds in an answer. Only a stream may have several.
+func checkDocuments(t *testing.T, format string, out []byte, decode func(any) error, stream bool) (all []any) {
+	for {
+		var document any
+		err := decode(&document)
+		if err == io.EOF {
+			break
+		}
+		if _, text := document.(string); err != nil || text || (len(all) > 0 && !stream) {
+			t.Errorf("the %s is neither one document nor documented lines (%v):\n%s", format, err, out)
+			break
+		}
+		all = append(all, document)
+	}
+	for _, m := range regexp.MustCompile(`"(\w+)":-?\d{16,}[,}]`).FindAllSubmatch(out, -1) {
+		if !strings.Contains(string(out), string(m[1])+"_hex") {
+			t.Errorf("jq rounds %s", m[0])
+		}
+	}
+	return all
+}
+
+func checkFitsTheWindow(t *testing.T, s stop, c *exec.Cmd) {
+	// Events and lines for sh stay whole, and the terminal wraps them.
+	whole := []string{"cluster logs", "cluster env", "lock hold", "plan", "apply", "diff", "admin"}
+	if s.endless || slices.Contains(whole, s.name) {
+		output(t, s, c)
+		return
+	}
+	c.Path, c.Args = "/bin/sh", append([]string{"sh", "-c", `"$@" 2>/dev/null; echo the-end; read -r line`, "sh"}, c.Args...)
+	w := ptytest.Start(t, c)
+	w.Until("the end", func() bool { return strings.Contains(w.Seen(), "the-end") })
+	for line := range strings.Lines(w.Seen()) {
+		if render.Width(line) > 80 {
+			t.Errorf("too wide: %s", line)
+		}
+	}
+}
+
+const compareInPython = `
+import json, sys, yaml
+for want, text in json.load(sys.stdin):
+    got = yaml.safe_load(text)
+    if got != want:
+        print(ascii(want), "is read as", ascii(got))
+`
+
+func checkWithPyYAML(t *testing.T, documents []any) {
+	python := testkind.PythonWithYAML(t)
+	const ambiguous = "no|ON|y|~||=|<<|12:30|1:2:3.5|1_000|0o7|017|0x_f|0b1|1.|._|1e3|.NaN|2001-01-01|2001-1-1 1:02:03 +1|a\n\tb\n\n|a \nb|\u0085|\ufeff|😀|- a|? "
+	for text := range strings.SplitSeq(ambiguous, "|") {
+		documents = append(documents, map[string]any{text: []any{text, 1e-7, 1e21}})
+	}
+	var pairs [][2]any
+	for _, document := range documents {
+		var text strings.Builder
+		if err := (render.Printer{Out: &text, Format: "yaml"}).Print(render.Silent{Value: document}); err != nil {
+			t.Fatal(err)
+		}
+		pairs = append(pairs, [2]any{document, text.String()})
+	}
+	input, _ := json.Marshal(pairs)
+	c := exec.Command(python, "-c", compareInPython)
+	c.Stdin = bytes.NewReader(input)
+	if out, err := c.CombinedOutput(); err != nil || len(out) > 0 {
+		t.Errorf("%v: %s", err, out)
+	}
+}

@@ -1,0 +1,164 @@
+package compat
+
+import (
+	"context"
+	"encoding/xml"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
+)
+
+const firstWithFixtures release = "77963e77"
+
+// TestFixtures runs the last release's pytest and JUnit examples and plugin tests with the current plugins and the
+// current program. The nightly run covers all releases. It also pairs the released plugins with the current program,
+// as a user can with ZOOCTL_BIN.
+func TestFixtures(t *testing.T) {
+	all := releases(t)
+	needHistory(t)
+	t.Parallel()
+	first := len(all) - 1
+	if testkind.Nightly() {
+		first = slices.Index(all, firstWithFixtures)
+	}
+	for _, r := range all[first:] {
+		source := unpacked(t, r)
+		plugins := map[string]string{"current": absolute(t, root)}
+		if testkind.Nightly() {
+			plugins["released"] = source
+		}
+		for name, tree := range plugins {
+			t.Run(string(r)+"/pytest/"+name, func(t *testing.T) { checkPytest(t, source, tree) })
+			t.Run(string(r)+"/JUnit/"+name, func(t *testing.T) { checkJUnit(t, source, tree) })
+		}
+	}
+}
+
+// checkPytest runs the tests of the source tree released with the plugin of the source tree plugin.
+func checkPytest(t *testing.T, released, plugin string) {
+	dir := exampleProject(t, released, `\.py$`)
+	must(t, os.CopyFS(dir, os.DirFS(released+"/localcluster/python/tests")))
+	must(t, os.CopyFS(dir+"/pytest_zooctl", os.DirFS(plugin+"/localcluster/python/pytest_zooctl")))
+	// One test only waits for scripts/e2e/fixtures to kill it.
+	runSuite(t, dir, "results.xml", absolute(t, root+"/.cache/fixtures/bin/python"), "-m", "pytest", "-p", "pytest_zooctl.plugin",
+		"-W", "error", "--strict-markers", "--tb=short", "--junitxml=results.xml", "-k", "not waits_to_be_killed")
+}
+
+var extensionDependency = regexp.MustCompile(`(?s)<dependency>\s*<groupId>io\.github\.zooctl<.*?</dependency>`)
+
+// springDependencies are the libraries with which the released Spring tests ran.
+const springDependencies = `
+<dependency><groupId>org.springframework</groupId><artifactId>spring-context</artifactId><version>5.3.39</version></dependency>
+<dependency><groupId>org.springframework</groupId><artifactId>spring-test</artifactId><version>5.3.39</version></dependency>`
+
+// junitParallel enables concurrency, because some released tests wait for each other.
+const junitParallel = `junit.jupiter.execution.parallel.enabled=true
+junit.jupiter.execution.parallel.config.strategy=fixed
+junit.jupiter.execution.parallel.config.fixed.parallelism=4
+`
+
+// checkJUnit is like checkPytest. It compiles the extension together with the tests, which avoids building the jars.
+func checkJUnit(t *testing.T, released, plugin string) {
+	dir := exampleProject(t, released, `\.java$|^pom\.xml$`)
+	writeFile(t, dir+"/pom.xml", extensionDependency.ReplaceAllString(readFile(t, dir+"/pom.xml"), springDependencies))
+	must(t, os.CopyFS(dir+"/src/test", os.DirFS(released+"/localcluster/java/src/test")))
+	must(t, os.CopyFS(dir+"/src/test", os.DirFS(plugin+"/localcluster/java/src/main")))
+	writeFile(t, dir+"/src/test/resources/junit-platform.properties", junitParallel)
+	runSuite(t, dir, "target/surefire-reports/*.xml", "mvn", "-q", "-B", "test")
+}
+
+// namedCodeBlock matches a code block that follows its file name.
+var namedCodeBlock = regexp.MustCompile("(?s)`([\\w./-]+)`:\n\n```\\w+\n(.*?)```")
+
+// exampleProject returns a directory with the manual's example files whose names match expression.
+func exampleProject(t *testing.T, source, expression string) string {
+	dir, wanted, found := t.TempDir(), regexp.MustCompile(expression), false
+	for _, page := range filesIn(t, source, manualPages) {
+		for _, block := range namedCodeBlock.FindAllStringSubmatch(page, -1) {
+			if wanted.MatchString(block[1]) {
+				writeFile(t, filepath.Join(dir, block[1]), block[2])
+				found = true
+			}
+		}
+	}
+	if !found {
+		t.Fatalf("the manual has no example file that matches %s", expression)
+	}
+	return dir
+}
+
+// isolatedEnv returns an environment without the user's zooctl settings and state.
+func isolatedEnv(t *testing.T) []string {
+	env := slices.DeleteFunc(os.Environ(), func(v string) bool { return strings.HasPrefix(v, "ZOOCTL_") })
+	dir := t.TempDir()
+	return append(env, "XDG_CONFIG_HOME="+dir, "XDG_STATE_HOME="+dir, "XDG_CACHE_HOME="+dir)
+}
+
+var (
+	// The plugins' tests of failure reporting fail on purpose, because of an unfired rule, a missing znode or
+	// a failed setup.
+	failsOnPurpose  = regexp.MustCompile(`^(test_)?fails`)
+	intendedFailure = regexp.MustCompile(`never fired|NoNode(Error|Exception)|IllegalStateException outage`)
+)
+
+// runSuite runs a test runner in dir, and checks the JUnit XML reports that match the glob reports.
+func runSuite(t *testing.T, dir, reports, runner string, args ...string) {
+	program, err := exec.LookPath("zooctl") // TestMain has put the current program first
+	must(t, err)
+	ctx, cancel := context.WithTimeout(t.Context(), 10*time.Minute)
+	defer cancel()
+	c := exec.CommandContext(ctx, runner, args...)
+	c.Dir, c.WaitDelay = dir, 10*time.Second
+	c.Env = append(isolatedEnv(t), "ZOOCTL_BIN="+program, "JAVA_TOOL_OPTIONS=-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:-UsePerfData")
+	out, err := c.CombinedOutput()
+
+	cases := readReports(t, filepath.Join(dir, reports))
+	for _, c := range cases {
+		var problems string
+		for _, p := range slices.Concat(c.Failures, c.Errors, c.Skips) {
+			problems += p.Type + " " + p.Message + "\n"
+		}
+		if mustFail := failsOnPurpose.MatchString(c.Name); mustFail && !intendedFailure.MatchString(problems) {
+			t.Errorf("%s: got %q, want a failure that matches %s", c.Name, problems, intendedFailure)
+		} else if !mustFail && problems != "" {
+			t.Errorf("%s: %s", c.Name, problems)
+		}
+	}
+	if t.Failed() || cases == nil || c.ProcessState.ExitCode() != 1 { // 1 is for the intended failures
+		t.Fatalf("%s: %v\n%s", runner, err, out)
+	}
+	t.Logf("%d tests", len(cases))
+}
+
+type testCase struct {
+	Name     string        `xml:"name,attr"`
+	Failures []testProblem `xml:"failure"`
+	Errors   []testProblem `xml:"error"`
+	Skips    []testProblem `xml:"skipped"`
+}
+
+type testProblem struct {
+	Type    string `xml:"type,attr"`
+	Message string `xml:"message,attr"`
+}
+
+func readReports(t *testing.T, glob string) (all []testCase) {
+	files, err := filepath.Glob(glob)
+	must(t, err)
+	for _, file := range files {
+		var report struct {
+			Maven  []testCase `xml:"testcase"`
+			Pytest []testCase `xml:"testsuite>testcase"`
+		}
+		must(t, xml.Unmarshal([]byte(readFile(t, file)), &report))
+		all = slices.Concat(all, report.Maven, report.Pytest)
+	}
+	return all
+}

@@ -1,0 +1,154 @@
+package manual
+
+import (
+	"fmt"
+	"go/doc"
+	"go/parser"
+	"go/token"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/localcluster/clustertest"
+	"github.com/zooctl/zooctl/ops"
+)
+
+// otherOutputs matches the correct outputs of the examples whose output can differ from the documented one.
+var otherOutputs = map[string]string{
+	"recipesExampleAcquire":  `lost: .*\n`,
+	"recipesExampleHeld_Run": `(/locks/\w+\n)*\d+ true\n`,
+	"leaseExampleKeep":       `false\n`,                            // the lease was lost with the session
+	"barrierExampleHit":      `(users 2 true\n){2}orders 2 true\n`, // the first run has counted both jobs
+	"queueExample":           `((a.csv\n)?b.csv\n)?a.csv\nb.csv\n`, // the first run has left items behind
+	"shardExampleJoin":       `us\neu\n`,
+}
+
+// TestGoRecipeExamplesSurviveFaults interrupts each example of the recipe packages at each of its writes, and
+// restarts it. The interrupted run must fail with an error or print a correct result. The restart must succeed.
+func TestGoRecipeExamplesSurviveFaults(t *testing.T) {
+	testkind.Slow(t)
+	testkind.Embedded(t, "it expires the sessions of killed processes")
+	t.Parallel()
+	program, outputs := buildGoExamples(t)
+	ensemble := clustertest.New(t)
+	for name, output := range outputs {
+		pattern := regexp.QuoteMeta(output)
+		if other, ok := otherOutputs[name]; ok {
+			pattern += "|" + other
+		}
+		example := goExample{program, name, regexp.MustCompile(`^(?:` + pattern + `)$`)}
+		for _, fault := range []string{"kill", "expire"} {
+			t.Run(name+"/"+fault, func(t *testing.T) {
+				write := 1
+				for example.interrupt(t, ensemble.For(t), fault, write) {
+					write++
+				}
+				if write == 1 {
+					t.Error("the example was never interrupted")
+				}
+			})
+		}
+	}
+}
+
+type goExample struct {
+	program, name string
+	correctOutput *regexp.Regexp
+}
+
+// interrupt injects the fault at the nth write, and reports whether the example has that many writes.
+func (e goExample) interrupt(t *testing.T, ensemble *clustertest.Ensemble, fault string, n int) bool {
+	chroot, proxy, conn := fmt.Sprint("/", e.name, fault, n), ensemble.Proxy(), ensemble.Connect()
+	defer conn.Close()
+	_, err := conn.Create(t.Context(), chroot, nil, ops.CreateOptions{})
+	must(t, err)
+	proxy.OptionalFault(fmt.Sprint(map[string]string{"kill": "silence 1h", "expire": "expire"}[fault], " write at ", n))
+	fired := func() bool {
+		return slices.ContainsFunc(proxy.Trace(), func(l clustertest.TraceLine) bool {
+			return l.Result == "silenced" || strings.Contains(l.String(), "fault:")
+		})
+	}
+	first := startParticipant(t, "", nil, e.program, e.name, proxy.Servers(), chroot)
+	clustertest.Until(t, "the example exits or reaches the fault", func() bool { return first.hasExited() || fired() })
+	if fault == "kill" {
+		_ = first.cmd.Process.Kill() // it may have exited
+	}
+	if code := first.wait(); code == 0 || (fault == "expire" && code != 1) { // log.Fatal exits with 1
+		e.check(t, first, fmt.Sprint("fault at write ", n))
+	}
+	expireOwners(t, ensemble, conn, chroot)
+	e.check(t, startParticipant(t, "", nil, e.program, e.name, ensemble.Servers(), chroot), fmt.Sprint("restart after write ", n))
+	return fired()
+}
+
+func (e goExample) check(t *testing.T, p *participant, when string) {
+	t.Helper()
+	if code, got := p.wait(), p.output("stdout"); code != 0 || !e.correctOutput.MatchString(got) {
+		t.Errorf("%s: exit code %d and output %q, want 0 and %q\n%s", when, code, got, e.correctOutput, p.output("stderr"))
+	}
+}
+
+// expireOwners expires the sessions that own znodes below path, instead of waiting for their timeout.
+func expireOwners(t *testing.T, ensemble *clustertest.Ensemble, conn *ops.Conn, path string) {
+	for _, name := range clustertest.Children(t, conn, path) {
+		expireOwners(t, ensemble, conn, ops.Join(path, name))
+	}
+	if stat, err := conn.Stat(t.Context(), path); err == nil && stat.EphemeralOwner > 0 {
+		ensemble.Expire(stat.EphemeralOwner)
+	}
+}
+
+// goExamplesMain runs the example that its first argument names, with the servers and chroot that follow.
+const goExamplesMain = `package main
+
+import (
+	"context"
+	"log"
+	"os"
+
+	"github.com/zooctl/zooctl/ops"
+)
+
+func dial() (*ops.Conn, func() error) {
+	conn, err := ops.Dial(context.Background(), ops.Config{Servers: os.Args[2:3], Chroot: os.Args[3]})
+	if err != nil {
+		log.Fatal(err)
+	}
+	return conn, conn.Close
+}
+
+func main() { map[string]func(){%s}[os.Args[1]]() }
+`
+
+// buildGoExamples copies the examples into one program, and returns it with their documented outputs.
+func buildGoExamples(t *testing.T) (program string, outputs map[string]string) {
+	top, _ := filepath.Glob("../../../recipes/example*_test.go")
+	nested, _ := filepath.Glob("../../../recipes/*/example*_test.go")
+	dir, outputs := t.TempDir(), make(map[string]string)
+	build := exec.Command("go", "build", "-o", dir+"/examples", dir+"/main.go")
+	var table strings.Builder
+	for _, name := range slices.Concat(top, nested) {
+		file, err := parser.ParseFile(token.NewFileSet(), name, nil, parser.ParseComments)
+		must(t, err)
+		pkg := filepath.Base(filepath.Dir(name))
+		for _, example := range doc.Examples(file) {
+			outputs[pkg+"Example"+example.Name] = example.Output
+			fmt.Fprintf(&table, "%q: %[1]s, ", pkg+"Example"+example.Name)
+		}
+		source := strings.NewReplacer("package "+file.Name.Name, "package main", "func Example", "func "+pkg+"Example",
+			"clustertest.Sandbox()", "dial()", `"github.com/zooctl/zooctl/localcluster/clustertest"`, "").Replace(readFile(t, name))
+		copied := fmt.Sprintf("%s/example%d.go", dir, len(build.Args))
+		must(t, os.WriteFile(copied, []byte(source), 0o600))
+		build.Args = append(build.Args, copied)
+	}
+	must(t, os.WriteFile(dir+"/main.go", fmt.Appendf(nil, goExamplesMain, &table), 0o600))
+	if out, err := build.CombinedOutput(); err != nil {
+		t.Fatalf("building the examples: %v\n%s", err, out)
+	}
+	return dir + "/examples", outputs
+}

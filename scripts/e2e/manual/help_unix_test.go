@@ -1,0 +1,128 @@
+//go:build unix
+
+package manual
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/rogpeppe/go-internal/txtar"
+	"github.com/spf13/cobra"
+	"golang.org/x/sync/errgroup"
+
+	"github.com/zooctl/zooctl/cmd"
+	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/testport"
+	"github.com/zooctl/zooctl/scripts/internal/transcript"
+)
+
+// TestHelpExamples runs the examples of each page of help in bash, on an ensemble of its own. They must succeed
+// in the order of the page, unless testdata/help_pages.txtar says what else they need or do.
+func TestHelpExamples(t *testing.T) {
+	testkind.Slow(t)
+	testkind.SkipIfShort(t)
+	t.Parallel()
+	archive, err := txtar.ParseFile("testdata/help_pages.txtar")
+	if err != nil {
+		t.Fatal(err)
+	}
+	scripts := map[string]string{}
+	for _, f := range archive.Files {
+		for page := range strings.SplitSeq(f.Name, ", ") {
+			scripts[page] += string(f.Data)
+		}
+	}
+	var pages errgroup.Group
+	pages.SetLimit(8) // a page mostly waits, so t.Parallel's one test per core would leave the cores idle
+	for all := []*cobra.Command{cmd.Tree()}; len(all) > 0; all = append(all[1:], all[0].Commands()...) {
+		page := pageOf(all[0])
+		if len(page.examples) == 0 {
+			continue
+		}
+		page.script = scripts[page.name]
+		delete(scripts, page.name)
+		pages.Go(func() error {
+			t.Run(page.name, func(t *testing.T) {
+				if err := page.run(t); err != nil {
+					t.Error(err)
+				}
+			})
+			return nil
+		})
+	}
+	_ = pages.Wait() // the subtests report
+	for name := range scripts {
+		t.Errorf("help_pages.txtar has a script for %q, which has no examples", name)
+	}
+}
+
+func TestWhatMakesAnExampleUntrue(t *testing.T) {
+	testkind.Slow(t)
+	testkind.SkipIfShort(t)
+	t.Parallel()
+	for _, c := range []struct{ example, script, want string }{
+		{"zooctl create /no/parent", "", "exits with 66"},
+		{"zooctl get /missing | cat", "", "exits with 66"},
+		{"zooctl get /missing; true", "", "exits with 66"},
+		{"zooctl exists /app || ./start.sh", "", "./start.sh has not run"},
+		{"zooctl exists /app", "exits 1 1", "exits with 0"},
+		{"zooctl get /missing", "exits 66 1", "does not list 66"},
+		{"zooctl get /app/config", "keeps_running 1 false", "has ended"},
+		{"zooctl -z zk9 ls /", "", "names another host"},
+	} {
+		page := helpPage{name: "exists", examples: []string{c.example}, script: c.script}
+		if err := page.run(t); err == nil || !strings.Contains(err.Error(), c.want) {
+			t.Errorf("%s: got %v, want %q", c.example, err, c.want)
+		}
+	}
+}
+
+// helpPage is the examples of a command, and the script that runs them.
+type helpPage struct {
+	name     string
+	examples []string
+	atPrompt bool // they are lines for zooctl's shell
+	script   string
+}
+
+func pageOf(c *cobra.Command) helpPage {
+	page := helpPage{name: cli.CommandName(c), atPrompt: !strings.HasPrefix(cmd.Synopsis(c), "zooctl")}
+	if !c.HasParent() {
+		page.name = c.Name()
+	}
+	for line := range strings.Lines(c.Example) {
+		if line = strings.TrimSpace(line); !strings.HasPrefix(line, "#") {
+			page.examples = append(page.examples, line)
+		}
+	}
+	return page
+}
+
+func (p helpPage) run(t *testing.T) error {
+	var script strings.Builder
+	fmt.Fprintf(&script, "page=%s at_prompt=%t\n", quoted(p.name), p.atPrompt)
+	for i, example := range p.examples {
+		fmt.Fprintf(&script, "examples[%d]=%s\n", i+1, quoted(example))
+	}
+	if strings.Contains(p.script, "port") {
+		for i := range 12 {
+			port, err := testport.Reserve()
+			if err != nil {
+				return err
+			}
+			fmt.Fprintf(&script, "ports[%d]=%d\n", i, port)
+		}
+	}
+	script.WriteString(". \"$REPOSITORY/scripts/e2e/manual/testdata/help_functions.sh\"\n" + p.script + "\nother_examples\n")
+	sandbox := transcript.NewSandbox(t)
+	if err := os.WriteFile(filepath.Join(sandbox.Home, ".page"), []byte(script.String()), 0o600); err != nil {
+		return err
+	}
+	return sandbox.Run(". ./.page")
+}
+
+func quoted(word string) string { return "'" + strings.ReplaceAll(word, "'", `'\''`) + "'" }

@@ -1,0 +1,69 @@
+//go:build unix
+
+package manual
+
+import (
+	"flag"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/scripts/internal/transcript"
+)
+
+var update = flag.Bool("update", false, "write the real output into the transcripts that differ")
+
+func TestMain(m *testing.M) { os.Exit(transcript.Main(m)) }
+
+func TestTranscripts(t *testing.T) {
+	testkind.Slow(t)
+	testkind.SkipIfShort(t)
+	t.Parallel()
+	files, _ := filepath.Glob("../../../docs/*/*.md")
+	total := 0
+	for _, file := range append(files, "../../../README.md", "testdata/upgrading.md") {
+		page, err := os.ReadFile(file)
+		if err != nil {
+			t.Fatal(err)
+		}
+		run, _, err := transcript.Count(string(page))
+		if err != nil {
+			t.Errorf("%s: %v", file, err)
+		}
+		if total += run; run > 0 {
+			t.Run(strings.ReplaceAll(strings.TrimPrefix(file, "../../../"), "/", "_"), func(t *testing.T) {
+				t.Parallel()
+				checkPage(t, file, string(page))
+			})
+		}
+	}
+	if total == 0 {
+		t.Error("the manual has no transcripts")
+	}
+}
+
+func checkPage(t *testing.T, file, page string) {
+	if python := ".cache/venv/bin/python"; strings.Contains(page, python) { // 'make tools' installs it, with kazoo
+		testkind.Program(t, "../../../"+python)
+	}
+	sandbox := transcript.NewSandbox(t)
+	if *update {
+		sandbox.Patience = 15 * time.Second // output of a command that keeps running is wrong only after that
+	}
+	differences, err := sandbox.Play(page)
+	if err != nil {
+		t.Errorf("%s:%v", file, err)
+	}
+	if *update && len(differences) > 0 {
+		if err := os.WriteFile(file, []byte(transcript.Correct(page, differences)), 0o644); err != nil {
+			t.Fatal(err)
+		}
+		return
+	}
+	for _, d := range differences {
+		t.Errorf("%s:%v\nIf the screen is right, run: go test ./scripts/e2e/manual -run '%s' -update", file, d, t.Name())
+	}
+}

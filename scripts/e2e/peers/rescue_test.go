@@ -1,0 +1,89 @@
+package peers_test
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/localcluster"
+)
+
+// deletedZnodes is more than two of the batches in which zkCli.sh deletes.
+const deletedZnodes = 2503
+
+// treeToDelete returns an export with values and some ACLs.
+func treeToDelete() string {
+	var b strings.Builder
+	b.WriteString(`{"format":"zooctl-export/1","root":"/t"}` + "\n" + `{"path":"/t","data":"top"}` + "\n")
+	for _, parent := range []string{"/t/a", "/t/b"} {
+		fmt.Fprintf(&b, `{"path":%q,"acl":["world:anyone:cdrw"]}`+"\n", parent)
+		for i := range (deletedZnodes - 3) / 2 {
+			fmt.Fprintf(&b, `{"path":"%s/n%04d","data":"value %d"}`+"\n", parent, i, i)
+		}
+	}
+	return fmt.Sprintf(`%s{"end":%d}`+"\n", b.String(), deletedZnodes)
+}
+
+const kazooDelete = `
+import sys
+from kazoo.client import KazooClient
+zk = KazooClient(sys.argv[1], timeout=30)
+zk.start(120)
+zk.delete(sys.argv[2], recursive=True)
+zk.stop()
+`
+
+// TestEveryZnodeIsBackAfterARecursiveDelete reads the directory of a running Apache server.
+func TestEveryZnodeIsBackAfterARecursiveDelete(t *testing.T) {
+	testkind.Tools(t)
+	testkind.Repeated(t) // kazoo needs a round trip and a flush for each znode, so one version of Apache must do
+	e := start(t, localcluster.Spec{Size: 1, Engine: "apache"})
+	ctx, cancel := context.WithTimeout(t.Context(), patience)
+	defer cancel()
+	home, program := t.TempDir(), buildZooctl(t)
+	zooctl := func(args ...string) *exec.Cmd {
+		cmd := exec.CommandContext(ctx, program, append([]string{"-z", e.servers}, args...)...)
+		cmd.Env = append(os.Environ(), "HOME="+home, "XDG_STATE_HOME="+home, "XDG_CONFIG_HOME="+home)
+		return cmd
+	}
+	file, data := filepath.Join(home, "tree.json"), filepath.Join(e.cluster.Folder(), "nodes", "1", "data")
+	if err := os.WriteFile(file, []byte(treeToDelete()), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	for path, remove := range map[string]*exec.Cmd{
+		"/zkcli":  exec.CommandContext(ctx, e.java[0], append(e.zkCliArgs(), "deleteall", "/zkcli")...),
+		"/kazoo":  exec.CommandContext(ctx, "../../../.cache/venv/bin/python", "-c", kazooDelete, e.servers, "/kazoo"),
+		"/zooctl": zooctl("rm", "-r", "--yes", "/zooctl"),
+	} {
+		t.Run(path[1:], func(t *testing.T) {
+			run := func(cmd *exec.Cmd) string {
+				t.Helper()
+				out, err := output(cmd)
+				if err != nil {
+					t.Fatalf("%v: %v\n%s", cmd.Args, err, out)
+				}
+				return out
+			}
+			run(zooctl("import", file, path))
+			before := run(zooctl("export", path, "-o", "json", "--no-counters"))
+			run(remove)
+			event := regexp.MustCompile(fmt.Sprintf(`(?m)^\S+Z\t0x\w+\t0x\w+\tdelete\t%s\t%d znodes$`, path, deletedZnodes))
+			log := run(zooctl("disk", "log", data, path, "--fold"))
+			if deletes := strings.Count(log, "\tdelete\t"); deletes != 1 || !event.MatchString(log) {
+				t.Errorf("the log has %d deletes, and ends with\n%s", deletes, log[max(len(log)-500, 0):])
+			}
+			if out := run(zooctl("cp", "disk:"+data+":"+path, path, "--at", "before-delete")); !strings.HasPrefix(out, fmt.Sprintf("created %d,", deletedZnodes)) {
+				t.Errorf("cp says %s", out)
+			}
+			if run(zooctl("export", path, "-o", "json", "--no-counters")) != before {
+				t.Error("the restored znodes differ from the deleted ones")
+			}
+		})
+	}
+}

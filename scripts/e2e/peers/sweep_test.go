@@ -1,0 +1,48 @@
+package peers_test
+
+import (
+	"context"
+	"os/exec"
+	"regexp"
+	"testing"
+
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
+)
+
+// The sweep of kazoo's Counter is in docs/guides/fault-testing.md, which scripts/e2e/manual runs.
+
+func TestSweepFindsThatGoZookeeperLockStaysLocked(t *testing.T) {
+	testkind.Slow(t)
+	testkind.Embedded(t, "each run starts an ensemble")
+	const want = `FAILED getChildren2? /lock \(lose-reply at 2\)\n(  .*\n)*.*the lock is still held`
+	expectSweep(t, 1, want, "--sweep", "--", buildGo(t, "checklock", "./gozk/checklock"))
+}
+
+func TestSweepFindsNothingInKazooLock(t *testing.T) {
+	testkind.Slow(t)
+	testkind.Tools(t)
+	testkind.Repeated(t)
+	expectSweep(t, 0, `\A\d+ runs: \d+ passed, 0 failed, 0 missed`, "--sweep", "--", "../../../.cache/venv/bin/python", "-B", "kazoo/check_lock.py")
+}
+
+func TestSweepOnApache(t *testing.T) {
+	testkind.Slow(t)
+	testkind.Tools(t)
+	const want = `(?s)\AFAILED getChildren.*the lock is still held.*cluster run -n 1 --engine=apache -- .*1 run: 0 passed, 1 failed`
+	expectSweep(t, 1, want, "--engine=apache", "--sweep=lose-reply read", "--", buildGo(t, "checklock", "./gozk/checklock"))
+}
+
+// expectSweep runs 'zooctl cluster run' with args, and checks its exit code and that its stdout matches want.
+func expectSweep(t *testing.T, code int, want string, args ...string) {
+	t.Helper()
+	zooctl := buildZooctl(t)
+	ctx, cancel := context.WithTimeout(t.Context(), patience)
+	defer cancel()
+	cmd := exec.CommandContext(ctx, zooctl, append([]string{"cluster", "run"}, args...)...)
+	cmd.Env, cmd.Stderr = ownHome(t), t.Output()
+	report, err := cmd.Output()
+	t.Logf("%s", report)
+	if cmd.ProcessState.ExitCode() != code || !regexp.MustCompile(want).Match(report) {
+		t.Errorf("got %v; want exit code %d and a report that matches %q", err, code, want)
+	}
+}
