@@ -18,6 +18,20 @@ func Slow(t testing.TB) {
 	}
 }
 
+// Timed marks a slow-tier test that fails if a real timer of the product expires early on a busy machine. The make
+// targets run these tests in a separate step, without competing tests. Prefer a long timeout or testing/synctest.
+//
+// Call Timed in the Test function itself, instead of [Slow].
+func Timed(t testing.TB) {
+	t.Helper()
+	if !RunsTimedTests() {
+		t.Skip("needs an idle machine: 'make test-timed' runs it")
+	}
+}
+
+// RunsTimedTests reports whether this run includes the tests that call [Timed].
+func RunsTimedTests() bool { return tier() == "timed" || tier() == "all" }
+
 // slowMarker is the comment line that puts a script in the slow test tier.
 var slowMarker = regexp.MustCompile(`(?m)^# tier: slow$`)
 
@@ -32,12 +46,12 @@ func IsSlowScript(t *testing.T, file string) bool {
 }
 
 // RunsFastTier reports whether this run includes the fast tier.
-func RunsFastTier() bool { return tier() != "slow" }
+func RunsFastTier() bool { return tier() == "fast" || tier() == "all" }
 
 // RunsSlowTier reports whether this run includes the slow tier.
-func RunsSlowTier() bool { return tier() != "fast" }
+func RunsSlowTier() bool { return tier() == "slow" || tier() == "all" }
 
-// tier returns "fast", "slow" or "all". By default, a test that is selected with -run is never skipped as slow.
+// tier returns "fast", "slow", "timed" or "all". By default, a test that is selected with -run is never skipped as slow.
 func tier() string {
 	if name := os.Getenv("ZOOCTL_TEST_TIER"); name != "" {
 		return name
