@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"time"
 
 	"github.com/zooctl/zooctl/cmd/cli/internal/nearest"
 	"github.com/zooctl/zooctl/ops"
@@ -24,6 +25,9 @@ func (a *App) findNearestPath(ctx context.Context, err error) {
 	if conn == nil || !typed {
 		return
 	}
+	// A suggestion is worth only a short wait: one second by default, and more where the user expects slow servers.
+	ctx, cancel := context.WithTimeout(ctx, max(time.Second, a.Line.Target.ConnectTimeout/5))
+	defer cancel()
 	if near := nearest.Path(ctx, conn, path); near != "" && near != path {
 		a.Line.missingPath, a.Line.suggestedPath = path, near
 	}

@@ -4,7 +4,6 @@ package nearest
 import (
 	"context"
 	"strings"
-	"time"
 
 	"github.com/zooctl/zooctl/internal/text/similar"
 	"github.com/zooctl/zooctl/ops"
@@ -12,7 +11,6 @@ import (
 
 // These limits keep the search for a suggestion cheap for both the user and the server.
 const (
-	timeout     = time.Second
 	maxChildren = 1000
 	maxDepth    = 12
 )
@@ -25,8 +23,6 @@ func Path(ctx context.Context, conn *ops.Conn, path string) string {
 	if ops.CheckPath(path) != nil || strings.Count(path, "/") > maxDepth {
 		return ""
 	}
-	ctx, cancel := context.WithTimeout(ctx, timeout)
-	defer cancel()
 	at := "/"
 	for name := range strings.SplitSeq(path[1:], "/") {
 		_, found, err := conn.Exists(ctx, ops.Join(at, name))
