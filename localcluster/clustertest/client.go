@@ -9,13 +9,14 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
 )
 
 // Patience is the timeout for conditions that a test expects to become true. It is long enough for very slow
 // machines.
-const Patience = 3 * time.Minute
+const Patience = testwait.Timeout
 
 // Shortest is a session timeout below the minimum, so the servers grant their minimum.
 const Shortest = time.Millisecond
@@ -47,7 +48,7 @@ func Dial(t testing.TB, servers string, timeout ...time.Duration) *ops.Conn {
 	for _, d := range timeout {
 		session = d
 	}
-	c, err := ops.Dial(t.Context(), ops.Config{Servers: strings.Split(servers, ","), SessionTimeout: session, ConnectTimeout: 20 * time.Second})
+	c, err := ops.Dial(t.Context(), ops.Config{Servers: strings.Split(servers, ","), SessionTimeout: session, ConnectTimeout: testwait.Timeout})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -59,11 +60,7 @@ func Dial(t testing.TB, servers string, timeout ...time.Duration) *ops.Conn {
 // condition in the failure message.
 func Until(t testing.TB, what string, ok func() bool) {
 	t.Helper()
-	for end := time.Now().Add(Patience); !ok(); time.Sleep(5 * time.Millisecond) {
-		if time.Now().After(end) {
-			t.Fatalf("timed out waiting: %s", what)
-		}
-	}
+	testwait.Until(t, what, ok)
 }
 
 // Children returns the children of a znode after a sync. A missing znode counts as having no children,

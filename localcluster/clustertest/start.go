@@ -32,6 +32,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/testutil/testport"
 	"github.com/zooctl/zooctl/localcluster"
 	"github.com/zooctl/zooctl/localcluster/server"
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
@@ -63,7 +64,7 @@ func Embedded(t testing.TB, n int, configure func(*server.Config)) string {
 		addrs                  []string
 	)
 	for id := range uint64(n) {
-		c, p := listen(t), listen(t)
+		c, p := testport.Listen(t), testport.Listen(t)
 		clients, peerListeners = append(clients, c), append(peerListeners, p)
 		addrs = append(addrs, c.Addr().String())
 		peers = append(peers, server.Peer{ID: id + 1, Addr: p.Addr().String()})
@@ -98,15 +99,6 @@ func Embedded(t testing.TB, n int, configure func(*server.Config)) string {
 		})
 	}
 	return strings.Join(addrs, ",")
-}
-
-func listen(t testing.TB) net.Listener {
-	t.Helper()
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	return l
 }
 
 // sharedProcessTick is the longer Raft tick for servers that share the Go scheduler with their tests. Busy

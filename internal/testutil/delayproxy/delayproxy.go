@@ -6,12 +6,14 @@ import (
 	"net"
 	"sync"
 	"time"
+
+	"github.com/zooctl/zooctl/internal/testutil/testport"
 )
 
 // Start starts a proxy for the server at addr and returns its loopback address. It accepts connections at
 // once, and delays the data in each direction by delay.
 func Start(addr string, delay time.Duration) (proxyAddr string, stop func(), err error) {
-	l, err := net.Listen("tcp", "127.0.0.1:0")
+	l, err := testport.ListenUntilExit()
 	if err != nil {
 		return "", nil, err
 	}

@@ -159,7 +159,7 @@ func TestTheChecksFindUntestedAdvice(t *testing.T) {
 	must(0, os.MkdirAll(filepath.Join(root, "testdata", "hints"), 0o700))
 	for name, text := range map[string]string{
 		"testdata/hints/a.txtar": "follow p.two\n[linux] follow p.two:2\nskip\nfollow p.skipped\n",
-		"p_test.go":               `package p; func f() { hinttest.Follow(t, "p.inGo", out) }`,
+		"p_test.go":              `package p; func f() { hinttest.Follow(t, "p.inGo", out) }`,
 		"p.go": "package p\nconst two hints.Hint = \"`zooctl ls` or `zooctl rm`\"\n" + `
 			const skipped hints.Hint = "remove {file}"
 			const inGo hints.Hint = "remove {file}"

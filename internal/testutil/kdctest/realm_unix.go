@@ -4,17 +4,16 @@ package kdctest
 
 import (
 	"fmt"
-	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"strings"
-	"sync"
 	"syscall"
 	"testing"
 	"time"
 
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/testport"
 )
 
 // Realm is a running Kerberos realm. It is stopped when the test finishes.
@@ -50,27 +49,15 @@ func StartNamed(t testing.TB, name string) *Realm {
 
 func (r *Realm) start() {
 	r.t.Helper()
-	startMu.Lock()
-	defer startMu.Unlock()
-	for range 5 { // another program may take the port first
-		r.writeConfig()
-		if r.startKDC() {
-			return
-		}
+	r.writeConfig()
+	if !r.startKDC() {
+		r.t.Fatalf("the KDC did not start:\n%s", r.Log())
 	}
-	r.t.Fatalf("the KDC did not start:\n%s", r.Log())
 }
 
-// startMu serializes KDC startup. Otherwise two KDCs could choose the same free port, and both would bind it
-// without an error.
-var startMu sync.Mutex
-
-// writeConfig writes the configuration, with a port that is free now.
+// writeConfig writes the configuration, with a port that is reserved for the test.
 func (r *Realm) writeConfig() {
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		r.t.Fatal(err)
-	}
+	l := testport.Listen(r.t)
 	r.Addr = l.Addr().String()
 	_ = l.Close()
 	r.write("krb5.conf", fmt.Sprintf(`[libdefaults]

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"net"
 	"os"
+	"runtime/debug"
 	"sync"
 	"testing"
 )
@@ -12,26 +13,40 @@ import (
 const (
 	firstPort, lastPort = 10_000, 20_000
 	blockSize           = 125
+	// A client can keep reconnecting for a while after its test has finished. A test binary therefore uses this
+	// many blocks before it reuses a port.
+	blocksBeforeReuse = 4
 )
 
 var ports portPool
 
+var inOwnModule = sync.OnceValue(func() bool {
+	info, ok := debug.ReadBuildInfo()
+	return ok && info.Main.Path == "github.com/zooctl/zooctl"
+})
+
 // portPool lends each port to one test at a time.
 type portPool struct {
-	mu     sync.Mutex
-	blocks []net.Listener // listeners that reserve the blocks; they stay open until the program exits
-	free   []int          // least recently used first
+	mu       sync.Mutex
+	blocks   []net.Listener // listeners that reserve the blocks; they stay open until the program exits
+	unused   []int
+	released []int // least recently used first
 }
 
 func (p *portPool) reserve() (port int, err error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if len(p.free) == 0 {
-		if err := p.addBlock(); err != nil {
-			return 0, err
-		}
+	if len(p.unused) == 0 && (len(p.blocks) < blocksBeforeReuse || len(p.released) < blockSize) {
+		err = p.addBlock()
 	}
-	port, p.free = p.free[0], p.free[1:]
+	switch {
+	case len(p.unused) > 0:
+		port, p.unused = p.unused[0], p.unused[1:]
+	case len(p.released) > 0:
+		port, p.released = p.released[0], p.released[1:]
+	default:
+		return 0, err
+	}
 	return port, nil
 }
 
@@ -57,7 +72,7 @@ func (p *portPool) addBlock() (err error) {
 		}
 		p.blocks = append(p.blocks, l)
 		for port := first + 1; port < first+blockSize; port++ {
-			p.free = append(p.free, port)
+			p.unused = append(p.unused, port)
 		}
 		return nil
 	}
@@ -67,7 +82,7 @@ func (p *portPool) addBlock() (err error) {
 func (p *portPool) release(port int) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.free = append(p.free, port)
+	p.released = append(p.released, port)
 }
 
 func listen(port int) (net.Listener, error) {
@@ -76,14 +91,30 @@ func listen(port int) (net.Listener, error) {
 
 // Listen returns a loopback listener whose port no other test uses until this test finishes. The port is
 // below the ephemeral range, so no outgoing connection can take it.
+//
+// Other modules reach Listen through clustertest. They get an ephemeral port, because their tests may need fixed
+// ports in the pool's range.
 func Listen(t testing.TB) net.Listener {
 	t.Helper()
+	if !inOwnModule() {
+		l, err := listen(0)
+		if err != nil {
+			t.Fatal(err)
+		}
+		return l
+	}
 	l, port, err := ports.listen()
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { ports.release(port) })
 	return l
+}
+
+// ListenUntilExit is like [Listen], but reserves the port until this program exits.
+func ListenUntilExit() (net.Listener, error) {
+	l, _, err := ports.listen()
+	return l, err
 }
 
 // Reserve returns a port for another process to listen on. It is reserved until this program ends.

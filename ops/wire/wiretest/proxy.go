@@ -2,10 +2,10 @@ package wiretest
 
 import (
 	"maps"
-	"net"
 	"sync"
 	"testing"
 
+	"github.com/zooctl/zooctl/internal/testutil/testport"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/ops/wire/relay"
 )
@@ -39,10 +39,7 @@ type trap struct{ caught, free chan struct{} }
 // NewProxy starts a Proxy for the server at addr. It stops when the test finishes.
 func NewProxy(t testing.TB, addr string) *Proxy {
 	t.Helper()
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
+	l := testport.Listen(t)
 	p := &Proxy{
 		Addr: l.Addr().String(), muted: make(map[*relay.Link]bool), counts: make(Counts),
 		requestsToCut: make(map[wire.Op]bool), repliesToCut: make(map[wire.Op]int), refusalCodes: make(map[wire.Op]wire.Code), traps: make(map[wire.Op]*trap),

@@ -5,12 +5,12 @@
 package faultproxy
 
 import (
-	"net"
 	"slices"
 	"sync"
 	"sync/atomic"
 	"testing"
 
+	"github.com/zooctl/zooctl/internal/testutil/testport"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/ops/wire/relay"
 )
@@ -69,10 +69,7 @@ const maxRequest = 128 << 20
 // New starts a proxy for server. It stops when the test finishes.
 func New(t testing.TB, server string, rules Rules) *Proxy {
 	t.Helper()
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
+	l := testport.Listen(t)
 	p := &Proxy{Addr: l.Addr().String(), rules: rules}
 	p.relay = relay.Start(l, relay.Config[*pendingRequest]{
 		Dial: relay.TCP(server), MaxRequest: maxRequest,

@@ -1,0 +1,11 @@
+package testport
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+)
+
+func TestOwnTestsUseThePortPool(t *testing.T) {
+	assert.True(t, inOwnModule(), "inOwnModule() in a test of zooctl")
+}
