@@ -6,8 +6,10 @@
 export CGO_ENABLED ?= 0
 # Tests, vet and releases compile with the same flags, so they share the build cache. 'lint' runs vet.
 export GOFLAGS ?= -trimpath -vet=off
-# Every target except 'test' and 'test-slow' runs both tiers.
+# Every target except 'test', 'test-slow' and 'test-timed' runs all tiers.
 export ZOOCTL_TEST_TIER := all
+pkg := ./...
+run :=
 cache := $(CURDIR)/.cache
 # 'go test' with all cores busy.
 gotest := scripts/ci/gotest
@@ -17,32 +19,46 @@ scripted := $(patsubst %/testdata/script,./%,$(wildcard cmd/testdata/script cmd/
 concurrent := ./localcluster/server ./localcluster/server/consensus ./internal/proxy ./ops ./ops/watch ./ops/wire/relay \
 	./recipes ./recipes/lease ./recipes/pool ./recipes/queue ./recipes/runner ./shell
 
-help: ## print this help
-	@grep -hE '^[a-z0-9.-]+:.*##' Makefile | sed 's/:[^#]*## /\t/' | expand -t 17
+## Everyday targets
 
 build: ## build ./zooctl
 	go build -trimpath -o zooctl ./cmd/zooctl
 
-wheel: ## build the plugin for pytest in dist/fixtures
-	go run ./scripts/release/fixtures -only wheel
+test: ## run the fast tests; pkg=./DIR selects packages, and run=PATTERN selects tests of any tier
+	ZOOCTL_TEST_TIER=$(if $(value run),all,fast) $(gotest) $(if $(value run),-run '$(value run)') $(flags) $(pkg)
 
-jar: ## build the extension for JUnit in dist/fixtures/maven; needs a JDK and Maven
-	scripts/ci/install.sh fixture-jars
-	go run ./scripts/release/fixtures -only jar
+test-all: ## run the tests of all tiers
+	$(MAKE) -j 1 -k test test-slow test-timed
+
+lint: ## check formatting, and lint the Go code, the Python and shell scripts, and the GitHub workflows; needs 'make tools'
+	! gofmt -l . | grep .
+	$(cache)/bin/actionlint .github/workflows/*.yml
+	$(cache)/fixtures/bin/ruff check --no-cache --config localcluster/python/pyproject.toml scripts/bench/fleet
+	$(cache)/fixtures/bin/ruff check --no-cache scripts/e2e/fleet
+	$(cache)/fixtures/bin/mypy --strict --cache-dir $(cache)/mypy scripts/bench/fleet
+	git ls-files 'scripts/*.sh' .ci/run scripts/ci/gotest | xargs grep -l '^#!' | xargs shellcheck --exclude=SC2001,SC2015,SC2016
+	scripts/ci/lint.sh
+
+docs: ## rewrite the tables of the manual that come from the code
+	go test ./cmd -run TestDocs -update
+	go test ./ops/doctor -run TestDocs -update
 
 tools: ## install what CI needs: Apache ZooKeeper, other clients, linters
 	scripts/ci/install.sh
 
-# Tests on the embedded servers
+ci: ## run every check that a change must pass
+	.ci/run
 
-test: ## run the fast tests; needs only Go
-	ZOOCTL_TEST_TIER=fast $(gotest) $(flags) ./...
+help: ## print this help
+	@awk -F ':.*## ' '/^## / { print gap substr($$0, 4) ":"; gap = "\n" } /^[a-z0-9.-]+:.*## / { printf "  %-17s%s\n", $$1, $$2 }' Makefile
+
+## Tests on the embedded servers
 
 test-slow: ## run the slow and exhaustive tests, which 'test' skips
-	scripts/ci/slow-tier.sh $(flags)
+	scripts/ci/tier.sh Slow $(flags)
 
-test-all: ## run the fast and the slow tests
-	$(gotest) $(flags) ./...
+test-timed: ## run the tests that depend on real timers; needs an idle machine
+	scripts/ci/tier.sh Timed $(flags)
 
 test-shell: ## run the scripts again, with each command sent through 'zooctl shell'
 	ZOOCTL_TEST_VIA=shell $(gotest) -run '^TestScript$$' $(scripted)
@@ -101,7 +117,7 @@ fuzz: ## run every fuzz target for FUZZTIME (10s); 'test' runs their known input
 	scripts/ci/fuzz.sh
 	COMPLETION_SEED=$$(date +%s) COMPLETION_NAMES=85 go test -count=1 -v -run TestCompletionKeepsNamesAsText ./cmd/internal/e2e
 
-# Tests on Apache ZooKeeper
+## Tests on Apache ZooKeeper
 
 apache: ## run the tests on Apache ZooKeeper 3.8 and 3.9; needs 'make tools'
 	ZOOCTL_TEST_REPEATED=skip $(MAKE) apache-3.8
@@ -123,7 +139,7 @@ differ: ## compare the embedded servers with Apache ZooKeeper at random: DIFFER_
 	ZOOCTL_TEST_APACHE=required go test -count=1 -timeout 0 -v -run TestApache ./scripts/differ
 	ZOOCTL_TEST_APACHE=required ZOOKEEPER_HOME=$(cache)/zookeeper-3.9 go test -count=1 -timeout 0 -v -run TestApache ./scripts/differ
 
-# Tests of the other systems, on Linux or on that system
+## Tests of the other systems, on Linux or on that system
 
 macos: ## run the platform-specific tests with the macOS code, emulated on Linux ('nightly' runs all)
 	scripts/platforms/test.sh macos
@@ -131,19 +147,18 @@ macos: ## run the platform-specific tests with the macOS code, emulated on Linux
 windows: ## run the platform-specific tests with the Windows build, under Wine; needs 'make tools'
 	scripts/platforms/test.sh windows
 
-# Checks of the source and the release
-
-lint: ## check formatting, and lint the Go code, the Python scripts and the GitHub workflows; needs 'make tools'
-	! gofmt -l . | grep .
-	$(cache)/bin/actionlint .github/workflows/*.yml
-	$(cache)/fixtures/bin/ruff check --no-cache --config localcluster/python/pyproject.toml scripts/bench/fleet
-	$(cache)/fixtures/bin/ruff check --no-cache scripts/e2e/fleet
-	$(cache)/fixtures/bin/mypy --strict --cache-dir $(cache)/mypy scripts/bench/fleet
-	scripts/ci/lint.sh
+## Checks of the source and the release
 
 cross: ## check the code for other systems; 'packages' builds it
 	GOOS=darwin GOARCH=arm64 go vet ./...
 	GOOS=windows GOARCH=amd64 go vet ./...
+
+wheel: ## build the plugin for pytest in dist/fixtures
+	go run ./scripts/release/fixtures -only wheel
+
+jar: ## build the extension for JUnit in dist/fixtures/maven; needs a JDK and Maven
+	scripts/ci/install.sh fixture-jars
+	go run ./scripts/release/fixtures -only jar
 
 dist: ## build all files of a release in dist, from a tag in a scratch clone; needs Debian
 	scripts/ci/install.sh goreleaser fixture-jars
@@ -158,17 +173,10 @@ reproduce: ## build a release twice, and compare the checksums; needs Debian
 	scripts/ci/install.sh goreleaser fixture-jars
 	scripts/release/reproduce.sh
 
-ci: ## run every check that a change must pass
-	.ci/run
-
 nightly: ## repeat the tests with more samples, through the shell and on Apache ZooKeeper 3.8; run 'apache-slow', 'compat-all' and 'reproduce'
-	ZOOCTL_TEST_NIGHTLY=1 scripts/ci/schedule.sh nightly
+	scripts/ci/schedule.sh nightly
 
-# Generated files
-
-docs: ## rewrite the tables of the manual that come from the code
-	go test ./cmd -run TestDocs -update
-	go test ./ops/doctor -run TestDocs -update
+## Generated files
 
 update: ## rewrite the expected output of the scripts and transcripts; look at what changed
 	go test $(scripted) -run TestScript -update

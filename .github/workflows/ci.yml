@@ -12,24 +12,52 @@ concurrency:
   group: ${{ github.workflow }}-${{ github.event_name }}-${{ github.ref }}
   cancel-in-progress: true
 jobs:
-  ci:
+  linux:
+    name: ${{ matrix.name }}
+    strategy:
+      fail-fast: false
+      matrix:
+        # Together, these jobs run the same targets as .ci/run.
+        include:
+          - { name: Lint and tests, targets: lint test test-slow test-timed }
+          - { name: Race detector, targets: race }
+          - { name: Apache ZooKeeper, targets: apache-3.9 }
+          - { name: Compatibility, targets: compat fixtures suites }
+          - { name: Jobs and networks, targets: wrappers everyday fleet }
+          - { name: Packages and platforms, targets: cross packages macos windows }
     runs-on: ubuntu-24.04
-    timeout-minutes: 300 # for 'make nightly'
-    container:
+    timeout-minutes: 90
+    container: &debian
       # The tag names no patch, so it is the newest one of Go 1.26. Debian 12 packages Apache ZooKeeper 3.8.
       image: golang:1.26-bookworm
       # Tests trace servers and create namespaces. The init process reaps the orphans of killed commands.
       options: --init --privileged
-    steps:
+    steps: &steps
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
           fetch-depth: 0 # 'make compat' builds the releases
       - run: git config --global --add safe.directory '*' # 'make packages' clones the checkout
-      - run: .ci/run
-        if: github.event_name != 'schedule'
-      - run: make nightly
-        if: github.event_name == 'schedule'
+      - uses: actions/cache@v4
+        with:
+          path: |
+            /go/pkg/mod
+            ~/.cache/go-build
+            ~/.cache/zooctl-tools
+          key: ${{ matrix.name }}-${{ hashFiles('go.sum', 'scripts/ci/install.sh') }}
+          restore-keys: ${{ matrix.name }}-
+      - run: scripts/ci/schedule.sh ${{ matrix.targets }}
+  nightly:
+    name: ${{ matrix.name }}
+    if: github.event_name == 'schedule'
+    strategy:
+      matrix:
+        include:
+          - { name: Nightly, targets: nightly }
+    runs-on: ubuntu-24.04
+    timeout-minutes: 300
+    container: *debian
+    steps: *steps
   systems:
     strategy:
       fail-fast: false

@@ -31,4 +31,4 @@ awk '
     for (test in skipped) if (!(test in ran)) { n["skip"]++; print "skipped in every part: " test }
     printf "%s%d passed, %d failed, %d skipped\n", bad, n["pass"], n["fail"], n["skip"]
     exit n["fail"] > 0 || n["pass"] == 0
-  }' ./*.json
+  }' ./results.*

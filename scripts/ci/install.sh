@@ -158,6 +158,7 @@ need_for_packages
 [ -f /usr/share/java/zookeeper.jar ] || need+=(zookeeper)
 [ -f /usr/share/java/slf4j-simple.jar ] || need+=(libslf4j-java)
 command -v npm >/dev/null || need+=(nodejs npm)
+command -v shellcheck >/dev/null || need+=(shellcheck)
 command -v zsh >/dev/null || need+=(zsh)
 command -v fish >/dev/null || need+=(fish)
 command -v parallel >/dev/null || need+=(parallel)

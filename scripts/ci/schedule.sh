@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # Runs the Makefile targets that every change must pass. With the argument 'nightly', it runs the nightly targets.
+# Other arguments name the targets to run.
 # A failed target does not stop the others. The summary shows the test count and each target's result and duration.
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
@@ -20,15 +21,13 @@ part() {
 }
 
 each_change() {
+  part lint
   part test
   part test-slow
+  part test-timed
 
-  # Static checks run at low priority, on the CPU time that the following tests leave unused.
-  (
-    niceness=19
-    part lint
-    part cross
-  ) &
+  # This check runs at low priority, on the CPU time that the following tests leave unused.
+  niceness=19 part cross &
   # These targets need little CPU time.
   (
     niceness=10 part packages &
@@ -54,6 +53,8 @@ each_change() {
 # nightly repeats the tests with more samples, through the shell, on a second Apache ZooKeeper version, with the race
 # detector and for the other operating systems. It also checks that the release build is reproducible.
 nightly() {
+  export ZOOCTL_TEST_NIGHTLY=1
+  part test-timed
   # These targets can run in the background: compat-all uses private network namespaces, and reproduce opens no ports.
   niceness=12 part compat-all &
   niceness=19 part reproduce &
@@ -61,7 +62,8 @@ nightly() {
   # apache-slow runs early because it mostly waits, which leaves the CPU to the background targets.
   part apache-slow
   part fleet
-  part test-all
+  part test
+  part test-slow
   part test-shell
   part keeper
   part systemd
@@ -75,7 +77,11 @@ nightly() {
 
 part tools || exit
 export ZOOCTL_TEST_PROGRAMS=required
-if [ "${1:-}" = nightly ]; then nightly; else each_change; fi
+case ${1:-} in
+  '') each_change ;;
+  nightly) nightly ;;
+  *) for target; do part "$target"; done ;;
+esac
 
 scripts/ci/count.sh || echo "=== the count of tests FAILED" >>"$summary"
 cat "$summary"

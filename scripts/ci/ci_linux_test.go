@@ -1,0 +1,84 @@
+package ci_test
+
+import (
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/zooctl/zooctl/internal/testutil/must"
+	"github.com/zooctl/zooctl/internal/testutil/testproc"
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
+)
+
+const root = "../../"
+
+// findAll returns the first submatch of each match of pattern in a file.
+func findAll(t *testing.T, file, pattern string) (found []string) {
+	t.Helper()
+	for _, match := range regexp.MustCompile(pattern).FindAllSubmatch(must.Get(os.ReadFile(file))(t), -1) {
+		found = append(found, string(match[1]))
+	}
+	return found
+}
+
+// alternatives expands a pattern such as "Test(A|B).*" into "TestA.*" and "TestB.*".
+func alternatives(pattern string) (all []string) {
+	prefix, rest, _ := strings.Cut(pattern, "(")
+	group, suffix, _ := strings.Cut(rest, ")")
+	for alternative := range strings.SplitSeq(group, "|") {
+		all = append(all, prefix+alternative+suffix)
+	}
+	return all
+}
+
+// 'go test' ignores a pattern that matches nothing, so renaming a test could silently remove it from a CI step.
+func TestEveryTestPatternMatchesATest(t *testing.T) {
+	names := strings.Fields(string(must.Get(exec.Command("./find-tests.sh", "^func Test").Output())(t)))
+	for _, file := range must.Get(filepath.Glob(root + "cmd/*/testdata/script/*.txtar"))(t) {
+		names = append(names, "TestScript/cli/"+strings.TrimSuffix(filepath.Base(file), ".txtar"))
+	}
+	check := func(file, finder, anchor string) {
+		patterns := findAll(t, root+file, finder)
+		require.NotEmpty(t, patterns, "test patterns in %s", file)
+		for _, pattern := range patterns {
+			for _, alternative := range alternatives(strings.ReplaceAll(pattern, "$$", "$")) {
+				if !slices.ContainsFunc(names, regexp.MustCompile("^"+alternative+anchor).MatchString) {
+					t.Errorf("%s: the pattern %s matches no test, want at least one", file, alternative)
+				}
+			}
+		}
+	}
+	for _, file := range []string{"Makefile", "scripts/ci/apache.sh", "CONTRIBUTING.md", "docs/development/testing.md"} {
+		check(file, `run[ =]'?\^?(Test[\w(|)$]+)`, "")
+	}
+	for _, file := range []string{"scripts/platforms/macos.txt", "scripts/platforms/windows.txt"} {
+		check(file, `(?m)^(?:wine )?(?:test|without) (\S+)`, "$")
+	}
+}
+
+func TestWorkflowRunsTheSameTargetsAsLocalCI(t *testing.T) {
+	function := findAll(t, "schedule.sh", `(?s)each_change\(\) \{(.*?)\n\}`)
+	require.Len(t, function, 1, "definitions of each_change")
+	want := []string{"nightly"}
+	for _, match := range regexp.MustCompile(`part (\S+)`).FindAllStringSubmatch(function[0], -1) {
+		want = append(want, match[1])
+	}
+	jobs := findAll(t, root+".github/workflows/ci.yml", `targets: (.*) \}`)
+	assert.ElementsMatch(t, want, strings.Fields(strings.Join(jobs, " ")), "targets of the GitHub workflow")
+}
+
+func TestLeftoverProcessIsReportedAndKilled(t *testing.T) {
+	variable := "LEFTOVER=" + t.TempDir()
+	cmd := exec.Command("./kill-leftovers.sh", "env", "-i", variable, "sh", "-ec", "setsid sleep 600 >/dev/null 2>&1 & exit 3")
+	output, err := cmd.CombinedOutput()
+	require.EqualError(t, err, "exit status 3", "result of kill-leftovers.sh")
+	assert.Contains(t, string(output), "sleep 600", "output of kill-leftovers.sh")
+	testwait.Until(t, "the leftover process has exited", func() bool { return testproc.WithEnvironment(variable) == nil })
+}

@@ -1,0 +1,2 @@
+// Package ci tests the scripts that select and run zooctl's tests.
+package ci
