@@ -22,9 +22,9 @@ import (
 // fourLetterWords lists the supported four-letter words in cobra's completion format: the word, a tab and a
 // description. "Keeper" means ClickHouse Keeper.
 var fourLetterWords = []string{
-	"conf\tconfiguration", "cons\tconnections", "crst\tresets the figures of connections", "dirs\tsize of files", "dump\tsessions and ephemeral znodes",
-	"envi\tenvironment", "gtmk\ttrace mask", "hash\tdigests of the tree", "isro\twhether it is read-only", "mntr\tall figures", "ruok\twhether it runs",
-	"srst\tresets the figures of the server", "srvr\tthe server in short", "stat\tserver and connections", "wchc\twatches by session", "wchp\twatches by path", "wchs\twatches in short",
+	"conf\tconfiguration", "cons\tconnections", "crst\treset connection statistics", "dirs\tsize of files", "dump\tsessions and ephemeral znodes",
+	"envi\tenvironment", "gtmk\ttrace mask", "hash\tdigests of the tree", "isro\twhether it is read-only", "mntr\tall metrics", "ruok\twhether it runs",
+	"srst\treset server statistics", "srvr\tserver summary", "stat\tserver and connections", "wchc\twatches by session", "wchp\twatches by path", "wchs\twatch summary",
 	"apiv\tKeeper: API version", "ftfl\tKeeper: feature flags", "lgif\tKeeper: state of the log", "pfev\tKeeper: profile events",
 }
 

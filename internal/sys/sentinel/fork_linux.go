@@ -16,7 +16,7 @@ const isMIPS = runtime.GOARCH == "mips" || runtime.GOARCH == "mipsle" || runtime
 // delivered first.
 const dismissSignal = syscall.Signal(40)
 
-// signalMask is the kernel's sigset_t.
+// signalMask is large enough for the kernel's sigset_t on every architecture.
 type signalMask [128 / bits.UintSize]uint
 
 // forkArgs holds the preallocated system call arguments of a sentinel that is forked without exec. Neither a

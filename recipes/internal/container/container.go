@@ -67,8 +67,8 @@ func MayBeContainer(ctx context.Context, c *ops.Conn, path string) (bool, error)
 }
 
 // PreventDeletion adds a persistent placeholder child, so that the servers do not delete the znode if it is a
-// container. It does so only if the subtree contains nothing but active locks and the ACL permits it. It
-// sends no request if stat shows no children.
+// container. It does so if a limited walk of the subtree finds nothing but active locks, and the ACL permits
+// it. It sends no request if stat shows no children.
 func PreventDeletion(ctx context.Context, c *ops.Conn, path string, stat ops.Stat) error {
 	if stat.NumChildren == 0 || path == "/" {
 		return nil
