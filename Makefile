@@ -178,15 +178,16 @@ nightly: ## repeat the tests with more samples, through the shell and on Apache 
 
 ## Generated files
 
-update: ## rewrite the expected output of the scripts and transcripts; look at what changed
+update: ## rewrite the expected output of the scripts, transcripts and screens; look at what changed
 	go test $(scripted) -run TestScript -update
 	go test ./scripts/e2e/manual -run TestTranscripts -update
+	ZOOCTL_UPDATE_SCREENS=yes go test -count=1 -skip '^TestScript$$' ./cmd/admin ./cmd/browse ./cmd/repl
 
 exports: ## rewrite the list of exported names that no release has yet; look at what changed
 	ZOOCTL_TEST_COMPAT=required go test -count=1 ./scripts/e2e/compat -run 'TestAPI/new_names' -rewrite
 
-bench: ## run the benchmarks and rewrite docs/reference/benchmarks.md; only=NAME selects sections; needs 'make tools'
-	go run ./scripts/bench -readme docs/reference/benchmarks.md -only "$(only)" $(flags)
+bench: ## run the benchmarks and rewrite their tables; only=NAME selects sections; needs 'make tools'
+	go run ./scripts/bench -readme docs/reference/benchmarks.md,scripts/bench/README.md -only "$(only)" $(flags)
 
 frames: ## record frames of other clients and a real server; needs 'make tools'
 	go run ./scripts/capture $(cache)/venv/bin/python testdata/frames

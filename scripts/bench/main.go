@@ -118,7 +118,7 @@ func parseFlags(args []string) (options, error) {
 	var o options
 	var engines, only string
 	fs := flag.NewFlagSet("bench", flag.ContinueOnError)
-	fs.StringVar(&o.resultsFile, "readme", "", "`file` to replace the figures in, instead of printing them")
+	fs.StringVar(&o.resultsFile, "readme", "", "comma-separated `files` to replace the figures in, instead of printing them")
 	fs.IntVar(&o.rounds, "rounds", minRounds, "how often each engine is measured")
 	fs.StringVar(&engines, "engines", "embedded,apache", "what to measure, in the order of a round")
 	fs.StringVar(&o.apacheDir, "dist", "", "`folder` of Apache ZooKeeper, if it is not found by itself")
@@ -172,17 +172,20 @@ func (o *options) wantsAny(parts ...string) bool { return slices.ContainsFunc(pa
 // bench runs the selected measurements, and prints the results or writes them to the -readme file.
 func bench(ctx context.Context, o options, out, stderr io.Writer) error {
 	wanted := slices.DeleteFunc(sections(), func(s section) bool { return !o.wantsAny(s.parts...) })
+	pages := make(map[string]string)
 	if o.resultsFile != "" { // fail before measuring if the results cannot be written
 		for _, s := range wanted {
-			if err := checkMarkers(o.resultsFile, s.name()); err != nil {
+			page, err := findPage(strings.Split(o.resultsFile, ","), s.name())
+			if err != nil {
 				return err
 			}
+			pages[s.name()] = page
 		}
 	}
 	for _, s := range wanted {
 		text, err := s.measure(ctx, &o, stderr)
 		if err == nil && o.resultsFile != "" {
-			err = replaceResults(o.resultsFile, s.name(), text)
+			err = replaceResults(pages[s.name()], s.name(), text)
 		} else if err == nil {
 			_, err = fmt.Fprintln(out, text)
 		}

@@ -43,6 +43,19 @@ func checkMarkers(file, section string) error {
 	return nil
 }
 
+// findPage returns the first file that contains the section's markers.
+func findPage(files []string, section string) (string, error) {
+	var errs []error
+	for _, file := range files {
+		err := checkMarkers(file, section)
+		if err == nil {
+			return file, nil
+		}
+		errs = append(errs, err)
+	}
+	return "", errors.Join(errs...)
+}
+
 // replaceResults atomically replaces a section's results in file.
 func replaceResults(file, section, newResults string) error {
 	b, err := os.ReadFile(file)

@@ -27,6 +27,6 @@ if [ "$(grep -cE $'\t(leader|follower)\t' "$state")" -lt 3 ]; then
 fi
 for server in $servers; do
   echo "restarting $server"
-  server=$server host=${server%:*} bash -c "$restart"
+  env server="$server" host="${server%:*}" bash -c "$restart"
   await_health
 done
