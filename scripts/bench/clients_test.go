@@ -4,18 +4,17 @@ import (
 	"context"
 	"strings"
 	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 )
 
-func TestWarmUpLastsWhileTheCostFalls(t *testing.T) {
+func TestWarmUpContinuesUntilTheCostLevelsOff(t *testing.T) {
 	costs := []float64{9, 9, 9, 9, 9, 9, 9, 9, 8, 7, 6, 5, 4, 9, 4, 4, 4, 4, 4, 4}
 	for n := range 18 {
-		if hasLevelledOff(costs[:n]) {
-			t.Errorf("flat after %v", costs[:n])
-		}
+		assert.False(t, hasLevelledOff(costs[:n]), "hasLevelledOff(%v)", costs[:n])
 	}
-	if !hasLevelledOff(costs) {
-		t.Errorf("not flat after %v", costs)
-	}
+	assert.True(t, hasLevelledOff(costs), "hasLevelledOff(%v)", costs)
 }
 
 func TestRoundsRotateClientsAndEngines(t *testing.T) {
@@ -31,16 +30,12 @@ func TestRoundsRotateClientsAndEngines(t *testing.T) {
 		}
 	}
 	for round := range 2 {
-		if err := clientRound(t.Context(), round, sides, new(results)); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, clientRound(t.Context(), round, sides, new(results)))
 	}
-	if got := strings.Join(order, " "); got != "E1 A1 E2 A2 E3 A3 A2 E2 A3 E3 A1 E1" {
-		t.Error(got)
-	}
+	assert.Equal(t, "E1 A1 E2 A2 E3 A3 A2 E2 A3 E3 A1 E1", strings.Join(order, " "), "order of the measurements")
 }
 
-func TestTableShowsTheRangeOfRoundsThatDisagree(t *testing.T) {
+func TestTableShowsTheRangeOfNoisyResults(t *testing.T) {
 	var r results
 	for row, ratios := range map[string][]float64{"noise": {0.3, 1, 3}, "equal": {0.9, 1, 1.1}, "faster": {2, 5, 20}} {
 		for _, ratio := range ratios {
@@ -49,7 +44,7 @@ func TestTableShowsTheRangeOfRoundsThatDisagree(t *testing.T) {
 		}
 	}
 	got := r.table([]string{engineEmbedded, engineApache})
-	if !strings.Contains(got, "| noise | 1/s | 1/s | **1.0** (0.30–3.0) |") || !strings.Contains(got, "| equal") || !strings.Contains(got, "| faster") {
-		t.Error(got)
+	for _, row := range []string{"| noise | 1/s | 1/s | **1.0** (0.30–3.0) |", "| equal", "| faster"} {
+		assert.Contains(t, got, row, "result table")
 	}
 }

@@ -1,11 +1,12 @@
 package main
 
 import (
-	"strings"
 	"testing"
+
+	"github.com/stretchr/testify/assert"
 )
 
-func TestLatencyTable(t *testing.T) {
+func TestLatencyTableComparesZooctlWithJava(t *testing.T) {
 	var r results
 	f := &sampleSet{title: "E"}
 	f.add("rate", perSecond, 1000)
@@ -14,7 +15,5 @@ func TestLatencyTable(t *testing.T) {
 		f.add(javaRowPrefix+"p50", seconds, 0.002)
 	}
 	r.add(engineEmbedded, f)
-	if text := r.latencyTable([]string{engineEmbedded}); !strings.Contains(text, "| E, 1,000/s: p50 | 2.00 ms | 2.00 ms | **1.0** (0.50–1.5) |\n") {
-		t.Error(text)
-	}
+	assert.Contains(t, r.latencyTable([]string{engineEmbedded}), "| E, 1,000/s: p50 | 2.00 ms | 2.00 ms | **1.0** (0.50–1.5) |\n", "latency table")
 }

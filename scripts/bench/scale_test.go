@@ -4,10 +4,15 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/zooctl/zooctl/internal/testutil/must"
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 )
 
-func TestScaleTable(t *testing.T) {
+func TestScaleTableComparesSmallAndLargeTrees(t *testing.T) {
 	var r results
 	for _, f := range []struct {
 		engine    string
@@ -19,80 +24,49 @@ func TestScaleTable(t *testing.T) {
 		r.add(f.engine, fs)
 	}
 	text := r.scaleTable([]string{engineEmbedded, engineApache})
-	if want := "| set | 1,000,000 znodes | 1.00 ms | 1.20 ms | 1.2 | 2.00 ms | 6.00 ms | 3.0 | 0.20 |"; !strings.Contains(text, want) || strings.Count(text, "| set |") != 1 {
-		t.Errorf("want one row %q in\n%s", want, text)
-	}
-	if text := new(results).scaleTable([]string{engineEmbedded}); text != "" {
-		t.Errorf("of nothing: %q", text)
-	}
+	assert.Contains(t, text, "| set | 1,000,000 znodes | 1.00 ms | 1.20 ms | 1.2 | 2.00 ms | 6.00 ms | 3.0 | 0.20 |", "scale table")
+	assert.Equal(t, 1, strings.Count(text, "| set |"), "rows for set in:\n%s", text)
+	assert.Empty(t, new(results).scaleTable([]string{engineEmbedded}), "scale table without results")
 }
 
-// TestCrowd has sessions watch a znode of a real server, and counts their events.
-func TestCrowd(t *testing.T) {
+func TestSessionPoolCountsWatchEvents(t *testing.T) {
 	server := clustertest.Start(t, 1)
 	conn, err := connect(t.Context(), server)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	defer conn.Close()
-	if err := create(conn, "/w", nil); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, create(conn, "/w", nil))
 	c := newSessionPool([]string{server}, "/w")
 	defer c.close()
 	for _, n := range []int{3, 20} {
-		if err := c.grow(t.Context(), n); err != nil {
-			t.Fatal(err)
-		}
-		if err := c.setWatches(t.Context()); err != nil {
-			t.Fatal(err)
-		}
-		events, had := c.expectedEvents(), c.events
-		if events-had != 2*n {
-			t.Errorf("%d sessions: %d events are expected", n, events-had)
-		}
-		if err := create(conn, "/w/"+string(rune('a'+n)), nil); err != nil {
-			t.Fatal(err)
-		}
-		if _, err := conn.Set("/w", nil, -1); err != nil {
-			t.Fatal(err)
-		}
-		if err := c.waitForEvents(t.Context(), events); err != nil {
-			t.Error(err)
-		}
+		require.NoError(t, c.grow(t.Context(), n))
+		require.NoError(t, c.setWatches(t.Context()))
+		events, before := c.expectedEvents(), c.events
+		assert.Equal(t, 2*n, events-before, "expected events for %d sessions", n)
+		require.NoError(t, create(conn, "/w/"+string(rune('a'+n)), nil))
+		must.Get(conn.Set("/w", nil, -1))(t)
+		assert.NoError(t, c.waitForEvents(t.Context(), events))
 	}
 }
 
-// TestFill makes as many znodes as it is told to, where it is told to.
-func TestFill(t *testing.T) {
+func TestFillCreatesTheRequestedNumberOfZnodes(t *testing.T) {
 	server := clustertest.Start(t, 1)
 	conn, err := connect(t.Context(), server)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	defer conn.Close()
-	l := &treeLoader{rawSession: rawSession{addr: server}}
-	if err := l.connect(t.Context()); err != nil {
-		t.Fatal(err)
-	}
+	l := &treeLoader{rawSession: rawSession{addr: server, replyTimeout: testwait.Timeout}}
+	require.NoError(t, l.connect(t.Context()))
 	defer l.disconnect()
 	for _, dir := range []string{"/flat", "/deep"} {
-		if err := create(conn, dir, nil); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, create(conn, dir, nil))
 	}
 	for _, n := range []int{250, 900} {
-		if err := l.fill(t.Context(), "/flat", n, 0); err != nil {
-			t.Fatal(err)
-		}
-		if names, _, err := conn.Children("/flat"); err != nil || len(names) != n {
-			t.Errorf("%d children, want %d: %v", len(names), n, err)
-		}
+		require.NoError(t, l.fill(t.Context(), "/flat", n, 0))
+		names, _, err := conn.Children("/flat")
+		require.NoError(t, err)
+		assert.Equal(t, n, len(names), "number of children of /flat")
 	}
-	if err := l.fill(t.Context(), "/deep", 2500, 1000); err != nil {
-		t.Fatal(err)
-	}
-	if names, _, err := conn.Children("/deep"); err != nil || len(names) != 3 {
-		t.Errorf("directories %v, want 3: %v", names, err)
-	}
+	require.NoError(t, l.fill(t.Context(), "/deep", 2500, 1000))
+	names, _, err := conn.Children("/deep")
+	require.NoError(t, err)
+	assert.Len(t, names, 3, "children of /deep")
 }

@@ -48,7 +48,7 @@ func (c *sessionPool) grow(ctx context.Context, n int) error {
 	for w := range abreast {
 		wg.Go(func() {
 			for i := w; i < len(fresh) && errs[w] == nil; i += abreast {
-				fresh[i] = &rawSession{addr: c.servers[i%len(c.servers)]}
+				fresh[i] = &rawSession{addr: c.servers[i%len(c.servers)], replyTimeout: sessionTimeout}
 				errs[w] = fresh[i].connect(ctx)
 			}
 		})

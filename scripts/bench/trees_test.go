@@ -1,6 +1,10 @@
 package main
 
-import "testing"
+import (
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+)
 
 func TestTreeTableComparesWithTheSameWork(t *testing.T) {
 	var r results
@@ -17,7 +21,5 @@ func TestTreeTableComparesWithTheSameWork(t *testing.T) {
 		"| `zkCli.sh ls -R`, 9 znodes | 10/s | baseline | – |\n| ours | 200/s | 20 | – |\n" +
 		"| " + titleGetACL + " | 50/s | baseline | – |\n| export | 45/s | 0.90 | – |\n" +
 		"| `zkCli.sh deleteall`, 9 znodes | 30/s | baseline | – |\n| rm | 900/s | 30 | 30 MiB |\n"
-	if got := r.treeTable([]string{engineEmbedded}); got != want {
-		t.Errorf("got\n%s\nwant\n%s", got, want)
-	}
+	assert.Equal(t, want, r.treeTable([]string{engineEmbedded}), "tree table")
 }
