@@ -14,7 +14,7 @@ import (
 
 var rewrite = flag.Bool("rewrite", false, "rewrite the list of new exported names")
 
-// TestAPI compares what the packages export with what those of the newest release did.
+// TestAPI checks that the exported Go API is compatible with the newest release.
 func TestAPI(t *testing.T) {
 	testkind.Target(t, "compat")
 	t.Parallel()
@@ -25,7 +25,7 @@ func TestAPI(t *testing.T) {
 	t.Run("every released name compiles", func(t *testing.T) {
 		output(t, root, "go", "build", writeFile(t, filepath.Join(t.TempDir(), "uses.go"), output(t, old, api, "uses")))
 	})
-	t.Run("apidiff finds no break", func(t *testing.T) { checkTypes(t, old) })
+	t.Run("apidiff finds no incompatible change", func(t *testing.T) { checkTypes(t, old) })
 	t.Run("internal types keep their reachable members", func(t *testing.T) {
 		if report := output(t, root, api, "compare", old); report != "" {
 			t.Errorf("a program that worked with the release may not compile:\n%s", report)
@@ -36,7 +36,7 @@ func TestAPI(t *testing.T) {
 	})
 }
 
-// releasedModule returns a folder with the recorded declarations as a module.
+// releasedModule writes the release's recorded API declarations to a temporary Go module, and returns its directory.
 func releasedModule(t *testing.T) string {
 	t.Helper()
 	dir := t.TempDir()
@@ -49,27 +49,28 @@ func releasedModule(t *testing.T) string {
 	return dir
 }
 
-// checkTypes runs apidiff. api-allowed.txt has the lines of its report that break no program, and says why.
+// checkTypes checks that apidiff reports exactly the harmless changes that api-allowed.txt lists.
 func checkTypes(t *testing.T, old string) {
 	const module = "github.com/zooctl/zooctl"
 	apidiff, exports := absolute(t, root+"/.cache/bin/apidiff"), filepath.Join(t.TempDir(), "exports")
 	output(t, old, apidiff, "-m", "-w", exports, module)
-	report := changes(output(t, root, apidiff, "-m", "-incompatible", exports, module))
-	allowed := changes(readFile(t, records+"/api-allowed.txt"))
+	report := reportedChanges(output(t, root, apidiff, "-m", "-incompatible", exports, module))
+	allowed := reportedChanges(readFile(t, records+"/api-allowed.txt"))
 	for _, line := range without(report, allowed) {
 		t.Errorf("a program that worked with the release may not compile: %s", line)
 	}
 	for _, line := range without(allowed, report) {
-		t.Errorf("api-allowed.txt allows what apidiff does not report: %s", line)
+		t.Errorf("api-allowed.txt has an unused entry: %s", line)
 	}
 }
 
-// changes returns the lines of a report without its headings and remarks.
-func changes(report string) []string {
+// reportedChanges returns the entries of an apidiff report, without headings and comments.
+func reportedChanges(report string) []string {
 	return slices.DeleteFunc(strings.Split(report, "\n"), func(line string) bool { return !strings.HasPrefix(line, "- ") })
 }
 
-// checkNewNames makes each new exported name a decision: after the next release it must work for ever.
+// checkNewNames checks that new-exports.txt lists exactly the new exported names. This prevents accidental exports,
+// which cannot be removed after a release.
 func checkNewNames(t *testing.T, added []string) {
 	const list = root + "/testdata/new-exports.txt"
 	if *rewrite {

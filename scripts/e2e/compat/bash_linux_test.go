@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
 	"golang.org/x/sys/unix"
 
 	"github.com/zooctl/zooctl/shell/ptytest"
@@ -37,9 +38,9 @@ func bashCommand(command string) *exec.Cmd {
 }
 
 // bash runs a command without a terminal, as cron does.
-func (s *servers) bash(command string, patience time.Duration) outcome {
+func (s *servers) bash(command string, idleTimeout time.Duration) outcome {
 	stderr, err := os.CreateTemp("/tmp", "stderr") // with a pipe, Wait would also wait for background processes
-	must(s.t, err)
+	require.NoError(s.t, err)
 	defer os.Remove(stderr.Name())
 	defer stderr.Close()
 	var stdout strings.Builder
@@ -47,31 +48,31 @@ func (s *servers) bash(command string, patience time.Duration) outcome {
 	c.Stdout, c.Stderr, c.SysProcAttr = &stdout, stderr, &syscall.SysProcAttr{Setpgid: true}
 	c.WaitDelay = time.Second // a background process may keep stdout open
 	s.requests.Store(0)
-	must(s.t, c.Start())
-	status := waitForExit(c, patience)
+	require.NoError(s.t, c.Start())
+	status := waitForExit(c, idleTimeout)
 	if status == waiting {
 		return outcome{status: waiting}
 	}
 	return outcome{status: status, stdout: stdout.String(), stderr: readFile(s.t, stderr.Name()), requests: s.requests.Load()}
 }
 
-// bashOnTerminal runs a command on a terminal at which nobody types. It discards the output, because releases may
-// reword what they print on a terminal.
-func (s *servers) bashOnTerminal(command string, patience time.Duration) outcome {
+// bashOnTerminal runs a command on a pseudo-terminal without input. It discards the output, because terminal output
+// may change between releases.
+func (s *servers) bashOnTerminal(command string, idleTimeout time.Duration) outcome {
 	c := bashCommand("TERM=xterm\n" + command)
 	s.requests.Store(0)
 	defer ptytest.Start(s.t, c).Close()
-	return outcome{status: waitForExit(c, patience), requests: s.requests.Load()}
+	return outcome{status: waitForExit(c, idleTimeout), requests: s.requests.Load()}
 }
 
-// waitForExit returns the status of a process group's leader. It terminates the group when patience runs out. Busy
-// time counts much less than idle time, so that a command on a loaded machine does not appear to be waiting.
-func waitForExit(c *exec.Cmd, patience time.Duration) string {
+// waitForExit returns the exit status of c, or terminates its process group after idleTimeout. The timeout runs 20
+// times slower while any process is busy, so that a slow command is not mistaken for a blocked one.
+func waitForExit(c *exec.Cmd, idleTimeout time.Duration) string {
 	exited := make(chan error, 1)
 	go func() { exited <- c.Wait() }()
 	const tick = 100 * time.Millisecond
 	signal := unix.SIGTERM
-	for left := patience; ; {
+	for left := idleTimeout; ; {
 		select {
 		case <-exited:
 			if signal != unix.SIGTERM {
@@ -89,7 +90,7 @@ func waitForExit(c *exec.Cmd, patience time.Duration) string {
 			left -= tick
 		}
 		if left <= 0 {
-			_ = unix.Kill(-c.Process.Pid, signal) // it may have exited
+			_ = unix.Kill(-c.Process.Pid, signal) // the process may have exited already
 			signal, left = unix.SIGKILL, time.Second
 		}
 	}

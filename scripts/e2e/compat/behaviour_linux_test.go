@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"hash/fnv"
 	"math/rand/v2"
-	"net"
 	"os"
 	"path/filepath"
 	"slices"
@@ -14,23 +13,27 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 	"golang.org/x/sync/errgroup"
 
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/testport"
 )
 
 var (
 	oldRelease = flag.String("old", "", "the `RELEASE` to compare with (default: the last)")
 	newCommit  = flag.String("new", "", "the `COMMIT` to compare (default: the working tree)")
 	seed       = flag.Uint64("seed", 1, "chooses the sample")
-	inputShare = flag.Float64("inputs", byDay(0.25), "the `SHARE` of the release's inputs that are compared")
-	varyShare  = flag.Float64("variants", byDay(0.06), "the `SHARE` of their variants that are compared")
-	// Were a result the toss of a coin, ten rounds would take it for a difference twice in a million times.
-	rounds = flag.Int("rounds", 10, "in how many rounds a difference must show")
+	inputShare = flag.Float64("inputs", defaultShare(0.25), "the `SHARE` of the release's inputs that are compared")
+	varyShare  = flag.Float64("variants", defaultShare(0.06), "the `SHARE` of their variants that are compared")
+	// With ten rounds, a result that varies at random between two values is falsely reported about twice in a million
+	// runs.
+	rounds = flag.Int("rounds", 10, "how many times a difference must occur before it is reported")
 )
 
-// byDay returns the share for each change. 'make nightly' compares all.
-func byDay(share float64) float64 {
+// defaultShare returns the fraction of cases to test: all of them in the nightly run, and share otherwise.
+func defaultShare(share float64) float64 {
 	if testkind.Nightly() {
 		return 1
 	}
@@ -50,27 +53,28 @@ func TestBehaviour(t *testing.T) {
 	t.Parallel()
 	if *oldRelease != "" {
 		if all = all[:slices.Index(all, release(*oldRelease))+1]; len(all) == 0 {
-			t.Fatalf("%s is no release", *oldRelease)
+			t.Fatalf("%s is not a release", *oldRelease)
 		}
 	}
 	last := all[len(all)-1]
 	base := job{
-		Old: built(t, string(last)), New: built(t, *newCommit), Changes: readFile(t, last.file("changes.txt")),
+		Old: buildCommit(t, string(last)), New: buildCommit(t, *newCommit), Changes: readFile(t, last.file("changes.txt")),
 		Seed: *seed, Rounds: *rounds, Variants: *varyShare,
 	}
 	unused, err := parseChanges(base.Changes)
-	must(t, err)
+	require.NoError(t, err)
 	var mu sync.Mutex // guards unused and finished
 	planned, finished := 0, 0
 	known := newKnownScripts(t)
 	var running errgroup.Group
-	running.SetLimit(8) // an input mostly waits
+	running.SetLimit(8) // the subtests spend most of their time waiting
 	defer running.Wait()
 	for _, r := range slices.Backward(all) {
-		base.Source = unpacked(t, r)
+		base.Source = unpackRelease(t, r)
 		inputs := scriptsOf(t, r, base.Source)
 		if r == last {
 			inputs = slices.Concat(idioms(t), inputs, transcriptsOf(t, base.Source), examplesOf(t, base.Source))
+			checkInputSelectors(t, unused, inputs)
 		}
 		for _, in := range inputs {
 			j := base
@@ -94,7 +98,7 @@ func TestBehaviour(t *testing.T) {
 			})
 		}
 	}
-	must(t, running.Wait())
+	require.NoError(t, running.Wait())
 	if *inputShare >= 1 && *varyShare >= 1 && finished == planned { // -run and -skip can leave inputs out
 		for _, c := range unused {
 			t.Errorf("%s:%d: the entry accepts no difference; remove it, or add an idiom that shows the change", last.file("changes.txt"), c.line)
@@ -102,29 +106,27 @@ func TestBehaviour(t *testing.T) {
 	}
 }
 
-// TestAKnownBreakIsFound compares two releases, of which the second has lost grep's matches of \s across lines.
-func TestAKnownBreakIsFound(t *testing.T) {
-	j := jobOf(t, "44c269e", "37b91ebb", `zooctl create /a $'x\ny'`, `zooctl grep -l 'x\sy' /a`)
-	if log, passed := j.run(t); passed || !strings.Contains(log, "$ zooctl grep") || strings.Contains(log, "$ zooctl create") {
-		t.Errorf("want a failure for grep alone, got:%s", log)
-	}
+// TestComparisonDetectsAKnownRegression runs the comparison on two releases with a known regression: in the second,
+// \s in a grep pattern no longer matches a newline.
+func TestComparisonDetectsAKnownRegression(t *testing.T) {
+	j := newJob(t, "44c269e", "37b91ebb", `zooctl create /a $'x\ny'`, `zooctl grep -l 'x\sy' /a`)
+	log, passed := j.run(t)
+	assert.False(t, passed, "the comparison passed:%s", log)
+	assert.Contains(t, log, "$ zooctl grep", "reported differences")
+	assert.NotContains(t, log, "$ zooctl create", "reported differences")
 	j.Changes = "Used.\n    $ zooctl grep\n    status:\n    - 0\n    + 1\n    stdout:\n    - /a\n\n" +
 		"Unused.\n    $ zooctl create\n    status:\n    - 0\n    + 1\n"
-	log, passed := j.run(t)
-	if !passed {
-		t.Errorf("the listed difference fails:%s", log)
-	}
+	log, passed = j.run(t)
+	assert.True(t, passed, "the comparison must pass once the difference is listed:%s", log)
 	changes, err := parseChanges(j.Changes)
-	must(t, err)
-	if !slices.Equal(unusedIn(log, changes), changes[1:]) {
-		t.Errorf("want only the second entry to be unused:%s", log)
-	}
+	require.NoError(t, err)
+	assert.Equal(t, changes[1:], unusedIn(log, changes), "unused entries according to the log:%s", log)
 }
 
 // TestRegressionsOutsideStdoutAreFound compares two releases whose differences show only on a terminal, on stderr
 // or in the request count.
 func TestRegressionsOutsideStdoutAreFound(t *testing.T) {
-	j := jobOf(t, "37b91ebb", "77963e77")
+	j := newJob(t, "37b91ebb", "77963e77")
 	all := idioms(t)
 	for name, reports := range map[string][]string{
 		"idioms/interrupted_job": {"variant: on a terminal\n"},
@@ -133,40 +135,37 @@ func TestRegressionsOutsideStdoutAreFound(t *testing.T) {
 		j.Input = all[slices.IndexFunc(all, func(in input) bool { return in.Name == name })]
 		j.Rounds = 1
 		log, passed := j.run(t)
+		assert.False(t, passed, "the comparison of %s passed:%s", name, log)
 		for _, want := range reports {
-			if passed || !strings.Contains(log, want) {
-				t.Errorf("%s: want a failure with %q, got:%s", name, want, log)
-			}
+			assert.Contains(t, log, want, "reported differences for %s", name)
 		}
 	}
 }
 
-func TestAnInputReachesNothingOutsideItsSandbox(t *testing.T) {
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	must(t, err)
+func TestSandboxBlocksAccessToHostNetworkAndFiles(t *testing.T) {
+	l := testport.Listen(t)
 	defer l.Close()
-	j := jobOf(t, "37b91ebb", "37b91ebb")
-	// Only a script has checks.
+	j := newJob(t, "37b91ebb", "37b91ebb")
+	// Use a test script as the input, because plain commands cannot make assertions.
 	j.Input.Script = fmt.Sprintf("! exec bash -c ': >/dev/tcp/%s'\n! exec test -w /var\nexec zooctl exists /\n",
 		strings.Replace(l.Addr().String(), ":", "/", 1))
-	if log, passed := j.run(t); !passed {
-		t.Error(log)
-	}
+	log, passed := j.run(t)
+	assert.True(t, passed, "the script must pass in the sandbox:%s", log)
 }
 
-func jobOf(t *testing.T, old, now string, commands ...string) job {
+func newJob(t *testing.T, old, now string, commands ...string) job {
 	t.Helper()
 	testkind.Target(t, "compat")
 	needHistory(t)
 	t.Parallel()
 	return job{
-		Input: input{Commands: commands, Patience: time.Minute}, Old: built(t, old), New: built(t, now), Source: t.TempDir(),
+		Input: input{Commands: commands, IdleTimeout: time.Minute}, Old: buildCommit(t, old), New: buildCommit(t, now), Source: t.TempDir(),
 		Compare: true, Rounds: 2,
 	}
 }
 
-// built returns the program of a commit, or of the working tree for "".
-func built(t *testing.T, commit string) string {
+// buildCommit builds zooctl at a commit and returns the executable's path. An empty commit means the working tree.
+func buildCommit(t *testing.T, commit string) string {
 	t.Helper()
 	if commit != "" {
 		return strings.TrimSpace(output(t, ".", "./build.sh", commit))
@@ -176,20 +175,21 @@ func built(t *testing.T, commit string) string {
 	return program
 }
 
-// isSampled decides by the name alone, so that a further input leaves the sample of the others as it is.
+// isSampled reports whether name is in the random sample. It hashes the name, so that adding an input does not change
+// which other inputs are selected.
 func isSampled(seed uint64, name string, share float64) bool {
 	h := fnv.New64a()
 	h.Write([]byte(name))
 	return rand.New(rand.NewPCG(seed, h.Sum64())).Float64() < share
 }
 
-// knownScripts has the checks of the scripts that run already, and the names of those that later releases have.
+// knownScripts is the set of names and contents of the scripts seen so far. It avoids running duplicates.
 type knownScripts map[string]bool
 
 func newKnownScripts(t *testing.T) knownScripts {
 	t.Helper()
 	known := knownScripts{}
-	if !testkind.Nightly() { // 'make test' runs today's scripts
+	if !testkind.Nightly() { // 'make test' already runs the current scripts
 		for file := range strings.FieldsSeq(output(t, root, "git", "ls-files", "*testdata/script/*.txtar")) {
 			known[checksOf(readFile(t, filepath.Join(root, file)))] = true
 		}
@@ -197,8 +197,8 @@ func newKnownScripts(t *testing.T) knownScripts {
 	return known
 }
 
-// add reports whether an input is a script whose checks need a run. The later releases come first. Their version of
-// a script mostly repeats the earlier ones, which are left to 'make nightly'.
+// add records an input and reports whether it is a script that still needs to run. Callers add the newest release
+// first. Older versions of the same script are mostly redundant, so they run only nightly.
 func (known knownScripts) add(in input) bool {
 	checks := checksOf(in.Script)
 	isNew := in.Script != "" && !known[checks] && (!known[in.Name] || testkind.Nightly())

@@ -9,11 +9,14 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 )
 
 // change is an entry of changes.txt. The header of that file documents the format.
 type change struct {
-	line                    int            // where the entry starts
+	line                    int            // line number at which the entry starts
 	input, variant, command *regexp.Regexp // nil matches everything
 	sections                []section
 }
@@ -105,7 +108,7 @@ func allMatch(lines []string, expressions []*regexp.Regexp) bool {
 // applyChanges returns the differences of one run that no entry accepts, and the entries that accepted the others.
 func applyChanges(changes []*change, input, variant string, all []difference) (left []difference, used []*change) {
 	selects := func(re *regexp.Regexp, text string) bool { return re == nil || re.MatchString(text) }
-	for _, d := range all { // commands come before the final state
+	for _, d := range all { // differences in commands precede differences in the final state
 		accepted := false
 		for _, c := range changes {
 			applies := selects(c.command, oneLine(d.command)) || d.command == "" && slices.Contains(used, c)
@@ -131,7 +134,18 @@ func unusedIn(log string, changes []*change) []*change {
 	return slices.DeleteFunc(slices.Clone(changes), func(c *change) bool { return strings.Contains(log, c.usageNote()) })
 }
 
-func TestAChangeAcceptsOnlyWhatItDescribes(t *testing.T) {
+// checkInputSelectors reports the entries that select no input. Other unused entries can be detected only by a run
+// that compares all inputs and variants.
+func checkInputSelectors(t *testing.T, changes []*change, inputs []input) {
+	t.Helper()
+	for _, c := range changes {
+		if c.input != nil && !slices.ContainsFunc(inputs, func(in input) bool { return c.input.MatchString(in.Name) }) {
+			t.Errorf("changes.txt:%d: unused entry: no input matches %q", c.line, c.input)
+		}
+	}
+}
+
+func TestChangeEntryAcceptsOnlyTheListedDifferences(t *testing.T) {
 	changes, err := parseChanges(`# A comment.
 
 It hid a failure.
@@ -145,7 +159,7 @@ It hid a failure.
     znode /a:
     + kept
 `)
-	must(t, err)
+	require.NoError(t, err)
 	of := func(command, what, old, now string) difference {
 		return difference{subject{command: command, what: what}, old, now}
 	}
@@ -167,9 +181,9 @@ It hid a failure.
 			t.Errorf("%s: got %v, want %d differences", name, left, c.left)
 		}
 	}
-	if left, used := applyChanges(changes, "scripts/rm", "JSON", []difference{status}); left == nil || used != nil {
-		t.Error("the entry applies to another variant")
-	}
+	left, used := applyChanges(changes, "scripts/rm", "JSON", []difference{status})
+	assert.NotEmpty(t, left, "remaining differences for an unlisted variant")
+	assert.Empty(t, used, "entries used for an unlisted variant")
 }
 
 func TestMalformedChangesAreRejected(t *testing.T) {
@@ -183,9 +197,8 @@ func TestMalformedChangesAreRejected(t *testing.T) {
 		"A bad indent.\n    $ rm\n    status:\n    - 0\n  + 1\n",
 		"    $ no reason\n    status:\n    - 0\n",
 	} {
-		if _, err := parseChanges(text); err == nil {
-			t.Errorf("no error for:\n%s", text)
-		}
+		_, err := parseChanges(text)
+		assert.Error(t, err, "parseChanges(%q)", text)
 	}
 }
 

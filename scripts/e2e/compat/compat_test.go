@@ -8,6 +8,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/scripts/scripttest"
 )
@@ -38,8 +40,9 @@ func releases(t *testing.T) []release {
 	return all
 }
 
-// upTo returns the value of $RELEASES, by which shell scripts know what r can do: r and all earlier releases.
-func upTo(t *testing.T, r release) string {
+// releasesUpTo returns r and all earlier releases as a comma-separated list. Shell scripts read it from $RELEASES to
+// find out which features r supports.
+func releasesUpTo(t *testing.T, r release) string {
 	t.Helper()
 	all := releases(t)
 	var commits []string
@@ -73,29 +76,21 @@ func output(t *testing.T, dir, program string, args ...string) string {
 func absolute(t *testing.T, name string) string {
 	t.Helper()
 	name, err := filepath.Abs(name)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return name
 }
 
 func readFile(t *testing.T, name string) string {
 	t.Helper()
 	text, err := os.ReadFile(name)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return string(text)
 }
 
-// writeFile also creates the folder. It returns name.
+// writeFile writes a file, creating its directory if necessary, and returns name.
 func writeFile(t *testing.T, name, text string) string {
 	t.Helper()
-	if err := os.MkdirAll(filepath.Dir(name), 0o700); err != nil {
-		t.Fatal(err)
-	}
-	if err := os.WriteFile(name, []byte(text), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.MkdirAll(filepath.Dir(name), 0o700))
+	require.NoError(t, os.WriteFile(name, []byte(text), 0o600))
 	return name
 }

@@ -12,6 +12,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 )
 
@@ -29,7 +32,7 @@ func TestControl(t *testing.T) {
 		if testkind.Nightly() {
 			t.Run(string(r)+"/released", func(t *testing.T) {
 				needHistory(t)
-				replay(t, built(t, string(r)), file)
+				replay(t, buildCommit(t, string(r)), file)
 			})
 		}
 	}
@@ -42,13 +45,13 @@ func replay(t *testing.T, program, file string) {
 	control := exec.CommandContext(ctx, program, "cluster", "control")
 	control.Dir, control.Env, control.Stderr = t.TempDir(), isolatedEnv(t), t.Output()
 	requests, err := control.StdinPipe()
-	must(t, err)
+	require.NoError(t, err)
 	stdout, err := control.StdoutPipe()
-	must(t, err)
-	must(t, control.Start())
+	require.NoError(t, err)
+	require.NoError(t, control.Start())
 	defer func() {
-		must(t, requests.Close())
-		must(t, control.Wait())
+		require.NoError(t, requests.Close())
+		require.NoError(t, control.Wait())
 	}()
 
 	replies := bufio.NewReader(stdout)
@@ -58,15 +61,19 @@ func replay(t *testing.T, program, file string) {
 		case "", "#":
 		case ">":
 			_, err := fmt.Fprintln(requests, text)
-			must(t, err)
+			require.NoError(t, err)
 		case "<":
 			var want, got map[string]any
-			must(t, json.Unmarshal([]byte(text), &want))
+			require.NoError(t, json.Unmarshal([]byte(text), &want))
 			reply, err := replies.ReadBytes('\n')
-			if err != nil || json.Unmarshal(reply, &got) != nil || !covers(want, got, matchesReply) || want["error"] == nil && got["error"] != nil {
-				t.Errorf("%s:%d: got %s (error: %v), want %s", file, i+1, reply, err, text)
+			where := fmt.Sprintf("%s:%d", file, i+1)
+			require.NoError(t, err, "%s: read the reply", where)
+			require.NoError(t, json.Unmarshal(reply, &got), "%s: decode %s", where, reply)
+			assert.True(t, covers(want, got, matchesReply), "%s: got the reply %s, want %s", where, reply, text)
+			if want["error"] == nil {
+				assert.Nil(t, got["error"], "%s: error in the reply", where)
 			}
-			must(t, json.Unmarshal(reply, &scope))
+			require.NoError(t, json.Unmarshal(reply, &scope))
 		case "$":
 			c := exec.CommandContext(ctx, "sh", "-ec", text)
 			c.Dir, c.Env = control.Dir, append(control.Environ(), "CONNECT="+scope.Connect, "DIRECT="+scope.Direct)

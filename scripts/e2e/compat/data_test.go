@@ -9,59 +9,72 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
 )
 
-// TestData has today's program read all that the release has stored, and go on with it. Its
-// answers must be those of the release. JSON may have gained fields.
-// It runs beside no other test, since the recorded cluster has fixed ports.
-func TestData(t *testing.T) {
+// TestDataFromReleasesIsStillUsable runs read.sh with the current build on the data that each release stored. The
+// output must match the release's own, except that JSON may have new fields. The test is not parallel, because the
+// recorded cluster uses fixed ports.
+func TestDataFromReleasesIsStillUsable(t *testing.T) {
 	for _, r := range releases(t) {
 		t.Run(string(r), func(t *testing.T) { checkData(t, r) })
 	}
 }
 
 func checkData(t *testing.T, r release) {
-	home, err := os.MkdirTemp("", "zh-") // short enough for a socket
-	if err != nil {
-		t.Fatal(err)
-	}
+	home, err := os.MkdirTemp("", "zh-") // t.TempDir would be too long for a Unix socket path
+	require.NoError(t, err)
 	t.Cleanup(func() { _ = os.RemoveAll(home) })
-	// With -m the files are new: old entries of the undo journal would expire.
-	if out, err := exec.Command("tar", "-xmzf", r.file("data.tar.gz"), "-C", home).CombinedOutput(); err != nil {
-		t.Fatalf("%v\n%s", err, out)
-	}
-	ctx, cancel := context.WithTimeout(t.Context(), 3*time.Minute)
+	// tar -m resets the modification times. Otherwise zooctl would discard the undo journal's entries as expired.
+	output(t, ".", "tar", "-xmzf", r.file("data.tar.gz"), "-C", home)
+	ctx, cancel := context.WithTimeout(t.Context(), testwait.Timeout)
 	defer cancel()
 	read := exec.CommandContext(ctx, "./read.sh")
-	read.Env = append(os.Environ(), "RELEASES="+upTo(t, r), "HOME="+home, "XDG_STATE_HOME=", "XDG_CONFIG_HOME=", "GORACE=atexit_sleep_ms=0")
-	var said strings.Builder
-	read.Stderr = &said
+	read.Env = append(os.Environ(), "RELEASES="+releasesUpTo(t, r), "HOME="+home, "XDG_STATE_HOME=", "XDG_CONFIG_HOME=", "GORACE=atexit_sleep_ms=0")
+	var stderr strings.Builder
+	read.Stderr = &stderr
 	out, err := read.Output()
 	if err != nil {
 		t.Errorf("read.sh: %v", err)
 	}
-	text, err := os.ReadFile(r.file("data.txt"))
-	if err != nil {
-		t.Fatal(err)
+	want, got := splitByCommand(readFile(t, r.file("data.txt"))), splitByCommand(string(out))
+	if r == "554a660" {
+		omitEmptyContainers(t, want)
 	}
-	want, got := answers(string(text)), answers(string(out))
 	for i, w := range want {
 		if i >= len(got) {
-			t.Errorf("nothing is read after %d of %d commands", i, len(want))
+			t.Errorf("read.sh ran %d commands, want %d", i, len(want))
 			break
 		}
-		if g := got[i]; !slices.EqualFunc(w, g, same) {
-			t.Errorf("the release:\n%s\ntoday:\n%s", strings.Join(w, "\n"), strings.Join(g, "\n"))
+		if g := got[i]; !slices.EqualFunc(w, g, isCompatibleLine) {
+			t.Errorf("the release printed:\n%s\nbut the current build prints:\n%s", strings.Join(w, "\n"), strings.Join(g, "\n"))
 		}
 	}
 	if t.Failed() {
-		t.Logf("stderr:\n%s", said.String())
+		t.Logf("stderr:\n%s", stderr.String())
 	}
 }
 
-// answers returns the lines of each command of read.sh: the command, its output, its status.
-func answers(text string) [][]string {
+// omitEmptyContainers removes three containers from the expected listing of the cluster's znodes. Release 554a660
+// recorded them just before the servers deleted them. read.sh waits for the deletion instead of racing with it. The
+// listing of the standalone server, which keeps its empty containers, still includes them.
+func omitEmptyContainers(t *testing.T, commands [][]string) {
+	t.Helper()
+	i := slices.IndexFunc(commands, func(lines []string) bool { return strings.HasPrefix(lines[0], "$ zooctl get -o json ") })
+	require.NotEqual(t, -1, i, "index of the znode listing in data.txt")
+	for _, path := range []string{"/lock", "/semaphore", "/semaphore/leases"} {
+		require.Contains(t, commands[i][0], " "+path+" ", "recorded znode listing")
+		commands[i][0] = strings.Replace(commands[i][0], " "+path+" ", " ", 1)
+		commands[i] = slices.DeleteFunc(commands[i], func(line string) bool { return strings.HasPrefix(line, `{"path":"`+path+`",`) })
+	}
+}
+
+// splitByCommand splits the output of read.sh into one group of lines per command: the command, its output and its
+// exit code.
+func splitByCommand(text string) [][]string {
 	var all [][]string
 	for line := range strings.Lines(text) {
 		if strings.HasPrefix(line, "$ ") || all == nil {
@@ -73,8 +86,8 @@ func answers(text string) [][]string {
 	return all
 }
 
-// same reports whether got says at least what want says.
-func same(want, got string) bool {
+// isCompatibleLine reports whether two lines are equal, apart from additional JSON fields in got.
+func isCompatibleLine(want, got string) bool {
 	if want == got {
 		return true
 	}
@@ -92,7 +105,7 @@ func covers(want, got any, equal func(want, got any) bool) bool {
 	case map[string]any:
 		object, ok := got.(map[string]any)
 		for key, value := range want {
-			if v, there := object[key]; !there || !covers(value, v, equal) {
+			if v, found := object[key]; !found || !covers(value, v, equal) {
 				return false
 			}
 		}

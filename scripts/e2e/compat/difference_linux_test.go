@@ -6,9 +6,12 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+
+	"github.com/stretchr/testify/assert"
 )
 
-// difference is a fact in which two results differ. The text of a missing fact is "".
+// difference is an observation that differs between the release and the current build. A missing observation has
+// empty text.
 type difference struct {
 	subject
 	old, now string
@@ -16,12 +19,12 @@ type difference struct {
 
 func differences(old, now *result) (all []difference) {
 	index := map[subject]int{}
-	for i, f := range slices.Concat(old.facts, now.facts) {
+	for i, f := range slices.Concat(old.observations, now.observations) {
 		if _, known := index[f.subject]; !known {
 			index[f.subject], all = len(all), append(all, difference{subject: f.subject})
 		}
-		// Masks can give several znodes one name.
-		if d := &all[index[f.subject]]; i < len(old.facts) {
+		// Several znodes can have the same name after their random parts are masked, so concatenate their texts.
+		if d := &all[index[f.subject]]; i < len(old.observations) {
 			d.old += f.text
 		} else {
 			d.now += f.text
@@ -32,7 +35,7 @@ func differences(old, now *result) (all []difference) {
 		case d.what != "status" && (old.statusOnly || now.statusOnly):
 			return true
 		case d.what != "stderr" && d.what != "requests":
-			return slices.EqualFunc(strings.Split(d.old, "\n"), strings.Split(d.now, "\n"), same)
+			return slices.EqualFunc(strings.Split(d.old, "\n"), strings.Split(d.now, "\n"), isCompatibleLine)
 		}
 		// A command whose status has changed does different work, and the status is reported already.
 		if status := all[index[subject{d.n, d.command, "status"}]]; status.old != status.now {
@@ -59,7 +62,7 @@ func (d difference) lines() (removed, added []string) {
 	rest := slices.Collect(strings.Lines(d.now))
 	for line := range strings.Lines(d.old) {
 		i := slices.IndexFunc(rest, func(other string) bool {
-			return strings.HasSuffix(line, "\n") == strings.HasSuffix(other, "\n") && same(strings.TrimSuffix(line, "\n"), strings.TrimSuffix(other, "\n"))
+			return strings.HasSuffix(line, "\n") == strings.HasSuffix(other, "\n") && isCompatibleLine(strings.TrimSuffix(line, "\n"), strings.TrimSuffix(other, "\n"))
 		})
 		if i < 0 {
 			removed = append(removed, line)
@@ -76,30 +79,30 @@ func (d difference) report(heading string) string {
 		heading += "$ " + oneLine(d.command) + "\n"
 	}
 	removed, added := d.lines()
-	return heading + oneLine(d.what) + ":\n" + marked("- ", removed) + marked("+ ", added)
+	return heading + oneLine(d.what) + ":\n" + prefixLines("- ", removed) + prefixLines("+ ", added)
 }
 
 func oneLine(text string) string { return strings.ReplaceAll(text, "\n", `\n`) }
 
-func marked(mark string, lines []string) (text string) {
-	const most = 20
-	for _, line := range lines[:min(len(lines), most)] {
+func prefixLines(mark string, lines []string) (text string) {
+	const maxLines = 20
+	for _, line := range lines[:min(len(lines), maxLines)] {
 		text += fmt.Sprintf("%s%.500s\n", mark, strings.TrimSuffix(line, "\n"))
 	}
-	if len(lines) > most {
+	if len(lines) > maxLines {
 		text += mark + "…\n"
 	}
 	return text
 }
 
-func TestWhatCountsAsADifference(t *testing.T) {
+func TestComparisonIgnoresOnlyCompatibleOutputChanges(t *testing.T) {
 	for _, c := range []struct {
 		name, command string
 		old, now      [2]string // status and stdout
 		counts        bool
 	}{
 		{"a status", "zooctl get /a", [2]string{"0"}, [2]string{"66"}, true},
-		{"a refusal that has gone", "zooctl get /a", [2]string{"64"}, [2]string{"0"}, true},
+		{"a usage error that is now accepted", "zooctl get /a", [2]string{"64"}, [2]string{"0"}, true},
 		{"a number", "zooctl count /a", [2]string{"0", "3\n"}, [2]string{"0", "4\n"}, true},
 		{"a sequence number", "zooctl create -s /a", [2]string{"0", "/a0000000001\n"}, [2]string{"0", "/a0000000002\n"}, true},
 		{"a final newline", "zooctl get /a", [2]string{"0", "x"}, [2]string{"0", "x\n"}, true},
@@ -112,13 +115,12 @@ func TestWhatCountsAsADifference(t *testing.T) {
 		var old, now result
 		old.addCommand(c.command, outcome{status: c.old[0], stdout: c.old[1]})
 		now.addCommand(c.command, outcome{status: c.now[0], stdout: c.now[1]})
-		if found := differences(&old, &now); (len(found) > 0) != c.counts {
-			t.Errorf("%s: got %v", c.name, found)
-		}
+		found := differences(&old, &now)
+		assert.Equal(t, c.counts, len(found) > 0, "whether %s is reported; differences: %v", c.name, found)
 	}
 }
 
-func TestNewWarningsAndDoubledRequestsCount(t *testing.T) {
+func TestComparisonReportsNewWarningsAndExcessRequests(t *testing.T) {
 	const warning = "zooctl: a warning\n"
 	for name, c := range map[string]struct {
 		old, now outcome

@@ -5,20 +5,18 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 )
 
-// applyExceptions changes the scripts of a release as its exceptions.txt says.
+// applyExceptions edits a release's test scripts according to its exceptions.txt.
 func applyExceptions(t *testing.T, r release, scripts map[string]string) {
 	t.Helper()
 	exceptions, err := parseExceptions(readFile(t, r.file("exceptions.txt")))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	for _, e := range exceptions {
-		if !strings.Contains(scripts[e.script], e.old) {
-			t.Fatalf("exceptions.txt: %s has no lines\n%s", e.script, e.old)
-		}
-		scripts[e.script] = strings.ReplaceAll(scripts[e.script], e.old, e.now)
+		require.NoError(t, e.apply(scripts), r.file("exceptions.txt"))
 	}
 }
 
@@ -28,14 +26,14 @@ var (
 	noCheck     = regexp.MustCompile(`(?m)^(#.*|\[apache\] skip .*)?\n`)
 )
 
-// checksOf returns a script without what makes no difference here: checks of stderr, comments, and whether it
-// skips Apache ZooKeeper.
+// checksOf returns a script without the lines that the compatibility tests ignore: stderr assertions, comments and
+// skips for Apache ZooKeeper.
 func checksOf(script string) string { return withoutCommands(withoutStderr(script), noCheck) }
 
-// withoutStderr takes the checks of stderr out of a script.
+// withoutStderr removes the stderr assertions from a script.
 func withoutStderr(script string) string { return withoutCommands(script, stderrCheck) }
 
-// withoutCommands takes lines out of a script, and leaves its files alone.
+// withoutCommands removes the matching lines from a txtar script's commands. It does not change the embedded files.
 func withoutCommands(script string, lines *regexp.Regexp) string {
 	end := len(script)
 	if at := firstFile.FindStringIndex(script); at != nil {
@@ -44,12 +42,21 @@ func withoutCommands(script string, lines *regexp.Regexp) string {
 	return lines.ReplaceAllString(script[:end], "") + script[end:]
 }
 
-// exception is a difference between the release and today: lines of a script, and what
-// holds in their place.
+// exception is an entry of exceptions.txt. It replaces lines of a released script that intentionally no longer pass.
 type exception struct{ script, old, now string }
 
-// parseExceptions reads exceptions: a line "SCRIPT: REASON", then "- " before each old line and "+ "
-// before each new one. Remarks begin with "#".
+// apply edits the script that the entry names. An entry that has no effect is an error.
+func (e exception) apply(scripts map[string]string) error {
+	edited := strings.ReplaceAll(scripts[e.script], e.old, e.now)
+	if checksOf(edited) == checksOf(scripts[e.script]) {
+		return fmt.Errorf("unused entry for %s: replacing %q changes no line that the test runs", e.script, e.old)
+	}
+	scripts[e.script] = edited
+	return nil
+}
+
+// parseExceptions parses exceptions.txt. An entry is a line "SCRIPT: REASON", followed by old lines that start with
+// "- " and new lines that start with "+ ". Comments start with "#".
 func parseExceptions(text string) ([]exception, error) {
 	var all []exception
 	for i, line := range strings.Split(strings.TrimSuffix(text, "\n"), "\n") {
@@ -71,4 +78,18 @@ func parseExceptions(text string) ([]exception, error) {
 		}
 	}
 	return all, nil
+}
+
+func TestUnusedScriptExceptionsAreRejected(t *testing.T) {
+	scripts := map[string]string{"a.txtar": "stdout old\nstderr warning\n"}
+	for name, e := range map[string]exception{
+		"a missing script":     {script: "b.txtar", old: "stdout old\n"},
+		"a missing line":       {script: "a.txtar", old: "stdout other\n"},
+		"no lines":             {script: "a.txtar"},
+		"an ignored assertion": {script: "a.txtar", old: "stderr warning\n"},
+	} {
+		assert.ErrorContains(t, e.apply(scripts), "unused entry", "exception with %s", name)
+	}
+	require.NoError(t, exception{"a.txtar", "stdout old\n", "stdout new\n"}.apply(scripts))
+	assert.Equal(t, "stdout new\nstderr warning\n", scripts["a.txtar"], "edited script")
 }

@@ -12,6 +12,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 )
 
@@ -29,7 +32,7 @@ func TestFixtures(t *testing.T) {
 		first = slices.Index(all, firstWithFixtures)
 	}
 	for _, r := range all[first:] {
-		source := unpacked(t, r)
+		source := unpackRelease(t, r)
 		plugins := map[string]string{"current": absolute(t, root)}
 		if testkind.Nightly() {
 			plugins["released"] = source
@@ -41,12 +44,13 @@ func TestFixtures(t *testing.T) {
 	}
 }
 
-// checkPytest runs the tests of the source tree released with the plugin of the source tree plugin.
+// checkPytest runs a release's Python tests with a pytest plugin. released and plugin are the source trees that
+// provide them.
 func checkPytest(t *testing.T, released, plugin string) {
 	dir := exampleProject(t, released, `\.py$`)
-	must(t, os.CopyFS(dir, os.DirFS(released+"/localcluster/python/tests")))
-	must(t, os.CopyFS(dir+"/pytest_zooctl", os.DirFS(plugin+"/localcluster/python/pytest_zooctl")))
-	// One test only waits for scripts/e2e/fixtures to kill it.
+	require.NoError(t, os.CopyFS(dir, os.DirFS(released+"/localcluster/python/tests")))
+	require.NoError(t, os.CopyFS(dir+"/pytest_zooctl", os.DirFS(plugin+"/localcluster/python/pytest_zooctl")))
+	// Skip the test that blocks until scripts/e2e/fixtures kills it.
 	runSuite(t, dir, "results.xml", absolute(t, root+"/.cache/fixtures/bin/python"), "-m", "pytest", "-p", "pytest_zooctl.plugin",
 		"-W", "error", "--strict-markers", "--tb=short", "--junitxml=results.xml", "-k", "not waits_to_be_killed")
 }
@@ -68,8 +72,8 @@ junit.jupiter.execution.parallel.config.fixed.parallelism=4
 func checkJUnit(t *testing.T, released, plugin string) {
 	dir := exampleProject(t, released, `\.java$|^pom\.xml$`)
 	writeFile(t, dir+"/pom.xml", extensionDependency.ReplaceAllString(readFile(t, dir+"/pom.xml"), springDependencies))
-	must(t, os.CopyFS(dir+"/src/test", os.DirFS(released+"/localcluster/java/src/test")))
-	must(t, os.CopyFS(dir+"/src/test", os.DirFS(plugin+"/localcluster/java/src/main")))
+	require.NoError(t, os.CopyFS(dir+"/src/test", os.DirFS(released+"/localcluster/java/src/test")))
+	require.NoError(t, os.CopyFS(dir+"/src/test", os.DirFS(plugin+"/localcluster/java/src/main")))
 	writeFile(t, dir+"/src/test/resources/junit-platform.properties", junitParallel)
 	runSuite(t, dir, "target/surefire-reports/*.xml", "mvn", "-q", "-B", "test")
 }
@@ -110,8 +114,8 @@ var (
 
 // runSuite runs a test runner in dir, and checks the JUnit XML reports that match the glob reports.
 func runSuite(t *testing.T, dir, reports, runner string, args ...string) {
-	program, err := exec.LookPath("zooctl") // TestMain has put the current program first
-	must(t, err)
+	program, err := exec.LookPath("zooctl") // TestMain has put the current build first on the PATH
+	require.NoError(t, err)
 	ctx, cancel := context.WithTimeout(t.Context(), 10*time.Minute)
 	defer cancel()
 	c := exec.CommandContext(ctx, runner, args...)
@@ -128,11 +132,13 @@ func runSuite(t *testing.T, dir, reports, runner string, args ...string) {
 		if mustFail := failsOnPurpose.MatchString(c.Name); mustFail && !intendedFailure.MatchString(problems) {
 			t.Errorf("%s: got %q, want a failure that matches %s", c.Name, problems, intendedFailure)
 		} else if !mustFail && problems != "" {
-			t.Errorf("%s: %s", c.Name, problems)
+			t.Errorf("%s did not pass: %s", c.Name, problems)
 		}
 	}
-	if t.Failed() || cases == nil || c.ProcessState.ExitCode() != 1 { // 1 is for the intended failures
-		t.Fatalf("%s: %v\n%s", runner, err, out)
+	assert.NotEmpty(t, cases, "test cases in the reports")
+	assert.Equal(t, 1, c.ProcessState.ExitCode(), "exit code of %s", runner) // some tests fail on purpose
+	if t.Failed() {
+		t.Fatalf("%s finished with %v and printed:\n%s", runner, err, out)
 	}
 	t.Logf("%d tests", len(cases))
 }
@@ -151,13 +157,13 @@ type testProblem struct {
 
 func readReports(t *testing.T, glob string) (all []testCase) {
 	files, err := filepath.Glob(glob)
-	must(t, err)
+	require.NoError(t, err)
 	for _, file := range files {
 		var report struct {
 			Maven  []testCase `xml:"testcase"`
 			Pytest []testCase `xml:"testsuite>testcase"`
 		}
-		must(t, xml.Unmarshal([]byte(readFile(t, file)), &report))
+		require.NoError(t, xml.Unmarshal([]byte(readFile(t, file)), &report))
 		all = slices.Concat(all, report.Maven, report.Pytest)
 	}
 	return all

@@ -10,28 +10,31 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/zooctl/zooctl/scripts/internal/transcript"
 )
 
-// input is what both programs run: a script of testscript, or commands of bash.
+// input is a test case that runs with both the release and the current build. It is either a testscript script or a
+// list of bash commands.
 type input struct {
-	Name     string
-	Script   string
-	Commands []string
-	Examples []string      // commands that each begin with what Commands have left
-	Always   []string      // names of variants that run even if they are not in the sample
-	Patience time.Duration // after it, one of Commands that does nothing counts as waiting, and is ended
+	Name        string
+	Script      string
+	Commands    []string
+	Examples    []string      // help examples; each starts from the state that Commands produced
+	Always      []string      // names of variants that run even if they are not in the sample
+	IdleTimeout time.Duration // how long a command may be idle before it is terminated
 }
 
-// unpacked returns a folder with the source of a release.
-func unpacked(t *testing.T, r release) string {
+// unpackRelease extracts a release's source into a temporary directory and returns the directory.
+func unpackRelease(t *testing.T, r release) string {
 	t.Helper()
 	dir := t.TempDir()
 	output(t, root, "bash", "-o", "pipefail", "-c", `git archive "$0" | tar -x -C "$1"`, string(r), dir)
 	return dir
 }
 
-// filesIn returns the files below dir whose path from there matches, by that path.
+// filesIn returns the contents of the files under dir whose relative path matches expression, keyed by that path.
 func filesIn(t *testing.T, dir, expression string) map[string]string {
 	t.Helper()
 	files, wanted := map[string]string{}, regexp.MustCompile(expression)
@@ -41,9 +44,8 @@ func filesIn(t *testing.T, dir, expression string) map[string]string {
 		}
 		return err
 	})
-	if err != nil || len(files) == 0 {
-		t.Fatalf("%d files in %s match %s: %v", len(files), dir, expression, err)
-	}
+	require.NoError(t, err)
+	require.NotEmpty(t, files, "files in %s that match %s", dir, expression)
 	return files
 }
 
@@ -68,17 +70,19 @@ func scriptsOf(t *testing.T, r release, source string) (all []input) {
 	return all
 }
 
-// idiomCommand is a line that is no comment, with the indented lines after it.
+// idiomCommand matches a command in an idiom script, including its indented continuation lines.
 var idiomCommand = regexp.MustCompile(`(?m)^[^#\s].*(\n[ \t].*)*`)
 
-// alwaysDirective matches the comment with which an idiom adds a variant to every sample.
+// alwaysDirective matches an "# always: VARIANT" comment, which makes that variant run even if it is not in the
+// random sample.
 var alwaysDirective = regexp.MustCompile(`(?m)^# always: (.+)`)
 
+// idioms returns an input for each script in the idioms directory. These scripts contain typical user commands.
 func idioms(t *testing.T) (all []input) {
 	t.Helper()
 	for name, text := range filesIn(t, "idioms", `\.sh$`) {
 		in := input{
-			Name: "idioms/" + strings.TrimSuffix(name, ".sh"), Commands: idiomCommand.FindAllString(text, -1), Patience: 30 * time.Second,
+			Name: "idioms/" + strings.TrimSuffix(name, ".sh"), Commands: idiomCommand.FindAllString(text, -1), IdleTimeout: 30 * time.Second,
 		}
 		for _, found := range alwaysDirective.FindAllStringSubmatch(text, -1) {
 			in.Always = append(in.Always, found[1])
@@ -102,7 +106,7 @@ func transcriptsOf(t *testing.T, source string) (all []input) {
 		}
 		if commands != nil {
 			name = strings.ReplaceAll(strings.TrimPrefix(name, "docs/"), "/", "_")
-			all = append(all, input{Name: "manual/" + strings.TrimSuffix(name, ".md"), Commands: commands, Patience: 2 * time.Second})
+			all = append(all, input{Name: "manual/" + strings.TrimSuffix(name, ".md"), Commands: commands, IdleTimeout: 2 * time.Second})
 		}
 	}
 	return byName(all)
@@ -114,12 +118,12 @@ var (
 	exampleHosts   = regexp.MustCompile(`(-z|--servers) (zk[\w.]*|localhost)[\w.:,]*`)
 )
 
-// examplesOf returns the examples of help, an input for each file that declares some.
+// examplesOf extracts the help examples from a release's source. It returns one input per Go file that has examples.
 func examplesOf(t *testing.T, source string) (all []input) {
 	t.Helper()
 	fixture := readFile(t, "help_fixture.sh")
 	for name, text := range filesIn(t, source+"/cmd", `\.go$`) {
-		in := input{Name: "help/" + strings.ReplaceAll(strings.TrimSuffix(name, ".go"), "/", "_"), Patience: time.Minute}
+		in := input{Name: "help/" + strings.ReplaceAll(strings.TrimSuffix(name, ".go"), "/", "_"), IdleTimeout: time.Minute}
 		for _, page := range examplesOfPage.FindAllStringSubmatch(text, -1) {
 			for _, line := range exampleLine.FindAllString(page[1]+page[2], -1) {
 				in.Examples = append(in.Examples, exampleHosts.ReplaceAllString(strings.TrimSpace(line), "$1 $$ZOOCTL_SERVERS"))

@@ -6,19 +6,20 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/zooctl/zooctl/scripts/scripttest"
 )
 
-// TestMixed runs each release's program beside today's on one ensemble, as during an upgrade. Each script in
-// the folder mixed uses two programs, $A and $B, and runs twice: with the release as $A, and as $B.
-func TestMixed(t *testing.T) {
+// TestMixedVersionsWorkTogether runs each release alongside the current build on one ensemble, as during an upgrade.
+// Each script in the mixed directory uses two executables, $A and $B, and runs once with the release in each role.
+func TestMixedVersionsWorkTogether(t *testing.T) {
 	all := releases(t)
 	needHistory(t)
 	t.Parallel()
 	scripts, err := filepath.Glob("mixed/*.sh")
-	if err != nil || len(scripts) == 0 {
-		t.Fatal(scripts, err)
-	}
+	require.NoError(t, err)
+	require.NotEmpty(t, scripts, "scripts in the mixed directory")
 	helpers := readFile(t, "mixed/helpers.bash")
 	ensemble := scripttest.Start(t)
 	for _, r := range all {
@@ -30,7 +31,7 @@ func TestMixed(t *testing.T) {
 			for _, script := range scripts {
 				for direction, programs := range map[string][2]string{"old-new": {old, "zooctl"}, "new-old": {"zooctl", old}} {
 					text := fmt.Sprintf("env 'A=%s' 'B=%s' RELEASES=%s\nexec bash -c '. ./helpers.bash; . ./test.sh'\n-- helpers.bash --\n%s-- test.sh --\n%s",
-						programs[0], programs[1], upTo(t, r), helpers, readFile(t, script))
+						programs[0], programs[1], releasesUpTo(t, r), helpers, readFile(t, script))
 					name := strings.TrimSuffix(filepath.Base(script), ".sh") + "-" + direction + ".txtar"
 					files = append(files, writeFile(t, filepath.Join(dir, name), text))
 				}

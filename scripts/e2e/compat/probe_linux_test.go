@@ -10,13 +10,15 @@ import (
 	"sync"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/ops/wire/wiretest/faultproxy"
 )
 
-// probe is the variants of one command, and a copy of the state that the release had reached before it. Each variant
-// begins there, so that no later command depends on it.
+// probe holds the variants of one command and a snapshot of the state before that command. Each variant starts from
+// the snapshot, so it cannot affect other commands.
 type probe struct {
 	state    string
 	variants []variant
@@ -24,17 +26,18 @@ type probe struct {
 
 var (
 	startsServers = regexp.MustCompile(`\b(cluster (up|run)|zooctl (server|demo))\b`)
-	// unsteady finds the commands whose answer is a matter of speed, or that bring faults of their own.
-	unsteady = regexp.MustCompile(`\bbench\b|--chaos|--fault|--(for|timeout|max-hold|connect-timeout)[ =]\d+ms|(-w|--wait) \d+ms|\bsleep\b`)
+	// timingDependent matches commands that depend on timing or inject their own faults.
+	timingDependent = regexp.MustCompile(`\bbench\b|--chaos|--fault|--(for|timeout|max-hold|connect-timeout)[ =]\d+ms|(-w|--wait) \d+ms|\bsleep\b`)
 )
 
-// addProbe is called before a command runs. It reports false if later states will be more than files.
-func (r *trial) addProbe(command string, asWritten bool) bool {
+// addProbe selects the variants of a command that is about to run, and takes a snapshot for them. It returns false if
+// the input uses additional servers, whose state a snapshot cannot capture.
+func (r *jobRunner) addProbe(command string, asWritten bool) bool {
 	if r.size > 1 || startsServers.MatchString(command) {
 		return false
 	}
 	w, ok := split(command)
-	if !ok || background.MatchString(command) || unsteady.MatchString(command) {
+	if !ok || background.MatchString(command) || timingDependent.MatchString(command) {
 		return true
 	}
 	var p probe
@@ -55,32 +58,33 @@ func (r *trial) addProbe(command string, asWritten bool) bool {
 	return true
 }
 
-func (r *trial) compareVariants(p probe) {
+func (r *jobRunner) compareVariants(p probe) {
 	for _, v := range p.variants {
 		r.compare(v.name, func(round int) []difference {
-			patience := patienceIn(round, 500*time.Millisecond)
+			idleTimeout := timeoutForRound(round, 500*time.Millisecond)
 			if slices.Contains(r.Input.Always, v.name) { // the idiom is written for this variant, so it is known to exit
-				patience = r.Input.Patience
+				idleTimeout = r.Input.IdleTimeout
 			}
 			if v.fault != "" {
-				return r.differencesUnderFaults(p, v, patience)
+				return r.differencesUnderFaults(p, v, idleTimeout)
 			}
-			old, _ := r.runVariant(oldProgram, p, v, patience, 0)
-			now, _ := r.runVariant(newProgram, p, v, patience, 0)
+			old, _ := r.runVariant(oldProgram, p, v, idleTimeout, 0)
+			now, _ := r.runVariant(newProgram, p, v, idleTimeout, 0)
 			return differences(old, now)
 		})
 	}
 }
 
-// runVariant runs a variant, with its fault at the write with that number, from 1. With a fault, it returns the writes.
-func (r *trial) runVariant(program string, p probe, v variant, patience time.Duration, faultAt int) (res *result, writes []string) {
-	must(r.t, os.RemoveAll(stateDir))
+// runVariant runs a variant from the probe's snapshot. If the variant has a fault, it is injected at write number
+// faultAt, counting from 1, and the command's writes are returned too.
+func (r *jobRunner) runVariant(program string, p probe, v variant, idleTimeout time.Duration, faultAt int) (res *result, writes []string) {
+	require.NoError(r.t, os.RemoveAll(stateDir))
 	output(r.t, "/tmp", "cp", "-a", p.state, stateDir)
 	s := startServers(r.t, 1, false)
 	defer s.stop()
 	if v.prepare != nil {
 		s.asSuper(r.chroot, func(ctx context.Context, c *ops.Conn) error {
-			_ = v.prepare(ctx, c) // if the servers refuse it, they do so for both programs
+			_ = v.prepare(ctx, c) // a failure affects both executables equally
 			return nil
 		})
 	}
@@ -92,7 +96,7 @@ func (r *trial) runVariant(program string, p probe, v variant, patience time.Dur
 	command, endFaults := v.command, func() []string { return nil }
 	if v.fault != "" {
 		var address string
-		address, endFaults = s.disturb(v.fault, faultAt)
+		address, endFaults = s.startFaultProxy(v.fault, faultAt)
 		command = fmt.Sprintf("ZOOCTL_SERVERS=${ZOOCTL_SERVERS/%s/%s}\n%s", s.addresses[0], address, command)
 	}
 	res = &result{}
@@ -100,15 +104,15 @@ func (r *trial) runVariant(program string, p probe, v variant, patience time.Dur
 	if v.terminal {
 		run = s.bashOnTerminal
 	}
-	o := run(command, patience)
+	o := run(command, idleTimeout)
 	o.racy = v.fault != ""
-	writes = endFaults() // a late write from the background must not end the session that reads the znodes
+	writes = endFaults() // stop the faults first, so that a late write cannot expire the session that reads the final state
 	res.addCommand(v.command, o)
 	if res.statusOnly = o.status == waiting || faultAt > 0 && o.status != "0"; !res.statusOnly {
 		r.addState(res, s)
 	}
-	for i := range res.facts {
-		res.facts[i].n, res.facts[i].command = 1, res.facts[0].command
+	for i := range res.observations {
+		res.observations[i].n, res.observations[i].command = 1, res.observations[0].command
 	}
 	return res, writes
 }
@@ -117,11 +121,12 @@ type fault string
 
 const (
 	loseReply fault = "lose-reply" // the servers apply the write, and the connection breaks
-	expire    fault = "expire"     // the session ends in place of the write
+	expire    fault = "expire"     // the session expires before the write is applied
 )
 
-// disturb starts a proxy with a fault at one write. After end there is no fault; it describes the writes so far.
-func (s *servers) disturb(f fault, at int) (address string, end func() []string) {
+// startFaultProxy starts a proxy that injects f at the given write. Calling end disables the fault and returns the
+// writes seen so far.
+func (s *servers) startFaultProxy(f fault, at int) (address string, end func() []string) {
 	var mu sync.Mutex
 	var seen []string
 	proxy := faultproxy.New(s.t, s.addresses[0], faultproxy.Rules{Request: func(r faultproxy.Request) faultproxy.Fate {
@@ -150,24 +155,26 @@ func (s *servers) disturb(f fault, at int) (address string, end func() []string)
 	}
 }
 
-// mostFaults limits the writes of one command that get a fault. Later ones repeat what a loop has done.
-const mostFaults = 8
+// maxFaults limits how many of a command's writes are tested with a fault. Later writes usually repeat earlier ones
+// in a loop.
+const maxFaults = 8
 
-// differencesUnderFaults has each write of each program fail in turn. The programs need not make the same writes, so a
-// result of today's counts as a difference only if no fault gives it with the release, nor the absence of faults.
-func (r *trial) differencesUnderFaults(p probe, v variant, patience time.Duration) (all []difference) {
-	plain, writes := r.runVariant(oldProgram, p, v, patience, 0)
-	if plain.facts[0].text == waiting {
+// differencesUnderFaults injects the fault into each write of each executable in turn. The two may send different
+// writes, so a result of the current build is accepted if it matches any result of the release, with or without a
+// fault.
+func (r *jobRunner) differencesUnderFaults(p probe, v variant, idleTimeout time.Duration) (all []difference) {
+	plain, writes := r.runVariant(oldProgram, p, v, idleTimeout, 0)
+	if plain.observations[0].text == waiting {
 		return nil
 	}
-	patience += 3 * time.Second // a client pauses before it connects again
+	idleTimeout += 3 * time.Second // allow for the client's reconnect delay
 	known := []*result{plain}
-	for at := 1; at <= min(len(writes), mostFaults); at++ {
-		old, _ := r.runVariant(oldProgram, p, v, patience, at)
+	for at := 1; at <= min(len(writes), maxFaults); at++ {
+		old, _ := r.runVariant(oldProgram, p, v, idleTimeout, at)
 		known = append(known, old)
 	}
-	for at := 1; at <= mostFaults; at++ {
-		now, writes := r.runVariant(newProgram, p, v, patience, at)
+	for at := 1; at <= maxFaults; at++ {
+		now, writes := r.runVariant(newProgram, p, v, idleTimeout, at)
 		if len(writes) < at {
 			break
 		}

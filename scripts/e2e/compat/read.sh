@@ -142,6 +142,9 @@ run zooctl cluster ls
 zooctl cluster up kept >/dev/null || exit
 run zooctl cluster env kept
 eval "$(zooctl cluster env kept)"
+if ! since 5b216d0; then # the first release left empty containers, which the cluster deletes within seconds
+  for path in /lock /semaphore; do zooctl wait "$path" --gone -w 1m >/dev/null; done
+fi
 run znodes
 if since 5b216d0; then trees; fi
 if since 44c269e; then
@@ -164,7 +167,8 @@ run cat .local/state/zooctl/history
 zooctl cluster down kept
 unset ZOOCTL_SERVERS
 
-zooctl server --config zoo.cfg >address & server=$!
+# This server keeps its empty containers, so that they are listed however slow the machine is.
+SERVER_JVMFLAGS=-Dznode.container.checkIntervalMs=3600000 zooctl server --config zoo.cfg >address & server=$!
 until [ -s address ]; do kill -0 "$server" || exit; sleep 0.05; done
 ZOOCTL_SERVERS=$(cat address)
 export ZOOCTL_SERVERS

@@ -41,7 +41,7 @@ func (c *countingConn) Read(b []byte) (int, error) {
 		if c.header, rest = append(c.header, rest[0]), rest[1:]; len(c.header) < headerSize {
 			continue
 		}
-		// A client may exit before its closeSession request is read, which would count for the next command.
+		// Ignore closeSession, because it may arrive after the client has exited and would be counted for the next command.
 		if op := wire.Op(int32(binary.BigEndian.Uint32(c.header[8:]))); op != wire.OpPing && op != wire.OpCloseSession {
 			c.requests.Add(1)
 		}

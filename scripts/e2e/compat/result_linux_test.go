@@ -17,31 +17,32 @@ import (
 	"sync"
 
 	"github.com/klauspost/compress/zstd"
+	"github.com/stretchr/testify/require"
 
 	"github.com/zooctl/zooctl/ops"
 )
 
-// result is what a script could see of a run.
+// result holds everything that a user's script could observe about a run.
 type result struct {
-	facts      []fact
-	commands   int
-	raced      bool // processes have run side by side, so the znodes and files may show who was first
-	statusOnly bool // the command was interrupted, so its output and the final state are arbitrary
+	observations []observation
+	commands     int
+	raced        bool // processes ran concurrently, so the final znodes and files depend on timing
+	statusOnly   bool // the command was interrupted, so its output and the final state are arbitrary
 }
 
-type fact struct {
+type observation struct {
 	subject
 	text string
 }
 
-// subject is what a fact is about.
+// subject identifies an observation, such as the stdout of the third command.
 type subject struct {
-	n       int // of the command, from 1; 0 is the end of the input
+	n       int // the command's number, counting from 1; 0 means the final state
 	command string
 	what    string // status, stdout, stderr, requests, "znode PATH" or "file NAME"
 }
 
-// outcome is what one command did.
+// outcome holds the exit status, output and request count of one command.
 type outcome struct {
 	status, stdout, stderr string
 	requests               int64
@@ -53,13 +54,13 @@ func (res *result) addCommand(command string, o outcome) {
 	o.racy = o.racy || isRacy(command)
 	command = masked(command)
 	switch {
-	case notPromised.MatchString(command):
+	case unstableOutput.MatchString(command):
 		o.stdout = ""
-	case measures.MatchString(command):
-		o.stdout = withoutFigures(o.stdout)
+	case printsMetrics.MatchString(command):
+		o.stdout = maskMetrics(o.stdout)
 	}
 	add := func(what, text string) {
-		res.facts = append(res.facts, fact{subject{res.commands, command, what}, text})
+		res.observations = append(res.observations, observation{subject{res.commands, command, what}, text})
 	}
 	add("status", o.status)
 	add("stdout", masked(o.stdout))
@@ -74,26 +75,27 @@ func (res *result) addCommand(command string, o outcome) {
 
 // isRacy reports whether the messages and the request count of shell code depend on timing.
 func isRacy(code string) bool {
-	return unsteady.MatchString(code) || background.MatchString(code) || polls.MatchString(code)
+	return timingDependent.MatchString(code) || background.MatchString(code) || polls.MatchString(code)
 }
 
 var (
 	polls = regexp.MustCompile(`(^|[^-])\buntil |\bwhile (! )?zooctl`)
-	// notPromised finds the commands that print help, messages, logs, the version, or the requests of a client.
-	notPromised = regexp.MustCompile(`2>&1|\bhelp\b| -h\b|zooctl( -\S+)*$|\b(__complete\w*|bench|completion|proxy|cluster logs|events\.jsonl|zooctl-logs)\b|zooctl (--)?version`)
-	// measures finds the commands that print figures and roles of servers. Those depend on elections, and on the number of
-	// requests so far.
-	measures = regexp.MustCompile(`\b(admin|cluster|demo|doctor|health|sessions|server|top)\b`)
+	// unstableOutput matches commands whose output may change between releases: help, messages, logs, the version and
+	// request traces.
+	unstableOutput = regexp.MustCompile(`2>&1|\bhelp\b| -h\b|zooctl( -\S+)*$|\b(__complete\w*|bench|completion|proxy|cluster logs|events\.jsonl|zooctl-logs)\b|zooctl (--)?version`)
+	// printsMetrics matches commands that print server metrics and roles, which depend on elections and on earlier
+	// requests.
+	printsMetrics = regexp.MustCompile(`\b(admin|cluster|demo|doctor|health|sessions|server|top)\b`)
 
-	figure = regexp.MustCompile(`[0-9][0-9a-fx.]*( ?[kKMG]i?B?\b| B\b)?|\b(leader|follower)\b`)
-	spaces = regexp.MustCompile(` +`)
+	metricValue = regexp.MustCompile(`[0-9][0-9a-fx.]*( ?[kKMG]i?B?\b| B\b)?|\b(leader|follower)\b`)
+	spaces      = regexp.MustCompile(` +`)
 )
 
-func withoutFigures(text string) string {
-	return spaces.ReplaceAllString(figure.ReplaceAllString(masked(text), "#"), " ")
+func maskMetrics(text string) string {
+	return spaces.ReplaceAllString(metricValue.ReplaceAllString(masked(text), "#"), " ")
 }
 
-// masks replace what a clock, a random number or the number of transactions so far decides.
+// masks replace values that vary between runs, such as times, random IDs and transaction IDs.
 var masks = []struct {
 	text *regexp.Regexp
 	with string
@@ -106,12 +108,12 @@ var masks = []struct {
 	// The random parts of the names of tasks, workers, delayed items, secrets, temporary clusters and temporary files.
 	{regexp.MustCompile(`\b[a-z0-9]{15}(-\d{5})\b`), "<id>$1"},
 	{regexp.MustCompile(`((?:"worker":"|/given/|/workers/)[^"/\s]*\.)[a-z2-7]{8}\b|(\d{10}-|imported-secrets/\S*\.)[A-Z2-7]{8}\b|\b(run-)[a-z2-7]{10}\b|\b(zooctl-(?:[a-z]+-)?)\d+`), "$1$2$3$4<id>"},
-	{regexp.MustCompile(`\b[1-9]\d{9,}\b`), "9999999999"}, // zxids, fences, sessions and milliseconds; JSON stays valid
+	{regexp.MustCompile(`\b[1-9]\d{9,}\b`), "9999999999"}, // zxids, fencing tokens, session IDs and timestamps; a number keeps JSON valid
 	{regexp.MustCompile(hostName + `([:-])\d+`), hostName + "${1}<pid>"},
 	{regexp.MustCompile(`(127\.0\.0\.1|localhost):\d{5}\b`), "$1:<port>"},
 }
 
-// message matches a line of stderr, wherever it has been redirected.
+// message matches zooctl's diagnostics, which a script may have redirected to stdout or a file.
 var message = regexp.MustCompile(`(?m)^(zooctl|hint): .*\n`)
 
 func applyMasks(text string) string {
@@ -121,7 +123,7 @@ func applyMasks(text string) string {
 	return text
 }
 
-// maskedTexts has the results of masked so far: most texts are the same in each variant, and the expressions are slow.
+// maskedTexts caches the results of masked, because the regular expressions are slow and most texts repeat.
 var maskedTexts sync.Map
 
 func masked(text string) string {
@@ -133,9 +135,9 @@ func masked(text string) string {
 	return result
 }
 
-// addState adds the znodes and the files. Ephemeral znodes are left out: a program need not wait until the servers
-// have closed its session.
-func (r *trial) addState(res *result, s *servers) {
+// addState records the final znodes and files in res. It skips ephemeral znodes, because a command may exit before
+// the servers have closed its session.
+func (r *jobRunner) addState(res *result, s *servers) {
 	if res.raced {
 		return
 	}
@@ -150,45 +152,46 @@ func (r *trial) addState(res *result, s *servers) {
 		}
 		return nil
 	})
-	must(r.t, filepath.WalkDir(stateDir, func(path string, entry fs.DirEntry, err error) error {
+	require.NoError(r.t, filepath.WalkDir(stateDir, func(path string, entry fs.DirEntry, err error) error {
 		name := strings.TrimPrefix(path, stateDir+"/")
-		if err != nil || !strings.Contains(name, "/") || slices.Contains(r.messages, entry.Name()) {
-			return nil // a process in the background may have removed it
+		if err != nil || !strings.Contains(name, "/") || slices.Contains(r.stderrFiles, entry.Name()) {
+			return nil // a background process may have removed the file
 		}
-		if private.MatchString(name) {
+		if internalFile.MatchString(name) {
 			return nil
 		}
 		info, err := entry.Info()
 		if err != nil {
-			return nil // likewise
+			return nil // the file may have been removed
 		}
 		target, _ := os.Readlink(path)
 		data := []byte(target)
 		if info.Mode().IsRegular() {
-			data, _ = os.ReadFile(path) // likewise
+			data, _ = os.ReadFile(path) // the file may have been removed
 		}
 		res.addEntry("file "+name, info.Mode().String(), decompressed(data))
 		return nil
 	}))
 }
 
-// private finds the files that only zooctl reads, which are for TestData, and the data of servers.
-var private = regexp.MustCompile(`^servers/|/\.local(/|$)|/\.cache(/|$)|/\.zooctl-|/zooctl-(hold|logs)-|/(wal|snap|version-2)/`)
+// internalFile matches server data and files that only zooctl reads. TestDataFromReleasesIsStillUsable covers their
+// formats.
+var internalFile = regexp.MustCompile(`^servers/|/\.local(/|$)|/\.cache(/|$)|/\.zooctl-|/zooctl-(hold|logs)-|/(wal|snap|version-2)/`)
 
 func (res *result) addEntry(what, head string, data []byte) {
 	text := string(data)
 	if len(data) > 1<<16 {
 		text = fmt.Sprintf("%d bytes with the checksum %x", len(data), crc32.ChecksumIEEE(data))
 	}
-	res.facts = append(res.facts, fact{subject{what: masked(what)}, head + "\n" + masked(text)})
+	res.observations = append(res.observations, observation{subject{what: masked(what)}, head + "\n" + masked(text)})
 }
 
-// decompressed returns the content of gzip or zstd, as far as it can be read, and other data as it is.
+// decompressed decompresses as much of gzip or zstd data as it can. It returns other data unchanged.
 func decompressed(data []byte) []byte {
 	if plain, err := gzip.NewReader(bytes.NewReader(data)); err == nil {
 		data, _ = io.ReadAll(plain)
 	} else if bytes.HasPrefix(data, []byte("\x28\xb5\x2f\xfd")) {
-		plain, _ := zstd.NewReader(nil) // fails for bad options only
+		plain, _ := zstd.NewReader(nil) // only invalid options cause an error
 		defer plain.Close()
 		data, _ = plain.DecodeAll(data, nil)
 	}

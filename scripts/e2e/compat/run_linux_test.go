@@ -12,46 +12,49 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
 	"github.com/zooctl/zooctl/internal/text/shellquote"
 )
 
 var quote = shellquote.Quote
 
-// trial is a job in its sandbox.
-type trial struct {
+// jobRunner runs a job inside its sandbox.
+type jobRunner struct {
 	job
-	t        *testing.T
-	changes  []*change
-	chroot   string // of the input as it is written
-	size     int    // of the ensemble
-	reaps    bool
-	messages []string // files to which the input sends stderr
+	t                *testing.T
+	changes          []*change
+	chroot           string // the chroot for the unmodified input
+	size             int    // the number of servers
+	cleansContainers bool
+	stderrFiles      []string // files to which the input sends stderr
 
 	probes []probe
-	shapes map[string]bool // of the commands that have been considered for probes
+	shapes map[string]bool // the shapes of the commands seen so far; see words.shape
 
-	compared, byChance, listed int
+	compared, unreproducible, listed int
 }
 
 var (
-	needsEnsemble = regexp.MustCompile(`ENSEMBLE|'reconfig |zooctl (admin|config|doctor|health|proxy|reconfig|sessions|top)\b`)
-	needsReaping  = regexp.MustCompile(`(?s)(--container|ttl).*(--gone|until ! zooctl|while zooctl exists)`)
-	stderrFile    = regexp.MustCompile(`(?:2|&)>>? *([\w.-]+)|> *([\w.-]+) 2>&1|--log[ =]([\w.-]+)`)
-	// background finds an & that is no part of && or of a redirection.
+	needsEnsemble         = regexp.MustCompile(`ENSEMBLE|'reconfig |zooctl (admin|config|doctor|health|proxy|reconfig|sessions|top)\b`)
+	needsContainerCleanup = regexp.MustCompile(`(?s)(--container|ttl).*(--gone|until ! zooctl|while zooctl exists)`)
+	stderrFile            = regexp.MustCompile(`(?:2|&)>>? *([\w.-]+)|> *([\w.-]+) 2>&1|--log[ =]([\w.-]+)`)
+	// background matches the shell's & operator, but not && or a redirection.
 	background = regexp.MustCompile(`[^&>|]&(\w+&)?(\s|$|['")])`)
 )
 
-// runJob is the test in a sandbox.
+// runJob is the part of TestBehaviour that runs inside the sandbox. It reads its job from stdin.
 func runJob(t *testing.T) {
-	r := &trial{t: t, size: 1, shapes: map[string]bool{}}
-	must(t, json.NewDecoder(os.Stdin).Decode(&r.job))
-	furnishSandbox(t, r.job)
-	debug.SetGCPercent(800) // each start of a server reads its log
+	r := &jobRunner{t: t, size: 1, shapes: map[string]bool{}}
+	require.NoError(t, json.NewDecoder(os.Stdin).Decode(&r.job))
+	setUpSandbox(t, r.job)
+	debug.SetGCPercent(800) // servers restart often, and replaying their logs creates much garbage
 	var err error
 	r.changes, err = parseChanges(r.Changes)
-	must(t, err)
+	require.NoError(t, err)
 	in := r.Input
-	if r.reaps = needsReaping.MatchString(in.Script); needsEnsemble.MatchString(in.Script) {
+	if r.cleansContainers = needsContainerCleanup.MatchString(in.Script); needsEnsemble.MatchString(in.Script) {
 		r.size = 3
 	}
 	otherRoot, variant := "/chroot", "under a chroot"
@@ -60,7 +63,7 @@ func runJob(t *testing.T) {
 	}
 	text := in.Script + strings.Join(in.Commands, "\n") + strings.Join(in.Examples, "\n")
 	for _, found := range stderrFile.FindAllStringSubmatch(text, -1) {
-		r.messages = append(r.messages, found[1]+found[2]+found[3])
+		r.stderrFiles = append(r.stderrFiles, found[1]+found[2]+found[3])
 	}
 
 	if !r.Compare {
@@ -71,28 +74,37 @@ func runJob(t *testing.T) {
 		old := r.runInput(oldProgram, r.chroot, round, round == 0)
 		return differences(old, r.runInput(newProgram, r.chroot, round, false))
 	})
-	// A script with work in the background may wait for ever for what only its own root gives.
+	// Keep the chroot of scripts with background commands, which could wait forever under a different root.
 	if in.Examples == nil && !background.MatchString(in.Script) && r.isSampled(variant) {
 		r.compare(variant, func(round int) []difference {
 			return differences(r.runInput(oldProgram, otherRoot, round, false), r.runInput(newProgram, otherRoot, round, false))
 		})
 	}
+	for _, name := range in.Always {
+		assert.True(t, r.hasVariant(name), "the directive '# always: %s' must match a variant", name)
+	}
 	for _, p := range r.probes {
 		r.compareVariants(p)
 	}
-	t.Logf("%d comparisons; %d differences are listed, and %d are chance", r.compared, r.listed, r.byChance)
+	t.Logf("%d comparisons; %d differences are listed, and %d are not reproducible", r.compared, r.listed, r.unreproducible)
 }
 
-func (r *trial) isSampled(what string) bool {
+func (r *jobRunner) hasVariant(name string) bool {
+	return slices.ContainsFunc(r.probes, func(p probe) bool {
+		return slices.ContainsFunc(p.variants, func(v variant) bool { return v.name == name })
+	})
+}
+
+func (r *jobRunner) isSampled(what string) bool {
 	return isSampled(r.Seed, r.Input.Name+" "+what, r.Variants)
 }
 
 // runInput runs the whole input from the start. With collect, it also saves the state before the commands
 // whose variants will run.
-func (r *trial) runInput(program, chroot string, round int, collect bool) *result {
-	must(r.t, errors.Join(os.RemoveAll(stateDir), os.MkdirAll(homeDir, 0o700)))
+func (r *jobRunner) runInput(program, chroot string, round int, collect bool) *result {
+	require.NoError(r.t, errors.Join(os.RemoveAll(stateDir), os.MkdirAll(homeDir, 0o700)))
 	useProgram(r.t, program)
-	s := startServers(r.t, r.size, r.reaps)
+	s := startServers(r.t, r.size, r.cleansContainers)
 	defer s.stop()
 	s.createRoot(chroot)
 	ensemble := strings.Join(s.addresses, ",")
@@ -102,18 +114,18 @@ func (r *trial) runInput(program, chroot string, round int, collect bool) *resul
 	}
 	res := &result{}
 	if r.Input.Script != "" {
-		script := &scriptRun{trial: r, servers: s, result: res, variables: variables, collect: collect}
+		script := &scriptRun{jobRunner: r, servers: s, result: res, variables: variables, collect: collect}
 		if log, passed := script.run(); !passed && program == newProgram && chroot == r.chroot {
-			r.t.Errorf("a check of the script fails:\n%s", log)
+			r.t.Errorf("the released script fails with the current build:\n%s", log)
 		}
 	} else {
 		variables["PWD"] = homeDir
 		setVariables(r.t, variables)
 		for i, command := range r.Input.Commands {
-			if r.Input.Examples == nil { // otherwise it is their fixture
+			if r.Input.Examples == nil { // if there are examples, the commands are only their setup
 				collect = collect && r.addProbe(command, false)
 			}
-			o := s.bash(command, patienceIn(round, r.Input.Patience))
+			o := s.bash(command, timeoutForRound(round, r.Input.IdleTimeout))
 			o.racy = slices.ContainsFunc(r.Input.Commands[:i], background.MatchString)
 			res.addCommand(command, o)
 		}
@@ -127,11 +139,12 @@ func (r *trial) runInput(program, chroot string, round int, collect bool) *resul
 	return res
 }
 
-// patienceIn grows with the round, so that a slow command is not taken for a waiting one each time.
-func patienceIn(round int, first time.Duration) time.Duration { return first << min(round, 3) }
+// timeoutForRound doubles the timeout in each of the first rounds, so that a slow command is not repeatedly mistaken
+// for a blocked one.
+func timeoutForRound(round int, first time.Duration) time.Duration { return first << min(round, 3) }
 
 // unlisted returns the differences that changes.txt does not accept, and prints which entries were used.
-func (r *trial) unlisted(variant string, all []difference) []difference {
+func (r *jobRunner) unlisted(variant string, all []difference) []difference {
 	left, used := applyChanges(r.changes, r.Input.Name, variant, all)
 	for _, c := range slices.Compact(used) {
 		fmt.Print(c.usageNote())
@@ -139,9 +152,9 @@ func (r *trial) unlisted(variant string, all []difference) []difference {
 	return left
 }
 
-// compare reports the differences that are neither listed nor chance. It is chance if in some round the release gives
-// another result than at first, or the two programs agree.
-func (r *trial) compare(variant string, run func(round int) []difference) {
+// compare reports the reproducible differences that changes.txt does not list. A difference is reproducible if it
+// occurs in every round, with the same result for the release.
+func (r *jobRunner) compare(variant string, run func(round int) []difference) {
 	r.compared++
 	heading := "input: " + r.Input.Name + "\nvariant: " + variant + "\n"
 	found := run(0)
@@ -154,9 +167,9 @@ func (r *trial) compare(variant string, run func(round int) []difference) {
 			if d.isAmong(found) {
 				lasting = append(lasting, d)
 			} else {
-				r.byChance++
+				r.unreproducible++
 				if testing.Verbose() {
-					r.t.Logf("chance: %s", d.report(heading))
+					r.t.Logf("not reproducible: %s", d.report(heading))
 				}
 			}
 		}
@@ -167,6 +180,6 @@ func (r *trial) compare(variant string, run func(round int) []difference) {
 		for _, d := range left {
 			fmt.Fprintf(&text, "\n%s", d.report(heading))
 		}
-		r.t.Errorf("the programs differ, and changes.txt does not say why:%s", text.String())
+		r.t.Errorf("the current build differs from the release in ways that changes.txt does not list:%s", text.String())
 	}
 }

@@ -13,42 +13,42 @@ import (
 	"syscall"
 	"testing"
 
+	"github.com/stretchr/testify/require"
 	"golang.org/x/sys/unix"
 )
 
-// A job runs in a sandbox: namespaces with a network, processes, a host name and a /tmp of their own, where all other
-// files are read-only. So an input reaches only the job's servers, whatever address it names, and both programs see
-// the same paths and ports.
+// Each job runs in a sandbox with its own network, processes, host name and /tmp. All other files are read-only. An
+// input can therefore reach only the job's servers, and both executables see the same paths and ports.
 const (
-	inSandbox = "ZOOCTL_TEST_SANDBOX" // names the namespaces outside
+	inSandbox = "ZOOCTL_TEST_SANDBOX" // environment variable that holds the parent's namespace IDs
 
 	oldProgram = "/tmp/programs/old/zooctl"
 	newProgram = "/tmp/programs/new/zooctl"
 	sourceDir  = "/tmp/source"
-	stateDir   = "/tmp/state" // all that a run changes
+	stateDir   = "/tmp/state" // contains every file that a run modifies
 	homeDir    = stateDir + "/home"
 	hostName   = "sandbox"
 )
 
-// job is the test of one input.
+// job describes how to test one input. It is sent to the sandbox as JSON.
 type job struct {
 	Input    input
-	Old, New string // programs
-	Source   string // of the release
-	Compare  bool   // otherwise only the checks of the script count
+	Old, New string // paths of the two executables
+	Source   string // the release's source directory
+	Compare  bool   // if false, only run the script with the new executable
 	Changes  string // the release's changes.txt
 	Seed     uint64
 	Rounds   int
-	Variants float64 // the share that runs
+	Variants float64 // the fraction of variants to run
 }
 
-// run has this test program run the job in a new sandbox.
+// run re-executes the test binary in a new sandbox to run the job.
 func (j job) run(t *testing.T) (log string, passed bool) {
 	text, err := json.Marshal(j)
-	must(t, err)
+	require.NoError(t, err)
 	self, err := os.Executable()
-	must(t, err)
-	// The shell stays as the first process, which collects orphans.
+	require.NoError(t, err)
+	// The shell remains PID 1 so that it reaps orphaned processes.
 	c := exec.CommandContext(t.Context(), "sh", "-c", `"$@"; exit`, "sh", self, "-test.run=^TestBehaviour$", "-test.v="+strconv.FormatBool(testing.Verbose()))
 	c.Env = []string{inSandbox + "=" + strings.Join(namespaces(t), " "), "PATH=/tmp/bin:" + os.Getenv("PATH"), "GOMAXPROCS=1"} // many sandboxes run at once
 	c.Stdin = bytes.NewReader(text)
@@ -64,60 +64,60 @@ func (j job) run(t *testing.T) (log string, passed bool) {
 	if c.ProcessState == nil {
 		t.Fatalf("needs root, or the permission to create user namespaces: %v", err)
 	}
-	// Indented, the lines of that program do not pass for results of this one.
+	// Prefix the child's output, so that 'go test' does not parse it as results of this process.
 	return strings.ReplaceAll("\n"+string(out), "\n", "\n| "), err == nil
 }
 
 func namespaces(t *testing.T) (ids []string) {
 	for _, kind := range []string{"mnt", "net", "pid", "uts"} {
 		id, err := os.Readlink("/proc/self/ns/" + kind)
-		must(t, err)
+		require.NoError(t, err)
 		ids = append(ids, id)
 	}
 	return ids
 }
 
-// furnishSandbox sets up the namespaces that run has made.
-func furnishSandbox(t *testing.T, j job) {
+// setUpSandbox configures the mounts, host name and loopback interface in the namespaces that job.run created.
+func setUpSandbox(t *testing.T, j job) {
 	if outside := strings.Fields(os.Getenv(inSandbox)); len(without(outside, namespaces(t))) != 4 || os.Getppid() != 1 {
 		t.Fatalf("%s is set outside a sandbox", inSandbox)
 	}
-	must(t, unix.Mount("", "/", "", unix.MS_REC|unix.MS_PRIVATE, ""))
-	must(t, unix.MountSetattr(unix.AT_FDCWD, "/", unix.AT_RECURSIVE, &unix.MountAttr{Attr_set: unix.MOUNT_ATTR_RDONLY}))
-	must(t, unix.Mount("proc", "/proc", "proc", 0, ""))
-	if priority, err := unix.Getpriority(unix.PRIO_PROCESS, 0); err == nil { // otherwise a new session escapes from nice
-		_ = os.WriteFile("/proc/self/autogroup", []byte(strconv.Itoa(20-priority)), 0) // not every kernel has it
+	require.NoError(t, unix.Mount("", "/", "", unix.MS_REC|unix.MS_PRIVATE, ""))
+	require.NoError(t, unix.MountSetattr(unix.AT_FDCWD, "/", unix.AT_RECURSIVE, &unix.MountAttr{Attr_set: unix.MOUNT_ATTR_RDONLY}))
+	require.NoError(t, unix.Mount("proc", "/proc", "proc", 0, ""))
+	if priority, err := unix.Getpriority(unix.PRIO_PROCESS, 0); err == nil { // with autogroup scheduling, a new session would lose its nice value
+		_ = os.WriteFile("/proc/self/autogroup", []byte(strconv.Itoa(20-priority)), 0) // not every kernel has this file
 	}
-	folders := map[string]*os.File{} // opened before the new /tmp hides them
+	dirs := map[string]*os.File{} // opened before the new /tmp hides them
 	for inside, outside := range map[string]string{
 		filepath.Dir(oldProgram): filepath.Dir(j.Old), filepath.Dir(newProgram): filepath.Dir(j.New), sourceDir: j.Source,
 	} {
 		f, err := os.Open(outside)
-		must(t, err)
-		folders[inside] = f
+		require.NoError(t, err)
+		dirs[inside] = f
 	}
-	must(t, unix.Mount("tmpfs", "/run", "tmpfs", 0, "")) // it has the sockets of the machine's services
-	must(t, unix.Mount("tmpfs", "/tmp", "tmpfs", 0, ""))
-	for inside, f := range folders {
-		must(t, os.MkdirAll(inside, 0o700))
-		must(t, unix.Mount("/proc/self/fd/"+strconv.Itoa(int(f.Fd())), inside, "", unix.MS_BIND, ""))
-		must(t, f.Close())
+	require.NoError(t, unix.Mount("tmpfs", "/run", "tmpfs", 0, "")) // hide the sockets of the host's services
+	require.NoError(t, unix.Mount("tmpfs", "/tmp", "tmpfs", 0, ""))
+	for inside, f := range dirs {
+		require.NoError(t, os.MkdirAll(inside, 0o700))
+		require.NoError(t, unix.Mount("/proc/self/fd/"+strconv.Itoa(int(f.Fd())), inside, "", unix.MS_BIND, ""))
+		require.NoError(t, f.Close())
 	}
-	must(t, errors.Join(os.Mkdir("/tmp/bin", 0o700), os.Chdir("/tmp"), unix.Sethostname([]byte(hostName))))
+	require.NoError(t, errors.Join(os.Mkdir("/tmp/bin", 0o700), os.Chdir("/tmp"), unix.Sethostname([]byte(hostName))))
 
 	socket, err := unix.Socket(unix.AF_INET, unix.SOCK_DGRAM, 0)
-	must(t, err)
+	require.NoError(t, err)
 	loopback, err := unix.NewIfreq("lo")
-	must(t, err)
+	require.NoError(t, err)
 	loopback.SetUint16(unix.IFF_UP)
-	must(t, errors.Join(unix.IoctlIfreq(socket, unix.SIOCSIFFLAGS, loopback), unix.Close(socket)))
+	require.NoError(t, errors.Join(unix.IoctlIfreq(socket, unix.SIOCSIFFLAGS, loopback), unix.Close(socket)))
 }
 
-// useProgram makes a program the zooctl of $PATH.
+// useProgram installs program as the zooctl on the PATH.
 func useProgram(t *testing.T, program string) {
-	must(t, errors.Join(os.RemoveAll("/tmp/bin/zooctl"), os.Symlink(program, "/tmp/bin/zooctl")))
-	// Pids that are the same in each run of a program would pass for its behaviour.
-	_ = os.WriteFile("/proc/sys/kernel/ns_last_pid", []byte(strconv.Itoa(10000+rand.N(10000))), 0) // not every kernel has it
+	require.NoError(t, errors.Join(os.RemoveAll("/tmp/bin/zooctl"), os.Symlink(program, "/tmp/bin/zooctl")))
+	// Randomize the PIDs. If they repeated in every round, they would look like a reproducible difference.
+	_ = os.WriteFile("/proc/sys/kernel/ns_last_pid", []byte(strconv.Itoa(10000+rand.N(10000))), 0) // not every kernel has this file
 }
 
 // startedProcesses returns the processes that inputs have started. The sandbox's /proc shows no others.
@@ -131,16 +131,16 @@ func startedProcesses() (pids []int) {
 	return pids
 }
 
-// killStarted kills these processes, and reports whether there were any.
+// killStarted kills the processes that inputs have started, and reports whether there were any.
 func killStarted() bool {
 	pids := startedProcesses()
 	for _, pid := range pids {
-		_ = unix.Kill(pid, unix.SIGKILL) // it may have ended
+		_ = unix.Kill(pid, unix.SIGKILL) // the process may have exited already
 	}
 	return pids != nil
 }
 
-// isBusy reports whether one of these processes runs, or waits for a processor.
+// isBusy reports whether any process that an input started is runnable or waiting for disk I/O.
 func isBusy() bool {
 	for _, pid := range startedProcesses() {
 		threads, _ := filepath.Glob("/proc/" + strconv.Itoa(pid) + "/task/*") // "*/stat" would list each thread's directory
@@ -151,11 +151,4 @@ func isBusy() bool {
 		}
 	}
 	return false
-}
-
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
 }

@@ -15,33 +15,32 @@ import (
 	"github.com/rogpeppe/go-internal/testscript"
 	"golang.org/x/tools/txtar"
 
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/internal/text/shellquote"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// scriptRun is one run of a released script. It has the commands and conditions that such scripts use.
+// scriptRun is one run of a released test script. It implements the custom commands and conditions that those scripts
+// use.
 type scriptRun struct {
-	*trial
+	*jobRunner
 	servers   *servers
 	result    *result
 	variables map[string]string
 	collect   bool
-	stdin     string // of the next command
+	stdin     string // input for the next command
 }
 
 var (
-	// testscript lets nobody replace its own commands, so the script is rewritten to call ours.
+	// testscript's built-in commands cannot be overridden, so scripts are rewritten to call custom ones.
 	execLine  = regexp.MustCompile(`(?m)^((?:\[\S+\] )*(?:! )?)exec (.*(?:[^&\n]))$`)
 	stdinLine = regexp.MustCompile(`(?m)^stdin (.*)$`)
 	envLine   = regexp.MustCompile(`(?m)^env .*`)
 	envName   = regexp.MustCompile(`[ '](\w+)=`)
 )
 
-// stuck is how long a script may take. The longest need ten seconds on a quiet machine.
-const stuck = 3 * time.Minute
-
-// run runs all lines, also after a check has failed.
+// run runs the whole script, continuing after failed assertions. If the script hangs, run kills its processes.
 func (s *scriptRun) run() (log string, passed bool) {
 	script := txtar.Parse([]byte(s.Input.Script))
 	script.Comment = stdinLine.ReplaceAll(execLine.ReplaceAll(script.Comment, []byte("${1}observe $2")), []byte("keep-stdin $1\n$0"))
@@ -66,10 +65,10 @@ func (s *scriptRun) run() (log string, passed bool) {
 		defer close(ended)
 		testscript.RunT(t, params)
 	}()
-	for wait := stuck; ; wait = time.Second {
+	for wait := testwait.Timeout; ; wait = time.Second {
 		select {
 		case <-ended:
-			return t.log.String(), !t.failed && wait == stuck
+			return t.log.String(), !t.failed && wait == testwait.Timeout
 		case <-time.After(wait):
 			killStarted()
 		}
@@ -95,8 +94,8 @@ func (s *scriptRun) observe(ts *testscript.TestScript, args []string) (status in
 		words = append(words, shellquote.Word(arg))
 	}
 	command := strings.Join(words, " ")
-	text := command + s.textOfFiles(args) // with the shell scripts that it runs
-	races := s.reaps || len(ts.BackgroundCmds()) > 0 || background.MatchString(text)
+	text := command + s.textOfFiles(args) // include the shell scripts that the command runs
+	races := s.cleansContainers || len(ts.BackgroundCmds()) > 0 || background.MatchString(text)
 	if s.collect = s.collect && !startsServers.MatchString(text); s.collect && !races {
 		s.saveForBash(ts)
 		line := command
@@ -113,13 +112,13 @@ func (s *scriptRun) observe(ts *testscript.TestScript, args []string) (status in
 	} else if err != nil {
 		status = 127
 	}
-	// Of a race, only the script's own checks know what must hold.
+	// The output of concurrent commands varies between runs, so only the script's own assertions check it.
 	stdout := ts.ReadFile("stdout")
-	if s.result.raced = s.result.raced || races; races || notPromised.MatchString(text) {
+	if s.result.raced = s.result.raced || races; races || unstableOutput.MatchString(text) {
 		stdout = ""
 	}
-	if measures.MatchString(text) {
-		stdout = withoutFigures(stdout)
+	if printsMetrics.MatchString(text) {
+		stdout = maskMetrics(stdout)
 	}
 	s.result.addCommand(command, outcome{
 		status: strconv.Itoa(status), stdout: stdout, stderr: ts.ReadFile("stderr"), requests: s.servers.requests.Load(), racy: races || isRacy(text),
@@ -127,7 +126,7 @@ func (s *scriptRun) observe(ts *testscript.TestScript, args []string) (status in
 	return status
 }
 
-// textOfFiles returns those of the script's shell scripts that the words name.
+// textOfFiles returns the contents of the embedded shell scripts that a command's words refer to.
 func (s *scriptRun) textOfFiles(words []string) (text string) {
 	for _, file := range txtar.Parse([]byte(s.Input.Script)).Files {
 		if strings.HasSuffix(file.Name, "sh") && slices.ContainsFunc(words, func(w string) bool { return strings.Contains(w, file.Name) }) {
@@ -137,7 +136,7 @@ func (s *scriptRun) textOfFiles(words []string) (text string) {
 	return text
 }
 
-// saveForBash gives the next command of bash the script's variables and folder.
+// saveForBash passes the script's environment variables and working directory to the next bash command.
 func (s *scriptRun) saveForBash(ts *testscript.TestScript) {
 	now := map[string]string{"PWD": ts.MkAbs("."), "WORK": ts.Getenv("WORK")}
 	for name := range s.variables {
@@ -151,7 +150,7 @@ func (s *scriptRun) saveForBash(ts *testscript.TestScript) {
 	setVariables(s.t, now)
 }
 
-// hide takes the permission to read znodes from all clients, and "! hide" gives it back.
+// hide implements the script command "hide", which removes the read permission from znodes. "! hide" restores it.
 func (s *scriptRun) hide(ts *testscript.TestScript, neg bool, paths []string) {
 	acl := wire.WorldACL()
 	if !neg {
@@ -161,15 +160,16 @@ func (s *scriptRun) hide(ts *testscript.TestScript, neg bool, paths []string) {
 	ts.Check(err)
 	s.servers.asSuper(chroot, func(ctx context.Context, c *ops.Conn) error {
 		for _, path := range paths {
-			_, errOfPath := c.SetACL(ctx, path, acl, ops.Any)
-			err = errors.Join(err, errOfPath)
+			_, setErr := c.SetACL(ctx, path, acl, ops.Any)
+			err = errors.Join(err, setErr)
 		}
 		return nil
 	})
 	ts.Check(err)
 }
 
-// scriptT keeps the verdict of testscript, since only today's program has to pass.
+// scriptT is a testscript.T that records failures without failing the test, because only the current build has to
+// pass.
 type scriptT struct {
 	log    strings.Builder
 	failed bool

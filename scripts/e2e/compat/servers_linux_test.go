@@ -12,20 +12,26 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/localcluster/server"
 	"github.com/zooctl/zooctl/ops"
 )
 
-// servers is the ensemble of a run. It is today's for both programs, and has its data in stateDir.
+// servers is the ensemble for one run. Both executables are tested against the current server code, which stores its
+// data in stateDir.
 type servers struct {
 	t         *testing.T
 	addresses []string
 	running   []*server.Server
-	requests  atomic.Int64 // received since the current command started
+	requests  atomic.Int64 // number of requests since the current command started
 }
 
-// startServers starts an ensemble. Unless it reaps, empty containers stay, so that no timer decides what is listed.
-func startServers(t *testing.T, size int, reaps bool) *servers {
+// startServers starts an ensemble. Unless cleansContainers is set, it keeps empty container znodes, so that listings
+// do not depend on timing.
+func startServers(t *testing.T, size int, cleansContainers bool) *servers {
 	s := &servers{t: t}
 	var peers []server.Peer
 	for id := 1; id <= size; id++ {
@@ -42,31 +48,28 @@ func startServers(t *testing.T, size int, reaps bool) *servers {
 		if size > 1 {
 			cfg.Peer = s.listen(p.Addr)
 		}
-		if !reaps {
+		if !cleansContainers {
 			cfg.ContainerInterval = time.Hour
 		}
 		started, err := server.Start(cfg)
-		must(t, err)
+		require.NoError(t, err)
 		s.running = append(s.running, started)
 	}
 	for _, address := range s.addresses {
-		for end := time.Now().Add(time.Minute); !strings.Contains(ask(address, "srvr"), "Mode: "); time.Sleep(2 * time.Millisecond) {
-			if time.Now().After(end) {
-				t.Fatalf("%s does not serve", address)
-			}
-		}
+		testwait.Until(t, address+" serves requests", func() bool { return strings.Contains(fourLetterWord(address, "srvr"), "Mode: ") })
 	}
 	return s
 }
 
 func (s *servers) listen(address string) net.Listener {
 	l, err := net.Listen("tcp", address)
-	must(s.t, err)
+	require.NoError(s.t, err)
 	return l
 }
 
-// ask returns the answer to a four-letter word, or as much of it as comes.
-func ask(address, word string) string {
+// fourLetterWord sends a ZooKeeper admin command such as "srvr" and returns the reply. After an error, the reply is
+// empty or incomplete.
+func fourLetterWord(address, word string) string {
 	c, err := net.Dial("tcp", address)
 	if err != nil {
 		return ""
@@ -77,35 +80,34 @@ func ask(address, word string) string {
 	return string(answer)
 }
 
-// stop first ends all that the run has started.
+// stop kills the processes that the run started, and then stops the servers.
 func (s *servers) stop() {
 	for killStarted() {
 		time.Sleep(time.Millisecond)
 	}
 	for _, running := range s.running {
-		must(s.t, running.Stop())
+		require.NoError(s.t, running.Stop())
 	}
 }
 
-// asSuper calls f with a session that passes every ACL.
+// asSuper calls f with a superuser session, which bypasses all ACLs.
 func (s *servers) asSuper(chroot string, f func(context.Context, *ops.Conn) error) {
 	c, err := ops.Dial(s.t.Context(), ops.Config{
 		Servers: s.addresses, Chroot: chroot, ConnectTimeout: time.Minute, Auth: []ops.Auth{{Scheme: "digest", Data: []byte("super:sandbox")}},
 	})
-	must(s.t, err)
+	require.NoError(s.t, err)
 	defer c.Close()
-	must(s.t, f(s.t.Context(), c))
+	require.NoError(s.t, f(s.t.Context(), c))
 }
 
 var sessionID = regexp.MustCompile(`sid=0x([0-9a-f]+)`)
 
-// expireAll ends the session of each client of the first server.
+// expireAll expires the sessions of all clients of the first server.
 func (s *servers) expireAll() {
-	for _, found := range sessionID.FindAllStringSubmatch(ask(s.addresses[0], "cons"), -1) {
-		id, _ := strconv.ParseUint(found[1], 16, 64) // the expression has checked it
-		if _, err := s.running[0].ExpireSession(s.t.Context(), int64(id)); err != nil {
-			s.t.Error(err)
-		}
+	for _, found := range sessionID.FindAllStringSubmatch(fourLetterWord(s.addresses[0], "cons"), -1) {
+		id, _ := strconv.ParseUint(found[1], 16, 64) // the regular expression matches only hex digits
+		_, err := s.running[0].ExpireSession(s.t.Context(), int64(id))
+		assert.NoError(s.t, err, "expire session %#x", id)
 	}
 }
 

@@ -14,18 +14,19 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// variant is a command with one thing changed: in its words, in the znodes that it finds, or around it.
+// variant is a command with one change to its arguments, its znodes or its environment. changes.txt refers to
+// variants by name.
 type variant struct {
 	name     string
 	command  string
 	before   string                                 // a command that the release runs first
-	prepare  func(context.Context, *ops.Conn) error // changes the znodes first
+	prepare  func(context.Context, *ops.Conn) error // modifies the znodes before the command runs
 	fault    fault
 	terminal bool
 }
 
 var (
-	// call is the first call of zooctl in a command, up to its end or its --.
+	// call matches a zooctl invocation in a shell command and captures its arguments.
 	call = regexp.MustCompile(`(?:^|[\s(|;])zooctl((?: +` + wordSyntax + `)+)`)
 	word = regexp.MustCompile(wordSyntax)
 
@@ -37,11 +38,11 @@ var (
 
 const wordSyntax = `(?:[^\s'"|;&<>()\\#]|\\.|'[^']*'|"[^"]*")+`
 
-// words is a command, split at the words that zooctl itself reads.
+// words is a shell command, split into zooctl's arguments and the text before and after them.
 type words struct {
 	head, tail string
 	all        []string
-	named      int // how many of the first are the name of the command
+	named      int // the number of leading arguments that form the subcommand's name
 }
 
 func split(command string) (w words, ok bool) {
@@ -53,14 +54,14 @@ func split(command string) (w words, ok bool) {
 	text := command[at[2]:at[3]]
 	for _, span := range word.FindAllStringIndex(text, -1) {
 		next := text[span[0]:span[1]]
-		if next == "--" || span[1] == len(text) && strings.HasPrefix(w.tail, ">") { // as in 2>
+		if next == "--" || span[1] == len(text) && strings.HasPrefix(w.tail, ">") { // the last word may belong to a redirection such as 2>
 			w.tail = " " + text[span[0]:] + w.tail
 			break
 		}
 		w.all = append(w.all, next)
 	}
 	for parent := tree(); w.named < len(w.all); w.named++ {
-		child, _, _ := parent.Find(w.all[w.named : w.named+1]) // an unknown word gives the parent
+		child, _, _ := parent.Find(w.all[w.named : w.named+1]) // Find returns the parent for an unknown subcommand
 		if child == nil || child == parent {
 			break
 		}
@@ -69,12 +70,12 @@ func split(command string) (w words, ok bool) {
 	return w, true
 }
 
-// with returns the command with other words in the place of those from i to j.
+// with returns the command with the arguments [i:j] replaced by others.
 func (w words) with(i, j int, others ...string) string {
 	return w.head + " " + strings.Join(slices.Concat(w.all[:i], others, w.all[j:]), " ") + w.tail
 }
 
-// shape is what similar commands have in common: their name, their flags and the number of their words.
+// shape returns a key that is equal for commands with the same name, flags and number of arguments.
 func (w words) shape() string {
 	others := slices.DeleteFunc(slices.Clone(w.all[w.named:]), func(word string) bool { return word[0] != '-' })
 	return fmt.Sprint(w.all[:w.named], others, len(w.all))
@@ -120,7 +121,7 @@ func (w words) variants() []variant {
 	return all
 }
 
-// changeValues changes each value that is not empty.
+// changeValues returns a setup function that applies change to the non-empty znode values.
 func changeValues(change func(string) string) func(context.Context, *ops.Conn) error {
 	return func(ctx context.Context, c *ops.Conn) error {
 		for _, v := range scan(ctx, c, "/") {
@@ -134,7 +135,7 @@ func changeValues(change func(string) string) func(context.Context, *ops.Conn) e
 	}
 }
 
-// copyZnodes makes both paths exist, with the same znodes.
+// copyZnodes returns a setup function that copies a subtree, creating the source if it is missing.
 func copyZnodes(from, to string) func(context.Context, *ops.Conn) error {
 	return func(ctx context.Context, c *ops.Conn) error {
 		create := func(path string, data []byte) error {

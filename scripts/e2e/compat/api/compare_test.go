@@ -7,6 +7,8 @@ import (
 	"go/types"
 	"strings"
 	"testing"
+
+	"github.com/stretchr/testify/require"
 )
 
 func TestCompareLooksInsideRenamedTypes(t *testing.T) {
@@ -34,12 +36,8 @@ func typeCheck(t *testing.T, source string) []loadedPackage {
 	t.Helper()
 	files := token.NewFileSet()
 	file, err := parser.ParseFile(files, "p.go", source, 0)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	pkg, err := (&types.Config{IgnoreFuncBodies: true}).Check("module/p", files, []*ast.File{file}, nil)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return []loadedPackage{{Package: pkg, dir: "p"}}
 }
