@@ -10,26 +10,27 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes"
 )
 
-// lockAloneAmongOtherLibraries has programs on Curator and kazoo contend with zooctl for the lock
-// of one path, again and again. They do not see each other; zooctl never holds the lock at the
-// same time as one of them.
-func lockAloneAmongOtherLibraries(t *testing.T, engines []ensemble, classes string) {
+// checkLockContention makes Curator, kazoo and zooctl compete for one lock. Curator and kazoo ignore each other's
+// lock znodes, but zooctl must never hold the lock at the same time as either of them.
+func checkLockContention(t *testing.T, engines []ensemble, classes string) {
 	python, err := filepath.Abs("../../../.cache/venv/bin/python")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	const turns = "100"
 	for _, e := range engines {
 		java := func(args ...string) []string {
 			return append([]string{e.java[0], "-XX:TieredStopAtLevel=1", "-cp", classes, "Contender", e.servers}, args...)
 		}
 		t.Run(e.engine+" mutex", func(t *testing.T) {
-			e.once(t)
+			e.markRepeated(t)
 			dir := t.TempDir()
 			contend(t, e, "/turns", dir, java("/turns", "mutex", dir, turns), []string{python, "-B", "kazoo/contender.py", e.servers, "/turns", dir, turns})
 		})
@@ -40,14 +41,13 @@ func lockAloneAmongOtherLibraries(t *testing.T, engines []ensemble, classes stri
 	}
 }
 
-// contend takes a lock again and again until the programs have ended.
+// contend acquires the lock repeatedly until the programs exit. Each holder creates a file in dir, which reveals any
+// overlap.
 func contend(t *testing.T, e ensemble, path, dir string, programs ...[]string) {
 	ctx, cancel := context.WithTimeout(t.Context(), patience)
 	defer cancel()
 	conn := clustertest.Dial(t, e.servers)
-	if _, err := conn.Create(ctx, path, nil, ops.CreateOptions{}); err != nil { // Curator's would be a container, which kazoo cannot have
-		t.Fatal(err)
-	}
+	must.Get(conn.Create(ctx, path, nil, ops.CreateOptions{}))(t) // Curator would create a container znode, whose automatic deletion kazoo does not handle
 	var running atomic.Int32
 	running.Store(int32(len(programs)))
 	var all sync.WaitGroup
@@ -63,26 +63,16 @@ func contend(t *testing.T, e ensemble, path, dir string, programs ...[]string) {
 	ours := 0
 	for ; running.Load() > 0; ours++ {
 		h, err := recipes.Acquire(ctx, conn, path, recipes.LockOptions{})
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		here := filepath.Join(dir, "zooctl")
-		if err := os.WriteFile(here, nil, 0o600); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, os.WriteFile(here, nil, 0o600))
 		for range 2 {
-			if inside, err := os.ReadDir(dir); err != nil || len(inside) != 1 {
-				t.Errorf("with us is %v, %v", inside, err)
-			}
-			time.Sleep(time.Millisecond) // the work
+			assert.Len(t, must.Get(os.ReadDir(dir))(t), 1, "holders' files while zooctl holds the lock")
+			time.Sleep(time.Millisecond) // give an overlapping holder time to appear
 		}
-		if err := os.Remove(here); err != nil {
-			t.Fatal(err)
-		}
-		if err := h.Release(ctx); err != nil {
-			t.Error(err)
-		}
+		require.NoError(t, os.Remove(here))
+		assert.NoError(t, h.Release(ctx))
 	}
 	all.Wait()
-	t.Logf("%d turns of ours between those of the others", ours)
+	t.Logf("zooctl acquired the lock %d times", ours)
 }

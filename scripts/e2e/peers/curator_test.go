@@ -12,6 +12,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/zooctl/zooctl/localcluster"
 )
 
@@ -21,9 +23,7 @@ func compileCurator(t *testing.T) string {
 	t.Helper()
 	jars, err1 := filepath.Abs("../../../.cache/curator")
 	sources, err2 := filepath.Glob("curator/*.java")
-	if err := errors.Join(err1, err2); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, errors.Join(err1, err2))
 	path := filepath.Join(jars, "*")
 	classes := buildOnce(t, "curator", func(output string) *exec.Cmd {
 		return exec.CommandContext(t.Context(), "javac", append([]string{"-nowarn", "-d", output, "-cp", path}, sources...)...)
@@ -31,18 +31,18 @@ func compileCurator(t *testing.T) string {
 	return strings.Join([]string{classes, path}, string(filepath.ListSeparator))
 }
 
-// runCurator runs the peer, which asks for servers to be killed and started.
+// runCurator runs curator/Peer.java and returns its output.
 func runCurator(t *testing.T, ctx context.Context, e ensemble) (string, error) {
-	return e.obey(ctx, exec.CommandContext(ctx, e.java[0], "-XX:TieredStopAtLevel=1", "-cp", compileCurator(t), "Peer", e.servers))
+	return e.runWithServerControl(ctx, exec.CommandContext(ctx, e.java[0], "-XX:TieredStopAtLevel=1", "-cp", compileCurator(t), "Peer", e.servers))
 }
 
-var errSpared = errors.New("the program was killed in place of a server")
+var errClientKilled = errors.New("the program was killed in place of a server")
 
-// obey runs a program that asks for servers to be killed and started, by lines that
-// begin with "! ", and returns the others.
-func (e ensemble) obey(ctx context.Context, cmd *exec.Cmd) (string, error) {
-	var out, problems strings.Builder
-	cmd.Stderr = &problems
+// runWithServerControl runs a client program and returns its output. Lines that start with "! " are not output, but
+// requests to kill or start a server.
+func (e ensemble) runWithServerControl(ctx context.Context, cmd *exec.Cmd) (string, error) {
+	var out, stderr strings.Builder
+	cmd.Stderr = &stderr
 	stdin, err1 := cmd.StdinPipe()
 	stdout, err2 := cmd.StdoutPipe()
 	if err := errors.Join(err1, err2); err != nil {
@@ -59,29 +59,29 @@ func (e ensemble) obey(ctx context.Context, cmd *exec.Cmd) (string, error) {
 			fmt.Fprintln(&out, lines.Text())
 			continue
 		}
-		if e.sparesServers {
-			failed = errors.Join(errSpared, cmd.Process.Kill())
+		if e.killClientInstead {
+			failed = errors.Join(errClientKilled, cmd.Process.Kill())
 			break
 		}
-		if failed = e.order(ctx, order); failed != nil {
+		if failed = e.controlServer(ctx, order); failed != nil {
 			break
 		}
 		if _, failed = io.WriteString(stdin, "done\n"); failed != nil {
 			break
 		}
 	}
-	_ = stdin.Close() // it may have ended; else it ends by this
+	_ = stdin.Close() // makes the program exit if it is still running
 	if _, err := io.Copy(io.Discard, stdout); err != nil {
 		failed = errors.Join(failed, err)
 	}
 	if err := errors.Join(failed, lines.Err(), cmd.Wait()); err != nil {
-		return out.String() + problems.String(), err
+		return out.String() + stderr.String(), err
 	}
 	return out.String(), nil
 }
 
-// order does what a line asks for: "kill HOST:PORT" or "start HOST:PORT".
-func (e ensemble) order(ctx context.Context, line string) error {
+// controlServer executes the request "kill HOST:PORT" or "start HOST:PORT".
+func (e ensemble) controlServer(ctx context.Context, line string) error {
 	what, server, _ := strings.Cut(line, " ")
 	i := slices.Index(strings.Split(e.servers, ","), server)
 	if i < 0 {

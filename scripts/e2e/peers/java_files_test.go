@@ -16,11 +16,15 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
 	"github.com/zooctl/zooctl/internal/auth/keystore"
-	"github.com/zooctl/zooctl/internal/await"
+	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/testport"
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/ops"
-	"github.com/zooctl/zooctl/ops/wire/wiretest"
 )
 
 const (
@@ -29,13 +33,13 @@ const (
 	nettyClient  = "zookeeper.clientCnxnSocket=org.apache.zookeeper.ClientCnxnSocketNetty"
 )
 
-// javaFiles is a folder with the settings of clients and servers, in which all of them run.
+// javaFiles is the working directory of a test's clients and servers. It holds their Java configuration files.
 type javaFiles struct {
 	dir, classPath, shim string
 }
 
-// newJavaFiles writes files beside the stores of package keystore. The server's key is that of "localhost". both.p12
-// trusts it, and has the key of "client".
+// newJavaFiles creates a directory with the given files and the test key stores of package keystore. The server's
+// certificate is for "localhost". both.p12 trusts that certificate, and also holds the key for "client".
 func newJavaFiles(t *testing.T, files map[string]string) javaFiles {
 	t.Helper()
 	testkind.Tools(t)
@@ -43,13 +47,9 @@ func newJavaFiles(t *testing.T, files map[string]string) javaFiles {
 	quiet, err1 := filepath.Abs("zkcli")
 	jars, err2 := filepath.Abs("../../../.cache/zookeeper-3.9/*")
 	f := javaFiles{dir: t.TempDir(), classPath: quiet + string(os.PathListSeparator) + jars, shim: shimScript(t)}
-	if err := errors.Join(err1, err2, os.CopyFS(f.dir, os.DirFS("../../../internal/auth/keystore/testdata"))); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, errors.Join(err1, err2, os.CopyFS(f.dir, os.DirFS("../../../internal/auth/keystore/testdata"))))
 	key, err := keystore.Key(f.store(t, "both.p12"))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	f.write(t, "issuer.pem", string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: key.Certificate[1]})))
 	for name, text := range files {
 		f.write(t, name, text)
@@ -59,17 +59,13 @@ func newJavaFiles(t *testing.T, files map[string]string) javaFiles {
 
 func (f javaFiles) write(t *testing.T, name, text string) {
 	t.Helper()
-	if err := os.WriteFile(filepath.Join(f.dir, name), []byte(text), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.WriteFile(filepath.Join(f.dir, name), []byte(text), 0o600))
 }
 
 func (f javaFiles) store(t *testing.T, name string) keystore.Store {
 	t.Helper()
 	data, err := os.ReadFile(filepath.Join(f.dir, name))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return keystore.Store{Name: name, Password: "apassword", Data: data}
 }
 
@@ -84,7 +80,7 @@ func (f javaFiles) java(ctx context.Context, flags string, words ...string) *exe
 	return f.command(ctx, slices.Concat([]string{"java", "-cp", f.classPath}, strings.Fields(flags), words)...)
 }
 
-// writeZooCfg configures a server that takes only TLS.
+// writeZooCfg configures a server that accepts only TLS connections.
 func (f javaFiles) writeZooCfg(t *testing.T, port string) {
 	t.Helper()
 	f.write(t, "zoo.cfg", strings.Join([]string{
@@ -95,75 +91,58 @@ func (f javaFiles) writeZooCfg(t *testing.T, port string) {
 	}, "\n"))
 }
 
-// startApache returns the port of a server of Apache ZooKeeper. That cannot choose a free port itself, and ends
-// if another test takes the port before it does.
+// startApache starts an Apache ZooKeeper server and returns its port.
 func (f javaFiles) startApache(t *testing.T, flags string) (port string) {
 	t.Helper()
 	roots, err := keystore.Certificates(f.store(t, "cert.pem"))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	f.write(t, "errors.xml", `<configuration><appender name="E" class="ch.qos.logback.core.ConsoleAppender"><target>System.err</target>
 		<encoder><pattern>%m%n</pattern></encoder></appender><root level="ERROR"><appender-ref ref="E"/></root></configuration>`)
-	ctx, cancel := context.WithTimeout(t.Context(), patience)
-	defer cancel()
-	for range 3 {
-		l := wiretest.Listen(t)
-		addr := l.Addr().String()
-		_ = l.Close() // the server wants its port
-		_, port, _ = net.SplitHostPort(addr)
-		f.writeZooCfg(t, port)
-		cmd := f.java(t.Context(), flags, "-Dlogback.configurationFile=errors.xml", "org.apache.zookeeper.server.ZooKeeperServerMain", "zoo.cfg")
-		running := runUntilCleanup(t, cmd)
-		for running.Err() == nil && await.Sleep(ctx, 100*time.Millisecond) {
-			asking, stop := context.WithTimeout(running, 20*time.Second)
-			says, _ := ops.FourLetterWord(asking, addr, &ops.TLS{Roots: roots, ServerName: "localhost"}, "srvr")
-			stop()
-			if strings.Contains(says, "Mode: standalone") {
-				return port
-			}
-		}
-	}
-	t.Fatal("Apache ZooKeeper does not start")
-	return ""
+	port = fmt.Sprint(must.Get(testport.Reserve())(t))
+	f.writeZooCfg(t, port)
+	cmd := f.java(t.Context(), flags, "-Dlogback.configurationFile=errors.xml", "org.apache.zookeeper.server.ZooKeeperServerMain", "zoo.cfg")
+	running := runUntilCleanup(t, cmd)
+	testwait.Until(t, "Apache ZooKeeper serves requests", func() bool {
+		require.NoError(t, running.Err(), "Apache ZooKeeper exited during startup")
+		ctx, cancel := context.WithTimeout(running, 20*time.Second)
+		defer cancel()
+		reply, _ := ops.FourLetterWord(ctx, "127.0.0.1:"+port, &ops.TLS{Roots: roots, ServerName: "localhost"}, "srvr")
+		return strings.Contains(reply, "Mode: standalone")
+	})
+	return port
 }
 
-// startShim returns the port of the server that the shim's zkServer.sh starts.
+// startShim starts a server with zooctl's replacement for zkServer.sh, and returns its port.
 func (f javaFiles) startShim(t *testing.T, flags string) (port string) {
 	t.Helper()
-	f.writeZooCfg(t, "0")
+	f.writeZooCfg(t, fmt.Sprint(must.Get(testport.Reserve())(t)))
 	cmd := f.command(t.Context(), filepath.Join(filepath.Dir(f.shim), "zkServer.sh"), "start-foreground", "./zoo.cfg")
 	cmd.Env = append(cmd.Env, "SERVER_JVMFLAGS="+flags)
 	stdout, err := cmd.StdoutPipe()
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	runUntilCleanup(t, cmd)
 	addr, err := bufio.NewReader(stdout).ReadString('\n')
-	if err != nil {
-		t.Fatal("the shim's server does not start: ", err)
-	}
+	require.NoError(t, err, "read the address of the shim's server")
 	_, port, _ = net.SplitHostPort(strings.TrimSpace(addr))
 	return port
 }
 
-// runUntilCleanup starts a command that ends with the context of the test. The result ends with the process.
+// runUntilCleanup starts cmd, which must use the test's context. The returned context is cancelled when the process
+// exits.
 func runUntilCleanup(t *testing.T, cmd *exec.Cmd) context.Context {
 	t.Helper()
 	cmd.Stderr = t.Output()
-	if err := cmd.Start(); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, cmd.Start())
 	running, ended := context.WithCancel(context.Background())
-	go func() { // ends with the process
-		_ = cmd.Wait() // it is killed
+	go func() {
+		_ = cmd.Wait() // the process is killed when the test finishes
 		ended()
 	}()
 	t.Cleanup(func() { <-running.Done() })
 	return running
 }
 
-// javaClient is one way to start zkCli.sh, with the identities that it gets.
+// javaClient is a zkCli.sh configuration and the identities that it should authenticate as.
 type javaClient struct {
 	name, host, flags, properties, want string
 }
@@ -191,15 +170,14 @@ func (f javaFiles) compare(t *testing.T, c javaClient, ports ...string) {
 	for _, cmd := range clients {
 		out, err := output(cmd)
 		got := fmt.Sprint(slices.Sorted(slices.Values(identityLine.FindAllString(out, -1))))
-		if err != nil || got != c.want {
-			t.Errorf("%s: %s, %v, want %s, from %s\n%s", c.name, got, err, c.want, cmd, out)
-		}
+		assert.NoError(t, err, "%s: %s\n%s", c.name, cmd, out)
+		assert.Equal(t, c.want, got, "%s: identities printed by %s\n%s", c.name, cmd, out)
 	}
 }
 
-// TestTheShimsReadJavasFilesAsApacheDoes gives the same JAAS files, properties and flags to Apache's programs and
-// to the shims. All clients end up with the same identities.
-func TestTheShimsReadJavasFilesAsApacheDoes(t *testing.T) {
+// TestShimsReadJavaConfigurationLikeApache gives the same JAAS files, properties and flags to Apache's programs and
+// to zooctl's replacements. All clients must authenticate with the same identities.
+func TestShimsReadJavaConfigurationLikeApache(t *testing.T) {
 	f := newJavaFiles(t, map[string]string{
 		"jaas.conf": `
 			Server { ` + digestModule + ` user_ann="of ann" user_bob="a\"b\tc;"; };

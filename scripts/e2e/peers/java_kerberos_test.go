@@ -8,11 +8,14 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/zooctl/zooctl/internal/testutil/kdctest"
 )
 
-// TestTheShimLogsInWithKerberosAsApacheDoes gives the same Krb5LoginModule to Apache's client and to the shim.
-func TestTheShimLogsInWithKerberosAsApacheDoes(t *testing.T) {
+// TestShimAuthenticatesWithKerberosLikeApache gives the same Krb5LoginModule configuration to Apache's zkCli and to
+// zooctl's replacement.
+func TestShimAuthenticatesWithKerberosLikeApache(t *testing.T) {
 	f := newJavaFiles(t, map[string]string{
 		"tls.properties": nettyClient + "\nzookeeper.client.secure=true\nzookeeper.ssl.trustStore.location=cert.pem\n" +
 			"zookeeper.ssl.hostnameVerification=false",
@@ -34,17 +37,17 @@ func TestTheShimLogsInWithKerberosAsApacheDoes(t *testing.T) {
 		f.compare(t, c, port)
 	}
 
-	// A context from the same files works in any folder.
+	// A zooctl context that is created from these files must also work from another directory.
 	f.write(t, "flags", login)
 	t.Setenv("XDG_CONFIG_HOME", t.TempDir())
 	zooctl := filepath.Join(filepath.Dir(f.shim), "../../zooctl")
 	add := f.command(t.Context(), zooctl, "context", "add", "java", "-z", "localhost:"+port, "--from", "flags", "tls.properties")
 	if out, err := output(add); err != nil {
-		t.Fatal(out, err)
+		t.Fatalf("zooctl context add: %v\n%s", err, out)
 	}
 	whoami := f.command(t.Context(), zooctl, "--context", "java", "--connect-timeout", "60s", "whoami")
 	whoami.Dir = t.TempDir()
-	if out, err := output(whoami); err != nil || !strings.Contains(out, "alice@ZOO.TEST") {
-		t.Errorf("the context: %s, %v", out, err)
-	}
+	out, err := output(whoami)
+	assert.NoError(t, err, "zooctl whoami")
+	assert.Contains(t, out, "alice@ZOO.TEST", "output of zooctl whoami")
 }

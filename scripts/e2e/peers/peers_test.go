@@ -10,26 +10,30 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/localcluster"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 )
 
-// patience bounds every peer's run and every start. Curator's takes two minutes beside other tests.
+// patience limits the run time of a client program. It exceeds testwait.Timeout, because the Curator program alone
+// takes two minutes on a busy machine.
 const patience = 5 * time.Minute
 
-var update = flag.Bool("update", false, "rewrite testdata as it is on Apache ZooKeeper")
+var update = flag.Bool("update", false, "record the expected results from Apache ZooKeeper")
 
 func TestMain(m *testing.M) {
 	code := clustertest.Main(m)
-	_ = os.RemoveAll(builds.dir) // it is temporary anyway
+	_ = os.RemoveAll(builds.dir)
 	os.Exit(code)
 }
 
-// peer is a program that is run on both engines.
+// peer is a third-party client program that runs against both Apache ZooKeeper and the embedded servers.
 type peer struct {
 	name  string
-	lines int // a whole transcript has at least as many
+	lines int // minimum length of a complete transcript
 	run   func(t *testing.T, ctx context.Context, e ensemble) (string, error)
 
 	killsServers bool
@@ -37,7 +41,7 @@ type peer struct {
 
 var gozk = peer{name: "gozk", lines: 90, run: runGo}
 
-// withTools are the peers that need more than Go.
+// withTools lists the peers that need Python, Node.js or Java.
 var withTools = []peer{
 	{name: "kazoo", lines: 180, run: runKazoo},
 	{name: "node", lines: 45, run: runNode, killsServers: true},
@@ -45,14 +49,15 @@ var withTools = []peer{
 	{name: "zkcli", lines: 250, run: runZkCli},
 }
 
-// TestGoPeer needs Go alone: Apache's side of it is in testdata.
-func TestGoPeer(t *testing.T) {
+// TestGoClientResultsMatchApacheRecording compares go-zookeeper's results on the embedded servers with a recording
+// from Apache ZooKeeper. It needs only Go.
+func TestGoClientResultsMatchApacheRecording(t *testing.T) {
 	testkind.Slow(t)
-	gozk.hold(t, start(t, localcluster.Spec{Size: 3}))
+	gozk.checkTranscript(t, start(t, localcluster.Spec{Size: 3}))
 }
 
-// bothEngines starts an ensemble of each engine, for tests with programs that need more than
-// Go.
+// bothEngines starts an Apache ZooKeeper ensemble and an embedded one. It skips the test unless the tools are
+// installed.
 func bothEngines(t *testing.T) (apache, embedded ensemble) {
 	t.Helper()
 	testkind.Tools(t)
@@ -62,8 +67,7 @@ func bothEngines(t *testing.T) (apache, embedded ensemble) {
 	return apache, embedded
 }
 
-// TestPeers runs every peer on both engines.
-func TestPeers(t *testing.T) {
+func TestClientsGetSameResultsOnApacheAndEmbeddedServers(t *testing.T) {
 	apache, embedded := bothEngines(t)
 	for _, p := range append([]peer{gozk}, withTools...) {
 		t.Run(p.name, func(t *testing.T) {
@@ -71,13 +75,13 @@ func TestPeers(t *testing.T) {
 				if *update {
 					p.write(t, apache)
 				}
-				p.hold(t, apache)
+				p.checkTranscript(t, apache)
 			})
 			t.Run("embedded", func(t *testing.T) {
-				if p.name != "zkcli" { // each version of Apache ZooKeeper brings its own
-					embedded.once(t)
+				if p.name != "zkcli" { // zkCli differs between Apache versions, so it runs with each
+					embedded.markRepeated(t)
 				}
-				p.hold(t, embedded)
+				p.checkTranscript(t, embedded)
 			})
 		})
 	}
@@ -87,11 +91,11 @@ func TestPeers(t *testing.T) {
 func TestRecipesWorkWithOtherLibraries(t *testing.T) {
 	apache, embedded := bothEngines(t)
 	engines, classes := []ensemble{apache, embedded}, compileCurator(t)
-	t.Run("locks", func(t *testing.T) { locksOfOtherLibraries(t, engines, classes) })
-	t.Run("contention", func(t *testing.T) { lockAloneAmongOtherLibraries(t, engines, classes) })
-	t.Run("permits and leadership", func(t *testing.T) { permitsAndLeadershipBesideCurator(t, engines, classes) })
-	t.Run("barriers, groups and counters", func(t *testing.T) { barriersGroupsAndCountersAreShared(t, engines, classes) })
-	t.Run("status", func(t *testing.T) { statusBesideAllLibraries(t, apache, classes) })
+	t.Run("locks", func(t *testing.T) { checkLockCompatibility(t, engines, classes) })
+	t.Run("contention", func(t *testing.T) { checkLockContention(t, engines, classes) })
+	t.Run("permits and leadership", func(t *testing.T) { checkSemaphoreAndElectionWithCurator(t, engines, classes) })
+	t.Run("barriers, groups and counters", func(t *testing.T) { checkBarriersGroupsAndCounters(t, engines, classes) })
+	t.Run("status", func(t *testing.T) { checkStatusOfAllLibraries(t, apache, classes) })
 }
 
 func (p peer) file() string { return filepath.Join("testdata", p.name+".txt") }
@@ -102,54 +106,48 @@ func (p peer) transcript(t *testing.T, e ensemble) string {
 	defer cancel()
 	out, err := p.run(t, ctx, e)
 	if err != nil {
-		t.Fatalf("%s on %s: %v; it had said\n%s", p.name, e.engine, err, out)
+		t.Fatalf("%s on %s: %v; output:\n%s", p.name, e.engine, err, out)
 	}
-	return normal(out)
+	return normalize(out)
 }
 
-func (p peer) hold(t *testing.T, e ensemble) {
+func (p peer) checkTranscript(t *testing.T, e ensemble) {
 	t.Helper()
-	hold(t, p.file(), e.engine, p.transcript(t, e), p.lines)
+	checkTranscript(t, p.file(), e.engine, p.transcript(t, e), p.lines)
 }
 
 func (p peer) write(t *testing.T, e ensemble) {
 	t.Helper()
-	if err := os.WriteFile(p.file(), []byte(p.transcript(t, e)), 0o644); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.WriteFile(p.file(), []byte(p.transcript(t, e)), 0o644))
 }
 
-// ensemble is one that runs.
+// ensemble is a running ZooKeeper cluster.
 type ensemble struct {
-	cluster         *localcluster.Cluster
-	engine, servers string
-	java            []string // java and its class path, as Apache's servers run with it
-	sparesServers   bool     // a program that asks for a server to be killed is killed itself
+	cluster           *localcluster.Cluster
+	engine, servers   string
+	java              []string // the java command and class path of the Apache servers
+	killClientInstead bool     // kill a client when it asks to kill a server
 }
 
-// once marks a test on the embedded servers as the same for every version of Apache ZooKeeper.
-func (e ensemble) once(t *testing.T) {
+// markRepeated lets CI run a test on the embedded servers once, instead of once per Apache version.
+func (e ensemble) markRepeated(t *testing.T) {
 	t.Helper()
 	if e.engine == "embedded" {
 		testkind.Repeated(t)
 	}
 }
 
-// start brings up an ensemble that ends with the test.
+// start starts an ensemble and stops it when the test finishes.
 func start(t *testing.T, spec localcluster.Spec) ensemble {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), patience)
 	defer cancel()
 	c, st, err := localcluster.Temporary(ctx, spec)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	t.Cleanup(func() {
 		ctx, cancel := context.WithTimeout(context.Background(), patience)
 		defer cancel()
-		if err := c.Down(ctx, false); err != nil {
-			t.Error(err)
-		}
+		assert.NoError(t, c.Down(ctx, false))
 	})
 	e := ensemble{cluster: c, engine: st.Engine, servers: strings.Join(st.Servers, ",")}
 	if st.Engine == "apache" {
@@ -159,11 +157,11 @@ func start(t *testing.T, spec localcluster.Spec) ensemble {
 }
 
 func runGo(t *testing.T, ctx context.Context, e ensemble) (string, error) {
-	file := buildGo(t, "gozk.exe", "./gozk") // Windows wants the name so
+	file := buildGo(t, "gozk.exe", "./gozk") // Windows requires the extension
 	return output(exec.CommandContext(ctx, file, e.servers))
 }
 
-// runKazoo runs with the Python of 'make tools'.
+// runKazoo runs kazoo/peer.py with the Python that 'make tools' installs.
 func runKazoo(_ *testing.T, ctx context.Context, e ensemble) (string, error) {
 	python, err := filepath.Abs("../../../.cache/venv/bin/python")
 	if err != nil {
@@ -172,8 +170,7 @@ func runKazoo(_ *testing.T, ctx context.Context, e ensemble) (string, error) {
 	return output(exec.CommandContext(ctx, python, "-B", "kazoo/peer.py", e.servers))
 }
 
-// runNode runs with the client that scripts/ci/install.sh has installed. It asks for
-// servers to be killed and started.
+// runNode runs node/peer.js with the client library that 'make tools' installs.
 func runNode(_ *testing.T, ctx context.Context, e ensemble) (string, error) {
 	modules, err := filepath.Abs("../../../.cache/node/node_modules")
 	if err != nil {
@@ -181,15 +178,15 @@ func runNode(_ *testing.T, ctx context.Context, e ensemble) (string, error) {
 	}
 	cmd := exec.CommandContext(ctx, "node", "node/peer.js", e.servers)
 	cmd.Env = append(os.Environ(), "NODE_PATH="+modules)
-	return e.obey(ctx, cmd)
+	return e.runWithServerControl(ctx, cmd)
 }
 
-// output is what a program wrote to stdout; with what it wrote to stderr if it failed.
+// output runs cmd and returns its stdout. If cmd fails, it appends stderr.
 func output(cmd *exec.Cmd) (string, error) {
-	var out, problems strings.Builder
-	cmd.Stdout, cmd.Stderr = &out, &problems
+	var out, stderr strings.Builder
+	cmd.Stdout, cmd.Stderr = &out, &stderr
 	if err := cmd.Run(); err != nil {
-		return out.String() + problems.String(), err
+		return out.String() + stderr.String(), err
 	}
 	return out.String(), nil
 }

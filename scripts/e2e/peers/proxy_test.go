@@ -3,7 +3,6 @@ package peers_test
 import (
 	"context"
 	"encoding/json"
-	"errors"
 	"flag"
 	"os"
 	"os/exec"
@@ -14,6 +13,9 @@ import (
 	"syscall"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/localcluster"
 	"github.com/zooctl/zooctl/ops"
@@ -21,9 +23,9 @@ import (
 
 var allThroughProxy = flag.Bool("all-through-proxy", false, "run Curator and kazoo through the proxy, too, and count the requests of all; takes minutes")
 
-// TestPeersThroughTheProxy: each client says what it says without the proxy, and the proxy counts as many
-// requests as Apache's servers.
-func TestPeersThroughTheProxy(t *testing.T) {
+// TestProxyIsTransparentToThirdPartyClients checks that each client gets the same results through 'zooctl proxy', and
+// that the proxy's request count matches the servers'.
+func TestProxyIsTransparentToThirdPartyClients(t *testing.T) {
 	testkind.Tools(t)
 	testkind.Repeated(t)
 	apache, zooctl := start(t, localcluster.Spec{Size: 3, Engine: "apache"}), buildZooctl(t)
@@ -34,18 +36,19 @@ func TestPeersThroughTheProxy(t *testing.T) {
 			}
 			before := apache.received(t)
 			through, stop := apache.throughProxy(t, zooctl)
-			hold(t, p.file(), "the proxy", p.transcript(t, through), p.lines)
+			checkTranscript(t, p.file(), "the proxy", p.transcript(t, through), p.lines)
 			counted, lost := stop()
 			if p.name == "kazoo" {
-				before-- // it sends a word that does not exist, which no server counts
+				before-- // kazoo sends one invalid admin command, which the servers do not count
 			}
 			if !p.killsServers {
 				apache.compareCounts(t, before, counted, lost)
 			}
 		})
 	}
-	t.Run("a lost reply", func(t *testing.T) { naiveLockDeadlocksAndOursDoesNot(t, apache, zooctl) })
-	// Servers count anew after a restart or an election. These runs come last, since they leave znodes behind.
+	t.Run("a lost reply", func(t *testing.T) { checkLocksAfterLostReply(t, apache, zooctl) })
+	// A restart or an election resets the servers' counters, so stop these clients before they kill a server. They run
+	// last, because they leave znodes behind.
 	for _, p := range withTools {
 		if p.killsServers && *allThroughProxy {
 			t.Run(p.name+" until it kills a server", func(t *testing.T) { countUntilFirstKill(t, p, apache, zooctl) })
@@ -58,26 +61,26 @@ func countUntilFirstKill(t *testing.T, p peer, e ensemble, zooctl string) {
 	defer cancel()
 	before := e.received(t)
 	through, stop := e.throughProxy(t, zooctl)
-	through.sparesServers = true
-	if said, err := p.run(t, ctx, through); !errors.Is(err, errSpared) {
-		t.Fatalf("%v; it had said\n%s", err, said)
-	}
+	through.killClientInstead = true
+	out, err := p.run(t, ctx, through)
+	require.ErrorIs(t, err, errClientKilled, "running %s, which printed:\n%s", p.name, out)
 	counted, lost := stop()
 	e.compareCounts(t, before, counted, lost)
 }
 
-// compareCounts compares the proxy's count with that of the servers, who had received before.
+// compareCounts compares the proxy's request count with the increase in the servers' count since before.
 func (e ensemble) compareCounts(t *testing.T, before, counted, lost int) {
 	t.Helper()
-	// A server counts the word that asks for its count. It may not have read a request that was lost.
+	// Subtract the one srvr request per server that fetches the count. Lost requests may or may not have reached a
+	// server.
 	got := e.received(t) - before - len(strings.Split(e.servers, ","))
 	t.Logf("the proxy counts %d requests, of which %d are lost; the servers count %d", counted, lost, got)
-	if got > counted || got < counted-lost {
-		t.Error("the counts differ")
-	}
+	assert.LessOrEqual(t, got, counted, "requests that the servers received")
+	assert.GreaterOrEqual(t, got, counted-lost, "requests that the servers received")
 }
 
-func naiveLockDeadlocksAndOursDoesNot(t *testing.T, e ensemble, zooctl string) {
+// checkLocksAfterLostReply checks that a lost reply deadlocks a naive lock implementation, but not zooctl's.
+func checkLocksAfterLostReply(t *testing.T, e ensemble, zooctl string) {
 	ctx, cancel := context.WithTimeout(t.Context(), patience)
 	defer cancel()
 	const rule = "lose-reply create /locks/job/* once"
@@ -96,9 +99,9 @@ func naiveLockDeadlocksAndOursDoesNot(t *testing.T, e ensemble, zooctl string) {
 		var stderr strings.Builder
 		cmd.Stderr = &stderr
 		stdout, _ := cmd.Output()
-		if said := string(stdout) + stderr.String(); cmd.ProcessState.ExitCode() != k.code || !regexp.MustCompile(k.want).MatchString(said) {
-			t.Errorf("%s: %v; want %d and %q in\n%s", cmd, cmd.ProcessState, k.code, k.want, said)
-		}
+		out := string(stdout) + stderr.String()
+		assert.Equal(t, k.code, cmd.ProcessState.ExitCode(), "exit code of %s\n%s", cmd, out)
+		assert.Regexp(t, k.want, out, "output of %s", cmd)
 	}
 }
 
@@ -107,7 +110,8 @@ func ownHome(t *testing.T) []string {
 	return append(os.Environ(), "HOME="+home, "XDG_STATE_HOME="+home, "XDG_CONFIG_HOME="+home)
 }
 
-// throughProxy returns the ensemble at the addresses of a proxy. stop returns the requests in its summary.
+// throughProxy starts 'zooctl proxy' and returns a copy of e that connects through it. stop terminates the proxy and
+// returns its request counts.
 func (e ensemble) throughProxy(t *testing.T, zooctl string) (through ensemble, stop func() (requests, lost int)) {
 	t.Helper()
 	cmd := exec.CommandContext(t.Context(), zooctl, "-z", e.servers, "proxy", "--summary", "-o", "json")
@@ -116,15 +120,11 @@ func (e ensemble) throughProxy(t *testing.T, zooctl string) (through ensemble, s
 	if err == nil {
 		err = cmd.Start()
 	}
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	t.Cleanup(func() { cmd.Wait() })
 	lines := json.NewDecoder(stdout)
 	var listening struct{ Connect string }
-	if err := lines.Decode(&listening); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, lines.Decode(&listening))
 	e.servers = listening.Connect
 	return e, func() (requests, lost int) {
 		cmd.Process.Signal(syscall.SIGTERM)
@@ -134,25 +134,20 @@ func (e ensemble) throughProxy(t *testing.T, zooctl string) (through ensemble, s
 				Errors struct{ Lost int }
 			}
 		}
-		if err := lines.Decode(&summary); err != nil {
-			t.Fatal(err)
-		}
-		if summary.Total.Count < 40 { // node sends 48 before it kills a server
-			t.Errorf("only %d requests went through the proxy", summary.Total.Count)
-		}
+		require.NoError(t, lines.Decode(&summary))
+		// The shortest run is the Node.js client's, which sends 48 requests before it kills a server.
+		assert.GreaterOrEqual(t, summary.Total.Count, 40, "requests through the proxy")
 		return summary.Total.Count, summary.Total.Errors.Lost
 	}
 }
 
-// received adds up the packets that the servers have got.
+// received returns the total number of packets that the servers have received.
 func (e ensemble) received(t *testing.T) (sum int) {
 	t.Helper()
 	for server := range strings.SplitSeq(e.servers, ",") {
 		text, err := ops.FourLetterWord(t.Context(), server, nil, "srvr")
 		m := regexp.MustCompile(`Received: (\d+)`).FindStringSubmatch(text)
-		if m == nil {
-			t.Fatalf("%s: %q, %v", server, text, err)
-		}
+		require.NotNil(t, m, "packet count in the srvr reply %q from %s (error: %v)", text, server, err)
 		n, _ := strconv.Atoi(m[1])
 		sum += n
 	}

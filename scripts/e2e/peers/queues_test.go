@@ -10,6 +10,10 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/localcluster"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
@@ -17,155 +21,130 @@ import (
 	"github.com/zooctl/zooctl/recipes/queue"
 )
 
-// servant is a program that obeys orders, a line each.
-type servant struct {
+// queueClient is a Java or Python process that executes one queue operation per input line.
+type queueClient struct {
 	t   *testing.T
 	in  io.Writer
 	out *bufio.Scanner
 }
 
-func newServant(t *testing.T, cmd *exec.Cmd) *servant {
+func startQueueClient(t *testing.T, cmd *exec.Cmd) *queueClient {
 	t.Helper()
 	in, err := cmd.StdinPipe()
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	out, err := cmd.StdoutPipe()
-	if err != nil {
-		t.Fatal(err)
-	}
-	cmd.Stderr = io.Discard // the libraries' logs
-	if err := cmd.Start(); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
+	cmd.Stderr = io.Discard // discard the libraries' logs
+	require.NoError(t, cmd.Start())
 	late := time.AfterFunc(patience, func() { _ = cmd.Process.Kill() })
 	t.Cleanup(func() {
 		late.Stop()
-		_ = in.Close() // it ends by that
-		if err := cmd.Wait(); err != nil {
-			t.Error(err)
-		}
+		_ = in.Close() // makes the program exit
+		assert.NoError(t, cmd.Wait())
 	})
-	return &servant{t, in, bufio.NewScanner(out)}
+	return &queueClient{t, in, bufio.NewScanner(out)}
 }
 
-// says gives an order and holds the answer to what it must be.
-func (s *servant) says(want, order string, args ...any) {
+// expectReply sends a request and checks that the reply is want.
+func (s *queueClient) expectReply(want, request string, args ...any) {
 	s.t.Helper()
-	order = fmt.Sprintf(order, args...)
-	if _, err := io.WriteString(s.in, order+"\n"); err != nil {
-		s.t.Fatal(err)
-	}
+	request = fmt.Sprintf(request, args...)
+	must.Get(io.WriteString(s.in, request+"\n"))(s.t)
 	if !s.out.Scan() {
-		s.t.Fatalf("%s: no answer: %v", order, s.out.Err())
+		s.t.Fatalf("%s: no answer: %v", request, s.out.Err())
 	}
 	if got := s.out.Text(); got != want {
-		s.t.Errorf("%s: %q, want %q", order, got, want)
+		s.t.Errorf("%s: %q, want %q", request, got, want)
 	}
 }
 
-// shared is a queue of ours that others use.
-type shared struct {
+// sharedQueue is zooctl's handle on a queue that another library also uses.
+type sharedQueue struct {
 	t *testing.T
 	*queue.Queue
 	c *ops.Conn
 	k *queue.Consumer
 }
 
-func share(t *testing.T, servers string, at queue.Place) *shared {
+func openSharedQueue(t *testing.T, servers string, at queue.Place) *sharedQueue {
 	t.Helper()
 	c := clustertest.Dial(t, servers)
 	q, err := queue.Open(c, at)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return &shared{t, q, c, q.NewConsumer()}
+	require.NoError(t, err)
+	return &sharedQueue{t, q, c, q.NewConsumer()}
 }
 
-func (s *shared) push(item string, o queue.PushOptions) {
+func (s *sharedQueue) push(item string, o queue.PushOptions) {
 	s.t.Helper()
-	if n, err := s.Push(s.t.Context(), [][]byte{[]byte(item)}, o); n != 1 || err != nil {
-		s.t.Fatal(n, err)
-	}
+	require.Equal(s.t, 1, must.Get(s.Push(s.t.Context(), [][]byte{[]byte(item)}, o))(s.t), "number of items pushed")
 }
 
-func (s *shared) take(want string) *queue.Item {
+func (s *sharedQueue) take(want string) *queue.Item {
 	s.t.Helper()
-	if err := s.c.Sync(s.t.Context(), "/"); err != nil { // its server may not know yet what the others have pushed
-		s.t.Fatal(err)
-	}
+	require.NoError(s.t, s.c.Sync(s.t.Context(), "/")) // this server may lag behind the other client's server
 	i, err := s.k.Next(s.t.Context(), false)
-	if err != nil {
-		s.t.Fatal(err)
-	}
+	require.NoError(s.t, err)
 	if string(i.Data) != want {
 		s.t.Errorf("%s: took %q, want %q", i.Path(), i.Data, want)
 	}
 	return i
 }
 
-func (s *shared) done(want string) {
+func (s *sharedQueue) done(want string) {
 	s.t.Helper()
-	if err := s.take(want).Done(s.t.Context()); err != nil {
-		s.t.Error(err)
-	}
+	assert.NoError(s.t, s.take(want).Done(s.t.Context()))
 }
 
-// TestQueuesAreSharedWithOtherLibraries: kazoo, Curator and zooctl push into the same queues and take from them.
+// TestQueuesAreSharedWithOtherLibraries checks that kazoo and Curator can exchange queue items with zooctl in both
+// directions.
 func TestQueuesAreSharedWithOtherLibraries(t *testing.T) {
 	testkind.Tools(t)
 	testkind.Repeated(t)
 	e := start(t, localcluster.Spec{Size: 3})
-	t.Run("kazoo", func(t *testing.T) { withKazoo(t, e.servers) })
-	t.Run("curator", func(t *testing.T) { withCurator(t, e.servers) })
+	t.Run("kazoo", func(t *testing.T) { checkKazooQueues(t, e.servers) })
+	t.Run("curator", func(t *testing.T) { checkCuratorQueues(t, e.servers) })
 }
 
-func withKazoo(t *testing.T, servers string) {
+func checkKazooQueues(t *testing.T, servers string) {
 	python, err := filepath.Abs("../../../.cache/venv/bin/python")
-	if err != nil {
-		t.Fatal(err)
-	}
-	kazoo := newServant(t, exec.Command(python, "-B", "queues/queues.py", servers))
-	ours := share(t, servers, queue.Place{Path: "/kazoo"})
-	kazoo.says("put", "locking put /kazoo b")
-	kazoo.says("put", "locking put /kazoo a 7")
+	require.NoError(t, err)
+	kazoo := startQueueClient(t, exec.Command(python, "-B", "queues/queues.py", servers))
+	ours := openSharedQueue(t, servers, queue.Place{Path: "/kazoo"})
+	kazoo.expectReply("put", "locking put /kazoo b")
+	kazoo.expectReply("put", "locking put /kazoo a 7")
 	a := ours.take("a")
-	kazoo.says("b", "locking take /kazoo") // a is claimed
+	kazoo.expectReply("b", "locking take /kazoo") // zooctl has claimed "a"
 	ours.push("late", queue.PushOptions{Delay: time.Hour})
 	ours.push("c", queue.PushOptions{})
-	kazoo.says("c", "locking take /kazoo")
-	kazoo.says("nothing", "locking take /kazoo") // one is claimed, one delayed
-	if err := a.Release(t.Context()); err != nil {
-		t.Fatal(err)
-	}
-	kazoo.says("a", "locking take /kazoo")
+	kazoo.expectReply("c", "locking take /kazoo")
+	kazoo.expectReply("nothing", "locking take /kazoo") // "a" is claimed and "late" is delayed
+	require.NoError(t, a.Release(t.Context()))
+	kazoo.expectReply("a", "locking take /kazoo")
 
-	ours = share(t, servers, queue.Place{Path: "/simple", Layout: queue.KazooQueue})
-	kazoo.says("put", "simple put /simple a")
+	ours = openSharedQueue(t, servers, queue.Place{Path: "/simple", Layout: queue.KazooQueue})
+	kazoo.expectReply("put", "simple put /simple a")
 	ours.push("b", queue.PushOptions{Prioritized: true, Priority: 3})
 	ours.push("c", queue.PushOptions{})
-	kazoo.says("b", "simple take /simple")
-	ours = share(t, servers, queue.Place{Path: "/simple", Layout: queue.KazooQueue}) // without a collision, a consumer takes items in order
+	kazoo.expectReply("b", "simple take /simple")
+	ours = openSharedQueue(t, servers, queue.Place{Path: "/simple", Layout: queue.KazooQueue}) // a new consumer has not lost a race, so it takes items in order
 	ours.done("a")
 	ours.done("c")
-	kazoo.says("nothing", "simple take /simple")
+	kazoo.expectReply("nothing", "simple take /simple")
 }
 
-func withCurator(t *testing.T, servers string) {
+func checkCuratorQueues(t *testing.T, servers string) {
 	jars, err := filepath.Abs("../../../.cache/curator")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	classes := t.TempDir()
 	path := strings.Join([]string{classes, filepath.Join(jars, "*")}, string(filepath.ListSeparator))
 	if out, err := exec.Command("javac", "-nowarn", "-d", classes, "-cp", path, "queues/Queues.java").CombinedOutput(); err != nil {
 		t.Fatalf("%v: %s", err, out)
 	}
-	curator := newServant(t, exec.Command("java", "-XX:TieredStopAtLevel=1", "-cp", path, "Queues", servers))
+	curator := startQueueClient(t, exec.Command("java", "-XX:TieredStopAtLevel=1", "-cp", path, "Queues", servers))
 	for _, q := range []struct {
 		kind   string
 		layout queue.Layout
-		put    string // what Curator is told besides
+		put    string // extra arguments for Curator's put request
 		opts   queue.PushOptions
 	}{
 		{"simple", queue.Plain, "", queue.PushOptions{}},
@@ -175,22 +154,21 @@ func withCurator(t *testing.T, servers string) {
 		{"id", queue.Curator, " id-1", queue.PushOptions{ID: "id-2"}},
 	} {
 		at := queue.Place{Path: "/" + q.kind, Layout: q.layout, Locks: "/" + q.kind + "-locks"}
-		ours := share(t, servers, at)
-		curator.says("put", "%s put %s a%s", q.kind, at.Path, q.put)
+		ours := openSharedQueue(t, servers, at)
+		curator.expectReply("put", "%s put %s a%s", q.kind, at.Path, q.put)
 		ours.done("a")
 		ours.push("b", q.opts)
-		curator.says("b", "%s take %s", q.kind, at.Path)
-		if _, err := ours.k.TryNext(t.Context()); err == nil {
-			t.Errorf("%s: an item is left", q.kind)
-		}
+		curator.expectReply("b", "%s take %s", q.kind, at.Path)
+		_, err := ours.k.TryNext(t.Context())
+		assert.Error(t, err, "TryNext on the drained %s queue", q.kind)
 	}
-	ours := share(t, servers, queue.Place{Path: "/priority", Layout: queue.Curator})
+	ours := openSharedQueue(t, servers, queue.Place{Path: "/priority", Layout: queue.Curator})
 	ours.push("second", queue.PushOptions{Prioritized: true, Priority: -1})
 	ours.push("third", queue.PushOptions{Prioritized: true, Priority: 1})
-	curator.says("put", "priority put /priority first -2")
+	curator.expectReply("put", "priority put /priority first -2")
 	ours.done("first")
-	curator.says("second", "priority take /priority")
-	ours = share(t, servers, queue.Place{Path: "/id", Layout: queue.Curator})
+	curator.expectReply("second", "priority take /priority")
+	ours = openSharedQueue(t, servers, queue.Place{Path: "/id", Layout: queue.Curator})
 	ours.push("x", queue.PushOptions{ID: "to/remove"})
-	curator.says("1", "id remove /id to_remove")
+	curator.expectReply("1", "id remove /id to_remove")
 }

@@ -12,12 +12,13 @@ import (
 	"testing"
 
 	"github.com/rogpeppe/go-internal/diff"
+	"github.com/stretchr/testify/require"
 
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/localcluster"
 )
 
-// oneShots are command lines of zkCli.sh. They leave nothing behind.
+// oneShots are argument lists for non-interactive runs of zkCli.sh. Together they leave no znodes behind.
 var oneShots = [][]string{
 	{"create", "/one", "two words"},
 	{"create", "/one", "x"},
@@ -33,12 +34,13 @@ var oneShots = [][]string{
 	{"deleteall", "/one"},
 }
 
-// sessionEvent is printed once there is a session. A command that needs none may end before.
+// sessionEvent matches zkCli's connection notice. It is ignored, because a command that needs no session may exit
+// before it appears.
 var sessionEvent = regexp.MustCompile(`\nWATCHER::\n\nWatchedEvent state:\w+ type:None .*\n`)
 
-// TestZkCliShim: the zkCli.sh that zooctl writes prints the same on stdout as Apache's own, and ends
-// with the same status.
-func TestZkCliShim(t *testing.T) {
+// TestZkCliShimMatchesApacheZkCli checks that zooctl's replacement for zkCli.sh has the same stdout and exit codes as
+// the original.
+func TestZkCliShimMatchesApacheZkCli(t *testing.T) {
 	testkind.Tools(t)
 	apache := start(t, localcluster.Spec{Size: 1, Engine: "apache"})
 	embedded := start(t, localcluster.Spec{Size: 1})
@@ -47,9 +49,7 @@ func TestZkCliShim(t *testing.T) {
 	var commands strings.Builder
 	for _, file := range []string{"zkcli/commands.txt", "zkcli/more.txt"} {
 		b, err := os.ReadFile(file)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		commands.Write(b)
 	}
 	apaches := func(ctx context.Context, e ensemble, args ...string) *exec.Cmd {
@@ -63,17 +63,17 @@ func TestZkCliShim(t *testing.T) {
 	lines := func(e ensemble, cmd *exec.Cmd) string {
 		out, err := e.feedZkCli(ctx, cmd, commands.String(), false)
 		if err != nil {
-			t.Fatalf("%s: %v; it had said\n%s", cmd, err, out)
+			t.Fatalf("%s: %v; output:\n%s", cmd, err, out)
 		}
-		return normal(out)
+		return normalize(out)
 	}
 	shots := func(e ensemble, program func(context.Context, ensemble, ...string) *exec.Cmd) string {
 		var all strings.Builder
 		for _, args := range oneShots {
 			out, err := program(ctx, e, args...).Output()
 			exit, failed := errors.AsType[*exec.ExitError](err)
-			if err != nil && !failed {
-				t.Fatal(err)
+			if !failed {
+				require.NoError(t, err)
 			}
 			status := 0
 			if failed {
@@ -82,32 +82,28 @@ func TestZkCliShim(t *testing.T) {
 			answer := sessionEvent.ReplaceAllString(strings.ReplaceAll(string(out), e.servers, "$SERVERS"), "")
 			fmt.Fprintf(&all, "> %q\n%sstatus %d\n", args, answer, status)
 		}
-		return normal(all.String())
+		return normalize(all.String())
 	}
 	wantLines, wantShots := lines(apache, apaches(ctx, apache)), shots(apache, apaches)
-	if n := strings.Count(wantLines, "\n"); n < 300 || !strings.Contains(wantShots, "status 127") {
-		t.Fatalf("zkCli said only\n%s\n%s", wantLines, wantShots)
-	}
+	require.GreaterOrEqual(t, strings.Count(wantLines, "\n"), 300, "lines printed by Apache's zkCli:\n%s", wantLines)
+	require.Contains(t, wantShots, "status 127", "results of Apache's zkCli")
 	for _, e := range []ensemble{apache, embedded} {
 		if d := diff.Diff("zkCli on apache", []byte(wantLines), "shim on "+e.engine, []byte(lines(e, ours(ctx, e)))); d != nil {
-			t.Errorf("%s", d)
+			t.Errorf("the output of interactive commands differs:\n%s", d)
 		}
 		if d := diff.Diff("zkCli on apache", []byte(wantShots), "shim on "+e.engine, []byte(shots(e, ours))); d != nil {
-			t.Errorf("%s", d)
+			t.Errorf("the results of single commands differ:\n%s", d)
 		}
 	}
 }
 
-// shimScript builds zooctl and has it write its folder of scripts beside it. It returns the path of zkCli.sh there.
+// shimScript installs zooctl and its replacements for Apache's scripts in a temporary directory. It returns the path
+// of zkCli.sh.
 func shimScript(t *testing.T) string {
 	t.Helper()
 	dir := t.TempDir()
 	program := filepath.Join(dir, "zooctl")
-	if err := os.Link(buildZooctl(t), program); err != nil {
-		t.Fatal(err)
-	}
-	if err := localcluster.WriteShim(filepath.Join(dir, "shim"), program); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.Link(buildZooctl(t), program))
+	require.NoError(t, localcluster.WriteShim(filepath.Join(dir, "shim"), program))
 	return filepath.Join(dir, "shim", "bin", "zkCli.sh")
 }

@@ -7,14 +7,19 @@ import (
 	"regexp"
 	"strings"
 	"testing"
-	"time"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/recipes"
 )
 
-// busyRecipes is the status of curator/Busy.java, kazoo/busy.py and the clients of this test, without times.
+// busyRecipes is the expected output of 'zooctl status', without timestamps. The recipes belong to curator/Busy.java,
+// kazoo/busy.py and the test itself.
 const busyRecipes = `curator/barrier barrier waiting members 1: c
 curator/delay queue waiting backlog 1, delayed 1
 curator/election election led leader c1, waiters 1
@@ -38,38 +43,33 @@ zooctl/election election led leader z
 zooctl/lock lock held holder z
 `
 
-// statusBesideAllLibraries runs 'zooctl status' while clients of zooctl, Curator and kazoo hold and wait.
-func statusBesideAllLibraries(t *testing.T, e ensemble, classes string) {
+// checkStatusOfAllLibraries runs 'zooctl status' while zooctl, Curator and kazoo clients are using locks, queues and
+// other recipes.
+func checkStatusOfAllLibraries(t *testing.T, e ensemble, classes string) {
 	testkind.Repeated(t)
 	ctx, cancel := context.WithTimeout(context.Background(), patience)
-	t.Cleanup(cancel) // after the programs have ended
+	t.Cleanup(cancel) // runs after the cleanups that wait for the clients to exit
 	python, err := filepath.Abs("../../../.cache/venv/bin/python")
-	if err != nil {
-		t.Fatal(err)
-	}
-	kazoo := join(t, exec.CommandContext(ctx, python, "-B", "kazoo/busy.py", e.servers))
-	curator := join(t, exec.CommandContext(ctx, e.java[0], "-XX:TieredStopAtLevel=1", "-cp", classes, "Busy", e.servers))
+	require.NoError(t, err)
+	kazoo := startRemoteClient(t, exec.CommandContext(ctx, python, "-B", "kazoo/busy.py", e.servers))
+	curator := startRemoteClient(t, exec.CommandContext(ctx, e.java[0], "-XX:TieredStopAtLevel=1", "-cp", classes, "Busy", e.servers))
 	zooctl := buildZooctl(t)
-	kazoo.says(t, "busy")
-	curator.says(t, "busy")
+	kazoo.expectReply(t, "busy")
+	curator.expectReply(t, "busy")
 	conn := clustertest.Dial(t, e.servers)
 	for path, kind := range map[string]recipes.Kind{
 		"zooctl/lock": recipes.Mutex, "zooctl/election": recipes.Latch, "curator/rw": recipes.Reader, "kazoo/lock": recipes.Mutex,
 	} {
-		if _, err := recipes.Enter(ctx, conn, []string{"/status/" + path}, recipes.LockOptions{Kind: kind, Data: []byte("z")}); err != nil {
-			t.Fatal(err)
-		}
+		must.Get(recipes.Enter(ctx, conn, []string{"/status/" + path}, recipes.LockOptions{Kind: kind, Data: []byte("z")}))(t)
 	}
 	varying := regexp.MustCompile(`(?m)^/status/| \(since \S+Z\)`)
-	for end := time.Now().Add(time.Minute); ; time.Sleep(100 * time.Millisecond) { // the threads queue in their own time
+	// Poll, because the clients' threads join the wait queues asynchronously.
+	var got string
+	defer func() { assert.Equal(t, busyRecipes, got, "output of zooctl status") }()
+	testwait.Until(t, "the status shows every client", func() bool {
 		out, err := output(exec.CommandContext(ctx, zooctl, "-z", e.servers, "status", "/status", "--older", "1h"))
-		got := strings.ReplaceAll(varying.ReplaceAllString(out, ""), "\t", " ")
-		if err == nil && got == busyRecipes {
-			t.Log("\n" + out)
-			return
-		}
-		if err != nil || time.Now().After(end) {
-			t.Fatalf("%v\n%s", err, got)
-		}
-	}
+		require.NoError(t, err, "zooctl status: %s", out)
+		got = strings.ReplaceAll(varying.ReplaceAllString(out, ""), "\t", " ")
+		return got == busyRecipes
+	})
 }

@@ -13,25 +13,24 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 )
 
-// javaOf returns the java of an Apache server and its class path, so that the client is
-// of the same distribution. JLine is left out of it: with it zkCli draws a prompt, and
-// Debian's has none.
+// javaOf returns the java command and class path of a running Apache server, so that clients use the same
+// distribution. It omits JLine, which would make zkCli print a prompt and which Debian's package lacks.
 func javaOf(t *testing.T, pid int) []string {
 	t.Helper()
 	testkind.Linux(t, "the arguments of a process are in /proc")
 	b, err := os.ReadFile(fmt.Sprintf("/proc/%d/cmdline", pid))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	args := strings.Split(string(b), "\x00")
 	i := slices.Index(args, "-cp")
 	if i < 0 || i+1 == len(args) {
 		t.Fatalf("no class path in %q", args)
 	}
-	path := []string{"zkcli"} // which keeps the log quiet; the server's folder, which is last, does not
+	path := []string{"zkcli"} // this directory disables logging; it replaces the last entry, the server's configuration directory
 	entries := filepath.SplitList(args[i+1])
 	for _, entry := range entries[:len(entries)-1] {
 		if filepath.Base(entry) != "*" {
@@ -39,20 +38,18 @@ func javaOf(t *testing.T, pid int) []string {
 			continue
 		}
 		jars, err := filepath.Glob(filepath.Join(filepath.Dir(entry), "*.jar"))
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		path = append(path, slices.DeleteFunc(jars, func(jar string) bool { return strings.HasPrefix(filepath.Base(jar), "jline-") })...)
 	}
 	return []string{args[0], "-cp", strings.Join(path, string(os.PathListSeparator))}
 }
 
-// The commands are fed one at a time. After each goes one whose answer is known and
-// stands for the end of the answer before.
+// zkCli does not mark the end of a reply, so each command is followed by endCommand, whose known reply acts as a
+// delimiter.
 const endCommand, endAnswer = "printwatches", "printwatches is on"
 
-// zkCli is one that runs. Its events come when they come, between the lines of any
-// answer, so they are kept apart.
+// zkCli is a running zkCli process. Watch events have their own channel, because they can appear in the middle of any
+// reply.
 type zkCli struct {
 	ctx     context.Context
 	stdin   io.Writer
@@ -74,12 +71,12 @@ func (e ensemble) zkCliArgs() []string {
 	return append(slices.Clone(e.java[1:]), "org.apache.zookeeper.ZooKeeperMain", "-server", e.servers)
 }
 
-// feedZkCli runs a zkCli with commands, and returns what it says. all includes what it says on stderr.
-func (e ensemble) feedZkCli(ctx context.Context, cmd *exec.Cmd, commands string, all bool) (string, error) {
+// feedZkCli runs zkCli with the given commands and returns its output.
+func (e ensemble) feedZkCli(ctx context.Context, cmd *exec.Cmd, commands string, withStderr bool) (string, error) {
 	stdin, err1 := cmd.StdinPipe()
 	stdout, err2 := cmd.StdoutPipe()
-	if all {
-		cmd.Stderr = cmd.Stdout // one order for both
+	if withStderr {
+		cmd.Stderr = cmd.Stdout // one pipe preserves the order of the two streams
 	}
 	if err := errors.Join(err1, err2); err != nil {
 		return "", err
@@ -88,19 +85,19 @@ func (e ensemble) feedZkCli(ctx context.Context, cmd *exec.Cmd, commands string,
 		return "", err
 	}
 	answers, events := make(chan string), make(chan string, 100)
-	go divide(ctx, stdout, answers, events) // ends with the program
+	go splitEvents(ctx, stdout, answers, events) // returns when the program exits
 	cli := zkCli{ctx: ctx, stdin: stdin, answers: answers, events: events}
 	var out strings.Builder
 	err := cli.feed(&out, strings.ReplaceAll(commands, "$SERVERS", e.servers))
-	_ = stdin.Close() // it may have ended
+	_ = stdin.Close() // the program may have exited already
 	for range answers {
-		// Nothing else is expected, and the program must end.
+		// Drain the output until the program exits.
 	}
 	return strings.ReplaceAll(out.String(), e.servers, "$SERVERS"), errors.Join(err, cmd.Wait())
 }
 
-// divide sends the lines that a zkCli prints where they belong.
-func divide(ctx context.Context, r io.Reader, answers, events chan<- string) {
+// splitEvents sends each line of zkCli's output to either answers or events.
+func splitEvents(ctx context.Context, r io.Reader, answers, events chan<- string) {
 	defer close(answers)
 	lines := bufio.NewScanner(r)
 	for lines.Scan() {
@@ -108,7 +105,7 @@ func divide(ctx context.Context, r io.Reader, answers, events chan<- string) {
 		to := answers
 		switch {
 		case line == "" || line == "WATCHER::" || strings.Contains(line, "type:None"):
-			continue // what surrounds events; and the state of the connection
+			continue // skip event headers and connection state changes
 		case strings.HasPrefix(line, "WatchedEvent "):
 			to = events
 		}
@@ -120,7 +117,7 @@ func divide(ctx context.Context, r io.Reader, answers, events chan<- string) {
 }
 
 func (c zkCli) feed(out *strings.Builder, commands string) error {
-	if _, err := c.ask(endCommand); err != nil { // and what it greets with is dropped
+	if _, err := c.send(endCommand); err != nil { // discard the startup banner
 		return err
 	}
 	for line := range strings.Lines(commands) {
@@ -132,10 +129,10 @@ func (c zkCli) feed(out *strings.Builder, commands string) error {
 			case e := <-c.events:
 				fmt.Fprintln(out, e)
 			case <-c.ctx.Done():
-				return errors.New("the event never came")
+				return errors.New("timed out waiting for a watch event")
 			}
 		default:
-			answer, err := c.ask(line, endCommand)
+			answer, err := c.send(line, endCommand)
 			if err != nil {
 				return fmt.Errorf("%s: %w", line, err)
 			}
@@ -143,13 +140,13 @@ func (c zkCli) feed(out *strings.Builder, commands string) error {
 		}
 	}
 	if len(c.events) > 0 {
-		return fmt.Errorf("an event that nobody waited for: %s", <-c.events)
+		return fmt.Errorf("unexpected watch event: %s", <-c.events)
 	}
 	return nil
 }
 
-// ask sends commands, of which the last is endCommand, and returns the answer.
-func (c zkCli) ask(commands ...string) (string, error) {
+// send sends commands and returns their output. The last command must be endCommand.
+func (c zkCli) send(commands ...string) (string, error) {
 	if _, err := io.WriteString(c.stdin, strings.Join(commands, "\n")+"\n"); err != nil {
 		return "", err
 	}
@@ -158,7 +155,7 @@ func (c zkCli) ask(commands ...string) (string, error) {
 		select {
 		case line, ok := <-c.answers:
 			if !ok {
-				return "", errors.New("zkCli ended")
+				return "", errors.New("zkCli exited unexpectedly")
 			}
 			if line == endAnswer {
 				return answer.String(), nil

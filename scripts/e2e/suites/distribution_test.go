@@ -15,32 +15,33 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/stretchr/testify/require"
 )
 
-// distribution is what suites start servers from.
+// distribution is a ZooKeeper installation from which the third-party test suites start their servers.
 type distribution struct {
 	engine  string
-	version string   // as the servers tell it
-	bin     string   // the folder with zkServer.sh
-	env     []string // what both suites run with
+	version string   // the version that the servers report
+	bin     string   // the directory that contains zkServer.sh
+	env     []string // environment variables for the suites
 }
 
-// distributionFor makes the distribution of the engine that the environment names.
+// distributionFor prepares the distribution that ZOOCTL_TEST_ENGINE selects.
 func distributionFor(t *testing.T) distribution {
 	t.Helper()
 	dir := t.TempDir()
 	if engine := os.Getenv("ZOOCTL_TEST_ENGINE"); engine == "apache" {
-		return apache(t, dir)
+		return apacheDistribution(t, dir)
 	} else if engine != "" && engine != "embedded" {
 		t.Fatalf("ZOOCTL_TEST_ENGINE=%s is neither embedded nor apache", engine)
 	}
-	return embedded(t, dir)
+	return embeddedDistribution(t, dir)
 }
 
-// embedded builds zooctl and has it write a folder that passes for a distribution.
-// go-zookeeper looks into srvr with an expression that knows dates only as Apache
-// ZooKeeper wrote them before 3.7.
-func embedded(t *testing.T, dir string) distribution {
+// embeddedDistribution builds zooctl and installs it as an imitation of Apache's distribution. It enables the date
+// format from before ZooKeeper 3.7, because go-zookeeper cannot parse any other in srvr replies.
+func embeddedDistribution(t *testing.T, dir string) distribution {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)
 	defer cancel()
@@ -49,7 +50,7 @@ func embedded(t *testing.T, dir string) distribution {
 		{"go", "build", "-o", zooctl, repository(t) + "/cmd/zooctl"},
 		{zooctl, "server", "shim", shim},
 	} {
-		if out, err := exec.CommandContext(ctx, argv[0], argv[1:]...).CombinedOutput(); err != nil { //nolint:gosec // our own
+		if out, err := exec.CommandContext(ctx, argv[0], argv[1:]...).CombinedOutput(); err != nil {
 			t.Fatalf("%v: %v\n%s", argv, err, out)
 		}
 	}
@@ -59,40 +60,35 @@ func embedded(t *testing.T, dir string) distribution {
 	}}
 }
 
-// apache makes a script of the jars in ZOOKEEPER_HOME. So that the suite of
-// go-zookeeper can run there at all, the classes that know the day of the release are
-// copied, with the day written as go-zookeeper wants it.
-func apache(t *testing.T, dir string) distribution {
+// apacheDistribution writes a zkServer.sh for the jars in ZOOKEEPER_HOME. It patches their build date into the old
+// format that go-zookeeper's tests require.
+func apacheDistribution(t *testing.T, dir string) distribution {
 	t.Helper()
 	jars, err := filepath.Glob(filepath.Join(os.Getenv("ZOOKEEPER_HOME"), "*.jar"))
-	if err != nil || len(jars) == 0 {
-		t.Fatal("ZOOKEEPER_HOME must name a folder with the jars of Apache ZooKeeper", err)
-	}
+	require.NoError(t, err)
+	require.NotEmpty(t, jars, "ZOOKEEPER_HOME must be a directory with Apache ZooKeeper's jars")
 	version := ""
 	for _, jar := range jars {
 		if v := regexp.MustCompile(`/zookeeper-(\d+\.\d+\.\d+)\.jar$`).FindStringSubmatch(jar); v != nil {
 			version = v[1]
-			if err := oldDates(jar, dir); err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, patchBuildDate(jar, dir))
 		}
 	}
 	script := fmt.Sprintf("#!/bin/sh\nexec java $SERVER_JVMFLAGS -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -cp '%s' org.apache.zookeeper.server.quorum.QuorumPeerMain \"$2\"\n",
 		dir+":"+strings.Join(jars, ":"))
 	silence := `<configuration><root level="OFF"/></configuration>`
 	bin := filepath.Join(dir, "bin")
-	if err := errors.Join(os.Mkdir(bin, 0o700), os.WriteFile(filepath.Join(bin, "zkServer.sh"), []byte(script), 0o700), //nolint:gosec // a script
-		os.WriteFile(filepath.Join(dir, "logback.xml"), []byte(silence), 0o600)); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.Mkdir(bin, 0o700))
+	require.NoError(t, os.WriteFile(filepath.Join(bin, "zkServer.sh"), []byte(script), 0o700))
+	require.NoError(t, os.WriteFile(filepath.Join(dir, "logback.xml"), []byte(silence), 0o600))
 	return distribution{engine: "apache", version: version, bin: bin, env: []string{
 		"ZOOKEEPER_CLASSPATH=" + dir + ":" + strings.Join(jars, ":"),
 	}}
 }
 
-// oldDates copies the classes of a jar that tell its date, which they do in one place
-// of constant length.
-func oldDates(jar, dir string) error {
+// patchBuildDate copies a jar's version classes to dir and rewrites their build date as MM/DD/YYYY. The length does
+// not change, so the class files stay valid.
+func patchBuildDate(jar, dir string) error {
 	r, err := zip.OpenReader(jar)
 	if err != nil {
 		return err
@@ -116,7 +112,7 @@ func oldDates(jar, dir string) error {
 		copied++
 	}
 	if copied == 0 {
-		return fmt.Errorf("%s has no class that tells its version", jar)
+		return fmt.Errorf("%s has no version class", jar)
 	}
 	return nil
 }

@@ -10,36 +10,36 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 )
 
-// runGoZooKeeper runs the tests of the module, or only some, in a copy of its folder, which
-// is not writable where it is.
+// runGoZooKeeper runs go-zookeeper's tests, or just those in only. It uses a copy of the module, because the module
+// cache is read-only.
 func runGoZooKeeper(t *testing.T, d distribution, only []string) map[string]outcome {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), patience)
+	ctx, cancel := context.WithTimeout(t.Context(), suiteTimeout)
 	defer cancel()
 	from, err := exec.CommandContext(ctx, "go", "list", "-m", "-f", "{{.Dir}}", "github.com/go-zookeeper/zk").Output()
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	dir := t.TempDir()
 	copyFiles(t, strings.TrimSpace(string(from)), dir)
-	said, err := scene{ctx: ctx, dir: dir,
+	out, err := suiteCommand{ctx: ctx, dir: dir,
 		env: append(d.env, "ZOOKEEPER_BIN_PATH="+d.bin, "ZK_VERSION="+d.version, "GOFLAGS="),
-		// One that runs long is not worth more than the others of its kind; its own limit
-		// is above what the slowest machine needs.
-		argv: []string{"go", "test", "-json", "-count=1", "-timeout=14m", "-run=" + goPattern(only), "."}}.play()
-	got, problems := fromGo(said)
-	if !ended(err, 1) {
-		t.Fatalf("go test: %v\n%s", err, tail(said))
+		// The timeout is just below suiteTimeout, so that 'go test' can report which test hangs.
+		argv: []string{"go", "test", "-json", "-count=1", "-timeout=14m", "-run=" + goPattern(only), "."}}.run()
+	got, problems := parseGoTestJSON(out)
+	if !completed(err, 1) {
+		t.Fatalf("go test: %v\n%s", err, tail(out))
 	}
 	for test, text := range problems {
-		t.Logf("%s said:\n%s", test, tail(text))
+		t.Logf("%s failed:\n%s", test, tail(text))
 	}
 	return got
 }
 
-// goPattern matches the tests that are named, parts of tests by the whole.
+// goPattern returns a -run pattern for the given tests. A subtest selects its whole top-level test.
 func goPattern(only []string) string {
 	if len(only) == 0 {
 		return "."
@@ -54,33 +54,28 @@ func goPattern(only []string) string {
 func copyFiles(t *testing.T, from, to string) {
 	t.Helper()
 	entries, err := os.ReadDir(from)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	for _, e := range entries {
 		if e.IsDir() {
-			continue // examples
+			continue // the subdirectories contain only examples
 		}
 		b, err := os.ReadFile(filepath.Join(from, e.Name()))
 		if err == nil {
 			err = os.WriteFile(filepath.Join(to, e.Name()), b, 0o600)
 		}
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 	}
 }
 
-// fromGo reads what 'go test -json' says: what each test came to, and what those that
-// failed had to say. A package that failed without a test that did is a failed test of
-// the name "package".
-func fromGo(said string) (got map[string]outcome, problems map[string]string) {
+// parseGoTestJSON returns the outcome of each test in the output of 'go test -json', and the output of the failed
+// tests. A failure outside any test is reported under the name "package".
+func parseGoTestJSON(out string) (got map[string]outcome, problems map[string]string) {
 	got, problems = map[string]outcome{}, map[string]string{}
 	output := map[string]*strings.Builder{}
-	for line := range strings.Lines(said) {
+	for line := range strings.Lines(out) {
 		var e struct{ Action, Test, Output string }
 		if json.Unmarshal([]byte(line), &e) != nil {
-			continue // what the go command says itself
+			continue // skip the go command's own messages
 		}
 		if output[e.Test] == nil {
 			output[e.Test] = &strings.Builder{}
@@ -104,8 +99,8 @@ func fromGo(said string) (got map[string]outcome, problems map[string]string) {
 	return got, problems
 }
 
-func TestFromGo(t *testing.T) {
-	got, problems := fromGo(`{"Action":"run","Test":"A"}
+func TestParseGoTestJSONReturnsOutcomes(t *testing.T) {
+	got, problems := parseGoTestJSON(`{"Action":"run","Test":"A"}
 {"Action":"output","Test":"A","Output":"why\n"}
 {"Action":"fail","Test":"A"}
 {"Action":"pass","Test":"B/c"}
@@ -113,14 +108,9 @@ func TestFromGo(t *testing.T) {
 not JSON
 {"Action":"fail"}
 `)
-	if len(got) != 3 || got["A"] != fails || got["B/c"] != passes || got["D"] != skipped || len(problems) != 1 || problems["A"] != "why\n" {
-		t.Error(got, problems)
-	}
-	if p := goPattern([]string{"TestA", "TestB/c"}); p != "^(TestA|TestB)$" {
-		t.Error(p)
-	}
-	got, _ = fromGo(`{"Action":"fail"}`)
-	if len(got) != 1 || got["package"] != fails {
-		t.Error(got)
-	}
+	assert.Equal(t, map[string]outcome{"A": fails, "B/c": passes, "D": skipped}, got, "outcomes")
+	assert.Equal(t, map[string]string{"A": "why\n"}, problems, "output of the failed tests")
+	assert.Equal(t, "^(TestA|TestB)$", goPattern([]string{"TestA", "TestB/c"}), "-run pattern")
+	got, _ = parseGoTestJSON(`{"Action":"fail"}`)
+	assert.Equal(t, map[string]outcome{"package": fails}, got, "outcomes after a failure outside any test")
 }

@@ -14,19 +14,22 @@ import (
 	"strings"
 	"sync"
 	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 )
 
 const (
-	// workers run kazoo's files beside each other, each with an ensemble of its own.
+	// workers is the number of test files that run concurrently, each with its own ensemble.
 	workers = 3
-	// portsEach is what kazoo's ensemble of three takes.
-	portsEach = 40
+	// portsPerEnsemble is the size of the port range for one of kazoo's three-server ensembles.
+	portsPerEnsemble = 40
 )
 
-// runKazoo runs the tests that come with kazoo, or only some, a file at a time.
+// runKazoo runs kazoo's tests, or just those in only, with one pytest process per file.
 func runKazoo(t *testing.T, d distribution, only []string) map[string]outcome {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), patience)
+	ctx, cancel := context.WithTimeout(t.Context(), suiteTimeout)
 	defer cancel()
 	k := kazoo{ctx: ctx, d: d, only: only, dir: t.TempDir(), python: filepath.Join(repository(t), ".cache/suites/bin/python")}
 	files := make(chan string)
@@ -35,27 +38,27 @@ func runKazoo(t *testing.T, d distribution, only []string) map[string]outcome {
 	for i := range workers {
 		wg.Go(func() {
 			for file := range files {
-				base := 11000 + i*1000 // below the ports of local clusters
-				err := k.file(file, base)
-				for try := 0; try < tries && errors.Is(err, errHangs); try++ {
+				base := 7100 + i*1000 // kazoo needs consecutive ports, so stay below the ranges of testport and local clusters
+				err := k.runFile(file, base)
+				for try := 0; try < maxRetries && errors.Is(err, errHangs); try++ {
 					t.Logf("run again: %v", err)
-					err = k.file(file, base)
+					err = k.runFile(file, base)
 				}
 				if err != nil {
-					k.note(func() { k.errors = append(k.errors, err) })
+					k.withLock(func() { k.errors = append(k.errors, err) })
 				}
 			}
 		})
 	}
 	for _, file := range k.files(t) {
-		if only == nil || len(within(file, only)) > 0 {
+		if only == nil || len(pytestIDs(file, only)) > 0 {
 			files <- file
 		}
 	}
 	close(files)
 	wg.Wait()
 	for _, err := range k.errors {
-		t.Error(err)
+		t.Errorf("run kazoo's tests: %v", err)
 	}
 	for _, problem := range k.problems {
 		t.Log(problem)
@@ -63,7 +66,7 @@ func runKazoo(t *testing.T, d distribution, only []string) map[string]outcome {
 	return k.got
 }
 
-// kazoo is one run of its suite.
+// kazoo holds the state of one run of kazoo's test suite.
 type kazoo struct {
 	ctx         context.Context
 	d           distribution
@@ -72,44 +75,40 @@ type kazoo struct {
 
 	mu       sync.Mutex
 	got      map[string]outcome
-	problems []string // of tests that failed
+	problems []string // messages from failed and skipped tests
 	errors   []error
 }
 
-func (k *kazoo) note(do func()) {
+func (k *kazoo) withLock(do func()) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	do()
 }
 
-// files are those with tests, the largest first, so that no worker ends long after the
-// others.
+// files returns kazoo's test files, largest first, so that the workers finish at about the same time.
 func (k *kazoo) files(t *testing.T) []string {
 	t.Helper()
 	files, err := filepath.Glob(filepath.Join(filepath.Dir(k.python), "../lib/python3*/site-packages/kazoo/tests/test_*.py"))
-	if err != nil || len(files) == 0 {
-		t.Fatal("kazoo is not there: make tools", err)
-	}
+	require.NoError(t, err)
+	require.NotEmpty(t, files, "kazoo's tests are not installed; run 'make tools'")
 	size := func(file string) int64 {
 		st, err := os.Stat(file)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		return st.Size()
 	}
 	slices.SortFunc(files, func(a, b string) int { return int(size(b) - size(a)) })
 	return files
 }
 
-// errHangs means that pytest has given up a file. kazoo's test_lock waits for a moment in which none of its threads holds
-// the lock, and waits for ever if the next thread is faster.
+// errHangs means that pytest timed out. kazoo's test_lock has a race: it waits until no thread holds the lock, and
+// hangs if the next thread acquires the lock first.
 var errHangs = errors.New("a test hangs")
 
-// file runs one file. The ports are sought again for each: another program may have
-// taken some in the meantime.
-func (k *kazoo) file(file string, base int) error {
+// runFile runs one test file. It searches for free ports each time, because another program may have taken the
+// previous ones.
+func (k *kazoo) runFile(file string, base int) error {
 	name := strings.TrimSuffix(filepath.Base(file), ".py")
-	ports, err := freePorts(base, portsEach)
+	ports, err := freePorts(base, portsPerEnsemble)
 	if err != nil {
 		return err
 	}
@@ -118,43 +117,43 @@ func (k *kazoo) file(file string, base int) error {
 		return err
 	}
 	report := filepath.Join(dir, "report.xml")
-	// The default method interrupts only the test. Its tearDown would then wait for the test's threads, without a limit.
+	// pytest's default timeout method interrupts only the test, whose tearDown would then wait forever for its threads.
 	pytest := []string{k.python, "-m", "pytest", "-q", "-p", "no:cacheprovider", "--timeout=180", "--timeout-method=thread", "--junitxml=" + report}
-	said, err := scene{ctx: k.ctx, dir: dir,
+	out, err := suiteCommand{ctx: k.ctx, dir: dir,
 		env: append(slices.Clone(k.d.env), "CI=true", "ZOOKEEPER_VERSION="+k.d.version, fmt.Sprint("ZOOKEEPER_PORT_OFFSET=", ports),
 			"TMPDIR="+dir, "PYTHONDONTWRITEBYTECODE=1"),
-		argv: append(pytest, k.parts(file)...)}.play()
-	if !ended(err, 1) {
-		return fmt.Errorf("%s: %w\n%s", name, err, tail(said))
+		argv: append(pytest, k.selection(file)...)}.run()
+	if !completed(err, 1) {
+		return fmt.Errorf("%s: %w\n%s", name, err, tail(out))
 	}
 	text, err := os.ReadFile(report)
-	if err != nil && strings.Contains(said, "+ Timeout +") {
-		return fmt.Errorf("%s: %w\n%s", name, errHangs, tail(said))
+	if err != nil && strings.Contains(out, "+ Timeout +") {
+		return fmt.Errorf("%s: %w\n%s", name, errHangs, tail(out))
 	}
 	if err != nil {
 		return err
 	}
-	got, problems, err := fromJUnit(text)
+	got, problems, err := parseJUnit(text)
 	if err != nil {
 		return fmt.Errorf("%s: %w", report, err)
 	}
-	k.note(func() {
+	k.withLock(func() {
 		maps.Copy(k.got, got)
 		k.problems = append(k.problems, problems...)
 	})
 	return nil
 }
 
-// parts is what pytest is to run of a file.
-func (k *kazoo) parts(file string) []string {
+// selection returns the pytest arguments that select the tests to run from file.
+func (k *kazoo) selection(file string) []string {
 	if k.only == nil {
 		return []string{file}
 	}
-	return within(file, k.only)
+	return pytestIDs(file, k.only)
 }
 
-// within returns those tests that are in a file, as pytest names them.
-func within(file string, tests []string) []string {
+// pytestIDs returns the pytest node IDs of the given tests that belong to file.
+func pytestIDs(file string, tests []string) []string {
 	var all []string
 	for _, test := range tests {
 		if rest, ok := strings.CutPrefix(test, strings.TrimSuffix(filepath.Base(file), ".py")+"."); ok {
@@ -164,9 +163,8 @@ func within(file string, tests []string) []string {
 	return all
 }
 
-// fromJUnit reads a report as pytest writes it. A test that passes and whose end fails
-// is in it twice, and has failed.
-func fromJUnit(text []byte) (map[string]outcome, []string, error) {
+// parseJUnit parses pytest's JUnit XML report. A test whose teardown fails appears twice, and counts as failed.
+func parseJUnit(text []byte) (map[string]outcome, []string, error) {
 	type note struct {
 		Message string `xml:"message,attr"`
 		Text    string `xml:",chardata"`
@@ -193,7 +191,7 @@ func fromJUnit(text []byte) (map[string]outcome, []string, error) {
 			got[name] = fails
 			for _, n := range []*note{c.Failure, c.Error} {
 				if n != nil {
-					problems = append(problems, fmt.Sprintf("%s said: %s\n%s", name, n.Message, tail(n.Text)))
+					problems = append(problems, fmt.Sprintf("%s failed: %s\n%s", name, n.Message, tail(n.Text)))
 				}
 			}
 		case got[name] == fails:
@@ -207,8 +205,8 @@ func fromJUnit(text []byte) (map[string]outcome, []string, error) {
 	return got, problems, nil
 }
 
-func TestFromJUnit(t *testing.T) {
-	got, problems, err := fromJUnit([]byte(`<?xml version="1.0"?><testsuites><testsuite name="pytest">
+func TestParseJUnitReturnsOutcomes(t *testing.T) {
+	got, problems, err := parseJUnit([]byte(`<?xml version="1.0"?><testsuites><testsuite name="pytest">
 <testcase classname="kazoo.tests.test_a.T" name="test_one" time="1"/>
 <testcase classname="kazoo.tests.test_a.T" name="test_two"><failure message="no">why</failure></testcase>
 <testcase classname="test_a.T" name="test_three"><skipped message="not here"/></testcase>
@@ -216,13 +214,10 @@ func TestFromJUnit(t *testing.T) {
 <testcase classname="test_b" name="test_four"/>
 </testsuite></testsuites>`))
 	want := map[string]outcome{"test_a.T.test_one": passes, "test_a.T.test_two": fails, "test_a.T.test_three": skipped, "test_b.test_four": fails}
-	if err != nil || !maps.Equal(got, want) || len(problems) != 3 {
-		t.Error(got, problems, err)
-	}
-	if parts := within("/x/test_a.py", []string{"test_a.T.test_two", "test_ab.T.test_x"}); !slices.Equal(parts, []string{"/x/test_a.py::T::test_two"}) {
-		t.Error(parts)
-	}
-	if _, _, err := fromJUnit([]byte("no")); err == nil {
-		t.Error("no report is taken for one")
-	}
+	require.NoError(t, err)
+	assert.Equal(t, want, got, "outcomes")
+	assert.Len(t, problems, 3, "messages from failed and skipped tests")
+	assert.Equal(t, []string{"/x/test_a.py::T::test_two"}, pytestIDs("/x/test_a.py", []string{"test_a.T.test_two", "test_ab.T.test_x"}), "pytest node IDs")
+	_, _, err = parseJUnit([]byte("no"))
+	assert.Error(t, err, "parsing an invalid report")
 }

@@ -7,9 +7,12 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 )
 
-// outcome is what a test came to.
+// outcome is the result of a third-party test.
 type outcome string
 
 const (
@@ -18,29 +21,25 @@ const (
 	skipped outcome = "skipped"
 )
 
-// expectation is a row of the table in docs/reference/embedded-server.md: a test that does not pass
-// everywhere, and why.
+// expectation describes a third-party test that is known to fail or be skipped. It is a row of the table in
+// docs/reference/embedded-server.md.
 type expectation struct {
 	suite, test string
-	want        map[string]outcome // by engine
+	want        map[string]outcome // keyed by "embedded" or "apache"
 	why         string
 }
 
-// expectations reads the table, which is the only place where it is.
+// expectations reads the table of known failures from the manual.
 func expectations(t *testing.T) []expectation {
 	t.Helper()
 	text, err := os.ReadFile("../../../docs/reference/embedded-server.md")
-	if err != nil {
-		t.Fatal(err)
-	}
-	all, err := rows(string(text))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
+	all, err := parseExpectations(string(text))
+	require.NoError(t, err)
 	return all
 }
 
-func rows(text string) ([]expectation, error) {
+func parseExpectations(text string) ([]expectation, error) {
 	_, rest, ok := strings.Cut(text, "<!-- suites -->\n")
 	table, _, end := strings.Cut(rest, "<!-- end -->")
 	if !ok || !end {
@@ -49,7 +48,7 @@ func rows(text string) ([]expectation, error) {
 	var all []expectation
 	for i, line := range slices.Collect(strings.Lines(table)) {
 		cells := strings.Split(strings.TrimSpace(line), "|")
-		if i < 2 { // the heading
+		if i < 2 { // skip the table header
 			continue
 		}
 		if len(cells) != 7 {
@@ -71,7 +70,7 @@ func rows(text string) ([]expectation, error) {
 func (e expectation) check() error {
 	for engine, o := range e.want {
 		if o != passes && o != fails && o != skipped {
-			return fmt.Errorf("%q is not what a test comes to on %s", o, engine)
+			return fmt.Errorf("invalid outcome %q for %s", o, engine)
 		}
 	}
 	switch {
@@ -85,8 +84,8 @@ func (e expectation) check() error {
 	return nil
 }
 
-// surprises returns the tests that failed and should not have, in order.
-func surprises(suite, engine string, got map[string]outcome, table []expectation) []string {
+// unexpectedFailures returns the sorted names of the failed tests that the table does not list as failing.
+func unexpectedFailures(suite, engine string, got map[string]outcome, table []expectation) []string {
 	var all []string
 	for _, test := range slices.Sorted(maps.Keys(got)) {
 		known := slices.ContainsFunc(table, func(e expectation) bool { return e.suite == suite && e.test == test && e.want[engine] == fails })
@@ -97,9 +96,8 @@ func surprises(suite, engine string, got map[string]outcome, table []expectation
 	return all
 }
 
-// verdict compares what tests came to with what is expected, and returns a line for
-// each that differs, in order.
-func verdict(suite, engine string, got map[string]outcome, table []expectation) []string {
+// mismatches returns a message for each test whose outcome differs from the table, and for each unused row.
+func mismatches(suite, engine string, got map[string]outcome, table []expectation) []string {
 	want := map[string]expectation{}
 	for _, e := range table {
 		if e.suite == suite {
@@ -124,8 +122,8 @@ func verdict(suite, engine string, got map[string]outcome, table []expectation) 
 	return wrong
 }
 
-// total counts what tests came to.
-func total(got map[string]outcome) string {
+// summarize formats the numbers of passed, failed and skipped tests.
+func summarize(got map[string]outcome) string {
 	n := map[outcome]int{}
 	for _, o := range got {
 		n[o]++
@@ -133,7 +131,7 @@ func total(got map[string]outcome) string {
 	return fmt.Sprintf("%d passed, %d failed, %d skipped", n[passes], n[fails], n[skipped])
 }
 
-func TestTable(t *testing.T) {
+func TestKnownFailuresTableIsValidated(t *testing.T) {
 	all := expectations(t)
 	seen := map[string]bool{}
 	for _, e := range all {
@@ -147,21 +145,17 @@ func TestTable(t *testing.T) {
 		"| kazoo | a | fails | passes | |", "| kazoo | | fails | passes | x |", "| other | a | fails | passes | x |",
 		"| kazoo | a | passes | fails | x |", "| kazoo | a | flakes | passes | x |", "| kazoo | a | fails | x |",
 	} {
-		if got, err := rows(head + row + "\n<!-- end -->"); err == nil {
-			t.Errorf("%s is taken for %v", row, got)
-		}
+		_, err := parseExpectations(head + row + "\n<!-- end -->")
+		assert.Error(t, err, "parsing the row %q", row)
 	}
-	if _, err := rows("no table"); err == nil {
-		t.Error("no table is taken for one")
-	}
+	_, err := parseExpectations("no table")
+	assert.Error(t, err, "parsing a page without a table")
 }
 
-func TestVerdict(t *testing.T) {
-	table, err := rows("<!-- suites -->\n| suite | test | here | Apache | why |\n|---|---|---|---|---|\n" +
+func TestOutcomesAreComparedWithKnownFailures(t *testing.T) {
+	table, err := parseExpectations("<!-- suites -->\n| suite | test | here | Apache | why |\n|---|---|---|---|---|\n" +
 		"| kazoo | `a` | fails | passes | x |\n| kazoo | `b` | skipped | fails | x |\n| go-zookeeper | `z` | fails | fails | x |\n<!-- end -->")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	for _, c := range []struct {
 		engine string
 		got    map[string]outcome
@@ -173,14 +167,11 @@ func TestVerdict(t *testing.T) {
 			"a: passes, expected: fails; c: fails, expected: passes; d: skipped, expected: passes"},
 		{"embedded", map[string]outcome{"a": fails}, "b: is in the table, and there is no such test"},
 	} {
-		if got := strings.Join(verdict("kazoo", c.engine, c.got, table), "; "); got != c.want {
+		if got := strings.Join(mismatches("kazoo", c.engine, c.got, table), "; "); got != c.want {
 			t.Errorf("%v on %s: %q, want %q", c.got, c.engine, got, c.want)
 		}
 	}
-	if got := surprises("kazoo", "embedded", map[string]outcome{"a": fails, "b": skipped, "d": fails, "c": fails, "e": passes}, table); !slices.Equal(got, []string{"c", "d"}) {
-		t.Errorf("surprises: %v", got)
-	}
-	if got := total(map[string]outcome{"a": passes, "b": fails, "c": passes}); got != "2 passed, 1 failed, 0 skipped" {
-		t.Error(got)
-	}
+	got := map[string]outcome{"a": fails, "b": skipped, "d": fails, "c": fails, "e": passes}
+	assert.Equal(t, []string{"c", "d"}, unexpectedFailures("kazoo", "embedded", got, table), "unexpected failures")
+	assert.Equal(t, "2 passed, 1 failed, 0 skipped", summarize(map[string]outcome{"a": passes, "b": fails, "c": passes}), "summary")
 }

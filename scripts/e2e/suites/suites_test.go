@@ -16,24 +16,28 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 )
 
-// patience bounds each suite.
-const patience = 15 * time.Minute
+// suiteTimeout limits the run time of each suite.
+const suiteTimeout = 15 * time.Minute
 
-// tries is how often a test that fails is run again. kazoo's test_rw_lock loses a race between
-// its own threads about once in ten times.
-const tries = 3
+// maxRetries is how often a failed third-party test is rerun. kazoo's test_rw_lock has a race that fails about one
+// run in ten.
+const maxRetries = 3
 
-// TestSuites runs both suites, beside each other: they wait more than they work.
-func TestSuites(t *testing.T) {
+// TestClientLibrarySuitesHaveOnlyKnownFailures runs the test suites of kazoo and go-zookeeper. They run in parallel,
+// because they mostly wait.
+func TestClientLibrarySuitesHaveOnlyKnownFailures(t *testing.T) {
 	testkind.Target(t, "suites")
 	table := expectations(t)
 	d := distributionFor(t)
 	for _, s := range []struct {
 		name  string
-		tests int // there are at least as many
+		tests int // the minimum number of tests
 		run   func(t *testing.T, d distribution, only []string) map[string]outcome
 	}{
 		{"kazoo", 480, runKazoo},
@@ -43,43 +47,41 @@ func TestSuites(t *testing.T) {
 			t.Parallel()
 			began := time.Now()
 			got := s.run(t, d, nil)
-			for range tries {
-				failed := surprises(s.name, d.engine, got, table)
+			for range maxRetries {
+				failed := unexpectedFailures(s.name, d.engine, got, table)
 				if len(failed) == 0 {
 					break
 				}
 				t.Logf("run again: %s", strings.Join(failed, ", "))
 				maps.Copy(got, s.run(t, d, failed))
 			}
-			t.Logf("%s on %s: %s, in %d s", s.name, d.engine, total(got), int(time.Since(began).Seconds()))
-			if len(got) < s.tests {
-				t.Errorf("only %d tests ran, of %d at least", len(got), s.tests)
-			}
-			for _, line := range verdict(s.name, d.engine, got, table) {
-				t.Error(line)
+			t.Logf("%s on %s: %s, in %d s", s.name, d.engine, summarize(got), int(time.Since(began).Seconds()))
+			assert.GreaterOrEqual(t, len(got), s.tests, "number of tests that ran")
+			for _, line := range mismatches(s.name, d.engine, got, table) {
+				t.Errorf("the result differs from the table of known failures: %s", line)
 			}
 		})
 	}
 }
 
-// scene is a program that runs a part of a suite, and where its files are.
-type scene struct {
+// suiteCommand is a command that runs all or part of a test suite.
+type suiteCommand struct {
 	ctx  context.Context
 	dir  string
 	env  []string
 	argv []string
 }
 
-// play runs the program in a process group of its own, which is ended with it: a suite
-// that breaks off leaves its servers behind. What it said is returned whatever comes.
-func (s scene) play() (string, error) {
-	cmd := exec.CommandContext(s.ctx, s.argv[0], s.argv[1:]...) //nolint:gosec // the suites are chosen here
+// run runs the command and returns its output, even after a failure. It then kills the command's process group,
+// because an aborted suite leaves its servers running.
+func (s suiteCommand) run() (string, error) {
+	cmd := exec.CommandContext(s.ctx, s.argv[0], s.argv[1:]...)
 	cmd.Dir = s.dir
 	cmd.Env = append(os.Environ(), s.env...)
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
-	var said strings.Builder
-	cmd.Stdout, cmd.Stderr = &said, &said
-	cmd.WaitDelay = 10 * time.Second // for servers that hold its output open
+	var out strings.Builder
+	cmd.Stdout, cmd.Stderr = &out, &out
+	cmd.WaitDelay = 10 * time.Second // leftover servers may keep the output pipe open
 	cmd.Cancel = func() error { return syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL) }
 	if err := cmd.Start(); err != nil {
 		return "", err
@@ -88,12 +90,12 @@ func (s scene) play() (string, error) {
 	if e := syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL); e != nil && !errors.Is(e, syscall.ESRCH) {
 		err = errors.Join(err, e)
 	}
-	return said.String(), err
+	return out.String(), err
 }
 
-// ended tells an error of a program that says by its status how its tests went from
-// one that could not run them.
-func ended(err error, statuses ...int) bool {
+// completed reports whether a test runner succeeded or exited with one of the given codes, which mean that some tests
+// failed.
+func completed(err error, statuses ...int) bool {
 	if err == nil {
 		return true
 	}
@@ -109,10 +111,10 @@ func ended(err error, statuses ...int) bool {
 	return false
 }
 
-// tail is the end of a text.
+// tail shortens text to its last few kilobytes.
 func tail(text string) string {
-	const most = 4000
-	return text[max(0, len(text)-most):]
+	const maxBytes = 4000
+	return text[max(0, len(text)-maxBytes):]
 }
 
 // freePorts returns the first of n consecutive free ports from base upward, below the ephemeral range.
@@ -129,7 +131,7 @@ func allFree(base, n int) bool {
 	var open []net.Listener
 	defer func() {
 		for _, l := range open {
-			_ = l.Close() // it was never used
+			_ = l.Close()
 		}
 	}()
 	for port := base; port < base+n; port++ {
@@ -142,12 +144,10 @@ func allFree(base, n int) bool {
 	return true
 }
 
-// repository is the root of the checkout.
+// repository returns the absolute path of the repository's root.
 func repository(t *testing.T) string {
 	t.Helper()
 	dir, err := filepath.Abs("../../..")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return dir
 }

@@ -8,6 +8,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 )
@@ -15,21 +17,21 @@ import (
 // telegraf is the version of Telegraf that reads the output of 'zooctl health'.
 const telegraf = "v1.37.2"
 
-// TestSuitesOfTelegraf has its parsers for Prometheus and for plugins of Nagios read the state of an ensemble,
-// of which one server is down.
-func TestSuitesOfTelegraf(t *testing.T) {
+// TestTelegrafParsesHealthOutput feeds the output of 'zooctl health' to Telegraf's Prometheus and Nagios parsers. One
+// of the two servers is down.
+func TestTelegrafParsesHealthOutput(t *testing.T) {
 	testkind.Target(t, "suites")
 	dir := t.TempDir()
 	copyFiles(t, "testdata", dir)
 	do := func(dir, input string, argv ...string) string {
 		t.Helper()
-		cmd := exec.CommandContext(t.Context(), argv[0], argv[1:]...) //nolint:gosec // our own
+		cmd := exec.CommandContext(t.Context(), argv[0], argv[1:]...)
 		cmd.Dir, cmd.Stdin = dir, strings.NewReader(input)
-		var said strings.Builder
-		cmd.Stderr = &said
+		var stderr strings.Builder
+		cmd.Stderr = &stderr
 		out, err := cmd.Output()
 		if err != nil && argv[0] == "go" {
-			t.Fatalf("%v: %v\n%s", argv, err, said.String())
+			t.Fatalf("%v: %v\n%s", argv, err, stderr.String())
 		}
 		return string(out)
 	}
@@ -51,12 +53,10 @@ func TestSuitesOfTelegraf(t *testing.T) {
 			"nagios_state map[] map[service_output:ZOOKEEPER WARNING - 1 of 2 servers serve; 127.0.0.1:1: connection refused]\n",
 		},
 	} {
-		told := do(dir, "", zooctl, "-z", server+",127.0.0.1:1", "health", "-o", format)
-		read := do(dir, told, "./read", format)
+		report := do(dir, "", zooctl, "-z", server+",127.0.0.1:1", "health", "-o", format)
+		read := do(dir, report, "./read", format)
 		for _, want := range wants {
-			if !strings.Contains(read, want) {
-				t.Errorf("no %q in what Telegraf reads:\n%s\nof\n%s", want, read, told)
-			}
+			assert.Contains(t, read, want, "metrics that Telegraf parsed from:\n%s", report)
 		}
 	}
 }

@@ -16,7 +16,7 @@ import org.apache.curator.framework.recipes.queue.QueueSerializer;
 import org.apache.curator.framework.recipes.queue.SimpleDistributedQueue;
 
 /**
- * Uses each recipe of Curator below /status/curator, until stdin ends.
+ * Keeps each Curator recipe in use under /status/curator until stdin is closed.
  *
  * <pre>java Busy HOST:PORT,HOST:PORT</pre>
  */
@@ -64,7 +64,7 @@ public final class Busy {
 
         System.out.println("busy");
         while (System.in.read() >= 0) {}
-        Runtime.getRuntime().halt(0); // the threads wait for ever
+        Runtime.getRuntime().halt(0); // the waiting threads would block a normal exit
     }
 
     private static void blocks(Callable<Object> call) {

@@ -5,8 +5,8 @@ import org.apache.curator.framework.recipes.cache.CuratorCacheListener;
 import org.apache.curator.framework.recipes.cache.PathChildrenCache;
 import org.apache.curator.framework.recipes.cache.TreeCache;
 
-/** The caches, which follow a subtree. */
-@SuppressWarnings("deprecation") // programs have the older ones still
+/** Exercises Curator's caches, which track a subtree. */
+@SuppressWarnings("deprecation") // applications still use the deprecated caches
 final class Caches {
     private Caches() {}
 
@@ -25,7 +25,7 @@ final class Caches {
         }
     }
 
-    /** A cache that notes its events; it says "initialized" as the last of the first. */
+    /** A cache that records its events. It records "initialized" after the initial events. */
     static CuratorCache noting(CuratorFramework c, String path, Transcript.Events seen) {
         CuratorCache cache = CuratorCache.build(c, path);
         cache.listenable().addListener(CuratorCacheListener.builder()
@@ -52,7 +52,7 @@ final class Caches {
         }
     }
 
-    /** Makes changes one after the other, of which each gives n events. */
+    /** Makes a series of changes, and waits for n events after each. */
     private static void changes(CuratorFramework a, Transcript.Events seen, int n) throws Exception {
         a.setData().forPath("/cache/a", Znodes.bytes("1"));
         seen.tell("change", n);

@@ -9,8 +9,8 @@ import org.apache.curator.framework.recipes.locks.InterProcessSemaphoreV2;
 import org.apache.curator.framework.recipes.locks.Lease;
 
 /**
- * Shares permits and an election with programs that do not use Curator. It does what each line of its
- * standard input says, and answers it with a line, until there are no more.
+ * Shares a semaphore and an election with zooctl. Reads one request per line from stdin, and prints one reply per
+ * line.
  */
 final class Company {
     private Company() {}
@@ -40,7 +40,7 @@ final class Company {
                         latch.await();
                         break;
                     case "leader":
-                        while (Recipes.participants(latch).size() < 2) { // its own znode is made in the background
+                        while (Recipes.participants(latch).size() < 2) { // the latch creates its znode asynchronously
                             Thread.sleep(10);
                         }
                         line = latch.getLeader().getId();

@@ -7,8 +7,8 @@ import org.apache.curator.framework.recipes.locks.InterProcessMutex;
 import org.apache.curator.framework.recipes.locks.InterProcessReadWriteLock;
 
 /**
- * Takes a lock again and again beside programs that do not use Curator, and fails if one of those
- * has it at the same time: each leaves a file in a directory meanwhile.
+ * Acquires a lock repeatedly, and fails if zooctl holds it at the same time. Each holder creates a file in DIRECTORY,
+ * which reveals any overlap.
  *
  * <pre>java Contender HOST:PORT,… PATH mutex|read DIRECTORY TURNS</pre>
  */

@@ -19,12 +19,12 @@ import org.apache.curator.framework.recipes.shared.VersionedValue;
 import org.apache.curator.retry.RetryNTimes;
 
 /**
- * Takes part in recipes with Curator, as it is told.
+ * Runs Curator recipes on behalf of the Go test.
  *
  * <pre>java Partner HOST:PORT,HOST:PORT</pre>
  *
- * Each line on standard input is a word for what to do, a path, and what else that needs. When it
- * is done its outcome is printed on a line of its own. The end of the input ends the program.
+ * Each line on stdin holds an operation, a path and optional arguments. The program prints one result line per
+ * operation, and exits when stdin is closed.
  */
 public final class Partner {
     private final CuratorFramework client;
@@ -112,7 +112,7 @@ public final class Partner {
         }
     }
 
-    /** Asks for a lock without waiting, and keeps it. */
+    /** Tries to acquire a lock without blocking, and keeps it on success. */
     private String acquire(String path, String kind) throws Exception {
         InterProcessLock lock;
         switch (kind) {
@@ -125,14 +125,14 @@ public final class Partner {
             default:
                 lock = new InterProcessMutex(client, path);
         }
-        boolean held = lock.acquire(1, TimeUnit.MILLISECONDS); // it looks once, however late
+        boolean held = lock.acquire(1, TimeUnit.MILLISECONDS); // Curator tries once even if the timeout has passed
         if (held) {
             locks.put(path + kind, lock);
         }
         return title(held);
     }
 
-    /** Who is there, once so many are: the member knows it from a cache. */
+    /** Returns the group's members once the cache shows the expected number. */
     private String members(String path, int n) throws Exception {
         long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(Transcript.PATIENCE);
         while (groups.get(path).getCurrentMembers().size() != n && System.nanoTime() < end) {
@@ -141,7 +141,7 @@ public final class Partner {
         return String.join(" ", new TreeSet<>(groups.get(path).getCurrentMembers().keySet()));
     }
 
-    /** As Python writes it. */
+    /** Formats a boolean as Python does. */
     private static String title(boolean b) {
         return b ? "True" : "False";
     }

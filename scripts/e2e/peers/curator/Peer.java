@@ -5,20 +5,18 @@ import org.apache.curator.framework.CuratorFrameworkFactory;
 import org.apache.curator.retry.RetryOneTime;
 
 /**
- * Does with Curator what a program does with ZooKeeper, and prints what came of it.
+ * Performs typical ZooKeeper operations with Curator, and prints one line with each result or error.
  *
  * <pre>java Peer HOST:PORT,HOST:PORT,HOST:PORT</pre>
  *
- * One line for each operation, with its result or error. What differs between two runs on
- * equal ensembles is not printed, or printed as a relation ("mine"), but for zxids: who
- * compares two outputs replaces them by their order. A line "! kill HOST:PORT" or "! start
- * HOST:PORT" asks for that server to be killed or started, and for the line "done" on
- * standard input then. The exit status is 0 if every operation was done, whatever came of it.
+ * Values that vary between runs are omitted or replaced with a label such as "mine". Zxids are printed, and the test
+ * replaces them with their rank. The lines "! kill HOST:PORT" and "! start HOST:PORT" ask the test to kill or start a
+ * server and then write "done" to stdin. The exit code is 0 if every operation ran, even if some returned errors.
  */
 public final class Peer {
     private Peer() {}
 
-    /** A session. That it does not come to be ends the program. */
+    /** Opens a session. A failure to connect terminates the program. */
     static CuratorFramework connect(CuratorFrameworkFactory.Builder b, int timeout) throws Exception {
         CuratorFramework client = b.sessionTimeoutMs(timeout).connectionTimeoutMs(15_000).retryPolicy(new RetryOneTime(200)).build();
         client.start();

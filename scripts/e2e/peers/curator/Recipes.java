@@ -24,7 +24,7 @@ import org.apache.curator.framework.recipes.shared.SharedCount;
 import org.apache.curator.retry.RetryNTimes;
 import org.apache.zookeeper.CreateMode;
 
-/** The recipes, with participants in several sessions. */
+/** Exercises Curator's recipes with several sessions. */
 final class Recipes {
     private Recipes() {}
 
@@ -73,7 +73,7 @@ final class Recipes {
         two.close(LeaderLatch.CloseMode.NOTIFY_LEADER);
     }
 
-    /** What each of the sessions does at once; the errors of all come out here. */
+    /** Runs a task in all sessions concurrently, and propagates their exceptions. */
     private static void together(List<CuratorFramework> sessions, Work work) throws Exception {
         ExecutorService threads = Executors.newFixedThreadPool(sessions.size());
         try {
@@ -96,7 +96,7 @@ final class Recipes {
         void run(CuratorFramework c) throws Exception;
     }
 
-    /** Sessions that contend count in a znode without a condition: no step may be lost. */
+    /** Checks mutual exclusion: the sessions increment a znode without a version check, and no update may be lost. */
     private static void mutex(List<CuratorFramework> sessions) throws Exception {
         Transcript.say("# a mutex");
         CuratorFramework a = sessions.get(0);
@@ -114,7 +114,7 @@ final class Recipes {
                 mutex.release();
             }
         });
-        a.sync().forPath("/witness"); // others may have written by other servers
+        a.sync().forPath("/witness"); // the other sessions may have written through other servers
         Transcript.op("witness", () -> a.getData().forPath("/witness"));
         Transcript.op("never more inside than", () -> most.get());
         InterProcessMutex held = new InterProcessMutex(a, "/mutex");

@@ -18,7 +18,7 @@ import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.Watcher;
 import org.apache.zookeeper.ZooKeeper;
 
-/** What becomes of sessions: the ensemble's members, a server that is killed, and the end. */
+/** Exercises ensemble membership, session failover and session expiry. */
 final class Sessions {
     private Sessions() {}
 
@@ -42,7 +42,7 @@ final class Sessions {
         });
     }
 
-    /** A participant is killed: what it held goes to who waits, after its time. */
+    /** Kills a client. The waiters take over its resources when its session expires. */
     private static void killed(CuratorFramework a, String servers) throws Exception {
         Transcript.say("# a participant is killed");
         a.create().forPath("/killed");
@@ -61,7 +61,7 @@ final class Sessions {
         Transcript.op("clear", () -> a.delete().deletingChildrenIfNeeded().forPath("/killed"));
     }
 
-    /** The server that a session is on is killed: the session moves, and misses nothing. */
+    /** Kills the session's server. The session must move to another server without missing an event. */
     private static void serverKilled(CuratorFramework a, String servers) throws Exception {
         Transcript.say("# the server is killed");
         List<String> states = new ArrayList<>();
@@ -84,7 +84,7 @@ final class Sessions {
                 }
             });
             b.getData().usingWatcher((Watcher) e -> {
-                if (e.getType() != Watcher.Event.EventType.None) { // the connection has its own listener
+                if (e.getType() != Watcher.Event.EventType.None) { // a separate listener handles connection events
                     seen.note("once: " + Watching.event(e));
                 }
             }).forPath("/moved/goes");
@@ -109,8 +109,8 @@ final class Sessions {
     }
 
     /**
-     * Whether a write of one version is done, be it by an earlier try whose answer was lost: without their leader the
-     * others serve nobody until they have elected another.
+     * Reports whether a versioned write was applied, possibly by an earlier attempt whose reply was lost. Attempts
+     * can fail while the servers elect a new leader.
      */
     private static boolean once(Callable<?> write) {
         try {
@@ -125,7 +125,7 @@ final class Sessions {
         }
     }
 
-    /** A session ends while its owner lives: what is to stay is made again. */
+    /** Ends the session of a running client. Curator must recreate the znodes that it maintains. */
     private static void expired(CuratorFramework a, String servers) throws Exception {
         Transcript.say("# a session is ended");
         Transcript.Events states = new Transcript.Events();
@@ -133,7 +133,7 @@ final class Sessions {
             PersistentNode node = new PersistentNode(b, CreateMode.EPHEMERAL, false, "/expired/stays", Znodes.bytes("x"));
             LeaderLatch latch = new LeaderLatch(b, "/expired/latch", "b")) {
             b.getConnectionStateListenable().addListener((client, state) -> {
-                if (state != ConnectionState.CONNECTED) { // that of the start may come late
+                if (state != ConnectionState.CONNECTED) { // the initial CONNECTED event may arrive late
                     states.note(state.toString());
                 }
             });
@@ -159,7 +159,7 @@ final class Sessions {
         Transcript.op("clear", () -> a.delete().deletingChildrenIfNeeded().forPath("/expired"));
     }
 
-    /** Ends a session by a second connection that has its id and password. */
+    /** Closes a session from a second connection that uses the same ID and password. */
     private static void end(ZooKeeper of, String servers) throws Exception {
         CountDownLatch connected = new CountDownLatch(1);
         ZooKeeper twin = new ZooKeeper(servers, 30_000, e -> {

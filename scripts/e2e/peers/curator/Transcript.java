@@ -18,9 +18,9 @@ import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.data.ACL;
 import org.apache.zookeeper.data.Stat;
 
-/** How the peer writes down what came of an operation, and how it waits. */
+/** Helpers that print the results of operations and wait for events. */
 final class Transcript {
-    /** Bounds every wait, in seconds. It measures none. */
+    /** The timeout for every wait, in seconds. */
     static final int PATIENCE = 60;
 
     private static final PrintStream OUT = new PrintStream(System.out, true, StandardCharsets.UTF_8);
@@ -32,7 +32,7 @@ final class Transcript {
         OUT.println(line);
     }
 
-    /** Does one thing and says what came of it. client is who "mine" is, or null. */
+    /** Runs an operation and prints its result. The session of client, which may be null, is printed as "mine". */
     static void op(String label, CuratorFramework client, Callable<?> what) {
         String result;
         try {
@@ -49,7 +49,7 @@ final class Transcript {
         op(label, null, what);
     }
 
-    /** Asks who runs this program to do something to a server, and waits until it is done. */
+    /** Asks the test to kill or start a server, and waits for its confirmation. */
     static void order(String what) throws IOException {
         say("! " + what);
         String answer = IN.readLine();
@@ -91,7 +91,7 @@ final class Transcript {
             }
             return all.stream().collect(Collectors.joining(", ", "[", "]"));
         }
-        // Of protection, of latches, of locks: what keeps them apart has no order.
+        // Mask the random UUIDs in the names of protected znodes, latches and locks.
         return String.valueOf(value).replaceAll("[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}", "UUID");
     }
 
@@ -106,7 +106,7 @@ final class Transcript {
             s.getNumChildren(), owner);
     }
 
-    /** What listeners were told, in order. */
+    /** The events that listeners received, in order. */
     static final class Events {
         private final BlockingQueue<String> queue = new LinkedBlockingQueue<>();
 
@@ -114,17 +114,17 @@ final class Transcript {
             queue.add(event);
         }
 
-        /** Waits for n events, and says them in the order in which they came. */
+        /** Waits for n events and prints them in order of arrival. */
         void tell(String label, int n) throws InterruptedException {
             say(label + ": " + String.join("; ", take(n)));
         }
 
-        /** As tell, sorted: for events that have no order between them. */
+        /** Like tell, but sorts the events because their order is not defined. */
         void tellSorted(String label, int n) throws InterruptedException {
             say(label + ": " + take(n).stream().sorted().collect(Collectors.joining("; ")));
         }
 
-        /** Waits for n events, and returns them with those that came besides. */
+        /** Waits for at least n events and returns all that have arrived. */
         List<String> take(int n) throws InterruptedException {
             List<String> all = new ArrayList<>();
             while (all.size() < n) {

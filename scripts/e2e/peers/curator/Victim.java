@@ -8,7 +8,7 @@ import org.apache.curator.framework.recipes.leader.LeaderLatch;
 import org.apache.curator.framework.recipes.locks.InterProcessMutex;
 import org.apache.zookeeper.CreateMode;
 
-/** A session in a process of its own, which holds what there is to hold, and can be killed. */
+/** A client that holds resources in a separate process, so that the test can kill it. */
 final class Victim implements AutoCloseable {
     private final Process process;
 
@@ -31,7 +31,7 @@ final class Victim implements AutoCloseable {
         process.destroyForcibly();
     }
 
-    /** What the process does until it is killed, or who started it ends. */
+    /** Runs until the process is killed or its parent exits. */
     static void be(String servers, String root, int timeout) throws Exception {
         CuratorFramework c = Peer.connect(CuratorFrameworkFactory.builder().connectString(servers), timeout);
         c.create().withMode(CreateMode.EPHEMERAL).forPath(root + "/ephemeral");
@@ -42,7 +42,7 @@ final class Victim implements AutoCloseable {
         System.out.println("holds");
         System.out.flush();
         while (System.in.read() >= 0) {
-            // Nothing is said.
+            // Wait until the parent closes stdin.
         }
         System.exit(0);
     }

@@ -7,7 +7,7 @@ import org.apache.zookeeper.AddWatchMode;
 import org.apache.zookeeper.WatchedEvent;
 import org.apache.zookeeper.Watcher;
 
-/** Watches of each kind, and their removal. */
+/** Exercises adding and removing each kind of watch. */
 final class Watching {
     private Watching() {}
 
@@ -18,8 +18,8 @@ final class Watching {
     }
 
     /**
-     * Says all events of changes made until now. Since events come in the order of
-     * changes, that of what this creates and watches itself comes after them.
+     * Prints the events of all changes so far. It first triggers a watch of its own and waits for that event, because
+     * all earlier events arrive before it.
      */
     static void tell(CuratorFramework c, Transcript.Events seen, String label) throws Exception {
         String fence = "/fence" + FENCES.incrementAndGet();
@@ -62,7 +62,7 @@ final class Watching {
         tell(a, seen, "deletion");
     }
 
-    /** Each kind has a connection of its own: servers before 3.9 kept one mode for each znode and connection. */
+    /** Uses one connection per watch mode, because servers before 3.9 keep only one mode per znode and connection. */
     private static void persistent(CuratorFramework a, CuratorFramework b) throws Exception {
         Transcript.say("# persistent watches");
         Transcript.Events flats = new Transcript.Events();

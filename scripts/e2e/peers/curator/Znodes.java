@@ -23,7 +23,7 @@ import org.apache.zookeeper.data.ACL;
 import org.apache.zookeeper.data.Id;
 import org.apache.zookeeper.data.Stat;
 
-/** Creating, reading, writing and deleting, as Curator has it. */
+/** Exercises creating, reading, writing and deleting znodes with Curator. */
 final class Znodes {
     private Znodes() {}
 
@@ -42,7 +42,7 @@ final class Znodes {
         return s.getBytes(StandardCharsets.UTF_8);
     }
 
-    /** Children have no order. */
+    /** Sorts the children, because their order is not defined. */
     static List<String> children(CuratorFramework c, String path) throws Exception {
         List<String> all = new ArrayList<>(c.getChildren().forPath(path));
         Collections.sort(all);
@@ -156,7 +156,7 @@ final class Znodes {
         return lines;
     }
 
-    @SuppressWarnings("deprecation") // programs have it still
+    @SuppressWarnings("deprecation") // applications still use the deprecated API
     private static void transactions(CuratorFramework a) {
         Transcript.say("# transactions");
         TransactionOp t = a.transactionOp();
@@ -179,7 +179,7 @@ final class Znodes {
         Transcript.op("clear", () -> a.delete().deletingChildrenIfNeeded().forPath("/t"));
     }
 
-    /** Operations of which the one at place n fails, and those before it do not. */
+    /** Builds a transaction whose first failing operation is at index n. */
     private static CuratorOp[] failing(TransactionOp t, int n) {
         List<CuratorOp> all = new ArrayList<>();
         try {

@@ -1,4 +1,4 @@
-"""Uses each recipe of kazoo below /status/kazoo, until stdin ends.
+"""Keep each kazoo recipe in use under /status/kazoo until stdin is closed.
 
     python busy.py HOST:PORT,HOST:PORT
 """
@@ -46,4 +46,4 @@ counter += 2
 
 print("busy", flush=True)
 sys.stdin.read()
-os._exit(0)  # the threads wait for ever
+os._exit(0)  # the waiting threads would block a normal exit

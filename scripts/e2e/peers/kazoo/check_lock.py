@@ -1,4 +1,4 @@
-"""A scenario for 'zooctl cluster run --sweep': kazoo's Lock has one holder, and none after its release."""
+"""Check that kazoo's Lock has one holder, and none after release. Run it under 'zooctl cluster run --sweep'."""
 
 import os
 

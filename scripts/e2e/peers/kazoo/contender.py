@@ -1,5 +1,6 @@
-"""Takes a lock again and again beside programs that do not use kazoo, and fails if one of
-those has it at the same time: each leaves a file in a directory meanwhile.
+"""Acquire a lock repeatedly, and fail if zooctl holds it at the same time.
+
+Each holder creates a file in DIRECTORY, which reveals any overlap.
 
     contender.py HOST:PORT,… PATH DIRECTORY TURNS
 """

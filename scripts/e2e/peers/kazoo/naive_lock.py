@@ -1,8 +1,8 @@
-"""The textbook lock, with the usual mistake: after a lost connection it creates its znode again.
+"""A textbook lock with a common bug: it creates a second znode after a connection loss.
 
     naive_lock.py PATH
 
-It finds the servers in ZK_HOSTS. In place of waiting forever, it says so and exits with 1.
+ZK_HOSTS lists the servers. On a deadlock, the program prints a message and exits with code 1.
 """
 
 import os

@@ -1,9 +1,9 @@
-"""Takes part in recipes with kazoo, as it is told.
+"""Run kazoo recipes on behalf of the Go test.
 
     python partner.py HOST:PORT,HOST:PORT
 
-Each line on standard input is a word for what to do, a path, and what else that needs. When
-it is done its outcome is printed on a line of its own. The end of the input ends the program.
+Each line on stdin holds an operation, a path and optional arguments. The program prints one
+result line per operation, and exits when stdin is closed.
 """
 
 import sys
@@ -61,7 +61,7 @@ kinds = {
 
 
 def acquire(path, kind):
-    """Asks for a lock without waiting, and keeps it."""
+    """Try to acquire a lock without blocking, and keep it on success."""
     lock = kinds[kind](path)
     held = lock.acquire(blocking=False)
     if held:

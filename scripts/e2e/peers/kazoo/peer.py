@@ -1,11 +1,10 @@
-"""Does with kazoo what a program does with ZooKeeper, and prints what came of it.
+"""Perform typical ZooKeeper operations with kazoo, and print one line with each result or error.
 
     peer.py HOST:PORT,HOST:PORT,HOST:PORT
 
-One line for each operation, with its result or error. What differs between two runs on
-equal ensembles is not printed (times, session ids, addresses) or printed as a relation
-("mine", "later"), but for zxids: who compares two outputs replaces them by their order.
-The exit status is 0 if every operation was done, whatever came of it.
+Times, session IDs and addresses vary between runs, so they are omitted or replaced with a label
+such as "mine" or "later". Zxids are printed, and the test replaces them with their rank.
+The exit code is 0 if every operation ran, even if some returned errors.
 """
 
 import queue
@@ -145,7 +144,7 @@ def watching(a, b):
     a.create("/w/c")
     op("after the creation of a child", seen.take)
     a.set("/w", b"1")
-    op("after a set", lambda: sorted(seen.take()))  # kazoo has no order among the watches of one event
+    op("after a set", lambda: sorted(seen.take()))  # kazoo calls the watchers of one event in any order
     a.set("/w", b"2")
     op("once only", seen.take)
     a.get_children("/w", watch=seen.note("children"))

@@ -1,7 +1,6 @@
-"""kazoo's recipes, with two sessions.
+"""Exercise kazoo's recipes with two sessions.
 
-A session that reads what the other wrote does a sync first, since the other may be on
-another server.
+Each session syncs before it reads the other's writes, because they may use different servers.
 """
 
 import threading

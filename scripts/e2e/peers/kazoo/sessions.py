@@ -1,4 +1,4 @@
-"""What becomes of sessions: namespaces, a move to another server, and the end."""
+"""Exercise chroots, session failover and session expiry."""
 
 import subprocess
 import sys
@@ -7,17 +7,16 @@ from transcript import PATIENCE, Events, connect, op, say
 
 
 def hold(server, path, timeout):
-    """A client that will be killed: it makes an ephemeral, says what its session is,
-    and keeps that alive."""
+    """Create an ephemeral znode, print the session's credentials, and wait to be killed."""
     client = connect(server, timeout=float(timeout))
     client.create(path, b"", ephemeral=True)
     sid, password = client.client_id
     say(sid, password.hex())
-    sys.stdin.read()  # ends with the process that started this one
+    sys.stdin.read()  # returns when the parent process exits
 
 
 class Victim:
-    """A session in a process of its own, which can be killed."""
+    """A client in a separate process, so that the test can kill it."""
 
     def __init__(self, server, path, timeout):
         self.process = subprocess.Popen(

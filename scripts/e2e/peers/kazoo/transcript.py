@@ -1,4 +1,4 @@
-"""How the peer connects, and how it writes down what came of an operation."""
+"""Helpers that open sessions and print the results of operations."""
 
 import itertools
 import queue
@@ -8,11 +8,11 @@ from kazoo.client import KazooClient
 from kazoo.exceptions import KazooException
 from kazoo.protocol.states import ZnodeStat
 
-PATIENCE = 60  # seconds; bounds every wait, measures none
+PATIENCE = 60  # the timeout for every wait, in seconds
 
 
 def connect(servers, timeout=10, **more):
-    """A session. The exception of a start that fails ends the program."""
+    """Open a session. A failure to connect terminates the program."""
     client = KazooClient(hosts=servers, timeout=timeout, **more)
     client.start(timeout=PATIENCE)
     return client
@@ -23,10 +23,10 @@ def say(*parts):
 
 
 def op(label, do, client=None):
-    """Does one thing and says what came of it. client is who "mine" is."""
+    """Run an operation and print its result. The session of client is printed as "mine"."""
     try:
         result = show(do(), client)
-    except KazooException as e:  # its words are kazoo's, and say no more than its name
+    except KazooException as e:  # the message adds nothing to the exception's name
         result = "failed: " + type(e).__name__
     say(f"{label}: {result}")
 
@@ -57,10 +57,9 @@ def stat(s, client):
 
 
 class Events:
-    """The events that a client's watches gave, in order.
+    """The watch events that a client received, in order.
 
-    The end of a session is to be waited for: kazoo's stop asks the server for it, and
-    does not wait for the answer."""
+    Use wait() after closing a session, because kazoo's stop() does not wait for the server's reply."""
 
     fences = itertools.count()
 
@@ -72,12 +71,13 @@ class Events:
         return lambda event: self.queue.put((name, event.type, event.state, event.path))
 
     def wait(self):
-        """The next event, and those of changes made until it came."""
+        """Wait for the next event, and return it with the events of all changes so far."""
         return [self.queue.get(timeout=PATIENCE)] + self.take()
 
     def take(self):
-        """All events of changes made until now. Since events come in the order of
-        changes, what this makes and watches itself comes after them."""
+        """Return the events of all changes so far.
+
+        This triggers one more watch and waits for it, because all earlier events arrive first."""
         fence = f"/fence-{next(self.fences)}"
         self.client.exists(fence, watch=self.note("fence"))
         self.client.create(fence, b"", ephemeral=True)

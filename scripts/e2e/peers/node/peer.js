@@ -1,5 +1,4 @@
-// Does with node-zookeeper-client what a program does with ZooKeeper, and prints what
-// came of it, one line for each operation:
+// Performs typical ZooKeeper operations with node-zookeeper-client, and prints one result line per operation:
 //
 //   node peer.js HOST:PORT,HOST:PORT,HOST:PORT
 //
@@ -11,7 +10,7 @@ const readline = require('readline');
 const zk = require('node-zookeeper-client');
 
 const servers = process.argv[2];
-const patience = 60000; // milliseconds; it measures nothing
+const patience = 60000; // the timeout for every wait, in milliseconds
 const say = (line) => process.stdout.write(line + '\n');
 const orders = readline.createInterface({ input: process.stdin })[Symbol.asyncIterator]();
 
@@ -20,7 +19,7 @@ async function order(line) {
   await orders.next();
 }
 
-// within fails with what did not happen, if that takes too long.
+// within adds a timeout to a wait. The error names the event that did not happen.
 function within(what, promise) {
   let timer;
   const late = new Promise((_, reject) => {
@@ -37,7 +36,7 @@ async function connect() {
   return client;
 }
 
-// call is an operation without its callback. It returns the results, or throws.
+// call wraps a callback-style operation in a promise.
 function call(target, name, ...args) {
   return within(name, new Promise((resolve, reject) => {
     target[name](...args, (error, ...results) => (error ? reject(error) : resolve(results)));
@@ -46,7 +45,7 @@ function call(target, name, ...args) {
 
 const zxid = (buffer) => '0x' + (buffer.toString('hex').replace(/^0+/, '') || '0');
 
-// show writes down a result of any kind.
+// show formats a result of any type.
 function show(value) {
   if (Buffer.isBuffer(value)) return JSON.stringify(value.toString());
   if (Array.isArray(value)) return '[' + value.map(show).join(', ') + ']';
@@ -69,14 +68,13 @@ async function tell(label, target, name, ...args) {
   }
 }
 
-// children sorts the names: the protocol gives them in no order.
+// children returns the sorted child names, because the protocol does not define their order.
 async function children(client, path) {
   const [names, stat] = await call(client, 'getChildren', path);
   say(`children of ${path}: ${show(names.sort())} ${show(stat)}`);
 }
 
-// clear deletes a znode and all below it. The client's own removeRecursive leaves out what
-// is deeper than two.
+// clear deletes a subtree. The library's removeRecursive misses znodes that are more than two levels deep.
 async function clear(client, path) {
   const [names] = await call(client, 'getChildren', path);
   for (const name of names) await clear(client, `${path}/${name}`);
@@ -130,7 +128,7 @@ async function rights(a) {
   b.close();
 }
 
-// expect sets a watch and returns what waits for its event.
+// expect sets a watch and returns a function that waits for its event.
 async function expect(client, name, path) {
   let fire;
   const event = new Promise((resolve) => { fire = resolve; });
@@ -157,8 +155,7 @@ async function watches(a) {
   await gone();
 }
 
-// moving kills the server that the client is on. The session goes on with its ephemeral
-// znode, and a watch that was set before sees what comes after.
+// moving kills the client's server. The session, its ephemeral znode and its watch must survive the failover.
 async function moving(a) {
   say('# a server dies');
   await tell('create ephemeral', a, 'create', '/n/stays', zk.CreateMode.EPHEMERAL);

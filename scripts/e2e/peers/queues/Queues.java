@@ -18,19 +18,18 @@ import org.apache.curator.framework.state.ConnectionState;
 import org.apache.curator.retry.RetryNTimes;
 
 /**
- * Does what it is told with Curator's queues: a line of stdin for each order, a line of stdout for
- * each answer.
+ * Operates on Curator's queues. Reads one request per line from stdin, and prints one reply per line.
  *
  * <pre>
- * simple|queue|priority|delay|id put PATH VALUE [NUMBER|ID]    put
- * simple|queue|priority|delay|id take PATH                     all items; the first
- * id remove PATH ID                                            how many
+ * simple|queue|priority|delay|id put PATH VALUE [NUMBER|ID]    prints "put"
+ * simple|queue|priority|delay|id take PATH                     takes all items and prints the first
+ * id remove PATH ID                                            prints the number of removed items
  * </pre>
  */
 public final class Queues {
     private Queues() {}
 
-    /** Keeps what the queue delivers. */
+    /** Collects the items that the queue delivers. */
     private static final class Consumer implements QueueConsumer<String> {
         final BlockingQueue<String> items = new LinkedBlockingQueue<>();
 
@@ -42,7 +41,7 @@ public final class Queues {
         @Override
         public void stateChanged(CuratorFramework client, ConnectionState state) {}
 
-        /** The first item. A queue that is closed while it deletes one would leave it. */
+        /** Returns the first item once the queue is empty. Closing the queue earlier could interrupt a deletion. */
         String next(CuratorFramework client, String path) throws Exception {
             String item = items.poll(60, TimeUnit.SECONDS);
             for (int i = 0; i < 6000 && !client.getChildren().forPath(path).isEmpty(); i++) {
@@ -73,7 +72,7 @@ public final class Queues {
                 System.out.println(obey(client, line.split(" ")));
             }
         }
-        System.exit(0); // threads of the library go on for a while
+        System.exit(0); // do not wait for Curator's background threads
     }
 
     private static String obey(CuratorFramework client, String[] order) throws Exception {

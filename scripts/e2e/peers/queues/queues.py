@@ -1,8 +1,7 @@
-"""Does what it is told with kazoo's queues: a line of stdin for each order, a line of stdout
-for each answer.
+"""Operate on kazoo's queues. Read one request per line from stdin, and print one reply per line.
 
-    locking|simple put PATH VALUE [PRIORITY]    put
-    locking|simple take PATH                    the item, or "nothing"
+    locking|simple put PATH VALUE [PRIORITY]    prints "put"
+    locking|simple take PATH                    prints the item, or "nothing"
 """
 
 import sys
@@ -19,7 +18,7 @@ for line in sys.stdin:
         queue.put(rest[0].encode(), *map(int, rest[1:]))
         answer = "put"
     elif kind == "locking":
-        item = queue.get(timeout=0.2)  # what is there it gets at once
+        item = queue.get(timeout=0.2)  # an available item is returned without waiting
         answer = "nothing" if item is None else item.decode()
         if item is not None and not queue.consume():
             answer = "lost " + answer

@@ -1,4 +1,4 @@
-// Command telegraf reads its input as Telegraf does, and prints what it has understood.
+// Command telegraf parses stdin with Telegraf's parsers and prints the resulting metrics.
 package main
 
 import (

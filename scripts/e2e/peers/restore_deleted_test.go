@@ -10,11 +10,14 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/localcluster"
 )
 
-// deletedZnodes is more than two of the batches in which zkCli.sh deletes.
+// deletedZnodes is large enough that zkCli.sh needs three batches to delete the tree.
 const deletedZnodes = 2503
 
 // treeToDelete returns an export with values and some ACLs.
@@ -39,10 +42,11 @@ zk.delete(sys.argv[2], recursive=True)
 zk.stop()
 `
 
-// TestEveryZnodeIsBackAfterARecursiveDelete reads the directory of a running Apache server.
-func TestEveryZnodeIsBackAfterARecursiveDelete(t *testing.T) {
+// TestRecursiveDeleteCanBeRestoredFromTheDataDirectory deletes a subtree with each client, and restores it from the
+// data directory of the running Apache server.
+func TestRecursiveDeleteCanBeRestoredFromTheDataDirectory(t *testing.T) {
 	testkind.Tools(t)
-	testkind.Repeated(t) // kazoo needs a round trip and a flush for each znode, so one version of Apache must do
+	testkind.Repeated(t) // kazoo deletes znodes one at a time, which is too slow to repeat for each Apache version
 	e := start(t, localcluster.Spec{Size: 1, Engine: "apache"})
 	ctx, cancel := context.WithTimeout(t.Context(), patience)
 	defer cancel()
@@ -53,9 +57,7 @@ func TestEveryZnodeIsBackAfterARecursiveDelete(t *testing.T) {
 		return cmd
 	}
 	file, data := filepath.Join(home, "tree.json"), filepath.Join(e.cluster.Folder(), "nodes", "1", "data")
-	if err := os.WriteFile(file, []byte(treeToDelete()), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.WriteFile(file, []byte(treeToDelete()), 0o600))
 	for path, remove := range map[string]*exec.Cmd{
 		"/zkcli":  exec.CommandContext(ctx, e.java[0], append(e.zkCliArgs(), "deleteall", "/zkcli")...),
 		"/kazoo":  exec.CommandContext(ctx, "../../../.cache/venv/bin/python", "-c", kazooDelete, e.servers, "/kazoo"),
@@ -75,15 +77,11 @@ func TestEveryZnodeIsBackAfterARecursiveDelete(t *testing.T) {
 			run(remove)
 			event := regexp.MustCompile(fmt.Sprintf(`(?m)^\S+Z\t0x\w+\t0x\w+\tdelete\t%s\t%d znodes$`, path, deletedZnodes))
 			log := run(zooctl("disk", "log", data, path, "--fold"))
-			if deletes := strings.Count(log, "\tdelete\t"); deletes != 1 || !event.MatchString(log) {
-				t.Errorf("the log has %d deletes, and ends with\n%s", deletes, log[max(len(log)-500, 0):])
-			}
-			if out := run(zooctl("cp", "disk:"+data+":"+path, path, "--at", "before-delete")); !strings.HasPrefix(out, fmt.Sprintf("created %d,", deletedZnodes)) {
-				t.Errorf("cp says %s", out)
-			}
-			if run(zooctl("export", path, "-o", "json", "--no-counters")) != before {
-				t.Error("the restored znodes differ from the deleted ones")
-			}
+			end := log[max(len(log)-500, 0):]
+			assert.Equal(t, 1, strings.Count(log, "\tdelete\t"), "delete events in the log, which ends with:\n%s", end)
+			assert.True(t, event.MatchString(log), "want a line that matches %s in the log, which ends with:\n%s", event, end)
+			assert.Regexp(t, fmt.Sprintf("^created %d,", deletedZnodes), run(zooctl("cp", "disk:"+data+":"+path, path, "--at", "before-delete")), "output of cp")
+			assert.Equal(t, before, run(zooctl("export", path, "-o", "json", "--no-counters")), "export of the restored znodes")
 		})
 	}
 }
