@@ -9,89 +9,89 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+
+	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/internal/zk/leasetime"
 	"github.com/zooctl/zooctl/localcluster"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 )
 
-// line starts clients that take turns, one for each length of a job in seconds.
-func (d *day) line(command string, lengths ...int) {
+// startClients starts one zooctl command for each job length, given in seconds.
+func (w *workload) startClients(command string, lengths ...int) {
 	for _, seconds := range lengths {
-		d.start("zooctl %s -- job %s %d", command, d.job(strings.Fields(command)[0]), seconds)
+		w.start("zooctl %s -- job %s %d", command, w.newJob(strings.Fields(command)[0]), seconds)
 	}
 }
 
-// worker starts a worker, and gives it items after a wait.
-func (d *day) worker(work, push string, wait, items, seconds int) {
+// startWorker starts a worker, and submits its items after wait seconds.
+func (w *workload) startWorker(work, push string, wait, items, seconds int) {
 	var jobs []string
 	for range items {
-		jobs = append(jobs, d.job(strings.Fields(work)[0]))
+		jobs = append(jobs, w.newJob(strings.Fields(work)[0]))
 	}
 	all := strings.Join(jobs, " ")
-	d.start(`service '%s' zooctl %s -- sh -c 'job "$ZOOCTL_ITEM" %d'`, all, work, seconds)
-	d.start(`sleep %d; printf '%%s\n' %s | zooctl %s --lines`, wait, all, push)
+	w.start(`service '%s' zooctl %s -- sh -c 'job "$ZOOCTL_ITEM" %d'`, all, work, seconds)
+	w.start(`sleep %d; printf '%%s\n' %s | zooctl %s --lines`, wait, all, push)
 }
 
-// holders starts the commands that run one job each without a wait.
-func (d *day) holders(seconds int) {
-	d.run("zooctl create /conf; zooctl create /conf/a 1")
-	d.line("group join /group", seconds)
-	d.line("barrier run /together -n 3", seconds, seconds, 2)
-	d.start(`lock=$(zooctl lock hold /held --pid $$); eval "$lock"; job %s %d; zooctl lock check`, d.job("hold"), seconds)
-	d.start(`service %[1]s zooctl pool shard /shard key -- sh -c 'job %[1]s %[2]d; exec sleep 999'`, d.job("shard"), seconds)
-	d.start(`service %[1]s zooctl watch /conf/a --initial -- job %[1]s %[2]d`, d.job("watch"), seconds)
-	d.start(`service %[1]s zooctl mirror /conf copy -- job %[1]s %[2]d`, d.job("mirror"), seconds)
+// startSingleJobs starts the commands that run a single job immediately, without competing for a lock.
+func (w *workload) startSingleJobs(seconds int) {
+	w.run("zooctl create /conf; zooctl create /conf/a 1")
+	w.startClients("group join /group", seconds)
+	w.startClients("barrier run /together -n 3", seconds, seconds, 2)
+	w.start(`lock=$(zooctl lock hold /held --pid $$); eval "$lock"; job %s %d; zooctl lock check`, w.newJob("hold"), seconds)
+	w.start(`service %[1]s zooctl pool shard /shard key -- sh -c 'job %[1]s %[2]d; exec sleep 999'`, w.newJob("shard"), seconds)
+	w.start(`service %[1]s zooctl watch /conf/a --initial -- job %[1]s %[2]d`, w.newJob("watch"), seconds)
+	w.start(`service %[1]s zooctl mirror /conf copy -- job %[1]s %[2]d`, w.newJob("mirror"), seconds)
 }
 
 func TestJobsFinishOnHealthyServers(t *testing.T) {
 	testkind.Target(t, "everyday")
 	_, servers := clustertest.Cluster(t, 3)
-	d := newDay(t, servers)
-	d.holders(20)
-	d.line("lock run /lock", 2, 2, 2, 2, 2, 2, 2, 2, 2, 2, 2, 20)
-	d.line("semaphore run /semaphore --permits 2", 2, 3, 5, 7, 11, 13, 17)
-	d.line("elect run /election", 5, 7, 9, 20)
+	w := newWorkload(t, servers)
+	w.startSingleJobs(20)
+	w.startClients("lock run /lock", 2, 2, 2, 2, 2, 2, 2, 2, 2, 2, 2, 20)
+	w.startClients("semaphore run /semaphore --permits 2", 2, 3, 5, 7, 11, 13, 17)
+	w.startClients("elect run /election", 5, 7, 9, 20)
 	for _, wait := range []int{7, 22, 40} {
-		d.line(fmt.Sprintf("barrier run /barrier%d -n 2", wait), 5)
-		d.start("sleep %[1]d; zooctl barrier run /barrier%[1]d -n 2 -- job %[2]s 2", wait, d.job("barrier"))
-		d.worker(fmt.Sprint("queue work /queue", wait), fmt.Sprint("queue push /queue", wait), wait, 1, 5)
-		d.worker(fmt.Sprint("pool worker /pool", wait), fmt.Sprint("pool submit /pool", wait), wait, 1, 5)
+		w.startClients(fmt.Sprintf("barrier run /barrier%d -n 2", wait), 5)
+		w.start("sleep %[1]d; zooctl barrier run /barrier%[1]d -n 2 -- job %[2]s 2", wait, w.newJob("barrier"))
+		w.startWorker(fmt.Sprint("queue work /queue", wait), fmt.Sprint("queue push /queue", wait), wait, 1, 5)
+		w.startWorker(fmt.Sprint("pool worker /pool", wait), fmt.Sprint("pool submit /pool", wait), wait, 1, 5)
 	}
-	d.start("zooctl create /value; zooctl update /value -- sh -c 'job %s 20; echo new'", d.job("update"))
-	d.start("zooctl find /conf/a -- sh -c 'job %s 20'", d.job("find"))
-	d.line("cluster run", 20)
-	d.end()
+	w.start("zooctl create /value; zooctl update /value -- sh -c 'job %s 20; echo new'", w.newJob("update"))
+	w.start("zooctl find /conf/a -- sh -c 'job %s 20'", w.newJob("find"))
+	w.startClients("cluster run", 20)
+	w.waitAndCheck()
 }
 
 func TestJobsFinishWhileServersFail(t *testing.T) {
 	testkind.Target(t, "everyday")
 	cluster, servers := clustertest.Cluster(t, 3)
-	d := newDay(t, servers)
-	d.holders(75)
+	w := newWorkload(t, servers)
+	w.startSingleJobs(75)
 	for i := range 4 {
-		d.line(fmt.Sprint("lock run /lock", i), 20, 20, 16+i, 2+i)
+		w.startClients(fmt.Sprint("lock run /lock", i), 20, 20, 16+i, 2+i)
 	}
-	d.line("semaphore run /semaphore --permits 2", 20, 20, 20, 19, 18, 17, 2)
-	d.line("elect run /election", 20, 20, 15, 5)
-	d.worker("queue work /queue", "queue push /queue", 0, 4, 16)
-	d.worker("pool worker /pool", "pool submit /pool", 0, 4, 16)
+	w.startClients("semaphore run /semaphore --permits 2", 20, 20, 20, 19, 18, 17, 2)
+	w.startClients("elect run /election", 20, 20, 15, 5)
+	w.startWorker("queue work /queue", "queue push /queue", 0, 4, 16)
+	w.startWorker("pool worker /pool", "pool submit /pool", 0, 4, 16)
 	const holders = 16
-	clustertest.Until(t, "every holder runs a job", func() bool { return d.running() >= holders })
+	testwait.Until(t, "every holder runs a job", func() bool { return w.running() >= holders })
 
 	do := func(f func(context.Context, []string) (localcluster.Status, error), server string) {
-		if _, err := f(t.Context(), []string{server}); err != nil {
-			t.Fatal(err)
-		}
+		must.Get(f(t.Context(), []string{server}))(t)
 	}
 	fault := func(name string, f func()) {
-		// Faults less than a report apart add up to one outage.
+		// Wait until the clients have renewed their leases. Otherwise consecutive faults would act as one long outage.
 		time.Sleep(leasetime.Budget{Timeout: leasetime.DefaultTimeout}.ReportDelay())
-		n := d.running()
+		n := w.running()
 		t.Logf("%s: %d jobs run", name, n)
-		if n < holders/4 {
-			t.Errorf("%s meets too few jobs", name)
-		}
+		assert.GreaterOrEqual(t, n, holders/4, "jobs running before %s", name)
 		f()
 	}
 	fault("a stall of all servers", func() {
@@ -101,7 +101,7 @@ func TestJobsFinishWhileServersFail(t *testing.T) {
 	})
 	fault("a silent follower", func() {
 		do(cluster.Pause, "one")
-		time.Sleep(leasetime.MaxStall + 2*leasetime.FailoverTime) // too long for a holder that stays with it
+		time.Sleep(leasetime.MaxStall + 2*leasetime.FailoverTime) // long enough that a client loses its lock unless it switches servers
 		do(cluster.Resume, "all")
 	})
 	fault("a killed leader", func() {
@@ -113,5 +113,5 @@ func TestJobsFinishWhileServersFail(t *testing.T) {
 			do(cluster.Restart, server)
 		}
 	})
-	d.end()
+	w.waitAndCheck()
 }

@@ -10,7 +10,7 @@ import (
 // A fault lasts longer than a session timeout, so that a job would be stopped if zooctl did not reconnect.
 const faultDuration = 40 * time.Second
 
-// effect is the worst that a fault may do.
+// effect is the most severe consequence that a fault is allowed to have.
 type effect int
 
 const (
@@ -88,7 +88,7 @@ var faults = []fault{
 		f.checkCommandsSucceed()
 		f.startServers(host)
 	}},
-	// The thawed server handles the connect requests that it has queued, and so moves sessions.
+	// When the frozen server resumes, it handles stale connect requests and takes their sessions from other servers.
 	{name: "frozen-backend", nightly: true, servers: balancer, prepare: (*fleet).startHAProxy, inject: func(f *fleet) {
 		host := f.follower()
 		f.signalHosts("STOP", host)
@@ -128,9 +128,9 @@ var faults = []fault{
 	}},
 }
 
-// backUp copies the idle servers' data, and then restarts the ensemble to begin the given number of new epochs.
-// The gates and the mirrored subtree get their own parents. In a later epoch, the recipes that rejoin under the
-// root would hide the loss of a top-level znode, as the backup guide explains.
+// backUp copies the idle servers' data, and then restarts the ensemble once for each new epoch. It first creates
+// parents for the barriers and the mirrored subtree, because zooctl cannot always detect that a restore removed a
+// top-level znode. The backup guide explains that limit.
 func (f *fleet) backUp(epochs int) {
 	f.sh("zooctl create /gates; zooctl create /app; cp -r data backup")
 	for range epochs {

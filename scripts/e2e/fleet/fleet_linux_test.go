@@ -27,7 +27,7 @@ func TestMain(m *testing.M) {
 	os.Exit(clustertest.Main(m))
 }
 
-func TestFleet(t *testing.T) {
+func TestFleetRecoversFromFaults(t *testing.T) {
 	testkind.Target(t, "fleet")
 	for _, fault := range faults {
 		switch {
@@ -52,7 +52,7 @@ func (fault fault) runIsolated(t *testing.T) {
 		t.Fatalf("install zooctl: %v", err)
 	}
 	c := exec.Command("unshare", "--net", "--pid", "--mount-proc", "--kill-child",
-		"bash", "-ec", `PATH=$HOME:$PWD/testdata:$PATH:/usr/sbin "$@"; exit`, "init", self, "-test.v", "-test.timeout=10m", "-test.run=^TestFleet$/^"+fault.name+"$")
+		"bash", "-ec", `PATH=$HOME:$PWD/testdata:$PATH:/usr/sbin "$@"; exit`, "init", self, "-test.v", "-test.timeout=10m", "-test.run=^"+strings.ReplaceAll(t.Name(), "/", "$/^")+"$")
 	c.Env = []string{
 		"PATH=" + os.Getenv("PATH"), "HOME=" + home, "TMPDIR=" + home, "ZOOCTL_TEST_FLEET=required", isolatedVariable + "=1",
 		"ZOOCTL_SERVERS=" + cmp.Or(fault.servers, namedServers),

@@ -19,8 +19,8 @@ const (
 	namedServers    = "zk1.test:2181,zk2.test:2181,zk3.test:2181"
 	balancer        = "10.0.0.100:2181"
 
-	// patience limits each wait. The longest recoveries take two session timeouts.
-	patience = 150 * time.Second
+	// recoveryTimeout limits each wait. The longest recoveries take two session timeouts.
+	recoveryTimeout = 150 * time.Second
 )
 
 var (
@@ -115,10 +115,10 @@ func (f *fleet) sh(script string) string {
 // await waits for a condition. It fails early if a service has exited.
 func (f *fleet) await(what string, holds func() bool) {
 	f.t.Helper()
-	for deadline := time.Now().Add(patience); !holds(); time.Sleep(500 * time.Millisecond) {
+	for deadline := time.Now().Add(recoveryTimeout); !holds(); time.Sleep(500 * time.Millisecond) {
 		f.checkServicesRun()
 		if time.Now().After(deadline) {
-			f.t.Fatalf("waited %v for this condition: %s", patience, what)
+			f.t.Fatalf("waited %v for this condition: %s", recoveryTimeout, what)
 		}
 	}
 }

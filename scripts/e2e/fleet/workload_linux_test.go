@@ -11,7 +11,7 @@ import (
 	"github.com/zooctl/zooctl/internal/await"
 )
 
-// services run on every client host and must never exit. The loops stand for cron or a service manager.
+// services run on every client host and must never exit. The loops simulate cron or a service manager.
 var services = map[string]string{
 	"elect":       `zooctl elect run /leader --id $HOST --rejoin -- job leader`,
 	"lock":        `while :; do zooctl lock run /lock -- job lock || sleep 1; done`,
@@ -60,7 +60,7 @@ func (f *fleet) startServices(commands map[string]string) {
 	}
 }
 
-// startWorkload starts everything that is not running yet, and waits until it is at work.
+// startWorkload starts the commands that are not running yet, and waits until they process work.
 func (f *fleet) startWorkload() {
 	f.sh(`zooctl create -p /app/config/version first; zooctl create /observed; zooctl queue push /queue first
 		zooctl barrier set /gates/a; zooctl barrier set /gates/b; zooctl latch create /latch 1; zooctl pool submit /batch task`)
@@ -76,7 +76,7 @@ func (f *fleet) startWorkload() {
 	f.checkServicesWork("before")
 }
 
-// job is one run of testdata/job, as its own log shows it.
+// job describes one run of testdata/job, as recorded in jobs.log.
 type job struct {
 	resource, host string
 	pid            int
@@ -174,7 +174,7 @@ func (f *fleet) checkExclusion(dataLost bool) {
 	all := f.jobs(time.Time{})
 	for i, a := range all {
 		for _, b := range all[:i] {
-			// Both hosts hold shards. The one whose lease ends first finds the other's locks rolled back.
+			// After a data loss, the lock znodes are gone, so one host may take a shard that the other still runs.
 			excused := dataLost && strings.HasPrefix(a.resource, "shard")
 			if a.resource == b.resource && a.first < b.last && b.first < a.last && !excused {
 				f.t.Errorf("jobs %+v and %+v overlap, want one at a time", a, b)

@@ -27,8 +27,8 @@ exec qemu-system-x86_64 -accel tcg -icount shift=0 -smp 1 -m 1024 -nodefaults -n
 	-append 'root=/dev/vda rw console=ttyS0 quiet panic=-1 mitigations=off cryptomgr.notests systemd.unit=checks.service systemd.mask=getty.target' \
 	-serial stdio -serial "file:$0/results"`
 
-// TestExampleUnits boots the guest once, and reports each check in checks.sh as a subtest.
-func TestExampleUnits(t *testing.T) {
+// TestExampleUnitsWorkUnderSystemd boots the guest once, and reports each check in checks.sh as a subtest.
+func TestExampleUnitsWorkUnderSystemd(t *testing.T) {
 	testkind.Target(t, "systemd")
 	ctx, cancel := context.WithTimeout(t.Context(), 25*time.Minute)
 	defer cancel()

@@ -9,14 +9,17 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/internal/testutil/testproc"
 	"github.com/zooctl/zooctl/shell/ptytest"
 )
 
-// steps are the jobs of the dialogues. They write what happens to them into the file "log".
+// steps are the scripts that the interactive tests run as jobs. They record their progress in the file "log".
 var steps = map[string]string{
-	// It cleans up after Ctrl-C or Ctrl-\, and fails.
+	// "careful" handles Ctrl-C and Ctrl-\ by cleaning up and exiting with code 1.
 	"careful": dashScript + `trap 'echo cleans up >> log; exit 1' INT QUIT; echo step $1 >> log
 		[ -e ready ] && exit; touch ready; while :; do sleep 0.1; done`,
 	"ask":   `touch asked; read -r answer < /dev/tty; echo "got $answer" >> log; echo output`,
@@ -24,21 +27,22 @@ var steps = map[string]string{
 	"slow":  `touch ready; until [ -e finish ]; do sleep 0.1; done; echo ends >> log; exit 7`,
 }
 
-// turn is what the user types when a file exists. A line for the shell ends with \r.
-type turn struct{ after, keys string }
+// keystrokes holds keys to type once the file named by after exists. A shell command must end with \r.
+type keystrokes struct{ after, keys string }
 
 var (
-	ctrlC  = []turn{{"ready", "\x03"}}
-	answer = []turn{{"asked", "yes\n"}}
-	paging = []turn{{"asked", "yes\n"}, {"printed", "q"}}
+	ctrlC  = []keystrokes{{"ready", "\x03"}}
+	answer = []keystrokes{{"asked", "yes\n"}}
+	paging = []keystrokes{{"asked", "yes\n"}, {"printed", "q"}}
 
-	answerAfterFg = []turn{{"asked", ". ./before-fg; touch back; fg\r"}, {"back", "yes\n"}}
+	answerAfterFg = []keystrokes{{"asked", ". ./before-fg; touch back; fg\r"}, {"back", "yes\n"}}
 )
 
-// dialogues are typed into an interactive bash. HOLD and INNER take a lock each.
-var dialogues = []struct {
-	line  string
-	turns []turn
+// interactiveCases are command lines to type into an interactive bash. HOLD and INNER each run a command under a
+// lock.
+var interactiveCases = []struct {
+	line   string
+	inputs []keystrokes
 }{
 	{`for h in a b c; do HOLD ./careful $h; done`, ctrlC},
 	{`bash -c 'for h in a b c; do HOLD ./careful $h; done'`, ctrlC},
@@ -47,7 +51,7 @@ var dialogues = []struct {
 	{`bash -c 'for h in a b c; do HOLD INNER ./careful $h > output; done'`, ctrlC},
 	{`HOLD bash -c 'for h in a b c; do INNER ./careful $h; done'`, ctrlC},
 	{`bash -c 'trap "echo the caller cleans up >> log; exit 2" INT; HOLD ./careful a; echo goes on >> log'`, ctrlC},
-	{`sh -c 'ulimit -c 0; for h in a b c; do HOLD ./careful $h; done'`, []turn{{"ready", "\x1c"}}},
+	{`sh -c 'ulimit -c 0; for h in a b c; do HOLD ./careful $h; done'`, []keystrokes{{"ready", "\x1c"}}},
 	{`bash -c 'for h in a b c; do HOLD sh -c "./ask; exec ./careful $h" | tee output; done'`, append(answer, ctrlC...)},
 	{`bash -c 'for h in a b; do HOLD bash -c "trap \"exit 1\" INT; INNER ./careful $h; :"; done'`, ctrlC},
 	{`bash -c 'for h in a b; do HOLD sh -c "trap \"exit 124\" INT; ./careful $h; :"; done'`, ctrlC},
@@ -69,124 +73,123 @@ var dialogues = []struct {
 	{`HOLD ./ask &`, answerAfterFg},
 	// The job waits for the reader to start, because a process that bash has just forked still ignores SIGTTIN.
 	{`HOLD INNER sh -c 'until [ -e piped ]; do sleep 0.1; done; exec ./ask' | { : > piped; exec tee output; } &`, answerAfterFg},
-	{`HOLD ./slow &`, []turn{{"ready", "touch finish; wait $!\r"}}},
-	{`nohup HOLD ./slow &`, []turn{{"ready", "kill -HUP %1; touch finish; wait $!\r"}}},
+	{`HOLD ./slow &`, []keystrokes{{"ready", "touch finish; wait $!\r"}}},
+	{`nohup HOLD ./slow &`, []keystrokes{{"ready", "kill -HUP %1; touch finish; wait $!\r"}}},
 }
 
-// holders returns the scripts HOLD and INNER.
-func holders(withFlock bool) (outer, inner string) {
+// lockScripts returns the text of the scripts HOLD and INNER, which lock with either flock or zooctl.
+func lockScripts(withFlock bool) (outer, inner string) {
 	if withFlock {
 		return `exec flock lockfile "$@"`, `exec flock inner "$@"`
 	}
 	return `exec zooctl lock run $P -- "$@"`, `exec zooctl lock run $P-inner -- "$@"`
 }
 
-// stage returns a scene with the steps, and with HOLD and INNER.
-func stage(t *testing.T, servers string, withFlock bool) *scene {
-	s := newScene(t, servers)
-	outer, inner := holders(withFlock)
-	s.script("HOLD", outer)
-	s.script("INNER", inner)
+// newLockFixture returns a fixture that contains the job scripts and the lock wrappers HOLD and INNER.
+func newLockFixture(t *testing.T, servers string, withFlock bool) *fixture {
+	f := newFixture(t, servers)
+	outer, inner := lockScripts(withFlock)
+	f.script("HOLD", outer)
+	f.script("INNER", inner)
 	// bash's fg sends SIGCONT only if it has seen the whole job stop, so an earlier fg would leave flock stopped
 	// with the lock held. zooctl resumes its job itself, and must do so whenever fg arrives.
 	beforeFg := ""
 	if withFlock {
 		beforeFg = `until [ -n "$(jobs -s)" ]; do sleep 0.1; done`
 	}
-	s.script("before-fg", beforeFg)
+	f.script("before-fg", beforeFg)
 	for name, text := range steps {
-		s.script(name, text)
+		f.script(name, text)
 	}
-	return s
+	return f
 }
 
-// prompt starts an interactive bash, which writes the status of each line into the file "statuses".
-func (s *scene) prompt() {
-	s.terminal = ptytest.Start(s.t, s.bash(`PROMPT_COMMAND='echo $? >> statuses' TERM=xterm exec env --default-signal bash --norc`))
-	s.awaitPrompts(1)
+// startShell starts an interactive bash that appends each command's exit code to the file "statuses".
+func (f *fixture) startShell() {
+	f.terminal = ptytest.Start(f.t, f.bash(`PROMPT_COMMAND='echo $? >> statuses' TERM=xterm exec env --default-signal bash --norc`))
+	f.awaitPrompts(1)
 }
 
-func (s *scene) awaitPrompts(n int) {
-	s.t.Helper()
-	s.until("the prompt", func() bool { return strings.Count(s.read("statuses"), "\n") >= n })
+func (f *fixture) awaitPrompts(n int) {
+	f.t.Helper()
+	f.until("the prompt", func() bool { return strings.Count(f.read("statuses"), "\n") >= n })
 }
 
-// converse types a line and its turns, and returns the statuses that the shell has seen.
-func (s *scene) converse(line string, turns []turn) (statuses []string) {
-	s.prompt()
-	s.terminal.Send(line + "\r")
+// runInteractively types a command line and then the inputs into a new shell. It returns the exit codes that the
+// shell saw.
+func (f *fixture) runInteractively(line string, inputs []keystrokes) (statuses []string) {
+	f.startShell()
+	f.terminal.Send(line + "\r")
 	prompts := 2
-	for _, turn := range turns {
-		s.await(turn.after)
-		if strings.HasSuffix(turn.keys, "\r") {
-			s.awaitPrompts(prompts)
+	for _, input := range inputs {
+		f.await(input.after)
+		if strings.HasSuffix(input.keys, "\r") {
+			f.awaitPrompts(prompts)
 			prompts++
 		}
-		s.terminal.Send(turn.keys)
+		f.terminal.Send(input.keys)
 	}
-	s.awaitPrompts(prompts)
-	return strings.Fields(s.read("statuses"))
+	f.awaitPrompts(prompts)
+	return strings.Fields(f.read("statuses"))
 }
 
-// sortedLog returns the log when the job has ended. flock dies of a signal before its job, so the order may differ.
-func (s *scene) sortedLog() []string {
-	s.run("HOLD true")
-	return slices.Sorted(strings.Lines(s.read("log")))
+// sortedLog waits until the lock is free and returns the sorted lines of the log. Their order can vary, because a
+// signal kills flock before its job exits.
+func (f *fixture) sortedLog() []string {
+	f.run("HOLD true")
+	return slices.Sorted(strings.Lines(f.read("log")))
 }
 
-// TestUserSeesTheSameAsWithFlock compares the statuses at the prompt, and what the job and its callers have done.
-func TestUserSeesTheSameAsWithFlock(t *testing.T) {
+// TestInteractiveBehaviourMatchesFlock runs each command line with flock and with zooctl, and compares the exit codes
+// and logs.
+func TestInteractiveBehaviourMatchesFlock(t *testing.T) {
 	servers := ensemble(t)
 	testkind.Program(t, "less")
 	t.Parallel()
-	for _, d := range dialogues {
+	for _, d := range interactiveCases {
 		t.Run(d.line, func(t *testing.T) {
 			t.Parallel()
 			result := func(withFlock bool) []string {
-				s := stage(t, servers, withFlock)
+				f := newLockFixture(t, servers, withFlock)
 				t.Logf("with flock: %v", withFlock)
-				statuses := s.converse(d.line, d.turns)
-				if strings.Contains(s.output(), "Stopped") && !strings.HasSuffix(d.line, "&") {
-					t.Fatalf("the shell has found the line stopped; with flock: %v", withFlock)
+				statuses := f.runInteractively(d.line, d.inputs)
+				if strings.Contains(f.output(), "Stopped") && !strings.HasSuffix(d.line, "&") {
+					t.Fatalf("the shell reports the foreground command as stopped, want it to run; with flock: %v", withFlock)
 				}
-				return append(statuses, s.sortedLog()...)
+				return append(statuses, f.sortedLog()...)
 			}
-			if want, got := result(true), result(false); !slices.Equal(got, want) {
-				t.Errorf("zooctl: %q\nflock:  %q", got, want)
-			}
+			assert.Equal(t, result(true), result(false), "exit codes and log with flock (expected) and zooctl (actual)")
 		})
 	}
 }
 
-// TestJobThatGoesOnAfterCtrlCIsNotInterrupted: psql cancels a query, however often. flock would die of the key.
-func TestJobThatGoesOnAfterCtrlCIsNotInterrupted(t *testing.T) {
-	s := stage(t, ensemble(t), false)
+// TestJobThatHandlesCtrlCKeepsRunning simulates psql, which cancels a query on each Ctrl-C and keeps running. Unlike
+// flock, zooctl must keep running too.
+func TestJobThatHandlesCtrlCKeepsRunning(t *testing.T) {
+	f := newLockFixture(t, ensemble(t), false)
 	t.Parallel()
-	s.script("psql", dashScript+`trap 'echo >> cancelled' INT; touch ready; until [ -s cancelled ]; do sleep 0.1; done
+	f.script("psql", dashScript+`trap 'echo >> cancelled' INT; touch ready; until [ -s cancelled ]; do sleep 0.1; done
 		sleep 1.2; touch again; until [ $(wc -l < cancelled) = 2 ]; do sleep 0.1; done; echo quits >> log`)
 	line := `bash -c 'for h in a b; do zooctl lock run $P --once -- ./psql; echo status $? >> log; done'`
-	s.converse(line, []turn{{"ready", "\x03"}, {"again", "\x03"}})
-	if log := s.read("log"); log != "quits\nstatus 0\nstatus 0\n" {
-		t.Errorf("the log has %q", log)
-	}
+	f.runInteractively(line, []keystrokes{{"ready", "\x03"}, {"again", "\x03"}})
+	assert.Equal(t, "quits\nstatus 0\nstatus 0\n", f.read("log"), "log after two Ctrl-Cs")
 }
 
-// TestKillIsNoKey: a script that sends SIGINT gets the status of the command, at a terminal too.
-func TestKillIsNoKey(t *testing.T) {
-	s := stage(t, ensemble(t), false)
+// TestSigintFromKillIsNotTreatedAsCtrlC checks that a script that sends SIGINT to zooctl gets the job's exit code,
+// even on a terminal.
+func TestSigintFromKillIsNotTreatedAsCtrlC(t *testing.T) {
+	f := newLockFixture(t, ensemble(t), false)
 	t.Parallel()
-	s.converse(`bash -c 'HOLD ./careful a > output & until [ -e ready ]; do sleep 0.1; done; kill -INT $!; wait $!; echo status $? >> log'`, nil)
-	if log := s.read("log"); log != "step a\ncleans up\nstatus 1\n" {
-		t.Errorf("the log has %q", log)
-	}
+	f.runInteractively(`bash -c 'HOLD ./careful a > output & until [ -e ready ]; do sleep 0.1; done; kill -INT $!; wait $!; echo status $? >> log'`, nil)
+	assert.Equal(t, "step a\ncleans up\nstatus 1\n", f.read("log"), "log after kill -INT")
 }
 
-func TestJobsOwnSigintSparesTheCaller(t *testing.T) {
+func TestSigintSentByTheJobDoesNotKillTheCaller(t *testing.T) {
 	servers := ensemble(t)
 	t.Parallel()
 	for _, c := range []struct {
 		line, log string
-		turns     []turn
+		inputs    []keystrokes
 	}{
 		{`HOLD sh -c 'trap "exit 1" INT; kill -INT 0'`, "after 1\n", nil},
 		{`HOLD sh -c 'trap "exit 1" QUIT; kill -QUIT 0'`, "after 1\n", nil},
@@ -196,12 +199,10 @@ func TestJobsOwnSigintSparesTheCaller(t *testing.T) {
 	} {
 		t.Run(c.line, func(t *testing.T) {
 			t.Parallel()
-			s := stage(t, servers, false)
-			s.script("caller", c.line+"; echo after $? >> log")
-			s.converse("./caller", c.turns)
-			if log := s.read("log"); log != c.log {
-				t.Errorf("the log has %q, want %q", log, c.log)
-			}
+			f := newLockFixture(t, servers, false)
+			f.script("caller", c.line+"; echo after $? >> log")
+			f.runInteractively("./caller", c.inputs)
+			assert.Equal(t, c.log, f.read("log"), "log of the job and its caller")
 		})
 	}
 }
@@ -214,38 +215,35 @@ func TestCtrlCInTheJobsOwnTerminalStopsTheCaller(t *testing.T) {
 	for _, line := range []string{"HOLD sudo ./step", "HOLD ./relay", "HOLD INNER ./relay"} {
 		t.Run(line, func(t *testing.T) {
 			t.Parallel()
-			s := stage(t, servers, false)
+			f := newLockFixture(t, servers, false)
 			// The first sleep lets zooctl poll the terminal's modes, which a test cannot observe.
-			s.script("step", dashScript+`sleep 2; touch ready; while :; do sleep 0.1; done`)
-			s.script("relay", "script -qec ./step /dev/null; kill -INT $$")
-			s.script("caller", line+"; echo after $? >> log")
-			s.converse("./caller", ctrlC)
-			if log := s.read("log"); log != "" {
-				t.Errorf("the caller continued: %q", log)
-			}
+			f.script("step", dashScript+`sleep 2; touch ready; while :; do sleep 0.1; done`)
+			f.script("relay", "script -qec ./step /dev/null; kill -INT $$")
+			f.script("caller", line+"; echo after $? >> log")
+			f.runInteractively("./caller", ctrlC)
+			assert.Empty(t, f.read("log"), "the caller must not continue after Ctrl-C")
 		})
 	}
 }
 
-func TestCallerHasItsTerminalAfterZooctlIsKilled(t *testing.T) {
-	s := stage(t, ensemble(t), false)
+func TestTerminalIsRestoredAfterZooctlIsKilled(t *testing.T) {
+	f := newLockFixture(t, ensemble(t), false)
 	t.Parallel()
-	s.script("caller", `modes=$(stty -g); HOLD sh -c 'stty -echo; exec ./slow' < /dev/tty &
+	f.script("caller", `modes=$(stty -g); HOLD sh -c 'stty -echo; exec ./slow' < /dev/tty &
 		until [ -e ready ]; do sleep 0.1; done; kill -9 $!
 		setsid -w HOLD true; ./ask; [ "$(stty -g)" = "$modes" ] && echo same modes >> log`)
-	s.converse("./caller", answer)
-	if log := s.read("log"); log != "got yes\nsame modes\n" {
-		t.Errorf("the log has %q", log)
-	}
+	f.runInteractively("./caller", answer)
+	assert.Equal(t, "got yes\nsame modes\n", f.read("log"), "the caller's log")
 }
 
-// TestJobOfAWorkerSharesTheTerminal: it may ask, whatever wraps it; then the pager and Ctrl-C still work.
-func TestJobOfAWorkerSharesTheTerminal(t *testing.T) {
+// TestWorkerJobCanReadFromTheTerminal checks that a queue worker's job can prompt for input, even through a wrapper,
+// and that a pager and Ctrl-C still work afterwards.
+func TestWorkerJobCanReadFromTheTerminal(t *testing.T) {
 	servers := ensemble(t)
 	t.Parallel()
 	for _, c := range []struct {
 		job, log string
-		turns    []turn
+		inputs   []keystrokes
 	}{
 		{"runuser -u root -- ./ask", "got yes\n", answer},
 		{"INNER ./ask", "got yes\n", answer},
@@ -254,69 +252,65 @@ func TestJobOfAWorkerSharesTheTerminal(t *testing.T) {
 	} {
 		t.Run(c.job, func(t *testing.T) {
 			t.Parallel()
-			s := stage(t, servers, false)
-			s.run("zooctl queue push $P item")
-			s.converse("zooctl queue work $P --until-empty --pause 1h -- "+c.job, c.turns)
-			if log := s.read("log"); log != c.log {
-				t.Errorf("the log has %q", log)
-			}
+			f := newLockFixture(t, servers, false)
+			f.run("zooctl queue push $P item")
+			f.runInteractively("zooctl queue work $P --until-empty --pause 1h -- "+c.job, c.inputs)
+			assert.Equal(t, c.log, f.read("log"), "the job's log")
 		})
 	}
 }
 
-// TestSentinelThatIsStoppedAtItsStartHoldsNothingUp: the watchdog must not wait for a sentinel that the
-// terminal has stopped. These jobs signal their group all the time, as a read of the terminal does once.
-func TestSentinelThatIsStoppedAtItsStartHoldsNothingUp(t *testing.T) {
+// TestSigttinDuringJobStartupDoesNotBlockTheWorker covers the sentinel, a helper process that detects signals to the
+// job's process group. SIGTTIN can suspend it during startup, and zooctl must not wait for it then. The jobs send
+// SIGTTIN continuously to hit that window.
+func TestSigttinDuringJobStartupDoesNotBlockTheWorker(t *testing.T) {
 	servers := ensemble(t)
 	t.Parallel()
 	for _, flag := range []string{"--no-guard=false", "--no-guard"} {
 		t.Run(flag, func(t *testing.T) {
 			t.Parallel()
-			s := stage(t, servers, false)
-			s.script("insist", `trap '' TTIN; end=$((${EPOCHREALTIME/[.,]} + 200000))
+			f := newLockFixture(t, servers, false)
+			f.script("insist", `trap '' TTIN; end=$((${EPOCHREALTIME/[.,]} + 200000))
 				while ((${EPOCHREALTIME/[.,]} < end)); do kill -TTIN 0; done; echo ends >> log`)
-			s.run("seq 20 | zooctl queue push $P --lines")
-			s.converse("zooctl queue work $P --until-empty --pause 1h "+flag+" -- ./insist", nil)
-			if log := s.read("log"); log != strings.Repeat("ends\n", 20) {
-				t.Errorf("the log has %q", log)
-			}
+			f.run("seq 20 | zooctl queue push $P --lines")
+			f.runInteractively("zooctl queue work $P --until-empty --pause 1h "+flag+" -- ./insist", nil)
+			assert.Equal(t, strings.Repeat("ends\n", 20), f.read("log"), "log of the 20 jobs")
 		})
 	}
 }
 
-// TestJobThatWasStoppedWithItsKeeperStaysStopped: a worker continues its watchdog, which must enforce the lease. A keeper
-// is a fork without exec, like a sentinel, but its stop is no request for the terminal.
-func TestJobThatWasStoppedWithItsKeeperStaysStopped(t *testing.T) {
-	s := stage(t, ensemble(t), false)
+// TestWorkerResumesItsHelpersButNotASuspendedJob suspends a job and the two zooctl processes above it, the keeper and
+// the watchdog. The worker must resume those two, because they enforce the lease. It must not mistake the suspended
+// keeper for a request for the terminal, which would resume the job too.
+func TestWorkerResumesItsHelpersButNotASuspendedJob(t *testing.T) {
+	f := newLockFixture(t, ensemble(t), false)
 	t.Parallel()
-	s.script("idle", `trap '' TTIN; echo $$ > pid.new; mv pid.new pid; exec sleep 600`)
-	s.run("zooctl queue push $P item")
-	s.prompt()
-	s.terminal.Send("zooctl queue work $P -- ./idle\r")
-	s.await("pid")
-	job, err := strconv.Atoi(strings.TrimSpace(s.read("pid")))
-	s.must(err)
+	f.script("idle", `trap '' TTIN; echo $$ > pid.new; mv pid.new pid; exec sleep 600`)
+	f.run("zooctl queue push $P item")
+	f.startShell()
+	f.terminal.Send("zooctl queue work $P -- ./idle\r")
+	f.await("pid")
+	job, err := strconv.Atoi(strings.TrimSpace(f.read("pid")))
+	require.NoError(f.t, err)
 	keeper := testproc.Parent(t, job)
 	watchdog := testproc.Parent(t, keeper)
 	stop := func(pid int) {
-		s.until("the stop", func() bool { return syscall.Kill(pid, syscall.SIGSTOP) == nil && testproc.IsStopped(pid) })
+		f.until("the process to be suspended", func() bool { return syscall.Kill(pid, syscall.SIGSTOP) == nil && testproc.IsStopped(pid) })
 	}
-	awaitContinued := func(pid int) { s.until("SIGCONT", func() bool { return !testproc.IsStopped(pid) }) }
+	awaitContinued := func(pid int) { f.until("SIGCONT", func() bool { return !testproc.IsStopped(pid) }) }
 
 	group, err := syscall.Getpgid(job)
-	s.must(err)
-	s.until("the sentinel", func() bool { return s.bash(fmt.Sprintf("pgrep -P %d -g %d", watchdog, group)).Run() == nil })
+	require.NoError(f.t, err)
+	f.until("the sentinel", func() bool { return f.bash(fmt.Sprintf("pgrep -P %d -g %d", watchdog, group)).Run() == nil })
 	stop(watchdog)
 	awaitContinued(watchdog)
-	time.Sleep(time.Second) // so long after the start of a sentinel, a stop counts as one by the terminal
+	time.Sleep(time.Second) // just after startup, zooctl attributes any suspension to the terminal
 	stop(job)
-	for range 6 { // the worker's look at the keeper races with the watchdog that it has just continued
+	for range 6 { // repeat, because the worker's check of the keeper races with the resumed watchdog
 		stop(watchdog)
-		s.must(syscall.Kill(keeper, syscall.SIGSTOP))
+		require.NoError(f.t, syscall.Kill(keeper, syscall.SIGSTOP))
 		awaitContinued(watchdog)
 		awaitContinued(keeper)
-		if !testproc.IsStopped(job) {
-			t.Fatal("zooctl has continued the job")
-		}
+		require.True(t, testproc.IsStopped(job), "the job must stay suspended")
 	}
 }

@@ -6,9 +6,12 @@ import (
 	"strings"
 	"syscall"
 	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 )
 
-// parent is a line of bash that starts ./line.
+// parent is a way to start zooctl, such as cron or sudo. Its bash command runs the script ./line.
 type parent struct{ name, line string }
 
 const onTerminal = "terminal"
@@ -22,7 +25,7 @@ var parents = []parent{
 	{"make", `printf 'all:\n\t@./line\n' | make -s -f -`},
 	{"su", `su - root -c "$PWD/line"`},
 	{"sudo", `sudo ./line`},
-	// In its own mount namespace, cron sees no crontab of the machine.
+	// A private mount namespace hides the machine's own crontabs from cron.
 	{"cron", `mkdir cron.d; printf 'MAILTO=""\n@reboot root cd %s; ./line > cron.out; echo $? > cron.status\n' "$PWD" > cron.d/job
 		unshare --mount sh -ec 'mount -t tmpfs none /run; mount -t tmpfs none /var/spool/cron; mount --bind /dev/null /etc/crontab
 			mount --bind cron.d /etc/cron.d; exec cron -f' > /dev/null &
@@ -30,10 +33,10 @@ var parents = []parent{
 		tail -f cron.out & (exit $(cat cron.status))`},
 }
 
-// child is the end of a job's script, which starts "work $slot".
+// child is a way for a job to start its child process, "work $slot".
 type child struct {
 	name, line string
-	relays     bool // a program between passes its own SIGTERM on
+	relays     bool // an intermediate program forwards SIGTERM, so the child may receive it twice
 }
 
 var children = []child{
@@ -47,23 +50,23 @@ var children = []child{
 	{"zooctl", `zooctl lock run "$P-$$" -- ./work "$slot"; exit $?`, false},
 }
 
-// command is a command of zooctl that runs a child.
+// command is a zooctl command that runs a job.
 type command struct {
-	name    string
-	setup   string
-	args    string
-	next    bool // a second one waits for the first, and then runs the job
-	likeCmd bool // it exits as its child does
-	worker  bool // it lets the job finish after the first signal
+	name             string
+	setup            string
+	args             string
+	next             bool // a second instance waits for the first, and then runs the job
+	forwardsExitCode bool // zooctl exits with the job's exit code
+	worker           bool // zooctl lets the job finish after the first signal
 }
 
 var commands = []command{
-	{name: "lock", args: "lock run $P", next: true, likeCmd: true},
-	{name: "semaphore", args: "semaphore run $P --permits 1", next: true, likeCmd: true},
-	{name: "elect", args: "elect run $P", next: true, likeCmd: true},
-	{name: "barrier", args: "barrier run $P -n 1", likeCmd: true},
-	{name: "group", args: "group join $P", likeCmd: true},
-	{name: "cluster", args: "cluster run", likeCmd: true},
+	{name: "lock", args: "lock run $P", next: true, forwardsExitCode: true},
+	{name: "semaphore", args: "semaphore run $P --permits 1", next: true, forwardsExitCode: true},
+	{name: "elect", args: "elect run $P", next: true, forwardsExitCode: true},
+	{name: "barrier", args: "barrier run $P -n 1", forwardsExitCode: true},
+	{name: "group", args: "group join $P", forwardsExitCode: true},
+	{name: "cluster", args: "cluster run", forwardsExitCode: true},
 	{name: "queue", setup: "zooctl queue push $P item", args: "queue work $P", next: true, worker: true},
 	{name: "pool", setup: "zooctl pool submit $P item --id task", args: "pool worker $P", next: true, worker: true},
 	{name: "shard", args: "pool shard $P a", next: true},
@@ -73,80 +76,79 @@ var commands = []command{
 	{name: "update", setup: "zooctl create $P", args: "update $P"},
 }
 
-// ending is a reason for a job to end.
-type ending struct {
+// stopReason is an event that ends a job.
+type stopReason struct {
 	name     string
-	commands string        // those that have it; "" is all
-	flags    string        // for the holder
-	before   string        // runs beside the holder from the start
-	limit    time.Duration // from the start of the holder, if the reason is a time
-	cause    func(*trial)
-	then     string // makes the holder itself run the job again
+	commands string        // the commands that it applies to; empty means all
+	flags    string        // extra flags for zooctl
+	before   string        // a background command to start before zooctl
+	limit    time.Duration // the time limit that stops the job, if any
+	cause    func(*scenario)
+	then     string // a command that makes the same zooctl process run another job
 }
 
 const (
-	byItself  = "by itself"
+	byItself  = "normal exit"
 	bySignal  = "signal"
 	leaseLost = "lost lease"
-	keyTaken  = "key taken"
+	keyTaken  = "key reassigned"
 	timeLimit = 8 * time.Second
 )
 
-var endings = []ending{
+var stopReasons = []stopReason{
 	{name: byItself},
-	{name: bySignal, cause: (*trial).terminate},
-	{name: leaseLost, commands: "lock semaphore elect barrier queue pool shard", flags: "--session-timeout 20s", cause: (*trial).partition},
+	{name: bySignal, cause: (*scenario).terminate},
+	{name: leaseLost, commands: "lock semaphore elect barrier queue pool shard", flags: "--session-timeout 20s", cause: (*scenario).partition},
 	{name: "max-hold", commands: "lock", flags: "--max-hold " + timeLimit.String(), limit: timeLimit},
 	{name: "limit", commands: "queue", flags: "--limit " + timeLimit.String(), limit: timeLimit},
 	{name: "resign", commands: "elect", cause: starting("zooctl elect resign $P")},
 	{name: "cancel", commands: "pool", cause: starting("zooctl pool cancel $P task"), then: "zooctl pool submit $P other"},
 	{
-		name: "halt", commands: "barrier", flags: "-n 2 --halt", cause: func(c *trial) { c.touch("fail") },
+		name: "halt", commands: "barrier", flags: "-n 2 --halt", cause: func(c *scenario) { c.touch("fail") },
 		before: `zooctl barrier run $P -n 2 --halt -- sh -c 'until [ -e fail ]; do sleep 0.2; done; exit 1'`,
 	},
 	{name: keyTaken, commands: "shard", flags: "b", cause: starting("zooctl pool shard $P a b -- ./job")},
 	{name: "restart", commands: "watch mirror", flags: "--restart", cause: starting("zooctl set $P 2 && zooctl set $P/a 2")},
-	{name: "zooctl killed", cause: func(c *trial) { c.signalHolder(syscall.SIGKILL) }},
-	{name: "guard killed", cause: (*trial).killGuard},
+	{name: "zooctl killed", cause: func(c *scenario) { c.signalHolder(syscall.SIGKILL) }},
+	{name: "watchdog killed", cause: (*scenario).killWatchdog},
 }
 
-func starting(line string) func(*trial) { return func(c *trial) { c.start(line) } }
+func starting(line string) func(*scenario) { return func(c *scenario) { c.start(line) } }
 
-func (e ending) fits(c command) bool {
+func (e stopReason) appliesTo(c command) bool {
 	if e.name == byItself {
-		return c.likeCmd
+		return c.forwardsExitCode
 	}
 	return e.commands == "" || strings.Contains(e.commands, c.name)
 }
 
-// terminate sends SIGTERM, or has timeout send its two.
-func (c *trial) terminate() {
+// terminate sends SIGTERM to zooctl. Under timeout(1), it makes the timer expire instead, which sends SIGTERM twice.
+func (c *scenario) terminate() {
 	if _, parent := c.holderPIDs(); c.parent.name == "timeout" {
-		c.must(syscall.Kill(parent, syscall.SIGALRM))
+		require.NoError(c.t, syscall.Kill(parent, syscall.SIGALRM))
 	} else {
 		c.signalHolder(syscall.SIGTERM)
 	}
 	if c.command.worker {
 		c.until("the worker to wait for its job", func() bool { return strings.Contains(c.read("stderr"), "another signal ends them") })
-		if c.exists("slot-a/terms") {
-			c.t.Error("the first signal has reached the job of a worker")
-		}
-		c.endsFrom = time.Now()
+		assert.NoFileExists(c.t, c.path("slot-a/terms"), "a worker must not forward the first SIGTERM to its job")
+		c.earliestStop = time.Now()
 		c.signalHolder(syscall.SIGTERM)
 	}
 }
 
-// partition cuts the holder off. The time of SIGTERM is known only from the job, which notices it late.
-func (c *trial) partition() {
+// partition disconnects zooctl from the servers. It estimates the time of the resulting SIGTERM from the job's log,
+// allowing for a delay of two seconds.
+func (c *scenario) partition() {
 	c.proxy.Close()
 	c.proxy.Sever()
 	c.await("slot-a/terms")
 	noticed, err := os.Stat(c.path("slot-a/terms"))
-	c.must(err)
-	c.endsFrom = noticed.ModTime().Add(-2 * time.Second)
+	require.NoError(c.t, err)
+	c.earliestStop = noticed.ModTime().Add(-2 * time.Second)
 }
 
-func (c *trial) killGuard() {
+func (c *scenario) killWatchdog() {
 	pid, _ := c.holderPIDs()
 	c.run(fmt.Sprintf("pkill -KILL -P %d -fx 'guard of %[1]d'", pid))
 }

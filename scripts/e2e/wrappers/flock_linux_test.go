@@ -1,13 +1,14 @@
 package wrappers
 
 import (
-	"strings"
 	"testing"
+
+	"github.com/stretchr/testify/assert"
 )
 
-// TestSameAnswersAsFlock runs each line with "flock FILE" and with "zooctl lock run PATH" in place of HOLD.
-// OTHER is a second client of the same lock.
-func TestSameAnswersAsFlock(t *testing.T) {
+// TestOutputAndExitCodeMatchFlock runs each command line with "flock FILE" and with "zooctl lock run PATH" in place
+// of HOLD. OTHER is a second client of the same lock.
+func TestOutputAndExitCodeMatchFlock(t *testing.T) {
 	servers := ensemble(t)
 	t.Parallel()
 	for _, line := range []string{
@@ -30,24 +31,23 @@ func TestSameAnswersAsFlock(t *testing.T) {
 		t.Run(line, func(t *testing.T) {
 			t.Parallel()
 			answer := func(holder string) string {
-				s := newScene(t, servers)
-				s.script("HOLD", holder)
-				s.script("OTHER", "unset ZOOCTL_LOCKS; "+holder)
-				out, _ := s.bash(line + "; echo status $?").Output()
+				f := newFixture(t, servers)
+				f.script("HOLD", holder)
+				f.script("OTHER", "unset ZOOCTL_LOCKS; "+holder)
+				out, _ := f.bash(line + "; echo status $?").Output()
 				return string(out)
 			}
 			want := answer(`[ "$1" != -- ] || shift; exec flock $FLAGS lockfile "$@"`)
-			if got := answer(`exec zooctl lock run $FLAGS $P "$@"`); got != want || strings.Contains(want, "status 127") {
-				t.Errorf("zooctl: %q\nflock:  %q", got, want)
-			}
+			assert.NotContains(t, want, "status 127", "result with flock")
+			assert.Equal(t, want, answer(`exec zooctl lock run $FLAGS $P "$@"`), "result with flock (expected) and zooctl (actual)")
 		})
 	}
 }
 
-func TestJobFindsZooctlWithoutPath(t *testing.T) {
-	s := newScene(t, ensemble(t))
+func TestJobFindsZooctlThatIsNotOnPATH(t *testing.T) {
+	f := newFixture(t, ensemble(t))
 	t.Parallel()
-	s.run(`export PATH=/usr/bin:/bin
+	f.run(`export PATH=/usr/bin:/bin
 		[ "$(./zooctl lock run $P -- sh -c 'zooctl ls /zookeeper' | head -n 1)" = config ]
 		[ "$(./zooctl cluster run -- zooctl ls /)" = zookeeper ]
 		[ "$(echo '! zooctl ls /zookeeper' | ./zooctl shell | head -n 1)" = config ]`)

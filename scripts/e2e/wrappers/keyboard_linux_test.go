@@ -5,11 +5,14 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/zooctl/zooctl/shell/ptytest"
 )
 
-// TestCtrlCEndsTheCallingScript: a loop starts no further step, as with flock, whoever has the terminal.
-func TestCtrlCEndsTheCallingScript(t *testing.T) {
+// TestCtrlCAbortsTheCallingScript checks that Ctrl-C aborts a shell loop, as it does with flock, whichever process
+// group is in the foreground.
+func TestCtrlCAbortsTheCallingScript(t *testing.T) {
 	servers := ensemble(t)
 	t.Parallel()
 	holders := append([]command{{name: "flock"}}, commands...)
@@ -24,41 +27,40 @@ func TestCtrlCEndsTheCallingScript(t *testing.T) {
 			}
 			t.Run(holder.name+","+form.name, func(t *testing.T) {
 				t.Parallel()
-				s := newScene(t, servers)
-				s.run(holder.setup)
-				s.script("step", "echo $1 >> steps; exec sleep 1000")
-				// The signal must not be ignored, even if the test was started so.
-				s.terminal = ptytest.Start(t, s.bash("exec env --default-signal=INT bash -c 'for i in 1 2; do "+line+" "+form.before+" ./step $i "+form.after+"; done'"))
-				s.until("the first step", func() bool { return s.read("steps") == "1\n" })
-				s.until("the step to get the keys", func() bool { return s.keysReachTheJob(form.before) })
-				s.terminal.Send("\x03")
+				f := newFixture(t, servers)
+				f.run(holder.setup)
+				f.script("step", "echo $1 >> steps; exec sleep 1000")
+				// Reset SIGINT, in case the test was started with the signal ignored.
+				f.terminal = ptytest.Start(t, f.bash("exec env --default-signal=INT bash -c 'for i in 1 2; do "+line+" "+form.before+" ./step $i "+form.after+"; done'"))
+				f.until("the first step", func() bool { return f.read("steps") == "1\n" })
+				f.until("the step to be in the foreground", func() bool { return f.keysReachTheJob(form.before) })
+				f.terminal.Send("\x03")
 				if holder.worker {
-					s.terminal.Expect("another signal ends them")
-					s.terminal.Send("\x03")
+					f.terminal.Expect("another signal ends them")
+					f.terminal.Send("\x03")
 				}
 				ended := make(chan int, 1)
-				go func() { ended <- s.terminal.Ends() }()
-				s.until("the end of the script", func() bool { return len(ended) > 0 || s.read("steps") != "1\n" })
-				if s.read("steps") != "1\n" {
-					s.terminal.Close()
-					t.Errorf("the script has gone on: %q", s.read("steps"))
+				go func() { ended <- f.terminal.Ends() }()
+				f.until("the script to exit", func() bool { return len(ended) > 0 || f.read("steps") != "1\n" })
+				if f.read("steps") != "1\n" {
+					f.terminal.Close()
+					t.Errorf("steps after Ctrl-C = %q, want only step 1", f.read("steps"))
 				}
-				if status := <-ended; status != 130 {
-					t.Errorf("status %d", status)
-				}
+				assert.Equal(t, 130, <-ended, "exit code of the script")
 			})
 		}
 	}
 }
 
-// keysReachTheJob reports whether the terminal's foreground group has a living process. It has none for a
-// moment after the command has left its group.
-func (s *scene) keysReachTheJob(wrapper string) bool {
-	return wrapper == "" || s.bash(`pgrep -r S,R,D -g $(ps -o tpgid= -p `+strconv.Itoa(s.terminal.Cmd.Process.Pid)+`)`).Run() == nil
+// keysReachTheJob reports whether the terminal's foreground process group has a live process. The group is briefly
+// empty after the command moves to a new one.
+func (f *fixture) keysReachTheJob(wrapper string) bool {
+	return wrapper == "" || f.bash(`pgrep -r S,R,D -g $(ps -o tpgid= -p `+strconv.Itoa(f.terminal.Cmd.Process.Pid)+`)`).Run() == nil
 }
 
-// TestCtrlZ: where nothing is held, the shell gets its prompt back, and fg continues the job with its terminal.
-func TestCtrlZ(t *testing.T) {
+// TestCtrlZSuspendsCommandsThatHoldNoLock checks that Ctrl-Z returns to the shell prompt, and that the job can read
+// from the terminal after fg.
+func TestCtrlZSuspendsCommandsThatHoldNoLock(t *testing.T) {
 	servers := ensemble(t)
 	t.Parallel()
 	for name, line := range map[string]string{
@@ -66,54 +68,54 @@ func TestCtrlZ(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			s := newScene(t, servers)
-			s.script("step", `echo $$ > pid; echo begun; until [ -e finish ]; do sleep 0.1; done; read -r line < /dev/tty; echo "got $line"`)
-			s.terminal = ptytest.Start(t, s.bash("PS1='ready> ' TERM=dumb exec bash --norc"))
-			s.terminal.Expect("ready> ")
-			s.terminal.Send(line + "\r")
-			s.terminal.Expect("begun")
-			s.terminal.Send("\x1a")
-			s.terminal.Expect("Stopped")
-			s.terminal.Expect("ready> ")
-			s.until("the job to stop", func() bool {
-				state, _ := s.bash("ps -o stat= -p $(cat pid)").Output()
-				return strings.ContainsAny(string(state), "TD") // D: it waits for a child that has stopped before exec
+			f := newFixture(t, servers)
+			f.script("step", `echo $$ > pid; echo begun; until [ -e finish ]; do sleep 0.1; done; read -r line < /dev/tty; echo "got $line"`)
+			f.terminal = ptytest.Start(t, f.bash("PS1='ready> ' TERM=dumb exec bash --norc"))
+			f.terminal.Expect("ready> ")
+			f.terminal.Send(line + "\r")
+			f.terminal.Expect("begun")
+			f.terminal.Send("\x1a")
+			f.terminal.Expect("Stopped")
+			f.terminal.Expect("ready> ")
+			f.until("the job to stop", func() bool {
+				state, _ := f.bash("ps -o stat= -p $(cat pid)").Output()
+				return strings.ContainsAny(string(state), "TD") // the state is D if the job is waiting for a child that was suspended before exec
 			})
-			s.touch("finish")
-			s.terminal.Send("fg\r")
-			s.terminal.Expect("./step")
-			s.terminal.Send("a line\r")
-			s.terminal.Expect("got a line")
+			f.touch("finish")
+			f.terminal.Send("fg\r")
+			f.terminal.Expect("./step")
+			f.terminal.Send("a line\r")
+			f.terminal.Expect("got a line")
 		})
 	}
 }
 
-// TestInteractiveShellsKeepTheirStatus: they leave the command's group, and give it the terminal back.
-func TestInteractiveShellsKeepTheirStatus(t *testing.T) {
+// TestExitCodeOfInteractiveShellIsPreserved runs an interactive shell as the job. Such a shell moves to its own
+// process group, and hands the terminal back when it exits.
+func TestExitCodeOfInteractiveShellIsPreserved(t *testing.T) {
 	servers := ensemble(t)
 	t.Parallel()
 	for _, shell := range []string{"dash", "bash --norc"} {
-		s := newScene(t, servers)
-		s.terminal = ptytest.Start(t, s.bash("PS1='ready> ' TERM=dumb zooctl lock run $P -- "+shell+"; exit $?"))
-		s.terminal.Expect("ready> ")
-		s.terminal.Send("exit 3\r")
-		if status := s.terminal.Ends(); status != 3 {
-			t.Errorf("%s: status %d", shell, status)
-		}
+		f := newFixture(t, servers)
+		f.terminal = ptytest.Start(t, f.bash("PS1='ready> ' TERM=dumb zooctl lock run $P -- "+shell+"; exit $?"))
+		f.terminal.Expect("ready> ")
+		f.terminal.Send("exit 3\r")
+		assert.Equal(t, 3, f.terminal.Ends(), "exit code with %s", shell)
 	}
 }
 
-// TestCtrlZDoesNotBlockAHoldersPipeline: the holder goes on, so its reader must, too.
-func TestCtrlZDoesNotBlockAHoldersPipeline(t *testing.T) {
-	s := newScene(t, ensemble(t))
+// TestCtrlZDoesNotSuspendAPipelineThatHoldsALock checks that the rest of a pipeline keeps running after Ctrl-Z,
+// because zooctl cannot be suspended while it holds a lock.
+func TestCtrlZDoesNotSuspendAPipelineThatHoldsALock(t *testing.T) {
+	f := newFixture(t, ensemble(t))
 	t.Parallel()
-	s.script("step", `echo begun; until [ -e finish ]; do sleep 0.1; done; echo ended`)
-	s.terminal = ptytest.Start(t, s.bash("PS1='ready> ' TERM=dumb exec bash --norc"))
-	s.terminal.Expect("ready> ")
-	s.terminal.Send("zooctl lock run $P -- ./step | cat\r")
-	s.terminal.Expect("begun")
-	s.terminal.Send("\x1a")
-	s.terminal.Expect("not stopped")
-	s.touch("finish")
-	s.terminal.Expect("ended")
+	f.script("step", `echo begun; until [ -e finish ]; do sleep 0.1; done; echo ended`)
+	f.terminal = ptytest.Start(t, f.bash("PS1='ready> ' TERM=dumb exec bash --norc"))
+	f.terminal.Expect("ready> ")
+	f.terminal.Send("zooctl lock run $P -- ./step | cat\r")
+	f.terminal.Expect("begun")
+	f.terminal.Send("\x1a")
+	f.terminal.Expect("not stopped")
+	f.touch("finish")
+	f.terminal.Expect("ended")
 }

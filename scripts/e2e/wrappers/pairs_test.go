@@ -1,9 +1,13 @@
 package wrappers
 
-import "testing"
+import (
+	"testing"
 
-// allPairs returns rows with one index for each dimension. Every two values that a valid row can have
-// are together in one of them.
+	"github.com/stretchr/testify/assert"
+)
+
+// allPairs generates cases for pairwise testing. Each row has one index per dimension, and every valid pair of values
+// occurs in at least one row.
 func allPairs(sizes []int, valid func(row []int) bool) (rows [][]int) {
 	candidates := [][]int{nil}
 	for _, size := range sizes {
@@ -59,7 +63,7 @@ func TestAllPairsCoversEachValidPairInFewRows(t *testing.T) {
 			covered[p] = true
 		}
 	}
-	if want := 4*3 + 4*3 + 3*3 - 1; len(covered) != want || covered[pair{0, 0, 1, 0}] || len(rows) > 16 {
-		t.Errorf("%d of %d pairs in %v", len(covered), want, rows)
-	}
+	assert.Len(t, covered, 4*3+4*3+3*3-1, "covered pairs")
+	assert.NotContains(t, covered, pair{0, 0, 1, 0}, "covered pairs")
+	assert.LessOrEqual(t, len(rows), 16, "number of rows")
 }

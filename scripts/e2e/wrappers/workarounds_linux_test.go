@@ -1,10 +1,11 @@
 package wrappers
 
 import (
-	"slices"
 	"strings"
 	"syscall"
 	"testing"
+
+	"github.com/stretchr/testify/assert"
 
 	"github.com/zooctl/zooctl/internal/testutil/hinttest"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
@@ -20,33 +21,29 @@ func TestWorkaroundForCtrlCInParallelSteps(t *testing.T) {
 		for _, hold := range []string{"flock $1.lock", "zooctl lock run $P/$1 --"} {
 			t.Run(line+","+hold, func(t *testing.T) {
 				t.Parallel()
-				s := newScene(t, servers)
-				s.run(`echo a b c > hosts; echo 'a b c: ; ./locked $@' > Makefile`)
-				s.script("locked", "exec "+hold+" ./deploy $1 < /dev/null")
+				f := newFixture(t, servers)
+				f.run(`echo a b c > hosts; echo 'a b c: ; ./locked $@' > Makefile`)
+				f.script("locked", "exec "+hold+" ./deploy $1 < /dev/null")
 				// Each step's cleanup waits for the other's, so both must get the signal at once.
-				s.script("deploy", dashScript+`trap 'touch $1.stops; until [ -e a.stops -a -e b.stops ]; do sleep 0.1; done; exit 1' INT
+				f.script("deploy", dashScript+`trap 'touch $1.stops; until [ -e a.stops -a -e b.stops ]; do sleep 0.1; done; exit 1' INT
 					touch $1.began; while :; do sleep 0.1; done`)
-				s.converse(line, []turn{{"a.began", ""}, {"b.began", "\x03"}})
-				s.await("a.stops")
-				s.await("b.stops")
-				if s.exists("c.began") {
-					t.Error("a step started after Ctrl-C")
-				}
+				f.runInteractively(line, []keystrokes{{"a.began", ""}, {"b.began", "\x03"}})
+				f.await("a.stops")
+				f.await("b.stops")
+				assert.NoFileExists(t, f.path("c.began"), "a step started after Ctrl-C")
 			})
 		}
 	}
 }
 
-func TestWorkaroundForPkill(t *testing.T) {
-	s := stage(t, ensemble(t), false)
+func TestKillingOnlyZooctlLetsTheJobCleanUp(t *testing.T) {
+	f := newLockFixture(t, ensemble(t), false)
 	t.Parallel()
-	s.script("nightly.sh", `trap 'sleep 0.5 && echo clean >> log' EXIT; `+steps["slow"])
-	s.start("HOLD ./nightly.sh")
-	s.await("ready")
-	s.run(`kill $(pgrep -f "^zooctl lock run $P ")`)
-	if log := s.sortedLog(); !slices.Equal(log, []string{"clean\n"}) {
-		t.Errorf("the log has %q", log)
-	}
+	f.script("nightly.sh", `trap 'sleep 0.5 && echo clean >> log' EXIT; `+steps["slow"])
+	f.start("HOLD ./nightly.sh")
+	f.await("ready")
+	f.run(`kill $(pgrep -f "^zooctl lock run $P ")`)
+	assert.Equal(t, []string{"clean\n"}, f.sortedLog(), "the job's log")
 }
 
 func TestWorkaroundForAStepThatOutlivesItsScript(t *testing.T) {
@@ -62,43 +59,40 @@ func TestWorkaroundForAStepThatOutlivesItsScript(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			s := stage(t, servers, c.withFlock)
-			s.script("step", `trap '' TERM; touch ready; until [ -e finish ]; do sleep 0.1; done; sleep 1; echo step >> log`)
-			s.script("script", c.take+"; ./step; echo further step >> log")
-			s.holder(c.line)
-			s.start("./line")
-			s.await("ready")
-			s.signalHolder(syscall.SIGTERM)
-			s.run(`touch finish; HOLD sh -c 'echo next holder >> log'`)
-			if log := s.read("log"); log != "step\nnext holder\n" {
-				t.Errorf("the log has %q", log)
-			}
+			f := newLockFixture(t, servers, c.withFlock)
+			f.script("step", `trap '' TERM; touch ready; until [ -e finish ]; do sleep 0.1; done; sleep 1; echo step >> log`)
+			f.script("script", c.take+"; ./step; echo further step >> log")
+			f.writeHolder(c.line)
+			f.start("./line")
+			f.await("ready")
+			f.signalHolder(syscall.SIGTERM)
+			f.run(`touch finish; HOLD sh -c 'echo next holder >> log'`)
+			assert.Equal(t, "step\nnext holder\n", f.read("log"), "order of the step and the next lock holder")
 		})
 	}
 }
 
-func TestLeftoversFlagKeepsAService(t *testing.T) {
+func TestLeftoversFlagKeepsBackgroundProcessesRunning(t *testing.T) {
 	servers := ensemble(t)
 	t.Parallel()
 	for _, command := range []string{"watch $P --initial --count 1", "find $P", "update $P", "proxy", "cluster run"} {
 		t.Run(command, func(t *testing.T) {
 			t.Parallel()
-			s := stage(t, servers, false)
-			s.script("restart", "nohup ./slow &> /dev/null & echo started")
-			s.run("zooctl create $P; zooctl " + command + " -- ./restart 2> stderr")
-			hinttest.Values(t, "cli.keepLeftovers", s.read("stderr"))
-			s.run("zooctl " + command + " --leftovers leave -- ./restart; touch finish")
-			s.until("the service to finish", func() bool { return strings.Contains(s.read("log"), "ends") })
+			f := newLockFixture(t, servers, false)
+			f.script("restart", "nohup ./slow &> /dev/null & echo started")
+			f.run("zooctl create $P; zooctl " + command + " -- ./restart 2> stderr")
+			hinttest.Values(t, "cli.keepLeftovers", f.read("stderr"))
+			f.run("zooctl " + command + " --leftovers leave -- ./restart; touch finish")
+			f.until("the service to finish", func() bool { return strings.Contains(f.read("log"), "ends") })
 		})
 	}
 }
 
-func TestShellEscapeDoesNotSuggestAFlag(t *testing.T) {
-	s := stage(t, ensemble(t), false)
+func TestShellEscapeDoesNotSuggestTheLeftoversFlag(t *testing.T) {
+	f := newLockFixture(t, ensemble(t), false)
 	t.Parallel()
-	s.script("restart", "nohup ./slow &> /dev/null &")
-	s.run("echo '!./restart' | zooctl shell 2> stderr")
-	if text := s.read("stderr"); !strings.Contains(text, "remaining processes") || strings.Contains(text, "--leftovers") {
-		t.Errorf("stderr: %q", text)
-	}
+	f.script("restart", "nohup ./slow &> /dev/null &")
+	f.run("echo '!./restart' | zooctl shell 2> stderr")
+	assert.Contains(t, f.read("stderr"), "remaining processes", "the shell's stderr")
+	assert.NotContains(t, f.read("stderr"), "--leftovers", "the shell's stderr")
 }

@@ -8,6 +8,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/zooctl/zooctl/internal/testutil/hinttest"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
@@ -15,39 +17,40 @@ import (
 	"github.com/zooctl/zooctl/shell/ptytest"
 )
 
-// trial is one combination of the dimensions.
-type trial struct {
-	*scene
-	parent  parent
-	child   child
-	command command
-	ending  ending
+// scenario combines a zooctl command, the program that starts it, the job's child process and a reason for the job to
+// stop.
+type scenario struct {
+	*fixture
+	parent     parent
+	child      child
+	command    command
+	stopReason stopReason
 
-	proxy    *wiretest.Proxy // between the holder and the servers, if the lease is to be lost
-	endsFrom time.Time       // no process is told to end before
+	proxy        *wiretest.Proxy // lets the test disconnect zooctl from the servers
+	earliestStop time.Time       // the earliest time at which the job can have received SIGTERM
 }
 
-func TestAllPairs(t *testing.T) {
+func TestJobsStopCleanlyUnderWrapperCombinations(t *testing.T) {
 	servers := ensemble(t)
 	t.Parallel()
-	fits := func(row []int) bool { return endings[row[0]].fits(commands[row[1]]) }
-	for _, row := range allPairs([]int{len(endings), len(commands), len(parents), len(children)}, fits) {
-		c := trial{ending: endings[row[0]], command: commands[row[1]], parent: parents[row[2]], child: children[row[3]]}
-		t.Run(fmt.Sprintf("%s,%s,under %s,with %s", c.ending.name, c.command.name, c.parent.name, c.child.name), func(t *testing.T) {
+	fits := func(row []int) bool { return stopReasons[row[0]].appliesTo(commands[row[1]]) }
+	for _, row := range allPairs([]int{len(stopReasons), len(commands), len(parents), len(children)}, fits) {
+		c := scenario{stopReason: stopReasons[row[0]], command: commands[row[1]], parent: parents[row[2]], child: children[row[3]]}
+		t.Run(fmt.Sprintf("%s,%s,under %s,with %s", c.stopReason.name, c.command.name, c.parent.name, c.child.name), func(t *testing.T) {
 			t.Parallel()
-			if c.ending.name == byItself {
+			if c.stopReason.name == byItself {
 				c.compareWithFlock(t, servers)
 			} else {
-				c.checkEnding(t, servers)
+				c.checkStop(t, servers)
 			}
 		})
 	}
 }
 
-// launch starts a holder under the parent, and waits until its job works.
-func (c *trial) launch(line string) {
+// launch starts a command under the scenario's parent program, and waits until its job is running.
+func (c *scenario) launch(line string) {
 	c.script("job", job+c.child.line)
-	c.holder(line + " ./job")
+	c.writeHolder(line + " ./job")
 	script := c.parent.line + "\necho status $?; exec sleep 1000"
 	if c.parent.name == onTerminal {
 		c.terminal = ptytest.Start(c.t, c.bash(script))
@@ -57,140 +60,130 @@ func (c *trial) launch(line string) {
 	c.await("slot-a/started")
 }
 
-// compareWithFlock checks that nothing shows the difference while zooctl has no reason to interfere.
-func (c trial) compareWithFlock(t *testing.T, servers string) {
+// compareWithFlock checks that a job that exits normally has the same output and exit code under zooctl as under
+// flock.
+func (c scenario) compareWithFlock(t *testing.T, servers string) {
 	result := func(line string) []string {
-		c.scene = newScene(t, servers)
+		c.fixture = newFixture(t, servers)
 		c.launch(line)
 		c.touch("slot-a/finish")
 		last := "output"
-		if c.child.name == "substitution" { // flock does not wait for it
+		if c.child.name == "substitution" { // flock does not wait for a process substitution
 			last = "last words"
 		}
 		c.until("the status and "+last, func() bool { return strings.Contains(c.output(), "status") && strings.Contains(c.output(), last) })
-		if c.exists("slot-a/terms") {
-			t.Errorf("%s: a healthy job has got SIGTERM", line)
-		}
+		assert.NoFileExists(t, c.path("slot-a/terms"), "%s: a healthy job received SIGTERM", line)
 		return slices.Sorted(strings.Lines(c.output()))
 	}
-	if want, got := result("flock lockfile"), result("zooctl "+c.command.args+" --"); !slices.Equal(got, want) {
-		t.Errorf("zooctl: %q\nflock:  %q", got, want)
-	}
+	assert.Equal(t, result("flock lockfile"), result("zooctl "+c.command.args+" --"), "output with flock (expected) and zooctl (actual)")
 }
 
-// checkEnding checks that the job gets SIGTERM and its whole grace, and is gone before the next holder starts.
-func (c *trial) checkEnding(t *testing.T, servers string) {
-	c.scene = newScene(t, servers)
+// checkStop checks that the job receives SIGTERM, gets its full grace period, and exits before the next lock holder
+// starts.
+func (c *scenario) checkStop(t *testing.T, servers string) {
+	c.fixture = newFixture(t, servers)
 	c.run(c.command.setup)
-	line := "zooctl " + c.command.args + " " + c.ending.flags
-	if c.ending.name == leaseLost {
+	line := "zooctl " + c.command.args + " " + c.stopReason.flags
+	if c.stopReason.name == leaseLost {
 		c.proxy = wiretest.NewProxy(t, clustertest.First(servers))
 		line = "env ZOOCTL_SERVERS=" + c.proxy.Addr + " " + line
 	}
-	c.start(c.ending.before)
-	c.endsFrom = time.Now().Add(c.ending.limit)
+	c.start(c.stopReason.before)
+	c.earliestStop = time.Now().Add(c.stopReason.limit)
 	c.launch(line + " --")
-	if c.ending.name == keyTaken {
+	if c.stopReason.name == keyTaken {
 		c.await("slot-b/started")
 	}
-	if c.ending.cause != nil {
-		c.endsFrom = time.Now() // before the rival starts, because a new shard member may take the key at once
+	if c.stopReason.cause != nil {
+		c.earliestStop = time.Now() // set this before the second instance starts, because a new shard member may take the key at once
 	}
-	if c.ending.name != keyTaken && c.command.next && c.ending.then == "" {
+	if c.stopReason.name != keyTaken && c.command.next && c.stopReason.then == "" {
 		c.start("zooctl " + c.command.args + " -- ./job")
 	}
-	if c.ending.cause != nil {
-		c.ending.cause(c)
+	if c.stopReason.cause != nil {
+		c.stopReason.cause(c)
 	}
 	slot := c.awaitSigterm()
-	c.start(c.ending.then)
+	c.start(c.stopReason.then)
 	c.checkGrace(slot)
-	if c.command.next || c.ending.name == "restart" {
+	if c.command.next || c.stopReason.name == "restart" {
 		c.await(slot + "/next")
 	} else {
-		c.until("the end of zooctl", func() bool { return !c.holderLives() })
+		c.until("zooctl to exit", func() bool { return !c.holderIsAlive() })
 	}
-	if c.exists(slot + "/overlap") {
-		t.Error("the next holder has started beside the job")
-	}
-	if terms := len(c.read(slot + "/terms")); terms > 1 && !c.child.relays && c.ending.name != "guard killed" {
-		t.Errorf("the job has got SIGTERM %d times", terms)
+	assert.NoFileExists(t, c.path(slot+"/overlap"), "the next lock holder started while the job was running")
+	if !c.child.relays && c.stopReason.name != "watchdog killed" {
+		assert.LessOrEqual(t, len(c.read(slot+"/terms")), 1, "SIGTERMs that the job received")
 	}
 }
 
-func (c *trial) awaitSigterm() (slot string) {
+func (c *scenario) awaitSigterm() (slot string) {
 	c.until("SIGTERM", func() bool {
 		for _, slot = range []string{"slot-a", "slot-b"} {
 			if c.exists(slot + "/terms") {
 				return true
 			}
 		}
-		if c.exists("slot-a/overlap") || !c.works("slot-a") {
-			c.t.Fatalf("the job has got no SIGTERM; the next holder has started beside it: %v", c.exists("slot-a/overlap"))
+		if c.exists("slot-a/overlap") || !c.isWorking("slot-a") {
+			c.t.Fatalf("the job exited or lost its lock without receiving SIGTERM; overlap with the next holder: %v", c.exists("slot-a/overlap"))
 		}
 		return false
 	})
 	return slot
 }
 
-// checkGrace waits for the end of a job. One that was only asked to end decides itself when it does.
-func (c *trial) checkGrace(slot string) {
-	killed := c.ending.name == "zooctl killed"
-	c.until("the end of the job", func() bool {
-		if c.ending.name == bySignal && time.Since(c.endsFrom) > runner.DefaultGrace {
+// checkGrace waits for the job to exit and checks that it got its full grace period. zooctl does not kill a job after
+// forwarding a signal, so in that case the test tells the job to finish.
+func (c *scenario) checkGrace(slot string) {
+	killed := c.stopReason.name == "zooctl killed"
+	c.until("the job to exit", func() bool {
+		if c.stopReason.name == bySignal && time.Since(c.earliestStop) > runner.DefaultGrace {
 			c.touch(slot + "/finish")
 		}
-		holderLives, works := c.holderLives(), c.works(slot)
-		if works && !holderLives && !killed {
+		holderIsAlive, isWorking := c.holderIsAlive(), c.isWorking(slot)
+		if isWorking && !holderIsAlive && !killed {
 			c.t.Fatal("zooctl has exited before its job")
 		}
-		return !works
+		return !isWorking
 	})
-	if had := time.Since(c.endsFrom); had < runner.DefaultGrace {
-		c.t.Errorf("the job had %v of its grace", had)
-	}
+	assert.GreaterOrEqual(c.t, time.Since(c.earliestStop), runner.DefaultGrace, "the job's grace period")
 }
 
-// TestProcessThatMayNotBeSignalledIsNamed: without CAP_KILL, root is like a user whose job runs sudo.
-func TestProcessThatMayNotBeSignalledIsNamed(t *testing.T) {
+// TestWarningNamesAProcessThatCannotBeSignalled drops CAP_KILL to simulate an ordinary user whose job runs sudo.
+func TestWarningNamesAProcessThatCannotBeSignalled(t *testing.T) {
 	servers := ensemble(t)
 	t.Parallel()
-	c := trial{scene: newScene(t, servers), parent: parents[1], child: child{line: `setpriv --reuid nobody ./work "$slot"`}}
+	c := scenario{fixture: newFixture(t, servers), parent: parents[1], child: child{line: `setpriv --reuid nobody ./work "$slot"`}}
 	c.proxy = wiretest.NewProxy(t, clustertest.First(servers))
 	c.launch("setpriv --bounding-set -kill zooctl -z " + c.proxy.Addr + " lock run $P --quiet --session-timeout 20s --")
 	c.proxy.Close()
 	c.proxy.Sever()
 	c.until("the warning", func() bool { return strings.Contains(c.read("stderr"), "not permitted to signal work (") })
 	c.run("zooctl lock run $P -- true")
-	if !c.holderLives() {
-		t.Error("zooctl has exited before its job")
-	}
+	assert.True(t, c.holderIsAlive(), "zooctl must not exit before its job")
 	c.touch("slot-a/finish")
 	c.until("status 79", func() bool { return strings.Contains(c.output(), "status 79") })
-	if said := c.read("stderr"); strings.Contains(said, "exited before another client") || !strings.Contains(said, "may have taken over") {
-		t.Error("zooctl does not admit the overlap")
-	}
+	assert.NotContains(t, c.read("stderr"), "exited before another client", "zooctl's stderr")
+	assert.Contains(t, c.read("stderr"), "may have taken over", "zooctl's stderr")
 
-	// As advised, with all the rights of root: zooctl ends the job itself.
+	// Follow the hint: with full root privileges, zooctl can terminate the job.
 	hinttest.Values(t, "runner.runAsOwner", c.read("stderr"))
-	c.scene = newScene(t, servers)
+	c.fixture = newFixture(t, servers)
 	c.launch("zooctl lock run $P --quiet --")
 	c.run(`zooctl rm -r $P --yes`)
 	c.until("status 79", func() bool { return strings.Contains(c.output(), "status 79") })
-	if said := c.read("stderr"); strings.Contains(said, "not permitted") {
-		t.Error(said)
-	}
+	assert.NotContains(t, c.read("stderr"), "not permitted", "zooctl's stderr with full privileges")
 }
 
-// TestStoppedHolderIsNoExcuse: the guard ends a job that has hidden, in time.
-func TestStoppedHolderIsNoExcuse(t *testing.T) {
+// TestWatchdogTerminatesJobWhileZooctlIsSuspended checks that a job exits before its lock expires, even if su has
+// moved it to another user and session.
+func TestWatchdogTerminatesJobWhileZooctlIsSuspended(t *testing.T) {
 	servers := ensemble(t)
 	t.Parallel()
-	c := trial{scene: newScene(t, servers), parent: parents[1], child: children[2]}
+	c := scenario{fixture: newFixture(t, servers), parent: parents[1], child: children[2]}
 	c.launch("zooctl lock run $P --session-timeout 20s --")
 	c.signalHolder(syscall.SIGSTOP)
 	c.run("zooctl lock run $P -- ./job")
-	if c.exists("slot-a/overlap") || !c.exists("slot-a/terms") {
-		t.Errorf("overlap: %v, SIGTERM: %v", c.exists("slot-a/overlap"), c.exists("slot-a/terms"))
-	}
+	assert.NoFileExists(t, c.path("slot-a/overlap"), "the next lock holder started while the job was running")
+	assert.FileExists(t, c.path("slot-a/terms"), "the job must receive SIGTERM")
 }
