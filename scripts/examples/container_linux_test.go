@@ -10,26 +10,29 @@ import (
 	"syscall"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 	"gopkg.in/yaml.v3"
 
+	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
-	"github.com/zooctl/zooctl/localcluster/clustertest"
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
 )
 
 // container returns a command that runs argv as PID 1, without capabilities or HOME, on a read-only root.
 // The shell command setup runs first, in the container's mount namespace.
-func (p *place) container(setup string, argv ...string) *exec.Cmd {
-	p.t.Helper()
-	testkind.Linux(p.t, "namespaces")
+func (ws *workspace) container(setup string, argv ...string) *exec.Cmd {
+	ws.t.Helper()
+	testkind.Linux(ws.t, "namespaces")
 	if out, err := exec.Command("unshare", "-rpf", "--mount-proc", "true").CombinedOutput(); err != nil {
-		p.t.Skipf("cannot create namespaces: %v: %s", err, out)
+		ws.t.Skipf("cannot create namespaces: %v: %s", err, out)
 	}
 	script := `mount -t proc none /proc; mount -t tmpfs none /dev/shm; mount -o remount,bind,ro /
 		unset HOME XDG_CONFIG_HOME XDG_STATE_HOME XDG_RUNTIME_DIR; export TMPDIR=/etc
 		` + setup + `
 		exec setpriv --no-new-privs --bounding-set -all "$@"`
-	c := exec.CommandContext(p.t.Context(), "sh", append([]string{"-ec", script, "sh"}, argv...)...)
-	c.Dir, c.Env = p.dir, p.env
+	c := exec.CommandContext(ws.t.Context(), "sh", append([]string{"-ec", script, "sh"}, argv...)...)
+	c.Dir, c.Env = ws.dir, ws.env
 	c.SysProcAttr = &syscall.SysProcAttr{
 		Cloneflags:  syscall.CLONE_NEWUSER | syscall.CLONE_NEWNS | syscall.CLONE_NEWPID,
 		UidMappings: []syscall.SysProcIDMap{{HostID: os.Getuid(), Size: 1}},
@@ -39,12 +42,10 @@ func (p *place) container(setup string, argv ...string) *exec.Cmd {
 }
 
 // pod returns a container that runs the command of the object of the given kind in kubernetes.yaml.
-func (p *place) pod(kind, name string) *exec.Cmd {
-	p.t.Helper()
+func (ws *workspace) pod(kind, name string) *exec.Cmd {
+	ws.t.Helper()
 	manifest, err := os.Open("kubernetes.yaml")
-	if err != nil {
-		p.t.Fatal(err)
-	}
+	require.NoError(ws.t, err)
 	defer manifest.Close()
 	type object struct {
 		Kind string
@@ -57,7 +58,7 @@ func (p *place) pod(kind, name string) *exec.Cmd {
 	o := new(object)
 	for decoder := yaml.NewDecoder(manifest); o.Kind != kind; {
 		if err := decoder.Decode(o); err != nil {
-			p.t.Fatalf("cannot find a %s in the manifest: %v", kind, err)
+			ws.t.Fatalf("cannot find a %s in the manifest: %v", kind, err)
 		}
 	}
 	if o.Spec.JobTemplate != nil {
@@ -67,69 +68,58 @@ func (p *place) pod(kind, name string) *exec.Cmd {
 	if i := slices.Index(argv, "$(POD_NAME)"); i >= 0 {
 		argv[i] = name
 	}
-	return p.container("export POD_NAME="+name, argv...)
+	return ws.container("export POD_NAME="+name, argv...)
 }
 
 func TestDeploymentHandsOverOnSIGTERM(t *testing.T) {
-	p := newPlace(t)
-	p.script("billing", `trap 'echo "$POD_NAME stops"; exit 0' TERM; echo "$POD_NAME leads"; while :; do sleep 0.05; done`)
-	log, err := os.Create(filepath.Join(p.dir, "log"))
-	if err != nil {
-		t.Fatal(err)
-	}
+	ws := newWorkspace(t)
+	ws.script("billing", `trap 'echo "$POD_NAME stops"; exit 0' TERM; echo "$POD_NAME leads"; while :; do sleep 0.05; done`)
+	log, err := os.Create(filepath.Join(ws.dir, "log"))
+	require.NoError(t, err)
 	defer log.Close()
 	names := []string{"first", "second"}
 	var pods []*exec.Cmd
 	for i, name := range names {
-		pod := p.pod("Deployment", name)
+		pod := ws.pod("Deployment", name)
 		pod.Stdout, pod.Stderr = log, os.Stderr
-		if err := pod.Start(); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, pod.Start())
 		pods = append(pods, pod)
-		if _, err := p.run("zooctl", "wait", "/leaders/billing", "--children", fmt.Sprint(">=", i+1), "-w", patience.String()); err != nil {
-			t.Fatal(err)
-		}
+		must.Get(ws.run("zooctl", "wait", "/leaders/billing", "--children", fmt.Sprint(">=", i+1), "-w", testwait.Timeout.String()))(t)
 	}
 	for i, name := range names {
-		clustertest.Until(t, name+" leads", func() bool { return strings.Contains(p.read("log"), name+" leads") })
-		if err := pods[i].Process.Signal(syscall.SIGTERM); err != nil {
-			t.Fatal(err)
-		}
+		testwait.Until(t, name+" leads", func() bool { return strings.Contains(ws.read("log"), name+" leads") })
+		require.NoError(t, pods[i].Process.Signal(syscall.SIGTERM))
 		if err := pods[i].Wait(); err != nil {
 			t.Errorf("the %s pod ended with %v, want exit code 0", name, err)
 		}
 	}
-	if got, want := p.read("log"), "first leads\nfirst stops\nsecond leads\nsecond stops\n"; got != want {
+	if got, want := ws.read("log"), "first leads\nfirst stops\nsecond leads\nsecond stops\n"; got != want {
 		t.Errorf("log = %q, want %q", got, want)
 	}
 }
 
 func TestCronJobRunsUntilItSucceeds(t *testing.T) {
-	p := newPlace(t)
-	p.script("report", `echo ran; [ "$POD_NAME" != failing ]`)
+	ws := newWorkspace(t)
+	ws.script("report", `echo ran; [ "$POD_NAME" != failing ]`)
 	for _, want := range []struct {
 		pod, output string
 		code        int
 	}{{"failing", "ran\n", 1}, {"retry", "ran\n", 0}, {"duplicate", "", 0}} {
-		pod := p.pod("CronJob", want.pod)
+		pod := ws.pod("CronJob", want.pod)
 		pod.Stderr = t.Output()
 		out, _ := pod.Output()
-		if code := pod.ProcessState.ExitCode(); string(out) != want.output || code != want.code {
-			t.Errorf("the %s pod printed %q and exited with %d, want %q and %d", want.pod, out, code, want.output, want.code)
-		}
+		assert.Equal(t, want.code, pod.ProcessState.ExitCode(), "exit code of the %s pod", want.pod)
+		assert.Equal(t, want.output, string(out), "output of the %s pod", want.pod)
 	}
 }
 
-func TestCommandsWorkInContainerOrNameWhatIsMissing(t *testing.T) {
-	p := newPlace(t)
-	p.script("prepare", `set -e; unset XDG_CONFIG_HOME XDG_STATE_HOME
+func TestCommandsInReadOnlyContainerSucceedOrExplainTheFailure(t *testing.T) {
+	ws := newWorkspace(t)
+	ws.script("prepare", `set -e; unset XDG_CONFIG_HOME XDG_STATE_HOME
 		seq 50000 | zooctl create -p /a/x -
 		zooctl context add prod -z "$ZOOCTL_SERVERS"; zooctl context use prod
 		echo "root:x:0:0::$HOME:/bin/sh" > passwd`)
-	if _, err := p.run("prepare"); err != nil {
-		t.Fatal(err)
-	}
+	must.Get(ws.run("prepare"))(t)
 	const (
 		noShm    = "mount -o remount,bind,ro /dev/shm"
 		smallShm = "mount -t tmpfs -o size=4k none /dev/shm"
@@ -150,10 +140,9 @@ func TestCommandsWorkInContainerOrNameWhatIsMissing(t *testing.T) {
 		{account, "--context prod ls /a", 0, "x"},
 		{account, "--context other ls /a", 66, "HOME"},
 	} {
-		command := p.container(c.setup, strings.Fields("zooctl "+c.line)...)
+		command := ws.container(c.setup, strings.Fields("zooctl "+c.line)...)
 		out, _ := command.CombinedOutput()
-		if code := command.ProcessState.ExitCode(); code != c.code || !strings.Contains(string(out), c.output) {
-			t.Errorf("after %q, %q exited with %d and printed %q, want %d and %q", c.setup, c.line, code, out, c.code, c.output)
-		}
+		assert.Equal(t, c.code, command.ProcessState.ExitCode(), "exit code of %q after %q: %s", c.line, c.setup, out)
+		assert.Contains(t, string(out), c.output, "output of %q after %q", c.line, c.setup)
 	}
 }

@@ -4,7 +4,6 @@ package examples_test
 
 import (
 	"bytes"
-	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -16,14 +15,18 @@ import (
 	"sync"
 	"syscall"
 	"testing"
-	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 
 	"github.com/zooctl/zooctl/cmd"
+	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 )
 
-// TestMain makes this program zooctl where it is called so.
+// TestMain runs zooctl instead of the tests if the binary is invoked under that name.
 func TestMain(m *testing.M) {
 	if filepath.Base(os.Args[0]) == "zooctl" {
 		os.Exit(cmd.Main(os.Args[1:]))
@@ -31,36 +34,30 @@ func TestMain(m *testing.M) {
 	os.Exit(clustertest.Main(m))
 }
 
-// patience bounds waits for what must come.
-const patience = 2 * time.Minute
-
-// place is a directory in which scripts run, on an ensemble of their own.
-type place struct {
+// workspace is a temporary directory and a private ensemble for running the example scripts.
+type workspace struct {
 	t   *testing.T
 	dir string
 	env []string
 }
 
-func newPlace(t *testing.T) *place {
+func newWorkspace(t *testing.T) *workspace {
 	t.Helper()
-	return newPlaceOn(t, ensemble)
+	return newWorkspaceOn(t, startEnsemble)
 }
 
-func newPlaceOn(t *testing.T, servers func(t *testing.T, dir string) string) *place {
+func newWorkspaceOn(t *testing.T, servers func(t *testing.T, dir string) string) *workspace {
 	t.Helper()
 	dir := t.TempDir()
 	self, err := os.Executable()
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := os.Symlink(self, filepath.Join(dir, "zooctl")); err != nil {
-		t.Fatal(err)
-	}
-	return &place{t: t, dir: dir, env: append(os.Environ(), "PATH="+dir+":"+os.Getenv("PATH"), "HOME="+dir, "ZOOCTL_SERVERS="+servers(t, dir), "GORACE=atexit_sleep_ms=0")}
+	require.NoError(t, err)
+	require.NoError(t, os.Symlink(self, filepath.Join(dir, "zooctl")))
+	return &workspace{t: t, dir: dir, env: append(os.Environ(), "PATH="+dir+":"+os.Getenv("PATH"), "HOME="+dir, "ZOOCTL_SERVERS="+servers(t, dir), "GORACE=atexit_sleep_ms=0")}
 }
 
-// ensemble starts three servers. With EXAMPLES_CHAOS=SEED they are those of 'cluster run --chaos=SEED'.
-func ensemble(t *testing.T, dir string) (servers string) {
+// startEnsemble starts three servers. With EXAMPLES_CHAOS=SEED, they suffer the random faults of 'cluster run
+// --chaos=SEED'.
+func startEnsemble(t *testing.T, dir string) (servers string) {
 	t.Helper()
 	seed := os.Getenv("EXAMPLES_CHAOS")
 	if seed == "" {
@@ -72,47 +69,38 @@ func ensemble(t *testing.T, dir string) (servers string) {
 	run.Stderr = t.Output()
 	stdin, err1 := run.StdinPipe()
 	stdout, err2 := run.StdoutPipe()
-	if err := errors.Join(err1, err2, run.Start()); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, errors.Join(err1, err2, run.Start()))
 	t.Cleanup(func() {
-		if err := errors.Join(stdin.Close(), run.Wait()); err != nil {
-			t.Error(err)
-		}
+		assert.NoError(t, errors.Join(stdin.Close(), run.Wait()))
 	})
-	if _, err := fmt.Fscanln(stdout, &servers); err != nil {
-		t.Fatal(err)
-	}
+	must.Get(fmt.Fscanln(stdout, &servers))(t)
 	return servers
 }
 
-// script writes a file that can be run.
-func (p *place) script(name, text string) {
-	p.t.Helper()
-	if err := os.WriteFile(filepath.Join(p.dir, name), []byte("#!/usr/bin/env bash\n"+text), 0o700); err != nil { //nolint:gosec // it is to be run
-		p.t.Fatal(err)
-	}
+// script writes an executable bash script.
+func (ws *workspace) script(name, text string) {
+	ws.t.Helper()
+	require.NoError(ws.t, os.WriteFile(filepath.Join(ws.dir, name), []byte("#!/usr/bin/env bash\n"+text), 0o700))
 }
 
-// command is one of the examples, or zooctl.
-func (p *place) command(name string, args ...string) *exec.Cmd {
-	p.t.Helper()
-	path := filepath.Join(p.dir, name)
+// command returns a command that runs an example script (NAME.sh) or a program in the workspace, such as zooctl.
+func (ws *workspace) command(name string, args ...string) *exec.Cmd {
+	ws.t.Helper()
+	path := filepath.Join(ws.dir, name)
 	if strings.HasSuffix(name, ".sh") {
 		var err error
-		if path, err = filepath.Abs(name); err != nil {
-			p.t.Fatal(err)
-		}
+		path, err = filepath.Abs(name)
+		require.NoError(ws.t, err)
 	}
-	c := exec.CommandContext(p.t.Context(), path, args...)
-	c.Dir, c.Env = p.dir, p.env
+	c := exec.CommandContext(ws.t.Context(), path, args...)
+	c.Dir, c.Env = ws.dir, ws.env
 	return c
 }
 
-// run returns what a command prints, and how it ended.
-func (p *place) run(name string, args ...string) (string, error) {
-	p.t.Helper()
-	c := p.command(name, args...)
+// run runs a command and returns its stdout. If the command fails, the error includes its stderr.
+func (ws *workspace) run(name string, args ...string) (string, error) {
+	ws.t.Helper()
+	c := ws.command(name, args...)
 	var errs bytes.Buffer
 	c.Stderr = &errs
 	out, err := c.Output()
@@ -122,219 +110,190 @@ func (p *place) run(name string, args ...string) (string, error) {
 	return string(out), err
 }
 
-// atOnce runs an example n times at the same time and returns how many have failed.
-func (p *place) atOnce(n int, name string, args ...string) (failed int) {
-	p.t.Helper()
+// runConcurrently runs an example n times at the same time and returns how many have failed.
+func (ws *workspace) runConcurrently(n int, name string, args ...string) (failed int) {
+	ws.t.Helper()
 	errs := make([]error, n)
 	var all sync.WaitGroup
 	for i := range n {
-		machine := *p
-		machine.env = append(slices.Clip(p.env), fmt.Sprint("ID=machine", i))
+		machine := *ws
+		machine.env = append(slices.Clip(ws.env), fmt.Sprint("ID=machine", i))
 		all.Go(func() { _, errs[i] = machine.run(name, args...) })
 	}
 	all.Wait()
 	for _, err := range errs {
 		if err != nil {
-			p.t.Log(err)
+			ws.t.Log(err)
 			failed++
 		}
 	}
 	return failed
 }
 
-func (p *place) read(name string) string {
-	p.t.Helper()
-	b, err := os.ReadFile(filepath.Join(p.dir, name))
-	if err != nil && !os.IsNotExist(err) {
-		p.t.Fatal(err)
+func (ws *workspace) read(name string) string {
+	ws.t.Helper()
+	b, err := os.ReadFile(filepath.Join(ws.dir, name))
+	if !os.IsNotExist(err) {
+		require.NoError(ws.t, err)
 	}
 	return string(b)
 }
 
 // exitCode runs an example, and returns its output and exit status.
-func (p *place) exitCode(name string, args ...string) (string, int) {
-	p.t.Helper()
-	out, err := p.run(name, args...)
+func (ws *workspace) exitCode(name string, args ...string) (string, int) {
+	ws.t.Helper()
+	out, err := ws.run(name, args...)
 	if exit, ok := errors.AsType[*exec.ExitError](err); ok {
 		return out, exit.ExitCode()
-	} else if err != nil {
-		p.t.Fatal(err)
 	}
+	require.NoError(ws.t, err)
 	return out, 0
 }
 
-// TestNightlyJobRunsOnce: of four machines one does the job. If it fails there, the next one does it.
+// TestNightlyJobRunsOnce starts the job on four machines. The first attempt fails, the second succeeds, and the other
+// machines must skip the job.
 func TestNightlyJobRunsOnce(t *testing.T) {
 	testkind.Slow(t)
-	p := newPlace(t)
-	p.env = append(p.env, "PING=echo ping >> pings")
-	p.script("report", `echo run >> runs; mkdir first 2> /dev/null && exit 1; echo done >> done`)
-	if failed := p.atOnce(4, "nightly.sh", "/jobs/report", "./report"); failed != 1 {
-		t.Errorf("%d have failed, want the first", failed)
-	}
-	if runs, done, pings := p.read("runs"), p.read("done"), p.read("pings"); runs != "run\nrun\n" || done != "done\n" || pings != "ping\n" {
-		t.Errorf("it ran %q, was done %q and pinged %q", runs, done, pings)
-	}
-	if history, err := p.run("zooctl", "lock", "ls", "/jobs/report", "--history"); strings.Count(history, "\n") != 2 {
-		t.Errorf("the history is %q: %v", history, err)
-	}
-	if out, code := p.exitCode("nightly.sh", "/jobs/report"); code != 0 {
-		t.Errorf("after a success the check exits with %d: %s", code, out)
-	}
+	ws := newWorkspace(t)
+	ws.env = append(ws.env, "PING=echo ping >> pings")
+	ws.script("report", `echo run >> runs; mkdir first 2> /dev/null && exit 1; echo done >> done`)
+	assert.Equal(t, 1, ws.runConcurrently(4, "nightly.sh", "/jobs/report", "./report"), "failed machines")
+	assert.Equal(t, "run\nrun\n", ws.read("runs"), "attempts")
+	assert.Equal(t, "done\n", ws.read("done"), "successful attempts")
+	assert.Equal(t, "ping\n", ws.read("pings"), "monitoring pings")
+	history := must.Get(ws.run("zooctl", "lock", "ls", "/jobs/report", "--history"))(t)
+	assert.Equal(t, 2, strings.Count(history, "\n"), "lines in the history %q", history)
+	out, code := ws.exitCode("nightly.sh", "/jobs/report")
+	assert.Zero(t, code, "exit code of the monitoring check after a success: %s", out)
 }
 
 func TestNightlyJobThatFailsRaisesAnAlert(t *testing.T) {
-	p := newPlace(t)
-	if _, code := p.exitCode("nightly.sh", "/jobs/report", "sh", "-c", "exit 3"); code != 3 {
-		t.Errorf("the job has exited with %d", code)
-	}
+	ws := newWorkspace(t)
+	_, code := ws.exitCode("nightly.sh", "/jobs/report", "sh", "-c", "exit 3")
+	assert.Equal(t, 3, code, "exit code of the failing job")
 	for overdue, want := range map[string]int{"26h": 1, "1ms": 2} {
-		p.env = append(p.env, "OVERDUE="+overdue)
-		if out, code := p.exitCode("nightly.sh", "/jobs/report"); code != want {
-			t.Errorf("overdue after %s, the check exits with %d: %s", overdue, code, out)
-		}
+		ws.env = append(ws.env, "OVERDUE="+overdue)
+		out, code := ws.exitCode("nightly.sh", "/jobs/report")
+		assert.Equal(t, want, code, "exit code of the monitoring check with OVERDUE=%s: %s", overdue, out)
 	}
 }
 
 func TestServicesRestartTwoAtATime(t *testing.T) {
 	testkind.Slow(t)
-	p := newPlace(t)
-	p.script("restart", `touch "down.$ID"; ls down.* | wc -l >> together; echo once >> restarts`)
-	p.script("healthy", `[ "$(grep -c once restarts)" -ge 2 ] && rm "down.$ID"`) // the first waits for the second
+	ws := newWorkspace(t)
+	ws.script("restart", `touch "down.$ID"; ls down.* | wc -l >> together; echo once >> restarts`)
+	ws.script("healthy", `[ "$(grep -c once restarts)" -ge 2 ] && rm "down.$ID"`) // the first service stays down until a second one restarts
 	for range 2 {
-		if failed := p.atOnce(5, "rolling-restart.sh", "/web", "./restart", "./healthy"); failed != 0 {
-			t.Errorf("%d have failed", failed)
-		}
-		if n, most := strings.Count(p.read("restarts"), "once"), slices.Max(strings.Fields(p.read("together"))); n != 5 || most != "2" {
-			t.Errorf("%d were restarted, up to %s at a time", n, most)
-		}
+		assert.Zero(t, ws.runConcurrently(5, "rolling-restart.sh", "/web", "./restart", "./healthy"), "failed machines")
+		assert.Equal(t, 5, strings.Count(ws.read("restarts"), "once"), "restarts")
+		assert.Equal(t, "2", slices.Max(strings.Fields(ws.read("together"))), "most services that were down at once")
 	}
 }
 
-func TestRolloutStopsAtAFailureUntilItsGateIsCleared(t *testing.T) {
+func TestRolloutPausesAfterAFailureUntilTheBarrierIsCleared(t *testing.T) {
 	testkind.Slow(t)
-	p := newPlace(t)
-	p.env = append(p.env, "PAUSE=0")
+	ws := newWorkspace(t)
+	ws.env = append(ws.env, "PAUSE=0")
 	restart := func(id, how, healthy string, env ...string) int {
-		machine := *p
-		machine.env = slices.Concat(p.env, env, []string{"ID=" + id})
+		machine := *ws
+		machine.env = slices.Concat(ws.env, env, []string{"ID=" + id})
 		_, code := machine.exitCode("rolling-restart.sh", "/web", "echo $ID >> restarts; "+how, healthy)
 		return code
 	}
 	for id, how := range map[string]string{"unhealthy": ":", "killed": "kill -9 $$"} {
-		_ = os.Remove(p.dir + "/restarts")
-		if bad, next := restart(id, how, "false"), restart(id+"-next", ":", "true", "WAIT=1s"); bad != 1 || (next != 75 && next != 69) || p.read("restarts") != id+"\n" {
-			t.Errorf("%s: exit statuses %d and %d after the restarts %q", id, bad, next, p.read("restarts"))
-		}
-		if _, err := p.run("zooctl", "barrier", "clear", "/web/gate"); err != nil {
-			t.Fatal(err)
-		}
-		if bad, next := restart(id, ":", "true"), restart(id+"-next", ":", "true"); bad != 0 || next != 0 || p.read("restarts") != fmt.Sprintf("%s\n%[1]s\n%[1]s-next\n", id) {
-			t.Errorf("%s, continued: exit statuses %d and %d after the restarts %q", id, bad, next, p.read("restarts"))
-		}
+		_ = os.Remove(ws.dir + "/restarts")
+		assert.Equal(t, 1, restart(id, how, "false"), "exit code of the %s machine", id)
+		assert.Contains(t, []int{75, 69}, restart(id+"-next", ":", "true", "WAIT=1s"), "exit code of the machine after the %s one", id)
+		assert.Equal(t, id+"\n", ws.read("restarts"), "restarts before the barrier is cleared")
+		must.Get(ws.run("zooctl", "barrier", "clear", "/web/gate"))(t)
+		assert.Zero(t, restart(id, ":", "true"), "exit code of the %s machine's retry", id)
+		assert.Zero(t, restart(id+"-next", ":", "true"), "exit code of the machine after the %s one", id)
+		assert.Equal(t, fmt.Sprintf("%s\n%[1]s\n%[1]s-next\n", id), ws.read("restarts"), "restarts after the barrier is cleared")
 	}
 }
 
-func TestMachinesCountWordsTogether(t *testing.T) {
+func TestMapReduceExampleCountsWords(t *testing.T) {
 	testkind.Slow(t)
-	p := newPlace(t)
-	texts := filepath.Join(p.dir, "texts")
-	if err := os.Mkdir(texts, 0o700); err != nil {
-		t.Fatal(err)
-	}
+	ws := newWorkspace(t)
+	texts := filepath.Join(ws.dir, "texts")
+	require.NoError(t, os.Mkdir(texts, 0o700))
 	for i := range 6 {
-		if err := os.WriteFile(fmt.Sprintf("%s/%d.txt", texts, i), []byte("The znode, the session\nand the watch.\n"), 0o600); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, os.WriteFile(fmt.Sprintf("%s/%d.txt", texts, i), []byte("The znode, the session\nand the watch.\n"), 0o600))
 	}
-	if err := os.WriteFile(texts+"/no words", []byte("1 2 3\n"), 0o600); err != nil {
-		t.Fatal(err)
+	require.NoError(t, os.WriteFile(texts+"/no words", []byte("1 2 3\n"), 0o600))
+	assert.Zero(t, ws.runConcurrently(3, "mapreduce.sh", "/counts", texts), "failed machines")
+	if _, err := ws.run("mapreduce.sh", "/counts", texts); err != nil {
+		t.Errorf("a machine that starts after the work is done: %v", err)
 	}
-	if failed := p.atOnce(3, "mapreduce.sh", "/counts", texts); failed != 0 {
-		t.Errorf("%d have failed", failed)
-	}
-	if _, err := p.run("mapreduce.sh", "/counts", texts); err != nil {
-		t.Errorf("who comes late: %v", err)
-	}
-	if got, want := p.read("texts/counts/sum"), "and 6\nsession 6\nthe 18\nwatch 6\nznode 6\n"; got != want {
+	if got, want := ws.read("texts/counts/sum"), "and 6\nsession 6\nthe 18\nwatch 6\nznode 6\n"; got != want {
 		t.Errorf("counted %q, want %q", got, want)
 	}
 }
 
-func TestDeadTaskEndsEveryMachineOfAMapReduce(t *testing.T) {
+func TestMapReduceExampleFailsOnAllMachinesIfATaskFails(t *testing.T) {
 	testkind.Slow(t)
-	p := newPlace(t)
+	ws := newWorkspace(t)
 	texts := t.TempDir()
-	if err := os.Symlink("nowhere", texts+"/gone"); err != nil {
-		t.Fatal(err)
-	}
-	if failed := p.atOnce(3, "mapreduce.sh", "/counts", texts); failed != 3 {
-		t.Errorf("%d of 3 machines have failed", failed)
-	}
+	require.NoError(t, os.Symlink("nowhere", texts+"/gone"))
+	assert.Equal(t, 3, ws.runConcurrently(3, "mapreduce.sh", "/counts", texts), "failed machines")
 }
 
-// TestTasksOutliveKilledWorkers: whichever worker is killed, the tasks are done, and none by two at a time.
-func TestTasksOutliveKilledWorkers(t *testing.T) {
+// TestFleetExampleFinishesTasksWhenWorkersAreKilled checks that all tasks finish and that no task runs on two workers
+// at once.
+func TestFleetExampleFinishesTasksWhenWorkersAreKilled(t *testing.T) {
 	testkind.Slow(t)
-	p := newPlace(t)
+	ws := newWorkspace(t)
 	testkind.Linux(t, "the program flock")
-	p.script("task", `exec 9> "lock.$ZOOCTL_TASK"; flock -n 9 || echo "$ZOOCTL_TASK" >> together; sleep 0.1; cat`)
-	fleet := p.command("fleet.sh", "/jobs", "3", "./task")
+	// The last tasks block while this file exists, so that there is always a busy worker to kill.
+	hold := filepath.Join(ws.dir, "hold")
+	require.NoError(t, os.WriteFile(hold, nil, 0o600))
+	ws.script("task", `exec 9> "lock.$ZOOCTL_TASK"; flock -n 9 || echo "$ZOOCTL_TASK" >> together; sleep 0.1
+		n=$(cat); while [ "$n" -ge 50 ] && [ -e hold ]; do sleep 0.1; done; echo "$n"`)
+	fleet := ws.command("fleet.sh", "/jobs", "3", "./task")
 	fleet.Stderr = os.Stderr
-	if err := fleet.Start(); err != nil {
-		t.Fatal(err)
-	}
+	fleet.Cancel = func() error { return fleet.Process.Signal(syscall.SIGTERM) } // SIGKILL would leave the workers running
+	require.NoError(t, fleet.Start())
 	var numbers strings.Builder
 	for i := range 60 {
 		fmt.Fprintln(&numbers, i)
 	}
-	submit := p.command("zooctl", "pool", "submit", "/jobs", "--lines", "--tries", "50")
+	submit := ws.command("zooctl", "pool", "submit", "/jobs", "--lines", "--tries", "50")
 	submit.Stdin = strings.NewReader(numbers.String())
 	if out, err := submit.CombinedOutput(); err != nil {
-		t.Fatal(err, string(out))
+		t.Fatalf("pool submit: %v\n%s", err, out)
 	}
 	for range 4 {
-		if err := syscall.Kill(p.busy(), syscall.SIGKILL); err != nil {
-			t.Fatal(err)
-		}
+		pid := ws.busyWorkerPID()
+		require.NoError(t, syscall.Kill(pid, syscall.SIGKILL))
+		testwait.Until(t, "the killed worker is gone", func() bool { return syscall.Kill(pid, 0) != nil })
 	}
-	out, err := p.run("zooctl", "pool", "wait", "/jobs", "--text", "-w", patience.String())
-	if err != nil {
-		t.Error(err)
-	}
-	if out != strings.ReplaceAll(numbers.String(), "\n", "") && out != numbers.String() {
-		t.Errorf("the results are %q", out)
-	}
-	if together := p.read("together"); together != "" {
-		t.Errorf("done by two at a time: %q", together)
-	}
-	if err := fleet.Process.Signal(syscall.SIGTERM); err != nil {
-		t.Fatal(err)
-	}
-	if err := fleet.Wait(); err != nil {
-		t.Errorf("the fleet has ended: %v", err)
-	}
+	require.NoError(t, os.Remove(hold))
+	out, err := ws.run("zooctl", "pool", "wait", "/jobs", "--text", "-w", testwait.Timeout.String())
+	assert.NoError(t, err)
+	assert.Equal(t, numbers.String(), out, "task results")
+	assert.Empty(t, ws.read("together"), "tasks that ran on two workers at once")
+	require.NoError(t, fleet.Process.Signal(syscall.SIGTERM))
+	assert.NoError(t, fleet.Wait(), "fleet.sh after SIGTERM")
 }
 
-// busy is the process of a worker that does something.
-func (p *place) busy() int {
-	p.t.Helper()
-	ctx, cancel := context.WithTimeout(p.t.Context(), patience)
-	defer cancel()
-	for ; ctx.Err() == nil; time.Sleep(20 * time.Millisecond) {
-		out, err := p.run("zooctl", "pool", "status", "/jobs", "-o", "json")
+// busyWorkerPID waits until a worker is running a task, and returns the worker's PID.
+func (ws *workspace) busyWorkerPID() (pid int) {
+	ws.t.Helper()
+	testwait.Until(ws.t, "a worker runs a task", func() bool {
+		out, err := ws.run("zooctl", "pool", "status", "/jobs", "-o", "json")
 		var status struct {
 			Workers []struct{ Pid, Running int }
 		}
 		if err != nil || json.Unmarshal([]byte(out), &status) != nil {
-			continue
+			return false
 		}
 		for _, w := range status.Workers {
 			if w.Running > 0 && syscall.Kill(w.Pid, 0) == nil {
-				return w.Pid
+				pid = w.Pid
+				return true
 			}
 		}
-	}
-	p.t.Fatal("no worker does anything")
-	return 0
+		return false
+	})
+	return pid
 }

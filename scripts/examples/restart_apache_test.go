@@ -14,29 +14,31 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
 	"github.com/zooctl/zooctl/internal/await"
 	"github.com/zooctl/zooctl/internal/testutil/apachetest"
+	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/ops"
 )
 
-// stockServers starts three Apache servers with the settings of zoo_sample.cfg, which allow only the word srvr.
-func stockServers(t *testing.T) (servers []*apachetest.Server, addresses []string) {
+// startDefaultServers starts three Apache servers with the settings of zoo_sample.cfg, which allow only the admin
+// command srvr.
+func startDefaultServers(t *testing.T) (servers []*apachetest.Server, addresses []string) {
 	t.Helper()
 	jars := os.Getenv("ZOOCTL_TEST_DIST")
 	if jars == "" {
 		t.Skip("needs the jars of ZOOCTL_TEST_DIST")
 	}
 	servers, err := apachetest.New(t.TempDir(), jars, 3)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	for _, s := range servers {
-		s.Config = append(s.Config, "initLimit=10", "syncLimit=5") // the last value counts
+		s.Config = append(s.Config, "initLimit=10", "syncLimit=5") // later settings override earlier ones
 		t.Cleanup(s.Kill)
-		if err := s.Start(); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, s.Start())
 		addresses = append(addresses, s.Address)
 	}
 	return servers, addresses
@@ -53,22 +55,18 @@ func writeUntil(ctx context.Context, conn *ops.Conn) (acknowledged []string) {
 	return acknowledged
 }
 
+// TestApacheRestartsUnderAWriterThatLosesNothing checks that a rolling restart preserves a client's session and all
+// its acknowledged writes.
 func TestApacheRestartsUnderAWriterThatLosesNothing(t *testing.T) {
 	testkind.SlowOnApache(t)
-	testkind.Apache(t, "it is about a stock zoo.cfg")
-	servers, addresses := stockServers(t)
-	p := newPlaceOn(t, func(*testing.T, string) string { return strings.Join(addresses, ",") })
-	if _, err := p.run("zooctl", "health", "-w", patience.String()); err != nil {
-		t.Fatal(err)
-	}
-	conn, err := ops.Dial(t.Context(), ops.Config{Servers: addresses, SessionTimeout: 40 * time.Second})
-	if err != nil {
-		t.Fatal(err)
-	}
+	testkind.Apache(t, "it tests Apache's default zoo.cfg")
+	servers, addresses := startDefaultServers(t)
+	ws := newWorkspaceOn(t, func(*testing.T, string) string { return strings.Join(addresses, ",") })
+	must.Get(ws.run("zooctl", "health", "-w", testwait.Timeout.String()))(t)
+	conn, err := ops.Dial(t.Context(), ops.Config{Servers: addresses, SessionTimeout: testwait.SessionTimeout, ConnectTimeout: testwait.Timeout})
+	require.NoError(t, err)
 	defer func() { _ = conn.Close() }()
-	if _, err := conn.Create(t.Context(), "/writer", nil, ops.CreateOptions{Ephemeral: true}); err != nil {
-		t.Fatal(err)
-	}
+	must.Get(conn.Create(t.Context(), "/writer", nil, ops.CreateOptions{Ephemeral: true}))(t)
 	writing, stop := context.WithCancel(t.Context())
 	var acknowledged []string
 	var writer sync.WaitGroup
@@ -76,21 +74,18 @@ func TestApacheRestartsUnderAWriterThatLosesNothing(t *testing.T) {
 	defer writer.Wait()
 	defer stop()
 
-	roles := restartAll(t, p, servers)
+	roles := restartAll(t, ws, servers)
 	stop()
 	writer.Wait()
 
-	if strings.Join(roles, " ") != "follower follower leader" || len(acknowledged) == 0 {
-		t.Errorf("it has restarted %q, under %d writes", roles, len(acknowledged))
-	}
+	assert.Equal(t, []string{"follower", "follower", "leader"}, roles, "roles of the restarted servers")
+	assert.NotEmpty(t, acknowledged, "acknowledged writes")
 	t.Logf("%d writes were acknowledged", len(acknowledged))
 	for _, address := range addresses {
-		out, err := p.run("zooctl", "-z", address, "ls", "--sync", "/")
-		if err != nil {
-			t.Fatal(err)
-		}
+		out, err := ws.run("zooctl", "-z", address, "ls", "--sync", "/")
+		require.NoError(t, err)
 		names := strings.Fields(out)
-		for _, name := range append(acknowledged, "writer") { // which shows that the session has survived
+		for _, name := range append(acknowledged, "writer") { // the ephemeral znode /writer proves that the session survived
 			if !slices.Contains(names, name) {
 				t.Errorf("%s lacks /%s", address, name)
 			}
@@ -98,17 +93,15 @@ func TestApacheRestartsUnderAWriterThatLosesNothing(t *testing.T) {
 	}
 }
 
-// restartAll runs the script, whose command asks this process for each restart. It returns the roles that the
-// restarted servers had.
-func restartAll(t *testing.T, p *place, servers []*apachetest.Server) (roles []string) {
+// restartAll runs restart-zookeeper.sh and performs each restart that the script requests. It returns the roles that
+// the servers had before their restarts.
+func restartAll(t *testing.T, ws *workspace, servers []*apachetest.Server) (roles []string) {
 	t.Helper()
-	script := p.command("restart-zookeeper.sh", `echo "restart $server"; read -r`)
+	script := ws.command("restart-zookeeper.sh", `echo "restart $server"; read -r`)
 	script.Stderr = t.Output()
 	done, err1 := script.StdinPipe()
 	requests, err2 := script.StdoutPipe()
-	if err := cmp.Or(err1, err2, script.Start()); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, cmp.Or(err1, err2, script.Start()))
 	for lines := bufio.NewScanner(requests); lines.Scan(); {
 		i := slices.IndexFunc(servers, func(s *apachetest.Server) bool { return lines.Text() == "restart "+s.Address })
 		if i < 0 {
@@ -122,12 +115,8 @@ func restartAll(t *testing.T, p *place, servers []*apachetest.Server) (roles []s
 		if err = cmp.Or(err, servers[i].Start()); err == nil {
 			_, err = fmt.Fprintln(done)
 		}
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 	}
-	if err := script.Wait(); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, script.Wait())
 	return roles
 }

@@ -6,30 +6,29 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+
+	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 )
 
 func TestZooKeeperRestartsWithTheLeaderLastAndStopsAtAFailure(t *testing.T) {
-	testkind.Slow(t)
+	testkind.Timed(t) // a stall can trigger an election, or use up WAIT while the servers are healthy
 	testkind.SkipIfShort(t)
-	p := newPlace(t)
-	p.env = append(p.env, "XDG_STATE_HOME="+t.TempDir())
-	p.script("kill-server", `zooctl cluster status | awk -v s="$server" 'index($0, s) { print $1 }' > id
+	ws := newWorkspace(t)
+	ws.env = append(ws.env, "XDG_STATE_HOME="+t.TempDir())
+	ws.script("kill-server", `zooctl cluster status | awk -v s="$server" 'index($0, s) { print $1 }' > id
 zooctl health | awk -v s="$server" '$1 == s { print $2 }' >> roles
 zooctl cluster kill "$(cat id)"`)
-	p.script("rollout", `set -e
+	ws.script("rollout", `set -e
 "$1" './kill-server && zooctl cluster start "$(cat id)"'
 if WAIT=3s "$1" ./kill-server; then exit 1; fi`)
-	if _, err := p.run("zooctl", "cluster", "run", "-n", "3", "--", "./rollout", p.command("restart-zookeeper.sh").Path); err != nil {
-		t.Fatal(err)
-	}
-	if roles := strings.Fields(p.read("roles")); strings.Join(roles, " ") != "follower follower leader follower" {
-		t.Errorf("it has restarted %q", roles)
-	}
+	must.Get(ws.run("zooctl", "cluster", "run", "-n", "3", "--", "./rollout", ws.command("restart-zookeeper.sh").Path))(t)
+	assert.Equal(t, []string{"follower", "follower", "leader", "follower"}, strings.Fields(ws.read("roles")), "roles of the restarted servers")
 }
 
 func TestZooKeeperRestartWithoutACommandShowsItsUsage(t *testing.T) {
-	if out, err := newPlace(t).command("restart-zookeeper.sh").CombinedOutput(); err == nil || !strings.HasPrefix(string(out), "usage: ") {
-		t.Errorf("%v: %s", err, out)
-	}
+	out, err := newWorkspace(t).command("restart-zookeeper.sh").CombinedOutput()
+	assert.Error(t, err, "restart-zookeeper.sh without arguments")
+	assert.Regexp(t, "^usage: ", string(out), "output of restart-zookeeper.sh")
 }

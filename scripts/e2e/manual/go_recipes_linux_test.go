@@ -13,12 +13,16 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 )
 
-// otherOutputs matches the correct outputs of the examples whose output can differ from the documented one.
+// otherOutputs maps an example's name to a pattern for the outputs that are also correct after a fault.
 var otherOutputs = map[string]string{
 	"recipesExampleAcquire":  `lost: .*\n`,
 	"recipesExampleHeld_Run": `(/locks/\w+\n)*\d+ true\n`,
@@ -35,6 +39,9 @@ func TestGoRecipeExamplesSurviveFaults(t *testing.T) {
 	testkind.Embedded(t, "it expires the sessions of killed processes")
 	t.Parallel()
 	program, outputs := buildGoExamples(t)
+	for name := range otherOutputs {
+		assert.Contains(t, outputs, name, "otherOutputs has an unused entry")
+	}
 	ensemble := clustertest.New(t)
 	for name, output := range outputs {
 		pattern := regexp.QuoteMeta(output)
@@ -66,7 +73,7 @@ func (e goExample) interrupt(t *testing.T, ensemble *clustertest.Ensemble, fault
 	chroot, proxy, conn := fmt.Sprint("/", e.name, fault, n), ensemble.Proxy(), ensemble.Connect()
 	defer conn.Close()
 	_, err := conn.Create(t.Context(), chroot, nil, ops.CreateOptions{})
-	must(t, err)
+	require.NoError(t, err)
 	proxy.OptionalFault(fmt.Sprint(map[string]string{"kill": "silence 1h", "expire": "expire"}[fault], " write at ", n))
 	fired := func() bool {
 		return slices.ContainsFunc(proxy.Trace(), func(l clustertest.TraceLine) bool {
@@ -74,9 +81,9 @@ func (e goExample) interrupt(t *testing.T, ensemble *clustertest.Ensemble, fault
 		})
 	}
 	first := startParticipant(t, "", nil, e.program, e.name, proxy.Servers(), chroot)
-	clustertest.Until(t, "the example exits or reaches the fault", func() bool { return first.hasExited() || fired() })
+	testwait.Until(t, "the example exits or reaches the fault", func() bool { return first.hasExited() || fired() })
 	if fault == "kill" {
-		_ = first.cmd.Process.Kill() // it may have exited
+		_ = first.cmd.Process.Kill() // the process may have exited already
 	}
 	if code := first.wait(); code == 0 || (fault == "expire" && code != 1) { // log.Fatal exits with 1
 		e.check(t, first, fmt.Sprint("fault at write ", n))
@@ -110,12 +117,13 @@ import (
 	"context"
 	"log"
 	"os"
+	"time"
 
 	"github.com/zooctl/zooctl/ops"
 )
 
 func dial() (*ops.Conn, func() error) {
-	conn, err := ops.Dial(context.Background(), ops.Config{Servers: os.Args[2:3], Chroot: os.Args[3]})
+	conn, err := ops.Dial(context.Background(), ops.Config{Servers: os.Args[2:3], Chroot: os.Args[3], ConnectTimeout: time.Minute})
 	if err != nil {
 		log.Fatal(err)
 	}
@@ -134,7 +142,7 @@ func buildGoExamples(t *testing.T) (program string, outputs map[string]string) {
 	var table strings.Builder
 	for _, name := range slices.Concat(top, nested) {
 		file, err := parser.ParseFile(token.NewFileSet(), name, nil, parser.ParseComments)
-		must(t, err)
+		require.NoError(t, err)
 		pkg := filepath.Base(filepath.Dir(name))
 		for _, example := range doc.Examples(file) {
 			outputs[pkg+"Example"+example.Name] = example.Output
@@ -143,10 +151,10 @@ func buildGoExamples(t *testing.T) (program string, outputs map[string]string) {
 		source := strings.NewReplacer("package "+file.Name.Name, "package main", "func Example", "func "+pkg+"Example",
 			"clustertest.Sandbox()", "dial()", `"github.com/zooctl/zooctl/localcluster/clustertest"`, "").Replace(readFile(t, name))
 		copied := fmt.Sprintf("%s/example%d.go", dir, len(build.Args))
-		must(t, os.WriteFile(copied, []byte(source), 0o600))
+		require.NoError(t, os.WriteFile(copied, []byte(source), 0o600))
 		build.Args = append(build.Args, copied)
 	}
-	must(t, os.WriteFile(dir+"/main.go", fmt.Appendf(nil, goExamplesMain, &table), 0o600))
+	require.NoError(t, os.WriteFile(dir+"/main.go", fmt.Appendf(nil, goExamplesMain, &table), 0o600))
 	if out, err := build.CombinedOutput(); err != nil {
 		t.Fatalf("building the examples: %v\n%s", err, out)
 	}

@@ -11,6 +11,8 @@ import (
 
 	"github.com/rogpeppe/go-internal/txtar"
 	"github.com/spf13/cobra"
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 	"golang.org/x/sync/errgroup"
 
 	"github.com/zooctl/zooctl/cmd"
@@ -20,16 +22,14 @@ import (
 	"github.com/zooctl/zooctl/scripts/internal/transcript"
 )
 
-// TestHelpExamples runs the examples of each page of help in bash, on an ensemble of its own. They must succeed
-// in the order of the page, unless testdata/help_pages.txtar says what else they need or do.
+// TestHelpExamples runs the examples of each help page in bash, with a separate ensemble per page. The examples must
+// succeed in order. testdata/help_pages.txtar declares any extra setup and expected failures.
 func TestHelpExamples(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	t.Parallel()
 	archive, err := txtar.ParseFile("testdata/help_pages.txtar")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	scripts := map[string]string{}
 	for _, f := range archive.Files {
 		for page := range strings.SplitSeq(f.Name, ", ") {
@@ -37,7 +37,7 @@ func TestHelpExamples(t *testing.T) {
 		}
 	}
 	var pages errgroup.Group
-	pages.SetLimit(8) // a page mostly waits, so t.Parallel's one test per core would leave the cores idle
+	pages.SetLimit(8) // the subtests mostly wait, so run more of them at once than t.Parallel would
 	for all := []*cobra.Command{cmd.Tree()}; len(all) > 0; all = append(all[1:], all[0].Commands()...) {
 		page := pageOf(all[0])
 		if len(page.examples) == 0 {
@@ -47,20 +47,18 @@ func TestHelpExamples(t *testing.T) {
 		delete(scripts, page.name)
 		pages.Go(func() error {
 			t.Run(page.name, func(t *testing.T) {
-				if err := page.run(t); err != nil {
-					t.Error(err)
-				}
+				assert.NoError(t, page.run(t))
 			})
 			return nil
 		})
 	}
-	_ = pages.Wait() // the subtests report
+	_ = pages.Wait() // the subtests report their own failures
 	for name := range scripts {
 		t.Errorf("help_pages.txtar has a script for %q, which has no examples", name)
 	}
 }
 
-func TestWhatMakesAnExampleUntrue(t *testing.T) {
+func TestBrokenHelpExamplesAreDetected(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	t.Parallel()
@@ -71,21 +69,20 @@ func TestWhatMakesAnExampleUntrue(t *testing.T) {
 		{"zooctl exists /app || ./start.sh", "", "./start.sh has not run"},
 		{"zooctl exists /app", "exits 1 1", "exits with 0"},
 		{"zooctl get /missing", "exits 66 1", "does not list 66"},
-		{"zooctl get /app/config", "keeps_running 1 false", "has ended"},
+		{"zooctl get /app/config", "keeps_running 1 false", "exited early"},
 		{"zooctl -z zk9 ls /", "", "names another host"},
+		{"zooctl ls /", "cannot_run 2 'unused exception'", "there is no example 2"},
 	} {
 		page := helpPage{name: "exists", examples: []string{c.example}, script: c.script}
-		if err := page.run(t); err == nil || !strings.Contains(err.Error(), c.want) {
-			t.Errorf("%s: got %v, want %q", c.example, err, c.want)
-		}
+		assert.ErrorContains(t, page.run(t), c.want, "running the example %q", c.example)
 	}
 }
 
-// helpPage is the examples of a command, and the script that runs them.
+// helpPage holds a command's help examples and the script that runs them.
 type helpPage struct {
 	name     string
 	examples []string
-	atPrompt bool // they are lines for zooctl's shell
+	atPrompt bool // the examples are commands for 'zooctl shell' instead of bash
 	script   string
 }
 

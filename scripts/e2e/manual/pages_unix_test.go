@@ -10,6 +10,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/scripts/internal/transcript"
 )
@@ -18,6 +20,7 @@ var update = flag.Bool("update", false, "write the real output into the transcri
 
 func TestMain(m *testing.M) { os.Exit(transcript.Main(m)) }
 
+// TestTranscripts runs the terminal sessions shown in the manual and compares their output with the text.
 func TestTranscripts(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SkipIfShort(t)
@@ -26,9 +29,7 @@ func TestTranscripts(t *testing.T) {
 	total := 0
 	for _, file := range append(files, "../../../README.md", "testdata/upgrading.md") {
 		page, err := os.ReadFile(file)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		run, _, err := transcript.Count(string(page))
 		if err != nil {
 			t.Errorf("%s: %v", file, err)
@@ -46,21 +47,19 @@ func TestTranscripts(t *testing.T) {
 }
 
 func checkPage(t *testing.T, file, page string) {
-	if python := ".cache/venv/bin/python"; strings.Contains(page, python) { // 'make tools' installs it, with kazoo
+	if python := ".cache/venv/bin/python"; strings.Contains(page, python) { // 'make tools' installs this interpreter, with kazoo
 		testkind.Program(t, "../../../"+python)
 	}
 	sandbox := transcript.NewSandbox(t)
 	if *update {
-		sandbox.Patience = 15 * time.Second // output of a command that keeps running is wrong only after that
+		sandbox.Patience = 15 * time.Second // outdated output of a long-running command is detected only by this timeout
 	}
 	differences, err := sandbox.Play(page)
 	if err != nil {
 		t.Errorf("%s:%v", file, err)
 	}
 	if *update && len(differences) > 0 {
-		if err := os.WriteFile(file, []byte(transcript.Correct(page, differences)), 0o644); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, os.WriteFile(file, []byte(transcript.Correct(page, differences)), 0o644))
 		return
 	}
 	for _, d := range differences {

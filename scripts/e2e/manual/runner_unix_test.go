@@ -6,35 +6,36 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/scripts/internal/transcript"
 )
 
 func console(lines ...string) string { return "```console\n" + strings.Join(lines, "\n") + "\n```\n" }
 
-func TestWrongOutputIsFoundAndCorrected(t *testing.T) {
+func TestWrongTranscriptOutputIsDetectedAndCorrected(t *testing.T) {
 	testkind.SkipIfShort(t)
 	t.Parallel()
 	page := func(value string) string {
 		return console("$ zooctl create /color blue", "/color", "$ zooctl get /color", value)
 	}
 	differences, err := transcript.NewSandbox(t).Play(page("red"))
-	if err != nil || len(differences) != 1 || differences[0].Line != 5 {
-		t.Fatalf("got %v, %v; want a difference in line 5", differences, err)
-	}
-	if got := transcript.Correct(page("red"), differences); got != page("blue") {
-		t.Errorf("the corrected page is\n%s", got)
-	}
+	require.NoError(t, err)
+	require.Len(t, differences, 1, "differences")
+	assert.Equal(t, 5, differences[0].Line, "line of the difference")
+	assert.Equal(t, page("blue"), transcript.Correct(page("red"), differences), "corrected page")
 }
 
-func TestWhatMakesATranscriptUntrue(t *testing.T) {
+func TestOnlyAccurateTranscriptsPass(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	t.Parallel()
 	sandbox := transcript.NewSandbox(t)
 	for _, c := range []struct {
 		name, page string
-		isTrue     bool
+		valid      bool
 	}{
 		{"another time, id and address", console("$ echo 10:00:01 0x1f 25ms db1:80", "23:59:59 0xabc 3s web1:811"), true},
 		{"an ellipsis", console("$ echo a b c; seq 4", "a … c", "…", "4"), true},
@@ -59,8 +60,6 @@ func TestWhatMakesATranscriptUntrue(t *testing.T) {
 		{"a command that has ended", "<!-- keeps running -->\n" + console("$ false", "waiting"), false},
 	} {
 		differences, err := sandbox.Play(c.page)
-		if isTrue := err == nil && len(differences) == 0; isTrue != c.isTrue {
-			t.Errorf("%s: got %v, %v", c.name, differences, err)
-		}
+		assert.Equal(t, c.valid, err == nil && len(differences) == 0, "whether a page with %s passes; differences: %v; error: %v", c.name, differences, err)
 	}
 }

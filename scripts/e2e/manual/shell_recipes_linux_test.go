@@ -6,6 +6,8 @@ import (
 	"regexp"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 )
 
@@ -17,15 +19,15 @@ func TestShellRecipeExamplesSurviveFaults(t *testing.T) {
 	testkind.Program(t, "bash")
 	t.Parallel()
 	script, err := filepath.Abs("testdata/recipes.bash")
-	must(t, err)
+	require.NoError(t, err)
 	self, err := os.Executable()
-	must(t, err)
+	require.NoError(t, err)
 	for _, check := range regexp.MustCompile(`(?m)^check_(\w+)\(\)`).FindAllStringSubmatch(readFile(t, script), -1) {
 		for _, fault := range []string{"kill", "expire"} {
 			t.Run(check[1]+"/"+fault, func(t *testing.T) {
 				t.Parallel()
 				dir := t.TempDir()
-				must(t, os.Symlink(self, dir+"/zooctl"))
+				require.NoError(t, os.Symlink(self, dir+"/zooctl"))
 				env := []string{"TRANSCRIPT_IS_ZOOCTL=1", "PATH=" + dir + ":" + os.Getenv("PATH"), "HOME=" + dir, "XDG_STATE_HOME=", "XDG_CONFIG_HOME="}
 				p := startParticipant(t, dir, env, "zooctl", "cluster", "run", "-n", "1", "--", "bash", script, check[1], fault)
 				if code := p.wait(); code != 0 {

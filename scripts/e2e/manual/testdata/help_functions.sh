@@ -1,5 +1,5 @@
-# The fixture and the functions of help_pages.txtar. TestHelpExamples sets page, at_prompt, examples
-# (from 1) and, if the page's script speaks of them, free ports.
+# Setup and helper functions for the scripts in help_pages.txtar. TestHelpExamples sets the variables page, at_prompt
+# and examples (indexed from 1). If the script mentions ports, it also sets ports to a list of free ones.
 
 set -o pipefail
 ((BASH_VERSINFO < 5)) || shopt -s inherit_errexit
@@ -7,15 +7,15 @@ handled=() replacements=() typed_before=
 
 fail() { echo "FAILED: $*" >&2; exit 1; }
 
-# stub FILE [LINE] writes a program that records its run.
+# stub FILE [LINE] writes a program that records that it was called, and then runs LINE.
 stub() { printf '#!/bin/sh\necho "%s" >> "$HOME/.ran"\n%s\n' "${1#bin/}" "${2-}" > "$1"; chmod +x "$1"; }
 ran() { grep -qxF -- "$1" .ran; }
 printed() { grep -qE -- "$1" .printed; }
 
-# instead_of TEXT REPLACEMENT changes what cannot exist in a test: a host, a port, a path of the system, an id.
+# instead_of TEXT REPLACEMENT replaces a host, port, system path or ID in the examples with one that the test can use.
 instead_of() { replacements+=("$1" "$2"); }
 
-# select_example N sets line to the example as it is run.
+# select_example N sets $line to example N, with all replacements applied.
 select_example() {
 	local i
 	line=${examples[$1]-}
@@ -29,10 +29,10 @@ select_example() {
 	if $at_prompt; then line="printf '%s\n' $(printf '%q ' "$typed_before" "$line") | zooctl shell"; fi
 }
 
-# example N runs it in this shell. Each of its commands must succeed, and each ./program must run.
+# example N runs example N in this shell. All its commands must succeed, and every ./program in it must be called.
 example() {
 	select_example "$1"
-	trap 'echo "FAILED: it exits with $?" >&2' EXIT
+	trap 'echo "FAILED: the example exits with $?" >&2' EXIT
 	eval "$line"
 	trap - EXIT
 	local program
@@ -46,17 +46,17 @@ other_examples() {
 	for n in "${!examples[@]}"; do [[ ${handled[n]-} ]] || example "$n"; done
 }
 
-# exits STATUS[,STATUS] N is for an example whose answer is a status that the page lists.
+# exits CODE[,CODE] N checks that example N exits with one of the codes, and that the help page documents the code.
 exits() {
 	local status=0
 	select_example "$2"
 	(eval "$line") || status=$?
-	[[ ,$1, = *,$status,* ]] || fail "it exits with $status, not with $1"
+	[[ ,$1, = *,$status,* ]] || fail "the example exits with $status, want $1"
 	zooctl help $page > .help
 	((status == 0)) || grep -qE "^  $status " .help || fail "the page does not list $status"
 }
 
-# keeps_running N CONDITION starts an example, waits until the line CONDITION succeeds, and ends the example.
+# keeps_running N CONDITION starts example N, waits until the command CONDITION succeeds, and terminates the example.
 keeps_running() {
 	select_example "$1"
 	: > .printed
@@ -65,10 +65,10 @@ keeps_running() {
 	set +m
 	local job=$!
 	until eval "$2"; do
-		kill -0 $job 2> /dev/null || fail "it has ended: $(cat .printed)"
+		kill -0 $job 2> /dev/null || fail "the example exited early: $(cat .printed)"
 		sleep 0.05
 	done
-	kill -TERM -- -$job || fail "it has ended: $(cat .printed)"
+	kill -TERM -- -$job || fail "the example exited early: $(cat .printed)"
 	wait $job || true
 	while kill -0 -- -$job 2> /dev/null && ps -A -o pgid= -o stat= | grep -E "^ *$job +[^Z ]" > /dev/null; do sleep 0.02; done
 }
@@ -84,19 +84,22 @@ together() {
 	handled[$2]=yes
 }
 
-# cannot_run N REASON leaves an example to TestExamples of package cmd, which only parses it.
-cannot_run() { [[ $2 ]] && handled[$1]=yes; }
+# cannot_run N REASON skips example N. The tests of package cmd still check its syntax.
+cannot_run() {
+	[[ ${examples[$1]-} ]] || fail "there is no example $1"
+	[[ $2 ]] && handled[$1]=yes
+}
 
 await() { until "$@" > /dev/null 2>&1; do sleep 0.05; done; }
 
-# holding WORD… leaves 'zooctl WORD… -- CMD' in the background, and returns once CMD runs.
+# holding ARG… starts 'zooctl ARG… -- CMD' in the background, and returns once CMD is running.
 holding() {
 	rm -f .holds
 	zooctl "$@" -- sh -c "touch .holds; ${holder-exec sleep 600}" &
 	await test -e .holds
 }
 
-# three_servers_on_free_ports replaces the cluster "dev".
+# three_servers_on_free_ports recreates the cluster "dev" with three servers.
 three_servers_on_free_ports() {
 	zooctl cluster down dev
 	zooctl cluster up dev -n 3 --ports "${ports[0]},${ports[1]},${ports[2]}"

@@ -74,8 +74,8 @@ interrupt_job() {
 }
 restart_if_killed() { [ "$fault" = expire ] || start a; }
 
-# takeover LINE CODE FINISHED checks that an interrupted job is terminated and reported with CODE, and that
-# FINISHED lists who has done the job after b has taken over and a has been restarted.
+# takeover LINE CODE FINISHED interrupts participant a, and checks that its job is terminated and that it exits with
+# CODE. Then b takes over and a restarts. FINISHED lists the participants that must have completed the job.
 takeover() {
   start_victim "$1" has_started a
   start b "$1"

@@ -8,7 +8,9 @@ import (
 	"syscall"
 	"testing"
 
-	"github.com/zooctl/zooctl/localcluster/clustertest"
+	"github.com/stretchr/testify/require"
+
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
 )
 
 // participant is a process that takes part in a recipe example.
@@ -22,16 +24,16 @@ type participant struct {
 // startParticipant runs argv in its own process group, which is killed when the test finishes.
 func startParticipant(t *testing.T, dir string, env []string, argv ...string) *participant {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), 2*clustertest.Patience)
+	ctx, cancel := context.WithTimeout(t.Context(), 2*testwait.Timeout)
 	p := &participant{t: t, logs: t.TempDir(), exited: make(chan struct{})}
 	p.cmd = exec.CommandContext(ctx, "sh", append([]string{"-c", `exec "$@" >"$0/stdout" 2>"$0/stderr"`, p.logs}, argv...)...)
 	p.cmd.Dir, p.cmd.Env, p.cmd.SysProcAttr = dir, append(os.Environ(), env...), &syscall.SysProcAttr{Setpgid: true}
 	p.cmd.Cancel = func() error { return syscall.Kill(-p.cmd.Process.Pid, syscall.SIGKILL) }
 	t.Cleanup(cancel)
-	must(t, p.cmd.Start())
+	require.NoError(t, p.cmd.Start())
 	go func() {
 		defer close(p.exited)
-		_ = p.cmd.Wait() // wait returns the exit code
+		_ = p.cmd.Wait() // participant.wait reports the exit code
 	}()
 	t.Cleanup(func() { <-p.exited })
 	return p
@@ -58,13 +60,6 @@ func (p *participant) output(stream string) string {
 func readFile(t *testing.T, name string) string {
 	t.Helper()
 	text, err := os.ReadFile(name)
-	must(t, err)
+	require.NoError(t, err)
 	return string(text)
-}
-
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
 }
