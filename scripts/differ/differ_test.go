@@ -12,7 +12,11 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/localcluster"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/localcluster/server"
@@ -21,40 +25,34 @@ import (
 func TestMain(m *testing.M) { os.Exit(clustertest.Main(m)) }
 
 const (
-	// workers run sequences beside each other.
+	// workers is the number of request sequences that run concurrently.
 	workers = 8
-	// enough differences are told before a campaign ends.
-	enough = 3
-	// startTime bounds the start of Apache's servers.
-	startTime = 3 * time.Minute
-	// never is when znodes that the servers collect are collected here.
-	never = math.MaxInt32 * time.Millisecond
+	// maxDifferences is the number of reported differences after which the test stops.
+	maxDifferences = 3
+	// noCleanupInterval is so long that the servers never delete empty containers or expired TTL znodes.
+	noCleanupInterval = math.MaxInt32 * time.Millisecond
 )
 
-func embedded(t *testing.T, name string, configure func(*server.Config)) *ensemble {
+func startEmbedded(t *testing.T, name string, configure func(*server.Config)) *ensemble {
 	t.Helper()
 	addrs := clustertest.Embedded(t, serverCount, func(cfg *server.Config) {
-		cfg.EnforceQuota, cfg.SuperDigest, cfg.ContainerInterval, cfg.NoSync = true, superDigest, never, true
+		cfg.EnforceQuota, cfg.SuperDigest, cfg.ContainerInterval, cfg.NoSync = true, superDigest, noCleanupInterval, true
 		configure(cfg)
 	})
 	return &ensemble{name: name, addrs: strings.Split(addrs, ",")}
 }
 
-func apache(t *testing.T) *ensemble {
+func startApache(t *testing.T) *ensemble {
 	t.Helper()
-	// What the JVM takes from here goes before the command line.
+	// The JVM gives _JAVA_OPTIONS precedence over its command line.
 	t.Setenv("_JAVA_OPTIONS", "-Dzookeeper.enforceQuota=true -Dzookeeper.DigestAuthenticationProvider.superDigest="+superDigest+
-		" -Dznode.container.checkIntervalMs="+strconv.FormatInt(never.Milliseconds(), 10)+" -Dzookeeper.forceSync=no")
-	ctx, cancel := context.WithTimeout(context.Background(), startTime)
+		" -Dznode.container.checkIntervalMs="+strconv.FormatInt(noCleanupInterval.Milliseconds(), 10)+" -Dzookeeper.forceSync=no")
+	ctx, cancel := context.WithTimeout(context.Background(), testwait.Timeout)
 	defer cancel()
 	cluster, status, err := localcluster.Temporary(ctx, localcluster.Spec{Size: serverCount, Engine: "apache"})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	t.Cleanup(func() {
-		if err := cluster.Down(context.Background(), false); err != nil {
-			t.Error(err)
-		}
+		assert.NoError(t, cluster.Down(context.Background(), false))
 	})
 	version, _, _ := strings.Cut(status.Nodes[0].Version, "-")
 	e := &ensemble{name: version, addrs: status.Servers, isZK38: strings.HasPrefix(version, "3.8.")}
@@ -66,66 +64,63 @@ func apache(t *testing.T) *ensemble {
 	return e
 }
 
-// TestApache compares the embedded ensemble with the Apache ZooKeeper that is here.
+// TestApache sends the same random request sequences to the embedded servers and to Apache ZooKeeper, and compares
+// the replies.
 func TestApache(t *testing.T) {
 	testkind.Tools(t)
-	p := ensemblePair{embedded(t, "embedded", func(*server.Config) {}), apache(t)}
+	p := ensemblePair{startEmbedded(t, "embedded", func(*server.Config) {}), startApache(t)}
 	p.first.isZK38 = p.second.isZK38
 	p.compareStates(t)
-	c := campaign{ensemblePair: p, seed: uint64(clustertest.EnvInt(t, "DIFFER_SEED", 1))}
+	c := comparison{ensemblePair: p, seed: uint64(clustertest.EnvInt(t, "DIFFER_SEED", 1))}
 	from, n := 0, clustertest.EnvInt(t, "DIFFER_SEQUENCES", 500)
 	if os.Getenv("DIFFER_ONLY") != "" {
 		from, n = clustertest.EnvInt(t, "DIFFER_ONLY", 0), 1
 	}
 	began := time.Now()
 	c.run(t, uint64(from), uint64(n))
-	t.Logf("%s, seed %d: %d sequences, %d steps, %d of the sequences alone, in %v: %d with a difference, %d that did not come again",
-		p.second.name, c.seed, c.done.Load(), c.steps.Load(), c.alone.Load(), time.Since(began).Round(time.Second), c.found.Load(), c.fleeting.Load())
+	t.Logf("%s, seed %d: %d sequences, %d steps, %d sequences run in isolation, in %v: %d with a difference, %d not reproducible",
+		p.second.name, c.seed, c.done.Load(), c.steps.Load(), c.alone.Load(), time.Since(began).Round(time.Second), c.found.Load(), c.unreproducible.Load())
 }
 
-// compareStates fails for each line that only one of the two ensembles has.
+// compareStates checks that both ensembles report the same server state.
 func (p ensemblePair) compareStates(t *testing.T) {
 	t.Helper()
 	one, err := p.first.describeServerState()
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	other, err := p.second.describeServerState()
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	for _, line := range one {
 		if !slices.Contains(other, line) {
-			t.Errorf("only %s: %s", p.first.name, line)
+			t.Errorf("server state reported only by %s: %s", p.first.name, line)
 		}
 	}
 	for _, line := range other {
 		if !slices.Contains(one, line) {
-			t.Errorf("only %s: %s", p.second.name, line)
+			t.Errorf("server state reported only by %s: %s", p.second.name, line)
 		}
 	}
 }
 
-// campaign runs many sequences.
-type campaign struct {
+// comparison runs request sequences on two ensembles and counts the results.
+type comparison struct {
 	ensemblePair
-	seed                                uint64
-	done, steps, alone, found, fleeting atomic.Int64
+	seed                                      uint64
+	done, steps, alone, found, unreproducible atomic.Int64
 }
 
-func (c *campaign) run(t *testing.T, from, n uint64) {
+func (c *comparison) run(t *testing.T, from, n uint64) {
 	t.Helper()
 	for _, alone := range []bool{true, false} {
 		numbers := make(chan uint64)
 		var wg sync.WaitGroup
 		for range map[bool]int{true: 1, false: workers}[alone] {
-			wg.Go(func() { // ends with the numbers
+			wg.Go(func() {
 				for k := range numbers {
-					c.one(t, k)
+					c.compareSequence(t, k)
 				}
 			})
 		}
-		for k := from; k < from+n && c.found.Load() < enough; k++ {
+		for k := from; k < from+n && c.found.Load() < maxDifferences; k++ {
 			if newSequence(c.seed, k, c.ensemblePair.second.isZK38).runsAlone == alone {
 				numbers <- k
 			}
@@ -135,8 +130,9 @@ func (c *campaign) run(t *testing.T, from, n uint64) {
 	}
 }
 
-// one compares what comes of one sequence.
-func (c *campaign) one(t *testing.T, number uint64) {
+// compareSequence runs one sequence on both ensembles. If the results differ reproducibly, it reports a minimized
+// sequence.
+func (c *comparison) compareSequence(t *testing.T, number uint64) {
 	s := newSequence(c.seed, number, c.second.isZK38)
 	c.done.Add(1)
 	c.steps.Add(int64(len(s.steps)))
@@ -152,8 +148,8 @@ func (c *campaign) one(t *testing.T, number uint64) {
 		return
 	}
 	if text, err := c.reproducibleDifference(s); text == "" {
-		c.fleeting.Add(1)
-		t.Logf("DIFFER_SEED=%d DIFFER_ONLY=%d: a difference that did not come again: %s (%v)", c.seed, number, found, err)
+		c.unreproducible.Add(1)
+		t.Logf("DIFFER_SEED=%d DIFFER_ONLY=%d: cannot reproduce the difference: %s (%v)", c.seed, number, found, err)
 		return
 	}
 	c.found.Add(1)

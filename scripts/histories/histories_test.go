@@ -9,8 +9,12 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
 	"github.com/zooctl/zooctl/internal/await"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/localcluster"
 	"github.com/zooctl/zooctl/localcluster/chaos"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
@@ -18,52 +22,46 @@ import (
 
 func TestMain(m *testing.M) { os.Exit(clustertest.Main(m)) }
 
-// roundTime is the length of one history. A new one has new znodes.
+// roundTime is how long one history is recorded. Each round uses new znodes.
 const roundTime = 10 * time.Second
 
-// clientsPerServer is the number of clients for each server, who move between them. There
-// are so many that a fault meets some in the middle of a write.
+// clientsPerServer is high enough that a fault usually interrupts a write in progress.
 const clientsPerServer = 4
 
-// killsPerRound is the number of kills after which a history of the campaign ends.
+// killsPerRound is the number of server kills after which a new history starts.
 const killsPerRound = 50
 
-// patience bounds what must happen in the end.
-const patience = 2 * time.Minute
-
-// TestHistories records histories under everything that a nemesis knows, and checks
-// them.
-func TestHistories(t *testing.T) {
+func TestHistoriesAreLinearizableUnderFaults(t *testing.T) {
 	testkind.Slow(t)
 	length := time.Duration(clustertest.EnvInt(t, "HISTORY_SECONDS", 4)) * time.Second
 	for _, size := range []int{3, 5} {
 		t.Run(fmt.Sprint(size, " servers"), func(t *testing.T) {
 			t.Parallel()
-			s := newStage(t, size, fullMix(size))
+			s := newTestEnsemble(t, size, fullMix(size))
 			for end := time.Now().Add(length / 2); time.Now().Before(end) && !t.Failed(); {
-				s.round(t, min(roundTime, time.Until(end)), 0)
+				s.runRound(t, min(roundTime, time.Until(end)), 0)
 			}
 		})
 	}
 }
 
-// TestKilledServersLoseNoWrite kills one, some and all servers at random moments under load, so many times:
-// no acknowledged write is lost, and every server comes back.
+// TestKilledServersLoseNoWrite repeatedly kills one, several or all servers under load. No acknowledged write may be
+// lost, and every server must restart.
 func TestKilledServersLoseNoWrite(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	kills := clustertest.EnvInt(t, "HISTORY_KILLS", 4)
-	s := newStage(t, 3, killMix(3))
+	s := newTestEnsemble(t, 3, killMix(3))
 	times, killed := 0, 0
 	for times < kills && !t.Failed() {
-		n := s.round(t, patience, min(killsPerRound, kills-times))
+		n := s.runRound(t, testwait.Timeout, min(killsPerRound, kills-times))
 		times, killed = times+n.kills, killed+n.killed
 	}
 	t.Logf("killed %d times, %d servers in all, and each came back", times, killed)
 }
 
-// stage is an ensemble on which one history after another is made.
-type stage struct {
+// testEnsemble is an ensemble on which a test records a series of histories.
+type testEnsemble struct {
 	cluster *localcluster.Cluster
 	servers []string
 	mix     chaos.Mix
@@ -71,28 +69,24 @@ type stage struct {
 	rounds  int
 }
 
-func newStage(t *testing.T, size int, mix chaos.Mix) *stage {
+func newTestEnsemble(t *testing.T, size int, mix chaos.Mix) *testEnsemble {
 	t.Helper()
 	seed := uint64(clustertest.EnvInt(t, "HISTORY_SEED", 1))
 	t.Logf("HISTORY_SEED=%d", seed)
-	ctx, cancel := context.WithTimeout(t.Context(), patience)
+	ctx, cancel := context.WithTimeout(t.Context(), testwait.Timeout)
 	defer cancel()
 	// With fsync, faults also hit servers that are waiting for the disk.
 	c, st, err := localcluster.Temporary(ctx, localcluster.Spec{Size: size, Fsync: true})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	t.Cleanup(func() {
-		if err := c.Down(context.Background(), false); err != nil {
-			t.Error(err)
-		}
+		assert.NoError(t, c.Down(context.Background(), false))
 	})
-	return &stage{cluster: c, servers: st.Servers, mix: mix, seed: seed}
+	return &testEnsemble{cluster: c, servers: st.Servers, mix: mix, seed: seed}
 }
 
-// round makes one history and checks it. It lasts so long, or until so many servers were
-// killed, if kills is not 0. It returns the nemesis, with what that did.
-func (s *stage) round(t *testing.T, length time.Duration, kills int) *nemesis {
+// runRound records and checks one history. It stops after length, or after the given number of kills if that is not
+// 0. It returns the fault injector, which has counted the kills.
+func (s *testEnsemble) runRound(t *testing.T, length time.Duration, kills int) *nemesis {
 	t.Helper()
 	s.rounds++
 	root := fmt.Sprintf("/h%d", s.rounds)
@@ -107,7 +101,7 @@ func (s *stage) round(t *testing.T, length time.Duration, kills int) *nemesis {
 	defer stop()
 	for id := range clientsPerServer * len(s.servers) {
 		w := &worker{client: newClient(id+1, s.servers, seed, log), root: root}
-		wg.Go(func() { w.run(working) }) // ends with working
+		wg.Go(func() { w.run(working) })
 	}
 	err := n.run(t.Context(), deadline, func() bool { return kills > 0 && n.kills >= kills })
 	stop()
@@ -115,51 +109,47 @@ func (s *stage) round(t *testing.T, length time.Duration, kills int) *nemesis {
 	if err == nil {
 		err = s.finish(t, root, log)
 	}
-	s.judge(t, log.history(), n, err)
+	s.checkHistory(t, log.history(), n, err)
 	return n
 }
 
-// prepare makes the znodes of a round.
-func (s *stage) prepare(t *testing.T, root string, log *recorder, seed uint64) {
+// prepare creates the znodes for a round.
+func (s *testEnsemble) prepare(t *testing.T, root string, log *recorder, seed uint64) {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), patience)
+	ctx, cancel := context.WithTimeout(t.Context(), testwait.Timeout)
 	defer cancel()
 	w := &worker{client: newClient(0, s.servers, seed, log), root: root}
 	w.longTimeout = true
-	if err := w.ensureConnected(ctx); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, w.ensureConnected(ctx))
 	defer w.disconnect()
 	for _, path := range []string{root, root + sequentialParent, root + ephemeralParent, twinPath(root, 0), twinPath(root, 1)} {
 		w.create(kindCreate, path, 0)
 		if w.nc == nil {
-			t.Fatal("connection lost in peace")
+			t.Fatal("the connection was lost during setup, before any fault")
 		}
 	}
 	w.setTwins()
 	w.close()
 }
 
-// finish reads everything from every server, and waits for the ephemeral znodes of the
-// clients, all of whose sessions were left or have ended, to go. The bound of that wait
-// is generous since nothing is measured here.
-func (s *stage) finish(t *testing.T, root string, log *recorder) error {
+// finish reads the final state from every server.
+func (s *testEnsemble) finish(t *testing.T, root string, log *recorder) error {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), patience)
+	ctx, cancel := context.WithTimeout(t.Context(), testwait.Timeout)
 	defer cancel()
 	for i, addr := range s.servers {
 		w := &worker{client: newClient(1000+i, []string{addr}, s.seed, log), root: root}
-		err := w.last(ctx)
+		err := w.readFinalState(ctx)
 		w.disconnect()
 		if err != nil {
-			return fmt.Errorf("at the end, through %s: %w", addr, err)
+			return fmt.Errorf("read the final state from %s: %w", addr, err)
 		}
 	}
 	return nil
 }
 
-// last reads all that a round has left behind.
-func (w *worker) last(ctx context.Context) error {
+// readFinalState reads all znodes of a round, and waits until the clients' ephemeral znodes have been deleted.
+func (w *worker) readFinalState(ctx context.Context) error {
 	defer w.disconnect()
 	w.longTimeout = true
 	if err := w.ensureConnected(ctx); err != nil {
@@ -171,29 +161,29 @@ func (w *worker) last(ctx context.Context) error {
 	}
 	for _, path := range paths {
 		if w.syncAndGet(path); w.nc == nil {
-			return fmt.Errorf("the connection was lost in peace over %s", path)
+			return fmt.Errorf("read %s: the connection was lost although no fault is active", path)
 		}
 	}
 	if _, ok := w.list(w.root + sequentialParent); !ok {
-		return fmt.Errorf("the children of %s are not to be had", w.root+sequentialParent)
+		return fmt.Errorf("cannot list the children of %s", w.root+sequentialParent)
 	}
 	for {
 		l, ok := w.list(w.root + ephemeralParent)
 		switch {
 		case !ok:
-			return fmt.Errorf("the children of %s are not to be had", w.root+ephemeralParent)
+			return fmt.Errorf("cannot list the children of %s", w.root+ephemeralParent)
 		case len(l.Names) == 0:
 			w.close()
 			return nil
 		case ctx.Err() != nil:
-			return fmt.Errorf("ephemeral znodes of sessions that have ended are left: %v", l.Names)
+			return fmt.Errorf("ephemeral znodes outlived their sessions: %v", l.Names)
 		}
 		await.Sleep(ctx, 50*time.Millisecond)
 	}
 }
 
-// judge checks a history, and keeps what fails.
-func (s *stage) judge(t *testing.T, h []record, n *nemesis, err error) {
+// checkHistory reports the violations in a history. If there are any, it saves the history for debugging.
+func (s *testEnsemble) checkHistory(t *testing.T, h []record, n *nemesis, err error) {
 	t.Helper()
 	dir := os.Getenv("HISTORY_DIR")
 	if dir == "" {
@@ -204,15 +194,13 @@ func (s *stage) judge(t *testing.T, h []record, n *nemesis, err error) {
 	if err != nil {
 		bad = append(bad, err.Error())
 	}
-	t.Logf("round %d: %d harms; %s", s.rounds, len(n.actions), summary(h))
+	t.Logf("round %d: %d faults; %s", s.rounds, len(n.actions), summary(h))
 	if len(bad) == 0 {
 		return
 	}
-	if err := saveHistory(dir, h, bad, n.actions); err != nil {
-		t.Error(err)
-	}
+	assert.NoError(t, saveHistory(dir, h, bad, n.actions))
 	for _, line := range bad[:min(len(bad), 10)] {
-		t.Error(line)
+		t.Errorf("violation: %s", line)
 	}
 	t.Errorf("%d violations; the history is in %s", len(bad), dir)
 }

@@ -14,24 +14,27 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 	"golang.org/x/text/encoding/unicode"
 
 	"github.com/zooctl/zooctl/cmd"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/internal/testutil/testport"
 	"github.com/zooctl/zooctl/internal/testutil/testproc"
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/localcluster"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 )
 
-// TestMain makes the test program zooctl, or after the word "as" one of the helpers.
+// TestMain lets the test binary also act as zooctl, or as a helper program when it is called with "as NAME".
 func TestMain(m *testing.M) {
 	if code, ok := localcluster.Child(); ok {
 		os.Exit(code)
 	}
 	switch {
 	case len(os.Args) > 2 && os.Args[1] == "as":
-		os.Exit(helper(os.Args[2], os.Args[3:]))
+		os.Exit(runHelper(os.Args[2], os.Args[3:]))
 	case os.Getenv("ZOOCTL_TEST_MAIN") != "":
 		os.Exit(cmd.Main(os.Args[1:]))
 	}
@@ -40,7 +43,7 @@ func TestMain(m *testing.M) {
 
 var self, _ = os.Executable()
 
-func helper(name string, args []string) int {
+func runHelper(name string, args []string) int {
 	switch name {
 	case "echo":
 		json.NewEncoder(os.Stdout).Encode(args)
@@ -55,11 +58,11 @@ func helper(name string, args []string) int {
 	case "sleeper":
 		fmt.Println(os.Getpid())
 		time.Sleep(time.Hour)
-	case "leaver": // leaves a sleeper
+	case "leaver": // exits while its child process keeps running
 		sleeper := exec.Command(self, "as", "sleeper")
 		sleeper.Start()
 		fmt.Println(sleeper.Process.Pid)
-	case "survivor": // outlives the leader, prints the servers' processes and its own, and waits
+	case "survivor": // disrupts the leader, prints the servers' PIDs and its own, and sleeps
 		for _, line := range []string{"create /a kept", "cluster kill leader", "set /a still", "cluster pause leader"} {
 			if out, err := exec.Command(self, strings.Fields(line)...).CombinedOutput(); err != nil {
 				fmt.Printf("%s: %v: %q\n", line, err, out)
@@ -72,12 +75,12 @@ func helper(name string, args []string) int {
 				fmt.Print(n.PID, " ")
 			}
 		}
-		return helper("sleeper", nil)
+		return runHelper("sleeper", nil)
 	}
 	return 0
 }
 
-// user has a home, a folder for temporary files, and perhaps servers.
+// user runs zooctl with a private home directory, a private temporary directory and an optional ensemble.
 type user struct {
 	*testing.T
 	home, servers string
@@ -94,7 +97,7 @@ func newUser(t *testing.T, servers int) user {
 }
 
 func (u user) command(args ...string) *exec.Cmd {
-	ctx, cancel := context.WithTimeout(u.Context(), clustertest.Patience)
+	ctx, cancel := context.WithTimeout(u.Context(), testwait.Timeout)
 	u.Cleanup(cancel)
 	c := exec.CommandContext(ctx, self, args...)
 	c.Dir = u.home
@@ -105,7 +108,7 @@ func (u user) command(args ...string) *exec.Cmd {
 	return c
 }
 
-// run returns the stdout of zooctl, and its stderr if the status is not 0.
+// run runs zooctl, checks its exit code and returns its stdout. For a nonzero exit code, it appends stderr.
 func (u user) run(status int, input string, args ...string) string {
 	u.Helper()
 	c := u.command(args...)
@@ -121,47 +124,39 @@ func (u user) run(status int, input string, args ...string) string {
 	return string(out)
 }
 
-// firstLine starts zooctl, and returns after the first line of its stdout, which it closes then.
+// firstLine starts zooctl, reads one line from its stdout, and then closes the pipe.
 func (u user) firstLine(args ...string) (*exec.Cmd, string) {
 	u.Helper()
 	c := u.command(args...)
 	out, _ := c.StdoutPipe()
-	if err := c.Start(); err != nil {
-		u.Fatal(err)
-	}
+	require.NoError(u, c.Start())
 	line, _ := bufio.NewReader(out).ReadString('\n')
 	out.Close()
 	return c, line
 }
 
-func (u user) expect(got, want string) {
+func (u user) assertContains(got, want string) {
 	u.Helper()
-	if !strings.Contains(got, want) {
-		u.Errorf("got %q, want %q in it", got, want)
-	}
+	assert.Contains(u, got, want, "output of zooctl")
 }
 
 func (u user) write(name, text string) {
 	u.Helper()
-	if err := os.WriteFile(filepath.Join(u.home, name), []byte(text), 0o700); err != nil {
-		u.Fatal(err)
-	}
+	require.NoError(u, os.WriteFile(filepath.Join(u.home, name), []byte(text), 0o700))
 }
 
-func (u user) awaitEnd(pids string) {
+func (u user) awaitExit(pids string) {
 	u.Helper()
 	for word := range strings.FieldsSeq(pids) {
 		pid, err := strconv.Atoi(word)
-		if err != nil {
-			u.Fatalf("no process ids: %s", pids)
-		}
-		clustertest.Until(u.T, "the end of process "+word, func() bool { return !testproc.IsAlive(pid) })
+		require.NoError(u, err, "parse the PIDs %q", pids)
+		testwait.Until(u.T, "process "+word+" exits", func() bool { return !testproc.IsAlive(pid) })
 	}
 }
 
 func (u user) awaitNoFiles() {
 	u.Helper()
-	clustertest.Until(u.T, "the removal of the cluster's files", func() bool {
+	testwait.Until(u.T, "the cluster's files are removed", func() bool {
 		listed, _ := os.ReadDir(filepath.Join(u.home, "zooctl", "clusters"))
 		temporary, _ := filepath.Glob(filepath.Join(u.home, "zooctl-*"))
 		return len(listed)+len(temporary) == 0
@@ -170,7 +165,7 @@ func (u user) awaitNoFiles() {
 
 func TestSystemDemoOutlivesItsLeaderAndLeavesNoFiles(t *testing.T) {
 	u := newUser(t, 0)
-	u.expect(u.run(0, "create /a hello\r\ncluster kill leader\r\nget /a\r\n", "demo"), "hello")
+	u.assertContains(u.run(0, "create /a hello\r\ncluster kill leader\r\nget /a\r\n", "demo"), "hello")
 	u.awaitNoFiles()
 }
 
@@ -184,32 +179,28 @@ func TestSystemKilledClusterRunLeavesNoProcessAndNoFile(t *testing.T) {
 	pids += " " + strconv.Itoa(testproc.Parent(t, supervisor))
 	c.Process.Kill()
 	c.Wait()
-	u.awaitEnd(pids)
+	u.awaitExit(pids)
 	u.awaitNoFiles()
 }
 
+// TestSystemWhatACommandLeavesEndsAfterTheGrace checks that a command's leftover child process is terminated after
+// the grace period.
 func TestSystemWhatACommandLeavesEndsAfterTheGrace(t *testing.T) {
 	u := newUser(t, 1)
 	pid, _ := strconv.Atoi(strings.TrimSpace(u.run(0, "", "proxy", "--", self, "as", "leaver")))
-	if pid == 0 {
-		t.Fatal("the command has printed no process id")
-	}
-	u.awaitEnd(strconv.Itoa(pid))
+	require.NotZero(t, pid, "PID that the command printed")
+	u.awaitExit(strconv.Itoa(pid))
 }
 
 func TestSystemServerKeepsItsDataWhenItIsKilled(t *testing.T) {
 	u := newUser(t, 0)
 	port, err := testport.Reserve()
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	u.servers = fmt.Sprint("127.0.0.1:", port)
 	u.write("zoo.cfg", asPowerShell(fmt.Sprintf("dataDir=data\nclientPort=%d\nadmin.enableServer=false\n", port)))
 	for _, line := range []string{"create /a", "set /a kept"} {
 		server := u.command("server", "--config", "zoo.cfg")
-		if err := server.Start(); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, server.Start())
 		u.run(0, "", "wait", "/", "-w", "1m")
 		u.run(0, "", strings.Fields(line)...)
 		server.Process.Kill()
@@ -221,9 +212,8 @@ func TestSystemWatchEndsWhenItsReaderHasGone(t *testing.T) {
 	u := newUser(t, 1)
 	u.run(0, "", "create", "/a")
 	c, _ := u.firstLine("watch", "/a", "--initial")
-	if err := c.Wait(); c.ProcessState.ExitCode() != 141 {
-		t.Errorf("%v, want status 141", err)
-	}
+	err := c.Wait()
+	assert.Equal(t, 141, c.ProcessState.ExitCode(), "exit code of watch after its stdout was closed (%v)", err)
 }
 
 func TestSystemEditFindAndWatchRunTheirCommands(t *testing.T) {
@@ -232,31 +222,30 @@ func TestSystemEditFindAndWatchRunTheirCommands(t *testing.T) {
 	u.run(0, "", "create", path, "one")
 	edit := u.command("edit", path)
 	edit.Env = append(edit.Env, `VISUAL="`+self+`" as editor`)
-	if said, err := edit.CombinedOutput(); err != nil {
-		t.Fatalf("%v: %s", err, said)
+	if output, err := edit.CombinedOutput(); err != nil {
+		t.Fatalf("zooctl edit: %v: %s", err, output)
 	}
-	u.expect(u.run(0, "", "find", path, "--", self, "as", "upper"), "EDITED")
-	u.expect(u.run(0, "", "watch", path, "--initial", "--count", "1", "--", self, "as", "upper"), "/A B")
+	u.assertContains(u.run(0, "", "find", path, "--", self, "as", "upper"), "EDITED")
+	u.assertContains(u.run(0, "", "watch", path, "--initial", "--count", "1", "--", self, "as", "upper"), "/A B")
 
 	watch, pid := u.firstLine("watch", path, "--initial", "--", self, "as", "sleeper")
-	u.expect(pid, "\n")
+	u.assertContains(pid, "\n")
 	watch.Process.Kill()
 	watch.Wait()
-	u.awaitEnd(pid)
+	u.awaitExit(pid)
 }
 
 func TestSystemShellRedirectsAndPipes(t *testing.T) {
 	u := newUser(t, 1)
 	upper := `"` + self + `" as upper`
 	lines := "create /a one\nget /a > 'an out.txt'\nget /a >> 'an out.txt'\nget /a | " + upper + " | " + upper + " | set /a -\nget /a | " + upper + "\nget /a\n"
-	if out := u.run(0, lines, "shell"); strings.Count(out, "ONE") != 2 {
-		t.Errorf("the shell prints %q", out)
-	}
+	out := u.run(0, lines, "shell")
+	assert.Equal(t, 2, strings.Count(out, "ONE"), "occurrences of ONE in the shell's output %q", out)
 	text, _ := os.ReadFile(filepath.Join(u.home, "an out.txt"))
-	u.expect(string(text), "oneone")
+	u.assertContains(string(text), "oneone")
 }
 
-// asPowerShell returns text as the > of Windows PowerShell writes it.
+// asPowerShell encodes text as Windows PowerShell's > operator does: UTF-16 with a byte order mark and CRLF.
 func asPowerShell(text string) string {
 	text, _ = unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewEncoder().String(strings.ReplaceAll(text, "\n", "\r\n"))
 	return text
@@ -269,12 +258,12 @@ func TestSystemFilesOfPowerShellAreRead(t *testing.T) {
 		name := "saved." + format
 		u.write(name, asPowerShell(u.run(0, "", "export", "/a", "-o", format)))
 		u.run(0, "", "import", name, "/"+format)
-		u.expect(u.run(0, "", "get", "/"+format), "grün\nblau")
+		u.assertContains(u.run(0, "", "get", "/"+format), "grün\nblau")
 		u.run(0, "", "diff", "@"+name, "/a")
 	}
 	u.write("lines", asPowerShell("create /b grün\n"))
 	u.run(0, "", "txn", "lines")
-	u.expect(u.run(0, asPowerShell("get /b\n"), "shell"), "grün")
-	said, _ := u.command("set", "/b", "--file", "lines").CombinedOutput()
-	u.expect(string(said), "UTF-16")
+	u.assertContains(u.run(0, asPowerShell("get /b\n"), "shell"), "grün")
+	output, _ := u.command("set", "/b", "--file", "lines").CombinedOutput()
+	u.assertContains(string(output), "UTF-16")
 }

@@ -5,36 +5,36 @@ package platforms
 import (
 	"os"
 	"path/filepath"
-	"strings"
 	"syscall"
 	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 )
 
+// TestSystemWorkerWhoseReaderHasGoneLeavesTheItemsUntried checks that a worker whose stdout is closed exits without
+// using up the attempts of its items.
 func TestSystemWorkerWhoseReaderHasGoneLeavesTheItemsUntried(t *testing.T) {
 	u := newUser(t, 1)
 	u.run(0, "1\n2\n3\n", "queue", "push", "/todo", "--lines")
 	c, _ := u.firstLine("queue", "work", "/todo", "--until-empty", "--tries", "1", "--", "yes")
-	if err := c.Wait(); c.ProcessState.ExitCode() != 141 {
-		t.Errorf("%v, want status 141", err)
-	}
-	u.expect(u.run(0, "", "queue", "pop", "/todo", "--all"), "1\n2\n3\n")
+	err := c.Wait()
+	assert.Equal(t, 141, c.ProcessState.ExitCode(), "exit code of the worker after its stdout was closed (%v)", err)
+	u.assertContains(u.run(0, "", "queue", "pop", "/todo", "--all"), "1\n2\n3\n")
 }
 
 func TestSystemValueFromANamedPipeEndsWithItsWriter(t *testing.T) {
 	u := newUser(t, 1)
 	pipe := filepath.Join(u.home, "pipe")
-	if err := syscall.Mkfifo(pipe, 0o600); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, syscall.Mkfifo(pipe, 0o600))
 	go os.WriteFile(pipe, []byte("new"), 0o600)
 	u.run(0, "", "create", "/a", "--file", pipe)
-	u.expect(u.run(0, "", "get", "/a"), "new")
+	u.assertContains(u.run(0, "", "get", "/a"), "new")
 }
 
+// TestSystemStoppedJobHasNotEnded checks that zooctl does not mistake a job's SIGSTOP for an exit.
 func TestSystemStoppedJobHasNotEnded(t *testing.T) {
 	u := newUser(t, 1)
 	const job = `(until ps -o state= -p $$ | grep -q T; do :; done; sleep 0.2; kill -CONT $$) & kill -STOP $$; wait; echo continued; exit 3`
-	if out := u.run(3, "", "lock", "run", "/l", "--", "sh", "-c", job); !strings.HasPrefix(out, "continued") {
-		t.Errorf("the job prints %q", out)
-	}
+	assert.Regexp(t, "^continued", u.run(3, "", "lock", "run", "/l", "--", "sh", "-c", job), "output of the job")
 }

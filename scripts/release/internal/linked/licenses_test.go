@@ -1,11 +1,13 @@
 package linked
 
 import (
-	"errors"
 	"runtime/debug"
 	"strings"
 	"testing"
 	"testing/fstest"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 )
@@ -19,40 +21,33 @@ func moduleWith(names ...string) source {
 	return source{files: files}
 }
 
-func TestTermsHaveEachLicenseAndNoticeOfAModule(t *testing.T) {
+func TestLicenseTextsIncludeEveryLicenseAndNotice(t *testing.T) {
 	wanted := []string{"LICENSE-BSD", "LICENSE.md", "UNLICENSE", "COPYING", "NOTICE", "PATENTS", "zstd/xxhash/LICENSE.txt"}
 	others := []string{"license.go", "license_test.go", "README.md", "testdata/LICENSE"}
 	text, err := moduleWith(append(others, wanted...)...).licenseTexts()
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	for _, name := range wanted {
-		if !strings.Contains(string(text), "text of "+name+"\n") {
-			t.Errorf("%s is missing", name)
-		}
+		assert.Contains(t, string(text), "text of "+name+"\n", "license texts")
 	}
 	if n := strings.Count(string(text), "text of "); n != len(wanted) {
 		t.Errorf("%d files, want %d:\n%s", n, len(wanted), text)
 	}
 }
 
-func TestAModuleWithoutALicenseIsRefused(t *testing.T) {
+func TestModuleWithoutLicenseIsRejected(t *testing.T) {
 	for name, module := range map[string]source{
-		"nothing":           moduleWith("main.go"),
-		"a notice":          moduleWith("NOTICE"),
-		"only for one part": moduleWith("part/LICENSE"),
-		"an empty file":     {files: fstest.MapFS{"LICENSE": {Data: []byte("\n")}}},
+		"nothing":                     moduleWith("main.go"),
+		"a notice":                    moduleWith("NOTICE"),
+		"a license in a subdirectory": moduleWith("part/LICENSE"),
+		"an empty file":               {files: fstest.MapFS{"LICENSE": {Data: []byte("\n")}}},
 	} {
-		if _, err := module.licenseTexts(); !errors.Is(err, errNoLicense) {
-			t.Errorf("%s: got %v", name, err)
-		}
+		_, err := module.licenseTexts()
+		assert.ErrorIs(t, err, errNoLicense, "licenseTexts for a module with %s", name)
 	}
 }
 
-func TestAProgramWithAnotherVersionOfAModuleIsRefused(t *testing.T) {
+func TestModuleVersionMismatchIsRejected(t *testing.T) {
 	testkind.Program(t, "go")
 	_, err := sourcesOf(&debug.BuildInfo{Deps: []*debug.Module{{Path: "github.com/spf13/cobra", Version: "v0.0.1"}}})
-	if err == nil || !strings.Contains(err.Error(), "cobra v0.0.1") {
-		t.Errorf("got %v", err)
-	}
+	assert.ErrorContains(t, err, "cobra v0.0.1", "sourcesOf with a different version of cobra")
 }
