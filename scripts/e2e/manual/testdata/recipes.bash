@@ -92,7 +92,7 @@ check_lock() { takeover "$(from locks 'lock run /locks/report -w') -- job" 79 'a
 check_shared_lock() { takeover "$(from locks 'lock run -s' | sed 's/-c .*/-c job/')" 79 'a b'; }
 check_semaphore() { takeover "$(from locks 'semaphore run') -- job" 79 'a b'; }
 check_once() { takeover "$(from locks 'lock run /locks/schema-42') -- job" 79 b; }
-check_crontab() { takeover "$(from locks 'lock run .* --max-hold') -- job" 79 b; }
+check_crontab() { takeover "$(from cron 'lock run .* --max-hold') -- job" 79 b; }
 check_nightly() {
   takeover "PING='echo ping >>finished' '$examples/nightly.sh' /jobs/report job" 79 'b ping'
 }
@@ -101,9 +101,9 @@ check_fenced_write() {
   start_victim "zooctl lock run /locks/report -- sh -c 'export -p >variables; exec job'" has_started a
   interrupt_job
   zooctl lock run /locks/report -- true
-  start late ". ./variables; $(from locks 'create --fenced')"
+  start late ". ./variables; $(from lock-safety 'create --fenced')"
   exits late 79
-  zooctl lock run /locks/report -- sh -c "$(from locks 'create --fenced')"
+  zooctl lock run /locks/report -- sh -c "$(from lock-safety 'create --fenced')"
 }
 
 check_lock_hold() {
