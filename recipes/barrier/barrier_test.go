@@ -3,13 +3,17 @@ package barrier_test
 import (
 	"context"
 	"errors"
+	"fmt"
 	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
-	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
@@ -17,10 +21,11 @@ import (
 	"github.com/zooctl/zooctl/recipes/barrier"
 )
 
-// kinds are the two barriers that wait for n processes. enter returns the function that leaves.
-var kinds = []struct {
+// barrierKinds lists the two barriers that wait for n participants: the cyclic barrier (Meeting) and the double
+// barrier (Member). enter returns a function that leaves the barrier.
+var barrierKinds = []struct {
 	name    string
-	watches int // of a client that waits
+	watches int // number of watches that a waiting client sets
 	enter   func(ctx context.Context, c *ops.Conn, n int) (leave func(context.Context) error, err error)
 }{
 	{"meeting", 2, func(ctx context.Context, c *ops.Conn, n int) (func(context.Context) error, error) {
@@ -35,16 +40,17 @@ var kinds = []struct {
 	}},
 }
 
-// each runs a test for both kinds. enter starts to enter in a goroutine, until the test ends.
-func each(t *testing.T, f func(t *testing.T, servers, path string, enter func(c *ops.Conn, n int) *entrant)) {
+// forEachBarrierKind runs f as a subtest for each kind of barrier. The enter function starts a participant in the
+// background, which is canceled when the test finishes.
+func forEachBarrierKind(t *testing.T, f func(t *testing.T, servers, path string, enter func(c *ops.Conn, n int) *participant)) {
 	s := clustertest.Start(t, 3)
-	for _, k := range kinds {
+	for _, k := range barrierKinds {
 		t.Run(k.name, func(t *testing.T) {
-			f(t, s, "/b/"+k.name, func(c *ops.Conn, n int) *entrant {
-				e := &entrant{watches: k.watches}
+			f(t, s, "/b/"+k.name, func(c *ops.Conn, n int) *participant {
+				e := &participant{watches: k.watches}
 				ctx, stop := context.WithCancelCause(t.Context())
 				e.stop = stop
-				e.done = begin(t, func(context.Context) (err error) {
+				e.done = runAsync(t, func(context.Context) (err error) {
 					e.leave, err = k.enter(ctx, c, n)
 					return err
 				})
@@ -54,190 +60,165 @@ func each(t *testing.T, f func(t *testing.T, servers, path string, enter func(c 
 	}
 }
 
-type entrant struct {
+type participant struct {
 	watches int
 	done    <-chan error
 	stop    context.CancelCauseFunc
 	leave   func(context.Context) error
 }
 
-// in waits until the entrant has passed the barrier. An entrant that passed too early would leave the
-// others with too few, so that they would never pass: every test ends with a complete round.
-func (e *entrant) in(t *testing.T) {
+// awaitPassed waits until the participant has passed the barrier. Every test finishes with a complete round, so a
+// participant that passed too early makes the others time out here.
+func (e *participant) awaitPassed(t *testing.T) {
 	t.Helper()
-	if err := <-e.done; err != nil {
-		t.Fatalf("does not pass: %v", err)
-	}
+	require.NoError(t, <-e.done, "entering the barrier")
 }
 
-// out has entrants leave at the same time.
-func out(t *testing.T, all ...*entrant) {
+// leaveAll makes the participants leave the barrier concurrently.
+func leaveAll(t *testing.T, all ...*participant) {
 	t.Helper()
 	var wg sync.WaitGroup
 	for _, e := range all {
 		wg.Go(func() {
-			if err := e.leave(t.Context()); err != nil {
-				t.Errorf("does not leave: %v", err)
-			}
+			assert.NoError(t, e.leave(t.Context()), "leaving the barrier")
 		})
 	}
 	wg.Wait()
 }
 
-// waits fails if an entrant has passed. Servers have set the watches that it waits with: n in all.
-func (e *entrant) waits(t *testing.T, servers string, n int) {
+// requireBlocked waits until the servers have n watches in total, and then checks that the participant has not
+// passed the barrier.
+func (e *participant) requireBlocked(t *testing.T, servers string, n int) {
 	t.Helper()
-	armed(t, servers, n)
+	awaitWatches(t, servers, n)
 	select {
 	case err := <-e.done:
-		t.Fatalf("passed too early: %v", err)
+		t.Fatalf("entering the barrier returned %v, want it to block", err)
 	default:
 	}
 }
 
-// waiting waits until the path has n children.
-func waiting(t *testing.T, c *ops.Conn, path string, n int) {
+// awaitChildren waits until the path has n children.
+func awaitChildren(t *testing.T, c *ops.Conn, path string, n int) {
 	t.Helper()
-	clustertest.Until(t, "they have entered", func() bool {
-		if err := c.Sync(t.Context(), path); err != nil {
-			t.Fatal(err)
-		}
-		names, _, err := c.Children(t.Context(), path)
-		if err != nil && !errors.Is(err, ops.ErrNoNode) {
-			t.Fatal(err)
-		}
-		return len(names) == n
-	})
+	testwait.Until(t, fmt.Sprintf("%s has %d children", path, n), func() bool { return len(clustertest.Children(t, c, path)) == n })
 }
 
-var errGivenUp = errors.New("given up")
+var errCanceled = errors.New("canceled by the test")
 
-func TestLostConnectionLetsNobodyPass(t *testing.T) {
+func TestConnectionLossDoesNotOpenBarrier(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
-	each(t, func(t *testing.T, s, path string, enter func(*ops.Conn, int) *entrant) {
+	forEachBarrierKind(t, func(t *testing.T, s, path string, enter func(*ops.Conn, int) *participant) {
 		k := wiretest.NewProxy(t, clustertest.First(s))
 		other := clustertest.Dial(t, s)
 		a := enter(clustertest.Dial(t, k.Addr), 2)
-		waiting(t, other, path, 1)
+		awaitChildren(t, other, path, 1)
 		for range 3 {
-			a.waits(t, s, a.watches)
+			a.requireBlocked(t, s, a.watches)
 			k.Sever()
 		}
 		b := enter(other, 2)
-		a.in(t)
-		b.in(t)
-		out(t, a, b)
+		a.awaitPassed(t)
+		b.awaitPassed(t)
+		leaveAll(t, a, b)
 	})
 }
 
-func TestProcessWithALostSessionIsNotCounted(t *testing.T) {
+func TestParticipantWithExpiredSessionIsNotCounted(t *testing.T) {
 	t.Parallel()
-	each(t, func(t *testing.T, s, path string, enter func(*ops.Conn, int) *entrant) {
+	forEachBarrierKind(t, func(t *testing.T, s, path string, enter func(*ops.Conn, int) *participant) {
 		other, lost := clustertest.Dial(t, s), clustertest.Dial(t, s)
 		a := enter(lost, 2)
-		waiting(t, other, path, 1)
-		clustertest.Until(t, "the client knows", func() bool { // the client may reconnect in between
-			if err := lost.SessionHandle().End(t.Context()); err != nil {
-				t.Fatal(err)
-			}
-			return lost.Err() != nil
-		})
-		if err := <-a.done; !errors.Is(err, ops.ErrSessionExpired) {
-			t.Fatalf("%v", err)
-		}
+		awaitChildren(t, other, path, 1)
+		expireSession(t, lost)
+		require.ErrorIs(t, <-a.done, ops.ErrSessionExpired, "entering on an expired session")
 		b := enter(other, 2)
-		waiting(t, other, path, 1)
+		awaitChildren(t, other, path, 1)
 		c := enter(clustertest.Dial(t, s), 2)
-		b.in(t)
-		c.in(t)
-		out(t, b, c)
+		b.awaitPassed(t)
+		c.awaitPassed(t)
+		leaveAll(t, b, c)
 	})
 }
 
-func TestProcessThatGaveUpIsNotCounted(t *testing.T) {
-	testkind.Slow(t)
+func TestCanceledParticipantIsNotCounted(t *testing.T) {
 	t.Parallel()
-	each(t, func(t *testing.T, s, path string, enter func(*ops.Conn, int) *entrant) {
+	forEachBarrierKind(t, func(t *testing.T, s, path string, enter func(*ops.Conn, int) *participant) {
 		c := clustertest.Dial(t, s)
 		a := enter(clustertest.Dial(t, s), 2)
-		waiting(t, c, path, 1)
-		a.stop(errGivenUp)
-		if err := <-a.done; !errors.Is(err, errGivenUp) {
-			t.Fatalf("%v", err)
-		}
-		waiting(t, c, path, 0)
+		awaitChildren(t, c, path, 1)
+		a.stop(errCanceled)
+		require.ErrorIs(t, <-a.done, errCanceled, "entering with a canceled context")
+		awaitChildren(t, c, path, 0)
 		b := enter(clustertest.Dial(t, s), 2)
-		waiting(t, c, path, 1)
+		awaitChildren(t, c, path, 1)
 		d := enter(c, 2)
-		b.in(t)
-		d.in(t)
-		out(t, b, d)
+		b.awaitPassed(t)
+		d.awaitPassed(t)
+		leaveAll(t, b, d)
 	})
 }
 
-func TestProcessAboveNWaitsForTheNextRound(t *testing.T) {
+func TestExtraParticipantWaitsForNextRound(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
-	each(t, func(t *testing.T, s, path string, enter func(*ops.Conn, int) *entrant) {
+	forEachBarrierKind(t, func(t *testing.T, s, path string, enter func(*ops.Conn, int) *participant) {
 		a, b := enter(clustertest.Dial(t, s), 2), enter(clustertest.Dial(t, s), 2)
-		a.in(t)
-		b.in(t)
+		a.awaitPassed(t)
+		b.awaitPassed(t)
 		late := enter(clustertest.Dial(t, s), 2)
-		// One of them does not wait for the other.
+		// Participant a leaves with a canceled context, so it does not wait for b.
 		ctx, cancel := context.WithCancelCause(t.Context())
-		cancel(errGivenUp)
-		if err := a.leave(ctx); err != nil && !errors.Is(err, errGivenUp) {
-			t.Error(err)
+		cancel(errCanceled)
+		if err := a.leave(ctx); err != nil && !errors.Is(err, errCanceled) {
+			t.Errorf("leaving returned %v, want nil or %v", err, errCanceled)
 		}
-		out(t, b)
+		leaveAll(t, b)
 		next := enter(clustertest.Dial(t, s), 2)
-		late.in(t)
-		next.in(t)
-		out(t, late, next)
+		late.awaitPassed(t)
+		next.awaitPassed(t)
+		leaveAll(t, late, next)
 	})
 }
 
-func TestProcessPassesAlthoughTheOthersLeaveFirst(t *testing.T) {
+func TestSlowParticipantPassesAfterOthersStartLeaving(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
-	each(t, func(t *testing.T, s, path string, enter func(*ops.Conn, int) *entrant) {
+	forEachBarrierKind(t, func(t *testing.T, s, path string, enter func(*ops.Conn, int) *participant) {
 		k := wiretest.NewProxy(t, clustertest.First(s))
 		other := clustertest.Dial(t, s)
 		slow := enter(clustertest.Dial(t, k.Addr), 3)
-		waiting(t, other, path, 1)
+		awaitChildren(t, other, path, 1)
 		k.Close()
 		k.Mute()
 		a, b := enter(other, 3), enter(clustertest.Dial(t, s), 3)
-		a.in(t)
-		b.in(t)
-		left := begin(t, func(ctx context.Context) error { return errors.Join(a.leave(ctx)) })
-		also := begin(t, func(ctx context.Context) error { return errors.Join(b.leave(ctx)) })
+		a.awaitPassed(t)
+		b.awaitPassed(t)
+		left := runAsync(t, func(ctx context.Context) error { return errors.Join(a.leave(ctx)) })
+		also := runAsync(t, func(ctx context.Context) error { return errors.Join(b.leave(ctx)) })
 		k.Open()
 		k.Sever()
-		slow.in(t)
-		out(t, slow)
-		if err := errors.Join(<-left, <-also); err != nil {
-			t.Error(err)
-		}
+		slow.awaitPassed(t)
+		leaveAll(t, slow)
+		assert.NoError(t, errors.Join(<-left, <-also), "leaving the barrier")
 	})
 }
 
-// Some members of the crashed round still have a session.
-func TestRemainsOfACrashedRoundLetNobodyIn(t *testing.T) {
+// An aborted round has left its ready znode and a member whose session is still alive. New participants must wait
+// until that member is gone.
+func TestStaleReadyZnodeDoesNotOpenBarrier(t *testing.T) {
 	t.Parallel()
 	s := clustertest.Start(t, 3)
 	c, crashed := clustertest.Dial(t, s), clustertest.Dial(t, s)
-	if _, err := crashed.Create(t.Context(), "/b/0-crashed", nil, ops.CreateOptions{Ephemeral: true, Parents: true}); err != nil {
-		t.Fatal(err)
-	}
-	if _, err := c.Create(t.Context(), "/b/ready", nil, ops.CreateOptions{}); err != nil {
-		t.Fatal(err)
-	}
-	enter := func() *entrant {
-		e := &entrant{}
+	_, err := crashed.Create(t.Context(), "/b/0-crashed", nil, ops.CreateOptions{Ephemeral: true, Parents: true})
+	require.NoError(t, err, "Create")
+	_, err = c.Create(t.Context(), "/b/ready", nil, ops.CreateOptions{})
+	require.NoError(t, err, "Create")
+	enter := func() *participant {
+		e := &participant{}
 		own := clustertest.Dial(t, s)
-		e.done = begin(t, func(ctx context.Context) error {
+		e.done = runAsync(t, func(ctx context.Context) error {
 			m, err := barrier.Enter(ctx, own, "/b", 2)
 			if err == nil {
 				e.leave = m.Leave
@@ -247,21 +228,19 @@ func TestRemainsOfACrashedRoundLetNobodyIn(t *testing.T) {
 		return e
 	}
 	a := enter()
-	a.waits(t, s, 1) // for the crashed member
-	if err := crashed.Close(); err != nil {
-		t.Fatal(err)
-	}
+	a.requireBlocked(t, s, 1) // a watches the crashed member's znode
+	require.NoError(t, crashed.Close())
 	b := enter()
-	a.in(t)
-	b.in(t)
-	out(t, a, b)
-	waiting(t, c, "/b", 0)
+	a.awaitPassed(t)
+	b.awaitPassed(t)
+	leaveAll(t, a, b)
+	awaitChildren(t, c, "/b", 0)
 }
 
-func TestRoundsStayInStepWhileConnectionsBreak(t *testing.T) {
+func TestBarrierRoundsStaySynchronizedAcrossDisconnects(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
-	each(t, func(t *testing.T, s, _ string, enter func(*ops.Conn, int) *entrant) {
+	forEachBarrierKind(t, func(t *testing.T, s, _ string, enter func(*ops.Conn, int) *participant) {
 		const members, rounds = 4, 12
 		var links []*wiretest.Proxy
 		var all []string
@@ -269,49 +248,45 @@ func TestRoundsStayInStepWhileConnectionsBreak(t *testing.T) {
 			links = append(links, wiretest.NewProxy(t, addr))
 			all = append(all, links[len(links)-1].Addr)
 		}
-		var came [rounds]atomic.Int32
+		var arrived [rounds]atomic.Int32
 		var wg sync.WaitGroup
 		for range members {
 			c := clustertest.Dial(t, strings.Join(all, ","))
 			wg.Go(func() {
 				for round := range rounds {
-					came[round].Add(1)
+					arrived[round].Add(1)
 					e := enter(c, members)
-					if err := <-e.done; err != nil {
-						t.Errorf("round %d: %v", round, err)
+					if !assert.NoError(t, <-e.done, "entering round %v", round) {
 						return
 					}
-					if n := came[round].Load(); n != members {
-						t.Errorf("round %d: passed when %d had come", round, n)
-					}
-					if err := e.leave(t.Context()); err != nil {
-						t.Errorf("round %d: %v", round, err)
+					assert.Equal(t, int32(members), arrived[round].Load(), "arrivals when round %v opened", round)
+					if !assert.NoError(t, e.leave(t.Context()), "leaving round %v", round) {
 						return
 					}
 				}
 			})
 		}
 		for round := range rounds {
-			clustertest.Until(t, "the round has started", func() bool { return t.Failed() || came[round].Load() > 0 })
+			testwait.Until(t, "the round has started", func() bool { return t.Failed() || arrived[round].Load() > 0 })
 			links[round%len(links)].Sever()
 		}
 		wg.Wait()
 	})
 }
 
-// The late process sees the ready znode of the last round. Before it lists the members, that znode is deleted, and
-// the first process of the next round arrives.
-func TestProcessDoesNotTakeTheNextRoundForTheLast(t *testing.T) {
+// A slow participant sees the previous round's ready znode. Before it lists the members, that znode is deleted and
+// another participant starts a new round. The slow participant must join the new round instead of waiting for it to
+// finish.
+func TestSlowParticipantJoinsNewlyStartedRound(t *testing.T) {
 	t.Parallel()
 	s := clustertest.Start(t, 1)
 	proxy := wiretest.NewProxy(t, s)
 	c := clustertest.Dial(t, s)
-	if _, err := c.Create(t.Context(), "/b/ready", nil, ops.CreateOptions{Parents: true}); err != nil {
-		t.Fatal(err)
-	}
+	_, err := c.Create(t.Context(), "/b/ready", nil, ops.CreateOptions{Parents: true})
+	require.NoError(t, err, "Create")
 	enter := func(own *ops.Conn) <-chan error {
-		return begin(t, func(ctx context.Context) error {
-			ctx, cancel := context.WithTimeout(ctx, time.Minute)
+		return runAsync(t, func(ctx context.Context) error {
+			ctx, cancel := context.WithTimeout(ctx, testwait.Timeout)
 			defer cancel()
 			_, err := barrier.Enter(ctx, own, "/b", 2)
 			return err
@@ -322,12 +297,10 @@ func TestProcessDoesNotTakeTheNextRoundForTheLast(t *testing.T) {
 	late := enter(slow)
 	<-caught
 	first := enter(c)
-	clustertest.Until(t, "the first process has entered", func() bool {
+	testwait.Until(t, "the first process has entered", func() bool {
 		names, _, err := c.Children(t.Context(), "/b")
 		return err == nil && len(names) == 1 && names[0] != "ready"
 	})
 	free()
-	if err := errors.Join(<-late, <-first); err != nil {
-		t.Errorf("the two do not meet: %v", err)
-	}
+	assert.NoError(t, errors.Join(<-late, <-first), "Enter of both participants")
 }

@@ -16,7 +16,7 @@ import (
 // a restarted worker cannot open the barrier of a later phase.
 func ExampleMeeting() {
 	ctx := context.Background()
-	conn, stop := clustertest.Sandbox() // a program calls ops.Dial
+	conn, stop := clustertest.Sandbox() // a real program would call ops.Dial
 	defer stop()
 
 	var workers sync.WaitGroup
@@ -37,10 +37,10 @@ func ExampleMeeting() {
 	// reduce
 }
 
-// A job that runs twice counts once.
+// Hits with the same ID count once, so a job that runs twice cannot open the latch early.
 func ExampleHit() {
 	ctx := context.Background()
-	conn, stop := clustertest.Sandbox() // a program calls ops.Dial
+	conn, stop := clustertest.Sandbox() // a real program would call ops.Dial
 	defer stop()
 
 	if _, err := barrier.MakeLatch(ctx, conn, "/loaded", 2); err != nil && !errors.Is(err, ops.ErrNodeExists) {

@@ -2,30 +2,32 @@ package barrier
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 	"golang.org/x/sync/errgroup"
 
 	"github.com/zooctl/zooctl/internal/testutil/meter"
+	"github.com/zooctl/zooctl/internal/testutil/testport"
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
-	"github.com/zooctl/zooctl/ops/wire/wiretest"
 	"github.com/zooctl/zooctl/recipes"
 )
 
-// runningMember is a member at the point where Run would start its command.
+// runningMember is a member that has entered the barrier and is watching for failures of the other members.
 type runningMember struct {
 	*Member
 	round context.Context
 	stop  func()
 }
 
-// allAtOnce makes n calls of f with no limit on concurrency, because the members wait for each other.
-func allAtOnce(ctx context.Context, n int, f func(context.Context, int) error) error {
+// runConcurrently makes n calls of f with no limit on concurrency, because the members wait for each other.
+func runConcurrently(ctx context.Context, n int, f func(context.Context, int) error) error {
 	group, ctx := errgroup.WithContext(ctx)
 	for i := range n {
 		group.Go(func() error { return f(ctx, i) })
@@ -36,15 +38,14 @@ func allAtOnce(ctx context.Context, n int, f func(context.Context, int) error) e
 // startRound opens a round at path and returns its members, sorted by znode name.
 func startRound(t *testing.T, c *ops.Conn, path string, halting, plain int) []runningMember {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), clustertest.Patience)
+	ctx, cancel := context.WithTimeout(t.Context(), testwait.Timeout)
 	t.Cleanup(cancel)
 	all := make([]runningMember, halting+plain)
-	if err := allAtOnce(ctx, len(all), func(ctx context.Context, i int) (err error) {
+	err := runConcurrently(ctx, len(all), func(ctx context.Context, i int) (err error) {
 		all[i].Member, err = EnterWith(ctx, c, path, len(all), Options{ID: fmt.Sprint("host", i), Halt: i < halting})
 		return err
-	}); err != nil {
-		t.Fatal(err)
-	}
+	})
+	require.NoError(t, err)
 	for i, m := range all {
 		all[i].round, all[i].stop = m.watchVerdict(ctx)
 		t.Cleanup(all[i].stop)
@@ -55,7 +56,7 @@ func startRound(t *testing.T, c *ops.Conn, path string, halting, plain int) []ru
 
 func finishRound(t *testing.T, all []runningMember) {
 	t.Helper()
-	if err := allAtOnce(t.Context(), len(all), func(ctx context.Context, i int) error {
+	if err := runConcurrently(t.Context(), len(all), func(ctx context.Context, i int) error {
 		if err := all[i].publishAndAwaitVerdict(ctx, all[i].round, ""); err != nil {
 			return err
 		}
@@ -65,10 +66,10 @@ func finishRound(t *testing.T, all []runningMember) {
 	}
 }
 
-func TestHaltingCostPerMemberDoesNotGrow(t *testing.T) {
+func TestHaltOnFailureRequestsPerMemberDoNotGrowWithSize(t *testing.T) {
 	t.Parallel()
 	var m meter.Meter
-	proxy := m.Proxy(wiretest.Listen(t), clustertest.First(clustertest.Start(t, 1)))
+	proxy := m.Proxy(testport.Listen(t), clustertest.First(clustertest.Start(t, 1)))
 	t.Cleanup(func() { proxy.Close(0) })
 	c := clustertest.Dial(t, proxy.Addr())
 	cost := func(n int) int {
@@ -81,12 +82,12 @@ func TestHaltingCostPerMemberDoesNotGrow(t *testing.T) {
 	}
 }
 
-func TestLargeRoundSucceedsWithMembersThatDoNotHalt(t *testing.T) {
+func TestLargeRoundSucceedsWithMixedHaltOptions(t *testing.T) {
 	t.Parallel()
 	finishRound(t, startRound(t, clustertest.Dial(t, clustertest.Start(t, 1)), "/b", 10, 10))
 }
 
-func TestLargeRoundHaltsWhicheverMembersCrash(t *testing.T) {
+func TestLargeRoundHaltsWhenAnyMemberCrashes(t *testing.T) {
 	t.Parallel()
 	c := clustertest.Dial(t, clustertest.Start(t, 1))
 	for name, crashed := range map[string][2]int{"first": {0, 1}, "last": {11, 12}, "all-but-last": {0, 11}} {
@@ -99,9 +100,9 @@ func TestLargeRoundHaltsWhicheverMembersCrash(t *testing.T) {
 				m.withdraw(t.Context())
 			}
 			for _, m := range slices.Delete(all, crashed[0], crashed[1]) {
-				if err := m.publishAndAwaitVerdict(t.Context(), m.round, ""); !errors.Is(err, recipes.ErrHalted) || !strings.Contains(err.Error(), "host") {
-					t.Errorf("got %v, want ErrHalted with the name of a crashed member", err)
-				}
+				err := m.publishAndAwaitVerdict(t.Context(), m.round, "")
+				assert.ErrorIs(t, err, recipes.ErrHalted, "result of the round")
+				assert.ErrorContains(t, err, "host", "the error must name a crashed member")
 			}
 		})
 	}

@@ -2,66 +2,57 @@ package barrier_test
 
 import (
 	"context"
-	"errors"
 	"sync"
 	"testing"
 
-	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes"
 	"github.com/zooctl/zooctl/recipes/barrier"
 )
 
-func TestLatchOpensWithTheLastHit(t *testing.T) {
-	testkind.Slow(t)
+func TestLatchOpensAfterRequiredNumberOfHits(t *testing.T) {
 	t.Parallel()
 	s := clustertest.Start(t, 3)
 	c := clustertest.Dial(t, s)
 	const n = 5
-	if _, err := barrier.MakeLatch(t.Context(), c, "/a/latch", n); err != nil {
-		t.Fatal(err)
-	}
+	_, err := barrier.MakeLatch(t.Context(), c, "/a/latch", n)
+	require.NoError(t, err, "MakeLatch")
 	var passed []<-chan error
 	for range 3 {
 		w := clustertest.Dial(t, s)
-		passed = append(passed, begin(t, func(ctx context.Context) error { return barrier.PassLatch(ctx, w, "/a/latch", false) }))
+		passed = append(passed, runAsync(t, func(ctx context.Context) error { return barrier.PassLatch(ctx, w, "/a/latch", false) }))
 	}
 	var wg sync.WaitGroup
 	for i := range n - 1 {
 		h := clustertest.Dial(t, s)
 		wg.Go(func() {
-			for range 3 { // counts once
-				if _, err := barrier.Hit(t.Context(), h, "/a/latch", string(rune('a'+i))); err != nil {
-					t.Error(err)
-				}
+			for range 3 { // repeated hits with the same ID count once
+				_, err := barrier.Hit(t.Context(), h, "/a/latch", string(rune('a'+i)))
+				assert.NoError(t, err, "Hit")
 			}
 		})
 	}
 	wg.Wait()
-	if err := barrier.PassLatch(t.Context(), c, "/a/latch", true); !errors.Is(err, recipes.ErrBusy) {
-		t.Errorf("open after %d hits of %d: %v", n-1, n, err)
-	}
-	if l, err := barrier.Hit(t.Context(), c, "/a/latch", "last"); err != nil || !l.Open || l.Hits != n {
-		t.Errorf("%+v %v", l, err)
-	}
+	assert.ErrorIs(t, barrier.PassLatch(t.Context(), c, "/a/latch", true), recipes.ErrBusy, "PassLatch after %v of %v hits", n-1, n)
+	l, err := barrier.Hit(t.Context(), c, "/a/latch", "last")
+	assert.NoError(t, err, "Hit")
+	assert.True(t, l.Open, "the last hit must open the latch")
+	assert.Equal(t, n, l.Hits, "number of hits")
 	for _, err := range passed {
-		if err := <-err; err != nil {
-			t.Error(err)
-		}
+		assert.NoError(t, <-err, "PassLatch of a waiting client")
 	}
 }
 
-func TestLatchOpensAlthoughTheLastHitterWasKilled(t *testing.T) {
+func TestLatchOpensIfClientDiesAfterFinalHit(t *testing.T) {
 	t.Parallel()
 	c := clustertest.Dial(t, clustertest.Start(t, 1))
-	if _, err := barrier.MakeLatch(t.Context(), c, "/latch", 1); err != nil {
-		t.Fatal(err)
-	}
-	if _, err := c.Create(t.Context(), "/latch/h-killed", nil, ops.CreateOptions{}); err != nil {
-		t.Fatal(err)
-	}
-	if err := barrier.PassLatch(t.Context(), c, "/latch", true); err != nil {
-		t.Error(err)
-	}
+	_, err := barrier.MakeLatch(t.Context(), c, "/latch", 1)
+	require.NoError(t, err, "MakeLatch")
+	_, err = c.Create(t.Context(), "/latch/h-killed", nil, ops.CreateOptions{})
+	require.NoError(t, err, "Create")
+	assert.NoError(t, barrier.PassLatch(t.Context(), c, "/latch", true), "PassLatch")
 }

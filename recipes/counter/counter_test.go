@@ -9,7 +9,12 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
@@ -19,21 +24,21 @@ import (
 
 func TestMain(m *testing.M) { os.Exit(clustertest.Main(m)) }
 
-func add(t *testing.T, k *counter.Counter, delta, want int64) {
+func requireAdd(t *testing.T, k *counter.Counter, delta, want int64) {
 	t.Helper()
-	if got, err := k.Add(t.Context(), delta); err != nil || got != want {
-		t.Fatalf("%d, want %d: %v", got, want, err)
-	}
+	got, err := k.Add(t.Context(), delta)
+	require.NoError(t, err, "Add(%v)", delta)
+	require.Equal(t, want, got, "Add(%v)", delta)
 }
 
-// The bytes are those of kazoo's Counter and of Curator's SharedCount and DistributedAtomicLong.
-func TestFormatsAreThoseOfOtherClients(t *testing.T) {
+// The stored bytes must match kazoo's Counter and Curator's SharedCount and DistributedAtomicLong.
+func TestFormatsMatchKazooAndCurator(t *testing.T) {
 	t.Parallel()
 	c := clustertest.Dial(t, clustertest.Start(t, 1))
 	for _, f := range []struct {
-		format counter.Format
-		bytes  string
-		most   int64
+		format   counter.Format
+		bytes    string
+		maxValue int64
 	}{
 		{counter.Text, "-258", math.MaxInt64},
 		{counter.Int32, "\xff\xff\xfe\xfe", math.MaxInt32},
@@ -41,105 +46,95 @@ func TestFormatsAreThoseOfOtherClients(t *testing.T) {
 	} {
 		path := "/n/" + string(f.format)
 		k := counter.New(c, path, f.format)
-		add(t, k, 42, 42)
-		add(t, k, -300, -258)
-		if data, _, err := c.Get(t.Context(), path); err != nil || string(data) != f.bytes {
-			t.Errorf("%s: %q, %v", f.format, data, err)
-		}
-		if now, swapped, err := k.Swap(t.Context(), 7, 8); err != nil || swapped || now != -258 {
-			t.Errorf("%s: swapped for another value: %d, %v", f.format, now, err)
-		}
-		if now, swapped, err := k.Swap(t.Context(), -258, f.most); err != nil || !swapped || now != f.most {
-			t.Errorf("%s: not swapped: %d, %v", f.format, now, err)
-		}
-		if now, err := k.Add(t.Context(), 1); !errors.Is(err, counter.ErrRange) {
-			t.Errorf("%s: wrapped around to %d: %v", f.format, now, err)
-		}
-		if now, err := k.Get(t.Context()); err != nil || now != f.most {
-			t.Errorf("%s: %d, %v", f.format, now, err)
-		}
+		requireAdd(t, k, 42, 42)
+		requireAdd(t, k, -300, -258)
+		data, _, err := c.Get(t.Context(), path)
+		assert.NoError(t, err, "%v: Get", f.format)
+		assert.Equal(t, f.bytes, string(data), "%v: stored bytes", f.format)
+		now, swapped, err := k.Swap(t.Context(), 7, 8)
+		assert.NoError(t, err, "%v: Swap with the wrong old value", f.format)
+		assert.False(t, swapped, "%v: Swap with the wrong old value", f.format)
+		assert.Equal(t, int64(-258), now, "%v: Swap with the wrong old value", f.format)
+		now, swapped, err = k.Swap(t.Context(), -258, f.maxValue)
+		assert.NoError(t, err, "%v: Swap with the right old value", f.format)
+		assert.True(t, swapped, "%v: Swap with the right old value", f.format)
+		assert.Equal(t, f.maxValue, now, "%v: Swap with the right old value", f.format)
+		now, err = k.Add(t.Context(), 1)
+		assert.ErrorIs(t, err, counter.ErrRange, "%v: Add beyond the maximum (result %v)", f.format, now)
+		now, err = k.Get(t.Context())
+		assert.NoError(t, err, "%v: Get after the rejected Add", f.format)
+		assert.Equal(t, f.maxValue, now, "%v: Get after the rejected Add", f.format)
 	}
 }
 
-func TestTextIsNotReadAsInteger(t *testing.T) {
+func TestBinaryFormatsRejectDecimalText(t *testing.T) {
 	t.Parallel()
 	c := clustertest.Dial(t, clustertest.Start(t, 1))
 	for _, text := range []string{"1234", "-999", "12345678", "-1234567"} {
-		if _, err := c.Create(t.Context(), "/n", []byte(text), ops.CreateOptions{}); err != nil {
-			t.Fatal(err)
-		}
+		_, err := c.Create(t.Context(), "/n", []byte(text), ops.CreateOptions{})
+		require.NoError(t, err, "Create")
 		format := counter.Int32
 		if len(text) == 8 {
 			format = counter.Int64
 		}
 		k := counter.New(c, "/n", format)
-		if v, err := k.Get(t.Context()); !errors.Is(err, counter.ErrFormat) {
-			t.Errorf("%q is read as %d: %v", text, v, err)
-		}
-		if v, err := k.Add(t.Context(), 1); !errors.Is(err, counter.ErrFormat) {
-			t.Errorf("%q is changed to %d: %v", text, v, err)
-		}
-		if data, _, err := c.Get(t.Context(), "/n"); err != nil || string(data) != text {
-			t.Errorf("%q has become %q: %v", text, data, err)
-		}
-		if err := c.Delete(t.Context(), "/n", ops.Any); err != nil {
-			t.Fatal(err)
-		}
+		v, err := k.Get(t.Context())
+		assert.ErrorIs(t, err, counter.ErrFormat, "Get of %q (result %v)", text, v)
+		v, err = k.Add(t.Context(), 1)
+		assert.ErrorIs(t, err, counter.ErrFormat, "Add to %q (result %v)", text, v)
+		data, _, err := c.Get(t.Context(), "/n")
+		assert.NoError(t, err, "Get")
+		assert.Equal(t, text, string(data), "data after the rejected Add")
+		require.NoError(t, c.Delete(t.Context(), "/n", ops.Any))
 	}
 }
 
-func TestNoChangeIsLostWhenTheVersionWraps(t *testing.T) {
+func TestCounterSurvivesZnodeVersionWraparound(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	s := clustertest.Start(t, 3)
-	t.Run("past -1", func(t *testing.T) {
+	t.Run("version passes -1", func(t *testing.T) {
 		const adders, each = 4, 10
-		addr := withVersionsMoved(t, clustertest.First(s), -adders*each/2)
+		addr := startVersionOffsetProxy(t, clustertest.First(s), -adders*each/2)
 		var wg sync.WaitGroup
 		for range adders {
 			k := counter.New(clustertest.Dial(t, addr), "/past", counter.Text)
 			wg.Go(func() {
 				for range each {
-					if _, err := k.Add(t.Context(), 1); err != nil {
-						t.Error(err)
-					}
+					_, err := k.Add(t.Context(), 1)
+					assert.NoError(t, err, "Add")
 				}
 			})
 		}
 		wg.Wait()
-		if v, err := counter.New(clustertest.Dial(t, s), "/past", counter.Text).Get(t.Context()); err != nil || v != adders*each {
-			t.Errorf("%d, want %d: %v", v, adders*each, err)
-		}
+		v, err := counter.New(clustertest.Dial(t, s), "/past", counter.Text).Get(t.Context())
+		assert.NoError(t, err, "Get")
+		assert.Equal(t, int64(adders*each), v, "final counter value")
 	})
-	t.Run("at -1", func(t *testing.T) { // another client can leave a znode there
-		k := counter.New(clustertest.Dial(t, withVersionsMoved(t, clustertest.First(s), -1)), "/at", counter.Text)
-		if v, err := k.Add(t.Context(), 1); !errors.Is(err, counter.ErrRange) {
-			t.Fatalf("changed to %d at version -1: %v", v, err)
-		}
-		if err := k.Set(t.Context(), 5); err != nil {
-			t.Fatal(err)
-		}
-		add(t, k, 1, 6)
+	t.Run("version is -1", func(t *testing.T) { // another client library can leave the znode at this version
+		k := counter.New(clustertest.Dial(t, startVersionOffsetProxy(t, clustertest.First(s), -1)), "/at", counter.Text)
+		v, err := k.Add(t.Context(), 1)
+		require.ErrorIs(t, err, counter.ErrRange, "Add at version -1 (result %v)", v)
+		require.NoError(t, k.Set(t.Context(), 5))
+		requireAdd(t, k, 1, 6)
 	})
-	t.Run("next", func(t *testing.T) {
-		c := clustertest.Dial(t, withVersionsMoved(t, clustertest.First(s), math.MaxInt32-2))
+	t.Run("Next uses the full unsigned range", func(t *testing.T) {
+		c := clustertest.Dial(t, startVersionOffsetProxy(t, clustertest.First(s), math.MaxInt32-2))
 		for want := uint32(math.MaxInt32 - 1); want < math.MaxInt32+4; want++ {
-			if n, err := counter.Next(t.Context(), c, "/next"); err != nil || n != want {
-				t.Fatalf("%d, want %d: %v", n, want, err)
-			}
+			n, err := counter.Next(t.Context(), c, "/next")
+			require.NoError(t, err, "Next")
+			require.Equal(t, want, n, "Next")
 		}
-		c = clustertest.Dial(t, withVersionsMoved(t, clustertest.First(s), -2))
-		if n, err := counter.Next(t.Context(), c, "/last"); err != nil || n != math.MaxUint32 {
-			t.Errorf("%d: %v", n, err)
-		}
-		if n, err := counter.Next(t.Context(), c, "/last"); !errors.Is(err, counter.ErrRange) {
-			t.Errorf("%d was returned again: %v", n, err)
-		}
+		c = clustertest.Dial(t, startVersionOffsetProxy(t, clustertest.First(s), -2))
+		n, err := counter.Next(t.Context(), c, "/last")
+		assert.NoError(t, err, "Next")
+		assert.Equal(t, uint32(math.MaxUint32), n, "Next")
+		n, err = counter.Next(t.Context(), c, "/last")
+		assert.ErrorIs(t, err, counter.ErrRange, "Next after the last number (result %v)", n)
 	})
 }
 
-func TestNextNumbersAreUniqueAndReplaceNoValue(t *testing.T) {
-	testkind.Slow(t)
+func TestNextReturnsUniqueNumbersAndNeverOverwritesData(t *testing.T) {
 	t.Parallel()
 	s := clustertest.Start(t, 3)
 	var mu sync.Mutex
@@ -152,9 +147,9 @@ func TestNextNumbersAreUniqueAndReplaceNoValue(t *testing.T) {
 			for range 20 {
 				n, err := counter.Next(t.Context(), c, "/a/next")
 				mu.Lock()
-				if err != nil || got[n] || n <= last {
-					t.Errorf("%d after %d: %v", n, last, err)
-				}
+				assert.NoError(t, err, "Next")
+				assert.False(t, got[n], "Next returned %v twice", n)
+				assert.Greater(t, n, last, "Next must increase")
 				got[n], last = true, n
 				mu.Unlock()
 			}
@@ -162,14 +157,13 @@ func TestNextNumbersAreUniqueAndReplaceNoValue(t *testing.T) {
 	}
 	wg.Wait()
 	c := clustertest.Dial(t, s)
-	add(t, counter.New(c, "/value", counter.Text), 3, 3)
-	if n, err := counter.Next(t.Context(), c, "/value"); !errors.Is(err, counter.ErrFormat) {
-		t.Errorf("a value was replaced for %d: %v", n, err)
-	}
+	requireAdd(t, counter.New(c, "/value", counter.Text), 3, 3)
+	n, err := counter.Next(t.Context(), c, "/value")
+	assert.ErrorIs(t, err, counter.ErrFormat, "Next on a znode with data (result %v)", n)
 }
 
-// The sum contains every confirmed addition, and some of those with an unknown outcome.
-func TestLostConnectionsAddNothingTwice(t *testing.T) {
+// The final value must include every confirmed addition, and may include those whose outcome is unknown.
+func TestConnectionLossNeverDuplicatesAnAddition(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	s := clustertest.Start(t, 3)
@@ -191,29 +185,27 @@ func TestLostConnectionsAddNothingTwice(t *testing.T) {
 				case errors.Is(err, ops.ErrOutcomeUnknown):
 					unknown.Add(1)
 				default:
-					t.Error(err)
+					t.Errorf("Add returned %v, want nil or ErrOutcomeUnknown", err)
 				}
 			}
 		})
 	}
-	const breaks = 15 // each after some additions
+	const breaks = 15 // number of disconnections, spread evenly over the additions
 	for i := range breaks {
-		clustertest.Until(t, "some additions are applied", func() bool { return t.Failed() || confirmed.Load()+unknown.Load() >= int64(i+1)*adders*each/(breaks+1) })
+		testwait.Until(t, "some additions are applied", func() bool { return t.Failed() || confirmed.Load()+unknown.Load() >= int64(i+1)*adders*each/(breaks+1) })
 		links[i%len(links)].Sever()
 	}
 	wg.Wait()
 	c := clustertest.Dial(t, s)
-	if err := c.Sync(t.Context(), "/n"); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, c.Sync(t.Context(), "/n"))
 	sum, err := counter.New(c, "/n", counter.Text).Get(t.Context())
 	t.Logf("%d confirmed, %d unknown, sum %d, %d lost connections", confirmed.Load(), unknown.Load(), sum, breaks)
-	if err != nil || sum < confirmed.Load() || sum > confirmed.Load()+unknown.Load() {
-		t.Errorf("%d confirmed, %d unknown, but the sum is %d: %v", confirmed.Load(), unknown.Load(), sum, err)
-	}
+	assert.NoError(t, err, "Get")
+	assert.GreaterOrEqual(t, sum, confirmed.Load(), "the sum must include all confirmed additions")
+	assert.LessOrEqual(t, sum, confirmed.Load()+unknown.Load(), "the sum must not exceed the confirmed and unknown additions")
 }
 
-func TestCounterNeedsOnlyThePermissionsOfItsWrite(t *testing.T) {
+func TestSetNeedsNoReadOrCreatePermission(t *testing.T) {
 	t.Parallel()
 	c, ctx := clustertest.Dial(t, clustertest.Start(t, 1)), t.Context()
 	for _, perms := range []string{"wa", "rwa"} {
@@ -221,25 +213,50 @@ func TestCounterNeedsOnlyThePermissionsOfItsWrite(t *testing.T) {
 		acl, parseErr := ops.ParseACL("world:anyone:" + perms)
 		_, createErr := c.Create(ctx, path+"/lock-0000000000", nil, ops.CreateOptions{Parents: true})
 		_, aclErr := c.SetACL(ctx, path, []ops.ACL{acl}, ops.Any)
-		if err := errors.Join(parseErr, createErr, aclErr, counter.New(c, path, counter.Text).Set(ctx, 2)); err != nil {
-			t.Errorf("%s: %v", perms, err)
-		}
-		acl.Perms = wire.PermAll // the next test on these servers deletes it
-		if _, err := c.SetACL(ctx, path, []ops.ACL{acl}, ops.Any); err != nil {
-			t.Error(err)
-		}
+		assert.NoError(t, errors.Join(parseErr, createErr, aclErr, counter.New(c, path, counter.Text).Set(ctx, 2)), "Set with the permissions %v", perms)
+		acl.Perms = wire.PermAll // allow reused servers to be cleaned up
+		_, err := c.SetACL(ctx, path, []ops.ACL{acl}, ops.Any)
+		assert.NoError(t, err, "SetACL")
 	}
 }
 
-func TestCounterInAZnodeThatOnceHadAChildGetsNone(t *testing.T) {
+func TestAddCreatesNoChildUnderFormerParentZnode(t *testing.T) {
 	t.Parallel()
 	c, ctx := clustertest.Dial(t, clustertest.Start(t, 1)), t.Context()
 	_, err := c.Create(ctx, "/d/x", nil, ops.CreateOptions{Parents: true})
-	if err := errors.Join(err, c.Delete(ctx, "/d/x", ops.Any)); err != nil {
-		t.Fatal(err)
-	}
-	add(t, counter.New(c, "/d", counter.Text), 1, 1)
-	if err := c.Delete(ctx, "/d", ops.Any); err != nil {
-		t.Error(err)
-	}
+	require.NoError(t, errors.Join(err, c.Delete(ctx, "/d/x", ops.Any)))
+	requireAdd(t, counter.New(c, "/d", counter.Text), 1, 1)
+	assert.NoError(t, c.Delete(ctx, "/d", ops.Any), "deleting the counter, which must have no children")
+}
+
+func TestAddIsNotRepeatedAfterLostReply(t *testing.T) {
+	t.Parallel()
+	proxy := wiretest.NewProxy(t, clustertest.First(clustertest.Start(t, 1)))
+	k := counter.New(clustertest.Dial(t, proxy.Addr), "/n", counter.Text)
+	requireAdd(t, k, 10, 10)
+	proxy.CutReply(wire.OpSetData)
+	_, err := k.Add(t.Context(), 1)
+	assert.ErrorIs(t, err, ops.ErrOutcomeUnknown, "Add whose reply was lost")
+	assert.Equal(t, int64(11), must.Get(k.Get(t.Context()))(t), "counter value")
+}
+
+func TestAddDoesNotOverwriteConcurrentUpdate(t *testing.T) {
+	t.Parallel()
+	server := clustertest.First(clustertest.Start(t, 1))
+	other := counter.New(clustertest.Dial(t, server), "/n", counter.Text)
+	requireAdd(t, other, 10, 10)
+	proxy := wiretest.NewProxy(t, server)
+	slow := counter.New(clustertest.Dial(t, proxy.Addr), "/n", counter.Text)
+	caught, free := proxy.Catch(wire.OpSetData)
+	defer free()
+	done := make(chan error, 1)
+	go func() {
+		_, err := slow.Add(t.Context(), 1)
+		done <- err
+	}()
+	<-caught // the slow client has read 10 and is about to write 11
+	requireAdd(t, other, 100, 110)
+	free()
+	require.NoError(t, <-done, "Add of the slow client")
+	assert.Equal(t, int64(111), must.Get(slow.Get(t.Context()))(t), "counter value")
 }

@@ -9,10 +9,10 @@ import (
 	"github.com/zooctl/zooctl/recipes/counter"
 )
 
-// Add returns the new value, also when other clients add at the same time.
+// Add is atomic and returns the new value, even if other clients add concurrently.
 func Example() {
 	ctx := context.Background()
-	conn, stop := clustertest.Sandbox() // a program calls ops.Dial
+	conn, stop := clustertest.Sandbox() // a real program would call ops.Dial
 	defer stop()
 
 	stock := counter.New(conn, "/stock/apples", counter.Text)

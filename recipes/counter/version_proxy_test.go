@@ -5,23 +5,20 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/zooctl/zooctl/internal/testutil/testport"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// withVersionsMoved returns the address of a proxy to a server. The proxy adds changes to the
-// version of every znode in replies, and subtracts it in requests, so that the znodes seem to
-// have been changed that many times more often.
-func withVersionsMoved(t *testing.T, server string, changes int32) string {
+// startVersionOffsetProxy starts a proxy and returns its address. The proxy adds offset to the znode versions in
+// replies and subtracts it in requests, so that a test can reach a version overflow without billions of writes.
+func startVersionOffsetProxy(t *testing.T, server string, offset int32) string {
 	t.Helper()
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
+	l := testport.Listen(t)
 	var wg sync.WaitGroup
 	var mu sync.Mutex
 	var open []net.Conn
-	wg.Go(func() { // ends with the listener
+	wg.Go(func() { // exits when the listener is closed
 		for {
 			client, err := l.Accept()
 			if err != nil {
@@ -35,9 +32,9 @@ func withVersionsMoved(t *testing.T, server string, changes int32) string {
 			mu.Lock()
 			open = append(open, client, upstream)
 			mu.Unlock()
-			v := &versionMover{by: changes, sent: make(map[int32]wire.Op)}
-			wg.Go(func() { pass(client, upstream, v.request) }) // both end with their connections
-			wg.Go(func() { pass(upstream, client, v.reply) })
+			v := &versionRewriter{offset: offset, sent: make(map[int32]wire.Op)}
+			wg.Go(func() { forwardFrames(client, upstream, v.request) }) // both goroutines exit when a connection is closed
+			wg.Go(func() { forwardFrames(upstream, client, v.reply) })
 		}
 	})
 	t.Cleanup(func() {
@@ -52,8 +49,8 @@ func withVersionsMoved(t *testing.T, server string, changes int32) string {
 	return l.Addr().String()
 }
 
-// pass forwards frames, all but the first one changed by change.
-func pass(from, to net.Conn, change func([]byte) []byte) {
+// forwardFrames copies frames between two connections. It applies change to every frame after the handshake.
+func forwardFrames(from, to net.Conn, change func([]byte) []byte) {
 	defer from.Close()
 	defer to.Close()
 	for first := true; ; first = false {
@@ -70,13 +67,13 @@ func pass(from, to net.Conn, change func([]byte) []byte) {
 	}
 }
 
-type versionMover struct {
-	by   int32
-	mu   sync.Mutex
-	sent map[int32]wire.Op // by request id
+type versionRewriter struct {
+	offset int32
+	mu     sync.Mutex
+	sent   map[int32]wire.Op // opcodes of the pending requests, by xid
 }
 
-func (v *versionMover) request(frame []byte) []byte {
+func (v *versionRewriter) request(frame []byte) []byte {
 	var h wire.RequestHeader
 	d := wire.NewDecoder(frame)
 	h.Decode(&d)
@@ -85,7 +82,7 @@ func (v *versionMover) request(frame []byte) []byte {
 	v.mu.Unlock()
 	subtract := func(version *int32) {
 		if *version != ops.Any {
-			*version -= v.by
+			*version -= v.offset
 		}
 	}
 	switch h.Op {
@@ -105,7 +102,7 @@ func (v *versionMover) request(frame []byte) []byte {
 	return frame
 }
 
-func (v *versionMover) reply(frame []byte) []byte {
+func (v *versionRewriter) reply(frame []byte) []byte {
 	var h wire.ReplyHeader
 	d := wire.NewDecoder(frame)
 	h.Decode(&d)
@@ -120,12 +117,12 @@ func (v *versionMover) reply(frame []byte) []byte {
 	case wire.OpSetData:
 		var s wire.Stat
 		s.Decode(&d)
-		s.Version += v.by
+		s.Version += v.offset
 		return s.Append(h.Append(nil))
 	case wire.OpGetData:
 		var r wire.GetDataResponse
 		r.Decode(&d)
-		r.Stat.Version += v.by
+		r.Stat.Version += v.offset
 		return r.Append(h.Append(nil))
 	}
 	return frame

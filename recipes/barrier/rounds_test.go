@@ -1,0 +1,214 @@
+package barrier_test
+
+import (
+	"context"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
+	"github.com/zooctl/zooctl/internal/zk/recipelayout"
+	"github.com/zooctl/zooctl/localcluster/clustertest"
+	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/ops/wire"
+	"github.com/zooctl/zooctl/ops/wire/wiretest"
+	"github.com/zooctl/zooctl/recipes"
+	"github.com/zooctl/zooctl/recipes/barrier"
+)
+
+// expireSession closes c's session from another connection and waits until the client notices.
+func expireSession(t *testing.T, c *ops.Conn) {
+	t.Helper()
+	testwait.Until(t, "the client notices that its session has expired", func() bool { // repeat, because the client may resume the session first
+		require.NoError(t, c.SessionHandle().End(t.Context()))
+		return c.Err() != nil
+	})
+}
+
+func TestParticipantThatMissedARoundWaitsForTheNext(t *testing.T) {
+	t.Parallel()
+	s := clustertest.Start(t, 1)
+	join := func(m *barrier.Meeting, c *ops.Conn) <-chan error {
+		return runAsync(t, func(ctx context.Context) error { return m.Join(ctx, c) })
+	}
+	observer, lost, first := clustertest.Dial(t, s), clustertest.Dial(t, s), barrier.NewMeeting("/b", 2)
+	ended := join(first, lost)
+	awaitWatches(t, s, 2)
+	expireSession(t, lost)
+	require.ErrorIs(t, <-ended, ops.ErrSessionExpired, "Join on an expired session")
+	second, third := join(barrier.NewMeeting("/b", 2), clustertest.Dial(t, s)), join(barrier.NewMeeting("/b", 2), clustertest.Dial(t, s))
+	require.NoError(t, <-second)
+	require.NoError(t, <-third)
+	again := join(first, clustertest.Dial(t, s))
+	awaitChildren(t, observer, "/b", 3) // two znodes from the previous round, and the new one
+	require.NoError(t, <-join(barrier.NewMeeting("/b", 2), observer))
+	require.NoError(t, <-again)
+}
+
+// Older zooctl releases open a round without recording which sequence numbers it skipped. A participant that
+// rejoins after losing its session must report an unknown outcome if it may have been skipped.
+func TestRejoinReportsUnknownOutcomeIfRoundMayHaveSkippedIt(t *testing.T) {
+	testkind.Slow(t)
+	t.Parallel()
+	s := clustertest.Start(t, 1)
+	c := clustertest.Dial(t, s)
+	for name, round := range map[string]struct {
+		gone int // sequence numbers used before the participant arrives
+		last int // highest sequence number that the round admits
+		want error
+	}{
+		"skipped": {last: 2, want: ops.ErrOutcomeUnknown},
+		"no-gap":  {last: 1},
+		"last":    {gone: 2, last: 2},
+	} {
+		path := "/" + name
+		_, err := c.Create(t.Context(), path, recipelayout.FormatMeeting(2, -1), ops.CreateOptions{})
+		require.NoError(t, err)
+		for range round.gone {
+			node, err := c.Create(t.Context(), path+"/gone-", nil, ops.CreateOptions{Sequential: true})
+			require.NoError(t, err)
+			require.NoError(t, c.Delete(t.Context(), node, ops.Any))
+		}
+		proxy := wiretest.NewProxy(t, s)
+		lost, m := clustertest.Dial(t, proxy.Addr), barrier.NewMeeting(path, 2)
+		ended := runAsync(t, func(ctx context.Context) error { return m.Join(ctx, lost) })
+		testwait.Until(t, "the participant reads its znode", func() bool { return proxy.Peek()[wire.OpGetData] >= 2 })
+		expireSession(t, lost)
+		require.ErrorIs(t, <-ended, ops.ErrSessionExpired, "Join on an expired session")
+		_, err = c.Set(t.Context(), path, recipelayout.FormatMeeting(2, int64(round.last)), ops.Any)
+		require.NoError(t, err)
+		assert.ErrorIs(t, m.Join(t.Context(), c), round.want, "%v: Join on a new session", name)
+	}
+}
+
+func TestCanceledJoinReportsUnknownOutcomeIfRoundMayHaveSkippedIt(t *testing.T) {
+	t.Parallel()
+	s := clustertest.Start(t, 1)
+	c, proxy := clustertest.Dial(t, s), wiretest.NewProxy(t, s)
+	_, err := c.Create(t.Context(), "/b", recipelayout.FormatMeeting(2, -1), ops.CreateOptions{})
+	require.NoError(t, err)
+	own := clustertest.Dial(t, proxy.Addr)
+	waits, giveUp := context.WithCancel(t.Context())
+	defer giveUp()
+	ended := runAsync(t, func(context.Context) error { return barrier.NewMeeting("/b", 2).Join(waits, own) })
+	testwait.Until(t, "the participant has read its znode and reread the barrier", func() bool { return proxy.Peek()[wire.OpGetData] >= 3 })
+	caught, free := proxy.Catch(wire.OpDelete)
+	defer free()
+	giveUp()
+	<-caught
+	_, err = c.Set(t.Context(), "/b", recipelayout.FormatMeeting(2, 2), ops.Any)
+	require.NoError(t, err)
+	free()
+	assert.ErrorIs(t, <-ended, ops.ErrOutcomeUnknown, "canceled Join")
+	assert.NoError(t, own.Err(), "the session must stay open")
+}
+
+func TestWaiterDetectsBarrierChangesAcrossSessions(t *testing.T) {
+	t.Parallel()
+	s, ctx := clustertest.Start(t, 1), t.Context()
+	before, after := clustertest.Dial(t, s), clustertest.Dial(t, s)
+	_, err := barrier.MakeLatch(ctx, after, "/latch", 1)
+	require.NoError(t, err)
+	require.NoError(t, barrier.Close(ctx, after, "/gate"))
+	gate, latch := barrier.Waiter{Path: "/gate"}, barrier.Waiter{Path: "/latch"}
+	g, l := gate.PassGate(ctx, before, true), latch.PassLatch(ctx, before, true)
+	require.ErrorIs(t, g, recipes.ErrBusy, "PassGate on a closed gate")
+	require.ErrorIs(t, l, recipes.ErrBusy, "PassLatch on a closed latch")
+	require.NoError(t, barrier.Open(ctx, after, "/gate"))
+	require.NoError(t, barrier.Close(ctx, after, "/gate"))
+	require.NoError(t, after.Delete(ctx, "/latch", ops.Any))
+	assert.NoError(t, gate.PassGate(ctx, after, true), "PassGate after the gate was opened and closed again")
+	assert.ErrorIs(t, latch.PassLatch(ctx, after, true), ops.ErrNoNode, "PassLatch after the latch was deleted")
+}
+
+func TestParticipantsWithSameIDCountOnce(t *testing.T) {
+	testkind.Slow(t)
+	t.Parallel()
+	s := clustertest.Start(t, 1)
+	for path, enter := range map[string]func(ctx context.Context, c *ops.Conn, id string) error{
+		"/meeting": func(ctx context.Context, c *ops.Conn, id string) error {
+			m := barrier.NewMeeting("/meeting", 2)
+			m.ID = id
+			return m.Join(ctx, c)
+		},
+		"/double": func(ctx context.Context, c *ops.Conn, id string) error {
+			_, err := barrier.EnterWith(ctx, c, "/double", 2, barrier.Options{ID: id})
+			return err
+		},
+	} {
+		observer := clustertest.Dial(t, s)
+		var done []<-chan error
+		for i, id := range []string{"a", "a", "b"} {
+			awaitChildren(t, observer, path, i)
+			c := clustertest.Dial(t, s)
+			done = append(done, runAsync(t, func(ctx context.Context) error {
+				ctx, cancel := context.WithTimeout(ctx, testwait.Timeout)
+				defer cancel()
+				return enter(ctx, c, id)
+			}))
+		}
+		require.NoError(t, <-done[1])
+		require.NoError(t, <-done[2]) // b would block if the two participants named a had completed a round
+	}
+}
+
+func TestBarrierRejectsMismatchedSize(t *testing.T) {
+	testkind.Slow(t)
+	t.Parallel()
+	forEachBarrierKind(t, func(t *testing.T, s, path string, enter func(*ops.Conn, int) *participant) {
+		c := clustertest.Dial(t, s)
+		a := enter(clustertest.Dial(t, s), 2)
+		awaitChildren(t, c, path, 1)
+		for _, n := range []int{1, 3} {
+			require.ErrorIs(t, <-enter(c, n).done, barrier.ErrOther, "entering a barrier of size 2 with size %v", n)
+		}
+		b := enter(c, 2)
+		a.awaitPassed(t)
+		b.awaitPassed(t)
+		leaveAll(t, a, b)
+	})
+}
+
+func TestDoubleBarrierAdmitsSimultaneousArrivalsInGroups(t *testing.T) {
+	t.Parallel()
+	s := clustertest.Start(t, 1)
+	observer := clustertest.Dial(t, s)
+	var done []<-chan error
+	var opens []func()
+	var mu sync.Mutex
+	inside, most := 0, 0
+	for range 6 {
+		proxy := wiretest.NewProxy(t, s)
+		c := clustertest.Dial(t, proxy.Addr)
+		caught, free := proxy.Catch(wire.OpGetData) // pause the client after it creates its znode and before it counts the members
+		done = append(done, runAsync(t, func(ctx context.Context) error {
+			m, err := barrier.Enter(ctx, c, "/b", 2)
+			if err != nil {
+				return err
+			}
+			mu.Lock()
+			inside++
+			most = max(most, inside)
+			mu.Unlock()
+			time.Sleep(100 * time.Millisecond) // stay inside long enough for an extra member to show
+			mu.Lock()
+			inside--
+			mu.Unlock()
+			return m.Leave(ctx)
+		}))
+		<-caught
+		opens = append(opens, free)
+	}
+	awaitChildren(t, observer, "/b", 6)
+	for _, free := range opens {
+		free()
+	}
+	for _, d := range done {
+		require.NoError(t, <-d)
+	}
+	assert.LessOrEqual(t, most, 2, "members inside the barrier at once")
+}
