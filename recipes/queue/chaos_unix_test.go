@@ -12,68 +12,65 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/localcluster"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes/queue"
 )
 
-// TestNoItemIsLostWhenConsumersAndServersFail kills and stops consumers and servers while items
-// are pushed and worked on. Every item is worked on, and none is confirmed as done twice. An item
-// without a confirmation is gone only if its consumer could not know the outcome.
-// QUEUE_ITEMS=10000 takes longer.
+// TestNoItemIsLostWhenConsumersAndServersFail kills and pauses consumers and servers while items are pushed and
+// processed. Every item must be started, and Done must not succeed twice for any item. Each fault may leave one
+// item per consumer unconfirmed. QUEUE_ITEMS sets the number of items.
 func TestNoItemIsLostWhenConsumersAndServersFail(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	cluster, servers := clustertest.Cluster(t, 3)
 	n, seed := clustertest.EnvInt(t, "QUEUE_ITEMS", 60), clustertest.EnvInt(t, "QUEUE_SEED", 1)
-	h := &faults{t: t, cluster: cluster, servers: servers, log: newLog(t), rng: rand.New(rand.NewPCG(uint64(seed), 0))}
+	h := &faultInjector{t: t, cluster: cluster, servers: servers, log: newLog(t), rng: rand.New(rand.NewPCG(uint64(seed), 0))}
 	for range 4 {
 		h.consumers = append(h.consumers, startConsumer(t, servers, h.log))
 	}
 	const perFault = 10
-	items := numbered(n)
+	items := numberedItems(n)
 	for i := 0; i < n; i += perFault {
 		var wg sync.WaitGroup
 		wg.Go(func() { pushAll(t, servers, items[i:min(i+perFault, n)]) })
-		h.cause()
+		h.injectRandom()
 		wg.Wait()
 	}
-	q := open(t, dial(t, servers), queue.Kazoo)
-	until(t, "the queue is empty", func() bool {
+	q := openQueue(t, dial(t, servers), queue.Kazoo)
+	testwait.Until(t, "the queue is empty", func() bool {
 		c, err := q.Count(t.Context())
 		return err == nil && c.Items == 0
 	})
-	for _, p := range h.consumers { // before the log is read
+	for _, p := range h.consumers { // stop the writers before reading the log
 		p.kill()
 	}
-	again, unsure := 0, 0
+	again, unconfirmed := 0, 0
 	for _, item := range items {
 		r := readLog(t, h.log)[item]
-		if r["begun"] == 0 {
-			t.Errorf("%s is lost", item)
-		}
-		if r["done"] > 1 {
-			t.Errorf("%s is done %d times", item, r["done"])
-		}
+		assert.NotZero(t, r["begun"], "number of times that item %v was started", item)
+		assert.LessOrEqual(t, r["done"], 1, "successful Done calls for item %v", item)
 		if r["done"] == 0 {
-			unsure++
+			unconfirmed++
 		}
 		if r["begun"] > 1 {
 			again++
 		}
 	}
-	t.Logf("seed %d: %d items, %d of them started more than once, %d without a confirmation; %s", seed, n, again, unsure, strings.Join(h.done, ", "))
-	if unsure > len(h.done)*len(h.consumers) {
-		t.Errorf("%d items have no confirmation after %d faults", unsure, len(h.done))
-	}
+	t.Logf("seed %d: %d items, %d of them started more than once, %d without a confirmation; %s", seed, n, again, unconfirmed, strings.Join(h.done, ", "))
+	assert.LessOrEqual(t, unconfirmed, len(h.done)*len(h.consumers), "unconfirmed items after %v faults", len(h.done))
 }
 
-// pushAll pushes items one by one, each once, with as many sessions as it takes.
+// pushAll pushes each item exactly once, using its data as the deduplication ID. It opens a new session after any
+// error.
 func pushAll(t *testing.T, servers string, items []string) {
 	for len(items) > 0 && t.Context().Err() == nil {
-		c, err := ops.Dial(t.Context(), ops.Config{Servers: strings.Split(servers, ","), SessionTimeout: 20 * time.Second})
+		c, err := ops.Dial(t.Context(), ops.Config{Servers: strings.Split(servers, ","), SessionTimeout: testwait.SessionTimeout})
 		if err != nil {
 			continue
 		}
@@ -87,20 +84,20 @@ func pushAll(t *testing.T, servers string, items []string) {
 	}
 }
 
-// faults causes faults and ends them.
-type faults struct {
+// faultInjector kills or pauses consumers and servers, and then restores them.
+type faultInjector struct {
 	t         *testing.T
 	cluster   *localcluster.Cluster
 	servers   string
 	log       string
-	consumers []*consumer
+	consumers []*consumerProcess
 	rng       *rand.Rand
 	done      []string
 }
 
-func (h *faults) cause() {
+func (h *faultInjector) injectRandom() {
 	h.t.Helper()
-	ctx, cancel := context.WithTimeout(h.t.Context(), patience)
+	ctx, cancel := context.WithTimeout(h.t.Context(), testwait.Timeout)
 	defer cancel()
 	server := func(do, undo func(context.Context, []string) (localcluster.Status, error), which string) error {
 		_, err := do(ctx, []string{which})
@@ -128,11 +125,9 @@ func (h *faults) cause() {
 	case "stop the leader":
 		err = server(h.cluster.Pause, h.cluster.Resume, "leader")
 	}
-	if err != nil {
-		h.t.Errorf("%s: %v", what, err)
-	}
+	assert.NoError(h.t, err, "injecting the fault %q", what)
 	h.done = append(h.done, what)
 }
 
-// wait is the duration of a fault.
-func (h *faults) wait() { time.Sleep(time.Duration(h.rng.IntN(500)) * time.Millisecond) }
+// wait sleeps for a random time while a fault is in effect.
+func (h *faultInjector) wait() { time.Sleep(time.Duration(h.rng.IntN(500)) * time.Millisecond) }

@@ -1,29 +1,27 @@
 package queue
 
 import (
-	"bytes"
-	"errors"
 	"slices"
 	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 )
 
-func TestOnlyCuratorsEncodingIsDecoded(t *testing.T) {
+func TestCuratorEncodingRoundTripsAndRejectsMalformedData(t *testing.T) {
 	t.Parallel()
 	one := Curator.encodeItem([]byte("ab"))
-	if want := []byte{0, 1, 0, 1, 1, 0, 0, 0, 2, 'a', 'b', 2}; !bytes.Equal(one, want) {
-		t.Errorf("% x", one)
-	}
+	assert.Equal(t, []byte{0, 1, 0, 1, 1, 0, 0, 0, 2, 'a', 'b', 2}, one, "encodeItem")
 	two := slices.Concat(one[:len(one)-1], Curator.encodeItem(nil)[4:])
 	items, err := Curator.decodeItems(two)
-	if err != nil || len(items) != 2 || string(items[0]) != "ab" || len(items[1]) != 0 {
-		t.Errorf("%q %v", items, err)
-	}
+	require.NoError(t, err, "decodeItems")
+	require.Len(t, items, 2, "decoded items")
+	assert.Equal(t, "ab", string(items[0]), "first item")
+	assert.Empty(t, items[1], "second item")
 	for n := range two {
-		if items, err := Curator.decodeItems(two[:n]); !errors.Is(err, ErrBad) {
-			t.Errorf("% x: %q %v", two[:n], items, err)
-		}
+		items, err := Curator.decodeItems(two[:n])
+		assert.ErrorIs(t, err, ErrBad, "decodeItems of the first %v bytes (items %q)", n, items)
 	}
-	if _, err := Curator.decodeItems([]byte{0, 1, 0, 1, 1, 0xff, 0xff, 0xff, 0xff, 2}); !errors.Is(err, ErrBad) {
-		t.Error(err)
-	}
+	_, err = Curator.decodeItems([]byte{0, 1, 0, 1, 1, 0xff, 0xff, 0xff, 0xff, 2})
+	assert.ErrorIs(t, err, ErrBad, "decodeItems with a negative length")
 }

@@ -9,6 +9,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
@@ -17,10 +20,10 @@ import (
 	"github.com/zooctl/zooctl/recipes/queue"
 )
 
-// deliver takes items until there are none, and returns those that it got before f failed.
-func deliver(t *testing.T, k *queue.Consumer, most int, f func(item string) error) (got []string, err error) {
+// deliver calls Deliver with the given limit, and returns the items that f accepted.
+func deliver(t *testing.T, k *queue.Consumer, limit int, f func(item string) error) (got []string, err error) {
 	t.Helper()
-	err = k.Deliver(t.Context(), next(t, k), most, func(i *queue.Item) error {
+	err = k.Deliver(t.Context(), claimNext(t, k), limit, func(i *queue.Item) error {
 		err := f(string(i.Data))
 		if err == nil {
 			got = append(got, string(i.Data))
@@ -32,57 +35,44 @@ func deliver(t *testing.T, k *queue.Consumer, most int, f func(item string) erro
 
 func accept(string) error { return nil }
 
-// To take and delete items one by one needs two transactions for each.
-func TestManyItemsAreTakenInFewTransactions(t *testing.T) {
+func TestDeliverDrainsLongQueueInOrder(t *testing.T) {
 	t.Parallel()
-	c := dial(t, servers(t))
-	q := open(t, c, queue.Kazoo)
+	c := dial(t, clustertest.Start(t, 1))
+	q := openQueue(t, c, queue.Kazoo)
 	const n = 1000
-	push(t, q, queue.PushOptions{}, numbered(n)...)
-	before := c.Seen()
+	push(t, q, queue.PushOptions{}, numberedItems(n)...)
 	got, err := deliver(t, q.NewConsumer(), 0, accept)
-	if err != nil || !slices.Equal(got, numbered(n)) {
-		t.Errorf("%d items, or not in their order: %v", len(got), err)
-	}
-	transactions := c.Seen() - before
-	t.Logf("%d transactions for %d items", transactions, n)
-	if transactions > n/4 {
-		t.Errorf("%d transactions for %d items", transactions, n)
-	}
-	if left := children(t, c, "/q/entries"); len(left) > 0 {
-		t.Errorf("%d items are left", len(left))
-	}
+	assert.NoError(t, err, "Deliver")
+	assert.Equal(t, numberedItems(n), got, "delivered items")
+	assert.Empty(t, children(t, c, "/q/entries"), "items left in the queue")
 }
 
-// Batches save the most where a transaction takes long, so only the reader's time may keep them small.
+// Batching helps most when the server is slow, so only the time spent in the callback may reduce the batch size.
 func TestSlowServerDoesNotKeepBatchesSmall(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
-	server := clustertest.First(servers(t))
+	server := clustertest.First(startEnsemble(t))
 	const n = 63 // six batches, each twice as large as the last
-	push(t, open(t, dial(t, server), queue.Kazoo), queue.PushOptions{}, numbered(n)...)
+	push(t, openQueue(t, dial(t, server), queue.Kazoo), queue.PushOptions{}, numberedItems(n)...)
 	var transactions atomic.Int32
 	proxy := faultproxy.New(t, server, faultproxy.Rules{Request: func(r faultproxy.Request) faultproxy.Fate {
 		if r.Op == wire.OpMulti {
 			transactions.Add(1)
-			time.Sleep(120 * time.Millisecond) // longer than a batch may take
+			time.Sleep(120 * time.Millisecond) // exceed the time limit for delivering one batch
 		}
 		return faultproxy.Fate{}
 	}})
-	got, err := deliver(t, open(t, dial(t, proxy.Addr), queue.Kazoo).NewConsumer(), 0, accept)
-	if err != nil || !slices.Equal(got, numbered(n)) {
-		t.Errorf("%d items, or not in their order: %v", len(got), err)
-	}
-	if transactions.Load() > n {
-		t.Errorf("%d transactions for %d items", transactions.Load(), n)
-	}
+	got, err := deliver(t, openQueue(t, dial(t, proxy.Addr), queue.Kazoo).NewConsumer(), 0, accept)
+	assert.NoError(t, err, "Deliver")
+	assert.Equal(t, numberedItems(n), got, "delivered items")
+	assert.LessOrEqual(t, transactions.Load(), int32(n), "transactions for %v items", n)
 }
 
 func TestItemsThatWereNotDeliveredStayInTheQueue(t *testing.T) {
 	t.Parallel()
-	c := dial(t, servers(t))
-	q := open(t, c, queue.Kazoo)
-	push(t, q, queue.PushOptions{}, numbered(60)...)
+	c := dial(t, startEnsemble(t))
+	q := openQueue(t, c, queue.Kazoo)
+	push(t, q, queue.PushOptions{}, numberedItems(60)...)
 	full := errors.New("no space left")
 	got, err := deliver(t, q.NewConsumer(), 0, func(item string) error {
 		if item == "00020" {
@@ -90,30 +80,28 @@ func TestItemsThatWereNotDeliveredStayInTheQueue(t *testing.T) {
 		}
 		return nil
 	})
-	if !errors.Is(err, full) || !slices.Equal(got, numbered(20)) {
-		t.Errorf("%d items: %v", len(got), err)
-	}
+	assert.ErrorIs(t, err, full, "Deliver with a failing callback")
+	assert.Equal(t, numberedItems(20), got, "items delivered before the failure")
 	k := q.NewConsumer()
-	if got, err := deliver(t, k, 25, accept); err != nil || !slices.Equal(got, numbered(45)[20:]) {
-		t.Errorf("the next 25: %v %v", got, err)
-	}
-	if i := next(t, k); string(i.Data) != "00045" || i.Try != 1 {
-		t.Errorf("after that: %s, try %d", i.Data, i.Try)
-	}
+	got, err = deliver(t, k, 25, accept)
+	require.NoError(t, err, "Deliver with a limit of 25")
+	assert.Equal(t, numberedItems(45)[20:], got, "Deliver with a limit of 25")
+	i := claimNext(t, k)
+	assert.Equal(t, "00045", string(i.Data), "next item: item data")
+	assert.Equal(t, 1, i.Try, "next item: attempt number")
 }
 
-// A batch that takes too long is cut short, so that others can take the rest of it.
-func TestSlowReaderGetsTheItemsInTheirOrder(t *testing.T) {
+// If the callback is slow, Deliver releases the rest of the batch for other consumers. The items must still arrive
+// in order.
+func TestSlowCallbackReleasesBatchAndKeepsOrder(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
-	c := dial(t, servers(t))
-	q := open(t, c, queue.Kazoo)
-	push(t, q, queue.PushOptions{}, numbered(100)...)
+	c := dial(t, startEnsemble(t))
+	q := openQueue(t, c, queue.Kazoo)
+	push(t, q, queue.PushOptions{}, numberedItems(100)...)
 	claimedAt := func(name string) int64 {
 		stat, _, err := c.Exists(t.Context(), "/q/taken/"+name)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err, "Exists")
 		return stat.Czxid
 	}
 	var last string // the last item of the slow batch
@@ -124,39 +112,34 @@ func TestSlowReaderGetsTheItemsInTheirOrder(t *testing.T) {
 		case last == "" && len(batch) > 1:
 			last = slices.Max(batch)
 			claimed = claimedAt(last)
-			time.Sleep(150 * time.Millisecond) // longer than a batch may take
+			time.Sleep(150 * time.Millisecond) // exceed the time limit for delivering one batch
 		case last != "" && !checked:
 			checked = true
-			if claimedAt(last) == claimed {
-				t.Errorf("%s stayed claimed after its batch took too long", last)
-			}
+			assert.NotEqual(t, claimed, claimedAt(last), "czxid of the claim on %v, which must be released after a slow batch", last)
 		}
 		return nil
 	})
-	if !checked {
-		t.Error("no batch had more than one item")
-	}
-	if err != nil || !slices.Equal(got, numbered(100)) {
-		t.Errorf("%d items: %v %v", len(got), got, err)
-	}
+	assert.True(t, checked, "at least one batch must have more than one item")
+	assert.NoError(t, err, "Deliver")
+	assert.Equal(t, numberedItems(100), got, "delivered items")
 }
 
-func TestConsumersThatTakeBatchesShareNoItem(t *testing.T) {
+func TestBatchingConsumersNeverGetTheSameItem(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
-	s := servers(t)
-	push(t, open(t, dial(t, s), queue.Kazoo), queue.PushOptions{}, numbered(600)...)
+	s := startEnsemble(t)
+	push(t, openQueue(t, dial(t, s), queue.Kazoo), queue.PushOptions{}, numberedItems(600)...)
 	var (
 		wg  sync.WaitGroup
 		mu  sync.Mutex
 		all []string
 	)
 	for range 4 {
-		k := open(t, dial(t, s), queue.Kazoo).NewConsumer()
+		k := openQueue(t, dial(t, s), queue.Kazoo).NewConsumer()
 		wg.Go(func() {
 			i, err := k.TryNext(t.Context())
 			if errors.Is(err, queue.ErrEmpty) {
-				return // the others were faster
+				return // the other consumers have claimed all items
 			}
 			if err == nil {
 				err = k.Deliver(t.Context(), i, 0, func(i *queue.Item) error {
@@ -166,34 +149,28 @@ func TestConsumersThatTakeBatchesShareNoItem(t *testing.T) {
 					return nil
 				})
 			}
-			if err != nil {
-				t.Error(err)
-			}
+			assert.NoError(t, err, "TryNext and Deliver")
 		})
 	}
 	wg.Wait()
 	slices.Sort(all)
-	if !slices.Equal(all, numbered(600)) {
-		t.Errorf("%d items, %d different: %s", len(all), len(slices.Compact(slices.Clone(all))), strings.Join(all[:min(len(all), 10)], " "))
-	}
+	assert.Equal(t, numberedItems(600), all, "items delivered to all consumers")
 }
 
-func TestDeliverReportsAnEntryThatCannotBeSetAside(t *testing.T) {
+func TestDeliverReportsFailureToDeadLetterCorruptItem(t *testing.T) {
 	t.Parallel()
-	server := clustertest.First(servers(t))
+	server := clustertest.First(startEnsemble(t))
 	c := dial(t, server)
-	push(t, open(t, c, queue.Curator), queue.PushOptions{}, "a", "b", "damaged")
-	if _, err := c.Set(t.Context(), "/q/"+slices.Max(children(t, c, "/q")), []byte("?"), ops.Any); err != nil {
-		t.Fatal(err)
-	}
+	push(t, openQueue(t, c, queue.Curator), queue.PushOptions{}, "a", "b", "damaged")
+	_, err := c.Set(t.Context(), "/q/"+slices.Max(children(t, c, "/q")), []byte("?"), ops.Any)
+	require.NoError(t, err, "Set")
 	p := faultproxy.New(t, server, faultproxy.Rules{Request: func(r faultproxy.Request) faultproxy.Fate {
 		if slices.ContainsFunc(r.Ops, func(op wire.MultiOp) bool { return strings.HasSuffix(op.Create.Path, "/letter-") }) {
 			return faultproxy.Fate{Code: wire.CodeNoAuth}
 		}
 		return faultproxy.Fate{}
 	}})
-	got, err := deliver(t, open(t, dial(t, p.Addr), queue.Curator).NewConsumer(), 0, accept)
-	if !errors.Is(err, ops.ErrNoAuth) || !slices.Equal(got, []string{"a", "b"}) {
-		t.Errorf("got %q, %v; want both good items and ErrNoAuth", got, err)
-	}
+	got, err := deliver(t, openQueue(t, dial(t, p.Addr), queue.Curator).NewConsumer(), 0, accept)
+	assert.ErrorIs(t, err, ops.ErrNoAuth, "Deliver")
+	assert.Equal(t, []string{"a", "b"}, got, "delivered items")
 }

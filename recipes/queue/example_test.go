@@ -13,7 +13,7 @@ import (
 // An item stays in the queue until its consumer calls Done.
 func Example() {
 	ctx := context.Background()
-	conn, stop := clustertest.Sandbox() // a program calls ops.Dial
+	conn, stop := clustertest.Sandbox() // a real program would call ops.Dial
 	defer stop()
 
 	q, err := queue.Open(conn, queue.Place{Path: "/todo"})

@@ -2,10 +2,6 @@ package queue_test
 
 import (
 	"context"
-	"errors"
-	"fmt"
-	"io"
-	"net"
 	"os"
 	"runtime"
 	"strings"
@@ -13,7 +9,11 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
@@ -21,67 +21,55 @@ import (
 	"github.com/zooctl/zooctl/recipes/runner"
 )
 
-// The tests in this file are about faults that queues of other clients have had.
+// The tests in this file cover bugs that have occurred in other ZooKeeper queue implementations.
 
-func TestItemThatIsDoneSinceTheListWasReadIsSkipped(t *testing.T) {
+func TestConsumerSkipsItemCompletedByAnotherConsumer(t *testing.T) {
 	t.Parallel()
-	s := servers(t)
+	s := startEnsemble(t)
 	c, other := dial(t, s), dial(t, s)
-	a, b := open(t, c, queue.Kazoo).NewConsumer(), open(t, other, queue.Kazoo).NewConsumer()
-	push(t, open(t, c, queue.Kazoo), queue.PushOptions{}, "1", "2", "3")
-	if got := done(t, next(t, a)); got != "1" {
-		t.Errorf("first: %s", got)
-	}
-	// A server that lags still lists 1 as free. After that collision, b would choose its item at random.
-	if err := other.Sync(t.Context(), "/q"); err != nil {
-		t.Fatal(err)
-	}
-	if got := done(t, next(t, b)); got != "2" {
-		t.Errorf("second: %s", got)
-	}
-	if got := done(t, next(t, a)); got != "3" { // its list still has 2
-		t.Errorf("third: %s", got)
-	}
-	isEmpty(t, a)
-	if left := children(t, c, "/q/taken"); len(left) > 0 {
-		t.Errorf("left: %v", left)
-	}
+	a, b := openQueue(t, c, queue.Kazoo).NewConsumer(), openQueue(t, other, queue.Kazoo).NewConsumer()
+	push(t, openQueue(t, c, queue.Kazoo), queue.PushOptions{}, "1", "2", "3")
+	assert.Equal(t, "1", complete(t, claimNext(t, a)), "first item")
+	// Sync, because a lagging server would still list item 1. Consumer b would fail to claim it, and would then pick an
+	// item at random to avoid contention.
+	require.NoError(t, other.Sync(t.Context(), "/q"))
+	assert.Equal(t, "2", complete(t, claimNext(t, b)), "second item")
+	assert.Equal(t, "3", complete(t, claimNext(t, a)), "third item") // a's cached list still contains item 2
+	assertNothingToClaim(t, a)
+	assert.Empty(t, children(t, c, "/q/taken"), "remaining znodes")
 }
 
-func TestConsumerWithoutSessionCannotFinishItsItem(t *testing.T) {
+func TestDoneFailsAfterSessionExpiry(t *testing.T) {
 	t.Parallel()
-	s := servers(t)
+	s := startEnsemble(t)
 	c, d := dial(t, s), dial(t, s)
-	q := open(t, d, queue.Kazoo)
+	q := openQueue(t, d, queue.Kazoo)
 	push(t, q, queue.PushOptions{}, "x")
-	first := next(t, open(t, c, queue.Kazoo).NewConsumer())
-	ctx, cancel := context.WithTimeout(t.Context(), patience)
+	first := claimNext(t, openQueue(t, c, queue.Kazoo).NewConsumer())
+	ctx, cancel := context.WithTimeout(t.Context(), testwait.Timeout)
 	defer cancel()
-	if err := c.SessionHandle().End(ctx); err != nil {
-		t.Fatal(err)
-	}
-	second := next(t, q.NewConsumer())
-	if err := first.Done(ctx); err == nil || errors.Is(err, queue.ErrBad) {
-		t.Errorf("the first: %v", err)
-	}
-	if second.Try != 2 || done(t, second) != "x" {
-		t.Errorf("%+v", second)
-	}
+	require.NoError(t, c.SessionHandle().End(ctx))
+	second := claimNext(t, q.NewConsumer())
+	err := first.Done(ctx)
+	assert.Error(t, err, "Done on the expired session")
+	assert.NotErrorIs(t, err, queue.ErrBad, "Done on the expired session")
+	assert.Equal(t, 2, second.Try, "attempt number of the redelivered item")
+	assert.Equal(t, "x", complete(t, second), "data of the redelivered item")
 }
 
-func TestWorkersContinueAfterAnOutageThatEndsTheirSession(t *testing.T) {
+func TestQueueWorkersResumeAfterOutageExpiresTheirSession(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SlowOnApache(t)
 	if !runner.Supported() {
-		t.Skip("no commands here")
+		t.Skip("this platform cannot run commands")
 	}
 	t.Parallel()
 	cluster, s := clustertest.Cluster(t, 3)
-	q := open(t, dial(t, s), queue.Kazoo)
-	push(t, q, queue.PushOptions{}, numbered(6)...)
+	q := openQueue(t, dial(t, s), queue.Kazoo)
+	push(t, q, queue.PushOptions{}, numberedItems(6)...)
 	log := newLog(t)
 	dialing := func(ctx context.Context) (*ops.Conn, error) {
-		return ops.Dial(ctx, ops.Config{Servers: strings.Split(s, ","), SessionTimeout: time.Millisecond})
+		return ops.Dial(ctx, ops.Config{Servers: strings.Split(s, ","), SessionTimeout: time.Millisecond, ConnectTimeout: testwait.Timeout})
 	}
 	lost := make(chan struct{})
 	once := sync.OnceFunc(func() { close(lost) })
@@ -97,59 +85,50 @@ func TestWorkersContinueAfterAnOutageThatEndsTheirSession(t *testing.T) {
 			}
 		}})
 	}()
-	until(t, "two are worked on", func() bool { return len(readLog(t, log)) == 2 })
-	if _, err := cluster.Kill(ctx, []string{"all"}); err != nil {
-		t.Fatal(err)
-	}
+	testwait.Until(t, "two items have been started", func() bool { return len(readLog(t, log)) >= 2 })
+	_, err := cluster.Kill(ctx, []string{"all"})
+	require.NoError(t, err, "Kill")
 	select {
 	case <-lost:
-	case <-time.After(patience):
-		t.Fatal("the worker does not notice that its session is lost")
+	case <-time.After(testwait.Timeout):
+		t.Fatal("timed out waiting until the worker reports its lost session")
 	}
-	if err := os.WriteFile(log+".go", nil, 0o600); err != nil {
-		t.Fatal(err)
-	}
-	if _, err := cluster.Start(ctx, []string{"all"}); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.WriteFile(log+".go", nil, 0o600))
+	_, err = cluster.Start(ctx, []string{"all"})
+	require.NoError(t, err, "Start")
 	select {
 	case err := <-ended:
-		if err != nil {
-			t.Error(err)
-		}
-	case <-time.After(patience):
-		t.Fatal("the queue is not finished")
+		assert.NoError(t, err, "Serve")
+	case <-time.After(testwait.Timeout):
+		t.Fatal("timed out waiting until the worker has drained the queue")
 	}
-	if got := readLog(t, log); len(got) != 6 {
-		t.Errorf("%v", got)
-	}
+	assert.Len(t, readLog(t, log), 6, "started items")
 }
 
-func TestItemKeepsItsNameWhenItIsTriedAgain(t *testing.T) {
+func TestRetriedItemKeepsItsZnodeName(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
-	q := open(t, dial(t, servers(t)), queue.Kazoo)
+	q := openQueue(t, dial(t, startEnsemble(t)), queue.Kazoo)
 	push(t, q, queue.PushOptions{}, "x")
 	k := q.NewConsumer()
 	var name string
 	n := clustertest.EnvInt(t, "QUEUE_RETRIES", 100)
 	for try := 1; try <= n; try++ {
-		i := next(t, k)
-		if (name != "" && i.Name != name) || i.Try != try {
-			t.Fatalf("%s, try %d; want %s, try %d", i.Name, i.Try, name, try)
+		i := claimNext(t, k)
+		if name != "" {
+			require.Equal(t, name, i.Name, "znode name in attempt %d", try)
 		}
+		require.Equal(t, try, i.Try, "attempt number")
 		name = i.Name
-		if err := i.Retry(t.Context(), time.Duration(try%2)*time.Microsecond); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, i.Retry(t.Context(), time.Duration(try%2)*time.Microsecond))
 	}
 	t.Logf("%d tries of %s", n, name)
 }
 
-func TestWaitingAgainAndAgainLeavesNoWatchesGoroutinesOrMemory(t *testing.T) {
-	s := servers(t)
-	q := open(t, dial(t, s), queue.Kazoo)
-	mine := open(t, dial(t, s), queue.Kazoo)
+func TestRepeatedWaitsLeakNoWatchesGoroutinesOrMemory(t *testing.T) {
+	s := startEnsemble(t)
+	q := openQueue(t, dial(t, s), queue.Kazoo)
+	mine := openQueue(t, dial(t, s), queue.Kazoo)
 	k := mine.NewConsumer()
 	pops := func(n int) {
 		for i := range n {
@@ -157,174 +136,140 @@ func TestWaitingAgainAndAgainLeavesNoWatchesGoroutinesOrMemory(t *testing.T) {
 				k.Close()
 				k = mine.NewConsumer()
 			}
-			got := make(chan string, 1)
-			ctx, cancel := context.WithTimeout(t.Context(), patience)
+			got := make(chan error, 1)
+			ctx, cancel := context.WithTimeout(t.Context(), testwait.Timeout)
 			go func() {
 				item, err := k.Next(ctx, false)
 				if err == nil {
 					err = item.Done(ctx)
 				}
-				got <- fmt.Sprint(err)
+				got <- err
 			}()
 			push(t, q, queue.PushOptions{}, "x")
-			if err := <-got; err != "<nil>" {
-				t.Fatal(err)
-			}
+			require.NoError(t, <-got, "Next and Done")
 			cancel()
 		}
 	}
 	pops(20)
-	watches, goroutines, bytes := watchCount(t, s), runtime.NumGoroutine(), heap()
+	watches, goroutines, bytes := clustertest.Watches(t, s), runtime.NumGoroutine(), heapSize()
 	n := clustertest.EnvInt(t, "QUEUE_POPS", 60)
 	pops(n)
 	t.Logf("%d pops: watches %d, then %d; goroutines %d, then %d; heap %d kB, then %d kB",
-		n, watches, watchCount(t, s), goroutines, runtime.NumGoroutine(), bytes>>10, heap()>>10)
-	if now := watchCount(t, s); now > watches+20 {
-		t.Errorf("%d watches, then %d", watches, now)
-	}
-	if now := runtime.NumGoroutine(); now > goroutines+50 {
-		t.Errorf("%d goroutines, then %d", goroutines, now)
-	}
-	if now := heap(); clustertest.Engine() != "embedded" && now > bytes+16<<20 { // embedded servers live in this process
-		t.Errorf("%d bytes, then %d", bytes, now)
+		n, watches, clustertest.Watches(t, s), goroutines, runtime.NumGoroutine(), bytes>>10, heapSize()>>10)
+	assert.LessOrEqual(t, clustertest.Watches(t, s), watches+20, "watches after %v pops", n)
+	assert.LessOrEqual(t, runtime.NumGoroutine(), goroutines+50, "goroutines after %v pops", n)
+	if clustertest.Engine() != "embedded" { // embedded servers would add to this process's heap
+		assert.LessOrEqual(t, heapSize(), bytes+16<<20, "heap size after %d pops", n)
 	}
 }
 
-func heap() uint64 {
+func heapSize() uint64 {
 	runtime.GC()
 	var m runtime.MemStats
 	runtime.ReadMemStats(&m)
 	return m.HeapAlloc
 }
 
-// watchCount returns the number of watches on all servers.
-func watchCount(t *testing.T, servers string) (sum int) {
-	t.Helper()
-	for addr := range strings.SplitSeq(servers, ",") {
-		nc, err := net.Dial("tcp", addr)
-		if err != nil {
-			t.Fatal(err)
-		}
-		_ = nc.SetDeadline(time.Now().Add(patience))
-		_, _ = io.WriteString(nc, "mntr")
-		b, err := io.ReadAll(nc)
-		_ = nc.Close()
-		_, rest, ok := strings.Cut(string(b), "zk_watch_count\t")
-		var n int
-		if _, bad := fmt.Sscan(rest, &n); !ok || bad != nil {
-			t.Fatalf("no zk_watch_count: %v %v", err, bad)
-		}
-		sum += n
-	}
-	return sum
-}
-
 func TestOnePushWakesOneConsumer(t *testing.T) {
 	t.Parallel()
-	s := servers(t)
+	s := startEnsemble(t)
 	c := dial(t, s)
-	q := open(t, c, queue.Kazoo)
+	q := openQueue(t, c, queue.Kazoo)
 	push(t, q, queue.PushOptions{}, "x")
-	done(t, next(t, q.NewConsumer())) // there is a queue, and it is empty
+	complete(t, claimNext(t, q.NewConsumer())) // the queue now exists and is empty
 	const waiting = 5
-	got := make(chan string, waiting)
+	got := make(chan error, waiting)
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
-	watches := watchCount(t, s)
+	watches := clustertest.Watches(t, s)
 	for n := 1; n <= waiting; n++ {
-		k := open(t, dial(t, s), queue.Kazoo).NewConsumer()
+		k := openQueue(t, dial(t, s), queue.Kazoo).NewConsumer()
 		go func() {
 			i, err := k.Next(ctx, false)
 			if err == nil {
 				err = i.Done(ctx)
 			}
-			got <- fmt.Sprint(err)
+			got <- err
 		}()
 		// The first consumer watches the queue. Each of the others watches up to three predecessors.
 		watches += max(1, min(n-1, 3))
-		until(t, "it waits", func() bool { return len(children(t, c, "/q/idle")) == n && watchCount(t, s) == watches })
+		testwait.Until(t, "the new consumer is waiting", func() bool { return len(children(t, c, "/q/idle")) == n && clustertest.Watches(t, s) == watches })
 	}
 	for left := waiting - 1; left >= 0; left-- {
 		push(t, q, queue.PushOptions{}, "x")
-		if err := <-got; err != "<nil>" {
-			t.Error(err)
-		}
-		until(t, "the others wait", func() bool { return len(children(t, c, "/q/idle")) == left })
+		assert.NoError(t, <-got, "Next and Done")
+		testwait.Until(t, "the remaining consumers are waiting", func() bool { return len(children(t, c, "/q/idle")) == left })
 		if len(got) > 0 {
-			t.Errorf("another has woken: %s", <-got)
+			t.Errorf("a second consumer returned with %v, want one per push", <-got)
 		}
 	}
 }
 
 func TestConsumerWaitsForAQueueWithoutCreatingIt(t *testing.T) {
 	t.Parallel()
-	s := servers(t)
+	s := startEnsemble(t)
 	c := dial(t, s)
-	k := open(t, dial(t, s), queue.Kazoo).NewConsumer()
-	isEmpty(t, k)
+	k := openQueue(t, dial(t, s), queue.Kazoo).NewConsumer()
+	assertNothingToClaim(t, k)
 	short, stop := context.WithTimeout(t.Context(), 100*time.Millisecond)
 	defer stop()
-	if _, err := k.Next(short, false); !errors.Is(err, context.DeadlineExceeded) {
-		t.Errorf("took something, or did not wait: %v", err)
-	}
-	if _, there, err := c.Exists(t.Context(), "/q"); there || err != nil {
-		t.Errorf("the waiting consumer has created the queue: %v %v", there, err)
-	}
+	_, err := k.Next(short, false)
+	assert.ErrorIs(t, err, context.DeadlineExceeded, "Next on a missing queue")
+	_, exists, err := c.Exists(t.Context(), "/q")
+	assert.False(t, exists, "a waiting consumer must not create the queue")
+	assert.NoError(t, err, "Exists")
 	got := make(chan error, 1)
-	ctx, cancel := context.WithTimeout(t.Context(), patience)
+	ctx, cancel := context.WithTimeout(t.Context(), testwait.Timeout)
 	defer cancel()
 	go func() {
 		_, err := k.Next(ctx, false)
 		got <- err
 	}()
-	push(t, open(t, c, queue.Kazoo), queue.PushOptions{}, "x")
-	if err := <-got; err != nil {
-		t.Error(err)
-	}
+	push(t, openQueue(t, c, queue.Kazoo), queue.PushOptions{}, "x")
+	assert.NoError(t, <-got, "Next after the first push")
 }
 
-// The session timeout is longer than the patience of the test: see sessionTimeout.
-func TestConsumerBehindAKilledOneGetsTheNextItem(t *testing.T) {
+// A consumer that is killed while it waits must not block the consumers that are queued behind it.
+func TestKilledIdleConsumerDoesNotBlockOthers(t *testing.T) {
 	testkind.Unix(t, "the watchdog")
 	t.Parallel()
-	s := servers(t)
+	s := startEnsemble(t)
 	c := dial(t, s)
-	q := open(t, c, queue.Kazoo)
+	q := openQueue(t, c, queue.Kazoo)
 	push(t, q, queue.PushOptions{}, "x")
-	done(t, next(t, q.NewConsumer())) // there is a queue, and it is empty
+	complete(t, claimNext(t, q.NewConsumer())) // the queue now exists and is empty
 	dead := startConsumer(t, s, newLog(t))
-	until(t, "it waits", func() bool { return len(children(t, c, "/q/idle")) == 1 })
-	behind := open(t, dial(t, s), queue.Kazoo).NewConsumer()
+	testwait.Until(t, "the first consumer is waiting", func() bool { return len(children(t, c, "/q/idle")) == 1 })
+	behind := openQueue(t, dial(t, s), queue.Kazoo).NewConsumer()
 	got := make(chan error, 1)
-	ctx, cancel := context.WithTimeout(t.Context(), patience)
+	ctx, cancel := context.WithTimeout(t.Context(), testwait.Timeout)
 	defer cancel()
 	go func() {
 		_, err := behind.Next(ctx, false)
 		got <- err
 	}()
-	until(t, "the other waits", func() bool { return len(children(t, c, "/q/idle")) == 2 })
+	testwait.Until(t, "both consumers are waiting", func() bool { return len(children(t, c, "/q/idle")) == 2 })
 	dead.kill()
 	push(t, q, queue.PushOptions{}, "x")
-	if err := <-got; err != nil {
-		t.Error(err)
-	}
+	assert.NoError(t, <-got, "Next of the surviving consumer")
 }
 
-// The runner can end a command for a session that then recovers: with SuspendTerm, or if the worker was stalled.
-func TestItemIsGivenBackIfItsCommandWasEndedForASessionThatSurvives(t *testing.T) {
+// A command can be terminated because its session seems lost, for example with SuspendTerm. If the session then
+// recovers, the worker must release its claim so that the item runs again.
+func TestItemIsRequeuedIfSessionRecoversAfterCommandIsTerminated(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SlowOnApache(t)
 	if !runner.Supported() {
-		t.Skip("no commands here")
+		t.Skip("this platform cannot run commands")
 	}
 	t.Parallel()
 	server := clustertest.First(clustertest.Start(t, 1))
-	push(t, open(t, dial(t, server), queue.Kazoo), queue.PushOptions{}, "x")
+	push(t, openQueue(t, dial(t, server), queue.Kazoo), queue.PushOptions{}, "x")
 	proxy, log := wiretest.NewProxy(t, server), newLog(t)
 	dialing := func(ctx context.Context) (*ops.Conn, error) {
-		return ops.Dial(ctx, ops.Config{Servers: []string{proxy.Addr}, SessionTimeout: 6 * time.Second, ConnectTimeout: patience})
+		return ops.Dial(ctx, ops.Config{Servers: []string{proxy.Addr}, SessionTimeout: 6 * time.Second, ConnectTimeout: testwait.Timeout})
 	}
-	var hold sync.Once // on a stalled machine, the command may be ended before that
+	var hold sync.Once // skips proxy.Hold if a stall of the machine has already terminated the command
 	cmd := runner.Command{
 		Argv:      []string{"sh", "-c", `test -e ` + log + `.again && exit; touch ` + log + `.again; echo begun x >> ` + log + `; exec sleep 1000`},
 		OnSuspend: runner.SuspendTerm, Grace: time.Millisecond,
@@ -335,15 +280,13 @@ func TestItemIsGivenBackIfItsCommandWasEndedForASessionThatSurvives(t *testing.T
 			}
 		},
 	}
-	ctx, cancel := context.WithTimeout(t.Context(), patience)
+	ctx, cancel := context.WithTimeout(t.Context(), testwait.Timeout)
 	defer cancel()
 	ended := make(chan error, 1)
-	go func() { // ends with ctx
+	go func() { // exits when ctx is canceled
 		ended <- queue.Serve(ctx, dialing, queue.Place{Path: "/q"}, cmd, queue.WorkOptions{Drain: true, Tries: 100})
 	}()
-	until(t, "the command runs", func() bool { return len(readLog(t, log)) == 1 })
+	testwait.Until(t, "the command runs", func() bool { return len(readLog(t, log)) == 1 })
 	hold.Do(proxy.Hold)
-	if err := <-ended; err != nil {
-		t.Error(err)
-	}
+	assert.NoError(t, <-ended, "Serve")
 }

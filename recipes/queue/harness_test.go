@@ -2,35 +2,32 @@ package queue_test
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/zooctl/zooctl/internal/testutil/must"
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes/queue"
 )
 
-// Short names for what every test here uses.
-const patience = clustertest.Patience
-
 var (
 	dial     = clustertest.Dial
-	until    = clustertest.Until
 	children = clustertest.Children
 )
 
-func servers(t *testing.T) string {
+func startEnsemble(t *testing.T) string {
 	t.Helper()
 	return clustertest.Start(t, 3)
 }
 
-func open(t *testing.T, c *ops.Conn, l queue.Layout) *queue.Queue {
+func openQueue(t *testing.T, c *ops.Conn, l queue.Layout) *queue.Queue {
 	t.Helper()
-	q, err := queue.Open(c, queue.Place{Path: "/q", Layout: l})
-	if err != nil {
-		t.Fatal(err)
-	}
+	q := must.Get(queue.Open(c, queue.Place{Path: "/q", Layout: l}))(t)
 	return q
 }
 
@@ -41,39 +38,33 @@ func push(t *testing.T, q *queue.Queue, o queue.PushOptions, items ...string) {
 		all = append(all, []byte(i))
 	}
 	n, err := q.Push(t.Context(), all, o)
-	if err != nil || n != len(items) {
-		t.Fatalf("pushed %d of %d: %v", n, len(items), err)
-	}
+	require.NoError(t, err, "Push")
+	require.Equal(t, len(items), n, "number of pushed items")
 }
 
-// next takes an item that must be there, or come.
-func next(t *testing.T, k *queue.Consumer) *queue.Item {
+// claimNext waits for the next item and claims it, or fails the test.
+func claimNext(t *testing.T, k *queue.Consumer) *queue.Item {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), patience)
+	ctx, cancel := context.WithTimeout(t.Context(), testwait.Timeout)
 	defer cancel()
-	i, err := k.Next(ctx, false)
-	if err != nil {
-		t.Fatal(err)
-	}
+	i := must.Get(k.Next(ctx, false))(t)
 	return i
 }
 
-func done(t *testing.T, i *queue.Item) string {
+// complete marks the item as done and returns its data.
+func complete(t *testing.T, i *queue.Item) string {
 	t.Helper()
-	if err := i.Done(t.Context()); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, i.Done(t.Context()))
 	return string(i.Data)
 }
 
-func isEmpty(t *testing.T, k *queue.Consumer) {
+func assertNothingToClaim(t *testing.T, k *queue.Consumer) {
 	t.Helper()
-	if i, err := k.TryNext(t.Context()); !errors.Is(err, queue.ErrEmpty) {
-		t.Errorf("want nothing to take, got %+v, %v", i, err)
-	}
+	i, err := k.TryNext(t.Context())
+	assert.ErrorIs(t, err, queue.ErrEmpty, "TryNext (item %+v)", i)
 }
 
-func numbered(n int) (items []string) {
+func numberedItems(n int) (items []string) {
 	for i := range n {
 		items = append(items, fmt.Sprintf("%05d", i))
 	}

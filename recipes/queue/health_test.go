@@ -3,38 +3,35 @@ package queue
 import (
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/zk/recipelayout"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/recipes/internal/job"
 )
 
-func TestClearedItemHasNotSucceededElsewhere(t *testing.T) {
+func TestClearedItemDoesNotCountAsDoneByAnotherWorker(t *testing.T) {
 	t.Parallel()
 	ctx := t.Context()
-	must := func(_ any, err error) {
-		t.Helper()
-		if err != nil {
-			t.Fatal(err)
-		}
-	}
-	q, err := Open(clustertest.Dial(t, clustertest.Start(t, 1)), Place{Path: "/q"})
-	must(q, err)
-	must(q.register(ctx, recipelayout.QueueWorkers))
+	q := must.Get(Open(clustertest.Dial(t, clustertest.Start(t, 1)), Place{Path: "/q"}))(t)
+	must.Get(q.register(ctx, recipelayout.QueueWorkers))(t)
 	r := finalStateReader{q: q, failures: &failureLog{}}
-	for _, want := range []job.FinalState{job.Inconclusive, job.DoneElsewhere} { // the second item is pushed after the clear
-		must(q.Push(ctx, [][]byte{[]byte("x")}, PushOptions{}))
+	for _, want := range []job.FinalState{job.Inconclusive, job.DoneElsewhere} { // the second item is pushed after Clear, so Clear cannot explain its deletion
+		must.Get(q.Push(ctx, [][]byte{[]byte("x")}, PushOptions{}))(t)
 		item, err := q.NewConsumer().TryNext(ctx)
-		must(item, err)
+		require.NoError(t, err, "TryNext")
 		r.failures.add(item)
 		if want == job.Inconclusive {
-			must(nil, item.Retry(ctx, 0))
+			require.NoError(t, item.Retry(ctx, 0))
 			_, _, err = q.Clear(ctx)
 		} else {
 			err = item.Done(ctx)
 		}
-		must(nil, err)
-		if fates, err := r.finalStates(ctx, []string{item.Name}); err != nil || fates[item.Name] != want {
-			t.Errorf("%v, want %v: %v", fates, want, err)
-		}
+		require.NoError(t, err, "removing the item")
+		states, err := r.finalStates(ctx, []string{item.Name})
+		assert.NoError(t, err, "finalStates")
+		assert.Equal(t, want, states[item.Name], "final state of the item")
 	}
 }

@@ -4,7 +4,6 @@ package queue_test
 
 import (
 	"context"
-	"errors"
 	"os"
 	"strings"
 	"sync"
@@ -13,7 +12,11 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes/queue"
@@ -31,7 +34,7 @@ func startWorkers(t *testing.T, servers string, tries int, scripts ...string) *a
 	)
 	for _, script := range scripts {
 		c = dial(t, servers)
-		q := open(t, c, queue.Kazoo)
+		q := openQueue(t, c, queue.Kazoo)
 		wg.Go(func() {
 			err := q.Work(ctx, runner.Command{Argv: []string{"sh", "-c", script}, NoGuard: true}, queue.WorkOptions{
 				Tries: tries, Pause: time.Millisecond, OnMessage: func(line string) {
@@ -40,80 +43,72 @@ func startWorkers(t *testing.T, servers string, tries int, scripts ...string) *a
 					}
 				},
 			})
-			if !errors.Is(err, context.Canceled) {
-				t.Error(err)
-			}
+			assert.ErrorIs(t, err, context.Canceled, "Work")
 		})
 	}
 	t.Cleanup(func() { cancel(); wg.Wait() })
-	clustertest.Until(t, "all have joined", func() bool {
+	testwait.Until(t, "all workers have joined", func() bool {
 		stat, _, _ := c.Exists(t.Context(), "/q/workers")
 		return int(stat.NumChildren) == len(scripts)
 	})
 	return &backedOff
 }
 
-func TestBrokenWorkerBuriesNoItemAndBacksOff(t *testing.T) {
+func TestBrokenQueueWorkerBacksOffWithoutCausingDeadLetters(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
-	servers := servers(t)
+	servers := startEnsemble(t)
 	c := dial(t, servers)
-	q := open(t, c, queue.Kazoo)
+	q := openQueue(t, c, queue.Kazoo)
 	push(t, q, queue.PushOptions{}, "creates the queue")
-	done(t, next(t, q.NewConsumer()))
+	complete(t, claimNext(t, q.NewConsumer()))
 	backedOff := startWorkers(t, servers, 2, "exit 1", "sleep 0.1")
 	push(t, q, queue.PushOptions{}, strings.Fields(strings.Repeat("x ", 12))...)
-	clustertest.Until(t, "the queue is empty", func() bool { return len(clustertest.Children(t, c, "/q/entries")) == 0 })
-	if letters, err := q.Letters(t.Context(), nil); err != nil || len(letters) > 0 {
-		t.Fatalf("%+v, %v", letters, err)
-	}
-	clustertest.Until(t, "one worker backs off", func() bool { return backedOff.Load() == 1 })
+	testwait.Until(t, "the queue is empty", func() bool { return len(clustertest.Children(t, c, "/q/entries")) == 0 })
+	letters, err := q.Letters(t.Context(), nil)
+	require.NoError(t, err, "Letters")
+	require.Empty(t, letters, "dead letters")
+	testwait.Until(t, "one worker backs off", func() bool { return backedOff.Load() == 1 })
 }
 
-func TestItemThatFailsEverywhereGoesRoundAndIsGivenUp(t *testing.T) {
+func TestFailingItemRotatesThroughWorkersUntilAttemptsRunOut(t *testing.T) {
 	t.Parallel()
-	servers, log := servers(t), newLog(t)
+	servers, log := startEnsemble(t), newLog(t)
 	c := dial(t, servers)
-	q := open(t, c, queue.Kazoo)
+	q := openQueue(t, c, queue.Kazoo)
 	push(t, q, queue.PushOptions{}, "creates the queue")
-	done(t, next(t, q.NewConsumer()))
+	complete(t, claimNext(t, q.NewConsumer()))
 	startWorkers(t, servers, 6, "printf a >>"+log+"; exit 1", "printf b >>"+log+"; exit 1", "printf c >>"+log+"; exit 1")
 	push(t, q, queue.PushOptions{}, "x")
-	clustertest.Until(t, "the queue is empty", func() bool { return len(clustertest.Children(t, c, "/q/entries")) == 0 })
-	if got, _ := os.ReadFile(log); len(got) != 6 || string(got[:3]) != string(got[3:]) || strings.Count(string(got), "a") != 2 {
-		t.Errorf("the tries went to %s", got)
-	}
+	testwait.Until(t, "the queue is empty", func() bool { return len(clustertest.Children(t, c, "/q/entries")) == 0 })
+	got, _ := os.ReadFile(log)
+	require.Len(t, got, 6, "attempts, one letter per worker")
+	assert.Equal(t, string(got[3:]), string(got[:3]), "both rounds must use the workers in the same order")
+	assert.Equal(t, 2, strings.Count(string(got), "a"), "attempts by worker a in %q", got)
 }
 
-func TestOutputWithoutAReaderCostsNoTry(t *testing.T) {
+func TestBrokenOutputPipeDoesNotCountAsAttempt(t *testing.T) {
 	t.Parallel()
-	q := open(t, dial(t, servers(t)), queue.Kazoo)
+	q := openQueue(t, dial(t, startEnsemble(t)), queue.Kazoo)
 	push(t, q, queue.PushOptions{}, "x")
 	r, w, err := os.Pipe()
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err, "Pipe")
 	defer w.Close()
 	r.Close()
 	err = q.Work(t.Context(), runner.Command{Argv: []string{"yes"}, Stdout: w}, queue.WorkOptions{Tries: 1, Drain: true})
-	if !errors.Is(err, syscall.EPIPE) {
-		t.Fatalf("the worker has ended with %v", err)
-	}
-	if i := next(t, q.NewConsumer()); i.Try != 1 {
-		t.Errorf("the next try is number %d", i.Try)
-	}
+	require.ErrorIs(t, err, syscall.EPIPE, "Work")
+	i := claimNext(t, q.NewConsumer())
+	assert.Equal(t, 1, i.Try, "attempt number")
 }
 
-func TestWorkerThatCannotFinishAnItemEndsAndDropsItsClaim(t *testing.T) {
+func TestWorkerExitsAndReleasesClaimIfDeadLetterIsTooLarge(t *testing.T) {
 	t.Parallel()
-	c := dial(t, servers(t))
-	q := open(t, c, queue.Kazoo)
+	c := dial(t, startEnsemble(t))
+	q := openQueue(t, c, queue.Kazoo)
 	tooLargeForALetter := make([]byte, 1048400)
-	if _, err := c.Create(t.Context(), "/q/entries/entry-100-0000000000", tooLargeForALetter, ops.CreateOptions{Parents: true}); err != nil {
-		t.Fatal(err)
-	}
-	err := q.Work(t.Context(), runner.Command{Argv: []string{"sh", "-c", "exit 65"}}, queue.WorkOptions{Drain: true})
-	if claims := clustertest.Children(t, c, "/q/taken"); !errors.Is(err, ops.ErrTooLarge) || len(claims) > 0 {
-		t.Errorf("%v, with the claims %q", err, claims)
-	}
+	_, err := c.Create(t.Context(), "/q/entries/entry-100-0000000000", tooLargeForALetter, ops.CreateOptions{Parents: true})
+	require.NoError(t, err, "Create")
+	err = q.Work(t.Context(), runner.Command{Argv: []string{"sh", "-c", "exit 65"}}, queue.WorkOptions{Drain: true})
+	assert.ErrorIs(t, err, ops.ErrTooLarge, "Work")
+	assert.Empty(t, clustertest.Children(t, c, "/q/taken"), "remaining claims")
 }

@@ -5,6 +5,10 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
@@ -13,110 +17,96 @@ import (
 	"github.com/zooctl/zooctl/recipes/queue"
 )
 
-// takeLines takes an item for each of want, which says whether it is a line.
-func takeLines(t *testing.T, k *queue.Consumer, want ...bool) {
+// assertLineFlags consumes one item for each element of want and checks IsLine, which reports whether the item was
+// pushed as a line of text.
+func assertLineFlags(t *testing.T, k *queue.Consumer, want ...bool) {
 	t.Helper()
 	for _, want := range want {
-		i := next(t, k)
-		if got, err := i.IsLine(t.Context()); got != want || err != nil {
-			t.Errorf("%s is a line: %v, want %v: %v", i.Name, got, want, err)
-		}
-		done(t, i)
+		i := claimNext(t, k)
+		got, err := i.IsLine(t.Context())
+		assert.Equal(t, want, got, "IsLine of %v", i.Name)
+		assert.NoError(t, err, "IsLine of %v", i.Name)
+		complete(t, i)
 	}
 }
 
-func TestLinesOutlastALostAnswer(t *testing.T) {
+func TestLineFlagSurvivesLostReply(t *testing.T) {
 	t.Parallel()
-	p := wiretest.NewProxy(t, clustertest.First(servers(t)))
+	p := wiretest.NewProxy(t, clustertest.First(startEnsemble(t)))
 	c := dial(t, p.Addr)
-	q := open(t, c, queue.Kazoo)
+	q := openQueue(t, c, queue.Kazoo)
 	push(t, q, queue.PushOptions{Lines: true}, "a")
 	push(t, q, queue.PushOptions{}, "b")
 	p.CutReply(wire.OpMulti)
 	push(t, q, queue.PushOptions{Lines: true}, "c", "d")
 	push(t, q, queue.PushOptions{}, "e")
 	k := q.NewConsumer()
-	takeLines(t, k, true, false, true, true, false)
+	assertLineFlags(t, k, true, false, true, true, false)
 	push(t, q, queue.PushOptions{Lines: true, Delay: time.Millisecond}, "f")
-	takeLines(t, k, true)
-	isEmpty(t, k)
-	if left := children(t, c, "/q/lines"); len(left) > 0 {
-		t.Errorf("the empty queue has the marks %q", left)
-	}
+	assertLineFlags(t, k, true)
+	assertNothingToClaim(t, k)
+	assert.Empty(t, children(t, c, "/q/lines"), "line markers of the empty queue")
 }
 
-func TestLinesOfTheReleasesAreLines(t *testing.T) {
+// Older zooctl releases mark an item as a line of text by adding a redundant entry to its ACL.
+func TestIsLineRecognizesLegacyACLMarker(t *testing.T) {
 	t.Parallel()
-	c := dial(t, servers(t))
-	q := open(t, c, queue.Kazoo)
+	c := dial(t, startEnsemble(t))
+	q := openQueue(t, c, queue.Kazoo)
 	push(t, q, queue.PushOptions{}, "a")
 	acl := append(wire.WorldACL(), wire.ACL{Perms: wire.PermRead, Scheme: "world", ID: "anyone"})
-	if _, err := c.Create(t.Context(), "/q/entries/entry-100-", []byte("b"), ops.CreateOptions{Sequential: true, ACL: acl}); err != nil {
-		t.Fatal(err)
-	}
-	takeLines(t, q.NewConsumer(), false, true)
+	_, err := c.Create(t.Context(), "/q/entries/entry-100-", []byte("b"), ops.CreateOptions{Sequential: true, ACL: acl})
+	require.NoError(t, err, "Create")
+	assertLineFlags(t, q.NewConsumer(), false, true)
 }
 
-func TestMarksOfADeletedQueueMakeNoLines(t *testing.T) {
+func TestLineMarkersOfDeletedQueueAreIgnored(t *testing.T) {
 	t.Parallel()
-	c := dial(t, servers(t))
-	q := open(t, c, queue.Plain)
+	c := dial(t, startEnsemble(t))
+	q := openQueue(t, c, queue.Plain)
 	push(t, q, queue.PushOptions{Lines: true}, "a", "b")
-	takeLines(t, q.NewConsumer(), true)
-	if _, err := c.Remove(t.Context(), "/q", ops.RemoveOptions{Recursive: true}); err != nil {
-		t.Fatal(err)
-	}
+	assertLineFlags(t, q.NewConsumer(), true)
+	_, err := c.Remove(t.Context(), "/q", ops.RemoveOptions{Recursive: true})
+	require.NoError(t, err, "Remove")
 	push(t, q, queue.PushOptions{}, "c")
-	takeLines(t, q.NewConsumer(), false)
+	assertLineFlags(t, q.NewConsumer(), false)
 }
 
-func TestMarksDoNotPileUpWithOtherConsumers(t *testing.T) {
+func TestLineMarkersAreCleanedUpWhenOtherClientsConsumeItems(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
-	c := dial(t, servers(t))
-	q := open(t, c, queue.Kazoo)
+	c := dial(t, startEnsemble(t))
+	q := openQueue(t, c, queue.Kazoo)
 	const pushes = 70
 	for range pushes {
 		push(t, q, queue.PushOptions{Lines: true}, "a")
-		if err := c.Delete(t.Context(), "/q/entries/"+children(t, c, "/q/entries")[0], ops.Any); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, c.Delete(t.Context(), "/q/entries/"+children(t, c, "/q/entries")[0], ops.Any))
 	}
 	if left := children(t, c, "/q/lines"); len(left) > pushes/2 {
-		t.Errorf("%d marks are left of %d", len(left), pushes)
+		t.Errorf("%v line markers remain after %v pushes, want at most %v", len(left), pushes, pushes/2)
 	}
 }
 
-func TestLinesOfOpenQueuesHaveTheMarkOfTheReleases(t *testing.T) {
+func TestLinesGetLegacyACLMarkerOnlyInUnrestrictedQueues(t *testing.T) {
 	t.Parallel()
-	c := dial(t, servers(t))
-	q := open(t, c, queue.Kazoo)
+	c := dial(t, startEnsemble(t))
+	q := openQueue(t, c, queue.Kazoo)
 	push(t, q, queue.PushOptions{Lines: true}, "revived")
-	if err := next(t, q.NewConsumer()).Bury(t.Context(), "test"); err != nil {
-		t.Fatal(err)
-	}
-	letters, err := q.Letters(t.Context(), nil)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := q.Revive(t.Context(), letters[0]); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, claimNext(t, q.NewConsumer()).Bury(t.Context(), "test"))
+	letters := must.Get(q.Letters(t.Context(), nil))(t)
+	require.NoError(t, q.Revive(t.Context(), letters[0]))
 	push(t, q, queue.PushOptions{Lines: true}, "pushed")
 	push(t, q, queue.PushOptions{Lines: true, Delay: time.Hour}, "delayed")
 	push(t, q, queue.PushOptions{}, "no line")
-	closed := []wire.ACL{{Perms: wire.PermAll &^ wire.PermWrite, Scheme: "world", ID: "anyone"}}
-	if _, err := c.SetACL(t.Context(), "/q", closed, ops.Any); err != nil {
-		t.Fatal(err)
-	}
-	push(t, open(t, c, queue.Kazoo), queue.PushOptions{Lines: true}, "closed")
+	restricted := []wire.ACL{{Perms: wire.PermAll &^ wire.PermWrite, Scheme: "world", ID: "anyone"}}
+	_, err := c.SetACL(t.Context(), "/q", restricted, ops.Any)
+	require.NoError(t, err, "SetACL")
+	push(t, openQueue(t, c, queue.Kazoo), queue.PushOptions{Lines: true}, "closed")
 
 	marked := append(wire.WorldACL(), wire.ACL{Perms: wire.PermRead, Scheme: "world", ID: "anyone"})
-	want := map[string][]wire.ACL{"revived": marked, "pushed": marked, "delayed": marked, "no line": wire.WorldACL(), "closed": closed}
+	want := map[string][]wire.ACL{"revived": marked, "pushed": marked, "delayed": marked, "no line": wire.WorldACL(), "closed": restricted}
 	names := children(t, c, "/q/entries")
-	if len(names) != len(want) {
-		t.Fatal(names)
-	}
+	require.Len(t, names, len(want), "items in the queue")
 	for _, name := range names {
 		data, _, _ := c.Get(t.Context(), "/q/entries/"+name)
 		if acl, _, err := c.ACL(t.Context(), "/q/entries/"+name); !slices.Equal(acl, want[string(data)]) {

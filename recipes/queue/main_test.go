@@ -12,7 +12,7 @@ func TestMain(m *testing.M) {
 		os.Exit(code)
 	}
 	if servers := os.Getenv("QUEUE_CONSUMER"); servers != "" {
-		consume(servers, os.Getenv("QUEUE_LOG"))
+		consumerMain(servers, os.Getenv("QUEUE_LOG"))
 		return
 	}
 	os.Exit(m.Run())

@@ -1,8 +1,9 @@
 package queue
 
 import (
-	"errors"
 	"testing"
+
+	"github.com/stretchr/testify/assert"
 
 	"github.com/zooctl/zooctl/ops"
 )
@@ -15,7 +16,5 @@ func TestAnUnknownOutcomeIsNotHiddenByAnEarlierError(t *testing.T) {
 	}
 	results[maxInFlight] = ops.ErrOutcomeUnknown
 	err := forEachConcurrently(results, func(_ int, result *error) error { return *result })
-	if !errors.Is(err, ops.ErrOutcomeUnknown) {
-		t.Errorf("got %v, want an unknown outcome", err)
-	}
+	assert.ErrorIs(t, err, ops.ErrOutcomeUnknown, "forEachConcurrently")
 }

@@ -10,26 +10,29 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/testproc"
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes/queue"
 	"github.com/zooctl/zooctl/recipes/runner"
 )
 
-// sessionTimeout is longer than a test waits: only the guard of a killed consumer can free its items.
-const sessionTimeout = 40 * time.Second
-
-// consume is the main function of a consumer process. It takes items until it is killed. It writes
-// a line to a log when it starts an item, and when it learns that the item is done or that the
-// outcome is unknown.
-func consume(servers, log string) {
+// consumerMain is the main function of a consumer process, which processes items until it is killed. It logs the
+// start of each item and the result of Done. Its session timeout is long, so the tests rely on the watchdog process
+// to release the claims of a killed consumer.
+func consumerMain(servers, log string) {
 	out, err := os.OpenFile(log, os.O_APPEND|os.O_WRONLY, 0)
 	if err != nil {
 		panic(err)
 	}
-	say := func(what string, i *queue.Item) { fmt.Fprintf(out, "%s %s %d\n", what, i.Data, os.Getpid()) }
+	logEvent := func(what string, i *queue.Item) { fmt.Fprintf(out, "%s %s %d\n", what, i.Data, os.Getpid()) }
 	for {
-		c, err := ops.Dial(context.Background(), ops.Config{Servers: strings.Split(servers, ","), SessionTimeout: sessionTimeout})
+		c, err := ops.Dial(context.Background(), ops.Config{Servers: strings.Split(servers, ","), SessionTimeout: testwait.SessionTimeout})
 		if err != nil {
 			continue
 		}
@@ -43,76 +46,69 @@ func consume(servers, log string) {
 			if i, err = k.Next(context.Background(), false); err != nil {
 				break
 			}
-			say("begun", i)
+			logEvent("begun", i)
 			if string(i.Data) == "deadly" {
-				select {} // until the test kills this process
+				select {} // block until the test kills this process
 			}
 			time.Sleep(time.Millisecond)
 			switch err = i.Done(context.Background()); {
 			case err == nil:
-				say("done", i)
+				logEvent("done", i)
 			case errors.Is(err, queue.ErrNotClaimed), errors.Is(err, ops.ErrSessionExpired):
-				say("refused", i)
+				logEvent("refused", i)
 			default:
-				say("unsure", i)
+				logEvent("unsure", i)
 			}
 		}
 		_ = c.Close()
 	}
 }
 
-// consumer is a process that runs consume.
-type consumer struct {
+// consumerProcess is a child process that runs consumerMain.
+type consumerProcess struct {
 	*exec.Cmd
 	gone bool
 }
 
-func startConsumer(t *testing.T, servers, log string) *consumer {
+func startConsumer(t *testing.T, servers, log string) *consumerProcess {
 	t.Helper()
 	cmd := exec.Command(os.Args[0])
 	cmd.Env = append(os.Environ(), "QUEUE_CONSUMER="+servers, "QUEUE_LOG="+log)
 	cmd.Stderr = os.Stderr
-	if err := cmd.Start(); err != nil {
-		t.Fatal(err)
-	}
-	p := &consumer{Cmd: cmd}
+	testproc.KillOnTestExit(cmd)
+	require.NoError(t, cmd.Start())
+	p := &consumerProcess{Cmd: cmd}
 	t.Cleanup(p.kill)
 	return p
 }
 
 // kill sends SIGKILL.
-func (p *consumer) kill() {
+func (p *consumerProcess) kill() {
 	if !p.gone {
 		p.gone = true
 		_ = p.Process.Kill()
-		_ = p.Wait() // it was killed
+		_ = p.Wait() // the error only reports the kill
 	}
 }
 
-// record is the content of the consumers' log.
-type record map[string]map[string]int // by item and event, the number of lines
+// eventCounts summarizes the consumers' log. It counts the lines for each item and event.
+type eventCounts map[string]map[string]int
 
 func newLog(t *testing.T) string {
 	t.Helper()
 	name := t.TempDir() + "/log"
-	if err := os.WriteFile(name, nil, 0o600); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.WriteFile(name, nil, 0o600))
 	return name
 }
 
-func readLog(t *testing.T, name string) record {
+func readLog(t *testing.T, name string) eventCounts {
 	t.Helper()
-	b, err := os.ReadFile(name)
-	if err != nil {
-		t.Fatal(err)
-	}
-	r := make(record)
+	b := must.Get(os.ReadFile(name))(t)
+	r := make(eventCounts)
 	for line := range strings.Lines(string(b)) {
 		var what, item string
-		if _, err := fmt.Sscan(line, &what, &item); err != nil {
-			t.Fatalf("%q: %v", line, err)
-		}
+		_, err := fmt.Sscan(line, &what, &item)
+		require.NoError(t, err, "parsing the log line %q", line)
 		if r[item] == nil {
 			r[item] = make(map[string]int)
 		}
@@ -121,17 +117,17 @@ func readLog(t *testing.T, name string) record {
 	return r
 }
 
-func TestItemOfAKilledConsumerIsTriedAgain(t *testing.T) {
+func TestKilledConsumersItemIsRedelivered(t *testing.T) {
 	testkind.Unix(t, "the watchdog")
 	t.Parallel()
-	s := servers(t)
-	q := open(t, dial(t, s), queue.Kazoo)
+	s := startEnsemble(t)
+	q := openQueue(t, dial(t, s), queue.Kazoo)
 	log := newLog(t)
 	push(t, q, queue.PushOptions{}, "deadly")
 	p := startConsumer(t, s, log)
-	until(t, "it is taken", func() bool { return readLog(t, log)["deadly"]["begun"] == 1 })
+	testwait.Until(t, "the consumer has started the item", func() bool { return readLog(t, log)["deadly"]["begun"] == 1 })
 	p.kill()
-	if i := next(t, q.NewConsumer()); string(i.Data) != "deadly" || i.Try != 2 {
-		t.Errorf("%q, try %d", i.Data, i.Try)
-	}
+	i := claimNext(t, q.NewConsumer())
+	assert.Equal(t, "deadly", string(i.Data), "item data")
+	assert.Equal(t, 2, i.Try, "attempt number")
 }

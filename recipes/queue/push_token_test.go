@@ -1,9 +1,12 @@
 package queue_test
 
 import (
-	"errors"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/internal/zk/session"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
@@ -12,18 +15,17 @@ import (
 	"github.com/zooctl/zooctl/recipes/queue"
 )
 
-func TestLostPushWhoseTicketIsDeletedIsNotTakenForDone(t *testing.T) {
+func TestLostPushHasUnknownOutcomeIfAnotherClientDeletesItsToken(t *testing.T) {
 	t.Parallel()
 	server := clustertest.First(clustertest.Start(t, 1))
 	c, proxy, one := clustertest.Dial(t, server), wiretest.NewProxy(t, server), [][]byte{[]byte("item")}
-	if _, err := pushAsCommand(t, server, one, queue.PushOptions{}); err != nil { // the first has no ticket
-		t.Fatal(err)
-	}
-	q := open(t, clustertest.Dial(t, proxy.Addr), queue.Kazoo)
-	caught, free := proxy.Catch(wire.OpMulti) // that creates the ticket
+	_, err := pushAsCommand(t, server, one, queue.PushOptions{}) // the first push to a queue uses no idempotency token
+	require.NoError(t, err)
+	q := openQueue(t, clustertest.Dial(t, proxy.Addr), queue.Kazoo)
+	caught, free := proxy.Catch(wire.OpMulti) // the transaction that creates the token
 	defer free()
 	pushed := make(chan error, 1)
-	go func() { // ends with the test at the latest
+	go func() { // exits when the test's context is canceled
 		_, err := q.Push(session.OneShot(session.OwnedByProgram(t.Context())), one, queue.PushOptions{})
 		pushed <- err
 	}()
@@ -31,16 +33,12 @@ func TestLostPushWhoseTicketIsDeletedIsNotTakenForDone(t *testing.T) {
 	proxy.CutRequest(wire.OpMulti)
 	proxy.Close()
 	free()
-	var tickets []string
-	clustertest.Until(t, "the push is lost, and its ticket is there", func() bool {
-		tickets = clustertest.Children(t, c, "/q/pushing")
-		return proxy.Peek()[wire.OpMulti] == 2 && len(tickets) == 1
+	var tokens []string
+	testwait.Until(t, "the token exists and the push request has been dropped", func() bool {
+		tokens = clustertest.Children(t, c, "/q/pushing")
+		return proxy.Peek()[wire.OpMulti] == 2 && len(tokens) == 1
 	})
-	if err := c.Delete(t.Context(), "/q/pushing/"+tickets[0], ops.Any); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, c.Delete(t.Context(), "/q/pushing/"+tokens[0], ops.Any))
 	proxy.Open()
-	if err := <-pushed; !errors.Is(err, ops.ErrOutcomeUnknown) {
-		t.Errorf("the push returns %v, and the queue has %v", err, clustertest.Children(t, c, "/q/entries"))
-	}
+	assert.ErrorIs(t, <-pushed, ops.ErrOutcomeUnknown, "Push")
 }

@@ -1,20 +1,23 @@
 package queue_test
 
 import (
-	"errors"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes/lease"
 	"github.com/zooctl/zooctl/recipes/queue"
 )
 
-func TestItemsComeByPriorityAndThenInTheirOrder(t *testing.T) {
+func TestItemsAreOrderedByPriorityThenFIFO(t *testing.T) {
 	t.Parallel()
-	q := open(t, dial(t, servers(t)), queue.Kazoo)
+	q := openQueue(t, dial(t, startEnsemble(t)), queue.Kazoo)
 	push(t, q, queue.PushOptions{}, "1", "2")
 	push(t, q, queue.PushOptions{Prioritized: true, Priority: 5}, "first")
 	push(t, q, queue.PushOptions{Prioritized: true, Priority: 999}, "last")
@@ -22,194 +25,153 @@ func TestItemsComeByPriorityAndThenInTheirOrder(t *testing.T) {
 	k := q.NewConsumer()
 	var got []string
 	for range 5 {
-		got = append(got, done(t, next(t, k)))
+		got = append(got, complete(t, claimNext(t, k)))
 	}
-	if s := strings.Join(got, " "); s != "first 1 2 3 last" {
-		t.Error(s)
-	}
-	isEmpty(t, k)
+	assert.Equal(t, "first 1 2 3 last", strings.Join(got, " "), "delivery order")
+	assertNothingToClaim(t, k)
 }
 
-func TestReleasedAndPostponedItemsWereNotTried(t *testing.T) {
+func TestReleaseAndPostponeDoNotCountAsAttempts(t *testing.T) {
 	t.Parallel()
-	s := servers(t)
-	q := open(t, dial(t, s), queue.Kazoo)
+	s := startEnsemble(t)
+	q := openQueue(t, dial(t, s), queue.Kazoo)
 	push(t, q, queue.PushOptions{}, "x")
 	k := q.NewConsumer()
 	for want := 1; want <= 4; want++ {
-		i := next(t, k)
-		if i.Try != want || string(i.Data) != "x" {
-			t.Errorf("try %d of %q, want %d", i.Try, i.Data, want)
-		}
-		if err := i.Release(t.Context()); err != nil {
-			t.Fatal(err)
-		}
-		i = next(t, k)
-		if i.Try != want {
-			t.Errorf("after a release: try %d, want %d", i.Try, want)
-		}
+		i := claimNext(t, k)
+		assert.Equal(t, want, i.Try, "attempt number")
+		assert.Equal(t, "x", string(i.Data), "item data")
+		require.NoError(t, i.Release(t.Context()))
+		i = claimNext(t, k)
+		assert.Equal(t, want, i.Try, "attempt number after Release")
 		var err error
 		if want%2 == 0 {
 			err = i.Retry(t.Context(), 0)
 		} else {
 			err = i.Retry(t.Context(), time.Millisecond)
 		}
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err, "Retry")
 	}
-	if err := next(t, k).Postpone(t.Context(), time.Millisecond); err != nil {
-		t.Fatal(err)
-	}
-	if i := next(t, k); i.Try != 5 {
-		t.Errorf("after a pause: try %d", i.Try)
-	}
+	require.NoError(t, claimNext(t, k).Postpone(t.Context(), time.Millisecond))
+	i := claimNext(t, k)
+	assert.Equal(t, 5, i.Try, "attempt number after Postpone")
 }
 
 func TestDelayedItemIsTakenAfterItsDelay(t *testing.T) {
 	t.Parallel()
-	c := dial(t, servers(t))
+	c := dial(t, startEnsemble(t))
 	for _, l := range []queue.Layout{queue.Kazoo, queue.CuratorDelay} {
-		q, err := queue.Open(c, queue.Place{Path: "/" + string(l), Layout: l})
-		if err != nil {
-			t.Fatal(err)
-		}
+		q := must.Get(queue.Open(c, queue.Place{Path: "/" + string(l), Layout: l}))(t)
 		push(t, q, queue.PushOptions{Delay: time.Hour}, "tomorrow")
-		isEmpty(t, q.NewConsumer())
+		assertNothingToClaim(t, q.NewConsumer())
 		push(t, q, queue.PushOptions{Delay: 50 * time.Millisecond}, "soon")
-		i := next(t, q.NewConsumer())
-		if string(i.Data) != "soon" {
-			t.Errorf("%s: %q", l, i.Data)
-		}
-		done(t, i)
+		i := claimNext(t, q.NewConsumer())
+		assert.Equal(t, "soon", string(i.Data), "layout %v: first available item", l)
+		complete(t, i)
 	}
 }
 
-func TestManyDelaysEndTogether(t *testing.T) {
+func TestManyItemsWithSameDelayAreAllDelivered(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
-	q := open(t, dial(t, servers(t)), queue.Kazoo)
-	push(t, q, queue.PushOptions{Delay: time.Millisecond}, numbered(150)...)
+	q := openQueue(t, dial(t, startEnsemble(t)), queue.Kazoo)
+	push(t, q, queue.PushOptions{Delay: time.Millisecond}, numberedItems(150)...)
 	k := q.NewConsumer()
 	got := make(map[string]bool)
 	for range 150 {
-		got[done(t, next(t, k))] = true
+		got[complete(t, claimNext(t, k))] = true
 	}
-	if len(got) != 150 {
-		t.Errorf("%d different items", len(got))
-	}
-	isEmpty(t, k)
+	assert.Len(t, got, 150, "distinct items delivered")
+	assertNothingToClaim(t, k)
 }
 
-func TestItemWithoutItsClaimCannotBeFinished(t *testing.T) {
+func TestDoneFailsIfClaimOrItemWasDeleted(t *testing.T) {
 	t.Parallel()
-	c := dial(t, servers(t))
-	q := open(t, c, queue.Kazoo)
+	c := dial(t, startEnsemble(t))
+	q := openQueue(t, c, queue.Kazoo)
 	push(t, q, queue.PushOptions{}, "x")
 	k := q.NewConsumer()
-	i := next(t, k)
-	if err := c.Delete(t.Context(), "/q/taken/"+i.Name, ops.Any); err != nil {
-		t.Fatal(err)
-	}
-	if err := i.Done(t.Context()); !errors.Is(err, queue.ErrNotClaimed) || !errors.Is(err, lease.ErrDeleted) {
-		t.Error(err)
-	}
-	i = next(t, k)
-	if err := c.Delete(t.Context(), i.Path(), ops.Any); err != nil {
-		t.Fatal(err)
-	}
-	if err := i.Done(t.Context()); !errors.Is(err, queue.ErrBad) {
-		t.Error(err)
-	}
-	if left := children(t, c, "/q/taken"); len(left) > 0 {
-		t.Errorf("left: %v", left)
-	}
+	i := claimNext(t, k)
+	require.NoError(t, c.Delete(t.Context(), "/q/taken/"+i.Name, ops.Any))
+	err := i.Done(t.Context())
+	assert.ErrorIs(t, err, queue.ErrNotClaimed, "Done after the claim was deleted")
+	assert.ErrorIs(t, err, lease.ErrDeleted, "Done after the claim was deleted")
+	i = claimNext(t, k)
+	require.NoError(t, c.Delete(t.Context(), i.Path(), ops.Any))
+	assert.ErrorIs(t, i.Done(t.Context()), queue.ErrBad, "Done after the item was deleted")
+	assert.Empty(t, children(t, c, "/q/taken"), "remaining znodes")
 }
 
-func TestIDIsPushedOnceEvenIfItsItemIsDone(t *testing.T) {
-	testkind.Slow(t)
+func TestPushDeduplicatesByIDEvenAfterItemIsDone(t *testing.T) {
 	t.Parallel()
-	c := dial(t, servers(t))
-	q := open(t, c, queue.Kazoo)
+	c := dial(t, startEnsemble(t))
+	q := openQueue(t, c, queue.Kazoo)
 	push(t, q, queue.PushOptions{ID: "a/b ü"}, "x")
 	for range 2 {
-		if n, err := open(t, c, queue.Kazoo).Push(t.Context(), [][]byte{[]byte("x")}, queue.PushOptions{ID: "a/b ü"}); n != 0 || err != nil {
-			t.Error(n, err)
-		}
+		n, err := openQueue(t, c, queue.Kazoo).Push(t.Context(), [][]byte{[]byte("x")}, queue.PushOptions{ID: "a/b ü"})
+		assert.Zero(t, n, "Push with a duplicate ID")
+		assert.NoError(t, err, "Push with a duplicate ID")
 		k := q.NewConsumer()
 		if i, err := k.TryNext(t.Context()); err == nil {
-			done(t, i)
+			complete(t, i)
 		}
-		isEmpty(t, k)
+		assertNothingToClaim(t, k)
 	}
 	push(t, q, queue.PushOptions{ID: ".."}, "y")
 }
 
-func TestLargeItemsAndLongQueuesMustBeForced(t *testing.T) {
+func TestExceedingItemOrQueueSizeLimitRequiresForce(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
-	c := dial(t, servers(t))
-	q := open(t, c, queue.Kazoo)
+	c := dial(t, startEnsemble(t))
+	q := openQueue(t, c, queue.Kazoo)
 	big := make([]byte, queue.MaxBytes+1)
-	if _, err := q.Push(t.Context(), [][]byte{big}, queue.PushOptions{}); !errors.Is(err, queue.ErrTooLong) || !errors.Is(err, ops.ErrTooLarge) {
-		t.Error(err)
-	}
+	_, err := q.Push(t.Context(), [][]byte{big}, queue.PushOptions{})
+	assert.ErrorIs(t, err, queue.ErrTooLong, "Push of an oversized item")
+	assert.ErrorIs(t, err, ops.ErrTooLarge, "Push of an oversized item")
 	push(t, q, queue.PushOptions{Force: true}, string(big))
-	if _, err := q.Push(t.Context(), [][]byte{make([]byte, ops.MaxRequest)}, queue.PushOptions{Force: true}); !errors.Is(err, queue.ErrTooLong) {
-		t.Error(err)
-	}
+	_, err = q.Push(t.Context(), [][]byte{make([]byte, ops.MaxRequest)}, queue.PushOptions{Force: true})
+	assert.ErrorIs(t, err, queue.ErrTooLong, "forced Push beyond the request size limit")
 	for n := 1; n < queue.MaxEntries; {
-		batch := numbered(min(2000, queue.MaxEntries-n))
+		batch := numberedItems(min(2000, queue.MaxEntries-n))
 		push(t, q, queue.PushOptions{}, batch...)
 		n += len(batch)
 	}
-	if _, err := q.Push(t.Context(), [][]byte{nil}, queue.PushOptions{}); !errors.Is(err, queue.ErrFull) {
-		t.Error(err)
-	}
+	_, err = q.Push(t.Context(), [][]byte{nil}, queue.PushOptions{})
+	assert.ErrorIs(t, err, queue.ErrFull, "Push to a full queue")
 	push(t, q, queue.PushOptions{Force: true}, "one more")
-	if i := next(t, q.NewConsumer()); len(i.Data) != len(big) {
-		t.Errorf("%d bytes", len(i.Data))
-	}
+	assert.Equal(t, len(big), len(claimNext(t, q.NewConsumer()).Data), "size of the oversized item")
 }
 
-func TestEveryLayoutKeepsTheBytesOfItems(t *testing.T) {
+func TestEveryQueueLayoutPreservesItemData(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
-	c := dial(t, servers(t))
+	c := dial(t, startEnsemble(t))
 	for _, name := range queue.Layouts() {
 		q, err := queue.Open(c, queue.Place{Path: "/" + name, Layout: queue.Layout(name)})
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err, "Open")
 		push(t, q, queue.PushOptions{}, "", "b\n\x00\xff")
 		k := q.NewConsumer()
-		if got := done(t, next(t, k)); got != "" {
-			t.Errorf("%s: %q", name, got)
-		}
-		if err := next(t, k).Bury(t.Context(), "no use"); err != nil {
-			t.Fatal(name, err)
-		}
-		isEmpty(t, k)
+		assert.Empty(t, complete(t, claimNext(t, k)), "layout %v: data of the empty item", name)
+		require.NoError(t, claimNext(t, k).Bury(t.Context(), "no use"), "layout %v: Bury", name)
+		assertNothingToClaim(t, k)
 		letters, err := q.Letters(t.Context(), nil)
-		if err != nil || len(letters) != 1 || letters[0].Reason != "no use" || string(q.Data(letters[0])) != "b\n\x00\xff" {
-			t.Fatalf("%s: %+v %v", name, letters, err)
-		}
-		if err := q.Revive(t.Context(), letters[0]); err != nil {
-			t.Fatal(name, err)
-		}
-		if i := next(t, k); i.Try != 1 || done(t, i) != "b\n\x00\xff" {
-			t.Errorf("%s: %+v", name, i)
-		}
-		isEmpty(t, k)
-		if left := children(t, c, "/"+name+"-zooctl/taken"); len(left) > 0 {
-			t.Errorf("%s: left: %v", name, left)
-		}
+		require.NoError(t, err, "layout %v: Letters", name)
+		require.Len(t, letters, 1, "layout %v: dead letters", name)
+		require.Equal(t, "no use", letters[0].Reason, "layout %v: reason of the dead letter", name)
+		require.Equal(t, "b\n\x00\xff", string(q.Data(letters[0])), "layout %v: data of the dead letter", name)
+		require.NoError(t, q.Revive(t.Context(), letters[0]), "layout %v: Revive", name)
+		i := claimNext(t, k)
+		assert.Equal(t, 1, i.Try, "layout %v, revived item: attempt number", name)
+		assert.Equal(t, "b\n\x00\xff", complete(t, i), "layout %v, revived item: data", name)
+		assertNothingToClaim(t, k)
+		assert.Empty(t, children(t, c, "/"+name+"-zooctl/taken"), "layout %v: remaining claims", name)
 	}
 }
 
-func TestOptionsThatALayoutLacksAreRefusedBeforeAnyWrite(t *testing.T) {
+func TestUnsupportedLayoutOptionsAreRejectedBeforeAnyWrite(t *testing.T) {
 	t.Parallel()
-	c := dial(t, servers(t))
+	c := dial(t, startEnsemble(t))
 	for l, o := range map[queue.Layout]queue.PushOptions{
 		queue.Plain:        {Prioritized: true},
 		queue.KazooQueue:   {Delay: time.Second},
@@ -217,65 +179,58 @@ func TestOptionsThatALayoutLacksAreRefusedBeforeAnyWrite(t *testing.T) {
 		queue.CuratorDelay: {Prioritized: true},
 		queue.Curator:      {Prioritized: true, ID: "x"},
 	} {
-		if _, err := open(t, c, l).Push(t.Context(), [][]byte{nil}, o); !errors.Is(err, queue.ErrOptions) {
-			t.Errorf("%s %+v: %v", l, o, err)
-		}
+		_, err := openQueue(t, c, l).Push(t.Context(), [][]byte{nil}, o)
+		assert.ErrorIs(t, err, queue.ErrOptions, "Push with layout %v and options %+v", l, o)
 	}
-	if _, err := queue.Open(c, queue.Place{Path: "/q", Layout: "kafka"}); !errors.Is(err, queue.ErrOptions) {
-		t.Error(err)
-	}
-	if left := children(t, c, "/q"); len(left) > 0 {
-		t.Errorf("written: %v", left)
-	}
+	_, err := queue.Open(c, queue.Place{Path: "/q", Layout: "kafka"})
+	assert.ErrorIs(t, err, queue.ErrOptions, "Open with an unknown layout")
+	assert.Empty(t, children(t, c, "/q"), "znodes written by the rejected calls")
 }
 
-func TestItemsThatShareAZnodeAreTakenOneByOne(t *testing.T) {
+func TestCuratorMultiItemZnodeIsDeliveredAsSeparateItems(t *testing.T) {
 	t.Parallel()
-	c := dial(t, servers(t))
-	q := open(t, c, queue.Curator)
+	c := dial(t, startEnsemble(t))
+	q := openQueue(t, c, queue.Curator)
 	two := "\x00\x01\x00\x01\x01\x00\x00\x00\x01a\x01\x00\x00\x00\x01b\x02"
-	if _, err := c.Create(t.Context(), "/q/queue-", []byte(two), ops.CreateOptions{Parents: true, Sequential: true}); err != nil {
-		t.Fatal(err)
-	}
+	_, err := c.Create(t.Context(), "/q/queue-", []byte(two), ops.CreateOptions{Parents: true, Sequential: true})
+	require.NoError(t, err, "Create")
 	k := q.NewConsumer()
-	if a, b := done(t, next(t, k)), done(t, next(t, k)); a != "a" || b != "b" {
-		t.Errorf("%q %q", a, b)
-	}
-	isEmpty(t, k)
+	a, b := complete(t, claimNext(t, k)), complete(t, claimNext(t, k))
+	assert.Equal(t, "a", a, "first item")
+	assert.Equal(t, "b", b, "second item")
+	assertNothingToClaim(t, k)
 }
 
-// The list of names is longer than the requests that servers accept, which breaks other clients.
-func TestQueueWithALongListOfNamesWorks(t *testing.T) {
+// The queue's child listing exceeds ZooKeeper's default 1 MB packet limit, which breaks other client libraries.
+func TestQueueWorksWithListingOverOneMegabyte(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
-	c := dial(t, servers(t))
-	q := open(t, c, queue.Kazoo)
+	c := dial(t, startEnsemble(t))
+	q := openQueue(t, c, queue.Kazoo)
 	const n = 40_000 // more than 1 MB of names
 	for range n / 8000 {
 		push(t, q, queue.PushOptions{Force: true}, make([]string, 8000)...)
 	}
 	k := q.NewConsumer()
 	for range 3 {
-		done(t, next(t, k))
+		complete(t, claimNext(t, k))
 	}
-	if got, err := q.Count(t.Context()); err != nil || got.Items != n-3 {
-		t.Errorf("%+v %v", got, err)
-	}
+	got, err := q.Count(t.Context())
+	assert.NoError(t, err, "Count")
+	assert.Equal(t, n-3, got.Items, "remaining items")
 }
 
 func TestCountIncludesDelayedItems(t *testing.T) {
 	t.Parallel()
 	for _, layout := range []queue.Layout{queue.Kazoo, queue.CuratorDelay} {
-		q := open(t, dial(t, servers(t)), layout)
+		q := openQueue(t, dial(t, startEnsemble(t)), layout)
 		push(t, q, queue.PushOptions{}, "retried", "taken", "waiting")
 		push(t, q, queue.PushOptions{Delay: time.Hour}, "later")
 		k := q.NewConsumer()
-		if err := next(t, k).Retry(t.Context(), time.Hour); err != nil {
-			t.Fatal(err)
-		}
-		next(t, k)
-		if n, err := q.Count(t.Context()); err != nil || n != (queue.Counts{Items: 4, Taken: 1, Delayed: 2}) {
-			t.Errorf("%s: %+v, %v", layout, n, err)
-		}
+		require.NoError(t, claimNext(t, k).Retry(t.Context(), time.Hour))
+		claimNext(t, k)
+		n, err := q.Count(t.Context())
+		assert.NoError(t, err, "layout %v: Count", layout)
+		assert.Equal(t, queue.Counts{Items: 4, Taken: 1, Delayed: 2}, n, "layout %v: Count", layout)
 	}
 }

@@ -7,6 +7,9 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
@@ -14,7 +17,7 @@ import (
 	"github.com/zooctl/zooctl/recipes/runner"
 )
 
-func TestStopDuringAClaimCostsNoTry(t *testing.T) {
+func TestStopDuringClaimDoesNotCountAsAttempt(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	for name, consume := range map[string]func(context.Context, *queue.Queue) error{
@@ -22,7 +25,7 @@ func TestStopDuringAClaimCostsNoTry(t *testing.T) {
 			return q.Work(context.WithoutCancel(ctx), runner.Command{Argv: []string{"false"}}, queue.WorkOptions{Jobs: 4, Stop: ctx.Done()})
 		},
 		"consumer": func(ctx context.Context, q *queue.Queue) error {
-			if item, err := q.NewConsumer().Next(ctx, false); err == nil { // the reply has won the race
+			if item, err := q.NewConsumer().Next(ctx, false); err == nil { // the claim succeeded before the cancellation took effect
 				return item.Release(context.WithoutCancel(ctx))
 			}
 			return nil
@@ -30,13 +33,13 @@ func TestStopDuringAClaimCostsNoTry(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			s := servers(t)
-			q := open(t, dial(t, s), queue.Kazoo)
-			push(t, q, queue.PushOptions{}, numbered(5)...)
-			done(t, next(t, q.NewConsumer())) // the folder of the claims exists
+			s := startEnsemble(t)
+			q := openQueue(t, dial(t, s), queue.Kazoo)
+			push(t, q, queue.PushOptions{}, numberedItems(5)...)
+			complete(t, claimNext(t, q.NewConsumer())) // creates the parent znode of the claims
 			server, _, _ := strings.Cut(s, ",")
 			proxy := wiretest.NewProxy(t, server)
-			stopped := open(t, dial(t, proxy.Addr), queue.Kazoo)
+			stopped := openQueue(t, dial(t, proxy.Addr), queue.Kazoo)
 			caught, free := proxy.Catch(wire.OpMulti)
 			ctx, stop := context.WithCancel(t.Context())
 			defer stop()
@@ -45,14 +48,11 @@ func TestStopDuringAClaimCostsNoTry(t *testing.T) {
 			<-caught
 			stop()
 			free()
-			if err := <-ended; err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, <-ended)
 			k := stopped.NewConsumer()
 			for range 4 {
-				if i := next(t, k); i.Try != 1 {
-					t.Errorf("the first run of %s is try %d", i.Name, i.Try)
-				}
+				i := claimNext(t, k)
+				assert.Equal(t, 1, i.Try, "attempt number of %v", i.Name)
 			}
 		})
 	}

@@ -2,96 +2,81 @@ package queue_test
 
 import (
 	"os"
-	"strings"
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/recipes/queue"
 	"github.com/zooctl/zooctl/recipes/runner"
 )
 
-// work runs a shell script for each item until the queue is empty, and returns what the
-// scripts have written to the file $OUT.
-func work(t *testing.T, q *queue.Queue, o queue.WorkOptions, argv ...string) string {
+// drainWithCommand runs argv for each item until the queue is empty, and returns the text that the commands wrote
+// to the file $OUT.
+func drainWithCommand(t *testing.T, q *queue.Queue, o queue.WorkOptions, argv ...string) string {
 	t.Helper()
 	if !runner.Supported() {
-		t.Skip("no commands here")
+		t.Skip("this platform cannot run commands")
 	}
 	log := newLog(t)
 	o.Drain, o.OnMessage = true, func(s string) { t.Log(s) }
-	if err := q.Work(t.Context(), runner.Command{Argv: argv, Env: append(os.Environ(), "OUT="+log)}, o); err != nil {
-		t.Fatal(err)
-	}
-	b, err := os.ReadFile(log)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, q.Work(t.Context(), runner.Command{Argv: argv, Env: append(os.Environ(), "OUT="+log)}, o))
+	b := must.Get(os.ReadFile(log))(t)
 	return string(b)
 }
 
-func TestLinesStayLinesInEveryLayout(t *testing.T) {
+func TestLineFlagSurvivesDeadLetteringInEveryLayout(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
-	c := dial(t, servers(t))
+	c := dial(t, startEnsemble(t))
 	for _, layout := range queue.Layouts() {
-		q, err := queue.Open(c, queue.Place{Path: "/" + layout, Layout: queue.Layout(layout)})
-		if err != nil {
-			t.Fatal(err)
-		}
+		q := must.Get(queue.Open(c, queue.Place{Path: "/" + layout, Layout: queue.Layout(layout)}))(t)
 		for _, line := range []bool{true, false} {
 			push(t, q, queue.PushOptions{Lines: line}, "x")
 			k := q.NewConsumer()
-			if err := next(t, k).Bury(t.Context(), "a test"); err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, claimNext(t, k).Bury(t.Context(), "a test"))
 			letters, err := q.Letters(t.Context(), nil)
-			if err != nil || len(letters) != 1 {
-				t.Fatal(letters, err)
-			}
-			if err := q.Revive(t.Context(), letters[0]); err != nil {
-				t.Fatal(err)
-			}
-			i := next(t, k)
-			if is, err := i.IsLine(t.Context()); is != line || err != nil || done(t, i) != "x" {
-				t.Errorf("%s: pushed as a line: %v, taken as one: %v, %v", layout, line, is, err)
-			}
+			require.NoError(t, err, "Letters")
+			require.Len(t, letters, 1, "layout %v: dead letters", layout)
+			require.NoError(t, q.Revive(t.Context(), letters[0]))
+			i := claimNext(t, k)
+			is, err := i.IsLine(t.Context())
+			assert.Equal(t, line, is, "layout %v: IsLine", layout)
+			assert.NoError(t, err, "layout %v: IsLine", layout)
+			assert.Equal(t, "x", complete(t, i), "layout %v: item data", layout)
 		}
 	}
 }
 
-func TestCommandReadsLinesAndExactItems(t *testing.T) {
+func TestOnlyLineItemsGetTrailingNewlineOnStdin(t *testing.T) {
 	t.Parallel()
-	q := open(t, dial(t, servers(t)), queue.Kazoo)
+	q := openQueue(t, dial(t, startEnsemble(t)), queue.Kazoo)
 	push(t, q, queue.PushOptions{Lines: true}, "a line")
 	push(t, q, queue.PushOptions{}, "exact")
-	got := work(t, q, queue.WorkOptions{}, "sh", "-c", `{ while read -r f; do echo "read $f"; done; printf '%s' "$f|$ZOOCTL_ITEM|"; } >> "$OUT"`)
-	if want := "read a line\n|a line|exact|exact|"; got != want {
-		t.Errorf("%q, want %q", got, want)
-	}
+	got := drainWithCommand(t, q, queue.WorkOptions{}, "sh", "-c", `{ while read -r f; do echo "read $f"; done; printf '%s' "$f|$ZOOCTL_ITEM|"; } >> "$OUT"`)
+	assert.Equal(t, "read a line\n|a line|exact|exact|", got, "output of the commands")
 }
 
 func TestItemReplacesThePlaceholder(t *testing.T) {
 	t.Parallel()
-	q := open(t, dial(t, servers(t)), queue.Kazoo)
+	q := openQueue(t, dial(t, startEnsemble(t)), queue.Kazoo)
 	push(t, q, queue.PushOptions{}, "a  b;$(exit)", "with a NUL \x00")
-	got := work(t, q, queue.WorkOptions{Placeholder: "{}"}, "sh", "-c", `printf '%s|' "$@" >> "$OUT"`, "sh", "{}", "--file={}.txt")
-	if want := "a  b;$(exit)|--file=a  b;$(exit).txt|"; got != want {
-		t.Errorf("%q, want %q", got, want)
-	}
+	got := drainWithCommand(t, q, queue.WorkOptions{Placeholder: "{}"}, "sh", "-c", `printf '%s|' "$@" >> "$OUT"`, "sh", "{}", "--file={}.txt")
+	assert.Equal(t, "a  b;$(exit)|--file=a  b;$(exit).txt|", got, "arguments of the command")
 	letters, err := q.Letters(t.Context(), nil)
-	if err != nil || len(letters) != 1 || !strings.Contains(letters[0].Reason, "contains a NUL") {
-		t.Errorf("%+v %v", letters, err)
-	}
+	require.NoError(t, err, "Letters")
+	require.Len(t, letters, 1, "dead letters")
+	assert.Contains(t, letters[0].Reason, "contains a NUL", "reason of the dead letter")
 }
 
-func TestCommandKnowsHowOftenItsItemWasRun(t *testing.T) {
+func TestCommandReceivesRunCountInEnvironment(t *testing.T) {
 	t.Parallel()
-	q := open(t, dial(t, servers(t)), queue.Kazoo)
+	q := openQueue(t, dial(t, startEnsemble(t)), queue.Kazoo)
 	push(t, q, queue.PushOptions{}, "x")
-	// Exit code 75 does not use up one of the three tries.
-	got := work(t, q, queue.WorkOptions{Tries: 3, Pause: time.Millisecond}, "sh", "-c", `echo "$ZOOCTL_TRY" >> "$OUT"; case $ZOOCTL_TRY in 1|3) exit 75;; 2|4) exit 1;; esac`)
-	if got != "1\n2\n3\n4\n5\n" {
-		t.Errorf("%q", got)
-	}
+	// Exit code 75 means "retry later" and does not count toward the three attempts.
+	got := drainWithCommand(t, q, queue.WorkOptions{Tries: 3, Pause: time.Millisecond}, "sh", "-c", `echo "$ZOOCTL_TRY" >> "$OUT"; case $ZOOCTL_TRY in 1|3) exit 75;; 2|4) exit 1;; esac`)
+	assert.Equal(t, "1\n2\n3\n4\n5\n", got, "values of ZOOCTL_TRY")
 }

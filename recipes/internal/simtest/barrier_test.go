@@ -13,24 +13,24 @@ import (
 	sim "github.com/zooctl/zooctl/recipes/internal/simtest"
 )
 
-func TestMeetingLetsExactlyNPass(t *testing.T) {
+func TestCyclicBarrierAdmitsOnlyCompleteRounds(t *testing.T) {
 	testkind.Slow(t)
 	sim.Run(t, func(_ context.Context, w *sim.World) {
 		n, total := w.Between(2, 3), w.Between(3, 7)
-		arrived, passed, unsure := 0, 0, 0
+		arrived, passed, unknown := 0, 0, 0
 		for i := range total {
 			w.StartService(fmt.Sprint("member", i), w.Duration(sim.FaultWindow), func(ctx context.Context, p *sim.Process) {
 				w.WithCheckLock(func() { arrived++ })
 				m := barrier.NewMeeting("/b", n)
 				if err := p.RetryOnExpiry(ctx, func(c *ops.Conn) error { return m.Join(ctx, c) }); err != nil {
-					expect(w, p, err, ops.ErrOutcomeUnknown)
-					w.WithCheckLock(func() { unsure++ })
+					allowErrors(w, p, err, ops.ErrOutcomeUnknown)
+					w.WithCheckLock(func() { unknown++ })
 					return
 				}
 				p.Logf("passes")
 				w.WithCheckLock(func() {
 					if passed++; passed > arrived/n*n {
-						w.Failf("%d of %d processes have passed a barrier of %d", passed, arrived, n)
+						w.Failf("%v of %v processes passed a barrier of size %v, want at most %v", passed, arrived, n, arrived/n*n)
 					}
 				})
 			})
@@ -38,8 +38,8 @@ func TestMeetingLetsExactlyNPass(t *testing.T) {
 		w.AwaitFaultsOver()
 		w.Eventually(func() (unmet string) {
 			w.WithCheckLock(func() {
-				if total-passed-unsure >= n || (n-passed%n)%n > unsure {
-					unmet = fmt.Sprintf("%d of %d processes have passed a barrier of %d", passed, total, n)
+				if total-passed-unknown >= n || (n-passed%n)%n > unknown {
+					unmet = fmt.Sprintf("%d of %d processes passed a barrier of size %d, want every complete round to pass and no other", passed, total, n)
 				}
 			})
 			return unmet
@@ -65,7 +65,7 @@ func TestDoubleBarrierAdmitsNAtATime(t *testing.T) {
 		for i := range total {
 			w.StartService(fmt.Sprint("member", i), w.Duration(spread), func(ctx context.Context, p *sim.Process) {
 				w.WithCheckLock(func() { arrived++ })
-				expect(w, p, p.RetryOnExpiry(ctx, func(c *ops.Conn) error {
+				allowErrors(w, p, p.RetryOnExpiry(ctx, func(c *ops.Conn) error {
 					m, err := barrier.Enter(ctx, c, "/b", n)
 					if err != nil {
 						return err
@@ -74,21 +74,21 @@ func TestDoubleBarrierAdmitsNAtATime(t *testing.T) {
 					var present []*ops.Conn
 					w.WithCheckLock(func() {
 						if arrived < n {
-							w.Failf("%s is inside a barrier of %d, at which %d have arrived", p.Name, n, arrived)
+							w.Failf("%v entered the barrier after %v arrivals, want at least %v", p.Name, arrived, n)
 						}
 						inside[c] = p.Name
 						for other := range inside {
 							present = append(present, other)
 						}
 					})
-					members := 0 // a lease would have ended the work of the others
+					members := 0 // ignore members without a znode, because their lease would have stopped their work
 					for _, other := range present {
 						if hasZnode(other) {
 							members++
 						}
 					}
 					if members > n {
-						w.Failf("%d processes are inside a barrier of %d", members, n)
+						w.Failf("%v processes are inside the barrier, want at most %v", members, n)
 					}
 					await.Sleep(ctx, p.Duration(2*time.Second))
 					w.WithCheckLock(func() { delete(inside, c) })
@@ -103,7 +103,7 @@ func TestDoubleBarrierAdmitsNAtATime(t *testing.T) {
 		w.Eventually(func() (unmet string) {
 			w.WithCheckLock(func() {
 				if total-finished >= n || len(inside) > 0 {
-					unmet = fmt.Sprintf("%d processes stay at a barrier of %d", total-finished, n)
+					unmet = fmt.Sprintf("%d processes are still at the barrier, want fewer than %d and none inside", total-finished, n)
 				}
 			})
 			return unmet
@@ -111,27 +111,27 @@ func TestDoubleBarrierAdmitsNAtATime(t *testing.T) {
 	})
 }
 
-// awaitWatcher returns when the process has certainly read the state that it waits in.
-func awaitWatcher(ctx context.Context, p *sim.Process) {
+// awaitIdle waits until the process is idle, which means that it has read the current state and set its watch.
+func awaitIdle(ctx context.Context, p *sim.Process) {
 	for !p.IsIdle() && await.Sleep(ctx, 100*time.Millisecond) {
 	}
 }
 
-func TestGateWaiterLearnsOfEveryOpening(t *testing.T) {
+func TestGateWaiterNeverMissesAnOpening(t *testing.T) {
 	testkind.Slow(t)
 	sim.Run(t, func(ctx context.Context, w *sim.World) {
 		w.Must(barrier.Close(ctx, w.Operator, "/gate"))
 		opened := false
 		waiter := w.StartClient("waiter", 0, func(ctx context.Context, p *sim.Process) {
 			gate := barrier.Waiter{Path: "/gate"}
-			expect(w, p, p.RetryOnExpiry(ctx, func(c *ops.Conn) error { return gate.PassGate(ctx, c, false) }))
+			allowErrors(w, p, p.RetryOnExpiry(ctx, func(c *ops.Conn) error { return gate.PassGate(ctx, c, false) }))
 			w.WithCheckLock(func() {
 				if !opened {
 					w.Failf("the waiter has passed a closed gate")
 				}
 			})
 		})
-		awaitWatcher(ctx, waiter)
+		awaitIdle(ctx, waiter)
 		await.Sleep(ctx, w.Duration(sim.FaultWindow))
 		w.WithCheckLock(func() { opened = true })
 		w.Logf("the operator opens the gate, and closes it again")
@@ -140,7 +140,7 @@ func TestGateWaiterLearnsOfEveryOpening(t *testing.T) {
 	})
 }
 
-func TestLatchOpensAfterNHitsAndLeavesNoWaiter(t *testing.T) {
+func TestLatchWaiterReturnsOnlyAfterAllHitsOrDeletion(t *testing.T) {
 	testkind.Slow(t)
 	sim.Run(t, func(ctx context.Context, w *sim.World) {
 		n, begun, removed := w.Between(1, 3), 0, false
@@ -151,15 +151,15 @@ func TestLatchOpensAfterNHitsAndLeavesNoWaiter(t *testing.T) {
 			err := p.RetryOnExpiry(ctx, func(c *ops.Conn) error { return latch.PassLatch(ctx, c, false) })
 			w.WithCheckLock(func() {
 				if (err == nil && begun < n) || (err != nil && !removed) {
-					w.Failf("after %d of %d hits the waiter returns: %v", begun, n, err)
+					w.Failf("PassLatch returned %v after %v of %v hits, want it to block until the latch opens or is deleted", err, begun, n)
 				}
 			})
 		})
-		awaitWatcher(ctx, waiter)
+		awaitIdle(ctx, waiter)
 		for i := range n {
 			w.StartClient(fmt.Sprint("hitter", i), w.Duration(5*time.Second), func(ctx context.Context, p *sim.Process) {
 				w.WithCheckLock(func() { begun++ })
-				expect(w, p, p.RetryOnExpiry(ctx, func(c *ops.Conn) error {
+				allowErrors(w, p, p.RetryOnExpiry(ctx, func(c *ops.Conn) error {
 					_, err := barrier.Hit(ctx, c, "/latch", p.Name)
 					return err
 				}), ops.ErrNoNode)
@@ -173,11 +173,11 @@ func TestLatchOpensAfterNHitsAndLeavesNoWaiter(t *testing.T) {
 		})
 		w.WithCheckLock(func() { removed = true })
 		w.Logf("the operator removes the latch")
-		remove(ctx, w, "/latch")
+		removeTree(ctx, w, "/latch")
 	})
 }
 
-func remove(ctx context.Context, w *sim.World, path string) {
+func removeTree(ctx context.Context, w *sim.World, path string) {
 	_, err := w.Operator.Remove(ctx, path, ops.RemoveOptions{Recursive: true})
 	w.Must(err)
 }

@@ -15,8 +15,8 @@ import (
 	sim "github.com/zooctl/zooctl/recipes/internal/simtest"
 )
 
-// mayLock calls f, under the lock of a path unless that is "".
-func mayLock(ctx context.Context, c *ops.Conn, path string, f func() error) error {
+// withOptionalLock calls f while holding the lock at path. If path is empty, it calls f without a lock.
+func withOptionalLock(ctx context.Context, c *ops.Conn, path string, f func() error) error {
 	if path == "" {
 		return f()
 	}
@@ -27,27 +27,28 @@ func mayLock(ctx context.Context, c *ops.Conn, path string, f func() error) erro
 	return errors.Join(f(), release(ctx, held))
 }
 
-// lockAround returns no path, that of the counter, or one below it. A lock makes the counter's znode a container.
-func lockAround(w *sim.World, path string) string {
+// randomLockPath returns "", the counter's path or a path below it. A lock at either path creates the counter's
+// znode as a container, which the servers could delete.
+func randomLockPath(w *sim.World, path string) string {
 	return []string{"", path, path + "/lock"}[w.Rand.IntN(3)]
 }
 
-func TestCounterHasEveryAdditionOnce(t *testing.T) {
+func TestCounterAppliesEachAdditionOnce(t *testing.T) {
 	testkind.Slow(t)
 	sim.Run(t, func(ctx context.Context, w *sim.World) {
-		lock := lockAround(w, "/total")
-		var sure, unknown int64 // each addition has two bits of its own, so one that is applied twice shows
+		lock := randomLockPath(w, "/total")
+		var confirmed, unknown int64 // each addition has its own pair of bits, so a duplicate is visible in the sum
 		for i := range w.Between(2, 4) {
 			w.StartClient(fmt.Sprint("client", i), w.Duration(time.Second), func(ctx context.Context, p *sim.Process) {
 				for j := range 3 {
 					await.Sleep(ctx, p.Duration(4*time.Second))
 					bit := int64(1) << (2 * (3*i + j))
 					_ = p.WithSession(ctx, func(c *ops.Conn) error { // the sum is checked below
-						return mayLock(ctx, c, lock, func() error {
+						return withOptionalLock(ctx, c, lock, func() error {
 							_, err := counter.New(c, "/total", counter.Text).Add(ctx, bit)
 							w.WithCheckLock(func() {
 								if err == nil {
-									sure |= bit
+									confirmed |= bit
 								} else if errors.Is(err, ops.ErrOutcomeUnknown) {
 									unknown |= bit
 								}
@@ -60,25 +61,25 @@ func TestCounterHasEveryAdditionOnce(t *testing.T) {
 		}
 		w.Wait()
 		w.AwaitFaultsOver()
-		if sum, err := counter.New(w.Operator, "/total", counter.Text).Get(ctx); sum&^unknown != sure {
-			w.Failf("the counter is %b (%v), after the additions %b and perhaps %b", sum, err, sure, unknown)
+		if sum, err := counter.New(w.Operator, "/total", counter.Text).Get(ctx); sum&^unknown != confirmed {
+			w.Failf("counter = %b (error %v), want the confirmed additions %b plus any of the unknown ones %b", sum, err, confirmed, unknown)
 		}
 	})
 }
 
-func TestNoNumberIsGivenTwice(t *testing.T) {
+func TestCounterNextNeverRepeatsANumber(t *testing.T) {
 	testkind.Slow(t)
 	sim.Run(t, func(_ context.Context, w *sim.World) {
-		lock, given := lockAround(w, "/build"), map[uint32]string{}
+		lock, given := randomLockPath(w, "/build"), map[uint32]string{}
 		for i := range w.Between(2, 4) {
 			w.StartClient(fmt.Sprint("client", i), 0, func(ctx context.Context, p *sim.Process) {
 				for range 3 {
 					await.Sleep(ctx, p.Duration(6*time.Second))
 					_ = p.WithSession(ctx, func(c *ops.Conn) error { // a failure only skips a number
-						return mayLock(ctx, c, lock, func() error {
+						return withOptionalLock(ctx, c, lock, func() error {
 							counting := ctx
 							if lock == "" {
-								counting = mayDispose(ctx, p)
+								counting = maybeOneShot(ctx, p)
 							}
 							n, err := counter.Next(counting, c, "/build")
 							if err != nil {
@@ -86,7 +87,7 @@ func TestNoNumberIsGivenTwice(t *testing.T) {
 							}
 							w.WithCheckLock(func() {
 								if given[n] != "" {
-									w.Failf("%s and %s have got the number %d", given[n], p.Name, n)
+									w.Failf("Next returned %v to both %v and %v, want unique numbers", n, given[n], p.Name)
 								}
 								given[n] = p.Name
 							})

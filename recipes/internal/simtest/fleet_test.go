@@ -53,7 +53,7 @@ func watchDialer(p *sim.Process) watch.Dial {
 	return func(ctx context.Context, _ int64) (*ops.Conn, error) { return p.Dial(ctx) }
 }
 
-func TestFleetGroupWatcherPaysPerChange(t *testing.T) {
+func TestFleetGroupWatcherLoadDependsOnlyOnChanges(t *testing.T) {
 	sim.RunWithoutFaults(t, func(ctx context.Context, w *sim.World) {
 		createZnodes(ctx, w, nil, numberedNames("/g/host", 200)...)
 		p := w.StartService("watcher", 0, func(ctx context.Context, p *sim.Process) {
@@ -77,7 +77,7 @@ func TestFleetGroupWatcherPaysPerChange(t *testing.T) {
 	})
 }
 
-func TestFleetWatcherFindsHiddenChangesWithinItsBudget(t *testing.T) {
+func TestFleetWatcherFindsACLHiddenChangesWithLimitedPolling(t *testing.T) {
 	sim.RunWithoutFaults(t, func(ctx context.Context, w *sim.World) {
 		createZnodes(ctx, w, nil, append(numberedNames("/t/n", 200), "/t/z/child")...)
 		var events []string
@@ -104,12 +104,12 @@ func TestFleetWatcherFindsHiddenChangesWithinItsBudget(t *testing.T) {
 		}
 		expectAfter(10 * time.Second)
 
-		// Parents come first in the rotation, although this one has the last name.
+		// The watcher polls parent znodes first, so it finds this deletion quickly although /t/z sorts last.
 		replaceACL(ctx, w, "/t/z/child", unreadableACL)
 		w.Must(w.Operator.Delete(ctx, "/t/z/child", ops.Any))
 		expectAfter(time.Minute, "deleted /t/z/child")
 
-		// The root reveals these changes, although its number of children stays the same.
+		// Polling the root must detect these changes, even though its number of children stays the same.
 		replaceACL(ctx, w, "/t/n0198", unreadableACL)
 		_, err := w.Operator.Multi(ctx, []ops.Op{ops.DeleteOp("/t/n0198", ops.Any), ops.CreateOp("/t/secret", nil, ops.CreateOptions{ACL: unreadableACL})})
 		w.Must(err)
@@ -211,12 +211,12 @@ func startConsumers(ctx context.Context, w *sim.World, n int, jobTime time.Durat
 }
 
 func pushItems(ctx context.Context, w *sim.World, items ...string) {
-	w.Must(newLedger(w).push(ctx, w.Operator, queue.PushOptions{}, items...))
+	w.Must(newDeliveryLog(w).push(ctx, w.Operator, queue.PushOptions{}, items...))
 }
 
-func TestFleetQueuePassesSilentConsumers(t *testing.T) {
+func TestFleetQueueBypassesUnresponsiveConsumers(t *testing.T) {
 	for _, c := range []struct{ ahead, silent int }{{0, 1}, {0, 5}, {20, 2}} {
-		t.Run(fmt.Sprintf("%d silent behind %d healthy", c.silent, c.ahead), func(t *testing.T) {
+		t.Run(fmt.Sprintf("%d unresponsive behind %d healthy", c.silent, c.ahead), func(t *testing.T) {
 			sim.RunWithoutFaults(t, func(ctx context.Context, w *sim.World) {
 				createZnodes(ctx, w, nil, "/q/entries", "/q/taken", "/q/idle")
 				startConsumers(ctx, w, c.ahead, time.Hour)
@@ -241,8 +241,9 @@ func TestFleetQueuePassesSilentConsumers(t *testing.T) {
 	}
 }
 
-// A frozen host silences several consecutive consumers, so no event tells the others that they are needed.
-func TestFleetQueuePassesAFrozenHost(t *testing.T) {
+// When a host freezes, many consecutive consumers in the wait queue stop responding. The consumers behind them get
+// no watch event, but must still pick up new items.
+func TestFleetQueueBypassesFrozenHost(t *testing.T) {
 	sim.RunWithoutFaults(t, func(ctx context.Context, w *sim.World) {
 		createZnodes(ctx, w, nil, "/q/entries", "/q/taken", "/q/idle")
 		for range 25 {
@@ -316,11 +317,12 @@ func TestFleetQueueKeepsOrderWithACachedList(t *testing.T) {
 		w.Must(take(slow, "item0000").Retry(ctx, 7*time.Second))
 		w.Must(take(slow, "item0003").Done(ctx))
 		w.Must(take(slow, "item0000").Done(ctx))
-		w.Must(newLedger(w).push(ctx, w.Operator, queue.PushOptions{Prioritized: true, Priority: 1}, "urgent"))
+		w.Must(newDeliveryLog(w).push(ctx, w.Operator, queue.PushOptions{Prioritized: true, Priority: 1}, "urgent"))
 		take(slow, "urgent")
 		w.Must(take(slow, "item0004").Done(ctx))
 
-		// An item that a user has deleted must not look like a collision, which would change the order.
+		// A consumer must not mistake a manually deleted item for contention with another consumer, because it would then
+		// pick items out of order.
 		w.Must(w.Operator.Delete(ctx, "/q/entries/entry-100-0000000050", ops.Any))
 		take(slow, "item0005")
 		pause = 0

@@ -13,15 +13,15 @@ import (
 	sim "github.com/zooctl/zooctl/recipes/internal/simtest"
 )
 
-func TestLockDelayFollowsEveryLostHolder(t *testing.T) {
+func TestLockDelayAppliesAfterEveryLostLock(t *testing.T) {
 	testkind.Slow(t)
 	const delay = time.Second
 	sim.Run(t, func(_ context.Context, w *sim.World) {
-		unfinished := map[string]string{} // by path: the last holder, unless it has finished its work
+		unfinished := map[string]string{} // maps each lock path to its last holder, if that holder did not finish its work
 		for i := range w.Between(3, 5) {
 			w.StartClient(fmt.Sprint("client", i), w.Duration(3*time.Second), func(ctx context.Context, p *sim.Process) {
-				paths := somePaths(p)
-				_ = p.RetryOnExpiry(ctx, func(c *ops.Conn) error { // a failure breaks no promise here
+				paths := randomLockPaths(p)
+				_ = p.RetryOnExpiry(ctx, func(c *ops.Conn) error { // an error does not violate the guarantee under test
 					held, err := recipes.AcquireAll(ctx, c, paths, recipes.LockOptions{Terms: recipes.Terms{Delay: delay}})
 					if err != nil {
 						return err
@@ -34,15 +34,15 @@ func TestLockDelayFollowsEveryLostHolder(t *testing.T) {
 					w.WithCheckLock(func() {
 						for _, path := range paths {
 							if last := unfinished[path]; last != "" && time.Since(began) < delay && !w.Expired(c) {
-								w.Failf("%s works under %s without the delay, although %s was lost there", p.Name, path, last)
+								w.Failf("%v started under %v after %v, want a delay of %v because %v lost that lock", p.Name, path, time.Since(began), delay, last)
 							}
 							unfinished[path] = p.Name
 						}
 					})
-					finished := work(ctx, held, p.Duration(3*time.Second))
+					finished := workWhileHeld(ctx, held, p.Duration(3*time.Second))
 					if p.Chance(0.3) {
 						p.Expire(ctx)
-						finished = work(ctx, held, time.Minute)
+						finished = workWhileHeld(ctx, held, time.Minute)
 					}
 					w.WithCheckLock(func() {
 						for _, path := range paths {

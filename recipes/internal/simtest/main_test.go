@@ -7,6 +7,6 @@ import (
 )
 
 func TestMain(m *testing.M) {
-	debug.SetGCPercent(1000) // each session allocates megabytes of buffers, beside which the live heap is tiny
+	debug.SetGCPercent(1000) // each session allocates megabytes of buffers while the live heap is tiny, so collect less often
 	os.Exit(m.Run())
 }

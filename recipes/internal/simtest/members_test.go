@@ -15,14 +15,14 @@ import (
 	"github.com/zooctl/zooctl/recipes/shard"
 )
 
-func TestGroupListsEveryMemberAgain(t *testing.T) {
+func TestGroupMembersRejoinAfterFaults(t *testing.T) {
 	testkind.Slow(t)
 	sim.Run(t, func(ctx context.Context, w *sim.World) {
 		n := w.Between(1, 3)
 		for i := range n {
 			w.StartService(fmt.Sprint("member", i), w.Duration(5*time.Second), func(ctx context.Context, p *sim.Process) {
 				m := group.Member{ID: p.Name}
-				expect(w, p, p.RetryOnExpiry(ctx, func(c *ops.Conn) error { return m.Stay(ctx, c, "/g") }))
+				allowErrors(w, p, p.RetryOnExpiry(ctx, func(c *ops.Conn) error { return m.Stay(ctx, c, "/g") }))
 			})
 		}
 		w.Schedule(w.Duration(sim.FaultWindow), func(ctx context.Context) {
@@ -31,14 +31,14 @@ func TestGroupListsEveryMemberAgain(t *testing.T) {
 		w.AwaitFaultsOver()
 		w.Eventually(func() string {
 			if list, err := group.List(ctx, w.Operator, "/g", false); len(list) != n {
-				return fmt.Sprintf("the group of %d has the members %v (%v)", n, list, err)
+				return fmt.Sprintf("List() = %v, %v; want %d members", list, err, n)
 			}
 			return ""
 		})
 	})
 }
 
-func TestShardsHaveOneMemberEachAndIgnoreARefusedOne(t *testing.T) {
+func TestShardOwnersAreUniqueAndUnaffectedByRejectedMember(t *testing.T) {
 	testkind.Slow(t)
 	keys := []string{"a", "b", "c"}
 	sim.Run(t, func(ctx context.Context, w *sim.World) {
@@ -50,8 +50,8 @@ func TestShardsHaveOneMemberEachAndIgnoreARefusedOne(t *testing.T) {
 						h := &holder{name: p.Name, conn: c}
 						p.Logf("works on %s", key)
 						w.WithCheckLock(func() {
-							if rivals := working[key].rivals(w, h); len(rivals) > 0 {
-								w.Failf("%s works on %s beside %v", p.Name, key, rivals)
+							if others := working[key].conflicting(w, h); len(others) > 0 {
+								w.Failf("%v works on %v together with %v, want one owner", p.Name, key, others)
 							}
 							working[key][h] = true
 							starts++
@@ -66,7 +66,7 @@ func TestShardsHaveOneMemberEachAndIgnoreARefusedOne(t *testing.T) {
 			w.WithCheckLock(func() {
 				for _, key := range keys {
 					if len(working[key]) != 1 {
-						unmet = fmt.Sprintf("%d members work on %s", len(working[key]), key)
+						unmet = fmt.Sprintf("%d members work on %s, want 1", len(working[key]), key)
 					}
 				}
 			})
@@ -77,7 +77,7 @@ func TestShardsHaveOneMemberEachAndIgnoreARefusedOne(t *testing.T) {
 		var before int
 		w.WithCheckLock(func() { before = starts })
 		w.StartClient("stranger", 0, func(ctx context.Context, p *sim.Process) {
-			expect(w, p, p.WithSession(ctx, func(c *ops.Conn) error {
+			allowErrors(w, p, p.WithSession(ctx, func(c *ops.Conn) error {
 				return shard.Join(ctx, c, "/s", []string{"x"}, shard.Options{Name: p.Name, Do: func(context.Context, string, *recipes.Held) {}})
 			}), recipes.ErrBadData)
 		})
@@ -86,7 +86,7 @@ func TestShardsHaveOneMemberEachAndIgnoreARefusedOne(t *testing.T) {
 		w.Eventually(allAtWork)
 		w.WithCheckLock(func() {
 			if starts != before {
-				w.Failf("a refused member has restarted the work on %d keys", starts-before)
+				w.Failf("a rejected member caused %v keys to restart, want 0", starts-before)
 			}
 		})
 	})

@@ -14,24 +14,25 @@ import (
 	"github.com/zooctl/zooctl/recipes/queue"
 )
 
-// mayDispose returns, by chance, the context of a command that continues on a new session.
-func mayDispose(ctx context.Context, p *sim.Process) context.Context {
+// maybeOneShot randomly returns either ctx or a one-shot context. With a one-shot context, as short-lived zooctl
+// commands use, an operation continues on a new session if its session expires.
+func maybeOneShot(ctx context.Context, p *sim.Process) context.Context {
 	if p.Chance(0.5) {
 		return ctx
 	}
-	return disposable(ctx)
+	return oneShot(ctx)
 }
 
-func disposable(ctx context.Context) context.Context {
+func oneShot(ctx context.Context) context.Context {
 	return session.OneShot(session.OwnedByProgram(ctx))
 }
 
-func TestPopDeletesItsOwnItemOrSaysSo(t *testing.T) {
+func TestSuccessfulPopDeletesItsItemExactlyOnce(t *testing.T) {
 	testkind.Slow(t)
 	sim.Run(t, func(ctx context.Context, w *sim.World) {
-		l := newLedger(w)
+		l := newDeliveryLog(w)
 		w.Must(l.push(ctx, w.Operator, queue.PushOptions{}, "a", "b", "c", "d", "e", "f"))
-		deleted := map[string]bool{} // by the word of a client
+		deleted := map[string]bool{} // paths of the items whose pop reported success
 		for i := range w.Between(2, 4) {
 			w.StartClient(fmt.Sprint("popper", i), 0, func(ctx context.Context, p *sim.Process) {
 				for range 3 {
@@ -64,7 +65,7 @@ func TestPopDeletesItsOwnItemOrSaysSo(t *testing.T) {
 		w.AwaitFaultsOver()
 		for path := range deleted {
 			if _, exists, err := w.Operator.Exists(ctx, path); exists || err != nil {
-				w.Failf("the pop of %s has succeeded, and the item is still there (%v)", path, err)
+				w.Failf("Exists(%v) = %v, %v after a successful pop, want false", path, exists, err)
 			}
 		}
 		w.StartService("consumer", 0, func(ctx context.Context, p *sim.Process) { l.consume(ctx, p, 0) })
@@ -72,10 +73,10 @@ func TestPopDeletesItsOwnItemOrSaysSo(t *testing.T) {
 	})
 }
 
-func TestPushThatOutlivesItsSessionAddsOneItemOrSaysSo(t *testing.T) {
+func TestPushAcrossSessionExpiryReportsItsOutcomeCorrectly(t *testing.T) {
 	testkind.Slow(t)
 	sim.Run(t, func(ctx context.Context, w *sim.World) {
-		l := newLedger(w)
+		l := newDeliveryLog(w)
 		w.Must(l.push(ctx, w.Operator, queue.PushOptions{ID: "first"}, "first"))
 		for i := range 3 {
 			w.StartClient(fmt.Sprint("pusher", i), 0, func(ctx context.Context, p *sim.Process) {
@@ -85,7 +86,7 @@ func TestPushThatOutlivesItsSessionAddsOneItemOrSaysSo(t *testing.T) {
 					if p.Chance(0.3) {
 						o.ID = item
 					}
-					_ = p.WithSession(ctx, func(c *ops.Conn) error { return l.push(disposable(ctx), c, o, item) }) // the ledger has the error
+					_ = p.WithSession(ctx, func(c *ops.Conn) error { return l.push(oneShot(ctx), c, o, item) }) // push records the error for awaitDelivery
 				}
 			})
 		}

@@ -18,7 +18,8 @@ import (
 
 const taskTime = time.Second
 
-// startWorker starts a worker whose result is the payload. The payload "bad" makes its task dead.
+// startWorker starts a worker that returns each task's payload as its output. A task with the payload "bad" fails
+// permanently.
 func startWorker(w *sim.World, name string, opts pool.WorkerOptions) *sim.Process {
 	opts.Name = name
 	return w.StartService(name, w.Duration(time.Second), func(ctx context.Context, p *sim.Process) {
@@ -35,7 +36,7 @@ func startWorker(w *sim.World, name string, opts pool.WorkerOptions) *sim.Proces
 	})
 }
 
-// manyTries keeps tasks from dying with their workers.
+// manyTries allows enough attempts that worker crashes never make a task fail permanently.
 var manyTries = pool.Settings{Tries: 100}
 
 func submit(ctx context.Context, w *sim.World, tasks ...pool.Task) {
@@ -43,11 +44,11 @@ func submit(ctx context.Context, w *sim.World, tasks ...pool.Task) {
 	w.Must(err)
 }
 
-// awaitResult fails unless the task ends with this output.
+// awaitResult waits for the task to finish and checks its output.
 func awaitResult(ctx context.Context, w *sim.World, id, output string) {
 	results, err := pool.Wait(ctx, w.Operator, "/p", []string{id}, 3*time.Minute)
 	if err != nil || string(results[0].Output) != output {
-		w.Failf("the task %s has the payload %q, and ends with %+v (%v)", id, output, results, err)
+		w.Failf("Wait(%v) = %+v, %v; want the output %q", id, results, err, output)
 	}
 }
 
@@ -60,7 +61,7 @@ func TestPoolRunsExactlyTheSubmittedTasks(t *testing.T) {
 			startWorker(w, fmt.Sprint("worker", i), pool.WorkerOptions{Slots: w.Between(1, 2)})
 		}
 		submit(ctx, w, pool.Task{ID: "used", Payload: []byte("used")})
-		submitted, refused := []string{"used"}, []string{}
+		submitted, rejected := []string{"used"}, []string{}
 		for i := range 2 {
 			w.StartClient(fmt.Sprint("submitter", i), w.Duration(10*time.Second), func(ctx context.Context, p *sim.Process) {
 				a, b := p.Name+"a", p.Name+"b"
@@ -69,14 +70,14 @@ func TestPoolRunsExactlyTheSubmittedTasks(t *testing.T) {
 					batch = slices.Insert(batch, 0, pool.Task{ID: "used", Payload: []byte("another")})
 				}
 				err := p.WithSession(ctx, func(c *ops.Conn) error {
-					_, err := pool.Submit(mayDispose(ctx, p), c, "/p", batch)
+					_, err := pool.Submit(maybeOneShot(ctx, p), c, "/p", batch)
 					return err
 				})
 				w.WithCheckLock(func() {
 					if err == nil {
 						submitted = append(submitted, a, b)
 					} else if !errors.Is(err, ops.ErrOutcomeUnknown) {
-						refused = append(refused, a, b)
+						rejected = append(rejected, a, b)
 					}
 				})
 			})
@@ -85,15 +86,15 @@ func TestPoolRunsExactlyTheSubmittedTasks(t *testing.T) {
 		for _, id := range submitted {
 			awaitResult(ctx, w, id, id)
 		}
-		for _, id := range refused {
+		for _, id := range rejected {
 			if _, err := pool.Wait(ctx, w.Operator, "/p", []string{id}, time.Second); !errors.Is(err, ops.ErrNoNode) {
-				w.Failf("the task %s was refused, and exists", id)
+				w.Failf("Wait(%v) returned %v, want ErrNoNode because Submit rejected the task", id, err)
 			}
 		}
 	})
 }
 
-func TestPoolLosesNoTaskThatYieldsToAnUrgentOne(t *testing.T) {
+func TestPoolLosesNoTaskWhenUrgentTasksArrive(t *testing.T) {
 	testkind.Slow(t)
 	sim.Run(t, func(ctx context.Context, w *sim.World) {
 		w.Must(pool.Init(ctx, w.Operator, "/p", manyTries))
@@ -115,7 +116,7 @@ func TestPoolLosesNoTaskThatYieldsToAnUrgentOne(t *testing.T) {
 	})
 }
 
-func TestPoolKeepsTheSettingsOfInit(t *testing.T) {
+func TestConcurrentSubmitDoesNotOverwritePoolSettings(t *testing.T) {
 	testkind.Slow(t)
 	sim.Run(t, func(ctx context.Context, w *sim.World) {
 		var initErr error
@@ -132,12 +133,12 @@ func TestPoolKeepsTheSettingsOfInit(t *testing.T) {
 		}
 		w.Wait()
 		if data, _, _ := w.Operator.Get(ctx, "/p"); initErr == nil && !strings.Contains(string(data), `"tries":1,`) {
-			w.Failf("init has set 1 try, and the pool has %s", data)
+			w.Failf("pool settings = %s, want the single attempt that Init configured", data)
 		}
 	})
 }
 
-func TestPoolTellsANewTaskFromAnOldOneOfItsName(t *testing.T) {
+func TestPoolDistinguishesResubmittedTaskWithSameID(t *testing.T) {
 	testkind.Slow(t)
 	sim.Run(t, func(ctx context.Context, w *sim.World) {
 		w.Must(pool.Init(ctx, w.Operator, "/p", manyTries))
@@ -150,7 +151,7 @@ func TestPoolTellsANewTaskFromAnOldOneOfItsName(t *testing.T) {
 		await.Sleep(ctx, w.Duration(2*time.Second))
 		w.AwaitQuiet(ctx)
 		processes[w.Rand.IntN(2)].Stall(w.Duration(3 * time.Second))
-		w.Logf("the operator cancels the task, forgets it, and submits another of its name")
+		w.Logf("the operator cancels the task, deletes its result, and submits a new task with the same ID")
 		if err := pool.Cancel(ctx, w.Operator, "/p", []string{"job"}); !errors.Is(err, ops.ErrNoNode) {
 			w.Must(err)
 		}
@@ -161,7 +162,7 @@ func TestPoolTellsANewTaskFromAnOldOneOfItsName(t *testing.T) {
 	})
 }
 
-func TestPoolOutlivesADeletedPayload(t *testing.T) {
+func TestPoolKeepsWorkingAfterPayloadIsDeleted(t *testing.T) {
 	testkind.Slow(t)
 	sim.Run(t, func(ctx context.Context, w *sim.World) {
 		w.Must(pool.Init(ctx, w.Operator, "/p", manyTries))
@@ -174,7 +175,7 @@ func TestPoolOutlivesADeletedPayload(t *testing.T) {
 		awaitResult(ctx, w, "other", "other")
 		w.Eventually(func() string {
 			if s, _ := pool.Look(ctx, w.Operator, "/p"); s.Waiting+s.Ready+s.Running > 0 {
-				return fmt.Sprintf("a task without a payload never ends: %+v", s)
+				return fmt.Sprintf("pool status = %+v, want no unfinished tasks", s)
 			}
 			return ""
 		})
@@ -198,7 +199,7 @@ func TestPoolWaiterNeverMissesADeadTask(t *testing.T) {
 				return err
 			})
 		})
-		awaitWatcher(ctx, waiter)
+		awaitIdle(ctx, waiter)
 		await.Sleep(ctx, w.Duration(sim.FaultWindow))
 		w.Logf("the operator cancels the task, and soon forgets it")
 		w.Must(pool.Cancel(ctx, w.Operator, "/p", []string{"job"}))

@@ -15,16 +15,17 @@ import (
 	"github.com/zooctl/zooctl/recipes/queue"
 )
 
-// ledger is what the clients of a queue have been told, and what they have done.
-type ledger struct {
+// deliveryLog records the result of each push and the items that consumers received, so that a test can compare
+// them.
+type deliveryLog struct {
 	w       *sim.World
-	pushed  map[string]error // by item: the result of its push
+	pushed  map[string]error // the error that Push returned for each item
 	entries map[string]string
-	order   []string // of the first deliveries
+	order   []string // items in the order of their first delivery
 }
 
-func newLedger(w *sim.World) *ledger {
-	return &ledger{w: w, pushed: map[string]error{}, entries: map[string]string{}}
+func newDeliveryLog(w *sim.World) *deliveryLog {
+	return &deliveryLog{w: w, pushed: map[string]error{}, entries: map[string]string{}}
 }
 
 func openQueue(w *sim.World, c *ops.Conn) *queue.Queue {
@@ -33,7 +34,7 @@ func openQueue(w *sim.World, c *ops.Conn) *queue.Queue {
 	return q
 }
 
-func (l *ledger) push(ctx context.Context, c *ops.Conn, o queue.PushOptions, items ...string) error {
+func (l *deliveryLog) push(ctx context.Context, c *ops.Conn, o queue.PushOptions, items ...string) error {
 	var data [][]byte
 	for _, item := range items {
 		data = append(data, []byte(item))
@@ -47,8 +48,9 @@ func (l *ledger) push(ctx context.Context, c *ops.Conn, o queue.PushOptions, ite
 	return err
 }
 
-// consume works on items until the run ends. It puts some back, as after a failure.
-func (l *ledger) consume(ctx context.Context, p *sim.Process, retryChance float64) {
+// consume processes items until the simulation finishes. With the probability retryChance, it returns an item to
+// the queue as if processing had failed.
+func (l *deliveryLog) consume(ctx context.Context, p *sim.Process, retryChance float64) {
 	p.RestartOnFailure(ctx, func(c *ops.Conn) error {
 		k := openQueue(l.w, c).NewConsumer()
 		for {
@@ -71,7 +73,7 @@ func (l *ledger) consume(ctx context.Context, p *sim.Process, retryChance float6
 	})
 }
 
-func (l *ledger) deliver(item *queue.Item) {
+func (l *deliveryLog) deliver(item *queue.Item) {
 	l.w.WithCheckLock(func() {
 		data := string(item.Data)
 		switch entry := l.entries[data]; entry {
@@ -80,18 +82,19 @@ func (l *ledger) deliver(item *queue.Item) {
 			l.order = append(l.order, data)
 		case item.Name:
 		default:
-			l.w.Failf("%s was pushed once, and is in %s and %s", data, entry, item.Name)
+			l.w.Failf("%v is stored in both %v and %v, want one znode per pushed item", data, entry, item.Name)
 		}
 	})
 }
 
-// awaitDelivery fails unless every item is delivered whose push has succeeded, and none whose push has failed.
-func (l *ledger) awaitDelivery() {
+// awaitDelivery waits until every successfully pushed item has been delivered. It fails if an item was delivered
+// although its push reported a definite failure.
+func (l *deliveryLog) awaitDelivery() {
 	l.w.Eventually(func() (unmet string) {
 		l.w.WithCheckLock(func() {
 			for item, err := range l.pushed {
 				if delivered := l.entries[item] != ""; delivered != (err == nil) && !errors.Is(err, ops.ErrOutcomeUnknown) {
-					unmet = fmt.Sprintf("%s was delivered: %v; but its push has returned: %v", item, delivered, err)
+					unmet = fmt.Sprintf("%s: delivered = %v after Push returned %v, want delivery exactly if Push succeeded", item, delivered, err)
 				}
 			}
 		})
@@ -102,7 +105,7 @@ func (l *ledger) awaitDelivery() {
 func TestQueueDeliversEveryItem(t *testing.T) {
 	testkind.Slow(t)
 	sim.Run(t, func(ctx context.Context, w *sim.World) {
-		l := newLedger(w)
+		l := newDeliveryLog(w)
 		w.MaybeRevokePermission("/q/entries", "/q/taken", "/q/delayed", "/q/idle", "/q/lines", "/q/pushing")
 		for i := range w.Between(1, 3) {
 			w.StartService(fmt.Sprint("consumer", i), w.Duration(time.Second), func(ctx context.Context, p *sim.Process) { l.consume(ctx, p, 0.2) })
@@ -112,7 +115,7 @@ func TestQueueDeliversEveryItem(t *testing.T) {
 				for j := range 3 {
 					await.Sleep(ctx, p.Duration(4*time.Second))
 					o := queue.PushOptions{Lines: p.Chance(0.5), Delay: time.Duration(p.Rand.IntN(2)) * time.Second}
-					_ = p.WithSession(ctx, func(c *ops.Conn) error { return l.push(mayDispose(ctx, p), c, o, fmt.Sprintf("item%d.%d", i, j)) }) // the ledger has the error
+					_ = p.WithSession(ctx, func(c *ops.Conn) error { return l.push(maybeOneShot(ctx, p), c, o, fmt.Sprintf("item%d.%d", i, j)) }) // push records the error for awaitDelivery
 				}
 			})
 		}
@@ -120,28 +123,28 @@ func TestQueueDeliversEveryItem(t *testing.T) {
 		l.awaitDelivery()
 		w.Eventually(func() string {
 			if n, _ := openQueue(w, w.Operator).Count(ctx); n != (queue.Counts{}) {
-				return fmt.Sprintf("the queue does not become empty: %+v", n)
+				return fmt.Sprintf("Count() = %+v, want an empty queue", n)
 			}
 			return ""
 		})
 	})
 }
 
-func TestQueueKeepsTheOrderOfAPush(t *testing.T) {
+func TestQueueKeepsOrderWithinOnePush(t *testing.T) {
 	testkind.Slow(t)
 	sim.Run(t, func(_ context.Context, w *sim.World) {
-		l := newLedger(w)
+		l := newDeliveryLog(w)
 		w.StartClient("pusher", 0, func(ctx context.Context, p *sim.Process) {
 			o := queue.PushOptions{Lines: p.Chance(0.5), Delay: time.Duration(p.Rand.IntN(2)) * time.Second}
-			_ = p.WithSession(ctx, func(c *ops.Conn) error { return l.push(ctx, c, o, "a", "b", "c", "d") }) // the ledger has the error
+			_ = p.WithSession(ctx, func(c *ops.Conn) error { return l.push(ctx, c, o, "a", "b", "c", "d") }) // push records the error for awaitDelivery
 		})
 		w.Wait()
-		w.AwaitFaultsOver() // an item whose consumer is lost comes later
+		w.AwaitFaultsOver() // a consumer failure would change the order
 		w.StartService("consumer", 0, func(ctx context.Context, p *sim.Process) { l.consume(ctx, p, 0) })
 		l.awaitDelivery()
 		w.WithCheckLock(func() {
 			if !slices.IsSorted(l.order) {
-				w.Failf("a, b, c and d came out as %v", l.order)
+				w.Failf("delivery order = %v, want [a b c d]", l.order)
 			}
 		})
 	})
@@ -150,16 +153,39 @@ func TestQueueKeepsTheOrderOfAPush(t *testing.T) {
 func TestQueueLosesNoItemAfterAPurge(t *testing.T) {
 	testkind.Slow(t)
 	sim.Run(t, func(ctx context.Context, w *sim.World) {
-		l := newLedger(w)
-		w.Must(newLedger(w).push(ctx, w.Operator, queue.PushOptions{}, "old0", "old1"))
+		l := newDeliveryLog(w)
+		w.Must(newDeliveryLog(w).push(ctx, w.Operator, queue.PushOptions{}, "old0", "old1"))
 		for i := range w.Between(1, 2) {
 			w.StartService(fmt.Sprint("consumer", i), 0, func(ctx context.Context, p *sim.Process) { l.consume(ctx, p, 0.3) })
 		}
 		await.Sleep(ctx, w.Duration(3*time.Second))
 		w.AwaitQuiet(ctx)
 		w.Logf("the operator deletes the entries, and pushes new ones")
-		remove(ctx, w, "/q/entries")
+		removeTree(ctx, w, "/q/entries")
 		w.Must(l.push(ctx, w.Operator, queue.PushOptions{}, "new0", "new1"))
 		l.awaitDelivery()
+	})
+}
+
+// Claiming and deleting items individually would take two transactions per item. Deliver adapts its batch size to
+// elapsed time, so the number of transactions is predictable only on the simulated clock.
+func TestDeliverUsesFewTransactionsForManyItems(t *testing.T) {
+	sim.RunWithoutFaults(t, func(ctx context.Context, w *sim.World) {
+		const n = 1000
+		pushItems(ctx, w, numberedNames("item", n)...)
+		before, delivered := w.Operator.Seen(), 0
+		k := openQueue(w, w.Operator).NewConsumer()
+		first, err := k.TryNext(ctx)
+		if w.Must(err); err != nil {
+			return
+		}
+		w.Must(k.Deliver(ctx, first, 0, func(*queue.Item) error {
+			delivered++
+			return nil
+		}))
+		if delivered != n {
+			w.Failf("Deliver passed %d items to the callback, want %d", delivered, n)
+		}
+		wantAtMost(w, "transactions", int(w.Operator.Seen()-before), n/4)
 	})
 }

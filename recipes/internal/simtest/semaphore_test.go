@@ -20,21 +20,21 @@ func TestSemaphoreHasNoMoreHoldersThanPermits(t *testing.T) {
 		permits, working := w.Between(1, 3), holders{}
 		for i := range permits + w.Between(1, 3) {
 			w.StartClient(fmt.Sprint("client", i), w.Duration(3*time.Second), func(ctx context.Context, p *sim.Process) {
-				expect(w, p, p.RetryOnExpiry(ctx, func(c *ops.Conn) error {
+				allowErrors(w, p, p.RetryOnExpiry(ctx, func(c *ops.Conn) error {
 					held, err := recipes.AcquirePermit(ctx, c, "/s", permits, recipes.LockOptions{})
 					if err != nil {
 						return err
 					}
 					h := &holder{name: p.Name, conn: c}
 					w.WithCheckLock(func() {
-						if rivals := working.rivals(w, h); len(rivals) >= permits {
-							w.Failf("%s has one of %d permits beside %v", p.Name, permits, rivals)
+						if others := working.conflicting(w, h); len(others) >= permits {
+							w.Failf("%v holds a permit together with %v, want at most %v holders", p.Name, others, permits)
 						}
 						working[h] = true
 					})
-					work(ctx, held, p.Duration(5*time.Second))
+					workWhileHeld(ctx, held, p.Duration(5*time.Second))
 					w.WithCheckLock(func() { delete(working, h) })
-					_ = release(ctx, held) // the end of the session releases it, too
+					_ = release(ctx, held) // if this fails, closing the session deletes the znodes
 					return nil
 				}))
 			})
@@ -51,7 +51,7 @@ func TestSemaphoreKeepsTheLatestNumberOfPermits(t *testing.T) {
 		}
 		w.StartService("waiter", 0, func(ctx context.Context, p *sim.Process) {
 			request := recipes.PermitRequest{Permits: 2}
-			_ = p.RetryOnExpiry(ctx, func(c *ops.Conn) error { // it waits until the end of the run
+			_ = p.RetryOnExpiry(ctx, func(c *ops.Conn) error { // blocks until the simulation finishes
 				_, err := request.Acquire(ctx, c, "/s", recipes.LockOptions{})
 				return err
 			})
@@ -67,12 +67,12 @@ func TestSemaphoreKeepsTheLatestNumberOfPermits(t *testing.T) {
 		w.Logf("the operator lowers the number to 1")
 		w.AwaitFaultsOver()
 		if n, _, _, _ := recipes.Permits(ctx, w.Operator, "/s"); n != 1 {
-			w.Failf("the number of permits was lowered to 1, and is %d again", n)
+			w.Failf("Permits() = %v after the limit was lowered, want 1", n)
 		}
 	})
 }
 
-func TestTakenPermitIsHeldExactlyIfTakeSaysSo(t *testing.T) {
+func TestPersistentPermitExistsExactlyIfTakePermitSucceeds(t *testing.T) {
 	testkind.Slow(t)
 	sim.Run(t, func(ctx context.Context, w *sim.World) {
 		permits, answers := w.Between(1, 3), map[string]error{}
@@ -96,11 +96,11 @@ func TestTakenPermitIsHeldExactlyIfTakeSaysSo(t *testing.T) {
 			taken[q.Who] = strings.Contains(q.Node, "taken-")
 		}
 		if len(queue) > permits {
-			w.Failf("%d of %d permits are taken", len(queue), permits)
+			w.Failf("%v permits are held, want at most %v", len(queue), permits)
 		}
 		for id, err := range answers {
 			if taken[id] != (err == nil) && !errors.Is(err, ops.ErrOutcomeUnknown) {
-				w.Failf("%s has a permit: %v; but take has returned: %v", id, taken[id], err)
+				w.Failf("%v: permit held = %v after TakePermit returned %v, want a permit exactly if it succeeded", id, taken[id], err)
 			}
 		}
 	})
