@@ -5,10 +5,14 @@ import (
 	"slices"
 	"testing"
 	"time"
+
+	"github.com/stretchr/testify/assert"
 )
 
-// backlogOf returns a view with one worker of two slots, and n waiting tasks of each kind. The runnable ones are last.
-func backlogOf(n int) (*view, *workerState) {
+// viewWithBacklog returns a dispatcher's view of a pool with one two-slot worker and 4n waiting tasks. Only the n
+// tasks with the lowest priority can run. The others need a missing tag, are delayed, or have an unfinished
+// dependency.
+func viewWithBacklog(n int) (*view, *workerState) {
 	v := newView(pool{})
 	m := &workerState{name: "w.1", profile: workerProfile{Slots: 2}, assigned: map[string]bool{}}
 	v.workers[m.name] = m
@@ -28,9 +32,9 @@ func backlogOf(n int) (*view, *workerState) {
 	return v, m
 }
 
-func TestRoundExaminesOnlyTasksThatMayRun(t *testing.T) {
+func TestDispatcherExaminesOnlyTasksThatMayRun(t *testing.T) {
 	t.Parallel()
-	v, _ := backlogOf(1000)
+	v, _ := viewWithBacklog(1000)
 	var examined []string
 	v.backlog.removeRunnable(3, func(e *taskEntry) bool {
 		examined = append(examined, e.id)
@@ -40,16 +44,14 @@ func TestRoundExaminesOnlyTasksThatMayRun(t *testing.T) {
 	if want := []string{"tagged0", "runnable0", "runnable1", "runnable2"}; !slices.Equal(examined, want) {
 		t.Errorf("examined %v, want %v", examined, want)
 	}
-	if needs := sortedKeys(v.backlog.maybeFinished); !slices.Equal(needs, []string{"runnable1"}) {
-		t.Errorf("the next round asks for the fates of %v, want only that of the task that a worker has got", needs)
-	}
+	assert.Equal(t, []string{"runnable1"}, sortedKeys(v.backlog.maybeFinished), "dependencies to check in the next round (only the assigned task can have finished)")
 }
 
-// BenchmarkRound is the dispatcher's own work for one task, without requests.
+// BenchmarkRound measures the dispatcher's CPU cost of assigning one task, excluding server requests.
 func BenchmarkRound(b *testing.B) {
 	for _, waiting := range []int{3000, 100_000} {
 		b.Run(fmt.Sprint(waiting), func(b *testing.B) {
-			v, m := backlogOf(waiting / 4)
+			v, m := viewWithBacklog(waiting / 4)
 			for b.Loop() {
 				if _, err := v.dropFinishedDependencies(b.Context()); err != nil {
 					b.Fatal(err)

@@ -3,15 +3,17 @@ package pool_test
 import (
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/recipes/pool"
 	"github.com/zooctl/zooctl/recipes/runner"
 )
 
-func TestCommandGetsItsTask(t *testing.T) {
+func TestCommandReceivesTaskPayload(t *testing.T) {
 	t.Parallel()
 	if !runner.Supported() {
-		t.Skip("no commands here")
+		t.Skip("this platform cannot run commands")
 	}
 	servers := clustertest.Start(t, 3)
 	c := dial(t, servers)
@@ -22,14 +24,14 @@ func TestCommandGetsItsTask(t *testing.T) {
 	script := runner.Command{Argv: []string{
 		"sh", "-c", `while read -r f; do printf '%s' "read $f,"; done; printf '%s' "$f,$ZOOCTL_ITEM,$1,$ZOOCTL_TRY"; test "$ZOOCTL_TRY" -gt 2 || exit 75`, "sh", "<{}>",
 	}}
-	work(t, servers, pool.WorkerOptions{Do: pool.CommandWith(script, "{}")})
-	ended := finish(t, c)
+	startWorker(t, servers, pool.WorkerOptions{Do: pool.CommandWith(script, "{}")})
+	results := awaitResults(t, c)
 	for id, want := range map[string]string{"line": "read a line,,a line,<a line>,3", "exact": "exact,exact,<exact>,3"} {
-		if r := ended[id]; r.State != "done" || string(r.Output) != want {
-			t.Errorf("%s: %q, want %q: %+v", id, r.Output, want, r)
-		}
+		r := results[id]
+		assert.Equal(t, "done", r.State, "task %v: state", id)
+		assert.Equal(t, want, string(r.Output), "task %v: output", id)
 	}
-	if r := ended["no argument"]; r.State != "dead" || r.Why != "the item cannot be an argument: it contains a NUL" {
-		t.Errorf("%+v", r)
-	}
+	r := results["no argument"]
+	assert.Equal(t, "dead", r.State, "task with a NUL in its payload: state")
+	assert.Equal(t, "the item cannot be an argument: it contains a NUL", r.Why, "task with a NUL in its payload: failure reason")
 }

@@ -5,6 +5,9 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
@@ -17,13 +20,11 @@ import (
 func racingPool(t *testing.T, matches func(faultproxy.Request) bool, change ...wire.MultiOp) pool {
 	other := clustertest.Dial(t, clustertest.Start(t, 1))
 	apply := func(all ...wire.MultiOp) {
-		if _, err := other.Multi(t.Context(), all); err != nil {
-			t.Error(err)
-		}
+		_, err := other.Multi(t.Context(), all)
+		assert.NoError(t, err, "applying the concurrent change")
 	}
-	if _, err := Submit(t.Context(), other, "/pool", []Task{{ID: "t"}}); err != nil {
-		t.Fatal(err)
-	}
+	_, err := Submit(t.Context(), other, "/pool", []Task{{ID: "t"}})
+	require.NoError(t, err)
 	apply(txn.Create("/pool/workers/w.1", []byte("{}")), txn.Create("/pool/given/w.1", nil))
 	var once sync.Once
 	proxy := faultproxy.New(t, other.Server(), faultproxy.Rules{Request: func(r faultproxy.Request) faultproxy.Fate {
@@ -35,13 +36,14 @@ func racingPool(t *testing.T, matches func(faultproxy.Request) bool, change ...w
 	return newPool(clustertest.Dial(t, proxy.Addr), "/pool")
 }
 
-func TestListFindsATaskThatIsAssignedMeanwhile(t *testing.T) {
+func TestListIncludesConcurrentlyAssignedTask(t *testing.T) {
 	t.Parallel()
 	p := racingPool(t, func(r faultproxy.Request) bool { return strings.HasSuffix(r.Path, "/waiting") },
 		txn.Delete("/pool/waiting/t"), txn.Create("/pool/given/w.1/t", marshalJSON(descriptor{Tries: 1})))
-	if lines, err := List(t.Context(), p.conn.Conn, p.path, States()); err != nil || len(lines) != 1 || lines[0].State != "ready" {
-		t.Errorf("%+v, %v", lines, err)
-	}
+	lines, err := List(t.Context(), p.conn.Conn, p.path, States())
+	require.NoError(t, err, "List")
+	require.Len(t, lines, 1, "listed tasks")
+	assert.Equal(t, "ready", lines[0].State, "state of the task")
 }
 
 func TestDrainKeepsAConcurrentHealthReport(t *testing.T) {
@@ -53,7 +55,8 @@ func TestDrainKeepsAConcurrentHealthReport(t *testing.T) {
 	requested := make(chan struct{})
 	close(requested)
 	w.watchLocalDrain(t.Context(), requested)
-	if s, err := Look(t.Context(), p.conn.Conn, p.path); err != nil || !s.Workers[0].Drain || !s.Workers[0].Failing {
-		t.Errorf("%+v, %v", s, err)
-	}
+	s, err := Look(t.Context(), p.conn.Conn, p.path)
+	require.NoError(t, err, "Look")
+	assert.True(t, s.Workers[0].Drain, "the worker must be marked as draining")
+	assert.True(t, s.Workers[0].Failing, "the worker must still be marked as failing")
 }

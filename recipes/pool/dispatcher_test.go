@@ -4,51 +4,43 @@ import (
 	"errors"
 	"strings"
 	"testing"
-	"time"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/zooctl/zooctl/internal/testutil/must"
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 )
 
-// The next dispatcher gives each task to one worker.
-func TestDispatcherThatLostTheElectionGivesNoMoreTasks(t *testing.T) {
+// A dispatcher whose election znode is gone must not assign tasks. Its successor must then assign each remaining
+// task exactly once.
+func TestDeposedDispatcherCannotAssignTasks(t *testing.T) {
 	t.Parallel()
 	ctx := t.Context()
 	servers := strings.Split(clustertest.Start(t, 3), ",")
-	c, err := ops.Dial(ctx, ops.Config{Servers: servers, SessionTimeout: 30 * time.Second, ConnectTimeout: 20 * time.Second})
-	if err != nil {
-		t.Fatal(err)
-	}
+	c := must.Get(ops.Dial(ctx, ops.Config{Servers: servers, SessionTimeout: testwait.SessionTimeout, ConnectTimeout: testwait.Timeout}))(t)
 	defer func() { _ = c.Close() }()
-	if _, err := Submit(ctx, c, "/pool", make([]Task, 20)); err != nil {
-		t.Fatal(err)
-	}
+	_, err := Submit(ctx, c, "/pool", make([]Task, 20))
+	require.NoError(t, err)
 	p := newPool(c, "/pool")
 	for _, name := range []string{"a.1", "b.1"} {
 		me := marshalJSON(workerProfile{Slots: 20})
 		for _, node := range []string{p.subpath(workersDir, name), p.subpath(assignedDir, name)} {
-			if _, err := c.Create(ctx, node, me, ops.CreateOptions{}); err != nil {
-				t.Fatal(err)
-			}
+			_, err := c.Create(ctx, node, me, ops.CreateOptions{})
+			require.NoError(t, err, "Create")
 		}
 	}
 	elect := func() *dispatcher {
-		election, err := c.Create(ctx, p.subpath(electionDir, "election-"), nil, ops.CreateOptions{Sequential: true})
-		if err != nil {
-			t.Fatal(err)
-		}
+		election := must.Get(c.Create(ctx, p.subpath(electionDir, "election-"), nil, ops.CreateOptions{Sequential: true}))(t)
 		d := newDispatcher(p, election, t.Logf)
 		d.done = ctx.Done()
-		if err := errors.Join(d.loadWorkers(ctx), d.refresh(ctx)); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, errors.Join(d.loadWorkers(ctx), d.refresh(ctx)))
 		return d
 	}
 	count := func() (open, assigned int) {
-		list, err := p.unfinishedTasks(ctx)
-		if err != nil {
-			t.Fatal(err)
-		}
+		list := must.Get(p.unfinishedTasks(ctx))(t)
 		for _, e := range list {
 			if e.worker != "" {
 				assigned++
@@ -58,23 +50,16 @@ func TestDispatcherThatLostTheElectionGivesNoMoreTasks(t *testing.T) {
 	}
 
 	old := elect()
-	if err := old.assign(ctx, old.planAssignments(5)); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, old.assign(ctx, old.planAssignments(5)))
 	batch := old.planAssignments(15)
-	if err := c.Delete(ctx, old.electionNode, ops.Any); err != nil {
-		t.Fatal(err)
-	}
-	if err := old.assign(ctx, batch); len(batch) != 15 || !errors.Is(err, errDeposed) {
-		t.Errorf("a dispatcher that lost the election has given out %d tasks: %v", len(batch), err)
-	}
-	if open, assigned := count(); open != 20 || assigned != 5 {
-		t.Errorf("%d tasks, %d of them with workers; want 20 and 5", open, assigned)
-	}
-	if err := elect().runRound(ctx); err != nil {
-		t.Fatal(err)
-	}
-	if open, assigned := count(); open != 20 || assigned != 20 {
-		t.Errorf("after the next election %d tasks, %d of them with workers; want 20 and 20", open, assigned)
-	}
+	require.NoError(t, c.Delete(ctx, old.electionNode, ops.Any))
+	assert.Len(t, batch, 15, "planned assignments")
+	assert.ErrorIs(t, old.assign(ctx, batch), errDeposed, "assign by the deposed dispatcher")
+	open, assigned := count()
+	assert.Equal(t, 20, open, "unfinished tasks")
+	assert.Equal(t, 5, assigned, "assigned tasks")
+	require.NoError(t, elect().runRound(ctx))
+	open, assigned = count()
+	assert.Equal(t, 20, open, "after the next election: unfinished tasks")
+	assert.Equal(t, 20, assigned, "after the next election: assigned tasks")
 }

@@ -14,7 +14,7 @@ import (
 // A worker runs two tasks, the second after the first, and a client collects their output.
 func Example() {
 	ctx := context.Background()
-	conn, stop := clustertest.Sandbox() // a program calls ops.Dial
+	conn, stop := clustertest.Sandbox() // a real program would call ops.Dial
 	defer stop()
 
 	// Unlike Submit, SubmitMissing lets the program continue after a restart.

@@ -12,49 +12,39 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/zooctl/zooctl/internal/testutil/must"
+	"github.com/zooctl/zooctl/internal/testutil/testproc"
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes/pool"
 )
 
-// Short names for what every test here uses.
-const patience = clustertest.Patience
-
-var (
-	dial  = clustertest.Dial
-	until = clustertest.Until
-)
-
-// lasting is the session timeout of workers that must survive.
-const lasting = 30 * time.Second
+var dial = clustertest.Dial
 
 func connect(ctx context.Context, servers string, session time.Duration) (*ops.Conn, error) {
-	return ops.Dial(ctx, ops.Config{Servers: strings.Split(servers, ","), SessionTimeout: session, ConnectTimeout: 20 * time.Second})
+	return ops.Dial(ctx, ops.Config{Servers: strings.Split(servers, ","), SessionTimeout: session, ConnectTimeout: testwait.Timeout})
 }
 
 func submit(t testing.TB, c *ops.Conn, tasks ...pool.Task) []string {
 	t.Helper()
-	ids, err := pool.Submit(t.Context(), c, "/pool", tasks)
-	if err != nil {
-		t.Fatal(err)
-	}
+	ids := must.Get(pool.Submit(t.Context(), c, "/pool", tasks))(t)
 	return ids
 }
 
-// finish waits for all tasks and returns their results by ID.
-func finish(t testing.TB, c *ops.Conn) map[string]pool.Result {
+// awaitResults waits for all tasks and returns their results by ID.
+func awaitResults(t testing.TB, c *ops.Conn) map[string]pool.Result {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), patience)
+	ctx, cancel := context.WithTimeout(t.Context(), testwait.Timeout)
 	defer cancel()
-	list, err := pool.Wait(ctx, c, "/pool", nil, 0)
-	if err != nil {
-		t.Fatal(err)
-	}
+	list := must.Get(pool.Wait(ctx, c, "/pool", nil, 0))(t)
 	byID := make(map[string]pool.Result)
 	for _, r := range list {
-		if _, twice := byID[r.Task]; twice {
-			t.Errorf("%s has two results", r.Task)
-		}
+		_, twice := byID[r.Task]
+		assert.False(t, twice, "Wait returned two results for %v", r.Task)
 		byID[r.Task] = r
 	}
 	return byID
@@ -69,13 +59,10 @@ type localWorker struct {
 	err   error
 }
 
-// work starts a worker with a session of its own. It runs until it is drained or the test ends.
-func work(t testing.TB, servers string, opts pool.WorkerOptions) *localWorker {
+// startWorker starts a worker on a new session. The worker runs until it is drained or the test finishes.
+func startWorker(t testing.TB, servers string, opts pool.WorkerOptions) *localWorker {
 	t.Helper()
-	c, err := connect(t.Context(), servers, lasting)
-	if err != nil {
-		t.Fatal(err)
-	}
+	c := must.Get(connect(t.Context(), servers, testwait.SessionTimeout))(t)
 	h := &localWorker{conn: c, drain: make(chan struct{}), done: make(chan struct{})}
 	opts.Drain = h.drain
 	opts.OnMessage = func(line string) { t.Log(opts.Name + ": " + line) }
@@ -92,14 +79,14 @@ func work(t testing.TB, servers string, opts pool.WorkerOptions) *localWorker {
 	return h
 }
 
-// leave drains the worker and waits for its end.
-func (h *localWorker) leave(t testing.TB) error {
+// drainAndWait asks the worker to stop taking tasks, waits for Work to return, and returns its error.
+func (h *localWorker) drainAndWait(t testing.TB) error {
 	t.Helper()
 	h.once.Do(func() { close(h.drain) })
 	select {
 	case <-h.done:
-	case <-time.After(patience):
-		t.Fatal("the worker does not end")
+	case <-time.After(testwait.Timeout):
+		t.Fatal("timed out waiting until the drained worker returns")
 	}
 	return h.err
 }
@@ -107,37 +94,34 @@ func (h *localWorker) leave(t testing.TB) error {
 // echo returns the payload of a task as its output.
 func echo(_ context.Context, j pool.Job) pool.Ending { return pool.Ending{Output: j.Payload} }
 
-// envWorker is the variable that turns this program into a worker. It contains a program as JSON.
+// envWorker names the environment variable that makes the test binary run as a worker. Its value is a workerProcess
+// in JSON.
 const envWorker = "POOL_TEST_WORKER"
 
-// program is a worker in a process of its own.
-type program struct {
+// workerProcess configures a worker that runs as a separate process.
+type workerProcess struct {
 	Servers string
 	Name    string
-	Log     string        // gets a line for every task that starts
-	Took    time.Duration // for each task
+	Log     string        // file to which the worker appends a line whenever it starts a task
+	Took    time.Duration // how long each task takes
 	Session time.Duration
 	Lead    bool
 }
 
-func (p program) start(t testing.TB) *exec.Cmd {
+func (p workerProcess) start(t testing.TB) *exec.Cmd {
 	t.Helper()
-	order, err := json.Marshal(p)
-	if err != nil {
-		t.Fatal(err)
-	}
+	config := must.Get(json.Marshal(p))(t)
 	cmd := exec.Command(os.Args[0])
-	cmd.Env = append(os.Environ(), envWorker+"="+string(order), "GORACE=atexit_sleep_ms=0")
+	cmd.Env = append(os.Environ(), envWorker+"="+string(config), "GORACE=atexit_sleep_ms=0")
 	cmd.Stdout, cmd.Stderr = os.Stderr, os.Stderr
-	if err := cmd.Start(); err != nil {
-		t.Fatal(err)
-	}
+	testproc.KillOnTestExit(cmd)
+	require.NoError(t, cmd.Start())
 	return cmd
 }
 
-// beWorker runs tasks until the process is killed, with a new session whenever one is lost.
-func beWorker() int {
-	var p program
+// workerMain runs tasks until the process is killed, with a new session whenever one is lost.
+func workerMain() int {
+	var p workerProcess
 	if err := json.Unmarshal([]byte(os.Getenv(envWorker)), &p); err != nil {
 		panic(err)
 	}

@@ -8,12 +8,16 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/recipes/pool"
 )
 
-func numbered(prefix string, n, tries int) []pool.Task {
+func numberedTasks(prefix string, n, tries int) []pool.Task {
 	list := make([]pool.Task, n)
 	for i := range list {
 		list[i] = pool.Task{ID: fmt.Sprint(prefix, i), Tries: tries}
@@ -21,71 +25,63 @@ func numbered(prefix string, n, tries int) []pool.Task {
 	return list
 }
 
-func TestBrokenWorkerKillsNoTaskAndBacksOffUntilItSucceeds(t *testing.T) {
+func TestBrokenPoolWorkerBacksOffWithoutExhaustingTaskAttempts(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
 	c := dial(t, servers)
-	var mended atomic.Bool
-	work(t, servers, pool.WorkerOptions{Name: "broken", Do: func(context.Context, pool.Job) pool.Ending {
-		if mended.Load() {
+	var repaired atomic.Bool
+	startWorker(t, servers, pool.WorkerOptions{Name: "broken", Do: func(context.Context, pool.Job) pool.Ending {
+		if repaired.Load() {
 			return pool.Ending{}
 		}
 		return pool.Ending{Code: 1}
 	}})
-	work(t, servers, pool.WorkerOptions{Name: "healthy", Do: func(context.Context, pool.Job) pool.Ending {
-		time.Sleep(20 * time.Millisecond) // so the broken worker has less to do
+	startWorker(t, servers, pool.WorkerOptions{Name: "healthy", Do: func(context.Context, pool.Job) pool.Ending {
+		time.Sleep(20 * time.Millisecond) // makes the broken worker look less busy, so that it attracts tasks
 		return pool.Ending{}
 	}})
 	states := func() map[string]bool {
-		s, _ := pool.Look(t.Context(), c, "/pool") // there is no pool at first
+		s, _ := pool.Look(t.Context(), c, "/pool") // fails until a worker has created the pool
 		failing := map[string]bool{}
 		for _, w := range s.Workers {
 			failing[w.Name] = w.Failing
 		}
 		return failing
 	}
-	until(t, "both have joined", func() bool { return len(states()) == 2 })
-	submit(t, c, numbered("a", 20, 2)...)
-	for id, r := range finish(t, c) {
-		if r.State != "done" {
-			t.Errorf("%s: %+v", id, r)
-		}
+	testwait.Until(t, "both workers have joined", func() bool { return len(states()) == 2 })
+	submit(t, c, numberedTasks("a", 20, 2)...)
+	for id, r := range awaitResults(t, c) {
+		assert.Equal(t, "done", r.State, "state of task %v (result %+v)", id, r)
 	}
-	until(t, "the broken worker is named", func() bool { s := states(); return s["broken"] && !s["healthy"] })
+	testwait.Until(t, "only the broken worker is marked as failing", func() bool { s := states(); return s["broken"] && !s["healthy"] })
 
-	submit(t, c, numbered("b", 10, 1)...)
-	for id, r := range finish(t, c) {
-		if r.State != "done" {
-			t.Errorf("the only try of %s went to the failing worker: %+v", id, r)
-		}
+	submit(t, c, numberedTasks("b", 10, 1)...)
+	for id, r := range awaitResults(t, c) {
+		assert.Equal(t, "done", r.State, "the only attempt of task %v must go to the healthy worker (result %+v)", id, r)
 	}
-	mended.Store(true)
+	repaired.Store(true)
 	round := 0
-	until(t, "it is healthy again", func() bool {
+	testwait.Until(t, "the repaired worker is marked as healthy", func() bool {
 		round++
-		submit(t, c, numbered(fmt.Sprint("c", round, "-"), 2, 2)...)
-		finish(t, c)
+		submit(t, c, numberedTasks(fmt.Sprint("c", round, "-"), 2, 2)...)
+		awaitResults(t, c)
 		return !states()["broken"]
 	})
 }
 
-func TestFaultOfTheWorkerCostsNoTry(t *testing.T) {
+func TestWorkerFaultDoesNotCountAsAttempt(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
 	c := dial(t, servers)
-	submit(t, c, numbered("t", 5, 1)...)
+	submit(t, c, numberedTasks("t", 5, 1)...)
 	fault := errors.New("no program")
 	err := pool.Work(t.Context(), c, "/pool", pool.WorkerOptions{Slots: 2, Do: func(context.Context, pool.Job) pool.Ending {
 		return pool.Ending{Code: 127, Err: fault}
 	}})
-	if !errors.Is(err, fault) {
-		t.Errorf("the worker has ended with %v", err)
-	}
-	if err := pool.Work(t.Context(), c, "/pool", pool.WorkerOptions{UntilEmpty: true, Do: echo}); err != nil {
-		t.Fatal(err)
-	}
-	if s, err := pool.Look(t.Context(), c, "/pool"); err != nil || s.Done != 5 {
-		t.Errorf("%+v, %v", s, err)
-	}
+	assert.ErrorIs(t, err, fault, "Work")
+	require.NoError(t, pool.Work(t.Context(), c, "/pool", pool.WorkerOptions{UntilEmpty: true, Do: echo}))
+	s, err := pool.Look(t.Context(), c, "/pool")
+	assert.NoError(t, err, "Look")
+	assert.Equal(t, 5, s.Done, "completed tasks (status %+v)", s)
 }

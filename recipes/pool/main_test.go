@@ -9,7 +9,7 @@ import (
 
 func TestMain(m *testing.M) {
 	if os.Getenv(envWorker) != "" {
-		os.Exit(beWorker())
+		os.Exit(workerMain())
 	}
 	os.Exit(clustertest.Main(m))
 }

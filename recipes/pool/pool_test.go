@@ -2,14 +2,15 @@ package pool_test
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
 	"sync"
 	"testing"
 
-	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes"
@@ -17,7 +18,6 @@ import (
 )
 
 func TestEveryTaskIsDoneOnce(t *testing.T) {
-	testkind.Slow(t)
 	t.Parallel()
 	servers := clustertest.Start(t, 3)
 	c := dial(t, servers)
@@ -26,56 +26,52 @@ func TestEveryTaskIsDoneOnce(t *testing.T) {
 		list = append(list, pool.Task{Payload: fmt.Appendf(nil, "payload %d", i)})
 	}
 	ids := submit(t, c, list...)
-	if len(ids) != len(list) || !slices.IsSorted(ids) {
-		t.Fatalf("%d names for %d tasks", len(ids), len(list))
-	}
+	require.Len(t, ids, len(list), "IDs returned by Submit")
+	require.IsNonDecreasing(t, ids, "IDs returned by Submit")
 	for i := range 3 {
-		work(t, servers, pool.WorkerOptions{Name: fmt.Sprint("w", i), Slots: 2, NeverLead: i == 0, Do: echo})
+		startWorker(t, servers, pool.WorkerOptions{Name: fmt.Sprint("w", i), Slots: 2, NeverLead: i == 0, Do: echo})
 	}
-	ended := finish(t, c)
+	results := awaitResults(t, c)
 	for i, id := range ids {
-		if r := ended[id]; r.State != "done" || string(r.Output) != fmt.Sprintf("payload %d", i) || r.Tries != 1 {
-			t.Fatalf("%s ended as %+v", id, r)
-		}
+		r := results[id]
+		require.Equal(t, "done", r.State, "task %v: state", id)
+		require.Equal(t, fmt.Sprintf("payload %d", i), string(r.Output), "task %v: output", id)
+		require.Equal(t, 1, r.Tries, "task %v: attempts", id)
 	}
-	if len(ended) != len(ids) {
-		t.Errorf("%d tasks have ended, of %d", len(ended), len(ids))
-	}
+	assert.Len(t, results, len(ids), "results")
 }
 
-// journal records the order in which tasks start.
-type journal struct {
+// startOrder records the order in which tasks start.
+type startOrder struct {
 	mu  sync.Mutex
 	ids []string
 }
 
-func (j *journal) do(_ context.Context, job pool.Job) pool.Ending {
+func (j *startOrder) do(_ context.Context, job pool.Job) pool.Ending {
 	j.mu.Lock()
 	defer j.mu.Unlock()
 	j.ids = append(j.ids, job.Task)
 	return pool.Ending{}
 }
 
-func TestTasksStartByPriorityAfterThoseTheyNeed(t *testing.T) {
+func TestTasksStartInPriorityAndDependencyOrder(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 3)
 	c := dial(t, servers)
 	submit(t, c, pool.Task{ID: "last", After: []string{"b", "c"}, Priority: 0}, pool.Task{ID: "c", Priority: 5, After: []string{"b"}}, pool.Task{ID: "b", Priority: 9})
 	submit(t, c, pool.Task{ID: "first", Priority: 1})
 	submit(t, c, pool.Task{ID: "d", Priority: 9, After: []string{"last"}})
-	var j journal
-	work(t, servers, pool.WorkerOptions{Do: j.do})
-	finish(t, c)
-	if want := []string{"first", "b", "c", "last", "d"}; !slices.Equal(j.ids, want) {
-		t.Errorf("in the order %v, want %v", j.ids, want)
-	}
+	var j startOrder
+	startWorker(t, servers, pool.WorkerOptions{Do: j.do})
+	awaitResults(t, c)
+	assert.Equal(t, []string{"first", "b", "c", "last", "d"}, j.ids, "order in which the tasks started")
 }
 
-func TestInvalidTasksAreRefused(t *testing.T) {
+func TestSubmitRejectsInvalidTasks(t *testing.T) {
 	t.Parallel()
 	c := dial(t, clustertest.Start(t, 3))
 	submit(t, c, pool.Task{ID: "there"})
-	for _, test := range []struct {
+	for i, test := range []struct {
 		list []pool.Task
 		want error
 		text string
@@ -90,26 +86,29 @@ func TestInvalidTasksAreRefused(t *testing.T) {
 		{[]pool.Task{{Payload: make([]byte, pool.MaxPayload+1)}}, ops.ErrTooLarge, ""},
 	} {
 		ids, err := pool.Submit(t.Context(), c, "/pool", test.list)
-		if !errors.Is(err, test.want) || (test.text != "" && err.Error() != test.text) || len(ids) > 0 {
-			t.Errorf("%v: %v, %v", test.list, ids, err)
+		assert.ErrorIs(t, err, test.want, "case %d: Submit", i)
+		if test.text != "" {
+			assert.EqualError(t, err, test.text, "case %d: Submit", i)
 		}
+		assert.Empty(t, ids, "case %d: submitted IDs", i)
 	}
 }
 
-// Tasks that need a dead one are dead, too. Dead tasks can be revived.
-func TestExitCodeDecidesAboutTheNextTry(t *testing.T) {
+// Exit code 65 fails a task permanently, 75 retries it without counting the attempt, and other failures use up an
+// attempt. A task whose dependency has failed permanently fails too, until Revive requeues both.
+func TestExitCodeDeterminesWhetherTaskIsRetried(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 3)
 	c := dial(t, servers)
 	submit(t, c, pool.Task{ID: "bad", Tries: 2, Payload: []byte("x")}, pool.Task{ID: "hopeless"}, pool.Task{ID: "later"}, pool.Task{ID: "after", After: []string{"bad"}})
 	var mu sync.Mutex
-	tries, mended := make(map[string]int), false
-	work(t, servers, pool.WorkerOptions{Do: func(_ context.Context, j pool.Job) pool.Ending {
+	tries, repaired := make(map[string]int), false
+	startWorker(t, servers, pool.WorkerOptions{Do: func(_ context.Context, j pool.Job) pool.Ending {
 		mu.Lock()
 		defer mu.Unlock()
 		tries[j.Task]++
 		switch {
-		case mended:
+		case repaired:
 			return pool.Ending{Output: j.Payload}
 		case j.Task == "bad":
 			return pool.Ending{Code: 3, Output: []byte("oh")}
@@ -120,31 +119,30 @@ func TestExitCodeDecidesAboutTheNextTry(t *testing.T) {
 		}
 		return pool.Ending{}
 	}})
-	ended := finish(t, c)
+	results := awaitResults(t, c)
 	for id, want := range map[string]string{
 		"bad": "dead 3 2 exit code 3 oh", "hopeless": "dead 65 1 no such thing ", "later": "done 0 1  ", "after": "dead 0 0 it needs bad, which is dead ",
 	} {
-		r := ended[id]
-		if got := fmt.Sprintln(r.State, r.Code, r.Tries, r.Why, string(r.Output)); got != want+"\n" {
-			t.Errorf("%s: %q, want %q", id, got, want)
-		}
+		r := results[id]
+		assert.Equal(t, want+"\n", fmt.Sprintln(r.State, r.Code, r.Tries, r.Why, string(r.Output)), "state, exit code, attempts, reason and output of task %v", id)
 	}
 	mu.Lock()
-	if tries["bad"] != 2 || tries["later"] != 3 || tries["after"] != 0 {
-		t.Errorf("tries: %v", tries)
-	}
-	mended = true
+	assert.Equal(t, 2, tries["bad"], "runs of the failing task")
+	assert.Equal(t, 3, tries["later"], "runs of the postponed task")
+	assert.Zero(t, tries["after"], "runs of the dependent task")
+	repaired = true
 	mu.Unlock()
-	if ids, err := pool.Revive(t.Context(), c, "/pool", nil); err != nil || len(ids) != 3 {
-		t.Fatal(ids, err)
-	}
-	ended = finish(t, c)
-	if r := ended["bad"]; r.State != "done" || string(r.Output) != "x" || ended["after"].State != "done" {
-		t.Errorf("revived: %+v", ended)
-	}
+	ids, err := pool.Revive(t.Context(), c, "/pool", nil)
+	require.NoError(t, err, "Revive")
+	require.Len(t, ids, 3, "revived tasks")
+	results = awaitResults(t, c)
+	r := results["bad"]
+	assert.Equal(t, "done", r.State, "after Revive: state")
+	assert.Equal(t, "x", string(r.Output), "after Revive: output")
+	assert.Equal(t, "done", results["after"].State, "after Revive: state of the dependent task")
 }
 
-func TestTaskThatKillsItsWorkersIsDeadInTheEnd(t *testing.T) {
+func TestTaskThatCrashesWorkersEventuallyFails(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 3)
 	c := dial(t, servers)
@@ -152,7 +150,7 @@ func TestTaskThatKillsItsWorkersIsDeadInTheEnd(t *testing.T) {
 	for range 4 {
 		var h *localWorker
 		ready := make(chan struct{})
-		h = work(t, servers, pool.WorkerOptions{Do: func(ctx context.Context, j pool.Job) pool.Ending {
+		h = startWorker(t, servers, pool.WorkerOptions{Do: func(ctx context.Context, j pool.Job) pool.Ending {
 			<-ready
 			if j.Task == "killer" {
 				_ = h.conn.Close() // the dispatcher considers the worker dead
@@ -162,63 +160,49 @@ func TestTaskThatKillsItsWorkersIsDeadInTheEnd(t *testing.T) {
 		}})
 		close(ready)
 	}
-	ended := finish(t, c)
-	if r := ended["killer"]; r.State != "dead" || r.Tries != 3 {
-		t.Errorf("killer: %+v", r)
-	}
-	if r := ended["innocent"]; r.State != "done" {
-		t.Errorf("innocent: %+v", r)
-	}
+	results := awaitResults(t, c)
+	r := results["killer"]
+	assert.Equal(t, "dead", r.State, "task that crashes its workers: state")
+	assert.Equal(t, 3, r.Tries, "task that crashes its workers: attempts")
+	r = results["innocent"]
+	assert.Equal(t, "done", r.State, "state of the other task")
 }
 
-func TestCancelledTaskEnds(t *testing.T) {
+func TestCancelStopsRunningAndWaitingTasks(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 3)
 	c := dial(t, servers)
 	submit(t, c, pool.Task{ID: "runs"}, pool.Task{ID: "waits", Tags: []string{"nobody"}})
-	begun, broken := make(chan struct{}), make(chan struct{})
-	work(t, servers, pool.WorkerOptions{Do: func(ctx context.Context, _ pool.Job) pool.Ending {
-		close(begun)
+	started, canceled := make(chan struct{}), make(chan struct{})
+	startWorker(t, servers, pool.WorkerOptions{Do: func(ctx context.Context, _ pool.Job) pool.Ending {
+		close(started)
 		<-ctx.Done()
-		close(broken)
+		close(canceled)
 		return pool.Ending{}
 	}})
-	<-begun
-	if err := pool.Cancel(t.Context(), c, "/pool", []string{"runs", "waits"}); err != nil {
-		t.Fatal(err)
-	}
-	<-broken
-	if err := pool.Cancel(t.Context(), c, "/pool", []string{"runs"}); !errors.Is(err, ops.ErrNoNode) {
-		t.Errorf("cancelled twice: %v", err)
-	}
-	for id, r := range finish(t, c) {
-		if r.State != "dead" || r.Why != "cancelled" {
-			t.Errorf("%s: %+v", id, r)
-		}
+	<-started
+	require.NoError(t, pool.Cancel(t.Context(), c, "/pool", []string{"runs", "waits"}))
+	<-canceled
+	assert.ErrorIs(t, pool.Cancel(t.Context(), c, "/pool", []string{"runs"}), ops.ErrNoNode, "second Cancel")
+	for id, r := range awaitResults(t, c) {
+		assert.Equal(t, "dead", r.State, "task %v: state", id)
+		assert.Equal(t, "cancelled", r.Why, "task %v: failure reason", id)
 	}
 }
 
-func TestForgetSkipsResultsThatAreGone(t *testing.T) {
+func TestForgetSkipsAlreadyDeletedResults(t *testing.T) {
 	t.Parallel()
 	c := dial(t, clustertest.Start(t, 1))
-	if err := pool.Cancel(t.Context(), c, "/pool", submit(t, c, pool.Task{ID: "a"}, pool.Task{ID: "b"})); err != nil {
-		t.Fatal(err)
-	}
-	r := finish(t, c)
+	require.NoError(t, pool.Cancel(t.Context(), c, "/pool", submit(t, c, pool.Task{ID: "a"}, pool.Task{ID: "b"})))
+	r := awaitResults(t, c)
 	for _, list := range [][]pool.Result{{r["a"]}, {r["a"], r["b"]}} {
-		if err := pool.Forget(t.Context(), c, "/pool", list); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, pool.Forget(t.Context(), c, "/pool", list))
 	}
-	if left := finish(t, c); len(left) > 0 {
-		t.Errorf("left: %v", left)
-	}
+	assert.Empty(t, awaitResults(t, c), "results after Forget")
 }
 
-func TestTasksThatFitOneByOneAreSubmitted(t *testing.T) {
+func TestSubmitSplitsBatchThatExceedsRequestLimit(t *testing.T) {
 	t.Parallel()
 	tasks := slices.Repeat([]pool.Task{{Tags: []string{strings.Repeat("x", 15_000)}}}, 100)
-	if ids := submit(t, dial(t, clustertest.Start(t, 3)), tasks...); len(ids) != len(tasks) {
-		t.Errorf("%d of %d tasks", len(ids), len(tasks))
-	}
+	assert.Len(t, submit(t, dial(t, clustertest.Start(t, 3)), tasks...), len(tasks), "IDs returned by Submit")
 }

@@ -5,12 +5,17 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/recipes/pool"
 )
 
-// failFirstRun makes each task with a payload dead at its first run. It needs a worker with one slot.
+// failFirstRun returns a task handler that reports a permanent failure the first time it runs each task with a
+// payload. The handler is not safe for concurrent use.
 func failFirstRun() func(context.Context, pool.Job) pool.Ending {
 	ran := make(map[string]bool)
 	return func(_ context.Context, j pool.Job) pool.Ending {
@@ -22,7 +27,7 @@ func failFirstRun() func(context.Context, pool.Job) pool.Ending {
 	}
 }
 
-func TestReviveBringsBackDependents(t *testing.T) {
+func TestReviveAlsoRequeuesDependentTasks(t *testing.T) {
 	t.Parallel()
 	e := clustertest.New(t)
 	c := e.Connect()
@@ -34,41 +39,33 @@ func TestReviveBringsBackDependents(t *testing.T) {
 		pool.Task{ID: "both", After: []string{"a", "b"}},
 		pool.Task{ID: "cancelled", After: []string{"a"}},
 	)
-	if err := pool.Cancel(t.Context(), c, "/pool", []string{"cancelled"}); err != nil {
-		t.Fatal(err)
-	}
-	work(t, e.Servers(), pool.WorkerOptions{Name: "w", Slots: 1, Do: failFirstRun()})
+	require.NoError(t, pool.Cancel(t.Context(), c, "/pool", []string{"cancelled"}))
+	startWorker(t, e.Servers(), pool.WorkerOptions{Name: "w", Slots: 1, Do: failFirstRun()})
 	for _, want := range [][]string{{"a", "child", "grandchild"}, {"b", "both"}} {
-		finish(t, c)
-		if got, err := pool.Revive(t.Context(), c, "/pool", want[:1]); err != nil || !slices.Equal(got, want) {
-			t.Fatalf("revived %v (%v), want %v", got, err, want)
-		}
+		awaitResults(t, c)
+		got, err := pool.Revive(t.Context(), c, "/pool", want[:1])
+		require.NoError(t, err, "Revive")
+		require.Equal(t, want, got, "revived tasks")
 	}
-	for id, r := range finish(t, c) {
-		if (r.State == "dead") != (id == "cancelled") {
-			t.Errorf("%s is %s: %s", id, r.State, r.Why)
-		}
+	for id, r := range awaitResults(t, c) {
+		assert.Equal(t, id == "cancelled", r.State == "dead", "only the canceled task may stay dead; %v is %v (%v)", id, r.State, r.Why)
 	}
 }
 
-func TestReviveWhileDependentsAreDying(t *testing.T) {
+func TestReviveWhileFailureIsPropagatingToDependents(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	e := clustertest.New(t)
 	c := e.Connect()
 	submit(t, c, pool.Task{ID: "a", Payload: []byte("fail")})
 	submit(t, c, slices.Repeat([]pool.Task{{After: []string{"a"}}}, 100)...)
-	work(t, e.Servers(), pool.WorkerOptions{Name: "w", Slots: 1, Do: failFirstRun()})
+	startWorker(t, e.Servers(), pool.WorkerOptions{Name: "w", Slots: 1, Do: failFirstRun()})
 	halting := pool.Waiter{Path: "/pool", Halt: true}
-	if _, err := halting.Wait(t.Context(), c, patience); err != nil {
-		t.Fatal(err)
-	}
-	if _, err := pool.Revive(t.Context(), c, "/pool", []string{"a"}); err != nil {
-		t.Fatal(err)
-	}
-	for id, r := range finish(t, c) {
-		if r.State != "done" {
-			t.Fatalf("%s is %s: %s", id, r.State, r.Why)
-		}
+	_, err := halting.Wait(t.Context(), c, testwait.Timeout)
+	require.NoError(t, err, "Wait")
+	_, err = pool.Revive(t.Context(), c, "/pool", []string{"a"})
+	require.NoError(t, err, "Revive")
+	for id, r := range awaitResults(t, c) {
+		require.Equal(t, "done", r.State, "state of task %v (reason %q)", id, r.Why)
 	}
 }

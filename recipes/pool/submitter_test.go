@@ -4,6 +4,9 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 )
 
@@ -22,22 +25,23 @@ func TestSubmitterWarnsOnceAboveEachLimit(t *testing.T) {
 	} {
 		warnings = nil
 		_, err := s.Submit(t.Context(), c, "/pool", step.tasks)
-		if got := strings.Join(warnings, "\n"); err != nil || !strings.Contains(got, step.want) || (step.want == "" && got != "") {
-			t.Errorf("warnings %q, error %v; want %q", got, err, step.want)
+		assert.NoError(t, err, "Submit")
+		if got := strings.Join(warnings, "\n"); step.want == "" {
+			assert.Empty(t, got, "warnings")
+		} else {
+			assert.Contains(t, got, step.want, "warnings")
 		}
 	}
-	if s.warnOfLimits("/pool", 3, make([]Task, taskCountThreshold-3)); len(warnings) > 0 {
-		t.Errorf("at the limit: %q", warnings)
-	}
-	// The three tasks of the pool count. The first name is taken, so that nothing is submitted.
+	s.warnOfLimits("/pool", 3, make([]Task, taskCountThreshold-3))
+	assert.Empty(t, warnings, "warnings with exactly the maximum number of tasks")
+	// Together with the three existing tasks, this batch exceeds the limit. Its first ID is a duplicate, so Submit
+	// warns but writes nothing.
 	many := make([]Task, taskCountThreshold-2)
 	many[0].ID = clustertest.Children(t, c, "/pool/tasks")[0]
 	for range 2 {
-		if _, err := s.Submit(t.Context(), c, "/pool", many); err == nil {
-			t.Fatal("a name was used twice")
-		}
+		_, err := s.Submit(t.Context(), c, "/pool", many)
+		require.Error(t, err, "Submit with a duplicate ID")
 	}
-	if len(warnings) != 1 || !strings.Contains(warnings[0], "more than 10000 unfinished tasks") {
-		t.Errorf("above the limit: %q", warnings)
-	}
+	require.Len(t, warnings, 1, "warnings above the task limit")
+	assert.Contains(t, warnings[0], "more than 10000 unfinished tasks", "warnings above the task limit")
 }

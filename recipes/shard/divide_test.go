@@ -8,11 +8,13 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/recipes/shard"
 )
 
-func names(prefix string, n int) []string {
+func numberedNames(prefix string, n int) []string {
 	list := make([]string, n)
 	for i := range list {
 		list[i] = fmt.Sprint(prefix, i)
@@ -20,27 +22,24 @@ func names(prefix string, n int) []string {
 	return list
 }
 
-// Every key has an owner, no member has more than its maximum, and few keys move when a member
-// leaves.
-func TestDivisionIsEvenAndStable(t *testing.T) {
+// Every key must have an owner, no member may get much more than its fair share, and few keys may move when a
+// member leaves.
+func TestKeyAssignmentIsBalancedAndStable(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	for _, size := range []struct{ keys, members int }{{1, 3}, {7, 3}, {12, 4}, {100, 7}, {1000, 10}} {
-		keys, members := names("key-", size.keys), names("host", size.members)
+		keys, members := numberedNames("key-", size.keys), numberedNames("host", size.members)
 		before := shard.Divide(keys, members)
 		load := make(map[string]int)
 		for _, m := range before {
 			load[m]++
 		}
 		most := slices.Max(slices.Collect(maps.Values(load)))
-		if fair := float64(size.keys) / float64(size.members); len(before) != size.keys || float64(most) >= 1.25*fair+1 {
-			t.Errorf("%v: %d keys are divided, and one member has %d", size, len(before), most)
-		}
-		mixed := slices.Clone(members)
-		slices.Reverse(mixed)
-		if !maps.Equal(before, shard.Divide(keys, mixed)) {
-			t.Errorf("%v: the order of the members matters", size)
-		}
+		assert.Len(t, before, size.keys, "%+v: assigned keys", size)
+		assert.Less(t, float64(most), 1.25*float64(size.keys)/float64(size.members)+1, "%+v: keys of the busiest member", size)
+		reversed := slices.Clone(members)
+		slices.Reverse(reversed)
+		assert.Equal(t, before, shard.Divide(keys, reversed), "%+v: assignment with the members in reverse order", size)
 		moved, had := 0, 0
 		for gone := range members {
 			after := shard.Divide(keys, slices.Delete(slices.Clone(members), gone, gone+1))
@@ -52,14 +51,12 @@ func TestDivisionIsEvenAndStable(t *testing.T) {
 				}
 			}
 		}
-		t.Logf("%d keys, %d members: at most %d each; when one goes, %.2f others move for each key of its own", size.keys, size.members, most, float64(moved)/float64(had))
-		if size.keys >= 100 && moved > had/2 {
-			t.Errorf("%v: too many", size)
+		t.Logf("%d keys, %d members: at most %d keys each; %.2f other keys move per key of a departing member", size.keys, size.members, most, float64(moved)/float64(had))
+		if size.keys >= 100 {
+			assert.LessOrEqual(t, moved, had/2, "%+v: keys moved between the remaining members", size)
 		}
 	}
-	if len(shard.Divide(names("k", 3), nil)) != 0 {
-		t.Error("keys have an owner although there is no member")
-	}
+	assert.Empty(t, shard.Divide(numberedNames("k", 3), nil), "Divide without members")
 }
 
 func TestNoMemberIsWithoutKeysWhileAnotherHasTwo(t *testing.T) {
@@ -67,25 +64,26 @@ func TestNoMemberIsWithoutKeysWhileAnotherHasTwo(t *testing.T) {
 	t.Parallel()
 	for keys := 1; keys <= 40; keys++ {
 		for n := 1; n <= 20; n++ {
-			load, members := make(map[string]int), names("host", n)
-			for _, m := range shard.Divide(names("key-", keys), members) {
+			load, members := make(map[string]int), numberedNames("host", n)
+			for _, m := range shard.Divide(numberedNames("key-", keys), members) {
 				load[m]++
 			}
 			if most := slices.Max(slices.Collect(maps.Values(load))); most > 1 && len(load) < n {
-				t.Errorf("%d keys: %d of %d members have none, one has %d", keys, n-len(load), n, most)
+				t.Errorf("Divide of %v keys left %v of %v members idle and gave one member %v, want no idle member", keys, n-len(load), n, most)
 			}
 		}
 	}
 }
 
-// Members of different releases must agree on the assignment. The digest is that of the released Divide.
-func TestDivisionNeverChanges(t *testing.T) {
+// Members that run different zooctl releases must agree on the assignment. The expected digest was computed with
+// the released version of Divide.
+func TestKeyAssignmentMatchesEarlierReleases(t *testing.T) {
 	t.Parallel()
 	digest := sha256.New()
 	for _, keys := range []int{0, 1, 2, 3, 7, 16, 40, 64, 160, 256} {
 		for _, members := range []int{1, 2, 3, 5, 20, 50, 159, 200} {
-			fmt.Fprint(digest, shard.Divide(names("key-", keys), names("host", members)))
-			fmt.Fprint(digest, shard.Divide(append(names("é", keys), "", "é0"), append(names("", members), "", "0", "0")))
+			fmt.Fprint(digest, shard.Divide(numberedNames("key-", keys), numberedNames("host", members)))
+			fmt.Fprint(digest, shard.Divide(append(numberedNames("é", keys), "", "é0"), append(numberedNames("", members), "", "0", "0")))
 		}
 	}
 	const want = "c530b1db0a02f4f5d24312a9b4c6b6d6e3ef77972d01db5b998bef67bd3e5d1f"
@@ -95,7 +93,7 @@ func TestDivisionNeverChanges(t *testing.T) {
 }
 
 func BenchmarkDivide(b *testing.B) {
-	keys, members := names("key-", 2000), names("host", 2000)
+	keys, members := numberedNames("key-", 2000), numberedNames("host", 2000)
 	for b.Loop() {
 		shard.Divide(keys, members)
 	}

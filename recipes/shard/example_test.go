@@ -11,17 +11,17 @@ import (
 	"github.com/zooctl/zooctl/recipes/shard"
 )
 
-// The only member gets all keys.
+// In this example the group has a single member, which is therefore assigned all keys.
 func ExampleJoin() {
 	ctx := context.Background()
-	conn, stop := clustertest.Sandbox() // a program calls ops.Dial
+	conn, stop := clustertest.Sandbox() // a real program would call ops.Dial
 	defer stop()
 
 	keys := []string{"eu", "us"}
 	started := make(chan string, len(keys))
 	serve := func(ctx context.Context, key string, _ *recipes.Held) {
 		started <- key
-		<-ctx.Done() // the key has moved, or the member leaves
+		<-ctx.Done() // canceled when the key moves to another member or this member leaves
 	}
 	serving, leave := context.WithCancel(ctx)
 	var member sync.WaitGroup

@@ -2,35 +2,34 @@ package shard_test
 
 import (
 	"context"
-	"errors"
+	"fmt"
 	"maps"
 	"sync"
 	"testing"
-	"time"
 
-	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/stretchr/testify/assert"
+
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
+	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes"
+	"github.com/zooctl/zooctl/recipes/lease"
 	"github.com/zooctl/zooctl/recipes/shard"
 )
 
-// ledger records which member looks after each key, and the fencing numbers.
-type ledger struct {
+// ownerTracker records the current owner and the latest fencing token of each key.
+type ownerTracker struct {
 	t     *testing.T
 	mu    sync.Mutex
 	owner map[string]string
 	fence map[string]int64
 }
 
-func (l *ledger) do(name string) func(context.Context, string, *recipes.Held) {
+func (l *ownerTracker) handler(name string) func(context.Context, string, *recipes.Held) {
 	return func(ctx context.Context, key string, lock *recipes.Held) {
 		l.mu.Lock()
-		if other := l.owner[key]; other != "" {
-			l.t.Errorf("%s and %s look after %s", name, other, key)
-		}
-		if lock.Fence() <= l.fence[key] {
-			l.t.Errorf("the fencing number of %s has not grown: %d after %d", key, lock.Fence(), l.fence[key])
-		}
+		assert.Empty(l.t, l.owner[key], "other owner of %v when %v starts on it", key, name)
+		assert.Greater(l.t, lock.Fence(), l.fence[key], "fencing token of %v", key)
 		l.owner[key], l.fence[key] = name, lock.Fence()
 		l.mu.Unlock()
 		<-ctx.Done()
@@ -40,74 +39,79 @@ func (l *ledger) do(name string) func(context.Context, string, *recipes.Held) {
 	}
 }
 
-// awaitDivision waits until each key has the owner that Divide chooses, and returns the owners.
-func (l *ledger) awaitDivision(keys []string, members ...string) map[string]string {
+// awaitAssignment waits until each key has the owner that Divide chooses, and returns the owners.
+func (l *ownerTracker) awaitAssignment(keys []string, members ...string) map[string]string {
 	l.t.Helper()
 	want := shard.Divide(keys, members)
-	for end := time.Now().Add(clustertest.Patience); ; time.Sleep(5 * time.Millisecond) {
+	testwait.Until(l.t, fmt.Sprintf("the key owners are %v", want), func() bool {
 		l.mu.Lock()
-		now := maps.Clone(l.owner)
-		l.mu.Unlock()
-		if maps.Equal(now, want) {
-			return now
-		}
-		if time.Now().After(end) {
-			l.t.Fatalf("the owners are %v, want %v", now, want)
-		}
-	}
+		defer l.mu.Unlock()
+		return maps.Equal(l.owner, want)
+	})
+	return want
 }
 
-func (l *ledger) fences() map[string]int64 {
+func (l *ownerTracker) fences() map[string]int64 {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return maps.Clone(l.fence)
 }
 
-// While keys move, no key is looked after by two members.
+// A key must never have two owners, even while it moves between members.
 func TestKeysMoveWhenMembersJoinAndLeave(t *testing.T) {
-	testkind.Slow(t)
 	t.Parallel()
 	servers := clustertest.Start(t, 3)
-	keys := append(names("k", 28), "a/b", ".")
-	l := &ledger{t: t, owner: make(map[string]string), fence: make(map[string]int64)}
+	keys := append(numberedNames("k", 28), "a/b", ".")
+	l := &ownerTracker{t: t, owner: make(map[string]string), fence: make(map[string]int64)}
 	join := func(name string) (leave func()) {
 		c := clustertest.Dial(t, servers)
 		ctx, stop := context.WithCancel(context.WithoutCancel(t.Context()))
 		done := make(chan error, 1)
-		go func() { done <- shard.Join(ctx, c, "/shards", keys, shard.Options{Name: name, Do: l.do(name)}) }()
+		go func() { done <- shard.Join(ctx, c, "/shards", keys, shard.Options{Name: name, Do: l.handler(name)}) }()
 		leave = sync.OnceFunc(func() {
 			stop()
-			if err := <-done; err != nil {
-				t.Error(name, err)
-			}
+			assert.NoError(t, <-done, "Join of member %v", name)
 		})
 		t.Cleanup(leave)
 		return leave
 	}
 	join("a")
-	l.awaitDivision(keys, "a")
+	l.awaitAssignment(keys, "a")
 	join("b")
-	two := l.awaitDivision(keys, "a", "b")
+	two := l.awaitAssignment(keys, "a", "b")
 	before := l.fences()
 	leave := join("c")
-	three := l.awaitDivision(keys, "a", "b", "c")
+	three := l.awaitAssignment(keys, "a", "b", "c")
 	after := l.fences()
 	var amongOld []string
 	for key, was := range two {
 		switch is := three[key]; {
 		case is == was && after[key] != before[key]:
-			t.Errorf("%s stays with %s, but was taken again", key, was)
+			t.Errorf("fencing token of %v = %v, want %v because the key stays with %v", key, after[key], before[key], was)
 		case is != was && is != "c":
 			amongOld = append(amongOld, key)
 		}
 	}
-	if len(amongOld) > len(keys)/10 { // the limit on a member's keys may move a few
-		t.Errorf("%q have moved between the old members", amongOld)
-	}
+	assert.LessOrEqual(t, len(amongOld), len(keys)/10, "keys moved between the existing members: %q", amongOld) // the per-member limit can force a few such moves
 	leave()
-	l.awaitDivision(keys, "a", "b")
+	l.awaitAssignment(keys, "a", "b")
 
-	if err := shard.Join(t.Context(), clustertest.Dial(t, servers), "/shards", []string{"other"}, shard.Options{Do: l.do("other")}); !errors.Is(err, recipes.ErrBadData) {
-		t.Errorf("other keys: %v", err)
-	}
+	assert.ErrorIs(t, shard.Join(t.Context(), clustertest.Dial(t, servers), "/shards", []string{"other"}, shard.Options{Do: l.handler("other")}), recipes.ErrBadData, "Join with a different set of keys")
+}
+
+func TestWorkOnKeyIsCanceledWhenItsLockIsLost(t *testing.T) {
+	t.Parallel()
+	c := clustertest.Dial(t, clustertest.Start(t, 1))
+	ctx, leave := context.WithTimeout(t.Context(), testwait.Timeout)
+	defer leave()
+	var lost error
+	err := shard.Join(ctx, c, "/shards", []string{"key"}, shard.Options{Do: func(work context.Context, _ string, lock *recipes.Held) {
+		defer leave()
+		assert.NoError(t, c.Delete(ctx, lock.Node(), ops.Any), "deleting the lock znode")
+		<-work.Done()
+		assert.NoError(t, ctx.Err(), "the lost lock must cancel the work before the test times out")
+		lost = lock.Err()
+	}})
+	assert.NoError(t, err, "Join")
+	assert.ErrorIs(t, lost, lease.ErrDeleted, "reason for the loss of the lock")
 }

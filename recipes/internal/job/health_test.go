@@ -2,18 +2,20 @@ package job_test
 
 import (
 	"context"
-	"slices"
 	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/zooctl/zooctl/recipes/internal/job"
 )
 
-func TestWorkerIsFailingWhileItsFailuresSucceedElsewhere(t *testing.T) {
-	// A word is a try: "ok" succeeds, and the others fail on work that is done elsewhere, dead, or stays open.
-	for tries, want := range map[string][]bool{
+func TestWorkerIsUnhealthyIfItsFailedJobsSucceedElsewhere(t *testing.T) {
+	// Each word is one attempt by this worker. "ok" succeeds, and the others fail. Their prefix gives the job's final
+	// state: done by another worker, dead, or still open.
+	for attempts, want := range map[string][]bool{
 		"done1 done2 done3":             {true},
 		"done1 dead1 done2 open1 done3": {true},
 		"done1 done2 done3 ok":          {true, false},
@@ -25,16 +27,16 @@ func TestWorkerIsFailingWhileItsFailuresSucceedElsewhere(t *testing.T) {
 			h := job.NewHealth()
 			var published []bool
 			go h.Monitor(ctx, func(_ context.Context, ids []string) (map[string]job.FinalState, error) {
-				fates := map[string]job.FinalState{}
+				states := map[string]job.FinalState{}
 				for _, id := range ids {
-					fates[id] = map[string]job.FinalState{"done": job.DoneElsewhere, "dead": job.Inconclusive}[id[:4]]
+					states[id] = map[string]job.FinalState{"done": job.DoneElsewhere, "dead": job.Inconclusive}[id[:4]]
 				}
-				return fates, nil
+				return states, nil
 			}, func(_ context.Context, failing bool) error {
 				published = append(published, failing)
 				return nil
 			})
-			for id := range strings.FieldsSeq(tries) {
+			for id := range strings.FieldsSeq(attempts) {
 				verdict := job.Failed
 				if id == "ok" {
 					verdict = job.Done
@@ -44,9 +46,7 @@ func TestWorkerIsFailingWhileItsFailuresSucceedElsewhere(t *testing.T) {
 			}
 			cancel()
 			synctest.Wait()
-			if !slices.Equal(published, want) {
-				t.Errorf("%s: failing was %v, want %v", tries, published, want)
-			}
+			assert.Equal(t, want, published, "published failing states after the attempts %q", attempts)
 		})
 	}
 }

@@ -5,10 +5,13 @@ import (
 	"path/filepath"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
 	"github.com/zooctl/zooctl/recipes/runner"
 )
 
-func TestPrefixShowsProgress(t *testing.T) {
+func TestPrefixedOutputHandlesCarriageReturns(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
 		name                 string
@@ -25,36 +28,30 @@ func TestPrefixShowsProgress(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			file, err := os.Create(filepath.Join(t.TempDir(), "output"))
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err, "Create")
 			defer func() { _ = file.Close() }()
 			expect := func(want string) {
 				t.Helper()
-				if got, err := os.ReadFile(file.Name()); string(got) != want {
-					t.Errorf("got %q (%v), want %q", got, err, want)
-				}
+				got, err := os.ReadFile(file.Name())
+				assert.Equal(t, want, string(got), "output (read error: %v)", err)
 			}
 			device := file
 			if c.terminal { // any character device counts as a terminal
-				if device, err = os.OpenFile(os.DevNull, os.O_WRONLY, 0); err != nil {
-					t.Fatal(err)
-				}
+				device, err = os.OpenFile(os.DevNull, os.O_WRONLY, 0)
+				require.NoError(t, err, "OpenFile")
 				defer func() { _ = device.Close() }()
 			}
 			o := NewOutput(runner.Command{Stdout: device, Stderr: device}, runner.Streams{Prefix: true, LineBuffer: c.lineBuffer})
 			o.stdout.writer = file
 			o.stdout.buffer.Reset(file)
-			fail := func(err error) { t.Error(err) }
+			fail := func(err error) { t.Errorf("printing the output: %v", err) }
 			a, b := o.newPrinter(t.Context(), []byte("a"), fail), o.newPrinter(t.Context(), []byte("b"), fail)
 			streams := map[byte]*stream{'a': &a.stdout, 'A': &a.stderr, 'b': &b.stdout}
 			for _, w := range c.writes {
 				_, _ = streams[w[0]].Write([]byte(w[1:]))
 			}
 			expect(c.running)
-			if err := a.finish(); err != nil {
-				t.Error(err)
-			}
+			assert.NoError(t, a.finish(), "finish")
 			expect(c.running + c.atExit)
 		})
 	}

@@ -11,6 +11,8 @@ import (
 	"syscall"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/recipes/internal/job"
 	"github.com/zooctl/zooctl/recipes/runner"
@@ -20,7 +22,7 @@ type writerFunc func([]byte) (int, error)
 
 func (f writerFunc) Write(b []byte) (int, error) { return f(b) }
 
-func TestOutputOfTriesInARow(t *testing.T) {
+func TestOutputOfConsecutiveAttempts(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
 		streams runner.Streams
@@ -34,19 +36,16 @@ func TestOutputOfTriesInARow(t *testing.T) {
 		var out bytes.Buffer
 		cmd := shell(`printf '1\n\n2'`)
 		cmd.Stdout = &out
-		try := job.Attempt{Command: cmd, Output: job.NewOutput(cmd, c.streams), Label: []byte(c.label)}
+		attempt := job.Attempt{Command: cmd, Output: job.NewOutput(cmd, c.streams), Label: []byte(c.label)}
 		for range 2 {
-			if r := try.Run(t.Context()); r.Verdict != job.Done {
-				t.Errorf("%+v: %+v", c.streams, r)
-			}
+			r := attempt.Run(t.Context())
+			assert.Equal(t, job.Done, r.Verdict, "options %+v, result %+v: verdict", c.streams, r)
 		}
-		if out.String() != c.want {
-			t.Errorf("%+v: %q, want %q", c.streams, &out, c.want)
-		}
+		assert.Equal(t, c.want, out.String(), "output with the options %+v", c.streams)
 	}
 }
 
-func TestLongOutputIsNotKeptInMemory(t *testing.T) { // not in parallel: it measures the heap
+func TestLongOutputIsNotKeptInMemory(t *testing.T) { // not parallel, because it measures the heap
 	testkind.Slow(t)
 	const size = 32 << 20
 	for _, streams := range []runner.Streams{{Group: true}, {LineBuffer: true}} {
@@ -62,23 +61,22 @@ func TestLongOutputIsNotKeptInMemory(t *testing.T) { // not in parallel: it meas
 			return len(b), nil
 		})
 		r := job.Attempt{Command: cmd, Output: job.NewOutput(cmd, streams)}.Run(t.Context())
-		if r.Verdict != job.Done || printed != size || heap.HeapAlloc > size/4 {
-			t.Errorf("%+v: %d bytes printed, %d in memory: %+v", streams, printed, heap.HeapAlloc, r)
-		}
+		assert.Equal(t, job.Done, r.Verdict, "options %+v: verdict of %+v", streams, r)
+		assert.Equal(t, size, printed, "options %+v: bytes printed", streams)
+		assert.LessOrEqual(t, heap.HeapAlloc, uint64(size/4), "options %+v: heap size", streams)
 	}
 }
 
-func TestLostOutputIsAFaultOfTheWorker(t *testing.T) {
+func TestOutputWriteErrorIsAWorkerFault(t *testing.T) {
 	t.Parallel()
 	cmd := shell(`echo result`)
 	cmd.Stdout = writerFunc(func([]byte) (int, error) { return 0, syscall.ENOSPC })
 	r := job.Attempt{Command: cmd, Output: job.NewOutput(cmd, runner.Streams{Group: true})}.Run(t.Context())
-	if r.Verdict != job.WorkerFault || r.Err == nil {
-		t.Errorf("%+v", r)
-	}
+	assert.Equal(t, job.WorkerFault, r.Verdict, "verdict of %+v", r)
+	assert.Error(t, r.Err, "error of the attempt")
 }
 
-func TestStalledReaderDoesNotKeepACancelledTry(t *testing.T) {
+func TestBlockedOutputDoesNotBlockCanceledAttempt(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	ctx, cancel := context.WithCancel(t.Context())
@@ -89,7 +87,6 @@ func TestStalledReaderDoesNotKeepACancelledTry(t *testing.T) {
 		<-t.Context().Done()
 		return 0, io.ErrClosedPipe
 	})
-	if r := (job.Attempt{Command: cmd, Output: job.NewOutput(cmd, runner.Streams{Group: true})}).Run(ctx); r.Verdict != job.Cancelled {
-		t.Errorf("%+v", r)
-	}
+	r := (job.Attempt{Command: cmd, Output: job.NewOutput(cmd, runner.Streams{Group: true})}).Run(ctx)
+	assert.Equal(t, job.Cancelled, r.Verdict, "verdict of %+v", r)
 }

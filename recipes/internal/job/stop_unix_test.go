@@ -8,7 +8,7 @@ import (
 	"github.com/zooctl/zooctl/recipes/runner"
 )
 
-func TestStopDoesNotExcuseSIGKILL(t *testing.T) {
+func TestSIGKILLDuringShutdownCountsAsFailure(t *testing.T) {
 	t.Parallel()
 	stopping := make(chan struct{})
 	close(stopping)

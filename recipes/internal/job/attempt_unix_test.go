@@ -8,6 +8,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/zooctl/zooctl/recipes/internal/job"
 	"github.com/zooctl/zooctl/recipes/runner"
 )
@@ -22,12 +24,12 @@ func (lostLease) Deadline() time.Time     { return time.Time{} }
 func (l lostLease) Lost() <-chan struct{} { return l.lost }
 func (lostLease) Err() error              { return runner.ErrUnconfirmed }
 
-func TestEndOfTheCommandDecidesTheVerdict(t *testing.T) {
+func TestAttemptVerdictReflectsHowCommandExited(t *testing.T) {
 	t.Parallel()
 	lost := lostLease{make(chan struct{})}
 	close(lost.lost)
 	for _, c := range []struct {
-		try     job.Attempt
+		attempt job.Attempt
 		verdict job.Verdict
 		why     string
 	}{
@@ -41,38 +43,37 @@ func TestEndOfTheCommandDecidesTheVerdict(t *testing.T) {
 		{job.Attempt{Command: shell(""), Lease: lost}, job.LeaseLost, "lost"},
 		{job.Attempt{Command: runner.Command{Argv: []string{"./missing"}}}, job.WorkerFault, "command not found"},
 	} {
-		r := c.try.Run(t.Context())
-		if r.Verdict != c.verdict || !strings.Contains(r.Why, c.why) || (r.Code == 0) != (c.verdict == job.Done) {
-			t.Errorf("%q: %+v, want the verdict %d with %q", c.try.Command.Argv, r, c.verdict, c.why)
-		}
+		r := c.attempt.Run(t.Context())
+		assert.Equal(t, c.verdict, r.Verdict, "%q: verdict", c.attempt.Command.Argv)
+		assert.Contains(t, r.Why, c.why, "%q: failure reason", c.attempt.Command.Argv)
+		assert.Equal(t, c.verdict == job.Done, r.Code == 0, "%q: the exit code (%v) must be 0 exactly on success", c.attempt.Command.Argv, r.Code)
 	}
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
-	if r := (job.Attempt{Command: shell("exec sleep 60")}).Run(ctx); r.Verdict != job.Cancelled {
-		t.Errorf("with a context that has ended: %+v", r)
-	}
+	r := (job.Attempt{Command: shell("exec sleep 60")}).Run(ctx)
+	assert.Equal(t, job.Cancelled, r.Verdict, "verdict with a canceled context")
 }
 
-func TestCommandFindsItsTryInTheEnvironment(t *testing.T) {
+func TestAttemptIsDescribedInEnvironment(t *testing.T) {
 	t.Parallel()
 	var out strings.Builder
-	try := job.Attempt{
+	attempt := job.Attempt{
 		Command: shell(`echo "$(cat) $1 $ZOOCTL_ITEM $ZOOCTL_TRY $ZOOCTL_LOCK_PATH $ZOOCTL_LOCK_NODE $ZOOCTL_FENCE $ZOOCTL_FENCE_NODES $OWN"`),
 		Item:    &runner.Item{Data: []byte("x")}, Placeholder: "{}", Number: 2,
 		Lock: job.Lock{Path: "/l", Node: "/l/n", Fence: 7}, FenceNodes: []string{"/w"}, Env: []string{"OWN=own"},
 	}
-	try.Command.Stdout = &out
-	if r := try.Run(t.Context()); r.Verdict != job.Done || out.String() != "x x x 2 /l /l/n 7 /w own\n" {
-		t.Errorf("%+v: %q", r, out.String())
-	}
+	attempt.Command.Stdout = &out
+	r := attempt.Run(t.Context())
+	assert.Equal(t, job.Done, r.Verdict, "verdict")
+	assert.Equal(t, "x x x 2 /l /l/n 7 /w own\n", out.String(), "output")
 }
 
-func TestPausesDoubleUpToTheLongest(t *testing.T) {
+func TestBackoffDoublesUpToMaximum(t *testing.T) {
 	t.Parallel()
 	p := job.Backoff{First: time.Second, Longest: 5 * time.Second}
 	for n, want := range map[int]time.Duration{1: time.Second, 2: 2 * time.Second, 3: 4 * time.Second, 4: 5 * time.Second, 1000: 5 * time.Second} {
-		if got := p.DelayAfter(n); got > want || got < want*3/4 {
-			t.Errorf("after try %d: %v, want a little less than %v", n, got, want)
-		}
+		got := p.DelayAfter(n)
+		assert.LessOrEqual(t, got, want, "DelayAfter(%v)", n)
+		assert.GreaterOrEqual(t, got, want*3/4, "DelayAfter(%v)", n)
 	}
 }
