@@ -14,7 +14,7 @@ import (
 // A lease tells its holder when to stop working.
 func ExampleKeep() {
 	ctx := context.Background()
-	conn, stop := clustertest.Sandbox() // a program calls ops.Dial
+	conn, stop := clustertest.Sandbox() // a real program would call ops.Dial
 	defer stop()
 
 	if _, err := conn.Create(ctx, "/claim", nil, ops.CreateOptions{Ephemeral: true}); err != nil {

@@ -1,13 +1,17 @@
 package lease_test
 
 import (
-	"errors"
 	"os"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
@@ -17,23 +21,29 @@ import (
 
 func TestMain(m *testing.M) { os.Exit(clustertest.Main(m)) }
 
-// TestLeasesEndWhenLost loses leases in every way that there is, side by side.
-func TestLeasesEndWhenLost(t *testing.T) {
-	testkind.Slow(t)
+// TestLeaseLossConditions checks which events cause the loss of a lease on real servers.
+func TestLeaseLossConditions(t *testing.T) {
+	testkind.Timed(t)
 	t.Parallel()
 	servers := clustertest.Start(t, 3)
-	for _, way := range []struct {
+	for _, tc := range []struct {
 		name string
 		test func(*testing.T, *holder)
-	}{{"silence", silence}, {"reconnects", reconnects}, {"deleted", deleted}, {"one of two deleted", oneDeleted}, {"stopped", stopped}} {
-		t.Run(way.name, func(t *testing.T) {
+	}{
+		{"unresponsive server", testUnresponsiveServer},
+		{"reconnects without quorum", testReconnectsWithoutQuorum},
+		{"znode deleted", testDeletedZnode},
+		{"one of two znodes deleted", testOneOfTwoZnodesDeleted},
+		{"znode deleted after Stop", testStoppedLease},
+	} {
+		t.Run(tc.name, func(t *testing.T) {
 			t.Parallel()
-			way.test(t, &holder{t: t, servers: servers, proxy: wiretest.NewProxy(t, strings.Split(servers, ",")[0])})
+			tc.test(t, &holder{t: t, servers: servers, proxy: wiretest.NewProxy(t, strings.Split(servers, ",")[0])})
 		})
 	}
 }
 
-// holder has a session that goes through a proxy, and other clients beside it.
+// holder is a lease holder that connects through a fault-injecting proxy.
 type holder struct {
 	t       *testing.T
 	servers string
@@ -41,16 +51,13 @@ type holder struct {
 	conn    *ops.Conn
 }
 
-// node makes an ephemeral znode of a session with a timeout.
-func (h *holder) node(timeout time.Duration) string {
+// createNode creates an ephemeral znode. The first call opens the session with the given timeout.
+func (h *holder) createNode(timeout time.Duration) string {
 	h.t.Helper()
 	if h.conn == nil {
 		h.conn = clustertest.Dial(h.t, h.proxy.Addr, timeout)
 	}
-	node, err := h.conn.Create(h.t.Context(), "/held-", nil, ops.CreateOptions{Ephemeral: true, Sequential: true})
-	if err != nil {
-		h.t.Fatal(err)
-	}
+	node := must.Get(h.conn.Create(h.t.Context(), "/held-", nil, ops.CreateOptions{Ephemeral: true, Sequential: true}))(h.t)
 	return node
 }
 
@@ -58,33 +65,29 @@ func (h *holder) keep(node string, more ...string) *lease.Lease {
 	h.t.Helper()
 	l := lease.Keep(h.conn, node, 0, more...)
 	h.t.Cleanup(l.Stop)
-	if err := l.Ready(h.t.Context()); err != nil {
-		h.t.Fatal(err)
-	}
+	require.NoError(h.t, l.Ready(h.t.Context()))
 	return l
 }
 
-// isLost waits for the loss.
-func isLost(t *testing.T, l *lease.Lease, why error) {
+// assertLost waits until the lease is lost and checks the reason.
+func assertLost(t *testing.T, l *lease.Lease, why error) {
 	t.Helper()
 	select {
 	case <-l.Lost():
-	case <-time.After(clustertest.Patience):
-		t.Fatal("the lease is not lost")
+	case <-time.After(testwait.Timeout):
+		t.Fatal("timed out waiting until the lease is lost")
 	}
-	if !errors.Is(l.Err(), why) {
-		t.Errorf("lost: %v, want %v", l.Err(), why)
-	}
+	assert.ErrorIs(t, l.Err(), why, "reason for the loss of the lease")
 }
 
-// silence: a lease that no quorum confirms is lost while the znode still exists.
-func silence(t *testing.T, h *holder) {
-	node := h.node(clustertest.Shortest)
+// testUnresponsiveServer checks that a lease without heartbeat replies is reported as lost before the servers
+// delete its znode.
+func testUnresponsiveServer(t *testing.T, h *holder) {
+	node := h.createNode(clustertest.Shortest)
 	l := h.keep(node)
 	_, ok, events, err := clustertest.Dial(t, h.servers).ExistsW(t.Context(), node)
-	if err != nil || !ok {
-		t.Fatal(ok, err)
-	}
+	require.NoError(t, err, "ExistsW")
+	require.True(t, ok, "the leased znode must exist")
 	h.proxy.Close()
 	h.proxy.Mute()
 	select {
@@ -92,79 +95,70 @@ func silence(t *testing.T, h *holder) {
 		select {
 		case <-l.Lost():
 		default:
-			t.Errorf("%v, and the lease is not lost", ev)
+			t.Errorf("got the event %v for the znode, want the lease to be lost first", ev)
 		}
-	case <-time.After(clustertest.Patience):
-		t.Fatal("the servers keep the session of a client that they do not hear")
+	case <-time.After(testwait.Timeout):
+		t.Fatal("timed out waiting until the session expires")
 	}
-	isLost(t, l, lease.ErrSilent)
+	assertLost(t, l, lease.ErrSilent)
 }
 
-// reconnects: a server that takes up the session again and agrees on nothing prolongs no lease. If
-// it did, this one would never be lost: the servers hear its session all the time.
-func reconnects(t *testing.T, h *holder) {
-	l := h.keep(h.node(8 * time.Second))
-	h.proxy.Hold() // only the answer to a connect request passes
-	again := 0
+// testReconnectsWithoutQuorum checks that reconnecting does not extend a lease, because only a write proves that
+// the server has a quorum. The session itself stays alive throughout.
+func testReconnectsWithoutQuorum(t *testing.T, h *holder) {
+	l := h.keep(h.createNode(8 * time.Second))
+	h.proxy.Hold() // only handshake replies reach the client
+	disconnects := 0
 	for over := false; !over; {
 		changed := h.conn.Changed()
 		if h.conn.Connected() {
 			h.proxy.Sever()
-			again++
+			disconnects++
 		}
 		select {
 		case <-changed:
 		case <-l.Lost():
 			over = true
-		case <-time.After(clustertest.Patience):
-			t.Fatal("the lease is not lost")
+		case <-time.After(testwait.Timeout):
+			t.Fatal("timed out waiting until the lease is lost")
 		}
 	}
-	isLost(t, l, lease.ErrSilent)
-	t.Logf("%d connections were cut meanwhile", again)
+	assertLost(t, l, lease.ErrSilent)
+	t.Logf("%d connections were cut meanwhile", disconnects)
 }
 
-// deleted: the next heartbeat after another client has deleted the znode finds out.
-func deleted(t *testing.T, h *holder) {
-	node := h.node(12 * time.Second)
+// testDeletedZnode checks that the next heartbeat detects that another client has deleted the znode.
+func testDeletedZnode(t *testing.T, h *holder) {
+	node := h.createNode(12 * time.Second)
 	l := h.keep(node)
 	caught, free := h.proxy.Catch(wire.OpMulti)
 	defer free()
 	select {
 	case <-caught:
-	case <-time.After(clustertest.Patience):
-		t.Fatal("there is no heartbeat")
+	case <-time.After(testwait.Timeout):
+		t.Fatal("timed out waiting for a heartbeat")
 	}
-	if err := clustertest.Dial(t, h.servers).Delete(t.Context(), node, ops.Any); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, clustertest.Dial(t, h.servers).Delete(t.Context(), node, ops.Any))
 	free()
-	isLost(t, l, lease.ErrDeleted)
-	t.Logf("asked for meanwhile: %v", h.proxy.Counts())
+	assertLost(t, l, lease.ErrDeleted)
+	t.Logf("requests sent: %v", h.proxy.Counts())
 }
 
-// oneDeleted: a lease over several znodes is lost with any of them.
-func oneDeleted(t *testing.T, h *holder) {
-	first, second := h.node(12*time.Second), h.node(12*time.Second)
+// testOneOfTwoZnodesDeleted checks that a lease on several znodes is lost if any of them is deleted.
+func testOneOfTwoZnodesDeleted(t *testing.T, h *holder) {
+	first, second := h.createNode(12*time.Second), h.createNode(12*time.Second)
 	l, other := h.keep(first, second), h.keep(first)
-	if err := clustertest.Dial(t, h.servers).Delete(t.Context(), second, ops.Any); err != nil {
-		t.Fatal(err)
-	}
-	isLost(t, l, lease.ErrDeleted)
-	if other.Err() != nil {
-		t.Errorf("another lease of the session is lost too: %v", other.Err())
-	}
+	require.NoError(t, clustertest.Dial(t, h.servers).Delete(t.Context(), second, ops.Any))
+	assertLost(t, l, lease.ErrDeleted)
+	assert.NoError(t, other.Err(), "a lease on only the remaining znode must stay valid")
 }
 
-// stopped: a lease that was stopped is not lost when its znode is deleted, and the session goes on.
-func stopped(t *testing.T, h *holder) {
-	node := h.node(20 * time.Second)
+// testStoppedLease checks that deleting the znode after Stop neither reports a loss nor closes the session.
+func testStoppedLease(t *testing.T, h *holder) {
+	node := h.createNode(testwait.SessionTimeout)
 	l := h.keep(node)
 	l.Stop()
-	if err := h.conn.Delete(t.Context(), node, ops.Any); err != nil {
-		t.Fatal(err)
-	}
-	if l.Err() != nil || h.conn.Err() != nil {
-		t.Errorf("%v %v", l.Err(), h.conn.Err())
-	}
+	require.NoError(t, h.conn.Delete(t.Context(), node, ops.Any))
+	assert.NoError(t, l.Err(), "Err of the stopped lease")
+	assert.NoError(t, h.conn.Err(), "the session must stay open")
 }

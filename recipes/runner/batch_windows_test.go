@@ -5,24 +5,25 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+
+	"github.com/stretchr/testify/assert"
 )
 
-func TestWordsForABatchFileStayText(t *testing.T) {
+func TestBatchFileArgumentsAreEscaped(t *testing.T) {
 	for word, want := range map[string]string{
 		`verify`: `verify`, ``: `""`, `a&b`: `"a&b"`, `a\"b`: `"a\\""b"`, `a b\`: `"a b\\"`,
 		`%PATH%`: `"%ZOOCTL_PERCENT%PATH%ZOOCTL_PERCENT%"`,
 	} {
 		if got := quoteBatchArg(word); got != want {
-			t.Errorf("%s: got %s, want %s", word, got, want)
+			t.Errorf("quoteBatchArg(%q) = %v, want %v", word, got, want)
 		}
 	}
 }
 
-func TestWordsForABatchFileAreQuotedHoweverItIsNamed(t *testing.T) {
+func TestBatchFileArgumentsAreQuotedForAnyPathSpelling(t *testing.T) {
 	for path, want := range map[string]string{`./a.cmd`: `".\a.cmd "x&y""`, `b\A.BAT.`: `"b\A.BAT. "x&y""`} {
 		cmd := &exec.Cmd{Path: path, Args: []string{path, "x&y"}, SysProcAttr: &syscall.SysProcAttr{}}
-		if err := quoteForCmd(cmd); err != nil || !strings.HasSuffix(cmd.SysProcAttr.CmdLine, want) {
-			t.Errorf("%s: %s, %v", path, cmd.SysProcAttr.CmdLine, err)
-		}
+		assert.NoError(t, quoteForCmd(cmd), "quoteForCmd(%q)", path)
+		assert.True(t, strings.HasSuffix(cmd.SysProcAttr.CmdLine, want), "command line %q must end with %q", cmd.SysProcAttr.CmdLine, want)
 	}
 }

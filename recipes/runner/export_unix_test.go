@@ -2,7 +2,7 @@
 
 package runner
 
-// AwaitSpareGuard returns the process id of the guard that PrepareGuard has started.
+// AwaitSpareGuard returns the PID of the spare watchdog process that PrepareGuard started.
 func AwaitSpareGuard() (int, error) {
 	g, err := unclaimedSpare.Load().startOnce()
 	if err != nil {

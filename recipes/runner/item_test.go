@@ -1,25 +1,26 @@
 package runner_test
 
 import (
-	"errors"
 	"io"
-	"slices"
 	"strings"
 	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 
 	"github.com/zooctl/zooctl/recipes/runner"
 )
 
-func TestCommandGetsItsItem(t *testing.T) {
+func TestWithItemSetsEnvironmentStdinAndArguments(t *testing.T) {
 	long := strings.Repeat("x", 128<<10)
 	fits := long[:len(long)-len("ZOOCTL_ITEM=")-1]
 	base := runner.Command{Argv: []string{"cp", "{}", "--to={}.old"}, Env: []string{"A=1", "ZOOCTL_ITEM=of the outer worker"}}
 	for _, test := range []struct {
 		name  string
 		item  runner.Item
-		env   string // "" is none
+		env   string // expected ZOOCTL_ITEM, or "" if it must be unset
 		stdin string
-		argv  []string // nil is refused
+		argv  []string // expected arguments, or nil if the item must be rejected as an argument
 	}{
 		{"a line", runner.Item{Data: []byte("a b"), Line: true}, "a b", "a b\n", []string{"cp", "a b", "--to=a b.old"}},
 		{"bytes", runner.Item{Data: []byte("a\n")}, "a\n", "a\n", []string{"cp", "a\n", "--to=a\n.old"}},
@@ -30,34 +31,28 @@ func TestCommandGetsItsItem(t *testing.T) {
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			c, err := base.WithItem(test.item, "")
-			if err != nil || !slices.Equal(c.Argv, base.Argv) {
-				t.Fatal(c.Argv, err)
-			}
+			require.NoError(t, err, "WithItem")
+			require.Equal(t, base.Argv, c.Argv, "arguments without a placeholder")
 			want := []string{"A=1"}
 			if test.env != "" {
 				want = append(want, "ZOOCTL_ITEM="+test.env)
 			}
-			if !slices.Equal(c.Env, want) {
-				t.Errorf("%d variables, want %d", len(c.Env), len(want))
-			}
-			if got, err := io.ReadAll(c.Stdin); string(got) != test.stdin || err != nil {
-				t.Errorf("%d bytes on stdin, want %d: %v", len(got), len(test.stdin), err)
-			}
+			assert.Equal(t, want, c.Env, "environment")
+			got, err := io.ReadAll(c.Stdin)
+			assert.Equal(t, test.stdin, string(got), "stdin")
+			assert.NoError(t, err, "ReadAll")
 			c, err = base.WithItem(test.item, "{}")
 			if test.argv == nil {
-				if !errors.Is(err, runner.ErrNoArgument) {
-					t.Errorf("as an argument: %v", err)
-				}
+				assert.ErrorIs(t, err, runner.ErrNoArgument, "WithItem with a placeholder")
 				return
 			}
-			if err != nil || !slices.Equal(c.Argv, test.argv) {
-				t.Errorf("%d arguments: %v", len(c.Argv), err)
-			}
+			assert.NoError(t, err, "WithItem")
+			assert.Equal(t, test.argv, c.Argv, "arguments with a placeholder")
 		})
 	}
 }
 
-func TestItemIsNeverPartOfAShellScript(t *testing.T) {
+func TestCheckPlaceholderRejectsShellInjection(t *testing.T) {
 	for _, test := range []struct {
 		argv string
 		ok   bool
@@ -75,14 +70,13 @@ func TestItemIsNeverPartOfAShellScript(t *testing.T) {
 		{"convert", false},
 		{"{}", false},
 	} {
-		c := runner.Command{Argv: strings.Fields(test.argv), OnWarning: func(text string) { t.Errorf("%s: %s", test.argv, text) }}
-		if err := c.CheckPlaceholder("{}"); (err == nil) != test.ok {
-			t.Errorf("%s: %v", test.argv, err)
-		}
+		c := runner.Command{Argv: strings.Fields(test.argv), OnWarning: func(text string) { t.Errorf("CheckPlaceholder(%q) warned %q, want no warning", test.argv, text) }}
+		err := c.CheckPlaceholder("{}")
+		assert.Equal(t, test.ok, err == nil, "whether CheckPlaceholder accepts %q (error %v)", test.argv, err)
 	}
 }
 
-func TestItemInAScriptAfterOtherOptionsGetsAWarning(t *testing.T) {
+func TestCheckPlaceholderWarnsAboutScriptAfterShellOptions(t *testing.T) {
 	t.Parallel()
 	for _, argv := range []string{
 		"sh -c -- rm|{}",
@@ -94,9 +88,8 @@ func TestItemInAScriptAfterOtherOptionsGetsAWarning(t *testing.T) {
 	} {
 		warned := false
 		c := runner.Command{Argv: strings.Fields(argv), OnWarning: func(string) { warned = true }}
-		if err := c.CheckPlaceholder("{}"); err != nil || !warned {
-			t.Errorf("%s: error %v, warned %t", argv, err, warned)
-		}
+		assert.NoError(t, c.CheckPlaceholder("{}"), "CheckPlaceholder(%q)", argv)
+		assert.True(t, warned, "CheckPlaceholder(%q) must warn", argv)
 	}
 }
 
@@ -107,7 +100,7 @@ func FuzzCheckPlaceholder(f *testing.F) {
 		warned := false
 		c.OnWarning = func(string) { warned = true }
 		if c.CheckPlaceholder("{}") == nil && !warned {
-			t.Errorf("silently accepted %q", c.Argv)
+			t.Errorf("CheckPlaceholder accepted %q silently, want an error or a warning", c.Argv)
 		}
 	})
 }

@@ -3,97 +3,100 @@
 package runner_test
 
 import (
-	"errors"
 	"os"
 	"path/filepath"
 	"syscall"
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/recipes/runner"
 )
 
-// TestCommandEndsBeforeItsLease: a command that ends when it is told so has its grace, one that
-// does not is gone before another client can have the lock.
-func TestCommandEndsBeforeItsLease(t *testing.T) {
-	testkind.Slow(t)
+// TestLostLeaseTerminatesCommand checks that a command gets SIGTERM when its lease is lost, and SIGKILL after the
+// grace period.
+func TestLostLeaseTerminatesCommand(t *testing.T) {
 	t.Parallel()
-	t.Run("obeys", func(t *testing.T) {
-		l := &pledge{lost: make(chan struct{}), err: errTest}
+	t.Run("command handles SIGTERM", func(t *testing.T) {
+		l := &fakeLease{lost: make(chan struct{}), err: errTest}
 		k := start(t, t.Context(), `trap "echo got; exit 4" TERM; echo ready; while :; do sleep 0.01; done`, runner.Command{Grace: time.Hour}, l)
 		k.expect("ready")
 		close(l.lost)
 		k.expect("got")
-		if o, err := k.wait(); o != (runner.Outcome{Code: 4, Lost: true, LostErr: errTest}) || err != nil {
-			t.Errorf("%+v %v", o, err)
-		}
-	})
-	t.Run("ignores", func(t *testing.T) {
-		l := &pledge{deadline: time.Now().Add(3 * time.Second), lost: make(chan struct{}), err: errTest}
-		k := start(t, t.Context(), `trap "" TERM; sleep 1000 & echo $!; wait`, runner.Command{Grace: time.Hour}, l)
-		pid := k.line()
-		close(l.lost)
 		o, err := k.wait()
-		t.Logf("the group was gone %v before the deadline of its lease", time.Until(l.deadline)) // without it, in an hour
-		if !isGone(t, pid) {
-			t.Errorf("process %s is still there", pid)
-		}
-		o.Overdue = false // it depends on how long the kill takes
-		if o != (runner.Outcome{Code: 137, Signal: syscall.SIGKILL, Lost: true, LostErr: errTest}) || err != nil {
-			t.Errorf("%+v %v", o, err)
-		}
+		assert.Equal(t, runner.Outcome{Code: 4, Lost: true, LostErr: errTest}, o, "outcome of the command")
+		assert.NoError(t, err, "Run")
+		assert.ErrorIs(t, o.LostErr, errTest, "reason for the loss of the lease")
 	})
-	t.Run("grace before deadline", func(t *testing.T) {
-		l := &pledge{deadline: time.Now().Add(time.Hour), lost: make(chan struct{}), err: errTest}
+	t.Run("command ignores SIGTERM", func(t *testing.T) {
+		l := &fakeLease{deadline: time.Now().Add(time.Hour), lost: make(chan struct{}), err: errTest}
 		k := start(t, t.Context(), `trap "" TERM; echo ready; while :; do sleep 0.01; done`, runner.Command{Grace: 50 * time.Millisecond}, l)
 		k.expect("ready")
 		close(l.lost)
-		if o, err := k.wait(); o.Signal != syscall.SIGKILL || !o.Lost || err != nil {
-			t.Errorf("%+v %v", o, err)
-		}
+		o, err := k.wait()
+		assert.Equal(t, syscall.SIGKILL, o.Signal, "signal that terminated the command")
+		assert.True(t, o.Lost, "the outcome must report the lost lease")
+		assert.NoError(t, err, "Run")
 	})
 }
 
-// TestUnconfirmedLeaseEndsTheCommand: when no server can be reached, the command is gone by the deadline of its lease,
-// however long the retries go on: a lease that no server confirms, and that does not say so,
-// ends the command all the same.
-func TestUnconfirmedLeaseEndsTheCommand(t *testing.T) {
+// A command that ignores SIGTERM must be killed at the lease deadline, even if its grace period is longer.
+func TestLeaseDeadlineShortensGracePeriod(t *testing.T) {
+	testkind.Timed(t)
 	t.Parallel()
-	l := &pledge{deadline: time.Now().Add(2 * time.Second), lost: make(chan struct{})}
+	l := &fakeLease{deadline: time.Now().Add(3 * time.Second), lost: make(chan struct{}), err: errTest}
+	k := start(t, t.Context(), `trap "" TERM; sleep 1000 & echo $!; wait`, runner.Command{Grace: time.Hour}, l)
+	pid := k.line()
+	close(l.lost)
+	o, err := k.wait()
+	t.Logf("the process group exited %v before the lease deadline", time.Until(l.deadline))
+	assert.True(t, isGone(t, pid), "process %s must have exited", pid)
+	o.Overdue = false // ignore this field, which depends on how long the kill takes
+	assert.Equal(t, runner.Outcome{Code: 137, Signal: syscall.SIGKILL, Lost: true, LostErr: errTest}, o, "outcome of the command")
+	assert.ErrorIs(t, o.LostErr, errTest, "reason for the loss of the lease")
+	assert.NoError(t, err, "Run")
+}
+
+// TestCommandIsTerminatedAtLeaseDeadline checks that the command is terminated when the lease deadline arrives,
+// even if the lease never closes its Lost channel.
+func TestCommandIsTerminatedAtLeaseDeadline(t *testing.T) {
+	testkind.Timed(t)
+	t.Parallel()
+	l := &fakeLease{deadline: time.Now().Add(2 * time.Second), lost: make(chan struct{})}
 	k := start(t, t.Context(), `echo ready; while :; do sleep 0.01; done`, runner.Command{Grace: time.Hour}, l)
 	k.expect("ready")
 	o, err := k.wait()
-	t.Logf("the group was gone %v before the deadline of its lease", time.Until(l.deadline)) // without it, never
-	if !o.Lost || !errors.Is(o.LostErr, runner.ErrUnconfirmed) || o.Signal == 0 || err != nil {
-		t.Errorf("%+v %v", o, err)
-	}
+	t.Logf("the process group exited %v before the lease deadline", time.Until(l.deadline))
+	assert.True(t, o.Lost, "the outcome must report the lost lease")
+	assert.ErrorIs(t, o.LostErr, runner.ErrUnconfirmed, "reason for the loss of the lease")
+	assert.NotZero(t, o.Signal, "signal that terminated the command")
+	assert.NoError(t, err, "Run")
 }
 
-// TestNoLeaseNoStart: nothing is started under a lease that is over.
-func TestNoLeaseNoStart(t *testing.T) {
+func TestCommandDoesNotStartUnderLostOrExpiredLease(t *testing.T) {
 	t.Parallel()
 	closed := make(chan struct{})
 	close(closed)
-	for name, l := range map[string]*pledge{
-		"lost": {lost: closed, err: errTest},
-		"old":  {deadline: time.Now(), lost: make(chan struct{})},
+	for name, l := range map[string]*fakeLease{
+		"lost":    {lost: closed, err: errTest},
+		"expired": {deadline: time.Now(), lost: make(chan struct{})},
 	} {
 		mark := filepath.Join(t.TempDir(), "started")
 		o, err := runner.Run(t.Context(), runner.Command{Argv: []string{"touch", mark}}, l)
-		if !errors.Is(err, runner.ErrNoLease) || o != (runner.Outcome{}) {
-			t.Errorf("%s: %+v %v", name, o, err)
-		}
-		if _, err := os.Stat(mark); !errors.Is(err, os.ErrNotExist) {
-			t.Errorf("%s: the command was started (%v)", name, err)
-		}
+		assert.ErrorIs(t, err, runner.ErrNoLease, "%v lease: Run", name)
+		assert.Equal(t, runner.Outcome{}, o, "%v lease: outcome of the command", name)
+		_, err = os.Stat(mark)
+		assert.ErrorIs(t, err, os.ErrNotExist, "%v lease: the command must not create its file", name)
 	}
 }
 
-// shrinking is a lease that turns out to have ended long ago, as after a stop of this program.
-type shrinking struct{ pledge }
+// overdueLease is a lease whose deadline moves into the past when it is lost, as if this process had been suspended
+// for a long time.
+type overdueLease struct{ fakeLease }
 
-func (l *shrinking) Deadline() time.Time {
+func (l *overdueLease) Deadline() time.Time {
 	select {
 	case <-l.lost:
 		return l.deadline.Add(-2 * time.Hour)
@@ -102,19 +105,20 @@ func (l *shrinking) Deadline() time.Time {
 	}
 }
 
-func TestOutcomeSaysWhetherTheJobHasEndedInTime(t *testing.T) {
+func TestOutcomeReportsWhetherJobOutlivedLease(t *testing.T) {
 	t.Parallel()
 	for _, late := range []bool{false, true} {
-		l := &shrinking{pledge{deadline: time.Now().Add(time.Hour), lost: make(chan struct{}), err: errTest}}
-		var held runner.Lease = &l.pledge
+		l := &overdueLease{fakeLease{deadline: time.Now().Add(time.Hour), lost: make(chan struct{}), err: errTest}}
+		var held runner.Lease = &l.fakeLease
 		if late {
 			held = l
 		}
 		k := start(t, t.Context(), `echo ready; exec sleep 1000`, runner.Command{}, held)
 		k.expect("ready")
 		close(l.lost)
-		if o, err := k.wait(); !o.Lost || o.Overdue != late || err != nil {
-			t.Errorf("late: %v; %+v %v", late, o, err)
-		}
+		o, err := k.wait()
+		assert.True(t, o.Lost, "late = %v: the outcome must report the lost lease", late)
+		assert.Equal(t, late, o.Overdue, "late = %v: Overdue", late)
+		assert.NoError(t, err, "late = %v: Run", late)
 	}
 }

@@ -9,37 +9,36 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+
+	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/recipes/runner"
 )
 
-// TestDaemonsLeaveTheirGroup: a daemon goes on after the command that has started it, although
-// it is still in the command's group when that ends. RUNNER_DAEMONS says how many to start.
-func TestDaemonsLeaveTheirGroup(t *testing.T) {
+// TestDaemonSurvivesCommandThatStartedIt checks that a daemon keeps running even if it has not called setsid yet
+// when the command exits. RUNNER_DAEMONS sets the number of repetitions.
+func TestDaemonSurvivesCommandThatStartedIt(t *testing.T) {
 	for range clustertest.EnvInt(t, "RUNNER_DAEMONS", 5) {
 		k := start(t, t.Context(), `setsid sleep 1000 >&- 2>&- & echo $!`, runner.Command{}, nil)
-		pid, err := strconv.Atoi(k.line())
-		if err != nil {
-			t.Fatal(err)
-		}
-		if o, err := k.wait(); o != (runner.Outcome{}) || err != nil {
-			t.Errorf("%+v %v", o, err)
-		}
-		if !lives(t, pid) {
-			t.Errorf("daemon %d was ended", pid)
-		}
-		_ = syscall.Kill(pid, syscall.SIGKILL) // it is this test's
+		pid := must.Get(strconv.Atoi(k.line()))(t)
+		o, err := k.wait()
+		assert.Equal(t, runner.Outcome{}, o, "outcome of the command")
+		assert.NoError(t, err, "Run")
+		assert.True(t, isAlive(t, pid), "daemon %v must still run", pid)
+		_ = syscall.Kill(pid, syscall.SIGKILL) // clean up the daemon
 	}
 }
 
-// TestDaemonsAndLeftovers: what becomes of a daemon and of a process that stays in the group, and whether
-// the user is told.
-func TestDaemonsAndLeftovers(t *testing.T) {
+// TestSurvivorsPolicyControlsLeftoverProcesses runs a command that leaves behind a daemon and a process in its own
+// process group. For each Survivors policy, it checks which of them keep running and which are reported to the
+// user.
+func TestSurvivorsPolicyControlsLeftoverProcesses(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
-	type fate struct{ daemonLives, otherLives, daemonNamed, warned bool }
-	for survivors, want := range map[runner.Survivors]fate{
+	type state struct{ daemonLives, otherLives, daemonNamed, warned bool }
+	for survivors, want := range map[runner.Survivors]state{
 		runner.SurvivorsWarn:  {daemonLives: true, daemonNamed: true, warned: true},
 		runner.SurvivorsLeave: {daemonLives: true, otherLives: true},
 		runner.SurvivorsKill:  {warned: true},
@@ -50,41 +49,37 @@ func TestDaemonsAndLeftovers(t *testing.T) {
 			OnMessage: func(line string) { messages += line }, OnWarning: func(line string) { warnings += line },
 		}, nil)
 		daemon, other := k.pid(), k.pid()
-		if o, err := k.wait(); o != (runner.Outcome{}) || err != nil {
-			t.Errorf("%+v %v", o, err)
-		}
-		got := fate{lives(t, daemon), lives(t, other), strings.Contains(messages, fmt.Sprintf("(%d)", daemon)), strings.Contains(warnings, fmt.Sprintf("(%d)", other))}
+		o, err := k.wait()
+		assert.Equal(t, runner.Outcome{}, o, "outcome of the command")
+		assert.NoError(t, err, "Run")
+		got := state{isAlive(t, daemon), isAlive(t, other), strings.Contains(messages, fmt.Sprintf("(%d)", daemon)), strings.Contains(warnings, fmt.Sprintf("(%d)", other))}
 		if got != want {
 			t.Errorf("survivors %d: %+v, want %+v\n%s\n%s", survivors, got, want, messages, warnings)
 		}
 	}
 }
 
-// pid reads a process id. The process ends with the test at the latest.
-func (k *child) pid() int {
+// pid reads a PID from the command's output. That process is killed when the test finishes.
+func (k *runningCommand) pid() int {
 	k.t.Helper()
-	pid, err := strconv.Atoi(k.line())
-	if err != nil {
-		k.t.Fatal(err)
-	}
-	if p, err := os.FindProcess(pid); err == nil { // the handle cannot hit a later process with this id
+	pid := must.Get(strconv.Atoi(k.line()))(k.t)
+	if p, err := os.FindProcess(pid); err == nil { // the handle is a pidfd, so it is safe against PID reuse
 		k.t.Cleanup(func() { _ = p.Kill() })
 	}
 	return pid
 }
 
-// TestDaemonsAreNamedWhileTheyCallExec: setsid does that when this command ends.
-func TestDaemonsAreNamedWhileTheyCallExec(t *testing.T) {
+// TestDaemonIsReportedEvenDuringExec checks that the message about surviving daemons includes one that is in the
+// middle of an exec call, as setsid often is when this command exits.
+func TestDaemonIsReportedEvenDuringExec(t *testing.T) {
 	testkind.Slow(t)
 	for range 20 {
 		messages := ""
 		k := start(t, t.Context(), `setsid sleep 1000 >&- 2>&- & echo $!`, runner.Command{OnMessage: func(line string) { messages += line }}, nil)
 		daemon := k.pid()
-		if o, err := k.wait(); o != (runner.Outcome{}) || err != nil {
-			t.Errorf("%+v %v", o, err)
-		}
-		if !strings.Contains(messages, fmt.Sprintf("(%d)", daemon)) {
-			t.Errorf("daemon %d is not named: %q", daemon, messages)
-		}
+		o, err := k.wait()
+		assert.Equal(t, runner.Outcome{}, o, "outcome of the command")
+		assert.NoError(t, err, "Run")
+		assert.Contains(t, messages, fmt.Sprintf("(%d)", daemon), "messages about surviving daemons")
 	}
 }

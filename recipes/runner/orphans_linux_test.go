@@ -5,27 +5,26 @@ import (
 	"syscall"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
 	"github.com/zooctl/zooctl/recipes/runner"
 )
 
-// stopDaemon starts a daemon, ends it, and waits until the kernel has forgotten it.
+// stopDaemon is a script that starts a daemon, terminates it, and waits until it has been reaped.
 const stopDaemon = `pid=$(setsid -f sh -c 'echo $$; exec sleep 1000 >&- 2>&-'); kill $pid
 	while kill -0 $pid 2>&-; do sleep 0.01; done; exit 3`
 
-func TestStoppedDaemonIsReaped(t *testing.T) {
-	if o, err := start(t, t.Context(), stopDaemon, runner.Command{}, nil).wait(); o.Code != 3 || err != nil {
-		t.Errorf("%+v %v", o, err)
-	}
+func TestTerminatedDaemonIsReaped(t *testing.T) {
+	o, err := start(t, t.Context(), stopDaemon, runner.Command{}, nil).wait()
+	assert.Equal(t, 3, o.Code, "exit code")
+	assert.NoError(t, err, "Run")
 }
 
-func TestOtherChildrenOfTheProgramAreNotReaped(t *testing.T) {
+func TestRunDoesNotReapUnrelatedChildProcesses(t *testing.T) {
 	own := exec.Command("true")
 	own.SysProcAttr = &syscall.SysProcAttr{Setsid: true}
-	if err := own.Start(); err != nil {
-		t.Fatal(err)
-	}
-	TestStoppedDaemonIsReaped(t)
-	if err := own.Wait(); err != nil {
-		t.Error(err)
-	}
+	require.NoError(t, own.Start())
+	TestTerminatedDaemonIsReaped(t)
+	assert.NoError(t, own.Wait(), "Wait")
 }

@@ -10,10 +10,14 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
 	"github.com/zooctl/zooctl/recipes/runner"
 )
 
-// stalledWriter creates a file at its first write, and then stalls for longer than Run waits for daemons.
+// stalledWriter creates a file on its first write, and then blocks for longer than Run waits for daemons to close
+// the output pipe.
 type stalledWriter struct {
 	file string
 	got  bytes.Buffer
@@ -33,10 +37,7 @@ func TestSlowWriterGetsAllTheOutput(t *testing.T) {
 	t.Parallel()
 	w := &stalledWriter{file: filepath.Join(t.TempDir(), "stalled")}
 	argv := []string{"sh", "-c", `echo first; until [ -e "$0" ]; do sleep 0.01; done; echo last`, w.file}
-	if _, err := runner.Run(t.Context(), runner.Command{Argv: argv, Stdout: w, Stderr: io.Discard}, nil); err != nil {
-		t.Fatal(err)
-	}
-	if got := w.got.String(); got != "first\nlast\n" {
-		t.Errorf("%q", got)
-	}
+	_, err := runner.Run(t.Context(), runner.Command{Argv: argv, Stdout: w, Stderr: io.Discard}, nil)
+	require.NoError(t, err, "Run")
+	assert.Equal(t, "first\nlast\n", w.got.String(), "output")
 }

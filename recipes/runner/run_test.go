@@ -18,26 +18,31 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zooctl/zooctl/localcluster/clustertest"
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/zooctl/zooctl/internal/testutil/must"
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/ops/reexec"
 	"github.com/zooctl/zooctl/recipes/runner"
 )
 
-// asRunner makes the test binary a program that does nothing but Run.
-const asRunner = "RUNNER_TEST_RUN"
+// envRunner names the environment variable that makes the test binary pass its arguments to Run instead of running
+// tests.
+const envRunner = "RUNNER_TEST_RUN"
 
 func TestMain(m *testing.M) {
 	if code, ok := reexec.Child(); ok {
 		os.Exit(code)
 	}
-	if servers := os.Getenv(asHolder); servers != "" {
-		_ = os.Unsetenv(asHolder)
+	if servers := os.Getenv(envHolder); servers != "" {
+		_ = os.Unsetenv(envHolder)
 		os.Exit(holderMain(servers))
 	}
-	if os.Getenv(asRunner) == "" {
+	if os.Getenv(envRunner) == "" {
 		os.Exit(m.Run())
 	}
-	_ = os.Unsetenv(asRunner)
+	_ = os.Unsetenv(envRunner)
 	o, err := runner.Run(context.Background(), runner.Command{Argv: os.Args[1:], Stdin: os.Stdin, Stdout: os.Stdout, Stderr: os.Stderr}, nil)
 	if err != nil {
 		fmt.Fprintln(os.Stderr, err)
@@ -47,8 +52,8 @@ func TestMain(m *testing.M) {
 	os.Exit(o.Code)
 }
 
-// child is a running command.
-type child struct {
+// runningCommand is a Run call in the background.
+type runningCommand struct {
 	t       *testing.T
 	lines   *bufio.Reader
 	outcome runner.Outcome
@@ -56,13 +61,13 @@ type child struct {
 	done    chan struct{}
 }
 
-// start runs a shell script. The command is killed with the test at the latest.
-func start(t *testing.T, ctx context.Context, script string, c runner.Command, lease runner.Lease) *child {
+// start runs a shell script in the background. The script is terminated when the test finishes.
+func start(t *testing.T, ctx context.Context, script string, c runner.Command, lease runner.Lease) *runningCommand {
 	t.Helper()
 	ctx, cancel := context.WithCancel(ctx)
 	read, write := io.Pipe()
 	c.Argv, c.Stdout = []string{"sh", "-c", script}, write
-	k := &child{t: t, lines: bufio.NewReader(read), done: make(chan struct{})}
+	k := &runningCommand{t: t, lines: bufio.NewReader(read), done: make(chan struct{})}
 	go func() {
 		k.outcome, k.err = runner.Run(ctx, c, lease)
 		_ = write.Close()
@@ -76,56 +81,54 @@ func start(t *testing.T, ctx context.Context, script string, c runner.Command, l
 	return k
 }
 
-// expect reads the next line and compares it.
-func (k *child) expect(want string) {
+// expect checks the next line of the command's output.
+func (k *runningCommand) expect(want string) {
 	k.t.Helper()
 	if got := k.line(); got != want {
 		k.t.Fatalf("the command wrote %q, want %q", got, want)
 	}
 }
 
-func (k *child) line() string {
+func (k *runningCommand) line() string {
 	k.t.Helper()
 	line, err := k.lines.ReadString('\n')
 	if err != nil {
-		k.t.Fatalf("no line from the command: %v (%+v, %v)", err, k.outcome, k.err)
+		k.t.Fatalf("reading a line from the command: %v (Run returned %+v, %v)", err, k.outcome, k.err)
 	}
 	return strings.TrimSuffix(line, "\n")
 }
 
-// wait reads what is left and returns how it ended.
-func (k *child) wait() (runner.Outcome, error) {
+// wait discards the remaining output and returns the result of Run.
+func (k *runningCommand) wait() (runner.Outcome, error) {
 	_, _ = io.Copy(io.Discard, k.lines)
 	<-k.done
 	return k.outcome, k.err
 }
 
-// pledge is a lease whose end the test decides.
-type pledge struct {
+// fakeLease is a lease whose deadline and loss the test controls.
+type fakeLease struct {
 	deadline time.Time
 	lost     chan struct{}
 	err      error
 }
 
-func (l *pledge) Deadline() time.Time   { return l.deadline }
-func (l *pledge) Lost() <-chan struct{} { return l.lost }
-func (l *pledge) Err() error            { return l.err }
+func (l *fakeLease) Deadline() time.Time   { return l.deadline }
+func (l *fakeLease) Lost() <-chan struct{} { return l.lost }
+func (l *fakeLease) Err() error            { return l.err }
 
 var errTest = errors.New("lost by the test")
 
-// isGone reports whether there is no process with the id that a script has printed.
+// isGone reports whether the process with the given PID has exited and been reaped.
 func isGone(t *testing.T, pid string) bool {
 	t.Helper()
 	var n int
-	if _, err := fmt.Sscan(pid, &n); err != nil || n < 2 {
-		t.Fatalf("%q is no process id", pid)
-	}
+	_, err := fmt.Sscan(pid, &n)
+	require.NoError(t, err, "parsing the PID %q", pid)
+	require.GreaterOrEqual(t, n, 2, "PID")
 	return errors.Is(syscall.Kill(n, 0), syscall.ESRCH)
 }
 
-// TestRunReturnsHowTheCommandEnds: Run returns the command's exit code or signal. A lost lease is reported
-// separately, see TestCommandEndsBeforeItsLease.
-func TestRunReturnsHowTheCommandEnds(t *testing.T) {
+func TestRunReturnsExitCodeOrSignal(t *testing.T) {
 	for script, want := range map[string]runner.Outcome{
 		"exit 0":         {},
 		"exit 1":         {Code: 1},
@@ -136,41 +139,36 @@ func TestRunReturnsHowTheCommandEnds(t *testing.T) {
 		"no-such-thing-": {Code: 127},
 	} {
 		got, err := runner.Run(t.Context(), runner.Command{Argv: []string{"sh", "-c", script}}, nil)
-		if err != nil || got != want {
-			t.Errorf("%s: %+v, %v, want %+v", script, got, err, want)
-		}
+		assert.NoError(t, err, "Run(%q)", script)
+		assert.Equal(t, want, got, "Run(%q)", script)
 	}
 }
 
-func TestEnvironment(t *testing.T) {
+func TestRunPassesArgumentsEnvironmentAndStreams(t *testing.T) {
 	dir, err := filepath.EvalSymlinks(t.TempDir())
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err, "EvalSymlinks")
 	var out bytes.Buffer
 	o, err := runner.Run(t.Context(), runner.Command{
 		Argv: []string{"sh", "-c", `pwd; echo "$1 $A:$HOME"; cat; echo err >&2`, "sh", "an argument"},
 		Env:  []string{"A=b c", "PATH=" + os.Getenv("PATH")}, Dir: dir,
 		Stdin: strings.NewReader("input\n"), Stdout: &out, Stderr: &out,
 	}, nil)
-	if want := dir + "\nan argument b c:\ninput\nerr\n"; err != nil || o.Code != 0 || out.String() != want {
-		t.Errorf("%+v %v %q, want %q", o, err, out.String(), want)
-	}
-	// An endless input does not delay the end.
+	assert.NoError(t, err, "Run")
+	assert.Zero(t, o.Code, "exit code")
+	assert.Equal(t, dir+"\nan argument b c:\ninput\nerr\n", out.String(), "output")
+	// Run must return even if stdin never reaches EOF.
 	endless, hold := io.Pipe()
 	defer hold.Close()
-	if o, err := runner.Run(t.Context(), runner.Command{Argv: []string{"true"}, Stdin: endless}, nil); o.Code != 0 || err != nil {
-		t.Errorf("%+v %v", o, err)
-	}
+	o, err = runner.Run(t.Context(), runner.Command{Argv: []string{"true"}, Stdin: endless}, nil)
+	assert.Zero(t, o.Code, "exit code")
+	assert.NoError(t, err, "Run")
 }
 
-func TestCannotStart(t *testing.T) {
+func TestRunReportsWhyCommandCannotStart(t *testing.T) {
 	dir := t.TempDir()
 	write := func(name string, mode os.FileMode, text string) string {
 		p := filepath.Join(dir, name)
-		if err := os.WriteFile(p, []byte(text), mode); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, os.WriteFile(p, []byte(text), mode))
 		return p
 	}
 	script := write("ok", 0o700, "#!/bin/sh\nexit 5\n")
@@ -186,84 +184,75 @@ func TestCannotStart(t *testing.T) {
 		{[]string{write("garbage", 0o700, "\x00\x01\x02")}, runner.ErrCannotRun},
 		{[]string{dir}, runner.ErrCannotRun},
 	} {
-		if o, err := runner.Run(t.Context(), runner.Command{Argv: c.argv}, nil); !errors.Is(err, c.want) || o != (runner.Outcome{}) {
-			t.Errorf("%q: %+v, %v, want %v", c.argv, o, err, c.want)
-		}
+		o, err := runner.Run(t.Context(), runner.Command{Argv: c.argv}, nil)
+		assert.ErrorIs(t, err, c.want, "Run(%q)", c.argv)
+		assert.Equal(t, runner.Outcome{}, o, "Run(%q)", c.argv)
 	}
-	if o, err := runner.Run(t.Context(), runner.Command{Argv: []string{"./" + filepath.Base(script)}, Dir: dir}, nil); o.Code != 5 || err != nil {
-		t.Errorf("a command relative to its directory: %+v, %v", o, err)
-	}
+	o, err := runner.Run(t.Context(), runner.Command{Argv: []string{"./" + filepath.Base(script)}, Dir: dir}, nil)
+	assert.Equal(t, 5, o.Code, "path relative to Dir: exit code")
+	assert.NoError(t, err, "path relative to Dir: Run")
 }
 
-func TestScriptWithoutItsInterpreterSaysWhy(t *testing.T) {
+func TestErrorExplainsMissingScriptInterpreter(t *testing.T) {
 	for text, want := range map[string]string{
 		"#!/bin/sh\r\ntrue\r\n": "its #! line ends with CRLF",
 		"#!/no/python -u\n":     `its interpreter "/no/python" is missing`,
 	} {
 		script := filepath.Join(t.TempDir(), "script")
-		if err := os.WriteFile(script, []byte(text), 0o700); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, os.WriteFile(script, []byte(text), 0o700))
 		_, err := runner.Run(t.Context(), runner.Command{Argv: []string{script}}, nil)
-		if !errors.Is(err, runner.ErrNotFound) || !strings.Contains(err.Error(), want) {
-			t.Errorf("%q: %v", text, err)
-		}
+		assert.ErrorIs(t, err, runner.ErrNotFound, "Run of the script %q", text)
+		assert.ErrorContains(t, err, want, "Run of the script %q", text)
 	}
 }
 
-// TestWholeGroupGoes: what the first process leaves behind is ended, also if it
-// ignores SIGTERM, also if no parent is left to wait for it.
-func TestWholeGroupGoes(t *testing.T) {
+// TestLeftoverProcessesInGroupAreTerminated checks that processes that the command leaves in its process group are
+// terminated, even if they ignore SIGTERM or are orphans.
+func TestLeftoverProcessesInGroupAreTerminated(t *testing.T) {
 	for name, script := range map[string]string{
-		"child that ends":    `sleep 1000 & echo $!; exit 3`,
-		"child that ignores": `trap "" TERM; sleep 1000 & echo $!; exit 3`,
-		"orphan":             `(trap "" TERM; sleep 1000 & echo $!) & wait; exit 3`,
+		"child exits on SIGTERM": `sleep 1000 & echo $!; exit 3`,
+		"child ignores SIGTERM":  `trap "" TERM; sleep 1000 & echo $!; exit 3`,
+		"orphan":                 `(trap "" TERM; sleep 1000 & echo $!) & wait; exit 3`,
 	} {
 		t.Run(name, func(t *testing.T) {
 			k := start(t, t.Context(), script, runner.Command{Leftovers: 100 * time.Millisecond}, nil)
 			pid := k.line()
 			o, err := k.wait()
-			if !isGone(t, pid) {
-				t.Errorf("process %s is still there", pid)
-			}
-			if o != (runner.Outcome{Code: 3}) || err != nil {
-				t.Errorf("%+v %v", o, err)
-			}
+			assert.True(t, isGone(t, pid), "process %v must have exited", pid)
+			assert.Equal(t, runner.Outcome{Code: 3}, o, "outcome of the command")
+			assert.NoError(t, err, "Run")
 		})
 	}
 }
 
-// TestSignalsAreForwarded: a signal that asks this program for something reaches the command, which
-// decides what to do; nothing of it stays.
+// TestSignalsAreForwarded checks that signals sent to this process reach the command, and that Run restores the
+// caller's signal handling afterwards.
 func TestSignalsAreForwarded(t *testing.T) {
 	for name, s := range map[string]syscall.Signal{
 		"INT": syscall.SIGINT, "TERM": syscall.SIGTERM, "HUP": syscall.SIGHUP, "QUIT": syscall.SIGQUIT,
 		"USR1": syscall.SIGUSR1, "USR2": syscall.SIGUSR2, "WINCH": syscall.SIGWINCH,
 	} {
 		if signal.Ignored(s) {
-			continue // nohup has asked for that, and no shell can trap it then
+			continue // a shell cannot trap a signal that was ignored at startup, for example by nohup
 		}
 		t.Run(name, func(t *testing.T) {
 			suspended := 0
 			c := runner.Command{SuspendSignals: func() func() { suspended++; return func() { suspended-- } }}
-			// WINCH is ignored by default, and then a shell's sleep is not interrupted.
+			// Use short sleeps, because SIGWINCH does not interrupt sleep and the shell runs its trap only afterwards.
 			k := start(t, t.Context(), `trap "echo got; exit 9" `+name+`; echo ready; while :; do sleep 0.01; done`, c, nil)
 			k.expect("ready")
-			if err := syscall.Kill(os.Getpid(), s); err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, syscall.Kill(os.Getpid(), s))
 			k.expect("got")
-			if o, err := k.wait(); o != (runner.Outcome{Code: 9}) || err != nil {
-				t.Errorf("%+v %v", o, err)
-			}
-			if suspended != 0 {
-				t.Error("others still do not listen to signals")
-			}
+			o, err := k.wait()
+			assert.Equal(t, runner.Outcome{Code: 9}, o, "outcome of the command")
+			assert.NoError(t, err, "Run")
+			assert.Zero(t, suspended, "SuspendSignals calls that were not undone")
 		})
 	}
 }
 
-// TestRepeatedSignalKillsOnlyAfterASecond: timeout(1) signals its child and then its group.
+// A second signal kills the command, but not within a second of the first. That is because timeout(1) signals both
+// its child and its process group, so one request arrives twice.
 func TestRepeatedSignalKillsOnlyAfterASecond(t *testing.T) {
 	for name, s := range map[string]syscall.Signal{"TERM": syscall.SIGTERM, "INT": syscall.SIGINT} {
 		if signal.Ignored(s) {
@@ -272,7 +261,7 @@ func TestRepeatedSignalKillsOnlyAfterASecond(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			k := start(t, t.Context(), `trap "echo got" `+name+`; echo ready; while :; do sleep 0.01; done`, runner.Command{Grace: time.Hour}, nil)
 			k.expect("ready")
-			keep := make(chan os.Signal, 1) // for signals that come after Run has returned
+			keep := make(chan os.Signal, 1) // catches signals that arrive after Run has returned
 			signal.Notify(keep, s)
 			defer signal.Stop(keep)
 			began := time.Now()
@@ -287,51 +276,46 @@ func TestRepeatedSignalKillsOnlyAfterASecond(t *testing.T) {
 					running = false
 				}
 			}
-			if o, err := k.wait(); o != (runner.Outcome{Code: 137, Signal: syscall.SIGKILL}) || err != nil || time.Since(began) < time.Second {
-				t.Errorf("%+v %v after %v", o, err, time.Since(began))
-			}
+			o, err := k.wait()
+			assert.Equal(t, runner.Outcome{Code: 137, Signal: syscall.SIGKILL}, o, "outcome of the command")
+			assert.NoError(t, err, "Run")
+			assert.GreaterOrEqual(t, time.Since(began), time.Second, "time from the first signal to the kill")
 		})
 	}
 }
 
-func TestOutcomeSaysThatTheCommandDiedOfAForwardedInterrupt(t *testing.T) {
+func TestOutcomeReportsTerminationByForwardedSignal(t *testing.T) {
 	k := start(t, t.Context(), `echo ready; exec sleep 1000`, runner.Command{}, nil)
 	k.expect("ready")
-	if err := syscall.Kill(os.Getpid(), syscall.SIGQUIT); err != nil {
-		t.Fatal(err)
-	}
-	if o, err := k.wait(); o != (runner.Outcome{Code: 131, Signal: syscall.SIGQUIT, Forwarded: true}) || err != nil {
-		t.Errorf("%+v %v", o, err)
-	}
+	require.NoError(t, syscall.Kill(os.Getpid(), syscall.SIGQUIT))
+	o, err := k.wait()
+	assert.Equal(t, runner.Outcome{Code: 131, Signal: syscall.SIGQUIT, Forwarded: true}, o, "outcome of the command")
+	assert.NoError(t, err, "Run")
 }
 
-func TestScriptWithoutFirstLineRunsInTheShell(t *testing.T) {
+func TestScriptWithoutShebangRunsInShell(t *testing.T) {
 	script := filepath.Join(t.TempDir(), "script")
-	if err := os.WriteFile(script, []byte(`echo "$0 $1"; exit 6`), 0o700); err != nil {
-		t.Fatal(err)
-	}
-	for _, unguarded := range []bool{false, true} {
+	require.NoError(t, os.WriteFile(script, []byte(`echo "$0 $1"; exit 6`), 0o700))
+	for _, noWatchdog := range []bool{false, true} {
 		var out bytes.Buffer
-		o, err := runner.Run(t.Context(), runner.Command{Argv: []string{script, "a b"}, Stdout: &out, NoGuard: unguarded}, nil)
-		if o.Code != 6 || err != nil || out.String() != script+" a b\n" {
-			t.Errorf("%+v %v %q", o, err, &out)
-		}
+		o, err := runner.Run(t.Context(), runner.Command{Argv: []string{script, "a b"}, Stdout: &out, NoGuard: noWatchdog}, nil)
+		assert.Equal(t, 6, o.Code, "NoGuard = %v: exit code", noWatchdog)
+		assert.NoError(t, err, "NoGuard = %v: Run", noWatchdog)
+		assert.Equal(t, script+" a b\n", out.String(), "NoGuard = %v: output", noWatchdog)
 	}
 }
 
-func TestProgramsAreFoundAsByAShell(t *testing.T) {
+func TestPathLookupMatchesShell(t *testing.T) {
 	t.Chdir(t.TempDir())
-	if err := os.WriteFile("here", []byte("#!/bin/sh\nexit 7\n"), 0o700); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.WriteFile("here", []byte("#!/bin/sh\nexit 7\n"), 0o700))
 	t.Setenv("PATH", ".")
-	if o, err := runner.Run(t.Context(), runner.Command{Argv: []string{"here"}}, nil); o.Code != 7 || err != nil {
-		t.Errorf(`through "." in PATH: %+v %v`, o, err)
-	}
+	o, err := runner.Run(t.Context(), runner.Command{Argv: []string{"here"}}, nil)
+	assert.Equal(t, 7, o.Code, "PATH=.: exit code")
+	assert.NoError(t, err, "PATH=.: Run")
 	os.Unsetenv("PATH")
-	if o, err := runner.Run(t.Context(), runner.Command{Argv: []string{"sh", "-c", "exit 8"}}, nil); o.Code != 8 || err != nil {
-		t.Errorf("without PATH: %+v %v", o, err)
-	}
+	o, err = runner.Run(t.Context(), runner.Command{Argv: []string{"sh", "-c", "exit 8"}}, nil)
+	assert.Equal(t, 8, o.Code, "PATH unset: exit code")
+	assert.NoError(t, err, "PATH unset: Run")
 }
 
 func TestLargeEnvironmentReachesTheCommand(t *testing.T) {
@@ -341,80 +325,77 @@ func TestLargeEnvironmentReachesTheCommand(t *testing.T) {
 	}
 	var out bytes.Buffer
 	o, err := runner.Run(t.Context(), runner.Command{Argv: []string{"sh", "-c", `echo ${#V0} ${#V4}`}, Env: env, Stdout: &out}, nil)
-	if o.Code != 0 || err != nil || out.String() != "100000 100000\n" {
-		t.Errorf("%+v %v %q", o, err, &out)
-	}
+	assert.Zero(t, o.Code, "exit code")
+	assert.NoError(t, err, "Run")
+	assert.Equal(t, "100000 100000\n", out.String(), "output")
 }
 
-func TestContext(t *testing.T) {
+func TestCancelingContextTerminatesJob(t *testing.T) {
 	ctx, cancel := context.WithCancelCause(t.Context())
 	k := start(t, ctx, `trap "echo got; exit 4" TERM; echo ready; while :; do sleep 0.01; done`, runner.Command{Grace: time.Hour}, nil)
 	k.expect("ready")
 	cancel(errTest)
 	k.expect("got")
-	if o, err := k.wait(); o != (runner.Outcome{Code: 4}) || !errors.Is(err, errTest) {
-		t.Errorf("%+v %v", o, err)
-	}
+	o, err := k.wait()
+	assert.Equal(t, runner.Outcome{Code: 4}, o, "outcome of the command")
+	assert.ErrorIs(t, err, errTest, "Run")
 	ctx, cancel = context.WithCancelCause(t.Context())
 	k = start(t, ctx, `trap "" TERM; echo ready; while :; do sleep 0.01; done`, runner.Command{Grace: 50 * time.Millisecond}, nil)
 	k.expect("ready")
 	cancel(errTest)
-	if o, err := k.wait(); o.Signal != syscall.SIGKILL || !errors.Is(err, errTest) {
-		t.Errorf("%+v %v", o, err)
-	}
-	if _, err := runner.Run(ctx, runner.Command{Argv: []string{"true"}}, nil); !errors.Is(err, errTest) {
-		t.Errorf("started after the end: %v", err)
-	}
+	o, err = k.wait()
+	assert.Equal(t, syscall.SIGKILL, o.Signal, "signal that terminated the command")
+	assert.ErrorIs(t, err, errTest, "Run")
+	_, err = runner.Run(ctx, runner.Command{Argv: []string{"true"}}, nil)
+	assert.ErrorIs(t, err, errTest, "Run with an already canceled context")
 }
 
-// lives reports whether a process exists and is not a zombie.
-func lives(t *testing.T, pid int) bool {
+// isAlive reports whether a process exists and is not a zombie.
+func isAlive(t *testing.T, pid int) bool {
 	t.Helper()
-	out, _ := exec.Command("ps", "-o", "stat=", "-p", fmt.Sprint(pid)).Output() // 1 if there is none
+	out, _ := exec.Command("ps", "-o", "stat=", "-p", fmt.Sprint(pid)).Output() // ps fails if the process does not exist
 	state := strings.TrimSpace(string(out))
 	return state != "" && !strings.HasPrefix(state, "Z")
 }
 
-// runnerOf is the test binary as a program that runs script.
-func runnerOf(t *testing.T, script string) *exec.Cmd {
+// runnerProcess returns a command that re-executes the test binary to call Run on script.
+func runnerProcess(t *testing.T, script string) *exec.Cmd {
 	t.Helper()
-	exe, err := os.Executable()
-	if err != nil {
-		t.Fatal(err)
-	}
+	exe := must.Get(os.Executable())(t)
 	cmd := exec.Command(exe, "sh", "-c", script)
-	cmd.Env = append(os.Environ(), asRunner+"=1")
+	cmd.Env = append(os.Environ(), envRunner+"=1")
 	return cmd
 }
 
-func TestProcessSubstitutionMayFinish(t *testing.T) {
+func TestBackgroundProcessMayFinishWritingOutput(t *testing.T) {
 	t.Parallel()
 	k := start(t, t.Context(), `(sleep 1.5; echo written) & exit 3`, runner.Command{Grace: time.Hour}, nil)
 	k.expect("written")
-	if o, err := k.wait(); o != (runner.Outcome{Code: 3}) || err != nil {
-		t.Errorf("%+v %v", o, err)
-	}
+	o, err := k.wait()
+	assert.Equal(t, runner.Outcome{Code: 3}, o, "outcome of the command")
+	assert.NoError(t, err, "Run")
 }
 
-// TestFullPipeDelaysNobody: a command whose lease is lost ends, and Run returns, although what
-// the user is told cannot be written.
-func TestFullPipeDelaysNobody(t *testing.T) {
-	full, write := io.Pipe() // without a reader
-	l := &pledge{deadline: time.Now().Add(time.Hour), lost: make(chan struct{}), err: errTest}
+// TestBlockedCallbacksDoNotDelayTermination checks that a lost lease terminates the command and that Run returns,
+// even while the OnMessage and Notify callbacks are blocked.
+func TestBlockedCallbacksDoNotDelayTermination(t *testing.T) {
+	full, write := io.Pipe() // nothing reads from this pipe, so writes block
+	l := &fakeLease{deadline: time.Now().Add(time.Hour), lost: make(chan struct{}), err: errTest}
 	k := start(t, t.Context(), `trap "" TERM; echo ready; while :; do sleep 0.01; done`, runner.Command{
 		Grace:     50 * time.Millisecond,
 		OnMessage: func(line string) { _, _ = io.WriteString(write, line) },
 		Notify:    func(runner.Event) { _, _ = io.WriteString(write, "event") },
 	}, l)
-	t.Cleanup(func() { _ = full.Close() }) // before start's own cleanup
+	t.Cleanup(func() { _ = full.Close() }) // runs before the cleanup that start registered
 	k.expect("ready")
 	close(l.lost)
 	select {
 	case <-k.done:
-	case <-time.After(clustertest.Patience):
-		t.Fatal("the command goes on")
+	case <-time.After(testwait.Timeout):
+		t.Fatal("timed out waiting until Run returns")
 	}
-	if o, err := k.wait(); o.Signal != syscall.SIGKILL || !o.Lost || err != nil {
-		t.Errorf("%+v %v", o, err)
-	}
+	o, err := k.wait()
+	assert.Equal(t, syscall.SIGKILL, o.Signal, "signal that terminated the command")
+	assert.True(t, o.Lost, "the outcome must report the lost lease")
+	assert.NoError(t, err, "Run")
 }

@@ -10,29 +10,29 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zooctl/zooctl/localcluster/clustertest"
+	"github.com/stretchr/testify/assert"
+
+	"github.com/zooctl/zooctl/internal/testutil/must"
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
 )
 
-// TestSentinelLeavesAJobWithoutATerminalAlone: under cron or systemd, a job has its process group to itself.
-func TestSentinelLeavesAJobWithoutATerminalAlone(t *testing.T) {
+// The sentinel is a helper process that detects signals sent to a whole process group. Without a terminal, as under
+// cron or systemd, it must stay out of the job's process group.
+func TestSentinelStaysOutOfJobGroupWithoutTerminal(t *testing.T) {
 	const awaitSentinel = `until pgrep -P $PPID -f 'read [w]itness' >/dev/null; do sleep 0.01; done; `
 	for name, script := range map[string]string{
-		"it may wait for its group":   `pgrep -g 0 -f 'read [w]itness' || echo fine`,
-		"its kill 0 hides no SIGTERM": `trap '' TERM; kill 0; trap 'echo fine; exit' TERM; kill $PPID; while sleep 0.01; do :; done 2>&-`,
+		"process group contains no sentinel": `pgrep -g 0 -f 'read [w]itness' || echo fine`,
+		"SIGTERM is forwarded after kill 0":  `trap '' TERM; kill 0; trap 'echo fine; exit' TERM; kill $PPID; while sleep 0.01; do :; done 2>&-`,
 	} {
 		t.Run(name, func(t *testing.T) {
-			self, err := os.Executable()
-			if err != nil {
-				t.Fatal(err)
-			}
-			ctx, cancel := context.WithTimeout(t.Context(), clustertest.Patience)
+			self := must.Get(os.Executable())(t)
+			ctx, cancel := context.WithTimeout(t.Context(), testwait.Timeout)
 			defer cancel()
 			cmd := exec.CommandContext(ctx, self, "sh", "-c", awaitSentinel+script)
-			cmd.Env, cmd.WaitDelay = append(os.Environ(), asRunner+"=1"), time.Second
+			cmd.Env, cmd.WaitDelay = append(os.Environ(), envRunner+"=1"), time.Second
 			cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true}
-			if out, err := cmd.Output(); string(out) != "fine\n" {
-				t.Errorf("%q (%v)", out, err)
-			}
+			out, err := cmd.Output()
+			assert.Equal(t, "fine\n", string(out), "output of the job (error %v)", err)
 		})
 	}
 }

@@ -3,7 +3,6 @@ package runner_test
 import (
 	"bytes"
 	"context"
-	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -15,6 +14,10 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
@@ -23,25 +26,23 @@ import (
 	"github.com/zooctl/zooctl/recipes/runner/internal/watchdog"
 )
 
-// TestSlots: the jobs of a worker share one guard, and are kept apart as if each had its own.
-func TestSlots(t *testing.T) {
+// TestParallelJobsShareWatchdogButStayIsolated checks that a worker's parallel jobs share one watchdog process but
+// stay isolated from each other. Each job runs in a slot, which has its own subreaper process as the job's parent.
+func TestParallelJobsShareWatchdogButStayIsolated(t *testing.T) {
 	testkind.Slow(t)
 	servers := clustertest.Start(t, 1)
 	for name, test := range map[string]func(*testing.T, runner.Lease){
-		"each costs one thread":                 slotsCostOneThread,
-		"the end of a job spares its neighbour": slotsKeepOrphansApart,
-		"a killed parent ends only its job":     killedKeeperEndsItsJob,
-		"a killed guard ends all jobs":          killedSharedGuardEndsAllJobs,
-		"a stopped parent still ends its job":   stoppedKeeperEndsItsJob,
-		"a daemon is not part of the next job":  daemonLeavesItsSlot,
-		"a command gets what any other gets":    slotsStartCommandsAlike,
+		"each slot uses one thread":                      testSlotUsesOneThread,
+		"canceling a job does not affect another":        testSlotsSeparateOrphans,
+		"killing a subreaper terminates only its job":    testKilledSubreaper,
+		"killing the watchdog terminates all jobs":       testKilledSharedWatchdog,
+		"job finishes although its subreaper is stopped": testStoppedSubreaper,
+		"a daemon is not part of the next job":           testDaemonSurvivesNextJob,
+		"command behaves the same as outside a slot":     testSlotMatchesStandaloneRun,
 	} {
 		t.Run(name, func(t *testing.T) {
 			c := clustertest.Dial(t, servers)
-			node, err := c.Create(t.Context(), "/worker", nil, ops.CreateOptions{Ephemeral: true, Sequential: true})
-			if err != nil {
-				t.Fatal(err)
-			}
+			node := must.Get(c.Create(t.Context(), "/worker", nil, ops.CreateOptions{Ephemeral: true, Sequential: true}))(t)
 			held := lease.Keep(c, node, 0)
 			t.Cleanup(held.Stop)
 			test(t, held)
@@ -49,101 +50,91 @@ func TestSlots(t *testing.T) {
 	}
 }
 
-var inSlot = runner.Command{Grace: time.Hour, IgnoreSignals: true}
+var slotCommand = runner.Command{Grace: time.Hour, IgnoreSignals: true}
 
 func parentOf(pid int) int {
 	p, _ := watchdog.Inspect(pid)
 	return p.Parent
 }
 
-func slotsCostOneThread(t *testing.T, held runner.Lease) {
-	guards := map[int]bool{}
+func testSlotUsesOneThread(t *testing.T, held runner.Lease) {
+	watchdogs := map[int]bool{}
 	for range 3 {
-		keeper := start(t, t.Context(), "echo $PPID; exec sleep 1000", inSlot, held).line()
-		if threads, err := os.ReadDir("/proc/" + keeper + "/task"); len(threads) != 1 {
-			t.Errorf("the parent of a job has %d threads (%v)", len(threads), err)
-		}
-		pid, _ := strconv.Atoi(keeper)
-		if p, _ := watchdog.Inspect(pid); p.Name != "guard" { // 'pkill -9 zooctl' must spare it
-			t.Errorf("the parent of a job is named %q", p.Name)
-		}
-		guards[parentOf(pid)] = true
+		subreaper := start(t, t.Context(), "echo $PPID; exec sleep 1000", slotCommand, held).line()
+		threads, err := os.ReadDir("/proc/" + subreaper + "/task")
+		assert.Len(t, threads, 1, "threads of the job's parent (error %v)", err)
+		pid, _ := strconv.Atoi(subreaper)
+		p, _ := watchdog.Inspect(pid) // the name must not match 'pkill -9 zooctl'
+		assert.Equal(t, "guard", p.Name, "process name of the job's parent")
+		watchdogs[parentOf(pid)] = true
 	}
-	if len(guards) != 1 {
-		t.Errorf("guards: %v", guards)
-	}
+	assert.Len(t, watchdogs, 1, "watchdog processes")
 }
 
-func slotsKeepOrphansApart(t *testing.T, held runner.Lease) {
+func testSlotsSeparateOrphans(t *testing.T, held runner.Lease) {
 	ctx, cancel := context.WithCancel(t.Context())
-	ended, neighbour := start(t, ctx, hiddenStep+"exec sleep 1000", inSlot, held), start(t, t.Context(), hiddenStep+"exec sleep 1000", inSlot, held)
-	step, neighbours := ended.line(), neighbour.line()
+	canceled, other := start(t, ctx, detachedProcess+"exec sleep 1000", slotCommand, held), start(t, t.Context(), detachedProcess+"exec sleep 1000", slotCommand, held)
+	detached, otherDetached := canceled.line(), other.line()
 	cancel()
-	said, _ := io.ReadAll(ended.lines)
-	if string(said) != "term\nclean\n" || !isGone(t, step) || isGone(t, neighbours) {
-		t.Errorf("its own step says %q, and is gone: %v; the neighbour's: %v", said, isGone(t, step), isGone(t, neighbours))
-	}
+	printed, _ := io.ReadAll(canceled.lines)
+	assert.Equal(t, "term\nclean\n", string(printed), "output of the canceled job")
+	assert.True(t, isGone(t, detached), "the canceled job's process must have exited")
+	assert.False(t, isGone(t, otherDetached), "the other job's process must still run")
 }
 
-func killedKeeperEndsItsJob(t *testing.T, held runner.Lease) {
-	neighbours := start(t, t.Context(), hiddenStep+"exec sleep 1000", inSlot, held).line()
-	k := start(t, t.Context(), "echo $PPID; "+hiddenStep+"exec sleep 1000", inSlot, held)
-	keeper, step := k.pid(), k.line()
-	if err := syscall.Kill(keeper, syscall.SIGKILL); err != nil {
-		t.Fatal(err)
-	}
-	if _, err := k.wait(); !errors.Is(err, runner.ErrGuardKilled) || !isGone(t, step) || isGone(t, neighbours) {
-		t.Errorf("%v; its own step is gone: %v; the neighbour's: %v", err, isGone(t, step), isGone(t, neighbours))
-	}
+func testKilledSubreaper(t *testing.T, held runner.Lease) {
+	otherDetached := start(t, t.Context(), detachedProcess+"exec sleep 1000", slotCommand, held).line()
+	k := start(t, t.Context(), "echo $PPID; "+detachedProcess+"exec sleep 1000", slotCommand, held)
+	subreaper, detached := k.pid(), k.line()
+	require.NoError(t, syscall.Kill(subreaper, syscall.SIGKILL))
+	_, err := k.wait()
+	assert.ErrorIs(t, err, runner.ErrGuardKilled, "Run")
+	assert.True(t, isGone(t, detached), "the job's detached process must have exited")
+	assert.False(t, isGone(t, otherDetached), "the other job's process must still run")
 }
 
-func killedSharedGuardEndsAllJobs(t *testing.T, held runner.Lease) {
-	script := "echo $PPID; " + strings.Replace(hiddenStep, "env -i ", "", 1) + "exec sleep 1000"
-	jobs := []*child{start(t, t.Context(), script, inSlot, held), start(t, t.Context(), script, inSlot, held)}
-	var keeper int
-	var steps []string
+func testKilledSharedWatchdog(t *testing.T, held runner.Lease) {
+	script := "echo $PPID; " + strings.Replace(detachedProcess, "env -i ", "", 1) + "exec sleep 1000"
+	jobs := []*runningCommand{start(t, t.Context(), script, slotCommand, held), start(t, t.Context(), script, slotCommand, held)}
+	var subreaper int
+	var detached []string
 	for _, k := range jobs {
-		keeper = k.pid()
-		steps = append(steps, k.line())
+		subreaper = k.pid()
+		detached = append(detached, k.line())
 	}
-	if err := syscall.Kill(parentOf(keeper), syscall.SIGKILL); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, syscall.Kill(parentOf(subreaper), syscall.SIGKILL))
 	for i, k := range jobs {
-		if _, err := k.wait(); !errors.Is(err, runner.ErrGuardKilled) || !isGone(t, steps[i]) {
-			t.Errorf("%v; the step is gone: %v", err, isGone(t, steps[i]))
-		}
+		_, err := k.wait()
+		assert.ErrorIs(t, err, runner.ErrGuardKilled, "job %v: Run", i)
+		assert.True(t, isGone(t, detached[i]), "job %v: the detached process must have exited", i)
 	}
-	if o, err := start(t, t.Context(), "exit 3", inSlot, held).wait(); o.Code != 3 || err != nil {
-		t.Errorf("the next job: %+v %v", o, err)
-	}
+	o, err := start(t, t.Context(), "exit 3", slotCommand, held).wait()
+	assert.Equal(t, 3, o.Code, "next job: exit code")
+	assert.NoError(t, err, "next job: Run")
 }
 
-func stoppedKeeperEndsItsJob(t *testing.T, held runner.Lease) {
-	if o, err := start(t, t.Context(), "kill -STOP $PPID; exit 3", inSlot, held).wait(); o.Code != 3 || err != nil {
-		t.Errorf("%+v %v", o, err)
-	}
+func testStoppedSubreaper(t *testing.T, held runner.Lease) {
+	o, err := start(t, t.Context(), "kill -STOP $PPID; exit 3", slotCommand, held).wait()
+	assert.Equal(t, 3, o.Code, "exit code")
+	assert.NoError(t, err, "Run")
 }
 
-func daemonLeavesItsSlot(t *testing.T, held runner.Lease) {
-	k := start(t, t.Context(), `echo $(setsid -f sh -c 'echo $$; exec sleep 1000 >&- 2>&-')`, inSlot, held)
+func testDaemonSurvivesNextJob(t *testing.T, held runner.Lease) {
+	k := start(t, t.Context(), `echo $(setsid -f sh -c 'echo $$; exec sleep 1000 >&- 2>&-')`, slotCommand, held)
 	daemon := k.pid()
 	defer syscall.Kill(daemon, syscall.SIGKILL)
 	k.wait()
 	ctx, cancel := context.WithCancel(t.Context())
-	k = start(t, ctx, "echo ready; exec sleep 1000", inSlot, held)
+	k = start(t, ctx, "echo ready; exec sleep 1000", slotCommand, held)
 	k.expect("ready")
 	cancel()
-	if k.wait(); !lives(t, daemon) {
-		t.Error("the daemon was ended with the next job")
-	}
+	k.wait()
+	assert.True(t, isAlive(t, daemon), "the daemon must survive the cancellation of the next job")
 }
 
-func slotsStartCommandsAlike(t *testing.T, held runner.Lease) {
+func testSlotMatchesStandaloneRun(t *testing.T, held runner.Lease) {
 	dir := t.TempDir()
-	if err := os.WriteFile(filepath.Join(dir, "plain"), []byte(`echo "$1"; exit 6`), 0o700); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.WriteFile(filepath.Join(dir, "plain"), []byte(`echo "$1"; exit 6`), 0o700))
 	large := slices.Repeat([]string{strings.Repeat("x", 100_000)}, 5)
 	for _, c := range []runner.Command{
 		{Argv: []string{"grep", "-E", "^Sig(Blk|Ign)", "/proc/self/status"}},
@@ -162,7 +153,7 @@ func slotsStartCommandsAlike(t *testing.T, held runner.Lease) {
 			return fmt.Sprintf("%q %+v %v", &out, o, err)
 		}
 		if want, got := result(false, nil), result(true, held); got != want {
-			t.Errorf("%.60q:\nin a slot: %s\nalone:     %s", c.Argv, got, want)
+			t.Errorf("Run(%.60q) in a slot = %s, want %s as outside a slot", c.Argv, got, want)
 		}
 	}
 }

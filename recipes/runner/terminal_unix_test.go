@@ -5,21 +5,23 @@ package runner_test
 import (
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/zooctl/zooctl/shell/ptytest"
 )
 
-// TestCommandReadsFromTheTerminal: the command can read from the terminal, from its start if it
-// writes there too, else when it tries to; afterwards the program that ran it can
-// read, and the modes are those of before.
+// TestCommandReadsFromTheTerminal checks that the command can read from the terminal. It gets the foreground
+// immediately if its stdout is the terminal, and otherwise on its first read. Afterwards, the caller must be able
+// to read again, and the terminal modes must be restored.
 func TestCommandReadsFromTheTerminal(t *testing.T) {
 	const script = `read a; stty -echo; echo "command: $a" >&2`
 	for name, c := range map[string]struct{ script, pipe string }{
-		"alone": {`trap "" TTIN; ` + script, ""}, // it cannot be stopped when it reads in the background: it would fail
-		"piped": {script, " | cat"},
+		"stdout is the terminal": {`trap "" TTIN; ` + script, ""}, // with SIGTTIN ignored, the read fails unless the command is already in the foreground
+		"stdout is a pipe":       {script, " | cat"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			// A shell compares the modes, since macOS revokes the terminal when the leader of its session ends.
-			cmd := runnerOf(t, c.script)
+			// Compare the modes in a wrapper shell, because macOS revokes the terminal when the session leader exits.
+			cmd := runnerProcess(t, c.script)
 			cmd.Path = "/bin/sh"
 			cmd.Args = append([]string{"sh", "-c", `modes=$(stty -g); "$0" "$@"` + c.pipe + ` && test "$(stty -g)" = "$modes"`}, cmd.Args...)
 			w := ptytest.Start(t, cmd)
@@ -27,9 +29,7 @@ func TestCommandReadsFromTheTerminal(t *testing.T) {
 			w.Expect("command: one")
 			w.Send("two\n")
 			w.Expect(`afterwards: "two\n"`)
-			if status := w.Ends(); status != 0 {
-				t.Errorf("status %d: %q", status, w.Seen())
-			}
+			assert.Zero(t, w.Ends(), "exit code (terminal output %q)", w.Seen())
 		})
 	}
 }

@@ -11,6 +11,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 )
 
@@ -20,30 +22,30 @@ const (
 	boot  = 1000 * s // the job starts at this time
 )
 
-// process is a simulated process. Its times count from the start of the job.
+// process is a simulated process. All its times are relative to the start of the job.
 type process struct {
 	name       string
 	daemon     bool
 	background bool          // ignores SIGINT
-	ends       time.Duration // by itself
-	cleanup    time.Duration // after a request to end; -1 ignores it, 0 dies of it
+	exitAt     time.Duration // when the process exits, or never if it runs until it is signaled
+	cleanup    time.Duration // time needed to exit after a signal; -1 ignores the signal, and 0 dies immediately
 
-	diedOf syscall.Signal
-	dead   bool
-	terms  []time.Duration
+	killedBy syscall.Signal
+	dead     bool
+	terms    []time.Duration
 }
 
-// event is End, or a signal for the holder.
+// event is a signal that the lease holder receives or, if signal is 0, a call to Terminate.
 type event struct {
 	at     time.Duration
 	signal syscall.Signal
 }
 
-type world struct {
+type simulation struct {
 	leftovers Leftovers
 	lease     Lease
 	events    []event
-	all       []*process // the first process first
+	all       []*process // all[0] is the job's main process
 
 	log    []string
 	overAt time.Duration
@@ -51,8 +53,9 @@ type world struct {
 
 const grace = 10 * s
 
-// run plays the job to its end. It asks the machine only when something has happened, or when the machine has asked for it.
-func (w *world) run(t *testing.T) {
+// run simulates the job until it is over. It steps the state machine only after an event, after a process exit, or
+// at the time that the previous step requested.
+func (w *simulation) run(t *testing.T) {
 	t.Helper()
 	lease := w.lease
 	if lease.Kill != never {
@@ -62,12 +65,12 @@ func (w *world) run(t *testing.T) {
 	events, firstReported := w.events, false
 	for now, steps := time.Duration(0), 0; ; steps++ {
 		if steps > 1000 {
-			t.Fatalf("no end: %q", w.log)
+			t.Fatalf("the job is still running after 1000 steps, want it to finish; log: %q", w.log)
 		}
-		left := w.left(now)
+		left := w.remaining(now)
 		if w.all[0].dead && !firstReported {
 			firstReported = true
-			m.MainExited(boot+now, w.all[0].diedOf)
+			m.MainExited(boot+now, w.all[0].killedBy)
 		}
 		for ; len(events) > 0 && events[0].at <= now; events = events[1:] {
 			if events[0].signal == 0 {
@@ -89,16 +92,16 @@ func (w *world) run(t *testing.T) {
 	}
 }
 
-func (w *world) left(now time.Duration) (left Remaining) {
+func (w *simulation) remaining(now time.Duration) (left Remaining) {
 	for _, p := range w.all {
-		if p.dead = p.dead || (p.ends != never && p.ends <= now); !p.dead {
+		if p.dead = p.dead || (p.exitAt != never && p.exitAt <= now); !p.dead {
 			left = Remaining{Group: left.Group || !p.daemon, Any: true}
 		}
 	}
 	return left
 }
 
-func (w *world) nextChange(t *testing.T, now time.Duration, step Step, events []event) time.Duration {
+func (w *simulation) nextChange(t *testing.T, now time.Duration, step Step, events []event) time.Duration {
 	t.Helper()
 	var times []time.Duration
 	if step.Next != never {
@@ -108,19 +111,19 @@ func (w *world) nextChange(t *testing.T, now time.Duration, step Step, events []
 		times = append(times, events[0].at)
 	}
 	for _, p := range w.all {
-		if !p.dead && p.ends != never {
-			times = append(times, p.ends)
+		if !p.dead && p.exitAt != never {
+			times = append(times, p.exitAt)
 		}
 	}
 	if len(times) == 0 {
-		t.Fatalf("nothing happens after %v: %q", now, w.log)
+		t.Fatalf("the job is stuck at %v, want a pending event or timer; log: %q", now, w.log)
 	}
 	return slices.Min(times)
 }
 
 var signalNames = map[syscall.Signal]string{syscall.SIGTERM: "TERM", syscall.SIGINT: "INT", syscall.SIGHUP: "HUP", syscall.SIGKILL: "KILL"}
 
-func (w *world) deliver(now time.Duration, send Send) {
+func (w *simulation) deliver(now time.Duration, send Send) {
 	for _, p := range w.all {
 		selected := map[Target]bool{Everyone: true, Group: !p.daemon, Daemons: p.daemon, Background: p.background}[send.To]
 		if p.dead || !selected || (send.Signal == syscall.SIGTERM && len(p.terms) > 0) {
@@ -133,111 +136,109 @@ func (w *world) deliver(now time.Duration, send Send) {
 		switch end := now + p.cleanup; {
 		case send.Signal == syscall.SIGINT && p.background:
 		case send.Signal == syscall.SIGKILL, p.cleanup == 0:
-			p.ends, p.diedOf = now, send.Signal
-		case p.cleanup > 0 && (p.ends == never || end < p.ends):
-			p.ends = end
+			p.exitAt, p.killedBy = now, send.Signal
+		case p.cleanup > 0 && (p.exitAt == never || end < p.exitAt):
+			p.exitAt = end
 		}
 	}
 }
 
-func (w *world) record(now time.Duration, what string) {
+func (w *simulation) record(now time.Duration, what string) {
 	w.log = append(w.log, fmt.Sprintf("%v %s", now.Seconds(), what))
 }
 
-func TestEndings(t *testing.T) {
+func TestShutdownSignalSequences(t *testing.T) {
 	const term, interrupt, hangup = syscall.SIGTERM, syscall.SIGINT, syscall.SIGHUP
 	script := func(others ...*process) []*process { return append([]*process{{name: "sh"}}, others...) }
-	finished := func(others ...*process) []*process { return append([]*process{{name: "sh", ends: s}}, others...) }
-	deaf := func() *process { return &process{name: "deaf", cleanup: -1} }
-	daemon := func() *process { return &process{name: "daemon", daemon: true, ends: 100 * s} }
+	finished := func(others ...*process) []*process { return append([]*process{{name: "sh", exitAt: s}}, others...) }
+	stubborn := func() *process { return &process{name: "stubborn", cleanup: -1} }
+	daemon := func() *process { return &process{name: "daemon", daemon: true, exitAt: 100 * s} }
 	for name, c := range map[string]struct {
-		world
+		simulation
 		want string
 	}{
-		"the end of the script shortens nothing": {
-			world{events: []event{{at: s}}, all: script(&process{name: "step", daemon: true, cleanup: 9 * s})},
+		"exit of the main process does not shorten the grace period": {
+			simulation{events: []event{{at: s}}, all: script(&process{name: "step", daemon: true, cleanup: 9 * s})},
 			"1 TERM sh; 1 TERM step; 10 over",
 		},
-		"a second reason neither repeats nor prolongs": {
-			world{events: []event{{at: s}, {at: 5 * s}, {6 * s, term}}, all: script(deaf())},
-			"1 TERM sh; 1 TERM deaf; 11 KILL deaf; 11 over",
+		"second request neither repeats SIGTERM nor extends the grace period": {
+			simulation{events: []event{{at: s}, {at: 5 * s}, {6 * s, term}}, all: script(stubborn())},
+			"1 TERM sh; 1 TERM stubborn; 11 KILL stubborn; 11 over",
 		},
-		"the lease cuts the grace": {
-			world{lease: Lease{3 * s, 4 * s}, events: []event{{at: s}}, all: script(deaf())},
-			"1 TERM sh; 1 TERM deaf; 4 KILL deaf; 4 over",
+		"lease deadline shortens the grace period": {
+			simulation{lease: Lease{3 * s, 4 * s}, events: []event{{at: s}}, all: script(stubborn())},
+			"1 TERM sh; 1 TERM stubborn; 4 KILL stubborn; 4 over",
 		},
-		"a silent holder": {
-			world{lease: Lease{3 * s, 8 * s}, all: script(deaf())},
-			"3 TERM sh; 3 TERM deaf; 8 KILL deaf; 8 over",
+		"job is terminated if the lease is not renewed": {
+			simulation{lease: Lease{3 * s, 8 * s}, all: script(stubborn())},
+			"3 TERM sh; 3 TERM stubborn; 8 KILL stubborn; 8 over",
 		},
-		"the two signals of timeout are one": {
-			world{events: []event{{s, term}, {s + s/2, term}}, all: []*process{{name: "job", cleanup: 30 * s}}},
+		"two signals within a second count as one": {
+			simulation{events: []event{{s, term}, {s + s/2, term}}, all: []*process{{name: "job", cleanup: 30 * s}}},
 			"1 TERM job; 31 over",
 		},
-		"a later signal kills": {
-			world{events: []event{{s, term}, {2 * s, interrupt}}, all: []*process{deaf(), daemon()}},
-			"1 TERM deaf; 1 TERM daemon; 2 KILL deaf; 2 over",
+		"later second signal causes SIGKILL": {
+			simulation{events: []event{{s, term}, {2 * s, interrupt}}, all: []*process{stubborn(), daemon()}},
+			"1 TERM stubborn; 1 TERM daemon; 2 KILL stubborn; 2 over",
 		},
-		"after a signal the grace begins when the first process ends": {
-			world{events: []event{{s, term}}, all: []*process{{name: "sh", cleanup: 4 * s}, deaf()}},
-			"1 TERM sh; 1 TERM deaf; 15 KILL deaf; 15 over",
+		"after a signal the grace period starts when the main process exits": {
+			simulation{events: []event{{s, term}}, all: []*process{{name: "sh", cleanup: 4 * s}, stubborn()}},
+			"1 TERM sh; 1 TERM stubborn; 15 KILL stubborn; 15 over",
 		},
-		"Ctrl-C spares a clean-up, and ends what ignores it": {
-			world{events: []event{{s, interrupt}}, all: script(&process{name: "step", cleanup: 9 * s}, &process{name: "bg", background: true})},
+		"Ctrl-C allows cleanup and terminates background processes": {
+			simulation{events: []event{{s, interrupt}}, all: script(&process{name: "step", cleanup: 9 * s}, &process{name: "bg", background: true})},
 			"1 INT sh; 1 INT step; 1 INT bg; 1 TERM bg; 10 over",
 		},
 		"Ctrl-C at the job's own terminal": {
-			world{all: []*process{{name: "sh", ends: s, diedOf: interrupt}, daemon(), deaf()}},
-			"1 TERM daemon; 11 TERM deaf; 21 KILL deaf; 21 over",
+			simulation{all: []*process{{name: "sh", exitAt: s, killedBy: interrupt}, daemon(), stubborn()}},
+			"1 TERM daemon; 11 TERM stubborn; 21 KILL stubborn; 21 over",
 		},
-		"a reload ends nothing": {
-			world{events: []event{{s, hangup}}, all: []*process{{name: "nginx", cleanup: -1, ends: 3 * s}, daemon()}},
+		"handled SIGHUP terminates nothing": {
+			simulation{events: []event{{s, hangup}}, all: []*process{{name: "nginx", cleanup: -1, exitAt: 3 * s}, daemon()}},
 			"1 HUP nginx; 3 over",
 		},
-		"a hangup ends daemons": {
-			world{events: []event{{s, hangup}}, all: script(&process{name: "daemon", daemon: true, cleanup: -1})},
+		"fatal SIGHUP terminates daemons": {
+			simulation{events: []event{{s, hangup}}, all: script(&process{name: "daemon", daemon: true, cleanup: -1})},
 			"1 HUP sh; 1 TERM daemon; 21 KILL daemon; 21 over",
 		},
-		"a last writer may finish": {
-			world{all: finished(&process{name: "tee", ends: 9 * s}, daemon())},
+		"leftover process may finish within the grace period": {
+			simulation{all: finished(&process{name: "tee", exitAt: 9 * s}, daemon())},
 			"9 over",
 		},
-		"leftovers in the group are ended": {
-			world{all: finished(deaf(), daemon())},
-			"11 TERM deaf; 21 KILL deaf; 21 over",
+		"leftover processes in the group are terminated": {
+			simulation{all: finished(stubborn(), daemon())},
+			"11 TERM stubborn; 21 KILL stubborn; 21 over",
 		},
-		"a loss meanwhile ends daemons too": {
-			world{events: []event{{at: 12 * s}}, all: finished(deaf(), daemon())},
-			"11 TERM deaf; 12 TERM daemon; 22 KILL deaf; 22 over",
+		"lease loss during cleanup also terminates daemons": {
+			simulation{events: []event{{at: 12 * s}}, all: finished(stubborn(), daemon())},
+			"11 TERM stubborn; 12 TERM daemon; 22 KILL stubborn; 22 over",
 		},
-		"leave": {world{leftovers: LeaveAll, all: finished(deaf(), daemon())}, "1 over"},
-		"wait":  {world{leftovers: WaitForAll, all: finished(daemon())}, "100 over"},
-		"kill": {
-			world{leftovers: TerminateDaemons, all: finished(&process{name: "tee", ends: 4 * s}, daemon())},
+		"LeaveAll leaves all processes running": {simulation{leftovers: LeaveAll, all: finished(stubborn(), daemon())}, "1 over"},
+		"WaitForAll waits for daemons":          {simulation{leftovers: WaitForAll, all: finished(daemon())}, "100 over"},
+		"TerminateDaemons terminates daemons after the group exits": {
+			simulation{leftovers: TerminateDaemons, all: finished(&process{name: "tee", exitAt: 4 * s}, daemon())},
 			"4 TERM daemon; 4 over",
 		},
-		"a signal ends the wait for leftovers": {
-			world{leftovers: WaitForAll, events: []event{{5 * s, interrupt}}, all: finished(daemon())},
+		"signal interrupts the wait for leftover processes": {
+			simulation{leftovers: WaitForAll, events: []event{{5 * s, interrupt}}, all: finished(daemon())},
 			"5 TERM daemon; 5 over",
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			c.run(t)
-			if got := strings.Join(c.log, "; "); got != c.want {
-				t.Errorf("got  %s\nwant %s", got, c.want)
-			}
+			assert.Equal(t, c.want, strings.Join(c.log, "; "), "signals sent, with times in seconds")
 		})
 	}
 }
 
-func randomWorld(r *rand.Rand) *world {
+func randomSimulation(r *rand.Rand) *simulation {
 	moment := func() time.Duration { return time.Duration(1+r.IntN(80)) * s / 2 }
-	w := &world{leftovers: Leftovers(r.IntN(4)), lease: Lease{Term: 2 * moment()}}
+	w := &simulation{leftovers: Leftovers(r.IntN(4)), lease: Lease{Term: 2 * moment()}}
 	w.lease.Kill = w.lease.Term + moment()/2
 	for i := range 1 + r.IntN(4) {
 		w.all = append(w.all, &process{
 			name: fmt.Sprint("p", i), daemon: i > 0 && r.IntN(2) == 0, background: i > 0 && r.IntN(3) == 0,
-			ends: []time.Duration{never, moment()}[r.IntN(2)], cleanup: []time.Duration{-1, 0, moment() / 3}[r.IntN(3)],
+			exitAt: []time.Duration{never, moment()}[r.IntN(2)], cleanup: []time.Duration{-1, 0, moment() / 3}[r.IntN(3)],
 		})
 	}
 	var at time.Duration
@@ -248,31 +249,31 @@ func randomWorld(r *rand.Rand) *world {
 	return w
 }
 
-func TestPromisesHoldForRandomJobs(t *testing.T) {
+func TestShutdownInvariantsHoldForRandomJobs(t *testing.T) {
 	testkind.Slow(t)
 	for seed := range uint64(20000) {
-		w := randomWorld(rand.New(rand.NewPCG(seed, 0)))
+		w := randomSimulation(rand.New(rand.NewPCG(seed, 0)))
 		w.run(t)
-		stops, toldToEnd := 0, w.lease.Term < w.overAt
+		stops, stopRequested := 0, w.lease.Term < w.overAt
 		for _, e := range w.events {
 			if e.at < w.overAt && (e.signal == syscall.SIGTERM || e.signal == syscall.SIGINT) {
 				stops++
 			}
-			toldToEnd = toldToEnd || (e.at < w.overAt && e.signal != syscall.SIGHUP)
+			stopRequested = stopRequested || (e.at < w.overAt && e.signal != syscall.SIGHUP)
 		}
-		broken := func(promise string) { t.Fatalf("seed %d: %s: %q", seed, promise, w.log) }
+		fail := func(violation string) { t.Fatalf("seed %d: %s: %q", seed, violation, w.log) }
 		if w.overAt > w.lease.Kill {
-			broken("the job has run past its lease")
+			fail("the job has run past its lease")
 		}
 		for _, p := range w.all {
-			hurried := p.ends == w.lease.Kill || (stops > 0 && len(w.events) > 1)
+			killedEarly := p.exitAt == w.lease.Kill || (stops > 0 && len(w.events) > 1)
 			switch {
-			case !p.dead && (toldToEnd || w.leftovers == WaitForAll || w.leftovers == TerminateDaemons || (!p.daemon && w.leftovers != LeaveAll)):
-				broken("the job is over while " + p.name + " runs")
-			case p.diedOf == syscall.SIGKILL && !hurried && (len(p.terms) == 0 || p.ends < p.terms[0]+grace):
-				broken(p.name + " had no SIGTERM and whole grace")
-			case len(p.terms) > 0 && len(w.events) == 0 && p.terms[0] < min(w.lease.Term, w.all[0].ends):
-				broken("a healthy job was stopped")
+			case !p.dead && (stopRequested || w.leftovers == WaitForAll || w.leftovers == TerminateDaemons || (!p.daemon && w.leftovers != LeaveAll)):
+				fail("the job is over while " + p.name + " runs")
+			case p.killedBy == syscall.SIGKILL && !killedEarly && (len(p.terms) == 0 || p.exitAt < p.terms[0]+grace):
+				fail(p.name + " was killed without SIGTERM and a full grace period")
+			case len(p.terms) > 0 && len(w.events) == 0 && p.terms[0] < min(w.lease.Term, w.all[0].exitAt):
+				fail("a healthy job was stopped")
 			}
 		}
 	}

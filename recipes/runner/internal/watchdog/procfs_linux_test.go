@@ -6,13 +6,14 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 )
 
-func TestBothWaysToListChildrenFindOne(t *testing.T) {
+func TestChildrenAndProcScanBothFindChild(t *testing.T) {
 	child := exec.Command("sleep", "1000")
-	if err := child.Start(); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, child.Start())
 	defer child.Wait()
 	defer child.Process.Kill()
 	want := []int{child.Process.Pid}
@@ -32,18 +33,15 @@ func TestJobInAnotherControlGroupIsNotPartOfTheUnit(t *testing.T) {
 		"1:cpu:/\n0::/user.slice/session-7.scope\n":       false,
 		"1:cpu:/\n0::/system.slice/job.service-2.scope\n": false,
 		"1:cpu:/\n0::/\n": false,
-		"":                false, // a hidden process
+		"":                false, // the process's cgroup file is not readable
 	} {
-		if got := isWithinCgroups([]byte(groups), []byte(unit)); got != want {
-			t.Errorf("%q: %v", groups, got)
-		}
+		assert.Equal(t, want, isWithinCgroups([]byte(groups), []byte(unit)), "isWithinCgroups(%q)", groups)
 	}
-	if !isInOwnUnit(os.Getpid()) {
-		t.Error("this process is outside its own unit")
-	}
+	assert.True(t, isInOwnUnit(os.Getpid()), "isInOwnUnit of this process")
 }
 
-// FuzzProcessName: a process chooses its own name, which must not pass for its other fields.
+// FuzzProcessName checks that parseStat never mistakes part of a process name for another field of /proc/PID/stat.
+// A process can choose any name.
 func FuzzProcessName(f *testing.F) {
 	for _, name := range []string{"sleep", "", "a) Z 1 1 (", "x\n)"} {
 		f.Add(name)
@@ -51,8 +49,11 @@ func FuzzProcessName(f *testing.F) {
 	f.Fuzz(func(t *testing.T, name string) {
 		parseStat([]byte(name))
 		p, ok := parseStat([]byte("7 (" + name + ") S 5 6" + strings.Repeat(" 1", 45) + "\n"))
-		if !ok || p.PID != 7 || p.Name != name || p.Parent != 5 || p.Group != 6 || p.isZombie {
-			t.Errorf("%+v %v", p, ok)
-		}
+		assert.True(t, ok, "parseStat with the name %q: success", name)
+		assert.Equal(t, 7, p.PID, "parseStat with the name %q: PID", name)
+		assert.Equal(t, name, p.Name, "parseStat with the name %q: Name", name)
+		assert.Equal(t, 5, p.Parent, "parseStat with the name %q: Parent", name)
+		assert.Equal(t, 6, p.Group, "parseStat with the name %q: Group", name)
+		assert.False(t, p.isZombie, "parseStat with the name %q: isZombie", name)
 	})
 }

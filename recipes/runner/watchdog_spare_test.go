@@ -1,0 +1,58 @@
+//go:build unix
+
+package runner_test
+
+import (
+	"fmt"
+	"os"
+	"syscall"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/recipes/runner"
+)
+
+// envSpareWatchdog names the environment variable that makes a holder process start a spare watchdog and print its
+// PID. The value selects whether that watchdog is then used, stopped or killed.
+const envSpareWatchdog = "RUNNER_TEST_PREPARED"
+
+func prepareWatchdog(state string) {
+	if state == "" {
+		return
+	}
+	stop := runner.PrepareGuard()
+	pid, err := runner.AwaitSpareGuard()
+	switch {
+	case err != nil:
+		fmt.Fprintln(os.Stderr, err)
+	case state == "stopped":
+		stop()
+	case state == "killed":
+		for syscall.Kill(pid, syscall.SIGKILL) == nil { // repeat until the process has been reaped
+			_, _ = syscall.Wait4(pid, nil, syscall.WNOHANG, nil)
+			time.Sleep(time.Millisecond)
+		}
+	}
+	fmt.Println(pid)
+}
+
+func TestJobHasWatchdogEvenIfSpareIsStoppedOrKilled(t *testing.T) {
+	testkind.Slow(t)
+	t.Parallel()
+	for _, state := range []string{"used", "stopped", "killed"} {
+		t.Run(state, func(t *testing.T) {
+			h := startHolder(t, `echo $PPID; echo $$; exec sleep 1000`, envSpareWatchdog+"="+state)
+			pids := h.pids(t, 3)
+			prepared, parent := pids[0], pids[1]
+			used := state == "used"
+			assert.Equal(t, used, parent == prepared, "whether the spare watchdog %v is the job's parent %v", prepared, parent)
+			assert.Equal(t, used, isAlive(t, prepared), "whether the spare watchdog is alive")
+			require.NoError(t, h.Process.Kill())
+			h.assertExitBeforeRelease(t, pids[2:])
+		})
+	}
+}

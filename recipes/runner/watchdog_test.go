@@ -1,0 +1,192 @@
+//go:build unix
+
+package runner_test
+
+import (
+	"bufio"
+	"context"
+	"fmt"
+	"os"
+	"os/exec"
+	"strings"
+	"syscall"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
+	"github.com/zooctl/zooctl/localcluster/clustertest"
+	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/ops/wire"
+	"github.com/zooctl/zooctl/ops/wire/wiretest"
+	"github.com/zooctl/zooctl/recipes/lease"
+	"github.com/zooctl/zooctl/recipes/runner"
+)
+
+// envHolder names the environment variable that makes the test binary run its arguments under a lease on /held. Its
+// value is the connection string.
+const envHolder = "RUNNER_TEST_HOLD"
+
+// envLongGrace names the environment variable that gives the holder's job ample time to handle SIGTERM.
+const envLongGrace = "RUNNER_TEST_LONG_GRACE"
+
+// envShortSession names the environment variable that reduces the holder's session timeout to ten seconds.
+const envShortSession = "RUNNER_TEST_SHORT"
+
+func holderMain(servers string) int {
+	ctx, timeout, grace := context.Background(), testwait.SessionTimeout, 200*time.Millisecond
+	if os.Getenv(envLongGrace) != "" {
+		grace = testwait.Timeout
+	}
+	if os.Getenv(envShortSession) != "" {
+		timeout = 10 * time.Second
+	}
+	prepareWatchdog(os.Getenv(envSpareWatchdog))
+	c, err := ops.Dial(ctx, ops.Config{Servers: strings.Split(servers, ","), SessionTimeout: timeout, ConnectTimeout: testwait.Timeout})
+	if err != nil {
+		fmt.Fprintln(os.Stderr, err)
+		return 1
+	}
+	defer c.Close()
+	node, err := c.Create(ctx, "/held", nil, ops.CreateOptions{Ephemeral: true})
+	if err != nil {
+		fmt.Fprintln(os.Stderr, err)
+		return 1
+	}
+	l := lease.Keep(c, node, 0)
+	defer l.Stop()
+	o, err := runner.Run(ctx, runner.Command{
+		Argv: os.Args[1:], Stdout: os.Stdout, Stderr: os.Stderr, Grace: grace,
+		OnMessage: func(line string) { fmt.Fprintln(os.Stderr, line) },
+	}, l)
+	if err != nil {
+		fmt.Fprintln(os.Stderr, err)
+	}
+	if o.Lost {
+		return 79
+	}
+	return o.Code
+}
+
+// holder is a child process that runs holderMain.
+type holder struct {
+	*exec.Cmd
+	lines  *bufio.Reader
+	proxy  *wiretest.Proxy // carries the holder's connection to the server
+	c      *ops.Conn       // the test's own session
+	events <-chan ops.Event
+}
+
+func startHolder(t *testing.T, script string, env ...string) *holder {
+	t.Helper()
+	servers := clustertest.Start(t, 3)
+	exe, err := os.Executable()
+	require.NoError(t, err, "Executable")
+	h := &holder{Cmd: exec.Command(exe, "sh", "-c", script), proxy: wiretest.NewProxy(t, clustertest.First(servers))}
+	h.Env = append(append(os.Environ(), envHolder+"="+h.proxy.Addr), env...)
+	h.Stderr = os.Stderr
+	out, err := h.StdoutPipe()
+	require.NoError(t, err, "StdoutPipe")
+	require.NoError(t, h.Start())
+	t.Cleanup(func() { _ = h.Process.Kill(); _ = h.Wait() })
+	h.lines = bufio.NewReader(out)
+	h.c, err = ops.Dial(t.Context(), ops.Config{Servers: strings.Split(servers, ","), SessionTimeout: testwait.SessionTimeout, ConnectTimeout: testwait.Timeout})
+	require.NoError(t, err, "Dial")
+	t.Cleanup(func() { _ = h.c.Close() })
+	return h
+}
+
+// pids reads n PIDs from the script's output, one per line, and then sets a watch on /held.
+func (h *holder) pids(t *testing.T, n int) (pids []int) {
+	t.Helper()
+	for range n {
+		line, err := h.lines.ReadString('\n')
+		var pid int
+		_, bad := fmt.Sscan(line, &pid)
+		require.NoError(t, err, "reading a PID")
+		require.NoError(t, bad, "parsing the PID in %q", line)
+		require.GreaterOrEqual(t, pid, 2, "PID")
+		pids = append(pids, pid)
+	}
+	require.NoError(t, h.c.Sync(t.Context(), "/held"))
+	_, ok, events, err := h.c.ExistsW(t.Context(), "/held")
+	require.NoError(t, err, "ExistsW")
+	require.True(t, ok, "/held must exist")
+	h.events = events
+	return pids
+}
+
+// assertExitBeforeRelease waits until /held is deleted and checks that the given processes have exited by then. It
+// also checks that the session was closed instead of being left to expire.
+func (h *holder) assertExitBeforeRelease(t *testing.T, pids []int) {
+	t.Helper()
+	select {
+	case ev := <-h.events:
+		for _, pid := range pids {
+			assert.False(t, isAlive(t, pid), "process %v must exit before the event %v", pid, ev)
+		}
+	case <-time.After(testwait.Timeout):
+		t.Fatal("timed out waiting until /held is deleted")
+	}
+	assert.NotZero(t, h.proxy.Counts()[wire.OpCloseSession], "closeSession requests")
+}
+
+// startDaemon is a shell fragment that starts a process outside the job's process group. The process prints its
+// PID.
+const startDaemon = `exec 3>&1; setsid sh -c 'echo $$ >&3; exec sleep 1000' & `
+
+// TestJobDoesNotOutliveLeaseOfStoppedHolder sends SIGSTOP to the lease holder. Its watchdog process must terminate
+// the job before the session expires.
+func TestJobDoesNotOutliveLeaseOfStoppedHolder(t *testing.T) {
+	testkind.Timed(t)
+	t.Parallel()
+	h := startHolder(t, `echo $$; sleep 1000 & echo $!; wait`, envShortSession+"=1")
+	pids := h.pids(t, 2)
+	require.NoError(t, h.Process.Signal(syscall.SIGSTOP))
+	select {
+	case ev := <-h.events:
+		for _, pid := range pids {
+			assert.False(t, isAlive(t, pid), "process %v must exit before the event %v", pid, ev)
+		}
+	case <-time.After(testwait.Timeout):
+		t.Fatal("timed out waiting until the stopped holder's session expires")
+	}
+	require.NoError(t, h.Process.Signal(syscall.SIGCONT))
+	err := h.Wait()
+	assert.Equal(t, 79, h.ProcessState.ExitCode(), "exit code of the holder (Wait returned %v)", err)
+}
+
+// TestSIGTERMAlsoTerminatesDaemons checks that SIGTERM to the holder also terminates a process that has left the
+// command's process group.
+func TestSIGTERMAlsoTerminatesDaemons(t *testing.T) {
+	testkind.Linux(t, "elsewhere a job is only its process group")
+	t.Parallel()
+	h := startHolder(t, `echo $$; `+startDaemon+` wait`)
+	pids := h.pids(t, 2)
+	require.NoError(t, h.Process.Signal(syscall.SIGTERM))
+	h.assertExitBeforeRelease(t, pids)
+}
+
+// TestKilledHolderLeavesNoProcessOrSession checks that after the holder gets SIGKILL, its watchdog terminates all
+// of the job's processes and then closes the session.
+func TestKilledHolderLeavesNoProcessOrSession(t *testing.T) {
+	t.Parallel()
+	for name, script := range map[string]string{
+		"process group": `echo $$; sleep 1000 & echo $!; wait`,
+		"ignores TERM":  `trap "" TERM; echo $$; sleep 1000 & echo $!; wait`,
+		"daemon":        `echo $$; ` + startDaemon + ` wait`,
+	} {
+		t.Run(name, func(t *testing.T) {
+			if name == "daemon" {
+				testkind.Linux(t, "elsewhere a job is only its process group")
+			}
+			h := startHolder(t, script)
+			pids := h.pids(t, 2)
+			require.NoError(t, h.Process.Signal(syscall.SIGKILL))
+			h.assertExitBeforeRelease(t, pids)
+		})
+	}
+}
