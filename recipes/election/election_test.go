@@ -5,14 +5,18 @@ import (
 	"errors"
 	"fmt"
 	"iter"
-	"reflect"
 	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/localcluster"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
@@ -24,95 +28,86 @@ import (
 	"github.com/zooctl/zooctl/recipes/runner"
 )
 
-const patience = clustertest.Patience
+// dialer returns a function that opens sessions with long timeouts.
+func dialer(servers string) watch.Dial { return dialerWithTimeout(servers, testwait.Timeout) }
 
-// dialer opens sessions that live for as long as the servers allow.
-func dialer(servers string) watch.Dial { return dialerFor(servers, 20*time.Second) }
-
-func dialerFor(servers string, connect time.Duration) watch.Dial {
+func dialerWithTimeout(servers string, connect time.Duration) watch.Dial {
 	return func(ctx context.Context, seen int64) (*ops.Conn, error) {
-		return ops.Dial(ctx, ops.Config{Servers: strings.Split(servers, ","), SessionTimeout: 40 * time.Second, ConnectTimeout: connect, Seen: seen})
+		return ops.Dial(ctx, ops.Config{Servers: strings.Split(servers, ","), SessionTimeout: testwait.SessionTimeout, ConnectTimeout: connect, Seen: seen})
 	}
 }
 
 func dial(t *testing.T, servers string) *ops.Conn {
 	t.Helper()
-	return clustertest.Dial(t, servers, 40*time.Second)
+	return clustertest.Dial(t, servers, testwait.SessionTimeout)
 }
 
-// candidate stands for election at /e under a name.
+// candidate is a participant in the election at /e.
 type candidate struct {
 	c    *ops.Conn
 	held chan *recipes.Held
 }
 
-func stand(t *testing.T, servers, id string, looker *ops.Conn) *candidate {
+func startCandidate(t *testing.T, servers, id string, observer *ops.Conn) *candidate {
 	t.Helper()
 	k := &candidate{dial(t, servers), make(chan *recipes.Held, 1)}
-	before := len(standing(t, looker))
+	before := len(candidates(t, observer))
 	done := make(chan struct{})
-	ctx := t.Context() // ends before the cleanup
+	ctx := t.Context() // canceled before the cleanup functions run
 	go func() {
 		defer close(done)
 		h, err := recipes.Acquire(ctx, k.c, "/e", recipes.LockOptions{Kind: recipes.Latch, Data: []byte(id)})
 		if err == nil {
 			k.held <- h
 		} else if ctx.Err() == nil {
-			t.Errorf("%s: %v", id, err)
+			t.Errorf("Acquire for candidate %v: %v", id, err)
 		}
 	}()
 	t.Cleanup(func() { <-done })
-	clustertest.Until(t, id+" stands", func() bool { return len(standing(t, looker)) > before })
+	testwait.Until(t, id+" has joined the election", func() bool { return len(candidates(t, observer)) > before })
 	return k
 }
 
-// leads waits until it leads.
-func (k *candidate) leads(t *testing.T) *recipes.Held {
+// awaitLeadership waits until the candidate becomes the leader.
+func (k *candidate) awaitLeadership(t *testing.T) *recipes.Held {
 	t.Helper()
 	select {
 	case h := <-k.held:
 		return h
-	case <-time.After(patience):
-		t.Fatal("it does not lead")
+	case <-time.After(testwait.Timeout):
+		t.Fatal("timed out waiting until the candidate becomes the leader")
 		return nil
 	}
 }
 
-func (k *candidate) waits() bool { return len(k.held) == 0 }
+func (k *candidate) isWaiting() bool { return len(k.held) == 0 }
 
-func standing(t *testing.T, c *ops.Conn) []recipes.Queued {
+func candidates(t *testing.T, c *ops.Conn) []recipes.Queued {
 	t.Helper()
-	queue, err := recipes.Contenders(t.Context(), c, "/e")
-	if err != nil {
-		t.Fatal(err)
-	}
+	queue := must.Get(recipes.Contenders(t.Context(), c, "/e"))(t)
 	return queue
 }
 
-func current(t *testing.T, c *ops.Conn) string {
+func leaderID(t *testing.T, c *ops.Conn) string {
 	t.Helper()
-	l, err := election.Current(t.Context(), c, "/e")
-	if err != nil {
-		t.Fatal(err)
-	}
+	l := must.Get(election.Current(t.Context(), c, "/e"))(t)
 	if l == nil {
 		return "-"
 	}
 	return l.ID
 }
 
-// TestLeaderSurvivesReconnects has three stand for election while the leader of the servers is killed and started
-// again, and the next one is paused and resumed, so that they reconnect: the same one leads all
-// the time, and no candidate makes a new znode. Then leadership goes on by a release, by a request to resign, and by
-// the end of a session, to one after the other.
+// TestLeaderSurvivesReconnects forces three candidates to reconnect by killing and pausing ZooKeeper servers. The
+// elected candidate and all candidate znodes must stay the same. The test then checks that leadership passes to the
+// next candidate after a release, a resignation and a session expiry.
 func TestLeaderSurvivesReconnects(t *testing.T) {
 	t.Parallel()
 	cluster, servers := clustertest.Cluster(t, 3)
-	looker := dial(t, servers)
-	a := stand(t, servers, "a", looker)
-	held := a.leads(t)
-	b, c := stand(t, servers, "b", looker), stand(t, servers, "c", looker)
-	before := standing(t, looker)
+	observer := dial(t, servers)
+	a := startCandidate(t, servers, "a", observer)
+	held := a.awaitLeadership(t)
+	b, c := startCandidate(t, servers, "b", observer), startCandidate(t, servers, "c", observer)
+	before := candidates(t, observer)
 	for _, step := range []struct {
 		name  string
 		do    func(context.Context, []string) (localcluster.Status, error)
@@ -121,115 +116,91 @@ func TestLeaderSurvivesReconnects(t *testing.T) {
 		{"kill", cluster.Kill, "leader"}, {"start", cluster.Start, "all"}, {"pause", cluster.Pause, "leader"}, {"resume", cluster.Resume, "all"},
 	} {
 		status, err := step.do(t.Context(), []string{step.nodes})
-		if err != nil {
-			t.Fatalf("%s: %v", step.name, err)
-		}
-		for _, conn := range []*ops.Conn{a.c, b.c, c.c, looker} {
+		require.NoError(t, err, "%v %v", step.name, step.nodes)
+		for _, conn := range []*ops.Conn{a.c, b.c, c.c, observer} {
 			for _, n := range status.Nodes {
 				if n.State == "paused" && n.Address == conn.Server() {
-					conn.Cut() // or it would wait until it takes the server for dead
+					conn.Cut() // reconnect now instead of waiting for the read timeout
 				}
 			}
-			clustertest.Until(t, "all are connected", func() bool { return conn.Sync(t.Context(), "/e") == nil })
+			testwait.Until(t, "the client has reconnected", func() bool { return conn.Sync(t.Context(), "/e") == nil })
 		}
-		if !b.waits() || !c.waits() || held.Err() != nil {
-			t.Fatalf("%s: b waits: %v, c waits: %v, a has lost it: %v", step.name, b.waits(), c.waits(), held.Err())
-		}
+		require.True(t, b.isWaiting(), "after %v: b must still be waiting", step.name)
+		require.True(t, c.isWaiting(), "after %v: c must still be waiting", step.name)
+		require.NoError(t, held.Err(), "after %v: a must still be the leader", step.name)
 	}
-	if after := standing(t, looker); !reflect.DeepEqual(after, before) {
-		t.Errorf("they stand as %+v, before as %+v", after, before)
-	}
+	assert.Equal(t, before, candidates(t, observer), "candidates after the reconnects")
 
-	// A release.
-	if err := held.Release(t.Context()); err != nil {
-		t.Fatal(err)
-	}
-	held = b.leads(t)
-	if got := current(t, looker); got != "b" || !c.waits() {
-		t.Errorf("%s leads, c waits: %v", got, c.waits())
-	}
-	// A handoff: b goes on until its work has ended.
+	// Candidate a releases its leadership, and b takes over.
+	require.NoError(t, held.Release(t.Context()))
+	held = b.awaitLeadership(t)
+	assert.Equal(t, "b", leaderID(t, observer), "leader after the release")
+	assert.True(t, c.isWaiting(), "c must still be waiting")
+	// Candidate b is asked to resign, but stays the leader until it calls Release.
 	term, stop := election.Term(t.Context(), b.c, held.Node())
 	defer stop()
 	resigned := make(chan error, 1)
-	l, err := election.Current(t.Context(), looker, "/e")
-	if err != nil {
-		t.Fatal(err)
-	}
-	go func() { resigned <- election.Resign(t.Context(), looker, l, false, false) }()
+	l := must.Get(election.Current(t.Context(), observer, "/e"))(t)
+	go func() { resigned <- election.Resign(t.Context(), observer, l, false, false) }()
 	select {
 	case <-term.Done():
-	case <-time.After(patience):
-		t.Fatal("b was not asked")
+	case <-time.After(testwait.Timeout):
+		t.Fatal("timed out waiting until b is asked to resign")
 	}
-	if !errors.Is(context.Cause(term), election.ErrResign) || !c.waits() || len(resigned) > 0 {
-		t.Errorf("%v; c waits: %v", context.Cause(term), c.waits())
-	}
-	if err := held.Release(t.Context()); err != nil {
-		t.Fatal(err)
-	}
-	if err := <-resigned; err != nil {
-		t.Error(err)
-	}
-	held = c.leads(t)
-	// A crash: what is left of the process is its session, until the test ends it.
-	d := stand(t, servers, "d", looker)
-	if err := c.c.SessionHandle().End(t.Context()); err != nil {
-		t.Fatal(err)
-	}
-	d.leads(t)
-	clustertest.Until(t, "c knows", func() bool { return held.Err() != nil })
-	if got := current(t, looker); got != "d" {
-		t.Errorf("%s leads", got)
-	}
+	assert.ErrorIs(t, context.Cause(term), election.ErrResign, "cancellation cause of the term")
+	assert.True(t, c.isWaiting(), "c must wait until b releases")
+	assert.Empty(t, resigned, "Resign must block until b releases")
+	require.NoError(t, held.Release(t.Context()))
+	assert.NoError(t, <-resigned, "Resign")
+	held = c.awaitLeadership(t)
+	// Simulate a crash of candidate c by closing its session.
+	d := startCandidate(t, servers, "d", observer)
+	require.NoError(t, c.c.SessionHandle().End(t.Context()))
+	d.awaitLeadership(t)
+	testwait.Until(t, "c notices that it has lost the leadership", func() bool { return held.Err() != nil })
+	assert.Equal(t, "d", leaderID(t, observer), "leader after the session expiry")
 }
 
-// TestResignNowAsksFirst: the znode of a leader that listens is not deleted, however long its
-// work takes to end. That of a leader that does not listen is.
-func TestResignNowAsksFirst(t *testing.T) {
+// TestForcedResignDeletesOnlyUnresponsiveLeader checks that a forced Resign waits for a leader that acknowledges
+// the request, and deletes the znode of a leader that does not.
+func TestForcedResignDeletesOnlyUnresponsiveLeader(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
-	looker := dial(t, servers)
+	observer := dial(t, servers)
 	proxy := wiretest.NewProxy(t, servers)
 	resign := func() <-chan error {
-		l, err := election.Current(t.Context(), looker, "/e")
-		if err != nil || l == nil {
-			t.Fatal(l, err)
-		}
+		l, err := election.Current(t.Context(), observer, "/e")
+		require.NoError(t, err, "Current")
+		require.NotNil(t, l, "Current")
 		c, resigned := dial(t, proxy.Addr), make(chan error, 1)
 		go func() { resigned <- election.Resign(t.Context(), c, l, true, false) }()
 		return resigned
 	}
 
-	defer election.SetAnswerTime(patience)()
-	a := stand(t, servers, "a", looker)
-	held := a.leads(t)
+	defer election.SetAckTimeout(testwait.Timeout)()
+	a := startCandidate(t, servers, "a", observer)
+	held := a.awaitLeadership(t)
 	term, stop := election.Term(t.Context(), a.c, held.Node())
 	resigned := resign()
 	<-term.Done()
-	clustertest.Until(t, "the leader answers", func() bool {
-		stat, err := looker.Stat(t.Context(), held.Node())
+	testwait.Until(t, "the leader acknowledges the request", func() bool {
+		stat, err := observer.Stat(t.Context(), held.Node())
 		return err == nil && stat.Version == 2
 	})
 	stop()
-	if err := held.Release(t.Context()); err != nil {
-		t.Fatal(err)
-	}
-	if err := <-resigned; err != nil || proxy.Counts()[wire.OpDelete] != 0 {
-		t.Errorf("a leader that listens: %v, %v", err, proxy.Counts())
-	}
+	require.NoError(t, held.Release(t.Context()))
+	assert.NoError(t, <-resigned, "Resign of a responsive leader")
+	assert.Zero(t, proxy.Counts()[wire.OpDelete], "delete requests sent by Resign")
 
-	election.SetAnswerTime(50 * time.Millisecond)
-	held = stand(t, servers, "b", looker).leads(t)
-	if err := <-resign(); err != nil {
-		t.Error(err)
-	}
-	clustertest.Until(t, "the leader that does not listen has lost its znode", func() bool { return held.Err() != nil })
+	election.SetAckTimeout(50 * time.Millisecond)
+	held = startCandidate(t, servers, "b", observer).awaitLeadership(t)
+	assert.NoError(t, <-resign(), "Resign of an unresponsive leader")
+	testwait.Until(t, "the unresponsive leader has lost its znode", func() bool { return held.Err() != nil })
 }
 
-// names returns the leaders that Follow yields, "-" for none.
-func names(leaders iter.Seq2[*election.Leader, error]) iter.Seq2[string, error] {
+// leaderIDs converts the leaders that Follow yields to their IDs. It yields "-" when there is no leader.
+func leaderIDs(leaders iter.Seq2[*election.Leader, error]) iter.Seq2[string, error] {
 	return func(yield func(string, error) bool) {
 		for l, err := range leaders {
 			id := "-"
@@ -243,115 +214,98 @@ func names(leaders iter.Seq2[*election.Leader, error]) iter.Seq2[string, error] 
 	}
 }
 
-// TestEveryLeaderIsReported: every leader is reported once, whatever the other candidates do.
-func TestEveryLeaderIsReported(t *testing.T) {
+func TestFollowReportsEachLeaderOnce(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	servers := clustertest.Start(t, 3)
 	c := dial(t, servers)
-	next, stop := iter.Pull2(names(election.Follow(t.Context(), dialer(servers), "/e", nil)))
+	next, stop := iter.Pull2(leaderIDs(election.Follow(t.Context(), dialer(servers), "/e", nil)))
 	defer stop()
 	expect := func(want string) {
 		t.Helper()
-		if id, err, _ := next(); id != want || err != nil {
-			t.Fatalf("%q leads, %v; want %q", id, err, want)
-		}
+		id, err, _ := next()
+		require.Equal(t, want, id, "next leader")
+		require.NoError(t, err, "Follow")
 	}
 	expect("-")
-	a := stand(t, servers, "a", c)
+	a := startCandidate(t, servers, "a", c)
 	expect("a")
-	b := stand(t, servers, "b", c)
-	if err := a.leads(t).Release(t.Context()); err != nil {
-		t.Fatal(err)
-	}
+	b := startCandidate(t, servers, "b", c)
+	require.NoError(t, a.awaitLeadership(t).Release(t.Context()))
 	expect("b")
-	if err := b.leads(t).Release(t.Context()); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, b.awaitLeadership(t).Release(t.Context()))
 	expect("-")
 }
 
-// TestFollowOutlivesSessions: the end of a session and the absence of all servers do not end Follow, and
-// people are told once of the latter.
-func TestFollowOutlivesSessions(t *testing.T) {
+// TestFollowLeaderSurvivesSessionExpiryAndOutage checks that Follow continues after a session expiry and a full
+// outage, and that it reports the outage only once.
+func TestFollowLeaderSurvivesSessionExpiryAndOutage(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	cluster, servers := clustertest.Cluster(t, 1)
 	c := dial(t, servers)
 	var session atomic.Pointer[ops.Conn]
-	noted := func(ctx context.Context, seen int64) (*ops.Conn, error) {
-		connect := 20 * time.Second
+	recordingDial := func(ctx context.Context, seen int64) (*ops.Conn, error) {
+		connect := testwait.Timeout
 		if seen > 0 {
-			connect = 3 * time.Second // after which it says that there is no server
+			connect = 3 * time.Second // Follow reports the outage after this timeout
 		}
-		conn, err := dialerFor(servers, connect)(ctx, seen)
+		conn, err := dialerWithTimeout(servers, connect)(ctx, seen)
 		session.Store(conn)
 		return conn, err
 	}
-	told := make(chan string, 100)
+	messages := make(chan string, 100)
 	leaders := make(chan string, 100)
 	done := make(chan struct{})
-	ctx := t.Context() // ends before the cleanup
+	ctx := t.Context() // canceled before the cleanup functions run
 	go func() {
 		defer close(done)
-		for id, err := range names(election.Follow(ctx, noted, "/e", func(line string) { told <- line })) {
+		for id, err := range leaderIDs(election.Follow(ctx, recordingDial, "/e", func(line string) { messages <- line })) {
 			leaders <- fmt.Sprint(id, " ", err)
 		}
 	}()
 	t.Cleanup(func() { <-done })
-	hear := func(from chan string) string {
+	receive := func(from chan string) string {
 		t.Helper()
 		select {
 		case line := <-from:
 			return line
-		case <-time.After(patience):
-			t.Fatal("nothing is told")
+		case <-time.After(testwait.Timeout):
+			t.Fatal("timed out waiting for a leader or a message from Follow")
 			return ""
 		}
 	}
 	expect := func(want string) {
 		t.Helper()
-		if got := hear(leaders); got != want {
-			t.Fatalf("%q leads, want %q", got, want)
-		}
+		require.Equal(t, want, receive(leaders), "next leader and error from Follow")
 	}
 	expect("- <nil>")
-	if err := session.Load().SessionHandle().End(t.Context()); err != nil {
-		t.Fatal(err)
-	}
-	stand(t, servers, "a", c)
+	require.NoError(t, session.Load().SessionHandle().End(t.Context()))
+	startCandidate(t, servers, "a", c)
 	expect("a <nil>")
-	for len(told) > 0 {
-		<-told // a slow machine may have had it wait before
+	for len(messages) > 0 {
+		<-messages // on a slow machine, Follow may already have reported a delay
 	}
-	if _, err := cluster.Kill(t.Context(), []string{"all"}); err != nil {
-		t.Fatal(err)
-	}
-	gone := hear(told)
-	if _, err := cluster.Start(t.Context(), []string{"all"}); err != nil {
-		t.Fatal(err)
-	}
-	if back := hear(told); back == gone {
-		t.Errorf("told again: %s", back)
-	}
+	_, err := cluster.Kill(t.Context(), []string{"all"})
+	require.NoError(t, err, "Kill")
+	gone := receive(messages)
+	_, err = cluster.Start(t.Context(), []string{"all"})
+	require.NoError(t, err, "Start")
+	assert.NotEqual(t, gone, receive(messages), "the message after the restart must not repeat the outage message")
 	if len(leaders) > 0 {
-		t.Errorf("another leader: %s", <-leaders)
+		t.Errorf("Follow reported the leader %v, want no change", <-leaders)
 	}
 }
 
-// TestFollowNamesNoFormerLeader follows an election from a server that has just been resumed, and so is behind the
-// others: it has the server catch up before it reads anything, and never names a leader of the
-// past.
-func TestFollowNamesNoFormerLeader(t *testing.T) {
+// TestFollowNeverReportsStaleLeader connects Follow to a server that lags behind because it was paused. Follow must
+// sync before its first read, so that it never reports a former leader.
+func TestFollowNeverReportsStaleLeader(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	const rounds = 5
 	cluster, servers := clustertest.Cluster(t, 3)
 	list := strings.Split(servers, ",")
-	status, err := cluster.Status(t.Context())
-	if err != nil {
-		t.Fatal(err)
-	}
+	status := must.Get(cluster.Status(t.Context()))(t)
 	behind := 0
 	for i, n := range status.Nodes {
 		if n.State == "follower" {
@@ -363,46 +317,38 @@ func TestFollowNamesNoFormerLeader(t *testing.T) {
 	node := []string{fmt.Sprint(behind + 1)}
 	elect := func(id string) {
 		t.Helper()
-		for _, q := range standing(t, writer) {
-			if err := writer.Delete(t.Context(), q.Node, ops.Any); err != nil {
-				t.Fatal(err)
-			}
+		for _, q := range candidates(t, writer) {
+			require.NoError(t, writer.Delete(t.Context(), q.Node, ops.Any))
 		}
 		_, err := writer.Create(t.Context(), "/e/_c_5b7d64d4-4b5f-4a34-b2e6-3df5a2d0b1d6-latch-", []byte(id), ops.CreateOptions{Sequential: true, Parents: true})
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err, "Create")
 	}
 	for round := range rounds {
 		elect(fmt.Sprintf("old %d", round))
-		if _, err := cluster.Pause(t.Context(), node); err != nil {
-			t.Fatal(err)
-		}
+		_, err := cluster.Pause(t.Context(), node)
+		require.NoError(t, err, "Pause")
 		elect(fmt.Sprintf("new %d", round))
 		p := wiretest.NewProxy(t, list[behind])
 		p.Hold()
-		told := make(chan string, 1)
+		messages := make(chan string, 1)
 		go func() {
-			for id, err := range names(election.Follow(t.Context(), dialer(p.Addr), "/e", nil)) {
-				told <- fmt.Sprint(id, " ", err)
+			for id, err := range leaderIDs(election.Follow(t.Context(), dialer(p.Addr), "/e", nil)) {
+				messages <- fmt.Sprint(id, " ", err)
 				return
 			}
 		}()
-		if _, err := cluster.Resume(t.Context(), node); err != nil {
-			t.Fatal(err)
-		}
-		clustertest.Until(t, "it asks for something", func() bool { return len(p.Peek()) > 0 })
-		if asked := p.Peek(); asked[wire.OpSync] != 1 || len(asked) != 1 {
-			t.Errorf("before the server has caught up it asks for %v", asked)
-		}
+		_, err = cluster.Resume(t.Context(), node)
+		require.NoError(t, err, "Resume")
+		testwait.Until(t, "Follow sends its first request", func() bool { return len(p.Peek()) > 0 })
+		asked := p.Peek()
+		assert.Equal(t, 1, asked[wire.OpSync], "sync requests")
+		assert.Len(t, asked, 1, "request types sent before the sync reply")
 		p.Release()
 		select {
-		case got := <-told:
-			if want := fmt.Sprintf("new %d <nil>", round); got != want {
-				t.Errorf("%s, want %s", got, want)
-			}
-		case <-time.After(patience):
-			t.Fatal("no leader was reported")
+		case got := <-messages:
+			assert.Equal(t, fmt.Sprintf("new %d <nil>", round), got, "first leader and error from Follow")
+		case <-time.After(testwait.Timeout):
+			t.Fatal("timed out waiting until Follow reports a leader")
 		}
 	}
 }
@@ -412,17 +358,17 @@ func TestTermEndsWhenLeadershipIsLost(t *testing.T) {
 		t.Run(loss, func(t *testing.T) {
 			ensemble := clustertest.New(t)
 			proxy, other := ensemble.Proxy(), ensemble.Connect()
-			leader := stand(t, proxy.Servers(), "a", other)
-			held := leader.leads(t)
+			leader := startCandidate(t, proxy.Servers(), "a", other)
+			held := leader.awaitLeadership(t)
 			term, stop := election.Term(t.Context(), leader.c, held.Node())
 			defer stop()
 			if loss == "expired" {
 				proxy.Fault("expire sync once")
-				_ = leader.c.Sync(t.Context(), "/") // fires the rule
+				_ = leader.c.Sync(t.Context(), "/") // triggers the injected session expiry
 			} else if err := other.Delete(t.Context(), held.Node(), ops.Any); err != nil {
-				t.Fatal(err)
+				t.Fatalf("deleting the leader's znode: %v", err)
 			}
-			clustertest.Until(t, "the term ends", func() bool { return term.Err() != nil })
+			testwait.Until(t, "the term ends", func() bool { return term.Err() != nil })
 			if cause := context.Cause(term); !errors.Is(cause, runner.ErrNoLease) {
 				t.Errorf("the term ended with %v, want %v", cause, runner.ErrNoLease)
 			}

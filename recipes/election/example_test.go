@@ -10,10 +10,10 @@ import (
 	"github.com/zooctl/zooctl/recipes/election"
 )
 
-// A candidate leads once Acquire returns, and any client can ask for its name.
+// A candidate is the leader once Acquire returns. Any client can look up the leader's ID with Current.
 func Example() {
 	ctx := context.Background()
-	conn, stop := clustertest.Sandbox() // a program calls ops.Dial
+	conn, stop := clustertest.Sandbox() // a real program would call ops.Dial
 	defer stop()
 
 	held, err := recipes.Acquire(ctx, conn, "/scheduler", recipes.LockOptions{Kind: recipes.Latch, Data: []byte("web1")})

@@ -2,8 +2,9 @@ package election
 
 import "time"
 
-// SetAnswerTime changes how long a leader may take to answer, and returns what undoes that.
-func SetAnswerTime(d time.Duration) (restore func()) {
+// SetAckTimeout sets how long Resign waits for the leader's acknowledgment. The returned function restores the
+// previous value.
+func SetAckTimeout(d time.Duration) (restore func()) {
 	was := ackTimeout
 	ackTimeout = d
 	return func() { ackTimeout = was }

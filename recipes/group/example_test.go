@@ -13,7 +13,7 @@ import (
 // A service announces its address, and a client finds it.
 func Example() {
 	ctx := context.Background()
-	conn, stop := clustertest.Sandbox() // a program calls ops.Dial
+	conn, stop := clustertest.Sandbox() // a real program would call ops.Dial
 	defer stop()
 
 	serving, leave := context.WithCancel(ctx)

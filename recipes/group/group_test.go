@@ -4,13 +4,16 @@ import (
 	"context"
 	"errors"
 	"os"
-	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/watch"
@@ -20,16 +23,16 @@ import (
 
 func TestMain(m *testing.M) { os.Exit(clustertest.Main(m)) }
 
-// stay keeps m in the group /g, until leave is called or the test ends.
-type stay struct {
+// runningMember is a Member.Stay call for the group /g. It runs until leave is called or the test finishes.
+type runningMember struct {
 	joined chan *ops.Conn
 	done   chan error
 	leave  context.CancelFunc
 }
 
-func begin(t *testing.T, c *ops.Conn, m *group.Member) *stay {
-	ctx, cancel := context.WithTimeout(t.Context(), clustertest.Patience)
-	s := &stay{joined: make(chan *ops.Conn, 100), done: make(chan error, 1), leave: cancel}
+func startMember(t *testing.T, c *ops.Conn, m *group.Member) *runningMember {
+	ctx, cancel := context.WithTimeout(t.Context(), testwait.Timeout)
+	s := &runningMember{joined: make(chan *ops.Conn, 100), done: make(chan error, 1), leave: cancel}
 	m.Joined = func(c *ops.Conn) { s.joined <- c }
 	ended := make(chan struct{})
 	go func() {
@@ -40,168 +43,133 @@ func begin(t *testing.T, c *ops.Conn, m *group.Member) *stay {
 	return s
 }
 
-func (s *stay) in(t *testing.T) {
+func (s *runningMember) awaitJoined(t *testing.T) {
 	t.Helper()
 	select {
 	case <-s.joined:
 	case err := <-s.done:
-		t.Fatalf("does not join: %v", err)
+		t.Fatalf("Stay returned %v, want the member to join", err)
 	}
 }
 
-func owner(t *testing.T, c *ops.Conn, id string) int64 {
+func ownerSession(t *testing.T, c *ops.Conn, id string) int64 {
 	t.Helper()
-	if err := c.Sync(t.Context(), "/g"); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, c.Sync(t.Context(), "/g"))
 	stat, _, err := c.Exists(t.Context(), "/g/"+id)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err, "Exists")
 	return stat.EphemeralOwner
 }
 
-// TestRestartWithTheSameID: a member that crashes and starts again joins when the znode of its
-// first session is gone.
-func TestRestartWithTheSameID(t *testing.T) {
+// TestRestartedMemberWaitsForItsOldZnode checks that a member that restarts after a crash joins once the znode of
+// its previous session is gone.
+func TestRestartedMemberWaitsForItsOldZnode(t *testing.T) {
 	t.Parallel()
 	s := clustertest.Start(t, 3)
 	other, crashed, c := clustertest.Dial(t, s), clustertest.Dial(t, s), clustertest.Dial(t, s)
-	if _, err := crashed.Create(t.Context(), "/g/a", nil, ops.CreateOptions{Ephemeral: true, Parents: true}); err != nil {
-		t.Fatal(err)
-	}
+	_, err := crashed.Create(t.Context(), "/g/a", nil, ops.CreateOptions{Ephemeral: true, Parents: true})
+	require.NoError(t, err, "Create")
 	unique := &group.Member{ID: "a", Unique: true}
-	if err := unique.Stay(t.Context(), other, "/g"); !errors.Is(err, recipes.ErrBusy) {
-		t.Errorf("there is another: %v", err)
-	}
-	told := make(chan string, 10)
-	again := begin(t, c, &group.Member{ID: "a", OnMessage: func(line string) { told <- line }})
-	if line := <-told; !strings.Contains(line, "already") {
-		t.Errorf("%q", line)
-	}
-	if got := owner(t, other, "a"); got != crashed.SessionID() {
-		t.Errorf("the znode is of session %x", got)
-	}
-	if err := crashed.Close(); err != nil {
-		t.Fatal(err)
-	}
-	again.in(t)
-	if got := owner(t, other, "a"); got != c.SessionID() {
-		t.Errorf("the znode is of session %x", got)
-	}
+	assert.ErrorIs(t, unique.Stay(t.Context(), other, "/g"), recipes.ErrBusy, "Stay with Unique and an ID that is in use")
+	messages := make(chan string, 10)
+	again := startMember(t, c, &group.Member{ID: "a", OnMessage: func(line string) { messages <- line }})
+	assert.Contains(t, <-messages, "already", "message of the waiting member")
+	assert.Equal(t, crashed.SessionID(), ownerSession(t, other, "a"), "owner of the znode while the old session is alive")
+	require.NoError(t, crashed.Close())
+	again.awaitJoined(t)
+	assert.Equal(t, c.SessionID(), ownerSession(t, other, "a"), "owner of the znode after the old session is closed")
 	again.leave()
-	if err := <-again.done; !errors.Is(err, context.Canceled) {
-		t.Error(err)
-	}
-	if got := owner(t, other, "a"); got != 0 {
-		t.Errorf("it has not left: session %x", got)
-	}
+	assert.ErrorIs(t, <-again.done, context.Canceled, "canceled Stay")
+	assert.Zero(t, ownerSession(t, other, "a"), "owner of the znode after the member has left")
 }
 
-// TestDeletedMemberJoinsAgain: a member whose znode is deleted, or replaced, is on the list again.
+// TestDeletedMemberJoinsAgain checks that a member recreates its znode whenever another client deletes it.
 func TestDeletedMemberJoinsAgain(t *testing.T) {
 	t.Parallel()
 	s := clustertest.Start(t, 3)
 	other, c := clustertest.Dial(t, s), clustertest.Dial(t, s)
-	m := begin(t, c, &group.Member{ID: "a"})
+	m := startMember(t, c, &group.Member{ID: "a"})
 	for range 3 {
-		m.in(t)
-		if err := other.Delete(t.Context(), "/g/a", ops.Any); err != nil {
-			t.Fatal(err)
-		}
+		m.awaitJoined(t)
+		require.NoError(t, other.Delete(t.Context(), "/g/a", ops.Any))
 	}
-	m.in(t)
-	if got := owner(t, other, "a"); got != c.SessionID() {
-		t.Errorf("the znode is of session %x", got)
-	}
+	m.awaitJoined(t)
+	assert.Equal(t, c.SessionID(), ownerSession(t, other, "a"), "owner of the recreated znode")
 }
 
-// TestSessionLost: nothing is made for a session that is over, and the member joins with
-// the next.
-func TestSessionLost(t *testing.T) {
+// TestMemberCanRejoinAfterSessionExpiry checks that Stay fails and leaves no znode when its session expires, and
+// that the same ID can join on a new session.
+func TestMemberCanRejoinAfterSessionExpiry(t *testing.T) {
 	t.Parallel()
 	s := clustertest.Start(t, 3)
 	other, c := clustertest.Dial(t, s), clustertest.Dial(t, s)
-	m := begin(t, c, &group.Member{ID: "a"})
-	m.in(t)
-	clustertest.Until(t, "the client knows", func() bool {
-		if err := c.SessionHandle().End(t.Context()); err != nil {
-			t.Fatal(err)
-		}
+	m := startMember(t, c, &group.Member{ID: "a"})
+	m.awaitJoined(t)
+	testwait.Until(t, "the client notices that its session has expired", func() bool {
+		require.NoError(t, c.SessionHandle().End(t.Context()))
 		return c.Err() != nil
 	})
-	if err := <-m.done; !errors.Is(err, ops.ErrSessionExpired) {
-		t.Errorf("%v", err)
-	}
-	if got := owner(t, other, "a"); got != 0 {
-		t.Errorf("the znode is of session %x", got)
-	}
-	begin(t, clustertest.Dial(t, s), &group.Member{ID: "a"}).in(t)
+	assert.ErrorIs(t, <-m.done, ops.ErrSessionExpired, "Stay on an expired session")
+	assert.Zero(t, ownerSession(t, other, "a"), "owner of the znode after the expiry")
+	startMember(t, clustertest.Dial(t, s), &group.Member{ID: "a"}).awaitJoined(t)
 }
 
-// TestOnlyHealthyMembersAreInTheGroup: a member is in the group only while it is healthy.
 func TestOnlyHealthyMembersAreInTheGroup(t *testing.T) {
 	t.Parallel()
 	s := clustertest.Start(t, 1)
 	other := clustertest.Dial(t, s)
-	var well atomic.Bool
-	m := begin(t, clustertest.Dial(t, s), &group.Member{ID: "a", Every: time.Millisecond, Health: func(context.Context) error {
-		if !well.Load() {
-			return errors.New("ill")
+	var healthy atomic.Bool
+	m := startMember(t, clustertest.Dial(t, s), &group.Member{ID: "a", Every: time.Millisecond, Health: func(context.Context) error {
+		if !healthy.Load() {
+			return errors.New("unhealthy")
 		}
 		return nil
 	}})
 	for range 3 {
-		if _, err := group.Gather(t.Context(), other, "/g", 1, true); !errors.Is(err, recipes.ErrBusy) {
-			t.Errorf("there is a member: %v", err)
-		}
-		well.Store(true)
-		m.in(t)
-		if n, err := group.Gather(t.Context(), other, "/g", 1, false); err != nil || n != 1 {
-			t.Errorf("%d: %v", n, err)
-		}
-		well.Store(false)
-		clustertest.Until(t, "it is off the list", func() bool { return owner(t, other, "a") == 0 })
+		_, err := group.Gather(t.Context(), other, "/g", 1, true)
+		assert.ErrorIs(t, err, recipes.ErrBusy, "Gather while the only member is unhealthy")
+		healthy.Store(true)
+		m.awaitJoined(t)
+		n, err := group.Gather(t.Context(), other, "/g", 1, false)
+		assert.NoError(t, err, "Gather while the member is healthy")
+		assert.Equal(t, 1, n, "Gather while the member is healthy")
+		healthy.Store(false)
+		testwait.Until(t, "the unhealthy member has left", func() bool { return ownerSession(t, other, "a") == 0 })
 	}
 }
 
-// TestChangesAreReportedAcrossSessions: all changes of a group are reported, though the session is lost again and again.
-func TestChangesAreReportedAcrossSessions(t *testing.T) {
+// TestGroupChangesAreReportedAcrossSessions checks that Follow reports every membership change, even if its session
+// expires before each one.
+func TestGroupChangesAreReportedAcrossSessions(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	s := clustertest.Start(t, 3)
 	other := clustertest.Dial(t, s)
-	begin(t, clustertest.Dial(t, s), &group.Member{ID: "a", Data: []byte("1")}).in(t)
+	startMember(t, clustertest.Dial(t, s), &group.Member{ID: "a", Data: []byte("1")}).awaitJoined(t)
 	var last atomic.Pointer[ops.Conn]
 	dial := func(ctx context.Context, seen int64) (*ops.Conn, error) {
-		c, err := ops.Dial(ctx, ops.Config{Servers: strings.Split(s, ","), SessionTimeout: 30 * time.Second, Seen: seen})
+		c, err := ops.Dial(ctx, ops.Config{Servers: strings.Split(s, ","), SessionTimeout: testwait.SessionTimeout, ConnectTimeout: testwait.Timeout, Seen: seen})
 		last.Store(c)
 		return c, err
 	}
-	ctx, cancel := context.WithTimeout(t.Context(), clustertest.Patience)
+	ctx, cancel := context.WithTimeout(t.Context(), testwait.Timeout)
 	defer cancel()
 	want := []string{"created a 1", "created b 2", "changed a 3", "deleted b"}
 	var got []string
-	var b *stay
+	var b *runningMember
 	for c, err := range group.Follow(ctx, dial, "/g", nil) {
-		if err != nil {
-			t.Fatalf("after %q: %v", got, err)
-		}
-		says := string(c.Kind) + " " + c.ID
+		require.NoError(t, err, "Follow after the events %q", got)
+		event := string(c.Kind) + " " + c.ID
 		if c.Kind != watch.Deleted {
-			says += " " + string(c.Data)
+			event += " " + string(c.Data)
 		}
-		got = append(got, says)
-		if err := last.Load().SessionHandle().End(ctx); err != nil { // each change comes after a lost session
-			t.Fatal(err)
-		}
+		got = append(got, event)
+		require.NoError(t, last.Load().SessionHandle().End(ctx)) // expire the session before the next change
 		switch len(got) {
 		case 1:
-			b = begin(t, clustertest.Dial(t, s), &group.Member{ID: "b", Data: []byte("2")})
+			b = startMember(t, clustertest.Dial(t, s), &group.Member{ID: "b", Data: []byte("2")})
 		case 2:
-			if _, err := other.Set(ctx, "/g/a", []byte("3"), ops.Any); err != nil {
-				t.Fatal(err)
-			}
+			_, err := other.Set(ctx, "/g/a", []byte("3"), ops.Any)
+			require.NoError(t, err, "Set")
 		case 3:
 			b.leave()
 		case 4:
@@ -211,21 +179,15 @@ func TestChangesAreReportedAcrossSessions(t *testing.T) {
 			break
 		}
 	}
-	if !slices.Equal(got, want) {
-		t.Errorf("%q, want %q", got, want)
-	}
+	assert.Equal(t, want, got, "events from Follow")
 }
 
-func TestMemberNeedsNoIDAndNoInterval(t *testing.T) {
+func TestMemberHasDefaultIDAndHealthInterval(t *testing.T) {
 	t.Parallel()
 	c := clustertest.Dial(t, clustertest.Start(t, 1))
-	s := begin(t, c, &group.Member{Health: func(context.Context) error { return nil }})
-	s.in(t)
-	if got := owner(t, c, recipes.Who()); got != c.SessionID() {
-		t.Errorf("the member belongs to the session %x", got)
-	}
+	s := startMember(t, c, &group.Member{Health: func(context.Context) error { return nil }})
+	s.awaitJoined(t)
+	assert.Equal(t, c.SessionID(), ownerSession(t, c, recipes.Who()), "owner of the znode with the default ID")
 	s.leave()
-	if err := <-s.done; !errors.Is(err, context.Canceled) {
-		t.Error(err)
-	}
+	assert.ErrorIs(t, <-s.done, context.Canceled, "canceled Stay")
 }

@@ -4,11 +4,14 @@ package hold_test
 
 import (
 	"context"
-	"errors"
 	"os"
 	"path/filepath"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes"
@@ -17,15 +20,12 @@ import (
 
 func TestMain(m *testing.M) { os.Exit(clustertest.Main(m)) }
 
-// TestFileSaysThatTheLockIsHeld: the file says which lock a keeper holds, and for as long as it does that it is
-// held.
-func TestFileSaysThatTheLockIsHeld(t *testing.T) {
+// TestHoldFileReflectsLockState checks that the file written by Keep describes the lock, and that Check succeeds
+// only while the lock is held.
+func TestHoldFileReflectsLockState(t *testing.T) {
 	t.Setenv("TMPDIR", t.TempDir())
 	servers := clustertest.Start(t, 1)
-	held, err := recipes.Acquire(t.Context(), clustertest.Dial(t, servers), "/l", recipes.LockOptions{})
-	if err != nil {
-		t.Fatal(err)
-	}
+	held := must.Get(recipes.Acquire(t.Context(), clustertest.Dial(t, servers), "/l", recipes.LockOptions{}))(t)
 	ctx, end := context.WithCancel(t.Context())
 	defer end()
 	files, lost, kept := make(chan string, 1), make(chan struct{}), make(chan error, 1)
@@ -33,41 +33,27 @@ func TestFileSaysThatTheLockIsHeld(t *testing.T) {
 		kept <- hold.Keep(ctx, held, func(file string) error { files <- file; return nil }, func() { close(lost) })
 	}()
 	file := <-files
-	if err := hold.Check(file); err != nil {
-		t.Error(err)
-	}
-	if h, err := hold.Read(file); err != nil || h != (hold.Holder{PID: os.Getpid(), Path: "/l", Node: held.Node(), Fence: held.Fence()}) {
-		t.Errorf("%+v %v", h, err)
-	}
-	if err := clustertest.Dial(t, servers).Delete(t.Context(), held.Node(), ops.Any); err != nil {
-		t.Fatal(err)
-	}
+	assert.NoError(t, hold.Check(file), "Check")
+	h, err := hold.Read(file)
+	assert.NoError(t, err, "Read")
+	assert.Equal(t, hold.Holder{PID: os.Getpid(), Path: "/l", Node: held.Node(), Fence: held.Fence()}, h, "Read")
+	require.NoError(t, clustertest.Dial(t, servers).Delete(t.Context(), held.Node(), ops.Any))
 	<-lost
-	if err := hold.Check(file); !errors.Is(err, hold.ErrLost) || err.Error() != "the lock is lost: "+held.Err().Error() {
-		t.Errorf("%v", err)
-	}
+	err = hold.Check(file)
+	assert.ErrorIs(t, err, hold.ErrLost, "Check after the lock znode was deleted")
+	assert.EqualError(t, err, "the lock is lost: "+held.Err().Error(), "Check after the lock znode was deleted")
 	end()
-	if err := <-kept; err != nil {
-		t.Error(err)
-	}
-	if err := hold.Check(file); !errors.Is(err, hold.ErrLost) {
-		t.Errorf("after the keeper has ended: %v", err)
-	}
+	assert.NoError(t, <-kept, "Keep")
+	assert.ErrorIs(t, hold.Check(file), hold.ErrLost, "Check after Keep has returned")
 }
 
-// TestForeignFileIsNoHeldLock: what ZOOCTL_HOLD names may be anything. It never counts as a lock that is held,
-// and no process is ended for it.
-func TestForeignFileIsNoHeldLock(t *testing.T) {
+// ZOOCTL_HOLD can name any file. An unrelated file must not count as a held lock, and Release must not signal a
+// process because of it.
+func TestCheckAndReleaseRejectUnrelatedFile(t *testing.T) {
 	for name, text := range map[string]string{"empty": "", "text": "hello", "number": "9223372036854775807\n", "json": `{"pid":1}`} {
 		file := filepath.Join(t.TempDir(), name)
-		if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
-			t.Fatal(err)
-		}
-		if err := hold.Check(file); !errors.Is(err, hold.ErrLost) {
-			t.Errorf("%s: %v", name, err)
-		}
-		if err := hold.Release(t.Context(), file); !errors.Is(err, recipes.ErrBadData) {
-			t.Errorf("%s: %v", name, err)
-		}
+		require.NoError(t, os.WriteFile(file, []byte(text), 0o600))
+		assert.ErrorIs(t, hold.Check(file), hold.ErrLost, "Check of the %v file", name)
+		assert.ErrorIs(t, hold.Release(t.Context(), file), recipes.ErrBadData, "Release of the %v file", name)
 	}
 }

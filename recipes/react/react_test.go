@@ -3,22 +3,25 @@ package react_test
 import (
 	"context"
 	"errors"
-	"fmt"
 	"iter"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
-	"time"
 
+	"github.com/stretchr/testify/assert"
+
+	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/ops/watch"
 	"github.com/zooctl/zooctl/recipes/react"
 	"github.com/zooctl/zooctl/recipes/runner"
 )
 
-// script runs a shell script for each batch; $1 is the path of its first event.
-func script(dir, text string) func([]watch.Event) runner.Command {
+// shellCommand returns an Options.Command function that runs a shell script in dir, with the event paths as its
+// arguments.
+func shellCommand(dir, text string) func([]watch.Event) runner.Command {
 	return func(events []watch.Event) runner.Command {
 		c := runner.Command{Argv: []string{"sh", "-c", text, "sh"}, Dir: dir}
 		for _, e := range events {
@@ -28,12 +31,13 @@ func script(dir, text string) func([]watch.Event) runner.Command {
 	}
 }
 
-// batches yields an event for each path; one that begins with "until " waits for a file.
+// batches yields one batch for each step, with a change event for that path. The step "until NAME" instead waits
+// until the file NAME exists in dir.
 func batches(t *testing.T, dir string, steps ...string) iter.Seq2[[]watch.Event, error] {
 	return func(yield func([]watch.Event, error) bool) {
 		for _, s := range steps {
 			if name, ok := strings.CutPrefix(s, "until "); ok {
-				await(t, filepath.Join(dir, name))
+				awaitFile(t, filepath.Join(dir, name))
 				continue
 			}
 			if !yield([]watch.Event{{Kind: watch.Changed, Path: s}}, nil) {
@@ -43,31 +47,23 @@ func batches(t *testing.T, dir string, steps ...string) iter.Seq2[[]watch.Event,
 	}
 }
 
-func await(t *testing.T, name string) {
+func awaitFile(t *testing.T, name string) {
 	t.Helper()
-	for end := time.Now().Add(time.Minute); ; time.Sleep(2 * time.Millisecond) {
-		if _, err := os.Stat(name); err == nil {
-			return
-		}
-		if time.Now().After(end) {
-			t.Errorf("no %s", name)
-			return
-		}
-	}
+	testwait.Until(t, name+" exists", func() bool {
+		_, err := os.Stat(name)
+		return err == nil
+	})
 }
 
-func log(t *testing.T, dir string) string {
+func readLog(t *testing.T, dir string) string {
 	t.Helper()
-	text, err := os.ReadFile(filepath.Join(dir, "log"))
-	if err != nil {
-		t.Fatal(err)
-	}
+	text := must.Get(os.ReadFile(filepath.Join(dir, "log")))(t)
 	return strings.Join(strings.Fields(string(text)), " ")
 }
 
-// TestChangesWhileTheCommandRuns has changes come while the command runs, which does not end by itself the first
-// time.
-func TestChangesWhileTheCommandRuns(t *testing.T) {
+// TestBusyPolicyHandlesChangesDuringCommand checks that changes that arrive while the command is running are
+// queued, are skipped or restart the command, depending on Options.Busy.
+func TestBusyPolicyHandlesChangesDuringCommand(t *testing.T) {
 	testkind.Unix(t, "sh")
 	t.Parallel()
 	for _, c := range []struct {
@@ -83,67 +79,59 @@ func TestChangesWhileTheCommandRuns(t *testing.T) {
 		t.Run(c.name, func(t *testing.T) {
 			dir := t.TempDir()
 			if c.busy == react.Skip {
-				c.steps = append(c.steps, "until started") // then it may end
+				c.steps = append(c.steps, "until started") // the command is allowed to exit after this step
 			}
 			text := `echo "$1" >> log; test "$1" != /hang || { touch started; until test -e release; do sleep 0.02; done; }`
 			seq := batches(t, dir, c.steps...)
 			release := func(yield func([]watch.Event, error) bool) {
 				seq(yield)
 				if c.busy == react.Skip {
-					if err := os.WriteFile(filepath.Join(dir, "release"), nil, 0o600); err != nil {
-						t.Error(err)
-					}
+					assert.NoError(t, os.WriteFile(filepath.Join(dir, "release"), nil, 0o600), "WriteFile")
 				}
 			}
-			code, err := react.Run(t.Context(), release, react.Options{Command: script(dir, text), Busy: c.busy, OnMessage: func(s string) { t.Log(s) }})
-			if code != 0 || err != nil {
-				t.Error(code, err)
-			}
-			if got := log(t, dir); got != c.want {
-				t.Errorf("%q, want %q", got, c.want)
-			}
+			code, err := react.Run(t.Context(), release, react.Options{Command: shellCommand(dir, text), Busy: c.busy, OnMessage: func(s string) { t.Log(s) }})
+			assert.Zero(t, code, "exit code")
+			assert.NoError(t, err, "Run")
+			assert.Equal(t, c.want, readLog(t, dir), "paths that the command ran for")
 		})
 	}
 }
 
-// TestFailedCommandIsTriedAgain goes on after a command that fails, tries again, and tells the last failure.
-func TestFailedCommandIsTriedAgain(t *testing.T) {
+// TestRunRetriesFailedCommand checks that Run retries a failed command, continues with the next batch, and returns
+// the exit code of the last failure.
+func TestRunRetriesFailedCommand(t *testing.T) {
 	testkind.Unix(t, "sh")
 	t.Parallel()
 	dir := t.TempDir()
 	text := `echo "$1" >> log; test "$1" = /good || { test "$1" = /again && test -e tried; } || { touch tried; exit 7; }`
-	code, err := react.Run(t.Context(), batches(t, dir, "/again", "/bad", "/good"), react.Options{Command: script(dir, text), Retry: 1, OnMessage: func(s string) { t.Log(s) }})
-	if code != 7 || err != nil {
-		t.Error(code, err)
-	}
-	if got := log(t, dir); got != "/again /again /bad /bad /good" {
-		t.Errorf("%q", got)
-	}
+	code, err := react.Run(t.Context(), batches(t, dir, "/again", "/bad", "/good"), react.Options{Command: shellCommand(dir, text), Retry: 1, OnMessage: func(s string) { t.Log(s) }})
+	assert.Equal(t, 7, code, "exit code")
+	assert.NoError(t, err, "Run")
+	assert.Equal(t, "/again /again /bad /bad /good", readLog(t, dir), "paths that the command ran for")
 	missing := func([]watch.Event) runner.Command { return runner.Command{Argv: []string{"no-such-command"}} }
-	if _, err := react.Run(t.Context(), batches(t, dir), react.Options{Command: missing}); !errors.Is(err, runner.ErrNotFound) {
-		t.Error(err)
-	}
+	_, err = react.Run(t.Context(), batches(t, dir), react.Options{Command: missing})
+	assert.ErrorIs(t, err, runner.ErrNotFound, "Run with a nonexistent command")
 }
 
-// TestContextEndsTheCommand ends the context while a command hangs.
-func TestContextEndsTheCommand(t *testing.T) {
+func TestCanceledContextTerminatesCommand(t *testing.T) {
 	testkind.Unix(t, "sh")
 	t.Parallel()
 	dir := t.TempDir()
 	ctx, cancel := context.WithCancelCause(t.Context())
-	why := fmt.Errorf("enough")
-	go func() {
-		await(t, filepath.Join(dir, "started"))
-		cancel(why)
-	}()
+	defer cancel(nil)
+	why := errors.New("canceled by the test")
 	text := `touch started; while :; do sleep 0.02; done`
-	_, err := react.Run(ctx, batches(t, dir, "/a", "/b"), react.Options{Command: script(dir, text), OnMessage: func(s string) { t.Log(s) }})
-	if !errors.Is(err, why) {
-		t.Error(err)
-	}
+	done := make(chan error, 1)
+	go func() {
+		_, err := react.Run(ctx, batches(t, dir, "/a", "/b"), react.Options{Command: shellCommand(dir, text), OnMessage: func(s string) { t.Log(s) }})
+		done <- err
+	}()
+	awaitFile(t, filepath.Join(dir, "started"))
+	cancel(why)
+	assert.ErrorIs(t, <-done, why, "canceled Run")
 }
 
-func TestGapWithoutAChangeRunsNothing(t *testing.T) {
+func TestReconnectWithoutChangesDoesNotRunCommand(t *testing.T) {
 	testkind.Unix(t, "sh")
 	t.Parallel()
 	gap := watch.Event{Kind: watch.Gap, Path: "gap"}
@@ -156,18 +144,16 @@ func TestGapWithoutAChangeRunsNothing(t *testing.T) {
 				}
 			}
 		}
-		_, err := react.Run(t.Context(), reconnects, react.Options{Busy: busy, Command: script(dir, `echo "$@" >>log`)})
-		if got := log(t, dir); err != nil || got != "gap /a" {
-			t.Errorf("busy %d: the command ran for %q (%v)", busy, got, err)
-		}
+		_, err := react.Run(t.Context(), reconnects, react.Options{Busy: busy, Command: shellCommand(dir, `echo "$@" >>log`)})
+		assert.NoError(t, err, "policy %v: Run", busy)
+		assert.Equal(t, "gap /a", readLog(t, dir), "policy %v: paths that the command ran for", busy)
 	}
 }
 
-func TestFailedCommandNeedsNoOnMessage(t *testing.T) {
+func TestFailedCommandWorksWithNilOnMessage(t *testing.T) {
 	testkind.Unix(t, "sh")
 	dir := t.TempDir()
-	code, err := react.Run(t.Context(), batches(t, dir, "/a"), react.Options{Command: script(dir, "exit 3")})
-	if code != 3 || err != nil {
-		t.Errorf("Run = %d, %v; want 3, nil", code, err)
-	}
+	code, err := react.Run(t.Context(), batches(t, dir, "/a"), react.Options{Command: shellCommand(dir, "exit 3")})
+	assert.Equal(t, 3, code, "exit code")
+	assert.NoError(t, err, "Run")
 }
