@@ -14,17 +14,20 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zooctl/zooctl/ops/wire/wiretest"
+	"github.com/stretchr/testify/require"
+
+	"github.com/zooctl/zooctl/internal/testutil/testport"
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
 )
 
-// apacheServers runs three servers of Apache ZooKeeper whose members can be cut off.
-func apacheServers(t *testing.T) cuttableServers {
+// startApacheEnsemble starts three Apache ZooKeeper servers that can be isolated from each other.
+func startApacheEnsemble(t *testing.T) partitionableEnsemble {
 	t.Helper()
-	e, ok := namespaced(t)
+	e, ok := startInNamespaces(t)
 	if !ok {
-		e = proxied(t)
+		e = startBehindRelays(t)
 	}
-	until(t, "the servers serve", func() bool {
+	testwait.Until(t, "all servers are ready and have a leader", func() bool {
 		serve := 0
 		for i, addr := range e.servers {
 			text := srvr(addr)
@@ -40,34 +43,30 @@ func apacheServers(t *testing.T) cuttableServers {
 	return e
 }
 
-// startApache runs a server, by way of another program if one is given. peers are the lines
-// of its configuration that name the members.
-func startApache(t *testing.T, by []string, id int, client, peers string) {
+// startApache starts one Apache ZooKeeper server. wrapper is an optional command prefix, and peers holds the
+// zoo.cfg lines that list the ensemble's members.
+func startApache(t *testing.T, wrapper []string, id int, client, peers string) {
 	t.Helper()
 	jars := "/usr/share/java/zookeeper.jar:/usr/share/java/slf4j-simple.jar"
 	if dist := os.Getenv("ZOOCTL_TEST_DIST"); dist != "" {
-		jars = filepath.Join(dist, "*") + ":" + filepath.Join(dist, "lib", "*") // a folder of jars, or a release
+		jars = filepath.Join(dist, "*") + ":" + filepath.Join(dist, "lib", "*") // dist is a directory of jars or an unpacked release
 	}
 	dir := t.TempDir()
 	cfg := fmt.Sprintf("tickTime=1000\ninitLimit=10\nsyncLimit=5\ndataDir=%s\nclientPort=%s\nclientPortAddress=127.0.0.1\nadmin.enableServer=false\n4lw.commands.whitelist=*\n%s", dir, client, peers)
 	for name, text := range map[string]string{"zoo.cfg": cfg, "myid": fmt.Sprintln(id)} {
-		if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o600); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, os.WriteFile(filepath.Join(dir, name), []byte(text), 0o600))
 	}
-	argv := append(by, "java", "-Xmx200m", "-Dorg.slf4j.simpleLogger.defaultLogLevel=warn", "-cp", jars,
+	argv := append(wrapper, "java", "-Xmx200m", "-Dorg.slf4j.simpleLogger.defaultLogLevel=warn", "-cp", jars,
 		"org.apache.zookeeper.server.quorum.QuorumPeerMain", filepath.Join(dir, "zoo.cfg"))
 	cmd := exec.Command(argv[0], argv[1:]...)
-	if err := cmd.Start(); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, cmd.Start())
 	t.Cleanup(func() { _ = cmd.Process.Kill(); _ = cmd.Wait() })
 }
 
-// proxied runs servers that reach each other through this process, which can keep to itself
-// what they say. It is for systems that allow no network namespaces. Servers tell each other
-// their true addresses, too, so that it takes them longer to give up one that is cut off.
-func proxied(t *testing.T) cuttableServers {
+// startBehindRelays starts servers that communicate through TCP relays, which can drop their traffic. It is the
+// fallback for systems without network namespaces. The servers also learn each other's real addresses, so they take
+// longer to drop an isolated member.
+func startBehindRelays(t *testing.T) partitionableEnsemble {
 	t.Helper()
 	const n = 3
 	var mute [n]atomic.Bool
@@ -75,7 +74,7 @@ func proxied(t *testing.T) cuttableServers {
 	for i := range n {
 		client[i], quorum[i], election[i] = freePort(t), freePort(t), freePort(t)
 	}
-	e := cuttableServers{leader: -1, cut: func(i int) { mute[i].Store(true) }}
+	e := partitionableEnsemble{leader: -1, isolate: func(i int) { mute[i].Store(true) }}
 	for i := range n {
 		var peers strings.Builder
 		for j := range n {
@@ -92,11 +91,11 @@ func proxied(t *testing.T) cuttableServers {
 	return e
 }
 
-// freePort is one that nothing listens on.
+// freePort returns an unused port that is reserved for this test.
 func freePort(t *testing.T) string {
 	t.Helper()
-	l := wiretest.Listen(t)
-	_ = l.Close() // the server wants it
+	l := testport.Listen(t)
+	_ = l.Close() // free the port for the server
 	_, port, _ := net.SplitHostPort(l.Addr().String())
 	return port
 }
@@ -113,20 +112,17 @@ func srvr(addr string) string {
 	return string(text)
 }
 
-// relay passes on what comes to a port of its own, which it returns, and the answers. While
-// silent says so, both are thrown away, and no connection breaks.
+// relay starts a TCP relay to the given local port and returns the relay's port. While silent returns true, the
+// relay drops the traffic in both directions but keeps the connections open.
 func relay(t *testing.T, to string, silent func() bool) (port string) {
 	t.Helper()
-	return pass(t, func() (net.Conn, error) { return net.Dial("tcp", "127.0.0.1:"+to) }, silent)
+	return relayTo(t, func() (net.Conn, error) { return net.Dial("tcp", "127.0.0.1:"+to) }, silent)
 }
 
-// pass is relay to whatever dial reaches.
-func pass(t *testing.T, dial func() (net.Conn, error), silent func() bool) (port string) {
+// relayTo is like relay, but calls dial to open each upstream connection.
+func relayTo(t *testing.T, dial func() (net.Conn, error), silent func() bool) (port string) {
 	t.Helper()
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
+	l := testport.Listen(t)
 	t.Cleanup(func() { _ = l.Close() })
 	carry := func(to, from net.Conn) {
 		defer to.Close()
@@ -144,7 +140,7 @@ func pass(t *testing.T, dial func() (net.Conn, error), silent func() bool) (port
 			}
 		}
 	}
-	go func() { // ends with the test; what it has started ends with the servers
+	go func() { // exits when the listener is closed; the copying goroutines exit when the servers stop
 		for {
 			from, err := l.Accept()
 			if err != nil {

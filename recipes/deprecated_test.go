@@ -1,23 +1,22 @@
 package recipes_test
 
 import (
-	"strings"
 	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 
 	"github.com/zooctl/zooctl/recipes"
 )
 
-func TestDeprecatedTellGetsTheWarnings(t *testing.T) {
+func TestDeprecatedTellCallbackReceivesWarnings(t *testing.T) {
 	t.Parallel()
-	server := servers(t)
+	server := startEnsemble(t)
 	var warnings string
 	opts := recipes.LockOptions{Tell: func(line string) { warnings += line }}
 	for _, permits := range []int{2, 3} {
-		if _, err := recipes.AcquirePermit(t.Context(), dial(t, server), "/s", permits, opts); err != nil {
-			t.Fatal(err)
-		}
+		_, err := recipes.AcquirePermit(t.Context(), dial(t, server), "/s", permits, opts)
+		require.NoError(t, err, "AcquirePermit")
 	}
-	if !strings.Contains(warnings, "was 2 and is 3 now") {
-		t.Errorf("Tell got %q", warnings)
-	}
+	assert.Contains(t, warnings, "was 2 and is 3 now", "warnings passed to Tell")
 }

@@ -11,10 +11,10 @@ import (
 	"github.com/zooctl/zooctl/recipes"
 )
 
-// One client at a time works under the lock.
+// This example acquires a lock and works until it finishes or loses the lock.
 func ExampleAcquire() {
 	ctx := context.Background()
-	conn, stop := clustertest.Sandbox() // a program calls ops.Dial
+	conn, stop := clustertest.Sandbox() // a real program would call ops.Dial
 	defer stop()
 
 	held, err := recipes.Acquire(ctx, conn, "/locks/report", recipes.LockOptions{Wait: time.Minute})
@@ -28,7 +28,7 @@ func ExampleAcquire() {
 	select {
 	case <-held.Lost(): // stop at once: another client may soon hold the lock
 		fmt.Println("lost:", held.Err())
-	case <-time.After(time.Millisecond): // the work; send held.Fence() with each write
+	case <-time.After(time.Millisecond): // do the work here, and send held.Fence() with each write
 		fmt.Println("done")
 	}
 	if err := held.Release(ctx); err != nil {
@@ -37,11 +37,11 @@ func ExampleAcquire() {
 	// Output: done
 }
 
-// A Place is for programs that do something else than wait for a lock: this one looks how many are
-// before it, and leaves.
+// A Place gives direct access to a lock's wait queue. This example joins the queue, counts the clients ahead of it,
+// and leaves without acquiring the lock.
 func ExamplePlace() {
 	ctx := context.Background()
-	conn, stop := clustertest.Sandbox() // a program calls ops.Dial
+	conn, stop := clustertest.Sandbox() // a real program would call ops.Dial
 	defer stop()
 
 	first, err := recipes.Enter(ctx, conn, []string{"/line"}, recipes.LockOptions{Data: []byte("ada")})
@@ -72,7 +72,7 @@ func ExamplePlace() {
 // Two clients get a permit, and a third one would have to wait.
 func ExampleAcquirePermit() {
 	ctx := context.Background()
-	conn, stop := clustertest.Sandbox() // a program calls ops.Dial
+	conn, stop := clustertest.Sandbox() // a real program would call ops.Dial
 	defer stop()
 
 	for range 3 {

@@ -13,10 +13,11 @@ import (
 	"github.com/zooctl/zooctl/recipes/runner"
 )
 
-// A command runs while both locks are held, and is ended before anyone else can get one.
+// This example runs a command while it holds two locks. If either lock is lost, the command is terminated before
+// another client can acquire that lock.
 func ExampleHeld_Run() {
 	ctx := context.Background()
-	conn, stop := clustertest.Sandbox() // a program calls ops.Dial
+	conn, stop := clustertest.Sandbox() // a real program would call ops.Dial
 	defer stop()
 
 	held, err := recipes.AcquireAll(ctx, conn, []string{"/locks/disk", "/locks/tape"}, recipes.LockOptions{})

@@ -6,49 +6,43 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
+	"github.com/zooctl/zooctl/internal/testutil/must"
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes"
 )
 
-// Short names for what every test here uses.
-const (
-	patience = clustertest.Patience
-	shortest = clustertest.Shortest
-)
+// minSessionTimeout makes the servers grant their shortest session timeout.
+const minSessionTimeout = clustertest.Shortest
 
 var (
-	dial     = clustertest.Dial
-	first    = clustertest.First
-	until    = clustertest.Until
-	children = clustertest.Children
-	watches  = clustertest.Watches
+	dial        = clustertest.Dial
+	firstServer = clustertest.First
+	children    = clustertest.Children
+	watchCount  = clustertest.Watches
 )
 
-// servers starts an ensemble.
-func servers(t *testing.T) string {
+// startEnsemble starts three servers and returns their connection string.
+func startEnsemble(t *testing.T) string {
 	t.Helper()
 	return clustertest.Start(t, 3)
 }
 
-// create makes a znode and returns its path.
+// create creates a znode and any missing parents, and returns its path.
 func create(t *testing.T, c *ops.Conn, path string, opts ops.CreateOptions) string {
 	t.Helper()
 	opts.Parents = true
-	p, err := c.Create(t.Context(), path, nil, opts)
-	if err != nil {
-		t.Fatal(err)
-	}
+	p := must.Get(c.Create(t.Context(), path, nil, opts))(t)
 	return p
 }
 
-// queue returns the first znode of each client in the queue at path.
-func queue(t *testing.T, c *ops.Conn, path string) []string {
+// queuedNodes returns the first znode of each client in the queue at path.
+func queuedNodes(t *testing.T, c *ops.Conn, path string) []string {
 	t.Helper()
-	clients, err := recipes.Contenders(t.Context(), c, path)
-	if err != nil {
-		t.Fatal(err)
-	}
+	clients := must.Get(recipes.Contenders(t.Context(), c, path))(t)
 	nodes := make([]string, len(clients))
 	for i, q := range clients {
 		nodes[i] = q.Node
@@ -56,43 +50,38 @@ func queue(t *testing.T, c *ops.Conn, path string) []string {
 	return nodes
 }
 
-// acquire asks for a lock that must be had.
+// acquire acquires the lock at path, or fails the test.
 func acquire(t *testing.T, c *ops.Conn, path string) *recipes.Held {
 	t.Helper()
-	return acquireAs(t, c, path, recipes.LockOptions{})
+	return acquireWith(t, c, path, recipes.LockOptions{})
 }
 
-func acquireAs(t *testing.T, c *ops.Conn, path string, opts recipes.LockOptions) *recipes.Held {
+func acquireWith(t *testing.T, c *ops.Conn, path string, opts recipes.LockOptions) *recipes.Held {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), patience)
+	ctx, cancel := context.WithTimeout(t.Context(), testwait.Timeout)
 	defer cancel()
-	h, err := recipes.Acquire(ctx, c, path, opts)
-	if err != nil {
-		t.Fatal(err)
-	}
+	h := must.Get(recipes.Acquire(ctx, c, path, opts))(t)
 	return h
 }
 
 func release(t *testing.T, h *recipes.Held) {
 	t.Helper()
-	if err := h.Release(t.Context()); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, h.Release(t.Context()))
 }
 
-// isLost waits for the loss of a lock.
-func isLost(t *testing.T, h *recipes.Held) error {
+// awaitLoss waits until the lock is lost and returns the reason.
+func awaitLoss(t *testing.T, h *recipes.Held) error {
 	t.Helper()
 	select {
 	case <-h.Lost():
 		return h.Err()
-	case <-time.After(patience):
-		t.Fatal("the lock is not lost")
+	case <-time.After(testwait.Timeout):
+		t.Fatal("timed out waiting until the lock is lost")
 		return nil
 	}
 }
 
-// waiter is an Acquire under way.
+// waiter is a request for a lock or permit that runs in the background.
 type waiter struct {
 	held *recipes.Held
 	err  error
@@ -100,20 +89,20 @@ type waiter struct {
 	stop context.CancelCauseFunc
 }
 
-// wait asks for a lock in the background, until the test ends. It returns when
-// it queues, as the last of n.
-func wait(t *testing.T, c *ops.Conn, path string, n int) *waiter {
+// startWaiter calls Acquire in the background and returns once the wait queue holds n clients. The call is canceled
+// when the test finishes.
+func startWaiter(t *testing.T, c *ops.Conn, path string, n int) *waiter {
 	t.Helper()
-	return waitSeenBy(t, c, c, path, n)
+	return startObservedWaiter(t, c, c, path, n)
 }
 
-// waitSeenBy is wait, with a session of its own to look for the znode.
-func waitSeenBy(t *testing.T, c, looker *ops.Conn, path string, n int) *waiter {
+// startObservedWaiter is like startWaiter, but reads the queue through the observer's session.
+func startObservedWaiter(t *testing.T, c, observer *ops.Conn, path string, n int) *waiter {
 	t.Helper()
-	return waitAs(t, c, looker, path, n, recipes.LockOptions{})
+	return startWaiterWith(t, c, observer, path, n, recipes.LockOptions{})
 }
 
-func waitAs(t *testing.T, c, looker *ops.Conn, path string, n int, opts recipes.LockOptions) *waiter {
+func startWaiterWith(t *testing.T, c, observer *ops.Conn, path string, n int, opts recipes.LockOptions) *waiter {
 	t.Helper()
 	ctx, stop := context.WithCancelCause(t.Context())
 	w := &waiter{done: make(chan struct{}), stop: stop}
@@ -125,26 +114,24 @@ func waitAs(t *testing.T, c, looker *ops.Conn, path string, n int, opts recipes.
 		stop(nil)
 		<-w.done
 	})
-	until(t, fmt.Sprintf("%d queue", n), func() bool { return len(queue(t, looker, path)) == n })
+	testwait.Until(t, fmt.Sprintf("%d clients are queued", n), func() bool { return len(queuedNodes(t, observer, path)) == n })
 	return w
 }
 
-// has waits until the lock is held.
-func (w *waiter) has(t *testing.T) *recipes.Held {
+// awaitHeld waits until the lock is held.
+func (w *waiter) awaitHeld(t *testing.T) *recipes.Held {
 	t.Helper()
 	select {
 	case <-w.done:
-	case <-time.After(patience):
-		t.Fatal("the lock is not given")
+	case <-time.After(testwait.Timeout):
+		t.Fatal("timed out waiting until the waiter acquires the lock")
 	}
-	if w.err != nil {
-		t.Fatal(w.err)
-	}
+	require.NoError(t, w.err, "the waiter's request")
 	return w.held
 }
 
-// waits says whether the lock is still waited for.
-func (w *waiter) waits() bool {
+// isWaiting reports whether the request is still blocked.
+func (w *waiter) isWaiting() bool {
 	select {
 	case <-w.done:
 		return false

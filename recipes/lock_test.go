@@ -12,22 +12,26 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/zooctl/zooctl/internal/testutil/must"
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/recipes"
 )
 
-// TestOneHolderAtATime: four contenders, each on a session of its own, read a number,
-// and write the next, under a lock. None is lost, and none meets another.
-func TestOneHolderAtATime(t *testing.T) {
+// TestLockHasOneHolderAtATime checks mutual exclusion. Four sessions increment a counter non-atomically under the
+// lock, and no update may be lost.
+func TestLockHasOneHolderAtATime(t *testing.T) {
 	t.Parallel()
 	const contenders, rounds = 4, 10
-	s := servers(t)
+	s := startEnsemble(t)
 	c := dial(t, s)
 	create(t, c, "/n", ops.CreateOptions{})
-	if _, err := c.Set(t.Context(), "/n", []byte("0"), ops.Any); err != nil {
-		t.Fatal(err)
-	}
+	_, err := c.Set(t.Context(), "/n", []byte("0"), ops.Any)
+	require.NoError(t, err, "Set")
 	var inside atomic.Int32
 	var mu sync.Mutex
 	var fences []int64
@@ -37,45 +41,30 @@ func TestOneHolderAtATime(t *testing.T) {
 		wg.Go(func() {
 			for range rounds {
 				h, err := recipes.Acquire(t.Context(), c, "/deep/er/lock", recipes.LockOptions{})
-				if err != nil {
-					t.Error(err)
+				if !assert.NoError(t, err, "Acquire") {
 					return
 				}
-				if n := inside.Add(1); n != 1 {
-					t.Errorf("%d hold the lock", n)
-				}
+				assert.Equal(t, int32(1), inside.Add(1), "concurrent lock holders")
 				mu.Lock()
 				fences = append(fences, h.Fence())
 				mu.Unlock()
-				if err := increment(t.Context(), c); err != nil {
-					t.Error(err)
-				}
+				assert.NoError(t, increment(t.Context(), c), "incrementing the counter")
 				inside.Add(-1)
-				if err := h.Release(t.Context()); err != nil {
-					t.Error(err)
-				}
+				assert.NoError(t, h.Release(t.Context()), "Release")
 			}
 		})
 	}
 	wg.Wait()
-	if d, _, err := c.Get(t.Context(), "/n"); err != nil || string(d) != strconv.Itoa(contenders*rounds) {
-		// c's server may lag behind the last write
-		if err := c.Sync(t.Context(), "/n"); err != nil {
-			t.Fatal(err)
-		}
-		if d, _, err = c.Get(t.Context(), "/n"); err != nil || string(d) != strconv.Itoa(contenders*rounds) {
-			t.Errorf("%q %v, want %d", d, err, contenders*rounds)
-		}
-	}
-	if !slices.IsSorted(fences) || len(fences) != contenders*rounds {
-		t.Errorf("fences do not grow: %v", fences)
-	}
-	if left := children(t, c, "/deep/er/lock"); len(left) != 0 {
-		t.Errorf("left: %v", left)
-	}
+	require.NoError(t, c.Sync(t.Context(), "/n")) // c's server may lag behind the last write
+	data, _, err := c.Get(t.Context(), "/n")
+	require.NoError(t, err)
+	assert.Equal(t, strconv.Itoa(contenders*rounds), string(data), "final counter value")
+	assert.IsNonDecreasing(t, fences, "fencing tokens")
+	assert.Len(t, fences, contenders*rounds, "fencing tokens")
+	assert.Empty(t, children(t, c, "/deep/er/lock"), "remaining znodes")
 }
 
-// increment is not atomic: it needs the lock.
+// increment adds 1 to the number in /n. It is not atomic, so the caller must hold the lock.
 func increment(ctx context.Context, c *ops.Conn) error {
 	if err := c.Sync(ctx, "/n"); err != nil {
 		return err
@@ -92,106 +81,91 @@ func increment(ctx context.Context, c *ops.Conn) error {
 	return err
 }
 
-var curatorsName = regexp.MustCompile(`^/l/_c_[0-9a-f]{8}-[0-9a-f]{4}-4[0-9a-f]{3}-[89ab][0-9a-f]{3}-[0-9a-f]{12}-lock-[0-9]{10}$`)
+var curatorLockName = regexp.MustCompile(`^/l/_c_[0-9a-f]{8}-[0-9a-f]{4}-4[0-9a-f]{3}-[89ab][0-9a-f]{3}-[0-9a-f]{12}-lock-[0-9]{10}$`)
 
-// TestHolderKnowsItsLock checks what a holder learns of its lock, and its znodes.
-func TestHolderKnowsItsLock(t *testing.T) {
+// TestHeldDescribesItsLockZnode checks the accessors of Held, and the name, owner and data of the lock znode.
+func TestHeldDescribesItsLockZnode(t *testing.T) {
 	t.Parallel()
-	c := dial(t, servers(t))
+	c := dial(t, startEnsemble(t))
 	h := acquire(t, c, "/l")
 	data, stat, err := c.Get(t.Context(), h.Node())
-	if err != nil {
-		t.Fatal(err)
-	}
-	if h.Path() != "/l" || !curatorsName.MatchString(h.Node()) || h.Fence() != stat.Czxid || stat.EphemeralOwner != c.SessionID() {
-		t.Errorf("%s %s %d %+v", h.Path(), h.Node(), h.Fence(), stat)
-	}
-	if !regexp.MustCompile(`^.+:[0-9]+$`).Match(data) {
-		t.Errorf("data %q", data)
-	}
-	if h.Err() != nil || !h.Deadline().After(time.Now()) || h.Deadline().After(time.Now().Add(c.SessionTimeout())) {
-		t.Errorf("%v, until %v", h.Err(), h.Deadline())
-	}
-	// A change of its data is no harm, and the watch stays.
+	require.NoError(t, err, "Get")
+	assert.Equal(t, "/l", h.Path(), "Path")
+	assert.Regexp(t, curatorLockName, h.Node(), "Node")
+	assert.Equal(t, stat.Czxid, h.Fence(), "Fence")
+	assert.Equal(t, c.SessionID(), stat.EphemeralOwner, "owner of the lock znode")
+	assert.Regexp(t, `^.+:[0-9]+$`, string(data), "default data of the lock znode")
+	assert.NoError(t, h.Err(), "Err of a held lock")
+	assert.True(t, h.Deadline().After(time.Now()), "Deadline() = %v, want a time in the future", h.Deadline())
+	assert.False(t, h.Deadline().After(time.Now().Add(c.SessionTimeout())), "Deadline() = %v, want a time within the session timeout", h.Deadline())
+	// Changing the znode's data must not cause the loss of the lock.
 	for range 2 {
-		if _, err := c.Set(t.Context(), h.Node(), []byte("changed"), ops.Any); err != nil {
-			t.Fatal(err)
-		}
+		_, err := c.Set(t.Context(), h.Node(), []byte("changed"), ops.Any)
+		require.NoError(t, err, "Set")
 	}
 	release(t, h)
-	release(t, h) // a second time is no error
+	release(t, h) // Release is idempotent
 	select {
 	case <-h.Lost():
-		t.Errorf("released is not lost: %v", h.Err())
+		t.Errorf("Lost() was closed with %v, want it to stay open after Release", h.Err())
 	default:
 	}
-	if left := children(t, c, "/l"); len(left) != 0 {
-		t.Errorf("left: %v", left)
-	}
+	assert.Empty(t, children(t, c, "/l"), "remaining znodes")
 	h, err = recipes.Acquire(t.Context(), c, "/l", recipes.LockOptions{Data: []byte("me")})
-	if err != nil {
-		t.Fatal(err)
-	}
-	if data, _, err := c.Get(t.Context(), h.Node()); err != nil || string(data) != "me" {
-		t.Errorf("%q %v", data, err)
-	}
+	require.NoError(t, err, "Acquire")
+	data, _, err = c.Get(t.Context(), h.Node())
+	assert.NoError(t, err, "Get")
+	assert.Equal(t, "me", string(data), "custom data of the lock znode")
 	release(t, h)
 }
 
-// TestWaitersKeepTheirOrder: waiters get the lock in the order of their numbers. Each has one watch, on the znode
-// before its own, so a release wakes one waiter.
+// TestWaitersKeepTheirOrder checks that waiters acquire the lock in sequence order. Each watches only its
+// predecessor, so a release wakes a single waiter.
 func TestWaitersKeepTheirOrder(t *testing.T) {
 	t.Parallel()
 	const n = 10
-	s := servers(t)
+	s := startEnsemble(t)
 	holder := acquire(t, dial(t, s), "/l")
 	var queue []*waiter
 	var conns []*ops.Conn
-	var traces []*listings
-	looker := dial(t, s)
+	var traces []*listingCounter
+	observer := dial(t, s)
 	for i := range n {
-		traces = append(traces, new(listings))
-		c, err := ops.Dial(t.Context(), ops.Config{Servers: strings.Split(s, ","), Trace: traces[i]})
-		if err != nil {
-			t.Fatal(err)
-		}
+		traces = append(traces, new(listingCounter))
+		c, err := ops.Dial(t.Context(), ops.Config{Servers: strings.Split(s, ","), SessionTimeout: testwait.SessionTimeout, ConnectTimeout: testwait.Timeout, Trace: traces[i]})
+		require.NoError(t, err, "Dial")
 		t.Cleanup(func() { _ = c.Close() })
 		conns = append(conns, c)
-		queue = append(queue, waitSeenBy(t, c, looker, "/l", i+2))
+		queue = append(queue, startObservedWaiter(t, c, observer, "/l", i+2))
 	}
-	until(t, "everyone watches one znode", func() bool { return watches(t, s) == n })
-	// One in the middle gives up: the one behind it watches the one before. (Its
-	// own watch stays until that one goes, unless its session ends before.)
+	testwait.Until(t, "each waiter watches one znode", func() bool { return watchCount(t, s) == n })
+	// Cancel a waiter in the middle, so that its successor must watch a different znode. Also close its session,
+	// because its watch would otherwise stay on the server.
 	queue[4].stop(errTest)
 	<-queue[4].done
-	if !errors.Is(queue[4].err, errTest) {
-		t.Errorf("gave up: %v", queue[4].err)
-	}
-	if err := conns[4].Close(); err != nil {
-		t.Error(err)
-	}
+	assert.ErrorIs(t, queue[4].err, errTest, "canceled Acquire")
+	assert.NoError(t, conns[4].Close(), "Close")
 	queue, traces = slices.Delete(queue, 4, 5), slices.Delete(traces, 4, 5)
-	until(t, "one has a new watch", func() bool { return watches(t, s) == n-1 })
+	testwait.Until(t, "the successor has moved its watch", func() bool { return watchCount(t, s) == n-1 })
 	before := holder
 	for i, w := range queue {
 		for j, other := range queue[i:] {
-			if !other.waits() {
-				t.Fatalf("waiter %d does not wait for its turn: %v", i+j, other.err)
+			if !other.isWaiting() {
+				t.Fatalf("Acquire of waiter %v returned %v, want it to wait for its turn", i+j, other.err)
 			}
 		}
 		release(t, before)
-		h := w.has(t)
-		if number(t, h) <= number(t, before) || h.Fence() <= before.Fence() {
-			t.Errorf("%s after %s", h.Node(), before.Node())
-		}
-		until(t, "one watch is gone", func() bool { return watches(t, s) == len(queue)-i-1 })
+		h := w.awaitHeld(t)
+		assert.Greater(t, sequenceNumber(t, h), sequenceNumber(t, before), "sequence number of the next holder")
+		assert.Greater(t, h.Fence(), before.Fence(), "fencing token of the next holder")
+		testwait.Until(t, "one watch is gone", func() bool { return watchCount(t, s) == len(queue)-i-1 })
 		before = h
 	}
 	release(t, before)
 	for i, l := range traces {
-		want := int32(2) // on arrival, and when it is its turn
+		want := int32(2) // one listing when it joins the queue, and one when it reaches the front
 		if i == 4 {
-			want++ // the one before it gave up
+			want++ // and one more because its predecessor was canceled
 		}
 		if got := l.Load(); got != want {
 			t.Errorf("waiter %d has listed the queue %d times, want %d", i, got, want)
@@ -199,23 +173,20 @@ func TestWaitersKeepTheirOrder(t *testing.T) {
 	}
 }
 
-// listings counts in a trace how often the queue was listed.
-type listings struct{ atomic.Int32 }
+// listingCounter is a trace writer that counts getChildren requests.
+type listingCounter struct{ atomic.Int32 }
 
-func (l *listings) Write(b []byte) (int, error) {
+func (l *listingCounter) Write(b []byte) (int, error) {
 	if strings.HasPrefix(string(b), wire.OpGetChildren2.String()+" ") {
 		l.Add(1)
 	}
 	return len(b), nil
 }
 
-var errTest = errors.New("ended by the test")
+var errTest = errors.New("canceled by the test")
 
-func number(t *testing.T, h *recipes.Held) int {
+func sequenceNumber(t *testing.T, h *recipes.Held) int {
 	t.Helper()
-	n, err := strconv.Atoi(h.Node()[strings.LastIndexByte(h.Node(), '-')+1:])
-	if err != nil {
-		t.Fatal(err)
-	}
+	n := must.Get(strconv.Atoi(h.Node()[strings.LastIndexByte(h.Node(), '-')+1:]))(t)
 	return n
 }

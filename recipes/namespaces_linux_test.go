@@ -12,10 +12,10 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// namespaced runs three servers of Apache ZooKeeper, each in a network namespace of its own.
-// They are joined by a bridge in a fourth one, whose ports can be switched off. Nothing of it
-// is seen by the rest of the machine. It is not ok where no namespaces can be made.
-func namespaced(t *testing.T) (e cuttableServers, ok bool) {
+// startInNamespaces starts three Apache ZooKeeper servers in separate network namespaces. A bridge in a fourth
+// namespace connects them, and disabling a bridge port isolates a server. The host's network is not affected. ok is
+// false if namespaces cannot be created.
+func startInNamespaces(t *testing.T) (e partitionableEnsemble, ok bool) {
 	t.Helper()
 	const n = 3
 	name := func(i int) string {
@@ -32,7 +32,7 @@ func namespaced(t *testing.T) (e cuttableServers, ok bool) {
 		t.Logf("no network namespaces: %v", err)
 		return e, false
 	}
-	remove := func(ns string) { _ = exec.Command("ip", "netns", "del", ns).Run() } // it goes with its last process
+	remove := func(ns string) { _ = exec.Command("ip", "netns", "del", ns).Run() } // the kernel frees the namespace when its last process exits
 	t.Cleanup(func() { remove(bridge) })
 	ip("-n %s link add bridge type bridge", bridge)
 	ip("-n %s link set bridge up", bridge)
@@ -50,17 +50,17 @@ func namespaced(t *testing.T) (e cuttableServers, ok bool) {
 		ip("-n %s link set eth0 up", ns)
 		ip("-n %s link set lo up", ns)
 		startApache(t, []string{"ip", "netns", "exec", ns}, i, "2181", peers.String())
-		// The client is with its server, on whichever side of the cut that is.
-		port := pass(t, func() (net.Conn, error) { return dialIn(ns, "127.0.0.1:2181") }, func() bool { return false })
+		// Clients connect from inside the server's namespace, so they can still reach an isolated server.
+		port := relayTo(t, func() (net.Conn, error) { return dialIn(ns, "127.0.0.1:2181") }, func() bool { return false })
 		e.servers = append(e.servers, "127.0.0.1:"+port)
 	}
 	e.leader = -1
-	e.cut = func(i int) { ip("-n %s link set port%d down", bridge, i+1) }
+	e.isolate = func(i int) { ip("-n %s link set port%d down", bridge, i+1) }
 	return e, true
 }
 
-// dialIn connects to an address within a network namespace. A socket stays in the one in which
-// it was made.
+// dialIn connects to addr from the network namespace ns. A socket stays in the namespace where it was created, so
+// any goroutine can use the connection.
 func dialIn(ns, addr string) (net.Conn, error) {
 	type result struct {
 		conn net.Conn
@@ -68,7 +68,7 @@ func dialIn(ns, addr string) (net.Conn, error) {
 	}
 	done := make(chan result)
 	go func() {
-		runtime.LockOSThread() // for good: the thread ends with the goroutine
+		runtime.LockOSThread() // never unlocked, so the thread that changed its namespace exits with the goroutine
 		f, err := os.Open("/run/netns/" + ns)
 		if err == nil {
 			err = unix.Setns(int(f.Fd()), unix.CLONE_NEWNET)

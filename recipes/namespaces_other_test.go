@@ -4,5 +4,7 @@ package recipes_test
 
 import "testing"
 
-// namespaced is not ok: other systems have no network namespaces.
-func namespaced(*testing.T) (cuttableServers, bool) { return cuttableServers{}, false }
+// startInNamespaces returns false, because only Linux has network namespaces.
+func startInNamespaces(*testing.T) (partitionableEnsemble, bool) {
+	return partitionableEnsemble{}, false
+}

@@ -4,52 +4,49 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
+	"github.com/zooctl/zooctl/internal/testutil/must"
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
 	"github.com/zooctl/zooctl/recipes"
 )
 
-// TestWaitsForDowngradedLock: since 5.5 a writer of Curator that becomes a reader makes a znode
-// with the sequence number of its write lock, which is in front of all waiters, and then
-// deletes the old one. Only readers get the lock before that one is gone, too.
+// TestWaitsForDowngradedLock simulates how Curator 5.5 and later downgrade a write lock: they create a read znode
+// with the same sequence number and then delete the write znode. Only readers may acquire the lock while that read
+// znode exists.
 func TestWaitsForDowngradedLock(t *testing.T) {
 	t.Parallel()
-	s := servers(t)
-	curator, looker := dial(t, s), dial(t, s)
+	s := startEnsemble(t)
+	curator, observer := dial(t, s), dial(t, s)
 	for kind, name := range map[recipes.Kind]string{
 		recipes.Mutex: "mutex", recipes.Writer: "writer", recipes.Latch: "latch", recipes.Selector: "selector", recipes.Reader: "reader",
 	} {
 		t.Run(name, func(t *testing.T) {
 			path := "/" + name
 			write := create(t, curator, path+"/_c_5b7d64d4-4b5f-4a34-b2e6-3df5a2d0b1d6-__WRIT__", ops.CreateOptions{Ephemeral: true, Sequential: true})
-			w := waitAs(t, dial(t, s), looker, path, 2, recipes.LockOptions{Kind: kind})
-			until(t, "it waits for the writer", func() bool { return watched(t, s, write) })
+			w := startWaiterWith(t, dial(t, s), observer, path, 2, recipes.LockOptions{Kind: kind})
+			testwait.Until(t, "the waiter watches the write znode", func() bool { return isWatched(t, s, write) })
 			read := create(t, curator, path+"/_c_0b7d64d4-4b5f-4a34-b2e6-3df5a2d0b1d6-__READ__"+write[len(write)-10:], ops.CreateOptions{Ephemeral: true})
-			if err := curator.Delete(t.Context(), write, ops.Any); err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, curator.Delete(t.Context(), write, ops.Any))
 			if kind != recipes.Reader {
-				until(t, "it waits for the reader, or has the lock", func() bool { return !w.waits() || watched(t, s, read) })
-				if !w.waits() {
-					t.Errorf("the lock is given while Curator reads: %v", w.err)
+				testwait.Until(t, "the waiter watches the read znode or returns", func() bool { return !w.isWaiting() || isWatched(t, s, read) })
+				if !w.isWaiting() {
+					t.Errorf("Acquire returned %v, want it to wait for Curator's read lock", w.err)
 				}
-				if err := curator.Delete(t.Context(), read, ops.Any); err != nil {
-					t.Fatal(err)
-				}
+				require.NoError(t, curator.Delete(t.Context(), read, ops.Any))
 			}
-			release(t, w.has(t))
+			release(t, w.awaitHeld(t))
 		})
 	}
 }
 
-// watched reports whether a client watches a znode.
-func watched(t *testing.T, servers, path string) bool {
+// isWatched reports whether a client watches a znode.
+func isWatched(t *testing.T, servers, path string) bool {
 	t.Helper()
 	for addr := range strings.SplitSeq(servers, ",") {
-		text, err := wiretest.Word(addr, "wchp")
-		if err != nil {
-			t.Fatal(err)
-		}
+		text := must.Get(wiretest.Word(addr, "wchp"))(t)
 		if strings.Contains(text, path+"\n") {
 			return true
 		}

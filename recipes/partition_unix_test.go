@@ -13,7 +13,12 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/localcluster"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
@@ -21,52 +26,48 @@ import (
 	"github.com/zooctl/zooctl/recipes/runner"
 )
 
-// cuttableServers are an ensemble whose members can be cut off from each other.
-type cuttableServers struct {
+// partitionableEnsemble is an ensemble whose servers can be isolated from each other.
+type partitionableEnsemble struct {
 	servers []string
-	leader  int       // its place in servers
-	cut     func(int) // off from all others; clients still reach it
+	leader  int       // index of the leader in servers
+	isolate func(int) // disconnects a server from its peers, but not from its clients
 }
 
-func cuttable(t *testing.T) cuttableServers {
+func startPartitionableEnsemble(t *testing.T) partitionableEnsemble {
 	t.Helper()
 	if clustertest.Engine() == "apache" {
-		return apacheServers(t)
+		return startApacheEnsemble(t)
 	}
 	cluster, servers := clustertest.Cluster(t, 3)
-	status, err := cluster.Status(t.Context())
-	if err != nil {
-		t.Fatal(err)
-	}
-	return cuttableServers{
+	status := must.Get(cluster.Status(t.Context()))(t)
+	return partitionableEnsemble{
 		servers: strings.Split(servers, ","),
 		leader:  slices.IndexFunc(status.Nodes, func(n localcluster.NodeStatus) bool { return n.State == "leader" }),
-		cut: func(i int) {
-			if _, err := cluster.Isolate(t.Context(), []string{strconv.Itoa(status.Nodes[i].ID)}, localcluster.CutOptions{}); err != nil {
-				t.Error(err)
-			}
+		isolate: func(i int) {
+			_, err := cluster.Isolate(t.Context(), []string{strconv.Itoa(status.Nodes[i].ID)}, localcluster.CutOptions{})
+			assert.NoError(t, err, "Isolate")
 		},
 	}
 }
 
-// TestPartitionHasOneHolder: a server is cut off from the others together with the client that holds
-// a lock. The server still answers its client for a while, and shows it the znode that the others
-// have deleted. The command has ended all the same before the next holder starts.
-func TestPartitionHasOneHolder(t *testing.T) {
+// TestLockStaysExclusiveDuringNetworkPartition isolates a server together with the lock holder. For a while, that
+// server keeps replying and still shows a znode that the majority has deleted. The holder's command must exit
+// before another client acquires the lock.
+func TestLockStaysExclusiveDuringNetworkPartition(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SlowOnApache(t)
 	t.Parallel()
 	for _, who := range []string{"follower", "leader"} {
 		t.Run(who, func(t *testing.T) {
 			t.Parallel()
-			e := cuttable(t)
+			e := startPartitionableEnsemble(t)
 			victim := e.leader
 			if who == "follower" {
 				victim = (e.leader + 1) % len(e.servers)
 			}
 			others := slices.Delete(slices.Clone(e.servers), victim, victim+1)
 			alone := dial(t, e.servers[victim], 10*time.Second)
-			next := dial(t, strings.Join(others, ","), 30*time.Second)
+			next := dial(t, strings.Join(others, ","), testwait.SessionTimeout)
 
 			read, write := io.Pipe()
 			defer read.Close()
@@ -76,35 +77,31 @@ func TestPartitionHasOneHolder(t *testing.T) {
 				o, err := recipes.RunLocked(t.Context(), alone, "/l", recipes.LockOptions{}, runner.Command{
 					Argv: []string{"sh", "-c", `echo $$; exec sleep 1000`}, Stdout: write,
 				})
-				if err != nil || !o.Lost {
-					t.Errorf("%+v %v", o, err)
-				}
+				assert.NoError(t, err, "RunLocked")
+				assert.True(t, o.Lost, "the outcome must report the lost lease")
 			}()
 			line, err := bufio.NewReader(read).ReadString('\n')
 			pid, bad := strconv.Atoi(strings.TrimSpace(line))
-			if err != nil || bad != nil {
-				t.Fatal(line, err)
-			}
+			require.NoError(t, err, "reading the command's PID")
+			require.NoError(t, bad, "parsing the command's PID")
 			gone := make(chan time.Time, 1)
-			go func() { // ends with the command
+			go func() { // exits when the command has exited
 				for !errors.Is(syscall.Kill(pid, 0), syscall.ESRCH) {
 					time.Sleep(5 * time.Millisecond)
 				}
 				gone <- time.Now()
 			}()
-			e.cut(victim)
+			e.isolate(victim)
 			var held *recipes.Held
-			for held == nil { // the others may have to find a leader first
+			for held == nil { // retry while the majority elects a leader
 				held, err = recipes.Acquire(t.Context(), next, "/l", recipes.LockOptions{})
 				if err != nil && !ops.Transient(err) {
-					t.Fatal(err)
+					t.Fatalf("Acquire on the majority side returned %v, want nil or a transient error", err)
 				}
 			}
-			if err := syscall.Kill(pid, 0); !errors.Is(err, syscall.ESRCH) {
-				t.Errorf("the next one has the lock, and process %d is still there: %v", pid, err)
-			}
+			assert.ErrorIs(t, syscall.Kill(pid, 0), syscall.ESRCH, "process %v must exit before the next client acquires the lock", pid)
 			had := time.Now()
-			t.Logf("the command was gone %v before the next one got the lock", had.Sub(<-gone))
+			t.Logf("the command exited %v before the next client acquired the lock", had.Sub(<-gone))
 			<-over
 		})
 	}

@@ -5,7 +5,6 @@ package recipes_test
 import (
 	"bufio"
 	"bytes"
-	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -13,7 +12,12 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
@@ -22,21 +26,21 @@ import (
 	"github.com/zooctl/zooctl/recipes/runner"
 )
 
-// locked is a RunLocked under way.
-type locked struct {
+// lockedScript is a RunLocked call that runs in the background.
+type lockedScript struct {
 	lines   *bufio.Reader
 	outcome runner.Outcome
 	err     error
 	done    chan struct{}
 }
 
-// runLocked runs a script under the lock /l. It ends with the test.
-func runLocked(t *testing.T, c *ops.Conn, script string, cmd runner.Command) *locked {
+// runLocked starts a shell script under the lock /l. The script is terminated when the test finishes.
+func runLocked(t *testing.T, c *ops.Conn, script string, cmd runner.Command) *lockedScript {
 	t.Helper()
 	read, write := io.Pipe()
 	cmd.Argv, cmd.Stdout = []string{"sh", "-c", script}, write
-	r := &locked{lines: bufio.NewReader(read), done: make(chan struct{})}
-	ctx := t.Context() // canceled before Cleanup
+	r := &lockedScript{lines: bufio.NewReader(read), done: make(chan struct{})}
+	ctx := t.Context() // canceled before the cleanup functions run
 	go func() {
 		r.outcome, r.err = recipes.RunLocked(ctx, c, "/l", recipes.LockOptions{}, cmd)
 		_ = write.Close()
@@ -47,55 +51,49 @@ func runLocked(t *testing.T, c *ops.Conn, script string, cmd runner.Command) *lo
 }
 
 // pid reads a process id that the script prints.
-func (r *locked) pid(t *testing.T) (pid int) {
+func (r *lockedScript) pid(t *testing.T) (pid int) {
 	t.Helper()
 	line, err := r.lines.ReadString('\n')
-	if _, bad := fmt.Sscan(line, &pid); err != nil || bad != nil || pid < 2 {
-		t.Fatalf("no process id: %q %v %v", line, err, r.err)
+	if err != nil {
+		t.Fatalf("reading the script's PID: %v (RunLocked returned %v)", err, r.err)
 	}
+	_, err = fmt.Sscan(line, &pid)
+	require.NoError(t, err, "parsing the PID in %q", line)
+	require.Greater(t, pid, 1, "the script's PID")
 	return pid
 }
 
-func (r *locked) wait(t *testing.T) runner.Outcome {
+func (r *lockedScript) wait(t *testing.T) runner.Outcome {
 	t.Helper()
 	_, _ = io.Copy(io.Discard, r.lines)
 	<-r.done
-	if r.err != nil {
-		t.Fatal(r.err)
-	}
+	require.NoError(t, r.err, "RunLocked")
 	return r.outcome
 }
 
-// goneWhenFree watches the holder's znode, calls act, waits until the servers have
-// deleted the znode and checks that the process did not live to see it.
-func goneWhenFree(t *testing.T, c *ops.Conn, pid int, act func()) {
+// assertExitsBeforeRelease calls act and waits until the holder's znode is deleted. It checks that the process has
+// exited by then.
+func assertExitsBeforeRelease(t *testing.T, c *ops.Conn, pid int, act func()) {
 	t.Helper()
-	nodes := queue(t, c, "/l")
-	if len(nodes) != 1 {
-		t.Fatalf("queue: %v", nodes)
-	}
+	nodes := queuedNodes(t, c, "/l")
+	require.Len(t, nodes, 1, "queued clients")
 	_, ok, events, err := c.ExistsW(t.Context(), nodes[0])
-	if err != nil || !ok {
-		t.Fatal(ok, err)
-	}
-	if err := syscall.Kill(pid, 0); err != nil {
-		t.Fatalf("process %d: %v", pid, err)
-	}
+	require.NoError(t, err, "ExistsW")
+	require.True(t, ok, "the holder's znode must exist")
+	require.NoError(t, syscall.Kill(pid, 0), "process %v must be running at first", pid)
 	act()
 	select {
 	case ev := <-events:
-		if err := syscall.Kill(pid, 0); !errors.Is(err, syscall.ESRCH) {
-			t.Errorf("%v, and process %d is still there: %v", ev, pid, err)
-		}
-	case <-time.After(patience):
-		t.Fatal("the lock is not released")
+		assert.ErrorIs(t, syscall.Kill(pid, 0), syscall.ESRCH, "process %v must exit before the event %v", pid, ev)
+	case <-time.After(testwait.Timeout):
+		t.Fatal("timed out waiting until the lock is released")
 	}
 }
 
-// TestLockIsHeldWhileTheCommandRuns: the lock is held while the command runs, and its environment says so.
+// TestLockIsHeldWhileTheCommandRuns also checks the environment variables that describe the lock to the command.
 func TestLockIsHeldWhileTheCommandRuns(t *testing.T) {
 	t.Parallel()
-	s := servers(t)
+	s := startEnsemble(t)
 	c, other := dial(t, s), dial(t, s)
 	var out bytes.Buffer
 	in, hold := io.Pipe()
@@ -106,119 +104,97 @@ func TestLockIsHeldWhileTheCommandRuns(t *testing.T) {
 			Env:   []string{"KEPT=kept", "PATH=" + os.Getenv("PATH")},
 			Stdin: in, Stdout: &out,
 		})
-		if err != nil {
-			t.Error(err)
-		}
+		assert.NoError(t, err, "RunLocked")
 		done <- o
 	}()
-	create(t, other, "/l/x", ops.CreateOptions{}) // no contender
-	until(t, "the lock is held", func() bool { return len(queue(t, other, "/l")) == 1 })
-	node := queue(t, other, "/l")[0]
-	stat, err := other.Stat(t.Context(), node)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if _, err := recipes.Acquire(t.Context(), other, "/l", recipes.LockOptions{Try: true}); !errors.Is(err, recipes.ErrBusy) {
-		t.Errorf("while the command runs: %v", err)
-	}
+	create(t, other, "/l/x", ops.CreateOptions{}) // an unrelated child, which does not count as a waiter
+	testwait.Until(t, "the lock is held", func() bool { return len(queuedNodes(t, other, "/l")) == 1 })
+	node := queuedNodes(t, other, "/l")[0]
+	stat := must.Get(other.Stat(t.Context(), node))(t)
+	_, err := recipes.Acquire(t.Context(), other, "/l", recipes.LockOptions{Try: true})
+	assert.ErrorIs(t, err, recipes.ErrBusy, "Acquire while the command runs")
 	_, _ = io.WriteString(hold, "end\n")
 	_ = hold.Close()
-	if o := <-done; o != (runner.Outcome{Code: 7}) {
-		t.Errorf("%+v", o)
-	}
-	if want := fmt.Sprintf("/l %s %d kept\n", node, stat.Czxid); out.String() != want {
-		t.Errorf("%q, want %q", out.String(), want)
-	}
-	if names := children(t, other, "/l"); len(names) != 1 {
-		t.Errorf("left: %v", names)
-	}
+	assert.Equal(t, runner.Outcome{Code: 7}, <-done, "outcome of the command")
+	assert.Equal(t, fmt.Sprintf("/l %s %d kept\n", node, stat.Czxid), out.String(), "the command's environment")
+	assert.Len(t, children(t, other, "/l"), 1, "remaining znodes")
 }
 
-// TestReleasedAfterTheGroupHasEnded: the next holder starts when the whole group of the command is
-// reaped, and not when it was told to end: no other client gets the lock while a process
-// that the command has left behind ignores SIGTERM.
-func TestReleasedAfterTheGroupHasEnded(t *testing.T) {
+// TestLockIsReleasedAfterProcessGroupExits checks that the lock stays held while a background process of the
+// command ignores SIGTERM.
+func TestLockIsReleasedAfterProcessGroupExits(t *testing.T) {
 	t.Parallel()
-	s := servers(t)
+	s := startEnsemble(t)
 	in, end := io.Pipe()
 	defer end.Close()
 	r := runLocked(t, dial(t, s), `trap "" TERM; sleep 1000 & echo $!; read x; exit 3`, runner.Command{Stdin: in, Leftovers: 300 * time.Millisecond})
 	pid := r.pid(t)
-	goneWhenFree(t, dial(t, s), pid, func() { _ = end.Close() })
-	if o := r.wait(t); o != (runner.Outcome{Code: 3}) {
-		t.Errorf("%+v", o)
-	}
+	assertExitsBeforeRelease(t, dial(t, s), pid, func() { _ = end.Close() })
+	assert.Equal(t, runner.Outcome{Code: 3}, r.wait(t), "outcome of the command")
 }
 
-// TestCommandEndsBeforeTheSession: a holder is cut off silently, for longer than its session timeout.
-// Its command, which ignores SIGTERM, has ended before the servers can give the lock to another
-// client.
-func TestCommandEndsBeforeTheSession(t *testing.T) {
-	testkind.Slow(t)
+// TestCommandIsKilledBeforeSessionExpires drops a holder's traffic for longer than its session timeout. The command
+// ignores SIGTERM, and must be killed before the servers can grant the lock to another client.
+func TestCommandIsKilledBeforeSessionExpires(t *testing.T) {
+	testkind.Timed(t)
 	t.Parallel()
-	s := servers(t)
-	k := wiretest.NewProxy(t, first(s))
-	r := runLocked(t, dial(t, k.Addr, shortest), `trap "" TERM; sleep 1000 & echo $!; wait`, runner.Command{Grace: time.Hour})
+	s := startEnsemble(t)
+	k := wiretest.NewProxy(t, firstServer(s))
+	r := runLocked(t, dial(t, k.Addr, minSessionTimeout), `trap "" TERM; sleep 1000 & echo $!; wait`, runner.Command{Grace: time.Hour})
 	pid := r.pid(t)
-	goneWhenFree(t, dial(t, s), pid, func() { k.Close(); k.Mute() })
-	if o := r.wait(t); !o.Lost || !errors.Is(o.LostErr, lease.ErrSilent) || o.Signal != syscall.SIGKILL {
-		t.Errorf("%+v", o)
-	}
+	assertExitsBeforeRelease(t, dial(t, s), pid, func() { k.Close(); k.Mute() })
+	o := r.wait(t)
+	assert.True(t, o.Lost, "the outcome must report the lost lease")
+	assert.ErrorIs(t, o.LostErr, lease.ErrSilent, "reason for the loss of the lease")
+	assert.Equal(t, syscall.SIGKILL, o.Signal, "signal that terminated the command")
 }
 
-// TestDeletedZnodeEndsTheCommand: deleting its znode ends a command.
-func TestDeletedZnodeEndsTheCommand(t *testing.T) {
+func TestDeletingLockZnodeTerminatesCommand(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
-	s := servers(t)
+	s := startEnsemble(t)
 	other := dial(t, s)
 	r := runLocked(t, dial(t, s), `trap "exit 4" TERM; echo $$; while :; do sleep 0.01; done`, runner.Command{Grace: time.Hour})
 	r.pid(t)
 	for _, name := range children(t, other, "/l") {
-		if err := other.Delete(t.Context(), "/l/"+name, ops.Any); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, other.Delete(t.Context(), "/l/"+name, ops.Any))
 	}
-	if o := r.wait(t); o.Code != 4 || !o.Lost || !errors.Is(o.LostErr, lease.ErrDeleted) {
-		t.Errorf("%+v", o)
-	}
+	o := r.wait(t)
+	assert.Equal(t, 4, o.Code, "exit code")
+	assert.True(t, o.Lost, "the outcome must report the lost lease")
+	assert.ErrorIs(t, o.LostErr, lease.ErrDeleted, "reason for the loss of the lease")
 }
 
-// TestMissingCommandTakesNoLock: a command that does not exist takes no lock, and without the lock no command runs.
+// TestMissingCommandTakesNoLock checks that RunLocked does not request the lock for a nonexistent command, and does
+// not run a command if the lock is busy.
 func TestMissingCommandTakesNoLock(t *testing.T) {
 	t.Parallel()
-	s := servers(t)
+	s := startEnsemble(t)
 	c := dial(t, s)
-	if _, err := recipes.RunLocked(t.Context(), c, "/l", recipes.LockOptions{}, runner.Command{Argv: []string{"no-such-command-here"}}); !errors.Is(err, runner.ErrNotFound) {
-		t.Errorf("%v", err)
-	}
-	if _, ok, err := c.Exists(t.Context(), "/l"); ok || err != nil {
-		t.Errorf("it was locked for: %v %v", ok, err)
-	}
+	_, err := recipes.RunLocked(t.Context(), c, "/l", recipes.LockOptions{}, runner.Command{Argv: []string{"no-such-command-here"}})
+	assert.ErrorIs(t, err, runner.ErrNotFound, "RunLocked")
+	_, ok, err := c.Exists(t.Context(), "/l")
+	assert.False(t, ok, "the lock path must not be created for a missing command")
+	assert.NoError(t, err, "Exists")
 	h := acquire(t, dial(t, s), "/l")
 	mark := t.TempDir() + "/mark"
-	_, err := recipes.RunLocked(t.Context(), c, "/l", recipes.LockOptions{Try: true}, runner.Command{Argv: []string{"touch", mark}})
-	if !errors.Is(err, recipes.ErrBusy) {
-		t.Errorf("%v", err)
-	}
-	if _, err := os.Stat(mark); !errors.Is(err, os.ErrNotExist) {
-		t.Errorf("it was run: %v", err)
-	}
+	_, err = recipes.RunLocked(t.Context(), c, "/l", recipes.LockOptions{Try: true}, runner.Command{Argv: []string{"touch", mark}})
+	assert.ErrorIs(t, err, recipes.ErrBusy, "RunLocked")
+	_, err = os.Stat(mark)
+	assert.ErrorIs(t, err, os.ErrNotExist, "the command must not run without the lock")
 	release(t, h)
 }
 
-// TestReleaseSurvivesLostReply: the connection is lost while the lock is released. The
-// znode is deleted in the end, and the outcome is that of the command.
+// TestReleaseSurvivesLostReply drops the connection during the release. The znode must still be deleted, and Run
+// must return the command's outcome.
 func TestReleaseSurvivesLostReply(t *testing.T) {
 	t.Parallel()
-	s := servers(t)
-	p := wiretest.NewProxy(t, first(s))
-	h := acquireAs(t, dial(t, p.Addr), "/l", recipes.LockOptions{Kind: recipes.Selector}) // one znode, so that its release is no transaction
+	s := startEnsemble(t)
+	p := wiretest.NewProxy(t, firstServer(s))
+	h := acquireWith(t, dial(t, p.Addr), "/l", recipes.LockOptions{Kind: recipes.Selector}) // a Selector has one znode, so it is released with a plain delete request
 	p.CutReply(wire.OpDelete)
-	if o, err := h.Run(t.Context(), runner.Command{Argv: []string{"sh", "-c", "exit 7"}}); o != (runner.Outcome{Code: 7}) || err != nil {
-		t.Errorf("%+v, %v", o, err)
-	}
-	if names := children(t, dial(t, s), "/l"); len(names) != 0 {
-		t.Errorf("left: %v", names)
-	}
+	o, err := h.Run(t.Context(), runner.Command{Argv: []string{"sh", "-c", "exit 7"}})
+	assert.Equal(t, runner.Outcome{Code: 7}, o, "outcome of the command")
+	assert.NoError(t, err, "Run")
+	assert.Empty(t, children(t, dial(t, s), "/l"), "remaining znodes")
 }

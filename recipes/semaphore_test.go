@@ -6,14 +6,17 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"regexp"
-	"slices"
-	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
@@ -21,20 +24,17 @@ import (
 	"github.com/zooctl/zooctl/recipes"
 )
 
-// permit asks for one of n permits at /s that must be had.
-func permit(t *testing.T, c *ops.Conn, n int) *recipes.Held {
+// acquirePermit acquires one of the n permits of the semaphore /s, or fails the test.
+func acquirePermit(t *testing.T, c *ops.Conn, n int) *recipes.Held {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), patience)
+	ctx, cancel := context.WithTimeout(t.Context(), testwait.Timeout)
 	defer cancel()
-	h, err := recipes.AcquirePermit(ctx, c, "/s", n, recipes.LockOptions{})
-	if err != nil {
-		t.Fatal(err)
-	}
+	h := must.Get(recipes.AcquirePermit(ctx, c, "/s", n, recipes.LockOptions{}))(t)
 	return h
 }
 
-// tried asks for one without waiting.
-func tried(t *testing.T, c *ops.Conn, n int) error {
+// tryPermit requests a permit without waiting and returns the error. On success, it releases the permit.
+func tryPermit(t *testing.T, c *ops.Conn, n int) error {
 	t.Helper()
 	h, err := recipes.AcquirePermit(t.Context(), c, "/s", n, recipes.LockOptions{Try: true})
 	if err == nil {
@@ -43,8 +43,8 @@ func tried(t *testing.T, c *ops.Conn, n int) error {
 	return err
 }
 
-// waitPermit asks for a permit in the background, and returns when it is the last of n waiters.
-func waitPermit(t *testing.T, c, looker *ops.Conn, permits, n int) *waiter {
+// startPermitWaiter calls AcquirePermit in the background and returns once n clients are waiting.
+func startPermitWaiter(t *testing.T, c, observer *ops.Conn, permits, n int) *waiter {
 	t.Helper()
 	ctx, stop := context.WithCancelCause(t.Context())
 	w := &waiter{done: make(chan struct{}), stop: stop}
@@ -56,256 +56,209 @@ func waitPermit(t *testing.T, c, looker *ops.Conn, permits, n int) *waiter {
 		stop(nil)
 		<-w.done
 	})
-	until(t, fmt.Sprintf("%d wait", n), func() bool { return len(below(t, looker, "/s/locks")) == n })
+	testwait.Until(t, fmt.Sprintf("%d clients are waiting", n), func() bool { return len(children(t, observer, "/s/locks")) == n })
 	return w
 }
 
-// below is children, of a znode that may be missing.
-func below(t *testing.T, c *ops.Conn, path string) []string {
+// assertSemaphoreUnused checks that the semaphore /s has no holders and no waiters.
+func assertSemaphoreUnused(t *testing.T, c *ops.Conn) {
 	t.Helper()
-	names, err := c.FreshChildren(t.Context(), path)
-	if err != nil && !errors.Is(err, ops.ErrNoNode) {
-		t.Fatal(err)
-	}
-	return names
+	assert.Empty(t, append(children(t, c, "/s/leases"), children(t, c, "/s/locks")...), "remaining znodes")
 }
 
-// idle fails if anything is left of the holders.
-func idle(t *testing.T, c *ops.Conn) {
-	t.Helper()
-	if left := append(below(t, c, "/s/leases"), below(t, c, "/s/locks")...); len(left) != 0 {
-		t.Errorf("left: %v", left)
-	}
-}
+var curatorLeaseName = regexp.MustCompile(`^/s/leases/_c_[0-9a-f]{8}-[0-9a-f]{4}-4[0-9a-f]{3}-[89ab][0-9a-f]{3}-[0-9a-f]{12}-lease-[0-9]{10}$`)
 
-var curatorsLease = regexp.MustCompile(`^/s/leases/_c_[0-9a-f]{8}-[0-9a-f]{4}-4[0-9a-f]{3}-[89ab][0-9a-f]{3}-[0-9a-f]{12}-lease-[0-9]{10}$`)
-
-// TestPermitsAreNeverExceeded: holders never outnumber permits, and a released permit goes to the first
-// waiter.
+// TestPermitsAreNeverExceeded checks that a semaphore never has more holders than permits, and that a released
+// permit goes to the first waiter.
 func TestPermitsAreNeverExceeded(t *testing.T) {
 	t.Parallel()
-	s := servers(t)
-	looker := dial(t, s)
-	first, second := permit(t, dial(t, s), 2), permit(t, dial(t, s), 2)
-	if !curatorsLease.MatchString(first.Node()) || first.Path() != "/s" || second.Fence() <= first.Fence() {
-		t.Errorf("%s at %s; fences %d, %d", first.Node(), first.Path(), first.Fence(), second.Fence())
-	}
-	children(t, looker, "/s/leases") // its server has caught up then
-	before, err := looker.Stat(t.Context(), "/s/leases")
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := tried(t, looker, 2); !errors.Is(err, recipes.ErrBusy) {
-		t.Errorf("a third one: %v", err)
-	}
-	if after, err := looker.Stat(t.Context(), "/s/leases"); err != nil || after != before {
-		t.Errorf("a try has written: %+v, before %+v, %v", after, before, err)
-	}
-	third := waitPermit(t, dial(t, s), looker, 2, 1)
-	fourth := waitPermit(t, dial(t, s), looker, 2, 2)
-	release(t, second) // not the one that is before the third
-	h := third.has(t)
-	if !fourth.waits() {
-		t.Errorf("the fourth does not wait: %v", fourth.err)
+	s := startEnsemble(t)
+	observer := dial(t, s)
+	first, second := acquirePermit(t, dial(t, s), 2), acquirePermit(t, dial(t, s), 2)
+	assert.Regexp(t, curatorLeaseName, first.Node(), "Node")
+	assert.Equal(t, "/s", first.Path(), "Path")
+	assert.Greater(t, second.Fence(), first.Fence(), "fencing token of the second holder")
+	children(t, observer, "/s/leases") // syncs the observer's server
+	before := must.Get(observer.Stat(t.Context(), "/s/leases"))(t)
+	assert.ErrorIs(t, tryPermit(t, observer, 2), recipes.ErrBusy, "request for a third permit")
+	after, err := observer.Stat(t.Context(), "/s/leases")
+	assert.NoError(t, err, "Stat")
+	assert.Equal(t, before, after, "a failed non-blocking request must not write")
+	third := startPermitWaiter(t, dial(t, s), observer, 2, 1)
+	fourth := startPermitWaiter(t, dial(t, s), observer, 2, 2)
+	release(t, second) // any release must wake the first waiter, not only that of the oldest holder
+	h := third.awaitHeld(t)
+	if !fourth.isWaiting() {
+		t.Errorf("the fourth AcquirePermit returned %v, want it to wait", fourth.err)
 	}
 	release(t, first)
-	release(t, fourth.has(t))
+	release(t, fourth.awaitHeld(t))
 	release(t, h)
-	idle(t, looker)
+	assertSemaphoreUnused(t, observer)
 }
 
-// TestPermitsOfOthers: Curator's leases count, whatever their owner has said of their number,
-// and waiters in its queue are not overtaken for ever.
-func TestPermitsOfOthers(t *testing.T) {
+// TestSemaphoreRespectsCuratorClients checks that permits held by Curator clients count toward the limit, and that
+// a waiting Curator client keeps its place in the queue.
+func TestSemaphoreRespectsCuratorClients(t *testing.T) {
 	t.Parallel()
-	s := servers(t)
+	s := startEnsemble(t)
 	c, curator := dial(t, s), dial(t, s)
 	queued := ops.CreateOptions{Ephemeral: true, Sequential: true}
 	theirs := create(t, curator, "/s/leases/_c_5b7d64d4-4b5f-4a34-b2e6-3df5a2d0b1d6-lease-", queued)
-	if err := tried(t, c, 1); !errors.Is(err, recipes.ErrBusy) {
-		t.Errorf("beside Curator's lease: %v", err)
-	}
+	assert.ErrorIs(t, tryPermit(t, c, 1), recipes.ErrBusy, "request while Curator holds the only permit")
 	ahead := create(t, curator, "/s/locks/_c_5b7d64d4-4b5f-4a34-b2e6-3df5a2d0b1d6-lock-", queued)
-	w := waitPermit(t, c, curator, 1, 2)
-	if err := curator.Delete(t.Context(), theirs, ops.Any); err != nil {
-		t.Fatal(err)
+	w := startPermitWaiter(t, c, curator, 1, 2)
+	require.NoError(t, curator.Delete(t.Context(), theirs, ops.Any))
+	if !w.isWaiting() {
+		t.Errorf("AcquirePermit returned %v, want it to wait behind the Curator client", w.err)
 	}
-	if !w.waits() {
-		t.Errorf("it has overtaken: %v", w.err)
-	}
-	if err := curator.Delete(t.Context(), ahead, ops.Any); err != nil {
-		t.Fatal(err)
-	}
-	release(t, w.has(t))
-	idle(t, c)
+	require.NoError(t, curator.Delete(t.Context(), ahead, ops.Any))
+	release(t, w.awaitHeld(t))
+	assertSemaphoreUnused(t, c)
 }
 
-// TestNumberOfPermitsChanges: the last client to ask decides on the number of permits, and those
-// waiters follow it.
-func TestNumberOfPermitsChanges(t *testing.T) {
+// TestLatestRequestSetsNumberOfPermits checks that the most recent request sets the number of permits for all
+// clients, including those that are already waiting.
+func TestLatestRequestSetsNumberOfPermits(t *testing.T) {
 	t.Parallel()
-	s := servers(t)
-	looker := dial(t, s)
-	first, second := permit(t, dial(t, s), 2), permit(t, dial(t, s), 2)
-	third := waitPermit(t, dial(t, s), looker, 2, 1)
-	var told []string
-	fourth, err := recipes.AcquirePermit(t.Context(), dial(t, s), "/s", 4, recipes.LockOptions{OnMessage: func(line string) { told = append(told, line) }})
-	if err != nil {
-		t.Fatal(err)
-	}
-	if want := "/s: the number of permits was 2 and is 4 now, for all clients"; !slices.Contains(told, want) {
-		t.Errorf("%q, want %q", told, want)
-	}
-	held := []*recipes.Held{first, second, fourth, third.has(t)}
-	// Fewer permits than holders: a waiter with the new number gets a permit after the last
-	// but one of them has released its own.
-	fifth := waitPermit(t, dial(t, s), looker, 1, 1)
-	until(t, "the number is 1", func() bool {
-		n, holders, waiters, err := recipes.Permits(t.Context(), looker, "/s")
-		if err != nil {
-			t.Fatal(err)
-		}
+	s := startEnsemble(t)
+	observer := dial(t, s)
+	first, second := acquirePermit(t, dial(t, s), 2), acquirePermit(t, dial(t, s), 2)
+	third := startPermitWaiter(t, dial(t, s), observer, 2, 1)
+	var messages []string
+	fourth := must.Get(recipes.AcquirePermit(t.Context(), dial(t, s), "/s", 4, recipes.LockOptions{OnMessage: func(line string) { messages = append(messages, line) }}))(t)
+	assert.Contains(t, messages, "/s: the number of permits was 2 and is 4 now, for all clients", "warnings")
+	held := []*recipes.Held{first, second, fourth, third.awaitHeld(t)}
+	// Lower the limit to one while four clients hold permits. The new waiter must wait until all four have released
+	// theirs.
+	fifth := startPermitWaiter(t, dial(t, s), observer, 1, 1)
+	testwait.Until(t, "the semaphore has one permit, four holders and one waiter", func() bool {
+		n, holders, waiters, err := recipes.Permits(t.Context(), observer, "/s")
+		require.NoError(t, err, "Permits")
 		return n == 1 && len(waiters) == 1 && len(holders) == 4
 	})
 	for _, h := range held {
-		if !fifth.waits() {
-			t.Errorf("a permit beside another holder: %v", fifth.err)
+		if !fifth.isWaiting() {
+			t.Errorf("AcquirePermit returned %v, want it to wait for the remaining holders", fifth.err)
 		}
 		release(t, h)
 	}
-	release(t, fifth.has(t))
-	create(t, looker, "/s/stays", ops.CreateOptions{}) // or the servers might clean up
-	if _, err := looker.Set(t.Context(), "/s", []byte("many"), ops.Any); err != nil {
-		t.Fatal(err)
-	}
-	if _, err := recipes.AcquirePermit(t.Context(), looker, "/s", 3, recipes.LockOptions{}); !errors.Is(err, recipes.ErrBadData) || !errors.Is(err, recipes.ErrBadLock) {
-		t.Errorf("data that is no number: %v", err)
-	}
-	idle(t, looker)
+	release(t, fifth.awaitHeld(t))
+	create(t, observer, "/s/stays", ops.CreateOptions{}) // keeps the servers from deleting the empty container /s
+	_, err := observer.Set(t.Context(), "/s", []byte("many"), ops.Any)
+	require.NoError(t, err, "Set")
+	_, err = recipes.AcquirePermit(t.Context(), observer, "/s", 3, recipes.LockOptions{})
+	assert.ErrorIs(t, err, recipes.ErrBadData, "AcquirePermit with a non-numeric permit count in the znode")
+	assert.ErrorIs(t, err, recipes.ErrBadLock, "AcquirePermit with a non-numeric permit count in the znode")
+	assertSemaphoreUnused(t, observer)
 }
 
-// TestPermitsBesideKazoo: kazoo's Semaphore takes every child of the path for a permit. Where it
-// is in use, a request is refused and writes nothing.
-func TestPermitsBesideKazoo(t *testing.T) {
+// TestSemaphoreRejectsPathUsedByKazoo checks that AcquirePermit fails without writing if kazoo's Semaphore uses the
+// path, because kazoo counts every child as a permit.
+func TestSemaphoreRejectsPathUsedByKazoo(t *testing.T) {
 	t.Parallel()
-	s := servers(t)
+	s := startEnsemble(t)
 	c, kazoo := dial(t, s), dial(t, s)
 	theirs := create(t, kazoo, "/s/0123456789abcdef0123456789abcdef", ops.CreateOptions{Ephemeral: true})
 	for _, try := range []bool{true, false} {
 		_, err := recipes.AcquirePermit(t.Context(), c, "/s", 2, recipes.LockOptions{Try: try})
-		if !errors.Is(err, recipes.ErrBadLock) || !strings.Contains(err.Error(), "use a different path for each") {
-			t.Errorf("beside kazoo: %v", err)
-		}
+		assert.ErrorIs(t, err, recipes.ErrBadLock, "AcquirePermit on kazoo's path")
+		assert.ErrorContains(t, err, "use a different path for each", "AcquirePermit on kazoo's path")
 	}
-	if names := children(t, c, "/s"); len(names) != 1 {
-		t.Errorf("made: %v", names)
-	}
-	if err := kazoo.Delete(t.Context(), theirs, ops.Any); err != nil {
-		t.Fatal(err)
-	}
-	release(t, permit(t, c, 2))
+	assert.Len(t, children(t, c, "/s"), 1, "children of /s after the rejected requests")
+	require.NoError(t, kazoo.Delete(t.Context(), theirs, ops.Any))
+	release(t, acquirePermit(t, c, 2))
 }
 
-// TestPermitCosts: a free permit is one write and three reads.
-func TestPermitCosts(t *testing.T) {
+// TestPermitOperationsSendExpectedRequests checks exactly which requests are needed to acquire and release a free
+// permit.
+func TestPermitOperationsSendExpectedRequests(t *testing.T) {
 	t.Parallel()
-	s := servers(t)
-	release(t, permit(t, dial(t, s), 2)) // the znodes above it are there
-	keep := permit(t, dial(t, s), 2)     // and stay
-	p := wiretest.NewProxy(t, first(s))
+	s := startEnsemble(t)
+	release(t, acquirePermit(t, dial(t, s), 2)) // creates the parent znodes
+	keep := acquirePermit(t, dial(t, s), 2)     // keeps the servers from deleting the parents
+	p := wiretest.NewProxy(t, firstServer(s))
 	c := dial(t, p.Addr)
-	h := permit(t, c, 2)
-	asked(t, "a free permit", p, wiretest.Counts{wire.OpSync: 1, wire.OpCreate2: 1, wire.OpGetACL: 1, wire.OpGetChildren2: 2, wire.OpGetData: 1})
-	if err := tried(t, dial(t, s), 2); !errors.Is(err, recipes.ErrBusy) {
-		t.Errorf("%v", err)
-	}
+	h := acquirePermit(t, c, 2)
+	assertRequests(t, "a free permit", p, wiretest.Counts{wire.OpSync: 1, wire.OpCreate2: 1, wire.OpGetACL: 1, wire.OpGetChildren2: 2, wire.OpGetData: 1})
+	assert.ErrorIs(t, tryPermit(t, dial(t, s), 2), recipes.ErrBusy, "request for a third permit")
 	release(t, h)
-	asked(t, "a release", p, wiretest.Counts{wire.OpDelete: 1})
+	assertRequests(t, "a release", p, wiretest.Counts{wire.OpDelete: 1})
 	release(t, keep)
 }
 
-// TestPermitsSurviveLostReplies loses the reply to each kind of request in turn, and breaks the connection with it,
-// while permits are taken, waited for and given back: none is lost, and none is had twice.
+// TestPermitsSurviveLostReplies drops the reply to each type of request while clients acquire, wait for and release
+// permits. No permit may be leaked or granted twice.
 func TestPermitsSurviveLostReplies(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
-	s := servers(t)
-	looker, other := dial(t, s), dial(t, s)
-	p := wiretest.NewProxy(t, first(s))
+	s := startEnsemble(t)
+	observer, other := dial(t, s), dial(t, s)
+	p := wiretest.NewProxy(t, firstServer(s))
 	c := dial(t, p.Addr)
 	for _, op := range []wire.Op{wire.OpCreate2, wire.OpGetChildren2, wire.OpGetData, wire.OpSetData, wire.OpMulti, wire.OpSync, wire.OpExists, wire.OpDelete} {
 		t.Run(op.String(), func(t *testing.T) {
 			p.CutReply(op)
-			h := permit(t, c, 2) // free
-			keep := permit(t, other, 2)
-			if err := tried(t, looker, 2); !errors.Is(err, recipes.ErrBusy) {
-				t.Errorf("a third one: %v", err)
-			}
+			h := acquirePermit(t, c, 2) // a permit is available
+			keep := acquirePermit(t, other, 2)
+			assert.ErrorIs(t, tryPermit(t, observer, 2), recipes.ErrBusy, "request for a third permit")
 			p.CutReply(op)
 			release(t, h)
-			h = permit(t, looker, 2)
+			h = acquirePermit(t, observer, 2)
 			p.CutReply(op)
-			w := waitPermit(t, c, looker, 2, 1) // taken
+			w := startPermitWaiter(t, c, observer, 2, 1) // both permits are held
 			p.CutReply(op)
 			release(t, keep)
-			keep = w.has(t)
-			if err := tried(t, other, 2); !errors.Is(err, recipes.ErrBusy) {
-				t.Errorf("a third one: %v", err)
-			}
+			keep = w.awaitHeld(t)
+			assert.ErrorIs(t, tryPermit(t, other, 2), recipes.ErrBusy, "request for a third permit")
 			release(t, keep)
-			// A waiter that gives up leaves no znode.
-			keep = permit(t, other, 2)
-			w = waitPermit(t, c, looker, 2, 1)
+			// A canceled waiter must delete its znodes.
+			keep = acquirePermit(t, other, 2)
+			w = startPermitWaiter(t, c, observer, 2, 1)
 			p.CutReply(op)
 			w.stop(errTest)
 			<-w.done
-			if !errors.Is(w.err, errTest) {
-				t.Errorf("gave up: %v", w.err)
-			}
+			assert.ErrorIs(t, w.err, errTest, "canceled AcquirePermit")
 			release(t, h)
 			release(t, keep)
-			idle(t, looker)
+			assertSemaphoreUnused(t, observer)
 		})
 	}
 }
 
-// TestPermitsSurviveFaults has six contend for two permits while their connections break in every way:
-// there are never more than two at once, and all get their turns.
+// TestPermitsSurviveFaults lets six clients compete for two permits while their connections fail at random. There
+// must never be more than two holders, and every request must succeed.
 func TestPermitsSurviveFaults(t *testing.T) {
+	testkind.Slow(t)
 	testkind.SlowOnApache(t)
 	t.Parallel()
 	const contenders, permits = 6, 2
 	rounds := clustertest.EnvInt(t, "RECIPES_TURNS", 5)
-	s := servers(t)
-	looker := dial(t, s)
+	s := startEnsemble(t)
+	observer := dial(t, s)
 	var inside, most atomic.Int32
 	var proxies []*wiretest.Proxy
 	ctx := t.Context()
 	var work, faults sync.WaitGroup
-	given := make(chan struct{}, contenders*rounds) // a fault for each: more would leave a slow machine no time in between
+	given := make(chan struct{}, contenders*rounds) // one fault per grant, so that clients make progress even on a slow machine
 	for range contenders {
-		p := wiretest.NewProxy(t, first(s))
+		p := wiretest.NewProxy(t, firstServer(s))
 		proxies = append(proxies, p)
-		c := dial(t, p.Addr, 40*time.Second)
+		c := dial(t, p.Addr, testwait.SessionTimeout)
 		work.Go(func() {
 			for range rounds {
 				h, err := recipes.AcquirePermit(ctx, c, "/s", permits, recipes.LockOptions{})
-				if err != nil {
-					t.Error(err)
+				if !assert.NoError(t, err, "AcquirePermit") {
 					return
 				}
 				given <- struct{}{}
 				n := inside.Add(1)
-				if n > permits {
-					t.Errorf("%d have a permit", n)
-				}
+				assert.LessOrEqual(t, n, int32(permits), "concurrent permit holders")
 				for m := most.Load(); n > m && !most.CompareAndSwap(m, n); m = most.Load() {
 				}
 				time.Sleep(2 * time.Millisecond)
 				inside.Add(-1)
-				if err := h.Release(ctx); err != nil {
-					t.Error(err)
-				}
+				assert.NoError(t, h.Release(ctx), "Release")
 			}
 		})
 	}
@@ -329,19 +282,19 @@ func TestPermitsSurviveFaults(t *testing.T) {
 	close(given)
 	faults.Wait()
 	t.Logf("%d permits given, %d at most at once, %d faults, seed %d", contenders*rounds, most.Load(), done, seed)
-	idle(t, looker)
+	assertSemaphoreUnused(t, observer)
 }
 
-// TestTriesForPermitsEnd has eight try for two permits until each has had its turns: clients that do not wait
-// neither block each other for good nor leave anything.
-func TestTriesForPermitsEnd(t *testing.T) {
+// TestNonBlockingPermitRequestsDoNotLivelock lets eight clients poll for two permits with non-blocking requests.
+// Every client must eventually succeed, and no znode may remain.
+func TestNonBlockingPermitRequestsDoNotLivelock(t *testing.T) {
 	t.Parallel()
 	const contenders, permits, rounds = 8, 2, 3
-	s := servers(t)
-	looker := dial(t, s)
+	s := startEnsemble(t)
+	observer := dial(t, s)
 	var inside atomic.Int32
 	var wg sync.WaitGroup
-	ctx, cancel := context.WithTimeout(t.Context(), 2*patience)
+	ctx, cancel := context.WithTimeout(t.Context(), 2*testwait.Timeout)
 	defer cancel()
 	for range contenders {
 		c := dial(t, s)
@@ -351,21 +304,27 @@ func TestTriesForPermitsEnd(t *testing.T) {
 				if errors.Is(err, recipes.ErrBusy) {
 					continue
 				}
-				if err != nil {
-					t.Error(err)
+				if !assert.NoError(t, err, "AcquirePermit") {
 					return
 				}
-				if n := inside.Add(1); n > permits {
-					t.Errorf("%d have a permit", n)
-				}
+				assert.LessOrEqual(t, inside.Add(1), int32(permits), "concurrent permit holders")
 				had++
 				inside.Add(-1)
-				if err := h.Release(ctx); err != nil {
-					t.Error(err)
-				}
+				assert.NoError(t, h.Release(ctx), "Release")
 			}
 		})
 	}
 	wg.Wait()
-	idle(t, looker)
+	assertSemaphoreUnused(t, observer)
+}
+
+func TestPersistentPermitOutlivesItsSession(t *testing.T) {
+	t.Parallel()
+	s := clustertest.Start(t, 1)
+	c, other := dial(t, s), dial(t, s)
+	require.True(t, must.Get(recipes.TakePermit(t.Context(), c, "/s", "a", 1, recipes.LockOptions{}))(t), "TakePermit")
+	require.NoError(t, c.Close())
+	assert.ErrorIs(t, tryPermit(t, other, 1), recipes.ErrBusy, "request after the holder's session was closed")
+	assert.True(t, must.Get(recipes.GivePermit(t.Context(), other, "/s", "a"))(t), "GivePermit must find the permit")
+	assert.NoError(t, tryPermit(t, other, 1), "request after GivePermit")
 }

@@ -10,78 +10,83 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
 	"github.com/zooctl/zooctl/recipes"
 	"github.com/zooctl/zooctl/recipes/runner"
 )
 
-// doubted is a command under a lock that becomes doubtful for a while.
-type doubted struct {
+// monitoredCommand is a command that runs under a lock and whose lease events the test receives.
+type monitoredCommand struct {
 	pid     string
 	events  chan string
 	outcome runner.Outcome
 	err     error
 }
 
-// next is what happens next to its lock.
-func (d *doubted) next(t *testing.T) string {
+// nextEvent returns the next lease event, or "" once RunLocked has returned.
+func (d *monitoredCommand) nextEvent(t *testing.T) string {
 	t.Helper()
 	select {
-	case e := <-d.events: // closed at the end
+	case e := <-d.events:
 		return e
-	case <-time.After(patience):
-		t.Fatal("nothing happens to the lock")
+	case <-time.After(testwait.Timeout):
+		t.Fatal("timed out waiting for a lease event")
 		return ""
 	}
 }
 
-// stands says whether the command is stopped.
-func (d *doubted) stands() bool {
-	out, _ := exec.Command("ps", "-o", "stat=", "-p", d.pid).Output() // 1 if there is none
+// isStopped reports whether a signal has stopped the command.
+func (d *monitoredCommand) isStopped() bool {
+	out, _ := exec.Command("ps", "-o", "stat=", "-p", d.pid).Output() // ps fails if the process does not exist
 	return strings.HasPrefix(strings.TrimSpace(string(out)), "T")
 }
 
-// TestCommandWhileTheLockIsInDoubt: while the servers have not confirmed a lock for half of its session's time, its
-// command goes on, stands still, or is ended, as was asked for. If the servers are back before
-// the lock is lost, those that are there go on. A machine that is so busy that the lock is lost
-// first has shown nothing: then it is done again.
-func TestCommandWhileTheLockIsInDoubt(t *testing.T) {
+// TestOnSuspendPolicyAppliesDuringOutage interrupts the connection for more than half of the session timeout.
+// Depending on OnSuspend, the command must keep running, be paused or be terminated. The first two must finish
+// normally if the connection returns before the lock is lost.
+//
+// On a busy machine the lock can be lost first. Such a run is inconclusive and is repeated.
+func TestOnSuspendPolicyAppliesDuringOutage(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
-	s := servers(t)
-	for turn := 1; !suspended(t, s, "/turn"+strconv.Itoa(turn)); turn++ {
+	s := startEnsemble(t)
+	for turn := 1; !checkSuspendPolicies(t, s, "/turn"+strconv.Itoa(turn)); turn++ {
 		if turn == 10 {
-			t.Fatal("the lock was lost each time")
+			t.Fatal("all 10 runs were inconclusive, want one in which the commands are suspended and resumed")
 		}
 	}
 }
 
-func suspended(t *testing.T, servers, path string) (shown bool) {
+func checkSuspendPolicies(t *testing.T, servers, path string) (conclusive bool) {
 	t.Helper()
-	p := wiretest.NewProxy(t, first(servers))
+	p := wiretest.NewProxy(t, firstServer(servers))
 	end := t.TempDir() + "/end"
-	all := make(map[runner.OnSuspend]*doubted)
-	for _, how := range []runner.OnSuspend{runner.SuspendWait, runner.SuspendStop, runner.SuspendTerm} {
+	all := make(map[runner.OnSuspend]*monitoredCommand)
+	for _, policy := range []runner.OnSuspend{runner.SuspendWait, runner.SuspendStop, runner.SuspendTerm} {
 		c := dial(t, p.Addr, 12*time.Second)
-		d := &doubted{events: make(chan string, 10)}
-		all[how] = d
+		d := &monitoredCommand{events: make(chan string, 10)}
+		all[policy] = d
 		t.Cleanup(func() {
-			for range d.events { // until it has ended
+			for range d.events { // wait for RunLocked to return
 			}
 		})
 		pid := t.TempDir() + "/pid"
-		go func() { // ends with the test's context
+		go func() { // exits when the test's context is canceled
 			defer close(d.events)
-			d.outcome, d.err = recipes.RunLocked(t.Context(), c, path+"/"+strconv.Itoa(int(how)), recipes.LockOptions{}, runner.Command{
+			d.outcome, d.err = recipes.RunLocked(t.Context(), c, path+"/"+strconv.Itoa(int(policy)), recipes.LockOptions{}, runner.Command{
 				Argv:      []string{"sh", "-c", `echo $$ > "$1.new"; mv "$1.new" "$1"; until test -e "$2"; do sleep 0.02; done; exit 3`, "sh", pid, end},
-				OnSuspend: how, Grace: 100 * time.Millisecond, Notify: func(e runner.Event) { d.events <- e.Event },
+				OnSuspend: policy, Grace: 100 * time.Millisecond, Notify: func(e runner.Event) { d.events <- e.Event },
 			})
 		}()
-		if d.next(t) != runner.EventAcquired {
+		if d.nextEvent(t) != runner.EventAcquired {
 			return false
 		}
-		until(t, "the command runs", func() bool {
+		testwait.Until(t, "the command runs", func() bool {
 			b, err := os.ReadFile(pid)
 			d.pid = strings.TrimSpace(string(b))
 			return err == nil
@@ -89,35 +94,31 @@ func suspended(t *testing.T, servers, path string) (shown bool) {
 	}
 	p.Close()
 	p.Mute()
-	shown = true
+	conclusive = true
 	for _, d := range all {
-		shown = d.next(t) == runner.EventSuspended && shown
+		conclusive = d.nextEvent(t) == runner.EventSuspended && conclusive
 	}
-	if shown {
-		still := all[runner.SuspendStop]
-		until(t, "one stands still", func() bool { return still.stands() || len(still.events) > 0 })
-		if all[runner.SuspendWait].stands() {
-			t.Error("the one that is to go on stands still")
-		}
+	if conclusive {
+		paused := all[runner.SuspendStop]
+		testwait.Until(t, "the command with SuspendStop is paused", func() bool { return paused.isStopped() || len(paused.events) > 0 })
+		assert.False(t, all[runner.SuspendWait].isStopped(), "the command with SuspendWait must not be paused")
 	}
 	p.Open()
-	for _, how := range []runner.OnSuspend{runner.SuspendWait, runner.SuspendStop} {
-		shown = shown && all[how].next(t) == runner.EventResumed
+	for _, policy := range []runner.OnSuspend{runner.SuspendWait, runner.SuspendStop} {
+		conclusive = conclusive && all[policy].nextEvent(t) == runner.EventResumed
 	}
-	if err := os.WriteFile(end, nil, 0o600); err != nil {
-		t.Fatal(err)
-	}
-	for how, d := range all {
-		for range d.events { // until it has ended
+	require.NoError(t, os.WriteFile(end, nil, 0o600))
+	for policy, d := range all {
+		for range d.events { // wait for RunLocked to return
 		}
 		switch o := d.outcome; {
-		case how == runner.SuspendTerm:
-			shown = shown && o.Lost
+		case policy == runner.SuspendTerm:
+			conclusive = conclusive && o.Lost
 		case o.Lost:
-			shown = false
+			conclusive = false
 		case o.Code != 3 || d.err != nil:
-			t.Errorf("%d: %+v %v", how, o, d.err)
+			t.Errorf("OnSuspend %v: RunLocked() = %+v, %v; want exit code 3 and no error", policy, o, d.err)
 		}
 	}
-	return shown
+	return conclusive
 }

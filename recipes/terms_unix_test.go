@@ -15,7 +15,11 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
@@ -24,10 +28,10 @@ import (
 	"github.com/zooctl/zooctl/recipes/runner"
 )
 
-// sh runs a script under the lock /j.
-func sh(t *testing.T, c *ops.Conn, terms recipes.Terms, script string) (said string, o runner.Outcome, err error) {
+// runScript runs a script under the lock /j.
+func runScript(t *testing.T, c *ops.Conn, terms recipes.Terms, script string) (messages string, o runner.Outcome, err error) {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), patience)
+	ctx, cancel := context.WithTimeout(t.Context(), testwait.Timeout)
 	defer cancel()
 	var lines strings.Builder
 	o, err = recipes.RunLocked(ctx, c, "/j", recipes.LockOptions{Terms: terms, OnMessage: func(line string) { lines.WriteString(line) }},
@@ -35,10 +39,11 @@ func sh(t *testing.T, c *ops.Conn, terms recipes.Terms, script string) (said str
 	return lines.String(), o, err
 }
 
-// TestCommandRunsOncePerPeriod: a command that has succeeded does not run again in its period; one that has failed does.
+// TestCommandRunsOncePerPeriod checks that a successful command is skipped for the rest of its period, while a
+// failed command may run again.
 func TestCommandRunsOncePerPeriod(t *testing.T) {
 	t.Parallel()
-	s := servers(t)
+	s := startEnsemble(t)
 	daily := recipes.Terms{OncePer: 24 * time.Hour}
 	for i, step := range []struct {
 		terms  recipes.Terms
@@ -49,23 +54,22 @@ func TestCommandRunsOncePerPeriod(t *testing.T) {
 		{daily, "exit 3", 3, nil}, {daily, "exit 0", 0, nil}, {daily, "exit 4", 0, recipes.ErrDone},
 		{recipes.Terms{OncePer: time.Millisecond}, "exit 5", 5, nil}, {recipes.Terms{}, "exit 6", 6, nil}, {daily, "exit 7", 0, recipes.ErrDone},
 	} {
-		if _, o, err := sh(t, dial(t, s), step.terms, step.script); !errors.Is(err, step.err) || o.Code != step.code {
-			t.Errorf("step %d: %+v %v", i, o, err)
-		}
+		_, o, err := runScript(t, dial(t, s), step.terms, step.script)
+		assert.ErrorIs(t, err, step.err, "step %v: RunLocked", i)
+		assert.Equal(t, step.code, o.Code, "step %v: exit code", i)
 	}
 	c := dial(t, s)
-	if _, err := c.Set(t.Context(), "/j.done", []byte("something else"), ops.Any); err != nil {
-		t.Fatal(err)
-	}
-	if _, _, err := sh(t, c, daily, "true"); !errors.Is(err, recipes.ErrBadData) {
-		t.Errorf("%v", err)
-	}
+	_, err := c.Set(t.Context(), "/j.done", []byte("something else"), ops.Any)
+	require.NoError(t, err, "Set")
+	_, _, err = runScript(t, c, daily, "true")
+	assert.ErrorIs(t, err, recipes.ErrBadData, "RunLocked with an invalid success record")
 }
 
-// TestEachTickSucceedsOnce: the period counts from the first request of a tick, not from the run.
-func TestEachTickSucceedsOnce(t *testing.T) {
+// TestOncePerPeriodStartsAtFirstRequest checks that the OncePer period starts when the job was first requested,
+// even if the job ran or succeeded much later.
+func TestOncePerPeriodStartsAtFirstRequest(t *testing.T) {
 	t.Parallel()
-	c := dial(t, servers(t))
+	c := dial(t, startEnsemble(t))
 	first := time.Now().Add(-100 * time.Hour)
 	for _, step := range []struct {
 		what   string
@@ -73,48 +77,48 @@ func TestEachTickSucceedsOnce(t *testing.T) {
 		script string
 		err    error
 	}{
-		{"a job that has waited for long", 0, "true", nil},
-		{"a host that has waited through it", 0, "true", recipes.ErrDone},
-		{"the next tick fails", 24, "false", nil},
-		{"a retry at noon", 36, "true", nil},
+		{"first request, which runs late", 0, "true", nil},
+		{"another request made at the same time", 0, "true", recipes.ErrDone},
+		{"failure in the second period", 24, "false", nil},
+		{"retry in the middle of the second period", 36, "true", nil},
 		{"a second retry", 37, "true", recipes.ErrDone},
-		{"the tick after the retry", 48, "true", nil},
-		{"a host that is a tick late", 24, "true", recipes.ErrDone},
+		{"start of the third period", 48, "true", nil},
+		{"late request from the second period", 24, "true", recipes.ErrDone},
 	} {
 		terms := recipes.Terms{OncePer: 24 * time.Hour, Asked: first.Add(time.Duration(step.hour) * time.Hour)}
-		if _, _, err := sh(t, c, terms, step.script); !errors.Is(err, step.err) {
-			t.Errorf("%s: %v, want %v", step.what, err, step.err)
-		}
+		_, _, err := runScript(t, c, terms, step.script)
+		assert.ErrorIs(t, err, step.err, "RunLocked: %v", step.what)
 	}
 }
 
-// TestMigrationRunsOnce: a migration runs until it has succeeded once, however long ago that was.
-func TestMigrationRunsOnce(t *testing.T) {
+// TestOnceSkipsCommandAfterFirstSuccess checks that with Terms.Once, a command runs until its first success and is
+// then skipped forever.
+func TestOnceSkipsCommandAfterFirstSuccess(t *testing.T) {
 	t.Parallel()
-	s := servers(t)
+	s := startEnsemble(t)
 	once := recipes.Terms{Once: true}
 	for i, step := range []struct {
 		script string
 		code   int
 		err    error
 	}{{"exit 3", 3, nil}, {"exit 0", 0, nil}, {"exit 4", 0, recipes.ErrDone}} {
-		if _, o, err := sh(t, dial(t, s), once, step.script); !errors.Is(err, step.err) || o.Code != step.code {
-			t.Errorf("step %d: %+v %v", i, o, err)
-		}
+		_, o, err := runScript(t, dial(t, s), once, step.script)
+		assert.ErrorIs(t, err, step.err, "step %v: RunLocked", i)
+		assert.Equal(t, step.code, o.Code, "step %v: exit code", i)
 	}
 	c := dial(t, s)
-	if _, err := c.Set(t.Context(), "/j.done", []byte(`{"began":"2001-02-03T04:05:06Z","who":"db1:7"}`), ops.Any); err != nil {
-		t.Fatal(err)
-	}
-	if _, _, err := sh(t, c, once, "exit 4"); !errors.Is(err, recipes.ErrDone) || err.Error() != "skipped: the job was done already by db1:7, at 2001-02-03T04:05:06Z" {
-		t.Errorf("%v", err)
-	}
+	_, err := c.Set(t.Context(), "/j.done", []byte(`{"began":"2001-02-03T04:05:06Z","who":"db1:7"}`), ops.Any)
+	require.NoError(t, err, "Set")
+	_, _, err = runScript(t, c, once, "exit 4")
+	assert.ErrorIs(t, err, recipes.ErrDone, "RunLocked with a very old success record")
+	assert.EqualError(t, err, "skipped: the job was done already by db1:7, at 2001-02-03T04:05:06Z", "RunLocked with a very old success record")
 }
 
-// TestDelayFollowsALostHolder: only the holder after one that was lost waits first.
-func TestDelayFollowsALostHolder(t *testing.T) {
+// TestLockDelayAppliesOnlyAfterLostLock checks that a new holder waits for Terms.Delay only if the previous holder
+// lost the lock instead of releasing it.
+func TestLockDelayAppliesOnlyAfterLostLock(t *testing.T) {
 	t.Parallel()
-	s := servers(t)
+	s := startEnsemble(t)
 	terms := recipes.Terms{Delay: 10 * time.Millisecond}
 	for i, step := range []struct{ lost, waits bool }{{false, false}, {true, false}, {false, true}, {false, false}} {
 		c := dial(t, s)
@@ -124,68 +128,63 @@ func TestDelayFollowsALostHolder(t *testing.T) {
 		}
 		var wg sync.WaitGroup
 		wg.Go(func() {
-			said, o, err := sh(t, c, terms, script)
-			if err != nil || o.Lost != step.lost || strings.Contains(said, "was lost") != step.waits {
-				t.Errorf("step %d: %+v %v %q", i, o, err, said)
-			}
+			messages, o, err := runScript(t, c, terms, script)
+			assert.NoError(t, err, "step %v: RunLocked", i)
+			assert.Equal(t, step.lost, o.Lost, "step %v: Outcome.Lost", i)
+			assert.Equal(t, step.waits, strings.Contains(messages, "was lost"), "step %v: whether %q announces the delay", i, messages)
 		})
 		if step.lost {
-			until(t, "its command runs", func() bool { _, err := os.Stat(runs); return err == nil })
-			end(t, first(s), c)
+			testwait.Until(t, "the command runs", func() bool { _, err := os.Stat(runs); return err == nil })
+			expireSession(t, firstServer(s), c)
 		}
 		wg.Wait()
 	}
-	if _, ok, err := dial(t, s).Exists(t.Context(), "/j.held"); ok || err != nil {
-		t.Errorf("the mark stays: %v", err)
-	}
+	_, ok, err := dial(t, s).Exists(t.Context(), "/j.held")
+	assert.False(t, ok, "a clean release must delete the marker /j.held")
+	assert.NoError(t, err, "Exists")
 }
 
-// TestLongCommandIsEnded: a command that takes too long is ended.
-func TestLongCommandIsEnded(t *testing.T) {
+func TestMaxHoldTerminatesLongCommand(t *testing.T) {
 	t.Parallel()
-	s := servers(t)
+	s := startEnsemble(t)
 	for hold := 50 * time.Millisecond; ; hold *= 4 {
-		_, o, err := sh(t, dial(t, s), recipes.Terms{MaxHold: hold}, "exec sleep 1000")
-		if o == (runner.Outcome{}) && errors.Is(err, recipes.ErrWaitTimeout) && hold < patience {
-			continue // the time was over before the command could begin
+		_, o, err := runScript(t, dial(t, s), recipes.Terms{MaxHold: hold}, "exec sleep 1000")
+		if o == (runner.Outcome{}) && errors.Is(err, recipes.ErrWaitTimeout) && hold < testwait.Timeout {
+			continue // MaxHold expired before the command started
 		}
-		if !errors.Is(err, recipes.ErrWaitTimeout) || o.Signal != syscall.SIGTERM {
-			t.Errorf("%+v %v", o, err)
-		}
+		assert.ErrorIs(t, err, recipes.ErrWaitTimeout, "RunLocked")
+		assert.Equal(t, syscall.SIGTERM, o.Signal, "signal that terminated the command")
 		break
 	}
 	release(t, acquire(t, dial(t, s), "/j"))
 }
 
-// TestLockOutlivesAShortCommand: the lock is held for longer than the command runs.
-func TestLockOutlivesAShortCommand(t *testing.T) {
+func TestMinHoldKeepsLockAfterCommandExits(t *testing.T) {
 	t.Parallel()
-	s := servers(t)
+	s := startEnsemble(t)
 	c := dial(t, s)
 	ctx, stop := context.WithCancel(t.Context())
 	done := make(chan runner.Outcome, 1)
 	ended := make(chan struct{})
+	holder := dial(t, s)
 	go func() {
-		o, err := recipes.RunLocked(ctx, dial(t, s), "/j", recipes.LockOptions{Terms: recipes.Terms{MinHold: time.Hour}},
+		o, err := recipes.RunLocked(ctx, holder, "/j", recipes.LockOptions{Terms: recipes.Terms{MinHold: time.Hour}},
 			runner.Command{Argv: []string{"sh", "-c", "exit 3"}, SuspendSignals: func() func() { return func() { close(ended) } }})
-		if err != nil {
-			t.Error(err)
-		}
+		assert.NoError(t, err, "RunLocked")
 		done <- o
 	}()
-	<-ended // Run is over
-	if _, err := recipes.Acquire(t.Context(), c, "/j", recipes.LockOptions{Try: true}); !errors.Is(err, recipes.ErrBusy) {
-		t.Errorf("%v", err)
-	}
+	<-ended // the command has exited
+	_, err := recipes.Acquire(t.Context(), c, "/j", recipes.LockOptions{Try: true})
+	assert.ErrorIs(t, err, recipes.ErrBusy, "Acquire during the minimum hold time")
 	stop()
-	if o := <-done; o.Code != 3 {
-		t.Errorf("%+v", o)
-	}
+	o := <-done
+	assert.Equal(t, 3, o.Code, "exit code")
 	release(t, acquire(t, c, "/j"))
 }
 
-// A failed record of a try stops no command, unless it shows that the lock is lost.
-func TestCommandDoesNotStartAfterARecordHasShownTheLoss(t *testing.T) {
+// Run writes bookkeeping znodes before it starts the command. If one of those writes reveals that the lock is lost,
+// the command must not start.
+func TestCommandDoesNotStartIfLockIsLostDuringSetup(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	expire := func(t *testing.T, _, holder *ops.Conn, server string) faultproxy.Fate {
@@ -194,9 +193,7 @@ func TestCommandDoesNotStartAfterARecordHasShownTheLoss(t *testing.T) {
 	}
 	remove := func(t *testing.T, other, _ *ops.Conn, _ string) faultproxy.Fate {
 		for _, name := range children(t, other, "/j") {
-			if err := other.DeleteSurely(t.Context(), "/j/"+name); err != nil {
-				t.Error(err)
-			}
+			assert.NoError(t, other.DeleteSurely(t.Context(), "/j/"+name), "DeleteSurely")
 		}
 		return faultproxy.Fate{}
 	}
@@ -205,20 +202,19 @@ func TestCommandDoesNotStartAfterARecordHasShownTheLoss(t *testing.T) {
 		terms        recipes.Terms
 		lose         func(t *testing.T, other, holder *ops.Conn, server string) faultproxy.Fate
 	}{
-		{"expired at the try", "/j.tried", recipes.Terms{OncePer: time.Nanosecond}, expire},
-		{"expired at the history", "/j.history", recipes.Terms{History: 3}, expire},
-		{"deleted at the try", "/j.tried", recipes.Terms{OncePer: time.Nanosecond}, remove},
-		{"deleted at the mark of a delay", "/j.held", recipes.Terms{Delay: time.Nanosecond}, remove},
+		{"session expires while recording the attempt", "/j.tried", recipes.Terms{OncePer: time.Nanosecond}, expire},
+		{"session expires while writing the history", "/j.history", recipes.Terms{History: 3}, expire},
+		{"lock is deleted while recording the attempt", "/j.tried", recipes.Terms{OncePer: time.Nanosecond}, remove},
+		{"lock is deleted while writing the delay marker", "/j.held", recipes.Terms{Delay: time.Nanosecond}, remove},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
 			s := clustertest.Start(t, 1)
 			other := dial(t, s)
-			if _, _, err := sh(t, other, c.terms, "true"); err != nil {
-				t.Fatal(err)
-			}
+			_, _, err := runScript(t, other, c.terms, "true")
+			require.NoError(t, err)
 			isRecord := func(op wire.MultiOp) bool { return op.Path == c.record || op.Create.Path == c.record }
-			for range 10 { // the start of the command races with the lease
+			for range 10 { // repeat, because starting the command races with detecting the loss
 				var holder atomic.Pointer[ops.Conn]
 				proxy := faultproxy.New(t, s, faultproxy.Rules{
 					Request: func(r faultproxy.Request) faultproxy.Fate {
@@ -229,16 +225,15 @@ func TestCommandDoesNotStartAfterARecordHasShownTheLoss(t *testing.T) {
 						}
 						return faultproxy.Fate{}
 					},
-					// One rule runs at a time, so the holder cannot take its session back while that is being closed.
+					// The proxy runs one rule at a time, so this empty rule keeps the holder from reconnecting while its session is
+					// being closed.
 					Connect: func(*wire.ConnectRequest) *wire.ConnectResponse { return nil },
 				})
 				holder.Store(dial(t, proxy.Addr))
-				_, o, err := sh(t, holder.Load(), c.terms, "true")
-				if !errors.Is(err, runner.ErrNoLease) {
-					t.Fatalf("the command has started: %+v, %v", o, err)
-				}
+				_, o, err := runScript(t, holder.Load(), c.terms, "true")
+				require.ErrorIs(t, err, runner.ErrNoLease, "RunLocked must not start the command (outcome %+v)", o)
 				if c.terms.Delay > 0 && !errors.Is(err, ops.ErrFenced) {
-					t.Fatalf("the error does not say that the mark was refused: %v", err)
+					t.Fatalf("RunLocked returned %v, want ErrFenced from writing the delay marker", err)
 				}
 			}
 		})

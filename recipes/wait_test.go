@@ -3,63 +3,55 @@ package recipes_test
 import (
 	"context"
 	"errors"
-	"slices"
 	"sync"
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/zooctl/zooctl/internal/testutil/must"
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
 	"github.com/zooctl/zooctl/recipes"
 	"github.com/zooctl/zooctl/recipes/lease"
 )
 
-// TestTryWritesNothingBehindOthers: an attempt without waiting writes nothing if another client is in the queue.
-func TestTryWritesNothingBehindOthers(t *testing.T) {
+func TestTryLockWritesNothingWhenLockIsBusy(t *testing.T) {
 	t.Parallel()
-	s := servers(t)
+	s := startEnsemble(t)
 	c, other := dial(t, s), dial(t, s)
 	try := recipes.LockOptions{Try: true}
 	h, err := recipes.Acquire(t.Context(), c, "/p/l", try)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err, "Acquire")
 	stat := func() ops.Stat {
 		t.Helper()
-		if err := other.Sync(t.Context(), "/p/l"); err != nil {
-			t.Fatal(err)
-		}
-		st, err := other.Stat(t.Context(), "/p/l")
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, other.Sync(t.Context(), "/p/l"))
+		st := must.Get(other.Stat(t.Context(), "/p/l"))(t)
 		return st
 	}
 	before := stat()
 	for range 3 {
-		if _, err := recipes.Acquire(t.Context(), other, "/p/l", try); !errors.Is(err, recipes.ErrBusy) {
-			t.Errorf("busy: %v", err)
-		}
+		_, err := recipes.Acquire(t.Context(), other, "/p/l", try)
+		assert.ErrorIs(t, err, recipes.ErrBusy, "Acquire")
 	}
-	if after := stat(); after != before || before.Cversion != 3 {
-		t.Errorf("%+v, before %+v", after, before)
-	}
+	assert.Equal(t, before, stat(), "stat of the lock path after the failed attempts")
+	assert.Equal(t, int32(3), before.Cversion, "child version after the first Acquire")
 	release(t, h)
-	for range 20 { // what was released is free, on every server
+	for range 20 { // a released lock must be available at once, whichever server the client uses
 		h, err = recipes.Acquire(t.Context(), other, "/p/l", try)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err, "Acquire")
 		release(t, h)
 		c, other = other, c
 	}
 }
 
-// TestTryTogether: of many clients that try at once, one at most gets the lock, and the others leave
-// nothing.
-func TestTryTogether(t *testing.T) {
+// TestConcurrentTryLocksHaveOneWinner checks that exactly one of several concurrent non-blocking Acquire calls
+// succeeds, and that the others delete their znodes.
+func TestConcurrentTryLocksHaveOneWinner(t *testing.T) {
 	t.Parallel()
-	s := servers(t)
+	s := startEnsemble(t)
 	var mu sync.Mutex
 	var held []*recipes.Held
 	var wg sync.WaitGroup
@@ -68,7 +60,7 @@ func TestTryTogether(t *testing.T) {
 		wg.Go(func() {
 			h, err := recipes.Acquire(t.Context(), c, "/l", recipes.LockOptions{Try: true})
 			if err != nil && !errors.Is(err, recipes.ErrBusy) {
-				t.Error(err)
+				t.Errorf("Acquire returned %v, want nil or ErrBusy", err)
 			}
 			mu.Lock()
 			defer mu.Unlock()
@@ -79,49 +71,39 @@ func TestTryTogether(t *testing.T) {
 	}
 	wg.Wait()
 	if len(held) != 1 {
-		t.Fatalf("%d have it", len(held))
+		t.Fatalf("%v clients acquired the lock, want 1", len(held))
 	}
-	if names := queue(t, dial(t, s), "/l"); len(names) != 1 {
-		t.Errorf("left: %v", names)
-	}
+	assert.Len(t, queuedNodes(t, dial(t, s), "/l"), 1, "remaining znodes")
 	release(t, held[0])
 }
 
-// TestEndedWaitLeavesNoZnode: a client that waits in vain leaves no znode, whatever ends the wait.
-func TestEndedWaitLeavesNoZnode(t *testing.T) {
+func TestTimedOutOrCanceledAcquireLeavesNoZnode(t *testing.T) {
 	t.Parallel()
-	s := servers(t)
+	s := startEnsemble(t)
 	h := acquire(t, dial(t, s), "/l")
 	c := dial(t, s)
 	_, err := recipes.Acquire(t.Context(), c, "/l", recipes.LockOptions{Wait: 100 * time.Millisecond})
-	if !errors.Is(err, recipes.ErrWaitTimeout) || err.Error() != "lock /l: "+recipes.ErrWaitTimeout.Error() {
-		t.Errorf("%v", err)
-	}
-	if names := queue(t, c, "/l"); len(names) != 1 {
-		t.Errorf("left: %v", names)
-	}
+	assert.ErrorIs(t, err, recipes.ErrWaitTimeout, "Acquire with a wait limit")
+	assert.EqualError(t, err, "lock /l: "+recipes.ErrWaitTimeout.Error(), "Acquire with a wait limit")
+	assert.Len(t, queuedNodes(t, c, "/l"), 1, "remaining znodes")
 	ended, cancel := context.WithCancelCause(t.Context())
 	cancel(errTest)
-	if _, err := recipes.Acquire(ended, c, "/l", recipes.LockOptions{}); !errors.Is(err, errTest) {
-		t.Errorf("%v", err)
-	}
-	if names := queue(t, c, "/l"); len(names) != 1 || c.Err() != nil {
-		t.Errorf("left: %v, %v", names, c.Err())
-	}
+	_, err = recipes.Acquire(ended, c, "/l", recipes.LockOptions{})
+	assert.ErrorIs(t, err, errTest, "Acquire")
+	assert.Len(t, queuedNodes(t, c, "/l"), 1, "remaining znodes")
+	assert.NoError(t, c.Err(), "the session must stay open")
 	release(t, h)
 }
 
-// TestUnansweredCreate: the znode of a creation that was not answered before the
-// wait ended is found and deleted, on the next connection.
-func TestUnansweredCreate(t *testing.T) {
+// TestTimeoutDuringCreateLeavesNoZnode lets Acquire time out before the reply to its create request arrives. The
+// client must find and delete the znodes after it reconnects.
+func TestTimeoutDuringCreateLeavesNoZnode(t *testing.T) {
 	t.Parallel()
-	s := servers(t)
-	k := wiretest.NewProxy(t, first(s))
+	s := startEnsemble(t)
+	k := wiretest.NewProxy(t, firstServer(s))
 	c, other := dial(t, k.Addr), dial(t, s)
 	create(t, other, "/l", ops.CreateOptions{})
-	if err := c.Sync(t.Context(), "/l"); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, c.Sync(t.Context(), "/l"))
 	k.Mute()
 	waiting, endWait := context.WithCancelCause(t.Context())
 	defer endWait(nil)
@@ -130,66 +112,50 @@ func TestUnansweredCreate(t *testing.T) {
 		_, err := recipes.Acquire(waiting, c, "/l", recipes.LockOptions{})
 		done <- err
 	}()
-	until(t, "the znode is there", func() bool { return len(queue(t, other, "/l")) == 1 })
+	testwait.Until(t, "the lock znode exists", func() bool { return len(queuedNodes(t, other, "/l")) == 1 })
 	endWait(recipes.ErrWaitTimeout)
 	k.Sever()
-	if err := <-done; !errors.Is(err, recipes.ErrWaitTimeout) {
-		t.Errorf("%v", err)
-	}
-	if names := children(t, other, "/l"); len(names) != 0 || c.Err() != nil {
-		t.Errorf("left: %v, %v", names, c.Err())
-	}
+	assert.ErrorIs(t, <-done, recipes.ErrWaitTimeout, "Acquire")
+	assert.Empty(t, children(t, other, "/l"), "remaining znodes")
+	assert.NoError(t, c.Err(), "the session must stay open")
 }
 
-// TestDeletedWhileWaiting: a waiter whose znodes are deleted queues again.
-func TestDeletedWhileWaiting(t *testing.T) {
+func TestWaiterRejoinsQueueAfterItsZnodesAreDeleted(t *testing.T) {
 	t.Parallel()
-	s := servers(t)
+	s := startEnsemble(t)
 	c := dial(t, s)
 	h := acquire(t, dial(t, s), "/l")
-	w := wait(t, dial(t, s), "/l", 2)
+	w := startWaiter(t, dial(t, s), "/l", 2)
 	clients, err := recipes.Contenders(t.Context(), c, "/l")
 	if err == nil {
 		err = recipes.Break(t.Context(), c, clients[1])
 	}
-	if err != nil {
-		t.Fatal(err)
-	}
-	until(t, "it queues again", func() bool { return len(queue(t, c, "/l")) == 2 })
-	if !w.waits() {
-		t.Errorf("%v", w.err)
+	require.NoError(t, err, "Break")
+	testwait.Until(t, "the waiter rejoins the queue", func() bool { return len(queuedNodes(t, c, "/l")) == 2 })
+	if !w.isWaiting() {
+		t.Errorf("Acquire returned %v, want it to keep waiting", w.err)
 	}
 	release(t, h)
-	got := w.has(t)
-	if names := queue(t, c, "/l"); !slices.Equal(names, []string{got.Node()}) {
-		t.Errorf("%v, held by %s", names, got.Node())
-	}
+	got := w.awaitHeld(t)
+	assert.Equal(t, []string{got.Node()}, queuedNodes(t, c, "/l"), "queued clients")
 	release(t, got)
 }
 
-// A waiter for several locks must not take what it saw before its wait for the truth.
-func TestDeletedWhileWaitingForAnotherLock(t *testing.T) {
+// A client that waits for several locks must recheck all of them afterwards, because its znode in one queue may
+// have been deleted while it waited in another.
+func TestMultiLockWaiterDetectsDeletedZnode(t *testing.T) {
 	t.Parallel()
 	for busy, free := range map[string]string{"/a": "/b", "/b": "/a"} {
 		t.Run("waiting for "+busy[1:], func(t *testing.T) {
 			t.Parallel()
-			s := servers(t)
+			s := startEnsemble(t)
 			c, waiter := dial(t, s), dial(t, s)
 			h := acquire(t, c, busy)
-			place, err := recipes.Enter(t.Context(), waiter, []string{"/a", "/b"}, recipes.LockOptions{})
-			if err != nil {
-				t.Fatal(err)
-			}
-			if err := c.DeleteSurely(t.Context(), queue(t, c, free)...); err != nil {
-				t.Fatal(err)
-			}
+			place := must.Get(recipes.Enter(t.Context(), waiter, []string{"/a", "/b"}, recipes.LockOptions{}))(t)
+			require.NoError(t, c.DeleteSurely(t.Context(), queuedNodes(t, c, free)...))
 			release(t, h)
-			if err := waiter.Sync(t.Context(), "/"); err != nil {
-				t.Fatal(err)
-			}
-			if err := place.First(t.Context()); !errors.Is(err, lease.ErrDeleted) {
-				t.Errorf("it is the first at %s without a znode there: %v", free, err)
-			}
+			require.NoError(t, waiter.Sync(t.Context(), "/"))
+			assert.ErrorIs(t, place.First(t.Context()), lease.ErrDeleted, "First after the znode under %v was deleted", free)
 		})
 	}
 }

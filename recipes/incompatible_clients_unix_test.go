@@ -9,16 +9,20 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+
+	"github.com/zooctl/zooctl/internal/testutil/must"
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes"
 	"github.com/zooctl/zooctl/recipes/runner"
 )
 
-// TestHolderHearsOfNewcomers: a client of another library that comes later looks only for names
-// that it knows. If it cannot see the holder, the user is told while the command runs.
-func TestHolderHearsOfNewcomers(t *testing.T) {
+// TestHolderWarnsAboutIncompatibleClients checks that the user gets a warning if another library's client arrives
+// while the command runs and would not recognize the holder's znode names.
+func TestHolderWarnsAboutIncompatibleClients(t *testing.T) {
 	t.Parallel()
-	s := servers(t)
+	s := startEnsemble(t)
 	const kazoo, curator = "0123456789abcdef0123456789abcdef__lock__", "_c_5b7d64d4-4b5f-4a34-b2e6-3df5a2d0b1d6-lock-"
 	for _, test := range []struct {
 		path     string
@@ -37,19 +41,16 @@ func TestHolderHearsOfNewcomers(t *testing.T) {
 	} {
 		t.Run(test.path[1:], func(t *testing.T) {
 			c, other := dial(t, s), dial(t, s)
-			told := make(chan string, 10)
-			test.opts.OnMessage = func(line string) { told <- line }
+			messages := make(chan string, 10)
+			test.opts.OnMessage = func(line string) { messages <- line }
 			acquire := recipes.Acquire
 			if test.opts.Kind == recipes.Permit {
 				acquire = func(ctx context.Context, c *ops.Conn, path string, opts recipes.LockOptions) (*recipes.Held, error) {
 					return recipes.AcquirePermit(ctx, c, path, 1, opts)
 				}
 			}
-			h, err := acquire(t.Context(), c, test.path, test.opts)
-			if err != nil {
-				t.Fatal(err)
-			}
-			ctx, end := context.WithTimeout(t.Context(), patience)
+			h := must.Get(acquire(t.Context(), c, test.path, test.opts))(t)
+			ctx, end := context.WithTimeout(t.Context(), testwait.Timeout)
 			defer end()
 			begun, ended := make(chan struct{}), make(chan error, 1)
 			go func() {
@@ -64,20 +65,19 @@ func TestHolderHearsOfNewcomers(t *testing.T) {
 			create(t, other, test.newcomer, ops.CreateOptions{Ephemeral: true, Sequential: strings.HasSuffix(test.newcomer, "-") || strings.HasSuffix(test.newcomer, "_")})
 			if test.warning != "" {
 				select {
-				case line := <-told:
-					if !strings.HasPrefix(line, test.path+": ") || !strings.HasSuffix(line, test.warning) {
-						t.Errorf("%q", line)
-					}
-				case <-time.After(patience):
-					t.Error("no warning")
+				case line := <-messages:
+					assert.True(t, strings.HasPrefix(line, test.path+": "), "warning %q must start with the path %v", line, test.path)
+					assert.True(t, strings.HasSuffix(line, test.warning), "warning %q must end with %q", line, test.warning)
+				case <-time.After(testwait.Timeout):
+					t.Error("timed out waiting for the warning")
 				}
 			}
 			end()
 			if err := <-ended; err != nil && !errors.Is(err, context.Canceled) {
-				t.Error(err)
+				t.Errorf("Run returned %v, want nil or context.Canceled", err)
 			}
-			if len(told) > 0 {
-				t.Errorf("also told: %q", <-told)
+			if len(messages) > 0 {
+				t.Errorf("got the unexpected warning %q", <-messages)
 			}
 		})
 	}

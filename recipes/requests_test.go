@@ -1,0 +1,114 @@
+package recipes_test
+
+import (
+	"fmt"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/zooctl/zooctl/internal/testutil/must"
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
+	"github.com/zooctl/zooctl/localcluster/clustertest"
+	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/ops/wire"
+	"github.com/zooctl/zooctl/ops/wire/wiretest"
+	"github.com/zooctl/zooctl/recipes"
+)
+
+// assertRequests checks the requests that p has seen since its counts were last reset. Lease heartbeats are multi
+// requests whose number depends on elapsed time, so extra multi requests are ignored.
+func assertRequests(t *testing.T, what string, p *wiretest.Proxy, want wiretest.Counts) {
+	t.Helper()
+	got := p.Counts()
+	if want[wire.OpMulti] > 0 {
+		delete(got, wire.OpExists) // ZooKeeper 3.8 omits the stat from a multi reply, which costs an extra exists request
+	}
+	if want[wire.OpMulti] > 0 {
+		got[wire.OpMulti] = min(got[wire.OpMulti], want[wire.OpMulti])
+	} else {
+		delete(got, wire.OpMulti)
+	}
+	assert.Equal(t, want, got, "requests for %v", what)
+}
+
+// TestLockOperationsSendExpectedRequests checks exactly which requests each lock operation sends.
+func TestLockOperationsSendExpectedRequests(t *testing.T) {
+	t.Parallel()
+	s := startEnsemble(t)
+	other := dial(t, s)
+	for _, path := range []string{"/l", "/a", "/b"} {
+		create(t, other, path, ops.CreateOptions{})
+	}
+	p := wiretest.NewProxy(t, firstServer(s))
+	c := dial(t, p.Addr)
+
+	// For a free lock, the client pipelines three requests: create the znodes, list the queue and read the ACL.
+	p.Hold()
+	w := startObservedWaiter(t, c, other, "/l", 1)
+	testwait.Until(t, "all three requests are in flight", func() bool { return len(p.Peek()) == 3 })
+	p.Release()
+	h := w.awaitHeld(t)
+	assertRequests(t, "a free lock", p, wiretest.Counts{wire.OpMulti: 1, wire.OpGetACL: 1, wire.OpGetChildren2: 1})
+	release(t, h)
+	assertRequests(t, "a release", p, wiretest.Counts{wire.OpMulti: 1})
+
+	// Another client holds the lock.
+	h = acquire(t, other, "/l")
+	_, err := recipes.Acquire(t.Context(), c, "/l", recipes.LockOptions{Try: true})
+	assert.ErrorIs(t, err, recipes.ErrBusy, "Acquire")
+	assertRequests(t, "a failed non-blocking attempt", p, wiretest.Counts{wire.OpSync: 1, wire.OpGetChildren2: 1})
+	next := startObservedWaiter(t, c, other, "/l", 2)
+	testwait.Until(t, "the waiter sets its watch", func() bool { return p.Peek()[wire.OpGetData] > 0 })
+	assertRequests(t, "a waiter", p, wiretest.Counts{wire.OpMulti: 1, wire.OpGetACL: 1, wire.OpGetChildren2: 1, wire.OpGetData: 1})
+	release(t, h)
+	h = next.awaitHeld(t)
+	assertRequests(t, "a waiter that acquires the lock", p, wiretest.Counts{wire.OpGetChildren2: 1})
+	release(t, h)
+	p.Counts()
+
+	// Acquiring several locks takes one transaction, even with both znode layouts.
+	h = must.Get(recipes.AcquireAll(t.Context(), c, []string{"/b", "/a", "/l"}, recipes.LockOptions{Layout: recipes.Both}))(t)
+	assertRequests(t, "three locks", p, wiretest.Counts{wire.OpMulti: 1, wire.OpGetACL: 3, wire.OpGetChildren2: 3})
+	release(t, h)
+	assertRequests(t, "the release of three locks", p, wiretest.Counts{wire.OpMulti: 1})
+}
+
+// TestMissingParentsAreContainers checks that a lock creates its missing parents as container znodes, which the
+// servers delete after the release.
+func TestMissingParentsAreContainers(t *testing.T) {
+	t.Parallel()
+	s := startEnsemble(t)
+	p := wiretest.NewProxy(t, firstServer(s))
+	c := dial(t, p.Addr)
+	release(t, acquire(t, c, "/a/b/l"))
+	if clustertest.Engine() == "embedded" { // Apache ZooKeeper deletes empty containers only once a minute
+		testwait.Until(t, "the servers delete the empty containers", func() bool {
+			_, ok, err := c.Exists(t.Context(), "/a")
+			return !ok && err == nil
+		})
+	}
+}
+
+// TestLocksOnOldServers checks the fallback for servers before ZooKeeper 3.5, which reject transactions that
+// contain createContainer or create2.
+func TestLocksOnOldServers(t *testing.T) {
+	t.Parallel()
+	s := startEnsemble(t)
+	p := wiretest.NewProxy(t, firstServer(s))
+	c := dial(t, p.Addr)
+	for i, refusal := range []wire.Code{wire.CodeUnimplemented, wire.CodeMarshallingError} {
+		for _, paths := range [][]string{{"/one"}, {"/two", "/three/below"}} {
+			for j := range paths {
+				paths[j] = fmt.Sprintf("/old%d%s", i, paths[j])
+			}
+			p.Refuse(wire.OpMulti, refusal)
+			h, err := recipes.AcquireAll(t.Context(), c, paths, recipes.LockOptions{})
+			require.NoError(t, err, "AcquireAll(%v)", paths)
+			for _, path := range paths {
+				assert.Len(t, queuedNodes(t, c, path), 1, "clients queued at %v", path)
+			}
+			release(t, h)
+		}
+	}
+}
