@@ -1,34 +1,32 @@
 package ops_test
 
 import (
-	"errors"
-	"slices"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-func TestACLIsReplacedOnlyAtItsVersion(t *testing.T) {
+func TestSetACLRequiresMatchingVersion(t *testing.T) {
 	t.Parallel()
 	c, ctx := dial(t, clustertest.Start(t, 1)), t.Context()
-	must(c.Create(ctx, "/a", nil, ops.CreateOptions{}))(t)
+	must.Get(c.Create(ctx, "/a", nil, ops.CreateOptions{}))(t)
 	acl, stat, err := c.ACL(ctx, "/a")
-	if err != nil || !slices.Equal(acl, wire.WorldACL()) || stat.Aversion != 0 {
-		t.Fatalf("%v %+v %v", acl, stat, err)
-	}
+	require.NoError(t, err, "ACL /a")
+	require.Equal(t, wire.WorldACL(), acl, "ACL /a")
+	require.Zero(t, stat.Aversion, "ACL /a: Aversion")
 	reader := []wire.ACL{{Perms: wire.PermAll, Scheme: "ip", ID: "127.0.0.1"}, {Perms: wire.PermRead, Scheme: "world", ID: "anyone"}}
-	if s := must(c.SetACL(ctx, "/a", reader, 0))(t); s.Aversion != 1 {
-		t.Errorf("aversion %d", s.Aversion)
-	}
-	if acl, _, err := c.ACL(ctx, "/a"); err != nil || !slices.Equal(acl, reader) {
-		t.Errorf("%v %v", acl, err)
-	}
-	if _, err := c.SetACL(ctx, "/a", wire.WorldACL(), 0); !errors.Is(err, ops.ErrBadVersion) {
-		t.Errorf("an old version: %v", err)
-	}
-	if _, _, err := c.ACL(ctx, "/none"); !errors.Is(err, ops.ErrNoNode) {
-		t.Errorf("a missing znode: %v", err)
-	}
+	assert.Equal(t, int32(1), must.Get(c.SetACL(ctx, "/a", reader, 0))(t).Aversion, "SetACL /a: Aversion")
+	acl, _, err = c.ACL(ctx, "/a")
+	assert.NoError(t, err, "ACL /a")
+	assert.Equal(t, reader, acl, "ACL /a")
+	_, err = c.SetACL(ctx, "/a", wire.WorldACL(), 0)
+	assert.ErrorIs(t, err, ops.ErrBadVersion, "SetACL /a, an old version")
+	_, _, err = c.ACL(ctx, "/none")
+	assert.ErrorIs(t, err, ops.ErrNoNode, "ACL /none, a missing znode")
 }

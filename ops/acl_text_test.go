@@ -1,15 +1,16 @@
 package ops_test
 
 import (
-	"errors"
 	"net"
 	"testing"
+
+	"github.com/stretchr/testify/assert"
 
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-func TestACLEntriesAreReadAsZooKeeperWritesThem(t *testing.T) {
+func TestParseACLAcceptsZooKeeperSyntax(t *testing.T) {
 	t.Parallel()
 	for text, want := range map[string]wire.ACL{
 		"world:anyone:r":           {Perms: wire.PermRead, Scheme: "world", ID: "anyone"},
@@ -22,18 +23,17 @@ func TestACLEntriesAreReadAsZooKeeperWritesThem(t *testing.T) {
 		"ip:fe80::ad:cdrwa":        {Perms: wire.PermAll, Scheme: "ip", ID: "fe80::ad"},
 		"x509:CN=a,O=b:c:d:cdrwa:": {Perms: wire.PermAll, Scheme: "x509", ID: "CN=a,O=b:c:d:cdrwa:"},
 	} {
-		if got, err := ops.ParseACL(text); err != nil || got != want {
-			t.Errorf("%s: %+v %v", text, got, err)
-		}
+		got, err := ops.ParseACL(text)
+		assert.NoError(t, err, "ParseACL, %s", text)
+		assert.Equal(t, want, got, "ParseACL, %s", text)
 	}
 	for _, text := range []string{"", "bob", ":a:r", "ip:fe80::1:ad"} {
-		if got, err := ops.ParseACL(text); !errors.Is(err, ops.ErrInvalidACL) {
-			t.Errorf("%q: %+v %v", text, got, err)
-		}
+		_, err := ops.ParseACL(text)
+		assert.ErrorIs(t, err, ops.ErrInvalidACL, "ParseACL(%q)", text)
 	}
 }
 
-// FuzzParseACL checks that an entry is read back as it was written.
+// FuzzParseACL checks that formatting and parsing an ACL entry returns the same entry.
 func FuzzParseACL(f *testing.F) {
 	for _, s := range []string{"world:anyone:cdrwa", "digest:a:b=:r", "ip:::1:r", "ip:fe80::ad", "auth::"} {
 		f.Add(s)
@@ -43,9 +43,9 @@ func FuzzParseACL(f *testing.F) {
 		if err != nil {
 			return
 		}
-		if again, err := ops.ParseACL(ops.FormatACL(e)); err != nil || again != e {
-			t.Errorf("%q: %+v, then %+v %v", s, e, again, err)
-		}
+		again, err := ops.ParseACL(ops.FormatACL(e))
+		assert.NoError(t, err, "round trip of %q", s)
+		assert.Equal(t, e, again, "round trip of %q", s)
 	})
 }
 
@@ -59,9 +59,9 @@ func FuzzFormattedACLIsReadBack(f *testing.F) {
 			return
 		}
 		for e.Perms = range wire.PermAll + 1 {
-			if again, err := ops.ParseFormattedACL(ops.FormatACL(e)); err != nil || again != e {
-				t.Errorf("%+v is read back as %+v, %v", e, again, err)
-			}
+			again, err := ops.ParseFormattedACL(ops.FormatACL(e))
+			assert.NoError(t, err, "round trip of %+v", e)
+			assert.Equal(t, e, again, "round trip of %+v", e)
 		}
 	})
 }

@@ -8,37 +8,32 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"strings"
 	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 )
 
-func TestHalfWrittenBundleWithANewIssuerFirstIsCutOff(t *testing.T) {
+func TestTruncatedTrustStoreIsRejectedOnReload(t *testing.T) {
 	var issuers [2][]byte
 	for i := range issuers {
 		public, private, _ := ed25519.GenerateKey(nil)
 		cert := &x509.Certificate{SerialNumber: big.NewInt(1)}
 		der, err := x509.CreateCertificate(nil, cert, cert, public, private)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		issuers[i] = pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der})
 	}
 	store := KeyStore{File: filepath.Join(t.TempDir(), "trust.pem")}
 	read := func(text []byte, previous []*x509.Certificate) ([]*x509.Certificate, error) {
-		if err := os.WriteFile(store.File, text, 0o600); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, os.WriteFile(store.File, text, 0o600))
 		return store.readRoots(previous)
 	}
 	old, err := read(issuers[0], nil)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	both := slices.Concat(issuers[1], issuers[0])
-	if _, err := read(both[:len(both)-100], old); err == nil || !strings.Contains(err.Error(), "trust.pem: the file is truncated") {
-		t.Error(err)
-	}
-	if roots, err := read(both, old); err != nil || len(roots) != 2 {
-		t.Error(len(roots), err)
-	}
+	_, err = read(both[:len(both)-100], old)
+	assert.ErrorContains(t, err, "trust.pem: the file is truncated", "reading a truncated trust store")
+	roots, err := read(both, old)
+	assert.NoError(t, err, "reading the complete trust store")
+	assert.Len(t, roots, 2, "reading the complete trust store")
 }

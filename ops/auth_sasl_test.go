@@ -1,29 +1,30 @@
 package ops
 
 import (
-	"strings"
 	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// TestAnswerDigest answers a challenge of Apache ZooKeeper 3.9.
-func TestAnswerDigest(t *testing.T) {
+// The challenge was recorded from Apache ZooKeeper 3.9.
+func TestDigestResponseEscapesUserAndOmitsPassword(t *testing.T) {
 	t.Parallel()
 	const challenge = `realm="zk-sasl-md5",nonce="kq3SDUAsdPBTmHTrBxHDMPdJuZ0NOyPJRaMTnsLv",charset=utf-8,algorithm=md5-sess`
 	response, proof, err := answerDigest(challenge, "c", `a"b`, "secret")
-	if err != nil || !strings.Contains(response, `username="a\"b"`) || strings.Contains(response+proof, "secret") {
-		t.Error(response, proof, err)
-	}
+	assert.NoError(t, err, "answerDigest")
+	assert.Contains(t, response, `username="a\"b"`, "answerDigest")
+	assert.NotContains(t, response+proof, "secret", "answerDigest")
 	for _, bad := range []string{"", "realm=x", `nonce="`} {
-		if _, _, err := answerDigest(bad, "c", "a", "b"); err == nil {
-			t.Errorf("%q is answered", bad)
-		}
+		_, _, err := answerDigest(bad, "c", "a", "b")
+		assert.Error(t, err, "answerDigest(%q)", bad)
 	}
 }
 
-// FuzzAnswerDigest reads what a server sends: a response repeats the server's words so that they read
-// the same, and proves no more than the password.
+// FuzzAnswerDigest checks that a DIGEST-MD5 response echoes the server's nonce and realm, and that both proofs are
+// derived from the password.
 func FuzzAnswerDigest(f *testing.F) {
 	for _, s := range []string{`realm="r",nonce="n"`, `nonce="\"\\"`, `nonce=a,realm=" "`, "nonce", `nonce="é",nc=7,username=x`} {
 		f.Add(s, "bob")
@@ -34,15 +35,15 @@ func FuzzAnswerDigest(f *testing.F) {
 			return
 		}
 		asked, err := wire.ParseDigest(challenge)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		f, err := wire.ParseDigest(response)
-		if err != nil || f["username"] != user || f["nonce"] != asked["nonce"] || f["realm"] != asked["realm"] || f["nc"] != "00000001" {
-			t.Fatalf("%q is answered with %q: %v", challenge, response, err)
-		}
-		if f["response"] != f.Proof("AUTHENTICATE", "password of it") || proof != f.Proof("", "password of it") || proof == f["response"] {
-			t.Errorf("%q: wrong proofs in %q", challenge, response)
-		}
+		require.NoError(t, err, "response to the challenge %q", challenge)
+		require.Equal(t, user, f["username"], "response to the challenge %q", challenge)
+		require.Equal(t, asked["nonce"], f["nonce"], "response to the challenge %q", challenge)
+		require.Equal(t, asked["realm"], f["realm"], "response to the challenge %q", challenge)
+		require.Equal(t, "00000001", f["nc"], "response to the challenge %q", challenge)
+		assert.Equal(t, f.Proof("AUTHENTICATE", "password of it"), f["response"], "proofs for the challenge %q", challenge)
+		assert.Equal(t, f.Proof("", "password of it"), proof, "proofs for the challenge %q", challenge)
+		assert.NotEqual(t, f["response"], proof, "proofs for the challenge %q", challenge)
 	})
 }

@@ -1,9 +1,12 @@
 package ops_test
 
 import (
-	"slices"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
@@ -20,13 +23,11 @@ func TestEphemeralsOmitsZnodesOutsideTheChroot(t *testing.T) {
 		return faultproxy.Fate{Body: &wire.GetChildrenResponse{Children: []string{"/app/a", "/apple"}}}
 	}})
 	for chroot, want := range map[string][]string{"/app": {"/a"}, "": {"/app/a", "/apple"}} {
-		c, err := ops.Dial(t.Context(), ops.Config{Servers: []string{p.Addr}, Chroot: chroot, ConnectTimeout: clustertest.Patience})
-		if err != nil {
-			t.Fatal(err)
-		}
+		c, err := ops.Dial(t.Context(), ops.Config{Servers: []string{p.Addr}, SessionTimeout: testwait.SessionTimeout, Chroot: chroot, ConnectTimeout: testwait.Timeout})
+		require.NoError(t, err)
 		t.Cleanup(func() { _ = c.Close() })
-		if got, err := c.Ephemerals(t.Context()); err != nil || !slices.Equal(got, want) {
-			t.Errorf("chroot %q: got %q, %v, want %q", chroot, got, err, want)
-		}
+		got, err := c.Ephemerals(t.Context())
+		assert.NoError(t, err, "Ephemerals, chroot %q", chroot)
+		assert.Equal(t, want, got, "Ephemerals, chroot %q", chroot)
 	}
 }

@@ -6,13 +6,15 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
 var sampledPasses = flag.Int("sampled-passes", 20, "simulated passes for each layout of large values")
 
-func TestSampleOrderSpreadsEveryBeginning(t *testing.T) {
+func TestStratifiedShuffleSpreadsFirstItemsEvenly(t *testing.T) {
 	t.Parallel()
 	random := rand.New(rand.NewPCG(1, 2))
 	for _, n := range []int{1, 2, 17, 64, 1000, 1024, 1025} {
@@ -26,19 +28,18 @@ func TestSampleOrderSpreadsEveryBeginning(t *testing.T) {
 			for _, v := range mixed[:16] {
 				sixteenths[v.Depth/64] = true
 			}
-			if len(sixteenths) != 16 || slices.Equal(mixed, stratifiedShuffle(all, random.Uint64)) {
-				t.Errorf("the first 16 are from %d sixteenths, or the order is fixed", len(sixteenths))
-			}
+			assert.Len(t, sixteenths, 16, "strata covered by the first 16 items")
+			assert.NotEqual(t, mixed, stratifiedShuffle(all, random.Uint64), "order of a second shuffle")
 		}
 		slices.SortFunc(mixed, func(a, b *Visit) int { return a.Depth - b.Depth })
 		if !slices.Equal(mixed, all) {
-			t.Errorf("%d znodes: some are missing or repeated", n)
+			t.Errorf("stratifiedShuffle of %d items lost or repeated some, want a permutation", n)
 		}
 	}
 }
 
-// simulatePass reads values from a server that answers a batch only when the pass can send no more. It returns
-// the most bytes that were pending, and the number of batches.
+// simulatePass simulates a bulk read from a server that replies only when the client cannot send any more requests.
+// It returns the peak number of bytes in flight and the number of batches.
 func simulatePass(all []*Visit, values [][]byte, random func() uint64) (peak, batches int) {
 	c := &Conn{cfg: Config{MaxBuffer: MaxRequest}, budget: newReadBudget(MaxRequest)}
 	p := readPass{bulkReader: bulkReader{c: c}, reads: []wire.Op{wire.OpGetData}, unread: all, useMultiRead: true}
@@ -68,7 +69,7 @@ func simulatePass(all []*Visit, values [][]byte, random func() uint64) (peak, ba
 	return peak, batches
 }
 
-// TestSampleKeepsPendingValuesWithinTheBudget gives the figures of the manual with -v -sampled-passes 2500.
+// Run this test with -v -sampled-passes 2500 to reproduce the figures in the manual.
 func TestSampleKeepsPendingValuesWithinTheBudget(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
@@ -78,9 +79,8 @@ func TestSampleKeepsPendingValuesWithinTheBudget(t *testing.T) {
 	for i := range all {
 		all[i], values[i] = &Visit{Depth: i}, large[:100]
 	}
-	if _, batches := simulatePass(all, values, random.Uint64); batches > 60 {
-		t.Errorf("%d small values take %d requests", len(all), batches)
-	}
+	_, batches := simulatePass(all, values, random.Uint64)
+	assert.LessOrEqual(t, batches, 60, "requests needed for small values")
 	for name, isLarge := range map[string]func(i, n int) bool{
 		"regular":   func(i, n int) bool { return i%(readAheadZnodes/n) == 0 },
 		"clustered": func(i, n int) bool { return i >= 1500 && i < 1500+n },
@@ -101,9 +101,8 @@ func TestSampleKeepsPendingValuesWithinTheBudget(t *testing.T) {
 				}
 			}
 			t.Logf("%s, %d large: %d of %d passes above the budget, at worst %d MiB", name, n, above, *sampledPasses, worst>>20)
-			if worst > 2*replyBudget || above > 1+*sampledPasses/500 {
-				t.Errorf("%s, %d large: %d passes above the budget, at worst %d bytes", name, n, above, worst)
-			}
+			assert.LessOrEqual(t, worst, 2*replyBudget, "%s layout with %d large values: reply budget overruns", name, n)
+			assert.LessOrEqual(t, above, 1+*sampledPasses/500, "%s layout with %d large values: reply budget overruns", name, n)
 		}
 	}
 }

@@ -2,7 +2,6 @@ package ops_test
 
 import (
 	"context"
-	"errors"
 	"io"
 	"net"
 	"sync/atomic"
@@ -10,6 +9,8 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"github.com/stretchr/testify/assert"
 
 	"github.com/zooctl/zooctl/internal/zk/session"
 	"github.com/zooctl/zooctl/ops"
@@ -54,13 +55,11 @@ func forEachDeadBackend(t *testing.T, test func(t *testing.T, dials *atomic.Int3
 	}
 }
 
-// With one dead backend of three, all of seven connections fail for less than one command in 2,000.
+// If a load balancer has one dead backend out of three, seven attempts all fail less than once in 2,000 runs.
 func TestOneAddressIsTriedSevenTimes(t *testing.T) {
 	forEachDeadBackend(t, func(t *testing.T, dials *atomic.Int32) {
 		_, err := ops.Dial(t.Context(), ops.Config{Servers: []string{"127.0.0.1:1"}})
-		if !errors.Is(err, ops.ErrNoServer) {
-			t.Errorf("Dial: %v, want %v", err, ops.ErrNoServer)
-		}
+		assert.ErrorIs(t, err, ops.ErrNoServer, "Dial")
 		if got := dials.Load(); got < 7 || got > 25 {
 			t.Errorf("Dial made %d connections, want 7 to 25", got)
 		}

@@ -8,23 +8,25 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+
+	"github.com/zooctl/zooctl/internal/testutil/testport"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
-	"github.com/zooctl/zooctl/ops/wire/wiretest"
 )
 
-// TestCloseConnectsNoMore: the server closes the connection of a session that has ended, which is no reason to
-// ask it for that session.
-func TestCloseConnectsNoMore(t *testing.T) {
+// The server drops the connection when a session is closed. The client must not react by trying to resume that
+// session.
+func TestCloseDoesNotReconnect(t *testing.T) {
 	server := clustertest.Start(t, 1)
-	l := wiretest.Listen(t)
+	l := testport.Listen(t)
 	defer l.Close()
 	var askedAgain atomic.Int32
-	go func() { // ends with l
+	go func() { // exits when l is closed
 		for client, err := l.Accept(); err == nil; client, err = l.Accept() {
 			go func() {
 				from := bufio.NewReader(client)
-				if head, err := from.Peek(28); err == nil && binary.BigEndian.Uint64(head[20:]) != 0 { // the id of a session
+				if head, err := from.Peek(28); err == nil && binary.BigEndian.Uint64(head[20:]) != 0 { // a nonzero session ID resumes a session
 					askedAgain.Add(1)
 				}
 				forward(bufferedConn{client, from}, server)
@@ -37,14 +39,12 @@ func TestCloseConnectsNoMore(t *testing.T) {
 	}
 	before := askedAgain.Load()
 	var wg sync.WaitGroup
-	for _, c := range sessions { // at the same time, so that some are slow to notice
-		wg.Go(func() { _ = c.Close() }) // on a busy machine, it may not wait for the answer
+	for _, c := range sessions { // close concurrently, to make the race more likely
+		wg.Go(func() { _ = c.Close() }) // Close may time out on a busy machine
 	}
 	wg.Wait()
-	clustertest.Dial(t, l.Addr().String()) // behind the connections that were under way
-	if n := askedAgain.Load() - before; n != 0 {
-		t.Errorf("the server was asked for %d closed sessions", n)
-	}
+	clustertest.Dial(t, l.Addr().String()) // accepted after any reconnections that were in progress
+	assert.Zero(t, askedAgain.Load()-before, "attempts to resume a closed session")
 }
 
 type bufferedConn struct {

@@ -13,17 +13,22 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/testport"
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
-	"github.com/zooctl/zooctl/ops/wire/wiretest"
 )
 
-// frontOf starts a listener that passes a connection to server if admit returns true.
-func frontOf(t *testing.T, server string, admit func(client, server net.Conn) bool) string {
+// startGate starts a listener that passes a connection to server if admit returns true.
+func startGate(t *testing.T, server string, admit func(client, server net.Conn) bool) string {
 	t.Helper()
-	l := wiretest.Listen(t)
+	l := testport.Listen(t)
 	var wg sync.WaitGroup
 	t.Cleanup(func() {
 		l.Close()
@@ -48,7 +53,7 @@ func frontOf(t *testing.T, server string, admit func(client, server net.Conn) bo
 	return l.Addr().String()
 }
 
-// messages collects what a session reports.
+// messages collects the messages that a session passes to its callbacks.
 type messages struct {
 	mu    sync.Mutex
 	lines []string
@@ -66,21 +71,19 @@ func (m *messages) count(part string) int {
 	return strings.Count(strings.Join(m.lines, "\n"), part)
 }
 
-func TestSilentAddressGetsAnotherConnection(t *testing.T) {
+func TestDialRetriesAnUnresponsiveAddress(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	var connections atomic.Int32
-	addr := frontOf(t, clustertest.Start(t, 1), func(client, _ net.Conn) bool {
+	addr := startGate(t, clustertest.Start(t, 1), func(client, _ net.Conn) bool {
 		if connections.Add(1) > 1 {
 			return true
 		}
 		io.Copy(io.Discard, client)
 		return false
 	})
-	c, err := ops.Dial(t.Context(), ops.Config{Servers: []string{addr}, ConnectTimeout: clustertest.Patience})
-	if err != nil {
-		t.Fatal(err)
-	}
+	c, err := ops.Dial(t.Context(), ops.Config{Servers: []string{addr}, SessionTimeout: testwait.SessionTimeout, ConnectTimeout: testwait.Timeout})
+	require.NoError(t, err)
 	c.Close()
 }
 
@@ -106,107 +109,94 @@ func asReadOnly(client, server net.Conn) bool {
 	return true
 }
 
-func TestReadOnlyServerIsTheLastResortOfReaders(t *testing.T) {
-	testkind.Slow(t)
+func TestReadOnlyServerIsUsedOnlyWithoutQuorum(t *testing.T) {
+	testkind.Timed(t)
 	t.Parallel()
 	server := clustertest.Start(t, 1)
-	readOnly := frontOf(t, server, asReadOnly)
-	if _, err := ops.Dial(t.Context(), ops.Config{Servers: []string{readOnly}, ConnectTimeout: 2 * time.Second}); !errors.Is(err, ops.ErrNoQuorum) || !strings.Contains(err.Error(), "it is read-only") {
-		t.Error(err)
-	}
+	readOnly := startGate(t, server, asReadOnly)
+	_, err := ops.Dial(t.Context(), ops.Config{Servers: []string{readOnly}, ConnectTimeout: 2 * time.Second})
+	assert.ErrorIs(t, err, ops.ErrNoQuorum, "Dial")
+	assert.ErrorContains(t, err, "it is read-only", "Dial")
 	var hasQuorum atomic.Bool
-	other := frontOf(t, server, func(net.Conn, net.Conn) bool { return hasQuorum.Load() })
-	var said messages
-	cfg := ops.Config{Servers: []string{readOnly, other}, ReadOnly: true, OnMessage: said.add, ConnectTimeout: clustertest.Patience}
+	other := startGate(t, server, func(net.Conn, net.Conn) bool { return hasQuorum.Load() })
+	var reported messages
+	cfg := ops.Config{Servers: []string{readOnly, other}, SessionTimeout: testwait.SessionTimeout, ReadOnly: true, OnMessage: reported.add, ConnectTimeout: testwait.Timeout}
 	c, err := ops.Dial(t.Context(), cfg)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	defer c.Close()
-	if _, _, err := c.Children(t.Context(), "/"); err != nil || said.count("its data may be old") != 1 {
-		t.Error(err, said.lines)
-	}
+	_, _, err = c.Children(t.Context(), "/")
+	assert.NoError(t, err, "Children /")
+	assert.Equal(t, 1, reported.count("its data may be old"), "Children /")
 	hasQuorum.Store(true)
-	clustertest.Until(t, "the session leaves the read-only server", func() bool { return errors.Is(c.Err(), ops.ErrSessionExpired) })
-	if c, err = ops.Dial(t.Context(), cfg); err != nil || c.Server() != other {
-		t.Fatal(err, "or the read-only server is used again")
-	}
+	testwait.Until(t, "the session leaves the read-only server", func() bool { return errors.Is(c.Err(), ops.ErrSessionExpired) })
+	c, err = ops.Dial(t.Context(), cfg)
+	require.NoError(t, err, "Dial after the quorum has returned")
+	require.Equal(t, other, c.Server(), "Dial after the quorum has returned")
 	c.Close()
 }
 
-func TestReadOnlyServerWithoutLocalSessionsIsNamed(t *testing.T) {
+func TestDialErrorMentionsDisabledLocalSessions(t *testing.T) {
+	testkind.Timed(t)
 	t.Parallel()
-	addr := frontOf(t, clustertest.Start(t, 1), func(client, _ net.Conn) bool {
+	addr := startGate(t, clustertest.Start(t, 1), func(client, _ net.Conn) bool {
 		if _, err := wire.ReadFrame(client, 1<<10, nil); err == nil {
 			client.Write(wire.Frame(&wire.ReplyHeader{Err: wire.CodeNotReadOnly})) // as Apache ZooKeeper 3.9.6 does
 		}
 		return false
 	})
 	_, err := ops.Dial(t.Context(), ops.Config{Servers: []string{addr}, ReadOnly: true, ConnectTimeout: 2 * time.Second})
-	if !errors.Is(err, ops.ErrNoQuorum) || !strings.Contains(err.Error(), "localSessionsEnabled") {
-		t.Error(err)
-	}
+	assert.ErrorIs(t, err, ops.ErrNoQuorum, "Dial")
+	assert.ErrorContains(t, err, "localSessionsEnabled", "Dial")
 }
 
-func TestSessionSaysWhyItHasNoServer(t *testing.T) {
+func TestNoServerCallbackReportsOutageAndRecovery(t *testing.T) {
 	t.Parallel()
 	var noQuorum atomic.Bool
-	addr := frontOf(t, clustertest.Start(t, 1), func(client, server net.Conn) bool { return !noQuorum.Load() || asReadOnly(client, server) })
-	var said messages
-	c, err := ops.Dial(t.Context(), ops.Config{Servers: []string{addr}, SessionTimeout: time.Minute, ConnectTimeout: clustertest.Patience, NoServer: func(why error) {
+	addr := startGate(t, clustertest.Start(t, 1), func(client, server net.Conn) bool { return !noQuorum.Load() || asReadOnly(client, server) })
+	var reported messages
+	c, err := ops.Dial(t.Context(), ops.Config{Servers: []string{addr}, SessionTimeout: time.Minute, ConnectTimeout: testwait.Timeout, NoServer: func(why error) {
 		if why == nil {
 			why = errors.New("over")
 		}
-		said.add(why.Error())
+		reported.add(why.Error())
 	}})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	defer c.Close()
 	noQuorum.Store(true)
 	c.Cut()
-	clustertest.Until(t, "the reason is reported", func() bool { return said.count("it is read-only") > 0 })
-	over := said.count("over")
+	testwait.Until(t, "the reason is reported", func() bool { return reported.count("it is read-only") > 0 })
+	over := reported.count("over")
 	noQuorum.Store(false)
-	clustertest.Until(t, "the end is reported", func() bool { return said.count("over") > over })
+	testwait.Until(t, "the recovery is reported", func() bool { return reported.count("over") > over })
 }
 
-func TestEachConnectionReadsTheSecret(t *testing.T) {
+func TestReconnectRereadsSecretFile(t *testing.T) {
 	t.Parallel()
 	server := clustertest.Start(t, 1)
 	file := filepath.Join(t.TempDir(), "secret")
 	os.WriteFile(file, []byte("app:first\n"), 0o600)
-	var said messages
-	cfg := ops.Config{Servers: []string{server}, Auth: []ops.Auth{{Scheme: "digest", Data: []byte("app:first"), File: file}}, OnMessage: said.add, ConnectTimeout: clustertest.Patience}
+	var reported messages
+	cfg := ops.Config{Servers: []string{server}, SessionTimeout: testwait.SessionTimeout, Auth: []ops.Auth{{Scheme: "digest", Data: []byte("app:first"), File: file}}, OnMessage: reported.add, ConnectTimeout: testwait.Timeout}
 	c, err := ops.Dial(t.Context(), cfg)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	defer c.Close()
 	acl := []wire.ACL{{Perms: wire.PermAll, Scheme: "digest", ID: ops.DigestID("app", "second")}}
-	if _, err := c.Create(t.Context(), "/second", nil, ops.CreateOptions{ACL: acl}); err != nil {
-		t.Fatal(err)
-	}
+	must.Get(c.Create(t.Context(), "/second", nil, ops.CreateOptions{ACL: acl}))(t)
 	for _, text := range []string{"app:second\n", "", "app:sec", "Error: permission denied\n", "-----BEGIN CERTIFICATE-----\n"} {
 		os.WriteFile(file, []byte(text), 0o600)
 		c.Cut()
-		if _, _, err := c.Get(t.Context(), "/second"); err != nil {
-			t.Errorf("after %q: %v", text, err)
-		}
+		_, _, err := c.Get(t.Context(), "/second")
+		assert.NoError(t, err, "Get /second after %q", text)
 	}
 	next, err := ops.Dial(t.Context(), cfg)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	defer next.Close()
-	if _, _, err := next.Get(t.Context(), "/second"); err != nil {
-		t.Error("the next session:", err)
-	}
-	if said.count("continuing with the previous secret") != 4 || said.count("app:") != 0 {
-		t.Errorf("%q", said.lines)
-	}
-	var guard ops.SessionHandle
-	if text, _ := json.Marshal(c.SessionHandle()); json.Unmarshal(text, &guard) != nil || guard.Auth[0].File != file || string(guard.Auth[0].Data) != "app:second" {
-		t.Errorf("the ticket has %q", guard.Auth)
-	}
+	_, _, err = next.Get(t.Context(), "/second")
+	assert.NoError(t, err, "Get on a new session")
+	assert.Equal(t, 4, reported.count("continuing with the previous secret"), "matching warnings in %q", reported.lines)
+	assert.Zero(t, reported.count("app:"), "matching warnings in %q", reported.lines)
+	var handle ops.SessionHandle
+	require.NoError(t, json.Unmarshal(must.Get(json.Marshal(c.SessionHandle()))(t), &handle))
+	assert.Equal(t, file, handle.Auth[0].File, "secret file in the session handle")
+	assert.Equal(t, "app:second", string(handle.Auth[0].Data), "secret in the session handle")
 }

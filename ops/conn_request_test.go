@@ -4,23 +4,23 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/ops/wire/wiretest/faultproxy"
 )
 
-// Apache ZooKeeper logs a warning for each connect request without the byte for read-only mode.
-func TestConnectRequestIsNoOldClients(t *testing.T) {
+// Apache ZooKeeper logs a warning for each connect request that lacks the read-only flag.
+func TestConnectRequestIncludesReadOnlyFlag(t *testing.T) {
 	t.Parallel()
-	var complete atomic.Int32
+	var requests atomic.Int32
 	p := faultproxy.New(t, clustertest.Start(t, 1), faultproxy.Rules{Connect: func(hello *wire.ConnectRequest) *wire.ConnectResponse {
-		if hello.HasReadOnly && !hello.ReadOnly {
-			complete.Add(1)
-		}
+		requests.Add(1)
+		assert.True(t, hello.HasReadOnly, "the connect request includes the read-only flag")
+		assert.False(t, hello.ReadOnly, "value of the read-only flag")
 		return nil
 	}})
 	clustertest.Dial(t, p.Addr)
-	if n := complete.Load(); n == 0 || n != p.Connections.Load() {
-		t.Errorf("%d of %d connect requests have the byte", n, p.Connections.Load())
-	}
+	assert.NotZero(t, requests.Load(), "number of connect requests")
 }

@@ -9,17 +9,23 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
 	"github.com/zooctl/zooctl/internal/testutil/dnstest"
+	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/testport"
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
 )
 
-// TestDistantServersAreReached: servers that answer after a second are used, also after the connection
-// was lost, and the sessions that they have opened in vain are closed.
-func TestDistantServersAreReached(t *testing.T) {
-	testkind.Slow(t)
+// TestDialReachesHighLatencyServers checks that the client connects and reconnects when a round trip takes almost a
+// second. It must also close the extra sessions that its parallel attempts opened.
+func TestDialReachesHighLatencyServers(t *testing.T) {
+	testkind.Timed(t)
 	t.Parallel()
 	server := clustertest.Start(t, 1)
 	var distant []string
@@ -27,53 +33,42 @@ func TestDistantServersAreReached(t *testing.T) {
 		distant = append(distant, wiretest.Distant(t, server, 450*time.Millisecond))
 	}
 	c, err := ops.Dial(t.Context(), ops.Config{Servers: distant, SessionTimeout: 5 * time.Minute})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	id := c.SessionID()
 	for range 2 {
-		if _, _, err := c.Children(t.Context(), "/"); err != nil || c.SessionID() != id {
-			t.Errorf("%v, session %x after %x", err, c.SessionID(), id)
-		}
-		c.Cut() // the session must also be found again
+		_, _, err := c.Children(t.Context(), "/")
+		require.NoError(t, err, "Children /")
+		assert.Equal(t, id, c.SessionID(), "Children /")
+		c.Cut() // force the client to resume the session
 	}
-	if _, _, err := c.Children(t.Context(), "/"); err != nil {
-		t.Error(err)
-	}
-	if err := c.Close(); err != nil {
-		t.Error(err)
-	}
-	clustertest.Until(t, "all sessions are closed", func() bool { return sessions(t, server) == 0 })
+	_, _, err = c.Children(t.Context(), "/")
+	assert.NoError(t, err, "Children /")
+	assert.NoError(t, c.Close(), "Close")
+	testwait.Until(t, "all sessions are closed", func() bool { return countSessions(t, server) == 0 })
 }
 
-// sessions is how many sessions a server knows.
-func sessions(t *testing.T, server string) int {
+// countSessions returns the number of sessions on a server.
+func countSessions(t *testing.T, server string) int {
 	t.Helper()
 	text, err := wiretest.Word(server, "dump")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	tracked, _, _ := strings.Cut(text, "ephemeral nodes dump")
 	return strings.Count(tracked, "0x")
 }
 
-// TestEveryAddressOfANameIsTried: one of two servers behind a name closes the connection, as it does
-// without a quorum. The other one is found, whichever comes first.
-func TestEveryAddressOfANameIsTried(t *testing.T) {
+// The host name resolves to two addresses. One closes every connection, like a server without a quorum. Dial must
+// find the other in either order.
+func TestDialTriesEveryAddressOfAHostName(t *testing.T) {
 	if runtime.GOOS != "linux" {
 		t.Skip("needs 127.0.0.2")
 	}
 	server := clustertest.Start(t, 1)
 	_, port, err := net.SplitHostPort(server)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	l, err := net.Listen("tcp", "127.0.0.2:"+port)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	done := make(chan struct{})
-	go func() { // ends with the test
+	go func() { // exits when l is closed
 		defer close(done)
 		for {
 			c, err := l.Accept()
@@ -86,29 +81,25 @@ func TestEveryAddressOfANameIsTried(t *testing.T) {
 	defer func() { _ = l.Close(); <-done }()
 	dnstest.Install(t, dnstest.Zone{Hosts: map[string][]string{"zookeeper.test": {"127.0.0.1", "127.0.0.2"}}})
 	for range 10 {
-		c, err := ops.Dial(t.Context(), ops.Config{Servers: []string{"zookeeper.test:" + port}})
-		if err != nil {
-			t.Fatal(err)
-		}
+		c, err := ops.Dial(t.Context(), ops.Config{Servers: []string{"zookeeper.test:" + port}, ConnectTimeout: testwait.Timeout, SessionTimeout: testwait.SessionTimeout})
+		require.NoError(t, err)
 		_ = c.Close()
 	}
 }
 
-// TestUnknownNamesAreNotWaitedFor: a misspelled server is named at once.
-func TestUnknownNamesAreNotWaitedFor(t *testing.T) {
+// If Dial retried the misspelled host name, this test would take an hour.
+func TestDialFailsImmediatelyForUnknownHost(t *testing.T) {
 	dnstest.Install(t, dnstest.Zone{})
 	_, err := ops.Dial(t.Context(), ops.Config{Servers: []string{"zookeper.test:2181"}, ConnectTimeout: time.Hour})
-	if !errors.Is(err, ops.ErrNoServer) || !strings.Contains(err.Error(), "zookeper.test") {
-		t.Error(err)
-	}
+	assert.ErrorIs(t, err, ops.ErrNoServer, "Dial")
+	assert.ErrorContains(t, err, "zookeper.test", "Dial")
 }
 
-// TestDialWaitsForServersThatStart: with a StartTimeout, a server that refuses connections is waited
-// for.
-func TestDialWaitsForServersThatStart(t *testing.T) {
+// With StartTimeout set, Dial keeps retrying a server that refuses connections.
+func TestDialWaitsForStartingServer(t *testing.T) {
 	t.Parallel()
 	server := clustertest.Start(t, 1)
-	l := wiretest.Listen(t)
+	l := testport.Listen(t)
 	addr := l.Addr().String()
 	_ = l.Close()
 	dialed := make(chan error, 1)
@@ -119,20 +110,17 @@ func TestDialWaitsForServersThatStart(t *testing.T) {
 		}
 		dialed <- err
 	}()
-	if _, err := ops.Dial(t.Context(), ops.Config{Servers: []string{addr}, ConnectTimeout: time.Hour}); !errors.Is(err, ops.ErrNoServer) {
-		t.Errorf("without a StartTimeout: %v", err)
-	}
+	_, err := ops.Dial(t.Context(), ops.Config{Servers: []string{addr}, ConnectTimeout: time.Hour})
+	assert.ErrorIs(t, err, ops.ErrNoServer, "Dial without a StartTimeout")
 	select {
 	case err := <-dialed:
-		t.Fatalf("before the server is there: %v", err)
+		t.Fatalf("Dial returned %v before the server started, want it to keep waiting", err)
 	default:
 	}
-	l, err := net.Listen("tcp", addr)
-	if err != nil {
-		t.Fatal(err)
-	}
+	l, err = net.Listen("tcp", addr)
+	require.NoError(t, err)
 	defer l.Close()
-	go func() { // ends with the test
+	go func() { // exits when l is closed
 		for {
 			client, err := l.Accept()
 			if err != nil {
@@ -141,9 +129,7 @@ func TestDialWaitsForServersThatStart(t *testing.T) {
 			go forward(client, server)
 		}
 	}()
-	if err := <-dialed; err != nil {
-		t.Error(err)
-	}
+	assert.NoError(t, <-dialed, "Dial after the server has started")
 }
 
 func forward(client net.Conn, addr string) {
@@ -157,14 +143,12 @@ func forward(client net.Conn, addr string) {
 	_, _ = io.Copy(client, server)
 }
 
-// TestAServerWithoutQuorumIsNamed: it accepts connections and opens no session.
-func TestAServerWithoutQuorumIsNamed(t *testing.T) {
+// A server without a quorum accepts connections but does not open sessions.
+func TestDialErrorMentionsLostQuorum(t *testing.T) {
 	t.Parallel()
 	cluster, servers := clustertest.Cluster(t, 3)
-	if _, err := cluster.Kill(t.Context(), []string{"2", "3"}); err != nil {
-		t.Fatal(err)
-	}
-	clustertest.Until(t, "the last server has noticed", func() bool {
+	must.Get(cluster.Kill(t.Context(), []string{"2", "3"}))(t)
+	testwait.Until(t, "Dial reports the lost quorum", func() bool {
 		c, err := ops.Dial(t.Context(), ops.Config{Servers: []string{clustertest.First(servers)}, ConnectTimeout: time.Second})
 		if err == nil {
 			_ = c.Close()

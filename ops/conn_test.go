@@ -5,6 +5,8 @@ import (
 	"errors"
 	"syscall"
 	"testing"
+
+	"github.com/stretchr/testify/assert"
 )
 
 // TestConnectError checks that the error lists each server's cause instead of the timeout.
@@ -13,42 +15,32 @@ func TestConnectError(t *testing.T) {
 	closed := errors.New("it closed the connection")
 	c := &Conn{cfg: Config{Servers: []string{"a:1", "b:2", "c:3"}}, serverErrs: map[string]error{"a:1": syscall.ECONNREFUSED, "b:2": closed, "c:3": syscall.ECONNREFUSED}}
 	err := c.connectError(context.DeadlineExceeded)
-	if want := "connect a:1,b:2,c:3: no server can be reached: a:1, c:3: connection refused; b:2: it closed the connection"; !errors.Is(err, ErrNoServer) || err.Error() != want {
-		t.Errorf("%v, want %s", err, want)
-	}
-	if err := c.connectError(context.Canceled); !errors.Is(err, context.Canceled) {
-		t.Error(err)
-	}
+	want := "connect a:1,b:2,c:3: no server can be reached: a:1, c:3: connection refused; b:2: it closed the connection"
+	assert.ErrorIs(t, err, ErrNoServer, "connectError")
+	assert.EqualError(t, err, want, "connectError")
+	assert.ErrorIs(t, c.connectError(context.Canceled), context.Canceled, "connectError")
 	clear(c.serverErrs)
-	if err := c.connectError(context.DeadlineExceeded); !errors.Is(err, context.DeadlineExceeded) {
-		t.Error(err)
-	}
+	assert.ErrorIs(t, c.connectError(context.DeadlineExceeded), context.DeadlineExceeded, "connectError")
 }
 
-// The search continues while Dial reads the reasons.
-func TestUnfinishedAttemptDoesNotHideAFinalReason(t *testing.T) {
+// Connection attempts are still running when Dial builds its error message.
+func TestPendingAttemptDoesNotHideCertificateError(t *testing.T) {
 	for _, unfinished := range []error{errUnresponsive, errNoAnswer} {
 		c := &Conn{cfg: Config{Servers: []string{"a:1"}}, serverErrs: make(map[string]error)}
 		c.recordServerErr("a:1", ErrCertificate)
 		c.recordServerErr("a:1", unfinished)
-		if err := c.connectError(ErrNoServer); !errors.Is(err, ErrCertificate) {
-			t.Error(err)
-		}
+		assert.ErrorIs(t, c.connectError(ErrNoServer), ErrCertificate, "connectError")
 	}
 }
 
-// A busy machine reports a refusal late, and Windows always does.
-func TestLateRefusalReplacesTheSilenceBeforeIt(t *testing.T) {
+// A refused connection is reported late on a busy machine, and always on Windows.
+func TestLateConnectionRefusalReplacesNoAnswerError(t *testing.T) {
 	c := &Conn{cfg: Config{Servers: []string{"a:1"}}, serverErrs: make(map[string]error)}
 	f := &serverSearch{transport: &zkTransport{c: c}, ctx: t.Context(), failures: map[string]addressFailures{}}
 	a := &connectAttempt{server: "a:1", addr: "127.0.0.1:1", connected: make(chan struct{})}
 	f.awaitWinner(a, 0)
-	if err := c.connectError(ErrNoServer); !errors.Is(err, errNoAnswer) {
-		t.Errorf("before the refusal: %v", err)
-	}
+	assert.ErrorIs(t, c.connectError(ErrNoServer), errNoAnswer, "connectError before the refusal")
 	a.err = syscall.ECONNREFUSED
 	f.recordFailure(a)
-	if err := c.connectError(ErrNoServer); !errors.Is(err, syscall.ECONNREFUSED) {
-		t.Errorf("after the refusal: %v", err)
-	}
+	assert.ErrorIs(t, c.connectError(ErrNoServer), syscall.ECONNREFUSED, "connectError after the refusal")
 }

@@ -11,10 +11,10 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// A write that names a version fails if the znode has changed since it was read.
+// A write that specifies a version fails if the znode has changed since it was read.
 func Example() {
 	ctx := context.Background()
-	conn, stop := clustertest.Sandbox() // a program calls ops.Dial
+	conn, stop := clustertest.Sandbox() // a real program would call ops.Dial
 	defer stop()
 
 	if _, err := conn.Create(ctx, "/app/mode", []byte("blue"), ops.CreateOptions{Parents: true}); err != nil {
@@ -38,7 +38,7 @@ func Example() {
 // If one operation fails, none is applied.
 func ExampleConn_Multi() {
 	ctx := context.Background()
-	conn, stop := clustertest.Sandbox() // a program calls ops.Dial
+	conn, stop := clustertest.Sandbox() // a real program would call ops.Dial
 	defer stop()
 
 	_, err := conn.Multi(ctx, []wire.MultiOp{
@@ -58,10 +58,10 @@ func ExampleConn_Multi() {
 	// created: false
 }
 
-// A watch delivers one event. Package watch follows znodes for longer.
+// A watch delivers one event. Use package watch for a continuous stream of changes.
 func ExampleConn_ExistsW() {
 	ctx := context.Background()
-	conn, stop := clustertest.Sandbox() // a program calls ops.Dial
+	conn, stop := clustertest.Sandbox() // a real program would call ops.Dial
 	defer stop()
 
 	_, _, changed, err := conn.ExistsW(ctx, "/ready")
@@ -79,7 +79,7 @@ func ExampleConn_ExistsW() {
 // Update calls the function again if another client writes in between.
 func ExampleConn_Update() {
 	ctx := context.Background()
-	conn, stop := clustertest.Sandbox() // a program calls ops.Dial
+	conn, stop := clustertest.Sandbox() // a real program would call ops.Dial
 	defer stop()
 
 	if _, err := conn.Create(ctx, "/hosts", []byte("web1"), ops.CreateOptions{}); err != nil {

@@ -2,7 +2,7 @@ package ops
 
 import "net"
 
-// FailWrites lets every write on the present connection fail, as on a socket that the server has reset.
+// FailWrites makes every write on the current connection fail, as if the server had reset the socket.
 func FailWrites(c *Conn) {
 	c.mu.Lock()
 	s := c.liveTransport
@@ -16,7 +16,8 @@ type unwritable struct{ net.Conn }
 
 func (unwritable) Write([]byte) (int, error) { return 0, net.ErrClosed }
 
-// RecheckWatches looks for hidden events now, instead of after about a minute.
+// RecheckWatches immediately checks for watch events that an ACL has hidden. The check normally runs about once a
+// minute.
 func RecheckWatches(c *Conn) { c.recheckWatches() }
 
 // ReconnectWithZxid makes c reconnect as if it had seen zxid.

@@ -7,13 +7,16 @@ import (
 	"fmt"
 	"io"
 	"net"
-	"slices"
-	"strings"
 	"sync/atomic"
 	"testing"
-	"time"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/testport"
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
@@ -23,242 +26,196 @@ import (
 func dial(t *testing.T, servers string) *ops.Conn {
 	t.Helper()
 	list, chroot, err := ops.ParseServers(servers)
-	if err != nil {
-		t.Fatal(err)
-	}
-	c, err := ops.Dial(t.Context(), ops.Config{Servers: list, Chroot: chroot})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
+	c, err := ops.Dial(t.Context(), ops.Config{Servers: list, ConnectTimeout: testwait.Timeout, SessionTimeout: testwait.SessionTimeout, Chroot: chroot})
+	require.NoError(t, err)
 	t.Cleanup(func() { _ = c.Close() })
 	return c
 }
 
-func must[T any](v T, err error) func(*testing.T) T {
-	return func(t *testing.T) T {
-		t.Helper()
-		if err != nil {
-			t.Fatal(err)
-		}
-		return v
+// closeSession closes c. It tolerates a timeout, because Close waits only about a second for the server's reply.
+func closeSession(t *testing.T, c *ops.Conn) {
+	t.Helper()
+	if err := c.Close(); !errors.Is(err, context.DeadlineExceeded) {
+		require.NoError(t, err, "Close")
 	}
 }
 
-func TestZnodes(t *testing.T) {
+func TestBasicZnodeOperations(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 3)
 	c, ctx := dial(t, servers), t.Context()
 	for _, p := range []string{"/a", "/a/c", "/a/b", "/a/b/deep"} {
-		must(c.Create(ctx, p, []byte("value of "+p), ops.CreateOptions{}))(t)
+		must.Get(c.Create(ctx, p, []byte("value of "+p), ops.CreateOptions{}))(t)
 	}
 	data, stat, err := c.Get(ctx, "/a/b")
-	if err != nil || string(data) != "value of /a/b" || stat.NumChildren != 1 || stat.DataLength != 13 {
-		t.Errorf("%q %+v %v", data, stat, err)
-	}
-	if s := must(c.Set(ctx, "/a", []byte{0, 0xff}, 0))(t); s.Version != 1 {
-		t.Errorf("version %d", s.Version)
-	}
+	assert.NoError(t, err, "Get /a/b")
+	assert.Equal(t, "value of /a/b", string(data), "Get /a/b")
+	assert.Equal(t, int32(1), stat.NumChildren, "Get /a/b: NumChildren")
+	assert.Equal(t, int32(13), stat.DataLength, "Get /a/b: DataLength")
+	assert.Equal(t, int32(1), must.Get(c.Set(ctx, "/a", []byte{0, 0xff}, 0))(t).Version, "Set /a: Version")
 	paths := func(o ops.ListOptions) (got []string) {
-		for _, e := range must(c.List(ctx, []string{"/a"}, o))(t) {
-			if (e.Stat != nil) != o.Long {
-				t.Errorf("%+v: stat %v", o, e.Stat)
-			}
+		for _, e := range must.Get(c.List(ctx, []string{"/a"}, o))(t) {
+			assert.Equal(t, o.Long, e.Stat != nil, "whether List with %+v returns a Stat", o)
 			got = append(got, e.Path)
 		}
 		return got
 	}
 	for _, long := range []bool{false, true} {
-		if got := paths(ops.ListOptions{Long: long}); !slices.Equal(got, []string{"/a/b", "/a/c"}) {
-			t.Errorf("%v", got)
-		}
-		if got := paths(ops.ListOptions{Long: long, Recursive: true}); !slices.Equal(got, []string{"/a/b", "/a/b/deep", "/a/c"}) {
-			t.Errorf("%v", got)
-		}
+		assert.Equal(t, []string{"/a/b", "/a/c"}, paths(ops.ListOptions{Long: long}), "List with Long=%t", long)
+		assert.Equal(t, []string{"/a/b", "/a/b/deep", "/a/c"}, paths(ops.ListOptions{Long: long, Recursive: true}), "recursive List with Long=%t", long)
 	}
-	if got := must(c.Create(ctx, "/q/deep/n-", nil, ops.CreateOptions{Sequential: true, Parents: true}))(t); got != "/q/deep/n-0000000000" {
-		t.Errorf("%s", got)
-	}
-	if got := must(c.Create(ctx, "/q/", nil, ops.CreateOptions{Sequential: true}))(t); got != "/q/0000000001" {
-		t.Errorf("a name of digits alone: %s", got)
-	}
-	if n := must(c.Remove(ctx, "/a", ops.RemoveOptions{Recursive: true}))(t); n != 4 {
-		t.Errorf("removed %d", n)
-	}
-	if _, ok, err := c.Exists(ctx, "/a"); ok || err != nil {
-		t.Errorf("exists: %v, %v", ok, err)
-	}
+	got := must.Get(c.Create(ctx, "/q/deep/n-", nil, ops.CreateOptions{Sequential: true, Parents: true}))(t)
+	assert.Equal(t, "/q/deep/n-0000000000", got, "Create /q/deep/n-")
+	assert.Equal(t, "/q/0000000001", must.Get(c.Create(ctx, "/q/", nil, ops.CreateOptions{Sequential: true}))(t), "Create of an unnamed sequential znode")
+	assert.Equal(t, 4, must.Get(c.Remove(ctx, "/a", ops.RemoveOptions{Recursive: true}))(t), "Remove /a")
+	_, ok, err := c.Exists(ctx, "/a")
+	assert.NoError(t, err, "Exists /a after Remove")
+	assert.False(t, ok, "Exists /a after Remove")
 }
 
-func TestErrors(t *testing.T) {
+func TestFailedOperationsReturnDescriptiveErrors(t *testing.T) {
 	t.Parallel()
 	c, ctx := dial(t, clustertest.Start(t, 1)), t.Context()
-	must(c.Create(ctx, "/a/b", nil, ops.CreateOptions{Parents: true}))(t)
-	must(c.Create(ctx, "/e", nil, ops.CreateOptions{Ephemeral: true}))(t)
-	just := func(_ any, err error) error { return err }
+	must.Get(c.Create(ctx, "/a/b", nil, ops.CreateOptions{Parents: true}))(t)
+	must.Get(c.Create(ctx, "/e", nil, ops.CreateOptions{Ephemeral: true}))(t)
+	errorOf := func(_ any, err error) error { return err }
 	for _, k := range []struct {
 		err  error
 		want error
 		text string
 	}{
-		{just(c.Create(ctx, "/a", nil, ops.CreateOptions{})), ops.ErrNodeExists, "create /a: znode exists already"},
-		{just(c.Create(ctx, "/no/p", nil, ops.CreateOptions{})), ops.ErrNoNode, "create /no/p: no such znode"},
-		{just(c.Create(ctx, "/e/c", nil, ops.CreateOptions{})), ops.ErrNoChildrenForEphemerals, ""},
-		{just(c.Create(ctx, "bad", nil, ops.CreateOptions{})), ops.ErrBadPath, "create bad: bad path: must begin with /"},
-		{just(c.Create(ctx, "/x", make([]byte, 2<<20), ops.CreateOptions{})), ops.ErrTooLarge, "limit is 1048575"},
-		{just(c.Set(ctx, "/a", nil, 5)), ops.ErrBadVersion, ""},
-		{just(c.Set(ctx, "/none", nil, ops.Any)), ops.ErrNoNode, ""},
+		{errorOf(c.Create(ctx, "/a", nil, ops.CreateOptions{})), ops.ErrNodeExists, "create /a: znode exists already"},
+		{errorOf(c.Create(ctx, "/no/p", nil, ops.CreateOptions{})), ops.ErrNoNode, "create /no/p: no such znode"},
+		{errorOf(c.Create(ctx, "/e/c", nil, ops.CreateOptions{})), ops.ErrNoChildrenForEphemerals, ""},
+		{errorOf(c.Create(ctx, "bad", nil, ops.CreateOptions{})), ops.ErrBadPath, "create bad: bad path: must begin with /"},
+		{errorOf(c.Create(ctx, "/x", make([]byte, 2<<20), ops.CreateOptions{})), ops.ErrTooLarge, "limit is 1048575"},
+		{errorOf(c.Set(ctx, "/a", nil, 5)), ops.ErrBadVersion, ""},
+		{errorOf(c.Set(ctx, "/none", nil, ops.Any)), ops.ErrNoNode, ""},
 		{c.Delete(ctx, "/a", ops.Any), ops.ErrNotEmpty, "rm /a: znode has children"},
-		{just(c.Remove(ctx, "/", ops.RemoveOptions{Recursive: true})), ops.ErrPreserved, "rm /: refused"},
-		{just(c.Remove(ctx, "/none", ops.RemoveOptions{Recursive: true})), ops.ErrNoNode, "rm /none: no such znode"},
-		{just(c.List(ctx, []string{"/none"}, ops.ListOptions{Recursive: true})), ops.ErrNoNode, "ls /none: no such znode"},
+		{errorOf(c.Remove(ctx, "/", ops.RemoveOptions{Recursive: true})), ops.ErrPreserved, "rm /: refused"},
+		{errorOf(c.Remove(ctx, "/none", ops.RemoveOptions{Recursive: true})), ops.ErrNoNode, "rm /none: no such znode"},
+		{errorOf(c.List(ctx, []string{"/none"}, ops.ListOptions{Recursive: true})), ops.ErrNoNode, "ls /none: no such znode"},
 	} {
-		if k.err == nil || (k.want != nil && !errors.Is(k.err, k.want)) || !strings.Contains(k.err.Error(), k.text) {
-			t.Errorf("got %v; want %v, %q", k.err, k.want, k.text)
-		}
+		assert.ErrorIs(t, k.err, k.want, "cause of the failed operation")
+		assert.ErrorContains(t, k.err, k.text, "message of the failed operation")
 	}
-	if _, ok, err := c.Exists(ctx, "/a/b"); !ok || err != nil {
-		t.Error("something was lost on the way")
-	}
+	_, ok, err := c.Exists(ctx, "/a/b")
+	assert.NoError(t, err, "Exists /a/b")
+	assert.True(t, ok, "Exists /a/b")
 }
 
-func TestChroot(t *testing.T) {
+func TestPathsAreRelativeToChroot(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
 	plain, c, ctx := dial(t, servers), dial(t, servers+"/root/of/it"), t.Context()
-	if _, err := c.Create(ctx, "/a", nil, ops.CreateOptions{}); !errors.Is(err, ops.ErrNoNode) {
-		t.Errorf("a chroot that is not there: %v", err)
-	}
-	if got := must(c.Create(ctx, "/s-", []byte("x"), ops.CreateOptions{Parents: true, Sequential: true}))(t); got != "/s-0000000000" {
-		t.Errorf("%s", got)
-	}
-	if d, _, err := plain.Get(ctx, "/root/of/it/s-0000000000"); err != nil || string(d) != "x" {
-		t.Errorf("%q %v", d, err)
-	}
-	if es := must(c.List(ctx, []string{"/"}, ops.ListOptions{Recursive: true}))(t); len(es) != 1 || es[0].Path != "/s-0000000000" {
-		t.Errorf("%+v", es)
-	}
-	if _, _, err := c.Get(ctx, "/none"); err == nil || err.Error() != "get /none: no such znode" {
-		t.Errorf("%v", err)
-	}
+	_, err := c.Create(ctx, "/a", nil, ops.CreateOptions{})
+	assert.ErrorIs(t, err, ops.ErrNoNode, "Create in a missing chroot")
+	got := must.Get(c.Create(ctx, "/s-", []byte("x"), ops.CreateOptions{Parents: true, Sequential: true}))(t)
+	assert.Equal(t, "/s-0000000000", got, "Create /s-")
+	d, _, err := plain.Get(ctx, "/root/of/it/s-0000000000")
+	assert.NoError(t, err, "Get /root/of/it/s-0000000000")
+	assert.Equal(t, "x", string(d), "Get /root/of/it/s-0000000000")
+	es := must.Get(c.List(ctx, []string{"/"}, ops.ListOptions{Recursive: true}))(t)
+	require.Len(t, es, 1, "List")
+	assert.Equal(t, "/s-0000000000", es[0].Path, "List: Path")
+	_, _, err = c.Get(ctx, "/none")
+	assert.EqualError(t, err, "get /none: no such znode", "Get /none")
 }
 
-func TestWatches(t *testing.T) {
+func TestWatchesReportCreateDeleteAndClose(t *testing.T) {
 	t.Parallel()
 	c, ctx := dial(t, clustertest.Start(t, 3)), t.Context()
 	_, ok, created, err := c.ExistsW(ctx, "/w")
-	if ok || err != nil {
-		t.Fatal(ok, err)
-	}
-	must(c.Create(ctx, "/w", nil, ops.CreateOptions{}))(t)
-	if e := <-created; e.Type != "created" || e.Path != "/w" {
-		t.Errorf("%+v", e)
-	}
+	require.NoError(t, err, "ExistsW /w")
+	require.False(t, ok, "ExistsW /w")
+	must.Get(c.Create(ctx, "/w", nil, ops.CreateOptions{}))(t)
+	e := <-created
+	assert.Equal(t, "created", e.Type, "event after Create: Type")
+	assert.Equal(t, "/w", e.Path, "event after Create: Path")
 	_, _, gone, err := c.GetW(ctx, "/w")
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := c.Delete(ctx, "/w", ops.Any); err != nil {
-		t.Fatal(err)
-	}
-	if e := <-gone; e.Type != "deleted" {
-		t.Errorf("%+v", e)
-	}
+	require.NoError(t, err)
+	require.NoError(t, c.Delete(ctx, "/w", ops.Any))
+	e = <-gone
+	assert.Equal(t, "deleted", e.Type, "event after Delete")
 	_, _, over, err := c.ChildrenW(ctx, "/")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	_ = c.Close()
-	if e := <-over; e.Err == nil {
-		t.Errorf("%+v after the end", e)
-	}
+	e = <-over
+	assert.Error(t, e.Err, "event after Close")
 }
 
-// TestWatchAtOnce watches while the library still sets up its connection.
-func TestWatchAtOnce(t *testing.T) {
+// TestWatchImmediatelyAfterDial sets watches while go-zookeeper is still initializing its connection.
+func TestWatchImmediatelyAfterDial(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
 	for range 20 {
 		c := dial(t, servers)
 		for range 3 {
-			if _, _, _, err := c.ChildrenW(t.Context(), "/"); err != nil {
-				t.Fatal(err)
-			}
+			_, _, _, err := c.ChildrenW(t.Context(), "/")
+			require.NoError(t, err)
 		}
 		_ = c.Close()
 	}
 }
 
-// TestWatchMissesNothing changes a znode while its watcher is disconnected, and delivers the next server's
-// replies together. The changed znode gets an event, and unchanged ones get none.
-func TestWatchMissesNothing(t *testing.T) {
+// TestWatchReportsChangeMadeWhileDisconnected changes one znode while the client is disconnected. After the
+// reconnect, only that znode's watch may fire.
+func TestWatchReportsChangeMadeWhileDisconnected(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	servers, ctx := clustertest.Start(t, 1), t.Context()
 	other := dial(t, servers)
-	must(other.Create(ctx, "/still", nil, ops.CreateOptions{}))(t)
-	must(other.Create(ctx, "/changed", nil, ops.CreateOptions{}))(t)
+	must.Get(other.Create(ctx, "/still", nil, ops.CreateOptions{}))(t)
+	must.Get(other.Create(ctx, "/changed", nil, ops.CreateOptions{}))(t)
 	p := wiretest.NewProxy(t, servers)
 	c := dial(t, p.Addr)
 	_, _, still, err := c.GetW(ctx, "/still")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	for range 10 {
 		_, _, changed, err := c.GetW(ctx, "/changed")
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		p.Close()
 		p.Sever()
-		must(other.Set(ctx, "/changed", nil, ops.Any))(t)
+		must.Get(other.Set(ctx, "/changed", nil, ops.Any))(t)
 		p.Open()
-		if _, _, _, err := c.ChildrenW(ctx, "/"); err != nil {
-			t.Fatal(err)
-		}
-		if e := <-changed; e.Type != "changed" {
-			t.Fatalf("%+v", e)
-		}
+		_, _, _, err = c.ChildrenW(ctx, "/")
+		require.NoError(t, err)
+		e := <-changed
+		require.Equal(t, "changed", e.Type, "event after the reconnect")
 	}
 	select {
 	case e := <-still:
-		t.Errorf("%+v of a znode that is as it was", e)
+		t.Errorf("got the event %+v for an unchanged znode, want none", e)
 	default:
 	}
-	must(other.Set(ctx, "/still", nil, ops.Any))(t)
-	if e := <-still; e.Type != "changed" {
-		t.Errorf("%+v", e)
-	}
+	must.Get(other.Set(ctx, "/still", nil, ops.Any))(t)
+	e := <-still
+	assert.Equal(t, "changed", e.Type, "event after Set")
 }
 
-func TestEphemeralsGoWithClose(t *testing.T) {
+func TestCloseDeletesEphemeralZnodes(t *testing.T) {
+	testkind.Timed(t) // Close waits only about a second for the reply
 	t.Parallel()
 	servers := clustertest.Start(t, 3)
 	a, b, ctx := dial(t, servers), dial(t, servers), t.Context()
-	must(a.Create(ctx, "/e", nil, ops.CreateOptions{Ephemeral: true}))(t)
-	if err := a.Close(); err != nil {
-		t.Fatal(err)
-	}
-	if err := b.Sync(ctx, "/"); err != nil {
-		t.Fatal(err)
-	}
-	if _, ok, err := b.Exists(ctx, "/e"); ok || err != nil {
-		t.Errorf("%v %v", ok, err)
-	}
-	if _, _, err := a.Get(ctx, "/"); !errors.Is(err, ops.ErrClosed) {
-		t.Errorf("after Close: %v", err)
-	}
+	must.Get(a.Create(ctx, "/e", nil, ops.CreateOptions{Ephemeral: true}))(t)
+	require.NoError(t, a.Close())
+	require.NoError(t, b.Sync(ctx, "/"))
+	_, ok, err := b.Exists(ctx, "/e")
+	assert.NoError(t, err, "Exists /e")
+	assert.False(t, ok, "Exists /e")
+	_, _, err = a.Get(ctx, "/")
+	assert.ErrorIs(t, err, ops.ErrClosed, "Get / after Close")
 }
 
-// listener serves each connection with f.
-func listener(t *testing.T, f func(net.Conn)) string {
+// startFakeServer serves each connection with f, and returns the address.
+func startFakeServer(t *testing.T, f func(net.Conn)) string {
 	t.Helper()
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
+	l := testport.Listen(t)
 	done := make(chan struct{})
-	go func() { // ends with l
+	go func() { // exits when l is closed
 		defer close(done)
 		for {
 			nc, err := l.Accept()
@@ -276,46 +233,46 @@ func listener(t *testing.T, f func(net.Conn)) string {
 	return l.Addr().String()
 }
 
-// The timeout of Dial can come at any moment, also between a connect request and the server's reaction.
-func TestTimeoutDuringARetryKeepsTheKnownReason(t *testing.T) {
+// Dial can time out at any moment, including between a connect request and its reply.
+func TestDialTimeoutDuringRetryReportsEarlierCause(t *testing.T) {
+	testkind.Timed(t) // Dial allows one second to diagnose a server
 	t.Parallel()
-	ctx, timeIsOver := context.WithCancel(t.Context())
-	defer timeIsOver()
+	ctx, expire := context.WithCancel(t.Context())
+	defer expire()
 	var requests atomic.Int32
-	server := listener(t, func(nc net.Conn) {
+	server := startFakeServer(t, func(nc net.Conn) {
 		b := make([]byte, 100) // unlike srvr and TLS, a connect request begins with 0
 		if n, _ := nc.Read(b); n > 0 && b[0] == 0 && requests.Add(1) > 1 {
-			timeIsOver()
+			expire()
 			_, _ = io.Copy(io.Discard, nc)
 		}
 	})
-	_, err := ops.Dial(timedOut{ctx}, ops.Config{Servers: []string{server}, ConnectTimeout: time.Minute})
-	if !strings.Contains(fmt.Sprint(err), "maxClientCnxns") || requests.Load() < 2 {
-		t.Errorf("after %d connect requests: %v", requests.Load(), err)
-	}
+	_, err := ops.Dial(timedOut{ctx}, ops.Config{Servers: []string{server}, SessionTimeout: testwait.SessionTimeout, ConnectTimeout: testwait.Timeout})
+	assert.Contains(t, fmt.Sprint(err), "maxClientCnxns", "Dial after %d connect requests", requests.Load())
+	assert.GreaterOrEqual(t, requests.Load(), int32(2), "Dial after %d connect requests: requests", requests.Load())
 }
 
-func TestServerThatRestartsIsNotSaidToBeAtItsLimit(t *testing.T) {
+func TestRestartingServerIsNotMistakenForConnectionLimit(t *testing.T) {
+	testkind.Timed(t) // Dial allows one second to diagnose a server
 	t.Parallel()
-	ctx, timeIsOver := context.WithCancel(t.Context())
-	defer timeIsOver()
+	ctx, expire := context.WithCancel(t.Context())
+	defer expire()
 	var requests, words atomic.Int32
-	server := listener(t, func(nc net.Conn) {
+	server := startFakeServer(t, func(nc net.Conn) {
 		b := make([]byte, 100)
 		switch n, _ := nc.Read(b); {
-		case string(b[:n]) == "srvr" && words.Add(1) > 1: // the first one has met the restart
+		case string(b[:n]) == "srvr" && words.Add(1) > 1: // the first srvr command gets no reply, as during a restart
 			_, _ = io.WriteString(nc, "This ZooKeeper instance is not currently serving requests\n")
 		case n > 0 && b[0] == 0 && requests.Add(1) > 1:
-			timeIsOver()
+			expire()
 			_, _ = io.Copy(io.Discard, nc)
 		}
 	})
-	if _, err := ops.Dial(timedOut{ctx}, ops.Config{Servers: []string{server}, ConnectTimeout: time.Minute}); !errors.Is(err, ops.ErrNoQuorum) {
-		t.Error(err)
-	}
+	_, err := ops.Dial(timedOut{ctx}, ops.Config{Servers: []string{server}, SessionTimeout: testwait.SessionTimeout, ConnectTimeout: testwait.Timeout})
+	assert.ErrorIs(t, err, ops.ErrNoQuorum, "Dial")
 }
 
-// timedOut is a context whose time is over when it is cancelled.
+// timedOut is a context that reports cancellation as an expired deadline.
 type timedOut struct{ context.Context }
 
 func (c timedOut) Err() error {
@@ -325,29 +282,10 @@ func (c timedOut) Err() error {
 	return nil
 }
 
-// dialFails checks that Dial fails with want, and with text in its message. It gives the reason only at the end of
-// ConnectTimeout, and a busy machine may not have found that by then, so each further try has twice the time.
-func dialFails(t *testing.T, cfg ops.Config, want error, text string) {
-	t.Helper()
-	for ; ; cfg.ConnectTimeout *= 2 {
-		c, err := ops.Dial(t.Context(), cfg)
-		if err == nil {
-			_ = c.Close()
-		}
-		if errors.Is(err, want) && strings.Contains(err.Error(), text) {
-			return
-		}
-		if !errors.Is(err, ops.ErrNoServer) || cfg.ConnectTimeout > 15*time.Second {
-			t.Errorf("%v; want %v, %q", err, want, text)
-			return
-		}
-	}
-}
-
-func TestNoServer(t *testing.T) {
-	testkind.Slow(t)
+func TestDialErrorExplainsWhyServerIsUnusable(t *testing.T) {
+	testkind.Timed(t)
 	t.Parallel()
-	l := wiretest.Listen(t)
+	l := testport.Listen(t)
 	refused := l.Addr().String()
 	_ = l.Close()
 	for name, k := range map[string]struct {
@@ -355,108 +293,119 @@ func TestNoServer(t *testing.T) {
 		want    error
 		text    string
 	}{
-		"refused":    {[]string{refused}, ops.ErrNoServer, "connect " + refused + ": no server can be reached: connection refused"},
-		"http":       {[]string{listener(t, func(nc net.Conn) { _, _ = io.WriteString(nc, "HTTP/1.1 400 Bad Request\r\n\r\n") })}, ops.ErrNotZooKeeper, ""},
-		"giant":      {[]string{listener(t, func(nc net.Conn) { _, _ = nc.Write([]byte{0x7f, 0xff, 0xff, 0xff, 1, 2}) })}, ops.ErrNotZooKeeper, ""},
-		"garbage":    {[]string{listener(t, func(nc net.Conn) { _, _ = nc.Write([]byte{0, 0, 0, 2, 1, 2}) })}, ops.ErrNotZooKeeper, ""},
-		"closes":     {[]string{listener(t, func(nc net.Conn) { _, _ = nc.Read(make([]byte, 100)) })}, ops.ErrNoServer, "maxClientCnxns"},
-		"mute":       {[]string{listener(t, func(nc net.Conn) { _, _ = io.Copy(io.Discard, nc) })}, ops.ErrNoServer, "does not answer"},
-		"two of two": {[]string{refused, listener(t, func(nc net.Conn) { _, _ = io.WriteString(nc, "SSH-2.0-x") })}, ops.ErrNoServer, ""},
+		"refused":                {[]string{refused}, ops.ErrNoServer, "connect " + refused + ": no server can be reached: connection refused"},
+		"http":                   {[]string{startFakeServer(t, func(nc net.Conn) { _, _ = io.WriteString(nc, "HTTP/1.1 400 Bad Request\r\n\r\n") })}, ops.ErrNotZooKeeper, ""},
+		"oversized frame":        {[]string{startFakeServer(t, func(nc net.Conn) { _, _ = nc.Write([]byte{0x7f, 0xff, 0xff, 0xff, 1, 2}) })}, ops.ErrNotZooKeeper, ""},
+		"garbage":                {[]string{startFakeServer(t, func(nc net.Conn) { _, _ = nc.Write([]byte{0, 0, 0, 2, 1, 2}) })}, ops.ErrNotZooKeeper, ""},
+		"closes the connection":  {[]string{startFakeServer(t, func(nc net.Conn) { _, _ = nc.Read(make([]byte, 100)) })}, ops.ErrNoServer, "maxClientCnxns"},
+		"never replies":          {[]string{startFakeServer(t, func(nc net.Conn) { _, _ = io.Copy(io.Discard, nc) })}, ops.ErrNoServer, "does not answer"},
+		"two different failures": {[]string{refused, startFakeServer(t, func(nc net.Conn) { _, _ = io.WriteString(nc, "SSH-2.0-x") })}, ops.ErrNoServer, ""},
 	} {
 		t.Run(name, func(t *testing.T) {
-			dialFails(t, ops.Config{Servers: k.servers, ConnectTimeout: 1200 * time.Millisecond}, k.want, k.text)
+			t.Parallel()
+			_, err := ops.Dial(t.Context(), ops.Config{Servers: k.servers})
+			assert.ErrorIs(t, err, k.want, "Dial")
+			assert.ErrorContains(t, err, k.text, "Dial")
 		})
 	}
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
-	if _, err := ops.Dial(ctx, ops.Config{Servers: []string{refused}}); !errors.Is(err, context.Canceled) {
-		t.Errorf("cancelled: %v", err)
-	}
+	_, err := ops.Dial(ctx, ops.Config{Servers: []string{refused}})
+	assert.ErrorIs(t, err, context.Canceled, "Dial, cancelled")
 }
 
-// TestOutcomeUnknown: a write whose answer is lost is reported and not repeated; a
-// read is.
-func TestOutcomeUnknown(t *testing.T) {
+// If the connection is lost during a write, the client cannot know whether the write was applied. A read is always
+// safe to retry.
+func TestDisconnectRetriesReadsButNotWrites(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
 	ctx := t.Context()
-	must(dial(t, servers).Create(ctx, "/n", []byte("0"), ops.CreateOptions{}))(t)
+	must.Get(dial(t, servers).Create(ctx, "/n", []byte("0"), ops.CreateOptions{}))(t)
 
 	p := wiretest.NewProxy(t, servers)
 	c := dial(t, p.Addr)
 	p.CutRequest(wire.OpSetData)
-	if _, err := c.Set(ctx, "/n", []byte("1"), ops.Any); !errors.Is(err, ops.ErrOutcomeUnknown) {
-		t.Errorf("a write that was cut: %v", err)
-	}
-	if d, s, err := c.Get(ctx, "/n"); err != nil || string(d) != "0" || s.Version != 0 {
-		t.Errorf("%q %+v %v", d, s, err)
-	}
+	_, err := c.Set(ctx, "/n", []byte("1"), ops.Any)
+	assert.ErrorIs(t, err, ops.ErrOutcomeUnknown, "Set interrupted by a disconnect")
+	d, s, err := c.Get(ctx, "/n")
+	assert.NoError(t, err, "Get /n")
+	assert.Equal(t, "0", string(d), "Get /n")
+	assert.Zero(t, s.Version, "Get /n: Version")
 	p.CutRequest(wire.OpGetData)
-	if d, _, err := c.Get(ctx, "/n"); err != nil || string(d) != "0" {
-		t.Errorf("a read that was cut: %q %v", d, err)
-	}
+	d, _, err = c.Get(ctx, "/n")
+	assert.NoError(t, err, "Get interrupted by a disconnect")
+	assert.Equal(t, "0", string(d), "Get interrupted by a disconnect")
 }
 
-// TestCreateProtected: when the answer to the creation is lost, the znode is found.
-func TestCreateProtected(t *testing.T) {
+// Whether the request or the reply is lost, the session must end up with exactly one znode.
+func TestCreateProtectedCreatesOneZnodeDespiteDisconnect(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
 	ctx := t.Context()
 	other := dial(t, servers)
-	must(other.Create(ctx, "/l", nil, ops.CreateOptions{}))(t)
-	must(other.Create(ctx, "/l/_c_guid-lock-", nil, ops.CreateOptions{Ephemeral: true, Sequential: true}))(t) // another session's
-	must(other.Create(ctx, "/l/_c_x", nil, ops.CreateOptions{}))(t)
+	must.Get(other.Create(ctx, "/l", nil, ops.CreateOptions{}))(t)
+	must.Get(other.Create(ctx, "/l/_c_guid-lock-", nil, ops.CreateOptions{Ephemeral: true, Sequential: true}))(t) // same prefix, but owned by another session
+	must.Get(other.Create(ctx, "/l/_c_x", nil, ops.CreateOptions{}))(t)
 	proxy := wiretest.NewProxy(t, servers)
-	for name, cut := range map[string]func(wire.Op){"request": proxy.CutRequest, "answer": proxy.CutReply} {
+	for name, cut := range map[string]func(wire.Op){"request": proxy.CutRequest, "reply": proxy.CutReply} {
 		c := dial(t, proxy.Addr)
 		cut(wire.OpCreate)
 		p, err := c.CreateProtected(ctx, "/l/_c_guid-lock-", "guid", []byte("me"))
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		names, _, err := c.Children(ctx, "/l")
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		own := 0
 		for _, n := range names {
 			if s, ok, err := c.Exists(ctx, "/l/"+n); err == nil && ok && s.EphemeralOwner == c.SessionID() {
 				own++
-				if "/l/"+n != p {
-					t.Errorf("%s is mine and is not %s", n, p)
-				}
+				assert.Equal(t, p, "/l/"+n, "path of the znode that the session owns")
 			}
 		}
-		if own != 1 {
-			t.Errorf("%s lost: %d znodes are mine", name, own)
-		}
+		assert.Equal(t, 1, own, "znodes owned after a lost %s", name)
 		_ = c.Close()
 	}
 }
 
-func TestReadOnlyAndTrace(t *testing.T) {
+func TestReadOnlySessionRejectsEveryKindOfWrite(t *testing.T) {
+	t.Parallel()
+	writer, ctx := dial(t, clustertest.Start(t, 1)), t.Context()
+	must.Get(writer.Create(ctx, "/a", nil, ops.CreateOptions{}))(t)
+	before := must.Get(writer.Stat(ctx, "/a"))(t)
+	c := must.Get(ops.Dial(ctx, ops.Config{
+		Servers: []string{writer.Server()}, ReadOnly: true, ConnectTimeout: testwait.Timeout, SessionTimeout: testwait.SessionTimeout,
+	}))(t)
+	defer c.Close()
+	errorOf := func(_ any, err error) error { return err }
+	for name, err := range map[string]error{
+		"Create": errorOf(c.Create(ctx, "/a/b", nil, ops.CreateOptions{})),
+		"Set":    errorOf(c.Set(ctx, "/a", nil, ops.Any)),
+		"SetACL": errorOf(c.SetACL(ctx, "/a", wire.WorldACL(), ops.Any)),
+		"Multi":  errorOf(c.Multi(ctx, []ops.Op{ops.SetOp("/a", nil, ops.Any)})),
+		"Delete": c.Delete(ctx, "/a", ops.Any),
+	} {
+		assert.ErrorIs(t, err, ops.ErrReadOnly, "%s on a read-only session", name)
+	}
+	assert.Equal(t, before, must.Get(writer.Stat(ctx, "/a"))(t), "Stat /a after the rejected writes")
+}
+
+func TestReadOnlySessionRejectsCreateAndTraceOmitsValues(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
 	var b bytes.Buffer
-	c, err := ops.Dial(t.Context(), ops.Config{Servers: []string{servers}, ReadOnly: true, Trace: &b})
-	if err != nil {
-		t.Fatal(err)
-	}
-	if _, err := c.Create(t.Context(), "/a", []byte("secret value"), ops.CreateOptions{}); !errors.Is(err, ops.ErrReadOnly) {
-		t.Errorf("%v", err)
-	}
-	must(c.Stat(t.Context(), "/"))(t)
-	if err := c.Close(); err != nil {
-		t.Error(err)
-	}
-	if got := b.String(); !strings.Contains(got, `exists "/"`) || strings.Contains(got, "secret") {
-		t.Errorf("trace: %s", got)
-	}
+	c, err := ops.Dial(t.Context(), ops.Config{Servers: []string{servers}, ConnectTimeout: testwait.Timeout, SessionTimeout: testwait.SessionTimeout, ReadOnly: true, Trace: &b})
+	require.NoError(t, err)
+	_, err = c.Create(t.Context(), "/a", []byte("secret value"), ops.CreateOptions{})
+	assert.ErrorIs(t, err, ops.ErrReadOnly, "Create /a")
+	must.Get(c.Stat(t.Context(), "/"))(t)
+	closeSession(t, c)
+	got := b.String()
+	assert.Contains(t, got, `exists "/"`, "trace output")
+	assert.NotContains(t, got, "secret", "trace output")
 }
 
-// TestReconnectConfirmsNothing: a server that takes the session up again may be without the
-// others, which let the session expire meanwhile.
-func TestReconnectConfirmsNothing(t *testing.T) {
+// A reconnect does not prove that the session is alive. The server may be partitioned from the rest of the
+// ensemble, which can expire the session in the meantime.
+func TestReconnectDoesNotResetSessionExpiryClock(t *testing.T) {
 	t.Parallel()
 	c := dial(t, clustertest.Start(t, 3))
 	before, began := c.Elapsed(), ops.MonotonicNow()
@@ -472,10 +421,7 @@ func TestReconnectConfirmsNothing(t *testing.T) {
 		}
 	}
 	took := ops.MonotonicNow() - began
-	if after := c.Elapsed(); after < before+took {
-		t.Errorf("%v of the session's time had passed, and %v were %v after reconnects that took %v", before, before+took, after, took)
-	}
-	if _, _, err := c.Get(t.Context(), "/"); err != nil {
-		t.Error(err)
-	}
+	assert.GreaterOrEqual(t, c.Elapsed(), before+took, "Elapsed after reconnecting")
+	_, _, err := c.Get(t.Context(), "/")
+	assert.NoError(t, err, "Get /")
 }

@@ -1,38 +1,60 @@
 package ops_test
 
 import (
+	"context"
 	"errors"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// TestFencedWritesEndWithTheirZnode: writes that depend on a znode answer as they would without it, and change
-// nothing once it is gone, whichever client sends them.
-func TestFencedWritesEndWithTheirZnode(t *testing.T) {
+// A transaction cannot check a lock on another ensemble, so FenceAt asks a callback before each write.
+func TestFencedWriteFailsAfterLockOnAnotherEnsembleIsLost(t *testing.T) {
+	t.Parallel()
+	c := dial(t, clustertest.Start(t, 1))
+	must.Get(c.Create(t.Context(), "/a", nil, ops.CreateOptions{}))(t)
+	set := func(held bool, checkErr error) error {
+		ctx := ops.FenceAt(t.Context(), nil, "/lock", func(context.Context) (bool, error) { return held, checkErr })
+		_, err := c.Set(ctx, "/a", nil, ops.Any)
+		return err
+	}
+	errCheck := errors.New("cannot check the lock")
+	assert.NoError(t, set(true, nil), "Set while the lock is held")
+	assert.ErrorIs(t, set(false, nil), ops.ErrFenced, "Set after the lock is lost")
+	assert.ErrorIs(t, set(false, errCheck), errCheck, "Set while the lock's state is unknown")
+	assert.Equal(t, int32(1), must.Get(c.Stat(t.Context(), "/a"))(t).Version, "number of applied writes")
+}
+
+// A fenced write is conditional on a lock znode. It behaves like a plain write while that znode exists, and changes
+// nothing after the znode is deleted.
+func TestFencedWritesFailAfterLockIsDeleted(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 3)
 	root := dial(t, servers)
-	must(root.Create(t.Context(), "/chroot/locks", nil, ops.CreateOptions{Parents: true}))(t)
+	must.Get(root.Create(t.Context(), "/chroot/locks", nil, ops.CreateOptions{Parents: true}))(t)
 	c := dial(t, servers+"/chroot")
-	lock := must(c.Create(t.Context(), "/locks/l-", nil, ops.CreateOptions{Ephemeral: true, Sequential: true}))(t)
-	other := must(c.Create(t.Context(), "/locks/l-", nil, ops.CreateOptions{Ephemeral: true, Sequential: true}))(t)
+	lock := must.Get(c.Create(t.Context(), "/locks/l-", nil, ops.CreateOptions{Ephemeral: true, Sequential: true}))(t)
+	other := must.Get(c.Create(t.Context(), "/locks/l-", nil, ops.CreateOptions{Ephemeral: true, Sequential: true}))(t)
 	ctx := ops.Fence(ops.Fence(t.Context(), lock), other)
 
-	if p := must(c.Create(ctx, "/a/deep/n-", []byte("one"), ops.CreateOptions{Parents: true, Sequential: true}))(t); p != "/a/deep/n-0000000000" {
-		t.Errorf("created %s", p)
-	}
-	if s := must(c.Set(ctx, "/a", []byte("two"), 0))(t); s.Version != 1 || s.DataLength != 3 {
-		t.Errorf("set: %+v", s)
-	}
+	p := must.Get(c.Create(ctx, "/a/deep/n-", []byte("one"), ops.CreateOptions{Parents: true, Sequential: true}))(t)
+	assert.Equal(t, "/a/deep/n-0000000000", p, "Create /a/deep/n-")
+	s := must.Get(c.Set(ctx, "/a", []byte("two"), 0))(t)
+	assert.Equal(t, int32(1), s.Version, "fenced Set: Version")
+	assert.Equal(t, int32(3), s.DataLength, "fenced Set: DataLength")
 	create := func(path string) wire.MultiOp {
 		return wire.MultiOp{Op: wire.OpCreate, Create: wire.CreateRequest{Path: path, ACL: wire.WorldACL()}}
 	}
-	if r := must(c.Multi(ctx, []wire.MultiOp{create("/m"), {Op: wire.OpSetData, Path: "/a", Version: 1}}))(t); len(r) != 2 || r[0].Path != "/m" || r[1].Stat.Version != 2 {
-		t.Errorf("multi: %+v", r)
-	}
+	r := must.Get(c.Multi(ctx, []wire.MultiOp{create("/m"), {Op: wire.OpSetData, Path: "/a", Version: 1}}))(t)
+	require.Len(t, r, 2, "fenced Multi")
+	assert.Equal(t, "/m", r[0].Path, "fenced Multi: Path")
+	assert.Equal(t, int32(2), r[1].Stat.Version, "fenced Multi: Version")
 	// An error of the write itself is reported unchanged.
 	_, exists := c.Create(ctx, "/a", nil, ops.CreateOptions{})
 	_, version := c.Set(ctx, "/a", nil, 9)
@@ -47,34 +69,26 @@ func TestFencedWritesEndWithTheirZnode(t *testing.T) {
 		{c.Delete(ctx, "/a", ops.Any), ops.ErrNotEmpty, "rm /a: znode has children"},
 		{c.Delete(ctx, "/none", ops.Any), ops.ErrNoNode, "rm /none: no such znode"},
 	} {
-		if !errors.Is(k.err, k.want) || k.err.Error() != k.text || errors.Is(k.err, ops.ErrFenced) {
-			t.Errorf("%v, want %q", k.err, k.text)
-		}
+		assert.ErrorIs(t, k.err, k.want, "error of a fenced write while the lock is held")
+		assert.EqualError(t, k.err, k.text, "error of a fenced write while the lock is held")
+		assert.NotErrorIs(t, k.err, ops.ErrFenced, "error of a fenced write while the lock is held")
 	}
-	if err := c.Delete(ctx, "/m", ops.Any); err != nil {
-		t.Error(err)
-	}
+	assert.NoError(t, c.Delete(ctx, "/m", ops.Any), "Delete /m")
 
-	if err := c.Delete(t.Context(), other, ops.Any); err != nil {
-		t.Fatal(err)
-	}
-	before := must(c.Stat(t.Context(), "/a"))(t)
+	require.NoError(t, c.Delete(t.Context(), other, ops.Any))
+	before := must.Get(c.Stat(t.Context(), "/a"))(t)
 	_, created := c.Create(ctx, "/late", nil, ops.CreateOptions{})
 	_, set := c.Set(ctx, "/a", []byte("late"), ops.Any)
 	_, multi := c.Multi(ctx, []wire.MultiOp{create("/late")})
 	_, removed := c.Remove(ctx, "/a", ops.RemoveOptions{Recursive: true})
 	for _, err := range []error{created, set, multi, removed, c.Delete(ctx, "/a/deep/n-0000000000", ops.Any)} {
-		if !errors.Is(err, ops.ErrFenced) {
-			t.Errorf("without the lock: %v", err)
-		}
+		assert.ErrorIs(t, err, ops.ErrFenced, "fenced write after the lock was deleted")
 	}
-	if after := must(c.Stat(t.Context(), "/a"))(t); after != before {
-		t.Errorf("%+v, before %+v", after, before)
-	}
-	if _, ok, err := c.Exists(ctx, "/late"); ok || err != nil {
-		t.Errorf("written late: %v %v", ok, err)
-	}
-	if names, _, err := c.Children(ctx, "/a/deep"); len(names) != 1 || err != nil {
-		t.Errorf("%v %v", names, err)
-	}
+	assert.Equal(t, before, must.Get(c.Stat(t.Context(), "/a"))(t), "Stat /a")
+	_, ok, err := c.Exists(ctx, "/late")
+	assert.NoError(t, err, "Exists /late after the rejected writes")
+	assert.False(t, ok, "Exists /late after the rejected writes")
+	names, _, err := c.Children(ctx, "/a/deep")
+	assert.NoError(t, err, "Children /a/deep")
+	assert.Len(t, names, 1, "Children /a/deep")
 }

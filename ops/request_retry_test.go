@@ -4,9 +4,11 @@ import (
 	"context"
 	"errors"
 	"testing"
+
+	"github.com/stretchr/testify/assert"
 )
 
-func TestRetryGoesOnWhileTheErrorMayPass(t *testing.T) {
+func TestRetryRepeatsOnlyTransientErrors(t *testing.T) {
 	t.Parallel()
 	ctx, cancel := context.WithCancel(t.Context())
 	final := errors.New("final")
@@ -18,17 +20,17 @@ func TestRetryGoesOnWhileTheErrorMayPass(t *testing.T) {
 			return errs[min(calls, len(errs))-1]
 		}
 	}
-	if err := Retry(ctx, Transient, fails(ErrConnLost, ErrConnLost, nil)); err != nil || calls != 3 {
-		t.Errorf("%v after %d calls", err, calls)
-	}
-	if err := Retry(ctx, Transient, fails(ErrConnLost, final, nil)); !errors.Is(err, final) || calls != 2 {
-		t.Errorf("%v after %d calls", err, calls)
-	}
-	if err := Retry(ctx, Transient, fails(ErrOutcomeUnknown, nil)); !errors.Is(err, ErrOutcomeUnknown) || calls != 1 {
-		t.Errorf("a write of unknown outcome: %v after %d calls", err, calls)
-	}
+	err := Retry(ctx, Transient, fails(ErrConnLost, ErrConnLost, nil))
+	assert.NoError(t, err, "Retry")
+	assert.Equal(t, 3, calls, "Retry: number of calls")
+	err = Retry(ctx, Transient, fails(ErrConnLost, final, nil))
+	assert.ErrorIs(t, err, final, "Retry")
+	assert.Equal(t, 2, calls, "Retry: number of calls")
+	err = Retry(ctx, Transient, fails(ErrOutcomeUnknown, nil))
+	assert.ErrorIs(t, err, ErrOutcomeUnknown, "Retry, a write of unknown outcome")
+	assert.Equal(t, 1, calls, "Retry, a write of unknown outcome: number of calls")
 	cancel()
-	if err := Retry(ctx, Transient, fails(ErrConnLost, nil)); !errors.Is(err, ErrConnLost) || calls != 1 {
-		t.Errorf("%v after %d calls, the last one after the end", err, calls)
-	}
+	err = Retry(ctx, Transient, fails(ErrConnLost, nil))
+	assert.ErrorIs(t, err, ErrConnLost, "Retry with a cancelled context")
+	assert.Equal(t, 1, calls, "Retry with a cancelled context: number of calls")
 }

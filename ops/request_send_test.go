@@ -3,21 +3,25 @@ package ops_test
 import (
 	"context"
 	"errors"
-	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/ops/wire/wiretest/faultproxy"
 )
 
-// atFirst gives the first n requests for op a fate.
-func atFirst(n int, op wire.Op, fate faultproxy.Fate) faultproxy.Rules {
+// faultFirstRequests returns proxy rules that apply fate to the first n requests of type op.
+func faultFirstRequests(n int, op wire.Op, fate faultproxy.Fate) faultproxy.Rules {
 	return faultproxy.Rules{Request: func(r faultproxy.Request) faultproxy.Fate {
 		if r.Op != op || n == 0 {
 			return faultproxy.Fate{}
@@ -35,11 +39,11 @@ func failedEntries(codes ...wire.Code) faultproxy.Fate {
 	return faultproxy.Fate{Body: &r}
 }
 
-func TestACodeMeansTheSameInRepliesAndEntries(t *testing.T) {
+func TestErrorCodesAreHandledAlikeInRepliesAndMultiResults(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	direct, ctx := dial(t, clustertest.Start(t, 1)), t.Context()
-	must(direct.Create(ctx, "/a", nil, ops.CreateOptions{}))(t)
+	must.Get(direct.Create(ctx, "/a", nil, ops.CreateOptions{}))(t)
 	for _, k := range []struct {
 		code        wire.Code
 		read, write error
@@ -55,13 +59,11 @@ func TestACodeMeansTheSameInRepliesAndEntries(t *testing.T) {
 	} {
 		t.Run(k.code.Error(), func(t *testing.T) {
 			with := func(op wire.Op, fate faultproxy.Fate) *ops.Conn {
-				c, _ := behindProxy(t, direct, atFirst(1, op, fate))
+				c, _ := behindProxy(t, direct, faultFirstRequests(1, op, fate))
 				return c
 			}
 			check := func(what string, err, want error) {
-				if !errors.Is(err, want) {
-					t.Errorf("%s: %v, want %v", what, err, want)
-				}
+				assert.ErrorIs(t, err, want, "%s", what)
 			}
 			whole, entry := faultproxy.Fate{Code: k.code}, failedEntries(k.code, wire.CodeRuntimeInconsistency)
 			_, _, _, err := with(wire.OpGetData, whole).GetW(ctx, "/a")
@@ -70,11 +72,12 @@ func TestACodeMeansTheSameInRepliesAndEntries(t *testing.T) {
 			check("FreshChildren", err, k.read)
 			found, err := with(wire.OpMultiRead, failedEntries(k.code, k.code)).ReadAll(ctx, []string{"/a", "/a"}, ops.Want{Data: true})
 			check("ReadAll", err, k.read)
-			if slices.ContainsFunc(found, func(f ops.Found) bool { return f.Err != nil || f.Stat.Czxid == 0 }) {
-				t.Errorf("the code is taken for a fact: %+v", found)
+			for _, f := range found {
+				assert.NoError(t, f.Err, "ReadAll result")
+				assert.NotZero(t, f.Stat.Czxid, "ReadAll result: Czxid")
 			}
 
-			want := must(direct.Stat(ctx, "/a"))(t).Version
+			want := must.Get(direct.Stat(ctx, "/a"))(t).Version
 			txn := []wire.MultiOp{ops.CheckOp("/a", ops.Any), ops.SetOp("/a", nil, ops.Any)}
 			_, err = with(wire.OpSetData, whole).Set(ctx, "/a", nil, ops.Any)
 			check("Set", err, k.write)
@@ -87,48 +90,49 @@ func TestACodeMeansTheSameInRepliesAndEntries(t *testing.T) {
 			if k.write == nil {
 				want += 4
 			}
-			if got := must(direct.Stat(ctx, "/a"))(t).Version; got != want {
-				t.Errorf("version %d, want %d", got, want)
-			}
+			assert.Equal(t, want, must.Get(direct.Stat(ctx, "/a"))(t).Version, "Stat /a")
 		})
 	}
 }
 
-func TestRepetitionsEnd(t *testing.T) {
+func TestRequestRetriesAreBounded(t *testing.T) {
 	t.Parallel()
 	server := clustertest.Start(t, 1)
 	for want, fate := range map[error]faultproxy.Fate{ops.ErrOverloaded: {Code: wire.CodeThrottled}, ops.ErrConnLost: {Cut: true}} {
-		p := faultproxy.New(t, server, atFirst(1000, wire.OpGetData, fate))
-		c := must(ops.Dial(t.Context(), ops.Config{Servers: []string{p.Addr}, ConnectTimeout: time.Second, StartTimeout: time.Minute}))(t)
-		_, _, err := c.Get(t.Context(), "/")
-		if n := p.Requests.Load(); !errors.Is(err, want) || !ops.Transient(err) || n > 10 {
-			t.Errorf("%v after %d requests, want %v", err, n, want)
+		p := faultproxy.New(t, server, faultFirstRequests(1000, wire.OpGetData, fate))
+		cfg := ops.Config{Servers: []string{p.Addr}, ConnectTimeout: testwait.Timeout, StartTimeout: testwait.Timeout, SessionTimeout: testwait.SessionTimeout}
+		if !fate.Cut {
+			cfg.ConnectTimeout = time.Second // also limits the retries of a throttled request
 		}
+		c := must.Get(ops.Dial(t.Context(), cfg))(t)
+		_, _, err := c.Get(t.Context(), "/")
+		assert.ErrorIs(t, err, want, "Get")
+		assert.True(t, ops.Transient(err), "Transient(%v)", err)
+		assert.LessOrEqual(t, int(p.Requests.Load()), 10, "requests sent by Get")
 		c.Close()
 	}
 }
 
-func TestLoopOverAWriteThatCostsTheConnectionEnds(t *testing.T) {
+func TestWriteThatAlwaysDisconnectsEventuallyFailsPermanently(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	direct := dial(t, clustertest.Start(t, 1))
 	for name, size := range map[string]int{"small": 0, "large": 100_000} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			c, p := behindProxy(t, direct, atFirst(20, wire.OpCreate, faultproxy.Fate{Cut: true}))
+			c, _ := behindProxy(t, direct, faultFirstRequests(20, wire.OpCreate, faultproxy.Fate{Cut: true}))
 			err := ops.ErrOutcomeUnknown
 			for ops.Unanswered(err) {
 				_, err = c.Create(t.Context(), "/a", make([]byte, size), ops.CreateOptions{})
 			}
-			if !errors.Is(err, ops.ErrNoServer) || strings.Contains(err.Error(), "jute.maxbuffer") != (size > 0) {
-				t.Errorf("%v after %d connections", err, p.Connections.Load())
-			}
-			must(c.Set(t.Context(), "/", nil, ops.Any))(t)
+			require.ErrorIs(t, err, ops.ErrNoServer, "Create of %d bytes returned %v", size, err)
+			assert.Equal(t, size > 0, strings.Contains(err.Error(), "jute.maxbuffer"), "Create of %d bytes returned %v", size, err)
+			must.Get(c.Set(t.Context(), "/", nil, ops.Any))(t)
 		})
 	}
 }
 
-func TestDeleteSurelyContinuesWhereItLostTheConnection(t *testing.T) {
+func TestDeleteSurelyResumesAfterDisconnect(t *testing.T) {
 	t.Parallel()
 	direct := dial(t, clustertest.Start(t, 1))
 	var writes atomic.Int32
@@ -136,13 +140,10 @@ func TestDeleteSurelyContinuesWhereItLostTheConnection(t *testing.T) {
 		deletes := r.Op == wire.OpMulti || r.Op == wire.OpDelete
 		return faultproxy.Fate{CutReply: deletes && writes.Add(1)%3 == 0}
 	}})
-	must(c.Create(t.Context(), "/c", nil, ops.CreateOptions{Ephemeral: true}))(t)
-	if err := c.DeleteSurely(t.Context(), "/a", "/b", "/c"); err != nil {
-		t.Error(err)
-	}
-	if _, _, err := c.Get(t.Context(), "/c"); !errors.Is(err, ops.ErrNoNode) {
-		t.Errorf("the last znode: %v", err)
-	}
+	must.Get(c.Create(t.Context(), "/c", nil, ops.CreateOptions{Ephemeral: true}))(t)
+	assert.NoError(t, c.DeleteSurely(t.Context(), "/a", "/b", "/c"), "DeleteSurely /a")
+	_, _, err := c.Get(t.Context(), "/c")
+	assert.ErrorIs(t, err, ops.ErrNoNode, "Get /c, the last znode")
 }
 
 func TestCancelledContextSendsNothing(t *testing.T) {
@@ -156,21 +157,17 @@ func TestCancelledContextSendsNothing(t *testing.T) {
 	_, remove := c.Remove(ctx, "/a", ops.RemoveOptions{Recursive: true})
 	_, acls := c.ACLs(ctx, []string{"/", "/a"})
 	for i, err := range []error{create, multi, watch, remove, acls} {
-		if !errors.Is(err, context.Canceled) {
-			t.Errorf("call %d: %v", i, err)
-		}
+		assert.ErrorIs(t, err, context.Canceled, "call %d with a cancelled context", i)
 	}
-	must(c.Stat(t.Context(), "/"))(t) // all earlier requests have arrived
-	if n := p.Requests.Load() - 1; n != 0 {
-		t.Errorf("%d requests were sent", n)
-	}
+	must.Get(c.Stat(t.Context(), "/"))(t) // all earlier requests have arrived
+	assert.Zero(t, p.Requests.Load()-1, "requests sent with a cancelled context")
 }
 
-func TestWatchEndsWithItsContextOnly(t *testing.T) {
+func TestWatchStopsOnCancelButSurvivesReconnect(t *testing.T) {
 	t.Parallel()
 	direct := dial(t, clustertest.Start(t, 1))
 	var away atomic.Bool
-	rules := atFirst(1, wire.OpSetWatches, faultproxy.Fate{Code: wire.CodeThrottled})
+	rules := faultFirstRequests(1, wire.OpSetWatches, faultproxy.Fate{Code: wire.CodeThrottled})
 	rules.Connect = func(*wire.ConnectRequest) *wire.ConnectResponse {
 		if away.CompareAndSwap(true, false) {
 			direct.Set(t.Context(), "/a", nil, ops.Any)
@@ -178,31 +175,29 @@ func TestWatchEndsWithItsContextOnly(t *testing.T) {
 		return nil
 	}
 	c, p := behindProxy(t, direct, rules)
-	must(c.Create(t.Context(), "/a", nil, ops.CreateOptions{}))(t)
+	must.Get(c.Create(t.Context(), "/a", nil, ops.CreateOptions{}))(t)
 	ctx, cancel := context.WithCancel(t.Context())
 	_, _, short, err1 := c.GetW(ctx, "/a")
 	_, _, long, err2 := c.GetW(t.Context(), "/a")
 	cancel()
-	must(0, errors.Join(err1, err2))(t)
-	if e := <-short; !errors.Is(e.Err, context.Canceled) {
-		t.Errorf("after the end of its context: %+v", e)
-	}
+	require.NoError(t, errors.Join(err1, err2))
+	e := <-short
+	assert.ErrorIs(t, e.Err, context.Canceled, "event after cancellation")
 	away.Store(true)
 	p.Sever()
-	if e := <-long; e != (ops.Event{Type: "changed", Path: "/a"}) {
-		t.Errorf("after a throttled setWatches: %+v", e)
-	}
+	e = <-long
+	assert.Equal(t, ops.Event{Type: "changed", Path: "/a"}, e, "event after a throttled setWatches request")
 }
 
-// The first server answers only after the second was asked too, and the second never does.
-func TestSessionReturnsToTheFirstServerThatAnswers(t *testing.T) {
+// The first server replies only after the client has also contacted the second, which never replies.
+func TestSessionResumesOnFirstServerThatReplies(t *testing.T) {
+	testkind.Timed(t) // a delayed reply causes additional connect requests
 	t.Parallel()
 	server := clustertest.Start(t, 1)
 	var resumed atomic.Int32
-	var session atomic.Int64
 	bothAsked := make(chan struct{})
 	rules := faultproxy.Rules{Connect: func(hello *wire.ConnectRequest) *wire.ConnectResponse {
-		if hello.SessionID == 0 || hello.SessionID != session.Load() {
+		if hello.SessionID == 0 {
 			return nil
 		}
 		switch resumed.Add(1) {
@@ -215,17 +210,14 @@ func TestSessionReturnsToTheFirstServerThatAnswers(t *testing.T) {
 		return nil
 	}}
 	servers := []string{faultproxy.New(t, server, rules).Addr, faultproxy.New(t, server, rules).Addr}
-	c := must(ops.Dial(t.Context(), ops.Config{Servers: servers, ConnectTimeout: time.Hour}))(t)
+	c := must.Get(ops.Dial(t.Context(), ops.Config{Servers: servers, SessionTimeout: testwait.SessionTimeout, ConnectTimeout: time.Hour}))(t)
 	defer c.Close()
-	session.Store(c.SessionID())
 	c.Cut()
-	must(c.Create(t.Context(), "/a", nil, ops.CreateOptions{}))(t)
-	if n := resumed.Load(); n != 3 {
-		t.Errorf("%d connect requests; the winner must be asked last", n)
-	}
+	must.Get(c.Create(t.Context(), "/a", nil, ops.CreateOptions{}))(t)
+	assert.Equal(t, int32(3), resumed.Load(), "connect requests, including a final one to the server that replied")
 }
 
-func TestCreateRefusesKindsThatDoNotExist(t *testing.T) {
+func TestCreateRejectsInvalidOptionCombinations(t *testing.T) {
 	t.Parallel()
 	c, ctx := dial(t, clustertest.Start(t, 1)), t.Context()
 	for _, opts := range []ops.CreateOptions{
@@ -234,18 +226,17 @@ func TestCreateRefusesKindsThatDoNotExist(t *testing.T) {
 	} {
 		_, single := c.Create(ctx, "/a", nil, opts)
 		_, multi := c.Multi(ctx, []wire.MultiOp{ops.CreateOp("/a", nil, opts)})
-		if !errors.Is(single, ops.ErrBadArguments) || !errors.Is(multi, ops.ErrBadArguments) {
-			t.Errorf("%+v: %v, and in a transaction %v", opts, single, multi)
-		}
+		assert.ErrorIs(t, single, ops.ErrBadArguments, "Create and Multi with %+v", opts)
+		assert.ErrorIs(t, multi, ops.ErrBadArguments, "Create and Multi with %+v", opts)
 	}
 }
 
-func TestCreateInMultiTakesData(t *testing.T) {
+func TestCreateInMultiUsesDataField(t *testing.T) {
 	t.Parallel()
 	c, ctx := dial(t, clustertest.Start(t, 1)), t.Context()
 	op := wire.MultiOp{Op: wire.OpCreate, Create: wire.CreateRequest{Path: "/a", ACL: wire.WorldACL()}, Data: []byte("v")}
-	must(c.Multi(ctx, []wire.MultiOp{op}))(t)
-	if data, _, err := c.Get(ctx, "/a"); string(data) != "v" {
-		t.Errorf("%q, %v", data, err)
-	}
+	must.Get(c.Multi(ctx, []wire.MultiOp{op}))(t)
+	data, _, err := c.Get(ctx, "/a")
+	assert.NoError(t, err, "Get /a")
+	assert.Equal(t, "v", string(data), "Get /a")
 }

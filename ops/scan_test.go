@@ -3,18 +3,20 @@ package ops_test
 import (
 	"errors"
 	"fmt"
-	"slices"
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// TestScanVisitsParentsFirst scans a subtree that is larger than what is read ahead, with values
-// that are too large to be read ahead all at once.
+// The subtree has more znodes and more data than Scan can read ahead at once.
 func TestScanVisitsParentsFirst(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
@@ -36,53 +38,47 @@ func TestScanVisitsParentsFirst(t *testing.T) {
 			want = append(want, below, below+"/leaf")
 			add(below+"/leaf", nil)
 		}
-		must(c.Multi(ctx, batch))(t)
+		must.Get(c.Multi(ctx, batch))(t)
 		batch = nil
 	}
 	for _, opts := range []ops.ScanOptions{{}, {Stat: true}, {Data: true}} {
 		var got []string
 		for v, err := range c.Scan(ctx, "/top", opts) {
-			if err != nil {
-				t.Fatal(err)
+			require.NoError(t, err)
+			assert.Equal(t, strings.Count(v.Path, "/")-1, v.Depth, "Scan with %+v at %s: Depth", opts, v.Path)
+			assert.NoError(t, v.Err, "Scan with %+v at %s", opts, v.Path)
+			if opts.Stat || opts.Data {
+				assert.NotZero(t, v.Stat.Czxid, "Scan with %+v at %s: Czxid", opts, v.Path)
 			}
-			if v.Depth != strings.Count(v.Path, "/")-1 || v.Err != nil || ((opts.Stat || opts.Data) && v.Stat.Czxid == 0) || (opts.Data && len(v.Data) != int(v.Stat.DataLength)) {
-				t.Errorf("%+v: %+v", opts, v)
+			if opts.Data {
+				assert.Len(t, v.Data, int(v.Stat.DataLength), "Scan with %+v at %s: Data", opts, v.Path)
 			}
 			got = append(got, v.Path)
 		}
-		if !slices.Equal(got, want) {
-			t.Errorf("%+v: %d znodes, want %d, or in another order", opts, len(got), len(want))
-		}
+		assert.Equal(t, want, got, "paths visited by Scan with %+v", opts)
 	}
 	var got []string
 	for v, err := range c.Scan(ctx, "/top", ops.ScanOptions{Stat: true, Depth: 1}) {
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		got = append(got, v.Path)
 		if len(got) == 3 {
 			break
 		}
 	}
-	if want := []string{"/top", "/top/00", "/top/01"}; !slices.Equal(got, want) {
-		t.Errorf("%q", got)
-	}
+	assert.Equal(t, []string{"/top", "/top/00", "/top/01"}, got, "first paths visited by Scan")
 	for _, err := range c.Scan(ctx, "/none", ops.ScanOptions{}) {
-		if !errors.Is(err, ops.ErrNoNode) {
-			t.Errorf("a missing root: %v", err)
-		}
+		assert.ErrorIs(t, err, ops.ErrNoNode, "Scan /none, a missing root")
 	}
 }
 
-// TestUnreadableZnodeIsNamed lists a subtree of which one znode may not be read, and paths of which
-// one does not exist. Everything else is listed.
-func TestUnreadableZnodeIsNamed(t *testing.T) {
+// List must report unreadable and missing znodes, and still return all the others.
+func TestListReportsUnreadableZnodesAndContinues(t *testing.T) {
 	t.Parallel()
 	c, ctx := dial(t, clustertest.Start(t, 1)), t.Context()
 	for _, p := range []string{"/app/a/b", "/app/secret/below", "/app/z"} {
-		must(c.Create(ctx, p, []byte("value"), ops.CreateOptions{Parents: true}))(t)
+		must.Get(c.Create(ctx, p, []byte("value"), ops.CreateOptions{Parents: true}))(t)
 	}
-	must(c.SetACL(ctx, "/app/secret", []wire.ACL{{Perms: wire.PermAll &^ wire.PermRead, Scheme: "world", ID: "anyone"}}, ops.Any))(t)
+	must.Get(c.SetACL(ctx, "/app/secret", []wire.ACL{{Perms: wire.PermAll &^ wire.PermRead, Scheme: "world", ID: "anyone"}}, ops.Any))(t)
 	for _, k := range []struct {
 		paths []string
 		opts  ops.ListOptions
@@ -99,34 +95,31 @@ func TestUnreadableZnodeIsNamed(t *testing.T) {
 		var got []string
 		for _, e := range entries {
 			got = append(got, e.Path)
-			if (e.Stat != nil) != (k.opts.Long && e.Path != "/app/secret") {
-				t.Errorf("%s: Stat %+v", e.Path, e.Stat)
-			}
+			assert.Equal(t, k.opts.Long && e.Path != "/app/secret", e.Stat != nil, "whether List returns a Stat for %s", e.Path)
 		}
 		text := ""
 		if partial, ok := errors.AsType[ops.Failures](err); ok {
 			text = partial.Error()
 		} else if err != nil {
-			t.Error(err)
+			t.Errorf("List(%v) returned %v, want nil or ops.Failures", k.paths, err)
 		}
-		if strings.Join(got, " ") != k.want || text != k.fails {
-			t.Errorf("%v %+v: %q, %q; want %q, %q", k.paths, k.opts, got, text, k.want, k.fails)
-		}
+		assert.Equal(t, k.want, strings.Join(got, " "), "List(%v, %+v)", k.paths, k.opts)
+		assert.Equal(t, k.fails, text, "List(%v, %+v)", k.paths, k.opts)
 	}
 	top, err := c.Walk(ctx, "/app", ops.WalkOptions{})
-	if top == nil || len(top.Flat()) != 4 || !errors.Is(err, ops.ErrNoAuth) {
-		t.Errorf("%+v, %v", top, err)
-	}
-	must(c.SetACL(ctx, "/app/secret", wire.WorldACL(), ops.Any))(t)
+	require.NotNil(t, top, "Walk /app")
+	assert.Len(t, top.Flat(), 4, "Walk /app")
+	assert.ErrorIs(t, err, ops.ErrNoAuth, "Walk /app")
+	must.Get(c.SetACL(ctx, "/app/secret", wire.WorldACL(), ops.Any))(t)
 }
 
-// TestScanReadsNoFartherThanItsMemory creates a znode far behind the visited one. A scan that had read all
-// lists of children by then would miss it.
-func TestScanReadsNoFartherThanItsMemory(t *testing.T) {
+// TestScanLimitsReadAhead creates a znode near the end of the tree while the scan is near the start. A scan with
+// unlimited read-ahead would miss that znode.
+func TestScanLimitsReadAhead(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	c, ctx := dial(t, clustertest.Start(t, 1)), t.Context()
-	must(c.Create(ctx, "/wide", nil, ops.CreateOptions{}))(t)
+	must.Get(c.Create(ctx, "/wide", nil, ops.CreateOptions{}))(t)
 	const parents, children = 1000, 100
 	for i := range parents {
 		p := fmt.Sprintf("/wide/%03d", i)
@@ -134,19 +127,15 @@ func TestScanReadsNoFartherThanItsMemory(t *testing.T) {
 		for j := range children {
 			batch = append(batch, wire.MultiOp{Op: wire.OpCreate, Create: wire.CreateRequest{Path: fmt.Sprintf("%s/%d", p, j), ACL: wire.WorldACL()}})
 		}
-		must(c.Multi(ctx, batch))(t)
+		must.Get(c.Multi(ctx, batch))(t)
 	}
 	seen := 0
 	for v, err := range c.Scan(ctx, "/wide", ops.ScanOptions{Stat: true}) {
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		if v.Path == "/wide/100" {
-			must(c.Create(ctx, "/wide/999/new", nil, ops.CreateOptions{}))(t)
+			must.Get(c.Create(ctx, "/wide/999/new", nil, ops.CreateOptions{}))(t)
 		}
 		seen++
 	}
-	if want := 1 + parents*(children+1) + 1; seen != want {
-		t.Errorf("%d znodes, want %d with the new one", seen, want)
-	}
+	assert.Equal(t, 1+parents*(children+1)+1, seen, "znodes visited, including the new one")
 }

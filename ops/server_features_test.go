@@ -1,10 +1,13 @@
 package ops_test
 
 import (
-	"errors"
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
@@ -12,11 +15,11 @@ import (
 	"github.com/zooctl/zooctl/ops/wire/wiretest/faultproxy"
 )
 
-func TestFallbacksForOtherServers(t *testing.T) {
-	testkind.Slow(t)
+func TestFallbacksForServersWithoutNewerRequests(t *testing.T) {
+	testkind.Timed(t) // a delayed handshake causes additional connections
 	t.Parallel()
 	direct, ctx := dial(t, clustertest.Start(t, 1)), t.Context()
-	paths := plant(t, direct, "/t/a", 3, 1)
+	paths := createZnodes(t, direct, "/t/a", 3, 1)
 	silent := func(r faultproxy.Request) faultproxy.Fate {
 		if r.Path == "/zookeeper/config" {
 			return faultproxy.Fate{Code: wire.CodeNoNode}
@@ -36,48 +39,39 @@ func TestFallbacksForOtherServers(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			c, p := behindProxy(t, direct, k.rules)
-			if n := must(c.Count(ctx, "/t"))(t); n != 3 {
-				t.Errorf("count %d", n)
-			}
-			found := must(c.ReadAll(ctx, []string{paths[0], "/none", paths[1]}, ops.Want{Data: true}))(t)
-			if len(found[0].Data) != 1 || !errors.Is(found[1].Err, ops.ErrNoNode) || len(found[2].Data) != 1 {
-				t.Errorf("%+v", found)
-			}
-			if must(c.Tail(ctx, paths, true))(t).Stays() {
-				t.Error("addWatch was used")
-			}
-			if _, err := c.WhoAmI(ctx); !errors.Is(err, ops.ErrUnsupported) {
-				t.Errorf("whoami: %v", err)
-			}
-			if c.IsReserved("/keeper/config") != k.keeper || c.IsReserved("/keepers") {
-				t.Error("/keeper must be reserved on Keeper only")
-			}
-			if n := p.Connections.Load(); n > k.connections {
-				t.Errorf("%d connections", n)
-			}
+			assert.Equal(t, 3, must.Get(c.Count(ctx, "/t"))(t), "Count /t")
+			found := must.Get(c.ReadAll(ctx, []string{paths[0], "/none", paths[1]}, ops.Want{Data: true}))(t)
+			require.Len(t, found[0].Data, 1, "ReadAll: Data")
+			assert.ErrorIs(t, found[1].Err, ops.ErrNoNode, "ReadAll")
+			assert.Len(t, found[2].Data, 1, "ReadAll: Data")
+			assert.False(t, must.Get(c.Tail(ctx, paths, true))(t).Stays(), "whether Tail uses a persistent watch")
+			_, err := c.WhoAmI(ctx)
+			assert.ErrorIs(t, err, ops.ErrUnsupported, "WhoAmI")
+			assert.Equal(t, k.keeper, c.IsReserved("/keeper/config"), "IsReserved")
+			assert.False(t, c.IsReserved("/keepers"), "IsReserved")
+			assert.LessOrEqual(t, p.Connections.Load(), k.connections, "number of connections")
 		})
 	}
 }
 
-func TestAnotherSessionIDLosesTheSession(t *testing.T) {
+func TestReconnectWithDifferentSessionIDExpiresSession(t *testing.T) {
 	t.Parallel()
 	c, p := behindProxy(t, dial(t, clustertest.Start(t, 1)), faultproxy.Keeper(false))
 	p.Sever()
-	if _, err := c.Stat(t.Context(), "/"); !errors.Is(err, ops.ErrSessionExpired) || c.Err() == nil {
-		t.Errorf("%v, %v", err, c.Err())
-	}
-	if err := c.SessionHandle().End(t.Context()); !errors.Is(err, ops.ErrUnsupported) {
-		t.Errorf("ending the session: %v", err)
-	}
+	_, err := c.Stat(t.Context(), "/")
+	assert.ErrorIs(t, err, ops.ErrSessionExpired, "Stat /")
+	assert.Error(t, c.Err(), "Err after the session ID changed")
+	assert.ErrorIs(t, c.SessionHandle().End(t.Context()), ops.ErrUnsupported, "ending the session")
 }
 
-func TestKeeperWithoutLeaderGrantsNoSession(t *testing.T) {
+func TestLeaderlessClickHouseKeeperReportsNoQuorum(t *testing.T) {
+	testkind.Timed(t)
 	t.Parallel()
 	p := faultproxy.New(t, clustertest.Start(t, 1), faultproxy.Rules{Connect: func(*wire.ConnectRequest) *wire.ConnectResponse {
 		return &wire.ConnectResponse{ProtocolVersion: 42, Timeout: 10000, SessionID: -1, Password: make([]byte, wire.PasswordLen)}
 	}})
 	_, err := ops.Dial(t.Context(), ops.Config{Servers: []string{p.Addr}, ConnectTimeout: 2 * time.Second})
-	if n := p.Connections.Load(); !errors.Is(err, ops.ErrNoQuorum) || n > 20 {
-		t.Errorf("%v after %d connections", err, n)
-	}
+	n := p.Connections.Load()
+	assert.ErrorIs(t, err, ops.ErrNoQuorum, "Dial")
+	assert.LessOrEqual(t, n, int32(20), "Dial")
 }

@@ -6,6 +6,9 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 )
 
 func TestParseServers(t *testing.T) {
@@ -30,9 +33,9 @@ func TestParseServers(t *testing.T) {
 	}
 }
 
-// TestParseServersReadsOtherWaysToWriteThem covers lists as they are pasted from other programs'
-// settings. Two machines that share a lock may write the same ensemble in different ways.
-func TestParseServersReadsOtherWaysToWriteThem(t *testing.T) {
+// Users paste connection strings from other programs' settings. Two machines that share a lock may therefore spell
+// the same ensemble differently.
+func TestParseServersAcceptsAlternativeSyntax(t *testing.T) {
 	t.Parallel()
 	for in, want := range map[string]string{
 		"a/prod,b/prod":                "[a:2181 b:2181]/prod",
@@ -70,30 +73,29 @@ func TestParseServersReadsIPv6WithAPort(t *testing.T) {
 	}
 }
 
-func TestParseServersRepeatsNoPassword(t *testing.T) {
+func TestParseServersErrorOmitsPassword(t *testing.T) {
 	t.Parallel()
 	for _, in := range []string{"zk://bob:hunter2@a:2181/x", "bob:hunter2@a", "a,bob:hunter2@b"} {
 		_, _, err := ParseServers(in)
-		if err == nil || strings.Contains(err.Error(), "hunter2") || !strings.Contains(err.Error(), "--auth") {
-			t.Errorf("%q: %v", in, err)
-		}
+		require.Error(t, err, "ParseServers(%q)", in)
+		assert.NotContains(t, err.Error(), "hunter2", "ParseServers(%q)", in)
+		assert.ErrorContains(t, err, "--auth", "ParseServers(%q)", in)
 	}
 }
 
 func checkServers(t *testing.T, in, want string) {
 	t.Helper()
 	servers, chroot, err := ParseServers(in)
-	got := fmt.Sprint(servers) + chroot
-	if err != nil {
-		got = "error: " + err.Error()
+	if text, ok := strings.CutPrefix(want, "error: "); ok {
+		assert.ErrorContains(t, err, text, "ParseServers(%q)", in)
+		return
 	}
-	if got != want && (err == nil || !strings.HasPrefix(want, "error: ") || !strings.Contains(got, strings.TrimPrefix(want, "error: "))) {
-		t.Errorf("%q: %s, want %s", in, got, want)
-	}
+	assert.NoError(t, err, "ParseServers(%q)", in)
+	assert.Equal(t, want, fmt.Sprint(servers)+chroot, "ParseServers(%q)", in)
 }
 
-// FuzzParseServers checks that each result is made of addresses that can be dialed, that it reads
-// the same again, and that the order of the servers decides nothing about the chroot.
+// FuzzParseServers checks that the parsed addresses are valid, that the result survives a round trip, and that the
+// chroot does not depend on the order of the servers.
 func FuzzParseServers(f *testing.F) {
 	for _, seed := range []string{"a:1,b:2/x/y", "a/prod,b/prod", "a/prod,b", "zk://a;b/p", "::1:2181,[::1]:5", "fe80::1%eth0", "a, b", "x@y", "a//", "[[]]:1"} {
 		f.Add(seed)
@@ -104,21 +106,23 @@ func FuzzParseServers(f *testing.F) {
 			return
 		}
 		for _, s := range servers {
-			if host, port, err := net.SplitHostPort(s); err != nil || host == "" || port == "" {
-				t.Errorf("%q: server %q: %v", in, s, err)
-			}
+			host, port, err := net.SplitHostPort(s)
+			assert.NoError(t, err, "server %q parsed from %q", s, in)
+			assert.NotEmpty(t, host, "server %q parsed from %q", s, in)
+			assert.NotEmpty(t, port, "server %q parsed from %q", s, in)
 		}
-		if chroot != "" && CheckPath(chroot) != nil {
-			t.Errorf("%q: chroot %q", in, chroot)
+		if chroot != "" {
+			assert.NoError(t, CheckPath(chroot), "chroot parsed from %q", in)
 		}
 		again, root, err := ParseServers(strings.Join(servers, ",") + chroot)
-		if err != nil || !slices.Equal(again, servers) || root != chroot {
-			t.Errorf("%q is %q %q is %q %q (%v)", in, servers, chroot, again, root, err)
-		}
+		assert.NoError(t, err, "round trip of %q", in)
+		assert.Equal(t, servers, again, "round trip of %q", in)
+		assert.Equal(t, chroot, root, "round trip of %q", in)
 		parts := strings.FieldsFunc(in, func(r rune) bool { return r == ',' || r == ';' })
 		slices.Reverse(parts)
-		if _, root, err := ParseServers(strings.Join(parts, ",")); err == nil && root != chroot {
-			t.Errorf("%q has the chroot %q, and %q in another order", in, chroot, root)
+		_, root, err = ParseServers(strings.Join(parts, ","))
+		if err == nil {
+			assert.Equal(t, chroot, root, "chroot of %q in reverse order", in)
 		}
 	})
 }

@@ -1,30 +1,30 @@
 package ops_test
 
 import (
-	"errors"
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/localcluster/server"
 	"github.com/zooctl/zooctl/ops"
 )
 
-func TestReconfigChangesTheMembersThatWereRead(t *testing.T) {
+func TestReconfigRequiresCurrentConfigVersion(t *testing.T) {
 	t.Parallel()
-	testkind.Embedded(t, "the servers of these tests allow no reconfiguration")
+	testkind.Embedded(t, "the Apache test servers do not allow reconfiguration")
 	servers := clustertest.Embedded(t, 3, func(c *server.Config) { c.Reconfig, c.SkipACL = true, true })
-	c, err := ops.Dial(t.Context(), ops.Config{Servers: strings.Split(servers, ",")[:1]})
-	if err != nil {
-		t.Fatal(err)
-	}
+	c, err := ops.Dial(t.Context(), ops.Config{Servers: strings.Split(servers, ",")[:1], ConnectTimeout: testwait.Timeout, SessionTimeout: testwait.SessionTimeout})
+	require.NoError(t, err)
 	defer c.Close()
 	text, err := c.Reconfig(t.Context(), "", "3", 0)
-	if err != nil || !strings.Contains(text, "server.2=") || strings.Contains(text, "server.3=") {
-		t.Fatalf("%q, %v", text, err)
-	}
-	if _, err := c.Reconfig(t.Context(), "", "2", 0); !errors.Is(err, ops.ErrBadVersion) {
-		t.Errorf("members that were changed since: %v", err)
-	}
+	require.NoError(t, err, "Reconfig")
+	require.Contains(t, text, "server.2=", "Reconfig")
+	require.NotContains(t, text, "server.3=", "Reconfig")
+	_, err = c.Reconfig(t.Context(), "", "2", 0)
+	assert.ErrorIs(t, err, ops.ErrBadVersion, "Reconfig with an outdated version")
 }

@@ -8,50 +8,52 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/internal/zk/session"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 )
 
-func TestSessionAheadOfTheEnsembleEndsAfterItsTimeout(t *testing.T) {
+func TestSessionExpiresAfterEnsembleLosesData(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	c := clustertest.Dial(t, clustertest.Start(t, 1), 5*time.Second)
 	began := time.Now()
 	ops.ReconnectWithZxid(c, 1<<60)
-	clustertest.Until(t, "the session ends", func() bool { return c.Err() != nil })
-	if err := c.Err(); !errors.Is(err, session.ErrDataLost) || !errors.Is(err, ops.ErrSessionExpired) {
-		t.Errorf("Err() = %v, want an expiry caused by a data loss", err)
-	}
+	testwait.Until(t, "the session ends", func() bool { return c.Err() != nil })
+	err := c.Err()
+	assert.ErrorIs(t, err, session.ErrDataLost, "Err")
+	assert.ErrorIs(t, err, ops.ErrSessionExpired, "Err")
 	if got, want := time.Since(began), c.SessionTimeout(); got < want {
 		t.Errorf("the session ended after %v, want at least %v", got, want)
 	}
 }
 
-func TestOneServerThatIsBehindDoesNotEndTheSession(t *testing.T) {
+func TestOneLaggingServerDoesNotExpireSession(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	server := clustertest.Start(t, 1)
 	var down atomic.Bool
-	other := frontOf(t, server, func(net.Conn, net.Conn) bool { return !down.Load() })
-	var said messages
+	other := startGate(t, server, func(net.Conn, net.Conn) bool { return !down.Load() })
+	var reported messages
 	c, err := ops.Dial(t.Context(), ops.Config{
-		Servers: []string{server, other}, SessionTimeout: 4 * time.Second, ConnectTimeout: clustertest.Patience,
+		Servers: []string{server, other}, SessionTimeout: 4 * time.Second, ConnectTimeout: testwait.Timeout,
 		NoServer: func(why error) {
 			if why != nil && strings.Contains(why.Error(), other+": it closed") {
-				said.add(why.Error())
+				reported.add(why.Error())
 			}
 		},
 	})
-	if err != nil {
-		t.Fatalf("Dial: %v", err)
-	}
+	require.NoError(t, err, "Dial")
 	defer c.Close()
 	down.Store(true)
 	ops.ReconnectWithZxid(c, 1<<60)
 	// The reports are at least five seconds apart, so three of them span two session timeouts.
-	clustertest.Until(t, "three reports name each server's cause", func() bool { return said.count(server+": it lacks") >= 3 || c.Err() != nil })
+	testwait.Until(t, "three reports name each server's cause", func() bool { return reported.count(server+": it lacks") >= 3 || c.Err() != nil })
 	if err := c.Err(); err != nil {
 		t.Errorf("Err() = %v, want the session to keep waiting", err)
 	}
@@ -70,8 +72,8 @@ func TestRolledBackDistinguishesLossFromDeletion(t *testing.T) {
 		t.Fatalf("Delete: %v", err)
 	}
 	for path, want := range map[string]bool{"/deleted/parent/gate": false, "/deleted": false, "/lost/parent/gate": true, "/lost": true} {
-		if got, err := c.RolledBack(t.Context(), path, seen); err != nil || got != want {
-			t.Errorf("RolledBack(%s) = %v, %v, want %v", path, got, err, want)
-		}
+		got, err := c.RolledBack(t.Context(), path, seen)
+		assert.NoError(t, err, "RolledBack(%s)", path)
+		assert.Equal(t, want, got, "RolledBack(%s)", path)
 	}
 }

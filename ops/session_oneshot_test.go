@@ -3,6 +3,9 @@ package ops_test
 import (
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+
+	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/zk/session"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
@@ -10,25 +13,22 @@ import (
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
 )
 
-func TestLastReadThatWasNotSentIsRepeated(t *testing.T) {
+func TestOneShotReadIsRetriedAfterSendFailure(t *testing.T) {
 	t.Parallel()
 	c := clustertest.Dial(t, clustertest.Start(t, 1))
 	ops.FailWrites(c)
-	if _, _, err := c.Get(session.LastRead(session.OneShot(session.OwnedByProgram(t.Context()))), "/"); err != nil {
-		t.Error(err)
-	}
+	_, _, err := c.Get(session.LastRead(session.OneShot(session.OwnedByProgram(t.Context()))), "/")
+	assert.NoError(t, err, "Get /")
 }
 
-// A server may refuse a write and carry out a close behind it.
-func TestSessionOutlivesItsWriteUnderAnyContext(t *testing.T) {
+// The close request must not be pipelined after a write. The server could throttle the write and still close the
+// session, which would prevent a retry.
+func TestOneShotSessionStaysOpenUntilWriteSucceeds(t *testing.T) {
 	t.Parallel()
 	p := wiretest.NewProxy(t, clustertest.First(clustertest.Start(t, 1)))
 	c := clustertest.Dial(t, p.Addr)
-	if _, err := c.Create(t.Context(), "/own", nil, ops.CreateOptions{Ephemeral: true}); err != nil {
-		t.Fatal(err)
-	}
+	must.Get(c.Create(t.Context(), "/own", nil, ops.CreateOptions{Ephemeral: true}))(t)
 	p.Refuse(wire.OpSetData, wire.CodeThrottled)
-	if _, err := c.Set(session.LastRead(session.OneShot(session.OwnedByProgram(t.Context()))), "/own", nil, ops.Any); err != nil {
-		t.Error(err)
-	}
+	_, err := c.Set(session.LastRead(session.OneShot(session.OwnedByProgram(t.Context()))), "/own", nil, ops.Any)
+	assert.NoError(t, err, "Set /own")
 }

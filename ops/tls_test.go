@@ -1,6 +1,10 @@
 package ops
 
-import "testing"
+import (
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+)
 
 func TestWildcardInACommonNameCoversOneLabel(t *testing.T) {
 	for pair, want := range map[[2]string]bool{
@@ -8,8 +12,6 @@ func TestWildcardInACommonNameCoversOneLabel(t *testing.T) {
 		{"*.example.test", "a.b.example.test"}: false, {"*.example.test", "example.test"}: false, {"zk*.example.test", "db.example.test"}: false,
 		{"a*a.example.test", "a.example.test"}: false, {"*", "zk1"}: false, {"*.0.0.1", "127.0.0.1"}: false, {"zk.*.test", "zk.example.test"}: false,
 	} {
-		if matchesCommonName(pair[0], pair[1]) != want {
-			t.Errorf("%q: want %v", pair, want)
-		}
+		assert.Equal(t, want, matchesCommonName(pair[0], pair[1]), "matchesCommonName(%q)", pair)
 	}
 }

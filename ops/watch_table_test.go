@@ -3,11 +3,14 @@ package ops
 import (
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// The read behind a transaction is repeated with it. A second event would block the reader of the connection.
-func TestWatcherOfARepeatedReadGetsOneEvent(t *testing.T) {
+// When a transaction is retried, the read pipelined after it registers its watcher again. A second event would
+// block the goroutine that reads from the connection.
+func TestWatcherOfRetriedReadGetsOneEvent(t *testing.T) {
 	t.Parallel()
 	var table watchTable
 	w := &watcher{ctx: t.Context(), path: "/a", fullPath: "/a", events: make(chan Event, 2)}
@@ -15,7 +18,5 @@ func TestWatcherOfARepeatedReadGetsOneEvent(t *testing.T) {
 		table.add(w, wire.OpGetData, wire.CodeOK, 1)
 		table.fire(wire.WatcherEvent{Type: wire.EventNodeDataChanged, Path: "/a"})
 	}
-	if len(w.events) != 1 {
-		t.Errorf("%d events", len(w.events))
-	}
+	assert.Len(t, w.events, 1, "events delivered to the watcher")
 }

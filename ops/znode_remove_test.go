@@ -7,17 +7,20 @@ import (
 	"fmt"
 	"strings"
 	"testing"
-	"time"
 
-	"github.com/zooctl/zooctl/internal/await"
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
 )
 
-// afterMulti calls a function at the first trace of a multi.
+// afterMulti is a trace writer that calls the function after each multi request.
 type afterMulti func()
 
 func (f afterMulti) Write(line []byte) (int, error) {
@@ -27,8 +30,8 @@ func (f afterMulti) Write(line []byte) (int, error) {
 	return len(line), nil
 }
 
-func TestInterruptedRemoveTellsHowManyZnodesAreGone(t *testing.T) {
-	testkind.Slow(t)
+func TestInterruptedRemoveReturnsDeletedCount(t *testing.T) {
+	testkind.Timed(t)
 	t.Parallel()
 	servers, ctx := clustertest.Start(t, 1), t.Context()
 	c := dial(t, servers)
@@ -37,58 +40,59 @@ func TestInterruptedRemoveTellsHowManyZnodesAreGone(t *testing.T) {
 	for i := range total {
 		creates = append(creates, wire.MultiOp{Op: wire.OpCreate, Create: wire.CreateRequest{Path: fmt.Sprintf("/big/%d", i), ACL: wire.WorldACL()}})
 	}
-	must(c.Multi(ctx, creates))(t)
+	must.Get(c.Multi(ctx, creates))(t)
 	interrupted, interrupt := context.WithCancelCause(ctx)
 	reason := errors.New("interrupted")
-	traced, err := ops.Dial(ctx, ops.Config{Servers: []string{servers}, Trace: afterMulti(func() { interrupt(reason) })})
-	if err != nil {
-		t.Fatal(err)
-	}
+	traced, err := ops.Dial(ctx, ops.Config{Servers: []string{servers}, ConnectTimeout: testwait.Timeout, SessionTimeout: testwait.SessionTimeout, Trace: afterMulti(func() { interrupt(reason) })})
+	require.NoError(t, err)
 	defer traced.Close()
-	// The rate keeps the transactions small: the server has a second to answer those that are pending.
+	// After the interruption, Remove waits only one second for pending replies. The rate limit keeps those transactions
+	// small.
 	n, err := traced.Remove(interrupted, "/big", ops.RemoveOptions{Recursive: true, Rate: 500})
-	if !errors.Is(err, reason) || n == 0 || n >= total {
-		t.Errorf("%d %v", n, err)
-	}
-	if left := must(c.Count(ctx, "/big"))(t); left != total-n {
-		t.Errorf("%d are left of %d, of which %d were deleted", left, total, n)
-	}
+	assert.ErrorIs(t, err, reason, "Remove /big")
+	assert.NotZero(t, n, "Remove /big: znodes deleted")
+	assert.Less(t, n, total, "Remove /big")
+	assert.Equal(t, total-n, must.Get(c.Count(ctx, "/big"))(t), "Count /big")
 }
 
-func TestRemoveDeletesWhatItMayAndNamesTheRest(t *testing.T) {
+func TestRemoveContinuesAfterPermissionErrors(t *testing.T) {
 	t.Parallel()
 	c, ctx := dial(t, clustertest.Start(t, 1)), t.Context()
 	for _, p := range []string{"/a", "/a/kept", "/a/kept/x", "/a/gone", "/a/gone/y"} {
-		must(c.Create(ctx, p, nil, ops.CreateOptions{}))(t)
+		must.Get(c.Create(ctx, p, nil, ops.CreateOptions{}))(t)
 	}
-	must(c.SetACL(ctx, "/a/kept", []wire.ACL{{Perms: wire.PermAll &^ wire.PermDelete, Scheme: "world", ID: "anyone"}}, ops.Any))(t)
+	must.Get(c.SetACL(ctx, "/a/kept", []wire.ACL{{Perms: wire.PermAll &^ wire.PermDelete, Scheme: "world", ID: "anyone"}}, ops.Any))(t)
 	defer c.SetACL(ctx, "/a/kept", wire.WorldACL(), ops.Any)
 	n, err := c.Remove(ctx, "/a", ops.RemoveOptions{Recursive: true})
-	kept, ok := errors.AsType[ops.Failures](err)
-	if n != 2 || !ok || len(kept) != 1 || kept[0].Path != "/a/kept/x" || !errors.Is(kept[0], ops.ErrNoAuth) {
-		t.Errorf("%d %v", n, err)
-	}
+	assert.Equal(t, 2, n, "Remove /a: znodes deleted")
+	var kept ops.Failures
+	require.ErrorAs(t, err, &kept, "Remove /a")
+	require.Len(t, kept, 1, "Remove /a")
+	assert.Equal(t, "/a/kept/x", kept[0].Path, "Remove /a: Path")
+	assert.ErrorIs(t, kept[0], ops.ErrNoAuth, "Remove /a")
 }
 
 func TestDeleteUnchangedKeepsNewData(t *testing.T) {
 	t.Parallel()
 	c, ctx := dial(t, clustertest.Start(t, 1)), t.Context()
 	for _, p := range []string{"/a", "/a/old", "/a/new"} {
-		must(c.Create(ctx, p, nil, ops.CreateOptions{}))(t)
+		must.Get(c.Create(ctx, p, nil, ops.CreateOptions{}))(t)
 	}
-	found := must(c.List(ctx, []string{"/a"}, ops.ListOptions{Long: true}))(t)
-	must(c.Set(ctx, "/a/new", []byte("1"), ops.Any))(t)
+	found := must.Get(c.List(ctx, []string{"/a"}, ops.ListOptions{Long: true}))(t)
+	must.Get(c.Set(ctx, "/a/new", []byte("1"), ops.Any))(t)
 	n, err := c.DeleteUnchanged(ctx, found, ops.RemoveOptions{})
-	kept, ok := errors.AsType[ops.Failures](err)
-	if n != 1 || !ok || len(kept) != 1 || kept[0].Path != "/a/new" || !errors.Is(kept[0], ops.ErrBadVersion) {
-		t.Errorf("%d %v", n, err)
-	}
+	assert.Equal(t, 1, n, "DeleteUnchanged: znodes deleted")
+	var kept ops.Failures
+	require.ErrorAs(t, err, &kept, "DeleteUnchanged")
+	require.Len(t, kept, 1, "DeleteUnchanged")
+	assert.Equal(t, "/a/new", kept[0].Path, "DeleteUnchanged: Path")
+	assert.ErrorIs(t, kept[0], ops.ErrBadVersion, "DeleteUnchanged")
 }
 
-// fill creates a znode with children, and returns their paths.
-func fill(t *testing.T, c *ops.Conn, path string, n int) []string {
+// createWithChildren creates a znode with n children, and returns the children's paths.
+func createWithChildren(t *testing.T, c *ops.Conn, path string, n int) []string {
 	t.Helper()
-	must(c.Create(t.Context(), path, nil, ops.CreateOptions{}))(t)
+	must.Get(c.Create(t.Context(), path, nil, ops.CreateOptions{}))(t)
 	var paths []string
 	var txn []wire.MultiOp
 	for i := range n {
@@ -96,48 +100,48 @@ func fill(t *testing.T, c *ops.Conn, path string, n int) []string {
 		paths = append(paths, p)
 		txn = append(txn, wire.MultiOp{Op: wire.OpCreate, Create: wire.CreateRequest{Path: p, ACL: wire.WorldACL()}})
 		if len(txn) == 1000 || i == n-1 {
-			must(c.Multi(t.Context(), txn))(t)
+			must.Get(c.Multi(t.Context(), txn))(t)
 			txn = nil
 		}
 	}
 	return paths
 }
 
-func TestRemoveDeletesMoreChildrenThanAReplyHolds(t *testing.T) {
+func TestRemoveHandlesChildListLargerThanMaxBuffer(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	c := dial(t, clustertest.Start(t, 1))
-	const children = 45_000 // with names of 100 bytes: the list is longer than a server's jute.maxbuffer
-	fill(t, c, "/wide", children)
+	const children = 45_000 // at 100 bytes per name, the child list exceeds the server's jute.maxbuffer
+	createWithChildren(t, c, "/wide", children)
 	last := 0
-	n, err := c.Remove(t.Context(), "/wide", ops.RemoveOptions{Recursive: true, Progress: (*steps)(&last)})
-	if err != nil || n != children+1 || last != n {
-		t.Errorf("%d, %d reported, %v", n, last, err)
-	}
+	n, err := c.Remove(t.Context(), "/wide", ops.RemoveOptions{Recursive: true, Progress: (*progressRecorder)(&last)})
+	assert.NoError(t, err, "Remove /wide")
+	assert.Equal(t, children+1, n, "Remove /wide: znodes deleted")
+	assert.Equal(t, n, last, "Remove /wide")
 }
 
-func TestRemoveGoesOnAfterALostAnswer(t *testing.T) {
+func TestRemoveContinuesAfterLostReply(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	servers, ctx := clustertest.Start(t, 1), t.Context()
-	fill(t, dial(t, servers), "/a", 5000)
+	createWithChildren(t, dial(t, servers), "/a", 5000)
 	proxy := wiretest.NewProxy(t, servers)
 	c := dial(t, proxy.Addr)
 	for range 2 {
 		proxy.CutReply(wire.OpMulti)
 	}
-	if n, err := c.Remove(ctx, "/a", ops.RemoveOptions{Recursive: true}); err != nil || n != 5001 {
-		t.Errorf("%d %v", n, err)
-	}
+	n, err := c.Remove(ctx, "/a", ops.RemoveOptions{Recursive: true})
+	assert.NoError(t, err, "Remove /a")
+	assert.Equal(t, 5001, n, "Remove /a: znodes deleted")
 }
 
-// A deletion whose answer was lost is not repeated if another client has created the znode again.
-func TestDeleteUnchangedLooksAgainAfterALostAnswer(t *testing.T) {
+// A delete whose reply was lost must not be retried if another client has recreated the znode.
+func TestDeleteUnchangedRechecksAfterLostReply(t *testing.T) {
 	t.Parallel()
 	servers, ctx := clustertest.Start(t, 1), t.Context()
 	other := dial(t, servers)
-	paths := fill(t, other, "/a", 3)
-	found := must(other.List(ctx, []string{"/a"}, ops.ListOptions{Long: true}))(t)
+	paths := createWithChildren(t, other, "/a", 3)
+	found := must.Get(other.List(ctx, []string{"/a"}, ops.ListOptions{Long: true}))(t)
 	proxy := wiretest.NewProxy(t, servers)
 	c := dial(t, proxy.Addr)
 	proxy.CutReply(wire.OpMulti)
@@ -152,19 +156,19 @@ func TestDeleteUnchangedLooksAgainAfterALostAnswer(t *testing.T) {
 	<-caught
 	proxy.Hold()
 	free()
-	for must(other.Count(ctx, "/a"))(t) > 0 { // until the server has deleted them
-		await.Sleep(ctx, time.Millisecond)
-	}
-	must(other.Create(ctx, paths[1], nil, ops.CreateOptions{}))(t)
+	testwait.Until(t, "the server has deleted the children", func() bool { return must.Get(other.Count(ctx, "/a"))(t) == 0 })
+	must.Get(other.Create(ctx, paths[1], nil, ops.CreateOptions{}))(t)
 	proxy.Release()
 	err := <-done
-	kept, ok := errors.AsType[ops.Failures](err)
-	if n != 2 || !ok || len(kept) != 1 || kept[0].Path != paths[1] || !errors.Is(kept[0], ops.ErrBadVersion) {
-		t.Errorf("%d %v", n, err)
-	}
+	assert.Equal(t, 2, n, "DeleteUnchanged: znodes deleted")
+	var kept ops.Failures
+	require.ErrorAs(t, err, &kept, "DeleteUnchanged")
+	require.Len(t, kept, 1, "DeleteUnchanged")
+	assert.Equal(t, paths[1], kept[0].Path, "DeleteUnchanged: Path")
+	assert.ErrorIs(t, kept[0], ops.ErrBadVersion, "DeleteUnchanged")
 }
 
-// afterRead calls a function at the trace of each read.
+// afterRead is a trace writer that calls the function after each getChildren request.
 type afterRead func()
 
 func (f afterRead) Write(line []byte) (int, error) {
@@ -174,36 +178,31 @@ func (f afterRead) Write(line []byte) (int, error) {
 	return len(line), nil
 }
 
-func TestRemoveNamesEphemeralZnodesThatComeBack(t *testing.T) {
+func TestRemoveReportsRecreatedEphemeralZnodes(t *testing.T) {
 	t.Parallel()
 	servers, ctx := clustertest.Start(t, 1), t.Context()
 	owner := dial(t, servers)
-	must(owner.Create(ctx, "/svc", nil, ops.CreateOptions{}))(t)
-	c, err := ops.Dial(ctx, ops.Config{Servers: []string{servers}, Trace: afterRead(func() {
-		_, _ = owner.Create(ctx, "/svc/alive-", nil, ops.CreateOptions{Ephemeral: true, Sequential: true}) // Remove says whether it is there
+	must.Get(owner.Create(ctx, "/svc", nil, ops.CreateOptions{}))(t)
+	c, err := ops.Dial(ctx, ops.Config{Servers: []string{servers}, ConnectTimeout: testwait.Timeout, SessionTimeout: testwait.SessionTimeout, Trace: afterRead(func() {
+		_, _ = owner.Create(ctx, "/svc/alive-", nil, ops.CreateOptions{Ephemeral: true, Sequential: true}) // if this fails, so does the check of Remove below
 	})})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	defer c.Close()
 	_, err = c.Remove(ctx, "/svc", ops.RemoveOptions{Recursive: true})
-	if !errors.Is(err, ops.ErrRecreated) || !strings.Contains(err.Error(), "rm /svc/alive-") {
-		t.Error(err)
-	}
+	assert.ErrorIs(t, err, ops.ErrRecreated, "Remove /svc")
+	assert.ErrorContains(t, err, "rm /svc/alive-", "Remove /svc")
 }
 
-func TestRemoveDeletesFewZnodesAtATimeIfItIsToBeSlow(t *testing.T) {
+func TestRateLimitedRemoveUsesSmallTransactions(t *testing.T) {
 	t.Parallel()
 	servers, ctx := clustertest.Start(t, 1), t.Context()
-	fill(t, dial(t, servers), "/a", 30)
+	createWithChildren(t, dial(t, servers), "/a", 30)
 	proxy := wiretest.NewProxy(t, servers)
-	must(dial(t, proxy.Addr).Remove(ctx, "/a", ops.RemoveOptions{Recursive: true, Rate: 100}))(t)
-	if n := proxy.Counts()[wire.OpMulti]; n != 4 {
-		t.Errorf("31 znodes in %d transactions, want 10 in each", n)
-	}
+	must.Get(dial(t, proxy.Addr).Remove(ctx, "/a", ops.RemoveOptions{Recursive: true, Rate: 100}))(t)
+	assert.Equal(t, 4, proxy.Counts()[wire.OpMulti], "transactions needed to delete 31 znodes, 10 at a time")
 }
 
-// steps keeps how far a removal has come.
-type steps int
+// progressRecorder stores the latest progress count.
+type progressRecorder int
 
-func (s *steps) Set(done int) { *s = steps(done) }
+func (s *progressRecorder) Set(done int) { *s = progressRecorder(done) }

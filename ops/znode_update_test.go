@@ -1,25 +1,25 @@
 package ops_test
 
 import (
-	"errors"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 )
 
 func recreate(t *testing.T, c *ops.Conn, path, data string) ops.Stat {
 	t.Helper()
-	if err := c.Delete(t.Context(), path, ops.Any); err != nil && !errors.Is(err, ops.ErrNoNode) {
-		t.Fatal(err)
-	}
-	if _, err := c.Create(t.Context(), path, []byte(data), ops.CreateOptions{}); err != nil {
-		t.Fatal(err)
-	}
-	stat, err := c.Stat(t.Context(), path)
+	err := c.Delete(t.Context(), path, ops.Any)
 	if err != nil {
-		t.Fatal(err)
+		require.ErrorIs(t, err, ops.ErrNoNode, "Delete")
 	}
+	must.Get(c.Create(t.Context(), path, []byte(data), ops.CreateOptions{}))(t)
+	stat, err := c.Stat(t.Context(), path)
+	require.NoError(t, err)
 	return stat
 }
 
@@ -33,9 +33,9 @@ func TestUpdateReadsARecreatedZnodeAgain(t *testing.T) {
 		}
 		return append(data, '!'), nil
 	})
-	if data, _, _ := c.Get(t.Context(), "/updated"); err != nil || string(data) != "new!" {
-		t.Errorf("the value is %q: %v", data, err)
-	}
+	data, _, _ := c.Get(t.Context(), "/updated")
+	assert.NoError(t, err, "Update of a recreated znode")
+	assert.Equal(t, "new!", string(data), "Update of a recreated znode")
 }
 
 func TestDeleteUnchangedKeepsARecreatedZnode(t *testing.T) {
@@ -44,7 +44,6 @@ func TestDeleteUnchangedKeepsARecreatedZnode(t *testing.T) {
 	seen := recreate(t, c, "/replaced", "old")
 	recreate(t, c, "/replaced", "new")
 	n, err := c.DeleteUnchanged(t.Context(), []ops.Entry{{Path: "/replaced", Stat: &seen}}, ops.RemoveOptions{})
-	if n != 0 || !errors.Is(err, ops.ErrBadVersion) {
-		t.Errorf("deleted %d: %v", n, err)
-	}
+	assert.Zero(t, n, "DeleteUnchanged: znodes deleted")
+	assert.ErrorIs(t, err, ops.ErrBadVersion, "DeleteUnchanged")
 }
