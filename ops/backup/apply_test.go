@@ -12,6 +12,10 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
@@ -21,7 +25,7 @@ import (
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
 )
 
-// exact makes the ensemble exactly like a tree.
+// exact makes /r match the imported tree exactly.
 var exact = backup.ImportOptions{Path: "/r", Overwrite: true, Prune: true}
 
 // mutate changes, deletes and creates znodes below /r at random.
@@ -29,9 +33,7 @@ func mutate(t *testing.T, c *ops.Conn, rng *rand.Rand, size int) {
 	t.Helper()
 	ctx := t.Context()
 	top, err := c.Walk(ctx, "/r", ops.WalkOptions{})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	for i, e := range top.Flat() {
 		switch rng.IntN(12) {
 		case 0:
@@ -43,24 +45,21 @@ func mutate(t *testing.T, c *ops.Conn, rng *rand.Rand, size int) {
 		case 3:
 			_, err = c.Create(ctx, e.Path+"/new", []byte(strings.Repeat("n", size)), ops.CreateOptions{})
 		}
-		if err != nil && !errors.Is(err, ops.ErrNoNode) && !errors.Is(err, ops.ErrNodeExists) {
-			t.Fatal(err)
+		if err != nil && !errors.Is(err, ops.ErrNoNode) {
+			require.ErrorIs(t, err, ops.ErrNodeExists, "random change of %s", e.Path)
 		}
 	}
 }
 
-// mustBeLike checks that a plan has nothing to do, and that nothing differs.
-func mustBeLike(t *testing.T, c *ops.Conn, tree backup.Tree) {
+// assertMatchesTree checks that neither NewPlan nor Diff finds a difference between /r and tree.
+func assertMatchesTree(t *testing.T, c *ops.Conn, tree backup.Tree) {
 	t.Helper()
 	plan, err := backup.NewPlan(t.Context(), c, tree, exact)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if n := plan.Counts(); n != (backup.Counts{backup.Keep: n[backup.Keep]}) {
-		t.Errorf("the plan after an apply: %v", n)
-	}
+	require.NoError(t, err)
+	n := plan.Counts()
+	assert.Equal(t, backup.Counts{backup.Keep: n[backup.Keep]}, n, "planned actions after Apply")
 	for d, err := range backup.Diff(t.Context(), tree, &backup.Subtree{Conn: c, Path: "/r"}, backup.Ignore{}, nil) {
-		t.Fatalf("%+v %v", d, err)
+		t.Fatalf("Diff returned %+v, %v; want no differences", d, err)
 	}
 }
 
@@ -68,69 +67,59 @@ func TestPlanAfterAnApplyIsEmpty(t *testing.T) {
 	testkind.Slow(t)
 	seed := uint64(clustertest.EnvInt(t, "BACKUP_SEED", 1))
 	rng := rand.New(rand.NewPCG(seed, 1))
-	_, c := startFor(t, alice)
+	_, c := startWithAuth(t, alice)
 	randomTree(t, c, rng, 300)
 	file, err := backup.OpenFile(bytes.NewReader(export(t, c, "/r", backup.ExportOptions{})))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	dir := filepath.Join(t.TempDir(), "f")
-	if _, err := backup.WriteFolder(t.Context(), dir, file, nil); err != nil {
-		t.Fatal(err)
-	}
+	must.Get(backup.WriteFolder(t.Context(), dir, file, nil))(t)
 	f, err := folder.Open(dir)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	defer f.Close()
 	for range 3 {
 		for _, tree := range []backup.Tree{file, backup.OpenFolder(f, "")} {
 			mutate(t, c, rng, 1)
-			if n, err := backup.Apply(t.Context(), c, tree, exact); err != nil || n[backup.Create]+n[backup.Change]+n[backup.Delete] == 0 {
-				t.Fatalf("seed %d: %v %v", seed, n, err)
-			}
-			mustBeLike(t, c, tree)
+			n, err := backup.Apply(t.Context(), c, tree, exact)
+			require.NoError(t, err, "Apply, seed %d", seed)
+			require.NotZero(t, n[backup.Create]+n[backup.Change]+n[backup.Delete], "Apply, seed %d", seed)
+			assertMatchesTree(t, c, tree)
 		}
 	}
 }
 
-// Each attempt ends like a killed program, at its second write.
-func TestApplyInterruptedAtEveryWriteReachesTheWantedState(t *testing.T) {
+// Each attempt is aborted at its second write, as if the program had been killed.
+func TestRepeatedlyInterruptedApplyConverges(t *testing.T) {
 	testkind.Slow(t)
 	rng := rand.New(rand.NewPCG(2, 0))
-	servers, c := startFor(t, alice)
+	servers, c := startWithAuth(t, alice)
 	randomTree(t, c, rng, 100)
 	for range 3 {
 		mutate(t, c, rng, 120<<10)
 	}
 	file, err := backup.OpenFile(bytes.NewReader(export(t, c, "/r", backup.ExportOptions{})))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	for range 3 {
 		mutate(t, c, rng, 120<<10)
 	}
 	proxy := wiretest.NewProxy(t, servers)
 	attempts := 1
-	for !appliedAtOnce(t, proxy, file) {
+	for !applyUntilSecondWrite(t, proxy, file) {
 		attempts++
 	}
 	t.Logf("%d attempts", attempts)
-	if attempts < 5 {
-		t.Errorf("%d attempts: nothing was tested", attempts)
-	}
-	mustBeLike(t, c, file)
+	assert.GreaterOrEqual(t, attempts, 5, "attempts needed; too few means that Apply was hardly interrupted")
+	assertMatchesTree(t, c, file)
 }
 
-// appliedAtOnce applies a tree, and ends the session at the second write. It returns true if there was
-// none.
-func appliedAtOnce(t *testing.T, proxy *wiretest.Proxy, tree backup.Tree) bool {
+// applyUntilSecondWrite applies a tree, but cancels the call at its second write. It reports whether Apply
+// succeeded.
+func applyUntilSecondWrite(t *testing.T, proxy *wiretest.Proxy, tree backup.Tree) bool {
 	t.Helper()
 	c := dial(t, proxy.Addr, alice)
 	ctx, kill := context.WithCancel(t.Context())
 	killed := make(chan struct{})
-	first, freeFirst := nextWrite(proxy)
-	go func() { // ends with ctx
+	first, freeFirst := holdNextWrite(proxy)
+	go func() { // exits when ctx is cancelled
 		defer close(killed)
 		defer freeFirst()
 		select {
@@ -138,7 +127,7 @@ func appliedAtOnce(t *testing.T, proxy *wiretest.Proxy, tree backup.Tree) bool {
 		case <-ctx.Done():
 			return
 		}
-		second, free := nextWrite(proxy)
+		second, free := holdNextWrite(proxy)
 		defer free()
 		freeFirst()
 		select {
@@ -154,8 +143,8 @@ func appliedAtOnce(t *testing.T, proxy *wiretest.Proxy, tree backup.Tree) bool {
 	return err == nil
 }
 
-// nextWrite keeps the next write from the server until free is called.
-func nextWrite(proxy *wiretest.Proxy) (caught <-chan struct{}, free func()) {
+// holdNextWrite makes the proxy hold the next write request until free is called.
+func holdNextWrite(proxy *wiretest.Proxy) (caught <-chan struct{}, free func()) {
 	caughtOne := make(chan struct{}, 5)
 	var all []func()
 	freed := make(chan struct{})
@@ -178,57 +167,53 @@ func nextWrite(proxy *wiretest.Proxy) (caught <-chan struct{}, free func()) {
 	})
 }
 
-func TestApplyKeepsWhatAnotherClientWritesMeanwhile(t *testing.T) {
-	servers, c := startFor(t, alice)
+func TestApplyPreservesConcurrentWrites(t *testing.T) {
+	servers, c := startWithAuth(t, alice)
 	for _, path := range []string{"/r", "/r/a", "/r/b", "/r/c"} {
 		create(t, c, path, "wanted")
 	}
 	ctx := t.Context()
 	file, err := backup.OpenFile(bytes.NewReader(export(t, c, "/r", backup.ExportOptions{})))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	for _, path := range []string{"/r/a", "/r/b"} {
-		if _, err := c.Set(ctx, path, []byte("old"), ops.Any); err != nil {
-			t.Fatal(err)
-		}
+		must.Get(c.Set(ctx, path, []byte("old"), ops.Any))(t)
 	}
 	create(t, c, "/r/extra", "old")
 	plan, err := backup.NewPlan(ctx, dial(t, servers, alice), file, exact)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if _, err := c.Set(ctx, "/r/b", []byte("theirs"), ops.Any); err != nil {
-		t.Fatal(err)
-	}
-	if err := plan.Run(ctx); !errors.Is(err, backup.ErrConflict) || !strings.Contains(err.Error(), "/r/b") {
-		t.Error(err)
-	}
+	require.NoError(t, err)
+	must.Get(c.Set(ctx, "/r/b", []byte("theirs"), ops.Any))(t)
+	err = plan.Run(ctx)
+	assert.ErrorIs(t, err, backup.ErrConflict, "Run")
+	assert.ErrorContains(t, err, "/r/b", "Run")
 	for path, want := range map[string]string{"/r/b": "theirs", "/r/extra": "old"} {
-		if data, _, err := c.Get(ctx, path); string(data) != want {
-			t.Errorf("%s: %q %v", path, data, err)
-		}
+		data, _, err := c.Get(ctx, path)
+		assert.NoError(t, err, "Get, %s", path)
+		assert.Equal(t, want, string(data), "Get, %s", path)
 	}
-	// What the tree does not have is not deleted either if it has changed.
-	if plan, err = backup.NewPlan(ctx, c, file, exact); err != nil {
-		t.Fatal(err)
-	}
-	if _, err := c.Set(ctx, "/r/extra", []byte("theirs"), ops.Any); err != nil {
-		t.Fatal(err)
-	}
-	if err := plan.Run(ctx); !errors.Is(err, backup.ErrConflict) || !strings.Contains(err.Error(), "/r/extra") {
-		t.Error(err)
-	}
-	if _, err := backup.Apply(ctx, c, file, exact); err != nil {
-		t.Fatal(err)
-	}
-	mustBeLike(t, c, file)
+	// Pruning must also keep a znode that has changed since the plan was made.
+	plan, err = backup.NewPlan(ctx, c, file, exact)
+	require.NoError(t, err)
+	must.Get(c.Set(ctx, "/r/extra", []byte("theirs"), ops.Any))(t)
+	err = plan.Run(ctx)
+	assert.ErrorIs(t, err, backup.ErrConflict, "Run")
+	assert.ErrorContains(t, err, "/r/extra", "Run")
+	must.Get(backup.Apply(ctx, c, file, exact))(t)
+	assertMatchesTree(t, c, file)
 }
 
-func TestTwoAppliesOfTheSameTreeAtOnceSucceed(t *testing.T) {
+func TestPruneKeepsEphemeralZnodesAndTheirParents(t *testing.T) {
+	_, c := startWithAuth(t, alice)
+	must.Get(c.Create(t.Context(), "/r/locks/holder", nil, ops.CreateOptions{Parents: true, Ephemeral: true}))(t)
+	create(t, c, "/r/extra", "")
+	must.Get(backup.Apply(t.Context(), c, treeOf(t, "path: /r", "path: /r/config"), exact))(t)
+	assert.ElementsMatch(t, []string{"config", "locks"}, clustertest.Children(t, c, "/r"), "children of /r after pruning")
+	assert.Equal(t, []string{"holder"}, clustertest.Children(t, c, "/r/locks"), "children of /r/locks after pruning")
+}
+
+func TestConcurrentAppliesOfSameTreeSucceed(t *testing.T) {
 	testkind.Slow(t)
 	rng := rand.New(rand.NewPCG(3, 0))
-	servers, c := startFor(t, alice)
+	servers, c := startWithAuth(t, alice)
 	randomTree(t, c, rng, 200)
 	file := export(t, c, "/r", backup.ExportOptions{})
 	for range 5 {
@@ -245,43 +230,31 @@ func TestTwoAppliesOfTheSameTreeAtOnceSucceed(t *testing.T) {
 			}()
 		}
 		for range 2 {
-			if err := <-done; err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, <-done)
 		}
 		tree, err := backup.OpenFile(bytes.NewReader(file))
-		if err != nil {
-			t.Fatal(err)
-		}
-		mustBeLike(t, c, tree)
+		require.NoError(t, err)
+		assertMatchesTree(t, c, tree)
 	}
 }
 
-func TestAFolderThatIsEditedMeanwhileIsNotApplied(t *testing.T) {
-	_, c := startFor(t, alice)
+func TestPlanRejectsDirectoryEditedAfterPlanning(t *testing.T) {
+	_, c := startWithAuth(t, alice)
 	dir := t.TempDir()
 	edit := func(text string) {
-		if err := os.WriteFile(filepath.Join(dir, "a"), []byte(text), 0o600); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, os.WriteFile(filepath.Join(dir, "a"), []byte(text), 0o600))
 	}
 	edit("reviewed")
 	f, err := folder.Open(dir)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	defer f.Close()
 	plan, err := backup.NewPlan(t.Context(), c, backup.OpenFolder(f, "/r"), exact)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	edit("other")
-	if err := plan.Run(t.Context()); !errors.Is(err, backup.ErrEdited) {
-		t.Error(err)
-	}
-	if _, exists, err := c.Exists(t.Context(), "/r/a"); exists {
-		t.Error("it was written", err)
-	}
+	assert.ErrorIs(t, plan.Run(t.Context()), backup.ErrEdited, "Run")
+	_, exists, err := c.Exists(t.Context(), "/r/a")
+	assert.NoError(t, err, "Exists /r/a")
+	assert.False(t, exists, "Exists /r/a")
 }
 
 func TestLongPathsAndACLsFitIntoTransactions(t *testing.T) {
@@ -295,40 +268,32 @@ func TestLongPathsAndACLsFitIntoTransactions(t *testing.T) {
 		"ACLs":  "{path: /r/%04d, acl: [" + acl + "]}",
 	} {
 		t.Run(name, func(t *testing.T) {
-			_, c := startFor(t, alice)
+			_, c := startWithAuth(t, alice)
 			records := []string{"path: /r"}
 			for i := range 900 {
 				records = append(records, fmt.Sprintf(record, i))
 			}
-			if n, err := backup.Apply(t.Context(), c, treeOf(t, records...), exact); err != nil || n[backup.Create] != len(records) {
-				t.Fatal(n, err)
-			}
-			if n, err := c.Count(t.Context(), "/r"); n != len(records)-1 {
-				t.Error(n, err)
-			}
+			n, err := backup.Apply(t.Context(), c, treeOf(t, records...), exact)
+			require.NoError(t, err, "Apply")
+			require.Equal(t, len(records), n[backup.Create], "Apply")
+			assert.Equal(t, len(records)-1, must.Get(c.Count(t.Context(), "/r"))(t), "Count /r after Apply")
 		})
 	}
 }
 
-// treeOf returns a file with the root /r and one record for each YAML text.
+// treeOf returns an export with the root /r and the given YAML records.
 func treeOf(t *testing.T, records ...string) backup.Tree {
 	t.Helper()
 	file, err := backup.OpenFile(strings.NewReader("format: zooctl-export/1\nroot: /r\n---\n" + strings.Join(records, "\n---\n") + "\n---\nend: 0\n"))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return file
 }
 
-func TestParentWithALostAnswerIsNotCreatedAgain(t *testing.T) {
-	servers, _ := startFor(t, alice)
+func TestParentIsNotCreatedTwiceAfterLostReply(t *testing.T) {
+	servers, _ := startWithAuth(t, alice)
 	proxy := wiretest.NewProxy(t, servers)
 	c := dial(t, proxy.Addr, alice)
 	proxy.CutReply(wire.OpCreate)
-	if _, err := backup.Apply(t.Context(), c, treeOf(t, "path: /r", "path: /r/a"), backup.ImportOptions{Path: "/parent/r"}); err != nil {
-		t.Fatal(err)
-	}
-	if n := proxy.Peek()[wire.OpCreate]; n != 1 { // the tree itself is a multi
-		t.Errorf("%d creates", n)
-	}
+	must.Get(backup.Apply(t.Context(), c, treeOf(t, "path: /r", "path: /r/a"), backup.ImportOptions{Path: "/parent/r"}))(t)
+	assert.Equal(t, 1, proxy.Peek()[wire.OpCreate], "number of create requests") // the tree itself is created with a multi request
 }

@@ -7,6 +7,10 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/backup"
@@ -15,94 +19,77 @@ import (
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
 )
 
-func mustHaveCounters(t *testing.T, c *ops.Conn, path string, want backup.Counters) {
+func assertCounters(t *testing.T, c *ops.Conn, path string, want backup.Counters) {
 	t.Helper()
 	stat, err := c.Stat(t.Context(), path)
 	got := backup.Counters{Sequence: sequence.Next(stat), Version: int64(stat.Version)}
-	if err != nil || got != want {
-		t.Errorf("%s: %+v, %v; want %+v", path, got, err, want)
-	}
+	assert.NoError(t, err, "counters of %s", path)
+	assert.Equal(t, want, got, "counters of %s", path)
 }
 
-func TestCountersAreExactAfterLostAnswers(t *testing.T) {
-	servers, c := startFor(t, alice)
-	create(t, c, "/r", "") // as an interrupted import leaves it
+func TestCountersAreExactAfterLostReplies(t *testing.T) {
+	servers, c := startWithAuth(t, alice)
+	create(t, c, "/r", "") // simulate an interrupted import
 	proxy := wiretest.NewProxy(t, servers)
 	importer := dial(t, proxy.Addr, alice)
 	tree := treeOf(t, "path: /r\nsequence: 2000\nversion: 1500")
 	proxy.CutReply(wire.OpMulti)
 	proxy.CutReply(wire.OpMulti)
 	for range 2 {
-		if _, err := backup.Apply(t.Context(), importer, tree, backup.ImportOptions{}); err != nil {
-			t.Fatal(err)
-		}
-		mustHaveCounters(t, c, "/r", backup.Counters{Sequence: 2000, Version: 1500})
+		must.Get(backup.Apply(t.Context(), importer, tree, backup.ImportOptions{}))(t)
+		assertCounters(t, c, "/r", backup.Counters{Sequence: 2000, Version: 1500})
 	}
-	if n := proxy.Peek()[wire.OpMulti]; n > 20 {
-		t.Errorf("%d transactions", n)
-	}
+	assert.LessOrEqual(t, proxy.Peek()[wire.OpMulti], 20, "number of transactions")
 }
 
-func TestFileWithoutCountersContinuesAfterItsChildren(t *testing.T) {
-	_, c := startFor(t, alice)
+func TestImportInfersSequenceCounterFromChildNames(t *testing.T) {
+	_, c := startWithAuth(t, alice)
 	tree := treeOf(t, "path: /r", "path: /r/1700000000", "path: /r/n-0000000041")
-	if _, err := backup.Apply(t.Context(), c, tree, backup.ImportOptions{}); err != nil {
-		t.Fatal(err)
-	}
-	mustHaveCounters(t, c, "/r", backup.Counters{Sequence: 42})
+	must.Get(backup.Apply(t.Context(), c, tree, backup.ImportOptions{}))(t)
+	assertCounters(t, c, "/r", backup.Counters{Sequence: 42})
 }
 
-func TestCostlyCountersAreRefusedOrNamed(t *testing.T) {
-	_, c := startFor(t, alice)
+func TestCountersAboveMaxAdvanceCauseErrorOrWarning(t *testing.T) {
+	_, c := startWithAuth(t, alice)
 	tree := treeOf(t, "path: /r", "path: /r/idle\nsequence: 2000000000", "path: /r/q\nsequence: 51", "path: /r/q/n-0000000003")
-	var said []string
-	o := backup.ImportOptions{MaxAdvance: 49, OnMessage: func(s string) { said = append(said, s) }}
-	if _, err := backup.Apply(t.Context(), c, tree, o); !errors.Is(err, backup.ErrCounters) {
-		t.Fatal(err)
-	}
-	if _, exists, err := c.Exists(t.Context(), "/r"); exists || err != nil {
-		t.Fatalf("after the refusal: %v, %v", exists, err)
-	}
+	var warnings []string
+	o := backup.ImportOptions{MaxAdvance: 49, OnMessage: func(s string) { warnings = append(warnings, s) }}
+	_, err := backup.Apply(t.Context(), c, tree, o)
+	require.ErrorIs(t, err, backup.ErrCounters, "Apply")
+	_, exists, err := c.Exists(t.Context(), "/r")
+	require.NoError(t, err, "Exists /r after the rejected Apply")
+	require.False(t, exists, "Exists /r after the rejected Apply")
 	o.MaxAdvance = 50
-	if _, err := backup.Apply(t.Context(), c, tree, o); err != nil || len(said) != 1 || !strings.Contains(said[0], "/r/idle:") {
-		t.Fatal(said, err)
-	}
-	mustHaveCounters(t, c, "/r/q", backup.Counters{Sequence: 51})
-	mustHaveCounters(t, c, "/r/idle", backup.Counters{})
+	_, err = backup.Apply(t.Context(), c, tree, o)
+	require.NoError(t, err, "Apply")
+	require.Len(t, warnings, 1, "Apply")
+	require.Contains(t, warnings[0], "/r/idle:", "Apply")
+	assertCounters(t, c, "/r/q", backup.Counters{Sequence: 51})
+	assertCounters(t, c, "/r/idle", backup.Counters{})
 }
 
 func TestCounterThatCannotBeAdvancedIsAFailure(t *testing.T) {
-	servers, _ := startFor(t, alice)
+	servers, _ := startWithAuth(t, alice)
 	tree := treeOf(t, "path: /r\nversion: 3\nacl: ['world:anyone:r']")
-	if _, err := backup.Apply(t.Context(), dial(t, servers), tree, backup.ImportOptions{}); !errors.Is(err, ops.ErrNoAuth) {
-		t.Error(err)
-	}
+	_, err := backup.Apply(t.Context(), dial(t, servers), tree, backup.ImportOptions{})
+	assert.ErrorIs(t, err, ops.ErrNoAuth, "Apply")
 }
 
 func TestRecreatedZnodeIsNeitherOverwrittenNorMoved(t *testing.T) {
-	_, c := startFor(t, alice)
+	_, c := startWithAuth(t, alice)
 	ctx := t.Context()
 	create(t, c, "/r", "old")
 	plan, err := backup.NewPlan(ctx, c, treeOf(t, "path: /r\ndata: wanted"), exact)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	file, err := os.Create(filepath.Join(t.TempDir(), "snapshot"))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	defer file.Close()
 	move, err := backup.NewMove(ctx, c, "/r", file, nil)
-	if err := errors.Join(err, c.Delete(ctx, "/r", ops.Any)); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, errors.Join(err, c.Delete(ctx, "/r", ops.Any)))
 	create(t, c, "/r", "theirs")
-	if _, err := move.AtOnce(ctx, "/moved"); !errors.Is(err, backup.ErrConflict) {
-		t.Errorf("move: %v", err)
-	}
-	if err := plan.Run(ctx); !errors.Is(err, backup.ErrConflict) {
-		t.Errorf("plan: %v", err)
-	}
+	_, err = move.AtOnce(ctx, "/moved")
+	assert.ErrorIs(t, err, backup.ErrConflict, "moving a recreated znode")
+	assert.ErrorIs(t, plan.Run(ctx), backup.ErrConflict, "overwriting a recreated znode")
 }
 
 func TestOnlyCountersThatClientsUseAreKept(t *testing.T) {
@@ -119,13 +106,11 @@ func TestOnlyCountersThatClientsUseAreKept(t *testing.T) {
 		"/queue":                {ops.Found{Data: value, Stat: parent, Children: []string{"0000000001"}}, backup.Counters{Sequence: 3}},
 		"/postponed-0000000001": {ops.Found{Data: value, Stat: ops.Stat{Version: 2, Cversion: 6}}, backup.Counters{Sequence: 3, Version: 2}},
 	} {
-		if got := backup.CountersOf(path, test.found); got != test.want {
-			t.Errorf("%s: %+v, want %+v", path, got, test.want)
-		}
+		assert.Equal(t, test.want, backup.CountersOf(path, test.found), "CountersOf, %s", path)
 	}
 }
 
-func TestCheapCountersAreAdvancedBesideACostlyOne(t *testing.T) {
+func TestSkipCostlyCountersStillAdvancesCheapOnes(t *testing.T) {
 	c := clustertest.Dial(t, clustertest.Start(t, 1))
 	file := `{"format":"zooctl-export/1","root":"/app"}
 {"path":"/app"}
@@ -135,10 +120,8 @@ func TestCheapCountersAreAdvancedBesideACostlyOne(t *testing.T) {
 {"path":"/app/q/item-0000000003"}
 {"end":5}
 `
-	if _, err := backup.Import(t.Context(), c, strings.NewReader(file), backup.ImportOptions{MaxAdvance: 5, SkipCostlyCounters: true}); err != nil {
-		t.Fatal(err)
-	}
-	if made, err := c.Create(t.Context(), "/app/q/item-", nil, ops.CreateOptions{Sequential: true}); made != "/app/q/item-0000000005" {
-		t.Error(made, err)
-	}
+	must.Get(backup.Import(t.Context(), c, strings.NewReader(file), backup.ImportOptions{MaxAdvance: 5, SkipCostlyCounters: true}))(t)
+	made, err := c.Create(t.Context(), "/app/q/item-", nil, ops.CreateOptions{Sequential: true})
+	assert.NoError(t, err, "Create /app/q/item-")
+	assert.Equal(t, "/app/q/item-0000000005", made, "Create /app/q/item-")
 }

@@ -8,13 +8,18 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/backup"
 )
 
-// traceFunc is a trace that calls a function after each request.
+// traceFunc is a trace writer that calls the function after each request.
 type traceFunc func(line string)
 
 func (f traceFunc) Write(line []byte) (int, error) { f(string(line)); return len(line), nil }
@@ -27,14 +32,12 @@ func TestRoundTripWhileServersAreKilled(t *testing.T) {
 	zk, ctx := clustertest.New(t, clustertest.Size(3)), t.Context()
 	c := dial(t, zk.Servers(), alice)
 	original := binaryTree(t, clustertest.EnvInt(t, "BACKUP_ZNODES", 3000), ops.FormatACL(c.Identities()[0]))
-	if _, err := backup.Apply(ctx, c, original, exact); err != nil {
-		t.Fatal(err)
-	}
+	must.Get(backup.Apply(ctx, c, original, exact))(t)
 	var file bytes.Buffer
 	withCrash(t, zk, "multiRead", func(c *ops.Conn) error {
 		s, err := backup.Export(ctx, c, "/r", &file, backup.ExportOptions{Stable: true, Format: backup.Format{Zstd: true}})
-		if err == nil && !s.Stable {
-			t.Error("the export is not stable")
+		if err == nil {
+			assert.True(t, s.Stable, "whether Export reports a stable snapshot")
 		}
 		return err
 	})
@@ -44,9 +47,7 @@ func TestRoundTripWhileServersAreKilled(t *testing.T) {
 	})
 	withCrash(t, zk, "multi", func(c *ops.Conn) error {
 		n, err := backup.Import(ctx, c, bytes.NewReader(file.Bytes()), backup.ImportOptions{})
-		if n[backup.Keep] > 0 {
-			t.Errorf("%d znodes have survived the deletion", n[backup.Keep])
-		}
+		assert.LessOrEqual(t, n[backup.Keep], 0, "znodes that survived the deletion")
 		return err
 	})
 	withCrash(t, zk, "getACL", func(c *ops.Conn) error {
@@ -81,28 +82,24 @@ func withCrash(t *testing.T, zk *clustertest.Ensemble, op string, work func(*ops
 	reached, killed := make(chan struct{}), make(chan struct{})
 	wait := sync.OnceFunc(func() { close(reached); <-killed })
 	c, err := ops.Dial(t.Context(), ops.Config{
-		Servers: zk.Addresses(), Auth: []ops.Auth{alice}, ConnectTimeout: clustertest.Patience, SessionTimeout: clustertest.Patience,
+		Servers: zk.Addresses(), Auth: []ops.Auth{alice}, ConnectTimeout: testwait.Timeout, SessionTimeout: testwait.Timeout,
 		Trace: traceFunc(func(line string) {
 			if strings.HasPrefix(line, op+" ") {
 				wait()
 			}
 		}),
 	})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	defer c.Close()
 	done := make(chan error, 1)
 	go func() { done <- work(c) }()
 	select {
 	case <-reached:
 	case err := <-done:
-		t.Fatalf("the work ended without a %s: %v", op, err)
+		t.Fatalf("the operation returned %v, want it to send a %s request first", err, op)
 	}
 	zk.Kill("all")
 	close(killed)
 	zk.Start("all")
-	if err := <-done; err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, <-done)
 }

@@ -3,15 +3,17 @@ package backup_test
 import (
 	"bytes"
 	"compress/gzip"
-	"reflect"
 	"strings"
 	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 
 	"github.com/zooctl/zooctl/ops/backup"
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-func TestFilesOfOtherToolsAreRead(t *testing.T) {
+func TestReaderAcceptsExportsOfOtherTools(t *testing.T) {
 	const (
 		zkShell = `{
     "/a/b": {"content": "/wA=", "acls": [{"perms": 1, "id": {"scheme": "world", "id": "anyone"}}]},
@@ -29,9 +31,7 @@ func TestFilesOfOtherToolsAreRead(t *testing.T) {
 	var zipped bytes.Buffer
 	z := gzip.NewWriter(&zipped)
 	_, _ = z.Write([]byte(zoocreeper))
-	if err := z.Close(); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, z.Close())
 	want := []backup.Node{
 		{Path: "/", Data: []byte{}, Null: true},
 		{Path: "/a", Data: []byte("hi")},
@@ -39,13 +39,12 @@ func TestFilesOfOtherToolsAreRead(t *testing.T) {
 		{Path: "/a-b", Data: []byte{}},
 	}
 	for name, file := range map[string]string{"zk_shell": zkShell, "zoocreeper": zoocreeper, "zoocreeper, compressed": zipped.String()} {
-		if got, err := read(file); err != nil || !reflect.DeepEqual(got, want) {
-			t.Errorf("%s: %+v %v", name, got, err)
-		}
+		got, err := read(file)
+		assert.NoError(t, err, "read, %s", name)
+		assert.Equal(t, want, got, "read, %s", name)
 	}
 	for _, cut := range []string{zkShell[:150], strings.TrimSuffix(zoocreeper, "}")} {
-		if _, err := read(cut); err == nil || !strings.Contains(err.Error(), "the file is truncated") {
-			t.Errorf("%s: %v", cut, err)
-		}
+		_, err := read(cut)
+		assert.ErrorContains(t, err, "the file is truncated", "read, %s", cut)
 	}
 }

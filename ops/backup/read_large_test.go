@@ -6,22 +6,23 @@ import (
 	"fmt"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// rewrite writes a file with one znode, and reads that for servers that take maxValue bytes.
-func rewrite(t *testing.T, n Node, format Format, maxValue int) (Node, error) {
+// roundTrip writes an export with one znode, and reads it back with a value limit of maxValue bytes.
+func roundTrip(t *testing.T, n Node, format Format, maxValue int) (Node, error) {
 	t.Helper()
 	var file bytes.Buffer
 	w, err := newWriter(&file, format)
 	if err == nil {
 		err = errors.Join(w.writeRecord(record{Format: formatName + "1", Root: n.Path}), w.writeNode(n), w.writeRecord(record{End: new(1)}), w.finish())
 	}
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	r, err := newReader(&file, maxValue)
 	if err != nil {
 		return Node{}, err
@@ -30,7 +31,7 @@ func rewrite(t *testing.T, n Node, format Format, maxValue int) (Node, error) {
 	return r.Next()
 }
 
-func TestAnExportIsReadOrTooLarge(t *testing.T) {
+func TestExportReaderEnforcesValueSizeLimit(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	const maxValue = 20_000
@@ -39,13 +40,13 @@ func TestAnExportIsReadOrTooLarge(t *testing.T) {
 		full.ACL = append(full.ACL, wire.ACL{Perms: wire.PermRead, Scheme: "ip", ID: fmt.Sprintf("10.0.%d.%d", i/200, i%200)})
 	}
 	for _, format := range []Format{{}, {YAML: true}, {YAML: true, Gzip: true}} {
-		if got, err := rewrite(t, full, format, maxValue); err != nil || !bytes.Equal(got.Data, full.Data) || !SameACL(got.ACL, full.ACL) {
-			t.Errorf("%+v: a full value with a long ACL: %v", format, err)
-		}
+		got, err := roundTrip(t, full, format, maxValue)
+		assert.NoError(t, err, "roundTrip, %+v", format)
+		assert.Equal(t, string(full.Data), string(got.Data), "roundTrip, %+v: Data", format)
+		assert.ElementsMatch(t, full.ACL, got.ACL, "ACL after a round trip in %+v", format)
 		for _, size := range []int{2 * maxValue, 20 * maxValue} {
-			if _, err := rewrite(t, Node{Path: "/a", Data: make([]byte, size)}, format, maxValue); !errors.Is(err, ops.ErrTooLarge) {
-				t.Errorf("%+v: %d bytes: %v", format, size, err)
-			}
+			_, err := roundTrip(t, Node{Path: "/a", Data: make([]byte, size)}, format, maxValue)
+			assert.ErrorIs(t, err, ops.ErrTooLarge, "roundTrip, %+v", format)
 		}
 	}
 }

@@ -1,10 +1,12 @@
 package backup_test
 
 import (
-	"errors"
 	"runtime"
 	"strings"
 	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 
 	"github.com/zooctl/zooctl/ops/backup"
 )
@@ -13,20 +15,20 @@ func yamlWith(fields string) string {
 	return "format: zooctl-export/1\nroot: /a\n---\npath: /a\n" + fields + "\n---\nend: 1\n"
 }
 
-func TestValueInYAMLIsKeptOrRefused(t *testing.T) {
+func TestYAMLValueIsReadLiterallyOrRejected(t *testing.T) {
 	for _, value := range []string{"!Secret99", "!a b", "!", "!!x", "&pw", "#ff0000", "~", "null", `{"a":1}`, "[1]"} {
-		if _, err := read(yamlWith("data: " + value)); !errors.Is(err, backup.ErrFormat) || !strings.Contains(err.Error(), "put it in quotes") {
-			t.Errorf("%s: %v", value, err)
-		}
+		_, err := read(yamlWith("data: " + value))
+		assert.ErrorIs(t, err, backup.ErrFormat, "read, %s", value)
+		assert.ErrorContains(t, err, "put it in quotes", "read, %s", value)
 	}
 	for _, value := range []string{"", "007", "1.10", "no", "0x10", "2026-01-02", "a!b"} {
-		if all, err := read(yamlWith("data: " + value)); err != nil || string(all[0].Data) != value {
-			t.Errorf("%s: %+v, %v", value, all, err)
-		}
+		all, err := read(yamlWith("data: " + value))
+		require.NoError(t, err, "read, %s", value)
+		assert.Equal(t, value, string(all[0].Data), "read, %s: Data", value)
 	}
 }
 
-func TestUnknownFieldsAreRefusedInEveryFormat(t *testing.T) {
+func TestUnknownFieldsAreRejectedInEveryFormat(t *testing.T) {
 	for _, file := range []string{
 		"format: zooctl-export/1\nroot: /a\nnoacl: true\n---\nend: 0\n",
 		"format: zooctl-export/1\nroot: /a\npath: /a\n---\nend: 1\n",
@@ -36,13 +38,12 @@ func TestUnknownFieldsAreRefusedInEveryFormat(t *testing.T) {
 		`{"/a":{}}`,
 		yamlWith("sequence: -1"),
 	} {
-		if _, err := read(file); !errors.Is(err, backup.ErrFormat) {
-			t.Errorf("%q: %v", file, err)
-		}
+		_, err := read(file)
+		assert.ErrorIs(t, err, backup.ErrFormat, "read(%q)", file)
 	}
 }
 
-func TestBadYAMLIsRefusedInLittleMemory(t *testing.T) {
+func TestInvalidYAMLIsRejectedWithBoundedMemory(t *testing.T) {
 	for name, fields := range map[string]string{
 		"no separators": strings.Repeat("data: x\npath: /a/b\n", 300_000),
 		"one key":       strings.Repeat("data: x\n", 3000),
@@ -56,8 +57,8 @@ func TestBadYAMLIsRefusedInLittleMemory(t *testing.T) {
 		_, err := read(yamlWith(fields))
 		runtime.ReadMemStats(&after)
 		used := after.TotalAlloc - before.TotalAlloc
-		if !errors.Is(err, backup.ErrFormat) || len(err.Error()) > 200 || used > 100<<20 {
-			t.Errorf("%s: %d bytes allocated: %.300v", name, used, err)
-		}
+		require.ErrorIs(t, err, backup.ErrFormat, "read, %s", name)
+		assert.LessOrEqual(t, len(err.Error()), 200, "read, %s", name)
+		assert.LessOrEqual(t, used, uint64(100<<20), "read, %s: bytes allocated", name)
 	}
 }

@@ -5,13 +5,17 @@ import (
 	"compress/gzip"
 	"errors"
 	"io"
+	"regexp"
 	"strings"
 	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 
 	"github.com/zooctl/zooctl/ops/backup"
 )
 
-const written = `format: zooctl-export/1
+const sampleExport = `format: zooctl-export/1
 root: /a
 ---
 path: /a
@@ -44,90 +48,86 @@ func read(file string) (all []backup.Node, err error) {
 	}
 }
 
-func TestFileThatAnEditorHasChangedIsRead(t *testing.T) {
+func TestReaderAcceptsCommentsAndWindowsLineEndings(t *testing.T) {
 	for name, file := range map[string]string{
-		"as written":       written,
-		"Windows":          "\ufeff" + strings.ReplaceAll(written, "\n", "\r\n"),
-		"comments, blanks": "# a backup\n" + strings.ReplaceAll(written, "---\n", "---\n# a znode\n\n"),
+		"as written":       sampleExport,
+		"Windows":          "\ufeff" + strings.ReplaceAll(sampleExport, "\n", "\r\n"),
+		"comments, blanks": "# a backup\n" + strings.ReplaceAll(sampleExport, "---\n", "---\n# a znode\n\n"),
 	} {
 		all, err := read(file)
-		if err != nil || len(all) != 2 || string(all[1].Data) != "two\nlines\n" || len(all[1].ACL) != 1 {
-			t.Errorf("%s: %+v %v", name, all, err)
-		}
+		require.NoError(t, err, "read, %s", name)
+		require.Len(t, all, 2, "read, %s", name)
+		assert.Equal(t, "two\nlines\n", string(all[1].Data), "read, %s: Data", name)
+		assert.Len(t, all[1].ACL, 1, "read, %s: ACL", name)
 	}
 }
 
-func TestFileThatIsNoExportIsRefused(t *testing.T) {
+func TestReaderRejectsInvalidExport(t *testing.T) {
 	for _, test := range []struct{ file, want string }{
 		{"", missingHeader},
 		{"replicas: 3\n", missingHeader},
 		{`{"replicas":3}`, missingHeader},
 		{"hello\n", missingHeader},
-		{strings.Replace(written, "two", "na\xefve", 1), "line 8: is not UTF-8: if it was saved as Windows-1252"},
+		{strings.Replace(sampleExport, "two", "na\xefve", 1), "line 8: is not UTF-8: if it was saved as Windows-1252"},
 		{"format: zooctl-export/2\nroot: /\nnew: 1\n", "not an export file that this program can read: the file has format version 2, but the newest supported version is 1; use a newer zooctl"},
-		{written[:len(written)-22], "in record 4 (after the znode /a/b): the record has no path, or the file is truncated here"},
+		{sampleExport[:len(sampleExport)-22], "in record 4 (after the znode /a/b): the record has no path, or the file is truncated here"},
 		{`{"format":"zooctl-export/1","root":"/a"}` + "\n" + `{"path":"/a","da`, "in record 2: the file is truncated here"},
-		{strings.Replace(written, "data: |\n  two", "data: |\n\ttwo", 1), "in record 3 (after the znode /a): invalid YAML: line 7: found a tab character where an indentation space is expected"},
-		{strings.Replace(written, "data:", "date:", 1), "in record 3 (after the znode /a): line 7: unknown field date"},
-		{strings.Replace(written, "/a/b", "/b", 1), "in record 3 (after the znode /a): /b is not below /a, the root path in the file header"},
-		{strings.Replace(written, "/a/b", "/a//b", 1), `in record 3 (after the znode /a): path "/a//b": bad path: must not contain an empty component`},
-		{strings.Replace(written, "anyone:r", "", 1), `in record 3 (after the znode /a): invalid ACL: "world:": expected world:anyone:PERMISSIONS`},
+		{strings.Replace(sampleExport, "data: |\n  two", "data: |\n\ttwo", 1), "in record 3 (after the znode /a): invalid YAML: line 7: found a tab character where an indentation space is expected"},
+		{strings.Replace(sampleExport, "data:", "date:", 1), "in record 3 (after the znode /a): line 7: unknown field date"},
+		{strings.Replace(sampleExport, "/a/b", "/b", 1), "in record 3 (after the znode /a): /b is not below /a, the root path in the file header"},
+		{strings.Replace(sampleExport, "/a/b", "/a//b", 1), `in record 3 (after the znode /a): path "/a//b": bad path: must not contain an empty component`},
+		{strings.Replace(sampleExport, "anyone:r", "", 1), `in record 3 (after the znode /a): invalid ACL: "world:": expected world:anyone:PERMISSIONS`},
 		{"\xff\xfe" + "f\x00o\x00", missingHeader},
 	} {
 		_, err := read(test.file)
-		if !errors.Is(err, backup.ErrFormat) || !strings.HasPrefix(err.Error(), test.want) {
-			t.Errorf("%q\n got %v\nwant %s", test.file, err, test.want)
-		}
+		require.ErrorIs(t, err, backup.ErrFormat, "reading %q", test.file)
+		assert.Regexp(t, "^"+regexp.QuoteMeta(test.want), err.Error(), "reading %q", test.file)
 	}
 }
 
 func FuzzRead(f *testing.F) {
-	f.Add(written)
+	f.Add(sampleExport)
 	f.Add("{\"format\":\"zooctl-export/1\",\"root\":\"/\"}\n{\"path\":\"/\",\"data_b64\":\"/w==\"}\n{\"end\":1}\n")
 	f.Add("\x28\xb5\x2f\xfd")
 	f.Add("format: &a zooctl-export/1\nroot: *a\n")
 	f.Fuzz(func(t *testing.T, file string) {
-		if _, err := read(file); err != nil && err.Error() == "" {
-			t.Error("an error without a text")
+		_, err := read(file)
+		if err != nil {
+			assert.NotEmpty(t, err.Error(), "error message for %q", file)
 		}
 	})
 }
 
-func TestRecordsAfterTheEndAreNotDropped(t *testing.T) {
+func TestReaderRejectsRecordsAfterEndMarker(t *testing.T) {
 	const lines = `{"format":"zooctl-export/1","root":"/a"}` + "\n" + `{"path":"/a"}` + "\n" + `{"end":1}` + "\n"
 	for name, file := range map[string]string{
-		"appended record":   written + "---\npath: /a/c\n",
-		"without separator": written + "path: /a/c\n",
+		"appended record":   sampleExport + "---\npath: /a/c\n",
+		"without separator": sampleExport + "path: /a/c\n",
 		"two exports":       lines + lines,
 		"half a record":     lines + `{"path":`,
 	} {
-		if _, err := read(file); !errors.Is(err, backup.ErrFormat) || !strings.Contains(err.Error(), "must be the last") {
-			t.Errorf("%s: %v", name, err)
-		}
+		_, err := read(file)
+		assert.ErrorIs(t, err, backup.ErrFormat, "read, %s", name)
+		assert.ErrorContains(t, err, "must be the last", "read, %s", name)
 	}
-	for _, file := range []string{written + "\n---\n# done\n", lines + "\n\n"} {
-		if _, err := read(file); err != nil {
-			t.Errorf("%q: %v", file, err)
-		}
+	for _, file := range []string{sampleExport + "\n---\n# done\n", lines + "\n\n"} {
+		_, err := read(file)
+		assert.NoError(t, err, "read(%q)", file)
 	}
 }
 
-func TestCompressedFileThatIsCutAnywhereIsRefused(t *testing.T) {
+func TestReaderRejectsTruncatedCompressedFile(t *testing.T) {
 	var zstd, gz bytes.Buffer
 	_, err := backup.Write(t.Context(), treeOf(t, "path: /r"), &zstd, backup.Format{Zstd: true}, nil)
 	w := gzip.NewWriter(&gz)
-	io.WriteString(w, written)
-	if err := errors.Join(err, w.Close()); err != nil {
-		t.Fatal(err)
-	}
+	io.WriteString(w, sampleExport)
+	require.NoError(t, errors.Join(err, w.Close()))
 	for name, file := range map[string]string{"zstd": zstd.String(), "gzip": gz.String()} {
-		if _, err := read(file); err != nil {
-			t.Fatalf("%s: %v", name, err)
-		}
+		_, err := read(file)
+		require.NoError(t, err, "read, %s", name)
 		for n := range len(file) {
-			if _, err := read(file[:n]); !errors.Is(err, backup.ErrFormat) {
-				t.Fatalf("%s, %d of %d bytes: %v", name, n, len(file), err)
-			}
+			_, err := read(file[:n])
+			require.ErrorIs(t, err, backup.ErrFormat, "read, %s, %d of %d bytes", name, n, len(file))
 		}
 	}
 }

@@ -6,11 +6,14 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// TestLineOfAZnodeIsItsRecordInJSON compares the lines of an export with what encoding/json writes.
-func TestLineOfAZnodeIsItsRecordInJSON(t *testing.T) {
+// TestAppendNodeMatchesEncodingJSON compares the export's own JSON encoder with encoding/json.
+func TestAppendNodeMatchesEncodingJSON(t *testing.T) {
 	var all strings.Builder
 	for r := range rune(0x3000) { // with all control characters and U+2028
 		all.WriteRune(r)
@@ -34,11 +37,7 @@ func TestLineOfAZnodeIsItsRecordInJSON(t *testing.T) {
 		var want strings.Builder
 		enc := json.NewEncoder(&want)
 		enc.SetEscapeHTML(false)
-		if err := enc.Encode(recordOf(n)); err != nil {
-			t.Fatal(err)
-		}
-		if got := string(appendNode(nil, n)); got != want.String() {
-			t.Errorf("%s: got\n%s\nwant\n%s", n.Path, got, want.String())
-		}
+		require.NoError(t, enc.Encode(recordOf(n)))
+		assert.Equal(t, want.String(), string(appendNode(nil, n)), "appendNode, %s", n.Path)
 	}
 }

@@ -4,21 +4,26 @@ import (
 	"math/rand/v2"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/internal/text/yamltext"
 )
 
-// compareWithLibrary reports whether r is a simple record.
+// compareWithLibrary checks that appendSimpleYAML encodes r as the YAML library does. It reports whether
+// appendSimpleYAML supports r.
 func compareWithLibrary(t *testing.T, r record) bool {
 	t.Helper()
 	got, simple := appendSimpleYAML(nil, r)
-	if want, err := yamltext.Marshal(r); simple && (err != nil || string(got) != string(want)) {
-		t.Errorf("wrote\n%sthe library writes\n%s%v", got, want, err)
+	want, err := yamltext.Marshal(r)
+	if simple {
+		assert.NoError(t, err, "YAML encoding of %+v", r)
+		assert.Equal(t, string(want), string(got), "YAML encoding of %+v", r)
 	}
 	return simple
 }
 
-func TestSimpleYAMLIsThatOfTheLibrary(t *testing.T) {
+func TestSimpleYAMLEncoderMatchesLibrary(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	random := rand.New(rand.NewPCG(1, 2))
@@ -46,9 +51,7 @@ func TestSimpleYAMLIsThatOfTheLibrary(t *testing.T) {
 			simple++
 		}
 	}
-	if simple < 1000 {
-		t.Errorf("only %d records were simple", simple)
-	}
+	assert.GreaterOrEqual(t, simple, 1000, "records that appendSimpleYAML supports")
 }
 
 func FuzzSimpleYAML(f *testing.F) {

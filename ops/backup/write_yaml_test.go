@@ -2,9 +2,9 @@ package backup
 
 import (
 	"bytes"
-	"reflect"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"gopkg.in/yaml.v3"
 )
 
@@ -13,12 +13,11 @@ func TestYAMLEscapesInvisibleCharactersInEveryField(t *testing.T) {
 	for _, odd := range []string{"\u202e", "\u2028", "\u2066", "\u200b", "\u00a0", "\u0085", "\U000e0041", "\\\u202e", "é\n\u202e\n"} {
 		want := record{Path: "/a" + odd + "b", Data: text("x " + odd + " y"), ACL: []string{"sasl:" + odd + ":r"}, Ignored: []string{odd}}
 		doc, err := appendYAML(nil, want)
-		if err != nil || bytes.ContainsFunc(doc, isInvisible) {
-			t.Errorf("%+q gives %+q, %v", odd, doc, err)
-		}
+		assert.NoError(t, err, "appendYAML must escape %+q, and wrote %+q", odd, doc)
+		assert.False(t, bytes.ContainsFunc(doc, isInvisible), "appendYAML must escape %+q, and wrote %+q", odd, doc)
 		var got record
-		if err := yaml.Unmarshal(doc, &got); err != nil || !reflect.DeepEqual(got, want) {
-			t.Errorf("%+q is read as %+v, %v", doc, got, err)
-		}
+		err = yaml.Unmarshal(doc, &got)
+		assert.NoError(t, err, "Unmarshal(%+q)", doc)
+		assert.Equal(t, want, got, "Unmarshal(%+q)", doc)
 	}
 }

@@ -1,24 +1,25 @@
 package folder_test
 
 import (
-	"errors"
 	"fmt"
 	"io/fs"
 	"math/rand/v2"
 	"os"
 	"path/filepath"
-	"reflect"
 	"runtime"
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/ops/folder"
 	"github.com/zooctl/zooctl/ops/internal/filetree"
 )
 
-func each(znodes []folder.Znode) func(func(folder.Znode, error) bool) {
+func iterate(znodes []folder.Znode) func(func(folder.Znode, error) bool) {
 	return func(yield func(folder.Znode, error) bool) {
 		for _, z := range znodes {
 			if !yield(z, nil) {
@@ -45,10 +46,10 @@ func read(t *testing.T, dir string) (all []folder.Znode, ignored []string, err e
 	return all, ignored, nil
 }
 
-// names has what a file system, or this package, treats in a special way.
+// names lists znode names that a file system or this package treats specially.
 var names = []string{".value", ".git", "%", "%2E", "%25", "a b", "ü", "...", "a.b", "-", "\\", "~", "#x", "'", ".zooctl-acl", "a", "A!", "a!", "a-", "CON"}
 
-func TestReadingAWrittenFolderIsTheIdentity(t *testing.T) {
+func TestExportDirectoryRoundTrip(t *testing.T) {
 	testkind.Slow(t)
 	names := names
 	if filetree.IgnoresCase(t.TempDir()) {
@@ -56,7 +57,7 @@ func TestReadingAWrittenFolderIsTheIdentity(t *testing.T) {
 	}
 	rng := rand.New(rand.NewPCG(1, 0))
 	trees := 20
-	if runtime.GOOS == "windows" { // where a file costs far more
+	if runtime.GOOS == "windows" { // file operations are much slower on Windows
 		trees = 4
 	}
 	for range trees {
@@ -79,25 +80,22 @@ func TestReadingAWrittenFolderIsTheIdentity(t *testing.T) {
 			want = append(want, z)
 		}
 		dir := filepath.Join(t.TempDir(), "f")
-		if n, err := folder.Write(dir, "/x", each(want)); err != nil || n != len(want) {
-			t.Fatal(n, err)
-		}
+		n, err := folder.Write(dir, "/x", iterate(want))
+		require.NoError(t, err, "Write /x")
+		require.Equal(t, len(want), n, "Write /x")
 		got, ignored, err := read(t, dir)
-		if err != nil || len(ignored) > 0 {
-			t.Fatal(ignored, err)
-		}
+		require.NoError(t, err, "read")
+		require.Empty(t, ignored, "read")
 		for i := range got {
-			if got[i].Data == nil { // the same as empty
+			if got[i].Data == nil { // nil and empty values are equivalent
 				got[i].Data = []byte{}
 			}
 		}
-		if !reflect.DeepEqual(got, want) {
-			t.Fatalf("got %+v\nwant %+v", got, want)
-		}
+		require.Equal(t, want, got, "read")
 	}
 }
 
-func TestFilesOfPeople(t *testing.T) {
+func TestReadHandlesManuallyCreatedDirectory(t *testing.T) {
 	dir := t.TempDir()
 	for name, text := range map[string]string{
 		".git/HEAD": "x", ".gitignore": "x", ".env": "x", "sub/.swp": "x", "sub/%2Eenv": "1", "b": "2", "a/c": "3",
@@ -105,49 +103,39 @@ func TestFilesOfPeople(t *testing.T) {
 	} {
 		write(t, filepath.Join(dir, name), text)
 	}
-	must(t, os.Mkdir(filepath.Join(dir, "empty"), 0o700))
+	require.NoError(t, os.Mkdir(filepath.Join(dir, "empty"), 0o700))
 	got, ignored, err := read(t, dir)
 	text := ""
 	for _, z := range got {
 		text += fmt.Sprintf("%s=%s%v ", z.Path, z.Data, z.ACL)
 	}
-	if text != "=[] /a=[] /a/c=3[] /b=2[world:anyone:r] /empty=[] /sub=[] /sub/.env=1[] " || fmt.Sprint(ignored) != "[.env sub/.swp]" || err != nil {
-		t.Errorf("%s %v %v", text, ignored, err)
-	}
+	require.NoError(t, err, "reading the directory")
+	assert.Equal(t, "=[] /a=[] /a/c=3[] /b=2[world:anyone:r] /empty=[] /sub=[] /sub/.env=1[] ", text, "reading the directory")
+	assert.Equal(t, "[.env sub/.swp]", fmt.Sprint(ignored), "reading the directory")
 }
 
-func TestAFolderWithContentIsNotReplaced(t *testing.T) {
+func TestWriteRejectsNonEmptyDirectory(t *testing.T) {
 	dir := t.TempDir()
 	write(t, filepath.Join(dir, "mine"), "x")
-	if _, err := folder.Write(dir, "/", each([]folder.Znode{{}})); !errors.Is(err, folder.ErrExists) {
-		t.Error(err)
-	}
-	if text, err := os.ReadFile(filepath.Join(dir, "mine")); string(text) != "x" {
-		t.Error(err)
-	}
+	_, err := folder.Write(dir, "/", iterate([]folder.Znode{{}}))
+	assert.ErrorIs(t, err, folder.ErrExists, "Write /")
+	text, err := os.ReadFile(filepath.Join(dir, "mine"))
+	assert.NoError(t, err, "ReadFile")
+	assert.Equal(t, "x", string(text), "ReadFile")
 }
 
-// Two names for one file end the writing, and nothing is left of the folder.
+// The duplicate path makes Write fail after it has already created files.
 func TestFailedWriteLeavesNothing(t *testing.T) {
 	dir := t.TempDir()
-	_, err := folder.Write(filepath.Join(dir, "f"), "/", each([]folder.Znode{{}, {Path: "/a"}, {Path: "/a"}}))
-	if !errors.Is(err, fs.ErrExist) {
-		t.Error(err)
-	}
-	if left, err := os.ReadDir(dir); err != nil || len(left) > 0 {
-		t.Error(left, err)
-	}
+	_, err := folder.Write(filepath.Join(dir, "f"), "/", iterate([]folder.Znode{{}, {Path: "/a"}, {Path: "/a"}}))
+	assert.ErrorIs(t, err, fs.ErrExist, "Write /")
+	left, err := os.ReadDir(dir)
+	assert.NoError(t, err, "ReadDir")
+	assert.Empty(t, left, "ReadDir")
 }
 
 func write(t *testing.T, name, text string) {
 	t.Helper()
-	must(t, os.MkdirAll(filepath.Dir(name), 0o700))
-	must(t, os.WriteFile(name, []byte(text), 0o600))
-}
-
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.MkdirAll(filepath.Dir(name), 0o700))
+	require.NoError(t, os.WriteFile(name, []byte(text), 0o600))
 }

@@ -4,11 +4,13 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/zooctl/zooctl/ops"
 )
 
-// FuzzName: every name of a znode has one file, which no name reserves, and a file stands for no znode that
-// ZooKeeper refuses.
+// FuzzName checks that every znode name maps reversibly to an unreserved file name, and that no file name maps to
+// an invalid znode name.
 func FuzzName(f *testing.F) {
 	for _, name := range []string{"a", ".value", "%", "%2E", "..a", "a/b", "%2f", "ü", "\x00", "%zz", "%C3"} {
 		f.Add(name)
@@ -17,12 +19,16 @@ func FuzzName(f *testing.F) {
 		if ops.CheckPath("/"+name) == nil && name != "" && !strings.Contains(name, "/") {
 			file := Name("/" + name)
 			back, err := unescapeName(file)
-			if back != name || err != nil || strings.HasPrefix(file, ".") || strings.Contains(file, "/") {
-				t.Errorf("%q is the file %q, and that the znode %q: %v", name, file, back, err)
-			}
+			assert.NoError(t, err, "file name %q for the znode %q", file, name)
+			assert.Equal(t, name, back, "file name %q for the znode %q", file, name)
+			assert.False(t, strings.HasPrefix(file, "."), "file name %q for the znode %q", file, name)
+			assert.NotContains(t, file, "/", "file name %q for the znode %q", file, name)
 		}
-		if znode, err := unescapeName(name); err == nil && name != "" && (znode == "" || strings.Contains(znode, "/") || ops.CheckPath("/"+znode) != nil) {
-			t.Errorf("the file %q stands for %q", name, znode)
+		znode, err := unescapeName(name)
+		if err == nil && name != "" {
+			assert.NotEmpty(t, znode, "unescapeName(%q)", name)
+			assert.NotContains(t, znode, "/", "unescapeName(%q)", name)
+			assert.NoError(t, ops.CheckPath("/"+znode), "unescapeName(%q)", name)
 		}
 	})
 }

@@ -1,11 +1,12 @@
 package mirror_test
 
 import (
-	"errors"
 	"os"
 	"path/filepath"
-	"strings"
 	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/folder"
@@ -21,23 +22,20 @@ func TestZnodesThatDifferInCaseNeverShareAFile(t *testing.T) {
 		return
 	}
 	w, m := k.open(mirror.Options{DeleteExtra: true}, "db: this file system ignores case, so it would share a file with /m/DB")
-	if value, _ := os.ReadFile(filepath.Join(k.dir, "DB")); string(value) != "/m/DB" {
-		t.Errorf("DB has %q", value)
-	}
-	k.must(k.c.Delete(k.ctx, "/m/DB", ops.Any))
+	value, _ := os.ReadFile(filepath.Join(k.dir, "DB"))
+	assert.Equal(t, "/m/DB", string(value), "content of the file DB")
+	require.NoError(t, k.c.Delete(k.ctx, "/m/DB", ops.Any))
 	for len(m.Problems()) > 0 {
 		events, err := w.Next(k.ctx)
-		k.must(err)
-		k.must(m.Apply(events))
+		require.NoError(t, err)
+		require.NoError(t, m.Apply(events))
 	}
-	if value, _ := os.ReadFile(filepath.Join(k.dir, "db", "x")); string(value) != "/m/db/x" {
-		t.Errorf("after DB has gone, db/x has %q", value)
-	}
+	value, _ = os.ReadFile(filepath.Join(k.dir, "db", "x"))
+	assert.Equal(t, "/m/db/x", string(value), "content of db/x after /m/DB was deleted")
 
 	_, err := folder.Write(k.dir+"-copy", "/m", func(yield func(folder.Znode, error) bool) {
 		_ = yield(folder.Znode{}, nil) && yield(folder.Znode{Path: "/DB"}, nil) && yield(folder.Znode{Path: "/db"}, nil)
 	})
-	if !errors.Is(err, folder.ErrSameFile) || !strings.Contains(err.Error(), "/m/db: ") || !strings.HasSuffix(err.Error(), "/m/DB") {
-		t.Errorf("a copy: %v", err)
-	}
+	require.ErrorIs(t, err, folder.ErrSameFile, "Write")
+	assert.Regexp(t, "/m/db: .*/m/DB$", err.Error(), "Write")
 }

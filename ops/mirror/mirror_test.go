@@ -2,7 +2,6 @@ package mirror_test
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"io/fs"
 	"maps"
@@ -11,8 +10,12 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/zooctl/zooctl/internal/testutil/must"
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/mirror"
@@ -21,7 +24,7 @@ import (
 
 func TestMain(m *testing.M) { os.Exit(clustertest.Main(m)) }
 
-// files returns every file below dir with its content, and every directory.
+// files maps each file below dir to its content, and each directory to "/". It omits the mirror's metadata files.
 func files(t *testing.T, dir string) map[string]string {
 	t.Helper()
 	all := make(map[string]string)
@@ -29,7 +32,7 @@ func files(t *testing.T, dir string) map[string]string {
 		if err != nil || name == dir || e.Name() == ".zooctl-mirror" || e.Name() == ".zooctl-files" || e.Name() == ".zooctl-missing" {
 			return err
 		}
-		rel, _ := filepath.Rel(dir, name) // it is below dir
+		rel, _ := filepath.Rel(dir, name) // cannot fail, because name is below dir
 		rel = filepath.ToSlash(rel)
 		if e.IsDir() {
 			all[rel] = "/"
@@ -39,49 +42,37 @@ func files(t *testing.T, dir string) map[string]string {
 		all[rel] = string(text)
 		return err
 	})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return all
 }
 
-// TestMirrorFollowsASubtree changes a subtree step by step: leaves become directories and files again.
+// TestMirrorFollowsASubtree changes a subtree step by step, so that files turn into directories and back.
 func TestMirrorFollowsASubtree(t *testing.T) {
 	servers := strings.Split(clustertest.Start(t, 3), ",")
-	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+	ctx, cancel := context.WithTimeout(t.Context(), testwait.Timeout)
 	defer cancel()
 	dial := func(ctx context.Context, seen int64) (*ops.Conn, error) {
-		return ops.Dial(ctx, ops.Config{Servers: servers, Seen: seen, SessionTimeout: 30 * time.Second})
+		return ops.Dial(ctx, ops.Config{Servers: servers, ConnectTimeout: testwait.Timeout, Seen: seen, SessionTimeout: testwait.SessionTimeout})
 	}
 	c, err := dial(ctx, 0)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	defer func() { _ = c.Close() }()
 	create := func(p, v string) {
 		t.Helper()
-		if _, err := c.Create(ctx, p, []byte(v), ops.CreateOptions{}); err != nil {
-			t.Fatal(err)
-		}
+		must.Get(c.Create(ctx, p, []byte(v), ops.CreateOptions{}))(t)
 	}
 	remove := func(p string) {
 		t.Helper()
-		if _, err := c.Remove(ctx, p, ops.RemoveOptions{Recursive: true}); err != nil {
-			t.Fatal(err)
-		}
+		must.Get(c.Remove(ctx, p, ops.RemoveOptions{Recursive: true}))(t)
 	}
 	create("/m", "top")
 	create("/m/leaf", "1")
 	w, err := watch.Open(ctx, dial, watch.Options{Paths: []string{"/m"}, Recursive: true, Values: true})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	defer w.Close()
 	dir := filepath.Join(t.TempDir(), "new", "dir")
 	m, err := mirror.Open(w, "/m", dir)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	defer m.Close()
 	expect := func(want map[string]string) {
 		t.Helper()
@@ -91,7 +82,7 @@ func TestMirrorFollowsASubtree(t *testing.T) {
 				err = m.Apply(events)
 			}
 			if err != nil {
-				t.Fatalf("%v: %q, want %q", err, files(t, dir), want)
+				t.Fatalf("updating the mirror: %v; got the files %q, want %q", err, files(t, dir), want)
 			}
 		}
 	}
@@ -111,18 +102,12 @@ func TestMirrorFollowsASubtree(t *testing.T) {
 	expect(map[string]string{"x": "5"})
 
 	bystander := filepath.Join(filepath.Dir(dir), "bystander")
-	if err := os.WriteFile(bystander, nil, 0o600); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.WriteFile(bystander, nil, 0o600))
 	for top, dir := range map[string]string{"/other": dir, "/m": filepath.Dir(dir)} {
-		if _, err := mirror.Open(w, top, dir); !errors.Is(err, mirror.ErrForeign) {
-			t.Errorf("%s in %s: %v", top, dir, err)
-		}
+		_, err := mirror.Open(w, top, dir)
+		assert.ErrorIs(t, err, mirror.ErrForeign, "Open, %s in %s", top, dir)
 	}
-	if _, err := os.Stat(bystander); err != nil {
-		t.Error(err)
-	}
-	if got := slices.Sorted(maps.Keys(files(t, dir))); fmt.Sprint(got) != "[x]" {
-		t.Errorf("%q", got)
-	}
+	_, err = os.Stat(bystander)
+	assert.NoError(t, err, "Stat")
+	assert.Equal(t, "[x]", fmt.Sprint(slices.Sorted(maps.Keys(files(t, dir)))), "files after the rejected Open calls")
 }

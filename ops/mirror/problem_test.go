@@ -2,16 +2,18 @@ package mirror_test
 
 import (
 	"context"
-	"errors"
 	"fmt"
-	"maps"
 	"os"
 	"path/filepath"
 	"strings"
 	"syscall"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/mirror"
@@ -19,8 +21,8 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// copying is a directory that a test copies /m to.
-type copying struct {
+// fixture holds a server and the directory into which a test mirrors /m.
+type fixture struct {
 	t       *testing.T
 	ctx     context.Context
 	servers string
@@ -28,91 +30,83 @@ type copying struct {
 	dir     string
 }
 
-func start(t *testing.T, znodes ...string) copying {
+func start(t *testing.T, znodes ...string) fixture {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), clustertest.Patience)
+	ctx, cancel := context.WithTimeout(t.Context(), testwait.Timeout)
 	t.Cleanup(cancel)
 	servers := clustertest.Start(t, 1)
-	k := copying{t, ctx, servers, clustertest.Dial(t, servers), filepath.Join(t.TempDir(), "dir")}
+	k := fixture{t, ctx, servers, clustertest.Dial(t, servers), filepath.Join(t.TempDir(), "dir")}
 	for _, z := range append([]string{"/m"}, znodes...) {
 		k.create(z)
 	}
 	return k
 }
 
-func (k copying) must(err error) {
-	k.t.Helper()
-	if err != nil {
-		k.t.Fatal(err)
-	}
-}
-
 // create makes a znode whose value is its path.
-func (k copying) create(p string) {
+func (k fixture) create(p string) {
 	k.t.Helper()
 	_, err := k.c.Create(k.ctx, p, []byte(p), ops.CreateOptions{})
-	k.must(err)
+	require.NoError(k.t, err)
 }
 
-// permit changes what may be done with a znode, until the test ends: the next one deletes it.
-func (k copying) permit(path string, perms wire.Perm) {
+// setPermissions sets the permissions of world:anyone on a znode. It restores them when the test finishes, so that
+// a shared ensemble can be cleaned up.
+func (k fixture) setPermissions(path string, perms wire.Perm) {
 	k.t.Helper()
-	ctx := context.WithoutCancel(k.ctx) // which ends with the test
+	ctx := context.WithoutCancel(k.ctx) // k.ctx is cancelled before the cleanup runs
 	set := func(perms wire.Perm) error {
 		_, err := k.c.SetACL(ctx, path, []wire.ACL{{Perms: perms, Scheme: "world", ID: "anyone"}}, ops.Any)
 		return err
 	}
-	k.must(set(perms))
+	require.NoError(k.t, set(perms))
 	k.t.Cleanup(func() {
-		if err := set(wire.PermAll); err != nil && !errors.Is(err, ops.ErrNoNode) {
-			k.t.Error(err)
+		err := set(wire.PermAll)
+		if err != nil {
+			assert.ErrorIs(k.t, err, ops.ErrNoNode, "restoring the ACL of %s", path)
 		}
 	})
 }
 
-func (k copying) write(name, text string) {
+func (k fixture) write(name, text string) {
 	k.t.Helper()
-	k.must(os.WriteFile(filepath.Join(k.dir, name), []byte(text), 0o600))
+	require.NoError(k.t, os.WriteFile(filepath.Join(k.dir, name), []byte(text), 0o600))
 }
 
-// open makes the copy, and checks what could not be copied: "FILE: reason".
-func (k copying) open(opts mirror.Options, problems ...string) (*watch.Watcher, *mirror.Mirror) {
+// open starts a mirror and checks that it reports the given problems, each in the form "FILE: reason".
+func (k fixture) open(opts mirror.Options, problems ...string) (*watch.Watcher, *mirror.Mirror) {
 	k.t.Helper()
 	w, err := watch.Open(k.ctx, func(ctx context.Context, seen int64) (*ops.Conn, error) {
-		return ops.Dial(ctx, ops.Config{Servers: strings.Split(k.servers, ","), Seen: seen})
+		return ops.Dial(ctx, ops.Config{Servers: strings.Split(k.servers, ","), ConnectTimeout: testwait.Timeout, SessionTimeout: testwait.SessionTimeout, Seen: seen})
 	}, watch.Options{Paths: []string{"/m"}, Recursive: true, Values: true})
-	k.must(err)
+	require.NoError(k.t, err)
 	k.t.Cleanup(w.Close)
 	var reported []string
 	opts.Report = func(p mirror.Problem) { reported = append(reported, p.File) }
 	m, err := mirror.New(w, "/m", k.dir, opts)
-	k.must(err)
+	require.NoError(k.t, err)
 	k.t.Cleanup(m.Close)
 	var got []string
 	for _, p := range m.Problems() {
 		got = append(got, fmt.Sprintf("%s: %v", p.File, p.Err))
 	}
-	if fmt.Sprint(got) != fmt.Sprint(problems) || len(reported) != len(got) {
-		k.t.Errorf("problems %q, reported %q, want %q", got, reported, problems)
-	}
+	assert.Equal(k.t, fmt.Sprint(problems), fmt.Sprint(got), "problems reported by the mirror")
+	assert.Len(k.t, reported, len(got), "problems reported by the mirror")
 	return w, m
 }
 
-func (k copying) expect(want map[string]string) {
+func (k fixture) expect(want map[string]string) {
 	k.t.Helper()
-	if got := files(k.t, k.dir); !maps.Equal(got, want) {
-		k.t.Errorf("%q, want %q", got, want)
-	}
+	assert.Equal(k.t, want, files(k.t, k.dir), "files in the mirror")
 }
 
-// TestKeepsWhatOthersWrote puts files and a directory of others among the copies. They stay, also
-// when a znode gets their name, until an exact copy is asked for.
-func TestKeepsWhatOthersWrote(t *testing.T) {
+// Files that the mirror did not write are kept unless DeleteExtra is set, even if a znode with the same name
+// appears.
+func TestMirrorKeepsFilesItDidNotWrite(t *testing.T) {
 	k := start(t, "/m/a", "/m/sub", "/m/sub/b")
 	k.open(mirror.Options{})
 	k.write("local.conf", "mine")
 	k.write("sub/local.conf", "mine")
-	k.must(os.Mkdir(filepath.Join(k.dir, "own"), 0o700))
+	require.NoError(t, os.Mkdir(filepath.Join(k.dir, "own"), 0o700))
 	k.write("own/file", "mine")
 	extra, inTheWay := ": "+mirror.ErrExtra.Error(), ": "+mirror.ErrInTheWay.Error()
 	w, m := k.open(mirror.Options{}, "local.conf"+extra, "own"+extra, "sub/local.conf"+extra)
@@ -121,12 +115,12 @@ func TestKeepsWhatOthersWrote(t *testing.T) {
 		k.create(z)
 	}
 	for _, z := range []string{"/m/sub/b", "/m/a"} {
-		k.must(k.c.Delete(k.ctx, z, ops.Any))
+		require.NoError(t, k.c.Delete(k.ctx, z, ops.Any))
 	}
 	for _, ok := w.Get("/m/a"); ok; _, ok = w.Get("/m/a") {
 		events, err := w.Next(k.ctx)
-		k.must(err)
-		k.must(m.Apply(events))
+		require.NoError(t, err)
+		require.NoError(t, m.Apply(events))
 	}
 	kept := map[string]string{
 		".value": "/m", "local.conf": "mine", "own": "/", "own/file": "mine", "sub": "/", "sub/local.conf": "mine", "z": "/m/z",
@@ -138,41 +132,39 @@ func TestKeepsWhatOthersWrote(t *testing.T) {
 	k.expect(map[string]string{".value": "/m", "local.conf": "/m/local.conf", "own": "/m/own", "sub": "/m/sub", "z": "/m/z"})
 }
 
-// TestDeniedIsNotDeleted takes away the permission to read znodes that were copied. Their files
-// stay until the znodes are deleted.
-func TestDeniedIsNotDeleted(t *testing.T) {
+// When a mirrored znode becomes unreadable, its file must stay until the znode is deleted.
+func TestMirrorKeepsFilesOfUnreadableZnodes(t *testing.T) {
 	k := start(t, "/m/cert", "/m/sub", "/m/sub/key", "/m/z")
 	w, m := k.open(mirror.Options{})
 	all := map[string]string{".value": "/m", "cert": "/m/cert", "sub": "/", "sub/.value": "/m/sub", "sub/key": "/m/sub/key", "z": "/m/z"}
 	k.expect(all)
 	const unreadable = wire.PermAll &^ wire.PermRead
-	k.permit("/m/cert", unreadable)
-	k.permit("/m/sub", unreadable)
+	k.setPermissions("/m/cert", unreadable)
+	k.setPermissions("/m/sub", unreadable)
 	denied := ": " + ops.ErrNoAuth.Error()
 	k.open(mirror.Options{}, "cert"+denied, "sub"+denied)
 	k.expect(all)
 
-	// The mirror that has been running all the time hears nothing from the servers.
-	k.must(k.c.Delete(k.ctx, "/m/cert", ops.Any))
+	// The server sends no event for this deletion, so the first mirror has to detect it by polling.
+	require.NoError(t, k.c.Delete(k.ctx, "/m/cert", ops.Any))
 	for _, ok := w.Get("/m/cert"); ok || w.IsDenied("/m/cert"); _, ok = w.Get("/m/cert") {
 		events, err := w.Next(k.ctx)
-		k.must(err)
-		k.must(m.Apply(events))
+		require.NoError(t, err)
+		require.NoError(t, m.Apply(events))
 	}
 	delete(all, "cert")
 	k.expect(all)
 
-	// Nothing can be copied where there is no copy yet, and that is no reason to leave out the rest.
+	// A new mirror skips the unreadable znodes and still copies the rest.
 	k.dir = filepath.Join(t.TempDir(), "new")
 	k.open(mirror.Options{}, "sub"+denied)
 	k.expect(map[string]string{".value": "/m", "z": "/m/z"})
 }
 
-// TestFolderWithoutList goes on with a directory that a version wrote which kept no list of its
-// files.
-func TestFolderWithoutList(t *testing.T) {
+// Older versions did not record which files they wrote. A mirror must still be able to reuse their directories.
+func TestMirrorAdoptsDirectoryWithoutManifest(t *testing.T) {
 	k := start(t, "/m/a", "/m/b", "/m/sub", "/m/sub/c")
-	k.must(os.MkdirAll(filepath.Join(k.dir, "sub"), 0o700))
+	require.NoError(t, os.MkdirAll(filepath.Join(k.dir, "sub"), 0o700))
 	for name, text := range map[string]string{
 		".zooctl-mirror": "/m\n", ".value": "/m", "a": "/m/a", "b": "old", "deleted": "since", "sub/.value": "old", "sub/c": "old",
 	} {
@@ -182,24 +174,24 @@ func TestFolderWithoutList(t *testing.T) {
 	m.Close()
 	now := map[string]string{".value": "/m", "a": "/m/a", "b": "/m/b", "deleted": "since", "sub": "/", "sub/.value": "/m/sub", "sub/c": "/m/sub/c"}
 	k.expect(now)
-	k.must(k.c.Delete(k.ctx, "/m/a", ops.Any))
+	require.NoError(t, k.c.Delete(k.ctx, "/m/a", ops.Any))
 	k.open(mirror.Options{}, "deleted: "+mirror.ErrExtra.Error())
 	delete(now, "a")
 	k.expect(now)
 }
 
-// TestNameThatNoFileSystemTakes copies a subtree in which a znode has a name that no file system takes.
-func TestNameThatNoFileSystemTakes(t *testing.T) {
+// The znode name exceeds the 255-byte limit for file names. The other znodes must still be copied.
+func TestMirrorReportsOverlongName(t *testing.T) {
 	long := strings.Repeat("n", 256)
 	k := start(t, "/m/a", "/m/"+long, "/m/"+long+"/below", "/m/z")
 	_, m := k.open(mirror.Options{}, long+": "+syscall.ENAMETOOLONG.Error())
-	if all := m.Problems(); len(all) != 1 || !errors.Is(all[0].Err, syscall.ENAMETOOLONG) {
-		t.Errorf("%+v", all)
-	}
+	all := m.Problems()
+	require.Len(t, all, 1, "Problems")
+	assert.ErrorIs(t, all[0].Err, syscall.ENAMETOOLONG, "Problems")
 	k.expect(map[string]string{".value": "/m", "a": "/m/a", "z": "/m/z"})
 }
 
-// TestMirrorOfADeepTree copies a chain of znodes, and lets it go.
+// TestMirrorOfADeepTree mirrors a long chain of nested znodes, and then its deletion.
 func TestMirrorOfADeepTree(t *testing.T) {
 	testkind.Slow(t)
 	k := start(t)
@@ -210,34 +202,30 @@ func TestMirrorOfADeepTree(t *testing.T) {
 		k.create(p)
 	}
 	k.open(mirror.Options{})
-	if n := len(files(t, k.dir)); n != 2*depth {
-		t.Errorf("%d files and directories", n)
-	}
+	assert.Equal(t, 2*depth, len(files(t, k.dir)), "number of files and directories")
 	_, err := k.c.Remove(k.ctx, "/m/d", ops.RemoveOptions{Recursive: true})
-	k.must(err)
+	require.NoError(t, err)
 	k.open(mirror.Options{})
 	k.expect(map[string]string{".value": "/m"})
 }
 
-// TestMirrorThatWasKilledWhileItClaimedTheDirectory: it has created the file with its znode's path, and not written it.
-func TestMirrorThatWasKilledWhileItClaimedTheDirectory(t *testing.T) {
+// An empty owner file means that a mirror was killed between creating that file and writing to it.
+func TestMirrorRecoversFromEmptyOwnerFile(t *testing.T) {
 	k := start(t, "/m/a")
-	k.must(os.Mkdir(k.dir, 0o700))
+	require.NoError(t, os.Mkdir(k.dir, 0o700))
 	k.write(".zooctl-mirror", "")
 	w, _ := k.open(mirror.Options{})
 	k.expect(map[string]string{".value": "/m", "a": "/m/a"})
 
 	k.write(".zooctl-mirror", "")
-	if _, err := mirror.Open(w, "/m", k.dir); !errors.Is(err, mirror.ErrForeign) {
-		t.Errorf("beside other files: %v", err)
-	}
+	_, err := mirror.Open(w, "/m", k.dir)
+	assert.ErrorIs(t, err, mirror.ErrForeign, "Open with an empty owner file next to other files")
 }
 
-func TestUnreadableRootIsNotMissing(t *testing.T) {
+func TestUnreadableRootIsNotReportedAsMissing(t *testing.T) {
 	k := start(t, "/m/secret")
-	k.permit("/m/secret", wire.PermAdmin)
+	k.setPermissions("/m/secret", wire.PermAdmin)
 	w, _ := k.open(mirror.Options{}, "secret: not authorized")
-	if _, err := mirror.New(w, "/m/secret", t.TempDir(), mirror.Options{MustExist: true}); !errors.Is(err, ops.ErrNoAuth) {
-		t.Errorf("got %v, want ErrNoAuth", err)
-	}
+	_, err := mirror.New(w, "/m/secret", t.TempDir(), mirror.Options{MustExist: true})
+	assert.ErrorIs(t, err, ops.ErrNoAuth, "New /m/secret")
 }

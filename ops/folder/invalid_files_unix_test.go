@@ -8,10 +8,13 @@ import (
 	"syscall"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
 	"github.com/zooctl/zooctl/ops"
 )
 
-func TestFilesThatStandForNoZnodeAreRefused(t *testing.T) {
+func TestReadRejectsFilesThatCannotBeZnodes(t *testing.T) {
 	for want, create := range map[string]func(dir string) error{
 		"sub/link: symbolic links are not supported: replace the link with a copy of the file": func(dir string) error {
 			return os.Symlink("../a", filepath.Join(dir, "sub", "link"))
@@ -36,9 +39,8 @@ func TestFilesThatStandForNoZnodeAreRefused(t *testing.T) {
 		dir := t.TempDir()
 		write(t, filepath.Join(dir, "a"), "")
 		write(t, filepath.Join(dir, "sub", "b"), "")
-		must(t, create(dir))
-		if _, _, err := read(t, dir); err == nil || err.Error() != want {
-			t.Errorf("%v\nwant %s", err, want)
-		}
+		require.NoError(t, create(dir))
+		_, _, err := read(t, dir)
+		assert.EqualError(t, err, want, "read")
 	}
 }
