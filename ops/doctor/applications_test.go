@@ -6,12 +6,15 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+
+	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-func TestTreesOfApplicationsAreHealthyAfterAMonth(t *testing.T) {
+func TestTypicalApplicationTreesCauseNoFindings(t *testing.T) {
 	servers := clustertest.Start(t, 1)
 	c := clustertest.Dial(t, servers)
 	const table = "/clickhouse/tables/01/hits"
@@ -23,7 +26,7 @@ func TestTreesOfApplicationsAreHealthyAfterAMonth(t *testing.T) {
 		"/kafka/config/changes/config_change_", "/kafka/kafka-acl-changes/acl_changes_",
 	} {
 		create(t, c, ops.Parent(prefix+"x"), 0, ops.CreateOptions{})
-		fill(t, c, prefix, 101, wire.FlagSequential)
+		createMany(t, c, prefix, 101, wire.FlagSequential)
 	}
 	for _, form := range []string{
 		table + "/blocks/all_1234567890123456%04d",
@@ -37,9 +40,7 @@ func TestTreesOfApplicationsAreHealthyAfterAMonth(t *testing.T) {
 			batch = append(batch, ops.CreateOp(fmt.Sprintf(form, i), nil, ops.CreateOptions{}))
 		}
 		create(t, c, ops.Parent(fmt.Sprintf(form, 0)), 0, ops.CreateOptions{})
-		if _, err := c.Multi(t.Context(), batch); err != nil {
-			t.Fatal(err)
-		}
+		must.Get(c.Multi(t.Context(), batch))(t)
 	}
 	for i := range 51 {
 		candidate := clustertest.Dial(t, servers)
@@ -50,21 +51,22 @@ func TestTreesOfApplicationsAreHealthyAfterAMonth(t *testing.T) {
 	r := examine(t, servers, Options{Now: time.Now().AddDate(0, 1, 0)})
 	for _, f := range r.Findings {
 		if strings.HasPrefix(f.Where, "/") {
-			t.Errorf("%s %s: %s", f.Rule, f.Where, f.Evidence)
+			t.Errorf("Examine reported %s at %s (%s), want no findings about znodes", f.Rule, f.Where, f.Evidence)
 		}
 	}
 }
 
-func TestAdviceNamesItsPathAndDeletesNothingUnknown(t *testing.T) {
+func TestHintQuotesPathAndDoesNotSuggestDeletion(t *testing.T) {
 	servers := clustertest.Start(t, 1)
 	c := clustertest.Dial(t, servers)
 	create(t, c, "/a b", 0, ops.CreateOptions{})
-	fill(t, c, "/a b/n", 101, wire.FlagSequential)
+	createMany(t, c, "/a b/n", 101, wire.FlagSequential)
 	r := examine(t, servers, Options{Now: time.Now().AddDate(0, 1, 0)})
-	fires(t, r, "leaked-sequentials", "/a b")
+	assertFinding(t, r, "leaked-sequentials", "/a b")
 	for _, f := range r.Findings {
-		if f.Where == "/a b" && (!strings.Contains(f.Advice, `zooctl find "/a b" --sequential`) || strings.Contains(f.Advice, "--delete")) {
-			t.Error(f.Advice)
+		if f.Where == "/a b" {
+			assert.Contains(t, f.Advice, `zooctl find "/a b" --sequential`, "hint for /a b")
+			assert.NotContains(t, f.Advice, "--delete", "hint for /a b")
 		}
 	}
 }

@@ -2,13 +2,18 @@ package doctor
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/zooctl/zooctl/internal/testutil/must"
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/health"
@@ -16,32 +21,31 @@ import (
 	"github.com/zooctl/zooctl/recipes"
 )
 
-// examine examines servers through a session on one of those that serve.
+// examine runs all doctor rules against the servers and returns the report.
 func examine(t *testing.T, servers string, o Options) *Report {
 	t.Helper()
-	cfg := ops.Config{Servers: strings.Split(servers, ","), ConnectTimeout: time.Minute}
+	cfg := ops.Config{Servers: strings.Split(servers, ","), SessionTimeout: testwait.SessionTimeout, ConnectTimeout: testwait.Timeout}
 	o.Root, o.InLine = "/", recipes.InLine
 	reported := Ask(t.Context(), health.Config{Ensemble: cfg}, o.Deep)
 	report, err := Examine(t.Context(), clustertest.Dial(t, servers), reported, o)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return report
 }
 
-func has(r *Report, rule, where string) bool {
+func hasFinding(r *Report, rule, where string) bool {
 	return slices.ContainsFunc(r.Findings, func(f Finding) bool { return f.Rule == rule && (f.Where == where || where == "*") })
 }
 
-// fires fails the test unless a rule has found something at a place, or anywhere for "*".
-func fires(t *testing.T, r *Report, rule, where string) {
+// assertFinding checks that the rule reported a finding at where. A location of "*" matches any finding of the
+// rule.
+func assertFinding(t *testing.T, r *Report, rule, where string) {
 	t.Helper()
-	if !has(r, rule, where) {
-		t.Errorf("%s has not found %q: %s", rule, where, text(r))
+	if !hasFinding(r, rule, where) {
+		t.Errorf("want a %s finding at %q, got:%s", rule, where, formatReport(r))
 	}
 }
 
-func text(r *Report) string {
+func formatReport(r *Report) string {
 	var b strings.Builder
 	for _, f := range r.Findings {
 		fmt.Fprintf(&b, "\n%v %s %s: %s", f.Severity, f.Rule, f.Where, f.Evidence)
@@ -56,22 +60,18 @@ func create(t *testing.T, c *ops.Conn, path string, size int, o ops.CreateOption
 	t.Helper()
 	o.Parents = true
 	made, err := c.Create(t.Context(), path, make([]byte, size), o)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return made
 }
 
-// fill creates n znodes below a path, many in a transaction.
-func fill(t *testing.T, c *ops.Conn, path string, n int, flags int32) {
+// createMany creates n znodes whose paths start with path, in batches.
+func createMany(t *testing.T, c *ops.Conn, path string, n int, flags int32) {
 	t.Helper()
 	var batch []wire.MultiOp
 	for i := range n {
 		batch = append(batch, wire.MultiOp{Op: wire.OpCreate, Create: wire.CreateRequest{Path: fmt.Sprintf("%s%d-", path, i), ACL: wire.WorldACL(), Flags: flags}})
 		if len(batch) == 1000 || i == n-1 {
-			if _, err := c.Multi(t.Context(), batch); err != nil {
-				t.Fatal(err)
-			}
+			must.Get(c.Multi(t.Context(), batch))(t)
 			batch = nil
 		}
 	}
@@ -86,11 +86,12 @@ func TestHealthyEnsembleHasNothingWorseThanInfo(t *testing.T) {
 	}
 	r := examine(t, servers, Options{Deep: true})
 	// Embedded servers have no checksums, and Apache ZooKeeper has none for its first transactions.
-	others := slices.ContainsFunc(r.Unchecked, func(u Unchecked) bool { return !slices.Equal(u.Rules, []string{"replicas-differ"}) })
-	if r.Worst() != Info || r.Znodes < 9 || others {
-		t.Error(r.Znodes, text(r))
+	for _, u := range r.Unchecked {
+		assert.Equal(t, []string{"replicas-differ"}, u.Rules, "unchecked rules")
 	}
-	fires(t, r, "open-acl", "/tasks")
+	assert.Equal(t, Info, r.Worst(), "worst severity in:%s", formatReport(r))
+	assert.GreaterOrEqual(t, r.Znodes, 9, "znodes examined")
+	assertFinding(t, r, "open-acl", "/tasks")
 }
 
 func TestTreeRulesFire(t *testing.T) {
@@ -99,10 +100,10 @@ func TestTreeRulesFire(t *testing.T) {
 	create(t, c, "/large", 150_000, ops.CreateOptions{})
 	create(t, c, "/largest", 900_000, ops.CreateOptions{})
 	create(t, c, "/many", 0, ops.CreateOptions{})
-	fill(t, c, "/many/n", 10_001, 0)
+	createMany(t, c, "/many/n", 10_001, 0)
 	create(t, c, "/leak", 0, ops.CreateOptions{})
-	fill(t, c, "/leak/n", 101, wire.FlagSequential)
-	fill(t, c, "/large-"+strings.Repeat("x", 2000), 500, wire.FlagEphemeral)
+	createMany(t, c, "/leak/n", 101, wire.FlagSequential)
+	createMany(t, c, "/large-"+strings.Repeat("x", 2000), 500, wire.FlagEphemeral)
 
 	lock := ops.CreateOptions{Ephemeral: true, Sequential: true}
 	create(t, c, "/blocked/lock-", 0, ops.CreateOptions{Sequential: true})
@@ -122,17 +123,14 @@ func TestTreeRulesFire(t *testing.T) {
 		"heavy-session": fmt.Sprintf("session 0x%x", uint64(c.SessionID())), "blocked-lock": "/blocked", "lock-cycle": "/cycle/a",
 		"long-queue": "/queue", "long-held-lock": "/queue", "no-redundancy": "",
 	} {
-		fires(t, r, rule, where)
+		assertFinding(t, r, rule, where)
 	}
-	if r.Worst() != Critical {
-		t.Error(r.Worst())
-	}
-	if again := examine(t, servers, Options{Now: time.Now().Add(8 * 24 * time.Hour), Known: r.Findings}); len(again.Findings) != 0 {
-		t.Errorf("with a baseline: %s", text(again))
-	}
+	assert.Equal(t, Critical, r.Worst(), "worst severity")
+	again := examine(t, servers, Options{Now: time.Now().Add(8 * 24 * time.Hour), Known: r.Findings})
+	assert.Empty(t, again.Findings, "findings that are not in the baseline")
 }
 
-func TestOpenRecipesBelowClosedZnodesAreFoundOnce(t *testing.T) {
+func TestUnprotectedRecipeUnderRestrictedParentIsReportedOnce(t *testing.T) {
 	servers := clustertest.Start(t, 1)
 	c := clustertest.Dial(t, servers)
 	closed := ops.CreateOptions{ACL: []wire.ACL{{Perms: wire.PermAll, Scheme: "ip", ID: "127.0.0.0/8"}}}
@@ -150,89 +148,90 @@ func TestOpenRecipesBelowClosedZnodesAreFoundOnce(t *testing.T) {
 			found = append(found, f.Where)
 		}
 	}
-	if want := []string{"/team/a/q", "/team/half", "/team/job.done"}; !slices.Equal(found, want) {
-		t.Errorf("found %q, want %q", found, want)
-	}
+	assert.Equal(t, []string{"/team/a/q", "/team/half", "/team/job.done"}, found, "paths with an open-recipe finding")
 }
 
 func TestClientRulesFire(t *testing.T) {
+	testkind.Timed(t) // the sessions have the minimum timeout
 	servers := clustertest.Start(t, 3)
 	one := clustertest.First(servers)
 	for i := range 102 {
 		c := clustertest.Dial(t, one, clustertest.Shortest)
-		if _, _, _, err := c.ExistsW(t.Context(), "/herd"); err != nil {
-			t.Fatal(err)
-		}
+		_, _, _, err := c.ExistsW(t.Context(), "/herd")
+		require.NoError(t, err)
 		if i > 0 {
 			continue
 		}
 		for j := range 100 {
-			if _, _, _, err := c.ExistsW(t.Context(), fmt.Sprintf("/%s%d", strings.Repeat("x", 90), j)); err != nil {
-				t.Fatal(err)
-			}
+			_, _, _, err := c.ExistsW(t.Context(), fmt.Sprintf("/%s%d", strings.Repeat("x", 90), j))
+			require.NoError(t, err)
 		}
 	}
 	r := examine(t, servers, Options{MaxBuffer: 10_000})
-	fires(t, r, "short-session", "*")
-	fires(t, r, "uneven-connections", one)
-	fires(t, r, "watch-herd", "/herd")
-	fires(t, r, "heavy-watcher", "*")
+	assertFinding(t, r, "short-session", "*")
+	assertFinding(t, r, "uneven-connections", one)
+	assertFinding(t, r, "watch-herd", "/herd")
+	assertFinding(t, r, "heavy-watcher", "*")
 }
 
 func TestServerRulesFire(t *testing.T) {
 	zk := clustertest.New(t, clustertest.Size(3))
 	zk.Kill("one")
 	var r *Report
-	clustertest.Until(t, "the others have a leader, and one more may not be lost", func() bool {
+	testwait.Until(t, "the quorum-margin rule fires", func() bool {
 		r = examine(t, zk.Servers(), Options{})
-		return has(r, "quorum-margin", "")
+		return hasFinding(r, "quorum-margin", "")
 	})
-	fires(t, r, "server-trouble", "*")
+	assertFinding(t, r, "server-trouble", "*")
 
 	two := clustertest.New(t, clustertest.Size(2))
-	fires(t, examine(t, two.Servers(), Options{}), "even-voters", "")
+	assertFinding(t, examine(t, two.Servers(), Options{}), "even-voters", "")
 
 	apart := clustertest.New(t).Servers() + "," + clustertest.New(t, clustertest.Tick(time.Second)).Servers()
 	r = examine(t, apart, Options{})
-	fires(t, r, "ensemble-down", "")
-	fires(t, r, "config-drift", "tickTime")
+	assertFinding(t, r, "ensemble-down", "")
+	assertFinding(t, r, "config-drift", "tickTime")
 }
 
-func TestSaysWhatTheLossOfServersMeans(t *testing.T) {
+func TestLostPredictsEffectOfServerFailures(t *testing.T) {
+	testkind.Timed(t) // the session has the minimum timeout
 	servers := clustertest.Start(t, 3)
 	all := strings.Split(servers, ",")
 	clustertest.Dial(t, all[0], clustertest.Shortest)
-	s := Ask(t.Context(), health.Config{Ensemble: ops.Config{Servers: all, ConnectTimeout: time.Minute}}, false)
+	s := Ask(t.Context(), health.Config{Ensemble: ops.Config{Servers: all, ConnectTimeout: testwait.Timeout}}, false)
 	l, err := s.Lost(all[0])
-	if err != nil || !l.Serves || l.Left != 2 || l.Spare != 0 || l.Moving != 1 || len(l.Expiring) != 1 { // the client is there
-		t.Errorf("%+v, %v", l, err)
-	}
-	if l, err = s.Lost("leader," + all[0] + "," + all[1] + "," + all[2]); err != nil || l.Serves || !l.Elects || l.Left != 0 {
-		t.Errorf("%+v, %v", l, err)
-	}
-	if _, err := s.Lost("zk9"); !errors.Is(err, ErrNoSuchServer) {
-		t.Error(err)
-	}
+	require.NoError(t, err, "losing one server") // the client is connected to this server
+	assert.True(t, l.Serves, "losing one server: Serves")
+	assert.Equal(t, 2, l.Left, "losing one server: Left")
+	assert.Zero(t, l.Spare, "losing one server: Spare")
+	assert.Equal(t, 1, l.Moving, "losing one server: Moving")
+	assert.Len(t, l.Expiring, 1, "losing one server: Expiring")
+	l, err = s.Lost("leader," + all[0] + "," + all[1] + "," + all[2])
+	require.NoError(t, err, "losing all servers")
+	assert.False(t, l.Serves, "losing all servers: Serves")
+	assert.True(t, l.Elects, "losing all servers: Elects")
+	assert.Zero(t, l.Left, "losing all servers: Left")
+	_, err = s.Lost("zk9")
+	assert.ErrorIs(t, err, ErrNoSuchServer, "Lost")
 }
 
-func TestUnreadableZnodesAreNamed(t *testing.T) {
+func TestExamineReportsUnreadableZnodes(t *testing.T) {
 	servers := clustertest.Start(t, 1)
 	c := clustertest.Dial(t, servers)
 	create(t, c, "/hidden/below", 0, ops.CreateOptions{})
 	create(t, c, "/seen", 200_000, ops.CreateOptions{})
-	if _, err := c.SetACL(t.Context(), "/hidden", []wire.ACL{{Perms: wire.PermWrite | wire.PermAdmin, Scheme: "world", ID: "anyone"}}, ops.Any); err != nil {
-		t.Fatal(err)
-	}
-	defer c.SetACL(t.Context(), "/hidden", wire.WorldACL(), ops.Any) // the next test on these servers deletes it
+	must.Get(c.SetACL(t.Context(), "/hidden", []wire.ACL{{Perms: wire.PermWrite | wire.PermAdmin, Scheme: "world", ID: "anyone"}}, ops.Any))(t)
+	defer c.SetACL(t.Context(), "/hidden", wire.WorldACL(), ops.Any) // lets the cleanup of a shared ensemble delete it
 	none := newServers(&health.Sample{}, health.Verdict{})
 	r, err := Examine(context.Background(), c, none, Options{Root: "/"})
-	if failures, ok := errors.AsType[ops.Failures](err); !ok || len(failures) != 1 || failures[0].Path != "/hidden" {
-		t.Fatal(err)
-	}
-	fires(t, r, "large-znode", "/seen")
+	var failures ops.Failures
+	require.ErrorAs(t, err, &failures, "Examine")
+	require.Len(t, failures, 1, "Examine")
+	require.Equal(t, "/hidden", failures[0].Path, "Examine: Path")
+	assertFinding(t, r, "large-znode", "/seen")
 }
 
-func TestCounterBelowItsChildrenIsFound(t *testing.T) {
+func TestSequenceCounterBehindChildNamesIsReported(t *testing.T) {
 	servers := clustertest.Start(t, 1)
 	c := clustertest.Dial(t, servers)
 	create(t, c, "/healthy/n-", 0, ops.CreateOptions{Sequential: true})
@@ -241,8 +240,6 @@ func TestCounterBelowItsChildrenIsFound(t *testing.T) {
 	}
 	r := examine(t, servers, Options{})
 	for path, want := range map[string]bool{"/copied": true, "/healthy": false, "/times": false, "/q/taken": false} {
-		if has(r, "counter-behind", path) != want {
-			t.Errorf("%s: %s", path, text(r))
-		}
+		assert.Equal(t, want, hasFinding(r, "counter-behind", path), "counter-behind finding at %s in:%s", path, formatReport(r))
 	}
 }

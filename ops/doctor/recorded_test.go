@@ -10,13 +10,16 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/health"
 )
 
-// These answers cannot be provoked on one machine. They are recorded from Apache ZooKeeper 3.9.5, with changed
-// numbers.
-func TestRulesFireOnRecordedAnswers(t *testing.T) {
+// These conditions cannot be reproduced on one machine. The replies were recorded from Apache ZooKeeper 3.9.5, and
+// their numbers were then edited.
+func TestRulesFireOnRecordedReplies(t *testing.T) {
 	now := time.Now()
 	client := func(session int64, late time.Duration) ops.Client {
 		return ops.Client{Address: "10.0.0.7:4000", Session: session, Since: now.Add(late), Timeout: time.Minute}
@@ -35,13 +38,11 @@ func TestRulesFireOnRecordedAnswers(t *testing.T) {
 		"zk1:2181": "100000080: 2171547658440\n100000100: 2309781650337\n",
 		"zk2:2181": `{"digests":[{"zxid":4294967424,"digest":2171547658440,"digest_version":2},{"zxid":4294967552,"digest":2309781650338,"digest_version":2}],"command":"hash","error":null}`,
 	} {
-		if err := servers.readDigests(server, answer); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, servers.readDigests(server, answer))
 	}
-	if err := servers.readWatches("zk1:2181", `{"path_to_session_ids":{"/":[72057902995668998]},"command":"watches_by_path","error":null}`); err != nil || !servers.watches["/"][72057902995668998] {
-		t.Errorf("%v, %v", servers.watches, err)
-	}
+	err := servers.readWatches("zk1:2181", `{"path_to_session_ids":{"/":[72057902995668998]},"command":"watches_by_path","error":null}`)
+	require.NoError(t, err, "readWatches must record the watch on /, and recorded %v", servers.watches)
+	assert.True(t, servers.watches["/"][72057902995668998], "readWatches must record the watch on /, and recorded %v", servers.watches)
 	s := newExamination(servers, Options{})
 	s.visit(&znode{path: "/jobs", stat: ops.Stat{Cversion: -600_000_000, NumChildren: 100}})
 	s.visit(&znode{path: "/status", stat: ops.Stat{Version: 2_000_000_000}})
@@ -51,33 +52,31 @@ func TestRulesFireOnRecordedAnswers(t *testing.T) {
 		"slow-fsync": "zk1:2181", "slow-requests": "zk1:2181", "zxid-rollover": "", "mixed-versions": "version", "clock-skew": "zk2:2181",
 		"replicas-differ": "zk2:2181", "many-connections": "10.0.0.7", "counter-overflow": "/jobs",
 	} {
-		fires(t, r, rule, where)
+		assertFinding(t, r, rule, where)
 	}
-	fires(t, r, "counter-overflow", "/status")
+	assertFinding(t, r, "counter-overflow", "/status")
 	for _, f := range r.Findings {
 		if f.Where == "/busy" {
-			t.Errorf("too early: %+v", f)
+			t.Errorf("got the finding %+v, want none for counters below the threshold", f)
 		}
 	}
 }
 
-// Apache ZooKeeper counts watches on children, and wchp does not list them.
+// Apache ZooKeeper includes child watches in its watch count, but the wchp command does not list them.
 func TestWatchesOnChildrenCountAsUnchecked(t *testing.T) {
 	for watches, want := range map[float64]bool{1: false, 111: true} {
 		servers := newServers(&health.Sample{Servers: []health.Server{
 			{Address: "zk1:2181", Role: health.Standalone, Metrics: health.Metrics{health.Watches: watches, health.AvgFsync: 1}},
 		}}, health.Verdict{})
-		if err := servers.readWatches("zk1:2181", "/a\n\t0x1\n"); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, servers.readWatches("zk1:2181", "/a\n\t0x1\n"))
 		r := ExamineServers(servers, Options{})
-		if got := strings.Contains(text(r), "110 watches are on children"); got != want || len(r.Unchecked) > 0 != want {
-			t.Errorf("%v watches: %s", watches, text(r))
-		}
+		got := strings.Contains(formatReport(r), "110 watches are on children")
+		assert.Equal(t, want, got, "unchecked child watches with a watch count of %v in:%s", watches, formatReport(r))
+		assert.Equal(t, want, len(r.Unchecked) > 0, "unchecked child watches with a watch count of %v in:%s", watches, formatReport(r))
 	}
 }
 
-func TestMembersAreComparedByMeaning(t *testing.T) {
+func TestConfigDriftIgnoresEquivalentMemberAddresses(t *testing.T) {
 	const usual = "server.1=zk1:1:2\nserver.2=zk2:1:2\nserver.3=zk3:1:2\n"
 	for other, drifts := range map[string]bool{
 		strings.Replace(usual, "zk2", "0.0.0.0", 1):               false,
@@ -93,13 +92,11 @@ func TestMembersAreComparedByMeaning(t *testing.T) {
 			{Address: "zk1:3", ID: 1, Role: health.Leader, Members: health.ParseMembers(usual)},
 			{Address: "zk2:3", ID: 2, Role: health.Follower, Members: health.ParseMembers(other)},
 		}}, health.Verdict{}), Options{})
-		if has(r, "config-drift", "members") != drifts {
-			t.Errorf("%q: %s", other, text(r))
-		}
+		assert.Equal(t, drifts, hasFinding(r, "config-drift", "members"), "config-drift finding for %q in:%s", other, formatReport(r))
 	}
 }
 
-func TestLostServersAreNamedByMeaning(t *testing.T) {
+func TestLostAcceptsEquivalentServerNames(t *testing.T) {
 	members := health.ParseMembers("server.1=127.0.0.1:1:2;3\nserver.2=zk2.example.com:1:2;3\nserver.3=zk3.example.com:1:2;3\n")
 	s := newServers(&health.Sample{Servers: []health.Server{
 		{Address: "127.0.0.1:3", ID: 1, Role: health.Leader, Members: members},
@@ -113,48 +110,45 @@ func TestLostServersAreNamedByMeaning(t *testing.T) {
 		if l, err := s.Lost(name); err == nil {
 			got = strings.Join(l.Lost, ",")
 		}
-		if got != want {
-			t.Errorf("%q: %q, want %q", name, got, want)
-		}
+		assert.Equal(t, want, got, "Lost(%q)", name)
 	}
 }
 
-// Each rule must be planted or recorded by a test of this package.
+// Every rule must be complete, and its ID must appear in a test of this package.
 func TestEveryRuleIsTested(t *testing.T) {
 	var tests strings.Builder
 	for _, file := range []string{"doctor_test.go", "recorded_test.go"} {
 		text, err := os.ReadFile(file)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		tests.Write(text)
 	}
 	id := regexp.MustCompile(`^[a-z]+(-[a-z]+)+$`)
 	seen := make(map[string]bool)
 	for _, r := range Rules() {
-		if !id.MatchString(r.ID) || seen[r.ID] || r.Looks == "" || r.Threshold() == "" || r.Source == "" || r.Advice == "" {
-			t.Errorf("%s is not complete, or there twice", r.ID)
-		}
+		assert.Regexp(t, id, r.ID, "rule ID")
+		assert.NotContains(t, seen, r.ID, "rule IDs must be unique")
+		assert.NotEmpty(t, r.Looks, "rule %s: Looks", r.ID)
+		assert.NotEmpty(t, r.Threshold(), "rule %s", r.ID)
+		assert.NotEmpty(t, r.Source, "rule %s: Source", r.ID)
+		assert.NotEmpty(t, r.Advice, "rule %s: Advice", r.ID)
 		seen[r.ID] = true
 		if !strings.Contains(tests.String(), `"`+r.ID+`"`) {
-			t.Errorf("no test has %s fire", r.ID)
+			t.Errorf("no test mentions the rule %s, want one that triggers it", r.ID)
 		}
 	}
 }
 
 var update = flag.Bool("update", false, "rewrite the generated table")
 
-// TestDocs checks that docs/reference/doctor-rules.md has the rules as they are. 'make docs' rewrites it.
+// TestDocs checks that the table in docs/reference/doctor-rules.md is up to date. 'make docs' regenerates it.
 func TestDocs(t *testing.T) {
 	const file, begin, end = "../../docs/reference/doctor-rules.md", "<!-- rules: generated by make docs -->\n", "<!-- end -->"
 	have, err := os.ReadFile(file)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	head, rest, ok := strings.Cut(string(have), begin)
 	_, tail, closed := strings.Cut(rest, end)
 	if !ok || !closed {
-		t.Fatalf("%s has no place for the table of rules", file)
+		t.Fatalf("%s lacks the marker %q or %q", file, begin, end)
 	}
 	var table strings.Builder
 	table.WriteString("| Rule | Severity | What it checks | Condition or threshold |\n|---|---|---|---|\n")
@@ -169,9 +163,7 @@ func TestDocs(t *testing.T) {
 	switch {
 	case string(have) == want:
 	case *update:
-		if err := os.WriteFile(file, []byte(want), 0o644); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, os.WriteFile(file, []byte(want), 0o644))
 	default:
 		t.Errorf("%s is stale: run 'make docs'", file)
 	}
@@ -189,7 +181,7 @@ func FuzzReadAnswers(f *testing.F) {
 	})
 }
 
-func TestCertificateThatEndsSoonIsFound(t *testing.T) {
+func TestExpiringCertificateIsReported(t *testing.T) {
 	now := time.Now()
 	servers := &Servers{}
 	for where, days := range map[string]int{"ended": -1, "soon": 13, "later": 15} {
@@ -197,7 +189,7 @@ func TestCertificateThatEndsSoonIsFound(t *testing.T) {
 	}
 	rule := Find("certificate-ends")
 	found := rule.checkEnsemble(newExamination(servers, Options{Now: now}), rule.limit)
-	if len(found) != 2 || !strings.Contains(found[0].description, "has ended") || found[1].subject != "soon" {
-		t.Error(found)
-	}
+	require.Len(t, found, 2, "checkEnsemble")
+	assert.Contains(t, found[0].description, "has ended", "checkEnsemble")
+	assert.Equal(t, "soon", found[1].subject, "checkEnsemble")
 }

@@ -1,17 +1,21 @@
 package health_test
 
 import (
-	"errors"
 	"io"
 	"net"
 	"net/netip"
 	"runtime"
-	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/zooctl/zooctl/internal/testutil/must"
+	"github.com/zooctl/zooctl/internal/testutil/testport"
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/health"
@@ -19,15 +23,15 @@ import (
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
 )
 
-// balance passes connections to servers in turn.
-func balance(servers ...string) func(net.Conn) {
+// roundRobin returns a handler that forwards each connection to the next server, like a load balancer.
+func roundRobin(servers ...string) func(net.Conn) {
 	var turn atomic.Int64
 	return func(c net.Conn) {
 		to, err := net.Dial("tcp", servers[int(turn.Add(1))%len(servers)])
 		if err != nil {
 			return
 		}
-		go func() { // ends with either side
+		go func() { // exits when either connection closes
 			_, _ = io.Copy(to, c)
 			_ = to.Close()
 		}()
@@ -35,88 +39,95 @@ func balance(servers ...string) func(net.Conn) {
 	}
 }
 
-func patient(t *testing.T, discover bool, servers ...string) *health.Monitor {
-	m := health.NewMonitor(health.Config{Ensemble: ops.Config{Servers: servers, ConnectTimeout: 4 * time.Minute}, Discover: discover})
+func newMonitor(t *testing.T, discover bool, servers ...string) *health.Monitor {
+	m := health.NewMonitor(health.Config{Ensemble: ops.Config{Servers: servers, ConnectTimeout: testwait.Timeout}, Discover: discover})
 	t.Cleanup(m.Close)
 	return m
 }
 
-func TestServerWithTwoAddressesIsOne(t *testing.T) {
+func TestServerWithTwoAddressesIsCountedOnce(t *testing.T) {
 	for _, size := range []int{1, 3} {
 		servers := strings.Split(clustertest.Start(t, size), ",")
 		var all []string
 		for _, server := range servers {
-			all = append(all, mock(t, balance(server)), server)
+			all = append(all, startMock(t, roundRobin(server)), server)
 		}
-		s, v := patient(t, false, all...).Examine(t.Context())
+		s, v := newMonitor(t, false, all...).Examine(t.Context())
 		p := s.Picture()
-		if v.Level != health.Healthy || len(s.Servers) != 2*size || len(p.Servers) != size || len(p.Servers[0].Aliases) != 1 {
-			t.Errorf("%+v, %d servers, aliases %v", v, len(p.Servers), p.Servers[0].Aliases)
-		}
-		if slices.ContainsFunc(s.Servers, func(x health.Server) bool { return p.IsClient(x.Session) }) {
-			t.Error("a session of the monitor counts as a client")
+		assert.Equal(t, health.Healthy, v.Level, "Examine of %d servers returned %+v: Level", size, v)
+		require.Len(t, s.Servers, 2*size, "Examine of %d servers returned %+v: Servers", size, v)
+		require.Len(t, p.Servers, size, "Examine of %d servers returned %+v: Servers", size, v)
+		assert.Len(t, p.Servers[0].Aliases, 1, "Examine of %d servers returned %+v: Aliases", size, v)
+		for _, x := range s.Servers {
+			assert.False(t, p.IsClient(x.Session), "IsClient for the monitor's own session on %s", x.Address)
 		}
 	}
 }
 
-func TestServersBehindOneAddressAreToldApart(t *testing.T) {
+func TestServersBehindLoadBalancerAreDistinguished(t *testing.T) {
 	var list string
 	if clustertest.Engine() == "embedded" {
-		_, list = clustertest.Cluster(t, 3) // servers inside the test list no addresses for clients
+		_, list = clustertest.Cluster(t, 3) // in-process servers do not publish their client addresses
 	} else {
 		list = clustertest.Start(t, 3)
 	}
 	servers := strings.Split(list, ",")
-	s, v := patient(t, false, mock(t, balance(servers...))).Examine(t.Context())
-	if x := s.Servers[0]; v.Level != health.Healthy || len(x.Behind) != 3 || x.Role != "" || len(x.Metrics) > 0 {
-		t.Errorf("all behind it: %+v, %+v", v, x)
-	}
-	two := mock(t, balance(servers[:2]...))
-	if s, v = patient(t, false, two).Examine(t.Context()); v.Level != health.Unknown || s.Unasked() != 1 {
-		t.Errorf("two behind it: %+v, %d not asked", v, s.Unasked())
-	}
-	s, v = patient(t, true, two).Examine(t.Context())
-	if p := s.Picture(); v.Level != health.Healthy || len(p.Servers) != 3 || len(s.Leaders()) != 1 || len(p.Gaps()) > 0 {
-		t.Errorf("discovered: %+v, %d servers, %v", v, len(p.Servers), p.Gaps())
-	}
+	s, v := newMonitor(t, false, startMock(t, roundRobin(servers...))).Examine(t.Context())
+	x := s.Servers[0]
+	assert.Equal(t, health.Healthy, v.Level, "three servers behind the load balancer, verdict %+v: Level", v)
+	assert.Len(t, x.Behind, 3, "three servers behind the load balancer, verdict %+v: Behind", v)
+	assert.Empty(t, x.Role, "three servers behind the load balancer, verdict %+v: Role", v)
+	assert.Empty(t, x.Metrics, "three servers behind the load balancer, verdict %+v: Metrics", v)
+	two := startMock(t, roundRobin(servers[:2]...))
+	s, v = newMonitor(t, false, two).Examine(t.Context())
+	assert.Equal(t, health.Unknown, v.Level, "two servers behind the load balancer, verdict %+v: Level", v)
+	assert.Equal(t, 1, s.Unasked(), "two servers behind the load balancer, verdict %+v", v)
+	s, v = newMonitor(t, true, two).Examine(t.Context())
+	p := s.Picture()
+	assert.Equal(t, health.Healthy, v.Level, "Examine with discovery, verdict %+v: Level", v)
+	require.Len(t, p.Servers, 3, "Examine with discovery, verdict %+v: Servers", v)
+	require.Len(t, s.Leaders(), 1, "Examine with discovery, verdict %+v", v)
+	assert.Empty(t, p.Gaps(), "Examine with discovery, verdict %+v", v)
 }
 
-func TestNameWithSeveralAddressesIsSeveralServers(t *testing.T) {
+func TestEachAddressOfAHostNameIsExamined(t *testing.T) {
 	if runtime.GOOS != "linux" {
 		t.Skip("needs several loopback addresses")
 	}
-	reserved := wiretest.Listen(t)
+	reserved := testport.Listen(t)
 	defer reserved.Close()
 	_, port, _ := net.SplitHostPort(reserved.Addr().String())
 	var ips []netip.Addr
 	for i, server := range strings.Split(clustertest.Start(t, 3), ",") {
 		ips = append(ips, netip.AddrFrom4([4]byte{127, 0, 0, byte(i + 2)}))
-		mockAt(t, net.JoinHostPort(ips[i].String(), port), balance(server))
+		serveMock(t, must.Get(net.Listen("tcp", net.JoinHostPort(ips[i].String(), port)))(t), roundRobin(server))
 	}
-	m := patient(t, false, "zk.test:"+port)
+	m := newMonitor(t, false, "zk.test:"+port)
 	m.ResolveTo(ips...)
 	s, v := m.Examine(t.Context())
-	if p := s.Picture(); v.Level != health.Healthy || len(p.Serving()) != 3 || len(s.Leaders()) != 1 {
-		t.Errorf("%+v, %v", v, p.Serving())
-	}
+	p := s.Picture()
+	assert.Equal(t, health.Healthy, v.Level, "Examine returned %+v: Level", v)
+	require.Len(t, p.Serving(), 3, "Examine returned %+v", v)
+	assert.Len(t, s.Leaders(), 1, "Examine returned %+v", v)
 }
 
-// With local sessions a leader opens sessions and answers sync while its followers hang.
+// With local sessions enabled, a leader can open sessions and reply to sync even though its followers hang. Only a
+// write reveals the problem.
 func TestServerThatCommitsNothingIsDown(t *testing.T) {
 	proxy := wiretest.NewProxy(t, clustertest.First(clustertest.Start(t, 3)))
 	_, free := proxy.Catch(wire.OpMulti)
 	m := health.NewMonitor(health.Config{Ensemble: ops.Config{Servers: []string{proxy.Addr}, ConnectTimeout: time.Second}})
 	defer m.Close()
 	defer free()
-	if _, v := m.Examine(t.Context()); v.Level != health.Down {
-		t.Errorf("%+v", v)
-	}
+	_, v := m.Examine(t.Context())
+	assert.Equal(t, health.Down, v.Level, "Examine returned %+v", v)
 }
 
 func TestReadOnlyServerHasNoQuorum(t *testing.T) {
-	readOnly := mock(t, say(map[string]string{"srvr": strings.Replace(srvr, "leader", "read-only", 1)}))
-	s, v := patient(t, false, readOnly).Examine(t.Context())
-	if err := s.Servers[0].Err; v.Level != health.Down || !errors.Is(err, ops.ErrNoQuorum) || !strings.Contains(err.Error(), "read-only") {
-		t.Errorf("%+v", v)
-	}
+	readOnly := startMock(t, replyWith(map[string]string{"srvr": strings.Replace(srvr, "leader", "read-only", 1)}))
+	s, v := newMonitor(t, false, readOnly).Examine(t.Context())
+	err := s.Servers[0].Err
+	assert.Equal(t, health.Down, v.Level, "Examine returned %+v: Level", v)
+	assert.ErrorIs(t, err, ops.ErrNoQuorum, "Examine returned %+v", v)
+	assert.ErrorContains(t, err, "read-only", "Examine returned %+v", v)
 }

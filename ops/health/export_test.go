@@ -5,7 +5,7 @@ import (
 	"net/netip"
 )
 
-// ResolveTo gives every host name some addresses.
+// ResolveTo makes the monitor resolve every host name to ips.
 func (m *Monitor) ResolveTo(ips ...netip.Addr) {
 	m.lookUp = func(context.Context, string) ([]netip.Addr, error) { return ips, nil }
 }

@@ -5,47 +5,49 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/health"
 )
 
-// monitor returns a Monitor of servers.
+// monitor returns a Monitor for a connection string, and closes it when the test finishes.
 func monitor(t *testing.T, servers string) *health.Monitor {
 	t.Helper()
-	m := health.NewMonitor(health.Config{Ensemble: ops.Config{Servers: strings.Split(servers, ",")}})
+	m := health.NewMonitor(health.Config{Ensemble: ops.Config{Servers: strings.Split(servers, ","), ConnectTimeout: testwait.Timeout}})
 	t.Cleanup(m.Close)
 	return m
 }
 
-func TestHealthyEnsembleTellsAllFigures(t *testing.T) {
+func TestHealthyEnsembleReportsAllMetrics(t *testing.T) {
 	m := monitor(t, clustertest.Start(t, 3))
 	first := m.Sample(t.Context(), health.Detail{})
 	second := m.Sample(t.Context(), health.Detail{Clients: true})
-	if v := health.Judge(second, first); v.Level != health.Healthy {
-		t.Errorf("verdict: %+v", v)
-	}
-	if leaders := second.Leaders(); len(leaders) != 1 {
-		t.Errorf("leaders: %v", leaders)
-	}
+	v := health.Judge(second, first)
+	assert.Equal(t, health.Healthy, v.Level, "Judge returned %+v", v)
+	assert.Len(t, second.Leaders(), 1, "Leaders")
 	for i, s := range second.Servers {
-		if s.Err != nil || len(s.Unseen) > 0 || s.Role == "" || s.Version == "" || s.Zxid == 0 || s.Opened == 0 || s.Synced == 0 {
-			t.Errorf("%+v", s)
-		}
-		if s.ID != int64(i+1) || s.Members.Voters() != 3 || s.Conf["tickTime"] == "" {
-			t.Errorf("id %d, members %+v, conf %v", s.ID, s.Members, s.Conf)
-		}
+		assert.NoError(t, s.Err, "sample of %s", s.Address)
+		assert.Empty(t, s.Unseen, "sample of %s: Unseen", s.Address)
+		assert.NotEmpty(t, s.Role, "sample of %s: Role", s.Address)
+		assert.NotEmpty(t, s.Version, "sample of %s: Version", s.Address)
+		assert.NotZero(t, s.Zxid, "sample of %s: Zxid", s.Address)
+		assert.NotZero(t, s.Opened, "sample of %s: Opened", s.Address)
+		assert.NotZero(t, s.Synced, "sample of %s: Synced", s.Address)
+		assert.Equal(t, int64(i+1), s.ID, "configuration of %s: ID", s.Address)
+		assert.Equal(t, 3, s.Members.Voters(), "configuration of %s", s.Address)
+		assert.NotEmpty(t, s.Conf["tickTime"], "configuration of %s", s.Address)
 		for _, name := range []string{
 			health.Received, health.Connections, health.Outstanding, health.Znodes, health.AvgLatency, health.MaxLatency,
 			health.Watches, health.Ephemerals, health.DataSize, health.AvgFsync, health.MaxFsync,
 		} {
-			if _, ok := s.Metrics[name]; !ok {
-				t.Errorf("%s does not tell %s", s.Address, name)
-			}
+			assert.Contains(t, s.Metrics, name, "metrics of %s", s.Address)
 		}
-		if rate, known := s.Rate(&first.Servers[i], health.Received); !known || rate <= 0 {
-			t.Errorf("rate %v, %v", rate, known)
-		}
+		rate, known := s.Rate(&first.Servers[i], health.Received)
+		assert.True(t, known, "request rate of %s must be known and positive", s.Address)
+		assert.Greater(t, rate, float64(0), "request rate of %s must be known and positive", s.Address)
 		if !slices.ContainsFunc(s.Clients, func(c ops.Client) bool { return c.Session == s.Session && c.LastOp != "" }) {
 			t.Errorf("the monitor's own session 0x%x is not among %+v", s.Session, s.Clients)
 		}

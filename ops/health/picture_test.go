@@ -3,15 +3,16 @@ package health
 import (
 	"fmt"
 	"net"
-	"strings"
 	"syscall"
 	"testing"
+
+	"github.com/stretchr/testify/assert"
 
 	"github.com/zooctl/zooctl/ops"
 )
 
-// TestPictures judges the answers of ensembles on several hosts.
-func TestPictures(t *testing.T) {
+// TestVerdictForMultiHostEnsembles checks the verdict for synthetic samples of ensembles that span several hosts.
+func TestVerdictForMultiHostEnsembles(t *testing.T) {
 	const static = "server.1=a:1:2\nserver.2=b:1:2\nserver.3=c:1:2\n"
 	three := ParseMembers(static)
 	up := func(address string, id int64, role Role, changes ...func(*Server)) Server {
@@ -41,45 +42,44 @@ func TestPictures(t *testing.T) {
 		level   Level
 		says    string
 	}{
-		"all serve":                {[]Server{a, b, c}, Healthy, "3 servers"},
-		"one was not asked":        {[]Server{a, b}, Unknown, "not asked: server 3"},
-		"an alias is no third":     {[]Server{a, b, up("other:3", 2, Follower)}, Unknown, "not asked: server 3"},
-		"a leader with two names":  {[]Server{up("other:3", 1, Leader), a, b, c}, Healthy, "3 servers"},
-		"the leader counts all":    {[]Server{up("a:3", 1, Leader, counting(2, 0))}, Healthy, "not asked: servers 2, 3"},
-		"it counts a guest":        {[]Server{up("a:3", 1, Leader, counting(2, 1)), b}, Degraded, "2 of 3 voting"},
-		"a guest is named":         {[]Server{a, b, up("d:3", 4, Follower, listing(static+"server.4=d:1:2"))}, Degraded, "is no member"},
-		"a voter that observes":    {[]Server{a, b, up("c:3", 3, Observer)}, Degraded, "2 of 3 voting"},
-		"an observer not asked":    {[]Server{up("a:3", 1, Leader, listing(static+"server.4=d:1:2:observer")), b, c}, Healthy, "not asked: server 4"},
-		"a dead server":            {[]Server{a, b, {Address: "x:3", Err: syscall.ECONNREFUSED}}, Degraded, "2 of 3 voting"},
-		"a foreign follower":       {[]Server{a, b, up("z:3", 3, Follower, listing("server.2=y:1:2\nserver.3=0.0.0.0:1:2"))}, Down, "z:3 has other members"},
-		"two with one id":          {[]Server{a, b, up("z:3", 2, Follower, restarted)}, Down, "two servers with the id 2"},
-		"another epoch":            {[]Server{a, b, up("c:3", 3, Follower, func(s *Server) { s.Zxid = 7 << 32 })}, Down, "different leaders"},
-		"one standalone server":    {[]Server{up("a:3", 1, Standalone, listing("")), up("b:3", 1, Standalone, listing(""))}, Healthy, "1 servers"},
-		"two standalone servers":   {[]Server{up("a:3", 1, Standalone, listing("")), up("b:3", 1, Standalone, listing(""), restarted)}, Down, "standalone"},
-		"hidden members":           {[]Server{up("a:3", 1, Leader, hidden), up("b:3", 2, Follower, hidden)}, Unknown, "not authorized"},
-		"one follower of 3.4":      {[]Server{up("b:3", 2, Follower, listing(""))}, Unknown, "members are unknown"},
-		"a port that others use":   {[]Server{a, b, guess("c:3", 3)}, Degraded, "2 of 3 voting"},
-		"a port that none uses":    {[]Server{up("lb:9", 1, Leader), guess("b:9", 2), guess("c:9", 3)}, Unknown, "not reached: server 2 at b:9"},
-		"a refused identity":       {[]Server{{Address: "a:3", Err: ops.ErrNoAuth}, {Address: "b:3", Err: syscall.ECONNREFUSED}}, Unknown, "these settings"},
-		"a leader without clients": {[]Server{idle("a:3"), b, c}, Healthy, "3 servers"},
-		"the same on one host":     {[]Server{idle("h:7"), up("h:8", 2, Follower, oneHost), up("h:9", 3, Follower, oneHost)}, Healthy, "3 servers; []; []"},
-		"the same, and one dead":   {[]Server{idle("a:3"), b, {Address: "c:3", Err: syscall.ECONNREFUSED}}, Degraded, "2 of 3 voting"},
-		"one of two may lead":      {[]Server{idle("a:3"), b5, c5, d5, idle("e:3")}, Degraded, "or is the leader"},
-		"an unasked one may lead":  {[]Server{idle("a:3"), b}, Degraded, "or is the leader"},
-		"idle beside a leader":     {[]Server{a, b, idle("c:3")}, Degraded, "has not found a quorum"},
-		"a mistyped name":          {[]Server{{Address: "a:3", Err: &net.DNSError{IsNotFound: true}}}, Unknown, "these settings"},
+		"all servers are up":          {[]Server{a, b, c}, Healthy, "3 servers"},
+		"one was not asked":           {[]Server{a, b}, Unknown, "not asked: server 3"},
+		"alias is not a third server": {[]Server{a, b, up("other:3", 2, Follower)}, Unknown, "not asked: server 3"},
+		"a leader with two names":     {[]Server{up("other:3", 1, Leader), a, b, c}, Healthy, "3 servers"},
+		"leader reports all in sync":  {[]Server{up("a:3", 1, Leader, counting(2, 0))}, Healthy, "not asked: servers 2, 3"},
+		"leader counts a non-voter":   {[]Server{up("a:3", 1, Leader, counting(2, 1)), b}, Degraded, "2 of 3 voting"},
+		"non-member is listed":        {[]Server{a, b, up("d:3", 4, Follower, listing(static+"server.4=d:1:2"))}, Degraded, "is no member"},
+		"voter runs as observer":      {[]Server{a, b, up("c:3", 3, Observer)}, Degraded, "2 of 3 voting"},
+		"an observer not asked":       {[]Server{up("a:3", 1, Leader, listing(static+"server.4=d:1:2:observer")), b, c}, Healthy, "not asked: server 4"},
+		"a dead server":               {[]Server{a, b, {Address: "x:3", Err: syscall.ECONNREFUSED}}, Degraded, "2 of 3 voting"},
+		"follower of other ensemble":  {[]Server{a, b, up("z:3", 3, Follower, listing("server.2=y:1:2\nserver.3=0.0.0.0:1:2"))}, Down, "z:3 has other members"},
+		"two with one id":             {[]Server{a, b, up("z:3", 2, Follower, restarted)}, Down, "two servers with the id 2"},
+		"another epoch":               {[]Server{a, b, up("c:3", 3, Follower, func(s *Server) { s.Zxid = 7 << 32 })}, Down, "different leaders"},
+		"one standalone server":       {[]Server{up("a:3", 1, Standalone, listing("")), up("b:3", 1, Standalone, listing(""))}, Healthy, "1 servers"},
+		"two standalone servers":      {[]Server{up("a:3", 1, Standalone, listing("")), up("b:3", 1, Standalone, listing(""), restarted)}, Down, "standalone"},
+		"hidden members":              {[]Server{up("a:3", 1, Leader, hidden), up("b:3", 2, Follower, hidden)}, Unknown, "not authorized"},
+		"one follower of 3.4":         {[]Server{up("b:3", 2, Follower, listing(""))}, Unknown, "members are unknown"},
+		"guessed port is plausible":   {[]Server{a, b, guess("c:3", 3)}, Degraded, "2 of 3 voting"},
+		"guessed port is implausible": {[]Server{up("lb:9", 1, Leader), guess("b:9", 2), guess("c:9", 3)}, Unknown, "not reached: server 2 at b:9"},
+		"a refused identity":          {[]Server{{Address: "a:3", Err: ops.ErrNoAuth}, {Address: "b:3", Err: syscall.ECONNREFUSED}}, Unknown, "these settings"},
+		"a leader without clients":    {[]Server{idle("a:3"), b, c}, Healthy, "3 servers"},
+		"idle leader on shared host":  {[]Server{idle("h:7"), up("h:8", 2, Follower, oneHost), up("h:9", 3, Follower, oneHost)}, Healthy, "3 servers; []; []"},
+		"idle leader, dead follower":  {[]Server{idle("a:3"), b, {Address: "c:3", Err: syscall.ECONNREFUSED}}, Degraded, "2 of 3 voting"},
+		"two possible leaders":        {[]Server{idle("a:3"), b5, c5, d5, idle("e:3")}, Degraded, "or is the leader"},
+		"leader may be unqueried":     {[]Server{idle("a:3"), b}, Degraded, "or is the leader"},
+		"follower without quorum":     {[]Server{a, b, idle("c:3")}, Degraded, "has not found a quorum"},
+		"a mistyped name":             {[]Server{{Address: "a:3", Err: &net.DNSError{IsNotFound: true}}}, Unknown, "these settings"},
 	} {
 		s := &Sample{Servers: test.servers}
 		p, v := s.Picture(), Judge(s, s)
 		text := fmt.Sprintf("%d servers; %v; %v", len(p.Servers), v.Troubles, p.Gaps())
-		if v.Level != test.level || !strings.Contains(text, test.says) {
-			t.Errorf("%s: %v, %s", name, v.Level, text)
-		}
+		assert.Equal(t, test.level, v.Level, "Judge, %s: Level", name)
+		assert.Contains(t, text, test.says, "Judge, %s", name)
 	}
 }
 
 // After a restart with a changed zoo.cfg, the leader of Apache ZooKeeper 3.9 lists the members of its snapshot.
-func TestLeaderWithOldAddressesHidesNoFailure(t *testing.T) {
+func TestOutdatedLeaderConfigDoesNotHideFailedServer(t *testing.T) {
 	const (
 		bare   = "server.1=a:11:21\nserver.2=a:12:22\nserver.3=a:13:23\n"
 		ports  = "server.1=a:11:21;a:1\nserver.2=a:12:22;a:2\nserver.3=a:13:23;a:3\n"
@@ -92,12 +92,12 @@ func TestLeaderWithOldAddressesHidesNoFailure(t *testing.T) {
 		level                Level
 		says                 string
 	}{
-		"ports were added":      {ports, bare, [3]string{"a:1", "a:2", "a:3"}, Degraded, "2 of 3 voting"},
-		"hosts have changed":    {spread, ports, [3]string{"a:1", "b:1", "c:1"}, Degraded, "2 of 3 voting"},
-		"only the leader tells": {bare, ports, [3]string{"a:1", "a:2", "a:3"}, Degraded, "2 of 3 voting"},
-		"an old address fails":  {moved, ports, [3]string{"a:1", "a:2", "a:3"}, Unknown, "server 2; the servers list different addresses"},
-		"another network":       {ports, ports, [3]string{"x:1", "a:2", "x:3"}, Unknown, "server 2; --discover found no address that answers"},
-		"no address is listed":  {bare, bare, [3]string{"a:1", "a:2", "a:3"}, Unknown, "server 2; the list of members has no usable address"},
+		"ports were added":        {ports, bare, [3]string{"a:1", "a:2", "a:3"}, Degraded, "2 of 3 voting"},
+		"hosts have changed":      {spread, ports, [3]string{"a:1", "b:1", "c:1"}, Degraded, "2 of 3 voting"},
+		"only leader lists ports": {bare, ports, [3]string{"a:1", "a:2", "a:3"}, Degraded, "2 of 3 voting"},
+		"an old address fails":    {moved, ports, [3]string{"a:1", "a:2", "a:3"}, Unknown, "server 2; the servers list different addresses"},
+		"another network":         {ports, ports, [3]string{"x:1", "a:2", "x:3"}, Unknown, "server 2; --discover found no address that answers"},
+		"no address is listed":    {bare, bare, [3]string{"a:1", "a:2", "a:3"}, Unknown, "server 2; the list of members has no usable address"},
 	} {
 		s := &Sample{discovered: true, Servers: []Server{
 			{Address: c.addresses[0], ID: 1, Role: Follower, Members: ParseMembers(c.ofFollower)},
@@ -106,14 +106,13 @@ func TestLeaderWithOldAddressesHidesNoFailure(t *testing.T) {
 		}}
 		p, v := s.Picture(), Judge(s, nil)
 		text := fmt.Sprint(v.Troubles, p.Gaps())
-		if v.Level != c.level || !strings.Contains(text, c.says) || p.Census.Down[2] != (c.level == Degraded) {
-			t.Errorf("%s: %v, %s", name, v.Level, text)
-		}
+		assert.Equal(t, c.level, v.Level, "Judge, %s: Level", name)
+		assert.Contains(t, text, c.says, "Judge, %s", name)
+		assert.Equal(t, c.level == Degraded, p.Census.Down[2], "Judge, %s", name)
 	}
 }
 
-func TestLargeServerIDsAreCompleted(t *testing.T) {
-	if id := ParseMembers("server.300=a:1:2\nserver.301=b:1:2").serverIDOfSession(301 & 0xff << 56); id != 301 {
-		t.Error(id)
-	}
+func TestServerIDAbove255IsRecoveredFromSessionID(t *testing.T) {
+	id := ParseMembers("server.300=a:1:2\nserver.301=b:1:2").serverIDOfSession(301 & 0xff << 56)
+	assert.Equal(t, int64(301), id, "serverIDOfSession")
 }

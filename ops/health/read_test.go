@@ -4,32 +4,29 @@ import (
 	"os"
 	"strings"
 	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 )
 
-// TestReadsMetricsOfApacheZooKeeper reads what the leader of three servers of release 3.9.4 told.
+// The metrics page was recorded from the leader of a three-server Apache ZooKeeper 3.9.4 ensemble.
 func TestReadsMetricsOfApacheZooKeeper(t *testing.T) {
 	page, err := os.ReadFile("testdata/metrics-3.9.txt")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	s := Server{Metrics: Metrics{}}
-	if err := parsePrometheusPage(&s, string(page)); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, parsePrometheusPage(&s, string(page)))
 	for name, want := range map[string]float64{
 		SyncedFollowers: 2, "quorum_size": 3, DataSize: 230, Watches: 0,
 		"sum_fsynctime": s.Metrics["fsynctime_sum"], AvgFsync: s.Metrics["fsynctime_sum"] / s.Metrics["fsynctime_count"],
 	} {
-		if got, ok := s.Metrics[name]; !ok || got != want {
-			t.Errorf("%s: %v, %v; want %v", name, got, ok, want)
-		}
+		assert.Contains(t, s.Metrics, name, "parsed metrics")
+		assert.Equal(t, want, s.Metrics[name], "metric %s", name)
 	}
-	if s.Metrics[AvgFsync] == 0 || s.Metrics[`jvm_memory_bytes_used{area="heap"}`] == 0 {
-		t.Errorf("fsync or heap is missing: %v", s.Metrics)
-	}
+	assert.NotZero(t, s.Metrics[AvgFsync], "parsed fsync and heap metrics")
+	assert.NotZero(t, s.Metrics[`jvm_memory_bytes_used{area="heap"}`], "parsed fsync and heap metrics")
 }
 
-// FuzzRead gives every reader what servers have answered, cut and changed.
+// FuzzRead runs every parser on mutations of real server replies.
 func FuzzRead(f *testing.F) {
 	for _, text := range []string{
 		"Zookeeper version: 3.9.4-72, built on 2025-08-19 19:53 UTC\nLatency min/avg/max: 0/0.5/3\nReceived: 9\nZxid: 0x100000003\nMode: leader\nNode count: 5\n",
@@ -44,21 +41,22 @@ func FuzzRead(f *testing.F) {
 		for _, read := range []func(*Server, string) error{parseSrvrReply, parseMntrReply, parsePrometheusPage, parseMonitorReply} {
 			s := Server{Metrics: Metrics{}}
 			if err := read(&s, text); err == nil && len(s.Metrics) == 0 && s.Version == "" && !strings.HasPrefix(strings.TrimSpace(text), "{") && text != "null" {
-				t.Errorf("%q was read as an answer, and says nothing", text)
+				t.Errorf("parsing %q succeeded without a version or metrics, want an error", text)
 			}
 		}
 		_, _ = parseConf(text)
 		_, _ = parseConfiguration([]byte(text))
-		if m := ParseMembers(text); m != nil && len(m.Servers) == 0 {
-			t.Errorf("%q has members that are none", text)
+		m := ParseMembers(text)
+		if m != nil {
+			assert.NotEmpty(t, m.Servers, "ParseMembers(%q)", text)
 		}
 	})
 }
 
-func TestReadsSrvrOfKeeper(t *testing.T) {
+func TestParseSrvrReplyOfClickHouseKeeper(t *testing.T) {
 	s := Server{Metrics: Metrics{}}
 	err := parseSrvrReply(&s, "ClickHouse Keeper version: v22.3.1.1-lts-abc\nZxid: 100\nMode: leader\n")
-	if err != nil || s.Version != "Keeper 22.3.1.1" || s.Zxid != 100 {
-		t.Errorf("%+v, %v", s, err)
-	}
+	assert.NoError(t, err, "parseSrvrReply")
+	assert.Equal(t, "Keeper 22.3.1.1", s.Version, "parseSrvrReply: Version")
+	assert.Equal(t, int64(100), s.Zxid, "parseSrvrReply: Zxid")
 }

@@ -5,20 +5,21 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+
+	"github.com/zooctl/zooctl/internal/testutil/testport"
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/localcluster/server"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/health"
 )
 
-// TestWordsThatAreNotAllowed: what srvr does not tell comes from the AdminServer or the metrics, and is named
-// if neither is asked.
-func TestWordsThatAreNotAllowed(t *testing.T) {
+// The server allows only the srvr command. The monitor must get the remaining data from the AdminServer or the
+// metrics endpoint, and list whatever is still unavailable.
+func TestMonitorFallsBackWhenFourLetterCommandsAreDisabled(t *testing.T) {
 	listen := func() (net.Listener, int) {
-		l, err := net.Listen("tcp", "127.0.0.1:0")
-		if err != nil {
-			t.Fatal(err)
-		}
+		l := testport.Listen(t)
 		return l, l.Addr().(*net.TCPAddr).Port
 	}
 	admin, adminPort := listen()
@@ -35,23 +36,19 @@ func TestWordsThatAreNotAllowed(t *testing.T) {
 		"the AdminServer":       {health.Config{AdminPort: adminPort}, nil},
 	} {
 		t.Run(name, func(t *testing.T) {
-			c.cfg.Ensemble = ops.Config{Servers: []string{address}}
+			c.cfg.Ensemble = ops.Config{Servers: []string{address}, ConnectTimeout: testwait.Timeout}
 			m := health.NewMonitor(c.cfg)
 			defer m.Close()
 			s := m.Sample(t.Context(), health.Detail{Clients: true, Holdings: true})
-			if v := health.Judge(s, nil); v.Level != health.Healthy {
-				t.Errorf("%+v", v)
-			}
+			v := health.Judge(s, nil)
+			assert.Equal(t, health.Healthy, v.Level, "Judge returned %+v", v)
 			var unseen []string
 			for _, u := range s.Servers[0].Unseen {
 				unseen = append(unseen, u.What)
 			}
-			if !slices.Equal(unseen, c.unseen) {
-				t.Errorf("unseen: %v, want %v", unseen, c.unseen)
-			}
-			if _, ok := s.Servers[0].Metrics[health.Watches]; ok == slices.Contains(c.unseen, "mntr") {
-				t.Errorf("figures: %v", s.Servers[0].Metrics)
-			}
+			assert.Equal(t, c.unseen, unseen, "unavailable commands")
+			_, ok := s.Servers[0].Metrics[health.Watches]
+			assert.Equal(t, !slices.Contains(c.unseen, "mntr"), ok, "whether the watch count is in %v", s.Servers[0].Metrics)
 		})
 	}
 }

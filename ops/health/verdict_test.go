@@ -2,15 +2,16 @@ package health_test
 
 import (
 	"errors"
-	"strings"
 	"testing"
+
+	"github.com/stretchr/testify/assert"
 
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/health"
 )
 
-// TestVerdict judges samples that no test can have servers give at will.
-func TestVerdict(t *testing.T) {
+// TestJudgeClassifiesEnsembleHealth uses synthetic samples for states that are hard to produce with real servers.
+func TestJudgeClassifiesEnsembleHealth(t *testing.T) {
 	three := health.ParseMembers("server.1=a:1:2;a:3\nserver.2=b:1:2;b:3\nserver.3=c:1:2;c:3\nversion=100000000")
 	leader := health.Server{Address: "a", Role: health.Leader, Members: three, Metrics: health.Metrics{health.SyncedFollowers: 2}}
 	behind := health.Server{Address: "a", Role: health.Leader, Members: three, Metrics: health.Metrics{health.SyncedFollowers: 1}}
@@ -26,7 +27,7 @@ func TestVerdict(t *testing.T) {
 		level       health.Level
 		says        string
 	}{
-		"all serve":                             {now: of(leader, follower)},
+		"all servers are up":                    {now: of(leader, follower)},
 		"two leaders once":                      {now: of(leader, other)},
 		"two leaders, and one before":           {now: of(leader, other), before: of(leader, follower)},
 		"two leaders twice":                     {now: of(leader, other), before: of(leader, other), level: health.Down, says: "a and b each lead an ensemble"},
@@ -35,15 +36,17 @@ func TestVerdict(t *testing.T) {
 		"a standalone server":                   {now: of(alone)},
 		"a standalone server beside a follower": {now: of(follower, alone), level: health.Down, says: "not one ensemble"},
 		"no quorum":                             {now: of(noQuorum), level: health.Down, says: "no quorum"},
-		"a server that serves reads alone":      {now: of(leader, readOnly), level: health.Degraded, says: "reads alone"},
+		"a read-only server":                    {now: of(leader, readOnly), level: health.Degraded, says: "reads alone"},
 	} {
 		v := health.Judge(c.now, c.before)
 		text := ""
 		for _, x := range v.Troubles {
 			text += x.What + "\n"
 		}
-		if v.Level != c.level || !strings.Contains(text, c.says) || (c.level == health.Healthy && text != "") {
-			t.Errorf("%s: %v, %q", name, v.Level, text)
+		assert.Equal(t, c.level, v.Level, "Judge, %s: Level", name)
+		assert.Contains(t, text, c.says, "Judge, %s", name)
+		if c.level == health.Healthy {
+			assert.Empty(t, text, "Judge, %s", name)
 		}
 	}
 }

@@ -5,12 +5,16 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"slices"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/load"
@@ -23,21 +27,20 @@ func TestMain(m *testing.M) { os.Exit(clustertest.Main(m)) }
 func plan(t *testing.T, mix string) load.Plan {
 	t.Helper()
 	m, err := load.ParseMix(mix)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return load.Plan{Mix: m, Sizes: []int{10, 2000}, Znodes: 100, Connections: 5, InFlight: 2, Duration: 300 * time.Millisecond}
 }
 
 func dial(servers string) load.Dial {
 	return func(ctx context.Context) (*ops.Conn, error) {
-		return ops.Dial(ctx, ops.Config{Servers: strings.Split(servers, ","), SessionTimeout: 40 * time.Second})
+		return ops.Dial(ctx, ops.Config{Servers: strings.Split(servers, ","), ConnectTimeout: testwait.Timeout, SessionTimeout: testwait.SessionTimeout})
 	}
 }
 
-// A proxy counts the requests by their kind. The counters of mntr would mix them with those that open
-// and close sessions, and grow some time after the answer.
-func TestCountsWhatTheServersCount(t *testing.T) {
+// A proxy counts the requests by type. The server's mntr counters are unsuitable, because they include session
+// requests and lag behind the replies.
+func TestLoadResultMatchesRequestsReceivedByServer(t *testing.T) {
+	testkind.Timed(t) // each run must send a request within its 300 ms
 	server := clustertest.Start(t, 1)
 	for _, test := range []struct {
 		mix, idle string
@@ -48,18 +51,16 @@ func TestCountsWhatTheServersCount(t *testing.T) {
 	} {
 		t.Run(test.mix, func(t *testing.T) {
 			idle := plan(t, test.idle)
-			idle.Rate, idle.Duration = 1, time.Nanosecond // one request of the other kind, and the same preparation
+			idle.Rate, idle.Duration = 1, time.Nanosecond // a baseline run with the same setup and one request of another type
 			run := func(p load.Plan) (served int64, result *load.Result) {
 				proxy := wiretest.NewProxy(t, server)
-				next := server // the first session only creates and deletes the folder
+				next := server // the first session only creates and deletes the parent znode
 				result, err := load.Run(t.Context(), func(context.Context) (*ops.Conn, error) {
 					c := clustertest.Dial(t, next)
 					next = proxy.Addr
 					return c, nil
 				}, "/", p)
-				if err != nil {
-					t.Fatal(err)
-				}
+				require.NoError(t, err)
 				for _, op := range test.kinds {
 					served += int64(proxy.Peek()[op])
 				}
@@ -68,22 +69,23 @@ func TestCountsWhatTheServersCount(t *testing.T) {
 			preparation, _ := run(idle)
 			served, result := run(plan(t, test.mix))
 			all := result.Requests[len(result.Requests)-1]
-			if all.Op != load.All || all.Failed != 0 || all.Answered == 0 || all.Answered != served-preparation {
-				t.Errorf("counted %+v, the server got %d, and %d without load", all, served, preparation)
-			}
+			assert.Equal(t, load.All, all.Op, "request totals: Op")
+			assert.Zero(t, all.Failed, "request totals: Failed")
+			assert.NotZero(t, all.Answered, "request totals: Answered")
+			assert.Equal(t, served-preparation, all.Answered, "request totals: Answered")
 			sum := int64(0)
 			for _, b := range all.Spread {
 				sum += b.Count
 			}
-			if sum != all.Answered {
-				t.Errorf("the histogram has %d of %d requests", sum, all.Answered)
-			}
+			assert.Equal(t, all.Answered, sum, "requests in the histogram")
 		})
 	}
 }
 
-// Clients that wait for their own answers only would have sent few requests in the pause.
-func TestRateCountsWhatAPauseDelays(t *testing.T) {
+// This guards against coordinated omission: requests that were due while the server was paused must count as slow,
+// even though they could not be sent on time.
+func TestFixedRateLatencyIncludesServerPause(t *testing.T) {
+	testkind.Timed(t)
 	const pause = 600 * time.Millisecond
 	proxy := wiretest.NewProxy(t, clustertest.Start(t, 1))
 	p := plan(t, "set")
@@ -94,14 +96,12 @@ func TestRateCountsWhatAPauseDelays(t *testing.T) {
 		defer free()
 		select {
 		case <-first:
-			time.Sleep(pause) // the fault itself
+			time.Sleep(pause) // simulate a server pause
 		case <-t.Context().Done():
 		}
 	}()
 	result, err := load.Run(t.Context(), dial(proxy.Addr), "/", p)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	all, late := result.Requests[len(result.Requests)-1], int64(0)
 	for _, b := range all.Spread {
 		if b.UpTo > 100 {
@@ -111,23 +111,19 @@ func TestRateCountsWhatAPauseDelays(t *testing.T) {
 	if want := int64((pause - 100*time.Millisecond).Seconds() * p.Rate); late < want {
 		t.Errorf("%d requests took longer than 100 ms, want %d at least: %+v", late, want, all)
 	}
-	if all.Answered+all.Failed+all.Unsent != int64(p.Rate*p.Duration.Seconds()) {
-		t.Errorf("not every planned request is counted: %+v", all)
-	}
+	assert.Equal(t, int64(p.Rate*p.Duration.Seconds()), all.Answered+all.Failed+all.Unsent, "sum of answered, failed and unsent requests")
 }
 
-// measures waits until a run creates znodes besides those that it prepares.
-func measures(ctx context.Context, c *ops.Conn) bool {
-	for {
-		roots, err := c.Glob(ctx, "/zooctl-bench-*/w*")
-		if err != nil || len(roots) > 0 {
-			return err == nil
-		}
-	}
+// waitForLoad waits until a run has finished its setup and started to create znodes.
+func waitForLoad(t *testing.T, c *ops.Conn) {
+	t.Helper()
+	testwait.Until(t, "the run creates a znode", func() bool {
+		return len(must.Get(c.Glob(t.Context(), "/zooctl-bench-*/w*"))(t)) > 0
+	})
 }
 
-// A busy server ends a session, and deletes its znodes, later than Close waits for it.
-func TestLeavesNothingWhenSessionsEndLate(t *testing.T) {
+// On a busy server, Close can time out before the session's ephemeral znodes have been deleted.
+func TestLoadRunCleansUpWhenSessionsCloseSlowly(t *testing.T) {
 	testkind.Slow(t)
 	server := clustertest.Start(t, 1)
 	conn := clustertest.Dial(t, server)
@@ -137,37 +133,38 @@ func TestLeavesNothingWhenSessionsEndLate(t *testing.T) {
 	next, distant := server, wiretest.Distant(t, server, 1100*time.Millisecond)
 	_, err := load.Run(t.Context(), func(context.Context) (*ops.Conn, error) {
 		c := clustertest.Dial(t, next)
-		next = distant // the first session deletes the folder, the second one owns its znodes
+		next = distant // the first session deletes the parent znode, and the second owns its children
 		return c, nil
 	}, "/", p)
-	if after := clustertest.Children(t, conn, "/"); err != nil || !slices.Equal(after, before) {
-		t.Errorf("left %q, %v", after, err)
-	}
+	after := clustertest.Children(t, conn, "/")
+	assert.NoError(t, err, "cleanup after Run")
+	assert.Equal(t, before, after, "cleanup after Run")
 }
 
-func TestLeavesNothing(t *testing.T) {
+func TestInterruptedRunDeletesItsZnodes(t *testing.T) {
 	servers := clustertest.Start(t, 1)
 	conn := clustertest.Dial(t, servers)
 	before := clustertest.Children(t, conn, "/")
 	why := errors.New("interrupted")
-	for _, rate := range []float64{0, 0.001} { // with the second one, all workers wait for a planned time
+	for _, rate := range []float64{0, 0.001} { // at the low rate, every worker is waiting for its next request
 		ctx, cancel := context.WithCancelCause(t.Context())
 		p := plan(t, "create")
 		p.Duration, p.Rate = time.Hour, rate
+		done := make(chan error, 1)
 		go func() {
-			measures(t.Context(), conn)
-			cancel(why)
+			_, err := load.Run(ctx, dial(servers), "/", p)
+			done <- err
 		}()
-		if _, err := load.Run(ctx, dial(servers), "/", p); !errors.Is(err, why) && !errors.Is(err, context.Canceled) {
-			t.Fatal(err)
+		waitForLoad(t, conn)
+		cancel(why)
+		if err := <-done; !errors.Is(err, context.Canceled) {
+			require.ErrorIs(t, err, why, "interrupted Run")
 		}
-		if after := clustertest.Children(t, conn, "/"); !slices.Equal(after, before) {
-			t.Errorf("left %q", after)
-		}
+		assert.Equal(t, before, clustertest.Children(t, conn, "/"), "children of / after Run")
 	}
 }
 
-func TestRefusesHarmfulPlans(t *testing.T) {
+func TestRunRejectsInvalidOrOversizedPlans(t *testing.T) {
 	for _, change := range []func(*load.Plan){
 		func(p *load.Plan) { p.Znodes = 25001 },
 		func(p *load.Plan) { p.Sizes = []int{1 << 20}; p.Znodes = 1000 },
@@ -177,9 +174,8 @@ func TestRefusesHarmfulPlans(t *testing.T) {
 	} {
 		p := plan(t, "get")
 		change(&p)
-		if _, err := load.Run(t.Context(), nil, "/", p); !errors.Is(err, load.ErrPlan) {
-			t.Errorf("%+v: %v", p, err)
-		}
+		_, err := load.Run(t.Context(), nil, "/", p)
+		assert.ErrorIs(t, err, load.ErrPlan, "Run /, %+v", p)
 	}
 }
 
@@ -191,8 +187,8 @@ func FuzzParseMix(f *testing.F) {
 		if err != nil {
 			return
 		}
-		if again, err := load.ParseMix(m.String()); err != nil || fmt.Sprint(again) != fmt.Sprint(m) {
-			t.Errorf("%q: %v, then %v, %v", s, m, again, err)
-		}
+		again, err := load.ParseMix(m.String())
+		assert.NoError(t, err, "ParseMix(%q)", s)
+		assert.Equal(t, fmt.Sprint(m), fmt.Sprint(again), "ParseMix(%q)", s)
 	})
 }

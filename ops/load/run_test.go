@@ -3,15 +3,16 @@ package load
 import (
 	"testing"
 	"time"
+
+	"github.com/stretchr/testify/assert"
 )
 
-// The run can end between the moment in which a worker takes a request and the one in which it sends it.
+// A run can end after a worker has claimed a request but before it sends it. That counts as a missed request only
+// at a fixed rate.
 func TestRunWithoutARateMissesNoRequest(t *testing.T) {
 	for rate, want := range map[float64]bool{0: false, 100: true} {
 		r := run{plan: &Plan{Rate: rate}, end: time.Now()}
-		if got := r.missed(r.end.Add(-time.Millisecond)); got != want {
-			t.Errorf("rate %v: missed is %v", rate, got)
-		}
+		assert.Equal(t, want, r.missed(r.end.Add(-time.Millisecond)), "missed, rate %v", rate)
 	}
 }
 
@@ -20,7 +21,7 @@ func TestTinyRateSchedulesNoSecondRequest(t *testing.T) {
 		r := run{plan: &Plan{Rate: rate}, began: time.Now(), end: time.Now().Add(time.Hour)}
 		r.claimedRequests.Store(1)
 		if at, ok := r.awaitNextRequest(t.Context(), nil); ok {
-			t.Errorf("rate %v: a request is scheduled for %v", rate, at)
+			t.Errorf("rate %v: a second request is scheduled for %v, want none", rate, at)
 		}
 	}
 }

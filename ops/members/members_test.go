@@ -1,8 +1,10 @@
 package members
 
 import (
-	"errors"
 	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/health"
@@ -13,7 +15,7 @@ func TestChangeNeedsAMajorityOfFutureVoters(t *testing.T) {
 	sample := health.Sample{Servers: []health.Server{
 		{Address: "a:3", ID: 1, Members: now}, {Address: "alias:3", ID: 1, Members: now}, {Address: "b:3", ID: 2, Members: now},
 		{Address: "c:3", Err: ops.ErrNoServer},
-		{Address: "z:3", ID: 3, Members: health.ParseMembers("server.3=z:1:2;3")}, // of another ensemble
+		{Address: "z:3", ID: 3, Members: health.ParseMembers("server.3=z:1:2;3")}, // belongs to another ensemble
 	}}
 	for name, test := range map[string]struct {
 		add    []string
@@ -29,12 +31,8 @@ func TestChangeNeedsAMajorityOfFutureVoters(t *testing.T) {
 	} {
 		c := Change{leaving: test.remove}
 		for _, line := range test.add {
-			if err := c.Add(line); err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, c.Add(line))
 		}
-		if err := c.checkMajority(now, sample.Picture()); !errors.Is(err, test.want) {
-			t.Errorf("%s: got %v, want %v", name, err, test.want)
-		}
+		assert.ErrorIs(t, c.checkMajority(now, sample.Picture()), test.want, "checkMajority, %s", name)
 	}
 }

@@ -4,6 +4,9 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
 	"github.com/zooctl/zooctl/ops/health"
 )
 
@@ -20,29 +23,21 @@ func TestIsAppliedComparesClientAddresses(t *testing.T) {
 		{"2181;2281", "0.0.0.0:2181", false},
 	} {
 		var change Change
-		if err := change.Add("server.1=a:1:2;" + c.asked); err != nil {
-			t.Fatal(err)
-		}
-		if got := change.isApplied(health.ParseMembers("server.1=a:1:2:participant;" + c.stored)); got != c.want {
-			t.Errorf("asked for %s, found %s: isApplied = %t", c.asked, c.stored, got)
-		}
+		require.NoError(t, change.Add("server.1=a:1:2;"+c.asked))
+		assert.Equal(t, c.want, change.isApplied(health.ParseMembers("server.1=a:1:2:participant;"+c.stored)), "isApplied, asked for %s, found %s", c.asked, c.stored)
 	}
 }
 
 func TestIsAppliedComparesGroupsAndWeights(t *testing.T) {
 	const servers = "server.1=a:1:2;3\nserver.2=b:1:2;3\n"
 	var change Change
-	if err := change.Replace(strings.Fields(servers + "group.1=2:1 weight.1=3")); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, change.Replace(strings.Fields(servers+"group.1=2:1 weight.1=3")))
 	for stored, want := range map[string]bool{
 		"group.1=1:2\nweight.1=3\nweight.2=1": true,
 		"group.1=1:2\nweight.1=1\nweight.2=1": false,
 		"group.1=1\ngroup.2=2\nweight.1=3":    false,
 		"":                                    false,
 	} {
-		if got := change.isApplied(health.ParseMembers(servers + stored)); got != want {
-			t.Errorf("found %q: isApplied = %t", stored, got)
-		}
+		assert.Equal(t, want, change.isApplied(health.ParseMembers(servers+stored)), "isApplied, found %q", stored)
 	}
 }
