@@ -3,6 +3,8 @@ package journal_test
 import (
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/zooctl/zooctl/ops/journal"
 )
 
@@ -12,7 +14,6 @@ func TestReplacedChangeDoesNotCountTowardsTheLimit(t *testing.T) {
 	for range 65 {
 		d.Add(journal.Change{Path: "/a", Old: old})
 	}
-	if d.Err() != nil || d.Len() != 1 {
-		t.Errorf("%d changes, error %v", d.Len(), d.Err())
-	}
+	assert.NoError(t, d.Err(), "draft after replacing one change 65 times")
+	assert.Equal(t, 1, d.Len(), "draft after replacing one change 65 times")
 }

@@ -11,15 +11,20 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/journal"
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// TestUndoWhileServersAreKilled undoes the deletion of a subtree and the change of another one while the leader is
-// killed again and again. In the last round another client writes to one of the znodes meanwhile.
+// TestUndoWhileServersAreKilled undoes the deletion of one subtree and the modification of another while the leader
+// is killed repeatedly. In the last round, a concurrent write to one of the znodes must survive.
 func TestUndoWhileServersAreKilled(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SlowOnApache(t)
@@ -32,12 +37,12 @@ func TestUndoWhileServersAreKilled(t *testing.T) {
 			(*f)()
 		}
 	})
-	c := must(ops.Dial(ctx, ops.Config{
-		Servers: zk.Addresses(), Auth: []ops.Auth{{Scheme: "digest", Data: []byte("alice:secret")}}, ConnectTimeout: clustertest.Patience,
+	c := must.Get(ops.Dial(ctx, ops.Config{
+		Servers: zk.Addresses(), SessionTimeout: testwait.SessionTimeout, Auth: []ops.Auth{{Scheme: "digest", Data: []byte("alice:secret")}}, ConnectTimeout: testwait.Timeout,
 		Trace: trace,
 	}))(t)
 	defer c.Close()
-	readable := []wire.ACL{{Perms: wire.PermRead, Scheme: "world", ID: "anyone"}} // an undo needs more until it is done
+	readable := []wire.ACL{{Perms: wire.PermRead, Scheme: "world", ID: "anyone"}} // forces the undo to use a temporary ACL
 	const znodes = 2000
 	creates := []wire.MultiOp{{Op: wire.OpCreate, Create: wire.CreateRequest{Path: "/t", ACL: wire.WorldACL()}}}
 	for _, parent := range []string{"/t/gone", "/t/set"} {
@@ -48,7 +53,7 @@ func TestUndoWhileServersAreKilled(t *testing.T) {
 			creates = append(creates, wire.MultiOp{Op: wire.OpCreate, Create: wire.CreateRequest{Path: fmt.Sprintf("%s/%04d", parent, i), Data: data, ACL: acl}})
 		}
 	}
-	must(c.Multi(ctx, creates))(t)
+	must.Get(c.Multi(ctx, creates))(t)
 	before := export(t, c)
 	j := journal.New(t.TempDir())
 
@@ -56,25 +61,23 @@ func TestUndoWhileServersAreKilled(t *testing.T) {
 	for round := range rounds {
 		last := round == rounds-1
 		var d journal.Draft
-		if err := d.AddRemoval(ctx, c, "/t/gone"); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, d.AddRemoval(ctx, c, "/t/gone"))
 		var paths []string
-		for i := 0; i < znodes; i += 3 { // those that every client may write
+		for i := 0; i < znodes; i += 3 { // only the world-writable znodes
 			paths = append(paths, fmt.Sprintf("/t/set/%04d", i))
 		}
-		for i, old := range must(journal.Current(ctx, c, paths...))(t) {
+		for i, old := range must.Get(journal.Current(ctx, c, paths...))(t) {
 			d.Add(journal.Change{Path: paths[i], Old: old, New: &journal.State{Data: []byte("new"), ACL: wire.WorldACL()}})
 		}
-		entry := must(j.Save(journal.Entry{}, &d))(t)
-		must(c.Remove(ctx, "/t/gone", ops.RemoveOptions{Recursive: true}))(t)
+		entry := must.Get(j.Save(journal.Entry{}, &d))(t)
+		must.Get(c.Remove(ctx, "/t/gone", ops.RemoveOptions{Recursive: true}))(t)
 		writes := make([]wire.MultiOp, len(paths))
 		for i, path := range paths {
 			writes[i] = wire.MultiOp{Op: wire.OpSetData, Path: path, Data: []byte("new"), Version: ops.Any}
 		}
-		must(c.Multi(ctx, writes))(t)
+		must.Get(c.Multi(ctx, writes))(t)
 
-		// The first write of the undo holds it until the leader is dead. Later kills come at any moment.
+		// Pause the undo at its first write until the leader has been killed. Later kills happen at random times.
 		writing, killed := make(chan struct{}), make(chan struct{})
 		hold := func() {
 			close(writing)
@@ -86,7 +89,7 @@ func TestUndoWhileServersAreKilled(t *testing.T) {
 		onWrite.Store(&hold)
 		undone := make(chan error, 1)
 		go func() {
-			for { // as a user repeats it
+			for { // retry, as a user would
 				_, err := j.Undo(ctx, c, entry.ID, false)
 				if err == nil || (!errors.Is(err, ops.ErrOutcomeUnknown) && !ops.Transient(err)) {
 					undone <- err
@@ -103,12 +106,10 @@ func TestUndoWhileServersAreKilled(t *testing.T) {
 		close(killed)
 		if last {
 			err := ops.Retry(ctx, func(error) bool { return true }, func() error { _, err := c.Set(ctx, paths[0], []byte("other"), ops.Any); return err })
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 		}
 		zk.Start("all")
-		for range 2 { // without a limit, a slow undo would never end
+		for range 2 { // limit the kills, so that a slow undo can finish
 			time.Sleep(time.Duration(rng.IntN(60)) * time.Millisecond)
 			if len(undone) > 0 {
 				break
@@ -117,14 +118,14 @@ func TestUndoWhileServersAreKilled(t *testing.T) {
 			zk.Start("all")
 		}
 		if err := <-undone; err != nil && !(last && errors.Is(err, ops.ErrBadVersion)) {
-			t.Fatalf("seed %d, round %d: %v", seed, round, err)
+			t.Fatalf("Undo with seed %d, round %d: %v", seed, round, err)
 		}
 		if last {
-			if data, _, err := c.Get(ctx, paths[0]); err != nil || string(data) != "other" {
-				t.Errorf("seed %d: another client has written other, and there is %q %v", seed, data, err)
-			}
+			data, _, err := c.Get(ctx, paths[0])
+			assert.NoError(t, err, "concurrently written value, seed %d", seed)
+			assert.Equal(t, "other", string(data), "concurrently written value, seed %d", seed)
 		} else if got := export(t, c); got != before {
-			t.Fatalf("seed %d, round %d: %s", seed, round, firstDifference(got, before))
+			t.Fatalf("tree after Undo with seed %d, round %d: %s", seed, round, firstDifference(got, before))
 		}
 	}
 }
@@ -139,7 +140,7 @@ func firstDifference(got, want string) string {
 	return fmt.Sprintf("%d lines, want %d", len(a), len(b))
 }
 
-// afterWrite interrupts at the first trace of a write.
+// afterWrite is a trace writer that calls the function after each write request.
 type afterWrite func()
 
 func (f afterWrite) Write(line []byte) (int, error) {
@@ -151,52 +152,47 @@ func (f afterWrite) Write(line []byte) (int, error) {
 	return len(line), nil
 }
 
-// TestInterruptedUndoContinues interrupts an undo after its first write, again and again.
+// TestInterruptedUndoContinues interrupts every attempt after its first write, until the undo completes.
 func TestInterruptedUndoContinues(t *testing.T) {
 	c, ctx, j := start(t), t.Context(), journal.New(t.TempDir())
-	must(c.Create(ctx, "/t", nil, ops.CreateOptions{}))(t)
+	must.Get(c.Create(ctx, "/t", nil, ops.CreateOptions{}))(t)
 	for _, path := range []string{"/t/a", "/t/a/b", "/t/c", "/t/d"} {
-		must(c.Create(ctx, path, []byte(path), ops.CreateOptions{}))(t)
+		must.Get(c.Create(ctx, path, []byte(path), ops.CreateOptions{}))(t)
 	}
-	fixed := []wire.ACL{{Perms: wire.PermAll &^ wire.PermAdmin, Scheme: "world", ID: "anyone"}} // an undo needs more until it is done
+	fixed := []wire.ACL{{Perms: wire.PermAll &^ wire.PermAdmin, Scheme: "world", ID: "anyone"}} // forces the undo to use a temporary ACL
 	for _, path := range []string{"/t/a/b", "/t/a"} {
-		must(c.SetACL(ctx, path, fixed, ops.Any))(t)
+		must.Get(c.SetACL(ctx, path, fixed, ops.Any))(t)
 	}
 	before := export(t, c)
 	var d journal.Draft
-	if err := d.AddRemoval(ctx, c, "/t/a"); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, d.AddRemoval(ctx, c, "/t/a"))
 	paths := []string{"/t/c", "/t/d"}
-	for i, old := range must(journal.Current(ctx, c, paths...))(t) {
+	for i, old := range must.Get(journal.Current(ctx, c, paths...))(t) {
 		d.Add(journal.Change{Path: paths[i], Old: old, New: &journal.State{Data: []byte("new"), ACL: c.Identities()}})
 	}
-	entry := must(j.Save(journal.Entry{}, &d))(t)
-	must(c.Remove(ctx, "/t/a", ops.RemoveOptions{Recursive: true}))(t)
+	entry := must.Get(j.Save(journal.Entry{}, &d))(t)
+	must.Get(c.Remove(ctx, "/t/a", ops.RemoveOptions{Recursive: true}))(t)
 	for _, path := range paths {
-		must(c.Set(ctx, path, []byte("new"), ops.Any))(t)
-		must(c.SetACL(ctx, path, c.Identities(), ops.Any))(t)
+		must.Get(c.Set(ctx, path, []byte("new"), ops.Any))(t)
+		must.Get(c.SetACL(ctx, path, c.Identities(), ops.Any))(t)
 	}
 
 	for attempts := 1; ; attempts++ {
 		interrupted, interrupt := context.WithCancel(ctx)
-		undoer := must(ops.Dial(ctx, ops.Config{
-			Servers: []string{c.Server()}, Auth: []ops.Auth{{Scheme: "digest", Data: []byte("alice:secret")}}, Trace: afterWrite(interrupt),
+		undoer := must.Get(ops.Dial(ctx, ops.Config{
+			Servers: []string{c.Server()}, ConnectTimeout: testwait.Timeout, SessionTimeout: testwait.SessionTimeout, Auth: []ops.Auth{{Scheme: "digest", Data: []byte("alice:secret")}}, Trace: afterWrite(interrupt),
 		}))(t)
 		_, err := j.Undo(interrupted, undoer, entry.ID, false)
 		interrupt()
 		_ = undoer.Close()
 		if err == nil {
-			if t.Logf("%d attempts", attempts); attempts < 3 {
-				t.Errorf("%d attempts: nothing was tested", attempts)
-			}
+			t.Logf("%d attempts", attempts)
+			assert.GreaterOrEqual(t, attempts, 3, "attempts needed; too few means that Undo was hardly interrupted")
 			break
 		}
 		if !errors.Is(err, context.Canceled) && !errors.Is(err, ops.ErrOutcomeUnknown) {
-			t.Fatalf("attempt %d: %v", attempts, err)
+			t.Fatalf("Undo attempt %d returned %v, want a cancellation or an unknown outcome", attempts, err)
 		}
 	}
-	if got := export(t, c); got != before {
-		t.Error(firstDifference(got, before))
-	}
+	assert.Equal(t, before, export(t, c), "tree after Undo")
 }

@@ -1,10 +1,13 @@
 package journal_test
 
 import (
-	"errors"
 	"sync/atomic"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/journal"
@@ -12,20 +15,18 @@ import (
 	"github.com/zooctl/zooctl/ops/wire/wiretest/faultproxy"
 )
 
-// If a lost reply counted as permission, the undo of a move would delete the only copy.
+// If a lost reply were treated as a passed permission check, undoing a move would delete the only copy.
 func TestUndoRepeatsThePermissionCheckAfterALostReply(t *testing.T) {
 	c, ctx, j := start(t), t.Context(), journal.New(t.TempDir())
-	must(c.Create(ctx, "/t/closed/x", []byte("v"), ops.CreateOptions{Parents: true}))(t)
-	must(c.SetACL(ctx, "/t/closed", []wire.ACL{{Perms: wire.PermAll &^ wire.PermCreate, Scheme: "world", ID: "anyone"}}, ops.Any))(t)
-	must(c.Create(ctx, "/t/closed/x/child", nil, ops.CreateOptions{}))(t) // a subtree is restored after the deletions
+	must.Get(c.Create(ctx, "/t/closed/x", []byte("v"), ops.CreateOptions{Parents: true}))(t)
+	must.Get(c.SetACL(ctx, "/t/closed", []wire.ACL{{Perms: wire.PermAll &^ wire.PermCreate, Scheme: "world", ID: "anyone"}}, ops.Any))(t)
+	must.Get(c.Create(ctx, "/t/closed/x/child", nil, ops.CreateOptions{}))(t) // a subtree is restored after the deletions
 	var d journal.Draft
-	if err := d.AddRemoval(ctx, c, "/t/closed/x"); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, d.AddRemoval(ctx, c, "/t/closed/x"))
 	d.Add(journal.Change{Path: "/t/moved", New: &journal.State{Data: []byte("v"), ACL: wire.WorldACL()}})
-	entry := must(j.Save(journal.Entry{}, &d))(t)
-	must(c.Create(ctx, "/t/moved", []byte("v"), ops.CreateOptions{}))(t)
-	must(c.Remove(ctx, "/t/closed/x", ops.RemoveOptions{Recursive: true}))(t)
+	entry := must.Get(j.Save(journal.Entry{}, &d))(t)
+	must.Get(c.Create(ctx, "/t/moved", []byte("v"), ops.CreateOptions{}))(t)
+	must.Get(c.Remove(ctx, "/t/closed/x", ops.RemoveOptions{Recursive: true}))(t)
 	before := export(t, c)
 
 	var checks atomic.Int32
@@ -33,10 +34,8 @@ func TestUndoRepeatsThePermissionCheckAfterALostReply(t *testing.T) {
 		isCheck := len(r.Ops) == 2 && r.Ops[0].Create.Path == "/t/closed/x" && r.Ops[1].Create.Path == "/t/closed/x"
 		return faultproxy.Fate{CutReply: isCheck && checks.Add(1) == 1}
 	}})
-	if _, err := j.Undo(ctx, clustertest.Dial(t, p.Addr), entry.ID, false); !errors.Is(err, ops.ErrNoAuth) || checks.Load() != 2 {
-		t.Errorf("got %v after %d checks, want ErrNoAuth after 2", err, checks.Load())
-	}
-	if got := export(t, c); got != before {
-		t.Error(firstDifference(got, before))
-	}
+	_, err := j.Undo(ctx, clustertest.Dial(t, p.Addr), entry.ID, false)
+	assert.ErrorIs(t, err, ops.ErrNoAuth, "Undo")
+	assert.Equal(t, int32(2), checks.Load(), "Undo: checks")
+	assert.Equal(t, before, export(t, c), "tree after the rejected Undo")
 }

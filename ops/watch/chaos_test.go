@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
-	"os"
 	"slices"
 	"strconv"
 	"strings"
@@ -14,23 +13,19 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/localcluster"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/watch"
 )
 
-func setting(t *testing.T, name string, usual int) int {
-	t.Helper()
-	text := os.Getenv(name)
-	if text == "" {
-		return usual
-	}
-	return check[int](t)(strconv.Atoi(text))
-}
-
-// version is one state of a znode: which of its lives, and which version in it.
+// version identifies one state of a znode. The czxid distinguishes znodes that were recreated at the same path.
 type version struct {
 	czxid int64
 	n     int32
@@ -40,27 +35,26 @@ func (v version) before(w version) bool {
 	return v.czxid < w.czxid || (v.czxid == w.czxid && v.n < w.n)
 }
 
-// made is a version and the transaction that made it.
-type made struct {
+// written is a version together with the zxid of the write that produced it.
+type written struct {
 	version
 
 	mzxid int64
 }
 
-// recorder changes a subtree and keeps what it has made. Each znode has one writer, which
-// after a write of unknown outcome looks what became of it.
+// recorder modifies a subtree and records the versions that it writes. Each znode has a single writer.
 type recorder struct {
-	t       *testing.T
-	servers string
-	left    atomic.Int64 // changes to make
-	calm    int64        // changes to make between two faults
+	t               *testing.T
+	servers         string
+	left            atomic.Int64 // changes to make
+	changesPerFault int64        // changes to make between two faults
 
-	mu   sync.Mutex
-	made map[string][]made
+	mu      sync.Mutex
+	written map[string][]written
 }
 
-// subtree is how many znodes there can be, below twenty parents.
-const subtree = 1000
+// maxZnodes is the maximum size of the subtree, including its twenty parent znodes.
+const maxZnodes = 1000
 
 func path(i int) string {
 	if i < 20 {
@@ -69,16 +63,16 @@ func path(i int) string {
 	return fmt.Sprintf("/t/%d/%d", i%20, i)
 }
 
-func (r *recorder) note(path string, s ops.Stat) {
+func (r *recorder) record(path string, s ops.Stat) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	m := made{version{s.Czxid, s.Version}, s.Mzxid}
-	if all := r.made[path]; len(all) == 0 || all[len(all)-1].before(m.version) {
-		r.made[path] = append(all, m)
+	m := written{version{s.Czxid, s.Version}, s.Mzxid}
+	if all := r.written[path]; len(all) == 0 || all[len(all)-1].before(m.version) {
+		r.written[path] = append(all, m)
 	}
 }
 
-// write makes changes to every writers-th znode until there are enough.
+// write makes random changes to this writer's share of the znodes until r.left reaches zero.
 func (r *recorder) write(ctx context.Context, first, writers int, rng *rand.Rand) error {
 	c, err := r.dial(ctx)
 	if err != nil {
@@ -86,13 +80,13 @@ func (r *recorder) write(ctx context.Context, first, writers int, rng *rand.Rand
 	}
 	defer func() { _ = c.Close() }()
 	for r.left.Add(-1) >= 0 {
-		p := path(first + writers*rng.IntN(subtree/writers))
+		p := path(first + writers*rng.IntN(maxZnodes/writers))
 		for {
 			err := r.change(ctx, c, p, rng)
 			if err == nil {
 				break
 			}
-			if c.Err() != nil { // the session has expired: a machine may be that busy
+			if c.Err() != nil { // the session can expire on a busy machine
 				next, err := r.dial(ctx)
 				if err != nil {
 					return err
@@ -110,12 +104,12 @@ func (r *recorder) write(ctx context.Context, first, writers int, rng *rand.Rand
 }
 
 func (r *recorder) dial(ctx context.Context) (*ops.Conn, error) {
-	return ops.Dial(ctx, ops.Config{Servers: strings.Split(r.servers, ","), SessionTimeout: 30 * time.Second, ConnectTimeout: patience})
+	return ops.Dial(ctx, ops.Config{Servers: strings.Split(r.servers, ","), SessionTimeout: testwait.SessionTimeout, ConnectTimeout: testwait.Timeout})
 }
 
-// change changes a znode, or makes it, or sometimes deletes it.
+// change updates or creates a znode, or occasionally deletes it.
 func (r *recorder) change(ctx context.Context, c *ops.Conn, p string, rng *rand.Rand) error {
-	if up := ops.Parent(p); up != "/t" && rng.IntN(300) == 0 { // which has the same writer
+	if up := ops.Parent(p); up != "/t" && rng.IntN(300) == 0 { // this writer also owns the parent
 		_, err := c.Remove(ctx, up, ops.RemoveOptions{Recursive: true})
 		if errors.Is(err, ops.ErrNoNode) {
 			return nil
@@ -132,29 +126,29 @@ func (r *recorder) change(ctx context.Context, c *ops.Conn, p string, rng *rand.
 	s, err := c.Set(ctx, p, []byte(strconv.Itoa(rng.Int())), ops.Any)
 	if errors.Is(err, ops.ErrNoNode) {
 		if _, err = c.Create(ctx, p, nil, ops.CreateOptions{}); errors.Is(err, ops.ErrNoNode) {
-			return r.change(ctx, c, ops.Parent(p), rng) // which has the same writer
+			return r.change(ctx, c, ops.Parent(p), rng) // this writer also owns the parent
 		}
 		if err == nil || errors.Is(err, ops.ErrNodeExists) {
-			s, err = c.Stat(ctx, p) // its only writer is here
+			s, err = c.Stat(ctx, p) // no other writer can have changed it
 		}
 	}
 	if err == nil {
-		r.note(p, s)
+		r.record(p, s)
 	}
 	return err
 }
 
-// harm kills, pauses and cuts off servers until the changes are made, and returns how often.
-func (r *recorder) harm(ctx context.Context, cluster *localcluster.Cluster, rng *rand.Rand) (int, error) {
+// injectFaults kills, pauses and partitions servers until the writers finish. It returns the number of faults.
+func (r *recorder) injectFaults(ctx context.Context, cluster *localcluster.Cluster, rng *rand.Rand) (int, error) {
 	cut := func(ctx context.Context, nodes []string) (localcluster.Status, error) {
 		return cluster.Isolate(ctx, nodes, localcluster.CutOptions{OneWay: rng.IntN(3) == 0})
 	}
 	acts := []func(context.Context, []string) (localcluster.Status, error){cluster.Kill, cluster.Pause, cut}
 	if clustertest.Engine() != "embedded" {
-		acts = acts[:2] // the links of others cannot be cut
+		acts = acts[:2] // only embedded servers can be partitioned
 	}
 	faults := 0
-	for next := r.left.Load() - r.calm; r.left.Load() > 0 && ctx.Err() == nil; time.Sleep(time.Millisecond) {
+	for next := r.left.Load() - r.changesPerFault; r.left.Load() > 0 && ctx.Err() == nil; time.Sleep(time.Millisecond) {
 		if r.left.Load() > next {
 			continue
 		}
@@ -164,17 +158,17 @@ func (r *recorder) harm(ctx context.Context, cluster *localcluster.Cluster, rng 
 		}
 		faults++
 		time.Sleep(time.Duration(rng.IntN(600)) * time.Millisecond)
-		if err := mend(ctx, cluster); err != nil {
+		if err := restoreCluster(ctx, cluster); err != nil {
 			return faults, err
 		}
-		next = r.left.Load() - r.calm
+		next = r.left.Load() - r.changesPerFault
 	}
 	return faults, nil
 }
 
-// mend has all servers run and reach each other. On a busy machine that may take longer than
-// the launcher waits.
-func mend(ctx context.Context, cluster *localcluster.Cluster) error {
+// restoreCluster resumes, restarts and reconnects all servers. It keeps trying, because a start can time out on a
+// busy machine.
+func restoreCluster(ctx context.Context, cluster *localcluster.Cluster) error {
 	for end := time.Now().Add(5 * time.Minute); ; {
 		_, err := cluster.Resume(ctx, []string{"all"})
 		if err == nil {
@@ -189,33 +183,32 @@ func mend(ctx context.Context, cluster *localcluster.Cluster) error {
 	}
 }
 
-// TestTailUnderChaos changes a subtree of a thousand znodes while servers are killed,
-// paused and cut off, and while the watch is moved between them and is slow at times.
-// In the end its mirror is the tree, no version was told after a later one, and every
-// version that was not told lies in a gap that was reported or before an event that says
-// so. WATCH_CHANGES and WATCH_SEED make it longer and another.
+// TestTailUnderChaos modifies a thousand znodes while servers are killed, paused and partitioned, and while the
+// watcher reconnects and stalls. The watcher's cache must end up equal to the tree, and versions must be reported
+// in order. Every skipped version must be covered by a gap event or a coalesced event. WATCH_CHANGES sets the
+// number of changes, and WATCH_SEED the random seed.
 func TestTailUnderChaos(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SlowOnApache(t)
 	t.Parallel()
 	usual := 2000
 	if clustertest.Engine() != "embedded" {
-		usual = 500 // its servers take seconds to come back
+		usual = 500 // Apache servers take seconds to restart
 	}
-	changes, seed := setting(t, "WATCH_CHANGES", usual), uint64(setting(t, "WATCH_SEED", 1))
+	changes, seed := clustertest.EnvInt(t, "WATCH_CHANGES", usual), uint64(clustertest.EnvInt(t, "WATCH_SEED", 1))
 	t.Logf("%d changes, seed %d", changes, seed)
 	cluster, servers := clustertest.Cluster(t, 3)
 	c := dial(t, servers)
-	check[string](t)(c.Create(t.Context(), "/t", nil, ops.CreateOptions{}))
-	r := &recorder{t: t, servers: servers, made: make(map[string][]made)}
+	must.Get(c.Create(t.Context(), "/t", nil, ops.CreateOptions{}))(t)
+	r := &recorder{t: t, servers: servers, written: make(map[string][]written)}
 	r.left.Store(int64(changes))
-	r.calm = int64(max(200, changes/100))
+	r.changesPerFault = int64(max(200, changes/100))
 	s := open(t, servers, watch.Options{Paths: []string{"/t"}, Recursive: true})
 
 	ctx, cancel := context.WithCancelCause(t.Context())
 	defer cancel(nil)
 	var wg, writers sync.WaitGroup
-	const parties = 10 // a divisor of the number of parents: a parent has the writer of its children
+	const parties = 10 // divides the number of parents, so that a parent and its children share a writer
 	for i := range parties {
 		writers.Go(func() {
 			if err := r.write(ctx, i, parties, rand.New(rand.NewPCG(seed, uint64(i)))); err != nil {
@@ -226,7 +219,7 @@ func TestTailUnderChaos(t *testing.T) {
 	faults := 0
 	wg.Go(func() {
 		var err error
-		if faults, err = r.harm(ctx, cluster, rand.New(rand.NewPCG(seed, 100))); err != nil {
+		if faults, err = r.injectFaults(ctx, cluster, rand.New(rand.NewPCG(seed, 100))); err != nil {
 			cancel(fmt.Errorf("faults: %w", err))
 		}
 		writers.Wait()
@@ -236,7 +229,7 @@ func TestTailUnderChaos(t *testing.T) {
 			return
 		}
 		defer func() { _ = c.Close() }()
-		// The last change tells the watch that it has seen all.
+		// Creating /t/end signals that there are no more changes.
 		for {
 			_, err := c.Create(ctx, "/t/end", nil, ops.CreateOptions{})
 			if err == nil || errors.Is(err, ops.ErrNodeExists) {
@@ -254,7 +247,7 @@ func TestTailUnderChaos(t *testing.T) {
 	for ended := false; !ended; {
 		events, err := s.Next(ctx)
 		if err != nil {
-			t.Fatalf("%v: %v", err, context.Cause(ctx))
+			t.Fatalf("Next: %v (cause: %v)", err, context.Cause(ctx))
 		}
 		for _, e := range events {
 			ended = ended || (e.Kind == watch.Created && e.Path == "/t/end")
@@ -269,17 +262,15 @@ func TestTailUnderChaos(t *testing.T) {
 		}
 	}
 	wg.Wait()
-	r.compare(dial(t, servers), s)
-	r.examine(log, faults, moves)
+	r.checkCache(dial(t, servers), s)
+	r.checkEvents(log, faults, moves)
 }
 
-// compare holds the mirror against the tree.
-func (r *recorder) compare(c *ops.Conn, s *subject) {
+// checkCache checks that the watcher's cache matches the tree on the servers.
+func (r *recorder) checkCache(c *ops.Conn, s *testWatcher) {
 	r.t.Helper()
-	if err := c.Sync(r.t.Context(), "/t"); err != nil {
-		r.t.Fatal(err)
-	}
-	top := check[*ops.Entry](r.t)(c.Walk(r.t.Context(), "/t", ops.WalkOptions{Stat: true}))
+	require.NoError(r.t, c.Sync(r.t.Context(), "/t"))
+	top := must.Get(c.Walk(r.t.Context(), "/t", ops.WalkOptions{Stat: true}))(r.t)
 	tree := map[string]ops.Stat{"/t": *top.Stat}
 	for _, e := range top.Flat() {
 		tree[e.Path] = *e.Stat
@@ -288,17 +279,17 @@ func (r *recorder) compare(c *ops.Conn, s *subject) {
 	for z := range s.All() {
 		n++
 		is, ok := tree[z.Path]
-		if !ok || is.Mzxid != z.Stat.Mzxid || is.Czxid != z.Stat.Czxid || is.Version != z.Stat.Version || is.NumChildren != z.Stat.NumChildren {
-			r.t.Errorf("%s is %+v in the mirror, %+v in the tree", z.Path, z.Stat, is)
-		}
+		assert.True(r.t, ok, "cached znode %s must match the server", z.Path)
+		assert.Equal(r.t, z.Stat.Mzxid, is.Mzxid, "cached znode %s must match the server: Mzxid", z.Path)
+		assert.Equal(r.t, z.Stat.Czxid, is.Czxid, "cached znode %s must match the server: Czxid", z.Path)
+		assert.Equal(r.t, z.Stat.Version, is.Version, "cached znode %s must match the server: Version", z.Path)
+		assert.Equal(r.t, z.Stat.NumChildren, is.NumChildren, "cached znode %s must match the server: NumChildren", z.Path)
 	}
-	if n != len(tree) {
-		r.t.Errorf("%d znodes in the mirror, %d in the tree", n, len(tree))
-	}
+	assert.Equal(r.t, len(tree), n, "number of cached znodes")
 }
 
-// examine checks what was told against what was made.
-func (r *recorder) examine(log []watch.Event, faults, moves int) {
+// checkEvents checks the reported events against the recorded writes.
+func (r *recorder) checkEvents(log []watch.Event, faults, moves int) {
 	byPath := make(map[string][]watch.Event)
 	var gaps []watch.Event
 	synthetic := 0
@@ -320,7 +311,7 @@ func (r *recorder) examine(log []watch.Event, faults, moves int) {
 		}
 		return false
 	}
-	all, told, skips := 0, 0, 0
+	all, reported, skips := 0, 0, 0
 	for p, events := range byPath {
 		var last version
 		for _, e := range events {
@@ -332,28 +323,28 @@ func (r *recorder) examine(log []watch.Event, faults, moves int) {
 			}
 			now := version{e.Stat.Czxid, e.Stat.Version}
 			if !last.before(now) {
-				r.t.Errorf("%s: version %v was told after %v:\n%s", p, now, last, story(log, p))
+				r.t.Errorf("%s: version %v was reported after %v, want increasing versions:\n%s", p, now, last, eventHistory(log, p))
 			}
 			last = now
 		}
 	}
-	for p, versions := range r.made {
+	for p, versions := range r.written {
 		for _, m := range versions {
 			all++
-			switch seen, marked := find(byPath[p], m.version); {
+			switch seen, marked := findVersion(byPath[p], m.version); {
 			case seen:
-				told++
-			case !marked && !inGap(m.mzxid) && !listed(byPath[ops.Parent(p)], m.mzxid):
-				r.t.Errorf("%s: version %+v was neither told nor admitted to be missing", p, m)
+				reported++
+			case !marked && !inGap(m.mzxid) && !hasCoalescedChildEvent(byPath[ops.Parent(p)], m.mzxid):
+				r.t.Errorf("%s: version %+v was skipped silently, want an event, a gap or a coalesced event", p, m)
 			}
 		}
 	}
-	r.t.Logf("%d versions made, %d events, %d of them synthetic, %d gaps, %d versions told, %d events that skip; %d faults, %d moves",
-		all, len(log), synthetic, len(gaps), told, skips, faults, moves)
+	r.t.Logf("%d versions written, %d events (%d synthetic), %d gaps, %d versions reported, %d coalesced events, %d faults, %d reconnects",
+		all, len(log), synthetic, len(gaps), reported, skips, faults, moves)
 }
 
-// story returns the gaps, and the events of a znode and its parent.
-func story(log []watch.Event, path string) string {
+// eventHistory formats all gap events and the events of a znode and its parent, for a failure message.
+func eventHistory(log []watch.Event, path string) string {
 	var lines strings.Builder
 	for i, e := range log {
 		if e.Kind == watch.Gap || e.Path == path || e.Path == ops.Parent(path) {
@@ -363,21 +354,21 @@ func story(log []watch.Event, path string) string {
 	return lines.String()
 }
 
-// listed reports whether the events of a parent say that steps are missing in its list of
-// children. That is where servers without addWatch show a znode that was gone at once.
-func listed(events []watch.Event, zxid int64) bool {
+// hasCoalescedChildEvent reports whether a parent has a coalesced child event at or after zxid. On servers without
+// persistent watches, that is the only trace of a short-lived child.
+func hasCoalescedChildEvent(events []watch.Event, zxid int64) bool {
 	return slices.ContainsFunc(events, func(e watch.Event) bool { return e.Kind == watch.Children && e.Coalesced && e.Zxid >= zxid })
 }
 
-// find looks for a version among the events of its znode: was it told, or does an event
-// between those around it say that steps are missing?
-func find(events []watch.Event, v version) (told, marked bool) {
+// findVersion searches a znode's events for v. It returns whether v was reported, and otherwise whether a coalesced
+// event covers it.
+func findVersion(events []watch.Event, v version) (reported, marked bool) {
 	for _, e := range events {
 		at := version{e.Stat.Czxid, e.Stat.Version}
 		switch {
 		case at == v && (e.Kind == watch.Created || e.Kind == watch.Changed):
 			return true, false
-		case e.Stat.Czxid == 0, e.Kind == watch.Deleted: // it tells of what was seen before, or of what never was
+		case e.Stat.Czxid == 0, e.Kind == watch.Deleted: // such an event has an old Stat or none
 			marked = marked || e.Coalesced
 		case at.before(v):
 			marked = false

@@ -4,15 +4,16 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/zooctl/zooctl/ops"
 )
 
-// opposites are operators of which exactly one holds, whatever is compared. Longer ones come first.
+// opposites pairs each operator with its negation. Longer operators come first, for prefix matching.
 var opposites = []struct{ op, other string }{{"!=", "="}, {"<=", ">"}, {">=", "<"}, {"=", "!="}, {"<", ">="}, {">", "<="}}
 
-// FuzzParseCondition checks that every condition can be judged, and that the opposite of a
-// condition holds exactly where the condition does not. A text is neither less than a number nor
-// greater.
+// FuzzParseCondition checks that exactly one of a condition and its negation holds. The exception is a numeric
+// comparison with a non-numeric value, where both are false.
 func FuzzParseCondition(f *testing.F) {
 	for _, seed := range []string{"value=ready", "value~^a+$", "version>=3", "size<10", "children != 0", "event=deleted", "path~(", "!=", "value=a=b", "value=!=", "value<1", "size<9999999999999999999"} {
 		f.Add(seed, []byte("ready"))
@@ -22,9 +23,7 @@ func FuzzParseCondition(f *testing.F) {
 		if err != nil {
 			return
 		}
-		if c.String() != text {
-			t.Errorf("%q is written %q", text, c)
-		}
+		assert.Equal(t, text, c.String(), "String of the parsed condition")
 		events := []Event{
 			{Kind: Changed, Path: "/a", Stat: ops.Stat{Version: 3, DataLength: int32(len(data)), NumChildren: 1}, Data: data},
 			{Kind: Deleted, Path: "/a", Before: data},
@@ -37,12 +36,12 @@ func FuzzParseCondition(f *testing.F) {
 			}
 			other, err := ParseCondition(text[:at] + o.other + operand)
 			if err != nil {
-				break // "=" takes any text, "<" and "<=" a number
+				break // the opposite operator may not accept this operand
 			}
 			for _, e := range events {
 				holds, otherHolds := c.Of(e), other.Of(e)
 				if (holds && otherHolds) || (!holds && !otherHolds && !strings.ContainsAny(o.op, "<>")) {
-					t.Errorf("%q and %q: both are %v of %q", c, other, holds, data)
+					t.Errorf("%q and %q are both %v for %q, want opposite results", c, other, holds, data)
 				}
 			}
 			break

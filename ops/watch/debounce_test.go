@@ -6,12 +6,17 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/zooctl/zooctl/internal/testutil/must"
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/watch"
 )
 
-func TestMergeKeepsTheLastWordOnEachZnode(t *testing.T) {
+func TestMergeDropsSupersededEvents(t *testing.T) {
 	got := ""
 	for _, e := range watch.Merge([]watch.Event{
 		{Kind: watch.Created, Path: "/a"}, {Kind: watch.Changed, Path: "/a", Before: []byte("1")}, {Kind: watch.Changed, Path: "/b"},
@@ -20,62 +25,49 @@ func TestMergeKeepsTheLastWordOnEachZnode(t *testing.T) {
 	}) {
 		got += fmt.Sprintf("%s %s %s%v%v %v; ", e.Kind, e.Path, e.Before, e.Added, e.Removed, e.Coalesced)
 	}
-	if want := "created /a [][] false; changed /a 1[][] true; deleted /b [][] true; created /b [][] false; children /a [y][x] true; "; got != want {
-		t.Errorf("%s\nwant %s", got, want)
-	}
+	want := "created /a [][] false; changed /a 1[][] true; deleted /b [][] true; created /b [][] false; children /a [y][x] true; "
+	assert.Equal(t, want, got, "merged events")
 }
 
-func TestSettleHoldsChangesUntilThereIsQuiet(t *testing.T) {
+func TestSettleDelaysEventsUntilChangesStop(t *testing.T) {
 	t.Parallel()
 	server := clustertest.Start(t, 1)
 	c := clustertest.Dial(t, server)
 	dial := func(ctx context.Context, seen int64) (*ops.Conn, error) {
-		return ops.Dial(ctx, ops.Config{Servers: []string{server}, Seen: seen, ConnectTimeout: clustertest.Patience})
+		return ops.Dial(ctx, ops.Config{Servers: []string{server}, SessionTimeout: testwait.SessionTimeout, Seen: seen, ConnectTimeout: testwait.Timeout})
 	}
 	for settle, wantHeld := range map[time.Duration]bool{time.Hour: true, time.Millisecond: false} {
 		path := fmt.Sprint("/", settle)
 		w, err := watch.Open(t.Context(), dial, watch.Options{Paths: []string{path}, Settle: settle})
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		defer w.Close()
-		if _, err := c.Create(t.Context(), path, nil, ops.CreateOptions{}); err != nil {
-			t.Fatal(err)
-		}
+		must.Get(c.Create(t.Context(), path, nil, ops.CreateOptions{}))(t)
 		var events []watch.Event
-		clustertest.Until(t, "the change is held or reported", func() bool {
+		testwait.Until(t, "the change is held or reported", func() bool {
 			ctx, cancel := context.WithTimeout(t.Context(), 100*time.Millisecond)
 			defer cancel()
 			events, _ = w.Next(ctx)
 			return len(events) > 0 || (wantHeld && len(w.State().Rest) > 0)
 		})
-		if held := len(events) == 0; held != wantHeld {
-			t.Errorf("settle %v: %v", settle, events)
-		}
+		assert.Equal(t, wantHeld, len(events) == 0, "whether Settle=%v delays the event; got %v", settle, events)
 	}
 }
 
-func TestSettleHidesNothingFromTheLimits(t *testing.T) {
+func TestFollowDeliversDebouncedEventsWhenItStops(t *testing.T) {
 	t.Parallel()
 	server := clustertest.Start(t, 1)
 	c := clustertest.Dial(t, server)
 	dial := func(ctx context.Context, seen int64) (*ops.Conn, error) {
-		return ops.Dial(ctx, ops.Config{Servers: []string{server}, Seen: seen, ConnectTimeout: clustertest.Patience})
+		return ops.Dial(ctx, ops.Config{Servers: []string{server}, SessionTimeout: testwait.SessionTimeout, Seen: seen, ConnectTimeout: testwait.Timeout})
 	}
 	ready, err := watch.ParseCondition("value=ready")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	for path, limits := range map[string]watch.Limits{"/until": {Until: &ready}, "/for": {For: time.Nanosecond}} {
 		w, err := watch.Open(t.Context(), dial, watch.Options{Paths: []string{path}, Values: true, Settle: time.Hour})
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		defer w.Close()
-		if _, err := c.Create(t.Context(), path, []byte("ready"), ops.CreateOptions{}); err != nil {
-			t.Fatal(err)
-		}
-		clustertest.Until(t, "the change is held", func() bool {
+		must.Get(c.Create(t.Context(), path, []byte("ready"), ops.CreateOptions{}))(t)
+		testwait.Until(t, "the change is held", func() bool {
 			if limits.For == 0 {
 				return true
 			}
@@ -84,16 +76,14 @@ func TestSettleHidesNothingFromTheLimits(t *testing.T) {
 			_, _ = w.Next(ctx)
 			return len(w.State().Rest) > 0
 		})
-		ctx, cancel := context.WithTimeout(t.Context(), clustertest.Patience)
+		ctx, cancel := context.WithTimeout(t.Context(), testwait.Timeout)
 		defer cancel()
 		var all []watch.Event
 		for events, err := range w.Follow(ctx, limits) {
-			if all = append(all, events...); err != nil {
-				t.Error(path, err)
-			}
+			all = append(all, events...)
+			assert.NoError(t, err, "Follow %s", path)
 		}
-		if len(all) != 1 || all[0].Kind != watch.Created {
-			t.Errorf("%s: %v", path, all)
-		}
+		require.Len(t, all, 1, "events for %s", path)
+		assert.Equal(t, watch.Created, all[0].Kind, "events for %s: Kind", path)
 	}
 }

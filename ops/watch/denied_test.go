@@ -4,6 +4,10 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
@@ -11,121 +15,107 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// permit sets the permissions of world:anyone on a znode.
-func permit(t testing.TB, servers, path string, perms wire.Perm) {
+// setPermissions sets the permissions of world:anyone on a znode.
+func setPermissions(t testing.TB, servers, path string, perms wire.Perm) {
 	t.Helper()
-	check[ops.Stat](t)(dial(t, servers).SetACL(t.Context(), path, []wire.ACL{{Perms: perms, Scheme: "world", ID: "anyone"}}, ops.Any))
+	must.Get(dial(t, servers).SetACL(t.Context(), path, []wire.ACL{{Perms: perms, Scheme: "world", ID: "anyone"}}, ops.Any))(t)
 	catchUp(t, servers)
 }
 
 const unreadable = wire.PermAll &^ wire.PermRead
 
-// until waits for an event, and returns it with all that were told before.
-func (s *subject) until(kind watch.Kind, path string) (e watch.Event, before []string) {
+// waitFor waits for an event of the given kind and path. It also returns descriptions of the preceding events.
+func (s *testWatcher) waitFor(kind watch.Kind, path string) (e watch.Event, before []string) {
 	s.t.Helper()
 	for {
 		events, err := s.Next(s.ctx)
-		if err != nil {
-			s.t.Fatalf("%v after %q, waiting for %s %s", err, before, kind, path)
-		}
+		require.NoError(s.t, err, "waiting for %s %s after %q", kind, path, before)
 		for _, e := range events {
 			if e.Kind == kind && e.Path == path {
 				return e, before
 			}
-			before = append(before, told(e))
+			before = append(before, describe(e))
 		}
 	}
 }
 
-// TestDeletedWhileUnreadable deletes znodes that the watcher may not read any more. The
-// servers send no event for them.
-func TestDeletedWhileUnreadable(t *testing.T) {
+// The servers send no event when an unreadable znode is deleted, so the watcher has to poll.
+func TestWatchDetectsDeletionOfUnreadableZnode(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	servers := clustertest.Start(t, 3)
 	c, ctx := dial(t, servers), t.Context()
 	for _, p := range []string{"/app", "/app/secret", "/app/secret/below"} {
-		check[string](t)(c.Create(ctx, p, []byte("1"), ops.CreateOptions{}))
+		must.Get(c.Create(ctx, p, []byte("1"), ops.CreateOptions{}))(t)
 	}
 	for _, opts := range []watch.Options{{Paths: []string{"/app"}, Recursive: true, Values: true}, {Paths: []string{"/app/secret/below"}}} {
 		s := open(t, servers, opts)
-		permit(t, servers, "/app/secret/below", unreadable)
-		if err := c.Delete(ctx, "/app/secret/below", ops.Any); err != nil {
-			t.Fatal(err)
-		}
-		e, _ := s.until(watch.Deleted, "/app/secret/below")
-		if !e.Synthetic || !e.Coalesced || e.Stat.DataLength != 1 {
-			t.Errorf("%+v", e)
-		}
-		if _, ok := s.Get("/app/secret/below"); ok {
-			t.Error("the watcher still has the znode")
-		}
-		check[string](t)(c.Create(ctx, "/app/secret/below", []byte("1"), ops.CreateOptions{}))
+		setPermissions(t, servers, "/app/secret/below", unreadable)
+		require.NoError(t, c.Delete(ctx, "/app/secret/below", ops.Any))
+		e, _ := s.waitFor(watch.Deleted, "/app/secret/below")
+		assert.True(t, e.Synthetic, "deletion event: Synthetic")
+		assert.True(t, e.Coalesced, "deletion event: Coalesced")
+		assert.Equal(t, int32(1), e.Stat.DataLength, "deletion event: DataLength")
+		_, ok := s.Get("/app/secret/below")
+		assert.False(t, ok, "whether the deleted znode is still cached")
+		must.Get(c.Create(ctx, "/app/secret/below", []byte("1"), ops.CreateOptions{}))(t)
 	}
 }
 
-// TestUnreadableAppearsAndOpens creates an unreadable subtree, and then makes it readable.
-func TestUnreadableAppearsAndOpens(t *testing.T) {
+// TestWatchReportsSubtreeThatBecomesReadable creates an unreadable subtree, and then grants READ permission on it.
+func TestWatchReportsSubtreeThatBecomesReadable(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	servers := clustertest.Start(t, 3)
 	c, ctx := dial(t, servers), t.Context()
-	check[string](t)(c.Create(ctx, "/app", nil, ops.CreateOptions{}))
+	must.Get(c.Create(ctx, "/app", nil, ops.CreateOptions{}))(t)
 	s := open(t, servers, watch.Options{Paths: []string{"/app"}, Recursive: true, Values: true})
 	hidden := []wire.ACL{{Perms: unreadable, Scheme: "world", ID: "anyone"}}
 	for _, p := range []string{"/app/a", "/app/a/b", "/app/a/b/c"} {
-		check[string](t)(c.Create(ctx, p, []byte(p), ops.CreateOptions{ACL: hidden}))
+		must.Get(c.Create(ctx, p, []byte(p), ops.CreateOptions{ACL: hidden}))(t)
 	}
-	s.until(watch.Denied, "/app/a")
-	if got := slices.Collect(s.Denied()); !slices.Equal(got, []string{"/app/a"}) {
-		t.Errorf("denied: %q", got)
-	}
+	s.waitFor(watch.Denied, "/app/a")
+	assert.Equal(t, []string{"/app/a"}, slices.Collect(s.Denied()), "unreadable znodes")
 	for _, p := range []string{"/app/a/b/c", "/app/a/b", "/app/a"} {
-		permit(t, servers, p, wire.PermAll)
+		setPermissions(t, servers, p, wire.PermAll)
 	}
-	if e, _ := s.until(watch.Created, "/app/a/b/c"); string(e.Data) != "/app/a/b/c" {
-		t.Errorf("%+v", e)
-	}
-	if got := slices.Collect(s.Denied()); len(got) > 0 {
-		t.Errorf("denied: %q", got)
-	}
+	e, _ := s.waitFor(watch.Created, "/app/a/b/c")
+	assert.Equal(t, "/app/a/b/c", string(e.Data), "value in the creation event")
+	assert.Empty(t, slices.Collect(s.Denied()), "unreadable znodes after READ was granted")
 }
 
-// TestChangedWhileUnreadable changes a znode while it may not be read. When it may be read
-// again, the watcher tells its last state.
-func TestChangedWhileUnreadable(t *testing.T) {
+// When a znode becomes readable again, the watcher must report its latest value.
+func TestWatchReportsChangeMadeWhileUnreadable(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	servers := clustertest.Start(t, 3)
 	c, ctx := dial(t, servers), t.Context()
-	check[string](t)(c.Create(ctx, "/app/a", []byte("old"), ops.CreateOptions{Parents: true}))
+	must.Get(c.Create(ctx, "/app/a", []byte("old"), ops.CreateOptions{Parents: true}))(t)
 	s := open(t, servers, watch.Options{Paths: []string{"/app"}, Recursive: true, Values: true})
-	permit(t, servers, "/app/a", unreadable)
-	check[ops.Stat](t)(c.Set(ctx, "/app/a", []byte("new"), ops.Any))
-	permit(t, servers, "/app/a", wire.PermAll)
-	if e, _ := s.until(watch.Changed, "/app/a"); string(e.Data) != "new" || string(e.Before) != "old" {
-		t.Errorf("%+v", e)
-	}
+	setPermissions(t, servers, "/app/a", unreadable)
+	must.Get(c.Set(ctx, "/app/a", []byte("new"), ops.Any))(t)
+	setPermissions(t, servers, "/app/a", wire.PermAll)
+	e, _ := s.waitFor(watch.Changed, "/app/a")
+	assert.Equal(t, "new", string(e.Data), "change event: Data")
+	assert.Equal(t, "old", string(e.Before), "change event: Before")
 }
 
-// TestBelowUnreadable takes away the permission to list a znode whose child is watched, too.
-// The child can be read as before, so it is not told as deleted.
-func TestBelowUnreadable(t *testing.T) {
+// The parent can no longer be listed, but its child is still readable and must not be reported as deleted.
+func TestWatchKeepsChildOfUnreadableParent(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	servers := clustertest.Start(t, 3)
 	c, ctx := dial(t, servers), t.Context()
-	check[string](t)(c.Create(ctx, "/app/sub/x", []byte("1"), ops.CreateOptions{Parents: true}))
+	must.Get(c.Create(ctx, "/app/sub/x", []byte("1"), ops.CreateOptions{Parents: true}))(t)
 	s := open(t, servers, watch.Options{Paths: []string{"/app"}, Recursive: true, Values: true})
-	permit(t, servers, "/app/sub", unreadable)
+	setPermissions(t, servers, "/app/sub", unreadable)
 	s.conn.Cut()
-	check[ops.Stat](t)(c.Set(ctx, "/app/sub/x", []byte("2"), ops.Any))
+	must.Get(c.Set(ctx, "/app/sub/x", []byte("2"), ops.Any))(t)
 	catchUp(t, servers)
-	if _, before := s.until(watch.Changed, "/app/sub/x"); slices.ContainsFunc(before, func(e string) bool { return e == "deleted /app/sub/x synthetic" }) {
-		t.Errorf("told before: %q", before)
-	}
-	if z, ok := s.Get("/app/sub/x"); !ok || string(z.Data) != "2" {
-		t.Errorf("%+v, %v", z, ok)
-	}
-	permit(t, servers, "/app/sub", wire.PermAll)
+	_, before := s.waitFor(watch.Changed, "/app/sub/x")
+	assert.NotContains(t, before, "deleted /app/sub/x synthetic", "events before the change")
+	z, ok := s.Get("/app/sub/x")
+	assert.True(t, ok, "Get /app/sub/x")
+	assert.Equal(t, "2", string(z.Data), "Get /app/sub/x: Data")
+	setPermissions(t, servers, "/app/sub", wire.PermAll)
 }

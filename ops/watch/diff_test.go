@@ -1,11 +1,12 @@
 package watch
 
 import (
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/stretchr/testify/assert"
 
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/ops"
@@ -30,9 +31,7 @@ func TestDiff(t *testing.T) {
 		if c.want == "" {
 			want = nil
 		}
-		if !slices.Equal(got, want) {
-			t.Errorf("%.40q to %.40q: %.200q, want %.200q", c.before, c.after, got, want)
-		}
+		assert.Equal(t, want, got, "Diff, %.40q to %.40q", c.before, c.after)
 	}
 }
 
@@ -44,14 +43,13 @@ func TestConditions(t *testing.T) {
 		"children<=3": true, "children<3": false, "size=2": true, "value~^o": true, "value!=": true, "value>1": false,
 	} {
 		c, err := ParseCondition(text)
-		if err != nil || c.Of(e) != want || c.String() != text {
-			t.Errorf("%s: %v, %v", text, !want, err)
-		}
+		assert.NoError(t, err, "ParseCondition, %s", text)
+		assert.Equal(t, want, c.Of(e), "ParseCondition, %s", text)
+		assert.Equal(t, text, c.String(), "ParseCondition, %s", text)
 	}
 	for _, text := range []string{"", "value", "colour=red", "version>many", "value~(", "value!x"} {
-		if _, err := ParseCondition(text); !errors.Is(err, ErrCondition) {
-			t.Errorf("%q: %v", text, err)
-		}
+		_, err := ParseCondition(text)
+		assert.ErrorIs(t, err, ErrCondition, "ParseCondition(%q)", text)
 	}
 }
 
@@ -72,8 +70,6 @@ func TestDiffOfLongValuesShowsOnlyChangedLines(t *testing.T) {
 			}
 			after = append(after, line...)
 		}
-		if got := len(Diff(before, after)); got != want {
-			t.Errorf("%+v: %d lines, want %d", c, got, want)
-		}
+		assert.Equal(t, want, len(Diff(before, after)), "Diff, %+v", c)
 	}
 }

@@ -26,7 +26,7 @@ func followWhileLocked(ctx context.Context, cfg ops.Config, apply func(watch.Eve
 	opts := watch.Options{Paths: []string{"/cfg"}, Recursive: true, Values: true, Initial: true}
 	for e, err := range watch.Changes(held.Context(ctx), cfg, opts) {
 		if err != nil {
-			return err // why the lock was lost, or why ctx has ended
+			return err // the lock was lost, or ctx was cancelled
 		}
 		apply(e)
 	}

@@ -1,16 +1,16 @@
 package watch
 
-import "testing"
+import (
+	"testing"
 
-func TestAPatternMatchesTheZnodeOfItsOwnName(t *testing.T) {
+	"github.com/stretchr/testify/assert"
+)
+
+func TestPatternWithGlobCharactersMatchesLiteralName(t *testing.T) {
 	for _, name := range []string{"/s/[::1]:8080", "/job[1]", `/a\b/c`} {
 		p := newPatternState(name)
-		if p.describeUnmet(false) == "" {
-			t.Errorf("%s: the wait ends before the znode exists", name)
-		}
+		assert.NotEmpty(t, p.describeUnmet(false), "unmet condition before %s exists", name)
 		p.update(name, &Znode{Path: name}, nil)
-		if missing := p.describeUnmet(false); missing != "" {
-			t.Errorf("%s exists, but: %s", name, missing)
-		}
+		assert.Empty(t, p.describeUnmet(false), "unmet condition after %s was created", name)
 	}
 }

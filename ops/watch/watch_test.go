@@ -7,43 +7,42 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/watch"
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// Short names for what every test here uses.
-const patience = clustertest.Patience
-
 var dial = clustertest.Dial
 
-// subject is a Watcher, and the session that it has at the moment.
-type subject struct {
+// testWatcher wraps a Watcher and exposes its current session.
+type testWatcher struct {
 	*watch.Watcher
 
 	t    testing.TB
 	ctx  context.Context
 	conn *ops.Conn
-	seen int64 // the transaction that the servers of conn had to have
+	seen int64 // the minimum zxid that the Watcher requested for conn
 }
 
-func open(t testing.TB, servers string, opts watch.Options) *subject {
+func open(t testing.TB, servers string, opts watch.Options) *testWatcher {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), patience)
-	s := &subject{t: t, ctx: ctx}
+	ctx, cancel := context.WithTimeout(t.Context(), testwait.Timeout)
+	s := &testWatcher{t: t, ctx: ctx}
 	dial := func(ctx context.Context, seen int64) (*ops.Conn, error) {
-		c, err := ops.Dial(ctx, ops.Config{Servers: strings.Split(servers, ","), SessionTimeout: 30 * time.Second, Seen: seen})
+		c, err := ops.Dial(ctx, ops.Config{Servers: strings.Split(servers, ","), ConnectTimeout: testwait.Timeout, SessionTimeout: testwait.SessionTimeout, Seen: seen})
 		s.conn, s.seen = c, seen
 		return c, err
 	}
 	w, err := watch.Open(ctx, dial, opts)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	t.Cleanup(func() {
 		w.Close()
 		cancel()
@@ -52,8 +51,8 @@ func open(t testing.TB, servers string, opts watch.Options) *subject {
 	return s
 }
 
-// told describes an event in a word or two.
-func told(e watch.Event) string {
+// describe formats an event's kind, path and flags.
+func describe(e watch.Event) string {
 	s := string(e.Kind) + " " + e.Path
 	for _, mark := range []struct {
 		is   bool
@@ -66,50 +65,34 @@ func told(e watch.Event) string {
 	return s
 }
 
-// expectAny waits for a number of events of any kind but a change of children.
-func (s *subject) expectAny(n int) (events []watch.Event) {
+// expectAny waits for at least n events, ignoring child list events.
+func (s *testWatcher) expectAny(n int) (events []watch.Event) {
 	s.t.Helper()
 	for len(events) < n {
 		next, err := s.Next(s.ctx)
-		if err != nil {
-			s.t.Fatalf("%v after %+v", err, events)
-		}
+		require.NoError(s.t, err, "Next after the events %+v", events)
 		events = append(events, slices.DeleteFunc(next, func(e watch.Event) bool { return e.Kind == watch.Children })...)
 	}
 	return events
 }
 
-// expect waits for events, and for no others between them.
-func (s *subject) expect(want ...string) (events []watch.Event) {
+// expect checks that the next events are exactly those in want, and returns them.
+func (s *testWatcher) expect(want ...string) (events []watch.Event) {
 	s.t.Helper()
 	var got []string
 	for len(got) < len(want) {
 		next, err := s.Next(s.ctx)
-		if err != nil {
-			s.t.Fatalf("%v after %q, want %q", err, got, want)
-		}
+		require.NoError(s.t, err, "Next after the events %q, want %q", got, want)
 		for _, e := range next {
-			got = append(got, told(e))
+			got = append(got, describe(e))
 		}
 		events = append(events, next...)
 	}
-	if !slices.Equal(got, want) {
-		s.t.Fatalf("told\n%s\nwant\n%s", strings.Join(got, "\n"), strings.Join(want, "\n"))
-	}
+	require.Equal(s.t, want, got, "events from Next")
 	return events
 }
 
-func check[T any](t testing.TB) func(v T, err error) T {
-	return func(v T, err error) T {
-		t.Helper()
-		if err != nil {
-			t.Fatal(err)
-		}
-		return v
-	}
-}
-
-// TestWatchOfTheRoot follows the root, which no transaction has created, and goes on from a State.
+// The root is a special case, because its czxid is zero. The test also resumes the watch from a saved State.
 func TestWatchOfTheRoot(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
@@ -117,7 +100,7 @@ func TestWatchOfTheRoot(t *testing.T) {
 	c, ctx := dial(t, servers), t.Context()
 	set := func(value string) {
 		t.Helper()
-		check[ops.Stat](t)(c.Set(ctx, "/", []byte(value), ops.Any))
+		must.Get(c.Set(ctx, "/", []byte(value), ops.Any))(t)
 		catchUp(t, servers)
 	}
 	for _, opts := range []watch.Options{{}, {Recursive: true}, {Recursive: true, Values: true}} {
@@ -134,243 +117,216 @@ func TestWatchOfTheRoot(t *testing.T) {
 	}
 }
 
-// TestWatchFollowsASubtree follows a subtree from before its root is made, one step at a time.
+// TestWatchFollowsASubtree starts watching before the subtree exists, and checks the event for each change.
 func TestWatchFollowsASubtree(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 3)
 	c, ctx := dial(t, servers), t.Context()
 	s := open(t, servers, watch.Options{Paths: []string{"/app"}, Recursive: true, Values: true})
-	create := func(p, v string) { check[string](t)(c.Create(ctx, p, []byte(v), ops.CreateOptions{})) }
+	create := func(p, v string) { must.Get(c.Create(ctx, p, []byte(v), ops.CreateOptions{}))(t) }
 
 	create("/apple", "")
 	create("/app", "1")
 	e := s.expect("created /app")[0]
-	if string(e.Data) != "1" || e.Stat.Version != 0 || e.Zxid != e.Stat.Czxid || e.Zxid == 0 {
-		t.Errorf("%+v", e)
-	}
+	assert.Equal(t, "1", string(e.Data), "creation event: Data")
+	assert.Zero(t, e.Stat.Version, "creation event: Version")
+	assert.Equal(t, e.Stat.Czxid, e.Zxid, "creation event: Zxid")
+	assert.NotZero(t, e.Zxid, "creation event: Zxid")
 	create("/app/a", "x")
 	s.expect("created /app/a")
 	create("/app/a/b", "y")
 	s.expect("created /app/a/b")
-	stat := check[ops.Stat](t)(c.Set(ctx, "/app/a/b", []byte("z"), ops.Any))
+	stat := must.Get(c.Set(ctx, "/app/a/b", []byte("z"), ops.Any))(t)
 	e = s.expect("changed /app/a/b")[0]
-	if string(e.Data) != "z" || string(e.Before) != "y" || e.Stat.Version != 1 || e.Zxid != stat.Mzxid {
-		t.Errorf("%+v", e)
-	}
-	if err := c.Delete(ctx, "/app/a/b", ops.Any); err != nil {
-		t.Fatal(err)
-	}
-	if e = s.expect("deleted /app/a/b")[0]; string(e.Before) != "z" {
-		t.Errorf("%+v", e)
-	}
-	var there []string
+	assert.Equal(t, "z", string(e.Data), "change event: Data")
+	assert.Equal(t, "y", string(e.Before), "change event: Before")
+	assert.Equal(t, int32(1), e.Stat.Version, "change event: Version")
+	assert.Equal(t, stat.Mzxid, e.Zxid, "change event: Zxid")
+	require.NoError(t, c.Delete(ctx, "/app/a/b", ops.Any))
+	e = s.expect("deleted /app/a/b")[0]
+	assert.Equal(t, "z", string(e.Before), "old value in the deletion event")
+	var current []string
 	for z := range s.All() {
-		there = append(there, fmt.Sprintf("%s=%s %d", z.Path, z.Data, z.Stat.NumChildren))
+		current = append(current, fmt.Sprintf("%s=%s %d", z.Path, z.Data, z.Stat.NumChildren))
 	}
-	if want := []string{"/app=1 1", "/app/a=x 0"}; !slices.Equal(there, want) {
-		t.Errorf("%q, want %q", there, want)
-	}
-	if _, err := c.Remove(ctx, "/app", ops.RemoveOptions{Recursive: true}); err != nil {
-		t.Fatal(err)
-	}
+	assert.Equal(t, []string{"/app=1 1", "/app/a=x 0"}, current, "cached znodes")
+	must.Get(c.Remove(ctx, "/app", ops.RemoveOptions{Recursive: true}))(t)
 	s.expect("deleted /app/a", "deleted /app")
 	create("/app", "2")
 	s.expect("created /app")
 }
 
-// TestWatchOfDataAndNames follows a znode without what is below it: its data, and the names there.
-func TestWatchOfDataAndNames(t *testing.T) {
+// A non-recursive watch reports changes to the znode's value and child list, but not to the children's values.
+func TestNonRecursiveWatchReportsDataAndChildList(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 3)
 	c, ctx := dial(t, servers), t.Context()
-	check[string](t)(c.Create(ctx, "/app/old", nil, ops.CreateOptions{Parents: true}))
+	must.Get(c.Create(ctx, "/app/old", nil, ops.CreateOptions{Parents: true}))(t)
 	s := open(t, servers, watch.Options{Paths: []string{"/app"}, Initial: true})
 	s.expect("created /app synthetic")
-	check[string](t)(c.Create(ctx, "/app/new", nil, ops.CreateOptions{}))
-	if e := s.expect("children /app")[0]; !slices.Equal(e.Added, []string{"new"}) || e.Removed != nil || e.Stat.NumChildren != 2 {
-		t.Errorf("%+v", e)
-	}
-	check[ops.Stat](t)(c.Set(ctx, "/app/new", nil, ops.Any)) // not watched
-	if err := c.Delete(ctx, "/app/old", ops.Any); err != nil {
-		t.Fatal(err)
-	}
-	if e := s.expect("children /app")[0]; !slices.Equal(e.Removed, []string{"old"}) || e.Added != nil {
-		t.Errorf("%+v", e)
-	}
-	check[ops.Stat](t)(c.Set(ctx, "/app", nil, ops.Any))
+	must.Get(c.Create(ctx, "/app/new", nil, ops.CreateOptions{}))(t)
+	e := s.expect("children /app")[0]
+	assert.Equal(t, []string{"new"}, e.Added, "event for the added child: Added")
+	assert.Nil(t, e.Removed, "event for the added child: Removed")
+	assert.Equal(t, int32(2), e.Stat.NumChildren, "event for the added child: NumChildren")
+	must.Get(c.Set(ctx, "/app/new", nil, ops.Any))(t) // not watched
+	require.NoError(t, c.Delete(ctx, "/app/old", ops.Any))
+	e = s.expect("children /app")[0]
+	assert.Equal(t, []string{"old"}, e.Removed, "event for the removed child: Removed")
+	assert.Nil(t, e.Added, "event for the removed child: Added")
+	must.Get(c.Set(ctx, "/app", nil, ops.Any))(t)
 	s.expect("changed /app")
 }
 
-// TestCoalescedChangesAreMarked changes a znode several times while no events are read, and makes another one that is
-// gone again: what runs together is marked.
+// While no events are being read, the test updates one znode five times, and creates and deletes another. The
+// resulting events must be marked as coalesced.
 func TestCoalescedChangesAreMarked(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 3)
 	c, ctx := dial(t, servers), t.Context()
-	check[string](t)(c.Create(ctx, "/app/a", nil, ops.CreateOptions{Parents: true}))
+	must.Get(c.Create(ctx, "/app/a", nil, ops.CreateOptions{Parents: true}))(t)
 	s := open(t, servers, watch.Options{Paths: []string{"/app"}, Recursive: true})
 	for range 5 {
-		check[ops.Stat](t)(c.Set(ctx, "/app/a", nil, ops.Any))
+		must.Get(c.Set(ctx, "/app/a", nil, ops.Any))(t)
 	}
-	check[string](t)(c.Create(ctx, "/app/brief", nil, ops.CreateOptions{}))
-	if err := c.Delete(ctx, "/app/brief", ops.Any); err != nil {
-		t.Fatal(err)
-	}
-	if err := s.conn.Sync(ctx, "/app"); err != nil { // behind all the events
-		t.Fatal(err)
-	}
+	must.Get(c.Create(ctx, "/app/brief", nil, ops.CreateOptions{}))(t)
+	require.NoError(t, c.Delete(ctx, "/app/brief", ops.Any))
+	require.NoError(t, s.conn.Sync(ctx, "/app")) // all events arrive before the reply to Sync
 	brief := []string{"created /app/brief coalesced", "deleted /app/brief coalesced"}
-	if !stays(t, s.conn) {
+	if !hasPersistentWatches(t, s.conn) {
 		brief = []string{"children /app coalesced"}
 	}
 	events := s.expect(append(brief, "changed /app/a coalesced")...)
-	if e := events[len(events)-1]; e.Stat.Version != 5 {
-		t.Errorf("%+v", e)
-	}
+	assert.Equal(t, int32(5), events[len(events)-1].Stat.Version, "version in the coalesced event")
 }
 
-// TestSubtreeMadeAgainBetweenTwoLooks deletes a subtree and makes it again between two looks.
-func TestSubtreeMadeAgainBetweenTwoLooks(t *testing.T) {
+// TestWatchReportsRecreatedSubtreeInOrder deletes and recreates a subtree between two calls to Next.
+func TestWatchReportsRecreatedSubtreeInOrder(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 3)
 	c, ctx := dial(t, servers), t.Context()
 	create := func() {
 		for _, p := range []string{"/app/a", "/app/a/b", "/app/a/b/c"} {
-			check[string](t)(c.Create(ctx, p, nil, ops.CreateOptions{Parents: true}))
+			must.Get(c.Create(ctx, p, nil, ops.CreateOptions{Parents: true}))(t)
 		}
 	}
 	create()
 	s := open(t, servers, watch.Options{Paths: []string{"/app"}, Recursive: true})
-	check[int](t)(c.Remove(ctx, "/app/a", ops.RemoveOptions{Recursive: true}))
+	must.Get(c.Remove(ctx, "/app/a", ops.RemoveOptions{Recursive: true}))(t)
 	create()
-	if err := s.conn.Sync(ctx, "/app"); err != nil { // behind all the events
-		t.Fatal(err)
-	}
+	require.NoError(t, s.conn.Sync(ctx, "/app")) // all events arrive before the reply to Sync
 	var got []string
 	for _, e := range s.expectAny(6) {
 		got = append(got, string(e.Kind)+" "+e.Path)
 	}
-	if want := []string{
+	want := []string{
 		"deleted /app/a/b/c", "deleted /app/a/b", "deleted /app/a", "created /app/a", "created /app/a/b", "created /app/a/b/c",
-	}; !slices.Equal(got, want) {
-		t.Errorf("%q", got)
 	}
+	assert.Equal(t, want, got, "order of events")
 	for _, p := range []string{"/app", "/app/a", "/app/a/b"} {
-		if z, ok := s.Get(p); !ok || z.Stat.NumChildren != 1 {
-			t.Errorf("%s: %+v %v", p, z, ok)
-		}
+		z, ok := s.Get(p)
+		assert.True(t, ok, "Get, %s", p)
+		assert.Equal(t, int32(1), z.Stat.NumChildren, "Get, %s: NumChildren", p)
 	}
 }
 
-// stays reports whether the servers know addWatch.
-func stays(t *testing.T, c *ops.Conn) bool {
+// hasPersistentWatches reports whether the server supports the addWatch request.
+func hasPersistentWatches(t *testing.T, c *ops.Conn) bool {
 	t.Helper()
-	return check[*ops.Tail](t)(c.Tail(t.Context(), []string{"/nowhere"}, false)).Stays()
+	return must.Get(c.Tail(t.Context(), []string{"/nowhere"}, false))(t).Stays()
 }
 
-// catchUp waits until every server has applied all that was written.
+// catchUp waits until every server has applied all committed writes.
 func catchUp(t testing.TB, servers string) {
 	t.Helper()
 	for server := range strings.SplitSeq(servers, ",") {
-		if err := dial(t, server).Sync(t.Context(), "/"); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, dial(t, server).Sync(t.Context(), "/"))
 	}
 }
 
-// TestWatchMovesToAnotherServer moves the watch to another server and changes znodes meanwhile.
-func TestWatchMovesToAnotherServer(t *testing.T) {
+// TestWatchReportsGapAndMissedChangesAfterReconnect changes znodes after the watcher has lost its connection or its
+// session.
+func TestWatchReportsGapAndMissedChangesAfterReconnect(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 3)
 	c, ctx := dial(t, servers), t.Context()
 	for _, p := range []string{"/app", "/app/changed", "/app/deleted", "/app/same", "/app/again"} {
-		check[string](t)(c.Create(ctx, p, nil, ops.CreateOptions{}))
+		must.Get(c.Create(ctx, p, nil, ops.CreateOptions{}))(t)
 	}
 	for _, end := range []string{"connection", "session"} {
 		t.Run(end, func(t *testing.T) {
 			s := open(t, servers, watch.Options{Paths: []string{"/app"}, Recursive: true})
 			if end == "session" {
-				if err := s.conn.SessionHandle().End(ctx); err != nil {
-					t.Fatal(err)
-				}
+				require.NoError(t, s.conn.SessionHandle().End(ctx))
 				<-s.conn.Lost()
 			} else {
 				s.conn.Cut()
 			}
-			check[ops.Stat](t)(c.Set(ctx, "/app/changed", nil, ops.Any))
-			check[ops.Stat](t)(c.Set(ctx, "/app/changed", nil, ops.Any))
+			must.Get(c.Set(ctx, "/app/changed", nil, ops.Any))(t)
+			must.Get(c.Set(ctx, "/app/changed", nil, ops.Any))(t)
 			for _, p := range []string{"/app/deleted", "/app/again"} {
-				if err := c.Delete(ctx, p, ops.Any); err != nil {
-					t.Fatal(err)
-				}
+				require.NoError(t, c.Delete(ctx, p, ops.Any))
 			}
-			check[string](t)(c.Create(ctx, "/app/again", nil, ops.CreateOptions{}))
-			check[string](t)(c.Create(ctx, "/app/new", nil, ops.CreateOptions{}))
-			check[string](t)(c.Create(ctx, "/app/new/below", nil, ops.CreateOptions{}))
+			must.Get(c.Create(ctx, "/app/again", nil, ops.CreateOptions{}))(t)
+			must.Get(c.Create(ctx, "/app/new", nil, ops.CreateOptions{}))(t)
+			must.Get(c.Create(ctx, "/app/new/below", nil, ops.CreateOptions{}))(t)
 			catchUp(t, servers)
 			events := s.expect("gap ", "deleted /app/deleted synthetic", "deleted /app/again synthetic", "changed /app/changed synthetic coalesced",
 				"created /app/again synthetic", "created /app/new synthetic", "created /app/new/below synthetic")
-			if g := events[0]; g.After.Zxid == 0 || g.Zxid <= g.After.Zxid || g.After.Time.IsZero() || events[3].Zxid > g.Zxid || events[3].Zxid <= g.After.Zxid {
-				t.Errorf("gap %+v around %+v", g, events[3])
-			}
-			check[ops.Stat](t)(c.Set(ctx, "/app/same", nil, ops.Any))
+			g := events[0]
+			assert.NotZero(t, g.After.Zxid, "gap %+v must span the missed change: Zxid", g)
+			assert.Greater(t, g.Zxid, g.After.Zxid, "gap %+v must span the missed change: Zxid", g)
+			assert.False(t, g.After.Time.IsZero(), "gap %+v must span the missed change", g)
+			assert.LessOrEqual(t, events[3].Zxid, g.Zxid, "gap %+v must span the missed change: Zxid", g)
+			assert.Greater(t, events[3].Zxid, g.After.Zxid, "gap %+v must span the missed change: Zxid", g)
+			must.Get(c.Set(ctx, "/app/same", nil, ops.Any))(t)
 			s.expect("changed /app/same")
-			check[string](t)(c.Create(ctx, "/app/deleted", nil, ops.CreateOptions{}))
-			check[int](t)(c.Remove(ctx, "/app/new", ops.RemoveOptions{Recursive: true}))
+			must.Get(c.Create(ctx, "/app/deleted", nil, ops.CreateOptions{}))(t)
+			must.Get(c.Remove(ctx, "/app/new", ops.RemoveOptions{Recursive: true}))(t)
 		})
 	}
 }
 
-// A server that opens local sessions, or a read-only one, may lag behind when it accepts a new session.
-func TestNewSessionAvoidsServersBehindAReportedChange(t *testing.T) {
+// A read-only server, or one with local sessions, can accept a new session while it lags behind the leader.
+func TestNewWatchSessionAvoidsLaggingServers(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
 	c, ctx := dial(t, servers), t.Context()
-	check[string](t)(c.Create(ctx, "/app", nil, ops.CreateOptions{}))
+	must.Get(c.Create(ctx, "/app", nil, ops.CreateOptions{}))(t)
 	s := open(t, servers, watch.Options{Paths: []string{"/app"}})
-	check[ops.Stat](t)(c.Set(ctx, "/app", nil, ops.Any))
+	must.Get(c.Set(ctx, "/app", nil, ops.Any))(t)
 	reported := s.expect("changed /app")[0].Zxid
-	check[ops.Stat](t)(c.Set(ctx, "/app", nil, ops.Any))
-	// The session ends with the notice of the second change unread.
-	if err := errors.Join(s.conn.Sync(ctx, "/"), s.conn.SessionHandle().End(ctx)); err != nil {
-		t.Fatal(err)
-	}
+	must.Get(c.Set(ctx, "/app", nil, ops.Any))(t)
+	// End the session before the watcher has processed the second change.
+	require.NoError(t, errors.Join(s.conn.Sync(ctx, "/"), s.conn.SessionHandle().End(ctx)))
 	<-s.conn.Lost()
 	s.expect("gap ", "changed /app synthetic")
-	if s.seen < reported {
-		t.Errorf("the change %#x was reported, and a server at %#x would do", reported, s.seen)
-	}
+	assert.GreaterOrEqual(t, s.seen, reported, "minimum zxid requested for the new session")
 }
 
-// TestWatchLosesItsPermission takes the permission to read away while the znode is watched. Newer servers
-// send no event to clients that may not read; the watch learns it when it looks again.
-func TestWatchLosesItsPermission(t *testing.T) {
+// Newer servers send no events for unreadable znodes. The watcher must discover such a znode when it rereads the
+// tree after a reconnect.
+func TestWatchReportsUnreadableZnodeAfterReconnect(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 3)
 	c, ctx := dial(t, servers), t.Context()
-	check[string](t)(c.Create(ctx, "/app/a", nil, ops.CreateOptions{Parents: true}))
+	must.Get(c.Create(ctx, "/app/a", nil, ops.CreateOptions{Parents: true}))(t)
 	s := open(t, servers, watch.Options{Paths: []string{"/app"}, Recursive: true})
-	check[string](t)(c.Create(ctx, "/app/secret", nil, ops.CreateOptions{ACL: []wire.ACL{{Perms: wire.PermAll &^ wire.PermRead, Scheme: "world", ID: "anyone"}}}))
+	must.Get(c.Create(ctx, "/app/secret", nil, ops.CreateOptions{ACL: []wire.ACL{{Perms: wire.PermAll &^ wire.PermRead, Scheme: "world", ID: "anyone"}}}))(t)
 	catchUp(t, servers)
 	s.conn.Cut()
 	for {
 		events, err := s.Next(s.ctx)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		if slices.ContainsFunc(events, func(e watch.Event) bool { return e.Kind == watch.Denied && e.Path == "/app/secret" }) {
 			break
 		}
 	}
-	check[ops.Stat](t)(c.Set(ctx, "/app/a", nil, ops.Any))
+	must.Get(c.Set(ctx, "/app/a", nil, ops.Any))(t)
 	s.expect("changed /app/a")
 	_, err := watch.Open(ctx, func(ctx context.Context, seen int64) (*ops.Conn, error) {
-		return ops.Dial(ctx, ops.Config{Servers: strings.Split(servers, ","), Seen: seen})
+		return ops.Dial(ctx, ops.Config{Servers: strings.Split(servers, ","), ConnectTimeout: testwait.Timeout, SessionTimeout: testwait.SessionTimeout, Seen: seen})
 	}, watch.Options{Paths: []string{"/app/secret"}})
-	if !errors.Is(err, ops.ErrNoAuth) {
-		t.Errorf("a root that may not be read: %v", err)
-	}
-	if err := c.Delete(ctx, "/app/secret", ops.Any); err != nil { // the next test could not delete it
-		t.Error(err)
-	}
+	assert.ErrorIs(t, err, ops.ErrNoAuth, "Open with an unreadable root")
+	assert.NoError(t, c.Delete(ctx, "/app/secret", ops.Any), "Delete /app/secret") // the cleanup of a shared ensemble cannot list this znode
 }

@@ -6,6 +6,10 @@ import (
 	"runtime"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
@@ -13,29 +17,29 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// createMany creates /many with n children, a multiple of 500.
+// createMany creates /many with n children. n must be a multiple of 500.
 func createMany(t *testing.T, c *ops.Conn, n int) {
 	t.Helper()
-	check[string](t)(c.Create(t.Context(), "/many", nil, ops.CreateOptions{}))
+	must.Get(c.Create(t.Context(), "/many", nil, ops.CreateOptions{}))(t)
 	for i := 0; i < n; i += 500 {
 		var batch []wire.MultiOp
 		for j := range 500 {
 			batch = append(batch, wire.MultiOp{Op: wire.OpCreate, Create: wire.CreateRequest{Path: fmt.Sprintf("/many/%05d", i+j), ACL: wire.WorldACL()}})
 		}
-		check[[]wire.MultiResult](t)(c.Multi(t.Context(), batch))
+		must.Get(c.Multi(t.Context(), batch))(t)
 	}
 }
 
 func liveBytes() int64 {
 	var m runtime.MemStats
 	runtime.GC()
-	runtime.GC() // pools are emptied in two steps
+	runtime.GC() // emptying a sync.Pool takes two collections
 	runtime.ReadMemStats(&m)
 	return int64(m.HeapAlloc)
 }
 
-// An event takes 272 bytes, and a znode of the mirror about 220.
-func TestInitialEventsTakeMemoryOnlyWhileTheCallerHasThem(t *testing.T) {
+// A cached znode takes about 220 bytes and an event 272, so retaining the events would exceed the limit.
+func TestWatcherDoesNotRetainInitialEvents(t *testing.T) {
 	testkind.Slow(t)
 	testkind.Embedded(t, "it measures the client")
 	testkind.SkipIfShort(t)
@@ -45,12 +49,12 @@ func TestInitialEventsTakeMemoryOnlyWhileTheCallerHasThem(t *testing.T) {
 	// The sessions stay open to the end of the test, so that their buffers do not count.
 	connect := func(context.Context, int64) (*ops.Conn, error) { return dial(t, servers), nil }
 	for _, when := range []string{"before", "after"} {
-		w := check[*watch.Watcher](t)(watch.Open(t.Context(), connect, watch.Options{Paths: []string{"/many"}, Recursive: true, Initial: true}))
+		w := must.Get(watch.Open(t.Context(), connect, watch.Options{Paths: []string{"/many"}, Recursive: true, Initial: true}))(t)
 		if when == "after" {
 			for events, err := range w.Follow(t.Context(), watch.Limits{Count: znodes + 1}) {
-				if err != nil || len(events) != znodes+1 || events[0].Path != "/many" {
-					t.Fatalf("%d events: %v", len(events), err)
-				}
+				require.NoError(t, err, "initial events from Follow")
+				require.Len(t, events, znodes+1, "initial events from Follow")
+				require.Equal(t, "/many", events[0].Path, "initial events from Follow: Path")
 			}
 		}
 		with := liveBytes()
@@ -61,9 +65,9 @@ func TestInitialEventsTakeMemoryOnlyWhileTheCallerHasThem(t *testing.T) {
 	}
 }
 
-// TestSubtreeTakesOneWatch watches 10,000 znodes: the server keeps one watch for them, which Apache
-// ZooKeeper 3.8 counts as two.
-func TestSubtreeTakesOneWatch(t *testing.T) {
+// TestRecursiveWatchUsesOneServerWatch checks that 10,000 znodes need only one server-side watch. Apache ZooKeeper
+// 3.8 counts that watch twice.
+func TestRecursiveWatchUsesOneServerWatch(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	const znodes = 10_000
@@ -76,15 +80,12 @@ func TestSubtreeTakesOneWatch(t *testing.T) {
 	for range s.All() {
 		n++
 	}
-	if n != znodes+1 {
-		t.Errorf("%d znodes in the mirror", n)
-	}
+	assert.Equal(t, znodes+1, n, "number of cached znodes")
 	got, most := clustertest.Watches(t, s.conn.Server()), 2
-	if !stays(t, s.conn) {
-		most = 2 * (znodes + 1) // servers without addWatch: one for the data and one for the names of each
+	if !hasPersistentWatches(t, s.conn) {
+		most = 2 * (znodes + 1) // without persistent watches, each znode needs a data watch and a child watch
 	}
-	if got < 1 || got > most {
-		t.Errorf("the server keeps %d watches", got)
-	}
+	assert.GreaterOrEqual(t, got, 1, "number of watches on the server")
+	assert.LessOrEqual(t, got, most, "number of watches on the server")
 	t.Logf("%d znodes, %d watches", n, got)
 }
