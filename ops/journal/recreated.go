@@ -19,7 +19,10 @@ type recreatedZnode struct {
 	required bool // clients would misbehave without the counters, so failing to raise them is an error
 }
 
-// findRecreated returns the deleted znodes whose counters steps would leave too low.
+// findRecreated returns the deleted znodes that exist again and need their counters raised, such as a parent that
+// a client recreated during a recursive delete. No undo step creates such a znode, so no step restores its
+// counters either. A znode is returned if its version or its sequence counter would still be below the saved value
+// after the given steps have restored its children.
 func (s *ensembleChanges) findRecreated(ctx context.Context, steps []Step) ([]recreatedZnode, error) {
 	toCreate, newChildren, hasSequential := make(map[string]bool), make(map[string]int64), make(map[string]bool)
 	for _, step := range steps {

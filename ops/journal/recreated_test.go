@@ -1,0 +1,46 @@
+package journal_test
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/zooctl/zooctl/internal/testutil/must"
+	"github.com/zooctl/zooctl/localcluster/clustertest"
+	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/ops/journal"
+)
+
+// A client recreates a queue's parent during a recursive delete, which resets the parent's counters. Whether or
+// not the delete removes that parent again, the undo must restore the counters, so that no number is issued twice.
+func TestUndoRestoresCountersOfParentRecreatedDuringDelete(t *testing.T) {
+	for name, deletedAgain := range map[string]bool{"parent survives": false, "parent is deleted again": true} {
+		t.Run(name, func(t *testing.T) {
+			c, ctx, j := start(t), t.Context(), journal.New(t.TempDir())
+			push := func() string {
+				return must.Get(c.Create(ctx, "/t/item-", nil, ops.CreateOptions{Sequential: true}))(t)
+			}
+			must.Get(c.Create(ctx, "/t", nil, ops.CreateOptions{}))(t)
+			// Delete the newest item, so that the counter cannot be inferred from the remaining names.
+			item, consumed := push(), push()
+			require.NoError(t, c.Delete(ctx, consumed, ops.Any))
+
+			var d journal.Draft
+			remove := func() {
+				require.NoError(t, d.AddRemoval(ctx, c, "/t"))
+				must.Get(c.Remove(ctx, "/t", ops.RemoveOptions{Recursive: true}))(t)
+			}
+			remove()
+			must.Get(c.Create(ctx, "/t", nil, ops.CreateOptions{}))(t)
+			if deletedAgain {
+				remove()
+			}
+			entry := must.Get(j.Save(journal.Entry{}, &d))(t)
+
+			must.Get(j.Undo(ctx, c, entry.ID, false))(t)
+			assert.Equal(t, []string{ops.Base(item)}, clustertest.Children(t, c, "/t"), "children after Undo")
+			assert.Greater(t, push(), consumed, "the first item created after Undo must have an unused number")
+		})
+	}
+}
