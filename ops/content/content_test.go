@@ -4,13 +4,15 @@ import (
 	"bytes"
 	"compress/gzip"
 	"encoding/json"
-	"errors"
 	"strings"
 	"testing"
 
 	"github.com/klauspost/compress/snappy"
 	"github.com/klauspost/compress/zstd"
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 
+	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/ops/content"
 )
@@ -18,23 +20,19 @@ import (
 func zipped(t *testing.T, text []byte) []byte {
 	var b bytes.Buffer
 	w := gzip.NewWriter(&b)
-	if _, err := w.Write(text); err != nil || w.Close() != nil {
-		t.Fatal(err)
-	}
+	must.Get(w.Write(text))(t)
+	require.NoError(t, w.Close())
 	return b.Bytes()
 }
 
-func TestDecodeRecognizesWhatIsCompressed(t *testing.T) {
+func TestDecodeDetectsCompression(t *testing.T) {
 	text := []byte(strings.Repeat("hello ", 100))
 	enc, err := zstd.NewWriter(nil)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	var stream bytes.Buffer
 	w := snappy.NewBufferedWriter(&stream)
-	if _, err := w.Write(text); err != nil || w.Close() != nil {
-		t.Fatal(err)
-	}
+	must.Get(w.Write(text))(t)
+	require.NoError(t, w.Close())
 	for _, test := range []struct {
 		encoding string
 		data     []byte
@@ -42,25 +40,23 @@ func TestDecodeRecognizesWhatIsCompressed(t *testing.T) {
 		{"auto", text}, {"auto", zipped(t, text)}, {"gzip", zipped(t, text)}, {"auto", enc.EncodeAll(text, nil)}, {"zstd", enc.EncodeAll(text, nil)},
 		{"auto", stream.Bytes()}, {"snappy", stream.Bytes()}, {"snappy", snappy.Encode(nil, text)},
 	} {
-		if got, err := content.Decode(test.data, test.encoding); err != nil || !bytes.Equal(got, text) {
-			t.Errorf("%s of %.10q: %.20q %v", test.encoding, test.data, got, err)
-		}
+		got, err := content.Decode(test.data, test.encoding)
+		assert.NoError(t, err, "Decode, %s of %.10q", test.encoding, test.data)
+		assert.Equal(t, string(text), string(got), "Decode, %s of %.10q", test.encoding, test.data)
 	}
 	for _, encoding := range []string{"gzip", "zstd", "snappy", "lzma"} {
-		if _, err := content.Decode([]byte("plain text"), encoding); !errors.Is(err, content.ErrEncoding) {
-			t.Errorf("%s of plain text: %v", encoding, err)
-		}
+		_, err := content.Decode([]byte("plain text"), encoding)
+		assert.ErrorIs(t, err, content.ErrEncoding, "Decode, %s of plain text", encoding)
 	}
 }
 
-func TestDecodeRefusesWhatWouldFillTheMemory(t *testing.T) {
+func TestDecodeRejectsOversizedOutput(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	zeros := make([]byte, content.MaxDecoded+1)
 	for encoding, data := range map[string][]byte{"gzip": zipped(t, zeros), "snappy": snappy.Encode(nil, zeros)} {
-		if _, err := content.Decode(data, encoding); !errors.Is(err, content.ErrEncoding) {
-			t.Errorf("%s: %v", encoding, err)
-		}
+		_, err := content.Decode(data, encoding)
+		assert.ErrorIs(t, err, content.ErrEncoding, "Decode, %s", encoding)
 	}
 }
 
@@ -70,28 +66,23 @@ func TestFieldsAreReadAndReplaced(t *testing.T) {
 		`.a."b.c"[1].d`: "x\ny", `.n`: "12345678901234567890", `."*"`: "true", `.a`: `{"b.c": [1, {"d": "x\ny"}]}`,
 	} {
 		field, err := content.ParseField(name)
-		if err != nil {
-			t.Fatal(err)
-		}
-		if got, err := content.Field([]byte(data), field); err != nil || string(got) != want {
-			t.Errorf("%s: %q %v", name, got, err)
-		}
+		require.NoError(t, err)
+		got, err := content.Field([]byte(data), field)
+		assert.NoError(t, err, "Field, %s", name)
+		assert.Equal(t, want, string(got), "Field, %s", name)
 		changed, err := content.SetField([]byte(data), field, "a <b>")
-		if err != nil {
-			t.Fatal(err)
-		}
-		if got, err := content.Field(changed, field); err != nil || string(got) != "a <b>" {
-			t.Errorf("%s changed: %q %v", name, got, err)
-		}
+		require.NoError(t, err)
+		got, err = content.Field(changed, field)
+		assert.NoError(t, err, "Field, %s changed", name)
+		assert.Equal(t, "a <b>", string(got), "Field, %s changed", name)
 	}
 	for _, name := range []string{"", "a", ".", ".a..b", ".a[x]", ".a[]", `."a`, ".a[1"} {
-		if _, err := content.ParseField(name); !errors.Is(err, content.ErrBadField) {
-			t.Errorf("%q: %v", name, err)
-		}
+		_, err := content.ParseField(name)
+		assert.ErrorIs(t, err, content.ErrBadField, "ParseField(%q)", name)
 	}
 }
 
-// FuzzSetField checks that a field can be read back as it was set, and that the result is JSON.
+// FuzzSetField checks that SetField always produces valid JSON.
 func FuzzSetField(f *testing.F) {
 	f.Add(`{"a":{"b":1}}`, "a", "b", "2")
 	f.Add(`[1,2]`, "1", "x.y", `"q`)
@@ -107,7 +98,7 @@ func FuzzSetField(f *testing.F) {
 			return
 		}
 		if !json.Valid(changed) {
-			t.Errorf("%q with %s = %q is %q", data, field, value, changed)
+			t.Errorf("SetField(%q, %s, %q) = %q, want valid JSON", data, field, value, changed)
 		}
 	})
 }

@@ -5,10 +5,12 @@ import (
 	"compress/zlib"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/zooctl/zooctl/ops/content"
 )
 
-func TestAutoKnowsZlibAndLeavesSimilarTextAlone(t *testing.T) {
+func TestAutoDecodeDistinguishesZlibFromSimilarText(t *testing.T) {
 	for _, size := range []int{5, 5 << 20} {
 		want := bytes.Repeat([]byte("z"), size)
 		var packed bytes.Buffer
@@ -16,14 +18,14 @@ func TestAutoKnowsZlibAndLeavesSimilarTextAlone(t *testing.T) {
 		w.Write(want)
 		w.Close()
 		for _, encoding := range []string{"auto", "zlib"} {
-			if got, err := content.Decode(packed.Bytes(), encoding); err != nil || !bytes.Equal(got, want) {
-				t.Errorf("%s of %d bytes: %d bytes, %v", encoding, size, len(got), err)
-			}
+			got, err := content.Decode(packed.Bytes(), encoding)
+			assert.NoError(t, err, "Decode %s", encoding)
+			assert.True(t, bytes.Equal(got, want), "Decode %s returned %d bytes, want the original %d bytes", encoding, len(got), size)
 		}
 	}
-	for _, text := range []string{"x^2 + 1", "80", "x = 1"} { // each begins with a valid header
-		if got, err := content.Decode([]byte(text), "auto"); err != nil || string(got) != text {
-			t.Errorf("%q: %q, %v", text, got, err)
-		}
+	for _, text := range []string{"x^2 + 1", "80", "x = 1"} { // each starts with a valid zlib header
+		got, err := content.Decode([]byte(text), "auto")
+		assert.NoError(t, err, "Decode(%q)", text)
+		assert.Equal(t, text, string(got), "Decode(%q)", text)
 	}
 }

@@ -2,9 +2,12 @@ package content
 
 import (
 	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 )
 
-func TestNumericNameIsAKey(t *testing.T) {
+func TestNumericFieldNameCreatesObjectKey(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct{ data, name, want string }{
 		{`{}`, `.ports."8080"`, `{"ports":{"8080":7}}`},
@@ -16,12 +19,11 @@ func TestNumericNameIsAKey(t *testing.T) {
 		{`{"a":[1]}`, `.a.1`, `{"a":[1,7]}`},
 	} {
 		field, err := ParseField(c.name)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		got, err := SetField([]byte(c.data), field, "7")
-		if back, _ := Field(got, field); string(got) != c.want || string(back) != "7" {
-			t.Errorf("%s in %s: %.80s, read as %s: %v", c.name, c.data, got, back, err)
-		}
+		require.NoError(t, err, "SetField %s in %s", c.name, c.data)
+		back, _ := Field(got, field)
+		assert.Equal(t, c.want, string(got), "SetField %s in %s", c.name, c.data)
+		assert.Equal(t, "7", string(back), "SetField %s in %s", c.name, c.data)
 	}
 }

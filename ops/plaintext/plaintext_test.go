@@ -3,16 +3,18 @@ package plaintext_test
 import (
 	"errors"
 	"io"
-	"slices"
 	"strings"
 	"testing"
 	"testing/iotest"
 	"unicode/utf16"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
 	"github.com/zooctl/zooctl/ops/plaintext"
 )
 
-func lines(r *plaintext.Reader) (list []string, err error) {
+func readLines(r *plaintext.Reader) (list []string, err error) {
 	for {
 		line, err := r.Line()
 		if errors.Is(err, io.EOF) {
@@ -25,11 +27,11 @@ func lines(r *plaintext.Reader) (list []string, err error) {
 	}
 }
 
-// utf16Of encodes s with the high byte first, or the low byte.
-func utf16Of(s string, high bool) string {
+// utf16Of encodes s as big-endian or little-endian UTF-16.
+func utf16Of(s string, bigEndian bool) string {
 	var b []byte
 	for _, u := range utf16.Encode([]rune(s)) {
-		if high {
+		if bigEndian {
 			b = append(b, byte(u>>8), byte(u))
 		} else {
 			b = append(b, byte(u), byte(u>>8))
@@ -38,40 +40,39 @@ func utf16Of(s string, high bool) string {
 	return string(b)
 }
 
-func TestSavedTextIsReadAsMeant(t *testing.T) {
+func TestReaderNormalizesEncodingsAndLineEndings(t *testing.T) {
 	const text = "a b\r\nnaïve 😀\r\n\r\n-"
 	want := []string{"a b", "naïve 😀", "", "-"}
 	for name, saved := range map[string]string{
-		"Unix":                      strings.ReplaceAll(text, "\r", ""),
-		"Windows":                   text,
-		"UTF-8 with a mark":         "\ufeff" + text,
-		"UTF-16, low byte first":    utf16Of("\ufeff"+text, false),
-		"UTF-16, high byte first":   utf16Of("\ufeff"+text, true),
-		"an end at the last line":   text + "\r\n",
-		"UTF-16 with a final end":   utf16Of("\ufeff"+text+"\n", false),
-		"both kinds of ends, mixed": "a b\nnaïve 😀\r\n\n-",
+		"Unix":                    strings.ReplaceAll(text, "\r", ""),
+		"Windows":                 text,
+		"UTF-8 with a BOM":        "\ufeff" + text,
+		"UTF-16, low byte first":  utf16Of("\ufeff"+text, false),
+		"UTF-16, high byte first": utf16Of("\ufeff"+text, true),
+		"final newline":           text + "\r\n",
+		"UTF-16, final newline":   utf16Of("\ufeff"+text+"\n", false),
+		"mixed line endings":      "a b\nnaïve 😀\r\n\n-",
 	} {
 		for how, in := range map[string]io.Reader{"whole": strings.NewReader(saved), "in bytes": iotest.OneByteReader(strings.NewReader(saved))} {
-			if got, err := lines(plaintext.NewReader(in)); err != nil || !slices.Equal(got, want) {
-				t.Errorf("%s, %s: %q %v", name, how, got, err)
-			}
+			got, err := readLines(plaintext.NewReader(in))
+			assert.NoError(t, err, "readLines, %s, %s", name, how)
+			assert.Equal(t, want, got, "readLines, %s, %s", name, how)
 		}
 		all, err := io.ReadAll(plaintext.NewReader(strings.NewReader(saved)))
-		if got := strings.TrimSuffix(string(all), "\n"); err != nil || got != strings.Join(want, "\n") {
-			t.Errorf("%s: all of it is %q %v", name, all, err)
-		}
+		got := strings.TrimSuffix(string(all), "\n")
+		assert.NoError(t, err, "ReadAll, %s", name)
+		assert.Equal(t, strings.Join(want, "\n"), got, "ReadAll, %s", name)
 	}
 }
 
-func TestBytesOfFileNamesAreKept(t *testing.T) {
+func TestReaderPreservesNonUTF8Bytes(t *testing.T) {
 	const name = "caf\xe9 \xff\xfe" // Latin-1
-	got, err := lines(plaintext.NewReader(strings.NewReader(name + "\n\xff\n\xef\n")))
-	if err != nil || !slices.Equal(got, []string{name, "\xff", "\xef"}) {
-		t.Errorf("%q %v", got, err)
-	}
+	got, err := readLines(plaintext.NewReader(strings.NewReader(name + "\n\xff\n\xef\n")))
+	assert.NoError(t, err, "readLines")
+	assert.Equal(t, []string{name, "\xff", "\xef"}, got, "readLines")
 }
 
-func TestUnclearTextIsRefused(t *testing.T) {
+func TestReaderRejectsMalformedText(t *testing.T) {
 	for _, test := range []struct {
 		name, text string
 		utf8       bool
@@ -85,28 +86,28 @@ func TestUnclearTextIsRefused(t *testing.T) {
 	} {
 		r := plaintext.NewReader(strings.NewReader(test.text))
 		r.UTF8 = test.utf8
-		if got, err := lines(r); !errors.Is(err, plaintext.ErrText) || err.Error() != test.want {
-			t.Errorf("%s: %q\n%v\n%s", test.name, got, err, test.want)
-		}
+		_, err := readLines(r)
+		assert.ErrorIs(t, err, plaintext.ErrText, "readLines, %s", test.name)
+		assert.EqualError(t, err, test.want, "readLines, %s", test.name)
 	}
 	r := plaintext.NewReader(strings.NewReader("short\nlonger\n"))
 	r.MaxLine = 5
-	if got, err := lines(r); !errors.Is(err, plaintext.ErrTooLong) || len(got) != 1 || err.Error() != "line 2 has more than 5 bytes" {
-		t.Errorf("%q %v", got, err)
-	}
+	got, err := readLines(r)
+	assert.ErrorIs(t, err, plaintext.ErrTooLong, "readLines")
+	assert.Len(t, got, 1, "readLines")
+	assert.EqualError(t, err, "line 2 has more than 5 bytes", "readLines")
 }
 
-// TestFirstLineIsNotHeldBack: the first line is there before the second has come, however short
-// it is.
-func TestFirstLineIsNotHeldBack(t *testing.T) {
+// Detecting the encoding must not block on more input, even if the first line is very short.
+func TestFirstLineIsReturnedWithoutWaitingForMore(t *testing.T) {
 	in, out := io.Pipe()
 	r := plaintext.NewReader(in)
 	go func() { _, _ = out.Write([]byte("a\n")) }()
-	if line, err := r.Line(); string(line) != "a" || err != nil || !r.Waits() {
-		t.Errorf("%q %v", line, err)
-	}
+	line, err := r.Line()
+	require.NoError(t, err, "Line")
+	assert.Equal(t, "a", string(line), "Line")
+	assert.True(t, r.Waits(), "Waits after the first line")
 	_ = out.Close()
-	if _, err := r.Line(); !errors.Is(err, io.EOF) {
-		t.Error(err)
-	}
+	_, err = r.Line()
+	assert.ErrorIs(t, err, io.EOF, "Line")
 }

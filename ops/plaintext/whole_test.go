@@ -1,14 +1,15 @@
 package plaintext_test
 
 import (
-	"errors"
 	"strings"
 	"testing"
+
+	"github.com/stretchr/testify/assert"
 
 	"github.com/zooctl/zooctl/ops/plaintext"
 )
 
-func TestSecretIsTheSameHoweverItWasSaved(t *testing.T) {
+func TestSecretIgnoresEncodingAndTrailingNewlines(t *testing.T) {
 	for file, want := range map[string]string{
 		"a:b":                                 "a:b",
 		"a:b\r":                               "a:b",
@@ -20,29 +21,25 @@ func TestSecretIsTheSameHoweverItWasSaved(t *testing.T) {
 		"":                                    "",
 		"\ufeff\r\n":                          "",
 	} {
-		if got := plaintext.Secret([]byte(file)); string(got) != want {
-			t.Errorf("%q: %q", file, got)
-		}
+		assert.Equal(t, want, string(plaintext.Secret([]byte(file))), "Secret(%q)", file)
 	}
 }
 
-func TestNormalizeJoinsTextsAndSparesBinaryData(t *testing.T) {
+func TestNormalizeCleansTextButNotBinaryData(t *testing.T) {
 	for file, want := range map[string]string{
 		"\ufeffcert\r\n\ufeffkey\r\n": "cert\nkey\n",
 		"\x30\x82\x02\r\n":            "\x30\x82\x02\r\n",
 		"\xfe\xed\xfe\xed\x00\r\n":    "\xfe\xed\xfe\xed\x00\r\n",
 	} {
-		if got := plaintext.Normalize([]byte(file)); string(got) != want {
-			t.Errorf("%q: %q", file, got)
-		}
+		assert.Equal(t, want, string(plaintext.Normalize([]byte(file))), "Normalize(%q)", file)
 	}
 }
 
-func TestInputOverTheLimitIsNotCut(t *testing.T) {
-	if got, err := plaintext.ReadAll(strings.NewReader("abc"), 3); string(got) != "abc" || err != nil {
-		t.Errorf("at the limit: %q, %v", got, err)
-	}
-	if got, err := plaintext.ReadAll(strings.NewReader("abcd"), 3); got != nil || !errors.Is(err, plaintext.ErrTooLarge) {
-		t.Errorf("over the limit: %q, %v", got, err)
-	}
+func TestReadAllRejectsInputOverLimit(t *testing.T) {
+	got, err := plaintext.ReadAll(strings.NewReader("abc"), 3)
+	assert.NoError(t, err, "ReadAll at the limit")
+	assert.Equal(t, "abc", string(got), "ReadAll at the limit")
+	got, err = plaintext.ReadAll(strings.NewReader("abcd"), 3)
+	assert.Nil(t, got, "ReadAll, over the limit")
+	assert.ErrorIs(t, err, plaintext.ErrTooLarge, "ReadAll, over the limit")
 }

@@ -1,7 +1,6 @@
 package wire_test
 
 import (
-	"bytes"
 	"encoding/hex"
 	"fmt"
 	"os"
@@ -9,17 +8,20 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// conversation decodes the frames of one connection, in their order.
+// conversation decodes the frames of one connection in order.
 type conversation struct {
-	connects int               // of two
-	asked    map[int32]wire.Op // by xid
+	connects int               // handshake frames seen so far, at most two
+	asked    map[int32]wire.Op // pending requests by xid
 }
 
-// records returns what a frame consists of, header first. An event, a ping and the
-// answer to setWatches are told by their xid.
+// records returns the kind of a frame and the empty records to decode it into, header first. Events and ping
+// replies are recognized by their xid.
 func (c *conversation) records(toServer bool, frame []byte) (string, []record, error) {
 	if c.connects < 2 {
 		c.connects++
@@ -46,7 +48,7 @@ func (c *conversation) records(toServer bool, frame []byte) (string, []record, e
 	}
 	op, ok := c.asked[h.Xid]
 	if !ok {
-		return "", nil, fmt.Errorf("a reply to %d, which was not asked", h.Xid)
+		return "", nil, fmt.Errorf("reply with xid %d has no matching request", h.Xid)
 	}
 	delete(c.asked, h.Xid)
 	if h.Err != wire.CodeOK {
@@ -102,41 +104,32 @@ func response(op wire.Op) ([]record, error) {
 	return nil, fmt.Errorf("no record for a reply to %v", op)
 }
 
-// TestFramesOfOtherClients decodes every frame that go-zookeeper and kazoo exchanged with a real
-// Apache ZooKeeper, and encodes it again to the same bytes.
-func TestFramesOfOtherClients(t *testing.T) {
+// TestCapturedFramesRoundTrip decodes frames that go-zookeeper and kazoo exchanged with Apache ZooKeeper, and
+// checks that encoding them again gives the same bytes.
+func TestCapturedFramesRoundTrip(t *testing.T) {
 	files, err := filepath.Glob("../../testdata/frames/*.txt")
-	if err != nil || len(files) != 2 {
-		t.Fatal(files, err)
-	}
+	require.NoError(t, err, "Glob")
+	require.Len(t, files, 2, "Glob")
 	seen := make(map[string]int)
 	for _, file := range files {
 		text, err := os.ReadFile(file)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		conversations := make(map[string]*conversation)
 		for i, line := range strings.Split(strings.TrimSpace(string(text)), "\n") {
 			if strings.HasPrefix(line, "#") {
 				continue
 			}
 			f := strings.Fields(line)
-			if len(f) != 3 {
-				t.Fatalf("%s:%d: %q", file, i+1, line)
-			}
+			require.Len(t, f, 3, "fields at %s:%d", file, i+1)
 			frame, err := hex.DecodeString(f[2])
-			if err != nil {
-				t.Fatalf("%s:%d: %v", file, i+1, err)
-			}
+			require.NoError(t, err, "DecodeString, %s:%d", file, i+1)
 			c := conversations[f[0]]
 			if c == nil {
 				c = &conversation{asked: make(map[int32]wire.Op)}
 				conversations[f[0]] = c
 			}
 			kind, records, err := c.records(f[1] == ">", frame)
-			if err != nil {
-				t.Fatalf("%s:%d: %v", file, i+1, err)
-			}
+			require.NoError(t, err, "records, %s:%d", file, i+1)
 			seen[kind]++
 			d := wire.NewDecoder(frame)
 			var again []byte
@@ -144,17 +137,15 @@ func TestFramesOfOtherClients(t *testing.T) {
 				r.Decode(&d)
 				again = r.Append(again)
 			}
-			if d.Err() != nil || d.Len() != 0 || !bytes.Equal(again, frame) {
-				t.Errorf("%s:%d: %s: error %v, %d bytes over\nhave %x\nwant %x", file, i+1, kind, d.Err(), d.Len(), again, frame)
-			}
+			assert.NoError(t, d.Err(), "round trip of the %s frame at %s:%d", kind, file, i+1)
+			assert.Zero(t, d.Len(), "round trip of the %s frame at %s:%d", kind, file, i+1)
+			assert.Equal(t, string(frame), string(again), "round trip of the %s frame at %s:%d", kind, file, i+1)
 		}
 	}
 	for _, kind := range strings.Split("connect,connected,event,create,create done,create failed,create2,create2 done,delete,delete done,delete failed,exists,exists done,"+
 		"exists failed,getData,getData done,getData failed,setData,setData done,setData failed,getChildren,getChildren done,getChildren2,getChildren2 done,"+
 		"sync,sync done,multi,multi done,setWatches,setWatches done,closeSession,closeSession done", ",") {
-		if seen[kind] == 0 {
-			t.Errorf("no frame of %q was captured", kind)
-		}
+		assert.NotZero(t, seen[kind], "captured frames of kind %q", kind)
 	}
 	t.Logf("frames: %v", seen)
 }

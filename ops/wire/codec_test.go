@@ -2,16 +2,18 @@ package wire_test
 
 import (
 	"bytes"
-	"errors"
 	"io"
 	"reflect"
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// record is a record that can be read back.
+// record is a wire.Record that can also be decoded.
 type record interface {
 	wire.Record
 	Decode(*wire.Decoder)
@@ -67,33 +69,29 @@ func records() []record {
 	}
 }
 
-// TestRoundTrip reads back what was written, and leaves nothing over.
+// TestRoundTrip checks that decoding an encoded record returns the same record and consumes all input.
 func TestRoundTrip(t *testing.T) {
 	for _, r := range records() {
 		b := r.Append(nil)
 		got := reflect.New(reflect.TypeOf(r).Elem()).Interface().(record)
 		d := wire.NewDecoder(b)
 		got.Decode(&d)
-		if d.Err() != nil || d.Len() != 0 {
-			t.Errorf("%T: error %v, %d bytes over", r, d.Err(), d.Len())
-		}
-		if !reflect.DeepEqual(got, r) {
-			t.Errorf("wrote %+v, read %+v", r, got)
-		}
-		for n := range b { // a record cut anywhere is an error or a shorter record, never a panic
+		assert.NoError(t, d.Err(), "decoding %T", r)
+		assert.Zero(t, d.Len(), "decoding %T", r)
+		assert.Equal(t, r, got, "round trip of %T", r)
+		for n := range b { // a truncated record must fail to decode, unless its last field is optional
 			d := wire.NewDecoder(b[:n])
 			reflect.New(reflect.TypeOf(r).Elem()).Interface().(record).Decode(&d)
 			_, optional := r.(*wire.ConnectRequest)
 			_, optional2 := r.(*wire.ConnectResponse)
 			if d.Err() == nil && !optional && !optional2 {
-				t.Errorf("%T cut to %d of %d bytes is no error", r, n, len(b))
+				t.Errorf("decoding %T truncated to %d of %d bytes succeeded, want an error", r, n, len(b))
 			}
 		}
 	}
 }
 
-// FuzzDecode feeds every decoder garbage. What decodes must encode to something
-// that decodes to the same.
+// FuzzDecode runs every decoder on arbitrary input. Any record that decodes must survive a round trip.
 func FuzzDecode(f *testing.F) {
 	for i, r := range records() {
 		f.Add(uint8(i), r.Append(nil))
@@ -111,17 +109,13 @@ func FuzzDecode(f *testing.F) {
 		second := reflect.New(typ).Interface().(record)
 		d = wire.NewDecoder(once)
 		second.Decode(&d)
-		if d.Err() != nil {
-			t.Fatalf("%T: %v", first, d.Err())
-		}
-		if again := second.Append(nil); !bytes.Equal(once, again) {
-			t.Fatalf("%T: %x became %x", first, once, again)
-		}
+		require.NoError(t, d.Err(), "decoding the re-encoded %T", first)
+		require.Equal(t, string(second.Append(nil)), string(once), "second encoding of %T", first)
 	})
 }
 
-// TestLengthsAreBounded: a length that the frame cannot hold allocates nothing.
-func TestLengthsAreBounded(t *testing.T) {
+// A length prefix that exceeds the frame must be rejected before any memory is allocated.
+func TestDecoderRejectsInvalidLengths(t *testing.T) {
 	huge := []byte{0x7f, 0xff, 0xff, 0xff}
 	for name, read := range map[string]func(*wire.Decoder){
 		"bytes":   func(d *wire.Decoder) { d.Bytes() },
@@ -131,11 +125,9 @@ func TestLengthsAreBounded(t *testing.T) {
 	} {
 		d := wire.NewDecoder(huge)
 		if n := testing.AllocsPerRun(1, func() { d = wire.NewDecoder(huge); read(&d) }); n > 0 && name != "minus 2" {
-			t.Errorf("%s: %v allocations", name, n)
+			t.Errorf("decoding %s made %v allocations, want 0", name, n)
 		}
-		if !errors.Is(d.Err(), wire.ErrLength) {
-			t.Errorf("%s: %v, want %v", name, d.Err(), wire.ErrLength)
-		}
+		assert.ErrorIs(t, d.Err(), wire.ErrLength, "decoding %s", name)
 	}
 }
 
@@ -143,14 +135,14 @@ func TestReadFrame(t *testing.T) {
 	long := bytes.Repeat([]byte("z"), 300_000)
 	in := append(wire.PutLength(append(make([]byte, 4), long...), 0), 0, 0, 0, 0)
 	r := bytes.NewReader(in)
-	if got, err := wire.ReadFrame(r, len(long), nil); err != nil || !bytes.Equal(got, long) {
-		t.Fatalf("%d bytes, %v", len(got), err)
-	}
-	if got, err := wire.ReadFrame(r, 10, nil); err != nil || len(got) != 0 {
-		t.Fatalf("%d bytes, %v", len(got), err)
-	}
+	got, err := wire.ReadFrame(r, len(long), nil)
+	require.NoError(t, err, "ReadFrame")
+	require.Equal(t, string(long), string(got), "ReadFrame")
+	got, err = wire.ReadFrame(r, 10, nil)
+	require.NoError(t, err, "ReadFrame")
+	require.Empty(t, got, "ReadFrame")
 	if _, err := wire.ReadFrame(r, 10, nil); err != io.EOF {
-		t.Fatalf("%v, want EOF", err)
+		t.Fatalf("ReadFrame at the end of the input returned %v, want io.EOF", err)
 	}
 	for in, want := range map[string]string{
 		"\x00\x00\x00\x05ab": "unexpected EOF",
@@ -158,8 +150,7 @@ func TestReadFrame(t *testing.T) {
 		"\x7f\xff\xff\xff":   "at most 10 allowed",
 		"\xff\xff\xff\xff":   "frame of -1 bytes",
 	} {
-		if _, err := wire.ReadFrame(strings.NewReader(in), 10, nil); err == nil || !strings.Contains(err.Error(), want) {
-			t.Errorf("%q: %v, want %q", in, err, want)
-		}
+		_, err := wire.ReadFrame(strings.NewReader(in), 10, nil)
+		assert.ErrorContains(t, err, want, "ReadFrame(%q)", in)
 	}
 }

@@ -4,26 +4,23 @@ import (
 	"errors"
 	"io/fs"
 	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 )
 
-func TestNameInAnotherCaseReachesNoFile(t *testing.T) {
+func TestNamesThatDifferOnlyInCaseCollide(t *testing.T) {
 	files := &collisionChecker{NewRecorder(nil), make(map[string]map[string]string)}
-	if err := errors.Join(files.Mkdir("DB"), files.Create("DB/Ü", nil)); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, errors.Join(files.Mkdir("DB"), files.Create("DB/Ü", nil)))
 	_, seen := files.Lstat("db")
 	for i, c := range []struct {
 		err   error
 		other string
 	}{{seen, "DB"}, {files.Mkdir("db"), "DB"}, {files.Replace("db/x", nil, 0o600), "DB"}, {files.Create("DB/ü", nil), "DB/Ü"}} {
-		if bad, ok := errors.AsType[*NameCollisionError](c.err); !ok || bad.Other != c.other {
-			t.Errorf("%d: %v", i, c.err)
-		}
+		var collision *NameCollisionError
+		require.ErrorAs(t, c.err, &collision, "operation %d on a colliding name", i)
+		assert.Equal(t, c.other, collision.Other, "name that operation %d collides with", i)
 	}
-	if err := files.RemoveAll("db"); !errors.Is(err, fs.ErrNotExist) {
-		t.Errorf("removing another spelling: %v", err)
-	}
-	if err := errors.Join(files.RemoveAll("DB"), files.Mkdir("db"), files.Create("db/ü", nil)); err != nil {
-		t.Errorf("after the first has gone: %v", err)
-	}
+	assert.ErrorIs(t, files.RemoveAll("db"), fs.ErrNotExist, "RemoveAll with different case")
+	assert.NoError(t, errors.Join(files.RemoveAll("DB"), files.Mkdir("db"), files.Create("db/ü", nil)), "reusing the name after its removal")
 }

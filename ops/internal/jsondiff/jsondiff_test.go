@@ -5,29 +5,37 @@ import (
 	"reflect"
 	"strings"
 	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 )
 
-func TestOnlyJSONWithOneMeaningIsComparedByField(t *testing.T) {
+func TestDiffRejectsAmbiguousOrOversizedJSON(t *testing.T) {
 	for name, value := range map[string]string{
-		"stray brace":    `{"n":1}}`,
-		"stray bracket":  `[1]]`,
-		"two values":     `{} {}`,
-		"Latin-1":        "{\"n\":\"\xe4\"}",
-		"repeated name":  `{"n":1,"n":2}`,
-		"half a pair":    `{"n":"\uD800"}`,
-		"half in a name": `{"\udc00":1}`,
-		"blank":          " ",
-		"deep":           strings.Repeat("[", 9000) + strings.Repeat("]", 9000),
-		"long paths":     `{"` + strings.Repeat("k", 500_000) + `":[` + strings.Repeat("0,", 200_000) + `0]}`,
+		"stray brace":             `{"n":1}}`,
+		"stray bracket":           `[1]]`,
+		"two values":              `{} {}`,
+		"Latin-1":                 "{\"n\":\"\xe4\"}",
+		"repeated name":           `{"n":1,"n":2}`,
+		"lone surrogate":          `{"n":"\uD800"}`,
+		"lone surrogate in a key": `{"\udc00":1}`,
+		"blank":                   " ",
+		"deep":                    strings.Repeat("[", 9000) + strings.Repeat("]", 9000),
+		"long paths":              `{"` + strings.Repeat("k", 500_000) + `":[` + strings.Repeat("0,", 200_000) + `0]}`,
 	} {
-		if _, ok := Diff([]byte("{}"), []byte(value)); ok {
-			t.Errorf("%s is compared by field", name)
-		}
+		_, ok := Diff([]byte("{}"), []byte(value))
+		assert.False(t, ok, "whether Diff accepts the value: %s", name)
 	}
 	lines, ok := Diff([]byte(`{"a":"\ud83d\ude00","b":[]}`), []byte(` {"b": [ ], "a": "😀"}`))
-	if !ok || len(lines) > 0 {
-		t.Errorf("another form: %q, %v", lines, ok)
-	}
+	assert.True(t, ok, "Diff of equivalent JSON")
+	assert.Empty(t, lines, "Diff of equivalent JSON")
+}
+
+// Both numbers round to the same float64.
+func TestDiffDistinguishesLargeIntegers(t *testing.T) {
+	lines, ok := Diff([]byte(`{"id":9007199254740992}`), []byte(`{"id":9007199254740993}`))
+	require.True(t, ok, "Diff accepts both values")
+	assert.Equal(t, []string{"-.id 9007199254740992", "+.id 9007199254740993"}, lines, "Diff")
 }
 
 func FuzzEqualFieldsMeanEqualValues(f *testing.F) {
@@ -42,8 +50,8 @@ func FuzzEqualFieldsMeanEqualValues(f *testing.F) {
 			return v
 		}
 		lines, ok := Diff([]byte(a), []byte(b))
-		if ok && (len(lines) == 0) != reflect.DeepEqual(decode(a), decode(b)) {
-			t.Errorf("%s to %s: %q", a, b, lines)
+		if ok {
+			assert.Equal(t, reflect.DeepEqual(decode(a), decode(b)), len(lines) == 0, "whether %s equals %s, given the diff %q", a, b, lines)
 		}
 	})
 }

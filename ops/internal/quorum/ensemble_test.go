@@ -5,6 +5,9 @@ import (
 	"math/rand/v2"
 	"net/netip"
 	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 )
 
 func set(ids ...int64) Set {
@@ -39,14 +42,12 @@ func TestQuorumHolds(t *testing.T) {
 		"all but the heavy server":   {heavy, set(2, 3), false},
 		"a group of weight 0":        {quorum("group.1=1\ngroup.2=2\nweight.2=0", 1, 2), set(1), true},
 	} {
-		if got := c.q.Holds(c.up); got != c.want {
-			t.Errorf("%s: %v", name, got)
-		}
+		assert.Equal(t, c.want, c.q.Holds(c.up), "Holds, %s", name)
 	}
 }
 
-// TestSpareIsTheWorstCase compares Spare with trying every loss.
-func TestSpareIsTheWorstCase(t *testing.T) {
+// TestSpareMatchesBruteForce compares Spare with a brute-force search over all sets of failed servers.
+func TestSpareMatchesBruteForce(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 2)) //nolint:gosec // the same cases each time
 	for range 200 {
 		q := quorum("", 0, 1, 2, 3, 4, 5, 6)
@@ -65,19 +66,17 @@ func TestSpareIsTheWorstCase(t *testing.T) {
 				fewest = min(fewest, bits.OnesCount(lost))
 			}
 		}
-		if got := q.Spare(set(q.Voters...)); got != fewest-1 {
-			t.Fatalf("%+v: %d, want %d", q, got, fewest-1)
-		}
+		require.Equal(t, fewest-1, q.Spare(set(q.Voters...)), "Spare, %+v", q)
 	}
 }
 
-func TestCensusAnswersOnlyWhatAllStatesShare(t *testing.T) {
+func TestCensusPredictsQuorumOnlyWhenCertain(t *testing.T) {
 	three, five := quorum("", 1, 2, 3), quorum("", 1, 2, 3, 4, 5)
 	heavy := quorum("group.1=1:2:3\nweight.1=3", 1, 2, 3)
 	many := quorum("", 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15)
 	for name, c := range map[string]struct {
 		census Census
-		lost   Set // nil is the leader
+		lost   Set // nil means that the leader is lost
 		want   Answer
 	}{
 		"all are up":                      {Census{Quorum: three, Up: set(1, 2, 3)}, nil, Yes},
@@ -96,13 +95,11 @@ func TestCensusAnswersOnlyWhatAllStatesShare(t *testing.T) {
 		"too many to try":                 {Census{Quorum: many, Up: set(1)}, nil, CannotTell},
 	} {
 		c.census.Members = c.census.Voters
-		if got := c.census.Lose(c.lost, c.lost == nil); got.Commits != c.want {
-			t.Errorf("%s: %+v, want %v", name, got, c.want)
-		}
+		assert.Equal(t, c.want, c.census.Lose(c.lost, c.lost == nil).Commits, "Lose, %s: Commits", name)
 	}
 }
 
-func TestPeersAreComparedByMeaning(t *testing.T) {
+func TestComparePeersRecognizesEquivalentAddresses(t *testing.T) {
 	ip := func(text string) []netip.Addr { return []netip.Addr{netip.MustParseAddr(text)} }
 	hosts := Hosts{"a": ip("192.0.2.1"), "a.other": ip("192.0.2.2")}
 	for pair, want := range map[[2]string]Match{
@@ -117,9 +114,7 @@ func TestPeersAreComparedByMeaning(t *testing.T) {
 		{"b:1:2|c:1:2", "c:1:2|b:1:2"}:           Equal,
 		{"192.0.2.1:1:2", "192.0.2.1.other:1:3"}: Different,
 	} {
-		if got := hosts.ComparePeers(pair[0], pair[1]); got != want {
-			t.Errorf("%v: %v, want %v", pair, got, want)
-		}
+		assert.Equal(t, want, hosts.ComparePeers(pair[0], pair[1]), "ComparePeers, %v", pair)
 	}
 }
 
@@ -137,9 +132,7 @@ func TestClientAddress(t *testing.T) {
 		{"a:1:2", "", false, ""},
 		{"0.0.0.0:1:2", "3", false, ""},
 	} {
-		if got := ClientAddress(c.peer, c.client, c.secure); got != c.want {
-			t.Errorf("%+v: %q", c, got)
-		}
+		assert.Equal(t, c.want, ClientAddress(c.peer, c.client, c.secure), "ClientAddress, %+v", c)
 	}
 }
 
@@ -148,12 +141,10 @@ func FuzzConfiguration(f *testing.F) {
 	f.Add("group.1=1:1:9\ngroup.x=\nweight.1=-9223372036854775808\nweight.2=9223372036854775807", "[;:")
 	f.Fuzz(func(t *testing.T, config, address string) {
 		c := Census{Quorum: quorum(config, 1, 2, 3), Members: []int64{1, 2, 3}, Up: set(1)}
-		if o := c.Lose(nil, true); o.Left.Min > o.Left.Max || o.Left.Max > 3 {
-			t.Errorf("%+v", o)
-		}
-		if (Hosts{}).ComparePeers(address, address) == Different {
-			t.Errorf("%q differs from itself", address)
-		}
+		o := c.Lose(nil, true)
+		assert.LessOrEqual(t, o.Left.Min, o.Left.Max, "Lose: Min")
+		assert.LessOrEqual(t, o.Left.Max, 3, "Lose: Max")
+		assert.NotEqual(t, Different, (Hosts{}).ComparePeers(address, address), "ComparePeers of %q with itself", address)
 		_ = ClientAddress(config, address, false) // it must not panic
 	})
 }

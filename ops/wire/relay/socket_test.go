@@ -8,27 +8,25 @@ import (
 	"net"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/testport"
 )
 
 func connectedPair(t *testing.T) (a, b net.Conn) {
 	t.Helper()
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
+	l := testport.Listen(t)
 	defer l.Close()
-	if a, err = net.Dial("tcp", l.Addr().String()); err == nil {
-		b, err = l.Accept()
-	}
-	if err != nil {
-		t.Fatal(err)
-	}
+	a = must.Get(net.Dial("tcp", l.Addr().String()))(t)
+	b = must.Get(l.Accept())(t)
 	t.Cleanup(func() { _, _ = a.Close(), b.Close() })
 	return a, b
 }
 
-func TestStreamCarriesMoreThanItsSocketHolds(t *testing.T) {
+func TestStreamTransfersMoreThanSocketBuffer(t *testing.T) {
 	a, b := connectedPair(t)
 	sent := make([]byte, 16<<20)
 	_, _ = rand.NewChaCha8([32]byte{}).Read(sent)
@@ -38,9 +36,8 @@ func TestStreamCarriesMoreThanItsSocketHolds(t *testing.T) {
 		written <- errors.Join(err, a.Close())
 	}()
 	got, err := io.ReadAll(streamOf(b))
-	if err := errors.Join(err, <-written); err != nil || !bytes.Equal(got, sent) {
-		t.Errorf("%d of %d bytes, equal: %t: %v", len(got), len(sent), bytes.Equal(got, sent), err)
-	}
+	require.NoError(t, errors.Join(err, <-written))
+	assert.True(t, bytes.Equal(got, sent), "the %d bytes received must equal the %d bytes sent", len(got), len(sent))
 }
 
 func TestStreamFailsWhenEitherEndIsClosed(t *testing.T) {
@@ -52,10 +49,9 @@ func TestStreamFailsWhenEitherEndIsClosed(t *testing.T) {
 		read <- err
 	}()
 	_ = a.Close()
-	if err := <-read; !errors.Is(err, net.ErrClosed) {
-		t.Errorf("read of a closed connection: %v", err)
-	}
-	if n, err := streamOf(b).Write(make([]byte, 16<<20)); err == nil || n < 0 || n == 16<<20 {
-		t.Errorf("write to a peer that has left: %d bytes, %v", n, err)
-	}
+	assert.ErrorIs(t, <-read, net.ErrClosed, "Read from a closed connection")
+	n, err := streamOf(b).Write(make([]byte, 16<<20))
+	assert.Error(t, err, "Write to a closed peer")
+	assert.GreaterOrEqual(t, n, 0, "Write to a closed peer")
+	assert.NotEqual(t, 16<<20, n, "Write to a closed peer")
 }
