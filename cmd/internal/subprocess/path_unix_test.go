@@ -6,28 +6,30 @@ import (
 	"os"
 	"path/filepath"
 	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 )
 
-func TestFolderWithZooctlHoldsNothingThatOthersCanPlant(t *testing.T) {
+func TestDirAddedToPATHContainsZooctlAndIsNotWorldWritable(t *testing.T) {
 	for name, c := range map[string]struct {
 		program string
 		mode    os.FileMode
 		linked  bool
 	}{
-		"built":         {"zooctl", 0o755, false},
-		"renamed":       {"zooctl-linux-amd64", 0o755, true},
-		"public folder": {"zooctl", 0o777, true},
+		"built":                    {"zooctl", 0o755, false},
+		"renamed":                  {"zooctl-linux-amd64", 0o755, true},
+		"world-writable directory": {"zooctl", 0o777, true},
 	} {
 		own, state := t.TempDir(), t.TempDir()
 		program := filepath.Join(own, c.program)
-		if os.WriteFile(program, []byte(name), 0o700) != nil || os.Chmod(own, c.mode) != nil {
-			t.Fatal("set-up failed")
-		}
-		for range 2 { // the second time the link exists
-			folder := dirWithZooctl(program, state)
-			if found, _ := os.ReadFile(filepath.Join(folder, "zooctl")); string(found) != name || (folder != own) != c.linked {
-				t.Errorf("%s: %q has %q", name, folder, found)
-			}
+		require.NoError(t, os.WriteFile(program, []byte(name), 0o700))
+		require.NoError(t, os.Chmod(own, c.mode))
+		for range 2 { // the second call finds the existing link
+			dir := dirWithZooctl(program, state)
+			found, _ := os.ReadFile(filepath.Join(dir, "zooctl"))
+			assert.Equal(t, name, string(found), "%s: dirWithZooctl returned %s", name, dir)
+			assert.Equal(t, c.linked, dir != own, "%s: dirWithZooctl returned %s", name, dir)
 		}
 	}
 }

@@ -4,33 +4,31 @@ package subprocess
 
 import (
 	"os"
-	"runtime"
 	"sync/atomic"
 	"syscall"
 	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
 )
 
-// The shell learns of a signal in a goroutine of its own, which may run only after the child has started.
-func TestSignalJustBeforeAChildIsNotLeftToIt(t *testing.T) {
+// The shell handles signals in a separate goroutine, which may not run until after the child has started.
+func TestSignalBeforeChildStartsIsHandledByParent(t *testing.T) {
 	for _, comesFirst := range []bool{true, false} {
 		s := &Signals{Suspended: new(atomic.Int32), Last: new(atomic.Int32)}
 		_, stop := s.Listen(t.Context())
-		s.Suspend() // by the shell
+		s.Suspend() // as the interactive shell does
 		if !comesFirst {
 			s.Suspend()
 		}
-		if err := syscall.Kill(os.Getpid(), syscall.SIGTERM); err != nil {
-			t.Fatal(err)
-		}
-		for s.Last.Load() == 0 {
-			runtime.Gosched()
-		}
+		require.NoError(t, syscall.Kill(os.Getpid(), syscall.SIGTERM))
+		testwait.Until(t, "the signal is received", func() bool { return s.Last.Load() != 0 })
 		if comesFirst {
 			s.Suspend()
 		}
-		if s.AreLeftToChild() == comesFirst {
-			t.Errorf("the signal came first: %t; it is left to the child: %t", comesFirst, s.AreLeftToChild())
-		}
+		assert.Equal(t, !comesFirst, s.AreLeftToChild(), "AreLeftToChild (signal came first: %t)", comesFirst)
 		stop()
 	}
 }

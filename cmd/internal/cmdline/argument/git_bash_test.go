@@ -4,18 +4,20 @@ import (
 	"os"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 )
 
-func TestOnlyWhatGitBashHasSpoiltIsRefused(t *testing.T) {
+func TestOnlyArgumentsMangledByGitBashAreRejected(t *testing.T) {
 	t.Chdir(t.TempDir())
-	os.Mkdir("C:", 0o700) // stands for the drive on other systems
+	os.Mkdir("C:", 0o700) // simulates the drive on systems other than Windows
 	env := map[string]string{"MSYSTEM": "UCRT64", "MSYSTEM_PREFIX": "C:/msys64/ucrt64", "HOME": `C:\msys64\home\ann`, "XDG_CONFIG_HOME": t.TempDir()}
 	r := Reader{Getenv: func(name string) string { return env[name] }}
 	for _, c := range []struct {
-		word    string
-		kind    spec.Kind
-		refused bool
+		word     string
+		kind     spec.Kind
+		rejected bool
 	}{
 		{"C:/msys64/app", spec.Znode, true},
 		{"C:/msys64/home/ann/app", spec.Znode, true},
@@ -39,8 +41,7 @@ func TestOnlyWhatGitBashHasSpoiltIsRefused(t *testing.T) {
 		{`{"shell":"C:/msys64/usr/bin/bash.exe"}`, spec.Word, false},
 		{"digest:@C:/msys64/etc/secret", spec.Word, false},
 	} {
-		if _, err := r.CheckGitBash(c.word, c.kind); (err != nil) != c.refused {
-			t.Errorf("%s as %c: %v", c.word, c.kind, err)
-		}
+		_, err := r.CheckGitBash(c.word, c.kind)
+		assert.Equal(t, c.rejected, err != nil, "whether CheckGitBash(%q, %c) fails; got %v", c.word, c.kind, err)
 	}
 }

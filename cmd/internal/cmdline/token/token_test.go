@@ -9,9 +9,10 @@ import (
 	"testing"
 
 	"github.com/spf13/pflag"
+	"github.com/stretchr/testify/assert"
 )
 
-func someFlags() *pflag.FlagSet {
+func sampleFlags() *pflag.FlagSet {
 	set := pflag.NewFlagSet("", pflag.ContinueOnError)
 	set.SetOutput(io.Discard)
 	set.BoolP("shared", "s", false, "")
@@ -24,42 +25,42 @@ func someFlags() *pflag.FlagSet {
 	return set
 }
 
-// reading is what a parser makes of words. It has only the flags before a mistake, and then no arguments.
-type reading struct {
+// parseResult is a parsed command line. After an error, it contains only the flags that preceded the error.
+type parseResult struct {
 	flags, args []string
 	dash        int
-	mistake     string
+	errorKind   string
 }
 
-func (r reading) equal(other reading) bool {
-	if r.mistake == "unknown" { // pflag has set the letters before the unknown one
-		return other.mistake == r.mistake && len(r.flags) >= len(other.flags) && slices.Equal(r.flags[:len(other.flags)], other.flags)
+func (r parseResult) equal(other parseResult) bool {
+	if r.errorKind == "unknown" { // in a group such as -sx, pflag has already set the flags before the unknown letter
+		return other.errorKind == r.errorKind && len(r.flags) >= len(other.flags) && slices.Equal(r.flags[:len(other.flags)], other.flags)
 	}
-	return slices.Equal(r.flags, other.flags) && slices.Equal(r.args, other.args) && r.dash == other.dash && r.mistake == other.mistake
+	return slices.Equal(r.flags, other.flags) && slices.Equal(r.args, other.args) && r.dash == other.dash && r.errorKind == other.errorKind
 }
 
-func readByPflag(words []string) (r reading) {
-	set := someFlags()
+func parseWithPflag(words []string) (r parseResult) {
+	set := sampleFlags()
 	err := set.ParseAll(words, func(f *pflag.Flag, value string) error {
 		r.flags = append(r.flags, f.Name+"="+value)
 		return nil
 	})
 	if _, lacks := errors.AsType[*pflag.ValueRequiredError](err); lacks {
-		return reading{flags: r.flags, mistake: "no value"}
+		return parseResult{flags: r.flags, errorKind: "no value"}
 	} else if err != nil {
-		return reading{flags: r.flags, mistake: "unknown"}
+		return parseResult{flags: r.flags, errorKind: "unknown"}
 	}
-	return reading{flags: r.flags, args: set.Args(), dash: set.ArgsLenAtDash()}
+	return parseResult{flags: r.flags, args: set.Args(), dash: set.ArgsLenAtDash()}
 }
 
-func readTokens(tokens []Token) reading {
-	r := reading{dash: -1}
+func readTokens(tokens []Token) parseResult {
+	r := parseResult{dash: -1}
 	for _, t := range tokens {
 		switch {
 		case t.Kind == Unknown:
-			return reading{flags: r.flags, mistake: "unknown"}
+			return parseResult{flags: r.flags, errorKind: "unknown"}
 		case t.LacksValue():
-			return reading{flags: r.flags, mistake: "no value"}
+			return parseResult{flags: r.flags, errorKind: "no value"}
 		case t.Kind == DoubleDash:
 			r.dash = len(r.args)
 		case t.Kind == Argument:
@@ -73,21 +74,21 @@ func readTokens(tokens []Token) reading {
 	return r
 }
 
-// compareWithPflag returns the mistake that the line has, or "".
+// compareWithPflag checks that Split and pflag parse the line alike. It returns the kind of parse error, or "".
 func compareWithPflag(t *testing.T, line string) string {
 	t.Helper()
 	words := strings.Split(line, " ")
-	tokens, want := Split(LookupIn(someFlags()), words), readByPflag(words)
+	tokens, want := Split(LookupIn(sampleFlags()), words), parseWithPflag(words)
 	if got := readTokens(tokens); !want.equal(got) {
-		t.Errorf("%q: the tokens say %+v, and pflag %+v", words, got, want)
+		t.Errorf("Split(%q) = %+v, want pflag's result %+v", words, got, want)
 	}
-	if joined := Join(tokens); !want.equal(readTokens(Split(LookupIn(someFlags()), joined))) || readByPflag(joined).mistake != want.mistake {
-		t.Errorf("%q: joined as %q, it means something else", words, joined)
+	if joined := Join(tokens); !want.equal(readTokens(Split(LookupIn(sampleFlags()), joined))) || parseWithPflag(joined).errorKind != want.errorKind {
+		t.Errorf("Join(Split(%q)) = %q, want a line that parses as %+v", words, joined, want)
 	}
-	return want.mistake
+	return want.errorKind
 }
 
-func TestRandomLinesAreReadAsByPflag(t *testing.T) {
+func TestSplitMatchesPflagOnRandomLines(t *testing.T) {
 	t.Parallel()
 	parts := []string{" ", " ", " ", " -", " -", " --", " -s", " -w", " --wait", " --id", " --chaos", "-", "=", "s", "w", "c", "0", "5", "shared", "é"}
 	random, seen := rand.New(rand.NewPCG(1, 2)), map[string]int{}
@@ -98,9 +99,7 @@ func TestRandomLinesAreReadAsByPflag(t *testing.T) {
 		}
 		seen[compareWithPflag(t, line.String())]++
 	}
-	if min(seen[""], seen["unknown"], seen["no value"]) < 1000 {
-		t.Errorf("too few lines of one outcome: %v", seen)
-	}
+	assert.GreaterOrEqual(t, min(seen[""], seen["unknown"], seen["no value"]), 1000, "count of the rarest outcome in %v", seen)
 }
 
 func FuzzLineIsReadAsByPflag(f *testing.F) {
@@ -109,7 +108,7 @@ func FuzzLineIsReadAsByPflag(f *testing.F) {
 	}
 	f.Fuzz(func(t *testing.T, line string) {
 		if strings.Contains(line, "test.") {
-			t.Skip("pflag passes over the flags of 'go test'")
+			t.Skip("pflag ignores the flags of 'go test'")
 		}
 		compareWithPflag(t, line)
 	})

@@ -1,12 +1,13 @@
 package unixcompat
 
 import (
-	"errors"
 	"slices"
 	"strings"
 	"testing"
 
 	"github.com/spf13/pflag"
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/token"
 )
@@ -25,7 +26,7 @@ func translate(line string) (string, error) {
 	return strings.Join(ours, " "), err
 }
 
-func TestTranslations(t *testing.T) {
+func TestTranslateConvertsUnixFlags(t *testing.T) {
 	for line, want := range map[string]string{
 		"ls -lah /a":                          "-l --human-readable /a",
 		"ls /a -h":                            "/a -h",
@@ -46,13 +47,13 @@ func TestTranslations(t *testing.T) {
 		"find -exec test ! -d {} ; -o json":   "-o=json -- test ! -d {}",
 		"find /a --regex ( -- find -name x !": "/a --regex=( -- find -name x !",
 	} {
-		if got, err := translate(line); got != want || err != nil {
-			t.Errorf("%s: %q, %v; want %q", line, got, err, want)
-		}
+		got, err := translate(line)
+		assert.NoError(t, err, "translate, %s", line)
+		assert.Equal(t, want, got, "translate, %s", line)
 	}
 }
 
-func TestRefusalsNameTheWayHere(t *testing.T) {
+func TestUnsupportedFlagsSuggestAnAlternative(t *testing.T) {
 	for line, want := range map[string]string{
 		"ls -ltr /a": "--reverse", "grep -o x /a": "--only-matching", "grep -iC2 x": "get PATH", "grep -b x": "cp PATH",
 		"find /a -name a -o -name b": "--regex", "find /a ( -name a )": "--regex", "find ! /a": "! -name", "find /a ! --delete": "! -name",
@@ -60,9 +61,9 @@ func TestRefusalsNameTheWayHere(t *testing.T) {
 		"find /a -delete -name x": "before -delete", "find -exec rm {} +": "xargs", "find -print -delete": "--dry-run", "cp -f /a /b": "--overwrite",
 	} {
 		_, err := translate(line)
-		if refusal, ok := errors.AsType[*UnsupportedError](err); !ok || !strings.Contains(refusal.Hint, want) {
-			t.Errorf("%s: %#v, want a hint at %s", line, err, want)
-		}
+		var refusal *UnsupportedError
+		require.ErrorAs(t, err, &refusal, "translate(%q)", line)
+		assert.Contains(t, refusal.Hint, want, "translate(%q): Hint", line)
 	}
 }
 
@@ -71,8 +72,10 @@ func FuzzTranslateRefusesOnlyWithAHint(f *testing.F) {
 	f.Fuzz(func(t *testing.T, line string) {
 		for _, command := range []string{"find ", "grep ", "ls "} {
 			_, err := translate(command + line)
-			if refusal, ok := errors.AsType[*UnsupportedError](err); err != nil && (!ok || refusal.Hint == "") {
-				t.Errorf("%s%s: %v", command, line, err)
+			if err != nil {
+				var unsupported *UnsupportedError
+				require.ErrorAs(t, err, &unsupported, "translate(%q)", command+line)
+				assert.NotEmpty(t, unsupported.Hint, "hint for %q", command+line)
 			}
 		}
 	})

@@ -1,6 +1,6 @@
 package zkcompat
 
-// Hints are all texts that tell what to type in place of the words of other tools.
+// Hints maps the command names of other tools to the hints that suggest a zooctl equivalent.
 func Hints() map[string]string {
 	all := make(map[string]string)
 	for word, hint := range hintsByWord {

@@ -10,8 +10,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/zkcompat"
 )
 
-// TestHintsNameCommands: every command and flag that a hint suggests exists.
-func TestHintsNameCommands(t *testing.T) {
+func TestHintsSuggestOnlyExistingCommandsAndFlags(t *testing.T) {
 	quoted := regexp.MustCompile(`'([a-z][^']*)'`)
 	for word, hint := range zkcompat.Hints() {
 		for _, m := range quoted.FindAllStringSubmatch(hint, -1) {
@@ -20,11 +19,11 @@ func TestHintsNameCommands(t *testing.T) {
 			words := strings.Fields(line)
 			c, _, err := cmd.Tree().Find(words)
 			if err != nil || !c.HasParent() {
-				t.Errorf("the hint for %q names %q, which is no command", word, m[1])
+				t.Errorf("the hint for %q suggests %q, want an existing command", word, m[1])
 				continue
 			}
 			if forSh == spec.Has(c, spec.ShellOnly) {
-				t.Errorf("the hint for %q names %q: want zooctl before it, unless only the shell has the command", word, m[1])
+				t.Errorf("the hint for %q suggests %q, want a zooctl prefix unless the command is shell-only", word, m[1])
 			}
 			c.InheritedFlags()
 			for _, w := range words {

@@ -4,6 +4,9 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
 	"github.com/zooctl/zooctl/internal/zk/selector"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
@@ -18,31 +21,27 @@ func FuzzNoWordBecomesAHash(f *testing.F) {
 	f.Fuzz(func(t *testing.T, text string) {
 		e, err := ParseAndHash(text, fixedPassword)
 		if _, secret, _ := strings.Cut(e.ID, ":"); err == nil && e.Scheme == "digest" && !IsHash(secret) {
-			t.Errorf("%q is read as %v", text, e)
+			t.Errorf("ParseAndHash(%q) = %v, want a hashed password", text, e)
 		}
 	})
 }
 
-func TestMapPrefersTheExactIdentityAndSwaps(t *testing.T) {
+func TestMapPrefersExactMatchAndCanSwapIdentities(t *testing.T) {
 	old := ops.DigestID("bob", "old")
 	long := "ann:" + strings.Repeat("A", 43) + "=" // SHA-256
 	var m Map
 	for _, text := range []string{"digest:" + old + "=sasl:a", "digest:bob=digest:" + long, "sasl:a=sasl:b", "sasl:b=sasl:a"} {
-		if err := m.Add(text, fixedPassword, selector.New(nil)); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, m.Add(text, fixedPassword, selector.New(nil)))
 	}
 	acl := []wire.ACL{{Scheme: "digest", ID: old}, {Scheme: "digest", ID: "bob:x"}, {Scheme: "digest", ID: "bobby:x"}, {Scheme: "sasl", ID: "a"}}
 	var got []string
 	for _, e := range m.Apply(acl) {
 		got = append(got, e.ID)
 	}
-	if want := "a " + long + " bobby:x b"; strings.Join(got, " ") != want {
-		t.Errorf("got %q, want %q", got, want)
-	}
+	assert.Equal(t, "a "+long+" bobby:x b", strings.Join(got, " "), "identities after Apply")
 }
 
-func TestMapSaysWhyAnOldHasNoEffect(t *testing.T) {
+func TestMapWarnsAboutIneffectiveMappings(t *testing.T) {
 	for texts, want := range map[string]string{
 		"world:anyone:cdrwa=auth:":               "without permissions",
 		"digest:bob:hunter2:r=auth:":             "without permissions",
@@ -54,14 +53,14 @@ func TestMapSaysWhyAnOldHasNoEffect(t *testing.T) {
 		var got string
 		tally := selector.New(func(warning string) { got += warning })
 		for text := range strings.FieldsSeq(texts) {
-			if err := m.Add(text, fixedPassword, tally); err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, m.Add(text, fixedPassword, tally))
 		}
 		m.Apply(wire.WorldACL())
 		tally.NameMisses()
-		if !strings.Contains(got, want) || (want == "" && got != "") || strings.Contains(got, "hunter2") {
-			t.Errorf("%s: got %q, want %q", texts, got, want)
+		assert.Contains(t, got, want, "warnings for %s", texts)
+		if want == "" {
+			assert.Empty(t, got, "warnings for %s", texts)
 		}
+		assert.NotContains(t, got, "hunter2", "warnings for %s", texts)
 	}
 }

@@ -1,10 +1,10 @@
 package aclparse
 
 import (
-	"errors"
-	"slices"
 	"strings"
 	"testing"
+
+	"github.com/stretchr/testify/assert"
 
 	"github.com/zooctl/zooctl/ops"
 )
@@ -17,16 +17,16 @@ func readList(list string) (printed []string, warnings string, err error) {
 	return printed, warnings, err
 }
 
-func TestPrintedEntriesAreReadBack(t *testing.T) {
+func TestFormattedACLListRoundTrip(t *testing.T) {
 	want := []string{
 		"sasl:kafka:cdrwa", "sasl:zk/host@REALM:r", "custom:team:rw", "x509:CN=Ann Lee, O=a:r", "world:anyone:", "sasl:nobody:",
 		"ip:10.0.0.0/8:r", "ip:fe80:::", "digest:" + ops.DigestID("bob", "secret") + ":",
 	}
 	for _, separator := range []string{"\n", "\r\n", "\n\n  ", ",", ", ", " ", ";", "\n/a b\t"} {
 		got, warnings, err := readList(strings.Join(want, separator) + "\n")
-		if !slices.Equal(got, want) || warnings != "" || err != nil {
-			t.Errorf("separator %q: got %q, %q, %v", separator, got, warnings, err)
-		}
+		assert.NoError(t, err, "ParseLists, separator %q", separator)
+		assert.Equal(t, want, got, "ParseLists, separator %q", separator)
+		assert.Empty(t, warnings, "ParseLists, separator %q", separator)
 	}
 }
 
@@ -36,25 +36,25 @@ func TestNameWithASpaceIsNotSplit(t *testing.T) {
 		"x509:CN=client auth:rw", "sasl:a b:r",
 	} {
 		want := []string{"sasl:a:cdrwa", entry, "world:anyone:r"}
-		if got, _, err := readList("sasl:a " + entry + "\nworld:anyone:r"); !slices.Equal(got, want) || err != nil {
-			t.Errorf("%s: got %q, %v", entry, got, err)
-		}
+		got, _, err := readList("sasl:a " + entry + "\nworld:anyone:r")
+		assert.NoError(t, err, "ParseLists, %s", entry)
+		assert.Equal(t, want, got, "ParseLists, %s", entry)
 	}
 }
 
-func TestAmbiguousPrintedEntriesAreReadBackWithAWarning(t *testing.T) {
+func TestAmbiguousIPv6EntryIsParsedWithWarning(t *testing.T) {
 	for _, entry := range []string{"ip:::1:a", "ip:fe80::1:cda"} {
 		got, warnings, err := readList(entry)
-		if !slices.Equal(got, []string{entry}) || warnings == "" || err != nil {
-			t.Errorf("%s: got %q, %q, %v", entry, got, warnings, err)
-		}
+		assert.NoError(t, err, "ParseLists, %s", entry)
+		assert.Equal(t, []string{entry}, got, "ParseLists, %s", entry)
+		assert.NotEmpty(t, warnings, "ParseLists, %s", entry)
 	}
-	if got, warnings, err := readList("ip:::1:a:cdrwa"); warnings != "" || err != nil {
-		t.Errorf("the suggested form: got %q, %q, %v", got, warnings, err)
-	}
+	_, warnings, err := readList("ip:::1:a:cdrwa")
+	assert.NoError(t, err, "ParseLists of the suggested form")
+	assert.Empty(t, warnings, "ParseLists of the suggested form")
 }
 
-func TestMistypedEntryIsNeverSilent(t *testing.T) {
+func TestMistypedEntryCausesErrorOrWarning(t *testing.T) {
 	for _, list := range []string{
 		"", "sasl:kafka:all", "sasl:kafka:RW", "sasl:kafka:rwx", "sasl:kafka:r,w", "sasl:kafka:r,", "x509:CN=a:read", "sasl:kafka:",
 		"world:anyone:", "digest:bob:x:r", "/a\tsasl:a:r\n/b\tsasl:b:r",
@@ -62,16 +62,17 @@ func TestMistypedEntryIsNeverSilent(t *testing.T) {
 		"digest:ann:" + strings.Repeat("0f", 32) + ":r",
 	} {
 		if got, _, err := readList(list); err == nil {
-			t.Errorf("%q is accepted as %q", list, got)
+			t.Errorf("ParseLists(%q) = %q, want an error", list, got)
 		}
 	}
 	for _, list := range []string{
 		"sasl:kafka:hunter2", "sasl:kafka:hunter2:r", "sasl:kafka,bob:r", "sasl:kafka:31", "x509:CN=a:cdrwq", "auth:r", "auth::read",
 		"x509:CN=system:admin",
 	} {
-		if _, warnings, err := readList(list); err != nil || warnings == "" || strings.Contains(warnings, "hunter2") {
-			t.Errorf("%q: warnings %q, error %v", list, warnings, err)
-		}
+		_, warnings, err := readList(list)
+		assert.NoError(t, err, "ParseLists(%q)", list)
+		assert.NotEmpty(t, warnings, "ParseLists(%q)", list)
+		assert.NotContains(t, warnings, "hunter2", "ParseLists(%q)", list)
 	}
 }
 
@@ -82,8 +83,9 @@ func FuzzNoNameSilentlyContainsAnEntry(f *testing.F) {
 	f.Fuzz(func(t *testing.T, list string) {
 		printed, warnings, _ := readList(list)
 		for _, entry := range printed {
-			if strings.Contains(entry, "\n") || (warnings == "" && strings.HasPrefix(entry, "sasl:") && strings.Count(entry, ":") > 2) {
-				t.Errorf("%q contains the entry %q", list, entry)
+			assert.NotContains(t, entry, "\n", "entry %q parsed from %q", entry, list)
+			if warnings == "" && strings.HasPrefix(entry, "sasl:") {
+				assert.LessOrEqual(t, strings.Count(entry, ":"), 2, "entry %q parsed from %q", entry, list)
 			}
 		}
 	})
@@ -91,9 +93,8 @@ func FuzzNoNameSilentlyContainsAnEntry(f *testing.F) {
 
 func TestStrayLineInAListIsAnInvalidEntry(t *testing.T) {
 	t.Parallel()
-	if _, err := ParseLists([]string{"world:anyone:r\nstray\n"}, nil, nil); !errors.Is(err, ErrInvalidEntry) {
-		t.Errorf("got %v, want ErrInvalidEntry", err)
-	}
+	_, err := ParseLists([]string{"world:anyone:r\nstray\n"}, nil, nil)
+	assert.ErrorIs(t, err, ErrInvalidEntry, "ParseLists")
 }
 
 func TestValidCertificateNamesAreAcceptedSilently(t *testing.T) {
@@ -101,9 +102,10 @@ func TestValidCertificateNamesAreAcceptedSilently(t *testing.T) {
 		for _, separator := range []string{",", " ", ";"} {
 			want := []string{entry, "world:anyone:cdrwa"}
 			list := strings.Join(want, separator)
-			if got, warnings, err := readList(list); !slices.Equal(got, want) || warnings != "" || err != nil {
-				t.Errorf("%s: got %q, warnings %q, error %v; want %q", list, got, warnings, err, want)
-			}
+			got, warnings, err := readList(list)
+			assert.NoError(t, err, "ParseLists, %s", list)
+			assert.Equal(t, want, got, "ParseLists, %s", list)
+			assert.Empty(t, warnings, "ParseLists, %s", list)
 		}
 	}
 }

@@ -13,53 +13,53 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
 	"github.com/zooctl/zooctl/internal/testutil/apachetest"
 	"github.com/zooctl/zooctl/internal/testutil/hinttest"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// TestApacheDoesWhatCheckSays starts a server on each damaged directory.
+// TestApacheDoesWhatCheckSays starts a server on each damaged directory, and compares its behaviour with the
+// prediction of Check.
 func TestApacheDoesWhatCheckSays(t *testing.T) {
 	testkind.SlowOnApache(t)
 	needServers(t)
-	for _, in := range injuries() {
+	for _, in := range damageCases() {
 		t.Run(in.name, func(t *testing.T) {
 			server := newServers(t, "3.9", 1, 100_000)[0]
-			must(t, os.CopyFS(server.Dir, os.DirFS(filepath.Join(samplesDir, "3.9"))))
-			in.do(newVictim(t, server.DataDir()))
+			require.NoError(t, os.CopyFS(server.Dir, os.DirFS(filepath.Join(samplesDir, "3.9"))))
+			in.do(newDamagedDir(t, server.DataDir()))
 			d := open(t, server.DataDir())
 			report, err := d.Check(t.Context())
-			must(t, err)
+			require.NoError(t, err)
 			want := readFile(t, server.Dir, "end.yaml")
-			if !report.Has(Fatal, Loss) { // a torn record is gone
+			if !report.Has(Fatal, Loss) { // the server discards a partially written record
 				tree, err := d.Load(t.Context(), "/", Point{})
-				must(t, err)
+				require.NoError(t, err)
 				want = exported(t, tree)
 			}
-			must(t, server.Start())
-			srvr, err := await(t, server)
+			require.NoError(t, server.Start())
+			srvr, err := waitReady(t, server)
 			if report.Has(Fatal) {
-				if !errors.Is(err, apachetest.ErrExited) || !strings.Contains(server.Log(), "Unable to load database on disk") {
-					t.Fatalf("check says %+v, the server: %v\n%s", report.Findings, err, srvr)
-				}
+				require.ErrorIs(t, err, apachetest.ErrExited, "server start after the findings %+v", report.Findings)
+				require.Contains(t, server.Log(), "Unable to load database on disk", "server start after the findings %+v", report.Findings)
 				return
 			}
-			must(t, err)
+			require.NoError(t, err)
 			// The server counts the root twice.
-			if count := fmt.Sprintf("Node count: %d\n", report.Znodes+1); !strings.Contains(srvr, count) {
-				t.Errorf("check says %d znodes, the server:\n%s", report.Znodes, srvr)
-			}
-			if lost := dial(t, server).export() != want; lost != report.Has(Loss) {
-				t.Errorf("check says %+v; the server has lost data: %v", report.Findings, lost)
-			}
+			assert.Contains(t, srvr, fmt.Sprintf("Node count: %d\n", report.Znodes+1), "the server's znode count must match the report")
+			assert.Equal(t, report.Has(Loss), dial(t, server).export() != want, "whether the findings %+v predict data loss", report.Findings)
 		})
 	}
 }
 
-func TestSettingsThatChangeTheFormat(t *testing.T) {
+func TestLoadSupportsServerSettingsThatChangeFileFormat(t *testing.T) {
 	testkind.SlowOnApache(t)
 	needServers(t)
 	for _, setting := range []string{"digest.enabled", "closeSessionTxn.enabled", "serializeLastProcessedZxid.enabled"} {
@@ -73,50 +73,47 @@ func TestSettingsThatChangeTheFormat(t *testing.T) {
 func TestLargeRecordsNeedALargerBuffer(t *testing.T) {
 	testkind.SlowOnApache(t)
 	needServers(t)
-	raiseTheBuffer(t, "3.9")
+	testLargerBufferHint(t, "3.9")
 }
 
-func TestLargeRecordsNeedALargerBufferIn38(t *testing.T) {
+func TestLargeRecordsNeedALargerBufferOnZooKeeper38(t *testing.T) {
 	testkind.SlowOnApache(t)
 	needServers(t)
-	raiseTheBuffer(t, "3.8")
+	testLargerBufferHint(t, "3.8")
 }
 
-func raiseTheBuffer(t *testing.T, version string) {
+func testLargerBufferHint(t *testing.T, version string) {
 	server := newServers(t, version, 0, 100_000)[0]
 	usual := server.JVM
 	server.JVM = append(slices.Clone(usual), "-Djute.maxbuffer=8000000")
 	start(t, server)
-	c, err := ops.Dial(t.Context(), ops.Config{Servers: []string{server.Address}, MaxBuffer: 8_000_000})
-	must(t, err)
+	c, err := ops.Dial(t.Context(), ops.Config{Servers: []string{server.Address}, ConnectTimeout: testwait.Timeout, SessionTimeout: testwait.SessionTimeout, MaxBuffer: 8_000_000})
+	require.NoError(t, err)
 	writer := client{c, t}
 	writer.create("/large", strings.Repeat("v", 3<<20), ops.CreateOptions{})
 	want := writer.export()
-	must(t, c.Close())
+	require.NoError(t, c.Close())
 	stop(t, server)
 	d := open(t, server.DataDir())
-	wantTree(t, d, Point{}, want)
+	assertTree(t, d, Point{}, want)
 	report, err := d.Check(t.Context())
-	must(t, err)
-	if !report.Has(Fatal) {
-		t.Fatalf("findings: %+v", report.Findings)
-	}
+	require.NoError(t, err)
+	require.True(t, report.Has(Fatal), "want a fatal finding, got %+v", report.Findings)
 	server.JVM = usual
-	must(t, server.Start())
-	if _, err := await(t, server); !errors.Is(err, apachetest.ErrExited) {
-		t.Errorf("the server with the default: %v", err)
-	}
+	require.NoError(t, server.Start())
+	_, err = waitReady(t, server)
+	assert.ErrorIs(t, err, apachetest.ErrExited, "server start with the default buffer size")
 	server.JVM = append(slices.Clone(usual), "-Djute.maxbuffer="+hinttest.Values(t, "datadir.raiseBuffer", report.Findings[0].Remedy)["bytes"])
 	start(t, server)
-	c, err = ops.Dial(t.Context(), ops.Config{Servers: []string{server.Address}, MaxBuffer: 8_000_000})
-	must(t, err)
+	c, err = ops.Dial(t.Context(), ops.Config{Servers: []string{server.Address}, ConnectTimeout: testwait.Timeout, SessionTimeout: testwait.SessionTimeout, MaxBuffer: 8_000_000})
+	require.NoError(t, err)
 	if got := (client{c, t}).export(); got != want {
-		t.Errorf("with the advised flag, the export has %d bytes, not %d", len(got), len(want))
+		t.Errorf("with the suggested flag, the export (%d bytes) differs from the original (%d bytes)", len(got), len(want))
 	}
-	must(t, c.Close())
+	require.NoError(t, c.Close())
 }
 
-func TestThreeServersUnderLoadWithAKilledLeader(t *testing.T) {
+func TestDataDirsAreReadableAfterLeaderIsKilledUnderLoad(t *testing.T) {
 	testkind.SlowOnApache(t)
 	needServers(t)
 	for _, version := range []string{"3.4", "3.9"} {
@@ -128,7 +125,7 @@ func killLeaderUnderLoad(t *testing.T, version string) {
 	servers := newServers(t, version, 3, 1000)
 	start(t, servers...)
 	leader := servers[slices.IndexFunc(servers, func(s *apachetest.Server) bool {
-		srvr, _ := await(t, s)
+		srvr, _ := waitReady(t, s)
 		return strings.Contains(srvr, "Mode: leader")
 	})]
 	underLoad(t, servers, func(progress func()) {
@@ -146,7 +143,7 @@ func killLeaderUnderLoad(t *testing.T, version string) {
 	last := c.set("/", "end")
 	end := c.export()
 	for _, s := range servers {
-		clustertest.Until(t, "the server has logged all", func() bool {
+		testwait.Until(t, "the server has logged the last write", func() bool {
 			_, err := open(t, s.DataDir()).Load(t.Context(), "/", Point{Zxid: last})
 			return err == nil
 		})
@@ -156,14 +153,12 @@ func killLeaderUnderLoad(t *testing.T, version string) {
 	}
 	for _, s := range servers {
 		d := open(t, s.DataDir())
-		wantTree(t, d, Point{}, end)
-		wantTree(t, d, Point{Zxid: middle}, before)
+		assertTree(t, d, Point{}, end)
+		assertTree(t, d, Point{Zxid: middle}, before)
 		report, err := d.Check(t.Context())
-		must(t, err)
-		if !report.Healthy() {
-			t.Errorf("%s: %+v", s.Dir, report.Findings)
-		}
-		if len(report.Findings) == 0 { // a copy from the leader leaves a gap
+		require.NoError(t, err)
+		assert.True(t, report.Healthy(), "want %s to be healthy, got %+v", s.Dir, report.Findings)
+		if len(report.Findings) == 0 { // a snapshot received from the leader leaves a gap in the logs
 			checkDigests(t, d, version != "3.4")
 		}
 		t.Logf("%d znodes, %d snapshots, %d transactions, findings: %v", report.Znodes, report.Snapshots, report.Transactions, report.Findings)
@@ -178,37 +173,35 @@ func removeUnfinishedSnapshot(t *testing.T, s *apachetest.Server) {
 	newest := d.snapshots[len(d.snapshots)-1]
 	_, err := readSnapshot(t.Context(), newest, nil)
 	if bad, ok := errors.AsType[*Damage](err); !ok || bad.kind != truncated {
-		must(t, err)
+		require.NoError(t, err)
 		return
 	}
 	report, err := d.Check(t.Context())
-	must(t, err)
+	require.NoError(t, err)
 	warns := slices.ContainsFunc(report.Findings, func(f Finding) bool { return f.File == newest.Path && f.Severity == Warning })
 	if !warns || report.Has(Fatal, Loss) {
 		t.Fatalf("got %+v, want a warning about %s and no data loss", report.Findings, newest.Path)
 	}
 	t.Logf("removing the unfinished snapshot %s", newest.Path)
-	must(t, os.Remove(newest.Path))
+	require.NoError(t, os.Remove(newest.Path))
 }
 
 func checkWhileInUse(t *testing.T, s *apachetest.Server) {
 	t.Helper()
 	if _, err := os.Stat("/proc/self/fd"); err == nil {
-		clustertest.Until(t, "the server is seen", func() bool { return open(t, s.DataDir()).WriterPID() != 0 })
+		testwait.Until(t, "WriterPID finds the server process", func() bool { return open(t, s.DataDir()).WriterPID() != 0 })
 	}
 	for range 20 {
 		tree, err := open(t, s.DataDir()).Load(t.Context(), "/", Point{})
-		must(t, err)
-		must(t, tree.Wrong)
+		require.NoError(t, err)
+		require.NoError(t, tree.Wrong)
 		report, err := open(t, s.DataDir()).Check(t.Context())
-		must(t, err)
-		if !report.Healthy() {
-			t.Fatalf("in use: %+v", report.Findings)
-		}
+		require.NoError(t, err)
+		require.True(t, report.Healthy(), "want a running server's directory to be healthy, got %+v", report.Findings)
 	}
 }
 
-// underLoad writes to all servers while steps runs. progress waits for some thousand writes.
+// underLoad writes to all servers while steps runs. Calling progress waits for 3,000 more writes.
 func underLoad(t *testing.T, servers []*apachetest.Server, steps func(progress func())) {
 	var writes atomic.Int64
 	var writers sync.WaitGroup
@@ -222,7 +215,7 @@ func underLoad(t *testing.T, servers []*apachetest.Server, steps func(progress f
 		cancel()
 		writers.Wait()
 		for _, c := range conns {
-			_ = c.Sync(t.Context(), "/") // it waits for a connection, which the close needs
+			_ = c.Sync(t.Context(), "/") // waits for a connection, which Close needs
 			_ = c.Close()
 		}
 	}()
@@ -241,11 +234,11 @@ func underLoad(t *testing.T, servers []*apachetest.Server, steps func(progress f
 	}
 	steps(func() {
 		goal := writes.Load() + 3000
-		clustertest.Until(t, "writes succeed", func() bool { return writes.Load() > goal })
+		testwait.Until(t, "writes succeed", func() bool { return writes.Load() > goal })
 	})
 }
 
-// randomWrite often fails, and that is logged, too.
+// randomWrite performs a random write. Many of them fail, which adds error records to the transaction log.
 func randomWrite(ctx context.Context, c *ops.Conn) (err error) {
 	parent := fmt.Sprint("/p", rand.IntN(30))
 	path := fmt.Sprint(parent, "/", rand.IntN(30))

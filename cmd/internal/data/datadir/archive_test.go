@@ -3,25 +3,25 @@ package datadir
 import (
 	"archive/tar"
 	"bytes"
-	"errors"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 )
 
-func TestArchivesAreReadLikeTheirFolders(t *testing.T) {
+func TestArchiveLoadsLikeItsDirectory(t *testing.T) {
 	for _, version := range []string{"3.6", "3.9"} {
-		dir := copyOf(t, version)
+		dir := copySample(t, version)
 		runScript(t, dir, "tar -cf all.tar data* && tar -czf all.tgz data*")
 		for _, name := range []string{"all.tar", "all.tgz"} {
-			wantTree(t, open(t, filepath.Join(dir, name)), Point{}, readFile(t, dir, "end.yaml"))
-			if report := check(t, filepath.Join(dir, name)); len(report.Findings) > 0 {
-				t.Errorf("%s: %+v", name, report.Findings)
-			}
+			assertTree(t, open(t, filepath.Join(dir, name)), Point{}, readFile(t, dir, "end.yaml"))
+			assert.Empty(t, checkDir(t, filepath.Join(dir, name)).Findings, "Check, %s: Findings", name)
 		}
 	}
 }
@@ -30,15 +30,15 @@ func tarOf(t testing.TB, headers ...tar.Header) []byte {
 	var b bytes.Buffer
 	w := tar.NewWriter(&b)
 	for _, h := range headers {
-		must(t, w.WriteHeader(&h))
+		require.NoError(t, w.WriteHeader(&h))
 	}
-	_ = w.Close() // it fails if a header promises content
+	_ = w.Close() // fails if a header declares content, which these archives omit
 	return b.Bytes()
 }
 
-func TestBadArchivesAreRefused(t *testing.T) {
+func TestOpenRejectsInvalidDataDirArchives(t *testing.T) {
 	testkind.Slow(t)
-	dir := copyOf(t, "3.9")
+	dir := copySample(t, "3.9")
 	runScript(t, dir, "tar -cf all.tar data && gzip < all.tar > all.tgz")
 	plain, zipped := []byte(readFile(t, dir, "all.tar")), []byte(readFile(t, dir, "all.tgz"))
 	two := tarOf(t, tar.Header{Name: "version-2/log.1"}, tar.Header{Name: "version-2/log.2"})
@@ -60,10 +60,10 @@ func TestBadArchivesAreRefused(t *testing.T) {
 		{[]byte("\xfd7zXZ\x00\x00"), "packed with xz"},
 	} {
 		name := filepath.Join(dir, "bad")
-		must(t, os.WriteFile(name, c.content, 0o600))
-		if _, err := Open(t.Context(), name); !errors.Is(err, ErrBadData) || !strings.Contains(err.Error(), c.reason) {
-			t.Errorf("%v, want %q", err, c.reason)
-		}
+		require.NoError(t, os.WriteFile(name, c.content, 0o600))
+		_, err := Open(t.Context(), name)
+		assert.ErrorIs(t, err, ErrBadData, "Open")
+		assert.ErrorContains(t, err, c.reason, "Open")
 	}
 }
 
@@ -71,14 +71,15 @@ func FuzzArchive(f *testing.F) {
 	f.Add(tarOf(f, tar.Header{Name: "version-2/log.1"}, tar.Header{Name: "version-2/snapshot.0"}, tar.Header{Name: "version-2/currentEpoch"}))
 	f.Fuzz(func(t *testing.T, content []byte) {
 		name := filepath.Join(t.TempDir(), "archive")
-		must(t, os.WriteFile(name, content, 0o600))
+		require.NoError(t, os.WriteFile(name, content, 0o600))
 		d, err := Open(t.Context(), name)
 		if err != nil {
 			return
 		}
 		defer d.Close()
-		if _, err := d.Check(t.Context()); err != nil && !errors.Is(err, ErrBadData) {
-			t.Error(err)
+		_, err = d.Check(t.Context())
+		if err != nil {
+			assert.ErrorIs(t, err, ErrBadData, "Check")
 		}
 	})
 }

@@ -1,20 +1,22 @@
 package datadir
 
 import (
-	"errors"
 	"fmt"
 	"hash/adler32"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// history writes a log, without a snapshot. Each step is a session's letter, "+" or "-", and a path; or "pause".
-func history(t *testing.T, steps string) *Dir {
+// writeLog creates a data directory with one log and no snapshot. The step "a+/x" means that session a creates /x,
+// and "a-/x" that it deletes /x. The step "pause" advances the clock by an hour.
+func writeLog(t *testing.T, steps string) *Dir {
 	log, zxid, millis := append([]byte(logMagic), make([]byte, 8)...), int64(0), int64(1_700_000_000_000)
 	created := make(map[string]int32)
 	for step := range strings.FieldsSeq(steps) {
@@ -36,13 +38,13 @@ func history(t *testing.T, steps string) *Dir {
 		log = append(wire.AppendString(wire.AppendInt64(log, int64(adler32.Checksum(b))), string(b)), endMark)
 	}
 	dir := t.TempDir()
-	must(t, os.WriteFile(filepath.Join(dir, "log.1"), log, 0o600))
+	require.NoError(t, os.WriteFile(filepath.Join(dir, "log.1"), log, 0o600))
 	return open(t, dir)
 }
 
 const smallTree = "a+/app a+/app/x a+/app/x/1 a+/app/y a+/app/y/1 "
 
-func TestBeforeDeleteIsBeforeTheFirstDeleteOfTheRun(t *testing.T) {
+func TestBeforeDeleteLoadsTreeFromStartOfRecursiveDelete(t *testing.T) {
 	const depthFirst, breadthFirst = "b-/app/x/1 b-/app/x b-/app/y/1 b-/app/y b-/app ", "b-/app/x/1 b-/app/y/1 b-/app/x b-/app/y b-/app "
 	for name, c := range map[string]struct {
 		steps, root string
@@ -62,57 +64,55 @@ func TestBeforeDeleteIsBeforeTheFirstDeleteOfTheRun(t *testing.T) {
 		"interrupted":            {"b-/app/x/1 b-/app/x c-/app/y/1", "/app", 5, "deleted 2 znodes"},
 		"a second attempt":       {"b-/app/x/1 b-/app/x c-/app/y/1 c-/app/y c-/app", "/app", 3, "2 more znodes of /app were deleted shortly before; --at 0x5 "},
 	} {
-		tree, err := history(t, smallTree+c.steps).Load(t.Context(), c.root, Point{BeforeDelete: true})
-		must(t, err)
-		if n := strings.Count(exported(t, tree), "path: "); n != c.znodes || !strings.Contains(strings.Join(tree.Notes, "\n"), c.note) {
-			t.Errorf("%s: %d znodes, %q", name, n, tree.Notes)
-		}
+		tree, err := writeLog(t, smallTree+c.steps).Load(t.Context(), c.root, Point{BeforeDelete: true})
+		require.NoError(t, err)
+		n := strings.Count(exported(t, tree), "path: ")
+		assert.Equal(t, c.znodes, n, "tree before the deletion, %s", name)
+		assert.Contains(t, strings.Join(tree.Notes, "\n"), c.note, "tree before the deletion, %s", name)
 	}
-	_, err := history(t, smallTree+depthFirst).Load(t.Context(), "/app", Point{})
-	if absent, ok := errors.AsType[*NotFoundError](err); !ok || absent.Deletion.Before().Zxid != 5 {
-		t.Error(err)
-	}
-	wantRefusal(t, history(t, smallTree), Point{BeforeDelete: true}, "no client has deleted")
+	_, err := writeLog(t, smallTree+depthFirst).Load(t.Context(), "/app", Point{})
+	var absent *NotFoundError
+	require.ErrorAs(t, err, &absent, "Load /app")
+	assert.Equal(t, int64(5), absent.Deletion.Before().Zxid, "Load /app: Zxid")
+	assertLoadFails(t, writeLog(t, smallTree), Point{BeforeDelete: true}, "no client has deleted")
 }
 
-func TestRecursiveDeletesAreFolded(t *testing.T) {
-	d := history(t, smallTree+"a+/q a+/q/1 b-/app/x/1 c-/q/1 b-/app/y/1 b-/app/x b-/app/y b-/app b+/app b-/app")
+func TestRecursiveDeleteIsListedAsOneChange(t *testing.T) {
+	d := writeLog(t, smallTree+"a+/q a+/q/1 b-/app/x/1 c-/q/1 b-/app/y/1 b-/app/x b-/app/y b-/app b+/app b-/app")
 	var finder recursiveDeletes
 	for c, err := range d.Changes(t.Context(), Filter{}) {
-		must(t, err)
+		require.NoError(t, err)
 		finder.Add(c)
 	}
 	var got []string
 	for c, err := range foldDeletions(d.Changes(t.Context(), Filter{Since: Point{Zxid: 8}}), finder.All()) {
-		must(t, err)
+		require.NoError(t, err)
 		line := fmt.Sprintf("%d %v %s", c.Zxid, c.Op, c.Path)
 		if c.Subtree != nil {
 			line += fmt.Sprint(" ", c.Subtree.Znodes)
 		}
 		got = append(got, line)
 	}
-	if want := []string{"8 delete /app 5", "9 delete /q/1", "14 create /app", "15 delete /app"}; !slices.Equal(got, want) {
-		t.Errorf("%q", got)
-	}
+	assert.Equal(t, []string{"8 delete /app 5", "9 delete /q/1", "14 create /app", "15 delete /app"}, got, "changes from foldDeletions")
 }
 
-func TestDeletionIsWholeIfThePeriodBeginsWithinIt(t *testing.T) {
-	d := history(t, smallTree+"b-/app/x/1 b-/app/x b-/app/y/1 b-/app/y b-/app")
+func TestFullDeletionIncludesDeletesBeforeFilterStart(t *testing.T) {
+	d := writeLog(t, smallTree+"b-/app/x/1 b-/app/x b-/app/y/1 b-/app/y b-/app")
 	l := d.List(t.Context(), Filter{Path: "/app", Since: Point{Zxid: 8}}, false)
 	for _, err := range l.Changes() {
-		must(t, err)
+		require.NoError(t, err)
 	}
-	if whole, err := l.FullDeletion(t.Context(), l.Deletions()[0]); err != nil || whole.Znodes != 5 || whole.Before().Zxid != 5 {
-		t.Errorf("%v, %v", whole, err)
-	}
+	whole, err := l.FullDeletion(t.Context(), l.Deletions()[0])
+	assert.NoError(t, err, "FullDeletion")
+	assert.Equal(t, 5, whole.Znodes, "FullDeletion: Znodes")
+	assert.Equal(t, int64(5), whole.Before().Zxid, "FullDeletion: Zxid")
 }
 
-func TestNoDeletionInPurgedLogsNamesTheirSpan(t *testing.T) {
+func TestDeletionNotFoundErrorShowsRangeOfRemainingLogs(t *testing.T) {
 	dir := t.TempDir()
-	must(t, os.CopyFS(dir, os.DirFS(filepath.Join(samplesDir, "3.9", "data"))))
-	must(t, os.Remove(filepath.Join(dir, versionDir, "log.100000001")))
+	require.NoError(t, os.CopyFS(dir, os.DirFS(filepath.Join(samplesDir, "3.9", "data"))))
+	require.NoError(t, os.Remove(filepath.Join(dir, versionDir, "log.100000001")))
 	_, err := open(t, dir).Load(t.Context(), "/never", Point{BeforeDelete: true})
-	if err == nil || !strings.Contains(err.Error(), "the logs cover 0x10000000d") || !strings.Contains(err.Error(), "older logs") {
-		t.Error(err)
-	}
+	assert.ErrorContains(t, err, "the logs cover 0x10000000d", "Load /never")
+	assert.ErrorContains(t, err, "older logs", "Load /never")
 }

@@ -11,34 +11,37 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// readEverything gives a directory with one file to all readers. They may only refuse it as bad data.
+// readEverything runs every reader on a directory that contains one file. The only errors allowed are ErrBadData
+// and ErrNoNode.
 func readEverything(t *testing.T, name string, content []byte) {
 	dir := t.TempDir()
-	must(t, os.WriteFile(filepath.Join(dir, name), content, 0o600))
+	require.NoError(t, os.WriteFile(filepath.Join(dir, name), content, 0o600))
 	d := open(t, dir+","+dir)
-	expected := func(err error) {
+	requireAllowed := func(err error) {
 		t.Helper()
-		if err != nil && !errors.Is(err, ErrBadData) && !errors.Is(err, ops.ErrNoNode) {
-			t.Fatal(err)
+		if err != nil && !errors.Is(err, ErrBadData) {
+			require.ErrorIs(t, err, ops.ErrNoNode, "reading %s", name)
 		}
 	}
 	_, err := d.Check(t.Context())
-	expected(err)
+	requireAllowed(err)
 	for c, err := range d.Changes(t.Context(), Filter{}) {
-		expected(err)
+		requireAllowed(err)
 		if err == nil {
 			c.ACL()
 		}
 	}
 	tree, err := d.Load(t.Context(), "/", Point{})
-	expected(err)
+	requireAllowed(err)
 	if err == nil {
 		for _, err := range tree.Nodes(t.Context()) {
-			expected(err)
+			requireAllowed(err)
 		}
 	}
 }
@@ -50,7 +53,7 @@ func FuzzSnapshot(f *testing.F) {
 	}
 	f.Fuzz(func(t *testing.T, content []byte) {
 		readEverything(t, "snapshot.1", content)
-		// Few changes get past the checksum by themselves.
+		// Most mutations invalidate the checksum, so also try the input with a correct one.
 		if end := bytes.Index(content, []byte("\x00\x00\x00\x01/")); end >= 0 {
 			sealed := bytes.Clone(content[:end+5])
 			sealed = wire.AppendInt64(sealed, int64(adler32.Checksum(sealed)))
@@ -86,22 +89,25 @@ func withChecksums(log []byte) []byte {
 	return log
 }
 
-func TestNoCutOfASnapshotPassesForAnother(t *testing.T) {
+func TestTruncatedSnapshotNeverLoadsAsDifferentTree(t *testing.T) {
 	for _, s := range samples() {
-		f := open(t, copyOf(t, s.version)).snapshots[1]
+		f := open(t, copySample(t, s.version)).snapshots[1]
 		whole, err := startReplay(t.Context(), snapshot{File: f}, subtreeMatcher("/"))
-		must(t, err)
+		require.NoError(t, err)
 		for size := f.Size - 1; size >= 0; size -= 7 {
-			must(t, os.Truncate(f.Path, size))
+			require.NoError(t, os.Truncate(f.Path, size))
 			r, err := startReplay(t.Context(), snapshot{File: f}, subtreeMatcher("/"))
-			if (err == nil && r.digests != whole.digests) || (err != nil && !errors.Is(err, ErrBadData)) { // trailers are optional
-				t.Fatalf("%s cut to %d bytes: %v", f.Path, size, err)
+			if err == nil { // trailers are optional
+				require.Equal(t, whole.digests, r.digests, "reading %s truncated to %d bytes", f.Path, size)
+			}
+			if err != nil {
+				require.ErrorIs(t, err, ErrBadData, "reading %s truncated to %d bytes", f.Path, size)
 			}
 		}
 	}
 }
 
-func TestWrongLengthsCostLittleMemory(t *testing.T) {
+func TestCorruptLengthsDoNotCauseLargeAllocations(t *testing.T) {
 	const large = "\x0f\xff\xff\xff"
 	header := strings.Repeat("\x00", 8)
 	for _, c := range []struct{ name, content string }{
@@ -117,7 +123,7 @@ func TestWrongLengthsCostLittleMemory(t *testing.T) {
 		readEverything(t, c.name, []byte(c.content))
 		runtime.ReadMemStats(&after)
 		if used := after.TotalAlloc - before.TotalAlloc; used > 10<<20 {
-			t.Errorf("%q: %d bytes", c.content, used)
+			t.Errorf("reading %q allocated %d bytes, want at most 10 MiB", c.content, used)
 		}
 	}
 }

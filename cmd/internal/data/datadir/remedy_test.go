@@ -10,25 +10,28 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
 	"github.com/zooctl/zooctl/internal/testutil/hinttest"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 )
 
-// mishap spoils the folder of a server with the sample of 3.9, in a way that a command of Check repairs.
-type mishap struct {
+// repairCase damages the ZooKeeper 3.9 sample in a way that a command suggested by Check can repair.
+type repairCase struct {
 	name     string
 	severity Severity
-	config   string // a further line of zoo.cfg
-	script   string // runs in the folder
-	do       func(v victim)
+	config   string // an extra line for zoo.cfg
+	script   string // runs in the server's directory
+	do       func(v damagedDir)
 }
 
-func mishaps() []mishap {
+func repairCases() []repairCase {
 	const logDir = "dataLogDir=./datalog"
-	return []mishap{
+	return []repairCase{
 		{name: "logs among the snapshots", severity: Fatal, config: logDir, script: "mkdir datalog"},
 		{name: "all files in dataLogDir", severity: Fatal, config: logDir, script: "mkdir datalog && mv data/version-2 datalog"},
-		{name: "folders swapped", severity: Fatal, config: logDir, script: "mkdir -p datalog/version-2 && mv data/version-2/snap* datalog/version-2"},
+		{name: "directories swapped", severity: Fatal, config: logDir, script: "mkdir -p datalog/version-2 && mv data/version-2/snap* datalog/version-2"},
 		{name: "one level too deep", severity: Loss, script: "mkdir data/data && mv data/version-2 data/data && mkdir data/version-2"},
 		{name: "version-2 in version-2", severity: Loss, script: "mv data/version-2 x && mkdir data/version-2 && mv x data/version-2/version-2"},
 		{name: "one level too high", severity: Loss, script: "mv data/version-2/* data && rmdir data/version-2"},
@@ -36,11 +39,11 @@ func mishaps() []mishap {
 		{name: "newest logs misplaced", severity: Loss, script: "mv data/version-2/log.2000000[12]* data"},
 		{name: "compressed log", severity: Fatal, script: "gzip data/version-2/log.200000020"},
 		{name: "plain snapshot named gz", severity: Fatal, script: "cd data/version-2 && mv snapshot.20000001e x && rm snapshot.* && mv x snapshot.20000001e.gz"},
-		{name: "empty last log", severity: Info, do: func(v victim) { v.write(v.nextLog(), "") }},
-		{name: "cut log header", severity: Fatal, do: func(v victim) { v.write(v.nextLog(), logMagic) }},
-		{name: "cut snapshot", severity: Warning, do: func(v victim) { must(v.t, os.Truncate(v.snapshot, 700)) }},
+		{name: "empty last log", severity: Info, do: func(v damagedDir) { v.write(v.nextLog(), "") }},
+		{name: "truncated log header", severity: Fatal, do: func(v damagedDir) { v.write(v.nextLog(), logMagic) }},
+		{name: "truncated snapshot", severity: Warning, do: func(v damagedDir) { require.NoError(v.t, os.Truncate(v.snapshot, 700)) }},
 		{name: "low epoch", severity: Fatal, script: "echo 1 > data/version-2/currentEpoch"},
-		{name: "bad checksum before the snapshot", severity: Fatal, do: func(v victim) {
+		{name: "bad checksum before the snapshot", severity: Fatal, do: func(v damagedDir) {
 			log := v.logs[len(v.logs)-2]
 			v.patch(log.Path, records(v.t, v.Dir, log)[3].offset+50, 0xff)
 		}},
@@ -52,15 +55,14 @@ func runScript(t *testing.T, dir, script string) {
 	testkind.Unix(t, "sh")
 	cmd := exec.Command("sh", "-ec", script)
 	cmd.Dir = dir
-	if out, err := cmd.CombinedOutput(); err != nil {
-		t.Fatalf("%s: %v\n%s", script, err, out)
-	}
+	out, err := cmd.CombinedOutput()
+	require.NoError(t, err, "running %q: %s", script, out)
 }
 
-func check(t *testing.T, name string) *Report {
+func checkDir(t *testing.T, name string) *Report {
 	t.Helper()
 	report, err := open(t, name).Check(t.Context())
-	must(t, err)
+	require.NoError(t, err)
 	return report
 }
 
@@ -82,35 +84,35 @@ func followCommand(t *testing.T, command string) {
 	}
 }
 
-// happenAndRepair spoils the folder, and runs the commands of the findings word for word.
-func (m mishap) happenAndRepair(t *testing.T, dir string) {
+// damageAndRepair damages the directory, runs the suggested commands verbatim, and checks that no data is lost.
+func (m repairCase) damageAndRepair(t *testing.T, dir string) {
 	config := filepath.Join(dir, "zoo.cfg")
-	must(t, os.WriteFile(config, []byte("dataDir=./data\n"+m.config), 0o600))
+	require.NoError(t, os.WriteFile(config, []byte("dataDir=./data\n"+m.config), 0o600))
 	if m.do != nil {
-		m.do(newVictim(t, filepath.Join(dir, "data")))
+		m.do(newDamagedDir(t, filepath.Join(dir, "data")))
 	}
 	runScript(t, dir, m.script)
-	report := check(t, config)
-	if len(report.Findings) == 0 || report.Findings[0].Severity != m.severity {
-		t.Fatalf("findings: %+v", report.Findings)
-	}
+	report := checkDir(t, config)
+	require.NotEmpty(t, report.Findings, "findings before the repair: Findings")
+	require.Equal(t, m.severity, report.Findings[0].Severity, "findings before the repair: Severity")
 	for _, f := range report.Findings {
 		followCommand(t, f.Command)
 	}
-	after := check(t, config)
-	if !after.Healthy() || slices.ContainsFunc(after.Findings, func(f Finding) bool { return f.Command != "" }) {
-		t.Fatalf("after %+v:\n%+v", report.Findings, after.Findings)
+	after := checkDir(t, config)
+	require.True(t, after.Healthy(), "want a healthy directory after repairing %+v, got %+v", report.Findings, after.Findings)
+	for _, f := range after.Findings {
+		require.Empty(t, f.Command, "command suggested after the repair")
 	}
-	wantTree(t, open(t, config), Point{}, readFile(t, dir, "end.yaml"))
+	assertTree(t, open(t, config), Point{}, readFile(t, dir, "end.yaml"))
 }
 
-func TestRemediesLoseNothing(t *testing.T) {
+func TestSuggestedRepairsLoseNoData(t *testing.T) {
 	testkind.Slow(t)
-	for _, m := range mishaps() {
+	for _, m := range repairCases() {
 		t.Run(m.name, func(t *testing.T) {
 			dir := filepath.Join(t.TempDir(), "it's a $folder")
-			must(t, os.CopyFS(dir, os.DirFS(filepath.Join(samplesDir, "3.9"))))
-			m.happenAndRepair(t, dir)
+			require.NoError(t, os.CopyFS(dir, os.DirFS(filepath.Join(samplesDir, "3.9"))))
+			m.damageAndRepair(t, dir)
 		})
 	}
 }
@@ -119,45 +121,43 @@ func TestApacheHasAllDataAfterEachRemedy(t *testing.T) {
 	testkind.SlowOnApache(t)
 	needServers(t)
 	for _, version := range []string{"3.8", "3.9"} {
-		for _, m := range mishaps() {
+		for _, m := range repairCases() {
 			t.Run(version+"/"+m.name, func(t *testing.T) {
 				server := newServers(t, version, 1, 100_000)[0]
 				server.Config = append(server.Config, m.config)
-				must(t, os.CopyFS(server.Dir, os.DirFS(filepath.Join(samplesDir, "3.9"))))
-				m.happenAndRepair(t, server.Dir)
+				require.NoError(t, os.CopyFS(server.Dir, os.DirFS(filepath.Join(samplesDir, "3.9"))))
+				m.damageAndRepair(t, server.Dir)
 				start(t, server)
-				if got := dial(t, server).export(); got != readFile(t, server.Dir, "end.yaml") {
-					t.Errorf("the server has\n%s", got)
-				}
+				assert.Equal(t, readFile(t, server.Dir, "end.yaml"), dial(t, server).export(), "the server's tree after the repair")
 			})
 		}
 	}
 }
 
-// damageAndCut spoils the last record but one, follows the remedy, and returns the tree that it has promised.
-func damageAndCut(t *testing.T, dir string) string {
-	v := newVictim(t, dir)
+// damageAndTruncate corrupts the second-to-last record and runs the suggested repair. It returns the export that
+// the repair promises to preserve.
+func damageAndTruncate(t *testing.T, dir string) string {
+	v := newDamagedDir(t, dir)
 	kept := Point{Zxid: v.tail[len(v.tail)-3].zxid}
 	tree, err := v.Load(t.Context(), "/", kept)
-	must(t, err)
+	require.NoError(t, err)
 	promised := exported(t, tree)
 	v.patch(v.log, v.fromEnd(2)+50, 0xff)
-	remedy := check(t, dir).Findings[0].Remedy
+	remedy := checkDir(t, dir).Findings[0].Remedy
 	if !strings.HasSuffix(remedy, "loses all after "+kept.String()) {
-		t.Errorf("the remedy: %s", remedy)
+		t.Errorf("got the remedy %q, want it to end with the last preserved zxid, %v", remedy, kept)
 	}
 	hinttest.Follow(t, "datadir.cutLog", remedy)
 	return promised
 }
 
-func TestCuttingALogLosesOnlyWhatTheRemedySays(t *testing.T) {
+func TestTruncatingLogLosesOnlyPredictedTransactions(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "it's a $folder")
-	must(t, os.CopyFS(dir, os.DirFS(filepath.Join(samplesDir, "3.9", "data"))))
-	promised := damageAndCut(t, dir)
-	if report := check(t, dir); !report.Healthy() {
-		t.Errorf("%+v", report.Findings)
-	}
-	wantTree(t, open(t, dir), Point{}, promised)
+	require.NoError(t, os.CopyFS(dir, os.DirFS(filepath.Join(samplesDir, "3.9", "data"))))
+	promised := damageAndTruncate(t, dir)
+	report := checkDir(t, dir)
+	assert.True(t, report.Healthy(), "want a healthy directory after the repair, got %+v", report.Findings)
+	assertTree(t, open(t, dir), Point{}, promised)
 }
 
 func TestApacheStartsAfterALogIsCut(t *testing.T) {
@@ -165,16 +165,14 @@ func TestApacheStartsAfterALogIsCut(t *testing.T) {
 	needServers(t)
 	for _, version := range []string{"3.8", "3.9"} {
 		server := newServers(t, version, 1, 100_000)[0]
-		must(t, os.CopyFS(server.Dir, os.DirFS(filepath.Join(samplesDir, "3.9"))))
-		promised := damageAndCut(t, server.DataDir())
+		require.NoError(t, os.CopyFS(server.Dir, os.DirFS(filepath.Join(samplesDir, "3.9"))))
+		promised := damageAndTruncate(t, server.DataDir())
 		start(t, server)
-		if got := dial(t, server).export(); got != promised {
-			t.Errorf("%s has\n%s", version, got)
-		}
+		assert.Equal(t, promised, dial(t, server).export(), "tree on ZooKeeper %s after the repair", version)
 	}
 }
 
-func TestCheckJudgesByTheSettings(t *testing.T) {
+func TestCheckTakesServerSettingsIntoAccount(t *testing.T) {
 	const members = "server.1=a:1:2\nserver.2=b:1:2\n"
 	for name, c := range map[string]struct {
 		config, script string
@@ -192,38 +190,36 @@ func TestCheckJudgesByTheSettings(t *testing.T) {
 		"newer data beside":     {"", "cp -R data/version-2 data/backup; rm data/version-2/*.[12]*; echo 0 > data/version-2/currentEpoch", Warning, "ignores these files"},
 		"an older copy is fine": {"", "cp -R data/version-2 data/version-2.bak", Info, "older files"},
 	} {
-		dir := copyOf(t, "3.9")
-		must(t, os.WriteFile(filepath.Join(dir, "zoo.cfg"), []byte("dataDir=data\n"+c.config), 0o600))
+		dir := copySample(t, "3.9")
+		require.NoError(t, os.WriteFile(filepath.Join(dir, "zoo.cfg"), []byte("dataDir=data\n"+c.config), 0o600))
 		runScript(t, dir, c.script)
-		findings := check(t, filepath.Join(dir, "zoo.cfg")).Findings
-		if worst := append(findings, Finding{})[0]; worst.Severity != c.severity || !strings.Contains(worst.Problem, c.problem) {
-			t.Errorf("%s: %+v", name, findings)
-		}
+		findings := checkDir(t, filepath.Join(dir, "zoo.cfg")).Findings
+		worst := append(findings, Finding{})[0]
+		assert.Equal(t, c.severity, worst.Severity, "Check, %s: Severity", name)
+		assert.Contains(t, worst.Problem, c.problem, "Check, %s: Problem", name)
 	}
 }
 
-func TestFilesThatRootHasRestoredAreFound(t *testing.T) {
+func TestCheckReportsFilesWithWrongOwner(t *testing.T) {
 	testkind.Unix(t, "owners of files")
-	dir := copyOf(t, "3.9")
+	dir := copySample(t, "3.9")
 	const user = 4711
 	if err := os.Chown(filepath.Join(dir, "data"), user, -1); err != nil {
-		t.Skip("only root can give files away:", err)
+		t.Skip("only root can change a file's owner:", err)
 	}
-	must(t, os.Chmod(filepath.Join(dir, "data", versionDir), 0o700))
-	report := check(t, dir)
-	if !report.Has(Warning) || !strings.Contains(report.Findings[0].Problem, fmt.Sprint(user)) {
-		t.Fatalf("%+v", report.Findings)
-	}
+	require.NoError(t, os.Chmod(filepath.Join(dir, "data", versionDir), 0o700))
+	report := checkDir(t, dir)
+	require.True(t, report.Has(Warning), "want a warning about the owner, got %+v", report.Findings)
+	require.Contains(t, report.Findings[0].Problem, fmt.Sprint(user), "want a warning about the owner, got %+v: Problem", report.Findings)
 	hinttest.Follow(t, "datadir.giveToUser", report.Findings[0].Command)
-	if report := check(t, dir); len(report.Findings) > 0 {
-		t.Errorf("%+v", report.Findings)
-	}
+	assert.Empty(t, checkDir(t, dir).Findings, "Check: Findings")
 }
 
-// The follower has missed the end of the first epoch, and got a snapshot that is named like the second.
+// This simulates a follower that missed the end of the first epoch, and then received a snapshot named after the
+// first zxid of the second epoch.
 func TestSnapshotOfANewLeaderShowsAGap(t *testing.T) {
 	for _, script := range []string{"", "rm log.2* snapshot.20000001*"} {
-		dir := filepath.Join(copyOf(t, "3.9"), "data", versionDir)
+		dir := filepath.Join(copySample(t, "3.9"), "data", versionDir)
 		d := open(t, dir)
 		inGap := records(t, d, d.logs[3])[0].point()
 		runScript(t, dir, "mv snapshot.100000033 snapshot.200000000; rm log.100000031; "+script)
@@ -234,15 +230,13 @@ func TestSnapshotOfANewLeaderShowsAGap(t *testing.T) {
 				gaps++
 			}
 		}
-		if gaps != 1 {
-			t.Errorf("%d gaps", gaps)
-		}
-		wantRefusal(t, d, Point{Time: inGap.Time}, "missing")
+		assert.Equal(t, 1, gaps, "gaps reported by Changes")
+		assertLoadFails(t, d, Point{Time: inGap.Time}, "missing")
 	}
 }
 
 func TestMisplacedFilesAreFoundByTheirContentAndMovedBack(t *testing.T) {
-	for _, m := range []mishap{
+	for _, m := range []repairCase{
 		{name: "a log that begins before the snapshot", severity: Loss, script: "cd data; mkdir old; mv version-2/log.200000012 old; mv version-2/log.200000020 old"},
 		{name: "the newest log", severity: Loss, script: "mv data/version-2/log.200000020 data"},
 		{name: "a log in the middle", severity: Loss, script: "rm data/version-2/snapshot.20000001e; mv data/version-2/log.200000012 data"},
@@ -251,19 +245,19 @@ func TestMisplacedFilesAreFoundByTheirContentAndMovedBack(t *testing.T) {
 	} {
 		t.Run(m.name, func(t *testing.T) {
 			dir := filepath.Join(t.TempDir(), "it's a $folder")
-			must(t, os.CopyFS(dir, os.DirFS(filepath.Join(samplesDir, "3.9"))))
-			m.happenAndRepair(t, dir)
+			require.NoError(t, os.CopyFS(dir, os.DirFS(filepath.Join(samplesDir, "3.9"))))
+			m.damageAndRepair(t, dir)
 		})
 	}
 }
 
-func TestALogIsNotOlderBecauseItsNameIs(t *testing.T) {
+func TestMisplacedLogIsDatedByContentNotName(t *testing.T) {
 	dir := t.TempDir()
-	must(t, os.CopyFS(dir, os.DirFS(filepath.Join(samplesDir, "3.9", "data"))))
+	require.NoError(t, os.CopyFS(dir, os.DirFS(filepath.Join(samplesDir, "3.9", "data"))))
 	runScript(t, dir, "rm version-2/log.200000020; mv version-2/log.200000012 .")
-	report := check(t, dir)
+	report := checkDir(t, dir)
 	i := slices.IndexFunc(report.Findings, func(f Finding) bool { return f.File == dir })
-	if i < 0 || report.Findings[i].Severity != Loss || report.Findings[i].Command == "" {
-		t.Errorf("%+v", report.Findings)
-	}
+	require.NotEqual(t, -1, i, "want a finding for %s, got %+v", dir, report.Findings)
+	assert.Equal(t, Loss, report.Findings[i].Severity, "severity of the misplaced log")
+	assert.NotEmpty(t, report.Findings[i].Command, "suggested repair")
 }

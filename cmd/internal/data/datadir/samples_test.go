@@ -13,8 +13,11 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/zooctl/zooctl/internal/testutil/apachetest"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/backup"
@@ -25,8 +28,8 @@ var update = flag.Bool("update", false, "let TestServersWriteSamples rewrite tes
 
 const samplesDir = "../../../../testdata/datadir"
 
-// sample is a folder with the files of a real server, and with its exports: before.yaml at the zxid in
-// before.zxid, which is just before an accident, and end.yaml.
+// sample describes a data directory written by a real server. It comes with two exports: before.yaml was taken at
+// before.zxid, just before some znodes were deleted, and end.yaml is the final state.
 type sample struct {
 	version     string
 	members     int // 0 is standalone; an ensemble has two epochs
@@ -45,7 +48,8 @@ func samples() []sample {
 	}
 }
 
-// TestServersWriteSamples has each version write a sample. With -update it replaces the stored ones.
+// TestServersWriteSamples generates and checks a sample with each ZooKeeper version. With -update, it replaces the
+// stored samples.
 func TestServersWriteSamples(t *testing.T) {
 	testkind.SlowOnApache(t)
 	needServers(t)
@@ -55,8 +59,8 @@ func TestServersWriteSamples(t *testing.T) {
 			checkSample(t, dir, s.hasDigests())
 			if *update && !t.Failed() {
 				stored := filepath.Join(samplesDir, s.version)
-				must(t, os.RemoveAll(stored))
-				must(t, os.CopyFS(stored, os.DirFS(dir)))
+				require.NoError(t, os.RemoveAll(stored))
+				require.NoError(t, os.CopyFS(stored, os.DirFS(dir)))
 			}
 		})
 	}
@@ -66,18 +70,11 @@ func needServers(t *testing.T) {
 	t.Helper()
 	testkind.Apache(t, "it writes the files")
 	if os.Getenv("ZOOCTL_TEST_DIST") == "" {
-		t.Skip("the run on 3.9 has this test")
+		t.Skip("runs only in the ZooKeeper 3.9 test run")
 	}
 }
 
-func must(t testing.TB, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
-
-// newServers returns servers that take a snapshot after a few transactions.
+// newServers returns Apache servers that take a snapshot about every snapCount transactions.
 func newServers(t *testing.T, version string, members, snapCount int) []*apachetest.Server {
 	t.Helper()
 	jars := "../../../../.cache/others/zookeeper-" + version
@@ -85,9 +82,9 @@ func newServers(t *testing.T, version string, members, snapCount int) []*apachet
 		jars = "../../../../.cache/zookeeper-3.9"
 	}
 	jars, err := filepath.Abs(jars)
-	must(t, err)
+	require.NoError(t, err)
 	servers, err := apachetest.New(t.TempDir(), jars, members)
-	must(t, err)
+	require.NoError(t, err)
 	for _, s := range servers {
 		s.JVM = []string{
 			fmt.Sprint("-Dzookeeper.snapCount=", snapCount), "-Dzookeeper.preAllocSize=1",
@@ -98,9 +95,9 @@ func newServers(t *testing.T, version string, members, snapCount int) []*apachet
 	return servers
 }
 
-func await(t *testing.T, s *apachetest.Server) (string, error) {
+func waitReady(t *testing.T, s *apachetest.Server) (string, error) {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), clustertest.Patience)
+	ctx, cancel := context.WithTimeout(t.Context(), testwait.Timeout)
 	defer cancel()
 	return s.WaitReady(ctx)
 }
@@ -108,16 +105,16 @@ func await(t *testing.T, s *apachetest.Server) (string, error) {
 func start(t *testing.T, servers ...*apachetest.Server) {
 	t.Helper()
 	for _, s := range servers {
-		must(t, s.Start())
+		require.NoError(t, s.Start())
 	}
 	for _, s := range servers {
-		if _, err := await(t, s); err != nil {
-			t.Fatal(err, s.Log())
+		if _, err := waitReady(t, s); err != nil {
+			t.Fatalf("waiting for the server to start: %v\n%s", err, s.Log())
 		}
 	}
 }
 
-// client fails its test at the first error.
+// client wraps a session with methods that fail the test on any error.
 type client struct {
 	*ops.Conn
 
@@ -127,7 +124,7 @@ type client struct {
 func dial(t *testing.T, s *apachetest.Server) client {
 	t.Helper()
 	c := clustertest.Dial(t, s.Address)
-	must(t, c.AddAuth(t.Context(), ops.Auth{Scheme: "digest", Data: []byte("ann:sample")}))
+	require.NoError(t, c.AddAuth(t.Context(), ops.Auth{Scheme: "digest", Data: []byte("ann:sample")}))
 	return client{c, t}
 }
 
@@ -138,13 +135,13 @@ func (c client) create(path, value string, opts ops.CreateOptions) {
 		data = []byte(value)
 	}
 	_, err := c.Create(c.t.Context(), path, data, opts)
-	must(c.t, err)
+	require.NoError(c.t, err)
 }
 
 func (c client) set(path, value string) (zxid int64) {
 	c.t.Helper()
 	stat, err := c.Set(c.t.Context(), path, []byte(value), ops.Any)
-	must(c.t, err)
+	require.NoError(c.t, err)
 	return stat.Mzxid
 }
 
@@ -155,7 +152,7 @@ func (c client) multi(steps ...wire.MultiOp) error {
 
 func (c client) export() string {
 	c.t.Helper()
-	must(c.t, c.Sync(c.t.Context(), "/"))
+	require.NoError(c.t, c.Sync(c.t.Context(), "/"))
 	return exported(c.t, &backup.Subtree{Conn: c.Conn, Path: "/"})
 }
 
@@ -163,7 +160,7 @@ func exported(t testing.TB, tree backup.Tree) string {
 	t.Helper()
 	var out bytes.Buffer
 	_, err := backup.Write(t.Context(), tree, &out, backup.Format{YAML: true}, nil)
-	must(t, err)
+	require.NoError(t, err)
 	return out.String()
 }
 
@@ -172,34 +169,36 @@ func (s sample) write(t *testing.T) string {
 	server.Config = append(server.Config, s.config...)
 	server.JVM = append(server.JVM, s.jvm...)
 	out := t.TempDir()
-	save := func(name, text string) { must(t, os.WriteFile(filepath.Join(out, name), []byte(text), 0o600)) }
+	save := func(name, text string) {
+		require.NoError(t, os.WriteFile(filepath.Join(out, name), []byte(text), 0o600))
+	}
 	start(t, server)
 	s.firstRun(dial(t, server))
 	stop(t, server)
 
 	start(t, server)
-	keeper, culprit := dial(t, server), dial(t, server)
-	keeper.create("/app/keeper", "", ops.CreateOptions{Ephemeral: true})
-	save("before.zxid", fmt.Sprintf("%#x\n", keeper.set("/app/config", "v3")))
-	save("before.yaml", keeper.export())
-	accident := time.Now()
-	clustertest.Until(t, "the accident has a time of its own", func() bool { return time.Since(accident) > 5*time.Millisecond })
-	must(t, culprit.Delete(t.Context(), "/app/config", ops.Any))
-	must(t, culprit.multi(ops.DeleteOp("/app/jobs/j-0000000000", ops.Any), ops.DeleteOp("/app/jobs/j-0000000001", ops.Any), ops.DeleteOp("/app/jobs", ops.Any)))
-	must(t, culprit.Close())
+	writer, deleter := dial(t, server), dial(t, server)
+	writer.create("/app/keeper", "", ops.CreateOptions{Ephemeral: true})
+	save("before.zxid", fmt.Sprintf("%#x\n", writer.set("/app/config", "v3")))
+	save("before.yaml", writer.export())
+	deletion := time.Now()
+	testwait.Until(t, "the clock has advanced past the last write", func() bool { return time.Since(deletion) > 5*time.Millisecond })
+	require.NoError(t, deleter.Delete(t.Context(), "/app/config", ops.Any))
+	require.NoError(t, deleter.multi(ops.DeleteOp("/app/jobs/j-0000000000", ops.Any), ops.DeleteOp("/app/jobs/j-0000000001", ops.Any), ops.DeleteOp("/app/jobs", ops.Any)))
+	require.NoError(t, deleter.Close())
 	for n := range 25 {
-		keeper.set("/app/counter", strconv.Itoa(100+n))
+		writer.set("/app/counter", strconv.Itoa(100+n))
 	}
-	// The last log gets records that no snapshot has.
+	// Add records to the newest log that are in no snapshot.
 	for n := 0; !endsWithTail(t, server); n++ {
-		keeper.create(fmt.Sprint("/app/last", n), "end", ops.CreateOptions{})
+		writer.create(fmt.Sprint("/app/last", n), "end", ops.CreateOptions{})
 	}
-	save("end.yaml", keeper.export())
+	save("end.yaml", writer.export())
 	stop(t, server)
-	for _, folder := range []string{"data/version-2", "datalog/version-2"} {
-		err := os.CopyFS(filepath.Join(out, folder), os.DirFS(filepath.Join(server.Dir, folder)))
+	for _, subdir := range []string{"data/version-2", "datalog/version-2"} {
+		err := os.CopyFS(filepath.Join(out, subdir), os.DirFS(filepath.Join(server.Dir, subdir)))
 		if !errors.Is(err, os.ErrNotExist) {
-			must(t, err)
+			require.NoError(t, err)
 		}
 	}
 	return out
@@ -220,21 +219,18 @@ func (s sample) firstRun(c client) {
 	c.create("/app/jobs/j-", "second", ops.CreateOptions{Sequential: true})
 	c.set("/", "root")
 	_, err := c.SetACL(t.Context(), "/app/größe", []wire.ACL{{Perms: wire.PermRead, Scheme: "world", ID: "anyone"}}, ops.Any)
-	must(t, err)
-	must(t, c.multi(ops.CheckOp("/app/config", 0), ops.SetOp("/app/config", []byte("v2"), ops.Any), ops.CreateOp("/app/old", nil, plain)))
-	if err := c.multi(ops.DeleteOp("/app/config", ops.Any), ops.CheckOp("/app", 99)); !errors.Is(err, ops.ErrBadVersion) {
-		t.Fatal(err)
-	}
-	if _, err := c.Create(t.Context(), "/app", nil, plain); !errors.Is(err, ops.ErrNodeExists) {
-		t.Fatal(err)
-	}
-	must(t, c.SetQuota(t.Context(), ops.Quota{Path: "/app", SoftZnodes: 1000, SoftBytes: -1, HardZnodes: -1, HardBytes: -1}))
+	require.NoError(t, err)
+	require.NoError(t, c.multi(ops.CheckOp("/app/config", 0), ops.SetOp("/app/config", []byte("v2"), ops.Any), ops.CreateOp("/app/old", nil, plain)))
+	require.ErrorIs(t, c.multi(ops.DeleteOp("/app/config", ops.Any), ops.CheckOp("/app", 99)), ops.ErrBadVersion, "multi")
+	_, err = c.Create(t.Context(), "/app", nil, plain)
+	require.ErrorIs(t, err, ops.ErrNodeExists, "Create /app")
+	require.NoError(t, c.SetQuota(t.Context(), ops.Quota{Path: "/app", SoftZnodes: 1000, SoftBytes: -1, HardZnodes: -1, HardBytes: -1}))
 	if s.version != "3.4" {
 		c.create("/crate", "", ops.CreateOptions{Container: true})
 		c.create("/crate/x", "", plain)
 		c.create("/lasting", "", ops.CreateOptions{TTL: 200_000 * time.Hour})
 		c.create("/brief", "", ops.CreateOptions{TTL: time.Millisecond})
-		clustertest.Until(t, "the server deletes /brief", func() bool {
+		testwait.Until(t, "the server deletes /brief", func() bool {
 			_, exists, err := c.Exists(t.Context(), "/brief")
 			return err == nil && !exists
 		})
@@ -242,11 +238,11 @@ func (s sample) firstRun(c client) {
 	for n := range 25 {
 		c.set("/app/counter", strconv.Itoa(n))
 	}
-	must(t, c.Delete(t.Context(), "/app/old", ops.Any))
-	must(t, c.Close())
+	require.NoError(t, c.Delete(t.Context(), "/app/old", ops.Any))
+	require.NoError(t, c.Close())
 }
 
-// endsWithTail reports whether the last log has four creates.
+// endsWithTail reports whether the newest log has at least four creates that are in no snapshot.
 func endsWithTail(t *testing.T, s *apachetest.Server) bool {
 	d := open(t, filepath.Join(s.Dir, "zoo.cfg"))
 	creates := 0
@@ -259,10 +255,10 @@ func endsWithTail(t *testing.T, s *apachetest.Server) bool {
 	return creates >= 4 && d.snapshots[len(d.snapshots)-1].Zxid <= last.Zxid
 }
 
-// stop kills a server when it has finished its snapshot.
+// stop waits until the server has finished writing its snapshots, and then kills it.
 func stop(t *testing.T, s *apachetest.Server) {
 	t.Helper()
-	clustertest.Until(t, "the snapshots are complete", func() bool {
+	testwait.Until(t, "the snapshots are complete", func() bool {
 		for _, f := range open(t, filepath.Join(s.Dir, "zoo.cfg")).snapshots {
 			if _, err := readSnapshot(t.Context(), f, nil); err != nil {
 				return false

@@ -9,13 +9,14 @@ import (
 	"path/filepath"
 	"syscall"
 	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 )
 
-func TestWritingToANamedPipeEndsWithItsContext(t *testing.T) {
+func TestWriteToNamedPipeStopsOnCancel(t *testing.T) {
 	name, signalled := filepath.Join(t.TempDir(), "pipe"), errors.New("signalled")
-	if err := syscall.Mkfifo(name, 0o600); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, syscall.Mkfifo(name, 0o600))
 	write := func(ctx context.Context) error {
 		_, err := ReplaceBackup(ctx, name, func(f *os.File) (bool, error) {
 			_, err := f.Write(make([]byte, 4<<20))
@@ -25,21 +26,15 @@ func TestWritingToANamedPipeEndsWithItsContext(t *testing.T) {
 	}
 	ctx, end := context.WithCancelCause(t.Context())
 	end(signalled)
-	if err := write(ctx); !errors.Is(err, signalled) {
-		t.Errorf("without a reader: %v", err)
-	}
+	assert.ErrorIs(t, write(ctx), signalled, "write without a reader")
 
 	reader, err := os.OpenFile(name, os.O_RDWR, 0) // does not wait for a writer
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	defer reader.Close()
 	ctx, end = context.WithCancelCause(t.Context())
 	go func() {
 		_, _ = reader.Read(make([]byte, 1))
 		end(signalled)
 	}()
-	if err := write(ctx); !errors.Is(err, signalled) {
-		t.Errorf("with a reader that has stopped: %v", err)
-	}
+	assert.ErrorIs(t, write(ctx), signalled, "write with a reader that has stopped")
 }

@@ -6,6 +6,8 @@ import (
 	"path/filepath"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/zooctl/zooctl/cmd/internal/report/failure"
 )
 
@@ -26,12 +28,11 @@ func TestOnlyCompleteContentReplacesABackup(t *testing.T) {
 			_, err := f.WriteString(step.text)
 			return step.complete, errors.Join(err, step.err)
 		})
-		if text, _ := os.ReadFile(name); kept != step.kept || !errors.Is(err, step.err) || string(text) != step.want {
-			t.Errorf("%s: kept %v, %v, and the file has %q", step.text, kept, err, text)
-		}
+		text, _ := os.ReadFile(name)
+		assert.Equal(t, step.kept, kept, "ReplaceBackup with %q", step.text)
+		assert.ErrorIs(t, err, step.err, "ReplaceBackup with %q", step.text)
+		assert.Equal(t, step.want, string(text), "ReplaceBackup with %q", step.text)
 	}
 	_, err := ReplaceBackup(t.Context(), filepath.Join(name, "below"), func(*os.File) (bool, error) { return true, nil })
-	if !errors.Is(err, failure.ErrNotWritten) {
-		t.Error(err)
-	}
+	assert.ErrorIs(t, err, failure.ErrNotWritten, "ReplaceBackup")
 }

@@ -2,12 +2,14 @@ package location
 
 import (
 	"errors"
-	"strings"
 	"testing"
 	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 )
 
-func TestPointsAreReadAsTyped(t *testing.T) {
+func TestParsePointAcceptsTimesDurationsAndZxids(t *testing.T) {
 	now := time.Date(2026, 12, 25, 13, 0, 0, 0, time.FixedZone("CET", 3600))
 	for typed, want := range map[string]string{
 		"12:00":                       "2026-12-25T11:00:00Z",
@@ -18,42 +20,44 @@ func TestPointsAreReadAsTyped(t *testing.T) {
 		"2026-12-25 12:00:01,500":     "2026-12-25T11:00:01.5Z", // as in the server's own log
 		"2026-12-25T12:00:00.123Z":    "2026-12-25T12:00:00.123Z",
 		"2026-12-25T12:00:00-05:00":   "2026-12-25T17:00:00Z",
-		"2026-12-25 12:00:01.500 CET": "2026-12-25T11:00:01.5Z", // as in messages
+		"2026-12-25 12:00:01.500 CET": "2026-12-25T11:00:01.5Z", // as in zooctl's messages
 		"2026-12-25 12:00:01.500 UTC": "2026-12-25T12:00:01.5Z",
 		"90m":                         "2026-12-25T10:30:00Z",
 		"2d":                          "2026-12-23T12:00:00Z",
 	} {
 		p, err := parsePoint(typed, now)
-		if got := p.Time.UTC().Format(time.RFC3339Nano); err != nil || got != want || p.Zxid != 0 {
-			t.Errorf("%s: %s, %v, want %s", typed, got, err, want)
-		}
+		got := p.Time.UTC().Format(time.RFC3339Nano)
+		assert.NoError(t, err, "parsePoint(%q)", typed)
+		assert.Equal(t, want, got, "parsePoint(%q)", typed)
+		assert.Zero(t, p.Zxid, "parsePoint(%q): Zxid", typed)
 	}
 	for _, typed := range []string{"0x100000007", "0X100000007", "4294967303"} {
-		if p, err := parsePoint(typed, now); err != nil || p.Zxid != 0x100000007 || !p.Time.IsZero() {
-			t.Errorf("%s: %v, %v", typed, p, err)
-		}
+		p, err := parsePoint(typed, now)
+		assert.NoError(t, err, "parsePoint, %s", typed)
+		assert.Equal(t, int64(0x100000007), p.Zxid, "parsePoint, %s: Zxid", typed)
+		assert.Equal(t, time.Time{}, p.Time, "parsePoint, %s: Time", typed)
 	}
-	// The last ones are zxids as in the names of files, which could pass for a number of days.
+	// The last two are hexadecimal zxids as they appear in file names. They must not be mistaken for durations.
 	for _, typed := range []string{"", "0", "0x", "-1", "1.5", "25:00", "noon", "2026-12-25 12:00:01.500 PST", "0xffffffffffffffff", "0001-01-01T00:00Z", "20000002a", "10000001d"} {
 		if p, err := parsePoint(typed, now); err == nil {
-			t.Errorf("%s: %v", typed, p)
+			t.Errorf("parsePoint(%q) = %v, want an error", typed, p)
 		}
 	}
 }
 
-// The line that repeats a run of --chaos has the values of its flags.
-func TestFlagReadsWhatItPrints(t *testing.T) {
+// The command that reproduces a --chaos run is built from printed flag values, so they must parse back.
+func TestPointFlagRoundTrip(t *testing.T) {
 	for _, typed := range []string{"12:00", "90m", "0x100000007"} {
 		var first, second Point
 		err := errors.Join(first.Set(typed), second.Set(first.String()))
-		if err != nil || first.Zxid != second.Zxid || !first.Time.Equal(second.Time) {
-			t.Errorf("%s: %v, then %v, %v", typed, first.Point, second.Point, err)
-		}
+		assert.NoError(t, err, "round trip of %q: got %v, want %v", typed, second.Point, first.Point)
+		assert.Equal(t, second.Zxid, first.Zxid, "round trip of %q: got %v, want %v: Zxid", typed, second.Point, first.Point)
+		assert.True(t, first.Time.Equal(second.Time), "round trip of %q: got %v, want %v", typed, second.Point, first.Point)
 	}
 }
 
-func TestABadAtNamesBeforeDelete(t *testing.T) {
-	if err := new(At).Set("yesterday"); err == nil || !strings.HasSuffix(err.Error(), "or before-delete") {
-		t.Error(err)
-	}
+func TestInvalidAtFlagErrorMentionsBeforeDelete(t *testing.T) {
+	err := new(At).Set("yesterday")
+	require.Error(t, err, "Set(yesterday)")
+	assert.Regexp(t, "or before-delete$", err.Error(), "Set(yesterday)")
 }

@@ -4,8 +4,10 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
-	"strings"
 	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
@@ -14,14 +16,7 @@ import (
 
 func TestMain(m *testing.M) { os.Exit(clustertest.Main(m)) }
 
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
-
-// fixture is a gate to servers that have /app/a and /app/b.
+// fixture is a Gate connected to a server that contains /app/a and /app/b.
 type fixture struct {
 	*Gate
 
@@ -44,10 +39,10 @@ func newFixture(t *testing.T) *fixture {
 
 func (f *fixture) create(path, value string) {
 	_, err := f.conn.Create(f.t.Context(), path, []byte(value), ops.CreateOptions{Parents: true})
-	must(f.t, err)
+	require.NoError(f.t, err)
 }
 
-// answerWith gives the gate a terminal.
+// answerWith records each confirmation prompt and answers it by calling answer.
 func (f *fixture) answerWith(answer func() error) {
 	f.Ask = func(question string) error {
 		f.questions = append(f.questions, question)
@@ -68,88 +63,80 @@ func (f *fixture) undoLast(opts journal.UndoOptions) error {
 	return err
 }
 
-// want checks the value of a znode; "" stands for no znode.
-func (f *fixture) want(path, value string) {
+// assertValue checks the value of a znode. An empty value means that the znode must not exist.
+func (f *fixture) assertValue(path, value string) {
 	f.t.Helper()
-	if data, _, err := f.conn.Get(f.t.Context(), path); string(data) != value || (value == "") != errors.Is(err, ops.ErrNoNode) {
-		f.t.Errorf("%s: %q, %v; want %q", path, data, err, value)
-	}
+	data, _, err := f.conn.Get(f.t.Context(), path)
+	assert.Equal(f.t, value, string(data), "Get %s (error: %v)", path, err)
+	assert.Equal(f.t, errors.Is(err, ops.ErrNoNode), value == "", "Get %s (error: %v)", path, err)
 }
 
 var errDeclined = errors.New("no")
 
-func TestGuardsRefuseBeforeAnyWrite(t *testing.T) {
+func TestSafeguardsRejectCommandBeforeAnyWrite(t *testing.T) {
 	f := newFixture(t)
 	f.Ensemble.ReadOnly, f.Confirmed = true, true
-	if err := f.removeApp(); !errors.Is(err, ErrReadOnly) {
-		t.Errorf("read-only: %v", err)
-	}
+	assert.ErrorIs(t, f.removeApp(), ErrReadOnly, "Remove /app, read-only")
 	f.Ensemble.ReadOnly, f.Confirmed, f.Ensemble.Protected = false, false, true
-	if err := f.removeApp(); !errors.Is(err, ErrProtected) {
-		t.Errorf("protected: %v", err)
-	}
+	assert.ErrorIs(t, f.removeApp(), ErrProtected, "Remove /app, protected")
 	f.answerWith(func() error { return errDeclined })
-	if err := f.removeApp(); !errors.Is(err, errDeclined) || f.questions[0] != "rm deletes /app (3 znodes) from the protected context prod." {
-		t.Errorf("declined: %v, %q", err, f.questions)
-	}
-	f.want("/app/a", "1")
-	if entries, err := f.Journal.List(); err != nil || len(entries) > 0 {
-		t.Errorf("the journal has %v, %v", entries, err)
-	}
+	err := f.removeApp()
+	assert.ErrorIs(t, err, errDeclined, "Remove /app, declined")
+	assert.Equal(t, "rm deletes /app (3 znodes) from the protected context prod.", f.questions[0], "Remove /app, declined")
+	f.assertValue("/app/a", "1")
+	entries, err := f.Journal.List()
+	assert.NoError(t, err, "List")
+	assert.Empty(t, entries, "List")
 }
 
-func TestUndoRestoresWhatWasWrittenDuringTheQuestion(t *testing.T) {
+func TestUndoRestoresZnodeCreatedDuringConfirmationPrompt(t *testing.T) {
 	f := newFixture(t)
 	f.answerWith(func() error {
 		f.create("/app/c", "3")
 		return nil
 	})
-	must(t, f.removeApp())
-	f.want("/app/c", "")
-	must(t, f.undoLast(journal.UndoOptions{}))
-	f.want("/app/c", "3")
-	if len(f.questions) != 1 {
-		t.Errorf("questions: %q", f.questions)
-	}
+	require.NoError(t, f.removeApp())
+	f.assertValue("/app/c", "")
+	require.NoError(t, f.undoLast(journal.UndoOptions{}))
+	f.assertValue("/app/c", "3")
+	assert.Len(t, f.questions, 1, "confirmation prompts")
 }
 
-func TestUnsavedChangeStopsUndoUnlessItWasRefused(t *testing.T) {
+func TestUnjournaledChangeBlocksUndoUnlessItFailed(t *testing.T) {
 	f := newFixture(t)
-	must(t, f.removeApp())
+	require.NoError(t, f.removeApp())
 	mark, err := f.Unsaved()
-	must(t, err)
-	if _, stopped := errors.AsType[*journal.UnsavedError](f.undoLast(journal.UndoOptions{})); !stopped {
-		t.Error("undo has passed the mark")
-	}
+	require.NoError(t, err)
+	var unsaved *journal.UnsavedError
+	assert.ErrorAs(t, f.undoLast(journal.UndoOptions{}), &unsaved, "Undo after a change that was not saved")
 	mark.Done(ops.ErrNoAuth)
-	must(t, f.undoLast(journal.UndoOptions{}))
-	f.want("/app/a", "1")
+	require.NoError(t, f.undoLast(journal.UndoOptions{}))
+	f.assertValue("/app/a", "1")
 }
 
-func TestQuestionSaysThatTheJournalCannotBeWritten(t *testing.T) {
+func TestPromptWarnsWhenJournalIsUnwritable(t *testing.T) {
 	f := newFixture(t)
 	file := filepath.Join(t.TempDir(), "file")
-	must(t, os.WriteFile(file, nil, 0o600))
+	require.NoError(t, os.WriteFile(file, nil, 0o600))
 	f.Journal = journal.New(file)
 	f.answerWith(func() error { return errDeclined })
-	if err := f.removeApp(); !errors.Is(err, errDeclined) || !strings.Contains(f.questions[0], "This cannot be undone") {
-		t.Errorf("%v, %q", err, f.questions)
-	}
+	err := f.removeApp()
+	assert.ErrorIs(t, err, errDeclined, "Remove /app")
+	assert.Contains(t, f.questions[0], "This cannot be undone", "Remove /app")
 }
 
-func TestUndoOfAPartLeavesTheRestToUndo(t *testing.T) {
+func TestPartialUndoCanBeCompletedLater(t *testing.T) {
 	f := newFixture(t)
-	must(t, f.removeApp())
+	require.NoError(t, f.removeApp())
 	removal, err := f.Journal.Last(f.Ensemble.Servers)
-	must(t, err)
+	require.NoError(t, err)
 	_, err = f.Undo(removal, nil, journal.UndoOptions{Part: "/app/a"})
-	must(t, err)
-	f.want("/app/a", "1")
-	f.want("/app/b", "")
-	if _, err := f.Undo(removal, nil, journal.UndoOptions{Part: "/ap"}); !errors.Is(err, ops.ErrNoNode) {
-		t.Errorf("a path that the command has not changed: %v", err)
-	}
+	require.NoError(t, err)
+	f.assertValue("/app/a", "1")
+	f.assertValue("/app/b", "")
+	_, err = f.Undo(removal, nil, journal.UndoOptions{Part: "/ap"})
+	assert.ErrorIs(t, err, ops.ErrNoNode, "Undo, a path that the command has not changed")
 	_, err = f.Undo(removal, nil, journal.UndoOptions{})
-	must(t, err)
-	f.want("/app/b", "2")
+	require.NoError(t, err)
+	f.assertValue("/app/b", "2")
 }

@@ -2,12 +2,14 @@ package pathstats
 
 import (
 	"fmt"
-	"maps"
 	"math/rand/v2"
 	"runtime"
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 )
@@ -42,7 +44,7 @@ func named(format string, n int) (paths []string) {
 	return paths
 }
 
-func TestPatterns(t *testing.T) {
+func TestAggregatorGroupsPathsIntoPatterns(t *testing.T) {
 	t.Parallel()
 	type want = map[string]int
 	for name, c := range map[string]struct {
@@ -50,35 +52,29 @@ func TestPatterns(t *testing.T) {
 		want  want
 	}{
 		"fixed names stay": {[]string{"/", "/app", "/app/db", "/app/db", "/app/facade"}, want{"/": 1, "/app": 1, "/app/db": 2, "/app/facade": 1}},
-		"generated names fold alone": {[]string{
+		"generated names always merge": {[]string{
 			"/l/lock-0000000007", "/l/123e4567-e89b-12d3-a456-426614174000", "/l/0x0100000a2f3c0001", "/l/" + strings.Repeat("x", 200), "/l/owner",
 		}, want{"/l/*": 4, "/l/owner": 1}},
-		"four numbered names stay": {numbered("/r%d", 4), want{"/r0": 1, "/r1": 1, "/r2": 1, "/r3": 1}},
-		"five numbered names fold": {append(numbered("/t/t%d/log", 5), "/t/config"), want{"/t/*/log": 5, "/t/config": 1}},
-		"a wide parent folds":      {named("/s/%s/up", 33), want{"/s/*/up": 33}},
-		"cousins count together":   {numbered("/t/t%[1]d/p%[1]d", 5), want{"/t/*/*": 5}},
-		"special names stay text":  {[]string{"/*", "/a[1]"}, want{`/\*`: 1, `/a\[1]`: 1}},
-		"depth has a limit":        {[]string{strings.Repeat("/a", 33), strings.Repeat("/a", 5000)}, want{strings.Repeat("/a", 32) + "/**": 2}},
+		"four numbered names stay":  {numbered("/r%d", 4), want{"/r0": 1, "/r1": 1, "/r2": 1, "/r3": 1}},
+		"five numbered names merge": {append(numbered("/t/t%d/log", 5), "/t/config"), want{"/t/*/log": 5, "/t/config": 1}},
+		"many siblings merge":       {named("/s/%s/up", 33), want{"/s/*/up": 33}},
+		"merging spans parents":     {numbered("/t/t%[1]d/p%[1]d", 5), want{"/t/*/*": 5}},
+		"glob syntax is escaped":    {[]string{"/*", "/a[1]"}, want{`/\*`: 1, `/a\[1]`: 1}},
+		"depth has a limit":         {[]string{strings.Repeat("/a", 33), strings.Repeat("/a", 5000)}, want{strings.Repeat("/a", 32) + "/**": 2}},
 	} {
-		if got := counts(New(add), c.paths...); !maps.Equal(got, c.want) {
-			t.Errorf("%s: got %v, want %v", name, got, c.want)
-		}
+		assert.Equal(t, c.want, counts(New(add), c.paths...), "patterns, %s", name)
 	}
-	if got := counts(New(add), named("/%s", 32)...); len(got) != 32 {
-		t.Errorf("32 names gave %v", got)
-	}
+	assert.Len(t, counts(New(add), named("/%s", 32)...), 32, "patterns for 32 distinct names")
 }
 
-func TestTheRootStaysLiteral(t *testing.T) {
+func TestRootIsNeverReplacedByWildcard(t *testing.T) {
 	t.Parallel()
 	const root = "/q/job-0000000001"
 	got := counts(NewBelow(root, add), root, root+"/part-0000000002")
-	if want := (map[string]int{root: 1, root + "/*": 1}); !maps.Equal(got, want) {
-		t.Errorf("got %v, want %v", got, want)
-	}
+	assert.Equal(t, (map[string]int{root: 1, root + "/*": 1}), got, "patterns below the root")
 }
 
-func TestOrderDoesNotMatter(t *testing.T) {
+func TestPatternsDoNotDependOnInputOrder(t *testing.T) {
 	t.Parallel()
 	for seed := range uint64(100) {
 		r := rand.New(rand.NewPCG(seed, 0))
@@ -91,17 +87,15 @@ func TestOrderDoesNotMatter(t *testing.T) {
 		}
 		f := New(add)
 		first := counts(f, paths...)
-		if size, _ := f.root.deepestLargeFork(0); size != f.nodeCount {
-			t.Fatalf("seed %d: %d nodes are counted as %d", seed, size, f.nodeCount)
-		}
+		size, _ := f.root.deepestLargeFork(0)
+		require.Equal(t, f.nodeCount, size, "node count, seed %d", seed)
 		slices.Reverse(paths)
-		if second := counts(New(add), paths...); !maps.Equal(first, second) {
-			t.Fatalf("seed %d: forwards %v, backwards %v", seed, first, second)
-		}
+		require.Equal(t, counts(New(add), paths...), first, "patterns for the reversed input, seed %d", seed)
 	}
 }
 
-// narrowPath returns paths that no rule folds: 10 names at each of 7 levels.
+// narrowPath returns the ith path of a tree with 7 levels and 10 names per level, which is too narrow to be merged
+// into wildcards.
 func narrowPath(i int) string {
 	path := append(make([]byte, 0, 32), "/big"...)
 	for range 7 {
@@ -123,24 +117,21 @@ func TestTenMillionPathsNeedLittleMemory(t *testing.T) {
 	for i := range total - 1 {
 		*f.CountersFor(narrowPath(i * 7919 % total))++
 		if f.nodeCount > maxNodes+maxDepth+1 {
-			t.Fatalf("%d nodes after %d paths", f.nodeCount, i)
+			t.Fatalf("got %d nodes after %d paths, want at most %d", f.nodeCount, i, maxNodes+maxDepth+1)
 		}
 	}
 	runtime.GC()
 	runtime.ReadMemStats(&after)
-	if after.HeapAlloc > before.HeapAlloc+20<<20 {
-		t.Errorf("the heap has grown from %d to %d bytes", before.HeapAlloc, after.HeapAlloc)
-	}
+	assert.LessOrEqual(t, after.HeapAlloc, before.HeapAlloc+20<<20, "heap size after adding the paths")
 	all, sum := counts(f), 0
 	for _, n := range all {
 		sum += n
 	}
-	if sum != total || all["/app/config"] != 1 {
-		t.Errorf("%d paths are counted, and /app/config %d times", sum, all["/app/config"])
-	}
+	assert.Equal(t, total, sum, "path counts")
+	assert.Equal(t, 1, all["/app/config"], "path counts")
 }
 
-func TestDeepRandomPathsStayWithinTheLimit(t *testing.T) {
+func TestDeepRandomPathsStayWithinNodeLimit(t *testing.T) {
 	t.Parallel()
 	r := rand.New(rand.NewPCG(1, 0))
 	f := New(add)
@@ -151,7 +142,7 @@ func TestDeepRandomPathsStayWithinTheLimit(t *testing.T) {
 		}
 		*f.CountersFor(path.String())++
 		if f.nodeCount > maxNodes+maxDepth+1 {
-			t.Fatalf("%d nodes", f.nodeCount)
+			t.Fatalf("got %d nodes, want at most %d", f.nodeCount, maxNodes+maxDepth+1)
 		}
 	}
 }

@@ -5,6 +5,9 @@ import (
 	"os"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+
+	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/zk/recipelayout"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
@@ -18,7 +21,7 @@ func TestCountWalksOnlySmallSubtrees(t *testing.T) {
 	for root, c := range map[string]struct {
 		names, want int
 	}{
-		"/large": {MaxScannedZnodes, MaxScannedZnodes + 2}, // the deeper keeper counts
+		"/large": {MaxScannedZnodes, MaxScannedZnodes + 2}, // without a scan, the nested placeholder znode is counted too
 		"/small": {10, 11},
 	} {
 		txn := []ops.Op{}
@@ -29,12 +32,10 @@ func TestCountWalksOnlySmallSubtrees(t *testing.T) {
 			txn = append(txn, ops.CreateOp(fmt.Sprint(root, "/a/", i), nil, ops.CreateOptions{}))
 		}
 		for _, batch := range conn.Batches(txn) {
-			if _, err := conn.Multi(t.Context(), batch); err != nil {
-				t.Fatal(err)
-			}
+			must.Get(conn.Multi(t.Context(), batch))(t)
 		}
-		if n, err := (&Counter{Walkable: MaxScannedZnodes}).Count(t.Context(), conn, root); n != c.want || err != nil {
-			t.Errorf("%s has %d znodes (%v), want %d", root, n, err, c.want)
-		}
+		n, err := (&Counter{Walkable: MaxScannedZnodes}).Count(t.Context(), conn, root)
+		assert.NoError(t, err, "Count %s", root)
+		assert.Equal(t, c.want, n, "Count %s", root)
 	}
 }

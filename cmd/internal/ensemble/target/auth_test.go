@@ -1,9 +1,10 @@
 package target
 
 import (
-	"slices"
 	"strings"
 	"testing"
+
+	"github.com/stretchr/testify/assert"
 
 	"github.com/zooctl/zooctl/cmd/internal/data/aclparse"
 )
@@ -16,26 +17,23 @@ func TestSplitIdentities(t *testing.T) {
 		"digest":                             {"digest"},
 		"digest:env:A,digest:env:B,sasl:@/c": {"digest:env:A", "digest:env:B", "sasl:@/c"},
 	} {
-		if got := splitIdentities(value); !slices.Equal(got, want) {
-			t.Errorf("%q: %q, want %q", value, got, want)
-		}
+		assert.Equal(t, want, splitIdentities(value), "splitIdentities(%q)", value)
 	}
 }
 
-// FuzzSplitIdentities: nothing is lost, and a secret that has no place there is refused whole.
+// FuzzSplitIdentities checks that splitting loses no text, and that CheckAuth rejects any part with an inline
+// secret.
 func FuzzSplitIdentities(f *testing.F) {
 	for _, s := range []string{"digest:@/a,sasl:env:B", "digest:bob:pw,sasl:@x", ",", "a,:@", ""} {
 		f.Add(s)
 	}
 	f.Fuzz(func(t *testing.T, value string) {
 		parts := splitIdentities(value)
-		if strings.Join(parts, ",") != value {
-			t.Errorf("%q became %q", value, parts)
-		}
+		assert.Equal(t, value, strings.Join(parts, ","), "rejoined result of splitIdentities")
 		for _, p := range parts {
 			_, where, named := strings.Cut(p, ":")
 			if err := CheckAuth(p); err == nil && named && !aclparse.IsSecretReference(where) {
-				t.Errorf("%q: %q is accepted", value, p)
+				t.Errorf("CheckAuth(%q) succeeded for a part of %q, want an error", p, value)
 			}
 		}
 	})

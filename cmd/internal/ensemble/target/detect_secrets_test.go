@@ -1,8 +1,12 @@
 package target
 
-import "testing"
+import (
+	"testing"
 
-func TestLinesWithSecrets(t *testing.T) {
+	"github.com/stretchr/testify/assert"
+)
+
+func TestHoldsSecretDetectsCredentialsInCommandLines(t *testing.T) {
 	for line, want := range map[string]bool{
 		"ls / --auth digest:bob:PW": true, "ls --auth=digest:bob:PW /": true, "ls / --auth 'digest:bob:P W'": true, `ls / --auth "digest:bob:PW`: true,
 		"addauth digest bob:PW": true, "ls /; addauth digest bob:PW": true, "ZOOCTL_AUTH=digest:bob:PW zooctl ls /": true, "!zkCli.sh addauth digest bob:PW": true,
@@ -15,13 +19,11 @@ func TestLinesWithSecrets(t *testing.T) {
 		"!ZOOCTL_TLS_PASSWORD=PW zooctl ls": true, "!java -Dzookeeper.ssl.keyStore.password=PW": true, `set /db {"password": "PW"}`: true,
 		"set /db/password PW": true, "set /db postgres://bob:PW@db/shop": true,
 	} {
-		if got := HoldsSecret(line); got != want {
-			t.Errorf("%s: %v", line, got)
-		}
+		assert.Equal(t, want, HoldsSecret(line), "HoldsSecret, %s", line)
 	}
 }
 
-func TestPasswordsInOtherPlaces(t *testing.T) {
+func TestHoldsSecretDetectsPasswordsInURLsAndValues(t *testing.T) {
 	for line, want := range map[string]bool{
 		"use bob:PW@127.0.0.1:2181": true, "cluster up --super bob:PW": true, "get /a --auth digest bob:PW": true,
 		"set password PW": true, "set /app/password /PW": true, `set /app/db '{"password":"/PW"}'`: true,
@@ -31,8 +33,6 @@ func TestPasswordsInOtherPlaces(t *testing.T) {
 		"adauth digest bob:PW": true, "aa digest 'bob:P W'": true, "aa digest env:VAR": false, "grep digest prod:/app": false,
 		"set /a bypass=1": false, "set /compass north": false, "pwd": false, "get /app/password": false,
 	} {
-		if got := HoldsSecret(line); got != want {
-			t.Errorf("%s: %v", line, got)
-		}
+		assert.Equal(t, want, HoldsSecret(line), "HoldsSecret, %s", line)
 	}
 }

@@ -1,19 +1,21 @@
 package target
 
 import (
-	"slices"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
 	"github.com/zooctl/zooctl/cmd/config"
+	"github.com/zooctl/zooctl/internal/testutil/dnstest"
 )
 
-func TestMemberHasTheStrictestSafeguardsAndTheLatestCredentials(t *testing.T) {
+func TestOverlappingContextsUseStrictestSafeguardsAndLatestCredentials(t *testing.T) {
+	dnstest.Install(t, dnstest.Zone{}) // comparing ensembles may resolve their host names
 	r := &Resolver{Getenv: func(string) string { return "" }, Kept: &Kept{}}
 	use := func(name string, readOnly bool, servers ...string) {
 		used, err := contextTarget(name, config.Context{Servers: servers, ReadOnly: readOnly, Auth: []string{"digest:env:" + name}})
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		r.Kept.usedContexts = append(r.Kept.usedContexts, used)
 	}
 	use("strict", true, "a:1", "b:1")
@@ -23,10 +25,8 @@ func TestMemberHasTheStrictestSafeguardsAndTheLatestCredentials(t *testing.T) {
 	member := Ensemble{Servers: "a:1,b:1"}
 	r.Kept, _ = r.KeepAsMember(member)
 	got, err := r.lookupTarget(t.Context(), member)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if want := []string{"digest:env:latest"}; !got.ReadOnly || !slices.Equal(got.settings.Auth, want) {
-		t.Errorf("read-only %v with %q, want true with %q", got.ReadOnly, got.settings.Auth, want)
-	}
+	require.NoError(t, err)
+	want := []string{"digest:env:latest"}
+	assert.True(t, got.ReadOnly, "lookupTarget: ReadOnly")
+	assert.Equal(t, want, got.settings.Auth, "lookupTarget: Auth")
 }

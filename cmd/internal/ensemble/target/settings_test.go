@@ -1,15 +1,18 @@
 package target
 
 import (
-	"reflect"
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
 	"github.com/zooctl/zooctl/cmd/config"
+	"github.com/zooctl/zooctl/internal/testutil/dnstest"
 	"github.com/zooctl/zooctl/internal/zk/lockenv"
 )
 
-// everySetting has a value for each setting, and relative names of files.
+// everySetting returns Settings in which every field is set, and all file paths are relative.
 func everySetting(t *testing.T) Settings {
 	s := Settings{
 		Auth: []string{"digest:@id", "kerberos"}, DefaultACL: "digest:u:@id:r", MaxBuffer: 2048,
@@ -19,9 +22,8 @@ func everySetting(t *testing.T) Settings {
 		},
 		Kerberos: config.Kerberos{Principal: "p", Service: "s", ServerRealm: "R", Canonicalize: new(false), Krb5Conf: "conf", Cache: "FILE:cc"},
 	}
-	if got, want := len(s.toLayer()), len(SettingFlags()); got != want {
-		t.Fatalf("%d of %d settings have a value", got, want)
-	}
+	got, want := len(s.toLayer()), len(SettingFlags())
+	require.Equal(t, want, got, "number of settings with a value")
 	return s
 }
 
@@ -32,49 +34,41 @@ func resolverIn(env []string) *Resolver {
 func resolve(t *testing.T, r *Resolver) *Target {
 	t.Helper()
 	chosen, _, err := r.Choose()
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	found, err := r.Resolve(t.Context(), chosen)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return found
 }
 
-func TestEverySettingReachesItsEnsembleAndNoOther(t *testing.T) {
+func TestChildInheritsSettingsOnlyForSameEnsemble(t *testing.T) {
+	dnstest.Install(t, dnstest.Zone{}) // comparing ensembles may resolve their host names
 	given := everySetting(t)
 	dir := t.TempDir()
 	t.Chdir(dir)
 	want, err := given.withAbsolutePaths()
-	if files := strings.Count((&Target{settings: want}).Key(), dir); err != nil || files != 9 {
-		t.Fatalf("%d absolute names in %v: %v", files, want, err)
-	}
+	files := strings.Count((&Target{settings: want}).Key(), dir)
+	require.NoError(t, err, "absolute paths in %v", want)
+	require.Equal(t, 9, files, "absolute paths in %v", want)
 	env := resolverIn(nil).ChildEnvironment(&Target{Servers: []string{"a:1", "b:1"}, settings: given})
 	t.Chdir(t.TempDir())
 	for servers, want := range map[string]Settings{"": want, "b:1/app": want, "c:1": {}, "a:1,c:1": {}} {
 		child := resolverIn(env)
 		child.Named.Servers = servers
-		if got := resolve(t, child); !reflect.DeepEqual(got.settings, want) {
-			t.Errorf("-z %s: %v", servers, got.settings.toLayer())
-		}
+		assert.Equal(t, want, resolve(t, child).settings, "resolve, -z %s", servers)
 	}
 
-	// --fenced checks the outer lock from below a lock on another ensemble.
+	// With nested locks on two ensembles, --fenced still needs the outer ensemble's settings to check the outer lock.
 	inner := resolverIn(resolverIn(env).ChildEnvironment(&Target{Servers: []string{"c:1"}}))
-	if got := resolve(t, inner); len(got.settings.toLayer()) > 0 {
-		t.Errorf("the inner ensemble: %v", got.settings.toLayer())
-	}
-	if got, err := inner.LockTarget(t.Context(), lockenv.Ensemble{Servers: "a:1,b:1"}, resolve(t, inner)); err != nil || !reflect.DeepEqual(got.settings, want) {
-		t.Errorf("the outer lock: %v, %v", got.settings.toLayer(), err)
-	}
+	assert.Empty(t, resolve(t, inner).settings.toLayer(), "resolve, the inner ensemble")
+	got, err := inner.LockTarget(t.Context(), lockenv.Ensemble{Servers: "a:1,b:1"}, resolve(t, inner))
+	require.NoError(t, err, "LockTarget, the outer lock")
+	assert.Equal(t, want, got.settings, "LockTarget, the outer lock")
 }
 
 func TestSessionsWithDifferentSettingsAreNotShared(t *testing.T) {
 	for name, values := range everySetting(t).toLayer() {
 		var one Target
-		if one.settings.override(Layer{name: values}); one.Key() == new(Target).Key() {
-			t.Errorf("--%s does not count", name)
-		}
+		one.settings.override(Layer{name: values})
+		assert.NotEqual(t, new(Target).Key(), one.Key(), "session key with --%s", name)
 	}
 }
