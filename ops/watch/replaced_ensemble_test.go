@@ -43,11 +43,12 @@ func TestWatchRecoversWhenEnsembleIsReplaced(t *testing.T) {
 	defer cancel()
 	current := servers[old]
 	w, err := watch.Open(ctx, func(ctx context.Context, seen int64) (*ops.Conn, error) {
-		timeout := testwait.Timeout
-		if seen != 0 {
-			timeout = time.Second // the replacement ensemble rejects this attempt until it times out
+		// The short ConnectTimeout limits the waits for the old ensemble and for its zxid.
+		cfg := ops.Config{Servers: strings.Split(current, ","), SessionTimeout: testwait.SessionTimeout, ConnectTimeout: time.Second, Seen: seen}
+		if seen == 0 {
+			cfg.StartTimeout = testwait.Timeout
 		}
-		return ops.Dial(ctx, ops.Config{Servers: strings.Split(current, ","), SessionTimeout: testwait.SessionTimeout, ConnectTimeout: timeout, Seen: seen})
+		return ops.Dial(ctx, cfg)
 	}, watch.Options{Paths: []string{"/app"}, Values: true, OnMessage: func(s string) { t.Log(s) }})
 	require.NoError(t, err)
 	defer w.Close()
