@@ -163,7 +163,6 @@ func TestWatchImmediatelyAfterDial(t *testing.T) {
 // TestWatchReportsChangeMadeWhileDisconnected changes one znode while the client is disconnected. After the
 // reconnect, only that znode's watch may fire.
 func TestWatchReportsChangeMadeWhileDisconnected(t *testing.T) {
-	testkind.Slow(t)
 	t.Parallel()
 	servers, ctx := clustertest.Start(t, 1), t.Context()
 	other := dial(t, servers)

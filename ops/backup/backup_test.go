@@ -120,7 +120,6 @@ func randomTree(t *testing.T, c *ops.Conn, rng *rand.Rand, n int) {
 }
 
 func TestExportImportRoundTrip(t *testing.T) {
-	testkind.Slow(t)
 	seed := uint64(clustertest.EnvInt(t, "BACKUP_SEED", 1))
 	_, c := startWithAuth(t, alice)
 	randomTree(t, c, rand.New(rand.NewPCG(seed, 0)), 400)

@@ -14,7 +14,6 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/ops/folder"
 	"github.com/zooctl/zooctl/ops/internal/filetree"
 )
@@ -50,7 +49,6 @@ func read(t *testing.T, dir string) (all []folder.Znode, ignored []string, err e
 var names = []string{".value", ".git", "%", "%2E", "%25", "a b", "ü", "...", "a.b", "-", "\\", "~", "#x", "'", ".zooctl-acl", "a", "A!", "a!", "a-", "CON"}
 
 func TestExportDirectoryRoundTrip(t *testing.T) {
-	testkind.Slow(t)
 	names := names
 	if filetree.IgnoresCase(t.TempDir()) {
 		names = slices.DeleteFunc(slices.Clone(names), func(name string) bool { return name == "A!" })

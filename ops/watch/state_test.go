@@ -9,7 +9,6 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/zooctl/zooctl/internal/testutil/must"
-	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/watch"
@@ -18,7 +17,6 @@ import (
 // TestWatchResumesFromStateFile stops a watcher partway through a batch of events, and resumes from its saved
 // state.
 func TestWatchResumesFromStateFile(t *testing.T) {
-	testkind.Slow(t)
 	t.Parallel()
 	servers := clustertest.Start(t, 3)
 	c, ctx := dial(t, servers), t.Context()

@@ -173,6 +173,7 @@ func TestApacheStartsAfterALogIsCut(t *testing.T) {
 }
 
 func TestCheckTakesServerSettingsIntoAccount(t *testing.T) {
+	testkind.Slow(t)
 	const members = "server.1=a:1:2\nserver.2=b:1:2\n"
 	for name, c := range map[string]struct {
 		config, script string

@@ -7,10 +7,12 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
 func TestSummaryFindsBusiestSessionDespiteTrackingLimit(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	const brief, busy = maxSessionsCounted + 1000, 7
 	s, err := Summarize(func(yield func(*Change, error) bool) {

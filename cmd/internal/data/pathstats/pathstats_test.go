@@ -75,6 +75,7 @@ func TestRootIsNeverReplacedByWildcard(t *testing.T) {
 }
 
 func TestPatternsDoNotDependOnInputOrder(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	for seed := range uint64(100) {
 		r := rand.New(rand.NewPCG(seed, 0))
@@ -132,6 +133,7 @@ func TestTenMillionPathsNeedLittleMemory(t *testing.T) {
 }
 
 func TestDeepRandomPathsStayWithinNodeLimit(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	r := rand.New(rand.NewPCG(1, 0))
 	f := New(add)

@@ -235,6 +235,7 @@ func TestNonRecipeZnodesAreListedButNotRead(t *testing.T) {
 }
 
 func TestSimilarSubtreesAreSampled(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	c := connect(t)
 	createZnodes(t, c, "/t", "data groups ~z/other/member")
