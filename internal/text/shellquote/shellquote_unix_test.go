@@ -4,29 +4,45 @@ package shellquote
 
 import (
 	"os/exec"
+	"slices"
 	"strings"
 	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 )
 
+// Each ASCII character is tested without any other special character, which could force stronger quoting and
+// hide a bug.
 func TestShellReadsBackEveryWord(t *testing.T) {
 	words := []string{"", "''", "grün", "$HOME", "a\\\nb"}
 	for c := rune(1); c < 128; c++ {
-		words = append(words, string(c), "a"+string(c)+"b", string(c)+"b")
+		words = append(words, string(c), "a"+string(c)+"b", string(c)+"b", "a"+string(c))
 	}
-	line := `printf '%s\0'`
-	for _, w := range words {
-		line += " " + Word(w)
+	for name, quote := range map[string]func(string) string{"Word": Word, "Quote": Quote, "InHint": InHint} {
+		line := `printf '%s\0'`
+		for _, w := range words {
+			line += " " + quote(w)
+		}
+		for _, shell := range []string{"sh", "zsh"} {
+			t.Run(name+"/"+shell, func(t *testing.T) {
+				sh := exec.Command(testkind.Program(t, shell), "-c", line)
+				sh.Dir = t.TempDir()
+				got, err := sh.Output()
+				require.NoError(t, err, "run printf with the quoted words")
+				assert.Equal(t, slices.Concat(words, []string{""}), strings.Split(string(got), "\x00"), "words that the shell parsed")
+			})
+		}
 	}
-	for _, shell := range []string{"sh", "zsh"} {
-		t.Run(shell, func(t *testing.T) {
-			sh := exec.Command(testkind.Program(t, shell), "-c", line)
-			sh.Dir = t.TempDir()
-			got, err := sh.Output()
-			if want := strings.Join(words, "\x00") + "\x00"; err != nil || string(got) != want {
-				t.Errorf("got %q (%v), want %q", got, err, want)
-			}
-		})
+}
+
+// These characters stay special inside double quotes. Running sh -c cannot show that for "!", which only an
+// interactive shell expands.
+func TestInHintUsesSingleQuotesWhenDoubleQuotesAreUnsafe(t *testing.T) {
+	for _, c := range "\"$`\\!" {
+		word := "a" + string(c) + "b"
+		assert.Equal(t, "'"+word+"'", InHint(word), "InHint(%q)", word)
 	}
 }
