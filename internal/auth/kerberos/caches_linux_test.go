@@ -4,28 +4,28 @@ import (
 	"crypto/rand"
 	"fmt"
 	"os"
-	"strings"
 	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 
 	"github.com/zooctl/zooctl/internal/testutil/kdctest"
 )
 
-// testCollection lets kinit fill an empty collection, and reads what klist would.
+// testCollection fills an empty collection of ticket caches with kinit, and checks which cache the client selects.
 func testCollection(t *testing.T, r *kdctest.Realm, name string) {
 	t.Helper()
 	as := func(principal string) Settings { return Settings{Config: r.Config, Cache: name, Principal: principal} }
-	expect(t, "empty", as(""), "there is no ticket cache "+name)
+	assertLogin(t, "empty", as(""), "there is no ticket cache "+name)
 	r.Kinit(name, "alice")
-	expect(t, "one cache", as(""), aliceIsIn)
+	assertLogin(t, "one cache", as(""), aliceLogin)
 	r.Kinit(name, "bob")
-	expect(t, "the new primary cache", as(""), "bob@ZOO.TEST for")
-	expect(t, "the other cache", as("alice"), aliceIsIn)
-	expect(t, "no cache", as("carol"), "belongs to bob@ZOO.TEST; run kinit carol")
-	if !r.RunClient(name, "kvno", "zookeeper/localhost") {
-		t.Fatal("kvno fails")
-	}
+	assertLogin(t, "the new primary cache", as(""), "bob@ZOO.TEST for")
+	assertLogin(t, "the other cache", as("alice"), aliceLogin)
+	assertLogin(t, "no cache", as("carol"), "belongs to bob@ZOO.TEST; run kinit carol")
+	require.True(t, r.RunClient(name, "kvno", "zookeeper/localhost"), "kvno must fetch a service ticket")
 	r.Stop()
-	expect(t, "a ticket for the server", as(""), "bob@ZOO.TEST for")
+	assertLogin(t, "a ticket for the server", as(""), "bob@ZOO.TEST for")
 }
 
 func TestKeyringCaches(t *testing.T) {
@@ -34,17 +34,16 @@ func TestKeyringCaches(t *testing.T) {
 	persistent := fmt.Sprintf("KEYRING:persistent:%d:zooctl-test-%s", os.Getuid(), rand.Text())
 	r.Kinit(persistent, "alice")
 	defer r.RunClient(persistent, "kdestroy")
-	expect(t, "persistent", Settings{Config: r.Config, Cache: persistent}, aliceIsIn)
-	expect(t, "private", Settings{Config: r.Config, Cache: "KEYRING:thread:x"}, "only the persistent, user and session keyrings")
+	assertLogin(t, "persistent", Settings{Config: r.Config, Cache: persistent}, aliceLogin)
+	assertLogin(t, "private", Settings{Config: r.Config, Cache: "KEYRING:thread:x"}, "only the persistent, user and session keyrings")
 	testCollection(t, r, user)
 }
 
 func TestKCMCaches(t *testing.T) {
 	r, _ := startRealm(t)
 	none := write(t, t.TempDir()+"/krb5.conf", "[libdefaults]\nkcm_socket = "+t.TempDir()+"/none\n")
-	if got := outcome(t, New(Settings{Config: none, Cache: "KCM:"}), local); !strings.Contains(got, "no KCM daemon answers at") {
-		t.Error(got)
-	}
+	got := prepareLogin(t, New(Settings{Config: none, Cache: "KCM:"}), localServer)
+	assert.Contains(t, got, "no KCM daemon answers at", "login without a KCM daemon")
 	r.StartKCM(t)
 	testCollection(t, r, "KCM:")
 }

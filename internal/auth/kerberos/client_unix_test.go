@@ -11,7 +11,6 @@ import (
 	"net"
 	"os"
 	"path/filepath"
-	"reflect"
 	"runtime"
 	"strings"
 	"sync"
@@ -19,52 +18,49 @@ import (
 	"time"
 
 	"github.com/oiweiwei/gokrb5.fork/v9/iana/errorcode"
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 
 	"github.com/zooctl/zooctl/internal/testutil/kdctest"
+	"github.com/zooctl/zooctl/internal/testutil/must"
+	"github.com/zooctl/zooctl/internal/testutil/testport"
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
 )
 
-var local = Server{"localhost", "127.0.0.1"}
+var localServer = Server{"localhost", "127.0.0.1"}
 
 func write(t *testing.T, file, text string) string {
 	t.Helper()
-	if err := errors.Join(os.MkdirAll(filepath.Dir(file), 0o700), os.WriteFile(file, []byte(text), 0o600)); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, errors.Join(os.MkdirAll(filepath.Dir(file), 0o700), os.WriteFile(file, []byte(text), 0o600)))
 	return file
 }
 
 func read(t *testing.T, file string) string {
 	t.Helper()
-	data, err := os.ReadFile(file)
-	if err != nil {
-		t.Fatal(err)
-	}
+	data := must.Get(os.ReadFile(file))(t)
 	return string(data)
 }
 
-// outcome returns "CLIENT for SERVICE", or the error.
-func outcome(t *testing.T, c *Client, server Server) string {
+// prepareLogin calls Prepare and returns "CLIENT for SERVICE" on success, or else the error message.
+func prepareLogin(t *testing.T, c *Client, server Server) string {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+	ctx, cancel := context.WithTimeout(t.Context(), testwait.Timeout)
 	defer cancel()
 	login, err := c.Prepare(ctx, server)
 	if err == nil {
 		return fmt.Sprint(login.Client, " for ", login.Service)
 	}
-	if _, ok := errors.AsType[*Error](err); !ok || strings.Contains(err.Error(), "\n") {
-		t.Errorf("%#v is no Error of one line", err)
-	}
+	assert.ErrorAs(t, err, new(*Error), "Prepare error")
+	assert.NotContains(t, err.Error(), "\n", "Prepare error")
 	return err.Error()
 }
 
-func expect(t *testing.T, name string, s Settings, want string) {
+func assertLogin(t *testing.T, name string, s Settings, want string) {
 	t.Helper()
-	if got := outcome(t, New(s), local); !strings.Contains(got, want) {
-		t.Errorf("%s: %s; want %s", name, got, want)
-	}
+	assert.Contains(t, prepareLogin(t, New(s), localServer), want, "login result (%s)", name)
 }
 
-const aliceIsIn = "alice@ZOO.TEST for zookeeper/localhost@ZOO.TEST"
+const aliceLogin = "alice@ZOO.TEST for zookeeper/localhost@ZOO.TEST"
 
 func startRealm(t *testing.T) (*kdctest.Realm, Settings) {
 	t.Helper()
@@ -93,13 +89,13 @@ func TestConfigurationsThatKinitAcceptsWork(t *testing.T) {
 		"brace on the next line":    defaults + "[realms]\nZOO.TEST =\n{\nkdc = \"" + r.Addr + "\"\n}*\n",
 		"comments, BOM and CRLF":    "\ufeff" + strings.ReplaceAll(defaults+"; a\n # b\n[realms]\nZOO.TEST = {\nkdc = "+r.Addr+" # first\n}", "\n", "\r\n"),
 		"UDP":                       defaults + "[realms]\nZOO.TEST = {\nkdc = udp/" + r.Addr + "\n}\n",
-		"first KDC is no KDC":       defaults + realm("kdc = tcp/"+fakeKDC(t, nil)),
+		"first KDC speaks HTTP":     defaults + realm("kdc = tcp/"+fakeKDC(t, nil)),
 	} {
 		s.Config = write(t, dir+"/krb5.conf", text)
-		expect(t, name, s, aliceIsIn)
+		assertLogin(t, name, s, aliceLogin)
 	}
 	s.Config = dir + "/none:" + write(t, dir+"/krb5.conf", defaults) + ":" + included
-	expect(t, "list", s, aliceIsIn)
+	assertLogin(t, "list", s, aliceLogin)
 
 	for want, text := range map[string]string{
 		"has no settings":                      "",
@@ -112,7 +108,7 @@ func TestConfigurationsThatKinitAcceptsWork(t *testing.T) {
 		"RC4 and DES are not":                  defaults + "default_tgs_enctypes = rc4-hmac\n" + realm(""),
 	} {
 		s.Config = write(t, dir+"/krb5.conf", text)
-		expect(t, text, s, want)
+		assertLogin(t, text, s, want)
 	}
 }
 
@@ -122,26 +118,26 @@ func TestKeytabs(t *testing.T) {
 		return Settings{Config: r.Config, Keytab: keytab, Principal: principal}
 	}
 	for _, enctype := range []string{"aes128-sha1", "aes128-sha2", "aes256-sha2"} {
-		expect(t, enctype, with(r.Keytab(enctype, "-e", enctype+":normal"), ""), enctype+"@ZOO.TEST for")
+		assertLogin(t, enctype, with(r.Keytab(enctype, "-e", enctype+":normal"), ""), enctype+"@ZOO.TEST for")
 	}
 	r.Admin("modprinc", "-requires_preauth", "zookeeper/localhost")
-	expect(t, "no preauthentication", with(r.Keytab("plain", "-requires_preauth"), ""), "plain@ZOO.TEST for")
+	assertLogin(t, "no preauthentication", with(r.Keytab("plain", "-requires_preauth"), ""), "plain@ZOO.TEST for")
 
 	stale := write(t, t.TempDir()+"/stale", read(t, s.Keytab))
 	r.Admin("ktadd", "-k", s.Keytab, "alice") // adds a newer key
-	expect(t, "old and new key", s, aliceIsIn)
-	expect(t, "old key", with(stale, ""), "the keytab is out of date")
+	assertLogin(t, "old and new key", s, aliceLogin)
+	assertLogin(t, "old key", with(stale, ""), "the keytab is out of date")
 
 	r.Keytab("app/host")
 	r.Admin("ktadd", "-k", s.Keytab, "app/host")
-	expect(t, "second principal", with(s.Keytab, "app/host"), "app/host@ZOO.TEST for")
-	expect(t, "other principal", with(s.Keytab, "bob@ZOO.TEST"), "has no key for bob@ZOO.TEST, only for alice@ZOO.TEST")
+	assertLogin(t, "second principal", with(s.Keytab, "app/host"), "app/host@ZOO.TEST for")
+	assertLogin(t, "other principal", with(s.Keytab, "bob@ZOO.TEST"), "has no key for bob@ZOO.TEST, only for alice@ZOO.TEST")
 	r.Admin("delprinc", "app/host")
-	expect(t, "deleted principal", with(write(t, t.TempDir()+"/copy", read(t, s.Keytab)), "app/host"), "does not know app/host@ZOO.TEST")
+	assertLogin(t, "deleted principal", with(write(t, t.TempDir()+"/copy", read(t, s.Keytab)), "app/host"), "does not know app/host@ZOO.TEST")
 
 	whole := read(t, stale)
 	for n := range len(whole) {
-		expect(t, fmt.Sprint(n, " bytes"), with(write(t, stale, whole[:n]), ""), "is empty, truncated or not a keytab")
+		assertLogin(t, fmt.Sprint(n, " bytes"), with(write(t, stale, whole[:n]), ""), "is empty, truncated or not a keytab")
 	}
 }
 
@@ -155,49 +151,42 @@ func TestCaches(t *testing.T) {
 	write(t, dir+"/all/tktB", read(t, r.Cache("bob")))
 	write(t, dir+"/all/primary", "tktA\n")
 	for _, name := range []string{file, "FILE:" + file, "DIR:" + dir + "/all", "DIR::" + dir + "/all/tktA"} {
-		expect(t, name, with(name), aliceIsIn)
+		assertLogin(t, name, with(name), aliceLogin)
 	}
-	expect(t, "collection", Settings{Config: r.Config, Cache: "DIR:" + dir + "/all", Principal: "bob"}, "bob@ZOO.TEST for")
-	expect(t, "other owner", Settings{Config: r.Config, Cache: file, Principal: "bob"}, "belongs to alice@ZOO.TEST; run "+kinitCommand(runtime.GOOS, file)+" bob")
-	expect(t, "API", with("API:"), "type API are not supported here; export KRB5CCNAME=FILE:")
-	expect(t, "missing", with(dir+"/none"), "there is no ticket cache")
+	assertLogin(t, "collection", Settings{Config: r.Config, Cache: "DIR:" + dir + "/all", Principal: "bob"}, "bob@ZOO.TEST for")
+	assertLogin(t, "other owner", Settings{Config: r.Config, Cache: file, Principal: "bob"}, "belongs to alice@ZOO.TEST; run "+kinitCommand(runtime.GOOS, file)+" bob")
+	assertLogin(t, "API", with("API:"), "type API are not supported here; export KRB5CCNAME=FILE:")
+	assertLogin(t, "missing", with(dir+"/none"), "there is no ticket cache")
 	for n := range len(whole) {
-		if got := outcome(t, New(with(write(t, dir+"/cut", whole[:n]))), local); !strings.HasSuffix(got, "run "+kinitCommand(runtime.GOOS, dir+"/cut")) && got != aliceIsIn {
-			t.Errorf("%d bytes: %s", n, got)
+		if got := prepareLogin(t, New(with(write(t, dir+"/cut", whole[:n]))), localServer); !strings.HasSuffix(got, "run "+kinitCommand(runtime.GOOS, dir+"/cut")) && got != aliceLogin {
+			t.Errorf("login with a cache truncated to %d bytes: got %q, want success or a hint to run kinit", n, got)
 		}
 	}
 
 	write(t, fmt.Sprint(dir, "/cc_", os.Getuid()), whole)
 	byDefault := New(Settings{Config: write(t, dir+"/krb5.conf", read(t, r.Config)+"[libdefaults]\ndefault_ccache_name = FILE:"+dir+"/cc_%{uid}\n")})
-	byDefault.settings.Cache = "" // the developer may have KRB5CCNAME
-	if got := outcome(t, byDefault, local); got != aliceIsIn {
-		t.Error("default_ccache_name:", got)
-	}
+	byDefault.settings.Cache = "" // ignore the developer's KRB5CCNAME
+	assert.Equal(t, aliceLogin, prepareLogin(t, byDefault, localServer), "login with default_ccache_name")
 }
 
-// TestExpiredCacheIsNamedAndReadAgain also shows that a later kinit cannot change the identity.
-func TestExpiredCacheIsNamedAndReadAgain(t *testing.T) {
+// TestExpiredCacheIsReportedAndReloaded also checks that a later kinit cannot change the client's identity.
+func TestExpiredCacheIsReportedAndReloaded(t *testing.T) {
 	r, _ := startRealm(t)
 	file := r.Cache("alice")
-	found, err := readCache(file)
-	if err != nil {
-		t.Fatal(err)
-	}
+	found := must.Get(readCache(file))(t)
 	tgt, _ := found.tgt()
 	stamp := func(at time.Time) string { return string(binary.BigEndian.AppendUint32(nil, uint32(at.Unix()))) }
 	write(t, file, strings.ReplaceAll(read(t, file), stamp(tgt.End), stamp(time.Now().Add(-time.Hour))))
 	c := New(Settings{Config: r.Config, Cache: file})
-	if got := outcome(t, c, local); !strings.Contains(got, "expired at") || !strings.HasSuffix(got, "run "+kinitCommand(runtime.GOOS, file)) {
-		t.Error(got)
-	}
+	got := prepareLogin(t, c, localServer)
+	assert.Contains(t, got, "expired at", "login with an expired cache")
+	assert.True(t, strings.HasSuffix(got, "run "+kinitCommand(runtime.GOOS, file)),
+		"login with an expired cache: got %q, want the suffix %q", got, "run "+kinitCommand(runtime.GOOS, file))
 	r.Cache("alice")
-	if got := outcome(t, c, local); got != aliceIsIn {
-		t.Error(got)
-	}
+	assert.Equal(t, aliceLogin, prepareLogin(t, c, localServer), "login after renewing the cache")
 	write(t, file, read(t, r.Cache("bob")))
-	if got := outcome(t, c, Server{"second", "127.0.0.1"}); !strings.Contains(got, "belongs to bob@ZOO.TEST") {
-		t.Error(got)
-	}
+	assert.Contains(t, prepareLogin(t, c, Server{"second", "127.0.0.1"}), "belongs to bob@ZOO.TEST",
+		"login after another user replaced the cache")
 }
 
 func TestServicePrincipals(t *testing.T) {
@@ -216,104 +205,90 @@ func TestServicePrincipals(t *testing.T) {
 		server Server
 		want   string
 	}{
-		"name":          {Settings{Service: "zk"}, local, " for zk/localhost@ZOO.TEST"},
-		"whole":         {Settings{Service: "zk/localhost@ZOO.TEST"}, address, " for zk/localhost@ZOO.TEST"},
-		"_HOST":         {Settings{Service: "zk/_HOST"}, Server{"LocalHost.", "127.0.0.1"}, " for zk/localhost@ZOO.TEST"},
-		"address":       {Settings{}, address, "does not know the service zookeeper/127.0.0.1@ZOO.TEST; specify"},
-		"realm":         {Settings{Config: both, ServerRealm: "OTHER.TEST"}, local, " for zookeeper/localhost@OTHER.TEST"},
-		"domain_realm":  {Settings{Config: mapped}, local, " for zookeeper/localhost@OTHER.TEST"},
-		"without trust": {Settings{ServerRealm: "NONE.TEST"}, local, "the realms share no trust"},
+		"name":           {Settings{Service: "zk"}, localServer, " for zk/localhost@ZOO.TEST"},
+		"full principal": {Settings{Service: "zk/localhost@ZOO.TEST"}, address, " for zk/localhost@ZOO.TEST"},
+		"_HOST":          {Settings{Service: "zk/_HOST"}, Server{"LocalHost.", "127.0.0.1"}, " for zk/localhost@ZOO.TEST"},
+		"address":        {Settings{}, address, "does not know the service zookeeper/127.0.0.1@ZOO.TEST; specify"},
+		"realm":          {Settings{Config: both, ServerRealm: "OTHER.TEST"}, localServer, " for zookeeper/localhost@OTHER.TEST"},
+		"domain_realm":   {Settings{Config: mapped}, localServer, " for zookeeper/localhost@OTHER.TEST"},
+		"without trust":  {Settings{ServerRealm: "NONE.TEST"}, localServer, "the realms share no trust"},
 	} {
 		if k.Keytab = s.Keytab; k.Config == "" {
 			k.Config = s.Config
 		}
-		if got := outcome(t, New(k.Settings), k.server); !strings.Contains(got, k.want) {
-			t.Errorf("%s: %s; want %s", name, got, k.want)
-		}
+		assert.Contains(t, prepareLogin(t, New(k.Settings), k.server), k.want, "login result (%s)", name)
 	}
 	names, _ := net.LookupAddr("127.0.0.1") // from /etc/hosts
 	if len(names) > 0 {
 		canonical := "zookeeper/" + normalizeHost(names[0])
 		r.Keytab(canonical)
 		s.Canonicalize = new(true)
-		if got := outcome(t, New(s), address); !strings.Contains(got, " for "+canonical+"@") {
-			t.Error("canonical:", got)
-		}
+		assert.Contains(t, prepareLogin(t, New(s), address), " for "+canonical+"@", "login with a canonicalized host name")
 	}
 }
 
-// TestTicketsOfAllServersOutlastTheKDC: a session, or its guard, can move to a server that it has never used.
-func TestTicketsOfAllServersOutlastTheKDC(t *testing.T) {
+// TestPrefetchedTicketsSurviveKDCOutage checks that Renew fetches a ticket for every server, so that a client can fail
+// over to an unused server while the KDC is down.
+func TestPrefetchedTicketsSurviveKDCOutage(t *testing.T) {
 	r, s := startRealm(t)
 	r.Keytab("zookeeper/127.0.0.2")
 	second := Server{"127.0.0.2", "127.0.0.2"}
 	c := New(s)
-	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+	ctx, cancel := context.WithTimeout(t.Context(), testwait.Timeout)
 	var wg sync.WaitGroup
-	wg.Go(func() { c.Renew(ctx, []string{local.Host, second.Host}, func(err error) { t.Error(err) }) })
-	for _, found := c.heldTicket(second); !found && ctx.Err() == nil; _, found = c.heldTicket(second) {
-		time.Sleep(5 * time.Millisecond)
-	}
+	wg.Go(func() { c.Renew(ctx, []string{localServer.Host, second.Host}, func(err error) { t.Error(err) }) })
+	defer cancel()
+	testwait.Until(t, "the client has a ticket for the second server", func() bool {
+		_, found := c.heldTicket(second)
+		return found
+	})
 	cancel()
 	wg.Wait()
 	r.Pause()
-	guard := Restore(c.Save())
-	if got := outcome(t, guard, second); got != "alice@ZOO.TEST for zookeeper/127.0.0.2@ZOO.TEST" {
-		t.Error(got)
-	}
+	restoredClient := Restore(c.Save())
+	assert.Equal(t, "alice@ZOO.TEST for zookeeper/127.0.0.2@ZOO.TEST", prepareLogin(t, restoredClient, second),
+		"login while the KDC is paused")
 	saved, _ := c.heldTicket(second)
-	if restored, _ := guard.heldTicket(second); !reflect.DeepEqual(restored.Key, saved.Key) {
-		t.Error("the session key is lost")
-	}
+	restored, _ := restoredClient.heldTicket(second)
+	assert.Equal(t, saved.Key, restored.Key, "session key after Save and Restore")
 
-	c.withTicket(local, func(t *ticket) { t.End = time.Now() })
-	login, err := c.Prepare(t.Context(), local)
-	if err != nil {
-		t.Fatal("the expired ticket is not tried:", err)
-	}
+	c.withTicket(localServer, func(t *ticket) { t.End = time.Now() })
+	login, err := c.Prepare(t.Context(), localServer)
+	require.NoError(t, err, "Prepare must fall back to the expired ticket")
 	err = login.Run(func([]byte) ([]byte, error) { return nil, ErrRefused })
-	if failed, ok := errors.AsType[*Error](err); !ok || !failed.NoKDC || !strings.Contains(err.Error(), "timed out") {
-		t.Error(err)
-	}
+	failed, ok := errors.AsType[*Error](err)
+	require.True(t, ok, "login with a rejected ticket while the KDC is paused: got %v, want a *Error", err)
+	assert.True(t, failed.NoKDC, "login with a rejected ticket while the KDC is paused: NoKDC")
+	assert.ErrorContains(t, err, "timed out", "login with a rejected ticket while the KDC is paused")
 }
 
-func TestServerMustProveItself(t *testing.T) {
+func TestLoginRequiresMutualAuthentication(t *testing.T) {
 	_, s := startRealm(t)
 	for reply, want := range map[string]string{
-		"":                       "the server refused the ticket", // allowSaslFailedClients
+		"":                       "the server refused the ticket", // the reply of a server with allowSaslFailedClients
 		`realm="zk",nonce="abc"`: "has not proved that it is zookeeper/localhost@ZOO.TEST",
 	} {
-		login, err := New(s).Prepare(t.Context(), local)
-		if err != nil {
-			t.Fatal(err)
-		}
-		if err := login.Run(func([]byte) ([]byte, error) { return []byte(reply), nil }); err == nil || !strings.Contains(err.Error(), want) {
-			t.Errorf("%q: %v", reply, err)
-		}
+		login := must.Get(New(s).Prepare(t.Context(), localServer))(t)
+		err := login.Run(func([]byte) ([]byte, error) { return []byte(reply), nil })
+		assert.ErrorContains(t, err, want, "login with the server reply %q", reply)
 	}
 }
 
-func TestClockSkewIsNamed(t *testing.T) {
+func TestClockSkewIsReported(t *testing.T) {
 	_, s := startRealm(t)
-	skew, err := kindKRBError.encode(krbError{
+	skew := must.Get(kindKRBError.encode(krbError{
 		Version: protocolVersion, Kind: int(kindKRBError), Code: errorcode.KRB_AP_ERR_SKEW,
 		Time: time.Now().UTC().Add(150 * time.Minute), Realm: "ZOO.TEST", Service: tgsPrincipal("ZOO.TEST", "").wireName(),
-	})
-	if err != nil {
-		t.Fatal(err)
-	}
+	}))(t)
 	s.Config = write(t, t.TempDir()+"/krb5.conf", "[realms]\nZOO.TEST = {\nkdc = tcp/"+fakeKDC(t, skew)+"\n}\n")
-	expect(t, "amount", s, "clock skew: this machine is 2h")
-	expect(t, "remedy", s, "behind the KDC; synchronize the clocks")
+	assertLogin(t, "amount", s, "clock skew: this machine is 2h")
+	assertLogin(t, "remedy", s, "behind the KDC; synchronize the clocks")
 }
 
-// fakeKDC answers every request with a message, or for nil as a web server does.
+// fakeKDC starts a server that replies to every request with message, or with an HTTP error if message is nil.
 func fakeKDC(t *testing.T, message []byte) string {
 	t.Helper()
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
+	l := testport.Listen(t)
 	reply := append(binary.BigEndian.AppendUint32(nil, uint32(len(message))), message...)
 	if message == nil {
 		reply = []byte("HTTP/1.1 400 Bad Request\r\n\r\n")

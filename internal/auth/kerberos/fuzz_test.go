@@ -10,6 +10,8 @@ import (
 
 	"github.com/oiweiwei/gokrb5.fork/v9/keytab"
 	"github.com/oiweiwei/gokrb5.fork/v9/types"
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 )
 
 func FuzzProfile(f *testing.F) {
@@ -17,16 +19,15 @@ func FuzzProfile(f *testing.F) {
 	f.Add("[a]\n" + strings.Repeat("b = {\n", 2000))
 	f.Fuzz(func(t *testing.T, text string) {
 		p := profile{}
-		if err := p.parse("f", text, func(string, string) error { return nil }); err != nil && strings.Contains(err.Error(), "\n") {
-			t.Error(err)
+		err := p.parse("f", text, func(string, string) error { return nil })
+		if err != nil {
+			assert.NotContains(t, err.Error(), "\n", "parse error")
 		}
 		p.enctypes("default_tkt_enctypes")
 		p.realmOf("a.b")
 		p.defaultCache()
 		splitKDC(p.firstWord("realms", "A", "kdc"))
-		if p.clockSkew() <= 0 {
-			t.Error("no clock would do")
-		}
+		assert.Greater(t, p.clockSkew(), time.Duration(0), "allowed clock skew")
 	})
 }
 
@@ -44,9 +45,7 @@ func FuzzCache(f *testing.F) {
 
 func FuzzKeytab(f *testing.F) {
 	table := keytab.New()
-	if err := table.AddEntry("app/host", "R", "x", time.Unix(1, 0), 1, aes128); err != nil {
-		f.Fatal(err)
-	}
+	require.NoError(f, table.AddEntry("app/host", "R", "x", time.Unix(1, 0), 1, aes128))
 	data, _ := table.Marshal()
 	f.Add(data)
 	f.Add([]byte("\x05\x02\x80\x00\x00\x00"))
@@ -57,7 +56,7 @@ func FuzzKeytab(f *testing.F) {
 	})
 }
 
-// FuzzReplies: without the key, no reply of a KDC or a server is accepted, and none panics.
+// FuzzReplies checks that a KDC or server reply made without the key is rejected and causes no panic.
 func FuzzReplies(f *testing.F) {
 	sealed, _ := kindAPReply.encode(apReply{protocolVersion, int(kindAPReply), types.EncryptedData{EType: aes128, Cipher: []byte("short")}})
 	f.Add(append([]byte(apRepTokenPrefix), sealed...))
@@ -69,9 +68,10 @@ func FuzzReplies(f *testing.F) {
 		_, offer := h.chooseLayer(data)
 		var reply kdcReply
 		kindTGSReply.decode(data, &reply)
-		if _, granted := reply.decryptEncPart(key, 8); proof == nil || offer == nil || granted == nil {
-			t.Error("accepted")
-		}
+		_, granted := reply.decryptEncPart(key, 8)
+		assert.Error(t, proof, "verify(%x)", data)
+		assert.Error(t, offer, "chooseLayer(%x)", data)
+		assert.Error(t, granted, "decryptEncPart of %x", data)
 		kindKRBError.decode(data, new(krbError))
 	})
 }
@@ -98,8 +98,9 @@ func FuzzRecords(f *testing.F) {
 	const client = "\x00\x00\x00\x01\x00\x00\x00\x01\x00\x00\x00\x01R\x00\x00\x00\x01a"
 	f.Add([]byte(client), []byte(client+client+"\x00\x12"+strings.Repeat("\x00", 41)))
 	f.Fuzz(func(t *testing.T, client, ticket []byte) {
-		if c, ok := parseRecords(client, [][]byte{ticket}); ok && len(c.credentials) != 1 {
-			t.Error("the ticket is lost")
+		c, ok := parseRecords(client, [][]byte{ticket})
+		if ok {
+			assert.Len(t, c.credentials, 1, "credentials parsed from one record")
 		}
 	})
 }

@@ -6,8 +6,8 @@ import (
 	"crypto/x509"
 )
 
-// signed is the content of a JKS file with the hash that fits it.
-func signed(body []byte) []byte {
+// withJKSChecksum returns body followed by the integrity hash of a JKS file.
+func withJKSChecksum(body []byte) []byte {
 	var b bytes.Buffer
 	for _, c := range []byte(password) {
 		b.Write([]byte{0, c})
@@ -18,6 +18,6 @@ func signed(body []byte) []byte {
 	return append(bytes.Clone(body), sum[:]...)
 }
 
-func verify(pool *x509.CertPool) x509.VerifyOptions {
+func verifyOptions(pool *x509.CertPool) x509.VerifyOptions {
 	return x509.VerifyOptions{Roots: pool, KeyUsages: []x509.ExtKeyUsage{x509.ExtKeyUsageAny}}
 }

@@ -11,60 +11,54 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
 	"github.com/zooctl/zooctl/internal/auth/keystore"
+	"github.com/zooctl/zooctl/internal/testutil/must"
 )
 
-// The files in testdata were written by keytool and openssl, with this password. All
-// have the same key, and its certificate for localhost, which is valid for a century.
+// password protects the files in testdata, which were created with keytool and openssl. The server and trust stores
+// share one certificate for localhost, which is valid for a century.
 const password = "apassword"
 
-func store(t *testing.T, name string) keystore.Store {
+func readStore(t *testing.T, name string) keystore.Store {
 	t.Helper()
-	data, err := os.ReadFile(filepath.Join("testdata", name))
-	if err != nil {
-		t.Fatal(err)
-	}
+	data := must.Get(os.ReadFile(filepath.Join("testdata", name)))(t)
 	return keystore.Store{Name: name, Data: data, Password: password}
 }
 
-// TestClientsTrustTheKeyOfAnotherStore lets a client that trusts one store speak with a server that has the key
-// of another.
-func TestClientsTrustTheKeyOfAnotherStore(t *testing.T) {
+// TestTLSHandshakeWithEveryStoreFormat combines each key store format on the server with each trust store format on the
+// client.
+func TestTLSHandshakeWithEveryStoreFormat(t *testing.T) {
 	for _, key := range []string{"server.jks", "server.pem", "server.p12"} {
 		for _, trust := range []string{"trust.jks", "cert.pem", "trust.p12"} {
-			cert, err := keystore.Key(store(t, key))
-			if err != nil {
-				t.Fatal(err)
-			}
-			pool, err := keystore.Trusted(store(t, trust))
-			if err != nil {
-				t.Fatal(err)
-			}
+			cert := must.Get(keystore.Key(readStore(t, key)))(t)
+			pool := must.Get(keystore.Trusted(readStore(t, trust)))(t)
 			a, b := net.Pipe()
 			var wg sync.WaitGroup
-			wg.Go(func() { // ends with the pipe
+			wg.Go(func() {
 				s := tls.Server(a, &tls.Config{Certificates: []tls.Certificate{cert}})
-				_, _ = s.Write([]byte("hello")) // the client finds out
+				_, _ = s.Write([]byte("hello")) // a failure shows up in the client's read
 				_ = s.Close()
 			})
-			// It has no name but its common name, so the chain is what is checked.
+			// The certificate has no subject alternative name, so verify only its chain.
 			c := tls.Client(b, &tls.Config{RootCAs: pool, InsecureSkipVerify: true, VerifyConnection: func(cs tls.ConnectionState) error {
-				_, err := cs.PeerCertificates[0].Verify(verify(pool))
+				_, err := cs.PeerCertificates[0].Verify(verifyOptions(pool))
 				return err
 			}})
-			if got, err := io.ReadAll(c); err != nil || string(got) != "hello" {
-				t.Errorf("%s and %s: %q, %v", key, trust, got, err)
-			}
+			got, err := io.ReadAll(c)
+			require.NoError(t, err, "read over TLS with %s and %s", key, trust)
+			assert.Equal(t, "hello", string(got), "read over TLS with %s and %s", key, trust)
 			_ = b.Close()
 			wg.Wait()
 		}
 	}
 }
 
-// TestUnreadableStoresAreRefused: what cannot be read is refused with a reason, and with a way out where
-// there is one. No reason tells the password.
-func TestUnreadableStoresAreRefused(t *testing.T) {
-	jks := store(t, "server.jks")
+// TestUnreadableStoresAreRejected checks that each error gives the reason and does not reveal the password.
+func TestUnreadableStoresAreRejected(t *testing.T) {
+	jks := readStore(t, "server.jks")
 	with := func(f func(s *keystore.Store)) keystore.Store {
 		s := jks
 		s.Data = bytes.Clone(s.Data)
@@ -76,65 +70,59 @@ func TestUnreadableStoresAreRefused(t *testing.T) {
 		"changed.jks: the password is wrong, or the file was modified": with(func(s *keystore.Store) { s.Name = "changed.jks"; s.Data[100] ^= 1 }),
 		"server.jks: not a JKS file":                                   with(func(s *keystore.Store) { s.Data = s.Data[:20] }),
 		"other.jks: not a PEM, PKCS12 or JKS file":                     with(func(s *keystore.Store) { s.Name = "other.jks"; s.Data[0] = 0 }),
-		"trust.jks: the file contains no key":                          store(t, "trust.jks"),
-		"cert.pem: the file contains no key":                           store(t, "cert.pem"),
-		"encrypted.pem: the password is wrong":                         {Name: "encrypted.pem", Data: store(t, "encrypted.pem").Data, Password: "x"},
+		"trust.jks: the file contains no key":                          readStore(t, "trust.jks"),
+		"cert.pem: the file contains no key":                           readStore(t, "cert.pem"),
+		"encrypted.pem: the password is wrong":                         {Name: "encrypted.pem", Data: readStore(t, "encrypted.pem").Data, Password: "x"},
 		"a.p12: not a PEM, PKCS12 or JKS file":                         {Name: "a.p12"},
-		"other.p12: the password is wrong":                             {Name: "other.p12", Data: store(t, "server.p12").Data, Password: "x"},
-		"cut.p12: cannot parse the PKCS12 file: ":                      {Name: "cut.p12", Data: store(t, "server.p12").Data[:300], Password: password},
+		"other.p12: the password is wrong":                             {Name: "other.p12", Data: readStore(t, "server.p12").Data, Password: "x"},
+		"cut.p12: cannot parse the PKCS12 file: ":                      {Name: "cut.p12", Data: readStore(t, "server.p12").Data[:300], Password: password},
 		"a.bcfks: BCFKS is not supported: convert it":                  {Name: "a.bcfks", Type: "BCFKS"},
 		"server.jks: not a PEM file":                                   {Name: "server.jks", Type: "PEM", Data: jks.Data},
 		"a.pem: unknown key store type ZIP":                            {Name: "a.pem", Type: "ZIP"},
 	} {
 		_, err := keystore.Key(s)
-		if err == nil || !strings.HasPrefix(err.Error(), want) || strings.Contains(err.Error(), password) {
-			t.Errorf("%s: %v, want %q", s.Name, err, want)
-		}
+		require.Error(t, err, "Key(%s)", s.Name)
+		assert.True(t, strings.HasPrefix(err.Error(), want), "Key(%s): got %q, want the prefix %q", s.Name, err.Error(), want)
+		assert.NotContains(t, err.Error(), password, "Key(%s)", s.Name)
 	}
-	if _, err := keystore.Trusted(store(t, "server.jks")); err == nil || err.Error() != "server.jks: the file contains no certificate" {
-		t.Errorf("a store of keys to trust: %v", err)
-	}
-	if _, err := keystore.Key(keystore.Store{Name: "x", Type: "pkcs12", Data: jks.Data, Password: password}); err != nil {
-		t.Errorf("the content tells JKS from PKCS12: %v", err)
-	}
+	_, err := keystore.Trusted(readStore(t, "server.jks"))
+	require.Error(t, err, "use a key store as a trust store")
+	assert.Equal(t, "server.jks: the file contains no certificate", err.Error(), "use a key store as a trust store: Error")
+	_, err = keystore.Key(keystore.Store{Name: "x", Type: "pkcs12", Data: jks.Data, Password: password})
+	assert.NoError(t, err, "read a JKS file that is declared as PKCS12")
 }
 
-// FuzzStores: no file makes the reader fail otherwise than with an error.
+// FuzzStores checks that no file causes a panic or an incomplete result.
 func FuzzStores(f *testing.F) {
 	for _, name := range []string{"server.p12", "trust.p12", "server.pem", "encrypted.pem", "server.jks", "both.p12"} {
-		data, err := os.ReadFile(filepath.Join("testdata", name))
-		if err != nil {
-			f.Fatal(err)
-		}
+		data := must.Get(os.ReadFile(filepath.Join("testdata", name)))(f)
 		f.Add(data)
 	}
 	f.Fuzz(func(t *testing.T, data []byte) {
 		s := keystore.Store{Name: "f", Password: password, Data: data}
-		if c, err := keystore.Key(s); err == nil && c.Leaf == nil {
-			t.Error("a key without a certificate")
+		c, err := keystore.Key(s)
+		if err == nil {
+			assert.NotNil(t, c.Leaf, "certificate returned by Key")
 		}
-		if pool, err := keystore.Trusted(s); err == nil && pool == nil {
-			t.Error("neither certificates nor an error")
+		pool, err := keystore.Trusted(s)
+		if err == nil {
+			assert.NotNil(t, pool, "pool returned by Trusted")
 		}
 	})
 }
 
-// FuzzJKS: no file makes the reader fail otherwise than with an error. What is checked
-// first is the hash, so the fuzzer's bytes get one that fits.
+// FuzzJKS checks that no JKS file causes a panic. It appends a valid checksum, so that the input reaches the parser.
 func FuzzJKS(f *testing.F) {
 	for _, name := range []string{"server.jks", "trust.jks"} {
-		data, err := os.ReadFile(filepath.Join("testdata", name))
-		if err != nil {
-			f.Fatal(err)
-		}
+		data := must.Get(os.ReadFile(filepath.Join("testdata", name)))(f)
 		f.Add(data[:len(data)-20])
 	}
 	f.Fuzz(func(t *testing.T, body []byte) {
-		s := keystore.Store{Name: "f.jks", Password: password, Data: signed(body)}
+		s := keystore.Store{Name: "f.jks", Password: password, Data: withJKSChecksum(body)}
 		_, err1 := keystore.Key(s)
 		_, err2 := keystore.Trusted(s)
-		if err1 == nil && err2 == nil && len(body) < 200 {
-			t.Error("too little to have a key and a certificate")
+		if err1 == nil && err2 == nil {
+			assert.GreaterOrEqual(t, len(body), 200, "size of a file that contains both a key and a certificate")
 		}
 	})
 }

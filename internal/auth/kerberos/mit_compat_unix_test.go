@@ -12,34 +12,36 @@ import (
 	"strings"
 	"sync"
 	"testing"
-	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 
 	"github.com/zooctl/zooctl/internal/testutil/kdctest"
+	"github.com/zooctl/zooctl/internal/testutil/must"
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
 )
 
-// atOnce logs in with several new clients, as a command does that opens a session at each server.
-func atOnce(t *testing.T, s Settings, want string) {
+// assertConcurrentLogins logs in with several new clients at once, like a command that opens a session on every server.
+func assertConcurrentLogins(t *testing.T, s Settings, want string) {
 	t.Helper()
 	var wg sync.WaitGroup
 	for range 5 {
-		wg.Go(func() { expect(t, "login", s, want) })
+		wg.Go(func() { assertLogin(t, "login", s, want) })
 	}
 	wg.Wait()
 }
 
-func TestOldKeytabFailsAsOftenAsWithKinit(t *testing.T) {
+func TestOutdatedKeytabCausesOnlyOneFailedLogin(t *testing.T) {
 	r, s := startRealm(t)
 	r.Admin("cpw", "-randkey", "alice")
 	failed := func() int { return strings.Count(r.Log(), "PREAUTH_FAILED") }
-	if r.RunClient(t.TempDir()+"/cache", "kinit", "-k", "-t", s.Keytab, "alice") || failed() != 1 {
-		t.Fatalf("kinit has %d failed logins", failed())
-	}
-	atOnce(t, s, "the keytab is out of date")
-	if failed() != 2 {
-		t.Errorf("%d failed logins; kinit has 1", failed()-1)
-	}
+	require.False(t, r.RunClient(t.TempDir()+"/cache", "kinit", "-k", "-t", s.Keytab, "alice"), "kinit must fail with an outdated keytab")
+	require.Equal(t, 1, failed(), "failed logins caused by kinit")
+	assertConcurrentLogins(t, s, "the keytab is out of date")
+	assert.Equal(t, 2, failed(), "failed logins, including the one by kinit")
 	r.Admin("ktadd", "-norandkey", "-k", s.Keytab, "alice")
-	atOnce(t, s, aliceIsIn)
+	assertConcurrentLogins(t, s, aliceLogin)
 	if logins := strings.Count(r.Log(), "NEEDED_PREAUTH"); logins != 3 {
 		t.Errorf("%d logins with the new keytab; want 1", logins-2)
 	}
@@ -47,56 +49,48 @@ func TestOldKeytabFailsAsOftenAsWithKinit(t *testing.T) {
 
 func TestLoginIsRepeatedIfTheKDCRefusesItsTicket(t *testing.T) {
 	r, s := startRealm(t)
-	expect(t, "first", s, aliceIsIn)
+	assertLogin(t, "first", s, aliceLogin)
 	r.Admin("cpw", "-randkey", "krbtgt/ZOO.TEST")
-	expect(t, "after the realm's key has changed", s, aliceIsIn)
+	assertLogin(t, "after the realm's key has changed", s, aliceLogin)
 }
 
-func TestCachedTicketGoesFirstUntilTheServerRefusesIt(t *testing.T) {
+func TestCachedTicketIsUsedUntilServerRejectsIt(t *testing.T) {
+	testkind.Timed(t) // the KDC must reply within renewTimeout
 	r, _ := startRealm(t)
 	file := r.Cache("alice")
-	if !r.RunClient(file, "kvno", "zookeeper/localhost") {
-		t.Fatal("kvno fails")
-	}
+	require.True(t, r.RunClient(file, "kvno", "zookeeper/localhost"), "kvno must fetch a service ticket")
 	requests := func() int { return strings.Count(r.Log(), "TGS_REQ") }
 	c := New(Settings{Config: r.Config, Cache: file})
 	for i, wantRetry := range []bool{true, false} {
-		login, err := c.Prepare(t.Context(), local)
-		if err != nil || requests() != 1+i {
-			t.Fatalf("login %d: %v, after %d requests beside that of kvno", i, err, requests()-1)
-		}
+		login, err := c.Prepare(t.Context(), localServer)
+		require.NoError(t, err, "ticket requests after login %d, including the one by kvno", i)
+		require.Equal(t, 1+i, requests(), "ticket requests after login %d, including the one by kvno", i)
 		err = login.Run(func([]byte) ([]byte, error) { return nil, ErrRefused })
-		if failed, ok := errors.AsType[*Error](err); !ok || failed.Retry != wantRetry {
-			t.Fatalf("login %d: %#v", i, err)
-		}
+		failed, ok := errors.AsType[*Error](err)
+		require.True(t, ok, "login %d with a rejected ticket: got %v, want a *Error", i, err)
+		require.Equal(t, wantRetry, failed.Retry, "login %d with a rejected ticket: Retry", i)
 	}
 }
 
 func TestPrimaryKDCIsAskedAfterAReplica(t *testing.T) {
 	r, s := startRealm(t)
 	replica := kdctest.Start(t)
-	replica.Keytab("alice") // another key
+	replica.Keytab("alice") // the replica has a different key for alice
 	for setting, want := range map[string]string{"primary_kdc": "alice@ZOO.TEST", "master_kdc": "alice@ZOO.TEST", "admin_server": "out of date"} {
 		p := profile{"realms\nZOO.TEST\nkdc": {"tcp/" + replica.Addr}, "realms\nZOO.TEST\n" + setting: {r.Addr}}
-		if got := loginOutcome(t, newKDCClient(p), s.Keytab); !strings.Contains(got, want) {
-			t.Errorf("%s: %s", setting, got)
-		}
+		assert.Contains(t, loginOutcome(t, newKDCClient(p), s.Keytab), want, "login with the setting %s", setting)
 	}
 	before := strings.Count(replica.Log(), "PREAUTH_FAILED")
 	loginOutcome(t, newKDCClient(profile{"realms\nZOO.TEST\nkdc": {replica.Addr}, "realms\nZOO.TEST\nprimary_kdc": {replica.Addr}}), s.Keytab)
-	if failed := strings.Count(replica.Log(), "PREAUTH_FAILED") - before; failed != 1 {
-		t.Errorf("%d failed logins at the primary KDC", failed)
-	}
+	failed := strings.Count(replica.Log(), "PREAUTH_FAILED") - before
+	assert.Equal(t, 1, failed, "failed logins when the only KDC is also the primary")
 }
 
-// loginOutcome returns the client, or the error.
+// loginOutcome logs in with keytab and returns the client principal or the error message.
 func loginOutcome(t *testing.T, k kdcClient, keytab string) string {
 	t.Helper()
-	keys, err := loadKeys(keytab, principal{}, "")
-	if err != nil {
-		t.Fatal(err)
-	}
-	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+	keys := must.Get(loadKeys(keytab, principal{}, ""))(t)
+	ctx, cancel := context.WithTimeout(t.Context(), testwait.Timeout)
 	defer cancel()
 	tgt, err := k.login(ctx, keys)
 	if err != nil {
@@ -115,18 +109,13 @@ func TestKDCIsFoundByEitherSRVRecord(t *testing.T) {
 			}
 			return "", []*net.SRV{{Target: addr.Addr().String(), Port: addr.Port()}}, nil
 		}}
-		if got := loginOutcome(t, k, s.Keytab); got != "alice@ZOO.TEST" {
-			t.Errorf("%s: %s", published, got)
-		}
+		assert.Equal(t, "alice@ZOO.TEST", loginOutcome(t, k, s.Keytab), "login with only a %s SRV record", published)
 	}
 }
 
 func TestLostDatagramIsSentAgain(t *testing.T) {
 	t.Parallel()
-	kdc, err := net.ListenPacket("udp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
+	kdc := must.Get(net.ListenPacket("udp", "127.0.0.1:0"))(t)
 	var wg sync.WaitGroup
 	defer wg.Wait()
 	defer kdc.Close()
@@ -136,11 +125,10 @@ func TestLostDatagramIsSentAgain(t *testing.T) {
 			kdc.WriteTo([]byte("reply"), from)
 		}
 	})
-	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+	ctx, cancel := context.WithTimeout(t.Context(), testwait.Timeout)
 	defer cancel()
-	if got, err := (route{"udp", kdc.LocalAddr().String()}).roundTrip(ctx, []byte("request")); string(got) != "reply" {
-		t.Errorf("%q, %v", got, err)
-	}
+	got, err := (route{"udp", kdc.LocalAddr().String()}).roundTrip(ctx, []byte("request"))
+	assert.Equal(t, "reply", string(got), "reply after a lost datagram (error: %v)", err)
 }
 
 func TestReferralsLeadThroughSeveralRealms(t *testing.T) {
@@ -158,25 +146,21 @@ func TestReferralsLeadThroughSeveralRealms(t *testing.T) {
 	far.Configure("[capaths]\nZOO.TEST = {\nFAR.TEST = MIDDLE.TEST\n}")
 	s.Config = strings.Join([]string{r.Config, middle.Config, far.Config}, ":")
 	for host, want := range map[string]string{"zk.middle.test": "alice@ZOO.TEST for zookeeper/zk.middle.test@MIDDLE.TEST", "zk.far.test": "alice@ZOO.TEST for zookeeper/zk.far.test@FAR.TEST"} {
-		if got := outcome(t, New(s), Server{host, "127.0.0.1"}); !strings.Contains(got, want) {
-			t.Errorf("%s: %s", host, got)
-		}
+		assert.Contains(t, prepareLogin(t, New(s), Server{host, "127.0.0.1"}), want, "login to %s", host)
 	}
 }
 
-func TestShortNameIsTriedInItsDomain(t *testing.T) {
+func TestShortHostNameIsQualifiedWithDomain(t *testing.T) {
 	r, s := startRealm(t)
 	r.Keytab("zookeeper/zk1.zoo.test")
 	s.Config = write(t, t.TempDir()+"/krb5.conf", "[libdefaults]\nqualify_shortname = zoo.test\n") + ":" + r.Config
-	if got := outcome(t, New(s), Server{"zk1", "127.0.0.1"}); !strings.Contains(got, "for zookeeper/zk1.zoo.test@") {
-		t.Error(got)
-	}
-	if got := searchDomain("domain old.test\n# search no.test\nsearch a.test b.test\nnameserver ::1\n"); got != "a.test" {
-		t.Error(got)
-	}
+	assert.Contains(t, prepareLogin(t, New(s), Server{"zk1", "127.0.0.1"}), "for zookeeper/zk1.zoo.test@",
+		"login with a short host name")
+	got := searchDomain("domain old.test\n# search no.test\nsearch a.test b.test\nnameserver ::1\n")
+	assert.Equal(t, "a.test", got, "searchDomain")
 }
 
-func TestHostInTheClientsPrincipalIsThisMachine(t *testing.T) {
+func TestHostPlaceholderExpandsToLocalHostName(t *testing.T) {
 	r, s := startRealm(t)
 	host, _ := os.Hostname()
 	own := "app/" + normalizeHost(host) + ".zoo.test"
@@ -185,32 +169,30 @@ func TestHostInTheClientsPrincipalIsThisMachine(t *testing.T) {
 		r.Admin("ktadd", "-norandkey", "-k", s.Keytab, name)
 	}
 	s.Principal = "app/_HOST@ZOO.TEST"
-	expect(t, "_HOST", s, own+"@ZOO.TEST for")
+	assertLogin(t, "_HOST", s, own+"@ZOO.TEST for")
 }
 
-func TestClientKeytabServesWithoutACache(t *testing.T) {
+func TestClientKeytabIsUsedWithoutCache(t *testing.T) {
 	r := kdctest.Start(t)
 	r.Keytab("zookeeper/localhost")
 	none := t.TempDir() + "/none"
 	t.Setenv("KRB5_CLIENT_KTNAME", "FILE:"+r.Keytab("alice"))
-	expect(t, "variable", Settings{Config: r.Config, Cache: none}, aliceIsIn)
-	expect(t, "cache", Settings{Config: r.Config, Cache: r.Cache("bob")}, "bob@ZOO.TEST for")
-	if got := outcome(t, Restore(New(Settings{Config: r.Config, Cache: none}).Save()), local); got != aliceIsIn {
-		t.Error("guard:", got)
-	}
+	assertLogin(t, "variable", Settings{Config: r.Config, Cache: none}, aliceLogin)
+	assertLogin(t, "cache", Settings{Config: r.Config, Cache: r.Cache("bob")}, "bob@ZOO.TEST for")
+	got := prepareLogin(t, Restore(New(Settings{Config: r.Config, Cache: none}).Save()), localServer)
+	assert.Equal(t, aliceLogin, got, "login after Save and Restore")
 	t.Setenv("KRB5_CLIENT_KTNAME", "")
 	config := write(t, t.TempDir()+"/krb5.conf", fmt.Sprintf("[libdefaults]\ndefault_client_keytab_name = %s\n", r.Keytab("bob")))
-	expect(t, "setting", Settings{Config: config + ":" + r.Config, Cache: none}, "bob@ZOO.TEST for")
+	assertLogin(t, "setting", Settings{Config: config + ":" + r.Config, Cache: none}, "bob@ZOO.TEST for")
 }
 
-func TestAdviceOnMacOSFillsTheCacheThatIsRead(t *testing.T) {
+func TestMacOSKinitHintFillsExpectedCache(t *testing.T) {
 	r, s := startRealm(t)
 	file := t.TempDir() + "/cache"
-	advice := strings.Fields(kinitCommand("darwin", file))
-	if !r.RunClient("MEMORY:", advice[0], append(advice[1:], "-k", "-t", s.Keytab, "alice")...) {
-		t.Fatal(advice, "fails")
-	}
-	expect(t, "after the advice", Settings{Config: r.Config, Cache: file}, aliceIsIn)
+	hint := strings.Fields(kinitCommand("darwin", file))
+	require.True(t, r.RunClient("MEMORY:", hint[0], append(hint[1:], "-k", "-t", s.Keytab, "alice")...),
+		"the suggested command %q must succeed", hint)
+	assertLogin(t, "after following the hint", Settings{Config: r.Config, Cache: file}, aliceLogin)
 }
 
 func TestBadKeytabFallsBackToTheLastGoodOne(t *testing.T) {
@@ -230,33 +212,26 @@ func TestBadKeytabFallsBackToTheLastGoodOne(t *testing.T) {
 		for range 2 {
 			c := New(s)
 			c.LastKeytab, c.Warn = &last, func(line string) { warnings = append(warnings, line) }
-			if got := outcome(t, c, local); got != aliceIsIn {
-				t.Error(got)
-			}
+			assert.Equal(t, aliceLogin, prepareLogin(t, c, localServer), "login after replacing the keytab")
 		}
-		if len(warnings) != min(len(step.warning), 1) || !strings.Contains(strings.Join(warnings, ""), step.warning) {
-			t.Errorf("%q, want %q", warnings, step.warning)
-		}
+		require.Len(t, warnings, min(len(step.warning), 1), "warnings after replacing the keytab")
+		assert.Contains(t, strings.Join(warnings, ""), step.warning, "warnings after replacing the keytab")
 	}
-	if failed := strings.Count(r.Log(), "PREAUTH_FAILED"); failed != 1 {
-		t.Errorf("%d failed logins", failed)
-	}
+	assert.Equal(t, 1, strings.Count(r.Log(), "PREAUTH_FAILED"), "number of failed logins")
 }
 
-func TestRefusedCachedTicketIsFinalWithoutAKDC(t *testing.T) {
+func TestRejectedCachedTicketIsPermanentErrorWithoutKDC(t *testing.T) {
 	r, _ := startRealm(t)
 	file := r.Cache("alice")
 	r.RunClient(file, "kvno", "zookeeper/localhost")
 	r.Stop()
 	c := New(Settings{Config: r.Config, Cache: file})
 	for _, wantRetry := range []bool{true, false} {
-		login, err := c.Prepare(t.Context(), local)
-		if err != nil {
-			t.Fatal(err)
-		}
-		err = login.Run(func([]byte) ([]byte, error) { return nil, ErrRefused })
-		if failed, ok := errors.AsType[*Error](err); !ok || failed.NoKDC || failed.Retry != wantRetry {
-			t.Errorf("%#v", err)
-		}
+		login := must.Get(c.Prepare(t.Context(), localServer))(t)
+		err := login.Run(func([]byte) ([]byte, error) { return nil, ErrRefused })
+		failed, ok := errors.AsType[*Error](err)
+		require.True(t, ok, "login with a rejected ticket: got %v, want a *Error", err)
+		assert.False(t, failed.NoKDC, "login with a rejected ticket: NoKDC")
+		assert.Equal(t, wantRetry, failed.Retry, "login with a rejected ticket: Retry")
 	}
 }
