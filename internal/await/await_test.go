@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 	"testing"
+
+	"github.com/stretchr/testify/assert"
 )
 
 // A timeout just after the last reply must not turn completed writes into a failure.
@@ -14,9 +16,7 @@ func TestForEachSucceedsIfEveryCallSucceeded(t *testing.T) {
 		cancel()
 		return nil
 	})
-	if err != nil {
-		t.Errorf("got %v, want success", err)
-	}
+	assert.NoError(t, err, "ForEach that is cancelled during its last call")
 }
 
 func TestForEachReportsSkippedCalls(t *testing.T) {
@@ -27,7 +27,5 @@ func TestForEachReportsSkippedCalls(t *testing.T) {
 		t.Errorf("call %d ran after the cancellation", i)
 		return nil
 	})
-	if !errors.Is(err, cause) {
-		t.Errorf("got %v, want %v", err, cause)
-	}
+	assert.ErrorIs(t, err, cause, "ForEach with a cancelled context")
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net"
 	"testing"
 	"time"
 
@@ -14,7 +15,7 @@ const host = "zk.test"
 
 func zone(ip string) dnstest.Zone { return dnstest.Zone{Hosts: map[string][]string{host: {ip}}} }
 
-// lookUpAgain discards the freshness of the last answer, and waits for a new lookup.
+// lookUpAgain marks the cached answer as stale and waits for a new lookup.
 func lookUpAgain() Lookup {
 	mu.Lock()
 	e := entries[host]
@@ -26,7 +27,7 @@ func lookUpAgain() Lookup {
 	return l
 }
 
-func TestRememberedAddresses(t *testing.T) {
+func TestCachedAddressesSurviveDNSFailures(t *testing.T) {
 	server := dnstest.Install(t, dnstest.Zone{})
 	for _, step := range []struct {
 		name              string
@@ -53,14 +54,19 @@ func TestLookupOutlivesItsCaller(t *testing.T) {
 	mu.Lock()
 	clear(entries)
 	mu.Unlock()
-	slow := zone("127.0.0.1")
-	slow.Delay = time.Second
-	dnstest.Install(t, slow)
+	dnstest.Install(t, zone("127.0.0.1"))
+	// Hold back the query until the first call has returned.
+	release, dial := make(chan struct{}), net.DefaultResolver.Dial
+	net.DefaultResolver.Dial = func(ctx context.Context, network, address string) (net.Conn, error) {
+		<-release
+		return dial(ctx, network, address)
+	}
 	cancelled, cancel := context.WithCancel(t.Context())
 	cancel()
 	if _, err := Resolve(cancelled, host); !errors.Is(err, context.DeadlineExceeded) {
 		t.Errorf("Resolve before the answer: %v, want a timeout", err)
 	}
+	close(release)
 	AwaitFirst(t.Context(), []string{host + ":2181"})
 	if got, err := Resolve(cancelled, host); len(got) != 1 {
 		t.Errorf("Resolve after AwaitFirst = %v, %v, want one address", got, err)

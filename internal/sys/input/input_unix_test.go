@@ -10,37 +10,36 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/zooctl/zooctl/internal/testutil/must"
 )
 
 func TestCancelledReadConsumesNothing(t *testing.T) {
 	r, w, err := os.Pipe()
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	defer r.Close()
 	defer w.Close()
 	cause := errors.New("interrupted")
 	ctx, cancel := context.WithTimeoutCause(t.Context(), 20*time.Millisecond, cause)
 	defer cancel()
-	if _, err := ReadLine(ctx, r); !errors.Is(err, cause) {
-		t.Fatalf("the cancelled read returns %v", err)
-	}
-	if _, err := w.WriteString("get /app\n"); err != nil {
-		t.Fatal(err)
-	}
-	if line, err := ReadLine(t.Context(), r); line != "get /app" || err != nil {
-		t.Errorf("the next read returns %q, %v", line, err)
-	}
+	_, err = ReadLine(ctx, r)
+	require.ErrorIs(t, err, cause, "cancelled ReadLine")
+	must.Get(w.WriteString("get /app\n"))(t)
+	line, err := ReadLine(t.Context(), r)
+	assert.Equal(t, "get /app", line, "ReadLine after a cancelled read")
+	assert.NoError(t, err, "ReadLine after a cancelled read")
 }
 
-func TestLineLeavesTheNextLines(t *testing.T) {
+func TestReadLineConsumesOnlyOneLine(t *testing.T) {
 	r := strings.NewReader("one\r\n\nlast")
 	for _, want := range []string{"one", "", "last"} {
-		if line, err := ReadLine(t.Context(), r); line != want || err != nil {
-			t.Errorf("got %q, %v, want %q", line, err, want)
-		}
+		line, err := ReadLine(t.Context(), r)
+		assert.Equal(t, want, line, "ReadLine")
+		assert.NoError(t, err, "ReadLine")
 	}
-	if _, err := ReadLine(t.Context(), r); !errors.Is(err, io.EOF) {
-		t.Errorf("at the end: %v", err)
-	}
+	_, err := ReadLine(t.Context(), r)
+	assert.ErrorIs(t, err, io.EOF, "ReadLine at the end of the input")
 }

@@ -3,10 +3,11 @@ package input
 import (
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"golang.org/x/sys/windows"
 )
 
-func TestConsoleEventsBecomeTheBytesOfATerminal(t *testing.T) {
+func TestConsoleEventsAreTranslatedToTerminalInput(t *testing.T) {
 	press := func(key, unit uint16, modifiers uint32) keyEvent {
 		return keyEvent{kind: windows.KEY_EVENT, down: 1, repeats: 1, key: key, codeUnit: unit, modifiers: modifiers}
 	}
@@ -24,8 +25,6 @@ func TestConsoleEventsBecomeTheBytesOfATerminal(t *testing.T) {
 		for _, e := range events {
 			k.appendEvent(e)
 		}
-		if string(k.pending) != want {
-			t.Errorf("got %q, want %q", k.pending, want)
-		}
+		assert.Equal(t, want, string(k.pending), "input for the events %+v", events)
 	}
 }

@@ -10,30 +10,26 @@ import (
 	"path/filepath"
 	"syscall"
 	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/zooctl/zooctl/internal/testutil/must"
 )
 
-func TestOpenWaitsForTheWriterOfAPipeUntilItsContextEnds(t *testing.T) {
+func TestOpenWaitsForFIFOWriterUntilCancelled(t *testing.T) {
 	name, signalled := filepath.Join(t.TempDir(), "pipe"), errors.New("signalled")
-	if err := syscall.Mkfifo(name, 0o600); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, syscall.Mkfifo(name, 0o600))
 	written := make(chan error, 1)
 	go func() { written <- os.WriteFile(name, []byte("text"), 0o600) }()
-	pipe, err := Open(t.Context(), name)
-	if err != nil {
-		t.Fatal(err)
-	}
+	pipe := must.Get(Open(t.Context(), name))(t)
 	text, err := io.ReadAll(Reader(t.Context(), pipe))
-	if err := errors.Join(err, pipe.Close(), <-written); err != nil || string(text) != "text" {
-		t.Errorf("%q, %v", text, err)
-	}
+	require.NoError(t, errors.Join(err, pipe.Close(), <-written), "read from the FIFO")
+	assert.Equal(t, "text", string(text), "read from the FIFO")
 
-	ctx, end := context.WithCancelCause(t.Context())
-	end(signalled)
-	if _, err := Open(ctx, name); !errors.Is(err, signalled) {
-		t.Errorf("without a writer: %v", err)
-	}
-	if err := os.WriteFile(name, nil, 0o600); err != nil { // ends the abandoned open
-		t.Error(err)
-	}
+	ctx, cancel := context.WithCancelCause(t.Context())
+	cancel(signalled)
+	_, err = Open(ctx, name)
+	assert.ErrorIs(t, err, signalled, "cancelled Open without a writer")
+	assert.NoError(t, os.WriteFile(name, nil, 0o600)) // unblocks the goroutine that is still opening the FIFO
 }

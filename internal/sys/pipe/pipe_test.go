@@ -2,48 +2,39 @@ package pipe
 
 import (
 	"context"
-	"errors"
 	"os"
 	"runtime"
 	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 )
 
 func newPipe(t *testing.T) (r, w *os.File) {
 	r, w, err := os.Pipe()
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	t.Cleanup(func() { r.Close(); w.Close() })
 	return r, w
 }
 
-func TestReaderThatHasGoneIsNoticedWithoutAWrite(t *testing.T) {
+func TestClosedReaderIsDetectedWithoutWriting(t *testing.T) {
 	r, w := newPipe(t)
-	if ReaderIsGone(w) {
-		t.Error("gone while it is open")
-	}
+	assert.False(t, ReaderIsGone(w), "ReaderIsGone while the reader is open")
 	r.Close()
-	if !ReaderIsGone(w) {
-		t.Error("not gone after it was closed")
-	}
-	if _, err := w.WriteString("x"); !IsBroken(err) {
-		t.Errorf("a write fails with %v, which is not taken for a broken pipe", err)
-	}
+	assert.True(t, ReaderIsGone(w), "ReaderIsGone after closing the reader")
+	_, err := w.WriteString("x")
+	assert.True(t, IsBroken(err), "IsBroken(%v)", err)
 }
 
 func TestAwaitDrainedWaitsForUnreadBytes(t *testing.T) {
 	if runtime.GOOS == "windows" {
-		t.Skip("Windows does not tell a writer what is unread")
+		t.Skip("Windows does not report the number of unread bytes to a writer")
 	}
 	r, w := newPipe(t)
-	ended, cancel := context.WithCancel(t.Context())
+	cancelled, cancel := context.WithCancel(t.Context())
 	cancel()
 	w.WriteString("x")
-	if err := AwaitDrained(ended, w); !errors.Is(err, context.Canceled) {
-		t.Errorf("with an unread byte: %v", err)
-	}
+	assert.ErrorIs(t, AwaitDrained(cancelled, w), context.Canceled, "AwaitDrained with an unread byte")
 	r.Read(make([]byte, 1))
-	if err := AwaitDrained(ended, w); err != nil {
-		t.Errorf("after the read: %v", err)
-	}
+	assert.NoError(t, AwaitDrained(cancelled, w), "AwaitDrained on an empty pipe")
 }

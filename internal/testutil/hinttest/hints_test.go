@@ -10,18 +10,16 @@ import (
 	"slices"
 	"strings"
 	"testing"
-)
 
-func must[T any](value T, err error) T {
-	if err != nil {
-		panic(err)
-	}
-	return value
-}
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/zooctl/zooctl/internal/testutil/must"
+)
 
 var endsScript = regexp.MustCompile(`^(-- |(\[\S+\] +)*(skip|stop)\b)`)
 
-// followedInScript returns the steps that a script cannot pass without following.
+// followedInScript returns the hint steps (suggested commands) that a test script runs unconditionally.
 func followedInScript(script string) (steps []string) {
 	for line := range strings.Lines(script) {
 		words := strings.Fields(line)
@@ -35,16 +33,17 @@ func followedInScript(script string) (steps []string) {
 	return steps
 }
 
-// followed counts the tests of each step: the lines 'follow STEP' of scripts, and the calls of Follow and Values.
-func followed(root string) map[string]int {
+// countStepTests counts the tests for each hint step. A test is a 'follow STEP' line in a script, or a call to Follow
+// or Values.
+func countStepTests(t *testing.T, root string) map[string]int {
 	tests := map[string]int{}
 	count := func(step string) { tests[strings.TrimSuffix(step, ":1")]++ }
-	for _, file := range must(filepath.Glob(filepath.Join(root, "testdata", "hints", "*.txtar"))) {
-		for _, step := range followedInScript(string(must(os.ReadFile(file)))) {
+	for _, file := range must.Get(filepath.Glob(filepath.Join(root, "testdata", "hints", "*.txtar")))(t) {
+		for _, step := range followedInScript(string(must.Get(os.ReadFile(file))(t))) {
 			count(step)
 		}
 	}
-	must(0, forEachGoFile(root, isTest, "hinttest.", func(f sourceFile) {
+	require.NoError(t, forEachGoFile(root, isTest, "hinttest.", func(f sourceFile) {
 		for n := range ast.Preorder(f.File) {
 			if call, ok := n.(*ast.CallExpr); ok && (isSelector(call.Fun, "hinttest", "Follow") || isSelector(call.Fun, "hinttest", "Values")) {
 				if step, ok := constantText(call.Args[1]); ok {
@@ -56,9 +55,9 @@ func followed(root string) map[string]int {
 	return tests
 }
 
-// unfollowed returns the steps without a test, and the numbers of hints, steps and tests.
-func unfollowed(root string) (missing []string, summary string) {
-	hints, tests := must(parseHintsBelow(root)), followed(root)
+// untestedSteps returns the hint steps that have no test, and a summary for the log.
+func untestedSteps(t *testing.T, root string) (missing []string, summary string) {
+	hints, tests := must.Get(parseHintsBelow(root))(t), countStepTests(t, root)
 	allSteps, allTests := 0, 0
 	for _, name := range slices.Sorted(maps.Keys(hints)) {
 		for i := range stepCount(hints[name]) {
@@ -73,19 +72,20 @@ func unfollowed(root string) (missing []string, summary string) {
 	return missing, fmt.Sprintf("%d hints with %d steps; tests follow %d of the steps, %d times in all", len(hints), allSteps, allSteps-len(missing), allTests)
 }
 
-func TestEveryHintIsFollowed(t *testing.T) {
+func TestEveryHintHasATest(t *testing.T) {
 	t.Parallel()
-	missing, summary := unfollowed(must(moduleRoot()))
+	missing, summary := untestedSteps(t, must.Get(moduleRoot())(t))
 	for _, step := range missing {
 		t.Errorf("no test follows %[1]s: add 'follow %[1]s' to a script in testdata/hints", step)
 	}
 	t.Log(summary)
 }
 
-// adviceForm matches a command in a message: zooctl, one of its commands, or any program with a flag, after a quote.
-func adviceForm(root string) *regexp.Regexp {
+// commandPattern returns a pattern that finds a suggested command in a message. It matches zooctl, a quoted subcommand,
+// or a quoted program with a flag.
+func commandPattern(t *testing.T, root string) *regexp.Regexp {
 	var commands []string
-	must(0, forEachGoFile(root, isProductionCode, "Use:", func(f sourceFile) {
+	require.NoError(t, forEachGoFile(root, isProductionCode, "Use:", func(f sourceFile) {
 		for n := range ast.Preorder(f.File) {
 			if field, ok := n.(*ast.KeyValueExpr); ok && fmt.Sprint(field.Key) == "Use" {
 				if use, _ := constantText(field.Value); use != "" {
@@ -103,7 +103,7 @@ var (
 	declaresFlag = regexp.MustCompile(`^(.*VarP?F?|(Bool|String|Int|Duration|StringArray)P?)$`)
 )
 
-// isHelp reports whether the strings in n describe commands, and are no advice about a problem.
+// isHelp reports whether n contains help text, which may mention commands without being a hint.
 func isHelp(n ast.Node) bool {
 	switch n := n.(type) {
 	case *ast.KeyValueExpr:
@@ -112,13 +112,13 @@ func isHelp(n ast.Node) bool {
 		called, ok := n.Fun.(*ast.SelectorExpr)
 		return ok && declaresFlag.MatchString(called.Sel.Name) && len(n.Args) > 2
 	case *ast.BasicLit:
-		return strings.HasPrefix(n.Value, "`") && strings.Contains(n.Value, "\n") // a paragraph
+		return strings.HasPrefix(n.Value, "`") && strings.Contains(n.Value, "\n") // a multi-line raw string
 	}
 	return false
 }
 
-// exempt returns the statements and declarations that have the comment "not advice: REASON".
-func exempt(f sourceFile) map[ast.Node]bool {
+// exemptNodes returns the statements and declarations that have the comment "not advice: REASON".
+func exemptNodes(f sourceFile) map[ast.Node]bool {
 	nodes := map[ast.Node]bool{}
 	for n, comments := range ast.NewCommentMap(f.positions, f.File, f.Comments) {
 		nodes[n] = slices.ContainsFunc(comments, func(c *ast.CommentGroup) bool { return strings.Contains(strings.ToLower(c.Text()), "not advice: ") })
@@ -126,12 +126,12 @@ func exempt(f sourceFile) map[ast.Node]bool {
 	return nodes
 }
 
-// freeAdvice returns the strings that name a command and are no constant of the type hints.Hint.
-func freeAdvice(root string) (found []string) {
-	form := adviceForm(root)
+// undeclaredHints returns the strings that mention a command but are not hints.Hint constants.
+func undeclaredHints(t *testing.T, root string) (found []string) {
+	form := commandPattern(t, root)
 	isMessages := func(path string) bool { return isProductionCode(path) && !strings.HasPrefix(path, "cmd/help") }
-	must(0, forEachGoFile(root, isMessages, "", func(f sourceFile) {
-		exempted := exempt(f)
+	require.NoError(t, forEachGoFile(root, isMessages, "", func(f sourceFile) {
+		exempted := exemptNodes(f)
 		ast.Inspect(f.File, func(n ast.Node) bool {
 			if _, _, typed := parseHintConstant(n); typed || isHelp(n) || exempted[n] {
 				return false
@@ -146,17 +146,17 @@ func freeAdvice(root string) (found []string) {
 	return found
 }
 
-func TestNoFreeStringGivesAdvice(t *testing.T) {
+func TestSuggestedCommandsAreDeclaredAsHints(t *testing.T) {
 	t.Parallel()
-	for _, found := range freeAdvice(must(moduleRoot())) {
+	for _, found := range undeclaredHints(t, must.Get(moduleRoot())(t)) {
 		t.Errorf("%s\n\tmake it a constant of the type hints.Hint; CONTRIBUTING.md says how", found)
 	}
 }
 
-func TestTheChecksFindUntestedAdvice(t *testing.T) {
+func TestChecksDetectUntestedAndUndeclaredHints(t *testing.T) {
 	t.Parallel()
 	root := t.TempDir()
-	must(0, os.MkdirAll(filepath.Join(root, "testdata", "hints"), 0o700))
+	require.NoError(t, os.MkdirAll(filepath.Join(root, "testdata", "hints"), 0o700))
 	for name, text := range map[string]string{
 		"testdata/hints/a.txtar": "follow p.two\n[linux] follow p.two:2\nskip\nfollow p.skipped\n",
 		"p_test.go":              `package p; func f() { hinttest.Follow(t, "p.inGo", out) }`,
@@ -169,28 +169,22 @@ func TestTheChecksFindUntestedAdvice(t *testing.T) {
 			var title = "zooctl rm" // not advice: a title
 			var last int`,
 	} {
-		must(0, os.WriteFile(filepath.Join(root, name), []byte(text), 0o600))
+		require.NoError(t, os.WriteFile(filepath.Join(root, name), []byte(text), 0o600))
 	}
-	if missing, _ := unfollowed(root); !slices.Equal(missing, []string{"p.skipped", "p.two:2"}) {
-		t.Errorf("steps without a test: %q", missing)
-	}
-	if found := freeAdvice(root); len(found) != 4 {
-		t.Errorf("free advice: %q", found)
-	}
+	missing, _ := untestedSteps(t, root)
+	assert.Equal(t, []string{"p.skipped", "p.two:2"}, missing, "steps without a test")
+	assert.Len(t, undeclaredHints(t, root), 4, "undeclared hints")
 }
 
-func TestAStepIsFoundOnlyWhereItsHintWasPrinted(t *testing.T) {
+func TestFindExtractsCommandOnlyFromMatchingHint(t *testing.T) {
 	t.Parallel()
 	const hint = "`zooctl ls {path}` lists {what}, `zooctl cp {path} TO`"
 	printed := `hint: 'zooctl --context p ls "/it's"' lists all, 'zooctl --context p cp '/a'\''$' TO'`
-	step := must(find(hint, 2, printed))
-	if line := must(step.FillPlaceholders("TO=/b")); line != `zooctl --context p cp '/a'\''$' /b` || step.Values["what"] != "all" {
-		t.Errorf("the line is %s, and the values are %q", line, step.Values)
-	}
-	if line, err := step.FillPlaceholders(); err == nil {
-		t.Errorf("%s passes for a whole command", line)
-	}
-	if step, err := find(hint, 1, strings.Replace(printed, "lists", "shows", 1)); err == nil {
-		t.Errorf("found %s in another hint", step.Line)
-	}
+	step := must.Get(find(hint, 2, printed))(t)
+	assert.Equal(t, `zooctl --context p cp '/a'\''$' /b`, must.Get(step.FillPlaceholders("TO=/b"))(t), "second command of the hint")
+	assert.Equal(t, "all", step.Values["what"], "second command of the hint")
+	line, err := step.FillPlaceholders()
+	assert.Error(t, err, "FillPlaceholders without a value returned %q", line)
+	_, err = find(hint, 1, strings.Replace(printed, "lists", "shows", 1))
+	assert.Error(t, err, "find in the text of a different hint")
 }

@@ -1,15 +1,18 @@
 package testport
 
-import "testing"
+import (
+	"testing"
 
-func TestPortOfAStoppedServerIsNotGivenAgain(t *testing.T) {
+	"github.com/stretchr/testify/require"
+)
+
+func TestClosedPortIsNotReusedWithinTest(t *testing.T) {
 	given := make(map[string]bool)
 	for range 2 * blockSize {
 		l := Listen(t)
 		addr := l.Addr().String()
-		if err := l.Close(); err != nil || given[addr] {
-			t.Fatalf("%s: given before: %v; close: %v", addr, given[addr], err)
-		}
+		require.NoError(t, l.Close())
+		require.False(t, given[addr], "Listen returned %s twice", addr)
 		given[addr] = true
 	}
 }

@@ -3,9 +3,11 @@ package palette
 import (
 	"strings"
 	"testing"
+
+	"github.com/stretchr/testify/assert"
 )
 
-func TestStylesStayWithTheirBytes(t *testing.T) {
+func TestSliceAndMapPreserveStyles(t *testing.T) {
 	text := Join(Plain.Text("a\t"), Bold.Text("bcd"), Faint.Text(""), Good.Text("e\t"), Plain.Text("f"))
 	for want, got := range map[string]Text{
 		"a\t<1>bcd<0><32>e\t<0>f": text,
@@ -14,8 +16,7 @@ func TestStylesStayWithTheirBytes(t *testing.T) {
 		"f":                       text.Slice(7, 8),
 		"a--<1>bcd<0><32>e--<0>f": text.Map(strings.NewReplacer("\t", "--").Replace),
 	} {
-		if shown := strings.NewReplacer("\x1b[", "<", "m", ">").Replace(got.Painted()); shown != want {
-			t.Errorf("got %q, want %q", shown, want)
-		}
+		shown := strings.NewReplacer("\x1b[", "<", "m", ">").Replace(got.Painted())
+		assert.Equal(t, want, shown, "styled form of %q", got.Plain)
 	}
 }

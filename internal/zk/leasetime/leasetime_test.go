@@ -3,11 +3,13 @@ package leasetime
 import (
 	"testing"
 	"time"
+
+	"github.com/stretchr/testify/assert"
 )
 
-// TestConfirmations: the timeout counts from the newest request that the leader knew of when
-// it agreed on a write.
-func TestConfirmations(t *testing.T) {
+// A ping reply does not prove that the leader has extended the session. The timeout therefore counts from the newest
+// request that the leader must have known about when it committed a write.
+func TestExpiryBoundAdvancesOnlyAfterQuorumAck(t *testing.T) {
 	t.Parallel()
 	const timeout = 16 * time.Second
 	at := func(seconds float64) time.Duration { return time.Duration(seconds * float64(time.Second)) }
@@ -18,46 +20,38 @@ func TestConfirmations(t *testing.T) {
 		do                 func()
 		follower, observer time.Duration
 	}{
-		{"pings alone prove nothing", func() {
+		{"pings without a write", func() {
 			for s := 105.0; s <= 130; s += 5 {
 				k.RecordReply(at(s))
 			}
 		}, at(100), at(100)},
-		{"a write proves the ping that was reported before it", func() { k.RecordQuorumAck(at(130.5)) }, at(125), at(120)},
-		{"a later write proves the next ping", func() { k.RecordQuorumAck(at(134)) }, at(130), at(125)},
+		{"a write confirms an earlier ping", func() { k.RecordQuorumAck(at(130.5)) }, at(125), at(120)},
+		{"a later write confirms the next ping", func() { k.RecordQuorumAck(at(134)) }, at(130), at(125)},
 		{"many writes", func() {
 			for s := 134.0; s <= 150; s += 0.001 {
 				k.RecordQuorumAck(at(s))
 			}
 		}, at(146), at(142)},
-		{"an answer that comes late", func() { k.RecordQuorumAck(at(120)) }, at(146), at(142)},
+		{"a late reply", func() { k.RecordQuorumAck(at(120)) }, at(146), at(142)},
 	} {
 		step.do()
-		for account, times := range map[string][2]time.Duration{"follower": {k.followerBound, step.follower}, "observer": {k.observerBound, step.observer}} {
-			if got, want := times[0], times[1]; got > want || got < want-2*k.minRequestSpacing() {
-				t.Errorf("%s, %s: from %v, want %v", step.what, account, got, want)
-			}
+		for role, times := range map[string][2]time.Duration{"follower": {k.followerBound, step.follower}, "observer": {k.observerBound, step.observer}} {
+			got, want := times[0], times[1]
+			assert.LessOrEqual(t, got, want, "%s: %s bound", step.what, role)
+			assert.GreaterOrEqual(t, got, want-2*k.minRequestSpacing(), "%s: %s bound", step.what, role)
 		}
-		if len(k.answeredRequests) > 200 {
-			t.Errorf("%s: %d instants are kept", step.what, len(k.answeredRequests))
-		}
+		assert.LessOrEqual(t, len(k.answeredRequests), 200, "%s: number of stored request times", step.what)
 	}
-	if got := k.EarliestTimeoutStart(); got != k.observerBound {
-		t.Errorf("while it is unknown whether there are observers: from %v", got)
-	}
+	assert.Equal(t, k.observerBound, k.EarliestTimeoutStart(), "EarliestTimeoutStart when there may be observers")
 	k.SetObservers(false)
-	if k.EarliestTimeoutStart() != k.followerBound {
-		t.Errorf("without observers: from %v", k.EarliestTimeoutStart())
-	}
+	assert.Equal(t, k.followerBound, k.EarliestTimeoutStart(), "EarliestTimeoutStart without observers")
 }
 
-func TestDefaultTimeoutIsTheSmallestThatHoldsTheSum(t *testing.T) {
+func TestDefaultTimeoutIsSmallestThatCoversWorstCaseDelays(t *testing.T) {
 	t.Parallel()
 	b := Budget{Timeout: time.Second}
 	for b.ReportDelay()+b.MaxHeartbeatGap()+MaxStall+FailoverTime+DefaultGracePeriod > b.UsableTime() {
 		b.Timeout += time.Second
 	}
-	if b.Timeout != DefaultTimeout {
-		t.Errorf("the sum needs %v, the default is %v", b.Timeout, DefaultTimeout)
-	}
+	assert.Equal(t, DefaultTimeout, b.Timeout, "smallest timeout that covers all delays")
 }

@@ -3,9 +3,13 @@ package pattern
 import (
 	"strings"
 	"testing"
+
+	"github.com/stretchr/testify/assert"
+
+	"github.com/zooctl/zooctl/internal/testutil/must"
 )
 
-func TestMatchTakesOnlyThePathItself(t *testing.T) {
+func TestMatchExcludesAncestorsAndDescendants(t *testing.T) {
 	for text, paths := range map[string][2]string{
 		"/":            {"/", "/a a"},
 		"/a":           {"/a", "/ /a/b /ab"},
@@ -14,15 +18,10 @@ func TestMatchTakesOnlyThePathItself(t *testing.T) {
 		"/**/x":        {"/x /a/x /x/x /a/x/b/x", "/ /x/a /a/x/b"},
 		"/**/a/b/**/c": {"/a/b/c /a/a/b/x/c/c", "/a/b /a/b/c/d /a/c"},
 	} {
-		p, err := ParsePath(text)
-		if err != nil {
-			t.Fatal(err)
-		}
+		p := must.Get(ParsePath(text))(t)
 		for i, want := range []bool{true, false} {
 			for path := range strings.FieldsSeq(paths[i]) {
-				if p.Match(path) != want {
-					t.Errorf("%s on %s: want %v", text, path, want)
-				}
+				assert.Equal(t, want, p.Match(path), "whether %s matches %s", text, path)
 			}
 		}
 	}

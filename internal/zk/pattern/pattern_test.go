@@ -7,10 +7,13 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+
+	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 )
 
-func TestNamesMatchAsInSh(t *testing.T) {
+func TestNameMatchingAgreesWithShell(t *testing.T) {
 	t.Parallel()
 	testkind.Unix(t, "sh")
 	elements := strings.Fields(`* * ? a k 1 ! - {a,k} \* \[ [!k] [a-k] [!a-k] []a] [!]] [a-] [-a] [[:digit:]] [![:alpha:]1] [a\]]`)
@@ -22,10 +25,7 @@ func TestNamesMatchAsInSh(t *testing.T) {
 		for range 1 + random.IntN(3) {
 			text += elements[random.IntN(len(elements))]
 		}
-		p, err := ParseName(text)
-		if err != nil {
-			t.Fatal(err)
-		}
+		p := must.Get(ParseName(text))(t)
 		for _, name := range names {
 			fmt.Fprintf(&script, "case '%[1]s' in (%[2]s) m=true;; *) m=false;; esac; [ $m = %[3]t ] || echo '%[2]s on %[1]s: %[3]t'\n", name, text, p.Match(name))
 		}
@@ -33,21 +33,20 @@ func TestNamesMatchAsInSh(t *testing.T) {
 	sh := exec.Command("sh")
 	sh.Env = []string{"LC_ALL=C"}
 	sh.Stdin = strings.NewReader(script.String())
-	if out, err := sh.CombinedOutput(); err != nil || len(out) > 0 {
-		t.Errorf("sh disagrees: %v\n%s", err, out)
-	}
+	out, err := sh.CombinedOutput()
+	assert.NoError(t, err, "run sh")
+	assert.Empty(t, string(out), "results of Match that differ from sh")
 }
 
-func TestMalformedPatternsAreRefused(t *testing.T) {
+func TestMalformedPatternsAreRejected(t *testing.T) {
 	t.Parallel()
 	for _, text := range []string{"", "a", "//", "/a//b", "/a/../b", "/[", "/x*/[a", "/[]", "/[!]", "/[a-", `/a\`, "/[z-a]", "/[[:word:]]", "/[a/b]", "/\xff"} {
-		if _, err := ParseSubtrees(text); err == nil {
-			t.Errorf("%q is accepted", text)
-		}
+		_, err := ParseSubtrees(text)
+		assert.Error(t, err, "ParseSubtrees(%q)", text)
 	}
 }
 
-func TestCovers(t *testing.T) {
+func TestPatternCoversSubtrees(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct{ pattern, covered, others string }{
 		{"/", "/ /a", ""},
@@ -58,15 +57,10 @@ func TestCovers(t *testing.T) {
 		{"/[^k]?", "/éé/x", "/ka /é"},
 		{"/a[1]", "/a1 /a[1]/x", "/a"},
 	} {
-		p, err := ParseSubtrees(c.pattern)
-		if err != nil {
-			t.Fatal(err)
-		}
+		p := must.Get(ParseSubtrees(c.pattern))(t)
 		for want, paths := range map[bool]string{true: c.covered, false: c.others} {
 			for path := range strings.FieldsSeq(paths) {
-				if p.Covers(path) != want {
-					t.Errorf("%s covers %s: want %t", c.pattern, path, want)
-				}
+				assert.Equal(t, want, p.Covers(path), "whether %s covers %s", c.pattern, path)
 			}
 		}
 	}

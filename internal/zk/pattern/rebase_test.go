@@ -4,6 +4,10 @@ import (
 	"path"
 	"slices"
 	"testing"
+
+	"github.com/stretchr/testify/assert"
+
+	"github.com/zooctl/zooctl/internal/testutil/must"
 )
 
 func TestRebasedPatternsCoverTheSameZnodes(t *testing.T) {
@@ -11,20 +15,15 @@ func TestRebasedPatternsCoverTheSameZnodes(t *testing.T) {
 		before, _ := ParseSubtrees(text)
 		for _, to := range []string{"/", "/copy", "/c*[y"} {
 			after := Rebase([]string{text}, "/app/db", to)
-			if before.Reaches("/app/db") != (len(after) > 0) {
-				t.Errorf("%s becomes %q", text, after)
-			}
+			assert.Equal(t, len(after) > 0, before.Reaches("/app/db"),
+				"whether %s reaches /app/db, given that Rebase returned %q", text, after)
 			for _, below := range []string{"/locks", "/locks/a", "/a/locks", "/x", "/a/x", "/password"} {
 				covered := slices.ContainsFunc(after, func(rebased string) bool {
-					p, err := ParseSubtrees(rebased)
-					if err != nil {
-						t.Fatal(err)
-					}
+					p := must.Get(ParseSubtrees(rebased))(t)
 					return p.Covers(path.Join(to, below))
 				})
-				if before.Covers("/app/db"+below) != covered {
-					t.Errorf("%s at %s: %s differs", text, to, below)
-				}
+				assert.Equal(t, covered, before.Covers("/app/db"+below),
+					"whether %s covers %s before and after rebasing to %s", text, below, to)
 			}
 		}
 	}

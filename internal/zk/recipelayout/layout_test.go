@@ -3,9 +3,11 @@ package recipelayout
 import (
 	"strings"
 	"testing"
+
+	"github.com/stretchr/testify/assert"
 )
 
-// FuzzNames gives any name or value to the parsers: other clients choose them.
+// FuzzNames passes arbitrary znode names and data to the parsers, because other clients can create any znode.
 func FuzzNames(f *testing.F) {
 	for _, name := range []string{
 		"", "-", "entry-100-0000000001-X-line", "entry--", "qn-0000000001", "queue-|1A2B3C4D5E6|0000000001", "queue-1", "a.0123456789ab.done",
@@ -14,18 +16,20 @@ func FuzzNames(f *testing.F) {
 		f.Add(name)
 	}
 	f.Fuzz(func(t *testing.T, name string) {
-		if number := ItemNumber(name); number != "" && (len(number) != SequenceDigits || !strings.Contains(name, number)) {
-			t.Errorf("%q has the number %q", name, number)
+		number := ItemNumber(name)
+		if number != "" {
+			assert.Equal(t, SequenceDigits, len(number), "ItemNumber(%q)", name)
+			assert.Contains(t, name, number, "ItemNumber(%q)", name)
 		}
-		if IsEntry(name) && len(Recognize([]string{name})) != 1 {
-			t.Errorf("%q is the entry of no recipe", name)
+		if IsEntry(name) {
+			assert.Len(t, Recognize([]string{name}), 1, "Recognize(%q)", name)
 		}
-		if stem, _ := ParseSibling(name); !strings.HasPrefix(name, FirstLock(stem)) {
-			t.Errorf("%q is beside %q", name, stem)
-		}
+		stem, _ := ParseSibling(name)
+		assert.True(t, strings.HasPrefix(name, FirstLock(stem)),
+			"name compared with the stem from ParseSibling: got %q, want the prefix %q", name, FirstLock(stem))
 		mark, number, _ := SplitLockName(name)
 		if party := ContenderID(name, mark, number); party != name && !IsHexUUID(party) {
-			t.Errorf("%q is of the client %q", name, party)
+			t.Errorf("ContenderID(%q) = %q, want the name itself or a UUID", name, party)
 		}
 		ParseDelay(name)
 		CuratorDueTime(name)

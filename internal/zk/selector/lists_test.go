@@ -3,6 +3,8 @@ package selector
 import (
 	"strings"
 	"testing"
+
+	"github.com/stretchr/testify/assert"
 )
 
 func FuzzListMembersAreSinglePaths(f *testing.F) {
@@ -11,9 +13,8 @@ func FuzzListMembersAreSinglePaths(f *testing.F) {
 	}
 	f.Fuzz(func(t *testing.T, text string) {
 		for _, member := range splitPathList(text) {
-			if !strings.HasPrefix(member, "/") || strings.Contains(member, ",") {
-				t.Errorf("%q has the member %q", text, member)
-			}
+			assert.True(t, strings.HasPrefix(member, "/"), "element of splitPathList(%q): got %q, want the prefix %q", text, member, "/")
+			assert.NotContains(t, member, ",", "element of splitPathList(%q)", text)
 		}
 	})
 }

@@ -3,9 +3,11 @@ package selector
 import (
 	"strings"
 	"testing"
+
+	"github.com/stretchr/testify/assert"
 )
 
-func TestListInOnePatternIsExplained(t *testing.T) {
+func TestWarningSuggestsSeparateFlagsForPathList(t *testing.T) {
 	for text, isList := range map[string]bool{
 		"/app/a,/app/b": true, "/app/a /app/b": true, "/app/{a,b}": true, "/app/a|/app/b": true, "/app/a,b": false, "/app/{a}": false,
 	} {
@@ -13,8 +15,7 @@ func TestListInOnePatternIsExplained(t *testing.T) {
 		tally := New(func(warning string) { got += warning })
 		tally.AddSubtrees("--ignore", text, "no znode")
 		tally.NameMisses()
-		if !strings.Contains(got, text) || strings.Contains(got, "its own --ignore") != isList {
-			t.Errorf("%s: %s", text, got)
-		}
+		assert.Contains(t, got, text, "warning about an unmatched pattern")
+		assert.Equal(t, isList, strings.Contains(got, "its own --ignore"), "whether %q suggests separate flags", got)
 	}
 }

@@ -1,10 +1,11 @@
 package serverline
 
 import (
-	"errors"
-	"reflect"
 	"strings"
 	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 )
 
 var valid = map[string]Server{
@@ -16,21 +17,21 @@ var valid = map[string]Server{
 
 func TestParse(t *testing.T) {
 	for text, want := range valid {
-		if got, err := Parse(text); err != nil || !reflect.DeepEqual(got, want) {
-			t.Errorf("%s: %+v, %v", text, got, err)
-		}
+		got, err := Parse(text)
+		require.NoError(t, err, "Parse(%q)", text)
+		assert.Equal(t, want, got, "Parse(%q)", text)
 	}
 	for _, text := range []string{"", "a:1", "a:1:1", "a:x:2", "a:1:2:x", "a:1:2:x:observer", "[::1:1:2", "a:1:2;b:c:3", "a:1:2|b:1:2:observer"} {
-		if _, err := Parse(text); err == nil || errors.Is(err, ErrPortRange) {
-			t.Errorf("%q: %v", text, err)
-		}
+		_, err := Parse(text)
+		require.Error(t, err, "Parse(%q)", text)
+		assert.NotErrorIs(t, err, ErrPortRange, "Parse(%q)", text)
 	}
-	if _, err := Parse("a:1:2;65536"); !errors.Is(err, ErrPortRange) {
-		t.Errorf("a port out of range: %v", err)
-	}
+	_, err := Parse("a:1:2;65536")
+	assert.ErrorIs(t, err, ErrPortRange, "Parse with a port out of range")
 }
 
-// FuzzRole checks that a client counts the same voters as the server that parses the line.
+// FuzzRole checks that SplitConfig, which clients use, and Parse, which servers use, agree on whether a server is an
+// observer.
 func FuzzRole(f *testing.F) {
 	for text := range valid {
 		f.Add(text)
@@ -41,8 +42,7 @@ func FuzzRole(f *testing.F) {
 			return
 		}
 		lines, _ := SplitConfig("server.1=" + text)
-		if len(lines) != 1 || lines[0].Observer != server.Peers[0].Observer {
-			t.Errorf("%q: %+v, but %+v", text, lines, server)
-		}
+		require.Len(t, lines, 1, "SplitConfig of %q: lines", text)
+		assert.Equal(t, server.Peers[0].Observer, lines[0].Observer, "SplitConfig of %q: Observer", text)
 	})
 }

@@ -2,10 +2,11 @@ package session
 
 import (
 	"errors"
-	"slices"
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"github.com/stretchr/testify/assert"
 )
 
 func TestOutageIsReportedAtGrowingIntervals(t *testing.T) {
@@ -19,9 +20,7 @@ func TestOutageIsReportedAtGrowingIntervals(t *testing.T) {
 				}
 				time.Sleep(time.Second)
 			}
-			if want := []int{0, 15, 45, 105, 225}; !slices.Equal(seconds, want) {
-				t.Errorf("%v, want %v", seconds, want)
-			}
+			assert.Equal(t, []int{0, 15, 45, 105, 225}, seconds, "seconds at which the outage was reported")
 			o.ShouldReport(nil)
 		}
 	})

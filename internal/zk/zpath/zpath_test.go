@@ -1,8 +1,12 @@
 package zpath
 
-import "testing"
+import (
+	"testing"
 
-func TestPathsAreComparedByWholeNames(t *testing.T) {
+	"github.com/stretchr/testify/assert"
+)
+
+func TestPathsAreComparedByWholeComponents(t *testing.T) {
 	for _, c := range []struct {
 		path, root    string
 		within, below bool
@@ -17,8 +21,8 @@ func TestPathsAreComparedByWholeNames(t *testing.T) {
 		{"/a", "", true, true},
 		{"/", "", true, false},
 	} {
-		if Within(c.path, c.root) != c.within || Within([]byte(c.path), c.root) != c.within || IsDescendant(c.path, c.root) != c.below {
-			t.Errorf("%q in %q: want within %t, below %t", c.path, c.root, c.within, c.below)
-		}
+		assert.Equal(t, c.within, Within(c.path, c.root), "Within(%q, %q)", c.path, c.root)
+		assert.Equal(t, c.within, Within([]byte(c.path), c.root), "Within([]byte(%q), %q)", c.path, c.root)
+		assert.Equal(t, c.below, IsDescendant(c.path, c.root), "IsDescendant(%q, %q)", c.path, c.root)
 	}
 }

@@ -6,39 +6,37 @@ import (
 	"os/exec"
 	"strings"
 	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 )
 
-func TestValuesAreFilledInByName(t *testing.T) {
+func TestPlaceholdersAreFilledByName(t *testing.T) {
 	const hint Hint = "`zooctl mv {from} {to}/x` moves {from}; the server's `zooctl help mv` explains it"
 	want := `'zooctl mv "/a b" /c/x' moves /a b; the server's 'zooctl help mv' explains it`
-	if got := hint.With("/a b", "/c"); got != want {
-		t.Errorf("got  %s\nwant %s", got, want)
-	}
+	assert.Equal(t, want, hint.With("/a b", "/c"), "hint with its values")
 }
 
-func TestOnlyCommandsOnAnEnsembleAreAddressed(t *testing.T) {
+func TestTargetFlagsAreAddedOnlyToCommandsThatNeedThem(t *testing.T) {
 	for text, want := range map[string]string{
 		"'zooctl health' or 'zooctl ls /'":      "'zooctl --context p health' or 'zooctl --context p ls /'",
 		"zooctl rm /a":                          "zooctl --context p rm /a",
 		"'zooctl cluster ls', 'zooctl help'":    "'zooctl cluster ls', 'zooctl help'",
 		"'zooctl --servers h:1 undo' undoes it": "'zooctl --servers h:1 undo' undoes it",
 	} {
-		if got := WithTargetFlags(text, []string{"--context", "p"}); got != want {
-			t.Errorf("got  %s\nwant %s", got, want)
-		}
+		assert.Equal(t, want, WithTargetFlags(text, []string{"--context", "p"}), "WithTargetFlags(%q)", text)
 	}
 }
 
-func TestACommandIsCutOutWithAllItsQuotes(t *testing.T) {
+func TestCutCommandHandlesNestedQuotes(t *testing.T) {
 	const hint Hint = "`zooctl diff disk:{dir} {dir}`"
 	for _, dir := range []string{"plain", "it's here", `it's "$so" `, `'$'`} {
-		if before, command, after := CutCommand("the server's " + hint.With(dir) + " shows it's so"); command != hint.With(dir) {
-			t.Errorf("%q, %q, %q", before, command, after)
-		}
+		before, command, after := CutCommand("the server's " + hint.With(dir) + " shows it's so")
+		assert.Equal(t, hint.With(dir), command, "command that CutCommand found between %q and %q", before, after)
 	}
 }
 
-// FuzzShReadsTheValuesOfACommand has sh as its oracle.
+// FuzzShReadsTheValuesOfACommand runs a suggested command in sh and checks that each value arrives unchanged.
 func FuzzShReadsTheValuesOfACommand(f *testing.F) {
 	for _, value := range []string{"", "/a b", `it's "so"`, "$HOME`id`\\", "~", "*", "{x}", "a;b#", "zooctl ls", "/a 'zooctl ls'"} {
 		f.Add(value)
@@ -52,9 +50,9 @@ func FuzzShReadsTheValuesOfACommand(f *testing.F) {
 		quoted := WithTargetFlags(hint.With(value), flags)
 		for _, line := range []string{quoted[1 : len(quoted)-1], WithTargetFlags(hint.Line(value), flags)} {
 			got, err := exec.Command("sh", "-c", `zooctl() { printf '%s|' "$@"; }; `+line).Output()
-			if want := "--context|" + value + "|rm|disk:" + value + ":/x|" + value + "|"; err != nil || string(got) != want {
-				t.Errorf("%s: sh reads %q, want %q: %v", line, got, want, err)
-			}
+			want := "--context|" + value + "|rm|disk:" + value + ":/x|" + value + "|"
+			require.NoError(t, err, "arguments that sh parsed from %s", line)
+			assert.Equal(t, want, string(got), "arguments that sh parsed from %s", line)
 		}
 	})
 }

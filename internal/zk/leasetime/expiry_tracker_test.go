@@ -3,17 +3,17 @@ package leasetime
 import (
 	"testing"
 	"time"
+
+	"github.com/stretchr/testify/assert"
 )
 
-func TestLatePingDelaysOnlyAHolderThatHasNoMarginToSpare(t *testing.T) {
+func TestLatePingReducesSafetyMarginOnlyWithShortTimeout(t *testing.T) {
 	t.Parallel()
 	const late = 6 * time.Second
 	for timeout, want := range map[time.Duration]bool{DefaultTimeout: false, 10 * time.Minute: true} {
 		var k ExpiryTracker
 		k.RecordConnect(time.Second, timeout)
 		k.RecordReply(time.Second + late)
-		if got := k.HasFullMargin(time.Second + late); got != want {
-			t.Errorf("with a timeout of %v, steady: %v", timeout, got)
-		}
+		assert.Equal(t, want, k.HasFullMargin(time.Second+late), "HasFullMargin with a timeout of %v", timeout)
 	}
 }
