@@ -3,11 +3,14 @@ package consensus
 import (
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 	"go.etcd.io/raft/v3/tracker"
 )
 
-// A new server connects again when its first snapshot has made it a member, however long that snapshot took.
-func TestNewVoterThatReconnectsAfterASlowSnapshotIsWaitedFor(t *testing.T) {
+// A new server reconnects after it has loaded its first snapshot. The time spent on that snapshot must not count toward
+// the timeout for reconnecting.
+func TestLeaderWaitsForNewVoterToReconnectAfterSlowSnapshot(t *testing.T) {
 	t.Parallel()
 	n, l := &Node{newVoters: map[uint64]*voterProgress{}}, &link{}
 	n.links.Store(&map[uint64]*link{2: l})
@@ -18,22 +21,19 @@ func TestNewVoterThatReconnectsAfterASlowSnapshotIsWaitedFor(t *testing.T) {
 		}
 		return ticks
 	}
-	if got := ticksWaited(true, tracker.StateSnapshot, 2*unreachableTimeoutTicks); got != 2*unreachableTimeoutTicks {
-		t.Fatalf("the leader has waited %d ticks for the snapshot", got)
-	}
+	got := ticksWaited(true, tracker.StateSnapshot, 2*unreachableTimeoutTicks)
+	require.Equal(t, 2*unreachableTimeoutTicks, got, "ticks that the leader waited for the snapshot")
 	if got := ticksWaited(false, tracker.StateProbe, noProgressTimeoutTicks); got != unreachableTimeoutTicks-1 {
 		t.Errorf("the leader has waited %d ticks for the connection, want %d", got, unreachableTimeoutTicks-1)
 	}
 }
 
-func TestProgressEndsTheAbsenceOfANewVoter(t *testing.T) {
+func TestProgressResetsUnreachableTimeoutOfNewVoter(t *testing.T) {
 	t.Parallel()
 	n := &Node{newVoters: map[uint64]*voterProgress{}}
 	n.links.Store(&map[uint64]*link{2: {}})
 	for range unreachableTimeoutTicks {
 		n.mayCatchUp(2, tracker.Progress{})
 	}
-	if !n.mayCatchUp(2, tracker.Progress{Match: 100}) {
-		t.Error("the leader gives up on a voter that has just made progress")
-	}
+	assert.True(t, n.mayCatchUp(2, tracker.Progress{Match: 100}), "mayCatchUp for a voter that has just made progress")
 }

@@ -3,23 +3,22 @@ package consensus
 import (
 	"testing"
 	"time"
+
+	"github.com/stretchr/testify/assert"
 )
 
-func TestStallsOfABusyMachineDoNotAddUpToAnElection(t *testing.T) {
+func TestRepeatedStallsDoNotTriggerElection(t *testing.T) {
 	const tick = 20 * time.Millisecond
 	c := tickClock{last: time.Now(), sleepTicks: heartbeatTicks}
-	if ticks, stalled := c.ticksElapsed(c.last.Add(heartbeatTicks*tick), tick); ticks != heartbeatTicks || stalled {
-		t.Errorf("on time: %d ticks, stalled %v", ticks, stalled)
-	}
+	ticks, stalled := c.ticksElapsed(c.last.Add(heartbeatTicks*tick), tick)
+	assert.Equal(t, heartbeatTicks, ticks, "ticksElapsed after a punctual wakeup: ticks")
+	assert.False(t, stalled, "ticksElapsed after a punctual wakeup: stalled")
 	sum := 0
 	for range 5 {
 		ticks, stalled := c.ticksElapsed(c.last.Add(400*time.Millisecond), tick)
-		if ticks == 0 || !stalled {
-			t.Errorf("late: %d ticks, stalled %v", ticks, stalled)
-		}
+		assert.NotZero(t, ticks, "ticksElapsed after a late wakeup: ticks")
+		assert.True(t, stalled, "ticksElapsed after a late wakeup: stalled")
 		sum += ticks
 	}
-	if sum >= electionTicks {
-		t.Errorf("five stalls count as %d ticks", sum)
-	}
+	assert.Less(t, sum, electionTicks, "ticks counted for five stalls")
 }

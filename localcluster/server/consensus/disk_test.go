@@ -4,26 +4,28 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"slices"
-	"strings"
 	"sync"
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/localcluster/server/consensus"
 )
 
-// badDisk fails one sync when the test asks for it, and succeeds again afterwards, like a kernel that has dropped
-// the pages which it could not write.
-type badDisk struct {
+// failingDisk fails one fsync on request. Later calls succeed, as they do when the kernel has dropped the pages that it
+// could not write.
+type failingDisk struct {
 	mu            sync.Mutex
 	bad, failed   bool
-	after, synced int // calls after the one that failed, and all
+	after, synced int // number of calls after the failure, and in total
 }
 
 var errDisk = errors.New("input/output error")
 
-func (d *badDisk) sync(f *os.File) error {
+func (d *failingDisk) sync(f *os.File) error {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	d.synced++
@@ -37,76 +39,68 @@ func (d *badDisk) sync(f *os.File) error {
 	return f.Sync()
 }
 
-func (d *badDisk) spoil() {
+func (d *failingDisk) failNextSync() {
 	d.mu.Lock()
 	d.bad = true
 	d.mu.Unlock()
 }
 
-// TestNodeStopsWhenTheDiskFails: after a failed sync the node stops with an error and does not try again, since
-// the content of the disk is unknown. Acknowledged entries are there after a restart; the entry that failed was
-// never acknowledged.
+// TestNodeStopsWhenTheDiskFails checks that a node stops after a failed fsync instead of retrying, because the disk's
+// contents are unknown. It must not apply the failed entry or lose earlier ones.
 func TestNodeStopsWhenTheDiskFails(t *testing.T) {
 	t.Parallel()
-	d := &badDisk{}
+	d := &failingDisk{}
 	g := newGroup(t, 1, func(c *consensus.Config) { c.SetSync(d.sync) })
 	g.leader()
 	for k := range 10 {
 		g.put(0, fmt.Sprint(k))
 	}
-	d.spoil()
+	d.failNextSync()
 	for range 3 {
-		_ = g.nodes[0].Propose([]byte("lost")) // refused once the node has stopped
+		_ = g.nodes[0].Propose([]byte("lost")) // fails once the node has stopped
 	}
 	select {
 	case <-g.nodes[0].Failed():
-	case <-time.After(patience):
-		t.Fatal("the node goes on")
+	case <-time.After(testwait.Timeout):
+		t.Fatal("timed out waiting for the node to stop")
 	}
-	if err := g.nodes[0].Err(); !errors.Is(err, errDisk) || !strings.Contains(err.Error(), g.dirs[0]) {
-		t.Errorf("it stopped for %v", err)
-	}
-	if err := g.nodes[0].Propose([]byte("late")); !errors.Is(err, consensus.ErrStopped) {
-		t.Errorf("a proposal afterwards: %v", err)
-	}
-	if have := g.lists[0].have(); slices.Contains(have, "lost") {
-		t.Error("what is not on disk was applied")
-	}
+	err := g.nodes[0].Err()
+	require.ErrorIs(t, err, errDisk, "error that stopped the node")
+	assert.ErrorContains(t, err, g.dirs[0], "error that stopped the node")
+	assert.ErrorIs(t, g.nodes[0].Propose([]byte("late")), consensus.ErrStopped, "Propose after the disk failure")
+	assert.NotContains(t, g.machines[0].applied(), "lost", "applied entries after the disk failure")
 	g.stop(0)
-	if d.after > 0 {
-		t.Errorf("the log was synced %d times after the failure", d.after)
-	}
-	g.tune = nil
+	assert.LessOrEqual(t, d.after, 0, "fsync calls after the failure")
+	g.configure = nil
 	g.restart(0)
 	g.leader()
-	if have := g.lists[0].have(); len(have) < 10 || have[9] != "9" {
-		t.Errorf("after the restart: %q", have)
-	}
+	have := g.machines[0].applied()
+	require.GreaterOrEqual(t, len(have), 10, "applied entries after a restart")
+	assert.Equal(t, "9", have[9], "applied entries after a restart")
 	g.put(0, "after")
 }
 
-// TestSyncFailsOnOne: if the leader's disk fails, the other nodes elect a leader, and no applied entry is lost.
-func TestSyncFailsOnOne(t *testing.T) {
+// TestLeaderDiskFailureLosesNoEntries checks that the other nodes elect a new leader and keep all applied entries.
+func TestLeaderDiskFailureLosesNoEntries(t *testing.T) {
 	t.Parallel()
-	disks := []*badDisk{{}, {}, {}}
+	disks := []*failingDisk{{}, {}, {}}
 	g := newGroup(t, 3, func(c *consensus.Config) { c.SetSync(disks[c.ID-1].sync) })
 	for round := range 3 {
 		lead := g.leader()
 		other := (lead + 1) % 3
 		g.put(other, fmt.Sprint("before ", round))
-		disks[lead].spoil()
+		disks[lead].failNextSync()
 		_ = g.nodes[lead].Propose([]byte("in between"))
-		g.wait("the node to stop", func() bool { return g.nodes[lead].Err() != nil })
-		had := g.lists[lead].have()
+		g.wait("the node stops", func() bool { return g.nodes[lead].Err() != nil })
+		had := g.machines[lead].applied()
 		g.stop(lead)
-		g.put(g.leaderOf(other, (lead+2)%3), fmt.Sprint("after ", round))
-		now := g.lists[other].have()
+		g.leaderOf(other, (lead+2)%3)
+		g.put(other, fmt.Sprint("after ", round))
+		now := g.machines[other].applied()
 		for _, s := range had {
-			if !slices.Contains(now, s) {
-				t.Errorf("%q was applied and is gone", s)
-			}
+			assert.Contains(t, now, s, "applied entries after the election")
 		}
-		disks[lead] = &badDisk{}
+		disks[lead] = &failingDisk{}
 		g.restart(lead)
 		g.leader()
 	}

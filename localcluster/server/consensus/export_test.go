@@ -9,11 +9,11 @@ import (
 // SetSync replaces the fsync of the log. Call it before Start.
 func (cfg *Config) SetSync(sync func(*os.File) error) { cfg.sync = sync }
 
-// SetClock replaces the clock of the ticks. Call it before Start.
+// SetClock replaces the clock that drives Raft ticks. Call it before Start.
 func (cfg *Config) SetClock(now func() time.Time) { cfg.now = now }
 
-// Lost reports whether a frame from a peer was dropped.
-func (n *Node) Lost(peer uint64) bool {
+// DroppedFrameFrom reports whether a simulated fault has dropped a frame from the peer.
+func (n *Node) DroppedFrameFrom(peer uint64) bool {
 	n.peersMu.Lock()
 	defer n.peersMu.Unlock()
 	for in := range n.inbounds {
@@ -36,8 +36,8 @@ func (n *Node) LogBytes() int {
 	return size
 }
 
-// Left returns the number of removed servers that still receive the log.
-func (n *Node) Left() int {
+// RemovedFollowers returns the number of removed servers that still receive the log.
+func (n *Node) RemovedFollowers() int {
 	m := n.members.Load()
 	return len(m.current) - len(toPeers(m.current))
 }

@@ -7,11 +7,14 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/localcluster/server/consensus"
 )
 
-// isolate cuts off node i by its own faults alone.
+// isolate drops all traffic to and from node i.
 func (g *group) isolate(i int) {
 	var cut []consensus.Link
 	for k := range g.nodes {
@@ -22,11 +25,11 @@ func (g *group) isolate(i int) {
 	g.nodes[i].SetLinks(cut)
 }
 
-// leaderOf waits until those nodes follow one of them, and returns its index.
+// leaderOf waits until the nodes at the given indexes agree on a leader among themselves, and returns its index.
 func (g *group) leaderOf(nodes ...int) int {
 	g.t.Helper()
 	lead := -1
-	g.wait(fmt.Sprintf("a leader of %v", nodes), func() bool {
+	g.wait(fmt.Sprintf("the nodes at indexes %v have a leader", nodes), func() bool {
 		lead = int(g.nodes[nodes[0]].Status().Leader) - 1
 		for _, i := range nodes {
 			if int(g.nodes[i].Status().Leader)-1 != lead {
@@ -38,8 +41,8 @@ func (g *group) leaderOf(nodes ...int) int {
 	return lead
 }
 
-// TestPartitionedLeader: a leader without a quorum steps down, and the other nodes elect another one. Entries that
-// were applied before stay; what the old leader accepted meanwhile is lost.
+// TestPartitionedLeader checks that an isolated leader steps down and is replaced. Applied entries must survive, and
+// proposals made during the isolation must be discarded.
 func TestPartitionedLeader(t *testing.T) {
 	t.Parallel()
 	g := newGroup(t, 3, nil)
@@ -53,31 +56,28 @@ func TestPartitionedLeader(t *testing.T) {
 		}
 		g.isolate(lead)
 		lost := fmt.Sprint("lost ", n)
-		if err := g.nodes[lead].Propose([]byte(lost)); err != nil {
-			t.Fatal(err) // it cannot know yet
-		}
-		g.wait("the leader to give up", func() bool { return g.nodes[lead].Status().Leader == 0 })
+		require.NoError(t, g.nodes[lead].Propose([]byte(lost)), "Propose before the leader has noticed its isolation")
+		g.wait("the leader steps down", func() bool { return g.nodes[lead].Status().Leader == 0 })
 		next := g.leaderOf(a, b)
 		g.put(next, fmt.Sprint("item ", n))
 		n++
-		if st := g.nodes[lead].Status(); st.Leader != 0 || st.Role == "leader" {
-			t.Errorf("the isolated node is a %s and follows %d", st.Role, st.Leader)
-		}
+		st := g.nodes[lead].Status()
+		assert.Zero(t, st.Leader, "status of the isolated node: Leader")
+		assert.NotEqual(t, "leader", st.Role, "status of the isolated node: Role")
 		g.nodes[lead].SetLinks(nil)
 		g.leader()
-		g.same(n)
-		if slices.Contains(g.lists[a].have(), lost) {
-			t.Error("a proposal of the isolated leader came through")
-		}
+		g.waitForEntries(n)
+		assert.NotContains(t, g.machines[a].applied(), lost, "applied entries after the partition")
 	}
 }
 
-// TestPartitionedFollower: a follower that is cut off has no leader and does not disturb the others. It catches up
-// when it is back.
+// TestPartitionedFollower checks that an isolated follower does not disrupt the leader, and catches up when the
+// partition heals.
 func TestPartitionedFollower(t *testing.T) {
 	t.Parallel()
-	// The test moves the clock by one tick for each write, so a busy machine causes no election. The clock also
-	// creeps by itself: only a heartbeat makes the leader repeat what was lost before a link was up.
+	// The test advances the clock by one tick per write, so a busy machine cannot cause an election. The clock also
+	// runs slowly on its own, because the leader needs a heartbeat to resend messages that were lost before a link was
+	// up.
 	var ticks atomic.Int64
 	began := time.Now()
 	g := newGroup(t, 3, func(c *consensus.Config) {
@@ -95,23 +95,23 @@ func TestPartitionedFollower(t *testing.T) {
 		})
 	}
 	g.isolate(alone)
-	writeUntil("the follower to miss its leader", func() bool { return g.nodes[alone].Status().Leader == 0 })
-	writeUntil("the follower to ask for votes", func() bool { return g.nodes[alone].Status().Role == "candidate" })
-	writeUntil("the leader to miss the follower", func() bool { return g.nodes[lead].Status().Followers == 1 })
-	missed := len(g.lists[other].have())
+	writeUntil("the follower has no leader", func() bool { return g.nodes[alone].Status().Leader == 0 })
+	writeUntil("the follower is a candidate", func() bool { return g.nodes[alone].Status().Role == "candidate" })
+	writeUntil("the leader has only one follower", func() bool { return g.nodes[lead].Status().Followers == 1 })
+	missed := len(g.machines[other].applied())
 	g.nodes[alone].SetLinks(nil)
-	writeUntil("the follower to catch up", func() bool { return len(g.lists[alone].have()) > missed })
-	if st := g.nodes[lead].Status(); st.Term != term || st.Role != "leader" {
-		t.Errorf("the leader of term %d is a %s in term %d", term, st.Role, st.Term)
-	}
+	writeUntil("the follower catches up", func() bool { return len(g.machines[alone].applied()) > missed })
+	st := g.nodes[lead].Status()
+	assert.Equal(t, term, st.Term, "status of the original leader: Term")
+	assert.Equal(t, "leader", st.Role, "status of the original leader: Role")
 	g.put(alone, "after")
-	g.same(len(g.lists[alone].have()))
+	g.waitForEntries(len(g.machines[alone].applied()))
 }
 
-// TestOneWayPartition: a leader that can only send, or only receive, is replaced.
+// TestOneWayPartition checks that a leader is replaced if it can only send or only receive.
 func TestOneWayPartition(t *testing.T) {
 	t.Parallel()
-	for name, fault := range map[string]consensus.Link{"mute": {Mute: true}, "deaf": {Deaf: true}} {
+	for name, fault := range map[string]consensus.Link{"cannot send": {Mute: true}, "cannot receive": {Deaf: true}} {
 		t.Run(name, func(t *testing.T) {
 			g := newGroup(t, 3, nil)
 			lead := g.leader()
@@ -126,17 +126,17 @@ func TestOneWayPartition(t *testing.T) {
 			g.nodes[lead].SetLinks(cut)
 			g.put(g.leaderOf(a, b), "meanwhile")
 			g.nodes[lead].SetLinks(nil)
-			g.same(2)
+			g.waitForEntries(2)
 		})
 	}
 }
 
-// TestLostProposalIsTold: if a link drops a proposal and soon works again, the proposer learns of the loss,
-// although neither leader nor term has changed.
-func TestLostProposalIsTold(t *testing.T) {
+// TestProposerIsNotifiedOfDroppedProposal checks that the state machine is notified when a brief link failure drops its
+// proposal, even though the leader and term are unchanged.
+func TestProposerIsNotifiedOfDroppedProposal(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
-	// Ticks are so long that no election starts.
+	// The long tick prevents elections.
 	for name, where := range map[string]int{"at the sender": 0, "at the receiver": 1} {
 		t.Run(name, func(t *testing.T) {
 			g := newGroup(t, 3, func(c *consensus.Config) { c.Tick = 200 * time.Millisecond })
@@ -148,33 +148,30 @@ func TestLostProposalIsTold(t *testing.T) {
 			} else {
 				g.nodes[lead].SetLinks([]consensus.Link{{Peer: uint64(from + 1), Deaf: true}})
 			}
-			changes := g.lists[from].changed()
-			if err := g.nodes[from].Propose([]byte("lost")); err != nil {
-				t.Fatal(err)
-			}
+			changes := g.machines[from].statusChanges()
+			require.NoError(t, g.nodes[from].Propose([]byte("lost")))
 			heal := g.nodes[from]
 			if where == 1 {
 				heal = g.nodes[lead]
-				g.swallowed(lead, from)
+				g.waitForDroppedFrame(lead, from)
 			}
 			heal.SetLinks(nil)
-			g.wait("word of it", func() bool { return g.lists[from].changed() > changes })
+			g.wait("the state machine is notified", func() bool { return g.machines[from].statusChanges() > changes })
 			g.leader()
 			g.put(from, "after")
-			g.same(2)
+			g.waitForEntries(2)
 		})
 	}
 }
 
-// swallowed waits until node at has dropped a frame of node from. Frames that were sent before on that connection
-// have been read by then.
-func (g *group) swallowed(at, from int) {
+// waitForDroppedFrame waits until the receiver has dropped a frame from the sender. All earlier frames on that
+// connection have been read by then.
+func (g *group) waitForDroppedFrame(receiver, sender int) {
 	g.t.Helper()
-	g.wait("a frame to be lost", func() bool { return g.nodes[at].Lost(uint64(from + 1)) })
+	g.wait("a frame is dropped", func() bool { return g.nodes[receiver].DroppedFrameFrom(uint64(sender + 1)) })
 }
 
-// TestDialBlocked: a node that starts behind a partition is not connected, until the partition ends.
-func TestDialBlocked(t *testing.T) {
+func TestNodeStartedDuringPartitionStaysIsolated(t *testing.T) {
 	t.Parallel()
 	g := newGroup(t, 3, nil)
 	lead := g.leader()
@@ -185,42 +182,34 @@ func TestDialBlocked(t *testing.T) {
 	g.nodes[(lead+2)%3].SetLinks([]consensus.Link{{Peer: uint64(back + 1), Mute: true, Deaf: true}})
 	g.put(lead, "meanwhile")
 	g.restart(back)
-	g.wait("a connection that is held", func() bool { return g.nodes[lead].Lost(uint64(back + 1)) })
-	if st := g.nodes[back].Status(); st.Leader != 0 || len(g.lists[back].have()) > 1 {
-		t.Errorf("it follows %d and has %q", st.Leader, g.lists[back].have())
-	}
+	g.wait("the leader drops a frame from the restarted node", func() bool { return g.nodes[lead].DroppedFrameFrom(uint64(back + 1)) })
+	assert.Zero(t, g.nodes[back].Status().Leader, "leader of the isolated node")
+	assert.LessOrEqual(t, len(g.machines[back].applied()), 1, "number of entries on the isolated node")
 	g.nodes[lead].SetLinks(nil)
 	g.nodes[(lead+2)%3].SetLinks(nil)
 	g.leader()
-	g.same(2)
+	g.waitForEntries(2)
 }
 
-// TestDelayedFramesKeepTheirOrder: a link with a delay delivers frames late and in order.
 func TestDelayedFramesKeepTheirOrder(t *testing.T) {
 	t.Parallel()
 	const late = 30 * time.Millisecond
-	g := newGroup(t, 3, func(c *consensus.Config) { c.Tick = 40 * time.Millisecond })
+	g := newGroup(t, 3, withLongTick)
 	lead := g.leader()
 	from := (lead + 1) % 3
 	g.put(from, "0")
 	g.nodes[from].SetLinks([]consensus.Link{{Peer: uint64(lead + 1), Delay: late}})
 	start := time.Now()
 	g.put(from, "1")
-	if d := time.Since(start); d < late {
-		t.Errorf("a proposal over a link with a delay of %v came through after %v", late, d)
-	}
+	assert.GreaterOrEqual(t, time.Since(start), late, "latency of a proposal over a delayed link")
 	const many = 100
 	start = time.Now()
 	for k := range many {
-		if err := g.nodes[from].Propose(fmt.Append(nil, k+2)); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, g.nodes[from].Propose(fmt.Append(nil, k+2)))
 	}
-	g.same(many + 2)
+	g.waitForEntries(many + 2)
 	t.Logf("%d proposals took %v", many, time.Since(start))
-	for k, s := range g.lists[from].have() {
-		if s != fmt.Sprint(k) {
-			t.Fatalf("item %d is %s", k, s)
-		}
+	for k, s := range g.machines[from].applied() {
+		require.Equal(t, fmt.Sprint(k), s, "entry %d", k)
 	}
 }

@@ -13,29 +13,34 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/zooctl/zooctl/internal/testutil/testport"
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/localcluster/server/consensus"
-	"github.com/zooctl/zooctl/ops/wire/wiretest"
 )
 
-const patience = time.Minute
+// withLongTick raises the election timeout to 5 s, for tests that an unplanned election would break.
+func withLongTick(c *consensus.Config) { c.Tick = 200 * time.Millisecond }
 
-// list is a machine that stores all payloads.
-type list struct {
+// listMachine is a state machine that appends each payload to a list.
+type listMachine struct {
 	mu       sync.Mutex
 	items    []string
-	term     uint64 // of the last applied entry
+	term     uint64 // term of the last applied entry
 	restored int
 	changes  int
 	history  *history
 	received []string
-	written  int // bytes of snapshots
+	written  int // total size of the snapshots, in bytes
 
 	members     []consensus.Peer
-	target      []consensus.Peer // what the membership is to become
+	target      []consensus.Peer // the requested membership
 	unreachable int
 }
 
-func (l *list) Apply(e consensus.Entry) {
+func (l *listMachine) Apply(e consensus.Entry) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.term = e.Term
@@ -44,7 +49,7 @@ func (l *list) Apply(e consensus.Entry) {
 	}
 }
 
-func (l *list) Snapshot() func(io.Writer) error {
+func (l *listMachine) Snapshot() func(io.Writer) error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	items := slices.Clone(l.items)
@@ -64,7 +69,7 @@ func (l *list) Snapshot() func(io.Writer) error {
 	}
 }
 
-func (l *list) Restore(r io.Reader) error {
+func (l *listMachine) Restore(r io.Reader) error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.items = nil
@@ -85,85 +90,85 @@ func (l *list) Restore(r io.Reader) error {
 	}
 }
 
-func (l *list) Receive(from uint64, msg []byte) {
+func (l *listMachine) Receive(from uint64, msg []byte) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.received = append(l.received, fmt.Sprintf("%d:%s", from, msg))
 }
 
-func (l *list) Changed(st consensus.Status) {
+func (l *listMachine) Changed(st consensus.Status) {
 	l.history.add(st)
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.changes++
 }
 
-func (l *list) changed() int {
+func (l *listMachine) statusChanges() int {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.changes
 }
 
-func (l *list) Members(e consensus.Entry, members []consensus.Peer) {
+func (l *listMachine) Members(e consensus.Entry, members []consensus.Peer) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.members = members
 }
 
-func (l *list) Target() []consensus.Peer {
+func (l *listMachine) Target() []consensus.Peer {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.target
 }
 
-func (l *list) Unreachable([]consensus.Peer) {
+func (l *listMachine) Unreachable([]consensus.Peer) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.unreachable++
 }
 
-func (l *list) have() []string {
+func (l *listMachine) applied() []string {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return slices.Clone(l.items)
 }
 
-// history stores each status that any machine of a group has received.
+// history records every status change in a group.
 type history struct {
-	mu   sync.Mutex
-	told []consensus.Status
+	mu       sync.Mutex
+	statuses []consensus.Status
 }
 
 func (h *history) add(st consensus.Status) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	h.told = append(h.told, st)
+	h.statuses = append(h.statuses, st)
 }
 
 func (h *history) all() []consensus.Status {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	return slices.Clone(h.told)
+	return slices.Clone(h.statuses)
 }
 
-// group is an ensemble within this process.
+// group is a Raft cluster that runs in the test process.
 type group struct {
-	t       testing.TB
-	peers   []consensus.Peer // the first members
-	addrs   []string
-	joins   []bool
-	history history
-	dirs    []string
-	nodes   []*consensus.Node
-	lists   []*list
-	tune    func(*consensus.Config)
+	t         testing.TB
+	peers     []consensus.Peer // the initial members
+	addrs     []string
+	joins     []bool
+	history   history
+	dirs      []string
+	nodes     []*consensus.Node
+	machines  []*listMachine
+	configure func(*consensus.Config)
 }
 
-func newGroup(t testing.TB, n int, tune func(*consensus.Config)) *group {
-	g := &group{t: t, nodes: make([]*consensus.Node, n), lists: make([]*list, n), tune: tune}
+func newGroup(t testing.TB, n int, configure func(*consensus.Config)) *group {
+	g := &group{t: t, nodes: make([]*consensus.Node, n), machines: make([]*listMachine, n), configure: configure}
 	var ls []net.Listener
 	for i := range n {
-		l := wiretest.Listen(t)
+		l := testport.Listen(t)
 		ls = append(ls, l)
 		g.dirs = append(g.dirs, filepath.Join(t.TempDir(), "data"))
 		g.peers = append(g.peers, consensus.Peer{ID: uint64(i + 1), Addr: l.Addr().String()})
@@ -176,20 +181,18 @@ func newGroup(t testing.TB, n int, tune func(*consensus.Config)) *group {
 		}
 	})
 	for i, l := range ls {
-		if err := g.start(i, l, "secret"); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, g.start(i, l, "secret"))
 	}
 	return g
 }
 
 func (g *group) start(i int, l net.Listener, secret string) error {
-	g.lists[i] = &list{history: &g.history}
-	cfg := consensus.Config{ID: uint64(i + 1), Peers: g.peers, Dir: g.dirs[i], Listener: l, Secret: []byte(secret), Machine: g.lists[i], Join: g.joins[i],
+	g.machines[i] = &listMachine{history: &g.history}
+	cfg := consensus.Config{ID: uint64(i + 1), Peers: g.peers, Dir: g.dirs[i], Listener: l, Secret: []byte(secret), Machine: g.machines[i], Join: g.joins[i],
 		Tick: 20 * time.Millisecond}
 	cfg.OnMessage = g.logger(i)
-	if g.tune != nil {
-		g.tune(&cfg)
+	if g.configure != nil {
+		g.configure(&cfg)
 	}
 	n, err := consensus.Start(cfg)
 	if err == nil {
@@ -200,7 +203,7 @@ func (g *group) start(i int, l net.Listener, secret string) error {
 
 func (g *group) listen(i int) net.Listener {
 	var l net.Listener
-	g.wait("the port to be free", func() bool {
+	g.wait("the port is free", func() bool {
 		var err error
 		l, err = net.Listen("tcp", g.addrs[i])
 		return err == nil
@@ -208,36 +211,35 @@ func (g *group) listen(i int) net.Listener {
 	return l
 }
 
+// unusedAddr returns an address that is reserved for this test and refuses connections.
+func unusedAddr(t testing.TB) string {
+	l := testport.Listen(t)
+	defer l.Close()
+	return l.Addr().String()
+}
+
 func (g *group) restart(i int) {
 	g.t.Helper()
-	if err := g.start(i, g.listen(i), "secret"); err != nil {
-		g.t.Fatal(err)
-	}
+	require.NoError(g.t, g.start(i, g.listen(i), "secret"))
 }
 
 func (g *group) stop(i int) {
 	if n := g.nodes[i]; n != nil {
 		g.nodes[i] = nil
-		if err := n.Stop(); err != nil {
-			g.t.Errorf("stop %d: %v", i+1, err)
-		}
+		assert.NoError(g.t, n.Stop(), "stop node %d", i+1)
 	}
 }
 
-func (g *group) wait(what string, ok func() bool) {
+func (g *group) wait(condition string, ok func() bool) {
 	g.t.Helper()
-	for end := time.Now().Add(patience); !ok(); time.Sleep(time.Millisecond) {
-		if time.Now().After(end) {
-			g.t.Fatalf("waited in vain for %s", what)
-		}
-	}
+	testwait.Until(g.t, condition, ok)
 }
 
-// leader waits until all running nodes follow the same one, and returns its index.
+// leader waits until all running nodes agree on a leader, and returns its index.
 func (g *group) leader() int {
 	g.t.Helper()
 	var id uint64
-	g.wait("a leader", func() bool {
+	g.wait("all nodes agree on a leader", func() bool {
 		id = 0
 		for _, n := range g.nodes {
 			if n == nil {
@@ -259,10 +261,10 @@ func (g *group) leader() int {
 func (g *group) put(i int, s string) {
 	g.t.Helper()
 	for applied := false; !applied; {
-		g.wait("a proposal to be taken", func() bool { return g.nodes[i].Propose([]byte(s)) == nil })
+		g.wait("the proposal is accepted", func() bool { return g.nodes[i].Propose([]byte(s)) == nil })
 		term := g.nodes[i].Status().Term
-		g.wait("the proposal to be applied", func() bool {
-			l := g.lists[i]
+		g.wait("the proposal is applied", func() bool {
+			l := g.machines[i]
 			l.mu.Lock()
 			defer l.mu.Unlock()
 			applied = slices.Contains(l.items, s)
@@ -271,30 +273,30 @@ func (g *group) put(i int, s string) {
 	}
 }
 
-// same waits until all running nodes have applied the same n items.
-func (g *group) same(n int) {
+// waitForEntries waits until all running nodes have applied the same n entries.
+func (g *group) waitForEntries(n int) {
 	g.t.Helper()
-	g.wait(fmt.Sprintf("%d items everywhere", n), func() bool {
+	g.wait(fmt.Sprintf("every node has %d entries", n), func() bool {
 		var first []string
 		for i, nd := range g.nodes {
 			if nd == nil {
 				continue
 			}
-			have := g.lists[i].have()
+			have := g.machines[i].applied()
 			if len(have) != n {
 				return false
 			}
 			if first == nil {
 				first = have
 			} else if !slices.Equal(first, have) {
-				g.t.Fatalf("node %d has another order", i+1)
+				g.t.Fatalf("node %d applied %.40q, want %.40q", i+1, have, first)
 			}
 		}
 		return true
 	})
 }
 
-// logger shows a node's log where ZOOCTL_TEST_LOG is set.
+// logger returns a function that prints the log of node i, or nil unless ZOOCTL_TEST_LOG is set.
 func (g *group) logger(i int) func(string) {
 	if os.Getenv("ZOOCTL_TEST_LOG") == "" {
 		return nil

@@ -3,7 +3,6 @@ package consensus
 import (
 	"bytes"
 	"encoding/binary"
-	"errors"
 	"io"
 	"net"
 	"strings"
@@ -11,12 +10,17 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/zooctl/zooctl/internal/testutil/must"
+	"github.com/zooctl/zooctl/internal/testutil/testport"
 	"github.com/zooctl/zooctl/localcluster/server/socket"
 )
 
-// TestPeerWithAnotherSecret: a peer with another secret is refused. Neither side retries at once, and there is one
-// line in the log.
-func TestPeerWithAnotherSecret(t *testing.T) {
+// TestHandshakeRejectsWrongSecret checks that both sides fail the handshake, and that repeated attempts produce only
+// one log line.
+func TestHandshakeRejectsWrongSecret(t *testing.T) {
 	t.Parallel()
 	var mu sync.Mutex
 	var log []string
@@ -30,10 +34,7 @@ func TestPeerWithAnotherSecret(t *testing.T) {
 		}
 		return n
 	}
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
+	l := testport.Listen(t)
 	defer l.Close()
 	refusals := socket.Refusals{OnMessage: func(line string) {
 		mu.Lock()
@@ -42,7 +43,7 @@ func TestPeerWithAnotherSecret(t *testing.T) {
 	}}
 	for range 3 {
 		dialled := make(chan error)
-		go func() { // ends with the handshake, and is waited for
+		go func() {
 			nc, err := net.Dial("tcp", l.Addr().String())
 			if err == nil {
 				_, err = dialHandshake(nc, []byte("theirs"), identity{id: 2}, 1)
@@ -50,40 +51,29 @@ func TestPeerWithAnotherSecret(t *testing.T) {
 			}
 			dialled <- err
 		}()
-		nc, err := l.Accept()
-		if err != nil {
-			t.Fatal(err)
-		}
-		in, err := acceptHandshake(nc, 1)
-		if err != nil {
-			t.Fatal(err)
-		}
-		if err = in.finishHandshake([]byte("ours"), identity{id: 1}, verdictAccepted); err == nil {
-			t.Fatal("it is admitted")
-		}
+		nc := must.Get(l.Accept())(t)
+		in := must.Get(acceptHandshake(nc, 1))(t)
+		err := in.finishHandshake([]byte("ours"), identity{id: 1}, verdictAccepted)
+		require.Error(t, err, "accept a peer with the wrong secret")
 		refusals.Log(nc.RemoteAddr(), err)
 		_ = nc.Close()
-		if err := <-dialled; !errors.Is(err, errRejected) { // which is what run waits longer after
-			t.Errorf("the side that dials: %v", err)
-		}
+		assert.ErrorIs(t, <-dialled, errRejected, "dial with the wrong secret") // this error makes the dialer back off
 	}
-	if n := count("refused"); n != 1 {
-		t.Errorf("%d lines: %q", n, log)
-	}
+	assert.Equal(t, 1, count("refused"), "number of rejections in the log %q", log)
 }
 
-// answers is a connection with prepared input. It discards output.
-type answers struct {
+// cannedConn is a connection that returns prepared input and discards output.
+type cannedConn struct {
 	net.Conn
 	io.Reader
 }
 
-func (a answers) Read(b []byte) (int, error)  { return a.Reader.Read(b) }
-func (a answers) Write(b []byte) (int, error) { return len(b), nil }
-func (a answers) SetDeadline(time.Time) error { return nil }
-func (a answers) Close() error                { return nil }
+func (a cannedConn) Read(b []byte) (int, error)  { return a.Reader.Read(b) }
+func (a cannedConn) Write(b []byte) (int, error) { return len(b), nil }
+func (a cannedConn) SetDeadline(time.Time) error { return nil }
+func (a cannedConn) Close() error                { return nil }
 
-// FuzzHandshake: no input makes a connection a peer without the secret.
+// FuzzHandshake checks that no input passes the handshake without the shared secret.
 func FuzzHandshake(f *testing.F) {
 	hello := []byte(handshakeMagic)
 	for _, v := range [...]uint64{2, 1, 7, 1} {
@@ -98,21 +88,19 @@ func FuzzHandshake(f *testing.F) {
 	f.Add(append(bytes.Clone(hello), 255))
 	f.Add([]byte("GET / HTTP/1.1\r\n\r\n" + strings.Repeat("x", 100)))
 	f.Fuzz(func(t *testing.T, b []byte) {
-		nc := answers{Reader: bytes.NewReader(b)}
+		nc := cannedConn{Reader: bytes.NewReader(b)}
 		if in, err := acceptHandshake(nc, 1); err == nil {
-			if in.id == 0 || in.id == 1 || len(in.addr) > maxAddrLen {
-				t.Errorf("%x is heard as server %d at %q", b, in.id, in.addr)
-			}
-			if in.finishHandshake([]byte("secret"), identity{id: 1}, verdictAccepted) == nil {
-				t.Errorf("%x is admitted", b)
-			}
+			assert.NotZero(t, in.id, "acceptHandshake(%x): id", b)
+			assert.NotEqual(t, uint64(1), in.id, "acceptHandshake(%x): id", b)
+			assert.LessOrEqual(t, len(in.addr), maxAddrLen, "acceptHandshake(%x)", b)
+			assert.Error(t, in.finishHandshake([]byte("secret"), identity{id: 1}, verdictAccepted), "finishHandshake with the input %x", b)
 		}
-		nc = answers{Reader: bytes.NewReader(b)}
-		if _, err := dialHandshake(nc, []byte("secret"), identity{id: 1}, 2); err == nil {
-			t.Errorf("%x is taken for the answer of a peer", b)
-		}
-		if _, err := readFrame(bytes.NewReader(b), nil); err == nil && len(b) < 4 {
-			t.Errorf("%x is a frame", b)
+		nc = cannedConn{Reader: bytes.NewReader(b)}
+		_, err := dialHandshake(nc, []byte("secret"), identity{id: 1}, 2)
+		assert.Error(t, err, "dialHandshake with the reply %x", b)
+		_, err = readFrame(bytes.NewReader(b), nil)
+		if err == nil {
+			assert.GreaterOrEqual(t, len(b), 4, "length of the input %x that readFrame accepted", b)
 		}
 	})
 }

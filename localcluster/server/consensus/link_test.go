@@ -5,27 +5,23 @@ import (
 	"context"
 	"encoding/binary"
 	"net"
-	"runtime"
 	"sync"
 	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/zooctl/zooctl/internal/testutil/must"
+	"github.com/zooctl/zooctl/internal/testutil/testport"
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
 )
 
-// TestLinkKeepsOrder: frames arrive complete and in order, even if the socket accepts only parts of them.
+// TestLinkKeepsOrder checks that frames arrive complete and in order, even if the socket accepts only partial writes.
 func TestLinkKeepsOrder(t *testing.T) {
 	t.Parallel()
-	listener, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
+	listener := testport.Listen(t)
 	defer listener.Close()
-	out, err := net.Dial("tcp", listener.Addr().String())
-	if err != nil {
-		t.Fatal(err)
-	}
-	in, err := listener.Accept()
-	if err != nil {
-		t.Fatal(err)
-	}
+	out := must.Get(net.Dial("tcp", listener.Addr().String()))(t)
+	in := must.Get(listener.Accept())(t)
 	defer in.Close()
 	ctx, cancel := context.WithCancel(t.Context())
 	l := newLink(&Node{ctx: ctx}, 2, nil)
@@ -33,13 +29,11 @@ func TestLinkKeepsOrder(t *testing.T) {
 	defer wg.Wait()
 	defer cancel()
 	wg.Go(func() { l.serve(out) })
-	for !l.up.Load() { // until that is scheduled
-		runtime.Gosched()
-	}
+	testwait.Until(t, "the link is up", l.up.Load)
 
-	const senders, frames, size = 4, 1000, 5000 // 20 MB: more than sockets hold
+	const senders, frames, size = 4, 1000, 5000 // 20 MB exceeds the socket buffers
 	sent := make(chan struct{})
-	go func() { // ends when all is queued
+	go func() {
 		defer close(sent)
 		var all sync.WaitGroup
 		for s := range senders {
@@ -58,18 +52,16 @@ func TestLinkKeepsOrder(t *testing.T) {
 		}
 		all.Wait()
 	}()
-	<-sent // the peer has not read yet
+	<-sent // start reading only after everything is queued
 	br := bufio.NewReader(in)
 	var next [senders]int
 	var buf []byte
 	for range senders * frames {
-		if buf, err = readFrame(br, buf[:0]); err != nil {
-			t.Fatal(err)
-		}
+		buf = must.Get(readFrame(br, buf[:0]))(t)
 		s, i := buf[1], int(binary.BigEndian.Uint32(buf[2:]))
-		if len(buf) != 1+size || buf[0] != frameMessage || i != next[s] {
-			t.Fatalf("sender %d: frame %d of %d bytes came, not frame %d", s, i, len(buf), next[s])
-		}
+		require.Len(t, buf, 1+size, "frame %d from sender %d", next[s], s)
+		require.Equal(t, frameMessage, buf[0], "frame %d from sender %d", next[s], s)
+		require.Equal(t, next[s], i, "frame %d from sender %d", next[s], s)
 		next[s]++
 	}
 }

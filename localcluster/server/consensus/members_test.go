@@ -6,31 +6,36 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/testport"
 	"github.com/zooctl/zooctl/localcluster/server/consensus"
-	"github.com/zooctl/zooctl/ops/wire/wiretest"
 )
 
-// join starts one more node, which waits to be added.
+// join starts a node that waits to be added to the cluster, and returns its index.
 func (g *group) join() int {
 	g.t.Helper()
-	l := wiretest.Listen(g.t)
+	l := testport.Listen(g.t)
 	i := len(g.nodes)
-	g.nodes, g.lists = append(g.nodes, nil), append(g.lists, nil)
+	g.t.Cleanup(func() { // stop the nodes before this port returns to the pool
+		for i := range g.nodes {
+			g.stop(i)
+		}
+	})
+	g.nodes, g.machines = append(g.nodes, nil), append(g.machines, nil)
 	g.dirs = append(g.dirs, filepath.Join(g.t.TempDir(), "data"))
 	g.addrs = append(g.addrs, l.Addr().String())
 	g.joins = append(g.joins, true)
-	if err := g.start(i, l, "secret"); err != nil {
-		g.t.Fatal(err)
-	}
+	require.NoError(g.t, g.start(i, l, "secret"))
 	return i
 }
 
-// all returns the members with those ids, the negative ones as observers.
-func (g *group) all(ids ...int) []consensus.Peer {
+// peersByID returns the peers with the given IDs. A negative ID denotes an observer.
+func (g *group) peersByID(ids ...int) []consensus.Peer {
 	var ps []consensus.Peer
 	for _, id := range ids {
 		p := consensus.Peer{ID: uint64(max(id, -id)), Observer: id < 0}
@@ -40,12 +45,12 @@ func (g *group) all(ids ...int) []consensus.Peer {
 	return ps
 }
 
-// change sets the target and waits until all its members have that membership.
-func (g *group) change(ids ...int) {
+// changeMembers requests a new membership and waits until all its running members have applied it.
+func (g *group) changeMembers(ids ...int) {
 	g.t.Helper()
-	want := g.all(ids...)
-	g.aim(want)
-	g.wait(fmt.Sprintf("members %v", ids), func() bool {
+	want := g.peersByID(ids...)
+	g.setTarget(want)
+	g.wait(fmt.Sprintf("the members are %v", ids), func() bool {
 		for _, p := range want {
 			if n := g.nodes[p.ID-1]; n != nil && !slices.Equal(n.Members(), want) {
 				return false
@@ -53,30 +58,29 @@ func (g *group) change(ids ...int) {
 		}
 		return true
 	})
-	g.aim(nil)
+	g.setTarget(nil)
 }
 
-// aim sets the target of every machine. A real one reads it from the log.
-func (g *group) aim(want []consensus.Peer) {
-	for _, l := range g.lists {
+// setTarget sets the target membership on every state machine. A real server reads the target from the log.
+func (g *group) setTarget(want []consensus.Peer) {
+	for _, l := range g.machines {
 		l.mu.Lock()
 		l.target = want
 		l.mu.Unlock()
 	}
 }
 
-// leads waits until those nodes follow one of them, and returns its index.
-func (g *group) leads(ids ...int) int {
+// leaderOfIDs is like leaderOf, but takes node IDs instead of indexes.
+func (g *group) leaderOfIDs(ids ...int) int {
 	g.t.Helper()
-	var places []int
+	var indexes []int
 	for _, id := range ids {
-		places = append(places, id-1)
+		indexes = append(indexes, id-1)
 	}
-	return g.leaderOf(places...)
+	return g.leaderOf(indexes...)
 }
 
-// TestJoiningServerTakesOverASnapshotAndVotes: a new node receives a snapshot and then has a vote.
-func TestJoiningServerTakesOverASnapshotAndVotes(t *testing.T) {
+func TestJoiningNodeReceivesSnapshotAndBecomesVoter(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	g := newGroup(t, 3, func(c *consensus.Config) { c.KeepBytes = 1 << 10 })
@@ -85,108 +89,99 @@ func TestJoiningServerTakesOverASnapshotAndVotes(t *testing.T) {
 		g.put(lead, fmt.Sprint(k))
 	}
 	four := g.join()
-	if st := g.nodes[four].Status(); st.Leader != 0 || st.Role != "none" {
-		t.Errorf("a server that waits: %+v", st)
-	}
-	g.change(1, 2, 3, 4)
-	g.leads(1, 2, 3, 4)
-	g.same(300)
-	if g.lists[four].restored == 0 {
-		t.Error("no snapshot was sent")
-	}
+	st := g.nodes[four].Status()
+	assert.Zero(t, st.Leader, "status of a node that has not been added yet: Leader")
+	assert.Equal(t, "none", st.Role, "status of a node that has not been added yet: Role")
+	g.changeMembers(1, 2, 3, 4)
+	g.leaderOfIDs(1, 2, 3, 4)
+	g.waitForEntries(300)
+	assert.NotZero(t, g.machines[four].restored, "snapshots restored by the new node")
 	g.put(four, "from the new one")
 	five := g.join()
-	g.change(1, 2, 3, 4, 5)
-	g.leads(1, 2, 3, 4, 5)
-	if v := g.nodes[lead].Status().Voters; v != 5 {
-		t.Errorf("%d voters", v)
-	}
-	g.same(301)
-	// Three of five nodes are a quorum; two of the first three are not enough any more.
+	g.changeMembers(1, 2, 3, 4, 5)
+	g.leaderOfIDs(1, 2, 3, 4, 5)
+	assert.Equal(t, 5, g.nodes[lead].Status().Voters, "number of voters")
+	g.waitForEntries(301)
+	// Stop two of the three original nodes, so that the quorum depends on the new ones.
 	g.stop(0)
 	g.stop(1)
-	g.put(g.leads(3, 4, 5), "without two")
+	g.put(g.leaderOfIDs(3, 4, 5), "without two")
 	g.restart(0)
 	g.restart(1)
-	g.same(302)
+	g.waitForEntries(302)
 	for i := range g.nodes {
 		g.stop(i)
 	}
-	for i := range g.nodes { // all know the members by their data alone
+	for i := range g.nodes { // the configuration lists three peers, so the nodes must load the rest from disk
 		g.peers = g.peers[:min(3, len(g.peers))]
 		g.restart(i)
 	}
-	g.leads(1, 2, 3, 4, 5)
+	g.leaderOfIDs(1, 2, 3, 4, 5)
 	g.put(five, "again")
-	g.same(303)
+	g.waitForEntries(303)
 }
 
-// TestRemoveLeader: a leader that is removed first transfers leadership, and keeps running without a vote. It can
-// join again with its data.
+// TestRemoveLeader checks that a removed leader transfers its leadership, keeps running without a vote, and can rejoin
+// with its data.
 func TestRemoveLeader(t *testing.T) {
 	t.Parallel()
 	g := newGroup(t, 3, nil)
 	lead := g.leader()
 	g.put(lead, "before")
 	rest := slices.DeleteFunc([]int{1, 2, 3}, func(id int) bool { return id == lead+1 })
-	g.change(rest...)
-	next := g.leads(rest...)
-	g.wait("the removed server to know", func() bool {
+	g.changeMembers(rest...)
+	next := g.leaderOfIDs(rest...)
+	g.wait("the removed leader is a follower", func() bool {
 		return len(g.nodes[lead].Members()) == 2 && g.nodes[lead].Status().Role == "follower"
 	})
 	g.put(lead, "by the removed one")
 	term := g.nodes[next].Status().Term
 	g.stop(lead)
 	g.put(next, "without it")
-	g.wait("the removed server to be forgotten", func() bool { return g.nodes[next].Left() == 0 })
+	g.wait("the leader forgets the removed node", func() bool { return g.nodes[next].RemovedFollowers() == 0 })
 	g.restart(lead)
 	g.put(next, "while it is back, and no member")
-	if st := g.nodes[next].Status(); st.Term != term {
-		t.Errorf("the removed server raised the term from %d to %d", term, st.Term)
-	}
-	g.wait("the removed server to know", func() bool { return g.nodes[lead].Status().Role == "none" })
-	g.change(1, 2, 3)
-	g.leads(1, 2, 3)
+	assert.Equal(t, term, g.nodes[next].Status().Term, "term after the removed node restarted")
+	g.wait("the removed node knows that it is not a member", func() bool { return g.nodes[lead].Status().Role == "none" })
+	g.changeMembers(1, 2, 3)
+	g.leaderOfIDs(1, 2, 3)
 	g.put(lead, "with it again")
-	g.same(5)
+	g.waitForEntries(5)
 }
 
-// TestRestartRemoved: a removed node that restarts at once waits to be added, like any other.
-func TestRestartRemoved(t *testing.T) {
+func TestRemovedNodeWaitsToBeAddedAfterRestart(t *testing.T) {
 	t.Parallel()
 	g := newGroup(t, 3, nil)
 	lead := g.leader()
 	gone := (lead + 1) % 3
-	g.change(slices.DeleteFunc([]int{1, 2, 3}, func(id int) bool { return id == gone+1 })...)
+	g.changeMembers(slices.DeleteFunc([]int{1, 2, 3}, func(id int) bool { return id == gone+1 })...)
 	g.put(gone, "by the removed one")
 	g.stop(gone)
 	g.restart(gone)
-	g.wait("the removed server to wait", func() bool { return g.nodes[gone].Status().Role == "none" })
+	g.wait("the removed node knows that it is not a member", func() bool { return g.nodes[gone].Status().Role == "none" })
 	g.put(lead, "without it")
-	if st := g.nodes[gone].Status(); st.Role != "none" || st.Leader != 0 {
-		t.Errorf("the removed server: %+v", st)
-	}
-	g.change(1, 2, 3)
+	st := g.nodes[gone].Status()
+	assert.Equal(t, "none", st.Role, "status of the removed node: Role")
+	assert.Zero(t, st.Leader, "status of the removed node: Leader")
+	g.changeMembers(1, 2, 3)
 	g.put(gone, "with it again")
-	g.same(3)
+	g.waitForEntries(3)
 }
 
-// TestRejoinWithoutStop: a node that is removed and added again has a vote and all entries.
-func TestRejoinWithoutStop(t *testing.T) {
+func TestRemovedNodeRejoinsWithoutRestart(t *testing.T) {
 	t.Parallel()
 	g := newGroup(t, 3, nil)
 	lead := g.leader()
 	other := (lead + 1) % 3
-	g.change(slices.DeleteFunc([]int{1, 2, 3}, func(id int) bool { return id == other+1 })...)
+	g.changeMembers(slices.DeleteFunc([]int{1, 2, 3}, func(id int) bool { return id == other+1 })...)
 	g.put(other, "by the removed one")
-	g.change(1, 2, 3)
+	g.changeMembers(1, 2, 3)
 	g.put(other, "with it again")
 	g.stop((lead + 2) % 3)
 	g.put(other, "by its vote")
-	g.same(3)
+	g.waitForEntries(3)
 }
 
-// TestAllMembersAreReplacedAtOnce: a single change can replace all members.
 func TestAllMembersAreReplacedAtOnce(t *testing.T) {
 	t.Parallel()
 	g := newGroup(t, 3, nil)
@@ -194,87 +189,88 @@ func TestAllMembersAreReplacedAtOnce(t *testing.T) {
 	g.join()
 	g.join()
 	g.join()
-	g.change(4, 5, 6)
-	lead := g.leads(4, 5, 6)
+	g.changeMembers(4, 5, 6)
+	lead := g.leaderOfIDs(4, 5, 6)
 	g.put(lead, "after")
 	for i := range 3 {
-		g.wait(fmt.Sprintf("server %d to know", i+1), func() bool { return g.nodes[i].Members()[0].ID == 4 })
+		g.wait(fmt.Sprintf("server %d has the new membership", i+1), func() bool { return g.nodes[i].Members()[0].ID == 4 })
 		g.put(i, fmt.Sprint("by removed server ", i+1))
 		g.stop(i)
 	}
 	g.put(lead, "alone")
-	g.same(6)
+	g.waitForEntries(6)
 }
 
-// TestObserverHasTheLogAndNoVote: an observer gets all entries and can propose, but does not count for a quorum.
-// It can be given a vote and lose it again.
-func TestObserverHasTheLogAndNoVote(t *testing.T) {
+// TestObserverReplicatesButDoesNotVote checks that an observer receives and proposes entries but does not count toward
+// a quorum, and that nodes can switch between observer and voter.
+func TestObserverReplicatesButDoesNotVote(t *testing.T) {
 	t.Parallel()
 	g := newGroup(t, 3, nil)
 	g.leader()
 	four := g.join()
-	g.change(1, 2, 3, -4)
-	g.leads(1, 2, 3, 4)
+	g.changeMembers(1, 2, 3, -4)
+	g.leaderOfIDs(1, 2, 3, 4)
 	g.put(four, "from the observer")
-	if st := g.nodes[four].Status(); st.Role != "observer" || st.Voters != 3 {
-		t.Errorf("%+v", st)
-	}
+	st := g.nodes[four].Status()
+	assert.Equal(t, "observer", st.Role, "status of the observer: Role")
+	assert.Equal(t, 3, st.Voters, "status of the observer: Voters")
 	g.stop(0)
-	g.leads(2, 3, 4)
+	g.leaderOfIDs(2, 3, 4)
 	g.put(four, "two of three")
 	g.stop(1)
-	g.wait("the quorum to be lost", func() bool { return g.nodes[four].Status().Leader == 0 })
+	g.wait("the quorum is lost", func() bool { return g.nodes[four].Status().Leader == 0 })
 	g.restart(0)
 	g.restart(1)
-	g.leads(1, 2, 3, 4)
-	g.change(1, 2, 3, 4)
-	g.wait("the observer to have a vote", func() bool { return g.nodes[four].Status().Role == "follower" })
-	g.change(-1, 2, 3, 4)
-	g.leads(1, 2, 3, 4)
-	g.wait("a voter to be an observer", func() bool { return g.nodes[0].Status().Role == "observer" })
+	g.leaderOfIDs(1, 2, 3, 4)
+	g.changeMembers(1, 2, 3, 4)
+	g.wait("the observer becomes a voter", func() bool { return g.nodes[four].Status().Role == "follower" })
+	g.changeMembers(-1, 2, 3, 4)
+	g.leaderOfIDs(1, 2, 3, 4)
+	g.wait("the voter becomes an observer", func() bool { return g.nodes[0].Status().Role == "observer" })
 	g.put(0, "from the new observer")
-	g.same(3)
+	g.waitForEntries(3)
 }
 
-// TestUnreachableTarget: if the wanted voters are not reachable, the leader tells the machine, which can give up.
-func TestUnreachableTarget(t *testing.T) {
+// TestLeaderReportsUnreachableNewVoters checks that the state machine is notified if the requested voters are
+// unreachable, so that it can abandon the change.
+func TestLeaderReportsUnreachableNewVoters(t *testing.T) {
 	t.Parallel()
 	g := newGroup(t, 3, nil)
 	lead := g.leader()
-	g.addrs = append(g.addrs, "127.0.0.1:1", "127.0.0.1:1")
-	g.aim(g.all(1, 4, 5))
-	g.wait("word that they are not there", func() bool {
-		for i := range g.lists {
-			g.lists[i].mu.Lock()
-			told := g.lists[i].unreachable
-			g.lists[i].mu.Unlock()
-			if told > 0 {
+	g.addrs = append(g.addrs, unusedAddr(t), unusedAddr(t))
+	g.setTarget(g.peersByID(1, 4, 5))
+	g.wait("the new voters are reported as unreachable", func() bool {
+		for i := range g.machines {
+			g.machines[i].mu.Lock()
+			reports := g.machines[i].unreachable
+			g.machines[i].mu.Unlock()
+			if reports > 0 {
 				return true
 			}
 		}
 		return false
 	})
 	g.put(lead, "meanwhile")
-	g.change(1, 2, 3)
+	g.changeMembers(1, 2, 3)
 	g.put(lead, "after")
-	g.same(2)
+	g.waitForEntries(2)
 }
 
-// TestOneAbsentJoiner: a change completes with a quorum of the new voters.
-func TestOneAbsentJoiner(t *testing.T) {
+// A membership change needs only a quorum of the new voters.
+func TestMembershipChangeToleratesOneUnreachableVoter(t *testing.T) {
 	t.Parallel()
 	g := newGroup(t, 3, nil)
 	lead := g.leader()
-	g.addrs = append(g.addrs, "127.0.0.1:1")
-	want := g.all(1, 2, 3, 4)
-	g.aim(want)
-	g.wait("the members", func() bool { return slices.Equal(g.nodes[lead].Members(), want) })
+	g.addrs = append(g.addrs, unusedAddr(t))
+	want := g.peersByID(1, 2, 3, 4)
+	g.setTarget(want)
+	g.wait("the leader has the new membership", func() bool { return slices.Equal(g.nodes[lead].Members(), want) })
 	g.put(lead, "three of four")
-	g.same(1)
+	g.waitForEntries(1)
 }
 
-// TestMemberWithoutItsDataStops: a member that returns without its data stops with an error. It can be removed and
-// added again.
+// TestMemberWithoutItsDataStops checks that a member stops with an error if it restarts with an empty data directory.
+// It can then be removed and added again.
 func TestMemberWithoutItsDataStops(t *testing.T) {
 	t.Parallel()
 	g := newGroup(t, 3, nil)
@@ -282,31 +278,25 @@ func TestMemberWithoutItsDataStops(t *testing.T) {
 	gone := (lead + 1) % 3
 	g.put(gone, "before")
 	g.stop(gone)
-	if err := os.RemoveAll(g.dirs[gone]); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.RemoveAll(g.dirs[gone]))
 	g.restart(gone)
-	g.wait("the server to stop", func() bool { return g.nodes[gone].Err() != nil })
-	if err := g.nodes[gone].Err(); !strings.Contains(err.Error(), fmt.Sprintf("server %d has lost its data", gone+1)) {
-		t.Errorf("it stopped for: %v", err)
-	}
+	g.wait("the node stops", func() bool { return g.nodes[gone].Err() != nil })
+	err := g.nodes[gone].Err()
+	assert.ErrorContains(t, err, fmt.Sprintf("server %d has lost its data", gone+1), "error that stopped the node")
 	g.put(lead, "meanwhile")
 	g.stop(gone)
 	rest := slices.DeleteFunc([]int{1, 2, 3}, func(id int) bool { return id == gone+1 })
-	g.change(rest...)
-	if err := os.RemoveAll(g.dirs[gone]); err != nil {
-		t.Fatal(err)
-	}
+	g.changeMembers(rest...)
+	require.NoError(t, os.RemoveAll(g.dirs[gone]))
 	g.joins[gone] = true
 	g.restart(gone)
-	g.change(1, 2, 3)
-	g.leads(1, 2, 3)
+	g.changeMembers(1, 2, 3)
+	g.leaderOfIDs(1, 2, 3)
 	g.put(gone, "again")
-	g.same(3)
+	g.waitForEntries(3)
 }
 
-// TestEnsembleIsFoundAtNewAddresses: after a move of all nodes they find each other by their configuration.
-func TestEnsembleIsFoundAtNewAddresses(t *testing.T) {
+func TestNodesReconnectAfterAllAddressesChange(t *testing.T) {
 	t.Parallel()
 	g := newGroup(t, 3, nil)
 	g.put(g.leader(), "before")
@@ -315,16 +305,14 @@ func TestEnsembleIsFoundAtNewAddresses(t *testing.T) {
 	}
 	var ls []net.Listener
 	for i := range g.nodes {
-		l := wiretest.Listen(t)
+		l := testport.Listen(t)
 		ls = append(ls, l)
 		g.addrs[i] = l.Addr().String()
 		g.peers[i].Addr = g.addrs[i]
 	}
 	for i, l := range ls {
-		if err := g.start(i, l, "secret"); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, g.start(i, l, "secret"))
 	}
 	g.put(g.leader(), "after")
-	g.same(2)
+	g.waitForEntries(2)
 }

@@ -6,40 +6,43 @@ import (
 	"net"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/testport"
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/localcluster/server/consensus"
-	"github.com/zooctl/zooctl/ops/wire/wiretest"
 )
 
-// TestProposalsKeepTheirOrder: the proposals of each node are applied in their order, also those of followers.
+// TestProposalsKeepTheirOrder checks that each node's proposals are applied in the order in which it made them, even on
+// followers.
 func TestProposalsKeepTheirOrder(t *testing.T) {
 	t.Parallel()
-	g := newGroup(t, 3, nil)
+	g := newGroup(t, 3, withLongTick)
 	g.leader()
 	const each = 300
 	for k := range each {
 		for i := range g.nodes {
-			if err := g.nodes[i].Propose(fmt.Appendf(nil, "%d/%03d", i, k)); err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, g.nodes[i].Propose(fmt.Appendf(nil, "%d/%03d", i, k)))
 		}
 	}
-	g.same(3 * each)
+	g.waitForEntries(3 * each)
 	for i := range g.nodes {
 		var own []string
-		for _, s := range g.lists[0].have() {
+		for _, s := range g.machines[0].applied() {
 			if strings.HasPrefix(s, fmt.Sprint(i, "/")) {
 				own = append(own, s)
 			}
 		}
-		if !slices.IsSorted(own) {
-			t.Errorf("proposals of node %d changed their order", i+1)
-		}
+		assert.True(t, slices.IsSorted(own), "proposals of node %d were applied out of order: %v", i+1, own)
 	}
 }
 
@@ -47,21 +50,19 @@ func TestSend(t *testing.T) {
 	t.Parallel()
 	g := newGroup(t, 3, nil)
 	g.leader()
-	g.wait("a message", func() bool {
+	g.wait("the message arrives", func() bool {
 		if err := g.nodes[0].Send(3, []byte("hello")); err != nil {
 			return false
 		}
-		g.lists[2].mu.Lock()
-		defer g.lists[2].mu.Unlock()
-		return slices.Contains(g.lists[2].received, "1:hello")
+		g.machines[2].mu.Lock()
+		defer g.machines[2].mu.Unlock()
+		return slices.Contains(g.machines[2].received, "1:hello")
 	})
-	if err := g.nodes[0].Send(9, nil); err == nil {
-		t.Error("a message to nobody was taken")
-	}
+	assert.Error(t, g.nodes[0].Send(9, nil), "Send to an unknown node")
 }
 
-// TestAppliedEntriesOutliveTheLeader: applied entries survive the end of the leader, and the machines of the other
-// nodes learn of it.
+// TestAppliedEntriesOutliveTheLeader checks that stopping the leader loses no applied entry, and that the other state
+// machines are notified.
 func TestAppliedEntriesOutliveTheLeader(t *testing.T) {
 	t.Parallel()
 	g := newGroup(t, 3, nil)
@@ -73,25 +74,24 @@ func TestAppliedEntriesOutliveTheLeader(t *testing.T) {
 			g.put(other, fmt.Sprint("item ", n))
 			n++
 		}
-		g.lists[other].mu.Lock()
-		before := g.lists[other].changes
-		g.lists[other].mu.Unlock()
+		g.machines[other].mu.Lock()
+		before := g.machines[other].changes
+		g.machines[other].mu.Unlock()
 		g.stop(lead)
-		g.wait("word of it", func() bool {
-			g.lists[other].mu.Lock()
-			defer g.lists[other].mu.Unlock()
-			return g.lists[other].changes > before
+		g.wait("the state machine is notified", func() bool {
+			g.machines[other].mu.Lock()
+			defer g.machines[other].mu.Unlock()
+			return g.machines[other].changes > before
 		})
 		g.leader()
 		g.put(other, fmt.Sprint("item ", n))
 		n++
 		g.restart(lead)
-		g.same(n)
+		g.waitForEntries(n)
 	}
 }
 
-func TestRestartOfAll(t *testing.T) {
-	testkind.Slow(t)
+func TestEntriesSurviveRestartOfAllNodes(t *testing.T) {
 	t.Parallel()
 	for _, size := range []int{1, 3} {
 		g := newGroup(t, size, func(c *consensus.Config) { c.SnapshotCount = 50 })
@@ -107,15 +107,13 @@ func TestRestartOfAll(t *testing.T) {
 				g.restart(i)
 			}
 			g.leader()
-			g.same(130)
+			g.waitForEntries(130)
 		}
-		if g.lists[0].restored == 0 {
-			t.Error("no snapshot was used")
-		}
+		assert.NotZero(t, g.machines[0].restored, "snapshots restored at startup")
 	}
 }
 
-// TestLaggingFollower: a follower that needs entries which are not in the log any more gets a snapshot.
+// TestLaggingFollower checks that a follower receives a snapshot if the leader no longer has the entries that it needs.
 func TestLaggingFollower(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
@@ -127,20 +125,18 @@ func TestLaggingFollower(t *testing.T) {
 		g.put(other, fmt.Sprint(k))
 	}
 	g.restart(lag)
-	g.same(500)
-	if g.lists[lag].restored == 0 {
-		t.Error("no snapshot was sent")
-	}
+	g.waitForEntries(500)
+	assert.NotZero(t, g.machines[lag].restored, "snapshots restored by the lagging follower")
 	g.put(lag, "more")
-	g.same(501)
-	g.stop(lag) // its log begins with what the leader sent
+	g.waitForEntries(501)
+	g.stop(lag) // the follower must be able to restart from the received snapshot
 	g.restart(lag)
 	g.put(lag, "again")
-	g.same(502)
+	g.waitForEntries(502)
 }
 
-// TestIdleLogShrinks: the log in memory shrinks when no entries are added. A follower that missed only the last
-// ones still gets them from the log.
+// TestIdleLogShrinks checks that an idle node trims its in-memory log but keeps the newest entries for slightly lagging
+// followers.
 func TestIdleLogShrinks(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
@@ -151,17 +147,14 @@ func TestIdleLogShrinks(t *testing.T) {
 		g.put(from, fmt.Sprint(k)+strings.Repeat(" ", size))
 	}
 	for i, n := range g.nodes {
-		g.wait("a small log", func() bool { return n.LogBytes() < 2<<20 })
-		if n.LogBytes() < size {
-			t.Errorf("node %d keeps %d bytes", i+1, n.LogBytes())
-		}
+		g.wait("the in-memory log is below 2 MiB", func() bool { return n.LogBytes() < 2<<20 })
+		assert.GreaterOrEqual(t, n.LogBytes(), size, "log bytes kept by node %d", i+1)
 	}
 	g.put(from, "more")
-	g.same(many + 1)
+	g.waitForEntries(many + 1)
 }
 
-// TestSnapshotsCostWithTheLog: the size of all snapshots together is at most a few times that of the log.
-func TestSnapshotsCostWithTheLog(t *testing.T) {
+func TestSnapshotWritesAreProportionalToLogSize(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	const limit, size, count = 16 << 10, 4 << 10, 500
@@ -172,12 +165,13 @@ func TestSnapshotsCostWithTheLog(t *testing.T) {
 	}
 	g.stop(0) // waits for a snapshot that is being written
 	logged := size * count
-	if w := g.lists[0].written; w < logged/4 || w > 4*logged {
-		t.Errorf("%d bytes were logged, and %d written as snapshots", logged, w)
-	}
+	w := g.machines[0].written
+	assert.GreaterOrEqual(t, w, logged/4, "total snapshot bytes for a log of %d bytes", logged)
+	assert.LessOrEqual(t, w, 4*logged, "total snapshot bytes for a log of %d bytes", logged)
 }
 
-// TestSnapshotThatCouldNotBeSentIsSentLater: a restarted follower may reach its leader before the leader reaches it.
+// A restarted follower may connect to the leader before the leader can connect back. The leader must send the snapshot
+// once it can.
 func TestSnapshotThatCouldNotBeSentIsSentLater(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
@@ -189,54 +183,45 @@ func TestSnapshotThatCouldNotBeSentIsSentLater(t *testing.T) {
 			items++
 		}
 	}
-	// A leader ignores a follower of an earlier term until it reaches it. So after an election the scene begins anew.
+	// The leader ignores a follower from an earlier term until it has connected to that follower, so start over after
+	// an election.
 	for undisturbed := false; !undisturbed; {
 		lead := g.leader()
 		leader, late := g.nodes[lead], (lead+1)%3
 		began := leader.Status()
-		isOver := func() bool { now := leader.Status(); return now.Leader != began.ID || now.Term != began.Term }
+		leaderChanged := func() bool { now := leader.Status(); return now.Leader != began.ID || now.Term != began.Term }
 		put(lead, 1)
-		g.same(items) // now the follower has the term on disk
+		g.waitForEntries(items) // now the follower has the term on disk
 		g.stop(late)
 		put(lead, 300)
 		callLeader := func() {
 			before := leader.Ticks()
-			if err := g.start(late, wiretest.Listen(t), "secret"); err != nil { // the leader does not know this port
-				t.Fatal(err)
-			}
-			g.wait("the leader to hear the follower", func() bool { return leader.LastHeard(uint64(late+1)) > before })
+			require.NoError(t, g.start(late, testport.Listen(t), "secret")) // the leader does not know this port
+			g.wait("the leader receives a frame from the follower", func() bool { return leader.LastHeard(uint64(late+1)) > before })
 			g.stop(late)
 		}
-		g.wait("a snapshot for the follower", func() bool { callLeader(); return leader.HasSnapshotForAFollower() || isOver() })
+		g.wait("the leader has a snapshot for the follower", func() bool { callLeader(); return leader.HasSnapshotForAFollower() || leaderChanged() })
 		callLeader()
-		undisturbed = !isOver()
+		undisturbed = !leaderChanged()
 		g.restart(late)
-		g.same(items)
+		g.waitForEntries(items)
 	}
 }
 
-// TestDamagedSnapshot: if the last snapshot is damaged, the node starts from the one before it. If both are, it
-// refuses to start.
+// TestDamagedSnapshot checks that a node falls back to the previous snapshot if the newest is corrupt, and fails to
+// start if all are corrupt.
 func TestDamagedSnapshot(t *testing.T) {
 	t.Parallel()
 	g := newGroup(t, 1, func(c *consensus.Config) { c.SnapshotCount = 10 })
 	g.leader()
 	files := func() []string {
-		names, err := filepath.Glob(filepath.Join(g.dirs[0], "snap", "*.snap"))
-		if err != nil {
-			t.Fatal(err)
-		}
+		names := must.Get(filepath.Glob(filepath.Join(g.dirs[0], "snap", "*.snap")))(t)
 		return names
 	}
-	spoil := func(file string) {
-		data, err := os.ReadFile(file)
-		if err != nil {
-			t.Fatal(err)
-		}
+	corrupt := func(file string) {
+		data := must.Get(os.ReadFile(file))(t)
 		data[len(data)-1]++
-		if err := os.WriteFile(file, data, 0o600); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, os.WriteFile(file, data, 0o600))
 	}
 	put := 0
 	for ; put < 200 || len(files()) < 2; put++ {
@@ -244,59 +229,50 @@ func TestDamagedSnapshot(t *testing.T) {
 	}
 	g.stop(0)
 	names := files()
-	if len(names) > 3 {
-		t.Errorf("old snapshots stay: %v", names)
-	}
-	spoil(names[len(names)-1])
+	assert.LessOrEqual(t, len(names), 3, "number of retained snapshots in %v", names)
+	corrupt(names[len(names)-1])
 	g.restart(0)
 	g.leader()
-	g.same(put)
+	g.waitForEntries(put)
 	g.stop(0)
-	names = files() // the newest may have no mark yet, and does not count then
+	names = files() // the newest file is ignored if the log does not refer to it yet
 	for _, name := range names {
-		spoil(name)
+		corrupt(name)
 	}
-	if err := g.start(0, g.listen(0), "secret"); err == nil || (!strings.Contains(err.Error(), names[0]+" is damaged") && !strings.Contains(err.Error(), names[1]+" is damaged")) {
-		t.Errorf("without a snapshot: %v", err)
-	}
+	err := g.start(0, g.listen(0), "secret")
+	require.Error(t, err, "start without an intact snapshot")
+	assert.Regexp(t, "("+regexp.QuoteMeta(names[0])+"|"+regexp.QuoteMeta(names[1])+") is damaged", err.Error(), "start without an intact snapshot")
 }
 
-func TestTornTail(t *testing.T) {
+func TestNodeRecoversFromTornLastRecord(t *testing.T) {
 	t.Parallel()
 	g := newGroup(t, 1, nil)
 	g.leader()
 	g.put(0, "kept")
 	g.stop(0)
 	file := lastSegment(t, g.dirs[0])
-	data, err := os.ReadFile(file)
-	if err != nil {
-		t.Fatal(err)
-	}
+	data := must.Get(os.ReadFile(file))(t)
 	end := len(data)
 	for end > 0 && data[end-1] == 0 {
 		end--
 	}
-	if err := os.Truncate(file, int64(end-3)); err != nil { // in the last record
-		t.Fatal(err)
-	}
+	require.NoError(t, os.Truncate(file, int64(end-3))) // cut into the last record
 	g.restart(0)
 	g.leader()
 	g.put(0, "after")
-	if have := g.lists[0].have(); have[len(have)-1] != "after" {
-		t.Errorf("%v", have)
-	}
+	have := g.machines[0].applied()
+	assert.Equal(t, "after", have[len(have)-1], "last applied entry")
 }
 
 func lastSegment(t *testing.T, dir string) string {
 	t.Helper()
 	names, err := filepath.Glob(filepath.Join(dir, "wal", "*.log"))
-	if err != nil || len(names) == 0 {
-		t.Fatalf("no log: %v", err)
-	}
+	require.NoError(t, err, "log segments in %s", dir)
+	require.NotEmpty(t, names, "log segments in %s", dir)
 	return names[len(names)-1]
 }
 
-func TestDamagedMiddleIsRefused(t *testing.T) {
+func TestStartRejectsCorruptLog(t *testing.T) {
 	t.Parallel()
 	g := newGroup(t, 1, nil)
 	g.leader()
@@ -305,46 +281,34 @@ func TestDamagedMiddleIsRefused(t *testing.T) {
 	}
 	g.stop(0)
 	file := lastSegment(t, g.dirs[0])
-	data, err := os.ReadFile(file)
-	if err != nil {
-		t.Fatal(err)
-	}
+	data := must.Get(os.ReadFile(file))(t)
 	at := strings.Index(string(data), "a long enough item 20")
 	data[at] ^= 0xff
-	if err := os.WriteFile(file, data, 0o600); err != nil {
-		t.Fatal(err)
-	}
-	if err := g.start(0, g.listen(0), "secret"); err == nil || !strings.Contains(err.Error(), file+" is damaged at offset ") {
-		t.Errorf("a damaged log: %v", err)
-	}
+	require.NoError(t, os.WriteFile(file, data, 0o600))
+	err := g.start(0, g.listen(0), "secret")
+	assert.ErrorContains(t, err, file+" is damaged at offset ", "start with a corrupt log")
 }
 
-func TestOtherFormatIsRefused(t *testing.T) {
+func TestStartRejectsUnknownDataFormat(t *testing.T) {
 	t.Parallel()
 	g := newGroup(t, 1, nil)
 	g.stop(0)
 	file := filepath.Join(g.dirs[0], "VERSION")
-	if err := os.WriteFile(file, []byte("zooctl data 9\n"), 0o600); err != nil {
-		t.Fatal(err)
-	}
-	if err := g.start(0, g.listen(0), "secret"); err == nil || !strings.Contains(err.Error(), file) || !strings.Contains(err.Error(), "zooctl data 9") {
-		t.Errorf("another format: %v", err)
-	}
-	if err := os.Remove(file); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.WriteFile(file, []byte("zooctl data 9\n"), 0o600))
+	err := g.start(0, g.listen(0), "secret")
+	require.Error(t, err, "start with an unknown data format")
+	assert.ErrorContains(t, err, file, "start with an unknown data format")
+	assert.ErrorContains(t, err, "zooctl data 9", "start with an unknown data format")
+	require.NoError(t, os.Remove(file))
 	l, err := net.Listen("tcp", g.addrs[0])
-	if err != nil {
-		t.Fatalf("a node that has not started keeps its port: %v", err)
-	}
-	if err := g.start(0, l, "secret"); err == nil || !strings.Contains(err.Error(), file) {
-		t.Errorf("no format: %v", err)
-	}
+	require.NoError(t, err, "a failed start must release the port")
+	err = g.start(0, l, "secret")
+	assert.ErrorContains(t, err, file, "start without a VERSION file")
 }
 
-// TestSlowDiskElects: no node starts another election while the votes of the last one are being written. Otherwise
-// there would be a hundred terms.
-func TestSlowDiskElects(t *testing.T) {
+// A node must not start another election while the votes of the previous one are being written to disk. Otherwise the
+// term would climb to about 100.
+func TestSlowDiskDoesNotCauseRepeatedElections(t *testing.T) {
 	t.Parallel()
 	slow := func(*os.File) error {
 		time.Sleep(20 * time.Millisecond)
@@ -359,74 +323,61 @@ func TestSlowDiskElects(t *testing.T) {
 			lead = g.leader()
 		}
 		term := g.nodes[lead].Status().Term
-		if t.Logf("%d nodes: term %d", n, term); term > 40 {
-			t.Errorf("%d nodes came to term %d", n, term)
-		}
+		assert.LessOrEqual(t, term, uint64(40), "term in a cluster of %d", n)
 	}
 }
 
-// TestFormatBeforeIsTakenOver: data of the previous format is kept, and then has the present one.
-func TestFormatBeforeIsTakenOver(t *testing.T) {
+func TestPreviousDataFormatIsUpgraded(t *testing.T) {
 	t.Parallel()
 	g := newGroup(t, 1, nil)
 	g.put(0, "before")
 	g.stop(0)
 	file := filepath.Join(g.dirs[0], "VERSION")
-	if err := os.WriteFile(file, []byte("zooctl data 4\n"), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.WriteFile(file, []byte("zooctl data 4\n"), 0o600))
 	g.restart(0)
 	g.put(0, "after")
-	g.same(2)
-	if now, err := os.ReadFile(file); err != nil || string(now) != "zooctl data 5\n" {
-		t.Errorf("%q, %v", now, err)
-	}
+	g.waitForEntries(2)
+	now, err := os.ReadFile(file)
+	require.NoError(t, err, "VERSION file after the upgrade")
+	assert.Equal(t, "zooctl data 5\n", string(now), "VERSION file after the upgrade")
 }
 
-// TestPeersWithoutTheSecretAreShutOut: a peer without the secret, or with another protocol, is refused, and the
-// ensemble goes on.
-func TestPeersWithoutTheSecretAreShutOut(t *testing.T) {
+// TestPeersWithoutSecretAreRejected checks that connections with the wrong secret or protocol are rejected without
+// disrupting the cluster.
+func TestPeersWithoutSecretAreRejected(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	g := newGroup(t, 3, nil)
 	lead := g.leader()
 	g.stop((lead + 1) % 3)
-	if err := g.start((lead+1)%3, g.listen((lead+1)%3), "guessed"); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, g.start((lead+1)%3, g.listen((lead+1)%3), "guessed"))
 	for name, b := range map[string]string{
 		"http":    "GET / HTTP/1.1\r\nHost: x\r\n\r\n" + strings.Repeat("x", 100),
 		"garbage": strings.Repeat("\xff", 200),
 		"replay":  "zooctl2\n\x00\x00\x00\x00\x00\x00\x00\x02\x00\x00\x00\x00\x00\x00\x00\x01" + strings.Repeat("c", 100),
 	} {
-		nc, err := net.Dial("tcp", g.peers[lead].Addr)
+		nc := must.Get(net.Dial("tcp", g.peers[lead].Addr))(t)
+		_ = nc.SetDeadline(time.Now().Add(testwait.Timeout))
+		must.Get(io.WriteString(nc, b))(t)
+		_, err := io.ReadAll(nc)
 		if err != nil {
-			t.Fatal(err)
-		}
-		_ = nc.SetDeadline(time.Now().Add(patience))
-		if _, err := io.WriteString(nc, b); err != nil {
-			t.Fatal(err)
-		}
-		if _, err := io.ReadAll(nc); err != nil && !strings.Contains(err.Error(), "reset") {
-			t.Errorf("%s: the connection was not ended: %v", name, err)
+			assert.ErrorContains(t, err, "reset", "the node must close or reset the connection (%s)", name)
 		}
 		nc.Close()
 	}
 	g.put((lead+2)%3, "still here")
-	if st := g.nodes[(lead+1)%3].Status(); st.Leader != 0 {
-		t.Errorf("a server with another secret follows %d", st.Leader)
-	}
+	assert.Zero(t, g.nodes[(lead+1)%3].Status().Leader, "leader of the node with the wrong secret")
 }
 
 func BenchmarkOneAtATime(b *testing.B) { bench(b, 1) }
 func Benchmark256AtATime(b *testing.B) { bench(b, 256) }
 
-// bench measures the time from a proposal to its application, on a follower.
+// bench measures how long a follower takes to propose and apply an entry.
 func bench(b *testing.B, inFlight int) {
 	g := newGroup(b, 3, nil)
 	lead := g.leader()
 	n := g.nodes[(lead+1)%3]
-	l := g.lists[(lead+1)%3]
+	l := g.machines[(lead+1)%3]
 	b.ResetTimer()
 	for done := 0; done < b.N; {
 		k := min(inFlight, b.N-done)
@@ -448,8 +399,8 @@ func bench(b *testing.B, inFlight int) {
 	}
 }
 
-// TestFollowerCatchesUpBeforeTheNextHeartbeat: a follower that is connected again gets the missing entries at
-// once.
+// The tick lasts an hour, so this test passes only if the leader sends the missing entries as soon as the follower
+// reconnects.
 func TestFollowerCatchesUpBeforeTheNextHeartbeat(t *testing.T) {
 	g := newGroup(t, 3, func(c *consensus.Config) { c.Tick = time.Hour })
 	lead := g.leader()
@@ -458,5 +409,5 @@ func TestFollowerCatchesUpBeforeTheNextHeartbeat(t *testing.T) {
 	g.stop(back)
 	g.put(lead, "meanwhile")
 	g.restart(back)
-	g.same(2)
+	g.waitForEntries(2)
 }

@@ -1,93 +1,87 @@
 package consensus_test
 
 import (
-	"errors"
 	"fmt"
 	"slices"
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/localcluster/server/consensus"
 )
 
-// TestLeadershipGoesWhereItIsSent: any node can transfer leadership to a given one, and no applied entry is lost.
-func TestLeadershipGoesWhereItIsSent(t *testing.T) {
+// TestTransferLeaderToChosenNode checks that any node can request a transfer, and that no applied entry is lost.
+func TestTransferLeaderToChosenNode(t *testing.T) {
 	t.Parallel()
-	g := newGroup(t, 3, nil)
+	g := newGroup(t, 3, withLongTick)
 	n := 0
-	for _, ask := range []int{0, 1, 2} {
+	for _, requester := range []int{0, 1, 2} {
 		lead := g.leader()
 		for _, to := range []int{(lead + 1) % 3, lead} {
-			g.put(ask, fmt.Sprint(n))
+			g.put(requester, fmt.Sprint(n))
 			n++
-			if err := g.nodes[ask].TransferLeader(t.Context(), uint64(to+1)); err != nil {
-				t.Fatalf("%d asks for %d: %v", ask+1, to+1, err)
-			}
-			if now := g.leader(); now != to {
-				t.Errorf("%d leads, not %d", now+1, to+1)
-			}
+			err := g.nodes[requester].TransferLeader(t.Context(), uint64(to+1))
+			require.NoError(t, err, "node %d requests a transfer to node %d", requester+1, to+1)
+			assert.Equal(t, to, g.leader(), "index of the leader after the transfer")
 		}
 	}
 	g.put(0, "after")
-	g.same(n + 1)
+	g.waitForEntries(n + 1)
 }
 
-// TestTransferToNobody: if the chosen server cannot lead, the leader stays.
-func TestTransferToNobody(t *testing.T) {
+// TestTransferToUnavailableNodeFails checks that the leader stays in place if the chosen node is stopped or unknown.
+func TestTransferToUnavailableNodeFails(t *testing.T) {
 	t.Parallel()
 	g := newGroup(t, 3, nil)
 	lead := g.leader()
 	gone, other := (lead+1)%3, (lead+2)%3
 	g.stop(gone)
 	for _, to := range []int{gone + 1, 7} {
-		if err := g.nodes[other].TransferLeader(t.Context(), uint64(to)); !errors.Is(err, consensus.ErrTransfer) {
-			t.Errorf("to %d: %v", to, err)
-		}
+		assert.ErrorIs(t, g.nodes[other].TransferLeader(t.Context(), uint64(to)), consensus.ErrTransfer, "TransferLeader(%d)", to)
 	}
 	g.put(other, "goes on")
-	if st := g.nodes[lead].Status(); st.Leader != uint64(lead+1) {
-		t.Errorf("%+v", st)
-	}
+	assert.Equal(t, uint64(lead+1), g.nodes[lead].Status().Leader, "leader after the failed transfers")
 }
 
-// TestTransferDuringChange: a change of votes has a first and a last entry. A leader that applies the first during
-// a transfer still proposes the last.
-func TestTransferDuringChange(t *testing.T) {
+// Joint consensus changes the voters with two log entries. A leader that applies the first entry during a leadership
+// transfer must still propose the second.
+func TestLeaderTransferDuringMembershipChange(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	g := newGroup(t, 3, nil)
 	g.join()
 	for round := range 20 {
-		want := g.all(1, 2, 3, -4)
+		want := g.peersByID(1, 2, 3, -4)
 		if round%2 == 0 {
-			want = g.all(1, 2, -3, 4)
+			want = g.peersByID(1, 2, -3, 4)
 		}
-		g.aim(want)
+		g.setTarget(want)
 		for end := time.Now().Add(time.Duration(round) * 5 * time.Millisecond); time.Now().Before(end); {
-			_ = g.nodes[0].TransferLeader(t.Context(), uint64(round%2+1)) // that is not what this is about
+			_ = g.nodes[0].TransferLeader(t.Context(), uint64(round%2+1)) // the transfer does not have to succeed
 		}
-		g.wait(fmt.Sprint("the change of round ", round), func() bool {
+		g.wait(fmt.Sprint("all nodes have the membership of round ", round), func() bool {
 			return !slices.ContainsFunc(g.nodes, func(n *consensus.Node) bool { return !slices.Equal(n.Members(), want) })
 		})
 	}
 }
 
-// TestStoppingLeaderHandsOver: a leader that stops first transfers leadership.
-func TestStoppingLeaderHandsOver(t *testing.T) {
+func TestHandOverElectsNewLeaderInNextTerm(t *testing.T) {
 	t.Parallel()
-	g := newGroup(t, 3, nil)
+	g := newGroup(t, 3, withLongTick)
 	lead := g.leader()
 	other := (lead + 1) % 3
 	g.put(other, "before")
 	term := g.nodes[other].Status().Term
 	g.nodes[lead].HandOver()
-	g.wait("the other leader to be known", func() bool { // HandOver waits no longer than an election would
+	g.wait("the old leader knows its successor", func() bool { // HandOver can return before the election finishes
 		st := g.nodes[lead].Status()
 		return st.Leader != uint64(lead+1) && st.Leader != 0
 	})
-	if st := g.nodes[lead].Status(); st.Term != term+1 {
-		t.Errorf("after handing over in term %d: %+v", term, st)
-	}
+	assert.Equal(t, term+1, g.nodes[lead].Status().Term, "term after HandOver")
 	g.stop(lead)
 	g.put(other, "after")
-	g.same(2)
+	g.waitForEntries(2)
 }

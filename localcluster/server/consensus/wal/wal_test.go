@@ -11,13 +11,17 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/localcluster/server/consensus/wal"
 )
 
 const head = "head"
 
-// open opens the log in dir and returns its records, heads of segments left out.
+// open opens the log in dir and returns its records, except for the head record of each segment.
 func open(t testing.TB, dir string, segment int64) (*wal.Log, []string, error) {
 	t.Helper()
 	var have []string
@@ -33,92 +37,70 @@ func open(t testing.TB, dir string, segment int64) (*wal.Log, []string, error) {
 	return l, have, err
 }
 
-// fill makes a log of n records of various lengths, and returns them.
+// fill creates a log with n records of various lengths, tagged 1 to n, and returns the records.
 func fill(t testing.TB, dir string, segment int64, n int) []string {
 	t.Helper()
 	l, _, err := open(t, dir, segment)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	var all []string
 	for i := range n {
 		all = append(all, fmt.Sprintf("record %d %s", i, strings.Repeat("x", i*7%40)))
-		if err := l.Append([]byte(all[i]), uint64(i+1)); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, l.Append([]byte(all[i]), uint64(i+1)))
 	}
-	if err := l.Close(); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, l.Close())
 	return all
 }
 
 func segments(t testing.TB, dir string) []string {
 	t.Helper()
 	names, err := filepath.Glob(filepath.Join(dir, "*.log"))
-	if err != nil || len(names) == 0 {
-		t.Fatal(names, err)
-	}
+	require.NoError(t, err, "segment files in %s", dir)
+	require.NotEmpty(t, names, "segment files in %s", dir)
 	return names
 }
 
 func read(t testing.TB, file string) []byte {
 	t.Helper()
-	b, err := os.ReadFile(file)
-	if err != nil {
-		t.Fatal(err)
-	}
+	b := must.Get(os.ReadFile(file))(t)
 	return b
 }
 
 func write(t testing.TB, file string, b []byte) {
 	t.Helper()
-	if err := os.WriteFile(file, b, 0o600); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.WriteFile(file, b, 0o600))
 }
 
 func TestReopen(t *testing.T) {
 	dir := t.TempDir()
 	want := fill(t, dir, 512, 100)
-	if n := len(segments(t, dir)); n < 10 {
-		t.Errorf("%d segments", n)
-	}
+	assert.GreaterOrEqual(t, len(segments(t, dir)), 10, "number of segments")
 	for i := range 3 {
 		l, have, err := open(t, dir, 512)
-		if err != nil || !slices.Equal(have, want) {
-			t.Fatalf("%d of %d records came back, %v", len(have), len(want), err)
-		}
+		require.NoError(t, err, "records after reopening the log")
+		require.Equal(t, want, have, "records after reopening the log")
 		want = append(want, fmt.Sprint("later ", i))
-		if err := l.Append([]byte(want[len(want)-1]), 101); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, l.Append([]byte(want[len(want)-1]), 101))
 		_ = l.Close()
 	}
 }
 
-// TestLongRecordHasALongerSegment: a record that is longer than a segment gets a longer one.
-func TestLongRecordHasALongerSegment(t *testing.T) {
+func TestRecordLargerThanSegment(t *testing.T) {
 	dir := t.TempDir()
 	l, _, err := open(t, dir, 512)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	want := []string{strings.Repeat("a", 5000), "b", strings.Repeat("c", 2<<20)}
 	for _, s := range want {
-		if err := l.Append([]byte(s), 1); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, l.Append([]byte(s), 1))
 	}
 	_ = l.Close()
-	if _, have, err := open(t, dir, 512); err != nil || !slices.Equal(have, want) {
-		t.Errorf("%d records, %v", len(have), err)
-	}
+	_, have, err := open(t, dir, 512)
+	require.NoError(t, err, "records after reopening the log")
+	assert.Equal(t, want, have, "records after reopening the log")
 }
 
-// TestTornTail leaves every possible part of the last record, followed by zeros, garbage or nothing, as a crash
-// can. All earlier records are there, and the log can be continued.
-func TestTornTail(t *testing.T) {
+// TestOpenRecoversFromTornLastRecord simulates a crash at each byte of the last record, followed by zeros, garbage or
+// the end of the file. All earlier records must survive, and the log must accept new ones.
+func TestOpenRecoversFromTornLastRecord(t *testing.T) {
 	master := t.TempDir()
 	want := fill(t, master, 4096, 12)
 	file := segments(t, master)[0]
@@ -141,31 +123,27 @@ func TestTornTail(t *testing.T) {
 			dir := t.TempDir()
 			write(t, filepath.Join(dir, filepath.Base(file)), b)
 			l, have, err := open(t, dir, 4096)
-			if err != nil || !slices.Equal(have, want[:11]) {
-				t.Fatalf("cut at %d, %s behind it: %d records, %v", cut, rest, len(have), err)
-			}
-			if err := l.Append([]byte("next"), 99); err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err, "open a log torn at byte %d (%s)", cut, rest)
+			require.Equal(t, want[:11], have, "open a log torn at byte %d (%s)", cut, rest)
+			require.NoError(t, l.Append([]byte("next"), 99))
 			_ = l.Close()
-			if l, have, err = open(t, dir, 4096); err != nil || len(have) != 12 || have[11] != "next" {
-				t.Fatalf("cut at %d, %s behind it, then one more: %d records, %v", cut, rest, len(have), err)
-			}
+			l, have, err = open(t, dir, 4096)
+			require.NoError(t, err, "reopen a log torn at byte %d (%s) after an append", cut, rest)
+			require.Len(t, have, 12, "reopen a log torn at byte %d (%s) after an append", cut, rest)
+			require.Equal(t, "next", have[11], "reopen a log torn at byte %d (%s) after an append", cut, rest)
 			_ = l.Close()
 		}
 	}
 }
 
-// TestDamageIsRefusedByFileAndOffset flips a bit in each byte of the acknowledged records except the last. Each
-// time the log is refused, with the file and an offset at or before the damage.
-func TestDamageIsRefusedByFileAndOffset(t *testing.T) {
+// TestCorruptionIsReportedWithFileAndOffset flips a bit in each byte before the last record. Open must fail and report
+// an offset at or before the corruption.
+func TestCorruptionIsReportedWithFileAndOffset(t *testing.T) {
 	testkind.Slow(t)
 	master := t.TempDir()
 	want := fill(t, master, 512, 20)
 	names := segments(t, master)
-	if len(names) < 3 {
-		t.Fatal(names)
-	}
+	require.GreaterOrEqual(t, len(names), 3, "number of segments")
 	for i, name := range names {
 		whole := read(t, name)
 		end := len(bytes.TrimRight(whole, "\x00"))
@@ -174,9 +152,7 @@ func TestDamageIsRefusedByFileAndOffset(t *testing.T) {
 		}
 		for at := range end {
 			dir := t.TempDir()
-			if err := os.CopyFS(dir, os.DirFS(master)); err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, os.CopyFS(dir, os.DirFS(master)))
 			b := slices.Clone(whole)
 			b[at] ^= 1 << (at % 8)
 			write(t, filepath.Join(dir, filepath.Base(name)), b)
@@ -185,18 +161,18 @@ func TestDamageIsRefusedByFileAndOffset(t *testing.T) {
 			switch {
 			case err == nil && at >= end-8 && slices.Equal(have, want):
 				// padding is never read
-			case err == nil && padding(whole, at, want):
+			case err == nil && isPadding(whole, at, want):
 			case !ok:
-				t.Fatalf("%s, byte %d of %d: %d records, %v", filepath.Base(name), at, end, len(have), err)
+				t.Fatalf("%s, corrupt byte %d of %d: got %d records and the error %v, want a DamagedError", filepath.Base(name), at, end, len(have), err)
 			case bad.Offset > int64(at):
-				t.Fatalf("%s, byte %d: said to be at %d", filepath.Base(name), at, bad.Offset)
+				t.Fatalf("%s, corrupt byte %d: got the offset %d, want one at or before that byte", filepath.Base(name), at, bad.Offset)
 			}
 		}
 	}
 }
 
-// padding reports whether a byte belongs to no record, since lengths are rounded up to eight.
-func padding(seg []byte, at int, records []string) bool {
+// isPadding reports whether the byte at the given offset only pads a record to a multiple of eight bytes.
+func isPadding(seg []byte, at int, records []string) bool {
 	for _, r := range append([]string{head}, records...) {
 		if i := bytes.Index(seg, []byte(r)); i >= 0 && at >= i+len(r) && at < (i+len(r)+7)&^7 {
 			return true
@@ -205,99 +181,99 @@ func padding(seg []byte, at int, records []string) bool {
 	return false
 }
 
-func TestSegments(t *testing.T) {
+func TestOpenRejectsInvalidSegments(t *testing.T) {
 	for name, c := range map[string]struct {
-		spoil func(t *testing.T, names []string)
-		want  string
+		corrupt func(t *testing.T, names []string)
+		want    string
 	}{
 		"missing in the middle": {func(t *testing.T, names []string) { os.Remove(names[1]) }, "segment 3 is out of sequence after segment 1"},
 		"renamed":               {func(t *testing.T, names []string) { os.Rename(names[1], names[0]) }, "the header identifies the file as segment 2"},
 		"empty":                 {func(t *testing.T, names []string) { write(t, names[0], nil) }, "the segment has no valid header"},
-		"of another log": {func(t *testing.T, names []string) {
+		"from another log": {func(t *testing.T, names []string) {
 			other := t.TempDir()
 			fill(t, other, 512, 30)
 			write(t, names[1], read(t, segments(t, other)[1]))
 		}, "the segment belongs to another log"},
-		"cut in the middle": {func(t *testing.T, names []string) { write(t, names[1], read(t, names[1])[:300]) }, "is corrupt"},
-		"of zeros behind its header": {func(t *testing.T, names []string) { b := read(t, names[2]); clear(b[40:]); write(t, names[2], b) },
+		"truncated": {func(t *testing.T, names []string) { write(t, names[1], read(t, names[1])[:300]) }, "is corrupt"},
+		"zeroed after the header": {func(t *testing.T, names []string) { b := read(t, names[2]); clear(b[40:]); write(t, names[2], b) },
 			"is corrupt"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			dir := t.TempDir()
 			fill(t, dir, 512, 30)
-			c.spoil(t, segments(t, dir))
+			c.corrupt(t, segments(t, dir))
 			_, _, err := open(t, dir, 512)
-			if _, ok := errors.AsType[*wal.DamagedError](err); !ok || !strings.Contains(err.Error(), c.want) {
-				t.Errorf("%v, want %q", err, c.want)
-			}
+			_, ok := errors.AsType[*wal.DamagedError](err)
+			require.True(t, ok, "Open: got %v, want a *wal.DamagedError", err)
+			assert.ErrorContains(t, err, c.want, "Open")
 		})
 	}
 }
 
-// TestCrashWhileCutting: an unfinished segment does not have its final name.
-func TestCrashWhileCutting(t *testing.T) {
+// A crash while a segment is being created leaves a partial file under a temporary name.
+func TestOpenIgnoresUnfinishedSegment(t *testing.T) {
 	dir := t.TempDir()
 	want := fill(t, dir, 512, 10)
 	write(t, filepath.Join(dir, "unfinished"), []byte("half a hea"))
-	if _, have, err := open(t, dir, 512); err != nil || !slices.Equal(have, want) {
-		t.Errorf("%d records, %v", len(have), err)
-	}
+	_, have, err := open(t, dir, 512)
+	require.NoError(t, err, "records after reopening the log")
+	assert.Equal(t, want, have, "records after reopening the log")
 }
 
 func TestDropBefore(t *testing.T) {
 	dir := t.TempDir()
 	want := fill(t, dir, 512, 100)
 	l, _, err := open(t, dir, 512)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := l.DropBefore(50); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
+	require.NoError(t, l.DropBefore(50))
 	_ = l.Close()
 	l, have, err := open(t, dir, 512)
-	if err != nil || !slices.Equal(have, want[100-len(have):]) || len(have) < 51 || len(have) > 70 {
-		t.Fatalf("%d records from 50 on, %v", len(have), err)
-	}
-	if err := l.DropBefore(1000); err != nil {
-		t.Fatal(err)
-	}
-	if n := len(segments(t, dir)); n != 1 {
-		t.Errorf("%d segments are left", n)
+	require.NoError(t, err, "records after DropBefore(50)")
+	require.Equal(t, want[100-len(have):], have, "records after DropBefore(50)")
+	require.GreaterOrEqual(t, len(have), 51, "records after DropBefore(50)")
+	require.LessOrEqual(t, len(have), 70, "records after DropBefore(50)")
+	require.NoError(t, l.DropBefore(1000))
+	assert.Equal(t, 1, len(segments(t, dir)), "number of segments after dropping all records")
+}
+
+// TestDropBeforeKeepsRecordWithGivenTag tries every tag, so that some fall on the last record of a segment.
+func TestDropBeforeKeepsRecordWithGivenTag(t *testing.T) {
+	dir := t.TempDir()
+	for i, record := range fill(t, dir, 256, 8) {
+		l, _, err := open(t, dir, 256)
+		require.NoError(t, err)
+		require.NoError(t, l.DropBefore(uint64(i+1)))
+		require.NoError(t, l.Close())
+		l, have, err := open(t, dir, 256)
+		require.NoError(t, err)
+		require.Contains(t, have, record, "records after DropBefore(%d)", i+1)
+		require.NoError(t, l.Close())
 	}
 }
 
-// TestNothingIsWrittenAfterAnError: after an error of the disk, nothing is written.
 func TestNothingIsWrittenAfterAnError(t *testing.T) {
 	dir := t.TempDir()
 	want := fill(t, dir, 512, 4)
 	l, _, err := open(t, dir, 512)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := l.Append(nil, 0); err == nil {
-		t.Error("an empty record was taken")
-	}
-	if err := l.Append([]byte("x"), 0); err == nil {
-		t.Error("a record was taken after an error")
-	}
+	require.NoError(t, err)
+	assert.Error(t, l.Append(nil, 0), "append an empty record")
+	assert.Error(t, l.Append([]byte("x"), 0), "append after a failed append")
 	_ = l.Close()
-	if _, have, err := open(t, dir, 512); err != nil || !slices.Equal(have, want) {
-		t.Errorf("%d records, %v", len(have), err)
-	}
+	_, have, err := open(t, dir, 512)
+	require.NoError(t, err, "records after reopening the log")
+	assert.Equal(t, want, have, "records after reopening the log")
 }
 
-func TestReplayRefuses(t *testing.T) {
+func TestOpenReturnsReplayError(t *testing.T) {
 	dir := t.TempDir()
 	fill(t, dir, 512, 4)
 	_, err := wal.Open(dir, wal.Options{}, func([]byte) error { return errors.New("not mine") })
-	if err == nil || !strings.Contains(err.Error(), segments(t, dir)[0]) || !strings.Contains(err.Error(), "not mine") {
-		t.Error(err)
-	}
+	require.Error(t, err, "Open with a failing replay function")
+	assert.ErrorContains(t, err, segments(t, dir)[0], "Open with a failing replay function")
+	assert.ErrorContains(t, err, "not mine", "Open with a failing replay function")
 }
 
-// FuzzOpen damages a segment at random. Open returns an error or the first of the written records, never anything
-// else.
+// FuzzOpen corrupts a segment at random. Open must either fail or return a prefix of the written records.
 func FuzzOpen(f *testing.F) {
 	master := f.TempDir()
 	want := fill(f, master, 1024, 10)
@@ -314,7 +290,7 @@ func FuzzOpen(f *testing.F) {
 			case 0:
 				b[i] = byte(r.Uint32())
 			case 1:
-				copy(b[i:], b[r.IntN(len(b)):]) // a record in another place
+				copy(b[i:], b[r.IntN(len(b)):]) // move records to the wrong offset
 			case 2:
 				clear(b[i:min(i+r.IntN(600), len(b))])
 			}
@@ -322,8 +298,8 @@ func FuzzOpen(f *testing.F) {
 		dir := t.TempDir()
 		write(t, filepath.Join(dir, filepath.Base(file)), b)
 		_, have, err := open(t, dir, 1024)
-		if err == nil && (len(have) > len(want) || !slices.Equal(have, want[:len(have)])) {
-			t.Errorf("%q came back", have)
+		if err == nil && len(have) > 0 {
+			assert.Equal(t, want[:min(len(have), len(want))], have, "records of a corrupt log")
 		}
 	})
 }
@@ -343,10 +319,7 @@ func BenchmarkAppend(b *testing.B) {
 
 func TestEmptyRecordIsRejected(t *testing.T) {
 	l, _, err := open(t, t.TempDir(), 0)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := l.Append(nil, 1); err == nil || !strings.Contains(err.Error(), "empty record") {
-		t.Errorf("got %v, want an error about an empty record", err)
-	}
+	require.NoError(t, err)
+	err = l.Append(nil, 1)
+	assert.ErrorContains(t, err, "empty record", "append an empty record")
 }
