@@ -9,28 +9,29 @@ import (
 	"sync"
 	"testing"
 	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 )
 
-// TestBuckets: every duration is in one bucket, buckets grow with it, and the middle
-// of one is no more than a 16th off.
+// TestBuckets checks that bucket indexes increase with the duration, and that a bucket's midpoint is within 1/16 of
+// each duration in it.
 func TestBuckets(t *testing.T) {
 	last := -1
 	for n := int64(1); n > 0 && n < 1<<61; n += max(n/97, 1) {
 		b := bucketIndex(n)
 		if b < last || b >= numBuckets {
-			t.Fatalf("%d is in bucket %d after %d", n, b, last)
+			t.Fatalf("bucketIndex(%d) = %d, want %d to %d", n, b, last, numBuckets-1)
 		}
 		last = b
 		if off := bucketMidpoint(b) - n; off*16 > n || -off*16 > n {
-			t.Fatalf("%d: the middle of its bucket is %d", n, bucketMidpoint(b))
+			t.Fatalf("bucket midpoint for %d = %d, want an error of at most 1/16", n, bucketMidpoint(b))
 		}
 	}
-	if b := bucketIndex(1<<63 - 1); b >= numBuckets {
-		t.Fatalf("the longest duration is in bucket %d of %d", b, numBuckets)
-	}
+	require.Less(t, bucketIndex(1<<63-1), numBuckets, "bucket of the longest duration")
 }
 
-// TestSummary compares a summary with what its values say themselves.
+// TestSummary compares a summary with statistics computed directly from the observed values.
 func TestSummary(t *testing.T) {
 	seed := rand.Uint64()
 	t.Logf("seed %d", seed)
@@ -47,30 +48,33 @@ func TestSummary(t *testing.T) {
 	wg.Wait()
 	slices.Sort(all)
 	d := s.Digest()
-	if d.Count != 5000 || d.Sum != sum || d.Min != all[0] || d.Max != all[4999] || d.Average() != sum/5000 {
-		t.Errorf("count %d, sum %v, min %v, max %v, average %v", d.Count, d.Sum, d.Min, d.Max, d.Average())
-	}
+	assert.Equal(t, int64(5000), d.Count, "digest: Count")
+	assert.Equal(t, sum, d.Sum, "digest: Sum")
+	assert.Equal(t, all[0], d.Min, "digest: Min")
+	assert.Equal(t, all[4999], d.Max, "digest: Max")
+	assert.Equal(t, sum/5000, d.Average(), "digest: Average")
 	for _, q := range []float64{0, 0.5, 0.9, 0.99, 0.999, 1} {
 		want := all[min(int(q*5000), 4999)]
-		if got, ok := d.Quantile(q); !ok || got < want-want/16-1 || got > want+want/16+1 {
-			t.Errorf("quantile %v: %v, want %v", q, got, want)
-		}
+		got, ok := d.Quantile(q)
+		require.True(t, ok, "Quantile(%v)", q)
+		assert.GreaterOrEqual(t, got, want-want/16-1, "Quantile(%v)", q)
+		assert.LessOrEqual(t, got, want+want/16+1, "Quantile(%v)", q)
 	}
 	sumOfBoth := (&Summary{}).Digest()
 	sumOfBoth.Merge(d)
 	sumOfBoth.Merge(d)
-	if sumOfBoth.Count != 10000 || sumOfBoth.Min != d.Min || sumOfBoth.Sum != 2*d.Sum {
-		t.Errorf("merged: %d values from %v, %v in all", sumOfBoth.Count, sumOfBoth.Min, sumOfBoth.Sum)
-	}
+	assert.Equal(t, int64(10000), sumOfBoth.Count, "merged digest: Count")
+	assert.Equal(t, d.Min, sumOfBoth.Min, "merged digest: Min")
+	assert.Equal(t, 2*d.Sum, sumOfBoth.Sum, "merged digest: Sum")
 	s.Reset()
 	d = s.Digest()
-	if _, ok := d.Quantile(0.5); ok || d.Count != 0 || d.Sum+d.Min+d.Max+d.Average() != 0 {
-		t.Errorf("after a reset: %+v", d)
-	}
+	_, ok := d.Quantile(0.5)
+	assert.False(t, ok, "digest after Reset")
+	assert.Zero(t, d.Count, "digest after Reset: Count")
+	assert.Zero(t, d.Sum+d.Min+d.Max+d.Average(), "digest after Reset")
 }
 
-// TestPrometheusGetsTypesAndValues: the text that Prometheus gets.
-func TestPrometheusGetsTypesAndValues(t *testing.T) {
+func TestRegistryWritesPrometheusFormat(t *testing.T) {
 	var s Summary
 	n := 0.0
 	r := NewRegistry(func() []Sample {
@@ -91,9 +95,8 @@ func TestPrometheusGetsTypesAndValues(t *testing.T) {
 		want := fmt.Sprintf("# TYPE znode_count gauge\nznode_count %d\n# TYPE readlatency summary\nreadlatency{quantile=\"0.5\"} 2\nreadlatency{quantile=\"0.9\"} 2\nreadlatency{quantile=\"0.99\"} 2\n"+
 			"readlatency_count 1\nreadlatency_sum 2\n# TYPE fsynctime summary\nfsynctime{quantile=\"0.5\"} NaN\nfsynctime_count 0\nfsynctime_sum 0\n# TYPE commit_count counter\ncommit_count 3\n"+
 			"# TYPE quota gauge\nquota{key=\"a\"} 1000000000\nquota{key=\"b\"} -1\n", i)
-		if !strings.HasPrefix(b.String(), want) || !strings.Contains(b.String(), "\ngo_goroutines ") {
-			t.Errorf("written:\n%s\nwant\n%s", b.String(), want)
-		}
+		assert.True(t, strings.HasPrefix(b.String(), want), "Prometheus output: got %q, want the prefix %q", b.String(), want)
+		assert.Contains(t, b.String(), "\ngo_goroutines ", "Prometheus output")
 	}
 }
 

@@ -6,6 +6,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/zooctl/zooctl/localcluster/server/session"
 )
 
@@ -17,18 +19,18 @@ func TestExpiry(t *testing.T) {
 	c.Add(2, 4*time.Second, t0)
 	c.Add(3, 9*time.Second, t0)
 	c.Touch(1, at(3))
-	c.Touch(99, at(3)) // unknown
+	c.Touch(99, at(3)) // an unknown session is ignored
 	expect := func(s int, want ...int64) {
 		t.Helper()
 		got := c.Expired(at(s))
 		slices.Sort(got)
 		if !slices.Equal(got, want) {
-			t.Errorf("after %d s: %v, want %v", s, got, want)
+			t.Errorf("Expired after %d s = %v, want %v", s, got, want)
 		}
 	}
 	expect(3)
 	expect(4, 2)
-	expect(5) // each once
+	expect(5) // each expiry is reported only once
 	c.Touch(2, at(5))
 	expect(7, 1)
 	expect(9, 2, 3)
@@ -38,22 +40,23 @@ func TestExpiry(t *testing.T) {
 	c.Add(5, time.Second, at(100))
 	c.Reset()
 	expect(200)
-	if _, ok := c.Next(); ok || c.Len() != 0 {
-		t.Error("something is left after Reset")
-	}
+	_, ok := c.Next()
+	assert.False(t, ok, "the clock must be empty after Reset")
+	assert.Zero(t, c.Len(), "the clock must be empty after Reset: Len")
 }
 
-// TestClockAgreesWithAPlainList compares the clock with the plainest one there is.
-func TestClockAgreesWithAPlainList(t *testing.T) {
+// TestClockMatchesReferenceModel applies random operations to a Clock and to a simple map of deadlines, and compares
+// the expired sessions.
+func TestClockMatchesReferenceModel(t *testing.T) {
 	seed := rand.Uint64()
 	t.Logf("seed %d", seed)
 	rnd := rand.New(rand.NewPCG(seed, 0))
-	type plain struct {
+	type modelSession struct {
 		deadline time.Time
 		timeout  time.Duration
-		told     bool
+		reported bool
 	}
-	c, list := session.NewClock(), map[int64]*plain{}
+	c, model := session.NewClock(), map[int64]*modelSession{}
 	now := time.Unix(0, 0)
 	for range 20_000 {
 		now = now.Add(time.Duration(rnd.IntN(100)) * time.Millisecond)
@@ -62,20 +65,20 @@ func TestClockAgreesWithAPlainList(t *testing.T) {
 		case 0:
 			d := time.Duration(1+rnd.IntN(20)) * 100 * time.Millisecond
 			c.Add(id, d, now)
-			list[id] = &plain{now.Add(d), d, false}
+			model[id] = &modelSession{now.Add(d), d, false}
 		case 1:
 			c.Remove(id)
-			delete(list, id)
+			delete(model, id)
 		case 2, 3:
 			c.Touch(id, now)
-			if p := list[id]; p != nil {
-				p.deadline, p.told = now.Add(p.timeout), false
+			if p := model[id]; p != nil {
+				p.deadline, p.reported = now.Add(p.timeout), false
 			}
 		default:
 			var want []int64
-			for id, p := range list {
-				if !p.told && !p.deadline.After(now) {
-					p.told = true
+			for id, p := range model {
+				if !p.reported && !p.deadline.After(now) {
+					p.reported = true
 					want = append(want, id)
 				}
 			}
@@ -83,7 +86,7 @@ func TestClockAgreesWithAPlainList(t *testing.T) {
 			slices.Sort(got)
 			slices.Sort(want)
 			if !slices.Equal(got, want) {
-				t.Fatalf("%v: %v, want %v", now, got, want)
+				t.Fatalf("Expired(%v) = %v, want %v", now, got, want)
 			}
 		}
 	}

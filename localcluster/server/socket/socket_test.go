@@ -9,88 +9,74 @@ import (
 	"testing/iotest"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/testport"
 )
 
 // pair returns the two ends of a connection.
 func pair(t *testing.T) (a, b net.Conn) {
 	t.Helper()
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
+	l := testport.Listen(t)
 	defer l.Close()
-	if a, err = net.Dial("tcp", l.Addr().String()); err != nil {
-		t.Fatal(err)
-	}
+	a = must.Get(net.Dial("tcp", l.Addr().String()))(t)
 	t.Cleanup(func() { _ = a.Close() })
-	if b, err = l.Accept(); err != nil {
-		t.Fatal(err)
-	}
+	b = must.Get(l.Accept())(t)
 	t.Cleanup(func() { _ = b.Close() })
 	return a, b
 }
 
-func TestReaderReadsWhatWasSentToTheEnd(t *testing.T) {
+func TestSocketReaderReadsUntilEOF(t *testing.T) {
 	testkind.Slow(t)
 	a, b := pair(t)
-	want := make([]byte, 1<<20) // more than a socket holds
+	want := make([]byte, 1<<20) // larger than the socket buffer
 	for i := range want {
 		want[i] = byte(i * 7)
 	}
 	sent := make(chan error, 1)
-	go func() { // ends when all is read
+	go func() {
 		_, err := a.Write(want)
 		sent <- errors.Join(err, a.Close())
 	}()
-	if err := iotest.TestReader(Reader(b), want); err != nil {
-		t.Error(err)
-	}
-	if err := <-sent; err != nil {
-		t.Error(err)
-	}
+	assert.NoError(t, iotest.TestReader(Reader(b), want))
+	assert.NoError(t, <-sent)
 }
 
-func TestReaderKeepsDeadlines(t *testing.T) {
+func TestReaderHonorsDeadline(t *testing.T) {
 	_, b := pair(t)
-	if err := b.SetReadDeadline(time.Now().Add(time.Millisecond)); err != nil {
-		t.Fatal(err)
-	}
-	if n, err := Reader(b).Read(make([]byte, 1)); n != 0 || !errors.Is(err, os.ErrDeadlineExceeded) {
-		t.Errorf("%d bytes, %v", n, err)
-	}
+	require.NoError(t, b.SetReadDeadline(time.Now().Add(time.Millisecond)))
+	n, err := Reader(b).Read(make([]byte, 1))
+	assert.Zero(t, n, "Read past the deadline")
+	assert.ErrorIs(t, err, os.ErrDeadlineExceeded, "Read past the deadline")
 }
 
-func TestReaderEndsWithItsConnection(t *testing.T) {
+func TestCloseInterruptsReader(t *testing.T) {
 	_, b := pair(t)
 	done := make(chan error, 1)
-	go func() { // ends with b
+	go func() {
 		_, err := Reader(b).Read(make([]byte, 1))
 		done <- err
 	}()
-	if err := b.Close(); err != nil {
-		t.Fatal(err)
-	}
-	if err := <-done; !errors.Is(err, net.ErrClosed) {
-		t.Error(err)
-	}
+	require.NoError(t, b.Close())
+	assert.ErrorIs(t, <-done, net.ErrClosed, "Read on a closed connection")
 }
 
-func TestTryWriterLeavesWhatDoesNotFit(t *testing.T) {
+func TestTryWriterStopsWhenSocketBufferIsFull(t *testing.T) {
 	a, b := pair(t)
 	try := TryWriter(a)
 	if try == nil {
-		t.Skip("not to be had on this system")
+		t.Skip("non-blocking writes are not supported on this system")
 	}
-	want := make([]byte, 64<<20) // more than a socket holds
+	want := make([]byte, 64<<20) // larger than the socket buffer
 	n, err := try(want)
-	if err != nil || n == 0 || n == len(want) {
-		t.Fatalf("wrote %d of %d bytes, %v", n, len(want), err)
-	}
-	if err := a.Close(); err != nil {
-		t.Fatal(err)
-	}
-	if got, err := io.Copy(io.Discard, b); got != int64(n) || err != nil {
-		t.Errorf("%d bytes came, not %d; %v", got, n, err)
-	}
+	require.NoError(t, err, "non-blocking write of %d bytes", len(want))
+	require.NotZero(t, n, "non-blocking write of %d bytes", len(want))
+	require.NotEqual(t, len(want), n, "non-blocking write of %d bytes", len(want))
+	require.NoError(t, a.Close())
+	got, err := io.Copy(io.Discard, b)
+	assert.Equal(t, int64(n), got, "bytes received")
+	assert.NoError(t, err, "bytes received")
 }

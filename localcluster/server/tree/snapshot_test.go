@@ -9,13 +9,16 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/localcluster/server/tree"
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// image is a tree in words, the same for equal trees.
-func image(t *testing.T, tr *tree.Tree) string {
+// dumpTree returns a text form of the tree for comparisons.
+func dumpTree(t *testing.T, tr *tree.Tree) string {
 	t.Helper()
 	var b strings.Builder
 	var walk func(string)
@@ -38,8 +41,8 @@ func image(t *testing.T, tr *tree.Tree) string {
 	return b.String()
 }
 
-// script makes random transactions, about half of which succeed.
-func script(seed uint64, n int) []tree.Txn {
+// randomTxns returns random transactions, about half of which succeed.
+func randomTxns(seed uint64, n int) []tree.Txn {
 	rnd := rand.New(rand.NewPCG(seed, 0))
 	path := func() string {
 		p := ""
@@ -84,7 +87,7 @@ func script(seed uint64, n int) []tree.Txn {
 			m.Ops = append(m.Ops, one())
 		}
 		txn.Body = m.Append(nil)
-		txn.Who = who("ip", "127.0.0.1", "digest", fmt.Sprintf("u%d:h", rnd.IntN(2)))
+		txn.Who = identities("ip", "127.0.0.1", "digest", fmt.Sprintf("u%d:h", rnd.IntN(2)))
 		if rnd.IntN(8) == 0 {
 			acl := wire.SetACLRequest{Path: path(), ACL: lists[rnd.IntN(len(lists))], Version: -1}
 			txn.Op, txn.Body = wire.OpSetACL, acl.Append(nil)
@@ -94,16 +97,16 @@ func script(seed uint64, n int) []tree.Txn {
 	return txns
 }
 
-// TestSameInputSameOutput applies one script to two trees, takes snapshots on the
-// way while more is being applied, and finds each to be the tree of its moment.
-func TestSameInputSameOutput(t *testing.T) {
-	testkind.Slow(t)
+// TestApplyIsDeterministicAndSnapshotsAreConsistent applies the same random transactions to two trees and compares the
+// results. Snapshots are written while the transactions continue, and each must contain the state at which it was
+// started.
+func TestApplyIsDeterministicAndSnapshotsAreConsistent(t *testing.T) {
 	seed := rand.Uint64()
 	t.Logf("seed %d", seed)
 	rnd := rand.New(rand.NewPCG(seed, 1))
 	a, b := tree.New(), tree.New()
 	var ra, rb tree.Result
-	txns := script(seed, 3000)
+	txns := randomTxns(seed, 3000)
 	next := 0
 	step := func(n int) {
 		for ; n > 0 && next < len(txns); n-- {
@@ -111,56 +114,45 @@ func TestSameInputSameOutput(t *testing.T) {
 			a.Apply(&x, &ra)
 			b.Apply(&y, &rb)
 			if fmt.Sprint(ra) != fmt.Sprint(rb) {
-				t.Fatalf("transaction %d: %+v and %+v", next, ra, rb)
+				t.Fatalf("transaction %d: got different results on the two trees: %+v and %+v", next, ra, rb)
 			}
-			if err := a.Sound(); err != nil {
-				t.Fatalf("transaction %d: %+v: %v", next, txns[next], err)
+			if err := a.CheckInvariants(); err != nil {
+				t.Fatalf("invariant violated after transaction %d (%+v): %v", next, txns[next], err)
 			}
 			next++
 		}
 	}
 	for next < len(txns) {
 		step(rnd.IntN(100))
-		want := image(t, a)
+		want := dumpTree(t, a)
 		first := a.Snapshot()
 		step(rnd.IntN(30))
-		later := image(t, a)
-		second := a.Snapshot() // two at once
+		later := dumpTree(t, a)
+		second := a.Snapshot() // two snapshots are now in progress
 		var one, two bytes.Buffer
-		// The walk yields every few hundred znodes; a step before it starts does the same.
+		// WriteTo yields only every few hundred znodes, so also modify the tree before it starts.
 		step(rnd.IntN(30))
-		if err := first.WriteTo(&one, func() { step(5) }); err != nil {
-			t.Fatal(err)
-		}
-		if err := second.WriteTo(&two, func() { step(5) }); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, first.WriteTo(&one, func() { step(5) }))
+		require.NoError(t, second.WriteTo(&two, func() { step(5) }))
 		for _, c := range []struct {
 			b    *bytes.Buffer
 			want string
 		}{{&one, want}, {&two, later}} {
-			got, err := tree.Load(c.b)
-			if err != nil {
-				t.Fatal(err)
-			}
-			if img := image(t, got); img != c.want {
-				t.Fatalf("snapshot:\n%s\nwant:\n%s", img, c.want)
-			}
+			got := must.Get(tree.Load(c.b))(t)
+			require.Equal(t, c.want, dumpTree(t, got), "tree loaded from the snapshot")
 		}
 	}
-	if image(t, a) != image(t, b) {
-		t.Error("the trees differ")
-	}
+	assert.Equal(t, dumpTree(t, b), dumpTree(t, a), "trees after the same transactions")
 }
 
-// TestSnapshotYieldsByBytes: a few large znodes take as long as many small ones, and
-// no request may wait for all of them: a leader that waits is replaced.
-func TestSnapshotYieldsByBytes(t *testing.T) {
-	d := drive(t, 1)
+// A snapshot must yield after a number of bytes as well as a number of znodes. Otherwise large znodes could block the
+// leader long enough to cause an election.
+func TestSnapshotYieldsBetweenLargeZnodes(t *testing.T) {
+	d := newDriver(t, 1)
 	for i := range 100 {
 		c := create(fmt.Sprintf("/n%d", i), 0)
 		c.Data = make([]byte, 100_000)
-		d.do(wire.OpCreate, c)
+		d.write(wire.OpCreate, c)
 	}
 	yields, most, before := 0, 0, 0
 	var b bytes.Buffer
@@ -168,84 +160,66 @@ func TestSnapshotYieldsByBytes(t *testing.T) {
 		yields++
 		most, before = max(most, b.Len()-before), b.Len()
 	})
-	if err != nil || yields == 0 || most > 1<<20 {
-		t.Errorf("%d yields, %d bytes between two of them, %v", yields, most, err)
-	}
+	require.NoError(t, err)
+	assert.NotZero(t, yields, "number of yields")
+	assert.LessOrEqual(t, most, 1<<20, "bytes written between two yields")
 }
 
-// TestSnapshotYields applies while a large tree is walked.
-func TestSnapshotYields(t *testing.T) {
-	d := drive(t, 1)
+// TestSnapshotIgnoresConcurrentWrites modifies a large tree while its snapshot is being written. It also checks that
+// Load detects corruption and truncation.
+func TestSnapshotIgnoresConcurrentWrites(t *testing.T) {
+	d := newDriver(t, 1)
 	for i := range 3000 {
-		d.do(wire.OpCreate, create(fmt.Sprintf("/n%d", i), 0))
+		d.write(wire.OpCreate, create(fmt.Sprintf("/n%d", i), 0))
 	}
-	want := image(t, d.tree)
+	want := dumpTree(t, d.tree)
 	yields := 0
 	var b bytes.Buffer
 	err := d.tree.Snapshot().WriteTo(&b, func() {
 		yields++
-		d.do(wire.OpSetData, &wire.SetDataRequest{Path: fmt.Sprintf("/n%d", yields), Version: -1})
-		d.do(wire.OpDelete, &wire.DeleteRequest{Path: fmt.Sprintf("/n%d", 2000+yields), Version: -1})
-		d.do(wire.OpCreate, create(fmt.Sprintf("/new%d", yields), 0))
+		d.write(wire.OpSetData, &wire.SetDataRequest{Path: fmt.Sprintf("/n%d", yields), Version: -1})
+		d.write(wire.OpDelete, &wire.DeleteRequest{Path: fmt.Sprintf("/n%d", 2000+yields), Version: -1})
+		d.write(wire.OpCreate, create(fmt.Sprintf("/new%d", yields), 0))
 	})
-	if err != nil || yields == 0 {
-		t.Fatal(yields, err)
-	}
-	got, err := tree.Load(bytes.NewReader(b.Bytes()))
-	if err != nil {
-		t.Fatal(err)
-	}
-	if image(t, got) != want {
-		t.Error("the snapshot is not the tree of its moment")
-	}
+	require.NoError(t, err, "WriteTo must succeed and yield")
+	require.NotZero(t, yields, "WriteTo must succeed and yield")
+	got := must.Get(tree.Load(bytes.NewReader(b.Bytes())))(t)
+	assert.Equal(t, want, dumpTree(t, got), "tree loaded from the snapshot")
 	for _, at := range []int{0, 20, b.Len() / 2, b.Len() - 1} {
 		bad := bytes.Clone(b.Bytes())
 		bad[at] ^= 0x40
-		if _, err := tree.Load(bytes.NewReader(bad)); err == nil {
-			t.Errorf("a flipped bit at %d was not found", at)
-		}
-		if _, err := tree.Load(bytes.NewReader(b.Bytes()[:at])); err == nil {
-			t.Errorf("a snapshot cut at %d was not found", at)
-		}
+		_, err := tree.Load(bytes.NewReader(bad))
+		assert.Error(t, err, "load a snapshot with a flipped bit at offset %d", at)
+		_, err = tree.Load(bytes.NewReader(b.Bytes()[:at]))
+		assert.Error(t, err, "load a snapshot truncated at offset %d", at)
 	}
 }
 
 func FuzzLoad(f *testing.F) {
 	var b bytes.Buffer
-	if err := tree.New().Snapshot().WriteTo(&b, func() {}); err != nil {
-		f.Fatal(err)
-	}
+	require.NoError(f, tree.New().Snapshot().WriteTo(&b, func() {}))
 	f.Add(b.Bytes())
 	f.Fuzz(func(t *testing.T, in []byte) {
 		if tr, err := tree.Load(bytes.NewReader(in)); err == nil {
-			image(t, tr)
-			if err := tr.Sound(); err != nil {
-				t.Error(err)
-			}
+			dumpTree(t, tr)
+			assert.NoError(t, tr.CheckInvariants())
 		}
 	})
 }
 
-// FuzzApply feeds garbage bodies; the tree must stay whole.
+// FuzzApply checks that arbitrary request bodies leave the tree consistent.
 func FuzzApply(f *testing.F) {
 	f.Add(int32(1), create("/a", 3).Append(nil))
 	m := wire.MultiRequest{Ops: []wire.MultiOp{{Op: wire.OpCreate, Create: *create("/a", 0)}, {Op: wire.OpDelete, Path: "/b", Version: -1}}}
 	f.Add(int32(14), m.Append(nil))
 	f.Fuzz(func(t *testing.T, op int32, body []byte) {
-		d := drive(t, 1)
-		d.do(wire.Op(op), raw(body))
-		img := image(t, d.tree)
-		sound(t, d)
+		d := newDriver(t, 1)
+		d.write(wire.Op(op), rawRecord(body))
+		img := dumpTree(t, d.tree)
+		assertInvariants(t, d)
 		var b bytes.Buffer
-		if err := d.tree.Snapshot().WriteTo(&b, func() {}); err != nil {
-			t.Fatal(err)
-		}
-		again, err := tree.Load(&b)
-		if err != nil {
-			t.Fatal(err)
-		}
-		if image(t, again) != img {
-			t.Error("the snapshot differs from the tree")
-		}
+		require.NoError(t, d.tree.Snapshot().WriteTo(&b, func() {}))
+		again := must.Get(tree.Load(&b))(t)
+		assert.Equal(t, img, dumpTree(t, again), "tree loaded from the snapshot")
 	})
 }

@@ -3,15 +3,17 @@ package tree_test
 import (
 	"encoding/binary"
 	"fmt"
-	"slices"
 	"strings"
 	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 
 	"github.com/zooctl/zooctl/localcluster/server/tree"
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// driver applies transactions of a few sessions, each with its connection.
+// driver applies transactions to a tree. Session n uses the connection ID 10*n.
 type driver struct {
 	t    *testing.T
 	tree *tree.Tree
@@ -21,13 +23,12 @@ type driver struct {
 	res  tree.Result
 }
 
-func drive(t *testing.T, sessions ...int64) *driver {
+func newDriver(t *testing.T, sessions ...int64) *driver {
 	d := &driver{t: t, tree: tree.New(), seq: make(map[int64]uint32), term: 1}
 	for _, id := range sessions {
 		rec := wire.SessionRecord{ID: id, Timeout: 4000, Password: [16]byte{byte(id)}}
-		if r := d.apply(&tree.Txn{Session: id, Conn: uint64(id) * 10, Op: wire.OpCreateSession, Body: rec.Append(nil)}); r.Code != wire.CodeOK {
-			t.Fatalf("session %d: %v", id, r.Code)
-		}
+		r := d.apply(&tree.Txn{Session: id, Conn: uint64(id) * 10, Op: wire.OpCreateSession, Body: rec.Append(nil)})
+		require.Equal(t, wire.CodeOK, r.Code, "create session %d", id)
 	}
 	return d
 }
@@ -39,10 +40,10 @@ func (d *driver) apply(txn *tree.Txn) *tree.Result {
 	return &d.res
 }
 
-// do applies a write of session 1.
-func (d *driver) do(op wire.Op, r wire.Record) *tree.Result { return d.by(1, op, r) }
+// write applies a write from session 1.
+func (d *driver) write(op wire.Op, r wire.Record) *tree.Result { return d.writeFrom(1, op, r) }
 
-func (d *driver) by(session int64, op wire.Op, r wire.Record) *tree.Result {
+func (d *driver) writeFrom(session int64, op wire.Op, r wire.Record) *tree.Result {
 	d.seq[session]++
 	var body []byte
 	if r != nil {
@@ -55,12 +56,13 @@ func create(path string, flags int32) *wire.CreateRequest {
 	return &wire.CreateRequest{Path: path, Data: []byte("d"), ACL: wire.WorldACL(), Flags: flags}
 }
 
-// TestErrorsAsTheRealServer quotes what a real server answered.
-func TestErrorsAsTheRealServer(t *testing.T) {
-	d := drive(t, 1)
-	d.do(wire.OpCreate, create("/a", 0))
-	d.do(wire.OpCreate, create("/a/b", 0))
-	d.do(wire.OpCreate, create("/e", wire.FlagEphemeral))
+// TestErrorCodesMatchApache checks error codes recorded from Apache ZooKeeper. Every write must consume a zxid, even if
+// it fails.
+func TestErrorCodesMatchApache(t *testing.T) {
+	d := newDriver(t, 1)
+	d.write(wire.OpCreate, create("/a", 0))
+	d.write(wire.OpCreate, create("/a/b", 0))
+	d.write(wire.OpCreate, create("/e", wire.FlagEphemeral))
 	acl := func(scheme, id string) *wire.CreateRequest {
 		return &wire.CreateRequest{Path: "/acl", ACL: []wire.ACL{{Perms: 31, Scheme: scheme, ID: id}}}
 	}
@@ -101,70 +103,82 @@ func TestErrorsAsTheRealServer(t *testing.T) {
 		{wire.OpSetData, &wire.SetDataRequest{Path: "/none", Version: -1}, -101},
 		{wire.OpSetData, &wire.SetDataRequest{Path: "/a", Version: 3}, -103},
 		{wire.OpSetData, &wire.SetDataRequest{Path: "/a/", Version: 3}, -8},
-		{wire.OpSetData, raw("\x7f\xff\xff\xff"), -5},
+		{wire.OpSetData, rawRecord("\x7f\xff\xff\xff"), -5},
 		{wire.OpCreate, acl("digest", "bob:hash"), 0},
 	} {
 		before := d.tree.LastZxid()
-		if r := d.do(c.op, c.req); r.Code != c.want || r.Zxid != before+1 {
-			t.Errorf("%v %+v: %v with zxid %d; want %v with the next one, %d", c.op, c.req, r.Code, r.Zxid, c.want, before+1)
-		}
+		r := d.write(c.op, c.req)
+		assert.Equal(t, c.want, r.Code, "%v %+v: Code", c.op, c.req)
+		assert.Equal(t, before+1, r.Zxid, "%v %+v: Zxid", c.op, c.req)
 	}
 }
 
-type raw string
+// Compare-and-set depends on rejecting a version that was once current.
+func TestWritesRejectStaleVersion(t *testing.T) {
+	d := newDriver(t, 1)
+	d.write(wire.OpCreate, create("/a", 0))
+	set := &wire.SetDataRequest{Path: "/a", Version: 0}
+	setACL := &wire.SetACLRequest{Path: "/a", ACL: wire.WorldACL(), Version: 0}
+	require.Equal(t, wire.CodeOK, d.write(wire.OpSetData, set).Code, "setData with the current version")
+	require.Equal(t, wire.CodeOK, d.write(wire.OpSetACL, setACL).Code, "setACL with the current version")
+	for op, request := range map[wire.Op]wire.Record{
+		wire.OpSetData: set,
+		wire.OpSetACL:  setACL,
+		wire.OpCheck:   &wire.CheckRequest{Path: "/a", Version: 0},
+		wire.OpDelete:  &wire.DeleteRequest{Path: "/a", Version: 0},
+	} {
+		assert.Equal(t, wire.CodeBadVersion, d.write(op, request).Code, "%v with a stale version", op)
+	}
+}
 
-func (r raw) Append(b []byte) []byte { return append(b, r...) }
+type rawRecord string
 
-// TestSequentialNames: "sequence suffix = %010d of parent's count of creates, not
-// of children; survives deletes (0,1,2, delete 0, next 3)"; and "cversion +1 per
-// create and per delete; child setData does not touch the parent; pzxid bumps on
-// create AND delete".
+func (r rawRecord) Append(b []byte) []byte { return append(b, r...) }
+
+// TestSequentialNames checks that sequence numbers are not reused after a deletion. Creating or deleting a child must
+// update the parent's cversion and pzxid, but changing a child's data must not.
 func TestSequentialNames(t *testing.T) {
-	d := drive(t, 1)
-	d.do(wire.OpCreate, create("/a", 0))
+	d := newDriver(t, 1)
+	d.write(wire.OpCreate, create("/a", 0))
 	for i := range 3 {
-		if r := d.do(wire.OpCreate2, create("/a/s-", wire.FlagSequential)); r.Path != fmt.Sprintf("/a/s-%010d", i) || r.Stat.Czxid != r.Zxid {
-			t.Errorf("%+v", r)
-		}
+		r := d.write(wire.OpCreate2, create("/a/s-", wire.FlagSequential))
+		assert.Equal(t, fmt.Sprintf("/a/s-%010d", i), r.Path, "create sequential znode %d: Path", i)
+		assert.Equal(t, r.Zxid, r.Stat.Czxid, "create sequential znode %d: Czxid", i)
 	}
 	check := func(cversion int32, pzxid int64) {
 		t.Helper()
-		if s := d.tree.Node("/a").Stat(); s.Cversion != cversion || s.Pzxid != pzxid {
-			t.Errorf("cversion %d pzxid %d, want %d %d", s.Cversion, s.Pzxid, cversion, pzxid)
-		}
+		s := d.tree.Node("/a").Stat()
+		assert.Equal(t, cversion, s.Cversion, "Stat of the parent: Cversion")
+		assert.Equal(t, pzxid, s.Pzxid, "Stat of the parent: Pzxid")
 	}
 	check(3, d.tree.LastZxid())
-	r := d.do(wire.OpDelete, &wire.DeleteRequest{Path: "/a/s-0000000000", Version: 0})
+	r := d.write(wire.OpDelete, &wire.DeleteRequest{Path: "/a/s-0000000000", Version: 0})
 	check(4, r.Zxid)
-	r = d.do(wire.OpCreate, create("/a/s-", wire.FlagSequential))
-	if r.Path != "/a/s-0000000003" {
-		t.Errorf("after a deletion: %s", r.Path)
-	}
+	r = d.write(wire.OpCreate, create("/a/s-", wire.FlagSequential))
+	assert.Equal(t, "/a/s-0000000003", r.Path, "sequential path after a deletion")
 	check(5, r.Zxid)
 	z := r.Zxid
-	d.do(wire.OpSetData, &wire.SetDataRequest{Path: r.Path, Data: []byte("x"), Version: 0})
+	d.write(wire.OpSetData, &wire.SetDataRequest{Path: r.Path, Data: []byte("x"), Version: 0})
 	check(5, z)
-	if r := d.do(wire.OpCreate, create("/a/", wire.FlagSequential)); r.Path != "/a/0000000004" {
-		t.Errorf("a name of digits alone: %s %v", r.Path, r.Code)
-	}
+	r = d.write(wire.OpCreate, create("/a/", wire.FlagSequential))
+	assert.Equal(t, "/a/0000000004", r.Path, "sequential path with an empty prefix")
 }
 
 func TestNullDataIsKept(t *testing.T) {
-	d := drive(t, 1)
-	d.do(wire.OpCreate, &wire.CreateRequest{Path: "/null", ACL: wire.WorldACL()})
-	d.do(wire.OpCreate, &wire.CreateRequest{Path: "/empty", Data: []byte{}, ACL: wire.WorldACL()})
-	if n, e := d.tree.Node("/null").Data(), d.tree.Node("/empty").Data(); n != nil || e == nil {
-		t.Errorf("null is %v, empty is %v", n, e)
-	}
+	d := newDriver(t, 1)
+	d.write(wire.OpCreate, &wire.CreateRequest{Path: "/null", ACL: wire.WorldACL()})
+	d.write(wire.OpCreate, &wire.CreateRequest{Path: "/empty", Data: []byte{}, ACL: wire.WorldACL()})
+	assert.Nil(t, d.tree.Node("/null").Data(), "null data")
+	assert.NotNil(t, d.tree.Node("/empty").Data(), "empty data")
 }
 
 // A failed multi has no error in its header. The operations before the failed one report 0, and those after it
 // RuntimeInconsistency.
 func TestMulti(t *testing.T) {
-	d := drive(t, 1)
-	d.do(wire.OpCreate, create("/a", 0))
-	before := image(t, d.tree)
-	r := d.do(wire.OpMulti, &wire.MultiRequest{Ops: []wire.MultiOp{
+	d := newDriver(t, 1)
+	d.write(wire.OpCreate, create("/a", 0))
+	before := dumpTree(t, d.tree)
+	r := d.write(wire.OpMulti, &wire.MultiRequest{Ops: []wire.MultiOp{
 		{Op: wire.OpCreate, Create: *create("/b", 0)},
 		{Op: wire.OpCreate, Create: *create("/b/c-", wire.FlagSequential)},
 		{Op: wire.OpSetData, Path: "/a", Data: []byte("changed"), Version: 0},
@@ -175,95 +189,87 @@ func TestMulti(t *testing.T) {
 	}})
 	var codes []wire.Code
 	for _, m := range r.Multi {
-		if m.Op != wire.OpError {
-			t.Errorf("result of type %v", m.Op)
-		}
+		assert.Equal(t, wire.OpError, m.Op, "result type in a failed multi")
 		codes = append(codes, m.Err)
 	}
-	if want := []wire.Code{0, 0, 0, 0, 0, -103, -2}; r.Code != 0 || !slices.Equal(codes, want) || len(r.Changes) > 0 {
-		t.Errorf("%v %v, changes %v; want %v", r.Code, codes, r.Changes, want)
-	}
-	znodes := func(image string) string { return image[:strings.Index(image, "{ID:")] } // the session has counted one more write
-	if after := image(t, d.tree); znodes(after) != znodes(before) {
-		t.Errorf("a failed multi left its marks:\n%s\nwas\n%s", after, before)
-	}
-	r = d.do(wire.OpMulti, &wire.MultiRequest{Ops: []wire.MultiOp{
+	assert.Equal(t, wire.CodeOK, r.Code, "failed multi: Code")
+	assert.Equal(t, []wire.Code{0, 0, 0, 0, 0, -103, -2}, codes, "failed multi: codes")
+	assert.Empty(t, r.Changes, "failed multi: Changes")
+	znodes := func(image string) string { return image[:strings.Index(image, "{ID:")] } // omit the sessions from the comparison
+	assert.Equal(t, znodes(before), znodes(dumpTree(t, d.tree)), "znodes after a failed multi")
+	r = d.write(wire.OpMulti, &wire.MultiRequest{Ops: []wire.MultiOp{
 		{Op: wire.OpCreate2, Create: *create("/b", 0)}, {Op: wire.OpCheck, Path: "/b", Version: 0}, {Op: wire.OpSetData, Path: "/b", Version: 0},
 	}})
-	if r.Code != 0 || len(r.Multi) != 3 || r.Multi[0].Path != "/b" || r.Multi[0].Stat.Czxid != r.Zxid || r.Multi[2].Stat.Mzxid != r.Zxid || len(r.Changes) != 2 {
-		t.Errorf("%+v", r)
-	}
-	if r := d.do(wire.OpMulti, &wire.MultiRequest{}); r.Code != 0 || len(r.Multi) != 0 {
-		t.Errorf("an empty multi: %+v", r)
-	}
-	if r := d.do(wire.OpMulti, raw("\x00\x00\x00\x63\x00\xff\xff\xff\xff")); r.Code != wire.CodeMarshallingError {
-		t.Errorf("a multi of an unknown operation: %v", r.Code)
-	}
+	assert.Equal(t, wire.CodeOK, r.Code, "successful multi: Code")
+	require.Len(t, r.Multi, 3, "successful multi: Multi")
+	assert.Equal(t, "/b", r.Multi[0].Path, "successful multi: Path")
+	assert.Equal(t, r.Zxid, r.Multi[0].Stat.Czxid, "successful multi: Czxid")
+	assert.Equal(t, r.Zxid, r.Multi[2].Stat.Mzxid, "successful multi: Mzxid")
+	assert.Len(t, r.Changes, 2, "successful multi: Changes")
+	r = d.write(wire.OpMulti, &wire.MultiRequest{})
+	assert.Equal(t, wire.CodeOK, r.Code, "empty multi: Code")
+	assert.Empty(t, r.Multi, "empty multi: Multi")
+	r = d.write(wire.OpMulti, rawRecord("\x00\x00\x00\x63\x00\xff\xff\xff\xff"))
+	assert.Equal(t, wire.CodeMarshallingError, r.Code, "multi with an unknown operation")
 }
 
 func TestSessions(t *testing.T) {
-	d := drive(t, 1, 2)
-	d.do(wire.OpCreate, create("/p", 0))
-	d.by(2, wire.OpCreate, create("/p/z", wire.FlagEphemeral))
-	d.by(2, wire.OpCreate, create("/p/a", wire.FlagEphemeral))
-	if got := d.tree.Node("/p/a").Stat().EphemeralOwner; got != 2 || d.tree.EphemeralCount() != 2 {
-		t.Errorf("owner %d", got)
-	}
+	d := newDriver(t, 1, 2)
+	d.write(wire.OpCreate, create("/p", 0))
+	d.writeFrom(2, wire.OpCreate, create("/p/z", wire.FlagEphemeral))
+	d.writeFrom(2, wire.OpCreate, create("/p/a", wire.FlagEphemeral))
+	assert.Equal(t, int64(2), d.tree.Node("/p/a").Stat().EphemeralOwner, "owner of /p/a")
+	assert.Equal(t, 2, d.tree.EphemeralCount(), "EphemeralCount")
 	zxid := d.tree.LastZxid()
 	for name, txn := range map[string]*tree.Txn{
-		"another connection": {Session: 1, Conn: 99, Seq: d.seq[1] + 1, Op: wire.OpSync},
-		"a gap":              {Session: 1, Conn: 10, Seq: d.seq[1] + 2, Op: wire.OpSync},
-		"a late copy":        {Session: 1, Conn: 10, Seq: d.seq[1], Op: wire.OpSync},
+		"the wrong connection":       {Session: 1, Conn: 99, Seq: d.seq[1] + 1, Op: wire.OpSync},
+		"a skipped sequence number":  {Session: 1, Conn: 10, Seq: d.seq[1] + 2, Op: wire.OpSync},
+		"a repeated sequence number": {Session: 1, Conn: 10, Seq: d.seq[1], Op: wire.OpSync},
 	} {
-		if r := d.apply(txn); r.Code != wire.CodeSessionMoved || r.Zxid != zxid {
-			t.Errorf("%s: %v", name, r.Code)
-		}
+		r := d.apply(txn)
+		assert.Equal(t, wire.CodeSessionMoved, r.Code, "sync with %s: Code", name)
+		assert.Equal(t, zxid, r.Zxid, "sync with %s: Zxid", name)
 	}
-	if r := d.apply(&tree.Txn{Session: 2, Conn: 77, Op: wire.OpAttach, Body: make([]byte, 16)}); r.Code != wire.CodeSessionExpired {
-		t.Errorf("a bad password: %v", r.Code)
-	}
-	if r := d.apply(&tree.Txn{Session: 2, Conn: 77, Op: wire.OpAttach, Body: append([]byte{2}, make([]byte, 15)...)}); r.Code != 0 || r.Moved != 20 || r.Zxid != zxid {
-		t.Errorf("a move: %+v", r)
-	}
-	if r := d.apply(&tree.Txn{Session: 2, Op: wire.OpCloseSession, Body: binary.BigEndian.AppendUint64(nil, 20)}); r.Code != wire.CodeSessionMoved || r.Closed != 0 {
-		t.Errorf("the end of a session that has moved on: %+v", r)
-	}
-	r := d.apply(&tree.Txn{Session: 2, Op: wire.OpCloseSession, Body: binary.BigEndian.AppendUint64(nil, 77)})
-	if r.Closed != 2 || changes(r) != "[2 /p/a 2 /p/z]" || d.tree.EphemeralCount() != 0 {
-		t.Errorf("the end of a session: %+v", r)
-	}
-	if r := d.by(2, wire.OpSync, &wire.PathRequest{Path: "/"}); r.Code != wire.CodeSessionExpired {
-		t.Errorf("a write of an expired session: %v", r.Code)
-	}
+	r := d.apply(&tree.Txn{Session: 2, Conn: 77, Op: wire.OpAttach, Body: make([]byte, 16)})
+	assert.Equal(t, wire.CodeSessionExpired, r.Code, "resume with a wrong password")
+	r = d.apply(&tree.Txn{Session: 2, Conn: 77, Op: wire.OpAttach, Body: append([]byte{2}, make([]byte, 15)...)})
+	assert.Equal(t, wire.CodeOK, r.Code, "resume on a new connection: Code")
+	assert.Equal(t, uint64(20), r.Moved, "resume on a new connection: Moved")
+	assert.Equal(t, zxid, r.Zxid, "resume on a new connection: Zxid")
+	r = d.apply(&tree.Txn{Session: 2, Op: wire.OpCloseSession, Body: binary.BigEndian.AppendUint64(nil, 20)})
+	assert.Equal(t, wire.CodeSessionMoved, r.Code, "expire a session that has since reconnected: Code")
+	assert.Zero(t, r.Closed, "expire a session that has since reconnected: Closed")
+	r = d.apply(&tree.Txn{Session: 2, Op: wire.OpCloseSession, Body: binary.BigEndian.AppendUint64(nil, 77)})
+	assert.Equal(t, int64(2), r.Closed, "expire a session: Closed")
+	assert.Equal(t, "[2 /p/a 2 /p/z]", formatChanges(r), "expire a session")
+	assert.Zero(t, d.tree.EphemeralCount(), "expire a session: EphemeralCount")
+	r = d.writeFrom(2, wire.OpSync, &wire.PathRequest{Path: "/"})
+	assert.Equal(t, wire.CodeSessionExpired, r.Code, "sync on an expired session")
 }
 
-// TestSessionProposedTwice: a server that does not know whether its proposal of a session
-// was lost makes it once more. Whatever is done by then stays.
-func TestSessionProposedTwice(t *testing.T) {
-	d := drive(t, 1)
+// A server repeats a session proposal that may have been lost. The duplicate must not reset the session's state.
+func TestOpeningOrResumingSessionIsIdempotent(t *testing.T) {
+	d := newDriver(t, 1)
 	rec := wire.SessionRecord{ID: 5, Timeout: 4000, Password: [16]byte{5}}
 	for what, txn := range map[string]*tree.Txn{
-		"a new one": {Session: 5, Conn: 50, Op: wire.OpCreateSession, Body: rec.Append(nil)},
-		"a move":    {Session: 1, Conn: 11, Op: wire.OpAttach, Body: append([]byte{1}, make([]byte, 15)...)},
+		"open":   {Session: 5, Conn: 50, Op: wire.OpCreateSession, Body: rec.Append(nil)},
+		"resume": {Session: 1, Conn: 11, Op: wire.OpAttach, Body: append([]byte{1}, make([]byte, 15)...)},
 	} {
-		if r := d.apply(txn); r.Code != wire.CodeOK {
-			t.Fatalf("%s: %v", what, r.Code)
-		}
-		if r := d.apply(&tree.Txn{Session: txn.Session, Conn: txn.Conn, Seq: 1, Op: wire.OpCreate, Body: create("/of"+what[:1]+what[2:3], wire.FlagEphemeral).Append(nil)}); r.Code != wire.CodeOK {
-			t.Fatalf("%s, a write: %v", what, r.Code)
-		}
+		require.Equal(t, wire.CodeOK, d.apply(txn).Code, "%s the session", what)
+		r := d.apply(&tree.Txn{Session: txn.Session, Conn: txn.Conn, Seq: 1, Op: wire.OpCreate, Body: create("/"+what, wire.FlagEphemeral).Append(nil)})
+		require.Equal(t, wire.CodeOK, r.Code, "first write after %s", what)
 		zxid := d.tree.LastZxid()
-		if r := d.apply(txn); r.Code != wire.CodeOK || r.Zxid != zxid || r.Moved != 0 {
-			t.Errorf("%s, again: %+v", what, r)
-		}
-		if r := d.apply(&tree.Txn{Session: txn.Session, Conn: txn.Conn, Seq: 2, Op: wire.OpSync, Body: wire.AppendString(nil, "/")}); r.Code != wire.CodeOK {
-			t.Errorf("%s, the next write: %v", what, r.Code)
-		}
+		r = d.apply(txn)
+		assert.Equal(t, wire.CodeOK, r.Code, "duplicate %s: Code", what)
+		assert.Equal(t, zxid, r.Zxid, "duplicate %s: Zxid", what)
+		assert.Zero(t, r.Moved, "duplicate %s: Moved", what)
+		r = d.apply(&tree.Txn{Session: txn.Session, Conn: txn.Conn, Seq: 2, Op: wire.OpSync, Body: wire.AppendString(nil, "/")})
+		assert.Equal(t, wire.CodeOK, r.Code, "write after the duplicate %s", what)
 	}
 }
 
-// changes are those of a transaction in words.
-func changes(r *tree.Result) string {
+// formatChanges lists the event type and path of each change in r.
+func formatChanges(r *tree.Result) string {
 	var all []string
 	for _, c := range r.Changes {
 		all = append(all, fmt.Sprintf("%d %s", c.Type, c.Path))
@@ -272,14 +278,10 @@ func changes(r *tree.Result) string {
 }
 
 func TestZxid(t *testing.T) {
-	d := drive(t, 1)
-	if r := d.do(wire.OpCreate, create("/a", 0)); r.Zxid != 1<<32|2 {
-		t.Errorf("zxid 0x%x", r.Zxid)
-	}
+	d := newDriver(t, 1)
+	assert.Equal(t, int64(1<<32|2), d.write(wire.OpCreate, create("/a", 0)).Zxid, "zxid of the second transaction in term 1")
 	d.term = 7
-	if r := d.do(wire.OpCreate, create("/b", 0)); r.Zxid != 7<<32|1 {
-		t.Errorf("zxid 0x%x in a new term", r.Zxid)
-	}
+	assert.Equal(t, int64(7<<32|1), d.write(wire.OpCreate, create("/b", 0)).Zxid, "zxid of the first transaction in term 7")
 }
 
 func BenchmarkCreate(b *testing.B) {

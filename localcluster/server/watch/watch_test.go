@@ -6,11 +6,13 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/zooctl/zooctl/localcluster/server/watch"
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// fire returns the events of each client, sorted.
+// fire reports a change to the table and returns the resulting events as sorted WATCHER:TYPE:PATH strings.
 func fire(t *watch.Table[string], typ wire.EventType, path string) string {
 	var got []string
 	t.Fire(typ, path, func(w string, typ wire.EventType, path string) {
@@ -43,14 +45,18 @@ func TestFire(t *testing.T) {
 			tb.Add(watch.Child, watch.Once, "/a/b", "both")
 			tb.Add(watch.Child, watch.Once, "/a/b", "both")
 		}
-		if got := fire(tb, c.typ, c.path); got != c.want {
-			t.Errorf("%s: %s, want %s", c.name, got, c.want)
-		}
+		assert.Equal(t, c.want, fire(tb, c.typ, c.path), "%s: events", c.name)
 		left := fire(tb, c.typ, c.path)
-		if left != "" {
-			t.Errorf("%s: fired twice: %s", c.name, left)
-		}
+		assert.Empty(t, left, "%s: events when the change is repeated", c.name)
 	}
+}
+
+func assertCounts[W comparable](t *testing.T, table *watch.Table[W], watchers, paths, watches int) {
+	t.Helper()
+	gotWatchers, gotPaths, gotWatches := table.Counts()
+	assert.Equal(t, watchers, gotWatchers, "number of watchers")
+	assert.Equal(t, paths, gotPaths, "number of watched paths")
+	assert.Equal(t, watches, gotWatches, "number of watches")
 }
 
 func TestRemoveAndCounts(t *testing.T) {
@@ -60,29 +66,21 @@ func TestRemoveAndCounts(t *testing.T) {
 		tb.Add(watch.Child, watch.Once, "/a", w)
 		tb.Add(watch.Data, watch.Once, fmt.Sprint("/own", w), w)
 	}
-	if w, p, n := tb.Counts(); w != 10 || p != 11 || n != 30 {
-		t.Errorf("%d watchers, %d paths, %d watches", w, p, n)
-	}
+	assertCounts(t, tb, 10, 11, 30)
 	tb.Remove(3)
 	tb.Remove(3)
 	tb.Fire(wire.EventNodeDataChanged, "/a", func(w int, _ wire.EventType, _ string) {
-		if w == 3 {
-			t.Error("a watcher that is gone was called")
-		}
+		assert.NotEqual(t, 3, w, "Fire must not notify a removed watcher")
 	})
-	if w, p, n := tb.Counts(); w != 9 || p != 10 || n != 18 {
-		t.Errorf("%d watchers, %d paths, %d watches", w, p, n)
-	}
+	assertCounts(t, tb, 9, 10, 18)
 	for w := range 10 {
 		tb.Remove(w)
 	}
-	if w, p, n := tb.Counts(); w != 0 || p != 0 || n != 0 {
-		t.Errorf("%d watchers, %d paths, %d watches are left", w, p, n)
-	}
+	assertCounts(t, tb, 0, 0, 0)
 }
 
-// TestPersistentWatchFiresAgain: a persistent watch fires for each change; a watcher with several watches on
-// one path gets one event.
+// TestPersistentWatchFiresAgain checks that a persistent watch fires for every change, and that several watches of one
+// watcher share one event.
 func TestPersistentWatchFiresAgain(t *testing.T) {
 	tb := watch.New[string]()
 	tb.Add(watch.Data, watch.Persistent, "/a", "p")
@@ -96,17 +94,23 @@ func TestPersistentWatchFiresAgain(t *testing.T) {
 		{wire.EventNodeCreated, "/a", "p:1:/a"}, {wire.EventNodeDataChanged, "/a", "p:3:/a"}, {wire.EventNodeCreated, "/a/b", "p:4:/a"},
 		{wire.EventNodeDeleted, "/a/b", "p:4:/a"}, {wire.EventNodeDataChanged, "/a/b", ""}, {wire.EventNodeDeleted, "/a", "p:2:/a"}, {wire.EventNodeCreated, "/a", "p:1:/a"},
 	} {
-		if got := fire(tb, c.typ, c.path); got != c.want {
-			t.Errorf("%d of %s: %q, want %q", c.typ, c.path, got, c.want)
-		}
+		assert.Equal(t, c.want, fire(tb, c.typ, c.path), "Fire(%d, %s)", c.typ, c.path)
 	}
-	if tb.Watches(wire.WatcherData, "/a", "p") || !tb.Watches(wire.WatcherPersistent, "/a", "p") || tb.Watches(wire.WatcherRecursive, "/a", "p") {
-		t.Error("the one that fires once is there still, or the other is not")
-	}
+	assert.False(t, tb.Watches(wire.WatcherData, "/a", "p"), "the one-time watch must be removed")
+	assert.True(t, tb.Watches(wire.WatcherPersistent, "/a", "p"), "the persistent watch must remain")
+	assert.False(t, tb.Watches(wire.WatcherRecursive, "/a", "p"), "no recursive watch was added")
+}
+
+func TestNonRecursiveWatchesIgnoreDescendants(t *testing.T) {
+	tb := watch.New[string]()
+	tb.Add(watch.Data, watch.Once, "/a", "once")
+	tb.Add(watch.Data, watch.Persistent, "/a", "persistent")
+	tb.Add(watch.Data, watch.Recursive, "/a", "recursive") // makes Fire search the ancestors
+	assert.Equal(t, "recursive:3:/a/b", fire(tb, wire.EventNodeDataChanged, "/a/b"), "events for a descendant")
 }
 
 // A recursive watch on /a reports a new /a/deep as NodeCreated on that path, and no NodeChildrenChanged.
-func TestRecursiveWatchTellsOfZnodesBelow(t *testing.T) {
+func TestRecursiveWatchReportsDescendants(t *testing.T) {
 	tb := watch.New[string]()
 	tb.Add(watch.Data, watch.Recursive, "/a", "r")
 	tb.Add(watch.Data, watch.Recursive, "/", "root")
@@ -120,22 +124,14 @@ func TestRecursiveWatchTellsOfZnodesBelow(t *testing.T) {
 		{wire.EventNodeCreated, "/a/b", "once:4:/a r:1:/a/b root:1:/a/b"}, {wire.EventNodeDataChanged, "/a/b/c", "r:3:/a/b/c root:3:/a/b/c"},
 		{wire.EventNodeDeleted, "/a", "r:2:/a root:2:/a"}, {wire.EventNodeCreated, "/ab", "root:1:/ab"},
 	} {
-		if got := fire(tb, c.typ, c.path); got != c.want {
-			t.Errorf("%d of %s: %q, want %q", c.typ, c.path, got, c.want)
-		}
+		assert.Equal(t, c.want, fire(tb, c.typ, c.path), "Fire(%d, %s)", c.typ, c.path)
 	}
-	if !tb.Unwatch(wire.WatcherAny, "/a", "r") || tb.Unwatch(wire.WatcherAny, "/a", "r") || tb.Unwatch(wire.WatcherData, "/a/b", "r") {
-		t.Error("what was taken off")
-	}
-	if got := fire(tb, wire.EventNodeDataChanged, "/a"); got != "root:3:/a" {
-		t.Errorf("after it was taken off: %s", got)
-	}
+	assert.True(t, tb.Unwatch(wire.WatcherAny, "/a", "r"), "remove an existing watch")
+	assert.False(t, tb.Unwatch(wire.WatcherAny, "/a", "r"), "remove the same watch again")
+	assert.False(t, tb.Unwatch(wire.WatcherData, "/a/b", "r"), "remove a watch of the wrong type")
+	assert.Equal(t, "root:3:/a", fire(tb, wire.EventNodeDataChanged, "/a"), "events after Unwatch")
 	tb.Remove("root")
 	tb.Unwatch(wire.WatcherRecursive, "/a/b", "r")
-	if w, p, n := tb.Counts(); w+p+n != 0 {
-		t.Errorf("left: %d watchers, %d paths, %d watches", w, p, n)
-	}
-	if got := fire(tb, wire.EventNodeDataChanged, "/a/b"); got != "" {
-		t.Errorf("of nobody: %s", got)
-	}
+	assertCounts(t, tb, 0, 0, 0)
+	assert.Empty(t, fire(tb, wire.EventNodeDataChanged, "/a/b"), "events after removing all watches")
 }

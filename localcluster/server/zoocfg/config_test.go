@@ -8,10 +8,13 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
 	"github.com/zooctl/zooctl/localcluster/server/zoocfg"
 )
 
-// files are the other files that a configuration names.
+// files maps the paths of files that a configuration refers to onto their contents.
 type files map[string]string
 
 func (f files) read(name string) (string, error) {
@@ -26,27 +29,23 @@ func parse(text string, f files, flags ...zoocfg.Property) (*zoocfg.Config, []zo
 	return zoocfg.Parse(zoocfg.Input{Name: "zoo.cfg", Text: text, Flags: flags, Read: f.read})
 }
 
-const single = "dataDir=/d\nclientPort=2181\n"
+const minimalConfig = "dataDir=/d\nclientPort=2181\n"
 
-// TestDefaults are those of Apache ZooKeeper 3.9 for a file with nothing but what
-// it must say.
+// TestDefaults checks that a minimal configuration gets the defaults of Apache ZooKeeper 3.9.
 func TestDefaults(t *testing.T) {
-	got, warnings, err := parse(single, nil)
-	if err != nil || len(warnings) > 0 {
-		t.Fatal(warnings, err)
-	}
+	got, warnings, err := parse(minimalConfig, nil)
+	require.NoError(t, err, "parse a minimal configuration without warnings")
+	require.Empty(t, warnings, "parse a minimal configuration without warnings")
 	want := &zoocfg.Config{
 		TickTime: 3 * time.Second, DataDir: "/d", Client: &zoocfg.Address{Port: 2181}, MaxConns: 60,
 		MinTimeout: 6 * time.Second, MaxTimeout: time.Minute, MaxFrame: 1048575, MaxOutstanding: 1000, SnapCount: 100_000,
 		Standalone: true, Words: []string{"srvr"}, Admin: zoocfg.Admin{Enabled: true, Address: zoocfg.Address{Port: 8080}, Path: "/commands"},
-		TLS: zoocfg.TLS{Auth: "need"}, ContainerInterval: time.Minute, Text: single,
+		TLS: zoocfg.TLS{Auth: "need"}, ContainerInterval: time.Minute, Text: minimalConfig,
 	}
-	if !reflect.DeepEqual(got, want) {
-		t.Errorf("got  %+v\nwant %+v", got, want)
-	}
+	assert.Equal(t, want, got, "default configuration")
 }
 
-// TestKeys takes every supported key and checks the field that it sets.
+// TestKeys checks the field that each supported key sets.
 func TestKeys(t *testing.T) {
 	for _, c := range []struct {
 		line string
@@ -97,18 +96,16 @@ func TestKeys(t *testing.T) {
 		{"sslQuorum=false", func(c *zoocfg.Config) any { return c.DataDir }, "/d"},
 		{"dataDir=/other", func(c *zoocfg.Config) any { return c.DataDir }, "/other"},
 	} {
-		got, warnings, err := parse(single+c.line, files{"/pw": "secret\n"})
-		if err != nil || len(warnings) > 0 {
-			t.Errorf("%s: %v, %v", c.line, warnings, err)
-			continue
-		}
+		got, warnings, err := parse(minimalConfig+c.line, files{"/pw": "secret\n"})
+		require.NoError(t, err, "parse %q", c.line)
+		assert.Empty(t, warnings, "warnings for %q", c.line)
 		if !reflect.DeepEqual(c.show(got), c.want) {
 			t.Errorf("%s gives %v, want %v", c.line, c.show(got), c.want)
 		}
 	}
 }
 
-// TestWarnings: what has no effect is named with its line and the reason.
+// TestWarnings checks that an ignored or suspicious setting produces a warning with its line number and the reason.
 func TestWarnings(t *testing.T) {
 	for line, want := range map[string]string{
 		"autopurge.purgeInterval=1":      "zoo.cfg:3: autopurge.purgeInterval is ignored: this server always keeps the last two snapshots",
@@ -129,48 +126,49 @@ func TestWarnings(t *testing.T) {
 		`dataLogDir=d:\tmp\log`:          `zoo.cfg:3: dataLogDir is read as "d:\tmplog": a backslash is an escape`,
 		"dataLogDir=~/zk":                "zoo.cfg:3: dataLogDir=~/zk: only a shell expands ~",
 	} {
-		_, warnings, err := parse(single+line, nil)
-		if err != nil || len(warnings) != 1 || !strings.HasPrefix(warnings[0].String(), want) {
-			t.Errorf("%s: %v, %v, want %q", line, warnings, err, want)
-		}
+		_, warnings, err := parse(minimalConfig+line, nil)
+		require.NoError(t, err, "parse %q", line)
+		require.Len(t, warnings, 1, "parse %q: warnings", line)
+		assert.True(t, strings.HasPrefix(warnings[0].String(), want),
+			"parse %q: got %q, want the prefix %q", line, warnings[0].String(), want)
 	}
 }
 
-// TestUnsupportedKeysAreRefused: unsupported features and settings that Apache ZooKeeper rejects are refused,
-// with file and line.
-func TestUnsupportedKeysAreRefused(t *testing.T) {
+// TestInvalidSettingsAreRejected checks that invalid and unsupported settings produce an error with the file name and
+// line number.
+func TestInvalidSettingsAreRejected(t *testing.T) {
 	ensemble := "dataDir=/d\nclientPort=1\ninitLimit=5\nsyncLimit=2\nserver.1=a:1:2\nserver.2=b:1:2\n"
 	me := files{"/d/myid": "1\n"}
 	for _, c := range []struct{ text, want string }{
 		{"clientPort=1", "zoo.cfg: dataDir is not set"},
 		{"dataDir=/d", "zoo.cfg: neither clientPort nor secureClientPort is set"},
 		{"dataDir=\n", "zoo.cfg:1: dataDir=: the value is not a file name"},
-		{single + "tickTime=0", "zoo.cfg:3: tickTime must be greater than 0"},
-		{single + "tickTime=2s", "zoo.cfg:3: tickTime=2s: it is not a number in the allowed range"},
-		{single + "tickTime=99999999999", "zoo.cfg:3: tickTime=99999999999: it is not a number in the allowed range"},
+		{minimalConfig + "tickTime=0", "zoo.cfg:3: tickTime must be greater than 0"},
+		{minimalConfig + "tickTime=2s", "zoo.cfg:3: tickTime=2s: it is not a number in the allowed range"},
+		{minimalConfig + "tickTime=99999999999", "zoo.cfg:3: tickTime=99999999999: it is not a number in the allowed range"},
 		{"dataDir=/d\nclientPort=70000", "zoo.cfg:2: clientPort=70000: expected a port from 0 to 65535"},
 		{"dataDir=/d\nclientPortAddress=x", "zoo.cfg:2: clientPortAddress is set but clientPort is not set"},
-		{single + "minSessionTimeout=9\nmaxSessionTimeout=8", "zoo.cfg:3: minSessionTimeout must not be larger than maxSessionTimeout"},
-		{single + "reconfigEnabled=yes", "zoo.cfg:3: reconfigEnabled=yes: expected true or false"},
-		{single + "electionAlg=1", "zoo.cfg:3: electionAlg=1: only 3 is supported"},
-		{single + "peerType=leader", "zoo.cfg:3: peerType=leader: expected participant or observer"},
-		{single + "sslQuorum=true", "zoo.cfg:3: sslQuorum=true: refused: TLS between servers"},
-		{single + "quorum.auth.enableSasl=true", "zoo.cfg:3: quorum.auth.enableSasl=true: refused: "},
-		{single + "quorum.auth.serverRequireSasl=true", "zoo.cfg:3: quorum.auth.serverRequireSasl=true: refused: "},
-		{single + "admin.portUnification=true", "zoo.cfg:3: admin.portUnification=true: refused: "},
-		{single + "ssl.crl.enable=true", "zoo.cfg:3: ssl.crl=true: refused: "},
-		{single + "ssl.client.auth=required", "zoo.cfg:3: ssl.client.auth is not a known setting"},
-		{single + "authProvider.1=com.example.Mine", "zoo.cfg:3: authProvider.1=com.example.Mine: Java classes are not supported"},
-		{single + "metricsProvider.className=com.example.Mine", "zoo.cfg:3: metricsProvider.className=com.example.Mine: refused: "},
-		{single + "SASLAuthenticationProvider.superPassword=hush", "zoo.cfg:3: SASLAuthenticationProvider.superPassword=…: refused: "},
-		{single + "secureClientPort=2281", "zoo.cfg:3: secureClientPort is set but ssl.keyStore.location is not"},
-		{single + "secureClientPort=2281\nssl.keyStore.location=/k", "zoo.cfg:3: ssl.clientAuth is need but ssl.trustStore.location is not set"},
-		{single + `dataDir=C:\users\me`, `zoo.cfg:3: \u must be followed by four hexadecimal digits; use forward slashes instead of backslashes in file paths`},
-		{single + "a=\\u1", `zoo.cfg:3: \u must be followed by four hexadecimal digits`},
-		{single + "dynamicConfigFile=/x\nserver.1=a:1:2", "zoo.cfg:4: server.1: must be in the dynamic configuration file when dynamicConfigFile is set"},
-		{single + "dynamicConfigFile=/x", "zoo.cfg:3: open /x: file does not exist"},
-		{single + "standaloneEnabled=false", "zoo.cfg: standaloneEnabled is false, but no server is a voter"},
-		{single + "server.1=a:1:2:observer", "zoo.cfg: observers need an ensemble"},
+		{minimalConfig + "minSessionTimeout=9\nmaxSessionTimeout=8", "zoo.cfg:3: minSessionTimeout must not be larger than maxSessionTimeout"},
+		{minimalConfig + "reconfigEnabled=yes", "zoo.cfg:3: reconfigEnabled=yes: expected true or false"},
+		{minimalConfig + "electionAlg=1", "zoo.cfg:3: electionAlg=1: only 3 is supported"},
+		{minimalConfig + "peerType=leader", "zoo.cfg:3: peerType=leader: expected participant or observer"},
+		{minimalConfig + "sslQuorum=true", "zoo.cfg:3: sslQuorum=true: refused: TLS between servers"},
+		{minimalConfig + "quorum.auth.enableSasl=true", "zoo.cfg:3: quorum.auth.enableSasl=true: refused: "},
+		{minimalConfig + "quorum.auth.serverRequireSasl=true", "zoo.cfg:3: quorum.auth.serverRequireSasl=true: refused: "},
+		{minimalConfig + "admin.portUnification=true", "zoo.cfg:3: admin.portUnification=true: refused: "},
+		{minimalConfig + "ssl.crl.enable=true", "zoo.cfg:3: ssl.crl=true: refused: "},
+		{minimalConfig + "ssl.client.auth=required", "zoo.cfg:3: ssl.client.auth is not a known setting"},
+		{minimalConfig + "authProvider.1=com.example.Mine", "zoo.cfg:3: authProvider.1=com.example.Mine: Java classes are not supported"},
+		{minimalConfig + "metricsProvider.className=com.example.Mine", "zoo.cfg:3: metricsProvider.className=com.example.Mine: refused: "},
+		{minimalConfig + "SASLAuthenticationProvider.superPassword=hush", "zoo.cfg:3: SASLAuthenticationProvider.superPassword=…: refused: "},
+		{minimalConfig + "secureClientPort=2281", "zoo.cfg:3: secureClientPort is set but ssl.keyStore.location is not"},
+		{minimalConfig + "secureClientPort=2281\nssl.keyStore.location=/k", "zoo.cfg:3: ssl.clientAuth is need but ssl.trustStore.location is not set"},
+		{minimalConfig + `dataDir=C:\users\me`, `zoo.cfg:3: \u must be followed by four hexadecimal digits; use forward slashes instead of backslashes in file paths`},
+		{minimalConfig + "a=\\u1", `zoo.cfg:3: \u must be followed by four hexadecimal digits`},
+		{minimalConfig + "dynamicConfigFile=/x\nserver.1=a:1:2", "zoo.cfg:4: server.1: must be in the dynamic configuration file when dynamicConfigFile is set"},
+		{minimalConfig + "dynamicConfigFile=/x", "zoo.cfg:3: open /x: file does not exist"},
+		{minimalConfig + "standaloneEnabled=false", "zoo.cfg: standaloneEnabled is false, but no server is a voter"},
+		{minimalConfig + "server.1=a:1:2:observer", "zoo.cfg: observers need an ensemble"},
 		{strings.Replace(ensemble, "initLimit=5", "", 1), "zoo.cfg: initLimit is not set"},
 		{strings.Replace(ensemble, "syncLimit=2", "", 1), "zoo.cfg: syncLimit is not set"},
 		{strings.Replace(ensemble, "dataDir=/d", "dataDir=/e", 1), "zoo.cfg: the myid file is missing in /e"},
@@ -186,19 +184,19 @@ func TestUnsupportedKeysAreRefused(t *testing.T) {
 		{ensemble + "group.1=1:2", "zoo.cfg:7: group.1=1:2: groups and weights of servers are not supported"},
 		{ensemble + "server.01=c:1:2", "zoo.cfg: two servers have the id 1"},
 	} {
-		cfg, _, err := parse(c.text, me)
-		if err == nil || !strings.HasPrefix(err.Error(), c.want) {
-			t.Errorf("%q: %+v, %v, want %q", c.text, cfg, err, c.want)
-		}
+		_, _, err := parse(c.text, me)
+		require.Error(t, err, "parse %q", c.text)
+		assert.True(t, strings.HasPrefix(err.Error(), c.want), "parse %q: got %q, want the prefix %q", c.text, err.Error(), c.want)
 	}
 	for _, id := range []string{"", "one\n", "0", "255"} {
-		if _, _, err := parse(ensemble, files{"/d/myid": id}); err == nil || !strings.HasPrefix(err.Error(), filepath.FromSlash("/d/myid:1: ")) {
-			t.Errorf("myid %q: %v", id, err)
-		}
+		_, _, err := parse(ensemble, files{"/d/myid": id})
+		require.Error(t, err, "parse with myid %q", id)
+		assert.True(t, strings.HasPrefix(err.Error(), filepath.FromSlash("/d/myid:1: ")),
+			"parse with myid %q: got %q, want the prefix %q", id, err.Error(), filepath.FromSlash("/d/myid:1: "))
 	}
 }
 
-// TestMembers reads the lines of an ensemble, in the file and in one of its own.
+// TestMembers parses server.N lines from zoo.cfg and from a dynamic configuration file.
 func TestMembers(t *testing.T) {
 	lines := "server.2=[::1]:2888:3888:observer;[::2]:2182\nserver.1=a:2888:3888:participant;2181\nserver.3=b:2888:3888|c:2889:3889\nserver.4=d:1:2"
 	want := []zoocfg.Member{
@@ -211,29 +209,26 @@ func TestMembers(t *testing.T) {
 		text  string
 		other files
 	}{
-		"in the file":   {"dataDir=/d\ninitLimit=5\nsyncLimit=2\n" + lines, files{"/d/myid": "2"}},
-		"in its own":    {"dataDir=/d\ninitLimit=5\nsyncLimit=2\ndynamicConfigFile=/m", files{"/d/myid": "2\n", "/m": lines}},
-		"port and line": {"dataDir=/d\ninitLimit=5\nsyncLimit=2\nclientPort=2182\n" + lines, files{"/d/myid": "2\n"}},
+		"servers in zoo.cfg":        {"dataDir=/d\ninitLimit=5\nsyncLimit=2\n" + lines, files{"/d/myid": "2"}},
+		"servers in a dynamic file": {"dataDir=/d\ninitLimit=5\nsyncLimit=2\ndynamicConfigFile=/m", files{"/d/myid": "2\n", "/m": lines}},
+		"servers and clientPort":    {"dataDir=/d\ninitLimit=5\nsyncLimit=2\nclientPort=2182\n" + lines, files{"/d/myid": "2\n"}},
 	} {
 		got, _, err := parse(c.text, c.other)
-		if err != nil {
-			t.Errorf("%s: %v", name, err)
-			continue
-		}
-		if !reflect.DeepEqual(got.Members, want) || got.ID != 2 || !got.Observer || *got.Client != *want[1].Client {
-			t.Errorf("%s: %+v", name, got)
-		}
+		require.NoError(t, err, "parse %s", name)
+		assert.Equal(t, want, got.Members, "parse %s: Members", name)
+		assert.Equal(t, 2, got.ID, "parse %s: ID", name)
+		assert.True(t, got.Observer, "parse %s: Observer", name)
+		assert.Equal(t, *want[1].Client, *got.Client, "parse %s", name)
 	}
-	if _, _, err := parse("dataDir=/d\nclientPort=1\ndynamicConfigFile=/m", files{"/m": "\ntickTime=1"}); err == nil ||
-		err.Error() != "/m:2: tickTime is not allowed in a dynamic configuration" {
-		t.Error(err)
-	}
+	_, _, err := parse("dataDir=/d\nclientPort=1\ndynamicConfigFile=/m", files{"/m": "\ntickTime=1"})
+	require.Error(t, err, "parse a static setting in the dynamic file")
+	assert.Equal(t, "/m:2: tickTime is not allowed in a dynamic configuration", err.Error(),
+		"parse a static setting in the dynamic file: Error")
 }
 
-// TestFlags: system properties have the names that Java knows them by, and the file
-// has the last word.
-func TestFlags(t *testing.T) {
-	got, warnings, err := parse(single+"snapCount=500", nil,
+// TestSystemProperties checks that -D flags use the same names as in Apache ZooKeeper, and that zoo.cfg overrides them.
+func TestSystemProperties(t *testing.T) {
+	got, warnings, err := parse(minimalConfig+"snapCount=500", nil,
 		zoocfg.Property{Key: "zookeeper.snapCount", Value: "600"},
 		zoocfg.Property{Key: "zookeeper.extendedTypesEnabled", Value: "true"},
 		zoocfg.Property{Key: "jute.maxbuffer", Value: "0x100"},
@@ -245,13 +240,17 @@ func TestFlags(t *testing.T) {
 		zoocfg.Property{Key: "java.awt.headless", Value: "true"},
 		zoocfg.Property{Key: "zookeeper.nonsense", Value: "true"},
 		zoocfg.Property{Key: "zookeeper.root.logger", Value: "INFO"})
-	if err != nil || got.SnapCount != 500 || !got.ExtendedTypes || got.MaxFrame != 256 || !got.ReadOnly || got.SkipACL ||
-		got.ContainerInterval != 100*time.Millisecond || got.TickTime != 3*time.Second {
-		t.Errorf("%+v, %v", got, err)
-	}
-	var said []string
+	require.NoError(t, err, "parse with system properties")
+	assert.Equal(t, uint64(500), got.SnapCount, "parse with system properties: SnapCount")
+	assert.True(t, got.ExtendedTypes, "parse with system properties: ExtendedTypes")
+	assert.Equal(t, 256, got.MaxFrame, "parse with system properties: MaxFrame")
+	assert.True(t, got.ReadOnly, "parse with system properties: ReadOnly")
+	assert.False(t, got.SkipACL, "parse with system properties: SkipACL")
+	assert.Equal(t, 100*time.Millisecond, got.ContainerInterval, "parse with system properties: ContainerInterval")
+	assert.Equal(t, 3*time.Second, got.TickTime, "parse with system properties: TickTime")
+	var messages []string
 	for _, w := range warnings {
-		said = append(said, w.String())
+		messages = append(messages, w.String())
 	}
 	want := []string{
 		"zoo.cfg:3: snapCount takes the place of -Dzookeeper.snapCount",
@@ -261,16 +260,12 @@ func TestFlags(t *testing.T) {
 		"-Dzookeeper.nonsense is ignored: Apache ZooKeeper 3.9 has no such key",
 		"-Dzookeeper.root.logger is ignored: this server logs to standard error",
 	}
-	if !reflect.DeepEqual(said, want) {
-		t.Errorf("warnings %q\nwant %q", said, want)
-	}
-	if _, _, err := parse(single, nil, zoocfg.Property{Key: "jute.maxbuffer", Value: "0"}); err == nil {
-		t.Error("jute.maxbuffer=0 is taken: no client could connect")
-	}
+	assert.Equal(t, want, messages, "warnings")
+	_, _, err = parse(minimalConfig, nil, zoocfg.Property{Key: "jute.maxbuffer", Value: "0"})
+	assert.Error(t, err, "parse with jute.maxbuffer=0")
 }
 
-// TestUsers reads the names and passwords for SASL.
-func TestUsers(t *testing.T) {
+func TestSASLUsersFromJAASFile(t *testing.T) {
 	const jaas = `// a comment
 Client { com.example.Other required x=y; };
 /* another
@@ -281,14 +276,13 @@ Server {
     user_bob = 'b\'s "word"' ;
 };`
 	flag := zoocfg.Property{Key: "java.security.auth.login.config", Value: "/jaas"}
-	got, _, err := parse(single, files{"/jaas": jaas}, flag)
+	got, _, err := parse(minimalConfig, files{"/jaas": jaas}, flag)
 	want := map[string]string{"super": "super_secret", "bob": `b's "word"`}
-	if err != nil || !reflect.DeepEqual(got.SASLUsers, want) {
-		t.Errorf("%v, %v, want %v", got, err, want)
-	}
-	if got, _, err = parse(single, files{"/jaas": ""}, flag); err != nil || got.SASLUsers != nil {
-		t.Errorf("an empty file: %v, %v", got, err)
-	}
+	require.NoError(t, err, "SASL users")
+	assert.Equal(t, want, got.SASLUsers, "SASL users")
+	got, _, err = parse(minimalConfig, files{"/jaas": ""}, flag)
+	require.NoError(t, err, "SASL users from an empty JAAS file")
+	assert.Nil(t, got.SASLUsers, "SASL users from an empty JAAS file")
 	for text, want := range map[string]string{
 		"Server {\n com.sun.security.auth.module.Krb5LoginModule required;\n};": "/jaas:2: com.sun.security.auth.module.Krb5LoginModule is not supported",
 		"Server {": "/jaas:1: unterminated section",
@@ -297,57 +291,62 @@ Server {
 		"Server { a.DigestLoginModule required user_a=\"x": "/jaas:1: unterminated quoted string",
 		"Server { a.DigestLoginModule required user_a":     `/jaas:1: "=" is missing`,
 	} {
-		if _, _, err := parse(single, files{"/jaas": text}, flag); err == nil || !strings.HasPrefix(err.Error(), want) {
-			t.Errorf("%q: %v, want %q", text, err, want)
-		}
+		_, _, err := parse(minimalConfig, files{"/jaas": text}, flag)
+		require.Error(t, err, "parse the JAAS file %q", text)
+		assert.True(t, strings.HasPrefix(err.Error(), want),
+			"parse the JAAS file %q: got %q, want the prefix %q", text, err.Error(), want)
 	}
 }
 
-// TestSASLThatCannotBeHadIsNamed: the operator learns that the users of a JAAS file will not work.
-func TestSASLThatCannotBeHadIsNamed(t *testing.T) {
+// TestUnusableSASLSettingsAreReported checks that there is an error or a warning if the users in a JAAS file could not
+// log in.
+func TestUnusableSASLSettingsAreReported(t *testing.T) {
 	other := files{"/jaas": `Server { org.apache.kafka.common.security.plain.PlainLoginModule required user_ann="${pw}"; };`, "/empty": ""}
 	jaas := zoocfg.Property{Key: "java.security.auth.login.config", Value: "=file:///jaas"}
 	password := zoocfg.Property{Key: "pw", Value: "secret"}
-	got, warnings, err := parse(single, other, jaas, password)
-	if err != nil || len(warnings) > 0 || got.SASLUsers["ann"] != "secret" {
-		t.Errorf("Kafka's module: %+v, %v, %v", got, warnings, err)
-	}
+	got, warnings, err := parse(minimalConfig, other, jaas, password)
+	require.NoError(t, err, "parse a JAAS file with Kafka's login module")
+	assert.Empty(t, warnings, "parse a JAAS file with Kafka's login module: warnings")
+	assert.Equal(t, "secret", got.SASLUsers["ann"], "parse a JAAS file with Kafka's login module")
 	for line, want := range map[string]string{
 		"fips-mode=true":          "zoo.cfg:3: fips-mode=true forbids DIGEST-MD5",
 		"sasl.serverconfig=Other": "/jaas: the JAAS file has no section Other",
 	} {
-		if _, _, err := parse(single+line, other, jaas, password); err == nil || !strings.HasPrefix(err.Error(), want) {
-			t.Errorf("%s: %v, want %q", line, err, want)
-		}
+		_, _, err := parse(minimalConfig+line, other, jaas, password)
+		require.Error(t, err, "parse %q", line)
+		assert.True(t, strings.HasPrefix(err.Error(), want), "parse %q: got %q, want the prefix %q", line, err.Error(), want)
 	}
 	jaas.Value = "/empty"
-	if _, warnings, _ := parse(single, other, jaas); len(warnings) != 1 || !strings.Contains(warnings[0].String(), "SASL is off") {
-		t.Errorf("no section: %v", warnings)
-	}
+	_, warnings, _ = parse(minimalConfig, other, jaas)
+	require.Len(t, warnings, 1, "parse a JAAS file without a Server section: warnings")
+	assert.Contains(t, warnings[0].String(), "SASL is off", "parse a JAAS file without a Server section")
 }
 
-// FuzzParse: no text makes the parser fail otherwise than with an error that names
-// its file, and what it takes makes sense.
+// FuzzParse checks that Parse returns either a valid configuration or a *zoocfg.Error.
 func FuzzParse(f *testing.F) {
-	f.Add(single, "server.1=a:1:2\nserver.2=b:1:2", `Server { a.DigestLoginModule required user_x="y"; };`)
-	f.Add(single+"initLimit=1\nsyncLimit=1\ndynamicConfigFile=/m\n", "server.1=[::1]:1:2:observer;[::]:4\nserver.2=b|c:1:2", "/*")
+	f.Add(minimalConfig, "server.1=a:1:2\nserver.2=b:1:2", `Server { a.DigestLoginModule required user_x="y"; };`)
+	f.Add(minimalConfig+"initLimit=1\nsyncLimit=1\ndynamicConfigFile=/m\n", "server.1=[::1]:1:2:observer;[::]:4\nserver.2=b|c:1:2", "/*")
 	f.Add("a\\\n=\\u0041:\\", "group.1=1", "{};=\"")
 	f.Fuzz(func(t *testing.T, text, members, jaas string) {
 		other := files{"/m": members, "/d/myid": "1", "/j": jaas}
 		cfg, _, err := parse(text, other, zoocfg.Property{Key: "java.security.auth.login.config", Value: "/j"})
 		if err != nil {
-			if _, ok := err.(*zoocfg.Error); !ok || err.Error() == "" {
-				t.Fatalf("%T %v", err, err)
-			}
+			require.IsType(t, &zoocfg.Error{}, err, "Parse error")
+			require.NotEmpty(t, err.Error(), "Parse error message")
 			return
 		}
-		if cfg.DataDir == "" || cfg.TickTime <= 0 || cfg.MinTimeout > cfg.MaxTimeout || (cfg.Client == nil && cfg.Secure == nil) {
-			t.Fatalf("%+v", cfg)
+		require.NotEmpty(t, cfg.DataDir, "parsed configuration: DataDir")
+		require.Greater(t, cfg.TickTime, time.Duration(0), "parsed configuration: TickTime")
+		require.LessOrEqual(t, cfg.MinTimeout, cfg.MaxTimeout, "parsed configuration: MinTimeout")
+		if cfg.Client == nil {
+			require.NotNil(t, cfg.Secure, "parsed configuration: Secure")
 		}
 		for _, m := range cfg.Members {
-			if m.ID < 1 || m.ID > zoocfg.MaxID || m.Host == "" || m.Port < 1 || m.Election < 1 {
-				t.Fatalf("%+v", m)
-			}
+			require.GreaterOrEqual(t, m.ID, 1, "parsed member: ID")
+			require.LessOrEqual(t, m.ID, zoocfg.MaxID, "parsed member: ID")
+			require.NotEmpty(t, m.Host, "parsed member: Host")
+			require.GreaterOrEqual(t, m.Port, 1, "parsed member: Port")
+			require.GreaterOrEqual(t, m.Election, 1, "parsed member: Election")
 		}
 	})
 }
