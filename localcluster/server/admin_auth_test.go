@@ -3,15 +3,16 @@ package server
 import (
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// TestAuthorizationHeaderGivesAnIdentity: the identity that a header Authorization gives.
-func TestAuthorizationHeaderGivesAnIdentity(t *testing.T) {
+func TestAuthenticateParsesAuthorizationHeader(t *testing.T) {
 	t.Parallel()
 	a := &adminHandler{s: &Server{}}
 	for header, want := range map[string]wire.Identity{
-		// The example of Apache ZooKeeper's documentation of digest.
+		// This is the digest example from Apache ZooKeeper's documentation.
 		"digest super:admin": {Scheme: "digest", ID: "super:xQJmxLMiHGwaqBvst5y6rkB6HQs="},
 		"ip":                 {Scheme: "ip", ID: "127.0.0.1"}, "ip anything": {Scheme: "ip", ID: "127.0.0.1"},
 		"digest": {}, "digest ": {}, "digest a b": {}, "ip a b": {}, "x509": {}, "": {}, "Basic YTpi": {}, "sasl bob": {}, "world anyone": {}, "super x": {},
@@ -21,8 +22,7 @@ func TestAuthorizationHeaderGivesAnIdentity(t *testing.T) {
 		if len(ids) == 1 {
 			got = ids[0]
 		}
-		if got != want || ok != (want.Scheme != "") {
-			t.Errorf("%q: %v, %v; want %v", header, got, ok, want)
-		}
+		assert.Equal(t, want, got, "authenticate(%q)", header)
+		assert.Equal(t, want.Scheme != "", ok, "authenticate(%q)", header)
 	}
 }

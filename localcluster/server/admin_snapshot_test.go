@@ -8,86 +8,87 @@ import (
 	"net"
 	"net/http"
 	"path/filepath"
-	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/localcluster/server"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
 )
 
-// TestSnapshotAndRestore: a snapshot that is restored through a follower replaces the tree of every server, also
-// after a restart, and zxids keep growing.
+// TestSnapshotAndRestore checks that restoring a snapshot through a follower durably replaces the data on every server,
+// and that zxids keep increasing.
 func TestSnapshotAndRestore(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
-	e := startAdmin(t, 3, asIs)
-	c := wiretest.Connect(t, e.clients[0], lives)
+	e := startAdmin(t, 3, defaultConfig)
+	c := wiretest.Connect(t, e.clients[0], sessionMillis)
 	c.Must(wire.OpCreate, wiretest.Create("/a", "before", 0))
 	for i := range 40 {
 		c.Must(wire.OpCreate, wiretest.Create(fmt.Sprintf("/a/%d", i), strings.Repeat("x", 100_000), 0))
 	}
 	last := c.Must(wire.OpCreate, wiretest.Create("/a/e", "", 1)).Zxid
-	res, snap := ask(t, "GET", e.admins[0]+"/commands/snapshot", "digest a:b", nil)
-	if res.StatusCode != http.StatusOK || res.Header.Get("last_zxid") != fmt.Sprintf("0x%x", last) || res.Header.Get("snapshot_size") != fmt.Sprint(len(snap)) ||
-		res.Header.Get("Content-Type") != "application/octet-stream" || len(snap) < 4_000_000 {
-		t.Fatalf("snapshot: %d, %v, %d bytes", res.StatusCode, res.Header, len(snap))
-	}
+	res, snap := httpRequest(t, "GET", e.admins[0]+"/commands/snapshot", "digest a:b", nil)
+	require.Equal(t, http.StatusOK, res.StatusCode, "snapshot response: StatusCode")
+	require.Equal(t, fmt.Sprintf("0x%x", last), res.Header.Get("last_zxid"), "snapshot response")
+	require.Equal(t, fmt.Sprint(len(snap)), res.Header.Get("snapshot_size"), "snapshot response")
+	require.Equal(t, "application/octet-stream", res.Header.Get("Content-Type"), "snapshot response")
+	require.GreaterOrEqual(t, len(snap), 4_000_000, "snapshot response")
 	if strings.Contains(snap, string(c.Resp.Password)) {
-		t.Error("the snapshot has the password of a session")
+		t.Error("the snapshot contains a session password")
 	}
-	if left, _ := filepath.Glob(filepath.Join(e.dirs[0], "admin-*")); len(left) > 0 {
-		t.Errorf("left behind: %q", left)
-	}
+	left, _ := filepath.Glob(filepath.Join(e.dirs[0], "admin-*"))
+	assert.Empty(t, left, "leftover temporary files")
 	c.Must(wire.OpSetData, &wire.SetDataRequest{Path: "/a", Data: []byte("after"), Version: -1})
 	after := c.Must(wire.OpCreate, wiretest.Create("/b", "", 0)).Zxid
 	follower := 0
 	for i, addr := range e.clients {
-		if strings.Contains(waitWord(t, addr, "srvr", "Mode: "), "Mode: follower") {
+		if strings.Contains(waitForResponse(t, addr, "srvr", "Mode: "), "Mode: follower") {
 			follower = i
 		}
 	}
-	for name, bad := range map[string]string{"nothing": "", "noise": "garbage", "cut off": snap[:len(snap)-1], "too much": snap + "x", "changed": snap[:50_000] + "!" + snap[50_001:]} {
-		if res, _ := ask(t, "POST", e.admins[follower]+"/commands/restore", "digest a:b", []byte(bad)); res.StatusCode != http.StatusInternalServerError {
-			t.Errorf("%s was put back: %d", name, res.StatusCode)
-		}
+	for name, bad := range map[string]string{"empty": "", "garbage": "garbage", "truncated": snap[:len(snap)-1], "trailing data": snap + "x", "corrupt": snap[:50_000] + "!" + snap[50_001:]} {
+		res, _ := httpRequest(t, "POST", e.admins[follower]+"/commands/restore", "digest a:b", []byte(bad))
+		assert.Equal(t, http.StatusInternalServerError, res.StatusCode, "status after restoring an invalid snapshot (%s)", name)
 	}
-	c.Must(wire.OpExists, wiretest.Read("/b")) // and this session is still alive
-	res, body := ask(t, "POST", e.admins[follower]+"/commands/restore", "digest a:b", []byte(snap))
-	var said struct {
+	c.Must(wire.OpExists, wiretest.Read("/b")) // the failed restores changed neither the data nor the session
+	res, body := httpRequest(t, "POST", e.admins[follower]+"/commands/restore", "digest a:b", []byte(snap))
+	var restored struct {
 		Last int64 `json:"last_zxid"`
 	}
-	if err := json.Unmarshal([]byte(body), &said); err != nil || res.StatusCode != http.StatusOK || said.Last <= after {
-		t.Fatalf("restore: %d %q, %v; the last zxid before was 0x%x", res.StatusCode, body, err, after)
-	}
+	require.NoError(t, json.Unmarshal([]byte(body), &restored), "restore response %q", body)
+	require.Equal(t, http.StatusOK, res.StatusCode, "restore response %q: StatusCode", body)
+	require.Greater(t, restored.Last, after, "restore response %q: Last", body)
 	c.Closed()
 	check := func() {
 		t.Helper()
 		for i, addr := range e.clients {
-			c := wiretest.Connect(t, addr, lives)
+			c := wiretest.Connect(t, addr, sessionMillis)
 			c.Must(wire.OpSync, &wire.PathRequest{Path: "/"})
 			got, _ := wiretest.Data(t, c.Must(wire.OpGetData, wiretest.Read("/a")))
-			if b := c.Call(wire.OpExists, wiretest.Read("/b")); got != "before" || b.Err != wire.CodeNoNode || b.Zxid <= after {
-				t.Errorf("server %d: /a is %q, /b: %v, zxid 0x%x", i+1, got, b.Err, b.Zxid)
-			}
-			if z := c.Must(wire.OpSetData, &wire.SetDataRequest{Path: "/a", Data: []byte("before"), Version: -1}).Zxid; z <= said.Last {
-				t.Errorf("server %d: zxid 0x%x after 0x%x", i+1, z, said.Last)
-			}
+			b := c.Call(wire.OpExists, wiretest.Read("/b"))
+			assert.Equal(t, "before", got, "server %d after the restore", i+1)
+			assert.Equal(t, wire.CodeNoNode, b.Err, "server %d after the restore: Err", i+1)
+			assert.Greater(t, b.Zxid, after, "server %d after the restore: Zxid", i+1)
+			z := c.Must(wire.OpSetData, &wire.SetDataRequest{Path: "/a", Data: []byte("before"), Version: -1}).Zxid
+			assert.Greater(t, z, restored.Last, "zxid of a write on server %d after the restore", i+1)
 		}
 	}
 	check()
-	// The session was alive in the snapshot, so its client can continue it.
+	// The snapshot contains the session, so its client can resume it.
 	back, err := wiretest.Dial(t, e.clients[2])
 	if err == nil {
-		err = back.Hello(wire.ConnectRequest{SessionID: c.Resp.SessionID, Password: c.Resp.Password, Timeout: lives})
+		err = back.Hello(wire.ConnectRequest{SessionID: c.Resp.SessionID, Password: c.Resp.Password, Timeout: sessionMillis})
 	}
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	back.Must(wire.OpExists, wiretest.Read("/a/e"))
 	for i := range e.servers {
 		e.stop(i)
@@ -96,14 +97,13 @@ func TestSnapshotAndRestore(t *testing.T) {
 		e.restart(i)
 	}
 	check()
-	if n := value(t, e.clients[1], "restore_error_count") + value(t, e.clients[0], "restore_error_count"); n != 0 {
-		t.Errorf("%v errors are remembered after a restart", n)
-	}
+	n := mntrValue(t, e.clients[1], "restore_error_count") + mntrValue(t, e.clients[0], "restore_error_count")
+	assert.Zero(t, n, "restore_error_count after a restart")
 }
 
-// TestRestoreOutlastsAnElection: a snapshot that a follower sends to a cut-off leader goes to the next leader, and
-// is restored once.
-func TestRestoreOutlastsAnElection(t *testing.T) {
+// TestAdminRestoreSurvivesElection isolates the leader while a follower handles a restore. The follower must send the
+// snapshot to the new leader, and each server must apply it only once.
+func TestAdminRestoreSurvivesElection(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	var restores atomic.Int32
@@ -116,113 +116,92 @@ func TestRestoreOutlastsAnElection(t *testing.T) {
 			}
 		}
 	})
-	c := wiretest.Connect(t, e.clients[0], lives)
+	c := wiretest.Connect(t, e.clients[0], sessionMillis)
 	c.Must(wire.OpCreate, wiretest.Create("/a", "before", 0))
-	_, snap := ask(t, "GET", e.admins[0]+"/commands/snapshot", "digest a:b", nil)
+	_, snap := httpRequest(t, "GET", e.admins[0]+"/commands/snapshot", "digest a:b", nil)
 	c.Must(wire.OpSetData, &wire.SetDataRequest{Path: "/a", Data: []byte("after"), Version: -1})
-	leader := slices.IndexFunc(e.clients, func(addr string) bool {
-		return strings.Contains(waitWord(t, addr, "srvr", "Mode: "), "Mode: leader")
-	})
+	leader := e.leader()
 	follower, other := (leader+1)%3, (leader+2)%3
-	// A server without a leader refuses the request, with status 200 as Apache's does. So the follower must know its
-	// leader, and have accepted the request, before the cut.
-	waitWord(t, e.clients[follower], "srvr", "Mode: follower")
+	// A server without a leader rejects the request, so isolate the leader only after the follower has accepted the
+	// request.
+	waitForResponse(t, e.clients[follower], "srvr", "Mode: follower")
 	answer := restoreAfter(t, e.admins[follower], snap, func() {
 		e.servers[leader].SetLinks([]server.Link{
 			{Peer: uint64(follower + 1), Mute: true, Deaf: true},
 			{Peer: uint64(other + 1), Mute: true, Deaf: true},
 		})
 	})
-	if !strings.Contains(answer, "last_zxid") {
-		t.Fatalf("restore: %s", answer)
-	}
+	require.Contains(t, answer, "last_zxid", "restore response")
 	for _, i := range []int{follower, other} {
-		c := wiretest.Connect(t, e.clients[i], lives)
-		if got, _ := wiretest.Data(t, c.Must(wire.OpGetData, wiretest.Read("/a"))); got != "before" {
-			t.Errorf("server %d: /a is %q", i+1, got)
-		}
+		c := wiretest.Connect(t, e.clients[i], sessionMillis)
+		got, _ := wiretest.Data(t, c.Must(wire.OpGetData, wiretest.Read("/a")))
+		assert.Equal(t, "before", got, "data on server %d after the restore", i+1)
 	}
-	if n := restores.Load(); n != 2 {
-		t.Errorf("two servers restored the snapshot %d times in all", n)
-	}
+	assert.Equal(t, int32(2), restores.Load(), "total number of restores on the two connected servers")
 }
 
-// restoreAfter asks for a restore, calls accepted when the server waits for the snapshot, sends it, and returns the
-// answer with its header.
+// restoreAfter sends a restore request, and calls accepted between the server's "100 Continue" and the upload. It
+// returns the raw HTTP response.
 func restoreAfter(t *testing.T, admin, snapshot string, accepted func()) string {
 	t.Helper()
-	conn, err := (&net.Dialer{}).DialContext(t.Context(), "tcp", strings.TrimPrefix(admin, "http://"))
-	if err != nil {
-		t.Fatal(err)
-	}
+	conn := must.Get((&net.Dialer{}).DialContext(t.Context(), "tcp", strings.TrimPrefix(admin, "http://")))(t)
 	defer conn.Close()
-	if err := conn.SetDeadline(time.Now().Add(patience)); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, conn.SetDeadline(time.Now().Add(testwait.Timeout)))
 	fmt.Fprintf(conn, "POST /commands/restore HTTP/1.1\r\nHost: localhost\r\nAuthorization: digest a:b\r\n"+
 		"Connection: close\r\nExpect: 100-continue\r\nContent-Length: %d\r\n\r\n", len(snapshot))
 	in := bufio.NewReader(conn)
-	if line, err := in.ReadString('\n'); !strings.Contains(line, " 100 ") {
-		t.Fatalf("the server does not ask for the snapshot: %q, %v", line, err)
-	}
+	line, err := in.ReadString('\n')
+	require.Contains(t, line, " 100 ", "first response line (read error: %v)", err)
 	accepted()
 	fmt.Fprint(conn, snapshot)
-	answer, err := io.ReadAll(in)
-	if err != nil {
-		t.Fatal(err)
-	}
+	answer := must.Get(io.ReadAll(in))(t)
 	return string(answer)
 }
 
-// TestSessionOfAnotherEnsemble: a session that comes with a snapshot belongs to no client, whatever
-// password a client names.
-func TestSessionOfAnotherEnsemble(t *testing.T) {
+// Downloaded snapshots omit session passwords, so another ensemble must reject every password for their sessions.
+func TestRestoredSessionFromAnotherEnsembleCannotBeResumed(t *testing.T) {
 	t.Parallel()
-	from, to := startAdmin(t, 1, asIs), startAdmin(t, 1, asIs)
-	c := wiretest.Connect(t, from.clients[0], lives)
+	from, to := startAdmin(t, 1, defaultConfig), startAdmin(t, 1, defaultConfig)
+	c := wiretest.Connect(t, from.clients[0], sessionMillis)
 	c.Must(wire.OpCreate, wiretest.Create("/e", "", 1))
-	_, snap := ask(t, "GET", from.admins[0]+"/commands/snapshot", "digest a:b", nil)
-	wiretest.Connect(t, to.clients[0], lives)
-	if res, body := ask(t, "POST", to.admins[0]+"/commands/restore", "digest a:b", []byte(snap)); res.StatusCode != http.StatusOK {
-		t.Fatalf("restore: %d %q", res.StatusCode, body)
-	}
-	wiretest.Connect(t, to.clients[0], lives).Must(wire.OpExists, wiretest.Read("/e"))
+	_, snap := httpRequest(t, "GET", from.admins[0]+"/commands/snapshot", "digest a:b", nil)
+	wiretest.Connect(t, to.clients[0], sessionMillis)
+	res, body := httpRequest(t, "POST", to.admins[0]+"/commands/restore", "digest a:b", []byte(snap))
+	require.Equal(t, http.StatusOK, res.StatusCode, "status of the restore response %q", body)
+	wiretest.Connect(t, to.clients[0], sessionMillis).Must(wire.OpExists, wiretest.Read("/e"))
 	for _, password := range [][]byte{nil, make([]byte, wire.PasswordLen), c.Resp.Password} {
-		thief, err := wiretest.Dial(t, to.clients[0])
+		resumed, err := wiretest.Dial(t, to.clients[0])
 		if err == nil {
-			err = thief.Hello(wire.ConnectRequest{SessionID: c.Resp.SessionID, Password: password, Timeout: lives})
+			err = resumed.Hello(wire.ConnectRequest{SessionID: c.Resp.SessionID, Password: password, Timeout: sessionMillis})
 		}
-		if err != nil || thief.Resp.SessionID != 0 {
-			t.Errorf("password %x: %+v, %v", password, thief.Resp, err)
-		}
+		require.NoError(t, err, "resume the restored session with the password %x", password)
+		assert.Zero(t, resumed.Resp.SessionID, "resume the restored session with the password %x", password)
 	}
 }
 
-// TestRestoreFromAhead: after restoring a snapshot of an ensemble with higher zxids, the zxids go on from there.
-func TestRestoreFromAhead(t *testing.T) {
+func TestZxidsIncreaseAfterRestoringNewerSnapshot(t *testing.T) {
 	t.Parallel()
-	far := startAdmin(t, 1, asIs)
-	for range 3 { // each start is a term
-		far.stop(0)
-		far.restart(0)
+	source := startAdmin(t, 1, defaultConfig)
+	for range 3 { // each restart begins a new term, which raises the zxid
+		source.stop(0)
+		source.restart(0)
 	}
-	c := wiretest.Connect(t, far.clients[0], lives)
+	c := wiretest.Connect(t, source.clients[0], sessionMillis)
 	ahead := c.Must(wire.OpCreate, wiretest.Create("/far", "", 0)).Zxid
-	_, snap := ask(t, "GET", far.admins[0]+"/commands/snapshot", "digest a:b", nil)
-	near := startAdmin(t, 1, asIs)
-	wiretest.Connect(t, near.clients[0], lives)
-	if res, body := ask(t, "POST", near.admins[0]+"/commands/restore", "digest a:b", []byte(snap)); res.StatusCode != http.StatusOK {
-		t.Fatalf("restore: %d %q", res.StatusCode, body)
-	}
+	_, snap := httpRequest(t, "GET", source.admins[0]+"/commands/snapshot", "digest a:b", nil)
+	target := startAdmin(t, 1, defaultConfig)
+	wiretest.Connect(t, target.clients[0], sessionMillis)
+	res, body := httpRequest(t, "POST", target.admins[0]+"/commands/restore", "digest a:b", []byte(snap))
+	require.Equal(t, http.StatusOK, res.StatusCode, "status of the restore response %q", body)
 	last := ahead
 	for i := range 3 {
-		c := wiretest.Connect(t, near.clients[0], lives)
+		c := wiretest.Connect(t, target.clients[0], sessionMillis)
 		if z := c.Must(wire.OpCreate, wiretest.Create(fmt.Sprintf("/near%d", i), "", 0)).Zxid; z <= last {
-			t.Errorf("zxid 0x%x after 0x%x", z, last)
+			t.Errorf("zxid after the restore = 0x%x, want more than 0x%x", z, last)
 		} else {
 			last = z
 		}
-		near.stop(0)
-		near.restart(0)
+		target.stop(0)
+		target.restart(0)
 	}
 }

@@ -18,63 +18,59 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/testport"
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/localcluster/server"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
 )
 
-// administered is an ensemble with AdminServers.
-type administered struct {
+// adminEnsemble is an ensemble whose servers have HTTP admin and metrics endpoints.
+type adminEnsemble struct {
 	*ensemble
 	admins, metrics []string
 }
 
-func startAdmin(t *testing.T, n int, more func(*server.Config)) *administered {
+func startAdmin(t *testing.T, n int, configure func(*server.Config)) *adminEnsemble {
 	t.Helper()
-	a := &administered{admins: make([]string, n), metrics: make([]string, n)}
+	a := &adminEnsemble{admins: make([]string, n), metrics: make([]string, n)}
 	a.ensemble = startWith(t, n, tick, func(i int, cfg *server.Config) {
 		cfg.AdminInterval = -1
-		more(cfg)
-		cfg.Admin, cfg.Metrics = wiretest.Listen(t), wiretest.Listen(t)
+		configure(cfg)
+		cfg.Admin, cfg.Metrics = testport.Listen(t), testport.Listen(t)
 		a.admins[i], a.metrics[i] = "http://"+cfg.Admin.Addr().String(), "http://"+cfg.Metrics.Addr().String()
 	})
 	return a
 }
 
-func asIs(*server.Config) {}
+func defaultConfig(*server.Config) {}
 
-// ask sends one request and returns the answer with its body.
-func ask(t *testing.T, method, url, auth string, body []byte) (*http.Response, string) {
+// httpRequest sends a request and returns the response and its body.
+func httpRequest(t *testing.T, method, url, auth string, body []byte) (*http.Response, string) {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), patience)
+	ctx, cancel := context.WithTimeout(t.Context(), testwait.Timeout)
 	defer cancel()
-	req, err := http.NewRequestWithContext(ctx, method, url, bytes.NewReader(body))
-	if err != nil {
-		t.Fatal(err)
-	}
+	req := must.Get(http.NewRequestWithContext(ctx, method, url, bytes.NewReader(body)))(t)
 	if auth != "" {
 		req.Header.Set("Authorization", auth)
 	}
-	res, err := http.DefaultClient.Do(req)
-	if err != nil {
-		t.Fatal(err)
-	}
+	res := must.Get(http.DefaultClient.Do(req))(t)
 	defer res.Body.Close()
-	b, err := io.ReadAll(res.Body)
-	if err != nil {
-		t.Fatal(err)
-	}
+	b := must.Get(io.ReadAll(res.Body))(t)
 	return res, string(b)
 }
 
-// TestAdminRequests: codes and texts of Apache ZooKeeper 3.9.4, byte for byte. Where it
-// fails within (a GET command that is posted, and the other way round) it is told that
-// the method is wrong.
+// TestAdminRequests checks that status codes and bodies match Apache ZooKeeper 3.9.4 exactly. The exception is a wrong
+// HTTP method, which returns 405 here but causes an internal error in Apache ZooKeeper.
 func TestAdminRequests(t *testing.T) {
 	t.Parallel()
-	e := startAdmin(t, 1, asIs)
-	c := wiretest.Connect(t, e.clients[0], lives)
+	e := startAdmin(t, 1, defaultConfig)
+	c := wiretest.Connect(t, e.clients[0], sessionMillis)
 	const digest = "digest a:b"
 	for _, x := range []struct {
 		method, path, auth string
@@ -108,19 +104,18 @@ func TestAdminRequests(t *testing.T) {
 		{"POST", "/commands/restore", "", 401, "{\n  \"command\" : \"restore\",\n  \"error\" : \"Auth info is missing for the command\"\n}"},
 		{"POST", "/commands/restore", digest, 500, "{\n  \"command\" : \"restore\",\n  \"error\" : null\n}"},
 	} {
-		res, body := ask(t, x.method, e.admins[0]+x.path, x.auth, nil)
-		if res.StatusCode != x.status || body != x.body {
-			t.Errorf("%s %s (%q): %d %q, want %d %q", x.method, x.path, x.auth, res.StatusCode, body, x.status, x.body)
-		}
+		res, body := httpRequest(t, x.method, e.admins[0]+x.path, x.auth, nil)
+		assert.Equal(t, x.status, res.StatusCode, "%s %s with authorization %q: StatusCode", x.method, x.path, x.auth)
+		assert.Equal(t, x.body, body, "%s %s with authorization %q", x.method, x.path, x.auth)
 	}
-	if n := value(t, e.clients[0], "auth_failed_count"); n != 3 {
+	if n := mntrValue(t, e.clients[0], "auth_failed_count"); n != 3 {
 		t.Errorf("%v failed authentications, want 3", n)
 	}
-	res, index := ask(t, "GET", e.admins[0]+"/commands", "", nil)
-	if !strings.HasPrefix(index, "<a href=\"/commands/configuration\">configuration</a>\n<br/>\n<a href=\"/commands/connection_stat_reset\">") || strings.Count(index, "\n<br/>\n") != 28 {
-		t.Errorf("index: %q, %v", index, res.Header)
-	}
-	// Requests about a connection.
+	_, index := httpRequest(t, "GET", e.admins[0]+"/commands", "", nil)
+	const firstLinks = "<a href=\"/commands/configuration\">configuration</a>\n<br/>\n<a href=\"/commands/connection_stat_reset\">"
+	assert.Regexp(t, "^"+regexp.QuoteMeta(firstLinks), index, "command index")
+	assert.Equal(t, 28, strings.Count(index, "\n<br/>\n"), "number of commands in the index %q", index)
+	// These commands must report the client's connection, watch and ephemeral znode.
 	c.Must(wire.OpCreate, wiretest.Create("/w", "", 1))
 	c.Must(wire.OpGetData, wiretest.ReadWatch("/w"))
 	sid := fmt.Sprint(c.Resp.SessionID)
@@ -129,174 +124,146 @@ func TestAdminRequests(t *testing.T) {
 		"watches":     "{\n  \"session_id_to_watched_paths\" : {\n    \"" + sid + "\" : [ \"/w\" ]\n  },\n", "wchp": "{\n  \"path_to_session_ids\" : {\n    \"/w\" : [ " + sid + " ]\n  },\n",
 		"wchs": "{\n  \"num_connections\" : 1,\n  \"num_paths\" : 1,\n  \"num_total_watches\" : 1,\n", "dump": "\"session_id_to_ephemeral_paths\" : {\n    \"" + sid + "\" : [ \"/w\" ]\n  },\n",
 	} {
-		if _, body := ask(t, "GET", e.admins[0]+"/commands/"+path, "", nil); !strings.Contains(body, want) {
-			t.Errorf("%s: %q, without %q", path, body, want)
-		}
+		_, body := httpRequest(t, "GET", e.admins[0]+"/commands/"+path, "", nil)
+		assert.Contains(t, body, want, "response to the admin command %s", path)
 	}
 }
 
-// TestConfigurationIsTold: conf and the admin command configuration show the configuration of the server.
-func TestConfigurationIsTold(t *testing.T) {
+// TestServerReportsItsConfiguration checks that the four-letter commands and the admin commands report the configured
+// directories, limits and ports.
+func TestServerReportsItsConfiguration(t *testing.T) {
 	t.Parallel()
 	logs := t.TempDir()
-	secure := wiretest.Listen(t)
-	cert, err := tls.LoadX509KeyPair("../../internal/auth/keystore/testdata/server.pem", "../../internal/auth/keystore/testdata/server.pem")
-	if err != nil {
-		t.Fatal(err)
-	}
+	secure := testport.Listen(t)
+	cert := must.Get(tls.LoadX509KeyPair("../../internal/auth/keystore/testdata/server.pem", "../../internal/auth/keystore/testdata/server.pem"))(t)
 	e := startAdmin(t, 1, func(cfg *server.Config) {
 		cfg.LogDir, cfg.MaxConns, cfg.MinTimeout, cfg.MaxTimeout = logs, 17, 3*time.Second, 50*time.Second
 		cfg.Secure, cfg.TLS = secure, &tls.Config{Certificates: []tls.Certificate{cert}}
 	})
-	wiretest.Connect(t, e.clients[0], lives)
+	wiretest.Connect(t, e.clients[0], sessionMillis)
 	_, port, _ := net.SplitHostPort(secure.Addr().String())
 	got, _ := wiretest.Word(e.clients[0], "conf")
 	for _, want := range []string{"dataDir=" + e.dirs[0], "dataLogDir=" + logs, "maxClientCnxns=17", "minSessionTimeout=3000", "maxSessionTimeout=50000", "secureClientPort=" + port} {
-		if !strings.Contains(got, "\n"+want+"\n") {
-			t.Errorf("conf: %q, without %s", got, want)
-		}
+		assert.Contains(t, got, "\n"+want+"\n", "conf response")
 	}
-	_, got = ask(t, "GET", e.admins[0]+"/commands/configuration", "", nil)
+	_, got = httpRequest(t, "GET", e.admins[0]+"/commands/configuration", "", nil)
 	for _, want := range []string{`"data_dir" : ` + strconv.Quote(e.dirs[0]), `"data_log_dir" : ` + strconv.Quote(logs), `"max_client_cnxns" : 17`, `"min_session_timeout" : 3000`, `"max_session_timeout" : 50000`} {
-		if !strings.Contains(got, want) {
-			t.Errorf("configuration: %q, without %s", got, want)
-		}
+		assert.Contains(t, got, want, "configuration response")
 	}
 	var data, log int
 	got, _ = wiretest.Word(e.clients[0], "dirs")
-	if n, _ := fmt.Sscanf(got, "datadir_size: %d\nlogdir_size: %d\n", &data, &log); n != 2 || data == log || log == 0 {
-		t.Errorf("dirs: %q", got)
-	}
-	c, err := wiretest.Dial(t, secure.Addr().String())
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.Get(fmt.Sscanf(got, "datadir_size: %d\nlogdir_size: %d\n", &data, &log))(t)
+	assert.NotEqual(t, data, log, "dirs must measure the two directories separately")
+	assert.NotZero(t, log, "logdir_size")
+	c := must.Get(wiretest.Dial(t, secure.Addr().String()))(t)
 	c.Encrypt(&tls.Config{InsecureSkipVerify: true}) // the certificate names no host
-	if err := c.Hello(wire.ConnectRequest{Timeout: lives}); err != nil {
-		t.Fatal(err)
-	}
-	_, got = ask(t, "GET", e.admins[0]+"/commands/connections", "", nil)
-	if _, own, _ := strings.Cut(got, `"secure_connections" : [`); !strings.Contains(own, c.Conn.LocalAddr().String()) {
-		t.Errorf("connections: %q", got)
-	}
+	require.NoError(t, c.Hello(wire.ConnectRequest{Timeout: sessionMillis}))
+	_, got = httpRequest(t, "GET", e.admins[0]+"/commands/connections", "", nil)
+	_, own, _ := strings.Cut(got, `"secure_connections" : [`)
+	assert.Contains(t, own, c.Conn.LocalAddr().String(), "secure_connections in %q", got)
 }
 
-// TestAdminWithoutLeader: most commands need a leader, and answer so.
+// TestAdminWithoutLeader checks which admin commands still work without a leader, and the error that the others return.
 func TestAdminWithoutLeader(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
-	e := startAdmin(t, 3, asIs)
+	e := startAdmin(t, 3, defaultConfig)
 	survivor := e.loseQuorum(t)
 	for path, want := range map[string]string{
 		"srvr": "{\n  \"command\" : \"srvr\",\n  \"error\" : \"This ZooKeeper instance is not currently serving requests\"\n}", "ruok": "not currently serving requests",
 		"snapshot": "not currently serving requests", "env": "zookeeper.version", "gtmk": "306", "zabstate": "\"zabstate\" : \"\"", "mntr": "\"server_state\"", "sysp": "\"system_properties\"",
 	} {
-		if res, body := ask(t, "GET", e.admins[survivor]+"/commands/"+path, "", nil); res.StatusCode != http.StatusOK || !strings.Contains(body, want) {
-			t.Errorf("%s: %d %q, without %q", path, res.StatusCode, body, want)
-		}
+		res, body := httpRequest(t, "GET", e.admins[survivor]+"/commands/"+path, "", nil)
+		assert.Equal(t, http.StatusOK, res.StatusCode, "response to the admin command %s: StatusCode", path)
+		assert.Contains(t, body, want, "response to the admin command %s", path)
 	}
 }
 
-// TestAdminLimits: there is one snapshot and one restore in each interval, none if they are disabled, and no
-// larger one than permitted.
+// TestAdminLimits checks that snapshots and restores are rate-limited and can be disabled, and that oversized requests
+// are rejected.
 func TestAdminLimits(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	e := startAdmin(t, 1, func(cfg *server.Config) { cfg.AdminInterval = time.Hour })
-	wiretest.Connect(t, e.clients[0], lives)
+	wiretest.Connect(t, e.clients[0], sessionMillis)
 	for i, want := range []int{200, 429, 429} {
-		if res, _ := ask(t, "GET", e.admins[0]+"/commands/snapshot", "ip", nil); res.StatusCode != want {
+		if res, _ := httpRequest(t, "GET", e.admins[0]+"/commands/snapshot", "ip", nil); res.StatusCode != want {
 			t.Errorf("snapshot %d: %d, want %d", i+1, res.StatusCode, want)
 		}
 	}
 	for i, want := range []int{500, 429} {
-		if res, _ := ask(t, "POST", e.admins[0]+"/commands/restore", "ip", nil); res.StatusCode != want {
+		if res, _ := httpRequest(t, "POST", e.admins[0]+"/commands/restore", "ip", nil); res.StatusCode != want {
 			t.Errorf("restore %d: %d, want %d", i+1, res.StatusCode, want)
 		}
 	}
 	for key, want := range map[string]float64{"snapshot_rate_limited_count": 2, "restore_rate_limited_count": 1, "restore_error_count": 1, "snapshot_error_count": 0} {
-		if got := value(t, e.clients[0], key); got != want {
-			t.Errorf("%s: %v, want %v", key, got, want)
-		}
+		assert.Equal(t, want, mntrValue(t, e.clients[0], key), "mntr value of %s", key)
 	}
 	off := startAdmin(t, 1, func(cfg *server.Config) { cfg.NoSnapshot, cfg.NoRestore = true, true })
-	wiretest.Connect(t, off.clients[0], lives)
+	wiretest.Connect(t, off.clients[0], sessionMillis)
 	for method, path := range map[string]string{"GET": "snapshot", "POST": "restore"} {
-		if res, _ := ask(t, method, off.admins[0]+"/commands/"+path, "ip", nil); res.StatusCode != http.StatusServiceUnavailable {
-			t.Errorf("%s: %d where it is switched off", path, res.StatusCode)
-		}
+		res, _ := httpRequest(t, method, off.admins[0]+"/commands/"+path, "ip", nil)
+		assert.Equal(t, http.StatusServiceUnavailable, res.StatusCode, "status of the disabled command %s", path)
 	}
 	open := startAdmin(t, 1, func(cfg *server.Config) { cfg.AdminPath = "/zk/" })
-	wiretest.Connect(t, open.clients[0], lives)
-	if res, _ := ask(t, "POST", open.admins[0]+"/zk/restore", "ip", make([]byte, 60<<20+1)); res.StatusCode != http.StatusRequestEntityTooLarge {
-		t.Errorf("61 MiB were taken: %d", res.StatusCode)
-	}
-	if res, _ := ask(t, "GET", open.admins[0]+"/zk/"+strings.Repeat("x", 20_000), "", nil); res.StatusCode != http.StatusRequestHeaderFieldsTooLarge {
-		t.Errorf("a header of 20 kB was taken: %d", res.StatusCode)
-	}
+	wiretest.Connect(t, open.clients[0], sessionMillis)
+	res, _ := httpRequest(t, "POST", open.admins[0]+"/zk/restore", "ip", make([]byte, 60<<20+1))
+	assert.Equal(t, http.StatusRequestEntityTooLarge, res.StatusCode, "status of an oversized upload")
+	res, _ = httpRequest(t, "GET", open.admins[0]+"/zk/"+strings.Repeat("x", 20_000), "", nil)
+	assert.Equal(t, http.StatusRequestHeaderFieldsTooLarge, res.StatusCode, "status of an oversized header")
 }
 
 func TestAdminAnswersAfterASlowUpload(t *testing.T) {
 	t.Parallel()
-	e := startAdmin(t, 1, asIs)
-	wiretest.Connect(t, e.clients[0], lives)
+	e := startAdmin(t, 1, defaultConfig)
+	wiretest.Connect(t, e.clients[0], sessionMillis)
 	web := httptest.NewUnstartedServer(e.servers[0].AdminHandler())
-	web.Config.WriteTimeout = time.Nanosecond // it runs from the request's header, so every upload outlasts it
+	web.Listener.Close()
+	web.Listener = testport.Listen(t)
+	web.Config.WriteTimeout = time.Nanosecond // this timeout starts after the request header, so every upload exceeds it
 	web.Start()
 	defer web.Close()
-	if res, _ := ask(t, "POST", web.URL+"/commands/restore", "ip", []byte("no snapshot")); res.StatusCode != http.StatusInternalServerError {
-		t.Errorf("status %d", res.StatusCode)
-	}
+	res, _ := httpRequest(t, "POST", web.URL+"/commands/restore", "ip", []byte("no snapshot"))
+	assert.Equal(t, http.StatusInternalServerError, res.StatusCode, "status after restoring an invalid snapshot")
 }
 
-// TestAdminServerEndsBesideItsClients: a server that stops does not wait for clients of its AdminServer, and
-// removes files that an earlier run has left.
-func TestAdminServerEndsBesideItsClients(t *testing.T) {
+// TestStopDoesNotWaitForAdminClients stops a server during a stalled snapshot download. It also checks that a restart
+// deletes leftover snapshot files.
+func TestStopDoesNotWaitForAdminClients(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
-	e := startAdmin(t, 1, asIs)
-	c := wiretest.Connect(t, e.clients[0], lives)
+	e := startAdmin(t, 1, defaultConfig)
+	c := wiretest.Connect(t, e.clients[0], sessionMillis)
 	for i := range 100 {
 		c.Must(wire.OpCreate, wiretest.Create(fmt.Sprintf("/%d", i), strings.Repeat("x", 200_000), 0))
 	}
-	nc, err := net.Dial("tcp", strings.TrimPrefix(e.admins[0], "http://"))
-	if err != nil {
-		t.Fatal(err)
-	}
+	nc := must.Get(net.Dial("tcp", strings.TrimPrefix(e.admins[0], "http://")))(t)
 	defer nc.Close()
-	if _, err := io.WriteString(nc, "GET /commands/snapshot HTTP/1.1\r\nHost: x\r\nAuthorization: ip\r\n\r\n"); err != nil {
-		t.Fatal(err)
-	}
-	if _, err := nc.Read(make([]byte, 1)); err != nil { // 20 MB are under way, and the client does not read them
-		t.Fatal(err)
-	}
+	must.Get(io.WriteString(nc, "GET /commands/snapshot HTTP/1.1\r\nHost: x\r\nAuthorization: ip\r\n\r\n"))(t)
+	must.Get(nc.Read(make([]byte, 1)))(t) // read only the first byte of 20 MB
 	began := time.Now()
 	e.stop(0)
 	t.Logf("stopped after %v", time.Since(began))
-	if err := os.WriteFile(filepath.Join(e.dirs[0], "admin-snapshot-1.tmp"), nil, 0o600); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.WriteFile(filepath.Join(e.dirs[0], "admin-snapshot-1.tmp"), nil, 0o600))
 	e.restart(0)
-	if left, _ := filepath.Glob(filepath.Join(e.dirs[0], "admin-*")); len(left) > 0 {
-		t.Errorf("left behind: %q", left)
-	}
+	left, _ := filepath.Glob(filepath.Join(e.dirs[0], "admin-*"))
+	assert.Empty(t, left, "leftover temporary files")
 }
 
-// TestMetrics: the names that Apache ZooKeeper's own alert rules and its board for
-// Grafana ask for are there, in Prometheus's format, with what mntr says.
+// TestMetrics checks that the Prometheus endpoint has the metrics that Apache ZooKeeper's alert rules and Grafana
+// dashboard use, with the right types and values.
 func TestMetrics(t *testing.T) {
 	t.Parallel()
-	e := startAdmin(t, 3, asIs)
-	c := wiretest.Connect(t, e.clients[0], lives)
+	e := startAdmin(t, 3, defaultConfig)
+	c := wiretest.Connect(t, e.clients[0], sessionMillis)
 	c.Must(wire.OpCreate, wiretest.Create("/a", "12345", 0))
 	c.Must(wire.OpGetData, wiretest.ReadWatch("/a"))
 	leaders := 0
 	for i, url := range e.metrics {
-		waitWord(t, e.clients[i], "mntr", "zk_znode_count\t6\n")
-		res, body := ask(t, "GET", url+"/metrics", "", nil)
-		if res.StatusCode != http.StatusOK || res.Header.Get("Content-Type") != "text/plain; version=0.0.4; charset=utf-8" {
-			t.Fatalf("%d, %v", res.StatusCode, res.Header)
-		}
+		waitForResponse(t, e.clients[i], "mntr", "zk_znode_count\t6\n")
+		res, body := httpRequest(t, "GET", url+"/metrics", "", nil)
+		require.Equal(t, http.StatusOK, res.StatusCode, "GET /metrics: StatusCode")
+		require.Equal(t, "text/plain; version=0.0.4; charset=utf-8", res.Header.Get("Content-Type"), "GET /metrics")
 		line := regexp.MustCompile(`^[a-z_]+(_count|_sum|\{quantile="0\.\d+"\})? (NaN|-?\d+(\.\d+)?(e[+-]\d+)?)$`)
 		have, kinds := map[string]string{}, map[string]string{}
 		for l := range strings.Lines(body) {
@@ -307,12 +274,11 @@ func TestMetrics(t *testing.T) {
 				continue
 			}
 			if !line.MatchString(l) && !strings.HasPrefix(l, "go_") && !strings.HasPrefix(l, "process_") {
-				t.Errorf("line %q", l)
+				t.Errorf("got the metrics line %q, want a match for %s", l, line)
 			}
 			name, value, _ := strings.Cut(l, " ")
-			if _, twice := have[name]; twice {
-				t.Errorf("%s is there twice", name)
-			}
+			_, twice := have[name]
+			assert.False(t, twice, "the metric %s is reported twice", name)
 			have[name] = value
 		}
 		names := strings.Fields(`znode_count num_alive_connections approximate_data_size watch_count election_time_count fsynctime_sum fsynctime_count
@@ -330,26 +296,24 @@ func TestMetrics(t *testing.T) {
 			names = append(names, "learners", "leader_uptime", "last_proposal_size", "max_proposal_size", "min_proposal_size")
 		}
 		for _, n := range names {
-			if _, ok := have[n]; !ok {
-				t.Errorf("server %d: no %s in\n%s", i+1, n, body)
-			}
+			assert.Contains(t, have, n, "metrics of server %d", i+1)
 		}
 		for name, want := range map[string]string{"znode_count": "gauge", "packets_sent": "gauge", "commit_count": "counter", "fsynctime": "summary", "readlatency": "summary"} {
 			if kinds[name] != want {
 				t.Errorf("%s is a %s, want a %s", name, kinds[name], want)
 			}
 		}
-		if have["znode_count"] != "6" || have["quorum_size"] != "3" || have["election_time_count"] == "0" {
-			t.Errorf("server %d: %s znodes, %s servers, %s elections", i+1, have["znode_count"], have["quorum_size"], have["election_time_count"])
+		assert.Equal(t, "6", have["znode_count"], "znode_count of server %d", i+1)
+		assert.Equal(t, "3", have["quorum_size"], "quorum_size of server %d", i+1)
+		assert.NotEqual(t, "0", have["election_time_count"], "election_time_count of server %d", i+1)
+		if i == 0 {
+			assert.Equal(t, "1", have["watch_count"], "watch_count of the client's server")
+			assert.Equal(t, "2", have["updatelatency_count"], "updatelatency_count of the client's server")
+		} else {
+			assert.Equal(t, "0", have["watch_count"], "watch_count of server %d", i+1)
 		}
-		if want := map[bool]string{true: "1", false: "0"}[i == 0]; have["watch_count"] != want || (i == 0 && have["updatelatency_count"] != "2") {
-			t.Errorf("server %d: %s watches, %s writes", i+1, have["watch_count"], have["updatelatency_count"])
-		}
-		if res, _ := ask(t, "GET", url+"/other", "", nil); res.StatusCode != http.StatusNotFound {
-			t.Errorf("/other: %d", res.StatusCode)
-		}
+		res, _ = httpRequest(t, "GET", url+"/other", "", nil)
+		assert.Equal(t, http.StatusNotFound, res.StatusCode, "status of GET /other")
 	}
-	if leaders != 1 {
-		t.Errorf("%d leaders", leaders)
-	}
+	assert.Equal(t, 1, leaders, "number of servers with leader metrics")
 }

@@ -7,11 +7,10 @@ import (
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
 )
 
-// BenchmarkReads asks for a znode many times in one connection, 200 requests in flight:
-// what is counted for each request must not show.
+// BenchmarkReads pipelines 200 reads on one connection, to expose per-request overhead such as statistics.
 func BenchmarkReads(b *testing.B) {
 	e := startEnsemble(b, 1, tick)
-	c := wiretest.Connect(b, e.clients[0], lives)
+	c := wiretest.Connect(b, e.clients[0], sessionMillis)
 	c.Must(wire.OpCreate, wiretest.Create("/a", "0123456789", 0))
 	const many = 200
 	var frames []byte
@@ -19,7 +18,7 @@ func BenchmarkReads(b *testing.B) {
 		frames = append(frames, wire.Frame(&wire.RequestHeader{Xid: int32(i), Op: wire.OpGetData}, wiretest.Read("/a"))...)
 	}
 	for b.Loop() {
-		go func() { _, _ = c.Conn.Write(frames) }() // ends when all is read below
+		go func() { _, _ = c.Conn.Write(frames) }() // finishes before the last reply arrives
 		for range many {
 			if _, err := c.Frame(); err != nil {
 				b.Fatal(err)

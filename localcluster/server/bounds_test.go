@@ -11,43 +11,46 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/localcluster/server"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
 )
 
-func TestDataSurvivesInFoldersThatLookLikePatterns(t *testing.T) {
+func TestDataDirMayContainGlobCharacters(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	for _, name := range []string{"zk [test]", "a*b?", "open[", `back\slash`} {
-		if runtime.GOOS == "windows" && strings.Contains(name, "*") { // no folder can have that name
+		if runtime.GOOS == "windows" && strings.Contains(name, "*") { // not a valid directory name on Windows
 			continue
 		}
 		dir := filepath.Join(t.TempDir(), name)
 		e := startWith(t, 1, 0, func(_ int, cfg *server.Config) { cfg.DataDir, cfg.SnapCount = dir, 5 })
-		c := wiretest.Connect(t, e.clients[0], lives)
+		c := wiretest.Connect(t, e.clients[0], sessionMillis)
 		for i := range 20 {
 			c.Must(wire.OpCreate, wiretest.Create(fmt.Sprint("/n", i), name, 0))
 		}
 		e.stop(0)
 		e.restart(0)
-		c = wiretest.Connect(t, e.clients[0], lives)
-		if data, _ := wiretest.Data(t, c.Must(wire.OpGetData, wiretest.Read("/n19"))); data != name {
-			t.Errorf("in %q, the znode has %q after a restart", name, data)
-		}
+		c = wiretest.Connect(t, e.clients[0], sessionMillis)
+		data, _ := wiretest.Data(t, c.Must(wire.OpGetData, wiretest.Read("/n19")))
+		assert.Equal(t, name, data, "data after a restart in the directory %q", name)
 		e.stop(0)
 	}
 }
 
-// The replies add up to more than a connection may hold, so the server has to make the client wait. Each read
-// still sees the write before it, and not the one after it.
+// The replies exceed the connection's buffer limit, so the server must apply backpressure. Each read must still see the
+// preceding write and not the following one.
 func TestLargeReadsBetweenWritesAreAllAnsweredInOrder(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	const rounds, reads = 2, 80
 	e := startEnsemble(t, 1, 0)
-	c := wiretest.Connect(t, e.clients[0], lives)
+	c := wiretest.Connect(t, e.clients[0], sessionMillis)
 	c.Must(wire.OpCreate, wiretest.Create("/big", strings.Repeat("x", 1_000_000), 0))
 	for range rounds {
 		c.Send(wire.OpSetACL, &wire.SetACLRequest{Path: "/big", ACL: wire.WorldACL(), Version: -1})
@@ -58,9 +61,8 @@ func TestLargeReadsBetweenWritesAreAllAnsweredInOrder(t *testing.T) {
 	for round := range int32(rounds) {
 		c.Recv()
 		for range reads {
-			if _, stat := wiretest.Data(t, c.Recv()); stat.Aversion != round+1 {
-				t.Fatalf("a read after write %d sees write %d", round+1, stat.Aversion)
-			}
+			_, stat := wiretest.Data(t, c.Recv())
+			require.Equal(t, round+1, stat.Aversion, "ACL version seen by a pipelined read")
 		}
 	}
 }
@@ -70,20 +72,18 @@ func TestConnectionWithTooManyUnreadRepliesIsClosed(t *testing.T) {
 	t.Parallel()
 	const reads, rounds = 100, 5
 	e := startEnsemble(t, 1, 0)
-	other := wiretest.Connect(t, e.clients[0], lives)
+	other := wiretest.Connect(t, e.clients[0], sessionMillis)
 	other.Must(wire.OpCreate, wiretest.Create("/long", "", 0))
-	for i := range 10 { // the server expects short names, so it lets all the reads wait
+	for i := range 10 { // long names make the server underestimate the replies and queue all the reads
 		other.Must(wire.OpCreate, wiretest.Create(fmt.Sprint("/long/", i, strings.Repeat("x", 100_000)), "", 0))
 	}
 	burst := wire.Frame(&wire.RequestHeader{Xid: 1, Op: wire.OpSetData}, &wire.SetDataRequest{Path: "/long", Version: -1})
 	for i := range int32(reads) {
 		burst = append(burst, wire.Frame(&wire.RequestHeader{Xid: 2 + i, Op: wire.OpGetChildren}, wiretest.Read("/long"))...)
 	}
-	greedy := wiretest.Connect(t, e.clients[0], lives)
-	for range rounds { // the write may be done before the server has seen the reads, which are then paced
-		if _, err := greedy.Conn.Write(burst); err != nil {
-			t.Fatal(err)
-		}
+	greedy := wiretest.Connect(t, e.clients[0], sessionMillis)
+	for range rounds { // if the write finishes before the reads arrive, backpressure applies instead of the limit
+		must.Get(greedy.Conn.Write(burst))(t)
 		for range 1 + reads {
 			_, err := greedy.TryRecv()
 			if errors.Is(err, os.ErrDeadlineExceeded) {
@@ -94,14 +94,14 @@ func TestConnectionWithTooManyUnreadRepliesIsClosed(t *testing.T) {
 			}
 		}
 	}
-	t.Errorf("the server has buffered %d replies of 1 MB for one connection", reads)
+	t.Errorf("the server buffered %d replies of 1 MB, want it to close the connection", reads)
 }
 
-func TestOneRoundCollectsAllContainers(t *testing.T) {
+func TestOneGarbageCollectionDeletesAllEmptyContainers(t *testing.T) {
 	t.Parallel()
 	const containers = 2500
 	e := startWith(t, 1, 0, func(_ int, cfg *server.Config) { cfg.ContainerInterval, cfg.NoSync = time.Hour, true })
-	c := wiretest.Connect(t, e.clients[0], lives)
+	c := wiretest.Connect(t, e.clients[0], sessionMillis)
 	c.Must(wire.OpCreate, wiretest.Create("/locks", "", 0))
 	for i := range containers {
 		path := fmt.Sprint("/locks/", i)
@@ -110,25 +110,21 @@ func TestOneRoundCollectsAllContainers(t *testing.T) {
 		c.Send(wire.OpDelete, &wire.DeleteRequest{Path: path + "/a", Version: -1})
 	}
 	for range 3 * containers {
-		if r := c.Recv(); r.Err != wire.CodeOK {
-			t.Fatal(r.Err)
-		}
+		require.Equal(t, wire.CodeOK, c.Recv().Err, "reply while creating the containers")
 	}
 	e.servers[0].CollectRound(t.Context())
 	c.Must(wire.OpSync, &wire.PathRequest{Path: "/"})
-	if _, stat := wiretest.Data(t, c.Must(wire.OpGetData, wiretest.Read("/locks"))); stat.NumChildren != 0 {
-		t.Errorf("%d of %d empty containers are left", stat.NumChildren, containers)
-	}
+	_, stat := wiretest.Data(t, c.Must(wire.OpGetData, wiretest.Read("/locks")))
+	assert.Zero(t, stat.NumChildren, "containers left after garbage collection")
 }
 
-func TestDeprecatedLogfGetsTheLog(t *testing.T) {
+func TestDeprecatedLogfReceivesMessages(t *testing.T) {
 	t.Parallel()
 	var lines atomic.Int32
 	e := startWith(t, 1, 0, func(_ int, cfg *server.Config) {
 		cfg.OnMessage, cfg.Logf = nil, func(string, ...any) { lines.Add(1) }
 	})
-	wiretest.Connect(t, e.clients[0], lives)
-	if e.stop(0); lines.Load() == 0 {
-		t.Error("Logf got no line")
-	}
+	wiretest.Connect(t, e.clients[0], sessionMillis)
+	e.stop(0)
+	assert.NotZero(t, lines.Load(), "number of Logf calls")
 }

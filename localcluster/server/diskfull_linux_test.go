@@ -6,16 +6,16 @@ import (
 	"syscall"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 	"golang.org/x/sys/unix"
 )
 
-// The disk is a small file system in memory, in a namespace of its own.
+// The test fills a small tmpfs in a private mount namespace.
 func TestFullDiskStopsTheServerAndLosesNothing(t *testing.T) {
 	if dir := os.Getenv(dirEnv); dir != "" {
 		mount := func(flags uintptr, size string) {
-			if err := unix.Mount("tmpfs", dir, "tmpfs", flags, size); err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, unix.Mount("tmpfs", dir, "tmpfs", flags, size))
 		}
 		mount(0, "size=20m")
 		fillDisk(t, dir, unix.ENOSPC, func() {}, func() { mount(unix.MS_REMOUNT, "size=200m") })
@@ -28,7 +28,5 @@ func TestFullDiskStopsTheServerAndLosesNothing(t *testing.T) {
 	if out, err := probe.CombinedOutput(); err != nil {
 		t.Skipf("needs a file system in a user namespace: %v %s", err, out)
 	}
-	if err := runAlone(t, own); err != nil {
-		t.Error(err)
-	}
+	assert.NoError(t, runInSubprocess(t, own))
 }

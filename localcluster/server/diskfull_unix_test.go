@@ -3,7 +3,6 @@
 package server_test
 
 import (
-	"errors"
 	"fmt"
 	"os"
 	"os/exec"
@@ -13,22 +12,25 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 	"golang.org/x/sys/unix"
 
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
 )
 
-// dirEnv names the folder of the process whose disk gets full.
+// dirEnv is the environment variable that passes the data directory to the subprocess.
 const dirEnv = "ZOOCTL_TEST_DIR"
 
-// runAlone runs this test in a process of its own, with dirEnv.
-func runAlone(t *testing.T, attr *syscall.SysProcAttr) error {
+// runInSubprocess reruns the current test in a subprocess with dirEnv set.
+func runInSubprocess(t *testing.T, attr *syscall.SysProcAttr) error {
 	exe, err := os.Executable()
 	if err != nil {
 		return err
 	}
-	cmd := exec.CommandContext(t.Context(), exe, "-test.run=^"+t.Name()+"$", "-test.v", "-test.timeout=60s")
+	cmd := exec.CommandContext(t.Context(), exe, "-test.run=^"+t.Name()+"$", "-test.v", "-test.timeout="+testwait.Timeout.String())
 	cmd.Env, cmd.SysProcAttr = append(os.Environ(), dirEnv+"="+t.TempDir()), attr
 	if out, err := cmd.CombinedOutput(); err != nil {
 		return fmt.Errorf("%w\n%s", err, out)
@@ -36,28 +38,24 @@ func runAlone(t *testing.T, attr *syscall.SysProcAttr) error {
 	return nil
 }
 
-func TestLimitOnFilesStopsTheServerAndLosesNothing(t *testing.T) {
-	must := func(err error) {
-		t.Helper()
-		if err != nil {
-			t.Fatal(err)
-		}
-	}
+func TestFileSizeLimitStopsServerWithoutDataLoss(t *testing.T) {
 	dir := os.Getenv(dirEnv)
 	if dir == "" {
-		must(runAlone(t, nil))
+		require.NoError(t, runInSubprocess(t, nil))
 		return
 	}
-	signal.Ignore(unix.SIGXFSZ) // the call fails instead
+	signal.Ignore(unix.SIGXFSZ) // make the write return an error instead of killing the process
 	var old unix.Rlimit
-	must(unix.Getrlimit(unix.RLIMIT_FSIZE, &old))
+	require.NoError(t, unix.Getrlimit(unix.RLIMIT_FSIZE, &old))
 	limit := old
-	limit.Cur = 3 << 20 // less than a segment of the log
-	fillDisk(t, dir, unix.EFBIG, func() { must(unix.Setrlimit(unix.RLIMIT_FSIZE, &limit)) }, func() { must(unix.Setrlimit(unix.RLIMIT_FSIZE, &old)) })
+	limit.Cur = 3 << 20 // smaller than one log segment
+	fillDisk(t, dir, unix.EFBIG,
+		func() { require.NoError(t, unix.Setrlimit(unix.RLIMIT_FSIZE, &limit)) },
+		func() { require.NoError(t, unix.Setrlimit(unix.RLIMIT_FSIZE, &old)) })
 }
 
-// fillDisk checks that a server whose disk is full stops and says so, and that all that it has acknowledged is there
-// when there is room again.
+// fillDisk checks that a server stops with an error when its disk is full, and that all acknowledged writes are present
+// once it can restart.
 func fillDisk(t *testing.T, dir string, want error, fill, relieve func()) {
 	e := startEnsemble(t, 1, tick)
 	e.stop(0)
@@ -65,29 +63,26 @@ func fillDisk(t *testing.T, dir string, want error, fill, relieve func()) {
 	e.restart(0)
 	acked := e.writeUntilStopped(fill)
 	s := e.servers[0]
-	if err := s.Err(); !errors.Is(err, want) || !strings.Contains(err.Error(), dir) {
-		t.Errorf("the server stopped for %v, want %v and where", err, want)
-	}
-	if acked == 0 {
-		t.Error("nothing was written before")
-	}
+	err := s.Err()
+	require.ErrorIs(t, err, want, "error that stopped the server")
+	assert.ErrorContains(t, err, dir, "error that stopped the server")
+	assert.NotZero(t, acked, "number of acknowledged writes")
 	t.Logf("after %d writes: %v", acked, s.Err())
 	e.stop(0)
 	relieve()
 	e.restart(0)
 	c := e.connect(0)
 	for k := range acked {
-		if got, _ := wiretest.Data(t, c.Must(wire.OpGetData, wiretest.Read(fmt.Sprintf("/n%d", k)))); len(got) != len(largeValue()) {
-			t.Errorf("write %d of %d has %d bytes", k, acked, len(got))
-		}
+		got, _ := wiretest.Data(t, c.Must(wire.OpGetData, wiretest.Read(fmt.Sprintf("/n%d", k))))
+		assert.Equal(t, len(largeValue()), len(got), "data length of write %d of %d", k, acked)
 	}
 	c.Must(wire.OpCreate, wiretest.Create("/after", "", 0))
 }
 
 func largeValue() string { return strings.Repeat("x", 256<<10) }
 
-// writeUntilStopped writes to the first server until it stops by itself, and returns how
-// many writes were acknowledged. A limit is set once the server runs.
+// writeUntilStopped calls limit and then writes to the first server until that server fails. It returns the number of
+// acknowledged writes.
 func (e *ensemble) writeUntilStopped(limit func()) (acked int) {
 	e.t.Helper()
 	c := e.connect(0)
@@ -98,15 +93,13 @@ func (e *ensemble) writeUntilStopped(limit func()) (acked int) {
 		if err != nil {
 			break
 		}
-		if r.Err != wire.CodeOK {
-			e.t.Fatalf("write %d: %v", acked, r.Err)
-		}
+		require.Equal(e.t, wire.CodeOK, r.Err, "reply to write %d", acked)
 		acked++
 	}
 	select {
 	case <-e.servers[0].Failed():
-	case <-time.After(patience):
-		e.t.Fatal("the client was cut off and the server goes on")
+	case <-time.After(testwait.Timeout):
+		e.t.Fatal("the server closed the connection but did not stop")
 	}
 	return acked
 }

@@ -5,39 +5,45 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/localcluster/server"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
 )
 
-// leader waits until a server that is not in without leads, and returns its index.
-func (e *ensemble) leader(without ...int) int {
+// leader waits until a server other than the excluded ones is the leader, and returns its index.
+func (e *ensemble) leader(excluded ...int) int {
 	e.t.Helper()
-	for end := time.Now().Add(patience); time.Now().Before(end); time.Sleep(2 * time.Millisecond) {
+	leader := -1
+	testwait.Until(e.t, "a leader is elected", func() bool {
 		for i, s := range e.servers {
-			if s == nil || slices.Contains(without, i) {
+			if s == nil || slices.Contains(excluded, i) {
 				continue
 			}
 			if got, _ := wiretest.Word(e.clients[i], "srvr"); strings.Contains(got, "Mode: leader") {
-				return i
+				leader = i
+				return true
 			}
 		}
-	}
-	e.t.Fatal("no leader")
-	return 0
+		return false
+	})
+	return leader
 }
 
-// connect opens a session on server i as soon as it takes one.
+// connect opens a session on server i, waiting until the server is ready.
 func (e *ensemble) connect(i int) *wiretest.Client {
 	e.t.Helper()
-	return wiretest.Connect(e.t, e.clients[i], lives)
+	return wiretest.Connect(e.t, e.clients[i], sessionMillis)
 }
 
-// alone cuts all links of a server.
-func (e *ensemble) alone(i int) {
+// isolate drops all traffic between server i and its peers.
+func (e *ensemble) isolate(i int) {
 	var cut []server.Link
 	for k := range e.servers {
 		if k != i {
@@ -47,9 +53,9 @@ func (e *ensemble) alone(i int) {
 	e.servers[i].SetLinks(cut)
 }
 
-// TestSessionOutlivesElection: a client that asks for a session during an election gets exactly one, on the same
-// connection. If the election takes too long, the connection ends and the client can try again.
-func TestSessionOutlivesElection(t *testing.T) {
+// TestHandshakeCompletesAfterElection checks that a client can open or resume a session during an election without
+// reconnecting. The server may disconnect clients if an election takes too long, so the test allows several elections.
+func TestHandshakeCompletesAfterElection(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	e := startEnsemble(t, 3, 10*tick)
@@ -58,34 +64,33 @@ func TestSessionOutlivesElection(t *testing.T) {
 		lead := e.leader()
 		old, other := e.connect(lead), (lead+1)%3
 		if mode, _ := wiretest.Word(e.clients[lead], "srvr"); !strings.Contains(mode, "Mode: leader") {
-			continue // it was one of the past
+			continue // the leader has changed in the meantime
 		}
-		e.alone(lead)
+		e.isolate(lead)
 		var cs [2]*wiretest.Client
 		var errs [2]error
-		for i, req := range []wire.ConnectRequest{{Timeout: 20_000}, {Timeout: 20_000, SessionID: old.Resp.SessionID, Password: old.Resp.Password}} {
+		for i, req := range []wire.ConnectRequest{{Timeout: sessionMillis}, {Timeout: sessionMillis, SessionID: old.Resp.SessionID, Password: old.Resp.Password}} {
 			if cs[i], errs[i] = wiretest.Dial(t, e.clients[other]); errs[i] == nil {
 				errs[i] = cs[i].Hello(req)
 			}
 		}
 		e.servers[lead].SetLinks(nil)
 		if errs[0] != nil || errs[1] != nil {
-			t.Logf("sent away: %v, %v", errs[0], errs[1])
+			t.Logf("the handshakes failed: %v, %v", errs[0], errs[1])
 			continue
 		}
 		for _, c := range cs {
 			c.Must(wire.OpCreate, wiretest.Create("/n/e", "", wire.FlagEphemeral|wire.FlagSequential))
 		}
-		if got, _ := wiretest.Word(e.clients[other], "dump"); strings.Count(got, "/n/e") != 2 {
-			t.Errorf("the sessions: %s", got)
-		}
+		got, _ := wiretest.Word(e.clients[other], "dump")
+		assert.Equal(t, 2, strings.Count(got, "/n/e"), "number of ephemeral znodes in the dump %s", got)
 		return
 	}
-	t.Error("the clients were sent away each time")
+	t.Error("no handshake survived any of five elections")
 }
 
-// TestIsolatedServer: a leader behind a partition disconnects its clients and accepts no new ones. The majority
-// goes on, and no acknowledged write is lost.
+// TestIsolatedServer checks that an isolated leader disconnects its clients and rejects new ones, while the majority
+// keeps serving with all acknowledged writes.
 func TestIsolatedServer(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
@@ -97,31 +102,25 @@ func TestIsolatedServer(t *testing.T) {
 		old := e.connect(lead)
 		old.Must(wire.OpCreate, wiretest.Create(fmt.Sprintf("/n/%d", acked), "", 0))
 		acked++
-		e.alone(lead)
-		old.Send(wire.OpCreate, wiretest.Create("/lost", "", 0)) // it cannot be acknowledged
+		e.isolate(lead)
+		old.Send(wire.OpCreate, wiretest.Create("/lost", "", 0)) // this write cannot reach a quorum
 		old.Closed()
 		next := e.leader(lead)
 		e.connect(next).Must(wire.OpCreate, wiretest.Create(fmt.Sprintf("/n/%d", acked), "", 0))
 		acked++
-		if got, err := wiretest.Word(e.clients[lead], "srvr"); err != nil || got != "This ZooKeeper instance is not currently serving requests\n" {
-			t.Errorf("the isolated server says %q, %v", got, err)
-		}
-		c, err := wiretest.Dial(t, e.clients[lead])
-		if err != nil {
-			t.Fatal(err)
-		}
-		if err := c.Hello(wire.ConnectRequest{Timeout: lives}); err == nil {
-			t.Errorf("the isolated server gave session 0x%x", c.Resp.SessionID)
-		}
+		got, err := wiretest.Word(e.clients[lead], "srvr")
+		require.NoError(t, err, "srvr response of the isolated server")
+		assert.Equal(t, "This ZooKeeper instance is not currently serving requests\n", got, "srvr response of the isolated server")
+		c := must.Get(wiretest.Dial(t, e.clients[lead]))(t)
+		assert.Error(t, c.Hello(wire.ConnectRequest{Timeout: sessionMillis}), "open a session on the isolated server")
 		e.servers[lead].SetLinks(nil)
 		for i := range e.servers {
 			c := e.connect(i)
 			for k := range acked {
 				c.Must(wire.OpExists, wiretest.Read(fmt.Sprintf("/n/%d", k)))
 			}
-			if r := c.Call(wire.OpExists, wiretest.Read("/lost")); r.Err != wire.CodeNoNode {
-				t.Errorf("a write that only the isolated leader had: %v", r.Err)
-			}
+			assert.Equal(t, wire.CodeNoNode, c.Call(wire.OpExists, wiretest.Read("/lost")).Err,
+				"exists on the znode that only the isolated leader received")
 		}
 	}
 }

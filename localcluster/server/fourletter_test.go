@@ -1,70 +1,72 @@
 package server_test
 
 import (
+	"fmt"
 	"regexp"
 	"strconv"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/go-zookeeper/zk"
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 
+	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/localcluster/server"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
 )
 
-// allWords are those of Apache ZooKeeper 3.9 that are letters.
+// allWords lists the four-letter commands of Apache ZooKeeper 3.9.
 const allWords = "conf cons crst dirs dump envi gtmk hash isro mntr ruok srst srvr stat stmk wchc wchp wchs"
 
-// TestWhitelist: which words are answered, by what 4lw.commands.whitelist says. The
-// texts are what 3.9.4 said to the same configuration.
-func TestWhitelist(t *testing.T) {
+// TestFourLetterWordWhitelist checks which commands 4lw.commands.whitelist enables. The expected messages come from
+// Apache ZooKeeper 3.9.4.
+func TestFourLetterWordWhitelist(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	for name, c := range map[string]struct {
 		words []string
 		ok    string
 	}{
-		"all by default": {nil, allWords}, "a star": {[]string{"*"}, allWords}, "a star among others": {[]string{"xxxx", " * "}, allWords},
-		"none but srvr": {[]string{}, "srvr"}, "some": {[]string{"ruok", "mntr", "conf", " cons ", "xxxx"}, "ruok mntr conf cons srvr"},
+		"all by default": {nil, allWords}, "wildcard": {[]string{"*"}, allWords}, "wildcard in a list": {[]string{"xxxx", " * "}, allWords},
+		"empty list allows srvr": {[]string{}, "srvr"}, "explicit list": {[]string{"ruok", "mntr", "conf", " cons ", "xxxx"}, "ruok mntr conf cons srvr"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			e := startWith(t, 1, tick, func(_ int, cfg *server.Config) { cfg.Words = c.words })
-			wiretest.Connect(t, e.clients[0], lives)
+			wiretest.Connect(t, e.clients[0], sessionMillis)
 			for _, w := range append(strings.Fields(allWords), "\xff\xf4\xff\xfd") {
 				called := strings.Replace(w, "\xff\xf4\xff\xfd", "telnet close", 1)
 				refusal := called + " is not executed because it is not in the whitelist.\n"
 				got, err := wiretest.Word(e.clients[0], w)
 				want := strings.Contains(c.ok, w) || c.ok == allWords
-				if err != nil || (got == refusal) == want {
-					t.Errorf("%q: %q, %v", w, got, err)
-				}
+				assert.NoError(t, err, "send %q", w)
+				assert.Equal(t, want, got != refusal, "whether %q is allowed (response %q)", w, got)
 			}
-			if got, err := wiretest.Word(e.clients[0], "xxxx"); got != "" || err != nil {
-				t.Errorf("no word was answered: %q, %v", got, err)
-			}
+			got, err := wiretest.Word(e.clients[0], "xxxx")
+			assert.Empty(t, got, "response to an unknown command")
+			assert.NoError(t, err, "response to an unknown command")
 		})
 	}
 }
 
-// TestWordsWithoutLeader: what a server says that has no quorum.
-func TestWordsWithoutLeader(t *testing.T) {
+func TestFourLetterWordsWithoutLeader(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	e := startEnsemble(t, 3, tick)
 	survivor := e.loseQuorum(t)
-	const not = "This ZooKeeper instance is not currently serving requests"
+	const notServing = "This ZooKeeper instance is not currently serving requests"
 	for _, w := range strings.Fields(allWords) {
-		want := not + "\n"
+		want := notServing + "\n"
 		switch w {
 		case "ruok":
 			want = "imok"
 		case "isro":
 			want = "null"
 		case "hash":
-			want = not
+			want = notServing
 		case "gtmk":
 			want = "306"
 		case "stmk":
@@ -73,139 +75,111 @@ func TestWordsWithoutLeader(t *testing.T) {
 			want = "Environment:\n"
 		}
 		got, err := wiretest.Word(e.clients[survivor], w)
-		if err != nil || (got != want && (w != "envi" || !strings.HasPrefix(got, want))) {
-			t.Errorf("%s: %q, %v; want %q", w, got, err, want)
+		assert.NoError(t, err, "send %s", w)
+		if w == "envi" {
+			got = got[:min(len(got), len(want))] // only the heading is fixed
 		}
+		assert.Equal(t, want, got, "response to %s", w)
 	}
 }
 
-// waitWord waits for a word's answer to have part in it.
-func waitWord(t *testing.T, addr, w, part string) string {
+// waitForResponse polls the four-letter command w until its response contains part, and returns that response.
+func waitForResponse(t *testing.T, addr, w, part string) string {
 	t.Helper()
 	got := ""
-	for end := time.Now().Add(patience); time.Now().Before(end); time.Sleep(2 * time.Millisecond) {
-		if got, _ = wiretest.Word(addr, w); strings.Contains(got, part) {
-			return got
-		}
-	}
-	t.Fatalf("%s: %q, without %q", w, got, part)
-	return ""
+	testwait.Until(t, fmt.Sprintf("the response to %s contains %q", w, part), func() bool {
+		got, _ = wiretest.Word(addr, w)
+		return strings.Contains(got, part)
+	})
+	return got
 }
 
-// value returns a number of mntr.
-func value(t *testing.T, addr, key string) float64 {
+// mntrValue returns one metric from the response to the mntr command.
+func mntrValue(t *testing.T, addr, key string) float64 {
 	t.Helper()
-	got, err := wiretest.Word(addr, "mntr")
-	if err != nil {
-		t.Fatal(err)
-	}
+	got := must.Get(wiretest.Word(addr, "mntr"))(t)
 	m := regexp.MustCompile(`(?m)^zk_` + key + `\t(\S+)$`).FindStringSubmatch(got)
-	if m == nil {
-		t.Fatalf("no %s in %q", key, got)
-	}
-	v, err := strconv.ParseFloat(m[1], 64)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NotNil(t, m, "metric %s in the mntr response %q", key, got)
+	v := must.Get(strconv.ParseFloat(m[1], 64))(t)
 	return v
 }
 
-// TestWordsCountWhatHappened: what is counted is what happened.
-func TestWordsCountWhatHappened(t *testing.T) {
+func TestMntrCountersMatchRequests(t *testing.T) {
 	t.Parallel()
 	e := startEnsemble(t, 1, tick)
 	addr := e.clients[0]
-	c := wiretest.Connect(t, addr, lives)
+	c := wiretest.Connect(t, addr, sessionMillis)
 	c.Must(wire.OpCreate, wiretest.Create("/a", "12345", 0))
-	if got, err := wiretest.Word(addr, "srst"); got != "Server stats reset.\n" {
-		t.Fatalf("srst: %q, %v", got, err)
-	}
+	got, err := wiretest.Word(addr, "srst")
+	require.Equal(t, "Server stats reset.\n", got, "srst response (error: %v)", err)
 	for range 10 {
 		c.Must(wire.OpSetData, &wire.SetDataRequest{Path: "/a", Data: []byte("123456"), Version: -1})
 		c.Must(wire.OpGetData, wiretest.Read("/a"))
 		c.Must(wire.OpExists, wiretest.Read("/a"))
 	}
-	other := wiretest.Connect(t, addr, lives)
-	_ = other.Conn.Close() // without a word
-	waitWord(t, addr, "mntr", "zk_connection_drop_count\t1\n")
-	closing := wiretest.Connect(t, addr, lives)
+	other := wiretest.Connect(t, addr, sessionMillis)
+	_ = other.Conn.Close() // disconnect without closing the session
+	waitForResponse(t, addr, "mntr", "zk_connection_drop_count\t1\n")
+	closing := wiretest.Connect(t, addr, sessionMillis)
 	closing.Must(wire.OpCloseSession, nil)
 	closing.Closed()
-	waitWord(t, addr, "mntr", "zk_num_alive_connections\t2\n")
+	waitForResponse(t, addr, "mntr", "zk_num_alive_connections\t2\n")
 	big := wire.Frame(&wire.RequestHeader{Xid: 99, Op: wire.OpGetData}, wiretest.Read("/a"))
-	if _, err := c.Conn.Write(big); err != nil {
-		t.Fatal(err)
-	}
-	if r := c.Recv(); len(r.Body) != 4+6+68 {
-		t.Fatalf("%d bytes of a reply", len(r.Body))
-	}
+	must.Get(c.Conn.Write(big))(t)
+	require.Len(t, c.Recv().Body, 4+6+68, "body of the getData reply")
 	for key, want := range map[string]float64{
 		"cnt_updatelatency": 10 + 2 + 1, "cnt_readlatency": 20 + 1, "commit_count": 10 + 2 + 1, "connection_request_count": 2, "connection_drop_count": 1,
 		"znode_count": 6, "approximate_data_size": float64(len("/" + "/zookeeper" + "/zookeeper/quota" + "/zookeeper/config" + "/a" + "123456")),
 		"last_client_response_size": 16 + 4 + 6 + 68, "global_sessions": 2, "auth_failed_count": 0, "looking_count": 0,
 	} {
-		if got := value(t, addr, key); got != want {
-			t.Errorf("%s: %v, want %v", key, got, want)
-		}
+		assert.Equal(t, want, mntrValue(t, addr, key), "mntr value of %s", key)
 	}
-	if n := value(t, addr, "cnt_fsynctime"); n < 10 {
-		t.Errorf("%v fsyncs for ten writes one after another", n)
-	}
-	lo, avg, hi := value(t, addr, "min_latency"), value(t, addr, "avg_latency"), value(t, addr, "max_latency")
-	if avg <= 0 || lo > avg || avg > hi+1 {
-		t.Errorf("latency %v/%v/%v", lo, avg, hi)
-	}
+	assert.GreaterOrEqual(t, mntrValue(t, addr, "cnt_fsynctime"), float64(10), "fsync count after ten sequential writes")
+	lo, avg, hi := mntrValue(t, addr, "min_latency"), mntrValue(t, addr, "avg_latency"), mntrValue(t, addr, "max_latency")
+	assert.Positive(t, avg, "avg_latency")
+	assert.LessOrEqual(t, lo, avg, "min_latency compared with avg_latency")
+	assert.LessOrEqual(t, avg, hi+1, "avg_latency compared with max_latency")
 }
 
-// TestElectionsCounted: a server that loses its leader and finds another has looked for
-// one, and knows for how long.
-func TestElectionsCounted(t *testing.T) {
+func TestMntrCountsElections(t *testing.T) {
 	t.Parallel()
 	e := startEnsemble(t, 3, tick)
-	wiretest.Connect(t, e.clients[0], lives)
-	leader := -1
-	for i, addr := range e.clients {
-		if got := waitWord(t, addr, "srvr", "Mode: "); strings.Contains(got, "Mode: leader") {
-			leader = i
-		}
+	wiretest.Connect(t, e.clients[0], sessionMillis)
+	leader := e.leader()
+	for _, addr := range e.clients {
+		waitForResponse(t, addr, "srvr", "Mode: ")
 	}
 	other := e.clients[(leader+1)%3]
-	before, looked := value(t, other, "cnt_election_time"), value(t, other, "looking_count")
-	if before < 1 || looked < before {
-		t.Errorf("%v elections after the first, looked %v times", before, looked)
-	}
+	before, looked := mntrValue(t, other, "cnt_election_time"), mntrValue(t, other, "looking_count")
+	assert.GreaterOrEqual(t, before, 1.0, "cnt_election_time after the first election")
+	assert.GreaterOrEqual(t, looked, before, "looking_count after the first election")
 	e.stop(leader)
-	wiretest.Connect(t, other, lives)
-	if n, took := value(t, other, "cnt_election_time"), value(t, other, "sum_election_time"); n <= before || took <= 0 {
-		t.Errorf("%v elections after another, %v ms in all", n, took)
-	}
-	if n := value(t, other, "looking_count"); n <= looked {
-		t.Errorf("looked %v times", n)
-	}
+	wiretest.Connect(t, other, sessionMillis)
+	assert.Greater(t, mntrValue(t, other, "cnt_election_time"), before, "cnt_election_time after the second election")
+	assert.Positive(t, mntrValue(t, other, "sum_election_time"), "sum_election_time after the second election")
+	assert.Greater(t, mntrValue(t, other, "looking_count"), looked, "looking_count after the second election")
 }
 
-// TestWordsForLibraries: what go-zookeeper's own functions read from the words.
-func TestWordsForLibraries(t *testing.T) {
+func TestGoZookeeperParsesFourLetterWords(t *testing.T) {
 	t.Parallel()
 	e := startEnsemble(t, 1, tick)
-	c := wiretest.Connect(t, e.clients[0], lives)
+	c := wiretest.Connect(t, e.clients[0], sessionMillis)
 	c.Must(wire.OpCreate, wiretest.Create("/a", "x", 0))
-	if ok := zk.FLWRuok(e.clients, patience); len(ok) != 1 || !ok[0] {
-		t.Errorf("FLWRuok: %v", ok)
-	}
-	all, _ := zk.FLWCons(e.clients, patience) // the connection that asks has no session, which it does not expect
+	assert.Equal(t, []bool{true}, zk.FLWRuok(e.clients, testwait.Timeout), "FLWRuok")
+	all, _ := zk.FLWCons(e.clients, testwait.Timeout) // reports a failure because its own connection has no session
 	for _, s := range all {
-		if len(s.Clients) != 1 || s.Clients[0].SessionID != c.Resp.SessionID || s.Clients[0].LastOperation != "CREA" || s.Clients[0].Timeout != lives {
-			t.Errorf("FLWCons: %+v", s.Clients)
-		}
+		require.Len(t, s.Clients, 1, "FLWCons: Clients")
+		assert.Equal(t, c.Resp.SessionID, s.Clients[0].SessionID, "FLWCons: SessionID")
+		assert.Equal(t, "CREA", s.Clients[0].LastOperation, "FLWCons: LastOperation")
+		assert.Equal(t, int32(sessionMillis), s.Clients[0].Timeout, "FLWCons: Timeout")
 	}
 }
 
-func TestWords(t *testing.T) {
+func TestFourLetterWords(t *testing.T) {
 	t.Parallel()
 	e := startEnsemble(t, 3, tick)
 	for _, addr := range e.clients {
-		wiretest.Connect(t, addr, lives)
+		wiretest.Connect(t, addr, sessionMillis)
 	}
 	leaders := 0
 	for _, addr := range e.clients {
@@ -214,44 +188,28 @@ func TestWords(t *testing.T) {
 			"stat": "Clients:\n", "envi": "zookeeper.version=", "conf": "tickTime=100\n",
 		} {
 			got, err := wiretest.Word(addr, w)
-			if err != nil || !strings.Contains(got, want) {
-				t.Errorf("%q: %q, %v; want %q in it", w, got, err, want)
-			}
+			require.NoError(t, err, "response to %q", w)
+			assert.Contains(t, got, want, "response to %q", w)
 		}
 		if got, _ := wiretest.Word(addr, "srvr"); strings.Contains(got, "Mode: leader") {
 			leaders++
 		}
 	}
-	if leaders != 1 {
-		t.Errorf("%d servers call themselves leader", leaders)
-	}
+	assert.Equal(t, 1, leaders, "number of leaders")
 }
 
-// TestFollowersCounted: mntr counts the followers that the leader has, not those
-// that it was configured with, and srvr tells the sizes of what it proposed.
-func TestFollowersCounted(t *testing.T) {
+// TestMntrCountsConnectedFollowers checks that mntr counts connected followers rather than configured ones, and that
+// the leader reports proposal sizes.
+func TestMntrCountsConnectedFollowers(t *testing.T) {
 	t.Parallel()
 	e := startEnsemble(t, 3, tick)
-	c := wiretest.Connect(t, e.clients[0], lives)
+	c := wiretest.Connect(t, e.clients[0], sessionMillis)
 	c.Must(wire.OpCreate, wiretest.Create("/a", "x", 0))
-	says := func(w, want string) int {
-		t.Helper()
-		for end := time.Now().Add(patience); time.Now().Before(end); time.Sleep(2 * time.Millisecond) {
-			for i, addr := range e.clients {
-				if got, _ := wiretest.Word(addr, w); strings.Contains(got, want) {
-					return i
-				}
-			}
-		}
-		t.Fatalf("no server says %q", want)
-		return 0
-	}
-	leader := says("mntr", "zk_followers\t2\n")
-	if got, _ := wiretest.Word(e.clients[leader], "srvr"); !strings.Contains(got, "Proposal sizes last/min/max: ") || strings.Contains(got, "-1/-1/-1") {
-		t.Errorf("srvr of the leader: %q", got)
-	}
+	leader := e.leader()
+	waitForResponse(t, e.clients[leader], "mntr", "zk_followers\t2\n")
+	got, _ := wiretest.Word(e.clients[leader], "srvr")
+	assert.Contains(t, got, "Proposal sizes last/min/max: ", "srvr response of the leader")
+	assert.NotContains(t, got, "-1/-1/-1", "srvr response of the leader")
 	e.stop((leader + 1) % 3)
-	if now := says("mntr", "zk_followers\t1\n"); now != leader {
-		t.Errorf("server %d leads, and not %d", now, leader)
-	}
+	waitForResponse(t, e.clients[leader], "mntr", "zk_followers\t1\n")
 }

@@ -6,30 +6,31 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+
+	"github.com/zooctl/zooctl/internal/testutil/must"
+	"github.com/zooctl/zooctl/internal/testutil/testport"
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/localcluster/server"
-	"github.com/zooctl/zooctl/ops/wire/wiretest"
 )
 
-// patience limits each wait in these tests. It is no measurement: a working server is far faster.
-const patience = time.Minute
+// sessionMillis is the timeout of a session that must not expire. A wiretest.Client sends no pings, so the timeout must
+// exceed the duration of any test, which can be minutes with the race detector.
+const sessionMillis = 3_600_000
 
-// lives is the timeout, in milliseconds, of a session that must not expire. A wiretest.Client sends no pings, so
-// the timeout must exceed the duration of any test. With the race detector, some tests take minutes.
-const lives = 3_600_000
-
-// peerTick gives an election timeout of 2.5 s. The servers share the Go scheduler with all tests, which can delay a
-// leader for longer than the usual half second, and an election cuts pending writes.
+// peerTick sets the election timeout to 2.5 s. Other tests in this process can delay a leader for longer than the
+// default of 0.5 s, and an election would abort pending writes.
 const peerTick = 100 * time.Millisecond
 
-// ensemble is a few servers in this process.
+// ensemble is a group of servers that run in the test process.
 type ensemble struct {
-	t       testing.TB
-	dirs    []string
-	peers   []server.Peer
-	clients []string
-	servers []*server.Server
-	tick    time.Duration
-	more    func(i int, cfg *server.Config) // changes the configuration of server i
+	t         testing.TB
+	dirs      []string
+	peers     []server.Peer
+	clients   []string
+	servers   []*server.Server
+	tick      time.Duration
+	configure func(i int, cfg *server.Config) // changes the configuration of server i
 }
 
 func startEnsemble(t testing.TB, n int, tick time.Duration) *ensemble {
@@ -37,13 +38,13 @@ func startEnsemble(t testing.TB, n int, tick time.Duration) *ensemble {
 	return startWith(t, n, tick, func(int, *server.Config) {})
 }
 
-// startWith is startEnsemble with more in the configuration.
-func startWith(t testing.TB, n int, tick time.Duration, more func(int, *server.Config)) *ensemble {
+// startWith is like startEnsemble, but calls configure to adjust each server's configuration.
+func startWith(t testing.TB, n int, tick time.Duration, configure func(int, *server.Config)) *ensemble {
 	t.Helper()
-	e := &ensemble{t: t, tick: tick, more: more, servers: make([]*server.Server, n)}
+	e := &ensemble{t: t, tick: tick, configure: configure, servers: make([]*server.Server, n)}
 	var cls, pls []net.Listener
 	for i := range n {
-		c, p := wiretest.Listen(t), wiretest.Listen(t)
+		c, p := testport.Listen(t), testport.Listen(t)
 		cls, pls = append(cls, c), append(pls, p)
 		e.dirs = append(e.dirs, t.TempDir())
 		e.clients = append(e.clients, c.Addr().String())
@@ -59,34 +60,35 @@ func startWith(t testing.TB, n int, tick time.Duration, more func(int, *server.C
 func listen(t testing.TB, addr string) net.Listener {
 	t.Helper()
 	var l net.Listener
-	var err error
-	for end := time.Now().Add(patience); time.Now().Before(end); time.Sleep(time.Millisecond) {
-		if l, err = net.Listen("tcp", addr); err == nil {
-			return l
-		}
-	}
-	t.Fatal(err)
-	return nil
+	testwait.Until(t, addr+" is free", func() bool {
+		var err error
+		l, err = net.Listen("tcp", addr)
+		return err == nil
+	})
+	return l
+}
+
+// unusedAddr returns an address that is reserved for this test and refuses connections.
+func unusedAddr(t testing.TB) string {
+	l := testport.Listen(t)
+	defer l.Close()
+	return l.Addr().String()
 }
 
 func (e *ensemble) start(i int, c, p net.Listener) {
 	e.t.Helper()
 	cfg := server.Config{
 		ID: uint64(i + 1), Peers: e.peers, DataDir: e.dirs[i], Client: c, Peer: p,
-		// Tests reuse ports. With one secret, a server could join the ensemble of another test.
-		Secret: []byte("the secret of " + e.t.Name() + " alone"), TickTime: e.tick, MaxTimeout: lives * time.Millisecond, Version: "test",
+		Secret: []byte("the shared test secret"), TickTime: e.tick, MaxTimeout: sessionMillis * time.Millisecond, Version: "test",
 		PeerTick:  peerTick,
 		OnMessage: func(line string) { e.log(i, line) },
 	}
-	e.more(i, &cfg)
-	s, err := server.Start(cfg)
-	if err != nil {
-		e.t.Fatal(err)
-	}
+	e.configure(i, &cfg)
+	s := must.Get(server.Start(cfg))(e.t)
 	e.servers[i] = s
 }
 
-var logMu sync.Mutex // t.Log after the test has ended panics; servers are stopped before
+var logMu sync.Mutex // serializes the servers' log output
 
 func (e *ensemble) log(i int, line string) {
 	logMu.Lock()
@@ -102,9 +104,7 @@ func (e *ensemble) restart(i int) {
 func (e *ensemble) stop(i int) {
 	if s := e.servers[i]; s != nil {
 		e.servers[i] = nil
-		if err := s.Stop(); err != nil {
-			e.t.Errorf("stop server %d: %v", i+1, err)
-		}
+		assert.NoError(e.t, s.Stop(), "stop server %d", i+1)
 	}
 }
 
@@ -121,7 +121,7 @@ func (e *ensemble) loseQuorum(t *testing.T) (survivor int) {
 			e.stop(i)
 		}
 	}
-	waitWord(t, e.clients[survivor], "srvr", "not currently serving")
+	waitForResponse(t, e.clients[survivor], "srvr", "not currently serving")
 	return survivor
 }
 

@@ -7,6 +7,8 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"github.com/stretchr/testify/require"
 )
 
 func TestConcurrentRejectionsAreLoggedOncePerInterval(t *testing.T) {
@@ -20,9 +22,7 @@ func TestConcurrentRejectionsAreLoggedOncePerInterval(t *testing.T) {
 				acceptLoops.Go(func() { s.rejectConn(nc, "too many connections") })
 			}
 			acceptLoops.Wait()
-			if got := lines.Load(); got != interval+1 {
-				t.Fatalf("%d log lines in %d intervals", got, interval+1)
-			}
+			require.Equal(t, interval+1, lines.Load(), "number of log lines after interval %d", interval+1)
 			time.Sleep(rejectionLogInterval) // advances the fake clock
 		}
 	})

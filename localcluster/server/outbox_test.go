@@ -5,36 +5,38 @@ import (
 	"net"
 	"testing"
 	"testing/synctest"
+
+	"github.com/stretchr/testify/assert"
 )
 
-// shutConn is a connection of which only the end is of interest.
-type shutConn struct {
+// closeSignalConn is a fake connection that signals when it is closed.
+type closeSignalConn struct {
 	net.Conn
-	shut chan struct{}
+	closed chan struct{}
 }
 
-func (c shutConn) Close() error { close(c.shut); return nil }
+func (c closeSignalConn) Close() error { close(c.closed); return nil }
 
-// TestLastReplyOfAnotherIsSent: a connection that is closed in order is not closed while
-// another goroutine is about to send its last reply.
-func TestLastReplyOfAnotherIsSent(t *testing.T) {
+// TestGracefulCloseWaitsForConcurrentFlush checks that a connection stays open while another goroutine is sending its
+// last reply.
+func TestGracefulCloseWaitsForConcurrentFlush(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		nc := shutConn{shut: make(chan struct{})}
+		nc := closeSignalConn{closed: make(chan struct{})}
 		o := newOutbox(nc)
 		release := make(chan struct{})
 		var sent bytes.Buffer
 		o.tryWrite = func(b []byte) (int, error) {
 			<-release
 			select {
-			case <-nc.shut:
+			case <-nc.closed:
 				return 0, net.ErrClosed
 			default:
 			}
 			return sent.Write(b)
 		}
 		o.unlock(append(o.lock(), "refused"...))
-		go o.flush(true) // ends with release
+		go o.flush(true) // blocks until release is closed
 		synctest.Wait()
 		o.closeGracefully()
 		finished := make(chan struct{})
@@ -42,9 +44,7 @@ func TestLastReplyOfAnotherIsSent(t *testing.T) {
 		synctest.Wait()
 		close(release)
 		<-finished
-		if sent.String() != "refused" {
-			t.Errorf("sent %q", &sent)
-		}
-		<-nc.shut
+		assert.Equal(t, "refused", sent.String(), "data sent before the connection closed")
+		<-nc.closed
 	})
 }

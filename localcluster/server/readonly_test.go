@@ -1,38 +1,42 @@
 package server_test
 
 import (
+	"fmt"
 	"net/http"
 	"regexp"
-	"strings"
 	"testing"
-	"time"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/localcluster/server"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
 )
 
-// reader opens a session that accepts read-only mode.
-func (e *ensemble) reader(i int, timeout int32) *wiretest.Client {
+// connectReadOnly waits until server i is in read-only mode and opens a session on it.
+func (e *ensemble) connectReadOnly(i int, timeout int32) *wiretest.Client {
 	e.t.Helper()
-	var err error
-	for end := time.Now().Add(patience); time.Now().Before(end); time.Sleep(10 * time.Millisecond) {
-		var c *wiretest.Client
+	var c *wiretest.Client
+	testwait.Until(e.t, fmt.Sprintf("server %d opens a read-only session", i+1), func() bool {
+		var err error
 		if c, err = wiretest.Dial(e.t, e.clients[i]); err != nil {
-			continue
+			return false
 		}
-		if err = c.Hello(wire.ConnectRequest{Timeout: timeout, ReadOnly: true}); err == nil && c.Resp.SessionID != 0 && c.Resp.ReadOnly {
-			return c
+		if c.Hello(wire.ConnectRequest{Timeout: timeout, ReadOnly: true}) == nil && c.Resp.SessionID != 0 && c.Resp.ReadOnly {
+			return true
 		}
 		_ = c.Conn.Close()
-	}
-	e.t.Fatalf("server %d gives no session for reading: %v", i+1, err)
-	return nil
+		return false
+	})
+	return c
 }
 
-// TestReadOnlyMode: a server without a quorum answers reads and refuses writes. It accepts no client that needs to
-// write, and disconnects its clients when there is a leader.
+// TestReadOnlyMode checks that a server without a quorum serves reads but rejects writes and read-write clients. It
+// must disconnect its read-only clients when the quorum returns.
 func TestReadOnlyMode(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
@@ -43,81 +47,70 @@ func TestReadOnlyMode(t *testing.T) {
 	e.servers[0].SetLinks([]server.Link{{Peer: 2, Mute: true, Deaf: true}, {Peer: 3, Mute: true, Deaf: true}})
 	global.Closed()
 
-	c := e.reader(0, lives)
+	c := e.connectReadOnly(0, sessionMillis)
 	var got wire.GetDataResponse
 	d := wire.NewDecoder(c.Must(wire.OpGetData, wiretest.Read("/kept")).Body)
-	if got.Decode(&d); string(got.Data) != "v" {
-		t.Errorf("read %q", got.Data)
-	}
+	got.Decode(&d)
+	assert.Equal(t, "v", string(got.Data), "data read in read-only mode")
 	for _, op := range []wire.Op{wire.OpCreate, wire.OpSetData, wire.OpDelete, wire.OpSync, wire.OpMulti, wire.OpReconfig} {
-		if r := c.Call(op, wiretest.Create("/no", "", 0)); r.Err != wire.CodeNotReadOnly {
-			t.Errorf("%v: %v", op, r.Err)
-		}
+		assert.Equal(t, wire.CodeNotReadOnly, c.Call(op, wiretest.Create("/no", "", 0)).Err, "reply to %v in read-only mode", op)
 	}
 	for word, want := range map[string]string{"isro": "ro", "srvr": "Mode: read-only", "mntr": "zk_server_state\tread-only"} {
-		if got, err := wiretest.Word(e.clients[0], word); err != nil || !strings.Contains(got, want) {
-			t.Errorf("%s says %q, %v", word, got, err)
-		}
+		got, err := wiretest.Word(e.clients[0], word)
+		require.NoError(t, err, "response to %s", word)
+		assert.Contains(t, got, want, "response to %s", word)
 	}
 	readOnly := regexp.MustCompile(`"read_only" *: *true`)
 	for _, command := range []string{"isro", "srvr", "stat"} {
-		if _, body := ask(t, http.MethodGet, e.admins[0]+"/commands/"+command, "", nil); !readOnly.MatchString(body) {
-			t.Errorf("the admin command %s does not report read-only mode:\n%s", command, body)
-		}
+		_, body := httpRequest(t, http.MethodGet, e.admins[0]+"/commands/"+command, "", nil)
+		assert.Regexp(t, readOnly, body, "response to the admin command %s", command)
 	}
 	for name, req := range map[string]wire.ConnectRequest{
-		"one that wants to write":           {Timeout: lives},
-		"one with a session of all servers": {Timeout: lives, SessionID: global.Resp.SessionID, Password: global.Resp.Password, ReadOnly: true},
-		"one that has seen more":            {Timeout: lives, LastZxidSeen: 1 << 40, ReadOnly: true},
+		"a read-write client":                {Timeout: sessionMillis},
+		"a client with a replicated session": {Timeout: sessionMillis, SessionID: global.Resp.SessionID, Password: global.Resp.Password, ReadOnly: true},
+		"a client with a newer zxid":         {Timeout: sessionMillis, LastZxidSeen: 1 << 40, ReadOnly: true},
 	} {
-		x, err := wiretest.Dial(t, e.clients[0])
-		if err != nil {
-			t.Fatal(err)
-		}
-		if err := x.Hello(req); err == nil {
-			t.Errorf("%s was given session 0x%x", name, x.Resp.SessionID)
-		}
+		x := must.Get(wiretest.Dial(t, e.clients[0]))(t)
+		assert.Error(t, x.Hello(req), "handshake of %s", name)
 	}
 	x, err := wiretest.Dial(t, e.clients[0])
 	if err == nil {
-		err = x.Hello(wire.ConnectRequest{Timeout: lives, SessionID: 4711, ReadOnly: true})
+		err = x.Hello(wire.ConnectRequest{Timeout: sessionMillis, SessionID: 4711, ReadOnly: true})
 	}
-	if err != nil || x.Resp.SessionID != 0 || x.Resp.Timeout != 0 {
-		t.Errorf("a session that nobody knows: %+v, %v", x.Resp, err)
-	}
+	require.NoError(t, err, "resume an unknown session")
+	assert.Zero(t, x.Resp.SessionID, "resume an unknown session: SessionID")
+	assert.Zero(t, x.Resp.Timeout, "resume an unknown session: Timeout")
 
-	bye := e.reader(0, lives)
+	bye := e.connectReadOnly(0, sessionMillis)
 	bye.Must(wire.OpCloseSession, nil)
 	bye.Closed()
-	silent := e.reader(0, 1000)
-	silent.Closed() // its timeout is over
+	silent := e.connectReadOnly(0, 1000)
+	silent.Closed() // the idle session times out
 
-	c = e.reader(0, lives)
+	c = e.connectReadOnly(0, sessionMillis)
 	e.servers[0].SetLinks(nil)
 	c.Closed()
 	after := e.connect(0)
-	if after.Resp.ReadOnly {
-		t.Error("a server with a leader says that it is read-only")
-	}
+	assert.False(t, after.Resp.ReadOnly, "ReadOnly flag after the quorum returned")
 	after.Must(wire.OpCreate, wiretest.Create("/more", "", 0))
 }
 
-// TestReadOnlyModeIsAskedFor: of two servers without a quorum, only the one with readonlymode.enabled opens
-// read-only sessions.
-func TestReadOnlyModeIsAskedFor(t *testing.T) {
+// TestReadOnlyModeIsOptIn isolates two servers and checks that only the one with read-only mode enabled opens read-only
+// sessions.
+func TestReadOnlyModeIsOptIn(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	e := startWith(t, 3, tick, func(i int, cfg *server.Config) { cfg.ReadOnly = i == 1 })
 	e.connect(0)
-	e.alone(0)
-	e.alone(1)
-	e.reader(1, lives)
-	waitWord(t, e.clients[0], "srvr", "not currently serving")
+	e.isolate(0)
+	e.isolate(1)
+	e.connectReadOnly(1, sessionMillis)
+	waitForResponse(t, e.clients[0], "srvr", "not currently serving")
 	c, err := wiretest.Dial(t, e.clients[0])
 	if err == nil {
-		err = c.Hello(wire.ConnectRequest{Timeout: lives, ReadOnly: true})
+		err = c.Hello(wire.ConnectRequest{Timeout: sessionMillis, ReadOnly: true})
 	}
-	if err == nil && c.Resp.ReadOnly {
-		t.Error("a session for reading")
+	if err == nil {
+		assert.False(t, c.Resp.ReadOnly, "ReadOnly flag from a server that has read-only mode disabled")
 	}
 }

@@ -4,6 +4,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/zooctl/zooctl/localcluster/server"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
@@ -15,13 +17,11 @@ func TestAFailedOptionalLoginLeavesAnAnonymousSession(t *testing.T) {
 		cfg.SASLUsers = map[string]string{"ann": "secret"}
 		cfg.SASLOptional = true
 	})
-	c := wiretest.Connect(t, e.clients[0], lives)
+	c := wiretest.Connect(t, e.clients[0], sessionMillis)
 	c.Must(wire.OpSASL, &wire.SASLToken{})
 	c.Must(wire.OpSASL, &wire.SASLToken{Token: []byte(`username="ann",response=0`)})
 	private := wiretest.Create("/private", "", 0)
 	private.ACL = []wire.ACL{{Perms: wire.PermAll, Scheme: "sasl", ID: "ann"}}
 	c.Must(wire.OpCreate, private)
-	if got := c.Call(wire.OpGetData, wiretest.Read("/private")).Err; got != wire.CodeNoAuth {
-		t.Errorf("a read after a failed login: %v", got)
-	}
+	assert.Equal(t, wire.CodeNoAuth, c.Call(wire.OpGetData, wiretest.Read("/private")).Err, "read after a failed login")
 }

@@ -7,6 +7,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
@@ -14,12 +17,12 @@ import (
 
 const tick = 100 * time.Millisecond
 
-// TestReadYourWrites sends a write and reads behind it without waiting.
+// TestReadYourWrites checks that a pipelined read sees the write that precedes it.
 func TestReadYourWrites(t *testing.T) {
 	t.Parallel()
 	e := startEnsemble(t, 3, tick)
 	for i, addr := range e.clients {
-		c := wiretest.Connect(t, addr, lives)
+		c := wiretest.Connect(t, addr, sessionMillis)
 		path := fmt.Sprintf("/n%d", i)
 		a := c.Send(wire.OpCreate, wiretest.Create(path, "one", 0))
 		b := c.Send(wire.OpGetData, wiretest.Read(path))
@@ -30,43 +33,42 @@ func TestReadYourWrites(t *testing.T) {
 			data string
 		}{{a, ""}, {b, "one"}, {s, ""}, {d, "two"}} {
 			r := c.Recv()
-			if r.Xid != want.xid || r.Err != wire.CodeOK {
-				t.Fatalf("reply %d %v, want %d", r.Xid, r.Err, want.xid)
-			}
+			require.Equal(t, want.xid, r.Xid, "reply to a pipelined request: Xid")
+			require.Equal(t, wire.CodeOK, r.Err, "reply to a pipelined request: Err")
 			if want.data != "" {
-				if got, _ := wiretest.Data(t, r); got != want.data {
-					t.Errorf("read %q behind a write of %q", got, want.data)
-				}
+				got, _ := wiretest.Data(t, r)
+				assert.Equal(t, want.data, got, "data read after a pipelined write")
 			}
 		}
 	}
 }
 
-// TestNewConnectionSeesOlderWrites: what was acknowledged on one server is
-// there for a client that connects to another server afterwards.
+// TestNewConnectionSeesOlderWrites checks that a write acknowledged by one server is visible to a client that later
+// connects to another server.
 func TestNewConnectionSeesOlderWrites(t *testing.T) {
 	t.Parallel()
 	e := startEnsemble(t, 3, tick)
-	c := wiretest.Connect(t, e.clients[0], lives)
+	c := wiretest.Connect(t, e.clients[0], sessionMillis)
 	for i := range 30 {
 		path := fmt.Sprintf("/w%d", i)
 		c.Must(wire.OpCreate, wiretest.Create(path, "", 0))
-		wiretest.Connect(t, e.clients[1+i%2], lives).Must(wire.OpExists, wiretest.Read(path))
+		wiretest.Connect(t, e.clients[1+i%2], sessionMillis).Must(wire.OpExists, wiretest.Read(path))
 	}
 }
 
-// TestReadAsWriteEnds: a read that arrives at the moment when the write before it is answered gets its own reply.
-func TestReadAsWriteEnds(t *testing.T) {
+// TestReadRacingWithWriteReplyIsAnswered varies the delay between a write and a read, so that some reads arrive just as
+// the server replies to the write.
+func TestReadRacingWithWriteReplyIsAnswered(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	e := startEnsemble(t, 1, tick)
 	var wg sync.WaitGroup
 	for k := range 8 {
-		c := wiretest.Connect(t, e.clients[0], lives)
+		c := wiretest.Connect(t, e.clients[0], sessionMillis)
 		path := fmt.Sprint("/r", k)
 		c.Must(wire.OpCreate, wiretest.Create(path, "", 0))
 		wg.Go(func() {
-			// The rounds must fit into the life of a client, also under the race detector on a busy machine.
+			// Limit the total time, because the race detector makes the rounds slow.
 			for i, began := 0, time.Now(); i < 1500 && time.Since(began) < wiretest.Patience/4; i++ {
 				write := c.Send(wire.OpSetData, &wire.SetDataRequest{Path: path, Version: -1})
 				for end := time.Now().Add(time.Duration(i%150) * 2 * time.Microsecond); time.Now().Before(end); {
@@ -85,21 +87,22 @@ func TestReadAsWriteEnds(t *testing.T) {
 	wg.Wait()
 }
 
-// TestEventZxid: the header of an event has the zxid of the write behind it, on every
-// server, and -1 when setWatches finds out what was missed.
+// TestEventZxid checks that a watch event carries the zxid of the write that caused it, or -1 if setWatches reports a
+// missed change.
 func TestEventZxid(t *testing.T) {
 	t.Parallel()
 	e := startEnsemble(t, 3, tick)
-	w, c := wiretest.Connect(t, e.clients[0], lives), wiretest.Connect(t, e.clients[1], lives)
+	w, c := wiretest.Connect(t, e.clients[0], sessionMillis), wiretest.Connect(t, e.clients[1], sessionMillis)
 	w.Call(wire.OpExists, wiretest.ReadWatch("/a"))
 	made := c.Must(wire.OpCreate, wiretest.Create("/a", "", 0))
-	if r := w.Recv(); r.Xid != wire.XidNotification || r.Zxid != made.Zxid {
-		t.Errorf("event with zxid %d, want %d", r.Zxid, made.Zxid)
-	}
+	r := w.Recv()
+	assert.Equal(t, wire.XidNotification, r.Xid, "header of the watch event: Xid")
+	assert.Equal(t, made.Zxid, r.Zxid, "header of the watch event: Zxid")
 	w.Send(wire.OpSetWatches, &wire.SetWatches{RelativeZxid: 0, Data: []string{"/a"}})
-	for range 2 { // the event comes first
-		if r := w.Recv(); r.Xid == wire.XidNotification && r.Zxid != -1 {
-			t.Errorf("a missed event with zxid %d", r.Zxid)
+	for range 2 { // the event and the reply
+		r := w.Recv()
+		if r.Xid == wire.XidNotification {
+			assert.Equal(t, int64(-1), r.Zxid, "zxid of a missed event")
 		}
 	}
 }
@@ -107,37 +110,38 @@ func TestEventZxid(t *testing.T) {
 func TestWatches(t *testing.T) {
 	t.Parallel()
 	e := startEnsemble(t, 1, tick)
-	w, c := wiretest.Connect(t, e.clients[0], lives), wiretest.Connect(t, e.clients[0], lives)
-	if r := w.Call(wire.OpExists, wiretest.ReadWatch("/a")); r.Err != wire.CodeNoNode {
-		t.Fatalf("exists: %v", r.Err)
-	}
-	if r := w.Call(wire.OpGetData, wiretest.ReadWatch("/b")); r.Err != wire.CodeNoNode {
-		t.Fatalf("getData: %v", r.Err)
-	}
+	w, c := wiretest.Connect(t, e.clients[0], sessionMillis), wiretest.Connect(t, e.clients[0], sessionMillis)
+	require.Equal(t, wire.CodeNoNode, w.Call(wire.OpExists, wiretest.ReadWatch("/a")).Err, "exists on a missing znode")
+	require.Equal(t, wire.CodeNoNode, w.Call(wire.OpGetData, wiretest.ReadWatch("/b")).Err, "getData on a missing znode")
 	w.Must(wire.OpGetChildren2, wiretest.ReadWatch("/"))
-	c.Must(wire.OpCreate, wiretest.Create("/b", "", 0)) // getData armed nothing there
-	if got := w.Event(); got != (wire.WatcherEvent{Type: wire.EventNodeChildrenChanged, State: 3, Path: "/"}) {
-		t.Errorf("event %+v", got)
-	}
+	c.Must(wire.OpCreate, wiretest.Create("/b", "", 0)) // the failed getData set no watch
+	assert.Equal(t, wire.WatcherEvent{Type: wire.EventNodeChildrenChanged, State: 3, Path: "/"}, w.Event(),
+		"event after creating /b")
 	c.Must(wire.OpCreate, wiretest.Create("/a", "", 0))
-	if got := w.Event(); got != (wire.WatcherEvent{Type: wire.EventNodeCreated, State: 3, Path: "/a"}) {
-		t.Errorf("event %+v", got)
-	}
+	assert.Equal(t, wire.WatcherEvent{Type: wire.EventNodeCreated, State: 3, Path: "/a"}, w.Event(), "event after creating /a")
 	w.Must(wire.OpGetData, wiretest.ReadWatch("/a"))
 	w.Must(wire.OpGetChildren, wiretest.ReadWatch("/a"))
 	c.Must(wire.OpDelete, &wire.DeleteRequest{Path: "/a", Version: -1})
-	if got := w.Event(); got != (wire.WatcherEvent{Type: wire.EventNodeDeleted, State: 3, Path: "/a"}) {
-		t.Errorf("event %+v", got)
-	}
-	w.Must(wire.OpPing, nil) // and no second event for the other watch
+	assert.Equal(t, wire.WatcherEvent{Type: wire.EventNodeDeleted, State: 3, Path: "/a"}, w.Event(), "event after deleting /a")
+	w.Must(wire.OpPing, nil) // fails if the second watch sent its own event
 }
 
-// TestSetWatches re-arms watches on another server; what was missed comes as
-// events before the reply.
+func TestWatchEventsRequireReadPermission(t *testing.T) {
+	t.Parallel()
+	e := startEnsemble(t, 1, tick)
+	watcher, writer := e.connect(0), e.connect(0)
+	watcher.Call(wire.OpExists, wiretest.ReadWatch("/private"))
+	watcher.Call(wire.OpExists, wiretest.ReadWatch("/public"))
+	writer.Must(wire.OpCreate, &wire.CreateRequest{Path: "/private", ACL: []wire.ACL{{Perms: wire.PermAll, Scheme: "digest", ID: "ann:hash"}}})
+	writer.Must(wire.OpCreate, wiretest.Create("/public", "", 0))
+	assert.Equal(t, "/public", watcher.Event().Path, "path of the first event that an anonymous client receives")
+}
+
+// TestSetWatches restores watches on another server. Events for missed changes must arrive before the reply.
 func TestSetWatches(t *testing.T) {
 	t.Parallel()
 	e := startEnsemble(t, 3, tick)
-	c := wiretest.Connect(t, e.clients[0], lives)
+	c := wiretest.Connect(t, e.clients[0], sessionMillis)
 	zxid := c.Must(wire.OpCreate, wiretest.Create("/same", "", 0)).Zxid
 	zxid = max(zxid, c.Must(wire.OpCreate, wiretest.Create("/set", "", 0)).Zxid)
 	zxid = max(zxid, c.Must(wire.OpCreate, wiretest.Create("/gone", "", 0)).Zxid)
@@ -145,7 +149,7 @@ func TestSetWatches(t *testing.T) {
 	c.Must(wire.OpDelete, &wire.DeleteRequest{Path: "/gone", Version: -1})
 	c.Must(wire.OpCreate, wiretest.Create("/new", "", 0))
 
-	w := wiretest.Connect(t, e.clients[2], lives)
+	w := wiretest.Connect(t, e.clients[2], sessionMillis)
 	xid := w.Send(wire.OpSetWatches, &wire.SetWatches{RelativeZxid: zxid, Data: []string{"/same", "/set", "/gone"}, Exist: []string{"/new", "/never"}, Child: []string{"/same"}})
 	want := []wire.WatcherEvent{{Type: wire.EventNodeDataChanged, State: 3, Path: "/set"}, {Type: wire.EventNodeDeleted, State: 3, Path: "/gone"}, {Type: wire.EventNodeCreated, State: 3, Path: "/new"}}
 	for _, want := range want {
@@ -153,37 +157,34 @@ func TestSetWatches(t *testing.T) {
 			t.Errorf("event %+v, want %+v", got, want)
 		}
 	}
-	if r := w.Recv(); r.Xid != xid || r.Err != wire.CodeOK {
-		t.Errorf("reply %+v", r)
-	}
+	r := w.Recv()
+	assert.Equal(t, xid, r.Xid, "reply to setWatches: Xid")
+	assert.Equal(t, wire.CodeOK, r.Err, "reply to setWatches: Err")
 	c.Must(wire.OpCreate, wiretest.Create("/same/child", "", 0))
-	if got := w.Event(); got.Type != wire.EventNodeChildrenChanged || got.Path != "/same" {
-		t.Errorf("event %+v", got)
-	}
+	got := w.Event()
+	assert.Equal(t, wire.EventNodeChildrenChanged, got.Type, "event of the restored child watch: Type")
+	assert.Equal(t, "/same", got.Path, "event of the restored child watch: Path")
 	c.Must(wire.OpCreate, wiretest.Create("/never", "", 0))
-	if got := w.Event(); got.Type != wire.EventNodeCreated || got.Path != "/never" {
-		t.Errorf("event %+v", got)
-	}
+	got = w.Event()
+	assert.Equal(t, wire.EventNodeCreated, got.Type, "event of the restored exists watch: Type")
+	assert.Equal(t, "/never", got.Path, "event of the restored exists watch: Path")
 }
 
-// TestWithoutQuorum: a server without a quorum disconnects its clients and answers words accordingly.
+// TestWithoutQuorum checks that a server without a quorum disconnects its clients and reports that it is not serving.
 func TestWithoutQuorum(t *testing.T) {
-	testkind.Slow(t)
 	t.Parallel()
 	e := startEnsemble(t, 3, tick)
-	c := wiretest.Connect(t, e.clients[0], lives)
+	c := wiretest.Connect(t, e.clients[0], sessionMillis)
 	c.Must(wire.OpCreate, wiretest.Create("/kept", "x", 0))
 	e.stop(1)
 	e.stop(2)
 	c.Closed()
-	if got, err := wiretest.Word(e.clients[0], "srvr"); err != nil || got != "This ZooKeeper instance is not currently serving requests\n" {
-		t.Errorf("srvr: %q, %v", got, err)
-	}
-	if got, _ := wiretest.Word(e.clients[0], "ruok"); got != "imok" {
-		t.Errorf("ruok: %q", got)
-	}
+	got, err := wiretest.Word(e.clients[0], "srvr")
+	require.NoError(t, err, "srvr response without a quorum")
+	assert.Equal(t, "This ZooKeeper instance is not currently serving requests\n", got, "srvr response without a quorum")
+	got, _ = wiretest.Word(e.clients[0], "ruok")
+	assert.Equal(t, "imok", got, "ruok response without a quorum")
 	e.restart(1)
-	if got, _ := wiretest.Data(t, wiretest.Connect(t, e.clients[0], lives).Must(wire.OpGetData, wiretest.Read("/kept"))); got != "x" {
-		t.Errorf("read %q", got)
-	}
+	got, _ = wiretest.Data(t, wiretest.Connect(t, e.clients[0], sessionMillis).Must(wire.OpGetData, wiretest.Read("/kept")))
+	assert.Equal(t, "x", got, "data after the quorum returned")
 }

@@ -6,7 +6,12 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/localcluster/server"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
@@ -16,69 +21,53 @@ func TestSessionTimeoutIsClamped(t *testing.T) {
 	t.Parallel()
 	e := startWith(t, 1, tick, func(_ int, cfg *server.Config) { cfg.MaxTimeout = 0 })
 	for ask, want := range map[int32]int32{1: 200, 1000: 1000, 100_000_000: 2000} {
-		if got := wiretest.Connect(t, e.clients[0], ask).Resp.Timeout; got != want {
-			t.Errorf("asked for %d ms: got %d, want %d", ask, got, want)
-		}
+		assert.Equal(t, want, wiretest.Connect(t, e.clients[0], ask).Resp.Timeout, "session timeout after requesting %d ms", ask)
 	}
 }
 
 func TestSessionMovesToAnotherServer(t *testing.T) {
 	t.Parallel()
 	e := startEnsemble(t, 3, tick)
-	old := wiretest.Connect(t, e.clients[0], lives)
+	old := wiretest.Connect(t, e.clients[0], sessionMillis)
 	old.Must(wire.OpCreate, wiretest.Create("/e", "", wire.FlagEphemeral))
 
-	bad, err := wiretest.Dial(t, e.clients[1])
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := bad.Hello(wire.ConnectRequest{Timeout: lives, SessionID: old.Resp.SessionID, Password: bytes.Repeat([]byte{7}, 16)}); err != nil {
-		t.Fatal(err)
-	}
-	if bad.Resp.Timeout != 0 || bad.Resp.SessionID != 0 || !bytes.Equal(bad.Resp.Password, make([]byte, 16)) {
-		t.Errorf("a bad password got %+v", bad.Resp)
-	}
+	bad := must.Get(wiretest.Dial(t, e.clients[1]))(t)
+	err := bad.Hello(wire.ConnectRequest{Timeout: sessionMillis, SessionID: old.Resp.SessionID, Password: bytes.Repeat([]byte{7}, 16)})
+	require.NoError(t, err)
+	assert.Zero(t, bad.Resp.Timeout, "handshake with a wrong password: Timeout")
+	assert.Zero(t, bad.Resp.SessionID, "handshake with a wrong password: SessionID")
+	assert.Equal(t, make([]byte, 16), bad.Resp.Password, "handshake with a wrong password: Password")
 	bad.Closed()
-	old.Must(wire.OpExists, wiretest.Read("/e")) // and the session is untouched
+	old.Must(wire.OpExists, wiretest.Read("/e")) // the failed attempt did not affect the session
 
-	c, err := wiretest.Dial(t, e.clients[1])
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := c.Hello(wire.ConnectRequest{Timeout: lives, SessionID: old.Resp.SessionID, Password: old.Resp.Password}); err != nil {
-		t.Fatal(err)
-	}
-	if c.Resp.SessionID != old.Resp.SessionID {
-		t.Fatalf("session 0x%x became 0x%x", old.Resp.SessionID, c.Resp.SessionID)
-	}
+	c := must.Get(wiretest.Dial(t, e.clients[1]))(t)
+	err = c.Hello(wire.ConnectRequest{Timeout: sessionMillis, SessionID: old.Resp.SessionID, Password: old.Resp.Password})
+	require.NoError(t, err)
+	require.Equal(t, old.Resp.SessionID, c.Resp.SessionID, "ID of the resumed session")
 	old.Closed()
 	c.Must(wire.OpExists, wiretest.Read("/e"))
 	c.Must(wire.OpSetData, &wire.SetDataRequest{Path: "/e", Data: []byte("x"), Version: -1})
 }
 
-func TestLastZxidAheadIsRefused(t *testing.T) {
+func TestClientWithNewerZxidIsRejected(t *testing.T) {
 	t.Parallel()
 	e := startEnsemble(t, 1, tick)
-	wiretest.Connect(t, e.clients[0], lives)
-	c, err := wiretest.Dial(t, e.clients[0])
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := c.Hello(wire.ConnectRequest{Timeout: lives, LastZxidSeen: 1 << 60}); err == nil {
-		t.Errorf("a client from the future got %+v", c.Resp)
-	}
+	wiretest.Connect(t, e.clients[0], sessionMillis)
+	c := must.Get(wiretest.Dial(t, e.clients[0]))(t)
+	err := c.Hello(wire.ConnectRequest{Timeout: sessionMillis, LastZxidSeen: 1 << 60})
+	assert.Error(t, err, "handshake with a zxid that is ahead of the server")
 }
 
-// TestSilentSessionsExpire: the session of a silent client expires, with its ephemeral znodes. That of a client
-// that only pings does not. Both hold on every server.
+// TestSilentSessionsExpire checks that an idle session expires on every server and loses its ephemeral znodes, while
+// pings keep another session alive.
 func TestSilentSessionsExpire(t *testing.T) {
-	testkind.Slow(t)
+	testkind.Timed(t)
 	t.Parallel()
-	const short = 3000 // milliseconds: enough to do what is done before the silence
+	const short = 3000 // session timeout in milliseconds; long enough for the setup
 	e := startEnsemble(t, 3, tick)
 	var silent, watchers []*wiretest.Client
 	for i, addr := range e.clients {
-		s, w := wiretest.Connect(t, addr, short), wiretest.Connect(t, e.clients[(i+1)%3], lives)
+		s, w := wiretest.Connect(t, addr, short), wiretest.Connect(t, e.clients[(i+1)%3], sessionMillis)
 		path := fmt.Sprintf("/e%d", i)
 		s.Must(wire.OpCreate, wiretest.Create(path, "", wire.FlagEphemeral))
 		w.Must(wire.OpSync, &wire.PathRequest{Path: path})
@@ -90,58 +79,68 @@ func TestSilentSessionsExpire(t *testing.T) {
 	for began := last; time.Since(began) < 2*short*time.Millisecond; time.Sleep(tick) {
 		pinging.Send(wire.OpPing, nil)
 		if _, err := pinging.TryRecv(); err != nil && gap < short*time.Millisecond/2 {
-			t.Fatalf("a session that pings every %v has ended: %v", gap, err)
+			t.Fatalf("a session expired although it sent a ping at least every %v: %v", gap, err)
 		}
 		gap, last = max(gap, time.Since(last)), time.Now()
 	}
 	for i, w := range watchers {
-		if got := w.Event(); got.Type != wire.EventNodeDeleted || got.Path != fmt.Sprintf("/e%d", i) {
-			t.Errorf("event %+v", got)
-		}
+		got := w.Event()
+		assert.Equal(t, wire.EventNodeDeleted, got.Type, "watch event after the session expired: Type")
+		assert.Equal(t, fmt.Sprintf("/e%d", i), got.Path, "watch event after the session expired: Path")
 		silent[i].Closed()
 	}
+}
+
+// Only the leader expires sessions, so a follower must tell it which clients are active.
+func TestPingToFollowerExtendsSessionOnLeader(t *testing.T) {
+	t.Parallel()
+	e := startEnsemble(t, 2, tick)
+	lead := e.leader()
+	c := e.connect(1 - lead)
+	e.connect(lead) // by now, the leader has applied the first session too
+	first := e.servers[lead].SessionDeadline(c.Resp.SessionID)
+	testwait.Until(t, "the leader extends the session's deadline", func() bool {
+		c.Must(wire.OpPing, nil)
+		return e.servers[e.leader()].SessionDeadline(c.Resp.SessionID).After(first)
+	})
+}
+
+// A new leader must start a timeout for each existing session. Otherwise the locks of a crashed client would never
+// be released.
+func TestNewLeaderTracksExpiryOfExistingSessions(t *testing.T) {
+	t.Parallel()
+	e := startEnsemble(t, 1, tick)
+	id := e.connect(0).Resp.SessionID
+	e.stop(0)
+	e.restart(0)
+	e.connect(0) // waits for the election
+	assert.NotZero(t, e.servers[0].SessionDeadline(id), "deadline of a session from the previous term")
 }
 
 func TestCloseSession(t *testing.T) {
 	t.Parallel()
 	e := startEnsemble(t, 3, tick)
-	w := wiretest.Connect(t, e.clients[1], lives)
-	c := wiretest.Connect(t, e.clients[0], lives)
+	w := wiretest.Connect(t, e.clients[1], sessionMillis)
+	c := wiretest.Connect(t, e.clients[0], sessionMillis)
 	c.Must(wire.OpCreate, wiretest.Create("/e", "", wire.FlagEphemeral))
 	w.Must(wire.OpSync, &wire.PathRequest{Path: "/e"})
 	w.Must(wire.OpExists, wiretest.ReadWatch("/e"))
 	c.Must(wire.OpCloseSession, nil)
 	c.Closed()
-	if got := w.Event(); got.Type != wire.EventNodeDeleted || got.Path != "/e" {
-		t.Errorf("event %+v", got)
-	}
+	got := w.Event()
+	assert.Equal(t, wire.EventNodeDeleted, got.Type, "watch event after closeSession: Type")
+	assert.Equal(t, "/e", got.Path, "watch event after closeSession: Path")
 }
 
-// TestSessionsSurviveRestart: sessions, their passwords and ephemerals are in
-// the log.
+// TestSessionsSurviveRestart checks that sessions, their passwords and their ephemeral znodes are persisted.
 func TestSessionsSurviveRestart(t *testing.T) {
 	t.Parallel()
 	e := startEnsemble(t, 3, tick)
-	c := wiretest.Connect(t, e.clients[0], lives)
+	c := wiretest.Connect(t, e.clients[0], sessionMillis)
 	c.Must(wire.OpCreate, wiretest.Create("/e", "", wire.FlagEphemeral))
 	e.stopAll()
 	for i := range e.servers {
 		e.restart(i)
 	}
-	for end := time.Now().Add(patience); ; time.Sleep(2 * time.Millisecond) {
-		again, err := wiretest.Dial(t, e.clients[2])
-		if err != nil {
-			t.Fatal(err)
-		}
-		if err = again.Hello(wire.ConnectRequest{Timeout: lives, SessionID: c.Resp.SessionID, Password: c.Resp.Password}); err == nil {
-			if again.Resp.SessionID != c.Resp.SessionID {
-				t.Fatalf("session 0x%x is gone", c.Resp.SessionID)
-			}
-			again.Must(wire.OpExists, wiretest.Read("/e"))
-			return
-		}
-		if time.Now().After(end) {
-			t.Fatal(err)
-		}
-	}
+	e.resume(2, c).Must(wire.OpExists, wiretest.Read("/e"))
 }

@@ -5,6 +5,9 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/localcluster/server"
 	"github.com/zooctl/zooctl/ops/wire"
@@ -47,11 +50,11 @@ func TestLeaderStopsServingBeforeItDisconnectsClients(t *testing.T) {
 	hook.Store(&pause)
 	c := e.connect(lead)
 
-	e.alone(lead)
+	e.isolate(lead)
 	c.Send(wire.OpCreate, wiretest.Create("/lost", "", 0))
 	c.Closed()
 	got, err := wiretest.Word(e.clients[lead], "srvr")
-	if err != nil || got != "This ZooKeeper instance is not currently serving requests\n" {
-		t.Errorf("srvr returned %q, %v", got, err)
-	}
+	require.NoError(t, err, "srvr response after the client was disconnected")
+	assert.Equal(t, "This ZooKeeper instance is not currently serving requests\n", got,
+		"srvr response after the client was disconnected")
 }
