@@ -3,7 +3,6 @@ package localcluster_test
 import (
 	"bufio"
 	"context"
-	"errors"
 	"fmt"
 	"os"
 	"os/exec"
@@ -13,104 +12,95 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/internal/testutil/testproc"
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/localcluster"
-	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 )
 
-// TestDataSurvivesKillsAndRestarts takes a cluster through its life: what is written through one server is
-// read through the others, and nothing is lost when the leader is killed, when all
-// are stopped, or when the cluster is down and up again.
+// TestDataSurvivesKillsAndRestarts checks that every server can read a write, and that no write is lost when the leader
+// is killed, all servers are stopped, or the whole cluster is restarted.
 func TestDataSurvivesKillsAndRestarts(t *testing.T) {
 	for _, engine := range engines() {
 		t.Run(engine, func(t *testing.T) {
-			ctx := fresh(t)
-			c, st := up(t, ctx, localcluster.Spec{Name: "life", Size: 3, Engine: engine})
-			if got := states(st); count(got, "leader") != 1 || count(got, "follower") != 2 || !st.Up {
-				t.Fatalf("states %v", got)
-			}
+			ctx := useTempStateDir(t)
+			c, st := startCluster(t, ctx, localcluster.Spec{Name: "life", Size: 3, Engine: engine})
+			got := states(st)
+			require.ElementsMatch(t, []string{"leader", "follower", "follower"}, got, "server states after Up")
+			require.True(t, st.Up, "Status.Up after Up")
 			one := dial(t, ctx, st.Servers[0])
-			if _, err := one.Create(ctx, "/a", []byte("hello"), ops.CreateOptions{}); err != nil {
-				t.Fatal(err)
-			}
+			must.Get(one.Create(ctx, "/a", []byte("hello"), ops.CreateOptions{}))(t)
 			for _, s := range st.Servers[1:] {
-				expect(t, ctx, dial(t, ctx, s), "/a", "hello")
+				requireValue(t, ctx, dial(t, ctx, s), "/a", "hello")
 			}
 			st, err := c.Kill(ctx, []string{"leader"})
-			if err != nil || count(states(st), "killed") != 1 {
-				t.Fatalf("%v %v", states(st), err)
-			}
+			require.NoError(t, err, "kill the leader")
+			require.Equal(t, 1, count(states(st), "killed"), "kill the leader: number of killed servers in %v", states(st))
 			all := dial(t, ctx, st.Servers...)
-			if _, err := all.Create(ctx, "/b", []byte("after the leader"), ops.CreateOptions{}); err != nil {
-				t.Fatal(err)
-			}
-			if st, err = c.Start(ctx, []string{"all"}); err != nil || count(states(st), "follower") != 2 {
-				t.Fatalf("%v %v", states(st), err)
-			}
-			if st, err = c.Stop(ctx, []string{"all"}); err != nil || count(states(st), "stopped") != 3 {
-				t.Fatalf("%v %v", states(st), err)
-			}
-			if st, err = c.Start(ctx, []string{"1"}); err != nil || st.Nodes[0].State != "waiting" {
-				t.Fatalf("one of three: %v %v", states(st), err)
-			}
-			if st, err = c.Start(ctx, []string{"all"}); err != nil || count(states(st), "leader") != 1 {
-				t.Fatalf("%v %v", states(st), err)
-			}
-			if err := c.Down(ctx, true); err != nil {
-				t.Fatal(err)
-			}
-			if st, err = c.Status(ctx); err != nil || st.Up {
-				t.Fatalf("%+v %v", st, err)
-			}
+			must.Get(all.Create(ctx, "/b", []byte("after the leader"), ops.CreateOptions{}))(t)
+			st, err = c.Start(ctx, []string{"all"})
+			require.NoError(t, err, "start the killed server")
+			require.Equal(t, 2, count(states(st), "follower"), "start the killed server: number of follower servers in %v", states(st))
+			st, err = c.Stop(ctx, []string{"all"})
+			require.NoError(t, err, "stop all servers")
+			require.Equal(t, 3, count(states(st), "stopped"), "stop all servers: number of stopped servers in %v", states(st))
+			st, err = c.Start(ctx, []string{"1"})
+			require.NoError(t, err, "start one of three servers")
+			require.Equal(t, "waiting", st.Nodes[0].State, "start one of three servers")
+			st, err = c.Start(ctx, []string{"all"})
+			require.NoError(t, err, "start all servers")
+			require.Equal(t, 1, count(states(st), "leader"), "start all servers: number of leader servers in %v", states(st))
+			require.NoError(t, c.Down(ctx, true))
+			st, err = c.Status(ctx)
+			require.NoError(t, err, "Status after Down")
+			require.False(t, st.Up, "Status.Up after Down")
 			again, already, err := localcluster.Up(ctx, localcluster.Spec{Name: "life"})
-			if err != nil || already || strings.Join(again.Servers, ",") != strings.Join(st.Servers, ",") {
-				t.Fatalf("%+v %v %v", again, already, err)
-			}
+			require.NoError(t, err, "Up after Down")
+			require.False(t, already, "Up after Down reports that the cluster was already running")
+			require.Equal(t, st.Servers, again.Servers, "server addresses after Down and Up")
 			for _, s := range again.Servers {
 				one := dial(t, ctx, s)
-				if err := one.Sync(ctx, "/"); err != nil {
-					t.Fatal(err)
-				}
-				expect(t, ctx, one, "/a", "hello")
-				expect(t, ctx, one, "/b", "after the leader")
+				require.NoError(t, one.Sync(ctx, "/"))
+				requireValue(t, ctx, one, "/a", "hello")
+				requireValue(t, ctx, one, "/b", "after the leader")
 			}
-			if _, already, err := localcluster.Up(ctx, localcluster.Spec{Name: "life", Size: 3}); err != nil || !already {
-				t.Fatalf("up again: %v %v", already, err)
-			}
-			if _, _, err := localcluster.Up(ctx, localcluster.Spec{Name: "life", Size: 5}); !errors.Is(err, localcluster.ErrBadSpec) {
-				t.Fatalf("another size: %v", err)
-			}
-			if err := c.Down(ctx, false); err != nil {
-				t.Fatal(err)
-			}
-			if _, err := localcluster.Open("life"); !errors.Is(err, localcluster.ErrNoCluster) {
-				t.Fatal(err)
-			}
+			_, already, err = localcluster.Up(ctx, localcluster.Spec{Name: "life", Size: 3})
+			require.NoError(t, err, "Up must report that the cluster is already running")
+			require.True(t, already, "Up must report that the cluster is already running")
+			_, _, err = localcluster.Up(ctx, localcluster.Spec{Name: "life", Size: 5})
+			require.ErrorIs(t, err, localcluster.ErrBadSpec, "Up with a different size")
+			require.NoError(t, c.Down(ctx, false))
+			_, err = localcluster.Open("life")
+			require.ErrorIs(t, err, localcluster.ErrNoCluster, "Open after deleting the cluster")
 		})
 	}
 }
 
-func expect(t *testing.T, ctx context.Context, c *ops.Conn, path, want string) {
+func requireValue(t *testing.T, ctx context.Context, c *ops.Conn, path, want string) {
 	t.Helper()
 	b, _, err := c.Get(ctx, path)
-	if err != nil || string(b) != want {
-		t.Fatalf("%s through %s: %q %v, want %q", path, c.Server(), b, err, want)
-	}
+	require.NoError(t, err, "read %s from %s", path, c.Server())
+	require.Equal(t, want, string(b), "read %s from %s", path, c.Server())
 }
 
-// TestKillAllUnderWrites kills every server at once while clients write. What was
-// acknowledged must be there afterwards.
+// TestKillAllUnderWrites checks that no acknowledged write is lost when all servers are killed at once while clients
+// are writing.
 func TestKillAllUnderWrites(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SlowOnApache(t)
 	for _, engine := range engines() {
 		for name, load := range map[string]struct{ writes, size int }{
 			"small values": {300, 0},
-			"large values": {500, 100_000}, // snapshots are taken, and pieces of the log dropped, meanwhile
+			"large values": {500, 100_000}, // enough data to trigger snapshots and log compaction
 		} {
-			t.Run(engine+"/"+name, func(t *testing.T) { killAllUnderWrites(t, up, engine, load.writes, strings.Repeat("x", load.size)) })
+			t.Run(engine+"/"+name, func(t *testing.T) {
+				killAllUnderWrites(t, startCluster, engine, load.writes, strings.Repeat("x", load.size))
+			})
 		}
 	}
 }
@@ -119,22 +109,22 @@ func killAllUnderWrites(t *testing.T, start clusterStarter, engine string, write
 	if padding != "" {
 		testkind.SkipIfShort(t)
 	}
-	ctx := fresh(t)
+	ctx := useTempStateDir(t)
 	c, st := start(t, ctx, localcluster.Spec{Name: "all", Size: 3, Engine: engine})
 	var (
 		mu    sync.Mutex
 		acked []string
 		wg    sync.WaitGroup
 	)
-	writing, enough := context.WithCancel(ctx)
-	defer enough()
+	writing, stopWriting := context.WithCancel(ctx)
+	defer stopWriting()
 	for w, server := range st.Servers {
 		conn := dial(t, ctx, server)
-		wg.Go(func() { // ends with writing
+		wg.Go(func() {
 			for i := 0; writing.Err() == nil; i++ {
 				p := fmt.Sprintf("/w%d-%d", w, i)
 				if _, err := conn.Create(writing, p, []byte(p+padding), ops.CreateOptions{}); err != nil {
-					continue // its outcome is unknown
+					continue // the outcome of this write is unknown
 				}
 				mu.Lock()
 				acked = append(acked, p)
@@ -142,145 +132,109 @@ func killAllUnderWrites(t *testing.T, start clusterStarter, engine string, write
 			}
 		})
 	}
-	clustertest.Until(t, "writes from every client", func() bool {
+	testwait.Until(t, "enough writes are acknowledged", func() bool {
 		mu.Lock()
 		defer mu.Unlock()
 		return len(acked) > writes
 	})
-	if _, err := c.Kill(ctx, []string{"all"}); err != nil {
-		t.Fatal(err)
-	}
-	enough() // a write that was not sent yet would wait for a server
+	must.Get(c.Kill(ctx, []string{"all"}))(t)
+	stopWriting() // an unsent write would wait forever for a server
 	wg.Wait()
-	if snaps, err := filepath.Glob(st.Dir + "/nodes/*/data/snap/*.snap"); err != nil || (engine == "embedded" && padding != "" && len(snaps) == 0) {
-		t.Errorf("no snapshot was taken: %v", err)
+	snaps, err := filepath.Glob(st.Dir + "/nodes/*/data/snap/*.snap")
+	require.NoError(t, err, "snapshot files")
+	if engine == "embedded" && padding != "" {
+		assert.NotEmpty(t, snaps, "snapshot files")
 	}
-	st, err := c.Start(ctx, []string{"all"})
-	if err != nil {
-		t.Fatal(err)
-	}
+	st = must.Get(c.Start(ctx, []string{"all"}))(t)
 	for _, server := range st.Servers {
 		conn := dial(t, ctx, server)
-		if err := conn.Sync(ctx, "/"); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, conn.Sync(ctx, "/"))
 		for _, p := range acked {
-			expect(t, ctx, conn, p, p+padding)
+			requireValue(t, ctx, conn, p, p+padding)
 		}
 	}
-	t.Logf("%d acknowledged writes are there", len(acked))
+	t.Logf("all %d acknowledged writes survived", len(acked))
 }
 
-// TestSupervisorKilled kills the supervisor: its servers must not stay, and the
-// cluster must come up again with its data.
-func TestSupervisorKilled(t *testing.T) {
+// TestServersExitWhenSupervisorIsKilled checks that killing the supervisor process also terminates its servers, and
+// that the cluster can then restart with its data.
+func TestServersExitWhenSupervisorIsKilled(t *testing.T) {
 	for _, engine := range engines() {
 		t.Run(engine, func(t *testing.T) {
-			ctx := fresh(t)
-			c, st := up(t, ctx, localcluster.Spec{Name: "orphan", Size: 3, Engine: engine})
-			if _, err := dial(t, ctx, st.Servers...).Create(ctx, "/a", []byte("kept"), ops.CreateOptions{}); err != nil {
-				t.Fatal(err)
-			}
-			if _, err := c.Pause(ctx, []string{"2"}); err != nil { // it cannot notice anything by itself
-				t.Fatal(err)
-			}
+			ctx := useTempStateDir(t)
+			c, st := startCluster(t, ctx, localcluster.Spec{Name: "orphan", Size: 3, Engine: engine})
+			must.Get(dial(t, ctx, st.Servers...).Create(ctx, "/a", []byte("kept"), ops.CreateOptions{}))(t)
+			must.Get(c.Pause(ctx, []string{"2"}))(t) // a paused server cannot notice that its supervisor has exited
 			parent := testproc.Parent(t, st.Nodes[0].PID)
 			kill(t, parent)
 			for _, n := range st.Nodes {
-				clustertest.Until(t, "the end of server "+strconv.Itoa(n.ID), func() bool { return !testproc.IsAlive(n.PID) })
+				testwait.Until(t, fmt.Sprintf("server %d exits", n.ID), func() bool { return !testproc.IsAlive(n.PID) })
 			}
 			again, already, err := localcluster.Up(ctx, localcluster.Spec{Name: "orphan"})
-			if err != nil || already {
-				t.Fatal(already, err)
-			}
-			expect(t, ctx, dial(t, ctx, again.Servers...), "/a", "kept")
+			require.NoError(t, err, "Up must start the cluster again")
+			require.False(t, already, "Up must start the cluster again")
+			requireValue(t, ctx, dial(t, ctx, again.Servers...), "/a", "kept")
 		})
 	}
 }
 
 func kill(t *testing.T, pid int) {
 	t.Helper()
-	p, err := os.FindProcess(pid)
-	if err == nil {
-		err = p.Kill()
-	}
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, must.Get(os.FindProcess(pid))(t).Kill(), "kill process %d", pid)
 }
 
-// TestOwnerKilled kills the process that owns a temporary cluster, which has no time
-// to clean up: no process and no file may be left.
-func TestOwnerKilled(t *testing.T) {
-	testkind.Embedded(t, "it starts no others")
-	fresh(t)
+// TestTemporaryClusterIsRemovedWhenOwnerIsKilled checks that no process or file remains when the process that owns a
+// temporary cluster is killed before it can clean up.
+func TestTemporaryClusterIsRemovedWhenOwnerIsKilled(t *testing.T) {
+	testkind.Embedded(t, "the test does not use the Apache engine")
+	useTempStateDir(t)
 	cmd := exec.Command(os.Args[0])
 	cmd.Env = append(os.Environ(), "ZOOCTL_TEST_OWNER=yes")
-	out, err := cmd.StdoutPipe()
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := cmd.Start(); err != nil {
-		t.Fatal(err)
-	}
+	testproc.KillOnTestExit(cmd)
+	out := must.Get(cmd.StdoutPipe())(t)
+	require.NoError(t, cmd.Start())
 	var lines []string
 	for sc := bufio.NewScanner(out); sc.Scan() && sc.Text() != "end"; {
 		lines = append(lines, sc.Text())
 	}
-	if len(lines) != 4 || !exists(lines[0]) {
-		t.Fatalf("the owner said %q", lines)
-	}
+	require.Len(t, lines, 4, "the owner must print the cluster directory and three PIDs")
+	require.DirExists(t, lines[0], "cluster directory")
 	kill(t, cmd.Process.Pid)
-	_ = cmd.Wait() // it was killed
+	_ = cmd.Wait() // a killed process always reports an error
 	for _, line := range lines[1:] {
-		pid, err := strconv.Atoi(line)
-		if err != nil {
-			t.Fatal(err)
-		}
-		clustertest.Until(t, "the end of process "+line, func() bool { return !testproc.IsAlive(pid) })
+		pid := must.Get(strconv.Atoi(line))(t)
+		testwait.Until(t, "process "+line+" exits", func() bool { return !testproc.IsAlive(pid) })
 	}
-	clustertest.Until(t, "the removal of "+lines[0], func() bool { return !exists(lines[0]) })
+	testwait.Until(t, lines[0]+" is removed", func() bool { return !exists(lines[0]) })
 }
 
-// TestTemporaryClusterLeavesNothing brings a cluster up and down that leaves nothing.
-func TestTemporaryClusterLeavesNothing(t *testing.T) {
-	testkind.Embedded(t, "it starts no others")
-	ctx := fresh(t)
+func TestDownRemovesTemporaryCluster(t *testing.T) {
+	testkind.Embedded(t, "the test does not use the Apache engine")
+	ctx := useTempStateDir(t)
 	c, st, err := localcluster.Temporary(ctx, localcluster.Spec{Size: 1})
-	if err != nil {
-		t.Fatal(err)
-	}
-	if st.Nodes[0].State != "standalone" {
-		t.Errorf("%+v", st)
-	}
-	if err := c.Down(ctx, false); err != nil {
-		t.Fatal(err)
-	}
-	if exists(st.Dir) || testproc.IsAlive(st.Nodes[0].PID) {
-		t.Error("something is left")
-	}
+	require.NoError(t, err)
+	assert.Equal(t, "standalone", st.Nodes[0].State, "state of the only server")
+	require.NoError(t, c.Down(ctx, false))
+	assert.NoDirExists(t, st.Dir, "cluster directory after Down")
+	assert.False(t, testproc.IsAlive(st.Nodes[0].PID), "the server is still running after Down")
 }
 
-// TestDirectoryRemoved deletes the state of a running cluster: its processes end, since
-// no command could stop them any more, and a new cluster of that name is left alone.
-func TestDirectoryRemoved(t *testing.T) {
-	testkind.Unix(t, "Windows deletes no folder with an open file")
-	testkind.Embedded(t, "it starts no others")
-	ctx := fresh(t)
-	_, st := up(t, ctx, localcluster.Spec{Name: "gone", Size: 3})
-	if err := os.RemoveAll(st.Dir); err != nil {
-		t.Fatal(err)
-	}
-	_, again := up(t, ctx, localcluster.Spec{Name: "gone", Size: 1})
+// TestClusterExitsWhenItsDirectoryIsRemoved deletes the state directory of a running cluster. Its processes must exit,
+// because no command could stop them anymore. They must not disturb a new cluster with the same name.
+func TestClusterExitsWhenItsDirectoryIsRemoved(t *testing.T) {
+	testkind.Unix(t, "deleting a directory that contains open files")
+	testkind.Embedded(t, "the test does not use the Apache engine")
+	ctx := useTempStateDir(t)
+	_, st := startCluster(t, ctx, localcluster.Spec{Name: "gone", Size: 3})
+	require.NoError(t, os.RemoveAll(st.Dir))
+	_, again := startCluster(t, ctx, localcluster.Spec{Name: "gone", Size: 1})
 	for _, n := range st.Nodes {
-		clustertest.Until(t, "the end of the old servers", func() bool { return !testproc.IsAlive(n.PID) })
+		testwait.Until(t, "the old servers exit", func() bool { return !testproc.IsAlive(n.PID) })
 	}
-	clustertest.Until(t, "the end of the old supervisor", func() bool { return len(testproc.WithEnvironment(os.Getenv("XDG_STATE_HOME"))) == 2 })
+	testwait.Until(t, "the old supervisor exits", func() bool { return len(testproc.WithEnvironment(os.Getenv("XDG_STATE_HOME"))) == 2 })
 	c := dial(t, ctx, again.Servers...)
-	if _, err := c.Create(ctx, "/a", nil, ops.CreateOptions{}); err != nil {
-		t.Error(err)
-	}
-	if _, err := localcluster.Open("gone"); err != nil {
-		t.Error(err)
-	}
+	_, err := c.Create(ctx, "/a", nil, ops.CreateOptions{})
+	assert.NoError(t, err)
+	_, err = localcluster.Open("gone")
+	assert.NoError(t, err)
 }

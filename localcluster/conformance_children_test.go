@@ -1,19 +1,20 @@
 package localcluster_test
 
 import (
-	"slices"
 	"strings"
 	"testing"
+
+	"github.com/stretchr/testify/assert"
 
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
 )
 
-// conformChildrenOrder: the names of children come in an order that is neither that of their
-// creation nor that of the alphabet, and the same on every server and every time.
-func conformChildrenOrder(t *testing.T, s *subject) {
+// conformChildrenOrder checks that every server always lists children in the order that Apache ZooKeeper uses, which is
+// neither alphabetical nor the order of creation.
+func conformChildrenOrder(t *testing.T, s *conformanceCluster) {
 	c := s.connect(t, 0)
-	root := s.root(t, c)
+	root := s.createRoot(t, c)
 	for name := range strings.FieldsSeq("c a b x1 x2 y zz item-0000000001 item-0000000002 Aa BB é q1 q2 q3 q4") {
 		c.Must(wire.OpCreate, wiretest.Create(root+"/"+name, "", 0))
 	}
@@ -23,9 +24,7 @@ func conformChildrenOrder(t *testing.T, s *subject) {
 		other.Must(wire.OpSync, &wire.PathRequest{Path: root})
 		for range 3 {
 			d := wire.NewDecoder(other.Must(wire.OpGetChildren, wiretest.Read(root)).Body)
-			if got := d.Strings(); !slices.Equal(got, want) {
-				t.Errorf("server %d: %q, want %q", i+1, got, want)
-			}
+			assert.Equal(t, want, d.Strings(), "children on server %d", i+1)
 		}
 	}
 }

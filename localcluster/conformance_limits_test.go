@@ -14,53 +14,52 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/testport"
+	"github.com/zooctl/zooctl/internal/testutil/testproc"
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/localcluster"
-	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
 )
 
-// configured starts a server from lines of a zoo.cfg, with Java's flags, and returns
-// the address of its clients.
-func configured(t *testing.T, engine string, flags []string, lines ...string) string {
+// startWithConfig starts a server with the given JVM flags and zoo.cfg lines, and returns its client address.
+func startWithConfig(t *testing.T, engine string, flags []string, lines ...string) string {
 	t.Helper()
 	dir := t.TempDir()
-	l := wiretest.Listen(t)
+	l := testport.Listen(t)
 	addr := l.Addr().String()
-	_ = l.Close() // the server wants its port
+	_ = l.Close() // free the port for the server
 	_, port, _ := net.SplitHostPort(addr)
 	lines = append(lines, "dataDir="+filepath.Join(dir, "data"), "clientPort="+port, "clientPortAddress=127.0.0.1", "admin.enableServer=false")
 	cfg := filepath.Join(dir, "test.cfg")
-	if err := os.WriteFile(cfg, []byte(filepath.ToSlash(strings.Join(lines, "\n"))), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.WriteFile(cfg, []byte(filepath.ToSlash(strings.Join(lines, "\n"))), 0o600))
 	if engine == "apache" {
 		startApache(t, cfg, flags)
 	} else {
 		startServe(t, cfg, flags)
 	}
-	clustertest.Until(t, "a server that serves", func() bool {
-		says, err := wiretest.Word(addr, "srvr")
-		return err == nil && strings.Contains(says, "Mode: standalone")
+	testwait.Until(t, "the server accepts requests", func() bool {
+		response, err := wiretest.Word(addr, "srvr")
+		return err == nil && strings.Contains(response, "Mode: standalone")
 	})
 	return addr
 }
 
 func startApache(t *testing.T, cfg string, flags []string) {
 	t.Helper()
-	cmd, err := localcluster.ApacheServer(cfg, flags...)
-	if err != nil {
-		t.Fatal(err)
-	}
+	cmd := must.Get(localcluster.ApacheServer(cfg, flags...))(t)
 	var log bytes.Buffer
 	cmd.Stdout, cmd.Stderr = &log, &log
-	if err := cmd.Start(); err != nil {
-		t.Fatal(err)
-	}
+	testproc.KillOnTestExit(cmd)
+	require.NoError(t, cmd.Start())
 	t.Cleanup(func() {
 		_ = cmd.Process.Kill()
-		_ = cmd.Wait() // it was killed
+		_ = cmd.Wait() // a killed process always reports an error
 		if t.Failed() {
 			t.Log(log.String())
 		}
@@ -76,7 +75,7 @@ func startServe(t *testing.T, cfg string, flags []string) (stop func()) {
 		o.Properties = append(o.Properties, strings.TrimPrefix(f, "-D"))
 	}
 	done := make(chan error, 1)
-	go func() { done <- localcluster.Serve(ctx, o) }() // ends with ctx, and is waited for
+	go func() { done <- localcluster.Serve(ctx, o) }()
 	var once sync.Once
 	stop = func() {
 		once.Do(func() {
@@ -90,7 +89,7 @@ func startServe(t *testing.T, cfg string, flags []string) (stop func()) {
 	return stop
 }
 
-// syncBuffer is a log that several write to.
+// syncBuffer is a buffer that is safe for concurrent use.
 type syncBuffer struct {
 	mu sync.Mutex
 	b  bytes.Buffer
@@ -108,167 +107,154 @@ func (s *syncBuffer) String() string {
 	return s.b.String()
 }
 
-// TestConfiguredLimits holds every engine to what the limits in a zoo.cfg mean.
+// TestConfiguredLimits checks that the server enforces the limits in zoo.cfg.
 func TestConfiguredLimits(t *testing.T) {
 	for _, engine := range engines() {
 		t.Run(engine, func(t *testing.T) {
-			t.Run("connections", func(t *testing.T) { limitConns(t, engine) })
-			t.Run("all connections", func(t *testing.T) { limitAllConns(t, engine) })
-			t.Run("timeouts", func(t *testing.T) { limitTimeouts(t, engine) })
-			t.Run("frames", func(t *testing.T) { limitFrames(t, engine) })
+			t.Run("connections per address", func(t *testing.T) { checkPerAddressConnectionLimit(t, engine) })
+			t.Run("total connections", func(t *testing.T) { checkTotalConnectionLimit(t, engine) })
+			t.Run("session timeouts", func(t *testing.T) { checkSessionTimeoutLimits(t, engine) })
+			t.Run("frame size", func(t *testing.T) { checkFrameLimits(t, engine) })
 		})
 	}
 }
 
-// refuses reports whether a server ends a new connection from an address without a word.
-func refuses(t *testing.T, addr, from string) bool {
+// rejectsConnection connects from the given local IP address and reports whether the server closes the connection
+// without responding.
+func rejectsConnection(t *testing.T, addr, from string) bool {
 	t.Helper()
-	d := net.Dialer{Timeout: patience, LocalAddr: &net.TCPAddr{IP: net.ParseIP(from)}}
+	d := net.Dialer{Timeout: testwait.Timeout, LocalAddr: &net.TCPAddr{IP: net.ParseIP(from)}}
 	nc, err := d.Dial("tcp", addr)
 	if err != nil {
-		return true // it may be reset before it is told of
+		return true // the reset can arrive before Dial returns
 	}
 	defer nc.Close()
-	_ = nc.SetDeadline(time.Now().Add(patience))
+	_ = nc.SetDeadline(time.Now().Add(testwait.Timeout))
 	if _, err := io.WriteString(nc, "srvr"); err != nil {
 		return true
 	}
-	says, err := io.ReadAll(nc)
-	if err == nil && !strings.Contains(string(says), "Mode: ") && len(says) > 0 {
-		t.Errorf("the server says %q", says)
+	response, err := io.ReadAll(nc)
+	if err == nil && len(response) > 0 {
+		assert.Contains(t, string(response), "Mode: ", "srvr response")
 	}
-	return len(says) == 0
+	return len(response) == 0
 }
 
-// limitConns: maxClientCnxns counts connections of one address, of whatever kind, and a
-// connection that ends makes room.
-func limitConns(t *testing.T, engine string) {
-	addr := configured(t, engine, nil, "maxClientCnxns=3")
+// checkPerAddressConnectionLimit checks that maxClientCnxns counts all connections from one address, with or without a
+// session, and that closing a connection frees its slot.
+func checkPerAddressConnectionLimit(t *testing.T, engine string) {
+	addr := startWithConfig(t, engine, nil, "maxClientCnxns=3")
 	var all []*wiretest.Client
-	clustertest.Until(t, "room for three: the question whether it serves has gone", func() bool {
+	// The readiness probe may still occupy a slot.
+	testwait.Until(t, "three sessions are open", func() bool {
 		if len(all) < 3 {
-			if c, err := wiretest.Dial(t, addr); err == nil && c.Hello(wire.ConnectRequest{Timeout: 20_000, Password: make([]byte, 16)}) == nil {
+			if c, err := wiretest.Dial(t, addr); err == nil && c.Hello(wire.ConnectRequest{Timeout: sessionMillis, Password: make([]byte, 16)}) == nil {
 				all = append(all, c)
 			}
 		}
 		return len(all) == 3
 	})
 	for range 5 {
-		if !refuses(t, addr, "127.0.0.1") {
-			t.Fatal("a fourth connection is answered")
-		}
+		require.True(t, rejectsConnection(t, addr, "127.0.0.1"), "the server must reject a fourth connection")
 	}
-	if runtime.GOOS == "linux" && refuses(t, addr, "127.0.0.2") {
-		t.Error("a connection from another address is refused")
+	if runtime.GOOS == "linux" {
+		assert.False(t, rejectsConnection(t, addr, "127.0.0.2"), "the server must accept a connection from another address")
 	}
-	for _, c := range all { // those that are there do not suffer
+	for _, c := range all { // existing connections are unaffected
 		c.Must(wire.OpExists, wiretest.Read("/"))
 	}
 	all[0].Must(wire.OpCloseSession, nil)
-	clustertest.Until(t, "room for one more", func() bool { return !refuses(t, addr, "127.0.0.1") })
+	testwait.Until(t, "the server accepts a new connection", func() bool { return !rejectsConnection(t, addr, "127.0.0.1") })
 }
 
-// limitAllConns: maxCnxns counts connections of all addresses.
-func limitAllConns(t *testing.T, engine string) {
-	addr := configured(t, engine, nil, "maxCnxns=1")
+// checkTotalConnectionLimit checks that maxCnxns counts the connections from all addresses.
+func checkTotalConnectionLimit(t *testing.T, engine string) {
+	addr := startWithConfig(t, engine, nil, "maxCnxns=1")
 	var c *wiretest.Client
-	clustertest.Until(t, "room for one", func() bool {
+	testwait.Until(t, "a session is open", func() bool {
 		var err error
 		c, err = wiretest.Dial(t, addr)
-		return err == nil && c.Hello(wire.ConnectRequest{Timeout: 20_000, Password: make([]byte, 16)}) == nil
+		return err == nil && c.Hello(wire.ConnectRequest{Timeout: sessionMillis, Password: make([]byte, 16)}) == nil
 	})
-	if !refuses(t, addr, "127.0.0.1") {
-		t.Error("a second connection is answered")
-	}
-	if runtime.GOOS == "linux" && !refuses(t, addr, "127.0.0.2") {
-		t.Error("a connection from another address is answered")
+	assert.True(t, rejectsConnection(t, addr, "127.0.0.1"), "the server must reject a second connection")
+	if runtime.GOOS == "linux" {
+		assert.True(t, rejectsConnection(t, addr, "127.0.0.2"), "the server must reject a connection from another address")
 	}
 	c.Must(wire.OpExists, wiretest.Read("/"))
 }
 
-// limitTimeouts: sessions are held between minSessionTimeout and maxSessionTimeout,
-// whatever the tick.
-func limitTimeouts(t *testing.T, engine string) {
-	addr := configured(t, engine, nil, "tickTime=2000", "minSessionTimeout=1500", "maxSessionTimeout=90000")
+// checkSessionTimeoutLimits checks that minSessionTimeout and maxSessionTimeout override the limits derived from
+// tickTime.
+func checkSessionTimeoutLimits(t *testing.T, engine string) {
+	addr := startWithConfig(t, engine, nil, "tickTime=2000", "minSessionTimeout=1500", "maxSessionTimeout=90000")
 	for asked, given := range map[int32]int32{-5: 1500, 0: 1500, 1499: 1500, 1501: 1501, 4000: 4000, 89_999: 89_999, 2_000_000_000: 90_000} {
 		c := wiretest.Connect(t, addr, asked)
-		equal(t, fmt.Sprintf("timeout for %d", asked), c.Resp.Timeout, given)
-		c.Must(wire.OpCloseSession, nil)
+		assert.Equal(t, given, c.Resp.Timeout, "session timeout after requesting %d ms", asked)
+		_ = c.Conn.Close() // closeSession could fail, because the shortest sessions may have expired already
 	}
 }
 
-// limitFrames: a frame of jute.maxbuffer bytes is taken, and one that is longer ends
-// the connection.
-func limitFrames(t *testing.T, engine string) {
+// checkFrameLimits checks that the server accepts a frame of jute.maxbuffer bytes, and closes the connection if a frame
+// is longer.
+func checkFrameLimits(t *testing.T, engine string) {
 	for _, limit := range []int{2000, 200} {
-		limitFramesTo(t, engine, limit)
+		checkFrameLimit(t, engine, limit)
 	}
 }
 
-func limitFramesTo(t *testing.T, engine string, limit int) {
+func checkFrameLimit(t *testing.T, engine string, limit int) {
 	t.Helper()
-	addr := configured(t, engine, []string{fmt.Sprintf("-Djute.maxbuffer=%d", limit)})
-	c := wiretest.Connect(t, addr, 20_000)
-	empty := len(wire.Frame(wiretest.Create("/a", "", 0))) - 4 + 8 // without its length, and with a header of 8 bytes
+	addr := startWithConfig(t, engine, []string{fmt.Sprintf("-Djute.maxbuffer=%d", limit)})
+	c := wiretest.Connect(t, addr, sessionMillis)
+	empty := len(wire.Frame(wiretest.Create("/a", "", 0))) - 4 + 8 // subtract the length prefix and add the request header
 	c.Must(wire.OpCreate, wiretest.Create("/a", strings.Repeat("x", limit-empty), 0))
 	c.Send(wire.OpCreate, wiretest.Create("/b", strings.Repeat("x", limit+1-empty), 0))
 	c.Closed()
-	c = wiretest.Connect(t, addr, 20_000)
-	if got := c.Call(wire.OpExists, wiretest.Read("/b")).Err; got != wire.CodeNoNode {
-		t.Errorf("exists /b: %v", got)
-	}
+	c = wiretest.Connect(t, addr, sessionMillis)
+	assert.Equal(t, wire.CodeNoNode, c.Call(wire.OpExists, wiretest.Read("/b")).Err, "exists after an oversized create")
 }
 
-// TestLogHasItsOwnDirectory: with dataLogDir the log is there, and both directories are held.
-func TestLogHasItsOwnDirectory(t *testing.T) {
+// TestServeStoresLogInDataLogDir checks that the write-ahead log is stored in dataLogDir, and that a second server
+// cannot use that directory.
+func TestServeStoresLogInDataLogDir(t *testing.T) {
 	testkind.Slow(t)
 	dir := t.TempDir()
 	cfg := filepath.Join(dir, "zoo.cfg")
 	write := func(name, text string) {
 		t.Helper()
-		if err := os.WriteFile(filepath.Join(dir, name), []byte(filepath.ToSlash(text)), 0o600); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, os.WriteFile(filepath.Join(dir, name), []byte(filepath.ToSlash(text)), 0o600))
 	}
-	l := wiretest.Listen(t)
+	l := testport.Listen(t)
 	addr := l.Addr().String()
-	_ = l.Close() // the server wants its port
+	_ = l.Close() // free the port for the server
 	_, port, _ := net.SplitHostPort(addr)
 	write("zoo.cfg", fmt.Sprintf("dataDir=%s/data\ndataLogDir=%s/log\nclientPort=%s\nsnapCount=10\n", dir, dir, port))
 	for run := range 2 {
 		stop := startServe(t, cfg, nil)
 		var c *wiretest.Client
-		clustertest.Until(t, "a session", func() bool {
+		testwait.Until(t, "a session is open", func() bool {
 			var err error
 			c, err = wiretest.Dial(t, addr)
-			return err == nil && c.Hello(wire.ConnectRequest{Timeout: 20_000, Password: make([]byte, 16)}) == nil
+			return err == nil && c.Hello(wire.ConnectRequest{Timeout: sessionMillis, Password: make([]byte, 16)}) == nil
 		})
 		for i := range 25 {
 			c.Must(wire.OpCreate, wiretest.Create(fmt.Sprintf("/%d-%d", run, i), "", 0))
 		}
 		stat := c.Must(wire.OpGetData, wiretest.Read("/"))
-		if _, s := wiretest.Data(t, stat); s.NumChildren != int32(25*(run+1)+1) {
-			t.Errorf("run %d: %d children", run, s.NumChildren)
-		}
+		_, s := wiretest.Data(t, stat)
+		assert.Equal(t, int32(25*(run+1)+1), s.NumChildren, "number of children of / in run %d", run)
 		other := localcluster.ServeOptions{Config: filepath.Join(dir, "other.cfg"), Log: io.Discard}
 		write("other.cfg", fmt.Sprintf("dataDir=%s/other\ndataLogDir=%s/log\nclientPort=0\n", dir, dir))
-		if err := localcluster.Serve(t.Context(), other); err == nil || !strings.Contains(err.Error(), filepath.FromSlash("log/zooctl is in use")) {
-			t.Errorf("a second server with the log: %v", err)
-		}
+		err := localcluster.Serve(t.Context(), other)
+		assert.ErrorContains(t, err, filepath.FromSlash("log/zooctl is in use"), "start a second server with the same dataLogDir")
 		stop()
 	}
-	if exists(filepath.Join(dir, "data/zooctl/wal")) || !exists(filepath.Join(dir, "log/zooctl/wal")) {
-		t.Error("the log is not in dataLogDir")
-	}
-	// "snapCount": 25 writes and more since the last snapshot were too many.
-	if snaps, _ := filepath.Glob(filepath.Join(dir, "data/zooctl/snap/*.snap")); len(snaps) == 0 {
-		t.Error("there is no snapshot")
-	}
-	if err := os.RemoveAll(filepath.Join(dir, "log")); err != nil {
-		t.Fatal(err)
-	}
+	assert.NoDirExists(t, filepath.Join(dir, "data/zooctl/wal"), "log in dataDir")
+	assert.DirExists(t, filepath.Join(dir, "log/zooctl/wal"), "log in dataLogDir")
+	// The writes exceeded snapCount, so the server must have taken a snapshot.
+	snaps, _ := filepath.Glob(filepath.Join(dir, "data/zooctl/snap/*.snap"))
+	assert.NotEmpty(t, snaps, "snapshot files")
+	require.NoError(t, os.RemoveAll(filepath.Join(dir, "log")))
 	err := localcluster.Serve(t.Context(), localcluster.ServeOptions{Config: cfg, Log: io.Discard})
-	if err == nil || !strings.Contains(err.Error(), "has no log") {
-		t.Errorf("without the log: %v", err)
-	}
+	assert.ErrorContains(t, err, "has no log", "start after deleting the log")
 }

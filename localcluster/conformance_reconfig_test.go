@@ -9,149 +9,146 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/zooctl/zooctl/localcluster/clustertest"
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/zooctl/zooctl/internal/testutil/must"
+	"github.com/zooctl/zooctl/internal/testutil/testport"
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
 )
 
-// TestConformanceReconfig holds every engine to the same expectations of a reconfig.
+// TestConformanceReconfig checks that the embedded server and Apache ZooKeeper handle membership changes in the same
+// way.
 func TestConformanceReconfig(t *testing.T) {
 	for _, engine := range engines() {
 		t.Run(engine, func(t *testing.T) {
-			clients, members := startFromFile(t, engine, 3)
-			t.Run("first members", func(t *testing.T) { conformFirstMembers(t, clients, members) })
-			t.Run("removed server goes on", func(t *testing.T) { conformRemoved(t, clients, members) })
-			t.Run("members as they are", func(t *testing.T) { conformSameMembers(t, clients, members) })
-			t.Run("client port moves", func(t *testing.T) { conformClientPort(t, clients, members) })
-			t.Run("client port is taken", func(t *testing.T) { conformTakenPort(t, engine, clients, members) })
+			clients, members := startReconfigurable(t, engine, 3)
+			t.Run("initial members", func(t *testing.T) { conformInitialMembers(t, clients, members) })
+			t.Run("removed server keeps serving", func(t *testing.T) { conformRemovedServer(t, clients, members) })
+			t.Run("unchanged members", func(t *testing.T) { conformSameMembers(t, clients, members) })
+			t.Run("new client port", func(t *testing.T) { conformClientPort(t, clients, members) })
+			t.Run("client port in use", func(t *testing.T) { conformTakenPort(t, engine, clients, members) })
 		})
 	}
 }
 
-// conformFirstMembers: the members before any reconfig have the zxid with which the first leader
-// began as their version.
-func conformFirstMembers(t *testing.T, clients, members []string) {
+// conformInitialMembers checks that the version of the initial configuration is the first zxid of the leader's epoch.
+func conformInitialMembers(t *testing.T, clients, members []string) {
 	for _, addr := range clients {
-		got, stat := wiretest.Data(t, wiretest.Connect(t, addr, 20_000).Must(wire.OpGetData, wiretest.Read("/zookeeper/config")))
-		equal(t, "members", got, fmt.Sprintf("%s\nversion=%x", strings.Join(members, "\n"), stat.Mzxid))
-		if stat.Mzxid == 0 || stat.Mzxid&0xffffffff != 0 || stat.Mtime == 0 {
-			t.Errorf("mzxid 0x%x, mtime %d", stat.Mzxid, stat.Mtime)
-		}
+		got, stat := wiretest.Data(t, wiretest.Connect(t, addr, sessionMillis).Must(wire.OpGetData, wiretest.Read("/zookeeper/config")))
+		assert.Equal(t, fmt.Sprintf("%s\nversion=%x", strings.Join(members, "\n"), stat.Mzxid), got, "members")
+		assert.NotZero(t, stat.Mzxid, "mzxid of the configuration")
+		assert.Zero(t, stat.Mzxid&0xffffffff, "counter part of the configuration's mzxid")
+		assert.NotZero(t, stat.Mtime, "mtime of the configuration")
 	}
 }
 
-// conformClientPort: a reconfig can give a server another port for its clients. The one before is
-// closed, and the clients that are connected stay.
+// conformClientPort checks that a reconfig can change a server's client port. The old port is closed, but existing
+// connections stay open.
 func conformClientPort(t *testing.T, clients, members []string) {
-	stays, c := wiretest.Connect(t, clients[0], 20_000), wiretest.Connect(t, clients[1], 20_000)
-	l := wiretest.Listen(t)
+	stays, c := wiretest.Connect(t, clients[0], sessionMillis), wiretest.Connect(t, clients[1], sessionMillis)
+	l := testport.Listen(t)
 	moved := l.Addr().String()
-	_ = l.Close() // the server wants the port
+	_ = l.Close() // free the port for the server
 	head, _, _ := strings.Cut(members[0], ";")
 	c.Must(wire.OpReconfig, &wire.ReconfigRequest{Joining: head + ";" + moved, Config: -1})
-	serving(t, []string{moved})
-	wiretest.Connect(t, moved, 20_000).Must(wire.OpExists, wiretest.Read("/"))
-	clustertest.Until(t, "the end of the port before", func() bool {
+	waitUntilServing(t, []string{moved})
+	wiretest.Connect(t, moved, sessionMillis).Must(wire.OpExists, wiretest.Read("/"))
+	testwait.Until(t, "the old port is closed", func() bool {
 		nc, err := net.Dial("tcp", clients[0])
 		if err == nil {
-			_ = nc.Close() // it was to be refused
+			_ = nc.Close()
 		}
 		return err != nil
 	})
 	stays.Must(wire.OpExists, wiretest.Read("/"))
 }
 
-// conformTakenPort: a reconfig to a client port that another program has succeeds. The embedded server keeps
-// its old port, and Apache ZooKeeper has none afterwards.
+// conformTakenPort checks that a reconfig succeeds even if the new client port is in use. The embedded server keeps its
+// old port, whereas Apache ZooKeeper stops listening.
 func conformTakenPort(t *testing.T, engine string, clients, members []string) {
-	c := wiretest.Connect(t, clients[2], 20_000)
-	l := wiretest.Listen(t)
+	c := wiretest.Connect(t, clients[2], sessionMillis)
+	l := testport.Listen(t)
 	defer l.Close()
 	taken := l.Addr().String()
 	head, _, _ := strings.Cut(members[2], ";")
 	now, _ := wiretest.Data(t, c.Must(wire.OpReconfig, &wire.ReconfigRequest{Joining: head + ";" + taken, Config: -1}))
-	if !strings.Contains(now, taken) {
-		t.Errorf("members are %q", now)
-	}
+	assert.Contains(t, now, taken, "configuration after the reconfig")
 	c.Must(wire.OpCreate, wiretest.Create("/taken", "", 0)) // the server has handled the reconfig by now
-	clustertest.Until(t, "the state of the old port", func() bool {
+	testwait.Until(t, "the old port is open (embedded) or closed (Apache ZooKeeper)", func() bool {
 		nc, err := net.Dial("tcp", clients[2])
 		if err == nil {
-			_ = nc.Close() // nothing was sent
+			_ = nc.Close()
 		}
 		return (err == nil) == (engine == "embedded")
 	})
 }
 
-// conformRemoved: a server that a reconfig has removed follows without a vote. Its clients
-// stay, read and write, and may have it added again.
-func conformRemoved(t *testing.T, clients, members []string) {
+// conformRemovedServer checks that a removed server continues as a non-voting follower. Its clients can still read,
+// write, and add the server again.
+func conformRemovedServer(t *testing.T, clients, members []string) {
 	out := 0
 	for i, addr := range clients {
-		if mode(t, addr) == "follower" {
+		if serverMode(t, addr) == "follower" {
 			out = i
 		}
 	}
-	c, other := wiretest.Connect(t, clients[out], 20_000), wiretest.Connect(t, clients[(out+1)%3], 20_000)
+	c, other := wiretest.Connect(t, clients[out], sessionMillis), wiretest.Connect(t, clients[(out+1)%3], sessionMillis)
 	c.Must(wire.OpCreate, wiretest.Create("/mine", "", wire.FlagEphemeral))
 	rest := strings.Join(append(append([]string(nil), members[:out]...), members[out+1:]...), "\n")
 	now, _ := wiretest.Data(t, c.Must(wire.OpReconfig, &wire.ReconfigRequest{Leaving: fmt.Sprint(out + 1), Config: -1}))
-	if !strings.HasPrefix(now, rest+"\nversion=") {
-		t.Errorf("members are %q, want %q", now, rest)
-	}
-	equal(t, "mode of the removed server", mode(t, clients[out]), "follower")
+	assert.True(t, strings.HasPrefix(now, rest+"\nversion="),
+		"configuration after removing a server: got %q, want the prefix %q", now, rest+"\nversion=")
+	assert.Equal(t, "follower", serverMode(t, clients[out]), "mode of the removed server")
 	c.Call(wire.OpExists, wiretest.ReadWatch("/a"))
 	other.Must(wire.OpCreate, wiretest.Create("/a", "x", 0))
-	equal(t, "event on the removed server", c.Event().Path, "/a")
+	assert.Equal(t, "/a", c.Event().Path, "event on the removed server")
 	c.Must(wire.OpCreate, wiretest.Create("/a/b", "", 0))
-	late := wiretest.Connect(t, clients[out], 20_000)
+	late := wiretest.Connect(t, clients[out], sessionMillis)
 	late.Must(wire.OpExists, wiretest.Read("/a/b"))
 	late.Must(wire.OpDelete, &wire.DeleteRequest{Path: "/a/b", Version: -1})
 	shown, _ := wiretest.Data(t, late.Must(wire.OpGetData, wiretest.Read("/zookeeper/config")))
-	equal(t, "members that it shows", shown, now)
+	assert.Equal(t, now, shown, "configuration on the removed server")
 
 	now, _ = wiretest.Data(t, c.Must(wire.OpReconfig, &wire.ReconfigRequest{NewMembers: strings.Join(members, ","), Config: -1}))
-	if !strings.HasPrefix(now, strings.Join(members, "\n")+"\nversion=") {
-		t.Errorf("members are %q, want %q", now, members)
-	}
+	assert.True(t, strings.HasPrefix(now, strings.Join(members, "\n")+"\nversion="),
+		"configuration after adding the server again: got %q, want the prefix %q", now, strings.Join(members, "\n")+"\nversion=")
 	c.Must(wire.OpExists, wiretest.Read("/mine"))
 }
 
-// conformSameMembers: a reconfig that changes nothing is answered at once with a new
-// version, and the next one may follow.
+// conformSameMembers checks that a reconfig that changes nothing succeeds with a new version and does not block the
+// next reconfig.
 func conformSameMembers(t *testing.T, clients, members []string) {
-	c, w := wiretest.Connect(t, clients[0], 20_000), wiretest.Connect(t, clients[1], 20_000)
+	c, w := wiretest.Connect(t, clients[0], sessionMillis), wiretest.Connect(t, clients[1], sessionMillis)
 	for _, r := range []wire.ReconfigRequest{{NewMembers: strings.Join(members, ","), Config: -1}, {Leaving: "7", Config: -1}, {Joining: members[1], Config: -1}} {
 		w.Must(wire.OpExists, wiretest.ReadWatch("/zookeeper/config"))
 		reply := c.Must(wire.OpReconfig, &r)
 		got, stat := wiretest.Data(t, reply)
-		equal(t, "members", got, fmt.Sprintf("%s\nversion=%x", strings.Join(members, "\n"), reply.Zxid))
-		equal(t, "mzxid", stat.Mzxid, reply.Zxid)
-		equal(t, "event", w.Event().Path, "/zookeeper/config")
+		assert.Equal(t, fmt.Sprintf("%s\nversion=%x", strings.Join(members, "\n"), reply.Zxid), got, "members")
+		assert.Equal(t, reply.Zxid, stat.Mzxid, "mzxid")
+		assert.Equal(t, "/zookeeper/config", w.Event().Path, "event")
 	}
 }
 
-// mode is what a server says that it is.
-func mode(t *testing.T, addr string) string {
+// serverMode returns the mode that the server reports, such as "leader".
+func serverMode(t *testing.T, addr string) string {
 	t.Helper()
-	got, err := wiretest.Word(addr, "srvr")
-	if err != nil {
-		t.Fatal(err)
-	}
+	got := must.Get(wiretest.Word(addr, "srvr"))(t)
 	_, mode, _ := strings.Cut(got, "\nMode: ")
 	mode, _, _ = strings.Cut(mode, "\n")
 	return mode
 }
 
-// startFromFile starts servers that obey reconfigs from anybody, each from a file of its
-// own, and returns where their clients go, and their lines in the files. Their ports were
-// free a moment ago.
-func startFromFile(t *testing.T, engine string, n int) (clients, members []string) {
+// startReconfigurable starts n servers that accept a reconfig from any client. It returns their client addresses and
+// their server.N configuration lines.
+func startReconfigurable(t *testing.T, engine string, n int) (clients, members []string) {
 	t.Helper()
-	t.Setenv("XDG_STATE_HOME", t.TempDir()) // for the secret that they share
+	t.Setenv("XDG_STATE_HOME", t.TempDir()) // the servers store their shared secret here
 	var held []net.Listener
 	port := func() string {
-		held = append(held, wiretest.Listen(t))
+		held = append(held, testport.Listen(t))
 		_, p, _ := net.SplitHostPort(held[len(held)-1].Addr().String())
 		return p
 	}
@@ -160,22 +157,21 @@ func startFromFile(t *testing.T, engine string, n int) (clients, members []strin
 		members = append(members, fmt.Sprintf("server.%d=127.0.0.1:%s:%s:participant;%s", i+1, port(), port(), clients[i]))
 	}
 	for _, l := range held {
-		_ = l.Close() // the servers want the ports
+		_ = l.Close() // free the ports for the servers
 	}
 	for i := range n {
 		dir := t.TempDir()
 		data, cfg := filepath.Join(dir, "state"), filepath.Join(dir, "test.cfg")
 		text := fmt.Sprintf("tickTime=2000\ninitLimit=10\nsyncLimit=5\ndataDir=%s\nreconfigEnabled=true\nskipACL=yes\nadmin.enableServer=false\n4lw.commands.whitelist=*\n%s\n",
 			filepath.ToSlash(data), strings.Join(members, "\n"))
-		if err := errors.Join(os.Mkdir(data, 0o700), os.WriteFile(filepath.Join(data, "myid"), fmt.Appendln(nil, i+1), 0o600), os.WriteFile(cfg, []byte(text), 0o600)); err != nil {
-			t.Fatal(err)
-		}
+		err := errors.Join(os.Mkdir(data, 0o700), os.WriteFile(filepath.Join(data, "myid"), fmt.Appendln(nil, i+1), 0o600), os.WriteFile(cfg, []byte(text), 0o600))
+		require.NoError(t, err)
 		if engine == "apache" {
 			startApache(t, cfg, nil)
 		} else {
 			startServe(t, cfg, nil)
 		}
 	}
-	serving(t, clients)
+	waitUntilServing(t, clients)
 	return clients, members
 }

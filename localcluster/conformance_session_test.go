@@ -6,164 +6,141 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zooctl/zooctl/localcluster/clustertest"
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/zooctl/zooctl/internal/testutil/must"
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
 )
 
-// conformConnect: "45-byte request -> 37-byte reply, 44 -> 36"; "timeout clamped to [2,20]
-// x tickTime (1 -> 4000, 1e8 -> 40000)".
-func conformConnect(t *testing.T, s *subject) {
+// conformConnect checks that the handshake reply has the read-only flag only if the request has it, and that the
+// session timeout is clamped to between 2 and 20 ticks.
+func conformConnect(t *testing.T, s *conformanceCluster) {
 	for _, readOnly := range []bool{true, false} {
-		c, err := wiretest.Dial(t, s.servers[0])
-		if err != nil {
-			t.Fatal(err)
-		}
+		c := must.Get(wiretest.Dial(t, s.servers[0]))(t)
 		req := wire.ConnectRequest{Timeout: 10_000, Password: make([]byte, 16), HasReadOnly: readOnly}
 		frame := wire.Frame(&req)
-		if _, err := c.Conn.Write(frame); err != nil {
-			t.Fatal(err)
-		}
-		reply, err := c.Frame()
-		if err != nil {
-			t.Fatal(err)
-		}
-		equal(t, "bytes of the reply", len(reply), len(frame)-4-8)
+		must.Get(c.Conn.Write(frame))(t)
+		reply := must.Get(c.Frame())(t)
+		assert.Equal(t, len(frame)-4-8, len(reply), "length of the handshake reply")
 	}
 	for asked, given := range map[int32]int32{1: 4000, 10_000: 10_000, 100_000_000: 40_000} {
 		c := wiretest.Connect(t, s.servers[1], asked)
-		equal(t, "timeout", c.Resp.Timeout, given)
-		if len(c.Resp.Password) != 16 || c.Resp.SessionID == 0 {
-			t.Errorf("session 0x%x, password of %d bytes", c.Resp.SessionID, len(c.Resp.Password))
-		}
+		assert.Equal(t, given, c.Resp.Timeout, "session timeout after requesting %d ms", asked)
+		require.Len(t, c.Resp.Password, 16, "handshake reply: Password")
+		assert.NotZero(t, c.Resp.SessionID, "handshake reply: SessionID")
 		c.Must(wire.OpCloseSession, nil)
 	}
 }
 
-// conformStale: "unknown/expired session or bad password -> reply timeout 0, sid 0, 16
-// zero bytes, then close; never a new session"; "lastZxidSeen > our last applied -> close
-// with no reply".
-func conformStale(t *testing.T, s *subject) {
+// conformRejectedHandshake checks that an unknown session or a wrong password gets an all-zero reply instead of a new
+// session. A client that has seen a newer zxid than the server is disconnected without a reply.
+func conformRejectedHandshake(t *testing.T, s *conformanceCluster) {
 	live := s.connect(t, 0)
 	for name, req := range map[string]wire.ConnectRequest{
 		"unknown session": {Timeout: 10_000, SessionID: 0x1234567, Password: bytes.Repeat([]byte{1}, 16)},
 		"bad password":    {Timeout: 10_000, SessionID: live.Resp.SessionID, Password: bytes.Repeat([]byte{7}, 16)},
 	} {
-		c, err := wiretest.Dial(t, s.servers[1])
-		if err != nil {
-			t.Fatal(err)
-		}
-		if err := c.Hello(req); err != nil {
-			t.Fatalf("%s: %v", name, err)
-		}
-		if c.Resp.Timeout != 0 || c.Resp.SessionID != 0 || !bytes.Equal(c.Resp.Password, make([]byte, 16)) {
-			t.Errorf("%s: %+v", name, c.Resp)
-		}
+		c := must.Get(wiretest.Dial(t, s.servers[1]))(t)
+		require.NoError(t, c.Hello(req), "handshake with %s", name)
+		assert.Zero(t, c.Resp.Timeout, "handshake with %s: Timeout", name)
+		assert.Zero(t, c.Resp.SessionID, "handshake with %s: SessionID", name)
+		assert.Equal(t, make([]byte, 16), c.Resp.Password, "handshake with %s: Password", name)
 		c.Closed()
 	}
 	live.Must(wire.OpExists, wiretest.Read("/"))
-	ahead, err := wiretest.Dial(t, s.servers[0])
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := ahead.Hello(wire.ConnectRequest{Timeout: 10_000, LastZxidSeen: 1 << 60}); err == nil {
-		t.Errorf("a client from the future was told %+v", ahead.Resp)
-	}
+	ahead := must.Get(wiretest.Dial(t, s.servers[0]))(t)
+	err := ahead.Hello(wire.ConnectRequest{Timeout: 10_000, LastZxidSeen: 1 << 60})
+	assert.Error(t, err, "handshake with a zxid that is ahead of the server")
 }
 
-// conformAttach: "re-attach on ANY server with id+password works; old connection is
-// closed".
-func conformAttach(t *testing.T, s *subject) {
+// conformResumeSession checks that a client can resume its session on any server, which closes the old connection.
+func conformResumeSession(t *testing.T, s *conformanceCluster) {
 	old := s.connect(t, 0)
-	path := s.root(t, old) + "/e"
+	path := s.createRoot(t, old) + "/e"
 	old.Must(wire.OpCreate, wiretest.Create(path, "", wire.FlagEphemeral))
 	for _, i := range []int{1, 2, 0} {
-		c, err := wiretest.Dial(t, s.servers[i])
-		if err != nil {
-			t.Fatal(err)
-		}
-		if err := c.Hello(wire.ConnectRequest{Timeout: 20_000, SessionID: old.Resp.SessionID, Password: old.Resp.Password}); err != nil {
-			t.Fatal(err)
-		}
-		if c.Resp.SessionID != old.Resp.SessionID || c.Resp.Timeout != 20_000 || !bytes.Equal(c.Resp.Password, old.Resp.Password) {
-			t.Fatalf("server %d: %+v", i+1, c.Resp)
-		}
+		c := must.Get(wiretest.Dial(t, s.servers[i]))(t)
+		err := c.Hello(wire.ConnectRequest{Timeout: sessionMillis, SessionID: old.Resp.SessionID, Password: old.Resp.Password})
+		require.NoError(t, err)
+		require.Equal(t, old.Resp.SessionID, c.Resp.SessionID, "resume the session on server %d: SessionID", i+1)
+		require.Equal(t, sessionMillis, c.Resp.Timeout, "resume the session on server %d: Timeout", i+1)
+		require.Equal(t, old.Resp.Password, c.Resp.Password, "resume the session on server %d: Password", i+1)
 		c.Must(wire.OpSetData, &wire.SetDataRequest{Path: path, Data: []byte("new"), Version: -1})
-		// Apache's server of the old connection hears of the move when it writes.
+		// Apache ZooKeeper notices that the session has moved only when the old connection sends a write.
 		_, _ = old.Conn.Write(wire.Frame(&wire.RequestHeader{Xid: 99, Op: wire.OpSetData}, &wire.SetDataRequest{Path: path, Data: []byte("old"), Version: -1}))
 		old.Closed()
-		if got, _ := wiretest.Data(t, c.Must(wire.OpGetData, wiretest.Read(path))); got != "new" {
-			t.Errorf("the old connection wrote %q", got)
-		}
+		got, _ := wiretest.Data(t, c.Must(wire.OpGetData, wiretest.Read(path)))
+		assert.Equal(t, "new", got, "data after a write on the old connection")
 		old = c
 	}
 	old.Must(wire.OpCloseSession, nil)
 }
 
-// conformClose: "close replies, then server closes the socket", and the ephemerals are
-// gone; ping: "reply header only, zxid = last applied". An unknown operation is
-// answered with -6, and the connection ends.
-func conformClose(t *testing.T, s *subject) {
+// conformClose checks that closing a session closes its connection and deletes its ephemeral znodes. It also checks the
+// replies to a ping and to an unknown operation.
+func conformClose(t *testing.T, s *conformanceCluster) {
 	c, other := s.connect(t, 0), s.connect(t, 1)
-	path := s.root(t, c)
+	path := s.createRoot(t, c)
 	made := c.Must(wire.OpCreate, wiretest.Create(path+"/e", "", wire.FlagEphemeral))
-	// A check outside a multi is not tried: Apache's servers write it to their logs and
-	// cannot read those again.
+	// Do not try OpCheck outside a multi here. Apache ZooKeeper would write it to its log and then fail to read that
+	// log.
 	bad := s.connect(t, 0)
-	if r := bad.Call(wire.Op(500), nil); r.Err != wire.CodeUnimplemented || r.Zxid != -1 || len(r.Body) != 0 {
-		t.Errorf("operation 500: %+v", r)
-	}
+	r := bad.Call(wire.Op(500), nil)
+	assert.Equal(t, wire.CodeUnimplemented, r.Err, "reply to an unknown operation: Err")
+	assert.Equal(t, int64(-1), r.Zxid, "reply to an unknown operation: Zxid")
+	assert.Empty(t, r.Body, "reply to an unknown operation: Body")
 	bad.Closed()
 	c.Send(wire.OpPing, nil)
-	if r := c.Recv(); r.Xid != wire.XidPing || r.Err != wire.CodeOK || r.Zxid < made.Zxid || len(r.Body) != 0 {
-		t.Errorf("ping: %+v after zxid 0x%x", r, made.Zxid)
-	}
+	r = c.Recv()
+	assert.Equal(t, wire.XidPing, r.Xid, "reply to a ping: Xid")
+	assert.Equal(t, wire.CodeOK, r.Err, "reply to a ping: Err")
+	assert.GreaterOrEqual(t, r.Zxid, made.Zxid, "reply to a ping: Zxid")
+	assert.Empty(t, r.Body, "reply to a ping: Body")
 	other.Must(wire.OpSync, &wire.PathRequest{Path: path})
 	other.Must(wire.OpExists, wiretest.ReadWatch(path+"/e"))
-	if r := c.Must(wire.OpCloseSession, nil); r.Zxid <= made.Zxid {
-		t.Errorf("the end of a session has zxid 0x%x, and a write before it 0x%x", r.Zxid, made.Zxid)
-	}
+	assert.Greater(t, c.Must(wire.OpCloseSession, nil).Zxid, made.Zxid, "zxid of closeSession, compared with an earlier write")
 	c.Closed()
-	if e := other.Event(); e.Type != wire.EventNodeDeleted || e.Path != path+"/e" {
-		t.Errorf("event %+v", e)
-	}
-	equal(t, "the ephemeral of a closed session", code(other.Call(wire.OpExists, wiretest.Read(path+"/e"))), wire.CodeNoNode)
+	e := other.Event()
+	assert.Equal(t, wire.EventNodeDeleted, e.Type, "watch event after closeSession: Type")
+	assert.Equal(t, path+"/e", e.Path, "watch event after closeSession: Path")
+	assert.Equal(t, wire.CodeNoNode, other.Call(wire.OpExists, wiretest.Read(path+"/e")).Err, "exists on the ephemeral znode of a closed session")
 }
 
-// conformExpiry: an ephemeral stays as long as its session may come back, and goes with
-// it.
-func conformExpiry(t *testing.T, s *subject) {
+// conformExpiry checks that the ephemeral znodes of a disconnected client are deleted when its session expires, and no
+// sooner.
+func conformExpiry(t *testing.T, s *conformanceCluster) {
 	w := s.connect(t, 0)
-	path := s.root(t, w)
+	path := s.createRoot(t, w)
 	c := wiretest.Connect(t, s.servers[2], 4000)
+	began := time.Now() // before the client's last request, so that a stall cannot shorten the measured time
 	c.Must(wire.OpCreate, wiretest.Create(path+"/e", "", wire.FlagEphemeral))
 	w.Must(wire.OpSync, &wire.PathRequest{Path: path})
 	w.Must(wire.OpExists, wiretest.ReadWatch(path+"/e"))
-	began := time.Now()
 	_ = c.Conn.Close()
-	if e := w.Event(); e.Type != wire.EventNodeDeleted || e.Path != path+"/e" {
-		t.Errorf("event %+v", e)
-	}
-	if lived := time.Since(began); lived < 3*time.Second { // a lower bound: it may not be dropped early
-		t.Errorf("a session with a timeout of 4s was gone after %v", lived)
-	}
-	// Apache ZooKeeper tells of the end of an ephemeral before it cuts the connections of its
-	// session, and this may be one of them.
-	clustertest.Until(t, "an answer about the expired session", func() bool {
+	e := w.Event()
+	assert.Equal(t, wire.EventNodeDeleted, e.Type, "watch event after the session expired: Type")
+	assert.Equal(t, path+"/e", e.Path, "watch event after the session expired: Path")
+	assert.GreaterOrEqual(t, time.Since(began), 3*time.Second, "lifetime of an idle session with a timeout of 4s")
+	// Apache ZooKeeper sends the deletion event before it closes the session's connections, so it may also close this
+	// new connection without a reply.
+	testwait.Until(t, "the server replies to a handshake for the expired session", func() bool {
 		back, err := wiretest.Dial(t, s.servers[0])
 		if err != nil || back.Hello(wire.ConnectRequest{Timeout: 4000, SessionID: c.Resp.SessionID, Password: c.Resp.Password}) != nil {
 			return false
 		}
-		equal(t, "the timeout of an expired session", back.Resp.Timeout, 0)
+		assert.Equal(t, int32(0), back.Resp.Timeout, "the timeout of an expired session")
 		return true
 	})
 }
 
-// conformOrder: "replies in request order", reads behind writes too.
-func conformOrder(t *testing.T, s *subject) {
+// conformOrder checks that pipelined reads and writes are answered in request order.
+func conformOrder(t *testing.T, s *conformanceCluster) {
 	for i := range s.servers {
 		c := s.connect(t, i)
-		path := s.root(t, c)
+		path := s.createRoot(t, c)
 		const n = 60
 		var xids []int32
 		for k := range n {
@@ -173,30 +150,27 @@ func conformOrder(t *testing.T, s *subject) {
 		var last int64
 		for k, xid := range xids {
 			r := c.Recv()
-			if r.Xid != xid || r.Err != wire.CodeOK || r.Zxid < last {
-				t.Fatalf("reply %d: %+v, want xid %d and a zxid from 0x%x on", k, r.ReplyHeader, xid, last)
-			}
+			require.Equal(t, xid, r.Xid, "reply %d: Xid", k)
+			require.Equal(t, wire.CodeOK, r.Err, "reply %d: Err", k)
+			require.GreaterOrEqual(t, r.Zxid, last, "reply %d: Zxid", k)
 			last = r.Zxid
 			if k%2 == 1 {
-				if got, _ := wiretest.Data(t, r); binary.BigEndian.Uint32([]byte(got)) != uint32(k/2) {
-					t.Fatalf("a read behind write %d saw write %d", k/2, binary.BigEndian.Uint32([]byte(got)))
-				}
+				got, _ := wiretest.Data(t, r)
+				require.Equal(t, uint32(k/2), binary.BigEndian.Uint32([]byte(got)), "value read after write %d", k/2)
 			}
 		}
 	}
 }
 
-// conformReadYourWrites: the connect reply follows the local application of the session,
-// so that a new session on any server sees what was acknowledged before.
-func conformReadYourWrites(t *testing.T, s *subject) {
+// conformReadYourWrites checks that a new session on any server sees all previously acknowledged writes.
+func conformReadYourWrites(t *testing.T, s *conformanceCluster) {
 	c := s.connect(t, 0)
-	path := s.root(t, c)
+	path := s.createRoot(t, c)
 	for k := range 30 {
 		set := c.Must(wire.OpSetData, &wire.SetDataRequest{Path: path, Data: []byte{byte(k)}, Version: -1})
 		later := s.connect(t, 1+k%2)
-		if got, _ := wiretest.Data(t, later.Must(wire.OpGetData, wiretest.Read(path))); got != string([]byte{byte(k)}) {
-			t.Fatalf("a session made after the write with zxid 0x%x read %q, want %q", set.Zxid, got, []byte{byte(k)})
-		}
+		got, _ := wiretest.Data(t, later.Must(wire.OpGetData, wiretest.Read(path)))
+		require.Equal(t, string([]byte{byte(k)}), got, "data in a session opened after zxid 0x%x", set.Zxid)
 		later.Must(wire.OpCloseSession, nil)
 	}
 }

@@ -10,59 +10,68 @@ import (
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
 )
 
-// subject is an ensemble of three whose behaviour is compared with what Apache
-// ZooKeeper 3.8.0 was seen to do. A quotation in these tests is from the notes made then.
-type subject struct {
+// conformanceCluster is a three-server cluster that is expected to behave like Apache ZooKeeper 3.8.0.
+type conformanceCluster struct {
 	engine  string
 	servers []string
 	cluster *localcluster.Cluster
 	ctx     context.Context
 }
 
-// connect opens a session on server i that lasts as long as the test.
-func (s *subject) connect(t *testing.T, i int) *wiretest.Client {
+// connect opens a session on server i. The connection is closed when the test finishes.
+func (s *conformanceCluster) connect(t *testing.T, i int) *wiretest.Client {
 	t.Helper()
-	return wiretest.Connect(t, s.servers[i], 20_000)
+	return wiretest.Connect(t, s.servers[i], sessionMillis)
 }
 
-// root makes a znode for a test to work below.
-func (s *subject) root(t *testing.T, c *wiretest.Client) string {
+// createRoot creates a unique parent znode for one test and returns its path.
+func (s *conformanceCluster) createRoot(t *testing.T, c *wiretest.Client) string {
 	t.Helper()
 	path := fmt.Sprintf("/c%x", c.Resp.SessionID)
 	c.Must(wire.OpCreate, wiretest.Create(path, "", 0))
 	return path
 }
 
-// TestConformance holds every engine to the same expectations.
+// TestConformance checks that the embedded server and Apache ZooKeeper give the same replies.
 func TestConformance(t *testing.T) {
 	for _, engine := range engines() {
 		t.Run(engine, func(t *testing.T) {
-			ctx := fresh(t)
-			cluster, st := up(t, ctx, localcluster.Spec{Name: "conform", Size: 3, Engine: engine})
-			s := &subject{engine: engine, servers: st.Servers, cluster: cluster, ctx: ctx}
+			ctx := useTempStateDir(t)
+			cluster, st := startCluster(t, ctx, localcluster.Spec{Name: "conform", Size: 3, Engine: engine})
+			s := &conformanceCluster{engine: engine, servers: st.Servers, cluster: cluster, ctx: ctx}
 			// This test runs first because it expects consecutive zxids. The other tests abandon sessions, and
 			// the expiry of a session takes a zxid.
 			t.Run("stat", func(t *testing.T) { conformStat(t, s) })
-			for name, test := range map[string]func(*testing.T, *subject){
-				"connect": conformConnect, "stale": conformStale, "attach": conformAttach, "close": conformClose, "expiry": conformExpiry,
-				"order": conformOrder, "yours": conformReadYourWrites, "codes": conformCodes, "sequence": conformSequence,
-				"null": conformNull, "sync": conformSync, "multi": conformMulti, "watches": conformWatches, "events": conformEventFirst,
-				"rearm": conformSetWatches, "children": conformChildrenOrder, "words": conformWords, "garbage": conformGarbage, "limit": conformLimit, "memory": conformMemory, "config": conformConfig,
-				"word texts": conformWordTexts, "word cons": conformWordCons, "word dump": conformWordDump, "word mntr": conformWordMonitor,
+			for name, test := range map[string]func(*testing.T, *conformanceCluster){
+				"handshake":           conformConnect,
+				"rejected handshake":  conformRejectedHandshake,
+				"resume session":      conformResumeSession,
+				"close session":       conformClose,
+				"session expiry":      conformExpiry,
+				"reply order":         conformOrder,
+				"read your writes":    conformReadYourWrites,
+				"error codes":         conformCodes,
+				"sequential names":    conformSequence,
+				"null data":           conformNull,
+				"sync":                conformSync,
+				"multi":               conformMulti,
+				"watches":             conformWatches,
+				"event before reply":  conformEventFirst,
+				"setWatches":          conformSetWatches,
+				"order of children":   conformChildrenOrder,
+				"four-letter words":   conformFourLetterWords,
+				"malformed input":     conformMalformedInput,
+				"frame limit":         conformFrameLimit,
+				"memory use":          conformMemory,
+				"config znode":        conformConfig,
+				"four-letter formats": conformFourLetterFormats,
+				"cons command":        conformConsCommand,
+				"dump command":        conformDumpCommand,
+				"mntr command":        conformMntrCommand,
 			} {
 				t.Run(name, func(t *testing.T) { test(t, s) })
 			}
-			t.Run("quorum", func(t *testing.T) { conformQuorum(t, s) }) // last: it stops servers
+			t.Run("quorum", func(t *testing.T) { conformQuorum(t, s) }) // runs last, because it stops servers
 		})
-	}
-}
-
-// code is a reply's, and its body where there is one.
-func code(r wiretest.Reply) wire.Code { return r.Err }
-
-func equal(t *testing.T, what string, got, want any) {
-	t.Helper()
-	if fmt.Sprint(got) != fmt.Sprint(want) {
-		t.Errorf("%s: %v, want %v", what, got, want)
 	}
 }

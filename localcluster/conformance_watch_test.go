@@ -2,87 +2,90 @@ package localcluster_test
 
 import (
 	"encoding/hex"
+	"maps"
+	"slices"
 	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
 )
 
-// conformWatches checks which events each kind of watch gets, once. On a missing znode, exists sets a watch;
-// getData and getChildren do not.
-func conformWatches(t *testing.T, s *subject) {
+// conformWatches checks which changes trigger each kind of watch. On a missing znode, exists sets a watch, but getData
+// and getChildren do not.
+func conformWatches(t *testing.T, s *conformanceCluster) {
 	w, c := s.connect(t, 1), s.connect(t, 0)
-	root := s.root(t, c)
+	root := s.createRoot(t, c)
 	w.Must(wire.OpSync, &wire.PathRequest{Path: root})
-	next := func(typ wire.EventType, path string) {
+	expectEvent := func(typ wire.EventType, path string) {
 		t.Helper()
 		if e := w.Event(); e != (wire.WatcherEvent{Type: typ, State: wire.StateSyncConnected, Path: path}) {
 			t.Errorf("event %+v, want %d %s", e, typ, path)
 		}
 	}
-	quiet := func() { // whatever was to come has come: the next frame is the reply to sync
+	expectNoEvent := func() { // a pending event would arrive before the reply to sync and fail the call
 		t.Helper()
 		w.Must(wire.OpSync, &wire.PathRequest{Path: root})
 	}
-	equal(t, "exists", code(w.Call(wire.OpExists, wiretest.ReadWatch(root+"/a"))), wire.CodeNoNode)
-	equal(t, "getData", code(w.Call(wire.OpGetData, wiretest.ReadWatch(root+"/b"))), wire.CodeNoNode)
-	equal(t, "getChildren", code(w.Call(wire.OpGetChildren, wiretest.ReadWatch(root+"/b"))), wire.CodeNoNode)
+	assert.Equal(t, wire.CodeNoNode, w.Call(wire.OpExists, wiretest.ReadWatch(root+"/a")).Err, "exists")
+	assert.Equal(t, wire.CodeNoNode, w.Call(wire.OpGetData, wiretest.ReadWatch(root+"/b")).Err, "getData")
+	assert.Equal(t, wire.CodeNoNode, w.Call(wire.OpGetChildren, wiretest.ReadWatch(root+"/b")).Err, "getChildren")
 	c.Must(wire.OpCreate, wiretest.Create(root+"/b", "", 0))
-	quiet()
+	expectNoEvent()
 	c.Must(wire.OpCreate, wiretest.Create(root+"/a", "", 0))
 	r := w.Recv()
-	equal(t, "header of an event", r.Xid, wire.XidNotification)
-	equal(t, "body of an event", hex.EncodeToString(r.Body), "00000001"+"00000003"+hex.EncodeToString(wire.AppendString(nil, root+"/a")))
+	assert.Equal(t, wire.XidNotification, r.Xid, "header of an event")
+	assert.Equal(t, "00000001"+"00000003"+hex.EncodeToString(wire.AppendString(nil, root+"/a")), hex.EncodeToString(r.Body), "body of an event")
 	c.Must(wire.OpSetData, &wire.SetDataRequest{Path: root + "/a", Version: -1})
-	quiet() // a watch is for one event
+	expectNoEvent() // a watch fires only once
 
 	w.Must(wire.OpGetData, wiretest.ReadWatch(root+"/a"))
 	w.Must(wire.OpGetChildren2, wiretest.ReadWatch(root))
 	c.Must(wire.OpSetData, &wire.SetDataRequest{Path: root + "/a", Version: -1})
-	next(wire.EventNodeDataChanged, root+"/a")
+	expectEvent(wire.EventNodeDataChanged, root+"/a")
 	c.Must(wire.OpCreate, wiretest.Create(root+"/a/x", "", 0))
-	quiet() // neither a grandchild nor data
+	expectNoEvent() // a child watch ignores grandchildren and data changes
 	c.Must(wire.OpCreate, wiretest.Create(root+"/c", "", 0))
-	next(wire.EventNodeChildrenChanged, root)
+	expectEvent(wire.EventNodeChildrenChanged, root)
 
 	w.Must(wire.OpGetData, wiretest.ReadWatch(root+"/c"))
 	w.Must(wire.OpGetChildren, wiretest.ReadWatch(root+"/c"))
 	w.Must(wire.OpGetChildren, wiretest.ReadWatch(root))
 	c.Must(wire.OpDelete, &wire.DeleteRequest{Path: root + "/c", Version: -1})
-	next(wire.EventNodeDeleted, root+"/c") // one for both watches
-	next(wire.EventNodeChildrenChanged, root)
+	expectEvent(wire.EventNodeDeleted, root+"/c") // both watches share one event
+	expectEvent(wire.EventNodeChildrenChanged, root)
 
 	w.Must(wire.OpExists, wiretest.ReadWatch(root+"/b"))
-	w.Must(wire.OpExists, wiretest.ReadWatch(root+"/b")) // the same twice is one
+	w.Must(wire.OpExists, wiretest.ReadWatch(root+"/b")) // setting a watch twice has no effect
 	c.Must(wire.OpMulti, &wire.MultiRequest{Ops: []wire.MultiOp{
 		{Op: wire.OpSetData, Path: root + "/b", Version: -1}, {Op: wire.OpDelete, Path: root + "/b", Version: -1}}})
-	next(wire.EventNodeDataChanged, root+"/b")
-	quiet()
+	expectEvent(wire.EventNodeDataChanged, root+"/b")
+	expectNoEvent()
 }
 
-// conformEventFirst: "event is sent before any reply whose zxid >= the change".
-func conformEventFirst(t *testing.T, s *subject) {
+// conformEventFirst checks that a watch event arrives before any reply that reflects the change.
+func conformEventFirst(t *testing.T, s *conformanceCluster) {
 	for i := range s.servers {
 		c := s.connect(t, i)
-		root := s.root(t, c)
+		root := s.createRoot(t, c)
 		for range 20 {
 			c.Must(wire.OpGetData, wiretest.ReadWatch(root))
 			xid := c.Send(wire.OpSetData, &wire.SetDataRequest{Path: root, Version: -1})
 			c.Send(wire.OpGetData, wiretest.Read(root))
-			if e := c.Event(); e.Type != wire.EventNodeDataChanged {
-				t.Fatalf("event %+v", e)
-			}
-			equal(t, "the write's reply behind its event", c.Recv().Xid, xid)
-			equal(t, "the read behind it", c.Recv().Xid, xid+1)
+			require.Equal(t, wire.EventNodeDataChanged, c.Event().Type, "type of the watch event")
+			assert.Equal(t, xid, c.Recv().Xid, "xid of the first reply after the event")
+			assert.Equal(t, xid+1, c.Recv().Xid, "xid of the second reply after the event")
 		}
 	}
 }
 
-// conformSetWatches: a client that was away arms its watches again. What it missed comes
-// as events first, then the reply, and the rest is armed.
-func conformSetWatches(t *testing.T, s *subject) {
+// conformSetWatches checks how a reconnecting client restores its watches. Events for missed changes arrive before the
+// reply, and the other watches remain set.
+func conformSetWatches(t *testing.T, s *conformanceCluster) {
 	c := s.connect(t, 0)
-	root := s.root(t, c)
+	root := s.createRoot(t, c)
 	for _, p := range []string{"/changed", "/deleted", "/same", "/parent", "/gone"} {
 		c.Must(wire.OpCreate, wiretest.Create(root+p, "", 0))
 	}
@@ -110,20 +113,21 @@ func conformSetWatches(t *testing.T, s *subject) {
 	}
 	for n := len(want); n > 0; n-- {
 		if e := w.Event(); !want[e] {
-			t.Errorf("event %+v", e)
+			t.Errorf("setWatches: got the event %+v, want one of %+v", e, slices.Collect(maps.Keys(want)))
 		} else {
 			delete(want, e)
 		}
 	}
-	if r := w.Recv(); r.Xid != wire.XidSetWatches || r.Err != wire.CodeOK || len(r.Body) != 0 {
-		t.Errorf("reply %+v", r)
-	}
+	r := w.Recv()
+	assert.Equal(t, wire.XidSetWatches, r.Xid, "reply to setWatches: Xid")
+	assert.Equal(t, wire.CodeOK, r.Err, "reply to setWatches: Err")
+	assert.Empty(t, r.Body, "reply to setWatches: Body")
 	c.Must(wire.OpCreate, wiretest.Create(root+"/still", "", 0))
-	if e := w.Event(); e.Type != wire.EventNodeCreated || e.Path != root+"/still" {
-		t.Errorf("event %+v", e)
-	}
+	e := w.Event()
+	assert.Equal(t, wire.EventNodeCreated, e.Type, "event of the restored exists watch: Type")
+	assert.Equal(t, root+"/still", e.Path, "event of the restored exists watch: Path")
 	c.Must(wire.OpCreate, wiretest.Create(root+"/same/x", "", 0))
-	if e := w.Event(); e.Type != wire.EventNodeChildrenChanged || e.Path != root+"/same" {
-		t.Errorf("event %+v", e)
-	}
+	e = w.Event()
+	assert.Equal(t, wire.EventNodeChildrenChanged, e.Type, "event of the restored child watch: Type")
+	assert.Equal(t, root+"/same", e.Path, "event of the restored child watch: Path")
 }

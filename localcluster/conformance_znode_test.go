@@ -2,21 +2,21 @@ package localcluster_test
 
 import (
 	"encoding/hex"
-	"fmt"
+	"slices"
 	"strings"
 	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
 )
 
-// conformCodes: "-110 exists, -101 no parent (checked before path validity: "/bad/" ->
-// -101), -8 bad path/flags, -114 empty, unknown-scheme or unauthenticated auth ACL, -108
-// child of ephemeral, -111 not empty, -103 version"; "delete "/", "/zookeeper",
-// "/zookeeper/quota" -> -8".
-func conformCodes(t *testing.T, s *subject) {
+// conformCodes checks the error codes of invalid requests. A missing parent takes precedence over an invalid path.
+func conformCodes(t *testing.T, s *conformanceCluster) {
 	c := s.connect(t, 0)
-	root := s.root(t, c)
+	root := s.createRoot(t, c)
 	c.Must(wire.OpCreate, wiretest.Create(root+"/a", "x", 0))
 	c.Must(wire.OpCreate, wiretest.Create(root+"/a/b", "x", 0))
 	c.Must(wire.OpCreate, wiretest.Create(root+"/e", "x", wire.FlagEphemeral))
@@ -56,39 +56,32 @@ func conformCodes(t *testing.T, s *subject) {
 		if r := c.Call(x.op, x.req); r.Err != x.want {
 			t.Errorf("%v %+v: %v, want %v", x.op, x.req, r.Err, x.want)
 		} else if x.want != wire.CodeOK && len(r.Body) != 0 {
-			t.Errorf("%v %+v: a failure with a body of %d bytes", x.op, x.req, len(r.Body))
+			t.Errorf("%v %+v: the error reply has a body of %d bytes, want none", x.op, x.req, len(r.Body))
 		}
 	}
-	names := children(t, c, "/zookeeper")
-	equal(t, "below /zookeeper", names, "[config quota]")
+	assert.Equal(t, []string{"config", "quota"}, sortedChildren(t, c, "/zookeeper"), "children of /zookeeper")
 }
 
-// children returns the names below path, in order.
-func children(t *testing.T, c *wiretest.Client, path string) string {
+func sortedChildren(t *testing.T, c *wiretest.Client, path string) []string {
 	t.Helper()
 	var r wire.GetChildrenResponse
 	d := wire.NewDecoder(c.Must(wire.OpGetChildren, wiretest.Read(path)).Body)
-	if r.Decode(&d); d.Err() != nil {
-		t.Fatal(d.Err())
-	}
-	have := map[string]bool{}
-	for _, name := range r.Children {
-		have[name] = true
-	}
-	return strings.TrimPrefix(strings.ReplaceAll(fmt.Sprint(have), ":true", ""), "map") // maps are printed in order
+	r.Decode(&d)
+	require.NoError(t, d.Err())
+	return slices.Sorted(slices.Values(r.Children))
 }
 
-// conformSequence: "sequence suffix = %010d of parent's count of creates, not of children;
-// survives deletes (0,1,2, delete 0, next 3)".
-func conformSequence(t *testing.T, s *subject) {
+// conformSequence checks that the suffix of a sequential znode counts all children ever created under its parent,
+// including deleted ones.
+func conformSequence(t *testing.T, s *conformanceCluster) {
 	c := s.connect(t, 1)
-	root := s.root(t, c)
+	root := s.createRoot(t, c)
 	next := func(flags int32, want string) {
 		t.Helper()
 		var r wire.CreateResponse
 		d := wire.NewDecoder(c.Must(wire.OpCreate, wiretest.Create(root+"/s-", "", flags)).Body)
 		r.Decode(&d)
-		equal(t, "name", r.Path, root+"/s-"+want)
+		assert.Equal(t, root+"/s-"+want, r.Path, "path of the sequential znode")
 	}
 	next(wire.FlagSequential, "0000000000")
 	next(wire.FlagSequential|wire.FlagEphemeral, "0000000001")
@@ -97,26 +90,24 @@ func conformSequence(t *testing.T, s *subject) {
 	next(wire.FlagSequential, "0000000003")
 	c.Must(wire.OpCreate, wiretest.Create(root+"/plain", "", 0))
 	next(wire.FlagSequential, "0000000005")
-	// A bare slash takes the number as the whole name.
+	// If the path ends with a slash, the sequence number becomes the whole name.
 	var r wire.CreateResponse
 	d := wire.NewDecoder(c.Must(wire.OpCreate, wiretest.Create(root+"/", "", wire.FlagSequential)).Body)
 	r.Decode(&d)
-	equal(t, "name", r.Path, root+"/0000000006")
+	assert.Equal(t, root+"/0000000006", r.Path, "path of the sequential znode")
 }
 
-// conformStat: "Stat.cversion = 2*creates - numChildren, child setData does not touch the
-// parent; pzxid bumps on create AND delete"; "every write that reaches the log takes a
-// zxid, failed ones too".
-func conformStat(t *testing.T, s *subject) {
+// conformStat checks how writes change the Stat of a znode and of its parent. Every write consumes a zxid, even if it
+// fails.
+func conformStat(t *testing.T, s *conformanceCluster) {
 	c := s.connect(t, 2)
-	root := s.root(t, c)
+	root := s.createRoot(t, c)
 	stat := func(path string) wire.Stat {
 		t.Helper()
 		var st wire.Stat
 		d := wire.NewDecoder(c.Must(wire.OpExists, wiretest.Read(path)).Body)
-		if st.Decode(&d); d.Err() != nil {
-			t.Fatal(d.Err())
-		}
+		st.Decode(&d)
+		require.NoError(t, d.Err())
 		return st
 	}
 	var made wire.CreateResponse
@@ -125,65 +116,61 @@ func conformStat(t *testing.T, s *subject) {
 	d := wire.NewDecoder(r.Body)
 	made.Decode(&d)
 	st := stat(root + "/a")
-	equal(t, "the Stat of create2", *made.Stat, st)
-	if st.Czxid != r.Zxid || st.Mzxid != r.Zxid || st.Pzxid != r.Zxid || st.Ctime != st.Mtime || st.Version != 0 || st.Cversion != 0 ||
-		st.Aversion != 0 || st.EphemeralOwner != 0 || st.DataLength != 5 || st.NumChildren != 0 {
-		t.Errorf("new znode with zxid 0x%x: %+v", r.Zxid, st)
-	}
+	assert.Equal(t, st, *made.Stat, "the Stat of create2")
+	want := wire.Stat{Czxid: r.Zxid, Mzxid: r.Zxid, Pzxid: r.Zxid, Ctime: st.Ctime, Mtime: st.Ctime, DataLength: 5}
+	assert.Equal(t, want, st, "Stat of a new znode")
 	c1 := c.Must(wire.OpCreate, wiretest.Create(root+"/a/1", "", 0))
 	c2 := c.Must(wire.OpCreate, wiretest.Create(root+"/a/2", "", wire.FlagEphemeral))
-	if c2.Zxid != c1.Zxid+1 {
-		t.Errorf("writes in a row have the zxids 0x%x and 0x%x", c1.Zxid, c2.Zxid)
-	}
-	equal(t, "owner", stat(root+"/a/2").EphemeralOwner, c.Resp.SessionID)
+	assert.Equal(t, c1.Zxid+1, c2.Zxid, "zxid of the second of two consecutive writes")
+	assert.Equal(t, c.Resp.SessionID, stat(root+"/a/2").EphemeralOwner, "owner")
 	st = stat(root + "/a")
-	equal(t, "after two creations", []any{st.Cversion, st.NumChildren, st.Pzxid, st.Mzxid}, []any{2, 2, c2.Zxid, r.Zxid})
+	want.Cversion, want.NumChildren, want.Pzxid = 2, 2, c2.Zxid
+	assert.Equal(t, want, st, "Stat after creating two children")
 	c.Must(wire.OpSetData, &wire.SetDataRequest{Path: root + "/a/1", Data: []byte("x"), Version: 0})
-	equal(t, "after a child was set", stat(root+"/a"), st)
+	assert.Equal(t, st, stat(root+"/a"), "Stat after changing a child's data")
 	gone := c.Must(wire.OpDelete, &wire.DeleteRequest{Path: root + "/a/1", Version: 1})
 	st = stat(root + "/a")
-	equal(t, "after a deletion", []any{st.Cversion, st.NumChildren, st.Pzxid}, []any{3, 1, gone.Zxid})
+	want.Cversion, want.NumChildren, want.Pzxid = 3, 1, gone.Zxid
+	assert.Equal(t, want, st, "Stat after deleting a child")
 	failed := c.Call(wire.OpSetData, &wire.SetDataRequest{Path: root + "/a", Version: 7})
 	set := c.Must(wire.OpSetData, &wire.SetDataRequest{Path: root + "/a", Data: []byte("1"), Version: 0})
-	if failed.Zxid != gone.Zxid+1 || set.Zxid != failed.Zxid+1 {
-		t.Errorf("zxids 0x%x, 0x%x of a failed write, 0x%x", gone.Zxid, failed.Zxid, set.Zxid)
-	}
+	assert.Equal(t, gone.Zxid+1, failed.Zxid, "zxid of a failed write")
+	assert.Equal(t, failed.Zxid+1, set.Zxid, "zxid after a failed write")
 	st = stat(root + "/a")
-	equal(t, "after being set", []any{st.Version, st.Mzxid, st.Czxid, st.Pzxid, st.DataLength}, []any{1, set.Zxid, r.Zxid, gone.Zxid, 1})
+	want.Version, want.Mzxid, want.Mtime, want.DataLength = 1, set.Zxid, st.Mtime, 1
+	assert.Equal(t, want, st, "Stat after setData")
 }
 
-// conformNull: "null data legal (length -1) and kept as null".
-func conformNull(t *testing.T, s *subject) {
+// conformNull checks that null data, which is encoded with length -1, stays distinct from empty data.
+func conformNull(t *testing.T, s *conformanceCluster) {
 	c := s.connect(t, 0)
-	root := s.root(t, c)
+	root := s.createRoot(t, c)
 	c.Must(wire.OpCreate, &wire.CreateRequest{Path: root + "/null", ACL: wire.WorldACL()})
 	c.Must(wire.OpCreate, wiretest.Create(root+"/empty", "", 0))
 	for path, want := range map[string]string{root + "/null": "ffffffff", root + "/empty": "00000000"} {
 		r := c.Must(wire.OpGetData, wiretest.Read(path))
-		equal(t, path, hex.EncodeToString(r.Body[:4]), want)
+		assert.Equal(t, want, hex.EncodeToString(r.Body[:4]), "encoded data length of %s", path)
 	}
 }
 
-// conformSync: "returns path, barrier through the log".
-func conformSync(t *testing.T, s *subject) {
+// conformSync checks that sync echoes its path and makes writes through other servers visible.
+func conformSync(t *testing.T, s *conformanceCluster) {
 	a, b := s.connect(t, 0), s.connect(t, 1)
-	root := s.root(t, a)
+	root := s.createRoot(t, a)
 	for k := range 30 {
 		a.Must(wire.OpSetData, &wire.SetDataRequest{Path: root, Data: []byte{byte(k)}, Version: -1})
 		r := b.Must(wire.OpSync, &wire.PathRequest{Path: root})
-		equal(t, "sync", hex.EncodeToString(r.Body), hex.EncodeToString(wire.AppendString(nil, root)))
-		if got, _ := wiretest.Data(t, b.Must(wire.OpGetData, wiretest.Read(root))); got != string([]byte{byte(k)}) {
-			t.Fatalf("after sync: %q, want %q", got, []byte{byte(k)})
-		}
+		assert.Equal(t, hex.EncodeToString(wire.AppendString(nil, root)), hex.EncodeToString(r.Body), "sync")
+		got, _ := wiretest.Data(t, b.Must(wire.OpGetData, wiretest.Read(root)))
+		require.Equal(t, string([]byte{byte(k)}), got, "data after sync")
 	}
 }
 
-// conformMulti: "multi failure: header err 0; results type -1: 0 for ops before, the code
-// at the failing op, -2 after; success: per-op header err 0, done marker (-1,true,-1)";
-// "empty multi ok".
-func conformMulti(t *testing.T, s *subject) {
+// conformMulti checks the encoded replies to empty, failed and successful transactions. After a failure, earlier
+// operations report 0 and later ones report -2 (RuntimeInconsistency).
+func conformMulti(t *testing.T, s *conformanceCluster) {
 	c := s.connect(t, 0)
-	root := s.root(t, c)
+	root := s.createRoot(t, c)
 	create := func(p string) wire.MultiOp {
 		return wire.MultiOp{Op: wire.OpCreate, Create: *wiretest.Create(root+p, "", 0)}
 	}
@@ -192,23 +179,23 @@ func conformMulti(t *testing.T, s *subject) {
 		return hex.EncodeToString(c.Must(wire.OpMulti, &wire.MultiRequest{Ops: all}).Body)
 	}
 	const done = "ffffffff01ffffffff"
-	equal(t, "an empty multi", multi(), done)
-	equal(t, "a failed multi", multi(create("/m"), wire.MultiOp{Op: wire.OpCheck, Path: root + "/none", Version: -1}, wire.MultiOp{Op: wire.OpDelete, Path: root + "/m", Version: -1}),
-		"ffffffff0000000000"+"00000000"+"ffffffff00ffffff9b"+"ffffff9b"+"ffffffff00fffffffe"+"fffffffe"+done)
-	equal(t, "what a failed multi made", code(c.Call(wire.OpExists, wiretest.Read(root+"/m"))), wire.CodeNoNode)
+	assert.Equal(t, done, multi(), "an empty multi")
+	assert.Equal(t, "ffffffff0000000000"+"00000000"+"ffffffff00ffffff9b"+"ffffff9b"+"ffffffff00fffffffe"+"fffffffe"+done,
+		multi(create("/m"), wire.MultiOp{Op: wire.OpCheck, Path: root + "/none", Version: -1}, wire.MultiOp{Op: wire.OpDelete, Path: root + "/m", Version: -1}), "a failed multi")
+	assert.Equal(t, wire.CodeNoNode, c.Call(wire.OpExists, wiretest.Read(root+"/m")).Err, "exists on a znode from a failed multi")
 	ok := multi(create("/m"), wire.MultiOp{Op: wire.OpSetData, Path: root + "/m", Data: []byte("x"), Version: 0},
 		wire.MultiOp{Op: wire.OpCheck, Path: root + "/m", Version: 1}, wire.MultiOp{Op: wire.OpDelete, Path: root + "/m", Version: 1})
 	path := hex.EncodeToString(wire.AppendString(nil, root+"/m"))
 	stat := len(ok) - len("000000010000000000"+path+"000000050000000000"+"0000000d0000000000"+"000000020000000000"+done)
-	equal(t, "digits of the Stat in a multi", stat, 2*wire.StatLen)
-	if !strings.HasPrefix(ok, "000000010000000000"+path+"000000050000000000") || !strings.HasSuffix(ok, "0000000d0000000000"+"000000020000000000"+done) {
-		t.Errorf("a multi: %s", ok)
-	}
-	// All of it has one zxid, and one after the other sees what was before it.
+	assert.Equal(t, 2*wire.StatLen, stat, "digits of the Stat in a multi")
+	assert.True(t, strings.HasPrefix(ok, "000000010000000000"+path+"000000050000000000"),
+		"reply to a successful multi: got %q, want the prefix %q", ok, "000000010000000000"+path+"000000050000000000")
+	assert.True(t, strings.HasSuffix(ok, "0000000d0000000000"+"000000020000000000"+done),
+		"reply to a successful multi: got %q, want the suffix %q", ok, "0000000d0000000000"+"000000020000000000"+done)
+	// The operations of a multi share one zxid, and each sees the effects of the earlier ones.
 	multi(create("/x"), create("/x/y"))
 	_, x := wiretest.Data(t, c.Must(wire.OpGetData, wiretest.Read(root+"/x")))
 	_, y := wiretest.Data(t, c.Must(wire.OpGetData, wiretest.Read(root+"/x/y")))
-	if x.Czxid != y.Czxid || x.Pzxid != y.Czxid {
-		t.Errorf("made in one multi: %+v and %+v", x, y)
-	}
+	assert.Equal(t, y.Czxid, x.Czxid, "parent and child created in one multi: Czxid")
+	assert.Equal(t, y.Czxid, x.Pzxid, "parent and child created in one multi: Pzxid")
 }

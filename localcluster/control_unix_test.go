@@ -11,50 +11,45 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/zooctl/zooctl/internal/testutil/must"
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/localcluster"
 )
 
-// TestLongPathAfterLogout: a cluster whose socket has a longer path than the system takes is
-// found by processes of other login sessions, which have another runtime directory.
-func TestLongPathAfterLogout(t *testing.T) {
-	ctx := fresh(t)
+// TestClusterWithLongSocketPathIsFoundAfterLogout uses a control socket whose path exceeds the system's limit. The
+// cluster must be reachable from other login sessions, which have a different XDG_RUNTIME_DIR.
+func TestClusterWithLongSocketPathIsFoundAfterLogout(t *testing.T) {
+	ctx := useTempStateDir(t)
 	t.Setenv("XDG_STATE_HOME", filepath.Join(os.Getenv("XDG_STATE_HOME"), strings.Repeat("long/", 20)))
 	t.Setenv("TMPDIR", t.TempDir())
 	t.Setenv("XDG_RUNTIME_DIR", t.TempDir())
-	c, st := up(t, ctx, localcluster.Spec{Name: "far", Size: 1})
+	c, st := startCluster(t, ctx, localcluster.Spec{Name: "far", Size: 1})
 	t.Cleanup(func() {
-		ctx, cancel := context.WithTimeout(context.Background(), patience)
+		ctx, cancel := context.WithTimeout(context.Background(), testwait.Timeout)
 		defer cancel()
-		if err := c.Down(ctx, false); err != nil {
-			t.Error(err)
-		}
+		assert.NoError(t, c.Down(ctx, false))
 	})
 	isUp := func() {
 		t.Helper()
-		if st, err := c.Status(ctx); err != nil || !st.Up {
-			t.Errorf("%v, %+v", err, st)
-		}
+		st, err := c.Status(ctx)
+		require.NoError(t, err, "Status must report that the cluster is up")
+		assert.True(t, st.Up, "Status must report that the cluster is up")
 	}
 	t.Setenv("XDG_RUNTIME_DIR", "")
 	isUp()
-	if left, _ := filepath.Glob(os.TempDir() + "/*"); len(left) > 0 {
-		t.Errorf("left behind: %q", left)
-	}
+	left, _ := filepath.Glob(os.TempDir() + "/*")
+	assert.Empty(t, left, "leftover temporary files")
 
-	// An earlier release listens in the runtime directory.
-	runtime, err := os.MkdirTemp("/tmp", "zr-") // short enough for a socket
-	if err != nil {
-		t.Fatal(err)
-	}
+	// Earlier releases put the socket in the runtime directory, where it must still be found.
+	runtime := must.Get(os.MkdirTemp("/tmp", "zr-"))(t) // short enough for a socket
 	defer os.RemoveAll(runtime)
 	t.Setenv("XDG_RUNTIME_DIR", runtime)
 	sum := sha256.Sum256([]byte(st.Dir))
 	now, old := filepath.Join(st.Dir, "control"), filepath.Join(runtime, "zooctl-"+hex.EncodeToString(sum[:8]))
-	if err := os.Rename(now, old); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.Rename(now, old))
 	isUp()
-	if err := os.Rename(old, now); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.Rename(old, now))
 }

@@ -2,21 +2,22 @@ package localcluster
 
 import (
 	"crypto/rand"
-	"errors"
 	"io"
 	"net"
 	"os"
 	"path/filepath"
 	"testing"
 	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/zooctl/zooctl/internal/testutil/must"
 )
 
-func TestBothEndsOfTheControlPortMustKnowTheFile(t *testing.T) {
+func TestControlPortAuthenticatesBothSides(t *testing.T) {
 	dir := t.TempDir()
-	l, err := listenControl(dir)
-	if err != nil {
-		t.Fatal(err)
-	}
+	l := must.Get(listenControl(dir))(t)
 	defer l.Close()
 	// answer serves one connection in the background.
 	answer := func(serve func(net.Conn) error) <-chan error {
@@ -34,50 +35,31 @@ func TestBothEndsOfTheControlPortMustKnowTheFile(t *testing.T) {
 	}
 
 	checked := answer(checkCaller)
-	c, err := dialControl(t.Context(), dir)
-	if err != nil {
-		t.Fatal(err)
-	}
+	c := must.Get(dialControl(t.Context(), dir))(t)
 	c.Close()
-	if err := <-checked; err != nil {
-		t.Errorf("the user is refused: %v", err)
-	}
+	assert.NoError(t, <-checked, "authenticate the cluster's owner")
 
 	checked = answer(checkCaller)
-	if c, err = net.Dial("tcp", l.Addr().String()); err != nil {
-		t.Fatal(err)
-	}
+	c = must.Get(net.Dial("tcp", l.Addr().String()))(t)
 	io.WriteString(c, rand.Text())
 	c.Close()
-	if <-checked == nil {
-		t.Error("a caller with another password is accepted")
-	}
+	assert.Error(t, <-checked, "authenticate a caller with the wrong password")
 
 	checked = answer(func(c net.Conn) error {
 		_, err := io.WriteString(c, rand.Text())
 		return err
 	})
-	if _, err := dialControl(t.Context(), dir); !errors.Is(err, ErrNotRunning) {
-		t.Fatalf("another program on the port: %v", err)
-	}
+	_, err := dialControl(t.Context(), dir)
+	require.ErrorIs(t, err, ErrNotRunning, "connect to an unrelated program on the control port")
 	<-checked
 }
 
-func TestFolderIsRemovedAfterAReaderHasClosedItsDeletedLock(t *testing.T) {
+func TestRemoveLockedWaitsForReaderOfLockFile(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "cluster")
-	lock, err := lockDir(dir)
-	if err != nil {
-		t.Fatal(err)
-	}
-	reader, err := os.OpenInRoot(dir, filepath.Base(lockFile(dir))) // as a virus scanner does, it permits the deletion
-	if err != nil {
-		t.Fatal(err)
-	}
+	lock := must.Get(lockDir(dir))(t)
+	// Like a virus scanner, OpenInRoot opens the file in a mode that allows deletion.
+	reader := must.Get(os.OpenInRoot(dir, filepath.Base(lockFile(dir))))(t)
 	time.AfterFunc(100*time.Millisecond, func() { reader.Close() })
-	if err := removeLocked(dir, lock); err != nil {
-		t.Fatal(err)
-	}
-	if _, err := os.Stat(dir); err == nil {
-		t.Error("the folder is left")
-	}
+	require.NoError(t, removeLocked(dir, lock))
+	assert.NoDirExists(t, dir, "cluster directory after removeLocked")
 }

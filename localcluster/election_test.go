@@ -3,20 +3,22 @@ package localcluster_test
 import (
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/localcluster"
 )
 
-// The servers notice a paused leader only by a timeout, so there is none when Pause returns.
+// Followers detect a paused leader only after a timeout, so the cluster has no leader when Pause returns.
 func TestLeaderSelectorWaitsForTheElection(t *testing.T) {
 	testkind.Embedded(t, "selectors are the same for both engines")
-	ctx := fresh(t)
-	c, _ := up(t, ctx, localcluster.Spec{Name: "elect", Size: 3})
-	if _, err := c.Pause(ctx, []string{"leader"}); err != nil {
-		t.Fatal(err)
-	}
+	ctx := useTempStateDir(t)
+	c, _ := startCluster(t, ctx, localcluster.Spec{Name: "elect", Size: 3})
+	must.Get(c.Pause(ctx, []string{"leader"}))(t)
 	st, err := c.Kill(ctx, []string{"leader"})
-	if err != nil || count(states(st), "paused") != 1 || count(states(st), "killed") != 1 {
-		t.Errorf("%v, %v", states(st), err)
-	}
+	require.NoError(t, err, "kill the new leader")
+	assert.Equal(t, 1, count(states(st), "paused"), "kill the new leader: number of paused servers in %v", states(st))
+	assert.Equal(t, 1, count(states(st), "killed"), "kill the new leader: number of killed servers in %v", states(st))
 }

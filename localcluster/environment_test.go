@@ -7,70 +7,52 @@ import (
 	"path/filepath"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/internal/testutil/testproc"
 	"github.com/zooctl/zooctl/localcluster"
 )
 
-// TestServersDoNotKeepTheCallersSecrets: a cluster outlives the command that starts it, and
-// what that had in its environment must not stay in that of the servers.
-func TestServersDoNotKeepTheCallersSecrets(t *testing.T) {
+// A cluster outlives the command that starts it, so its processes must not keep secrets from that command's
+// environment.
+func TestServersDoNotInheritSecretsFromEnvironment(t *testing.T) {
 	testkind.Unix(t, "the environments of other processes")
-	ctx := fresh(t)
+	ctx := useTempStateDir(t)
 	const secret = "of-bob-31415926"
 	t.Setenv("BOBS_PASSWORD", secret)
-	_, st := up(t, ctx, localcluster.Spec{Name: "plain", Size: 1})
-	if len(testproc.WithEnvironment(os.Getenv("XDG_STATE_HOME"))) != 2 {
-		t.Fatalf("no environment is seen of a supervisor and a server: %v", st)
-	}
-	if all := testproc.WithEnvironment(secret); len(all) > 0 {
-		t.Errorf("%s is in the environment of %v", secret, all)
-	}
+	startCluster(t, ctx, localcluster.Spec{Name: "plain", Size: 1})
+	require.Len(t, testproc.WithEnvironment(os.Getenv("XDG_STATE_HOME")), 2,
+		"processes of the cluster (one supervisor and one server)")
+	assert.Empty(t, testproc.WithEnvironment(secret), "processes with the secret in their environment")
 }
 
-// TestStartWithoutTheProgramsFile deletes the program that has started a cluster, as an
-// upgrade or the end of 'go run' does: its servers can be started again all the same.
-func TestStartWithoutTheProgramsFile(t *testing.T) {
-	testkind.Linux(t, "only there can a program start whose file is deleted")
-	ctx := fresh(t)
+// An upgrade or the end of 'go run' deletes the executable that started the cluster. Its servers must still be able to
+// restart.
+func TestServerRestartsAfterExecutableIsDeleted(t *testing.T) {
+	testkind.Linux(t, "running an executable that has been deleted")
+	ctx := useTempStateDir(t)
 	program := filepath.Join(t.TempDir(), "zooctl")
 	copyFile(t, os.Args[0], program)
 	cmd := exec.CommandContext(ctx, program)
 	cmd.Env = append(os.Environ(), "ZOOCTL_TEST_OWNER=up")
-	if out, err := cmd.CombinedOutput(); err != nil {
-		t.Fatalf("%v: %s", err, out)
-	}
-	if err := os.Remove(program); err != nil {
-		t.Fatal(err)
-	}
-	c, err := localcluster.Open("left")
-	if err != nil {
-		t.Fatal(err)
-	}
-	if _, err := c.Kill(ctx, []string{"2"}); err != nil {
-		t.Fatal(err)
-	}
+	out, err := cmd.CombinedOutput()
+	require.NoError(t, err, "start the cluster: %s", out)
+	require.NoError(t, os.Remove(program))
+	c := must.Get(localcluster.Open("left"))(t)
+	must.Get(c.Kill(ctx, []string{"2"}))(t)
 	st, err := c.Start(ctx, []string{"2"})
-	if err != nil || st.Nodes[1].PID == 0 {
-		t.Errorf("%v, %+v", err, st)
-	}
+	require.NoError(t, err, "PID of the restarted server")
+	assert.NotZero(t, st.Nodes[1].PID, "PID of the restarted server")
 }
 
 func copyFile(t *testing.T, from, to string) {
 	t.Helper()
-	in, err := os.Open(from)
-	if err != nil {
-		t.Fatal(err)
-	}
+	in := must.Get(os.Open(from))(t)
 	defer in.Close()
-	out, err := os.OpenFile(to, os.O_WRONLY|os.O_CREATE, 0o700)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if _, err := io.Copy(out, in); err != nil {
-		t.Fatal(err)
-	}
-	if err := out.Close(); err != nil {
-		t.Fatal(err)
-	}
+	out := must.Get(os.OpenFile(to, os.O_WRONLY|os.O_CREATE, 0o700))(t)
+	must.Get(io.Copy(out, in))(t)
+	require.NoError(t, out.Close())
 }

@@ -7,8 +7,8 @@ import (
 
 var AwaitCommit = awaitCommit
 
-// ApacheServer returns a server of Apache ZooKeeper with a configuration, and with
-// options of Java, whose log settings are in the folder of the configuration.
+// ApacheServer returns a command that runs Apache ZooKeeper with the configuration file cfg and the given JVM flags. It
+// writes the logging settings to the directory of cfg.
 func ApacheServer(cfg string, flags ...string) (*exec.Cmd, error) {
 	dir := filepath.Dir(cfg)
 	if err := (apacheEngine{}).prepare(nodeConfig{dir: dir, clientAddr: "127.0.0.1:1"}); err != nil {
@@ -18,7 +18,7 @@ func ApacheServer(cfg string, flags ...string) (*exec.Cmd, error) {
 	if err != nil {
 		return nil, err
 	}
-	last := len(cmd.Args) - 2 // the class and the configuration
+	last := len(cmd.Args) - 2 // the last two arguments are the main class and the configuration file
 	cmd.Args = append(append(append([]string{}, cmd.Args[:last]...), flags...), cmd.Args[last], cfg)
 	return cmd, nil
 }

@@ -13,48 +13,46 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/localcluster"
 	"github.com/zooctl/zooctl/ops"
 )
 
-// portRange is the time that a system call took.
-type portRange struct{ begin, end time.Time }
+// interval is the start and end time of a write request or a system call.
+type interval struct{ begin, end time.Time }
 
-// TestFsyncBeforeAck traces the system calls of the servers while single writes go
-// through each of them. Between the request and its acknowledgement a quorum must have
-// begun and ended an fsync: that nothing is lost when servers are killed does not show
-// it, because the kernel keeps what a killed process has written.
+// TestFsyncBeforeAck uses strace to check that a quorum of servers completes an fsync between each write request and
+// its reply. Killing servers cannot prove this, because the kernel keeps a killed process's unsynced writes.
 func TestFsyncBeforeAck(t *testing.T) {
 	testkind.Slow(t)
-	testkind.Embedded(t, "it starts no others")
+	testkind.Embedded(t, "the test does not use the Apache engine")
 	strace := testkind.Program(t, "strace")
-	ctx := fresh(t)
-	_, st := up(t, ctx, localcluster.Spec{Name: "sync", Size: 3})
+	ctx := useTempStateDir(t)
+	_, st := startCluster(t, ctx, localcluster.Spec{Name: "sync", Size: 3})
 	dir := t.TempDir()
 	var tracers []*exec.Cmd
 	for _, n := range st.Nodes {
-		tracers = append(tracers, trace(t, strace, n.PID, filepath.Join(dir, strconv.Itoa(n.ID))))
+		tracers = append(tracers, attachStrace(t, strace, n.PID, filepath.Join(dir, strconv.Itoa(n.ID))))
 	}
-	var writes []portRange
+	var writes []interval
 	for _, server := range st.Servers {
 		conn := dial(t, ctx, server)
-		if _, err := conn.Create(ctx, "/f"+server[strings.LastIndex(server, ":")+1:], nil, ops.CreateOptions{}); err != nil {
-			t.Fatal(err)
-		}
+		must.Get(conn.Create(ctx, "/f"+server[strings.LastIndex(server, ":")+1:], nil, ops.CreateOptions{}))(t)
 		for i := range 20 {
 			begin := time.Now()
-			if _, err := conn.Set(ctx, "/f"+server[strings.LastIndex(server, ":")+1:], fmt.Append(nil, i), ops.Any); err != nil {
-				t.Fatal(err)
-			}
-			writes = append(writes, portRange{begin, time.Now()})
+			must.Get(conn.Set(ctx, "/f"+server[strings.LastIndex(server, ":")+1:], fmt.Append(nil, i), ops.Any))(t)
+			writes = append(writes, interval{begin, time.Now()})
 		}
 	}
-	var synced [][]portRange
+	var synced [][]interval
 	for i, c := range tracers {
-		_ = c.Process.Signal(os.Interrupt) // it detaches and ends
-		_ = c.Wait()                       // by a signal, as it was told
-		synced = append(synced, syncs(t, filepath.Join(dir, strconv.Itoa(i+1))))
+		_ = c.Process.Signal(os.Interrupt) // strace detaches and exits
+		_ = c.Wait()                       // reports the signal as an error
+		synced = append(synced, readFsyncCalls(t, filepath.Join(dir, strconv.Itoa(i+1))))
 	}
 	for _, w := range writes {
 		quorum := 0
@@ -66,50 +64,40 @@ func TestFsyncBeforeAck(t *testing.T) {
 				}
 			}
 		}
-		if quorum < 2 {
-			t.Errorf("a write was acknowledged after %v with an fsync on %d servers", w.end.Sub(w.begin), quorum)
-		}
+		assert.GreaterOrEqual(t, quorum, 2, "servers that called fsync during a write that took %v", w.end.Sub(w.begin))
 	}
-	t.Logf("%d writes, each after an fsync on a quorum; servers made %d, %d and %d of them", len(writes), len(synced[0]), len(synced[1]), len(synced[2]))
+	t.Logf("%d writes; the servers called fsync %d, %d and %d times", len(writes), len(synced[0]), len(synced[1]), len(synced[2]))
 }
 
-// trace attaches strace to a server and returns when it traces.
-func trace(t *testing.T, strace string, pid int, out string) *exec.Cmd {
+// attachStrace starts strace on a process and waits until it has attached.
+func attachStrace(t *testing.T, strace string, pid int, out string) *exec.Cmd {
 	t.Helper()
 	c := exec.CommandContext(context.Background(), strace, "-f", "-ttt", "-T", "-e", "trace=fsync,fdatasync", "-o", out, "-p", strconv.Itoa(pid))
-	stderr, err := c.StderrPipe()
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := c.Start(); err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { _ = c.Process.Kill() }) // it has ended, as a rule
-	said := bufio.NewScanner(stderr)
-	for said.Scan() {
-		if strings.Contains(said.Text(), "attached") {
-			go func() { // ends with strace
-				for said.Scan() {
+	stderr := must.Get(c.StderrPipe())(t)
+	require.NoError(t, c.Start())
+	t.Cleanup(func() { _ = c.Process.Kill() }) // needed only if the test fails early
+	messages := bufio.NewScanner(stderr)
+	for messages.Scan() {
+		if strings.Contains(messages.Text(), "attached") {
+			go func() { // drain stderr until strace exits
+				for messages.Scan() {
 				}
 			}()
 			return c
 		}
 	}
-	t.Fatalf("strace does not attach: %v", said.Err())
+	t.Fatalf("strace exited without attaching: %v", messages.Err())
 	return nil
 }
 
 var syncCall = regexp.MustCompile(`^(\d+) +(\d+)\.(\d{6}) (?:(?:fsync|fdatasync)\(.*\) += 0|<\.\.\. (?:fsync|fdatasync) resumed>\) += 0) <(\d+\.\d+)>$`)
 
-// syncs reads the calls that succeeded. A call that was interrupted in the log by
-// another thread's is told when it resumes, with how long it took in all.
-func syncs(t *testing.T, file string) []portRange {
+// readFsyncCalls returns the successful calls in an strace log. If threads overlap, strace splits a call into an
+// "unfinished" line with the start time and a "resumed" line with the duration.
+func readFsyncCalls(t *testing.T, file string) []interval {
 	t.Helper()
-	b, err := os.ReadFile(file)
-	if err != nil {
-		t.Fatal(err)
-	}
-	var all []portRange
+	b := must.Get(os.ReadFile(file))(t)
+	var all []interval
 	begun := map[string]time.Time{}
 	for line := range strings.Lines(string(b)) {
 		line = strings.TrimSuffix(line, "\n")
@@ -130,16 +118,13 @@ func syncs(t *testing.T, file string) []portRange {
 		if m == nil {
 			continue
 		}
-		took, err := time.ParseDuration(m[4] + "s")
-		if err != nil {
-			t.Fatal(err)
-		}
+		took := must.Get(time.ParseDuration(m[4] + "s"))(t)
 		begin := when
 		if b, ok := begun[fields[0]]; ok && strings.Contains(line, "resumed>") {
 			begin = b
 			delete(begun, fields[0])
 		}
-		all = append(all, portRange{begin, begin.Add(took)})
+		all = append(all, interval{begin, begin.Add(took)})
 	}
 	return all
 }

@@ -5,6 +5,10 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/localcluster"
 	"github.com/zooctl/zooctl/ops"
@@ -16,18 +20,14 @@ type clusterStarter func(*testing.T, context.Context, localcluster.Spec) (*local
 func startTemporary(t *testing.T, ctx context.Context, spec localcluster.Spec) (*localcluster.Cluster, localcluster.Status) {
 	t.Helper()
 	c, status, err := localcluster.Temporary(ctx, spec)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	t.Cleanup(func() {
-		if err := c.Down(ctx, false); err != nil {
-			t.Error(err)
-		}
+		assert.NoError(t, c.Down(ctx, false))
 	})
 	return c, status
 }
 
-func TestTemporaryClusterSyncsOnlyOnRequest(t *testing.T) {
+func TestTemporaryClusterUsesFsyncOnlyOnRequest(t *testing.T) {
 	for _, engine := range engines() {
 		for _, tc := range []struct {
 			name        string
@@ -36,19 +36,16 @@ func TestTemporaryClusterSyncsOnlyOnRequest(t *testing.T) {
 		}{
 			{"temporary", startTemporary, false, false},
 			{"temporary with Fsync", startTemporary, true, true},
-			{"persistent", up, false, true},
+			{"persistent", startCluster, false, true},
 		} {
 			t.Run(engine+"/"+tc.name, func(t *testing.T) {
-				ctx := fresh(t)
+				ctx := useTempStateDir(t)
 				_, status := tc.start(t, ctx, localcluster.Spec{Size: 1, Engine: engine, Fsync: tc.fsync})
-				if _, err := dial(t, ctx, status.Servers...).Create(ctx, "/a", nil, ops.CreateOptions{}); err != nil {
-					t.Fatal(err)
-				}
+				must.Get(dial(t, ctx, status.Servers...).Create(ctx, "/a", nil, ops.CreateOptions{}))(t)
 				_, count, found := strings.Cut(sendFourLetterWord(t, status.Servers[0], "mntr"), "zk_cnt_fsynctime\t")
 				count, _, _ = strings.Cut(count, "\n")
-				if synced := count != "0"; !found || synced != tc.want {
-					t.Errorf("the fsync count is %q; want fsync: %v", count, tc.want)
-				}
+				require.True(t, found, "mntr must report zk_cnt_fsynctime")
+				assert.Equal(t, tc.want, count != "0", "whether the server called fsync (count %s)", count)
 			})
 		}
 	}

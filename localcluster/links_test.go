@@ -8,209 +8,194 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/localcluster"
-	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
 )
 
-// without returns the addresses of all servers but one.
-func without(st localcluster.Status, i int) []string {
+// serversExcept returns the addresses of all servers except the one at index i.
+func serversExcept(st localcluster.Status, i int) []string {
 	return slices.Concat(st.Servers[:i], st.Servers[i+1:])
 }
 
-// allSay waits until every server reads value, after it has caught up.
-func allSay(t *testing.T, ctx context.Context, st localcluster.Status, path, value string) {
+// requireValueOnAllServers syncs each server and checks the data at path.
+func requireValueOnAllServers(t *testing.T, ctx context.Context, st localcluster.Status, path, value string) {
 	t.Helper()
 	for _, addr := range st.Servers {
 		one := dial(t, ctx, addr)
-		if err := one.Sync(ctx, path); err != nil {
-			t.Fatal(err)
-		}
-		expect(t, ctx, one, path, value)
+		require.NoError(t, one.Sync(ctx, path))
+		requireValue(t, ctx, one, path, value)
 	}
 }
 
-// refused sends a write through a server that has lost its quorum and fails if it is
-// acknowledged: the connection ends, or the write is refused.
-func refused(t *testing.T, c *wiretest.Client, path, value string) {
+// assertWriteFails sends a write and checks that the server either rejects it or closes the connection.
+func assertWriteFails(t *testing.T, c *wiretest.Client, path, value string) {
 	t.Helper()
 	xid := c.Send(wire.OpSetData, &wire.SetDataRequest{Path: path, Data: []byte(value), Version: -1})
 	for {
 		r, err := c.TryRecv()
 		if err != nil || r.Xid == xid {
-			if err == nil && r.Err == wire.CodeOK {
-				t.Errorf("a write was acknowledged by a server without a quorum")
+			if err == nil {
+				assert.NotEqual(t, wire.CodeOK, r.Err, "reply to a write without a quorum")
 			}
 			return
 		}
 	}
 }
 
-// TestPartitionedLeader cuts the leader off, in each direction: it acknowledges no
-// write, the others elect another and go on, and after that all agree.
+// TestPartitionedLeader checks that an isolated leader acknowledges no writes, that the other servers elect a new
+// leader, and that all servers agree after the partition heals.
 func TestPartitionedLeader(t *testing.T) {
-	testkind.Embedded(t, "it starts no others")
+	testkind.Embedded(t, "the test does not use the Apache engine")
 	for name, cut := range map[string]func(context.Context, *localcluster.Cluster) (localcluster.Status, error){
-		"both ways": func(ctx context.Context, c *localcluster.Cluster) (localcluster.Status, error) {
+		"both directions": func(ctx context.Context, c *localcluster.Cluster) (localcluster.Status, error) {
 			return c.Isolate(ctx, []string{"leader"}, localcluster.CutOptions{})
 		},
-		"it is not heard": func(ctx context.Context, c *localcluster.Cluster) (localcluster.Status, error) {
+		"outgoing traffic dropped": func(ctx context.Context, c *localcluster.Cluster) (localcluster.Status, error) {
 			return c.Isolate(ctx, []string{"leader"}, localcluster.CutOptions{OneWay: true})
 		},
-		"it hears nothing": func(ctx context.Context, c *localcluster.Cluster) (localcluster.Status, error) {
+		"incoming traffic dropped": func(ctx context.Context, c *localcluster.Cluster) (localcluster.Status, error) {
 			return c.Partition(ctx, [][]string{{"followers"}, {"leader"}}, localcluster.CutOptions{OneWay: true})
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			ctx := fresh(t)
-			c, st := up(t, ctx, localcluster.Spec{Name: "cut", Size: 3})
-			old := leaderOf(t, st)
-			through := wiretest.Connect(t, st.Servers[old], 20_000)
-			through.Must(wire.OpCreate, wiretest.Create("/a", "old", 0))
+			ctx := useTempStateDir(t)
+			c, st := startCluster(t, ctx, localcluster.Spec{Name: "cut", Size: 3})
+			old := leaderIndex(t, st)
+			client := wiretest.Connect(t, st.Servers[old], sessionMillis)
+			client.Must(wire.OpCreate, wiretest.Create("/a", "old", 0))
 			st, err := cut(ctx, c)
-			if err != nil || st.Nodes[old].Faults() == "" {
-				t.Fatalf("%+v %v", st.Nodes, err)
-			}
-			refused(t, through, "/a", "of the old leader")
-			setSurely(t, ctx, dial(t, ctx, without(st, old)...), "/a", "new")
-			if st, err = c.Heal(ctx); err != nil || count(states(st), "leader") != 1 || count(states(st), "follower") != 2 || st.Nodes[old].Faults() != "" {
-				t.Fatalf("%+v %v", st.Nodes, err)
-			}
-			allSay(t, ctx, st, "/a", "new")
+			require.NoError(t, err, "faults of the isolated leader")
+			require.NotEmpty(t, st.Nodes[old].Faults(), "faults of the isolated leader")
+			assertWriteFails(t, client, "/a", "of the old leader")
+			setAfterElection(t, ctx, dial(t, ctx, serversExcept(st, old)...), "/a", "new")
+			st, err = c.Heal(ctx)
+			require.NoError(t, err, "heal the cluster")
+			require.Equal(t, 1, count(states(st), "leader"), "heal the cluster: number of leader servers in %v", states(st))
+			require.Equal(t, 2, count(states(st), "follower"), "heal the cluster: number of follower servers in %v", states(st))
+			require.Empty(t, st.Nodes[old].Faults(), "heal the cluster: Faults")
+			requireValueOnAllServers(t, ctx, st, "/a", "new")
 		})
 	}
 }
 
-// TestLargerPartOfAPartitionGoesOn partitions five servers. The majority goes on, the minority serves no
-// clients, and after heal all agree.
-func TestLargerPartOfAPartitionGoesOn(t *testing.T) {
-	testkind.Embedded(t, "it starts no others")
-	ctx := fresh(t)
-	c, st := up(t, ctx, localcluster.Spec{Name: "parts", Size: 5})
+// TestMajorityKeepsServingDuringPartition splits five servers into groups of two and three. Only the larger group may
+// serve clients, and all servers must agree after the partition heals.
+func TestMajorityKeepsServingDuringPartition(t *testing.T) {
+	testkind.Embedded(t, "the test does not use the Apache engine")
+	ctx := useTempStateDir(t)
+	c, st := startCluster(t, ctx, localcluster.Spec{Name: "parts", Size: 5})
 	conn := dial(t, ctx, st.Servers...)
-	if _, err := conn.Create(ctx, "/a", nil, ops.CreateOptions{}); err != nil {
-		t.Fatal(err)
-	}
+	must.Get(conn.Create(ctx, "/a", nil, ops.CreateOptions{}))(t)
 	st, err := c.Partition(ctx, [][]string{{"1", "2"}, {"3", "4", "5"}}, localcluster.CutOptions{})
-	if err != nil || st.Nodes[0].Faults() != "cut to and from 3,4,5" || st.Nodes[4].Faults() != "cut to and from 1,2" {
-		t.Fatalf("%+v %v", st.Nodes, err)
-	}
-	setSurely(t, ctx, dial(t, ctx, st.Servers[2:]...), "/a", "of the majority")
-	clustertest.Until(t, "that the minority serves no clients", func() bool {
+	require.NoError(t, err, "partition the cluster")
+	require.Equal(t, "cut to and from 3,4,5", st.Nodes[0].Faults(), "partition the cluster: Faults")
+	require.Equal(t, "cut to and from 1,2", st.Nodes[4].Faults(), "partition the cluster: Faults")
+	setAfterElection(t, ctx, dial(t, ctx, st.Servers[2:]...), "/a", "of the majority")
+	testwait.Until(t, "the minority stops serving clients", func() bool {
 		st, err := c.Status(ctx)
 		return err == nil && strings.Join(states(st)[:2], " ") == "waiting waiting"
 	})
-	if st, err = c.Heal(ctx); err != nil || count(states(st), "follower") != 4 {
-		t.Fatalf("%+v %v", st.Nodes, err)
-	}
-	allSay(t, ctx, st, "/a", "of the majority")
+	st, err = c.Heal(ctx)
+	require.NoError(t, err, "heal the cluster")
+	require.Equal(t, 4, count(states(st), "follower"), "heal the cluster: number of follower servers in %v", states(st))
+	requireValueOnAllServers(t, ctx, st, "/a", "of the majority")
 }
 
-// TestCutFollower cuts what a follower sends: no other server is disturbed. The fault holds
-// for the server that takes its place, also if the cut comes while it is paused or down.
-func TestCutFollower(t *testing.T) {
-	testkind.Embedded(t, "it starts no others")
-	ctx := fresh(t)
-	c, st := up(t, ctx, localcluster.Spec{Name: "mute", Size: 3})
-	leader := leaderOf(t, st)
+// TestFollowerIsolationSurvivesRestart drops a follower's outgoing traffic while the follower is running, killed or
+// paused. The fault must persist across a restart and must not affect the leader.
+func TestFollowerIsolationSurvivesRestart(t *testing.T) {
+	testkind.Embedded(t, "the test does not use the Apache engine")
+	ctx := useTempStateDir(t)
+	c, st := startCluster(t, ctx, localcluster.Spec{Name: "mute", Size: 3})
+	leader := leaderIndex(t, st)
 	follower := (leader + 1) % 3
 	name := []string{string(rune('1' + follower))}
 	for what, before := range map[string]struct {
 		act, undo func(context.Context, []string) (localcluster.Status, error)
 	}{"running": {c.Start, c.Start}, "killed": {c.Kill, c.Start}, "paused": {c.Pause, c.Resume}} {
-		if _, err := before.act(ctx, name); err != nil {
-			t.Fatal(err)
-		}
-		if _, err := c.Isolate(ctx, name, localcluster.CutOptions{OneWay: true}); err != nil {
-			t.Fatal(err)
-		}
+		must.Get(before.act(ctx, name))(t)
+		must.Get(c.Isolate(ctx, name, localcluster.CutOptions{OneWay: true}))(t)
 		st, err := before.undo(ctx, name)
-		if err != nil || st.Nodes[follower].Faults() == "" || st.Nodes[leader].State != "leader" {
-			t.Fatalf("%s: %+v %v", what, st.Nodes, err)
-		}
-		if _, err := c.Kill(ctx, name); err != nil {
-			t.Fatal(err)
-		}
-		if st, err = c.Start(ctx, name); err != nil || len(st.Nodes[follower].CutTo) != 2 || len(st.Nodes[follower].CutFrom) != 0 {
-			t.Fatalf("%s: %+v %v", what, st.Nodes, err)
-		}
-		if st.Nodes[follower].State != "waiting" {
-			t.Errorf("%s: a server whose votes and words are lost is %s", what, st.Nodes[follower].State)
-		}
-		if st, err = c.Heal(ctx); err != nil || st.Nodes[follower].State != "follower" || st.Nodes[leader].State != "leader" {
-			t.Fatalf("%s: %+v %v", what, st.Nodes, err)
-		}
+		require.NoError(t, err, "isolate a %s follower", what)
+		require.NotEmpty(t, st.Nodes[follower].Faults(), "isolate a %s follower: Faults", what)
+		require.Equal(t, "leader", st.Nodes[leader].State, "isolate a %s follower: State", what)
+		must.Get(c.Kill(ctx, name))(t)
+		st, err = c.Start(ctx, name)
+		require.NoError(t, err, "restart a follower that was isolated while %s", what)
+		require.Len(t, st.Nodes[follower].CutTo, 2, "restart a follower that was isolated while %s: CutTo", what)
+		require.Empty(t, st.Nodes[follower].CutFrom, "restart a follower that was isolated while %s: CutFrom", what)
+		assert.Equal(t, "waiting", st.Nodes[follower].State, "state of a follower that was isolated while %s", what)
+		st, err = c.Heal(ctx)
+		require.NoError(t, err, "heal a follower that was isolated while %s", what)
+		require.Equal(t, "follower", st.Nodes[follower].State, "heal a follower that was isolated while %s: State", what)
+		require.Equal(t, "leader", st.Nodes[leader].State, "heal a follower that was isolated while %s: State", what)
 	}
 }
 
-// TestImpossibleCutsAreRefused asks for cuts that cannot be.
-func TestImpossibleCutsAreRefused(t *testing.T) {
-	ctx := fresh(t)
-	c, _ := up(t, ctx, localcluster.Spec{Name: "whole", Size: 3})
+func TestInvalidPartitionsAreRejected(t *testing.T) {
+	ctx := useTempStateDir(t)
+	c, _ := startCluster(t, ctx, localcluster.Spec{Name: "whole", Size: 3})
 	for _, groups := range [][][]string{{{"1", "2", "3"}}, {{"all"}}, {{"1", "2"}, {"2", "3"}}, {{"1"}, {""}}, {{"1"}, {"someone"}}, nil} {
-		if _, err := c.Partition(ctx, groups, localcluster.CutOptions{}); !errors.Is(err, localcluster.ErrBadSpec) {
-			t.Errorf("%v: %v", groups, err)
-		}
+		_, err := c.Partition(ctx, groups, localcluster.CutOptions{})
+		assert.ErrorIs(t, err, localcluster.ErrBadSpec, "Partition(%v)", groups)
 	}
-	if _, err := c.Isolate(ctx, []string{"4"}, localcluster.CutOptions{}); !errors.Is(err, localcluster.ErrNoNode) {
-		t.Error(err)
-	}
-	single, _ := up(t, ctx, localcluster.Spec{Name: "single", Size: 1})
-	if _, err := single.Isolate(ctx, []string{"1"}, localcluster.CutOptions{}); !errors.Is(err, localcluster.ErrBadSpec) {
-		t.Error(err)
-	}
-	if st, err := single.Heal(ctx); err != nil || st.Nodes[0].State != "standalone" {
-		t.Errorf("%v %v", states(st), err)
-	}
+	_, err := c.Isolate(ctx, []string{"4"}, localcluster.CutOptions{})
+	assert.ErrorIs(t, err, localcluster.ErrNoNode, "isolate an unknown server")
+	single, _ := startCluster(t, ctx, localcluster.Spec{Name: "single", Size: 1})
+	_, err = single.Isolate(ctx, []string{"1"}, localcluster.CutOptions{})
+	assert.ErrorIs(t, err, localcluster.ErrBadSpec, "isolate a standalone server")
+	st, err := single.Heal(ctx)
+	require.NoError(t, err, "heal a standalone server")
+	assert.Equal(t, "standalone", st.Nodes[0].State, "heal a standalone server")
 	for _, engine := range engines() {
 		if engine == "embedded" {
 			continue
 		}
-		other, _ := up(t, ctx, localcluster.Spec{Name: "java", Size: 3, Engine: engine})
-		if _, err := other.Expire(ctx, 1); !errors.Is(err, localcluster.ErrNotForEngine) {
-			t.Error(err)
-		}
-		if _, err := other.Isolate(ctx, []string{"1"}, localcluster.CutOptions{}); !errors.Is(err, localcluster.ErrNotForEngine) {
-			t.Error(err)
-		}
-		if _, err := other.Pause(ctx, []string{"leader"}); err != nil {
-			t.Error(err)
-		}
-		if st, err := other.Heal(ctx); err != nil || count(states(st), "leader") != 1 || count(states(st), "follower") != 2 {
-			t.Errorf("%v %v", states(st), err)
-		}
+		other, _ := startCluster(t, ctx, localcluster.Spec{Name: "java", Size: 3, Engine: engine})
+		_, err := other.Expire(ctx, 1)
+		assert.ErrorIs(t, err, localcluster.ErrNotForEngine, "Expire on Apache ZooKeeper")
+		_, err = other.Isolate(ctx, []string{"1"}, localcluster.CutOptions{})
+		assert.ErrorIs(t, err, localcluster.ErrNotForEngine, "Isolate on Apache ZooKeeper")
+		_, err = other.Pause(ctx, []string{"leader"})
+		assert.NoError(t, err)
+		st, err := other.Heal(ctx)
+		require.NoError(t, err, "heal the cluster")
+		assert.Equal(t, 1, count(states(st), "leader"), "heal the cluster: number of leader servers in %v", states(st))
+		assert.Equal(t, 2, count(states(st), "follower"), "heal the cluster: number of follower servers in %v", states(st))
 	}
 }
 
-// TestClusterAnswersWordsWithoutLeader asks a server without a leader, which calls for elections all
-// the time: every one of its changes of mind must leave the answers alone.
-func TestClusterAnswersWordsWithoutLeader(t *testing.T) {
-	testkind.Embedded(t, "it starts no others")
-	ctx := fresh(t)
-	c, st := up(t, ctx, localcluster.Spec{Name: "words", Size: 3})
-	if _, err := c.Kill(ctx, []string{"2", "3"}); err != nil {
-		t.Fatal(err)
-	}
+// TestServerAnswersHealthChecksWithoutLeader checks that repeated election attempts do not interrupt the responses to
+// the ruok command.
+func TestServerAnswersHealthChecksWithoutLeader(t *testing.T) {
+	testkind.Slow(t)
+	testkind.Embedded(t, "the test does not use the Apache engine")
+	ctx := useTempStateDir(t)
+	c, st := startCluster(t, ctx, localcluster.Spec{Name: "words", Size: 3})
+	must.Get(c.Kill(ctx, []string{"2", "3"}))(t)
 	const each, asking = 300, 4
 	errs := make(chan error, asking)
 	for range asking {
-		go func() { // ends after so many answers, which are waited for
+		go func() {
 			var err error
 			for range each {
 				if answer, e := wiretest.Word(st.Servers[0], "ruok"); e != nil || answer != "imok" {
-					err = fmt.Errorf("ruok: %q %w", answer, errors.Join(errNoAnswer, e))
+					err = fmt.Errorf("ruok returned %q, want imok: %w", answer, errors.Join(errNoAnswer, e))
 				}
 			}
 			errs <- err
 		}()
 	}
 	for range asking {
-		if err := <-errs; err != nil {
-			t.Error(err)
-		}
+		assert.NoError(t, <-errs)
 	}
 }
 
@@ -218,26 +203,19 @@ var errNoAnswer = errors.New("no answer")
 
 func TestSessionExpiresWhileAServerIsIsolated(t *testing.T) {
 	testkind.Embedded(t, "it cuts links and expires sessions")
-	ctx := fresh(t)
-	c, st := up(t, ctx, localcluster.Spec{Name: "apart", Size: 3})
-	for _, isolated := range []int{0, 2} { // it is asked before the others, and after them
+	ctx := useTempStateDir(t)
+	c, st := startCluster(t, ctx, localcluster.Spec{Name: "apart", Size: 3})
+	for _, isolated := range []int{0, 2} { // Expire contacts the servers in order, so try the first and the last
 		member := dial(t, ctx, st.Servers[1])
-		if err := dial(t, ctx, st.Servers[isolated]).Sync(ctx, "/"); err != nil { // so that it knows the session
-			t.Fatal(err)
-		}
-		if _, err := c.Isolate(ctx, []string{fmt.Sprint(isolated + 1)}, localcluster.CutOptions{}); err != nil {
-			t.Fatal(err)
-		}
-		if _, err := c.Expire(ctx, member.SessionID()); err != nil {
-			t.Fatalf("server %d is isolated: %v", isolated+1, err)
-		}
+		require.NoError(t, dial(t, ctx, st.Servers[isolated]).Sync(ctx, "/")) // make sure that the server knows the session
+		must.Get(c.Isolate(ctx, []string{fmt.Sprint(isolated + 1)}, localcluster.CutOptions{}))(t)
+		_, err := c.Expire(ctx, member.SessionID())
+		require.NoError(t, err, "expire a session while server %d is isolated", isolated+1)
 		select {
 		case <-member.Lost():
 		case <-ctx.Done():
-			t.Fatal("the session goes on")
+			t.Fatal("timed out waiting for the session to expire")
 		}
-		if _, err := c.Heal(ctx); err != nil {
-			t.Fatal(err)
-		}
+		must.Get(c.Heal(ctx))(t)
 	}
 }

@@ -8,15 +8,19 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testport"
 	"github.com/zooctl/zooctl/internal/testutil/testproc"
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/localcluster"
-	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 )
 
-// patience bounds every wait of these tests.
-const patience = 2 * time.Minute
+// sessionMillis is the session timeout of the protocol-level test clients, which send no pings.
+const sessionMillis = int32(testwait.SessionTimeout / time.Millisecond)
 
 func TestMain(m *testing.M) {
 	if code, ok := localcluster.Child(); ok {
@@ -39,7 +43,8 @@ func TestMain(m *testing.M) {
 	os.Exit(m.Run())
 }
 
-// ownerMain is a process that owns a temporary cluster until it is killed.
+// ownerMain runs in a child process. It starts a temporary cluster, prints its directory and PIDs, and waits to be
+// killed.
 func ownerMain() int {
 	_, st, err := localcluster.Temporary(context.Background(), localcluster.Spec{Size: 3})
 	if err != nil {
@@ -54,8 +59,8 @@ func ownerMain() int {
 	select {}
 }
 
-// engines are what the tests run on: the embedded one, or Apache ZooKeeper where it is
-// required by ZOOCTL_TEST_APACHE=required. Continuous integration does both.
+// engines returns the server implementations to test: Apache ZooKeeper if ZOOCTL_TEST_APACHE=required, and the embedded
+// server otherwise.
 func engines() []string {
 	if os.Getenv("ZOOCTL_TEST_APACHE") == "required" {
 		return []string{"apache"}
@@ -63,38 +68,29 @@ func engines() []string {
 	return []string{"embedded"}
 }
 
-// fresh gives a test a state directory of its own and, at its end, sees to it that no
-// process is left that has it in its arguments or environment.
-func fresh(t *testing.T) context.Context {
+// useTempStateDir gives the test its own state directory and returns a context with the test's timeout. The cleanup
+// stops all clusters in that directory and waits for their processes to exit.
+func useTempStateDir(t *testing.T) context.Context {
 	t.Helper()
-	dir, err := os.MkdirTemp("", "zt-") // a socket's path must stay short
-	if err != nil {
-		t.Fatal(err)
-	}
+	dir := must.Get(os.MkdirTemp("", "zt-"))(t) // a socket's path must stay short
 	t.Setenv("XDG_STATE_HOME", dir)
 	testport.HoldDefaultPort(t)
-	ctx, cancel := context.WithTimeout(context.Background(), patience)
+	ctx, cancel := context.WithTimeout(context.Background(), testwait.Timeout)
 	t.Cleanup(func() {
 		cancel()
-		ctx, cancel := context.WithTimeout(context.Background(), patience) // a test that failed may have used up its own
+		ctx, cancel := context.WithTimeout(context.Background(), testwait.Timeout) // the test's context is cancelled by now
 		defer cancel()
 		all, err := localcluster.List(ctx)
-		if err != nil {
-			t.Error(err)
-		}
+		assert.NoError(t, err)
 		for _, s := range all {
 			c, err := localcluster.Open(s.Name)
 			if err == nil {
 				err = c.Down(ctx, false)
 			}
-			if err != nil {
-				t.Errorf("down %s: %v", s.Name, err)
-			}
+			assert.NoError(t, err, "stop cluster %s", s.Name)
 		}
-		clustertest.Until(t, "the end of every process", func() bool { return len(testproc.WithEnvironment(dir)) == 0 })
-		if err := os.RemoveAll(dir); err != nil {
-			t.Error(err)
-		}
+		testwait.Until(t, "all cluster processes exit", func() bool { return len(testproc.WithEnvironment(dir)) == 0 })
+		assert.NoError(t, os.RemoveAll(dir))
 	})
 	return ctx
 }
@@ -104,25 +100,18 @@ func exists(file string) bool {
 	return err == nil
 }
 
-func up(t *testing.T, ctx context.Context, spec localcluster.Spec) (*localcluster.Cluster, localcluster.Status) {
+func startCluster(t *testing.T, ctx context.Context, spec localcluster.Spec) (*localcluster.Cluster, localcluster.Status) {
 	t.Helper()
 	st, already, err := localcluster.Up(ctx, spec)
-	if err != nil || already {
-		t.Fatalf("up: already %v, %v", already, err)
-	}
-	c, err := localcluster.Open(spec.Name)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err, "Up must start a new cluster")
+	require.False(t, already, "Up must start a new cluster")
+	c := must.Get(localcluster.Open(spec.Name))(t)
 	return c, st
 }
 
 func dial(t *testing.T, ctx context.Context, servers ...string) *ops.Conn {
 	t.Helper()
-	c, err := ops.Dial(ctx, ops.Config{Servers: servers, ConnectTimeout: 30 * time.Second})
-	if err != nil {
-		t.Fatal(err)
-	}
+	c := must.Get(ops.Dial(ctx, ops.Config{Servers: servers, ConnectTimeout: testwait.Timeout, SessionTimeout: testwait.SessionTimeout}))(t)
 	t.Cleanup(func() { _ = c.Close() })
 	return c
 }

@@ -2,20 +2,23 @@ package localcluster_test
 
 import (
 	"context"
-	"errors"
 	"strconv"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/localcluster"
-	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
 )
 
-// leaderOf returns the place of the leader among the servers.
-func leaderOf(t *testing.T, st localcluster.Status) int {
+// leaderIndex returns the index of the leader in st.Nodes.
+func leaderIndex(t *testing.T, st localcluster.Status) int {
 	t.Helper()
 	for i, n := range st.Nodes {
 		if n.State == "leader" {
@@ -26,24 +29,23 @@ func leaderOf(t *testing.T, st localcluster.Status) int {
 	return 0
 }
 
-// TestPausedLeader pauses the leader: the others elect another and go on; when the old
-// one may go on, it answers neither the write nor the read that lay in its sockets as
-// if nothing had happened.
+// TestPausedLeader pauses the leader until the other servers have replaced it. After resuming, the old leader must
+// neither acknowledge a conflicting write nor return stale data.
 func TestPausedLeader(t *testing.T) {
 	for _, engine := range engines() {
 		t.Run(engine, func(t *testing.T) {
-			ctx := fresh(t)
-			c, st := up(t, ctx, localcluster.Spec{Name: "pause", Size: 3, Engine: engine})
-			old := leaderOf(t, st)
-			through := wiretest.Connect(t, st.Servers[old], 20_000)
-			through.Must(wire.OpCreate, wiretest.Create("/a", "old", 0))
+			ctx := useTempStateDir(t)
+			c, st := startCluster(t, ctx, localcluster.Spec{Name: "pause", Size: 3, Engine: engine})
+			old := leaderIndex(t, st)
+			client := wiretest.Connect(t, st.Servers[old], sessionMillis)
+			client.Must(wire.OpCreate, wiretest.Create("/a", "old", 0))
 			st, err := c.Pause(ctx, []string{"leader"})
-			if err != nil || st.Nodes[old].State != "paused" || st.Nodes[old].PID == 0 {
-				t.Fatalf("%v %v", states(st), err)
-			}
-			// These reach a process that does not run.
-			write := through.Send(wire.OpSetData, &wire.SetDataRequest{Path: "/a", Data: []byte("of the old leader"), Version: 0})
-			read := through.Send(wire.OpGetData, wiretest.Read("/a"))
+			require.NoError(t, err, "pause the leader")
+			require.Equal(t, "paused", st.Nodes[old].State, "pause the leader: State")
+			require.NotZero(t, st.Nodes[old].PID, "pause the leader: PID")
+			// These requests wait in the paused server's socket buffer.
+			write := client.Send(wire.OpSetData, &wire.SetDataRequest{Path: "/a", Data: []byte("of the old leader"), Version: 0})
+			read := client.Send(wire.OpGetData, wiretest.Read("/a"))
 			var others []string
 			for i, addr := range st.Servers {
 				if i != old {
@@ -51,126 +53,107 @@ func TestPausedLeader(t *testing.T) {
 				}
 			}
 			conn := dial(t, ctx, others...)
-			setSurely(t, ctx, conn, "/a", "new")
-			if st, err = c.Resume(ctx, []string{"all"}); err != nil || (st.Nodes[old].State != "follower" && engine == "embedded") {
-				t.Fatalf("%v %v", states(st), err)
+			setAfterElection(t, ctx, conn, "/a", "new")
+			st = must.Get(c.Resume(ctx, []string{"all"}))(t)
+			if engine == "embedded" {
+				require.Equal(t, "follower", st.Nodes[old].State, "state of the old leader after Resume")
 			}
 			for {
-				r, err := through.TryRecv()
+				r, err := client.TryRecv()
 				if err != nil {
-					break // it was cut, as it had to be
+					break // the server closed the connection, which is also correct
 				}
-				if r.Xid == write && r.Err == wire.CodeOK {
-					t.Errorf("a write of a deposed leader was acknowledged")
+				if r.Xid == write {
+					assert.NotEqual(t, wire.CodeOK, r.Err, "the old leader's reply to a conflicting write")
 				}
 				if r.Xid == read {
-					if value, _ := wiretest.Data(t, r); value != "new" {
-						t.Errorf("a deposed leader answered %q", value)
-					}
+					value, _ := wiretest.Data(t, r)
+					assert.Equal(t, "new", value, "data read from the old leader")
 					break
 				}
 			}
 			for _, addr := range st.Servers {
 				one := dial(t, ctx, addr)
-				if err := one.Sync(ctx, "/a"); err != nil {
-					t.Fatal(err)
-				}
-				expect(t, ctx, one, "/a", "new")
+				require.NoError(t, one.Sync(ctx, "/a"))
+				requireValue(t, ctx, one, "/a", "new")
 			}
 		})
 	}
 }
 
-// setSurely writes through servers of which one must come to lead first.
-func setSurely(t *testing.T, ctx context.Context, c *ops.Conn, path, value string) {
+// setAfterElection repeats an idempotent write until the servers have a leader and acknowledge it.
+func setAfterElection(t *testing.T, ctx context.Context, c *ops.Conn, path, value string) {
 	t.Helper()
-	clustertest.Until(t, "a write of "+path, func() bool {
+	testwait.Until(t, "a write to "+path+" succeeds", func() bool {
 		_, err := c.Set(ctx, path, []byte(value), ops.Any)
 		return err == nil
 	})
 }
 
-// TestPausedServersEnd ends paused servers in every way, and none of them hangs.
-func TestPausedServersEnd(t *testing.T) {
-	testkind.Embedded(t, "it starts no others")
-	ctx := fresh(t)
-	c, _ := up(t, ctx, localcluster.Spec{Name: "still", Size: 3})
+func TestPausedServersCanBeStoppedOrKilled(t *testing.T) {
+	testkind.Embedded(t, "the test does not use the Apache engine")
+	ctx := useTempStateDir(t)
+	c, _ := startCluster(t, ctx, localcluster.Spec{Name: "still", Size: 3})
 	for _, end := range []func(context.Context, []string) (localcluster.Status, error){c.Kill, c.Stop} {
-		if st, err := c.Pause(ctx, []string{"all"}); err != nil || count(states(st), "paused") != 3 {
-			t.Fatalf("%v %v", states(st), err)
-		}
-		if st, err := c.Status(ctx); err != nil || count(states(st), "paused") != 3 {
-			t.Fatalf("status of paused servers: %v %v", states(st), err)
-		}
-		if st, err := end(ctx, []string{"all"}); err != nil || count(states(st), "killed")+count(states(st), "stopped") != 3 {
-			t.Fatalf("%v %v", states(st), err)
-		}
-		if st, err := c.Start(ctx, []string{"all"}); err != nil || count(states(st), "leader") != 1 {
-			t.Fatalf("%v %v", states(st), err)
-		}
+		st, err := c.Pause(ctx, []string{"all"})
+		require.NoError(t, err, "pause all servers")
+		require.Equal(t, 3, count(states(st), "paused"), "pause all servers: number of paused servers in %v", states(st))
+		st, err = c.Status(ctx)
+		require.NoError(t, err, "Status after Pause")
+		require.Equal(t, 3, count(states(st), "paused"), "Status after Pause: number of paused servers in %v", states(st))
+		st, err = end(ctx, []string{"all"})
+		require.NoError(t, err, "number of terminated servers in %v", states(st))
+		require.Equal(t, 3, count(states(st), "killed")+count(states(st), "stopped"), "number of terminated servers in %v", states(st))
+		st, err = c.Start(ctx, []string{"all"})
+		require.NoError(t, err, "start all servers")
+		require.Equal(t, 1, count(states(st), "leader"), "start all servers: number of leader servers in %v", states(st))
 	}
-	st, err := c.Pause(ctx, []string{"all"})
-	if err != nil {
-		t.Fatal(err)
-	}
+	st := must.Get(c.Pause(ctx, []string{"all"}))(t)
 	kill(t, st.Nodes[0].PID)
-	clustertest.Until(t, "the end of a paused server", func() bool {
+	testwait.Until(t, "the killed server is reported as dead", func() bool {
 		st, err := c.Status(ctx)
 		return err == nil && st.Nodes[0].State == "dead"
 	})
-	if st, err = c.Start(ctx, []string{"1"}); err != nil || st.Nodes[0].State != "waiting" || st.Nodes[1].State != "paused" {
-		t.Fatalf("start beside paused servers: %v %v", states(st), err)
-	}
-	if err := c.Down(ctx, false); err != nil {
-		t.Fatal(err)
-	}
-	if _, err := localcluster.Open("still"); !errors.Is(err, localcluster.ErrNoCluster) {
-		t.Error(err)
-	}
+	st, err := c.Start(ctx, []string{"1"})
+	require.NoError(t, err, "start one server while the others are paused")
+	require.Equal(t, "waiting", st.Nodes[0].State, "start one server while the others are paused: State")
+	require.Equal(t, "paused", st.Nodes[1].State, "start one server while the others are paused: State")
+	require.NoError(t, c.Down(ctx, false))
+	_, err = localcluster.Open("still")
+	assert.ErrorIs(t, err, localcluster.ErrNoCluster, "Open after deleting the cluster")
 }
 
-// TestWriteOfAMovedSessionHasNoEffect leaves a write in the socket of a paused server and takes the session up
-// elsewhere: when the server may go on, that write must not have an effect any more.
-func TestWriteOfAMovedSessionHasNoEffect(t *testing.T) {
+// TestDelayedWriteIsIgnoredAfterSessionMoves sends a write to a paused server and then resumes the session on another
+// server. The write must have no effect when the paused server finally reads it.
+func TestDelayedWriteIsIgnoredAfterSessionMoves(t *testing.T) {
 	for _, engine := range engines() {
 		t.Run(engine, func(t *testing.T) {
-			ctx := fresh(t)
-			c, st := up(t, ctx, localcluster.Spec{Name: "late", Size: 3, Engine: engine})
-			leader := leaderOf(t, st)
+			ctx := useTempStateDir(t)
+			c, st := startCluster(t, ctx, localcluster.Spec{Name: "late", Size: 3, Engine: engine})
+			leader := leaderIndex(t, st)
 			slow, other := (leader+1)%3, (leader+2)%3
-			first := wiretest.Connect(t, st.Servers[slow], 20_000)
+			first := wiretest.Connect(t, st.Servers[slow], sessionMillis)
 			first.Must(wire.OpCreate, wiretest.Create("/a", "first", 0))
 			for round := range 5 {
-				if _, err := c.Pause(ctx, []string{strconv.Itoa(slow + 1)}); err != nil {
-					t.Fatal(err)
-				}
+				must.Get(c.Pause(ctx, []string{strconv.Itoa(slow + 1)}))(t)
 				first.Send(wire.OpSetData, &wire.SetDataRequest{Path: "/a", Data: []byte("late"), Version: -1})
-				_ = first.Conn.Close() // what was sent stays in the socket
-				again, err := wiretest.Dial(t, st.Servers[other])
-				if err != nil {
-					t.Fatal(err)
-				}
-				if err := again.Hello(wire.ConnectRequest{SessionID: first.Resp.SessionID, Password: first.Resp.Password}); err != nil || again.Resp.SessionID == 0 {
-					t.Fatalf("the session is not taken up: %v %+v", err, again.Resp)
-				}
+				_ = first.Conn.Close() // the request stays in the server's socket buffer
+				again := must.Get(wiretest.Dial(t, st.Servers[other]))(t)
+				err := again.Hello(wire.ConnectRequest{SessionID: first.Resp.SessionID, Password: first.Resp.Password})
+				require.NoError(t, err, "resume the session on another server")
+				require.NotZero(t, again.Resp.SessionID, "resume the session on another server")
 				want := "after " + strconv.Itoa(round)
 				again.Must(wire.OpSetData, &wire.SetDataRequest{Path: "/a", Data: []byte(want), Version: -1})
-				if _, err := c.Resume(ctx, []string{"all"}); err != nil {
-					t.Fatal(err)
-				}
-				// The write behind these, through the server that was slow, comes after what it
-				// had in its sockets.
-				first, err = wiretest.Dial(t, st.Servers[slow])
-				if err != nil {
-					t.Fatal(err)
-				}
-				if err := first.Hello(wire.ConnectRequest{SessionID: again.Resp.SessionID, Password: again.Resp.Password}); err != nil || first.Resp.SessionID == 0 {
-					t.Fatalf("the session is not taken up: %v %+v", err, first.Resp)
-				}
+				must.Get(c.Resume(ctx, []string{"all"}))(t)
+				// Move back to the first server, so that the next requests are processed after the delayed write.
+				first = must.Get(wiretest.Dial(t, st.Servers[slow]))(t)
+				err = first.Hello(wire.ConnectRequest{SessionID: again.Resp.SessionID, Password: again.Resp.Password})
+				require.NoError(t, err, "resume the session on the first server")
+				require.NotZero(t, first.Resp.SessionID, "resume the session on the first server")
 				first.Must(wire.OpSync, &wire.PathRequest{Path: "/a"})
-				if value, stat := wiretest.Data(t, first.Call(wire.OpGetData, wiretest.Read("/a"))); value != want || stat.Version != int32(round+1) {
-					t.Errorf("%q, version %d, want %q: a write of a session that had moved was applied", value, stat.Version, want)
-				}
+				value, stat := wiretest.Data(t, first.Call(wire.OpGetData, wiretest.Read("/a")))
+				assert.Equal(t, want, value, "znode after the delayed write: value")
+				assert.Equal(t, int32(round+1), stat.Version, "znode after the delayed write: Version")
 			}
 		})
 	}

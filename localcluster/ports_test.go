@@ -1,26 +1,23 @@
 package localcluster
 
-import "testing"
+import (
+	"testing"
 
-// TestPortsAreOneClusters: a port that one cluster has reserved goes to no other, even while no server has
-// bound it.
-func TestPortsAreOneClusters(t *testing.T) {
+	"github.com/stretchr/testify/require"
+
+	"github.com/zooctl/zooctl/internal/testutil/must"
+)
+
+// TestClustersNeverSharePorts checks that a port stays reserved for its cluster even while no server listens on it.
+func TestClustersNeverSharePorts(t *testing.T) {
 	had := make(map[int]bool)
 	for range 100 {
-		b, err := reserveBlock()
-		if err != nil {
-			t.Fatal(err)
-		}
+		b := must.Get(reserveBlock())(t)
 		defer b.reservation.Close()
-		all, err := b.listen(loopback, 3*3)
-		if err != nil {
-			t.Fatal(err)
-		}
+		all := must.Get(b.listen(loopback, 3*3))(t)
 		closeAll(all)
 		for _, port := range portsOf(all) {
-			if had[port] {
-				t.Fatalf("two clusters have port %d", port)
-			}
+			require.False(t, had[port], "port %d was assigned to two clusters", port)
 			had[port] = true
 		}
 	}

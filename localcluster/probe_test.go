@@ -3,21 +3,21 @@ package localcluster_test
 import (
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/zooctl/zooctl/localcluster"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
 )
 
-// An election closes the connections that have a write under way.
+// The readiness check must tolerate a lost reply, because an election closes connections with pending writes.
 func TestReadinessCheckSurvivesALostReply(t *testing.T) {
 	proxy := wiretest.NewProxy(t, clustertest.Start(t, 1))
 	proxy.CutReply(wire.OpCreate)
 	proxy.CutReply(wire.OpCreate2)
-	if err := localcluster.AwaitCommit(t.Context(), []string{proxy.Addr}, func() bool { return true }); err != nil {
-		t.Error(err)
-	}
-	if n := proxy.Peek(); n[wire.OpCreate]+n[wire.OpCreate2] < 2 {
-		t.Errorf("no reply was lost: %v", n)
-	}
+	assert.NoError(t, localcluster.AwaitCommit(t.Context(), []string{proxy.Addr}, func() bool { return true }))
+	n := proxy.Peek()
+	assert.GreaterOrEqual(t, n[wire.OpCreate]+n[wire.OpCreate2], 2,
+		"number of create requests, including the one whose reply was lost")
 }

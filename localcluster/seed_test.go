@@ -10,16 +10,20 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/zooctl/zooctl/internal/testutil/must"
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/localcluster"
-	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
 )
 
-// closedSeed creates a znode that only a Kerberos principal may read.
-func closedSeed(ctx context.Context, servers []string) error {
-	c, err := ops.Dial(ctx, ops.Config{Servers: servers})
+// seedPrivateZnode creates a znode that only one SASL user may read.
+func seedPrivateZnode(ctx context.Context, servers []string) error {
+	c, err := ops.Dial(ctx, ops.Config{Servers: servers, ConnectTimeout: testwait.Timeout, SessionTimeout: testwait.SessionTimeout})
 	if err != nil {
 		return err
 	}
@@ -34,26 +38,23 @@ func TestSeededClusterIsReadableAtItsListenAddress(t *testing.T) {
 	}
 	for _, engine := range engines() {
 		t.Run(engine, func(t *testing.T) {
-			ctx := fresh(t)
-			c, st, err := localcluster.Attached(ctx, localcluster.Spec{Size: 1, Engine: engine, Listen: "127.0.0.2", Seed: closedSeed, SkipACL: true})
-			if err != nil {
-				t.Fatal(err)
-			}
+			ctx := useTempStateDir(t)
+			c, st, err := localcluster.Attached(ctx, localcluster.Spec{Size: 1, Engine: engine, Listen: "127.0.0.2", Seed: seedPrivateZnode, SkipACL: true})
+			require.NoError(t, err)
 			defer func() { _ = c.Down(ctx, false) }()
-			if !strings.HasPrefix(st.Servers[0], "127.0.0.2:") {
-				t.Errorf("servers %v", st.Servers)
-			}
-			wiretest.Connect(t, st.Servers[0], 20_000).Must(wire.OpGetData, wiretest.Read("/closed"))
+			assert.True(t, strings.HasPrefix(st.Servers[0], "127.0.0.2:"),
+				"server address: got %q, want the prefix %q", st.Servers[0], "127.0.0.2:")
+			wiretest.Connect(t, st.Servers[0], sessionMillis).Must(wire.OpGetData, wiretest.Read("/closed"))
 		})
 	}
 }
 
 const notKilled = 3
 
-// seedingMain is a process that is killed in the middle of its seed.
+// seedingMain runs in a child process, which kills itself while it loads a new cluster's initial data.
 func seedingMain() int {
 	_, _, _ = localcluster.Up(context.Background(), localcluster.Spec{Name: "half", Size: 1, Seed: func(ctx context.Context, servers []string) error {
-		if err := closedSeed(ctx, servers); err != nil {
+		if err := seedPrivateZnode(ctx, servers); err != nil {
 			return err
 		}
 		self, _ := os.FindProcess(os.Getpid())
@@ -63,38 +64,28 @@ func seedingMain() int {
 	return notKilled
 }
 
-func TestClusterEndsWithTheProcessThatSeedsIt(t *testing.T) {
-	fresh(t)
+func TestClusterIsRemovedIfSeedingProcessIsKilled(t *testing.T) {
+	useTempStateDir(t)
 	owner := exec.Command(os.Args[0])
 	owner.Env = append(os.Environ(), "ZOOCTL_TEST_OWNER=seeding")
-	if err := owner.Run(); err == nil || owner.ProcessState.ExitCode() == notKilled {
-		t.Fatalf("the owner was not killed: %v", err)
-	}
-	clustertest.Until(t, "the end of the cluster", func() bool {
+	require.Error(t, owner.Run(), "the seeding process must kill itself")
+	require.NotEqual(t, notKilled, owner.ProcessState.ExitCode(), "the seeding process must kill itself: ExitCode")
+	testwait.Until(t, "the cluster is removed", func() bool {
 		_, err := localcluster.Open("half")
 		return errors.Is(err, localcluster.ErrNoCluster)
 	})
 }
 
-// A power failure during a seed leaves data without a state.
-func TestNewClusterHasNoDataOfAnUnfinishedOne(t *testing.T) {
-	ctx := fresh(t)
-	st, _, err := localcluster.Up(ctx, localcluster.Spec{Size: 1, Seed: closedSeed})
-	if err != nil {
-		t.Fatal(err)
-	}
-	c, err := localcluster.Open("")
-	if err != nil {
-		t.Fatal(err)
-	}
+// A power failure while the initial data is loaded leaves server data without a cluster.json file.
+func TestUpDiscardsDataFromInterruptedSeeding(t *testing.T) {
+	ctx := useTempStateDir(t)
+	st, _, err := localcluster.Up(ctx, localcluster.Spec{Size: 1, Seed: seedPrivateZnode})
+	require.NoError(t, err)
+	c := must.Get(localcluster.Open(""))(t)
 	defer func() { _ = c.Down(ctx, false) }()
-	if _, _, err := localcluster.Up(ctx, localcluster.Spec{Seed: closedSeed}); !errors.Is(err, localcluster.ErrBadSpec) {
-		t.Errorf("a second seed: %v", err)
-	}
-	if err := errors.Join(c.Down(ctx, true), os.Remove(filepath.Join(st.Dir, "cluster.json"))); err != nil {
-		t.Fatal(err)
-	}
-	if _, _, err := localcluster.Up(ctx, localcluster.Spec{Size: 1, Seed: closedSeed}); err != nil {
-		t.Error(err)
-	}
+	_, _, err = localcluster.Up(ctx, localcluster.Spec{Seed: seedPrivateZnode})
+	assert.ErrorIs(t, err, localcluster.ErrBadSpec, "seed an existing cluster")
+	require.NoError(t, errors.Join(c.Down(ctx, true), os.Remove(filepath.Join(st.Dir, "cluster.json"))))
+	_, _, err = localcluster.Up(ctx, localcluster.Spec{Size: 1, Seed: seedPrivateZnode})
+	assert.NoError(t, err)
 }

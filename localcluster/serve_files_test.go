@@ -6,10 +6,16 @@ import (
 	"slices"
 	"sync"
 	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/zooctl/zooctl/internal/testutil/must"
 )
 
-// Windows lets nobody open a file while it is being linked or deleted, by any of its names.
-func TestServersThatStartAtOnceGetOneSecret(t *testing.T) {
+// The race matters most on Windows, where a file cannot be opened while one of its hard links is being created or
+// deleted.
+func TestConcurrentServersShareOneSecret(t *testing.T) {
 	for range 40 {
 		t.Setenv("XDG_STATE_HOME", t.TempDir())
 		secrets := make([]string, 8)
@@ -17,20 +23,15 @@ func TestServersThatStartAtOnceGetOneSecret(t *testing.T) {
 		for i := range secrets {
 			servers.Go(func() {
 				secret, err := userSecret()
-				if secrets[i] = string(secret); err != nil {
-					t.Error(err)
-				}
+				secrets[i] = string(secret)
+				assert.NoError(t, err)
 			})
 		}
-		if servers.Wait(); len(slices.Compact(secrets)) != 1 {
-			t.Fatal("the servers have different secrets")
-		}
-		clusters, err := clustersDir()
-		if err != nil {
-			t.Fatal(err)
-		}
-		if files, err := os.ReadDir(filepath.Dir(clusters)); err != nil || len(files) != 1 {
-			t.Fatalf("the folder has %v, want the secret alone: %v", files, err)
-		}
+		servers.Wait()
+		require.Equal(t, 1, len(slices.Compact(secrets)), "number of distinct secrets")
+		clusters := must.Get(clustersDir())(t)
+		files, err := os.ReadDir(filepath.Dir(clusters))
+		require.NoError(t, err, "the state directory must contain only the secret file")
+		require.Len(t, files, 1, "the state directory must contain only the secret file")
 	}
 }

@@ -6,21 +6,20 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
-	"strings"
 	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/zooctl/zooctl/internal/testutil/must"
 )
 
-func TestSecretThatIsALinkToNothingIsRefused(t *testing.T) {
+func TestSecretFileRejectsDanglingSymlink(t *testing.T) {
 	t.Setenv("XDG_STATE_HOME", t.TempDir())
-	clusters, err := clustersDir()
-	if err != nil {
-		t.Fatal(err)
-	}
+	clusters := must.Get(clustersDir())(t)
 	name := filepath.Join(filepath.Dir(clusters), "server.secret")
-	if err := errors.Join(os.MkdirAll(filepath.Dir(name), 0o700), os.Symlink("missing", name)); err != nil {
-		t.Fatal(err)
-	}
-	if _, err := userSecret(); !errors.Is(err, ErrConfig) || !strings.Contains(err.Error(), name) {
-		t.Errorf("got %v, want a refusal that names the link", err)
-	}
+	require.NoError(t, errors.Join(os.MkdirAll(filepath.Dir(name), 0o700), os.Symlink("missing", name)))
+	_, err := userSecret()
+	require.ErrorIs(t, err, ErrConfig, "read the secret through a dangling symlink")
+	assert.ErrorContains(t, err, name, "read the secret through a dangling symlink")
 }

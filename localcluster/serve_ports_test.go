@@ -9,6 +9,10 @@ import (
 	"path/filepath"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testport"
 )
 
@@ -28,9 +32,7 @@ func serveOnce(ctx context.Context, t *testing.T, port int, log onPortWait) erro
 	dir := t.TempDir()
 	config := filepath.Join(dir, "zoo.cfg")
 	text := fmt.Appendf(nil, "admin.enableServer=false\ndataDir=%s\nclientPort=%d\n", filepath.ToSlash(dir), port)
-	if err := os.WriteFile(config, text, 0o600); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.WriteFile(config, text, 0o600))
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
 	return Serve(ctx, ServeOptions{Config: config, Log: log, Started: func(Served) { stop() }})
@@ -38,15 +40,9 @@ func serveOnce(ctx context.Context, t *testing.T, port int, log onPortWait) erro
 
 // This test is not parallel, because a child process of another test could inherit its sockets.
 func TestServeWaitsOnlyForPortThatItHasJustClosed(t *testing.T) {
-	port, err := testport.Reserve()
-	if err != nil {
-		t.Fatal(err)
-	}
+	port := must.Get(testport.Reserve())(t)
 	occupy := func() (release func()) {
-		l, err := testport.ListenShared(t.Context(), address("127.0.0.1", port))
-		if err != nil {
-			t.Fatal(err)
-		}
+		l := must.Get(testport.ListenShared(t.Context(), address("127.0.0.1", port)))(t)
 		release = func() { _ = l.Close() }
 		t.Cleanup(release)
 		return release
@@ -58,18 +54,13 @@ func TestServeWaitsOnlyForPortThatItHasJustClosed(t *testing.T) {
 		t.Fatalf("start on another program's port: got %v, want %v", err, ErrPortInUse)
 	}
 	release()
-	if err := serveOnce(t.Context(), t, port, mustNotWait); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, serveOnce(t.Context(), t, port, mustNotWait))
 
 	// This listener stands in for a child process that has inherited the stopped server's socket.
 	release = occupy()
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
-	if err := serveOnce(ctx, t, port, onPortWait(cancel)); err != nil || ctx.Err() == nil {
-		t.Errorf("cancel during the wait: got %v, want nil; the server waited: %v", err, ctx.Err() != nil)
-	}
-	if err := serveOnce(t.Context(), t, port, release); err != nil {
-		t.Errorf("restart while the old socket is still open: %v", err)
-	}
+	assert.NoError(t, serveOnce(ctx, t, port, onPortWait(cancel)), "cancel while waiting for the port")
+	assert.Error(t, ctx.Err(), "the server must wait for the port, which cancels the context")
+	assert.NoError(t, serveOnce(t.Context(), t, port, release), "restart while the old socket is still open")
 }

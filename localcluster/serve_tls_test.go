@@ -4,47 +4,37 @@ import (
 	"crypto/tls"
 	"net"
 	"path/filepath"
-	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+
+	"github.com/zooctl/zooctl/internal/testutil/must"
+	"github.com/zooctl/zooctl/internal/testutil/testport"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
 )
 
-// TestSecurePortWantsACertificate: a client with a certificate is known by the name in it, and one without
-// does not come in. So it is with Apache ZooKeeper 3.9.4; Debian's 3.8 comes without the library
-// that this takes.
-func TestSecurePortWantsACertificate(t *testing.T) {
-	stores, err := filepath.Abs("../internal/auth/keystore/testdata")
-	if err != nil {
-		t.Fatal(err)
-	}
-	mine, err := tls.LoadX509KeyPair(filepath.Join(stores, "server.pem"), filepath.Join(stores, "server.pem"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	l := wiretest.Listen(t)
+// TestSecurePortRequiresClientCertificate checks that a client is identified by its certificate's subject and is
+// rejected without a certificate, as in Apache ZooKeeper 3.9.4. It uses only the embedded server, because Debian's 3.8
+// package lacks TLS support.
+func TestSecurePortRequiresClientCertificate(t *testing.T) {
+	stores := must.Get(filepath.Abs("../internal/auth/keystore/testdata"))(t)
+	mine := must.Get(tls.LoadX509KeyPair(filepath.Join(stores, "server.pem"), filepath.Join(stores, "server.pem")))(t)
+	l := testport.Listen(t)
 	addr := l.Addr().String()
-	_ = l.Close() // the server wants its port
+	_ = l.Close() // free the port for the server
 	_, port, _ := net.SplitHostPort(addr)
-	plain := configured(t, "embedded", nil, "secureClientPort="+port,
+	plain := startWithConfig(t, "embedded", nil, "secureClientPort="+port,
 		"secureClientPortAddress=127.0.0.1", "ssl.keyStore.location="+stores+"/server.pem", "ssl.trustStore.location="+stores+"/cert.pem",
 		"authProvider.x509=org.apache.zookeeper.server.auth.X509AuthenticationProvider", "4lw.commands.whitelist=*")
 	hello := func(certs ...tls.Certificate) (*wiretest.Client, error) {
-		c, err := wiretest.Dial(t, addr)
-		if err != nil {
-			t.Fatal(err)
-		}
+		c := must.Get(wiretest.Dial(t, addr))(t)
 		c.Encrypt(&tls.Config{Certificates: certs, InsecureSkipVerify: true}) // the certificate names no host
-		return c, c.Hello(wire.ConnectRequest{Timeout: 20_000})
+		return c, c.Hello(wire.ConnectRequest{Timeout: sessionMillis})
 	}
-	if _, err := hello(); err == nil {
-		t.Error("a client without a certificate has a session")
-	}
-	c, err := hello(mine)
-	if err != nil {
-		t.Fatal(err)
-	}
+	_, err := hello()
+	assert.Error(t, err, "open a session without a certificate")
+	c := must.Get(hello(mine))(t)
 	create := wiretest.Create("/mine", "x", 0)
 	create.ACL = []wire.ACL{{Perms: 31, Scheme: "auth"}}
 	c.Must(wire.OpCreate, create)
@@ -52,9 +42,8 @@ func TestSecurePortWantsACertificate(t *testing.T) {
 	var acl wire.GetACLResponse
 	d := wire.NewDecoder(c.Must(wire.OpGetACL, &wire.PathRequest{Path: "/mine"}).Body)
 	acl.Decode(&d)
-	equal(t, "the ACL of its own", acl.ACL, "[{31 x509 CN=localhost}]")
-	equal(t, "a read without TLS", wiretest.Connect(t, plain, 20_000).Call(wire.OpGetData, wiretest.Read("/mine")).Err, wire.CodeNoAuth)
-	if says, _ := wiretest.Word(plain, "conf"); !strings.Contains(says, "\nsecureClientPort="+port+"\n") {
-		t.Errorf("conf: %q", says)
-	}
+	assert.Equal(t, []wire.ACL{{Perms: wire.PermAll, Scheme: "x509", ID: "CN=localhost"}}, acl.ACL, "ACL created with the auth scheme")
+	assert.Equal(t, wire.CodeNoAuth, wiretest.Connect(t, plain, sessionMillis).Call(wire.OpGetData, wiretest.Read("/mine")).Err, "a read without TLS")
+	response, _ := wiretest.Word(plain, "conf")
+	assert.Contains(t, response, "\nsecureClientPort="+port+"\n", "conf response")
 }

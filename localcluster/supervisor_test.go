@@ -3,34 +3,30 @@ package localcluster
 import (
 	"testing"
 	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/zooctl/zooctl/internal/testutil/must"
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
 )
 
-// TestEndWhileEnding: a supervisor that was told to remove its cluster, and finds its
-// directory gone before it has answered, ends all the same. It once waited for ever for
-// a turn that was never given back.
-func TestEndWhileEnding(t *testing.T) {
+// While the supervisor removes its cluster, its lock file check can notice the missing directory and request another
+// shutdown. That second call must return.
+func TestSecondSupervisorShutdownDoesNotDeadlock(t *testing.T) {
 	dir := t.TempDir()
-	lock, err := lockDir(dir)
-	if err != nil {
-		t.Fatal(err)
-	}
+	lock := must.Get(lockDir(dir))(t)
 	s := &supervisor{operationSemaphore: make(chan struct{}, 1), shutdownDone: make(chan struct{}), lock: lock}
 	s.Dir = dir
-	if err := s.shutdown(true); err != nil { // what 'down' does
-		t.Fatal(err)
-	}
-	if isCurrentLock(s.lock, s.Dir) {
-		t.Fatal("the lock is still there")
-	}
+	require.NoError(t, s.shutdown(true)) // as called by Down
+	require.False(t, isCurrentLock(s.lock, s.Dir), "the lock file still exists after shutdown")
 	done := make(chan error, 1)
-	go func() { done <- s.shutdown(false) }() // what the look at the lock does; waited for below
-	close(s.shutdownDone)                     // 'down' has answered
+	go func() { done <- s.shutdown(false) }() // as called by the lock file check
+	close(s.shutdownDone)                     // the reply to Down has been sent
 	select {
 	case err := <-done:
-		if err != nil {
-			t.Error(err)
-		}
-	case <-time.After(time.Minute):
-		t.Fatal("the supervisor never ends")
+		assert.NoError(t, err)
+	case <-time.After(testwait.Timeout):
+		t.Fatal("timed out waiting for the second shutdown")
 	}
 }

@@ -1,96 +1,77 @@
 package localcluster_test
 
 import (
-	"errors"
 	"os"
 	"path/filepath"
 	"runtime"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 	"golang.org/x/sys/unix"
 
+	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/localcluster"
 )
 
-// TestSupervisorOfAnotherUserIsRefused puts a socket of another user in the place of a
-// supervisor's: nothing is asked of it.
-func TestSupervisorOfAnotherUserIsRefused(t *testing.T) {
+// TestClientRejectsSupervisorOfAnotherUser replaces the supervisor's control socket with one on which another user
+// listens. The client must not trust that socket.
+func TestClientRejectsSupervisorOfAnotherUser(t *testing.T) {
 	if os.Getuid() != 0 {
 		t.Skip("only root can listen as another user")
 	}
-	ctx := fresh(t)
-	c, st := up(t, ctx, localcluster.Spec{Name: "mock", Size: 1})
-	if err := c.Down(ctx, true); err != nil {
-		t.Fatal(err)
-	}
-	fd, err := unix.Socket(unix.AF_UNIX, unix.SOCK_STREAM, 0)
-	if err != nil {
-		t.Fatal(err)
-	}
+	ctx := useTempStateDir(t)
+	c, st := startCluster(t, ctx, localcluster.Spec{Name: "mock", Size: 1})
+	require.NoError(t, c.Down(ctx, true))
+	fd := must.Get(unix.Socket(unix.AF_UNIX, unix.SOCK_STREAM, 0))(t)
 	defer unix.Close(fd)
-	if err := unix.Bind(fd, &unix.SockaddrUnix{Name: filepath.Join(st.Dir, "control")}); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, unix.Bind(fd, &unix.SockaddrUnix{Name: filepath.Join(st.Dir, "control")}))
 	listening := make(chan error)
-	go func() { // ends at once, and the thread with it: only that is the other user
+	go func() { // only this thread changes its user, and it exits with the goroutine
 		runtime.LockOSThread()
-		if _, _, e := unix.RawSyscall(unix.SYS_SETRESUID, stranger, stranger, stranger); e != 0 {
+		if _, _, e := unix.RawSyscall(unix.SYS_SETRESUID, otherUID, otherUID, otherUID); e != 0 {
 			listening <- e
 			return
 		}
 		listening <- unix.Listen(fd, 1)
 	}()
-	if err := <-listening; err != nil {
-		t.Fatal(err)
-	}
-	if st, err := c.Status(ctx); !errors.Is(err, localcluster.ErrUntrusted) {
-		t.Errorf("%v, %+v", err, st)
-	}
-	if err := os.Remove(filepath.Join(st.Dir, "control")); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, <-listening)
+	_, err := c.Status(ctx)
+	assert.ErrorIs(t, err, localcluster.ErrUntrusted, "Status through another user's socket")
+	require.NoError(t, os.Remove(filepath.Join(st.Dir, "control")))
 }
 
-// TestRequestOfAnotherUserIsRefused opens the way to a supervisor's socket for a stranger: what that user
-// asks for is not done, and not answered.
-func TestRequestOfAnotherUserIsRefused(t *testing.T) {
+// TestSupervisorRejectsRequestFromAnotherUser makes the control socket accessible to all users. The supervisor must
+// still ignore another user's request.
+func TestSupervisorRejectsRequestFromAnotherUser(t *testing.T) {
 	if os.Getuid() != 0 {
-		t.Skip("only root can ask as another user")
+		t.Skip("only root can connect as another user")
 	}
-	ctx := fresh(t)
-	c, st := up(t, ctx, localcluster.Spec{Name: "closed", Size: 1})
+	ctx := useTempStateDir(t)
+	c, st := startCluster(t, ctx, localcluster.Spec{Name: "closed", Size: 1})
 	for dir := st.Dir; dir != filepath.Dir(os.Getenv("XDG_STATE_HOME")); dir = filepath.Dir(dir) {
-		if err := os.Chmod(dir, 0o711); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, os.Chmod(dir, 0o711))
 	}
 	socket := filepath.Join(st.Dir, "control")
-	if err := os.Chmod(socket, 0o666); err != nil {
-		t.Fatal(err)
-	}
-	fd, err := unix.Socket(unix.AF_UNIX, unix.SOCK_STREAM, 0)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.Chmod(socket, 0o666))
+	fd := must.Get(unix.Socket(unix.AF_UNIX, unix.SOCK_STREAM, 0))(t)
 	defer unix.Close(fd)
 	connected := make(chan error)
-	go func() { // ends at once, and the thread with it: only that is the other user
+	go func() { // only this thread changes its user, and it exits with the goroutine
 		runtime.LockOSThread()
-		if _, _, e := unix.RawSyscall(unix.SYS_SETRESUID, stranger, stranger, stranger); e != 0 {
+		if _, _, e := unix.RawSyscall(unix.SYS_SETRESUID, otherUID, otherUID, otherUID); e != 0 {
 			connected <- e
 			return
 		}
 		connected <- unix.Connect(fd, &unix.SockaddrUnix{Name: socket})
 	}()
-	if err := <-connected; err != nil {
-		t.Fatal(err)
-	}
-	_, _ = unix.Write(fd, []byte(`{"op":"kill","nodes":["all"]}`)) // the supervisor may have gone already
+	require.NoError(t, <-connected)
+	_, _ = unix.Write(fd, []byte(`{"op":"kill","nodes":["all"]}`)) // the supervisor may have closed the connection already
 	answer := make([]byte, 100)
 	if n, err := unix.Read(fd, answer); n > 0 {
-		t.Errorf("answered with %q, %v", answer[:n], err)
+		t.Errorf("the supervisor replied %q (error %v), want no reply", answer[:n], err)
 	}
-	if st, err := c.Status(ctx); err != nil || st.Nodes[0].State != "standalone" {
-		t.Errorf("%v %v", states(st), err)
-	}
+	st, err := c.Status(ctx)
+	require.NoError(t, err, "server state after another user's kill request")
+	assert.Equal(t, "standalone", st.Nodes[0].State, "server state after another user's kill request")
 }

@@ -8,47 +8,44 @@ import (
 	"path/filepath"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
 	"github.com/zooctl/zooctl/localcluster"
 )
 
-// stranger is the id of a user who is neither this one nor root.
-const stranger = 54321
+// otherUID is a user ID other than root and the current user.
+const otherUID = 54321
 
-// TestFoldersOfOthersAreRefused: nothing is read from a folder that another user may have
-// prepared, and no cluster is started in it.
-func TestFoldersOfOthersAreRefused(t *testing.T) {
+// TestUntrustedStateDirectoriesAreRejected checks that Up and Open reject a directory that another user could have
+// modified.
+func TestUntrustedStateDirectoriesAreRejected(t *testing.T) {
 	for _, level := range []string{"zooctl", "zooctl/clusters", "zooctl/clusters/mine"} {
-		for name, give := range map[string]func(string) error{
-			"writable": func(dir string) error { return os.Chmod(dir, 0o777) },
-			"owned":    func(dir string) error { return os.Chown(dir, stranger, stranger) },
-			"linked": func(dir string) error {
+		for name, makeUntrusted := range map[string]func(string) error{
+			"world-writable":        func(dir string) error { return os.Chmod(dir, 0o777) },
+			"owned by another user": func(dir string) error { return os.Chown(dir, otherUID, otherUID) },
+			"symlink of another user": func(dir string) error {
 				if err := os.RemoveAll(dir); err != nil {
 					return err
 				}
-				return errors.Join(os.Symlink(t.TempDir(), dir), os.Lchown(dir, stranger, stranger))
+				return errors.Join(os.Symlink(t.TempDir(), dir), os.Lchown(dir, otherUID, otherUID))
 			},
 		} {
 			t.Run(name+" "+filepath.Base(level), func(t *testing.T) {
-				if name != "writable" && os.Getuid() != 0 {
-					t.Skip("only root can give a folder away")
+				if name != "world-writable" && os.Getuid() != 0 {
+					t.Skip("only root can change a directory's owner")
 				}
 				state := t.TempDir()
 				t.Setenv("XDG_STATE_HOME", state)
-				if err := os.MkdirAll(filepath.Join(state, "zooctl/clusters/mine"), 0o700); err != nil {
-					t.Fatal(err)
-				}
-				if _, _, err := localcluster.Up(t.Context(), localcluster.Spec{Name: "mine", Size: 99}); !errors.Is(err, localcluster.ErrBadSpec) {
-					t.Fatalf("a folder of this user: %v", err) // it is looked at before the size
-				}
-				if err := give(filepath.Join(state, level)); err != nil {
-					t.Fatal(err)
-				}
-				if _, _, err := localcluster.Up(t.Context(), localcluster.Spec{Name: "mine", Size: 99}); !errors.Is(err, localcluster.ErrUntrusted) {
-					t.Errorf("up: %v", err)
-				}
-				if _, err := localcluster.Open("mine"); !errors.Is(err, localcluster.ErrUntrusted) {
-					t.Errorf("open: %v", err)
-				}
+				require.NoError(t, os.MkdirAll(filepath.Join(state, "zooctl/clusters/mine"), 0o700))
+				// The invalid size keeps servers from starting. Up checks it after the directory.
+				_, _, err := localcluster.Up(t.Context(), localcluster.Spec{Name: "mine", Size: 99})
+				require.ErrorIs(t, err, localcluster.ErrBadSpec, "Up in a trusted directory")
+				require.NoError(t, makeUntrusted(filepath.Join(state, level)))
+				_, _, err = localcluster.Up(t.Context(), localcluster.Spec{Name: "mine", Size: 99})
+				assert.ErrorIs(t, err, localcluster.ErrUntrusted, "Up in an untrusted directory")
+				_, err = localcluster.Open("mine")
+				assert.ErrorIs(t, err, localcluster.ErrUntrusted, "Open in an untrusted directory")
 			})
 		}
 	}

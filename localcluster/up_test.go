@@ -14,51 +14,49 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
 	"github.com/zooctl/zooctl/internal/sys/tcp"
+	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/testport"
 	"github.com/zooctl/zooctl/internal/testutil/testproc"
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/localcluster"
 	"github.com/zooctl/zooctl/ops"
 )
 
-// TestPortInUseIsNamed starts on a port that is taken: one line that names it, and nothing
-// left behind.
-func TestPortInUseIsNamed(t *testing.T) {
+// TestUpReportsPortInUse checks that the error names the port and that no cluster is left behind.
+func TestUpReportsPortInUse(t *testing.T) {
 	for _, engine := range engines() {
 		t.Run(engine, func(t *testing.T) {
-			ctx := fresh(t)
-			l, err := net.Listen("tcp", "127.0.0.1:0")
-			if err != nil {
-				t.Fatal(err)
-			}
+			ctx := useTempStateDir(t)
+			l := testport.Listen(t)
 			defer l.Close()
 			port := l.Addr().(*net.TCPAddr).Port
-			_, _, err = localcluster.Up(ctx, localcluster.Spec{Name: "taken", Size: 1, Ports: []int{port}, Engine: engine})
-			if !errors.Is(err, localcluster.ErrPortInUse) || !strings.Contains(err.Error(), strconv.Itoa(port)) {
-				t.Fatal(err)
-			}
-			if _, err := localcluster.Open("taken"); !errors.Is(err, localcluster.ErrNoCluster) {
-				t.Errorf("left behind: %v", err)
-			}
+			_, _, err := localcluster.Up(ctx, localcluster.Spec{Name: "taken", Size: 1, Ports: []int{port}, Engine: engine})
+			require.ErrorIs(t, err, localcluster.ErrPortInUse, "Up on a port that is in use")
+			require.ErrorContains(t, err, strconv.Itoa(port), "Up on a port that is in use")
+			_, err = localcluster.Open("taken")
+			assert.ErrorIs(t, err, localcluster.ErrNoCluster, "Open after a failed Up")
 		})
 	}
 }
 
-// TestStartedTogether: clusters that are started at the same time look for free ports at the
-// same time. None takes the servers of another for its own.
-func TestStartedTogether(t *testing.T) {
+// TestConcurrentClustersGetSeparateServers starts clusters that compete for free ports. If two clusters shared a
+// server, creating the same znode in both would fail.
+func TestConcurrentClustersGetSeparateServers(t *testing.T) {
 	for _, engine := range engines() {
 		t.Run(engine, func(t *testing.T) {
-			ctx := fresh(t)
+			ctx := useTempStateDir(t)
 			var wg sync.WaitGroup
 			var all [3]localcluster.Status
 			for i := range all {
 				wg.Go(func() {
 					var err error
 					all[i], _, err = localcluster.Up(ctx, localcluster.Spec{Name: fmt.Sprint("c", i), Size: 1, Engine: engine})
-					if err != nil {
-						t.Error(err)
-					}
+					assert.NoError(t, err)
 				})
 			}
 			wg.Wait()
@@ -67,113 +65,87 @@ func TestStartedTogether(t *testing.T) {
 			}
 			for i, st := range all {
 				c := dial(t, ctx, st.Servers...)
-				if _, err := c.Create(ctx, "/mine", nil, ops.CreateOptions{}); err != nil {
-					t.Errorf("cluster %d at %v: %v", i, st.Servers, err)
-				}
+				_, err := c.Create(ctx, "/mine", nil, ops.CreateOptions{})
+				assert.NoError(t, err, "create a znode in cluster %d at %v", i, st.Servers)
 			}
 		})
 	}
 }
 
-// TestFailedStart lets a server fail: its last words are in the error, and nothing
-// runs afterwards.
+// TestFailedStart checks that the error includes the failed server's log output, and that no process keeps running.
 func TestFailedStart(t *testing.T) {
-	ctx := fresh(t)
-	c, st := up(t, ctx, localcluster.Spec{Name: "broken", Size: 3})
-	if err := c.Down(ctx, true); err != nil {
-		t.Fatal(err)
-	}
+	ctx := useTempStateDir(t)
+	c, st := startCluster(t, ctx, localcluster.Spec{Name: "broken", Size: 3})
+	require.NoError(t, c.Down(ctx, true))
 	files, err := filepath.Glob(st.Dir + "/nodes/2/data/wal/*.log")
-	if err != nil || len(files) == 0 {
-		t.Fatal(files, err)
-	}
-	b, err := os.ReadFile(files[0])
-	if err != nil {
-		t.Fatal(err)
-	}
-	for i := range 64 { // damage in the middle of what was written
+	require.NoError(t, err, "write-ahead log files of server 2")
+	require.NotEmpty(t, files, "write-ahead log files of server 2")
+	b := must.Get(os.ReadFile(files[0]))(t)
+	for i := range 64 { // corrupt the middle of the log
 		b[200+i] ^= 0xff
 	}
-	if err := os.WriteFile(files[0], b, 0o600); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.WriteFile(files[0], b, 0o600))
 	_, _, err = localcluster.Up(ctx, localcluster.Spec{Name: "broken"})
 	bad, ok := errors.AsType[*localcluster.StartError](err)
-	if !ok || bad.Node != 2 || !strings.Contains(strings.Join(bad.Log, "\n"), filepath.FromSlash("nodes/2/data/wal")) {
-		t.Fatalf("%v", err)
-	}
-	if left := testproc.WithEnvironment(os.Getenv("XDG_STATE_HOME")); len(left) > 0 {
-		t.Errorf("running: %v", left)
-	}
+	require.True(t, ok, "Up with a corrupt log: got %v, want a *localcluster.StartError", err)
+	require.Equal(t, 2, bad.Node, "Up with a corrupt log: Node")
+	require.Contains(t, strings.Join(bad.Log, "\n"), filepath.FromSlash("nodes/2/data/wal"), "Up with a corrupt log")
+	assert.Empty(t, testproc.WithEnvironment(os.Getenv("XDG_STATE_HOME")), "processes left after a failed Up")
 }
 
-// TestCorruptState finds nonsense in the state file: an error that names the file,
-// and nothing touched.
+// TestCorruptState checks that an invalid state file causes an error that names the file, and that the cluster's data
+// is kept.
 func TestCorruptState(t *testing.T) {
-	ctx := fresh(t)
-	c, st := up(t, ctx, localcluster.Spec{Name: "odd", Size: 1})
-	if err := c.Down(ctx, true); err != nil {
-		t.Fatal(err)
-	}
+	ctx := useTempStateDir(t)
+	c, st := startCluster(t, ctx, localcluster.Spec{Name: "odd", Size: 1})
+	require.NoError(t, c.Down(ctx, true))
 	for _, text := range []string{"{", `{"format":99,"name":"odd"}`, `{"format":1,"name":"odd","engine":"embedded","size":1}`, ""} {
-		if err := os.WriteFile(st.Dir+"/cluster.json", []byte(text), 0o600); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, os.WriteFile(st.Dir+"/cluster.json", []byte(text), 0o600))
 		_, _, err := localcluster.Up(ctx, localcluster.Spec{Name: "odd"})
 		bad, ok := errors.AsType[*localcluster.StateError](err)
-		if !ok || bad.File != filepath.Join(st.Dir, "cluster.json") {
-			t.Errorf("%q: %v", text, err)
-		}
-		if !exists(st.Dir + "/nodes/1/data") {
-			t.Fatalf("%q: data is gone", text)
-		}
+		require.True(t, ok, "Up with the state file %q: got %v, want a *localcluster.StateError", text, err)
+		assert.Equal(t, filepath.Join(st.Dir, "cluster.json"), bad.File, "Up with the state file %q: File", text)
+		require.DirExists(t, st.Dir+"/nodes/1/data", "data directory after Up with the state file %q", text)
 		list, err := localcluster.List(ctx)
-		if err != nil || len(list) != 1 || list[0].Problem == "" {
-			t.Errorf("%+v %v", list, err)
-		}
+		require.NoError(t, err, "List with the state file %q", text)
+		require.Len(t, list, 1, "List with the state file %q", text)
+		assert.NotEmpty(t, list[0].Problem, "List with the state file %q: Problem", text)
 	}
 }
 
-// TestPortsOfTheDeadAreKept: no other process can listen where a server that is down would be
-// looked for; clients that connect there are refused; and it comes back on its ports.
-func TestPortsOfTheDeadAreKept(t *testing.T) {
+// TestKilledServerKeepsItsPortReserved checks that while a server is down, no other program can listen on its port and
+// connections are refused. The server must then restart on the same port.
+func TestKilledServerKeepsItsPortReserved(t *testing.T) {
 	for _, engine := range engines() {
 		t.Run(engine, func(t *testing.T) {
-			ctx := fresh(t)
-			c, st := up(t, ctx, localcluster.Spec{Name: "seats", Size: 3, Engine: engine})
-			dial(t, ctx, st.Servers[0]) // its connection lingers on the port
-			if _, err := c.Kill(ctx, []string{"1"}); err != nil {
-				t.Fatal(err)
-			}
+			ctx := useTempStateDir(t)
+			c, st := startCluster(t, ctx, localcluster.Spec{Name: "seats", Size: 3, Engine: engine})
+			dial(t, ctx, st.Servers[0]) // this connection lingers on the port after the kill
+			must.Get(c.Kill(ctx, []string{"1"}))(t)
 			if l, err := net.Listen("tcp", st.Servers[0]); err == nil {
 				l.Close()
 				if runtime.GOOS != "darwin" { // see reservePort
 					t.Error("another program could listen on the port of a server that is down")
 				}
 			}
-			if _, err := net.DialTimeout("tcp", st.Servers[0], patience/4); !tcp.IsRefused(err) {
-				t.Errorf("a connection to a server that is down: %v", err)
+			if _, err := net.DialTimeout("tcp", st.Servers[0], testwait.Timeout/4); !tcp.IsRefused(err) {
+				t.Errorf("connect to a killed server: got %v, want connection refused", err)
 			}
-			if _, err := c.Start(ctx, []string{"1"}); err != nil {
-				t.Fatal(err)
-			}
+			must.Get(c.Start(ctx, []string{"1"}))(t)
 			conn := dial(t, ctx, st.Servers[0])
-			if _, err := conn.Create(ctx, "/a", nil, ops.CreateOptions{}); err != nil {
-				t.Error(err)
-			}
+			_, err := conn.Create(ctx, "/a", nil, ops.CreateOptions{})
+			assert.NoError(t, err)
 		})
 	}
 }
 
-// TestTwoUpsAtOnce has several processes' worth of callers want the same cluster:
-// one starts it, the others find it.
-func TestTwoUpsAtOnce(t *testing.T) {
-	testkind.Embedded(t, "it starts no others")
-	ctx := fresh(t)
+func TestConcurrentUpStartsClusterOnce(t *testing.T) {
+	testkind.Embedded(t, "the test does not use the Apache engine")
+	ctx := useTempStateDir(t)
 	var (
-		wg    sync.WaitGroup
-		mu    sync.Mutex
-		fresh int
+		wg      sync.WaitGroup
+		mu      sync.Mutex
+		started int
 	)
 	for range 4 {
 		wg.Go(func() {
@@ -183,80 +155,60 @@ func TestTwoUpsAtOnce(t *testing.T) {
 			if err != nil {
 				t.Error(err)
 			} else if !already {
-				fresh++
+				started++
 			}
 		})
 	}
 	wg.Wait()
-	if fresh != 1 {
-		t.Errorf("%d of 4 started it", fresh)
-	}
+	assert.Equal(t, 1, started, "number of Up calls that started the cluster")
 }
 
-// TestCancelledUp gives up while servers start: nothing may stay.
+// TestCancelledUp checks that a cancelled Up fails. The test's cleanup checks that no process remains.
 func TestCancelledUp(t *testing.T) {
-	testkind.Embedded(t, "it starts no others")
-	ctx := fresh(t)
+	testkind.Embedded(t, "the test does not use the Apache engine")
+	ctx := useTempStateDir(t)
 	ctx, cancel := context.WithCancel(ctx)
 	cancel()
-	if _, _, err := localcluster.Up(ctx, localcluster.Spec{Name: "never"}); !errors.Is(err, context.Canceled) {
-		t.Fatal(err)
-	}
+	_, _, err := localcluster.Up(ctx, localcluster.Spec{Name: "never"})
+	require.ErrorIs(t, err, context.Canceled, "Up with a cancelled context")
 }
 
-// TestImpossibleClustersAreRefused asks for what cannot be.
-func TestImpossibleClustersAreRefused(t *testing.T) {
-	ctx := fresh(t)
+func TestInvalidSpecsAndServerNamesAreRejected(t *testing.T) {
+	ctx := useTempStateDir(t)
 	for _, spec := range []localcluster.Spec{
 		{Name: "../evil"}, {Name: "a/b"}, {Name: strings.Repeat("x", 60)}, {Size: 10}, {Size: -1}, {Engine: "etcd"}, {Size: 3, Ports: []int{1}},
 	} {
-		if _, _, err := localcluster.Up(ctx, spec); !errors.Is(err, localcluster.ErrBadSpec) {
-			t.Errorf("%+v: %v", spec, err)
-		}
+		_, _, err := localcluster.Up(ctx, spec)
+		assert.ErrorIs(t, err, localcluster.ErrBadSpec, "Up(%+v)", spec)
 	}
-	c, _ := up(t, ctx, localcluster.Spec{Name: "small", Size: 1})
-	if _, err := c.Kill(ctx, []string{"7"}); !errors.Is(err, localcluster.ErrNoNode) {
-		t.Error(err)
-	}
-	if _, err := c.Kill(ctx, []string{"followers"}); !errors.Is(err, localcluster.ErrNoNode) {
-		t.Error(err)
-	}
-	if _, err := c.Stop(ctx, []string{"nobody"}); !errors.Is(err, localcluster.ErrBadSpec) {
-		t.Error(err)
-	}
+	c, _ := startCluster(t, ctx, localcluster.Spec{Name: "small", Size: 1})
+	_, err := c.Kill(ctx, []string{"7"})
+	assert.ErrorIs(t, err, localcluster.ErrNoNode, "kill an unknown server")
+	_, err = c.Kill(ctx, []string{"followers"})
+	assert.ErrorIs(t, err, localcluster.ErrNoNode, "kill the followers of a standalone server")
+	_, err = c.Stop(ctx, []string{"nobody"})
+	assert.ErrorIs(t, err, localcluster.ErrBadSpec, "Stop with an invalid server name")
 }
 
-// TestNoDistribution wants Apache ZooKeeper from where it is not.
-func TestNoDistribution(t *testing.T) {
-	ctx := fresh(t)
+func TestUpFailsWithoutApacheDistribution(t *testing.T) {
+	ctx := useTempStateDir(t)
 	_, _, err := localcluster.Up(ctx, localcluster.Spec{Name: "java", Engine: "apache", Dist: t.TempDir()})
-	if !errors.Is(err, localcluster.ErrNotHere) {
-		t.Fatal(err)
-	}
-	if _, err := localcluster.Open("java"); !errors.Is(err, localcluster.ErrNoCluster) {
-		t.Errorf("left behind: %v", err)
-	}
+	require.ErrorIs(t, err, localcluster.ErrNotHere, "Up with an empty distribution directory")
+	_, err = localcluster.Open("java")
+	assert.ErrorIs(t, err, localcluster.ErrNoCluster, "Open after a failed Up")
 }
 
-// TestDistributionIsFoundFromHere: a cluster that is started again takes the distribution from a path that
-// is relative to the folder of the caller.
-func TestDistributionIsFoundFromHere(t *testing.T) {
-	ctx := fresh(t)
-	c, st := up(t, ctx, localcluster.Spec{Name: "java", Size: 1})
-	if err := c.Down(ctx, true); err != nil {
-		t.Fatal(err)
-	}
+// TestDistributionPathIsRelativeToWorkingDirectory checks that restarting a cluster resolves Spec.Dist against the
+// caller's working directory.
+func TestDistributionPathIsRelativeToWorkingDirectory(t *testing.T) {
+	ctx := useTempStateDir(t)
+	c, st := startCluster(t, ctx, localcluster.Spec{Name: "java", Size: 1})
+	require.NoError(t, c.Down(ctx, true))
 	file := filepath.Join(st.Dir, "cluster.json")
-	b, err := os.ReadFile(file)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := os.WriteFile(file, bytes.Replace(b, []byte("embedded"), []byte("apache"), 1), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	b := must.Get(os.ReadFile(file))(t)
+	require.NoError(t, os.WriteFile(file, bytes.Replace(b, []byte("embedded"), []byte("apache"), 1), 0o600))
 	dir := t.TempDir()
 	t.Chdir(dir)
-	if _, _, err := localcluster.Up(ctx, localcluster.Spec{Name: "java", Dist: "none"}); err == nil || !strings.Contains(err.Error(), filepath.Join(dir, "none")) {
-		t.Error(err)
-	}
+	_, _, err := localcluster.Up(ctx, localcluster.Spec{Name: "java", Dist: "none"})
+	assert.ErrorContains(t, err, filepath.Join(dir, "none"), "Up with a missing relative distribution path")
 }

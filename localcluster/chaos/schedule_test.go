@@ -1,9 +1,11 @@
 package chaos
 
 import (
-	"reflect"
 	"slices"
 	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 
 	"github.com/zooctl/zooctl/internal/zk/leasetime"
 	"github.com/zooctl/zooctl/localcluster"
@@ -19,15 +21,11 @@ func rounds(seed uint64, size int, cuts bool) (all []Round) {
 }
 
 func TestSameSeedGivesTheSameSchedule(t *testing.T) {
-	if !reflect.DeepEqual(rounds(7, 5, true), rounds(7, 5, true)) {
-		t.Error("one seed has two schedules")
-	}
-	if reflect.DeepEqual(rounds(7, 5, true), rounds(8, 5, true)) {
-		t.Error("two seeds have one schedule")
-	}
+	assert.Equal(t, rounds(7, 5, true), rounds(7, 5, true), "schedules with the same seed")
+	assert.NotEqual(t, rounds(8, 5, true), rounds(7, 5, true), "schedules with different seeds")
 }
 
-func TestMinorityLeavesAQuorumAndTheLeaseOfAHolder(t *testing.T) {
+func TestMinorityFaultsPreserveQuorumAndLeases(t *testing.T) {
 	for size := MinSize; size <= 9; size++ {
 		status := localcluster.Status{Nodes: []localcluster.NodeStatus{{ID: 1, State: "leader"}}}
 		for id := 2; id <= size; id++ {
@@ -37,41 +35,36 @@ func TestMinorityLeavesAQuorumAndTheLeaseOfAHolder(t *testing.T) {
 		for _, r := range rounds(1, size, true) {
 			f := r.Faults[0]
 			unknown := slices.ContainsFunc(f.Servers, func(role string) bool { return roles[role] == "" })
-			if len(r.Faults) != 1 || len(f.Servers) == 0 || 2*len(f.Servers) >= size || unknown {
-				t.Fatalf("%d servers: %v", size, r.Faults)
-			}
-			if 3*f.Lasts > leasetime.MaxStall { // outages that follow each other closely add up
-				t.Fatalf("%v lasts %v", f, f.Lasts)
-			}
+			require.Len(t, r.Faults, 1, "faults in one round")
+			require.NotEmpty(t, f.Servers, "servers affected by %v", f)
+			require.Less(t, 2*len(f.Servers), size, "%v must affect only a minority", f)
+			require.False(t, unknown, "%v names a role that a cluster of %d does not have", f, size)
+			require.LessOrEqual(t, 3*f.Lasts, leasetime.MaxStall, "three times the duration of %v", f) // outages that follow each other closely add up
 		}
 	}
 }
 
 func TestPausedLeaderResumesWithoutWaitingForAnElection(t *testing.T) {
 	for _, r := range rounds(1, 3, false) {
-		if r.Faults[0].Kind == Pause && !r.HealFirst {
-			t.Fatalf("%v ends only when the other servers serve", r.Faults[0])
+		if r.Faults[0].Kind == Pause {
+			require.True(t, r.HealFirst, "HealFirst of %v", r.Faults[0])
 		}
 	}
 }
 
-func TestMinorityUsesTheFaultsOfTheEngine(t *testing.T) {
+func TestScheduleUsesOnlySupportedFaults(t *testing.T) {
 	for cuts, want := range map[bool]map[Kind]bool{true: {Kill: true, Pause: true, Isolate: true}, false: {Kill: true, Pause: true}} {
 		got := make(map[Kind]bool)
 		for _, r := range rounds(1, 3, cuts) {
 			got[r.Faults[0].Kind] = true
 		}
-		if !reflect.DeepEqual(got, want) {
-			t.Errorf("cuts %v: %v", cuts, got)
-		}
+		assert.Equal(t, want, got, "fault kinds with cuts=%v", cuts)
 	}
 }
 
-func TestNoFaultIsAimedWhileAnotherIsInForce(t *testing.T) {
+func TestRolesAreUnknownWhileClusterIsUnhealthy(t *testing.T) {
 	for _, third := range []localcluster.NodeStatus{{State: "killed"}, {State: "paused"}, {State: "waiting"}, {State: "leader"}, {State: "follower", CutTo: []int{1}}} {
 		status := localcluster.Status{Nodes: []localcluster.NodeStatus{{ID: 1, State: "leader"}, {ID: 2, State: "follower"}, third}}
-		if roles := rolesOf(status); roles != nil {
-			t.Errorf("with %+v: %v", third, roles)
-		}
+		assert.Nil(t, rolesOf(status), "rolesOf with the server %+v", third)
 	}
 }
