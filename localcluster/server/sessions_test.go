@@ -109,12 +109,14 @@ func TestPingToFollowerExtendsSessionOnLeader(t *testing.T) {
 // be released.
 func TestNewLeaderTracksExpiryOfExistingSessions(t *testing.T) {
 	t.Parallel()
-	e := startEnsemble(t, 1, tick)
-	id := e.connect(0).Resp.SessionID
-	e.stop(0)
-	e.restart(0)
-	e.connect(0) // waits for the election
-	assert.NotZero(t, e.servers[0].SessionDeadline(id), "deadline of a session from the previous term")
+	e := startEnsemble(t, 3, tick)
+	old := e.leader()
+	id := e.connect(old).Resp.SessionID
+	for i := range e.servers {
+		e.connect(i) // each server applies the first session before the election
+	}
+	e.stop(old)
+	assert.NotZero(t, e.servers[e.leader()].SessionDeadline(id), "deadline of a session from the previous term")
 }
 
 func TestCloseSession(t *testing.T) {
