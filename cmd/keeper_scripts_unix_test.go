@@ -3,51 +3,70 @@
 package cmd_test
 
 import (
+	"flag"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/scripts/scripttest"
 )
 
-// TestKeeperScripts runs the scripts of all commands through the ClickHouse Keeper emulation, except for those
-// in testdata/keeper_exceptions.txt.
-func TestKeeperScripts(t *testing.T) {
-	testkind.Target(t, "keeper")
-	text, err := os.ReadFile("testdata/keeper_exceptions.txt")
-	if err != nil {
-		t.Fatal(err)
-	}
-	scripts := make(map[string][]string) // by package, because names are unique only within one
-	dirs, _ := filepath.Glob("*/testdata/script")
-	for _, dir := range append(dirs, "../cmd/testdata/script") {
-		scripts[filepath.Base(filepath.Join(dir, "../.."))], _ = filepath.Glob(dir + "/*.txtar")
-	}
-	for line := range strings.Lines(string(text)) {
-		script, _, _ := strings.Cut(line, "#")
-		if pkg, name, ok := strings.Cut(strings.TrimSpace(script), "/"); ok {
-			i := slices.IndexFunc(scripts[pkg], func(file string) bool { return filepath.Base(file) == name+".txtar" })
-			if i < 0 {
-				t.Fatalf("the exception %s/%s names no script", pkg, name)
-			}
-			scripts[pkg] = slices.Delete(scripts[pkg], i, i+1)
+var keeperScript = flag.String("keeper-script", "", "the only script file that TestKeeperScripts runs")
+
+// keeperExceptions returns the script files that testdata/keeper_exceptions.txt lists.
+func keeperExceptions(t *testing.T) (files []string) {
+	t.Helper()
+	for line := range strings.Lines(string(must.Get(os.ReadFile("testdata/keeper_exceptions.txt"))(t))) {
+		entry, _, _ := strings.Cut(line, "#")
+		if entry = strings.TrimSpace(entry); entry == "" {
+			continue
 		}
+		pkg, name := filepath.Split(strings.TrimPrefix(entry, "cmd/"))
+		file := pkg + "testdata/script/" + name + ".txtar"
+		require.FileExists(t, file, "script for %q in keeper_exceptions.txt", entry)
+		require.NotContains(t, files, file, "keeper_exceptions.txt lists %q twice", entry)
+		files = append(files, file)
 	}
-	for pkg, files := range scripts {
-		if len(files) > 0 {
-			t.Run(pkg, func(t *testing.T) {
-				t.Parallel()
-				scripttest.Start(t).AsKeeper(t).Run(t, "cli", false, files)
-			})
-		}
-	}
+	return files
 }
 
+func TestKeeperExceptionsNameExistingScripts(t *testing.T) { keeperExceptions(t) }
+
+// TestKeeperScripts runs the scripts of all commands through the ClickHouse Keeper emulation. The scripts in
+// testdata/keeper_exceptions.txt must fail, and all others must pass.
+func TestKeeperScripts(t *testing.T) {
+	testkind.Target(t, "keeper")
+	ensemble := scripttest.Start(t).AsKeeper(t)
+	if *keeperScript != "" {
+		ensemble.Run(t, "cli", false, []string{*keeperScript})
+		return
+	}
+	exceptions := keeperExceptions(t)
+	for _, file := range exceptions {
+		name := strings.TrimSuffix(filepath.Base(file), ".txtar")
+		t.Run("exception-"+name, func(t *testing.T) {
+			t.Parallel()
+			// A failing script fails its test, so it has to run in another process.
+			out, _ := exec.Command(must.Get(os.Executable())(t), "-test.run=^TestKeeperScripts$", "-keeper-script="+file).CombinedOutput()
+			assert.Contains(t, string(out), "--- FAIL: TestKeeperScripts/"+name, "if %s passes, remove it from keeper_exceptions.txt", file)
+		})
+	}
+	scripts := append(must.Get(filepath.Glob("testdata/script/*.txtar"))(t), must.Get(filepath.Glob("*/testdata/script/*.txtar"))(t)...)
+	ensemble.Run(t, "cli", false, slices.DeleteFunc(scripts, func(file string) bool { return slices.Contains(exceptions, file) }))
+}
+
+// TestKeeperDifferences runs the scripts for behaviour in which ClickHouse Keeper differs from ZooKeeper.
 func TestKeeperDifferences(t *testing.T) {
 	t.Parallel()
-	scripts, _ := filepath.Glob("testdata/keeper/*.txtar")
+	scripts := must.Get(filepath.Glob("testdata/keeper/*.txtar"))(t)
+	require.NotEmpty(t, scripts, "scripts in testdata/keeper")
 	scripttest.Start(t).AsKeeper(t).Run(t, "cli", false, scripts)
 }

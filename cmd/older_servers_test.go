@@ -5,18 +5,19 @@ import (
 	"path/filepath"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/scripts/scripttest"
 )
 
-// TestOlderServers runs scripts of the commands that read and write many znodes on Apache ZooKeeper
-// before 3.7. Version 3.5 knows neither multiRead nor addWatch nor a count of all children, and
-// 3.4 no containers or TTLs either.
+// TestOlderServers runs the scripts of the bulk read and write commands on Apache ZooKeeper versions before
+// 3.7. Version 3.5 lacks multiRead, addWatch and getAllChildrenNumber. Version 3.4 also lacks containers and TTLs.
 func TestOlderServers(t *testing.T) {
 	if os.Getenv("ZOOCTL_TEST_ENGINE") != "apache" || (os.Getenv("ZOOCTL_TEST_DIST") == "" && !testkind.Nightly()) {
 		t.Skip("make apache-3.9 and make nightly run it")
 	}
-	versions := []string{"3.4"} // it lacks all that the others lack
+	versions := []string{"3.4"} // the oldest version exercises every fallback
 	if testkind.Nightly() {
 		versions = append(versions, "3.5", "3.6")
 	}
@@ -35,9 +36,7 @@ func TestOlderServers(t *testing.T) {
 				}
 			}
 			dist, err := filepath.Abs("../.cache/others/zookeeper-" + version)
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			t.Setenv("ZOOCTL_TEST_DIST", dist)
 			scripttest.Start(t).Run(t, "cli", false, scripts)
 		})

@@ -4,24 +4,25 @@ import (
 	"path/filepath"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
+	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/scripts/scripttest"
 )
 
 func TestMain(m *testing.M) { scripttest.Main(m) }
 
-// TestScript runs the scripts that are about the commands of several groups.
+// TestScript runs the scripts that test commands from more than one package.
 func TestScript(t *testing.T) { cmdtest.Scripts(t) }
 
-// TestHintScripts runs the scripts that provoke hints and follow them.
+// TestHintScripts runs the scripts that trigger hints and then run the suggested commands.
 func TestHintScripts(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	t.Parallel()
-	scripts, err := filepath.Glob("../testdata/hints/*.txtar")
-	if err != nil || len(scripts) == 0 {
-		t.Fatal(scripts, err)
-	}
+	scripts := must.Get(filepath.Glob("../testdata/hints/*.txtar"))(t)
+	require.NotEmpty(t, scripts, "scripts in testdata/hints")
 	scripttest.Start(t).RunAdvice(t, scripts)
 }

@@ -44,8 +44,9 @@ func (e *Ensemble) RunAdvice(t *testing.T, files []string) {
 		if err := os.MkdirAll(dir, 0o700); err != nil {
 			return err
 		}
-		chroot := strings.TrimPrefix(env.Getenv("ZOOCTL_SERVERS"), e.servers)
-		contexts := fmt.Sprintf("contexts:\n  prod:\n    servers: [%s]\n    chroot: %s\n", e.servers, chroot)
+		servers := env.Getenv("ENSEMBLE")
+		chroot := strings.TrimPrefix(env.Getenv("ZOOCTL_SERVERS"), servers)
+		contexts := fmt.Sprintf("contexts:\n  prod:\n    servers: [%s]\n    chroot: %s\n", servers, chroot)
 		return os.WriteFile(filepath.Join(dir, "config.yaml"), []byte(contexts), 0o600)
 	}
 	testscript.Run(t, params)

@@ -1,4 +1,4 @@
-// Package scripttest runs testscript files that test zooctl against a shared ensemble.
+// Package scripttest runs testscript files that test zooctl against real servers.
 //
 // This package is an implementation detail of zooctl and is not meant for other programs.
 package scripttest
@@ -15,20 +15,21 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"sync"
 	"testing"
 
 	"github.com/rogpeppe/go-internal/testscript"
 
 	"github.com/zooctl/zooctl/cmd"
-	"github.com/zooctl/zooctl/internal/testutil/testport"
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/localcluster"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
+	"github.com/zooctl/zooctl/scripts/internal/eventually"
 	"github.com/zooctl/zooctl/shell"
 )
 
-// Main runs a package's tests, with the test binary installed as zooctl in $PATH.
+// Main runs a package's tests, with two more programs in $PATH: the test binary as zooctl, and eventually.
 func Main(m *testing.M) {
 	if code, ok := localcluster.Child(); ok {
 		os.Exit(code)
@@ -36,7 +37,18 @@ func Main(m *testing.M) {
 	if os.Getenv("ZOOCTL_TEST_MAIN") != "" {
 		os.Exit(cmd.Main(os.Args[1:]))
 	}
-	testscript.Main(m, map[string]func(){"zooctl": func() { os.Exit(cmd.Main(wrapInShell(os.Args[1:]))) }})
+	testscript.Main(withEventually{m}, map[string]func(){"zooctl": func() { os.Exit(cmd.Main(wrapInShell(os.Args[1:]))) }})
+}
+
+// withEventually installs eventually in the directory that testscript has put first in $PATH, and runs the tests.
+type withEventually struct{ m *testing.M }
+
+func (w withEventually) Run() int {
+	if err := eventually.Install(filepath.SplitList(os.Getenv("PATH"))[0]); err != nil {
+		fmt.Fprintln(os.Stderr, "install eventually:", err)
+		return 1
+	}
+	return w.m.Run()
 }
 
 // wrapInShell rewrites zooctl's arguments to run through 'zooctl shell -c' if the script runs in "shell" mode
@@ -51,46 +63,16 @@ func wrapInShell(args []string) []string {
 	return []string{"shell", "-c", shell.Quote(args)}
 }
 
-// Ensemble is an ensemble shared by scripts. Each script gets its own chroot.
-type Ensemble struct {
-	engine  string
-	servers string
-	conn    *ops.Conn
-	inUse   *sync.RWMutex // held by running scripts; a pointer, because AsKeeper copies the Ensemble
-}
-
-// Start starts an ensemble that runs until the test finishes. ZOOCTL_TEST_ENGINE selects the engine (default
-// embedded), and ZOOCTL_TEST_DIST the Apache distribution.
-func Start(t *testing.T) *Ensemble {
-	t.Helper()
-	spec := localcluster.Spec{Size: 3, Engine: os.Getenv("ZOOCTL_TEST_ENGINE"), Dist: os.Getenv("ZOOCTL_TEST_DIST")}
-	if spec.Engine == "" {
-		spec.Engine = "embedded"
-	}
-	testport.HoldDefaultPort(t)
-	cluster, status, err := localcluster.Temporary(t.Context(), spec)
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() {
-		if err := cluster.Down(context.Background(), false); err != nil {
-			t.Error(err)
-		}
-	})
-	conn, err := ops.Dial(t.Context(), ops.Config{Servers: status.Servers})
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { _ = conn.Close() })
-	return &Ensemble{engine: spec.Engine, servers: strings.Join(status.Servers, ","), conn: conn, inUse: new(sync.RWMutex)}
-}
-
 // Run runs script files. In mode "cli", zooctl commands run directly. In mode "shell", they run through
 // 'zooctl shell -c', and the working, home and temporary directories have names with spaces and glob
 // characters.
 //
-// The file names must be unique and end in .txtar. The scripts run in parallel, except for those that contain
-// the line "# ensemble: exclusive".
+// The file names must be unique and end in .txtar. The scripts run in parallel. On the embedded engine, a
+// script gets one server unless it contains the line "# servers: 3". On Apache ZooKeeper, a script with the line
+// "# ensemble: exclusive" runs alone.
+//
+// $ZOOCTL_CONNECT_TIMEOUT is long enough for a busy machine, which also makes zooctl retry refused connections.
+// A script that needs the default behaviour clears the variable, and can restore it from $LONG_TIMEOUT.
 func (e *Ensemble) Run(t *testing.T, mode string, update bool, files []string) {
 	t.Helper()
 	testscript.Run(t, e.params(t, mode, update, files))
@@ -109,7 +91,7 @@ func (e *Ensemble) params(t *testing.T, mode string, update bool, files []string
 	return testscript.Params{
 		WorkdirRoot: workRoot,
 		Files:       selectScripts(t, files), UpdateScripts: update, RequireExplicitExec: true, RequireUniqueNames: true,
-		Cmds: map[string]func(*testscript.TestScript, bool, []string){"exits": cmdExits, "hide": newHideCmd(e.conn)},
+		Cmds: map[string]func(*testscript.TestScript, bool, []string){"exits": cmdExits, "hide": cmdHide},
 		Condition: func(name string) (bool, error) {
 			if name == "shell" { // each line goes through 'zooctl shell'
 				return mode == name, nil
@@ -117,37 +99,56 @@ func (e *Ensemble) params(t *testing.T, mode string, update bool, files []string
 			return e.condition(name)
 		},
 		Setup: func(env *testscript.Env) error {
-			script, err := readScript(env, files)
+			t, _ := env.T().(testing.TB) // the script's own subtest
+			file, err := findScript(env, files)
+			if err != nil {
+				return err
+			}
+			script, err := os.ReadFile(file)
 			if err != nil {
 				return err
 			}
 			skipIfUnixIsNeeded(env, script)
-			e.reserve(env, script)
-			root := fmt.Sprintf("/%s-%019d", mode, rand.Int64()) // random, because the Windows clock is too coarse for unique names
-			if _, err := e.conn.Create(t.Context(), root, nil, ops.CreateOptions{}); err != nil {
+			servers := e.acquire(t, testkind.ScriptMarkers(t, file))
+			conn, err := ops.Dial(t.Context(), ops.Config{
+				Servers: strings.Split(servers, ","), ConnectTimeout: testwait.Timeout, SessionTimeout: testwait.SessionTimeout,
+			})
+			if err != nil {
 				return err
 			}
-			env.Setenv("ENSEMBLE", e.servers)
-			env.Setenv("ZOOCTL_SERVERS", e.servers+root)
+			t.Cleanup(func() { _ = conn.Close() })
+			env.Values[connKey{}] = conn
+			root := fmt.Sprintf("/%s-%019d", mode, rand.Int64()) // random, because the Windows clock is too coarse for unique names
+			if _, err := conn.Create(t.Context(), root, nil, ops.CreateOptions{}); err != nil {
+				return err
+			}
+			if e.keeper {
+				servers = startKeeperProxies(t, servers)
+			}
+			env.Setenv("ENSEMBLE", servers)
+			env.Setenv("ZOOCTL_SERVERS", servers+root)
+			env.Setenv("ZOOCTL_CONNECT_TIMEOUT", testwait.Timeout.String())
+			env.Setenv("LONG_TIMEOUT", testwait.Timeout.String())
 			env.Setenv("VIA", mode)
 			env.Setenv("DATADIRS", samples)
 			env.Setenv("ENGINE", e.engine)
 			env.Setenv("GORACE", "atexit_sleep_ms=0") // otherwise the race detector delays each process's exit by a second
 			killIfStuck(env)
-			return setUpHome(env, homePattern)
+			env.Defer(func() { terminateLeftovers(t, env) })
+			return setUpHome(t, env, homePattern)
 		},
 	}
 }
 
-// readScript returns the text of the script that env belongs to. During setup, testscript reveals the
+// findScript returns the file of the script that env belongs to. During setup, testscript reveals the
 // script's name only in the name of the working directory.
-func readScript(env *testscript.Env, files []string) ([]byte, error) {
+func findScript(env *testscript.Env, files []string) (string, error) {
 	for _, file := range files {
 		if "script-"+strings.TrimSuffix(filepath.Base(file), ".txtar") == filepath.Base(env.WorkDir) {
-			return os.ReadFile(file)
+			return file, nil
 		}
 	}
-	return nil, fmt.Errorf("cannot find the script for %s: script names must be unique and end in .txtar", env.WorkDir)
+	return "", fmt.Errorf("cannot find the script for %s: script names must be unique and end in .txtar", env.WorkDir)
 }
 
 // awkwardName exposes quoting bugs. It does not match itself as a glob, and it splits into several words if
@@ -191,11 +192,12 @@ func (e *Ensemble) condition(name string) (bool, error) {
 
 // setUpHome gives a script its own home directory, with a path short enough for a Unix socket. When the
 // script finishes, its local clusters are shut down and the directory is removed.
-func setUpHome(env *testscript.Env, pattern string) error {
+func setUpHome(t testing.TB, env *testscript.Env, pattern string) error {
 	home, err := os.MkdirTemp("", pattern)
 	if err != nil {
 		return err
 	}
+	t.Cleanup(func() { _ = os.RemoveAll(home) })
 	env.Setenv("HOME", home)
 	env.Setenv("XDG_STATE_HOME", "")
 	env.Setenv("XDG_CONFIG_HOME", "")
@@ -206,7 +208,6 @@ func setUpHome(env *testscript.Env, pattern string) error {
 		env.Setenv("TMP", home)
 	}
 	env.Defer(func() {
-		defer func() { _ = os.RemoveAll(home) }()
 		if clusters, _ := os.ReadDir(home + "/.local/state/zooctl/clusters"); len(clusters) == 0 {
 			return
 		}
@@ -240,19 +241,21 @@ func cmdExits(ts *testscript.TestScript, neg bool, args []string) {
 	}
 }
 
-// newHideCmd returns the script command "hide", which revokes everyone's read permission on the given znodes.
+// connKey is the testscript value key for a direct connection to the script's servers, without a chroot.
+type connKey struct{}
+
+// cmdHide implements the script command "hide", which revokes everyone's read permission on the given znodes.
 // "! hide" restores it.
-func newHideCmd(conn *ops.Conn) func(ts *testscript.TestScript, neg bool, args []string) {
-	return func(ts *testscript.TestScript, neg bool, args []string) {
-		acl := wire.WorldACL()
-		if !neg {
-			acl[0].Perms &^= wire.PermRead
-		}
-		_, chroot, err := ops.ParseServers(ts.Getenv("ZOOCTL_SERVERS"))
+func cmdHide(ts *testscript.TestScript, neg bool, args []string) {
+	conn, _ := ts.Value(connKey{}).(*ops.Conn)
+	acl := wire.WorldACL()
+	if !neg {
+		acl[0].Perms &^= wire.PermRead
+	}
+	_, chroot, err := ops.ParseServers(ts.Getenv("ZOOCTL_SERVERS"))
+	ts.Check(err)
+	for _, path := range args {
+		_, err := conn.SetACL(context.Background(), chroot+path, acl, ops.Any)
 		ts.Check(err)
-		for _, path := range args {
-			_, err := conn.SetACL(context.Background(), chroot+path, acl, ops.Any)
-			ts.Check(err)
-		}
 	}
 }

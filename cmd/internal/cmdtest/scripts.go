@@ -20,14 +20,9 @@ func Scripts(t *testing.T) {
 	t.Parallel()
 	scripts, err := filepath.Glob("testdata/script/*.txtar")
 	if err != nil || len(scripts) == 0 {
-		t.Fatal(scripts, err)
+		t.Fatalf("found no scripts in testdata/script (error: %v)", err)
 	}
-	scripts = slices.DeleteFunc(scripts, func(file string) bool {
-		if testkind.IsSlowScript(t, file) {
-			return !testkind.RunsSlowTier()
-		}
-		return !testkind.RunsFastTier()
-	})
+	scripts = slices.DeleteFunc(scripts, func(file string) bool { return !testkind.RunsScript(t, file) })
 	if len(scripts) == 0 {
 		t.Skip("no script of this package is in the selected tier")
 	}

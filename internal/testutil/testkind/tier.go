@@ -3,7 +3,6 @@ package testkind
 import (
 	"flag"
 	"os"
-	"regexp"
 	"testing"
 )
 
@@ -31,22 +30,6 @@ func Timed(t testing.TB) {
 
 // RunsTimedTests reports whether this run includes the tests that call [Timed].
 func RunsTimedTests() bool { return tier() == "timed" || tier() == "all" }
-
-// slowMarker is the comment line that puts a script in the slow test tier.
-var slowMarker = regexp.MustCompile(`(?m)^# tier: slow$`)
-
-// IsSlowScript reports whether a script is in the slow test tier.
-func IsSlowScript(t *testing.T, file string) bool {
-	t.Helper()
-	text, err := os.ReadFile(file)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return slowMarker.Match(text)
-}
-
-// RunsFastTier reports whether this run includes the fast tier.
-func RunsFastTier() bool { return tier() == "fast" || tier() == "all" }
 
 // RunsSlowTier reports whether this run includes the slow tier.
 func RunsSlowTier() bool { return tier() == "slow" || tier() == "all" }
