@@ -107,25 +107,19 @@ func (c *completer) close() {
 	c.wg.Wait()
 }
 
-// isSelectionKey reports whether a key may have selected a suggestion.
-func isSelectionKey(key prompt.Key) bool {
-	return key == prompt.Tab || key == prompt.BackTab || key == prompt.Up || key == prompt.Down
-}
-
 // suggest returns the suggestions that are currently available for the text before the cursor, and requests
 // new ones if needed.
 func (c *completer) suggest(doc prompt.Document) []prompt.Suggest {
-	line := doc.TextBeforeCursor()
+	line := lastLine(doc.TextBeforeCursor())
 	if line != c.shownFor {
 		c.shownFor, c.shown, c.sourceSuggestions, c.tabPressed = line, nil, nil, false
-	} else if c.shown != nil && (isSelectionKey(doc.LastKeyStroke()) || !c.isOutdated()) {
+	} else if c.shown != nil && !c.isOutdated() {
 		return c.shown
 	}
 	if doc.LastKeyStroke() == prompt.Ignore && c.isHidden() {
 		c.shown, c.sourceSuggestions = nil, nil
 		return nil
 	}
-	c.tabPressed = c.tabPressed || doc.LastKeyStroke() == prompt.Tab
 	words, raw := splitPartial(line)
 	if c.completeFunc == nil || words == nil || (strings.TrimSpace(line) == "" && !c.tabPressed) {
 		c.cancelPending()
@@ -151,11 +145,11 @@ func (c *completer) isHidden() bool {
 	return c.hiddenUntilNextKey
 }
 
-// isPending reports whether a request for line is pending.
+// isPending reports whether suggestions for line were requested, and suggest has not returned them yet.
 func (c *completer) isPending(line string) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return c.pendingLine != "" && c.pendingLine == line
+	return line != "" && (c.pendingLine == line || (c.lateResult != nil && c.lateResult.line == line))
 }
 
 // lookup returns the suggestions for line. It returns false if they do not arrive within suggestionWait; the

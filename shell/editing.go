@@ -20,16 +20,16 @@ type editing struct {
 	lastArgHistoryIndex int    // the index of the history line that lastArg came from
 	menuClosed          bool   // Esc closed the menu; reset when the line changes
 	previousText        string // the line after the previous key press
-	draft               string // the text that the user typed, as opposed to a line recalled with Up or Down
-	fromHistory         bool   // the line is from the history
 	wantsEditor         bool   // the user has asked for $EDITOR
 	replacementLine     string // the text that replaceLineKey puts into the line, from $EDITOR or a history reference
 	hint                hint
 	changes             undoStack
+	navigation
 
 	menu         *menu  // nil if there are no suggestions
 	justSelected bool   // the current key selected a menu entry
-	expandedFor  string // the line for which the user entered the menu, which may then use the whole window
+	menuExpanded bool   // the user pressed Tab or entered the menu, which may then use the whole window
+	expandedFor  string // the line for which menuExpanded was set
 }
 
 // editingKeys returns the bindings for the synthetic editing keys in keys.go.
@@ -38,11 +38,12 @@ func (e *editor) editingKeys() []prompt.ASCIICodeBind {
 	for key, do := range map[string]func(*prompt.Buffer){
 		cutStartKey:       func(b *prompt.Buffer) { e.cutAround(b, b.Document().TextBeforeCursor(), "") },
 		cutEndKey:         func(b *prompt.Buffer) { e.cutAround(b, "", b.Document().TextAfterCursor()) },
-		cutWordKey:        func(b *prompt.Buffer) { e.cutAround(b, b.Document().GetWordBeforeCursorWithSpace(), "") },
+		cutWordKey:        func(b *prompt.Buffer) { e.cutAround(b, lastWord(b.Document().TextBeforeCursor(), " "), "") },
 		cutNextKey:        func(b *prompt.Buffer) { e.cutAround(b, "", throughFirstWord(b.Document().TextAfterCursor())) },
 		lastArgumentKey:   e.insertLastArgument,
 		pasteBegin:        e.paste,
-		unselectedDownKey: e.moveDown,
+		unselectedUpKey:   func(b *prompt.Buffer) { e.moveVertically(b, -1) },
+		unselectedDownKey: func(b *prompt.Buffer) { e.moveVertically(b, 1) },
 		editorKey: func(b *prompt.Buffer) {
 			e.editMatch(b)
 			e.wantsEditor = true
@@ -51,10 +52,7 @@ func (e *editor) editingKeys() []prompt.ASCIICodeBind {
 		},
 		replaceLineKey: func(b *prompt.Buffer) { replaceLine(b, e.replacementLine) },
 	} {
-		binds = append(binds, prompt.ASCIICodeBind{ASCIICode: []byte(key), Fn: func(b *prompt.Buffer) {
-			do(b)
-			e.text = b.Text()
-		}})
+		binds = append(binds, prompt.ASCIICodeBind{ASCIICode: []byte(key), Fn: do})
 	}
 	return binds
 }
@@ -75,9 +73,14 @@ func (e *editor) cutAround(b *prompt.Buffer, before, after string) {
 
 // cutPathComponent cuts the path component or word before the cursor.
 func (e *editor) cutPathComponent(b *prompt.Buffer) {
-	text := b.Document().TextBeforeCursor()
-	kept := strings.LastIndexAny(strings.TrimRight(text, "/ "), "/ ") + 1
-	e.cutAround(b, text[kept:], "")
+	e.cutAround(b, lastWord(b.Document().TextBeforeCursor(), "/ "), "")
+}
+
+// lastWord returns the last word of text with the separators that follow it. A newline is always a separator.
+func lastWord(text, separators string) string {
+	separators += editorNewline
+	kept := strings.TrimRightFunc(strings.TrimRight(text, separators), func(r rune) bool { return !strings.ContainsRune(separators, r) })
+	return text[len(kept):]
 }
 
 func isAlphanumeric(r rune) bool { return unicode.IsLetter(r) || unicode.IsDigit(r) }
@@ -111,20 +114,6 @@ func transpose(b *prompt.Buffer) {
 	b.CursorRight(1)
 	pair := []rune(b.DeleteBeforeCursor(2))
 	b.InsertText(string([]rune{pair[1], pair[0]}), false, true)
-}
-
-// moveDown handles the Down key when no suggestion is selected. It ends a history search, or else enters the
-// menu. If there is no menu or the user is browsing the history, it moves to the next history entry.
-func (e *editor) moveDown(b *prompt.Buffer) {
-	switch {
-	case e.search != nil:
-		e.editMatch(b)
-	case e.menu != nil && !e.fromHistory:
-		e.term.inject("\t")
-	default:
-		e.term.inject(keyDown)
-	}
-	e.term.unblockKeys(false)
 }
 
 // insertLastArgument inserts the last word of the previous line. Each repetition goes one line back.
@@ -167,54 +156,33 @@ func (e *editor) paste(b *prompt.Buffer) {
 	b.InsertText(toEditor(text), false, true)
 }
 
-// trackChange updates the editing state when the line changes. It re-enables the menu, and restricts history
-// navigation to entries that start with the typed text.
+// trackChange resets the state of the menu when the line changes.
 func (e *editor) trackChange(doc prompt.Document) {
-	if doc.Text == e.previousText {
-		return
-	}
+	e.menuExpanded = e.menuExpanded && e.expandedFor == lastLine(doc.TextBeforeCursor())
+	e.menuClosed = e.menuClosed && doc.Text == e.previousText
 	e.previousText = doc.Text
-	e.menuClosed = false
-	if doc.LastKeyStroke() != 0 && e.search == nil { // go-prompt reports no key for a line recalled from the history
-		e.draft = doc.Text
-		e.filterHistory(doc.Text)
-	}
-	e.fromHistory = doc.Text != e.draft
-}
-
-// filterHistory restricts Up and Down to the history entries that start with prefix.
-func (e *editor) filterHistory(prefix string) {
-	prefix = fromEditor(prefix)
-	var lines []string
-	last := ""
-	for _, line := range e.history.lines {
-		if strings.HasPrefix(line, prefix) && line != last {
-			lines = append(lines, toEditor(line))
-			last = line
-		}
-	}
-	e.setOption(prompt.OptionHistory(lines))
 }
 
 // closeMenu hides the suggestions until the line changes or Tab asks for them.
 func (e *editor) closeMenu(b *prompt.Buffer) {
-	e.previousText, e.menuClosed, e.menu = b.Text(), true, nil
+	e.previousText, e.menuClosed, e.menuExpanded, e.menu = b.Text(), true, false, nil
 }
 
 // wordAfterCursor returns the part of the current word or path component after the cursor. Completing there would
 // duplicate that text.
 func wordAfterCursor(doc *prompt.Document) string {
-	at := len(doc.TextBeforeCursor())
-	if at == len(doc.Text) {
+	before := lastLine(doc.TextBeforeCursor())
+	line, at := before+firstLine(doc.TextAfterCursor()), len(before)
+	if at == len(line) {
 		return ""
 	}
-	l := lexer{line: doc.Text, dialect: native}
+	l := lexer{line: line, dialect: native}
 	for _, t := range l.tokens() {
 		if t.operator || at < t.from || at >= t.to {
 			continue
 		}
-		rest := doc.Text[at:t.to]
-		if at > t.from && t.text == doc.Text[t.from:t.to] { // in an unquoted path, each component is completed separately
+		rest := line[at:t.to]
+		if at > t.from && t.text == line[t.from:t.to] { // in an unquoted path, each component is completed separately
 			rest, _, _ = strings.Cut(rest, "/")
 		}
 		return rest

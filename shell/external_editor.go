@@ -19,7 +19,7 @@ func (e *editor) editExternally(ctx context.Context) {
 	if e.System == nil || !e.completer.awaitIdle(ctx) {
 		return
 	}
-	text, err := e.runEditor(ctx, fromEditor(e.text))
+	text, err := e.runEditor(ctx, fromEditor(e.input.text()))
 	if err != nil {
 		e.notice("the line is unchanged: " + err.Error())
 		return

@@ -15,16 +15,14 @@ type hint struct{ typed, rest string }
 
 // updateHint finds the hint for the line that is about to be drawn.
 func (e *editor) updateHint(doc prompt.Document) {
-	e.hint, e.writer.hint = hint{}, ""
-	if doc.Text == "" || doc.TextAfterCursor() != "" || e.search != nil || e.isContinuationLine || e.fromHistory || isSelectionKey(doc.LastKeyStroke()) {
+	e.hint = hint{}
+	if doc.Text == "" || doc.TextAfterCursor() != "" || e.search != nil || e.isContinuationLine || e.isRecalled(doc.Text) || doc.LastKeyStroke() == prompt.Tab {
 		return
 	}
 	typed := fromEditor(doc.Text)
 	for _, line := range slices.Backward(e.history.lines) {
 		if rest, ok := strings.CutPrefix(line, typed); ok {
-			columns := int(e.size.Col)
 			e.hint = hint{doc.Text, toEditor(rest)}
-			e.writer.hint = truncate(e.hint.rest, columns-1-(displayWidth(e.prefix)+displayWidth(doc.Text))%columns)
 			return
 		}
 	}

@@ -27,6 +27,7 @@ const maxLinks = 10
 type history struct {
 	file    string // "" if the history is not saved
 	lines   []string
+	latest  string      // the last line entered, which Up recalls even if it was kept out of lines
 	onError func(error) // called if the file cannot be read or written; may be nil
 }
 
@@ -146,6 +147,12 @@ func (h *history) add(line string) {
 	if err := errors.Join(err, f.Close()); err != nil {
 		h.disableSaving(err)
 	}
+}
+
+// withPrefix returns the lines that Up can recall after prefix was typed, oldest first.
+func (h *history) withPrefix(prefix string) []string {
+	lines := slices.Concat(h.lines, []string{h.latest})
+	return slices.Compact(slices.DeleteFunc(lines, func(line string) bool { return line == "" || !strings.HasPrefix(line, prefix) }))
 }
 
 // rewrite replaces the file by one with the last historySize lines.

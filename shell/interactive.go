@@ -15,9 +15,10 @@ import (
 // done, or SIGTERM or SIGHUP arrives. After a signal it returns 128 plus the signal number. A failing line
 // does not stop the shell.
 //
-// The line editor requires a capable terminal, and Out must be os.Stdout because go-prompt writes only there.
+// The line editor requires a capable terminal, and Out must be os.Stdout.
 // Otherwise lines are read without an editor.
 func (s *Shell) Interactive(ctx context.Context) int {
+	s.interactive = true
 	s.history = openHistory(s.History, s.warnNoHistory)
 	term, ok := s.openEditorTerminal()
 	if !ok {
@@ -48,7 +49,7 @@ func (s *Shell) openEditorTerminal() (*terminal, bool) {
 	if err != nil {
 		return nil, false
 	}
-	if term.GetWinSize().Row < minRows {
+	if _, rows := term.windowSize(); rows < minRows {
 		term.close()
 		return nil, false
 	}

@@ -33,6 +33,7 @@ const (
 	cutWordKey        = "\x1b[cut-word"
 	cutNextKey        = "\x1b[cut-next"
 	lastArgumentKey   = "\x1b[argument"
+	unselectedUpKey   = "\x1b[up"     // Up while no suggestion is selected
 	unselectedDownKey = "\x1b[down"   // Down while no suggestion is selected
 	editorKey         = "\x1b[editor" // opens the line in $EDITOR
 	replaceLineKey    = "\x1b[edited" // replaces the line with editing.replacementLine

@@ -4,7 +4,6 @@ package shell
 
 import (
 	"fmt"
-	"strconv"
 	"strings"
 
 	"github.com/c-bata/go-prompt"
@@ -23,8 +22,8 @@ const (
 	noSelection = -1
 )
 
-// menu lays out and draws the completion menu. go-prompt's own menu is not used, because it has no columns,
-// pages or footer.
+// menu lays out and draws a list of completions or history lines. go-prompt's own menu is not used, because it
+// has no columns, pages or footer.
 type menu struct {
 	typed    string           // the line before the cursor when the menu opened
 	entries  []prompt.Suggest // each replaces the text after the last space in typed
@@ -151,9 +150,9 @@ func (m *menu) drawEntry(i int, page []string, colour bool) string {
 
 // footer describes the position within the list, given the range of entries on the page.
 func (m *menu) footer(first, end int) string {
-	text := fmt.Sprintf("%d-%d of %s", first+1, end, groupDigits(m.total))
+	text := fmt.Sprintf("%d-%d of %d", first+1, end, m.total)
 	if m.selected != noSelection {
-		text = fmt.Sprintf("%d of %s", m.selected+1, groupDigits(m.total))
+		text = fmt.Sprintf("%d of %d", m.selected+1, m.total)
 		if description := m.entries[m.selected].Description; description != "" && m.descriptionWidth == 0 {
 			text += " (" + description + ")"
 		}
@@ -162,7 +161,7 @@ func (m *menu) footer(first, end int) string {
 	case end < len(m.entries):
 		text += "  PgDn: next page"
 	case end < m.total:
-		text += "  type more of the name to see the rest"
+		text += "  type more to see the rest"
 	case first > 0:
 		text += "  PgUp: previous page"
 	}
@@ -172,13 +171,4 @@ func (m *menu) footer(first, end int) string {
 // pad fills text to the given width, and adds a space on each side.
 func pad(text string, columns int) string {
 	return " " + strings.Map(displayRune, text) + strings.Repeat(" ", max(0, columns-displayWidth(text))+1)
-}
-
-// groupDigits formats a number with its digits in groups of three.
-func groupDigits(n int) string {
-	text := strconv.Itoa(n)
-	for i := len(text) - 3; i > 0; i -= 3 {
-		text = text[:i] + "," + text[i:]
-	}
-	return text
 }

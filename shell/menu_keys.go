@@ -22,7 +22,11 @@ var menuMoves = map[string]func(*menu){
 func (e *editor) menuKeys() (binds []prompt.ASCIICodeBind) {
 	for key, move := range menuMoves {
 		binds = append(binds, prompt.ASCIICodeBind{ASCIICode: []byte(key), Fn: func(b *prompt.Buffer) {
-			e.moveSelection(b, move)
+			if e.search == nil {
+				e.moveSelection(b, move)
+			} else {
+				move(&e.search.menu)
+			}
 			e.term.unblockKeys(e.search != nil)
 		}})
 	}
@@ -32,14 +36,14 @@ func (e *editor) menuKeys() (binds []prompt.ASCIICodeBind) {
 // moveSelection changes the selection, and reports whether a menu is open. The selected entry is written into the
 // line immediately, so any key that does not belong to the menu accepts it.
 func (e *editor) moveSelection(b *prompt.Buffer, move func(*menu)) bool {
-	m, line := e.menu, b.Document().TextBeforeCursor()
+	m, line := e.menu, lastLine(b.Document().TextBeforeCursor())
 	if m == nil || m.line() != line {
 		return false
 	}
 	move(m)
 	b.DeleteBeforeCursor(utf8.RuneCountInString(line))
 	b.InsertText(m.line(), false, true)
-	e.text, e.expandedFor = b.Text(), m.typed
+	e.menuExpanded, e.expandedFor = true, m.typed
 	e.justSelected = m.selected != noSelection
 	e.term.setSelection(e.justSelected, m.columns > 1)
 	return true

@@ -11,6 +11,23 @@ import (
 // stand-in, the unassigned code point firstStandIn+b.
 const firstStandIn = 0xdff00
 
+// editorNewline is the stand-in for a newline.
+const editorNewline = string(rune(firstStandIn + '\n'))
+
+// firstLine returns the editor's text up to its first newline.
+func firstLine(text string) string {
+	line, _, _ := strings.Cut(text, editorNewline)
+	return line
+}
+
+// lastLine returns the editor's text after its last newline.
+func lastLine(text string) string {
+	if i := strings.LastIndex(text, editorNewline); i >= 0 {
+		return text[i+len(editorNewline):]
+	}
+	return text
+}
+
 func isStandIn(r rune) bool { return r >= firstStandIn && r <= firstStandIn+0xff }
 
 // toEditor replaces the bytes that the editor cannot hold by their stand-ins.
@@ -48,10 +65,12 @@ func fromEditor(line string) string {
 	return b.String()
 }
 
-// displayRune returns a visible symbol for a stand-in, such as ↵ for a newline. Other runes are returned
-// unchanged.
+// displayRune returns a visible symbol for a stand-in, such as ↵ for a newline. It drops the zero-width joiner and
+// the emoji variation selector, because terminals disagree on the width of the sequences that they form.
 func displayRune(r rune) rune {
 	switch {
+	case r == '\u200d', r == '\ufe0f':
+		return -1
 	case !isStandIn(r):
 		return r
 	case r == firstStandIn+'\n':
@@ -64,12 +83,14 @@ func displayRune(r rune) rune {
 	return '␦'
 }
 
+// valuePosition is the number of the first word that can be a value. It follows a command and a path.
+const valuePosition = 3
+
 // quotePaste returns what to insert when text is pasted after line. In the position of a value, text that
 // would terminate the command early is quoted. Otherwise the command would store only part of the value, and
 // the rest would run as commands.
 func quotePaste(line, text string) string {
 	words, raw := splitPartial(line)
-	const valuePosition = 3 // after a command and a path
 	if len(words) < valuePosition || raw != "" || systemPrefixByOperator[words[0]] != "" {
 		return text
 	}

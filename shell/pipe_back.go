@@ -74,7 +74,7 @@ func (s *Shell) pipeIntoOwnCommand(ctx context.Context, c command, in io.Reader,
 		return s.fail(err)
 	}
 	readers[0].input = output
-	return s.runAll(ctx, readers)
+	return s.runAll(ctx, rest, readers)
 }
 
 // redirectToFile pipes c through stages into output. It returns the exit code of a failed stage, or 0.

@@ -3,58 +3,89 @@
 package shell
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/c-bata/go-prompt"
 )
 
-// search is an incremental reverse history search (Ctrl-R).
+const (
+	searchPrompt = "search: "
+	// maxListedMatches is the maximum number of history lines in the menu.
+	maxListedMatches = 500
+	// maxLabelWidth limits the part of a long history line from which the menu picks the text to show.
+	maxLabelWidth = 1000
+)
+
+// search is an incremental history search (Ctrl-R).
 type search struct {
 	lines        []string
 	originalLine string // the typed line when the search began
 	text         string // the search text
-	matchIndex   int    // the index of the match, or len(lines) if there is none
-	shownInFull  bool   // the prompt shows the match untruncated
+	menu         menu   // the matches
+	shownInFull  bool   // the menu shows all of the selected match
 }
 
-// findBefore selects the last history line before index end that contains text. If the search text is
-// unchanged and there is no earlier match, the current match stays selected.
-func (s *search) findBefore(text string, end int) {
-	present, _ := s.match()
-	for i := end - 1; i >= 0 && text != ""; i-- {
-		if strings.Contains(s.lines[i], text) && (text != s.text || s.lines[i] != present) {
-			s.text, s.matchIndex = text, i
-			return
+// searchHistory returns the distinct lines that contain text, followed by those that contain all of its words in
+// any order and case. Each group is sorted newest first.
+func searchHistory(lines []string, text string) []string {
+	var exact, loose []string
+	words, seen := strings.Fields(strings.ToLower(text)), map[string]bool{}
+	for _, line := range slices.Backward(lines) {
+		lower := strings.ToLower(line)
+		switch {
+		case seen[line], slices.ContainsFunc(words, func(word string) bool { return !strings.Contains(lower, word) }):
+			continue
+		case strings.Contains(line, text):
+			exact = append(exact, line)
+		default:
+			loose = append(loose, line)
 		}
+		seen[line] = true
 	}
-	if text != s.text {
-		s.text, s.matchIndex = text, len(s.lines)
+	return append(exact, loose...)
+}
+
+// update lists the matches of text if it has changed. It selects the best match unless text is empty, so that
+// Ctrl-R followed by Enter runs nothing.
+func (s *search) update(text string) {
+	if text == s.text && s.menu.total > 0 {
+		return
+	}
+	matches := searchHistory(s.lines, text)
+	s.text, s.menu = text, menu{total: len(matches), columns: 1, selected: noSelection}
+	for _, line := range matches[:min(len(matches), maxListedMatches)] {
+		line = toEditor(line)
+		s.menu.entries = append(s.menu.entries, prompt.Suggest{Text: line})
+		s.menu.labels = append(s.menu.labels, truncate(line, maxLabelWidth))
+	}
+	if text != "" {
+		s.move(1)
 	}
 }
 
-// match returns the line that was found.
+// move selects the next (1) or previous (-1) match, stopping at the first or last.
+func (s *search) move(step int) {
+	s.menu.selected = min(max(s.menu.selected+step, 0), len(s.menu.entries)-1)
+}
+
+// match returns the selected line, encoded for the editor.
 func (s *search) match() (line string, ok bool) {
-	if s.text == "" || s.matchIndex == len(s.lines) {
+	if s.menu.selected == noSelection {
 		return "", false
 	}
-	return s.lines[s.matchIndex], true
+	return s.menu.entries[s.menu.selected].Text, true
 }
 
-// prompt updates the search if text has changed, and returns a prompt that shows the match. The match is
-// truncated so that the prompt and text fit in the window.
-func (s *search) prompt(text string, window prompt.WinSize) string {
-	if text != s.text {
-		s.findBefore(text, len(s.lines))
+// draw returns the list of matches for an area of the given size.
+func (s *search) draw(columns, rows int) []string {
+	s.menu.labelWidth = min(columns-cellPadding, maxLabelWidth)
+	line, _ := s.match()
+	s.shownInFull = rows > 0 && truncate(line, s.menu.labelWidth) == line
+	if s.menu.total == 0 && rows > 0 {
+		return []string{faintText + truncate(" no match", columns) + normalText}
 	}
-	const label = "  <- search: "
-	line, ok := s.match()
-	if !ok && text != "" {
-		return "no line" + label
-	}
-	line = toEditor(line)
-	shown := truncate(line, int(window.Col)*(int(window.Row)-2)-displayWidth(label+text))
-	s.shownInFull = shown == line
-	return shown + label
+	return s.menu.draw(columns, rows, 0, false)
 }
 
 // searchKeys returns the bindings for Ctrl-R and for the keys that end a search.
@@ -62,9 +93,11 @@ func (e *editor) searchKeys() []prompt.KeyBind {
 	keys := []prompt.KeyBind{
 		{Key: prompt.ControlR, Fn: func(b *prompt.Buffer) {
 			if e.search == nil {
-				e.search = &search{lines: e.history.lines, originalLine: b.Text(), matchIndex: len(e.history.lines)}
+				e.search, e.prefix = &search{lines: e.history.lines, originalLine: b.Text()}, searchPrompt
+				e.search.update(fromEditor(b.Text()))
+			} else {
+				e.search.move(1)
 			}
-			e.search.findBefore(b.Text(), e.search.matchIndex)
 			e.term.unblockKeys(true)
 		}},
 		{Key: prompt.F22, Fn: e.runMatch},
@@ -76,7 +109,7 @@ func (e *editor) searchKeys() []prompt.KeyBind {
 			}
 		}},
 	}
-	for _, key := range []prompt.Key{prompt.Escape, prompt.Left, prompt.Right, prompt.Home, prompt.End, prompt.ControlA, prompt.ControlE, prompt.Tab} {
+	for _, key := range []prompt.Key{prompt.Escape, prompt.Left, prompt.Right, prompt.Home, prompt.End, prompt.ControlA, prompt.ControlE} {
 		keys = append(keys, prompt.KeyBind{Key: key, Fn: e.editMatch})
 	}
 	return keys
@@ -106,7 +139,7 @@ func (e *editor) editMatch(b *prompt.Buffer) {
 		return
 	}
 	if line, ok := e.search.match(); ok {
-		replaceLine(b, toEditor(line))
+		replaceLine(b, line)
 	}
 	e.endSearch()
 }

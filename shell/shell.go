@@ -88,6 +88,7 @@ type Shell struct {
 	Busy func() bool
 
 	lastStatus      int // the status of the last command
+	interactive     bool
 	history         *history
 	warnedNoHistory bool // the warning that the history cannot be saved was printed
 	backgroundOnce  sync.Once
@@ -144,7 +145,7 @@ func (s *Shell) Eval(ctx context.Context, line string) (status int) {
 	if s.OnLine != nil {
 		s.OnLine(line)
 	}
-	return s.runAll(ctx, commands)
+	return s.runAll(ctx, line, commands)
 }
 
 // parseAndCheck parses and validates a line. If the line is invalid, it reports the error and returns a
@@ -152,23 +153,36 @@ func (s *Shell) Eval(ctx context.Context, line string) (status int) {
 func (s *Shell) parseAndCheck(line string) ([]command, int) {
 	commands, err := parse(line)
 	if err == nil {
-		err = cmp.Or(s.checkSupported(commands), s.checkUnspaced(line, commands))
+		err = s.checkSupported(commands)
+	}
+	if err == nil && s.interactive {
+		err = s.checkUnspaced(line, commands...)
 	}
 	if err != nil {
-		if bad, ok := errors.AsType[*SyntaxError](err); ok && s.Secret != nil && s.Secret(line) {
-			bad.fix = "" // the suggested fix would repeat the secret
-		}
-		s.lastStatus = s.fail(err)
-		return nil, s.lastStatus
+		return nil, s.reject(line, err)
 	}
 	return commands, 0
 }
 
-// runAll runs commands in order, honouring && and ||. It returns the exit code of the last one that ran.
-func (s *Shell) runAll(ctx context.Context, commands []command) (status int) {
+// reject reports why line is invalid, and returns the exit code.
+func (s *Shell) reject(line string, err error) int {
+	if bad, ok := errors.AsType[*SyntaxError](err); ok && s.Secret != nil && s.Secret(line) {
+		bad.fix = "" // the suggested fix would repeat the secret
+	}
+	s.lastStatus = s.fail(err)
+	return s.lastStatus
+}
+
+// runAll runs the commands of line in order, honouring && and ||. It returns the exit code of the last one that ran.
+func (s *Shell) runAll(ctx context.Context, line string, commands []command) (status int) {
 	for _, c := range commands {
 		if (c.condition == "&&" && status != 0) || (c.condition == "||" && status == 0) {
 			continue
+		}
+		if !s.interactive { // a script is checked only now, because an earlier command may have created the path
+			if err := s.checkUnspaced(line, c); err != nil {
+				return s.reject(line, err)
+			}
 		}
 		status = s.run(ctx, c)
 		s.lastStatus = status
@@ -371,6 +385,9 @@ func (s *Shell) exitRequested() (int, bool) {
 
 // addToHistory adds a typed line to the history, unless it contains a secret.
 func (s *Shell) addToHistory(line string) {
+	if s.history != nil && strings.TrimSpace(line) != "" {
+		s.history.latest = line
+	}
 	if s.Secret == nil || !s.Secret(line) {
 		s.history.add(line)
 	}

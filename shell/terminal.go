@@ -5,6 +5,7 @@ package shell
 import (
 	"bytes"
 	"context"
+	"math"
 	"os"
 	"slices"
 	"sync"
@@ -19,8 +20,8 @@ import (
 // terminal implements go-prompt's ConsoleParser. go-prompt's own parser cannot restore the terminal settings,
 // because it modifies its saved copy.
 type terminal struct {
-	keyboard *input.Keyboard
-	size     prompt.WinSize // the size at the last read, to detect resizes without SIGWINCH
+	keyboard      *input.Keyboard
+	columns, rows int // the size at the last read, to detect resizes without SIGWINCH
 
 	firstKeyDelivered atomic.Bool   // Read has returned a key since Setup
 	keyReady          chan struct{} // receives a token for each key after the first; see awaitKey
@@ -65,7 +66,7 @@ func (t *terminal) Setup() error {
 	}
 	t.releaseDelayed()
 	t.inject(redrawKey) // see awaitKey
-	t.size = *t.GetWinSize()
+	t.updateSize()
 	t.keyboard.Raw()
 	_, _ = os.Stdout.WriteString(enableBracketedPaste)
 	return nil
@@ -97,13 +98,24 @@ func (t *terminal) restoreOnPanic(ask func(context.Context, []string) []Suggesti
 	}
 }
 
-// GetWinSize returns the size of the window, or a default.
-func (t *terminal) GetWinSize() *prompt.WinSize {
-	columns, rows := t.keyboard.Size()
-	if columns == 0 || rows == 0 {
-		return &prompt.WinSize{Row: 24, Col: 80}
+// GetWinSize reports a huge window to go-prompt, which would otherwise refuse to render a long line. See [writer].
+func (*terminal) GetWinSize() *prompt.WinSize {
+	return &prompt.WinSize{Row: math.MaxUint16, Col: math.MaxUint16}
+}
+
+// windowSize returns the size of the window, or a default.
+func (t *terminal) windowSize() (columns, rows int) {
+	if columns, rows = t.keyboard.Size(); columns == 0 || rows == 0 {
+		return 80, 24
 	}
-	return &prompt.WinSize{Row: uint16(rows), Col: uint16(columns)}
+	return columns, rows
+}
+
+// updateSize records the size of the window, and reports whether it has changed.
+func (t *terminal) updateSize() bool {
+	columns, rows := t.columns, t.rows
+	t.columns, t.rows = t.windowSize()
+	return t.columns != columns || t.rows != rows
 }
 
 // maxReadAheadKeys is the capacity of terminal.keyReady. It is larger than the number of keys that go-prompt
@@ -141,7 +153,7 @@ func (t *terminal) read() []byte {
 		return key
 	}
 	pause := time.Duration(-1)
-	if t.hasPartialKey() {
+	if t.hasPendingInput() {
 		pause = escapeTimeout
 	}
 	b := make([]byte, 4096)
@@ -149,8 +161,7 @@ func (t *terminal) read() []byte {
 	if err != nil {
 		t.hangUp()
 	}
-	if !hasResizeSignal && *t.GetWinSize() != t.size {
-		t.size = *t.GetWinSize()
+	if !hasResizeSignal && t.updateSize() {
 		t.inject(exitInputKey)
 	}
 	t.mu.Lock()
@@ -237,8 +248,8 @@ func (t *terminal) translate(key []byte) []byte {
 		return []byte(nextPageKey)
 	case k == keyPageUp:
 		return []byte(previousPageKey)
-	case k == keyUp && t.inHistorySearch:
-		return []byte{keySearch}
+	case k == keyUp:
+		return []byte(unselectedUpKey)
 	case k == "\r" && t.inHistorySearch:
 		return []byte(acceptMatchKey)
 	}
@@ -254,7 +265,7 @@ func (t *terminal) setSelection(choosing, inColumns bool) {
 
 // blockingKeys are the keys whose handlers may inject a key or change the meaning of later keys. No further
 // key is delivered until the handler calls unblockKeys. The same applies to the keys in menuMoves.
-var blockingKeys = map[string]bool{"\t": true, firstTabKey: true, string(rune(keySearch)): true, acceptMatchKey: true, pasteBegin: true, unselectedDownKey: true, editorKey: true}
+var blockingKeys = map[string]bool{"\t": true, firstTabKey: true, string(rune(keySearch)): true, acceptMatchKey: true, pasteBegin: true, unselectedUpKey: true, unselectedDownKey: true, editorKey: true}
 
 // nextTypedKey returns the next typed key. It skips a slash if Tab has already added one.
 func (t *terminal) nextTypedKey(timedOut bool) []byte {
@@ -286,8 +297,8 @@ func (t *terminal) inPaste() bool {
 }
 
 // tabTimeout limits how long keys typed after Tab are delayed. They wait for the suggestions so that they are
-// inserted after the completed text.
-const tabTimeout = 500 * time.Millisecond
+// inserted after the completed text. Tests increase it.
+var tabTimeout = 500 * time.Millisecond
 
 // delayKeys delays the following keys until releaseDelayed is called, or for tabTimeout.
 func (t *terminal) delayKeys() {
@@ -344,8 +355,8 @@ func (t *terminal) hangUp() {
 	t.injectedKeys = []string{exitInputKey}
 }
 
-// hasPartialKey reports whether the input ends with an incomplete key.
-func (t *terminal) hasPartialKey() bool {
+// hasPendingInput reports whether input has been read but not yet delivered as a key.
+func (t *terminal) hasPendingInput() bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	return len(t.keys.pending) > 0

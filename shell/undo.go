@@ -15,6 +15,12 @@ const maxUndo = 200
 // lineState is the text of the line, split at the cursor.
 type lineState struct{ before, after string }
 
+func stateOf(doc *prompt.Document) lineState {
+	return lineState{doc.TextBeforeCursor(), doc.TextAfterCursor()}
+}
+
+func (s lineState) text() string { return s.before + s.after }
+
 // undoStack holds earlier states of the line. Consecutive characters typed within a word count as one change.
 type undoStack struct {
 	earlier             []lineState
@@ -25,8 +31,8 @@ type undoStack struct {
 // record notes the state of the line after a key.
 func (u *undoStack) record(doc prompt.Document) {
 	last := u.current
-	u.current = lineState{doc.TextBeforeCursor(), doc.TextAfterCursor()}
-	if doc.Text == last.before+last.after {
+	u.current = stateOf(&doc)
+	if doc.Text == last.text() {
 		u.lastChangeAddedChar = u.lastChangeAddedChar && u.current == last
 		return
 	}

@@ -14,7 +14,7 @@ const (
 
 // checkUnspaced rejects an operator typed without spaces inside a path. In "rm /old;get /keep", for example,
 // rm would also delete /keep. Values and existing paths may contain operator characters.
-func (s *Shell) checkUnspaced(line string, commands []command) error {
+func (s *Shell) checkUnspaced(line string, commands ...command) error {
 	if s.IsMissingPath == nil || s.FindCommand == nil {
 		return nil
 	}

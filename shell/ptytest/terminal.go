@@ -128,7 +128,8 @@ func (k *Terminal) Send(text string) {
 func (k *Terminal) Answer(text string) { _, _ = io.WriteString(k.master, text) }
 
 // Expect waits until text appears in the output, and discards the output through the match. Colour sequences
-// in the output are ignored unless text contains an escape character.
+// in the output are ignored unless text contains an escape character. A line break after a space is ignored too,
+// because zooctl wraps its messages there.
 func (k *Terminal) Expect(text string) {
 	k.t.Helper()
 	k.Until("output of "+text, func() bool {
@@ -152,6 +153,8 @@ func findMatchEnd(output []byte, text string) (int, bool) {
 				at, rest = at+1, rest[1:]
 			} else if !exact && at > start && output[at] == '\x1b' && colourPattern.Match(output[at:]) {
 				at += len(colourPattern.Find(output[at:]))
+			} else if at > start && bytes.HasPrefix(output[at-1:], []byte(" \r\n")) {
+				at += len("\r\n")
 			} else {
 				break
 			}

@@ -1,0 +1,90 @@
+//go:build linux || darwin || windows
+
+package shell
+
+import (
+	"strings"
+
+	"github.com/c-bata/go-prompt"
+)
+
+// navigation is the state of the Up and Down keys.
+type navigation struct {
+	recallable  []string // the history lines that start with the typed text, followed by that text
+	recallIndex int      // the index of the line being shown
+
+	goalColumn int       // the column that consecutive moves return to after passing a shorter row
+	goalFor    lineState // the input after the last of those moves
+}
+
+// moveVertically handles Up (-1) and Down (1) while no suggestion is selected.
+func (e *editor) moveVertically(b *prompt.Buffer, step int) {
+	switch {
+	case e.search != nil:
+		e.search.move(step)
+	case e.moveToRow(b, step):
+	case step > 0 && e.menu != nil && !e.isRecalled(b.Text()):
+		e.selectNext(b)
+	default:
+		e.recall(b, step)
+	}
+	e.term.unblockKeys(e.search != nil)
+}
+
+// moveToRow moves the cursor to an adjacent row of multi-line input, and reports whether there is such a row. As in
+// bash and fish, a single line that merely wraps does not count.
+func (e *editor) moveToRow(b *prompt.Buffer, step int) bool {
+	state := stateOf(b.Document())
+	text, cursor := e.prefix+b.Text(), len(e.prefix)+len(state.before)
+	rows := splitRows(text, e.display.columns)
+	from := rowAt(rows, cursor)
+	to := from + step
+	if !strings.Contains(b.Text(), editorNewline) || to < rowAt(rows, len(e.prefix)) || to == len(rows) {
+		return false
+	}
+	if state != e.goalFor {
+		e.goalColumn = displayWidth(text[rows[from].from:cursor])
+	}
+	target, column := rows[to], e.goalColumn
+	if rowAt(rows, target.to) != to { // the end of a wrapped row is the start of the next one
+		column = min(column, target.width-1)
+	}
+	setCursor(b, max(0, target.from+len(fittingPrefix(text[target.from:target.to], column))-len(e.prefix)))
+	e.goalFor = stateOf(b.Document())
+	return true
+}
+
+// moveToLineStart handles Home. go-prompt has already moved the cursor to the start of the whole input.
+func (e *editor) moveToLineStart(b *prompt.Buffer) {
+	setCursor(b, len(e.drawn.before)-len(lastLine(e.drawn.before)))
+}
+
+// moveToLineEnd handles End. go-prompt has already moved the cursor to the end of the whole input.
+func (e *editor) moveToLineEnd(b *prompt.Buffer) {
+	setCursor(b, len(e.drawn.before)+len(firstLine(e.drawn.after)))
+}
+
+// setCursor moves the cursor to a byte offset.
+func setCursor(b *prompt.Buffer, offset int) {
+	text := b.Text()
+	replaceLine(b, text[:offset])
+	b.InsertText(text[offset:], false, false)
+}
+
+// recall shows the previous (-1) or next (1) history line that starts with the typed text.
+func (e *editor) recall(b *prompt.Buffer, step int) {
+	if !e.isRecalled(b.Text()) {
+		typed := fromEditor(b.Text())
+		e.recallable = append(e.history.withPrefix(typed), typed)
+		e.recallIndex = len(e.recallable) - 1
+	}
+	if i := e.recallIndex + step; i >= 0 && i < len(e.recallable) {
+		e.recallIndex = i
+		replaceLine(b, toEditor(e.recallable[i]))
+	}
+}
+
+// isRecalled reports whether text was recalled from the history and has not been edited.
+func (n *navigation) isRecalled(text string) bool {
+	return n.recallIndex < len(n.recallable)-1 && toEditor(n.recallable[n.recallIndex]) == text
+}

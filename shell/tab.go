@@ -1,0 +1,107 @@
+//go:build linux || darwin || windows
+
+package shell
+
+import (
+	"strings"
+	"unicode/utf8"
+
+	"github.com/c-bata/go-prompt"
+)
+
+// handleFirstTab handles Tab when no suggestion is selected. For an ambiguous word, it inserts only the common prefix
+// of the suggestions, and a second Tab selects one. Otherwise a habitual double Tab after "rm a" would add an
+// unrelated operand. If the suggestions are still pending, it briefly delays further keys.
+func (e *editor) handleFirstTab(b *prompt.Buffer) {
+	defer e.term.unblockKeys(false)
+	e.menuClosed, e.pendingTabLine = false, ""
+	if e.search != nil {
+		e.editMatch(b)
+		return
+	}
+	before := b.Document().TextBeforeCursor()
+	line := lastLine(before)
+	if e.continuesStatement(before) || e.isPastingValue(line) {
+		b.InsertText(toEditor("\t"), false, true)
+		return
+	}
+	if rest := wordAfterCursor(b.Document()); rest != "" {
+		b.CursorRight(utf8.RuneCountInString(rest))
+		e.term.inject(firstTabKey)
+		return
+	}
+	if e.menu == nil {
+		e.completer.tabPressed = true
+		e.menu = e.suggest(*b.Document())
+	}
+	switch rest := e.completer.commonPrefixRemainder(line); {
+	case e.completer.isPending(line):
+		e.pendingTabLine = line
+		e.term.delayKeys()
+	case e.menu != nil && rest == "" && (len(e.menu.entries) == 1 || e.menuExpanded):
+		e.selectNext(b)
+	default:
+		b.InsertText(rest, false, true)
+		e.menuExpanded, e.expandedFor = true, line+rest
+	}
+}
+
+// continuesStatement reports whether the cursor is on a later line of a statement, given the text before it. Such a
+// line is usually part of a value, so it is not completed.
+func (e *editor) continuesStatement(before string) bool {
+	end := strings.LastIndex(before, editorNewline)
+	return e.isContinuationLine || (end >= 0 && isUnfinished(before[:end]))
+}
+
+// isPastingValue reports whether a Tab after line belongs to a quoted value that is being pasted. Without bracketed
+// paste, the only sign of a paste is that more input is already waiting.
+func (e *editor) isPastingValue(line string) bool {
+	words, _ := splitPartial(line)
+	return e.menu == nil && e.term.hasPendingInput() && len(words) >= valuePosition && isUnfinished(line)
+}
+
+// isUnfinished reports whether the editor's text needs more lines, for example to close a quote.
+func isUnfinished(text string) bool { return !new(statement).add(fromEditor(text)) }
+
+// handleTab handles Tab while a suggestion is selected.
+func (e *editor) handleTab(b *prompt.Buffer) {
+	e.selectNext(b)
+	e.term.unblockKeys(false)
+}
+
+// selectNext selects the next suggestion, and accepts it if it is the only one.
+func (e *editor) selectNext(b *prompt.Buffer) {
+	if !e.moveSelection(b, menuMoves[nextEntryKey]) || len(e.menu.entries) != 1 || !e.justSelected {
+		return
+	}
+	text := e.menu.entries[0].Text
+	e.acceptedLine = e.menu.line()
+	switch s := e.menu.sources[0]; {
+	case strings.HasSuffix(strings.TrimRight(text, `'"`), "/"):
+		e.suffix = ""
+	case s.Parent:
+		e.suffix = "/"
+		e.term.swallowSlash()
+	case s.Open:
+		e.suffix = ""
+	default:
+		e.suffix = " "
+	}
+	e.term.inject(acceptKey)
+}
+
+// finishCompletion appends the space or slash, if any, that follows an accepted suggestion.
+func (e *editor) finishCompletion(b *prompt.Buffer) {
+	line := lastLine(b.Document().TextBeforeCursor())
+	if line == e.acceptedLine && line != "" && firstLine(b.Document().TextAfterCursor()) == "" {
+		if raw, form := requoteForSlash(line); e.suffix == "/" && form != raw {
+			b.DeleteBeforeCursor(utf8.RuneCountInString(raw))
+			b.InsertText(form, false, true)
+		}
+		b.InsertText(e.suffix, false, true)
+	}
+	if strings.HasSuffix(line, "/") && strings.HasPrefix(b.Document().TextAfterCursor(), "/") {
+		b.Delete(1)
+	}
+	e.acceptedLine = ""
+}
