@@ -55,7 +55,7 @@ func (g *Gate) ChangeACLs(paths []string, recursive bool, version int32, edit ac
 	if err != nil {
 		return nil, err
 	}
-	c.promptDescription = fmt.Sprintf("changes the ACLs of %s (%s) in %s", c.subject, FormatZnodeCount(len(selected)), g.Ensemble)
+	c.promptDescription = fmt.Sprintf("changes the ACLs of %s (%s) in %s", listPaths(roots, maxPromptPaths), FormatZnodeCount(len(selected)), g.Ensemble)
 	c.write = func(ctx context.Context, conn *ops.Conn) (err error) {
 		bar := g.newWriteProgressBar("changed", len(selected))
 		changed, err = acl.Change(ctx, conn, selected, version, edit, bar)

@@ -107,7 +107,7 @@ func (r *removal) preparePrompt(ctx context.Context, conn *ops.Conn) error {
 		}
 	}
 	r.alwaysConfirm = r.alwaysConfirm && r.total > 0
-	r.promptDescription = fmt.Sprintf("deletes %s (%s) from %s", r.subject, FormatZnodeCount(r.total), r.gate.Ensemble)
+	r.promptDescription = fmt.Sprintf("deletes %s (%s) from %s", listPaths(r.roots, maxPromptPaths), FormatZnodeCount(r.total), r.gate.Ensemble)
 	return nil
 }
 

@@ -72,10 +72,16 @@ func rejectMatchAll(patterns, matches []string) error {
 	return nil
 }
 
+// maxPromptPaths is the maximum number of paths that a confirmation prompt names.
+const maxPromptPaths = 10
+
 // summarizePaths formats paths as "/a" or "/a and 2 more".
-func summarizePaths(paths []string) string {
-	if len(paths) <= 1 {
-		return strings.Join(paths, "")
+func summarizePaths(paths []string) string { return listPaths(paths, 1) }
+
+// listPaths names up to limit paths and counts the rest, as in "/a, /b and 2 more".
+func listPaths(paths []string, limit int) string {
+	if len(paths) <= limit {
+		return strings.Join(paths, ", ")
 	}
-	return fmt.Sprintf("%s and %d more", paths[0], len(paths)-1)
+	return fmt.Sprintf("%s and %d more", strings.Join(paths[:limit], ", "), len(paths)-limit)
 }

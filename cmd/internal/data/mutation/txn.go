@@ -30,7 +30,7 @@ func (g *Gate) Multi(writes []wire.MultiOp) (results []wire.MultiResult, err err
 	t := &transaction{writes: writes}
 	t.draft = &journal.Draft{}
 	t.subject = summarizePaths(pathsOf(writes))
-	t.promptDescription = fmt.Sprintf("applies %d operations to %s in %s", len(writes), t.subject, g.Ensemble)
+	t.promptDescription = fmt.Sprintf("applies %d operations to %s in %s", len(writes), listPaths(distinct(pathsOf(writes)), maxPromptPaths), g.Ensemble)
 	err = g.commit(t, func(ctx context.Context, conn *ops.Conn, writes []wire.MultiOp) (err error) {
 		results, err = conn.MultiWithKeepers(ctx, writes)
 		return err
