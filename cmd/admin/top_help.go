@@ -13,10 +13,11 @@ const topHelp = `Keys
   ↑ ↓          scroll
 
 Columns
+  ROLE         "no quorum" if the server is running but cannot serve clients
   REQ/S        requests per second since the previous sample
   LATENCY      time to process a request, in milliseconds
-  OUTSTANDING  requests queued on the server
-  CONNECTIONS  clients connected to the server
+  OUTSTANDING  requests queued on the server (QUEUED in a narrow window)
+  CONNECTIONS  clients connected to the server (CONNS in a narrow window)
   WATCHES      watches set on the server
   BEHIND       lag behind the most up-to-date server, in transactions
   LAST         the client's most recent request

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/zooctl/zooctl/cmd/render"
+	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/health"
 )
 
@@ -26,6 +27,8 @@ type serverLoad struct {
 	Behind      metricValue `json:"behind"` // transactions behind the most advanced server
 	Error       string      `json:"error,omitempty"`
 	Unasked     int         `json:"unasked,omitempty"` // number of members that were not queried and so have no row
+
+	lacksQuorum bool // the server is running but not serving; only the full-screen view distinguishes this from "down"
 }
 
 // metricValue is the value of a metric, or NaN if the server did not report it.
@@ -92,6 +95,7 @@ func serverLoads(s, earlier *health.Picture) []serverLoad {
 		}
 		if x.Err != nil {
 			l.Role, l.Error = strings.TrimPrefix(roleCell(*x).Word, "-"), x.Err.Error()
+			l.lacksQuorum = errors.Is(x.Err, ops.ErrNoQuorum)
 			if errors.Is(x.Err, health.ErrSilent) {
 				l.Role = "no answer"
 			}

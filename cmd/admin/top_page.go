@@ -11,6 +11,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/cmd/screen"
 	"github.com/zooctl/zooctl/internal/await"
+	"github.com/zooctl/zooctl/internal/text/elide"
 	"github.com/zooctl/zooctl/internal/text/palette"
 	"github.com/zooctl/zooctl/ops/health"
 )
@@ -140,7 +141,8 @@ func (p *topPage) Rows(width, height int) []screen.Row {
 	return append(rows, screen.Row{{Text: keys, Style: screen.Faint}})
 }
 
-// heading returns the title row: the ensemble's name, its health and the sample time.
+// heading returns the title row: the ensemble's name, its health and the sample time. If they do not fit, the health
+// takes priority.
 func (p *topPage) heading(width int) screen.Row {
 	v := p.verdict
 	style, state := screen.Style(palette.Title), v.Level.String()
@@ -149,7 +151,12 @@ func (p *topPage) heading(width int) screen.Row {
 		state += ": " + strings.TrimPrefix(v.Troubles[0].Server+": "+v.Troubles[0].What, ": ")
 	}
 	clock := p.current.Time.Local().Format("2006-01-02 15:04:05 ")
-	return screen.Text(" "+p.ensembleName+"  "+state).Beside(width-len(clock), screen.Text(clock)).In(style)
+	name := elide.Name(palette.Text{Plain: p.ensembleName}, nil, max(width/4, width-render.Width(state)-4), render.Width)
+	title := screen.Text(" " + name.Plain + "  " + state)
+	if title.Width() >= width-len(clock) {
+		clock = ""
+	}
+	return title.Beside(width-len(clock), screen.Text(clock)).In(style)
 }
 
 // serverRows returns the table of servers and, if there is room, sparklines of requests and latency.
@@ -219,12 +226,12 @@ func noteRows(notes []string, maxRows int) []screen.Row {
 }
 
 // serverColumnsForWidth returns the server table's columns for a window width. The headings match the health
-// command, and are truncated in a narrow window.
+// command, and are replaced with shorter ones in a narrow window.
 func serverColumnsForWidth(window int) []screen.Column[serverLoad] {
-	const wideWindow = 89
-	outstanding, connections := 8, 7
+	const wideWindow = 90
+	outstanding, connections := "QUEUED", "CONNS"
 	if window >= wideWindow {
-		outstanding, connections = 12, 12
+		outstanding, connections = "OUTSTANDING", "CONNECTIONS"
 	}
 	numberColumn := func(name string, width int, of func(serverLoad) metricValue) screen.Column[serverLoad] {
 		return screen.Column[serverLoad]{
@@ -239,11 +246,11 @@ func serverColumnsForWidth(window int) []screen.Column[serverLoad] {
 			Cell:    func(u serverLoad) screen.Span { return screen.Span{Text: u.Server} },
 			Compare: func(a, b serverLoad) int { return cmp.Compare(a.Server, b.Server) },
 		},
-		{Name: "ROLE", Width: 9, Cell: roleSpan, Compare: func(a, b serverLoad) int { return cmp.Compare(a.Role, b.Role) }},
+		{Name: "ROLE", Width: 10, Cell: roleSpan, Compare: func(a, b serverLoad) int { return cmp.Compare(a.Role, b.Role) }},
 		numberColumn("REQ/S", 6, func(u serverLoad) metricValue { return u.Requests }),
 		numberColumn("LATENCY", 8, func(u serverLoad) metricValue { return u.Latency }),
-		numberColumn("OUTSTANDING", outstanding, func(u serverLoad) metricValue { return u.Outstanding }),
-		numberColumn("CONNECTIONS", connections, func(u serverLoad) metricValue { return u.Connections }),
+		numberColumn(outstanding, len(outstanding)+1, func(u serverLoad) metricValue { return u.Outstanding }),
+		numberColumn(connections, len(connections)+1, func(u serverLoad) metricValue { return u.Connections }),
 		numberColumn("WATCHES", 8, func(u serverLoad) metricValue { return u.Watches }),
 		numberColumn("BEHIND", 7, func(u serverLoad) metricValue { return u.Behind }),
 	}
@@ -251,6 +258,8 @@ func serverColumnsForWidth(window int) []screen.Column[serverLoad] {
 
 func roleSpan(u serverLoad) screen.Span {
 	switch {
+	case u.lacksQuorum:
+		return screen.Span{Text: "no quorum", Style: screen.Style(palette.Warning)}
 	case u.Error != "":
 		return screen.Span{Text: cmp.Or(u.Role, "-"), Style: screen.Red}
 	case u.Role == string(health.Leader):

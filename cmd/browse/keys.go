@@ -25,7 +25,7 @@ func treeBindings() []binding {
 		{[]string{"q", "ctrl+c"}, "q", "quit", "quit the browser", (*page).quit},
 		{[]string{"?"}, "?", "help", "show this help", (*page).showHelp},
 		{[]string{"right", "l"}, "→←", "open", "expand the znode (→); collapse it or go to its parent (←)", (*page).expand},
-		{[]string{"enter", "v"}, "⏎", "value", "show the whole name and value", (*page).showValue},
+		{[]string{"enter"}, "⏎", "value", "show the whole name and value (also v), or expand an empty parent", (*page).openSelected},
 		{[]string{"/"}, "/", "find", "search the whole tree for names", (*page).promptSearch},
 		{[]string{"n"}, "n N", "", "go to the next or previous match", func(p *page) { p.selectNextMatch(1) }},
 		{[]string{"f"}, "f", "filter", "filter the list of children as you type", (*page).promptFilter},
@@ -47,6 +47,7 @@ func treeBindings() []binding {
 		{keys: []string{"ctrl+d"}, action: func(p *page) { p.moveSelection(p.height / 2) }},
 		{keys: []string{"home", "g"}, action: func(p *page) { p.selectRow(0) }},
 		{keys: []string{"end", "G"}, action: func(p *page) { p.selectRow(p.root.rowsBelow()) }},
+		{keys: []string{"v"}, action: (*page).showValue},
 		{keys: []string{"N"}, action: func(p *page) { p.selectNextMatch(-1) }},
 	}
 }

@@ -135,6 +135,15 @@ func (p *page) expand() {
 	}
 }
 
+// openSelected shows the value of the selected znode, or expands the znode if it has children but no value.
+func (p *page) openSelected() {
+	if stat := p.cache.stats[p.selected].Stat; stat.DataLength == 0 && stat.NumChildren > 0 {
+		p.expand()
+	} else {
+		p.showValue()
+	}
+}
+
 // collapse collapses the selected znode. If it is not expanded, collapse selects its parent.
 func (p *page) collapse() {
 	parent := p.root.find(ops.Parent(p.selected))

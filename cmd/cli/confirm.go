@@ -13,7 +13,8 @@ import (
 // Confirm asks on the terminal whether to continue. It returns nil only if the user answers yes; EOF and
 // cancellation of ctx count as no.
 func (a *App) Confirm(ctx context.Context, what string) error {
-	fmt.Fprintf(a.Err, "%s Go on? [y/N] ", render.Escape(what))
+	const question, placeholder = "Go on? [y/N] ", "Go_on?_[y/N]_yes" // the question and its answer stay on one row
+	fmt.Fprint(a.Err, strings.TrimSuffix(a.wrapMessage(render.Escape(what)+" "+placeholder), placeholder)+question)
 	answer, _ := input.ReadLine(ctx, a.In)
 	if ctx.Err() != nil {
 		fmt.Fprintln(a.Err)

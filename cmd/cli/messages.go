@@ -11,6 +11,7 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/internal/sys/logqueue"
+	"github.com/zooctl/zooctl/internal/text/hints"
 	"github.com/zooctl/zooctl/internal/text/palette"
 )
 
@@ -43,7 +44,26 @@ func (a *App) Notice(line string) {
 
 // Warn writes a message to stderr, even if --quiet is set.
 func (a *App) Warn(line string) {
-	fmt.Fprintln(messageWriter{a.Err}, a.paintMessage(palette.Warning, "zooctl:"), render.Escape(a.adaptForShell(line)))
+	a.printMessage(palette.Warning, "zooctl:", a.adaptForShell(line))
+}
+
+// printMessage writes a styled label and text to stderr.
+func (a *App) printMessage(style palette.Style, label, text string) {
+	message := a.wrapMessage(label + " " + render.Escape(text))
+	fmt.Fprintln(messageWriter{a.Err}, a.paintMessage(style, label)+message[len(label):])
+}
+
+// wrapMessage wraps text if stderr is a terminal.
+func (a *App) wrapMessage(text string) string {
+	if !a.stderrIsTerminal() {
+		return text
+	}
+	f, isFile := a.Err.(*os.File)
+	if !isFile {
+		f = os.Stdout // the shell prints the messages of background jobs there
+	}
+	columns, _, _ := term.GetSize(int(f.Fd())) // zero after an error
+	return hints.Wrap(text, columns, render.Width)
 }
 
 // paintMessage applies style to text if stderr is a terminal and colour is enabled.

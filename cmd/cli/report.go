@@ -164,7 +164,7 @@ func (a *App) Explain(err error) Problem {
 		p.Reason = "internal error: " + p.Reason
 		p.Hint = "this is a bug in zooctl: add --trace to print a stack trace for a bug report"
 	}
-	if p.Code == exit.Usage {
+	if p.Code == exit.Usage && !errors.Is(err, failure.ErrNotConfirmed) { // declining is not a mistake
 		p.example = a.adaptForShell(a.exampleFor(err, p))
 		if p.Hint == "" && a.Line.cmd != nil {
 			p.Hint = guess.SuggestSibling(a.Line.cmd).Hint
@@ -225,7 +225,7 @@ func (a *App) ShowProblem(p Problem) {
 		_ = enc.Encode(p) // stderr may be closed
 		return
 	}
-	fmt.Fprintln(stderr, a.paintMessage(palette.Bad, "zooctl: "+render.Escape(Label(p.Op, p.Path)+p.Reason)))
+	fmt.Fprintln(stderr, a.paintMessage(palette.Bad, a.wrapMessage("zooctl: "+render.Escape(Label(p.Op, p.Path)+p.Reason))))
 	if len(p.Log) > 0 {
 		fmt.Fprintln(stderr, "its log ends with:")
 	}
@@ -233,7 +233,7 @@ func (a *App) ShowProblem(p Problem) {
 		fmt.Fprintf(stderr, "  %s\n", render.Escape(line))
 	}
 	if p.Hint != "" {
-		fmt.Fprintln(stderr, a.paintMessage(palette.Hint, "hint:"), render.Escape(p.Hint))
+		a.printMessage(palette.Hint, "hint:", p.Hint)
 	}
 	if p.example != "" {
 		fmt.Fprintln(stderr, a.paintMessage(palette.Hint, "hint:"), "example:", p.example)

@@ -7,6 +7,7 @@ import (
 
 	"github.com/mattn/go-runewidth"
 
+	"github.com/zooctl/zooctl/internal/text/elide"
 	"github.com/zooctl/zooctl/internal/text/palette"
 )
 
@@ -16,11 +17,12 @@ const minColumnWidth = 24
 
 // tableFit chooses the columns and column widths that make a table fit the window.
 type tableFit struct {
-	windowWidth, gap int   // window width (unlimited if not positive), and the space between cells
-	wrapAll          bool  // wrap long cells instead of truncating or dropping them
-	naturalWidths    []int // the width of the widest cell in each column so far
-	visibleColumns   []int // indexes of the visible columns, chosen from the first batch of rows
-	widths           []int // widths of the visible columns
+	windowWidth, gap int        // window width (unlimited if not positive), and the space between cells
+	wrapAll          bool       // wrap long cells instead of truncating or dropping them
+	naturalWidths    []int      // the width of the widest cell in each column so far
+	visibleColumns   []int      // indexes of the visible columns, chosen from the first batch of rows
+	widths           []int      // widths of the visible columns
+	texts            [][]string // the cells of each column in the current batch, and the last cell of the previous batch
 	truncatedCells   bool
 	asRecords        bool // a prose column does not fit, so each row is printed as a record
 }
@@ -34,7 +36,7 @@ func (f *tableFit) measure(head []string, rows [][]cell) {
 		if len(rows) > 0 {
 			n = len(rows[0])
 		}
-		f.naturalWidths = make([]int, n)
+		f.naturalWidths, f.texts = make([]int, n), make([][]string, n)
 		for i := range n {
 			f.visibleColumns = append(f.visibleColumns, i)
 		}
@@ -42,8 +44,12 @@ func (f *tableFit) measure(head []string, rows [][]cell) {
 			f.naturalWidths[i] = Width(name)
 		}
 	}
+	for i, texts := range f.texts {
+		f.texts[i] = slices.Delete(texts, 0, max(0, len(texts)-1))
+	}
 	for _, row := range rows {
 		for i, c := range row {
+			f.texts[i] = append(f.texts[i], c.text)
 			f.naturalWidths[i] = max(f.naturalWidths[i], Width(c.text))
 		}
 	}
@@ -87,9 +93,9 @@ func (f *tableFit) columnToDrop(rows [][]cell) int {
 	return len(f.visibleColumns) - 1
 }
 
-// fitCell fits a cell into width. Prose and text with a highlighted match are wrapped. Names are elided in the
-// middle, since names in a list often differ only at the start or end.
-func (f *tableFit) fitCell(c cell, width int) []palette.Text {
+// fitCell fits a cell into width. Prose and text with a highlighted match are wrapped. Names are shortened so
+// that they still differ from the other names in their column.
+func (f *tableFit) fitCell(c cell, column, width int) []palette.Text {
 	const maxLines = 12
 	text := c.styled()
 	switch total := Width(c.text); {
@@ -106,9 +112,7 @@ func (f *tableFit) fitCell(c cell, width int) []palette.Text {
 		return lines
 	default:
 		f.truncatedCells = true
-		head := Truncate(c.text, (width-1)/2)
-		tail := strings.TrimLeft(runewidth.TruncateLeft(c.text, total-width/2, ""), " ") // TruncateLeft pads with a space if it splits a wide character
-		return []palette.Text{palette.Join(text.Slice(0, len(head)), palette.Plain.Text("…"), text.Slice(len(c.text)-len(tail), len(c.text)))}
+		return []palette.Text{elide.Name(text, f.texts[column], width, Width)}
 	}
 }
 

@@ -130,7 +130,7 @@ func (p *textWriter) fitRow(fit *tableFit, row []cell) []string {
 	texts := make([]string, len(fit.visibleColumns))
 	for at, i := range fit.visibleColumns {
 		var lines []string
-		for _, line := range fit.fitCell(row[i], fit.widths[at]) {
+		for _, line := range fit.fitCell(row[i], i, fit.widths[at]) {
 			lines = append(lines, p.renderStyled(line))
 		}
 		texts[at] = strings.Join(lines, "\n")

@@ -44,6 +44,14 @@ func CutCommand(text string) (before, command, after string) {
 	if start < 0 {
 		return text, "", ""
 	}
+	if end := endOfCommand(text, start); end > start {
+		return text[:start], text[start:end], text[end:]
+	}
+	return text, "", ""
+}
+
+// endOfCommand returns the offset after the quoted command that begins at start, or start if the quote is not closed.
+func endOfCommand(text string, start int) int {
 	for i := start + 1; i < len(text); i++ {
 		opensValue := strings.ContainsRune(" :@", rune(text[i-1])) || strings.HasSuffix(text[:i], `'\'`)
 		switch c := text[i]; {
@@ -52,10 +60,10 @@ func CutCommand(text string) (before, command, after string) {
 		case c == '"', c == '\'' && opensValue:
 			i += 1 + strings.IndexByte(text[i+1:], c)
 		case c == '\'':
-			return text[:start], text[start : i+1], text[i+1:]
+			return i + 1
 		}
 	}
-	return text, "", ""
+	return start
 }
 
 // ForShell adapts a hint for zooctl's interactive shell by removing "zooctl " from its commands. A command

@@ -59,7 +59,7 @@ func ClientNotes(clients, holdingsSample *health.Picture) []string {
 		notes = append(notes, note)
 	}
 	if n := unlistedWatches(holdingsSample); n > 0 {
-		notes = append(notes, fmt.Sprintf("not seen: watches on children, which servers do not list; they count %d more than they list", n))
+		notes = append(notes, fmt.Sprintf("not seen: child watches (%d), because servers count them but do not list them", n))
 	}
 	return notes
 }

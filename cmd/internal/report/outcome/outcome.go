@@ -93,7 +93,7 @@ var outcomes = []struct {
 	{ops.ErrUnsupported, exit.Unavailable, Hint{Text: "the servers are too old for this operation, or have it turned off"}},
 	{mutation.ErrReadOnly, exit.NotAuthorized, Hint{Text: "writes are disabled by --read-only or by the settings of the selected context"}},
 	{mutation.ErrProtected, exit.NotAuthorized, Hint{Text: "the context (saved connection) is marked as protected, so every change needs confirmation; use --yes to confirm the change", Flag: "yes"}},
-	{failure.ErrNotConfirmed, exit.Usage, Hint{Text: "use --yes to skip the confirmation prompt", Flag: "yes"}},
+	{failure.ErrNotConfirmed, exit.Usage, Hint{}},
 	{ops.ErrClientsUnavailable, exit.Unavailable, Hint{Text: "use --admin-port 8080 to query the AdminServers instead, or add cons to 4lw.commands.whitelist", Flag: "admin-port"}},
 	{ops.ErrWordNotAllowed, exit.Unavailable, Hint{Text: "use --admin-port 8080 to query the AdminServers instead, or add the command to 4lw.commands.whitelist", Flag: "admin-port"}},
 	{ops.ErrReconfigDisabled, exit.Unavailable, Hint{}},
