@@ -25,7 +25,11 @@ function __zooctl_complete
         set -l flag (string match -r -- '^--[^=]*=' "$word")
         printf '%s\n' "$flag"$answer
     else if test (math "bitand($directive, 4)") = 0
-        __fish_complete_path "$word"
+        if string match -q -- '~/*' "$typed" # __fish_complete_path does not expand the tilde
+            __fish_complete_path "$HOME"(string sub -s 2 -- "$word") | string replace -- "$HOME/" '~/'
+        else
+            __fish_complete_path "$word"
+        end
     end
 end
 complete -c zooctl -e

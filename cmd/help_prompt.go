@@ -7,10 +7,10 @@ import (
 )
 
 var promptKeys = [][2]string{
-	{"Tab, Down", "complete a word or select a menu item; PgDn shows more items"},
-	{"Up", "recall earlier commands that start with the typed text"},
+	{"Tab", "complete a word; Tab again or Down selects a menu item"},
+	{"Up, Down", "move between rows, then recall commands that start as typed"},
 	{"Right", "accept the grey suggestion; Alt-F accepts one word"},
-	{"Ctrl-R", "search the history; Ctrl-G cancels"},
+	{"Ctrl-R", "search the history; Enter runs, Tab edits, Ctrl-G cancels"},
 	{"Alt-B, Alt-F", "move by one word; Alt-Backspace and Alt-D cut one word"},
 	{"Ctrl-U, Ctrl-K", "cut to the start or end of the line; Ctrl-Y pastes"},
 	{"Alt-.", "insert the last word of the previous line"},
@@ -25,7 +25,7 @@ func (p *helpPage) writeShellHelp(*cli.App, *cobra.Command) {
 	const column = 18
 	p.writeProse(`Type commands without the word zooctl: ls, get, set, create, rm, watch, lock. Run 'cd
 PATH' to change the current znode, and 'use NAME' to switch ensembles. Pipes (|) and redirection (>)
-work as in sh. End a command with & to run it in the background, or start it with ! to run it in sh.`)
+need spaces around them. End a command with & to run it in the background, or start it with ! to run it in sh.`)
 	p.writeHeading("Keys")
 	for _, key := range promptKeys {
 		p.writeItem(key[0], column, key[1])

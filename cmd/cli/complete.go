@@ -18,6 +18,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/argument"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/guess"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/token"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/unixcompat"
@@ -240,9 +241,9 @@ func (a App) parsePartial(done []string, partial string) (cmd *cobra.Command, fl
 	if !strings.HasPrefix(partial, "-") && !slices.ContainsFunc(done, func(word string) bool { return strings.HasPrefix(word, "-") }) {
 		return new(cobra.Command), "", nil // no flags to check, so avoid building another command tree
 	}
-	a.Line.Words = done
+	a.Line.Words = slices.Concat([]string{cobra.ShellCompRequestCmd}, done, []string{partial})
 	root := a.Shell.newRoot(&a)
-	read := a.parseLine(root, done)
+	read := guess.ExpandShortForm(a.parseLine(root, done), partial)
 	cmd, rest, _ := root.Find(read.ForCompletion()) // cannot fail, because the root command accepts any arguments
 	if flag, _, ok := strings.Cut(partial, "="); ok {
 		rest = append(rest, flag) // omit the incomplete value

@@ -44,7 +44,7 @@ func (a *App) showEquivalent(r zkcompat.Rewritten) {
 func (a *App) wordsForCobra(root *cobra.Command) []string {
 	words := a.Line.Words
 	if last := len(words) - 1; last > 0 && (words[0] == cobra.ShellCompRequestCmd || words[0] == cobra.ShellCompNoDescRequestCmd) {
-		a.Line.parsed = a.parseLine(root, words[1:last]) // the last word is incomplete, so it is not translated
+		a.Line.parsed = guess.ExpandShortForm(a.parseLine(root, words[1:last]), words[last]) // the last word is incomplete, so it is not translated
 		return append(words[:1:1], a.wordsToComplete(root, words[last])...)
 	}
 	a.Line.parsed = a.parseLine(root, words)

@@ -50,14 +50,15 @@ func argumentsOf(l token.Line) iter.Seq2[string, spec.Kind] {
 }
 
 // IsMissingPath reports whether word is a path argument of the command line words and no such znode or file
-// can be found.
+// can be found. In a script, it considers only commands that delete znodes, because other commands may use such a
+// path on purpose.
 func IsMissingPath(ctx context.Context, a *App, words []string, word string) bool {
 	const maxBefore = 8 // how far to look for a wrapped command, as in "repeat 3 1s rm /a"
 	for start := range min(len(words), maxBefore) {
 		l, _ := a.tokenize(words[start:])
 		for arg, kind := range argumentsOf(l) {
 			if arg == word && kind != spec.Word {
-				return !a.exists(ctx, l, word, kind)
+				return (a.atPrompt() || deletesZnodes(l)) && !a.exists(ctx, l, word, kind)
 			}
 		}
 		if l.Command.HasParent() && !spec.Has(l.Command, spec.ShellOnly) {
@@ -65,6 +66,10 @@ func IsMissingPath(ctx context.Context, a *App, words []string, word string) boo
 		}
 	}
 	return false
+}
+
+func deletesZnodes(l token.Line) bool {
+	return spec.Has(l.Command, spec.Deletes) || slices.ContainsFunc(l.Tokens, func(t token.Token) bool { return t.Is("delete") })
 }
 
 // exists reports whether arg is an existing file, or a znode on the ensemble that l selects.
@@ -76,8 +81,11 @@ func (a *App) exists(ctx context.Context, l token.Line, arg string, kind spec.Ki
 	}
 	global := token.LookupIn(l.Command.Root().PersistentFlags())
 	flags := slices.DeleteFunc(slices.Clone(l.Tokens), func(t token.Token) bool { return t.Kind != token.Flag || global(t.Name) == nil })
-	ctx, cancel := context.WithTimeout(ctx, completionTimeout)
-	defer cancel()
+	if a.atPrompt() { // a script must not be rejected because a server is slow
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithTimeout(ctx, completionTimeout)
+		defer cancel()
+	}
 	silent := a.Nested(Streams{In: NoInput, Out: io.Discard, Err: io.Discard})
 	return silent.Run(ctx, slices.Concat([]string{"exists"}, token.Join(flags), []string{"--", arg})) == 0
 }

@@ -40,7 +40,7 @@ type pathCompletion struct {
 type completionKey struct{}
 
 // complete returns the completions of the last word, or fuzzy matches if there are none.
-func complete(ctx context.Context, a *cli.App, words []string) []shell.Suggestion {
+func complete(ctx context.Context, a *cli.App, root *cobra.Command, words []string) []shell.Suggestion {
 	var c pathCompletion
 	ctx = context.WithValue(ctx, completionKey{}, &c)
 	if len(words) > 1 && words[0] == "zooctl" {
@@ -49,7 +49,7 @@ func complete(ctx context.Context, a *cli.App, words []string) []shell.Suggestio
 	if len(words) > 1 {
 		words = expandAlias(a, words)
 	}
-	list, file := a.Suggest(ctx, words)
+	list, file := suggest(ctx, a, root, words)
 	last := len(words) - 1
 	if words[last] == "-" {
 		list = mergeShorthands(list)
@@ -69,7 +69,7 @@ func complete(ctx context.Context, a *cli.App, words []string) []shell.Suggestio
 	if strings.HasPrefix(words[last], "-") {
 		begin = "--"
 	}
-	list, _ = a.Suggest(ctx, append(words[:last:last], begin))
+	list, _ = suggest(ctx, a, root, append(words[:last:last], begin))
 	var names []string
 	for _, s := range list {
 		names = append(names, s.Text)
@@ -79,6 +79,19 @@ func complete(ctx context.Context, a *cli.App, words []string) []shell.Suggestio
 		near = append(near, list[slices.Index(names, name)])
 	}
 	return near
+}
+
+// suggest is like [cli.App.Suggest], but it takes command names from root instead of building all commands again.
+func suggest(ctx context.Context, a *cli.App, root *cobra.Command, words []string) (list []shell.Suggestion, file bool) {
+	if len(words) > 1 || strings.HasPrefix(words[0], "-") {
+		return a.Suggest(ctx, words)
+	}
+	for _, c := range root.Commands() {
+		if !c.Hidden && strings.HasPrefix(c.Name(), words[0]) {
+			list = append(list, shell.Suggestion{Text: c.Name(), Description: c.Short})
+		}
+	}
+	return list, false
 }
 
 // mergeShorthands gives each flag a single menu row. A shorthand, which follows its long form in list, is

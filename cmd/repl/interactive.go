@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -22,22 +21,15 @@ func runInteractive(ctx context.Context, a *cli.App, s *shell.Shell, history str
 	lists := newChildCache(s)
 	defer lists.close()
 	a.Shell.CompletePath = lists.completePath
-	reporter := newSessionReporter(s.Beside(), palette.Enabled(a.Shell.Getenv), lists.reload)
+	reporter := newSessionReporter(s.Beside(), a.Window, palette.Enabled(a.Shell.Getenv), lists.reload)
 	defer reporter.close()
 	a.Shell.Shells = append(a.Shell.Shells, s)
 	a.Shell.Opened = reporter.onSessionOpened
 	a.Shell.Interactive = true
 	s.Prompt = func() string {
+		startFreshRow(a) // the prompt would overwrite output that does not end with a newline
 		reporter.afterCommand(a.PromptState().Session)
 		return prompt(a)
-	}
-	root := a.Command(nil).Root() // build the tree once; it is too slow to build on every key press
-	s.FindCommand = func(words []string) ([]int, bool) { return findCommand(root, a.Shell.Aliases, words) }
-	s.IsMissingPath = func(words []string, word string) bool { return cli.IsMissingPath(ctx, a, expandAlias(a, words), word) }
-	system := s.System
-	s.System = func(ctx context.Context, line string, in io.Reader) int {
-		defer startFreshRow(a)
-		return system(ctx, line, in)
 	}
 	run := s.Run
 	s.Run = func(ctx context.Context, words []string) int {

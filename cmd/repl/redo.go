@@ -80,7 +80,7 @@ func (e *redoHistory) redo(cmd *cobra.Command, a *cli.App, n int) error {
 	}
 	e.running = append(e.running, n)
 	defer func() { e.running = e.running[:len(e.running)-1] }()
-	s := newCommandShell(a) // inherits this command's streams
-	s.Start, s.FindCommand, s.IsMissingPath = e.mainShell.Start, e.mainShell.FindCommand, e.mainShell.IsMissingPath
+	s := newCommandShell(cmd.Context(), a) // inherits this command's streams
+	s.Start = e.mainShell.Start
 	return cli.Exit(s.Eval(cmd.Context(), line))
 }

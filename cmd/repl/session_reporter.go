@@ -11,6 +11,7 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/render"
+	"github.com/zooctl/zooctl/internal/text/hints"
 	"github.com/zooctl/zooctl/internal/text/palette"
 	"github.com/zooctl/zooctl/ops"
 )
@@ -27,6 +28,7 @@ const (
 // sessionReporter prints connection events, such as a lost quorum or an expired session, above the shell's
 // input line. For sessions other than the current one, it reports only the loss of ephemeral znodes.
 type sessionReporter struct {
+	window      func() (columns, rows int)
 	out         io.Writer
 	label       string // the prefix of each message
 	onReconnect func() // called when servers answer again
@@ -39,8 +41,8 @@ type sessionReporter struct {
 	wg          sync.WaitGroup
 }
 
-func newSessionReporter(out io.Writer, colour bool, onReconnect func()) *sessionReporter {
-	n := &sessionReporter{out: out, label: "zooctl:", onReconnect: onReconnect, commandDone: make(chan struct{})}
+func newSessionReporter(out io.Writer, window func() (columns, rows int), colour bool, onReconnect func()) *sessionReporter {
+	n := &sessionReporter{out: out, window: window, label: "zooctl:", onReconnect: onReconnect, commandDone: make(chan struct{})}
 	if colour {
 		n.label = palette.Warning.Paint(n.label)
 	}
@@ -141,7 +143,10 @@ func (n *sessionReporter) reportExpiry(conn *ops.Conn, ensemble string, ephemera
 }
 
 func (n *sessionReporter) print(text string) {
-	fmt.Fprintln(n.out, n.label, render.Escape(text)) // the terminal may be gone
+	const label = "zooctl:"
+	columns, _ := n.window()
+	message := hints.Wrap(label+" "+render.Escape(text), columns, render.Width)
+	fmt.Fprintln(n.out, n.label+message[len(label):]) // the terminal may be gone
 }
 
 // ephemerals returns the ephemeral znodes of a session, or the last known ones if no server answers.

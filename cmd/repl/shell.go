@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"sync"
 
 	"github.com/spf13/cobra"
 
@@ -15,7 +16,10 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/cmd/internal/ensemble/target"
 	"github.com/zooctl/zooctl/cmd/internal/ensemble/watches"
+	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/internal/sys/input"
+	"github.com/zooctl/zooctl/internal/text/elide"
+	"github.com/zooctl/zooctl/internal/text/palette"
 	"github.com/zooctl/zooctl/internal/text/shellquote"
 	"github.com/zooctl/zooctl/ops/plaintext"
 	"github.com/zooctl/zooctl/recipes/runner"
@@ -43,8 +47,9 @@ the shell exits. A relative path always refers to a znode. To refer to a local f
   | > !        pipe, redirect or run a program; sh handles the rest of the line
   <<EOF        start a here-document; quoted text can also span lines
 
-You can pipe output back into a zooctl command, as in: get /a | sed s/x/y/ | set /a -. Pasted text
-runs only after you press Enter.
+You can pipe output back into a zooctl command, as in: get /a | sed s/x/y/ | set /a -. Put spaces
+around operators, because znode names can contain the same characters. Pasted text runs only after
+you press Enter.
 
 When commands come from -c or stdin, the shell stops at the first failed command and returns its
 exit code. When commands come from stdin, the shell also prints a newline between commands if a
@@ -61,7 +66,7 @@ value does not end with one.`,
 			a.KeepEnsemble()
 			a.Line.Ensemble = cli.Ensemble{} // clear the flags' selection, so that 'use' can switch ensembles
 			if cmd.Flags().Changed("command") {
-				status := awaitLastWatch(cmd.Context(), a, newTopLevelShell(a).Eval(cmd.Context(), text))
+				status := awaitLastWatch(cmd.Context(), a, newTopLevelShell(cmd.Context(), a).Eval(cmd.Context(), text))
 				if a.Shell.Exited {
 					status = a.Shell.ExitStatus
 				}
@@ -76,7 +81,7 @@ value does not end with one.`,
 
 // runShell runs the shell, interactively on a terminal or as a script from stdin, and returns its exit code.
 func runShell(ctx context.Context, a *cli.App, history string) int {
-	s := newTopLevelShell(a)
+	s := newTopLevelShell(ctx, a)
 	if a.CanPrompt() && a.Terminal {
 		return runInteractive(ctx, a, s, history)
 	}
@@ -88,8 +93,8 @@ func runShell(ctx context.Context, a *cli.App, history string) int {
 }
 
 // newTopLevelShell creates the top-level shell and initializes the shell state in a.
-func newTopLevelShell(a *cli.App) *shell.Shell {
-	s := newCommandShell(a)
+func newTopLevelShell(ctx context.Context, a *cli.App) *shell.Shell {
+	s := newCommandShell(ctx, a)
 	earlier := &redoHistory{mainShell: s}
 	s.OnLine = earlier.add
 	async := a.Nested(a.Streams())
@@ -113,7 +118,7 @@ func awaitLastWatch(ctx context.Context, a *cli.App, status int) int {
 }
 
 // newCommandShell returns a shell whose commands inherit a's settings and streams.
-func newCommandShell(a *cli.App) *shell.Shell {
+func newCommandShell(ctx context.Context, a *cli.App) *shell.Shell {
 	line := a.Nested(a.Streams())
 	var s *shell.Shell
 	async := func() io.Writer {
@@ -148,6 +153,8 @@ func newCommandShell(a *cli.App) *shell.Shell {
 		defer func() { line.Shell.MidLine = false }()               // the output was redirected
 		return runWithAliases(ctx, line.Nested(this), words)
 	}
+	// The whole command tree is too slow to build on every key press, and most scripts never need it.
+	root := sync.OnceValue(func() *cobra.Command { return line.Command(nil).Root() })
 	s = &shell.Shell{
 		In: a.In, Out: a.Out, Err: a.Err,
 		Prompt:     func() string { return prompt(a) },
@@ -165,7 +172,13 @@ func newCommandShell(a *cli.App) *shell.Shell {
 			}
 			return runSystem(ctx, line.Nested(line.Streams()), text, in)
 		},
-		Complete:     func(ctx context.Context, words []string) []shell.Suggestion { return complete(ctx, line, words) },
+		FindCommand: func(words []string) ([]int, bool) { return findCommand(root(), a.Shell.Aliases, words) },
+		IsMissingPath: func(words []string, word string) bool {
+			return cli.IsMissingPath(ctx, line, expandAlias(line, words), word)
+		},
+		Complete: func(ctx context.Context, words []string) []shell.Suggestion {
+			return complete(ctx, line, root(), words)
+		},
 		CompleteFile: func(_ context.Context, word string) []shell.Suggestion { return suggestFiles(line, word) },
 		Fail: func(err error) int {
 			if bad, ok := errors.AsType[*shell.SyntaxError](err); ok {
@@ -217,6 +230,9 @@ func ensureNewline(a *cli.App) {
 	}
 }
 
+// minPromptPathWidth is the width up to which the prompt never shortens the working directory.
+const minPromptPathWidth = 20
+
 // prompt returns the prompt: the ensemble, the working directory, and whether writes are restricted.
 func prompt(a *cli.App) string {
 	s := a.PromptState()
@@ -227,7 +243,12 @@ func prompt(a *cli.App) string {
 	if s.Disconnected {
 		state += "(not connected) "
 	}
-	return state + s.Name + " " + a.Shell.Dir + "> "
+	start, dir := state+s.Name+" ", a.Shell.Dir
+	if columns, _ := a.Window(); columns > 0 { // leave about half of the row for the command
+		room := max(columns/2-render.Width(start), minPromptPathWidth)
+		dir = elide.Name(palette.Text{Plain: dir}, nil, room, render.Width).Plain
+	}
+	return start + dir + "> "
 }
 
 // historyFile returns the history file of the current context, or "" if there is no state directory.

@@ -38,7 +38,7 @@ source stops at the first failed command and returns its exit code.`,
 			defer f.Close()
 			a.Shell.Sources++
 			defer func() { a.Shell.Sources-- }()
-			s := newCommandShell(a)
+			s := newCommandShell(cmd.Context(), a)
 			text := plaintext.NewReader(f)
 			text.MaxLine = maxSourceLine
 			text.RefuseCR = true

@@ -56,7 +56,7 @@ func switchTo(a *cli.App, e cli.Ensemble) {
 func ensembleToUse(a *cli.App, cmd *cobra.Command, name string, mayBeServers bool) (none cli.Ensemble, _ error) {
 	switch {
 	case a.Shell.Demo != nil:
-		return none, cli.UsageErrorf(cmd, "a demo shell cannot switch to another ensemble: %s", openShell.With())
+		return none, &cli.UsageError{Reason: "a demo shell cannot switch to another ensemble", Hint: openShell.With()}
 	case name == "-" && a.Shell.PreviousEnsemble.Count() == 0:
 		return none, cli.UsageErrorf(cmd, "no previous ensemble")
 	case name == "-":

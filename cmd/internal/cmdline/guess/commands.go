@@ -88,6 +88,11 @@ func suggestTopLevelCommand(root *cobra.Command, word string, topics []Page) Sug
 			return didYouMean(root, meant)
 		}
 	}
+	for _, t := range translate(suggestedPhrases, "", []string{word}) {
+		if meant := subcommand(root, t.words[0]); meant != nil && len(t.words) == 1 {
+			return didYouMean(root, []*cobra.Command{meant})
+		}
+	}
 	var matches []Match
 	if !strings.Contains(word, "/") {
 		matches = Search(slices.Concat(topics, Pages(root)), word)
@@ -98,7 +103,7 @@ func suggestTopLevelCommand(root *cobra.Command, word string, topics []Page) Sug
 	}
 	var pages []string
 	for _, m := range matches[:min(len(matches), maxSuggestedPages)] {
-		if m.IsStrongMatch() == matches[0].IsStrongMatch() {
+		if m.IsStrongMatch() {
 			pages = append(pages, readPage.With(strings.Fields(m.Name))+" ("+m.Title+")")
 		}
 	}

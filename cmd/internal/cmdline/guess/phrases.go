@@ -113,6 +113,7 @@ var suggestedPhrases = []phrase{
 	{"snapshot save", "export /"},
 	{"snapshot restore", "import"},
 	{"health --cluster", "health"}, // in zooctl, --cluster takes a name
+	{"ensemble", "cluster"},
 	{"alarm list", "doctor"},
 	{"import --path|import --prefix|import --root", "import --to"},
 	{"config current-context", "context show"},

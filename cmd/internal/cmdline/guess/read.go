@@ -58,6 +58,25 @@ func readSynonyms(root *cobra.Command, words []string) token.Line {
 	return token.Read(root, replaceSynonyms(cmd, words))
 }
 
+// ExpandShortForm replaces a short form such as "lock /PATH" with the full command, for completion. Unlike [Read],
+// it does not require a valid line. partial is the incomplete word that follows line.
+func ExpandShortForm(line token.Line, partial string) token.Line {
+	root := line.Command.Root()
+	at := token.CommandWordIndex(root, line.Words)
+	if at < 0 || !spec.Has(line.Command, spec.Group) {
+		return line
+	}
+	top, _ := corrector{root: root}.findCommand(line.Words[at : at+1])
+	for _, t := range translate(acceptedPhrases, top.Name(), line.Words[at:]) {
+		words := slices.Concat(line.Words[:at], t.words)
+		whole := readSynonyms(root, append(slices.Clone(words), partial))
+		if whole.Command.HasParent() && (!t.needsPath || startsWithPath(whole.Command, whole.Tokens)) {
+			return readSynonyms(root, words)
+		}
+	}
+	return line
+}
+
 // ImpliedRun returns the subcommand that "GROUP /PATH -- CMD" is short for, or nil.
 func ImpliedRun(group *cobra.Command) *cobra.Command {
 	if !spec.Has(group, spec.ImpliesRun) {

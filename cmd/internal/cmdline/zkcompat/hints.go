@@ -1,6 +1,7 @@
 package zkcompat
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/zooctl/zooctl/internal/text/hints"
@@ -112,6 +113,9 @@ func Hint(word string, inShell bool) string {
 	zk := lookupZkCli(name)
 	if hint, ok := shellHints[word]; ok && inShell {
 		return hint.With()
+	}
+	if inShell && slices.Contains([]string{"for", "while", "until", "do", "done", "if", "then", "else", "fi"}, word) {
+		return "this shell has no loops or conditionals; start the line with ! to run it in sh"
 	}
 	if hint, ok := hintsByWord[word]; ok {
 		return hint.With()
