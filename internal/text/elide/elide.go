@@ -11,9 +11,13 @@ import (
 // maxContext is the number of characters of a word that are kept on each side of a difference.
 const maxContext = 10
 
+// minEndLength is the number of characters at each end of a name that take priority over that context.
+const minEndLength = 3
+
 // Name shortens name to the given number of columns, replacing each omitted part with an ellipsis. In order of
-// priority, it keeps the first character that distinguishes the name from each sibling, the words around those
-// characters, and both ends of the name. width returns the number of columns that a text occupies.
+// priority, it keeps the first character that distinguishes the name from each sibling, a few characters at both
+// ends, the words around the differences, and more of both ends. width returns the number of columns that a text
+// occupies.
 func Name(name palette.Text, siblings []string, columns int, width func(string) int) palette.Text {
 	if width(name.Plain) <= columns {
 		return name
@@ -31,11 +35,12 @@ func Name(name palette.Text, siblings []string, columns int, width func(string) 
 	for _, at := range points {
 		s.keep(at)
 	}
+	s.keepEnds(minEndLength)
 	for _, at := range points {
 		s.keepWord(at, 1)
 		s.keepWord(at, -1)
 	}
-	s.keepEnds()
+	s.keepEnds(len(runes))
 	return s.apply(name, append(offsets, len(name.Plain)))
 }
 
@@ -96,9 +101,9 @@ func (s *selection) keepWord(at, step int) {
 	}
 }
 
-// keepEnds divides the remaining columns between the start and the end of the name.
-func (s *selection) keepEnds() {
-	for head, tail := 0, len(s.runes)-1; head <= tail; head, tail = head+1, tail-1 {
+// keepEnds divides the remaining columns between the start and the end of the name, up to limit characters each.
+func (s *selection) keepEnds(limit int) {
+	for head, tail := 0, len(s.runes)-1; head <= tail && head < limit; head, tail = head+1, tail-1 {
 		if !s.keep(head) || !s.keep(tail) {
 			return
 		}
