@@ -3,7 +3,6 @@ package shell
 import (
 	"context"
 	"math/rand/v2"
-	"runtime"
 	"slices"
 	"strings"
 	"sync/atomic"
@@ -12,20 +11,23 @@ import (
 	"unicode"
 
 	"github.com/c-bata/go-prompt"
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
 )
 
-// document is a line with the cursor at its end.
+// document returns line with the cursor at its end.
 func document(line string) prompt.Document {
 	b := prompt.NewBuffer()
 	b.InsertText(line, false, true)
 	return *b.Document()
 }
 
-// TestOneQuestion asks anew while an older question takes its time to end: no two are
-// asked at once, the newest is answered, and no command begins before all have ended.
-func TestOneQuestion(t *testing.T) {
+// TestCompletionRequestsNeverOverlap keeps typing while a completion request is blocked. Only the newest waiting
+// request may run next, and the completer is not idle until that request returns.
+func TestCompletionRequestsNeverOverlap(t *testing.T) {
 	begun, end, woken := make(chan string, 8), make(chan struct{}), make(chan struct{}, 8)
 	var asking, most atomic.Int32
 	c := newCompleter(t.Context(), func(ctx context.Context, words []string) []Suggestion {
@@ -36,36 +38,25 @@ func TestOneQuestion(t *testing.T) {
 		return []Suggestion{{Text: words[len(words)-1] + "!"}}
 	}, func() { woken <- struct{}{} })
 	defer c.close()
-	for _, line := range []string{"a", "ab", "abc"} {
-		if got := c.suggest(document(line)); got != nil {
-			t.Fatalf("%q: %v", line, got)
-		}
-	}
-	if first := <-begun; first != "a" {
-		t.Fatalf("%q was asked first", first)
+	require.Nil(t, c.suggest(document("a")), "suggestions while the request is blocked")
+	require.Equal(t, "a", <-begun, "first request")
+	for _, line := range []string{"ab", "abc"} {
+		require.Nil(t, c.suggest(document(line)), "suggestions for %q while the first request is blocked", line)
 	}
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
-	if c.awaitIdle(ctx) {
-		t.Error("at rest while a question is asked, and the context has ended")
-	}
-	end <- struct{}{} // the first
-	if next := <-begun; next != "abc" {
-		t.Errorf("%q was asked next", next)
-	}
+	assert.False(t, c.awaitIdle(ctx), "awaitIdle with a running request and a cancelled context")
+	end <- struct{}{} // let the first request return
+	assert.Equal(t, "abc", <-begun, "second request")
 	end <- struct{}{}
 	<-woken
-	if got := c.suggest(document("abc")); len(got) != 1 || got[0].Text != "abc!" {
-		t.Errorf("%v", got)
-	}
-	if !c.awaitIdle(t.Context()) || asking.Load() != 0 || most.Load() != 1 {
-		t.Errorf("%d are asked, %d at most", asking.Load(), most.Load())
-	}
+	assert.Equal(t, []prompt.Suggest{{Text: "abc!"}}, c.suggest(document("abc")), "final suggestions")
+	assert.True(t, c.awaitIdle(t.Context()), "awaitIdle after all requests have returned")
+	assert.Zero(t, asking.Load(), "running requests")
+	assert.EqualValues(t, 1, most.Load(), "maximum number of concurrent requests")
 }
 
-// TestOldSuggestionsAreNotDrawn types on while suggestions are asked for. They must not have the editor draw
-// again when they come.
-func TestOldSuggestionsAreNotDrawn(t *testing.T) {
+func TestCancelledCompletionCausesNoRedraw(t *testing.T) {
 	began, ended := make(chan struct{}), make(chan struct{})
 	c := newCompleter(t.Context(), func(ctx context.Context, words []string) []Suggestion {
 		if words[0] == "slow" {
@@ -75,20 +66,16 @@ func TestOldSuggestionsAreNotDrawn(t *testing.T) {
 			close(ended)
 		}
 		return []Suggestion{{Text: words[0]}}
-	}, func() { t.Error("woken") })
+	}, func() { t.Error("the cancelled request caused a redraw, want none") })
 	defer c.close()
 	c.suggest(document("slow"))
-	if !c.isPending("slow") {
-		t.Error("nothing is asked")
-	}
-	<-began                  // a question that is cancelled before its turn is never asked
+	assert.True(t, c.isPending("slow"), "the request is pending")
+	<-began                  // a request that is cancelled before it starts would never run
 	c.suggest(document("#")) // a comment, for which there are no suggestions
 	<-ended
 }
 
-// TestRenewed has the suggestions change while they are shown: the old ones stay until the new
-// ones have come, and as long as one is selected.
-func TestRenewed(t *testing.T) {
+func TestOldSuggestionsStayUntilNewOnesArrive(t *testing.T) {
 	answers, woken := make(chan string), make(chan struct{}, 8)
 	c := newCompleter(t.Context(), func(ctx context.Context, words []string) []Suggestion {
 		Later(ctx)
@@ -97,13 +84,9 @@ func TestRenewed(t *testing.T) {
 	defer c.close()
 	shows := func(doc prompt.Document, want string) {
 		t.Helper()
-		if got := c.suggest(doc); len(got) != 1 || got[0].Text != want {
-			t.Fatalf("%v, want %s", got, want)
-		}
+		require.Equal(t, []prompt.Suggest{{Text: want}}, c.suggest(doc), "visible suggestions")
 	}
-	if got := c.suggest(document("a")); got != nil {
-		t.Fatalf("%v", got)
-	}
+	require.Nil(t, c.suggest(document("a")), "suggestions before the first result")
 	answers <- "1"
 	<-woken
 	shows(document("a"), "a1")
@@ -115,42 +98,38 @@ func TestRenewed(t *testing.T) {
 	shows(document("a"), "a2")
 }
 
-// TestChangeBeforeTheAnswerIsShown has the suggestions change after they came and before they are shown. The
-// editor is woken once for both, and has to be woken again.
-func TestChangeBeforeTheAnswerIsShown(t *testing.T) {
-	answers, woken := make(chan string), make(chan struct{}, 1)
+// TestInvalidationBeforeRedrawIsNotLost invalidates a result before the editor has drawn it. The two wake-ups are
+// coalesced, so the completer must wake the editor again.
+func TestInvalidationBeforeRedrawIsNotLost(t *testing.T) {
+	answers, woken := make(chan string, 1), make(chan struct{}, 1)
 	c := newCompleter(t.Context(), func(ctx context.Context, words []string) []Suggestion {
 		Later(ctx)
 		return []Suggestion{{Text: words[0] + <-answers}}
 	}, func() {
 		select {
 		case woken <- struct{}{}:
-		default: // as a key that was not read yet
+		default: // a wake-up is already queued
 		}
 	})
 	defer c.close()
 	c.suggest(document("a"))
 	answers <- "1"
-	for !c.isOutdated() { // until the answer has come
-		runtime.Gosched()
-	}
+	testwait.Until(t, "the first result arrives", c.isOutdated)
+	answers <- "2"
 	c.invalidate()
 	for got := ""; got != "a2"; {
 		select {
 		case <-woken:
-		case <-time.After(10 * time.Second):
-			t.Fatalf("%q stays", got)
+		case <-time.After(testwait.Timeout):
+			t.Fatalf("the suggestion is still %q, want a2", got)
 		}
 		if list := c.suggest(document("a")); len(list) == 1 {
 			got = list[0].Text
 		}
-		if got == "a1" {
-			go func() { answers <- "2" }() // ends with the second question
-		}
 	}
 }
 
-func TestSuggests(t *testing.T) {
+func TestMenuEntriesAreQuotedAndSanitized(t *testing.T) {
 	for _, k := range []struct {
 		raw, text string
 		want      []string
@@ -171,17 +150,13 @@ func TestSuggests(t *testing.T) {
 		all, _ := toMenu([]Suggestion{{Text: k.text, Description: "x\ay"}}, k.raw)
 		for _, s := range all {
 			got = append(got, s.Text)
-			if s.Description != "x\ufffdy" {
-				t.Errorf("description %q", s.Description)
-			}
+			assert.Equal(t, "x\ufffdy", s.Description, "description with a control character")
 		}
-		if !slices.Equal(got, k.want) {
-			t.Errorf("%q %q: %q, want %q", k.raw, k.text, got, k.want)
-		}
+		assert.Equal(t, k.want, got, "menu entries for %q after typing %q", k.text, k.raw)
 	}
 }
 
-// FuzzComplete completes a word in the quotes that are open, so that the line has that word.
+// FuzzComplete checks that a completed word parses as the suggestion, whichever quote was open.
 func FuzzComplete(f *testing.F) {
 	for _, raw := range []string{"", "'", `"`, `/a\ `, "$'", `/x/'a `, `--x="`} {
 		f.Add(raw, "a b")
@@ -199,7 +174,7 @@ func FuzzComplete(f *testing.F) {
 		text, quote, ok := Complete(raw, word)
 		text += quote
 		if got, err := Split(text); ok && (err != nil || !slices.Equal(got, []string{word})) {
-			t.Fatalf("%q %q: %q is %q %v", raw, word, text, got, err)
+			t.Fatalf("completing %q gave %q, which splits into %q (error %v), want %q", raw, text, got, err, word)
 		}
 		if words, last = splitPartial(raw); last != raw || len(words) != 1 {
 			return
@@ -207,13 +182,14 @@ func FuzzComplete(f *testing.F) {
 		word = words[0] + rest
 		text, ok = completeTyped(raw, word)
 		if got, err := parse(text); ok && (err != nil || len(got) != 1 || !slices.Equal(got[0].words, []string{word})) {
-			t.Fatalf("%q %q in the shell: %q is %+v %v", raw, word, text, got, err)
+			t.Fatalf("completing %q gave %q, which parses as %+v (error %v), want %q", raw, text, got, err, word)
 		}
 	})
 }
 
-// Tab types the common part of two names, the user a letter, Tab the rest and a slash, and so on for each level.
-func TestWhatTabTypesIsReadAsThePath(t *testing.T) {
+// TestCompletedPathsParseCorrectly simulates completing random paths with special characters, one component at a
+// time. After each component, the line must parse as the intended path.
+func TestCompletedPathsParseCorrectly(t *testing.T) {
 	testkind.Slow(t)
 	parts := strings.Split(`a,1,2,ä,日, ,',",\,;,&,|,>,<,<<,#,!,$,$?,{,[,*,-,=,~,@`, ",")
 	random := rand.New(rand.NewPCG(1, 2))
@@ -231,21 +207,21 @@ func TestWhatTabTypesIsReadAsThePath(t *testing.T) {
 				if common := c.commonPrefixRemainder(line); common != "" && !strings.HasSuffix(path, ";") {
 					line += common + "x"
 				} else if !strings.HasSuffix(path, ";") {
-					t.Fatalf("%s: Tab does not type the rest of %s", line, path)
+					t.Fatalf("Tab after %q inserted nothing, want the rest of %q", line, path)
 				}
 				path += "x"
 				_, raw = splitPartial(line)
 			}
 			shown, _ := toMenu([]Suggestion{{Text: path}}, raw)
 			if len(shown) != 1 {
-				t.Fatalf("%s: %s is not suggested", line, path)
+				t.Fatalf("suggestions after %q = %v, want only %q", line, shown, path)
 			}
 			line = line[:strings.LastIndexByte(line, ' ')+1] + shown[0].Text
 			if level < 2 {
 				line, path = line+"/", path+"/"
 			}
 			if got, err := parse(line); err != nil || len(got) != 1 || !slices.Equal(got[0].words, []string{"get", path}) {
-				t.Fatalf("%s is read as %+v, %v; want %s", line, got, err, path)
+				t.Fatalf("parse(%q) = %+v, %v; want the path %q", line, got, err, path)
 			}
 		}
 	}

@@ -6,10 +6,12 @@ import (
 	"strings"
 	"testing"
 	"unicode"
+
+	"github.com/stretchr/testify/assert"
 )
 
-// answers types keys, each followed by Enter, and waits for what the program says.
-func (s session) answers(steps [][2]string) {
+// runSteps types the first string of each step and Enter, and waits until the second string is printed.
+func (s session) runSteps(steps [][2]string) {
 	s.t.Helper()
 	for _, step := range steps {
 		s.Send(step[0] + "\r")
@@ -18,10 +20,10 @@ func (s session) answers(steps [][2]string) {
 	}
 }
 
-func TestKeysOfOtherShells(t *testing.T) {
+func TestCutPasteAndHistoryKeys(t *testing.T) {
 	t.Parallel()
 	const up, left = "\x1b[A", "\x1b[D"
-	start(t, t.TempDir()).answers([][2]string{
+	start(t, t.TempDir()).runSteps([][2]string{
 		{"say ä b\x17\x17c \x19", "said [c|ä|b]"},
 		{"one\x15say \x19", "said [one]"},
 		{"say äö" + left + "\x0b \x19\x19", "said [ä|öö]"},
@@ -35,10 +37,10 @@ func TestKeysOfOtherShells(t *testing.T) {
 	})
 }
 
-func TestTabInsideAWordDoublesNothing(t *testing.T) {
+func TestTabInsideAWordDoesNotDuplicateText(t *testing.T) {
 	t.Parallel()
 	left := func(n int) string { return strings.Repeat("\x1b[D", n) }
-	start(t, t.TempDir()).answers([][2]string{
+	start(t, t.TempDir()).runSteps([][2]string{
 		{"say /app/other" + left(3) + "\t", "said [/app/other]"},
 		{"say /app/oth x" + left(3) + "\t", "said [/app/other|x]"},
 		{"say '/with space'" + left(9) + "\t", "said [/with space]"},
@@ -46,11 +48,11 @@ func TestTabInsideAWordDoublesNothing(t *testing.T) {
 	})
 }
 
-func TestPastedTextIsData(t *testing.T) {
+func TestPastedCharactersDoNotActAsKeys(t *testing.T) {
 	t.Parallel()
 	paste := func(text string) string { return pasteBegin + text + pasteEnd }
 	s := start(t, t.TempDir())
-	s.answers([][2]string{
+	s.runSteps([][2]string{
 		{paste("say <<END\ra\tb\x03\x15\x1b[A\xe4\rEND\r"), "read [a\tb\x03\x15\x1b[A\xe4\r\n]"},
 		{"say /a " + paste("it's\rexit\rit's\rexit"), "said [/a|it's\r\nexit\r\nit's\r\nexit]"},
 		{"say /a " + paste("x; exit # y"), "said [/a|x; exit # y]"},
@@ -70,12 +72,9 @@ func FuzzPaste(f *testing.F) {
 	}
 	f.Fuzz(func(t *testing.T, text string) {
 		line := toEditor(text)
-		if fromEditor(line) != text || strings.ContainsFunc(line, unicode.IsControl) {
-			t.Errorf("the editor holds %q", line)
-		}
+		assert.Equal(t, text, fromEditor(line), "text after encoding and decoding")
+		assert.False(t, strings.ContainsFunc(line, unicode.IsControl), "the encoded text %q has control characters", line)
 		joined := strings.Join(splitStatements(text), "\n")
-		if joined != text && joined+"\n" != text {
-			t.Errorf("the statements are %q", joined)
-		}
+		assert.Contains(t, []string{joined, joined + "\n"}, text, "joining the statements must restore the text")
 	})
 }

@@ -12,32 +12,25 @@ import (
 	"testing"
 
 	"github.com/c-bata/go-prompt"
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 )
 
-// drawn ends what the library writes for a key: it shows the cursor again.
-const drawn = "\x1b[?25h"
-
-// touch makes a file that the child looks for.
+// touch creates an empty file, which the test shell treats as a signal.
 func touch(t *testing.T, dir, name string) {
 	t.Helper()
-	if err := os.WriteFile(filepath.Join(dir, name), nil, 0o600); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.WriteFile(filepath.Join(dir, name), nil, 0o600))
 }
 
-// TestOwnKeys has the library take the keys that only the shell presses for those that
-// the editor binds.
-func TestOwnKeys(t *testing.T) {
+func TestGoPromptRecognizesSyntheticKeys(t *testing.T) {
 	for key, want := range map[string]prompt.Key{redrawKey: prompt.Ignore, exitInputKey: prompt.F23, acceptKey: prompt.F24, firstTabKey: prompt.F21, acceptMatchKey: prompt.F22, cutComponentKey: prompt.F20} {
-		if got := prompt.GetKey([]byte(key)); got != want {
-			t.Errorf("%q is %v, want %v", key, got, want)
-		}
+		assert.Equal(t, want, prompt.GetKey([]byte(key)), "GetKey(%q)", key)
 	}
 }
 
-// TestEditorClosesItsFiles counts the files that are open after one line and after many: the
-// library opens one for every editor that it makes, and never closes it.
-func TestEditorClosesItsFiles(t *testing.T) {
+// TestEditorLeaksNoFileDescriptors guards against creating a Prompt for each line, because go-prompt leaks a file
+// descriptor for every Prompt.
+func TestEditorLeaksNoFileDescriptors(t *testing.T) {
 	s := start(t, t.TempDir())
 	count := func() (n int) {
 		s.Send("files\r")
@@ -55,31 +48,25 @@ func TestEditorClosesItsFiles(t *testing.T) {
 		s.Expect("said [x]")
 		s.Expect("test> ")
 	}
-	if after := count(); after != before {
-		t.Errorf("%d files are open, %d before", after, before)
-	}
+	assert.Equal(t, before, count(), "open file descriptors after 20 commands")
 	s.Send("\x04")
-	s.ends(0)
+	s.expectExit(0)
 }
 
-// TestWindowTitleStays leaves the title of the window alone.
-func TestWindowTitleStays(t *testing.T) {
+func TestEditorDoesNotChangeTheWindowTitle(t *testing.T) {
 	s := start(t, t.TempDir())
 	s.Send("say x\r")
 	s.Until("a prompt after the line", func() bool {
 		_, after, ok := strings.Cut(s.Seen(), "said [x]")
 		return ok && strings.Contains(after, "test> ")
 	})
-	if strings.Contains(s.Seen(), "\x1b]2;") {
-		t.Error("the title was set")
-	}
+	assert.NotContains(t, s.Seen(), "\x1b]2;", "the output must not set the window title")
 	s.Send("\x04")
-	s.ends(0)
+	s.expectExit(0)
 }
 
-// TestOnlySuggestion takes the only suggestion at Tab, and ends the word unless there
-// may be something below it.
-func TestOnlySuggestion(t *testing.T) {
+// TestTabAcceptsAUniqueSuggestion also checks that Tab appends a space, except after a directory.
+func TestTabAcceptsAUniqueSuggestion(t *testing.T) {
 	s := start(t, t.TempDir())
 	for _, c := range []struct{ typed, shown, rest, said string }{
 		{"say /app/on", "/app/one", "more\r", "said [/app/one|more]"},
@@ -94,10 +81,10 @@ func TestOnlySuggestion(t *testing.T) {
 		s.Expect("test> ")
 	}
 	s.Send("\x04")
-	s.ends(0)
+	s.expectExit(0)
 }
 
-// TestTabCompletesCommonPrefix types what all suggestions begin with, and then chooses one.
+// TestTabCompletesCommonPrefix also checks that further Tabs select the suggestions in order.
 func TestTabCompletesCommonPrefix(t *testing.T) {
 	s := start(t, t.TempDir())
 	s.Send("say /a")
@@ -108,43 +95,40 @@ func TestTabCompletesCommonPrefix(t *testing.T) {
 	s.Send("say /a")
 	s.Expect("/app/other")
 	s.Send("\t")
+	s.Expect("say /app/o")
 	s.Expect("/app/other")
 	s.Send("\t\t\r")
 	s.Expect("said [/app/other]")
-	s.bye()
+	s.quit()
 }
 
-// TestTabWhileSlow presses Tab before there is anything to choose from: the word is completed when
-// that comes.
-func TestTabWhileSlow(t *testing.T) {
+func TestTabWaitsForSlowSuggestions(t *testing.T) {
 	dir := t.TempDir()
 	touch(t, dir, "slow")
 	s := start(t, dir)
 	s.Send("say /app/ot")
 	s.Expect("/app/ot")
-	s.Expect(drawn)
+	s.Expect(showCursor)
 	s.Send("\t")
-	s.Expect(drawn)
+	s.Expect(showCursor)
 	touch(t, dir, "go")
 	s.Expect("say /app/other ")
 	s.Send("x\r")
 	s.Expect("said [/app/other|x]")
-	s.bye()
+	s.quit()
 }
 
-// TestAltBackspaceDeletesAName deletes the last name of a path, and then the one before it.
-func TestAltBackspaceDeletesAName(t *testing.T) {
+func TestAltBackspaceDeletesAPathComponent(t *testing.T) {
 	s := start(t, t.TempDir())
 	s.Send("say /a/日本/c/\x1b\x7fx\r")
 	s.Expect("said [/a/日本/x]")
 	s.Expect("test> ")
 	s.Send("say /a/日本/c\x1b\x7f\x1b\x7fx\r")
 	s.Expect("said [/a/x]")
-	s.bye()
+	s.quit()
 }
 
-// TestCtrlZWithoutAShellKeepsTheLine presses Ctrl-Z where no shell could continue the program.
-func TestCtrlZWithoutAShellKeepsTheLine(t *testing.T) {
+func TestCtrlZWithoutJobControlKeepsTheLine(t *testing.T) {
 	s := start(t, t.TempDir())
 	s.Send("say be")
 	s.Expect("say be")
@@ -152,11 +136,10 @@ func TestCtrlZWithoutAShellKeepsTheLine(t *testing.T) {
 	s.Expect("test> ")
 	s.Send("fore\r")
 	s.Expect("said [before]")
-	s.bye()
+	s.quit()
 }
 
-// TestManyResizes types between changes of the window. No key is lost.
-func TestManyResizes(t *testing.T) {
+func TestResizingLosesNoKeystrokes(t *testing.T) {
 	s := start(t, t.TempDir())
 	s.Send("say ")
 	want := ""
@@ -167,58 +150,50 @@ func TestManyResizes(t *testing.T) {
 	}
 	s.Send("\r")
 	s.Expect("said [" + want + "]")
-	s.bye()
+	s.quit()
 }
 
-// TestLineThatFillsTheWindow has a line that fills the window: the library must have room for it.
-func TestLineThatFillsTheWindow(t *testing.T) {
+func TestLineThatFillsTheWindowRuns(t *testing.T) {
 	s := start(t, t.TempDir())
 	long := strings.Repeat("x", 1700)
 	s.Send("say " + long + "\r")
-	s.Until("the answer", func() bool { return strings.Contains(s.Seen(), "said ["+long+"]") })
-	if strings.Contains(s.Seen(), "too small") {
-		t.Error("the screen was cleared")
-	}
+	s.Until("the output", func() bool { return strings.Contains(s.Seen(), "said ["+long+"]") })
+	assert.NotContains(t, s.Seen(), "too small", "go-prompt must not reject the window size")
 	s.Expect("said [")
-	s.bye()
+	s.quit()
 }
 
-// TestEndBeforeKeys has Ctrl-D on an empty line end the shell whatever follows it.
-func TestEndBeforeKeys(t *testing.T) {
+func TestCtrlDExitsDespitePendingInput(t *testing.T) {
 	s := start(t, t.TempDir())
 	s.Send("\x04\rsay never\r")
-	s.ends(0)
+	s.expectExit(0)
 }
 
-// TestCtrlCSendsTheSignal sends the signal, not the key.
-func TestCtrlCSendsTheSignal(t *testing.T) {
+func TestSIGINTActsLikeCtrlC(t *testing.T) {
 	s := start(t, t.TempDir())
 	s.Send("say never")
 	s.Expect("never")
 	for _, wait := range []string{"test> ", "woken"} {
-		if err := s.Cmd.Process.Signal(syscall.SIGINT); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, s.Cmd.Process.Signal(syscall.SIGINT))
 		s.Expect(wait)
 		if wait == "test> " {
 			s.Send("sleep\r")
 			s.Expect("sleeping")
 		}
 	}
-	s.bye()
+	s.quit()
 }
 
-// TestClosedWhileRunning closes the window while a command runs.
-func TestClosedWhileRunning(t *testing.T) {
+func TestClosingTheTerminalDuringACommandExits(t *testing.T) {
 	s := start(t, t.TempDir())
 	s.Send("sleep\r")
 	s.Expect("sleeping")
 	s.Close()
-	s.ends(129)
+	s.expectExit(129)
 }
 
-// TestDumbTerminalReadsLines reads lines from a terminal that can do nothing, and leaves to a command
-// what it asks for.
+// TestDumbTerminalReadsLines checks that the shell works with TERM=dumb, and does not consume input that is meant for
+// a running command.
 func TestDumbTerminalReadsLines(t *testing.T) {
 	dir := t.TempDir()
 	touch(t, dir, "dumb")
@@ -232,20 +207,15 @@ func TestDumbTerminalReadsLines(t *testing.T) {
 	s.Expect("heard [yes]")
 	s.Expect("test> ")
 	s.Send("\x04")
-	s.ends(0)
+	s.expectExit(0)
 }
 
-// TestSignalledBeforeRun has a signal come between the end of a line and its run.
-func TestSignalledBeforeRun(t *testing.T) {
-	s, ran := record(nil)
+func TestTerminationSignalPreventsASubmittedLineFromRunning(t *testing.T) {
+	s, ran := recordingShell(nil)
 	e := &editor{Shell: s, completer: newCompleter(t.Context(), nil, nil), foreground: foreground{status: 143}}
 	e.run(t.Context(), "say x")
-	if len(*ran) != 0 {
-		t.Errorf("%q ran", *ran)
-	}
+	assert.Empty(t, *ran, "commands run after SIGTERM")
 	e.foreground.status = 0
 	e.run(context.Background(), "say x")
-	if len(*ran) != 1 {
-		t.Errorf("%q ran", *ran)
-	}
+	assert.Len(t, *ran, 1, "commands run without a signal")
 }

@@ -23,7 +23,7 @@ func TestFuzzy(t *testing.T) {
 		{"\xff", 9, []string{}},
 	} {
 		if got := Fuzzy(names, k.text, k.n); !slices.Equal(got, k.want) {
-			t.Errorf("%q: %q, want %q", k.text, got, k.want)
+			t.Errorf("Fuzzy(%q, %d) = %q, want %q", k.text, k.n, got, k.want)
 		}
 	}
 }

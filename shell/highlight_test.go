@@ -4,10 +4,12 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/zooctl/zooctl/internal/text/palette"
 )
 
-// highlighted are lines in which a letter and ‹ › give the style of a part.
+// highlighted lists lines with their expected highlighting. In x‹text›, x is a letter from styleLetters.
 var highlighted = []string{
 	`c‹get› f‹-s› /a`,
 	`b‹gte› /a`,
@@ -38,13 +40,13 @@ func withoutMarks(line string) string {
 	return strings.ReplaceAll(line, "›", "")
 }
 
-func knowsGet() *Shell {
+func shellWithGetCommand() *Shell {
 	return &Shell{FindCommand: func(words []string) ([]int, bool) { return []int{0}, words[0] == "get" }}
 }
 
-func TestColoursShowHowTheLineIsRead(t *testing.T) {
+func TestSyntaxHighlighting(t *testing.T) {
 	for _, want := range highlighted {
-		text, got := knowsGet().highlight(withoutMarks(want)), ""
+		text, got := shellWithGetCommand().highlight(withoutMarks(want)), ""
 		for part := range text.Parts(0, len(text.Plain)) {
 			if part.Style == palette.Plain {
 				got += text.Plain[part.From:part.To]
@@ -52,9 +54,7 @@ func TestColoursShowHowTheLineIsRead(t *testing.T) {
 				got += styleLetters[part.Style] + "‹" + text.Plain[part.From:part.To] + "›"
 			}
 		}
-		if got != want {
-			t.Errorf("got  %s\nwant %s", got, want)
-		}
+		assert.Equal(t, want, got, "highlighted line")
 	}
 }
 
@@ -63,15 +63,13 @@ func FuzzColoursKeepTheLine(f *testing.F) {
 		f.Add(withoutMarks(line))
 	}
 	f.Fuzz(func(t *testing.T, line string) {
-		text, at := knowsGet().highlight(line), 0
+		text, at := shellWithGetCommand().highlight(line), 0
 		for _, s := range text.Spans {
 			if s.From < at || s.To <= s.From || s.To > len(line) {
-				t.Fatalf("%q has the spans %v", line, text.Spans)
+				t.Fatalf("highlight(%q) has the spans %v, want ordered, non-empty spans within the line", line, text.Spans)
 			}
 			at = s.To
 		}
-		if text.Plain != line {
-			t.Errorf("%q became %q", line, text.Plain)
-		}
+		assert.Equal(t, line, text.Plain, "text after highlighting")
 	})
 }

@@ -5,109 +5,73 @@ package shell
 import (
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"syscall"
 	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/zooctl/zooctl/internal/testutil/must"
 )
 
-// TestHistoryThatLinksToADevice has a pipe stand for /dev/null: its mode stays as it is, and
-// the shell does not wait for a reader.
-func TestHistoryThatLinksToADevice(t *testing.T) {
+// TestHistoryLeavesSpecialFilesAlone uses a named pipe in place of /dev/null. The shell must neither change its
+// permissions nor block on it.
+func TestHistoryLeavesSpecialFilesAlone(t *testing.T) {
 	dir := t.TempDir()
 	device, file := filepath.Join(dir, "device"), filepath.Join(dir, "history")
-	if err := syscall.Mkfifo(device, 0o666); err != nil {
-		t.Fatal(err)
-	}
-	if err := os.Chmod(device, 0o666); err != nil { // whatever the umask is
-		t.Fatal(err)
-	}
-	if err := os.Symlink(device, file); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, syscall.Mkfifo(device, 0o666))
+	require.NoError(t, os.Chmod(device, 0o666)) // override the umask
+	require.NoError(t, os.Symlink(device, file))
 	reader, err := os.OpenFile(device, os.O_RDONLY|syscall.O_NONBLOCK, 0)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	defer reader.Close()
 	h := openHistory(file, nil)
 	h.add("x")
-	info, err := os.Stat(file)
-	if err != nil || info.Mode().Perm() != 0o666 {
-		t.Errorf("the mode is %v, %v", info.Mode(), err)
-	}
-	if !slices.Equal(h.lines, []string{"x"}) {
-		t.Errorf("%q is not remembered until the shell ends", h.lines)
-	}
+	assert.Equal(t, os.FileMode(0o666), must.Get(os.Stat(file))(t).Mode().Perm(), "permissions of the pipe")
+	assert.Equal(t, []string{"x"}, h.lines, "history in memory")
 }
 
-// TestHistoryBehindALink is in a folder of dotfiles, to which links lead. They stay when a long
-// history is cut.
-func TestHistoryBehindALink(t *testing.T) {
+// TestHistoryFollowsSymlinks also checks that truncating a long history keeps the links.
+func TestHistoryFollowsSymlinks(t *testing.T) {
 	dir := t.TempDir()
-	if err := os.MkdirAll(filepath.Join(dir, "dotfiles"), 0o700); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.MkdirAll(filepath.Join(dir, "dotfiles"), 0o700))
 	file, link, target := filepath.Join(dir, "history"), filepath.Join(dir, "link"), filepath.Join(dir, "dotfiles", "history")
 	for from, to := range map[string]string{file: "link", link: target} {
-		if err := os.Symlink(to, from); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, os.Symlink(to, from))
 	}
-	fail := func(err error) { t.Error(err) }
-	openHistory(file, fail).add("new") // makes the file
-	if h := openHistory(file, fail); !slices.Equal(h.lines, []string{"new"}) {
-		t.Errorf("%q", h.lines)
-	}
-	if err := os.WriteFile(target, []byte(strings.Repeat("line\n", historySize+10)), 0o600); err != nil {
-		t.Fatal(err)
-	}
-	if h := openHistory(file, fail); len(h.lines) != historySize {
-		t.Errorf("%d lines", len(h.lines))
-	}
-	b, err := os.ReadFile(target)
-	if err != nil || strings.Count(string(b), "\n") != historySize {
-		t.Errorf("%d bytes, %v", len(b), err)
-	}
-	if to, err := os.Readlink(file); err != nil || to != "link" {
-		t.Errorf("the link leads to %q, %v", to, err)
-	}
+	fail := func(err error) { assert.NoError(t, err, "accessing the history file") }
+	openHistory(file, fail).add("new") // creates the file
+	assert.Equal(t, []string{"new"}, openHistory(file, fail).lines, "reloaded history")
+	require.NoError(t, os.WriteFile(target, []byte(strings.Repeat("line\n", historySize+10)), 0o600))
+	assert.Len(t, openHistory(file, fail).lines, historySize, "truncated history")
+	assert.Equal(t, historySize, strings.Count(string(must.Get(os.ReadFile(target))(t)), "\n"), "lines in the truncated file")
+	assert.Equal(t, "link", must.Get(os.Readlink(file))(t), "symlink target")
 }
 
-// TestHistoryThatIsNotOurs has a file and a link of another user: neither is read or changed, and the
-// user is told once.
-func TestHistoryThatIsNotOurs(t *testing.T) {
+// TestHistoryIgnoresFilesOfOtherUsers checks that another user's file or symlink is neither read nor written, and
+// that the shell warns once.
+func TestHistoryIgnoresFilesOfOtherUsers(t *testing.T) {
 	if os.Geteuid() != 0 {
-		t.Skip("only root can give a file away")
+		t.Skip("only root can change the owner of a file")
 	}
 	dir := t.TempDir()
 	ours, theirs, link := filepath.Join(dir, "ours"), filepath.Join(dir, "theirs"), filepath.Join(dir, "link")
 	for _, file := range []string{ours, theirs} {
-		if err := os.WriteFile(file, []byte("old\n"), 0o644); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, os.WriteFile(file, []byte("old\n"), 0o644))
 	}
-	if err := os.Symlink(ours, link); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.Symlink(ours, link))
 	for _, file := range []string{theirs, link} {
-		if err := os.Lchown(file, 12345, 12345); err != nil {
-			t.Fatal(err)
-		}
-		told := 0
-		h := openHistory(file, func(error) { told++ })
+		require.NoError(t, os.Lchown(file, 12345, 12345))
+		warnings := 0
+		h := openHistory(file, func(error) { warnings++ })
 		h.add("new")
 		h.add("newer")
-		if !slices.Equal(h.lines, []string{"new", "newer"}) || told != 1 {
-			t.Errorf("%s: the shell remembers %q until it ends, and has told %d times", file, h.lines, told)
-		}
+		assert.Equal(t, []string{"new", "newer"}, h.lines, "history in memory for %s", file)
+		assert.Equal(t, 1, warnings, "warnings about %s", file)
 	}
 	for _, file := range []string{ours, theirs} {
-		if b, err := os.ReadFile(file); err != nil || string(b) != "old\n" {
-			t.Errorf("%s has %q, %v", file, b, err)
-		}
-		if info, err := os.Stat(file); err != nil || info.Mode().Perm() != 0o644 {
-			t.Errorf("the mode of %s is %v, %v", file, info.Mode(), err)
-		}
+		assert.Equal(t, "old\n", string(must.Get(os.ReadFile(file))(t)), "contents of %s", file)
+		assert.Equal(t, os.FileMode(0o644), must.Get(os.Stat(file))(t).Mode().Perm(), "permissions of %s", file)
 	}
 }

@@ -7,15 +7,16 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 )
 
-// startWithHistory starts a shell that remembers lines.
+// startWithHistory starts a shell whose history file contains lines.
 func startWithHistory(t *testing.T, lines ...string) session {
 	t.Helper()
 	dir := t.TempDir()
-	if err := os.WriteFile(filepath.Join(dir, "history"), []byte(strings.Join(lines, "\n")+"\n"), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.WriteFile(filepath.Join(dir, "history"), []byte(strings.Join(lines, "\n")+"\n"), 0o600))
 	return start(t, dir)
 }
 
@@ -35,7 +36,10 @@ func TestKeysEditTheLine(t *testing.T) {
 		"Down returns through the history":    {"\x1b[A\x1b[A\x1b[B\r", "newer|line"},
 		"Enter without a match runs nothing":  {"\x12say never\r\x07say next\r", "next"},
 		"Ctrl-G restores the typed text":      {"say mine\x12x\x07\r", "mine"},
-		"Up in a search finds an older line":  {"\x12line\x1b[A\r", "older|line"},
+		"Down selects an older search match":  {"\x12line\x1b[B\r", "older|line"},
+		"Up selects a newer search match":     {"\x12line\x12\x1b[A\r", "newer|line"},
+		"Tab edits the search match":          {"\x12line old\tx\r", "older|linex"},
+		"an empty search runs nothing":        {"\x12\rsay next\r", "next"},
 		"!! recalls the last line":            {"!! more\r\r", "newer|line|more"},
 		"!N recalls a line by its number":     {"!1\r\r", "older|line"},
 		"a recalled line waits for Enter":     {"!-2\r\x15say other\r", "other"},
@@ -52,15 +56,14 @@ func TestKeysEditTheLine(t *testing.T) {
 				s.Send("\r")
 			}
 			s.Expect("said [")
-			s.Until("the end of the answer", func() bool { return strings.Contains(s.Seen(), "]") })
-			if got, _, _ := strings.Cut(s.Seen(), "]"); got != c.said {
-				t.Errorf("the line says %q, want %q", got, c.said)
-			}
+			s.Until("the end of the output", func() bool { return strings.Contains(s.Seen(), "]") })
+			got, _, _ := strings.Cut(s.Seen(), "]")
+			assert.Equal(t, c.said, got, "arguments after typing %q", c.keys)
 		})
 	}
 }
 
-func TestHintIsFaint(t *testing.T) {
+func TestHistoryHintIsDimmed(t *testing.T) {
 	t.Parallel()
 	s := startWithHistory(t, "say older line")
 	s.Send("say o")
@@ -78,35 +81,35 @@ func TestDownEntersTheMenu(t *testing.T) {
 	s.Expect("said [/app/other]")
 }
 
-func TestSearchShowsAllThatEnterRuns(t *testing.T) {
+func TestSearchDoesNotRunATruncatedMatch(t *testing.T) {
 	t.Parallel()
 	wraps, overflows := "say wraps"+strings.Repeat("x", 200), "say overflows"+strings.Repeat("x", 3000)
 	s := startWithHistory(t, wraps, overflows)
 	s.Send("\x12wraps")
-	s.Expect(wraps + "  <- search: ")
-	s.Send("\x03\x12overflows")
-	s.Expect("…  <- search: ")
+	s.Expect("…")
 	s.Send("\r")
-	s.Expect("longer than the window")
+	s.Expect("test> " + wraps)
+	s.Send("\x03\x12overflows")
+	s.Expect("…")
+	s.Send("\r")
+	s.Expect("rows 16-38 of 38")
 	s.Send("\x03say next\r")
-	s.Until("the next answer", func() bool { return strings.Contains(s.Seen(), "said [next]") })
-	if strings.Contains(s.Seen(), "said [overflows") {
-		t.Error("Enter has run a line whose end was not shown")
-	}
+	s.Until("the next command's output", func() bool { return strings.Contains(s.Seen(), "said [next]") })
+	assert.NotContains(t, s.Seen(), "said [overflows", "Enter must not run a match that was truncated")
 }
 
-func TestCommandOfSeveralLinesIsRecalled(t *testing.T) {
+func TestMultiLineCommandIsRecalled(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
 	for _, keys := range []string{"read <<EOF\rone\rtwo\rEOF\r", "\x1b[A\r"} {
 		s := start(t, dir)
 		s.Send(keys)
 		s.Expect("read [one\r\ntwo\r\n]")
-		s.bye()
+		s.quit()
 	}
 }
 
-func TestCtrlCKeepsAShellWithoutTheEditor(t *testing.T) {
+func TestCtrlCDoesNotExitOnADumbTerminal(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
 	touch(t, dir, "dumb")
@@ -121,5 +124,5 @@ func TestCtrlCKeepsAShellWithoutTheEditor(t *testing.T) {
 	s.Expect("test> ")
 	s.Send("say next\n")
 	s.Expect("said [next]")
-	s.bye()
+	s.quit()
 }

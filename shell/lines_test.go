@@ -12,11 +12,16 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/zooctl/zooctl/internal/testutil/must"
 )
 
-// record is a Shell that notes what it runs; "fail N" has the status N, "leave N"
-// leaves with it.
-func record(in io.Reader) (*Shell, *[]string) {
+// recordingShell returns a Shell and the list of commands that it has run. The command "fail N" returns exit code N,
+// and "leave N" also exits the shell.
+func recordingShell(in io.Reader) (*Shell, *[]string) {
 	var ran []string
 	left, status := false, 0
 	s := &Shell{In: in, Out: &bytes.Buffer{}, Err: &bytes.Buffer{}}
@@ -51,58 +56,46 @@ func TestLines(t *testing.T) {
 		{"", nil, 0},
 		{"a\r\nb\r\n", []string{"a", "b"}, 0},
 	} {
-		s, ran := record(strings.NewReader(k.in))
-		if status := s.Lines(t.Context()); status != k.status || !slices.Equal(*ran, k.ran) {
-			t.Errorf("%q: %q %d, want %q %d", k.in, *ran, status, k.ran, k.status)
-		}
+		s, ran := recordingShell(strings.NewReader(k.in))
+		assert.Equal(t, k.status, s.Lines(t.Context()), "exit code of %q", k.in)
+		assert.Equal(t, k.ran, *ran, "commands run by %q", k.in)
 	}
 }
 
-// TestLongLine has a line that is as long as a value may be, and one that is not.
-func TestLongLine(t *testing.T) {
+func TestScriptLineLengthIsLimited(t *testing.T) {
 	long := strings.Repeat("x", 2<<20)
-	s, ran := record(strings.NewReader(long + "\n" + strings.Repeat("y", maxLine+1) + "\n"))
-	if status := s.Lines(t.Context()); status != 64 || !slices.Equal(*ran, []string{long}) {
-		t.Errorf("%d, %d lines", status, len(*ran))
-	}
+	s, ran := recordingShell(strings.NewReader(long + "\n" + strings.Repeat("y", maxLine+1) + "\n"))
+	assert.Equal(t, 64, s.Lines(t.Context()), "exit code")
+	assert.True(t, slices.Equal(*ran, []string{long}), "ran %d commands, want only the first line, unchanged", len(*ran))
 }
 
-// TestContextEndsTheReading ends the context while nothing comes from the input.
-func TestContextEndsTheReading(t *testing.T) {
+func TestCancellationInterruptsReadingAScript(t *testing.T) {
 	in, w := io.Pipe()
 	defer w.Close()
-	s, _ := record(in)
+	s, _ := recordingShell(in)
 	why := errors.New("enough")
-	var told error
-	s.Fail = func(err error) int { told = err; return 99 }
+	var reported error
+	s.Fail = func(err error) int { reported = err; return 99 }
 	ctx, cancel := context.WithCancelCause(t.Context())
 	cancel(why)
-	if status := s.Lines(ctx); status != 99 || told != why {
-		t.Errorf("%d %v", status, told)
-	}
+	assert.Equal(t, 99, s.Lines(ctx), "exit code")
+	assert.Same(t, why, reported, "reported error")
 }
 
-func TestHistory(t *testing.T) {
+func TestHistoryFileIsFilteredPrivateAndBounded(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "dir", "history")
 	h := openHistory(file, nil)
 	for _, line := range []string{"a", "b", "b", "", " secret", "c"} {
 		h.add(line)
 	}
-	if got := openHistory(file, nil).lines; !slices.Equal(got, []string{"a", "b", "c"}) {
-		t.Errorf("%q", got)
+	assert.Equal(t, []string{"a", "b", "c"}, openHistory(file, nil).lines, "reloaded history")
+	if info := must.Get(os.Stat(file))(t); runtime.GOOS != "windows" {
+		assert.Equal(t, os.FileMode(0o600), info.Mode().Perm(), "permissions of the history file")
 	}
-	info, err := os.Stat(file)
-	if err != nil || (info.Mode().Perm() != 0o600 && runtime.GOOS != "windows") {
-		t.Errorf("%v %v", info.Mode(), err)
-	}
-	if err := os.WriteFile(file, []byte(strings.Repeat("old\n", historySize+5)+"new\n"), 0o600); err != nil {
-		t.Fatal(err)
-	}
-	if got := openHistory(file, nil).lines; len(got) != historySize || got[historySize-1] != "new" {
-		t.Errorf("%d lines", len(got))
-	}
-	if b, err := os.ReadFile(file); err != nil || bytes.Count(b, []byte("\n")) != historySize {
-		t.Errorf("the file has %d lines, %v", bytes.Count(b, []byte("\n")), err)
-	}
-	openHistory(filepath.Join(file, "no", "where"), nil).add("x") // without a place there is no history, and no failure
+	require.NoError(t, os.WriteFile(file, []byte(strings.Repeat("old\n", historySize+5)+"new\n"), 0o600))
+	lines := openHistory(file, nil).lines
+	require.Len(t, lines, historySize, "truncated history")
+	assert.Equal(t, "new", lines[historySize-1], "last line")
+	assert.Equal(t, historySize, bytes.Count(must.Get(os.ReadFile(file))(t), []byte("\n")), "lines in the truncated file")
+	openHistory(filepath.Join(file, "no", "where"), nil).add("x") // an unusable path must not cause a panic
 }

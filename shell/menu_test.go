@@ -4,10 +4,10 @@ package shell
 
 import (
 	"fmt"
-	"slices"
 	"testing"
 
 	"github.com/c-bata/go-prompt"
+	"github.com/stretchr/testify/assert"
 )
 
 // A truncated list reports its total in a hidden entry. Both kinds of list must keep their layout.
@@ -29,8 +29,6 @@ func TestMenuKeepsItsColumnsWhenDescriptionsArrive(t *testing.T) {
 			m.arrange(80, 12)
 			return m.draw(80, 12, 0, false)
 		}
-		if before, after := draw(""), draw("0 B"); !slices.Equal(before, after) {
-			t.Errorf("truncated=%v: the first row changed from %q to %q", truncated, before[0], after[0])
-		}
+		assert.Equal(t, draw(""), draw("0 B"), "menu after the descriptions arrive (truncated=%v)", truncated)
 	}
 }

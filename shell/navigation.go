@@ -35,7 +35,7 @@ func (e *editor) moveVertically(b *prompt.Buffer, step int) {
 // bash and fish, a single line that merely wraps does not count.
 func (e *editor) moveToRow(b *prompt.Buffer, step int) bool {
 	state := stateOf(b.Document())
-	text, cursor := e.prefix+b.Text(), len(e.prefix)+len(state.before)
+	text, cursor := e.prefix+state.text(), len(e.prefix)+len(state.before)
 	rows := splitRows(text, e.display.columns)
 	from := rowAt(rows, cursor)
 	to := from + step
@@ -66,7 +66,7 @@ func (e *editor) moveToLineEnd(b *prompt.Buffer) {
 
 // setCursor moves the cursor to a byte offset.
 func setCursor(b *prompt.Buffer, offset int) {
-	text := b.Text()
+	text := stateOf(b.Document()).text() // b.Text has different offsets if invalid UTF-8 was typed
 	replaceLine(b, text[:offset])
 	b.InsertText(text[offset:], false, false)
 }

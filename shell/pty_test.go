@@ -15,27 +15,31 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 	"golang.org/x/sys/unix"
 
 	"github.com/zooctl/zooctl/internal/sys/input"
+	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testproc"
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/shell/ptytest"
 )
 
 func TestMain(m *testing.M) {
 	if dir := os.Getenv("SHELL_TEST_DIR"); dir != "" {
-		os.Exit(child(dir))
+		os.Exit(runTestShell(dir))
 	}
 	os.Exit(m.Run())
 }
 
-// child is a program with a shell, on the terminal of the test. It knows the commands
-// say, sleep, exit and some that fail, and completes the paths /app/one, /app/other and some more: at once, or if
-// there is a file "slow", when there is a file "go".
-func child(dir string) int {
+// runTestShell is the main function of the child process that the terminal tests drive. It has a few fake commands
+// and completes a fixed list of paths. If dir contains the file "slow", completion blocks until the file "go" exists.
+func runTestShell(dir string) int {
 	if exists(dir, "dumb") {
 		_ = os.Setenv("TERM", "dumb") // it cannot fail
 	}
+	tabTimeout = testwait.Timeout
 	left := false
 	s := &Shell{
 		In: os.Stdin, Out: os.Stdout, Err: os.Stderr, History: filepath.Join(dir, "history"),
@@ -60,7 +64,7 @@ func child(dir string) int {
 			fmt.Printf("open [%d] %v\n", n, err)
 		case "ask":
 			b := make([]byte, 64)
-			n, _ := os.Stdin.Read(b) // n says it
+			n, _ := os.Stdin.Read(b) // after an error, the test sees empty input
 			fmt.Printf("heard [%s]\n", strings.TrimSpace(string(b[:n])))
 		case "panic":
 			panic("planted")
@@ -79,14 +83,14 @@ func child(dir string) int {
 	s.System = func(ctx context.Context, line string, _ io.Reader) int {
 		cmd := exec.CommandContext(ctx, "sh", "-c", line)
 		cmd.Env = append(os.Environ(), "VISUAL=sed -i.old s/typed/saved/")
-		_ = cmd.Run() // the status tells
+		_ = cmd.Run() // the exit code is returned below
 		return cmd.ProcessState.ExitCode()
 	}
-	s.Start = func(_ context.Context, words []string) int { // for each of the files that are named, a line as soon as it is there
+	s.Start = func(_ context.Context, words []string) int { // prints a line when each named file appears
 		go func() {
 			for _, name := range words[1:] {
 				for !exists(dir, name) {
-					time.Sleep(time.Millisecond) // another process makes the file
+					time.Sleep(time.Millisecond) // poll until the test creates the file
 				}
 				fmt.Fprintf(s.Beside(), "there is %s\n", name)
 			}
@@ -98,7 +102,7 @@ func child(dir string) int {
 			panic("planted")
 		}
 		for exists(dir, "slow") && !exists(dir, "go") && ctx.Err() == nil {
-			time.Sleep(time.Millisecond) // another process makes the file
+			time.Sleep(time.Millisecond) // poll until the test creates the file
 		}
 		var all []Suggestion
 		for _, p := range []string{"/app/one", "/app/other", "/with space", "/below/"} {
@@ -109,7 +113,7 @@ func child(dir string) int {
 		return all
 	}
 	status := s.Interactive(context.Background())
-	// This is what would clear up.
+	// The file proves that Interactive returned, so that a real program could have cleaned up.
 	if err := os.WriteFile(filepath.Join(dir, "end"), fmt.Append(nil, status), 0o600); err != nil {
 		return 1
 	}
@@ -121,7 +125,7 @@ func exists(dir, name string) bool {
 	return err == nil
 }
 
-// session is a child on a terminal.
+// session is a test shell running on a pseudo-terminal.
 type session struct {
 	*ptytest.Terminal
 	t   *testing.T
@@ -137,19 +141,14 @@ func start(t *testing.T, dir string) session {
 	return s
 }
 
-// ends waits for the end of the program, with the status that its shell gave.
-func (s session) ends(status int) {
+// expectExit waits for the process to exit, and checks the value that Interactive returned.
+func (s session) expectExit(status int) {
 	s.t.Helper()
-	if got := s.Ends(); got != 0 {
-		s.t.Fatalf("the program ends with %d", got)
-	}
-	b, err := os.ReadFile(filepath.Join(s.dir, "end"))
-	if err != nil || string(b) != fmt.Sprint(status) {
-		s.t.Errorf("status %q %v, want %d", b, err, status)
-	}
+	require.Zero(s.t, s.Ends(), "exit code of the process")
+	assert.Equal(s.t, fmt.Sprint(status), string(must.Get(os.ReadFile(filepath.Join(s.dir, "end")))(s.t)), "result of Interactive")
 }
 
-func TestTyping(t *testing.T) {
+func TestTypedCommandsRunWithNormalTerminalSettings(t *testing.T) {
 	s := start(t, t.TempDir())
 	s.Send("say 'a b' c\r")
 	s.Expect("said [a b|c]")
@@ -158,30 +157,28 @@ func TestTyping(t *testing.T) {
 	s.Expect("cooked true")
 	s.Expect("test> ")
 	s.Send("exit\r")
-	s.ends(0)
+	s.expectExit(0)
 }
 
-// bye ends the shell with Ctrl-D, once it reads keys: before that the terminal itself
-// takes it for the end of the input of the command that runs.
-func (s session) bye() {
+// quit exits the shell with Ctrl-D. It waits for the prompt first, because the terminal driver would otherwise
+// deliver EOF to the running command.
+func (s session) quit() {
 	s.t.Helper()
 	s.Expect("test> ")
 	s.Send("\x04")
-	s.ends(0)
+	s.expectExit(0)
 }
 
-// TestCtrlDEndsTheShellOnAnEmptyLine ends the shell on an empty line, and only there.
-func TestCtrlDEndsTheShellOnAnEmptyLine(t *testing.T) {
+func TestCtrlDExitsOnlyOnAnEmptyLine(t *testing.T) {
 	s := start(t, t.TempDir())
 	s.Send("say x")
 	s.Expect("x")
 	s.Send("\x04\r")
 	s.Expect("said [x]")
-	s.bye()
+	s.quit()
 }
 
-// TestCtrlCClearsTheLine clears the line that is typed, and stops a command that runs; the shell
-// goes on.
+// TestCtrlCClearsTheLine also checks that Ctrl-C stops a running command without exiting the shell.
 func TestCtrlCClearsTheLine(t *testing.T) {
 	s := start(t, t.TempDir())
 	s.Send("say never")
@@ -191,14 +188,14 @@ func TestCtrlCClearsTheLine(t *testing.T) {
 	s.Send("sleep\r")
 	s.Expect("sleeping")
 	s.Send("\x03")
-	s.Expect("woken\r\n\r\n") // what comes after ^C begins a line
+	s.Expect("woken\r\n\r\n") // the shell prints a newline after ^C
 	s.Expect("test> ")
 	s.Send("say still here\r")
 	s.Expect("said [still|here]")
-	s.bye()
+	s.quit()
 }
 
-func TestCompletion(t *testing.T) {
+func TestTabCompletesPaths(t *testing.T) {
 	s := start(t, t.TempDir())
 	s.Send("say /app/ot")
 	s.Expect("/app/other")
@@ -208,12 +205,10 @@ func TestCompletion(t *testing.T) {
 	s.Expect("/with space")
 	s.Send("\t\r")
 	s.Expect("said [/with space]")
-	s.bye()
+	s.quit()
 }
 
-// TestSlowCompletion types while suggestions are on their way: every key is shown at
-// once, and the suggestions are when they come.
-func TestSlowCompletion(t *testing.T) {
+func TestSlowCompletionDoesNotBlockTyping(t *testing.T) {
 	dir := t.TempDir()
 	touch(t, dir, "slow")
 	s := start(t, dir)
@@ -223,13 +218,13 @@ func TestSlowCompletion(t *testing.T) {
 	}
 	touch(t, dir, "go")
 	s.Expect("/app/other")
-	s.Send("\t\r")
+	s.Send("\t\t\r")
 	s.Expect("said [/app/one]")
-	s.bye()
+	s.quit()
 }
 
-// TestBackgroundOutputAppearsAboveTheLine has a command in the background write while a line is typed: above it, and the
-// line stays as it is. While a command runs it writes at once.
+// TestBackgroundOutputAppearsAboveTheLine checks that background output preserves the line being edited, and is not
+// delayed while a command runs.
 func TestBackgroundOutputAppearsAboveTheLine(t *testing.T) {
 	dir := t.TempDir()
 	s := start(t, dir)
@@ -254,11 +249,10 @@ func TestBackgroundOutputAppearsAboveTheLine(t *testing.T) {
 	s.Expect("there is three\r\n")
 	s.Send("say 'a &'\r")
 	s.Expect("said [a &]")
-	s.bye()
+	s.quit()
 }
 
-// TestPastedLinesRunInOrder pastes three lines, with and without the marks of a terminal that marks
-// what is pasted.
+// TestPastedLinesRunInOrder pastes several commands, with and without bracketed paste.
 func TestPastedLinesRunInOrder(t *testing.T) {
 	s := start(t, t.TempDir())
 	s.Send("say 1\rsay 2\rsay 3\r")
@@ -268,12 +262,12 @@ func TestPastedLinesRunInOrder(t *testing.T) {
 	s.Send(pasteBegin + "say 4\nsay 5\n" + pasteEnd + "\r")
 	s.Expect("said [4]")
 	s.Expect("said [5]")
-	s.bye()
+	s.quit()
 }
 
-// TestSignalsLeaveTimeToClearUp ends the program as the system does, while a line is typed and while a
-// command runs. It must have time to clear up.
-func TestSignalsLeaveTimeToClearUp(t *testing.T) {
+// TestTerminationSignalsAllowCleanup checks that Interactive returns after SIGTERM or SIGHUP, both at the prompt and
+// during a command.
+func TestTerminationSignalsAllowCleanup(t *testing.T) {
 	for _, sig := range []syscall.Signal{syscall.SIGTERM, syscall.SIGHUP} {
 		for _, line := range []string{"say half a li", "sleep\r"} {
 			t.Run(sig.String()+" "+line, func(t *testing.T) {
@@ -284,39 +278,33 @@ func TestSignalsLeaveTimeToClearUp(t *testing.T) {
 				} else {
 					s.Expect("li")
 				}
-				if err := s.Cmd.Process.Signal(sig); err != nil {
-					t.Fatal(err)
-				}
-				s.ends(128 + int(sig))
+				require.NoError(t, s.Cmd.Process.Signal(sig))
+				s.expectExit(128 + int(sig))
 			})
 		}
 	}
 }
 
-// TestPanicRestoresTheTerminal has a command panic, the editor at a key, and a search for suggestions.
+// TestPanicRestoresTheTerminal covers panics in a command, in the editor and in the completion function.
 func TestPanicRestoresTheTerminal(t *testing.T) {
 	for _, line := range []string{"panic\r", "panic-at-key\rx", "say panic-in-background"} {
 		t.Run(line, func(t *testing.T) {
 			s := start(t, t.TempDir())
 			s.Send(line)
-			if status := s.Ends(); status != 2 {
-				t.Errorf("status %d", status)
-			}
+			assert.Equal(t, 2, s.Ends(), "exit code")
 			s.Expect("goroutine ")
 		})
 	}
 }
 
-// TestClosedTerminal closes the window.
-func TestClosedTerminal(t *testing.T) {
+func TestClosingTheTerminalAtThePromptExits(t *testing.T) {
 	s := start(t, t.TempDir())
 	s.Send("say x")
 	s.Expect("x")
 	s.Close()
-	s.ends(129)
+	s.expectExit(129)
 }
 
-// TestLineSurvivesAResize changes the size of the window while a line is typed.
 func TestLineSurvivesAResize(t *testing.T) {
 	s := start(t, t.TempDir())
 	s.Send("say before")
@@ -325,10 +313,10 @@ func TestLineSurvivesAResize(t *testing.T) {
 	s.Expect("say before")
 	s.Send("-after\r")
 	s.Expect("said [before-after]")
-	s.bye()
+	s.quit()
 }
 
-// TestCtrlRFindsEarlierLines looks for lines that were typed, by a part of them.
+// TestCtrlRFindsEarlierLines checks that Ctrl-R searches for the text that is already typed.
 func TestCtrlRFindsEarlierLines(t *testing.T) {
 	s := start(t, t.TempDir())
 	for _, word := range []string{"one", "other", "two"} {
@@ -341,12 +329,10 @@ func TestCtrlRFindsEarlierLines(t *testing.T) {
 	s.Expect("test> ")
 	s.Send("y o\x12\x12\r")
 	s.Expect("said [one]")
-	s.bye()
+	s.quit()
 }
 
-// TestSearchWhileTyping shows the line that is found after each key, and takes it at Enter or
-// to change it.
-func TestSearchWhileTyping(t *testing.T) {
+func TestHistorySearchUpdatesWithEachKey(t *testing.T) {
 	s := start(t, t.TempDir())
 	for _, word := range []string{"one", "other", "two"} {
 		s.Send("say " + word + "\r")
@@ -354,36 +340,39 @@ func TestSearchWhileTyping(t *testing.T) {
 		s.Expect("test> ")
 	}
 	s.Send("\x12o")
-	s.Expect("say two  <- search: ")
+	s.Expect(reverseText + " say two")
+	s.Expect("say other")
+	s.Expect("say one")
 	s.Send("t")
-	s.Expect("say other  <- search: ")
+	s.Expect(reverseText + " say other")
 	s.Send("\r")
 	s.Expect("said [other]")
 	s.Expect("test> ")
 	s.Send("\x12one")
-	s.Expect("say one  <- search: ")
+	s.Expect(reverseText + " say one")
 	s.Send("\x05x\r")
 	s.Expect("said [onex]")
 	s.Expect("test> ")
 	s.Send("\x12nothing")
-	s.Expect("no line  <- search: ")
+	s.Expect("no match")
 	s.Send("\x03")
-	s.bye()
+	s.quit()
 }
 
-// goesOn is the prompt of a line that continues another, behind the colour of the prompt.
-const goesOn = "m> "
+// secondPrompt matches the continuation prompt. The "m" ends a colour sequence, so "test> " does not match.
+const secondPrompt = "m> "
 
-// TestQuotesContinueOnTheNextLine has quotes and <<EOF take more lines. Ctrl-C drops all of them.
+// TestQuotesContinueOnTheNextLine checks that an open quote or here-document prompts for more lines, and that Ctrl-C
+// discards all of them.
 func TestQuotesContinueOnTheNextLine(t *testing.T) {
 	s := start(t, t.TempDir())
 	s.Send("say 'a\r")
-	s.Expect(goesOn)
+	s.Expect(secondPrompt)
 	s.Send("b'\r")
 	s.Expect("said [a\r\nb]")
 	s.Expect("test> ")
 	s.Send("say 'never\r")
-	s.Expect(goesOn)
+	s.Expect(secondPrompt)
 	s.Send("never")
 	s.Expect("never")
 	s.Send("\x03")
@@ -392,43 +381,37 @@ func TestQuotesContinueOnTheNextLine(t *testing.T) {
 	s.Expect("read [one\r\ntwo\r\n]")
 	s.Expect("test> ")
 	s.Send("say 'open\r")
-	s.Expect(goesOn)
+	s.Expect(secondPrompt)
 	s.Send("\x04")
 	s.Expect("the quote ' is not closed")
-	s.bye()
+	s.quit()
 }
 
-// TestSecretIsNotRemembered types a line with a secret, which neither the arrow up nor the
-// next shell brings back.
-func TestSecretIsNotRemembered(t *testing.T) {
+func TestUpRecallsAnUnsavedLineUntilTheNextCommand(t *testing.T) {
 	dir := t.TempDir()
 	s := start(t, dir)
-	for _, word := range []string{"first", "PW"} {
-		s.Send("say " + word + "\r")
-		s.Expect("said [" + word + "]")
-		s.Expect("test> ")
-	}
-	s.Send("\x1b[A\r")
+	s.runSteps([][2]string{
+		{"say first", "said [first]"},
+		{"say PW", "said [PW]"},
+		{keyUp + " again", "said [PW|again]"},
+		{" say private", "said [private]"},
+		{keyUp + " again", "said [private|again]"},
+	})
+	s.Send(keyUp + keyUp + "\r")
 	s.Expect("said [first]")
-	s.bye()
-	if b, err := os.ReadFile(filepath.Join(dir, "history")); err != nil || string(b) != "say first\n" {
-		t.Errorf("%q %v", b, err)
-	}
+	s.quit()
+	assert.Equal(t, "say first\n", string(must.Get(os.ReadFile(filepath.Join(dir, "history")))(t)), "history file")
 }
 
-// TestNextShellKnowsTheHistory has a second shell know what was typed in the first.
-func TestNextShellKnowsTheHistory(t *testing.T) {
+func TestHistoryPersistsAcrossShells(t *testing.T) {
 	dir := t.TempDir()
 	s := start(t, dir)
 	s.Send("say remembered\r")
 	s.Expect("said [remembered]")
-	s.bye()
+	s.quit()
 	s = start(t, dir)
 	s.Send("\x1b[A\r")
 	s.Expect("said [remembered]")
-	s.bye()
-	info, err := os.Stat(filepath.Join(dir, "history"))
-	if err != nil || info.Mode().Perm() != 0o600 {
-		t.Errorf("%v %v", info, err)
-	}
+	s.quit()
+	assert.Equal(t, os.FileMode(0o600), must.Get(os.Stat(filepath.Join(dir, "history")))(t).Mode().Perm(), "permissions of the history file")
 }

@@ -3,16 +3,15 @@
 package shell
 
 import (
-	"slices"
 	"strings"
 	"testing"
 
 	"github.com/c-bata/go-prompt"
+	"github.com/stretchr/testify/assert"
 )
 
-// TestSuggestionsShowWhereTheyDiffer: those that have no room begin later, and what the menu makes of the
-// line with one of them stays the same.
-func TestSuggestionsShowWhereTheyDiffer(t *testing.T) {
+// TestNarrowMenuOmitsTheTypedPrefix also checks that selecting a shortened entry inserts its full text.
+func TestNarrowMenuOmitsTheTypedPrefix(t *testing.T) {
 	for _, c := range []struct {
 		line string
 		room int
@@ -26,7 +25,7 @@ func TestSuggestionsShowWhereTheyDiffer(t *testing.T) {
 		{"get /app/lock-", 9, []string{"/app/lock-001", "/app/lock-002"}, []string{"lock-001", "lock-002"}},
 		{"get /app/lock-", 7, []string{"/app/lock-001", "/app/lock-002"}, []string{"001", "002"}},
 		{"get /app/lock-0", 7, []string{"/app/lock-0", "/app/lock-01"}, []string{"lock-0", "lock-01"}},
-		{"get /app/lock-0", 6, []string{"/app/lock-0", "/app/lock-01"}, []string{"lock-0", "lock-01"}}, // one has no more to show
+		{"get /app/lock-0", 6, []string{"/app/lock-0", "/app/lock-01"}, []string{"lock-0", "lock-01"}}, // omitting the prefix would leave an empty label
 		{"cl", 3, []string{"cluster", "clear"}, []string{"uster", "ear"}},
 		{"", 3, []string{"cluster"}, []string{"cluster"}},
 	} {
@@ -39,12 +38,8 @@ func TestSuggestionsShowWhereTheyDiffer(t *testing.T) {
 		for i, s := range short {
 			got = append(got, s.Text)
 			m := menu{typed: c.line, entries: list, selected: i}
-			if made := m.line(); made != c.line[:strings.LastIndex(c.line, " ")+1]+c.list[i] {
-				t.Errorf("%q, %d: the line becomes %q with %s", c.line, c.room, made, c.list[i])
-			}
+			assert.Equal(t, c.line[:strings.LastIndex(c.line, " ")+1]+c.list[i], m.line(), "line after selecting entry %d for %q", i, c.line)
 		}
-		if !slices.Equal(got, c.want) {
-			t.Errorf("%q, %d: %q, want %q", c.line, c.room, got, c.want)
-		}
+		assert.Equal(t, c.want, got, "labels for %q in %d columns", c.line, c.room)
 	}
 }

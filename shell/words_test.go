@@ -2,14 +2,18 @@ package shell
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"io"
+	"regexp"
 	"runtime"
-	"slices"
 	"strconv"
 	"strings"
 	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/zooctl/zooctl/internal/testutil/must"
 )
 
 func TestSplit(t *testing.T) {
@@ -35,19 +39,17 @@ func TestSplit(t *testing.T) {
 		{"create /ä 'ö'", []string{"create", "/ä", "ö"}},
 	} {
 		got, err := Split(k.line)
-		if err != nil || !slices.Equal(got, k.want) {
-			t.Errorf("%q: %q %v, want %q", k.line, got, err, k.want)
-		}
+		assert.NoError(t, err, "Split(%q)", k.line)
+		assert.Equal(t, k.want, got, "Split(%q)", k.line)
 	}
 }
 
-func TestSplitFails(t *testing.T) {
+func TestSplitReportsTheErrorColumn(t *testing.T) {
 	for line, column := range map[string]int{`a 'b`: 3, `"`: 1, `a b\`: 4, `'it''s`: 5} {
-		got, err := Split(line)
-		bad, ok := errors.AsType[*SyntaxError](err)
-		if !ok || bad.Column != column {
-			t.Errorf("%q: %q %v, want column %d", line, got, err, column)
-		}
+		_, err := Split(line)
+		var bad *SyntaxError
+		require.ErrorAs(t, err, &bad, "Split(%q)", line)
+		assert.Equal(t, column, bad.Column, "error column of Split(%q)", line)
 	}
 }
 
@@ -57,13 +59,11 @@ func FuzzQuote(f *testing.F) {
 	}
 	f.Fuzz(func(t *testing.T, a, b string) {
 		words := []string{a, b, a}
-		got, err := Split(Quote(words))
-		if err != nil || !slices.Equal(got, words) {
-			t.Fatalf("%q: %q %v", words, got, err)
-		}
-		if commands, err := parse(Quote(words)); err != nil || len(commands) != 1 || !slices.Equal(commands[0].words, words) {
-			t.Fatalf("%q in the shell: %+v %v", words, commands, err)
-		}
+		line := Quote(words)
+		assert.Equal(t, words, must.Get(Split(line))(t), "Split(%q)", line)
+		commands := must.Get(parse(line))(t)
+		require.Len(t, commands, 1, "parse(%q)", line)
+		assert.Equal(t, words, commands[0].words, "parse(%q)", line)
 	})
 }
 
@@ -74,14 +74,11 @@ func FuzzSplit(f *testing.F) {
 		if err != nil {
 			return
 		}
-		again, err := Split(Quote(words))
-		if err != nil || !slices.Equal(again, words) {
-			t.Fatalf("%q: %q, then %q %v", line, words, again, err)
-		}
+		assert.Equal(t, words, must.Get(Split(Quote(words)))(t), "words of %q after quoting and splitting again", line)
 	})
 }
 
-func TestKeys(t *testing.T) {
+func TestKeyDecoderSplitsInput(t *testing.T) {
 	for _, c := range []struct {
 		in   []string
 		want []string
@@ -91,7 +88,7 @@ func TestKeys(t *testing.T) {
 		{[]string{"l\t\t"}, []string{"l", "\t", "\t"}},
 		{[]string{"\x1b[A\x1b[1;5Dx"}, []string{"\x1b[A", "\x1b[1;5D", "x"}},
 		{[]string{"\x1bOA\x1bba\x1bf"}, []string{keyUp, "\x1b[1;5D", "a", "\x1b[1;5C"}}, // Alt-b, Alt-f
-		{[]string{"a\x1bxb\x1b[1;9Hc"}, []string{"a", "b", "c"}},                        // an unknown escape is no text
+		{[]string{"a\x1bxb\x1b[1;9Hc"}, []string{"a", "b", "c"}},                        // unknown escape sequences are dropped
 		{[]string{"\x1b"}, []string{"\x1b"}},
 		{[]string{"\x1b", "[", "A"}, []string{"\x1b[A"}},
 		{[]string{"a\x1b[20", "0~b\x1b[201", "~"}, []string{"a", pasteBegin + "b"}},
@@ -108,17 +105,14 @@ func TestKeys(t *testing.T) {
 				got = append(got, string(key))
 			}
 		}
-		for key := k.next(true); key != nil; key = k.next(true) { // nothing more came
+		for key := k.next(true); key != nil; key = k.next(true) { // simulate the timeout for an incomplete key
 			got = append(got, string(key))
 		}
-		if !slices.Equal(got, c.want) {
-			t.Errorf("%q: %q, want %q", c.in, got, c.want)
-		}
+		assert.Equal(t, c.want, got, "keys decoded from %q", c.in)
 	}
 }
 
-// TestValueIsStoredAsTyped types values without quotes around them.
-func TestValueIsStoredAsTyped(t *testing.T) {
+func TestUnquotedValuesAreParsedLiterally(t *testing.T) {
 	for _, value := range []string{
 		`{"a":1}`, `{"a": "b c", "d": [1, 2]}`, `["it's","\"x\"",{"y":null}]`, `{ "a": "C:\\temp;" }`, `{}`, `[1,2]`, `{a:b}`, "{\n \"a\": 1\n}",
 		`C:\temp\new`, `C:\Users\x.txt`, `\\server\share`, `^\d+\.\d+$`, `a\nb`, `C:\temp\new;x`,
@@ -126,16 +120,14 @@ func TestValueIsStoredAsTyped(t *testing.T) {
 	} {
 		for _, end := range []string{"", " ", " ; get /p", "\nget /p"} {
 			commands, err := parse("set /p " + value + end)
-			if err != nil || !slices.Equal(commands[0].words, []string{"set", "/p", value}) {
-				t.Errorf("%s%q: %+v %v", value, end, commands, err)
-			}
+			require.NoError(t, err, "parsing the value %q", value+end)
+			assert.Equal(t, []string{"set", "/p", value}, commands[0].words, "words when %q follows the value", end)
 		}
 	}
 }
 
-// TestAmbiguousValueIsRefused names the text to type for each value that sh would change and
-// that may be meant as it stands.
-func TestAmbiguousValueIsRefused(t *testing.T) {
+// TestAmbiguousQuotingIsRejected checks that the error suggests a valid spelling for each possible meaning.
+func TestAmbiguousQuotingIsRejected(t *testing.T) {
 	for value, form := range map[string]string{
 		`it's John's`:       `'it'\''s John'\''s' or 'its Johns'`,
 		`it's`:              `'it'\''s'`,
@@ -151,33 +143,31 @@ func TestAmbiguousValueIsRefused(t *testing.T) {
 		`jdbc:x;y=1;`:       `'jdbc:x;y=1;' or jdbc:x;y=1`,
 		`C:\a;`:             `'C:\a;' or 'C:\a'`,
 	} {
-		commands, err := parse("set /p " + value)
-		if err == nil || !strings.HasSuffix(err.Error(), ": type "+form) {
-			t.Errorf("%s: %+v %v, want %s", value, commands, err, form)
-		}
+		_, err := parse("set /p " + value)
+		require.Error(t, err, "parsing the value %s", value)
+		assert.Regexp(t, regexp.QuoteMeta(": type "+form)+"$", err.Error(), "error for the value %s", value)
 		for typed := range strings.SplitSeq(form, " or ") {
-			if commands, err := parse("set /p " + typed); err != nil || len(commands[0].words) != 3 {
-				t.Errorf("%s: %+v %v", typed, commands, err)
-			}
+			commands, err := parse("set /p " + typed)
+			require.NoError(t, err, "parsing the suggestion %s", typed)
+			assert.Len(t, commands[0].words, 3, "words with the suggestion %s", typed)
 		}
 	}
 }
 
-// TestQuotesThatCanOnlyQuote has lines that mean the same in every shell.
-func TestQuotesThatCanOnlyQuote(t *testing.T) {
+func TestUnambiguousQuotingWorksAsInBash(t *testing.T) {
 	for line, want := range map[string]string{
 		`get /one/'x y'`: "/one/x y", `get /one/"x y"/z`: "/one/x y/z", `get "/x y"/z`: "/x y/z", `get /a\ b`: "/a b", `ls --output="json"`: "--output=json",
 		`ls -o'json'`: "-ojson", `say 'it'\''s'`: "it's", `say it\'s`: "it's", `say 'a'"b"`: "ab", `say {\"a\":1}`: `{"a":1}`, `say C:\\temp`: `C:\temp`,
 		`say "C:\temp"`: `C:\temp`, `say $'a\nb\x41\u00e4\101\''`: "a\nbAäA'", `say \#fff`: "#fff", `say \;`: ";", `say 'x';`: "x", `say '{"a":1}'`: `{"a":1}`,
 	} {
 		commands, err := parse(line)
-		if err != nil || len(commands) != 1 || len(commands[0].words) != 2 || commands[0].words[1] != want {
-			t.Errorf("%s: %+v %v, want %q", line, commands, err, want)
-		}
+		require.NoError(t, err, "parse(%q)", line)
+		require.Len(t, commands, 1, "parse(%q)", line)
+		assert.Equal(t, []string{want}, commands[0].words[1:], "arguments of %q", line)
 	}
 }
 
-// FuzzValue types values that need no quotes in this shell: what arrives is what was typed.
+// FuzzValue checks that an unquoted value is either kept as typed or parsed exactly as sh would parse it.
 func FuzzValue(f *testing.F) {
 	for _, v := range []string{`{"a":1}`, `C:\temp`, "a&b;c", "<<EOF", "#", ";;", "[[\"", "{"} {
 		f.Add(v)
@@ -190,18 +180,13 @@ func FuzzValue(f *testing.F) {
 		if err != nil || len(commands) != 1 || len(commands[0].words) != 3 || commands[0].words[2] == value {
 			return
 		}
-		// Only quotes that can have no other meaning, and backslashes that are needed, disappear.
-		if !strings.ContainsAny(value, `'"\`) {
-			t.Fatalf("%q is stored as %q", value, commands[0].words[2])
-		}
-		if sh, err := Split(value); err != nil || !slices.Equal(sh, commands[0].words[2:]) {
-			t.Fatalf("%q is stored as %q, and sh reads %q %v", value, commands[0].words[2], sh, err)
-		}
+		assert.True(t, strings.ContainsAny(value, `'"\`), "%q has no quoting, but was parsed as %q", value, commands[0].words[2])
+		assert.Equal(t, must.Get(Split(value))(t), commands[0].words[2:], "%q must be parsed as in sh", value)
 	})
 }
 
-// TestRedirection notes what each part of a line gets: the words of a command, what it
-// reads, and the line of the system's shell.
+// TestRedirection checks how a line is divided between this shell and the system shell. In the expected results,
+// "from" introduces a command's input, and "to" the system command that reads its output.
 func TestRedirection(t *testing.T) {
 	for line, want := range map[string]string{
 		"get /a > file": "get|/a to cat > file", "ls / | wc -l": "ls|/ to wc -l", "get /a >> 'a b' 2>&1": "get|/a to cat >> 'a b' 2>&1",
@@ -214,7 +199,7 @@ func TestRedirection(t *testing.T) {
 		"fail 7; say $?; say $?": "fail|7, say|7, say|0",
 	} {
 		if runtime.GOOS == "windows" && strings.Contains(want, " to cat >") {
-			continue // there the shell writes the file itself
+			continue // on Windows, the shell writes the file itself
 		}
 		var got []string
 		s := &Shell{Err: io.Discard}
@@ -223,9 +208,7 @@ func TestRedirection(t *testing.T) {
 			if in != nil {
 				b, err := io.ReadAll(in)
 				text += " from " + string(b)
-				if err != nil {
-					t.Error(err)
-				}
+				assert.NoError(t, err, "reading the here-document")
 			}
 			if out != nil {
 				fmt.Fprint(out, text)
@@ -244,37 +227,30 @@ func TestRedirection(t *testing.T) {
 				return 0
 			}
 			b, err := io.ReadAll(in)
-			if err != nil {
-				t.Error(err)
-			}
+			assert.NoError(t, err, "reading the pipe")
 			got = append(got, string(b)+" to "+line)
 			return 0
 		}
-		if s.Eval(t.Context(), line); strings.Join(got, ", ") != want {
-			t.Errorf("%q: %q, want %q", line, got, want)
-		}
+		s.Eval(t.Context(), line)
+		assert.Equal(t, want, strings.Join(got, ", "), "commands run by %q", line)
 	}
-	if line := Quote([]string{"set", "/a", ">", "$?"}); line != "set /a '>' '$?'" {
-		t.Error(line)
-	}
+	assert.Equal(t, "set /a '>' '$?'", Quote([]string{"set", "/a", ">", "$?"}), "quoted operators")
 }
 
-// TestStatusOfAPipe is that of the last part that failed. A reader that closes the pipe early is no
+// TestPipelineExitCode checks that a pipeline returns the exit code of its last failed stage. A broken pipe is not a
 // failure.
-func TestStatusOfAPipe(t *testing.T) {
+func TestPipelineExitCode(t *testing.T) {
 	for _, k := range []struct{ command, system, want int }{{0, 0, 0}, {66, 0, 66}, {66, 2, 2}, {0, 1, 1}, {exitBrokenPipe, 0, 0}} {
 		s := &Shell{
 			Redirect: func(context.Context, []string, io.Reader, io.Writer) int { return k.command },
 			System:   func(context.Context, string, io.Reader) int { return k.system },
 		}
-		if got := s.Eval(t.Context(), "get /a | jq ."); got != k.want {
-			t.Errorf("%+v: %d", k, got)
-		}
+		assert.Equal(t, k.want, s.Eval(t.Context(), "get /a | jq ."), "exit code after the stages exit with %d and %d", k.command, k.system)
 	}
 }
 
-// TestCommandsOfALine notes what runs: commands that fail have the status in their name.
-func TestCommandsOfALine(t *testing.T) {
+// TestOperatorsDecideWhichCommandsRun uses fake commands. A command whose name is a number exits with that code.
+func TestOperatorsDecideWhichCommandsRun(t *testing.T) {
 	for line, want := range map[string]string{
 		"a; b": "a b", "a ; b": "a b", "a;b": "a;b", "a\nb\n\nc": "a b c", "1; b": "1 b", "1 && b": "1", "a && b": "a b", "1 || b": "1 b", "a || b && c": "a c",
 		"a ;": "a", "a;": "a", "a # b; c": "a", "a & b": "&a b", "a &": "&a", "say '&'": "say", "; a": "", "a ; ; b": "", "a &&": "", "a; b > c": "", "&": "",
@@ -283,7 +259,7 @@ func TestCommandsOfALine(t *testing.T) {
 		s := &Shell{Err: io.Discard}
 		s.Run = func(_ context.Context, words []string) int {
 			ran = append(ran, words[0])
-			status, _ := strconv.Atoi(words[0]) // 0 where it is no number
+			status, _ := strconv.Atoi(words[0]) // other names give 0
 			return status
 		}
 		s.Start = func(_ context.Context, words []string) int {
@@ -291,9 +267,7 @@ func TestCommandsOfALine(t *testing.T) {
 			return 0
 		}
 		s.Eval(t.Context(), line)
-		if got := strings.Join(ran, " "); got != want {
-			t.Errorf("%q: %q, want %q", line, got, want)
-		}
+		assert.Equal(t, want, strings.Join(ran, " "), "commands run by %q", line)
 	}
 }
 

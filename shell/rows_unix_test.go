@@ -1,0 +1,56 @@
+//go:build linux || darwin
+
+package shell
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+)
+
+func TestCursorMovesBetweenRows(t *testing.T) {
+	t.Parallel()
+	paste := func(text string) string { return pasteBegin + text + pasteEnd }
+	long := strings.Repeat("x", 80)
+	start(t, t.TempDir()).runSteps([][2]string{
+		{"say old", "said [old]"},
+		{paste("say '\n日本語\n\nabc'") + keyUp + keyUp + "X", "said [\r\n日本X語\r\n\r\nabc]"},
+		{strings.Repeat(keyUp, 5), "said [old]"}, // passes through the four rows of the previous command
+		{paste("say 'a\nbb\nc'") + keyUp + keyUp + keyDown + keyHome + "<" + keyEnd + ">", "said [a\r\n<bb>\r\nc]"},
+		{paste("say '\n"+long+"y'") + keyUp + "X", "said [\r\nxxX" + long[2:] + "y]"},
+		{paste("say 'a\nb") + "\x17\tc'", "said [a\r\n\tc]"},
+		{paste("say a\nsay /app/ot") + "\t", "said [/app/other]"},
+		{"say \xffa" + keyEnd + "b", "said [\ufffdab]"},
+	})
+}
+
+func TestTabInAQuotedValueSurvivesAnUnbracketedPaste(t *testing.T) {
+	t.Parallel()
+	start(t, t.TempDir()).runSteps([][2]string{{"say /a 'x\t\ty'", "said [/a|x\t\ty]"}})
+}
+
+func TestJoinedEmojiIsDrawnInPartsButKeptIntact(t *testing.T) {
+	t.Parallel()
+	s := start(t, t.TempDir())
+	s.Send("say 👩\u200d💻\r")
+	s.Expect("test> say 👩💻")
+	s.Expect("said [👩\u200d💻]")
+}
+
+func TestHistorySearchListsExactMatchesFirst(t *testing.T) {
+	history := []string{"get conf", "get config", "get conf", "ls /config", "get /shop/Config"}
+	assert.Equal(t, []string{"get conf", "get config", "get /shop/Config"}, searchHistory(history, "get conf"), "matches")
+}
+
+func FuzzRowsCoverTheText(f *testing.F) {
+	f.Add("ab日本\n\ne\u0301xy\n", uint8(1))
+	f.Fuzz(func(t *testing.T, text string, extraColumns uint8) {
+		text, columns, joined := toEditor(text), 2+int(extraColumns), ""
+		for _, r := range splitRows(text, columns) {
+			joined += text[r.from:r.to]
+			assert.LessOrEqual(t, displayWidth(text[r.from:r.to]), columns, "width of the row %q", text[r.from:r.to])
+		}
+		assert.Equal(t, strings.ReplaceAll(text, editorNewline, ""), joined, "text of all rows")
+	})
+}
