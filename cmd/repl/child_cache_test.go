@@ -7,7 +7,12 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/internal/testutil/must"
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 )
@@ -18,8 +23,7 @@ type fakeScreen struct{ renewed, hidden atomic.Int32 }
 func (s *fakeScreen) Renew() { s.renewed.Add(1) }
 func (s *fakeScreen) Hide()  { s.hidden.Add(1) }
 
-// TestIdleListsHaveNoWatches reads two lists, which cost a watch each, and then none.
-func TestIdleListsHaveNoWatches(t *testing.T) {
+func TestChildCacheRemovesItsWatchesWhenIdle(t *testing.T) {
 	servers := clustertest.New(t).Servers()
 	a := cli.New(nil, io.Discard, io.Discard, func(string) string { return "" }, nil)
 	a.Line.Ensemble.Servers = servers
@@ -29,9 +33,7 @@ func TestIdleListsHaveNoWatches(t *testing.T) {
 	read := func(path string) []string {
 		t.Helper()
 		names, err := z.children(t.Context(), &a, path)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		return names
 	}
 	before := clustertest.Watches(t, servers)
@@ -39,18 +41,14 @@ func TestIdleListsHaveNoWatches(t *testing.T) {
 		read("/")
 		read("/zookeeper")
 	}
-	if n := clustertest.Watches(t, servers) - before; n != 2 {
-		t.Errorf("%d watches, want 2", n)
-	}
+	assert.Equal(t, 2, clustertest.Watches(t, servers)-before, "watches after listing two znodes")
 	conn := clustertest.Dial(t, servers)
-	if _, err := conn.Create(t.Context(), "/new", nil, ops.CreateOptions{}); err != nil {
-		t.Fatal(err)
-	}
-	clustertest.Until(t, "the new znode", func() bool { return slices.Contains(read("/"), "new") })
+	must.Get(conn.Create(t.Context(), "/new", nil, ops.CreateOptions{}))(t)
+	testwait.Until(t, "the cache lists /new", func() bool { return slices.Contains(read("/"), "new") })
 	z.mu.Lock()
 	z.idleTimeout = time.Millisecond
 	z.mu.Unlock()
 	read("/")
-	clustertest.Until(t, "the end of the watches", func() bool { return clustertest.Watches(t, servers) == before })
-	clustertest.Until(t, "an empty screen", func() bool { return screen.hidden.Load() > 0 })
+	testwait.Until(t, "the watches are removed", func() bool { return clustertest.Watches(t, servers) == before })
+	testwait.Until(t, "the menu is hidden", func() bool { return screen.hidden.Load() > 0 })
 }

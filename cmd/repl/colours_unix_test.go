@@ -8,8 +8,11 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/zkcompat"
 	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
+	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/internal/text/palette"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
@@ -18,7 +21,7 @@ import (
 
 var parent, worker = palette.Parent.Paint("parent"), palette.Ephemeral.Paint("worker")
 
-// colouredLines are typed lines, and what each shows in colour.
+// colouredLines pairs each command line with coloured text that it must display.
 var colouredLines = []struct{ line, shows string }{
 	{"alias l ls", palette.Command.Paint("alias") + " l ls"},
 	{"l", palette.Command.Paint("l")},
@@ -50,9 +53,7 @@ func TestTheShellHasColoursUnlessNoColorIsSet(t *testing.T) {
 	servers := clustertest.Start(t, 1)
 	conn := clustertest.Dial(t, servers)
 	cmdtest.Create(t, conn, "/app/parent/child")
-	if _, err := conn.Create(t.Context(), "/app/worker", []byte(`{"host":"db1"}`), ops.CreateOptions{Ephemeral: true}); err != nil {
-		t.Fatal(err)
-	}
+	must.Get(conn.Create(t.Context(), "/app/worker", []byte(`{"host":"db1"}`), ops.CreateOptions{Ephemeral: true}))(t)
 	for _, noColor := range []string{"", "yes"} {
 		t.Setenv("NO_COLOR", noColor)
 		w := shellOn(t, servers)
@@ -63,17 +64,15 @@ func TestTheShellHasColoursUnlessNoColorIsSet(t *testing.T) {
 				_, after, _ := strings.Cut(w.Seen()[before:], "42\r\n")
 				return strings.Contains(after, "/> ")
 			})
-			if seen := w.Seen()[before:]; noColor == "" && !strings.Contains(seen, c.shows) {
-				t.Errorf("%s does not show %q: %q", c.line, c.shows, seen)
+			if noColor == "" {
+				assert.Contains(t, w.Seen()[before:], c.shows, "output of %q", c.line)
 			}
 		}
-		if found := anyColour.FindString(w.Seen()); (found == "") != (noColor != "") {
-			t.Errorf("with NO_COLOR=%s the first colour is %q", noColor, found)
-		}
+		assert.Equal(t, noColor == "", anyColour.MatchString(w.Seen()), "use of colour with NO_COLOR=%q", noColor)
 	}
 }
 
-func TestEveryWordOfZkCliHasTheColourOfACommand(t *testing.T) {
+func TestZkCliCommandsAreHighlightedAsValid(t *testing.T) {
 	t.Setenv("NO_COLOR", "")
 	w := shellOn(t, clustertest.Start(t, 1))
 	for _, zk := range zkcompat.ZkCli() {
@@ -86,9 +85,7 @@ func TestTheMenuColoursZnodesAsLsDoes(t *testing.T) {
 	servers := clustertest.Start(t, 1)
 	conn := clustertest.Dial(t, servers)
 	cmdtest.Create(t, conn, "/app/parent/child", "/app/simple")
-	if _, err := conn.Create(t.Context(), "/app/worker", nil, ops.CreateOptions{Ephemeral: true}); err != nil {
-		t.Fatal(err)
-	}
+	must.Get(conn.Create(t.Context(), "/app/worker", nil, ops.CreateOptions{Ephemeral: true}))(t)
 	for _, noColor := range []string{"", "yes"} {
 		t.Setenv("NO_COLOR", noColor)
 		w := shellOn(t, servers)
@@ -103,9 +100,7 @@ func TestTheMenuColoursZnodesAsLsDoes(t *testing.T) {
 			for _, found := range regexp.MustCompile(`\x1b\[0m(?:\x1b\[([0-9;]+)m)? /app/`+name).FindAllStringSubmatch(w.Seen(), -1) {
 				got = palette.Style(found[1])
 			}
-			if got != style {
-				t.Errorf("with NO_COLOR=%s, %s has the style %q, want %q", noColor, name, got, style)
-			}
+			assert.Equal(t, style, got, "style of %s with NO_COLOR=%q", name, noColor)
 		}
 	}
 }
@@ -115,7 +110,7 @@ func TestBackgroundOutputWaitsForFullScreenPages(t *testing.T) {
 	conn := clustertest.Dial(t, servers)
 	w := shellOn(t, servers)
 	for _, page := range []string{"browse", "top"} {
-		// The line prints its answer before it makes the znode.
+		// The background job waits for the gate znode, prints a line, and then creates "done".
 		w.Send("lock run /lock -- sh -c '" + os.Args[0] + " wait /gates/" + page + "; echo news of $0; " + os.Args[0] + " create /gates/$0/done' " + page + " &\r" + page + "\r")
 		w.Shows("q quit")
 		cmdtest.Create(t, conn, "/gates/"+page)
@@ -126,9 +121,7 @@ func TestBackgroundOutputWaitsForFullScreenPages(t *testing.T) {
 		})
 		w.Send("?")
 		w.Hides("q quit")
-		if strings.Contains(w.Seen(), "news of "+page) {
-			t.Errorf("the output was written over %s", page)
-		}
+		assert.NotContains(t, w.Seen(), "news of "+page, "background output must wait until %s exits", page)
 		w.Send("qq")
 		w.Shows("news of " + page)
 		w.Shows("/gates/" + page + "/done\n")

@@ -10,10 +10,14 @@ import (
 	"syscall"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
 	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
+	"github.com/zooctl/zooctl/internal/testutil/must"
 )
 
-// TestDemoOnTerminal does what a newcomer does: types, completes, interrupts, leaves.
+// TestDemoOnTerminal follows a new user who runs commands, completes paths, interrupts a job and exits.
 func TestDemoOnTerminal(t *testing.T) {
 	t.Parallel()
 	w := cmdtest.StartOnTerminal(t, "demo")
@@ -23,9 +27,9 @@ func TestDemoOnTerminal(t *testing.T) {
 	w.Expect("/app/config\r\n")
 	w.Expect("demo /> ")
 	w.Send("get /ap")
-	w.Expect(" /app ") // is suggested
+	w.Expect(" /app ") // the menu entry
 	w.Send("\t")
-	w.Expect("get /app") // keys behind a Tab wait only briefly for it
+	w.Expect("get /app") // keys typed before a slow completion finishes would overtake it
 	w.Send("/con")
 	w.Expect(" /app/config ")
 	w.Send("\t")
@@ -50,28 +54,25 @@ func TestDemoOnTerminal(t *testing.T) {
 	w.ExpectCleanExit(0)
 }
 
-func TestDemoHasAShopAndKeepsNoRecords(t *testing.T) {
+func TestDemoHasSampleDataAndLeavesNoStateFiles(t *testing.T) {
 	t.Parallel()
 	w := cmdtest.StartOnTerminal(t, "demo", "-n", "1")
 	w.Expect("zooctl --cluster demo ls /")
 	w.Expect("demo /> ")
 	second := exec.Command(os.Args[0], "--cluster", "demo", "rm", "-r", "/shop/orders")
 	second.Env = w.Cmd.Env
-	if out, err := second.CombinedOutput(); err != nil {
-		t.Fatal(err, string(out))
-	}
+	out, err := second.CombinedOutput()
+	require.NoError(t, err, "rm from a second process: %s", out)
 	w.Send("undo -y && lock ls /shop/lock && tree --values /shop/orders\r")
 	w.Expect("web-1")
 	w.Expect(`"item": "tea"`)
 	w.Expect("demo /> ")
 	w.Send("exit\r")
 	w.ExpectCleanExit(0)
-	if left, _ := filepath.Glob(w.Home + "/.local/state/zooctl/*/*"); left != nil {
-		t.Errorf("left behind: %v", left)
-	}
+	assert.Empty(t, must.Get(filepath.Glob(w.Home+"/.local/state/zooctl/*/*"))(t), "state files after the demo")
 }
 
-// TestDemoLeavesNothingBehind ends a demo in every way that there is: nothing is left.
+// TestDemoLeavesNothingBehind checks that no process or file remains, however the demo is terminated.
 func TestDemoLeavesNothingBehind(t *testing.T) {
 	t.Parallel()
 	for name, end := range map[string]struct {
@@ -87,9 +88,7 @@ func TestDemoLeavesNothingBehind(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			w := cmdtest.StartOnTerminal(t, "demo")
 			w.Expect("demo /> ")
-			if len(w.Processes()) < 5 {
-				t.Fatalf("only %d processes", len(w.Processes()))
-			}
+			require.GreaterOrEqual(t, len(w.Processes()), 5, "processes of the running demo")
 			end.how(w)
 			if end.status == 137 { // a killed process cannot restore the terminal
 				w.Note()
@@ -99,8 +98,7 @@ func TestDemoLeavesNothingBehind(t *testing.T) {
 	}
 }
 
-// TestDemoInterrupted stops a demo while its servers start.
-func TestDemoInterrupted(t *testing.T) {
+func TestDemoCleansUpAfterCtrlCDuringStartup(t *testing.T) {
 	t.Parallel()
 	w := cmdtest.StartOnTerminal(t, "demo")
 	w.Until("the first process", func() bool { return len(w.Processes()) > 1 })
@@ -108,7 +106,7 @@ func TestDemoInterrupted(t *testing.T) {
 	w.Until("the end of every process, or a prompt", func() bool {
 		return len(w.Processes()) == 0 || strings.Contains(w.Seen(), "demo /> ")
 	})
-	if len(w.Processes()) > 0 { // it was ready by then, and the key cleared a line
+	if len(w.Processes()) > 0 { // startup had already finished, so Ctrl-C only cleared the line
 		w.Send("\x04")
 		w.ExpectCleanExit(0)
 		return

@@ -12,12 +12,12 @@ import (
 	"github.com/zooctl/zooctl/shell/ptytest"
 )
 
-// TestCtrlCReachesOnlyTheForeground interrupts commands that read, ask or wait, beside lines in the background.
-// The line after each must arrive whole.
+// TestCtrlCReachesOnlyTheForeground interrupts commands that read stdin, prompt or wait. Background jobs must keep
+// running, and the interrupted command must not consume any of the next line.
 func TestCtrlCReachesOnlyTheForeground(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
-	const reads = "(it shows nothing, but takes a typed line)"
+	const reads = "(reads stdin without a prompt)"
 	for _, term := range []string{"xterm", "dumb"} {
 		t.Run(term, func(t *testing.T) {
 			t.Parallel()

@@ -11,21 +11,25 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
 	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
 	"github.com/zooctl/zooctl/cmd/screen/screentest"
+	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// shellOn starts the shell on a terminal, with a home of its own.
+// shellOn starts the shell on an emulated terminal, with a new home directory.
 func shellOn(t *testing.T, servers string, args ...string) *screentest.Screen {
 	t.Helper()
 	return shellIn(t, t.TempDir(), append([]string{"-z", servers, "shell"}, args...)...)
 }
 
-// shellIn starts zooctl on a terminal, with a home.
+// shellIn starts zooctl on an emulated terminal with the given home directory, and waits for the prompt.
 func shellIn(t *testing.T, home string, args ...string) *screentest.Screen {
 	t.Helper()
 	cmd := exec.Command(os.Args[0], args...)
@@ -35,7 +39,7 @@ func shellIn(t *testing.T, home string, args ...string) *screentest.Screen {
 	return w
 }
 
-func TestTabCompletesTheWordsOfZkCli(t *testing.T) {
+func TestTabCompletesZkCliCommands(t *testing.T) {
 	t.Parallel()
 	w := shellOn(t, clustertest.Start(t, 1))
 	for begun, whole := range map[string]string{"getAc": "getAcl", "getAl": "getAllChildrenNumber", "addW": "addWatch", "deletea": "deleteall", "setq": "setquota"} {
@@ -44,8 +48,8 @@ func TestTabCompletesTheWordsOfZkCli(t *testing.T) {
 	}
 }
 
-// TestSuggestionsFollowOtherClients has another client create and delete a child while its
-// siblings are suggested: the list changes without a key.
+// TestSuggestionsFollowOtherClients checks that the open menu is updated when another client creates or deletes a
+// znode.
 func TestSuggestionsFollowOtherClients(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 3)
@@ -56,28 +60,25 @@ func TestSuggestionsFollowOtherClients(t *testing.T) {
 	w.Shows("0 B, 1 child")
 	cmdtest.Create(t, conn, "/app/over")
 	w.Shows("/app/over")
-	if err := conn.Delete(t.Context(), "/app/over", ops.Any); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, conn.Delete(t.Context(), "/app/over", ops.Any))
 	w.Hides("/app/over")
 	w.Send("t")
 	w.Shows("get /app/ot")
 	w.Shows("0 B, 1 child")
-	w.Send("\t") // the only one has a child
+	w.Send("\t") // the only match has a child, so Tab appends a slash
 	w.Shows("get /app/other/\n")
-	described := regexp.MustCompile(`/app/other/child +0 B`) // Tab waits only briefly to learn that it is a leaf
+	described := regexp.MustCompile(`/app/other/child +0 B`) // Tab appends a space only once the znode is known to be a leaf
 	w.Until("the child's description", func() bool { return described.MatchString(w.Text()) })
 	w.Send("/chi\t")
 	w.Shows("> get /app/other/child\n")
-	w.Send("x") // after the blank that follows a leaf
+	w.Send("x") // reveals the appended space
 	w.Shows("> get /app/other/child x\n")
 	w.Send("\x03exit\r")
 	w.Ends()
 }
 
-// TestSuggestionsOfManyChildren counts the children that there is no room for, and finds one of which a
-// part was typed.
-func TestSuggestionsOfManyChildren(t *testing.T) {
+// TestCompletionWithFiftyThousandChildren checks the match count, narrowing by prefix, and fuzzy matching.
+func TestCompletionWithFiftyThousandChildren(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
@@ -89,13 +90,11 @@ func TestSuggestionsOfManyChildren(t *testing.T) {
 		for j := range batch {
 			all = append(all, wire.MultiOp{Op: wire.OpCreate, Create: wire.CreateRequest{Path: fmt.Sprintf("/big/node-%05d", i+j), ACL: wire.WorldACL()}})
 		}
-		if _, err := conn.Multi(t.Context(), all); err != nil {
-			t.Fatal(err)
-		}
+		must.Get(conn.Multi(t.Context(), all))(t)
 	}
 	w := shellOn(t, servers)
 	w.Send("get /big/n")
-	w.Shows("1-72 of 50,000")
+	w.Shows("1-72 of 50000")
 	w.Send("\t")
 	w.Shows("get /big/node-\n")
 	w.Send("1234")
@@ -112,9 +111,8 @@ func TestSuggestionsOfManyChildren(t *testing.T) {
 	w.Ends()
 }
 
-// TestLongPathsAreToldApart suggests the children of a znode whose path fills the window: their names are
-// shown, and one that is chosen completes the path.
-func TestLongPathsAreToldApart(t *testing.T) {
+// TestMenuOmitsALongParentPath also checks that selecting an entry inserts the full path.
+func TestMenuOmitsALongParentPath(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
 	const parent = "/applications/production/payment-service"
@@ -126,28 +124,24 @@ func TestLongPathsAreToldApart(t *testing.T) {
 	w.Send("ls " + parent + "/e")
 	w.Shows(" endpoints ")
 	w.Shows(" errors ")
-	w.Send("\t\t\r")
+	w.Send(down + down + "\r")
 	w.Shows("\nlatest\n")
 	w.Send("exit\r")
 	w.Ends()
 }
 
-// TestFlagsAndFilesAreSuggested has the flags of the command before those that all commands take, and
-// files where a command takes one.
+// TestFlagsAndFilesAreSuggested checks that a command's own flags precede the global flags, and that file arguments
+// are completed.
 func TestFlagsAndFilesAreSuggested(t *testing.T) {
-	home, err := os.MkdirTemp("/tmp", "zs-") // the names of tests, and the TMPDIR of a Mac, are too long for a window
-	if err != nil {
-		t.Fatal(err)
-	}
+	home, err := os.MkdirTemp("/tmp", "zs-") // t.TempDir is too long for the window
+	require.NoError(t, err)
 	t.Cleanup(func() { _ = os.RemoveAll(home) })
 	cmdtest.WriteFile(t, filepath.Join(home, "lines", "first.txt"), "create /sourced\n")
 	w := shellIn(t, home, "-z", clustertest.Start(t, 1), "shell")
 	w.Send("mkdir -") // few flags, so that the menu also has a global one
 	w.Shows(" --parents ")
 	w.Shows(" --auth ")
-	if text := w.Text(); strings.Index(text, "--parents") > strings.Index(text, "--auth") {
-		t.Errorf("the flags of mkdir are not the first:\n%s", text)
-	}
+	assert.Regexp(t, `(?s)--parents.*--auth`, w.Text(), "mkdir's own flags must come first")
 	w.Send("\x03source " + home + "/li")
 	w.Shows("/lines\n")
 	w.Send("\t")
@@ -186,7 +180,7 @@ func TestLineWithWideCharactersWraps(t *testing.T) {
 	w.Send("pwd\r")
 	w.Shows("pwd\n")
 	prompt, _, _ := strings.Cut(w.Text(), "pwd")
-	w.Shows("pwd\n/\n" + strings.TrimSpace(prompt))                       // the terminal would echo keys that come before it
+	w.Shows("pwd\n/\n" + strings.TrimSpace(prompt))                       // keys sent before the prompt would be echoed twice
 	text := strings.Repeat("x", 79-len(prompt)) + strings.Repeat("日", 40) // its last row is full
 	w.Send(text)
 	w.Shows("x\n" + strings.Repeat("日", 40) + "\n")

@@ -7,12 +7,14 @@ import (
 	"path/filepath"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
+	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 )
 
-// TestUseChangesPromptAndHistory has a shell with a file of its own go from one context to another
-// and back.
+// TestUseChangesPromptAndHistory switches between two contexts, once through an alias from shellrc.
 func TestUseChangesPromptAndHistory(t *testing.T) {
 	t.Parallel()
 	server := clustertest.First(clustertest.Start(t, 1))
@@ -31,13 +33,11 @@ func TestUseChangesPromptAndHistory(t *testing.T) {
 	w.Shows("get /staged\n")
 	w.Send("use prod\r")
 	w.Shows("use prod\nprod />")
-	w.Send("\x1b[A\x1b[A\r") // the last line that was typed here but one
+	w.Send("\x1b[A\x1b[A\r") // recalls the second most recent command of this context
 	w.Shows("\nprod /> pwd\n/\nprod />")
 	w.Send("exit\r")
 	w.Ends()
 	for name, want := range map[string]string{"history-prod": "pwd\ngo-to staging\npwd\nexit\n", "history-staging": "get /staged\nuse prod\n"} {
-		if b, err := os.ReadFile(filepath.Join(home, ".local", "state", "zooctl", name)); err != nil || string(b) != want {
-			t.Errorf("%s is %q, %v", name, b, err)
-		}
+		assert.Equal(t, want, string(must.Get(os.ReadFile(filepath.Join(home, ".local", "state", "zooctl", name)))(t)), "contents of %s", name)
 	}
 }

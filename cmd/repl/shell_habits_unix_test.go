@@ -3,10 +3,11 @@
 package repl_test
 
 import (
-	"os"
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/stretchr/testify/assert"
 
 	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
@@ -20,9 +21,7 @@ func TestRelativeNamesAtThePromptAreZnodes(t *testing.T) {
 	w := shellIn(t, home, "-z", servers, "shell")
 	w.Send("cd /w/; create -e own; mv -y old new; cp -r n10/ @~/saved.yaml; clear; list\r")
 	w.Shows("n9  n10/  new  own*  x://h\n")
-	if _, err := os.Stat(filepath.Join(home, "saved.yaml")); err != nil {
-		t.Error(err)
-	}
+	assert.FileExists(t, filepath.Join(home, "saved.yaml"))
 	w.Shows("/w>")
 	w.Send("diff n10 @~/sa")
 	w.Shows("@~/saved.yaml")
@@ -49,14 +48,14 @@ func TestCtrlZWorksAfterAPipe(t *testing.T) {
 	w.Send("exit\r")
 }
 
-func TestPromptExplainsItselfAndSwitchesServers(t *testing.T) {
+func TestInteractiveHelpUseAndHistoryCommands(t *testing.T) {
 	t.Parallel()
 	server := clustertest.First(clustertest.Start(t, 1))
 	cmdtest.Create(t, clustertest.Dial(t, server), "/app/n10", "/app/n9")
 	w := shellOn(t, server)
 	w.Send("help\r")
 	w.Shows("/> help\nType commands")
-	w.Shows("quotes and pipes.\n" + server + " />") // no pager
+	w.Shows("quotes and pipes.\n" + server + " />") // the help fits without a pager
 	w.Send("use " + server + "/app\r")
 	w.Shows(server + "/app />")
 	w.Send("clear; use -\r")
@@ -72,7 +71,7 @@ func TestPromptExplainsItselfAndSwitchesServers(t *testing.T) {
 	})
 }
 
-func TestEmptyAnswersSaySoOnATerminal(t *testing.T) {
+func TestEmptyResultsAreExplainedOnATerminal(t *testing.T) {
 	t.Parallel()
 	server := clustertest.First(clustertest.Start(t, 1))
 	cmdtest.Create(t, clustertest.Dial(t, server), "/e", "/app/one")
@@ -83,7 +82,7 @@ func TestEmptyAnswersSaySoOnATerminal(t *testing.T) {
 		"elect who /e": "elect who /e: no leader", "queue ls /e": "queue ls /e: no items", "queue dead /e": "queue dead /e: no dead letters",
 		"status /e": "status /e: no recipe", "jobs": "jobs: no background jobs", "alias": "alias: no aliases", "context ls": "context ls: no contexts",
 		"undo ls": "undo ls: the undo journal is empty", "cp --dry-run /e /app/one": "cp: nothing would change",
-		"set /e @shell.go":          "hint: --file shell.go reads the file", // a file of this folder
+		"set /e @shell.go":          "hint: --file shell.go reads the file", // shell.go exists in the working directory
 		"lock run '/app/*' -- true": "hint: this command does not expand wildcards",
 	} {
 		w.Send("clear; " + line + "\r")
@@ -92,13 +91,10 @@ func TestEmptyAnswersSaySoOnATerminal(t *testing.T) {
 	w.Send("clear; lock ls /e -o json; lock ls /e | cat; group ls /e --quiet; ls /e/missing; pwd\r")
 	w.Shows("no such znode")
 	w.Shows("\n/\n")
-	if text := w.Text(); strings.Count(text, "zooctl: ") != 1 {
-		t.Errorf("more than the failure is explained:\n%s", text)
-	}
+	assert.Equal(t, 1, strings.Count(w.Text(), "zooctl: "), "number of messages; only the failed command may print one")
 }
 
-// TestCtrlZStopsTheShell: Ctrl-Z gives the terminal back while a line is typed, which fg shows again.
-func TestCtrlZStopsTheShell(t *testing.T) {
+func TestCtrlZSuspendsTheShellAndKeepsTheLine(t *testing.T) {
 	w := cmdtest.Bash(t, clustertest.Start(t, 1))
 	w.Send("TERM=xterm $zooctl shell\r")
 	w.Expect("/> ")

@@ -8,21 +8,20 @@ import (
 	"testing"
 
 	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
+	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 )
 
 func TestMenuHasColumnsAndPages(t *testing.T) {
 	t.Parallel()
-	const up, down, right, left, pageUp, pageDown, shiftTab = "\x1b[A", "\x1b[B", "\x1b[C", "\x1b[D", "\x1b[5~", "\x1b[6~", "\x1b[Z"
+	const pageUp, pageDown, shiftTab = "\x1b[5~", "\x1b[6~", "\x1b[Z"
 	servers := clustertest.Start(t, 1)
 	creates := []ops.Op{ops.CreateOp("/big", nil, ops.CreateOptions{})}
 	for i := 1; i <= 300; i++ {
 		creates = append(creates, ops.CreateOp(fmt.Sprintf("/big/node-%03d", i), nil, ops.CreateOptions{}))
 	}
-	if _, err := clustertest.Dial(t, servers).Multi(t.Context(), creates); err != nil {
-		t.Fatal(err)
-	}
+	must.Get(clustertest.Dial(t, servers).Multi(t.Context(), creates))(t)
 	w := shellOn(t, servers)
 	w.Send("get /big/")
 	w.Shows("1-84 of 300")
@@ -48,13 +47,13 @@ func TestLongSelectionDoesNotCoverTheMenu(t *testing.T) {
 	w := shellOn(t, servers)
 	w.Send("get /p/")
 	w.Shows("1-3 of 3")
-	w.Send("\t")
+	w.Send(down)
 	for _, text := range []string{" 1 of 3", " a-x-x", "east", "west"} {
 		w.Shows(text)
 	}
 }
 
-func TestMenusOfCommandsAndFlags(t *testing.T) {
+func TestMenuListsCommandsAndFlags(t *testing.T) {
 	t.Parallel()
 	w := shellOn(t, clustertest.Start(t, 1))
 	w.Send("\t")

@@ -8,12 +8,16 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
 	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
+	"github.com/zooctl/zooctl/ops"
 )
 
-func TestServersOfAContextKeepItsSafeguardsAndIdentity(t *testing.T) {
+func TestConnectingByAddressKeepsContextSafeguardsAndCredentials(t *testing.T) {
 	t.Parallel()
 	servers, home := clustertest.Start(t, 3), t.TempDir()
 	members, secret := strings.Split(servers, ","), filepath.Join(home, "secret")
@@ -28,9 +32,8 @@ func TestServersOfAContextKeepItsSafeguardsAndIdentity(t *testing.T) {
 	w.Shows("\n/allowed\n" + members[2] + " />")
 	w.Send("context add careful -z " + servers + " --protected; use careful; connect " + members[2] + "; create /refused\r")
 	w.Shows("the protected " + members[2])
-	if _, exists, err := clustertest.Dial(t, members[2]).Exists(t.Context(), "/refused"); exists || err != nil {
-		t.Errorf("/refused exists: %v, %v", exists, err)
-	}
+	_, err := clustertest.Dial(t, members[2]).Stat(t.Context(), "/refused")
+	assert.ErrorIs(t, err, ops.ErrNoNode, "/refused must not have been created")
 }
 
 func TestPromptDescribesTheCurrentEnsemble(t *testing.T) {
@@ -92,9 +95,7 @@ func TestLostEphemeralOfAnotherEnsembleIsReportedWithItsName(t *testing.T) {
 	w.Send("use -; ls /; use -\r")
 	w.Shows("zookeeper/\n" + current + " />")
 	stat, err := other.Connect().Stat(t.Context(), "/e")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	other.Expire(stat.EphemeralOwner)
 	w.Shows("a session with " + other.Servers() + " was lost, and with it the ephemeral /e\n" + current + " />")
 }

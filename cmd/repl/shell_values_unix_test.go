@@ -10,26 +10,26 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
+	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 )
 
-// TestValuesForPeople shows JSON in colour, binary data in hexadecimal and long values in the pager, as help is,
-// and gives a pipe the bytes as they are.
-func TestValuesForPeople(t *testing.T) {
+// TestShellFormatsValuesForTheTerminal checks coloured JSON, hex dumps and paging, and that redirected output keeps
+// the exact bytes.
+func TestShellFormatsValuesForTheTerminal(t *testing.T) {
 	servers := clustertest.Start(t, 1)
 	conn := clustertest.Dial(t, servers)
 	var packed bytes.Buffer
 	z := gzip.NewWriter(&packed)
-	if _, err := z.Write(bytes.Repeat([]byte("text "), 100)); err != nil || z.Close() != nil {
-		t.Fatal(err)
-	}
+	must.Get(z.Write(bytes.Repeat([]byte("text "), 100)))(t)
+	require.NoError(t, z.Close())
 	for path, value := range map[string]string{
 		"/json": `{"port":8080}`, "/long": strings.Repeat("a line\n", 100), "/packed": packed.String(), "/evil": "\x00\x1b[2J", "/text": "plain\ttext",
 	} {
-		if _, err := conn.Create(t.Context(), path, []byte(value), ops.CreateOptions{}); err != nil {
-			t.Fatal(err)
-		}
+		must.Get(conn.Create(t.Context(), path, []byte(value), ops.CreateOptions{}))(t)
 	}
 	home := t.TempDir()
 	t.Setenv("PAGER", "tail -n 1 | sed 's/^/paged: /'")

@@ -4,16 +4,17 @@ package repl_test
 
 import (
 	"regexp"
-	"strings"
 	"testing"
 
 	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
+	"github.com/zooctl/zooctl/internal/testutil/must"
+	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 )
 
-// TestWatchBehind has a watch in the background of a shell tell what another client does
-// while a line is typed: above the line, which then runs as it was typed.
-func TestWatchBehind(t *testing.T) {
+// TestBackgroundWatchPreservesTheTypedLine checks that a half-typed command still runs correctly after an event is
+// printed above it.
+func TestBackgroundWatchPreservesTheTypedLine(t *testing.T) {
 	t.Parallel()
 	w := cmdtest.StartOnTerminal(t, "demo")
 	var servers string
@@ -24,20 +25,14 @@ func TestWatchBehind(t *testing.T) {
 		}
 		return m != nil
 	})
-	conn, err := ops.Dial(t.Context(), ops.Config{Servers: strings.Split(servers, ",")})
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer func() { _ = conn.Close() }()
+	conn := clustertest.Dial(t, servers)
 	w.Expect("demo /> ")
 	w.Send("watch /app --initial --values &\r")
 	w.Expect("[1] watch /app --initial --values\r\n")
 	w.Expect("demo /> ")
 	w.Send("create /x typ")
 	w.Expect("typ")
-	if _, err := conn.Create(t.Context(), "/app", []byte("told"), ops.CreateOptions{}); err != nil {
-		t.Fatal(err)
-	}
+	must.Get(conn.Create(t.Context(), "/app", []byte("told"), ops.CreateOptions{}))(t)
 	w.Expect("\ttold\r\n")
 	w.Expect("create /x typ")
 	w.Send("ed\r")

@@ -11,22 +11,26 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
 	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
+	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/shell/ptytest"
 )
 
-// completing is a shell as people type into it, which completes the commands of zooctl. Its
-// command "show" writes its arguments to the file shown, a line each.
-type completing struct {
+// systemShell is an interactive bash, zsh or fish with zooctl's completion loaded. Its command "show" writes its
+// arguments to the file "shown", one per line.
+type systemShell struct {
 	*ptytest.Terminal
 	home string
 }
 
-// shells says how to start each shell, without the settings of the machine, and how it loads
-// the completion and defines "show".
+// shells has the command that starts each shell without its configuration files, and the line that loads the
+// completion and defines "show".
 var shells = map[string]struct {
 	start []string
 	setup string
@@ -45,26 +49,24 @@ var shells = map[string]struct {
 	},
 }
 
-func startCompleting(t *testing.T, name, servers string) completing {
+func startSystemShell(t *testing.T, name, servers string) systemShell {
 	t.Helper()
 	sh := shells[name]
 	testkind.Program(t, sh.start[0])
 	home := t.TempDir()
-	if err := os.Symlink(os.Args[0], filepath.Join(home, "zooctl")); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.Symlink(os.Args[0], filepath.Join(home, "zooctl")))
 	cmd := exec.Command(sh.start[0], sh.start[1:]...)
 	cmd.Dir = home
 	cmd.Env = append(os.Environ(), "PATH="+home+":"+os.Getenv("PATH"), "HOME="+home, "XDG_STATE_HOME=", "XDG_CONFIG_HOME=", "TERM=xterm",
 		"ZOOCTL_TEST_MAIN=yes", "ZOOCTL_SERVERS="+servers, "GORACE=atexit_sleep_ms=0", "LC_ALL=C.UTF-8")
-	w := completing{ptytest.Start(t, cmd), home}
+	w := systemShell{ptytest.Start(t, cmd), home}
 	w.Send(sh.setup + "\r")
-	w.shows(t, "show ready", "ready")
+	w.expectArgs(t, "show ready", "ready")
 	return w
 }
 
-// shows types a line, which is to call "show" with these arguments.
-func (w completing) shows(t *testing.T, line string, want ...string) {
+// expectArgs types a line that runs "show", and checks the arguments that "show" receives.
+func (w systemShell) expectArgs(t *testing.T, line string, want ...string) {
 	t.Helper()
 	file := filepath.Join(w.home, "shown")
 	w.Send(line + "\r")
@@ -74,34 +76,30 @@ func (w completing) shows(t *testing.T, line string, want ...string) {
 		got = string(b)
 		return err == nil && strings.HasSuffix(got, "end\n")
 	})
-	if want := strings.Join(append(want, "end\n"), "\n"); got != want {
-		t.Errorf("%q stands for %q, want %q", line, got, want)
-	}
-	if err := os.Remove(file); err != nil {
-		t.Fatal(err)
-	}
+	assert.Equal(t, strings.Join(append(want, "end\n"), "\n"), got, "arguments after typing %q", line)
+	require.NoError(t, os.Remove(file))
 }
 
-// atStart types text at the start of the line.
+// atStart is Ctrl-A, which moves the cursor to the start of the line.
 const atStart = "\x01"
 
-// hostile are parts of znode names that a shell would act on if they were not quoted.
-var hostile = []string{
+// specialFragments lists fragments of znode names that a shell would interpret unless they are quoted.
+var specialFragments = []string{
 	"`touch ran`", "$(touch ran)", ";touch ran;", "&touch ran&", "|touch ran", "$HOME", "${HOME}", "'", `"`, `\`, `\\`, " ", "!", "!!", "!$", "<", ">ran", "*", "?", "[a-z]",
 	"{a,b}", "~", "#", "(", ")", "^", "=", ":", "%", ",", "@", "-", "ä", "日本", "a", "b1",
 }
 
-// openings are the ways to begin a word in each shell, with the characters that the user
-// would have to escape there. fish completes no word with * or ?, also in quotes.
-var openings = map[string]map[string]string{
+// openingQuotes maps each shell's opening quotes to the characters that need escaping inside them. fish does not complete
+// a word that contains * or ?, even in quotes.
+var openingQuotes = map[string]map[string]string{
 	"bash": {"": " `$;&|'\"\\!<>*?[]{}~#()^=:%,@", "'": "'", `"`: "`$\"\\!", "$'": `'\`},
 	"zsh":  {"": " `$;&|'\"\\!<>*?[]{}~#()^=:%,@", "'": "'!", `"`: "`$\"\\!", "$'": `'\!`},
 	"fish": {"": " `$;&|'\"\\!<>*?[]{}~#()^=:%,@", "'": `'\*?`, `"`: `$"\*?`},
 }
 
-// TestCompletionKeepsNamesAsText completes random names of znodes in each quote of each shell:
-// the line then stands for the name, and nothing in it was run.
-func TestCompletionKeepsNamesAsText(t *testing.T) {
+// TestCompletionQuotesSpecialCharacters completes random znode names in every quoting style of every shell. The
+// command must receive the exact name, and no part of the name may be executed.
+func TestCompletionQuotesSpecialCharacters(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	t.Parallel()
@@ -114,35 +112,31 @@ func TestCompletionKeepsNamesAsText(t *testing.T) {
 	for len(names) < count {
 		name := strconv.Itoa(10 + len(names))
 		for range 1 + random.IntN(5) {
-			name += hostile[random.IntN(len(hostile))]
+			name += specialFragments[random.IntN(len(specialFragments))]
 		}
 		names = append(names, name)
 	}
 	for _, name := range names {
-		if _, err := conn.Create(t.Context(), "/one/"+name, nil, ops.CreateOptions{Parents: true}); err != nil {
-			t.Fatal(err)
-		}
+		must.Get(conn.Create(t.Context(), "/one/"+name, nil, ops.CreateOptions{Parents: true}))(t)
 	}
 	for name := range shells {
 		t.Run(name, func(t *testing.T) {
-			w := startCompleting(t, name, servers)
+			w := startSystemShell(t, name, servers)
 			for _, znode := range names {
-				for opening, special := range openings[name] {
+				for opening, special := range openingQuotes[name] {
 					begun := znode[:2]
 					if i := strings.IndexAny(znode, special); i > 2 {
 						begun = znode[:i]
 					}
 					closing := ""
-					// zsh leaves the quote open, fish only behind characters that a name goes on after.
+					// zsh always leaves the quote open. fish does so only after certain punctuation.
 					if name == "zsh" || (name == "fish" && strings.ContainsAny(znode[len(znode)-1:], "=@:.,-")) {
 						closing = strings.TrimPrefix(opening, "$")
 					}
-					w.shows(t, "zooctl get "+opening+"/one/"+begun+"\t"+closing+atStart+"show ", "zooctl", "get", "/one/"+znode)
+					w.expectArgs(t, "zooctl get "+opening+"/one/"+begun+"\t"+closing+atStart+"show ", "zooctl", "get", "/one/"+znode)
 				}
 			}
-			if _, err := os.Stat(filepath.Join(w.home, "ran")); err == nil {
-				t.Error("a part of a name was run")
-			}
+			assert.NoFileExists(t, filepath.Join(w.home, "ran"), "the shell must not execute part of a name")
 		})
 	}
 }
@@ -155,17 +149,19 @@ func TestShellsCompleteVariablesFilesAndPrograms(t *testing.T) {
 	cmdtest.Create(t, clustertest.Dial(t, servers), "/chroot/inner")
 	for name, assign := range map[string]string{"bash": "ZK=", "zsh": "ZK=", "fish": "set ZK "} {
 		t.Run(name, func(t *testing.T) {
-			w := startCompleting(t, name, servers)
+			w := startSystemShell(t, name, servers)
 			cmdtest.WriteFile(t, filepath.Join(w.home, "saved.yaml"), "")
-			w.shows(t, assign+servers+"/chroot; show set", "set")
-			w.shows(t, "zooctl -z $ZK get /in\t"+atStart+"show ", "zooctl", "-z", servers+"/chroot", "get", "/inner")
-			w.shows(t, "zooctl cp /app @sa\t"+atStart+"show ", "zooctl", "cp", "/app", "@saved.yaml")
-			w.shows(t, "zooctl lock run /l -- zooct\t"+atStart+"show ", "zooctl", "lock", "run", "/l", "--", "zooctl")
+			w.expectArgs(t, assign+servers+"/chroot; show set", "set")
+			w.expectArgs(t, "zooctl -z $ZK get /in\t"+atStart+"show ", "zooctl", "-z", servers+"/chroot", "get", "/inner")
+			w.expectArgs(t, "zooctl cp /app @sa\t"+atStart+"show ", "zooctl", "cp", "/app", "@saved.yaml")
+			w.expectArgs(t, "zooctl lock run /l -- zooct\t"+atStart+"show ", "zooctl", "lock", "run", "/l", "--", "zooctl")
+			w.expectArgs(t, "zooctl import ~/sav\t"+atStart+"show ", "zooctl", "import", filepath.Join(w.home, "saved.yaml"))
+			w.expectArgs(t, "zooctl lock /chroot/in\t"+atStart+"show ", "zooctl", "lock", "/chroot/inner")
 		})
 	}
 }
 
-func TestTabGoesOnBelowAParentInEachShell(t *testing.T) {
+func TestTabDescendsIntoParentZnodesInEachShell(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	t.Parallel()
@@ -173,11 +169,11 @@ func TestTabGoesOnBelowAParentInEachShell(t *testing.T) {
 	cmdtest.Create(t, clustertest.Dial(t, servers), "/shop/my app/key")
 	for name := range shells {
 		t.Run(name, func(t *testing.T) {
-			w := startCompleting(t, name, servers)
-			w.shows(t, "zooctl get /sho\tm\tk\t"+atStart+"show ", "zooctl", "get", "/shop/my app/key")
-			w.shows(t, "zooctl rm /sho\t"+atStart+"show ", "zooctl", "rm", "/shop") // it would refuse a final slash
-			w.shows(t, "zooctl rm /sho\t/m\t"+atStart+"show ", "zooctl", "rm", "/shop/my app")
-			w.shows(t, "zooctl lock run /shop\tX"+atStart+"show ", "zooctl", "lock", "run", "/shop/X")
+			w := startSystemShell(t, name, servers)
+			w.expectArgs(t, "zooctl get /sho\tm\tk\t"+atStart+"show ", "zooctl", "get", "/shop/my app/key")
+			w.expectArgs(t, "zooctl rm /sho\t"+atStart+"show ", "zooctl", "rm", "/shop") // rm would reject a trailing slash
+			w.expectArgs(t, "zooctl rm /sho\t/m\t"+atStart+"show ", "zooctl", "rm", "/shop/my app")
+			w.expectArgs(t, "zooctl lock run /shop\tX"+atStart+"show ", "zooctl", "lock", "run", "/shop/X")
 		})
 	}
 }

@@ -18,6 +18,8 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 	"gopkg.in/yaml.v3"
 
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
@@ -28,34 +30,30 @@ import (
 	"github.com/zooctl/zooctl/shell/ptytest"
 )
 
-// tourist runs lines in a home of its own, on the local cluster "tour".
-type tourist struct{ home string }
+// tourRunner runs commands in its own home directory, against the local cluster "tour".
+type tourRunner struct{ home string }
 
-func newTourist(t *testing.T) tourist {
-	home, err := os.MkdirTemp("", "zt-") // short enough for a socket
-	if err != nil {
-		t.Fatal(err)
-	}
-	u := tourist{home}
+func newTourRunner(t *testing.T) tourRunner {
+	home, err := os.MkdirTemp("", "zt-") // t.TempDir is too long for a Unix socket path
+	require.NoError(t, err)
+	u := tourRunner{home}
 	t.Cleanup(func() {
 		u.zooctl("cluster", "down", "--all").Run()
 		os.RemoveAll(home)
 	})
 	cmdtest.WriteFile(t, filepath.Join(home, "changes.txt"), "create /together 1\n")
-	if err := os.CopyFS(filepath.Join(home, "apache"), os.DirFS("../../../testdata/datadir/3.9/data")); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.CopyFS(filepath.Join(home, "apache"), os.DirFS("../../../testdata/datadir/3.9/data")))
 	return u
 }
 
-func (u tourist) zooctl(args ...string) *exec.Cmd {
+func (u tourRunner) zooctl(args ...string) *exec.Cmd {
 	c := cmdtest.Command(u.home, args...)
 	c.Dir = u.home
 	c.Env = append(c.Env, "ZOOCTL_CLUSTER=tour", "VISUAL=true", "ZOOCTL_PAGER=cat", "NO_COLOR=1")
 	return c
 }
 
-func (u tourist) command(t *testing.T, s stop, format string) *exec.Cmd {
+func (u tourRunner) command(t *testing.T, s stop, format string) *exec.Cmd {
 	words := slices.Concat(strings.Fields(s.name), []string{"-o", format}, s.args)
 	for i, word := range words {
 		switch word {
@@ -75,13 +73,13 @@ func (u tourist) command(t *testing.T, s stop, format string) *exec.Cmd {
 	return u.zooctl(words...)
 }
 
-// TestTour checks the answer of every command as JSON, as YAML and as text in a window. A line that writes can
-// run only once on an ensemble, so each format has its own, and they pass each stop together.
-func TestTour(t *testing.T) {
+// TestEveryCommandPrintsValidOutput checks each command's output as JSON, as YAML and on a terminal. Each format has
+// its own ensemble, because most writes cannot be repeated.
+func TestEveryCommandPrintsValidOutput(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	t.Parallel()
-	inJSON, inYAML, inText := newTourist(t), newTourist(t), newTourist(t)
+	inJSON, inYAML, inText := newTourRunner(t), newTourRunner(t), newTourRunner(t)
 	help, _ := inText.zooctl("help", "output").Output()
 	_, list, _ := strings.Cut(string(help), "for each event:\n\n")
 	list, _, _ = strings.Cut(list, "\n\n")
@@ -113,14 +111,13 @@ func TestTour(t *testing.T) {
 	t.Run("PyYAML reads the same data", func(t *testing.T) { checkWithPyYAML(t, documents) })
 }
 
-// output returns what the command of a stop prints to a pipe.
+// output runs c and returns its stdout. It interrupts a long-running command after its first output.
 func output(t *testing.T, s stop, c *exec.Cmd) []byte {
-	messages, _ := os.Create(filepath.Join(c.Dir, "stderr")) // a holder would keep a pipe open
+	messages, _ := os.Create(filepath.Join(c.Dir, "stderr")) // a background lock holder would keep a pipe open
 	defer messages.Close()
 	c.Stderr = messages
 	pipe, _ := c.StdoutPipe()
-	if err := c.Start(); err != nil {
-		t.Error(err)
+	if !assert.NoError(t, c.Start(), "starting %q", c.Args[1:]) {
 		return nil
 	}
 	r := bufio.NewReader(pipe)
@@ -130,14 +127,12 @@ func output(t *testing.T, s stop, c *exec.Cmd) []byte {
 	}
 	out, _ := io.ReadAll(r)
 	c.Wait()
-	if status := ptytest.Status(c.ProcessState); !slices.Contains([]int{0, 1, 75, 130}, status) {
-		said, _ := os.ReadFile(messages.Name())
-		t.Errorf("%q ends with %d: %s", c.Args[1:], status, said)
-	}
+	stderr, _ := os.ReadFile(messages.Name())
+	assert.Contains(t, []int{0, 1, 75, 130}, ptytest.Status(c.ProcessState), "exit code of %q; stderr: %s", c.Args[1:], stderr)
 	return out
 }
 
-// checkDocuments returns the documents that decode finds in an answer. Only a stream may have several.
+// checkDocuments decodes and returns the documents in out. Only a streaming command may print more than one.
 func checkDocuments(t *testing.T, format string, out []byte, decode func(any) error, stream bool) (all []any) {
 	for {
 		var document any
@@ -146,21 +141,19 @@ func checkDocuments(t *testing.T, format string, out []byte, decode func(any) er
 			break
 		}
 		if _, text := document.(string); err != nil || text || (len(all) > 0 && !stream) {
-			t.Errorf("the %s is neither one document nor documented lines (%v):\n%s", format, err, out)
+			t.Errorf("want one structured %s document, or several from a streaming command; got (error %v):\n%s", format, err, out)
 			break
 		}
 		all = append(all, document)
 	}
 	for _, m := range regexp.MustCompile(`"(\w+)":-?\d{16,}[,}]`).FindAllSubmatch(out, -1) {
-		if !strings.Contains(string(out), string(m[1])+"_hex") {
-			t.Errorf("jq rounds %s", m[0])
-		}
+		assert.Contains(t, string(out), string(m[1])+"_hex", "%s needs a hexadecimal form, because jq rounds large numbers", m[0])
 	}
 	return all
 }
 
 func checkFitsTheWindow(t *testing.T, s stop, c *exec.Cmd) {
-	// Events and lines for sh stay whole, and the terminal wraps them.
+	// These commands print events or shell code, and leave wrapping to the terminal.
 	whole := []string{"cluster logs", "cluster env", "lock hold", "plan", "apply", "diff", "admin"}
 	if s.endless || slices.Contains(whole, s.name) {
 		output(t, s, c)
@@ -170,9 +163,7 @@ func checkFitsTheWindow(t *testing.T, s stop, c *exec.Cmd) {
 	w := ptytest.Start(t, c)
 	w.Until("the end", func() bool { return strings.Contains(w.Seen(), "the-end") })
 	for line := range strings.Lines(w.Seen()) {
-		if render.Width(line) > 80 {
-			t.Errorf("too wide: %s", line)
-		}
+		assert.LessOrEqual(t, render.Width(line), 80, "width of %q", line)
 	}
 }
 
@@ -193,15 +184,13 @@ func checkWithPyYAML(t *testing.T, documents []any) {
 	var pairs [][2]any
 	for _, document := range documents {
 		var text strings.Builder
-		if err := (render.Printer{Out: &text, Format: "yaml"}).Print(render.Silent{Value: document}); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, (render.Printer{Out: &text, Format: "yaml"}).Print(render.Silent{Value: document}))
 		pairs = append(pairs, [2]any{document, text.String()})
 	}
 	input, _ := json.Marshal(pairs)
 	c := exec.Command(python, "-c", compareInPython)
 	c.Stdin = bytes.NewReader(input)
-	if out, err := c.CombinedOutput(); err != nil || len(out) > 0 {
-		t.Errorf("%v: %s", err, out)
-	}
+	out, err := c.CombinedOutput()
+	assert.NoError(t, err, "running Python")
+	assert.Empty(t, string(out), "differences reported by PyYAML")
 }

@@ -11,19 +11,21 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
 	"github.com/zooctl/zooctl/cmd/screen/screentest"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 )
 
-// TestEveryCommandAcceptsWhatTabCompletes completes the first path of each line of the tour to a
-// parent, which Tab ends with a slash.
+// TestEveryCommandAcceptsWhatTabCompletes checks that every command accepts the trailing slash that Tab appends to a
+// znode with children.
 func TestEveryCommandAcceptsWhatTabCompletes(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	t.Parallel()
-	u := newTourist(t)
+	u := newTourRunner(t)
 	servers := clustertest.Start(t, 1)
 	conn := clustertest.Dial(t, servers)
 	w := screentest.Start(t, u.zooctl("-z", servers, "shell"), 160, 50)
@@ -45,16 +47,14 @@ func TestEveryCommandAcceptsWhatTabCompletes(t *testing.T) {
 		described := regexp.MustCompile(path + ` .* child`)
 		w.Until("the suggestion for "+s.name, func() bool { return described.MatchString(w.Text()) })
 		w.Send("\t")
-		w.Shows(before + " " + path + "/") // keys behind a Tab wait only briefly for it
+		w.Shows(before + " " + path + "/") // keys typed before a slow completion finishes would overtake it
 		w.Send(" " + after + " ; !echo status=$?.\r")
 		ended := regexp.MustCompile(`status=\d+\.`)
 		if s.endless {
-			ended = regexp.MustCompile(`status=\$\?\.\n\S|q quit`) // its first output
+			ended = regexp.MustCompile(`status=\$\?\.\n\S|q quit`) // matches the command's first output
 		}
-		w.Until("an answer of "+s.name, func() bool { return ended.MatchString(w.Text()) })
-		if text := w.Text(); strings.Contains(text, "status=64") || strings.Contains(text, "bad path") {
-			t.Errorf("%s refuses what Tab has completed:\n%s", s.name, strings.TrimSpace(text))
-		}
+		w.Until("the output of "+s.name, func() bool { return ended.MatchString(w.Text()) })
+		assert.NotRegexp(t, "status=64|bad path", w.Text(), "%s must accept the completed path", s.name)
 		if s.endless {
 			w.Send("\x03")
 		}

@@ -14,8 +14,8 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 )
 
-// tour runs every command, in an order in which each finds what it needs. A line that ends with …
-// prints something and continues until it is interrupted.
+// tour has a sample invocation of every command. Later lines depend on earlier ones. A final … marks a command that
+// runs until it is interrupted.
 const tour = `
 version
 cluster up tour -n 3 --ports PORTS
@@ -156,15 +156,15 @@ cluster partition 1,2 3
 cluster down tour
 `
 
-// offTour are the commands that the tour leaves out, by the reason.
-var offTour = map[string][]string{
+// omittedFromTour lists the commands that tour omits, grouped by reason.
+var omittedFromTour = map[string][]string{
 	"stdout belongs to what it runs":                {"shell", "demo", "source", "repeat", "time", "cluster run", "proxy", "pool worker", "pool shard"},
 	"it prints text in every format":                {"help", "completion", "browse", "cluster control"},
 	"it needs a lock, a job or a session around it": {"lock check", "lock contended", "lock release", "kill", "sessions kill", "redo", "addauth", "removewatches"},
 	"it needs servers with a zoo.cfg":               {"server", "server status", "server shim", "reconfig add", "reconfig rm"},
 }
 
-// stop is a line of the tour.
+// stop is one parsed line of tour.
 type stop struct {
 	command *cobra.Command
 	name    string
@@ -183,13 +183,13 @@ func stops(lines string) []stop {
 	return all
 }
 
-func TestTourHasEveryCommand(t *testing.T) {
+func TestEveryCommandHasASampleInvocation(t *testing.T) {
 	t.Parallel()
 	var known []string
 	for _, s := range stops(tour) {
 		known = append(known, s.name)
 	}
-	for _, names := range offTour {
+	for _, names := range omittedFromTour {
 		known = append(known, names...)
 	}
 	for all := slices.Clone(cmd.Tree().Commands()); len(all) > 0; all = append(all[1:], all[0].Commands()...) {

@@ -4,17 +4,18 @@ package repl_test
 
 import (
 	"testing"
-	"time"
+
+	"github.com/stretchr/testify/require"
 
 	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
+	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 )
 
-// TestNewsAboveTheLine has a watch, a lock and a leader in the background report while a line is
-// typed. The line stays as it is.
-func TestNewsAboveTheLine(t *testing.T) {
+func TestBackgroundJobsPrintAboveTheLineBeingEdited(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 3)
 	conn := clustertest.Dial(t, servers)
@@ -29,30 +30,25 @@ func TestNewsAboveTheLine(t *testing.T) {
 	w.Shows("[3] elect watch /e")
 	w.Send("say half")
 	w.Shows("> say half\n")
-	clustertest.Until(t, "the watch", func() bool { return clustertest.Watches(t, servers) > 1 })
-	if _, err := conn.Set(t.Context(), "/app", []byte("new"), ops.Any); err != nil {
-		t.Fatal(err)
-	}
+	testwait.Until(t, "the watches are set", func() bool { return clustertest.Watches(t, servers) > 1 })
+	must.Get(conn.Set(t.Context(), "/app", []byte("new"), ops.Any))(t)
 	w.Shows("changed /app")
 	w.Shows("> say half\n")
 	w.Send("\x03exit\r")
 	w.Ends()
 }
 
-// TestLostSessionNamesItsEphemerals has the session expire while a line is typed.
-func TestLostSessionNamesItsEphemerals(t *testing.T) {
+func TestSessionExpiryNoticeListsLostEphemerals(t *testing.T) {
 	t.Parallel()
-	testkind.Embedded(t, "Apache ZooKeeper ends no sessions on order")
-	e := clustertest.New(t, clustertest.Tick(200*time.Millisecond))
+	testkind.Embedded(t, "Apache ZooKeeper cannot expire a session on request")
+	e := clustertest.New(t)
 	w := shellOn(t, e.Servers())
 	w.Send("create -e /here x\r")
 	w.Shows("\n/here\n")
 	w.Send("say half")
 	conn := e.Connect()
 	stat, err := conn.Stat(t.Context(), "/here")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	e.Expire(stat.EphemeralOwner)
 	w.Shows("zooctl: the session was lost, and with it the ephemeral /here; the next command")
 	w.Shows("> say half\n")
@@ -62,9 +58,8 @@ func TestLostSessionNamesItsEphemerals(t *testing.T) {
 	w.Ends()
 }
 
-// TestShellSaysThatThereIsNoQuorum stops two of three servers while a line is typed, and types on
-// while the last one is paused.
-func TestShellSaysThatThereIsNoQuorum(t *testing.T) {
+// TestShellReportsQuorumLossAndRecovery also checks that typing works while no server responds.
+func TestShellReportsQuorumLossAndRecovery(t *testing.T) {
 	t.Parallel()
 	e := clustertest.New(t, clustertest.Size(3))
 	w := shellOn(t, e.Servers())
@@ -86,11 +81,12 @@ func TestShellSaysThatThereIsNoQuorum(t *testing.T) {
 	w.Ends()
 }
 
-// Completion has a session of its own, which may need longer to reconnect than its read may take.
-func TestSuggestionsComeWhenTheShellIsConnectedAgain(t *testing.T) {
+// TestSuggestionsReloadAfterAReconnect covers a completion request that times out while its separate session is
+// reconnecting.
+func TestSuggestionsReloadAfterAReconnect(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
-	testkind.Embedded(t, "it cuts links")
+	testkind.Embedded(t, "the test partitions the servers")
 	e := clustertest.New(t, clustertest.Size(3))
 	proxy := e.Proxy()
 	w := shellOn(t, proxy.Servers())

@@ -10,21 +10,25 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
 	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
 	"github.com/zooctl/zooctl/cmd/screen/screentest"
+	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 )
 
-// clearScreen waits for the prompt, and leaves only that on the screen.
+// clearScreen waits for the prompt and then clears the screen with Ctrl-L.
 func clearScreen(w *screentest.Screen) {
 	w.Until("the prompt", func() bool { return strings.HasSuffix(strings.TrimSpace(w.Text()), ">") })
 	w.Send("\x0c")
 	w.Until("an empty screen", func() bool { return !strings.Contains(strings.TrimSpace(w.Text()), "\n") })
 }
 
-func TestCommandThatIsGluedToAPathIsRefusedBeforeAnythingRuns(t *testing.T) {
+func TestUnspacedOperatorIsRejectedBeforeAnythingRuns(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
@@ -43,17 +47,18 @@ func TestCommandThatIsGluedToAPathIsRefusedBeforeAnythingRuns(t *testing.T) {
 		w.Send(line + "\r")
 		w.Shows("without spaces")
 	}
-	if names, _, err := conn.Children(t.Context(), "/"); err != nil || len(names) != 4 {
-		t.Errorf("the root has %q, %v", names, err)
-	}
+	names, _, err := conn.Children(t.Context(), "/")
+	require.NoError(t, err)
+	assert.Len(t, names, 4, "children of the root after the rejected lines")
 	clearScreen(w)
 	w.Send("create /a;b a;ls && create '/c;ls' && create /x?a=1&b=2 && rm /was;ls && get /a;b && pwd\r")
 	w.Shows("\na;ls\n")
 	w.Shows("\n/\n")
 }
 
-// The names are relative or absolute, and would be flags, files, contexts or operators if Tab typed them as they are.
-func TestWhatTabTypesRuns(t *testing.T) {
+// TestTabEscapesSpecialZnodeNames completes names that would be mistaken for flags, files, contexts or operators
+// unless they were escaped.
+func TestTabEscapesSpecialZnodeNames(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	t.Parallel()
@@ -71,13 +76,11 @@ func TestWhatTabTypesRuns(t *testing.T) {
 	w := shellOn(t, servers)
 	for i, path := range paths {
 		dir, value := fmt.Sprint("/", i), fmt.Sprintf("value%03d", i)
-		if _, err := conn.Create(t.Context(), dir+"/"+path, []byte(value), ops.CreateOptions{Parents: true}); err != nil {
-			t.Fatal(err)
-		}
+		must.Get(conn.Create(t.Context(), dir+"/"+path, []byte(value), ops.CreateOptions{Parents: true}))(t)
 		w.Send("cd " + dir + "\r")
 		w.Shows(dir + ">")
 		clearScreen(w)
-		w.Send(" get ") // the blank keeps the line out of the history, and so out of later hints
+		w.Send(" get ") // the leading space keeps the line out of the history, so it does not appear as a hint later
 		begun := map[int]string{0: "m", 1: `"p`}[i]
 		if i > 10 && i%2 == 1 {
 			begun = dir + "/"
@@ -102,7 +105,7 @@ func TestWhatTabTypesRuns(t *testing.T) {
 	}
 }
 
-func TestChildrenHaveOneOrderOnATerminal(t *testing.T) {
+func TestCommandsUseNaturalSortOrderOnATerminal(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
 	cmdtest.Create(t, clustertest.Dial(t, servers), "/a/n-10", "/a/n-2")
@@ -112,13 +115,11 @@ func TestChildrenHaveOneOrderOnATerminal(t *testing.T) {
 		w.Send(line + "\r")
 		w.Shows("n-10")
 		w.Shows("n-2")
-		if text := w.Text(); strings.Index(text, "n-2") > strings.Index(text, "n-10") {
-			t.Errorf("%s", text)
-		}
+		assert.Less(t, strings.Index(w.Text(), "n-2"), strings.Index(w.Text(), "n-10"), "%q must list n-2 before n-10", line)
 	}
 }
 
-func TestSecretOfAddauthReachesNoHistory(t *testing.T) {
+func TestAddauthSecretIsNotSavedInTheHistory(t *testing.T) {
 	t.Parallel()
 	home, servers := t.TempDir(), clustertest.Start(t, 1)
 	history := filepath.Join(home, ".local", "state", "zooctl", "history")
@@ -139,15 +140,14 @@ func TestSecretOfAddauthReachesNoHistory(t *testing.T) {
 	w.Shows("bob")
 	clearScreen(w)
 	w.Send("redo 1\r")
-	w.Shows("create /from-an-earlier-shell. Go on?")
+	w.Shows("create /from-an-earlier-shell.")
+	w.Shows("Go on?")
 	w.Send("n\r")
 	w.Shows("not confirmed")
-	if text, err := os.ReadFile(history); err != nil || strings.Contains(string(text), "s3cret") {
-		t.Errorf("the history is %q, %v", text, err)
-	}
+	assert.NotContains(t, string(must.Get(os.ReadFile(history))(t)), "s3cret", "history file")
 }
 
-func TestWatchesOfZkCliReportAboveThePrompt(t *testing.T) {
+func TestZkCliWatchesPrintAboveThePrompt(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
 	conn := clustertest.Dial(t, servers)

@@ -10,30 +10,32 @@ import (
 	"syscall"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
 	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
 	"github.com/zooctl/zooctl/cmd/screen/screentest"
+	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/shell/ptytest"
 )
 
-// TestShellScreens compares whole screens in three sizes, with suggestions and a wide character.
+// TestShellScreens compares the screen with golden files at three sizes. The menu includes wide characters.
 func TestShellScreens(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
 	conn := clustertest.Dial(t, servers)
 	for _, name := range []string{"config", "jobs", "日本語"} {
-		if _, err := conn.Create(t.Context(), "/app/"+name, []byte(`{"replicas":3}`), ops.CreateOptions{Parents: true}); err != nil {
-			t.Fatal(err)
-		}
+		must.Get(conn.Create(t.Context(), "/app/"+name, []byte(`{"replicas":3}`), ops.CreateOptions{Parents: true}))(t)
 	}
 	home := t.TempDir()
 	cmdtest.WriteFile(t, filepath.Join(home, ".config", "zooctl", "config.yaml"), "contexts:\n  prod: {servers: ['"+clustertest.First(servers)+"'], protected: true}\n")
 	for name, size := range map[string][2]int{"80x24": {80, 24}, "200x50": {200, 50}, "40x10": {40, 10}} {
 		t.Run(name, func(t *testing.T) {
 			cmd := exec.Command(os.Args[0], "--context", "prod", "shell")
-			cmd.Env = append(cmdtest.Env(home), "XDG_STATE_HOME="+t.TempDir()) // without the history of another size
+			cmd.Env = append(cmdtest.Env(home), "XDG_STATE_HOME="+t.TempDir()) // a shared history would add a hint to the screen
 			w := screentest.Start(t, cmd, size[0], size[1])
 			w.Shows("prod />")
 			w.Send("get /app/config\r")
@@ -48,7 +50,7 @@ func TestShellScreens(t *testing.T) {
 	}
 }
 
-// TestShellInATinyWindow starts in a window of three rows, and has one shrink to that.
+// TestShellInATinyWindow checks a shell that starts with three rows, and one that is resized to three rows.
 func TestShellInATinyWindow(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
@@ -65,7 +67,7 @@ func TestShellInATinyWindow(t *testing.T) {
 	s.Expect(" /zookeeper ")
 	s.Resize(3, 80)
 	s.Send("keeper/quota\r")
-	s.Expect("\r\n") // the end of the line
+	s.Expect("\r\n") // the line was submitted
 	s.Expect("/> ")
 	s.Send("ls /\r")
 	s.Expect("zookeeper/\r\n")
@@ -74,7 +76,7 @@ func TestShellInATinyWindow(t *testing.T) {
 	s.Ends()
 }
 
-// TestShellWithoutAControllingTerminal has a terminal on its input and output, and no /dev/tty.
+// TestShellWithoutAControllingTerminal runs the shell with stdin and stdout on a terminal, but without /dev/tty.
 func TestShellWithoutAControllingTerminal(t *testing.T) {
 	t.Parallel()
 	testkind.Linux(t, "the program setsid")
@@ -88,12 +90,10 @@ func TestShellWithoutAControllingTerminal(t *testing.T) {
 	w.Expect("zookeeper/\r\n")
 	w.Expect("/> ")
 	w.Send("exit\n")
-	if status := w.Ends(); status != 0 {
-		t.Errorf("status %d", status)
-	}
+	assert.Equal(t, 0, w.Ends(), "exit code")
 }
 
-// TestShellStopsEndlessOutput interrupts a command of this program and one of the system, and goes on.
+// TestShellStopsEndlessOutput checks that Ctrl-C interrupts a built-in command, a system command and a pipeline.
 func TestShellStopsEndlessOutput(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
@@ -112,7 +112,7 @@ func TestShellStopsEndlessOutput(t *testing.T) {
 	w.Ends()
 }
 
-// shellCommand is the shell, with a home of its own.
+// shellCommand returns a command that runs the shell with a new home directory.
 func shellCommand(t *testing.T, servers string) *exec.Cmd {
 	t.Helper()
 	cmd := exec.Command(os.Args[0], "-z", servers, "shell")
@@ -120,7 +120,7 @@ func shellCommand(t *testing.T, servers string) *exec.Cmd {
 	return cmd
 }
 
-// plainShell starts the shell on a terminal of which only the output counts.
+// plainShell starts the shell on a pseudo-terminal that records output without emulating a screen.
 func plainShell(t *testing.T, servers string) *ptytest.Terminal {
 	t.Helper()
 	w := ptytest.Start(t, shellCommand(t, servers))
@@ -128,8 +128,7 @@ func plainShell(t *testing.T, servers string) *ptytest.Terminal {
 	return w
 }
 
-// TestShellTakesAMegabyte pastes a value that is as long as a server takes, in one line.
-func TestShellTakesAMegabyte(t *testing.T) {
+func TestShellAcceptsAMegabyteValue(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	t.Parallel()
@@ -147,11 +146,10 @@ func TestShellTakesAMegabyte(t *testing.T) {
 	w.Ends()
 }
 
-// TestShellSaysWhyItForgets has a history that cannot be written. That is said once.
-func TestShellSaysWhyItForgets(t *testing.T) {
+func TestShellWarnsOnceAboutAnUnwritableHistory(t *testing.T) {
 	t.Parallel()
 	home := t.TempDir()
-	cmdtest.WriteFile(t, filepath.Join(home, ".local"), "a file where a folder should be")
+	cmdtest.WriteFile(t, filepath.Join(home, ".local"), "a file where a directory should be")
 	w := shellIn(t, home, "-z", clustertest.Start(t, 1), "shell")
 	for range 2 {
 		w.Send("pwd\r")
@@ -159,14 +157,12 @@ func TestShellSaysWhyItForgets(t *testing.T) {
 	w.Shows("pwd\n/\n")
 	w.Send("exit\r")
 	w.Ends()
-	if n := strings.Count(w.Text(), "cannot save the history"); n != 1 {
-		t.Errorf("it is said %d times", n)
-	}
+	assert.Equal(t, 1, strings.Count(w.Text(), "cannot save the history"), "number of warnings")
 }
 
-// TestShellLeavesTheTerminalAsItWas ends while a line is typed and while a command runs. Ends compares the
-// settings of the terminal.
-func TestShellLeavesTheTerminalAsItWas(t *testing.T) {
+// TestShellRestoresTheTerminalAfterASignal sends signals at the prompt and during commands. The Ends method checks
+// the terminal settings.
+func TestShellRestoresTheTerminalAfterASignal(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
 	for _, sig := range []syscall.Signal{syscall.SIGTERM, syscall.SIGHUP} {
@@ -174,12 +170,8 @@ func TestShellLeavesTheTerminalAsItWas(t *testing.T) {
 			w := shellOn(t, servers)
 			w.Send(line)
 			w.Shows(strings.TrimSpace(line))
-			if err := w.Cmd.Process.Signal(sig); err != nil {
-				t.Fatal(err)
-			}
-			if status := w.Ends(); status != 128+int(sig) {
-				t.Errorf("%v after %q: status %d", sig, line, status)
-			}
+			require.NoError(t, w.Cmd.Process.Signal(sig))
+			assert.Equal(t, 128+int(sig), w.Ends(), "exit code after typing %q and sending %v", line, sig)
 		}
 	}
 }
