@@ -8,20 +8,22 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"regexp"
 	"strings"
 	"syscall"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
 	"github.com/zooctl/zooctl/cmd/screen/screentest"
+	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// browse runs zooctl browse in a window of a size, in a context that is called test and has these
-// settings.
+// browse starts zooctl browse in a terminal of the given size. settings is extra YAML for its context, "test".
 func browse(t *testing.T, columns, rows int, servers, settings string, args ...string) *screentest.Screen {
 	t.Helper()
 	return browseOn(t, "xterm-256color", columns, rows, servers, settings, args...)
@@ -34,47 +36,37 @@ func browseOn(t *testing.T, term string, columns, rows int, servers, settings st
 	return screentest.Start(t, cmd, columns, rows)
 }
 
-// environ is the environment of zooctl, with a home that has the context test.
+// environ returns an environment whose home directory has the context "test" and a fake editor.
 func environ(t *testing.T, term, servers, settings string) []string {
 	t.Helper()
 	home := t.TempDir()
 	dir := filepath.Join(home, ".config", "zooctl")
-	if err := os.MkdirAll(dir, 0o700); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.MkdirAll(dir, 0o700))
 	text := fmt.Sprintf("contexts:\n  test: {servers: ['%s']%s}\n", strings.ReplaceAll(servers, ",", "', '"), settings)
-	if err := os.WriteFile(filepath.Join(dir, "config.yaml"), []byte(text), 0o600); err != nil {
-		t.Fatal(err)
-	}
-	if err := os.WriteFile(filepath.Join(home, "editor"), []byte("echo edited > \"$1\"\n"), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.WriteFile(filepath.Join(dir, "config.yaml"), []byte(text), 0o600))
+	require.NoError(t, os.WriteFile(filepath.Join(home, "editor"), []byte("echo edited > \"$1\"\n"), 0o600))
 	return append(os.Environ(), "HOME="+home, "XDG_STATE_HOME=", "XDG_CONFIG_HOME=", "ZOOCTL_SERVERS=", "TERM="+term,
 		"VISUAL=", "EDITOR=sh "+filepath.Join(home, "editor"), "ZOOCTL_TEST_MAIN=yes", "GORACE=atexit_sleep_ms=0", "TZ=UTC")
 }
 
-func fill(t *testing.T, conn *ops.Conn, values map[string]string) {
+func createZnodes(t *testing.T, conn *ops.Conn, values map[string]string) {
 	t.Helper()
 	for path, value := range values {
-		if _, err := conn.Create(t.Context(), path, []byte(value), ops.CreateOptions{Parents: true}); err != nil {
-			t.Fatal(err)
-		}
+		must.Get(conn.Create(t.Context(), path, []byte(value), ops.CreateOptions{Parents: true}))(t)
 	}
 }
 
-// TestScreens compares whole screens in three sizes. Names and values hold wide characters, and
-// sequences that a terminal would obey.
-func TestScreens(t *testing.T) {
+// TestBrowseGoldenScreens compares the screen with golden files at three sizes. The data includes wide characters and
+// terminal escape sequences.
+func TestBrowseGoldenScreens(t *testing.T) {
 	servers := clustertest.Start(t, 1)
 	conn := clustertest.Dial(t, servers)
-	fill(t, conn, map[string]string{
+	createZnodes(t, conn, map[string]string{
 		"/app/config": `{"replicas":3,"image":"web:1.4","greeting":"\u4f60\u597d"}`,
 		"/app/evil":   "\x1b[2J\x1b]0;title\a\x00\nsecond line",
 		"/app/jobs/1": "first", "/app/jobs/2": "second", "/app/日本語": "wide", "/empty": "",
 	})
-	if _, err := conn.Create(t.Context(), "/app/worker", []byte("host:1"), ops.CreateOptions{Ephemeral: true}); err != nil {
-		t.Fatal(err)
-	}
+	must.Get(conn.Create(t.Context(), "/app/worker", []byte("host:1"), ops.CreateOptions{Ephemeral: true}))(t)
 	for _, size := range []struct{ columns, rows int }{{80, 24}, {200, 50}, {40, 10}} {
 		name := fmt.Sprintf("%dx%d", size.columns, size.rows)
 		t.Run(name, func(t *testing.T) {
@@ -87,49 +79,42 @@ func TestScreens(t *testing.T) {
 			s.Send("?")
 			s.Golden(name+"-help", "Esc back")
 			s.Send("qq")
-			if code := s.Ends(); code != 0 {
-				t.Errorf("status %d", code)
-			}
+			assert.Equal(t, 0, s.Ends(), "exit code")
 		})
 	}
 }
 
-// TestChangesOfOtherClientsAppear: what other clients change appears by itself.
-func TestChangesOfOtherClientsAppear(t *testing.T) {
+func TestBrowseShowsChangesByOtherClients(t *testing.T) {
 	servers := clustertest.Start(t, 1)
 	conn := clustertest.Dial(t, servers)
-	fill(t, conn, map[string]string{"/app/config": "before"})
+	createZnodes(t, conn, map[string]string{"/app/config": "before"})
 	s := browse(t, 80, 24, servers, "", "/app/config")
 	s.Shows("before")
-	if _, err := conn.Set(t.Context(), "/app/config", []byte("after"), ops.Any); err != nil {
-		t.Fatal(err)
-	}
+	must.Get(conn.Set(t.Context(), "/app/config", []byte("after"), ops.Any))(t)
 	s.Shows("after")
-	fill(t, conn, map[string]string{"/app/new": ""})
+	createZnodes(t, conn, map[string]string{"/app/new": ""})
 	s.Shows("new")
 	s.Send("j")
 	s.Shows("│ /app/new")
-	if err := conn.Delete(t.Context(), "/app/new", ops.Any); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, conn.Delete(t.Context(), "/app/new", ops.Any))
 	s.Hides("new")
-	s.Shows("│ /zookeeper") // the next one
+	s.Shows("│ /zookeeper") // the selection moves to the next znode
 	s.Send("\x03")
 	s.Ends()
 }
 
-// TestCommandsFromTheTree: edit, copy and delete are the commands, with their questions.
-func TestCommandsFromTheTree(t *testing.T) {
+func TestBrowseDeletesUndoesEditsAndCopies(t *testing.T) {
 	servers := clustertest.Start(t, 1)
 	conn := clustertest.Dial(t, servers)
-	fill(t, conn, map[string]string{"/app/config/deep": "", "/text": "original"})
+	createZnodes(t, conn, map[string]string{"/app/config/deep": "", "/text": "original"})
 	s := browse(t, 80, 24, servers, "", "/app")
-	s.Shows("▸ config") // PATH is open
+	s.Shows("▸ config") // the initial path is expanded
 	s.Send("d")
 	s.Shows("rm deletes /app (3 znodes) from context test. Go on? [y/N]")
 	s.Send("n\r")
 	s.Shows("rm: not confirmed")
 	s.Hides("under way")
+	assert.NotContains(t, s.Text(), "hint:", "screen after declining")
 	s.Send("d")
 	s.Shows("Go on?")
 	s.Send("y\r")
@@ -149,18 +134,32 @@ func TestCommandsFromTheTree(t *testing.T) {
 	s.Hides("under way")
 	s.Send("q")
 	s.Ends()
-	if data, _, err := conn.Get(t.Context(), "/copies/text"); err != nil || string(data) != "edited" {
-		t.Errorf("/copies/text is %q, %v", data, err)
-	}
-	if data, _, err := conn.Get(t.Context(), "/text"); err != nil || string(data) != "edited" {
-		t.Errorf("/text is %q, %v", data, err)
-	}
+	assertValue(t, conn, "/copies/text", "edited")
+	assertValue(t, conn, "/text", "edited")
+}
+
+func assertValue(t *testing.T, conn *ops.Conn, path, want string) {
+	t.Helper()
+	data, _, err := conn.Get(t.Context(), path)
+	require.NoError(t, err)
+	assert.Equal(t, want, string(data), "value of %s", path)
+}
+
+func TestEnterExpandsAParentWithoutAValue(t *testing.T) {
+	servers := clustertest.Start(t, 1)
+	createZnodes(t, clustertest.Dial(t, servers), map[string]string{"/app/inner": ""})
+	s := browse(t, 80, 24, servers, "")
+	s.Shows("▸ app")
+	s.Shows("1 child")
+	s.Send("j\r")
+	s.Shows("▾ app")
+	s.Shows("inner")
 }
 
 func TestAddAndCopyTakeRelativeNames(t *testing.T) {
 	servers := clustertest.Start(t, 1)
 	conn := clustertest.Dial(t, servers)
-	fill(t, conn, map[string]string{"/app/config": "x"})
+	createZnodes(t, conn, map[string]string{"/app/config": "x"})
 	s := browse(t, 80, 24, servers, "", "/app/config")
 	s.Shows("world:anyone:cdrwa")
 	s.Send("acancelled\r\x03aport\r-1\r")
@@ -168,25 +167,23 @@ func TestAddAndCopyTakeRelativeNames(t *testing.T) {
 	s.Hides("under way")
 	s.Send("hc\x15backup\r")
 	s.Shows("created 2,")
-	if data, _, err := conn.Get(t.Context(), "/app/backup/port"); err != nil || string(data) != "-1" {
-		t.Errorf("the copy has %q, %v", data, err)
-	}
+	assertValue(t, conn, "/app/backup/port", "-1")
 }
 
-func TestWholeNameIsShownDecoded(t *testing.T) {
+func TestBrowseDecodesURLEncodedNames(t *testing.T) {
 	servers := clustertest.Start(t, 1)
 	name := "/dubbo%3A%2F%2Fhost%2F" + strings.Repeat("a", 250) + "%3Fside%3Dprovider"
-	fill(t, clustertest.Dial(t, servers), map[string]string{name: ""})
+	createZnodes(t, clustertest.Dial(t, servers), map[string]string{name: ""})
 	s := browse(t, 80, 24, servers, "", name)
 	s.Shows("  dubbo://host/a…side=provider 0 B")
 	s.Send("\r")
 	s.Shows("?side=provider\nstored as /dubbo%3A")
 }
 
-// TestClipboardKeys: the value and the path go to the clipboard of the terminal, a long value does not.
+// TestClipboardKeys checks that y copies the value unless it is too long, and that Y copies the path.
 func TestClipboardKeys(t *testing.T) {
 	servers := clustertest.Start(t, 1)
-	fill(t, clustertest.Dial(t, servers), map[string]string{"/long": strings.Repeat("x", 70_001), "/text": "line 1\nline 2"})
+	createZnodes(t, clustertest.Dial(t, servers), map[string]string{"/long": strings.Repeat("x", 70_001), "/text": "line 1\nline 2"})
 	s := browse(t, 80, 24, servers, "", "/text")
 	s.Shows("│ line 2")
 	for _, k := range []struct{ key, says, copied string }{
@@ -207,12 +204,11 @@ func TestClipboardKeys(t *testing.T) {
 	s.Ends()
 }
 
-// TestCtrlZGivesTheTerminalBack: Ctrl-Z stops the program, with the terminal as its shell wants it, and
-// fg shows the tree as it is then.
-func TestCtrlZGivesTheTerminalBack(t *testing.T) {
+// TestCtrlZSuspendsBrowse checks that suspending restores the terminal settings, and that fg shows current data.
+func TestCtrlZSuspendsBrowse(t *testing.T) {
 	servers := clustertest.Start(t, 1)
 	conn := clustertest.Dial(t, servers)
-	fill(t, conn, map[string]string{"/text": "before"})
+	createZnodes(t, conn, map[string]string{"/text": "before"})
 	cmd := exec.Command("bash", "--norc", "--noprofile", "-i")
 	cmd.Env = append(environ(t, "xterm-256color", servers, ""), "zooctl="+os.Args[0], "PS1=ready> ")
 	s := screentest.Start(t, cmd, 80, 24)
@@ -224,43 +220,35 @@ func TestCtrlZGivesTheTerminalBack(t *testing.T) {
 	s.Hides("│ before")
 	s.Send("stty -a | cmp - $HOME/before && echo same as before\r")
 	s.Shows("\nsame as before")
-	if _, err := conn.Set(t.Context(), "/text", []byte("after"), ops.Any); err != nil {
-		t.Fatal(err)
-	}
+	must.Get(conn.Set(t.Context(), "/text", []byte("after"), ops.Any))(t)
 	s.Send("fg\r")
 	s.Shows("│ after")
 	s.Send("q")
 	s.Shows("ready>")
 	s.Send("exit\r")
-	if code := s.Ends(); code != 0 {
-		t.Errorf("status %d", code)
-	}
+	assert.Equal(t, 0, s.Ends(), "exit code")
 }
 
-// TestCtrlZWithoutAShell: Ctrl-Z changes nothing where no shell could continue the program.
-func TestCtrlZWithoutAShell(t *testing.T) {
+func TestBrowseSurvivesCtrlZWithoutJobControl(t *testing.T) {
 	servers := clustertest.Start(t, 1)
 	s := browse(t, 80, 24, servers, "")
 	s.Shows("▸ zookeeper")
 	s.Send("\x1a")
-	s.Until("the usual screen", func() bool { return strings.Contains(s.Seen(), "\x1b[?1049l") })
+	s.Until("the switch back to the main screen", func() bool { return strings.Contains(s.Seen(), "\x1b[?1049l") })
 	s.Send("j")
 	s.Shows("│ /zookeeper")
 	s.Send("q")
 	s.Ends()
 }
 
-// TestBrowseGuardedContexts: a protected context asks before a write, and a read-only one refuses it.
-func TestBrowseGuardedContexts(t *testing.T) {
+func TestBrowseHonoursProtectedAndReadOnlyContexts(t *testing.T) {
 	servers := clustertest.Start(t, 1)
 	conn := clustertest.Dial(t, servers)
-	fill(t, conn, map[string]string{"/text": "original"})
+	createZnodes(t, conn, map[string]string{"/text": "original"})
 
 	s := browse(t, 80, 24, servers, ", protected: true", "/text")
 	s.Shows("test (protected)")
-	if !regexp.MustCompile(`[\[;]31[0-9;]*m test`).MatchString(s.Seen()) {
-		t.Error("the heading is not red")
-	}
+	assert.Regexp(t, `[\[;]31[0-9;]*m test`, s.Seen(), "the heading must be red")
 	s.Shows("original")
 	s.Send("e")
 	s.Shows("edit writes to the protected context test. Go on? [y/N]")
@@ -282,15 +270,12 @@ func TestBrowseGuardedContexts(t *testing.T) {
 	}
 	s.Send("q")
 	s.Ends()
-	if data, _, err := conn.Get(t.Context(), "/text"); err != nil || string(data) != "original" {
-		t.Errorf("/text is %q, %v", data, err)
-	}
+	assertValue(t, conn, "/text", "original")
 }
 
-// TestSearchInTheTree: a search looks into closed znodes, too, and opens what it finds.
-func TestSearchInTheTree(t *testing.T) {
+func TestSearchFindsZnodesInCollapsedSubtrees(t *testing.T) {
 	servers := clustertest.Start(t, 1)
-	fill(t, clustertest.Dial(t, servers), map[string]string{"/a/b/Needle-1": "found", "/c/needle-2": "as well", "/d": ""})
+	createZnodes(t, clustertest.Dial(t, servers), map[string]string{"/a/b/Needle-1": "found", "/c/needle-2": "as well", "/d": ""})
 	s := browse(t, 80, 24, servers, "")
 	s.Shows("1 child")
 	s.Send("/needle\r")
@@ -305,11 +290,10 @@ func TestSearchInTheTree(t *testing.T) {
 	s.Ends()
 }
 
-// TestBrowseSmallWindows: three rows show the tree and a question; a terminal that cannot move the
-// cursor is refused.
+// TestBrowseSmallWindows checks that browse works in three rows, and rejects a dumb terminal.
 func TestBrowseSmallWindows(t *testing.T) {
 	servers := clustertest.Start(t, 1)
-	fill(t, clustertest.Dial(t, servers), map[string]string{"/app": "", "/text": ""})
+	createZnodes(t, clustertest.Dial(t, servers), map[string]string{"/app": "", "/text": ""})
 	s := browse(t, 40, 3, servers, "", "/text")
 	s.Shows("▾ /")
 	s.Shows("text ")
@@ -317,7 +301,7 @@ func TestBrowseSmallWindows(t *testing.T) {
 	s.Shows("Go on? [y/N]")
 	s.Send("\x1b")
 	s.Shows("not confirmed")
-	s.Send("j") // the message takes the row that tells whether the command has ended
+	s.Send("j") // dismiss the message, which covers the command's status
 	s.Hides("not confirmed")
 	s.Hides("under way")
 	s.Resize(1, 5)
@@ -326,29 +310,23 @@ func TestBrowseSmallWindows(t *testing.T) {
 
 	s = browseOn(t, "dumb", 80, 24, servers, "")
 	s.Shows("this terminal cannot move the cursor")
-	if code := s.Ends(); code != 64 {
-		t.Errorf("status %d", code)
-	}
+	assert.Equal(t, 64, s.Ends(), "exit code")
 }
 
-// TestKeysNeverWaitForServers: with 100,000 children and a paused server, keys work at once, and the
-// tree goes on when the server does. A signal ends it with the terminal as it was.
+// TestKeysNeverWaitForServers navigates 100,000 children while the server is paused. It also checks that browse
+// recovers when the server resumes, and that SIGTERM restores the terminal.
 func TestKeysNeverWaitForServers(t *testing.T) {
 	testkind.Slow(t)
 	zk := clustertest.New(t, clustertest.Size(1))
 	conn := zk.Connect()
-	if _, err := conn.Create(t.Context(), "/many", nil, ops.CreateOptions{}); err != nil {
-		t.Fatal(err)
-	}
+	must.Get(conn.Create(t.Context(), "/many", nil, ops.CreateOptions{}))(t)
 	const children, batch = 100_000, 5000
 	for first := 0; first < children; first += batch {
 		var all []wire.MultiOp
 		for i := range batch {
 			all = append(all, wire.MultiOp{Op: wire.OpCreate, Create: wire.CreateRequest{Path: fmt.Sprintf("/many/%06d", first+i), ACL: wire.WorldACL()}})
 		}
-		if _, err := conn.Multi(t.Context(), all); err != nil {
-			t.Fatal(err)
-		}
+		must.Get(conn.Multi(t.Context(), all))(t)
 	}
 	s := browse(t, 80, 24, zk.Servers(), "", "/many/000000")
 	s.Shows("3 of 100003")
@@ -362,24 +340,17 @@ func TestKeysNeverWaitForServers(t *testing.T) {
 	zk.Heal()
 	s.Hides("no answer for")
 	s.Shows("mzxid")
-	if err := s.Cmd.Process.Signal(syscall.SIGTERM); err != nil {
-		t.Fatal(err)
-	}
-	if code := s.Ends(); code != 128+int(syscall.SIGTERM) {
-		t.Errorf("status %d", code)
-	}
-	s.Until("the usual screen", func() bool { return strings.Contains(s.Seen(), "\x1b[?1049l") })
+	require.NoError(t, s.Cmd.Process.Signal(syscall.SIGTERM))
+	assert.Equal(t, 128+int(syscall.SIGTERM), s.Ends(), "exit code")
+	s.Until("the switch back to the main screen", func() bool { return strings.Contains(s.Seen(), "\x1b[?1049l") })
 }
 
-// TestBrowseDeniedZnodes: a znode that may not be read is there, and says so.
-func TestBrowseDeniedZnodes(t *testing.T) {
+func TestBrowseMarksUnreadableZnodes(t *testing.T) {
 	servers := clustertest.Start(t, 1)
 	conn := clustertest.Dial(t, servers)
-	fill(t, conn, map[string]string{"/secret/inner": "hidden"})
+	createZnodes(t, conn, map[string]string{"/secret/inner": "hidden"})
 	for _, path := range []string{"/secret/inner", "/secret"} {
-		if _, err := conn.SetACL(t.Context(), path, []wire.ACL{{Perms: wire.PermAdmin, Scheme: "world", ID: "anyone"}}, ops.Any); err != nil {
-			t.Fatal(err)
-		}
+		must.Get(conn.SetACL(t.Context(), path, []wire.ACL{{Perms: wire.PermAdmin, Scheme: "world", ID: "anyone"}}, ops.Any))(t)
 	}
 	s := browse(t, 80, 24, servers, "", "/secret")
 	s.Shows("│ not authorized")
@@ -389,24 +360,21 @@ func TestBrowseDeniedZnodes(t *testing.T) {
 	s.Ends()
 }
 
-// TestBrowseOutlivesItsSession: the tree follows changes after the session has expired, too.
-func TestBrowseOutlivesItsSession(t *testing.T) {
-	testkind.Embedded(t, "Apache ZooKeeper ends no sessions on order")
+func TestBrowseRecoversFromSessionExpiry(t *testing.T) {
+	testkind.Embedded(t, "Apache ZooKeeper cannot expire a session on request")
 	zk := clustertest.New(t, clustertest.Size(1))
 	conn := zk.Connect()
 	s := browse(t, 80, 24, zk.Servers(), "")
 	s.Shows("zookeeper")
 	clients, err := conn.Clients(t.Context(), 0)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	for session := range clients {
 		if session != conn.SessionID() {
 			zk.Expire(session)
 		}
 	}
 	s.Shows("the session was lost")
-	fill(t, conn, map[string]string{"/later": ""})
+	createZnodes(t, conn, map[string]string{"/later": ""})
 	s.Shows("later")
 	s.Send("q")
 	s.Ends()

@@ -11,7 +11,7 @@ import (
 func TestLongSiblingsStayDistinguishable(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
-	fill(t, clustertest.Dial(t, servers), map[string]string{
+	createZnodes(t, clustertest.Dial(t, servers), map[string]string{
 		"/topics/prod.billing.invoices.east.customer-events.v1": "",
 		"/topics/prod.billing.invoices.east.customer-events.v2": "",
 		"/topics/prod.billing.invoices.west.customer-events.v1": "",

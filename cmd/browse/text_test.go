@@ -5,6 +5,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/zooctl/zooctl/cmd/render"
 )
 
@@ -29,9 +31,7 @@ func TestValuesWrapAtWordsWithTheirIndentation(t *testing.T) {
 		"日本語日本語日本語":                            "日本語日本語日本|語",
 		`{"a":"over the very lazy dog","b":1}`: `{|  "a": "over the|    very lazy|    dog",|  "b": 1|}`,
 	} {
-		if got := strings.Join(rowsOf(newWrappedText(render.Styled([]byte(value))), 16), "|"); got != want {
-			t.Errorf("got %s, want %s", got, want)
-		}
+		assert.Equal(t, want, strings.Join(rowsOf(newWrappedText(render.Styled([]byte(value))), 16), "|"), "rows of %q", value)
 	}
 }
 
@@ -43,13 +43,9 @@ func FuzzWrappingAndSearchingLoseNoText(f *testing.F) {
 		text.highlight(sought)
 		rows := rowsOf(text, width)
 		withoutBlanks := strings.NewReplacer(" ", "", "\n", "").Replace
-		if got := withoutBlanks(strings.Join(rows, "")); got != withoutBlanks(text.Plain) {
-			t.Errorf("%q is shown as %q", text.Plain, rows)
-		}
+		assert.Equal(t, withoutBlanks(text.Plain), withoutBlanks(strings.Join(rows, "")), "text after wrapping")
 		for _, row := range rows {
-			if render.Width(row) > width {
-				t.Errorf("%q is wider than %d", row, width)
-			}
+			assert.LessOrEqual(t, render.Width(row), width, "width of %q", row)
 		}
 	})
 }

@@ -8,6 +8,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 )
 
@@ -17,10 +19,10 @@ func TestSearchInAValue(t *testing.T) {
 	for line := 1; line <= 900; line++ {
 		fmt.Fprintf(&value, "line %d%s\n", line, map[int]string{40: " has a Needle", 800: " has a needle, and a needle"}[line])
 	}
-	fill(t, clustertest.Dial(t, servers), map[string]string{"/text": value.String()})
+	createZnodes(t, clustertest.Dial(t, servers), map[string]string{"/text": value.String()})
 	s := browse(t, 80, 24, servers, "", "/text")
 	s.Shows("│ line 1")
-	s.Send("\rxiz:.") // keys without a meaning
+	s.Send("\rxiz:.") // unbound keys are ignored
 	s.Shows("lines 1-21 of 900")
 	s.Send("/needle\r")
 	s.Shows(`match 1 of 3 for "needle"`)
@@ -32,7 +34,7 @@ func TestSearchInAValue(t *testing.T) {
 	s.Shows("line 40 has")
 	s.Send("N")
 	s.Shows("line 800 has")
-	s.Send("gff/needle\r") // from here on
+	s.Send("gff/needle\r") // the search starts at the current page
 	s.Shows("match 2 of 3")
 	s.Send("/thread\rG")
 	s.Shows(`no match for "thread"`)
@@ -45,10 +47,10 @@ func TestSearchInAValue(t *testing.T) {
 	s.Shows("q quit")
 }
 
-func TestChildrenHaveTheOrderOfLsAndCanBeNarrowed(t *testing.T) {
+func TestBrowseSortsAndFiltersChildren(t *testing.T) {
 	servers := clustertest.Start(t, 1)
 	conn := clustertest.Dial(t, servers)
-	fill(t, conn, map[string]string{"/ids/node-1": "", "/ids/node-2/a": "", "/ids/node-10/b": "", "/ids/node-11": ""})
+	createZnodes(t, conn, map[string]string{"/ids/node-1": "", "/ids/node-2/a": "", "/ids/node-10/b": "", "/ids/node-11": ""})
 	s := browse(t, 60, 24, servers, "", "/ids")
 	lists := func(want string) {
 		t.Helper()
@@ -65,14 +67,14 @@ func TestChildrenHaveTheOrderOfLsAndCanBeNarrowed(t *testing.T) {
 	lists("node-1 node-2 a node-10 node-11")
 	s.Send("/node\r")
 	s.Shows("match 1 of 4")
-	s.Send("n\r")
+	s.Send("nv")
 	s.Shows("\n/ids/node-2\n")
 	s.Send(esc + esc + "kfE-1")
 	lists("node-1 node-10 node-11")
 	s.Shows("3 of 4")
 	s.Send("0\rl")
 	lists("node-10 b")
-	fill(t, conn, map[string]string{"/ids/node-100": "", "/ids/node-3": ""})
+	createZnodes(t, conn, map[string]string{"/ids/node-100": "", "/ids/node-3": ""})
 	lists("node-10 b node-100")
 	s.Send(esc)
 	lists("node-1 node-2 node-3 node-10 b node-11 node-100")
@@ -84,13 +86,11 @@ func TestChildrenHaveTheOrderOfLsAndCanBeNarrowed(t *testing.T) {
 
 func TestValuesHaveColoursUnlessNoColorIsSet(t *testing.T) {
 	servers := clustertest.Start(t, 1)
-	fill(t, clustertest.Dial(t, servers), map[string]string{"/json": `{"port":8080}`})
+	createZnodes(t, clustertest.Dial(t, servers), map[string]string{"/json": `{"port":8080}`})
 	for noColor, want := range map[string]bool{"": true, "yes": false} {
 		t.Setenv("NO_COLOR", noColor)
 		s := browse(t, 80, 24, servers, "", "/json")
 		s.Shows(`"port": 8080`)
-		if coloured := regexp.MustCompile(`[\[;]35m8080`).MatchString(s.Seen()); coloured != want {
-			t.Errorf("with NO_COLOR=%s the terminal gets %q", noColor, s.Seen())
-		}
+		assert.Equal(t, want, regexp.MustCompile(`[\[;]35m8080`).MatchString(s.Seen()), "use of colour with NO_COLOR=%q in %q", noColor, s.Seen())
 	}
 }

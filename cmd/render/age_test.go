@@ -3,6 +3,8 @@ package render
 import (
 	"testing"
 	"time"
+
+	"github.com/stretchr/testify/assert"
 )
 
 func TestAgeIsShortOnATerminalAndExactInAPipe(t *testing.T) {
@@ -17,8 +19,6 @@ func TestAgeIsShortOnATerminalAndExactInAPipe(t *testing.T) {
 		{textWriter{terminal: true, now: born}, time.Time{}, "-"},
 		{textWriter{now: born.Add(time.Hour)}, born, "2026-01-02T03:04:05.000Z"},
 	} {
-		if got := k.page.formatCell(Age(k.born)).text; got != k.want {
-			t.Errorf("got %q, want %q", got, k.want)
-		}
+		assert.Equal(t, k.want, k.page.formatCell(Age(k.born)).text, "age of %v at %v", k.born, k.page.now)
 	}
 }

@@ -1,6 +1,12 @@
 package render
 
-import "testing"
+import (
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+
+	"github.com/zooctl/zooctl/internal/testutil/must"
+)
 
 func TestAnEmptyListIsNeverNull(t *testing.T) {
 	t.Parallel()
@@ -27,11 +33,7 @@ func TestAnEmptyListIsNeverNull(t *testing.T) {
 			inner{[]int{1}}, []inner{{}}, []int{2}, []byte("x"), shared, inner{}, map[string][]int{"k": nil},
 		},
 	} {
-		if got, err := compactJSON(value, false); string(got) != want || err != nil {
-			t.Errorf("%s, %v; want %s", got, err, want)
-		}
+		assert.Equal(t, want, string(must.Get(compactJSON(value, false))(t)), "compactJSON(%#v)", value)
 	}
-	if shared.List != nil {
-		t.Error("the printer has changed a value of its caller")
-	}
+	assert.Nil(t, shared.List, "compactJSON must not modify its argument")
 }

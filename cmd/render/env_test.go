@@ -5,12 +5,13 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 )
 
-// TestAShellSetsWhatExportIsGiven has a real shell evaluate lines whose values try to be more than
-// text.
-func TestAShellSetsWhatExportIsGiven(t *testing.T) {
+// TestExportQuotesShellMetacharacters evaluates the output of Export in a real shell.
+func TestExportQuotesShellMetacharacters(t *testing.T) {
 	testkind.Unix(t, "sh")
 	dir := t.TempDir()
 	for _, value := range []string{
@@ -18,8 +19,8 @@ func TestAShellSetsWhatExportIsGiven(t *testing.T) {
 	} {
 		cmd := exec.CommandContext(t.Context(), "sh", "-c", Export("V", value)+"\nprintf %s. \"$V\"; ls")
 		cmd.Dir = dir
-		if out, err := cmd.CombinedOutput(); err != nil || strings.TrimSuffix(string(out), ".") != value {
-			t.Errorf("%q became %q, %v", value, out, err)
-		}
+		out, err := cmd.CombinedOutput()
+		assert.NoError(t, err, "evaluating the export of %q", value)
+		assert.Equal(t, value, strings.TrimSuffix(string(out), "."), "value of the exported variable")
 	}
 }

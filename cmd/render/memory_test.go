@@ -6,9 +6,12 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 )
 
-func TestTableOnATerminalKeepsNoRowThatItHasPrinted(t *testing.T) {
+func TestTableDoesNotRetainPrintedRows(t *testing.T) {
 	const rows, rowBytes = 10_000, 500
 	heap := func() int64 {
 		var m runtime.MemStats
@@ -22,9 +25,8 @@ func TestTableOnATerminalKeepsNoRowThatItHasPrinted(t *testing.T) {
 		{Name: "a", Cell: func(int) any { return "a" }},
 		{Name: "b", Cell: distinctCells(strings.Repeat("x", rowBytes))},
 	}})
-	if kept := heap() - before; err != nil || kept > rows*rowBytes/2 {
-		t.Errorf("%d bytes are kept, %v", kept, err)
-	}
+	require.NoError(t, err)
+	assert.LessOrEqual(t, heap()-before, int64(rows*rowBytes/2), "bytes retained after printing")
 }
 
 func distinctCells(prefix string) func(int) any {

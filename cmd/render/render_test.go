@@ -11,6 +11,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 	"gopkg.in/yaml.v3"
 )
 
@@ -35,9 +37,7 @@ func show(t *testing.T, p Printer, v View) string {
 	t.Helper()
 	var b strings.Builder
 	p.Out, p.Now = &b, func() time.Time { return now }
-	if err := p.Print(v); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, p.Print(v))
 	return b.String()
 }
 
@@ -53,7 +53,7 @@ func TestFormats(t *testing.T) {
 		v    View
 		want string
 	}{
-		{"table in a pipe is bare", Printer{}, table(a, b), "/a\t1\n/b\x1b[2J\t123456\n"},
+		{"table in a pipe has no heading", Printer{}, table(a, b), "/a\t1\n/b\x1b[2J\t123456\n"},
 		{"table on a terminal", Printer{Terminal: true}, table(a, b), "PATH       DATASIZE\n/a              1 B\n/b\\x1b[2J  123.5 kB\n"},
 		{"empty table on a terminal", Printer{Terminal: true}, table(), ""},
 		{"wide characters stay in their column", Printer{Terminal: true}, table(row{"/日本", 1, now, Payload{}}, row{"/e\u0301é", 1, now, Payload{}}), "PATH   DATASIZE\n/日本       1 B\n/e\u0301é         1 B\n"},
@@ -73,58 +73,48 @@ func TestFormats(t *testing.T) {
 		{"data on a terminal is escaped", Printer{Terminal: true}, Data{Items: []Datum{{Bytes: []byte("a\tb\n\x1b[2J\xff\u202e")}}}, "a\tb\n\\x1b[2J\\xff\\u202e\n"},
 		{"json on a terminal is indented", Printer{Terminal: true}, Data{Items: []Datum{{Bytes: []byte(`{"n":1.0}`)}}}, "{\n  \"n\": 1.0\n}\n"},
 		{"binary data on a terminal is shortened", Printer{Terminal: true}, Data{Items: []Datum{{Bytes: bytes.Repeat([]byte("\xff"), 2000)}}}, "(2.0 kB of binary data, the first 256 bytes; a pipe gets all)\n" + hex.Dump([]byte(strings.Repeat("\xff", 256)))},
-		{"several on a terminal", Printer{Terminal: true}, Data{Items: []Datum{{Name: "/a", Bytes: []byte("1")}, {Name: "/b"}}, Many: true}, "/a\n1\n\n/b\n"},
-		{"several as json", Printer{Format: "json"}, Data{Items: []Datum{{Value: 1}}, Many: true}, "[\n1\n]\n"},
+		{"several values on a terminal", Printer{Terminal: true}, Data{Items: []Datum{{Name: "/a", Bytes: []byte("1")}, {Name: "/b"}}, Many: true}, "/a\n1\n\n/b\n"},
+		{"several values as json", Printer{Format: "json"}, Data{Items: []Datum{{Value: 1}}, Many: true}, "[\n1\n]\n"},
 		{"stream as json", Printer{Format: "json"}, Stream[row]{Events: Rows([]row{a, a})}, strings.Repeat("{\"path\":\"/a\",\"size\":1,\"data\":\"x\\n\"}\n", 2)},
 		{"stream as text", Printer{}, Stream[row]{Events: Rows([]row{a}), Columns: table().Columns}, "/a\t1\n"},
 		{"stream as yaml", Printer{Format: "yaml"}, Stream[int]{Events: Rows([]int{1, 2})}, "---\n1\n---\n2\n"},
 		{"text", Printer{}, Text{Text: "/a"}, "/a\n"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			if got := show(t, c.p, c.v); got != c.want {
-				t.Errorf("got  %q\nwant %q", got, c.want)
-			}
+			assert.Equal(t, c.want, show(t, c.p, c.v), "printed output")
 		})
 	}
 }
 
-// TestGrid holds the library to what is asked of it: headings as they are
-// named, cells unbroken and escaped, numbers at the right.
-func TestGrid(t *testing.T) {
+// TestBorderedTable checks that headings keep their case, cells are escaped but not wrapped, and numbers are right-
+// aligned.
+func TestBorderedTable(t *testing.T) {
 	long := "/a/" + strings.Repeat("long word ", 20)
 	got := show(t, Printer{Format: "table"}, table(row{Path: long, Size: 5}, row{Path: "/\x1b", Size: 12345678}))
 	for _, want := range []string{"│ dataSize │", long, `/\x1b `, "│      5 B │", "│  12.3 MB │"} {
-		if !strings.Contains(got, want) {
-			t.Errorf("no %q in\n%s", want, got)
-		}
+		assert.Contains(t, got, want, "bordered table")
 	}
 }
 
-func TestHeadingOfNumbersStandsToTheRight(t *testing.T) {
+func TestNumericColumnHeadingIsRightAligned(t *testing.T) {
 	v := table(row{Path: "/a", Size: 123456})
 	v.Columns[1].Name = "n"
-	if got, want := show(t, Printer{Terminal: true}, v), "PATH         N\n/a    123.5 kB\n"; got != want {
-		t.Errorf("got %q, want %q", got, want)
-	}
+	assert.Equal(t, "PATH         N\n/a    123.5 kB\n", show(t, Printer{Terminal: true}, v), "printed table")
 }
 
-// TestColumnsKeepTheirPlace shows a table that is laid out in two batches: the second is as
-// wide as the first, and the heading comes once.
-func TestColumnsKeepTheirPlace(t *testing.T) {
+// TestColumnsStayAlignedAcrossBatches also checks that the heading is printed only once.
+func TestColumnsStayAlignedAcrossBatches(t *testing.T) {
 	rows := make([]row, batchRows+1)
 	for i := range rows {
 		rows[i] = row{Path: "/a", Size: i}
 	}
 	rows[0].Path = "/the-longest"
 	lines := strings.Split(show(t, Printer{Terminal: true}, table(rows...)), "\n")
-	if want := "/a               500 B"; len(lines) != batchRows+3 || lines[batchRows+1] != want {
-		t.Errorf("the last of %d lines is %q, want %q", len(lines)-2, lines[len(lines)-2], want)
-	}
+	require.Len(t, lines, batchRows+3, "printed lines")
+	assert.Equal(t, "/a               500 B", lines[batchRows+1], "first row of the second batch")
 }
 
-// TestRowsEndWithTheReader reads a table of which each row is made when it is asked for:
-// the rows are no longer made once the reader has gone.
-func TestRowsEndWithTheReader(t *testing.T) {
+func TestWriteErrorStopsAnEndlessTable(t *testing.T) {
 	made := 0
 	endless := Table[row]{Columns: table().Columns, Rows: func(yield func(row, error) bool) {
 		for made = 1; yield(row{Path: "/a"}, nil); made++ {
@@ -132,30 +122,27 @@ func TestRowsEndWithTheReader(t *testing.T) {
 	}}
 	gone := errors.New("gone")
 	for _, format := range []string{"text", "json", "yaml"} {
-		if err := (Printer{Out: &full{1 << 17, gone}, Format: format}).Print(endless); err == nil || err.Error() != gone.Error() { // told once
-			t.Errorf("%s: %v", format, err)
-		}
-		if made < 1000 {
-			t.Errorf("%s: only %d rows were made for 128 kB", format, made)
-		}
+		err := Printer{Out: &failingWriter{1 << 17, gone}, Format: format}.Print(endless)
+		assert.EqualError(t, err, gone.Error(), "printing %s must report the write error once", format)
+		assert.GreaterOrEqual(t, made, 1000, "rows generated for 128 KiB of %s", format)
 	}
 }
 
-// full is a writer that fails after a number of bytes.
-type full struct {
+// failingWriter returns err once more than room bytes have been written.
+type failingWriter struct {
 	room int
 	err  error
 }
 
-func (f *full) Write(b []byte) (int, error) {
+func (f *failingWriter) Write(b []byte) (int, error) {
 	if f.room -= len(b); f.room < 0 {
 		return 0, f.err
 	}
 	return len(b), nil
 }
 
-// TestRowsBeforeAFailureAreShown checks that rows that came before a failure are shown, that the
-// failure is returned, and that the JSON is not a whole array.
+// TestRowsBeforeAFailureAreShown also checks that the error is returned, and that partial JSON output cannot be
+// mistaken for a complete array.
 func TestRowsBeforeAFailureAreShown(t *testing.T) {
 	bad := errors.New("bad")
 	seq := iter.Seq2[row, error](func(yield func(row, error) bool) {
@@ -164,69 +151,52 @@ func TestRowsBeforeAFailureAreShown(t *testing.T) {
 	for _, p := range []Printer{{}, {Terminal: true}, {Format: "json"}, {Format: "yaml"}} {
 		var b strings.Builder
 		p.Out = &b
-		if err := p.Print(Table[row]{Rows: seq, Columns: table().Columns}); !errors.Is(err, bad) {
-			t.Errorf("%+v: %v", p, err)
-		}
-		if !strings.Contains(b.String(), "/a") {
-			t.Errorf("%+v: the first row is lost: %q", p, b.String())
-		}
-		if p.Format == "json" && json.Valid([]byte(b.String())) {
-			t.Errorf("a part looks like the whole: %q", b.String())
+		assert.ErrorIs(t, p.Print(Table[row]{Rows: seq, Columns: table().Columns}), bad, "Print with %+v", p)
+		assert.Contains(t, b.String(), "/a", "output of %+v", p)
+		if p.Format == "json" {
+			assert.False(t, json.Valid([]byte(b.String())), "the partial output %q must not be valid JSON", b.String())
 		}
 	}
 }
 
-func TestFormatIsKnown(t *testing.T) {
-	if err := (Printer{Out: io.Discard, Format: "xml"}).Print(table()); !errors.Is(err, ErrFormat) {
-		t.Error(err)
-	}
+func TestOnlyKnownFormatsAreAccepted(t *testing.T) {
+	assert.ErrorIs(t, Printer{Out: io.Discard, Format: "xml"}.Print(table()), ErrFormat, "printing as XML")
 	for _, f := range Formats() {
-		if err := CheckFormat(f); err != nil {
-			t.Error(f, err)
-		}
+		assert.NoError(t, CheckFormat(f), "CheckFormat(%q)", f)
 	}
-	if CheckFormat("") == nil {
-		t.Error("an empty format is taken")
-	}
+	assert.Error(t, CheckFormat(""), "CheckFormat with an empty name")
 }
 
-func TestUnits(t *testing.T) {
+func TestSizeAndTimeFormatting(t *testing.T) {
 	for n, want := range map[int64]string{0: "0 B", 999: "999 B", 1000: "1.0 kB", 999_950: "1.0 MB", 1 << 20: "1.0 MB", 1 << 60: "1152921.5 TB"} {
-		if got := formatSize(n); got != want {
-			t.Errorf("sized(%d) = %q, want %q", n, got, want)
-		}
+		assert.Equal(t, want, formatSize(n), "formatSize(%d)", n)
 	}
 	p := textWriter{terminal: true, now: now}
 	for d, want := range map[time.Duration]string{
 		0: "less than a second ago", 59 * time.Second: "59s ago", -time.Hour: "in 1h", 47 * time.Hour: "47h ago", 48 * time.Hour: "2d ago", 3 * 365 * 24 * time.Hour: "3y ago",
 	} {
-		if got := p.formatTime(now.Add(-d)); got != want {
-			t.Errorf("%v: %q, want %q", d, got, want)
-		}
+		assert.Equal(t, want, p.formatTime(now.Add(-d)), "formatTime for an age of %v", d)
 	}
-	if got := p.formatTime(time.UnixMilli(0)); got != "-" {
-		t.Errorf("the time 0 is %q", got)
-	}
+	assert.Equal(t, "-", p.formatTime(time.UnixMilli(0)), "formatTime for the Unix epoch")
 }
 
-// FuzzEscape checks that nothing that a terminal obeys survives, and that
-// plain text is left alone.
+// FuzzEscape checks that Escape leaves no control characters or invalid UTF-8, and does not change printable ASCII.
 func FuzzEscape(f *testing.F) {
 	f.Add("plain")
 	f.Add("\x1b]0;title\x07\u009b31m\xc3\u2028")
 	f.Fuzz(func(t *testing.T, s string) {
 		for _, r := range Escape(s) {
 			if isControl(r) || (r == '\uFFFD' && !strings.ContainsRune(s, '\uFFFD')) {
-				t.Errorf("Escape(%q) = %q holds %q", s, Escape(s), r)
+				t.Errorf("Escape(%q) = %q, want %q to be escaped", s, Escape(s), r)
 			}
 		}
 		if isPrintableASCII(s) && Escape(s) != s {
-			t.Errorf("Escape(%q) = %q", s, Escape(s))
+			t.Errorf("Escape(%q) = %q, want it unchanged", s, Escape(s))
 		}
 	})
 }
 
-// FuzzYAML checks that YAML says what JSON says, whatever the strings.
+// FuzzYAML checks that any string survives a round trip through YAML output.
 func FuzzYAML(f *testing.F) {
 	f.Add("a: b", "")
 	f.Add("yes\r\n\x7f\u0085\u2028", "- 0x1f")
@@ -241,17 +211,15 @@ func FuzzYAML(f *testing.F) {
 			DataB64 *string `yaml:"data_b64"`
 		}
 		text := show(t, Printer{Format: "yaml"}, Record{Value: in})
-		if err := yaml.Unmarshal([]byte(text), &out); err != nil {
-			t.Fatalf("%q: %v", text, err)
-		}
-		if out.Path != path || out.Size != 7 || (in.Data == nil) != (out.Data == nil) || (in.Data != nil && *in.Data != *out.Data) {
-			t.Errorf("%+v became %+v by %q", in, out, text)
-		}
+		require.NoError(t, yaml.Unmarshal([]byte(text), &out), "parsing %q", text)
+		assert.Equal(t, path, out.Path, "path in %q", text)
+		assert.Equal(t, 7, out.Size, "size in %q", text)
+		assert.Equal(t, in.Data, out.Data, "data in %q", text)
 	})
 }
 
-// FuzzTerminalFormats checks that JSON and YAML on a terminal hold nothing that it obeys, and
-// still say the same.
+// FuzzTerminalFormats checks that JSON and YAML on a terminal contain no control characters, and still decode to the
+// original value.
 func FuzzTerminalFormats(f *testing.F) {
 	f.Add("plain")
 	f.Add("\u009b31m \u202e\u2066 \u007f\u0085\u2028\x1b[2J\n\t\u00e9\U0001f600")
@@ -262,7 +230,7 @@ func FuzzTerminalFormats(f *testing.F) {
 				text := show(t, Printer{Format: format, Terminal: true}, v)
 				for _, r := range text {
 					if r != '\n' && isControl(r) {
-						t.Errorf("%s %s of %q holds %q", format, name, s, r)
+						t.Errorf("the %s %s of %q contains %q, want it escaped", format, name, s, r)
 					}
 				}
 				var one row
@@ -271,12 +239,8 @@ func FuzzTerminalFormats(f *testing.F) {
 				if name == "table" {
 					to = &all
 				}
-				if err := yaml.Unmarshal([]byte(text), to); err != nil { // JSON is YAML
-					t.Fatalf("%q: %v", text, err)
-				}
-				if got := one.Path + all[0].Path; got != s {
-					t.Errorf("%s %s of %q says %q", format, name, s, got)
-				}
+				require.NoError(t, yaml.Unmarshal([]byte(text), to), "parsing %q", text) // the YAML parser also reads JSON
+				assert.Equal(t, s, one.Path+all[0].Path, "path decoded from the %s %s", format, name)
 			}
 		}
 	})

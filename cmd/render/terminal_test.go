@@ -7,19 +7,20 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 )
 
 func printed(t *testing.T, p Printer, v View) string {
 	t.Helper()
 	var b strings.Builder
 	p.Out = &b
-	if err := p.Print(v); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, p.Print(v))
 	return b.String()
 }
 
-func realValues() map[string]string {
+func encodedValues() map[string]string {
 	var solr bytes.Buffer
 	z := zlib.NewWriter(&solr)
 	z.Write([]byte(`{"shards":1}`))
@@ -41,28 +42,24 @@ func realValues() map[string]string {
 	}
 }
 
-func TestRealValuesAreReadable(t *testing.T) {
-	for data, want := range realValues() {
+func TestEncodedValuesAreDecodedOnlyForDisplay(t *testing.T) {
+	for data, want := range encodedValues() {
 		if got := Readable([]byte(data)); got != want {
 			t.Errorf("%.40q is shown as %.200q, want %.200q", data, got, want)
 		}
-		if got := printed(t, Printer{}, Data{Items: []Datum{{Bytes: []byte(data)}}}); got != data {
-			t.Errorf("a pipe gets %q for %q", got, data)
-		}
+		assert.Equal(t, data, printed(t, Printer{}, Data{Items: []Datum{{Bytes: []byte(data)}}}), "piped value")
 	}
 }
 
 func FuzzReadable(f *testing.F) {
-	for data := range realValues() {
+	for data := range encodedValues() {
 		f.Add([]byte(data))
 	}
 	f.Fuzz(func(t *testing.T, data []byte) {
-		if text := Readable(data); escape(text, "\n\t") != text {
-			t.Errorf("a terminal would obey %q", text)
-		}
-		if line := Preview(data, 20); Width(line) > 20 || Escape(line) != line {
-			t.Errorf("the preview is %q", line)
-		}
+		text, line := Readable(data), Preview(data, 20)
+		assert.Equal(t, escape(text, "\n\t"), text, "Readable must escape control characters")
+		assert.Equal(t, Escape(line), line, "Preview must escape control characters")
+		assert.LessOrEqual(t, Width(line), 20, "width of the preview %q", line)
 	})
 }
 
@@ -79,37 +76,40 @@ func TestTablesFitTheWindow(t *testing.T) {
 		p.Terminal = true
 		text := printed(t, p, table)
 		for line := range strings.Lines(text) {
-			if Width(line) > p.Width {
-				t.Fatalf("%+v: too wide: %s", p, line)
-			}
+			require.LessOrEqual(t, Width(line), p.Width, "width of %q with %+v", line, p)
 		}
-		if strings.Count(text, "end") != len(numbers) || !strings.Contains(text, "figure8,") {
-			t.Errorf("%+v: the end of a name or the note is missing:\n%s", p, text[len(text)-400:])
-		}
+		assert.Equal(t, len(numbers), strings.Count(text, "end"), "names that keep their ending with %+v:\n%s", p, text[len(text)-400:])
+		assert.Contains(t, text, "figure8,", "note about omitted columns with %+v", p)
 	}
 	for _, p := range []Printer{{Width: 40}, {Width: 40, Terminal: true, Format: "wide"}} {
-		if strings.Contains(printed(t, p, table), "…") {
-			t.Errorf("%+v shortens a cell", p)
-		}
+		assert.NotContains(t, printed(t, p, table), "…", "%+v must not shorten cells", p)
 	}
 }
 
-func TestNarrowTablesKeepTheirSentences(t *testing.T) {
+func TestShortenedPathsStayDistinct(t *testing.T) {
+	regions := []string{"eu", "us", "asia"}
+	text := printed(t, Printer{Terminal: true, Width: 40}, Table[string]{Rows: Rows(regions), Columns: []Column[string]{
+		{Name: "path", Cell: func(region string) any { return "/brokers/topics/payments-" + region + "/partitions/0/state" }},
+		{Name: "size", Cell: func(string) any { return 1 }},
+	}})
+	for _, region := range regions {
+		assert.Contains(t, text, region, "table with shortened paths")
+	}
+}
+
+func TestNarrowTablesDoNotTruncateProse(t *testing.T) {
 	table := Table[string]{Rows: Rows([]string{"raise the limit on all of the servers"})}
 	for _, name := range []string{"rule", "evidence", "advice"} {
 		table.Columns = append(table.Columns, Column[string]{Name: name, Cell: func(s string) any { return s }})
 	}
 	for _, width := range []int{40, 80} {
-		if text := printed(t, Printer{Terminal: true, Width: width}, table); strings.Count(text, "servers") != 3 {
-			t.Errorf("in %d columns:\n%s", width, text)
-		}
+		text := printed(t, Printer{Terminal: true, Width: width}, table)
+		assert.Equal(t, 3, strings.Count(text, "servers"), "complete sentences in %d columns:\n%s", width, text)
 	}
 }
 
-func TestIDsHaveAString(t *testing.T) {
+func TestJSONAddsAHexFieldForNumericIDs(t *testing.T) {
 	value := json.RawMessage(`{"data":"{\"zxid\":1}\\","after":["zxid"],"zxid":"0x1","ephemeralOwner":-2}`)
 	want := strings.TrimSuffix(string(value), "}") + `,"ephemeralOwner_hex":"0xfffffffffffffffe"}` + "\n"
-	if got := printed(t, Printer{Format: "json"}, Silent{value}); got != want {
-		t.Errorf("got %s", got)
-	}
+	assert.Equal(t, want, printed(t, Printer{Format: "json"}, Silent{value}), "JSON output")
 }

@@ -9,11 +9,14 @@ import (
 	"os/exec"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/zooctl/zooctl/cmd/screen"
 	"github.com/zooctl/zooctl/cmd/screen/screentest"
 )
 
-// TestMain is a program with a page that panics, if the environment says where.
+// TestMain runs a full-screen program instead of the tests if PANIC_IN is set. The variable selects where the program
+// panics.
 func TestMain(m *testing.M) {
 	where := os.Getenv("PANIC_IN")
 	if where == "" {
@@ -26,42 +29,42 @@ func TestMain(m *testing.M) {
 		}
 	}()
 	terminal := screen.Terminal{In: os.Stdin, Out: os.Stdout, Environ: os.Environ()}
-	err := screen.Run(context.Background(), terminal, func(w *screen.Window) screen.Page { return &faulty{w, where, false} })
+	err := screen.Run(context.Background(), terminal, func(w *screen.Window) screen.Page { return &panickingPage{w, where, false} })
 	fmt.Println("no panic:", err)
 	os.Exit(1)
 }
 
-type faulty struct {
+type panickingPage struct {
 	window *screen.Window
 	where  string
 	typed  bool
 }
 
-func (f *faulty) Key(string) {
+func (f *panickingPage) Key(string) {
 	f.typed = true
 	switch f.where {
 	case "key":
 		panic("oops")
 	case "task":
 		f.window.Do(func(context.Context) func() { panic("oops") })
-	case "loan":
+	case "lend":
 		f.window.Lend(func(context.Context) { panic("oops") }, nil)
 	}
 }
 
-func (f *faulty) Paste(string) {}
+func (f *panickingPage) Paste(string) {}
 
-func (f *faulty) Rows(int, int) []screen.Row {
+func (f *panickingPage) Rows(int, int) []screen.Row {
 	if f.typed && f.where == "rows" {
 		panic("oops")
 	}
 	return []screen.Row{screen.Text("ready")}
 }
 
-// TestPanicRestoresTheTerminal: wherever a page fails, the caller hears of it, on a terminal that is
-// as it was.
+// TestPanicRestoresTheTerminal checks that a panic in any callback restores the terminal and reaches the caller of
+// Run.
 func TestPanicRestoresTheTerminal(t *testing.T) {
-	for _, where := range []string{"key", "task", "rows", "loan"} {
+	for _, where := range []string{"key", "task", "rows", "lend"} {
 		t.Run(where, func(t *testing.T) {
 			cmd := exec.Command(os.Args[0])
 			cmd.Env = append(os.Environ(), "PANIC_IN="+where, "TERM=xterm-256color", "GORACE=atexit_sleep_ms=0")
@@ -70,9 +73,7 @@ func TestPanicRestoresTheTerminal(t *testing.T) {
 			s.Send("x")
 			s.Shows("caught oops")
 			s.Hides("ready")
-			if code := s.Ends(); code != 3 {
-				t.Errorf("status %d", code)
-			}
+			assert.Equal(t, 3, s.Ends(), "exit code")
 		})
 	}
 }

@@ -22,6 +22,7 @@ var (
 	markedPrompt      = regexp.MustCompile("\x01(\\d+)\x02\\$ $")
 	otherPrompt       = regexp.MustCompile(`(^|\n)(> |[\w.:-]+ /\S*> |.*\[y/N\] )$`)
 	ansiEscapeRE      = regexp.MustCompile(`\x1b\[[0-9;?]*[A-Za-z]`)
+	wrappedMessageRE  = regexp.MustCompile(`(?m)^(zooctl|hint):(.* \n)+`)
 	overwrittenTextRE = regexp.MustCompile(`(?m)^.*\r`)
 )
 
@@ -110,6 +111,8 @@ func (t *terminal) await(done func(screen) bool, limit time.Duration) (screen, e
 func (t *terminal) screen() screen {
 	text := strings.ReplaceAll(ansiEscapeRE.ReplaceAllString(t.unread, ""), "\r\n", "\n")
 	text = overwrittenTextRE.ReplaceAllString(strings.Replace(text, t.echo, "", 1), "")
+	// Unwrap messages, because their line breaks depend on the length of temporary paths.
+	text = wrappedMessageRE.ReplaceAllStringFunc(text, strings.NewReplacer("\n", "").Replace)
 	var s screen
 	if m := markedPrompt.FindStringSubmatch(text); m != nil {
 		text, s.prompt, s.exitCode = strings.TrimSuffix(text, m[0]), bashPrompt, m[1]

@@ -4,12 +4,13 @@ package browse_test
 
 import (
 	"fmt"
-	"maps"
 	"math/rand/v2"
 	"regexp"
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/stretchr/testify/require"
 
 	"github.com/zooctl/zooctl/cmd/screen/screentest"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
@@ -17,15 +18,15 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// esc is the key Esc in a form that the next letter cannot turn into Alt and that letter.
+// esc is an unambiguous encoding of the Esc key. A plain ESC byte followed by a letter would be read as Alt.
 const esc = "\x1b[27u"
 
-// english has each letter but q, which leaves, and words in which a key that writes comes before y, yes or a name.
-// None begins with the key e: the editor would get the rest.
+// english lists words that a user might type by mistake. Many contain a key that writes, followed by "y". No word
+// contains q, which quits, or starts with e, which opens the editor.
 var english = strings.Fields(`body ready study lady dye dyes today address add and cache copy config cancel undo buy guy
 	delete credit sixth judy day hay y no okay find deploy value zookeeper jump READY what the`)
 
-// habits are keys of other programs.
+// habits lists common key sequences of other full-screen programs.
 var habits = map[string][]string{
 	"less": {"/body\r", "?ready\r", "n", "N", "d", "u", "y", "f", "b", " ", "\r", "g", "G", "v", "&cache\r", "-N\r", "50%", "\x04", "\x15", "\x19", "\x05"},
 	"vim": {
@@ -38,26 +39,27 @@ var habits = map[string][]string{
 	},
 }
 
-// views are the keys that lead from the tree to each view.
+// views lists the keys that open each view from the tree.
 var views = []string{"", "\r", "\r/", "\r?", "?", "/", "f", "a", "aname\r", "aname\rvalue\r", "c", "cache\r", "the", "u", "d"}
 
-// meant matches keys that no program can tell from a wish: d or u and its yes, or a name that is no word.
-var meant = regexp.MustCompile(`(?s)(^|[^a-zA-Z ]|[hjklgGnNy])[du]([^ -~]|\[[A-D]|\[\d~)*y([^ -~]|\[[A-D]|\[\d~)*\r|(a|c|\[2~).*(\x15|0|-N)`)
+// deliberateWrite matches input that is indistinguishable from an intended write: a confirmed delete or undo, or a
+// new znode name that is not an English word.
+var deliberateWrite = regexp.MustCompile(`(?s)(^|[^a-zA-Z ]|[hjklgGnNy])[du]([^ -~]|\[[A-D]|\[\d~)*y([^ -~]|\[[A-D]|\[\d~)*\r|(a|c|\[2~).*(\x15|0|-N)`)
 
-func TestSlipsWriteNothing(t *testing.T) {
+func TestStrayTypingInBrowseWritesNothing(t *testing.T) {
 	testkind.Slow(t)
 	servers := clustertest.Start(t, 1)
 	conn := clustertest.Dial(t, servers)
-	fill(t, conn, map[string]string{"/app/config": `{"body":"needle"}`})
+	createZnodes(t, conn, map[string]string{"/app/config": `{"body":"needle"}`})
 	rounds := 2
 	if testkind.Nightly() {
 		rounds = 80
 	}
 	s, check := browseWithUndo(t, servers, conn)
-	// A slow typist: the question is there before the next letter.
+	// Simulate a slow typist, for whom the confirmation prompt appears in the middle of a word.
 	for _, word := range [][2]string{{"bod", "y"}, {"stud", "y"}, {"bu", "y"}, {"gu", "y"}, {"d", "yes"}, {"d", ""}, {"d", "eploy\t"}, {"d", "d\ry"}, {"d", "\x19"}} {
 		s.Send(word[0])
-		s.Until("a question", func() bool { return asks(s.Text()) })
+		s.Until("a question", func() bool { return showsConfirmation(s.Text()) })
 		s.Send(word[1] + "\r")
 		check(word[0] + word[1])
 	}
@@ -67,9 +69,9 @@ func TestSlipsWriteNothing(t *testing.T) {
 	}
 	random := rand.New(rand.NewPCG(1, 0))
 	pick := func(from []string) string { return from[random.IntN(len(from))] }
-	slip := func(view string, keys func() string) string {
+	strayKeys := func(view string, keys func() string) string {
 		for {
-			if typed := view + keys(); !meant.MatchString(typed) {
+			if typed := view + keys(); !deliberateWrite.MatchString(typed) {
 				return typed + strings.Repeat(esc, 4)
 			}
 		}
@@ -78,8 +80,8 @@ func TestSlipsWriteNothing(t *testing.T) {
 		for _, view := range views {
 			typed := ""
 			for _, program := range []string{"less", "vim", "k9s"} {
-				typed += slip(view, func() string { return pick(english) + "\r" })
-				typed += slip(view, func() (keys string) {
+				typed += strayKeys(view, func() string { return pick(english) + "\r" })
+				typed += strayKeys(view, func() (keys string) {
 					for range 6 {
 						keys += pick(habits[program]) + pick([]string{"", "", pick(english) + "\r", pick(english) + " "})
 					}
@@ -92,10 +94,10 @@ func TestSlipsWriteNothing(t *testing.T) {
 	}
 }
 
-func TestYesAnswersForAKeyButNotForAWord(t *testing.T) {
+func TestYesFlagDoesNotConfirmStrayTyping(t *testing.T) {
 	servers := clustertest.Start(t, 1)
 	conn := clustertest.Dial(t, servers)
-	fill(t, conn, map[string]string{"/app/config": `{"body":"needle"}`})
+	createZnodes(t, conn, map[string]string{"/app/config": `{"body":"needle"}`})
 	s, check := browseWithUndo(t, servers, conn, "--yes")
 	for _, word := range strings.Fields("body ready study buy guy today okay focus the") {
 		s.Send(word + "\r\r")
@@ -108,28 +110,27 @@ func TestYesAnswersForAKeyButNotForAWord(t *testing.T) {
 	s.Hides("undoable1")
 }
 
-// browseWithUndo shows /app/config, with a command that u can take back. check fails if the tree has changed.
+// browseWithUndo opens /app/config and makes a change that the u key could undo. check fails the test if any znode
+// has changed since then.
 func browseWithUndo(t *testing.T, servers string, conn *ops.Conn, flags ...string) (s *screentest.Screen, check func(typed string)) {
 	s = browse(t, 80, 24, servers, "", append(flags, "/app/config")...)
 	s.Shows("needle")
 	s.Send("aundoable1\r\r")
 	s.Shows("│ /app/config/undoable1")
 	s.Hides("under way")
-	s.Send("e") // the journal has no creations
+	s.Send("e") // edit the znode, because creating it cannot be undone
 	s.Shows("edited")
 	before, marks := statsOf(t, conn), 0
 	check = func(typed string) {
 		marks++
 		returnToTree(s, marks)
-		if !maps.Equal(before, statsOf(t, conn)) {
-			t.Fatalf("%q has changed the tree", typed)
-		}
+		require.Equal(t, before, statsOf(t, conn), "znodes after typing %q", typed)
 	}
 	check("")
 	return s, check
 }
 
-func asks(screen string) bool {
+func showsConfirmation(screen string) bool {
 	return strings.Contains(screen, "Tab, then y") || strings.Contains(screen, "[y/N]")
 }
 
@@ -142,7 +143,7 @@ func returnToTree(s *screentest.Screen, n int) {
 		if strings.Contains(text, `no match for "`+mark) && !strings.Contains(text, "under way") {
 			return true
 		}
-		if time.Since(sent) > 300*time.Millisecond { // a late question may have had some of the keys, and is not always drawn
+		if time.Since(sent) > 300*time.Millisecond { // a confirmation prompt that opened late may have consumed some keys
 			s.Send(strings.Repeat(esc, 4) + "/" + mark + "\r")
 			sent = time.Now()
 		}
@@ -157,9 +158,7 @@ func statsOf(t *testing.T, conn *ops.Conn) map[string]ops.Stat {
 	t.Helper()
 	stats := make(map[string]ops.Stat)
 	for v, err := range conn.Scan(t.Context(), "/", ops.ScanOptions{Stat: true}) {
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		stats[v.Path] = v.Stat
 	}
 	return stats
