@@ -1,7 +1,7 @@
 //go:build linux || darwin
 
-// Command picture generates the README's screenshot. It runs 'zooctl demo' in a terminal emulator, types a
-// few introductory commands and renders the final screen as SVG.
+// Command picture generates the screenshots of the README and the manual. It runs 'zooctl demo' in a terminal
+// emulator, types a few commands and renders the screens as SVG.
 package main
 
 import (
@@ -12,7 +12,6 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
-	"strings"
 	"time"
 
 	"github.com/charmbracelet/x/vt"
@@ -24,21 +23,31 @@ const (
 	rows    = 16
 )
 
-// step is one interaction with the demo: wait until the screen matches the regular expression waitFor, and
-// then type keys.
-type step struct{ waitFor, keys string }
+// timeout limits each step. It is long because the test runs on busy machines.
+const timeout = 3 * time.Minute
 
-// script lists the steps that produce the screenshot.
+// step is one interaction with the demo: type keys, wait until the screen matches the regular expression waitFor,
+// and take a screenshot if file is set.
+type step struct{ keys, waitFor, file string }
+
+const atPrompt = `demo />\s*$`
+
+// script lists the steps that produce the screenshots.
 var script = []step{
-	{"demo /> ", "get --field .db /shop/config\r"},
-	{"5432", "status\r"},
-	{"/shop/web", "get /shop/"},
-	{`/shop/web +0 B, 2 children\s+1-\d+ of \d`, ""},
+	{"", atPrompt, ""},
+	{"get --field .db /shop/config\r", `(?s)5432.*` + atPrompt, ""},
+	{"status\r", `(?s)> status.*/shop/web.*` + atPrompt, ""},
+	{"get /shop/", `/shop/web +0 B, 2 children\s+1-\d+ of \d`, "demo.svg"},
+	{"\x15browse /shop/config\r", `(?s)5432.*q quit`, "browse.svg"},
+	{"q", atPrompt, ""},
+	{"top --interval 200ms\r", "healthy", ""},
+	{"s", `(?s)healthy.*ROLE↓`, "top.svg"}, // sort by role, because any server can be the leader
+	{"q", atPrompt, ""},
 }
 
 func main() {
 	if len(os.Args) != 2 {
-		fmt.Fprintln(os.Stderr, "usage: picture FILE")
+		fmt.Fprintln(os.Stderr, "usage: picture DIR")
 		os.Exit(64)
 	}
 	if err := write(os.Args[1]); err != nil {
@@ -47,7 +56,7 @@ func main() {
 	}
 }
 
-func write(file string) (err error) {
+func write(outputDir string) (err error) {
 	dir, err := os.MkdirTemp("", "picture-")
 	if err != nil {
 		return err
@@ -57,15 +66,19 @@ func write(file string) (err error) {
 	if out, err := exec.Command("go", "build", "-o", exe, "./cmd/zooctl").CombinedOutput(); err != nil {
 		return fmt.Errorf("%w: %s", err, out)
 	}
-	svg, err := takeScreenshot(exe, dir)
-	if err != nil {
-		return err
+	const settleTime = 5 * time.Second // also fills top's charts
+	pictures, err := takeScreenshots(exe, dir, func(_ string, _ []byte, waited time.Duration) bool { return waited > settleTime })
+	for file, svg := range pictures {
+		err = errors.Join(err, os.WriteFile(filepath.Join(outputDir, file), svg, 0o644))
 	}
-	return os.WriteFile(file, svg, 0o644)
+	return err
 }
 
-// takeScreenshot runs exe with dir as its home directory, and returns the screenshot.
-func takeScreenshot(exe, dir string) ([]byte, error) {
+// acceptFunc reports whether a screenshot is final. If it is not, another one is taken.
+type acceptFunc func(file string, svg []byte, waited time.Duration) bool
+
+// takeScreenshots runs exe with dir as its home directory, and returns the screenshots by file name.
+func takeScreenshots(exe, dir string, accept acceptFunc) (map[string][]byte, error) {
 	cmd := exec.Command(exe, "demo")
 	cmd.Env = append(os.Environ(), "HOME="+dir, "XDG_STATE_HOME=", "XDG_CONFIG_HOME=", "TERM=xterm-256color", "NO_COLOR=")
 	master, err := pty.StartWithSize(cmd, &pty.Winsize{Rows: rows, Cols: columns})
@@ -74,71 +87,59 @@ func takeScreenshot(exe, dir string) ([]byte, error) {
 	}
 	defer master.Close()
 	screen := vt.NewSafeEmulator(columns, rows)
-	defer func() { _ = screen.Close() }() // the screenshot is already rendered
+	defer func() { _ = screen.Close() }() // the screenshots are already rendered
 	go func() {                           // forward the emulator's replies to terminal queries until it is closed
 		_, _ = io.Copy(master, screen)
 	}()
-	go func() { // exits when the terminal is closed
-		b := make([]byte, 4096)
+	output := make(chan []byte)
+	go func() { // exits when the demo closes the terminal
+		defer close(output)
 		for {
+			b := make([]byte, 4096)
 			n, err := master.Read(b)
-			_, _ = screen.Write(b[:n]) // the emulator accepts any input
 			if err != nil {
 				return
 			}
+			output <- b[:n]
 		}
 	}()
-	err = typeAll(screen, master)
-	svg := draw(screen)
-	_, _ = master.WriteString("\x03\x04") // Ctrl-C clears the line and Ctrl-D exits
-	timer := time.AfterFunc(30*time.Second, func() { _ = cmd.Process.Kill() })
+	pictures, err := runScript(screen, master, output, accept)
+	if err != nil {
+		_ = cmd.Process.Kill() // its servers exit with it
+	}
+	_, _ = master.WriteString("\x04") // Ctrl-D exits
+	timer := time.AfterFunc(timeout, func() { _ = cmd.Process.Kill() })
 	defer timer.Stop()
-	return svg, errors.Join(err, cmd.Wait())
+	for b := range output {
+		_, _ = screen.Write(b) // the emulator accepts any input
+	}
+	return pictures, errors.Join(err, cmd.Wait())
 }
 
-// typeAll runs the steps of script, waiting for the expected output before each.
-func typeAll(screen *vt.SafeEmulator, master *os.File) error {
-	typed := ""
+// runScript runs the steps of script. It updates the screen itself, so that the screen cannot change during a
+// screenshot.
+func runScript(screen *vt.SafeEmulator, keyboard io.Writer, output <-chan []byte, accept acceptFunc) (map[string][]byte, error) {
+	pictures := map[string][]byte{}
 	for _, step := range script {
-		want := regexp.MustCompile(step.waitFor)
-		err := waitForScreen(screen, func(text string) bool {
-			i := 0
-			if typed != "" {
-				i = strings.LastIndex(text, typed)
+		if _, err := io.WriteString(keyboard, step.keys); err != nil {
+			return nil, err
+		}
+		want, start := regexp.MustCompile(step.waitFor), time.Now()
+		for !want.MatchString(screen.String()) || (step.file != "" && !accept(step.file, draw(screen), time.Since(start))) {
+			running := true
+			var b []byte
+			select {
+			case b, running = <-output:
+				_, _ = screen.Write(b) // the emulator accepts any input
+			case <-time.After(time.Second):
 			}
-			return i >= 0 && want.MatchString(text[i:]) && (step.keys == "" || strings.HasSuffix(strings.TrimSpace(text), ">"))
-		})
-		if err != nil {
-			return fmt.Errorf("before %q: %w", step.keys, err)
+			if !running || time.Since(start) > timeout {
+				return nil, fmt.Errorf("unexpected screen after typing %q:\n%s", step.keys, screen.String())
+			}
 		}
-		typed = strings.TrimRight(step.keys, "\r")
-		if len(typed) > 20 {
-			typed = typed[:20] // a long line may be wrapped
-		}
-		if _, err := master.WriteString(step.keys); err != nil {
-			return err
+		if step.file != "" {
+			pictures[step.file] = draw(screen)
 		}
 	}
-	return nil
-}
-
-func waitForScreen(screen *vt.SafeEmulator, f func(text string) bool) error {
-	for end := time.Now().Add(30 * time.Second); time.Now().Before(end); time.Sleep(5 * time.Millisecond) {
-		if f(strings.Join(lines(screen), "\n")) {
-			return nil
-		}
-	}
-	return fmt.Errorf("timed out; the screen shows:\n%s", strings.Join(lines(screen), "\n"))
-}
-
-// lines returns the screen's lines without trailing spaces, except for the space after a prompt.
-func lines(screen *vt.SafeEmulator) []string {
-	all := strings.Split(screen.String(), "\n")
-	for i, line := range all {
-		all[i] = strings.TrimRight(line, " \r")
-		if strings.HasSuffix(all[i], ">") {
-			all[i] += " "
-		}
-	}
-	return all
+	return pictures, nil
 }

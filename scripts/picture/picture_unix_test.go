@@ -8,8 +8,13 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 
 	"github.com/zooctl/zooctl/cmd"
+	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/localcluster"
 )
@@ -27,41 +32,36 @@ func TestMain(m *testing.M) {
 var (
 	textElement = regexp.MustCompile(`<text x="[^"]*" (y=.*) xml:space="preserve" textLength="[^"]*">(.*)</text>`)
 	age         = regexp.MustCompile(`\(\d+[sm]\)`)
+	measurement = regexp.MustCompile(`0x[0-9a-f]+|[-0-9.▁-█ ]+`)
 )
 
-// content lists each text of a picture with its row and colour, but without ages.
-func content(svg []byte) string {
+// stableContent lists the texts in a picture with their rows and colours. It omits what differs between runs.
+func stableContent(file string, svg []byte) string {
+	volatile := measurement
+	if file == "demo.svg" {
+		volatile = age
+	}
 	var b strings.Builder
 	for _, m := range textElement.FindAllStringSubmatch(string(svg), -1) {
-		b.WriteString(m[1] + " " + age.ReplaceAllString(strings.TrimSpace(m[2]), "(age)") + "\n")
+		if text := volatile.ReplaceAllString(strings.TrimSpace(m[2]), ""); text != "" {
+			b.WriteString(m[1] + " " + text + "\n")
+		}
 	}
 	return b.String()
 }
 
-func TestPictureShowsWhatTheDemoDoes(t *testing.T) {
+func TestPicturesMatchTheRealScreens(t *testing.T) {
 	testkind.SkipIfShort(t)
-	stored, err := os.ReadFile("../../testdata/demo.svg")
-	if err != nil {
-		t.Fatal(err)
-	}
-	self, err := os.Executable()
-	if err != nil {
-		t.Fatal(err)
-	}
-	home, err := os.MkdirTemp("", "picture-") // t.TempDir is too long for the supervisor's socket
-	if err != nil {
-		t.Fatal(err)
-	}
+	home := must.Get(os.MkdirTemp("", "picture-"))(t) // t.TempDir is too long for the supervisor's socket
 	defer os.RemoveAll(home)
 	exe := filepath.Join(home, "zooctl")
-	if err := os.Symlink(self, exe); err != nil {
-		t.Fatal(err)
-	}
-	recorded, err := takeScreenshot(exe, home)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if got, want := content(recorded), content(stored); got != want || got == "" {
-		t.Errorf("the picture is stale: run 'make picture'. It has\n%s\nbut the screen has\n%s", want, got)
-	}
+	require.NoError(t, os.Symlink(must.Get(os.Executable())(t), exe))
+	var got, want string
+	_, err := takeScreenshots(exe, home, func(file string, svg []byte, _ time.Duration) bool {
+		stored, err := os.ReadFile(filepath.Join("../../testdata", file))
+		got, want = stableContent(file, svg), stableContent(file, stored)
+		return !assert.NoError(t, err) || (got == want && got != "")
+	})
+	assert.Equal(t, want, got, "a picture is out of date: run 'make picture'")
+	assert.NoError(t, err)
 }
