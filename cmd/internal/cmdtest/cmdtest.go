@@ -14,15 +14,20 @@ import (
 	"testing"
 
 	"github.com/zooctl/zooctl/internal/testutil/testport"
-	"github.com/zooctl/zooctl/localcluster/clustertest"
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes"
 )
 
+// DefaultConnectTimeout is an environment entry that restores zooctl's default connect timeout when it is
+// appended to [Env]. Tests about timeouts or unreachable servers need it, because an explicit timeout also makes
+// zooctl retry refused connections.
+const DefaultConnectTimeout = "ZOOCTL_CONNECT_TIMEOUT="
+
 // Env returns an environment that makes the test binary act as zooctl, with the given home directory and no
-// ensemble.
+// ensemble. It sets a long connect timeout, so that commands do not fail on a busy machine.
 func Env(home string) []string {
-	env := os.Environ()
+	env := append(os.Environ(), "ZOOCTL_CONNECT_TIMEOUT="+testwait.Timeout.String())
 	if runtime.GOOS == "windows" {
 		env = append(env, "AppData="+filepath.Join(home, ".config"), "LocalAppData="+filepath.Join(home, ".local", "state"))
 	}
@@ -43,7 +48,7 @@ func ScriptInContext(t *testing.T, context, text string) *exec.Cmd {
 	t.Helper()
 	home := t.TempDir()
 	WriteFile(t, filepath.Join(home, ".config", "zooctl", "config.yaml"), "contexts: {prod: "+context+"}\n")
-	cmd := exec.Command("sh", "-c", text, os.Args[0]) //nolint:gosec // this program
+	cmd := exec.Command("sh", "-c", text, os.Args[0]) //nolint:gosec // the script comes from the test
 	cmd.Env = append(Env(home), "ZOOCTL_CONTEXT=prod")
 	return cmd
 }
@@ -59,7 +64,7 @@ func WriteFile(t *testing.T, file, text string) {
 	}
 }
 
-// FileExists returns a function that reports whether file exists, for use with clustertest.Until.
+// FileExists returns a function that reports whether file exists, for use with testwait.Until.
 func FileExists(file string) func() bool {
 	return func() bool {
 		_, err := os.Stat(file)
@@ -111,7 +116,7 @@ func ReleaseLock(t *testing.T, h *recipes.Held) {
 // AwaitContenders waits until the lock at path has n contenders, counting both holders and waiters.
 func AwaitContenders(t *testing.T, c *ops.Conn, path string, n int) {
 	t.Helper()
-	clustertest.Until(t, fmt.Sprintf("%d queue for %s", n, path), func() bool {
+	testwait.Until(t, fmt.Sprintf("the lock %s has %d contenders", path, n), func() bool {
 		all, err := recipes.Contenders(t.Context(), c, path)
 		return err == nil && len(all) == n
 	})

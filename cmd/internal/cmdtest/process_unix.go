@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zooctl/zooctl/localcluster/clustertest"
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/shell/ptytest"
 )
 
@@ -24,13 +24,24 @@ type Process struct {
 // Start starts zooctl with a temporary home directory. The process is killed when the test finishes.
 func Start(t *testing.T, servers string, args ...string) *Process {
 	t.Helper()
+	return start(t, args, "ZOOCTL_SERVERS="+servers)
+}
+
+// StartWithDefaultConnectTimeout is like [Start], but applies [DefaultConnectTimeout].
+func StartWithDefaultConnectTimeout(t *testing.T, servers string, args ...string) *Process {
+	t.Helper()
+	return start(t, args, "ZOOCTL_SERVERS="+servers, DefaultConnectTimeout)
+}
+
+func start(t *testing.T, args []string, env ...string) *Process {
+	t.Helper()
 	p := &Process{Cmd: Command(t.TempDir(), args...), t: t, outputFile: filepath.Join(t.TempDir(), "out")}
 	out, err := os.Create(p.outputFile)
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer out.Close() // the child has its own descriptor
-	p.Env = append(p.Env, "ZOOCTL_SERVERS="+servers)
+	p.Env = append(p.Env, env...)
 	p.Stdout, p.Stderr = out, out
 	if err := p.Cmd.Start(); err != nil {
 		t.Fatal(err)
@@ -39,7 +50,7 @@ func Start(t *testing.T, servers string, args ...string) *Process {
 		_ = p.Process.Kill()
 		_ = p.Wait()
 		if t.Failed() {
-			t.Logf("%q: %v: %s", args, p.ProcessState, p.OutputSoFar())
+			t.Logf("output of zooctl %q (%v):\n%s", args, p.ProcessState, p.OutputSoFar())
 		}
 	})
 	return p
@@ -65,11 +76,11 @@ func (p *Process) OutputSoFar() string {
 // ExpectExit waits for the process to exit and checks its exit code.
 func (p *Process) ExpectExit(status int) {
 	p.t.Helper()
-	late := time.AfterFunc(clustertest.Patience, func() { _ = p.Process.Kill() })
+	late := time.AfterFunc(testwait.Timeout, func() { _ = p.Process.Kill() })
 	defer late.Stop()
 	_ = p.Wait() // the exit code is checked below
 	if got := ptytest.Status(p.ProcessState); got != status {
-		p.t.Errorf("%q: status %d (%v), want %d", p.Args[1:], got, p.ProcessState, status)
+		p.t.Errorf("zooctl %q exited with %d (%v), want %d", p.Args[1:], got, p.ProcessState, status)
 	}
 }
 

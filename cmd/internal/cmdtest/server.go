@@ -9,6 +9,8 @@ import (
 	"runtime"
 	"strings"
 	"testing"
+
+	"github.com/zooctl/zooctl/internal/testutil/testproc"
 )
 
 // StartServer starts 'zooctl server' and returns once it listens.
@@ -20,6 +22,7 @@ func StartServer(t *testing.T, home, file string) *exec.Cmd {
 	}
 	cmd := exec.Command(exe, "server", "--config", file)
 	cmd.Env = append(os.Environ(), "ZOOCTL_TEST_MAIN=1", "XDG_STATE_HOME="+home)
+	testproc.KillOnTestExit(cmd)
 	var log bytes.Buffer
 	cmd.Stderr = &log
 	out, err := cmd.StdoutPipe()
@@ -36,7 +39,7 @@ func StartServer(t *testing.T, home, file string) *exec.Cmd {
 				_ = cmd.Process.Kill()
 			}
 			if err := cmd.Wait(); err != nil && runtime.GOOS != "windows" {
-				t.Errorf("server of %s: %v", file, err)
+				t.Errorf("stopping the server with config %s: %v", file, err)
 			}
 		}
 		if t.Failed() {

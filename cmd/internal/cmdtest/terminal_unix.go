@@ -38,7 +38,7 @@ func StartOnTerminal(t *testing.T, args ...string) Window {
 func (w Window) ExpectCleanExit(status int) {
 	w.t.Helper()
 	if got := w.Ends(); got != status {
-		w.t.Errorf("status %d (%v), want %d", got, w.Cmd.ProcessState, status)
+		w.t.Errorf("zooctl exited with %d (%v), want %d", got, w.Cmd.ProcessState, status)
 	}
 	w.Until("the end of every process", func() bool { return len(w.Processes()) == 0 })
 	w.Until("the removal of every file", func() bool {
