@@ -14,38 +14,43 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
+	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
+	"github.com/zooctl/zooctl/internal/testutil/testport"
 	"github.com/zooctl/zooctl/internal/testutil/testproc"
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
 )
 
 // layout is the configuration of an ensemble with three voters.
 type layout struct {
-	observer bool   // server 4 observes
-	listed   bool   // the list of members has the addresses for clients; otherwise each server has a clientPort
-	lines    string // more of zoo.cfg
+	observer bool   // whether to add server 4 as an observer
+	listed   bool   // whether client addresses are in the server.N lines instead of clientPort
+	lines    string // additional lines for zoo.cfg
 }
 
-// processes is an ensemble that runs from files, with a process for each server.
-type processes struct {
+// processEnsemble is an ensemble in which each server is a separate process with its own zoo.cfg.
+type processEnsemble struct {
 	t       *testing.T
 	dir     string
 	clients []string
-	running map[int]*exec.Cmd // by id
+	running map[int]*exec.Cmd // keyed by server ID
 }
 
 func freePort(t *testing.T) int {
-	l := wiretest.Listen(t)
-	defer l.Close() // a server wants it
+	l := testport.Listen(t)
+	defer l.Close() // frees the port for the server process
 	return l.Addr().(*net.TCPAddr).Port
 }
 
-func startProcesses(t *testing.T, l layout) *processes {
+func startProcessEnsemble(t *testing.T, l layout) *processEnsemble {
 	t.Helper()
 	if clustertest.Engine() == "apache" && os.Getenv("ZOOCTL_TEST_DIST") == "" {
-		t.Skip("starts JVMs of its own: it runs on Apache ZooKeeper 3.9")
+		t.Skip("needs the Apache ZooKeeper 3.9 distribution in ZOOCTL_TEST_DIST")
 	}
-	e := &processes{t: t, dir: t.TempDir(), running: make(map[int]*exec.Cmd)}
+	e := &processEnsemble{t: t, dir: t.TempDir(), running: make(map[int]*exec.Cmd)}
 	roles := []string{"participant", "participant", "participant"}
 	if l.observer {
 		roles = append(roles, "observer")
@@ -56,7 +61,7 @@ func startProcesses(t *testing.T, l layout) *processes {
 		port := freePort(t)
 		e.clients = append(e.clients, fmt.Sprintf("127.0.0.1:%d", port))
 		shared += fmt.Sprintf("server.%d=127.0.0.1:%d:%d:%s", i+1, freePort(t), freePort(t), role)
-		own = append(own, "dataDir="+e.folder(i+1)+"\n")
+		own = append(own, "dataDir="+e.dataDir(i+1)+"\n")
 		if l.listed {
 			shared += ";" + e.clients[i]
 		} else {
@@ -65,13 +70,11 @@ func startProcesses(t *testing.T, l layout) *processes {
 		shared += "\n"
 	}
 	for i := range roles {
-		folder := e.folder(i + 1)
-		err := errors.Join(os.Mkdir(folder, 0o700),
-			os.WriteFile(filepath.Join(folder, "myid"), fmt.Appendln(nil, i+1), 0o600),
-			os.WriteFile(filepath.Join(folder, "zoo.cfg"), []byte(own[i]+shared), 0o600))
-		if err != nil {
-			t.Fatal(err)
-		}
+		dataDir := e.dataDir(i + 1)
+		err := errors.Join(os.Mkdir(dataDir, 0o700),
+			os.WriteFile(filepath.Join(dataDir, "myid"), fmt.Appendln(nil, i+1), 0o600),
+			os.WriteFile(filepath.Join(dataDir, "zoo.cfg"), []byte(own[i]+shared), 0o600))
+		require.NoError(t, err)
 	}
 	t.Cleanup(func() {
 		for id := range e.running {
@@ -82,47 +85,45 @@ func startProcesses(t *testing.T, l layout) *processes {
 	return e
 }
 
-func (e *processes) folder(id int) string { return filepath.Join(e.dir, fmt.Sprint(id)) }
+func (e *processEnsemble) dataDir(id int) string { return filepath.Join(e.dir, fmt.Sprint(id)) }
 
-func (e *processes) servers() string { return strings.Join(e.clients, ",") }
+func (e *processEnsemble) servers() string { return strings.Join(e.clients, ",") }
 
-// startAll starts the servers that do not run, and waits until all serve.
-func (e *processes) startAll() {
+// startAll starts any stopped servers and waits until all servers are ready.
+func (e *processEnsemble) startAll() {
 	e.t.Helper()
 	for id := 1; id <= len(e.clients); id++ {
 		if e.running[id] != nil {
 			continue
 		}
-		file := filepath.Join(e.folder(id), "zoo.cfg")
+		file := filepath.Join(e.dataDir(id), "zoo.cfg")
 		argv := []string{os.Args[0], "server", "--config", file}
 		if clustertest.Engine() == "apache" {
 			jars := filepath.Join(os.Getenv("ZOOCTL_TEST_DIST"), "*")
 			argv = []string{"java", "-Xmx128m", "-cp", jars, "org.apache.zookeeper.server.quorum.QuorumPeerMain", file}
 		}
-		cmd := exec.Command(argv[0], argv[1:]...) //nolint:gosec // this program, or Java
-		cmd.Env = append(os.Environ(), "HOME="+e.dir, "XDG_STATE_HOME=", "XDG_CONFIG_HOME=", "ZOOCTL_TEST_MAIN=yes")
+		cmd := exec.Command(argv[0], argv[1:]...)
+		cmd.Env = cmdtest.Env(e.dir)
 		testproc.KillOnTestExit(cmd)
-		if err := cmd.Start(); err != nil {
-			e.t.Fatal(err)
-		}
+		require.NoError(e.t, cmd.Start())
 		e.running[id] = cmd
 	}
-	e.settle()
+	e.awaitLeader()
 }
 
-func (e *processes) kill(id int) {
-	_ = e.running[id].Process.Kill() // Wait tells nothing more
+func (e *processEnsemble) kill(id int) {
+	_ = e.running[id].Process.Kill()
 	_ = e.running[id].Wait()
 	delete(e.running, id)
 }
 
-// settle waits until all running servers serve, and returns the id of the leader.
-func (e *processes) settle() (leader int) {
+// awaitLeader waits until all running servers are ready, and returns the leader's ID.
+func (e *processEnsemble) awaitLeader() (leader int) {
 	e.t.Helper()
-	clustertest.Until(e.t, "the running servers serve", func() bool {
+	testwait.Until(e.t, "all running servers are ready and one is the leader", func() bool {
 		leaders := 0
 		for id := range e.running {
-			text, _ := wiretest.Word(e.clients[id-1], "srvr") // a server that starts has no mode yet
+			text, _ := wiretest.Word(e.clients[id-1], "srvr") // an error means that the server is still starting
 			if !strings.Contains(text, "Mode: ") {
 				return false
 			}
@@ -136,15 +137,12 @@ func (e *processes) settle() (leader int) {
 	return leader
 }
 
-// balancer returns an address that passes connections to the running servers in turn.
-func (e *processes) balancer() string {
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		e.t.Fatal(err)
-	}
+// balancer starts a round-robin TCP load balancer for the running servers and returns its address.
+func (e *processEnsemble) balancer() string {
+	l := testport.Listen(e.t)
 	e.t.Cleanup(func() { _ = l.Close() })
 	var turn atomic.Int64
-	pass := func(c net.Conn) {
+	forward := func(c net.Conn) {
 		defer c.Close()
 		first := int(turn.Add(1))
 		for i := range e.clients {
@@ -152,7 +150,7 @@ func (e *processes) balancer() string {
 			if err != nil {
 				continue
 			}
-			go func() { // ends with either side
+			go func() { // exits when either connection is closed
 				_, _ = io.Copy(to, c)
 				_ = to.Close()
 			}()
@@ -160,13 +158,13 @@ func (e *processes) balancer() string {
 			return
 		}
 	}
-	go func() { // ends with the listener
+	go func() { // exits when the listener is closed
 		for {
 			c, err := l.Accept()
 			if err != nil {
 				return
 			}
-			go pass(c)
+			go forward(c)
 		}
 	}()
 	return l.Addr().String()

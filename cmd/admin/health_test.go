@@ -8,12 +8,15 @@ import (
 
 	"github.com/prometheus/common/expfmt"
 	"github.com/prometheus/common/model"
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 
 	"github.com/zooctl/zooctl/cmd/internal/report/monitoring"
 	"github.com/zooctl/zooctl/ops/health"
 )
 
-// sample has a server that tells much, and one with a hostile address that is down.
+// sample returns the health of two servers. One reports several metrics. The other is down, and its address and error
+// contain characters that need escaping.
 func sample() (*health.Picture, health.Verdict) {
 	s := &health.Sample{Servers: []health.Server{
 		{Address: "zk1:2181", Role: health.Leader, Metrics: health.Metrics{health.Received: 12, health.AvgLatency: 0.5, health.DataSize: 1 << 40, health.AvgFsync: 3}},
@@ -22,32 +25,28 @@ func sample() (*health.Picture, health.Verdict) {
 	return s.Picture(), health.Judge(s, nil)
 }
 
-func TestPrometheusReadsTheMetrics(t *testing.T) {
+func TestPrometheusOutputIsParsable(t *testing.T) {
 	s, v := sample()
 	parser := expfmt.NewTextParser(model.LegacyValidation)
 	families, err := parser.TextToMetricFamilies(strings.NewReader(verdictMetrics("prod", v.Level) + serverMetrics(s)))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	value := func(name string, i int) float64 {
 		m := families[name].GetMetric()[i]
 		return m.GetGauge().GetValue() + m.GetCounter().GetValue()
 	}
-	if value("zooctl_health", 0) != 1 || value("zooctl_up", 0) != 1 || value("zooctl_up", 1) != 0 || value("zooctl_requests_total", 0) != 12 ||
-		value("zooctl_latency_seconds", 0) != 0.0005 || value("zooctl_data_bytes", 0) != 1<<40 {
-		t.Errorf("%v", families)
+	for name, want := range map[string]float64{
+		"zooctl_health": 1, "zooctl_up": 1, "zooctl_requests_total": 12, "zooctl_latency_seconds": 0.0005, "zooctl_data_bytes": 1 << 40,
+	} {
+		assert.Equal(t, want, value(name, 0), "first sample of %s", name)
 	}
-	if label := families["zooctl_up"].GetMetric()[1].GetLabel()[0].GetValue(); label != s.Servers[1].Address {
-		t.Errorf("label %q", label)
-	}
+	assert.Zero(t, value("zooctl_up", 1), "zooctl_up of the server that is down")
+	assert.Equal(t, s.Servers[1].Address, families["zooctl_up"].GetMetric()[1].GetLabel()[0].GetValue(), "label of the server that is down")
 }
 
-// A plugin's output is text, a bar, and figures as label=value[unit], by the guidelines of the Monitoring Plugins.
+// pluginOutput matches the format in the Monitoring Plugins guidelines: text, "|", and then label=value[unit] pairs.
 var pluginOutput = regexp.MustCompile(`^[^|\n]+ \| ([^ '=|]+=-?[0-9.]+(|s|us|ms|%|B|KB|MB|TB|c)( |$))+$`)
 
-func TestNagiosReadsTheFigures(t *testing.T) {
+func TestNagiosOutputFollowsPluginFormat(t *testing.T) {
 	s, v := sample()
-	if text := monitoring.SanitizeNagiosText(nagiosSummary(s, v)) + " | " + nagiosPerfData(s); !pluginOutput.MatchString(text) {
-		t.Errorf("%q", text)
-	}
+	assert.Regexp(t, pluginOutput, monitoring.SanitizeNagiosText(nagiosSummary(s, v))+" | "+nagiosPerfData(s), "Nagios output")
 }

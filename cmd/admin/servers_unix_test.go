@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -16,8 +15,13 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/internal/testutil/testport"
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/localcluster"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/localcluster/server"
@@ -26,29 +30,34 @@ import (
 	"github.com/zooctl/zooctl/ops/wire/wiretest/faultproxy"
 )
 
-// zooctl runs a line on servers, and returns its exit code and all that it prints.
-func zooctl(t *testing.T, servers, line string) (code int, text string) {
+// zooctl runs a command line against servers and returns its exit code and combined output. env lists additional
+// environment variables.
+func zooctl(t *testing.T, servers, line string, env ...string) (code int, text string) {
 	t.Helper()
-	cmd := exec.CommandContext(t.Context(), os.Args[0], append([]string{"-z", servers}, strings.Fields(line)...)...) //nolint:gosec // this program
-	home := t.TempDir()
-	cmd.Env = append(os.Environ(), "HOME="+home, "XDG_STATE_HOME=", "XDG_CONFIG_HOME=", "ZOOCTL_SERVERS=", "ZOOCTL_TEST_MAIN=yes", "GORACE=atexit_sleep_ms=0")
+	cmd := exec.CommandContext(t.Context(), os.Args[0], append([]string{"-z", servers}, strings.Fields(line)...)...)
+	cmd.Env = append(cmdtest.Env(t.TempDir()), env...)
 	out, err := cmd.CombinedOutput()
 	if exit, ok := errors.AsType[*exec.ExitError](err); ok {
 		return exit.ExitCode(), string(out)
-	} else if err != nil {
-		t.Fatal(err)
 	}
+	require.NoError(t, err, "running %q", line)
 	return 0, string(out)
 }
 
-// TestCommandsSayWhatIsNoZooKeeper: each command has one clear reason, and does not show what the other side sends.
-func TestCommandsSayWhatIsNoZooKeeper(t *testing.T) {
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
+// expectExit runs a command line, stops the test unless it exits with want, and returns its combined output.
+func expectExit(t *testing.T, want int, servers, line string) string {
+	t.Helper()
+	code, text := zooctl(t, servers, line)
+	require.Equal(t, want, code, "exit code of %q:\n%s", line, text)
+	return text
+}
+
+// TestCommandsReportThatServerIsNotZooKeeper points each command at an HTTP server. The error must explain the
+// problem without echoing the server's response.
+func TestCommandsReportThatServerIsNotZooKeeper(t *testing.T) {
+	l := testport.Listen(t)
 	defer l.Close()
-	go func() { // ends with the listener
+	go func() { // exits when the listener is closed
 		for {
 			c, err := l.Accept()
 			if err != nil {
@@ -59,33 +68,31 @@ func TestCommandsSayWhatIsNoZooKeeper(t *testing.T) {
 			_ = c.Close()
 		}
 	}()
-	for line, want := range map[string]int{"health": 1, "health -o nagios": 2, "doctor": 69, "sessions": 69, "admin mntr": 69, "config": 69, "top -n 1 --interval 10ms -o json": 0} {
-		code, text := zooctl(t, l.Addr().String(), line)
-		if code != want || strings.Contains(text, "HTTP") || !strings.Contains(text, "the peer does not speak ZooKeeper's protocol") {
-			t.Errorf("%s: %d, want %d\n%s", line, code, want, text)
-		}
+	for line, want := range map[string]int{"health": 1, "health -o nagios": 2, "doctor": 69, "sessions": 69, "admin mntr": 69, "config": 69, "top -n 1 --interval 10ms -o json --connect-timeout 1m": 0} {
+		status, out := zooctl(t, l.Addr().String(), line)
+		assert.Equal(t, want, status, "exit code of %q:\n%s", line, out)
+		assert.NotContains(t, out, "HTTP", "output of %q", line)
+		assert.Contains(t, out, "the peer does not speak ZooKeeper's protocol", "output of %q", line)
 	}
 }
 
-// member is one server of an ensemble that servers join and leave.
+// member holds a server's server.N configuration line and its client address.
 type member struct{ line, client string }
 
-// newMember returns a place for a server. Its ports were free a moment ago.
+// newMember reserves ports for the server with the given ID.
 func newMember(t *testing.T, id int) member {
 	t.Helper()
 	var ports []any
 	for range 3 {
 		port, err := testport.Reserve()
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		ports = append(ports, port)
 	}
 	return member{fmt.Sprintf("server.%d=127.0.0.1:%d:%d:participant;127.0.0.1:%d", append([]any{id}, ports...)...), fmt.Sprintf("127.0.0.1:%d", ports[2])}
 }
 
-// start runs server number id of some members.
-func start(t *testing.T, id int, members []member) {
+// startMember runs the server with the given ID until the test finishes.
+func startMember(t *testing.T, id int, members []member) {
 	t.Helper()
 	dir := t.TempDir()
 	file := filepath.Join(dir, "zoo.cfg")
@@ -93,23 +100,19 @@ func start(t *testing.T, id int, members []member) {
 	for _, m := range members {
 		text += m.line + "\n"
 	}
-	if err := errors.Join(os.WriteFile(filepath.Join(dir, "myid"), fmt.Appendln(nil, id), 0o600), os.WriteFile(file, []byte(text), 0o600)); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, errors.Join(os.WriteFile(filepath.Join(dir, "myid"), fmt.Appendln(nil, id), 0o600), os.WriteFile(file, []byte(text), 0o600)))
 	ctx, cancel := context.WithCancel(context.Background())
 	done := make(chan error, 1)
-	go func() { done <- localcluster.Serve(ctx, localcluster.ServeOptions{Config: file, Log: io.Discard}) }() // waited for below
+	go func() { done <- localcluster.Serve(ctx, localcluster.ServeOptions{Config: file, Log: io.Discard}) }()
 	t.Cleanup(func() {
 		cancel()
-		if err := <-done; err != nil {
-			t.Error(err)
-		}
+		assert.NoError(t, <-done)
 	})
 }
 
-// TestReconfigAddsANewServer: a server that never was a member joins an ensemble of three, and leaves it.
+// TestReconfigAddsANewServer adds a fourth server to a running ensemble and then removes it.
 func TestReconfigAddsANewServer(t *testing.T) {
-	t.Setenv("XDG_STATE_HOME", t.TempDir()) // for the secret that the servers share
+	t.Setenv("XDG_STATE_HOME", t.TempDir()) // the servers store their shared secret here
 	var members []member
 	var servers []string
 	for id := 1; id <= 4; id++ {
@@ -117,73 +120,60 @@ func TestReconfigAddsANewServer(t *testing.T) {
 		servers = append(servers, members[id-1].client)
 	}
 	three, four := strings.Join(servers[:3], ","), strings.Join(servers, ",")
-	healthy := func(servers string) {
+	awaitHealthy := func(servers string) {
 		t.Helper()
-		clustertest.Until(t, "health of "+servers, func() bool { code, _ := zooctl(t, servers, "health"); return code == 0 })
+		testwait.Until(t, servers+" are healthy", func() bool { code, _ := zooctl(t, servers, "health"); return code == 0 })
 	}
 	for id := 1; id <= 3; id++ {
-		start(t, id, members[:3])
+		startMember(t, id, members[:3])
 	}
-	healthy(three)
+	awaitHealthy(three)
 	joining := newMember(t, 5).line + " " + newMember(t, 6).line + " " + newMember(t, 7).line
-	if code, text := zooctl(t, three, "reconfig add "+joining); code != 75 || !strings.Contains(text, "3 of its 6 voters; IDs of the servers that are not serving: 5, 6, 7") {
-		t.Errorf("more new servers than there are: %d, %s", code, text)
-	}
-	start(t, 4, members)
-	if code, text := zooctl(t, three, "reconfig add "+members[3].line); code != 0 || !strings.Contains(text, "\n4\tparticipant\t") {
-		t.Fatalf("%d, %s", code, text)
-	}
-	healthy(four)
+	assert.Contains(t, expectExit(t, 75, three, "reconfig add "+joining), "3 of its 6 voters; IDs of the servers that are not serving: 5, 6, 7", "error from adding three stopped servers")
+	startMember(t, 4, members)
+	require.Contains(t, expectExit(t, 0, three, "reconfig add "+members[3].line), "\n4\tparticipant\t", "members after adding server 4")
+	awaitHealthy(four)
 	_, want := zooctl(t, servers[0], "get /zookeeper/config")
-	if _, got := zooctl(t, servers[3], "get /zookeeper/config"); got != want {
-		t.Errorf("the new server has other members, or another version of them:\n%s\nthe others have:\n%s", got, want)
-	}
-	if code, text := zooctl(t, servers[3], "reconfig rm 4 --force"); code != 0 || strings.Contains(text, "\n4\t") {
-		t.Fatalf("%d, %s", code, text)
-	}
-	healthy(three)
+	_, got := zooctl(t, servers[3], "get /zookeeper/config")
+	assert.Equal(t, want, got, "configuration on the new server")
+	require.NotContains(t, expectExit(t, 0, servers[3], "reconfig rm 4 --force"), "\n4\t", "members after removing server 4")
+	awaitHealthy(three)
 }
 
-func TestReconfigNamesThePermissionThatItLacks(t *testing.T) {
+func TestReconfigReportsMissingPermission(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Embedded(t, 3, func(c *server.Config) { c.Reconfig = true })
-	if code, text := zooctl(t, servers, "reconfig rm 3 --force"); code != 77 || !strings.Contains(text, "reconfig requires write permission on /zookeeper/config") {
-		t.Errorf("%d, %s", code, text)
-	}
+	assert.Contains(t, expectExit(t, 77, servers, "reconfig rm 3 --force"), "reconfig requires write permission on /zookeeper/config", "error from reconfig")
 }
 
-// TestReconfigTellsWhatBecameOfAChange: after a lost connection the members tell whether the change was made.
-func TestReconfigTellsWhatBecameOfAChange(t *testing.T) {
-	testkind.Slow(t)
+// TestReconfigDeterminesOutcomeAfterConnectionLoss checks that reconfig reads the member list to find out whether its
+// change was applied.
+func TestReconfigDeterminesOutcomeAfterConnectionLoss(t *testing.T) {
+	testkind.Timed(t)
 	t.Parallel()
 	servers := clustertest.Embedded(t, 3, func(c *server.Config) { c.Reconfig, c.SkipACL, c.TickTime = true, true, 100*time.Millisecond })
 	one, _, _ := strings.Cut(servers, ",")
-	// The leader waits a second for a server that does not run, and answers nothing else on this connection.
+	// The leader waits one second for the new server, which is not running. It sends no replies on this connection in
+	// the meantime, so the change takes longer than the session timeout.
 	add, code, text := "reconfig add --force --session-timeout 300ms "+newMember(t, 4).line, 0, ""
-	clustertest.Until(t, "so short a session lasts until the change is sent", func() bool {
+	testwait.Until(t, "the short session survives long enough to send the change", func() bool {
 		if code, text = zooctl(t, one, add); code != 79 {
 			return true
 		}
-		if _, members := zooctl(t, one, "config"); strings.Contains(members, "\n4\t") {
-			t.Fatalf("the change is made, but the command says: %s", text)
-		}
+		_, members := zooctl(t, one, "config")
+		require.NotContains(t, members, "\n4\t", "members after reconfig reported a lost session: %s", text)
 		return false
 	})
-	if code != 0 || !strings.Contains(text, "\n4\tparticipant\t") {
-		t.Errorf("a change that takes longer than the session timeout: %d, %s", code, text)
-	}
+	assert.Zero(t, code, "exit code of a reconfig that takes longer than the session timeout: %s", text)
+	assert.Contains(t, text, "\n4\tparticipant\t", "members after adding server 4")
 	proxy := wiretest.NewProxy(t, one)
 	proxy.CutReply(wire.OpReconfig)
-	if code, text := zooctl(t, proxy.Addr, "reconfig rm 4 --force"); code != 0 || strings.Contains(text, "\n4\t") {
-		t.Errorf("the answer is lost: %d, %s", code, text)
-	}
+	assert.NotContains(t, expectExit(t, 0, proxy.Addr, "reconfig rm 4 --force"), "\n4\t", "members after a lost reply")
 	proxy.CutRequest(wire.OpReconfig)
-	if code, text := zooctl(t, proxy.Addr, "reconfig rm 3 --force"); code != 69 || !strings.Contains(text, "the members are unchanged") {
-		t.Errorf("the request is lost: %d, %s", code, text)
-	}
+	assert.Contains(t, expectExit(t, 69, proxy.Addr, "reconfig rm 3 --force"), "the members are unchanged", "error after a lost request")
 }
 
-func TestReconfigFindsItsOutcomeAlthoughSessionsEndMeanwhile(t *testing.T) {
+func TestReconfigDeterminesOutcomeDespiteExpiredSessions(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Embedded(t, 3, func(c *server.Config) { c.Reconfig, c.SkipACL = true, true })
 	var reconfigs atomic.Int32
@@ -199,8 +189,7 @@ func TestReconfigFindsItsOutcomeAlthoughSessionsEndMeanwhile(t *testing.T) {
 		}
 		return faultproxy.Fate{}
 	}})
-	code, text := zooctl(t, proxy.Addr, "reconfig rm 3 --force")
-	if code != 69 || !strings.Contains(text, "the members are unchanged") || strings.Count(text, "waiting for it to finish") != 1 {
-		t.Errorf("%d, %s", code, text)
-	}
+	text := expectExit(t, 69, proxy.Addr, "reconfig rm 3 --force")
+	assert.Contains(t, text, "the members are unchanged", "error from reconfig")
+	assert.Equal(t, 1, strings.Count(text, "waiting for it to finish"), "number of waiting notices in:\n%s", text)
 }

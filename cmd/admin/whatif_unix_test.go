@@ -5,8 +5,6 @@ package admin_test
 import (
 	"encoding/json"
 	"maps"
-	"os"
-	"os/exec"
 	"regexp"
 	"slices"
 	"strconv"
@@ -14,28 +12,34 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
 	"github.com/zooctl/zooctl/cmd/screen/screentest"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/localcluster/server"
 	"github.com/zooctl/zooctl/ops/doctor"
 )
 
-// TestWhatIfHoldsWhenTheServerIsKilled asks --whatif in several ways, kills the server, and writes.
-func TestWhatIfHoldsWhenTheServerIsKilled(t *testing.T) {
+// TestWhatIfPredictsEffectOfKillingServer asks 'doctor --whatif' whether the ensemble would survive the loss of a
+// server. It then kills that server and checks the prediction with a write.
+func TestWhatIfPredictsEffectOfKillingServer(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	testkind.SlowOnApache(t)
 	t.Parallel()
 	for name, c := range map[string]struct {
 		layout
-		losses []string // in each round the servers are killed one after the other, and then started again
+		losses []string // each entry lists servers to kill in order; all are restarted before the next entry
 	}{
 		"three":    {layout{}, []string{"leader leader", "1 2"}},
 		"observer": {layout{observer: true, listed: true}, []string{"4 leader", "1 4", "leader 2"}},
 		"weights":  {layout{listed: true, lines: "group.1=1:2:3\nweight.1=3\nweight.2=1\nweight.3=1\n"}, []string{"leader", "2 3", "1"}},
 	} {
-		for whitelist, line := range map[string]string{"stock": "", "open": "4lw.commands.whitelist=*\n"} {
+		for whitelist, line := range map[string]string{"default whitelist": "", "full whitelist": "4lw.commands.whitelist=*\n"} {
 			t.Run(name+"/"+whitelist, func(t *testing.T) {
 				if c.lines != "" {
 					testkind.Apache(t, "embedded servers have no weights")
@@ -43,7 +47,7 @@ func TestWhatIfHoldsWhenTheServerIsKilled(t *testing.T) {
 				t.Parallel()
 				l := c.layout
 				l.lines += line
-				e := startProcesses(t, l)
+				e := startProcessEnsemble(t, l)
 				balancer := e.balancer()
 				for _, round := range c.losses {
 					e.startAll()
@@ -58,54 +62,54 @@ func TestWhatIfHoldsWhenTheServerIsKilled(t *testing.T) {
 	}
 }
 
-// checkLoss compares the answers for the loss of a server with what happens. It returns whether writes go on.
-func checkLoss(t *testing.T, e *processes, l layout, balancer, victim string) bool {
+// checkLoss kills victim and compares the result with the predictions of --whatif. It reports whether the ensemble
+// still accepts writes.
+func checkLoss(t *testing.T, e *processEnsemble, l layout, balancer, victim string) bool {
 	t.Helper()
 	running := slices.Sorted(maps.Keys(e.running))
 	views := []struct {
 		name, servers, flags string
-		mustTell             bool
+		mustPredict          bool
 	}{
 		{"all addresses", e.servers(), "", true},
-		{"the leader's address", e.clients[e.settle()-1], "", false},
+		{"the leader's address", e.clients[e.awaitLeader()-1], "", false},
 		{"a balancer", balancer, "", false},
 		{"a balancer and --discover", balancer, " --discover", l.listed},
 	}
 	answers := make([]string, len(views))
 	for i, v := range views {
-		answers[i] = steadyAnswer(t, e, v.servers, "doctor --quiet -o json --connect-timeout 1m --whatif lose="+victim+v.flags)
+		answers[i] = steadyAnswer(t, e, v.servers, "doctor --quiet -o json --whatif lose="+victim+v.flags)
 	}
 	id, err := strconv.Atoi(victim)
 	if err != nil {
-		id = e.settle()
+		id = e.awaitLeader()
 	}
 	if e.running[id] != nil {
 		e.kill(id)
 	}
 	truth := doctor.Stops
-	if writes(t, e, slices.Contains(answers, doctor.GoesOn)) {
+	if acceptsWrites(t, e, slices.Contains(answers, doctor.GoesOn)) {
 		truth = doctor.GoesOn
 	}
 	t.Logf("running %v, lose=%s (server %d): %s; answers %q", running, victim, id, truth, answers)
 	for i, v := range views {
-		if answers[i] != truth && (v.mustTell || answers[i] != doctor.CannotTell) {
-			t.Errorf("running %v, lose=%s, asked through %s: %q, but the ensemble %s", running, victim, v.name, answers[i], truth)
+		if answers[i] != truth && (v.mustPredict || answers[i] != doctor.CannotTell) {
+			t.Errorf("with servers %v running, --whatif lose=%s through %s answered %q, want %q", running, victim, v.name, answers[i], truth)
 		}
 	}
 	return truth == doctor.GoesOn
 }
 
-// steadyAnswer returns the answer of --whatif for servers at rest. On a busy machine a server can drop out for a
-// moment, which rightly makes the answer worse, so such an answer has to come twice in a row.
-func steadyAnswer(t *testing.T, e *processes, servers, line string) string {
+// steadyAnswer returns the prediction of --whatif for a stable ensemble. On a busy machine, a server can briefly
+// leave the quorum, so a pessimistic prediction is accepted only if it occurs twice in a row.
+func steadyAnswer(t *testing.T, e *processEnsemble, servers, line string) string {
 	t.Helper()
 	for last := ""; ; {
-		e.settle()
+		e.awaitLeader()
 		code, text := zooctl(t, servers, line)
 		var loss doctor.Loss
-		if err := json.Unmarshal([]byte(text), &loss); err != nil || (code == 0) != (loss.Answer == doctor.GoesOn) {
-			t.Fatalf("%s: status %d, %v\n%s", line, code, err, text)
-		}
+		require.NoError(t, json.Unmarshal([]byte(text), &loss), "decoding the output of %q (exit code %d):\n%s", line, code, text)
+		require.Equal(t, loss.Answer == doctor.GoesOn, code == 0, "whether %q succeeds (exit code %d):\n%s", line, code, text)
 		if loss.Answer == doctor.GoesOn || loss.Answer == last {
 			return loss.Answer
 		}
@@ -113,15 +117,15 @@ func steadyAnswer(t *testing.T, e *processes, servers, line string) string {
 	}
 }
 
-// writes reports whether the ensemble takes a write. If none is expected, it tries for the time of several
-// elections.
-func writes(t *testing.T, e *processes, expected bool) bool {
+// acceptsWrites reports whether a write to the ensemble succeeds. If the write is expected to fail, the timeout is
+// only long enough for a few leader elections.
+func acceptsWrites(t *testing.T, e *processEnsemble, expected bool) bool {
 	t.Helper()
 	limit := map[string]string{"embedded": "1s", "apache": "15s"}[clustertest.Engine()]
 	if expected {
 		limit = "1m"
 	}
-	for range 3 { // a write is cut if the election begins after it
+	for range 3 { // a leader election can interrupt a write
 		code, _ := zooctl(t, e.servers(), "set / x --connect-timeout "+limit+" --timeout "+limit)
 		if code == 0 || (!expected && code != 74) {
 			return code == 0
@@ -130,13 +134,14 @@ func writes(t *testing.T, e *processes, expected bool) bool {
 	return false
 }
 
-// TestEveryFormatSaysWhatWasNotAsked: one server's address, and the stock whitelist.
-func TestEveryFormatSaysWhatWasNotAsked(t *testing.T) {
+// TestEveryOutputFormatReportsUnqueriedServers gives each command the address of only one of three servers. The
+// servers use the default whitelist of four-letter words.
+func TestEveryOutputFormatReportsUnqueriedServers(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	testkind.Embedded(t, "the formats are the same for all servers")
 	t.Parallel()
-	one := startProcesses(t, layout{listed: true}).clients[0]
+	one := startProcessEnsemble(t, layout{listed: true}).clients[0]
 	for _, c := range []struct {
 		line string
 		code int
@@ -158,14 +163,14 @@ func TestEveryFormatSaysWhatWasNotAsked(t *testing.T) {
 		{"top --discover -n 1 --interval 10ms", 0, `(?s)(\t(leader|follower)\t.*){3}`},
 		{"reconfig rm 3 --discover", 69, `reconfigEnabled`},
 	} {
-		code, text := zooctl(t, one, c.line+" --connect-timeout 1m")
-		if code != c.code || !regexp.MustCompile(c.want).MatchString(text) {
-			t.Errorf("%s: status %d, want %d and %s\n%s", c.line, code, c.code, c.want, text)
-		}
+		line := c.line + " --connect-timeout " + testwait.Timeout.String() // top ignores the environment variable
+		status, out := zooctl(t, one, line)
+		assert.Equal(t, c.code, status, "exit code of %q:\n%s", line, out)
+		assert.Regexp(t, c.want, out, "output of %q", line)
 	}
 }
 
-func TestVerdictComesFirstOnATerminal(t *testing.T) {
+func TestHealthAndDoctorPrintVerdictFirstOnTerminal(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	t.Parallel()
@@ -176,13 +181,12 @@ func TestVerdictComesFirstOnATerminal(t *testing.T) {
 		"doctor --whatif lose=leader": "The ensemble goes on without 127.0.0.1:",
 		"doctor --whatif lose=1,2":    "The ensemble stops without 127.0.0.1:",
 	} {
-		cmd := exec.Command(os.Args[0], strings.Fields(line+" --connect-timeout 1m -z "+servers)...) //nolint:gosec // this program
-		cmd.Env = append(os.Environ(), "HOME="+t.TempDir(), "XDG_STATE_HOME=", "XDG_CONFIG_HOME=", "ZOOCTL_SERVERS=", "TERM=xterm-256color",
-			"ZOOCTL_TEST_MAIN=yes", "GORACE=atexit_sleep_ms=0")
+		cmd := cmdtest.Command(t.TempDir(), strings.Fields(line+" -z "+servers)...)
+		cmd.Env = append(cmd.Env, "TERM=xterm-256color")
 		s := screentest.Start(t, cmd, 200, 50)
-		s.Shows("Not ") // the notes come last
-		if text := s.Text(); !strings.HasPrefix(text, want) || strings.Contains(text, "zooctl:") {
-			t.Errorf("%s:\n%s", line, text)
-		}
+		s.Shows("Not ") // the notes about skipped checks are printed last
+		out := s.Text()
+		assert.Regexp(t, "^"+regexp.QuoteMeta(want), out, "output of %q", line)
+		assert.NotContains(t, out, "zooctl:", "output of %q", line)
 	}
 }

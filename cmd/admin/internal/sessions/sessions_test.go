@@ -3,14 +3,15 @@ package sessions
 import (
 	"errors"
 	"fmt"
-	"slices"
 	"testing"
+
+	"github.com/stretchr/testify/assert"
 
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/health"
 )
 
-func TestJoinTellsUnknownWatchesFromNone(t *testing.T) {
+func TestMergeSessionsDistinguishesUnknownWatchesFromNone(t *testing.T) {
 	const monitor = 9
 	ephemerals := []string{"/e"}
 	sample := health.Sample{Servers: []health.Server{
@@ -28,18 +29,14 @@ func TestJoinTellsUnknownWatchesFromNone(t *testing.T) {
 		got = append(got, fmt.Sprintf("%d@%s %v %v known=%v", s.ID, s.Server, s.Ephemerals, s.Watches, s.Watches != nil))
 	}
 	want := []string{"4@ [/orphan] [] known=false", "1@a:1 [/e] [/w] known=true", "2@a:1 [] [] known=true", "3@b:1 [] [] known=false"}
-	if !slices.Equal(got, want) {
-		t.Errorf("got %q\nwant %q", got, want)
-	}
+	assert.Equal(t, want, got, "merged sessions")
 }
 
-func TestNoneServesPrefersTheServerWithoutAQuorum(t *testing.T) {
+func TestCheckAnyServingPrefersNoQuorumError(t *testing.T) {
 	s := &health.Sample{Servers: []health.Server{{Address: "a:1", Err: errors.New("refused")}, {Address: "b:1", Err: ops.ErrNoQuorum}}}
-	if err := CheckAnyServing(t.Context(), s); !errors.Is(err, ops.ErrNoQuorum) || !errors.Is(err, ops.ErrNoServer) {
-		t.Error(err)
-	}
+	err := CheckAnyServing(t.Context(), s)
+	assert.ErrorIs(t, err, ops.ErrNoQuorum, "CheckAnyServing")
+	assert.ErrorIs(t, err, ops.ErrNoServer, "CheckAnyServing")
 	s.Servers[0].Err = nil
-	if err := CheckAnyServing(t.Context(), s); err != nil {
-		t.Error(err)
-	}
+	assert.NoError(t, CheckAnyServing(t.Context(), s))
 }
