@@ -5,27 +5,24 @@ import (
 	"errors"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes"
 )
 
-// TestTimeoutCause: an error that the end of the wait has caused is reported as that. Others stay.
+// TestTimeoutCause checks that a cancellation error is replaced with the context's cause, and that other errors are
+// returned unchanged.
 func TestTimeoutCause(t *testing.T) {
 	timeout := errors.New("the lock did not become free in time")
-	ctx, end := context.WithCancelCause(t.Context())
-	if err := TimeoutCause(ctx, recipes.ErrBusy); err != recipes.ErrBusy {
-		t.Error(err)
-	}
-	end(timeout)
-	if err := TimeoutCause(ctx, context.Canceled); err != timeout {
-		t.Error(err)
-	}
-	if err := TimeoutCause(ctx, nil); err != nil {
-		t.Error(err)
-	}
+	ctx, cancel := context.WithCancelCause(t.Context())
+	assert.Same(t, recipes.ErrBusy, TimeoutCause(ctx, recipes.ErrBusy), "TimeoutCause before the context is cancelled")
+	cancel(timeout)
+	assert.Same(t, timeout, TimeoutCause(ctx, context.Canceled), "TimeoutCause after the context is cancelled")
+	assert.NoError(t, TimeoutCause(ctx, nil))
 }
 
-func TestTrimPathCutsOnlyTheOperation(t *testing.T) {
+func TestTrimPathRemovesOnlyMatchingOperationPrefix(t *testing.T) {
 	held := errors.New("it is held")
 	for _, c := range []struct {
 		err  error
@@ -37,8 +34,8 @@ func TestTrimPathCutsOnlyTheOperation(t *testing.T) {
 		{errors.New("cannot record the run of /l: denied"), "cannot record the run of /l: denied"},
 		{errors.New("open /l: permission denied"), "open /l: permission denied"},
 	} {
-		if got := TrimPath(c.err, "/l"); got.Error() != c.want || !errors.Is(got, c.err) {
-			t.Errorf("%q becomes %q", c.err, got)
-		}
+		got := TrimPath(c.err, "/l")
+		assert.EqualError(t, got, c.want, "TrimPath(%q)", c.err)
+		assert.ErrorIs(t, got, c.err, "TrimPath should wrap the original error")
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/spf13/cobra"
+	"github.com/stretchr/testify/assert"
 
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
 	"github.com/zooctl/zooctl/internal/text/errtext"
@@ -37,8 +38,7 @@ func TestEachPartOfAJoinedErrorIsShown(t *testing.T) {
 		a.Err, a.Line.cmd = &stderr, &cobra.Command{Use: "pop"}
 		(&cobra.Command{Use: "zooctl"}).AddCommand(a.Line.cmd)
 		status := a.Report(t.Context(), c.err)
-		if got := strings.ReplaceAll(stderr.String(), "zooctl: ", ""); status != c.status || got != c.want {
-			t.Errorf("%s: status %d, want %d\n%swant\n%s", name, status, c.status, got, c.want)
-		}
+		assert.Equal(t, c.status, status, "%s: exit code returned by Report", name)
+		assert.Equal(t, c.want, strings.ReplaceAll(stderr.String(), "zooctl: ", ""), "%s: text printed by Report", name)
 	}
 }

@@ -1,40 +1,36 @@
 package config
 
 import (
-	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
-	"reflect"
 	"strconv"
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/zooctl/zooctl/internal/testutil/must"
 )
 
-func TestContexts(t *testing.T) {
+func TestContextIsReadFromConfigFile(t *testing.T) {
 	d := Dirs{Config: t.TempDir()}
-	if _, err := d.Context("prod"); !errors.Is(err, ErrNoContext) {
-		t.Error(err)
-	}
+	_, err := d.Context("prod")
+	assert.ErrorIs(t, err, ErrNoContext, "Context without a config file")
 	text := `contexts:
   dev: {servers: [c:1]}
   prod: {servers: [a:2181, b:2181], chroot: /x, session_timeout: 2d, auth: [digest:env:PW], protected: true}
 `
-	if err := os.WriteFile(filepath.Join(d.Config, contextFile), []byte(text), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.WriteFile(filepath.Join(d.Config, contextFile), []byte(text), 0o600))
 	want := Context{Servers: []string{"a:2181", "b:2181"}, Chroot: "/x", SessionTimeout: Duration(48 * time.Hour), Auth: []string{"digest:env:PW"}, Protected: true}
-	if got, err := d.Context("prod"); err != nil || !reflect.DeepEqual(got, want) {
-		t.Errorf("%+v, %v; want %+v", got, err, want)
-	}
-	if _, err := d.Context("test"); !errors.Is(err, ErrNoContext) {
-		t.Error(err)
-	}
+	assert.Equal(t, want, must.Get(d.Context("prod"))(t), "context prod")
+	_, err = d.Context("test")
+	assert.ErrorIs(t, err, ErrNoContext, "Context with an undefined name")
 }
 
-// TestSharedFields reads contexts that take fields, or whole contexts, from elsewhere in the file.
-func TestSharedFields(t *testing.T) {
+func TestContextsSupportYAMLAnchorsAndMergeKeys(t *testing.T) {
 	d := Dirs{Config: t.TempDir()}
 	text := `contexts:
   base: &base {servers: [a:1], chroot: /x}
@@ -42,20 +38,15 @@ func TestSharedFields(t *testing.T) {
   same: *base
   <<: {more: {servers: [b:1]}, own: {servers: [c:1]}}
 `
-	if err := os.WriteFile(filepath.Join(d.Config, contextFile), []byte(text), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.WriteFile(filepath.Join(d.Config, contextFile), []byte(text), 0o600))
 	for name, want := range map[string]Context{
 		"own": {Servers: []string{"a:1"}, Chroot: "/y"}, "same": {Servers: []string{"a:1"}, Chroot: "/x"}, "more": {Servers: []string{"b:1"}},
 	} {
-		if got, err := d.Context(name); err != nil || !reflect.DeepEqual(got, want) {
-			t.Errorf("%s: %+v, %v; want %+v", name, got, err, want)
-		}
+		assert.Equal(t, want, must.Get(d.Context(name))(t), "context %s", name)
 	}
 }
 
-// BenchmarkContexts reads a file of ten thousand contexts, which takes ten times as long as one of a
-// thousand.
+// BenchmarkContexts reads files with 1,000 and 10,000 contexts. The time should grow linearly.
 func BenchmarkContexts(b *testing.B) {
 	for _, n := range []int{1000, 10_000} {
 		d := Dirs{Config: b.TempDir()}
@@ -76,8 +67,7 @@ func BenchmarkContexts(b *testing.B) {
 	}
 }
 
-// TestCorruptFileIsNamedInOneLine checks that a file that makes no sense is named in one line.
-func TestCorruptFileIsNamedInOneLine(t *testing.T) {
+func TestCorruptFileCausesOneLineErrorWithFileName(t *testing.T) {
 	d := Dirs{Config: t.TempDir(), State: t.TempDir()}
 	file := filepath.Join(d.Config, contextFile)
 	for content, want := range map[string]string{
@@ -94,39 +84,36 @@ func TestCorruptFileIsNamedInOneLine(t *testing.T) {
 	} {
 		os.WriteFile(file, []byte(content), 0o600)
 		_, err := d.Context("a")
-		if bad, ok := errors.AsType[*FileError](err); !ok || bad.File != file || !strings.Contains(err.Error(), want) || strings.Contains(err.Error(), "\n") {
-			t.Errorf("%.40q: %v", content, err)
+		var bad *FileError
+		if assert.ErrorAs(t, err, &bad, "reading the config %.40q", content) {
+			assert.Equal(t, file, bad.File, "file in the error for %.40q", content)
+			assert.ErrorContains(t, err, want, "reading the config %.40q", content)
+			assert.NotContains(t, err.Error(), "\n", "error for %.40q", content)
 		}
 	}
 	file = filepath.Join(d.State, choiceFile)
 	for _, content := range []string{"", "cluster", "cluster ", "server x\n", "cluster a\ncluster b\n", "cluster a b"} {
 		os.WriteFile(file, []byte(content), 0o600)
 		_, err := d.Current()
-		if bad, ok := errors.AsType[*FileError](err); !ok || bad.File != file {
-			t.Errorf("%q: %v", content, err)
+		var bad *FileError
+		if assert.ErrorAs(t, err, &bad, "reading the state file %q", content) {
+			assert.Equal(t, file, bad.File, "file in the error for %q", content)
 		}
 	}
 }
 
-func TestChoice(t *testing.T) {
+func TestCurrentReturnsChosenClusterOrContext(t *testing.T) {
 	d := Dirs{State: filepath.Join(t.TempDir(), "new")}
 	for _, c := range []Choice{{}, {Cluster: "dev"}, {Context: "prod"}, {}, {}} {
-		if err := d.Choose(c); err != nil {
-			t.Fatal(err)
-		}
-		if got, err := d.Current(); got != c || err != nil || got.IsZero() != (c == Choice{}) {
-			t.Errorf("%+v, %v; want %+v", got, err, c)
-		}
-		if files, _ := filepath.Glob(filepath.Join(d.State, "*.*")); len(files) > 0 {
-			t.Errorf("left behind: %v", files)
-		}
+		require.NoError(t, d.Choose(c))
+		got := must.Get(d.Current())(t)
+		assert.Equal(t, c, got, "Current after Choose")
+		assert.Equal(t, c == Choice{}, got.IsZero(), "IsZero of %+v", got)
+		files, _ := filepath.Glob(filepath.Join(d.State, "*.*"))
+		assert.Empty(t, files, "temporary files left by Choose")
 	}
-	if err := (Dirs{}).Choose(Choice{Cluster: "dev"}); !errors.Is(err, errNoHome) {
-		t.Error(err)
-	}
-	if c, err := (Dirs{}).Current(); err != nil || !c.IsZero() {
-		t.Error(c, err)
-	}
+	assert.ErrorIs(t, Dirs{}.Choose(Choice{Cluster: "dev"}), errNoHome, "Choose without a home directory")
+	assert.Zero(t, must.Get(Dirs{}.Current())(t), "Current without a home directory")
 }
 
 func TestParseDuration(t *testing.T) {
@@ -134,13 +121,13 @@ func TestParseDuration(t *testing.T) {
 		"1.5s": 1500 * time.Millisecond, "7d": 168 * time.Hour, "1d12h": 36 * time.Hour, "0.5d": 12 * time.Hour, "0": 0, "1d0s": 24 * time.Hour,
 		"10": 10 * time.Second, "0.25": 250 * time.Millisecond, "60.": time.Minute,
 	} {
-		if got, err := ParseDuration(s); got != want || err != nil {
-			t.Errorf("%q: %v, %v; want %v", s, got, err, want)
-		}
+		got, err := ParseDuration(s)
+		assert.NoError(t, err, "ParseDuration(%q)", s)
+		assert.Equal(t, want, got, "ParseDuration(%q)", s)
 	}
 	for _, s := range []string{"", ".", "-5", "1d5", "1.2.3", "-1s", "-1d", "d", "1d2d", "1dd", "1h1d", "1e9d", "106752d", "1d-1s", "soon", "106751d23h59m59s"} {
 		if got, err := ParseDuration(s); err == nil {
-			t.Errorf("%q: %v", s, got)
+			t.Errorf("ParseDuration(%q) = %v, want an error", s, got)
 		}
 	}
 }
@@ -149,11 +136,10 @@ func FuzzParseDuration(f *testing.F) {
 	f.Add("1d12h")
 	f.Fuzz(func(t *testing.T, s string) {
 		d, err := ParseDuration(s)
-		if err == nil && d < 0 {
-			t.Errorf("%q is %v", s, d)
+		if err != nil {
+			return
 		}
-		if again, err2 := ParseDuration(d.String()); err == nil && (err2 != nil || again != d) {
-			t.Errorf("%q is %v is %v (%v)", s, d, again, err2)
-		}
+		assert.GreaterOrEqual(t, d, time.Duration(0), "ParseDuration(%q)", s)
+		assert.Equal(t, d, must.Get(ParseDuration(d.String()))(t), "%q after formatting and parsing it again", s)
 	})
 }

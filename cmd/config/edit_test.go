@@ -1,35 +1,35 @@
 package config
 
 import (
-	"errors"
 	"os"
 	"path/filepath"
-	"reflect"
 	"strconv"
 	"strings"
 	"sync"
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 )
 
-// TestExampleIsComplete: the example reads, and shows every field.
-func TestExampleIsComplete(t *testing.T) {
+func TestExampleConfigParsesAndShowsEveryField(t *testing.T) {
 	all, err := parseContexts([]byte(Example))
-	if err != nil || len(all) != 3 {
-		t.Fatal(all, err)
-	}
+	require.NoError(t, err)
+	require.Len(t, all, 3, "contexts in the example")
 	for field := range contextFields() {
 		if field != "" && !strings.Contains(Example, "    "+field+": ") && !strings.Contains(Example, "    "+field+":  ") {
-			t.Errorf("%s is missing", field)
+			t.Errorf("the example config does not show the field %s", field)
 		}
 	}
 }
 
-// TestContextsOfTheUserStayAsTheyAre: comments, shared fields, order and a link to the file survive a
-// change, and no other user can read it.
-func TestContextsOfTheUserStayAsTheyAre(t *testing.T) {
+// TestEditingContextsPreservesRestOfFile checks that an edit keeps the comments and YAML anchors, follows a symbolic
+// link to the file, and makes the file private.
+func TestEditingContextsPreservesRestOfFile(t *testing.T) {
 	testkind.Unix(t, "file modes and a symbolic link")
 	d := Dirs{Config: t.TempDir()}
 	elsewhere := filepath.Join(t.TempDir(), "dotfile")
@@ -40,92 +40,64 @@ contexts:
   old:
     servers: [o:1]
 `
-	if err := os.WriteFile(elsewhere, []byte(text), 0o644); err != nil {
-		t.Fatal(err)
-	}
-	if err := os.Symlink(elsewhere, filepath.Join(d.Config, contextFile)); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.WriteFile(elsewhere, []byte(text), 0o644))
+	require.NoError(t, os.Symlink(elsewhere, filepath.Join(d.Config, contextFile)))
 	yes := true
 	added := Context{
 		Servers: []string{"b:1", "[::1]:2"}, Chroot: "/y", SessionTimeout: Duration(90 * time.Second), ConnectTimeout: Duration(time.Millisecond),
 		Auth: []string{"digest:@/a b", "sasl"}, TLS: TLS{On: &yes, CA: "/ca", Cert: "/c", Key: "/k", Password: "env:P", Name: "*"}, MaxBuffer: 1 << 22, ReadOnly: true, Protected: true,
 	}
-	if err := d.PutContext("new", added, false); err != nil {
-		t.Fatal(err)
-	}
-	if err := d.PutContext("new", Context{Servers: []string{"z:1"}}, false); !errors.Is(err, ErrContextExists) {
-		t.Error(err)
-	}
-	if err := d.RemoveContext("old"); err != nil {
-		t.Error(err)
-	}
-	if err := d.RemoveContext("old"); !errors.Is(err, ErrNoContext) {
-		t.Error(err)
-	}
-	if got, err := d.Context("new"); err != nil || !reflect.DeepEqual(got, added) {
-		t.Errorf("%+v, %v; want %+v", got, err, added)
-	}
+	require.NoError(t, d.PutContext("new", added, false))
+	assert.ErrorIs(t, d.PutContext("new", Context{Servers: []string{"z:1"}}, false), ErrContextExists, "adding a context twice")
+	assert.NoError(t, d.RemoveContext("old"))
+	assert.ErrorIs(t, d.RemoveContext("old"), ErrNoContext, "removing a context twice")
+	assert.Equal(t, added, must.Get(d.Context("new"))(t), "the added context")
 	got, err := os.ReadFile(elsewhere)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	for _, line := range []string{"# mine", "prod: &prod {servers: ['a:1'], chroot: /x} # careful", "copy: {<<: *prod, read_only: true}"} {
-		if !strings.Contains(string(got), line) {
-			t.Errorf("%q is gone:\n%s", line, got)
-		}
+		assert.Contains(t, string(got), line, "config file after the edits")
 	}
-	if info, err := os.Stat(elsewhere); err != nil || info.Mode().Perm() != 0o600 {
-		t.Error(info.Mode(), err)
-	}
+	assert.Equal(t, os.FileMode(0o600), must.Get(os.Stat(elsewhere))(t).Mode().Perm(), "mode of the config file")
 }
 
-// TestContextsAddedAtOnceAllStay has several processes change the file.
-func TestContextsAddedAtOnceAllStay(t *testing.T) {
+func TestConcurrentPutContextLosesNoUpdates(t *testing.T) {
 	d := Dirs{Config: filepath.Join(t.TempDir(), "new")}
 	var wg sync.WaitGroup
 	for i := range 10 {
 		wg.Go(func() {
-			if err := d.PutContext("c"+strconv.Itoa(i), Context{Servers: []string{"a:1"}}, false); err != nil {
-				t.Error(err)
-			}
+			assert.NoError(t, d.PutContext("c"+strconv.Itoa(i), Context{Servers: []string{"a:1"}}, false))
 		})
 	}
 	wg.Wait()
-	if names, _, err := d.Contexts(); len(names) != 10 || err != nil {
-		t.Error(names, err)
-	}
+	names, _, err := d.Contexts()
+	require.NoError(t, err)
+	assert.Len(t, names, 10, "contexts after concurrent additions")
 }
 
-func TestContextNames(t *testing.T) {
+func TestCheckContextName(t *testing.T) {
 	for name, good := range map[string]bool{"prod": true, "eu-1.staging_b": true, "ü": true, "": false, "a b": false, "-x": false, "a:b": false, "a/b": false, "a\n": false, "'a": false} {
-		if err := CheckContextName(name); (err == nil) != good {
-			t.Errorf("%q: %v", name, err)
-		}
+		err := CheckContextName(name)
+		assert.Equal(t, good, err == nil, "whether CheckContextName accepts %q (error: %v)", name, err)
 	}
 }
 
-func TestPreviousChoice(t *testing.T) {
+func TestPreviousIgnoresRepeatedChoice(t *testing.T) {
 	d := Dirs{State: t.TempDir()}
 	for _, c := range []Choice{{Cluster: "dev"}, {Context: "prod"}, {Context: "prod"}} {
-		if err := d.Choose(c); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, d.Choose(c))
 	}
-	if c, err := d.Previous(); c != (Choice{Cluster: "dev"}) || err != nil {
-		t.Error(c, err)
-	}
+	assert.Equal(t, Choice{Cluster: "dev"}, must.Get(d.Previous())(t), "Previous")
 }
 
 func TestParseSize(t *testing.T) {
 	for s, want := range map[string]Size{"1048575": 1048575, "0xfffff": 1048575, "0XF": 15, "512k": 1 << 19, "4M": 1 << 22, "1g": 1 << 30, "010": 10} {
-		if got, err := ParseSize(s); got != want || err != nil {
-			t.Errorf("%q: %v, %v; want %v", s, got, err, want)
-		}
+		got, err := ParseSize(s)
+		assert.NoError(t, err, "ParseSize(%q)", s)
+		assert.Equal(t, want, got, "ParseSize(%q)", s)
 	}
 	for _, s := range []string{"", "0", "-1", "+1", "4mb", "k", "1.5m", "0x", "0x1k", "2g", "1_000", "99999999999"} {
 		if got, err := ParseSize(s); err == nil {
-			t.Errorf("%q: %v", s, got)
+			t.Errorf("ParseSize(%q) = %v, want an error", s, got)
 		}
 	}
 }
@@ -139,14 +111,14 @@ func FuzzParseSize(f *testing.F) {
 		if err != nil {
 			return
 		}
-		if again, err := ParseSize(strconv.Itoa(int(n))); n <= 0 || n > maxSize || again != n || err != nil {
-			t.Errorf("%q is %d is %d (%v)", s, n, again, err)
-		}
+		assert.Positive(t, n, "ParseSize(%q)", s)
+		assert.LessOrEqual(t, n, Size(maxSize), "ParseSize(%q)", s)
+		assert.Equal(t, n, must.Get(ParseSize(strconv.Itoa(int(n))))(t), "%q after formatting and parsing it again", s)
 	})
 }
 
-// FuzzContexts: a file that reads can be changed, and then has the same contexts and the new one, or
-// the change is refused and the file stays.
+// FuzzContexts adds a context to any valid config file. The existing contexts must be preserved, and a failed edit
+// must leave the file unchanged.
 func FuzzContexts(f *testing.F) {
 	for _, s := range []string{
 		Example, "", "contexts:", "contexts: {}", "# only a comment", "contexts: {a: &a {servers: [x]}, b: *a, <<: {c: *a}}", "contexts: {a: {servers: x}}",
@@ -161,22 +133,16 @@ func FuzzContexts(f *testing.F) {
 		}
 		d := Dirs{Config: t.TempDir()}
 		file := filepath.Join(d.Config, contextFile)
-		if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, os.WriteFile(file, []byte(text), 0o600))
 		if err := d.PutContext("fuzz", Context{Servers: []string{"f:1"}}, true); err != nil {
-			if after, _ := os.ReadFile(file); string(after) != text {
-				t.Errorf("%q was refused (%v) and became %q", text, err, after)
-			}
+			assert.Equal(t, text, string(must.Get(os.ReadFile(file))(t)), "config file after PutContext failed with %v", err)
 			return
 		}
 		_, after, err := d.Contexts()
-		if err != nil {
-			t.Fatalf("%q: %v", text, err)
-		}
+		require.NoError(t, err, "reading the contexts after editing %q", text)
 		for name, c := range before {
-			if name != "fuzz" && !reflect.DeepEqual(after[name], c) {
-				t.Errorf("%q: %s is %+v, was %+v", text, name, after[name], c)
+			if name != "fuzz" {
+				assert.Equal(t, c, after[name], "context %s after editing %q", name, text)
 			}
 		}
 	})

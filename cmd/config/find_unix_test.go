@@ -4,7 +4,7 @@ package config
 
 import "testing"
 
-func TestFind(t *testing.T) {
+func TestFindUsesHomeAndXDGVariables(t *testing.T) {
 	for _, c := range []struct {
 		env  map[string]string
 		want Dirs
@@ -15,7 +15,7 @@ func TestFind(t *testing.T) {
 		{map[string]string{}, Dirs{}},
 	} {
 		if got := Find(func(name string) string { return c.env[name] }); got != c.want {
-			t.Errorf("%v: %+v, want %+v", c.env, got, c.want)
+			t.Errorf("Find with the environment %v = %+v, want %+v", c.env, got, c.want)
 		}
 	}
 }

@@ -18,76 +18,75 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/zkcompat"
 	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
 	"github.com/zooctl/zooctl/internal/testutil/apachetest"
-	"github.com/zooctl/zooctl/localcluster/clustertest"
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/ops"
 )
 
-// TestEachLineOfZkCliHasTheSameEffect gives testdata/lines.txt to one process of each program. Apache's own takes
-// part where the tests run on ZooKeeper 3.9, whose commands these are.
-func TestEachLineOfZkCliHasTheSameEffect(t *testing.T) {
+// TestZkCliCommandsHaveSameEffectInEveryClient sends the commands in testdata/lines.txt to 'zooctl zkcli' and 'zooctl
+// shell', and compares the znodes after each command. On Apache ZooKeeper 3.9, the real zkCli.sh is compared too.
+func TestZkCliCommandsHaveSameEffectInEveryClient(t *testing.T) {
 	jars := os.Getenv("ZOOCTL_TEST_DIST")
 	if os.Getenv("ZOOCTL_TEST_ENGINE") == "apache" && jars == "" {
 		t.Skip("the installed ZooKeeper lacks some of the flags")
 	}
 	t.Parallel()
-	ctx, cancel := context.WithTimeout(t.Context(), clustertest.Patience)
+	ctx, cancel := context.WithTimeout(t.Context(), testwait.Timeout)
 	defer cancel()
-	l := newLab(ctx, t, jars)
+	f := newFixture(ctx, t, jars)
 	home := t.TempDir()
 	programs := []program{
-		{name: "the stand-in", cmd: cmdtest.Command(home, "zkcli", "-server", l.address)},
-		{name: "the shell", cmd: cmdtest.Command(home, "-z", l.address, "shell"), goOn: " || cd /"},
+		{name: "zooctl zkcli", cmd: cmdtest.Command(home, "zkcli", "-server", f.address)},
+		{name: "zooctl shell", cmd: cmdtest.Command(home, "-z", f.address, "shell"), suffix: " || cd /"},
 	}
 	if jars != "" {
 		all, _ := filepath.Glob(filepath.Join(jars, "*.jar"))
-		all = slices.DeleteFunc(all, func(jar string) bool { return strings.HasPrefix(filepath.Base(jar), "jline-") }) // it would draw a prompt
-		path := strings.Join(append(all, "../../scripts/e2e/peers/zkcli"), ":")                                            // that folder keeps the log quiet
-		java := exec.Command("java", "-cp", path, "org.apache.zookeeper.ZooKeeperMain", "-server", l.address)
+		all = slices.DeleteFunc(all, func(jar string) bool { return strings.HasPrefix(filepath.Base(jar), "jline-") }) // JLine would print a prompt
+		path := strings.Join(append(all, "../../scripts/e2e/peers/zkcli"), ":")                                        // this directory configures quiet logging
+		java := exec.Command("java", "-cp", path, "org.apache.zookeeper.ZooKeeperMain", "-server", f.address)
 		programs = slices.Insert(programs, 0, program{name: "zkCli.sh", cmd: java, original: true})
 	}
 	var want []effect
 	for _, p := range programs {
-		got := l.run(ctx, t, p)
+		got := f.run(ctx, t, p)
 		if want == nil {
 			want = got
 		}
 		for i := range got {
-			if got[i].state != want[i].state {
-				t.Fatalf("%s: %s leaves\n%s\nbut %s says %q and leaves\n%s", got[i].line, programs[0].name, want[i].state, p.name, got[i].answer, got[i].state)
-			}
+			require.Equal(t, want[i].state, got[i].state, "znodes after %q in %s, compared with %s; output: %q", got[i].line, p.name, programs[0].name, got[i].answer)
 		}
 	}
 	t.Logf("%d lines, %d programs", len(want), len(programs))
 }
 
-var flagOfUsage = regexp.MustCompile(`[[|\s]-\w+`)
+var usageFlag = regexp.MustCompile(`[[|\s]-\w+`)
 
-func TestLinesHaveEachCommandAndFlagOfTheTable(t *testing.T) {
+func TestComparisonCoversEveryZkCliCommandAndFlag(t *testing.T) {
 	t.Parallel()
-	text := readLines(t) + "printwatches\nquit\n" // the test types these itself
+	text := readLines(t) + "printwatches\nquit\n" // fixture.run sends these two commands itself
 	for _, zk := range zkcompat.ZkCli() {
-		for _, flag := range append(flagOfUsage.FindAllString(" "+zk.Usage, -1), " ") {
+		for _, flag := range append(usageFlag.FindAllString(" "+zk.Usage, -1), " ") {
 			if !zk.Old && !regexp.MustCompile(`(?m)^`+zk.Name+`\b(.* )?`+flag[1:]+`( |$)`).MatchString(text) {
-				t.Errorf("no line has %s %s", zk.Name, flag[1:])
+				t.Errorf("testdata/lines.txt does not cover %s %s", zk.Name, flag[1:])
 			}
 		}
 	}
 }
 
-// checkUsage fails unless the table has each command and flag in the usage of Apache's program.
+// checkUsage checks that zkcompat.ZkCli lists every command and flag in the usage text of the real zkCli.sh.
 func checkUsage(t *testing.T, usage string) {
 	commands := regexp.MustCompile(`(?m)^\t(\w+)([^#\n]*)`).FindAllStringSubmatch(usage, -1)
-	if len(commands) < 20 {
-		t.Errorf("the usage is %s", usage)
-	}
+	assert.GreaterOrEqual(t, len(commands), 20, "number of commands in the usage text:\n%s", usage)
 	for _, m := range commands {
 		i := slices.IndexFunc(zkcompat.ZkCli(), func(zk zkcompat.ZkCliCommand) bool { return zk.Name == m[1] })
-		for _, flag := range append(flagOfUsage.FindAllString(m[2], -1), " ") {
+		for _, flag := range append(usageFlag.FindAllString(m[2], -1), " ") {
 			if i < 0 || !strings.Contains(zkcompat.ZkCli()[i].Usage, flag[1:]) {
-				t.Errorf("the table lacks %s %s", m[1], flag[1:])
+				t.Errorf("zkcompat.ZkCli does not list %s %s", m[1], flag[1:])
 			}
 		}
 	}
@@ -95,24 +94,20 @@ func checkUsage(t *testing.T, usage string) {
 
 func readLines(t *testing.T) string {
 	text, err := os.ReadFile("testdata/lines.txt")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return string(text)
 }
 
-// lab is an ensemble of one server that takes reconfigurations.
-type lab struct {
+// fixture is a single-server ensemble with dynamic reconfiguration enabled.
+type fixture struct {
 	address string
 	super   *ops.Conn
-	values  map[string]string // for the lines
+	values  map[string]string // the variables to expand in testdata/lines.txt
 }
 
-func newLab(ctx context.Context, t *testing.T, jars string) *lab {
+func newFixture(ctx context.Context, t *testing.T, jars string) *fixture {
 	servers, err := apachetest.New(t.TempDir(), jars, 1)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	s, hash := servers[0], sha1.Sum([]byte("super:secret"))
 	self := s.Config[len(s.Config)-2] + ":participant;" + s.Address
 	s.Config = []string{
@@ -124,37 +119,36 @@ func newLab(ctx context.Context, t *testing.T, jars string) *lab {
 		cmdtest.WriteFile(t, filepath.Join(s.DataDir(), "myid"), "1\n")
 		cmdtest.WriteFile(t, filepath.Join(s.Dir, "zoo.cfg"), strings.Join(s.Config, "\n"))
 		cmdtest.StartServer(t, s.Dir, filepath.Join(s.Dir, "zoo.cfg"))
-	} else if err := s.Start(); err != nil {
-		t.Fatal(err)
+	} else {
+		require.NoError(t, s.Start())
 	}
 	t.Cleanup(s.Kill)
 	if _, err := s.WaitReady(ctx); err != nil {
-		t.Fatal(err, s.Log())
+		t.Fatalf("waiting for the server to start: %v\n%s", err, s.Log())
 	}
-	conn, err := ops.Dial(ctx, ops.Config{Servers: []string{s.Address}, Auth: []ops.Auth{{Scheme: "digest", Data: []byte("super:secret")}}})
-	if err != nil {
-		t.Fatal(err)
-	}
+	conn, err := ops.Dial(ctx, ops.Config{Servers: []string{s.Address}, ConnectTimeout: testwait.Timeout, Auth: []ops.Auth{{Scheme: "digest", Data: []byte("super:secret")}}})
+	require.NoError(t, err)
 	t.Cleanup(func() { conn.Close() })
-	l := &lab{s.Address, conn, map[string]string{"SERVERS": s.Address, "SELF": self, "FILE": filepath.Join(s.Dir, "members")}}
-	for _, id := range []string{"2", "3"} { // they never start
+	f := &fixture{s.Address, conn, map[string]string{"SERVERS": s.Address, "SELF": self, "FILE": filepath.Join(s.Dir, "members")}}
+	for _, id := range []string{"2", "3"} { // these servers are added to the configuration but never started
 		p := cmdtest.FreePorts(t, 3)
-		l.values["OBSERVER"+id] = fmt.Sprintf("server.%s=127.0.0.1:%d:%d:observer;127.0.0.1:%d", id, p[0], p[1], p[2])
+		f.values["OBSERVER"+id] = fmt.Sprintf("server.%s=127.0.0.1:%d:%d:observer;127.0.0.1:%d", id, p[0], p[1], p[2])
 	}
-	cmdtest.WriteFile(t, l.values["FILE"], "# the last one\r\n"+strings.Replace(self, "=", " = ", 1)+"\r\n")
-	return l
+	cmdtest.WriteFile(t, f.values["FILE"], "# the last one\r\n"+strings.Replace(self, "=", " = ", 1)+"\r\n")
+	return f
 }
 
-// state describes the znodes and the members, and notes the version of those.
-func (l *lab) state(ctx context.Context, t *testing.T) string {
+// state describes the znodes and the ensemble members. It also updates the variable VERSION to the current
+// configuration version.
+func (f *fixture) state(ctx context.Context, t *testing.T) string {
 	var b strings.Builder
-	for v, err := range l.super.Scan(ctx, "/", ops.ScanOptions{Data: true, ACL: true}) {
+	for v, err := range f.super.Scan(ctx, "/", ops.ScanOptions{Data: true, ACL: true}) {
+		require.NoError(t, err, "scanning the tree")
+		require.NoError(t, v.Err, "reading %s", v.Path)
 		switch {
-		case err != nil || v.Err != nil:
-			t.Fatal(err, v.Err)
 		case v.Path == "/zookeeper/config":
 			members, version, _ := strings.Cut(string(v.Data), "version=")
-			l.values["VERSION"] = version
+			f.values["VERSION"] = version
 			b.WriteString(members)
 		case strings.HasPrefix(v.Path, "/z/"), v.Path == "/z", strings.HasSuffix(v.Path, "_limits"):
 			fmt.Fprintf(&b, "%s %q version %d, ephemeral %t, %v\n", v.Path, v.Data, v.Stat.Version, v.Stat.EphemeralOwner != 0, v.ACL)
@@ -166,23 +160,21 @@ func (l *lab) state(ctx context.Context, t *testing.T) string {
 type program struct {
 	name     string
 	cmd      *exec.Cmd
-	goOn     string // after a line, so that its failure does not end the program
-	original bool
+	suffix   string // appended to each command, so that a failure does not exit the program
+	original bool   // whether this is the real zkCli.sh
 }
 
 type effect struct{ line, answer, state string }
 
-// event matches an event in any of the programs.
+// event matches a watch event in the output of any of the programs.
 var event = regexp.MustCompile(`(?:type:Node(?:Data)?(Created|Deleted|Changed|Children)\w* path:|(?:^|\t)(created|deleted|changed|children)\s)(/\S*)`)
 
-// run gives the lines to a program, and returns their effects.
-func (l *lab) run(ctx context.Context, t *testing.T, p program) (all []effect) {
+// run sends each command in testdata/lines.txt to p and returns the effects.
+func (f *fixture) run(ctx context.Context, t *testing.T, p program) (all []effect) {
 	in, _ := p.cmd.StdinPipe()
 	out, _ := p.cmd.StdoutPipe()
 	p.cmd.Stderr = p.cmd.Stdout
-	if err := p.cmd.Start(); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, p.cmd.Start())
 	defer context.AfterFunc(ctx, func() { p.cmd.Process.Kill() })()
 	defer p.cmd.Wait()
 	defer in.Close()
@@ -192,7 +184,7 @@ func (l *lab) run(ctx context.Context, t *testing.T, p program) (all []effect) {
 	readUntil := func(what string, done func() bool) {
 		for answer.Reset(); !done(); {
 			if !printed.Scan() {
-				t.Fatalf("%s ends at %s, with the events %q, after %q", p.name, what, events, &answer)
+				t.Fatalf("%s exited unexpectedly at %q; pending events: %q; output: %q", p.name, what, events, &answer)
 			}
 			if m := event.FindStringSubmatch(printed.Text()); m != nil {
 				events = append(events, "!"+strings.ToLower(m[1]+m[2])+" "+m[3])
@@ -201,8 +193,8 @@ func (l *lab) run(ctx context.Context, t *testing.T, p program) (all []effect) {
 		}
 	}
 	ask := func(line string) string {
-		io.WriteString(in, line+p.goOn+"\nprintwatches\n")
-		l.values["LAST"], typed = strconv.Itoa(typed), typed+2
+		io.WriteString(in, line+p.suffix+"\nprintwatches\n")
+		f.values["LAST"], typed = strconv.Itoa(typed), typed+2
 		readUntil(line, func() bool { return strings.Contains(answer.String(), "printwatches is ") })
 		return answer.String()
 	}
@@ -210,29 +202,24 @@ func (l *lab) run(ctx context.Context, t *testing.T, p program) (all []effect) {
 		checkUsage(t, usage)
 	}
 	for line := range strings.Lines(readLines(t)) {
-		line = os.Expand(strings.TrimSpace(line), func(name string) string { return l.values[name] })
+		line = os.Expand(strings.TrimSpace(line), func(name string) string { return f.values[name] })
 		line, pattern, _ := strings.Cut(line, " => ")
 		switch {
 		case line == "" || line[0] == '#':
 		case line[0] == '!':
 			readUntil(line, func() bool { return len(events) > 0 })
-			if events[0] != line {
-				t.Fatalf("%s reports %q, want %s", p.name, events, line)
-			}
+			require.Equal(t, line, events[0], "next watch event printed by %s, out of %q", p.name, events)
 			events = events[1:]
 		default:
-			all = append(all, effect{line, ask(line), l.state(ctx, t)})
-			if said := all[len(all)-1].answer; !regexp.MustCompile(pattern).MatchString(said) {
-				t.Errorf("%s: %s says %q, want %s", line, p.name, said, pattern)
-			}
+			all = append(all, effect{line, ask(line), f.state(ctx, t)})
+			assert.Regexp(t, pattern, all[len(all)-1].answer, "output of %q in %s", line, p.name)
 		}
 	}
 	io.WriteString(in, "quit\n")
-	for printed.Scan() { // until it has ended by itself
+	for printed.Scan() { // read until the program exits
 		events = append(events, event.FindAllString(printed.Text(), -1)...)
 	}
-	if len(events) > 0 || ctx.Err() != nil {
-		t.Errorf("%s also reports %q, %v", p.name, events, ctx.Err())
-	}
+	assert.Empty(t, events, "unexpected watch events printed by %s", p.name)
+	assert.NoError(t, ctx.Err(), "%s should exit after quit", p.name)
 	return all
 }

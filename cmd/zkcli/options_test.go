@@ -5,12 +5,15 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 )
 
-// word is what zkCli.sh takes for one: it searches a line for all that match.
+// word is the pattern that zkCli.sh uses to split a line into words.
 var word = regexp.MustCompile(`\s*([^"'\s]\S*|"[^"]*"|'[^']*')\s*`)
 
-// FuzzWords: a line is split as zkCli.sh splits it.
+// FuzzWords checks that splitWords splits a line in the same way as zkCli.sh.
 func FuzzWords(f *testing.F) {
 	for _, line := range []string{`ls /`, `set "/a b" 'it "is"'  x`, `a"b c" "d"e`, `"`, `'a "b`, `create /a ""`, " \t ", `"a'b" 'c`, `get /漢字`} {
 		f.Add(line)
@@ -25,7 +28,7 @@ func FuzzWords(f *testing.F) {
 			want = append(want, w)
 		}
 		if strings.ContainsRune(line, '\v') {
-			return // Java takes it for a blank, Go's expressions do not
+			return // \s matches a vertical tab in Java but not in Go
 		}
 		if got := splitWords(line); !slices.Equal(got, want) {
 			t.Errorf("%q is split into %q, want %q", line, got, want)
@@ -33,24 +36,23 @@ func FuzzWords(f *testing.F) {
 	})
 }
 
-func TestFlagsAreTakenApart(t *testing.T) {
+func TestParseSeparatesFlagsFromArguments(t *testing.T) {
 	for line, want := range map[string]string{
 		"-s /a": "s= /a", "/a -sv 3": "s= v=3 /a", "-v3 /a": "v=3 /a", "-v=3 /a": "v=3 /a", "-- -s": " -s", "/a -": " /a -",
 	} {
 		c, err := parse("sv:", nil, strings.Fields(line))
+		require.NoError(t, err, "parse(%q)", line)
 		var got []string
 		for _, flag := range []byte("sv") {
 			if c.hasFlag(flag) {
 				got = append(got, string(flag)+"="+c.flags[flag])
 			}
 		}
-		if have := strings.Join(got, " ") + " " + strings.Join(c.args, " "); err != nil || have != want {
-			t.Errorf("%s: %q, %v, want %q", line, have, err, want)
-		}
+		assert.Equal(t, want, strings.Join(got, " ")+" "+strings.Join(c.args, " "), "parse(%q)", line)
 	}
 	for _, line := range []string{"-x /a", "/a -v", "/a -1", "--s"} {
 		if _, err := parse("sv:", nil, strings.Fields(line)); err == nil {
-			t.Errorf("%s is taken", line)
+			t.Errorf("parse(%q) succeeded, want an error", line)
 		}
 	}
 }

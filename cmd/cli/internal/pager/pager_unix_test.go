@@ -6,13 +6,15 @@ import (
 	"os"
 	"os/exec"
 	"testing"
+
+	"github.com/stretchr/testify/assert"
+
+	"github.com/zooctl/zooctl/internal/testutil/must"
 )
 
 func TestPagerReadsUTF8InTheCLocale(t *testing.T) {
 	env := map[string]string{"PAGER": "printenv LESSCHARSET"}
 	cmd := exec.Command("sh", "-c", Command(func(name string) string { return env[name] }))
 	cmd.Env = []string{"LC_ALL=C", "PATH=" + os.Getenv("PATH")}
-	if out, err := cmd.Output(); string(out) != "utf-8\n" || err != nil {
-		t.Errorf("the pager's character set is %q, %v", out, err)
-	}
+	assert.Equal(t, "utf-8\n", string(must.Get(cmd.Output())(t)), "LESSCHARSET in the pager's environment")
 }
