@@ -10,8 +10,12 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
 	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/localcluster/server"
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
@@ -19,7 +23,7 @@ import (
 
 func awaitLog(t *testing.T, p *cmdtest.Process, text string) {
 	t.Helper()
-	clustertest.Until(t, strings.Join(p.Args[1:], " ")+" logs: "+text, func() bool { return strings.Contains(p.OutputSoFar(), text) })
+	testwait.Until(t, strings.Join(p.Args[1:], " ")+" logs: "+text, func() bool { return strings.Contains(p.OutputSoFar(), text) })
 }
 
 func TestLongRunningCommandsLogTheStartAndEndOfAnOutage(t *testing.T) {
@@ -28,11 +32,11 @@ func TestLongRunningCommandsLogTheStartAndEndOfAnOutage(t *testing.T) {
 	proxy := wiretest.NewProxy(t, clustertest.Start(t, 1))
 	var processes []*cmdtest.Process
 	for _, line := range []string{"elect run /e -- sleep 600", "group join /g a", "queue work /q -- true", "pool worker /p -- true", "latch wait /l"} {
-		p := cmdtest.Start(t, proxy.Addr, strings.Fields("--trace --session-timeout 5m "+line)...)
+		p := cmdtest.StartWithDefaultConnectTimeout(t, proxy.Addr, strings.Fields("--trace --session-timeout 5m "+line)...)
 		awaitLog(t, p, "ms ok") // the trace shows a reply
 		processes = append(processes, p)
 	}
-	watcher := cmdtest.Start(t, proxy.Addr, "watch", "/zookeeper", "--initial")
+	watcher := cmdtest.StartWithDefaultConnectTimeout(t, proxy.Addr, "watch", "/zookeeper", "--initial")
 	awaitLog(t, watcher, "/zookeeper")
 	processes = append(processes, watcher)
 	proxy.Close()
@@ -46,7 +50,7 @@ func TestLongRunningCommandsLogTheStartAndEndOfAnOutage(t *testing.T) {
 	}
 }
 
-func TestLostLeaseNamesItsCauses(t *testing.T) {
+func TestLostLockErrorExplainsCauses(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	servers := clustertest.Embedded(t, 1, func(c *server.Config) { c.MaxTimeout = 10 * time.Second })
@@ -57,9 +61,7 @@ func TestLostLeaseNamesItsCauses(t *testing.T) {
 	p.Signal(syscall.SIGCONT)
 	p.ExpectExit(79)
 	for _, want := range []string{"was paused for", "maxSessionTimeout reduced the session timeout from 32s to 10s"} {
-		if got := p.OutputSoFar(); !strings.Contains(got, want) {
-			t.Errorf("the output is %q, want it to contain %q", got, want)
-		}
+		assert.Contains(t, p.OutputSoFar(), want, "output of lock run")
 	}
 }
 
@@ -67,9 +69,7 @@ func TestBlockedStderrDelaysNeitherRestartsNorTheExit(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	r, w, err := os.Pipe()
-	if err != nil {
-		t.Fatalf("Pipe: %v", err)
-	}
+	require.NoError(t, err)
 	defer w.Close()
 	defer r.Close()
 	go w.Write(make([]byte, 1<<20)) // fills the pipe, and fails when the pipe is closed
@@ -77,11 +77,9 @@ func TestBlockedStderrDelaysNeitherRestartsNorTheExit(t *testing.T) {
 	c := cmdtest.Command(home, "-z", clustertest.Start(t, 1), "--trace", "elect", "run", "/e", "--rejoin", "--",
 		"sh", "-c", "mkdir first 2>/dev/null && exit 1; touch second; exec sleep 600")
 	c.Dir, c.Stderr = home, w
-	if err := c.Start(); err != nil {
-		t.Fatalf("Start: %v", err)
-	}
+	require.NoError(t, c.Start())
 	defer c.Process.Kill()
-	clustertest.Until(t, "the command is restarted", cmdtest.FileExists(filepath.Join(home, "second")))
+	testwait.Until(t, "the command is restarted", cmdtest.FileExists(filepath.Join(home, "second")))
 	c.Process.Signal(syscall.SIGTERM)
 	if err := c.Wait(); c.ProcessState.ExitCode() != 143 {
 		t.Errorf("Wait: %v, want exit code 143", err)

@@ -9,16 +9,16 @@ import (
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 )
 
-// TestBackgroundCommandGoesOnInTheForeground: a command that was started in the background and waits for the terminal goes on
-// when the shell puts it in the foreground.
-func TestBackgroundCommandGoesOnInTheForeground(t *testing.T) {
+// TestBackgroundCommandResumesInForeground starts a command in the background, where it blocks on reading the
+// terminal. It must continue after fg.
+func TestBackgroundCommandResumesInForeground(t *testing.T) {
 	t.Parallel()
 	w := cmdtest.Bash(t, clustertest.Start(t, 3))
 	w.Send("$zooctl lock run /l -- sh -c 'read x; echo got $x' &\r")
 	w.Expect("it wants the terminal")
 	w.Send("fg\r")
 	w.Expect("fg\r\n")
-	w.Expect("echo got $x'\r\n") // the shell has left the terminal as commands want it
+	w.Expect("echo got $x'\r\n") // bash echoes the job after it has restored the terminal mode
 	w.Send("this\r")
 	w.Expect("got this\r\n")
 	w.Expect("ready> ")
@@ -26,19 +26,19 @@ func TestBackgroundCommandGoesOnInTheForeground(t *testing.T) {
 	w.Ends()
 }
 
-// TestInterruptedScript: Ctrl-C that ends zooctl, or a command under a lock, also ends the script
-// that runs it.
-func TestInterruptedScript(t *testing.T) {
+// TestCtrlCStopsCallingScript checks that Ctrl-C also stops the script that called zooctl, whether zooctl is running
+// a command or waiting for the lock.
+func TestCtrlCStopsCallingScript(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 3)
 	cmdtest.AcquireLock(t, clustertest.Dial(t, servers), "/held")
 	w := cmdtest.Bash(t, servers)
-	for _, run := range []struct{ line, says string }{
+	for _, run := range []struct{ line, output string }{
 		{`lock run /l -- sh -c "echo \$ZOOCTL_LOCK_PATH runs; exec sleep 1000"`, "/l runs\r\n"},
 		{`lock run /held -- true`, "in line behind"},
 	} {
 		w.Send(`bash -c '$zooctl ` + run.line + `; exit 7'` + "\r")
-		w.Expect(run.says)
+		w.Expect(run.output)
 		w.Send("\x03")
 		w.Expect("ready> ")
 		w.Send("echo status $?\r")

@@ -10,14 +10,19 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
 	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/internal/testutil/testproc"
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 )
 
-// The ways in which a script holds something for itself. is_free is the view of another process.
-var scriptHolds = map[string]string{
+// holdFunctions defines two shell functions for each way in which a script can hold a resource. hold acquires the
+// resource, and is_free checks from another process whether it is available.
+var holdFunctions = map[string]string{
 	"flock": `hold() { exec 9>"$HOME/lock"; flock 9; }; is_free() { flock -n "$HOME/lock" true; }`,
 	"lock hold": `hold() { lock=$(zooctl lock hold $P --pid $$) && eval "$lock"; }
 		is_free() { ZOOCTL_LOCKS= zooctl lock run $P --try --quiet -- true; }`,
@@ -25,7 +30,8 @@ var scriptHolds = map[string]string{
 	"group join": `hold() { zooctl group join $P me --pid $$; }; is_free() { ! zooctl exists $P/me; }`,
 }
 
-// helpersFunction prints the processes in the background that work for the script, by a variable that they have inherited.
+// helpersFunction defines a shell function that prints the PIDs of the script's background zooctl processes. It
+// identifies them by an inherited environment variable.
 const helpersFunction = `helpers() {
 	for p in $(grep -lszx "MARK=$HOME" /proc/[0-9]*/environ | cut -d/ -f3); do
 		if grep -qsz '^ZOOCTL_CHILD=' /proc/$p/environ; then echo $p; fi
@@ -39,35 +45,31 @@ func runHoldScript(t *testing.T, servers, script string) string {
 	if err == nil {
 		err = os.Symlink(self, filepath.Join(home, "zooctl"))
 	}
-	if err != nil {
-		t.Fatal(err)
-	}
-	ctx, cancel := context.WithTimeout(t.Context(), clustertest.Patience)
+	require.NoError(t, err)
+	ctx, cancel := context.WithTimeout(t.Context(), testwait.Timeout)
 	defer cancel()
 	cmd := exec.CommandContext(ctx, "bash", "-c", helpersFunction+"\n"+script+"\nexit")
-	cmd.Dir, cmd.WaitDelay = home, clustertest.Patience
+	cmd.Dir, cmd.WaitDelay = home, testwait.Timeout
 	cmd.Env = append(cmdtest.Env(home), "ZOOCTL_SERVERS="+servers, "MARK="+home, "PATH="+home+":"+os.Getenv("PATH"), "P=/"+strings.ReplaceAll(t.Name(), "/", "-"))
 	out, err := cmd.CombinedOutput()
-	if err != nil {
-		t.Errorf("%v: %s", err, out)
-	}
-	// A keeper ends after its script, and a health command may write to home until then.
-	clustertest.Until(t, "the end of the script's keepers", func() bool { return len(testproc.WithEnvironment("MARK="+home+"\x00")) == 0 })
+	assert.NoError(t, err, "running the script: %s", out)
+	// The background processes exit after the script does, and a health check may write to home until then.
+	testwait.Until(t, "the script's background processes have exited", func() bool { return len(testproc.WithEnvironment("MARK="+home+"\x00")) == 0 })
 	return string(out)
 }
 
-// A holder that kept the pipe of $(…) would make its script wait for ever.
-func TestHolderClosesHighDescriptors(t *testing.T) {
+// If the background process kept the pipe of a command substitution open, the script would wait forever.
+func TestBackgroundHolderClosesInheritedFileDescriptors(t *testing.T) {
 	t.Parallel()
 	const script = `ulimit -n 400; echo "$(zooctl create -e $P --pid $$ 300>&1 >/dev/null)done"`
-	if out := runHoldScript(t, clustertest.Start(t, 1), script); out != "done\n" {
-		t.Errorf("%q", out)
-	}
+	assert.Equal(t, "done\n", runHoldScript(t, clustertest.Start(t, 1), script), "output of the script")
 }
 
-func TestHoldIsAsGoodAsFlock(t *testing.T) {
+// TestBackgroundHolderBehavesLikeFlock checks that holding a resource keeps neither the script's pipes nor its
+// working directory open, and that signals sent to all background processes do not release the resource.
+func TestBackgroundHolderBehavesLikeFlock(t *testing.T) {
 	testkind.Slow(t)
-	testkind.Linux(t, "it compares with flock(1), and finds the keeper in /proc")
+	testkind.Linux(t, "flock(1) and /proc")
 	testkind.SkipIfShort(t)
 	testkind.Program(t, "flock")
 	t.Parallel()
@@ -80,22 +82,20 @@ func TestHoldIsAsGoodAsFlock(t *testing.T) {
 		printf '%s\n' b a >&3; exec 3>&-; wait $sorter
 		for p in $(helpers); do readlink /proc/$p/cwd; done | grep disk
 		for signal in TERM HUP INT QUIT; do
-			for p in $(helpers | sort -rn); do kill -$signal $p 2>&-; done # the oldest last, which is right at any load
+			for p in $(helpers | sort -rn); do kill -$signal $p 2>&-; done # signal the oldest process last, so that timing does not matter
 		done
-		sleep 0.5 # for a holder to act on them
+		sleep 0.5 # give the processes time to handle the signals
 		is_free || echo held`
-	for name, hold := range scriptHolds {
+	for name, hold := range holdFunctions {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			if got := runHoldScript(t, servers, hold+script); got != "a\nb\nheld\n" {
-				t.Errorf("%q", got)
-			}
+			assert.Equal(t, "a\nb\nheld\n", runHoldScript(t, servers, hold+script), "output of the script")
 		})
 	}
 }
 
-// No command releases what these hold.
-func TestKillOfItsHolderEndsAZnodeOrAMember(t *testing.T) {
+// 'create -e' and 'group join' have no release command, so users terminate the background process instead.
+func TestTerminatingBackgroundHolderRemovesItsZnode(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	t.Parallel()
@@ -103,45 +103,42 @@ func TestKillOfItsHolderEndsAZnodeOrAMember(t *testing.T) {
 	for _, name := range []string{"create", "group join"} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			script := scriptHolds[name] + `
+			script := holdFunctions[name] + `
 				hold || exit
 				kill $(pgrep -f "^zooctl .*--pid=$$ ")
 				until is_free && [ -z "$(helpers)" ]; do sleep 0.05; done; echo free`
-			if got := runHoldScript(t, servers, script); got != "free\n" {
-				t.Errorf("%q", got)
-			}
+			assert.Equal(t, "free\n", runHoldScript(t, servers, script), "output of the script")
 		})
 	}
 }
 
-// Earlier versions of 'lock release' send SIGTERM, and then wait for the lock on the file.
-func TestHoldIsReleasedAfterAStraySignal(t *testing.T) {
+// A stray SIGTERM must not release the lock. However, older versions of 'lock release' send SIGTERM and then wait for
+// a file lock, and that must still work.
+func TestLockHoldIgnoresStraySignalAndCanStillBeReleased(t *testing.T) {
 	testkind.Slow(t)
-	testkind.Linux(t, "it compares with flock(1), and finds the keeper in /proc")
+	testkind.Linux(t, "flock(1) and /proc")
 	testkind.SkipIfShort(t)
 	testkind.Program(t, "flock")
 	t.Parallel()
 	servers := clustertest.Start(t, 3)
 	for name, release := range map[string]string{
-		"today":   `zooctl lock release >/dev/null`,
-		"earlier": `{ kill $keeper; flock -s 4; } 4<"$ZOOCTL_HOLD"`,
+		"current version": `zooctl lock release >/dev/null`,
+		"older version":   `{ kill $holder; flock -s 4; } 4<"$ZOOCTL_HOLD"`,
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			script := scriptHolds["lock hold"] + `
+			script := holdFunctions["lock hold"] + `
 				TMPDIR=. hold || exit
-				keeper=$(helpers)
-				kill $keeper; zooctl lock check && echo held
+				holder=$(helpers)
+				kill $holder; zooctl lock check && echo held
 				` + release + `
 				is_free && [ ! -e "$ZOOCTL_HOLD" ] && echo free`
-			if got := runHoldScript(t, servers, script); got != "held\nfree\n" {
-				t.Errorf("%q", got)
-			}
+			assert.Equal(t, "held\nfree\n", runHoldScript(t, servers, script), "output of the script")
 		})
 	}
 }
 
-func TestMemberOfAScriptRejoinsWithRelativeFiles(t *testing.T) {
+func TestBackgroundGroupMemberResolvesRelativeFilePaths(t *testing.T) {
 	testkind.SkipIfShort(t)
 	t.Parallel()
 	got := runHoldScript(t, clustertest.Start(t, 3), `
@@ -150,7 +147,5 @@ func TestMemberOfAScriptRejoinsWithRelativeFiles(t *testing.T) {
 			sh -c 'zooctl group join $P plain --auth digest:@secret --pid $$ 2>/dev/null && zooctl exists $P/plain && echo rejoined'
 		zooctl group join $P checked --health 'echo >>healthy' --every 10ms --pid $$
 		until [ "$(wc -l <healthy)" -ge 3 ]; do sleep 0.02; done; echo checked`)
-	if got != "rejoined\nchecked\n" {
-		t.Errorf("%q", got)
-	}
+	assert.Equal(t, "rejoined\nchecked\n", got, "output of the script")
 }

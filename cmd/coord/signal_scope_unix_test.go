@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/shell/ptytest"
 )
@@ -32,7 +33,7 @@ func restoreSIGHUP(t *testing.T) {
 func expectChildSignal(t *testing.T, file, want string) {
 	t.Helper()
 	var got string
-	clustertest.Until(t, "the child receives a signal", func() bool {
+	testwait.Until(t, "the child receives a signal", func() bool {
 		text, _ := os.ReadFile(file)
 		got, _, _ = strings.Cut(string(text), "\n")
 		return got != ""
@@ -42,7 +43,7 @@ func expectChildSignal(t *testing.T, file, want string) {
 	}
 }
 
-func TestSignalScope(t *testing.T) {
+func TestSignalScopeControlsWhetherChildrenReceiveSignals(t *testing.T) {
 	restoreSIGHUP(t)
 	servers := clustertest.Start(t, 1)
 	for name, c := range map[string]struct {
@@ -58,9 +59,9 @@ func TestSignalScope(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			file := filepath.Join(t.TempDir(), "signals")
 			p := cmdtest.Start(t, servers, append(strings.Fields("elect run /e "+c.flags), "--", "sh", "-c", reloadingService, file)...)
-			clustertest.Until(t, "the service starts", func() bool { return strings.Contains(p.OutputSoFar(), "started") })
+			testwait.Until(t, "the service starts", func() bool { return strings.Contains(p.OutputSoFar(), "started") })
 			p.Signal(c.signal)
-			clustertest.Until(t, "the service reloads", func() bool { return strings.Contains(p.OutputSoFar(), "reloaded") })
+			testwait.Until(t, "the service reloads", func() bool { return strings.Contains(p.OutputSoFar(), "reloaded") })
 			if c.want == "TERM" {
 				p.Signal(syscall.SIGTERM)
 			}
@@ -75,7 +76,7 @@ func TestChildrenAreTerminatedIfReloadKillsCommand(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "signals")
 	_, withoutTrap, _ := strings.Cut(reloadingService, "\n")
 	p := cmdtest.Start(t, clustertest.Start(t, 1), "lock", "run", "/l", "--signal-scope", "command", "--", "sh", "-c", withoutTrap, file)
-	clustertest.Until(t, "the service starts", func() bool { return strings.Contains(p.OutputSoFar(), "started") })
+	testwait.Until(t, "the service starts", func() bool { return strings.Contains(p.OutputSoFar(), "started") })
 	p.Signal(syscall.SIGHUP)
 	expectChildSignal(t, file, "TERM")
 	p.ExpectExit(129)

@@ -10,8 +10,8 @@ import (
 	"github.com/zooctl/zooctl/shell/ptytest"
 )
 
-// TestJobReadsTheTerminalWhereStopsAreIgnored: tmux, and bash in $(…), start zooctl with SIGTTIN and SIGTTOU ignored.
-func TestJobReadsTheTerminalWhereStopsAreIgnored(t *testing.T) {
+// tmux and bash's command substitution both start zooctl with SIGTTIN and SIGTTOU ignored.
+func TestJobReadsTerminalWhenSIGTTINIsIgnored(t *testing.T) {
 	t.Parallel()
 	w := ptytest.Start(t, cmdtest.ScriptInContext(t, "{servers: ["+clustertest.Start(t, 1)+"]}",
 		`trap '' TTIN TTOU; answer=$("$0" lock run /asks -- head -1); echo "it read [$answer]"`))

@@ -8,14 +8,18 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
 	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
+	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/recipes/pool"
 	"github.com/zooctl/zooctl/shell/ptytest"
 )
 
-func TestOnlyTerminalsShowTheInputAndHostOfFailedWork(t *testing.T) {
+func TestInputAndHostOfFailedJobsAreOmittedFromPipedText(t *testing.T) {
 	testkind.SkipIfShort(t)
 	t.Parallel()
 	servers, env := clustertest.Start(t, 1), cmdtest.Env(t.TempDir())
@@ -27,8 +31,8 @@ func TestOnlyTerminalsShowTheInputAndHostOfFailedWork(t *testing.T) {
 	piped := func(line string) string {
 		cmd := command(line)
 		out, err := cmd.CombinedOutput()
-		if err != nil && cmd.ProcessState.ExitCode() != 1 { // 1 reports the failed work
-			t.Fatalf("%s: %v\n%s", line, err, out)
+		if err != nil && cmd.ProcessState.ExitCode() != 1 { // exit code 1 means that a job failed, which is expected
+			t.Fatalf("running %q: %v, want exit code 0 or 1\n%s", line, err, out)
 		}
 		return string(out)
 	}
@@ -45,33 +49,23 @@ func TestOnlyTerminalsShowTheInputAndHostOfFailedWork(t *testing.T) {
 		w := ptytest.StartSized(t, command(line), 24, 250)
 		w.Expect(want)
 		w.Ends()
-		if out := piped(line); strings.Contains(out, want) {
-			t.Errorf("%s prints %q into a pipe: %s", line, want, out)
-		}
-		if out := piped(line + " -o json"); !strings.Contains(out, want) && !strings.HasPrefix(line, "pool wait") {
-			t.Errorf("%s -o json lacks %q: %s", line, want, out)
+		assert.NotContains(t, piped(line), want, "piped output of %q", line)
+		if out := piped(line + " -o json"); !strings.HasPrefix(line, "pool wait") {
+			assert.Contains(t, out, want, "JSON output of %q", line)
 		}
 	}
 }
 
-func TestForgottenResultsDoNotCountAsFinishedTasks(t *testing.T) {
+func TestForgettingResultDoesNotCountTaskAsFinishedTwice(t *testing.T) {
 	t.Parallel()
 	ctx, conn := t.Context(), clustertest.Dial(t, clustertest.Start(t, 1))
 	ids, err := pool.Submit(ctx, conn, "/pool", []pool.Task{{ID: "job"}})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	before, err := pool.Look(ctx, conn, "/pool")
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := pool.Cancel(ctx, conn, "/pool", ids); err != nil {
-		t.Fatal(err)
-	}
-	if err := pool.Forget(ctx, conn, "/pool", []pool.Result{{Task: "job", State: "dead"}}); err != nil {
-		t.Fatal(err)
-	}
-	if s, err := pool.Look(ctx, conn, "/pool"); err != nil || s.Dead != 0 || s.Ends != before.Ends+1 {
-		t.Errorf("Look = %+v, %v; want no result and Ends = %d", s, err, before.Ends+1)
-	}
+	require.NoError(t, err)
+	require.NoError(t, pool.Cancel(ctx, conn, "/pool", ids))
+	require.NoError(t, pool.Forget(ctx, conn, "/pool", []pool.Result{{Task: "job", State: "dead"}}))
+	after := must.Get(pool.Look(ctx, conn, "/pool"))(t)
+	assert.Zero(t, after.Dead, "dead tasks after Forget")
+	assert.Equal(t, before.Ends+1, after.Ends, "finished tasks after Cancel and Forget")
 }

@@ -8,7 +8,7 @@ import (
 	"github.com/zooctl/zooctl/recipes/pool"
 )
 
-func TestRateSurvivesOutagesAndRecreatedPools(t *testing.T) {
+func TestRateMeterHandlesOutagesAndRecreatedPools(t *testing.T) {
 	var meter rateMeter
 	for second, c := range []struct {
 		name string

@@ -4,61 +4,61 @@ package holding
 
 import (
 	"context"
-	"errors"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"sync"
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
 	"github.com/zooctl/zooctl/cmd/internal/ensemble/target"
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes"
 	"github.com/zooctl/zooctl/recipes/runner"
 )
 
-// user records what a client says, and its last session.
-type user struct {
+// recorder records a Client's messages and its most recent connection.
+type recorder struct {
 	mu    sync.Mutex
 	lines []string
 	conn  *ops.Conn
 }
 
-func (u *user) hear(line string) {
-	u.mu.Lock()
-	defer u.mu.Unlock()
-	u.lines = append(u.lines, line)
+func (rec *recorder) record(line string) {
+	rec.mu.Lock()
+	defer rec.mu.Unlock()
+	rec.lines = append(rec.lines, line)
 }
 
-func (u *user) count(text string) int {
-	u.mu.Lock()
-	defer u.mu.Unlock()
-	return strings.Count(strings.Join(u.lines, "\n"), text)
+func (rec *recorder) count(text string) int {
+	rec.mu.Lock()
+	defer rec.mu.Unlock()
+	return strings.Count(strings.Join(rec.lines, "\n"), text)
 }
 
-func (u *user) client(servers string) Client {
+func (rec *recorder) client(servers string) Client {
 	sessions := &target.Sessions{WaitLeft: func(d time.Duration) time.Duration { return d }}
 	sessions.Dial = func(ctx context.Context, _ func(error)) (*ops.Conn, error) {
-		conn, err := ops.Dial(ctx, ops.Config{Servers: strings.Split(servers, ",")})
-		u.mu.Lock()
-		defer u.mu.Unlock()
-		u.conn = conn
+		conn, err := ops.Dial(ctx, ops.Config{Servers: strings.Split(servers, ","), ConnectTimeout: testwait.Timeout})
+		rec.mu.Lock()
+		defer rec.mu.Unlock()
+		rec.conn = conn
 		return conn, err
 	}
-	return Client{Sessions: sessions, Notice: u.hear, OnEvent: func(event, path string) { u.hear(event + " " + path) }}
+	return Client{Sessions: sessions, Notice: rec.record, OnEvent: func(event, path string) { rec.record(event + " " + path) }}
 }
 
-func (u *user) endSession(t *testing.T) {
+func (rec *recorder) closeSession(t *testing.T) {
 	t.Helper()
-	u.mu.Lock()
-	ticket := u.conn.SessionHandle()
-	u.mu.Unlock()
-	if err := ticket.End(t.Context()); err != nil {
-		t.Fatal(err)
-	}
+	rec.mu.Lock()
+	handle := rec.conn.SessionHandle()
+	rec.mu.Unlock()
+	require.NoError(t, handle.End(t.Context()))
 }
 
 func shell(script string, args ...string) runner.Command {
@@ -68,14 +68,12 @@ func shell(script string, args ...string) runner.Command {
 func holdLock(t *testing.T, servers string) *recipes.Held {
 	t.Helper()
 	held, err := recipes.Acquire(t.Context(), clustertest.Dial(t, servers), "/l", recipes.LockOptions{Data: []byte("other")})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	t.Cleanup(held.Stop)
 	return held
 }
 
-func TestOnlyAResourceThatOthersHoldIsAConflict(t *testing.T) {
+func TestIsConflictOnlyIfAnotherClientHoldsLock(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
 	holdLock(t, servers)
@@ -90,10 +88,9 @@ func TestOnlyAResourceThatOthersHoldIsAConflict(t *testing.T) {
 		"max hold": {"/free", recipes.LockOptions{Terms: recipes.Terms{MaxHold: 50 * time.Millisecond}}, recipes.ErrHeldLong, false},
 	} {
 		r := Request{LockOptions: c.opts, Resource: Lock(), Paths: []string{c.path}}
-		res, err := r.Run(t.Context(), new(user).client(servers), shell("exec sleep 60"))
-		if !errors.Is(err, c.want) || res.IsConflict(err) != c.conflict {
-			t.Errorf("%s: %+v, %v", name, res, err)
-		}
+		res, err := r.Run(t.Context(), new(recorder).client(servers), shell("exec sleep 60"))
+		assert.ErrorIs(t, err, c.want, "%s: Run", name)
+		assert.Equal(t, c.conflict, res.IsConflict(err), "%s: IsConflict(%v) of %+v", name, err, res)
 	}
 }
 
@@ -102,29 +99,28 @@ func TestWaiterQueuesAgainAfterALostSession(t *testing.T) {
 	servers := clustertest.Start(t, 1)
 	held := holdLock(t, servers)
 	var (
-		u   user
+		rec recorder
 		wg  sync.WaitGroup
 		res Result
 		err error
 	)
 	wg.Go(func() {
 		r := Request{Resource: Lock(), Paths: []string{"/l"}, Verbose: true}
-		res, err = r.Run(t.Context(), u.client(servers), shell("exit 3"))
+		res, err = r.Run(t.Context(), rec.client(servers), shell("exit 3"))
 	})
 	const place = "/l: 1st in line behind other"
-	clustertest.Until(t, "it waits", func() bool { return u.count(place) == 1 })
-	u.endSession(t)
-	clustertest.Until(t, "it waits again", func() bool { return u.count(place) == 2 })
-	if err := held.Release(t.Context()); err != nil {
-		t.Fatal(err)
-	}
+	testwait.Until(t, "the client waits for the lock", func() bool { return rec.count(place) == 1 })
+	rec.closeSession(t)
+	testwait.Until(t, "the client waits for the lock again", func() bool { return rec.count(place) == 2 })
+	require.NoError(t, held.Release(t.Context()))
 	wg.Wait()
-	if want := []string{"waiting /l", place, place, "released /l"}; err != nil || res.Code != 3 || !res.WasHeld || !slices.Equal(u.lines, want) {
-		t.Errorf("%+v, %v, after %q", res, err, u.lines)
-	}
+	require.NoError(t, err, "Run")
+	assert.Equal(t, 3, res.Code, "exit code of the command")
+	assert.True(t, res.WasHeld, "Result.WasHeld")
+	assert.Equal(t, []string{"waiting /l", place, place, "released /l"}, rec.lines, "messages")
 }
 
-func TestCandidateRejoinsAfterALossUntilItIsSignalled(t *testing.T) {
+func TestCandidateRejoinsAfterSessionLossUntilSignalled(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
 	file := filepath.Join(t.TempDir(), "log")
@@ -132,27 +128,25 @@ func TestCandidateRejoinsAfterALossUntilItIsSignalled(t *testing.T) {
 	onLost := shell(`echo "lost $ZOOCTL_LOCK_PATH" >> "$1"`, file)
 	k := Candidate{Rejoin: true, OnLost: &onLost, WasSignalled: func() bool { return strings.Count(log(), "led") == 2 }}
 	var (
-		u   user
+		rec recorder
 		wg  sync.WaitGroup
 		err error
 	)
 	wg.Go(func() {
 		r := Request{LockOptions: recipes.LockOptions{Kind: recipes.Latch}, Resource: Leadership(), Paths: []string{"/e"}}
-		_, err = k.Run(t.Context(), u.client(servers), &r, shell(`echo led >> "$1"; grep -q lost "$1" || exec sleep 60`, file))
+		_, err = k.Run(t.Context(), rec.client(servers), &r, shell(`echo led >> "$1"; grep -q lost "$1" || exec sleep 60`, file))
 	})
-	clustertest.Until(t, "it leads", func() bool { return log() != "" })
-	u.endSession(t)
+	testwait.Until(t, "the candidate becomes the leader", func() bool { return log() != "" })
+	rec.closeSession(t)
 	wg.Wait()
-	if err != nil || log() != "led\nlost /e\nled\n" || u.count("rejoining the election") != 1 {
-		t.Errorf("%v, with the log %q, after %q", err, log(), u.lines)
-	}
+	assert.NoError(t, err, "Run")
+	assert.Equal(t, "led\nlost /e\nled\n", log(), "log written by the command and the OnLost hook")
+	assert.Equal(t, 1, rec.count("rejoining the election"), "number of rejoin notices in %q", rec.lines)
 }
 
 func TestOrdinals(t *testing.T) {
 	t.Parallel()
 	for n, want := range map[int]string{1: "1st", 2: "2nd", 3: "3rd", 4: "4th", 11: "11th", 22: "22nd", 113: "113th"} {
-		if got := ordinal(n); got != want {
-			t.Errorf("%s, want %s", got, want)
-		}
+		assert.Equal(t, want, ordinal(n), "ordinal(%d)", n)
 	}
 }

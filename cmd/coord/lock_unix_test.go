@@ -1,0 +1,290 @@
+//go:build linux || darwin
+
+package coord_test
+
+import (
+	"errors"
+	"os"
+	"os/signal"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+	"syscall"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
+	"github.com/zooctl/zooctl/internal/testutil/must"
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/testproc"
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
+	"github.com/zooctl/zooctl/internal/zk/recipelayout"
+	"github.com/zooctl/zooctl/localcluster/clustertest"
+	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/ops/wire"
+	"github.com/zooctl/zooctl/ops/wire/wiretest"
+	"github.com/zooctl/zooctl/shell"
+	"github.com/zooctl/zooctl/shell/ptytest"
+)
+
+// TestSuspendedLockWaiterRequeuesAfterSessionExpiry suspends a waiting zooctl until its session expires. When zooctl
+// resumes, it reads a stale notification that the lock is free. It must wait for the lock again instead of running
+// its command while another client holds the lock.
+func TestSuspendedLockWaiterRequeuesAfterSessionExpiry(t *testing.T) {
+	testkind.Timed(t)
+	t.Parallel()
+	servers := clustertest.Start(t, 3)
+	c := clustertest.Dial(t, servers)
+	h := cmdtest.AcquireLock(t, c, "/l")
+	free := filepath.Join(t.TempDir(), "free")
+	l := cmdtest.Start(t, servers, "lock", "run", "/l", "--session-timeout", "1ms", "--", "test", "-e", free)
+	cmdtest.AwaitContenders(t, c, "/l", 2)
+	testwait.Until(t, "the waiter watches the holder's znode", func() bool { return clustertest.Watches(t, servers) > 0 })
+	l.Signal(syscall.SIGSTOP)
+	testwait.Until(t, "the waiter is suspended", func() bool { return testproc.IsStopped(l.Process.Pid) })
+	cmdtest.ReleaseLock(t, h)
+	h = cmdtest.AcquireLock(t, c, "/l") // blocks until the waiter's session expires
+	l.Signal(syscall.SIGCONT)
+	cmdtest.AwaitContenders(t, c, "/l", 2)
+	require.NoError(t, os.WriteFile(free, nil, 0o600))
+	cmdtest.ReleaseLock(t, h)
+	l.ExpectExit(0)
+}
+
+func TestLockIsReacquiredIfLostBeforeCommandStarts(t *testing.T) {
+	testkind.Timed(t)
+	t.Parallel()
+	servers := clustertest.Start(t, 3)
+	c := clustertest.Dial(t, servers)
+	const mark = "/l.held" // simulates a crashed holder, so that --lock-delay applies
+	must.Get(c.Create(t.Context(), mark, nil, ops.CreateOptions{}))(t)
+	l := cmdtest.Start(t, servers, "lock", "run", "/l", "--lock-delay", "1h", "--session-timeout", "4s", "--", "sh", "-c", "exit 3")
+	testwait.Until(t, "zooctl holds the lock and waits for --lock-delay", func() bool { return strings.Contains(l.OutputSoFar(), "waiting 1h") })
+	require.NoError(t, c.Delete(t.Context(), mark, ops.Any))
+	deleteChildren(t, c, "/l")
+	l.ExpectExit(3)
+}
+
+// The lock is lost after -w has expired but before the command starts. Nothing has run, so zooctl must use the exit
+// code for a busy lock (-E) rather than the one for a lost lock.
+func TestLockLostAfterWaitLimitButBeforeCommandExitsAsBusy(t *testing.T) {
+	testkind.Timed(t)
+	t.Parallel()
+	servers := clustertest.Start(t, 1)
+	c := clustertest.Dial(t, servers)
+	must.Get(c.Create(t.Context(), "/l.held", nil, ops.CreateOptions{}))(t)
+	const wait = 3 * time.Second
+	l := cmdtest.Start(t, servers, "lock", "run", "/l", "-w", wait.String(), "-E", "9", "--lock-delay", "1h", "--session-timeout", "4s", "--", "true")
+	testwait.Until(t, "zooctl holds the lock and waits for --lock-delay", func() bool { return strings.Contains(l.OutputSoFar(), "waiting 1h") })
+	time.Sleep(wait) // the expiry of -w cannot be observed from outside
+	require.NoError(t, c.Delete(t.Context(), "/l.held", ops.Any))
+	deleteChildren(t, c, "/l")
+	l.ExpectExit(9)
+}
+
+func deleteChildren(t *testing.T, c *ops.Conn, path string) {
+	t.Helper()
+	names, err := c.FreshChildren(t.Context(), path)
+	require.NoError(t, err)
+	for _, name := range names {
+		if err := c.Delete(t.Context(), path+"/"+name, ops.Any); err != nil && !errors.Is(err, ops.ErrNoNode) {
+			t.Fatalf("deleting %s/%s: %v", path, name, err)
+		}
+	}
+}
+
+// TestSIGTERMDuringLockAcquisitionReleasesLock sends SIGTERM just as zooctl acquires the lock. zooctl must exit and
+// release the lock, whether or not its command has started. LOCK_TURNS sets the number of attempts.
+func TestSIGTERMDuringLockAcquisitionReleasesLock(t *testing.T) {
+	testkind.Slow(t)
+	t.Parallel()
+	turns := clustertest.EnvInt(t, "LOCK_TURNS", 10)
+	servers := clustertest.Start(t, 3)
+	c := clustertest.Dial(t, servers)
+	for turn := range turns {
+		h := cmdtest.AcquireLock(t, c, "/l")
+		l := cmdtest.Start(t, servers, "lock", "run", "/l", "--", "sleep", "1000")
+		cmdtest.AwaitContenders(t, c, "/l", 2)
+		released := make(chan error, 1)
+		go func() { released <- h.Release(t.Context()) }()
+		time.Sleep(time.Duration(turn%10) * time.Millisecond) // vary the timing of the signal
+		l.Signal(syscall.SIGTERM)
+		l.ExpectExit(143)
+		require.NoError(t, <-released)
+	}
+	cmdtest.ReleaseLock(t, cmdtest.AcquireLock(t, c, "/l"))
+}
+
+// TestSignalCancelsWaitForLock checks that a waiting zooctl exits silently on a signal and removes its znode.
+func TestSignalCancelsWaitForLock(t *testing.T) {
+	t.Parallel()
+	servers := clustertest.Start(t, 3)
+	c := clustertest.Dial(t, servers)
+	h := cmdtest.AcquireLock(t, c, "/l")
+	for _, s := range []syscall.Signal{syscall.SIGINT, syscall.SIGTERM, syscall.SIGHUP, syscall.SIGQUIT} {
+		if signal.Ignored(s) {
+			continue // the tests run under nohup or in the background, and zooctl would ignore the signal too
+		}
+		l := cmdtest.Start(t, servers, "lock", "run", "/l", "--", "echo", "it runs")
+		cmdtest.AwaitContenders(t, c, "/l", 2)
+		l.Signal(s)
+		l.ExpectExit(128 + int(s))
+		cmdtest.AwaitContenders(t, c, "/l", 1)
+		assert.Empty(t, l.OutputSoFar(), "output after the signal %q", s)
+	}
+	cmdtest.ReleaseLock(t, h)
+}
+
+// TestCommandUnderLockControlsTerminal checks that the command sees the terminal size, resizes and Ctrl-C. After
+// Ctrl-Z, zooctl must resume the command, because a suspended holder would block all waiters. The command forks
+// constantly to provoke a difficult case: if a child is suspended during vfork, its parent blocks without being
+// reported as stopped.
+func TestCommandUnderLockControlsTerminal(t *testing.T) {
+	t.Parallel()
+	w := cmdtest.StartOnTerminal(t, "-z", clustertest.Start(t, 3), "lock", "run", "/l", "--", "sh", "-c", `
+		trap 'echo now $(stty size)' WINCH
+		trap 'echo interrupted; exit 5' INT
+		echo size $(stty size)
+		while :; do sleep 0.02; done`)
+	w.Expect("size 24 80\r\n")
+	w.Resize(40, 120)
+	w.Expect("now 40 120\r\n")
+	for range 30 { // repeat, so that Ctrl-Z sometimes arrives during a fork
+		w.Send("\x1a")
+		w.Expect("continued: a stopped command would delay all waiters")
+	}
+	w.Send("\x03")
+	w.Expect("interrupted\r\n")
+	w.ExpectCleanExit(5)
+}
+
+// TestLockRunExitCodeWhenLockIsBusy checks that a busy lock gives exit code 75 or the value of -E, also in zooctl's
+// shell. -E does not affect the command's own exit code.
+func TestLockRunExitCodeWhenLockIsBusy(t *testing.T) {
+	testkind.Slow(t)
+	t.Parallel()
+	servers := clustertest.Start(t, 3)
+	c := clustertest.Dial(t, servers)
+	h := cmdtest.AcquireLock(t, c, "/l")
+	for _, run := range []struct {
+		args   []string
+		status int
+	}{
+		{[]string{"/l", "--try", "--", "true"}, 75},
+		{[]string{"/l", "-w", "10ms", "--", "true"}, 75},
+		{[]string{"/l", "--try", "-E", "0", "--", "true"}, 0},
+		{[]string{"/l", "-w", "10ms", "-E", "255", "--", "true"}, 255},
+		{[]string{"/free", "--try", "-E", "9", "--", "sh", "-c", "exit 75"}, 75},
+	} {
+		args := append([]string{"lock", "run"}, run.args...)
+		cmdtest.Start(t, servers, args...).ExpectExit(run.status)
+		cmdtest.Start(t, servers, "shell", "-c", shell.Quote(args)).ExpectExit(run.status)
+	}
+	cmdtest.ReleaseLock(t, h)
+}
+
+// TestKilledWaiterDoesNotBlockNextClient kills zooctl while it waits in line or before its first write is
+// acknowledged. The watchdog process must close the session, so that the next client is not blocked.
+func TestKilledWaiterDoesNotBlockNextClient(t *testing.T) {
+	testkind.Slow(t)
+	t.Parallel()
+	servers := clustertest.Start(t, 3)
+	server, _, _ := strings.Cut(servers, ",")
+	c := clustertest.Dial(t, servers)
+	lock, elect, semaphore := []string{"lock", "run"}, []string{"elect", "run"}, []string{"semaphore", "run", "--permits", "1"}
+	for name, run := range map[string]struct {
+		words      []string
+		create     wire.Op // the command's first write operation
+		unanswered bool    // whether to kill zooctl before it receives the reply to that write
+		queue      string  // the parent of the waiter's znode, relative to the recipe's path
+	}{
+		"lock while waiting":           {words: lock, create: wire.OpMulti},
+		"lock before first reply":      {words: lock, create: wire.OpMulti, unanswered: true},
+		"elect while waiting":          {words: elect, create: wire.OpCreate2},
+		"elect before first reply":     {words: elect, create: wire.OpCreate2, unanswered: true},
+		"semaphore while waiting":      {words: semaphore, create: wire.OpCreate2, queue: "/" + recipelayout.PermitWaiters},
+		"semaphore before first reply": {words: semaphore, create: wire.OpCreate2, unanswered: true, queue: "/" + recipelayout.Permits},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			path := "/" + strings.ReplaceAll(name, " ", "-")
+			proxy := wiretest.NewProxy(t, server)
+			command := func(servers string, argv ...string) *cmdtest.Process {
+				return cmdtest.Start(t, servers, slices.Concat(run.words, []string{path, "--session-timeout", "1h", "--"}, argv)...)
+			}
+			queued := func() int {
+				names, err := c.FreshChildren(t.Context(), path+run.queue)
+				if err != nil && !errors.Is(err, ops.ErrNoNode) {
+					t.Fatalf("listing the waiters: %v", err)
+				}
+				return len(names)
+			}
+			holder := command(servers, "sh", "-c", "echo it runs; exec sleep 1000")
+			testwait.Until(t, "the holder's command is running", func() bool { return strings.Contains(holder.OutputSoFar(), "it runs") })
+			before := queued()
+			caught, free := proxy.Catch(run.create)
+			waiter := command(proxy.Addr, "true")
+			<-caught
+			if run.unanswered {
+				proxy.Mute()
+			}
+			free()
+			testwait.Until(t, "the waiter has created its znode", func() bool { return queued() > before })
+			next := command(servers, "true")
+			waiter.Signal(syscall.SIGKILL)
+			holder.Signal(syscall.SIGTERM)
+			next.ExpectExit(0)
+			// The next client may finish before the watchdog acts, because it takes a free permit without checking
+			// for waiters.
+			testwait.Until(t, "the watchdog has closed the session", func() bool { return proxy.Peek()[wire.OpCloseSession] > 0 })
+		})
+	}
+}
+
+// TestKillingLockHoldCancelsBackgroundWait checks that the background process of 'lock hold' stops waiting for the
+// lock when its parent is killed.
+func TestKillingLockHoldCancelsBackgroundWait(t *testing.T) {
+	t.Parallel()
+	servers := clustertest.Start(t, 3)
+	c := clustertest.Dial(t, servers)
+	server, _, _ := strings.Cut(servers, ",")
+	proxy := wiretest.NewProxy(t, server)
+	cmdtest.AcquireLock(t, c, "/l")
+	l := cmdtest.Start(t, proxy.Addr, "lock", "hold", "/l", "--pid", strconv.Itoa(os.Getpid()))
+	cmdtest.AwaitContenders(t, c, "/l", 2)
+	proxy.Counts() // reset the request counts
+	l.Signal(syscall.SIGKILL)
+	cmdtest.AwaitContenders(t, c, "/l", 1)
+	counts := proxy.Counts()
+	assert.Positive(t, counts[wire.OpDelete]+counts[wire.OpMulti], "delete requests; the waiter should remove its znode instead of letting the session expire")
+}
+
+// The background process of 'lock hold' has no terminal. The command must therefore ask for confirmation and for the
+// password first, and pass the answers on.
+func TestLockHoldPromptsBeforeStartingBackgroundProcess(t *testing.T) {
+	t.Parallel()
+	servers := clustertest.Start(t, 3)
+	c, err := ops.Dial(t.Context(), ops.Config{Servers: strings.Split(servers, ","), ConnectTimeout: testwait.Timeout, Auth: []ops.Auth{{Scheme: "digest", Data: []byte("me:mine")}}})
+	require.NoError(t, err)
+	defer func() { _ = c.Close() }()
+	must.Get(c.Create(t.Context(), "/l", nil, ops.CreateOptions{ACL: []wire.ACL{{Perms: wire.PermAll, Scheme: "auth"}}}))(t)
+	w := ptytest.Start(t, cmdtest.ScriptInContext(t, "{servers: ["+servers+"], protected: true, auth: [digest]}",
+		`lock=$("$0" lock hold /l --pid $$) || exit; eval "$lock"; "$0" lock check && echo "it is held"`))
+	w.Expect("Go on? [y/N] ")
+	w.Send("y\r")
+	w.Expect("digest secret: ")
+	w.Send("me:mine\r")
+	w.Expect("it is held\r\n")
+	assert.Zero(t, w.Ends(), "exit code of the script")
+	assert.NotContains(t, w.Seen(), "mine", "the password should not be echoed")
+	testwait.Until(t, "the lock is released after the script exits", func() bool {
+		names, err := c.FreshChildren(t.Context(), "/l")
+		return err == nil && len(names) == 0
+	})
+	// Only this client may delete the znode, which would otherwise remain on a shared ensemble.
+	assert.NoError(t, c.Delete(t.Context(), "/l", ops.Any))
+}
