@@ -10,8 +10,7 @@ import (
 	"github.com/zooctl/zooctl/shell/ptytest"
 )
 
-// TestApplyShowsThePlanAndAsks: on a terminal nothing is written before the user has seen it.
-func TestApplyShowsThePlanAndAsks(t *testing.T) {
+func TestApplyShowsPlanAndAsksBeforeWriting(t *testing.T) {
 	t.Parallel()
 	w := ptytest.Start(t, cmdtest.ScriptInContext(t, "{servers: ["+clustertest.Start(t, 1)+"]}",
 		`cd "$HOME"; mkdir conf; echo 5 > conf/replicas; "$0" create -p /app/replicas 3; "$0" apply conf /app; "$0" get /app/replicas; "$0" apply conf /app; "$0" get /app/replicas`))

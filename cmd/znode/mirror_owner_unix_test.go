@@ -8,6 +8,9 @@ import (
 	"syscall"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
 	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 )
@@ -21,16 +24,13 @@ func TestMirrorKeepsOwnerAndGroup(t *testing.T) {
 	file := filepath.Join(dir, "db.conf")
 	cmdtest.Run(t, 0, servers, "create", "-p", "/app/db.conf", "old")
 	cmdtest.Run(t, 0, servers, "mirror", "/app", dir, "--once", "--mode", "640")
-	if err := os.Chown(file, 4241, 4242); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.Chown(file, 4241, 4242))
 	cmdtest.Run(t, 0, servers, "set", "/app/db.conf", "newer")
 	cmdtest.Run(t, 0, servers, "mirror", "/app", dir, "--once")
 	var got syscall.Stat_t
-	if err := syscall.Stat(file, &got); err != nil {
-		t.Fatal(err)
-	}
-	if got.Uid != 4241 || got.Gid != 4242 || got.Mode&0o777 != 0o640 || got.Size != 5 {
-		t.Errorf("the file has owner %d:%d, mode %o and size %d, want 4241:4242, 640 and 5", got.Uid, got.Gid, got.Mode&0o777, got.Size)
-	}
+	require.NoError(t, syscall.Stat(file, &got))
+	assert.EqualValues(t, 4241, got.Uid, "owner of the updated file")
+	assert.EqualValues(t, 4242, got.Gid, "group of the updated file")
+	assert.EqualValues(t, 0o640, got.Mode&0o777, "mode of the updated file")
+	assert.EqualValues(t, len("newer"), got.Size, "size of the updated file")
 }

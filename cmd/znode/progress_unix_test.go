@@ -8,6 +8,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
 	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
@@ -16,9 +19,8 @@ import (
 	"github.com/zooctl/zooctl/shell/ptytest"
 )
 
-// TestLongWorkShowsItsProgress: on a terminal a bar appears after a while, and is gone at the end.
-func TestLongWorkShowsItsProgress(t *testing.T) {
-	testkind.Slow(t)
+func TestProgressBarAppearsDuringSlowRemovalAndIsErased(t *testing.T) {
+	testkind.Timed(t)
 	t.Parallel()
 	w := ptytest.Start(t, cmdtest.ScriptInContext(t, "{servers: ["+clustertest.Start(t, 1)+"]}",
 		`"$0" create /slow; for i in 1 2 3 4 5 6 7 8 9; do "$0" create /slow/$i; done; "$0" rm -r --yes --rate 5 /slow && echo "all gone"`))
@@ -28,13 +30,12 @@ func TestLongWorkShowsItsProgress(t *testing.T) {
 	w.Until("the end", func() bool { seen = w.Seen(); return strings.Contains(seen, "all gone\r\n") })
 	w.Ends()
 	const eraseBelow = "\x1b[J"
-	if last := seen[strings.LastIndexByte(seen, ']'):]; !strings.Contains(last, eraseBelow) {
-		t.Errorf("the bar stays: %q", seen)
-	}
+	assert.Contains(t, seen[strings.LastIndexByte(seen, ']'):], eraseBelow, "the last progress bar should be erased: %q", seen)
 }
 
-// TestCommandsForSubtreesShowTheirProgress uses a distant server, so that each command takes long enough for a bar.
-func TestCommandsForSubtreesShowTheirProgress(t *testing.T) {
+// TestRecursiveCommandsShowProgress adds network latency, so that each command runs long enough to show a progress
+// bar.
+func TestRecursiveCommandsShowProgress(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	server := clustertest.Start(t, 1)
@@ -43,9 +44,7 @@ func TestCommandsForSubtreesShowTheirProgress(t *testing.T) {
 	for i := range 6000 {
 		creates = append(creates, wire.MultiOp{Op: wire.OpCreate, Create: wire.CreateRequest{Path: fmt.Sprint("/t/", i), ACL: wire.WorldACL()}})
 	}
-	if err := c.Commit(t.Context(), creates); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, c.Commit(t.Context(), creates))
 	config := "{servers: [" + wiretest.Distant(t, server, 20*time.Millisecond) + "]}"
 	for line, want := range map[string]string{
 		"export /t > out":          "exported ",
@@ -55,7 +54,7 @@ func TestCommandsForSubtreesShowTheirProgress(t *testing.T) {
 		"import t.jsonl --dry-run": "compared ",
 	} {
 		w := ptytest.Start(t, cmdtest.ScriptInContext(t, config, `cd "$HOME"; env -u ZOOCTL_CONTEXT "$0" -z `+server+` --quiet export /t t.jsonl; "$0" `+line))
-		defer func() { // all commands run at the same time
+		defer func() { // deferred so that the commands run concurrently
 			w.Expect(want)
 			w.Ends()
 		}()

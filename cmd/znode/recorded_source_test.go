@@ -1,8 +1,12 @@
 package znode
 
-import "testing"
+import (
+	"testing"
 
-func TestAChangeOfMembersIsNoOtherTree(t *testing.T) {
+	"github.com/stretchr/testify/assert"
+)
+
+func TestMayBeSameTreeToleratesMembershipChanges(t *testing.T) {
 	t.Parallel()
 	const source = "zk1:2181,zk2:2181,zk3:2181/app"
 	for recorded, want := range map[string]bool{
@@ -14,8 +18,6 @@ func TestAChangeOfMembersIsNoOtherTree(t *testing.T) {
 		"zk1:2181,zk2:2181,zk3:2181":      false,
 		"zk1:2181,zk2:2181,zk3:2181/apps": false,
 	} {
-		if got := mayBeSameTree(recorded, source); got != want {
-			t.Errorf("%q: %v", recorded, got)
-		}
+		assert.Equal(t, want, mayBeSameTree(recorded, source), "mayBeSameTree(%q, %q)", recorded, source)
 	}
 }

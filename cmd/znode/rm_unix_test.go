@@ -4,19 +4,20 @@ package znode_test
 
 import (
 	"fmt"
-	"strings"
 	"syscall"
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
+	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
 )
 
-// TestInterruptedRemovalSaysHowMuch: Ctrl-C during 'rm -r' prints how many znodes were deleted.
-func TestInterruptedRemovalSaysHowMuch(t *testing.T) {
+func TestInterruptedRemovalReportsNumberOfDeletedZnodes(t *testing.T) {
 	t.Parallel()
 	const all, batch = 10000, 1000
 	servers := clustertest.Start(t, 1)
@@ -30,9 +31,7 @@ func TestInterruptedRemovalSaysHowMuch(t *testing.T) {
 		if len(txn) < batch && i < all-1 {
 			continue
 		}
-		if _, err := c.Multi(t.Context(), txn); err != nil {
-			t.Fatal(err)
-		}
+		must.Get(c.Multi(t.Context(), txn))(t)
 		txn = nil
 	}
 	proxy := wiretest.NewProxy(t, servers)
@@ -45,15 +44,13 @@ func TestInterruptedRemovalSaysHowMuch(t *testing.T) {
 	l.ExpectExit(130)
 	waited := time.Since(interrupted)
 	gone := all - len(clustertest.Children(t, c, "/big"))
-	// zooctl waits a second for the deletions under way. After that it can name only those that were answered.
+	// zooctl waits one second for pending deletions. If they take longer, it can report only a lower bound.
 	var least int
 	if _, err := fmt.Sscanf(l.OutputSoFar(), "zooctl: rm /big: stopped after at least %d znodes were deleted\n", &least); err == nil {
-		if waited < time.Second || least > gone || !strings.Contains(l.OutputSoFar(), "it may have been applied") {
-			t.Errorf("after %v, with %d znodes gone, it says %q", waited, gone, l.OutputSoFar())
-		}
+		assert.GreaterOrEqual(t, waited, time.Second, "time that rm waited for pending deletions")
+		assert.LessOrEqual(t, least, gone, "reported lower bound of deleted znodes")
+		assert.Contains(t, l.OutputSoFar(), "it may have been applied", "output of rm")
 		return
 	}
-	if want := fmt.Sprintf("zooctl: rm /big: stopped after %d znodes were deleted\n", gone); l.OutputSoFar() != want {
-		t.Errorf("it says %q, want %q", l.OutputSoFar(), want)
-	}
+	assert.Equal(t, fmt.Sprintf("zooctl: rm /big: stopped after %d znodes were deleted\n", gone), l.OutputSoFar(), "output of rm")
 }

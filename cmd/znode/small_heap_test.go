@@ -4,14 +4,18 @@ import (
 	"context"
 	"fmt"
 	"os"
-	"os/exec"
 	"regexp"
 	"slices"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
 	"github.com/zooctl/zooctl/internal/await"
+	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/localcluster"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
@@ -20,17 +24,15 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// TestWalksSpareSmallHeaps runs the walking commands on 20,000 small znodes and 72 of 1 MB: a third of
-// these at regular distances, a third as neighbours in the middle, and a third at the end. With -v it prints the
-// latency of another client of the same server.
-func TestWalksSpareSmallHeaps(t *testing.T) {
+// TestRecursiveCommandsDoNotExhaustSmallServerHeap runs each recursive command on about 20,000 small znodes and 72
+// znodes of 1 MB. A third of the large znodes are evenly spaced, a third are adjacent in the middle, and a third are
+// at the end. With -v, the test logs the latency that another client sees.
+func TestRecursiveCommandsDoNotExhaustSmallServerHeap(t *testing.T) {
 	testkind.SlowOnApache(t)
-	testkind.Apache(t, "it limits the heap of Java")
-	t.Setenv("_JAVA_OPTIONS", "-Xmx256m -XX:+ExitOnOutOfMemoryError") // overrides the command line
+	testkind.Apache(t, "it limits the JVM's heap")
+	t.Setenv("_JAVA_OPTIONS", "-Xmx256m -XX:+ExitOnOutOfMemoryError") // takes precedence over the JVM's command-line flags
 	cluster, status, err := localcluster.Temporary(t.Context(), localcluster.Spec{Size: 3, Engine: "apache", Dist: os.Getenv("ZOOCTL_TEST_DIST")})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	t.Cleanup(func() { cluster.Down(context.Background(), false) })
 	other := clustertest.Dial(t, status.Servers[0])
 	writes := []wire.MultiOp{ops.CreateOp("/t", nil, ops.CreateOptions{})}
@@ -48,31 +50,29 @@ func TestWalksSpareSmallHeaps(t *testing.T) {
 		writes = append(writes, ops.CreateOp(fmt.Sprint("/t/z", i), value, ops.CreateOptions{}))
 	}
 	for _, batch := range other.Batches(writes) {
-		if err := other.Commit(t.Context(), batch); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, other.Commit(t.Context(), batch))
 	}
 	home := t.TempDir()
-	elsewhere := clustertest.Embedded(t, 1, func(*server.Config) {}) // a second copy would not fit
+	elsewhere := clustertest.Embedded(t, 1, func(*server.Config) {}) // the target for cp, because a second copy would not fit in the heap
 	for _, line := range []string{
 		"ls -R /t", "ls -l /t", "tree /t", "count /t", "find /t --name z1", "du /t", "grep nowhere /t", "get /t/*",
 		"acl get --recursive /t", "doctor /t --deep", "status /t", "export /t t.json -o json", "diff /t @t.json", "plan t.json", "apply t.json",
 		"import t.json", "mirror /t folder --once", "context add other --servers " + elsewhere, "cp /t other:/t", "rm -r /t --yes",
 	} {
-		cmd := exec.Command(os.Args[0], strings.Fields(line)...)
-		cmd.Env = append(os.Environ(), "ZOOCTL_TEST_MAIN=1", "ZOOCTL_SERVERS="+other.Server(), "HOME="+home, "XDG_STATE_HOME=", "XDG_CONFIG_HOME=")
+		cmd := cmdtest.Command(home, strings.Fields(line)...)
+		cmd.Env = append(cmd.Env, "ZOOCTL_SERVERS="+other.Server())
 		var stderr strings.Builder
 		cmd.Dir, cmd.Stderr = home, &stderr
 		began := time.Now()
 		p99 := latencyDuring(t, other, func() { cmd.Run() })
 		t.Logf("%-28s %6.1f s, p99 of another client %v", line, time.Since(began).Seconds(), p99.Round(time.Millisecond))
-		if code := cmd.ProcessState.ExitCode(); code < 0 || code > 2 { // grep and doctor answer with their status
-			t.Errorf("%s: status %d: %s", line, code, &stderr)
-		}
+		// grep and doctor report their findings with exit codes 1 and 2.
+		assert.Contains(t, []int{0, 1, 2}, cmd.ProcessState.ExitCode(), "exit code of %q: %s", line, &stderr)
 	}
 	for _, addr := range status.Servers {
-		if text, err := ops.FourLetterWord(t.Context(), addr, nil, "envi"); err != nil || !smallHeap.MatchString(text) {
-			t.Errorf("%s has ended, or has another heap: %v\n%s", addr, err, text)
+		text, err := ops.FourLetterWord(t.Context(), addr, nil, "envi")
+		if assert.NoError(t, err, "server %s should still be running", addr) {
+			assert.Regexp(t, smallHeap, text, "heap limit of server %s", addr)
 		}
 	}
 }
@@ -81,7 +81,7 @@ const largeOfEachLayout = 24
 
 var smallHeap = regexp.MustCompile(`os.memory.max=2\d\dMB`)
 
-// latencyDuring returns the 99th percentile of the time that reads take while f runs.
+// latencyDuring returns the 99th percentile of the read latency while f runs.
 func latencyDuring(t *testing.T, c *ops.Conn, f func()) time.Duration {
 	ctx, done := context.WithCancel(t.Context())
 	go func() {
@@ -92,9 +92,7 @@ func latencyDuring(t *testing.T, c *ops.Conn, f func()) time.Duration {
 	var all []time.Duration
 	for len(all) == 0 || await.Sleep(ctx, 2*time.Millisecond) {
 		began := time.Now()
-		if _, err := c.Stat(t.Context(), "/"); err != nil {
-			t.Fatal(err)
-		}
+		must.Get(c.Stat(t.Context(), "/"))(t)
 		all = append(all, time.Since(began))
 	}
 	slices.Sort(all)

@@ -7,14 +7,14 @@ import (
 	"testing"
 
 	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
+	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops/journal"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/shell/ptytest"
 )
 
-// TestWhatIsTypedCanBeUndone: on a terminal, set and rm of one znode can be undone, too.
-func TestWhatIsTypedCanBeUndone(t *testing.T) {
+func TestSingleZnodeChangesOnTerminalCanBeUndone(t *testing.T) {
 	t.Parallel()
 	w := ptytest.Start(t, cmdtest.ScriptInContext(t, "{servers: ["+clustertest.Start(t, 1)+"]}",
 		`"$0" create /typed old; "$0" set /typed new; "$0" rm /typed; "$0" undo; "$0" undo; echo "it is $("$0" get /typed)"; "$0" rm /typed`))
@@ -24,8 +24,7 @@ func TestWhatIsTypedCanBeUndone(t *testing.T) {
 	w.Ends()
 }
 
-// TestQuestionSaysWhatCannotBeUndone: rm -r of too many znodes says so before it asks.
-func TestQuestionSaysWhatCannotBeUndone(t *testing.T) {
+func TestPromptWarnsIfRemovalIsTooLargeToUndo(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
 	c := clustertest.Dial(t, servers)
@@ -37,9 +36,7 @@ func TestQuestionSaysWhatCannotBeUndone(t *testing.T) {
 		}
 		txn = append(txn, wire.MultiOp{Op: wire.OpCreate, Create: wire.CreateRequest{Path: path, ACL: wire.WorldACL()}})
 		if len(txn) == 1000 || i == journal.MaxZnodes {
-			if _, err := c.Multi(t.Context(), txn); err != nil {
-				t.Fatal(err)
-			}
+			must.Get(c.Multi(t.Context(), txn))(t)
 			txn = nil
 		}
 	}
@@ -51,7 +48,7 @@ func TestQuestionSaysWhatCannotBeUndone(t *testing.T) {
 	w.Ends()
 }
 
-func TestSetFromAPipeAtThePromptCanBeUndone(t *testing.T) {
+func TestPipedSetInInteractiveShellCanBeUndone(t *testing.T) {
 	t.Parallel()
 	w := cmdtest.Bash(t, clustertest.Start(t, 1))
 	w.Send("$zooctl create /piped old; TERM=xterm $zooctl shell\r")

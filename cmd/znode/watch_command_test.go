@@ -7,10 +7,13 @@ import (
 	"runtime"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
 	"github.com/zooctl/zooctl/ops/watch"
 )
 
-func TestInputOfACommandIsEncodedAsItIsRead(t *testing.T) {
+func TestWatchEventsAreEncodedLazily(t *testing.T) {
 	events := make([]watch.Event, 20_000)
 	for i := range events {
 		events[i] = watch.Event{Kind: watch.Created, Path: fmt.Sprintf("/%0100d", i), Data: []byte("value")}
@@ -21,11 +24,10 @@ func TestInputOfACommandIsEncodedAsItIsRead(t *testing.T) {
 	_, err := io.ReadFull(lines, start)
 	paths := pathLines(events)
 	runtime.ReadMemStats(&after)
-	if each := (after.TotalAlloc - before.TotalAlloc) / uint64(len(events)); each > 50 || err != nil || paths != "" {
-		t.Errorf("%d bytes are allocated for each event, and %d bytes of paths are passed: %v", each, len(paths), err)
-	}
+	require.NoError(t, err)
+	assert.LessOrEqual(t, (after.TotalAlloc-before.TotalAlloc)/uint64(len(events)), uint64(50), "bytes allocated per event")
+	assert.Zero(t, len(paths), "length of pathLines for an oversized batch")
 	rest, err := io.ReadAll(lines)
-	if n := bytes.Count(append(start, rest...), []byte("}\n")); n != len(events) || err != nil {
-		t.Errorf("%d lines: %v", n, err)
-	}
+	require.NoError(t, err)
+	assert.Equal(t, len(events), bytes.Count(append(start, rest...), []byte("}\n")), "number of JSON lines")
 }

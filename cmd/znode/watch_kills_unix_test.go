@@ -14,15 +14,18 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 )
 
-// TestCommandSeesTheFinalStateThroughKills changes znodes while watch and mirror are killed and started at random.
-// Only a run that gets to its end records what it has seen.
-func TestCommandSeesTheFinalStateThroughKills(t *testing.T) {
+// TestWatchAndMirrorDeliverFinalStateDespiteKills changes znodes while watch and mirror are killed and restarted at
+// random times. Their command records its input only if it runs to completion, so interrupted runs must be repeated.
+func TestWatchAndMirrorDeliverFinalStateDespiteKills(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	t.Parallel()
@@ -56,9 +59,7 @@ func TestCommandSeesTheFinalStateThroughKills(t *testing.T) {
 					want[path] = fmt.Sprint(step)
 					_, err = c.Set(t.Context(), path, []byte(want[path]), ops.Any)
 				}
-				if err != nil {
-					t.Fatal(err)
-				}
+				require.NoError(t, err)
 			}
 			for round := range 12 {
 				l := start()
@@ -71,7 +72,7 @@ func TestCommandSeesTheFinalStateThroughKills(t *testing.T) {
 				_ = l.Wait()
 			}
 			l := start()
-			clustertest.Until(t, fmt.Sprint("the command has seen ", want, " with seed ", seed), func() bool { return maps.Equal(seenValues(dir), want) })
+			testwait.Until(t, fmt.Sprint("the command has seen ", want, " with seed ", seed), func() bool { return maps.Equal(seenValues(dir), want) })
 			l.Signal(syscall.SIGTERM)
 			_ = l.Wait()
 		})

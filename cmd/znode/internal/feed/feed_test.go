@@ -3,9 +3,12 @@ package feed
 import (
 	"context"
 	"os"
-	"slices"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/watch"
@@ -13,35 +16,28 @@ import (
 
 func TestMain(m *testing.M) { os.Exit(clustertest.Main(m)) }
 
-func TestAppliedInitialBatchIsOnlyPassedOn(t *testing.T) {
+func TestAlreadyAppliedInitialBatchIsYieldedButNotReapplied(t *testing.T) {
 	servers := clustertest.Start(t, 1)
 	conn := clustertest.Dial(t, servers)
 	create := func(path string) {
-		if _, err := conn.Create(t.Context(), path, nil, ops.CreateOptions{}); err != nil {
-			t.Fatal(err)
-		}
+		must.Get(conn.Create(t.Context(), path, nil, ops.CreateOptions{}))(t)
 	}
 	create("/a")
 	dial := func(context.Context, int64) (*ops.Conn, error) { return clustertest.Dial(t, servers), nil }
 	w, err := watch.Open(t.Context(), dial, watch.Options{Paths: []string{"/a"}, Recursive: true, Initial: true})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	defer w.Close()
-	var applied, passed []string
+	var applied, yielded []string
 	f := Feed{Watcher: w, Limits: watch.Limits{Count: 2}, InitialIsApplied: true, Apply: func(events []watch.Event) error {
 		applied = append(applied, events[0].Path)
 		return nil
 	}}
 	for events, err := range f.Batches(t.Context()) {
-		if err != nil {
-			t.Fatal(err)
-		}
-		if passed = append(passed, events[0].Path); len(passed) == 1 {
+		require.NoError(t, err)
+		if yielded = append(yielded, events[0].Path); len(yielded) == 1 {
 			create("/a/b")
 		}
 	}
-	if !slices.Equal(passed, []string{"/a", "/a/b"}) || !slices.Equal(applied, []string{"/a/b"}) {
-		t.Errorf("passed on %v, applied %v", passed, applied)
-	}
+	assert.Equal(t, []string{"/a", "/a/b"}, yielded, "paths yielded by Batches")
+	assert.Equal(t, []string{"/a/b"}, applied, "paths passed to Apply")
 }

@@ -5,10 +5,13 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
 	"github.com/zooctl/zooctl/internal/text/palette"
 )
 
-func TestSelectedLines(t *testing.T) {
+func TestMatchesSelectsLinesAccordingToOptions(t *testing.T) {
 	const value = "host=db1\r\nport=5432\n\ndb10 a|b\n"
 	for _, c := range []struct {
 		text string
@@ -33,9 +36,7 @@ func TestSelectedLines(t *testing.T) {
 		{`\<db1\>`, Options{Syntax: Extended}, "1:host=db1"},
 	} {
 		m, err := Compile(c.text, c.opts)
-		if err != nil {
-			t.Fatalf("%q: %v", c.text, err)
-		}
+		require.NoError(t, err, "Compile(%q)", c.text)
 		var got []string
 		for line := range m.Matches("/a", []byte(value)) {
 			got = append(got, fmt.Sprint(line.Line, ":", line.Text))
@@ -46,35 +47,29 @@ func TestSelectedLines(t *testing.T) {
 	}
 }
 
-func TestMissOfABasicExpressionIsExplained(t *testing.T) {
+func TestSyntaxHintDetectsBasicRegexpSyntax(t *testing.T) {
 	for text, explained := range map[string]bool{`db1\|db2`: true, `[0-9]\+`: true, `\<db1\>`: true, `db1\\|x`: false, `db\.`: false, `db1|\(`: false} {
 		m, err := Compile(text, Options{})
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		m.Count([]byte("host=db1"))
-		if hint := m.SyntaxHint(); (hint != "") != explained {
-			t.Errorf("%s: the hint is %q", text, hint)
-		}
+		hint := m.SyntaxHint()
+		assert.Equal(t, explained, hint != "", "whether %q gets a syntax hint (hint: %q)", text, hint)
 	}
 }
 
-func TestExcerptKeepsTheMatchAndWholeCharacters(t *testing.T) {
+func TestExcerptTruncatesAroundMatchAtCharacterBoundaries(t *testing.T) {
 	m, err := Compile("needle", Options{})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	side := strings.Repeat("日", 100)
 	var got string
 	for line := range m.Matches("/a", []byte(side+"xneedlex"+side)) {
 		got = m.Excerpt(line).Plain
 	}
-	if kept := strings.Repeat("日", 20); got != "…"+kept+"xneedlex"+kept+"…" {
-		t.Errorf("the excerpt is %q", got)
-	}
+	kept := strings.Repeat("日", 20)
+	assert.Equal(t, "…"+kept+"xneedlex"+kept+"…", got, "Excerpt")
 }
 
-func TestExcerptMarksWhatMatches(t *testing.T) {
+func TestExcerptHighlightsMatches(t *testing.T) {
 	for _, c := range []struct {
 		re   string
 		opts Options
@@ -87,9 +82,7 @@ func TestExcerptMarksWhatMatches(t *testing.T) {
 		{"x", Options{Invert: true}, "other"},
 	} {
 		m, err := Compile(c.re, c.opts)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		got := ""
 		for line := range m.Matches("/a", []byte(strings.NewReplacer("<", "", ">", "").Replace(c.want))) {
 			got = strings.NewReplacer("\x1b["+string(palette.Match)+"m", "<", "\x1b[0m", ">").Replace(m.Excerpt(line).Painted())
@@ -113,12 +106,12 @@ func FuzzCountAndItsInverseAddUp(f *testing.F) {
 			lines++
 		}
 		if n := m.Count([]byte(value)) + inverse.Count([]byte(value)); n != lines {
-			t.Errorf("%d of %d lines are counted", n, lines)
+			t.Errorf("matching plus non-matching lines = %d, want %d", n, lines)
 		}
 	})
 }
 
-func TestMatchSpansLinesOnlyIfTheExpressionNamesALineBreak(t *testing.T) {
+func TestMatchSpansLinesOnlyIfPatternExplicitlyMatchesNewline(t *testing.T) {
 	const value = "(s \\n debug:\n  true\n"
 	for spans, texts := range map[bool][]string{
 		true: {
@@ -132,12 +125,8 @@ func TestMatchSpansLinesOnlyIfTheExpressionNamesALineBreak(t *testing.T) {
 	} {
 		for _, text := range texts {
 			m, err := Compile(text, Options{})
-			if err != nil {
-				t.Fatal(err)
-			}
-			if found := m.Count([]byte(value)) > 0; found != spans {
-				t.Errorf("%s: found is %v", text, found)
-			}
+			require.NoError(t, err)
+			assert.Equal(t, spans, m.Count([]byte(value)) > 0, "whether %q matches across lines", text)
 		}
 	}
 }

@@ -5,11 +5,14 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/backup"
@@ -17,16 +20,14 @@ import (
 
 func TestMain(m *testing.M) { os.Exit(clustertest.Main(m)) }
 
-// applyInTurn runs a Loop whose applies are the steps, and fails unless it reaches the last one.
-func applyInTurn(t *testing.T, cfg Config, steps ...func() error) (notices []string) {
+// runSteps runs a Loop that calls the next step each time it applies changes. The test fails unless all steps run.
+func runSteps(t *testing.T, cfg Config, steps ...func() error) (notices []string) {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), clustertest.Patience)
+	ctx, cancel := context.WithTimeout(t.Context(), testwait.Timeout)
 	defer cancel()
 	cfg.FilePause, cfg.Notice = time.Millisecond, func(line string) { notices = append(notices, line) }
 	l, err := Start(ctx, cfg)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	defer l.Close()
 	done := 0
 	apply := func() (bool, error) {
@@ -44,25 +45,23 @@ func applyInTurn(t *testing.T, cfg Config, steps ...func() error) (notices []str
 
 func succeed() error { return nil }
 
-func TestChangesOfFilesAndZnodesStartAnApply(t *testing.T) {
+func TestFileAndZnodeChangesTriggerApply(t *testing.T) {
 	dir := t.TempDir()
-	applyInTurn(t, Config{File: dir}, func() error { return os.WriteFile(filepath.Join(dir, "a"), nil, 0o600) }, succeed)
+	runSteps(t, Config{File: dir}, func() error { return os.WriteFile(filepath.Join(dir, "a"), nil, 0o600) }, succeed)
 
 	servers := clustertest.Start(t, 1)
 	conn := clustertest.Dial(t, servers)
 	dial := func(ctx context.Context, seen int64) (*ops.Conn, error) {
-		return ops.Dial(ctx, ops.Config{Servers: strings.Split(servers, ","), Seen: seen})
+		return ops.Dial(ctx, ops.Config{Servers: strings.Split(servers, ","), ConnectTimeout: testwait.Timeout, Seen: seen})
 	}
-	applyInTurn(t, Config{Subtrees: []Subtree{{dial, "/app"}}}, func() error {
+	runSteps(t, Config{Subtrees: []Subtree{{dial, "/app"}}}, func() error {
 		_, err := conn.Create(t.Context(), "/app/a", nil, ops.CreateOptions{Parents: true})
 		return err
 	}, succeed)
 }
 
-func TestRaceIsRepeatedAtOnceAndOtherFailuresLater(t *testing.T) {
-	applyInTurn(t, Config{RetryAfter: time.Hour}, func() error { return backup.ErrConflict }, succeed)
-	notices := applyInTurn(t, Config{RetryAfter: time.Millisecond}, func() error { return errors.New("bad file") }, succeed)
-	if !slices.Equal(notices, []string{"bad file; trying again"}) {
-		t.Errorf("%q", notices)
-	}
+func TestConflictIsRetriedImmediatelyAndOtherErrorsAfterDelay(t *testing.T) {
+	runSteps(t, Config{RetryAfter: time.Hour}, func() error { return backup.ErrConflict }, succeed)
+	notices := runSteps(t, Config{RetryAfter: time.Millisecond}, func() error { return errors.New("bad file") }, succeed)
+	assert.Equal(t, []string{"bad file; trying again"}, notices, "notices after a failed apply")
 }

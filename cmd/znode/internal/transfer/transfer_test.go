@@ -2,13 +2,16 @@ package transfer
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"os"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
 	"github.com/zooctl/zooctl/cmd/internal/data/location"
 	"github.com/zooctl/zooctl/cmd/internal/data/mutation"
+	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/backup"
@@ -19,9 +22,9 @@ import (
 
 func TestMain(m *testing.M) { os.Exit(clustertest.Main(m)) }
 
-// ensemble is one session, without a command line.
+// ensemble implements location.Ensemble with a single connection.
 type ensemble struct {
-	location.Ensemble // what a copy does not need
+	location.Ensemble // nil; supplies the methods that these tests never call
 	location.Names
 
 	t    *testing.T
@@ -45,7 +48,7 @@ func newEnsemble(t *testing.T) *ensemble {
 	return &ensemble{t: t, conn: clustertest.Dial(t, clustertest.Start(t, 1))}
 }
 
-func (e *ensemble) sides(from, to string) (_, _ location.Location) {
+func (e *ensemble) locations(from, to string) (_, _ location.Location) {
 	env := &location.Env{Names: e, Home: e, Notice: func(string) {}, Progress: mutation.NoProgress}
 	return env.Parse(from), env.Parse(to)
 }
@@ -53,80 +56,72 @@ func (e *ensemble) sides(from, to string) (_, _ location.Location) {
 func (e *ensemble) create(paths ...string) {
 	for _, path := range paths {
 		_, err := e.conn.Create(e.t.Context(), path, []byte("v"), ops.CreateOptions{Parents: true})
-		must(e.t, err)
+		require.NoError(e.t, err)
 	}
 }
 
 func (e *ensemble) copy(from, to string) (CopyResult, error) {
-	a, b := e.sides(from, to)
+	a, b := e.locations(from, to)
 	return Copy(e.t.Context(), a, b, backup.Ignore{}, backup.ImportOptions{Overwrite: true})
 }
 
 func (e *ensemble) move(from, to string) error {
-	a, b := e.sides(from, to)
+	a, b := e.locations(from, to)
 	_, err := Move(e.t.Context(), a, b, backup.ImportOptions{})
 	return err
 }
 
-func TestInterruptedMoveContinuesUnlessTheSourceHasMore(t *testing.T) {
+func TestInterruptedMoveResumesUnlessSourceHasNewZnodes(t *testing.T) {
 	e := newEnsemble(t)
-	for i, to := range []string{"@app.json", "folder", "/copy"} {
+	for i, to := range []string{"@app.json", "dir", "/copy"} {
 		e.create("/app/a", "/app/b/c")
 		_, err := e.copy("/app", to)
-		must(t, err)
-		must(t, e.conn.Delete(t.Context(), "/app/a", ops.Any))
+		require.NoError(t, err)
+		require.NoError(t, e.conn.Delete(t.Context(), "/app/a", ops.Any))
 		e.create("/app/b/new")
-		if err := e.move("/app", to); err == nil {
-			t.Fatalf("%s lacks a znode, and mv has succeeded", to)
-		}
-		must(t, e.conn.Delete(t.Context(), "/app/b/new", ops.Any))
-		must(t, e.move("/app", to))
-		if n, err := e.copy(to, fmt.Sprint("/back", i)); n.Created != 4 || err != nil {
-			t.Errorf("%s: %v, %v", to, n, err)
-		}
-		if _, exists, err := e.conn.Exists(t.Context(), "/app"); exists || err != nil {
-			t.Fatalf("%s: the source is left, %v", to, err)
-		}
+		require.Error(t, e.move("/app", to), "Move should fail because %s lacks a source znode", to)
+		require.NoError(t, e.conn.Delete(t.Context(), "/app/b/new", ops.Any))
+		require.NoError(t, e.move("/app", to))
+		assert.EqualValues(t, 4, must.Get(e.copy(to, fmt.Sprint("/back", i)))(t).Created, "znodes copied back from %s", to)
+		_, exists, err := e.conn.Exists(t.Context(), "/app")
+		require.NoError(t, err)
+		require.False(t, exists, "the source should be deleted after the move to %s", to)
 	}
 }
 
-func TestCopyWithoutHashesReplacesNoneWithThem(t *testing.T) {
+func TestCopyWithHiddenACLHashesDoesNotOverwriteCompleteCopy(t *testing.T) {
 	e := newEnsemble(t)
 	e.create("/app/secret")
-	for _, to := range []string{"@app.json", "folder"} {
+	for _, to := range []string{"@app.json", "dir"} {
 		_, err := e.copy("/app", to)
-		must(t, err)
+		require.NoError(t, err)
 	}
 	acl := []wire.ACL{{Perms: wire.PermAll, Scheme: "digest", ID: "ann:hash"}, {Perms: wire.PermRead, Scheme: "world", ID: "anyone"}}
 	_, err := e.conn.SetACL(t.Context(), "/app/secret", acl, ops.Any)
-	must(t, err)
-	for _, to := range []string{"@app.json", "folder"} {
-		if _, err := e.copy("/app", to); !errors.Is(err, ops.ErrNoAuth) {
-			t.Errorf("%s: %v", to, err)
-		}
+	require.NoError(t, err)
+	for _, to := range []string{"@app.json", "dir"} {
+		_, err := e.copy("/app", to)
+		assert.ErrorIs(t, err, ops.ErrNoAuth, "Copy to %s", to)
 	}
-	if _, err := ExportFile(t.Context(), e.conn, "/app", "app.json", backup.ExportOptions{}); !errors.Is(err, ops.ErrNoAuth) || !hasAllHashes(t.Context(), "app.json") {
-		t.Errorf("export: %v", err)
-	}
-	for range 2 { // a file that never had them
+	_, err = ExportFile(t.Context(), e.conn, "/app", "app.json", backup.ExportOptions{})
+	assert.ErrorIs(t, err, ops.ErrNoAuth, "ExportFile over a complete export")
+	assert.True(t, hasAllHashes(t.Context(), "app.json"), "app.json should keep its ACL hashes")
+	for range 2 { // an export that already lacks the hashes may be overwritten
 		_, err := ExportFile(t.Context(), e.conn, "/app", "new.json", backup.ExportOptions{})
-		must(t, err)
+		require.NoError(t, err)
 	}
 }
 
-func TestMoveTakesNoMirrorAndNoSubfolderForItsCopy(t *testing.T) {
+// Refreshing a copy or a mirror deletes the files of deleted znodes, so a move into either would lose the data.
+func TestMoveRejectsMirrorOrSubdirectoryOfCopyAsTarget(t *testing.T) {
 	e := newEnsemble(t)
 	e.create("/app/a/b")
 	_, err := e.copy("/app", "conf")
-	must(t, err)
-	if err := e.move("/app/a", "conf/a"); err == nil {
-		t.Fatal("mv has deleted what the next refresh of conf deletes, too")
-	}
-	must(t, os.WriteFile("conf/"+folder.Written, nil, 0o600))
-	if err := e.move("/app", "conf"); err == nil {
-		t.Fatal("mv has deleted what the mirror deletes, too")
-	}
-	if _, exists, err := e.conn.Exists(t.Context(), "/app/a/b"); !exists {
-		t.Errorf("the source is gone, %v", err)
-	}
+	require.NoError(t, err)
+	require.Error(t, e.move("/app/a", "conf/a"), "Move into a subdirectory of a copy")
+	require.NoError(t, os.WriteFile("conf/"+folder.Written, nil, 0o600))
+	require.Error(t, e.move("/app", "conf"), "Move into a mirror")
+	_, exists, err := e.conn.Exists(t.Context(), "/app/a/b")
+	require.NoError(t, err)
+	assert.True(t, exists, "the source should still exist after the rejected moves")
 }

@@ -10,6 +10,9 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
 	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
@@ -17,13 +20,13 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// twins is one tree, in a folder and at the same path in ZooKeeper.
-type twins struct {
+// gnuFixture is a random tree that exists at the same path on disk and in ZooKeeper.
+type gnuFixture struct {
 	*rand.Rand
 	root, servers, home string
 }
 
-func newTwins(t *testing.T, program string) twins {
+func newGNUFixture(t *testing.T, program string) gnuFixture {
 	t.Helper()
 	testkind.Program(t, program)
 	if version, _ := exec.Command(program, "--version").Output(); !strings.Contains(string(version), "GNU") {
@@ -31,7 +34,7 @@ func newTwins(t *testing.T, program string) twins {
 	}
 	servers := clustertest.Start(t, 1)
 	conn := clustertest.Dial(t, servers)
-	w := twins{rand.New(rand.NewPCG(42, 1)), t.TempDir(), servers, t.TempDir()}
+	w := gnuFixture{rand.New(rand.NewPCG(42, 1)), t.TempDir(), servers, t.TempDir()}
 	for i := range 40 {
 		dir := w.root
 		for range w.IntN(4) {
@@ -44,28 +47,27 @@ func newTwins(t *testing.T, program string) twins {
 		}
 		value = strings.TrimSuffix(value, w.pick("", "\n"))
 		_, err := conn.Create(t.Context(), path, []byte(value), ops.CreateOptions{Parents: true})
-		if err := errors.Join(err, os.MkdirAll(dir, 0o700), os.WriteFile(path, []byte(value), 0o600)); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, errors.Join(err, os.MkdirAll(dir, 0o700), os.WriteFile(path, []byte(value), 0o600)))
 	}
 	return w
 }
 
-func (w twins) pick(choices ...string) string { return choices[w.IntN(len(choices))] }
+func (w gnuFixture) pick(choices ...string) string { return choices[w.IntN(len(choices))] }
 
-// compare runs a line with zooctl and with the original. It reports whether zooctl has answered.
-func (w twins) compare(t *testing.T, words []string, normalize func(line string) string) bool {
+// compare checks that zooctl and the GNU program give the same result for a command line. It returns false if zooctl
+// rejects the command line with a usage error.
+func (w gnuFixture) compare(t *testing.T, words []string, normalize func(line string) string) bool {
 	t.Helper()
 	zooctl := cmdtest.Command(w.home, words...)
 	zooctl.Env = append(zooctl.Env, "ZOOCTL_SERVERS="+w.servers)
-	got, _ := zooctl.CombinedOutput() // the status is compared
+	got, _ := zooctl.CombinedOutput() // the exit code is checked below
 	status := zooctl.ProcessState.ExitCode()
 	if status == exit.Usage {
 		return false
 	}
-	original := exec.Command(words[0], words[1:]...)
-	original.Env = append(os.Environ(), "LC_ALL=C.UTF-8")
-	want, _ := original.Output() // the status is compared
+	gnu := exec.Command(words[0], words[1:]...)
+	gnu.Env = append(os.Environ(), "LC_ALL=C.UTF-8")
+	want, _ := gnu.Output() // the exit code is checked below
 	rows := func(text string) []string {
 		var all []string
 		for line := range strings.Lines(strings.ReplaceAll(text, "\x00", "<NUL>\n")) {
@@ -76,19 +78,17 @@ func (w twins) compare(t *testing.T, words []string, normalize func(line string)
 		slices.Sort(all)
 		return all
 	}
-	if ours, theirs := rows(string(got)), rows(string(want)); !slices.Equal(ours, theirs) || status != original.ProcessState.ExitCode() {
-		t.Errorf("%q exits with %d, the original with %d\nours:   %.1000q\ntheirs: %.1000q", words, status, original.ProcessState.ExitCode(),
-			strings.ReplaceAll(strings.Join(ours, ""), w.root, ""), strings.ReplaceAll(strings.Join(theirs, ""), w.root, ""))
-	}
+	assert.Equal(t, gnu.ProcessState.ExitCode(), status, "exit code of %q, compared with GNU", words)
+	assert.Equal(t, rows(string(want)), rows(string(got)), "output of %q, compared with GNU", words)
 	return true
 }
 
-func TestGrepAnswersAsGNUGrep(t *testing.T) {
+func TestGrepMatchesGNUGrep(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	t.Parallel()
-	w := newTwins(t, "grep")
-	withoutFolders := func(line string) string { // a znode with children has a count, too
+	w := newGNUFixture(t, "grep")
+	withoutDirectories := func(line string) string { // unlike a directory, a znode with children has a value to search
 		line = strings.ReplaceAll(line, "\t", ":")
 		path, _, _ := strings.Cut(strings.TrimSpace(line), ":")
 		if info, err := os.Stat(path); err == nil && info.IsDir() {
@@ -103,19 +103,19 @@ func TestGrepAnswersAsGNUGrep(t *testing.T) {
 	for range 120 {
 		words := []string{"grep", "-rn" + w.pick("E", "G", "F") + w.pick("", "i") + w.pick("", "", "v") + w.pick("", "", "w", "x"), "-e", expression()}
 		words = append(words, strings.Fields(w.pick("", "", "-c", "-l", "-L", "-q", "-m1", "-cm 2", "--only-matching", "-e 5432"))...)
-		if words = append(words, w.root); !w.compare(t, words, withoutFolders) {
-			t.Errorf("%q is refused", words)
+		if words = append(words, w.root); !w.compare(t, words, withoutDirectories) {
+			t.Errorf("zooctl rejected %q, want it to be accepted", words)
 		}
 	}
 }
 
-// With -z, GNU grep takes a whole file for one line.
-func TestGrepSpansLinesAsGNUGrepDoesWithWholeFiles(t *testing.T) {
+// The reference is GNU grep -z, which treats each of these files as a single line.
+func TestMultilineGrepMatchesGNUGrep(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
-	w := newTwins(t, "grep")
+	w := newGNUFixture(t, "grep")
 	files := func(c *exec.Cmd) []string {
-		out, _ := c.Output() // the status is 1 without a match
+		out, _ := c.Output() // grep exits with 1 if nothing matches
 		return slices.Sorted(strings.Lines(string(out)))
 	}
 	for re, spans := range map[string]bool{
@@ -124,25 +124,22 @@ func TestGrepSpansLinesAsGNUGrepDoesWithWholeFiles(t *testing.T) {
 		`\d\s+\w`: false, `db1[^q]*[ap]`: false, `\d\W\w`: false, `(?i)\d\s+\w|\\n`: false,
 	} {
 		byLine, byFile := files(exec.Command("grep", "-rlP", re, w.root)), files(exec.Command("grep", "-rlPz", re, w.root))
-		if slices.Equal(byLine, byFile) {
-			t.Errorf("%s: no value tells the two readings apart", re)
-		}
+		assert.NotEqual(t, byLine, byFile, "the test data should distinguish single-line from multiline matching of %s", re)
 		want := byLine
 		if spans {
 			want = byFile
 		}
-		if got := files(cmdtest.Command(w.home, "--servers", w.servers, "grep", "-l", re, w.root)); !slices.Equal(got, want) {
-			t.Errorf("%s finds %q, GNU grep %q", re, got, want)
-		}
+		assert.Equal(t, want, files(cmdtest.Command(w.home, "--servers", w.servers, "grep", "-l", re, w.root)), "paths that match %s", re)
 	}
 }
 
-func TestFindAnswersAsGNUFind(t *testing.T) {
+func TestFindMatchesGNUFind(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	t.Parallel()
-	w := newTwins(t, "find")
+	w := newGNUFixture(t, "find")
 	unsupported := []string{"-regex", "-o", "(", "-newer", "-prune"}
+	unused := slices.Clone(unsupported)
 	for range 120 {
 		line := w.pick("", "", "-maxdepth 0", "-maxdepth 1", "-mindepth 2", "-mindepth 1 -maxdepth 2")
 		for range w.IntN(4) {
@@ -152,9 +149,11 @@ func TestFindAnswersAsGNUFind(t *testing.T) {
 		}
 		line += " " + w.pick("", "", "-type f -size "+w.pick("+", "-", "")+w.pick("0", "1", "2", "9c", "1k", "1M")) + " " + w.pick("", "-print", "-print0")
 		words := append([]string{"find", w.root}, strings.Fields(line)...)
-		mayRefuse := slices.ContainsFunc(words, func(word string) bool { return slices.Contains(unsupported, word) })
-		if !w.compare(t, words, func(line string) string { return line }) && !mayRefuse {
-			t.Errorf("%q is refused", words)
+		mayReject := slices.ContainsFunc(words, func(word string) bool { return slices.Contains(unsupported, word) })
+		if !w.compare(t, words, func(line string) string { return line }) {
+			assert.True(t, mayReject, "zooctl rejected %q, want it to be accepted", words)
+			unused = slices.DeleteFunc(unused, func(word string) bool { return slices.Contains(words, word) })
 		}
 	}
+	assert.Empty(t, unused, "operators that are listed as unsupported but were never rejected")
 }
