@@ -1,29 +1,35 @@
 package cmd
 
 import (
+	"fmt"
 	"io"
 	"strings"
 	"testing"
 
 	"github.com/spf13/cobra"
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
+	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/testport"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 )
 
-// argumentsSeen runs a line up to the body of its command, and returns the arguments and the ensemble that this gets.
-func argumentsSeen(t *testing.T, env map[string]string, stderr io.Writer, words []string) (status int, args []string, on cli.Ensemble) {
+// resolveArguments parses a command line without running the command. It returns the arguments and the ensemble that
+// the command would receive.
+func resolveArguments(t *testing.T, env map[string]string, stderr io.Writer, words []string) (status int, args []string, ensemble cli.Ensemble) {
 	t.Helper()
 	a := cli.New(cli.NoInput, io.Discard, stderr, func(name string) string { return env[name] }, func(a *cli.App) *cobra.Command {
 		root := newRoot(a)
-		each(root, func(c *cobra.Command) {
+		forEachCommand(root, func(c *cobra.Command) {
 			c.RunE = func(_ *cobra.Command, given []string) (err error) {
 				args = given
-				on, err = a.ChosenEnsemble()
+				ensemble, err = a.ChosenEnsemble()
 				return err
 			}
 		})
@@ -31,11 +37,12 @@ func argumentsSeen(t *testing.T, env map[string]string, stderr io.Writer, words 
 	})
 	a.Shell.InShell = true
 	defer a.Shell.Close()
-	return a.Run(t.Context(), words), args, on
+	return a.Run(t.Context(), words), args, ensemble
 }
 
-// lineWith returns a line of c that has a word as its argument with index i, and all others that it needs.
-func lineWith(c *cobra.Command, i int, word string) []string {
+// commandLineWithArg returns a command line for c in which argument i is word. Other required arguments get dummy
+// values.
+func commandLineWithArg(c *cobra.Command, i int, word string) []string {
 	words := strings.Fields(cli.CommandName(c))
 	for j, arg := range spec.Of(c).Args {
 		switch {
@@ -48,95 +55,96 @@ func lineWith(c *cobra.Command, i int, word string) []string {
 	return words
 }
 
-func TestEveryCommandReadsContextsAndFilesAlike(t *testing.T) {
+func TestAllCommandsParseContextAndFilePrefixesConsistently(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	home := t.TempDir()
-	// A command that reads asks the servers whether "stage:" is a znode.
-	env := map[string]string{"HOME": home, "AppData": home, "LocalAppData": home, "ZOOCTL_SERVERS": clustertest.Start(t, 1)}
-	if status, out := runLine(t, env, "context", "add", "prod", "-z", "127.0.0.1:1"); status != exit.OK {
-		t.Fatal(out)
-	}
-	seen, asUsual := 0, cli.Ensemble{Servers: env["ZOOCTL_SERVERS"]}
-	each(Tree(), func(c *cobra.Command) {
+	// A server is needed because read-only commands check whether "stage:" is the name of a znode.
+	env := inProcessEnv(home)
+	env["ZOOCTL_SERVERS"] = clustertest.Start(t, 1)
+	status, out := runLine(t, env, "context", "add", "prod", "-z", fmt.Sprint("127.0.0.1:", must.Get(testport.Reserve())(t)))
+	require.Equal(t, exit.OK, status, "exit code of context add: %s", out)
+	seen, defaultEnsemble := 0, cli.Ensemble{Servers: env["ZOOCTL_SERVERS"]}
+	forEachCommand(Tree(), func(c *cobra.Command) {
 		declared := spec.Of(c)
 		for i, arg := range declared.Args {
-			check := func(given string, wantStatus int, want string, wantOn cli.Ensemble) {
-				words := lineWith(c, i, given)
+			check := func(given string, wantStatus int, want string, wantEnsemble cli.Ensemble) {
+				words := commandLineWithArg(c, i, given)
 				seen++
-				status, args, on := argumentsSeen(t, env, io.Discard, words)
-				if status != wantStatus || (status != exit.OK && args != nil) || (status == exit.OK && (args[i] != want || on != wantOn)) {
-					t.Errorf("%q: exit %d with %q on %+v, want %d with %q on %+v", words, status, args, on, wantStatus, want, wantOn)
+				status, args, ensemble := resolveArguments(t, env, io.Discard, words)
+				assert.Equal(t, wantStatus, status, "exit code of %q", words)
+				if status != exit.OK {
+					assert.Nil(t, args, "%q should be rejected before the command runs", words)
+					return
 				}
+				assert.Equal(t, want, args[i], "argument %d of %q", i, words)
+				assert.Equal(t, wantEnsemble, ensemble, "ensemble selected by %q", words)
 			}
 			switch {
 			case arg.Kind == spec.File:
-				check("@dump.yaml", exit.OK, "dump.yaml", asUsual)
-				check("prod:/x", exit.Usage, "", asUsual)
+				check("@dump.yaml", exit.OK, "dump.yaml", defaultEnsemble)
+				check("prod:/x", exit.Usage, "", defaultEnsemble)
 			case arg.Kind == spec.Location, arg.Kind == spec.Source:
-				check("prod:/x", exit.OK, "prod:/x", asUsual)
-				check("@~/dump.yaml", exit.OK, "@"+home+"/dump.yaml", asUsual)
+				check("prod:/x", exit.OK, "prod:/x", defaultEnsemble)
+				check("@~/dump.yaml", exit.OK, "@"+home+"/dump.yaml", defaultEnsemble)
 			case !arg.Kind.IsZnode():
 			case declared.Access == spec.AccessLocal, spec.Has(c, spec.ShellOnly):
-				check("prod:/x", exit.Usage, "", asUsual)
+				check("prod:/x", exit.Usage, "", defaultEnsemble)
 			default:
 				check("prod:/x", exit.OK, "/x", cli.Ensemble{Context: "prod"})
-				check("prod:", exit.Usage, "", asUsual)
-				check("@"+home, exit.Usage, "", asUsual)
+				check("prod:", exit.Usage, "", defaultEnsemble)
+				check("@"+home, exit.Usage, "", defaultEnsemble)
 				for _, relative := range []string{"prod:x", "stage:", "127.0.0.1:1/x", "./prod:/x"} {
-					check(relative, exit.OK, relative, asUsual)
+					check(relative, exit.OK, relative, defaultEnsemble)
 				}
 				if spec.OnlyReads(c) {
-					check("stage:/x", exit.OK, "stage:/x", asUsual)
+					check("stage:/x", exit.OK, "stage:/x", defaultEnsemble)
 				} else {
-					check("stage:/x", exit.NotFound, "", asUsual)
+					check("stage:/x", exit.NotFound, "", defaultEnsemble)
 				}
 			}
 		}
 	})
-	if seen < 200 {
-		t.Errorf("only %d lines were tried", seen)
-	}
+	assert.GreaterOrEqual(t, seen, 200, "number of command lines checked")
 }
 
-func TestNoCommandTakesAPatternForANameInSilence(t *testing.T) {
+func TestNoCommandSilentlyTreatsGlobAsLiteralName(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
 	conn := clustertest.Dial(t, servers)
 	for _, path := range []string{"/app/one", "/certs/www.org", "/certs/*.org"} {
-		if _, err := conn.Create(t.Context(), path, nil, ops.CreateOptions{Parents: true}); err != nil {
-			t.Fatal(err)
-		}
+		must.Get(conn.Create(t.Context(), path, nil, ops.CreateOptions{Parents: true}))(t)
 	}
-	env := map[string]string{"HOME": t.TempDir(), "AppData": t.TempDir(), "LocalAppData": t.TempDir(), "ZOOCTL_SERVERS": servers}
+	env := inProcessEnv(t.TempDir())
+	env["ZOOCTL_SERVERS"] = servers
 	outcomes := make(map[string]int)
-	each(Tree(), func(c *cobra.Command) {
+	forEachCommand(Tree(), func(c *cobra.Command) {
 		declared := spec.Of(c)
 		for i, arg := range declared.Args {
 			if declared.Access == spec.AccessLocal || (!arg.Kind.IsZnode() && arg.Kind != spec.Location) {
 				continue
 			}
-			want, starInName := "refused", "warned"
+			want, starInName := "rejected", "warned"
 			switch {
 			case arg.Kind == spec.Pattern:
-				want, starInName = "taken", "taken"
+				want, starInName = "accepted", "accepted"
 			case declared.Access >= spec.AccessMayWrite && !spec.Has(c, spec.CreatesNothing) && (arg.Kind != spec.Location || i > 0):
 				want = "warned"
 			}
 			outcomes[want]++
-			for path, want := range map[string]string{"/app/*/x": want, "/app/**": want, "/app/*e/x": starInName, "/certs/*.org": "taken"} {
+			for path, want := range map[string]string{"/app/*/x": want, "/app/**": want, "/app/*e/x": starInName, "/certs/*.org": "accepted"} {
 				var stderr strings.Builder
-				words := lineWith(c, i, path)
-				status, args, _ := argumentsSeen(t, env, &stderr, words)
+				words := commandLineWithArg(c, i, path)
+				status, args, _ := resolveArguments(t, env, &stderr, words)
 				explained := strings.Contains(stderr.String(), "does not stand for /app/one")
-				if explained == (want == "taken") || (args == nil) != (want == "refused") || (status == exit.Usage) != (want == "refused") {
-					t.Errorf("%q is not %s: exit %d, %s", words, want, status, &stderr)
-				}
+				assert.Equal(t, want != "accepted", explained, "whether %q explains that the glob is not expanded: %s", words, &stderr)
+				assert.Equal(t, want != "rejected", args != nil, "whether %q runs the command: %s", words, &stderr)
+				assert.Equal(t, want == "rejected", status == exit.Usage, "whether %q is a usage error (exit code %d): %s", words, status, &stderr)
 			}
 		}
 	})
-	if min(outcomes["taken"], outcomes["warned"], outcomes["refused"]) < 10 {
-		t.Errorf("too few lines were tried: %v", outcomes)
+	for _, outcome := range []string{"accepted", "warned", "rejected"} {
+		assert.GreaterOrEqual(t, outcomes[outcome], 10, "number of arguments with the outcome %q", outcome)
 	}
 }

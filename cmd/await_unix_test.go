@@ -4,10 +4,10 @@ package cmd
 
 import (
 	"context"
-	"strings"
 	"testing"
 
 	"github.com/spf13/cobra"
+	"github.com/stretchr/testify/assert"
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
@@ -16,7 +16,7 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-func TestAWaitThatEndsWithoutAServerSaysSo(t *testing.T) {
+func TestWaitTimeoutReportsUnreachableServers(t *testing.T) {
 	t.Parallel()
 	withCommand := func(a *cli.App) *cobra.Command {
 		var w cli.WaitFlag
@@ -32,11 +32,10 @@ func TestAWaitThatEndsWithoutAServerSaysSo(t *testing.T) {
 		root.AddCommand(cmd)
 		return root
 	}
-	env, d := map[string]string{"HOME": t.TempDir()}, &dialog{}
+	env, d := inProcessEnv(t.TempDir()), &dialog{}
 	a := cli.New(cli.NoInput, d, d, func(name string) string { return env[name] }, withCommand)
 	defer a.Shell.Close()
 	status := a.Run(t.Context(), []string{"cut-off", "-w", "50ms", "-z", clustertest.Start(t, 1)})
-	if status != exit.NotNow || !strings.Contains(d.output.String(), "no server can be reached") {
-		t.Errorf("status %d\n%s", status, &d.output)
-	}
+	assert.Equal(t, exit.NotNow, status, "exit code after the wait timed out")
+	assert.Contains(t, d.output.String(), "no server can be reached", "timeout message")
 }

@@ -9,27 +9,30 @@ import (
 	"testing"
 
 	"github.com/spf13/cobra"
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 )
 
-const nameOfCommand = `(\b(cmd|c|sub|parent|Parent\(\))\.(Name\(\)|CommandPath\(\)|Use\b)|CommandName\([\w.]+\))`
+const commandNameExpr = `(\b(cmd|c|sub|parent|Parent\(\))\.(Name\(\)|CommandPath\(\)|Use\b)|CommandName\([\w.]+\))`
 
-// shortcuts are code that bypasses the declarations of commands, with a sample and the files that may have it.
-var shortcuts = []struct {
+// forbiddenPatterns match source code that bypasses the command declarations or the shared helpers. Each entry has a
+// sample match, the preferred alternative, and the files that are exempt.
+var forbiddenPatterns = []struct {
 	pattern, sample, instead string
 	allowed                  []string
 }{
-	{nameOfCommand + ` [!=]= "`, `if cmd.Name() == "push" {`, "declare it in the command's file", nil},
-	{`switch .*` + nameOfCommand, `switch name := c.Name(); {`, "declare it in the command's file", nil},
-	{`(Contains\(.+, |\w\[)` + nameOfCommand, `slices.Contains(names, CommandName(c))`, "declare it in the command's file", nil},
+	{commandNameExpr + ` [!=]= "`, `if cmd.Name() == "push" {`, "declare it in the command's file", nil},
+	{`switch .*` + commandNameExpr, `switch name := c.Name(); {`, "declare it in the command's file", nil},
+	{`(Contains\(.+, |\w\[)` + commandNameExpr, `slices.Contains(names, CommandName(c))`, "declare it in the command's file", nil},
 	{`yaml\.(NewEncoder|Marshal)\(`, `enc := yaml.NewEncoder(w)`, "call yamltext.Marshal", nil},
 	{`NoOptDefVal [!=]=`, `if f.NoOptDefVal == "" {`, "call token.TakesValue", []string{"internal/cmdline/token/token.go"}},
 	{`Line\.Words`, `words := a.Line.Words`, "ask cobra, or token.LineOf", []string{"catalog.go", "cli/parse_line.go", "cli/complete.go", "cli/usage.go"}},
 }
 
-func TestNoCodeBranchesOnNamesOrReadsTheRawLine(t *testing.T) {
+func TestSourceAvoidsForbiddenPatterns(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	sources := map[string]string{}
@@ -41,23 +44,23 @@ func TestNoCodeBranchesOnNamesOrReadsTheRawLine(t *testing.T) {
 		sources[path] = string(text)
 		return err
 	})
-	if err != nil || len(sources) < 100 {
-		t.Fatalf("%d files were read: %v", len(sources), err)
-	}
-	for _, s := range shortcuts {
+	require.NoError(t, err)
+	require.GreaterOrEqual(t, len(sources), 100, "number of source files read")
+	for _, s := range forbiddenPatterns {
 		pattern := regexp.MustCompile(s.pattern)
-		if !pattern.MatchString(s.sample) {
-			t.Errorf("%s does not find %s", s.pattern, s.sample)
+		assert.Regexp(t, pattern, s.sample, "the pattern should match its own sample")
+		for _, path := range s.allowed {
+			assert.True(t, pattern.MatchString(sources[path]), "unused exception: cmd/%s does not match %s", path, pattern)
 		}
 		for path, text := range sources {
 			if found := pattern.FindString(text); found != "" && !slices.Contains(s.allowed, path) {
-				t.Errorf("cmd/%s has %s: %s", path, found, s.instead)
+				t.Errorf("cmd/%s contains %q; %s instead", path, found, s.instead)
 			}
 		}
 	}
 }
 
-func TestDeclaredTopicsExist(t *testing.T) {
+func TestDeclaredHelpTopicsExist(t *testing.T) {
 	t.Parallel()
 	var check func(*cobra.Command)
 	check = func(c *cobra.Command) {

@@ -7,20 +7,22 @@ import (
 	"io/fs"
 	"os"
 	"path"
-	"slices"
 	"strings"
 	"testing"
 	"testing/fstest"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 )
 
-// deprecatedInUse names the deprecated functions that stand outside a deprecated.go, or that the source of their own
-// package calls. The linter finds the calls from other packages.
-func deprecatedInUse(t *testing.T, source fs.FS) (problems []string) {
+// deprecationProblems reports deprecated functions that are declared outside deprecated.go or are called by their own
+// package. The linter finds calls from other packages.
+func deprecationProblems(t *testing.T, source fs.FS) (problems []string) {
 	t.Helper()
-	var deprecated []string       // as FOLDER.NAME
-	called := map[string]string{} // the file of a call, by the same key
+	var deprecated []string       // each has the form DIRECTORY.NAME
+	called := map[string]string{} // maps DIRECTORY.NAME to a file that calls the function
 	err := fs.WalkDir(source, ".", func(name string, entry fs.DirEntry, err error) error {
 		switch {
 		case err != nil:
@@ -38,21 +40,21 @@ func deprecatedInUse(t *testing.T, source fs.FS) (problems []string) {
 		if err != nil {
 			return err
 		}
-		isAside := entry.Name() == "deprecated.go"
+		inDeprecatedFile := entry.Name() == "deprecated.go"
 		ast.Inspect(file, func(n ast.Node) bool {
 			switch n := n.(type) {
 			case *ast.FuncDecl:
 				if !strings.Contains(n.Doc.Text(), "\nDeprecated:") {
 					break
 				}
-				if !isAside {
+				if !inDeprecatedFile {
 					problems = append(problems, n.Name.Name+" is deprecated, but is in "+name)
 				}
 				if n.Recv == nil {
 					deprecated = append(deprecated, path.Dir(name)+"."+n.Name.Name)
 				}
 			case *ast.CallExpr:
-				if f, ok := n.Fun.(*ast.Ident); ok && !isAside {
+				if f, ok := n.Fun.(*ast.Ident); ok && !inDeprecatedFile {
 					called[path.Dir(name)+"."+f.Name] = name
 				}
 			}
@@ -60,9 +62,7 @@ func deprecatedInUse(t *testing.T, source fs.FS) (problems []string) {
 		})
 		return nil
 	})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	for _, key := range deprecated {
 		if called[key] != "" {
 			problems = append(problems, key+" is deprecated, but "+called[key]+" calls it")
@@ -71,15 +71,11 @@ func deprecatedInUse(t *testing.T, source fs.FS) (problems []string) {
 	return problems
 }
 
-func TestDeprecatedFunctionsAreAsideAndUnused(t *testing.T) {
+func TestDeprecatedFunctionsAreInSeparateFileAndUnused(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
-	for _, problem := range deprecatedInUse(t, os.DirFS("..")) {
-		t.Error(problem)
-	}
+	assert.Empty(t, deprecationProblems(t, os.DirFS("..")), "problems in the repository")
 	const old = "package p\n// Old is old.\n//\n// Deprecated: use New.\nfunc Old() {}\n"
-	got := deprecatedInUse(t, fstest.MapFS{"p/p.go": {Data: []byte(old + "func New() { Old() }\n")}})
-	if want := []string{"Old is deprecated, but is in p/p.go", "p.Old is deprecated, but p/p.go calls it"}; !slices.Equal(got, want) {
-		t.Errorf("a wrong package gives %q, want %q", got, want)
-	}
+	got := deprecationProblems(t, fstest.MapFS{"p/p.go": {Data: []byte(old + "func New() { Old() }\n")}})
+	assert.Equal(t, []string{"Old is deprecated, but is in p/p.go", "p.Old is deprecated, but p/p.go calls it"}, got, "problems in the sample package")
 }

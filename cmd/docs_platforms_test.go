@@ -7,17 +7,18 @@ import (
 	"testing"
 
 	"github.com/spf13/cobra"
+	"github.com/stretchr/testify/require"
 	"gopkg.in/yaml.v3"
 
 	"github.com/zooctl/zooctl/cmd/cli"
 )
 
-// TestDocsHaveThePlatforms checks the table of platforms against the builds of a release, and against the commands
-// that need what only Unix has. scripts/platforms shows that Windows refuses such commands.
+// TestDocsHaveThePlatforms checks that the manual's platform table matches the release targets and lists the
+// Unix-only commands. The tests in scripts/platforms check that Windows rejects those commands.
 func TestDocsHaveThePlatforms(t *testing.T) {
 	t.Parallel()
 	var leased, held []string
-	each(Tree(), func(c *cobra.Command) {
+	forEachCommand(Tree(), func(c *cobra.Command) {
 		if hasFlag("on-suspend")(c) {
 			leased = append(leased, "`"+cli.CommandName(c)+"`")
 		}
@@ -25,7 +26,7 @@ func TestDocsHaveThePlatforms(t *testing.T) {
 			held = append(held, "`"+cli.CommandName(c)+"`")
 		}
 	})
-	built := builtProcessors(t)
+	built := releaseArchitectures(t)
 	var b strings.Builder
 	b.WriteString("| | Linux | macOS | Windows |\n|---|---|---|---|\n")
 	fmt.Fprintf(&b, "| CPU architectures | %s | %s | %s |\n", strings.Join(built["linux"], ", "), strings.Join(built["darwin"], ", "), strings.Join(built["windows"], ", "))
@@ -35,21 +36,18 @@ func TestDocsHaveThePlatforms(t *testing.T) {
 	checkGenerated(t, "../docs/reference/platforms.md", b.String())
 }
 
-// builtProcessors returns the processors that a release is built for, by system.
-func builtProcessors(t *testing.T) map[string][]string {
+// releaseArchitectures returns the CPU architectures of a release, keyed by operating system.
+func releaseArchitectures(t *testing.T) map[string][]string {
 	t.Helper()
 	text, err := os.ReadFile("../.goreleaser.yaml")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	var release struct{ Builds []struct{ Targets []string } }
-	if err := yaml.Unmarshal(text, &release); err != nil || len(release.Builds) == 0 {
-		t.Fatalf("a release has no builds: %v", err)
-	}
+	require.NoError(t, yaml.Unmarshal(text, &release))
+	require.NotEmpty(t, release.Builds, "builds in .goreleaser.yaml")
 	built := make(map[string][]string)
 	for _, target := range release.Builds[0].Targets {
-		system, processor, _ := strings.Cut(target, "_")
-		built[system] = append(built[system], processor)
+		system, arch, _ := strings.Cut(target, "_")
+		built[system] = append(built[system], arch)
 	}
 	return built
 }

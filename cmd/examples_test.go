@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"github.com/spf13/cobra"
+	"github.com/stretchr/testify/assert"
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
@@ -19,10 +20,11 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 )
 
-// reader is a shell that runs each of its arguments as a line, among programs that succeed, files to read, and a zooctl
-// that records how it was called, in a file with the line's number. Those of a pipe write at the same time, so each
-// writes once, which a newline would prevent. It ends a line that calls zooctl again and again.
-const reader = `
+// exampleRunner is a shell script that evaluates each of its arguments as a command line. It replaces zooctl with a
+// function that records its arguments in one file per example, and provides stubs for other programs. Commands in a
+// pipeline run concurrently, so each record must be a single write and therefore contains no newline. An example that
+// loops is stopped after five calls.
+const exampleRunner = `
 zooctl() { printf '%s\037' "$@" $'\036' >> "$HOME/$number.calls"; [ $((++n)) -lt 5 ] || exit 0; }
 command_not_found_handle() { [[ $1 != [0-9]* ]] || zooctl "cut off before $1"; }
 command_not_found_handler() { command_not_found_handle "$1"; }
@@ -35,13 +37,13 @@ for line; do number=$((number + 1)); (eval "$line"); done
 
 // exampleLines returns the examples in the help of all commands.
 func exampleLines() (lines []string) {
-	each(Tree(), func(c *cobra.Command) { lines = append(lines, strings.Split(c.Example, "\n")...) })
+	forEachCommand(Tree(), func(c *cobra.Command) { lines = append(lines, strings.Split(c.Example, "\n")...) })
 	return lines
 }
 
-// TestExamples has bash and zsh read every example in help, and the commands take what they are
-// called with: each command, flag and argument that is shown can be typed.
-func TestExamples(t *testing.T) {
+// TestHelpPageExamplesParseInBashAndZsh runs every help example in bash and zsh, and checks that zooctl can parse the
+// arguments that it would receive.
+func TestHelpPageExamplesParseInBashAndZsh(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	t.Parallel()
@@ -55,29 +57,27 @@ func TestExamples(t *testing.T) {
 
 func checkExamples(t *testing.T, shell string) {
 	home := t.TempDir()
-	lines := slices.DeleteFunc(exampleLines(), func(line string) bool { return !strings.Contains(line, "zooctl ") }) // for its own shell
-	sh := exec.Command(shell, "-c", reader, "shell")
+	lines := slices.DeleteFunc(exampleLines(), func(line string) bool { return !strings.Contains(line, "zooctl ") }) // those are for zooctl's shell
+	sh := exec.Command(shell, "-c", exampleRunner, "shell")
 	for _, line := range lines {
 		sh.Args = append(sh.Args, strings.ReplaceAll(line, "./", "run "))
 	}
 	sh.Env = append(os.Environ(), "HOME="+home)
-	_ = sh.Run() // the last line may end with any status
+	_ = sh.Run() // the exit code of the last example is irrelevant
 	for i, line := range lines {
 		calls, err := os.ReadFile(filepath.Join(home, strconv.Itoa(i+1)+".calls"))
-		if err != nil {
-			t.Errorf("%s: it does not come to zooctl", line)
-		}
+		assert.NoError(t, err, "the example %q should call zooctl", line)
 		for call := range strings.SplitSeq(string(calls), "\x1e\x1f") {
 			words := strings.Split(strings.TrimSuffix(call, "\x1f"), "\x1f")
-			if err := understood(words); err != nil && call != "" {
-				t.Errorf("%s: %q: %v", line, words, err)
+			if err := parseCommandLine(words); err != nil && call != "" {
+				t.Errorf("example %q: parsing the arguments %q: %v", line, words, err)
 			}
 		}
 	}
 }
 
-// understood is nil if the commands take a line. None of them is run.
-func understood(words []string) error {
+// parseCommandLine validates a command line without running the command.
+func parseCommandLine(words []string) error {
 	a := cli.New(strings.NewReader(""), nil, nil, func(string) string { return "" }, newRoot)
 	a.Line.Words, a.IsSet = words, map[string]bool{}
 	root := newRoot(&a)
@@ -87,7 +87,7 @@ func understood(words []string) error {
 		}
 		return cli.Between(spec.Of(c).ArgRange())(c, args)
 	}
-	each(root, func(c *cobra.Command) { c.RunE = func(*cobra.Command, []string) error { return nil } })
+	forEachCommand(root, func(c *cobra.Command) { c.RunE = func(*cobra.Command, []string) error { return nil } })
 	root.SetArgs(token.Read(root, words).ForCobra())
 	return root.Execute()
 }

@@ -3,24 +3,22 @@ package cmd
 import (
 	"os"
 	"regexp"
-	"slices"
 	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 )
 
 // 'go install …@version' reads GODEBUG defaults only from the main package.
-func TestMainPackageRepeatsTheGodebugSettings(t *testing.T) {
+func TestGodebugSettingsInMainMatchGoMod(t *testing.T) {
 	t.Parallel()
 	settings := func(file, directive string) (found []string) {
 		text, err := os.ReadFile(file)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		for _, m := range regexp.MustCompile(`(?m)^`+directive+` (.*)`).FindAllSubmatch(text, -1) {
 			found = append(found, string(m[1]))
 		}
 		return found
 	}
-	if got, want := settings("zooctl/main.go", "//go:debug"), settings("../go.mod", "godebug"); !slices.Equal(got, want) {
-		t.Errorf("main.go has the settings %q, but go.mod has %q", got, want)
-	}
+	assert.Equal(t, settings("../go.mod", "godebug"), settings("zooctl/main.go", "//go:debug"), "GODEBUG settings in main.go")
 }

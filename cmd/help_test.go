@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/spf13/cobra"
+	"github.com/stretchr/testify/assert"
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
@@ -25,7 +26,7 @@ func checkWidth(t *testing.T, name string, p *helpPage) {
 	}
 }
 
-func TestEveryHelpPageFitsTheWindow(t *testing.T) {
+func TestEveryHelpPageFitsTerminalWidth(t *testing.T) {
 	t.Parallel()
 	root := Tree()
 	for all := []*cobra.Command{root}; len(all) > 0; all = append(all[1:], all[0].Commands()...) {
@@ -43,7 +44,7 @@ func TestEveryHelpPageFitsTheWindow(t *testing.T) {
 	}
 }
 
-func TestOverviewDescribesTheMainCommandsAndNamesTheRest(t *testing.T) {
+func TestHelpOverviewDescribesMainCommandsAndListsOthers(t *testing.T) {
 	t.Parallel()
 	_, page := runLine(t, nil, "--help")
 	for _, section := range mainCommands {
@@ -55,14 +56,14 @@ func TestOverviewDescribesTheMainCommandsAndNamesTheRest(t *testing.T) {
 	}
 	for _, c := range treeFor("").Commands() {
 		if c.IsAvailableCommand() && !regexp.MustCompile(` `+c.Name()+`(  |,|\n)`).MatchString(page) {
-			t.Errorf("the overview lacks %s", c.Name())
+			t.Errorf("the overview does not list %s", c.Name())
 		}
 	}
 }
 
-func TestWrappedExamplesKeepTheirWords(t *testing.T) {
+func TestWrappingAnExamplePreservesItsArguments(t *testing.T) {
 	t.Parallel()
-	each(Tree(), func(c *cobra.Command) {
+	forEachCommand(Tree(), func(c *cobra.Command) {
 		for line := range strings.SplitSeq(c.Example, "\n") {
 			if strings.HasPrefix(line, "  #") {
 				continue
@@ -70,16 +71,16 @@ func TestWrappedExamplesKeepTheirWords(t *testing.T) {
 			p := &helpPage{width: minHelpWidth}
 			p.writeExample(line)
 			lines := slices.Collect(strings.Lines(strings.ReplaceAll(p.String(), "\\\n", "")))
-			got, _ := shell.Split(lines[len(lines)-1]) // comments come first
+			got, _ := shell.Split(lines[len(lines)-1]) // any earlier lines are comments
 			want, _ := shell.Split(line)
 			if !slices.Equal(got, want) {
-				t.Errorf("%s became\n%s", line, p)
+				t.Errorf("the wrapped example has the arguments %q, want %q:\n%s", got, want, p)
 			}
 		}
 	})
 }
 
-// allPages returns each page of help at the usual width, by name.
+// allPages returns every help page at the default width, keyed by name.
 func allPages(t *testing.T) map[string]string {
 	t.Helper()
 	pages := Topics()
@@ -89,7 +90,7 @@ func allPages(t *testing.T) map[string]string {
 			continue
 		}
 		if pages[name] != "" {
-			t.Errorf("the topic %s hides a command", name)
+			t.Errorf("the help topic %s has the same name as a command", name)
 		}
 		p.writeCommand(all[0])
 		pages[name] = p.String()
@@ -97,16 +98,16 @@ func allPages(t *testing.T) map[string]string {
 	return pages
 }
 
-func TestHelpPagesAreShortAndUseTheWordsOfTheManual(t *testing.T) {
+func TestHelpPagesAreShortAndUseGlossaryTerms(t *testing.T) {
 	t.Parallel()
-	const maxRows = 60 // one tall window
+	const maxRows = 60 // the height of a tall terminal
 	avoided := regexp.MustCompile(`(?i)[^-]\b(guards?|(a|the|two) sides?|overrules?|blanks?|yet)\b`)
 	for name, page := range allPages(t) {
 		if rows := strings.Count(page, "\n"); rows > maxRows && name != "commands" {
-			t.Errorf("help %s has %d rows: move what it shares into a topic", name, rows)
+			t.Errorf("help %s has %d rows, want at most %d; move shared text into a topic", name, rows, maxRows)
 		}
 		if word := avoided.FindString(page); word != "" {
-			t.Errorf("help %s says %q: see docs/guides/getting-started.md", name, word)
+			t.Errorf("help %s uses %q, want a term from the glossary in docs/guides/getting-started.md", name, word)
 		}
 	}
 }
@@ -118,47 +119,47 @@ func TestHelpRefersToPagesThatExist(t *testing.T) {
 	for name, page := range pages {
 		for _, m := range reference.FindAllStringSubmatch(strings.Join(strings.Fields(page), " "), -1) {
 			if pages[m[1]] == "" {
-				t.Errorf("help %s refers to %s", name, m[0])
+				t.Errorf("help %s refers to %s, which does not exist", name, m[0])
 			}
 		}
 	}
 }
 
-func TestHelpListsTheFlagsThatItsTextNames(t *testing.T) {
+func TestHelpListsEveryFlagMentionedInDescription(t *testing.T) {
 	t.Parallel()
 	pages := allPages(t)
 	otherCommand, flag := regexp.MustCompile(`\s'[a-z][^']*'`), regexp.MustCompile(`--[a-z][a-z-]*`)
-	each(Tree(), func(c *cobra.Command) {
+	forEachCommand(Tree(), func(c *cobra.Command) {
 		_, listed, _ := strings.Cut(pages[cli.CommandName(c)], "\nFlags:\n")
 		listed, _, _ = strings.Cut(listed, "\nExit codes:\n")
 		for _, name := range flag.FindAllString(otherCommand.ReplaceAllString(c.Long, ""), -1) {
 			if c.Flag(name[2:]) != nil && c.InheritedFlags().Lookup(name[2:]) == nil && !strings.Contains(listed, name) {
-				t.Errorf("help %s names %s, and does not list it", cli.CommandName(c), name)
+				t.Errorf("help %s mentions %s but does not list it under Flags", cli.CommandName(c), name)
 			}
 		}
 	})
 }
 
-func TestHelpListsOnlyExitCodesOfTheCommand(t *testing.T) {
+func TestHelpListsOnlyDeclaredExitCodes(t *testing.T) {
 	t.Parallel()
-	each(Tree(), func(c *cobra.Command) {
+	forEachCommand(Tree(), func(c *cobra.Command) {
 		declared := spec.Of(c).ExitCodes
 		var listed []int
 		for line := range strings.Lines(splitDescription(c.Long).exitCodes) {
 			code, err := strconv.Atoi(strings.Fields(line)[0])
-			if err != nil || !slices.Contains(declared, min(code, exit.Signal)) {
-				t.Errorf("%s does not declare the code of %q", c.CommandPath(), line)
+			if assert.NoError(t, err, "parsing an exit code in the help of %s", c.CommandPath()) {
+				assert.Contains(t, declared, min(code, exit.Signal), "exit codes declared by %s", c.CommandPath())
 			}
 			listed = append(listed, code)
 		}
 		runsLines := spec.Has(c, spec.ShellOnly) || c.Name() == "shell"
 		if slices.Contains(declared, exit.No) && !slices.Contains(listed, exit.No) && !runsLines {
-			t.Errorf("help %s does not say what 1 means", cli.CommandName(c))
+			t.Errorf("help %s does not explain exit code 1", cli.CommandName(c))
 		}
 	})
 }
 
-func TestHelpPutsTheFlagsOfExamplesFirst(t *testing.T) {
+func TestHelpListsFlagsUsedInExamplesFirst(t *testing.T) {
 	t.Parallel()
 	c := &cobra.Command{Use: "wash PATH [-w TIME]", Long: "Wash it.\n\nDetails.\n\nExit codes:\n  1  dirty", Example: "  zooctl wash /a --soap | sort -b"}
 	(&cobra.Command{Use: "zooctl"}).AddCommand(c)
@@ -186,7 +187,5 @@ Exit codes:
 
 More in 'zooctl help …': flags, exit-codes
 `
-	if p.String() != want {
-		t.Errorf("the page is\n%s", &p)
-	}
+	assert.Equal(t, want, p.String(), "rendered help page")
 }

@@ -8,14 +8,18 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 )
 
 const module = "github.com/zooctl/zooctl/"
 
-// foldersBelow says which other top-level folders the packages of a folder may import. This and
-// the following lists are the layer rules of ARCHITECTURE.md.
-var foldersBelow = map[string][]string{
+// allowedImports maps each top-level directory to the other top-level directories that its packages may import.
+// Together with the lists below, it encodes the layer rules in ARCHITECTURE.md.
+var allowedImports = map[string][]string{
 	"cmd":          {"shell", "recipes", "localcluster", "ops", "internal"},
 	"recipes":      {"ops", "internal"},
 	"localcluster": {"ops", "internal"},
@@ -28,68 +32,65 @@ var commandGroups = []string{
 	"cmd/admin", "cmd/browse", "cmd/cluster", "cmd/coord", "cmd/repl", "cmd/work", "cmd/zkcli", "cmd/znode",
 }
 
-// isLogic reports whether a package of cmd is internal, and not about the command line itself.
+// isLogic reports whether pkg is an internal package that must not depend on command-line parsing.
 func isLogic(pkg string) bool {
 	return strings.Contains(pkg, "/internal/") && !within(pkg, "cmd/internal/cmdline")
 }
 
-// sharedLibraries may be imported by several packages.
+// sharedLibraries are exempt from the rule that only one of our packages imports each third-party package.
 var sharedLibraries = []string{
 	"golang.org/x/sys", "golang.org/x/term", "golang.org/x/sync", "golang.org/x/time", "gopkg.in/yaml.v3",
 	"github.com/spf13/cobra", "github.com/spf13/pflag", "github.com/gofrs/flock", "github.com/klauspost/compress",
 }
 
-func within(pkg string, folders ...string) bool {
-	return slices.ContainsFunc(folders, func(f string) bool { return pkg == f || strings.HasPrefix(pkg, f+"/") })
+func within(pkg string, dirs ...string) bool {
+	return slices.ContainsFunc(dirs, func(f string) bool { return pkg == f || strings.HasPrefix(pkg, f+"/") })
 }
 
-// topFolder returns the top-level folder whose rules hold for a package.
-func topFolder(pkg string) string {
+// layerOf returns the top-level directory whose import rules apply to pkg.
+func layerOf(pkg string) string {
 	if within(pkg, "internal/proxy") {
 		return "localcluster"
 	}
-	folder, _, _ := strings.Cut(pkg, "/")
-	return folder
+	dir, _, _ := strings.Cut(pkg, "/")
+	return dir
 }
 
 func isTestHelper(pkg string) bool {
 	return strings.HasSuffix(pkg, "test") || within(pkg, "scripts", "internal/testutil", "ops/wire/wiretest")
 }
 
-// brokenRule returns the rule that forbids an import, or "". Our packages are named without the module.
+// brokenRule returns the rule that forbids pkg to import imp, or "" if the import is allowed. Packages of this module
+// are named without the module prefix.
 func brokenRule(pkg, imp string) string {
-	from, to := topFolder(pkg), topFolder(imp)
-	_, ours := foldersBelow[to]
+	from, to := layerOf(pkg), layerOf(imp)
+	_, ours := allowedImports[to]
 	declares := imp == "cmd/cli" || within(imp, "github.com/spf13/cobra")
 	switch {
-	case ours && from != to && !slices.Contains(foldersBelow[from], to):
-		return "imports point down"
+	case ours && from != to && !slices.Contains(allowedImports[from], to):
+		return "a package may import only lower layers"
 	case within(imp, commandGroups...) && pkg != "cmd" && !within(imp, pkg) && !within(pkg, imp):
-		return "only cmd imports the groups of commands"
+		return "only cmd may import the command groups"
 	case declares && (from != "cmd" || isLogic(pkg)):
-		return "logic knows no command line"
+		return "logic packages must not depend on the command line"
 	case within(pkg, "localcluster/server") && ours && to != "internal" && !within(imp, "localcluster/server", "ops/wire"):
 		return "the server shares only the protocol with the client"
 	}
 	return ""
 }
 
-// productImports returns the imports of every package that is not for tests alone.
+// productImports returns the imports of every package except test helpers.
 func productImports(t *testing.T) map[string][]string {
 	t.Helper()
 	out, err := exec.Command(testkind.Program(t, "go"), "list", "-f", `{{.ImportPath}} {{join .Imports " "}}`, module+"...").Output()
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	imports := map[string][]string{}
 	for line := range strings.Lines(strings.ReplaceAll(string(out), module, "")) {
 		if fields := strings.Fields(line); !isTestHelper(fields[0]) {
 			imports[fields[0]] = fields[1:]
 		}
 	}
-	if len(imports) < 10 {
-		t.Fatalf("go list found only %d packages", len(imports))
-	}
+	require.GreaterOrEqual(t, len(imports), 10, "number of packages found by go list")
 	return imports
 }
 
@@ -97,23 +98,26 @@ func TestLayers(t *testing.T) {
 	testkind.SkipIfShort(t)
 	t.Parallel()
 	importer := map[string]string{}
+	unused := slices.Clone(sharedLibraries)
 	for pkg, imports := range productImports(t) {
 		for _, imp := range imports {
 			if rule := brokenRule(pkg, imp); rule != "" {
 				t.Errorf("%s imports %s, but %s", pkg, imp, rule)
 			}
-			if !strings.Contains(topFolder(imp), ".") || within(imp, sharedLibraries...) {
+			if !strings.Contains(layerOf(imp), ".") {
 				continue
 			}
 			if other, taken := importer[imp]; taken {
-				t.Errorf("%s and %s import %s, but a library has one importer", pkg, other, imp)
+				assert.True(t, within(imp, sharedLibraries...), "%s and %s both import %s, want only one importer", pkg, other, imp)
+				unused = slices.DeleteFunc(unused, func(library string) bool { return within(imp, library) })
 			}
 			importer[imp] = pkg
 		}
 	}
+	assert.Empty(t, unused, "unused exceptions in sharedLibraries")
 }
 
-func TestLayerRulesRefuseWrongImports(t *testing.T) {
+func TestLayerRulesRejectForbiddenImports(t *testing.T) {
 	t.Parallel()
 	for _, c := range [][2]string{
 		{"internal/zk/leasetime", "ops"},
@@ -135,19 +139,15 @@ func TestLayerRulesRefuseWrongImports(t *testing.T) {
 	}
 }
 
-// A session that a command dials by itself lacks what App.Do and App.Keep see to.
-func TestNoCommandDials(t *testing.T) {
+// Commands must connect through App.Do or App.Keep, which apply the timeouts and manage the session.
+func TestCommandsDoNotCallDialDirectly(t *testing.T) {
 	t.Parallel()
 	for _, group := range commandGroups {
 		files, _ := filepath.Glob(filepath.Join("..", group, "*.go"))
-		if len(files) == 0 {
-			t.Errorf("%s has no files", group)
-		}
+		assert.NotEmpty(t, files, "Go files in %s", group)
 		for _, file := range files {
-			if text, err := os.ReadFile(file); err != nil {
-				t.Error(err)
-			} else if !strings.HasSuffix(file, "_test.go") && strings.Contains(string(text), "ops.Dial(") {
-				t.Errorf("%s calls ops.Dial", file)
+			if !strings.HasSuffix(file, "_test.go") && strings.Contains(string(must.Get(os.ReadFile(file))(t)), "ops.Dial(") {
+				t.Errorf("%s calls ops.Dial, want App.Do or App.Keep", file)
 			}
 		}
 	}

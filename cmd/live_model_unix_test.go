@@ -10,15 +10,18 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
+	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 )
 
-// liveModel extends the undo and dry-run models with a restricted parent inside the subtree, and with an
-// application that creates and removes ephemeral znodes between the requests of a command. LIVE_SEED and
-// LIVE_ROUNDS select other and longer runs.
+// liveModel extends model to resemble a tree in production. One parent znode has a restrictive ACL, and a simulated
+// application creates and deletes ephemeral znodes between a command's requests. Set LIVE_SEED and LIVE_ROUNDS to
+// vary or lengthen the run.
 type liveModel struct {
 	*model
 
@@ -27,7 +30,7 @@ type liveModel struct {
 	ephemerals  []string
 }
 
-// forEachLiveTree calls check for every line on several random trees. perms holds the permissions of the
+// forEachLiveTree calls check for each command line on several random trees. perms holds the permissions of the
 // restricted parent.
 func forEachLiveTree(t *testing.T, lines []string, check func(m *liveModel, line, perms string)) {
 	seed := uint64(clustertest.EnvInt(t, "LIVE_SEED", 1))
@@ -40,36 +43,34 @@ func forEachLiveTree(t *testing.T, lines []string, check func(m *liveModel, line
 		for _, line := range lines {
 			func() {
 				defer m.clear()
-				check(m, m.plant(line, perms), perms)
+				check(m, m.buildTree(line, perms), perms)
 			}()
 		}
 	}
 }
 
-// plant builds a tree, and returns line with its placeholders replaced.
-func (m *liveModel) plant(line, perms string) string {
+// buildTree creates a random tree and returns line with its placeholders replaced.
+func (m *liveModel) buildTree(line, perms string) string {
 	m.refill()
 	p, q := m.oneOf(m.existing()...), m.oneOf(m.existing()...)
 	m.create("/one"+q+"/exported", m.value())
-	m.must("export " + q + " ~/tree.json")
+	m.mustRun("export " + q + " ~/tree.json")
 	m.create("/one"+p+"/inner/ab", m.value())
 	m.parents, m.ephemerals = append(m.existing(), p, p, p), nil
 	if !strings.HasPrefix(line, "mv ") { // mv rejects a source with ephemeral znodes
 		m.addEphemeral(p)
 		m.addEphemeral(p)
 	}
-	m.must("acl set " + p + "/inner world:anyone:" + perms)
+	m.mustRun("acl set " + p + "/inner world:anyone:" + perms)
 	fill := strings.NewReplacer("P", p, "Q", q, "N", m.anyPath(), "V", m.value()).Replace
-	m.file("txn", fill("set P 'V'\ncreate -s P/s-\nrm P/inner/ab\n"))
+	m.writeFile("txn", fill("set P 'V'\ncreate -s P/s-\nrm P/inner/ab\n"))
 	return fill(line)
 }
 
 func (m *liveModel) clear() {
 	for _, context := range []string{"one", "two"} {
-		m.must("acl set -r / world:anyone --context " + context)
-		if _, err := m.other.Remove(m.t.Context(), "/"+context, ops.RemoveOptions{Recursive: true}); err != nil {
-			m.t.Fatal(err)
-		}
+		m.mustRun("acl set -r / world:anyone --context " + context)
+		must.Get(m.other.Remove(m.t.Context(), "/"+context, ops.RemoveOptions{Recursive: true}))(m.t)
 		m.create("/"+context, "")
 	}
 }
@@ -81,9 +82,9 @@ func (m *liveModel) addEphemeral(parent string) {
 	}
 }
 
-// runLive runs a line while the application is active.
+// runLive runs a command line while the simulated application creates and deletes znodes.
 func (m *liveModel) runLive(line string) (status int, output string) {
-	left := 4 // a command gives up saving for undo if the tree never settles
+	left := 4 // limit the changes, because a command cannot save undo data for a tree that keeps changing
 	d := &dialog{answer: "y", onOutput: func(string) {
 		switch n := m.churnRandom.IntN(8); {
 		case left == 0 || n > 1:
@@ -100,15 +101,15 @@ func (m *liveModel) runLive(line string) (status int, output string) {
 	return status, d.output.String()
 }
 
-// changedSince returns the znodes that differ from before, except for ephemeral znodes that came or went.
-func (m *liveModel) changedSince(before contents) []string {
-	now := m.contents()
+// changedSince returns the paths that differ from before, ignoring ephemeral znodes that were created or deleted.
+func (m *liveModel) changedSince(before snapshot) []string {
+	now := m.snapshot()
 	return slices.DeleteFunc(now.differences(before), func(path string) bool {
-		return strings.Contains(path, "/live-") && (now[path] == content{} || before[path] == content{})
+		return strings.Contains(path, "/live-") && (now[path] == znodeState{} || before[path] == znodeState{})
 	})
 }
 
-func TestRandomChangesToALiveTreeCanBeUndone(t *testing.T) {
+func TestUndoRevertsRandomChangesWhileEphemeralsChange(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	lines := []string{"acl set -r P world:anyone:ra", "cp P /copy", "mv P/inner/ab /moved"}
@@ -118,51 +119,51 @@ func TestRandomChangesToALiveTreeCanBeUndone(t *testing.T) {
 		}
 	}
 	forEachLiveTree(t, lines, func(m *liveModel, line, perms string) {
-		before := m.contents()
+		before := m.snapshot()
 		m.runLive(line)
 		if len(m.changedSince(before)) == 0 {
 			return
 		}
-		after := m.contents()
+		after := m.snapshot()
 		status, output := m.runLive("undo --yes")
 		if oneWay := perms == "crwa" || perms == "drwa"; status == exit.NotAuthorized && oneWay && !strings.HasPrefix(line, "cp ") {
 			before = after // the parent permits the command but not its reverse, so undo must change nothing
 		} else if status != 0 {
-			t.Errorf("%s (%s): undo exits with %d\n%s", line, perms, status, output)
+			t.Errorf("undo of %q (parent permissions %s) exited with %d, want 0:\n%s", line, perms, status, output)
 			return
 		}
-		if paths := m.changedSince(before); len(paths) > 0 {
-			t.Errorf("%s (%s): undo exits with %d, and %v differ", line, perms, status, paths)
-		}
+		assert.Empty(t, m.changedSince(before), "znodes in the wrong state after undo of %q (parent permissions %s, exit code %d)", line, perms, status)
 	})
 }
 
-func TestADryRunOnALiveTreeWarnsOfRestrictedParents(t *testing.T) {
+func TestDryRunPredictsPermissionErrorsWhileEphemeralsChange(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	lines := map[string]bool{"apply ~/tree.json P --prune": true, "apply ~/tree.json P/inner --prune --ignore acl": true, "cp Q P/inner/new": true}
-	for _, line := range previewLines {
+	for _, line := range dryRunCases {
 		if line.within == "" && line.text != "undo" && !strings.Contains(line.text, "~/files") {
 			lines[line.text] = true
 		}
 	}
 	forEachLiveTree(t, slices.Sorted(maps.Keys(lines)), func(m *liveModel, line, perms string) {
-		before := m.contents()
+		before := m.snapshot()
 		dryStatus, output := m.runLive(line + " --dry-run")
-		if paths := m.changedSince(before); len(paths) > 0 {
-			t.Errorf("%s --dry-run changes %v", line, paths)
-		}
+		assert.Empty(t, m.changedSince(before), "znodes changed by %s --dry-run", line)
 		warned := dryStatus == exit.NotAuthorized || strings.Contains(output, "lacks the permission")
 		status, _ := m.runLive(line)
-		if (status == exit.NotAuthorized && !warned && dryStatus <= exit.No) || (status == 0 && warned) {
-			t.Errorf("%s (%s): exit code %d, but the dry run warned: %v", line, perms, status, warned)
+		if status == exit.NotAuthorized && dryStatus <= exit.No {
+			assert.True(t, warned, "%q was denied (parent permissions %s), so its dry run should have warned:\n%s", line, perms, output)
+		}
+		if status == exit.OK {
+			assert.False(t, warned, "%q succeeded (parent permissions %s), so its dry run should not have warned:\n%s", line, perms, output)
 		}
 	})
 }
 
-// TestUndoRestoresCountersOfRecreatedParents deletes a parent of sequential znodes in a random tree. The
-// application then recreates the parent and may use some numbers before the undo. No number may be issued again.
-func TestUndoRestoresCountersOfRecreatedParents(t *testing.T) {
+// TestUndoRestoresSequenceCountersOfRecreatedParents deletes a parent of sequential znodes. The application then
+// recreates the parent and uses some sequence numbers before the deletion is undone. No sequence number may be issued
+// twice.
+func TestUndoRestoresSequenceCountersOfRecreatedParents(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	lines := []string{
@@ -171,12 +172,12 @@ func TestUndoRestoresCountersOfRecreatedParents(t *testing.T) {
 	forEachLiveTree(t, lines, func(m *liveModel, line, _ string) {
 		parent := "/one" + line[strings.Index(line, "/"):strings.Index(line, "/app")] + "/app/jobs"
 		highest := m.issueNumbers(parent, 3+m.random.IntN(5), m.random.IntN(3))
-		m.must(line)
+		m.mustRun(line)
 		if strings.HasSuffix(line, " /moved") {
 			highest = max(highest, m.issueNumbers("/one/moved/jobs", 2, 0))
 		}
 		highest = max(highest, m.issueNumbers(parent, []int{1, 1, 20}[m.random.IntN(3)], 0))
-		m.must("undo --yes")
+		m.mustRun("undo --yes")
 		if next := m.issueNumbers(parent, 1, 0); next <= highest {
 			t.Errorf("%s: the first znode after undo is %s, want one that sorts after %s", line, next, highest)
 		}

@@ -10,23 +10,21 @@ import (
 	"testing"
 
 	"github.com/spf13/cobra"
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 )
 
-// manualPages returns the text of each page by the name of its file.
+// manualPages returns the text of each Markdown page, keyed by file name.
 func manualPages(t *testing.T) map[string]string {
 	t.Helper()
 	top, _ := filepath.Glob("../*.md")
 	docs, _ := filepath.Glob("../docs/*.md")
 	nested, _ := filepath.Glob("../docs/*/*.md")
-	if len(docs) == 0 {
-		t.Fatal("there are no pages")
-	}
+	require.NotEmpty(t, docs, "Markdown files in docs")
 	pages := make(map[string]string)
 	for _, file := range slices.Concat(top, docs, nested) {
 		text, err := os.ReadFile(file)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		pages[filepath.ToSlash(file)] = string(text)
 	}
 	return pages
@@ -43,7 +41,7 @@ func TestManualLinksHaveTargets(t *testing.T) {
 				target = path.Join(path.Dir(file), m[1])
 			}
 			if _, err := os.Stat(target); err != nil {
-				t.Errorf("%s: %v", file, err)
+				t.Errorf("%s has a broken link: %v", file, err)
 			} else if m[2] != "" && !hasAnchor(pages[target], m[2]) {
 				t.Errorf("%s: %s has no heading #%s", file, target, m[2])
 			}
@@ -79,17 +77,18 @@ func hasAnchor(page, anchor string) bool {
 	return false
 }
 
-// Transcripts run in scripts/e2e/manual. This covers the other command lines too: in sentences, tables and scripts.
+// The tests in scripts/e2e/manual run only the manual's transcripts. This test checks the command lines in sentences,
+// tables and scripts.
 func TestManualUsesCommandsAndFlagsThatExist(t *testing.T) {
 	t.Parallel()
 	for file, text := range manualPages(t) {
-		for _, mistake := range unknownWords(text) {
+		for _, mistake := range findUnknownNames(text) {
 			t.Errorf("%s: %s", file, mistake)
 		}
 	}
 }
 
-func TestUnknownWordsOfAPageAreFound(t *testing.T) {
+func TestManualCheckDetectsUnknownCommandsAndFlags(t *testing.T) {
 	t.Parallel()
 	for page, want := range map[string]int{
 		"zooctl stops the job. `zooctl -z zk1 lock run /l -w 5s -- ls --color`": 0,
@@ -100,45 +99,43 @@ func TestUnknownWordsOfAPageAreFound(t *testing.T) {
 		"```crontab\n0 3 * * * out=$(zooctl status --oldr 1h)\n```": 1,
 		"`zooctl cluster run -- zooctl proxy --falt x`":             1,
 	} {
-		if got := unknownWords(page); len(got) != want {
-			t.Errorf("%s: got %q, want %d mistakes", page, got, want)
-		}
+		assert.Len(t, findUnknownNames(page), want, "unknown commands and flags in %q", page)
 	}
 }
 
 var (
-	codeOfPage  = regexp.MustCompile("(?s)```(\\w*)\n(.*?)```|``.*?``|`([^`]+)`")
-	quotedWord  = regexp.MustCompile(`'[^'\n]*'`)
-	endOfCall   = regexp.MustCompile(`\n| -- | # |[|;&()]`)
-	callOfLine  = regexp.MustCompile(`(?:^|[\s/])zooctl (.*)`)
-	commandName = regexp.MustCompile(`^[a-z][a-z-]*$`)
-	flagOfCall  = regexp.MustCompile(`^(?:--([a-z][a-z-]*)(?:=|$)|-([a-zA-Z])$)`)
+	markdownCode = regexp.MustCompile("(?s)```(\\w*)\n(.*?)```|``.*?``|`([^`]+)`")
+	quotedWord   = regexp.MustCompile(`'[^'\n]*'`)
+	endOfCall    = regexp.MustCompile(`\n| -- | # |[|;&()]`)
+	zooctlCall   = regexp.MustCompile(`(?:^|[\s/])zooctl (.*)`)
+	commandName  = regexp.MustCompile(`^[a-z][a-z-]*$`)
+	flagWord     = regexp.MustCompile(`^(?:--([a-z][a-z-]*)(?:=|$)|-([a-zA-Z])$)`)
 )
 
-// unknownWords returns the commands and flags in the code of a page that zooctl lacks.
-func unknownWords(page string) (mistakes []string) {
+// findUnknownNames reports the zooctl commands and flags that appear in a page's code but do not exist.
+func findUnknownNames(page string) (mistakes []string) {
 	root := Tree()
-	for _, m := range codeOfPage.FindAllStringSubmatch(page, -1) {
+	for _, m := range markdownCode.FindAllStringSubmatch(page, -1) {
 		if m[1] == "console" || m[1] == "go" {
 			continue
 		}
 		code := quotedWord.ReplaceAllString(m[2]+strings.ReplaceAll(m[3], "\n", " "), "QUOTED")
 		for _, line := range endOfCall.Split(code, -1) {
-			if call := callOfLine.FindStringSubmatch(line); call != nil {
-				mistakes = append(mistakes, unknownWordsOfCall(root, strings.Fields(call[1]))...)
+			if call := zooctlCall.FindStringSubmatch(line); call != nil {
+				mistakes = append(mistakes, findUnknownNamesInCall(root, strings.Fields(call[1]))...)
 			}
 		}
 	}
 	return mistakes
 }
 
-func unknownWordsOfCall(root *cobra.Command, words []string) (mistakes []string) {
+func findUnknownNamesInCall(root *cobra.Command, words []string) (mistakes []string) {
 	c, rest, _ := root.Find(words)
 	if len(rest) > 0 && c.HasSubCommands() && commandName.MatchString(rest[0]) && rest[0] != "help" {
 		return []string{c.CommandPath() + " has no command " + rest[0]}
 	}
 	for _, word := range rest {
-		m := flagOfCall.FindStringSubmatch(word)
+		m := flagWord.FindStringSubmatch(word)
 		if m == nil || m[1] == "help" || c.Flag(m[1]) != nil {
 			continue
 		}
@@ -149,21 +146,19 @@ func unknownWordsOfCall(root *cobra.Command, words []string) (mistakes []string)
 	return mistakes
 }
 
-func TestArchitectureNamesEveryFolderOfTheFirstTwoLevels(t *testing.T) {
+func TestArchitectureDocListsTopTwoDirectoryLevels(t *testing.T) {
 	t.Parallel()
 	page := manualPages(t)["../ARCHITECTURE.md"]
 	for _, top := range []string{"cmd", "docs", "internal", "localcluster", "ops", "recipes", "scripts", "shell", "testdata"} {
 		entries, err := os.ReadDir("../" + top)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		part := regexp.MustCompile(`(?m)^` + top + `  .*\n([├└│ ].*\n)*`).FindString(page)
 		if part == "" {
-			t.Errorf("the tree lacks %s", top)
+			t.Errorf("the directory tree in ARCHITECTURE.md does not list %s", top)
 		}
 		for _, e := range entries {
 			if e.IsDir() && e.Name() != "testdata" && !regexp.MustCompile(`\b`+regexp.QuoteMeta(e.Name())+`\b`).MatchString(part) {
-				t.Errorf("the tree lacks %s/%s", top, e.Name())
+				t.Errorf("the directory tree in ARCHITECTURE.md does not list %s/%s", top, e.Name())
 			}
 		}
 	}

@@ -3,23 +3,27 @@
 package cmd
 
 import (
+	"maps"
 	"regexp"
 	"strings"
 	"testing"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 )
 
-// selectorUse is a line with a selector in place of %, and values for it.
-type selectorUse struct{ args, hits, misses string }
+// selectorCase tests a selector, which is a flag or argument that picks znodes or ACL entries, such as --ignore. The
+// % in args is replaced with each value in hits, which match something, and in misses, which match nothing.
+type selectorCase struct{ args, hits, misses string }
 
-// selectorUses has the selectors of each command by their flag, or by "" for arguments.
-var selectorUses = map[string][]selectorUse{
+// selectorCases is keyed by command and flag, or by the command alone if the selector is an argument.
+var selectorCases = map[string][]selectorCase{
 	"diff --ignore": {
 		{"/app /stage --ignore %", "/app/locks /stage/locks /**/locks .n", "/locks /app/lock /app/{a,b} .m"},
 		{"@~/app.yaml /stage --ignore %", "/app/locks /stage/locks", "/locks /stage/lock"},
@@ -44,13 +48,13 @@ var selectorUses = map[string][]selectorUse{
 	"acl rm":           {{"-r /app --dry-run %", "digest:bob digest:bob:@~/password", "digest:bo"}, {"-r /app %", "digest:bob", "digest:bob auth:"}},
 }
 
-// otherSelectors are not counted, for a reason.
-var otherSelectors = map[string]string{
-	"find --name":         "a condition of a search shows in its answer",
-	"find --iname":        "the same",
-	"find --path":         "the same",
-	"proxy --fault":       "the proxy counts requests, and names a rule without one",
-	"doctor --explain":    "an unknown rule is refused",
+// exemptSelectors lists the selectors that need no warning if they match nothing, with the reason.
+var exemptSelectors = map[string]string{
+	"find --name":         "an empty search result shows that nothing matched",
+	"find --iname":        "same as --name",
+	"find --path":         "same as --name",
+	"proxy --fault":       "the proxy itself reports rules that never fired",
+	"doctor --explain":    "an unknown rule is rejected",
 	"cluster run --sweep": "a rule that matches no request is an error: see cluster_sweep.txtar",
 }
 
@@ -59,22 +63,23 @@ var selectorWords = regexp.MustCompile(`PATTERN|SCHEME:ID|RULE|leave out|ignore 
 func selectorFixture(t *testing.T, servers string) *operator {
 	t.Helper()
 	o := newOperator(t, servers)
-	o.file("password", "secret")
+	o.writeFile("password", "secret")
 	o.create("/one/app/config", `{"n":1}`)
 	o.create("/one/app/locks/a", "")
-	o.must("acl add /app/config digest:bob:@~/password:r")
-	o.must("export /app ~/app.yaml")
-	o.must("import ~/app.yaml /stage")
+	o.mustRun("acl add /app/config digest:bob:@~/password:r")
+	o.mustRun("export /app ~/app.yaml")
+	o.mustRun("import ~/app.yaml /stage")
 	o.create("/one/stage/extra", "")
 	return o
 }
 
-func TestEverySelectorIsNamedIfItMatchesNothing(t *testing.T) {
+func TestPatternsThatMatchNothingCauseWarning(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
-	named := regexp.MustCompile(`(?m)^zooctl: .*(matches no|cannot match anything|s nothing for|no entry of).*$`)
-	each(Tree(), func(c *cobra.Command) {
+	noMatchWarning := regexp.MustCompile(`(?m)^zooctl: .*(matches no|cannot match anything|s nothing for|no entry of).*$`)
+	unusedCases, unusedExemptions := maps.Clone(selectorCases), maps.Clone(exemptSelectors)
+	forEachCommand(Tree(), func(c *cobra.Command) {
 		name := cli.CommandName(c)
 		var keys []string
 		if selectorWords.MatchString(c.Use) && !strings.Contains(c.Use, "--") {
@@ -86,106 +91,98 @@ func TestEverySelectorIsNamedIfItMatchesNothing(t *testing.T) {
 			}
 		})
 		for _, key := range keys {
-			if selectorUses[key] == nil {
-				if otherSelectors[key] == "" {
-					t.Errorf("%s takes a selector: add it to selectorUses", key)
+			delete(unusedCases, key)
+			if selectorCases[key] == nil {
+				delete(unusedExemptions, key)
+				if exemptSelectors[key] == "" {
+					t.Errorf("%s takes a selector: add it to selectorCases", key)
 				}
 				continue
 			}
 			o := selectorFixture(t, servers)
-			for _, use := range selectorUses[key] {
+			for _, tc := range selectorCases[key] {
 				try := func(value string) (line, warning string) {
-					line, d := name+" "+strings.Replace(use.args, "%", value, 1), &dialog{}
-					if status := o.run(line, d); status > 1 {
-						t.Errorf("%s: status %d\n%s", line, status, &d.output)
-					}
-					return line, named.FindString(d.output.String())
+					line, d := name+" "+strings.Replace(tc.args, "%", value, 1), &dialog{}
+					assert.LessOrEqual(t, o.run(line, d), 1, "exit code of %q:\n%s", line, &d.output)
+					return line, noMatchWarning.FindString(d.output.String())
 				}
-				for value := range strings.FieldsSeq(use.hits) {
-					if line, warning := try(value); warning != "" {
-						t.Errorf("%s: %s", line, warning)
-					}
+				for value := range strings.FieldsSeq(tc.hits) {
+					line, warning := try(value)
+					assert.Empty(t, warning, "warning printed by %q", line)
 				}
-				for value := range strings.FieldsSeq(use.misses) {
-					if line, warning := try(value); !strings.Contains(warning, value) {
-						t.Errorf("%s does not name %s", line, value)
-					}
+				for value := range strings.FieldsSeq(tc.misses) {
+					line, warning := try(value)
+					assert.Contains(t, warning, value, "warning printed by %q", line)
 				}
 			}
 		}
 	})
+	assert.Empty(t, unusedCases, "unused entries in selectorCases")
+	assert.Empty(t, unusedExemptions, "unused entries in exemptSelectors")
 }
 
-func TestIgnoreNamesTheSameZnodesInEitherTree(t *testing.T) {
+func TestIgnoreAcceptsSourceOrTargetPaths(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	o := selectorFixture(t, clustertest.Start(t, 1))
-	o.must("rm /stage/extra")
-	o.must("mv /stage/locks/a /stage/locks/b")
-	before := o.contents()
+	o.mustRun("rm /stage/extra")
+	o.mustRun("mv /stage/locks/a /stage/locks/b")
+	before := o.snapshot()
 	for _, spelling := range []string{"/app/locks", "/stage/locks", "/*/locks/", "/**/app/locks/*"} {
 		for _, line := range []string{
 			"diff @~/app.yaml /stage", "plan ~/app.yaml /stage --prune", "apply ~/app.yaml /stage --prune", "apply :/app /stage --prune",
 			"cp /app /stage --overwrite", "cp @~/app.yaml /stage --overwrite",
 		} {
-			o.must(line + " --ignore " + spelling)
-			o.holds(before, line+" --ignore "+spelling)
+			o.mustRun(line + " --ignore " + spelling)
+			o.requireTree(before, line+" --ignore "+spelling)
 		}
 	}
-	o.must("cp /app /tmp/app --ignore /**/tmp")
-	o.must("diff /app /tmp/app")
+	o.mustRun("cp /app /tmp/app --ignore /**/tmp")
+	o.mustRun("diff /app /tmp/app")
 }
 
-func TestPruneStopsAtWhatAPatternWasMeantToSpare(t *testing.T) {
+func TestPruneRejectsIgnorePatternWithMissingPrefix(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	o := selectorFixture(t, clustertest.Start(t, 1))
 	o.create("/one/stage/extra/lock", "")
-	before := o.contents()
+	before := o.snapshot()
 	for _, line := range []string{"apply --ignore /extra", "apply --ignore /ex*/", "apply --ignore /*/lock", "plan --ignore /extra", "apply --dry-run --ignore /extra"} {
 		d := &dialog{}
-		o.expect(64, line+" ~/app.yaml /stage --prune", d)
-		o.holds(before, line)
+		o.expectExit(64, line+" ~/app.yaml /stage --prune", d)
+		o.requireTree(before, line)
 		meant := regexp.MustCompile(`--ignore '?([^ ']+)'? keeps the znode`).FindStringSubmatch(d.output.String())
-		if meant == nil {
-			t.Fatalf("%s has no hint:\n%s", line, &d.output)
-		}
-		o.must("apply ~/app.yaml /stage --prune --ignore " + meant[1])
-		o.holds(before, "the hint of "+line)
+		require.NotNil(t, meant, "%q should suggest a corrected pattern:\n%s", line, &d.output)
+		o.mustRun("apply ~/app.yaml /stage --prune --ignore " + meant[1])
+		o.requireTree(before, "the hint of "+line)
 	}
-	o.must("apply ~/app.yaml /stage --prune --ignore /other/extra") // a list for several trees
-	o.expect(1, "exists /stage/extra", &dialog{})
+	o.mustRun("apply ~/app.yaml /stage --prune --ignore /other/extra") // a pattern for an unrelated tree is accepted
+	o.expectExit(1, "exists /stage/extra", &dialog{})
 }
 
-func TestMapClosesOpenZnodesOfEverySource(t *testing.T) {
+func TestMapACLRestrictsOpenZnodesFromEverySourceType(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	o := selectorFixture(t, clustertest.Start(t, 1))
-	o.file("ann", "ann:secret")
-	defer o.must("acl set -r / world:anyone --auth digest:@~/ann") // tests share an Apache ensemble, and the next one deletes this tree
-	o.must("cp /app @~/folder/")
+	o.writeFile("ann", "ann:secret")
+	defer o.mustRun("acl set -r / world:anyone --auth digest:@~/ann") // lets the next test on a shared ensemble delete these znodes
+	o.mustRun("cp /app @~/dir/")
 	for target, line := range map[string]string{
-		"/a": "import ~/app.yaml", "/b": "import ~/folder", "/c": "cp /app", "/d": "apply ~/folder", "/stage": "apply ~/app.yaml",
+		"/a": "import ~/app.yaml", "/b": "import ~/dir", "/c": "cp /app", "/d": "apply ~/dir", "/stage": "apply ~/app.yaml",
 	} {
 		line += " " + target + " --map-acl world:anyone=auth:"
-		o.must(line + " --auth digest:@~/ann")
-		o.expect(77, "set "+target+"/locks/a stranger", &dialog{})
-		o.must("set " + target + "/locks/a ann --auth digest:@~/ann")
+		o.mustRun(line + " --auth digest:@~/ann")
+		o.expectExit(77, "set "+target+"/locks/a stranger", &dialog{})
+		o.mustRun("set " + target + "/locks/a ann --auth digest:@~/ann")
 	}
-	d := &dialog{}
-	o.expect(0, "apply ~/folder /app --map-acl world:anyone=auth: --auth digest:@~/ann", d)
-	if !strings.Contains(d.output.String(), "keeps its own") {
-		t.Errorf("znodes stay open in silence:\n%s", &d.output)
-	}
-	d = &dialog{}
-	o.expect(0, "apply ~/folder /d --map-acl world:anyone=auth: --auth digest:@~/ann", d)
-	if strings.Contains(d.output.String(), "keeps its own") {
-		t.Errorf("a warning of znodes that the first run has closed:\n%s", &d.output)
-	}
+	// Existing znodes keep their ACL. That deserves a warning for /app, which is still open, but not for /d.
+	o.checkMentions("apply ~/dir /app --map-acl world:anyone=auth: --auth digest:@~/ann", "keeps its own", true)
+	o.checkMentions("apply ~/dir /d --map-acl world:anyone=auth: --auth digest:@~/ann", "keeps its own", false)
 }
 
-// entryUses has a line for each place at which a user gives an ACL entry, in place of %.
-var entryUses = map[string]string{
+// aclEntryCases has a case for each flag or argument that accepts an ACL entry. The entry replaces the %. Commands
+// that write nothing map to "".
+var aclEntryCases = map[string]string{
 	"acl set":          "/new world:anyone:a %",
 	"acl add":          "/new %",
 	"create --acl":     "/new/config --acl %",
@@ -193,45 +190,48 @@ var entryUses = map[string]string{
 	"import --map-acl": "~/app.yaml /new --overwrite --map-acl digest:bob=%",
 	"cp --map-acl":     "/app /new --overwrite --map-acl digest:bob=%",
 	"apply --map-acl":  "~/app.yaml /new --map-acl digest:bob=%",
-	"plan --map-acl":   "", // it writes nothing
+	"plan --map-acl":   "",
 	"find --acl":       "",
 }
 
-func TestNoCommandStoresAPasswordAsAHash(t *testing.T) {
+func TestACLEntriesRejectPlaintextPasswordInPlaceOfHash(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
 	takesEntry := regexp.MustCompile(`ENTRY|OLD=NEW`)
-	each(Tree(), func(c *cobra.Command) {
+	unused := maps.Clone(aclEntryCases)
+	forEachCommand(Tree(), func(c *cobra.Command) {
 		check := func(key, usage string) {
-			if _, listed := entryUses[key]; takesEntry.MatchString(usage) && !listed {
-				t.Errorf("%s takes an ACL entry: add it to entryUses", key)
+			if takesEntry.MatchString(usage) {
+				delete(unused, key)
+			}
+			if _, listed := aclEntryCases[key]; takesEntry.MatchString(usage) && !listed {
+				t.Errorf("%s takes an ACL entry: add it to aclEntryCases", key)
 			}
 		}
 		check(cli.CommandName(c), c.Use)
 		c.LocalNonPersistentFlags().VisitAll(func(f *pflag.Flag) { check(cli.CommandName(c)+" --"+f.Name, f.Usage) })
 	})
-	for key, args := range entryUses {
+	for key, args := range aclEntryCases {
 		if args == "" {
+			assert.NotContains(t, unused, key, "unused exception in aclEntryCases")
 			continue
 		}
 		name, _, _ := strings.Cut(key, " --")
 		o := selectorFixture(t, servers)
-		o.must("mkdir /new")
-		before, line := o.contents(), name+" "+args
+		o.mustRun("mkdir /new")
+		before, line := o.snapshot(), name+" "+args
 		for _, entry := range []string{"digest:ann:hunter2", "world:rwcda", "ip:localhost"} {
 			d := &dialog{}
-			if status := o.run(strings.Replace(line, "%", entry, 1), d); status < 64 || status > 65 || strings.Contains(d.output.String(), "hunter2") {
-				t.Errorf("%s with %s: status %d\n%s", line, entry, status, &d.output)
-			}
-			o.holds(before, line)
+			status := o.run(strings.Replace(line, "%", entry, 1), d)
+			assert.Contains(t, []int{64, 65}, status, "exit code of %q with %s:\n%s", line, entry, &d.output)
+			assert.NotContains(t, d.output.String(), "hunter2", "output of %q with %s", line, entry)
+			o.requireTree(before, line)
 		}
-		o.must(strings.Replace(line, "%", "digest:ann:@~/password", 1))
-		o.file("ann", "ann:secret")
+		o.mustRun(strings.Replace(line, "%", "digest:ann:@~/password", 1))
+		o.writeFile("ann", "ann:secret")
 		d := &dialog{}
-		o.expect(0, "find /new --acl digest:ann:@~/password:r --auth digest:@~/ann", d)
-		if !strings.HasPrefix(d.output.String(), "/new") {
-			t.Errorf("%s has not stored the hash of the password:\n%s", line, &d.output)
-		}
+		o.expectExit(0, "find /new --acl digest:ann:@~/password:r --auth digest:@~/ann", d)
+		assert.Regexp(t, "^/new", d.output.String(), "znodes whose ACL has the password's hash after %q", line)
 	}
 }

@@ -7,34 +7,39 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
+	"github.com/stretchr/testify/assert"
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/cmd/internal/ensemble/target"
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
 )
 
-// runLine runs a line in this process, and returns its exit code and all that it printed.
+// inProcessEnv returns the environment for commands that run in the test process. These tests cannot use
+// package cmdtest, because it imports this package.
+func inProcessEnv(home string) map[string]string {
+	return map[string]string{"HOME": home, "AppData": home, "LocalAppData": home, "ZOOCTL_CONNECT_TIMEOUT": testwait.Timeout.String()}
+}
+
+// runLine runs a command line in this process and returns its exit code and combined output.
 func runLine(t *testing.T, env map[string]string, words ...string) (int, string) {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+	ctx, cancel := context.WithTimeout(t.Context(), testwait.Timeout)
 	defer cancel()
 	var out, errs bytes.Buffer
 	a := cli.New(cli.NoInput, &out, &errs, func(name string) string { return env[name] }, newRoot)
 	defer a.Shell.Close()
 	status := a.Run(ctx, words)
-	if ctx.Err() != nil {
-		t.Errorf("%q did not return by itself", words)
-	}
+	assert.NoError(t, ctx.Err(), "%q should return before the timeout", words)
 	return status, out.String() + errs.String()
 }
 
-// placeholders are the words of usage lines and of the help of flags that promise a kind.
+// placeholders maps each placeholder in the help text to the argument kinds that it may represent.
 var placeholders = map[string][]spec.Kind{
 	"PATH": {spec.Znode, spec.Pattern},
 	"F":    {spec.File}, "FILE": {spec.File, spec.Source}, "DIR": {spec.File}, "LOCATION": {spec.Source},
@@ -49,21 +54,19 @@ func fitsPlaceholder(kind spec.Kind, placeholder string) bool {
 	return kind == spec.Word
 }
 
-func TestHelpAgreesWithTheDeclaration(t *testing.T) {
+func TestHelpPlaceholdersMatchDeclaredArgumentKinds(t *testing.T) {
 	t.Parallel()
-	each(Tree(), func(c *cobra.Command) {
+	forEachCommand(Tree(), func(c *cobra.Command) {
 		declared := spec.Of(c)
 		for i, word := range strings.Fields(c.Use)[1:] {
 			if strings.HasPrefix(strings.TrimPrefix(word, "["), "-") {
 				break
 			}
 			if kind := declared.KindAt(i); !fitsPlaceholder(kind, word) {
-				t.Errorf("%s: %s is declared as %c", c.CommandPath(), word, kind)
+				t.Errorf("%s: the placeholder %s does not match the declared argument kind %c", c.CommandPath(), word, kind)
 			}
 		}
-		if strings.Contains(c.Use, "-- CMD") != spec.Has(c, spec.Program) {
-			t.Errorf("%s: the usage line and spec.Program disagree", c.CommandPath())
-		}
+		assert.Equal(t, spec.Has(c, spec.Program), strings.Contains(c.Use, "-- CMD"), "the usage of %s should contain '-- CMD' exactly if it declares spec.Program", c.CommandPath())
 		c.Flags().VisitAll(func(f *pflag.Flag) {
 			if name, _ := pflag.UnquoteUsage(f); f.Value.Type() == "string" && !fitsPlaceholder(spec.KindOf(f), name) {
 				t.Errorf("%s: --%s %s needs spec.FileVar or spec.ZnodeVar, or another placeholder", c.CommandPath(), f.Name, name)
@@ -72,20 +75,19 @@ func TestHelpAgreesWithTheDeclaration(t *testing.T) {
 	})
 }
 
-func TestEverySettingOfAnEnsembleHasAFlag(t *testing.T) {
+func TestEveryConnectionSettingHasFlag(t *testing.T) {
 	t.Parallel()
 	flags := Tree().PersistentFlags()
 	for _, name := range target.SettingFlags() {
-		if flags.Lookup(name) == nil {
-			t.Errorf("there is no flag --%s", name)
-		}
+		assert.NotNil(t, flags.Lookup(name), "global flag --%s", name)
 	}
 }
 
-func TestEveryCommandRefusesAWrongNumberOfArguments(t *testing.T) {
+func TestEveryCommandRejectsWrongArgumentCount(t *testing.T) {
 	t.Parallel()
-	env := map[string]string{"HOME": t.TempDir(), "AppData": t.TempDir(), "LocalAppData": t.TempDir(), "ZOOCTL_CONTEXT": "none"}
-	each(Tree(), func(c *cobra.Command) {
+	env := inProcessEnv(t.TempDir())
+	env["ZOOCTL_CONTEXT"] = "none"
+	forEachCommand(Tree(), func(c *cobra.Command) {
 		if c.Args != nil || spec.Has(c, spec.Program|spec.ShellOnly) {
 			return
 		}
@@ -98,19 +100,19 @@ func TestEveryCommandRefusesAWrongNumberOfArguments(t *testing.T) {
 			if n < 0 {
 				continue
 			}
-			words := append(strings.Fields(cli.CommandName(c)), slices.Repeat([]string{"/x"}, n)...)
-			if status, out := runLine(t, env, words...); status != exit.Usage || !strings.Contains(out, "argument") {
-				t.Errorf("%q: exit %d: %s", words, status, out)
-			}
+			line := append(strings.Fields(cli.CommandName(c)), slices.Repeat([]string{"/x"}, n)...)
+			status, out := runLine(t, env, line...)
+			assert.Equal(t, exit.Usage, status, "exit code of %q:\n%s", line, out)
+			assert.Contains(t, out, "argument", "output of %q", line)
 		}
 	})
 }
 
-func TestEveryFlagCompletesItsChoices(t *testing.T) {
+func TestCompletionOffersAllowedValuesOfEveryFlag(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	seen := 0
-	each(Tree(), func(c *cobra.Command) {
+	forEachCommand(Tree(), func(c *cobra.Command) {
 		c.Flags().VisitAll(func(f *pflag.Flag) {
 			choices := spec.ChoicesOf(f)
 			if name, _ := pflag.UnquoteUsage(f); choices == nil && (slices.Contains([]string{"LAYOUT", "ENGINE", "FORMAT", "STATES"}, name) || (strings.Contains(name, "|") && name == strings.ToLower(name))) {
@@ -129,10 +131,7 @@ func TestEveryFlagCompletesItsChoices(t *testing.T) {
 			}
 		})
 	})
-	if seen < 20 {
-		t.Errorf("only %d flags have choices", seen)
-	}
-	if _, out := runLine(t, nil, "__complete", "pool", "ls", "/p", "--state", "ready,de"); !strings.HasPrefix(out, "ready,dead\n:") {
-		t.Errorf("the second word of a list completes to %q", out)
-	}
+	assert.GreaterOrEqual(t, seen, 20, "number of flags with a fixed set of values")
+	_, out := runLine(t, nil, "__complete", "pool", "ls", "/p", "--state", "ready,de")
+	assert.Regexp(t, "^ready,dead\n:", out, "completion of the second item in a comma-separated list")
 }

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/spf13/cobra"
+	"github.com/stretchr/testify/assert"
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/guess"
@@ -39,12 +40,12 @@ var checkedSynonyms = []struct{ flag, synonyms, commands string }{
 	{"--file", "--from-file", "create,pool submit,queue push,reconfig change"},
 }
 
-func TestEveryAcceptedSynonymHasBeenChecked(t *testing.T) {
+func TestFlagSynonymsAreAcceptedOnlyByListedCommands(t *testing.T) {
 	t.Parallel()
 	root := Tree()
 	for _, row := range checkedSynonyms {
 		var commands []string
-		each(root, func(c *cobra.Command) {
+		forEachCommand(root, func(c *cobra.Command) {
 			for synonym := range strings.FieldsSeq(row.synonyms) {
 				if flag, accepted := guess.FlagSynonym(c, synonym); !accepted || flag != row.flag || token.FlagsOf(c)(synonym) != nil {
 					continue
@@ -64,17 +65,16 @@ func TestEveryAcceptedSynonymHasBeenChecked(t *testing.T) {
 	}
 }
 
-func TestSynonymNeverOverridesItsFlag(t *testing.T) {
+func TestFlagCombinedWithItsSynonymIsRejected(t *testing.T) {
 	t.Parallel()
 	for _, line := range []string{
 		"semaphore run /s --permits 1 --limit 600 -- true", "semaphore /s --limit=600 --slots 1 -- true",
 		"semaphore run /s -limit 600 --permits 1 -- true", "barrier enter /b -n2 --count 3", "queue push /q x --id 1 --name resize",
 		"lock run /l --try=false --nowait -- true", "watch /a --once --count 2",
 	} {
-		const want = "are names for the same flag"
-		if status, out := runLine(t, noEnsemble, strings.Fields(line)...); status != exit.Usage || !strings.Contains(out, want) {
-			t.Errorf("%s: exit code %d, want a usage error with %q:\n%s", line, status, want, out)
-		}
+		status, out := runLine(t, noEnsemble, strings.Fields(line)...)
+		assert.Equal(t, exit.Usage, status, "exit code of %q:\n%s", line, out)
+		assert.Contains(t, out, "are names for the same flag", "output of %q", line)
 	}
 }
 
@@ -82,10 +82,9 @@ func TestSynonymNeverOverridesItsFlag(t *testing.T) {
 func TestSynonymMayOverrideAGlobalFlag(t *testing.T) {
 	t.Parallel()
 	for _, line := range []string{"-o yaml version --json", "-z 127.0.0.1:1 version --server 127.0.0.1:2"} {
-		const want = "only the last value counts"
-		if status, out := runLine(t, noEnsemble, strings.Fields(line)...); status != 0 || !strings.Contains(out, want) {
-			t.Errorf("%s: exit code %d, want success with %q:\n%s", line, status, want, out)
-		}
+		status, out := runLine(t, noEnsemble, strings.Fields(line)...)
+		assert.Equal(t, exit.OK, status, "exit code of %q:\n%s", line, out)
+		assert.Contains(t, out, "only the last value counts", "output of %q", line)
 	}
 }
 
@@ -105,8 +104,8 @@ func TestHintsDoNotSuggestFlagsWithAnotherMeaning(t *testing.T) {
 		"set /a x --force":              "--create",
 	} {
 		status, out := runLine(t, noEnsemble, strings.Fields(line)...)
-		if out, _, _ = strings.Cut(out, "example:"); status != exit.Usage || strings.Contains(out, wrong) {
-			t.Errorf("%s: exit code %d, want a usage error without %q:\n%s", line, status, wrong, out)
-		}
+		out, _, _ = strings.Cut(out, "example:")
+		assert.Equal(t, exit.Usage, status, "exit code of %q:\n%s", line, out)
+		assert.NotContains(t, out, wrong, "output of %q", line)
 	}
 }

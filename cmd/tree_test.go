@@ -8,6 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
+	"github.com/stretchr/testify/assert"
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
@@ -15,22 +16,19 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 )
 
-// TestTree checks the help, the annotations and the script of every command.
+// TestTree checks that every command has well-formed help, annotations and a test script.
 func TestTree(t *testing.T) {
 	t.Parallel()
 	seen := 0
-	each(Tree(), func(c *cobra.Command) {
+	forEachCommand(Tree(), func(c *cobra.Command) {
 		seen++
 		t.Run(c.CommandPath(), func(t *testing.T) {
-			if r := []rune(c.Short); len(r) == 0 || !unicode.IsUpper(r[0]) || strings.HasSuffix(c.Short, ".") {
-				t.Errorf("Short = %q: want a capital first and no full stop last", c.Short)
-			}
-			if purpose := splitDescription(c.Long).purpose; !strings.HasSuffix(purpose, ".") || len(purpose) > 2*defaultHelpWidth {
-				t.Error("Long must open with a paragraph of one or two lines on what the command is for")
-			}
-			if n := strings.Count(c.Example, "\n"); n < 1 {
-				t.Error("Example must have two lines")
-			}
+			assert.Regexp(t, `^\p{Lu}`, c.Short, "Short must start with a capital letter")
+			assert.NotRegexp(t, `\.$`, c.Short, "Short must not end with a full stop")
+			purpose := splitDescription(c.Long).purpose
+			assert.Regexp(t, `\.$`, purpose, "Long must start with a sentence that states the command's purpose")
+			assert.LessOrEqual(t, len(purpose), 2*defaultHelpWidth, "the first paragraph of Long must fit on two lines")
+			assert.Contains(t, c.Example, "\n", "Example must have at least two lines")
 			if !spec.DeclaresArgs(c) {
 				t.Error("Annotations must come from spec.Reads, MayWrite, Writes or Local")
 			}
@@ -40,8 +38,8 @@ func TestTree(t *testing.T) {
 				}
 			})
 			for _, code := range spec.Of(c).ExitCodes {
-				if !known(code) {
-					t.Errorf("exit code %d is in no table", code)
+				if !isDocumentedExitCode(code) {
+					t.Errorf("the declared exit code %d is missing from exit.Meanings", code)
 				}
 			}
 			name := strings.ReplaceAll(cli.CommandName(c), " ", "_")
@@ -54,12 +52,10 @@ func TestTree(t *testing.T) {
 			}
 		})
 	})
-	if seen < 20 {
-		t.Errorf("only %d commands were looked at", seen)
-	}
+	assert.GreaterOrEqual(t, seen, 20, "number of commands checked")
 }
 
-func known(code int) bool {
+func isDocumentedExitCode(code int) bool {
 	for _, c := range exit.Meanings {
 		if c.Code == code {
 			return true
@@ -68,23 +64,21 @@ func known(code int) bool {
 	return false
 }
 
-// each calls f for every command that runs by itself.
-func each(c *cobra.Command, f func(*cobra.Command)) {
+// forEachCommand calls f for every runnable command under c, except those that only group subcommands.
+func forEachCommand(c *cobra.Command, f func(*cobra.Command)) {
 	for _, sub := range c.Commands() {
-		each(sub, f)
+		forEachCommand(sub, f)
 	}
 	if c.HasParent() && c.Runnable() && !spec.Has(c, spec.Group) {
 		f(c)
 	}
 }
 
-// TestGlobalLetters keeps the letters of zkCli.sh free for the commands: no global
-// flag uses another letter than these.
-func TestGlobalLetters(t *testing.T) {
+// TestOnlyThreeGlobalFlagsHaveShorthands keeps all other letters available to individual commands, which need them
+// for compatibility with zkCli.sh.
+func TestOnlyThreeGlobalFlagsHaveShorthands(t *testing.T) {
 	t.Parallel()
 	var letters string
 	Tree().PersistentFlags().VisitAll(func(f *pflag.Flag) { letters += f.Shorthand })
-	if letters != "oyz" && letters != "ozy" {
-		t.Errorf("global letters are %q", letters)
-	}
+	assert.Contains(t, []string{"oyz", "ozy"}, letters, "shorthands of the global flags")
 }

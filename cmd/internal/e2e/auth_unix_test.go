@@ -3,36 +3,38 @@
 package e2e_test
 
 import (
-	"strings"
+	"fmt"
 	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 
 	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/shell/ptytest"
 )
 
-// TestInterruptedQuestion: Ctrl-C ends the question for a secret, and the terminal shows again what
-// is typed.
-func TestInterruptedQuestion(t *testing.T) {
+// TestCtrlCAtPasswordPromptRestoresTerminal checks that Ctrl-C at the password prompt exits zooctl and turns terminal
+// echo back on.
+func TestCtrlCAtPasswordPromptRestoresTerminal(t *testing.T) {
 	t.Parallel()
-	w := cmdtest.StartOnTerminal(t, "--servers", "127.0.0.1:1", "--auth", "digest", "exists", "/")
+	w := cmdtest.StartOnTerminal(t, "--servers", fmt.Sprint("127.0.0.1:", cmdtest.FreePorts(t, 1)[0]), "--auth", "digest", "exists", "/")
 	w.Expect("digest secret: ")
 	w.Send("\x03")
 	w.ExpectCleanExit(130)
 }
 
-// TestProtectedContextNeedsYes: off a terminal a protected context is written to with --yes, and not without.
-func TestProtectedContextNeedsYes(t *testing.T) {
+func TestProtectedContextRequiresYesFlagWithoutTerminal(t *testing.T) {
 	t.Parallel()
 	cmd := cmdtest.ScriptInContext(t, "{servers: ["+clustertest.Start(t, 3)+"], protected: true}", `"$0" create /x; test $? = 77 && "$0" create /x --yes`)
-	if out, err := cmd.CombinedOutput(); err != nil || !strings.HasSuffix(string(out), "\n/x\n") {
-		t.Errorf("%v: %s", err, out)
-	}
+	out, err := cmd.CombinedOutput()
+	require.NoError(t, err, "create should fail without --yes and succeed with it: %s", out)
+	assert.Regexp(t, "\n/x\n$", string(out), "output of create --yes")
 }
 
-// TestProtectedQuestionShowsWhatIsWritten: a write to a protected context is asked for once, with the values
-// or the number of znodes.
-func TestProtectedQuestionShowsWhatIsWritten(t *testing.T) {
+// TestProtectedContextPromptDescribesChange checks that each write asks for confirmation once, and that the prompt
+// shows the old and new values or the number of znodes.
+func TestProtectedContextPromptDescribesChange(t *testing.T) {
 	t.Parallel()
 	w := ptytest.Start(t, cmdtest.ScriptInContext(t, "{servers: ["+clustertest.Start(t, 3)+"], protected: true}",
 		`"$0" create -p /p/x --yes; "$0" set /p old --yes; "$0" set /p new && "$0" rm -r /p; "$0" exists /p || echo "it is gone"`))

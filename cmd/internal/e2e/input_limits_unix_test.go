@@ -8,6 +8,9 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
 	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
@@ -17,31 +20,28 @@ import (
 func TestOversizedInputIsRejected(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
-	lab := newFaultLab(t)
-	p := faultproxy.New(t, lab.conn.Server(), faultproxy.Rules{})
+	fixture := newFaultFixture(t)
+	p := faultproxy.New(t, fixture.conn.Server(), faultproxy.Rules{})
 	sparse := filepath.Join(t.TempDir(), "state")
 	cmdtest.WriteFile(t, sparse, `{"paths":["`)
-	if err := os.Truncate(sparse, 1<<30+1); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.Truncate(sparse, 1<<30+1))
 	const longLine = "head -c 100000000 /dev/zero | %s"
-	for _, line := range []faultLine{
-		{text: "pool submit /p --json", within: longLine, status: exit.BadData},
-		{text: "pool submit /p --json", within: "{ echo '{'; yes '" + strings.Repeat(" ", 4000) + "'; } | head -c 100000000 | %s", status: exit.BadData},
-		{text: "shell", within: longLine, status: exit.BadData},
-		{text: "zkcli -server $ZOOCTL_SERVERS", within: longLine, status: 1},
-		{text: "watch /t --state '" + sparse + "'", within: "%s", status: exit.BadData},
+	for _, line := range []faultCase{
+		{text: "pool submit /p --json", wrapper: longLine, status: exit.BadData},
+		{text: "pool submit /p --json", wrapper: "{ echo '{'; yes '" + strings.Repeat(" ", 4000) + "'; } | head -c 100000000 | %s", status: exit.BadData},
+		{text: "shell", wrapper: longLine, status: exit.BadData},
+		{text: "zkcli -server $ZOOCTL_SERVERS", wrapper: longLine, status: 1},
+		{text: "watch /t --state '" + sparse + "'", wrapper: "%s", status: exit.BadData},
 	} {
-		if got, stderr := lab.run(t.Context(), t, p, line); got.status != line.status || !strings.Contains(stderr, "has more than") {
-			t.Errorf("%s: exit code %d: %.300s", line.text, got.status, stderr)
-		}
+		got, stderr := fixture.run(t.Context(), t, p, line)
+		assert.Equal(t, line.status, got.status, "exit code of %q: %.300s", line.text, stderr)
+		assert.True(t, strings.Contains(stderr, "has more than"), "%q printed %.300q, want an error about the input size", line.text, stderr)
 	}
 }
 
 func TestJSONErrorsEscapeControlCharacters(t *testing.T) {
 	t.Parallel()
-	out := cmdtest.Run(t, exit.Usage, newFaultLab(t).conn.Server(), "get", "-o", "json", "/a\u009b\u202e")
-	if strings.ContainsAny(out, "\u009b\u202e") || !strings.Contains(out, `\u009b\u202e`) {
-		t.Errorf("got %q", out)
-	}
+	out := cmdtest.Run(t, exit.Usage, newFaultFixture(t).conn.Server(), "get", "-o", "json", "/a\u009b\u202e")
+	assert.NotRegexp(t, "[\u009b\u202e]", out, "the JSON error should contain no raw control characters")
+	assert.Contains(t, out, `\u009b\u202e`, "JSON error")
 }

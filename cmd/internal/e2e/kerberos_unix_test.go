@@ -13,21 +13,27 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
 	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
 	"github.com/zooctl/zooctl/internal/testutil/kdctest"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/testport"
+	"github.com/zooctl/zooctl/internal/testutil/testproc"
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
 )
 
-// securedApache starts a server of Apache ZooKeeper 3.9 with flags for its JVM, and returns its address. Its
-// sessions may last ten minutes, so a lock that is free sooner was released.
+// securedApache starts Apache ZooKeeper 3.9 with the given JVM flags and returns its address. The server allows
+// ten-minute sessions, so tests can tell a released lock from an expired one.
 func securedApache(t *testing.T, flags ...string) string {
 	t.Helper()
 	dir := t.TempDir()
-	l := wiretest.Listen(t)
+	l := testport.Listen(t)
 	addr := l.Addr().String()
 	_, port, _ := net.SplitHostPort(addr)
 	cfg := filepath.Join(dir, "zoo.cfg")
@@ -37,20 +43,17 @@ func securedApache(t *testing.T, flags ...string) string {
 	return addr
 }
 
-// startApache starts Apache ZooKeeper 3.9 with a zoo.cfg, and waits until it serves at addr.
+// startApache starts Apache ZooKeeper 3.9 with the configuration file cfg and waits until it serves requests at addr.
 func startApache(t *testing.T, cfg, addr string, flags ...string) {
 	t.Helper()
 	log, err := os.Create(cfg + ".log")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	defer log.Close()
 	flags = append(flags, "-Xmx128m", "-cp", os.Getenv("ZOOCTL_TEST_DIST")+"/*", "org.apache.zookeeper.server.quorum.QuorumPeerMain", cfg)
 	server := exec.Command(testkind.Program(t, "java"), flags...)
 	server.Stdout, server.Stderr = log, log
-	if err := server.Start(); err != nil {
-		t.Fatal(err)
-	}
+	testproc.KillOnTestExit(server)
+	require.NoError(t, server.Start())
 	t.Cleanup(func() {
 		_ = server.Process.Kill()
 		_ = server.Wait()
@@ -58,146 +61,135 @@ func startApache(t *testing.T, cfg, addr string, flags ...string) {
 			t.Logf("the server's log ends with:\n%s", text[max(0, len(text)-3000):])
 		}
 	})
-	clustertest.Until(t, "the server serves", func() bool {
+	testwait.Until(t, "Apache ZooKeeper is ready", func() bool {
 		answer, _ := wiretest.Word(addr, "srvr")
 		return strings.Contains(answer, "Mode:")
 	})
 }
 
-func onApache39(t *testing.T) {
+func skipUnlessApache39(t *testing.T) {
 	t.Helper()
 	testkind.Apache(t, "the embedded servers have neither Kerberos nor enforce.auth")
 	if os.Getenv("ZOOCTL_TEST_DIST") == "" {
-		t.Skip("starts a JVM of its own: the run on 3.9 has it")
+		t.Skip("needs the Apache ZooKeeper 3.9 distribution in ZOOCTL_TEST_DIST")
 	}
 }
 
-// holder runs a job under a lock that lasts until it is killed, or until the file "end" exists in dir.
-func holder(t *testing.T, servers, lock string, flags ...string) (l *cmdtest.Process, dir string) {
+// startLockHolder runs a job under a lock. The job exits when a file named "end" appears in the returned directory.
+func startLockHolder(t *testing.T, servers, lock string, flags ...string) (l *cmdtest.Process, dir string) {
 	t.Helper()
 	dir = t.TempDir()
 	job := `cd "$0"; touch up; until [ -e end ]; do sleep 0.05; done`
 	l = cmdtest.Start(t, servers, append(flags, "--session-timeout", "10m", "lock", "run", lock, "--", "sh", "-c", job, dir)...)
-	clustertest.Until(t, "the job runs", cmdtest.FileExists(filepath.Join(dir, "up")))
+	testwait.Until(t, "the job runs", cmdtest.FileExists(filepath.Join(dir, "up")))
 	return l, dir
 }
 
-// TestKerberos uses MIT's KDC and a server that closes every connection without a login.
+// TestKerberos uses an MIT Kerberos KDC and a server that rejects unauthenticated clients.
 func TestKerberos(t *testing.T) {
-	onApache39(t)
+	skipUnlessApache39(t)
 	t.Parallel()
 	realm := kdctest.Start(t)
 	addr := securedApache(t, append(realm.ServerFlags(), "-Dzookeeper.sessionRequireClientSASLAuth=true", "-Dsun.security.krb5.acceptor.subkey=true")...)
-	named := func(addr string) string { return strings.Replace(addr, "127.0.0.1", "localhost", 1) }
-	server := named(addr)
-	with := func(identity string, args ...string) []string {
-		return append([]string{"--kerberos-config", realm.Config, "--connect-timeout", "60s", "--auth", identity}, args...)
+	withHostname := func(addr string) string { return strings.Replace(addr, "127.0.0.1", "localhost", 1) }
+	server := withHostname(addr)
+	withAuth := func(identity string, args ...string) []string {
+		return append([]string{"--kerberos-config", realm.Config, "--auth", identity}, args...)
 	}
 	alice := "kerberos:@" + realm.Keytab("alice")
-	cmdtest.Run(t, 0, server, with(alice, "create", "/secret", "hello", "--acl", "sasl:alice@ZOO.TEST:cdrwa")...)
-	cmdtest.Run(t, 0, server, with(alice, "create", "/l", "", "--acl", "sasl:alice@ZOO.TEST:cdrwa")...)
+	cmdtest.Run(t, 0, server, withAuth(alice, "create", "/secret", "hello", "--acl", "sasl:alice@ZOO.TEST:cdrwa")...)
+	cmdtest.Run(t, 0, server, withAuth(alice, "create", "/l", "", "--acl", "sasl:alice@ZOO.TEST:cdrwa")...)
 
 	t.Run("get", func(t *testing.T) {
 		for name, flags := range map[string][]string{
-			"keytab":             with(alice),
-			"cache":              with("kerberos", "--kerberos-cache", realm.Cache("alice")),
-			"keytab after cache": with("kerberos", "--auth", alice, "--kerberos-cache", filepath.Join(t.TempDir(), "none")),
-			"whole principal":    with(alice, "-z", addr, "--kerberos-service", "zookeeper/localhost@ZOO.TEST"),
-			"host in upper case": with(alice, "-z", strings.ToUpper(server)),
+			"keytab":             withAuth(alice),
+			"cache":              withAuth("kerberos", "--kerberos-cache", realm.Cache("alice")),
+			"keytab after cache": withAuth("kerberos", "--auth", alice, "--kerberos-cache", filepath.Join(t.TempDir(), "none")),
+			"whole principal":    withAuth(alice, "-z", addr, "--kerberos-service", "zookeeper/localhost@ZOO.TEST"),
+			"host in upper case": withAuth(alice, "-z", strings.ToUpper(server)),
 		} {
-			if got := cmdtest.Run(t, 0, server, append(flags, "get", "/secret")...); got != "hello" {
-				t.Errorf("%s: %q", name, got)
-			}
+			assert.Equal(t, "hello", cmdtest.Run(t, 0, server, append(flags, "get", "/secret")...), "output of get (%s)", name)
 		}
-		cmdtest.Run(t, 77, server, with("kerberos:@"+realm.Keytab("bob"), "get", "/secret")...)
+		cmdtest.Run(t, 77, server, withAuth("kerberos:@"+realm.Keytab("bob"), "get", "/secret")...)
 	})
 
-	t.Run("get by a KEYRING cache", func(t *testing.T) {
+	t.Run("get with a KEYRING cache", func(t *testing.T) {
 		cache := kdctest.Keyring(t)
 		realm.Kinit(cache, "alice")
-		if got := cmdtest.Run(t, 0, server, with("kerberos", "--kerberos-cache", cache, "get", "/secret")...); got != "hello" {
-			t.Error(got)
-		}
+		assert.Equal(t, "hello", cmdtest.Run(t, 0, server, withAuth("kerberos", "--kerberos-cache", cache, "get", "/secret")...), "output of get")
 	})
 
-	t.Run("get by a KCM cache", func(t *testing.T) {
+	t.Run("get with a KCM cache", func(t *testing.T) {
 		realm.StartKCM(t)
 		realm.Kinit("KCM:", "alice")
-		if got := cmdtest.Run(t, 0, server, with("kerberos", "--kerberos-cache", "KCM:", "get", "/secret")...); got != "hello" {
-			t.Error(got)
-		}
+		assert.Equal(t, "hello", cmdtest.Run(t, 0, server, withAuth("kerberos", "--kerberos-cache", "KCM:", "get", "/secret")...), "output of get")
 	})
 
-	t.Run("an old keytab fails once", func(t *testing.T) {
+	t.Run("outdated keytab causes one failed login per command", func(t *testing.T) {
 		old := realm.Keytab("carol")
 		realm.Admin("cpw", "-randkey", "carol")
-		servers := strings.Join([]string{server, named(wiretest.NewProxy(t, addr).Addr), named(wiretest.NewProxy(t, addr).Addr)}, ",")
+		servers := strings.Join([]string{server, withHostname(wiretest.NewProxy(t, addr).Addr), withHostname(wiretest.NewProxy(t, addr).Addr)}, ",")
 		for i, command := range [][]string{{"ls", "/"}, {"health"}, {"doctor"}, {"lock", "run", "/l", "--", "true"}} {
-			_ = cmdtest.Start(t, servers, with("kerberos:@"+old, command...)...).Wait()
-			if failed := strings.Count(realm.Log(), "PREAUTH_FAILED: carol"); failed != i+1 {
-				t.Fatalf("%d failed logins after %d commands, the last of which is %s", failed, i+1, command[0])
-			}
+			_ = cmdtest.Start(t, servers, withAuth("kerberos:@"+old, command...)...).Wait()
+			require.Equal(t, i+1, strings.Count(realm.Log(), "PREAUTH_FAILED: carol"), "total failed logins after %q", command)
 		}
 	})
 
-	t.Run("a failure is one line", func(t *testing.T) {
+	t.Run("errors fit on one line", func(t *testing.T) {
 		realm.Keytab("other/localhost")
 		for want, flags := range map[string][]string{
-			"does not know the service zk/localhost@ZOO.TEST; specify": with(alice, "--kerberos-service", "zk"),
-			"refused the ticket of alice@ZOO.TEST for other/localhost": with(alice, "--kerberos-service", "other"),
-			"caches of type API are not supported":                     with("kerberos", "--kerberos-cache", "API:"),
+			"does not know the service zk/localhost@ZOO.TEST; specify": withAuth(alice, "--kerberos-service", "zk"),
+			"refused the ticket of alice@ZOO.TEST for other/localhost": withAuth(alice, "--kerberos-service", "other"),
+			"caches of type API are not supported":                     withAuth("kerberos", "--kerberos-cache", "API:"),
 		} {
-			if got := cmdtest.Run(t, 77, server, append(flags, "get", "/secret")...); !strings.Contains(got, want) || strings.Count(got, "\n") != 1 {
-				t.Errorf("%q; want one line with %q", got, want)
-			}
+			got := cmdtest.Run(t, 77, server, append(flags, "get", "/secret")...)
+			assert.Contains(t, got, want, "error from get")
+			assert.Equal(t, 1, strings.Count(got, "\n"), "number of lines in the error %q", got)
 		}
 	})
 
-	t.Run("a password is not blamed", func(t *testing.T) {
+	t.Run("password login reports the unsupported mechanism", func(t *testing.T) {
 		secret := filepath.Join(t.TempDir(), "secret")
 		cmdtest.WriteFile(t, secret, "alice:x")
-		if got := cmdtest.Run(t, 77, server, with("sasl:@"+secret, "get", "/secret")...); !strings.Contains(got, "offers no SASL DIGEST-MD5") {
-			t.Error(got)
-		}
+		assert.Contains(t, cmdtest.Run(t, 77, server, withAuth("sasl:@"+secret, "get", "/secret")...), "offers no SASL DIGEST-MD5", "error from get")
 	})
 
-	t.Run("a lock outlasts its ticket and the KDC", func(t *testing.T) {
+	t.Run("lock survives ticket expiry while the KDC is down", func(t *testing.T) {
 		observer, err := ops.Dial(t.Context(), ops.Config{
-			Servers: []string{server}, ConnectTimeout: clustertest.Patience, SessionTimeout: 10 * time.Minute,
+			Servers: []string{server}, ConnectTimeout: testwait.Timeout, SessionTimeout: 10 * time.Minute,
 			Kerberos: &ops.Kerberos{Keytab: realm.Keytab("alice"), Config: realm.Config},
 		})
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		defer observer.Close()
-		cmdtest.Run(t, 0, server, with(alice, "create", "/m", "", "--acl", "sasl:alice@ZOO.TEST:cdrwa")...)
+		cmdtest.Run(t, 0, server, withAuth(alice, "create", "/m", "", "--acl", "sasl:alice@ZOO.TEST:cdrwa")...)
 		realm.Admin("modprinc", "-maxlife", "2 seconds", "zookeeper/localhost")
 		proxy := wiretest.NewProxy(t, addr)
-		moved, dir := holder(t, named(proxy.Addr), "/l", with("kerberos", "--kerberos-cache", realm.Cache("alice"))...)
-		killed, _ := holder(t, server, "/m", with(alice)...)
+		moved, dir := startLockHolder(t, withHostname(proxy.Addr), "/l", withAuth("kerberos", "--kerberos-cache", realm.Cache("alice"))...)
+		killed, _ := startLockHolder(t, server, "/m", withAuth(alice)...)
 		realm.Stop()
 		for _, l := range []*cmdtest.Process{moved, killed} {
-			clustertest.Until(t, "the ticket has ended", func() bool { return strings.Contains(l.OutputSoFar(), "needs a new ticket to reconnect") })
+			testwait.Until(t, "the ticket has expired", func() bool { return strings.Contains(l.OutputSoFar(), "needs a new ticket to reconnect") })
 		}
 
 		proxy.Counts()
 		proxy.Sever()
-		clustertest.Until(t, "the holder logs in again", func() bool { return proxy.Peek()[wire.OpSASL] >= 3 })
+		testwait.Until(t, "the holder logs in again", func() bool { return proxy.Peek()[wire.OpSASL] >= 3 })
 		cmdtest.WriteFile(t, filepath.Join(dir, "end"), "")
 		moved.ExpectExit(0)
 		killed.Signal(syscall.SIGKILL)
 		for _, lock := range []string{"/l", "/m"} {
-			clustertest.Until(t, lock+" is free", func() bool { return len(clustertest.Children(t, observer, lock)) == 0 })
+			testwait.Until(t, lock+" is free", func() bool { return len(clustertest.Children(t, observer, lock)) == 0 })
 		}
 
-		if got := cmdtest.Run(t, 69, server, "--kerberos-config", realm.Config, "--auth", alice, "get", "/secret"); !strings.Contains(got, "no KDC of the realm ZOO.TEST answers") {
-			t.Error(got)
-		}
+		get := cmdtest.StartWithDefaultConnectTimeout(t, server, withAuth(alice, "get", "/secret")...)
+		get.ExpectExit(69)
+		assert.Contains(t, get.OutputSoFar(), "no KDC of the realm ZOO.TEST answers", "error from get while the KDC is down")
 	})
 }
 
-// The embedded server refuses every ticket. Each attempt first asks the silent KDC for a better one.
-func TestRefusedTicketIsFinalThoughTheKDCIsSilent(t *testing.T) {
+// The embedded server rejects every Kerberos ticket. The client must give up even though its request for a new ticket
+// gets no reply from the KDC.
+func TestRejectedTicketIsFatalEvenIfKDCIsUnresponsive(t *testing.T) {
 	testkind.Embedded(t, "Apache ZooKeeper would need a realm")
 	t.Parallel()
 	realm := kdctest.Start(t)
@@ -209,16 +201,16 @@ func TestRefusedTicketIsFinalThoughTheKDCIsSilent(t *testing.T) {
 		"--kerberos-service", "zookeeper/localhost", "--connect-timeout", "1h", "ls", "/")
 }
 
-// TestGuardShowsTheDigestIdentity: after kill -9 the lock is free at once, also on servers that require an
-// identity.
-func TestGuardShowsTheDigestIdentity(t *testing.T) {
-	onApache39(t)
+// TestWatchdogAuthenticatesWithDigestCredentials checks that the watchdog process can release the lock of a killed
+// zooctl on a server that requires authentication.
+func TestWatchdogAuthenticatesWithDigestCredentials(t *testing.T) {
+	skipUnlessApache39(t)
 	t.Parallel()
 	server := securedApache(t, "-Dzookeeper.enforce.auth.enabled=true", "-Dzookeeper.enforce.auth.schemes=digest")
 	secret := filepath.Join(t.TempDir(), "secret")
 	cmdtest.WriteFile(t, secret, "team:example")
-	flags := []string{"--connect-timeout", "60s", "--auth", "digest:@" + secret}
-	l, _ := holder(t, server, "/l", flags...)
+	flags := []string{"--auth", "digest:@" + secret}
+	l, _ := startLockHolder(t, server, "/l", flags...)
 	l.Signal(syscall.SIGKILL)
 	cmdtest.Run(t, 0, server, append(flags, "lock", "run", "/l", "-w", "2m", "--", "true")...)
 }

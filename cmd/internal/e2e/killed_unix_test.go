@@ -3,26 +3,28 @@
 package e2e_test
 
 import (
+	"maps"
 	"slices"
 	"strings"
 	"syscall"
 	"testing"
 
-	"github.com/zooctl/zooctl/cmd"
+	"github.com/stretchr/testify/assert"
+
 	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
-	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
 )
 
-// TestKilledAtItsFirstWrite: the guard knows the session before that has a znode, so no instant is left in which a
-// kill blocks others until the session expires.
-func TestKilledAtItsFirstWrite(t *testing.T) {
+// TestWatchdogClosesSessionIfKilledDuringFirstWrite checks that the watchdog process learns the session ID before the
+// first znode is created. Otherwise, a SIGKILL at that moment would block other clients until the session expired.
+func TestWatchdogClosesSessionIfKilledDuringFirstWrite(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
-	guarded := map[string]string{ // the command, and what follows its path
+	commands := map[string]string{ // maps each command to the arguments after its path
 		"lock run":       "-- true",
 		"elect run":      "-- true",
 		"semaphore run":  "--permits 1 -- true",
@@ -34,17 +36,11 @@ func TestKilledAtItsFirstWrite(t *testing.T) {
 		"pool worker":    "-- true",
 		"pool shard":     "key -- true",
 	}
-	for all := slices.Clone(cmd.Tree().Commands()); len(all) > 0; all = append(all[1:], all[0].Commands()...) {
-		if name := strings.TrimPrefix(all[0].CommandPath(), "zooctl "); all[0].Flags().Lookup("no-guard") != nil && guarded[name] == "" {
-			t.Errorf("%s has a guard, and no line in this test", name)
-		}
-	}
+	assert.ElementsMatch(t, slices.Collect(maps.Keys(commandsWithFlag("no-guard"))), slices.Collect(maps.Keys(commands)), "commands with a watchdog (A) and commands in this test (B)")
 	server := clustertest.First(clustertest.Start(t, 1))
 	c := clustertest.Dial(t, server)
-	if _, err := c.Create(t.Context(), "/queue-work", nil, ops.CreateOptions{}); err != nil { // a worker would wait for it
-		t.Fatal(err)
-	}
-	for name, rest := range guarded {
+	cmdtest.Create(t, c, "/queue-work") // otherwise the worker would wait for the queue instead of writing
+	for name, rest := range commands {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			proxy := wiretest.NewProxy(t, server)
@@ -56,7 +52,7 @@ func TestKilledAtItsFirstWrite(t *testing.T) {
 				frees = append(frees, free)
 			}
 			l := cmdtest.Start(t, proxy.Addr, strings.Fields(name+" /"+strings.ReplaceAll(name, " ", "-")+" "+rest)...)
-			clustertest.Until(t, "it writes", func() bool {
+			testwait.Until(t, "the command sends its first write", func() bool {
 				return slices.ContainsFunc(writes, func(op wire.Op) bool { return proxy.Peek()[op] > 0 })
 			})
 			l.Signal(syscall.SIGKILL)
@@ -64,7 +60,7 @@ func TestKilledAtItsFirstWrite(t *testing.T) {
 			for _, free := range frees {
 				free()
 			}
-			clustertest.Until(t, "the guard has closed the session", func() bool { return proxy.Peek()[wire.OpCloseSession] > 0 })
+			testwait.Until(t, "the watchdog has closed the session", func() bool { return proxy.Peek()[wire.OpCloseSession] > 0 })
 		})
 	}
 }

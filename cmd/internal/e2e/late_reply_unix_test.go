@@ -9,13 +9,15 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/ops/wire/wiretest/faultproxy"
 )
 
-// withFlags returns the line with more flags for its command.
-func (l faultLine) withFlags(flags string) faultLine {
+// withFlags returns a copy of the case with additional flags.
+func (l faultCase) withFlags(flags string) faultCase {
 	l.text = flags + " " + l.text
 	return l
 }
@@ -32,36 +34,35 @@ func withoutReturnedClaims(tree string) string {
 	return queueEntryVersion.ReplaceAllString(tree, "$1 ")
 }
 
-// sweepLateReplies delays each reply past --timeout, starting at the line's first write. Exit code 75 invites
+// sweepLateReplies delays each reply past --timeout, starting at the command's first write. Exit code 75 invites
 // a retry, so it must not follow a write that may have been applied.
-func (l *faultLab) sweepLateReplies(t *testing.T, line faultLine) {
+func (fx *faultFixture) sweepLateReplies(t *testing.T, line faultCase) {
 	const timeout = 300 * time.Millisecond
 	var firstWrite atomic.Int64
-	plain := faultproxy.New(t, l.conn.Server(), faultproxy.Rules{Request: func(r faultproxy.Request) faultproxy.Fate {
+	plain := faultproxy.New(t, fx.conn.Server(), faultproxy.Rules{Request: func(r faultproxy.Request) faultproxy.Fate {
 		if r.N > 0 && changesZnodes(r.Op) {
 			firstWrite.CompareAndSwap(0, int64(r.N))
 		}
 		return faultproxy.Fate{}
 	}})
-	want, stderr := l.run(t.Context(), t, plain, line.withFlags("--timeout 1h"))
-	if want.status != line.status {
-		t.Fatalf("without a fault: %+v %s", want, stderr)
-	}
+	want, stderr := fx.run(t.Context(), t, plain, line.withFlags("--timeout 1h"))
+	require.Equal(t, line.status, want.status, "exit code without a fault: %+v %s", want, stderr)
 	if firstWrite.Load() == 0 || strings.Contains(stderr, "--timeout does not limit") {
 		return
 	}
 	requests := int(plain.Requests.Load())
 	idle := line
-	idle.text, idle.within = "exists /", ""
-	untouched, _ := l.run(t.Context(), t, plain, idle)
+	idle.text, idle.wrapper = "exists /", ""
+	untouched, _ := fx.run(t.Context(), t, plain, idle)
 	for n := int(firstWrite.Load()); n < requests; n++ { // the last request closes the session
 		var write atomic.Bool
 		began := time.Now()
-		p := faultproxy.New(t, l.conn.Server(), faultproxy.Rules{Request: func(r faultproxy.Request) faultproxy.Fate {
+		p := faultproxy.New(t, fx.conn.Server(), faultproxy.Rules{Request: func(r faultproxy.Request) faultproxy.Fate {
 			if r.N != n {
 				return faultproxy.Fate{}
 			}
-			// On a slow machine the time may have run out already, and a queue then writes only to clean up.
+			// On a slow machine the timeout may already have expired, in which case a queue command writes only to
+			// clean up.
 			mayBeCleanup := strings.HasPrefix(line.text, "queue") && time.Since(began) > timeout
 			write.Store(changesZnodes(r.Op) && !mayBeCleanup)
 			return faultproxy.Fate{Rewrite: func(body []byte) []byte {
@@ -69,7 +70,7 @@ func (l *faultLab) sweepLateReplies(t *testing.T, line faultLine) {
 				return body
 			}}
 		}})
-		got, stderr := l.run(t.Context(), t, p, line.withFlags("--timeout "+timeout.String()))
+		got, stderr := fx.run(t.Context(), t, p, line.withFlags("--timeout "+timeout.String()))
 		got.ephemerals = want.ephemerals // a command that times out may leave its session to expire
 		truthful := got == want
 		switch got.status {
@@ -78,7 +79,7 @@ func (l *faultLab) sweepLateReplies(t *testing.T, line faultLine) {
 		case exit.NotNow:
 			// On a busy machine, the command may handle the late reply before its own timer.
 			unchanged := withoutReturnedClaims(got.tree) == withoutReturnedClaims(untouched.tree)
-			truthful = unchanged || (!write.Load() && (got.tree != want.tree || line.repeatable))
+			truthful = unchanged || (!write.Load() && (got.tree != want.tree || line.idempotent))
 			if strings.Contains(stderr, " delivered") { // for queue pop, 75 means that nothing was taken
 				truthful = false
 			}

@@ -4,7 +4,6 @@ package e2e_test
 
 import (
 	"context"
-	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -12,19 +11,21 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire/wiretest/faultproxy"
 )
 
-func TestServerThatClosesEveryConnectionGetsFew(t *testing.T) {
+func TestCommandsBackOffIfServerClosesEveryConnection(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	t.Parallel()
-	const window, most = 5 * time.Second, 20
+	const window, maxConnections = 5 * time.Second, 20
 	services := []string{"watch -r /t", "group join /g", "queue work /q -- true", "elect run /e --rejoin -- true", "semaphore run /s --permits 1 -- true"}
-	lab := newFaultLab(t)
+	fixture := newFaultFixture(t)
 	var wg sync.WaitGroup
 	defer wg.Wait()
 	try := func(line string, rules faultproxy.Rules) {
@@ -44,18 +45,19 @@ func TestServerThatClosesEveryConnectionGetsFew(t *testing.T) {
 			cuts.Store(p.Load().Connections.Load())
 			return faultproxy.Fate{Cut: true}
 		}
-		p.Store(faultproxy.New(t, lab.conn.Server(), rules))
+		p.Store(faultproxy.New(t, fixture.conn.Server(), rules))
 		began, statuses := time.Now(), []int{exit.Unavailable, exit.OutcomeUnknown, exit.Lost}
-		got, stderr := lab.run(ctx, t, p.Load(), faultLine{text: line})
+		got, stderr := fixture.run(ctx, t, p.Load(), faultCase{text: line, defaultConnectTimeout: true})
 		if strings.Contains(stderr, "--connect-timeout sets") && time.Since(began) >= ops.DefaultConnectTimeout {
-			statuses = append(statuses, exit.NotNow) // that time began before the window did
+			statuses = append(statuses, exit.NotNow) // the connect timeout started before the first request, so it can expire first
 		}
-		if cuts.Load() > most || (ctx.Err() == nil && !slices.Contains(statuses, got.status)) {
-			t.Errorf("%s: status %d after %d connections: %s", line, got.status, cuts.Load(), stderr)
+		assert.LessOrEqual(t, int(cuts.Load()), maxConnections, "connections opened by %q within %v: %s", line, window, stderr)
+		if ctx.Err() == nil {
+			assert.Contains(t, statuses, got.status, "exit code of %q: %s", line, stderr)
 		}
 	}
 	lines := slices.Clone(services)
-	for _, line := range faultLines {
+	for _, line := range faultCases {
 		if line.isPlain() {
 			lines = append(lines, line.text)
 		}
@@ -63,30 +65,30 @@ func TestServerThatClosesEveryConnectionGetsFew(t *testing.T) {
 	for _, line := range lines {
 		wg.Go(func() { try(line, faultproxy.Rules{}) })
 	}
-	for _, line := range services { // here each lost connection costs the session
+	for _, line := range services { // on ClickHouse Keeper, losing the connection also loses the session
 		wg.Go(func() { try(line, faultproxy.Keeper(false)) })
 	}
 }
 
-// This Keeper has no /keeper/api_version, so each unknown operation costs a session.
-func TestLockFallsBackOnAnUnrecognisedKeeper(t *testing.T) {
+// This emulated ClickHouse Keeper has no /keeper/api_version, so the client cannot detect it. The client loses its
+// session each time it tries an unsupported operation.
+func TestLockFallsBackToOlderOperationsOnUndetectedKeeper(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	t.Parallel()
-	lab := newFaultLab(t)
+	fixture := newFaultFixture(t)
 	rules := faultproxy.Keeper(false)
 	rules.Request = func(r faultproxy.Request) faultproxy.Fate { return faultproxy.Fate{Cut: !r.IsOld()} }
-	got, stderr := lab.run(t.Context(), t, faultproxy.New(t, lab.conn.Server(), rules), faultLine{text: "lock run /l -w 1m -- echo ran"})
-	if got.status != 0 || got.stdout != "ran\n" {
-		t.Errorf("%+v: %s", got, stderr)
-	}
+	got, stderr := fixture.run(t.Context(), t, faultproxy.New(t, fixture.conn.Server(), rules), faultCase{text: "lock run /l -w 1m -- echo ran"})
+	assert.Zero(t, got.status, "exit code of lock run: %s", stderr)
+	assert.Equal(t, "ran\n", got.stdout, "output of the job")
 }
 
-func TestServerCommandsOnKeeper(t *testing.T) {
+func TestAdminCommandsOnClickHouseKeeper(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	t.Parallel()
-	lab := newFaultLab(t)
+	fixture := newFaultFixture(t)
 	for _, k := range []struct {
 		line   string
 		status int
@@ -101,9 +103,8 @@ func TestServerCommandsOnKeeper(t *testing.T) {
 		{"create --ttl 1h /n", 69, `not supported on ClickHouse Keeper`},
 		{"txn<create -c /n\n", 69, `not supported on ClickHouse Keeper`},
 	} {
-		got, stderr := lab.run(t.Context(), t, faultproxy.New(t, lab.conn.Server(), faultproxy.Keeper(true)), faultLine{text: k.line})
-		if got.status != k.status || !regexp.MustCompile(k.want).MatchString(got.stdout+stderr) {
-			t.Errorf("%s: status %d\n%s%s", k.line, got.status, got.stdout, stderr)
-		}
+		got, stderr := fixture.run(t.Context(), t, faultproxy.New(t, fixture.conn.Server(), faultproxy.Keeper(true)), faultCase{text: k.line})
+		assert.Equal(t, k.status, got.status, "exit code of %q: %s", k.line, stderr)
+		assert.Regexp(t, k.want, got.stdout+stderr, "output of %q", k.line)
 	}
 }

@@ -5,22 +5,23 @@ package e2e_test
 import (
 	"fmt"
 	"net"
-	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
-	"github.com/zooctl/zooctl/ops/wire/wiretest"
+	"github.com/zooctl/zooctl/internal/testutil/testport"
 )
 
-// The server is the only one of three that runs, so it has no quorum.
-func TestReadOnlyApacheIsNamedAndServesReadOnlyCommands(t *testing.T) {
-	onApache39(t)
+// Only one of the three configured servers is started, so it has no quorum and enters read-only mode.
+func TestReadOnlyApacheServerRequiresReadOnlyFlag(t *testing.T) {
+	skipUnlessApache39(t)
 	t.Parallel()
 	dir := t.TempDir()
 	var ports []any
 	var reserved []net.Listener
 	for range 7 {
-		l := wiretest.Listen(t)
+		l := testport.Listen(t)
 		_, port, _ := net.SplitHostPort(l.Addr().String())
 		ports, reserved = append(ports, port), append(reserved, l)
 	}
@@ -42,10 +43,8 @@ server.3=127.0.0.1:%s:%s
 		l.Close()
 	}
 	startApache(t, dir+"/zoo.cfg", server, "-Dreadonlymode.enabled=true")
-	if got := cmdtest.Run(t, 69, server, "ls", "/"); !strings.Contains(got, "read-only") {
-		t.Error(got)
-	}
-	if got := cmdtest.Run(t, 0, server, "--read-only", "--connect-timeout", "60s", "--quiet", "ls", "/"); !strings.HasSuffix(got, "zookeeper\n") {
-		t.Error(got)
-	}
+	ls := cmdtest.StartWithDefaultConnectTimeout(t, server, "ls", "/")
+	ls.ExpectExit(69)
+	assert.Contains(t, ls.OutputSoFar(), "read-only", "error from ls without --read-only")
+	assert.Regexp(t, "zookeeper\n$", cmdtest.Run(t, 0, server, "--read-only", "--quiet", "ls", "/"), "output of ls --read-only")
 }

@@ -11,7 +11,13 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
+	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/localcluster/server"
 	"github.com/zooctl/zooctl/ops"
@@ -19,13 +25,14 @@ import (
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
 )
 
-// tripLab runs command lines through flight proxies, on one server.
-type tripLab struct {
+// roundTripFixture runs commands against one server, each through its own roundTripProxy.
+type roundTripFixture struct {
 	server string
 	conn   *ops.Conn
 }
 
-// startWithLongSessions lifts the limit of 40 s where it can: with that, a holder reconnects if a reply takes 5 s.
+// startWithLongSessions starts an ensemble that allows ten-minute sessions, if the engine supports that. With the
+// default maximum of 40 s, a lock holder reconnects whenever a reply takes 5 s, which would add round trips.
 func startWithLongSessions(t *testing.T) (servers string) {
 	t.Helper()
 	if clustertest.Engine() != "embedded" {
@@ -34,112 +41,109 @@ func startWithLongSessions(t *testing.T) (servers string) {
 	return clustertest.Embedded(t, 3, func(c *server.Config) { c.MaxTimeout = 10 * time.Minute })
 }
 
-func newTripLab(t *testing.T) tripLab {
+func newRoundTripFixture(t *testing.T) roundTripFixture {
 	t.Helper()
 	first := clustertest.First(startWithLongSessions(t))
-	lab := tripLab{first, clustertest.Dial(t, first)}
+	fixture := roundTripFixture{first, clustertest.Dial(t, first)}
 	txn := []ops.Op{ops.CreateOp("/app", []byte("value"), ops.CreateOptions{})}
 	for _, path := range []string{"/app/a", "/lock", "/counter"} {
 		txn = append(txn, ops.CreateOp(path, nil, ops.CreateOptions{}))
 	}
-	if _, err := lab.conn.Multi(t.Context(), txn); err != nil {
-		t.Fatal(err)
-	}
-	return lab
+	must.Get(fixture.conn.Multi(t.Context(), txn))(t)
+	return fixture
 }
 
-// tripResult is what a command line has printed and sent.
+// tripResult holds a command's exit code, output and round trips.
 type tripResult struct {
+	line           string
 	status         int
 	stdout, stderr string
-	flights        []flight
+	roundTrips     []roundTrip
 }
 
-// start starts a line. The first of its flights with the close of the session meets l.
-func (lab tripLab) start(t *testing.T, line string, l loss) (wait func() tripResult) {
+func (r tripResult) checkExit(t *testing.T, want int) {
 	t.Helper()
-	return lab.startWith(t, line, func(r *flightProxy) { r.loss = l })
+	assert.Equal(t, want, r.status, "exit code of %q after the round trips %v: %s", r.line, r.roundTrips, r.stderr)
 }
 
-// runLosingDeletion runs a line whose first deletion meets l.
-func (lab tripLab) runLosingDeletion(t *testing.T, line string, l loss) tripResult {
+func (r tripResult) checkReconnected(t *testing.T) {
 	t.Helper()
-	return lab.startWith(t, line, func(r *flightProxy) { r.lossAt, r.loss = writing(wire.OpDelete), l })()
+	reconnected := slices.ContainsFunc(r.roundTrips[1:], func(f roundTrip) bool { return f.connects })
+	assert.True(t, reconnected, "%q made the round trips %v, want a second connect among them", r.line, r.roundTrips)
 }
 
-// startWith starts a line through a proxy that setUp has changed. Its stdin has two items.
-func (lab tripLab) startWith(t *testing.T, line string, setUp func(*flightProxy)) (wait func() tripResult) {
+// start starts a command and injects l into the first round trip that closes the session.
+func (fixture roundTripFixture) start(t *testing.T, line string, l loss) (wait func() tripResult) {
 	t.Helper()
-	r := newFlightProxy(t, lab.server)
-	r.lossAt = writing(wire.OpCloseSession)
+	return fixture.startWith(t, line, func(r *roundTripProxy) { r.loss = l })
+}
+
+// runLosingDeletion runs a command and injects l into the first round trip that deletes a znode.
+func (fixture roundTripFixture) runLosingDeletion(t *testing.T, line string, l loss) tripResult {
+	t.Helper()
+	return fixture.startWith(t, line, func(r *roundTripProxy) { r.lossAt, r.loss = containsWrite(wire.OpDelete), l })()
+}
+
+// startWith starts a command through a proxy that setUp configures. The command's stdin contains two queue items.
+func (fixture roundTripFixture) startWith(t *testing.T, line string, setUp func(*roundTripProxy)) (wait func() tripResult) {
+	t.Helper()
+	r := newRoundTripProxy(t, fixture.server)
+	r.lossAt = containsWrite(wire.OpCloseSession)
 	setUp(r)
 	home := t.TempDir()
 	items := "a\nb\n"
 	if strings.HasSuffix(line, "-0") {
 		items = "a\x00b\x00"
 	}
-	input := filepath.Join(home, "stdin") // from a pipe, the items would come in any number of batches
-	if err := os.WriteFile(input, []byte(items), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	input := filepath.Join(home, "stdin") // with a pipe, the number of batches would vary
+	require.NoError(t, os.WriteFile(input, []byte(items), 0o600))
 	stdin, err := os.Open(input)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	defer stdin.Close()
 	stdout, err := os.CreateTemp(home, "stdout") // 'queue pop' would poll a pipe
-	if err != nil {
-		t.Fatal(err)
-	}
-	ctx, cancel := context.WithTimeout(t.Context(), clustertest.Patience)
+	require.NoError(t, err)
+	ctx, cancel := context.WithTimeout(t.Context(), testwait.Timeout)
 	var stderr strings.Builder
 	cmd := exec.CommandContext(ctx, os.Args[0], strings.Fields(line)...)
-	cmd.Env = append(os.Environ(), "ZOOCTL_TEST_MAIN=1", "ZOOCTL_SERVERS="+r.listener.Addr().String(), "HOME="+home,
-		"XDG_STATE_HOME=", "XDG_CONFIG_HOME=", "GORACE=atexit_sleep_ms=0",
-		"ZOOCTL_SESSION_TIMEOUT=10m", "ZOOCTL_CONNECT_TIMEOUT=3m") // on a busy machine, the proxy takes seconds to see that a flight is complete
+	// On a busy machine, the proxy can hold requests for seconds, so the session timeout must be long.
+	cmd.Env = append(cmdtest.Env(home), "ZOOCTL_SERVERS="+r.listener.Addr().String(), "ZOOCTL_SESSION_TIMEOUT=10m")
 	cmd.Stdin, cmd.Stdout, cmd.Stderr = stdin, stdout, &stderr
-	if err := cmd.Start(); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, cmd.Start())
 	r.serve(cmd.Process.Pid)
 	return func() tripResult {
 		defer cancel()
 		defer stdout.Close()
-		_ = cmd.Wait() // the result has the status
+		_ = cmd.Wait() // the caller checks the exit code
 		printed, err := os.ReadFile(stdout.Name())
-		if err != nil {
-			t.Error(err)
-		}
-		return tripResult{cmd.ProcessState.ExitCode(), string(printed), stderr.String(), r.stop()}
+		assert.NoError(t, err)
+		return tripResult{line, cmd.ProcessState.ExitCode(), string(printed), stderr.String(), r.stop()}
 	}
 }
 
-func (lab tripLab) mustRun(t *testing.T, line string) tripResult {
+func (fixture roundTripFixture) mustRun(t *testing.T, line string) tripResult {
 	t.Helper()
-	res := lab.start(t, line, noLoss)()
-	if res.status != 0 {
-		t.Fatalf("%s: exit status %d: %s", line, res.status, res.stderr)
-	}
+	res := fixture.start(t, line, noLoss)()
+	require.Zero(t, res.status, "exit code of %q: %s", line, res.stderr)
 	return res
 }
 
 func checkRoundTrips(t *testing.T, line string, res tripResult, most int) {
 	t.Helper()
 	report := t.Logf
-	if len(res.flights) > most || len(res.flights) < 2 {
+	if len(res.roundTrips) > most || len(res.roundTrips) < 2 {
 		report = t.Errorf
 	}
-	report("%s: %d round trips, want at most %d: %v", line, len(res.flights), most, res.flights)
+	report("%s: %d round trips, want 2 to %d: %v", line, len(res.roundTrips), most, res.roundTrips)
 }
 
-// The counts include the opening and the closing of the session, but not the handshake of TCP.
-func TestCommandsTakeFewRoundTrips(t *testing.T) {
+// The counts include opening and closing the session, but not the TCP handshake.
+func TestCommandsStayWithinRoundTripLimits(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
-	lab := newTripLab(t)
+	fixture := newRoundTripFixture(t)
 	for _, c := range []struct {
 		line string
-		most int // 0: the line only prepares the next one
+		most int // 0 marks a setup step for the next command
 	}{
 		{"get /app", 2},
 		{"ls /app", 2},
@@ -151,12 +155,12 @@ func TestCommandsTakeFewRoundTrips(t *testing.T) {
 		{"lock run /several/new/parents -- true", 5},
 		{"lock run /lock --once-per 1d -- true", 8},
 		{"lock run /daily --once-per 1d -- true", 8},
-		{"semaphore run /permits --permits 2 -- true", 6}, // one of them, the watch for other libraries, beside the job
-		{"create -p /kept/leases", 0},                     // no container, which the servers would delete within a second
+		{"semaphore run /permits --permits 2 -- true", 6}, // one round trip sets a watch while the job is already running
+		{"create -p /kept/leases", 0},                     // persistent, because the server soon deletes an empty container znode
 		{"semaphore run /kept --permits 2 -- true", 0},
 		{"semaphore run /kept --permits 2 -- true", 6},
 		{"semaphore take /permits --permits 2 --id other", 0},
-		{"create /permits/locks", 0}, // as waiters leave it
+		{"create /permits/locks", 0}, // simulates the znode that earlier waiters leave behind
 		{"semaphore run /permits --permits 2 -- sleep 0.1", 6},
 		{"counter next /counter", 4},
 		{"queue push /queue first", 0},
@@ -171,7 +175,7 @@ func TestCommandsTakeFewRoundTrips(t *testing.T) {
 		{"queue push /queue secret --default-acl world:anyone:cdrwa", 4},
 		{"queue push /queue -0", 4},
 		{"queue push /queue --lines", 0},
-		{"queue push /queue --lines", 5}, // the mark of the lines needs their sequence numbers
+		{"queue push /queue --lines", 5}, // one extra write, which depends on the items' sequence numbers
 		{"queue pop /queue", 0},
 		{"queue pop /queue", 5},
 		{"pool init /pool", 0},
@@ -179,124 +183,120 @@ func TestCommandsTakeFewRoundTrips(t *testing.T) {
 		{"barrier enter /alone -n 1", 0},
 		{"barrier enter /alone -n 1", 5},
 	} {
-		if res := lab.mustRun(t, c.line); c.most > 0 {
+		if res := fixture.mustRun(t, c.line); c.most > 0 {
 			checkRoundTrips(t, c.line, res, c.most)
-			if i := slices.IndexFunc(res.flights, writing(wire.OpCloseSession)); i < 0 || len(res.flights[i].writes) > 1 {
-				t.Errorf("%s does not close its session after the reply to its last write: %v", c.line, res.flights)
+			i := slices.IndexFunc(res.roundTrips, containsWrite(wire.OpCloseSession))
+			if assert.NotEqual(t, -1, i, "%q should close its session: %v", c.line, res.roundTrips) {
+				assert.Len(t, res.roundTrips[i].writes, 1, "%q should wait for the reply to its last write before it closes the session", c.line)
 			}
 		}
 	}
 }
 
-// The close may be applied without its reply, or that of the read before it. Then a new session reads again.
-func TestLastReadIsRepeatedAfterALoss(t *testing.T) {
+// A command sends its final read and closeSession together. If the replies are lost, the session may already be
+// closed, so the command must repeat the read in a new session.
+func TestFinalReadIsRetriedAfterConnectionLoss(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
-	lab := newTripLab(t)
+	fixture := newRoundTripFixture(t)
 	for name, l := range map[string]loss{"requests": lostRequests, "close": lostClose, "replies": lostReplies} {
 		for line, stdout := range map[string]string{"get /app": "value", "ls /app": "a\n"} {
-			res := lab.start(t, line, l)()
-			if res.status != 0 || res.stdout != stdout {
-				t.Errorf("lost %s: %s: exit status %d, stdout %q, want %q: %s", name, line, res.status, res.stdout, stdout, res.stderr)
-			}
-			if !slices.ContainsFunc(res.flights[1:], func(f flight) bool { return f.connects }) {
-				t.Errorf("lost %s: %s has not met the loss: %v", name, line, res.flights)
-			}
+			t.Run(line+" with lost "+name, func(t *testing.T) {
+				res := fixture.start(t, line, l)()
+				res.checkExit(t, 0)
+				assert.Equal(t, stdout, res.stdout, "output of %q", line)
+				res.checkReconnected(t)
+			})
 		}
 	}
 }
 
-func TestWriteThatNeedsNoSessionOutlastsIt(t *testing.T) {
+func TestPersistentWritesSucceedAfterSessionLoss(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
-	lab := newTripLab(t)
-	lab.mustRun(t, "queue push /queue first --id first")
-	lab.mustRun(t, "pool init /pool")
+	fixture := newRoundTripFixture(t)
+	fixture.mustRun(t, "queue push /queue first --id first")
+	fixture.mustRun(t, "pool init /pool")
 	for line, stdout := range map[string]string{
 		"counter next /counter":                  "1\n",
 		"pool submit /pool task --id once":       "once\n",
 		"queue push /queue plain":                "",
 		"queue push /queue named --id a -o json": `{"path":"/queue","pushed":1}` + "\n",
 	} {
-		res := lab.startWith(t, line, func(r *flightProxy) {
-			r.lossAt, r.loss = func(f flight) bool { return len(f.writes) > 0 }, endedSilently
+		res := fixture.startWith(t, line, func(r *roundTripProxy) {
+			r.lossAt, r.loss = func(f roundTrip) bool { return len(f.writes) > 0 }, closedSilently
 		})()
-		if res.status != 0 || res.stdout != stdout || !slices.ContainsFunc(res.flights[1:], func(f flight) bool { return f.connects }) {
-			t.Errorf("%s: exit status %d, stdout %q, want %q, after %v: %s", line, res.status, res.stdout, stdout, res.flights, res.stderr)
-		}
+		res.checkExit(t, 0)
+		assert.Equal(t, stdout, res.stdout, "output of %q", line)
+		res.checkReconnected(t)
 	}
-	items, tasks := clustertest.Children(t, lab.conn, "/queue/entries"), clustertest.Children(t, lab.conn, "/pool/tasks")
-	if len(items) != 3 || len(tasks) != 1 {
-		t.Errorf("the items are %v, and the tasks %v", items, tasks)
-	}
+	items, tasks := clustertest.Children(t, fixture.conn, "/queue/entries"), clustertest.Children(t, fixture.conn, "/pool/tasks")
+	assert.Len(t, items, 3, "queue items")
+	assert.Len(t, tasks, 1, "pool tasks")
 }
 
-func TestPopFindsOutThatItHasDeletedItsItem(t *testing.T) {
+func TestQueuePopSucceedsIfConnectionIsLostDuringDelete(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
-	lab := newTripLab(t)
+	fixture := newRoundTripFixture(t)
 	for name, l := range map[string]loss{"requests": lostRequests, "replies": lostReplies} {
-		lab.mustRun(t, "queue push /"+name+" item")
-		res := lab.runLosingDeletion(t, "queue pop /"+name, l)
-		if left := clustertest.Children(t, lab.conn, "/"+name+"/entries"); res.status != 0 || res.stdout != "item" || res.stderr != "" || len(left) > 0 {
-			t.Errorf("lost %s: exit status %d, stdout %q, stderr %q, and %v is left", name, res.status, res.stdout, res.stderr, left)
-		}
+		fixture.mustRun(t, "queue push /"+name+" item")
+		res := fixture.runLosingDeletion(t, "queue pop /"+name, l)
+		res.checkExit(t, 0)
+		assert.Equal(t, "item", res.stdout, "stdout of queue pop after lost %s", name)
+		assert.Empty(t, res.stderr, "stderr of queue pop after lost %s", name)
+		assert.Empty(t, clustertest.Children(t, fixture.conn, "/"+name+"/entries"), "items left after lost %s", name)
 	}
 }
 
 func TestOnlyOneOfTwoPopsSucceedsForAnItem(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
-	lab := newTripLab(t)
-	lab.mustRun(t, "queue push /queue item")
+	fixture := newRoundTripFixture(t)
+	fixture.mustRun(t, "queue push /queue item")
 	var second tripResult
-	first := lab.startWith(t, "queue pop /queue", func(r *flightProxy) {
-		r.lossAt, r.loss = writing(wire.OpDelete), endedSilently
-		r.afterLoss = func() { second = lab.start(t, "queue pop /queue", noLoss)() }
+	first := fixture.startWith(t, "queue pop /queue", func(r *roundTripProxy) {
+		r.lossAt, r.loss = containsWrite(wire.OpDelete), closedSilently
+		r.afterLoss = func() { second = fixture.start(t, "queue pop /queue", noLoss)() }
 	})()
-	if first.status != 74 || second.status != 0 || second.stdout != "item" {
-		t.Errorf("the first pop has the exit status %d: %s; the second %d, and prints %q", first.status, first.stderr, second.status, second.stdout)
-	}
+	first.checkExit(t, 74)
+	second.checkExit(t, 0)
+	assert.Equal(t, "item", second.stdout, "output of the second queue pop")
 }
 
-func TestLastWriteNoticesTheEndOfItsSession(t *testing.T) {
+func TestFinalWriteDetectsClosedSession(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
-	lab := newTripLab(t)
+	fixture := newRoundTripFixture(t)
 	for name, c := range map[string]struct {
 		loss loss
 		pop  int
 	}{
-		"expired": {endedExpired, 79},
-		"moved":   {endedMoved, 79},
-		"silent":  {endedSilently, 74},
+		"expired": {closedExpired, 79},
+		"moved":   {closedMoved, 79},
+		"silent":  {closedSilently, 74},
 	} {
 		for _, line := range []string{"lock run /lock -- true", "semaphore run /permits --permits 1 -- true"} {
-			if res := lab.runLosingDeletion(t, line, c.loss); res.status != 79 {
-				t.Errorf("%s: %s: exit status %d, want 79: %s", name, line, res.status, res.stderr)
-			}
+			res := fixture.runLosingDeletion(t, line, c.loss)
+			assert.Equal(t, 79, res.status, "exit code of %q (%s): %s", line, name, res.stderr)
 		}
-		lab.mustRun(t, "queue push /"+name+" item")
-		if res := lab.runLosingDeletion(t, "queue pop /"+name, c.loss); res.status != c.pop {
-			t.Errorf("%s: pop: exit status %d, want %d: %s", name, res.status, c.pop, res.stderr)
-		}
+		fixture.mustRun(t, "queue push /"+name+" item")
+		fixture.runLosingDeletion(t, "queue pop /"+name, c.loss).checkExit(t, c.pop)
 		want := 1
-		if lab.startWith(t, "queue push /"+name+" more", func(r *flightProxy) { r.lossAt, r.loss = writing(wire.OpCreate), c.loss })().status == 0 {
+		if fixture.startWith(t, "queue push /"+name+" more", func(r *roundTripProxy) { r.lossAt, r.loss = containsWrite(wire.OpCreate), c.loss })().status == 0 {
 			want++
 		}
-		if left := clustertest.Children(t, lab.conn, "/"+name+"/entries"); len(left) != want {
-			t.Errorf("%s: the queue has %v, want %d items", name, left, want)
-		}
+		assert.Len(t, clustertest.Children(t, fixture.conn, "/"+name+"/entries"), want, "items in the queue /%s", name)
 	}
 }
 
-func TestLastWriteNoticesThatItsZnodeIsGone(t *testing.T) {
+func TestFinalWriteDetectsZnodeDeletedByAnotherClient(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
-	lab := newTripLab(t)
-	lab.mustRun(t, "queue push /queue item")
+	fixture := newRoundTripFixture(t)
+	fixture.mustRun(t, "queue push /queue item")
 	for _, c := range []struct {
-		line, folder string
+		line, parent string
 		status       int
 	}{
 		{"lock run /lock -- true", "/lock", 79},
@@ -304,103 +304,93 @@ func TestLastWriteNoticesThatItsZnodeIsGone(t *testing.T) {
 		{"queue pop /queue", "/queue/taken", 79},
 		{"queue push /queue more", "/queue/pushing", 0},
 	} {
-		res := lab.startWith(t, c.line, func(r *flightProxy) {
-			r.lossAt = func(f flight) bool { // a push also deletes its ticket once while it creates it
-				return writing(wire.OpDelete)(f) && len(clustertest.Children(t, lab.conn, c.folder)) > 0
+		res := fixture.startWith(t, c.line, func(r *roundTripProxy) {
+			r.lossAt = func(f roundTrip) bool { // skip the delete that queue push sends before its znode exists
+				return containsWrite(wire.OpDelete)(f) && len(clustertest.Children(t, fixture.conn, c.parent)) > 0
 			}
 			r.beforeLoss = func() {
-				names, _, err := lab.conn.Children(t.Context(), c.folder)
-				if err != nil || len(names) == 0 || lab.conn.Delete(t.Context(), ops.Join(c.folder, names[0]), ops.Any) != nil {
-					t.Errorf("cannot delete the znode in %s: %v, %v", c.folder, names, err)
+				names, _, err := fixture.conn.Children(t.Context(), c.parent)
+				if assert.NoError(t, err) && assert.NotEmpty(t, names, "children of %s", c.parent) {
+					assert.NoError(t, fixture.conn.Delete(t.Context(), ops.Join(c.parent, names[0]), ops.Any))
 				}
 			}
 		})()
-		if res.status != c.status {
-			t.Errorf("%s: exit status %d, want %d: %s", c.line, res.status, c.status, res.stderr)
-		}
+		res.checkExit(t, c.status)
 	}
-	if items := clustertest.Children(t, lab.conn, "/queue/entries"); len(items) != 2 {
-		t.Errorf("the queue has %v, want two items", items)
-	}
+	assert.Len(t, clustertest.Children(t, fixture.conn, "/queue/entries"), 2, "queue items")
 }
 
-func TestPushLeavesNoTicketWhoseReplyWasLost(t *testing.T) {
+func TestQueuePushCleansUpAfterLostReply(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
-	lab := newTripLab(t)
-	lab.mustRun(t, "queue push /queue first")
-	res := lab.startWith(t, "queue push /queue second", func(r *flightProxy) { r.lossAt, r.loss = writing(wire.OpCreate), lostReplies })()
-	items, tickets := clustertest.Children(t, lab.conn, "/queue/entries"), clustertest.Children(t, lab.conn, "/queue/pushing")
-	if res.status != 0 || len(items) != 2 || len(tickets) > 0 {
-		t.Errorf("exit status %d, items %v, tickets %v: %s", res.status, items, tickets, res.stderr)
-	}
+	fixture := newRoundTripFixture(t)
+	fixture.mustRun(t, "queue push /queue first")
+	res := fixture.startWith(t, "queue push /queue second", func(r *roundTripProxy) { r.lossAt, r.loss = containsWrite(wire.OpCreate), lostReplies })()
+	items, tickets := clustertest.Children(t, fixture.conn, "/queue/entries"), clustertest.Children(t, fixture.conn, "/queue/pushing")
+	res.checkExit(t, 0)
+	assert.Len(t, items, 2, "queue items")
+	assert.Empty(t, tickets, "znodes left in /queue/pushing")
 }
 
-// The search for a similar path gives up after a second. This test therefore uses a proxy that forwards requests
-// immediately: on a busy machine, a flightProxy can hold them for longer than that.
-func TestHintAfterTheLastRequestGetsANewSession(t *testing.T) {
+// The get command closes its session together with its read, so the search for a similar path needs a second session.
+func TestPathSuggestionOpensAndClosesSecondSession(t *testing.T) {
 	testkind.SkipIfShort(t)
 	t.Parallel()
-	proxy := wiretest.NewProxy(t, newTripLab(t).server)
-	cmd := exec.CommandContext(t.Context(), os.Args[0], "--servers", proxy.Addr, "get", "/countre")
-	cmd.Env = append(os.Environ(), "ZOOCTL_TEST_MAIN=1", "HOME="+t.TempDir(), "XDG_STATE_HOME=", "XDG_CONFIG_HOME=", "GORACE=atexit_sleep_ms=0")
-	if output, err := cmd.CombinedOutput(); cmd.ProcessState.ExitCode() != 66 || !strings.Contains(string(output), "/counter") {
-		t.Fatalf("%v: %s", err, output)
-	}
-	clustertest.Until(t, "both sessions are closed", func() bool { return proxy.Peek()[wire.OpCloseSession] == 2 })
+	proxy := wiretest.NewProxy(t, newRoundTripFixture(t).server)
+	assert.Contains(t, cmdtest.Run(t, 66, proxy.Addr, "get", "/countre"), "/counter", "get should suggest the similar path")
+	testwait.Until(t, "both sessions are closed", func() bool { return proxy.Peek()[wire.OpCloseSession] == 2 })
 }
 
-// With one claim for each round trip, more slots would not make a distant worker faster.
-func TestWorkerClaimsForAllFreeSlotsAtOnce(t *testing.T) {
+// If a worker claimed only one item per round trip, a higher -j would not help on a high-latency connection.
+func TestWorkerClaimsItemsForAllFreeSlotsInOneRoundTrip(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	t.Parallel()
-	lab := newTripLab(t)
+	fixture := newRoundTripFixture(t)
 	const slots = 8
-	lab.fillQueue(t, slots)
-	res := lab.mustRun(t, fmt.Sprintf("queue work /queue --until-empty -j %d -- true", slots))
-	for _, f := range res.flights {
+	fixture.fillQueue(t, slots)
+	res := fixture.mustRun(t, fmt.Sprintf("queue work /queue --until-empty -j %d -- true", slots))
+	for _, f := range res.roundTrips {
 		if claims := strings.Count(string(f.bytes), "/queue/taken/entry-"); claims > 0 {
 			if claims != slots {
-				t.Errorf("the first round trip with claims has %d, want %d: %v", claims, slots, res.flights)
+				t.Errorf("the first round trip with claims has %d, want %d: %v", claims, slots, res.roundTrips)
 			}
 			return
 		}
 	}
-	t.Errorf("no claims in %v", res.flights)
+	t.Errorf("the worker made the round trips %v, want one that claims items", res.roundTrips)
 }
 
-// The watch that comes with the claim says that the entry is still the same one.
-func TestWorkerDoesNotReadAQuickItemAgain(t *testing.T) {
+// A worker sets a watch when it claims an item, so it need not reread the item to know that it is unchanged.
+func TestWorkerDoesNotRereadItemAfterShortJob(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	t.Parallel()
-	lab := newTripLab(t)
+	fixture := newRoundTripFixture(t)
 	const items = 8
-	lab.fillQueue(t, items)
-	res := lab.mustRun(t, "queue work /queue --until-empty -- true")
-	again := 0
-	for _, f := range res.flights {
+	fixture.fillQueue(t, items)
+	res := fixture.mustRun(t, "queue work /queue --until-empty -- true")
+	rereads := 0
+	for _, f := range res.roundTrips {
 		if slices.Contains(f.requests, wire.OpExists) && strings.Contains(string(f.bytes), "/queue/entries/entry-") {
-			again++
+			rereads++
 		}
 	}
-	if again == items { // a busy machine may keep one for longer than the watch is trusted
-		t.Errorf("all %d items were read again before their deletion: %v", items, res.flights)
-	}
+	// The worker trusts the watch only briefly, so a busy machine may cause some rereads.
+	assert.NotEqual(t, items, rereads, "the worker should not reread every item before deleting it: %v", res.roundTrips)
 }
 
-// A server builds each reply in its heap, and a claim reads a value of unknown size.
-func TestWorkerReadsNoMoreValuesAtOnceThanTheBudgetHolds(t *testing.T) {
+// Each claim reads a value of unknown size, so too many concurrent claims could exhaust the server's heap.
+func TestWorkerLimitsConcurrentClaimsByMaxBuffer(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	t.Parallel()
-	lab := newTripLab(t)
+	fixture := newRoundTripFixture(t)
 	for flags, want := range map[string]int{"": 16, "--maxbuffer 4194304": 4} {
-		lab.fillQueue(t, 20)
-		res := lab.mustRun(t, "queue work /queue --until-empty -j 64 "+flags+" -- true")
+		fixture.fillQueue(t, 20)
+		res := fixture.mustRun(t, "queue work /queue --until-empty -j 64 "+flags+" -- true")
 		most := 0
-		for _, f := range res.flights {
+		for _, f := range res.roundTrips {
 			most = max(most, strings.Count(string(f.bytes), "/try")/2)
 		}
 		if most != want {
@@ -409,16 +399,14 @@ func TestWorkerReadsNoMoreValuesAtOnceThanTheBudgetHolds(t *testing.T) {
 	}
 }
 
-// fillQueue adds n items to /queue, which has all its folders afterwards.
-func (lab tripLab) fillQueue(t *testing.T, n int) {
+// fillQueue adds n items to /queue. It first pushes and pops one item to create the queue's internal znodes.
+func (fixture roundTripFixture) fillQueue(t *testing.T, n int) {
 	t.Helper()
-	lab.mustRun(t, "queue push /queue first")
-	lab.mustRun(t, "queue pop /queue")
+	fixture.mustRun(t, "queue push /queue first")
+	fixture.mustRun(t, "queue pop /queue")
 	var items []ops.Op
 	for range n {
 		items = append(items, ops.CreateOp("/queue/entries/entry-100-", nil, ops.CreateOptions{Sequential: true}))
 	}
-	if _, err := lab.conn.Multi(t.Context(), items); err != nil {
-		t.Fatal(err)
-	}
+	must.Get(fixture.conn.Multi(t.Context(), items))(t)
 }

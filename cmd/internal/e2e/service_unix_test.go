@@ -12,9 +12,14 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
+	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/internal/zk/recipelayout"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
@@ -22,8 +27,8 @@ import (
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
 )
 
-func TestReloadEndsNeitherStandbyNorRejoin(t *testing.T) {
-	if signal.Ignored(syscall.SIGHUP) { // under nohup; children inherit that unless there is a handler
+func TestElectRunSurvivesSIGHUPAsStandbyAndAsLeader(t *testing.T) {
+	if signal.Ignored(syscall.SIGHUP) { // under nohup, child processes ignore SIGHUP too unless a handler is installed
 		signal.Notify(make(chan os.Signal, 1), syscall.SIGHUP)
 		defer signal.Ignore(syscall.SIGHUP)
 	}
@@ -35,14 +40,14 @@ func TestReloadEndsNeitherStandbyNorRejoin(t *testing.T) {
 	l.Signal(syscall.SIGHUP)
 	cmdtest.ReleaseLock(t, leader)
 	terms := func() int { return strings.Count(l.OutputSoFar(), "leads") }
-	clustertest.Until(t, "the standby leads", func() bool { return terms() >= 1 })
+	testwait.Until(t, "the standby becomes the leader", func() bool { return terms() >= 1 })
 	l.Signal(syscall.SIGHUP)
-	clustertest.Until(t, "it leads again", func() bool { return terms() >= 2 })
+	testwait.Until(t, "the command becomes the leader again", func() bool { return terms() >= 2 })
 	l.Signal(syscall.SIGTERM)
 	l.ExpectExit(143)
 }
 
-func TestServicesTellSystemdThatTheyAreReady(t *testing.T) {
+func TestServicesNotifySystemdWhenReady(t *testing.T) {
 	testkind.Linux(t, "systemd")
 	servers := clustertest.Start(t, 1)
 	c := clustertest.Dial(t, servers)
@@ -58,17 +63,14 @@ func TestServicesTellSystemdThatTheyAreReady(t *testing.T) {
 	} {
 		name := "@" + recipelayout.NewID()
 		socket, err := net.ListenPacket("unixgram", name)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		t.Setenv("NOTIFY_SOCKET", name)
 		l := cmdtest.Start(t, servers, append(strings.Fields(line), "--", "sleep", "1000")...)
-		socket.SetDeadline(time.Now().Add(clustertest.Patience))
+		socket.SetDeadline(time.Now().Add(testwait.Timeout))
 		got := make([]byte, 1000)
 		n, _, err := socket.ReadFrom(got)
-		if want := "READY=1\nSTATUS=" + status + "\n"; string(got[:n]) != want {
-			t.Errorf("%s: got %q, want %q: %v", line, got[:n], want, err)
-		}
+		assert.NoError(t, err, "reading the notification from %q", line)
+		assert.Equal(t, "READY=1\nSTATUS="+status+"\n", string(got[:n]), "notification from %q", line)
 		socket.Close()
 		l.Signal(syscall.SIGTERM)
 		l.Wait()
@@ -81,9 +83,7 @@ func TestIdleWorkersAndStandbysWriteNothing(t *testing.T) {
 	servers := clustertest.Start(t, 1)
 	c := clustertest.Dial(t, servers)
 	defer cmdtest.ReleaseLock(t, cmdtest.AcquireLock(t, c, "/e"))
-	if _, err := c.Create(t.Context(), "/q", nil, ops.CreateOptions{}); err != nil {
-		t.Fatal(err)
-	}
+	must.Get(c.Create(t.Context(), "/q", nil, ops.CreateOptions{}))(t)
 	proxy := wiretest.NewProxy(t, clustertest.First(servers))
 	for _, line := range []string{"queue work /q", "pool worker /p", "elect run /e"} {
 		cmdtest.Start(t, proxy.Addr, append(strings.Fields(line), "--session-timeout", "6s", "--", "true")...)
@@ -91,7 +91,7 @@ func TestIdleWorkersAndStandbysWriteNothing(t *testing.T) {
 	cmdtest.AwaitContenders(t, c, "/e", 2)
 	cmdtest.AwaitContenders(t, c, "/p/leader", 1)
 	writes, checks := 0, 0
-	clustertest.Until(t, "the standby checks its znode six times, with no transaction meanwhile", func() bool {
+	testwait.Until(t, "the standby checks its znode six times, with no transaction meanwhile", func() bool {
 		now := proxy.Peek()
 		if now[wire.OpMulti] != writes {
 			writes, checks = now[wire.OpMulti], now[wire.OpExists]
@@ -100,25 +100,19 @@ func TestIdleWorkersAndStandbysWriteNothing(t *testing.T) {
 	})
 }
 
-func TestNextSessionEndsTheOneThatWasGivenUp(t *testing.T) {
+func TestDialAfterClosesAbandonedSession(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
 	proxy := wiretest.NewProxy(t, clustertest.First(servers))
 	var a cli.App
-	old, err := a.DialAfter(t.Context(), ops.Config{Servers: []string{proxy.Addr}}) //nolint:staticcheck // it tests the released name
-	if err != nil {
-		t.Fatal(err)
-	}
+	old, err := a.DialAfter(t.Context(), ops.Config{Servers: []string{proxy.Addr}, ConnectTimeout: testwait.Timeout}) //nolint:staticcheck // the deprecated method must keep working
+	require.NoError(t, err)
 	cmdtest.AcquireLock(t, old, "/l").Stop()
 	proxy.Close()
 	proxy.Sever()
-	old.Close()                                                                                      // reaches no server
-	next, err := a.DialAfter(t.Context(), ops.Config{Servers: []string{clustertest.First(servers)}}) //nolint:staticcheck // it tests the released name
-	if err != nil {
-		t.Fatal(err)
-	}
+	old.Close()                                                                                                                        // the close request cannot reach the server
+	next, err := a.DialAfter(t.Context(), ops.Config{Servers: []string{clustertest.First(servers)}, ConnectTimeout: testwait.Timeout}) //nolint:staticcheck // the deprecated method must keep working
+	require.NoError(t, err)
 	defer next.Close()
-	if left := clustertest.Children(t, next, "/l"); len(left) > 0 {
-		t.Errorf("the old session still has %q", left)
-	}
+	assert.Empty(t, clustertest.Children(t, next, "/l"), "ephemeral znodes of the abandoned session")
 }

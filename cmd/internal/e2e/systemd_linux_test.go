@@ -2,20 +2,24 @@ package e2e_test
 
 import (
 	"net"
-	"os"
 	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/internal/zk/recipelayout"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
 )
 
-// unit is a line of sh, started as systemd starts a unit with Type=notify.
+// unit is a shell command that runs with a notification socket, like a systemd unit with Type=notify.
 type unit struct {
 	t      *testing.T
 	socket net.PacketConn
@@ -26,14 +30,10 @@ func startUnit(t *testing.T, servers, line string, env ...string) unit {
 	t.Helper()
 	name := "@" + recipelayout.NewID()
 	socket, err := net.ListenPacket("unixgram", name)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	u := unit{t, socket, exec.Command("sh", "-c", line)}
-	u.Env = append(os.Environ(), append(env, "NOTIFY_SOCKET="+name, "ZOOCTL_SERVERS="+servers, "SYSTEMD_EXEC_PID=")...)
-	if err := u.Start(); err != nil {
-		t.Fatal(err)
-	}
+	u.Env = append(cmdtest.Env(t.TempDir()), append(env, "NOTIFY_SOCKET="+name, "ZOOCTL_SERVERS="+servers, "SYSTEMD_EXEC_PID=")...)
+	require.NoError(t, u.Start())
 	t.Cleanup(func() {
 		u.Process.Kill()
 		u.Wait()
@@ -42,22 +42,20 @@ func startUnit(t *testing.T, servers, line string, env ...string) unit {
 	return u
 }
 
-// await returns all that the unit has reported, up to a report with text.
+// await reads notifications until one contains text, and returns everything that it read.
 func (u unit) await(text string) (all string) {
 	u.t.Helper()
-	u.socket.SetDeadline(time.Now().Add(clustertest.Patience))
+	u.socket.SetDeadline(time.Now().Add(testwait.Timeout))
 	for report := make([]byte, 1000); ; {
 		n, _, err := u.socket.ReadFrom(report)
-		if err != nil {
-			u.t.Fatalf("no %q after %q: %v", text, all, err)
-		}
+		require.NoError(u.t, err, "waiting for the notification %q after receiving %q", text, all)
 		if all += string(report[:n]); strings.Contains(string(report[:n]), text) {
 			return all
 		}
 	}
 }
 
-func TestServicesTellSystemdThatTheyWaitForAServer(t *testing.T) {
+func TestServicesExtendSystemdTimeoutWhileServerIsDown(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
@@ -68,17 +66,17 @@ func TestServicesTellSystemdThatTheyWaitForAServer(t *testing.T) {
 		t.Run(strings.Fields(line)[0], func(t *testing.T) {
 			proxy := wiretest.NewProxy(t, clustertest.First(servers))
 			proxy.Close()
-			u := startUnit(t, proxy.Addr, "exec zooctl "+line+" -- sleep 1000")
-			if said := u.await("EXTEND_TIMEOUT_USEC="); strings.Contains(said, "READY") || !strings.Contains(said, proxy.Addr) {
-				t.Errorf("without a server it reports %q", said)
-			}
+			u := startUnit(t, proxy.Addr, "exec zooctl "+line+" -- sleep 1000", cmdtest.DefaultConnectTimeout)
+			got := u.await("EXTEND_TIMEOUT_USEC=")
+			assert.NotContains(t, got, "READY", "notifications while the server is down")
+			assert.Contains(t, got, proxy.Addr, "notifications while the server is down")
 			proxy.Open()
 			u.await("READY=1")
 		})
 	}
 }
 
-func TestServiceServesTheWatchdog(t *testing.T) {
+func TestServicePingsSystemdWatchdog(t *testing.T) {
 	t.Parallel()
 	u := startUnit(t, clustertest.Start(t, 1), "export WATCHDOG_PID=$$; exec zooctl elect run /e -- sleep 1000", "WATCHDOG_USEC=30000")
 	for range 3 {
@@ -86,16 +84,15 @@ func TestServiceServesTheWatchdog(t *testing.T) {
 	}
 }
 
-func TestLockRunSpeaksForAUnitOnlyAsItsMainProcess(t *testing.T) {
+func TestLockRunNotifiesSystemdOnlyAsMainProcess(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
 	for name, start := range map[string]string{"old systemd": "", "systemd 248": "export SYSTEMD_EXEC_PID=$$; "} {
 		u := startUnit(t, servers, start+"zooctl lock run /step -- true; exec zooctl lock run /main -- zooctl lock run /nested -- zooctl watch /last", "WATCHDOG_USEC=0")
-		said := u.await("watching /last")
-		if strings.Contains(said, "/step") || strings.Contains(said, "/nested") || !strings.Contains(said, "READY=1\nSTATUS=holding the lock at /main") {
-			t.Errorf("%s: it reports %q", name, said)
-		}
+		printed := u.await("watching /last")
+		assert.NotRegexp(t, "/step|/nested", printed, "%s: only the main process should report its lock", name)
+		assert.Contains(t, printed, "READY=1\nSTATUS=holding the lock at /main", "%s: notifications", name)
 		u.Process.Kill()
 	}
 }

@@ -3,13 +3,14 @@
 package e2e_test
 
 import (
-	"errors"
 	"fmt"
-	"os/exec"
 	"slices"
 	"strings"
 	"sync"
 	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 
 	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
@@ -20,9 +21,10 @@ import (
 	"github.com/zooctl/zooctl/recipes/queue"
 )
 
-// Apache ZooKeeper throttles each request by itself, and never the close of a session.
-func TestPopsDeliverEachItemOnceOnAServerThatThrottles(t *testing.T) {
-	onApache39(t)
+// Apache ZooKeeper throttles requests individually but never throttles closeSession, so a session can be closed even
+// though the request before it was rejected.
+func TestQueuePopDeliversEachItemOnceOnThrottlingServer(t *testing.T) {
+	skipUnlessApache39(t)
 	t.Parallel()
 	dir, port := t.TempDir(), cmdtest.FreePorts(t, 1)[0]
 	server := fmt.Sprint("127.0.0.1:", port)
@@ -36,19 +38,17 @@ func TestPopsDeliverEachItemOnceOnAServerThatThrottles(t *testing.T) {
 	if err == nil {
 		_, err = q.Push(t.Context(), items, queue.PushOptions{})
 	}
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	var loops sync.WaitGroup
 	var delivered [4][]string
 	for i := range delivered {
 		loops.Go(func() {
 			for {
-				item, err := cmdtest.Command(dir, "-z", server, "--connect-timeout", "1m", "queue", "pop", "/q").Output()
+				pop := cmdtest.Command(dir, "-z", server, "queue", "pop", "/q")
+				item, err := pop.Output()
 				if err != nil {
-					if failed, ok := errors.AsType[*exec.ExitError](err); !ok || failed.ExitCode() != exit.NotNow || len(item) > 0 {
-						t.Errorf("a pop prints %q, and fails: %v", item, err)
-					}
+					assert.Equal(t, exit.NotNow, pop.ProcessState.ExitCode(), "exit code of the failed queue pop: %v", err)
+					assert.Empty(t, string(item), "output of the failed queue pop")
 					return
 				}
 				delivered[i] = append(delivered[i], string(item))
@@ -58,26 +58,26 @@ func TestPopsDeliverEachItemOnceOnAServerThatThrottles(t *testing.T) {
 	loops.Wait()
 	got := slices.Sorted(slices.Values(slices.Concat(delivered[:]...)))
 	if !slices.EqualFunc(got, items, func(a string, b []byte) bool { return a == string(b) }) {
-		t.Errorf("%d deliveries of %d items: %v", len(got), len(items), got)
+		t.Errorf("queue pop delivered %q, want %q", got, items)
 	}
 }
 
-// These commands outlast --connect-timeout, as they do in an outage.
-func TestTimeoutEndsAWriteThatIsAlwaysThrottled(t *testing.T) {
-	testkind.Slow(t)
+// These commands keep retrying after --connect-timeout has expired, so only --timeout can stop them.
+func TestTimeoutStopsPermanentlyThrottledWrite(t *testing.T) {
+	testkind.Timed(t)
 	t.Parallel()
-	lab := newFaultLab(t)
+	fixture := newFaultFixture(t)
 	for _, text := range []string{"queue push /q v", "counter next /c", "barrier set /b"} {
-		p := faultproxy.New(t, lab.conn.Server(), faultproxy.Rules{Request: func(r faultproxy.Request) faultproxy.Fate {
+		p := faultproxy.New(t, fixture.conn.Server(), faultproxy.Rules{Request: func(r faultproxy.Request) faultproxy.Fate {
 			if r.Op.IsWrite() && r.Op != wire.OpCloseSession {
 				return faultproxy.Fate{Code: wire.CodeThrottled}
 			}
 			return faultproxy.Fate{}
 		}})
-		// The time may also end while a write is on its way.
-		got, stderr := lab.run(t.Context(), t, p, faultLine{text: text + " --timeout 1s"})
+		// The timeout may also expire while a write is in flight, which makes its outcome unknown.
+		got, stderr := fixture.run(t.Context(), t, p, faultCase{text: text + " --timeout 1s"})
 		if got.status != exit.NotNow && !strings.Contains(stderr, "may have been applied") {
-			t.Errorf("%s: exit status %d: %s", text, got.status, stderr)
+			t.Errorf("%q exited with %d, want 75 or a message about an unknown outcome: %s", text, got.status, stderr)
 		}
 	}
 }

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/spf13/cobra"
+	"github.com/stretchr/testify/assert"
 
 	"github.com/zooctl/zooctl/cmd"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
@@ -28,87 +29,91 @@ const (
 	givenNoPermit = givenPermits + "; zooctl semaphore take /s --id other"
 )
 
-// waitingLines has a line for each command with -w. Each waits for something that never happens.
-var waitingLines = []faultLine{
+// blockingCases has an entry for each command with -w. Each one waits for something that never happens.
+var blockingCases = []faultCase{
 	{text: "lock run /t/b -- true", given: givenHolder},
-	{text: "lock hold /t/b --pid $$", given: givenHolder, within: "%s"},
-	{text: "elect run /t/b -- true", beside: "elect run /t/b -- sleep 600", ready: "/t/b"},
+	{text: "lock hold /t/b --pid $$", given: givenHolder, wrapper: "%s"},
+	{text: "elect run /t/b -- true", background: "elect run /t/b -- sleep 600", ready: "/t/b"},
 	{text: "elect resign /t/b", given: givenHolder},
 	{text: "semaphore run /s --permits 1 -- true", given: givenNoPermit},
 	{text: "semaphore take /s --id me", given: givenNoPermit},
-	{text: "barrier enter /n -n 2", mayNotKnow: true},
+	{text: "barrier enter /n -n 2", mayBeUnknown: true},
 	{text: "barrier run /n -n 2 -- true"},
 	{text: "barrier wait /n", given: "zooctl barrier set /n"},
 	{text: "latch wait /n"},
 	{text: "group wait /t/b -n 1"},
-	{text: "queue pop /q", given: "zooctl queue push /q a; zooctl queue pop /q", mayNotKnow: true},
+	{text: "queue pop /q", given: "zooctl queue push /q a; zooctl queue pop /q", mayBeUnknown: true},
 	{text: "pool wait /p", given: givenTask},
-	{text: "pool drain /p", given: "zooctl pool init /p; zooctl create -p /p/workers/other {}", mayNotKnow: true},
+	{text: "pool drain /p", given: "zooctl pool init /p; zooctl create -p /p/workers/other {}", mayBeUnknown: true},
 	{text: "wait /none"},
 	{text: "health"},
 }
 
-func checkWaitingLines(t *testing.T, c *cobra.Command) {
+func checkBlockingCasesAreComplete(t *testing.T, c *cobra.Command) {
 	name := strings.TrimPrefix(c.CommandPath(), "zooctl ")
-	if spec.HasWaitFlag(c) && !slices.ContainsFunc(waitingLines, func(l faultLine) bool { return strings.HasPrefix(l.text, name) }) {
-		t.Errorf("%s has -w, and needs a line in waitingLines", name)
+	if spec.HasWaitFlag(c) && !slices.ContainsFunc(blockingCases, func(l faultCase) bool { return strings.HasPrefix(l.text, name) }) {
+		t.Errorf("%s has -w and needs an entry in blockingCases", name)
 	}
 	for _, sub := range c.Commands() {
-		checkWaitingLines(t, sub)
+		checkBlockingCasesAreComplete(t, sub)
 	}
 }
 
-// The session timeout is an hour, so a command that spends it on cleanup is terminated by the lab.
-func TestWaitsReturnWhileServersAreSilent(t *testing.T) {
+// The session timeout is one hour, so the test times out if a command's cleanup waits for the session to expire.
+func TestWaitLimitAppliesWhileServersAreUnresponsive(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
-	checkWaitingLines(t, cmd.Tree())
-	lab := &faultLab{conn: clustertest.Dial(t, clustertest.Embedded(t, 1, func(c *server.Config) { c.MaxTimeout = time.Hour }))}
+	checkBlockingCasesAreComplete(t, cmd.Tree())
+	fixture := &faultFixture{conn: clustertest.Dial(t, clustertest.Embedded(t, 1, func(c *server.Config) { c.MaxTimeout = time.Hour }))}
 	var lines sync.WaitGroup
-	for _, line := range waitingLines {
+	for _, line := range blockingCases {
 		lines.Go(func() {
 			connected := sync.OnceValue(time.Now)
-			p := faultproxy.New(t, lab.conn.Server(), faultproxy.Rules{Request: func(faultproxy.Request) faultproxy.Fate {
+			p := faultproxy.New(t, fixture.conn.Server(), faultproxy.Rules{Request: func(faultproxy.Request) faultproxy.Fate {
 				return faultproxy.Fate{Drop: time.Since(connected()) > 900*time.Millisecond || strings.HasPrefix(line.text, "health")}
 			}})
 			words, program, _ := strings.Cut(line.text, " -- ")
 			if line.text = words + " -w 2s --session-timeout 1h"; program != "" {
 				line.text += " -- " + program
 			}
-			got, stderr := lab.run(t.Context(), t, p, line)
+			line.defaultConnectTimeout = true
+			got, stderr := fixture.run(t.Context(), t, p, line)
 			t.Logf("%s: exit code %d after %v", words, got.status, time.Since(connected()))
-			if got.status != exit.NotNow && (!line.mayNotKnow || got.status != exit.OutcomeUnknown) {
-				t.Errorf("%s: exit code %d: %s", words, got.status, stderr)
+			want := []int{exit.NotNow}
+			if line.mayBeUnknown {
+				want = append(want, exit.OutcomeUnknown)
 			}
+			assert.Contains(t, want, got.status, "exit code of %q: %s", words, stderr)
 			unknown := got.status == exit.OutcomeUnknown && strings.Contains(stderr, "may")
-			if got.ephemerals > 0 && !unknown && !strings.Contains(stderr, "may remain until its session expires") {
-				t.Errorf("%s does not mention the znode that it leaves: %s", words, stderr)
+			if got.ephemerals > 0 && !unknown {
+				assert.Contains(t, stderr, "may remain until its session expires", "%q should mention the ephemeral znode that it left behind", words)
 			}
 		})
 	}
 	lines.Wait()
 }
 
-// The outage begins with the write that would end the wait, so the command cannot know its outcome.
-func TestWaitsReturnIfTheirLastWriteIsUnanswered(t *testing.T) {
+// The server stops replying at the write that would complete the command, so the outcome of that write is unknown.
+func TestWaitLimitAppliesIfFinalWriteGetsNoReply(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
-	lab := &faultLab{conn: clustertest.Dial(t, clustertest.Embedded(t, 1, func(c *server.Config) { c.MaxTimeout = time.Hour }))}
+	fixture := &faultFixture{conn: clustertest.Dial(t, clustertest.Embedded(t, 1, func(c *server.Config) { c.MaxTimeout = time.Hour }))}
 	createsTaken := func(op wire.MultiOp) bool { return strings.Contains(op.Create.Path, "/taken") }
 	var lines sync.WaitGroup
-	for _, line := range []faultLine{
+	for _, line := range []faultCase{
 		{text: "semaphore take /s --id me", given: givenPermits},
 		{text: "queue pop /q", given: "zooctl queue push /q a"},
 	} {
 		lines.Go(func() {
 			var silent atomic.Bool
-			p := faultproxy.New(t, lab.conn.Server(), faultproxy.Rules{Request: func(r faultproxy.Request) faultproxy.Fate {
+			p := faultproxy.New(t, fixture.conn.Server(), faultproxy.Rules{Request: func(r faultproxy.Request) faultproxy.Fate {
 				silent.CompareAndSwap(false, slices.ContainsFunc(r.Ops, createsTaken))
 				return faultproxy.Fate{Drop: silent.Load()}
 			}})
 			line.text += " -w 3s --session-timeout 1h"
+			line.defaultConnectTimeout = true
 			began := time.Now()
-			got, stderr := lab.run(t.Context(), t, p, line)
+			got, stderr := fixture.run(t.Context(), t, p, line)
 			t.Logf("%s: after %v: %s", line.text, time.Since(began), stderr)
 			want := exit.OutcomeUnknown
 			if !silent.Load() { // on a busy machine, the wait can expire before the write
@@ -122,21 +127,23 @@ func TestWaitsReturnIfTheirLastWriteIsUnanswered(t *testing.T) {
 	lines.Wait()
 }
 
-// The outage begins when the member leaves the barrier. The session timeout is an hour, as above.
-func TestLeaveWaitReturnsWhileServersAreSilent(t *testing.T) {
+// The server stops replying when the member leaves the barrier. The command must exit without waiting for its
+// one-hour session to expire.
+func TestBarrierLeaveWaitAppliesWhileServersAreUnresponsive(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
-	lab := &faultLab{conn: clustertest.Dial(t, clustertest.Embedded(t, 1, func(c *server.Config) { c.MaxTimeout = time.Hour }))}
+	fixture := &faultFixture{conn: clustertest.Dial(t, clustertest.Embedded(t, 1, func(c *server.Config) { c.MaxTimeout = time.Hour }))}
 	var lines sync.WaitGroup
 	for _, flag := range []string{"", "--halt"} {
 		lines.Go(func() {
 			finished := t.TempDir() + "/finished"
-			p := faultproxy.New(t, lab.conn.Server(), faultproxy.Rules{Request: func(faultproxy.Request) faultproxy.Fate {
+			p := faultproxy.New(t, fixture.conn.Server(), faultproxy.Rules{Request: func(faultproxy.Request) faultproxy.Fate {
 				_, err := os.Stat(finished)
 				return faultproxy.Fate{Drop: err == nil}
 			}})
-			line := faultLine{text: "barrier run /n -n 1 --leave-wait 1s --session-timeout 1h " + flag + " -- touch " + finished}
-			if got, stderr := lab.run(t.Context(), t, p, line); got.status != exit.NotNow {
+			line := faultCase{text: "barrier run /n -n 1 --leave-wait 1s --session-timeout 1h " + flag + " -- touch " + finished}
+			line.defaultConnectTimeout = true
+			if got, stderr := fixture.run(t.Context(), t, p, line); got.status != exit.NotNow {
 				t.Errorf("%s: exit code %d, want %d: %s", line.text, got.status, exit.NotNow, stderr)
 			}
 		})

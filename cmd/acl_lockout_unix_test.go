@@ -3,10 +3,12 @@
 package cmd
 
 import (
+	"maps"
 	"strings"
 	"testing"
 
 	"github.com/spf13/cobra"
+	"github.com/stretchr/testify/assert"
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
@@ -14,8 +16,9 @@ import (
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 )
 
-// lockouts has for each gated command the arguments with which it takes the permission a on /app/x from bob. The
-// others have none, since they change no ACL. The tree stays deletable, because tests share an Apache ensemble.
+// lockouts lists, for each command that uses the mutation pipeline, arguments that remove the user bob's admin
+// permission on /app/x. Commands that cannot change an ACL map to nil. The znodes must remain deletable, because the
+// tests share one ensemble on Apache ZooKeeper.
 var lockouts = map[string][]string{
 	"acl set": {"-r /app world:anyone:dr digest:bob:@~/wrong", "/app/x world:anyone:r ip:10.0.0.0/8"},
 	"acl add": {"/app/x digest:bob:@~/right:r"},
@@ -24,7 +27,7 @@ var lockouts = map[string][]string{
 	"apply":   {"~/closed.yaml /app"},
 	"cp":      {"@~/closed.yaml /app --overwrite"},
 	"undo":    {""},
-	"mv":      nil, // it refuses a target that differs
+	"mv":      nil, // mv never overwrites a target that differs from the source
 	"rm":      nil, "find": nil, "set": nil, "update": nil, "edit": nil, "txn": nil,
 }
 
@@ -34,55 +37,57 @@ func lockoutFixture(t *testing.T, servers string) *operator {
 	t.Helper()
 	o := newOperator(t, servers)
 	for name, text := range map[string]string{"bob": "bob:secret", "ann": "ann:secret", "right": "secret", "wrong": "secrte"} {
-		o.file(name, text)
+		o.writeFile(name, text)
 	}
-	o.file("closed.yaml", "format: zooctl-export/1\nroot: /app\n---\npath: /app\n---\npath: /app/x\nacl: ['world:anyone:r']\n---\nend: 2\n")
-	o.must("mkdir /app")
-	o.must("create /app/x --acl world:anyone:r --acl digest:ann:@~/right")
-	o.must("acl set /app/x world:anyone:r digest:bob:@~/right --auth digest:@~/ann") // what undo takes back
-	o.must("export /app ~/app.yaml" + asBob)
+	o.writeFile("closed.yaml", "format: zooctl-export/1\nroot: /app\n---\npath: /app\n---\npath: /app/x\nacl: ['world:anyone:r']\n---\nend: 2\n")
+	o.mustRun("mkdir /app")
+	o.mustRun("create /app/x --acl world:anyone:r --acl digest:ann:@~/right")
+	o.mustRun("acl set /app/x world:anyone:r digest:bob:@~/right --auth digest:@~/ann") // undoing this change locks bob out
+	o.mustRun("export /app ~/app.yaml" + asBob)
 	return o
 }
 
-func TestEveryLockoutIsAnnounced(t *testing.T) {
+func TestCommandsWarnBeforeRemovingOwnAdminPermission(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
-	each(Tree(), func(c *cobra.Command) {
+	unused := maps.Clone(lockouts)
+	forEachCommand(Tree(), func(c *cobra.Command) {
 		name := cli.CommandName(c)
-		if _, listed := lockouts[name]; spec.Has(c, spec.UsesMutationPipeline) && !listed {
-			t.Errorf("%s passes the gate: add it to lockouts", name)
+		if spec.Has(c, spec.UsesMutationPipeline) {
+			assert.Contains(t, lockouts, name, "every command that uses the mutation pipeline needs an entry in lockouts")
+			delete(unused, name)
 		}
 		for _, args := range lockouts[name] {
-			t.Run(name, func(t *testing.T) { announcesLockout(lockoutFixture(t, servers), name+" "+args+asBob) })
+			t.Run(name, func(t *testing.T) { checkLockoutWarning(lockoutFixture(t, servers), name+" "+args+asBob) })
 		}
 	})
+	assert.Empty(t, unused, "unused entries in lockouts")
 }
 
-func announcesLockout(o *operator, line string) {
-	before := o.contents()
+func checkLockoutWarning(o *operator, line string) {
+	before := o.snapshot()
 	run := func(line string, d *dialog, questions int) {
 		o.t.Helper()
 		o.run(line, d)
-		if d.questions != questions || !strings.Contains(d.output.String(), "loses the permission a on /app") {
-			o.t.Errorf("%s has asked %d times, and said:\n%s", line, d.questions, &d.output)
-		}
+		assert.Equal(o.t, questions, d.questions, "number of confirmation prompts for %q", line)
+		assert.Contains(o.t, d.output.String(), "loses the permission a on /app", "output of %q", line)
 	}
 	run(line+" --dry-run", &dialog{}, 0)
 	if rest, isApply := strings.CutPrefix(line, "apply "); isApply {
 		run("plan "+rest, &dialog{}, 0)
 	}
 	run(line, &dialog{answer: "n", atPrompt: true}, 1)
-	o.holds(before, "the previews and the refusal of "+line)
-	script := &dialog{answer: "n"}         // on a terminal
-	if strings.HasPrefix(line, "apply ") { // it asks on every terminal
+	o.requireTree(before, "the dry runs and the declined run of "+line)
+	script := &dialog{answer: "n"}         // simulates a script that runs on a terminal
+	if strings.HasPrefix(line, "apply ") { // apply always prompts if it has a terminal
 		script.answer = ""
 	}
 	run(line, script, 0)
-	o.expect(77, "acl set /app/x world:anyone"+asBob, &dialog{})
+	o.expectExit(77, "acl set /app/x world:anyone"+asBob, &dialog{})
 }
 
-func TestMistypedPasswordForANewZnodeIsAnnounced(t *testing.T) {
+func TestMistypedPasswordInNewACLCausesWarning(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
@@ -96,41 +101,37 @@ func TestMistypedPasswordForANewZnodeIsAnnounced(t *testing.T) {
 		"plan ~/open.yaml /new --map-acl world:anyone=%",
 	} {
 		o := lockoutFixture(t, servers)
-		o.must("mkdir /open")
-		o.must("export /open ~/open.yaml")
+		o.mustRun("mkdir /open")
+		o.mustRun("export /open ~/open.yaml")
 		for entry, warns := range map[string]bool{"digest:bob:@~/wrong": true, "digest:bob:@~/right": false, "digest:ann:@~/wrong": false} {
 			line, d := strings.Replace(line, "%", entry, 1)+asBob, &dialog{}
-			if status := o.run(line, d); status > 1 || strings.Contains(d.output.String(), "another password for bob") != warns {
-				t.Errorf("%s: status %d\n%s", line, status, &d.output)
-			}
-			o.must("rm -f /new")
+			status := o.run(line, d)
+			assert.LessOrEqual(t, status, 1, "exit code of %q:\n%s", line, &d.output)
+			assert.Equal(t, warns, strings.Contains(d.output.String(), "another password for bob"), "whether %q warns about the password:\n%s", line, &d.output)
+			o.mustRun("rm -f /new")
 		}
 	}
 }
 
-func TestACLThatKeepsTheSessionInIsSetInSilence(t *testing.T) {
+func TestACLThatKeepsOwnAdminPermissionCausesNoWarning(t *testing.T) {
 	t.Parallel()
 	o := lockoutFixture(t, clustertest.Start(t, 1))
 	for _, entries := range []string{"digest:bob:@~/right:ra", "auth::ra", "world:anyone:ra", "ip:127.0.0.1:ra", "ip:127.0.0.0/8"} {
 		d := &dialog{answer: "n", atPrompt: true}
-		if o.expect(0, "acl set /app/x "+entries+asBob, d); d.output.Len() > 0 {
-			t.Errorf("%s: %s", entries, &d.output)
-		}
+		o.expectExit(0, "acl set /app/x "+entries+asBob, d)
+		assert.Empty(t, d.output.String(), "output of acl set with %s", entries)
 	}
 }
 
-func TestEntryAuthWithoutAnIdentityIsExplained(t *testing.T) {
+func TestAuthSchemeWithoutCredentialsSuggestsAuthFlag(t *testing.T) {
 	t.Parallel()
 	o := selectorFixture(t, clustertest.Start(t, 1))
-	before := o.contents()
+	before := o.snapshot()
 	for _, line := range []string{
 		"acl set /app auth::cdrwa", "create /new --acl auth::cdrwa", "import ~/app.yaml /new/deep --map-acl world:anyone=auth:",
 		"apply ~/app.yaml --map-acl world:anyone=auth:",
 	} {
-		d := &dialog{}
-		if o.expect(65, line, d); !strings.Contains(d.output.String(), "--auth") {
-			t.Errorf("%s: %s", line, &d.output)
-		}
-		o.holds(before, line)
+		assert.Contains(t, o.outputOf(65, line), "--auth", "output of %q", line)
+		o.requireTree(before, line)
 	}
 }

@@ -13,21 +13,25 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 )
 
-// outlastSessions are the commands of the tour whose work outlasts sessions.
-var outlastSessions = []string{
+// longRunningCommands lists the commands in the tour script that can keep running across ZooKeeper sessions.
+var longRunningCommands = []string{
 	"wait", "watch", "mirror", "bench", "barrier wait", "barrier enter", "barrier run", "latch wait", "lock run", "lock hold",
 	"semaphore run", "semaphore take", "elect run", "elect resign", "elect watch", "group join", "group wait", "group watch",
 	"queue work", "pool wait", "pool drain",
 }
 
-// alsoOutlastSessions are such lines that the tour lacks.
-const alsoOutlastSessions = `
+// extraLongRunningLines lists long-running command lines that the tour script does not include.
+const extraLongRunningLines = `
 apply app.yaml /from-file -y --watch …
 apply /app /from-znodes -y --watch …
 watch /app --initial -- echo changed …
@@ -40,7 +44,7 @@ pool shard /shards key -- echo started …
 reconfig rm 9
 `
 
-func TestWorkThatOutlastsSessionsNamesTheChosenContextOnce(t *testing.T) {
+func TestLongRunningCommandsPrintCurrentContextOnce(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	t.Parallel()
@@ -48,17 +52,13 @@ func TestWorkThatOutlastsSessionsNamesTheChosenContextOnce(t *testing.T) {
 	cmdtest.WriteFile(t, filepath.Join(home, "changes.txt"), "create /together 1\n")
 	run := func(endless bool, words ...string) (messages string) {
 		c := cmdtest.Command(home, words...)
-		file, err := os.CreateTemp(home, "stderr") // a holder would keep a pipe open
-		if err != nil {
-			t.Fatal(err)
-		}
+		file, err := os.CreateTemp(home, "stderr") // a background process would keep a pipe open
+		require.NoError(t, err)
 		defer file.Close()
 		c.Dir, c.Stderr, c.Env = home, file, append(c.Env, "VISUAL=true")
 		pipe, _ := c.StdoutPipe()
-		if err := c.Start(); err != nil {
-			t.Fatal(err)
-		}
-		defer time.AfterFunc(clustertest.Patience, func() { t.Errorf("%q does not end", words); c.Process.Kill() }).Stop()
+		require.NoError(t, c.Start())
+		defer time.AfterFunc(testwait.Timeout, func() { t.Errorf("timed out waiting for %q to exit", words); c.Process.Kill() }).Stop()
 		out := bufio.NewReader(pipe)
 		if endless {
 			out.Peek(1)
@@ -66,30 +66,33 @@ func TestWorkThatOutlastsSessionsNamesTheChosenContextOnce(t *testing.T) {
 		}
 		io.Copy(io.Discard, out)
 		c.Wait()
-		said, _ := os.ReadFile(file.Name())
-		if c.ProcessState.ExitCode() == 64 {
-			t.Errorf("%q has not reached the servers: %s", words, said)
-		}
-		return string(said)
+		printed, _ := os.ReadFile(file.Name())
+		assert.NotEqual(t, 64, c.ProcessState.ExitCode(), "%q should not be a usage error: %s", words, printed)
+		return string(printed)
 	}
-	check := func(s stop, names bool) {
+	check := func(s stop, wantNotice bool) {
 		words := slices.Concat(strings.Fields(s.name), s.args)
 		if i := slices.Index(words, "PID"); i >= 0 {
 			words[i] = strconv.Itoa(os.Getpid())
 		}
-		said := run(s.endless, words...)
-		if n := strings.Count(said, "using context staging"); n > 1 || (n == 1) != names {
-			t.Errorf("%q names the context %d times: %s", words, n, said)
+		printed := run(s.endless, words...)
+		want := 0
+		if wantNotice {
+			want = 1
 		}
+		assert.Equal(t, want, strings.Count(printed, "using context staging"), "number of context notices printed by %q: %s", words, printed)
 	}
 	run(false, "context", "add", "staging", "-z", clustertest.Start(t, 1))
 	run(false, "context", "use", "staging")
+	var checked []string
 	for _, s := range stops(tour) {
 		if spec.Of(s.command).Access >= spec.AccessRead && !spec.Has(s.command, spec.ShellOnly) {
-			check(s, slices.Contains(outlastSessions, s.name))
+			check(s, slices.Contains(longRunningCommands, s.name))
+			checked = append(checked, s.name)
 		}
 	}
-	for _, s := range stops(alsoOutlastSessions) {
+	assert.Subset(t, checked, longRunningCommands, "every entry in longRunningCommands should be used")
+	for _, s := range stops(extraLongRunningLines) {
 		check(s, true)
 	}
 }

@@ -16,6 +16,8 @@ import (
 	"testing"
 
 	"github.com/spf13/cobra"
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
@@ -23,24 +25,25 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// previewLine is a line with a dry run. P and Q exist, N is any path, and ~/files has what lines write.
-type previewLine struct {
+// dryRunCase is a command line that supports --dry-run. The placeholders P and Q stand for existing paths, and N for
+// an arbitrary path. Commands write their files to ~/files.
+type dryRunCase struct {
 	text   string
-	given  string // lines that run before it, with ";" between them
-	action string // of the rows that name none
-	within string // the rows are the names of znodes below this one; the recipe's other znodes do not count
+	setup  string // command lines to run first, separated by ";"
+	action string // the action to assume for output rows that have none
+	within string // if set, the output names children of this znode, and changes elsewhere are ignored
 }
 
-var previewLines = []previewLine{
+var dryRunCases = []dryRunCase{
 	{text: "rm P Q", action: "delete"},
 	{text: "rm -r P Q/*", action: "delete"},
 	{text: "find / --name a* --delete", action: "delete"},
 	{text: "acl add -r P ip:10.0.0.1:r", action: "change"},
-	{text: "acl set -r P world:anyone", action: "change", given: "acl add P ip:10.0.0.2:r"},
-	{text: "acl rm -r / ip:10.0.0.1", action: "change", given: "acl add P ip:10.0.0.1:r"},
-	{text: "import ~/tree.json N --overwrite", given: "export Q ~/tree.json"},
-	{text: "import ~/tree.json N --keep-existing", given: "export Q ~/tree.json"},
-	{text: "apply ~/tree.json N --prune", given: "export Q ~/tree.json"},
+	{text: "acl set -r P world:anyone", action: "change", setup: "acl add P ip:10.0.0.2:r"},
+	{text: "acl rm -r / ip:10.0.0.1", action: "change", setup: "acl add P ip:10.0.0.1:r"},
+	{text: "import ~/tree.json N --overwrite", setup: "export Q ~/tree.json"},
+	{text: "import ~/tree.json N --keep-existing", setup: "export Q ~/tree.json"},
+	{text: "apply ~/tree.json N --prune", setup: "export Q ~/tree.json"},
 	{text: "cp P N"},
 	{text: "cp P N --overwrite"},
 	{text: "cp / @~/files/copy/ --overwrite"},
@@ -52,88 +55,84 @@ var previewLines = []previewLine{
 	{text: "mirror / ~/files/mirror --once"},
 	{text: "mirror / ~/files/mirror --once --delete-extra"},
 	{text: "mirror / ~/files/copy --once"},
-	{text: "undo", given: "rm -r P"},
-	{text: "undo", given: "cp P /newV/below"},
-	{text: "queue clear /q", given: "queue push /q a;queue push /q b", action: "delete", within: "/q/entries"},
-	{text: "queue dead /q --remove", given: "queue push /q a;queue work /q --tries 1 --until-empty -- false", action: "delete", within: "/q/dead"},
+	{text: "undo", setup: "rm -r P"},
+	{text: "undo", setup: "cp P /newV/below"},
+	{text: "queue clear /q", setup: "queue push /q a;queue push /q b", action: "delete", within: "/q/entries"},
+	{text: "queue dead /q --remove", setup: "queue push /q a;queue work /q --tries 1 --until-empty -- false", action: "delete", within: "/q/dead"},
 }
 
-func TestEveryDryRunIsInTheModel(t *testing.T) {
+func TestEveryDryRunFlagHasTestCase(t *testing.T) {
 	t.Parallel()
-	each(Tree(), func(c *cobra.Command) {
-		runs := func(line previewLine) bool {
+	forEachCommand(Tree(), func(c *cobra.Command) {
+		runs := func(line dryRunCase) bool {
 			found, _, err := c.Root().Find(strings.Fields(line.text))
 			return err == nil && found == c
 		}
-		if c.Flags().Lookup("dry-run") != nil && !slices.ContainsFunc(previewLines, runs) {
-			t.Errorf("%s has --dry-run, and needs a line in previewLines", c.CommandPath())
+		if c.Flags().Lookup("dry-run") != nil && !slices.ContainsFunc(dryRunCases, runs) {
+			t.Errorf("%s has --dry-run and needs an entry in dryRunCases", c.CommandPath())
 		}
 	})
 }
 
-// TestADryRunListsWhatTheRealRunChanges runs each line on random znodes and files. PREVIEW_SEED and PREVIEW_ROUNDS
-// make other and longer runs.
-func TestADryRunListsWhatTheRealRunChanges(t *testing.T) {
+// TestDryRunListsSameChangesAsRealRun runs each case on random znodes and files. Set PREVIEW_SEED and PREVIEW_ROUNDS
+// to vary or lengthen the run.
+func TestDryRunListsSameChangesAsRealRun(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	rounds := 4
 	if testkind.Nightly() {
 		rounds = 40
 	}
-	m := newPreviewModel(t)
-	changing := make(map[previewLine]bool)
+	m := newDryRunModel(t)
+	changing := make(map[dryRunCase]bool)
 	for round := range clustertest.EnvInt(t, "PREVIEW_ROUNDS", rounds) {
-		for _, i := range m.random.Perm(len(previewLines)) {
-			line := previewLines[i]
-			if line.within != "" && round > 0 { // nothing in them is random
+		for _, i := range m.random.Perm(len(dryRunCases)) {
+			line := dryRunCases[i]
+			if line.within != "" && round > 0 { // these cases are deterministic, so one round is enough
 				continue
 			}
 			m.refill()
-			m.disturb()
+			m.addRandomChanges()
 			text, listed, changed := m.compare(line, func() {})
 			if !slices.Equal(listed, changed) {
-				t.Fatalf("%s\nthe dry run lists %q\nthe real run does %q", text, listed, changed)
+				t.Fatalf("%s: the dry run listed %q, want the changes of the real run, %q", text, listed, changed)
 			}
 			changing[line] = changing[line] || len(changed) > 0
 		}
 	}
-	for _, line := range previewLines {
+	for _, line := range dryRunCases {
 		if !changing[line] {
-			t.Errorf("%s has never changed anything", line.text)
+			t.Errorf("%q changed nothing in any round, want at least one change", line.text)
 		}
 	}
 }
 
-func TestTheModelSeesADeletionThatADryRunOmits(t *testing.T) {
-	testkind.Embedded(t, "the kind of server makes no difference to it")
+func TestDryRunComparisonDetectsUnlistedDeletion(t *testing.T) {
+	testkind.Embedded(t, "the result does not depend on the server implementation")
 	t.Parallel()
-	m := newPreviewModel(t)
+	m := newDryRunModel(t)
 	m.refill()
 	m.create("/two/planted", "")
-	m.file("files/planted", "")
-	_, listed, changed := m.compare(previewLine{text: "cp / @~/files/copy/"}, func() {
+	m.writeFile("files/planted", "")
+	_, listed, changed := m.compare(dryRunCase{text: "cp / @~/files/copy/"}, func() {
 		m.other.Delete(t.Context(), "/two/planted", ops.Any)
 		os.Remove(filepath.Join(m.home, "files/planted"))
 	})
 	omitted := slices.DeleteFunc(changed, func(change string) bool { return slices.Contains(listed, change) })
-	if want := []string{"delete /two/planted", "delete ~/files/planted"}; !slices.Equal(omitted, want) {
-		t.Errorf("it sees %q", omitted)
-	}
+	assert.Equal(t, []string{"delete /two/planted", "delete ~/files/planted"}, omitted, "changes that the dry run did not list")
 }
 
-type previewModel struct{ *model }
+type dryRunModel struct{ *model }
 
-func newPreviewModel(t *testing.T) previewModel {
+func newDryRunModel(t *testing.T) dryRunModel {
 	seed := clustertest.EnvInt(t, "PREVIEW_SEED", 1)
-	m := previewModel{&model{operator: newOperator(t, clustertest.Start(t, 1)), random: rand.New(rand.NewPCG(uint64(seed), 0))}}
-	if err := os.Mkdir(filepath.Join(m.home, "files"), 0o700); err != nil {
-		t.Fatal(err)
-	}
+	m := dryRunModel{&model{operator: newOperator(t, clustertest.Start(t, 1)), random: rand.New(rand.NewPCG(uint64(seed), 0))}}
+	require.NoError(t, os.Mkdir(filepath.Join(m.home, "files"), 0o700))
 	return m
 }
 
-// disturb changes a value, and puts files and folders of a user among those of znodes.
-func (m previewModel) disturb() {
+// addRandomChanges changes one znode's value and adds unrelated files and directories to the local copies.
+func (m dryRunModel) addRandomChanges() {
 	m.other.Set(m.t.Context(), "/one"+m.oneOf(m.existing()...), []byte(m.value()), ops.Any)
 	for _, dir := range []string{"files/copy", "files/mirror"} {
 		dir = filepath.Join(m.home, dir)
@@ -141,7 +140,7 @@ func (m previewModel) disturb() {
 			continue
 		}
 		name := dir + m.oneOf(m.anyPath(), m.anyPath()+"/.keep", "/README", "/.gitignore")
-		os.MkdirAll(filepath.Dir(name), 0o700) // this and the next fail if a file is in the way
+		os.MkdirAll(filepath.Dir(name), 0o700) // errors here and below are expected if a file is in the way
 		switch m.random.IntN(3) {
 		case 0:
 			os.Mkdir(name, 0o700)
@@ -151,10 +150,10 @@ func (m previewModel) disturb() {
 	}
 }
 
-// state returns the content of each znode and file. The name of a folder ends with "/".
-func (m previewModel) state() map[string]string {
+// state returns the contents of each znode and file. Directory names end with "/".
+func (m dryRunModel) state() map[string]string {
 	all := make(map[string]string)
-	for path, c := range m.contents() {
+	for path, c := range m.snapshot() {
 		all[path] = fmt.Sprint(c)
 	}
 	err := filepath.WalkDir(filepath.Join(m.home, "files"), func(name string, e fs.DirEntry, err error) error {
@@ -166,13 +165,11 @@ func (m previewModel) state() map[string]string {
 		}
 		return err
 	})
-	if err != nil {
-		m.t.Fatal(err)
-	}
+	require.NoError(m.t, err)
 	return all
 }
 
-// changesBetween returns lines such as "delete /one/a". A folder has one only if it is empty.
+// changesBetween describes each difference with a string such as "delete /one/a". It omits non-empty directories.
 func changesBetween(before, after map[string]string) (changes []string) {
 	add := func(action, name string, state map[string]string) {
 		isBelow := func(other string) bool { return other != name && strings.HasPrefix(other, name) }
@@ -195,43 +192,41 @@ func changesBetween(before, after map[string]string) (changes []string) {
 	return changes
 }
 
-// compare runs a line dry and then really, and returns what the first lists and the second changes. plant runs with
-// the second.
-func (m previewModel) compare(line previewLine, plant func()) (text string, listed, changed []string) {
+// compare runs a command with and then without --dry-run. It returns the changes that the dry run listed and the
+// changes that the real run made. It calls afterRun right after the real run.
+func (m dryRunModel) compare(line dryRunCase, afterRun func()) (text string, listed, changed []string) {
 	m.values++
 	fill := strings.NewReplacer("P", m.oneOf(m.existing()...), "Q", m.oneOf(m.existing()...), "N", m.anyPath(), "V", fmt.Sprint(m.values)).Replace
-	for given := range strings.SplitSeq(fill(line.given), ";") {
-		if strings.Contains(given, " -- ") {
-			m.runProcess(given, &dialog{})
-		} else if given != "" {
-			m.must(given)
+	for setup := range strings.SplitSeq(fill(line.setup), ";") {
+		if strings.Contains(setup, " -- ") {
+			m.runProcess(setup, &dialog{})
+		} else if setup != "" {
+			m.mustRun(setup)
 		}
 	}
 	text = fill(line.text)
-	before, dry, wet := m.state(), &dialog{}, &dialog{}
+	before, dry, realRun := m.state(), &dialog{}, &dialog{}
 	status := m.run(text+" --dry-run -o json --quiet", dry)
-	if changes := changesBetween(before, m.state()); len(changes) > 0 {
-		m.t.Fatalf("%s --dry-run does %q", text, changes)
-	}
+	require.Empty(m.t, changesBetween(before, m.state()), "changes made by %s --dry-run", text)
 	refused := status > exit.No && line.action == ""
-	if got := m.run(text, wet); refused && got != status {
-		m.t.Fatalf("%s: status %d, but %d in the dry run\n%s", text, got, status, &wet.output)
+	if got := m.run(text, realRun); refused && got != status {
+		m.t.Fatalf("%q exited with %d, want %d as in the dry run:\n%s", text, got, status, &realRun.output)
 	}
-	plant()
+	afterRun()
 	changed = changesBetween(before, m.state())
 	if !refused {
 		listed = m.listed(line, text, dry.output.String())
 	}
 	changed = slices.DeleteFunc(changed, func(change string) bool {
 		action, name, _ := strings.Cut(change, " ")
-		inNewFolder := slices.ContainsFunc(listed, func(row string) bool {
+		inNewDir := slices.ContainsFunc(listed, func(row string) bool {
 			return strings.HasSuffix(row, "/") && action == "create" && change != row && strings.HasPrefix(change, row)
 		})
 		isRecord := strings.HasPrefix(text, "mirror") && strings.Contains(name, "/.zooctl-")
-		return inNewFolder || isRecord || (line.within != "" && ops.Parent(name) != "/one"+line.within)
+		return inNewDir || isRecord || (line.within != "" && ops.Parent(name) != "/one"+line.within)
 	})
 	after := m.state()
-	listed = slices.DeleteFunc(listed, func(row string) bool { // a folder of cp stands for its files
+	listed = slices.DeleteFunc(listed, func(row string) bool { // cp lists a directory instead of its files
 		action, name, _ := strings.Cut(row, " ")
 		_, existed := before[name]
 		_, exists := after[name]
@@ -239,29 +234,25 @@ func (m previewModel) compare(line previewLine, plant func()) (text string, list
 		return isTop && exists && existed == (action == "change") && (!existed || len(changed) > 0)
 	})
 	if line.within != "" {
-		m.must("rm -r /q")
+		m.mustRun("rm -r /q")
 	}
 	slices.Sort(listed)
 	slices.Sort(changed)
 	return text, listed, changed
 }
 
-// listed turns the JSON of a dry run into lines as of changesBetween.
-func (m previewModel) listed(line previewLine, text, output string) (lines []string) {
+// listed converts the JSON output of a dry run to the format of changesBetween.
+func (m dryRunModel) listed(line dryRunCase, text, output string) (lines []string) {
 	type row struct{ Action, Path, File, Name, Error string }
 	var rows []row
 	for dec := json.NewDecoder(strings.NewReader(output)); dec.More(); {
 		var value json.RawMessage
-		if err := dec.Decode(&value); err != nil {
-			m.t.Fatalf("%s: %v in %s", text, err, output)
-		}
+		require.NoError(m.t, dec.Decode(&value), "decoding the output of %q:\n%s", text, output)
 		if value[0] != '[' {
 			value = []byte("[" + string(value) + "]")
 		}
 		var some []row
-		if err := json.Unmarshal(value, &some); err != nil {
-			m.t.Fatalf("%s: %v in %s", text, err, output)
-		}
+		require.NoError(m.t, json.Unmarshal(value, &some), "decoding the rows printed by %q:\n%s", text, output)
 		rows = append(rows, some...)
 	}
 	for _, r := range rows {

@@ -22,14 +22,18 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
 	"github.com/zooctl/zooctl/internal/sys/atomicfile"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/testport"
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
 )
 
-// authority issues certificates for localhost.
+// authority is a certificate authority that issues certificates for localhost.
 type authority struct {
 	cert *x509.Certificate
 	key  *ecdsa.PrivateKey
@@ -46,21 +50,19 @@ func newAuthority(t *testing.T, file string) *authority {
 	return a
 }
 
-func (a *authority) issue(t *testing.T, file string, life time.Duration) {
+func (a *authority) issue(t *testing.T, file string, lifetime time.Duration) {
 	key, _ := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	cert := &x509.Certificate{
 		SerialNumber: big.NewInt(time.Now().UnixNano()), Subject: pkix.Name{CommonName: "localhost"}, DNSNames: []string{"localhost"},
-		NotBefore: time.Now().Add(-time.Hour), NotAfter: time.Now().Add(life),
+		NotBefore: time.Now().Add(-time.Hour), NotAfter: time.Now().Add(lifetime),
 	}
 	der, _ := x509.CreateCertificate(rand.Reader, cert, a.cert, key.Public(), a.key)
 	private, _ := x509.MarshalPKCS8PrivateKey(key)
 	text := slices.Concat(pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: private}), pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der}))
-	if err := atomicfile.Write(file, text); err != nil {
-		t.Error(err)
-	}
+	assert.NoError(t, atomicfile.Write(file, text))
 }
 
-// relay passes bytes on to a server, until its connections are cut.
+// relay is a TCP proxy whose connections the test can close at any time.
 type relay struct {
 	net.Listener
 	mu    sync.Mutex
@@ -68,7 +70,7 @@ type relay struct {
 }
 
 func newRelay(t *testing.T, server string) *relay {
-	r := &relay{Listener: wiretest.Listen(t)}
+	r := &relay{Listener: testport.Listen(t)}
 	var copying sync.WaitGroup
 	accepted := make(chan struct{})
 	t.Cleanup(func() {
@@ -80,16 +82,16 @@ func newRelay(t *testing.T, server string) *relay {
 	go func() {
 		defer close(accepted)
 		for client, err := r.Accept(); err == nil; client, err = r.Accept() {
-			behind, err := net.Dial("tcp", server)
+			upstream, err := net.Dial("tcp", server)
 			if err != nil {
 				client.Close()
 				continue
 			}
 			r.mu.Lock()
-			r.conns = append(r.conns, client, behind)
+			r.conns = append(r.conns, client, upstream)
 			r.mu.Unlock()
-			copying.Go(func() { io.Copy(client, behind); client.Close() })
-			copying.Go(func() { io.Copy(behind, client); behind.Close() })
+			copying.Go(func() { io.Copy(client, upstream); client.Close() })
+			copying.Go(func() { io.Copy(upstream, client); upstream.Close() })
 		}
 	}()
 	return r
@@ -104,9 +106,9 @@ func (r *relay) cut() {
 	r.conns = nil
 }
 
-// tlsServer starts a server that needs a client's certificate on one port, and none on another.
+// tlsServer starts a server with a plaintext port and a TLS port that requires a client certificate.
 func tlsServer(t *testing.T, dir string) (secure, plain string) {
-	listeners := []net.Listener{wiretest.Listen(t), wiretest.Listen(t)}
+	listeners := []net.Listener{testport.Listen(t), testport.Listen(t)}
 	secure, plain = listeners[0].Addr().String(), listeners[1].Addr().String()
 	port := func(addr string) string { return addr[strings.LastIndexByte(addr, ':')+1:] }
 	settings := []string{
@@ -123,19 +125,19 @@ func tlsServer(t *testing.T, dir string) (secure, plain string) {
 	} else {
 		startApache(t, dir+"/zoo.cfg", plain, "-Dzookeeper.serverCnxnFactory=org.apache.zookeeper.server.NettyServerCnxnFactory")
 	}
-	cmdtest.Run(t, 0, strings.Replace(secure, "127.0.0.1", "localhost", 1), "--tls-ca", dir+"/ca.pem", "--tls-cert", dir+"/server.pem", "--connect-timeout", "60s", "create", "/k")
+	cmdtest.Run(t, 0, strings.Replace(secure, "127.0.0.1", "localhost", 1), "--tls-ca", dir+"/ca.pem", "--tls-cert", dir+"/server.pem", "create", "/k")
 	return secure, plain
 }
 
-// services starts the commands that run for months, and returns them by name once they are at work.
-func services(t *testing.T, servers, plain, dir string, flags ...string) map[string]*cmdtest.Process {
+// startServices starts one of each long-running command, waits until all are working, and returns them by name.
+func startServices(t *testing.T, servers, plain, dir string, flags ...string) map[string]*cmdtest.Process {
 	all := map[string]*cmdtest.Process{}
 	start := func(name, words string, script ...string) {
 		args := slices.Concat(flags, []string{"--session-timeout", "10m"}, strings.Fields(words))
 		if script != nil {
 			args = append(args, "--", "sh", "-c", `cd "$0"; `+script[0], dir)
 		}
-		all[name] = cmdtest.Start(t, servers, args...)
+		all[name] = cmdtest.StartWithDefaultConnectTimeout(t, servers, args...)
 	}
 	start("leader", "elect run /e --rejoin", "touch leader; exec sleep 1000")
 	start("holder", "lock run /l", "touch holder; exec sleep 1000")
@@ -145,14 +147,15 @@ func services(t *testing.T, servers, plain, dir string, flags ...string) map[str
 	start("queue", "queue work /q", "cat >> queue")
 	start("pool", "pool worker /p", "cat >> pool")
 	start("shard", "pool shard /s key", "touch shard; exec sleep 1000")
-	// A refused first connection is final, and a short-lived certificate can end before it on a stalled machine.
+	// On a stalled machine, the short-lived certificate can expire before a service first connects. That error is
+	// fatal, so the service must be restarted.
 	awaitWithRestarts := func(_ testing.TB, what string, ok func() bool) {
 		t.Helper()
-		clustertest.Until(t, what, func() bool {
+		testwait.Until(t, what, func() bool {
 			for name, l := range all {
 				if strings.Contains(l.OutputSoFar(), "client.pem, which expired at") {
 					l.ExpectExit(69)
-					all[name] = cmdtest.Start(t, servers, l.Args[1:]...)
+					all[name] = cmdtest.StartWithDefaultConnectTimeout(t, servers, l.Args[1:]...)
 				}
 			}
 			return ok()
@@ -164,15 +167,15 @@ func services(t *testing.T, servers, plain, dir string, flags ...string) map[str
 	start("standby", "elect run /e", "touch standby; exec sleep 1000")
 	c := clustertest.Dial(t, plain)
 	awaitWithRestarts(t, "the standby waits", func() bool { return len(clustertest.Children(t, c, "/e")) >= 2 })
-	serve(t, plain, dir, "start", awaitWithRestarts)
+	publishAndAwait(t, plain, dir, "start", awaitWithRestarts)
 	return all
 }
 
-// serve waits until the watch, the mirror and the workers have handled a new value.
-func serve(t *testing.T, plain, dir, value string, await func(testing.TB, string, func() bool)) {
+// publishAndAwait writes value and waits until the watch, the mirror and both workers have processed it.
+func publishAndAwait(t *testing.T, plain, dir, value string, await func(testing.TB, string, func() bool)) {
 	t.Helper()
 	for _, command := range []string{"set /k", "queue push /q", "pool submit /p"} {
-		cmdtest.Run(t, 0, plain, append(strings.Fields(command), value, "--connect-timeout", "60s")...)
+		cmdtest.Run(t, 0, plain, append(strings.Fields(command), value)...)
 	}
 	for _, file := range []string{"watch", "copy/.value", "queue", "pool"} {
 		await(t, file+" has "+value, func() bool {
@@ -182,28 +185,28 @@ func serve(t *testing.T, plain, dir, value string, await func(testing.TB, string
 	}
 }
 
-// servicesAt returns the number of services that are connected to a server's TLS port.
-func servicesAt(t *testing.T, secure, dir string) int {
+// countTLSServices returns the number of services connected to the TLS port, identified by their session timeout.
+func countTLSServices(t *testing.T, secure, dir string) int {
 	connections := cmdtest.Run(t, 0, strings.Replace(secure, "127.0.0.1", "localhost", 1), "--tls-ca", dir+"/ca.pem", "--tls-cert", dir+"/server.pem", "admin", "cons")
 	return strings.Count(connections, "to=600000")
 }
 
-func TestServicesOutliveTheirCertificates(t *testing.T) {
+func TestLongRunningCommandsReloadRenewedCertificates(t *testing.T) {
 	testkind.Slow(t)
 	if clustertest.Engine() != "embedded" {
-		onApache39(t)
+		skipUnlessApache39(t)
 	}
 	t.Parallel()
-	const life = 6 * time.Second
+	const lifetime = 6 * time.Second
 	dir := t.TempDir()
 	ca, client := newAuthority(t, dir+"/ca.pem"), dir+"/client.pem"
 	ca.issue(t, dir+"/server.pem", 48*time.Hour)
 	secure, plain := tlsServer(t, dir)
 	r := newRelay(t, secure)
 	servers := strings.Replace(r.Addr().String(), "127.0.0.1", "localhost", 1)
-	flags := []string{"--tls-ca", dir + "/ca.pem", "--tls-cert", client, "--connect-timeout", "60s"}
+	flags := []string{"--tls-ca", dir + "/ca.pem", "--tls-cert", client, "--connect-timeout", testwait.Timeout.String()}
 
-	ca.issue(t, client, life)
+	ca.issue(t, client, lifetime)
 	stop := make(chan struct{})
 	var renewing sync.WaitGroup
 	stopRenewing := sync.OnceFunc(func() { close(stop); renewing.Wait() })
@@ -213,65 +216,63 @@ func TestServicesOutliveTheirCertificates(t *testing.T) {
 			select {
 			case <-stop:
 				return
-			case <-time.After(life / 12):
-				ca.issue(t, client, life)
+			case <-time.After(lifetime / 12):
+				ca.issue(t, client, lifetime)
 			}
 		}
 	})
-	all := services(t, servers, plain, dir, flags...)
+	all := startServices(t, servers, plain, dir, flags...)
 	for round := range 2 {
-		time.Sleep(life) // every certificate that was shown so far ends
+		time.Sleep(lifetime) // let every certificate used so far expire
 		r.cut()
-		serve(t, plain, dir, fmt.Sprint("renewal", round), clustertest.Until)
+		publishAndAwait(t, plain, dir, fmt.Sprint("renewal", round), testwait.Until)
 	}
 	stopRenewing()
 
-	// All connect once with a lasting certificate, to which they can fall back.
+	// In the first round, every service connects with a long-lived certificate. The services must fall back to that
+	// certificate when the later rounds replace it with an invalid one.
 	ca.issue(t, client, 24*time.Hour)
 	c := clustertest.Dial(t, plain)
 	for i, bad := range []struct {
-		spoil   func()
-		warning string
+		replaceCert func()
+		warning     string
 	}{
 		{func() {}, ""},
 		{func() { cmdtest.WriteFile(t, client, "-----BEGIN PRIVATE KEY-----\nMIGH") }, "client.pem: the file contains no key; continuing with the previous certificate"},
 		{func() { newAuthority(t, dir+"/other.pem").issue(t, client, time.Hour) }, "refuses the renewed credentials"},
 	} {
-		bad.spoil()
+		bad.replaceCert()
 		r.cut()
-		serve(t, plain, dir, fmt.Sprint("spoilt", i), clustertest.Until)
-		clustertest.Until(t, "all are connected", func() bool { return servicesAt(t, secure, dir) >= len(all) })
+		publishAndAwait(t, plain, dir, fmt.Sprint("replaced", i), testwait.Until)
+		testwait.Until(t, "all services are connected", func() bool { return countTLSServices(t, secure, dir) >= len(all) })
 		for name, l := range all {
-			clustertest.Until(t, name+" says "+bad.warning, func() bool { return strings.Contains(l.OutputSoFar(), bad.warning) })
+			testwait.Until(t, name+" logs "+bad.warning, func() bool { return strings.Contains(l.OutputSoFar(), bad.warning) })
 			if bad.warning != "" && strings.Count(l.OutputSoFar(), bad.warning) > 1 {
-				t.Errorf("%s warns again: %s", name, l.OutputSoFar())
+				t.Errorf("%s repeated the warning, want it only once: %s", name, l.OutputSoFar())
 			}
 		}
 	}
 
-	// Sessions last ten minutes, so each znode goes because its owner, or the guard, is connected.
+	// Sessions last ten minutes, so the znodes disappear in time only if each service or its watchdog can still
+	// connect.
 	ca.issue(t, client, 24*time.Hour)
 	all["holder"].Signal(syscall.SIGKILL)
 	all["member"].Signal(syscall.SIGTERM)
 	all["leader"].Signal(syscall.SIGTERM)
-	clustertest.Until(t, "the standby takes over", cmdtest.FileExists(dir+"/standby"))
+	testwait.Until(t, "the standby takes over", cmdtest.FileExists(dir+"/standby"))
 	all["standby"].Signal(syscall.SIGTERM)
 	for _, path := range []string{"/l", "/g", "/e"} {
-		clustertest.Until(t, path+" is empty", func() bool { return len(clustertest.Children(t, c, path)) == 0 })
+		testwait.Until(t, path+" is empty", func() bool { return len(clustertest.Children(t, c, path)) == 0 })
 	}
 
 	doctor := cmdtest.Start(t, servers, append(flags, "doctor", "-o", "json")...)
 	_ = doctor.Wait()
-	if found := strings.Count(doctor.OutputSoFar(), `"certificate-ends"`); found != 2 {
-		t.Errorf("doctor warns of %d certificates; want the client's and the server's: %s", found, doctor.OutputSoFar())
-	}
+	assert.Equal(t, 2, strings.Count(doctor.OutputSoFar(), `"certificate-ends"`), "doctor should warn about the client and server certificates: %s", doctor.OutputSoFar())
 	ca.issue(t, client, -time.Minute)
-	if got := cmdtest.Run(t, 69, servers, append(flags, "ls", "/")...); !strings.Contains(got, client+", which expired at") {
-		t.Error(got)
-	}
+	assert.Contains(t, cmdtest.Run(t, 69, servers, append(flags, "ls", "/")...), client+", which expired at", "error from ls with an expired certificate")
 }
 
-func TestServicesSayWhyTheyHaveNoServer(t *testing.T) {
+func TestLongRunningCommandsLogWhyServerIsUnreachable(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	t.Parallel()
@@ -279,41 +280,39 @@ func TestServicesSayWhyTheyHaveNoServer(t *testing.T) {
 	newAuthority(t, dir+"/ca.pem").issue(t, dir+"/server.pem", time.Hour)
 	_, plain := tlsServer(t, dir)
 	r := newRelay(t, plain)
-	all := services(t, r.Addr().String(), plain, dir)
-	cmdtest.Run(t, 0, plain, "pool", "wait", "/p") // a worker would wait for a server to record its result
-	clustertest.Until(t, "the item is done", func() bool { return cmdtest.Run(t, 0, plain, "queue", "len", "/q") == "0\n" })
+	all := startServices(t, r.Addr().String(), plain, dir)
+	cmdtest.Run(t, 0, plain, "pool", "wait", "/p") // a worker with an unsaved result would not exit during the outage
+	testwait.Until(t, "the item is done", func() bool { return cmdtest.Run(t, 0, plain, "queue", "len", "/q") == "0\n" })
 	r.Close()
 	r.cut()
 	for name, l := range all {
-		clustertest.Until(t, name+" says why", func() bool { return strings.Contains(l.OutputSoFar(), "connection refused") })
+		testwait.Until(t, name+" logs the connection error", func() bool { return strings.Contains(l.OutputSoFar(), "connection refused") })
 	}
-	for name, l := range all { // sessions last ten minutes
+	for name, l := range all { // each service must exit without waiting for its ten-minute session to expire
 		l.Signal(syscall.SIGTERM)
 		defer l.ExpectExit(map[bool]int{false: 143, true: 0}[name == "queue" || name == "pool"])
 	}
 }
 
-// A worker that is told to end during an outage has finished its task all the same.
-func TestResultOfAnEndingWorkerWaitsForAServer(t *testing.T) {
+// A worker that receives SIGTERM during an outage still finishes its task, and must not discard the result.
+func TestTerminatedWorkerWaitsForServerToSaveResult(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	t.Parallel()
 	server, dir := clustertest.First(clustertest.Start(t, 1)), t.TempDir()
 	proxy := wiretest.NewProxy(t, server)
 	cmdtest.Run(t, 0, server, "pool", "submit", "/p", "x")
-	worker := cmdtest.Start(t, proxy.Addr, "pool", "worker", "/p", "--session-timeout", "40s", "--",
+	worker := cmdtest.StartWithDefaultConnectTimeout(t, proxy.Addr, "pool", "worker", "/p", "--session-timeout", testwait.SessionTimeout.String(), "--",
 		"sh", "-c", `cd "$0"; touch up; until [ -e end ]; do sleep 0.05; done; echo result`, dir)
-	clustertest.Until(t, "the task runs", cmdtest.FileExists(dir+"/up"))
+	testwait.Until(t, "the task runs", cmdtest.FileExists(dir+"/up"))
 	proxy.Close()
 	proxy.Sever()
 	worker.Signal(syscall.SIGTERM)
-	const longerThanALeavingWorkerWaits = 2500 * time.Millisecond
-	time.Sleep(longerThanALeavingWorkerWaits)
+	const longerThanShutdownWait = 2500 * time.Millisecond
+	time.Sleep(longerThanShutdownWait)
 	cmdtest.WriteFile(t, dir+"/end", "")
-	time.Sleep(longerThanALeavingWorkerWaits)
+	time.Sleep(longerThanShutdownWait)
 	proxy.Open()
 	worker.ExpectExit(0)
-	if got := cmdtest.Run(t, 0, server, "pool", "wait", "/p", "--text", "-w", "0"); got != "result\n" {
-		t.Errorf("the result is %q", got)
-	}
+	assert.Equal(t, "result\n", cmdtest.Run(t, 0, server, "pool", "wait", "/p", "--text", "-w", "0"), "stored result of the task")
 }

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/spf13/cobra"
+	"github.com/stretchr/testify/assert"
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/guess"
@@ -14,7 +15,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
 )
 
-func TestObviousGuessesAreAccepted(t *testing.T) {
+func TestAlternativeSyntaxParsesLikeCanonicalForm(t *testing.T) {
 	t.Parallel()
 	for line, same := range map[string]string{
 		"lock /l -- job":                    "lock run /l -- job",
@@ -64,17 +65,15 @@ func TestObviousGuessesAreAccepted(t *testing.T) {
 		"lock /l --timeout 5 -w 1 -- job":        "lock run /l --timeout 5 -w 1 -- job",
 		"--server h wait /x --timeout 5":         "wait /x -z h --timeout 5",
 	} {
-		got, out := meaningOf(t, strings.Fields(line))
-		if want, _ := meaningOf(t, strings.Fields(same)); !got.equal(want) || want.command == "" {
-			t.Errorf("%s means %q, want %q\n%s", line, got, want, out)
-		}
+		checkParsesLike(t, line, same)
 	}
 }
 
-// noEnsemble keeps a line that is accepted by mistake from reaching any server.
+// noEnsemble selects a context that does not exist, so that a command line that is accepted by mistake cannot reach a
+// server.
 var noEnsemble = map[string]string{"ZOOCTL_CONTEXT": "missing"}
 
-func TestWrongGuessesShowWhatToType(t *testing.T) {
+func TestUsageErrorsSuggestCorrectCommand(t *testing.T) {
 	t.Parallel()
 	for line, want := range map[string]string{
 		"lock try /l -- job":       "did you mean 'zooctl lock run --try /l -- job'?",
@@ -124,67 +123,69 @@ func TestWrongGuessesShowWhatToType(t *testing.T) {
 		"mirror /a m -once -delete-extra": "'zooctl mirror /a m --once --delete-extra'",
 		"queue take /q --timeout 10s":     "'zooctl queue pop /q -w 10s'",
 	} {
-		if status, out := runLine(t, noEnsemble, strings.Fields(line)...); status != exit.Usage || !strings.Contains(out, want) {
-			t.Errorf("%s: exit %d, want a usage error with %q:\n%s", line, status, want, out)
-		}
+		status, out := runLine(t, noEnsemble, strings.Fields(line)...)
+		assert.Equal(t, exit.Usage, status, "exit code of %q:\n%s", line, out)
+		assert.Contains(t, out, want, "output of %q", line)
 	}
 }
 
-func TestCorrectionsKeepSecretsOutOfLogs(t *testing.T) {
+func TestSuggestedCorrectionsOmitSecrets(t *testing.T) {
 	t.Parallel()
 	for _, line := range []string{
 		"put /a hush", "set /a --value hush", "del /a --auth digest:bob:hush", "del /a --tls-password hush", "del /a -z bob:hush@h",
 		"lock /l job --password hush", "lock try /l -c hush", "acl grant /a digest:bob:hush:r", "patch /a --field .pw=hush",
 		"sett /a hush", "sett /a /hush", "lock /l mysql\t-phush", "lock /l PW=hush ./job", "del /a --auth hush", "wait /a --valeu-re hush",
 	} {
-		if _, out := runLine(t, noEnsemble, strings.Split(line, " ")...); strings.Contains(out, "hush") || !strings.Contains(out, "did you mean 'zooctl ") {
-			t.Errorf("%s: %s", line, out)
-		}
+		_, out := runLine(t, noEnsemble, strings.Split(line, " ")...)
+		assert.NotContains(t, out, "hush", "output of %q", line)
+		assert.Contains(t, out, "did you mean 'zooctl ", "output of %q", line)
 	}
 }
 
-func TestHelpSearchesItsPages(t *testing.T) {
+func TestHelpFindsPagesByKeyword(t *testing.T) {
 	t.Parallel()
 	for query, page := range map[string]string{
 		"backup": "export", "restore": "import", "TLS": "auth", "kerberos": "auth", "wildcards": "patterns", "ttl": "create",
 		"leader election": "elect",
 	} {
-		if status, out := runLine(t, nil, strings.Fields("help "+query)...); status != 0 || !strings.Contains(out, "'zooctl help "+page+"'") {
-			t.Errorf("help %s: exit %d, want the page %s:\n%s", query, status, page, out)
-		}
+		line := "help " + query
+		status, out := runLine(t, nil, strings.Fields(line)...)
+		assert.Equal(t, exit.OK, status, "exit code of %q:\n%s", line, out)
+		assert.Contains(t, out, "'zooctl help "+page+"'", "output of %q", line)
 	}
 }
 
-func TestValueWithADashGetsAHintAndIsNotEchoed(t *testing.T) {
+func TestValueWithLeadingDashGetsHintAndIsNotEchoed(t *testing.T) {
 	t.Parallel()
 	for _, command := range []string{"set", "create", "queue push", "pool submit"} {
 		for _, value := range []string{
 			"-----BEGIN KEY-----\nhush\n", "---\na: hush", "-- hush", "--x9Zq7hush", "--a b hush", "--key=hush", "--=hush", "-Xmx2g hush", "-very hush",
 			"-pw-hush", "-oh hush", "-zoo hush", "-z9:hush", "- hush", "-éhush",
 		} {
-			status, out := runLine(t, noEnsemble, append(strings.Fields(command), "/a", value)...)
-			if status != exit.Usage || strings.Contains(out, "hush") || !strings.Contains(out, command+" PATH -- VALUE") {
-				t.Errorf("%s /a %q: exit %d: %s", command, value, status, out)
-			}
+			line := append(strings.Fields(command), "/a", value)
+			status, out := runLine(t, noEnsemble, line...)
+			assert.Equal(t, exit.Usage, status, "exit code of %q:\n%s", line, out)
+			assert.NotContains(t, out, "hush", "output of %q", line)
+			assert.Contains(t, out, command+" PATH -- VALUE", "output of %q", line)
 		}
 	}
 }
 
 func TestEveryCommandHasAnExampleForUsageErrors(t *testing.T) {
 	t.Parallel()
-	each(Tree(), func(c *cobra.Command) {
+	forEachCommand(Tree(), func(c *cobra.Command) {
 		if !c.Hidden && guess.Example(c, "") == "" {
-			t.Errorf("no example of %s runs it", cli.CommandName(c))
+			t.Errorf("help %s has no example that runs the command itself", cli.CommandName(c))
 		}
 	})
 }
 
-func TestAliasesAreUniqueAndHarmless(t *testing.T) {
+func TestAliasesAreUniqueAndDestructiveCommandsHaveNone(t *testing.T) {
 	t.Parallel()
 	seen := map[string]bool{}
 	for all := slices.Clone(Tree().Commands()); len(all) > 0; all = append(all[1:], all[0].Commands()...) {
 		c := all[0]
-		keepsData := c.Flags().Lookup("overwrite") != nil // unless that flag is given
+		keepsData := c.Flags().Lookup("overwrite") != nil // such a command replaces data only with --overwrite
 		if len(c.Aliases) > 0 && !keepsData && spec.Has(c, spec.UsesMutationPipeline|spec.Deletes|spec.ChangesFiles) {
 			t.Errorf("%s can delete or overwrite data: move its aliases to SuggestFor", c.CommandPath())
 		}
@@ -207,7 +208,7 @@ func FuzzGuessesLeaveValidLinesAlone(f *testing.F) {
 		guess.CorrectionHint(root, words, guess.HintOptions{HasInput: true, SimilarFlag: func(*cobra.Command, string) string { return "" }}) // must not panic
 		plain, got := token.Read(root, words), guess.Read(root, words)
 		if !guess.IsMalformed(plain) && !spec.Has(plain.Command, spec.Group) && !slices.Equal(got.Words, words) {
-			t.Errorf("%q became %q", words, got.Words)
+			t.Errorf("guess.Read(%q) = %q, want the valid command line unchanged", words, got.Words)
 		}
 	})
 }

@@ -3,15 +3,18 @@
 package e2e_test
 
 import (
-	"net"
 	"strings"
 	"sync/atomic"
 	"syscall"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/testport"
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/localcluster/server"
 	"github.com/zooctl/zooctl/ops/wire"
@@ -20,7 +23,7 @@ import (
 )
 
 func TestInterruptionIsNotReportedAsAnOutage(t *testing.T) {
-	testkind.Slow(t)
+	testkind.Timed(t)
 	t.Parallel()
 	address := clustertest.Dial(t, clustertest.Embedded(t, 3, func(*server.Config) {})).Server()
 	for _, c := range []struct {
@@ -42,37 +45,32 @@ func TestInterruptionIsNotReportedAsAnOutage(t *testing.T) {
 				stalled.CompareAndSwap(false, r.Op == c.unanswered)
 				return faultproxy.Fate{Drop: r.Op == c.unanswered}
 			}})
-			process := cmdtest.Start(t, p.Addr, strings.Fields("--connect-timeout 1m "+c.line)...)
+			process := cmdtest.Start(t, p.Addr, strings.Fields(c.line)...)
 			if !strings.Contains(c.line, "--timeout") {
-				clustertest.Until(t, "a request is unanswered", stalled.Load)
+				testwait.Until(t, "a request is unanswered", stalled.Load)
 				process.Signal(syscall.SIGINT)
 			}
 			process.ExpectExit(c.status)
-			if out := process.OutputSoFar(); strings.Contains(out, "quorum") || strings.Contains(out, "down") {
-				t.Errorf("it says %q", out)
-			}
+			assert.NotRegexp(t, "quorum|down", process.OutputSoFar(), "the output should not report an outage")
 		})
 	}
 }
 
-func TestTimeoutDuringTheHandshakeIsATimeout(t *testing.T) {
-	testkind.Slow(t)
+func TestTimeoutDuringHandshakeUsesTimeoutExitCode(t *testing.T) {
+	testkind.Timed(t)
 	t.Parallel()
 	// The kernel accepts connections for a listener, so this server is reachable but never answers.
-	silent, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
+	silent := testport.Listen(t)
 	t.Cleanup(func() { _ = silent.Close() })
 	for _, line := range []string{"ls /", "sessions", "doctor", "doctor --whatif lose=1", "reconfig rm 3", "config", "cp /a /b", "mv /a /b", "diff /a /b", "sessions kill 0x1"} {
 		t.Run(line, func(t *testing.T) {
-			cmdtest.Start(t, silent.Addr().String(), strings.Fields("--connect-timeout 1m --timeout 500ms "+line)...).ExpectExit(exit.NotNow)
+			cmdtest.Start(t, silent.Addr().String(), strings.Fields("--timeout 500ms "+line)...).ExpectExit(exit.NotNow)
 		})
 	}
 }
 
 func TestDoctorMentionsATimeoutAfterPartialAnswers(t *testing.T) {
-	testkind.Slow(t)
+	testkind.Timed(t)
 	t.Parallel()
 	address := clustertest.Dial(t, clustertest.Embedded(t, 3, func(*server.Config) {})).Server()
 	// This address answers doctor's first round of queries, but never lists its clients.
@@ -84,8 +82,8 @@ func TestDoctorMentionsATimeoutAfterPartialAnswers(t *testing.T) {
 		answer, _ := wiretest.Word(address, word) // doctor treats an empty answer as a failure
 		return answer
 	}})
-	process := cmdtest.Start(t, address+","+slow.Addr, "--connect-timeout", "1m", "--timeout", "2s", "doctor")
-	clustertest.Until(t, "doctor mentions the timeout", func() bool {
+	process := cmdtest.Start(t, address+","+slow.Addr, "--timeout", "2s", "doctor")
+	testwait.Until(t, "doctor mentions the timeout", func() bool {
 		return strings.Contains(process.OutputSoFar(), "--timeout expired")
 	})
 }

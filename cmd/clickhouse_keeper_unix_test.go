@@ -3,9 +3,11 @@
 package cmd
 
 import (
-	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+
+	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
@@ -18,37 +20,31 @@ func newKeeperOperator(t *testing.T) *operator {
 	return newOperator(t, faultproxy.New(t, server, faultproxy.Keeper(true)).Addr)
 }
 
-func TestKeeperGetsNoACLThatItWouldAlter(t *testing.T) {
+func TestACLsThatClickHouseKeeperWouldAlterAreRejected(t *testing.T) {
 	t.Parallel()
 	o := newKeeperOperator(t)
-	o.file("password", "secret")
+	o.writeFile("password", "secret")
 	o.create("/one/a", "value")
-	o.mentions("acl get /a", "world:anyone:cdrwa", true)
-	before := o.contents()
+	o.checkMentions("acl get /a", "world:anyone:cdrwa", true)
+	before := o.snapshot()
 	for _, line := range []string{
 		"acl add /a digest:bob:@~/password:r", "acl add /a digest:bob:@~/password:r --dry-run", "acl set /a world:anyone:r ip:127.0.0.1",
 		"create /b --acl world:anyone:r,ip:127.0.0.1", "queue push /q x --default-acl world:anyone:r,ip:127.0.0.1",
 		"cp /a /b/c --map-acl world:anyone=ip:127.0.0.1",
 	} {
-		if output := o.outputOf(65, line); !strings.Contains(output, "ClickHouse Keeper") {
-			t.Errorf("%s: %s", line, output)
-		}
-		o.holds(before, line)
+		assert.Contains(t, o.outputOf(65, line), "ClickHouse Keeper", "output of %q", line)
+		o.requireTree(before, line)
 	}
-	o.must("acl set /a world:anyone:ra digest:bob:@~/password")
-	o.must("undo")
-	o.holds(before, "undo")
+	o.mustRun("acl set /a world:anyone:ra digest:bob:@~/password")
+	o.mustRun("undo")
+	o.requireTree(before, "undo")
 }
 
-func TestKeeperEmulationCountsWritesToChildren(t *testing.T) {
+func TestKeeperEmulationIncrementsCversionOnChildWrites(t *testing.T) {
 	t.Parallel()
 	o := newKeeperOperator(t)
 	o.create("/one/a", "")
-	o.must("set /a 1")
-	if _, err := o.other.Multi(t.Context(), []wire.MultiOp{ops.SetOp("/one/a", nil, ops.Any)}); err != nil {
-		t.Fatal(err)
-	}
-	if stat, err := o.other.Stat(t.Context(), "/one"); err != nil || stat.Cversion != 3 {
-		t.Errorf("cversion %d, error %v", stat.Cversion, err)
-	}
+	o.mustRun("set /a 1")
+	must.Get(o.other.Multi(t.Context(), []wire.MultiOp{ops.SetOp("/one/a", nil, ops.Any)}))(t)
+	assert.EqualValues(t, 3, must.Get(o.other.Stat(t.Context(), "/one"))(t).Cversion, "parent's cversion after one create and two sets")
 }

@@ -3,31 +3,33 @@ package cmd
 import (
 	"maps"
 	"math/rand/v2"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
+	"github.com/stretchr/testify/assert"
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 )
 
-// meaning is what a command gets of a line.
-type meaning struct {
+// invocation is the result of parsing a command line.
+type invocation struct {
 	command string
 	flags   map[string]string
 	args    []string
 	program []string
 }
 
-func (m meaning) equal(other meaning) bool {
+func (m invocation) equal(other invocation) bool {
 	return m.command == other.command && maps.Equal(m.flags, other.flags) && slices.Equal(m.args, other.args) && slices.Equal(m.program, other.program)
 }
 
-// anyValue accepts and records every value of a flag.
+// anyValue is a flag value that accepts and records any text.
 type anyValue struct {
 	pflag.Value
 
@@ -40,17 +42,18 @@ func (v anyValue) Set(text string) error {
 	return nil
 }
 
-// meaningOf runs a line up to its command, and returns what that gets, and what is printed.
-func meaningOf(t *testing.T, words []string) (meaning, string) {
+// parseInvocation parses a command line without running the command. It also returns any output, such as usage
+// errors.
+func parseInvocation(t *testing.T, words []string) (invocation, string) {
 	t.Helper()
-	got := meaning{flags: map[string]string{}}
+	got := invocation{flags: map[string]string{}}
 	record := func(f *pflag.Flag) { f.Value = anyValue{f.Value, f.Name, got.flags} }
 	var out strings.Builder
 	a := cli.New(cli.NoInput, &out, &out, func(string) string { return "" }, func(a *cli.App) *cobra.Command {
 		root := newRoot(a)
 		root.PersistentPreRunE = nil
 		root.PersistentFlags().VisitAll(record)
-		each(root, func(c *cobra.Command) {
+		forEachCommand(root, func(c *cobra.Command) {
 			c.Flags().VisitAll(record)
 			c.PersistentFlags().VisitAll(record)
 			c.Args, c.PersistentPreRunE = cobra.ArbitraryArgs, nil
@@ -70,28 +73,38 @@ func meaningOf(t *testing.T, words []string) (meaning, string) {
 	return got, out.String()
 }
 
-// speller makes up lines for a command.
-type speller struct {
+// checkParsesLike checks that two command lines produce the same invocation.
+func checkParsesLike(t *testing.T, line, canonical string) {
+	t.Helper()
+	want, out := parseInvocation(t, strings.Fields(canonical))
+	assert.NotEmpty(t, want.command, "command selected by %q:\n%s", canonical, out)
+	if got, out := parseInvocation(t, strings.Fields(line)); !got.equal(want) {
+		t.Errorf("%q was parsed as %q, want %q\n%s", line, got, want, out)
+	}
+}
+
+// lineGenerator generates random command lines for one command.
+type lineGenerator struct {
 	*rand.Rand
 
 	cmd *cobra.Command
 }
 
-func (s speller) oneOf(words ...string) string { return words[s.IntN(len(words))] }
+func (s lineGenerator) oneOf(words ...string) string { return words[s.IntN(len(words))] }
 
-// meaning returns some flags with values that look like anything but values, and the arguments.
-func (s speller) meaning() meaning {
-	m := meaning{command: cli.CommandName(s.cmd), flags: map[string]string{}}
+// invocation returns random flags and arguments. The flag values are chosen to resemble flags or command names.
+func (s lineGenerator) invocation() invocation {
+	m := invocation{command: cli.CommandName(s.cmd), flags: map[string]string{}}
 	choose := func(f *pflag.Flag) {
 		odds := 10
 		if f.Shorthand != "" {
 			odds = 2
 		}
 		switch {
-		case s.IntN(odds) > 0, f.Name == "regexp": // grep -e gives an argument
+		case s.IntN(odds) > 0, f.Name == "regexp": // grep -e replaces a positional argument
 		case f.NoOptDefVal != "":
 			m.flags[f.Name] = s.oneOf(f.NoOptDefVal, f.NoOptDefVal, f.NoOptDefVal, "false")
-		case f.Name == "output": // grep and find take another value for the habit of their namesakes
+		case f.Name == "output": // grep and find treat -o with other values as the Unix flag of that name
 			m.flags[f.Name] = "json"
 		case strings.HasPrefix(f.Value.Type(), "int"):
 			m.flags[f.Name] = s.oneOf("5", "-1")
@@ -114,8 +127,8 @@ func (s speller) meaning() meaning {
 	return m
 }
 
-// spell returns the words of one flag, and whether further letters may join them.
-func (s speller) spell(f *pflag.Flag, value string) (words []string, joins bool) {
+// spell returns a random way to write a flag. joins reports whether more short flags can be appended, as in -ab.
+func (s lineGenerator) spell(f *pflag.Flag, value string) (words []string, joins bool) {
 	long, letter := "--"+f.Name, "-"+f.Shorthand
 	ways := [][]string{{long + "=" + value}}
 	if f.Shorthand != "" && value != "" {
@@ -134,11 +147,11 @@ func (s speller) spell(f *pflag.Flag, value string) (words []string, joins bool)
 	return ways[s.IntN(len(ways))], false
 }
 
-// line returns one of the ways to type m.
-func (s speller) line(m meaning) []string {
+// line returns a random command line that should be parsed as m.
+func (s lineGenerator) line(m invocation) []string {
 	names := strings.Fields(m.command)
 	fixed := slices.Concat(names, m.args)
-	before := make([][]string, len(fixed)+1) // the flags before each of those words, and at the end
+	before := make([][]string, len(fixed)+1) // the flags to insert before each word of fixed, and at the end
 	joins := make([]bool, len(before))
 	order := slices.Sorted(maps.Keys(m.flags))
 	s.Shuffle(len(order), func(i, j int) { order[i], order[j] = order[j], order[i] })
@@ -147,7 +160,7 @@ func (s speller) line(m meaning) []string {
 		if s.cmd.Root().PersistentFlags().Lookup(name) != nil {
 			first = 0
 		}
-		if spec.Has(s.cmd, spec.ShellOnly) { // some leave later flags to an inner command
+		if spec.Has(s.cmd, spec.ShellOnly) { // some shell commands pass later flags to a nested command
 			last = len(names)
 		}
 		at := first + s.IntN(last-first+1)
@@ -168,34 +181,32 @@ func (s speller) line(m meaning) []string {
 	return words
 }
 
-func TestFlagsMeanTheSameInAnyOrderAndSpelling(t *testing.T) {
+func TestFlagsParseIdenticallyInAnyOrderAndSyntax(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	t.Parallel()
 	random, lines := rand.New(rand.NewPCG(1, 2)), 0
-	each(Tree(), func(c *cobra.Command) {
+	forEachCommand(Tree(), func(c *cobra.Command) {
 		if c.DisableFlagParsing {
 			return
 		}
-		s := speller{random, c}
+		s := lineGenerator{random, c}
 		for range 20 {
-			want := s.meaning()
+			want := s.invocation()
 			words := s.line(want)
 			lines++
-			if got, out := meaningOf(t, words); !got.equal(want) {
-				t.Errorf("%q means %q, want %q\n%s", words, got, want, out)
+			if got, out := parseInvocation(t, words); !got.equal(want) {
+				t.Errorf("%q was parsed as %q, want %q\n%s", words, got, want, out)
 				return
 			}
 		}
 	})
-	if lines < 2000 {
-		t.Errorf("only %d lines were tried", lines)
-	}
+	assert.GreaterOrEqual(t, lines, 2000, "number of command lines checked")
 }
 
-func TestValuesAndArgumentsAreNoHabits(t *testing.T) {
+func TestValuesAndArgumentsAreNotMistakenForCompatibilityFlags(t *testing.T) {
 	t.Parallel()
-	for line, same := range map[string]string{
+	for line, canonical := range map[string]string{
 		"create /a --acl -t x":           "create /a x --acl=-t",
 		"create -t 5 -- /a -t":           "create --ttl=5ms -- /a -t",
 		"-yz h deleteall /a -b 5":        "rm -r /a -y -z h",
@@ -209,21 +220,18 @@ func TestValuesAndArgumentsAreNoHabits(t *testing.T) {
 		"--id get lock run /l -- sleep":  "lock run /l --id=get -- sleep",
 		"lock -w 5 run /l -sv -- sleep ": "lock run /l --wait=5 -s -v -- sleep",
 	} {
-		got, out := meaningOf(t, strings.Fields(line))
-		if want, _ := meaningOf(t, strings.Fields(same)); !got.equal(want) || want.command == "" {
-			t.Errorf("%s means %q, want %q\n%s", line, got, want, out)
-		}
+		checkParsesLike(t, line, canonical)
 	}
 }
 
-func TestBrokenLineFailsInTheFormatThatItNames(t *testing.T) {
+func TestUsageErrorsUseRequestedOutputFormat(t *testing.T) {
 	t.Parallel()
-	for line, begin := range map[string]string{
+	for line, prefix := range map[string]string{
 		"get --typo -yo json":            "{",
 		"get --typo -o yaml -ojson":      "{",
 		"gte --output json":              "{",
 		"ls -ltr --output=json":          "{",
-		"lock run --typo --id -ojson":    "{", // as from an empty variable
+		"lock run --typo --id -ojson":    "{", // as if the value of --id were an empty, unquoted shell variable
 		"lock run --typo -- cmd -o json": "zooctl: ",
 		"health --typo -yo nagios":       "UNKNOWN",
 		"status --typo --output nagios":  "UNKNOWN",
@@ -243,13 +251,13 @@ func TestBrokenLineFailsInTheFormatThatItNames(t *testing.T) {
 		"ls / -server":                   "zooctl: ls: unknown flag -server\nhint: use '-z HOST:PORT'",
 		"deleteall /a -batch 5":          "zooctl: rm: unknown flag -b",
 	} {
-		if status, out := runLine(t, nil, strings.Fields(line)...); status == 0 || !strings.HasPrefix(strings.TrimPrefix(out, "ZOOKEEPER "), begin) {
-			t.Errorf("%s: exit %d: %s", line, status, out)
-		}
+		status, out := runLine(t, nil, strings.Fields(line)...)
+		assert.NotZero(t, status, "exit code of %q", line)
+		assert.Regexp(t, "^"+regexp.QuoteMeta(prefix), strings.TrimPrefix(out, "ZOOKEEPER "), "output of %q", line)
 	}
 }
 
-func TestCompletionReadsTheLineAsARunDoes(t *testing.T) {
+func TestCompletionParsesFlagsLikeNormalExecution(t *testing.T) {
 	t.Parallel()
 	for line, want := range map[string]string{
 		"get -yo js":                       "json",

@@ -11,15 +11,19 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// TestRandomChangesCanBeUndone runs random commands beside a second writer. Nothing unselected may change, and
-// undo must restore the last command exactly, or refuse and change nothing. Without the writer it must not refuse
-// a saved command. GATE_SEED and GATE_STEPS make other and longer runs.
+// TestRandomChangesCanBeUndone runs random commands while a second client writes concurrently. A command may change
+// only the znodes that it selects. Undo must either revert the command exactly or fail without changing anything, and
+// it may fail only if the second client interfered or the command was not journaled. Set GATE_SEED and GATE_STEPS to
+// vary or lengthen the run.
 func TestRandomChangesCanBeUndone(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
@@ -32,16 +36,16 @@ func TestRandomChangesCanBeUndone(t *testing.T) {
 	for range steps {
 		m.step()
 	}
-	if m.undone < steps/5 || m.refused == 0 {
-		t.Error("too few commands have changed anything")
-	}
+	assert.GreaterOrEqual(t, m.undone, steps/5, "number of commands that were undone")
+	assert.Positive(t, m.refused, "number of rejected undo attempts")
 }
 
+// model generates random trees and commands, and tracks the expected state of the znodes.
 type model struct {
 	*operator
 
 	random          *rand.Rand
-	want            contents // the tree without the current command, and with the writer's changes
+	want            snapshot // the expected tree after undo, including the second client's changes
 	values          int
 	undone, refused int
 	log             []string
@@ -62,7 +66,7 @@ func (m *model) anyPath() string {
 	return path
 }
 
-// existing returns the paths in the context "one".
+// existing returns the paths of the znodes in the context "one".
 func (m *model) existing() []string {
 	var paths []string
 	for _, path := range slices.Sorted(maps.Keys(m.want)) {
@@ -73,9 +77,9 @@ func (m *model) existing() []string {
 	return paths
 }
 
-// refill keeps the tree at a useful size, with null and empty data in it.
+// refill keeps the tree between 10 and about 60 znodes, including some with null or empty data.
 func (m *model) refill() {
-	m.want = m.contents()
+	m.want = m.snapshot()
 	if len(m.want) > 60 {
 		m.other.Remove(m.t.Context(), "/", ops.RemoveOptions{Recursive: true})
 		m.create("/two", "")
@@ -84,14 +88,15 @@ func (m *model) refill() {
 	for len(m.existing()) < 10 {
 		m.other.Create(m.t.Context(), "/one"+m.anyPath(), []byte(m.value()), ops.CreateOptions{Parents: true})
 		m.other.Create(m.t.Context(), "/one"+m.anyPath(), nil, ops.CreateOptions{Parents: true, NullData: true})
-		m.want = m.contents()
+		m.want = m.snapshot()
 	}
 }
 
-// modelCommands have a regular expression for the paths that they select. P and Q exist, N is any path.
+// modelCommands pairs each command line with a regular expression for the paths that it may change. The placeholders
+// P and Q stand for existing paths, N for an arbitrary path, and V for a new value.
 var modelCommands = []struct {
 	line, selects string
-	terminalOnly  bool // it is saved only there
+	terminalOnly  bool // the command can be undone only if it was run on a terminal
 }{
 	{"rm P", "/oneP", true},
 	{"rm -r P Q", "/one(P|Q)(/.*)?", false},
@@ -117,9 +122,9 @@ func (m *model) step() {
 	command := modelCommands[m.random.IntN(len(modelCommands))]
 	p, n := m.oneOf(m.existing()...), m.anyPath()
 	fill := strings.NewReplacer("P", p, "Q", m.oneOf(m.existing()...), "N", n, "V", m.value()).Replace
-	m.file("txn", fill("set P 'V'\ncreate -s P/s-\nrm Q\n"))
+	m.writeFile("txn", fill("set P 'V'\ncreate -s P/s-\nrm Q\n"))
 	if strings.Contains(command.line, "tree.json") {
-		m.must(fill("export Q ~/tree.json"))
+		m.mustRun(fill("export Q ~/tree.json"))
 	}
 	line := fill(command.line) + " --trace"
 	d := &dialog{answer: m.oneOf("", "y")}
@@ -140,16 +145,14 @@ func (m *model) step() {
 	}
 	status := m.run(line, d)
 	m.log = append(m.log, fmt.Sprintf("%s (answer %q, writer: %s): %d", line, d.answer, timing, status))
-	if !slices.Contains([]int{0, 64, 65, 66, 73}, status) {
-		m.t.Fatalf("status %d: %s", status, &d.output)
-	}
+	require.Contains(m.t, []int{0, 64, 65, 66, 73}, status, "exit code of %q:\n%s", line, &d.output)
 	selected := regexp.MustCompile("^(" + fill(command.selects) + ")$")
-	changed := m.contents().differences(m.want)
+	changed := m.snapshot().differences(m.want)
 	for _, path := range changed {
 		_, existed := m.want[path]
 		newParent := !existed && strings.HasPrefix(n, path[len("/one"):]+"/")
 		if !selected.MatchString(path) && !newParent {
-			m.t.Fatalf("%s has changed, and was not selected", path)
+			m.t.Fatalf("%q changed %s, want changes only to paths matching %s", line, path, selected)
 		}
 	}
 	if timing == "after" {
@@ -160,11 +163,12 @@ func (m *model) step() {
 	}
 }
 
-// writer returns one write of the second client. Between two requests it does not create a znode again: the
-// protocol cannot show that to a command that has already checked the czxid.
+// writer returns a function that makes one random write as the second client. mayRecreate must be false if the write
+// happens between two requests, because a command that has already checked a znode's czxid cannot detect that the
+// znode was deleted and recreated.
 func (m *model) writer(path string, mayRecreate bool) func() {
 	path = "/one" + path
-	next := content{data: m.value(), acl: fmt.Sprint(wire.WorldACL())}
+	next := znodeState{data: m.value(), acl: fmt.Sprint(wire.WorldACL())}
 	var txn []wire.MultiOp
 	switch kind := m.random.IntN(3); {
 	case kind == 0:
@@ -188,16 +192,16 @@ func (m *model) writer(path string, mayRecreate bool) func() {
 }
 
 func (m *model) undo(mustWork bool) {
-	before := m.contents()
+	before := m.snapshot()
 	d := &dialog{}
 	switch status := m.run("undo --yes", d); {
 	case status == 0:
 		m.undone++
-		m.holds(m.want, "undo")
+		m.requireTree(m.want, "undo")
 	case mustWork || (status != 65 && status != 66):
-		m.t.Fatalf("undo: status %d: %s", status, &d.output)
+		m.t.Fatalf("undo exited with %d, want 0, or 65 or 66 if it may fail (may fail: %t):\n%s", status, !mustWork, &d.output)
 	default:
 		m.refused++
-		m.holds(before, "a refused undo")
+		m.requireTree(before, "a rejected undo")
 	}
 }

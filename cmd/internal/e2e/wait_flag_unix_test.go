@@ -1,31 +1,37 @@
 //go:build unix
 
-package cmd
+package e2e_test
 
 import (
+	"fmt"
+	"maps"
 	"os"
-	"os/exec"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
 
 	"github.com/spf13/cobra"
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 
+	"github.com/zooctl/zooctl/cmd"
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
+	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 )
 
-// waitingLines has, for each command with -w, lines that prepare the znode /p, then a line that would wait there
-// forever, and optionally one that need not wait.
-var waitingLines = map[string]struct {
+// zeroWaitCases has an entry for each command with -w. After the command lines in prepare have run, the arguments in
+// blocks would wait forever, and the optional arguments in returns succeed immediately.
+var zeroWaitCases = map[string]struct {
 	prepare         []string
 	blocks, returns string
 }{
 	"wait":           {nil, "/p", "/"},
-	"health":         {nil, "-z 127.0.0.1:1", "--alone"},
+	"health":         {nil, "-z DEAD_SERVER", "--alone"},
 	"lock run":       {[]string{"create -p /p/lock-0000000000"}, "/p -- true", "/q -- true"},
 	"lock hold":      {[]string{"create -p /p/lock-0000000000"}, "/p --pid PID", ""},
 	"semaphore run":  {[]string{"semaphore take /p --id a --permits 1"}, "/p --permits 1 -- true", "/q --permits 1 -- true"},
@@ -42,33 +48,28 @@ var waitingLines = map[string]struct {
 	"pool drain":     {[]string{"pool init /p", "create -p /p/workers/w {}", "pool init /q"}, "/p", "/q"},
 }
 
-func TestEveryCommandChecksOnceAtWaitZero(t *testing.T) {
+func TestZeroWaitChecksOnceWithoutBlocking(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
-	each(Tree(), func(c *cobra.Command) {
-		if c.Flags().Lookup("wait") == nil {
-			return
-		}
-		name := cli.CommandName(c)
+	deadServer := fmt.Sprint("127.0.0.1:", cmdtest.FreePorts(t, 1)[0])
+	commands := commandsWithFlag("wait")
+	assert.ElementsMatch(t, slices.Collect(maps.Keys(commands)), slices.Collect(maps.Keys(zeroWaitCases)), "commands with -w (A) and entries in zeroWaitCases (B)")
+	for name, c := range commands {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			lines, ok := waitingLines[name]
-			if !ok || !spec.HasWaitFlag(c) {
-				t.Fatal("declare -w with spec.WaitFlag, and add the command to waitingLines")
-			}
+			lines, ok := zeroWaitCases[name]
+			require.True(t, ok, "the command needs an entry in zeroWaitCases")
+			require.True(t, spec.HasWaitFlag(c), "-w must be declared with spec.WaitFlag")
 			root := "/" + strings.ReplaceAll(name, " ", "-")
-			expand := strings.NewReplacer(" /p", " "+root+"-p", " /q", " "+root+"-q", "PID", strconv.Itoa(os.Getpid()))
+			expand := strings.NewReplacer(" /p", " "+root+"-p", " /q", " "+root+"-q", "DEAD_SERVER", deadServer, "PID", strconv.Itoa(os.Getpid()))
 			run := func(line string, want int) {
 				t.Helper()
-				zooctl := exec.CommandContext(t.Context(), os.Args[0], strings.Fields(expand.Replace(line))...)
-				zooctl.Env = []string{
-					"ZOOCTL_TEST_MAIN=yes", "GORACE=atexit_sleep_ms=0", "PATH=" + os.Getenv("PATH"), "HOME=" + t.TempDir(),
-					"ZOOCTL_SERVERS=" + servers,
+				start := cmdtest.Start
+				if strings.Contains(line, "DEAD_SERVER") {
+					start = cmdtest.StartWithDefaultConnectTimeout
 				}
-				if out, _ := zooctl.CombinedOutput(); zooctl.ProcessState.ExitCode() != want {
-					t.Fatalf("%s: %v, want exit %d: %s", line, zooctl.ProcessState, want, out)
-				}
+				start(t, servers, strings.Fields(expand.Replace(line))...).ExpectExit(want)
 			}
 			for _, line := range lines.prepare {
 				run(line, exit.OK)
@@ -78,5 +79,16 @@ func TestEveryCommandChecksOnceAtWaitZero(t *testing.T) {
 				run(name+" -w 0 "+lines.returns, exit.OK)
 			}
 		})
-	})
+	}
+}
+
+// commandsWithFlag returns the commands that have the given flag, keyed by name.
+func commandsWithFlag(flag string) map[string]*cobra.Command {
+	found := map[string]*cobra.Command{}
+	for all := slices.Clone(cmd.Tree().Commands()); len(all) > 0; all = append(all[1:], all[0].Commands()...) {
+		if c := all[0]; c.Flags().Lookup(flag) != nil {
+			found[cli.CommandName(c)] = c
+		}
+	}
+	return found
 }

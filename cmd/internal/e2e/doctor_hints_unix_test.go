@@ -1,0 +1,46 @@
+//go:build unix
+
+package e2e_test
+
+import (
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/zooctl/zooctl/internal/testutil/hinttest"
+	"github.com/zooctl/zooctl/internal/testutil/must"
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
+	"github.com/zooctl/zooctl/internal/text/hints"
+	"github.com/zooctl/zooctl/localcluster/clustertest"
+	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/ops/doctor"
+	"github.com/zooctl/zooctl/ops/health"
+	"github.com/zooctl/zooctl/recipes"
+)
+
+func TestDoctorHintsAboutOldZnodesAndLocksWork(t *testing.T) {
+	testkind.Slow(t)
+	testkind.SkipIfShort(t)
+	t.Parallel()
+	servers := clustertest.Start(t, 1)
+	conn := clustertest.Dial(t, servers)
+	for range 101 {
+		must.Get(conn.Create(t.Context(), "/o l d/n-", nil, ops.CreateOptions{Parents: true, Sequential: true}))(t)
+	}
+	for _, client := range []*ops.Conn{conn, clustertest.Dial(t, servers)} {
+		must.Get(client.Create(t.Context(), "/l o c k/lock-", nil, ops.CreateOptions{Parents: true, Ephemeral: true, Sequential: true}))(t)
+	}
+	asked := doctor.Ask(t.Context(), health.Config{Ensemble: ops.Config{Servers: []string{servers}, ConnectTimeout: testwait.Timeout}}, false)
+	report, err := doctor.Examine(t.Context(), conn, asked, doctor.Options{InLine: recipes.InLine, Now: time.Now().Add(8 * 24 * time.Hour)})
+	require.NoError(t, err)
+	var printed string
+	for _, f := range report.Findings {
+		printed += hints.WithTargetFlags(f.Advice, []string{"--servers", servers}) + "\n"
+	}
+	assert.Contains(t, hinttest.Follow(t, "doctor.showHolder", printed), "holds", "the suggested command should show the lock holder")
+	// The znodes look old only to doctor, whose clock was advanced. The suggested command uses the real time.
+	assert.Empty(t, hinttest.Follow(t, "doctor.listOld", printed), "old znodes listed by the suggested command")
+}

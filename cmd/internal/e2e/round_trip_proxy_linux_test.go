@@ -1,0 +1,339 @@
+package e2e_test
+
+import (
+	"bufio"
+	"bytes"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"net"
+	"os"
+	"path/filepath"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"syscall"
+	"testing"
+	"time"
+
+	"github.com/zooctl/zooctl/internal/testutil/testport"
+	"github.com/zooctl/zooctl/ops/wire"
+)
+
+// roundTrip is the batch of requests that a client sends before it waits for a reply.
+type roundTrip struct {
+	connects    bool // whether the batch starts with the connect request
+	requests    []wire.Op
+	xids        []int32
+	writes      []wire.Op // the operation of each write; for a transaction, its first operation
+	timerDriven bool      // whether all the requests were triggered by timers, as pings are
+	bytes       []byte
+	work        []byte // the request frames, excluding heartbeats
+}
+
+func (f roundTrip) String() string {
+	if f.connects {
+		return "connect" + fmt.Sprint(f.requests)
+	}
+	return fmt.Sprint(f.requests)
+}
+
+// containsWrite returns a predicate that matches round trips with a write whose first operation is op.
+func containsWrite(op wire.Op) func(roundTrip) bool {
+	return func(f roundTrip) bool { return slices.Contains(f.writes, op) }
+}
+
+// loss is a way in which a roundTripProxy breaks the connection during a round trip.
+type loss int
+
+const (
+	noLoss       loss = iota
+	lostRequests      // the server receives none of the requests
+	lostClose         // the server receives all requests except the final closeSession, and the replies are dropped
+	lostReplies       // the server receives all requests, and the replies are dropped
+
+	// The remaining values simulate an operator who closes the session just before the round trip.
+	closedSilently // the client gets no reply
+	closedExpired  // the requests fail with "session expired"
+	closedMoved    // the requests fail with "session moved", as if the operator had used another server
+)
+
+// roundTripProxy counts the round trips between one process and a server. It buffers requests until every thread of
+// the process is asleep, so the count does not depend on the speed of the machine. This works only on Linux, which
+// delivers loopback data before write returns. macOS delivers the data later, from a kernel thread.
+type roundTripProxy struct {
+	server   string
+	listener *net.TCPListener
+	wg       sync.WaitGroup
+
+	beforeLoss     func()          // if set, called before the round trip selected by lossAt is forwarded
+	afterLoss      func()          // if set, called after that round trip, before the client notices the loss
+	afterRoundTrip func(count int) // if set, called after each round trip's replies have been sent to the client
+
+	mu         sync.Mutex
+	roundTrips []roundTrip
+	lossAt     func(roundTrip) bool // the loss is injected into the first round trip that matches
+	loss       loss
+	injected   bool
+}
+
+func newRoundTripProxy(t *testing.T, server string) *roundTripProxy {
+	t.Helper()
+	return &roundTripProxy{server: server, listener: testport.Listen(t).(*net.TCPListener)}
+}
+
+// serve relays the connections of a process until stop is called. It rejects a second concurrent connection, which
+// the client opens only if the machine is slow.
+func (r *roundTripProxy) serve(pid int) {
+	var relaying atomic.Bool
+	r.wg.Go(func() {
+		for {
+			client, err := r.listener.AcceptTCP()
+			if err != nil {
+				return
+			}
+			if relaying.Swap(true) {
+				_ = client.Close()
+				continue
+			}
+			r.wg.Go(func() {
+				defer client.Close()
+				defer relaying.Store(false)
+				r.relayConnection(client, pid)
+			})
+		}
+	})
+}
+
+// stop shuts down the proxy and returns the recorded round trips. The process must have exited.
+func (r *roundTripProxy) stop() []roundTrip {
+	_ = r.listener.Close()
+	r.wg.Wait()
+	return slices.DeleteFunc(r.roundTrips, func(f roundTrip) bool { return f.timerDriven })
+}
+
+// record stores f. It returns the loss to inject, whether lossAt selected f, and the number of round trips so far.
+func (r *roundTripProxy) record(f roundTrip) (l loss, hit bool, count int) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.roundTrips = append(r.roundTrips, f)
+	if hit = !r.injected && r.lossAt(f); hit {
+		l, r.injected = r.loss, true
+	}
+	for _, f := range r.roundTrips {
+		if !f.timerDriven {
+			count++
+		}
+	}
+	return l, hit, count
+}
+
+func (r *roundTripProxy) relayConnection(client *net.TCPConn, pid int) {
+	server, err := net.Dial("tcp", r.server)
+	if err != nil {
+		return
+	}
+	frames := readFrames(server)
+	defer func() {
+		_ = server.Close()
+		for range frames { // drain the channel so that the reader goroutine exits
+		}
+	}()
+	lastSent := map[wire.Op]time.Time{}
+	for first := true; ; first = false {
+		sent, err := awaitRequests(client, pid, frames)
+		if len(sent) == 0 {
+			return
+		}
+		f := parseRoundTrip(sent, first)
+		f.timerDriven = f.timerDriven || isCacheRefresh(f, lastSent)
+		for _, op := range f.requests {
+			lastSent[op] = time.Now()
+		}
+		l, hit, count := r.record(f)
+		if hit && r.beforeLoss != nil {
+			r.beforeLoss()
+		}
+		open := forwardRoundTrip(f, l, client, server, frames)
+		if hit && r.afterLoss != nil {
+			r.afterLoss()
+		}
+		if !open || err != nil {
+			return
+		}
+		if r.afterRoundTrip != nil && !f.timerDriven {
+			r.afterRoundTrip(count)
+		}
+	}
+}
+
+// isCacheRefresh reports whether f only rereads an ACL or a queue entry. Recipes cache those for one second, so such
+// reads depend on timing and are not counted.
+func isCacheRefresh(f roundTrip, lastSent map[wire.Op]time.Time) bool {
+	if len(f.requests) != 1 || (f.requests[0] != wire.OpGetACL && f.requests[0] != wire.OpExists) {
+		return false
+	}
+	last, repeated := lastSent[f.requests[0]]
+	return repeated && time.Since(last) >= time.Second
+}
+
+// forwardRoundTrip sends the requests to the server, and then sends all replies to the client in one write. It
+// reports whether the connection is still open.
+func forwardRoundTrip(f roundTrip, l loss, client, server net.Conn, frames <-chan []byte) bool {
+	const closeBytes = 12
+	if l != noLoss { // drop pings, which could receive the first error or be mistaken for the final closeSession
+		f = parseRoundTrip(f.work, false)
+	}
+	pending := len(f.requests)
+	switch l {
+	case lostRequests:
+		return false
+	case lostClose:
+		f.bytes, pending = f.bytes[:len(f.bytes)-closeBytes], pending-1
+	case closedSilently, closedExpired, closedMoved:
+		f.bytes, pending = wire.Frame(&wire.RequestHeader{Xid: 1, Op: wire.OpCloseSession}), 1
+	case noLoss, lostReplies:
+	}
+	if _, err := server.Write(f.bytes); err != nil {
+		return false
+	}
+	var replies []byte
+	if f.connects {
+		replies = <-frames
+	}
+	open := true
+	for open && pending > 0 {
+		var frame []byte
+		if frame, open = <-frames; open && int32(binary.BigEndian.Uint32(frame[4:])) != wire.XidNotification {
+			pending--
+		}
+		replies = append(replies, frame...)
+	}
+	if code, ok := map[loss]wire.Code{closedExpired: wire.CodeSessionExpired, closedMoved: wire.CodeSessionMoved}[l]; ok {
+		var errorReplies []byte
+		for _, xid := range f.xids {
+			errorReplies = append(errorReplies, wire.Frame(&wire.ReplyHeader{Xid: xid, Err: code})...)
+		}
+		_, _ = client.Write(errorReplies) // the connection is about to be closed
+	}
+	if l != noLoss {
+		return false
+	}
+	_, err := client.Write(replies)
+	return open && err == nil
+}
+
+// readFrames returns a channel of the frames read from conn, including their length prefixes.
+func readFrames(conn net.Conn) <-chan []byte {
+	frames := make(chan []byte)
+	go func() { // exits when the connection is closed
+		defer close(frames)
+		for in := bufio.NewReader(conn); ; {
+			frame, err := wire.ReadFrame(in, 64<<20, nil)
+			if err != nil {
+				return
+			}
+			frames <- append(binary.BigEndian.AppendUint32(nil, uint32(len(frame))), frame...)
+		}
+	}()
+	return frames
+}
+
+// awaitRequests returns the bytes that the process sends before it goes to sleep. It forwards watch events while it
+// waits.
+func awaitRequests(client *net.TCPConn, pid int, events <-chan []byte) (sent []byte, err error) {
+	for ticks := time.Tick(2 * time.Millisecond); ; {
+		asleep := len(sent) > 0 && isAsleep(pid)
+		more, err := readAvailable(client)
+		if sent = append(sent, more...); err != nil || (asleep && len(more) == 0) {
+			return sent, err
+		}
+		select {
+		case event, open := <-events:
+			if _, err := client.Write(event); err != nil || !open {
+				return nil, net.ErrClosed
+			}
+		case <-ticks:
+		}
+	}
+}
+
+// readAvailable does a non-blocking read. A short read deadline would not work, because on a busy machine it can
+// expire before the read is attempted.
+func readAvailable(conn *net.TCPConn) ([]byte, error) {
+	raw, err := conn.SyscallConn()
+	if err != nil {
+		return nil, err
+	}
+	buf, n := make([]byte, 16<<10), 0
+	var failed error
+	if err := raw.Control(func(fd uintptr) { n, failed = syscall.Read(int(fd), buf) }); err != nil {
+		return nil, err
+	}
+	switch {
+	case errors.Is(failed, syscall.EAGAIN), errors.Is(failed, syscall.EINTR):
+		return nil, nil
+	case n <= 0:
+		return nil, net.ErrClosed
+	}
+	return buf[:n], nil
+}
+
+// isAsleep reports whether all threads of a process are sleeping. It compares two samples, because one thread may
+// wake another that has already been inspected. The check must be fast, or on a busy machine a ping would always wake
+// the process between the samples.
+func isAsleep(pid int) bool {
+	states := func() (all string) {
+		threads, _ := filepath.Glob(fmt.Sprintf("/proc/%d/task/*/status", pid))
+		for _, thread := range threads {
+			status, _ := os.ReadFile(thread)
+			if !bytes.Contains(status, []byte("State:\tS")) {
+				return ""
+			}
+			_, switches, _ := bytes.Cut(status, []byte("\nvoluntary_ctxt_switches:"))
+			all += thread + string(switches)
+		}
+		return all
+	}
+	first := states()
+	return first != "" && first == states()
+}
+
+func parseRoundTrip(sent []byte, connects bool) roundTrip {
+	f := roundTrip{connects: connects, timerDriven: !connects, bytes: sent}
+	for in := bufio.NewReader(bytes.NewReader(sent)); ; connects = false {
+		frame, err := wire.ReadFrame(in, 64<<20, nil)
+		if err != nil {
+			return f
+		}
+		if connects {
+			continue
+		}
+		var h wire.RequestHeader
+		d := wire.NewDecoder(frame)
+		h.Decode(&d)
+		f.requests, f.xids = append(f.requests, h.Op), append(f.xids, h.Xid)
+		if !isHeartbeat(h.Op, d) {
+			if h.Op == wire.OpMulti {
+				var multi wire.MultiRequest
+				multi.Decode(&d)
+				f.writes = append(f.writes, multi.Ops[0].Op)
+			} else if h.Op.IsWrite() {
+				f.writes = append(f.writes, h.Op)
+			}
+			f.timerDriven = false
+			f.work = append(binary.BigEndian.AppendUint32(f.work, uint32(len(frame))), frame...)
+		}
+	}
+}
+
+// isHeartbeat reports whether a request is a ping or a transaction that contains only checks. d must be positioned at
+// the request body.
+func isHeartbeat(op wire.Op, d wire.Decoder) bool {
+	if op != wire.OpMulti {
+		return op == wire.OpPing
+	}
+	var multi wire.MultiRequest
+	multi.Decode(&d)
+	return !slices.ContainsFunc(multi.Ops, func(op wire.MultiOp) bool { return op.Op != wire.OpCheck })
+}

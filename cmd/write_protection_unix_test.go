@@ -1,0 +1,215 @@
+//go:build linux || darwin
+
+package cmd
+
+import (
+	"fmt"
+	"go/ast"
+	"go/parser"
+	"go/token"
+	"maps"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/spf13/cobra"
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/localcluster/clustertest"
+	"github.com/zooctl/zooctl/ops"
+)
+
+// mutatingArgs lists, for each command, arguments that make it change the znodes created by mutationFixture.
+var mutatingArgs = map[string][]string{
+	"rm":      {"/app/a", "-r /app /app/b", "/app/**", "/app/a /app/a"},
+	"find":    {"/app /app/b --name [!a] --delete"},
+	"set":     {"/app/a new", "--create /new/deep/x new"},
+	"update":  {"/app/a --field .n=2"},
+	"edit":    {"/app/b/c"},
+	"txn":     {"~/txn"},
+	"acl set": {"-r /app/** world:anyone:cdra"},
+	"acl add": {"/app ip:10.0.0.1:r"},
+	"acl rm":  {"/app/a ip:10.0.0.2"},
+	"import":  {"~/b.yaml /new/deep"},
+	"apply":   {"~/b.yaml /app --prune"},
+	"cp":      {"/app /new/deep"},
+	"mv":      {"/app /new/deep", "/app two:/new/deep", "two:/far /far", "/app @~/out.yaml"},
+	"undo":    {""},
+	"create":  {"/new"},
+	"touch":   {"/new"},
+	"mkdir":   {"/new"},
+
+	"counter set": {"/counter 5"},
+	"queue push":  {"/queue item"},
+}
+
+func mutationFixture(t *testing.T, servers string) *operator {
+	t.Helper()
+	o := newOperator(t, servers)
+	o.create("/one/app/a", `{"n":1}`)
+	o.create("/one/app/b/c", "text")
+	o.create("/two/far", "away")
+	o.writeFile("txn", "rm /app/b/c\nset /app/a 1\nset /app/a 2\ncreate -s /app/s- x\n")
+	o.mustRun("export /app/b ~/b.yaml")
+	o.mustRun("acl add /app/a ip:10.0.0.2:r") // an older journal entry, which undo must not revert
+	return o
+}
+
+// TestMutatingCommandsRespectWriteProtection checks that each command that changes znodes is rejected in read-only
+// mode and asks for confirmation in a protected context. Commands that use the mutation pipeline must also support
+// undo.
+func TestMutatingCommandsRespectWriteProtection(t *testing.T) {
+	testkind.Slow(t)
+	t.Parallel()
+	servers := clustertest.Start(t, 1)
+	unused := maps.Clone(mutatingArgs)
+	forEachCommand(Tree(), func(c *cobra.Command) {
+		name, usesPipeline := cli.CommandName(c), spec.Has(c, spec.UsesMutationPipeline)
+		delete(unused, name)
+		writesZnodes := c.GroupID == cli.GroupZnode && spec.Of(c).Access >= spec.AccessMayWrite
+		if (usesPipeline || writesZnodes) && mutatingArgs[name] == nil {
+			t.Errorf("%s changes znodes: add it to mutatingArgs", name)
+		}
+		for _, args := range mutatingArgs[name] {
+			t.Run(name, func(t *testing.T) { checkWriteProtection(mutationFixture(t, servers), name+" "+args, usesPipeline) })
+		}
+	})
+	assert.Empty(t, unused, "entries of mutatingArgs that name no command")
+}
+
+func checkWriteProtection(o *operator, line string, undoable bool) {
+	before := o.snapshot()
+	o.expectExit(77, line+" --read-only --yes", &dialog{})
+	o.expectExit(77, line+" --context read-only --yes", &dialog{})
+	o.expectExit(77, line+" --context protected", &dialog{})
+	o.expectExit(64, line+" --context protected", &dialog{answer: "n"})
+	o.requireTree(before, "the rejected runs of "+line)
+
+	d := &dialog{answer: "y"}
+	o.expectExit(0, line+" --context protected", d)
+	after := o.snapshot()
+	require.Equal(o.t, 1, d.questions, "number of confirmation prompts for %q", line)
+	require.NotEmpty(o.t, before.differences(after), "znodes changed by %q", line)
+	switch {
+	case !undoable:
+		o.expectExit(65, "undo", &dialog{})
+		o.requireTree(after, "the rejected undo of "+line)
+		return
+	case line == "undo ":
+		o.mustRun("undo 2")
+	default:
+		o.mustRun("undo --dry-run --read-only")
+		o.requireTree(after, "the dry run")
+		o.mustRun("undo --yes")
+	}
+	o.requireTree(before, "the undo of "+line)
+}
+
+// TestCommandsMakeNoUndeclaredWrites searches the source for commands that write to ZooKeeper directly without
+// declaring write access.
+func TestCommandsMakeNoUndeclaredWrites(t *testing.T) {
+	t.Parallel()
+	writes := strings.Fields("Create Set SetUnchanged Update Delete DeleteUnchanged Remove Multi Commit SetACL SetQuota RemoveQuota " +
+		"Apply Import Change AtOnce DeleteSource Undo UndoWith")
+	files, _ := filepath.Glob("znode/*.go")
+	more, _ := filepath.Glob("browse/*.go")
+	guarded := make(map[string]bool) // files whose command App.Begin checks for write protection
+	forEachCommand(Tree(), func(c *cobra.Command) {
+		file := "znode/" + strings.ReplaceAll(cli.CommandName(c), " ", "_") + ".go"
+		guarded[file] = spec.Of(c).Access == spec.AccessWrite && !spec.Has(c, spec.UsesMutationPipeline)
+	})
+	calls := 0
+	for _, name := range append(files, more...) {
+		if strings.HasSuffix(name, "_test.go") {
+			continue
+		}
+		file, err := parser.ParseFile(token.NewFileSet(), name, nil, 0)
+		require.NoError(t, err)
+		for node := range ast.Preorder(file) {
+			call, ok := node.(*ast.CallExpr)
+			if !ok || len(call.Args) < 2 { // write methods take a context and at least one more argument
+				continue
+			}
+			method, ok := call.Fun.(*ast.SelectorExpr)
+			if !ok || !slices.Contains(writes, method.Sel.Name) || fmt.Sprint(method.X) == "g" {
+				continue
+			}
+			calls++
+			if !guarded[name] {
+				t.Errorf("%s calls %s: make the change through a mutation.Gate named g", name, method.Sel.Name)
+			}
+		}
+	}
+	assert.Positive(t, calls, "number of write calls found; the create command has at least one")
+}
+
+func TestUndoRestoresDataWrittenDuringConfirmationPrompt(t *testing.T) {
+	testkind.Slow(t)
+	t.Parallel()
+	servers := clustertest.Start(t, 1)
+	for _, line := range []string{"rm -r /app", "rm /app/a", "set /app/a mine", "txn ~/txn"} {
+		o := mutationFixture(t, servers)
+		var want snapshot
+		o.expectExit(0, line+" --context protected", &dialog{answer: "y", onQuestion: func() {
+			o.other.Set(t.Context(), "/one/app/a", []byte("theirs"), ops.Any)
+			o.create("/one/app/late", "theirs")
+			want = o.snapshot()
+		}})
+		o.mustRun("undo")
+		o.requireTree(want, line)
+	}
+}
+
+func TestZnodeRecreatedDuringConfirmationPromptIsKept(t *testing.T) {
+	testkind.Slow(t)
+	t.Parallel()
+	servers := clustertest.Start(t, 1)
+	for _, line := range []string{"find /app --name a --delete", "mv /app /new", "mv /app two:/new", "apply ~/b.yaml /app --prune", "cp /app/b /app/a --overwrite"} {
+		o := mutationFixture(t, servers)
+		o.expectExit(65, line+" --context protected", &dialog{answer: "y", onQuestion: func() {
+			o.other.Delete(t.Context(), "/one/app/a", ops.Any)
+			o.create("/one/app/a", "theirs")
+		}})
+		assert.Equal(t, "theirs", o.snapshot()["/one/app/a"].data, "value of the recreated znode after %q", line)
+	}
+}
+
+func TestChangingConstantlyUpdatedZnodeWarnsThatUndoIsImpossible(t *testing.T) {
+	testkind.Slow(t)
+	t.Parallel()
+	servers := clustertest.Start(t, 1)
+	for _, line := range []string{"rm -r /app", "txn ~/txn"} {
+		o := mutationFixture(t, servers)
+		d := &dialog{onOutput: func(string) { o.other.Set(t.Context(), "/one/app/a", nil, ops.Any) }}
+		o.expectExit(0, line+" --trace", d)
+		assert.Contains(t, d.output.String(), "this cannot be undone", "output of %q", line)
+		o.expectExit(65, "undo", &dialog{})
+	}
+}
+
+func TestUndoRefusesToRestoreEphemeralZnode(t *testing.T) {
+	t.Parallel()
+	o := mutationFixture(t, clustertest.Start(t, 1))
+	o.other.Create(t.Context(), "/one/member", nil, ops.CreateOptions{Ephemeral: true})
+	o.mustRun("rm -r /member")
+	o.expectExit(65, "undo", &dialog{})
+}
+
+func TestApplyWatchAsksForConfirmationEvenWithoutChanges(t *testing.T) {
+	t.Parallel()
+	o := mutationFixture(t, clustertest.Start(t, 1))
+	o.expectExit(64, "apply ~/b.yaml --watch --context protected", &dialog{answer: "n"})
+}
+
+func TestApplyCountsOnlySuccessfulDeletions(t *testing.T) {
+	t.Parallel()
+	o := mutationFixture(t, clustertest.Start(t, 1))
+	d := &dialog{answer: "y", onQuestion: func() { o.create("/one/app/b/c/late", "theirs") }}
+	o.expectExit(65, "apply ~/b.yaml /app --prune", d)
+	assert.Contains(t, d.output.String(), "deleted 1\n", "summary printed by apply")
+}
