@@ -12,8 +12,10 @@ import (
 	"path/filepath"
 	"runtime"
 	"testing"
+	"time"
 
 	"github.com/zooctl/zooctl/internal/testutil/testport"
+	"github.com/zooctl/zooctl/internal/testutil/testproc"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes"
@@ -24,14 +26,38 @@ import (
 // zooctl retry refused connections.
 const DefaultConnectTimeout = "ZOOCTL_CONNECT_TIMEOUT="
 
+// homeMarker starts the environment entry by which [StopOrphans] finds processes. A watchdog process inherits the
+// location of the Kerberos cache, but not HOME.
+const homeMarker = "KRB5CCNAME="
+
 // Env returns an environment that makes the test binary act as zooctl, with the given home directory and no
 // ensemble. It sets a long connect timeout, so that commands do not fail on a busy machine.
 func Env(home string) []string {
 	env := append(os.Environ(), "ZOOCTL_CONNECT_TIMEOUT="+testwait.Timeout.String())
+	env = append(env, homeMarker+filepath.Join(home, "krb5cc"))
 	if runtime.GOOS == "windows" {
 		env = append(env, "AppData="+filepath.Join(home, ".config"), "LocalAppData="+filepath.Join(home, ".local", "state"))
 	}
 	return append(env, "HOME="+home, "XDG_STATE_HOME=", "XDG_CONFIG_HOME=", "ZOOCTL_SERVERS=", "TERM=xterm", "ZOOCTL_TEST_MAIN=yes", "GORACE=atexit_sleep_ms=0")
+}
+
+// StopOrphans waits for the processes whose home directory is dir or below it, and kills any that remain after a
+// second. A watchdog process that cannot close its session would otherwise keep dialing a port that another test
+// may get.
+func StopOrphans(t *testing.T, dir string) {
+	t.Helper()
+	deadline := time.Now().Add(time.Second)
+	testwait.Until(t, "the descendants of zooctl have exited", func() bool {
+		orphans := testproc.WithEnvironment(homeMarker + dir + "/")
+		if time.Now().After(deadline) {
+			for _, orphan := range orphans {
+				if p, err := os.FindProcess(orphan.PID); err == nil {
+					_ = p.Kill() // it may have just exited
+				}
+			}
+		}
+		return len(orphans) == 0
+	})
 }
 
 // Command returns a command that runs zooctl with the given home directory.

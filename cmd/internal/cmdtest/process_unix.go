@@ -35,7 +35,8 @@ func StartWithDefaultConnectTimeout(t *testing.T, servers string, args ...string
 
 func start(t *testing.T, args []string, env ...string) *Process {
 	t.Helper()
-	p := &Process{Cmd: Command(t.TempDir(), args...), t: t, outputFile: filepath.Join(t.TempDir(), "out")}
+	home := t.TempDir()
+	p := &Process{Cmd: Command(home, args...), t: t, outputFile: filepath.Join(t.TempDir(), "out")}
 	out, err := os.Create(p.outputFile)
 	if err != nil {
 		t.Fatal(err)
@@ -49,6 +50,7 @@ func start(t *testing.T, args []string, env ...string) *Process {
 	t.Cleanup(func() { // usually the process has already exited
 		_ = p.Process.Kill()
 		_ = p.Wait()
+		StopOrphans(t, home)
 		if t.Failed() {
 			t.Logf("output of zooctl %q (%v):\n%s", args, p.ProcessState, p.OutputSoFar())
 		}

@@ -10,6 +10,7 @@ import (
 	"sync"
 	"syscall"
 	"testing"
+	"time"
 
 	"github.com/spf13/cobra"
 	"github.com/stretchr/testify/assert"
@@ -188,6 +189,7 @@ func TestCommandsHandleFaultAtEveryRequest(t *testing.T) {
 // sweep injects every fault into each write request of a command. To save time, read requests alternate between the
 // two faults that apply to them. The nightly run injects both.
 func (fx *faultFixture) sweep(t *testing.T, line faultCase) {
+	defer stopOrphans(t)
 	plain := faultproxy.New(t, fx.conn.Server(), faultproxy.Rules{})
 	want, stderr := fx.run(t.Context(), t, plain, line)
 	require.Equal(t, line.status, want.status, "exit code without a fault: %+v %s", want, stderr)
@@ -225,10 +227,14 @@ func (s baseline) try(t *testing.T, n int, f fault) (write bool) {
 	var (
 		mu  sync.Mutex
 		hit faultproxy.Request
+
+		connecting bool  // no request has arrived since the last connect request
+		redials    int32 // connect requests that arrived while connecting was true
 	)
 	rules := faultproxy.Rules{Request: func(r faultproxy.Request) faultproxy.Fate {
 		mu.Lock()
 		defer mu.Unlock()
+		connecting = false
 		if r.N < n || hit.N != 0 || (f.onWrite && !changesZnodes(r.Op)) {
 			return faultproxy.Fate{}
 		}
@@ -236,6 +242,12 @@ func (s baseline) try(t *testing.T, n int, f fault) (write bool) {
 		return f.fate
 	}}
 	rules.Connect = func(hello *wire.ConnectRequest) *wire.ConnectResponse {
+		mu.Lock()
+		if connecting {
+			redials++
+		}
+		connecting = true
+		mu.Unlock()
 		if f.closesSession && hello.SessionID != 0 {
 			handle := ops.SessionHandle{Servers: []string{s.fixture.conn.Server()}, Session: hello.SessionID, Password: hello.Password, Timeout: s.fixture.conn.SessionTimeout()}
 			assert.NoError(t, handle.End(t.Context()), "closing the command's session")
@@ -243,6 +255,7 @@ func (s baseline) try(t *testing.T, n int, f fault) (write bool) {
 		return nil
 	}
 	p := faultproxy.New(t, s.fixture.conn.Server(), rules)
+	began := time.Now()
 	got, stderr := s.fixture.run(t.Context(), t, p, s.line)
 	mu.Lock()
 	defer mu.Unlock()
@@ -262,6 +275,9 @@ func (s baseline) try(t *testing.T, n int, f fault) (write bool) {
 	if f.closesSession {
 		connections++ // the client connects once more to confirm that its old session is closed
 	}
+	// While a handshake is pending on a busy machine, the client dials again, at most twice per second. The fault
+	// did not cause those connections.
+	connections += min(redials, int32(time.Since(began)/(500*time.Millisecond)))
 	injected := fmt.Sprintf("fault %q at request %d (%v %s)", f.name, hit.N, hit.Op, hit.Path)
 	if !mayDiffer {
 		assert.Equal(t, s.want, got, "result after %s: %s", injected, stderr)

@@ -68,6 +68,10 @@ func newFaultFixture(t *testing.T) *faultFixture {
 	return &faultFixture{conn: clustertest.Dial(t, clustertest.Embedded(t, 1, func(*server.Config) {}))}
 }
 
+// stopOrphans stops the processes left behind by all of t's runs. Call it with defer, so that it runs before the
+// proxies release their ports.
+func stopOrphans(t *testing.T) { cmdtest.StopOrphans(t, filepath.Dir(t.TempDir())) }
+
 // runResult holds a command's exit code and output, and the znodes that exist afterwards.
 type runResult struct {
 	status       int

@@ -38,6 +38,7 @@ func withoutReturnedClaims(tree string) string {
 // a retry, so it must not follow a write that may have been applied.
 func (fx *faultFixture) sweepLateReplies(t *testing.T, line faultCase) {
 	const timeout = 300 * time.Millisecond
+	defer stopOrphans(t)
 	var firstWrite atomic.Int64
 	plain := faultproxy.New(t, fx.conn.Server(), faultproxy.Rules{Request: func(r faultproxy.Request) faultproxy.Fate {
 		if r.N > 0 && changesZnodes(r.Op) {

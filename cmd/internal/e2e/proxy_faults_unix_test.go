@@ -20,12 +20,13 @@ import (
 )
 
 func TestCommandsBackOffIfServerClosesEveryConnection(t *testing.T) {
-	testkind.Slow(t)
+	testkind.Timed(t)
 	testkind.SkipIfShort(t)
 	t.Parallel()
 	const window, maxConnections = 5 * time.Second, 20
 	services := []string{"watch -r /t", "group join /g", "queue work /q -- true", "elect run /e --rejoin -- true", "semaphore run /s --permits 1 -- true"}
 	fixture := newFaultFixture(t)
+	defer stopOrphans(t)
 	var wg sync.WaitGroup
 	defer wg.Wait()
 	try := func(line string, rules faultproxy.Rules) {

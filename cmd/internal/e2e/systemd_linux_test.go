@@ -32,11 +32,13 @@ func startUnit(t *testing.T, servers, line string, env ...string) unit {
 	socket, err := net.ListenPacket("unixgram", name)
 	require.NoError(t, err)
 	u := unit{t, socket, exec.Command("sh", "-c", line)}
-	u.Env = append(cmdtest.Env(t.TempDir()), append(env, "NOTIFY_SOCKET="+name, "ZOOCTL_SERVERS="+servers, "SYSTEMD_EXEC_PID=")...)
+	home := t.TempDir()
+	u.Env = append(cmdtest.Env(home), append(env, "NOTIFY_SOCKET="+name, "ZOOCTL_SERVERS="+servers, "SYSTEMD_EXEC_PID=")...)
 	require.NoError(t, u.Start())
 	t.Cleanup(func() {
 		u.Process.Kill()
 		u.Wait()
+		cmdtest.StopOrphans(t, home)
 		socket.Close()
 	})
 	return u

@@ -65,6 +65,7 @@ func TestWaitLimitAppliesWhileServersAreUnresponsive(t *testing.T) {
 	t.Parallel()
 	checkBlockingCasesAreComplete(t, cmd.Tree())
 	fixture := &faultFixture{conn: clustertest.Dial(t, clustertest.Embedded(t, 1, func(c *server.Config) { c.MaxTimeout = time.Hour }))}
+	defer stopOrphans(t)
 	var lines sync.WaitGroup
 	for _, line := range blockingCases {
 		lines.Go(func() {
@@ -99,6 +100,7 @@ func TestWaitLimitAppliesIfFinalWriteGetsNoReply(t *testing.T) {
 	t.Parallel()
 	fixture := &faultFixture{conn: clustertest.Dial(t, clustertest.Embedded(t, 1, func(c *server.Config) { c.MaxTimeout = time.Hour }))}
 	createsTaken := func(op wire.MultiOp) bool { return strings.Contains(op.Create.Path, "/taken") }
+	defer stopOrphans(t)
 	var lines sync.WaitGroup
 	for _, line := range []faultCase{
 		{text: "semaphore take /s --id me", given: givenPermits},
@@ -133,6 +135,7 @@ func TestBarrierLeaveWaitAppliesWhileServersAreUnresponsive(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	fixture := &faultFixture{conn: clustertest.Dial(t, clustertest.Embedded(t, 1, func(c *server.Config) { c.MaxTimeout = time.Hour }))}
+	defer stopOrphans(t)
 	var lines sync.WaitGroup
 	for _, flag := range []string{"", "--halt"} {
 		lines.Go(func() {
