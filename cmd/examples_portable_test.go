@@ -11,6 +11,8 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
 )
 
 // unsupportedOnMacOS maps a pattern for a feature that bash 3.2 or the BSD tools lack to a sample match.
@@ -44,6 +46,7 @@ var (
 // TestExamplesArePortableToMacOS checks that the shell commands in the help, the hints, the manual and the example
 // scripts use only features that macOS provides.
 func TestExamplesArePortableToMacOS(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	typed := exampleLines()
 	for _, page := range readMatchingFiles(t, "../README.md", "../docs/*/*.md") {

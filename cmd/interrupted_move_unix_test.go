@@ -200,7 +200,7 @@ func TestMoveWarnsAndLosesNoDataIfStateCannotBeSaved(t *testing.T) {
 	testkind.Embedded(t, "the result does not depend on the server implementation")
 	t.Parallel()
 	m := newMover(newOperator(t, clustertest.Start(t, 1)), 1, "@~/new/")
-	m.writeFile("this file prevents the creation of the state directory", "a file where the folder of the records would be")
+	m.writeFile(".local", "this file prevents the creation of the state directory")
 	m.mustRun("acl set " + m.from + "/a world:anyone:crwa")
 	d := &dialog{}
 	m.expectExit(exit.NotAuthorized, "mv "+m.from+" "+m.to, d)

@@ -39,7 +39,7 @@ func isLogic(pkg string) bool {
 
 // sharedLibraries are exempt from the rule that only one of our packages imports each third-party package.
 var sharedLibraries = []string{
-	"golang.org/x/sys", "golang.org/x/term", "golang.org/x/sync", "golang.org/x/time", "gopkg.in/yaml.v3",
+	"golang.org/x/sys", "golang.org/x/term", "golang.org/x/sync", "gopkg.in/yaml.v3",
 	"github.com/spf13/cobra", "github.com/spf13/pflag", "github.com/gofrs/flock", "github.com/klauspost/compress",
 }
 

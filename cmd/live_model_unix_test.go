@@ -25,7 +25,7 @@ import (
 type liveModel struct {
 	*model
 
-	churnRandom *rand.Rand // separate from model.random, because the number of requests varies
+	churnRandom *rand.Rand // separate, so that a varying number of requests does not change the generated trees
 	parents     []string   // where the application creates znodes
 	ephemerals  []string
 }

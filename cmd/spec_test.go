@@ -66,7 +66,8 @@ func TestHelpPlaceholdersMatchDeclaredArgumentKinds(t *testing.T) {
 				t.Errorf("%s: the placeholder %s does not match the declared argument kind %c", c.CommandPath(), word, kind)
 			}
 		}
-		assert.Equal(t, spec.Has(c, spec.Program), strings.Contains(c.Use, "-- CMD"), "the usage of %s should contain '-- CMD' exactly if it declares spec.Program", c.CommandPath())
+		assert.Equal(t, spec.Has(c, spec.Program), strings.Contains(c.Use, "-- CMD"),
+			"the usage of %s should contain '-- CMD' exactly if it declares spec.Program", c.CommandPath())
 		c.Flags().VisitAll(func(f *pflag.Flag) {
 			if name, _ := pflag.UnquoteUsage(f); f.Value.Type() == "string" && !fitsPlaceholder(spec.KindOf(f), name) {
 				t.Errorf("%s: --%s %s needs spec.FileVar or spec.ZnodeVar, or another placeholder", c.CommandPath(), f.Name, name)

@@ -149,7 +149,6 @@ func TestCommandsMakeNoUndeclaredWrites(t *testing.T) {
 }
 
 func TestUndoRestoresDataWrittenDuringConfirmationPrompt(t *testing.T) {
-	testkind.Slow(t)
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
 	for _, line := range []string{"rm -r /app", "rm /app/a", "set /app/a mine", "txn ~/txn"} {
@@ -166,7 +165,6 @@ func TestUndoRestoresDataWrittenDuringConfirmationPrompt(t *testing.T) {
 }
 
 func TestZnodeRecreatedDuringConfirmationPromptIsKept(t *testing.T) {
-	testkind.Slow(t)
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
 	for _, line := range []string{"find /app --name a --delete", "mv /app /new", "mv /app two:/new", "apply ~/b.yaml /app --prune", "cp /app/b /app/a --overwrite"} {

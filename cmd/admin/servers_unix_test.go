@@ -30,12 +30,11 @@ import (
 	"github.com/zooctl/zooctl/ops/wire/wiretest/faultproxy"
 )
 
-// zooctl runs a command line against servers and returns its exit code and combined output. env lists additional
-// environment variables.
-func zooctl(t *testing.T, servers, line string, env ...string) (code int, text string) {
+// zooctl runs a command line against servers and returns its exit code and combined output.
+func zooctl(t *testing.T, servers, line string) (code int, text string) {
 	t.Helper()
 	cmd := exec.CommandContext(t.Context(), os.Args[0], append([]string{"-z", servers}, strings.Fields(line)...)...)
-	cmd.Env = append(cmdtest.Env(t.TempDir()), env...)
+	cmd.Env = cmdtest.Env(t.TempDir())
 	out, err := cmd.CombinedOutput()
 	if exit, ok := errors.AsType[*exec.ExitError](err); ok {
 		return exit.ExitCode(), string(out)
@@ -68,7 +67,10 @@ func TestCommandsReportThatServerIsNotZooKeeper(t *testing.T) {
 			_ = c.Close()
 		}
 	}()
-	for line, want := range map[string]int{"health": 1, "health -o nagios": 2, "doctor": 69, "sessions": 69, "admin mntr": 69, "config": 69, "top -n 1 --interval 10ms -o json --connect-timeout 1m": 0} {
+	for line, want := range map[string]int{
+		"health": 1, "health -o nagios": 2, "doctor": 69, "sessions": 69, "admin mntr": 69, "config": 69,
+		"top -n 1 --interval 10ms -o json --connect-timeout 1m": 0,
+	} {
 		status, out := zooctl(t, l.Addr().String(), line)
 		assert.Equal(t, want, status, "exit code of %q:\n%s", line, out)
 		assert.NotContains(t, out, "HTTP", "output of %q", line)
@@ -129,7 +131,8 @@ func TestReconfigAddsANewServer(t *testing.T) {
 	}
 	awaitHealthy(three)
 	joining := newMember(t, 5).line + " " + newMember(t, 6).line + " " + newMember(t, 7).line
-	assert.Contains(t, expectExit(t, 75, three, "reconfig add "+joining), "3 of its 6 voters; IDs of the servers that are not serving: 5, 6, 7", "error from adding three stopped servers")
+	out := expectExit(t, 75, three, "reconfig add "+joining)
+	assert.Contains(t, out, "3 of its 6 voters; IDs of the servers that are not serving: 5, 6, 7", "error from adding three stopped servers")
 	startMember(t, 4, members)
 	require.Contains(t, expectExit(t, 0, three, "reconfig add "+members[3].line), "\n4\tparticipant\t", "members after adding server 4")
 	awaitHealthy(four)

@@ -34,7 +34,7 @@ func startTop(t *testing.T, servers string, columns, rows int, flags ...string) 
 	text := "contexts:\n  test: {servers: ['" + strings.ReplaceAll(servers, ",", "', '") + "']}\n"
 	require.NoError(t, os.WriteFile(filepath.Join(dir, "config.yaml"), []byte(text), 0o600))
 	cmd := cmdtest.Command(home, append([]string{"--context", "test", "top", "--interval", "200ms"}, flags...)...)
-	cmd.Env = append(cmd.Env, cmdtest.DefaultConnectTimeout, "TERM=xterm-256color", "TZ=UTC")
+	cmd.Env = append(cmd.Env, "TERM=xterm-256color", "TZ=UTC")
 	return screentest.Start(t, cmd, columns, rows)
 }
 
@@ -93,7 +93,7 @@ func TestTopScreens(t *testing.T) {
 			s.Send("\t")
 			s.Shows("REQ/S↓")
 			s.Send("s")
-			s.Send("s") // sort by the number of ephemeral znodes or watches
+			s.Send("s") // sort by the clients' ephemeral znodes and watches
 			s.Golden(size.name+"-clients", "get", maskMetrics)
 			s.Send("\t")
 			s.Shows("ROLE")

@@ -268,7 +268,10 @@ func TestKillingLockHoldCancelsBackgroundWait(t *testing.T) {
 func TestLockHoldPromptsBeforeStartingBackgroundProcess(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 3)
-	c, err := ops.Dial(t.Context(), ops.Config{Servers: strings.Split(servers, ","), ConnectTimeout: testwait.Timeout, Auth: []ops.Auth{{Scheme: "digest", Data: []byte("me:mine")}}})
+	c, err := ops.Dial(t.Context(), ops.Config{
+		Servers: strings.Split(servers, ","), ConnectTimeout: testwait.Timeout,
+		Auth: []ops.Auth{{Scheme: "digest", Data: []byte("me:mine")}},
+	})
 	require.NoError(t, err)
 	defer func() { _ = c.Close() }()
 	must.Get(c.Create(t.Context(), "/l", nil, ops.CreateOptions{ACL: []wire.ACL{{Perms: wire.PermAll, Scheme: "auth"}}}))(t)

@@ -8,6 +8,7 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
 	"github.com/zooctl/zooctl/internal/testutil/must"
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops/journal"
 	"github.com/zooctl/zooctl/ops/wire"
@@ -25,6 +26,7 @@ func TestSingleZnodeChangesOnTerminalCanBeUndone(t *testing.T) {
 }
 
 func TestPromptWarnsIfRemovalIsTooLargeToUndo(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
 	c := clustertest.Dial(t, servers)

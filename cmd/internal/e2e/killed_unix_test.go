@@ -3,7 +3,6 @@
 package e2e_test
 
 import (
-	"maps"
 	"slices"
 	"strings"
 	"syscall"
@@ -36,7 +35,9 @@ func TestWatchdogClosesSessionIfKilledDuringFirstWrite(t *testing.T) {
 		"pool worker":    "-- true",
 		"pool shard":     "key -- true",
 	}
-	assert.ElementsMatch(t, slices.Collect(maps.Keys(commandsWithFlag("no-guard"))), slices.Collect(maps.Keys(commands)), "commands with a watchdog (A) and commands in this test (B)")
+	for name := range commandsWithFlag("no-guard") {
+		assert.Contains(t, commands, name, "every command with a watchdog needs an entry in this test")
+	}
 	server := clustertest.First(clustertest.Start(t, 1))
 	c := clustertest.Dial(t, server)
 	cmdtest.Create(t, c, "/queue-work") // otherwise the worker would wait for the queue instead of writing

@@ -100,7 +100,7 @@ func (fixture roundTripFixture) startWith(t *testing.T, line string, setUp func(
 	stdin, err := os.Open(input)
 	require.NoError(t, err)
 	defer stdin.Close()
-	stdout, err := os.CreateTemp(home, "stdout") // 'queue pop' would poll a pipe
+	stdout, err := os.CreateTemp(home, "stdout") // not a pipe, because 'queue pop' would sleep until it is drained
 	require.NoError(t, err)
 	ctx, cancel := context.WithTimeout(t.Context(), testwait.Timeout)
 	var stderr strings.Builder

@@ -105,13 +105,15 @@ func TestDialAfterClosesAbandonedSession(t *testing.T) {
 	servers := clustertest.Start(t, 1)
 	proxy := wiretest.NewProxy(t, clustertest.First(servers))
 	var a cli.App
-	old, err := a.DialAfter(t.Context(), ops.Config{Servers: []string{proxy.Addr}, ConnectTimeout: testwait.Timeout}) //nolint:staticcheck // the deprecated method must keep working
+	cfg := ops.Config{Servers: []string{proxy.Addr}, ConnectTimeout: testwait.Timeout}
+	old, err := a.DialAfter(t.Context(), cfg) //nolint:staticcheck // the deprecated method must keep working
 	require.NoError(t, err)
 	cmdtest.AcquireLock(t, old, "/l").Stop()
 	proxy.Close()
 	proxy.Sever()
-	old.Close()                                                                                                                        // the close request cannot reach the server
-	next, err := a.DialAfter(t.Context(), ops.Config{Servers: []string{clustertest.First(servers)}, ConnectTimeout: testwait.Timeout}) //nolint:staticcheck // the deprecated method must keep working
+	old.Close() // the close request cannot reach the server
+	cfg.Servers = []string{clustertest.First(servers)}
+	next, err := a.DialAfter(t.Context(), cfg) //nolint:staticcheck // the deprecated method must keep working
 	require.NoError(t, err)
 	defer next.Close()
 	assert.Empty(t, clustertest.Children(t, next, "/l"), "ephemeral znodes of the abandoned session")

@@ -54,7 +54,8 @@ func TestZeroWaitChecksOnceWithoutBlocking(t *testing.T) {
 	servers := clustertest.Start(t, 1)
 	deadServer := fmt.Sprint("127.0.0.1:", cmdtest.FreePorts(t, 1)[0])
 	commands := commandsWithFlag("wait")
-	assert.ElementsMatch(t, slices.Collect(maps.Keys(commands)), slices.Collect(maps.Keys(zeroWaitCases)), "commands with -w (A) and entries in zeroWaitCases (B)")
+	assert.ElementsMatch(t, slices.Collect(maps.Keys(commands)), slices.Collect(maps.Keys(zeroWaitCases)),
+		"commands with -w (A) and entries in zeroWaitCases (B)")
 	for name, c := range commands {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
