@@ -12,6 +12,8 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/zooctl/zooctl/internal/testutil/must"
 )
 
 // manualPages returns the text of each Markdown page, keyed by file name.
@@ -42,7 +44,7 @@ func TestManualLinksHaveTargets(t *testing.T) {
 			}
 			if _, err := os.Stat(target); err != nil {
 				t.Errorf("%s has a broken link: %v", file, err)
-			} else if m[2] != "" && !hasAnchor(pages[target], m[2]) {
+			} else if m[2] != "" && !hasAnchor(string(must.Get(os.ReadFile(target))(t)), m[2]) {
 				t.Errorf("%s: %s has no heading #%s", file, target, m[2])
 			}
 		}
