@@ -146,6 +146,9 @@ func (f *serverSearch) run() *connectAttempt {
 	f.ctx = ctx
 	var pause await.Backoff
 	nextReport := f.startedAt.Add(outageReportDelay)
+	if !f.resuming { // a long connect timeout means that the user expects slow handshakes
+		nextReport = f.startedAt.Add(min(max(outageReportDelay, c.cfg.ConnectTimeout/5), 2*DefaultConnectTimeout))
+	}
 	for reported := false; ctx.Err() == nil; {
 		began, earlierRefusals := time.Now(), f.refusals
 		winner, outlook := f.tryEachAddress()
