@@ -115,7 +115,7 @@ soak: soak-recipes ## run 'soak-recipes' and 'histories' for hours: SIM_SEEDS, H
 
 fuzz: ## run every fuzz target for FUZZTIME (10s); 'test' runs their known inputs
 	scripts/ci/fuzz.sh
-	COMPLETION_SEED=$$(date +%s) COMPLETION_NAMES=85 go test -count=1 -v -run TestCompletionKeepsNamesAsText ./cmd/internal/e2e
+	COMPLETION_SEED=$$(date +%s) COMPLETION_NAMES=85 go test -count=1 -v -run TestCompletionQuotesSpecialCharacters ./cmd/internal/e2e
 
 ## Tests on Apache ZooKeeper
 
@@ -192,5 +192,5 @@ bench: ## run the benchmarks and rewrite their tables; only=NAME selects section
 frames: ## record frames of other clients and a real server; needs 'make tools'
 	go run ./scripts/capture $(cache)/venv/bin/python testdata/frames
 
-picture: ## record the picture in the README
-	go run ./scripts/picture testdata/demo.svg
+picture: ## record the pictures in the README and the manual
+	go run ./scripts/picture testdata

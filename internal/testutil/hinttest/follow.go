@@ -139,7 +139,7 @@ func Shell() string {
 // Any error fails the test. words are passed to [Step.FillPlaceholders].
 func Follow(t testing.TB, step, output string, words ...string) string {
 	t.Helper()
-	found, err := Find(step, output)
+	found, err := Find(step, strings.ReplaceAll(output, " \r\n", " ")) // zooctl wraps messages on a terminal
 	if err != nil {
 		t.Fatal(err)
 	}

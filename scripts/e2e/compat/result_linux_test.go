@@ -79,7 +79,7 @@ func isRacy(code string) bool {
 }
 
 var (
-	polls = regexp.MustCompile(`(^|[^-])\buntil |\bwhile (! )?zooctl`)
+	polls = regexp.MustCompile(`(^|[^-])\buntil |\bwhile (! )?zooctl|\beventually `)
 	// unstableOutput matches commands whose output may change between releases: help, messages, logs, the version and
 	// request traces.
 	unstableOutput = regexp.MustCompile(`2>&1|\bhelp\b| -h\b|zooctl( -\S+)*$|\b(__complete\w*|bench|completion|proxy|cluster logs|events\.jsonl|zooctl-logs)\b|zooctl (--)?version`)

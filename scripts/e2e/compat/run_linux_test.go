@@ -37,7 +37,7 @@ type jobRunner struct {
 }
 
 var (
-	needsEnsemble         = regexp.MustCompile(`ENSEMBLE|'reconfig |zooctl (admin|config|doctor|health|proxy|reconfig|sessions|top)\b`)
+	needsEnsemble         = regexp.MustCompile(`ENSEMBLE|# servers: 3|'reconfig |zooctl (admin|config|doctor|health|proxy|reconfig|sessions|top)\b`)
 	needsContainerCleanup = regexp.MustCompile(`(?s)(--container|ttl).*(--gone|until ! zooctl|while zooctl exists)`)
 	stderrFile            = regexp.MustCompile(`(?:2|&)>>? *([\w.-]+)|> *([\w.-]+) 2>&1|--log[ =]([\w.-]+)`)
 	// background matches the shell's & operator, but not && or a redirection.

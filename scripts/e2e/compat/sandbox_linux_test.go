@@ -15,6 +15,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 	"golang.org/x/sys/unix"
+
+	"github.com/zooctl/zooctl/scripts/internal/eventually"
 )
 
 // Each job runs in a sandbox with its own network, processes, host name and /tmp. All other files are read-only. An
@@ -104,6 +106,7 @@ func setUpSandbox(t *testing.T, j job) {
 		require.NoError(t, f.Close())
 	}
 	require.NoError(t, errors.Join(os.Mkdir("/tmp/bin", 0o700), os.Chdir("/tmp"), unix.Sethostname([]byte(hostName))))
+	require.NoError(t, eventually.Install("/tmp/bin"))
 
 	socket, err := unix.Socket(unix.AF_INET, unix.SOCK_DGRAM, 0)
 	require.NoError(t, err)

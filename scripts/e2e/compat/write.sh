@@ -30,7 +30,7 @@ recipes() {
   zooctl queue push /queues/dead bad
   zooctl queue work /queues/dead --tries 1 --until-empty -- false || true
   zooctl pool init /pool --tries 1 --keep 100
-  zooctl pool submit /pool done
+  zooctl pool submit /pool "done"
   zooctl pool submit /pool fails
   zooctl pool worker /pool --name worker -- sh -c 'read -r task; echo "$task"; test "$task" = done' & worker=$!
   zooctl pool wait /pool || true
