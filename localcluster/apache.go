@@ -116,7 +116,8 @@ func (apacheEngine) command(m nodeConfig, _ []*os.File) (*exec.Cmd, []byte, erro
 	if err != nil {
 		return nil, nil, err
 	}
-	cmd := exec.Command(java, "-Xmx1000m", "-Dznode.container.checkIntervalMs=1000", "-Dzookeeper.fastleader.maxNotificationInterval=1000",
+	containerInterval := fmt.Sprint("-Dznode.container.checkIntervalMs=", cmp.Or(m.containerInterval.Milliseconds(), 1000))
+	cmd := exec.Command(java, "-Xmx1000m", containerInterval, "-Dzookeeper.fastleader.maxNotificationInterval=1000",
 		"-Dzookeeper.jmx.log4j.disable=true",         // 3.4 needs this to start without log4j
 		"-cp", cp+string(os.PathListSeparator)+m.dir, // jars first: the JVM's class data sharing ignores jars listed after a directory
 		"org.apache.zookeeper.server.quorum.QuorumPeerMain", filepath.Join(m.dir, "zoo.cfg"))

@@ -123,7 +123,7 @@ func absolutePath(dir string) string {
 func (s *Spec) initialState() clusterState {
 	return clusterState{
 		Format: stateFormat, Name: s.Name, Engine: s.Engine, Size: s.Size, Dist: absolutePath(s.Dist), Ports: s.Ports, Tick: s.Tick, SuperDigest: superDigest(s.Super), TLS: s.TLS,
-		Listen: s.Listen, Seeded: s.Seed != nil, SkipACL: s.SkipACL,
+		Listen: s.Listen, Seeded: s.Seed != nil, SkipACL: s.SkipACL, ContainerInterval: s.ContainerInterval,
 	}
 }
 

@@ -44,6 +44,8 @@ type serverInput struct {
 	// Bind is set on systems where a process cannot inherit sockets. It maps each descriptor number to an
 	// address that the server binds itself. Such a server replies to the supervisor on stdout.
 	Bind map[uintptr]string `json:"bind,omitempty"`
+
+	ContainerInterval time.Duration `json:"container_interval,omitempty"`
 }
 
 func (embeddedEngine) command(m nodeConfig, files []*os.File) (*exec.Cmd, []byte, error) {
@@ -66,6 +68,7 @@ func (embeddedEngine) command(m nodeConfig, files []*os.File) (*exec.Cmd, []byte
 	in, err := json.Marshal(serverInput{
 		Bind: bind, TLSDir: tlsDir, ID: m.id, Peers: m.peers, Data: filepath.Join(m.dir, "data"), Secret: m.secret,
 		Version: version(), Links: m.faults, Tick: m.tick, Super: m.superDigest, Seeded: m.seeded, SkipACL: m.skipACL, NoSync: m.noSync,
+		ContainerInterval: m.containerInterval,
 	})
 	return cmd, append(in, '\n'), err
 }
@@ -125,6 +128,7 @@ func runEmbeddedServer(logf func(string, ...any)) error {
 	cfg := server.Config{
 		ID: uint64(in.ID), DataDir: in.Data, Client: client, Peer: peers, Secret: in.Secret, Version: in.Version, Links: in.Links,
 		OnMessage: func(line string) { logf("%s", line) }, TickTime: in.Tick, SuperDigest: in.Super, SkipACL: in.SkipACL, NoSync: in.NoSync,
+		ContainerInterval: in.ContainerInterval,
 	}
 	if in.Seeded {
 		cfg.SASLUsers = map[string]string{} // a non-nil map makes the server accept sasl ACLs in the seed data

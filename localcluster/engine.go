@@ -29,6 +29,8 @@ type nodeConfig struct {
 	seeded  bool // the cluster is populated by Spec.Seed, so accept sasl and x509 ACLs even if no client can log in with them
 	skipACL bool
 	noSync  bool // acknowledge writes without fsync
+
+	containerInterval time.Duration // 0 means 1s
 }
 
 // peer holds the addresses by which the other servers know a server.

@@ -51,6 +51,9 @@ type Spec struct {
 	// acknowledge it, as those started by [Up] always do. Use it for measurements and timing-sensitive tests.
 	// Killing servers loses no acknowledged write either way, because the kernel keeps the written data.
 	Fsync bool
+	// ContainerInterval is how often the servers of a new cluster delete empty containers and expired TTL znodes.
+	// The default is 1s.
+	ContainerInterval time.Duration
 }
 
 const maxTick = time.Hour

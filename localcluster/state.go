@@ -41,6 +41,8 @@ type clusterState struct {
 	Listen      string        `json:"listen,omitempty"`       // bind address of the client ports, or "" for the loopback address
 	Seeded      bool          `json:"seeded,omitempty"`
 	SkipACL     bool          `json:"skip_acl,omitempty"`
+
+	ContainerInterval time.Duration `json:"container_interval,omitempty"`
 }
 
 // clustersDir returns the directory of this user's clusters.
