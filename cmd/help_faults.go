@@ -8,9 +8,12 @@ The syntax of a rule is ` + fault.Grammar + `. ACTION is one of:
 
   lose-request   close the connection before the server receives the request
   lose-reply     close the connection after the server executes the request
+  disconnect     deliver the reply, and then close the connection
+  disconnect TIME
+                 also refuse new connections for TIME, while the session stays alive
   delay TIME     deliver the reply TIME after the request was sent
   error CODE     return an error, such as NoAuth, without forwarding the request
-  silence TIME   block the session's traffic in both directions for TIME
+  silence TIME   block the session's traffic in both directions for TIME; a new session is not blocked
   expire         expire the session before the server receives the request
 
 OPERATION is read, write, or an operation name shown in the proxy's trace. The name create matches

@@ -1,6 +1,7 @@
 package proxy
 
 import (
+	"bytes"
 	"errors"
 	"sync/atomic"
 	"time"
@@ -28,6 +29,8 @@ type connection struct {
 	mayCloseOnReply bool  // a fault may close the connection, depending on the reply to the last request; used only by Request
 	sawReply        bool  // the server has sent a frame; written by Reply, read by End
 	sessionEnded    bool  // the session was reported as closed or expired; written by Reply, read by End
+
+	granted wire.ConnectResponse // the session's ID, password and timeout; used only by Reply
 }
 
 // pendingRequest holds the state of a request until its reply has been handled.
@@ -74,6 +77,11 @@ func (c *connection) Request(frame relay.Request) (relay.Fate, *pendingRequest) 
 	if c.closing.Load() { // otherwise timing would decide which later requests reach the server and the fault rules
 		c.reportLost(pending)
 		return relay.Fate{Action: relay.Drop}, nil
+	}
+	if frame.Op == wire.OpCreateSession && c.proxy.outages.Load() > 0 {
+		c.server.isFailing.Store(true)
+		c.reportLost(pending)
+		return relay.Fate{Action: relay.Cut}, nil
 	}
 	if frame.Op == wire.OpCreateSession && c.holdSilencedConnect(pending) {
 		// The connect request was held back until a silence fault ended, so the client has probably abandoned
@@ -128,6 +136,10 @@ func (c *connection) Reply(frame *relay.Reply, pending *pendingRequest) relay.Ac
 		c.reportLost(pending)
 		c.reportEndOfSession(traffic.Closed, "by the proxy")
 		return action
+	}
+	if pending.rule != nil && pending.rule.Action == fault.Disconnect {
+		defer c.disconnectAfterReply(pending.activeRule) // deferred, because this reply may be the one that grants the session
+		pending.activeRule = nil
 	}
 	if pending.tracksConfig {
 		c.proxy.replaceClientAddresses(frame)
@@ -223,6 +235,8 @@ func (c *connection) reportConnect(frame *relay.Reply, pending *pendingRequest) 
 		c.reportEndOfSession(traffic.Expired, "")
 		return
 	}
+	c.granted = granted
+	c.granted.Password = bytes.Clone(granted.Password) // the frame's buffer is reused
 	state := traffic.Opened
 	if c.sessionID.Swap(granted.SessionID) == granted.SessionID {
 		state = traffic.Resumed

@@ -16,7 +16,7 @@ func (c *connection) injectOnRequest(frame *relay.Request, pending *pendingReque
 		c.deliverEarlierReplies(frame)
 		c.reportLost(pending)
 		return relay.Fate{Action: relay.Cut}
-	case fault.LoseReply:
+	case fault.LoseReply, fault.Disconnect:
 		c.closing.Store(true)
 	case fault.Expire:
 		// Simulate expiry by sending closeSession on the client's own connection. No request can close

@@ -43,7 +43,12 @@ type Config struct {
 type Proxy struct {
 	cfg              Config
 	relays           []*relay.Relay
-	lastConnectionID atomic.Int64
+	lastConnectionID *atomic.Int64 // shared with siblings
+
+	ctx         context.Context // cancelled by Close
+	cancel      context.CancelFunc
+	disconnects sync.WaitGroup // disconnect faults in progress
+	outages     atomic.Int64   // number of disconnect faults that currently refuse connections
 
 	advertisedAddrs []string // indexed by server; see advertisedAddresses
 
@@ -53,7 +58,20 @@ type Proxy struct {
 
 // Start starts a proxy that forwards the connections accepted by listeners[i] to cfg.Servers[i].
 func Start(listeners []net.Listener, cfg Config) *Proxy {
-	p := &Proxy{cfg: cfg, silenced: make(map[int64]silencePeriod), advertisedAddrs: advertisedAddresses(listeners, cfg.Chroot)}
+	return start(listeners, cfg, new(atomic.Int64))
+}
+
+// StartSibling starts a proxy for another ensemble, which shares the fault rules and the observer of p. It must
+// be closed separately.
+func (p *Proxy) StartSibling(listeners []net.Listener, servers []string, chroot string) *Proxy {
+	return start(listeners, Config{
+		Servers: servers, Chroot: chroot, KeepValues: p.cfg.KeepValues, Faults: p.cfg.Faults, Observe: p.cfg.Observe, Problem: p.cfg.Problem,
+	}, p.lastConnectionID)
+}
+
+func start(listeners []net.Listener, cfg Config, lastConnectionID *atomic.Int64) *Proxy {
+	p := &Proxy{cfg: cfg, lastConnectionID: lastConnectionID, silenced: make(map[int64]silencePeriod), advertisedAddrs: advertisedAddresses(listeners, cfg.Chroot)}
+	p.ctx, p.cancel = context.WithCancel(context.Background())
 	for i, address := range cfg.Servers {
 		server := &upstream{address: address}
 		p.relays = append(p.relays, relay.Start(listeners[i], relay.Config[*pendingRequest]{
@@ -76,6 +94,8 @@ func (p *Proxy) Close(grace time.Duration) {
 		closing.Go(func() { r.Close(grace) })
 	}
 	closing.Wait()
+	p.cancel()
+	p.disconnects.Wait()
 }
 
 // silencePeriod is the period during which a silence fault blocks a session's traffic without closing its

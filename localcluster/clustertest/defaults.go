@@ -5,6 +5,7 @@ import (
 	"strconv"
 	"testing"
 
+	"github.com/zooctl/zooctl/internal/proxy/fixture"
 	"github.com/zooctl/zooctl/internal/text/duration"
 	"github.com/zooctl/zooctl/localcluster"
 )
@@ -14,6 +15,7 @@ import (
 func specFromEnv(t testing.TB) localcluster.Spec {
 	t.Helper()
 	s := specOfSize(EnvInt(t, "ZOOCTL_TEST_SIZE", 1))
+	s.ContainerInterval = fixture.ContainerInterval()
 	var err error
 	if text := os.Getenv("ZOOCTL_TEST_TICK"); text != "" {
 		if s.Tick, err = duration.Parse(text); err != nil {

@@ -22,6 +22,8 @@ type Proxy struct {
 
 // Proxy starts a proxy that is closed when the test finishes. If the test fails, the tail of the trace is
 // written to the test log. To inject faults for only some clients, give each client its own proxy.
+//
+// Under 'zooctl cluster run --sweep', the clients of the proxy also get the faults of the sweep.
 func (e *Ensemble) Proxy() *Proxy {
 	t := e.t
 	t.Helper()
@@ -105,7 +107,7 @@ type Fault struct {
 // active until [Fault.Remove] or the end of the test, and fails the test if it has not fired by then.
 //
 // A rule added by the test function does not affect cleanup functions. Their requests do not trigger it, and
-// any delay or silence fault that it started stops before they run.
+// any delay, silence or outage that it started stops before they run.
 func (p *Proxy) Fault(rule string) *Fault {
 	p.t.Helper()
 	return p.addRule(rule, false)
@@ -157,7 +159,7 @@ func (f *Fault) Wait(timeout ...time.Duration) {
 	}
 }
 
-// Remove removes the rule and fails the test if a required rule never fired. A delay or silence fault that is
+// Remove removes the rule and fails the test if a required rule never fired. A delay, silence or outage that is
 // already in progress continues.
 func (f *Fault) Remove() {
 	f.t.Helper()

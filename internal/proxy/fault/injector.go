@@ -75,8 +75,8 @@ func NewInjector(rules []*Rule, seed uint64) *Injector {
 // Add appends a rule. It applies immediately, including to open connections.
 func (in *Injector) Add(r *Rule) *ActiveRule { return in.AddContext(context.Background(), r) }
 
-// AddContext is like [Injector.Add]. When ctx is done, the rule stops matching, and its delays and silences
-// are cut short.
+// AddContext is like [Injector.Add]. When ctx is done, the rule stops matching, and its delays, silences
+// and outages are cut short.
 func (in *Injector) AddContext(ctx context.Context, r *Rule) *ActiveRule {
 	in.mu.Lock()
 	defer in.mu.Unlock()
@@ -87,7 +87,7 @@ func (in *Injector) AddContext(ctx context.Context, r *Rule) *ActiveRule {
 	return a
 }
 
-// Remove removes a rule and returns its counters. A delay or silence that is in progress continues.
+// Remove removes a rule and returns its counters. A fault that is in progress continues.
 func (in *Injector) Remove(a *ActiveRule) Tally {
 	in.mu.Lock()
 	defer in.mu.Unlock()

@@ -31,6 +31,7 @@ var exampleRules = map[Action]string{
 	Delay:       "delay 200ms getData,exists /config/** 5%",
 	Error:       "error NoAuth write /app/** once",
 	Silence:     "silence 30s setData /app/state once",
+	Disconnect:  "disconnect 10s getChildren /locks/* at 1",
 	Expire:      "expire getChildren /locks/* once",
 }
 
@@ -73,7 +74,10 @@ func (p *parser) parseAction() (err error) {
 	r := &p.rule
 	switch r.Action = Action(p.next()); r.Action {
 	case LoseRequest, LoseReply, Expire:
-	case Delay, Silence:
+	case Delay, Silence, Disconnect:
+		if r.Action == Disconnect && !looksLikeTime(p.peek()) {
+			break
+		}
 		word := p.next()
 		if r.Time, err = duration.Parse(word); err != nil || r.Time == 0 {
 			return fmt.Errorf("%s needs a time greater than zero, got %s", r.Action, quoteWord(word))
@@ -81,9 +85,15 @@ func (p *parser) parseAction() (err error) {
 	case Error:
 		r.Code, err = parseCode(p.next())
 	default:
-		return fmt.Errorf("the action must be lose-request, lose-reply, delay TIME, error CODE, silence TIME or expire, got %s", quoteWord(string(r.Action)))
+		return fmt.Errorf("the action must be lose-request, lose-reply, disconnect [TIME], delay TIME, error CODE, silence TIME or expire, got %s", quoteWord(string(r.Action)))
 	}
+	r.actionText = strings.TrimSpace(strings.TrimSuffix(r.Text, strings.Join(p.words, " ")))
 	return err
+}
+
+// looksLikeTime reports whether word is meant as a duration, rather than as a later part of a rule.
+func looksLikeTime(word string) bool {
+	return strings.IndexAny(word, "+-.0123456789") == 0 && !isFrequency(word)
 }
 
 // quoteWord quotes a word for an error message. It returns "nothing" for "", which the parser yields at the

@@ -17,6 +17,8 @@ type Action string
 // The actions that a rule can specify:
 //   - LoseRequest closes the connection without forwarding the request.
 //   - LoseReply forwards the request, and closes the connection instead of delivering the reply.
+//   - Disconnect delivers the reply and then closes the connection. For [Rule.Time], the proxy refuses new
+//     connections and keeps the session alive.
 //   - Delay holds the reply back for [Rule.Time].
 //   - Error fails the request with [Rule.Code].
 //   - Silence blocks the session's traffic for [Rule.Time], without closing the connection.
@@ -24,6 +26,7 @@ type Action string
 const (
 	LoseRequest Action = "lose-request"
 	LoseReply   Action = "lose-reply"
+	Disconnect  Action = "disconnect"
 	Delay       Action = "delay"
 	Error       Action = "error"
 	Silence     Action = "silence"
@@ -34,9 +37,10 @@ const (
 type Rule struct {
 	Text   string
 	Action Action
-	Time   time.Duration // duration for Delay and Silence
+	Time   time.Duration // duration for Delay, Silence and Disconnect
 	Code   wire.Code     // error code for Error
 
+	actionText  string        // the start of Text: the action and its argument
 	ops         []wire.Op     // nil matches all operations except ping and connect
 	pattern     *pattern.Path // nil matches any request
 	patternText string        // the text of the pattern
@@ -63,6 +67,19 @@ func (r *Rule) At(n int64) *Rule {
 	nth := *r
 	nth.Text, nth.atMatch = fmt.Sprint(r.Text, " at ", n), n
 	return &nth
+}
+
+// For returns a rule that injects the fault of r into the given operation and paths. The pattern may be empty.
+func (r *Rule) For(op wire.Op, pathPattern string) (*Rule, error) {
+	return Parse(r.actionText + " " + traffic.OpName(op) + " " + pathPattern)
+}
+
+// Lasting returns a copy of r whose fault lasts for d. The action of r must accept a duration.
+func (r *Rule) Lasting(d time.Duration) *Rule {
+	timed := *r
+	timed.Time, timed.actionText = d, fmt.Sprint(r.Action, " ", d)
+	timed.Text = timed.actionText + r.Text[len(r.actionText):]
+	return &timed
 }
 
 // isDue reports whether "at N" and "every N" allow r to fire on its nth match.

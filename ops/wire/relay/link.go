@@ -101,8 +101,8 @@ func sleepOrWake(ctx context.Context, until time.Time, wake <-chan struct{}) boo
 	}
 }
 
-// Drain waits, for at most limit, until the replies to all earlier requests have been sent to the client. A
-// handler may call it only from [Handler.Request], after [Frame.Flush].
+// Drain waits, for at most limit, until the replies to all earlier requests have been sent to the client.
+// [Handler.Request] must call [Frame.Flush] first, and [Handler.Reply] must not call Drain at all.
 func (l *Link) Drain(limit time.Duration) {
 	ctx, cancel := context.WithTimeout(l.ctx, limit)
 	defer cancel()
@@ -138,6 +138,9 @@ func (l *Link) attach(server net.Conn) {
 		_ = server.Close()
 	}
 }
+
+// Cut closes both connections with the cause [ErrCut].
+func (l *Link) Cut() { l.closeWithCause(ErrCut) }
 
 // closeWithCause closes both connections. Only the first cause is recorded.
 func (l *Link) closeWithCause(cause error) {
