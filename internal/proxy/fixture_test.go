@@ -6,10 +6,17 @@ import (
 	"slices"
 	"sync"
 	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 
 	"github.com/zooctl/zooctl/internal/proxy"
 	"github.com/zooctl/zooctl/internal/proxy/fault"
 	"github.com/zooctl/zooctl/internal/proxy/traffic"
+	"github.com/zooctl/zooctl/internal/testutil/must"
+	"github.com/zooctl/zooctl/internal/testutil/testport"
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
@@ -18,15 +25,16 @@ import (
 
 func TestMain(m *testing.M) { os.Exit(clustertest.Main(m)) }
 
-const sessionTimeout = 40_000 // milliseconds; the clients of these tests do not ping
+// sessionTimeout is in milliseconds. It is long, because the clients in these tests send no pings.
+const sessionTimeout = int32(testwait.SessionTimeout / time.Millisecond)
 
-// fixture is a proxy whose events are kept.
+// fixture runs a proxy and records its events and warnings.
 type fixture struct {
 	t    *testing.T
-	addr string // of the proxy
+	addr string // the proxy's address
 
-	root   string           // a znode for this test
-	direct *wiretest.Client // past the proxy
+	root   string           // the parent of this test's znodes
+	direct *wiretest.Client // bypasses the proxy
 
 	mu       sync.Mutex
 	events   []traffic.Event
@@ -37,29 +45,20 @@ type fixture struct {
 func newFixture(t *testing.T, cfg proxy.Config, rules ...string) *fixture {
 	t.Helper()
 	servers, _, err := ops.ParseServers(clustertest.Start(t, 1))
-	if err != nil {
-		t.Fatal(err)
-	}
-	f := inFrontOf(t, servers[0], cfg, rules...)
+	require.NoError(t, err)
+	f := startProxy(t, servers[0], cfg, rules...)
 	f.root, f.direct = "/"+rand.Text(), wiretest.Connect(t, servers[0], sessionTimeout)
 	f.direct.Must(wire.OpCreate, wiretest.Create(f.root, "", 0))
 	return f
 }
 
-func inFrontOf(t *testing.T, server string, cfg proxy.Config, texts ...string) *fixture {
+func startProxy(t *testing.T, server string, cfg proxy.Config, texts ...string) *fixture {
 	t.Helper()
 	var rules []*fault.Rule
 	for _, text := range texts {
-		rule, err := fault.Parse(text)
-		if err != nil {
-			t.Fatal(err)
-		}
-		rules = append(rules, rule)
+		rules = append(rules, must.Get(fault.Parse(text))(t))
 	}
-	listeners, err := proxy.Listen([]string{"127.0.0.1:0"}, nil)
-	if err != nil {
-		t.Fatal(err)
-	}
+	listeners := proxy.Listeners{testport.Listen(t)}
 	f := &fixture{t: t, addr: listeners.Addresses()[0]}
 	cfg.Servers, cfg.Faults = []string{server}, fault.NewInjector(rules, 1)
 	cfg.Observe = func(e traffic.Event) {
@@ -80,14 +79,10 @@ func inFrontOf(t *testing.T, server string, cfg proxy.Config, texts ...string) *
 func (f *fixture) connect() *wiretest.Client { return wiretest.Connect(f.t, f.addr, sessionTimeout) }
 
 func (f *fixture) dial() *wiretest.Client {
-	c, err := wiretest.Dial(f.t, f.addr)
-	if err != nil {
-		f.t.Fatal(err)
-	}
-	return c
+	return must.Get(wiretest.Dial(f.t, f.addr))(f.t)
 }
 
-// resume asks for the session of old on a new connection.
+// resume tries to resume the session of the client old on a new connection.
 func (f *fixture) resume(old *wiretest.Client) (*wiretest.Client, error) {
 	c := f.dial()
 	return c, c.Hello(wire.ConnectRequest{Timeout: sessionTimeout, SessionID: old.Resp.SessionID, Password: old.Resp.Password})
@@ -96,6 +91,11 @@ func (f *fixture) resume(old *wiretest.Client) (*wiretest.Client, error) {
 func (f *fixture) exists(name string) bool {
 	f.direct.Must(wire.OpSync, &wire.PathRequest{Path: f.root})
 	return f.direct.Call(wire.OpExists, wiretest.Read(f.root+name)).Err == wire.CodeOK
+}
+
+// existing returns those of the given znodes that exist on the server.
+func (f *fixture) existing(names ...string) []string {
+	return slices.DeleteFunc(names, func(name string) bool { return !f.exists(name) })
 }
 
 func (f *fixture) create(name string) *wire.CreateRequest {
@@ -108,10 +108,10 @@ func (f *fixture) seen() ([]traffic.Event, []string) {
 	return slices.Clone(f.events), slices.Clone(f.problems)
 }
 
-// awaitEvent returns the first event of a type that passes a test.
+// awaitEvent waits for an event of type E for which test returns true, and returns the first one.
 func awaitEvent[E traffic.Event](f *fixture, test func(E) bool) (found E) {
 	f.t.Helper()
-	clustertest.Until(f.t, "the proxy reports the event", func() bool {
+	testwait.Until(f.t, "the proxy reports the event", func() bool {
 		events, _ := f.seen()
 		return slices.ContainsFunc(events, func(event traffic.Event) (ok bool) {
 			found, ok = event.(E)
@@ -129,20 +129,28 @@ func (f *fixture) awaitState(state traffic.State) *traffic.SessionChange {
 	return awaitEvent(f, func(c *traffic.SessionChange) bool { return c.State == state })
 }
 
-func wantNoReply(t *testing.T, c *wiretest.Client) {
+func requireClosed(t *testing.T, c *wiretest.Client) {
 	t.Helper()
 	if r, err := c.TryRecv(); err == nil || os.IsTimeout(err) {
-		t.Fatalf("got %+v, %v; want the end of the connection", r, err)
+		t.Fatalf("read a reply: got %+v, %v; want a closed connection", r, err)
 	}
+}
+
+func assertReply(t *testing.T, c *wiretest.Client, xid int32, code wire.Code) wiretest.Reply {
+	t.Helper()
+	r := c.Recv()
+	assert.Equal(t, xid, r.Xid, "xid of the next reply")
+	assert.Equal(t, code, r.Err, "result of request %d", xid)
+	return r
 }
 
 func resultCodes(t *testing.T, r wiretest.Reply) (codes []wire.Code) {
 	t.Helper()
 	var reply wire.MultiResponse
 	d := wire.NewDecoder(r.Body)
-	if reply.Decode(&d); d.Err() != nil || r.Err != wire.CodeOK {
-		t.Fatal(d.Err(), r.Err)
-	}
+	reply.Decode(&d)
+	require.Equal(t, wire.CodeOK, r.Err, "result of the multi")
+	require.NoError(t, d.Err(), "decode the multi's reply")
 	for _, result := range reply.Results {
 		codes = append(codes, result.Err)
 	}

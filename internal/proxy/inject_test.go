@@ -1,66 +1,60 @@
 package proxy_test
 
 import (
-	"bytes"
 	"os"
-	"slices"
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
 	"github.com/zooctl/zooctl/internal/proxy"
 	"github.com/zooctl/zooctl/internal/proxy/traffic"
+	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
 )
 
-// sendTogether sends creates in one piece, with the xids 1, 2 and so on.
-func (f *fixture) sendTogether(c *wiretest.Client, names ...string) {
+// pipelineCreates pipelines create requests in a single write, with the xids 1, 2 and so on.
+func (f *fixture) pipelineCreates(c *wiretest.Client, names ...string) {
 	var frames []byte
 	for i, name := range names {
 		frames = append(frames, wire.Frame(&wire.RequestHeader{Xid: int32(i + 1), Op: wire.OpCreate}, f.create(name))...)
 	}
-	if _, err := c.Conn.Write(frames); err != nil {
-		f.t.Fatal(err)
-	}
+	must.Get(c.Conn.Write(frames))(f.t)
 }
 
-func TestLostRequestEndsTheConnectionExactlyThere(t *testing.T) {
+func TestLostRequestClosesConnectionAfterEarlierReplies(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t, proxy.Config{}, "lose-request create /*/b")
 	c := f.connect()
-	f.sendTogether(c, "/a", "/b", "/c")
-	if r := c.Recv(); r.Xid != 1 || r.Err != wire.CodeOK {
-		t.Errorf("the request before the fault got %+v", r)
-	}
-	wantNoReply(t, c)
-	if !f.exists("/a") || f.exists("/b") || f.exists("/c") {
-		t.Error("want only /a")
-	}
-	if r := f.awaitRequest("/b"); !r.Lost || r.Answered || r.Fault == "" {
-		t.Errorf("the trace has %+v", r)
-	}
+	f.pipelineCreates(c, "/a", "/b", "/c")
+	assertReply(t, c, 1, wire.CodeOK)
+	requireClosed(t, c)
+	assert.Equal(t, []string{"/a"}, f.existing("/a", "/b", "/c"), "created znodes")
+	r := f.awaitRequest("/b")
+	assert.True(t, r.Lost, "Lost in the trace")
+	assert.False(t, r.Answered, "Answered in the trace")
+	assert.NotEmpty(t, r.Fault, "Fault in the trace")
 }
 
-func TestLostReplyLeavesTheWriteAndTheSession(t *testing.T) {
+func TestLostReplyAppliesWriteAndKeepsSession(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t, proxy.Config{}, "lose-reply create once")
 	c := f.connect()
 	c.Send(wire.OpCreate2, wiretest.Create(f.root+"/a", "", wire.FlagEphemeral))
-	wantNoReply(t, c)
-	next, err := f.resume(c)
-	if err != nil || next.Resp.SessionID != c.Resp.SessionID {
-		t.Fatal(next.Resp, err)
-	}
-	if r := next.Call(wire.OpCreate, f.create("/a")); r.Err != wire.CodeNodeExists {
-		t.Errorf("the second create got %v", r.Err)
-	}
-	if r := f.awaitRequest("/a"); !r.Lost || !r.Answered || r.Code != wire.CodeOK {
-		t.Errorf("the trace has %+v", r)
-	}
+	requireClosed(t, c)
+	next := must.Get(f.resume(c))(t)
+	require.Equal(t, c.Resp.SessionID, next.Resp.SessionID, "resumed session")
+	assert.Equal(t, wire.CodeNodeExists, next.Call(wire.OpCreate, f.create("/a")).Err, "second create")
+	r := f.awaitRequest("/a")
+	assert.True(t, r.Lost, "Lost in the trace")
+	assert.True(t, r.Answered, "Answered in the trace")
+	assert.Equal(t, wire.CodeOK, r.Code, "the server's result in the trace")
 	f.awaitState(traffic.Resumed)
 }
 
-func TestRefusedWriteDoesNotUseUpOnce(t *testing.T) {
+func TestOneTimeRuleStaysActiveAfterRejectedWrite(t *testing.T) {
 	t.Parallel()
 	for _, op := range []wire.Op{wire.OpCreate, wire.OpMulti} {
 		f := newFixture(t, proxy.Config{}, "lose-reply create /*/dir/* once")
@@ -70,62 +64,50 @@ func TestRefusedWriteDoesNotUseUpOnce(t *testing.T) {
 		}
 		c := f.connect()
 		c.Send(op, write)
-		wantNoReply(t, c)
+		requireClosed(t, c)
 		c = f.connect()
-		c.Call(op, write) // the second refusal arrives, or the client would try for ever
-		f.sendTogether(c, "/dir/none/a", "/dir", "/dir/b", "/behind")
-		if c.Recv().Err != wire.CodeNoNode || c.Recv().Err != wire.CodeOK {
-			t.Errorf("%v: the requests before the fault have wrong replies", op)
-		}
-		wantNoReply(t, c)
-		if !f.exists("/dir/b") || f.exists("/behind") {
-			t.Errorf("%v: want /dir/b, and not /behind", op)
-		}
+		c.Call(op, write) // the second error reply must be delivered, or a client would retry forever
+		f.pipelineCreates(c, "/dir/none/a", "/dir", "/dir/b", "/behind")
+		assertReply(t, c, 1, wire.CodeNoNode)
+		assertReply(t, c, 2, wire.CodeOK)
+		requireClosed(t, c)
+		assert.Equal(t, []string{"/dir/b"}, f.existing("/dir/b", "/behind"), "created znodes after a rejected %v", op)
 		f.connect().Must(wire.OpCreate, f.create("/dir/c"))
 	}
 }
 
-func TestRequestsBehindARefusalThatArrivesGoOn(t *testing.T) {
+func TestPipelinedRequestsContinueAfterDeliveredError(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t, proxy.Config{}, "lose-reply create /*/dir/* once", "delay 1ms create")
 	c := f.connect()
-	f.sendTogether(c, "/dir/a")
-	wantNoReply(t, c)
+	f.pipelineCreates(c, "/dir/a")
+	requireClosed(t, c)
 	c = f.connect()
-	f.sendTogether(c, "/dir/a", "/dir", "/dir/b")
-	if c.Recv().Err != wire.CodeNoNode || c.Recv().Err != wire.CodeOK {
-		t.Error("the requests before the fault have wrong replies")
-	}
-	wantNoReply(t, c) // although the later rule has delayed it
+	f.pipelineCreates(c, "/dir/a", "/dir", "/dir/b")
+	assertReply(t, c, 1, wire.CodeNoNode)
+	assertReply(t, c, 2, wire.CodeOK)
+	requireClosed(t, c) // the third reply is lost, although the delay rule matches it too
 }
 
 func TestLostReplyToConnect(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t, proxy.Config{}, "lose-reply connect once")
-	if f.dial().Hello(wire.ConnectRequest{Timeout: sessionTimeout}) == nil {
-		t.Error("the first connect was answered")
-	}
-	if err := f.dial().Hello(wire.ConnectRequest{Timeout: sessionTimeout}); err != nil {
-		t.Error(err)
-	}
+	assert.Error(t, f.dial().Hello(wire.ConnectRequest{Timeout: sessionTimeout}), "first connect")
+	assert.NoError(t, f.dial().Hello(wire.ConnectRequest{Timeout: sessionTimeout}), "second connect")
 }
 
-func TestErrorKeepsItsPlaceAmongTheReplies(t *testing.T) {
+func TestInjectedErrorPreservesReplyOrder(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t, proxy.Config{}, "error NoAuth write every 2")
 	c := f.connect()
-	f.sendTogether(c, "/a", "/b", "/c")
-	for i, want := range []wire.Code{wire.CodeOK, wire.CodeNoAuth, wire.CodeOK} {
-		if r := c.Recv(); r.Xid != int32(i+1) || r.Err != want || (want != wire.CodeOK && len(r.Body) > 0) {
-			t.Errorf("reply %d is %+v, want %v", i+1, r, want)
-		}
-	}
-	if f.exists("/b") {
-		t.Error("the refused write was applied")
-	}
+	f.pipelineCreates(c, "/a", "/b", "/c")
+	assertReply(t, c, 1, wire.CodeOK)
+	assert.Empty(t, assertReply(t, c, 2, wire.CodeNoAuth).Body, "body of the error reply")
+	assertReply(t, c, 3, wire.CodeOK)
+	assert.Empty(t, f.existing("/b"), "znodes created by the rejected write")
 }
 
-func TestErrorOfAPartLooksLikeTheServersOwn(t *testing.T) {
+func TestInjectedMultiErrorMatchesRealServerReply(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t, proxy.Config{}, "error NodeExists create /*/b")
 	multi := &wire.MultiRequest{}
@@ -134,14 +116,12 @@ func TestErrorOfAPartLooksLikeTheServersOwn(t *testing.T) {
 	}
 	injected := f.connect().Call(wire.OpMulti, multi)
 	f.direct.Must(wire.OpCreate, f.create("/b"))
-	if own := f.direct.Call(wire.OpMulti, multi); injected.Err != own.Err || !bytes.Equal(injected.Body, own.Body) {
-		t.Errorf("the proxy answers %+v, the server %+v", injected, own)
-	}
+	genuine := f.direct.Call(wire.OpMulti, multi)
+	assert.Equal(t, genuine.Err, injected.Err, "result of the injected reply")
+	assert.Equal(t, genuine.Body, injected.Body, "body of the injected reply")
 	r := awaitEvent(f, func(r *traffic.Request) bool { return r.Op == wire.OpMulti })
 	got := []string{r.Result(&r.Step), r.Result(&r.Parts[0]), r.Result(&r.Parts[1]), r.Result(&r.Parts[2])}
-	if !slices.Equal(got, []string{"NodeExists", traffic.RolledBack, "NodeExists", traffic.RolledBack}) {
-		t.Errorf("the trace has %q", got)
-	}
+	assert.Equal(t, []string{"NodeExists", traffic.RolledBack, "NodeExists", traffic.RolledBack}, got, "results in the trace")
 }
 
 func TestErrorFailsOnlyTheMatchingReadsOfAMultiRead(t *testing.T) {
@@ -150,15 +130,12 @@ func TestErrorFailsOnlyTheMatchingReadsOfAMultiRead(t *testing.T) {
 	f.direct.Must(wire.OpCreate, f.create("/a"))
 	c := f.connect()
 	reads := &wire.MultiRequest{Ops: []wire.MultiOp{{Op: wire.OpGetData, Path: f.root + "/a"}, {Op: wire.OpGetData, Path: f.root}}}
-	if codes := resultCodes(t, c.Call(wire.OpMultiRead, reads)); !slices.Equal(codes, []wire.Code{wire.CodeNoAuth, wire.CodeOK}) {
-		t.Errorf("the reads got %v", codes)
-	}
-	if r := c.Call(wire.OpMulti, &wire.MultiRequest{Ops: []wire.MultiOp{{Op: wire.OpCheck, Path: f.root}}}); r.Err != wire.CodeThrottled {
-		t.Errorf("an error of the whole request is %+v", r)
-	}
+	assert.Equal(t, []wire.Code{wire.CodeNoAuth, wire.CodeOK}, resultCodes(t, c.Call(wire.OpMultiRead, reads)), "results of the reads")
+	r := c.Call(wire.OpMulti, &wire.MultiRequest{Ops: []wire.MultiOp{{Op: wire.OpCheck, Path: f.root}}})
+	assert.Equal(t, wire.CodeThrottled, r.Err, "an error that applies to the whole multi")
 }
 
-func TestExpireEndsTheSessionWithoutAnEvent(t *testing.T) {
+func TestExpireFaultClosesSessionWithoutWatchEvents(t *testing.T) {
 	t.Parallel()
 	for _, op := range []wire.Op{wire.OpCreate, wire.OpPing} {
 		f := newFixture(t, proxy.Config{}, "expire create /*/late", "expire ping")
@@ -168,47 +145,42 @@ func TestExpireEndsTheSessionWithoutAnEvent(t *testing.T) {
 		if op == wire.OpPing {
 			c.Send(op, nil)
 		} else {
-			f.sendTogether(c, "/late", "/later")
+			f.pipelineCreates(c, "/late", "/later")
 		}
-		wantNoReply(t, c)
-		if f.exists("/own") || f.exists("/late") || f.exists("/later") {
-			t.Errorf("%v: a znode of the session exists", op)
-		}
-		if next, err := f.resume(c); err != nil || next.Resp.Timeout > 0 {
-			t.Errorf("%v: the session is resumed: %+v, %v", op, next.Resp, err)
-		}
+		requireClosed(t, c)
+		assert.Empty(t, f.existing("/own", "/late", "/later"), "znodes after an expiry at %v", op)
+		assert.LessOrEqual(t, must.Get(f.resume(c))(t).Resp.Timeout, int32(0), "granted timeout after an expiry at %v", op)
 		f.awaitState(traffic.Expired)
 	}
 }
 
-func TestDelayHoldsTheReplyOfAnAppliedWrite(t *testing.T) {
+func TestDelayFaultAppliesWriteBeforeReplying(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t, proxy.Config{}, "delay 1h create /*/b", "delay 30ms getData")
 	c := f.connect()
 	c.Must(wire.OpGetData, wiretest.Read(f.root))
-	if r := f.awaitRequest(""); r.Latency < 30*time.Millisecond {
-		t.Errorf("the reply came after %v", r.Latency)
-	}
+	assert.GreaterOrEqual(t, f.awaitRequest("").Latency, 30*time.Millisecond, "latency of the delayed read")
 	f.direct.Call(wire.OpExists, wiretest.ReadWatch(f.root+"/b"))
-	f.sendTogether(c, "/a", "/b")
+	f.pipelineCreates(c, "/a", "/b")
 	f.direct.Event()
 	c.Recv()
-	wantNothingYet(t, c)
+	requireNoFrameYet(t, c)
 	c.Conn.Close()
-	if r := f.awaitRequest("/b"); !r.Lost || !r.Answered || f.awaitState(traffic.Disconnected).Reason != "closed by the client" {
-		t.Errorf("after the client has given up, the trace has %+v", r)
-	}
+	r := f.awaitRequest("/b")
+	assert.True(t, r.Lost, "Lost in the trace, after the client disconnected")
+	assert.True(t, r.Answered, "Answered in the trace")
+	assert.Equal(t, "closed by the client", f.awaitState(traffic.Disconnected).Reason, "reason for the disconnection")
 }
 
-func wantNothingYet(t *testing.T, c *wiretest.Client) {
+func requireNoFrameYet(t *testing.T, c *wiretest.Client) {
 	t.Helper()
 	c.Conn.SetReadDeadline(time.Now().Add(100 * time.Millisecond))
 	if frame, err := c.Frame(); !os.IsTimeout(err) {
-		t.Fatalf("got %q, %v; want nothing", frame, err)
+		t.Fatalf("read a frame: got %q, %v; want a timeout", frame, err)
 	}
 }
 
-func TestSilenceCutsOneSessionOffAlsoWhenItReconnects(t *testing.T) {
+func TestSilenceFaultBlocksOneSessionAcrossReconnects(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t, proxy.Config{}, "silence 1h create /*/a once")
 	c, other := f.connect(), f.connect()
@@ -216,25 +188,19 @@ func TestSilenceCutsOneSessionOffAlsoWhenItReconnects(t *testing.T) {
 	c.Send(wire.OpCreate, f.create("/a"))
 	f.awaitState(traffic.Silenced)
 	other.Must(wire.OpCreate, f.create("/b"))
-	wantNothingYet(t, c)
+	requireNoFrameYet(t, c)
 	next := f.dial()
 	next.Conn.Write(wire.Frame(&wire.ConnectRequest{Timeout: sessionTimeout, SessionID: c.Resp.SessionID, Password: c.Resp.Password}))
 	awaitEvent(f, func(r *traffic.Request) bool { return r.Op == wire.OpCreateSession && r.Lost })
-	wantNothingYet(t, next)
-	if f.exists("/a") {
-		t.Error("the write has passed")
-	}
+	requireNoFrameYet(t, next)
+	assert.Empty(t, f.existing("/a"), "znodes created by the silenced session")
 }
 
-func TestSilenceDeliversTheHeldWriteLate(t *testing.T) {
+func TestBlockedWriteIsDeliveredAfterSilenceFault(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t, proxy.Config{}, "silence 50ms create")
 	c := f.connect()
 	c.Must(wire.OpCreate, f.create("/a"))
-	if r := f.awaitRequest("/a"); r.Latency < 50*time.Millisecond {
-		t.Errorf("the reply came after %v", r.Latency)
-	}
-	if next, err := f.resume(c); err != nil || next.Resp.SessionID != c.Resp.SessionID {
-		t.Errorf("after the silence: %+v, %v", next.Resp, err)
-	}
+	assert.GreaterOrEqual(t, f.awaitRequest("/a").Latency, 50*time.Millisecond, "latency of the create")
+	assert.Equal(t, c.Resp.SessionID, must.Get(f.resume(c))(t).Resp.SessionID, "session resumed after the silence")
 }

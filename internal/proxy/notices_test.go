@@ -2,11 +2,13 @@ package proxy
 
 import (
 	"strconv"
-	"strings"
 	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 )
 
-func TestSlowTraceIsNamedAfterAnyNumberOfNotices(t *testing.T) {
+func TestSlowTraceWarningIgnoresNoticeLimit(t *testing.T) {
 	t.Parallel()
 	var shown []string
 	read := make(chan struct{})
@@ -21,7 +23,6 @@ func TestSlowTraceIsNamedAfterAnyNumberOfNotices(t *testing.T) {
 	n.Close()
 	close(read)
 	<-n.Done()
-	if len(shown) != maxNotices+1 || !strings.Contains(shown[maxNotices], "too slowly") {
-		t.Errorf("got %q", shown)
-	}
+	require.Len(t, shown, maxNotices+1, "notices shown")
+	assert.Contains(t, shown[maxNotices], "too slowly", "last notice")
 }

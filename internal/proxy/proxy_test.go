@@ -2,16 +2,20 @@ package proxy_test
 
 import (
 	"bytes"
-	"errors"
 	"io"
 	"math/rand/v2"
 	"net"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
 	"github.com/zooctl/zooctl/internal/proxy"
 	"github.com/zooctl/zooctl/internal/proxy/traffic"
+	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/internal/testutil/testport"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
@@ -23,8 +27,8 @@ type rawBody []byte
 
 func (r rawBody) Append(b []byte) []byte { return append(b, r...) }
 
-// TestEveryByteIsPassedOn has a scripted server, since a real one closes the connection at an unknown operation.
-func TestEveryByteIsPassedOn(t *testing.T) {
+// The test acts as the server, because a real server closes the connection when it gets an unknown operation.
+func TestProxyForwardsUnknownFramesUnchanged(t *testing.T) {
 	t.Parallel()
 	random := rand.NewChaCha8([32]byte{})
 	noise := func(n int) rawBody {
@@ -42,35 +46,33 @@ func TestEveryByteIsPassedOn(t *testing.T) {
 	unknownPart := rawBody(wire.AppendMultiHeader(nil, 503, false, -1))
 	requests = append(requests, wire.Frame(&wire.RequestHeader{Xid: 20, Op: wire.OpMulti}, unknownPart, noise(40))...)
 	replies = append(replies, wire.Frame(&wire.ReplyHeader{Xid: 20}, noise(11))...)
-	replies = append(replies, wire.Frame(&wire.ReplyHeader{Xid: 99}, noise(2))...) // that nobody has asked for
+	replies = append(replies, wire.Frame(&wire.ReplyHeader{Xid: 99}, noise(2))...) // a reply without a request
 
 	l := testport.Listen(t)
 	defer l.Close()
-	f := inFrontOf(t, l.Addr().String(), proxy.Config{KeepValues: true})
+	f := startProxy(t, l.Addr().String(), proxy.Config{KeepValues: true})
 	c := f.dial()
 	go c.Conn.Write(requests)
 	server, err := l.Accept()
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	got := make([]byte, len(requests))
-	if _, err := io.ReadFull(server, got); err != nil || !bytes.Equal(got, requests) {
-		t.Fatalf("the server got other bytes: %v", err)
-	}
+	must.Get(io.ReadFull(server, got))(t)
+	require.True(t, bytes.Equal(got, requests), "the server must receive exactly the bytes that the client sent")
 	go func() {
 		server.Write(replies)
 		server.Close()
 	}()
-	if got, err = io.ReadAll(c.Conn); err != nil || !bytes.Equal(got, replies) {
-		t.Fatalf("the client got other bytes: %v", err)
-	}
+	require.True(t, bytes.Equal(must.Get(io.ReadAll(c.Conn))(t), replies), "the client must receive exactly the bytes that the server sent")
 	r := awaitEvent(f, func(r *traffic.Request) bool { return r.Xid == 3 })
-	if traffic.OpName(r.Op) != "op500" || r.Result(&r.Step) != "-999" || r.Path != "" || r.Value != nil || r.Sent != 112 || r.Received != 120 {
-		t.Errorf("the trace has %+v", r)
-	}
+	assert.Equal(t, "op500", traffic.OpName(r.Op), "traced operation")
+	assert.Equal(t, "-999", r.Result(&r.Step), "traced result")
+	assert.Empty(t, r.Path, "traced path")
+	assert.Nil(t, r.Value, "traced value")
+	assert.Equal(t, 112, r.Sent, "bytes sent")
+	assert.Equal(t, 120, r.Received, "bytes received")
 }
 
-func TestBadFrameEndsOnlyItsConnection(t *testing.T) {
+func TestMalformedFrameClosesOnlyItsConnection(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t, proxy.Config{})
 	bystander := f.connect()
@@ -93,35 +95,32 @@ func TestBadFrameEndsOnlyItsConnection(t *testing.T) {
 			c = f.connect()
 		}
 		io.WriteString(c.Conn, k.bytes)
-		wantNoReply(t, c)
+		requireClosed(t, c)
 		awaitEvent(f, func(s *traffic.SessionChange) bool {
 			return s.State == traffic.Disconnected && s.Client == c.Conn.LocalAddr().String()
 		})
-		if _, problems := f.seen(); !strings.Contains(problems[len(problems)-1], k.problem) {
-			t.Errorf("%s: the proxy says %q", name, problems)
-		}
+		_, problems := f.seen()
+		assert.Contains(t, problems[len(problems)-1], k.problem, "warning for the case %q", name)
 		bystander.Must(wire.OpExists, wiretest.Read(f.root))
 	}
 }
 
-func TestLastRequestOfAClientThatHangsUpIsReported(t *testing.T) {
+func TestLastRequestIsTracedAfterClientDisconnects(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t, proxy.Config{})
 	c := f.connect()
 	c.Send(wire.OpCloseSession, nil)
 	c.Conn.Close()
-	if change := f.awaitState(traffic.Closed); change.Session != c.Resp.SessionID {
-		t.Errorf("the trace has %+v", change)
-	}
+	assert.Equal(t, c.Resp.SessionID, f.awaitState(traffic.Closed).Session, "closed session in the trace")
 }
 
-func TestLoginsAndWatchesAreReported(t *testing.T) {
+func TestAuthRequestsAndWatchEventsAreTraced(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t, proxy.Config{})
 	c := f.connect()
 	login := wire.Frame(&wire.RequestHeader{Xid: wire.XidAuth, Op: wire.OpAuth}, &wire.AuthRequest{Scheme: "digest", Auth: []byte("u:p")})
 	c.Conn.Write(slices.Concat(wire.Frame(&wire.RequestHeader{Xid: 77, Op: wire.OpCreate}, f.create("/a")), login, login))
-	for range 3 { // Apache answers the logins first
+	for range 3 { // ignore the order, because Apache ZooKeeper replies to auth requests first
 		c.Recv()
 	}
 	c.Must(wire.OpGetData, wiretest.ReadWatch(f.root+"/a"))
@@ -138,12 +137,10 @@ func TestLoginsAndWatchesAreReported(t *testing.T) {
 		}
 	}
 	slices.Sort(got)
-	if want := []string{"NodeDeleted /a", "auth ok ", "auth ok ", "connect ok ", "create ok /a", "getData ok "}; !slices.Equal(got, want) {
-		t.Errorf("got %q, want %q", got, want)
-	}
+	assert.Equal(t, []string{"NodeDeleted /a", "auth ok ", "auth ok ", "connect ok ", "create ok /a", "getData ok "}, got, "traced events")
 }
 
-func TestReadOnlyProxyRefusesAllThatMayWrite(t *testing.T) {
+func TestReadOnlyProxyRejectsWritesAndUnknownOperations(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t, proxy.Config{ReadOnly: true})
 	f.direct.Must(wire.OpCreate, f.create("/a"))
@@ -159,63 +156,54 @@ func TestReadOnlyProxyRefusesAllThatMayWrite(t *testing.T) {
 		wire.OpReconfig:        &wire.ReconfigRequest{Leaving: "9"},
 		wire.OpMulti:           &wire.MultiRequest{Ops: []wire.MultiOp{check, {Op: wire.OpDelete, Path: path}}},
 		wire.OpMultiRead:       &wire.MultiRequest{Ops: []wire.MultiOp{{Op: 503, Path: path}}},
-		503:                    &wire.PathRequest{Path: path}, // ClickHouse Keeper removes a subtree
+		503:                    &wire.PathRequest{Path: path}, // ClickHouse Keeper's opcode for a recursive delete
 	} {
-		if r := c.Call(op, body); r.Err != wire.CodeNotReadOnly {
-			t.Errorf("%v got %v", op, r.Err)
-		}
+		assert.Equal(t, wire.CodeNotReadOnly, c.Call(op, body).Err, "result of %v", op)
 	}
 	c.Must(wire.OpSync, &wire.PathRequest{Path: path})
 	c.Must(wire.OpMulti, &wire.MultiRequest{Ops: []wire.MultiOp{check}})
-	if value, stat := wiretest.Data(t, c.Must(wire.OpGetData, wiretest.Read(path))); value != "v" || stat.Aversion != 0 || f.exists("/b") {
-		t.Error("a write has passed")
-	}
+	value, stat := wiretest.Data(t, c.Must(wire.OpGetData, wiretest.Read(path)))
+	assert.Equal(t, "v", value, "value after the rejected writes")
+	assert.Zero(t, stat.Aversion, "ACL version after the rejected writes")
+	assert.Empty(t, f.existing("/b"), "znodes created by the rejected writes")
 	for word, want := range map[string]string{"srvr": "Zookeeper version", "srst": "read-only proxy"} {
-		if text, _ := wiretest.Word(f.addr, word); !strings.Contains(text, want) {
-			t.Errorf("%s got %q", word, text)
-		}
+		text, _ := wiretest.Word(f.addr, word)
+		assert.Contains(t, text, want, "reply to %s", word)
 	}
 	c.Must(wire.OpCloseSession, nil)
 }
 
-func TestClientThatFollowsTheServersLearnsOnlyTheProxy(t *testing.T) {
-	testkind.Embedded(t, "one server of Apache has an empty configuration")
+func TestWatchedConfigListsOnlyProxyAddresses(t *testing.T) {
+	testkind.Embedded(t, "a standalone Apache server has an empty configuration")
 	t.Parallel()
 	server := clustertest.First(clustertest.New(t, clustertest.Size(3)).Servers())
 	for chroot, addresses := range map[string]int{"": 3, "/test": 0} {
-		f := inFrontOf(t, server, proxy.Config{Chroot: chroot})
+		f := startProxy(t, server, proxy.Config{Chroot: chroot})
 		c := f.connect()
 		followed, stat := wiretest.Data(t, c.Must(wire.OpGetData, wiretest.ReadWatch("/zookeeper/config")))
-		if strings.Count(followed, ";") != addresses || strings.Count(followed, ";"+f.addr+"\n") != addresses ||
-			strings.Count(followed, ":participant") != 3 || int(stat.DataLength) != len(followed) {
-			t.Errorf("with a watch and the chroot %q the client reads %q, %+v", chroot, followed, stat)
-		}
-		if read, _ := wiretest.Data(t, c.Must(wire.OpGetData, wiretest.Read("/zookeeper/config"))); !strings.Contains(read, ";"+server) {
-			t.Errorf("without a watch the client reads %q", read)
-		}
+		assert.Equal(t, addresses, strings.Count(followed, ";"), "client addresses in %q", followed)
+		assert.Equal(t, addresses, strings.Count(followed, ";"+f.addr+"\n"), "proxy addresses in %q", followed)
+		assert.Equal(t, 3, strings.Count(followed, ":participant"), "members in %q", followed)
+		assert.EqualValues(t, len(followed), stat.DataLength, "DataLength of the rewritten configuration")
+		read, _ := wiretest.Data(t, c.Must(wire.OpGetData, wiretest.Read("/zookeeper/config")))
+		assert.Contains(t, read, ";"+server, "configuration read without a watch")
 	}
 }
 
-func TestServerThatIsDownClosesTheConnection(t *testing.T) {
+func TestProxyClosesConnectionWhenServerIsDown(t *testing.T) {
 	t.Parallel()
 	l := testport.Listen(t)
 	l.Close()
-	f := inFrontOf(t, l.Addr().String(), proxy.Config{})
-	if f.dial().Hello(wire.ConnectRequest{}) == nil {
-		t.Fatal("the connect request was answered")
-	}
-	if change := f.awaitState(traffic.Disconnected); !strings.HasPrefix(change.Reason, l.Addr().String()+": ") {
-		t.Errorf("the trace has %+v", change)
-	}
+	f := startProxy(t, l.Addr().String(), proxy.Config{})
+	require.Error(t, f.dial().Hello(wire.ConnectRequest{}), "connect")
+	assert.Regexp(t, "^"+regexp.QuoteMeta(l.Addr().String())+": ", f.awaitState(traffic.Disconnected).Reason, "reason for the disconnection")
 }
 
-func TestProxyDoesNotListenInThePlaceOfAServer(t *testing.T) {
+func TestListenRejectsUpstreamServerAddress(t *testing.T) {
 	t.Parallel()
 	l := testport.Listen(t)
 	l.Close()
 	_, port, _ := net.SplitHostPort(l.Addr().String())
 	_, err := proxy.Listen([]string{l.Addr().String()}, []string{"localhost:" + port})
-	if !errors.Is(err, proxy.ErrAddressOfServer) {
-		t.Errorf("got %v", err)
-	}
+	assert.ErrorIs(t, err, proxy.ErrAddressOfServer, "Listen")
 }

@@ -3,25 +3,28 @@ package clustertest_test
 import (
 	"crypto/tls"
 	"io"
-	"strings"
 	"testing"
-	"time"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 )
 
-// TestEnsembleGoesOnWithoutAServer cuts off, pauses and kills servers one after the other. Clients write
-// all the while, and the sessions of those that are disconnected go on.
-func TestEnsembleGoesOnWithoutAServer(t *testing.T) {
+// TestEnsembleSurvivesSingleServerFaults pauses, isolates and kills one server at a time. After each fault, the client
+// must still be able to write with its original session.
+func TestEnsembleSurvivesSingleServerFaults(t *testing.T) {
 	zk := clustertest.New(t, clustertest.Size(3), clustertest.Super("root", "pw"))
 	conn := zk.Connect()
 	writes := 0
 	write := func() {
 		t.Helper()
 		writes++
-		clustertest.Until(t, "a write", func() bool {
+		testwait.Until(t, "a write succeeds", func() bool {
 			_, err := conn.Create(t.Context(), "/n-", nil, ops.CreateOptions{Sequential: true})
 			return err == nil
 		})
@@ -41,37 +44,27 @@ func TestEnsembleGoesOnWithoutAServer(t *testing.T) {
 	zk.Kill("leader")
 	write()
 	zk.Start("all")
-	if got := len(clustertest.Children(t, conn, "/")); got < writes {
-		t.Errorf("%d znodes after %d writes", got, writes)
-	}
-	if conn.SessionID() != session {
-		t.Error("the session has not gone on")
-	}
+	assert.GreaterOrEqual(t, len(clustertest.Children(t, conn, "/")), writes, "znodes after the writes")
+	assert.Equal(t, session, conn.SessionID(), "session after the faults")
 	if clustertest.Engine() == "embedded" {
-		short := zk.Connect(time.Second)
-		zk.Expire(short.SessionID())
-		<-short.Lost()
+		expired := zk.Connect()
+		zk.Expire(expired.SessionID())
+		<-expired.Lost()
 	}
 }
 
-// TestClientsSpeakTLS connects with the certificates of an ensemble, also after a server was killed.
-func TestClientsSpeakTLS(t *testing.T) {
+// TestEnsembleAcceptsTLSClients connects with the ensemble's generated certificates, before and after a restart.
+func TestEnsembleAcceptsTLSClients(t *testing.T) {
 	testkind.Embedded(t, "only embedded servers are given certificates")
 	zk := clustertest.New(t, clustertest.TLS())
 	servers, config := zk.TLS()
 	ask := func() {
 		t.Helper()
 		conn, err := tls.Dial("tcp", servers, config)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		defer conn.Close()
-		if _, err := conn.Write([]byte("srvr")); err != nil {
-			t.Fatal(err)
-		}
-		if text, err := io.ReadAll(conn); err != nil || !strings.Contains(string(text), "Mode: standalone") {
-			t.Errorf("%q, %v", text, err)
-		}
+		must.Get(conn.Write([]byte("srvr")))(t)
+		assert.Contains(t, string(must.Get(io.ReadAll(conn))(t)), "Mode: standalone", "reply to srvr")
 	}
 	ask()
 	zk.Kill("1")

@@ -9,26 +9,26 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// exampleTest stands for the *testing.T of a test, which an example does not have.
+// exampleTest is a minimal testing.TB for Example functions, which have no *testing.T.
 type exampleTest struct {
 	testing.TB
-	ends []func()
+	cleanups []func()
 }
 
 func (*exampleTest) Helper()                  {}
 func (*exampleTest) Context() context.Context { return context.Background() }
-func (e *exampleTest) Cleanup(f func())       { e.ends = append(e.ends, f) }
+func (e *exampleTest) Cleanup(f func())       { e.cleanups = append(e.cleanups, f) }
 func (*exampleTest) Error(args ...any)        { fmt.Println(args...) }
 func (*exampleTest) Fatal(args ...any)        { panic(fmt.Sprint(args...)) }
 
 func (e *exampleTest) end() {
-	for i := len(e.ends) - 1; i >= 0; i-- {
-		e.ends[i]()
+	for i := len(e.cleanups) - 1; i >= 0; i-- {
+		e.cleanups[i]()
 	}
 }
 
 func ExampleNew() {
-	t := new(exampleTest) // in a test, its *testing.T
+	t := new(exampleTest) // in a real test, use the *testing.T
 	defer t.end()
 
 	zk := clustertest.New(t, clustertest.Size(3))
@@ -43,7 +43,7 @@ func ExampleNew() {
 }
 
 func ExampleEnsemble_Expire() {
-	t := new(exampleTest) // in a test, its *testing.T
+	t := new(exampleTest) // in a real test, use the *testing.T
 	defer t.end()
 
 	zk := clustertest.New(t)

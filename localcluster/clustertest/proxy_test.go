@@ -3,30 +3,33 @@ package clustertest_test
 import (
 	"errors"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/stretchr/testify/assert"
 
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 )
 
-// judgedTest is a test whose failures another test looks at.
-type judgedTest struct {
+// recordingTB is a testing.TB that records failures, log output and cleanup functions for a test to inspect.
+type recordingTB struct {
 	testing.TB
-	ends        []func()
+	cleanups    []func()
 	errors, log string
 }
 
-func (j *judgedTest) Cleanup(f func())  { j.ends = append(j.ends, f) }
-func (j *judgedTest) Error(args ...any) { j.errors += fmt.Sprintln(args...) }
-func (j *judgedTest) Log(args ...any)   { j.log += fmt.Sprintln(args...) }
-func (j *judgedTest) Failed() bool      { return j.errors != "" }
+func (j *recordingTB) Cleanup(f func())  { j.cleanups = append(j.cleanups, f) }
+func (j *recordingTB) Error(args ...any) { j.errors += fmt.Sprintln(args...) }
+func (j *recordingTB) Log(args ...any)   { j.log += fmt.Sprintln(args...) }
+func (j *recordingTB) Failed() bool      { return j.errors != "" }
 
-func TestRulesComeAndGoAndMustFire(t *testing.T) {
-	judged := &judgedTest{TB: t}
-	zk := clustertest.New(judged)
+func TestOnlyUnfiredRequiredRuleFailsTheTest(t *testing.T) {
+	recorded := &recordingTB{TB: t}
+	zk := clustertest.New(recorded)
 	proxy := zk.Proxy()
 	conn := proxy.Connect()
 	create := func(path string) error {
@@ -36,46 +39,38 @@ func TestRulesComeAndGoAndMustFire(t *testing.T) {
 	refusal := proxy.Fault("error NoAuth create /jobs")
 	proxy.Fault("lose-reply create /job/* once")
 	proxy.OptionalFault("expire /never")
-	if err := create("/jobs"); !errors.Is(err, ops.ErrNoAuth) {
-		t.Errorf("with the rule: %v", err)
-	}
+	assert.ErrorIs(t, create("/jobs"), ops.ErrNoAuth, "create while the rule is active")
 	refusal.Wait()
 	refusal.Remove()
-	if err := errors.Join(create("/jobs"), create("/jobs/a")); err != nil || judged.Failed() {
-		t.Errorf("without the rule: %v, %s", err, judged.errors)
-	}
+	assert.NoError(t, errors.Join(create("/jobs"), create("/jobs/a")), "create after the rule was removed")
+	assert.Empty(t, recorded.errors, "failures before cleanup")
 	if !slices.ContainsFunc(proxy.Trace(), func(l clustertest.TraceLine) bool { return l.Path == "/jobs/a" && l.Result == "ok" }) {
-		t.Errorf("the trace is %v", proxy.Trace())
+		t.Errorf("Trace() = %v, want a successful request for /jobs/a", proxy.Trace())
 	}
-	if clustertest.Engine() == "embedded" { // a JVM takes seconds
+	if clustertest.Engine() == "embedded" { // restarting Apache ZooKeeper would take seconds
 		zk.Restart("1")
 		clustertest.Children(t, conn, "/jobs")
 	}
-	for _, end := range slices.Backward(judged.ends) {
+	for _, end := range slices.Backward(recorded.cleanups) {
 		end()
 	}
 	const want = "the rule 'lose-reply create /job/* once' never fired: it matched no request; the nearest were: create /jobs, create /jobs/a"
-	if !strings.HasPrefix(judged.errors, want) || strings.Count(judged.errors, "\n") != 1 {
-		t.Errorf("the test fails with %q", judged.errors)
-	}
-	if !strings.Contains(judged.log, "fault: error NoAuth create /jobs") {
-		t.Errorf("the log has no trace: %s", judged.log)
-	}
+	assert.Regexp(t, "^"+regexp.QuoteMeta(want)+".*\n$", recorded.errors, "failures after cleanup")
+	assert.Contains(t, recorded.log, "fault: error NoAuth create /jobs", "trace in the test log")
 }
 
-func TestCleanUpCannotFireARuleOfTheTest(t *testing.T) {
+func TestCleanupRequestsDoNotTriggerFaultRules(t *testing.T) {
 	testkind.Embedded(t, "the servers do not matter")
-	judged := &judgedTest{TB: t}
-	proxy := clustertest.New(judged).Proxy()
+	recorded := &recordingTB{TB: t}
+	proxy := clustertest.New(recorded).Proxy()
 	proxy.Connect()
 	proxy.Fault("delay 1ms closeSession")
 	proxy.Fault("expire /removed").Remove()
-	for _, end := range slices.Backward(judged.ends) {
+	for _, end := range slices.Backward(recorded.cleanups) {
 		end()
 	}
-	if !strings.Contains(judged.errors, "'delay 1ms closeSession' never fired") || strings.Count(judged.errors, "never fired") != 2 {
-		t.Errorf("the test fails with %q", judged.errors)
-	}
+	assert.Contains(t, recorded.errors, "'delay 1ms closeSession' never fired", "failures after cleanup")
+	assert.Equal(t, 2, strings.Count(recorded.errors, "never fired"), "unfired rules in %q", recorded.errors)
 }
 
 // partialTB is a hand-written testing.TB that predates the Context method.

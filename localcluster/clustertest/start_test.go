@@ -8,58 +8,53 @@ import (
 	"path/filepath"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 )
 
 func TestMain(m *testing.M) { os.Exit(clustertest.Main(m)) }
 
-// starts is the variable that makes TestStarts a program of its own.
-const starts = "ZOOCTL_TEST_STARTS"
+// helperEnvVar is set when the test binary runs TestServerHelperProcess as a subprocess.
+const helperEnvVar = "ZOOCTL_TEST_STARTS"
 
-// TestStarts starts a server and waits to be killed, for the next test.
-func TestStarts(t *testing.T) {
-	if os.Getenv(starts) == "" {
-		t.Skip("the next test runs it")
+// TestServerHelperProcess is not a real test. It starts a server in a subprocess and waits to be killed.
+func TestServerHelperProcess(t *testing.T) {
+	if os.Getenv(helperEnvVar) == "" {
+		t.Skip("runs only as a subprocess")
 	}
 	clustertest.Start(t, 1)
 	fmt.Println("\nstarted")
 	select {}
 }
 
-// TestStartRemovesWhatAKilledTestLeft kills a test program, which has no time to remove its
-// servers' files. The next start does, and leaves alone what is in use.
-func TestStartRemovesWhatAKilledTestLeft(t *testing.T) {
-	testkind.Embedded(t, "servers of another engine are no part of the test's process")
+// A test process that is killed cannot remove its servers' files. The next call to Start must remove them, but
+// must keep the files of servers that are still running.
+func TestStartRemovesFilesOfKilledTestProcess(t *testing.T) {
+	testkind.Embedded(t, "Apache servers do not run inside the test process")
 	t.Setenv("TMPDIR", t.TempDir())
-	t.Setenv("TMP", os.Getenv("TMPDIR")) // its name on Windows
-	folders := func() []string {
-		found, _ := filepath.Glob(os.TempDir() + "/*") // fails for a bad pattern only
+	t.Setenv("TMP", os.Getenv("TMPDIR")) // Windows uses TMP instead of TMPDIR
+	directories := func() []string {
+		found, _ := filepath.Glob(os.TempDir() + "/*") // Glob fails only if the pattern is malformed
 		return found
 	}
-	cmd := exec.CommandContext(t.Context(), os.Args[0], "-test.run=^TestStarts$")
-	cmd.Env = append(os.Environ(), starts+"=yes")
+	cmd := exec.CommandContext(t.Context(), os.Args[0], "-test.run=^TestServerHelperProcess$")
+	cmd.Env = append(os.Environ(), helperEnvVar+"=yes")
 	out, err := cmd.StdoutPipe()
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := cmd.Start(); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
+	require.NoError(t, cmd.Start())
 	for sc := bufio.NewScanner(out); sc.Scan() && sc.Text() != "started"; {
 		t.Log(sc.Text())
 	}
-	left := folders()
+	left := directories()
 	clustertest.Start(t, 1)
-	if all := folders(); len(left) != 1 || len(all) != 2 {
-		t.Errorf("%q while a server runs there, then %q", left, all)
-	}
-	if err := cmd.Process.Kill(); err != nil {
-		t.Fatal(err)
-	}
-	_ = cmd.Wait() // it was killed
+	require.Len(t, left, 1, "directories of the subprocess")
+	assert.Len(t, directories(), 2, "directories while the subprocess is running")
+	require.NoError(t, cmd.Process.Kill())
+	_ = cmd.Wait() // the error only reports the SIGKILL
 	clustertest.Start(t, 1)
-	if all := folders(); len(all) != 2 || all[0] == left[0] || all[1] == left[0] {
-		t.Errorf("%q, where %q is nobody's", all, left)
-	}
+	assert.Len(t, directories(), 2, "directories after the subprocess was killed")
+	assert.NotContains(t, directories(), left[0], "directories after the subprocess was killed")
 }

@@ -5,6 +5,9 @@ import (
 	"regexp"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
@@ -23,9 +26,8 @@ func TestFaultsOfASubtestStopBeforeItsCleanup(t *testing.T) {
 	t.Run("at N", func(t *testing.T) {
 		view := proxy.For(t)
 		view.Fault("error NoAuth exists at 2")
-		if got := [...]bool{rejected(), rejected(), rejected()}; got != [...]bool{false, true, false} || len(view.Trace()) != 3 {
-			t.Errorf("rejected %v, with the trace %v", got, view.Trace())
-		}
+		assert.Equal(t, []bool{false, true, false}, []bool{rejected(), rejected(), rejected()}, "which requests were rejected")
+		assert.Len(t, view.Trace(), 3, "the subtest's trace")
 	})
 	t.Run("cleanup", func(t *testing.T) {
 		view := proxy.For(t)
@@ -53,15 +55,15 @@ func TestFaultsOfASubtestStopBeforeItsCleanup(t *testing.T) {
 }
 
 func TestOptionsOverrideTheEnvironment(t *testing.T) {
-	testkind.Embedded(t, "it reads their fsync counter")
+	testkind.Embedded(t, "it reads the embedded server's fsync counter")
 	t.Setenv("ZOOCTL_TEST_SIZE", "2")
 	for size, options := range map[int][]clustertest.Option{2: nil, 1: {clustertest.Size(1), clustertest.Fsync()}} {
 		ensemble := clustertest.New(t, options...)
 		ensemble.Connect()
 		metrics, err := wiretest.Word(ensemble.Addresses()[0], "mntr")
 		synced := regexp.MustCompile(`zk_cnt_fsynctime\s+[1-9]`).MatchString(metrics)
-		if err != nil || len(ensemble.Addresses()) != size || synced != (options != nil) {
-			t.Errorf("want %d servers, got %s; synced is %v: %v", size, ensemble.Servers(), synced, err)
-		}
+		require.NoError(t, err, "mntr")
+		assert.Len(t, ensemble.Addresses(), size, "servers")
+		assert.Equal(t, options != nil, synced, "whether the server called fsync")
 	}
 }

@@ -2,10 +2,12 @@ package fault
 
 import (
 	"errors"
-	"reflect"
-	"slices"
 	"strings"
 	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 
 	"github.com/zooctl/zooctl/internal/proxy/traffic"
 	"github.com/zooctl/zooctl/ops/wire"
@@ -14,9 +16,7 @@ import (
 func mustParse(t *testing.T, text string) *Rule {
 	t.Helper()
 	r, err := Parse(text)
-	if err != nil {
-		t.Fatalf("%q: %v", text, err)
-	}
+	require.NoError(t, err, "Parse(%q)", text)
 	return r
 }
 
@@ -30,6 +30,9 @@ var malformed = map[string]string{
 	"delay":                         "needs a time",
 	"delay create /a":               "needs a time",
 	"silence 0":                     "needs a time",
+	"disconnect 0":                  "needs a time",
+	"disconnect -1s":                "needs a time",
+	"disconnect 5x create":          "needs a time",
 	"silence -1s":                   "needs a time",
 	"error":                         "expected an error code",
 	"error ok":                      "NoAuth",
@@ -62,29 +65,34 @@ var malformed = map[string]string{
 	"expire at 2 once":              `unexpected "once"`,
 }
 
-func TestMalformedRuleIsRefusedWithAnExample(t *testing.T) {
+func TestMalformedRuleIsRejectedWithAnExample(t *testing.T) {
 	for text, want := range malformed {
 		_, err := Parse(text)
 		bad, ok := errors.AsType[*SyntaxError](err)
-		if !ok || !strings.Contains(bad.Reason, want) {
-			t.Errorf("%q: got %v, want %q", text, err, want)
-			continue
-		}
-		if action := mustParse(t, bad.Example).Action; !strings.HasPrefix(text, string(action)) && !strings.Contains(want, "or expire") {
-			t.Errorf("%q: the example is %q", text, bad.Example)
+		require.True(t, ok, "Parse(%q) = %v, want a SyntaxError", text, err)
+		assert.Contains(t, bad.Reason, want, "Parse(%q)", text)
+		if action := mustParse(t, bad.Example).Action; !strings.Contains(want, "or expire") {
+			assert.Regexp(t, "^"+string(action), text, "the example %q must use the rule's action", bad.Example)
 		}
 	}
 }
 
-func TestErrorCodesHaveTheSpellingsOfAllClients(t *testing.T) {
+func TestErrorCodeAcceptsAlternativeSpellings(t *testing.T) {
 	for _, word := range []string{"NoNode", "nonode", "NO_NODE", "no-node", "-101"} {
-		if code := mustParse(t, "error "+word).Code; code != wire.CodeNoNode {
-			t.Errorf("%s is %v", word, code)
-		}
+		assert.Equal(t, wire.CodeNoNode, mustParse(t, "error "+word).Code, "error code %s", word)
 	}
 }
 
-func TestMatch(t *testing.T) {
+func TestDisconnectHasAnOptionalDuration(t *testing.T) {
+	for text, want := range map[string]time.Duration{
+		"disconnect": 0, "disconnect 5%": 0, "disconnect create": 0, "disconnect at 2": 0, "disconnect /a": 0,
+		"disconnect 5": 5 * time.Second, "disconnect 1m create /a 5%": time.Minute,
+	} {
+		assert.Equal(t, want, mustParse(t, text).Time, "duration of %q", text)
+	}
+}
+
+func TestRuleMatchesOperationAndPath(t *testing.T) {
 	multi := request(wire.OpMulti, "", traffic.Step{Op: wire.OpCheck, Path: "/a"}, traffic.Step{Op: wire.OpCreate2, Path: "/b/c"})
 	for _, k := range []struct {
 		rule    string
@@ -113,13 +121,11 @@ func TestMatch(t *testing.T) {
 		{"expire multi /z", multi, false},
 		{"expire multi", request(wire.OpMulti, ""), true},
 	} {
-		if got := mustParse(t, k.rule).Match(k.request) != nil; got != k.want {
-			t.Errorf("%q on %+v: %v", k.rule, k.request, got)
-		}
+		assert.Equal(t, k.want, mustParse(t, k.rule).Match(k.request) != nil, "whether %q matches %+v", k.rule, k.request)
 	}
 }
 
-// fired returns the numbers of the requests, among n, that the last of the rules disturbs.
+// fired passes n requests to an injector, and returns the positions of those on which the last rule fires.
 func fired(t *testing.T, n int, seed uint64, texts ...string) (numbers []int) {
 	var rules []*Rule
 	for _, text := range texts {
@@ -133,13 +139,12 @@ func fired(t *testing.T, n int, seed uint64, texts ...string) (numbers []int) {
 		}
 	}
 	report := in.Report()
-	if last := report.Tallies[len(rules)-1]; last.Fired != int64(len(numbers)) || int64(len(report.Recent)) != min(report.Total, maxRecentFaults) {
-		t.Errorf("%q: the report is %+v", texts, report)
-	}
+	assert.EqualValues(t, len(numbers), report.Tallies[len(rules)-1].Fired, "reported firings of %q", texts)
+	assert.Len(t, report.Recent, int(min(report.Total, maxRecentFaults)), "recent faults of %q", texts)
 	return numbers
 }
 
-func TestFrequencies(t *testing.T) {
+func TestRuleFiresAtItsFrequency(t *testing.T) {
 	for rules, want := range map[string][]int{
 		"expire":                       {1, 2, 3, 4, 5, 6},
 		"expire 100%":                  {1, 2, 3, 4, 5, 6},
@@ -153,20 +158,15 @@ func TestFrequencies(t *testing.T) {
 		"expire every 2; expire at 5":  {5},
 		"expire once; lose-reply once": {2},
 	} {
-		if got := fired(t, 6, 1, strings.Split(rules, ";")...); !slices.Equal(got, want) {
-			t.Errorf("%q disturbs %v, want %v", rules, got, want)
-		}
+		assert.Equal(t, want, fired(t, 6, 1, strings.Split(rules, ";")...), "requests on which %q fires", rules)
 	}
 }
 
-func TestSeedRepeatsTheChoices(t *testing.T) {
+func TestSameSeedInjectsSameFaults(t *testing.T) {
 	first := fired(t, 10_000, 7, "expire 2.5%")
-	if len(first) < 200 || len(first) > 300 {
-		t.Errorf("2.5%% of 10,000 are %d", len(first))
-	}
-	if !slices.Equal(first, fired(t, 10_000, 7, "expire 2.5%")) || slices.Equal(first, fired(t, 10_000, 8, "expire 2.5%")) {
-		t.Error("the choices do not follow the seed")
-	}
+	assert.InDelta(t, 250, len(first), 50, "faults in 10,000 requests")
+	assert.Equal(t, first, fired(t, 10_000, 7, "expire 2.5%"), "faults with the same seed")
+	assert.NotEqual(t, first, fired(t, 10_000, 8, "expire 2.5%"), "faults with another seed")
 }
 
 func FuzzParse(f *testing.F) {
@@ -182,12 +182,13 @@ func FuzzParse(f *testing.F) {
 			mustParse(t, bad.Example)
 			return
 		}
-		if err != nil || !reflect.DeepEqual(r, mustParse(t, r.Text)) {
-			t.Fatalf("%q is not the rule that its text stands for: %v", text, err)
+		require.NoError(t, err, "Parse(%q)", text)
+		require.Equal(t, r, mustParse(t, r.Text), "round trip of %q", text)
+		require.Contains(t, exampleRules, r.Action, "action of %q", text)
+		if r.Action != Disconnect {
+			require.Equal(t, r.Action == Delay || r.Action == Silence, r.Time > 0, "whether %q has a duration", text)
 		}
-		if _, known := exampleRules[r.Action]; !known || (r.Time > 0) != (r.Action == Delay || r.Action == Silence) || (r.Code < 0) != (r.Action == Error) {
-			t.Fatalf("%q gives %+v", text, r)
-		}
+		require.Equal(t, r.Action == Error, r.Code < 0, "whether %q has an error code", text)
 		NewInjector([]*Rule{r}, 0).Choose(request(wire.OpCreate, path))
 	})
 }

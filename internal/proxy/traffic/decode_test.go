@@ -9,19 +9,21 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// exchange is a request and its reply, each without its length.
+// exchange holds a request frame and its reply frame, without their length prefixes.
 type exchange struct{ request, reply []byte }
 
-// captured returns what real clients have said to Apache ZooKeeper, without the handshakes.
+// captured returns the recorded traffic between real clients and Apache ZooKeeper, without the handshakes.
 func captured(t testing.TB) (all []exchange) {
 	for _, client := range []string{"kazoo", "go-zookeeper"} {
 		text, err := os.ReadFile("../../../testdata/frames/" + client + ".txt")
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		requests, greeted := map[string][]byte{}, map[string]bool{}
 		for line := range strings.Lines(string(text)) {
 			fields := strings.Fields(line)
@@ -54,24 +56,21 @@ func (e exchange) decode(dec Decoder) (*Request, error) {
 	return r, err
 }
 
-func TestRequestsOfRealClientsAreUnderstood(t *testing.T) {
+func TestDecoderHandlesRecordedClientRequests(t *testing.T) {
 	seen := map[wire.Op]bool{}
 	for _, e := range captured(t) {
 		r, err := e.decode(Decoder{})
-		if err != nil || r.Opaque {
-			t.Fatalf("%x: %+v, %v", e.request, r, err)
-		}
-		if (IsRead(r.Op) || IsWrite(r.Op)) && r.Op != wire.OpReconfig && !strings.HasPrefix(r.Path, "/") {
-			t.Errorf("%v has the path %q", r.Op, r.Path)
+		require.NoError(t, err, "decode %x", e.request)
+		require.False(t, r.Opaque, "whether the operation in %x is unknown", e.request)
+		if (IsRead(r.Op) || IsWrite(r.Op)) && r.Op != wire.OpReconfig {
+			assert.Regexp(t, "^/", r.Path, "path of %v", r.Op)
 		}
 		seen[r.Op] = true
 	}
-	if len(seen) < 10 {
-		t.Errorf("only %v were seen", seen)
-	}
+	assert.GreaterOrEqual(t, len(seen), 10, "distinct operations in the recordings")
 }
 
-func TestSecretsAreNotKept(t *testing.T) {
+func TestDecodedRequestsContainNoSecrets(t *testing.T) {
 	secret := []byte("user:s3cret")
 	acl := []wire.ACL{{Scheme: "digest", ID: string(secret)}}
 	for _, k := range []struct {
@@ -86,9 +85,9 @@ func TestSecretsAreNotKept(t *testing.T) {
 	} {
 		e := exchange{wire.Frame(&wire.RequestHeader{Op: k.op}, k.body)[4:], wire.Frame(&wire.ReplyHeader{}, k.body)[4:]}
 		r, err := e.decode(Decoder{KeepValues: true})
-		if text, _ := json.Marshal(r); err != nil || r.Value != nil || strings.Contains(string(text), "s3cret") {
-			t.Errorf("%v: %s, %v", k.op, text, err)
-		}
+		require.NoError(t, err, "decode %v", k.op)
+		assert.Nil(t, r.Value, "value of %v", k.op)
+		assert.NotContains(t, string(must.Get(json.Marshal(r))(t)), "s3cret", "decoded %v", k.op)
 	}
 }
 
@@ -102,29 +101,29 @@ func FuzzDecoder(f *testing.F) {
 		if err != nil {
 			return
 		}
-		if len(r.Parts) > len(request)/9 {
-			t.Errorf("%d bytes have %d parts", len(request), len(r.Parts))
-		}
+		assert.LessOrEqual(t, len(r.Parts), len(request)/9, "operations decoded from %d bytes", len(request))
 		for _, s := range append(r.Parts[:len(r.Parts):len(r.Parts)], r.Step) {
-			if (s.Value != nil && !keepValues) || strings.ContainsAny(OpName(s.Op)+r.Result(&s), " \t\n") {
-				t.Errorf("got %+v", s)
+			if !keepValues {
+				assert.Nil(t, s.Value, "value without KeepValues")
+			}
+			if names := OpName(s.Op) + r.Result(&s); strings.ContainsAny(names, " \t\n") {
+				t.Errorf("operation and result = %q, want no whitespace", names)
 			}
 		}
 		before, _ := json.Marshal(r)
-		clear(e.request) // as the relay reuses its buffers
+		clear(e.request) // the proxy reuses its frame buffers, so the result must not point into them
 		clear(e.reply)
-		if after, _ := json.Marshal(r); string(before) != string(after) {
-			t.Errorf("%s refers to its frames", before)
-		}
+		after, _ := json.Marshal(r)
+		assert.Equal(t, string(before), string(after), "decoded request after its frames were overwritten")
 	})
 }
 
-func TestLongListsAreDecodedWithoutWaste(t *testing.T) {
+func TestDecodingLongListsAllocatesLittle(t *testing.T) {
 	const n = 20_000
 	for _, k := range []struct {
 		op   wire.Op
 		body wire.Record
-		most uint64 // bytes for each element
+		most uint64 // allocation limit in bytes per element
 	}{
 		{wire.OpMulti, &wire.MultiRequest{Ops: slices.Repeat([]wire.MultiOp{{Op: wire.OpCheck, Path: "/a", Version: -1}}, n)}, 160},
 		{wire.OpSetWatches, &wire.SetWatches{Data: make([]string, n-1), Child: []string{"/a"}}, 1},
@@ -135,8 +134,9 @@ func TestLongListsAreDecodedWithoutWaste(t *testing.T) {
 		runtime.ReadMemStats(&before)
 		r, err := Decoder{}.Request(wire.RequestHeader{Op: k.op}, body)
 		runtime.ReadMemStats(&after)
-		if err != nil || (len(r.Parts) != n && *r.Count != n) {
-			t.Fatalf("%v: %v", k.op, err)
+		require.NoError(t, err, "decode %v", k.op)
+		if len(r.Parts) != n {
+			require.Equal(t, new(n), r.Count, "elements in %v", k.op)
 		}
 		if each := (after.TotalAlloc - before.TotalAlloc) / n; each > k.most {
 			t.Errorf("%v: %d bytes for each element, want at most %d", k.op, each, k.most)
@@ -149,10 +149,10 @@ func TestShortMultiIsDecodedOnce(t *testing.T) {
 	body := (&wire.MultiRequest{Ops: slices.Repeat([]wire.MultiOp{{Op: wire.OpDelete, Path: "/lock/a"}}, parts)}).Append(nil)
 	allocations := testing.AllocsPerRun(10, func() {
 		if r, err := (Decoder{}).Request(wire.RequestHeader{Op: wire.OpMulti}, body); err != nil || len(r.Parts) != parts {
-			t.Fatal(r, err)
+			t.Fatalf("decode a multi: got %+v, %v; want %d operations", r, err, parts)
 		}
 	})
-	if allocations > 3*parts { // a second pass adds one for each path
-		t.Errorf("%v allocations for %d parts", allocations, parts)
+	if allocations > 3*parts { // decoding twice would allocate each path again
+		t.Errorf("decoding a multi made %v allocations, want at most %d", allocations, 3*parts)
 	}
 }

@@ -1,0 +1,54 @@
+package proxy_test
+
+import (
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+
+	"github.com/zooctl/zooctl/internal/proxy"
+	"github.com/zooctl/zooctl/internal/testutil/must"
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
+	"github.com/zooctl/zooctl/ops/wire"
+	"github.com/zooctl/zooctl/ops/wire/wiretest"
+)
+
+func TestDisconnectDeliversReplyAndKeepsSession(t *testing.T) {
+	t.Parallel()
+	f := newFixture(t, proxy.Config{}, "disconnect create /*/b")
+	c := f.connect()
+	f.pipelineCreates(c, "/a", "/b", "/c")
+	assertReply(t, c, 1, wire.CodeOK)
+	assertReply(t, c, 2, wire.CodeOK)
+	requireClosed(t, c)
+	assert.Equal(t, []string{"/a", "/b"}, f.existing("/a", "/b", "/c"), "created znodes")
+	assert.Equal(t, c.Resp.SessionID, must.Get(f.resume(c))(t).Resp.SessionID, "resumed session")
+}
+
+func TestOutageRefusesOnlyNewConnections(t *testing.T) {
+	t.Parallel()
+	f := newFixture(t, proxy.Config{}, "disconnect 1h create")
+	c, bystander := f.connect(), f.connect()
+	c.Must(wire.OpCreate, f.create("/a"))
+	requireClosed(t, c)
+	_, err := f.resume(c)
+	assert.Error(t, err, "resume the session during the outage")
+	assert.Error(t, f.dial().Hello(wire.ConnectRequest{Timeout: sessionTimeout}), "open a session during the outage")
+	bystander.Must(wire.OpExists, wiretest.Read(f.root))
+}
+
+func TestSessionSurvivesProxyOutageLongerThanItsTimeout(t *testing.T) {
+	testkind.Timed(t)
+	t.Parallel()
+	f := newFixture(t, proxy.Config{}, "disconnect 11s create")
+	c := wiretest.Connect(t, f.addr, 8000)
+	c.Must(wire.OpCreate, wiretest.Create(f.root+"/a", "", wire.FlagEphemeral))
+	requireClosed(t, c)
+	testwait.Until(t, "the outage is over", func() bool {
+		time.Sleep(100 * time.Millisecond) // limits the number of connections
+		_, err := f.resume(c)
+		return err == nil
+	})
+	assert.True(t, f.exists("/a"), "whether the session's ephemeral znode exists")
+}
