@@ -16,6 +16,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
 	"github.com/zooctl/zooctl/cmd/render"
+	"github.com/zooctl/zooctl/internal/proxy/fixture"
 	"github.com/zooctl/zooctl/localcluster"
 	"github.com/zooctl/zooctl/localcluster/chaos"
 	"github.com/zooctl/zooctl/recipes/runner"
@@ -23,6 +24,9 @@ import (
 
 // shutdownTimeout limits the time to shut down the ensemble after the command exits.
 const shutdownTimeout = 20 * time.Second
+
+// maxContainerInterval fits the 32-bit number of milliseconds that Apache ZooKeeper accepts.
+const maxContainerInterval = 24 * 24 * time.Hour
 
 // runLineEnvVar is the environment variable that holds the 'cluster run' command line up to its "--". A
 // 'zooctl proxy' started by the user's command reads it to print a complete command that reproduces the
@@ -32,7 +36,7 @@ const runLineEnvVar = "ZOOCTL_RUN_LINE"
 func newClusterRun(a *cli.App) *cobra.Command {
 	clusterSpec := localcluster.Spec{Size: 1}
 	var faults chaosFlag
-	var sweepRules sweepFlag
+	var sweeping sweepFlags
 	cmd := &cobra.Command{
 		Use:   "run [-n N] [--chaos[=SEED]] [--sweep[=RULE]] -- CMD [ARG…]",
 		Short: "Run a command against a temporary ensemble",
@@ -51,7 +55,7 @@ If CMD fails with --chaos, zooctl prints the faults, the elections and a command
 faults. --chaos does not isolate Apache servers.
 
 Exit codes:
-  1   with --sweep, CMD failed or hung in some run, or no fault fired
+  1   with --sweep, CMD failed or hung in some run, no fault fired, or --require-faults was not met
   65  with --sweep, CMD failed without faults`,
 		Example: `  zooctl cluster run -- pytest
   zooctl cluster run --ports 2181 -- mvn test
@@ -71,7 +75,7 @@ Exit codes:
 				return cli.UsageErrorf(cmd, "a command is missing: expected -- CMD [ARG…]")
 			case len(before) == 1 && faults.enabled:
 				return cli.UsageErrorf(cmd, "unexpected argument %q before --; the value of --chaos needs an equals sign, as in --chaos=SEED", before[0])
-			case len(before) > 0 && len(sweepRules) > 0:
+			case len(before) > 0 && len(sweeping.rules) > 0:
 				return cli.UsageErrorf(cmd, "unexpected argument %q; the value of --sweep needs an equals sign, as in --sweep='RULE'", before[0])
 			case len(before) > 0:
 				return cli.UsageErrorf(cmd, "expected no arguments before --, got %d", len(before))
@@ -83,8 +87,12 @@ Exit codes:
 				return cli.UsageErrorf(cmd, "--chaos needs an ensemble that survives a server failure; use -n %d or more", chaos.MinSize)
 			case clusterSpec.Dist != "" && clusterSpec.Engine != "" && clusterSpec.Engine != "apache":
 				return cli.UsageErrorf(cmd, "--dist requires --engine apache")
-			case len(sweepRules) > 0:
-				return runSweep(cmd, a, clusterSpec, &sweepRules, argv)
+			case cmd.Flags().Changed("container-interval") && (clusterSpec.ContainerInterval < time.Millisecond || clusterSpec.ContainerInterval > maxContainerInterval):
+				return cli.UsageErrorf(cmd, "--container-interval must be between 1ms and 24d")
+			case len(sweeping.rules) > 0:
+				return runSweep(cmd, a, clusterSpec, &sweeping, argv)
+			case cmd.Flags().Changed("jobs") || sweeping.requireFaults:
+				return cli.UsageErrorf(cmd, "-j and --require-faults need --sweep")
 			}
 			return runOnNewEnsemble(cmd, a, clusterSpec, &faults, argv)
 		},
@@ -92,8 +100,9 @@ Exit codes:
 	cmd.Flags().IntVarP(&clusterSpec.Size, "size", "n", clusterSpec.Size, "start `N` servers")
 	addClusterSpecFlags(a, cmd, &clusterSpec)
 	cmd.Flags().BoolVar(&clusterSpec.Fsync, "fsync", false, "sync each write to disk, as persistent ensembles do; useful for benchmarks and timing-sensitive tests")
+	cmd.Flags().Var((*cli.Duration)(&clusterSpec.ContainerInterval), "container-interval", "`TIME`: how often empty containers and expired TTL znodes are deleted (default 1s, or 1m with --sweep=all)")
 	faults.addTo(cmd)
-	sweepRules.addTo(cmd)
+	sweeping.addTo(cmd)
 	cli.LeftoversFlag(a, cmd)
 	return cmd
 }
@@ -102,7 +111,7 @@ Exit codes:
 // it saves the server logs first.
 func runOnNewEnsemble(cmd *cobra.Command, a *cli.App, clusterSpec localcluster.Spec, faults *chaosFlag, argv []string) error {
 	ctx := cmd.Context()
-	run := cli.Child(a, argv, os.Environ())
+	run := cli.Child(a, argv, withContainerInterval(os.Environ(), clusterSpec))
 	if a.Shell.Script {
 		run.Stdin = nil // stdin holds the rest of the script, which the command must not consume
 	}
@@ -177,6 +186,16 @@ func withEnsembleEnv(env []string, status localcluster.Status) []string {
 		env = append(env, v.Name+"="+v.Value)
 	}
 	return env
+}
+
+// withContainerInterval returns an environment that passes --container-interval on to test fixtures.
+func withContainerInterval(env []string, clusterSpec localcluster.Spec) []string {
+	if clusterSpec.ContainerInterval == 0 {
+		return env
+	}
+	const prefix = fixture.ContainerIntervalEnvVar + "="
+	env = slices.DeleteFunc(slices.Clone(env), func(entry string) bool { return strings.HasPrefix(entry, prefix) })
+	return append(env, prefix+clusterSpec.ContainerInterval.String())
 }
 
 // saveServerLogs copies the server logs to a temporary directory that outlives the cluster. It returns that

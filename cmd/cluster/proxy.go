@@ -18,6 +18,7 @@ import (
 type proxyFlags struct {
 	listenAddress, logFile  string
 	showSummary, showValues bool
+	includeFixtures         bool
 	requireFaults           bool
 	ruleTexts               []string
 	rules                   []*fault.Rule
@@ -53,7 +54,7 @@ Exit codes:
   1   with --require-faults, a rule has never fired`,
 		Example: `  zooctl proxy -- ./app
   zooctl proxy --listen 3181 --summary
-  zooctl proxy --require-faults --fault 'lose-reply create /locks/** once' -- pytest`,
+  zooctl proxy --require-faults --fault 'lose-reply create /locks/** at 1' -- pytest`,
 		GroupID:     cli.GroupHealth,
 		Annotations: spec.MayWrite(spec.Program, spec.Exits(exit.No, exit.CannotCreate)),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -75,6 +76,7 @@ Exit codes:
 	f.StringArrayVar(&p.ruleTexts, "fault", nil, "`RULE`: inject a fault into matching requests; may be repeated")
 	f.Uint64Var(&p.seed, "fault-seed", 0, "`N`: the random seed for fault rules that have a probability (default: $"+fault.SeedEnvVar+", or random)")
 	f.BoolVar(&p.requireFaults, "require-faults", false, "fail if any fault rule was never triggered")
+	f.BoolVar(&p.includeFixtures, "fixtures", false, "apply the trace and the fault rules to CMD's pytest, JUnit and Go fixtures too")
 	cli.LeftoversFlag(a, cmd)
 	return cmd
 }
@@ -92,6 +94,8 @@ func (p *proxyFlags) validate(cmd *cobra.Command, before []string, getenv func(s
 		return cli.UsageErrorf(cmd, "--log requires a file name")
 	case f.Changed("fault-seed") && p.ruleTexts == nil:
 		return cli.UsageErrorf(cmd, "--fault-seed needs --fault")
+	case p.includeFixtures && cmd.ArgsLenAtDash() < 0:
+		return cli.UsageErrorf(cmd, "--fixtures needs a command after --")
 	case p.requireFaults && p.ruleTexts == nil:
 		return cli.UsageErrorf(cmd, "--require-faults needs --fault")
 	case p.showValues && p.showSummary && p.logFile == "":

@@ -15,6 +15,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/internal/proxy"
 	"github.com/zooctl/zooctl/internal/proxy/fault"
+	"github.com/zooctl/zooctl/internal/proxy/fixture"
 	"github.com/zooctl/zooctl/recipes/runner"
 )
 
@@ -154,7 +155,7 @@ func (r *proxyRun) runCommand(argv []string, out *proxyOutput) error {
 		run.Env = append(run.Env, name+"="+r.proxied.String())
 	}
 	p := proxy.Start(r.listeners, r.cfg)
-	o, err := runner.Run(ctx, run, nil)
+	o, err := r.runChild(ctx, run, p)
 	p.Close(drainTimeout)
 	if unwritten := out.close(ctx); unwritten != nil { // only warn, because scripts rely on the command's exit code
 		r.app.Warn("the trace is incomplete: " + unwritten.Error())
@@ -164,4 +165,17 @@ func (r *proxyRun) runCommand(argv []string, out *proxyOutput) error {
 	}
 	_ = r.reportFaults(argv) // the command's exit code takes precedence
 	return r.app.ChildResult(ctx, r.cmd, "", o, err)
+}
+
+// runChild runs the user's command. With --fixtures, the command's test fixtures share the rules and trace of p.
+func (r *proxyRun) runChild(ctx context.Context, run runner.Command, p *proxy.Proxy) (runner.Outcome, error) {
+	if r.flags.includeFixtures {
+		host, err := fixture.StartHost(ctx, p)
+		if err != nil {
+			return runner.Outcome{}, listenFailure(err)
+		}
+		defer host.Close()
+		run.Env = host.Environment(run.Env)
+	}
+	return runner.Run(ctx, run, nil)
 }

@@ -19,43 +19,59 @@ import (
 // defaultRulePlaceholder is the value that --sweep gets when no rule is given. Help shows it as --sweep[=RULE].
 const defaultRulePlaceholder = "RULE"
 
-const sweepRuleHint = "for example: --sweep='lose-reply write /app/**'"
+const sweepRuleHint = "for example: --sweep='lose-reply write /app/**', or --sweep=all"
 
-// sweepFlag holds the fault rules from the repeatable --sweep[=RULE] flag. A sweep reruns the user's command
-// once for each matching request, and injects a fault into that request.
-type sweepFlag []string
+// allFaults is the value of --sweep that selects every kind of fault.
+const allFaults = "all"
 
-func (f *sweepFlag) addTo(cmd *cobra.Command) {
-	cmd.Flags().Var(f, "sweep", "rerun CMD for each combination of request and fault; RULE selects the combinations and may be repeated")
-	cmd.Flags().Lookup("sweep").NoOptDefVal = defaultRulePlaceholder
+// sweepFlags holds the flags of a sweep, which reruns the user's command once for each request and fault.
+type sweepFlags struct {
+	rules         sweepRules
+	jobs          int
+	requireFaults bool
 }
 
-// Set adds a rule without validating it. Validation happens in [sweepFlag.parse].
-func (f *sweepFlag) Set(text string) error {
+func (f *sweepFlags) addTo(cmd *cobra.Command) {
+	cmd.Flags().Var(&f.rules, "sweep", "rerun CMD for each combination of request and fault; RULE is all or a fault rule, and may be repeated")
+	cmd.Flags().Lookup("sweep").NoOptDefVal = defaultRulePlaceholder
+	cmd.Flags().IntVarP(&f.jobs, "jobs", "j", 1, "with --sweep, run up to `N` copies of CMD at once")
+	cmd.Flags().BoolVar(&f.requireFaults, "require-faults", false, "with --sweep, fail if a write was never tested")
+}
+
+// sweepRules holds the values of the repeatable --sweep[=RULE] flag.
+type sweepRules []string
+
+// Set adds a rule without validating it. Validation happens in [sweepFlags.parse].
+func (f *sweepRules) Set(text string) error {
 	*f = append(*f, text)
 	return nil
 }
 
 // Append, Replace and GetSlice implement pflag.SliceValue, which marks the flag as a list.
-func (f *sweepFlag) Append(text string) error { return f.Set(text) }
+func (f *sweepRules) Append(text string) error { return f.Set(text) }
 
-func (f *sweepFlag) Replace(texts []string) error {
+func (f *sweepRules) Replace(texts []string) error {
 	*f = texts
 	return nil
 }
 
-func (f *sweepFlag) GetSlice() []string { return *f }
+func (f *sweepRules) GetSlice() []string { return *f }
 
-func (f *sweepFlag) String() string { return strings.Join(*f, "; ") }
+func (f *sweepRules) String() string { return strings.Join(*f, "; ") }
 
 // Type returns "" so that help does not show the rule as a separate argument.
-func (f *sweepFlag) Type() string { return "" }
+func (f *sweepRules) Type() string { return "" }
 
-// parse returns the sweep that the command's flags describe.
-func (f *sweepFlag) parse(cmd *cobra.Command, clusterSpec localcluster.Spec) (*sweep.Sweep, error) {
+// parse returns the sweep that the command's flags describe. It also applies the defaults of --sweep=all to
+// clusterSpec.
+func (f *sweepFlags) parse(cmd *cobra.Command, clusterSpec *localcluster.Spec) (*sweep.Sweep, error) {
 	switch {
 	case cmd.Flags().Changed("chaos"):
 		return nil, cli.UsageErrorf(cmd, "--sweep cannot be used with --chaos, because each run must have exactly one fault")
+	case f.jobs < 1:
+		return nil, cli.UsageErrorf(cmd, "--jobs must be at least 1, got %d", f.jobs)
+	case f.jobs > 1 && clusterSpec.Ports != nil:
+		return nil, cli.UsageErrorf(cmd, "-j cannot be used with --ports, because parallel runs cannot listen on the same ports")
 	case clusterSpec.TLS:
 		return nil, cli.UsageErrorf(cmd, "--sweep cannot be used with --tls, because --sweep injects faults through a proxy that does not support TLS")
 	case clusterSpec.Listen != "":
@@ -63,7 +79,15 @@ func (f *sweepFlag) parse(cmd *cobra.Command, clusterSpec localcluster.Spec) (*s
 	case clusterSpec.Ports != nil && len(clusterSpec.Ports) != clusterSpec.Size:
 		return nil, cli.UsageErrorf(cmd, "--ports must list one port for each server: got %d, but -n is %d", len(clusterSpec.Ports), clusterSpec.Size)
 	}
-	s := &sweep.Sweep{Default: slices.Contains(*f, defaultRulePlaceholder), Ports: clusterSpec.Ports}
+	s := &sweep.Sweep{Default: slices.Contains(f.rules, defaultRulePlaceholder), All: slices.Contains(f.rules, allFaults), Jobs: f.jobs, Ports: clusterSpec.Ports}
+	if s.All && clusterSpec.ContainerInterval == 0 {
+		// As in production, an empty container must survive a client's reconnect. Marking the flag as given adds
+		// it to the reproduction commands.
+		clusterSpec.ContainerInterval = time.Minute
+		if err := cmd.Flags().Set("container-interval", clusterSpec.ContainerInterval.String()); err != nil {
+			return nil, err
+		}
+	}
 	// Use only an explicit --timeout as the time limit per run. An inherited ZOOCTL_TIMEOUT is meant for
 	// single zooctl commands, and would make healthy runs look like hangs.
 	if text := token.LineOf(cmd).Value("timeout"); text != "" {
@@ -73,8 +97,8 @@ func (f *sweepFlag) parse(cmd *cobra.Command, clusterSpec localcluster.Spec) (*s
 		}
 		s.Timeout = time.Duration(timeout)
 	}
-	for _, text := range *f {
-		if text == defaultRulePlaceholder {
+	for _, text := range f.rules {
+		if text == defaultRulePlaceholder || text == allFaults {
 			continue
 		}
 		rule, err := fault.Parse(text)

@@ -8,6 +8,8 @@ import (
 	"io"
 	"os"
 	"slices"
+	"sync"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -20,19 +22,23 @@ import (
 	"github.com/zooctl/zooctl/recipes/runner"
 )
 
+// estimateInterval is the minimum time between two notices about the progress of a sweep.
+const estimateInterval = 30 * time.Second
+
 // sweepRun holds the state of 'cluster run --sweep', which reruns the user's command once for each request
 // and fault. Its methods are the callbacks that [sweep.Sweep] uses to start ensembles and run the command.
 type sweepRun struct {
-	app                *cli.App
-	cmd                *cobra.Command
-	clusterSpec        localcluster.Spec
-	command            runner.Command
-	hasStartedEnsemble bool // whether startEnsemble has been called before
+	app         *cli.App
+	cmd         *cobra.Command
+	clusterSpec localcluster.Spec
+	command     runner.Command
+
+	outputMu sync.Mutex // guards app.Quiet and stderr while runs are in progress
 }
 
-func runSweep(cmd *cobra.Command, a *cli.App, clusterSpec localcluster.Spec, flag *sweepFlag, argv []string) error {
+func runSweep(cmd *cobra.Command, a *cli.App, clusterSpec localcluster.Spec, flags *sweepFlags, argv []string) error {
 	ctx := cmd.Context()
-	s, err := flag.parse(cmd, clusterSpec)
+	s, err := flags.parse(cmd, &clusterSpec)
 	if err != nil {
 		return err
 	}
@@ -46,6 +52,7 @@ func runSweep(cmd *cobra.Command, a *cli.App, clusterSpec localcluster.Spec, fla
 		return err
 	}
 	defer source.Close()
+	s.Env = withContainerInterval(r.command.Env, clusterSpec)
 	s.StartEnsemble, s.RunCommand, s.ReproCommand = r.startEnsemble, r.runCommand, r.reproCommand
 
 	a.Notice("running the command without faults")
@@ -57,32 +64,68 @@ func runSweep(cmd *cobra.Command, a *cli.App, clusterSpec localcluster.Spec, fla
 	if err != nil {
 		return cmp.Or(context.Cause(ctx), err)
 	}
-	return r.execute(ctx, s, plan)
-}
-
-// execute runs the plan and prints the results, even if the sweep is interrupted.
-func (r *sweepRun) execute(ctx context.Context, s *sweep.Sweep, plan *sweep.Plan) error {
-	r.app.Notice(plan.String())
-	bar := r.app.Progress("sweeping", plan.Runs())
-	report, err := s.Run(ctx, plan, func(report *sweep.Report) {
-		bar.Show(fmt.Sprintf("sweeping (%d failed)", report.Failed), len(report.Runs))
-	})
-	bar.Stop()
-	if err := cmp.Or(context.Cause(ctx), err, r.app.Print(report.View())); err != nil {
+	if plan.UsesFixtures && slices.ContainsFunc([]string{"size", "engine", "dist", "tick", "seed", "super", "fsync", "ports"}, cmd.Flags().Changed) {
+		a.Warn("warning: test fixtures start their own ensembles, which ignore flags such as -n, --engine, --tick and --seed; set the fixture's options instead")
+	}
+	r.seedQuietly()
+	report, err := r.execute(ctx, s, plan)
+	if err := cmp.Or(context.Cause(ctx), err, a.Print(report.View())); err != nil { // prints even after an interruption
 		return err
 	}
-	if !report.OK() {
+	switch {
+	case !report.OK():
 		return cli.Exit(exit.No)
+	case flags.requireFaults && len(report.UntestedWrites) > 0:
+		a.Warn("--require-faults: the sweep fails, because at least one write was never tested")
+		return cli.Exit(exit.No)
+	case !s.All && len(s.Rules) == 0:
+		a.Notice("only lost requests and replies were tested; --sweep=all adds expiry, disconnections, outages and delays")
 	}
 	return nil
 }
 
-func (r *sweepRun) startEnsemble(ctx context.Context) (servers []string, remove func() error, err error) {
-	if r.hasStartedEnsemble && !r.app.Quiet { // show the notices and progress of --seed only once
-		r.app.Quiet = true
-		defer func() { r.app.Quiet = false }()
+// execute runs the plan, and shows its progress and its failures on stderr.
+func (r *sweepRun) execute(ctx context.Context, s *sweep.Sweep, plan *sweep.Plan) (*sweep.Report, error) {
+	r.app.Notice(plan.String())
+	// The bar has no total, because its own estimate would assume that all runs take equally long.
+	bar, estimatedAt := r.app.Progress("sweeping", 0), time.Now()
+	defer func() { bar.Stop() }()
+	notice := func(text string) {
+		bar.Stop()
+		r.app.Notice(text)
+		bar = r.app.Progress("sweeping", 0)
 	}
-	r.hasStartedEnsemble = true
+	return s.Run(ctx, plan, func(p sweep.Progress) {
+		r.outputMu.Lock()
+		defer r.outputMu.Unlock()
+		switch {
+		case p.Failure != nil:
+			notice(p.Failure.Headline())
+		case p.Finished < p.Planned && time.Since(estimatedAt) > estimateInterval:
+			notice(fmt.Sprintf("%d of %d runs finished, %d failed, about %v left", p.Finished, p.Planned, p.Failed, p.TimeLeft))
+			estimatedAt = time.Now()
+		}
+		bar.Show(fmt.Sprintf("sweeping (%d failed, about %v left), runs to go:", p.Failed, p.TimeLeft), p.Planned-p.Finished)
+	})
+}
+
+// seedQuietly hides the notices and progress of --seed, which the first run has already shown. It also makes
+// parallel runs take turns, because they read from the same source.
+func (r *sweepRun) seedQuietly() {
+	seed, quiet := r.clusterSpec.Seed, r.app.Quiet
+	if seed == nil {
+		return
+	}
+	r.clusterSpec.Seed = func(ctx context.Context, servers []string) error {
+		r.outputMu.Lock()
+		defer r.outputMu.Unlock()
+		r.app.Quiet = true
+		defer func() { r.app.Quiet = quiet }()
+		return seed(ctx, servers)
+	}
+}
+
+func (r *sweepRun) startEnsemble(ctx context.Context) (servers []string, remove func() error, err error) {
 	c, status, err := startAttached(ctx, r.cmd, r.app, r.clusterSpec)
 	if err != nil {
 		return nil, nil, err
@@ -90,9 +133,9 @@ func (r *sweepRun) startEnsemble(ctx context.Context) (servers []string, remove 
 	return status.Servers, func() error { return shutDown(ctx, c) }, nil
 }
 
-func (r *sweepRun) runCommand(ctx context.Context, direct, proxied []string, output io.Writer) (int, error) {
+func (r *sweepRun) runCommand(ctx context.Context, env, direct, proxied []string, output io.Writer) (int, error) {
 	run := r.command
-	run.Env = target.WithProxy(withEnsembleEnv(run.Env, localcluster.Status{Servers: proxied}), direct, proxied)
+	run.Env = target.WithProxy(withEnsembleEnv(env, localcluster.Status{Servers: proxied}), direct, proxied)
 	run.Stdin, run.Stdout, run.Stderr = nil, output, output // no stdin, because the first run would consume it all
 	run.OnMessage = func(line string) { fmt.Fprintln(output, "zooctl:", line) }
 	run.OnWarning = run.OnMessage
@@ -103,10 +146,13 @@ func (r *sweepRun) runCommand(ctx context.Context, direct, proxied []string, out
 	return cli.RunStep(ctx, r.app, run)
 }
 
-func (r *sweepRun) reproCommand(rule string) string {
+func (r *sweepRun) reproCommand(rule string, usesFixtures bool) string {
 	proxy := []string{"zooctl", "proxy", "--fault", rule}
+	if usesFixtures {
+		proxy = append(proxy, "--fixtures")
+	}
 	if ports := r.cmd.Flag("ports").Value.String(); ports != "" {
 		proxy = append(proxy, "--listen", ports)
 	}
-	return reproCommand(r.cmd, slices.Concat(proxy, []string{"--"}, r.command.Argv), "sweep", "ports")
+	return reproCommand(r.cmd, slices.Concat(proxy, []string{"--"}, r.command.Argv), "sweep", "ports", "jobs", "require-faults")
 }

@@ -3,10 +3,12 @@ package peers_test
 import (
 	"context"
 	"os/exec"
-	"regexp"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
 )
 
 // The sweep of kazoo's Counter is in docs/guides/fault-testing.md, which scripts/e2e/manual runs.
@@ -14,7 +16,7 @@ import (
 func TestSweepFindsThatGoZookeeperLockStaysLocked(t *testing.T) {
 	testkind.Slow(t)
 	testkind.Embedded(t, "each run starts an ensemble")
-	const want = `FAILED getChildren2? /lock \(lose-reply at 2\)\n(  .*\n)*.*the lock is still held`
+	const want = `FAILED getChildren2? /lock \(lose-reply getChildren2? /lock at 1\)\n(  .*\n)*.*the lock is still held`
 	expectSweep(t, 1, want, "--sweep", "--", buildGo(t, "checklock", "./gozk/checklock"))
 }
 
@@ -36,13 +38,12 @@ func TestSweepOnApache(t *testing.T) {
 func expectSweep(t *testing.T, code int, want string, args ...string) {
 	t.Helper()
 	zooctl := buildZooctl(t)
-	ctx, cancel := context.WithTimeout(t.Context(), patience)
+	ctx, cancel := context.WithTimeout(t.Context(), 2*testwait.Timeout)
 	defer cancel()
 	cmd := exec.CommandContext(ctx, zooctl, append([]string{"cluster", "run"}, args...)...)
 	cmd.Env, cmd.Stderr = ownHome(t), t.Output()
 	report, err := cmd.Output()
 	t.Logf("%s", report)
-	if cmd.ProcessState.ExitCode() != code || !regexp.MustCompile(want).Match(report) {
-		t.Errorf("got %v; want exit code %d and a report that matches %q", err, code, want)
-	}
+	assert.Equal(t, code, cmd.ProcessState.ExitCode(), "exit code of the sweep: %v", err)
+	assert.Regexp(t, want, string(report), "report of the sweep")
 }

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
+	"github.com/zooctl/zooctl/internal/proxy/fixture"
 	"github.com/zooctl/zooctl/localcluster"
 	"github.com/zooctl/zooctl/ops"
 )
@@ -33,7 +34,7 @@ func (d *controller) handleUp(ctx context.Context, r *request) (jsonObject, erro
 	if err != nil {
 		return nil, err
 	}
-	clusterSpec := localcluster.Spec{Size: 1, Engine: r.Engine, Tick: tick, Fsync: r.Fsync}
+	clusterSpec := localcluster.Spec{Size: 1, Engine: r.Engine, Tick: tick, Fsync: r.Fsync, ContainerInterval: fixture.ContainerInterval()}
 	if r.Size != nil {
 		clusterSpec.Size = *r.Size
 	}

@@ -1,21 +1,13 @@
 package sweep
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
-	"strings"
-	"sync"
 	"time"
 
 	"github.com/zooctl/zooctl/cmd/internal/report/failure"
-	"github.com/zooctl/zooctl/internal/proxy/fault"
-	"github.com/zooctl/zooctl/internal/proxy/traffic"
-	"github.com/zooctl/zooctl/ops/wire"
 )
-
-// defaultRules are the fault rules that --sweep uses if none is given. To a client, a lost read request looks
-// the same as a lost reply, so only writes need both faults.
-var defaultRules = []string{"lose-reply", "lose-request write"}
 
 // maxRuns is the maximum number of runs in a sweep. A larger sweep is rejected.
 const maxRuns = 1000
@@ -29,176 +21,101 @@ const (
 
 // Plan lists the runs of a sweep.
 type Plan struct {
-	Requests int           // number of requests that get at least one fault
-	Estimate time.Duration // total time if every run takes as long as the baseline
-	Timeout  time.Duration // time limit of each run
+	UsesFixtures bool // the command sends requests through zooctl's test fixtures
 
-	runs []plannedRun
-}
-
-// Runs returns the number of planned runs. It does not count the baseline, or the reruns that confirm a
-// failure.
-func (p *Plan) Runs() int { return len(p.runs) }
-
-// String summarizes the plan in one line for the user.
-func (p *Plan) String() string {
-	return fmt.Sprintf("injecting faults into %s, one fault at a time, which takes %s of the command (about %v, time limit %v per run)",
-		plural(p.Requests, "request"), plural(p.Runs(), "run"), max(p.Estimate.Round(time.Second), time.Second), p.Timeout)
+	requests int           // number of requests that get at least one fault
+	runTime  time.Duration // duration of the baseline, including the start of its ensemble
+	jobs     int
+	runs     []plannedRun
 }
 
 // plannedRun is one run of the command, with a fault injected into a single request.
 type plannedRun struct {
-	rule    *fault.Rule // fires only on its Nth matching request ("at N")
-	request faultTarget // the Nth matching request in the baseline
+	target
+
+	timeout time.Duration
 }
 
-// faultTarget identifies a request that a rule matches. For a multi, it is the matching operation inside it.
-type faultTarget struct {
-	op   wire.Op
-	path string
+// String summarizes the plan in one line for the user.
+func (p *Plan) String() string {
+	longest := slices.MaxFunc(p.runs, func(a, b plannedRun) int { return cmp.Compare(a.timeout, b.timeout) })
+	return fmt.Sprintf("injecting faults into %s, one fault at a time, which takes %s of the command (about %v, at most %v per run)",
+		plural(p.requests, "request"), plural(len(p.runs), "run"), p.timeLeft(nil), longest.timeout)
 }
 
-// isSkipped reports whether the sweep injects no fault into t. It skips a client library's housekeeping
-// (closeSession and requests under /zookeeper), unless the rule selects it explicitly.
-func (t faultTarget) isSkipped(rule *fault.Rule) bool {
-	return (t.op == wire.OpCloseSession && !rule.HasOperations()) || (isSystemPath(t.path) && !isSystemPath(rule.Pattern()))
-}
-
-func isSystemPath(path string) bool { return strings.HasPrefix(path+"/", "/zookeeper/") }
-
-// matchedRequest is a request from the baseline run that a rule matches.
-type matchedRequest struct {
-	faultTarget
-
-	arrived time.Time
-}
-
-// ruleMatches holds the matches of one rule. It includes skipped requests, because "at N" counts them.
-type ruleMatches struct {
-	rule      *fault.Rule
-	mustMatch bool
-	matches   []matchedRequest
-}
-
-// recorder collects the requests of the baseline. Its results may be read after the proxy is closed.
-type recorder struct {
-	mu               sync.Mutex
-	rules            []*ruleMatches
-	totalRequests    int // all requests, including connects and pings
-	targetedRequests int // requests that get at least one fault
-	runCount         int
-	sessionTimeout   time.Duration // longest timeout of any session
-	hasEphemerals    bool
-}
-
-func newRecorder(rules []*fault.Rule, withDefaults bool) (*recorder, error) {
-	r := &recorder{}
-	for _, rule := range rules {
-		r.addRule(rule, true)
+// timeLeft estimates the duration of the remaining runs, given the durations of the finished runs by index. A run
+// is expected to last as long as its fault, plus the average time that runs have needed beyond their faults.
+func (p *Plan) timeLeft(finished map[int]time.Duration) time.Duration {
+	beyondFaults, faultsLeft := p.runTime, time.Duration(0)
+	for i, run := range p.runs {
+		if elapsed, ok := finished[i]; ok {
+			beyondFaults += max(0, elapsed-run.rule.Time)
+		} else {
+			faultsLeft += run.rule.Time
+		}
 	}
-	if withDefaults {
-		for _, text := range defaultRules {
-			rule, err := fault.Parse(text)
-			if err != nil {
-				return nil, err
+	left := len(p.runs) - len(finished)
+	total := faultsLeft + beyondFaults/time.Duration(len(finished)+1)*time.Duration(left)
+	return max((total / time.Duration(max(1, min(p.jobs, left)))).Round(time.Second), time.Second)
+}
+
+// newPlan plans one run for each fault and selected request of a baseline that took the given time. It returns an
+// error if the sweep would be empty or too large.
+func (s *Sweep) newPlan(baseline *recorder, elapsed time.Duration) (*Plan, error) {
+	p := &Plan{jobs: max(s.Jobs, 1)}
+	for _, request := range baseline.requests {
+		if slices.ContainsFunc(baseline.selections, func(sel selection) bool { return sel.selects(request) }) {
+			p.requests++
+		}
+	}
+	limit := s.timeLimit(baseline, elapsed)
+	for _, sel := range baseline.selections {
+		if sel.mustMatch && len(baseline.requests) > 0 && !slices.ContainsFunc(baseline.requests, sel.selects) {
+			return nil, &failure.UsageError{
+				Reason: fmt.Sprintf("--sweep %q matched no request of the command", sel.rule.Text),
+				Hint:   "the command must send the operation, and a pattern must match the whole path, including any chroot except that of a test fixture",
 			}
-			r.addRule(rule, false)
+		}
+		for _, request := range baseline.requests {
+			if !sel.selects(request) || len(p.runs) > maxRuns {
+				continue
+			}
+			t := newTarget(baseline, request, sel.ruleFor(baseline.sessionTimeouts[request.Session]))
+			if !slices.ContainsFunc(p.runs, func(other plannedRun) bool { return other.rule.Text == t.rule.Text }) {
+				// A client with exponential backoff may notice the end of a fault only after as long again.
+				p.runs = append(p.runs, plannedRun{t, cmp.Or(s.Timeout, (limit + 2*t.rule.Time).Round(time.Second))})
+			}
 		}
 	}
-	return r, nil
-}
-
-func (r *recorder) addRule(rule *fault.Rule, required bool) {
-	if !slices.ContainsFunc(r.rules, func(m *ruleMatches) bool { return m.rule.Text == rule.Text }) {
-		r.rules = append(r.rules, &ruleMatches{rule: rule, mustMatch: required})
-	}
-}
-
-func (r *recorder) observe(event traffic.Event) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	switch e := event.(type) {
-	case *traffic.SessionChange:
-		r.sessionTimeout = max(r.sessionTimeout, e.Timeout)
-	case *traffic.Request:
-		r.addRequest(e)
-	}
-}
-
-func (r *recorder) addRequest(request *traffic.Request) {
-	r.totalRequests++
-	r.hasEphemerals = r.hasEphemerals || isEphemeral(request.Step) || slices.ContainsFunc(request.Parts, isEphemeral)
-	runsBefore := r.runCount
-	for _, m := range r.rules {
-		step := m.rule.Match(request)
-		if step == nil {
-			continue
-		}
-		t := faultTarget{step.Op, step.Path}
-		if !t.isSkipped(m.rule) {
-			r.runCount++
-		}
-		if r.runCount <= maxRuns { // a larger sweep will be rejected, so stop storing matches and only count them
-			m.matches = append(m.matches, matchedRequest{t, request.Time.Add(-request.Latency)})
-		}
-	}
-	if r.runCount > runsBefore {
-		r.targetedRequests++
-	}
-}
-
-func isEphemeral(step traffic.Step) bool { return strings.Contains(step.Mode, "ephemeral") }
-
-// timeLimit returns the time after which a run counts as hanging, given the duration of the baseline.
-func (r *recorder) timeLimit(baseline time.Duration) time.Duration {
-	var longestFault time.Duration
-	for _, m := range r.rules {
-		longestFault = max(longestFault, m.rule.Time)
-	}
-	limit := slowdownFactor*baseline + reconnectTime + longestFault
-	if r.hasEphemerals { // correct code may have to wait until an abandoned session expires
-		limit += r.sessionTimeout
-	}
-	return limit.Round(time.Second)
-}
-
-// planRuns returns one run for each rule and matching request, or an error if the sweep would be empty or too
-// large.
-func (r *recorder) planRuns() ([]plannedRun, error) {
-	if r.runCount > maxRuns {
+	switch {
+	case len(p.runs) > maxRuns || baseline.isFull():
 		return nil, &failure.UsageError{
-			Reason: fmt.Sprintf("--sweep runs the command once for each combination of a request and a fault, so it would need %d runs for %d requests, but the limit is %d runs", r.runCount, r.targetedRequests, maxRuns),
+			Reason: fmt.Sprintf("--sweep runs the command once for each combination of a request and a fault, and %d requests are too many: the limit is %d runs", p.requests, maxRuns),
 			Hint:   "select fewer requests with a rule such as --sweep='lose-reply write /app/**', or connect setup code to $ZOOCTL_DIRECT_SERVERS, which bypasses fault injection",
 		}
-	}
-	var all []plannedRun
-	for _, m := range r.rules {
-		trials := m.planRuns()
-		if len(trials) == 0 && m.mustMatch && r.totalRequests > 0 {
-			return nil, &failure.UsageError{
-				Reason: fmt.Sprintf("--sweep %q matched no request of the command", m.rule.Text),
-				Hint:   "a pattern must match the whole path, including any chroot",
-			}
-		}
-		all = append(all, trials...)
-	}
-	if len(all) == 0 {
+	case len(p.runs) == 0:
 		return nil, &failure.UsageError{
 			Reason: "--sweep found no request to inject a fault into: the command sent none through the fault-injection proxy",
-			Hint:   "the code under test must connect to $ZK_HOSTS or $ZOOCTL_SERVERS",
+			Hint: "the code under test must connect to $ZK_HOSTS, $ZOOCTL_SERVERS or the proxy of an up-to-date test fixture (Ensemble.Proxy in Go); " +
+				"direct connections, TLS ports and other ensembles cannot be swept",
 		}
+	case s.All:
+		slices.SortStableFunc(p.runs, func(a, b plannedRun) int { return cmp.Compare(a.rule.Time, b.rule.Time) })
 	}
-	return all, nil
+	return p, nil
 }
 
-func (m *ruleMatches) planRuns() (trials []plannedRun) {
-	// Sort by arrival. The proxy reports requests in order of completion, but "at N" counts them as they
-	// arrive.
-	slices.SortStableFunc(m.matches, func(a, b matchedRequest) int { return a.arrived.Compare(b.arrived) })
-	for i, request := range m.matches {
-		if !request.isSkipped(m.rule) {
-			trials = append(trials, plannedRun{m.rule.At(int64(i + 1)), request.faultTarget})
+// timeLimit returns the time after which a run counts as hanging, apart from the allowance for its own fault.
+func (s *Sweep) timeLimit(baseline *recorder, elapsed time.Duration) time.Duration {
+	var longestRule, expiry time.Duration
+	for _, rule := range s.Rules {
+		longestRule = max(longestRule, rule.Time)
+	}
+	if baseline.hasEphemerals || s.All { // correct code may have to wait until an abandoned session expires
+		for _, timeout := range baseline.sessionTimeouts {
+			expiry = max(expiry, timeout)
 		}
 	}
-	return trials
+	// The baseline had the machine to itself, but parallel runs compete for the CPU.
+	return time.Duration(slowdownFactor+min(max(s.Jobs, 1), maxRuns)-1)*elapsed + reconnectTime + longestRule + expiry
 }

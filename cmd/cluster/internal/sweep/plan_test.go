@@ -6,75 +6,141 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
 	"github.com/zooctl/zooctl/internal/proxy/fault"
 	"github.com/zooctl/zooctl/internal/proxy/traffic"
+	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-func recorderFor(t *testing.T, text string) *recorder {
-	t.Helper()
-	rule, err := fault.Parse(text)
-	if err != nil {
-		t.Fatal(err)
-	}
-	r, err := newRecorder([]*fault.Rule{rule}, false)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return r
+func sweepWithRule(t *testing.T, text string) *Sweep {
+	return &Sweep{Rules: []*fault.Rule{must.Get(fault.Parse(text))(t)}}
 }
 
-func TestPlanCountsHousekeepingButSkipsIt(t *testing.T) {
+// planFor plans s for a command that sends the given requests in one second, with a session timeout of 30s.
+func planFor(t *testing.T, s *Sweep, requests ...traffic.Step) *Plan {
+	r := newRecorder(must.Get(s.selections())(t))
+	r.observe(&traffic.SessionChange{Timeout: 30 * time.Second})
+	for i, step := range slices.Backward(requests) { // the first request to arrive completes last
+		r.observe(&traffic.Request{Step: step, Latency: time.Duration(len(requests) - i)})
+	}
+	return must.Get(s.newPlan(r, time.Second))(t)
+}
+
+func plannedRules(p *Plan) (texts []string) {
+	for _, run := range p.runs {
+		texts = append(texts, run.rule.Text)
+	}
+	return texts
+}
+
+func create(path string) traffic.Step { return traffic.Step{Op: wire.OpCreate, Path: path} }
+
+func TestPlanSkipsHousekeepingRequestsUnlessSelected(t *testing.T) {
 	requests := []traffic.Step{
 		{Op: wire.OpCreateSession},
 		{Op: wire.OpGetData, Path: "/zookeeper/config"},
 		{Op: wire.OpGetData, Path: "/zookeepers"},
 		{Op: wire.OpPing},
+		{Op: wire.OpExists, Path: "/", InChroot: true},
 		{Op: wire.OpCloseSession},
 		{Op: wire.OpDelete, Path: "/a"},
 	}
 	for rule, want := range map[string][]string{
-		"expire":               {"expire at 2", "expire at 4"},
-		"expire /**":           {"expire /** at 2", "expire /** at 3"},
-		"expire /zookeeper/**": {"expire /zookeeper/** at 1"},
+		"expire":               {"expire getData /zookeepers at 1", "expire delete /a at 1"},
+		"expire /**":           {"expire getData /zookeepers at 1", "expire delete /a at 1"},
+		"expire /zookeeper/**": {"expire getData /zookeeper/config at 1"},
+		"expire /":             {"expire exists / at 1"},
 		"expire closeSession":  {"expire closeSession at 1"},
 	} {
-		r := recorderFor(t, rule)
-		for i, step := range slices.Backward(requests) { // the first request to arrive completes last
-			r.observe(&traffic.Request{Step: step, Latency: time.Duration(len(requests) - i)})
-		}
-		trials, err := r.planRuns()
-		var got []string
-		for _, trial := range trials {
-			got = append(got, trial.rule.Text)
-		}
-		if err != nil || !slices.Equal(got, want) {
-			t.Errorf("%q: got %q, %v; want %q", rule, got, err, want)
-		}
+		assert.Equal(t, want, plannedRules(planFor(t, sweepWithRule(t, rule), requests...)), "plan for %q", rule)
 	}
 }
 
+func TestPlannedRulesUseWildcardsForGeneratedNames(t *testing.T) {
+	for path, want := range map[string]string{
+		"/":                 "expire create / at 1",
+		"/q/":               "expire create /q at 1",
+		"/q/first":          "expire create /q/first at 2",
+		"/q/node0000000012": "expire create /q/node* at 1",
+		"/q/0000000012":     "expire create /q/* at 2",
+		"/a b/[c]":          `expire create /a?b/\[c] at 1`,
+		"invalid path":      "expire at 2",
+
+		"/l/_c_0b0e7a4c-52b1-4f6e-9d7a-123456789012-lock-0000000001": "expire create /l/_c_*-lock-* at 1",
+		"/l/0b0e7a4c52b14f6e9d7a3c5d8e9f0a1b__lock__":                "expire create /l/*__lock__ at 1",
+		"/l/0b0e7a4c-52b1-4f6e-9d7a-1234567890ab0000000001":          "expire create /l/* at 1",
+	} {
+		assert.Equal(t, want, plannedRules(planFor(t, sweepWithRule(t, "expire"), create("/q/first"), create(path)))[1], "rule for %q", path)
+	}
+}
+
+func TestFaultOnAnotherRequestIsNotAHit(t *testing.T) {
+	run := planFor(t, sweepWithRule(t, "lose-reply"), create("/q/0000000001")).runs[0]
+	assert.True(t, run.is(&traffic.Request{Step: create("/q/0000000002")}), "another sequence number")
+	assert.False(t, run.is(&traffic.Request{Step: create("/q/config")}), "another name")
+	rejected := &traffic.Request{Step: create("/q/0000000001"), Answered: true}
+	rejected.Code = wire.CodeNoNode
+	assert.False(t, run.is(rejected), "a rejected write instead of an applied one")
+}
+
+func TestOnlyNamesThatKeepChangingCountAsRandom(t *testing.T) {
+	run := planFor(t, sweepWithRule(t, "expire"), create("/app/worker-17")).runs[0]
+	missed := newRecorder(nil)
+	missed.observe(&traffic.Request{Step: create("/app/worker-18")})
+	run.widen(missed)
+	assert.Equal(t, "expire create /app/worker-* at 1", run.rule.Text, "widened rule")
+	assert.True(t, run.is(&traffic.Request{Step: create("/app/worker-19")}), "a third name")
+	assert.False(t, run.is(&traffic.Request{Step: create("/app/worker-18")}), "the second name again")
+}
+
+func TestAllFaultsScaleWithSessionTimeoutAndRunShortestFirst(t *testing.T) {
+	s := sweepWithRule(t, "delay 20s")
+	s.All = true
+	var want []string
+	for _, action := range []string{"lose-reply", "lose-request", "disconnect", "expire", "delay 7.5s", "delay 20s", "silence 45s", "disconnect 45s"} {
+		want = append(want, action+" create /a at 1")
+	}
+	assert.Equal(t, want, plannedRules(planFor(t, s, create("/a"))), "planned rules")
+}
+
 func TestTimeLimitAllowsForTheFaultAndForSessionExpiry(t *testing.T) {
-	r := recorderFor(t, "delay 1m")
-	r.observe(&traffic.SessionChange{Timeout: 30 * time.Second})
-	if got := r.timeLimit(time.Second); got != 75*time.Second {
-		t.Errorf("without ephemeral znodes: %v", got)
+	s, step := sweepWithRule(t, "delay 1m"), create("/a")
+	assert.Equal(t, 195*time.Second, planFor(t, s, step).runs[0].timeout, "time limit without ephemeral znodes")
+	step.Mode = "ephemeral"
+	assert.Equal(t, 225*time.Second, planFor(t, s, step).runs[0].timeout, "time limit with ephemeral znodes")
+
+	r := newRecorder(nil)
+	r.observe(&traffic.Request{Parts: []traffic.Step{step}})
+	assert.True(t, r.hasEphemerals, "whether an ephemeral create inside a multi is noticed")
+}
+
+func TestEstimateLearnsFromFinishedRuns(t *testing.T) {
+	p := planFor(t, sweepWithRule(t, "delay 10s"), create("/a"), create("/b"), create("/c"))
+	p.runTime = time.Second
+	assert.Equal(t, 33*time.Second, p.timeLeft(nil), "initial estimate")
+	assert.Equal(t, 60*time.Second, p.timeLeft(map[int]time.Duration{0: 49 * time.Second}), "estimate after a slow run")
+	p.jobs = 8
+	assert.Equal(t, 11*time.Second, p.timeLeft(nil), "estimate for parallel runs")
+}
+
+func TestTraceTailIncludesAnEarlyFault(t *testing.T) {
+	r := newRecorder(nil)
+	r.observe(&traffic.Request{Step: create("/a"), Fault: "expire"})
+	for range 2 * traceLines {
+		r.observe(&traffic.Request{Step: create("/b")})
 	}
-	r.observe(&traffic.Request{Parts: []traffic.Step{{Op: wire.OpCreate, Mode: "ephemeral"}}})
-	if got := r.timeLimit(time.Second); got != 105*time.Second {
-		t.Errorf("with ephemeral znodes: %v", got)
-	}
+	require.Len(t, r.traceTail(), traceLines+2, "trace lines")
+	assert.Contains(t, r.traceTail()[0], "fault: expire", "first trace line")
 }
 
 func TestOnlyTheEndOfLongOutputIsKept(t *testing.T) {
 	var b tailBuffer
 	end := strings.Repeat("x", maxOutputBytes)
 	for _, text := range []string{"start", end} {
-		if _, err := b.Write([]byte(text)); err != nil {
-			t.Fatal(err)
-		}
+		must.Get(b.Write([]byte(text)))(t)
 	}
-	if got := b.String(); got != "[5 bytes omitted]\n"+end {
-		t.Errorf("got %d bytes that begin with %.30q", len(got), got)
-	}
+	assert.Equal(t, "[5 bytes omitted]\n"+end, b.String(), "kept output")
 }

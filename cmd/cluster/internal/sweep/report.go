@@ -13,22 +13,34 @@ type Result string
 
 // The possible results of a run.
 const (
-	Passed Result = "passed" // the fault fired, and the command succeeded
+	Passed Result = "passed" // the fault hit the intended request, and the command succeeded
 	Failed Result = "failed" // the fault fired, and the command failed or hung
-	Missed Result = "missed" // the command did not send the request, so the run tested nothing
+	Missed Result = "missed" // the fault did not hit the intended request
 )
+
+// Injection is a fault rule and a request that it applies to.
+type Injection struct {
+	Fault string `json:"fault"`
+	Op    string `json:"op"`
+	Path  string `json:"path,omitempty"`
+}
+
+func (i Injection) label() string {
+	return fmt.Sprintf("%s (%s)", strings.TrimSpace(i.Op+" "+i.Path), i.Fault)
+}
 
 // Run is the result of running the command with one fault.
 type Run struct {
-	Result Result `json:"result"`
-	Fault  string `json:"fault"`
-	Op     string `json:"op"` // for a missed run, Op and Path describe the request seen in the run without faults
-	Path   string `json:"path,omitempty"`
+	Result    Result `json:"result"`
+	Injection        // for a missed run, this is the request seen in the run without faults
+
+	untested *Injection // the write that the fault should have hit but did not, or nil
 
 	// The remaining fields are set only if the command failed.
 	Outcome
-	Repeated  *bool  `json:"repeated,omitempty"` // whether a rerun with the same fault failed too; nil if there was no rerun
-	Reproduce string `json:"reproduce,omitempty"`
+	Repeated  *bool    `json:"repeated,omitempty"` // whether a rerun with the same fault failed too; nil if there was no rerun
+	Reproduce string   `json:"reproduce,omitempty"`
+	Trace     []string `json:"trace,omitempty"` // the last lines
 }
 
 // Report holds the results of a sweep.
@@ -38,10 +50,26 @@ type Report struct {
 	Failed  int    `json:"failed"`
 	Missed  int    `json:"missed"`
 	Runs    []*Run `json:"runs"` // fewer than Planned if the sweep was interrupted
+
+	UntestedWrites []Injection `json:"untested_writes,omitempty"`
+}
+
+// newReport summarizes the planned runs. A nil element is a run that did not finish.
+func newReport(runs []*Run) *Report {
+	r := &Report{Planned: len(runs), Runs: []*Run{}}
+	for _, run := range runs {
+		if run != nil {
+			r.add(run)
+		}
+	}
+	return r
 }
 
 func (r *Report) add(run *Run) {
 	r.Runs = append(r.Runs, run)
+	if run.untested != nil {
+		r.UntestedWrites = append(r.UntestedWrites, *run.untested)
+	}
 	switch run.Result {
 	case Passed:
 		r.Passed++
@@ -66,6 +94,9 @@ func (r *Report) View() render.View {
 			text.WriteString(run.details() + "\n")
 		}
 	}
+	for _, write := range r.UntestedWrites {
+		fmt.Fprintln(&text, "write never tested:", render.Escape(write.label()))
+	}
 	fmt.Fprintf(&text, "%s: %d passed, %d failed, %d missed", plural(r.Planned, "run"), r.Passed, r.Failed, r.Missed)
 	if left := r.Planned - len(r.Runs); left > 0 {
 		fmt.Fprintf(&text, ", %d not run", left)
@@ -73,11 +104,15 @@ func (r *Report) View() render.View {
 	return render.Text{Text: text.String(), Value: r}
 }
 
+// Headline describes a run in which the command failed, in one line.
+func (r *Run) Headline() string {
+	return fmt.Sprintf("%s %s: the command %s", r.Result, r.label(), r.describe())
+}
+
 func (r *Run) details() string {
-	request := strings.TrimSpace(r.Op + " " + r.Path)
-	text := render.Escape(fmt.Sprintf("%s %s (%s)", strings.ToUpper(string(r.Result)), request, r.Fault)) + "\n"
+	text := strings.ToUpper(string(r.Result)) + " " + render.Escape(r.label()) + "\n"
 	if r.Result == Missed {
-		text += "  the command sent fewer matching requests than in the run without faults\n"
+		text += "  the fault did not hit this request, because the requests differed from those of the run without faults\n"
 	}
 	if !r.failed() {
 		return text
@@ -86,7 +121,14 @@ func (r *Run) details() string {
 	if r.Repeated != nil && !*r.Repeated {
 		text += "; a second run did not reproduce this"
 	}
-	return text + "\n" + r.QuotedOutput() + "  to reproduce:\n    " + r.Reproduce + "\n"
+	text += "\n" + r.QuotedOutput()
+	if len(r.Trace) > 0 {
+		text += "  the end of the trace:\n"
+	}
+	for _, line := range r.Trace {
+		text += "    " + render.Escape(line) + "\n"
+	}
+	return text + "  to reproduce:\n    " + r.Reproduce + "\n"
 }
 
 func plural(n int, noun string) string {

@@ -9,7 +9,7 @@ import (
 
 	"github.com/zooctl/zooctl/internal/proxy"
 	"github.com/zooctl/zooctl/internal/proxy/fault"
-	"github.com/zooctl/zooctl/internal/proxy/traffic"
+	"github.com/zooctl/zooctl/internal/proxy/fixture"
 	"github.com/zooctl/zooctl/internal/sys/tcp"
 	"github.com/zooctl/zooctl/internal/text/errtext"
 	"github.com/zooctl/zooctl/localcluster"
@@ -27,6 +27,7 @@ type Outcome struct {
 	Output   string `json:"output,omitempty"` // the end of stdout and stderr, interleaved
 
 	elapsed, timeout time.Duration
+	usedFixtures     bool
 }
 
 func (o *Outcome) failed() bool { return o.TimedOut || o.ExitCode != 0 }
@@ -56,7 +57,10 @@ func (s *Sweep) listen(n int) (proxy.Listeners, error) {
 }
 
 // runOnce runs the command on a fresh ensemble behind a proxy. A command that fails or hangs is not an error.
-func (s *Sweep) runOnce(ctx context.Context, faults *fault.Injector, observe func(traffic.Event), timeout time.Duration) (_ Outcome, err error) {
+func (s *Sweep) runOnce(ctx context.Context, recorded *recorder, timeout time.Duration, rules ...*fault.Rule) (_ Outcome, err error) {
+	if ctx.Err() != nil {
+		return Outcome{}, context.Cause(ctx)
+	}
 	servers, remove, err := s.StartEnsemble(ctx)
 	if err != nil {
 		return Outcome{}, err
@@ -73,16 +77,22 @@ func (s *Sweep) runOnce(ctx context.Context, faults *fault.Injector, observe fun
 	defer listeners.Close()
 	var output tailBuffer
 	p := proxy.Start(listeners, proxy.Config{
-		Servers: servers, Faults: faults, Observe: observe,
+		Servers: servers, Faults: fault.NewInjector(rules, 0), Observe: recorded.observe,
 		Problem: func(message string) { fmt.Fprintln(&output, "zooctl:", message) },
 	})
+	host, err := fixture.StartHost(ctx, p)
+	if err != nil {
+		p.Close(0)
+		return Outcome{}, errtext.New(localcluster.ErrNotHere, "the proxy %v", err)
+	}
 	limited, cancel := context.WithTimeoutCause(ctx, timeout, errTimeLimit)
 	defer cancel()
 	began := time.Now()
-	code, err := s.RunCommand(limited, servers, listeners.Addresses(), &output)
+	code, err := s.RunCommand(limited, host.Environment(s.Env), servers, listeners.Addresses(), &output)
 	outcome := Outcome{ExitCode: code, TimedOut: errors.Is(err, errTimeLimit), elapsed: time.Since(began), timeout: timeout}
 	p.Close(drainTimeout)
-	outcome.Output = output.String()
+	host.Close()
+	outcome.Output, outcome.usedFixtures = output.String(), host.Used()
 	if err != nil && !outcome.TimedOut {
 		return Outcome{}, err
 	}
