@@ -3,6 +3,8 @@ package cluster
 import (
 	"strings"
 	"testing"
+
+	"github.com/stretchr/testify/assert"
 )
 
 func TestListenAddresses(t *testing.T) {
@@ -16,8 +18,8 @@ func TestListenAddresses(t *testing.T) {
 		"9,localhost:5": "127.0.0.1:9 localhost:5",
 		"65535":         "", "1,2,3": "", "1,": "", "host": "", "-1": "", "a:b": "",
 	} {
-		if got, err := listenAddresses(text, 2); strings.Join(got, " ") != want || (err == nil) != (want != "") {
-			t.Errorf("%q gives %q, %v; want %q", text, got, err, want)
-		}
+		got, err := listenAddresses(text, 2)
+		assert.Equal(t, want, strings.Join(got, " "), "listenAddresses(%q)", text)
+		assert.Equal(t, want == "", err != nil, "whether %q is rejected: %v", text, err)
 	}
 }

@@ -6,15 +6,18 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/zooctl/zooctl/localcluster/clustertest"
+	"github.com/stretchr/testify/require"
+
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
 )
 
-// Server 2 knows that the ensemble exists, also after a restart. Server 3 has met nobody who could tell it.
-func TestMemberThatWaitsForItsDataFoundsNoSecondEnsemble(t *testing.T) {
-	f := newFleet(t)
+// Servers 2 and 3 lose their data, and only server 2 learns from server 1 that the ensemble already exists.
+// Server 2 must remember this across a restart, and must not form a new, empty ensemble with server 3.
+func TestWipedServersDoNotFormSecondEnsemble(t *testing.T) {
+	f := newServerGroup(t)
 	f.start(three, three...)
 	f.write(1, "/kept")
-	f.want("kept", three...)
+	f.requireZnode("kept", three...)
 	f.stop(2, 3)
 	f.wipe(2)
 	f.wipe(3)
@@ -23,10 +26,8 @@ func TestMemberThatWaitsForItsDataFoundsNoSecondEnsemble(t *testing.T) {
 	f.awaitLog(1, "peer 2")
 	f.stop(1, 2)
 	f.start(three, 2, 3)
-	clustertest.Until(t, "server 2 refuses its vote", func() bool {
-		if strings.Contains(f.awaitLog(3, ""), "leader 3") {
-			t.Fatal("the two emptied servers serve a tree of their own")
-		}
+	testwait.Until(t, "server 2 refuses its vote", func() bool {
+		require.NotContains(t, f.awaitLog(3, ""), "leader 3", "the two empty servers must not elect a leader")
 		return strings.Contains(f.awaitLog(2, ""), "server 3, which also has no data")
 	})
 	f.start(three, 1)

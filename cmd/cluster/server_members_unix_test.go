@@ -8,46 +8,51 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 
 	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
 	"github.com/zooctl/zooctl/internal/testutil/hinttest"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/localcluster"
-	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 )
 
-// fleet is up to four servers with files that have only the default settings.
-type fleet struct {
+// serverGroup runs up to four servers from minimal configuration files.
+type serverGroup struct {
 	t       *testing.T
 	dir     string
-	ports   []int // of server N: [N] for clients, [5+N] and [10+N] for servers
-	running map[int]*served
-	extra   string // more lines for each file
+	ports   []int // server N uses ports[N] for clients, and ports[5+N] and ports[10+N] for its peers
+	running map[int]*runningServer
+	extra   string // lines to append to each configuration file
 }
 
-type served struct {
+type runningServer struct {
 	stop  context.CancelFunc
 	ended chan struct{}
 	err   error
 }
 
-func newFleet(t *testing.T) *fleet {
-	testkind.Embedded(t, "it is about zooctl server")
+func newServerGroup(t *testing.T) *serverGroup {
+	testkind.Embedded(t, "it tests the embedded server")
 	t.Parallel()
-	f := &fleet{t: t, dir: t.TempDir(), ports: cmdtest.FreePorts(t, 15), running: map[int]*served{}}
+	f := &serverGroup{t: t, dir: t.TempDir(), ports: cmdtest.FreePorts(t, 15), running: map[int]*runningServer{}}
 	cmdtest.WriteFile(t, f.file("secret", 0), strings.Repeat("s", 16))
 	t.Cleanup(func() { f.stop(1, 2, 3, 4) })
 	return f
 }
 
-func (f *fleet) file(kind string, id int) string { return filepath.Join(f.dir, fmt.Sprint(kind, id)) }
-func (f *fleet) address(id int) string           { return fmt.Sprint("127.0.0.1:", f.ports[id]) }
+func (f *serverGroup) file(kind string, id int) string {
+	return filepath.Join(f.dir, fmt.Sprint(kind, id))
+}
+func (f *serverGroup) address(id int) string { return fmt.Sprint("127.0.0.1:", f.ports[id]) }
 
-func (f *fleet) start(members []int, ids ...int) {
+// start starts the servers ids, with configuration files that list the given members.
+func (f *serverGroup) start(members []int, ids ...int) {
 	for _, id := range ids {
 		text := fmt.Sprintf("initLimit=10\nsyncLimit=5\nadmin.enableServer=false\ndataDir=%s\nclientPort=%d\nzooctl.secretFile=%s\n", f.file("data", id), f.ports[id], f.file("secret", 0))
 		for _, m := range members {
@@ -55,11 +60,9 @@ func (f *fleet) start(members []int, ids ...int) {
 		}
 		cmdtest.WriteFile(f.t, f.file("cfg", id), text+f.extra)
 		log, err := os.Create(f.file("log", id))
-		if err != nil {
-			f.t.Fatal(err)
-		}
+		require.NoError(f.t, err)
 		ctx, stop := context.WithCancel(context.Background())
-		s := &served{stop: stop, ended: make(chan struct{})}
+		s := &runningServer{stop: stop, ended: make(chan struct{})}
 		f.running[id] = s
 		go func() {
 			defer close(s.ended)
@@ -69,7 +72,7 @@ func (f *fleet) start(members []int, ids ...int) {
 	}
 }
 
-func (f *fleet) stop(ids ...int) {
+func (f *serverGroup) stop(ids ...int) {
 	for _, id := range ids {
 		if s := f.running[id]; s != nil {
 			s.stop()
@@ -82,20 +85,18 @@ func (f *fleet) stop(ids ...int) {
 	}
 }
 
-// awaitRefusal returns the error with which a server ends by itself.
-func (f *fleet) awaitRefusal(id int) string {
+// awaitDataError waits for a server to exit because its data is unusable, and returns the error message.
+func (f *serverGroup) awaitDataError(id int) string {
 	f.t.Helper()
 	<-f.running[id].ended
 	err := f.running[id].err
-	if !errors.Is(err, localcluster.ErrData) {
-		f.t.Fatalf("server %d has ended with %v", id, err)
-	}
+	require.ErrorIs(f.t, err, localcluster.ErrData, "exit of server %d", id)
 	return err.Error()
 }
 
-func (f *fleet) awaitLog(id int, text string) (log string) {
+func (f *serverGroup) awaitLog(id int, text string) (log string) {
 	f.t.Helper()
-	clustertest.Until(f.t, fmt.Sprintf("server %d logs %q", id, text), func() bool {
+	testwait.Until(f.t, fmt.Sprintf("server %d logs %q", id, text), func() bool {
 		b, _ := os.ReadFile(f.file("log", id))
 		log = string(b)
 		return strings.Contains(log, text)
@@ -103,19 +104,18 @@ func (f *fleet) awaitLog(id int, text string) (log string) {
 	return log
 }
 
-func (f *fleet) moveAway(folder string) {
+func (f *serverGroup) moveAway(folder string) {
 	f.t.Helper()
-	if err := os.Rename(folder, filepath.Join(f.t.TempDir(), "old")); err != nil {
-		f.t.Fatal(err)
-	}
+	require.NoError(f.t, os.Rename(folder, filepath.Join(f.t.TempDir(), "old")))
 }
 
-func (f *fleet) wipe(id int) { f.moveAway(filepath.Join(f.file("data", id), "zooctl")) }
+func (f *serverGroup) wipe(id int) { f.moveAway(filepath.Join(f.file("data", id), "zooctl")) }
 
-// through runs op on one server until it succeeds: the members change meanwhile.
-func (f *fleet) through(id int, op func(*ops.Conn) error) {
+// retryOn runs op on a connection to one server. It retries until op succeeds, because membership changes
+// interrupt connections.
+func (f *serverGroup) retryOn(id int, op func(*ops.Conn) error) {
 	f.t.Helper()
-	clustertest.Until(f.t, fmt.Sprintf("server %d serves", id), func() bool {
+	testwait.Until(f.t, fmt.Sprintf("server %d serves", id), func() bool {
 		conn, err := ops.Dial(f.t.Context(), ops.Config{Servers: []string{f.address(id)}})
 		if err != nil {
 			return false
@@ -125,9 +125,9 @@ func (f *fleet) through(id int, op func(*ops.Conn) error) {
 	})
 }
 
-func (f *fleet) write(id int, path string) {
+func (f *serverGroup) write(id int, path string) {
 	f.t.Helper()
-	f.through(id, func(conn *ops.Conn) error {
+	f.retryOn(id, func(conn *ops.Conn) error {
 		if _, err := conn.Create(f.t.Context(), path, nil, ops.CreateOptions{}); !errors.Is(err, ops.ErrNodeExists) {
 			return err
 		}
@@ -135,13 +135,13 @@ func (f *fleet) write(id int, path string) {
 	})
 }
 
-func (f *fleet) want(name string, ids ...int) {
+func (f *serverGroup) requireZnode(name string, ids ...int) {
 	f.t.Helper()
 	for _, id := range ids {
-		f.through(id, func(conn *ops.Conn) error {
+		f.retryOn(id, func(conn *ops.Conn) error {
 			names, err := conn.FreshChildren(f.t.Context(), "/")
-			if err == nil && !slices.Contains(names, name) {
-				f.t.Fatalf("server %d has %q, without %s", id, names, name)
+			if err == nil {
+				require.Contains(f.t, names, name, "children of / on server %d", id)
 			}
 			return err
 		})
@@ -150,132 +150,128 @@ func (f *fleet) want(name string, ids ...int) {
 
 var three = []int{1, 2, 3}
 
-func TestSingleServerDoesNotServeAloneAmongOtherVoters(t *testing.T) {
-	f := newFleet(t)
+func TestStandaloneDataIsRejectedInMultiServerConfig(t *testing.T) {
+	f := newServerGroup(t)
 	f.start(nil, 1)
 	f.write(1, "/kept")
 	f.stop(1)
 	f.start(three, 1)
-	said, backup := f.awaitRefusal(1), "FILE="+f.file("backup", 0)+".yaml"
+	output, backup := f.awaitDataError(1), "FILE="+f.file("backup", 0)+".yaml"
 	f.start([]int{1}, 1)
-	f.want("kept", 1)
-	hinttest.Follow(t, "localcluster.growStandalone", said, "SERVER="+f.address(1), backup)
+	f.requireZnode("kept", 1)
+	hinttest.Follow(t, "localcluster.growStandalone", output, "SERVER="+f.address(1), backup)
 	f.stop(1)
-	step, _ := hinttest.Find("localcluster.growStandalone", said) // Follow has found it
+	step, _ := hinttest.Find("localcluster.growStandalone", output) // cannot fail, because Follow found the same hint
 	f.moveAway(step.Values["folder"])
 	f.start(three, three...)
-	f.want("zookeeper", 1)
-	hinttest.Follow(t, "localcluster.growStandalone:2", said, "SERVERS="+f.address(1), backup)
-	f.want("kept", three...)
+	f.requireZnode("zookeeper", 1)
+	hinttest.Follow(t, "localcluster.growStandalone:2", output, "SERVERS="+f.address(1), backup)
+	f.requireZnode("kept", three...)
 }
 
-// leaveSingle leaves the data of an ensemble that has only server 1, and can grow.
-func (f *fleet) leaveSingle() {
+// prepareSingleServer creates the data directory of a one-server ensemble that allows reconfiguration.
+func (f *serverGroup) prepareSingleServer() {
 	f.extra = "reconfigEnabled=true\nstandaloneEnabled=false\nskipACL=yes\n"
 	f.start([]int{1}, 1)
 	f.write(1, "/kept")
 	f.stop(1)
 }
 
-func TestSingleServerThatListsOtherVotersAddsThem(t *testing.T) {
-	f := newFleet(t)
-	f.leaveSingle()
+func TestSingleServerGrowsThroughReconfig(t *testing.T) {
+	f := newServerGroup(t)
+	f.prepareSingleServer()
 	f.start(three, 2, 1)
-	f.want("kept", 1)
+	f.requireZnode("kept", 1)
 	f.start([]int{1, 3}, 3)
-	said := f.awaitLog(1, "remain in effect")
+	output := f.awaitLog(1, "remain in effect")
 	for _, id := range []int{2, 3} {
 		f.awaitLog(id, "waiting to be added")
-		hinttest.Follow(t, "localcluster.addToSingle", said, "SERVER="+f.address(1), fmt.Sprintf("LINE=server.%d=127.0.0.1:%d:%d;%s", id, f.ports[5+id], f.ports[10+id], f.address(id)))
-		f.want("kept", id)
+		hinttest.Follow(t, "localcluster.addToSingle", output, "SERVER="+f.address(1), fmt.Sprintf("LINE=server.%d=127.0.0.1:%d:%d;%s", id, f.ports[5+id], f.ports[10+id], f.address(id)))
+		f.requireZnode("kept", id)
 	}
 }
 
-func TestSingleServerThatCanGrowServesNoSecondTree(t *testing.T) {
-	f := newFleet(t)
-	f.leaveSingle()
+func TestSingleServerExitsIfPeersFormedAnotherEnsemble(t *testing.T) {
+	f := newServerGroup(t)
+	f.prepareSingleServer()
 	f.start(three, 2, 3)
 	f.write(2, "/other")
-	f.want("other", 3)
+	f.requireZnode("other", 3)
 	f.start(three, 1)
-	if said := f.awaitRefusal(1); !strings.Contains(said, "belongs to another ensemble") || strings.Contains(f.awaitLog(1, ""), "here: leader") {
-		t.Errorf("server 1 has served, or has ended with %s", said)
-	}
+	assert.Contains(t, f.awaitDataError(1), "belongs to another ensemble", "error of server 1")
+	assert.NotContains(t, f.awaitLog(1, ""), "here: leader", "log of server 1")
 
 	f.stop(2, 3)
 	f.start(three, 1)
-	f.want("kept", 1)
+	f.requireZnode("kept", 1)
 	f.start(three, 2)
-	f.awaitRefusal(1)
+	f.awaitDataError(1)
 }
 
-func TestStoredMembersStayAndMovedOnesAreShown(t *testing.T) {
+func TestConfigFileChangesAddressesButNotMembership(t *testing.T) {
 	testkind.Slow(t)
-	f := newFleet(t)
+	f := newServerGroup(t)
 	f.start(three, three...)
 	f.write(1, "/kept")
 	f.stop(three...)
 	f.ports[5+2] = f.ports[0]
 	replaced := []int{1, 2, 4}
 	f.start(replaced, replaced...)
-	said, backup := f.awaitLog(1, "lists the members 1, 2, 4, but the stored members 1, 2, 3 remain in effect"), "FILE="+f.file("backup", 0)+".yaml"
-	f.through(1, func(conn *ops.Conn) error {
+	output, backup := f.awaitLog(1, "lists the members 1, 2, 4, but the stored members 1, 2, 3 remain in effect"), "FILE="+f.file("backup", 0)+".yaml"
+	f.retryOn(1, func(conn *ops.Conn) error {
 		config, _, err := conn.EnsembleConfig(t.Context())
-		if err == nil && !strings.Contains(string(config), fmt.Sprintf("server.2=127.0.0.1:%d:", f.ports[0])) {
-			t.Errorf("the members are shown as %s", config)
+		if err == nil {
+			assert.Contains(t, string(config), fmt.Sprintf("server.2=127.0.0.1:%d:", f.ports[0]), "ensemble configuration")
 		}
 		return err
 	})
-	hinttest.Follow(t, "localcluster.moveToNewMembers", said, "SERVERS="+f.address(1), backup)
+	hinttest.Follow(t, "localcluster.moveToNewMembers", output, "SERVERS="+f.address(1), backup)
 	f.stop(replaced...)
 	for _, id := range replaced {
 		f.wipe(id)
 	}
 	f.start(replaced, replaced...)
-	f.want("zookeeper", 4)
-	hinttest.Follow(t, "localcluster.moveToNewMembers:2", said, "SERVERS="+f.address(4), backup)
-	f.want("kept", replaced...)
+	f.requireZnode("zookeeper", 4)
+	hinttest.Follow(t, "localcluster.moveToNewMembers:2", output, "SERVERS="+f.address(4), backup)
+	f.requireZnode("kept", replaced...)
 }
 
-func TestLogSaysHowToReconfigure(t *testing.T) {
-	f := newFleet(t)
+func TestLoggedReconfigCommandsReplaceAMember(t *testing.T) {
+	f := newServerGroup(t)
 	f.extra = "reconfigEnabled=true\nskipACL=yes\n"
 	f.start(three, three...)
 	f.write(1, "/kept")
 	f.stop(three...)
 	f.start([]int{1, 2, 4}, 1, 2, 4)
 	f.start(three, 3)
-	f.want("kept", three...)
+	f.requireZnode("kept", three...)
 	f.awaitLog(4, "waiting to be added")
-	said, servers := f.awaitLog(1, "remain in effect"), "SERVERS="+strings.Join([]string{f.address(1), f.address(2), f.address(3), f.address(4)}, ",")
-	hinttest.Follow(t, "localcluster.reconfigureMembers", said, servers, fmt.Sprintf("LINE=server.4=127.0.0.1:%d:%d;%s", f.ports[5+4], f.ports[10+4], f.address(4)))
-	f.want("kept", 4)
-	hinttest.Follow(t, "localcluster.reconfigureMembers:2", said, servers, "ID=3")
+	output, servers := f.awaitLog(1, "remain in effect"), "SERVERS="+strings.Join([]string{f.address(1), f.address(2), f.address(3), f.address(4)}, ",")
+	hinttest.Follow(t, "localcluster.reconfigureMembers", output, servers, fmt.Sprintf("LINE=server.4=127.0.0.1:%d:%d;%s", f.ports[5+4], f.ports[10+4], f.address(4)))
+	f.requireZnode("kept", 4)
+	hinttest.Follow(t, "localcluster.reconfigureMembers:2", output, servers, "ID=3")
 	f.awaitLog(1, "3 (has left)")
 	f.stop(1)
 	f.start([]int{1, 2, 4}, 1)
-	if said := f.awaitLog(1, "serves clients"); strings.Contains(said, "remain in effect") {
-		t.Error("the file still differs from the members")
-	}
+	assert.NotContains(t, f.awaitLog(1, "serves clients"), "remain in effect", "log after the reconfiguration")
 }
 
-// Only servers 1 and 3 have the write. If 3 voted without it, 2 would win.
-func TestMemberThatHasLostItsDataReturnsAndLosesNoWrite(t *testing.T) {
+// Only servers 1 and 3 store the write, and server 3 then loses its data. If server 3 were allowed to vote,
+// server 2 would become the leader and the write would be lost.
+func TestWipedServerRejoinsWithoutLosingWrites(t *testing.T) {
 	testkind.Slow(t)
-	f := newFleet(t)
+	f := newServerGroup(t)
 	f.start(three, three...)
-	f.want("zookeeper", three...)
+	f.requireZnode("zookeeper", three...)
 	f.stop(2)
 	f.write(3, "/acknowledged")
 	f.stop(1, 3)
 	f.wipe(3)
 	f.start(three, 2, 3)
-	if said := f.awaitLog(3, "waits to get it from the leader"); strings.Contains(said, "stopping") {
-		t.Error("server 3 says that it stops")
-	}
+	assert.NotContains(t, f.awaitLog(3, "waits to get it from the leader"), "stopping", "log of server 3")
 	f.awaitLog(2, "peer 3")
 	f.start(three, 1)
-	f.want("acknowledged", three...)
+	f.requireZnode("acknowledged", three...)
 	f.awaitLog(3, ": [1 2 3]")
 
 	f.stop(three...)
@@ -284,49 +280,46 @@ func TestMemberThatHasLostItsDataReturnsAndLosesNoWrite(t *testing.T) {
 	f.stop(3)
 	f.wipe(3)
 	f.start(three, 3)
-	f.want("after-a-restart", 3)
+	f.requireZnode("after-a-restart", 3)
 }
 
-func TestLastServerWithDataSaysHowToGoOn(t *testing.T) {
+func TestLastServerWithDataLogsRecoveryCommand(t *testing.T) {
 	testkind.Slow(t)
-	f := newFleet(t)
+	f := newServerGroup(t)
 	f.start(three, three...)
 	f.write(1, "/kept")
-	f.want("kept", three...)
+	f.requireZnode("kept", three...)
 	f.stop(2, 3)
 	for _, id := range []int{2, 3} {
 		f.wipe(id)
 		f.start(three, id)
 		f.awaitLog(id, "waits to get it from the leader")
 	}
-	said := f.awaitLog(1, "2 of 3 voters have lost their data")
+	output := f.awaitLog(1, "2 of 3 voters have lost their data")
 	f.stop(1)
-	hinttest.Follow(t, "consensus.continueWithThisData", said)
+	hinttest.Follow(t, "consensus.continueWithThisData", output)
 	f.start(three, 1)
-	f.want("kept", three...)
+	f.requireZnode("kept", three...)
 }
 
-// Two emptied servers that meet nobody else are a new ensemble, whose entries must not mix with the old ones.
+// Two empty servers that cannot reach the third form a new ensemble. If one of them later contacts the original
+// ensemble, it must exit, so that the two transaction logs are never mixed.
 func TestMemberWithDataOfAnotherEnsembleStops(t *testing.T) {
 	testkind.Slow(t)
-	f := newFleet(t)
+	f := newServerGroup(t)
 	f.start(three, three...)
 	f.write(1, "/kept")
-	f.want("kept", three...)
+	f.requireZnode("kept", three...)
 	f.stop(three...)
 	f.wipe(3)
 	aside := f.file("aside", 2)
-	if err := os.Rename(f.file("data", 2), aside); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.Rename(f.file("data", 2), aside))
 	f.start(three, 2, 3)
 	f.write(3, "/foreign")
 	f.stop(2, 3)
-	if err := errors.Join(os.RemoveAll(f.file("data", 2)), os.Rename(aside, f.file("data", 2))); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, errors.Join(os.RemoveAll(f.file("data", 2)), os.Rename(aside, f.file("data", 2))))
 	f.start(three, three...)
-	f.moveAway(hinttest.Values(t, "localcluster.startWithoutData", f.awaitRefusal(3))["folder"])
+	f.moveAway(hinttest.Values(t, "localcluster.startWithoutData", f.awaitDataError(3))["folder"])
 	f.start(three, 3)
-	f.want("kept", three...)
+	f.requireZnode("kept", three...)
 }

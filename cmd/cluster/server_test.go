@@ -9,18 +9,22 @@ import (
 	"runtime"
 	"strings"
 	"testing"
-	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 
 	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
+	"github.com/zooctl/zooctl/internal/testutil/must"
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/ops"
 )
 
-// TestServerEnsemble runs three servers from three files on one machine, without a shared secret. A write
-// through one is read through another, and a killed server catches up.
+// TestServerEnsemble starts three servers whose configuration files name no shared secret. It checks that writes
+// are replicated, and that a killed server catches up after a restart.
 func TestServerEnsemble(t *testing.T) {
 	t.Parallel()
 	home := t.TempDir()
-	ctx, cancel := context.WithTimeout(context.Background(), 2*time.Minute)
+	ctx, cancel := context.WithTimeout(t.Context(), testwait.Timeout)
 	defer cancel()
 	ports := cmdtest.FreePorts(t, 9)
 	var files, addrs, members []string
@@ -30,15 +34,11 @@ func TestServerEnsemble(t *testing.T) {
 	}
 	for i := range 3 {
 		data := filepath.Join(home, fmt.Sprint("data", i+1))
-		if err := os.Mkdir(data, 0o700); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, os.Mkdir(data, 0o700))
 		text := fmt.Sprintf("tickTime=500\ninitLimit=10\nsyncLimit=5\ndataDir=%s\nclientPort=%d\n%s\n", filepath.ToSlash(data), ports[3*i+2], strings.Join(members, "\n"))
 		file := filepath.Join(home, fmt.Sprintf("zoo%d.cfg", i+1))
 		for name, text := range map[string]string{file: text, filepath.Join(data, "myid"): fmt.Sprintln(i + 1)} {
-			if err := os.WriteFile(name, []byte(text), 0o600); err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, os.WriteFile(name, []byte(text), 0o600))
 		}
 		files = append(files, file)
 	}
@@ -47,49 +47,41 @@ func TestServerEnsemble(t *testing.T) {
 		servers = append(servers, cmdtest.StartServer(t, home, f))
 	}
 	one := dialServers(t, ctx, addrs[0])
-	if _, err := one.Create(ctx, "/a", []byte("one"), ops.CreateOptions{}); err != nil {
-		t.Fatal(err)
-	}
-	readThrough(t, ctx, addrs[1], "/a", "one")
+	must.Get(one.Create(ctx, "/a", []byte("one"), ops.CreateOptions{}))(t)
+	assertValueOn(t, ctx, addrs[1], "/a", "one")
 
 	kill(t, servers[2])
-	if _, err := one.Create(ctx, "/b", []byte("two are enough"), ops.CreateOptions{}); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, one.Sync(ctx, "/")) // waits for an election if the killed server was the leader
+	must.Get(one.Create(ctx, "/b", []byte("two are enough"), ops.CreateOptions{}))(t)
 	cmdtest.StartServer(t, home, files[2])
-	readThrough(t, ctx, addrs[2], "/b", "two are enough")
+	assertValueOn(t, ctx, addrs[2], "/b", "two are enough")
 
-	if info, err := os.Stat(filepath.Join(home, "zooctl", "server.secret")); err != nil || (info.Mode().Perm() != 0o600 && runtime.GOOS != "windows") {
-		t.Errorf("the user's secret: %v, %v", info, err)
+	info := must.Get(os.Stat(filepath.Join(home, "zooctl", "server.secret")))(t)
+	if runtime.GOOS != "windows" {
+		assert.Equal(t, os.FileMode(0o600), info.Mode().Perm(), "mode of the generated secret file")
 	}
 }
 
 func dialServers(t *testing.T, ctx context.Context, servers ...string) *ops.Conn {
 	t.Helper()
-	conn, err := ops.Dial(ctx, ops.Config{Servers: servers, ConnectTimeout: time.Minute})
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { _ = conn.Close() }) // the servers end before it may matter
+	conn, err := ops.Dial(ctx, ops.Config{Servers: servers, ConnectTimeout: testwait.Timeout, SessionTimeout: testwait.SessionTimeout})
+	require.NoError(t, err)
+	t.Cleanup(func() { _ = conn.Close() }) // an error is harmless, because the servers are about to stop
 	return conn
 }
 
-// readThrough reads a znode through one server, as it is at a quorum.
-func readThrough(t *testing.T, ctx context.Context, server, path, want string) {
+// assertValueOn syncs one server with the leader, and then checks a znode's value on that server.
+func assertValueOn(t *testing.T, ctx context.Context, server, path, want string) {
 	t.Helper()
 	conn := dialServers(t, ctx, server)
-	if err := conn.Sync(ctx, path); err != nil {
-		t.Fatal(err)
-	}
-	if got, _, err := conn.Get(ctx, path); err != nil || string(got) != want {
-		t.Errorf("%s of %s is %q, %v, want %q", path, server, got, err, want)
-	}
+	require.NoError(t, conn.Sync(ctx, path))
+	got, _, err := conn.Get(ctx, path)
+	require.NoError(t, err, "get %s from %s", path, server)
+	assert.Equal(t, want, string(got), "value of %s on %s", path, server)
 }
 
 func kill(t *testing.T, cmd *exec.Cmd) {
 	t.Helper()
-	if err := cmd.Process.Kill(); err != nil {
-		t.Fatal(err)
-	}
-	_ = cmd.Wait() // it was killed
+	require.NoError(t, cmd.Process.Kill())
+	_ = cmd.Wait() // the error only reports the SIGKILL
 }

@@ -23,7 +23,7 @@ def test_the_defaults_for_the_run_apply(zookeeper):
 
 @pytest.mark.zookeeper(fsync=False, size=3)
 @pytest.mark.parametrize("zookeeper", [{"size": 1}], indirect=True)
-def test_markers_and_parameters_override_them(zookeeper):
+def test_markers_and_parameters_override_the_defaults(zookeeper):
     assert "," not in zookeeper.connect
     assert not syncs(zookeeper)
 

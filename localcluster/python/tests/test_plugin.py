@@ -29,14 +29,14 @@ def test_each_test_starts_empty(zookeeper, zk, round_):
     assert zookeeper.env["ZK_HOSTS"] == zookeeper.connect != zookeeper.direct
 
 
-def test_a_rule_ends_with_its_block(zookeeper, zk):
+def test_a_rule_is_removed_after_its_with_block(zookeeper, zk):
     zookeeper.fault("expire /never", optional=True)
     with zookeeper.fault("error NoAuth create /a"), pytest.raises(NoAuthError):
         zk.create("/a")
     zk.create("/a")
 
 
-def test_other_calls_go_on_during_a_wait(zookeeper, zk):
+def test_waiting_for_a_rule_does_not_block_other_calls(zookeeper, zk):
     fault = zookeeper.fault("delay 1ms exists /a")
     waiter = threading.Thread(target=fault.wait, args=(60,))
     waiter.start()
@@ -45,7 +45,7 @@ def test_other_calls_go_on_during_a_wait(zookeeper, zk):
     waiter.join()
 
 
-def test_a_session_is_named_by_its_id_or_its_znode(zookeeper, zk):
+def test_a_session_is_selected_by_id_or_by_znode(zookeeper, zk):
     zk.create("/member", ephemeral=True)
     session = zk.client_id[0]
     assert zookeeper.disconnect(session) == [session]
@@ -63,7 +63,7 @@ def test_the_path_can_be_a_keyword(zookeeper, zk):
 
 
 @pytest.mark.zookeeper(size=3, chroot=False)
-def test_servers_are_named_by_what_a_fault_returns(zookeeper):
+def test_server_faults_return_reusable_server_ids(zookeeper):
     assert "/" not in zookeeper.connect
     killed = zookeeper.kill("leader")
     assert zookeeper.start(killed) == killed
@@ -72,7 +72,7 @@ def test_servers_are_named_by_what_a_fault_returns(zookeeper):
     assert zookeeper.isolate(2) == zookeeper.heal() == zookeeper.restart(2) == [2]
 
 
-def test_a_refusal_has_the_words_of_zooctl(zookeeper):
+def test_exceptions_contain_the_zooctl_error_message(zookeeper):
     with pytest.raises(ZooctlError, match=r"delay needs a time.*\nhint: for example") as refusal:
         zookeeper.fault("delay create")
     assert refusal.value.code == 64
@@ -124,7 +124,7 @@ def test_fails_with_its_own_error(zookeeper, zk):
 def test_waits_to_be_killed(zookeeper):
     zookeeper.pause(1)
     owner = os.getpid()
-    if os.fork() == 0:  # a child that outlives pytest must not keep the servers
+    if os.fork() == 0:  # a child that outlives pytest must not keep the servers running
         while Path(os.environ["READY"]).parent.exists():
             time.sleep(0.1)
         os._exit(0)

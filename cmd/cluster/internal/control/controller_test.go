@@ -10,9 +10,14 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
 	"github.com/zooctl/zooctl/cmd/cluster/internal/trace"
+	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/internal/testutil/testproc"
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
@@ -20,8 +25,8 @@ import (
 
 func TestMain(m *testing.M) { os.Exit(clustertest.Main(m)) }
 
-// binding is the other side of a dialogue.
-type binding struct {
+// controlClient is a client of the control protocol, like the pytest and JUnit plugins.
+type controlClient struct {
 	t       *testing.T
 	in      io.Writer
 	replies *json.Decoder
@@ -40,34 +45,28 @@ type reply struct {
 	Records                []struct{ Op, Path, Created, Result string }
 }
 
-func newBinding(t *testing.T) *binding {
+func newControlClient(t *testing.T) *controlClient {
 	requests, in := io.Pipe()
 	replies, out := io.Pipe()
 	served := make(chan error, 1)
 	go func() { served <- Serve(t.Context(), requests, out, Options{Getenv: os.Getenv, Records: trace.JSON}) }()
-	b := &binding{t: t, in: in, replies: json.NewDecoder(replies), end: func() {
+	b := &controlClient{t: t, in: in, replies: json.NewDecoder(replies), end: func() {
 		in.Close()
-		if err := <-served; err != nil {
-			t.Error(err)
-		}
+		assert.NoError(t, <-served, "Serve")
 	}}
 	t.Cleanup(func() { in.Close() })
-	if hello := b.receive(); hello.Protocol != 1 {
-		t.Fatalf("the first line is %+v", hello)
-	}
+	require.Equal(t, 1, b.receive().Protocol, "protocol version in the first line")
 	return b
 }
 
-func (b *binding) receive() (r reply) {
+func (b *controlClient) receive() (r reply) {
 	b.t.Helper()
-	if err := b.replies.Decode(&r); err != nil {
-		b.t.Fatal(err)
-	}
+	require.NoError(b.t, b.replies.Decode(&r))
 	return r
 }
 
-// call sends the fields of a request, and wants an error with the code, or none for 0.
-func (b *binding) call(code int, format string, args ...any) reply {
+// call sends a request with the given JSON fields. It checks the reply's error code, where 0 means success.
+func (b *controlClient) call(code int, format string, args ...any) reply {
 	b.t.Helper()
 	fmt.Fprintf(b.in, `{"id":0,`+format+"}\n", args...)
 	r := b.receive()
@@ -77,22 +76,18 @@ func (b *binding) call(code int, format string, args ...any) reply {
 	return r
 }
 
-func (b *binding) dial(connect string) *ops.Conn {
+func (b *controlClient) dial(connect string) *ops.Conn {
 	b.t.Helper()
 	servers, chroot, err := ops.ParseServers(connect)
-	if err != nil {
-		b.t.Fatal(err)
-	}
-	conn, err := ops.Dial(b.t.Context(), ops.Config{Servers: servers, Chroot: chroot, ConnectTimeout: clustertest.Patience})
-	if err != nil {
-		b.t.Fatal(err)
-	}
+	require.NoError(b.t, err)
+	conn, err := ops.Dial(b.t.Context(), ops.Config{Servers: servers, Chroot: chroot, ConnectTimeout: testwait.Timeout, SessionTimeout: testwait.SessionTimeout})
+	require.NoError(b.t, err)
 	return conn
 }
 
-func TestBadLineGetsAnErrorAndTheDialogueGoesOn(t *testing.T) {
+func TestControllerKeepsServingAfterInvalidRequest(t *testing.T) {
 	t.Parallel()
-	b := newBinding(t)
+	b := newControlClient(t)
 	defer b.end()
 	for _, c := range []struct {
 		line    string
@@ -118,9 +113,10 @@ func TestBadLineGetsAnErrorAndTheDialogueGoesOn(t *testing.T) {
 		{`{"id":6,"op":"await","fault":-1}`, 6.0, "there is no fault -1"},
 	} {
 		go io.WriteString(b.in, c.line+"\n")
-		if r := b.receive(); r.ID != c.id || r.Error == nil || !strings.Contains(r.Error.Message, c.message) {
-			t.Errorf("%.50q got %v, %+v", c.line, r.ID, r.Error)
-		}
+		r := b.receive()
+		assert.Equal(t, c.id, r.ID, "ID in the reply to %.50q", c.line)
+		require.NotNil(t, r.Error, "error in the reply to %.50q", c.line)
+		assert.Contains(t, r.Error.Message, c.message, "error in the reply to %.50q", c.line)
 	}
 }
 
@@ -129,29 +125,29 @@ func FuzzRequest(f *testing.F) {
 	f.Add(`{"id":"a","op":"up","tick":0.5,"x":`)
 	f.Fuzz(func(t *testing.T, line string) {
 		r, err := parseRequest([]byte(line))
-		if _, known := operations[r.Op]; (err == nil && !known) || (r.ID != nil && !json.Valid(r.ID)) {
-			t.Errorf("%q gives %+v, %v", line, r, err)
+		if err == nil {
+			assert.Contains(t, operations, r.Op, "operation parsed from %q", line)
+		}
+		if r.ID != nil && !json.Valid(r.ID) {
+			t.Errorf("ID parsed from %q = %q, want valid JSON", line, r.ID)
 		}
 	})
 }
 
-func TestHelpAndManualHaveEveryOperation(t *testing.T) {
+func TestEveryControlOperationIsDocumented(t *testing.T) {
 	page, err := os.ReadFile("../../../../docs/reference/control-protocol.md")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	for name, op := range operations {
 		for word := range strings.FieldsSeq(name + " " + op.required + " " + op.optional) {
-			if !strings.Contains(Synopsis, word) || !strings.Contains(string(page), "`"+word+"`") {
-				t.Errorf("%s of %s is not described", word, name)
-			}
+			assert.Contains(t, Synopsis, word, "help for %s", name)
+			assert.Contains(t, string(page), "`"+word+"`", "manual for %s", name)
 		}
 	}
 }
 
-func TestScopeHasItsOwnPathsAndRulesAndLeavesNothing(t *testing.T) {
+func TestScopesAreIsolatedAndCleanedUp(t *testing.T) {
 	t.Parallel()
-	b := newBinding(t)
+	b := newControlClient(t)
 	up := b.call(0, `"op":"up","engine":%q`, clustertest.Engine())
 	first, second := b.call(0, `"op":"open","ensemble":1`), b.call(0, `"op":"open","ensemble":1`)
 	conn, other := b.dial(first.Connect), b.dial(second.Connect)
@@ -161,48 +157,45 @@ func TestScopeHasItsOwnPathsAndRulesAndLeavesNothing(t *testing.T) {
 	b.call(1, `"op":"await","fault":1,"timeout":"1ms"`)
 	fmt.Fprintln(b.in, `{"id":"waits","op":"await","fault":1,"timeout":180}`)
 	b.call(75, `"op":"kill","scope":1,"servers":[1]`)
-	if _, err := other.Create(t.Context(), "/a", nil, ops.CreateOptions{}); err != nil {
-		t.Errorf("the other scope: %v", err)
-	}
-	if _, err := conn.Create(t.Context(), "/a", nil, ops.CreateOptions{}); !errors.Is(err, ops.ErrNoAuth) {
-		t.Errorf("the scope with the rule: %v", err)
-	}
-	if r := b.receive(); r.ID != "waits" || r.Fired != 1 {
-		t.Errorf("await got %+v", r)
-	}
+	_, err := other.Create(t.Context(), "/a", nil, ops.CreateOptions{})
+	assert.NoError(t, err, "create in the scope without rules")
+	_, err = conn.Create(t.Context(), "/a", nil, ops.CreateOptions{})
+	assert.ErrorIs(t, err, ops.ErrNoAuth, "create in the scope with the rule")
+	awaited := b.receive()
+	assert.Equal(t, "waits", awaited.ID, "ID in the reply to await")
+	assert.Equal(t, 1, awaited.Fired, "firings in the reply to await")
 	before := b.call(0, `"op":"trace","scope":1`).Next
 	closed := []wire.ACL{{Perms: wire.PermRead, Scheme: "ip", ID: "192.0.2.1"}}
 	_, err1 := conn.Create(t.Context(), "/a", nil, ops.CreateOptions{})
 	_, err2 := conn.Create(t.Context(), "/a/n-", nil, ops.CreateOptions{Sequential: true})
 	_, err3 := conn.SetACL(t.Context(), "/a", closed, -1)
-	if err := errors.Join(err1, err2, err3); err != nil {
-		t.Fatal(err)
-	}
-	if got := fmt.Sprint(b.call(0, `"op":"trace","scope":1,"after":%d`, before).Records); !strings.Contains(got, " /a/n- /a/n-0000000000 ok") || strings.Contains(got, "NoAuth") {
-		t.Errorf("the trace is %s", got)
-	}
+	require.NoError(t, errors.Join(err1, err2, err3))
+	records := fmt.Sprint(b.call(0, `"op":"trace","scope":1,"after":%d`, before).Records)
+	assert.Contains(t, records, " /a/n- /a/n-0000000000 ok", "new trace records")
+	assert.NotContains(t, records, "NoAuth", "new trace records")
 	conn.Close()
-	if r := b.call(0, `"op":"close","scope":1`); len(r.Unfired) != 1 || !strings.Contains(r.Unfired[0], "/typo") || strings.Contains(r.Report, first.Chroot) {
-		t.Errorf("the verdict is %+v", r)
-	}
+	verdict := b.call(0, `"op":"close","scope":1`)
+	require.Len(t, verdict.Unfired, 1, "unfired rules")
+	assert.Contains(t, verdict.Unfired[0], "/typo", "unfired rule")
+	assert.NotContains(t, verdict.Report, first.Chroot, "report")
 	b.call(66, `"op":"remove","fault":2`)
 	root := b.dial(up.Servers[0].(string))
-	if names := strings.Join(clustertest.Children(t, root, "/"), " "); strings.Contains(names, first.Chroot[1:]) || !strings.Contains(names, second.Chroot[1:]) {
-		t.Errorf("the root has %s", names)
-	}
+	names := clustertest.Children(t, root, "/")
+	assert.NotContains(t, names, first.Chroot[1:], "the closed scope's chroot must be deleted")
+	assert.Contains(t, names, second.Chroot[1:], "the open scope's chroot must be kept")
 	root.Close()
 	other.Close()
 	b.end()
-	if _, err := os.Stat(up.Folder); !os.IsNotExist(err) {
-		t.Errorf("after the end of the input: %v", err)
-	}
+	_, err = os.Stat(up.Folder)
+	assert.ErrorIs(t, err, os.ErrNotExist, "stat the ensemble's directory after EOF")
 }
 
-// The error of a remove can get lost, as when a test expects another exception from the block of the rule.
-func TestVerdictNamesRemovedRulesThatNeverFired(t *testing.T) {
+// Removing a rule that never fired returns an error, but a test that expects an exception may swallow that error.
+// The final verdict must therefore report the rule again.
+func TestVerdictListsRemovedRulesThatNeverFired(t *testing.T) {
 	testkind.Embedded(t, "no request reaches a server")
 	t.Parallel()
-	b := newBinding(t)
+	b := newControlClient(t)
 	defer b.end()
 	b.call(0, `"op":"up"`)
 	b.call(0, `"op":"open","ensemble":1`)
@@ -212,35 +205,28 @@ func TestVerdictNamesRemovedRulesThatNeverFired(t *testing.T) {
 	b.call(1, `"op":"remove","fault":1`)
 	b.call(0, `"op":"remove","fault":2,"optional":true`)
 	b.call(0, `"op":"remove","fault":3`)
-	if got := b.call(0, `"op":"verdict","scope":1`).Unfired; len(got) != 2 || !strings.Contains(got[0], "/a") || !strings.Contains(got[1], "/b") {
-		t.Errorf("the verdict names %q", got)
-	}
-	if got := b.call(0, `"op":"close","scope":1`).Unfired; len(got) != 0 {
-		t.Errorf("the close names %q again", got)
-	}
+	unfired := b.call(0, `"op":"verdict","scope":1`).Unfired
+	require.Len(t, unfired, 2, "unfired rules")
+	assert.Contains(t, unfired[0], "/a", "first unfired rule")
+	assert.Contains(t, unfired[1], "/b", "second unfired rule")
+	assert.Empty(t, b.call(0, `"op":"close","scope":1`).Unfired, "rules that close reports again")
 }
 
-func TestCloseUndoesFaultsOfServersAndEndsSessions(t *testing.T) {
+func TestCloseRepairsServersAndExpiresSessions(t *testing.T) {
 	testkind.Embedded(t, "it cuts links and expires sessions")
 	t.Parallel()
-	b := newBinding(t)
+	b := newControlClient(t)
 	defer b.end()
 	b.call(0, `"op":"up","size":3`)
 	scope := b.call(0, `"op":"open","ensemble":1`)
 	b.call(66, `"op":"expire","scope":1`)
 	member, leaked := b.dial(scope.Connect), b.dial(scope.Connect)
-	if _, err := member.Create(t.Context(), "/member", nil, ops.CreateOptions{Ephemeral: true}); err != nil {
-		t.Fatal(err)
-	}
+	must.Get(member.Create(t.Context(), "/member", nil, ops.CreateOptions{Ephemeral: true}))(t)
 	id := fmt.Sprintf("%#x", member.SessionID())
-	if r := b.call(0, `"op":"expire","scope":1,"path":"/member"`); len(r.Sessions) != 1 || r.Sessions[0] != id {
-		t.Errorf("%v have expired, want %s", r.Sessions, id)
-	}
+	assert.Equal(t, []string{id}, b.call(0, `"op":"expire","scope":1,"path":"/member"`).Sessions, "expired sessions")
 	<-member.Lost()
 	for _, change := range []string{`"kill","servers":["leader"]`, `"start","servers":["all"]`, `"kill","servers":[1]`, `"isolate","servers":[2]`, `"pause","servers":[3]`} {
-		if r := b.call(0, `"scope":1,"op":%s`, change); len(r.Servers) != 1 {
-			t.Errorf("%s has hit %v", change, r.Servers)
-		}
+		assert.Len(t, b.call(0, `"scope":1,"op":%s`, change).Servers, 1, "servers affected by %s", change)
 	}
 	b.call(66, `"op":"kill","scope":1,"servers":[1]`)
 	b.call(75, `"op":"open","ensemble":1`)
@@ -252,9 +238,9 @@ func TestCloseUndoesFaultsOfServersAndEndsSessions(t *testing.T) {
 	b.call(66, `"op":"expire","scope":2,"session":"%#x"`, leaked.SessionID())
 }
 
-func TestManyScopesLeaveNoGoroutineOrDescriptor(t *testing.T) {
-	testkind.Embedded(t, "it is about this process")
-	b := newBinding(t)
+func TestScopesDoNotLeakGoroutinesOrFileDescriptors(t *testing.T) {
+	testkind.Embedded(t, "the servers do not matter")
+	b := newControlClient(t)
 	defer b.end()
 	b.call(0, `"op":"up"`)
 	run := func(tests int) (held int) {
@@ -264,17 +250,14 @@ func TestManyScopesLeaveNoGoroutineOrDescriptor(t *testing.T) {
 			b.dial(scope.Connect).Close()
 			b.call(0, `"op":"close","scope":%d`, scope.Scope)
 		}
-		if runtime.GOOS == "windows" { // Wine would show the descriptors of its server
+		if runtime.GOOS == "windows" { // under Wine, the count would be that of the wineserver process
 			return runtime.NumGoroutine()
 		}
 		open, err := testproc.CountDescriptors()
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		return runtime.NumGoroutine() + open
 	}
 	const tests = 30
-	if early, late := run(2), run(tests); late >= early+tests/2 {
-		t.Errorf("%d goroutines and descriptors, then %d", early, late)
-	}
+	early := run(2)
+	assert.Less(t, run(tests), early+tests/2, "goroutines and file descriptors after %d more scopes", tests)
 }

@@ -8,6 +8,10 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
@@ -15,23 +19,16 @@ import (
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
 )
 
-func (b *binding) must(_ any, err error) {
-	b.t.Helper()
-	if err != nil {
-		b.t.Fatal(err)
-	}
-}
-
-func (b *binding) create(conn *ops.Conn, paths ...string) {
+func (b *controlClient) create(conn *ops.Conn, paths ...string) {
 	b.t.Helper()
 	for _, path := range paths {
-		b.must(conn.Create(b.t.Context(), path, []byte("initial"), ops.CreateOptions{}))
+		must.Get(conn.Create(b.t.Context(), path, []byte("initial"), ops.CreateOptions{}))(b.t)
 	}
 }
 
 func TestCloseRevertsOnlyWritesThroughTheProxy(t *testing.T) {
 	t.Parallel()
-	b, ctx := newBinding(t), t.Context()
+	b, ctx := newControlClient(t), t.Context()
 	defer b.end()
 	direct := b.dial(b.call(0, `"op":"up","engine":%q`, clustertest.Engine()).Servers[0].(string))
 	defer direct.Close()
@@ -50,15 +47,14 @@ func TestCloseRevertsOnlyWritesThroughTheProxy(t *testing.T) {
 
 	conn := ignoreChroot(true)
 	b.create(conn, "/group", "/group/a", "/old/child", "/parent", "/recreated")
-	b.must(conn.Create(ctx, "/n-", nil, ops.CreateOptions{Sequential: true}))
-	b.must(nil, conn.Delete(ctx, "/recreated", ops.Any))
+	must.Get(conn.Create(ctx, "/n-", nil, ops.CreateOptions{Sequential: true}))(b.t)
+	require.NoError(t, conn.Delete(ctx, "/recreated", ops.Any))
 	b.create(direct, "/direct", "/parent/direct", "/recreated")
-	if _, err := conn.Create(ctx, "/direct", nil, ops.CreateOptions{}); !errors.Is(err, ops.ErrNodeExists) {
-		t.Fatal(err)
-	}
-	b.must(conn.Set(ctx, "/old", []byte("changed"), ops.Any))
+	_, err := conn.Create(ctx, "/direct", nil, ops.CreateOptions{})
+	require.ErrorIs(t, err, ops.ErrNodeExists, "create /direct")
+	must.Get(conn.Set(ctx, "/old", []byte("changed"), ops.Any))(b.t)
 	for _, path := range []string{"/group", "/old", "/parent", "/"} {
-		b.must(conn.SetACL(ctx, path, []wire.ACL{{Perms: wire.PermAdmin, Scheme: "world", ID: "anyone"}}, ops.Any))
+		must.Get(conn.SetACL(ctx, path, []wire.ACL{{Perms: wire.PermAdmin, Scheme: "world", ID: "anyone"}}, ops.Any))(b.t)
 	}
 	conn.Close()
 	if report := b.call(0, `"op":"finish","scope":1`).Report; !strings.Contains(report, chrootNote) {
@@ -68,9 +64,9 @@ func TestCloseRevertsOnlyWritesThroughTheProxy(t *testing.T) {
 	wantChildren("/", "direct", "old", "parent", "recreated", "zookeeper")
 	wantChildren("/old")
 	wantChildren("/parent", "direct")
-	if value, _, err := direct.Get(ctx, "/old"); string(value) != "initial" {
-		t.Errorf("/old has the value %q: %v", value, err)
-	}
+	value, _, err := direct.Get(ctx, "/old")
+	require.NoError(t, err, "get /old")
+	assert.Equal(t, "initial", string(value), "value of /old")
 
 	overlapping, unrestored := ignoreChroot(true), ignoreChroot(false)
 	b.create(overlapping, "/old/overlapping")
@@ -84,7 +80,7 @@ func TestCloseRevertsOnlyWritesThroughTheProxy(t *testing.T) {
 
 func TestFinishStopsSilencesAndDelaysAndKeepsTheSession(t *testing.T) {
 	t.Parallel()
-	b := newBinding(t)
+	b := newControlClient(t)
 	defer b.end()
 	b.call(0, `"op":"up","engine":%q`, clustertest.Engine())
 	conn := b.dial(b.call(0, `"op":"open","ensemble":1`).Connect)
@@ -100,10 +96,10 @@ func TestFinishStopsSilencesAndDelaysAndKeepsTheSession(t *testing.T) {
 		b.call(0, `"op":"await","fault":%d,"timeout":180`, i+1)
 		b.call(0, `"op":"remove","fault":%d`, i+1)
 		report := b.call(0, `"op":"finish","scope":1`).Report
-		if !strings.Contains(report, " /"+action+"  (match 1") || strings.Count(report, "the rule") != 1 || strings.Contains(report, chrootNote) {
-			t.Errorf("unexpected report:\n%s", report)
-		}
-		b.must(nil, <-created)
+		assert.Contains(t, report, " /"+action+"  (match 1", "report")
+		assert.Equal(t, 1, strings.Count(report, "the rule"), "rules in the report:\n%s", report)
+		assert.NotContains(t, report, chrootNote, "report")
+		require.NoError(t, <-created)
 	}
 	for _, record := range b.call(0, `"op":"trace","scope":1`).Records {
 		if record.Path == "/silence" {
@@ -112,10 +108,24 @@ func TestFinishStopsSilencesAndDelaysAndKeepsTheSession(t *testing.T) {
 	}
 }
 
-func TestFinishRepairsServersAndTeardownCanDoSoAgain(t *testing.T) {
+func TestFinishEndsAnOutage(t *testing.T) {
+	t.Parallel()
+	b := newControlClient(t)
+	defer b.end()
+	b.call(0, `"op":"up","engine":%q`, clustertest.Engine())
+	conn := b.dial(b.call(0, `"op":"open","ensemble":1`).Connect)
+	defer conn.Close()
+	b.call(0, `"op":"fault","scope":1,"rule":"disconnect 1h create"`)
+	b.create(conn, "/a")
+	b.call(0, `"op":"await","fault":1,"timeout":180`)
+	b.call(0, `"op":"finish","scope":1`)
+	assert.Equal(t, []string{"a"}, clustertest.Children(t, conn, "/"), "znodes after the outage")
+}
+
+func TestTeardownCanRestartAlreadyRepairedServers(t *testing.T) {
 	testkind.Embedded(t, "it restarts a server several times")
 	t.Parallel()
-	b := newBinding(t)
+	b := newControlClient(t)
 	defer b.end()
 	b.call(0, `"op":"up"`)
 	scope := b.call(0, `"op":"open","ensemble":1`)
@@ -134,7 +144,7 @@ func TestFinishRepairsServersAndTeardownCanDoSoAgain(t *testing.T) {
 func TestReportShowsAnEarlyFaultAmongManyOthers(t *testing.T) {
 	testkind.Embedded(t, "the servers do not matter")
 	t.Parallel()
-	b := newBinding(t)
+	b := newControlClient(t)
 	defer b.end()
 	b.call(0, `"op":"up"`)
 	conn := b.dial(b.call(0, `"op":"open","ensemble":1`).Connect)
@@ -142,27 +152,25 @@ func TestReportShowsAnEarlyFaultAmongManyOthers(t *testing.T) {
 	b.call(0, `"op":"fault","scope":1,"rule":"error NoAuth exists at 2"`)
 	b.call(0, `"op":"fault","scope":1,"rule":"error NoNode exists"`)
 	for i := 1; i <= 100; i++ {
-		if _, _, err := conn.Exists(t.Context(), fmt.Sprint("/n", i)); errors.Is(err, ops.ErrNoAuth) != (i == 2) {
-			t.Errorf("request %d: %v", i, err)
-		}
+		_, _, err := conn.Exists(t.Context(), fmt.Sprint("/n", i))
+		assert.Equal(t, i == 2, errors.Is(err, ops.ErrNoAuth), "whether request %d failed with NoAuth: %v", i, err)
 	}
 	if report := b.call(0, `"op":"verdict","scope":1`).Report; !strings.Contains(report, "exists /n2  (match 2") {
 		t.Errorf("the report lacks the faulted request:\n%s", report)
 	}
 }
 
-func TestServersSyncOnlyOnRequest(t *testing.T) {
-	testkind.Embedded(t, "it reads their fsync counter")
+func TestFsyncIsOffUnlessRequested(t *testing.T) {
+	testkind.Embedded(t, "it reads the embedded server's fsync counter")
 	t.Parallel()
-	b := newBinding(t)
+	b := newControlClient(t)
 	defer b.end()
 	b.call(64, `"op":"up","fsync":"yes"`)
 	for _, fsync := range []string{"null", "true"} {
 		server := b.call(0, `"op":"up","fsync":%s`, fsync).Servers[0].(string)
 		b.dial(server).Close()
 		metrics, err := wiretest.Word(server, "mntr")
-		if synced := regexp.MustCompile(`zk_cnt_fsynctime\s+[1-9]`).MatchString(metrics); err != nil || synced != (fsync == "true") {
-			t.Errorf("fsync %s: synced is %v: %v", fsync, synced, err)
-		}
+		require.NoError(t, err, "mntr")
+		assert.Equal(t, fsync == "true", regexp.MustCompile(`zk_cnt_fsynctime\s+[1-9]`).MatchString(metrics), "whether the server synced with fsync=%s", fsync)
 	}
 }

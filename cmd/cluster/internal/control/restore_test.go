@@ -2,10 +2,13 @@ package control
 
 import (
 	"errors"
-	"slices"
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
@@ -13,7 +16,7 @@ import (
 
 func TestCloseKeepsLaterDirectWritesAndDeletions(t *testing.T) {
 	t.Parallel()
-	b, ctx := newBinding(t), t.Context()
+	b, ctx := newControlClient(t), t.Context()
 	defer b.end()
 	direct := b.dial(b.call(0, `"op":"up","engine":%q`, clustertest.Engine()).Servers[0].(string))
 	defer direct.Close()
@@ -29,25 +32,25 @@ func TestCloseKeepsLaterDirectWritesAndDeletions(t *testing.T) {
 	}
 	overwrite := func(conn *ops.Conn, writer string, paths ...string) {
 		for _, path := range paths {
-			b.must(conn.Set(ctx, path, []byte(writer), ops.Any))
-			b.must(conn.SetACL(ctx, path, acls[writer], ops.Any))
+			must.Get(conn.Set(ctx, path, []byte(writer), ops.Any))(b.t)
+			must.Get(conn.SetACL(ctx, path, acls[writer], ops.Any))(b.t)
 		}
 	}
 	overwrite(direct, "direct", "/proxied-last")
 	overwrite(proxied, "proxied", "/direct-last", "/proxied-last", "/direct-value", "/direct-acl", "/recreated")
 	b.create(proxied, "/parent")
-	b.must(proxied.Create(ctx, "/untouched-parent", []byte("proxied"), ops.CreateOptions{ACL: acls["proxied"]}))
-	b.must(nil, proxied.Delete(ctx, "/deleted", ops.Any))
-	b.must(nil, direct.Delete(ctx, "/recreated", ops.Any))
+	must.Get(proxied.Create(ctx, "/untouched-parent", []byte("proxied"), ops.CreateOptions{ACL: acls["proxied"]}))(b.t)
+	require.NoError(t, proxied.Delete(ctx, "/deleted", ops.Any))
+	require.NoError(t, direct.Delete(ctx, "/recreated", ops.Any))
 	b.create(direct, "/recreated", "/parent/child", "/untouched-parent/child")
 	overwrite(direct, "direct", "/direct-last", "/recreated", "/parent")
-	b.must(direct.Set(ctx, "/direct-value", []byte("direct"), ops.Any))
-	b.must(direct.SetACL(ctx, "/direct-acl", acls["direct"], ops.Any))
+	must.Get(direct.Set(ctx, "/direct-value", []byte("direct"), ops.Any))(b.t)
+	must.Get(direct.SetACL(ctx, "/direct-acl", acls["direct"], ops.Any))(b.t)
 	proxied.Close()
 	b.call(0, `"op":"close","scope":1`)
 
 	znodes, err := readTree(ctx, direct, ops.ScanOptions{Data: true, ACL: true})
-	b.must(nil, err)
+	require.NoError(t, err)
 	got := treeSnapshot{}
 	for _, v := range znodes {
 		got[v.Path] = v
@@ -61,9 +64,8 @@ func TestCloseKeepsLaterDirectWritesAndDeletions(t *testing.T) {
 		"/parent":           {"direct", "direct"},
 		"/untouched-parent": {"", "initial"},
 	} {
-		if v := got[path]; string(v.Data) != want.value || !slices.Equal(v.ACL, acls[want.acl]) {
-			t.Errorf("%s has the value %q and the ACL %v, want %q and %v", path, v.Data, v.ACL, want.value, acls[want.acl])
-		}
+		assert.Equal(t, want.value, string(got[path].Data), "value of %s", path)
+		assert.Equal(t, acls[want.acl], got[path].ACL, "ACL of %s", path)
 	}
 	if _, _, err := direct.Get(ctx, "/deleted"); !errors.Is(err, ops.ErrNoNode) {
 		t.Errorf("get /deleted: %v, want it to stay deleted", err)

@@ -2,11 +2,13 @@ package summary
 
 import (
 	"fmt"
-	"reflect"
 	"runtime"
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/internal/proxy/traffic"
@@ -24,7 +26,7 @@ func read(origin traffic.Origin, path string, digest int) *traffic.Request {
 	return &traffic.Request{Origin: origin, Step: traffic.Step{Op: wire.OpGetData, Path: path, Digest: uint64(digest)}, Sent: 10, Received: 30}
 }
 
-func TestFiguresSurviveFolding(t *testing.T) {
+func TestGroupingPathsPreservesStatistics(t *testing.T) {
 	s := New()
 	for i := range 100 {
 		r := read(at(1, i), fmt.Sprintf("/tables/t%d/log/log-%010d", i%10, i), 0)
@@ -38,9 +40,8 @@ func TestFiguresSurviveFolding(t *testing.T) {
 	s.Add(&traffic.Word{Word: "ruok"})
 	report := s.Report()
 	first := &report.Rows[0]
-	if first.P50 < 50 || first.P50 > 55 || first.P99 < 99 || first.P99 > 100 {
-		t.Errorf("the quantiles of 1 to 100 ms are %+v", first)
-	}
+	assert.InDelta(t, 52.5, float64(first.P50), 2.5, "median of 1 to 100 ms")
+	assert.InDelta(t, 99.5, float64(first.P99), 0.5, "99th percentile of 1 to 100 ms")
 	first.P50, first.P99 = 0, 0
 	lost := map[string]int64{"lost": 1}
 	want := []Row{
@@ -49,24 +50,23 @@ func TestFiguresSurviveFolding(t *testing.T) {
 		{RowKey{"multi", ""}, RequestMetrics{Count: 1, Errors: lost, Sent: 50}},
 		{RowKey{"word:ruok", ""}, RequestMetrics{Count: 1}},
 	}
-	if !reflect.DeepEqual(report.Rows, want) || report.Total.Count != 102 || report.Total.Sent != 1050 {
-		t.Errorf("got %+v", report)
-	}
+	assert.Equal(t, want, report.Rows, "rows")
+	assert.EqualValues(t, 102, report.Total.Count, "total requests")
+	assert.EqualValues(t, 1050, report.Total.Sent, "total bytes sent")
 }
 
-func TestErrorsStayInANarrowWindow(t *testing.T) {
+func TestNarrowTerminalStillShowsErrorColumn(t *testing.T) {
 	s := New()
 	r := read(at(1, 0), "/services/billing/config", 0)
 	r.Latency, r.Code = 4540*time.Microsecond, wire.CodeNoAuth
 	s.Add(r)
 	var out strings.Builder
 	p := render.Printer{Out: &out, Terminal: true, Width: 72}
-	if err := p.Print(s.Report().View(p)); err != nil || !strings.Contains(out.String(), "1 NoAuth") {
-		t.Errorf("%v in\n%s", err, &out)
-	}
+	require.NoError(t, p.Print(s.Report().View(p)))
+	assert.Contains(t, out.String(), "1 NoAuth", "summary in 72 columns")
 }
 
-func TestPollingIsTheSameAnswerAgainInOneSession(t *testing.T) {
+func TestRepeatedUnchangedReadsAreReportedAsPolling(t *testing.T) {
 	for name, k := range map[string]struct {
 		nth  func(i int) *traffic.Request
 		want []Polling
@@ -81,27 +81,25 @@ func TestPollingIsTheSameAnswerAgainInOneSession(t *testing.T) {
 		for i := range 30 {
 			s.Add(k.nth(i))
 		}
-		if got := s.Report().Polling; !reflect.DeepEqual(got, k.want) {
-			t.Errorf("%s: got %+v, want %+v", name, got, k.want)
-		}
+		assert.Equal(t, k.want, s.Report().Polling, "polling in the case %q", name)
 	}
 }
 
-func TestHerdIsOneChangeThatWakesManySessions(t *testing.T) {
+func TestSummaryDetectsThunderingHerds(t *testing.T) {
 	herd := []Herd{{RowKey{"NodeDeleted", "/lock"}, 4, 8}}
 	for name, k := range map[string]struct {
 		sessions, msApart int
 		ownPath, zxids    bool
 		want              []Herd
 	}{
-		"with zxids":           {sessions: 8, zxids: true, want: herd},
-		"without zxids":        {sessions: 8, want: herd},
-		"few sessions":         {sessions: MinHerdSessions - 1, want: []Herd{}},
-		"one after the other":  {sessions: 8, msApart: 2000, want: []Herd{}},
-		"each its predecessor": {sessions: 8, ownPath: true, want: []Herd{}},
+		"with zxids":          {sessions: 8, zxids: true, want: herd},
+		"without zxids":       {sessions: 8, want: herd},
+		"few sessions":        {sessions: MinHerdSessions - 1, want: []Herd{}},
+		"one after the other": {sessions: 8, msApart: 2000, want: []Herd{}},
+		"separate znodes":     {sessions: 8, ownPath: true, want: []Herd{}},
 	} {
 		s := New()
-		for change := range 4 { // a session leaves at each change
+		for change := range 4 { // each change notifies one session fewer, as when waiters acquire a lock in turn
 			for session := change; session < k.sessions; session++ {
 				n := &traffic.Notification{Origin: at(session, (change*k.sessions+session)*k.msApart), Type: wire.EventNodeDeleted, Path: "/lock", Zxid: -1}
 				if k.zxids {
@@ -113,9 +111,7 @@ func TestHerdIsOneChangeThatWakesManySessions(t *testing.T) {
 				s.Add(n)
 			}
 		}
-		if got := s.Report().Herds; !reflect.DeepEqual(got, k.want) {
-			t.Errorf("%s: got %+v, want %+v", name, got, k.want)
-		}
+		assert.Equal(t, k.want, s.Report().Herds, "herds in the case %q", name)
 	}
 }
 
@@ -135,14 +131,10 @@ func TestMemoryDoesNotGrowWithPathsOrOperations(t *testing.T) {
 		s.Add(read(at(i, i), letters, i))
 		s.Add(&traffic.Request{Step: traffic.Step{Op: wire.Op(1000 + i)}})
 	}
-	if grown := heap() - before; grown > 16<<20 {
-		t.Errorf("the summary takes %d bytes", grown)
-	}
+	assert.LessOrEqual(t, heap()-before, int64(16<<20), "heap growth in bytes")
 	var counted int64
 	for _, row := range s.Report().Rows {
 		counted += row.Count
 	}
-	if counted != 2*n {
-		t.Errorf("the rows count %d of %d requests", counted, 2*n)
-	}
+	assert.EqualValues(t, 2*n, counted, "requests in all rows")
 }

@@ -2,31 +2,32 @@ package trace
 
 import (
 	"bufio"
-	"errors"
 	"fmt"
 	"io"
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/internal/proxy/traffic"
+	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-func TestSlowReaderLosesEventsAndIsToldHowMany(t *testing.T) {
+func TestTraceCountsEventsDroppedForSlowReader(t *testing.T) {
 	r, w := io.Pipe()
 	notices := 0
 	trace := Start(render.Printer{Out: w, Format: "text"}, func() { notices++ })
 	const n = 1000
-	// The value takes room in the queue. Text shows only its beginning.
+	// A large value fills the queue quickly. The output stays small, because the text format truncates values.
 	event := &traffic.Request{Step: traffic.Step{Op: wire.OpGetData, Path: "/a", Value: make([]byte, maxQueuedBytes/100)}}
-	for range n { // nobody reads: this returns only if Add never waits
+	for range n { // the pipe has no reader yet, so this loop hangs if Add blocks
 		trace.Add(event)
 	}
 	trace.Close()
-	if got := trace.Unwritten(); got != n {
-		t.Errorf("%d events are unwritten before anybody reads", got)
-	}
+	assert.EqualValues(t, n, trace.Unwritten(), "unwritten events before the first read")
 	go func() {
 		<-trace.Done()
 		w.Close()
@@ -36,28 +37,27 @@ func TestSlowReaderLosesEventsAndIsToldHowMany(t *testing.T) {
 		var events int
 		if cells := strings.Split(lines.Text(), "\t"); cells[2] != "gap" {
 			shown++
-		} else if _, err := fmt.Sscanf(cells[6], "%d events are left out", &events); err != nil {
-			t.Fatal(err)
+		} else {
+			must.Get(fmt.Sscanf(cells[6], "%d events are left out", &events))(t)
 		}
 		missing += events
 	}
-	if missing == 0 || shown+missing != n || trace.Unwritten() != 0 || notices != 1 {
-		t.Errorf("%d events are shown and %d are missing, with %d notices", shown, missing, notices)
-	}
+	assert.Positive(t, missing, "dropped events")
+	assert.Equal(t, n, shown+missing, "shown plus dropped events")
+	assert.Zero(t, trace.Unwritten(), "unwritten events at the end")
+	assert.Equal(t, 1, notices, "notices about the slow reader")
 }
 
-func TestFailedWriteEndsTheTrace(t *testing.T) {
+func TestTraceStopsAfterWriteError(t *testing.T) {
 	r, w := io.Pipe()
 	r.Close()
 	trace := Start(render.Printer{Out: w, Format: "text"}, func() {})
 	trace.Add(&traffic.Word{Word: "ruok"})
 	<-trace.Done()
-	if !errors.Is(trace.Err(), io.ErrClosedPipe) {
-		t.Errorf("got %v", trace.Err())
-	}
+	assert.ErrorIs(t, trace.Err(), io.ErrClosedPipe, "error after writing to a closed pipe")
 }
 
-func TestTextOfClientsStaysText(t *testing.T) {
+func TestTraceEscapesControlCharacters(t *testing.T) {
 	const odd = "/a\x1b[2J\n\tb"
 	for _, terminal := range []bool{false, true} {
 		var out strings.Builder
@@ -68,19 +68,22 @@ func TestTextOfClientsStaysText(t *testing.T) {
 		trace.Close()
 		<-trace.Done()
 		text := out.String()
-		if strings.Count(text, "\n") != 2 || strings.Contains(text, "\x1b") || len(text) > 1000 || (!terminal && strings.Count(text, "\t") != 12) {
-			t.Errorf("got %q", text)
+		assert.Equal(t, 2, strings.Count(text, "\n"), "lines in %q", text)
+		assert.NotContains(t, text, "\x1b", "trace")
+		assert.LessOrEqual(t, len(text), 1000, "length of the trace")
+		if !terminal {
+			assert.Equal(t, 12, strings.Count(text, "\t"), "tabs in %q", text)
 		}
 	}
 }
 
-func TestHugeMultiSaysHowManyPartsAreLeftOut(t *testing.T) {
+func TestTruncatedMultiReportsOmittedOperations(t *testing.T) {
 	const maxParts = 60_000
 	multi := &traffic.Request{Step: traffic.Step{Op: wire.OpMulti}, Parts: make([]traffic.Step, maxParts+7)}
-	if all := traffic.Lines(multi, formatSize); len(all) != 1+maxParts || !strings.Contains(all[0].String(), "the last 7 of 60007 parts are left out") {
-		t.Errorf("%d lines, of which the first is %q", len(all), all[0].String())
-	}
-	if r, _ := recordOf(multi).(requestRecord); len(r.Parts) != maxParts || r.OmittedParts != 7 {
-		t.Errorf("JSON has %d parts and omits %d", len(r.Parts), r.OmittedParts)
-	}
+	lines := traffic.Lines(multi, formatSize)
+	require.Equal(t, 1+maxParts, len(lines), "number of lines")
+	assert.Contains(t, lines[0].String(), "the last 7 of 60007 parts are left out", "first line")
+	r, _ := recordOf(multi).(requestRecord)
+	assert.Equal(t, maxParts, len(r.Parts), "operations in the JSON record")
+	assert.Equal(t, 7, r.OmittedParts, "operations omitted from the JSON record")
 }

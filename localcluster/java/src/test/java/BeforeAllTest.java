@@ -39,7 +39,7 @@ class BeforeAllTest extends SharedScope {
 
     @Test
     @ZooKeeperTest
-    void anAnnotatedTestGetsItsOwn(TestZooKeeper zk) {
+    void anAnnotatedTestGetsItsOwnEnsemble(TestZooKeeper zk) {
       assertNotSame(shared, zk);
     }
   }

@@ -46,7 +46,7 @@ class ExtensionTest {
   }
 
   @Test
-  void aRuleEndsWithItsBlock(TestZooKeeper zk) throws Exception {
+  void aRuleIsRemovedAfterItsTryBlock(TestZooKeeper zk) throws Exception {
     zk.optionalFault("expire /never");
     try (var refusal = zk.fault("error NoAuth create /\u00e9")) {
       assertThrows(KeeperException.NoAuthException.class, () -> client.create().forPath("/\u00e9"));
@@ -57,7 +57,7 @@ class ExtensionTest {
 
   @Test
   @ZooKeeperTest(size = 3, chroot = false)
-  void curatorStaysBehindTheProxy(TestZooKeeper zk) throws Exception {
+  void curatorDoesNotBypassTheProxy(TestZooKeeper zk) throws Exception {
     assertFalse(zk.connectString().contains("/"));
     for (int i = 0; i < 3; i++) {
       try (var lost = zk.fault("lose-request exists /a once")) {
@@ -74,7 +74,7 @@ class ExtensionTest {
   }
 
   @Test
-  void aSessionIsNamedByItsIdOrItsZnode(TestZooKeeper zk) throws Exception {
+  void aSessionIsSelectedByIdOrByZnode(TestZooKeeper zk) throws Exception {
     client.create().withMode(CreateMode.EPHEMERAL).forPath("/member");
     long session = client.getZookeeperClient().getZooKeeper().getSessionId();
     assertEquals(List.of(session), zk.disconnect(session));
@@ -82,7 +82,7 @@ class ExtensionTest {
   }
 
   @Test
-  void testsAtTheSameTimeShareNoEnsemble(TestZooKeeper zk) {
+  void concurrentTestsGetSeparateEnsembles(TestZooKeeper zk) {
     var other = TestZooKeeper.builder().size(1).start();
     assertNotEquals(zk.directString().split("/")[0], other.directString().split("/")[0]);
     assertEquals(64, assertThrows(ZooctlException.class, () -> other.fault("delay create")).code());

@@ -42,7 +42,7 @@ class FieldTest extends SharedScope {
 
     @Test
     @ZooKeeperTest
-    void anAnnotatedTestGetsItsOwn(TestZooKeeper zk) {
+    void anAnnotatedTestGetsItsOwnEnsemble(TestZooKeeper zk) {
       assertNotSame(shared, zk);
     }
   }
