@@ -1,4 +1,4 @@
-"""scripts/e2e/fixtures runs these tests in a subdirectory, with the defaults size=2, chroot=false, fsync=true."""
+"""scripts/e2e/fixtures runs these tests in a subdirectory, with size=2, chroot=false and fsync=true."""
 
 import os
 import re
