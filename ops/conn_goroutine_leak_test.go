@@ -7,6 +7,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
@@ -19,7 +20,7 @@ func TestCloseStopsClientLibraryGoroutines(t *testing.T) {
 	for range 20 {
 		c, err := ops.Dial(t.Context(), ops.Config{Servers: servers, ConnectTimeout: testwait.Timeout, SessionTimeout: testwait.SessionTimeout})
 		require.NoError(t, err)
-		closeSession(t, c)
+		must.Close(t, c)
 	}
 	testwait.Until(t, "go-zookeeper's goroutines have exited", func() bool {
 		var stacks bytes.Buffer

@@ -65,6 +65,12 @@ func (m *messages) add(line string) {
 	m.lines = append(m.lines, line)
 }
 
+func (m *messages) String() string {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return strings.Join(m.lines, "\n")
+}
+
 func (m *messages) count(part string) int {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -193,8 +199,8 @@ func TestReconnectRereadsSecretFile(t *testing.T) {
 	defer next.Close()
 	_, _, err = next.Get(t.Context(), "/second")
 	assert.NoError(t, err, "Get on a new session")
-	assert.Equal(t, 4, reported.count("continuing with the previous secret"), "matching warnings in %q", reported.lines)
-	assert.Zero(t, reported.count("app:"), "matching warnings in %q", reported.lines)
+	assert.Equal(t, 4, reported.count("continuing with the previous secret"), "matching warnings in %s", &reported)
+	assert.Zero(t, reported.count("app:"), "matching warnings in %s", &reported)
 	var handle ops.SessionHandle
 	require.NoError(t, json.Unmarshal(must.Get(json.Marshal(c.SessionHandle()))(t), &handle))
 	assert.Equal(t, file, handle.Auth[0].File, "secret file in the session handle")

@@ -33,14 +33,6 @@ func dial(t *testing.T, servers string) *ops.Conn {
 	return c
 }
 
-// closeSession closes c. It tolerates a timeout, because Close waits only about a second for the server's reply.
-func closeSession(t *testing.T, c *ops.Conn) {
-	t.Helper()
-	if err := c.Close(); !errors.Is(err, context.DeadlineExceeded) {
-		require.NoError(t, err, "Close")
-	}
-}
-
 func TestBasicZnodeOperations(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 3)
@@ -283,6 +275,7 @@ func (c timedOut) Err() error {
 
 func TestDialErrorExplainsWhyServerIsUnusable(t *testing.T) {
 	testkind.Timed(t)
+	testkind.Embedded(t, "it uses only fake servers")
 	t.Parallel()
 	l := testport.Listen(t)
 	refused := l.Addr().String()
@@ -396,7 +389,7 @@ func TestReadOnlySessionRejectsCreateAndTraceOmitsValues(t *testing.T) {
 	_, err = c.Create(t.Context(), "/a", []byte("secret value"), ops.CreateOptions{})
 	assert.ErrorIs(t, err, ops.ErrReadOnly, "Create /a")
 	must.Get(c.Stat(t.Context(), "/"))(t)
-	closeSession(t, c)
+	must.Close(t, c)
 	got := b.String()
 	assert.Contains(t, got, `exists "/"`, "trace output")
 	assert.NotContains(t, got, "secret", "trace output")

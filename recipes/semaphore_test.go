@@ -323,7 +323,7 @@ func TestPersistentPermitOutlivesItsSession(t *testing.T) {
 	s := clustertest.Start(t, 1)
 	c, other := dial(t, s), dial(t, s)
 	require.True(t, must.Get(recipes.TakePermit(t.Context(), c, "/s", "a", 1, recipes.LockOptions{}))(t), "TakePermit")
-	require.NoError(t, c.Close())
+	must.Close(t, c)
 	assert.ErrorIs(t, tryPermit(t, other, 1), recipes.ErrBusy, "request after the holder's session was closed")
 	assert.True(t, must.Get(recipes.GivePermit(t.Context(), other, "/s", "a"))(t), "GivePermit must find the permit")
 	assert.NoError(t, tryPermit(t, other, 1), "request after GivePermit")

@@ -44,7 +44,7 @@ jobs:
             /go/pkg/mod
             ~/.cache/go-build
             ~/.cache/zooctl-tools
-          key: ${{ matrix.name }}-${{ hashFiles('go.sum', 'scripts/ci/install.sh') }}
+          key: ${{ matrix.name }}-${{ github.sha }}
           restore-keys: ${{ matrix.name }}-
       - run: scripts/ci/schedule.sh ${{ matrix.targets }}
   nightly:

@@ -12,6 +12,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
@@ -229,7 +230,7 @@ func TestStaleReadyZnodeDoesNotOpenBarrier(t *testing.T) {
 	}
 	a := enter()
 	a.requireBlocked(t, s, 1) // a watches the crashed member's znode
-	require.NoError(t, crashed.Close())
+	must.Close(t, crashed)
 	b := enter()
 	a.awaitPassed(t)
 	b.awaitPassed(t)

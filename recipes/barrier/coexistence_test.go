@@ -7,6 +7,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/internal/zk/recipelayout"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
@@ -30,7 +31,7 @@ func completeRoundWithGap(t *testing.T, servers, path string) {
 	mustCreate(t, c, path+"/gone", "")
 	require.NoError(t, c.Delete(t.Context(), path+"/gone", ops.Any))
 	require.NoError(t, barrier.NewMeeting(path, 1).Join(t.Context(), member))
-	require.NoError(t, member.Close())
+	must.Close(t, member)
 	awaitChildren(t, c, path, 0)
 }
 

@@ -12,6 +12,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
@@ -74,7 +75,7 @@ func TestRestartedMemberWaitsForItsOldZnode(t *testing.T) {
 	again := startMember(t, c, &group.Member{ID: "a", OnMessage: func(line string) { messages <- line }})
 	assert.Contains(t, <-messages, "already", "message of the waiting member")
 	assert.Equal(t, crashed.SessionID(), ownerSession(t, other, "a"), "owner of the znode while the old session is alive")
-	require.NoError(t, crashed.Close())
+	must.Close(t, crashed)
 	again.awaitJoined(t)
 	assert.Equal(t, c.SessionID(), ownerSession(t, other, "a"), "owner of the znode after the old session is closed")
 	again.leave()

@@ -7,6 +7,7 @@ if [ "$(uname)" != Linux ] || [ "${GOOS:-}" = windows ]; then exec "$@"; fi
 # Descendants can change their session and environment, but they inherit resource limits. Linux ignores the limit on
 # file locks, so a unique value marks them without affecting them.
 mark=$$$RANDOM$RANDOM
+trap : INT TERM HUP # clean up after an interrupted command too
 (ulimit -S -x "$mark"; exec "$@")
 status=$?
 

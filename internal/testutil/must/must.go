@@ -2,6 +2,9 @@
 package must
 
 import (
+	"context"
+	"errors"
+	"io"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -15,5 +18,13 @@ func Get[T any](value T, err error) func(testing.TB) T {
 		t.Helper()
 		require.NoError(t, err)
 		return value
+	}
+}
+
+// Close closes a session. It tolerates a timeout, because a session waits only about a second for the server's reply.
+func Close(t testing.TB, session io.Closer) {
+	t.Helper()
+	if err := session.Close(); !errors.Is(err, context.DeadlineExceeded) {
+		require.NoError(t, err, "close the session")
 	}
 }

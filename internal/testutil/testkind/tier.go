@@ -17,8 +17,8 @@ func Slow(t testing.TB) {
 	}
 }
 
-// Timed marks a slow-tier test that fails if a real timer of the product expires early on a busy machine. The make
-// targets run these tests in a separate step, without competing tests. Prefer a long timeout or testing/synctest.
+// Timed marks a slow-tier test that fails if a real timer of the product expires early on a busy machine.
+// 'make test-timed' runs these tests without competing tests. Prefer a long timeout or testing/synctest.
 //
 // Call Timed in the Test function itself, instead of [Slow].
 func Timed(t testing.TB) {

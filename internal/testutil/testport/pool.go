@@ -113,6 +113,9 @@ func Listen(t testing.TB) net.Listener {
 
 // ListenUntilExit is like [Listen], but reserves the port until this program exits.
 func ListenUntilExit() (net.Listener, error) {
+	if !inOwnModule() {
+		return listen(0)
+	}
 	l, _, err := ports.listen()
 	return l, err
 }
