@@ -76,7 +76,7 @@ func TestEveryDocumentedTableHasABenchmark(t *testing.T) {
 	}
 }
 
-func TestMedianAndRatio(t *testing.T) {
+func TestMedianRatioAndQuantileAreComputedFromSamples(t *testing.T) {
 	for _, c := range []struct {
 		in   []float64
 		want float64
@@ -84,7 +84,7 @@ func TestMedianAndRatio(t *testing.T) {
 		assert.Equal(t, c.want, median(c.in), "median(%v)", c.in)
 	}
 	assert.True(t, math.IsNaN(median(nil)), "median(nil) = %v, want NaN", median(nil))
-	// The result is the median of the per-round ratios. The ratio of the medians would be 20/4.
+	// formatMedianRatio returns the median of the per-round ratios (10), not the ratio of the medians (20/4).
 	if got, want := formatMedianRatio([]float64{10, 20, 90}, []float64{5, 2, 4}), "**10** (2.0–22)"; got != want {
 		t.Errorf("ratio %q, want %q", got, want)
 	}
@@ -150,7 +150,7 @@ func TestCommandTableShowsTimesAndRatios(t *testing.T) {
 	}
 }
 
-func TestWorkerTableComparesRowsWithThePrecedingBaseline(t *testing.T) {
+func TestWorkerTableShowsEachRowsRatioToTheBaselineAboveIt(t *testing.T) {
 	f := new(sampleSet)
 	for i, row := range []string{rowXargs, "queue", rowOneSlot, "many"} {
 		f.add(row, perSecond, float64(10*(i+1)))
@@ -164,7 +164,7 @@ func TestWorkerTableComparesRowsWithThePrecedingBaseline(t *testing.T) {
 	}
 }
 
-func TestParseFlagsValidatesOptions(t *testing.T) {
+func TestParseFlagsRejectsInvalidOptionsAndAppliesDefaults(t *testing.T) {
 	for _, args := range [][]string{
 		{"-rounds", "0"}, {"-engines", "etcd"}, {"-engines", "embedded,apache,apache"}, {"-only", "nothing"}, {"-duration", "0s"}, {"extra"},
 		{"-readme", "R", "-only", "memory"}, {"-readme", "R", "-cold"}, {"-readme", "R", "-zooctl", "old"}, {"-readme", "R", "-rounds", "4"}, {"-readme", "R", "-engines", "embedded"},
@@ -181,7 +181,7 @@ func TestParseFlagsValidatesOptions(t *testing.T) {
 	assert.Equal(t, 3*time.Second, o.duration, "default duration")
 }
 
-func TestSumPSSParsesProcSmaps(t *testing.T) {
+func TestSumPSSAddsUpMemoryUsageFromProcSmaps(t *testing.T) {
 	const rollup = "00400000-7ffe rwxp 00000000 00:00 0 [rollup]\nRss:    900 kB\nPss:    100 kB\nPss_Anon:   60 kB\n"
 	assert.EqualValues(t, 100<<10, must.Get(sumPSS([]byte(rollup), ""))(t), "PSS of the process")
 	const maps = "00400000-00500000 r-xp 00000000 08:01 7 /bin/a b\nPss:  8 kB\nVmFlags: rd ex\n" +
@@ -191,8 +191,8 @@ func TestSumPSSParsesProcSmaps(t *testing.T) {
 	assert.Error(t, err, "sumPSS for a file that is not mapped")
 }
 
-func TestLoadGeneratorCountsMatchTheServers(t *testing.T) {
-	testkind.Timed(t) // a run fails if its timer expires before the first request
+func TestLoadGeneratorCountsEveryZnodeItCreatesAndDeletes(t *testing.T) {
+	testkind.Timed(t) // the load generator fails if its short duration elapses before the first request
 	servers := strings.Split(clustertest.Start(t, 3), ",")
 	ctx, cancel := context.WithTimeout(context.Background(), testwait.Timeout)
 	defer cancel()

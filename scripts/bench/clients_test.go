@@ -17,7 +17,7 @@ func TestWarmUpContinuesUntilTheCostLevelsOff(t *testing.T) {
 	assert.True(t, hasLevelledOff(costs), "hasLevelledOff(%v)", costs)
 }
 
-func TestRoundsRotateClientsAndEngines(t *testing.T) {
+func TestOrderOfClientsAndServersRotatesBetweenBenchmarkRounds(t *testing.T) {
 	var order []string
 	sides := []engineSetup{{engine: "E"}, {engine: "A"}}
 	for i, s := range sides {

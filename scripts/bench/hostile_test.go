@@ -13,7 +13,7 @@ import (
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 )
 
-func TestServerKeepsServingDuringEachHostileBenchmark(t *testing.T) {
+func TestServerAcceptsWritesWhileAnotherClientMisbehaves(t *testing.T) {
 	testkind.Slow(t)
 	server := clustertest.Start(t, 1)
 	c, err := connect(t.Context(), server)

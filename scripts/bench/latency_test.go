@@ -6,7 +6,7 @@ import (
 	"github.com/stretchr/testify/assert"
 )
 
-func TestLatencyTableComparesZooctlWithJava(t *testing.T) {
+func TestLatencyTableShowsRatioOfZooctlToJavaClient(t *testing.T) {
 	var r results
 	f := &sampleSet{title: "E"}
 	f.add("rate", perSecond, 1000)

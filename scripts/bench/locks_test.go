@@ -14,7 +14,7 @@ import (
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 )
 
-func TestLockTableComparesLibraries(t *testing.T) {
+func TestLockTableShowsEachLibrarysTimeRelativeToZooctl(t *testing.T) {
 	var r results
 	assert.Empty(t, r.lockTable([]string{engineEmbedded}), "lock table without results")
 	f := &sampleSet{title: engineEmbedded}

@@ -12,7 +12,7 @@ import (
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 )
 
-func TestScaleTableComparesSmallAndLargeTrees(t *testing.T) {
+func TestScaleTableShowsSlowdownFromSmallToLargeTree(t *testing.T) {
 	var r results
 	for _, f := range []struct {
 		engine    string

@@ -39,7 +39,7 @@ func alternatives(pattern string) (all []string) {
 }
 
 // 'go test' ignores a pattern that matches nothing, so renaming a test could silently remove it from a CI step.
-func TestEveryTestPatternMatchesATest(t *testing.T) {
+func TestEveryRunPatternInCIAndDocsMatchesAnExistingTest(t *testing.T) {
 	names := strings.Fields(string(must.Get(exec.Command("./find-tests.sh", "^func Test").Output())(t)))
 	for _, file := range must.Get(filepath.Glob(root + "cmd/*/testdata/script/*.txtar"))(t) {
 		names = append(names, "TestScript/cli/"+strings.TrimSuffix(filepath.Base(file), ".txtar"))
@@ -63,7 +63,7 @@ func TestEveryTestPatternMatchesATest(t *testing.T) {
 	}
 }
 
-func TestWorkflowRunsTheSameTargetsAsLocalCI(t *testing.T) {
+func TestGitHubWorkflowRunsTheSameMakeTargetsAsLocalCI(t *testing.T) {
 	function := findAll(t, "schedule.sh", `(?s)each_change\(\) \{(.*?)\n\}`)
 	require.Len(t, function, 1, "definitions of each_change")
 	want := []string{"nightly"}

@@ -13,9 +13,10 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// TestEnsembleDifferencesAreFoundAndMinimized compares a normal ensemble with one that skips ACL checks. It also
-// checks that two identical ensembles show no difference.
-func TestEnsembleDifferencesAreFoundAndMinimized(t *testing.T) {
+// TestDifferenceBetweenEnsemblesIsReducedToAMinimalRequestSequence checks that random requests reveal an ensemble
+// that skips ACL checks, and that the sequence is reduced to the necessary steps. Two identical ensembles must show
+// no difference.
+func TestDifferenceBetweenEnsemblesIsReducedToAMinimalRequestSequence(t *testing.T) {
 	testkind.Slow(t)
 	strict := startEmbedded(t, "strict", func(*server.Config) {})
 	lax := startEmbedded(t, "lax", func(cfg *server.Config) { cfg.SkipACL = true })

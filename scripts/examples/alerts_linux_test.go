@@ -7,7 +7,7 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 )
 
-func TestAlertRules(t *testing.T) {
+func TestPrometheusAlertRulesPassTheirPromtoolTests(t *testing.T) {
 	promtool := testkind.Program(t, "../../.cache/bin/promtool")
 	if out, err := exec.Command(promtool, "test", "rules", "testdata/alerts_test.yml").CombinedOutput(); err != nil {
 		t.Errorf("promtool test rules: %v\n%s", err, out)

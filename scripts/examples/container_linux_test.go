@@ -41,7 +41,8 @@ func (ws *workspace) container(setup string, argv ...string) *exec.Cmd {
 	return c
 }
 
-// pod returns a container that runs the command of the object of the given kind in kubernetes.yaml.
+// pod finds the object of the given kind in kubernetes.yaml, and returns a command that runs the object's container
+// command in a simulated container.
 func (ws *workspace) pod(kind, name string) *exec.Cmd {
 	ws.t.Helper()
 	manifest, err := os.Open("kubernetes.yaml")
@@ -71,7 +72,7 @@ func (ws *workspace) pod(kind, name string) *exec.Cmd {
 	return ws.container("export POD_NAME="+name, argv...)
 }
 
-func TestDeploymentHandsOverOnSIGTERM(t *testing.T) {
+func TestStandbyPodBecomesLeaderWhenLeaderPodGetsSigterm(t *testing.T) {
 	ws := newWorkspace(t)
 	ws.script("billing", `trap 'echo "$POD_NAME stops"; exit 0' TERM; echo "$POD_NAME leads"; while :; do sleep 0.05; done`)
 	log, err := os.Create(filepath.Join(ws.dir, "log"))
@@ -98,7 +99,7 @@ func TestDeploymentHandsOverOnSIGTERM(t *testing.T) {
 	}
 }
 
-func TestCronJobRunsUntilItSucceeds(t *testing.T) {
+func TestCronJobRunsAgainAfterFailureButNotAfterSuccess(t *testing.T) {
 	ws := newWorkspace(t)
 	ws.script("report", `echo ran; [ "$POD_NAME" != failing ]`)
 	for _, want := range []struct {

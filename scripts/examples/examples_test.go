@@ -150,9 +150,9 @@ func (ws *workspace) exitCode(name string, args ...string) (string, int) {
 	return out, 0
 }
 
-// TestNightlyJobRunsOnce starts the job on four machines. The first attempt fails, the second succeeds, and the other
-// machines must skip the job.
-func TestNightlyJobRunsOnce(t *testing.T) {
+// TestNightlyJobIsSkippedOnceAnotherMachineHasCompletedIt starts the job on four machines. The first attempt fails,
+// the second succeeds, and the other machines must skip the job.
+func TestNightlyJobIsSkippedOnceAnotherMachineHasCompletedIt(t *testing.T) {
 	testkind.Slow(t)
 	ws := newWorkspace(t)
 	ws.env = append(ws.env, "PING=echo ping >> pings")
@@ -178,7 +178,7 @@ func TestNightlyJobThatFailsRaisesAnAlert(t *testing.T) {
 	}
 }
 
-func TestServicesRestartTwoAtATime(t *testing.T) {
+func TestRollingRestartTakesDownAtMostTwoServicesAtOnce(t *testing.T) {
 	testkind.Slow(t)
 	ws := newWorkspace(t)
 	ws.script("restart", `touch "down.$ID"; ls down.* | wc -l >> together; echo once >> restarts`)

@@ -55,9 +55,9 @@ func writeUntil(ctx context.Context, conn *ops.Conn) (acknowledged []string) {
 	return acknowledged
 }
 
-// TestApacheRestartsUnderAWriterThatLosesNothing checks that a rolling restart preserves a client's session and all
-// its acknowledged writes.
-func TestApacheRestartsUnderAWriterThatLosesNothing(t *testing.T) {
+// TestRollingRestartOfApacheKeepsSessionAndAcknowledgedWrites checks that a rolling restart preserves a client's
+// session and all its acknowledged writes.
+func TestRollingRestartOfApacheKeepsSessionAndAcknowledgedWrites(t *testing.T) {
 	testkind.SlowOnApache(t)
 	testkind.Apache(t, "it tests Apache's default zoo.cfg")
 	servers, addresses := startDefaultServers(t)

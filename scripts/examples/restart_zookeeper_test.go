@@ -12,8 +12,8 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 )
 
-func TestZooKeeperRestartsWithTheLeaderLastAndStopsAtAFailure(t *testing.T) {
-	testkind.Timed(t) // a stall can trigger an election, or use up WAIT while the servers are healthy
+func TestRestartScriptRestartsLeaderLastAndStopsOnFailure(t *testing.T) {
+	testkind.Timed(t) // on a busy machine, a delay can trigger an election or exceed the script's WAIT timeout
 	testkind.SkipIfShort(t)
 	ws := newWorkspace(t)
 	ws.env = append(ws.env, "XDG_STATE_HOME="+t.TempDir())
@@ -27,7 +27,7 @@ if WAIT=3s "$1" ./kill-server; then exit 1; fi`)
 	assert.Equal(t, []string{"follower", "follower", "leader", "follower"}, strings.Fields(ws.read("roles")), "roles of the restarted servers")
 }
 
-func TestZooKeeperRestartWithoutACommandShowsItsUsage(t *testing.T) {
+func TestRestartScriptPrintsUsageWithoutArguments(t *testing.T) {
 	out, err := newWorkspace(t).command("restart-zookeeper.sh").CombinedOutput()
 	assert.Error(t, err, "restart-zookeeper.sh without arguments")
 	assert.Regexp(t, "^usage: ", string(out), "output of restart-zookeeper.sh")

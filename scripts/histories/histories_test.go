@@ -22,13 +22,15 @@ import (
 
 func TestMain(m *testing.M) { os.Exit(clustertest.Main(m)) }
 
-// roundTime is how long one history is recorded. Each round uses new znodes.
+// roundTime is how long the test records client operations before it checks them for consistency. Each round uses new
+// znodes.
 const roundTime = 10 * time.Second
 
 // clientsPerServer is high enough that a fault usually interrupts a write in progress.
 const clientsPerServer = 4
 
-// killsPerRound is the number of server kills after which a new history starts.
+// killsPerRound is the number of server kills after which the test checks the recorded operations and starts a new
+// recording.
 const killsPerRound = 50
 
 func TestHistoriesAreLinearizableUnderFaults(t *testing.T) {
@@ -45,9 +47,9 @@ func TestHistoriesAreLinearizableUnderFaults(t *testing.T) {
 	}
 }
 
-// TestKilledServersLoseNoWrite repeatedly kills one, several or all servers under load. No acknowledged write may be
-// lost, and every server must restart.
-func TestKilledServersLoseNoWrite(t *testing.T) {
+// TestAcknowledgedWritesSurviveServerKills repeatedly kills one, several or all servers under load. No acknowledged
+// write may be lost, and every server must restart.
+func TestAcknowledgedWritesSurviveServerKills(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	kills := clustertest.EnvInt(t, "HISTORY_KILLS", 4)
@@ -60,7 +62,7 @@ func TestKilledServersLoseNoWrite(t *testing.T) {
 	t.Logf("killed %d times, %d servers in all, and each came back", times, killed)
 }
 
-// testEnsemble is an ensemble on which a test records a series of histories.
+// testEnsemble is an ensemble on which a test injects faults and records histories of client operations.
 type testEnsemble struct {
 	cluster *localcluster.Cluster
 	servers []string
@@ -113,7 +115,7 @@ func (s *testEnsemble) runRound(t *testing.T, length time.Duration, kills int) *
 	return n
 }
 
-// prepare creates the znodes for a round.
+// prepare creates the znodes under root that the clients use during one round of the test.
 func (s *testEnsemble) prepare(t *testing.T, root string, log *recorder, seed uint64) {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), testwait.Timeout)

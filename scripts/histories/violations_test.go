@@ -122,7 +122,7 @@ func TestConsistencyViolationsAreDetected(t *testing.T) {
 	}
 }
 
-func TestUnacknowledgedWriteMustNotApplyAfterReconnect(t *testing.T) {
+func TestCheckerReportsUnacknowledgedWriteThatTakesEffectAfterReconnect(t *testing.T) {
 	for _, reconnects := range []bool{false, true} {
 		names, h := validHistory()
 		h = h[:slices.Index(names, "get c")]
@@ -143,9 +143,9 @@ func TestUnacknowledgedWriteMustNotApplyAfterReconnect(t *testing.T) {
 	}
 }
 
-// TestEarlyExpiryIsAllowedDuringAFault checks that an early session expiry is accepted if a fault may have prevented
-// a server from forwarding the client's heartbeats.
-func TestEarlyExpiryIsAllowedDuringAFault(t *testing.T) {
+// TestCheckerAcceptsEarlySessionExpiryDuringAFault checks that an early session expiry is accepted if a fault may
+// have prevented a server from forwarding the client's heartbeats.
+func TestCheckerAcceptsEarlySessionExpiryDuringAFault(t *testing.T) {
 	names, h := validHistory()
 	h[slices.Index(names, "expired")].Return = 3 * time.Second
 	assert.Empty(t, checkExpiry(h, []span{{0, time.Second}}), "expiry violations")

@@ -163,13 +163,13 @@ func (u user) awaitNoFiles() {
 	})
 }
 
-func TestSystemDemoOutlivesItsLeaderAndLeavesNoFiles(t *testing.T) {
+func TestPlatform_DemoSurvivesLeaderKillAndCleansUp(t *testing.T) {
 	u := newUser(t, 0)
 	u.assertContains(u.run(0, "create /a hello\r\ncluster kill leader\r\nget /a\r\n", "demo"), "hello")
 	u.awaitNoFiles()
 }
 
-func TestSystemKilledClusterRunLeavesNoProcessAndNoFile(t *testing.T) {
+func TestPlatform_ClusterIsRemovedWhenZooctlIsKilled(t *testing.T) {
 	u := newUser(t, 0)
 	c, pids := u.firstLine("cluster", "run", "-n", "3", "--", self, "as", "survivor")
 	if len(strings.Fields(pids)) != 3 {
@@ -183,16 +183,16 @@ func TestSystemKilledClusterRunLeavesNoProcessAndNoFile(t *testing.T) {
 	u.awaitNoFiles()
 }
 
-// TestSystemWhatACommandLeavesEndsAfterTheGrace checks that a command's leftover child process is terminated after
+// TestPlatform_LeftoverChildProcessIsTerminated checks that a command's leftover child process is terminated after
 // the grace period.
-func TestSystemWhatACommandLeavesEndsAfterTheGrace(t *testing.T) {
+func TestPlatform_LeftoverChildProcessIsTerminated(t *testing.T) {
 	u := newUser(t, 1)
 	pid, _ := strconv.Atoi(strings.TrimSpace(u.run(0, "", "proxy", "--", self, "as", "leaver")))
 	require.NotZero(t, pid, "PID that the command printed")
 	u.awaitExit(strconv.Itoa(pid))
 }
 
-func TestSystemServerKeepsItsDataWhenItIsKilled(t *testing.T) {
+func TestPlatform_ServerKeepsItsDataWhenKilled(t *testing.T) {
 	u := newUser(t, 0)
 	port, err := testport.Reserve()
 	require.NoError(t, err)
@@ -208,7 +208,7 @@ func TestSystemServerKeepsItsDataWhenItIsKilled(t *testing.T) {
 	}
 }
 
-func TestSystemWatchEndsWhenItsReaderHasGone(t *testing.T) {
+func TestPlatform_WatchExitsWhenStdoutIsClosed(t *testing.T) {
 	u := newUser(t, 1)
 	u.run(0, "", "create", "/a")
 	c, _ := u.firstLine("watch", "/a", "--initial")
@@ -216,7 +216,7 @@ func TestSystemWatchEndsWhenItsReaderHasGone(t *testing.T) {
 	assert.Equal(t, 141, c.ProcessState.ExitCode(), "exit code of watch after its stdout was closed (%v)", err)
 }
 
-func TestSystemEditFindAndWatchRunTheirCommands(t *testing.T) {
+func TestPlatform_EditFindAndWatchCanRunExternalPrograms(t *testing.T) {
 	u := newUser(t, 1)
 	const path = "/a b&c"
 	u.run(0, "", "create", path, "one")
@@ -235,7 +235,7 @@ func TestSystemEditFindAndWatchRunTheirCommands(t *testing.T) {
 	u.awaitExit(pid)
 }
 
-func TestSystemShellRedirectsAndPipes(t *testing.T) {
+func TestPlatform_ShellRedirectsOutputToFilesAndPipesItToPrograms(t *testing.T) {
 	u := newUser(t, 1)
 	upper := `"` + self + `" as upper`
 	lines := "create /a one\nget /a > 'an out.txt'\nget /a >> 'an out.txt'\nget /a | " + upper + " | " + upper + " | set /a -\nget /a | " + upper + "\nget /a\n"
@@ -251,7 +251,7 @@ func asPowerShell(text string) string {
 	return text
 }
 
-func TestSystemFilesOfPowerShellAreRead(t *testing.T) {
+func TestPlatform_CommandsAcceptUTF16FilesWrittenByPowerShell(t *testing.T) {
 	u := newUser(t, 1)
 	u.run(0, "", "create", "/a", "grün\nblau")
 	for _, format := range []string{"yaml", "json"} {

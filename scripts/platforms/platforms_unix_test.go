@@ -12,9 +12,9 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// TestSystemWorkerWhoseReaderHasGoneLeavesTheItemsUntried checks that a worker whose stdout is closed exits without
+// TestPlatform_WorkerLeavesItemsQueuedWhenStdoutIsClosed checks that a worker whose stdout is closed exits without
 // using up the attempts of its items.
-func TestSystemWorkerWhoseReaderHasGoneLeavesTheItemsUntried(t *testing.T) {
+func TestPlatform_WorkerLeavesItemsQueuedWhenStdoutIsClosed(t *testing.T) {
 	u := newUser(t, 1)
 	u.run(0, "1\n2\n3\n", "queue", "push", "/todo", "--lines")
 	c, _ := u.firstLine("queue", "work", "/todo", "--until-empty", "--tries", "1", "--", "yes")
@@ -23,7 +23,7 @@ func TestSystemWorkerWhoseReaderHasGoneLeavesTheItemsUntried(t *testing.T) {
 	u.assertContains(u.run(0, "", "queue", "pop", "/todo", "--all"), "1\n2\n3\n")
 }
 
-func TestSystemValueFromANamedPipeEndsWithItsWriter(t *testing.T) {
+func TestPlatform_CreateReadsValueFromNamedPipe(t *testing.T) {
 	u := newUser(t, 1)
 	pipe := filepath.Join(u.home, "pipe")
 	require.NoError(t, syscall.Mkfifo(pipe, 0o600))
@@ -32,8 +32,9 @@ func TestSystemValueFromANamedPipeEndsWithItsWriter(t *testing.T) {
 	u.assertContains(u.run(0, "", "get", "/a"), "new")
 }
 
-// TestSystemStoppedJobHasNotEnded checks that zooctl does not mistake a job's SIGSTOP for an exit.
-func TestSystemStoppedJobHasNotEnded(t *testing.T) {
+// TestPlatform_LockRunKeepsWaitingWhileItsCommandIsSuspended checks that zooctl does not mistake a job's SIGSTOP for
+// an exit.
+func TestPlatform_LockRunKeepsWaitingWhileItsCommandIsSuspended(t *testing.T) {
 	u := newUser(t, 1)
 	const job = `(until ps -o state= -p $$ | grep -q T; do :; done; sleep 0.2; kill -CONT $$) & kill -STOP $$; wait; echo continued; exit 3`
 	assert.Regexp(t, "^continued", u.run(3, "", "lock", "run", "/l", "--", "sh", "-c", job), "output of the job")

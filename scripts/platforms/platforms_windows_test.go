@@ -9,7 +9,7 @@ import (
 	"github.com/stretchr/testify/assert"
 )
 
-func TestSystemArgumentsOfABatchFileStayText(t *testing.T) {
+func TestPlatform_BatchFileReceivesArgumentsUnchanged(t *testing.T) {
 	u := newUser(t, 0)
 	u.write("my mvn.cmd", "@echo off\r\n\""+self+"\" as echo %*\r\nexit /b %errorlevel%\r\n")
 	args := []string{"verify", "-Dname=a b", "a&b", "x|y", "", `C:\a dir\`} // no argument contains %, because Wine would expand it a second time
@@ -17,7 +17,7 @@ func TestSystemArgumentsOfABatchFileStayText(t *testing.T) {
 	u.assertContains(u.run(7, "", append([]string{"cluster", "run", "-n", "1", "--", `.\my mvn`}, args...)...), string(want))
 }
 
-func TestSystemJobsUnderALeasePointToWSL(t *testing.T) {
+func TestPlatform_CommandsUnsupportedOnWindowsFailAndSuggestWSL(t *testing.T) {
 	u := newUser(t, 1)
 	for _, line := range []string{"lock run /l", "semaphore run /s --permits 1", "elect run /e", "queue work /q", "pool worker /p", "group join /g", "barrier run /b -n 1"} {
 		u.assertContains(u.run(69, "", append(strings.Fields(line), "--", self, "as", "echo")...), "WSL")
@@ -27,9 +27,9 @@ func TestSystemJobsUnderALeasePointToWSL(t *testing.T) {
 	u.assertContains(u.run(0, "", "get", "/a"), "ONE")
 }
 
-// TestSystemWhatGitBashHasRewrittenIsExplained checks the messages for znode paths that Git Bash has converted to
-// Windows paths.
-func TestSystemWhatGitBashHasRewrittenIsExplained(t *testing.T) {
+// TestPlatform_ErrorExplainsThatGitBashRewroteTheZnodePath checks the messages for znode paths that Git Bash has
+// converted to Windows paths.
+func TestPlatform_ErrorExplainsThatGitBashRewroteTheZnodePath(t *testing.T) {
 	u := newUser(t, 1)
 	u.run(0, "", "create", "/a", "kept")
 	u.write("value", "of a file")
@@ -52,7 +52,7 @@ func TestSystemWhatGitBashHasRewrittenIsExplained(t *testing.T) {
 	u.assertContains(u.run(0, "", "get", "/a"), "of a file")
 }
 
-func TestSystemPathIsNotRunByCmd(t *testing.T) {
+func TestPlatform_FindPreventsCommandInjectionThroughZnodePaths(t *testing.T) {
 	u := newUser(t, 1)
 	u.run(0, "", "create", "/a&ver")
 	u.assertContains(u.run(64, "", "find", "/a&ver", "--", "cmd", "/c", "echo", "{}"), "execute")

@@ -47,8 +47,9 @@ func TestShellWithoutErrexitIsDetected(t *testing.T) {
 	}
 }
 
-// TestScriptConventions checks the markers and shell options of all scripts, including those that this run skips.
-func TestScriptConventions(t *testing.T) {
+// TestAllTxtarScriptsHaveValidMarkersAndSetErrexitExplicitly checks that every txtar script has valid marker
+// comments, such as "# servers: 3", and passes -e or +e to each shell that runs several commands.
+func TestAllTxtarScriptsHaveValidMarkersAndSetErrexitExplicitly(t *testing.T) {
 	for _, dir := range []string{"cmd/testdata", "cmd/testdata/*", "cmd/*/testdata/script", "testdata/hints"} {
 		files := must.Get(filepath.Glob("../../" + dir + "/*.txtar"))(t)
 		require.NotEmpty(t, files, "scripts in %s", dir)

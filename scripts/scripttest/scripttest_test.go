@@ -27,16 +27,16 @@ func runScripts(t *testing.T, scripts map[string]string) {
 	var files []string
 	for name, text := range scripts {
 		file := filepath.Join(dir, name)
-		text += "exec zooctl ls / &\nwait\n" // with -race, only scripts that have a background command run
+		text += "exec zooctl ls / &\nwait\n" // under -race, the runner skips scripts that have no background command
 		require.NoError(t, os.WriteFile(file, []byte(text), 0o600))
 		files = append(files, file)
 	}
 	t.Run("scripts", func(t *testing.T) { scripttest.Start(t).Run(t, "cli", false, files) })
 }
 
-// The shared script opens sessions that doctor warns about. If both scripts use the same servers at the same
-// time, the doctor command of the exclusive script reports those sessions.
-func TestExclusiveScriptSeesNoOtherSessions(t *testing.T) {
+// shared.txtar opens sessions with short timeouts, which 'zooctl doctor' warns about. exclusive.txtar runs 'zooctl
+// doctor' and expects no warnings, so it fails if the two scripts use the same servers at the same time.
+func TestScriptWithExclusiveEnsembleSeesNoSessionsOfOtherScripts(t *testing.T) {
 	// doctor warns about session timeouts below tickTime times syncLimit, which is at least 10s here.
 	const shortSession = "exits 1 zooctl lock run /l --session-timeout 9s -- zooctl doctor\nstdout short-session\n"
 	runScripts(t, map[string]string{

@@ -15,7 +15,7 @@ import (
 	"github.com/zooctl/zooctl/shell/ptytest"
 )
 
-// waiting is the status of a command that did not exit by itself.
+// waiting is recorded in place of an exit code for a command that blocked until the test terminated it.
 const waiting = "still waiting"
 
 const variablesFile = stateDir + "/variables"
@@ -31,7 +31,7 @@ func setVariables(t *testing.T, variables map[string]string) {
 
 // bashCommand returns a command that inherits the variables and the working directory of the previous one.
 func bashCommand(command string) *exec.Cmd {
-	// bash complains about restoring read-only variables such as UID, so no command would appear to be silent.
+	// Discard bash's errors about restoring read-only variables such as UID. They would pollute every command's stderr.
 	c := exec.Command("bash", "-a", "-c", `. `+variablesFile+` 2>/dev/null; cd "$PWD"; trap 'export -p >`+variablesFile+`' EXIT`+"\n"+command)
 	c.Env = []string{}
 	return c
@@ -65,8 +65,8 @@ func (s *servers) bashOnTerminal(command string, idleTimeout time.Duration) outc
 	return outcome{status: waitForExit(c, idleTimeout), requests: s.requests.Load()}
 }
 
-// waitForExit returns the exit status of c, or terminates its process group after idleTimeout. The timeout runs 20
-// times slower while any process is busy, so that a slow command is not mistaken for a blocked one.
+// waitForExit returns the exit status of c, or terminates its process group after idleTimeout. Time during which a
+// process is busy counts only 1/20 towards the timeout, so that a slow command is not mistaken for a blocked one.
 func waitForExit(c *exec.Cmd, idleTimeout time.Duration) string {
 	exited := make(chan error, 1)
 	go func() { exited <- c.Wait() }()

@@ -27,8 +27,8 @@ var (
 	seed       = flag.Uint64("seed", 1, "chooses the sample")
 	inputShare = flag.Float64("inputs", defaultShare(0.25), "the `SHARE` of the release's inputs that are compared")
 	varyShare  = flag.Float64("variants", defaultShare(0.06), "the `SHARE` of their variants that are compared")
-	// With ten rounds, a result that varies at random between two values is falsely reported about twice in a million
-	// runs.
+	// A difference is reported only if it occurs in every round. With ten rounds, output that varies at random between
+	// two values causes about two false reports in a million runs.
 	rounds = flag.Int("rounds", 10, "how many times a difference must occur before it is reported")
 )
 
@@ -106,9 +106,9 @@ func TestBehaviour(t *testing.T) {
 	}
 }
 
-// TestComparisonDetectsAKnownRegression runs the comparison on two releases with a known regression: in the second,
-// \s in a grep pattern no longer matches a newline.
-func TestComparisonDetectsAKnownRegression(t *testing.T) {
+// TestComparingTwoReleasesDetectsAKnownRegression runs the comparison on two releases with a known regression: in the
+// second, \s in a grep pattern no longer matches a newline.
+func TestComparingTwoReleasesDetectsAKnownRegression(t *testing.T) {
 	j := newJob(t, "44c269e", "37b91ebb", `zooctl create /a $'x\ny'`, `zooctl grep -l 'x\sy' /a`)
 	log, passed := j.run(t)
 	assert.False(t, passed, "the comparison passed:%s", log)
@@ -123,9 +123,9 @@ func TestComparisonDetectsAKnownRegression(t *testing.T) {
 	assert.Equal(t, changes[1:], unusedIn(log, changes), "unused entries according to the log:%s", log)
 }
 
-// TestRegressionsOutsideStdoutAreFound compares two releases whose differences show only on a terminal, on stderr
-// or in the request count.
-func TestRegressionsOutsideStdoutAreFound(t *testing.T) {
+// TestComparingReleasesDetectsChangesOnTerminalInStderrAndInRequestCount compares two releases whose differences show
+// only on a terminal, on stderr or in the request count.
+func TestComparingReleasesDetectsChangesOnTerminalInStderrAndInRequestCount(t *testing.T) {
 	j := newJob(t, "37b91ebb", "77963e77")
 	all := idioms(t)
 	for name, reports := range map[string][]string{
@@ -146,7 +146,7 @@ func TestSandboxBlocksAccessToHostNetworkAndFiles(t *testing.T) {
 	l := testport.Listen(t)
 	defer l.Close()
 	j := newJob(t, "37b91ebb", "37b91ebb")
-	// Use a test script as the input, because plain commands cannot make assertions.
+	// The input is a testscript script, because a plain list of bash commands cannot assert that a command fails.
 	j.Input.Script = fmt.Sprintf("! exec bash -c ': >/dev/tcp/%s'\n! exec test -w /var\nexec zooctl exists /\n",
 		strings.Replace(l.Addr().String(), ":", "/", 1))
 	log, passed := j.run(t)
@@ -197,8 +197,8 @@ func newKnownScripts(t *testing.T) knownScripts {
 	return known
 }
 
-// add records an input and reports whether it is a script that still needs to run. Callers add the newest release
-// first. Older versions of the same script are mostly redundant, so they run only nightly.
+// add marks an input as seen, and reports whether it is a test script that still needs to run. Callers add the newest
+// release's scripts first. Older versions of a script are mostly redundant, so only the nightly CI run includes them.
 func (known knownScripts) add(in input) bool {
 	checks := checksOf(in.Script)
 	isNew := in.Script != "" && !known[checks] && (!known[in.Name] || testkind.Nightly())

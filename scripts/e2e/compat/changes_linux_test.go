@@ -14,14 +14,16 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// change is an entry of changes.txt. The header of that file documents the format.
+// change is an entry of changes.txt, the list of intentional differences between a release and the current build. The
+// header of that file documents the format.
 type change struct {
 	line                    int            // line number at which the entry starts
 	input, variant, command *regexp.Regexp // nil matches everything
 	sections                []section
 }
 
-// section describes one accepted difference.
+// section is the part of a changes.txt entry that lists which lines may be removed from or added to one result, such
+// as stdout.
 type section struct {
 	what           *regexp.Regexp
 	removed, added []*regexp.Regexp
@@ -105,10 +107,11 @@ func allMatch(lines []string, expressions []*regexp.Regexp) bool {
 	return true
 }
 
-// applyChanges returns the differences of one run that no entry accepts, and the entries that accepted the others.
+// applyChanges filters differences through the allowlist in changes.txt. It returns the differences that are not
+// allowed, and the allowlist entries that matched.
 func applyChanges(changes []*change, input, variant string, all []difference) (left []difference, used []*change) {
 	selects := func(re *regexp.Regexp, text string) bool { return re == nil || re.MatchString(text) }
-	for _, d := range all { // differences in commands precede differences in the final state
+	for _, d := range all { // the slice lists differences in command results first, then those in the final znodes and files
 		accepted := false
 		for _, c := range changes {
 			applies := selects(c.command, oneLine(d.command)) || d.command == "" && slices.Contains(used, c)
@@ -124,18 +127,19 @@ func applyChanges(changes []*change, input, variant string, all []difference) (l
 	return left, used
 }
 
-// usageNote is the line that a sandbox prints to tell the parent process that the entry was used.
+// usageNote returns the line that the sandboxed child process prints to tell its parent that this changes.txt entry
+// matched a difference.
 func (c *change) usageNote() string {
 	return fmt.Sprintf("changes.txt:%d accepts a difference\n", c.line)
 }
 
-// unusedIn returns the entries that a sandbox's log does not mention.
+// unusedIn returns the changes.txt entries that matched no difference, according to the child process's log.
 func unusedIn(log string, changes []*change) []*change {
 	return slices.DeleteFunc(slices.Clone(changes), func(c *change) bool { return strings.Contains(log, c.usageNote()) })
 }
 
-// checkInputSelectors reports the entries that select no input. Other unused entries can be detected only by a run
-// that compares all inputs and variants.
+// checkInputSelectors fails the test for each changes.txt entry whose "input:" pattern matches the name of no test
+// case.
 func checkInputSelectors(t *testing.T, changes []*change, inputs []input) {
 	t.Helper()
 	for _, c := range changes {
@@ -145,7 +149,7 @@ func checkInputSelectors(t *testing.T, changes []*change, inputs []input) {
 	}
 }
 
-func TestChangeEntryAcceptsOnlyTheListedDifferences(t *testing.T) {
+func TestAllowlistOfChangesSuppressesOnlyTheListedDifferences(t *testing.T) {
 	changes, err := parseChanges(`# A comment.
 
 It hid a failure.
@@ -186,7 +190,7 @@ It hid a failure.
 	assert.Empty(t, used, "entries used for an unlisted variant")
 }
 
-func TestMalformedChangesAreRejected(t *testing.T) {
+func TestParseChangesRejectsMalformedEntries(t *testing.T) {
 	for _, text := range []string{
 		"No difference.\n    $ zooctl rm\n",
 		"No lines.\n    $ zooctl rm\n    status:\n",
@@ -202,7 +206,8 @@ func TestMalformedChangesAreRejected(t *testing.T) {
 	}
 }
 
-// FuzzParseChanges also checks that the seeds, which are the files of all releases, are valid.
+// FuzzParseChanges checks that parsing and applying a changes.txt file never panics. The seeds are the real files of
+// all releases, which must parse without error.
 func FuzzParseChanges(f *testing.F) {
 	files, _ := filepath.Glob(records + "/*/changes.txt") // the pattern is valid
 	for _, file := range files {

@@ -21,7 +21,7 @@ const (
 	records = root + "/testdata/released"
 )
 
-// release is the commit of a release.
+// release identifies a zooctl release by its Git commit hash.
 type release string
 
 func (r release) file(name string) string { return filepath.Join(records, string(r), name) }

@@ -18,8 +18,8 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 )
 
-// TestControl replays the 'cluster control' dialogues of the releases. The nightly run also replays each dialogue
-// with its own release, to show that the expected replies are the released ones.
+// TestControl sends each release's recorded requests to 'zooctl cluster control', and checks that the current build
+// gives the recorded replies. The nightly run validates each recording against the release that it came from.
 func TestControl(t *testing.T) {
 	all := releases(t)
 	t.Parallel()
@@ -38,7 +38,8 @@ func TestControl(t *testing.T) {
 	}
 }
 
-// replay runs the dialogue in file, whose header documents the format.
+// replay sends the requests recorded in file to 'cluster control' and checks the replies. The file's header documents
+// its format.
 func replay(t *testing.T, program, file string) {
 	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)
 	defer cancel()

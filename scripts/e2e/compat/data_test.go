@@ -15,10 +15,10 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
 )
 
-// TestDataFromReleasesIsStillUsable runs read.sh with the current build on the data that each release stored. The
-// output must match the release's own, except that JSON may have new fields. The test is not parallel, because the
-// recorded cluster uses fixed ports.
-func TestDataFromReleasesIsStillUsable(t *testing.T) {
+// TestCurrentBuildReadsDataWrittenByEarlierReleases runs read.sh with the current build on the data that each release
+// stored. The output must match the release's own, except that JSON may have new fields. The test is not parallel,
+// because the recorded cluster uses fixed ports.
+func TestCurrentBuildReadsDataWrittenByEarlierReleases(t *testing.T) {
 	for _, r := range releases(t) {
 		t.Run(string(r), func(t *testing.T) { checkData(t, r) })
 	}
@@ -28,7 +28,7 @@ func checkData(t *testing.T, r release) {
 	home, err := os.MkdirTemp("", "zh-") // t.TempDir would be too long for a Unix socket path
 	require.NoError(t, err)
 	t.Cleanup(func() { _ = os.RemoveAll(home) })
-	// tar -m resets the modification times. Otherwise zooctl would discard the undo journal's entries as expired.
+	// tar -m sets the modification times to now. Otherwise zooctl would discard the extracted undo history as too old.
 	output(t, ".", "tar", "-xmzf", r.file("data.tar.gz"), "-C", home)
 	ctx, cancel := context.WithTimeout(t.Context(), testwait.Timeout)
 	defer cancel()
@@ -58,9 +58,9 @@ func checkData(t *testing.T, r release) {
 	}
 }
 
-// omitEmptyContainers removes three containers from the expected listing of the cluster's znodes. Release 554a660
-// recorded them just before the servers deleted them. read.sh waits for the deletion instead of racing with it. The
-// listing of the standalone server, which keeps its empty containers, still includes them.
+// omitEmptyContainers removes three empty container znodes from the expected listing of the cluster. The output of
+// release 554a660 was recorded just before the servers deleted those znodes, whereas read.sh now waits for the
+// deletion. The standalone server keeps empty containers, so its listing is not changed.
 func omitEmptyContainers(t *testing.T, commands [][]string) {
 	t.Helper()
 	i := slices.IndexFunc(commands, func(lines []string) bool { return strings.HasPrefix(lines[0], "$ zooctl get -o json ") })

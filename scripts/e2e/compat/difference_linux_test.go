@@ -10,8 +10,8 @@ import (
 	"github.com/stretchr/testify/assert"
 )
 
-// difference is an observation that differs between the release and the current build. A missing observation has
-// empty text.
+// difference is a result, such as a command's stdout, that differs between the release (old) and the current build
+// (now). If a build did not produce the result, its text is empty.
 type difference struct {
 	subject
 	old, now string
@@ -37,7 +37,8 @@ func differences(old, now *result) (all []difference) {
 		case d.what != "stderr" && d.what != "requests":
 			return slices.EqualFunc(strings.Split(d.old, "\n"), strings.Split(d.now, "\n"), isCompatibleLine)
 		}
-		// A command whose status has changed does different work, and the status is reported already.
+		// If the command's exit code differs between the two builds, ignore its stderr and request count. They are expected
+		// to differ too, and the exit code is reported separately.
 		if status := all[index[subject{d.n, d.command, "status"}]]; status.old != status.now {
 			return true
 		}
@@ -51,8 +52,8 @@ func differences(old, now *result) (all []difference) {
 	return slices.DeleteFunc(slices.Clone(all), isHarmless)
 }
 
-// isAmong reports whether another round has the difference too, with the same result for the release. Request counts
-// may vary between rounds, because batching depends on timing.
+// isAmong reports whether d recurs in others, the differences found by a repeated run. The release's output must be
+// the same in both runs, except for request counts, which depend on timing.
 func (d difference) isAmong(others []difference) bool {
 	return slices.ContainsFunc(others, func(o difference) bool { return o.subject == d.subject && (o.old == d.old || d.what == "requests") })
 }
@@ -95,7 +96,7 @@ func prefixLines(mark string, lines []string) (text string) {
 	return text
 }
 
-func TestComparisonIgnoresOnlyCompatibleOutputChanges(t *testing.T) {
+func TestComparingReleasesIgnoresOnlyBackwardCompatibleOutputChanges(t *testing.T) {
 	for _, c := range []struct {
 		name, command string
 		old, now      [2]string // status and stdout
@@ -120,7 +121,7 @@ func TestComparisonIgnoresOnlyCompatibleOutputChanges(t *testing.T) {
 	}
 }
 
-func TestComparisonReportsNewWarningsAndExcessRequests(t *testing.T) {
+func TestComparingReleasesReportsNewWarningsAndMoreThanTwiceTheRequests(t *testing.T) {
 	const warning = "zooctl: a warning\n"
 	for name, c := range map[string]struct {
 		old, now outcome

@@ -80,7 +80,7 @@ func parseExceptions(text string) ([]exception, error) {
 	return all, nil
 }
 
-func TestUnusedScriptExceptionsAreRejected(t *testing.T) {
+func TestPatchForReleasedTestScriptIsRejectedIfItHasNoEffect(t *testing.T) {
 	scripts := map[string]string{"a.txtar": "stdout old\nstderr warning\n"}
 	for name, e := range map[string]exception{
 		"a missing script":     {script: "b.txtar", old: "stdout old\n"},

@@ -44,8 +44,8 @@ func TestFixtures(t *testing.T) {
 	}
 }
 
-// checkPytest runs a release's Python tests with a pytest plugin. released and plugin are the source trees that
-// provide them.
+// checkPytest runs the Python tests from the source tree released, using the pytest plugin from the source tree
+// plugin.
 func checkPytest(t *testing.T, released, plugin string) {
 	dir := exampleProject(t, released, `\.py$`)
 	require.NoError(t, os.CopyFS(dir, os.DirFS(released+"/localcluster/python/tests")))
@@ -68,7 +68,8 @@ junit.jupiter.execution.parallel.config.strategy=fixed
 junit.jupiter.execution.parallel.config.fixed.parallelism=4
 `
 
-// checkJUnit is like checkPytest. It compiles the extension together with the tests, which avoids building the jars.
+// checkJUnit runs a release's Java tests with the JUnit extension from the source tree plugin. It compiles the
+// extension together with the tests, which avoids building the jars.
 func checkJUnit(t *testing.T, released, plugin string) {
 	dir := exampleProject(t, released, `\.java$|^pom\.xml$`)
 	writeFile(t, dir+"/pom.xml", extensionDependency.ReplaceAllString(readFile(t, dir+"/pom.xml"), springDependencies))
@@ -106,8 +107,8 @@ func isolatedEnv(t *testing.T) []string {
 }
 
 var (
-	// The plugins' tests of failure reporting fail on purpose, because of an unfired rule, a missing znode or
-	// a failed setup.
+	// Some pytest and JUnit tests fail on purpose, to exercise failure reporting. These patterns match their names and
+	// their expected error messages.
 	failsOnPurpose  = regexp.MustCompile(`^(test_)?fails`)
 	intendedFailure = regexp.MustCompile(`never fired|NoNode(Error|Exception)|IllegalStateException outage`)
 )

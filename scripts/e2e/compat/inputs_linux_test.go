@@ -21,8 +21,8 @@ type input struct {
 	Name        string
 	Script      string
 	Commands    []string
-	Examples    []string      // help examples; each starts from the state that Commands produced
-	Always      []string      // names of variants that run even if they are not in the sample
+	Examples    []string      // examples from the help text; each runs on the znodes and files that Commands left
+	Always      []string      // names of command variants that are exempt from random sampling
 	IdleTimeout time.Duration // how long a command may be idle before it is terminated
 }
 
@@ -73,8 +73,8 @@ func scriptsOf(t *testing.T, r release, source string) (all []input) {
 // idiomCommand matches a command in an idiom script, including its indented continuation lines.
 var idiomCommand = regexp.MustCompile(`(?m)^[^#\s].*(\n[ \t].*)*`)
 
-// alwaysDirective matches an "# always: VARIANT" comment, which makes that variant run even if it is not in the
-// random sample.
+// alwaysDirective matches an "# always: VARIANT" comment in a script. Normally only a random sample of a command's
+// variants is tested, but the named variant always is.
 var alwaysDirective = regexp.MustCompile(`(?m)^# always: (.+)`)
 
 // idioms returns an input for each script in the idioms directory. These scripts contain typical user commands.

@@ -11,9 +11,10 @@ import (
 	"github.com/zooctl/zooctl/scripts/scripttest"
 )
 
-// TestMixedVersionsWorkTogether runs each release alongside the current build on one ensemble, as during an upgrade.
-// Each script in the mixed directory uses two executables, $A and $B, and runs once with the release in each role.
-func TestMixedVersionsWorkTogether(t *testing.T) {
+// TestOldAndNewVersionsCanShareRecipesOnOneEnsemble runs each release alongside the current build on one ensemble, as
+// during an upgrade. Each script in the mixed directory uses two executables, $A and $B, and runs once with the
+// release in each role.
+func TestOldAndNewVersionsCanShareRecipesOnOneEnsemble(t *testing.T) {
 	all := releases(t)
 	needHistory(t)
 	t.Parallel()

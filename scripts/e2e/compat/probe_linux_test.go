@@ -17,8 +17,8 @@ import (
 	"github.com/zooctl/zooctl/ops/wire/wiretest/faultproxy"
 )
 
-// probe holds the variants of one command and a snapshot of the state before that command. Each variant starts from
-// the snapshot, so it cannot affect other commands.
+// probe holds modified versions (variants) of one command, and a snapshot of the znodes and files from before that
+// command. Each variant starts from the snapshot, so it cannot affect other commands.
 type probe struct {
 	state    string
 	variants []variant
@@ -30,8 +30,8 @@ var (
 	timingDependent = regexp.MustCompile(`\bbench\b|--chaos|--fault|--(for|timeout|max-hold|connect-timeout)[ =]\d+ms|(-w|--wait) \d+ms|\bsleep\b`)
 )
 
-// addProbe selects the variants of a command that is about to run, and takes a snapshot for them. It returns false if
-// the input uses additional servers, whose state a snapshot cannot capture.
+// addProbe chooses which modified versions of command to test later, and saves a snapshot of the current znodes and
+// files for them. It returns false if the test case uses additional servers, which a snapshot cannot capture.
 func (r *jobRunner) addProbe(command string, asWritten bool) bool {
 	if r.size > 1 || startsServers.MatchString(command) {
 		return false
@@ -62,7 +62,7 @@ func (r *jobRunner) compareVariants(p probe) {
 	for _, v := range p.variants {
 		r.compare(v.name, func(round int) []difference {
 			idleTimeout := timeoutForRound(round, 500*time.Millisecond)
-			if slices.Contains(r.Input.Always, v.name) { // the idiom is written for this variant, so it is known to exit
+			if slices.Contains(r.Input.Always, v.name) { // the script requested this variant, so the command is known to exit
 				idleTimeout = r.Input.IdleTimeout
 			}
 			if v.fault != "" {
@@ -75,8 +75,8 @@ func (r *jobRunner) compareVariants(p probe) {
 	}
 }
 
-// runVariant runs a variant from the probe's snapshot. If the variant has a fault, it is injected at write number
-// faultAt, counting from 1, and the command's writes are returned too.
+// runVariant restores the snapshot in p and runs the command in v. If v specifies a fault, runVariant injects it at
+// write request number faultAt, counting from 1, and returns the write requests that the command sent.
 func (r *jobRunner) runVariant(program string, p probe, v variant, idleTimeout time.Duration, faultAt int) (res *result, writes []string) {
 	require.NoError(r.t, os.RemoveAll(stateDir))
 	output(r.t, "/tmp", "cp", "-a", p.state, stateDir)
@@ -84,7 +84,7 @@ func (r *jobRunner) runVariant(program string, p probe, v variant, idleTimeout t
 	defer s.stop()
 	if v.prepare != nil {
 		s.asSuper(r.chroot, func(ctx context.Context, c *ops.Conn) error {
-			_ = v.prepare(ctx, c) // a failure affects both executables equally
+			_ = v.prepare(ctx, c) // a failed setup affects the release and the current build equally
 			return nil
 		})
 	}
@@ -159,9 +159,9 @@ func (s *servers) startFaultProxy(f fault, at int) (address string, end func() [
 // in a loop.
 const maxFaults = 8
 
-// differencesUnderFaults injects the fault into each write of each executable in turn. The two may send different
-// writes, so a result of the current build is accepted if it matches any result of the release, with or without a
-// fault.
+// differencesUnderFaults runs a command repeatedly with the release and the current build, injecting the fault at a
+// different write request each time. The builds may send different writes, so a result of the current build is
+// reported only if it matches none of the release's results.
 func (r *jobRunner) differencesUnderFaults(p probe, v variant, idleTimeout time.Duration) (all []difference) {
 	plain, writes := r.runVariant(oldProgram, p, v, idleTimeout, 0)
 	if plain.observations[0].text == waiting {

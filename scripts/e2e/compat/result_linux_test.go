@@ -35,7 +35,7 @@ type observation struct {
 	text string
 }
 
-// subject identifies an observation, such as the stdout of the third command.
+// subject identifies a value that is compared between builds, such as the stdout of the third command.
 type subject struct {
 	n       int // the command's number, counting from 1; 0 means the final state
 	command string
@@ -174,8 +174,8 @@ func (r *jobRunner) addState(res *result, s *servers) {
 	}))
 }
 
-// internalFile matches server data and files that only zooctl reads. TestDataFromReleasesIsStillUsable covers their
-// formats.
+// internalFile matches server data and files that only zooctl reads.
+// TestCurrentBuildReadsDataWrittenByEarlierReleases covers their formats.
 var internalFile = regexp.MustCompile(`^servers/|/\.local(/|$)|/\.cache(/|$)|/\.zooctl-|/zooctl-(hold|logs)-|/(wal|snap|version-2)/`)
 
 func (res *result) addEntry(what, head string, data []byte) {

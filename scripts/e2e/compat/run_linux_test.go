@@ -20,18 +20,18 @@ import (
 
 var quote = shellquote.Quote
 
-// jobRunner runs a job inside its sandbox.
+// jobRunner runs one test case with the release and the current build, inside the sandbox process.
 type jobRunner struct {
 	job
 	t                *testing.T
 	changes          []*change
-	chroot           string // the chroot for the unmodified input
+	chroot           string // the chroot in which the test case runs by default
 	size             int    // the number of servers
 	cleansContainers bool
 	stderrFiles      []string // files to which the input sends stderr
 
 	probes []probe
-	shapes map[string]bool // the shapes of the commands seen so far; see words.shape
+	shapes map[string]bool // the combinations of subcommand, flags and argument count seen so far
 
 	compared, unreproducible, listed int
 }
@@ -74,7 +74,8 @@ func runJob(t *testing.T) {
 		old := r.runInput(oldProgram, r.chroot, round, round == 0)
 		return differences(old, r.runInput(newProgram, r.chroot, round, false))
 	})
-	// Keep the chroot of scripts with background commands, which could wait forever under a different root.
+	// Repeat the comparison with the chroot added or removed. Skip scripts with background commands, which could then
+	// wait forever.
 	if in.Examples == nil && !background.MatchString(in.Script) && r.isSampled(variant) {
 		r.compare(variant, func(round int) []difference {
 			return differences(r.runInput(oldProgram, otherRoot, round, false), r.runInput(newProgram, otherRoot, round, false))
@@ -99,8 +100,8 @@ func (r *jobRunner) isSampled(what string) bool {
 	return isSampled(r.Seed, r.Input.Name+" "+what, r.Variants)
 }
 
-// runInput runs the whole input from the start. With collect, it also saves the state before the commands
-// whose variants will run.
+// runInput runs all commands of the test case on new servers. If collect is set, it saves snapshots from which
+// modified versions of the commands can run later.
 func (r *jobRunner) runInput(program, chroot string, round int, collect bool) *result {
 	require.NoError(r.t, errors.Join(os.RemoveAll(stateDir), os.MkdirAll(homeDir, 0o700)))
 	useProgram(r.t, program)
@@ -122,7 +123,7 @@ func (r *jobRunner) runInput(program, chroot string, round int, collect bool) *r
 		variables["PWD"] = homeDir
 		setVariables(r.t, variables)
 		for i, command := range r.Input.Commands {
-			if r.Input.Examples == nil { // if there are examples, the commands are only their setup
+			if r.Input.Examples == nil { // in a test of help examples, Commands holds only setup steps
 				collect = collect && r.addProbe(command, false)
 			}
 			o := s.bash(command, timeoutForRound(round, r.Input.IdleTimeout))
@@ -143,7 +144,8 @@ func (r *jobRunner) runInput(program, chroot string, round int, collect bool) *r
 // for a blocked one.
 func timeoutForRound(round int, first time.Duration) time.Duration { return first << min(round, 3) }
 
-// unlisted returns the differences that changes.txt does not accept, and prints which entries were used.
+// unlisted returns the differences that changes.txt does not list as intentional. It prints a line for each
+// changes.txt entry that matched.
 func (r *jobRunner) unlisted(variant string, all []difference) []difference {
 	left, used := applyChanges(r.changes, r.Input.Name, variant, all)
 	for _, c := range slices.Compact(used) {

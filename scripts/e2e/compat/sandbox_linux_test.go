@@ -32,7 +32,7 @@ const (
 	hostName   = "sandbox"
 )
 
-// job describes how to test one input. It is sent to the sandbox as JSON.
+// job describes how to run one compatibility test case. It is sent to the sandboxed child process as JSON.
 type job struct {
 	Input    input
 	Old, New string // paths of the two executables
@@ -119,11 +119,12 @@ func setUpSandbox(t *testing.T, j job) {
 // useProgram installs program as the zooctl on the PATH.
 func useProgram(t *testing.T, program string) {
 	require.NoError(t, errors.Join(os.RemoveAll("/tmp/bin/zooctl"), os.Symlink(program, "/tmp/bin/zooctl")))
-	// Randomize the PIDs. If they repeated in every round, they would look like a reproducible difference.
+	// Randomize the next PID. If each build got the same PIDs on every run, PIDs in the output would look like a
+	// reproducible difference between the builds.
 	_ = os.WriteFile("/proc/sys/kernel/ns_last_pid", []byte(strconv.Itoa(10000+rand.N(10000))), 0) // not every kernel has this file
 }
 
-// startedProcesses returns the processes that inputs have started. The sandbox's /proc shows no others.
+// startedProcesses returns the PIDs of all processes in the sandbox, except PID 1 and the test process.
 func startedProcesses() (pids []int) {
 	entries, _ := os.ReadDir("/proc")
 	for _, e := range entries {
@@ -134,7 +135,7 @@ func startedProcesses() (pids []int) {
 	return pids
 }
 
-// killStarted kills the processes that inputs have started, and reports whether there were any.
+// killStarted kills the processes that the tested commands left in the sandbox, and reports whether there were any.
 func killStarted() bool {
 	pids := startedProcesses()
 	for _, pid := range pids {
@@ -143,7 +144,7 @@ func killStarted() bool {
 	return pids != nil
 }
 
-// isBusy reports whether any process that an input started is runnable or waiting for disk I/O.
+// isBusy reports whether any process of the tested commands is runnable or waiting for disk I/O.
 func isBusy() bool {
 	for _, pid := range startedProcesses() {
 		threads, _ := filepath.Glob("/proc/" + strconv.Itoa(pid) + "/task/*") // "*/stat" would list each thread's directory

@@ -87,7 +87,7 @@ func (s *scriptRun) exits(ts *testscript.TestScript, _ bool, args []string) {
 	}
 }
 
-// observe runs a command, and adds it to the result.
+// observe runs a command, and records its exit code, output and request count in s.result.
 func (s *scriptRun) observe(ts *testscript.TestScript, args []string) (status int) {
 	var words []string
 	for _, arg := range args {

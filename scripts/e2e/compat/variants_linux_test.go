@@ -19,7 +19,7 @@ import (
 type variant struct {
 	name     string
 	command  string
-	before   string                                 // a command that the release runs first
+	before   string                                 // a setup command, which always runs with the released executable
 	prepare  func(context.Context, *ops.Conn) error // modifies the znodes before the command runs
 	fault    fault
 	terminal bool

@@ -26,7 +26,7 @@ func (w *workload) startClients(command string, lengths ...int) {
 	}
 }
 
-// startWorker starts a worker, and submits its items after wait seconds.
+// startWorker starts a queue or pool worker immediately, and submits work items to it after a delay of wait seconds.
 func (w *workload) startWorker(work, push string, wait, items, seconds int) {
 	var jobs []string
 	for range items {

@@ -55,14 +55,16 @@ var faults = []fault{
 		f.startServers(serverHosts...)
 	}},
 
-	// The restored servers start a later epoch than the clients have seen, so they refuse no client.
+	// After this restore, the servers start a higher epoch than any client has seen, so they do not reject clients for
+	// having a newer zxid.
 	{name: "restored-recent-backup", nightly: true, effect: losesData, prepare: func(f *fleet) { f.backUp(0) }, inject: func(f *fleet) {
 		f.stopServers(serverHosts...)
-		time.Sleep(faultDuration) // the documented procedure stops the lock holders first
+		time.Sleep(faultDuration) // let the lock holders stop before the restore, as the manual instructs
 		f.restore()
 	}},
 	{name: "acl-mistake", nightly: true, effect: stopsJobs, inject: func(f *fleet) {
-		// The standby gets no event when the leader's unreadable znode is deleted.
+		// Make the election leader's znode unreadable. ZooKeeper then sends the standby no watch event when that znode is
+		// deleted.
 		f.sh(`node=$(zooctl grep -l web1 /leader); SECRET=operator:secret zooctl --auth digest:env:SECRET -y acl set "$node" auth::cdrwa`)
 		f.awaitJob("leader", "web2", true)
 	}},
@@ -128,9 +130,9 @@ var faults = []fault{
 	}},
 }
 
-// backUp copies the idle servers' data, and then restarts the ensemble once for each new epoch. It first creates
-// parents for the barriers and the mirrored subtree, because zooctl cannot always detect that a restore removed a
-// top-level znode. The backup guide explains that limit.
+// backUp copies the servers' data directories, and then restarts the ensemble epochs times to advance its epoch. The
+// backup includes the parent znodes /gates and /app, because zooctl cannot always detect that a restore removed a
+// top-level znode (see the backup guide).
 func (f *fleet) backUp(epochs int) {
 	f.sh("zooctl create /gates; zooctl create /app; cp -r data backup")
 	for range epochs {

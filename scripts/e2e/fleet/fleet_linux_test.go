@@ -27,7 +27,7 @@ func TestMain(m *testing.M) {
 	os.Exit(clustertest.Main(m))
 }
 
-func TestFleetRecoversFromFaults(t *testing.T) {
+func TestClientsRecoverFromServerNetworkAndDNSFaults(t *testing.T) {
 	testkind.Target(t, "fleet")
 	for _, fault := range faults {
 		switch {

@@ -12,8 +12,9 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/dnstest"
 )
 
-// The hosts are network namespaces on one bridge. The test itself is the operator, the name servers and the
-// load balancer. Server N uses 10.0.0.1N for its peers and the operator, and 10.0.0.2N for the clients.
+// The simulated hosts are network namespaces on one bridge. Admin commands, DNS servers and the load balancer run in
+// the test's own namespace. ZooKeeper server N uses 10.0.0.1N for quorum and admin traffic, and 10.0.0.2N for
+// clients.
 const (
 	operatorServers = "10.0.0.11,10.0.0.12,10.0.0.13"
 	namedServers    = "zk1.test:2181,zk2.test:2181,zk3.test:2181"
@@ -60,7 +61,7 @@ mkfifo idle.fifo
 mkdir source logs
 touch jobs.log done.log source/version`
 
-// fleet is one set of hosts. Its files are in the current directory.
+// fleet is a simulated network of ZooKeeper servers and client hosts. Its files are in the current directory.
 type fleet struct {
 	t           *testing.T
 	repository  string
@@ -95,7 +96,8 @@ func (f *fleet) setZone(z dnstest.Zone) {
 	}
 }
 
-// try runs a script as the operator, who reaches the servers without DNS.
+// try runs a bash script outside the simulated hosts and returns its output. The script reaches the servers by IP
+// address, so DNS faults do not affect it.
 func try(script string) (string, error) {
 	c := exec.Command("bash", "-ec", script)
 	c.Env = append(os.Environ(), "ZOOCTL_SERVERS="+operatorServers)
@@ -176,7 +178,8 @@ func (f *fleet) nft(command string, hosts ...string) {
 	}
 }
 
-// resetConnections makes every client reconnect. Each zooctl sends a packet every two seconds.
+// resetConnections makes every client reconnect, by answering its packets with TCP resets for three seconds. That is
+// long enough, because zooctl sends a packet every two seconds.
 func (f *fleet) resetConnections() {
 	defer f.filter("ip saddr 10.0.0.41-10.0.0.42 tcp dport 2181 reject with tcp reset", serverHosts...)()
 	time.Sleep(3 * time.Second)

@@ -23,7 +23,8 @@ func (p *process) String() string { return p.host + "." + p.name }
 func (f *fleet) start(host, name, script string) *process {
 	p := &process{host: host, name: name, exited: make(chan struct{})}
 	p.cmd = exec.Command("ip", "netns", "exec", host, "bash", "-ec", fmt.Sprintf("export HOST=%s; exec >>%s.out; %s", host, p, script))
-	// Linux can divide the CPU time by session, and a busy build must not starve a whole fleet.
+	// Give each process its own Unix session. Linux can share CPU time per session, so other load could starve the
+	// processes if they all shared one.
 	p.cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true}
 	log, err := os.OpenFile("logs/"+p.String(), os.O_WRONLY|os.O_CREATE|os.O_APPEND, 0o600)
 	if err != nil {

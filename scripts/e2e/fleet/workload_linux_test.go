@@ -26,17 +26,17 @@ var services = map[string]string{
 	"apply":       `zooctl apply source /applied-$HOST --watch --yes`,
 }
 
-// observers are services that need a server when they start.
+// observers are long-running watch commands that can start only while a ZooKeeper server is reachable.
 var observers = map[string]string{
 	"group-watch": `zooctl group watch /members`,
 	"elect-watch": `zooctl elect watch /observed`,
 	"status":      `zooctl status -f /observed`,
 }
 
-// waiters block on one host until the operator runs their release script.
+// waiters lists zooctl commands that block, each with the release script that unblocks it.
 var waiters = map[string]struct {
 	command, release string
-	needsData        bool // after a data loss, success would be a wrong result
+	needsData        bool // the command must fail if the ensemble has lost its znodes
 }{
 	"barrier-wait":  {"barrier wait /gates/a", "zooctl barrier clear /gates/a", true},
 	"wait-gone":     {"wait /gates/b --gone", "zooctl barrier clear /gates/b", true},
@@ -97,7 +97,8 @@ func (f *fleet) jobs(since time.Time) []job {
 		if earlier, ok := byPID[j.pid]; ok {
 			j.first = earlier.first
 		}
-		// The jobs of a thawed host may run for a moment before zooctl can kill them.
+		// Ignore web1's log lines for two seconds after the host resumes from SIGSTOP, because its jobs may run briefly
+		// before zooctl can kill them.
 		if thaw := unixTime(f.thawedAt); j.host != "web1" || j.last < thaw || j.last > thaw+2 {
 			byPID[j.pid] = j
 		}
@@ -105,8 +106,8 @@ func (f *fleet) jobs(since time.Time) []job {
 	return slices.DeleteFunc(slices.Collect(maps.Values(byPID)), func(j job) bool { return j.last < unixTime(since) })
 }
 
-// awaitJob waits for new activity of a job on host whose resource has the given prefix. It makes the other
-// host's job crash if handOver is set.
+// awaitJob waits until host is running a job for a resource whose name starts with resource. If handOver is set, it
+// crashes the job on the other host, so that host can take over.
 func (f *fleet) awaitJob(resource, host string, handOver bool) (found job) {
 	f.t.Helper()
 	since := time.Now()
@@ -125,8 +126,8 @@ func (f *fleet) awaitJob(resource, host string, handOver bool) (found job) {
 	return found
 }
 
-// checkServicesWork gives every service new work that is marked with tag, and waits for the result.
-// Afterwards, web1 holds the contested resources.
+// checkServicesWork gives every long-running zooctl command new work that is labelled with tag, and waits until the
+// work is processed. Afterwards, host web1 holds the leadership, the lock and the semaphore permit.
 func (f *fleet) checkServicesWork(tag string) {
 	f.awaitScript(`test "$(zooctl ls /leader | wc -l)" = 2 && zooctl exists /members/web1 && zooctl exists /members/web2`)
 	f.sh(strings.ReplaceAll(`zooctl exists /app/config/version || zooctl create -p /app/config/version
@@ -150,7 +151,8 @@ func (f *fleet) checkServicesWork(tag string) {
 	f.checkServicesRun()
 }
 
-// produce adds items and tasks until the returned function is called, which lists the acknowledged ones.
+// produce submits a queue item or a pool task every second until stop is called. stop returns the names of those that
+// were submitted successfully.
 func (f *fleet) produce() (stop func() []string) {
 	ctx, cancel := context.WithCancel(f.t.Context())
 	result := make(chan []string, 1)
@@ -183,8 +185,8 @@ func (f *fleet) checkExclusion(dataLost bool) {
 	}
 }
 
-// checkWaiters checks that each waiter succeeds after its release and not earlier. After a data loss, a
-// waiter may fail instead.
+// checkWaiters checks that each blocking command succeeds after the test unblocks it, and not earlier. If the
+// ensemble has lost data, the command may fail instead.
 func (f *fleet) checkWaiters(dataLost bool) {
 	for _, p := range f.waiters {
 		w, want := waiters[p.name], []int{0}

@@ -27,14 +27,15 @@ var otherOutputs = map[string]string{
 	"recipesExampleAcquire":  `lost: .*\n`,
 	"recipesExampleHeld_Run": `(/locks/\w+\n)*\d+ true\n`,
 	"leaseExampleKeep":       `false\n`,                            // the lease was lost with the session
-	"barrierExampleHit":      `(users 2 true\n){2}orders 2 true\n`, // the first run has counted both jobs
-	"queueExample":           `((a.csv\n)?b.csv\n)?a.csv\nb.csv\n`, // the first run has left items behind
+	"barrierExampleHit":      `(users 2 true\n){2}orders 2 true\n`, // the interrupted run has already counted both jobs
+	"queueExample":           `((a.csv\n)?b.csv\n)?a.csv\nb.csv\n`, // the interrupted run has left items in the queue
 	"shardExampleJoin":       `us\neu\n`,
 }
 
-// TestGoRecipeExamplesSurviveFaults interrupts each example of the recipe packages at each of its writes, and
-// restarts it. The interrupted run must fail with an error or print a correct result. The restart must succeed.
-func TestGoRecipeExamplesSurviveFaults(t *testing.T) {
+// TestGoRecipeExamplesSucceedWhenRerunAfterKillOrSessionExpiry interrupts each example of the recipe packages at each
+// of its writes, and restarts it. The interrupted run must fail with an error or print a correct result. The restart
+// must succeed.
+func TestGoRecipeExamplesSucceedWhenRerunAfterKillOrSessionExpiry(t *testing.T) {
 	testkind.Slow(t)
 	testkind.Embedded(t, "it expires the sessions of killed processes")
 	t.Parallel()

@@ -28,7 +28,7 @@ func TestWrongTranscriptOutputIsDetectedAndCorrected(t *testing.T) {
 	assert.Equal(t, page("blue"), transcript.Correct(page("red"), differences), "corrected page")
 }
 
-func TestOnlyAccurateTranscriptsPass(t *testing.T) {
+func TestDocExamplePassesOnlyIfAccurate(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	t.Parallel()

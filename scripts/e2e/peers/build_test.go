@@ -15,7 +15,7 @@ import (
 var builds struct {
 	sync.Mutex
 
-	dir string // TestMain removes it
+	dir string // the directory of the compiled programs, which TestMain removes
 }
 
 // buildOnce returns the path of a build output. It runs the build command only on the first call for each name.

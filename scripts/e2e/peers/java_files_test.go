@@ -149,7 +149,8 @@ type javaClient struct {
 
 var identityLine = regexp.MustCompile(`(?m)^(ip|sasl|x509): .*$`)
 
-// compare runs Apache's client on the first port, and the shim on all ports.
+// compare checks that "whoami" prints the expected identities. It runs Apache's zkCli against the first port, and
+// zooctl's replacement for zkCli.sh against every port.
 func (f javaFiles) compare(t *testing.T, c javaClient, ports ...string) {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), patience)
@@ -175,9 +176,9 @@ func (f javaFiles) compare(t *testing.T, c javaClient, ports ...string) {
 	}
 }
 
-// TestShimsReadJavaConfigurationLikeApache gives the same JAAS files, properties and flags to Apache's programs and
-// to zooctl's replacements. All clients must authenticate with the same identities.
-func TestShimsReadJavaConfigurationLikeApache(t *testing.T) {
+// TestZkCliAndZkServerShimsAuthenticateLikeApacheGivenTheSameJavaConfig gives the same JAAS files, properties and
+// flags to Apache's programs and to zooctl's replacements. All clients must authenticate with the same identities.
+func TestZkCliAndZkServerShimsAuthenticateLikeApacheGivenTheSameJavaConfig(t *testing.T) {
 	f := newJavaFiles(t, map[string]string{
 		"jaas.conf": `
 			Server { ` + digestModule + ` user_ann="of ann" user_bob="a\"b\tc;"; };

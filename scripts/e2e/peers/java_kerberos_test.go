@@ -13,9 +13,9 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/kdctest"
 )
 
-// TestShimAuthenticatesWithKerberosLikeApache gives the same Krb5LoginModule configuration to Apache's zkCli and to
-// zooctl's replacement.
-func TestShimAuthenticatesWithKerberosLikeApache(t *testing.T) {
+// TestZkCliShimGetsTheSameKerberosIdentityAsApacheZkCli gives the same Krb5LoginModule configuration to Apache's
+// zkCli and to zooctl's replacement.
+func TestZkCliShimGetsTheSameKerberosIdentityAsApacheZkCli(t *testing.T) {
 	f := newJavaFiles(t, map[string]string{
 		"tls.properties": nettyClient + "\nzookeeper.client.secure=true\nzookeeper.ssl.trustStore.location=cert.pem\n" +
 			"zookeeper.ssl.hostnameVerification=false",
@@ -37,7 +37,8 @@ func TestShimAuthenticatesWithKerberosLikeApache(t *testing.T) {
 		f.compare(t, c, port)
 	}
 
-	// A zooctl context that is created from these files must also work from another directory.
+	// A zooctl context (a saved connection profile) that is imported from the Java configuration files must authenticate
+	// from any working directory.
 	f.write(t, "flags", login)
 	t.Setenv("XDG_CONFIG_HOME", t.TempDir())
 	zooctl := filepath.Join(filepath.Dir(f.shim), "../../zooctl")

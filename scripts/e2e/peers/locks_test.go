@@ -33,7 +33,7 @@ const (
 type contender struct {
 	name    string
 	reader  bool
-	acquire func(t *testing.T, path string) bool // does not block
+	acquire func(t *testing.T, path string) bool // tries to acquire the lock without blocking
 	release func(t *testing.T, path string)
 }
 
@@ -176,7 +176,8 @@ func zooctlLock(c *ops.Conn, name string, opts recipes.LockOptions) contender {
 	}
 }
 
-// lock returns a contender for one of the lock types in the partner's library.
+// lock returns a contender that acquires and releases a lock of the given kind through the kazoo or Curator process
+// p.
 func (p *partner) lock(name, kind string) contender {
 	return contender{name: name, reader: strings.HasPrefix(strings.ToLower(kind), "read"),
 		acquire: func(t *testing.T, path string) bool {

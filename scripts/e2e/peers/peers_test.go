@@ -41,7 +41,7 @@ type peer struct {
 
 var gozk = peer{name: "gozk", lines: 90, run: runGo}
 
-// withTools lists the peers that need Python, Node.js or Java.
+// withTools lists the third-party clients that need Python, Node.js or Java.
 var withTools = []peer{
 	{name: "kazoo", lines: 180, run: runKazoo},
 	{name: "node", lines: 45, run: runNode, killsServers: true},
@@ -49,9 +49,9 @@ var withTools = []peer{
 	{name: "zkcli", lines: 250, run: runZkCli},
 }
 
-// TestGoClientResultsMatchApacheRecording compares go-zookeeper's results on the embedded servers with a recording
-// from Apache ZooKeeper. It needs only Go.
-func TestGoClientResultsMatchApacheRecording(t *testing.T) {
+// TestGoClientGetsSameResultsOnEmbeddedServersAsRecordedOnApache compares go-zookeeper's results on the embedded
+// servers with a recording from Apache ZooKeeper. It needs only Go.
+func TestGoClientGetsSameResultsOnEmbeddedServersAsRecordedOnApache(t *testing.T) {
 	testkind.Slow(t)
 	gozk.checkTranscript(t, start(t, localcluster.Spec{Size: 3}))
 }
@@ -87,8 +87,9 @@ func TestClientsGetSameResultsOnApacheAndEmbeddedServers(t *testing.T) {
 	}
 }
 
-// TestRecipesWorkWithOtherLibraries uses the recipes of zooctl, Curator and kazoo on the same paths.
-func TestRecipesWorkWithOtherLibraries(t *testing.T) {
+// TestLocksAndOtherRecipesCanBeSharedWithCuratorAndKazoo uses the recipes of zooctl, Curator and kazoo on the same
+// paths.
+func TestLocksAndOtherRecipesCanBeSharedWithCuratorAndKazoo(t *testing.T) {
 	apache, embedded := bothEngines(t)
 	engines, classes := []ensemble{apache, embedded}, compileCurator(t)
 	t.Run("locks", func(t *testing.T) { checkLockCompatibility(t, engines, classes) })
@@ -129,7 +130,8 @@ type ensemble struct {
 	killClientInstead bool     // kill a client when it asks to kill a server
 }
 
-// markRepeated lets CI run a test on the embedded servers once, instead of once per Apache version.
+// markRepeated marks a test on the embedded servers as independent of the Apache ZooKeeper version, so that CI runs
+// it only once.
 func (e ensemble) markRepeated(t *testing.T) {
 	t.Helper()
 	if e.engine == "embedded" {

@@ -95,9 +95,9 @@ func (s *sharedQueue) done(want string) {
 	assert.NoError(s.t, s.take(want).Done(s.t.Context()))
 }
 
-// TestQueuesAreSharedWithOtherLibraries checks that kazoo and Curator can exchange queue items with zooctl in both
-// directions.
-func TestQueuesAreSharedWithOtherLibraries(t *testing.T) {
+// TestQueueItemsCanBeExchangedWithCuratorAndKazoo checks that kazoo and Curator can exchange queue items with zooctl
+// in both directions.
+func TestQueueItemsCanBeExchangedWithCuratorAndKazoo(t *testing.T) {
 	testkind.Tools(t)
 	testkind.Repeated(t)
 	e := start(t, localcluster.Spec{Size: 3})
@@ -126,7 +126,7 @@ func checkKazooQueues(t *testing.T, servers string) {
 	ours.push("b", queue.PushOptions{Prioritized: true, Priority: 3})
 	ours.push("c", queue.PushOptions{})
 	kazoo.expectReply("b", "simple take /simple")
-	ours = openSharedQueue(t, servers, queue.Place{Path: "/simple", Layout: queue.KazooQueue}) // a new consumer has not lost a race, so it takes items in order
+	ours = openSharedQueue(t, servers, queue.Place{Path: "/simple", Layout: queue.KazooQueue}) // reopen the queue, because a consumer that lost an item to another client may take items out of order
 	ours.done("a")
 	ours.done("c")
 	kazoo.expectReply("nothing", "simple take /simple")

@@ -20,7 +20,7 @@ import (
 // deletedZnodes is large enough that zkCli.sh needs three batches to delete the tree.
 const deletedZnodes = 2503
 
-// treeToDelete returns an export with values and some ACLs.
+// treeToDelete returns a subtree in the format of 'zooctl export', with values and some ACLs.
 func treeToDelete() string {
 	var b strings.Builder
 	b.WriteString(`{"format":"zooctl-export/1","root":"/t"}` + "\n" + `{"path":"/t","data":"top"}` + "\n")

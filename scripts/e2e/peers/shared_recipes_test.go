@@ -51,14 +51,15 @@ type partner struct {
 	*remoteClient
 }
 
-// call sends a request to the partner and checks that the reply is want.
+// call sends a request to the kazoo or Curator process and checks that the reply is want.
 func (p *partner) call(t *testing.T, request, want string) {
 	t.Helper()
 	p.send(t, request)
 	p.expectReply(t, want)
 }
 
-// checkBarrier checks that zooctl and the partner respect each other's barriers.
+// checkBarrier checks that zooctl and another client library can each wait on a barrier that the other sets and
+// removes.
 func checkBarrier(t *testing.T, c *ops.Conn, p *partner) {
 	path := "/together/gate-" + p.name
 	pass := func(try bool) error { return barrier.Pass(t.Context(), c, path, try) }
@@ -125,7 +126,7 @@ func awaitChildren(t *testing.T, c *ops.Conn, path string, n int) {
 	})
 }
 
-// checkCounters checks that zooctl and the partner can take turns incrementing one counter.
+// checkCounters checks that zooctl and another client library can take turns incrementing one counter.
 func checkCounters(t *testing.T, c *ops.Conn, p *partner) {
 	formats := map[string]counter.Format{"add": counter.Text, "add32": counter.Int32}
 	if p.name == "curator" {

@@ -38,9 +38,9 @@ var oneShots = [][]string{
 // before it appears.
 var sessionEvent = regexp.MustCompile(`\nWATCHER::\n\nWatchedEvent state:\w+ type:None .*\n`)
 
-// TestZkCliShimMatchesApacheZkCli checks that zooctl's replacement for zkCli.sh has the same stdout and exit codes as
-// the original.
-func TestZkCliShimMatchesApacheZkCli(t *testing.T) {
+// TestZkCliShimHasTheSameOutputAndExitCodesAsApacheZkCli checks that zooctl's replacement for zkCli.sh has the same
+// stdout and exit codes as the original.
+func TestZkCliShimHasTheSameOutputAndExitCodesAsApacheZkCli(t *testing.T) {
 	testkind.Tools(t)
 	apache := start(t, localcluster.Spec{Size: 1, Engine: "apache"})
 	embedded := start(t, localcluster.Spec{Size: 1})

@@ -56,7 +56,7 @@ func replaceWithRank(text string, number *regexp.Regexp, name string) string {
 	})
 }
 
-func TestNormalizeReplacesIDsWithTheirRank(t *testing.T) {
+func TestNormalizeRenumbersZxidsAndSessionIDsInAscendingOrder(t *testing.T) {
 	got := normalize("cZxid = 0x20\nctime = now\nmZxid = 0x100\npZxid = 0x0\nephemeralOwner = 0xab\n{czxid=0x3 mzxid=0x20}\nstate:x zxid: -1\nstate:y zxid: 17\n")
 	want := "cZxid = z2\nmZxid = z3\npZxid = 0x0\nephemeralOwner = session 1\n{czxid=z1 mzxid=z2}\nstate:x\nstate:y\n"
 	assert.Equal(t, want, got, "normalized transcript")

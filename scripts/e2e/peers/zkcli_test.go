@@ -30,7 +30,7 @@ func javaOf(t *testing.T, pid int) []string {
 	if i < 0 || i+1 == len(args) {
 		t.Fatalf("no class path in %q", args)
 	}
-	path := []string{"zkcli"} // this directory disables logging; it replaces the last entry, the server's configuration directory
+	path := []string{"zkcli"} // the zkcli directory, whose configuration disables logging, replaces the server's configuration directory
 	entries := filepath.SplitList(args[i+1])
 	for _, entry := range entries[:len(entries)-1] {
 		if filepath.Base(entry) != "*" {

@@ -15,8 +15,8 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// runGoZooKeeper runs go-zookeeper's tests, or just those in only. It uses a copy of the module, because the module
-// cache is read-only.
+// runGoZooKeeper runs the go-zookeeper tests named in only, or all tests if only is empty. It uses a copy of the
+// module, because the module cache is read-only.
 func runGoZooKeeper(t *testing.T, d distribution, only []string) map[string]outcome {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), suiteTimeout)
@@ -99,7 +99,7 @@ func parseGoTestJSON(out string) (got map[string]outcome, problems map[string]st
 	return got, problems
 }
 
-func TestParseGoTestJSONReturnsOutcomes(t *testing.T) {
+func TestParseGoTestJSONReportsPassedFailedAndSkippedTests(t *testing.T) {
 	got, problems := parseGoTestJSON(`{"Action":"run","Test":"A"}
 {"Action":"output","Test":"A","Output":"why\n"}
 {"Action":"fail","Test":"A"}

@@ -26,7 +26,7 @@ const (
 	portsPerEnsemble = 40
 )
 
-// runKazoo runs kazoo's tests, or just those in only, with one pytest process per file.
+// runKazoo runs the kazoo tests named in only, or all tests if only is nil. It starts one pytest process per file.
 func runKazoo(t *testing.T, d distribution, only []string) map[string]outcome {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), suiteTimeout)
@@ -205,7 +205,7 @@ func parseJUnit(text []byte) (map[string]outcome, []string, error) {
 	return got, problems, nil
 }
 
-func TestParseJUnitReturnsOutcomes(t *testing.T) {
+func TestParseJUnitReportsPassedFailedAndSkippedTests(t *testing.T) {
 	got, problems, err := parseJUnit([]byte(`<?xml version="1.0"?><testsuites><testsuite name="pytest">
 <testcase classname="kazoo.tests.test_a.T" name="test_one" time="1"/>
 <testcase classname="kazoo.tests.test_a.T" name="test_two"><failure message="no">why</failure></testcase>

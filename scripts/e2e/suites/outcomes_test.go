@@ -96,7 +96,8 @@ func unexpectedFailures(suite, engine string, got map[string]outcome, table []ex
 	return all
 }
 
-// mismatches returns a message for each test whose outcome differs from the table, and for each unused row.
+// mismatches compares test results with the table of known failures. It returns a message for each unexpected result,
+// and for each row that names a nonexistent test.
 func mismatches(suite, engine string, got map[string]outcome, table []expectation) []string {
 	want := map[string]expectation{}
 	for _, e := range table {
@@ -131,7 +132,7 @@ func summarize(got map[string]outcome) string {
 	return fmt.Sprintf("%d passed, %d failed, %d skipped", n[passes], n[fails], n[skipped])
 }
 
-func TestKnownFailuresTableIsValidated(t *testing.T) {
+func TestMalformedRowsInTheTableOfKnownFailuresAreRejected(t *testing.T) {
 	all := expectations(t)
 	seen := map[string]bool{}
 	for _, e := range all {
@@ -152,7 +153,7 @@ func TestKnownFailuresTableIsValidated(t *testing.T) {
 	assert.Error(t, err, "parsing a page without a table")
 }
 
-func TestOutcomesAreComparedWithKnownFailures(t *testing.T) {
+func TestResultsThatDifferFromTheTableOfKnownFailuresAreReported(t *testing.T) {
 	table, err := parseExpectations("<!-- suites -->\n| suite | test | here | Apache | why |\n|---|---|---|---|---|\n" +
 		"| kazoo | `a` | fails | passes | x |\n| kazoo | `b` | skipped | fails | x |\n| go-zookeeper | `z` | fails | fails | x |\n<!-- end -->")
 	require.NoError(t, err)

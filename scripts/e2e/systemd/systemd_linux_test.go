@@ -14,8 +14,8 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 )
 
-// boot runs the guest, with $0 as a scratch directory. The guest's clock counts instructions (-icount), so a
-// busy host does not cause timeouts in the guest.
+// boot is a shell script that runs a QEMU virtual machine, with $0 as a scratch directory. The VM's clock counts
+// instructions (-icount), so a busy host does not cause timeouts in the VM.
 const boot = `
 guest=../../../.cache/systemd-guest
 CGO_ENABLED=0 GOARCH=amd64 go build -o "$0/files/" ../../../cmd/zooctl
@@ -27,8 +27,9 @@ exec qemu-system-x86_64 -accel tcg -icount shift=0 -smp 1 -m 1024 -nodefaults -n
 	-append 'root=/dev/vda rw console=ttyS0 quiet panic=-1 mitigations=off cryptomgr.notests systemd.unit=checks.service systemd.mask=getty.target' \
 	-serial stdio -serial "file:$0/results"`
 
-// TestExampleUnitsWorkUnderSystemd boots the guest once, and reports each check in checks.sh as a subtest.
-func TestExampleUnitsWorkUnderSystemd(t *testing.T) {
+// TestExampleUnitFilesPassTheirChecksInASystemdVM boots a virtual machine with systemd, and reports each check in
+// checks.sh as a subtest.
+func TestExampleUnitFilesPassTheirChecksInASystemdVM(t *testing.T) {
 	testkind.Target(t, "systemd")
 	ctx, cancel := context.WithTimeout(t.Context(), 25*time.Minute)
 	defer cancel()

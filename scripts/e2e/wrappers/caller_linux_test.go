@@ -71,7 +71,8 @@ var interactiveCases = []struct {
 	{`HOLD sh -c 'INNER ./pages | { less; touch quit; }'`, paging},
 
 	{`HOLD ./ask &`, answerAfterFg},
-	// The job waits for the reader to start, because a process that bash has just forked still ignores SIGTTIN.
+	// The job prompts only after the right side of the pipeline has started, because a process that bash has just forked
+	// still ignores SIGTTIN.
 	{`HOLD INNER sh -c 'until [ -e piped ]; do sleep 0.1; done; exec ./ask' | { : > piped; exec tee output; } &`, answerAfterFg},
 	{`HOLD ./slow &`, []keystrokes{{"ready", "touch finish; wait $!\r"}}},
 	{`nohup HOLD ./slow &`, []keystrokes{{"ready", "kill -HUP %1; touch finish; wait $!\r"}}},
@@ -91,8 +92,8 @@ func newLockFixture(t *testing.T, servers string, withFlock bool) *fixture {
 	outer, inner := lockScripts(withFlock)
 	f.script("HOLD", outer)
 	f.script("INNER", inner)
-	// bash's fg sends SIGCONT only if it has seen the whole job stop, so an earlier fg would leave flock stopped
-	// with the lock held. zooctl resumes its job itself, and must do so whenever fg arrives.
+	// With flock, wait until bash lists the job as stopped before typing fg. An earlier fg sends no SIGCONT and would
+	// leave flock suspended. zooctl needs no such wait, because it resumes its job itself.
 	beforeFg := ""
 	if withFlock {
 		beforeFg = `until [ -n "$(jobs -s)" ]; do sleep 0.1; done`
@@ -140,9 +141,9 @@ func (f *fixture) sortedLog() []string {
 	return slices.Sorted(strings.Lines(f.read("log")))
 }
 
-// TestInteractiveBehaviourMatchesFlock runs each command line with flock and with zooctl, and compares the exit codes
-// and logs.
-func TestInteractiveBehaviourMatchesFlock(t *testing.T) {
+// TestLockRunInInteractiveShellGivesSameExitCodesAndEffectsAsFlock runs each command line with flock and with zooctl,
+// and compares the exit codes and logs.
+func TestLockRunInInteractiveShellGivesSameExitCodesAndEffectsAsFlock(t *testing.T) {
 	servers := ensemble(t)
 	testkind.Program(t, "less")
 	t.Parallel()
@@ -207,16 +208,17 @@ func TestSigintSentByTheJobDoesNotKillTheCaller(t *testing.T) {
 	}
 }
 
-// With use_pty, sudo reads Ctrl-C as a byte and later kills itself with the signal that killed its command.
-// The script "relay" does the same, whatever the machine's sudoers file says.
-func TestCtrlCInTheJobsOwnTerminalStopsTheCaller(t *testing.T) {
+// With the use_pty option, sudo runs its command in a nested terminal, forwards Ctrl-C as a byte, and then kills
+// itself with the signal that killed the command. The script "relay" imitates that behaviour, in case the machine's
+// sudoers file does not set use_pty.
+func TestCtrlCAbortsTheCallingScriptWhenTheJobRunsInANestedTerminal(t *testing.T) {
 	servers := ensemble(t)
 	t.Parallel()
 	for _, line := range []string{"HOLD sudo ./step", "HOLD ./relay", "HOLD INNER ./relay"} {
 		t.Run(line, func(t *testing.T) {
 			t.Parallel()
 			f := newLockFixture(t, servers, false)
-			// The first sleep lets zooctl poll the terminal's modes, which a test cannot observe.
+			// "sleep 2" gives zooctl time to poll the terminal settings. The test has no way to wait for that poll directly.
 			f.script("step", dashScript+`sleep 2; touch ready; while :; do sleep 0.1; done`)
 			f.script("relay", "script -qec ./step /dev/null; kill -INT $$")
 			f.script("caller", line+"; echo after $? >> log")
@@ -260,9 +262,9 @@ func TestWorkerJobCanReadFromTheTerminal(t *testing.T) {
 	}
 }
 
-// TestSigttinDuringJobStartupDoesNotBlockTheWorker covers the sentinel, a helper process that detects signals to the
-// job's process group. SIGTTIN can suspend it during startup, and zooctl must not wait for it then. The jobs send
-// SIGTTIN continuously to hit that window.
+// TestSigttinDuringJobStartupDoesNotBlockTheWorker checks that a worker does not hang if SIGTTIN suspends its
+// signal-detecting helper process while that process is starting. The jobs send SIGTTIN to their process group
+// continuously to trigger the race.
 func TestSigttinDuringJobStartupDoesNotBlockTheWorker(t *testing.T) {
 	servers := ensemble(t)
 	t.Parallel()
@@ -279,10 +281,10 @@ func TestSigttinDuringJobStartupDoesNotBlockTheWorker(t *testing.T) {
 	}
 }
 
-// TestWorkerResumesItsHelpersButNotASuspendedJob suspends a job and the two zooctl processes above it, the keeper and
-// the watchdog. The worker must resume those two, because they enforce the lease. It must not mistake the suspended
-// keeper for a request for the terminal, which would resume the job too.
-func TestWorkerResumesItsHelpersButNotASuspendedJob(t *testing.T) {
+// TestQueueWorkerResumesItsSupervisorProcessesAfterSigstopButNotTheJob sends SIGSTOP to a job, its parent (the
+// keeper) and its grandparent (the watchdog). The worker must resume the keeper and the watchdog, because they
+// terminate the job if its lease is lost. The job must stay suspended, because it is not waiting for terminal input.
+func TestQueueWorkerResumesItsSupervisorProcessesAfterSigstopButNotTheJob(t *testing.T) {
 	f := newLockFixture(t, ensemble(t), false)
 	t.Parallel()
 	f.script("idle", `trap '' TTIN; echo $$ > pid.new; mv pid.new pid; exec sleep 600`)
@@ -304,7 +306,7 @@ func TestWorkerResumesItsHelpersButNotASuspendedJob(t *testing.T) {
 	f.until("the sentinel", func() bool { return f.bash(fmt.Sprintf("pgrep -P %d -g %d", watchdog, group)).Run() == nil })
 	stop(watchdog)
 	awaitContinued(watchdog)
-	time.Sleep(time.Second) // just after startup, zooctl attributes any suspension to the terminal
+	time.Sleep(time.Second) // just after startup, zooctl assumes that a suspended job is waiting for terminal input
 	stop(job)
 	for range 6 { // repeat, because the worker's check of the keeper races with the resumed watchdog
 		stop(watchdog)

@@ -79,7 +79,7 @@ var commands = []command{
 // stopReason is an event that ends a job.
 type stopReason struct {
 	name     string
-	commands string        // the commands that it applies to; empty means all
+	commands string        // names of the zooctl commands to test with this event; empty means all
 	flags    string        // extra flags for zooctl
 	before   string        // a background command to start before zooctl
 	limit    time.Duration // the time limit that stops the job, if any

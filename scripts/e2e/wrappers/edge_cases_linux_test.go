@@ -27,7 +27,7 @@ func TestScriptKeepsItsLockAfterSigtermUntilItExits(t *testing.T) {
 	c.run("zooctl lock run $P-held -- true")
 }
 
-func TestNestedWorkerForwardsSigtermToItsJob(t *testing.T) {
+func TestQueueWorkerRunByALeaderTerminatesItsJobWhenTheLeaderResigns(t *testing.T) {
 	c := newPipelineScenario(t, `zooctl queue push $P-queue item; zooctl queue work $P-queue -- ./work "$slot"`)
 	c.launch("zooctl elect run $P --")
 	c.run("zooctl elect resign $P")
@@ -35,7 +35,7 @@ func TestNestedWorkerForwardsSigtermToItsJob(t *testing.T) {
 	assert.False(t, c.isWorking("slot-a"), "the job is still running after the leader resigned")
 }
 
-func TestReloadSignalsDoNotReachDaemonizedChildren(t *testing.T) {
+func TestSighupAndSigusr1AreNotForwardedToDaemonizedChildren(t *testing.T) {
 	c := newPipelineScenario(t, `trap 'echo >> reloads' HUP USR1; setsid ./work "$slot" & while :; do wait; done`)
 	c.launch("zooctl elect run $P --")
 	for i, sig := range []syscall.Signal{syscall.SIGHUP, syscall.SIGUSR1} {
@@ -69,9 +69,9 @@ func TestLockStaysHeldIfZooctlAndItsWatchdogAreKilled(t *testing.T) {
 	c.run("zooctl lock run $P -w 2s -E 0 -- false")
 }
 
-// TestWatchdogTerminatesJobEvenIfItsReportsAreUnread suspends zooctl, and then suspends and resumes the job many
-// times. The watchdog reports each suspension to zooctl, and must not block when those reports go unread.
-func TestWatchdogTerminatesJobEvenIfItsReportsAreUnread(t *testing.T) {
+// TestRepeatedlySuspendedJobIsTerminatedBeforeItsLockExpires suspends zooctl, and then suspends and resumes the job
+// many times. The watchdog reports each suspension to zooctl, and must not block when those reports go unread.
+func TestRepeatedlySuspendedJobIsTerminatedBeforeItsLockExpires(t *testing.T) {
 	c := newPipelineScenario(t, `echo $$ > pid; exec ./work "$slot"`)
 	c.launch("zooctl lock run $P --session-timeout 20s --")
 	c.signalHolder(syscall.SIGSTOP)
@@ -81,7 +81,7 @@ func TestWatchdogTerminatesJobEvenIfItsReportsAreUnread(t *testing.T) {
 	assert.NoFileExists(t, c.path("slot-a/overlap"), "the next lock holder started while the job was running")
 }
 
-func TestJobIsTerminatedWhenProcBelongsToAnotherPIDNamespace(t *testing.T) {
+func TestJobIsTerminatedAtTimeLimitEvenIfProcfsShowsAnotherPIDNamespace(t *testing.T) {
 	c := newPipelineScenario(t, "")
 	c.run(`status=0; timeout -s KILL 60 unshare --pid --fork --kill-child zooctl lock run $P --max-hold 1s -- sh -c 'sleep 1000; exit' || status=$?
 		[ $status = 75 ]`)

@@ -74,8 +74,8 @@ until [ -e finish ] || [ ! -e busy ]; do sleep 0.2 9>&-; done 2> /dev/null
 exit 7
 `
 
-// job is the start of every job script. The first run creates a directory for its shard key and continues. A later
-// run is the next lock holder, and only records whether the first is still working.
+// job is the common prefix of all job scripts. The first lock holder creates a directory and runs the rest of the
+// script. The next holder finds that directory, creates the file "overlap" if the first is still running, and exits.
 const job = `slot=$PWD/slot-${ZOOCTL_KEY:-a}
 if ! mkdir -m 777 "$slot" 2> /dev/null; then
 	flock -sn "$slot/busy" true || : > "$slot/overlap"
@@ -94,7 +94,7 @@ type fixture struct {
 
 func newFixture(t *testing.T, servers string) *fixture {
 	t.Helper()
-	dir, err := os.MkdirTemp("/tmp", "wrappers") // unlike t.TempDir, this must be accessible to other users
+	dir, err := os.MkdirTemp("/tmp", "wrappers") // other users need access to the directory, which t.TempDir would deny
 	require.NoError(t, err)
 	f := &fixture{t: t, dir: dir, env: []string{
 		"PATH=" + dir + ":/usr/sbin:/usr/bin:/sbin:/bin", "HOME=" + dir, "TMPDIR=" + dir, "FIXTURE=" + dir,
@@ -114,7 +114,7 @@ func (f *fixture) cleanUp() {
 		f.t.Logf("stderr:\n%s\noutput:\n%s", f.read("stderr"), f.output())
 	}
 	f.killProcesses()
-	_ = os.RemoveAll(f.dir) // this also makes the work script exit
+	_ = os.RemoveAll(f.dir) // the work script exits when its directory is removed
 }
 
 func (f *fixture) killProcesses() {
@@ -141,7 +141,7 @@ func (f *fixture) touch(name string) { require.NoError(f.t, os.WriteFile(f.path(
 // sometimes ignores the signal, even with a trap, if it arrives just as a command exits.
 const dashScript = "#!/bin/dash\n"
 
-// script writes a program. The program runs with bash unless the text names another interpreter.
+// script writes an executable script to the fixture's directory. It adds a bash shebang line if text has none.
 func (f *fixture) script(name, text string) {
 	if !strings.HasPrefix(text, "#!") {
 		text = "#!/bin/bash\n" + text

@@ -6,9 +6,9 @@ import (
 	"github.com/stretchr/testify/assert"
 )
 
-// TestOutputAndExitCodeMatchFlock runs each command line with "flock FILE" and with "zooctl lock run PATH" in place
-// of HOLD. OTHER is a second client of the same lock.
-func TestOutputAndExitCodeMatchFlock(t *testing.T) {
+// TestLockRunGivesTheSameOutputAndExitCodeAsFlock runs each command line with "flock FILE" and with "zooctl lock run
+// PATH" in place of HOLD. OTHER is a second client of the same lock.
+func TestLockRunGivesTheSameOutputAndExitCodeAsFlock(t *testing.T) {
 	servers := ensemble(t)
 	t.Parallel()
 	for _, line := range []string{
@@ -44,7 +44,7 @@ func TestOutputAndExitCodeMatchFlock(t *testing.T) {
 	}
 }
 
-func TestJobFindsZooctlThatIsNotOnPATH(t *testing.T) {
+func TestChildCommandCanRunZooctlEvenIfZooctlIsNotOnPATH(t *testing.T) {
 	f := newFixture(t, ensemble(t))
 	t.Parallel()
 	f.run(`export PATH=/usr/bin:/bin

@@ -45,7 +45,7 @@ func TestWorkerFinishesAllItemsUnderAProcessLimit(t *testing.T) {
 				%s; wait $!
 				[ "$(zooctl queue len $P)$(zooctl queue dead $P)" = 0 ]`, user, c.limit, c.sleep, unblockJobs))
 			if stderr := f.read("stderr"); !c.fits {
-				hinttest.Values(t, "job.raiseProcessLimit", stderr) // the case with the limit 64 shows that this hint works
+				hinttest.Values(t, "job.raiseProcessLimit", stderr) // the hint says to raise the limit; the case with limit 64 shows that doing so helps
 			} else {
 				assert.NotContains(t, stderr, "process limit", "the worker's stderr")
 			}
@@ -53,9 +53,10 @@ func TestWorkerFinishesAllItemsUnderAProcessLimit(t *testing.T) {
 	}
 }
 
-// TestWorkersLeaveRoomForThreads checks that workers do not use up the process limit, because the Go runtime crashes
-// if it cannot start a thread. Many workers run at once, since the runtime needs more threads under load.
-func TestWorkersLeaveRoomForThreads(t *testing.T) {
+// TestQueueWorkersDoNotCrashUnderALowProcessLimit checks that workers do not use up the process limit, because the Go
+// runtime crashes if it cannot start a thread. Many workers run at once, since the runtime needs more threads under
+// load.
+func TestQueueWorkersDoNotCrashUnderALowProcessLimit(t *testing.T) {
 	f := newFixture(t, ensemble(t))
 	t.Parallel()
 	f.run(fmt.Sprintf(`cp zooctl copy; user=%d
@@ -69,8 +70,8 @@ func TestWorkersLeaveRoomForThreads(t *testing.T) {
 	assert.Empty(t, strings.Fields(f.read("failed")), "process limits at which a worker failed")
 }
 
-// A worker that finds the limit by trial and error crashes if the Go runtime needs a thread at that moment.
-// The crash is rare, so this test looks for its precondition: a fork that the kernel rejects.
+// If a worker starts jobs until it hits the process limit, it crashes when the Go runtime next needs a thread. The
+// crash is rare, so this test uses strace to check that no fork fails with EAGAIN.
 func TestWorkerStaysBelowTheProcessLimit(t *testing.T) {
 	f := newFixture(t, ensemble(t))
 	t.Parallel()
@@ -100,8 +101,9 @@ func TestZooctlSurvivesAJobThatExhaustsTheProcessLimit(t *testing.T) {
 		done`, 200_000_000+os.Getpid()*10))
 }
 
-// Some of these limits allow zooctl to start its watchdog process, but then leave no room for the job.
-func TestLockRunWorksUnderALowProcessLimit(t *testing.T) {
+// The test tries process limits from 13 to 20. At some of them, zooctl can start its watchdog process but then has no
+// room left for the command. The command must run anyway.
+func TestLockRunSucceedsUnderALowProcessLimit(t *testing.T) {
 	f := newFixture(t, ensemble(t))
 	t.Parallel()
 	f.run(fmt.Sprintf(`cp zooctl copy; user=%d
@@ -122,9 +124,10 @@ func TestZooctlReapsOrphansAsPID1(t *testing.T) {
 	f.until("the orphans to be reaped", func() bool { return f.bash("pgrep -P $(cat first)").Run() != nil })
 }
 
-// TestJobIsReportedAsStoppedInTimeOnlyIfObserved checks the message after a lost lock. If /proc belongs to another
-// PID namespace, zooctl cannot find all of the job's processes, so it must warn of a possible overlap.
-func TestJobIsReportedAsStoppedInTimeOnlyIfObserved(t *testing.T) {
+// TestLostLockMessageWarnsOfOverlapOnlyIfJobProcessesCannotBeListed checks the message after a lost lock. If /proc
+// belongs to another PID namespace, zooctl cannot find all of the job's processes, so it must warn of a possible
+// overlap.
+func TestLostLockMessageWarnsOfOverlapOnlyIfJobProcessesCannotBeListed(t *testing.T) {
 	servers := ensemble(t)
 	t.Parallel()
 	for wrapper, inTime := range map[string]bool{"": true, "unshare --pid --fork --kill-child": false} {

@@ -34,7 +34,7 @@ func rank(p testproc.Process) int {
 	return 0
 }
 
-func TestServiceStopDeliversOneSigtermLikeFlock(t *testing.T) {
+func TestJobReceivesExactlyOneSigtermWhenItsServiceIsStopped(t *testing.T) {
 	servers := ensemble(t)
 	t.Parallel()
 	for _, line := range []string{"HOLD ./job", "HOLD INNER ./job", "HOLD setsid ./job", "HOLD sh -c './job; exit'"} {
@@ -55,9 +55,9 @@ func TestServiceStopDeliversOneSigtermLikeFlock(t *testing.T) {
 	}
 }
 
-// TestServiceStopDeliversOneSigtermToOrphanedChild covers a wrapper that exits before the service manager has
-// signalled the wrapper's child.
-func TestServiceStopDeliversOneSigtermToOrphanedChild(t *testing.T) {
+// TestOrphanedChildReceivesExactlyOneSigtermWhenItsServiceIsStopped checks that a job gets only one SIGTERM if its
+// parent shell exits before the service manager has signalled the job.
+func TestOrphanedChildReceivesExactlyOneSigtermWhenItsServiceIsStopped(t *testing.T) {
 	f := newLockFixture(t, ensemble(t), false)
 	t.Parallel()
 	f.script("job", cleanupJob)
@@ -82,9 +82,9 @@ func TestSigtermToAllZooctlProcessesIsForwardedToTheJob(t *testing.T) {
 	assert.Equal(t, []string{"clean\n", "term\n"}, f.sortedLog(), "the job's log")
 }
 
-// TestLockHoldMatchesFlockOnAFileDescriptor runs each script with 'flock 9' and with 'zooctl lock hold'. $TAKE
-// acquires the lock, and $TRY logs whether it is free.
-func TestLockHoldMatchesFlockOnAFileDescriptor(t *testing.T) {
+// TestScriptsGetSameResultsWithLockHoldAsWithFlockOnAFileDescriptor runs each script with 'flock 9' and with 'zooctl
+// lock hold'. $TAKE acquires the lock, and $TRY logs whether it is free.
+func TestScriptsGetSameResultsWithLockHoldAsWithFlockOnAFileDescriptor(t *testing.T) {
 	servers := ensemble(t)
 	t.Parallel()
 	for name, script := range map[string]string{

@@ -13,7 +13,7 @@ import (
 
 // These tests check the workarounds that docs/guides/locks.md gives for the differences from flock.
 
-func TestWorkaroundForCtrlCInParallelSteps(t *testing.T) {
+func TestCtrlCInterruptsAllParallelJobsWhenTheirStdinIsDevNull(t *testing.T) {
 	servers := ensemble(t)
 	testkind.Program(t, "make")
 	t.Parallel()
@@ -24,7 +24,8 @@ func TestWorkaroundForCtrlCInParallelSteps(t *testing.T) {
 				f := newFixture(t, servers)
 				f.run(`echo a b c > hosts; echo 'a b c: ; ./locked $@' > Makefile`)
 				f.script("locked", "exec "+hold+" ./deploy $1 < /dev/null")
-				// Each step's cleanup waits for the other's, so both must get the signal at once.
+				// The SIGINT traps of the two parallel jobs wait for each other, so the test passes only if one Ctrl-C reaches both
+				// jobs.
 				f.script("deploy", dashScript+`trap 'touch $1.stops; until [ -e a.stops -a -e b.stops ]; do sleep 0.1; done; exit 1' INT
 					touch $1.began; while :; do sleep 0.1; done`)
 				f.runInteractively(line, []keystrokes{{"a.began", ""}, {"b.began", "\x03"}})
@@ -36,7 +37,7 @@ func TestWorkaroundForCtrlCInParallelSteps(t *testing.T) {
 	}
 }
 
-func TestKillingOnlyZooctlLetsTheJobCleanUp(t *testing.T) {
+func TestJobRunsItsExitTrapWhenOnlyZooctlIsSentSigterm(t *testing.T) {
 	f := newLockFixture(t, ensemble(t), false)
 	t.Parallel()
 	f.script("nightly.sh", `trap 'sleep 0.5 && echo clean >> log' EXIT; `+steps["slow"])
@@ -46,7 +47,7 @@ func TestKillingOnlyZooctlLetsTheJobCleanUp(t *testing.T) {
 	assert.Equal(t, []string{"clean\n"}, f.sortedLog(), "the job's log")
 }
 
-func TestWorkaroundForAStepThatOutlivesItsScript(t *testing.T) {
+func TestGraceFlagOrTrapKeepsLockHeldAfterSigtermUntilChildExits(t *testing.T) {
 	servers := ensemble(t)
 	t.Parallel()
 	for name, c := range map[string]struct {

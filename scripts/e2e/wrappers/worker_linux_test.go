@@ -18,7 +18,7 @@ var workers = []struct{ submit, work string }{
 	{"echo item | zooctl pool submit $P --lines --tries 1", "zooctl pool worker $P"},
 }
 
-func TestWorkerShutdownRetriesOnlyInterruptedJobs(t *testing.T) {
+func TestJobIsRetriedAfterWorkerShutdownOnlyIfItWasInterrupted(t *testing.T) {
 	servers := ensemble(t)
 	t.Parallel()
 	drain := func(f *fixture) {
@@ -26,7 +26,7 @@ func TestWorkerShutdownRetriesOnlyInterruptedJobs(t *testing.T) {
 		f.until("the drain", func() bool { return strings.Contains(f.read("stderr"), "another signal") })
 		f.touch("finish")
 	}
-	stopUnit := func(f *fixture) { // as systemd does: the main process first, then the others
+	stopUnit := func(f *fixture) { // like systemd, send SIGTERM to the main process first and then to the others
 		pid, _ := f.holderPIDs()
 		all := testproc.WithEnvironment("FIXTURE=" + f.dir + "\x00")
 		f.signalHolder(syscall.SIGTERM)

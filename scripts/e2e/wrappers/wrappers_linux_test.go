@@ -30,7 +30,7 @@ type scenario struct {
 	earliestStop time.Time       // the earliest time at which the job can have received SIGTERM
 }
 
-func TestJobsStopCleanlyUnderWrapperCombinations(t *testing.T) {
+func TestJobsStopGracefullyUnderSudoCronAndOtherWrappers(t *testing.T) {
 	servers := ensemble(t)
 	t.Parallel()
 	fits := func(row []int) bool { return stopReasons[row[0]].appliesTo(commands[row[1]]) }
@@ -95,7 +95,7 @@ func (c *scenario) checkStop(t *testing.T, servers string) {
 		c.await("slot-b/started")
 	}
 	if c.stopReason.cause != nil {
-		c.earliestStop = time.Now() // set this before the second instance starts, because a new shard member may take the key at once
+		c.earliestStop = time.Now() // record the time before a second zooctl starts, because that process may take over the shard immediately
 	}
 	if c.stopReason.name != keyTaken && c.command.next && c.stopReason.then == "" {
 		c.start("zooctl " + c.command.args + " -- ./job")
@@ -166,7 +166,8 @@ func TestWarningNamesAProcessThatCannotBeSignalled(t *testing.T) {
 	assert.NotContains(t, c.read("stderr"), "exited before another client", "zooctl's stderr")
 	assert.Contains(t, c.read("stderr"), "may have taken over", "zooctl's stderr")
 
-	// Follow the hint: with full root privileges, zooctl can terminate the job.
+	// Check that the advice in the warning is correct: when zooctl runs with full root privileges, it can terminate the
+	// job.
 	hinttest.Values(t, "runner.runAsOwner", c.read("stderr"))
 	c.fixture = newFixture(t, servers)
 	c.launch("zooctl lock run $P --quiet --")

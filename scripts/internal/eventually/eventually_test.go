@@ -9,7 +9,7 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 )
 
-func TestEventuallyExitCodeAndMessage(t *testing.T) {
+func TestEventuallyRetriesCommandUntilSuccessTimeoutOrProcessExit(t *testing.T) {
 	testkind.Unix(t, "sh")
 	for _, tt := range []struct {
 		name   string

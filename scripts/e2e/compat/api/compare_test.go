@@ -11,7 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-func TestCompareLooksInsideRenamedTypes(t *testing.T) {
+func TestCompareReportsRemovedAndChangedMembersOfRenamedTypes(t *testing.T) {
 	const released = `package p
 		func Open() *gate
 		type gate struct { base; Rules []rule; Next *gate }
