@@ -16,9 +16,9 @@ import (
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 )
 
-// lockouts lists, for each command that uses the mutation pipeline, arguments that remove the user bob's admin
-// permission on /app/x. Commands that cannot change an ACL map to nil. The znodes must remain deletable, because the
-// tests share one ensemble on Apache ZooKeeper.
+// lockouts lists, for each command that modifies existing znodes through package mutation, arguments that remove the
+// user bob's admin permission on /app/x. Commands that cannot change an ACL map to nil. The znodes must remain
+// deletable, because the tests share one ensemble on Apache ZooKeeper.
 var lockouts = map[string][]string{
 	"acl set": {"-r /app world:anyone:dr digest:bob:@~/wrong", "/app/x world:anyone:r ip:10.0.0.0/8"},
 	"acl add": {"/app/x digest:bob:@~/right:r"},
@@ -27,7 +27,7 @@ var lockouts = map[string][]string{
 	"apply":   {"~/closed.yaml /app"},
 	"cp":      {"@~/closed.yaml /app --overwrite"},
 	"undo":    {""},
-	"mv":      nil, // mv never overwrites a target that differs from the source
+	"mv":      nil, // mv cannot change an ACL, because it never overwrites a znode that differs from the source
 	"rm":      nil, "find": nil, "set": nil, "update": nil, "edit": nil, "txn": nil,
 }
 
@@ -42,7 +42,7 @@ func lockoutFixture(t *testing.T, servers string) *operator {
 	o.writeFile("closed.yaml", "format: zooctl-export/1\nroot: /app\n---\npath: /app\n---\npath: /app/x\nacl: ['world:anyone:r']\n---\nend: 2\n")
 	o.mustRun("mkdir /app")
 	o.mustRun("create /app/x --acl world:anyone:r --acl digest:ann:@~/right")
-	o.mustRun("acl set /app/x world:anyone:r digest:bob:@~/right --auth digest:@~/ann") // undoing this change locks bob out
+	o.mustRun("acl set /app/x world:anyone:r digest:bob:@~/right --auth digest:@~/ann") // undoing this command removes the user bob from the ACL
 	o.mustRun("export /app ~/app.yaml" + asBob)
 	return o
 }
@@ -123,7 +123,7 @@ func TestACLThatKeepsOwnAdminPermissionCausesNoWarning(t *testing.T) {
 	}
 }
 
-func TestAuthSchemeWithoutCredentialsSuggestsAuthFlag(t *testing.T) {
+func TestSettingAuthACLWithoutCredentialsFailsAndSuggestsAuthFlag(t *testing.T) {
 	t.Parallel()
 	o := selectorFixture(t, clustertest.Start(t, 1))
 	before := o.snapshot()

@@ -59,7 +59,8 @@ func TestAllCommandsParseContextAndFilePrefixesConsistently(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	home := t.TempDir()
-	// A server is needed because read-only commands check whether "stage:" is the name of a znode.
+	// The test needs a server: if a prefix such as "stage:" names no configured ensemble, read-only commands look for a
+	// znode with that name.
 	env := inProcessEnv(home)
 	env["ZOOCTL_SERVERS"] = clustertest.Start(t, 1)
 	status, out := runLine(t, env, "context", "add", "prod", "-z", fmt.Sprint("127.0.0.1:", must.Get(testport.Reserve())(t)))

@@ -9,7 +9,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/cli"
 )
 
-func TestCompletingAnArgumentBuildsNoUnrelatedCommands(t *testing.T) {
+func TestTabCompletionOfArgumentDoesNotConstructUnrelatedCommands(t *testing.T) {
 	t.Parallel()
 	for _, name := range []string{"get", "cat", "cd", "lock"} {
 		a := cli.New(nil, nil, nil, func(string) string { return "" }, newRoot)

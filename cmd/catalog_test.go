@@ -21,7 +21,7 @@ func hasCommand(root *cobra.Command, name string) bool {
 	return slices.ContainsFunc(root.Commands(), func(c *cobra.Command) bool { return c.Name() == name })
 }
 
-func TestCommandHasSameUsageInPartialAndFullCommandTree(t *testing.T) {
+func TestUsageTextIsTheSameWhetherCommandIsConstructedAloneOrWithAllOthers(t *testing.T) {
 	t.Parallel()
 	whole := treeFor("")
 	for _, e := range allCommands() {
@@ -33,7 +33,7 @@ func TestCommandHasSameUsageInPartialAndFullCommandTree(t *testing.T) {
 	}
 }
 
-func TestOnlyTheInvokedCommandIsBuilt(t *testing.T) {
+func TestStartupConstructsOnlyTheInvokedSubcommand(t *testing.T) {
 	t.Parallel()
 	for line, only := range map[string]string{
 		"get /a": "get", "-z du get /a": "get", "--servers=du -y --quiet get /a": "get", "--context du lock run /l -- du": "lock",

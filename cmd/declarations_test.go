@@ -32,7 +32,7 @@ var forbiddenPatterns = []struct {
 	{`Line\.Words`, `words := a.Line.Words`, "ask cobra, or token.LineOf", []string{"catalog.go", "cli/parse_line.go", "cli/complete.go", "cli/usage.go"}},
 }
 
-func TestSourceAvoidsForbiddenPatterns(t *testing.T) {
+func TestSourceCodeDoesNotBranchOnCommandNamesOrBypassSharedHelpers(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	sources := map[string]string{}
@@ -60,7 +60,7 @@ func TestSourceAvoidsForbiddenPatterns(t *testing.T) {
 	}
 }
 
-func TestDeclaredHelpTopicsExist(t *testing.T) {
+func TestCommandsReferOnlyToHelpTopicsThatExist(t *testing.T) {
 	t.Parallel()
 	var check func(*cobra.Command)
 	check = func(c *cobra.Command) {

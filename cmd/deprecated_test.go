@@ -21,7 +21,7 @@ import (
 // package. The linter finds calls from other packages.
 func deprecationProblems(t *testing.T, source fs.FS) (problems []string) {
 	t.Helper()
-	var deprecated []string       // each has the form DIRECTORY.NAME
+	var deprecated []string       // the deprecated functions, as DIRECTORY.NAME
 	called := map[string]string{} // maps DIRECTORY.NAME to a file that calls the function
 	err := fs.WalkDir(source, ".", func(name string, entry fs.DirEntry, err error) error {
 		switch {

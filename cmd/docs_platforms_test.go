@@ -13,9 +13,9 @@ import (
 	"github.com/zooctl/zooctl/cmd/cli"
 )
 
-// TestDocsHaveThePlatforms checks that the manual's platform table matches the release targets and lists the
-// Unix-only commands. The tests in scripts/platforms check that Windows rejects those commands.
-func TestDocsHaveThePlatforms(t *testing.T) {
+// TestDocsListEveryReleasedPlatformAndUnixOnlyCommand checks that the manual's platform table matches the release
+// targets and lists the Unix-only commands. The tests in scripts/platforms check that Windows rejects those commands.
+func TestDocsListEveryReleasedPlatformAndUnixOnlyCommand(t *testing.T) {
 	t.Parallel()
 	var leased, held []string
 	forEachCommand(Tree(), func(c *cobra.Command) {

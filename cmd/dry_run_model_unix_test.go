@@ -30,8 +30,8 @@ import (
 type dryRunCase struct {
 	text   string
 	setup  string // command lines to run first, separated by ";"
-	action string // the action to assume for output rows that have none
-	within string // if set, the output names children of this znode, and changes elsewhere are ignored
+	action string // the kind of change, such as "delete", if the dry run's output does not state it
+	within string // if set, only changes to the children of this znode are compared
 }
 
 var dryRunCases = []dryRunCase{
@@ -74,8 +74,8 @@ func TestEveryDryRunFlagHasTestCase(t *testing.T) {
 	})
 }
 
-// TestDryRunListsSameChangesAsRealRun runs each case on random znodes and files. Set PREVIEW_SEED and PREVIEW_ROUNDS
-// to vary or lengthen the run.
+// TestDryRunListsSameChangesAsRealRun runs each command with and without --dry-run on random znodes and files. Set
+// PREVIEW_SEED and PREVIEW_ROUNDS to vary or lengthen the run.
 func TestDryRunListsSameChangesAsRealRun(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
@@ -88,7 +88,7 @@ func TestDryRunListsSameChangesAsRealRun(t *testing.T) {
 	for round := range clustertest.EnvInt(t, "PREVIEW_ROUNDS", rounds) {
 		for _, i := range m.random.Perm(len(dryRunCases)) {
 			line := dryRunCases[i]
-			if line.within != "" && round > 0 { // these cases are deterministic, so one round is enough
+			if line.within != "" && round > 0 { // the queue commands use no random paths, so one round is enough
 				continue
 			}
 			m.refill()
@@ -107,7 +107,7 @@ func TestDryRunListsSameChangesAsRealRun(t *testing.T) {
 	}
 }
 
-func TestDryRunComparisonDetectsUnlistedDeletion(t *testing.T) {
+func TestComparingDryRunWithRealRunFindsDeletionsThatDryRunOmitted(t *testing.T) {
 	testkind.Embedded(t, "the result does not depend on the server implementation")
 	t.Parallel()
 	m := newDryRunModel(t)
@@ -131,7 +131,7 @@ func newDryRunModel(t *testing.T) dryRunModel {
 	return m
 }
 
-// addRandomChanges changes one znode's value and adds unrelated files and directories to the local copies.
+// addRandomChanges changes one znode's value and adds unrelated entries to the directories that cp and mirror write.
 func (m dryRunModel) addRandomChanges() {
 	m.other.Set(m.t.Context(), "/one"+m.oneOf(m.existing()...), []byte(m.value()), ops.Any)
 	for _, dir := range []string{"files/copy", "files/mirror"} {
@@ -140,7 +140,7 @@ func (m dryRunModel) addRandomChanges() {
 			continue
 		}
 		name := dir + m.oneOf(m.anyPath(), m.anyPath()+"/.keep", "/README", "/.gitignore")
-		os.MkdirAll(filepath.Dir(name), 0o700) // errors here and below are expected if a file is in the way
+		os.MkdirAll(filepath.Dir(name), 0o700) // errors are ignored, because the random path may collide with an existing file
 		switch m.random.IntN(3) {
 		case 0:
 			os.Mkdir(name, 0o700)
@@ -226,7 +226,7 @@ func (m dryRunModel) compare(line dryRunCase, afterRun func()) (text string, lis
 		return inNewDir || isRecord || (line.within != "" && ops.Parent(name) != "/one"+line.within)
 	})
 	after := m.state()
-	listed = slices.DeleteFunc(listed, func(row string) bool { // cp lists a directory instead of its files
+	listed = slices.DeleteFunc(listed, func(row string) bool { // drop the rows in which cp names its target directory rather than a file
 		action, name, _ := strings.Cut(row, " ")
 		_, existed := before[name]
 		_, exists := after[name]

@@ -15,7 +15,8 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 )
 
-// unsupportedOnMacOS maps a pattern for a feature that bash 3.2 or the BSD tools lack to a sample match.
+// unsupportedOnMacOS describes features that bash 3.2 or the BSD tools lack. Each key is a regular expression that
+// detects a feature, and each value is a command line that uses the feature.
 var unsupportedOnMacOS = map[string]string{
 	`\b(mapfile|readarray|coproc)\b`:                             "mapfile -t lines",
 	`\b(declare|local|typeset) -[a-z]*[Agnlu]`:                   "declare -A seen",

@@ -57,13 +57,13 @@ func TestHelpPageExamplesParseInBashAndZsh(t *testing.T) {
 
 func checkExamples(t *testing.T, shell string) {
 	home := t.TempDir()
-	lines := slices.DeleteFunc(exampleLines(), func(line string) bool { return !strings.Contains(line, "zooctl ") }) // those are for zooctl's shell
+	lines := slices.DeleteFunc(exampleLines(), func(line string) bool { return !strings.Contains(line, "zooctl ") }) // skip examples for the interactive shell
 	sh := exec.Command(shell, "-c", exampleRunner, "shell")
 	for _, line := range lines {
 		sh.Args = append(sh.Args, strings.ReplaceAll(line, "./", "run "))
 	}
 	sh.Env = append(os.Environ(), "HOME="+home)
-	_ = sh.Run() // the exit code of the last example is irrelevant
+	_ = sh.Run() // only the recorded zooctl calls matter, not the shell's exit code
 	for i, line := range lines {
 		calls, err := os.ReadFile(filepath.Join(home, strconv.Itoa(i+1)+".calls"))
 		assert.NoError(t, err, "the example %q should call zooctl", line)

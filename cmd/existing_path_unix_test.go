@@ -24,7 +24,7 @@ import (
 type existingPathCase struct {
 	setup, args string // setup is the command line that creates /p/r
 	status      int    // the expected exit code if the parent's ACL forbids creating children
-	replaces    bool   // the command is meant to overwrite the value
+	replaces    bool   // whether the command's purpose is to overwrite the znode's value
 	skip        string // if set, the reason why the command is not tested
 }
 
@@ -92,7 +92,7 @@ func forEachExistingPathCase(t *testing.T, try func(o *operator, line string, tc
 			o := newOperator(t, servers)
 			require.NoError(t, os.Mkdir(o.home+"/conf", 0o700))
 			o.writeFile("conf/workers", "5")
-			defer o.run("quota rm /p/r", &dialog{}) // quotas are stored outside the chroot
+			defer o.run("quota rm /p/r", &dialog{}) // a quota would outlive the test, because it is stored outside the chroot
 			try(o, name+" "+tc.args, tc)
 		})
 	})
@@ -119,7 +119,7 @@ func TestCommandsNeedNoCreatePermissionForExistingPath(t *testing.T) {
 	})
 }
 
-func TestCommandsPreserveExistingValueOrSupportUndo(t *testing.T) {
+func TestCommandsNeverDestroyExistingZnodeValueUnlessUndoCanRestoreIt(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	const value = "02:00-04:00"
@@ -143,7 +143,7 @@ func TestCommandsPreserveExistingValueOrSupportUndo(t *testing.T) {
 	})
 }
 
-func TestUndoRestoresUnrelatedReadyZnodeAfterBarrierRun(t *testing.T) {
+func TestUndoAfterBarrierRunRestoresPreexistingZnodeNamedReady(t *testing.T) {
 	t.Parallel()
 	o := newOperator(t, clustertest.Start(t, 1))
 	o.create("/one/job/ready", "since Monday")

@@ -101,10 +101,10 @@ func (s lineGenerator) invocation() invocation {
 			odds = 2
 		}
 		switch {
-		case s.IntN(odds) > 0, f.Name == "regexp": // grep -e replaces a positional argument
+		case s.IntN(odds) > 0, f.Name == "regexp": // never pick grep's --regexp, which changes the number of arguments
 		case f.NoOptDefVal != "":
 			m.flags[f.Name] = s.oneOf(f.NoOptDefVal, f.NoOptDefVal, f.NoOptDefVal, "false")
-		case f.Name == "output": // grep and find treat -o with other values as the Unix flag of that name
+		case f.Name == "output": // use a valid format, or grep and find would read -o as the GNU option
 			m.flags[f.Name] = "json"
 		case strings.HasPrefix(f.Value.Type(), "int"):
 			m.flags[f.Name] = s.oneOf("5", "-1")
@@ -160,7 +160,7 @@ func (s lineGenerator) line(m invocation) []string {
 		if s.cmd.Root().PersistentFlags().Lookup(name) != nil {
 			first = 0
 		}
-		if spec.Has(s.cmd, spec.ShellOnly) { // some shell commands pass later flags to a nested command
+		if spec.Has(s.cmd, spec.ShellOnly) { // put flags before the arguments, which may form a nested command line
 			last = len(names)
 		}
 		at := first + s.IntN(last-first+1)
@@ -204,7 +204,7 @@ func TestFlagsParseIdenticallyInAnyOrderAndSyntax(t *testing.T) {
 	assert.GreaterOrEqual(t, lines, 2000, "number of command lines checked")
 }
 
-func TestValuesAndArgumentsAreNotMistakenForCompatibilityFlags(t *testing.T) {
+func TestParserDistinguishesFlagsFromValuesThatLookLikeFlags(t *testing.T) {
 	t.Parallel()
 	for line, canonical := range map[string]string{
 		"create /a --acl -t x":           "create /a x --acl=-t",
@@ -231,7 +231,7 @@ func TestUsageErrorsUseRequestedOutputFormat(t *testing.T) {
 		"get --typo -o yaml -ojson":      "{",
 		"gte --output json":              "{",
 		"ls -ltr --output=json":          "{",
-		"lock run --typo --id -ojson":    "{", // as if the value of --id were an empty, unquoted shell variable
+		"lock run --typo --id -ojson":    "{", // -ojson selects JSON errors even though it is in the position of the value of --id
 		"lock run --typo -- cmd -o json": "zooctl: ",
 		"health --typo -yo nagios":       "UNKNOWN",
 		"status --typo --output nagios":  "UNKNOWN",

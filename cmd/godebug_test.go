@@ -9,7 +9,8 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// 'go install …@version' reads GODEBUG defaults only from the main package.
+// The GODEBUG settings in go.mod must be repeated in main.go, because 'go install …@version' reads them only from the
+// main package.
 func TestGodebugSettingsInMainMatchGoMod(t *testing.T) {
 	t.Parallel()
 	settings := func(file, directive string) (found []string) {

@@ -71,7 +71,7 @@ func TestWrappingAnExamplePreservesItsArguments(t *testing.T) {
 			p := &helpPage{width: minHelpWidth}
 			p.writeExample(line)
 			lines := slices.Collect(strings.Lines(strings.ReplaceAll(p.String(), "\\\n", "")))
-			got, _ := shell.Split(lines[len(lines)-1]) // any earlier lines are comments
+			got, _ := shell.Split(lines[len(lines)-1]) // the command is on the last line, after any comment lines
 			want, _ := shell.Split(line)
 			if !slices.Equal(got, want) {
 				t.Errorf("the wrapped example has the arguments %q, want %q:\n%s", got, want, p)

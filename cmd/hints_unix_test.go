@@ -21,8 +21,8 @@ import (
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
 )
 
-// These tests run the commands suggested by hints that appear only after a race or a fault. The scripts in
-// testdata/hints cover the other hints.
+// Some error messages suggest a command to run next. The tests in this file provoke the errors that need a race or a
+// network fault, and run the suggested command. The scripts in testdata/hints cover the other suggestions.
 
 // hookedWriter collects a command's output and calls onWrite before each write. With --trace, the command writes once
 // per request, which lets a test act between two requests.
@@ -59,7 +59,7 @@ func createWithParents(t *testing.T, conn *ops.Conn, path string, o ops.CreateOp
 	assert.NoError(t, err, "create %s", path)
 }
 
-func TestHintIdentifiesClientThatKeepsRecreatingZnodes(t *testing.T) {
+func TestRecursiveRmSuggestsHowToFindClientThatKeepsCreatingZnodes(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	t.Parallel()
@@ -74,7 +74,7 @@ func TestHintIdentifiesClientThatKeepsRecreatingZnodes(t *testing.T) {
 	assert.Contains(t, hinttest.Follow(t, "outcome.findClient", output), "127.0.0.1:", "the suggested command should show the client's address")
 }
 
-func TestHintListsMembersAfterReconfigWithUnknownOutcome(t *testing.T) {
+func TestReconfigSuggestsListingMembersIfItsOutcomeIsUnknown(t *testing.T) {
 	testkind.SkipIfShort(t)
 	t.Parallel()
 	proxy := wiretest.NewProxy(t, clustertest.First(clustertest.Start(t, 3)))
@@ -90,7 +90,7 @@ func TestHintListsMembersAfterReconfigWithUnknownOutcome(t *testing.T) {
 	assert.Equal(t, 3, strings.Count(members, "participant"), "participants after the rejected change:\n%s", members)
 }
 
-func TestHintRepairsACLOfLockEntry(t *testing.T) {
+func TestLockRunSuggestsRepairCommandIfItCannotSetACLOfItsZnode(t *testing.T) {
 	testkind.SkipIfShort(t)
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
@@ -98,8 +98,8 @@ func TestHintRepairsACLOfLockEntry(t *testing.T) {
 	proxy.Refuse(wire.OpSetACL, wire.CodeNoAuth)
 	local := []wire.ACL{{Perms: wire.PermAll, Scheme: "ip", ID: "127.0.0.1"}}
 	createWithParents(t, admin, "/a b", ops.CreateOptions{ACL: local})
-	// The lock creates its entry with an open ACL and then tries to apply the parent's ACL, which the proxy rejects.
-	// The job keeps the entry alive until the test cancels it.
+	// 'lock run' creates its znode with an open ACL and then tries to apply the parent's ACL, which the proxy rejects.
+	// The sleep command keeps the lock held until the test cancels ctx.
 	warning := make(chan string, 1)
 	ctx, endJob := context.WithCancel(t.Context())
 	var line sync.WaitGroup

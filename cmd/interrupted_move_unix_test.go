@@ -53,7 +53,7 @@ func (m *mover) write() {
 	if _, err := m.other.Set(m.t.Context(), "/one"+m.from+"/a/x", []byte(value), ops.Any); err == nil {
 		m.want["/a/x"] = value
 	}
-	child := fmt.Sprint("/b/new", m.writes) // in a local copy, this turns the file b into a directory
+	child := fmt.Sprint("/b/new", m.writes) // if the target is on disk, a child turns the file b into a directory
 	if _, err := m.other.Create(m.t.Context(), "/one"+m.from+child, []byte(value), ops.CreateOptions{}); err == nil {
 		m.want[child] = value
 	}
@@ -150,7 +150,7 @@ func (m *mover) stopAtFirstWrite() (output string) {
 	return output
 }
 
-func TestResumedMovePropagatesSourceDeletions(t *testing.T) {
+func TestResumedMoveDeletesCopiesOfZnodesThatWereDeletedFromSource(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	m := newMover(newOperator(t, clustertest.Start(t, 1)), 1, "/new")
@@ -178,7 +178,7 @@ func TestResumedMovePreservesOtherClientsWritesAtTarget(t *testing.T) {
 	m.check("after writes at the target")
 }
 
-func TestMoveResumesIntoPartlyWrittenDirectory(t *testing.T) {
+func TestMoveToLocalDirectoryCanBeResumedAfterBeingKilledWhileWritingFiles(t *testing.T) {
 	testkind.Slow(t)
 	testkind.Embedded(t, "the result does not depend on the server implementation")
 	t.Parallel()
@@ -187,7 +187,7 @@ func TestMoveResumesIntoPartlyWrittenDirectory(t *testing.T) {
 	m.expectExit(exit.NotAuthorized, "mv "+m.from+" "+m.to, &dialog{})
 	m.mustRun("acl set " + m.from + "/a world:anyone:cdrwa")
 	m.write()
-	// Simulate a move that was killed while it was replacing the files.
+	// Simulate an mv command that was killed while it was replacing the files in its target directory.
 	records, _ := filepath.Glob(filepath.Join(m.home, ".local/state/zooctl/moves/*"))
 	m.mustRun("cp " + m.to + " @" + records[0] + ".jsonl")
 	m.writeFile("new/.zooctl-missing", `{"path":"","reason":"unfinished"}`)

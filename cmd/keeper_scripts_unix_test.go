@@ -21,7 +21,8 @@ import (
 
 var keeperScript = flag.String("keeper-script", "", "the only script file that TestKeeperScripts runs")
 
-// keeperExceptions returns the script files that testdata/keeper_exceptions.txt lists.
+// keeperExceptions returns the test scripts that are expected to fail on ClickHouse Keeper, as listed in
+// testdata/keeper_exceptions.txt.
 func keeperExceptions(t *testing.T) (files []string) {
 	t.Helper()
 	for line := range strings.Lines(string(must.Get(os.ReadFile("testdata/keeper_exceptions.txt"))(t))) {
@@ -38,7 +39,7 @@ func keeperExceptions(t *testing.T) (files []string) {
 	return files
 }
 
-func TestKeeperExceptionsNameExistingScripts(t *testing.T) { keeperExceptions(t) }
+func TestEveryScriptListedAsFailingOnClickHouseKeeperExists(t *testing.T) { keeperExceptions(t) }
 
 // TestKeeperScripts runs the scripts of all commands through the ClickHouse Keeper emulation. The scripts in
 // testdata/keeper_exceptions.txt must fail, and all others must pass.
@@ -54,7 +55,7 @@ func TestKeeperScripts(t *testing.T) {
 		name := strings.TrimSuffix(filepath.Base(file), ".txtar")
 		t.Run("exception-"+name, func(t *testing.T) {
 			t.Parallel()
-			// A failing script fails its test, so it has to run in another process.
+			// Run the script in a child process, so that its expected failure does not fail this test.
 			out, _ := exec.Command(must.Get(os.Executable())(t), "-test.run=^TestKeeperScripts$", "-keeper-script="+file).CombinedOutput()
 			assert.Contains(t, string(out), "--- FAIL: TestKeeperScripts/"+name, "if %s passes, remove it from keeper_exceptions.txt", file)
 		})
@@ -63,8 +64,9 @@ func TestKeeperScripts(t *testing.T) {
 	ensemble.Run(t, "cli", false, slices.DeleteFunc(scripts, func(file string) bool { return slices.Contains(exceptions, file) }))
 }
 
-// TestKeeperDifferences runs the scripts for behaviour in which ClickHouse Keeper differs from ZooKeeper.
-func TestKeeperDifferences(t *testing.T) {
+// TestScriptsSpecificToClickHouseKeeperPassOnEmulatedServer runs the scripts for behaviour in which ClickHouse Keeper
+// differs from ZooKeeper.
+func TestScriptsSpecificToClickHouseKeeperPassOnEmulatedServer(t *testing.T) {
 	t.Parallel()
 	scripts := must.Get(filepath.Glob("testdata/keeper/*.txtar"))(t)
 	require.NotEmpty(t, scripts, "scripts in testdata/keeper")

@@ -37,7 +37,8 @@ func isLogic(pkg string) bool {
 	return strings.Contains(pkg, "/internal/") && !within(pkg, "cmd/internal/cmdline")
 }
 
-// sharedLibraries are exempt from the rule that only one of our packages imports each third-party package.
+// sharedLibraries lists the third-party libraries that several of our packages may import. Every other third-party
+// package must have a single importer.
 var sharedLibraries = []string{
 	"golang.org/x/sys", "golang.org/x/term", "golang.org/x/sync", "gopkg.in/yaml.v3",
 	"github.com/spf13/cobra", "github.com/spf13/pflag", "github.com/gofrs/flock", "github.com/klauspost/compress",

@@ -9,7 +9,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 )
 
-func TestCommandsThatRunProgramsHaveLeftoversFlag(t *testing.T) {
+func TestCommandsThatRunProgramsDefaultToWarningAboutLeftoverProcesses(t *testing.T) {
 	t.Parallel()
 	forEachCommand(Tree(), func(c *cobra.Command) {
 		if f := c.Flags().Lookup("leftovers"); spec.Has(c, spec.Program) && assert.NotNil(t, f, "--leftovers flag of %s", c.CommandPath()) {

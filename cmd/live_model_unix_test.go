@@ -25,13 +25,13 @@ import (
 type liveModel struct {
 	*model
 
-	churnRandom *rand.Rand // separate, so that a varying number of requests does not change the generated trees
-	parents     []string   // where the application creates znodes
+	churnRandom *rand.Rand // drives the simulated application; sharing model.random would make the trees depend on timing
+	parents     []string   // the paths under which the simulated application creates ephemeral znodes
 	ephemerals  []string
 }
 
-// forEachLiveTree calls check for each command line on several random trees. perms holds the permissions of the
-// restricted parent.
+// forEachLiveTree calls check for each command line on several random trees. In each tree, the ACL of one parent znode
+// grants only the permissions in perms.
 func forEachLiveTree(t *testing.T, lines []string, check func(m *liveModel, line, perms string)) {
 	seed := uint64(clustertest.EnvInt(t, "LIVE_SEED", 1))
 	m := &liveModel{
@@ -77,14 +77,14 @@ func (m *liveModel) clear() {
 
 func (m *liveModel) addEphemeral(parent string) {
 	path := fmt.Sprintf("/one%s/live-%x", parent, m.churnRandom.Uint32())
-	if _, err := m.other.Create(m.t.Context(), path, nil, ops.CreateOptions{Ephemeral: true}); err == nil { // the parent may be gone
+	if _, err := m.other.Create(m.t.Context(), path, nil, ops.CreateOptions{Ephemeral: true}); err == nil { // Create fails if the parent was deleted
 		m.ephemerals = append(m.ephemerals, path)
 	}
 }
 
 // runLive runs a command line while the simulated application creates and deletes znodes.
 func (m *liveModel) runLive(line string) (status int, output string) {
-	left := 4 // limit the changes, because a command cannot save undo data for a tree that keeps changing
+	left := 4 // stop after four changes, because a command cannot save undo data for a tree that keeps changing
 	d := &dialog{answer: "y", onOutput: func(string) {
 		switch n := m.churnRandom.IntN(8); {
 		case left == 0 || n > 1:
@@ -109,7 +109,7 @@ func (m *liveModel) changedSince(before snapshot) []string {
 	})
 }
 
-func TestUndoRevertsRandomChangesWhileEphemeralsChange(t *testing.T) {
+func TestUndoRevertsCommandsWhileAnotherClientCreatesAndDeletesEphemerals(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	lines := []string{"acl set -r P world:anyone:ra", "cp P /copy", "mv P/inner/ab /moved"}
@@ -127,7 +127,7 @@ func TestUndoRevertsRandomChangesWhileEphemeralsChange(t *testing.T) {
 		after := m.snapshot()
 		status, output := m.runLive("undo --yes")
 		if oneWay := perms == "crwa" || perms == "drwa"; status == exit.NotAuthorized && oneWay && !strings.HasPrefix(line, "cp ") {
-			before = after // the parent permits the command but not its reverse, so undo must change nothing
+			before = after // the parent's ACL allows the command but forbids reverting it, so undo must change nothing
 		} else if status != 0 {
 			t.Errorf("undo of %q (parent permissions %s) exited with %d, want 0:\n%s", line, perms, status, output)
 			return
@@ -136,7 +136,7 @@ func TestUndoRevertsRandomChangesWhileEphemeralsChange(t *testing.T) {
 	})
 }
 
-func TestDryRunPredictsPermissionErrorsWhileEphemeralsChange(t *testing.T) {
+func TestDryRunPredictsPermissionErrorsWhileAnotherClientChangesTree(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	lines := map[string]bool{"apply ~/tree.json P --prune": true, "apply ~/tree.json P/inner --prune --ignore acl": true, "cp Q P/inner/new": true}
@@ -160,10 +160,10 @@ func TestDryRunPredictsPermissionErrorsWhileEphemeralsChange(t *testing.T) {
 	})
 }
 
-// TestUndoRestoresSequenceCountersOfRecreatedParents deletes a parent of sequential znodes. The application then
-// recreates the parent and uses some sequence numbers before the deletion is undone. No sequence number may be issued
-// twice.
-func TestUndoRestoresSequenceCountersOfRecreatedParents(t *testing.T) {
+// TestSequenceNumbersAreNotReusedAfterUndoingDeletionOfParent deletes a parent of sequential znodes. The application
+// then recreates the parent and uses some sequence numbers before the deletion is undone. No sequence number may be
+// issued twice.
+func TestSequenceNumbersAreNotReusedAfterUndoingDeletionOfParent(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	lines := []string{

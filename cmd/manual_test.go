@@ -32,7 +32,7 @@ func manualPages(t *testing.T) map[string]string {
 	return pages
 }
 
-func TestManualLinksHaveTargets(t *testing.T) {
+func TestLinksInManualPointToExistingFilesAndHeadings(t *testing.T) {
 	t.Parallel()
 	pages := manualPages(t)
 	link := regexp.MustCompile(`\]\(([\w./-]*)(?:#([\w-]+))?\)`)
@@ -51,7 +51,7 @@ func TestManualLinksHaveTargets(t *testing.T) {
 	}
 }
 
-func TestManualListsEveryPage(t *testing.T) {
+func TestIndexOfManualLinksToEveryPage(t *testing.T) {
 	t.Parallel()
 	pages := manualPages(t)
 	const index = "../docs/README.md"
@@ -79,8 +79,8 @@ func hasAnchor(page, anchor string) bool {
 	return false
 }
 
-// The tests in scripts/e2e/manual run only the manual's transcripts. This test checks the command lines in sentences,
-// tables and scripts.
+// TestManualUsesCommandsAndFlagsThatExist checks that the zooctl command lines in the manual's sentences, tables and
+// scripts name only existing commands and flags. The tests in scripts/e2e/manual cover the example terminal sessions.
 func TestManualUsesCommandsAndFlagsThatExist(t *testing.T) {
 	t.Parallel()
 	for file, text := range manualPages(t) {
@@ -90,7 +90,7 @@ func TestManualUsesCommandsAndFlagsThatExist(t *testing.T) {
 	}
 }
 
-func TestManualCheckDetectsUnknownCommandsAndFlags(t *testing.T) {
+func TestFindUnknownNamesReportsMisspelledCommandsAndFlagsInMarkdown(t *testing.T) {
 	t.Parallel()
 	for page, want := range map[string]int{
 		"zooctl stops the job. `zooctl -z zk1 lock run /l -w 5s -- ls --color`": 0,

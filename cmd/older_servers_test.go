@@ -11,13 +11,14 @@ import (
 	"github.com/zooctl/zooctl/scripts/scripttest"
 )
 
-// TestOlderServers runs the scripts of the bulk read and write commands on Apache ZooKeeper versions before
-// 3.7. Version 3.5 lacks multiRead, addWatch and getAllChildrenNumber. Version 3.4 also lacks containers and TTLs.
-func TestOlderServers(t *testing.T) {
+// TestZnodeCommandsPassTheirTestScriptsOnOldZooKeeperVersions runs the scripts of the bulk read and write commands on
+// Apache ZooKeeper versions before 3.7. Version 3.5 lacks multiRead, addWatch and getAllChildrenNumber. Version 3.4
+// also lacks containers and TTLs.
+func TestZnodeCommandsPassTheirTestScriptsOnOldZooKeeperVersions(t *testing.T) {
 	if os.Getenv("ZOOCTL_TEST_ENGINE") != "apache" || (os.Getenv("ZOOCTL_TEST_DIST") == "" && !testkind.Nightly()) {
 		t.Skip("make apache-3.9 and make nightly run it")
 	}
-	versions := []string{"3.4"} // the oldest version exercises every fallback
+	versions := []string{"3.4"} // 3.4 lacks the most request types, so it exercises all of the client's fallbacks
 	if testkind.Nightly() {
 		versions = append(versions, "3.5", "3.6")
 	}
@@ -31,7 +32,7 @@ func TestOlderServers(t *testing.T) {
 				scripts = append(scripts, "testdata/zookeeper34.txtar")
 			}
 			for _, name := range names {
-				if version != "3.4" || (name != "create" && name != "txn") { // these create containers
+				if version != "3.4" || (name != "create" && name != "txn") { // these two scripts need container znodes, which 3.4 lacks
 					scripts = append(scripts, "znode/testdata/script/"+name+".txtar")
 				}
 			}

@@ -69,7 +69,7 @@ type dialog struct {
 	mu        sync.Mutex
 	output    strings.Builder
 	questions int
-	unread    string // the part of the last answer that has not been read
+	unread    string // the bytes of the prompt answer that the command has not read yet
 }
 
 func (d *dialog) Read(b []byte) (int, error) {
@@ -198,7 +198,8 @@ func (c snapshot) differences(other snapshot) []string {
 	return slices.DeleteFunc(slices.Sorted(maps.Keys(both)), func(path string) bool { return c[path] == other[path] })
 }
 
-// requireTree fails the test unless the current znodes match want. after names the preceding step.
+// requireTree fails the test unless the current znodes match want. The parameter after names the preceding step for the
+// failure message.
 func (o *operator) requireTree(want snapshot, after string) {
 	o.t.Helper()
 	got := o.snapshot()

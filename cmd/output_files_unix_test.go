@@ -34,7 +34,7 @@ import (
 var outputFiles = map[string]struct {
 	line    string
 	stdout  bool // whether "-" means stdout; otherwise "-" is rejected
-	resumes bool // whether the next run resumes from the file
+	resumes bool // whether the command reads the file on its next run to continue where it stopped
 }{
 	"export 2":      {line: "export /app F", stdout: true},
 	"cp 2":          {line: "cp /app F"},
@@ -73,7 +73,7 @@ func TestEveryFileArgumentIsListedAsInputOrOutput(t *testing.T) {
 		c.LocalFlags().VisitAll(func(f *pflag.Flag) { check(spec.KindOf(f), "--"+f.Name) })
 	}
 	root := Tree()
-	checkCommand(root) // covers the global flags
+	checkCommand(root) // the root command holds the global flags
 	forEachCommand(root, checkCommand)
 	assert.Empty(t, unused, "unused entries in outputFiles and inputFiles")
 }
@@ -126,7 +126,7 @@ func TestEmptyListsAreNeverPrintedAsJSONNull(t *testing.T) {
 	o := newOperator(t, clustertest.Start(t, 1))
 	rest := map[string]string{"acl set": " world:anyone", "acl add": " world:anyone:r", "acl rm": " ip:10.0.0.1"}
 	null, emptyLists := regexp.MustCompile(`(?m)^null$|[a-z]s":null`), 0
-	blocking := []string{"bench", "browse", "edit"} // exempt, because they wait for input or run for a long time
+	blocking := []string{"bench", "browse", "edit"} // these commands are skipped, because they wait for input or run for a long time
 	var skipped []string
 	forEachCommand(Tree(), func(c *cobra.Command) {
 		declared, name := spec.Of(c), cli.CommandName(c)
@@ -176,7 +176,7 @@ for document in yaml.safe_load_all(sys.stdin.buffer):
     print(json.dumps(document))
 `
 
-func TestPyYAMLReadsAnExportUnchanged(t *testing.T) {
+func TestExportedYAMLValuesAreUnchangedWhenParsedByPyYAML(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	t.Parallel()

@@ -17,7 +17,7 @@ func TestMain(m *testing.M) { scripttest.Main(m) }
 // TestScript runs the scripts that test commands from more than one package.
 func TestScript(t *testing.T) { cmdtest.Scripts(t) }
 
-// TestHintScripts runs the scripts that trigger hints and then run the suggested commands.
+// TestHintScripts runs scripts that provoke an error or warning and then run the command that the message suggests.
 func TestHintScripts(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SkipIfShort(t)

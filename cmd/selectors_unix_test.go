@@ -22,7 +22,8 @@ import (
 // % in args is replaced with each value in hits, which match something, and in misses, which match nothing.
 type selectorCase struct{ args, hits, misses string }
 
-// selectorCases is keyed by command and flag, or by the command alone if the selector is an argument.
+// selectorCases holds the test cases for flags and arguments that select znodes or ACL entries. The key is "COMMAND
+// --FLAG" for a flag, and "COMMAND" for a positional argument.
 var selectorCases = map[string][]selectorCase{
 	"diff --ignore": {
 		{"/app /stage --ignore %", "/app/locks /stage/locks /**/locks .n", "/locks /app/lock /app/{a,b} .m"},
@@ -48,7 +49,7 @@ var selectorCases = map[string][]selectorCase{
 	"acl rm":           {{"-r /app --dry-run %", "digest:bob digest:bob:@~/password", "digest:bo"}, {"-r /app %", "digest:bob", "digest:bob auth:"}},
 }
 
-// exemptSelectors lists the selectors that need no warning if they match nothing, with the reason.
+// exemptSelectors lists the flags that need not warn if their pattern matches nothing, each with the reason.
 var exemptSelectors = map[string]string{
 	"find --name":         "an empty search result shows that nothing matched",
 	"find --iname":        "same as --name",
@@ -121,7 +122,7 @@ func TestPatternsThatMatchNothingCauseWarning(t *testing.T) {
 	assert.Empty(t, unusedExemptions, "unused entries in exemptSelectors")
 }
 
-func TestIgnoreAcceptsSourceOrTargetPaths(t *testing.T) {
+func TestIgnoreFlagExcludesZnodeByEitherItsSourceOrItsTargetPath(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	o := selectorFixture(t, clustertest.Start(t, 1))
@@ -141,7 +142,7 @@ func TestIgnoreAcceptsSourceOrTargetPaths(t *testing.T) {
 	o.mustRun("diff /app /tmp/app")
 }
 
-func TestPruneRejectsIgnorePatternWithMissingPrefix(t *testing.T) {
+func TestApplyWithPruneRejectsIgnorePatternThatOmitsPathOfSubtree(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	o := selectorFixture(t, clustertest.Start(t, 1))
@@ -160,7 +161,7 @@ func TestPruneRejectsIgnorePatternWithMissingPrefix(t *testing.T) {
 	o.expectExit(1, "exists /stage/extra", &dialog{})
 }
 
-func TestMapACLRestrictsOpenZnodesFromEverySourceType(t *testing.T) {
+func TestMapACLFlagReplacesWorldACLInImportCopyAndApply(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	o := selectorFixture(t, clustertest.Start(t, 1))
@@ -175,13 +176,14 @@ func TestMapACLRestrictsOpenZnodesFromEverySourceType(t *testing.T) {
 		o.expectExit(77, "set "+target+"/locks/a stranger", &dialog{})
 		o.mustRun("set " + target + "/locks/a ann --auth digest:@~/ann")
 	}
-	// Existing znodes keep their ACL. That deserves a warning for /app, which is still open, but not for /d.
+	// Applying a directory does not change the ACLs of existing znodes. The command must warn about that for /app,
+	// which anyone can still write, but not for /d, which is already restricted.
 	o.checkMentions("apply ~/dir /app --map-acl world:anyone=auth: --auth digest:@~/ann", "keeps its own", true)
 	o.checkMentions("apply ~/dir /d --map-acl world:anyone=auth: --auth digest:@~/ann", "keeps its own", false)
 }
 
-// aclEntryCases has a case for each flag or argument that accepts an ACL entry. The entry replaces the %. Commands
-// that write nothing map to "".
+// aclEntryCases has a command line for each flag or argument that accepts an ACL entry. The test replaces % with an ACL
+// entry. Commands that write nothing map to "".
 var aclEntryCases = map[string]string{
 	"acl set":          "/new world:anyone:a %",
 	"acl add":          "/new %",

@@ -25,7 +25,7 @@ func TestUndoAndRedoRestoreTheACLOfAnEphemeralZnode(t *testing.T) {
 	o.create("/one/app/config", "1")
 	must.Get(o.other.Create(t.Context(), "/one/app/alive", nil, ops.CreateOptions{Ephemeral: true}))(t)
 	before := o.snapshot()
-	o.mustRun("acl set -r /app world:anyone:a") // removes even the read permission
+	o.mustRun("acl set -r /app world:anyone:a") // leaves only the admin permission, so the znodes become unreadable
 	o.mustRun("undo")
 	o.requireTree(before, "undo")
 	o.mustRun("undo 2")
@@ -34,7 +34,7 @@ func TestUndoAndRedoRestoreTheACLOfAnEphemeralZnode(t *testing.T) {
 	o.requireTree(before, "the second undo")
 }
 
-func TestUndoDeletesACopyWithARestrictedParent(t *testing.T) {
+func TestUndoDeletesCopiedSubtreeEvenIfItsACLForbidsDeletingChildren(t *testing.T) {
 	t.Parallel()
 	o := newOperator(t, clustertest.Start(t, 1))
 	defer o.mustRun("acl set -r / world:anyone")
@@ -51,7 +51,7 @@ func TestUndoDeletesACopyWithARestrictedParent(t *testing.T) {
 	o.checkMentions("undo --dry-run", "permission c (create) on /app/closed", true)
 }
 
-func TestExportWithANetworkACLCanBeImported(t *testing.T) {
+func TestExportAndImportPreserveACLWithIPSubnet(t *testing.T) {
 	t.Parallel()
 	o := newOperator(t, clustertest.Start(t, 1))
 	o.create("/one/app/db/host", "db1")
@@ -61,7 +61,7 @@ func TestExportWithANetworkACLCanBeImported(t *testing.T) {
 	o.mustRun("diff /app /copy")
 }
 
-func TestPermissionsAfterAnIPv6AddressRoundTrip(t *testing.T) {
+func TestExportAndImportPreserveACLWithIPv6Address(t *testing.T) {
 	testkind.Embedded(t, "not every version of Apache ZooKeeper accepts IPv6 addresses in ACLs")
 	t.Parallel()
 	o := newOperator(t, clustertest.Start(t, 1))
@@ -72,14 +72,14 @@ func TestPermissionsAfterAnIPv6AddressRoundTrip(t *testing.T) {
 	o.checkMentions("acl get /copy", "ip:::1:a\n", true)
 }
 
-func TestQuietDoesNotSuppressLockoutWarning(t *testing.T) {
+func TestQuietFlagDoesNotHideWarningAboutLosingAdminPermission(t *testing.T) {
 	t.Parallel()
 	o := newOperator(t, clustertest.Start(t, 1))
 	o.create("/one/app", "")
 	o.checkMentions("acl set /app world:anyone:r --quiet", "loses the permission a", true)
 }
 
-func TestNonInteractiveRunWarnsOnlyAboutSuspiciousIgnorePatterns(t *testing.T) {
+func TestUnmatchedIgnorePatternCausesWarningInScriptsOnlyIfLikelyAMistake(t *testing.T) {
 	t.Parallel()
 	o := selectorFixture(t, clustertest.Start(t, 1))
 	for _, line := range []string{"export /app ~/idle.yaml", "apply ~/app.yaml /stage", "apply ~/app.yaml --prune", "cp /app /copy --overwrite"} {
@@ -101,7 +101,7 @@ func TestNonInteractiveRunWarnsOnlyAboutSuspiciousIgnorePatterns(t *testing.T) {
 	o.checkMentions("apply ~/part.yaml --prune --ignore /app/locks", "--ignore", false)
 }
 
-func TestUnmatchedIgnorePatternDoesNotScanTarget(t *testing.T) {
+func TestApplyDoesNotScanUnrelatedZnodesWhenIgnorePatternMatchesNothing(t *testing.T) {
 	t.Parallel()
 	o := selectorFixture(t, clustertest.Start(t, 1))
 	for i := range 20 {
@@ -128,7 +128,7 @@ func TestPruneRejectsSeveralPathsInOneIgnoreFlag(t *testing.T) {
 	o.checkMentions(line+"--ignore /stage/x,/stage/y", "its own --ignore", true)
 }
 
-func TestUTF16ExportWithNonASCIITextGetsAWarning(t *testing.T) {
+func TestImportWarnsIfFileIsUTF16AndContainsNonASCIIText(t *testing.T) {
 	t.Parallel()
 	o := newOperator(t, clustertest.Start(t, 1))
 	for city, want := range map[string]bool{"Bern": false, "Zürich": true} {
@@ -146,7 +146,7 @@ func TestUTF16ExportWithNonASCIITextGetsAWarning(t *testing.T) {
 	}
 }
 
-func TestCopyToADirectoryCountsUnreadableZnodes(t *testing.T) {
+func TestCopyToLocalDirectoryReportsHowManyZnodesItCouldNotRead(t *testing.T) {
 	t.Parallel()
 	o := newOperator(t, clustertest.Start(t, 1))
 	o.create("/one/app/secret", "")

@@ -15,7 +15,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
 )
 
-func TestAlternativeSyntaxParsesLikeCanonicalForm(t *testing.T) {
+func TestCommandAndFlagAliasesAreParsedLikeTheirStandardSpellings(t *testing.T) {
 	t.Parallel()
 	for line, same := range map[string]string{
 		"lock /l -- job":                    "lock run /l -- job",
@@ -69,8 +69,8 @@ func TestAlternativeSyntaxParsesLikeCanonicalForm(t *testing.T) {
 	}
 }
 
-// noEnsemble selects a context that does not exist, so that a command line that is accepted by mistake cannot reach a
-// server.
+// noEnsemble is an environment that selects an undefined connection profile, so that a command line that is accepted by
+// mistake cannot reach a server.
 var noEnsemble = map[string]string{"ZOOCTL_CONTEXT": "missing"}
 
 func TestUsageErrorsSuggestCorrectCommand(t *testing.T) {
@@ -155,7 +155,7 @@ func TestHelpFindsPagesByKeyword(t *testing.T) {
 	}
 }
 
-func TestValueWithLeadingDashGetsHintAndIsNotEchoed(t *testing.T) {
+func TestErrorForValueStartingWithDashSuggestsDoubleDashAndOmitsValue(t *testing.T) {
 	t.Parallel()
 	for _, command := range []string{"set", "create", "queue push", "pool submit"} {
 		for _, value := range []string{
@@ -185,7 +185,7 @@ func TestAliasesAreUniqueAndDestructiveCommandsHaveNone(t *testing.T) {
 	seen := map[string]bool{}
 	for all := slices.Clone(Tree().Commands()); len(all) > 0; all = append(all[1:], all[0].Commands()...) {
 		c := all[0]
-		keepsData := c.Flags().Lookup("overwrite") != nil // such a command replaces data only with --overwrite
+		keepsData := c.Flags().Lookup("overwrite") != nil // a command with --overwrite replaces no data by default
 		if len(c.Aliases) > 0 && !keepsData && spec.Has(c, spec.UsesMutationPipeline|spec.Deletes|spec.ChangesFiles) {
 			t.Errorf("%s can delete or overwrite data: move its aliases to SuggestFor", c.CommandPath())
 		}

@@ -14,8 +14,9 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
 )
 
-// checkedSynonyms lists the commands on which each synonym is known to be safe. A command that gains one of these
-// flags gains its synonyms too. Check what they would mean there before you extend this list.
+// checkedSynonyms lists each flag, its alternative spellings, and the commands that may accept those spellings. Adding
+// one of the flags to a command automatically adds the spellings too. Before you list that command here, make sure that
+// no spelling would mislead its users.
 var checkedSynonyms = []struct{ flag, synonyms, commands string }{
 	{"--permits", "--limit --max --count --size --slots --leases --max-leases --concurrency", "semaphore run,semaphore take"},
 	{"--members", "--count --size --parties --participants", "barrier enter,barrier run,group wait,reconfig change"},
@@ -78,8 +79,9 @@ func TestFlagCombinedWithItsSynonymIsRejected(t *testing.T) {
 	}
 }
 
-// A shell alias may supply a global flag, which the user then overrides under any of its names.
-func TestSynonymMayOverrideAGlobalFlag(t *testing.T) {
+// Giving a global flag twice under different names is allowed, because a shell alias may contain '-o yaml' and the user
+// may then add --json.
+func TestGlobalFlagRepeatedUnderAnotherNameIsAcceptedWithWarning(t *testing.T) {
 	t.Parallel()
 	for _, line := range []string{"-o yaml version --json", "-z 127.0.0.1:1 version --server 127.0.0.1:2"} {
 		status, out := runLine(t, noEnsemble, strings.Fields(line)...)
@@ -88,7 +90,7 @@ func TestSynonymMayOverrideAGlobalFlag(t *testing.T) {
 	}
 }
 
-func TestHintsDoNotSuggestFlagsWithAnotherMeaning(t *testing.T) {
+func TestErrorForUnknownFlagDoesNotSuggestFlagWithDifferentMeaning(t *testing.T) {
 	t.Parallel()
 	for line, wrong := range map[string]string{
 		"lock /l --ttl 10 -- job":       "--max-hold",

@@ -74,8 +74,8 @@ func forEachCommand(c *cobra.Command, f func(*cobra.Command)) {
 	}
 }
 
-// TestOnlyThreeGlobalFlagsHaveShorthands keeps all other letters available to individual commands, which need them
-// for compatibility with zkCli.sh.
+// TestOnlyThreeGlobalFlagsHaveShorthands checks that -o, -y and -z are the only global one-letter flags. Individual
+// commands need the other letters for compatibility with zkCli.sh.
 func TestOnlyThreeGlobalFlagsHaveShorthands(t *testing.T) {
 	t.Parallel()
 	var letters string

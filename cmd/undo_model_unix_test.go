@@ -66,7 +66,7 @@ func (m *model) anyPath() string {
 	return path
 }
 
-// existing returns the paths of the znodes in the context "one".
+// existing returns the paths of the znodes below the chroot /one, relative to that chroot.
 func (m *model) existing() []string {
 	var paths []string
 	for _, path := range slices.Sorted(maps.Keys(m.want)) {

@@ -56,14 +56,14 @@ func mutationFixture(t *testing.T, servers string) *operator {
 	o.create("/two/far", "away")
 	o.writeFile("txn", "rm /app/b/c\nset /app/a 1\nset /app/a 2\ncreate -s /app/s- x\n")
 	o.mustRun("export /app/b ~/b.yaml")
-	o.mustRun("acl add /app/a ip:10.0.0.2:r") // an older journal entry, which undo must not revert
+	o.mustRun("acl add /app/a ip:10.0.0.2:r") // puts an earlier change in the undo history; undoing a later command must keep it
 	return o
 }
 
-// TestMutatingCommandsRespectWriteProtection checks that each command that changes znodes is rejected in read-only
-// mode and asks for confirmation in a protected context. Commands that use the mutation pipeline must also support
-// undo.
-func TestMutatingCommandsRespectWriteProtection(t *testing.T) {
+// TestWriteCommandsFailInReadOnlyModeAndAskForConfirmationIfProtected checks that each command that changes znodes is
+// rejected in read-only mode, and asks for confirmation if the ensemble is configured as protected. Commands that write
+// through package mutation must support undo as well.
+func TestWriteCommandsFailInReadOnlyModeAndAskForConfirmationIfProtected(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
@@ -110,15 +110,15 @@ func checkWriteProtection(o *operator, line string, undoable bool) {
 	o.requireTree(before, "the undo of "+line)
 }
 
-// TestCommandsMakeNoUndeclaredWrites searches the source for commands that write to ZooKeeper directly without
-// declaring write access.
-func TestCommandsMakeNoUndeclaredWrites(t *testing.T) {
+// TestEveryZnodeCommandThatCallsWriteMethodsDeclaresWriteAccess searches the source for commands that write to
+// ZooKeeper directly without declaring write access.
+func TestEveryZnodeCommandThatCallsWriteMethodsDeclaresWriteAccess(t *testing.T) {
 	t.Parallel()
 	writes := strings.Fields("Create Set SetUnchanged Update Delete DeleteUnchanged Remove Multi Commit SetACL SetQuota RemoveQuota " +
 		"Apply Import Change AtOnce DeleteSource Undo UndoWith")
 	files, _ := filepath.Glob("znode/*.go")
 	more, _ := filepath.Glob("browse/*.go")
-	guarded := make(map[string]bool) // files whose command App.Begin checks for write protection
+	guarded := make(map[string]bool) // source files that may write directly, because App.Begin enforces write protection for them
 	forEachCommand(Tree(), func(c *cobra.Command) {
 		file := "znode/" + strings.ReplaceAll(cli.CommandName(c), " ", "_") + ".go"
 		guarded[file] = spec.Of(c).Access == spec.AccessWrite && !spec.Has(c, spec.UsesMutationPipeline)
@@ -204,7 +204,7 @@ func TestApplyWatchAsksForConfirmationEvenWithoutChanges(t *testing.T) {
 	o.expectExit(64, "apply ~/b.yaml --watch --context protected", &dialog{answer: "n"})
 }
 
-func TestApplyCountsOnlySuccessfulDeletions(t *testing.T) {
+func TestSummaryOfApplyCountsOnlyDeletionsThatSucceeded(t *testing.T) {
 	t.Parallel()
 	o := mutationFixture(t, clustertest.Start(t, 1))
 	d := &dialog{answer: "y", onQuestion: func() { o.create("/one/app/b/c/late", "theirs") }}

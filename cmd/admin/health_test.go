@@ -46,7 +46,7 @@ func TestPrometheusOutputIsParsable(t *testing.T) {
 // pluginOutput matches the format in the Monitoring Plugins guidelines: text, "|", and then label=value[unit] pairs.
 var pluginOutput = regexp.MustCompile(`^[^|\n]+ \| ([^ '=|]+=-?[0-9.]+(|s|us|ms|%|B|KB|MB|TB|c)( |$))+$`)
 
-func TestNagiosOutputFollowsPluginFormat(t *testing.T) {
+func TestHealthOutputForNagiosHasValidPluginSyntax(t *testing.T) {
 	s, v := sample()
 	assert.Regexp(t, pluginOutput, monitoring.SanitizeNagiosText(nagiosSummary(s, v))+" | "+nagiosPerfData(s), "Nagios output")
 }

@@ -149,9 +149,9 @@ func TestReconfigReportsMissingPermission(t *testing.T) {
 	assert.Contains(t, expectExit(t, 77, servers, "reconfig rm 3 --force"), "reconfig requires write permission on /zookeeper/config", "error from reconfig")
 }
 
-// TestReconfigDeterminesOutcomeAfterConnectionLoss checks that reconfig reads the member list to find out whether its
-// change was applied.
-func TestReconfigDeterminesOutcomeAfterConnectionLoss(t *testing.T) {
+// TestReconfigReportsWhetherChangeWasAppliedAfterConnectionLoss checks that reconfig reads the member list to find out
+// whether its change was applied.
+func TestReconfigReportsWhetherChangeWasAppliedAfterConnectionLoss(t *testing.T) {
 	testkind.Timed(t)
 	t.Parallel()
 	servers := clustertest.Embedded(t, 3, func(c *server.Config) { c.Reconfig, c.SkipACL, c.TickTime = true, true, 100*time.Millisecond })
@@ -176,7 +176,7 @@ func TestReconfigDeterminesOutcomeAfterConnectionLoss(t *testing.T) {
 	assert.Contains(t, expectExit(t, 69, proxy.Addr, "reconfig rm 3 --force"), "the members are unchanged", "error after a lost request")
 }
 
-func TestReconfigDeterminesOutcomeDespiteExpiredSessions(t *testing.T) {
+func TestReconfigReportsThatChangeWasNotAppliedEvenIfSessionsExpire(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Embedded(t, 3, func(c *server.Config) { c.Reconfig, c.SkipACL = true, true })
 	var reconfigs atomic.Int32

@@ -13,7 +13,7 @@ import (
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 )
 
-func TestTopDistinguishesDeadServersFromThoseWithoutAQuorum(t *testing.T) {
+func TestTopShowsStoppedServersAsDownAndRemainingServerAsLackingQuorum(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	ensemble := clustertest.New(t, clustertest.Size(3))

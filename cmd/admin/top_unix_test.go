@@ -62,13 +62,13 @@ func keepReading(t *testing.T, conn *ops.Conn) {
 	go func() {
 		defer close(done)
 		for await.Sleep(ctx, 10*time.Millisecond) {
-			_, _, _ = conn.Get(ctx, "/") // fails when the test cancels ctx
+			_, _, _ = conn.Get(ctx, "/") // only the traffic matters, so the result is ignored
 		}
 	}()
 }
 
-// TestTopScreens compares the server and client pages with golden files at three terminal sizes.
-func TestTopScreens(t *testing.T) {
+// TestTopRendersServerAndClientPagesAtThreeTerminalSizes compares each page with a golden file.
+func TestTopRendersServerAndClientPagesAtThreeTerminalSizes(t *testing.T) {
 	testkind.Slow(t)
 	servers := clustertest.Start(t, 3)
 	worker, watcher := clustertest.Dial(t, clustertest.First(servers)), clustertest.Dial(t, clustertest.First(servers))
@@ -103,8 +103,9 @@ func TestTopScreens(t *testing.T) {
 	}
 }
 
-// TestTopShowsAServerThatHangs checks that top marks a server that does not reply, and still shows the other servers.
-func TestTopShowsAServerThatHangs(t *testing.T) {
+// TestTopMarksUnresponsiveServerAndStillShowsTheOthers checks that top marks a server that does not reply, and still
+// shows the other servers.
+func TestTopMarksUnresponsiveServerAndStillShowsTheOthers(t *testing.T) {
 	l := testport.Listen(t) // clients can connect, but never get a reply
 	defer l.Close()
 	s := startTop(t, clustertest.Start(t, 2)+","+l.Addr().String(), 120, 24)

@@ -24,9 +24,9 @@ import (
 	"github.com/zooctl/zooctl/ops/doctor"
 )
 
-// TestWhatIfPredictsEffectOfKillingServer asks 'doctor --whatif' whether the ensemble would survive the loss of a
-// server. It then kills that server and checks the prediction with a write.
-func TestWhatIfPredictsEffectOfKillingServer(t *testing.T) {
+// TestDoctorPredictsWhetherEnsembleAcceptsWritesAfterServerIsKilled asks 'doctor --whatif' whether the ensemble would
+// survive the loss of a server. It then kills that server and checks the prediction with a write.
+func TestDoctorPredictsWhetherEnsembleAcceptsWritesAfterServerIsKilled(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	testkind.SlowOnApache(t)
@@ -100,8 +100,8 @@ func checkLoss(t *testing.T, e *processEnsemble, l layout, balancer, victim stri
 	return truth == doctor.GoesOn
 }
 
-// steadyAnswer returns the prediction of --whatif for a stable ensemble. On a busy machine, a server can briefly
-// leave the quorum, so a pessimistic prediction is accepted only if it occurs twice in a row.
+// steadyAnswer runs 'doctor --whatif' and returns its prediction. On a busy machine, a server can briefly leave the
+// quorum, so any answer other than "the ensemble keeps running" is accepted only if it occurs twice in a row.
 func steadyAnswer(t *testing.T, e *processEnsemble, servers, line string) string {
 	t.Helper()
 	for last := ""; ; {
@@ -125,7 +125,7 @@ func acceptsWrites(t *testing.T, e *processEnsemble, expected bool) bool {
 	if expected {
 		limit = "1m"
 	}
-	for range 3 { // a leader election can interrupt a write
+	for range 3 { // retry, because a leader election can interrupt the write
 		code, _ := zooctl(t, e.servers(), "set / x --connect-timeout "+limit+" --timeout "+limit)
 		if code == 0 || (!expected && code != 74) {
 			return code == 0
@@ -134,9 +134,9 @@ func acceptsWrites(t *testing.T, e *processEnsemble, expected bool) bool {
 	return false
 }
 
-// TestEveryOutputFormatReportsUnqueriedServers gives each command the address of only one of three servers. The
-// servers use the default whitelist of four-letter words.
-func TestEveryOutputFormatReportsUnqueriedServers(t *testing.T) {
+// TestAdminCommandsReportServersTheyDidNotQueryInEveryOutputFormat gives each command the address of only one of three
+// servers. The servers use the default whitelist of four-letter words.
+func TestAdminCommandsReportServersTheyDidNotQueryInEveryOutputFormat(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	testkind.Embedded(t, "the formats are the same for all servers")
@@ -163,7 +163,7 @@ func TestEveryOutputFormatReportsUnqueriedServers(t *testing.T) {
 		{"top --discover -n 1 --interval 10ms", 0, `(?s)(\t(leader|follower)\t.*){3}`},
 		{"reconfig rm 3 --discover", 69, `reconfigEnabled`},
 	} {
-		line := c.line + " --connect-timeout " + testwait.Timeout.String() // top ignores the environment variable
+		line := c.line + " --connect-timeout " + testwait.Timeout.String() // pass the flag, because top ignores ZOOCTL_CONNECT_TIMEOUT
 		status, out := zooctl(t, one, line)
 		assert.Equal(t, c.code, status, "exit code of %q:\n%s", line, out)
 		assert.Regexp(t, c.want, out, "output of %q", line)
@@ -184,7 +184,7 @@ func TestHealthAndDoctorPrintVerdictFirstOnTerminal(t *testing.T) {
 		cmd := cmdtest.Command(t.TempDir(), strings.Fields(line+" -z "+servers)...)
 		cmd.Env = append(cmd.Env, "TERM=xterm-256color")
 		s := screentest.Start(t, cmd, 200, 50)
-		s.Shows("Not ") // the notes about skipped checks are printed last
+		s.Shows("Not ") // wait for the end of the output, which lists the skipped checks
 		out := s.Text()
 		assert.Regexp(t, "^"+regexp.QuoteMeta(want), out, "output of %q", line)
 		assert.NotContains(t, out, "zooctl:", "output of %q", line)

@@ -11,9 +11,9 @@ import (
 	"github.com/zooctl/zooctl/recipes"
 )
 
-// TestTimeoutCause checks that a cancellation error is replaced with the context's cause, and that other errors are
-// returned unchanged.
-func TestTimeoutCause(t *testing.T) {
+// TestTimeoutCauseReplacesCancellationErrorWithCauseOfContext checks that a cancellation error is replaced with the
+// context's cause, and that other errors are returned unchanged.
+func TestTimeoutCauseReplacesCancellationErrorWithCauseOfContext(t *testing.T) {
 	timeout := errors.New("the lock did not become free in time")
 	ctx, cancel := context.WithCancelCause(t.Context())
 	assert.Same(t, recipes.ErrBusy, TimeoutCause(ctx, recipes.ErrBusy), "TimeoutCause before the context is cancelled")
@@ -22,7 +22,7 @@ func TestTimeoutCause(t *testing.T) {
 	assert.NoError(t, TimeoutCause(ctx, nil))
 }
 
-func TestTrimPathRemovesOnlyMatchingOperationPrefix(t *testing.T) {
+func TestTrimPathRemovesPrefixFromErrorMessageOnlyIfPathMatches(t *testing.T) {
 	held := errors.New("it is held")
 	for _, c := range []struct {
 		err  error

@@ -4,7 +4,7 @@ package config
 
 import "testing"
 
-func TestFindUsesHomeAndXDGVariables(t *testing.T) {
+func TestFindDerivesConfigAndStateDirectoriesFromHomeAndXDGVariables(t *testing.T) {
 	for _, c := range []struct {
 		env  map[string]string
 		want Dirs

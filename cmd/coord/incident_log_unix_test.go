@@ -33,7 +33,7 @@ func TestLongRunningCommandsLogTheStartAndEndOfAnOutage(t *testing.T) {
 	var processes []*cmdtest.Process
 	for _, line := range []string{"elect run /e -- sleep 600", "group join /g a", "queue work /q -- true", "pool worker /p -- true", "latch wait /l"} {
 		p := cmdtest.StartWithDefaultConnectTimeout(t, proxy.Addr, strings.Fields("--trace --session-timeout 5m "+line)...)
-		awaitLog(t, p, "ms ok") // the trace shows a reply
+		awaitLog(t, p, "ms ok") // a successful request in the --trace output shows that the command is connected
 		processes = append(processes, p)
 	}
 	watcher := cmdtest.StartWithDefaultConnectTimeout(t, proxy.Addr, "watch", "/zookeeper", "--initial")
@@ -50,7 +50,7 @@ func TestLongRunningCommandsLogTheStartAndEndOfAnOutage(t *testing.T) {
 	}
 }
 
-func TestLostLockErrorExplainsCauses(t *testing.T) {
+func TestErrorForLostLockMentionsProcessPauseAndReducedSessionTimeout(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	servers := clustertest.Embedded(t, 1, func(c *server.Config) { c.MaxTimeout = 10 * time.Second })
@@ -65,7 +65,7 @@ func TestLostLockErrorExplainsCauses(t *testing.T) {
 	}
 }
 
-func TestBlockedStderrDelaysNeitherRestartsNorTheExit(t *testing.T) {
+func TestElectRunCanRestartItsCommandAndExitWhileStderrPipeIsFull(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	r, w, err := os.Pipe()

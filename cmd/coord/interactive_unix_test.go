@@ -9,9 +9,9 @@ import (
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 )
 
-// TestBackgroundCommandResumesInForeground starts a command in the background, where it blocks on reading the
-// terminal. It must continue after fg.
-func TestBackgroundCommandResumesInForeground(t *testing.T) {
+// TestLockRunStartedInBackgroundCanReadTerminalOnceBroughtToForeground starts a command in the background, where it
+// blocks on reading the terminal. It must continue after fg.
+func TestLockRunStartedInBackgroundCanReadTerminalOnceBroughtToForeground(t *testing.T) {
 	t.Parallel()
 	w := cmdtest.Bash(t, clustertest.Start(t, 3))
 	w.Send("$zooctl lock run /l -- sh -c 'read x; echo got $x' &\r")
@@ -26,9 +26,9 @@ func TestBackgroundCommandResumesInForeground(t *testing.T) {
 	w.Ends()
 }
 
-// TestCtrlCStopsCallingScript checks that Ctrl-C also stops the script that called zooctl, whether zooctl is running
-// a command or waiting for the lock.
-func TestCtrlCStopsCallingScript(t *testing.T) {
+// TestCtrlCDuringLockRunAlsoStopsTheScriptThatStartedIt checks that Ctrl-C also stops the script that called zooctl,
+// whether zooctl is running a command or waiting for the lock.
+func TestCtrlCDuringLockRunAlsoStopsTheScriptThatStartedIt(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 3)
 	cmdtest.AcquireLock(t, clustertest.Dial(t, servers), "/held")

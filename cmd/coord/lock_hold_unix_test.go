@@ -20,8 +20,8 @@ import (
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 )
 
-// holdFunctions defines two shell functions for each way in which a script can hold a resource. hold acquires the
-// resource, and is_free checks from another process whether it is available.
+// holdFunctions defines two shell functions for each command that can hold a lock or ephemeral znode for a script. The
+// function hold acquires the lock or znode, and is_free tests from another process whether it is available.
 var holdFunctions = map[string]string{
 	"flock": `hold() { exec 9>"$HOME/lock"; flock 9; }; is_free() { flock -n "$HOME/lock" true; }`,
 	"lock hold": `hold() { lock=$(zooctl lock hold $P --pid $$) && eval "$lock"; }
@@ -53,21 +53,24 @@ func runHoldScript(t *testing.T, servers, script string) string {
 	cmd.Env = append(cmdtest.Env(home), "ZOOCTL_SERVERS="+servers, "MARK="+home, "PATH="+home+":"+os.Getenv("PATH"), "P=/"+strings.ReplaceAll(t.Name(), "/", "-"))
 	out, err := cmd.CombinedOutput()
 	assert.NoError(t, err, "running the script: %s", out)
-	// The background processes exit after the script does, and a health check may write to home until then.
+	// Wait for the background processes, which outlive the script. Their health checks could otherwise write to the
+	// temporary directory while it is being removed.
 	testwait.Until(t, "the script's background processes have exited", func() bool { return len(testproc.WithEnvironment("MARK="+home+"\x00")) == 0 })
 	return string(out)
 }
 
-// If the background process kept the pipe of a command substitution open, the script would wait forever.
-func TestBackgroundHolderClosesInheritedFileDescriptors(t *testing.T) {
+// 'create -e --pid' leaves a background process to keep the session alive. If that process kept the pipe of a command
+// substitution open, the calling script would wait forever.
+func TestProcessThatKeepsEphemeralZnodeAliveClosesInheritedFileDescriptors(t *testing.T) {
 	t.Parallel()
 	const script = `ulimit -n 400; echo "$(zooctl create -e $P --pid $$ 300>&1 >/dev/null)done"`
 	assert.Equal(t, "done\n", runHoldScript(t, clustertest.Start(t, 1), script), "output of the script")
 }
 
-// TestBackgroundHolderBehavesLikeFlock checks that holding a resource keeps neither the script's pipes nor its
-// working directory open, and that signals sent to all background processes do not release the resource.
-func TestBackgroundHolderBehavesLikeFlock(t *testing.T) {
+// TestLockOrZnodeHeldForScriptSurvivesSignalsAndKeepsNoPipeOpen checks that holding a resource keeps neither the
+// script's pipes nor its working directory open, and that signals sent to all background processes do not release the
+// resource.
+func TestLockOrZnodeHeldForScriptSurvivesSignalsAndKeepsNoPipeOpen(t *testing.T) {
 	testkind.Slow(t)
 	testkind.Linux(t, "flock(1) and /proc")
 	testkind.SkipIfShort(t)
@@ -95,7 +98,7 @@ func TestBackgroundHolderBehavesLikeFlock(t *testing.T) {
 }
 
 // 'create -e' and 'group join' have no release command, so users terminate the background process instead.
-func TestTerminatingBackgroundHolderRemovesItsZnode(t *testing.T) {
+func TestEphemeralZnodeIsDeletedWhenItsBackgroundProcessIsTerminated(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	t.Parallel()
@@ -112,9 +115,9 @@ func TestTerminatingBackgroundHolderRemovesItsZnode(t *testing.T) {
 	}
 }
 
-// A stray SIGTERM must not release the lock. However, older versions of 'lock release' send SIGTERM and then wait for
-// a file lock, and that must still work.
-func TestLockHoldIgnoresStraySignalAndCanStillBeReleased(t *testing.T) {
+// SIGTERM alone must not make the background process of 'lock hold' release its lock. Older versions of 'lock release'
+// send SIGTERM and then wait for a file lock, and that sequence must still release the lock.
+func TestLockHeldInBackgroundSurvivesSIGTERMAndCanStillBeReleased(t *testing.T) {
 	testkind.Slow(t)
 	testkind.Linux(t, "flock(1) and /proc")
 	testkind.SkipIfShort(t)
@@ -138,7 +141,7 @@ func TestLockHoldIgnoresStraySignalAndCanStillBeReleased(t *testing.T) {
 	}
 }
 
-func TestBackgroundGroupMemberResolvesRelativeFilePaths(t *testing.T) {
+func TestGroupJoinStillFindsFilesByRelativePathAfterMovingToBackground(t *testing.T) {
 	testkind.SkipIfShort(t)
 	t.Parallel()
 	got := runHoldScript(t, clustertest.Start(t, 3), `

@@ -31,10 +31,10 @@ import (
 	"github.com/zooctl/zooctl/shell/ptytest"
 )
 
-// TestSuspendedLockWaiterRequeuesAfterSessionExpiry suspends a waiting zooctl until its session expires. When zooctl
-// resumes, it reads a stale notification that the lock is free. It must wait for the lock again instead of running
-// its command while another client holds the lock.
-func TestSuspendedLockWaiterRequeuesAfterSessionExpiry(t *testing.T) {
+// TestLockRunWaitsForLockAgainIfItsSessionExpiredWhileItWasSuspended suspends a waiting zooctl until its session
+// expires. When zooctl resumes, it reads a stale notification that the lock is free. It must wait for the lock again
+// instead of running its command while another client holds the lock.
+func TestLockRunWaitsForLockAgainIfItsSessionExpiredWhileItWasSuspended(t *testing.T) {
 	testkind.Timed(t)
 	t.Parallel()
 	servers := clustertest.Start(t, 3)
@@ -60,7 +60,7 @@ func TestLockIsReacquiredIfLostBeforeCommandStarts(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 3)
 	c := clustertest.Dial(t, servers)
-	const mark = "/l.held" // simulates a crashed holder, so that --lock-delay applies
+	const mark = "/l.held" // a crashed lock holder leaves this znode behind, which makes the next holder wait for --lock-delay
 	must.Get(c.Create(t.Context(), mark, nil, ops.CreateOptions{}))(t)
 	l := cmdtest.Start(t, servers, "lock", "run", "/l", "--lock-delay", "1h", "--session-timeout", "4s", "--", "sh", "-c", "exit 3")
 	testwait.Until(t, "zooctl holds the lock and waits for --lock-delay", func() bool { return strings.Contains(l.OutputSoFar(), "waiting 1h") })
@@ -69,9 +69,9 @@ func TestLockIsReacquiredIfLostBeforeCommandStarts(t *testing.T) {
 	l.ExpectExit(3)
 }
 
-// The lock is lost after -w has expired but before the command starts. Nothing has run, so zooctl must use the exit
-// code for a busy lock (-E) rather than the one for a lost lock.
-func TestLockLostAfterWaitLimitButBeforeCommandExitsAsBusy(t *testing.T) {
+// The lock is lost after the --wait timeout has expired but before the command starts. Nothing has run, so zooctl must
+// use the exit code for a busy lock (set with -E) rather than the exit code for a lost lock.
+func TestLockRunReportsBusyIfLockIsLostBeforeCommandStartsAndWaitHasExpired(t *testing.T) {
 	testkind.Timed(t)
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
@@ -80,7 +80,7 @@ func TestLockLostAfterWaitLimitButBeforeCommandExitsAsBusy(t *testing.T) {
 	const wait = 3 * time.Second
 	l := cmdtest.Start(t, servers, "lock", "run", "/l", "-w", wait.String(), "-E", "9", "--lock-delay", "1h", "--session-timeout", "4s", "--", "true")
 	testwait.Until(t, "zooctl holds the lock and waits for --lock-delay", func() bool { return strings.Contains(l.OutputSoFar(), "waiting 1h") })
-	time.Sleep(wait) // the expiry of -w cannot be observed from outside
+	time.Sleep(wait) // sleep, because zooctl gives no sign when its --wait timeout expires
 	require.NoError(t, c.Delete(t.Context(), "/l.held", ops.Any))
 	deleteChildren(t, c, "/l")
 	l.ExpectExit(9)
@@ -139,11 +139,11 @@ func TestSignalCancelsWaitForLock(t *testing.T) {
 	cmdtest.ReleaseLock(t, h)
 }
 
-// TestCommandUnderLockControlsTerminal checks that the command sees the terminal size, resizes and Ctrl-C. After
-// Ctrl-Z, zooctl must resume the command, because a suspended holder would block all waiters. The command forks
-// constantly to provoke a difficult case: if a child is suspended during vfork, its parent blocks without being
-// reported as stopped.
-func TestCommandUnderLockControlsTerminal(t *testing.T) {
+// TestCommandUnderLockReceivesResizeAndCtrlCAndIsResumedAfterCtrlZ checks that the command sees the terminal size,
+// resizes and Ctrl-C. After Ctrl-Z, zooctl must resume the command, because a suspended holder would block all waiters.
+// The command forks constantly to provoke a difficult case: if a child is suspended during vfork, its parent blocks
+// without being reported as stopped.
+func TestCommandUnderLockReceivesResizeAndCtrlCAndIsResumedAfterCtrlZ(t *testing.T) {
 	t.Parallel()
 	w := cmdtest.StartOnTerminal(t, "-z", clustertest.Start(t, 3), "lock", "run", "/l", "--", "sh", "-c", `
 		trap 'echo now $(stty size)' WINCH
@@ -162,9 +162,9 @@ func TestCommandUnderLockControlsTerminal(t *testing.T) {
 	w.ExpectCleanExit(5)
 }
 
-// TestLockRunExitCodeWhenLockIsBusy checks that a busy lock gives exit code 75 or the value of -E, also in zooctl's
-// shell. -E does not affect the command's own exit code.
-func TestLockRunExitCodeWhenLockIsBusy(t *testing.T) {
+// TestLockRunExitsWith75OrConfiguredCodeIfLockIsBusy checks that a busy lock gives exit code 75 or the value of -E,
+// also in zooctl's shell. -E does not affect the command's own exit code.
+func TestLockRunExitsWith75OrConfiguredCodeIfLockIsBusy(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	servers := clustertest.Start(t, 3)
@@ -238,16 +238,16 @@ func TestKilledWaiterDoesNotBlockNextClient(t *testing.T) {
 			waiter.Signal(syscall.SIGKILL)
 			holder.Signal(syscall.SIGTERM)
 			next.ExpectExit(0)
-			// The next client may finish before the watchdog acts, because it takes a free permit without checking
-			// for waiters.
+			// Poll for the close request from the killed client's watchdog process. The request may arrive after the
+			// next client has finished, because a semaphore client takes a free permit without checking for waiters.
 			testwait.Until(t, "the watchdog has closed the session", func() bool { return proxy.Peek()[wire.OpCloseSession] > 0 })
 		})
 	}
 }
 
-// TestKillingLockHoldCancelsBackgroundWait checks that the background process of 'lock hold' stops waiting for the
-// lock when its parent is killed.
-func TestKillingLockHoldCancelsBackgroundWait(t *testing.T) {
+// TestBackgroundProcessStopsWaitingForLockWhenItsParentIsKilled checks that the background process of 'lock hold' stops
+// waiting for the lock when its parent is killed.
+func TestBackgroundProcessStopsWaitingForLockWhenItsParentIsKilled(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 3)
 	c := clustertest.Dial(t, servers)
@@ -265,7 +265,7 @@ func TestKillingLockHoldCancelsBackgroundWait(t *testing.T) {
 
 // The background process of 'lock hold' has no terminal. The command must therefore ask for confirmation and for the
 // password first, and pass the answers on.
-func TestLockHoldPromptsBeforeStartingBackgroundProcess(t *testing.T) {
+func TestLockHoldAsksForConfirmationAndPasswordBeforeMovingToBackground(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 3)
 	c, err := ops.Dial(t.Context(), ops.Config{
@@ -288,6 +288,7 @@ func TestLockHoldPromptsBeforeStartingBackgroundProcess(t *testing.T) {
 		names, err := c.FreshChildren(t.Context(), "/l")
 		return err == nil && len(names) == 0
 	})
-	// Only this client may delete the znode, which would otherwise remain on a shared ensemble.
+	// Delete /l now. Its ACL admits only this client, so the znode would otherwise remain on an ensemble that tests
+	// share.
 	assert.NoError(t, c.Delete(t.Context(), "/l", ops.Any))
 }

@@ -16,8 +16,8 @@ import (
 	"github.com/zooctl/zooctl/shell/ptytest"
 )
 
-// reloadingService is a script that survives reload signals. Its child appends the name of the first signal
-// that it receives to the file $0, and exits.
+// reloadingService is a shell script that keeps running after SIGHUP, SIGUSR1 and SIGUSR2. Its child process appends
+// the name of the first signal that it receives to the file $0, and exits.
 const reloadingService = `trap 'echo reloaded' HUP USR1 USR2
 sh -c 'for s in HUP USR1 USR2 TERM; do trap "echo $s >> \"\$0\"; exit" $s; done; echo started; while :; do sleep 0.05; done' "$0" 2>/dev/null &
 until wait; do :; done`
@@ -43,7 +43,7 @@ func expectChildSignal(t *testing.T, file, want string) {
 	}
 }
 
-func TestSignalScopeControlsWhetherChildrenReceiveSignals(t *testing.T) {
+func TestSignalScopeFlagDeterminesWhetherSignalsReachChildProcessesOfJob(t *testing.T) {
 	restoreSIGHUP(t)
 	servers := clustertest.Start(t, 1)
 	for name, c := range map[string]struct {
@@ -71,7 +71,7 @@ func TestSignalScopeControlsWhetherChildrenReceiveSignals(t *testing.T) {
 	}
 }
 
-func TestChildrenAreTerminatedIfReloadKillsCommand(t *testing.T) {
+func TestLockRunTerminatesChildProcessesIfSIGHUPKillsTheirParent(t *testing.T) {
 	restoreSIGHUP(t)
 	file := filepath.Join(t.TempDir(), "signals")
 	_, withoutTrap, _ := strings.Cut(reloadingService, "\n")
@@ -85,7 +85,7 @@ func TestChildrenAreTerminatedIfReloadKillsCommand(t *testing.T) {
 	}
 }
 
-func TestHangupReachesGroupDespiteSignalScope(t *testing.T) {
+func TestClosingTerminalSendsSIGHUPToChildProcessesDespiteSignalScopeFlag(t *testing.T) {
 	restoreSIGHUP(t)
 	file := filepath.Join(t.TempDir(), "signals")
 	terminal := ptytest.Start(t, cmdtest.Command(t.TempDir(), "elect", "run", "/e", "-z", clustertest.Start(t, 1),

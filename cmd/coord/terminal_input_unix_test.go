@@ -11,7 +11,7 @@ import (
 )
 
 // tmux and bash's command substitution both start zooctl with SIGTTIN and SIGTTOU ignored.
-func TestJobReadsTerminalWhenSIGTTINIsIgnored(t *testing.T) {
+func TestCommandUnderLockCanReadTerminalEvenIfSIGTTINIsIgnored(t *testing.T) {
 	t.Parallel()
 	w := ptytest.Start(t, cmdtest.ScriptInContext(t, "{servers: ["+clustertest.Start(t, 1)+"]}",
 		`trap '' TTIN TTOU; answer=$("$0" lock run /asks -- head -1); echo "it read [$answer]"`))

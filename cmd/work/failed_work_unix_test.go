@@ -19,7 +19,7 @@ import (
 	"github.com/zooctl/zooctl/shell/ptytest"
 )
 
-func TestInputAndHostOfFailedJobsAreOmittedFromPipedText(t *testing.T) {
+func TestJobListingsShowInputAndHostOnTerminalButNotInPipedOutput(t *testing.T) {
 	testkind.SkipIfShort(t)
 	t.Parallel()
 	servers, env := clustertest.Start(t, 1), cmdtest.Env(t.TempDir())
@@ -56,7 +56,7 @@ func TestInputAndHostOfFailedJobsAreOmittedFromPipedText(t *testing.T) {
 	}
 }
 
-func TestForgettingResultDoesNotCountTaskAsFinishedTwice(t *testing.T) {
+func TestDeletingTaskResultDoesNotChangeCountOfFinishedTasks(t *testing.T) {
 	t.Parallel()
 	ctx, conn := t.Context(), clustertest.Dial(t, clustertest.Start(t, 1))
 	ids, err := pool.Submit(ctx, conn, "/pool", []pool.Task{{ID: "job"}})

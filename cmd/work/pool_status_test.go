@@ -8,7 +8,7 @@ import (
 	"github.com/zooctl/zooctl/recipes/pool"
 )
 
-func TestRateMeterHandlesOutagesAndRecreatedPools(t *testing.T) {
+func TestRateMeterSkipsFailedReadsAndResetsWhenTaskCountDecreases(t *testing.T) {
 	var meter rateMeter
 	for second, c := range []struct {
 		name string

@@ -11,7 +11,7 @@ import (
 	"github.com/zooctl/zooctl/recipes/pool"
 )
 
-func TestJSONTaskDoesNotOverwriteDefaultsOfOtherTasks(t *testing.T) {
+func TestReadJSONTasksDoesNotLeakFieldsOfOneTaskIntoOthers(t *testing.T) {
 	t.Parallel()
 	s := submission{Task: pool.Task{Tags: []string{"gpu"}, After: []string{"x"}}}
 	tasks, err := s.readJSONTasks(strings.NewReader(`{} {"tags":["cpu"],"after":["y"]} {}`))

@@ -40,7 +40,7 @@ func TestStatusOnEmptyTreeSuggestsHealthCommand(t *testing.T) {
 	hinttest.Follow(t, "work.checkServers", w.Seen())
 }
 
-func TestStatusFollowFitsTerminal(t *testing.T) {
+func TestStatusInFollowModeTruncatesOutputToTerminalSize(t *testing.T) {
 	testkind.SkipIfShort(t)
 	t.Parallel()
 	conn := clustertest.Dial(t, clustertest.Embedded(t, 1, func(*server.Config) {}))
@@ -64,7 +64,7 @@ func TestStatusFollowFitsTerminal(t *testing.T) {
 	}
 }
 
-func TestStatusFollowShowsUnknownDuringOutageAndRecovers(t *testing.T) {
+func TestStatusInFollowModeShowsStateAsUnknownUntilServerIsBack(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	testkind.Embedded(t, "it restarts its server")
@@ -95,7 +95,7 @@ func TestStatusFollowShowsUnknownDuringOutageAndRecovers(t *testing.T) {
 	await("/q\tqueue\twaiting")
 }
 
-func TestStatusShowsWhenLeaderJoined(t *testing.T) {
+func TestStatusShowsTimeAtWhichLeaderJoinedElection(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
 	cmdtest.Start(t, servers, "elect", "run", "/leader", "--id", "one", "--", "sleep", "1000")

@@ -28,9 +28,10 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// TestZkCliCommandsHaveSameEffectInEveryClient sends the commands in testdata/lines.txt to 'zooctl zkcli' and 'zooctl
-// shell', and compares the znodes after each command. On Apache ZooKeeper 3.9, the real zkCli.sh is compared too.
-func TestZkCliCommandsHaveSameEffectInEveryClient(t *testing.T) {
+// TestZkCliCommandsProduceSameZnodesInZkCliModeAndInShell sends the commands in testdata/lines.txt to 'zooctl zkcli'
+// and 'zooctl shell', and compares the znodes after each command. On Apache ZooKeeper 3.9, the real zkCli.sh is
+// compared too.
+func TestZkCliCommandsProduceSameZnodesInZkCliModeAndInShell(t *testing.T) {
 	jars := os.Getenv("ZOOCTL_TEST_DIST")
 	if os.Getenv("ZOOCTL_TEST_ENGINE") == "apache" && jars == "" {
 		t.Skip("the installed ZooKeeper lacks some of the flags")
@@ -46,8 +47,8 @@ func TestZkCliCommandsHaveSameEffectInEveryClient(t *testing.T) {
 	}
 	if jars != "" {
 		all, _ := filepath.Glob(filepath.Join(jars, "*.jar"))
-		all = slices.DeleteFunc(all, func(jar string) bool { return strings.HasPrefix(filepath.Base(jar), "jline-") }) // JLine would print a prompt
-		path := strings.Join(append(all, "../../scripts/e2e/peers/zkcli"), ":")                                        // this directory configures quiet logging
+		all = slices.DeleteFunc(all, func(jar string) bool { return strings.HasPrefix(filepath.Base(jar), "jline-") }) // omit JLine, which makes zkCli.sh print a prompt
+		path := strings.Join(append(all, "../../scripts/e2e/peers/zkcli"), ":")                                        // the added directory holds a quiet logging configuration
 		java := exec.Command("java", "-cp", path, "org.apache.zookeeper.ZooKeeperMain", "-server", f.address)
 		programs = slices.Insert(programs, 0, program{name: "zkCli.sh", cmd: java, original: true})
 	}
@@ -66,7 +67,7 @@ func TestZkCliCommandsHaveSameEffectInEveryClient(t *testing.T) {
 
 var usageFlag = regexp.MustCompile(`[[|\s]-\w+`)
 
-func TestComparisonCoversEveryZkCliCommandAndFlag(t *testing.T) {
+func TestEveryZkCliCommandAndFlagAppearsInTestData(t *testing.T) {
 	t.Parallel()
 	text := readLines(t) + "printwatches\nquit\n" // fixture.run sends these two commands itself
 	for _, zk := range zkcompat.ZkCli() {

@@ -14,9 +14,9 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// TestShellSuggestsEquivalentOfZkCliCommandOnce checks that the shell suggests zooctl's equivalent only the first
-// time that a zkCli.sh command is used.
-func TestShellSuggestsEquivalentOfZkCliCommandOnce(t *testing.T) {
+// TestShellSuggestsNativeCommandOnlyOnFirstUseOfZkCliCommand checks that the shell suggests zooctl's equivalent only
+// the first time that a zkCli.sh command is used.
+func TestShellSuggestsNativeCommandOnlyOnFirstUseOfZkCliCommand(t *testing.T) {
 	t.Parallel()
 	w := cmdtest.Bash(t, clustertest.Start(t, 1))
 	w.Send("$zooctl shell\r")
@@ -34,9 +34,9 @@ func TestShellSuggestsEquivalentOfZkCliCommandOnce(t *testing.T) {
 	w.Ends()
 }
 
-// TestZkCliOnATerminal checks that 'zooctl zkcli' shows the zkCli.sh prompt, escapes control characters in values,
-// and keeps secrets out of its history.
-func TestZkCliOnATerminal(t *testing.T) {
+// TestInteractiveZkCliEscapesControlCharactersAndHidesSecretsInHistory checks that 'zooctl zkcli' shows the zkCli.sh
+// prompt, escapes control characters in values, and keeps secrets out of its history.
+func TestInteractiveZkCliEscapesControlCharactersAndHidesSecretsInHistory(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
 	conn := clustertest.Dial(t, servers)

@@ -83,12 +83,12 @@ func (w gnuFixture) compare(t *testing.T, words []string, normalize func(line st
 	return true
 }
 
-func TestGrepMatchesGNUGrep(t *testing.T) {
+func TestGrepGivesSameOutputAsGNUGrep(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	t.Parallel()
 	w := newGNUFixture(t, "grep")
-	withoutDirectories := func(line string) string { // unlike a directory, a znode with children has a value to search
+	withoutDirectories := func(line string) string { // drop results for parent znodes, because GNU grep prints none for directories
 		line = strings.ReplaceAll(line, "\t", ":")
 		path, _, _ := strings.Cut(strings.TrimSpace(line), ":")
 		if info, err := os.Stat(path); err == nil && info.IsDir() {
@@ -109,8 +109,8 @@ func TestGrepMatchesGNUGrep(t *testing.T) {
 	}
 }
 
-// The reference is GNU grep -z, which treats each of these files as a single line.
-func TestMultilineGrepMatchesGNUGrep(t *testing.T) {
+// Patterns that span lines are compared with GNU 'grep -z', which treats each test file as a single line.
+func TestGrepWithMultilinePatternFindsSamePathsAsGNUGrep(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	w := newGNUFixture(t, "grep")
@@ -133,7 +133,7 @@ func TestMultilineGrepMatchesGNUGrep(t *testing.T) {
 	}
 }
 
-func TestFindMatchesGNUFind(t *testing.T) {
+func TestFindGivesSameOutputAsGNUFind(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	t.Parallel()

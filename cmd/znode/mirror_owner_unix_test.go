@@ -15,7 +15,7 @@ import (
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 )
 
-func TestMirrorKeepsOwnerAndGroup(t *testing.T) {
+func TestMirrorPreservesOwnerAndGroupOfFileThatItUpdates(t *testing.T) {
 	if os.Getuid() != 0 {
 		t.Skip("only root can change the owner of a file")
 	}

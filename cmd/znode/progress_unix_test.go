@@ -54,7 +54,7 @@ func TestRecursiveCommandsShowProgress(t *testing.T) {
 		"import t.jsonl --dry-run": "compared ",
 	} {
 		w := ptytest.Start(t, cmdtest.ScriptInContext(t, config, `cd "$HOME"; env -u ZOOCTL_CONTEXT "$0" -z `+server+` --quiet export /t t.jsonl; "$0" `+line))
-		defer func() { // deferred so that the commands run concurrently
+		defer func() { // check the output after the loop, so that all commands run concurrently
 			w.Expect(want)
 			w.Ends()
 		}()

@@ -6,7 +6,7 @@ import (
 	"github.com/stretchr/testify/assert"
 )
 
-func TestMayBeSameTreeToleratesMembershipChanges(t *testing.T) {
+func TestConnectionStringsMatchIfTheyShareAServerAndHaveSameChroot(t *testing.T) {
 	t.Parallel()
 	const source = "zk1:2181,zk2:2181,zk3:2181/app"
 	for recorded, want := range map[string]bool{

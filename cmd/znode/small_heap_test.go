@@ -53,7 +53,7 @@ func TestRecursiveCommandsDoNotExhaustSmallServerHeap(t *testing.T) {
 		require.NoError(t, other.Commit(t.Context(), batch))
 	}
 	home := t.TempDir()
-	elsewhere := clustertest.Embedded(t, 1, func(*server.Config) {}) // the target for cp, because a second copy would not fit in the heap
+	elsewhere := clustertest.Embedded(t, 1, func(*server.Config) {}) // cp writes to this server, because a second copy would not fit in the small heap
 	for _, line := range []string{
 		"ls -R /t", "ls -l /t", "tree /t", "count /t", "find /t --name z1", "du /t", "grep nowhere /t", "get /t/*",
 		"acl get --recursive /t", "doctor /t --deep", "status /t", "export /t t.json -o json", "diff /t @t.json", "plan t.json", "apply t.json",

@@ -15,7 +15,7 @@ import (
 	"github.com/zooctl/zooctl/shell/ptytest"
 )
 
-func TestSingleZnodeChangesOnTerminalCanBeUndone(t *testing.T) {
+func TestUndoRevertsSetAndRmThatWereRunOnTerminal(t *testing.T) {
 	t.Parallel()
 	w := ptytest.Start(t, cmdtest.ScriptInContext(t, "{servers: ["+clustertest.Start(t, 1)+"]}",
 		`"$0" create /typed old; "$0" set /typed new; "$0" rm /typed; "$0" undo; "$0" undo; echo "it is $("$0" get /typed)"; "$0" rm /typed`))
@@ -50,7 +50,7 @@ func TestPromptWarnsIfRemovalIsTooLargeToUndo(t *testing.T) {
 	w.Ends()
 }
 
-func TestPipedSetInInteractiveShellCanBeUndone(t *testing.T) {
+func TestUndoRevertsSetThatReadItsValueFromPipeInInteractiveShell(t *testing.T) {
 	t.Parallel()
 	w := cmdtest.Bash(t, clustertest.Start(t, 1))
 	w.Send("$zooctl create /piped old; TERM=xterm $zooctl shell\r")

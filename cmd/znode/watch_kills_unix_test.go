@@ -23,9 +23,10 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// TestWatchAndMirrorDeliverFinalStateDespiteKills changes znodes while watch and mirror are killed and restarted at
-// random times. Their command records its input only if it runs to completion, so interrupted runs must be repeated.
-func TestWatchAndMirrorDeliverFinalStateDespiteKills(t *testing.T) {
+// TestWatchAndMirrorDeliverLatestValuesAfterBeingKilledAndRestarted changes znodes while watch and mirror are killed
+// and restarted at random times. Their command records its input only if it runs to completion, so interrupted runs
+// must be repeated.
+func TestWatchAndMirrorDeliverLatestValuesAfterBeingKilledAndRestarted(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	t.Parallel()
@@ -79,7 +80,7 @@ func TestWatchAndMirrorDeliverFinalStateDespiteKills(t *testing.T) {
 	}
 }
 
-// seenValues replays the events that the command has recorded.
+// seenValues replays the watch events in the file dir/seen and returns the resulting value of each znode.
 func seenValues(dir string) map[string]string {
 	text, _ := os.ReadFile(filepath.Join(dir, "seen"))
 	values := map[string]string{}

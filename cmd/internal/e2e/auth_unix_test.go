@@ -24,7 +24,7 @@ func TestCtrlCAtPasswordPromptRestoresTerminal(t *testing.T) {
 	w.ExpectCleanExit(130)
 }
 
-func TestProtectedContextRequiresYesFlagWithoutTerminal(t *testing.T) {
+func TestWriteToProtectedEnsembleRequiresYesFlagIfThereIsNoTerminal(t *testing.T) {
 	t.Parallel()
 	cmd := cmdtest.ScriptInContext(t, "{servers: ["+clustertest.Start(t, 3)+"], protected: true}", `"$0" create /x; test $? = 77 && "$0" create /x --yes`)
 	out, err := cmd.CombinedOutput()
@@ -32,9 +32,9 @@ func TestProtectedContextRequiresYesFlagWithoutTerminal(t *testing.T) {
 	assert.Regexp(t, "\n/x\n$", string(out), "output of create --yes")
 }
 
-// TestProtectedContextPromptDescribesChange checks that each write asks for confirmation once, and that the prompt
-// shows the old and new values or the number of znodes.
-func TestProtectedContextPromptDescribesChange(t *testing.T) {
+// TestConfirmationPromptShowsOldAndNewValueOrNumberOfZnodesToDelete checks that each write asks for confirmation once,
+// and that the prompt shows the old and new values or the number of znodes.
+func TestConfirmationPromptShowsOldAndNewValueOrNumberOfZnodesToDelete(t *testing.T) {
 	t.Parallel()
 	w := ptytest.Start(t, cmdtest.ScriptInContext(t, "{servers: ["+clustertest.Start(t, 3)+"], protected: true}",
 		`"$0" create -p /p/x --yes; "$0" set /p old --yes; "$0" set /p new && "$0" rm -r /p; "$0" exists /p || echo "it is gone"`))
@@ -45,7 +45,7 @@ func TestProtectedContextPromptDescribesChange(t *testing.T) {
 	w.Expect("it is gone\r\n")
 }
 
-func TestProtectedContextAllowsSettingAWriteOnlyZnode(t *testing.T) {
+func TestSetSucceedsAfterConfirmationEvenIfOldValueIsUnreadable(t *testing.T) {
 	t.Parallel()
 	w := ptytest.Start(t, cmdtest.ScriptInContext(t, "{servers: ["+clustertest.Start(t, 1)+"], protected: true}",
 		`"$0" create /w old --acl world:anyone:wa --yes; "$0" set /w new; "$0" acl set /w world:anyone --yes; echo "value: $("$0" get /w)"`))

@@ -29,15 +29,16 @@ func (fixture roundTripFixture) join(ctx context.Context, t *testing.T, path str
 	conn, done := clustertest.Dial(t, p.Addr), make(chan error, 1)
 	go func() { done <- barrier.NewMeeting(path, n).Join(ctx, conn) }()
 	testwait.Until(t, "the first member has sent its three reads", func() bool { return p.Peek()[wire.OpGetData] == 3 })
-	_, _, err := conn.Exists(ctx, path) // replies arrive in order, so this waits for those reads
+	_, _, err := conn.Exists(ctx, path) // replies arrive in order, so Exists returns only after the three reads have finished
 	require.NoError(t, err)
 	return func() error { return <-done }
 }
 
-// isOpening reports whether f contains the transaction that opens the barrier. Joining uses a plain create instead.
+// isOpening reports whether f contains the transaction that opens the barrier. Any multi request qualifies, because a
+// member joins the barrier with a plain create.
 func isOpening(f roundTrip) bool { return slices.Contains(f.requests, wire.OpMulti) }
 
-func TestBarrierMembersStayWithinRoundTripLimits(t *testing.T) {
+func TestEnteringBarrierTakesAtMostSevenNetworkRoundTrips(t *testing.T) {
 	t.Parallel()
 	fixture := newRoundTripFixture(t)
 	const line = "barrier enter /barrier -n 3"
@@ -109,7 +110,7 @@ func TestLastBarrierMemberKeepsWaitingIfAnotherHasJustLeft(t *testing.T) {
 	}
 }
 
-func TestBarrierMemberPassesAfterLostReplyEvenIfBarrierWasReused(t *testing.T) {
+func TestEnteringBarrierSucceedsAfterLostReplyEvenIfNextRoundHasBegun(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	fixture := newRoundTripFixture(t)

@@ -23,14 +23,15 @@ import (
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 )
 
-// longRunningCommands lists the commands in the tour script that can keep running across ZooKeeper sessions.
+// longRunningCommands lists the commands that can outlive a ZooKeeper session. Their sample command lines are in tour.
 var longRunningCommands = []string{
 	"wait", "watch", "mirror", "bench", "barrier wait", "barrier enter", "barrier run", "latch wait", "lock run", "lock hold",
 	"semaphore run", "semaphore take", "elect run", "elect resign", "elect watch", "group join", "group wait", "group watch",
 	"queue work", "pool wait", "pool drain",
 }
 
-// extraLongRunningLines lists long-running command lines that the tour script does not include.
+// extraLongRunningLines holds further long-running command lines to test. A trailing "…" marks a command that runs
+// until it is interrupted.
 const extraLongRunningLines = `
 apply app.yaml /from-file -y --watch …
 apply /app /from-znodes -y --watch …
@@ -52,7 +53,7 @@ func TestLongRunningCommandsPrintCurrentContextOnce(t *testing.T) {
 	cmdtest.WriteFile(t, filepath.Join(home, "changes.txt"), "create /together 1\n")
 	run := func(endless bool, words ...string) (messages string) {
 		c := cmdtest.Command(home, words...)
-		file, err := os.CreateTemp(home, "stderr") // a background process would keep a pipe open
+		file, err := os.CreateTemp(home, "stderr") // use a file, because a background process could keep a pipe open and block Wait
 		require.NoError(t, err)
 		defer file.Close()
 		c.Dir, c.Stderr, c.Env = home, file, append(c.Env, "VISUAL=true")

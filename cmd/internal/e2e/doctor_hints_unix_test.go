@@ -21,7 +21,7 @@ import (
 	"github.com/zooctl/zooctl/recipes"
 )
 
-func TestDoctorHintsAboutOldZnodesAndLocksWork(t *testing.T) {
+func TestCommandsThatDoctorSuggestsForOldZnodesAndLocksRunSuccessfully(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	t.Parallel()
@@ -41,6 +41,7 @@ func TestDoctorHintsAboutOldZnodesAndLocksWork(t *testing.T) {
 		printed += hints.WithTargetFlags(f.Advice, []string{"--servers", servers}) + "\n"
 	}
 	assert.Contains(t, hinttest.Follow(t, "doctor.showHolder", printed), "holds", "the suggested command should show the lock holder")
-	// The znodes look old only to doctor, whose clock was advanced. The suggested command uses the real time.
+	// doctor.Examine saw the znodes as old because it was given a time eight days ahead. The suggested command uses the
+	// real clock, so it must list no old znodes.
 	assert.Empty(t, hinttest.Follow(t, "doctor.listOld", printed), "old znodes listed by the suggested command")
 }

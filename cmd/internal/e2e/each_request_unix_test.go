@@ -38,7 +38,8 @@ const (
 // worker's name, and the assignment znode that a worker leaves behind if it loses its session.
 var taskDetails = regexp.MustCompile(`/p/given/me.*\n|(since|took)\\":[\d.]+|\.[a-z2-7]{8}\b`)
 
-// faultCases covers every command that writes, and the common read commands.
+// faultCases lists the command lines into which the tests inject network faults. It includes every command that writes,
+// and the common read commands.
 var faultCases = []faultCase{
 	{text: "get /t/a /t/b /none", status: exit.NotFound},
 	{text: "get /t/a"}, {text: "exists /t/a"}, {text: "ls -R /t"}, {text: "tree /t"}, {text: "count /t"}, {text: "du /t"},
@@ -61,7 +62,8 @@ var faultCases = []faultCase{
 	{text: "import e.yaml /u", before: "zooctl export /t e.yaml", idempotent: true},
 	{text: "apply conf /t --prune", before: "mkdir conf; cp w conf/a; cp w conf/c", idempotent: true},
 	{text: "undo", before: "zooctl rm -r /t", idempotent: true},
-	// ClickHouse Keeper cannot store an ip entry, or another entry beside world:anyone:cdrwa.
+	// This case adds a digest entry to a restricted ACL, because ClickHouse Keeper can store neither an ip entry nor a
+	// second entry beside world:anyone:cdrwa.
 	{text: "acl add /t/a digest:bob:AAAAAAAAAAAAAAAAAAAAAAAAAAA=:w", given: "zooctl acl set /t/a world:anyone:ra", mayBeUnknown: true},
 	{text: "acl set /t/a world:anyone:ra", mayBeUnknown: true},
 	{text: "acl rm /t/a ip:10.0.0.1", given: "zooctl acl add /t/a ip:10.0.0.1:r", mayBeUnknown: true},
@@ -163,10 +165,10 @@ var (
 	}
 )
 
-// TestCommandsHandleFaultAtEveryRequest checks that a command gives the same result with and without a fault. A
-// command may fail only if it loses its session, or loses its connection during a write, and its exit code must then
-// report that.
-func TestCommandsHandleFaultAtEveryRequest(t *testing.T) {
+// TestCommandsRecoverOrReportFailureWhenAnySingleRequestFails checks that a command gives the same result with and
+// without a fault. A command may fail only if it loses its session, or loses its connection during a write, and its
+// exit code must then report that.
+func TestCommandsRecoverOrReportFailureWhenAnySingleRequestFails(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	t.Parallel()
@@ -186,8 +188,8 @@ func TestCommandsHandleFaultAtEveryRequest(t *testing.T) {
 	_ = lines.Wait() // the subtests report their own failures
 }
 
-// sweep injects every fault into each write request of a command. To save time, read requests alternate between the
-// two faults that apply to them. The nightly run injects both.
+// sweep reruns a command once for each combination of write request and fault. To save time, each read request is
+// either throttled or lost, in alternation. Nightly runs try both faults on every read.
 func (fx *faultFixture) sweep(t *testing.T, line faultCase) {
 	defer stopOrphans(t)
 	plain := faultproxy.New(t, fx.conn.Server(), faultproxy.Rules{})
@@ -229,7 +231,7 @@ func (s baseline) try(t *testing.T, n int, f fault) (write bool) {
 		hit faultproxy.Request
 
 		connecting bool  // no request has arrived since the last connect request
-		redials    int32 // connect requests that arrived while connecting was true
+		redials    int32 // the number of connect requests that directly followed another connect request
 	)
 	rules := faultproxy.Rules{Request: func(r faultproxy.Request) faultproxy.Fate {
 		mu.Lock()
@@ -259,7 +261,7 @@ func (s baseline) try(t *testing.T, n int, f fault) (write bool) {
 	got, stderr := s.fixture.run(t.Context(), t, p, s.line)
 	mu.Lock()
 	defer mu.Unlock()
-	if hit.Op == wire.OpCloseSession || (s.line.abandonsSession && f.fate.Code != wire.CodeThrottled) { // ephemeral znodes then remain until the session expires
+	if hit.Op == wire.OpCloseSession || (s.line.abandonsSession && f.fate.Code != wire.CodeThrottled) { // the session may still be open, so ignore its ephemeral znodes
 		got.ephemerals = s.want.ephemerals
 	}
 	write = changesZnodes(hit.Op)
@@ -267,7 +269,7 @@ func (s baseline) try(t *testing.T, n int, f fault) (write bool) {
 	switch got.status {
 	case exit.OutcomeUnknown:
 		mayDiffer = (write || hit.WithWrite) && f.fate.Code == wire.CodeOK && (s.line.mayBeUnknown || f.closesSession)
-	case exit.Lost: // must not hide an applied write, unless the write is ephemeral or safe to repeat
+	case exit.Lost: // "session lost" may follow an applied write only if the write is ephemeral or safe to repeat
 		mayDiffer = f.closesSession && (!f.fate.CutReply || !write || s.line.runsJob() || s.line.idempotent)
 	case s.want.status:
 		mayDiffer = f.closesSession && s.line.startsOver && strings.Contains(stderr, "the session was lost")

@@ -39,7 +39,7 @@ type faultCase struct {
 	before     string // a setup script that runs before each run
 	background string // a command line that runs in the background during each run
 	ready      string // the background command is ready once this znode has a child
-	wrapper    string // a script in which %s stands for the command line
+	wrapper    string // if set, a shell script to run instead, with %s replaced by the command line
 	service    bool   // whether to send SIGTERM after the first line of output
 
 	defaultConnectTimeout bool // whether to use zooctl's default connect timeout instead of the long one for tests
@@ -136,7 +136,7 @@ func (fx *faultFixture) startBackground(t *testing.T, home, root string, line fa
 	})
 	return func() {
 		cancel()
-		_ = cmd.Wait() // the command under test may already have made it exit
+		_ = cmd.Wait() // ignore the exit code, because the command under test may have stopped the background process
 	}
 }
 
@@ -146,7 +146,7 @@ func (fx *faultFixture) run(ctx context.Context, t *testing.T, p *faultproxy.Pro
 	root, home := fx.newTree(t, line.given), t.TempDir()
 	cmdtest.WriteFile(t, filepath.Join(home, "w"), "w\n")
 	if line.before != "" {
-		p.Requests.Store(math.MinInt32) // negative request numbers keep faults away from the setup script
+		p.Requests.Store(math.MinInt32) // faults target positive request numbers, so the setup script gets none
 		fx.runScript(t, home, p.Addr+root, line.before)
 		p.Requests.Store(0)
 		p.Connections.Store(0)
@@ -177,7 +177,7 @@ func (fx *faultFixture) run(ctx context.Context, t *testing.T, p *faultproxy.Pro
 	return runResult{cmd.ProcessState.ExitCode(), mask(out), mask(r.tree), r.ephemerals}, errOutput.String()
 }
 
-// captureStdout runs cmd and returns its stdout. For a service, it reads only the first line and then calls stop.
+// captureStdout runs cmd and returns its stdout. If service is true, it reads only the first line and then calls stop.
 func captureStdout(t *testing.T, cmd *exec.Cmd, service bool, stop func()) string {
 	if !service {
 		out, _ := cmd.Output() // the caller checks the exit code

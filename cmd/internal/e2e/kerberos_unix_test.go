@@ -85,7 +85,8 @@ func startLockHolder(t *testing.T, servers, lock string, flags ...string) (l *cm
 	return l, dir
 }
 
-// TestKerberos uses an MIT Kerberos KDC and a server that rejects unauthenticated clients.
+// TestKerberos checks logins with keytabs and ticket caches, and the errors for failed logins. It uses an MIT Kerberos
+// KDC and a server that rejects unauthenticated clients.
 func TestKerberos(t *testing.T) {
 	skipUnlessApache39(t)
 	t.Parallel()
@@ -189,7 +190,7 @@ func TestKerberos(t *testing.T) {
 
 // The embedded server rejects every Kerberos ticket. The client must give up even though its request for a new ticket
 // gets no reply from the KDC.
-func TestRejectedTicketIsFatalEvenIfKDCIsUnresponsive(t *testing.T) {
+func TestLoginFailsIfTicketIsRejectedWhileKDCHangs(t *testing.T) {
 	testkind.Embedded(t, "Apache ZooKeeper would need a realm")
 	t.Parallel()
 	realm := kdctest.Start(t)
@@ -201,9 +202,9 @@ func TestRejectedTicketIsFatalEvenIfKDCIsUnresponsive(t *testing.T) {
 		"--kerberos-service", "zookeeper/localhost", "--connect-timeout", "1h", "ls", "/")
 }
 
-// TestWatchdogAuthenticatesWithDigestCredentials checks that the watchdog process can release the lock of a killed
-// zooctl on a server that requires authentication.
-func TestWatchdogAuthenticatesWithDigestCredentials(t *testing.T) {
+// TestLockOfKilledProcessIsReleasedOnServerThatRequiresDigestAuth checks that the watchdog process can release the lock
+// of a killed zooctl on a server that requires authentication.
+func TestLockOfKilledProcessIsReleasedOnServerThatRequiresDigestAuth(t *testing.T) {
 	skipUnlessApache39(t)
 	t.Parallel()
 	server := securedApache(t, "-Dzookeeper.enforce.auth.enabled=true", "-Dzookeeper.enforce.auth.schemes=digest")

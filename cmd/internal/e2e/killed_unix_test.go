@@ -18,9 +18,10 @@ import (
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
 )
 
-// TestWatchdogClosesSessionIfKilledDuringFirstWrite checks that the watchdog process learns the session ID before the
-// first znode is created. Otherwise, a SIGKILL at that moment would block other clients until the session expired.
-func TestWatchdogClosesSessionIfKilledDuringFirstWrite(t *testing.T) {
+// TestSessionIsClosedEvenIfCommandIsKilledDuringItsFirstWrite checks that the watchdog process learns the session ID
+// before the first znode is created. Otherwise, a SIGKILL at that moment would block other clients until the session
+// expired.
+func TestSessionIsClosedEvenIfCommandIsKilledDuringItsFirstWrite(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	commands := map[string]string{ // maps each command to the arguments after its path
@@ -40,7 +41,7 @@ func TestWatchdogClosesSessionIfKilledDuringFirstWrite(t *testing.T) {
 	}
 	server := clustertest.First(clustertest.Start(t, 1))
 	c := clustertest.Dial(t, server)
-	cmdtest.Create(t, c, "/queue-work") // otherwise the worker would wait for the queue instead of writing
+	cmdtest.Create(t, c, "/queue-work") // 'queue work' sends no write until its queue exists
 	for name, rest := range commands {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -34,8 +34,8 @@ func withoutReturnedClaims(tree string) string {
 	return queueEntryVersion.ReplaceAllString(tree, "$1 ")
 }
 
-// sweepLateReplies delays each reply past --timeout, starting at the command's first write. Exit code 75 invites
-// a retry, so it must not follow a write that may have been applied.
+// sweepLateReplies reruns a command once per request, starting at the first write, and delays that request's reply past
+// --timeout. Exit code 75 tells callers to retry, so the command must not use it if a write may have been applied.
 func (fx *faultFixture) sweepLateReplies(t *testing.T, line faultCase) {
 	const timeout = 300 * time.Millisecond
 	defer stopOrphans(t)
@@ -55,7 +55,7 @@ func (fx *faultFixture) sweepLateReplies(t *testing.T, line faultCase) {
 	idle := line
 	idle.text, idle.wrapper = "exists /", ""
 	untouched, _ := fx.run(t.Context(), t, plain, idle)
-	for n := int(firstWrite.Load()); n < requests; n++ { // the last request closes the session
+	for n := int(firstWrite.Load()); n < requests; n++ { // skip the last request, which only closes the session
 		var write atomic.Bool
 		began := time.Now()
 		p := faultproxy.New(t, fx.conn.Server(), faultproxy.Rules{Request: func(r faultproxy.Request) faultproxy.Fate {
@@ -67,7 +67,7 @@ func (fx *faultFixture) sweepLateReplies(t *testing.T, line faultCase) {
 			mayBeCleanup := strings.HasPrefix(line.text, "queue") && time.Since(began) > timeout
 			write.Store(changesZnodes(r.Op) && !mayBeCleanup)
 			return faultproxy.Fate{Rewrite: func(body []byte) []byte {
-				time.Sleep(timeout) // the command's timer started before this request
+				time.Sleep(timeout) // long enough for --timeout to expire, because its timer started before this request
 				return body
 			}}
 		}})
@@ -78,10 +78,11 @@ func (fx *faultFixture) sweepLateReplies(t *testing.T, line faultCase) {
 		case exit.OutcomeUnknown:
 			truthful = true
 		case exit.NotNow:
-			// On a busy machine, the command may handle the late reply before its own timer.
+			// On a busy machine, the command may process the delayed reply before it notices that --timeout has
+			// expired.
 			unchanged := withoutReturnedClaims(got.tree) == withoutReturnedClaims(untouched.tree)
 			truthful = unchanged || (!write.Load() && (got.tree != want.tree || line.idempotent))
-			if strings.Contains(stderr, " delivered") { // for queue pop, 75 means that nothing was taken
+			if strings.Contains(stderr, " delivered") { // queue pop must not exit with 75 (try again) after it has delivered an item
 				truthful = false
 			}
 		case exit.Unavailable: // on a slow machine, the time can run out while connecting

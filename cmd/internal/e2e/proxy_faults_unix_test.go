@@ -50,7 +50,7 @@ func TestCommandsBackOffIfServerClosesEveryConnection(t *testing.T) {
 		began, statuses := time.Now(), []int{exit.Unavailable, exit.OutcomeUnknown, exit.Lost}
 		got, stderr := fixture.run(ctx, t, p.Load(), faultCase{text: line, defaultConnectTimeout: true})
 		if strings.Contains(stderr, "--connect-timeout sets") && time.Since(began) >= ops.DefaultConnectTimeout {
-			statuses = append(statuses, exit.NotNow) // the connect timeout started before the first request, so it can expire first
+			statuses = append(statuses, exit.NotNow) // --connect-timeout may expire before the test cancels the command
 		}
 		assert.LessOrEqual(t, int(cuts.Load()), maxConnections, "connections opened by %q within %v: %s", line, window, stderr)
 		if ctx.Err() == nil {
@@ -73,7 +73,7 @@ func TestCommandsBackOffIfServerClosesEveryConnection(t *testing.T) {
 
 // This emulated ClickHouse Keeper has no /keeper/api_version, so the client cannot detect it. The client loses its
 // session each time it tries an unsupported operation.
-func TestLockFallsBackToOlderOperationsOnUndetectedKeeper(t *testing.T) {
+func TestLockRunFallsBackToOlderRequestTypesIfServerDisconnectsOnNewerOnes(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	t.Parallel()
@@ -85,7 +85,7 @@ func TestLockFallsBackToOlderOperationsOnUndetectedKeeper(t *testing.T) {
 	assert.Equal(t, "ran\n", got.stdout, "output of the job")
 }
 
-func TestAdminCommandsOnClickHouseKeeper(t *testing.T) {
+func TestAdminCommandsSucceedOrReportMissingFeatureOnClickHouseKeeper(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	t.Parallel()

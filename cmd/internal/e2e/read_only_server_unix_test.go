@@ -14,7 +14,7 @@ import (
 )
 
 // Only one of the three configured servers is started, so it has no quorum and enters read-only mode.
-func TestReadOnlyApacheServerRequiresReadOnlyFlag(t *testing.T) {
+func TestConnectingToReadOnlyServerFailsWithoutReadOnlyFlag(t *testing.T) {
 	skipUnlessApache39(t)
 	t.Parallel()
 	dir := t.TempDir()

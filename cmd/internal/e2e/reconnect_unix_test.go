@@ -229,8 +229,8 @@ func TestLongRunningCommandsReloadRenewedCertificates(t *testing.T) {
 	}
 	stopRenewing()
 
-	// In the first round, every service connects with a long-lived certificate. The services must fall back to that
-	// certificate when the later rounds replace it with an invalid one.
+	// In the first iteration, every long-running command connects with a certificate that is valid for a day. The
+	// commands must keep using that certificate when later iterations overwrite the file with an invalid one.
 	ca.issue(t, client, 24*time.Hour)
 	c := clustertest.Dial(t, plain)
 	for i, bad := range []struct {
@@ -253,8 +253,8 @@ func TestLongRunningCommandsReloadRenewedCertificates(t *testing.T) {
 		}
 	}
 
-	// Sessions last ten minutes, so the znodes disappear in time only if each service or its watchdog can still
-	// connect.
+	// The session timeout is ten minutes, so the ephemeral znodes disappear during the test only if each command, or
+	// its watchdog process, can still connect to close its session.
 	ca.issue(t, client, 24*time.Hour)
 	all["holder"].Signal(syscall.SIGKILL)
 	all["member"].Signal(syscall.SIGTERM)
@@ -281,7 +281,7 @@ func TestLongRunningCommandsLogWhyServerIsUnreachable(t *testing.T) {
 	_, plain := tlsServer(t, dir)
 	r := newRelay(t, plain)
 	all := startServices(t, r.Addr().String(), plain, dir)
-	cmdtest.Run(t, 0, plain, "pool", "wait", "/p") // a worker with an unsaved result would not exit during the outage
+	cmdtest.Run(t, 0, plain, "pool", "wait", "/p") // let the task finish, or the worker would refuse to exit during the outage
 	testwait.Until(t, "the item is done", func() bool { return cmdtest.Run(t, 0, plain, "queue", "len", "/q") == "0\n" })
 	r.Close()
 	r.cut()
@@ -295,7 +295,7 @@ func TestLongRunningCommandsLogWhyServerIsUnreachable(t *testing.T) {
 }
 
 // A worker that receives SIGTERM during an outage still finishes its task, and must not discard the result.
-func TestTerminatedWorkerWaitsForServerToSaveResult(t *testing.T) {
+func TestWorkerThatGetsSIGTERMDuringOutageSavesItsResultBeforeExiting(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	t.Parallel()

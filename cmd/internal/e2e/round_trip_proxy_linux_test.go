@@ -25,7 +25,7 @@ type roundTrip struct {
 	connects    bool // whether the batch starts with the connect request
 	requests    []wire.Op
 	xids        []int32
-	writes      []wire.Op // the operation of each write; for a transaction, its first operation
+	writes      []wire.Op // the opcode of each write request; a multi is represented by its first opcode
 	timerDriven bool      // whether all the requests were triggered by timers, as pings are
 	bytes       []byte
 	work        []byte // the request frames, excluding heartbeats
@@ -67,12 +67,12 @@ type roundTripProxy struct {
 	wg       sync.WaitGroup
 
 	beforeLoss     func()          // if set, called before the round trip selected by lossAt is forwarded
-	afterLoss      func()          // if set, called after that round trip, before the client notices the loss
+	afterLoss      func()          // if set, called after the round trip selected by lossAt, before the client is disconnected
 	afterRoundTrip func(count int) // if set, called after each round trip's replies have been sent to the client
 
 	mu         sync.Mutex
 	roundTrips []roundTrip
-	lossAt     func(roundTrip) bool // the loss is injected into the first round trip that matches
+	lossAt     func(roundTrip) bool // the proxy breaks the connection during the first round trip for which lossAt returns true
 	loss       loss
 	injected   bool
 }
@@ -112,7 +112,8 @@ func (r *roundTripProxy) stop() []roundTrip {
 	return slices.DeleteFunc(r.roundTrips, func(f roundTrip) bool { return f.timerDriven })
 }
 
-// record stores f. It returns the loss to inject, whether lossAt selected f, and the number of round trips so far.
+// record appends f to the recorded round trips. It returns the connection failure to simulate, whether r.lossAt matched
+// f, and the number of round trips so far.
 func (r *roundTripProxy) record(f roundTrip) (l loss, hit bool, count int) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -181,7 +182,7 @@ func isCacheRefresh(f roundTrip, lastSent map[wire.Op]time.Time) bool {
 // reports whether the connection is still open.
 func forwardRoundTrip(f roundTrip, l loss, client, server net.Conn, frames <-chan []byte) bool {
 	const closeBytes = 12
-	if l != noLoss { // drop pings, which could receive the first error or be mistaken for the final closeSession
+	if l != noLoss { // drop pings, so that the simulated failure hits one of the command's real requests
 		f = parseRoundTrip(f.work, false)
 	}
 	pending := len(f.requests)
@@ -214,7 +215,7 @@ func forwardRoundTrip(f roundTrip, l loss, client, server net.Conn, frames <-cha
 		for _, xid := range f.xids {
 			errorReplies = append(errorReplies, wire.Frame(&wire.ReplyHeader{Xid: xid, Err: code})...)
 		}
-		_, _ = client.Write(errorReplies) // the connection is about to be closed
+		_, _ = client.Write(errorReplies) // a write error is harmless, because the connection is closed next
 	}
 	if l != noLoss {
 		return false

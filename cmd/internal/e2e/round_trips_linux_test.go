@@ -72,13 +72,14 @@ func (r tripResult) checkReconnected(t *testing.T) {
 	assert.True(t, reconnected, "%q made the round trips %v, want a second connect among them", r.line, r.roundTrips)
 }
 
-// start starts a command and injects l into the first round trip that closes the session.
+// start starts a command and simulates the connection failure l when the command first tries to close its session.
 func (fixture roundTripFixture) start(t *testing.T, line string, l loss) (wait func() tripResult) {
 	t.Helper()
 	return fixture.startWith(t, line, func(r *roundTripProxy) { r.loss = l })
 }
 
-// runLosingDeletion runs a command and injects l into the first round trip that deletes a znode.
+// runLosingDeletion runs a command and simulates the connection failure l when the command first tries to delete a
+// znode.
 func (fixture roundTripFixture) runLosingDeletion(t *testing.T, line string, l loss) tripResult {
 	t.Helper()
 	return fixture.startWith(t, line, func(r *roundTripProxy) { r.lossAt, r.loss = containsWrite(wire.OpDelete), l })()
@@ -95,12 +96,12 @@ func (fixture roundTripFixture) startWith(t *testing.T, line string, setUp func(
 	if strings.HasSuffix(line, "-0") {
 		items = "a\x00b\x00"
 	}
-	input := filepath.Join(home, "stdin") // with a pipe, the number of batches would vary
+	input := filepath.Join(home, "stdin") // use a file, because items from a pipe would arrive in a varying number of batches
 	require.NoError(t, os.WriteFile(input, []byte(items), 0o600))
 	stdin, err := os.Open(input)
 	require.NoError(t, err)
 	defer stdin.Close()
-	stdout, err := os.CreateTemp(home, "stdout") // not a pipe, because 'queue pop' would sleep until it is drained
+	stdout, err := os.CreateTemp(home, "stdout") // use a file, because 'queue pop' would wait for a pipe to be read
 	require.NoError(t, err)
 	ctx, cancel := context.WithTimeout(t.Context(), testwait.Timeout)
 	var stderr strings.Builder
@@ -136,14 +137,14 @@ func checkRoundTrips(t *testing.T, line string, res tripResult, most int) {
 	report("%s: %d round trips, want 2 to %d: %v", line, len(res.roundTrips), most, res.roundTrips)
 }
 
-// The counts include opening and closing the session, but not the TCP handshake.
-func TestCommandsStayWithinRoundTripLimits(t *testing.T) {
+// The round trips counted for each command include opening and closing the session, but not the TCP handshake.
+func TestCommandsMakeNoMoreNetworkRoundTripsThanExpected(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	fixture := newRoundTripFixture(t)
 	for _, c := range []struct {
 		line string
-		most int // 0 marks a setup step for the next command
+		most int // the maximum number of round trips, or 0 if the command only prepares the next case
 	}{
 		{"get /app", 2},
 		{"ls /app", 2},
@@ -156,11 +157,11 @@ func TestCommandsStayWithinRoundTripLimits(t *testing.T) {
 		{"lock run /lock --once-per 1d -- true", 8},
 		{"lock run /daily --once-per 1d -- true", 8},
 		{"semaphore run /permits --permits 2 -- true", 6}, // one round trip sets a watch while the job is already running
-		{"create -p /kept/leases", 0},                     // persistent, because the server soon deletes an empty container znode
+		{"create -p /kept/leases", 0},                     // create a persistent parent, because the server would delete an empty container
 		{"semaphore run /kept --permits 2 -- true", 0},
 		{"semaphore run /kept --permits 2 -- true", 6},
 		{"semaphore take /permits --permits 2 --id other", 0},
-		{"create /permits/locks", 0}, // simulates the znode that earlier waiters leave behind
+		{"create /permits/locks", 0}, // a semaphore has this znode once a client has had to wait for a permit
 		{"semaphore run /permits --permits 2 -- sleep 0.1", 6},
 		{"counter next /counter", 4},
 		{"queue push /queue first", 0},
@@ -175,7 +176,7 @@ func TestCommandsStayWithinRoundTripLimits(t *testing.T) {
 		{"queue push /queue secret --default-acl world:anyone:cdrwa", 4},
 		{"queue push /queue -0", 4},
 		{"queue push /queue --lines", 0},
-		{"queue push /queue --lines", 5}, // one extra write, which depends on the items' sequence numbers
+		{"queue push /queue --lines", 5}, // --lines needs a fifth round trip for a write that uses the new items' sequence numbers
 		{"queue pop /queue", 0},
 		{"queue pop /queue", 5},
 		{"pool init /pool", 0},
@@ -195,7 +196,7 @@ func TestCommandsStayWithinRoundTripLimits(t *testing.T) {
 
 // A command sends its final read and closeSession together. If the replies are lost, the session may already be
 // closed, so the command must repeat the read in a new session.
-func TestFinalReadIsRetriedAfterConnectionLoss(t *testing.T) {
+func TestGetAndLsRetryTheirReadAfterConnectionLoss(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	fixture := newRoundTripFixture(t)
@@ -211,7 +212,7 @@ func TestFinalReadIsRetriedAfterConnectionLoss(t *testing.T) {
 	}
 }
 
-func TestPersistentWritesSucceedAfterSessionLoss(t *testing.T) {
+func TestCounterQueueAndPoolWritesAreAppliedOnceDespiteSessionLoss(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	fixture := newRoundTripFixture(t)
@@ -249,7 +250,7 @@ func TestQueuePopSucceedsIfConnectionIsLostDuringDelete(t *testing.T) {
 	}
 }
 
-func TestOnlyOneOfTwoPopsSucceedsForAnItem(t *testing.T) {
+func TestQueueItemGoesToNextConsumerIfFirstLosesSessionBeforeDeletingIt(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	fixture := newRoundTripFixture(t)
@@ -264,7 +265,7 @@ func TestOnlyOneOfTwoPopsSucceedsForAnItem(t *testing.T) {
 	assert.Equal(t, "item", second.stdout, "output of the second queue pop")
 }
 
-func TestFinalWriteDetectsClosedSession(t *testing.T) {
+func TestLockSemaphoreAndQueuePopFailIfSessionIsClosedBeforeTheirLastWrite(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	fixture := newRoundTripFixture(t)
@@ -290,7 +291,7 @@ func TestFinalWriteDetectsClosedSession(t *testing.T) {
 	}
 }
 
-func TestFinalWriteDetectsZnodeDeletedByAnotherClient(t *testing.T) {
+func TestLockSemaphoreAndQueuePopFailIfAnotherClientDeletesTheirZnode(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	fixture := newRoundTripFixture(t)
@@ -305,7 +306,7 @@ func TestFinalWriteDetectsZnodeDeletedByAnotherClient(t *testing.T) {
 		{"queue push /queue more", "/queue/pushing", 0},
 	} {
 		res := fixture.startWith(t, c.line, func(r *roundTripProxy) {
-			r.lossAt = func(f roundTrip) bool { // skip the delete that queue push sends before its znode exists
+			r.lossAt = func(f roundTrip) bool { // match a delete request only after the command has created its znode
 				return containsWrite(wire.OpDelete)(f) && len(clustertest.Children(t, fixture.conn, c.parent)) > 0
 			}
 			r.beforeLoss = func() {
@@ -320,7 +321,7 @@ func TestFinalWriteDetectsZnodeDeletedByAnotherClient(t *testing.T) {
 	assert.Len(t, clustertest.Children(t, fixture.conn, "/queue/entries"), 2, "queue items")
 }
 
-func TestQueuePushCleansUpAfterLostReply(t *testing.T) {
+func TestQueuePushAddsItemOnceAndLeavesNoTemporaryZnodeAfterLostReply(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	fixture := newRoundTripFixture(t)
@@ -333,7 +334,7 @@ func TestQueuePushCleansUpAfterLostReply(t *testing.T) {
 }
 
 // The get command closes its session together with its read, so the search for a similar path needs a second session.
-func TestPathSuggestionOpensAndClosesSecondSession(t *testing.T) {
+func TestGetOfMissingZnodeSuggestsSimilarPathAndLeavesNoSessionOpen(t *testing.T) {
 	testkind.SkipIfShort(t)
 	t.Parallel()
 	proxy := wiretest.NewProxy(t, newRoundTripFixture(t).server)
@@ -341,8 +342,9 @@ func TestPathSuggestionOpensAndClosesSecondSession(t *testing.T) {
 	testwait.Until(t, "both sessions are closed", func() bool { return proxy.Peek()[wire.OpCloseSession] == 2 })
 }
 
-// If a worker claimed only one item per round trip, a higher -j would not help on a high-latency connection.
-func TestWorkerClaimsItemsForAllFreeSlotsInOneRoundTrip(t *testing.T) {
+// If a queue worker claimed only one item per round trip, more parallel jobs (-j) would not raise its throughput on a
+// high-latency connection.
+func TestQueueWorkerClaimsItemsForAllParallelJobsInOneRoundTrip(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	t.Parallel()
@@ -376,12 +378,14 @@ func TestWorkerDoesNotRereadItemAfterShortJob(t *testing.T) {
 			rereads++
 		}
 	}
-	// The worker trusts the watch only briefly, so a busy machine may cause some rereads.
+	// The worker rereads an item if much time has passed since it set the watch, so allow some rereads on a busy
+	// machine.
 	assert.NotEqual(t, items, rereads, "the worker should not reread every item before deleting it: %v", res.roundTrips)
 }
 
-// Each claim reads a value of unknown size, so too many concurrent claims could exhaust the server's heap.
-func TestWorkerLimitsConcurrentClaimsByMaxBuffer(t *testing.T) {
+// Claiming a queue item reads its value, which can be as large as --maxbuffer. Claiming too many items at once could
+// exhaust the server's heap.
+func TestQueueWorkerFetchesFewerItemsAtOnceIfMaxBufferIsLarger(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	t.Parallel()

@@ -27,7 +27,7 @@ import (
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
 )
 
-func TestElectRunSurvivesSIGHUPAsStandbyAndAsLeader(t *testing.T) {
+func TestSIGHUPDoesNotTerminateElectionCandidateOrLeader(t *testing.T) {
 	if signal.Ignored(syscall.SIGHUP) { // under nohup, child processes ignore SIGHUP too unless a handler is installed
 		signal.Notify(make(chan os.Signal, 1), syscall.SIGHUP)
 		defer signal.Ignore(syscall.SIGHUP)
@@ -77,7 +77,7 @@ func TestServicesNotifySystemdWhenReady(t *testing.T) {
 	}
 }
 
-func TestIdleWorkersAndStandbysWriteNothing(t *testing.T) {
+func TestIdleWorkersAndWaitingElectionCandidatesSendNoTransactions(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
@@ -100,7 +100,7 @@ func TestIdleWorkersAndStandbysWriteNothing(t *testing.T) {
 	})
 }
 
-func TestDialAfterClosesAbandonedSession(t *testing.T) {
+func TestOpeningNewSessionClosesPreviousSessionThatWasLeftOpen(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
 	proxy := wiretest.NewProxy(t, clustertest.First(servers))

@@ -86,7 +86,7 @@ func TestServicePingsSystemdWatchdog(t *testing.T) {
 	}
 }
 
-func TestLockRunNotifiesSystemdOnlyAsMainProcess(t *testing.T) {
+func TestLockRunNotifiesSystemdOnlyIfItIsMainProcessOfUnit(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	servers := clustertest.Start(t, 1)

@@ -62,8 +62,9 @@ func TestQueuePopDeliversEachItemOnceOnThrottlingServer(t *testing.T) {
 	}
 }
 
-// These commands keep retrying after --connect-timeout has expired, so only --timeout can stop them.
-func TestTimeoutStopsPermanentlyThrottledWrite(t *testing.T) {
+// The commands in this test retry a throttled write even after --connect-timeout has expired, so only --timeout can
+// stop them.
+func TestWriteCommandTimesOutIfServerThrottlesEveryAttempt(t *testing.T) {
 	testkind.Timed(t)
 	t.Parallel()
 	fixture := newFaultFixture(t)

@@ -16,9 +16,10 @@ import (
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
 )
 
-// TestCommandsUseTLS checks that TLS can be configured with a context, flags or environment variables, and that
-// commands run under a lock inherit the settings. Each misconfiguration must produce a clear error.
-func TestCommandsUseTLS(t *testing.T) {
+// TestCommandsConnectOverTLSOrExplainWhichSettingIsWrong checks that TLS can be configured with a context, flags or
+// environment variables, and that commands run under a lock inherit the settings. Each misconfiguration must produce a
+// clear error.
+func TestCommandsConnectOverTLSOrExplainWhichSettingIsWrong(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	certs := wiretest.Certificates(t)
@@ -53,7 +54,7 @@ func TestCommandsUseTLS(t *testing.T) {
 		"password needed":                    {"{servers: ['" + secure + "'], tls_ca: ../../../internal/auth/keystore/testdata/trust.p12}", `"$0" exists /; echo $?`, "trust.p12: there is no terminal to prompt for it\nhint: use @FILE "},
 	} {
 		t.Run(name, func(t *testing.T) {
-			out, _ := cmdtest.ScriptInContext(t, k.context, k.line).CombinedOutput() // failures show in the output
+			out, _ := cmdtest.ScriptInContext(t, k.context, k.line).CombinedOutput() // ignore the exit code, because the output is checked below
 			assert.Contains(t, string(out), k.want, "output of %s", k.line)
 		})
 	}

@@ -22,7 +22,7 @@ import (
 	"github.com/zooctl/zooctl/ops/wire/wiretest/faultproxy"
 )
 
-func TestInterruptionIsNotReportedAsAnOutage(t *testing.T) {
+func TestCommandStoppedBySignalOrTimeoutDoesNotClaimThatServersAreDown(t *testing.T) {
 	testkind.Timed(t)
 	t.Parallel()
 	address := clustertest.Dial(t, clustertest.Embedded(t, 3, func(*server.Config) {})).Server()
@@ -69,11 +69,11 @@ func TestTimeoutDuringHandshakeUsesTimeoutExitCode(t *testing.T) {
 	}
 }
 
-func TestDoctorMentionsATimeoutAfterPartialAnswers(t *testing.T) {
+func TestDoctorReportsTimeoutIfServerAnswersOnlySomeQueries(t *testing.T) {
 	testkind.Timed(t)
 	t.Parallel()
 	address := clustertest.Dial(t, clustertest.Embedded(t, 3, func(*server.Config) {})).Server()
-	// This address answers doctor's first round of queries, but never lists its clients.
+	// The proxy answers every four-letter word except "cons", on which it hangs.
 	slow := faultproxy.New(t, address, faultproxy.Rules{Word: func(word string) string {
 		if word == "cons" {
 			<-t.Context().Done()

@@ -24,8 +24,9 @@ import (
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 )
 
-// zeroWaitCases has an entry for each command with -w. After the command lines in prepare have run, the arguments in
-// blocks would wait forever, and the optional arguments in returns succeed immediately.
+// zeroWaitCases has an entry for each command with the --wait flag. The field prepare holds setup command lines. The
+// field blocks holds arguments with which the command would wait forever. The optional field returns holds arguments
+// with which it succeeds immediately.
 var zeroWaitCases = map[string]struct {
 	prepare         []string
 	blocks, returns string
@@ -48,7 +49,7 @@ var zeroWaitCases = map[string]struct {
 	"pool drain":     {[]string{"pool init /p", "create -p /p/workers/w {}", "pool init /q"}, "/p", "/q"},
 }
 
-func TestZeroWaitChecksOnceWithoutBlocking(t *testing.T) {
+func TestBlockingCommandsReturnImmediatelyIfWaitFlagIsZero(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	servers := clustertest.Start(t, 1)

@@ -29,7 +29,8 @@ const (
 	givenNoPermit = givenPermits + "; zooctl semaphore take /s --id other"
 )
 
-// blockingCases has an entry for each command with -w. Each one waits for something that never happens.
+// blockingCases has a command line for each command with the --wait flag. Each command waits for an event that never
+// happens.
 var blockingCases = []faultCase{
 	{text: "lock run /t/b -- true", given: givenHolder},
 	{text: "lock hold /t/b --pid $$", given: givenHolder, wrapper: "%s"},
@@ -60,7 +61,7 @@ func checkBlockingCasesAreComplete(t *testing.T, c *cobra.Command) {
 }
 
 // The session timeout is one hour, so the test times out if a command's cleanup waits for the session to expire.
-func TestWaitLimitAppliesWhileServersAreUnresponsive(t *testing.T) {
+func TestBlockingCommandsTimeOutEvenIfServerStopsReplying(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	checkBlockingCasesAreComplete(t, cmd.Tree())
@@ -95,7 +96,7 @@ func TestWaitLimitAppliesWhileServersAreUnresponsive(t *testing.T) {
 }
 
 // The server stops replying at the write that would complete the command, so the outcome of that write is unknown.
-func TestWaitLimitAppliesIfFinalWriteGetsNoReply(t *testing.T) {
+func TestBlockingCommandsTimeOutWithUnknownOutcomeIfLastWriteGetsNoReply(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	fixture := &faultFixture{conn: clustertest.Dial(t, clustertest.Embedded(t, 1, func(c *server.Config) { c.MaxTimeout = time.Hour }))}
@@ -131,7 +132,7 @@ func TestWaitLimitAppliesIfFinalWriteGetsNoReply(t *testing.T) {
 
 // The server stops replying when the member leaves the barrier. The command must exit without waiting for its
 // one-hour session to expire.
-func TestBarrierLeaveWaitAppliesWhileServersAreUnresponsive(t *testing.T) {
+func TestLeavingBarrierTimesOutIfServerStopsReplying(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	fixture := &faultFixture{conn: clustertest.Dial(t, clustertest.Embedded(t, 1, func(c *server.Config) { c.MaxTimeout = time.Hour }))}

@@ -11,7 +11,7 @@ import (
 	"github.com/zooctl/zooctl/ops/health"
 )
 
-func TestMergeSessionsDistinguishesUnknownWatchesFromNone(t *testing.T) {
+func TestMergeSessionsLeavesWatchesNilOnlyIfServerDidNotReportThem(t *testing.T) {
 	const monitor = 9
 	ephemerals := []string{"/e"}
 	sample := health.Sample{Servers: []health.Server{
@@ -32,7 +32,7 @@ func TestMergeSessionsDistinguishesUnknownWatchesFromNone(t *testing.T) {
 	assert.Equal(t, want, got, "merged sessions")
 }
 
-func TestCheckAnyServingPrefersNoQuorumError(t *testing.T) {
+func TestCheckAnyServingReportsMissingQuorumRatherThanRefusedConnection(t *testing.T) {
 	s := &health.Sample{Servers: []health.Server{{Address: "a:1", Err: errors.New("refused")}, {Address: "b:1", Err: ops.ErrNoQuorum}}}
 	err := CheckAnyServing(t.Context(), s)
 	assert.ErrorIs(t, err, ops.ErrNoQuorum, "CheckAnyServing")

@@ -12,7 +12,7 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/must"
 )
 
-func TestPagerReadsUTF8InTheCLocale(t *testing.T) {
+func TestPagerIsStartedWithUTF8CharsetEvenInCLocale(t *testing.T) {
 	env := map[string]string{"PAGER": "printenv LESSCHARSET"}
 	cmd := exec.Command("sh", "-c", Command(func(name string) string { return env[name] }))
 	cmd.Env = []string{"LC_ALL=C", "PATH=" + os.Getenv("PATH")}

@@ -73,7 +73,7 @@ func holdLock(t *testing.T, servers string) *recipes.Held {
 	return held
 }
 
-func TestIsConflictOnlyIfAnotherClientHoldsLock(t *testing.T) {
+func TestIsConflictReturnsTrueOnlyIfAnotherClientHoldsLock(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
 	holdLock(t, servers)
@@ -120,7 +120,7 @@ func TestWaiterQueuesAgainAfterALostSession(t *testing.T) {
 	assert.Equal(t, []string{"waiting /l", place, place, "released /l"}, rec.lines, "messages")
 }
 
-func TestCandidateRejoinsAfterSessionLossUntilSignalled(t *testing.T) {
+func TestLeaderRejoinsElectionAfterLosingItsSession(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
 	file := filepath.Join(t.TempDir(), "log")
@@ -144,7 +144,7 @@ func TestCandidateRejoinsAfterSessionLossUntilSignalled(t *testing.T) {
 	assert.Equal(t, 1, rec.count("rejoining the election"), "number of rejoin notices in %q", rec.lines)
 }
 
-func TestOrdinals(t *testing.T) {
+func TestOrdinalAppendsEnglishSuffixToNumber(t *testing.T) {
 	t.Parallel()
 	for n, want := range map[int]string{1: "1st", 2: "2nd", 3: "3rd", 4: "4th", 11: "11th", 22: "22nd", 113: "113th"} {
 		assert.Equal(t, want, ordinal(n), "ordinal(%d)", n)

@@ -57,7 +57,7 @@ func untilFile(file string) runner.Command {
 // occupy creates a persistent znode at the member's path, which prevents the member from joining.
 var occupy = ops.CreateOp("/g/m", nil, ops.CreateOptions{})
 
-func TestMemberReportsOccupiedPathAndRejoinsWhenFree(t *testing.T) {
+func TestGroupMemberRejoinsAfterConflictingZnodeIsDeleted(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
 	c, messages, stopFile := clustertest.Dial(t, servers), make(chan string, 100), filepath.Join(t.TempDir(), "over")

@@ -11,7 +11,7 @@ import (
 	"github.com/zooctl/zooctl/internal/text/palette"
 )
 
-func TestMatchesSelectsLinesAccordingToOptions(t *testing.T) {
+func TestGrepOptionsDetermineWhichLinesMatch(t *testing.T) {
 	const value = "host=db1\r\nport=5432\n\ndb10 a|b\n"
 	for _, c := range []struct {
 		text string
@@ -47,7 +47,7 @@ func TestMatchesSelectsLinesAccordingToOptions(t *testing.T) {
 	}
 }
 
-func TestSyntaxHintDetectsBasicRegexpSyntax(t *testing.T) {
+func TestGrepGivesHintIfPatternUsesPOSIXBasicSyntax(t *testing.T) {
 	for text, explained := range map[string]bool{`db1\|db2`: true, `[0-9]\+`: true, `\<db1\>`: true, `db1\\|x`: false, `db\.`: false, `db1|\(`: false} {
 		m, err := Compile(text, Options{})
 		require.NoError(t, err)
@@ -57,7 +57,7 @@ func TestSyntaxHintDetectsBasicRegexpSyntax(t *testing.T) {
 	}
 }
 
-func TestExcerptTruncatesAroundMatchAtCharacterBoundaries(t *testing.T) {
+func TestExcerptShortensLongLineAroundMatchWithoutSplittingCharacters(t *testing.T) {
 	m, err := Compile("needle", Options{})
 	require.NoError(t, err)
 	side := strings.Repeat("日", 100)

@@ -45,7 +45,7 @@ func runSteps(t *testing.T, cfg Config, steps ...func() error) (notices []string
 
 func succeed() error { return nil }
 
-func TestFileAndZnodeChangesTriggerApply(t *testing.T) {
+func TestReconcileLoopRunsAgainWhenFileOrZnodeChanges(t *testing.T) {
 	dir := t.TempDir()
 	runSteps(t, Config{File: dir}, func() error { return os.WriteFile(filepath.Join(dir, "a"), nil, 0o600) }, succeed)
 

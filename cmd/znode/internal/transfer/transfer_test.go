@@ -24,7 +24,7 @@ func TestMain(m *testing.M) { os.Exit(clustertest.Main(m)) }
 
 // ensemble implements location.Ensemble with a single connection.
 type ensemble struct {
-	location.Ensemble // nil; supplies the methods that these tests never call
+	location.Ensemble // left nil; embedded only to satisfy the rest of the interface
 	location.Names
 
 	t    *testing.T
@@ -89,7 +89,7 @@ func TestInterruptedMoveResumesUnlessSourceHasNewZnodes(t *testing.T) {
 	}
 }
 
-func TestCopyWithHiddenACLHashesDoesNotOverwriteCompleteCopy(t *testing.T) {
+func TestCopyRefusesToOverwriteBackupIfServerHidesPasswordHashesInACLs(t *testing.T) {
 	e := newEnsemble(t)
 	e.create("/app/secret")
 	for _, to := range []string{"@app.json", "dir"} {
@@ -112,8 +112,9 @@ func TestCopyWithHiddenACLHashesDoesNotOverwriteCompleteCopy(t *testing.T) {
 	}
 }
 
-// Refreshing a copy or a mirror deletes the files of deleted znodes, so a move into either would lose the data.
-func TestMoveRejectsMirrorOrSubdirectoryOfCopyAsTarget(t *testing.T) {
+// When cp or mirror updates a local directory, it deletes the files whose znodes no longer exist. Znodes that were
+// moved into such a directory would therefore be lost at the next update.
+func TestMoveFailsIfTargetDirectoryIsAMirrorOrIsInsideAnEarlierCopy(t *testing.T) {
 	e := newEnsemble(t)
 	e.create("/app/a/b")
 	_, err := e.copy("/app", "conf")
