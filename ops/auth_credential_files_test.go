@@ -14,7 +14,7 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-func TestTruncatedTrustStoreIsRejectedOnReload(t *testing.T) {
+func TestReloadingATruncatedTrustStoreFails(t *testing.T) {
 	var issuers [2][]byte
 	for i := range issuers {
 		public, private, _ := ed25519.GenerateKey(nil)
@@ -35,5 +35,5 @@ func TestTruncatedTrustStoreIsRejectedOnReload(t *testing.T) {
 	assert.ErrorContains(t, err, "trust.pem: the file is truncated", "reading a truncated trust store")
 	roots, err := read(both, old)
 	assert.NoError(t, err, "reading the complete trust store")
-	assert.Len(t, roots, 2, "reading the complete trust store")
+	assert.Len(t, roots, 2, "reading the complete trust store: number of certificates")
 }

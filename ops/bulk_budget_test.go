@@ -27,7 +27,7 @@ func createZnodes(t *testing.T, c *ops.Conn, prefix string, n, size int) (paths 
 	t.Helper()
 	_, err := c.Create(t.Context(), ops.Parent(prefix), nil, ops.CreateOptions{})
 	if err != nil {
-		require.ErrorIs(t, err, ops.ErrNodeExists, "Create")
+		require.ErrorIs(t, err, ops.ErrNodeExists, "error from creating the parent znode")
 	}
 	value := make([]byte, size)
 	var writes []wire.MultiOp
@@ -74,15 +74,15 @@ func TestScanLimitsBytesInFlightWhenLargeValuesFollowSmallOnes(t *testing.T) {
 		c, p := behindProxy(t, direct, k.rules)
 		znodes, got := scanSize(t.Context(), t, c, k.opts)
 		assert.Equal(t, small+large, znodes, "Scan, %s: znodes visited", name)
-		assert.Equal(t, k.bytes, got, "Scan, %s", name)
-		assert.LessOrEqual(t, p.Longest.Load(), int64(8<<20), "%s: size of the largest reply", name) // the order is random, and a request may ask for 8 values of any size
+		assert.Equal(t, k.bytes, got, "Scan, %s: total bytes of values", name)
+		assert.LessOrEqual(t, p.Longest.Load(), int64(8<<20), "%s: size of the largest reply", name) // Scan reads znodes in random order, and one request can fetch up to 8 of the 1 MB values
 		assert.LessOrEqual(t, p.Peak(), 16<<20, "%s: reply bytes (peak bytes in flight)", name)
 		assert.LessOrEqual(t, int(p.ReplyBytes.Load()), k.bytes+k.dropped+size, "%s: reply bytes: ReplyBytes", name)
 	}
 }
 
 // Apache ZooKeeper caches getData replies on its heap. Using multiRead keeps a bulk read from filling that cache.
-func TestReadAllUsesMultiReadForSingleValues(t *testing.T) {
+func TestReadAllSendsMultiReadRequestEvenForASingleZnode(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
 	paths := createZnodes(t, dial(t, servers), "/t/a", 20, 10)
@@ -112,7 +112,7 @@ func TestReadAllLimitsBytesInFlightWhenLongChildListsFollowShortOnes(t *testing.
 func TestScanUsesFewRequestsAtHighLatency(t *testing.T) {
 	t.Parallel()
 	direct := dial(t, clustertest.Start(t, 1))
-	createZnodes(t, direct, "/t/a", 200, 1) // few enough to fit in one batch
+	createZnodes(t, direct, "/t/a", 200, 1) // 200 znodes fit in one read batch
 	var frames atomic.Int32
 	c, _ := behindProxy(t, direct, faultproxy.Rules{Request: func(r faultproxy.Request) faultproxy.Fate {
 		if r.Op == wire.OpMultiRead {
@@ -123,8 +123,8 @@ func TestScanUsesFewRequestsAtHighLatency(t *testing.T) {
 		return faultproxy.Fate{}
 	}})
 	_, size := scanSize(t.Context(), t, c, ops.ScanOptions{Data: true})
-	assert.Equal(t, 200, size, "Scan")
-	assert.LessOrEqual(t, frames.Load(), int32(10), "Scan: frames")
+	assert.Equal(t, 200, size, "Scan: total bytes of values")
+	assert.LessOrEqual(t, frames.Load(), int32(10), "number of multiRead requests")
 }
 
 func TestScanRetriesWithSmallerBatchesAfterDisconnect(t *testing.T) {
@@ -135,7 +135,7 @@ func TestScanRetriesWithSmallerBatchesAfterDisconnect(t *testing.T) {
 		return faultproxy.Fate{Cut: len(r.Ops) > 4}
 	}})
 	_, size := scanSize(t.Context(), t, c, ops.ScanOptions{Data: true})
-	assert.Equal(t, 300, size, "Scan")
+	assert.Equal(t, 300, size, "Scan: total bytes of values")
 	assert.LessOrEqual(t, p.Connections.Load(), int32(5), "Scan: Connections")
 }
 
@@ -146,8 +146,8 @@ func TestScanObeysRateLimit(t *testing.T) {
 	began := time.Now()
 	znodes, _ := scanSize(ops.WithPace(t.Context(), ops.Pace{Rate: 1000}), t, direct, ops.ScanOptions{})
 	took := time.Since(began)
-	assert.Equal(t, 500, znodes, "scan at 1000 znodes per second")
-	assert.GreaterOrEqual(t, took, 400*time.Millisecond, "scan at 1000 znodes per second")
+	assert.Equal(t, 500, znodes, "scan at 1000 znodes per second: znodes visited")
+	assert.GreaterOrEqual(t, took, 400*time.Millisecond, "scan at 1000 znodes per second: duration")
 }
 
 func TestScanBatchesSmallValues(t *testing.T) {
@@ -163,7 +163,7 @@ func TestScanBatchesSmallValues(t *testing.T) {
 			}
 			return faultproxy.Fate{}
 		}})
-		// The scan may request the sizes of the first 240 znodes of a level one at a time.
+		// The request limit below allows for up to 240 individual requests, which Scan may send to estimate value sizes.
 		znodes, _ := scanSize(t.Context(), t, c, opts)
 		assert.Equal(t, n, znodes, "Scan, %+v: znodes visited", opts)
 		assert.LessOrEqual(t, frames.Load(), int32(100), "Scan, %+v: frames", opts)

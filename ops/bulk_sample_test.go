@@ -14,7 +14,7 @@ import (
 
 var sampledPasses = flag.Int("sampled-passes", 20, "simulated passes for each layout of large values")
 
-func TestStratifiedShuffleSpreadsFirstItemsEvenly(t *testing.T) {
+func TestStratifiedShuffleDrawsItsFirstItemsFromAllPartsOfTheInput(t *testing.T) {
 	t.Parallel()
 	random := rand.New(rand.NewPCG(1, 2))
 	for _, n := range []int{1, 2, 17, 64, 1000, 1024, 1025} {
@@ -70,7 +70,7 @@ func simulatePass(all []*Visit, values [][]byte, random func() uint64) (peak, ba
 }
 
 // Run this test with -v -sampled-passes 2500 to reproduce the figures in the manual.
-func TestSampleKeepsPendingValuesWithinTheBudget(t *testing.T) {
+func TestBulkReadRarelyExceedsLimitOnBytesInFlightWithMixedValueSizes(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	random := rand.New(rand.NewPCG(1, 2))

@@ -72,11 +72,11 @@ func TestReadAllContinuesAfterPerZnodeErrors(t *testing.T) {
 			}
 		})
 	}
-	assert.NoError(t, c.Delete(ctx, "/all/hidden", ops.Any), "Delete /all/hidden") // the cleanup of a shared ensemble cannot list this znode
+	assert.NoError(t, c.Delete(ctx, "/all/hidden", ops.Any), "Delete /all/hidden") // delete the unreadable znode here, because the automatic test cleanup cannot list it
 }
 
 // The list of child names is larger than the server's jute.maxbuffer.
-func TestListAndRemoveHandleOversizedChildList(t *testing.T) {
+func TestListAndRemoveSucceedWhenChildListExceedsMaxBuffer(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	c, ctx := dial(t, clustertest.Start(t, 3)), t.Context()
@@ -96,5 +96,5 @@ func TestListAndRemoveHandleOversizedChildList(t *testing.T) {
 		got = append(got, e.Path)
 	}
 	assert.Equal(t, want, got, "recursive List of /wide")
-	assert.Equal(t, len(want)+1, must.Get(c.Remove(ctx, "/wide", ops.RemoveOptions{Recursive: true}))(t), "Remove /wide")
+	assert.Equal(t, len(want)+1, must.Get(c.Remove(ctx, "/wide", ops.RemoveOptions{Recursive: true}))(t), "Remove /wide: znodes deleted")
 }

@@ -22,7 +22,7 @@ func TestCloseDoesNotReconnect(t *testing.T) {
 	l := testport.Listen(t)
 	defer l.Close()
 	var askedAgain atomic.Int32
-	go func() { // exits when l is closed
+	go func() { // the goroutine exits when l is closed
 		for client, err := l.Accept(); err == nil; client, err = l.Accept() {
 			go func() {
 				from := bufio.NewReader(client)
@@ -43,7 +43,7 @@ func TestCloseDoesNotReconnect(t *testing.T) {
 		wg.Go(func() { _ = c.Close() }) // Close may time out on a busy machine
 	}
 	wg.Wait()
-	clustertest.Dial(t, l.Addr().String()) // accepted after any reconnections that were in progress
+	clustertest.Dial(t, l.Addr().String()) // the listener accepts this connection only after any pending reconnect attempts
 	assert.Zero(t, askedAgain.Load()-before, "attempts to resume a closed session")
 }
 

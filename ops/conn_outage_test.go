@@ -93,7 +93,8 @@ func TestDialRetriesAnUnresponsiveAddress(t *testing.T) {
 	c.Close()
 }
 
-// asReadOnly answers as Apache ZooKeeper does in read-only mode.
+// asReadOnly answers a client's srvr command or connect request as Apache ZooKeeper does in read-only mode. It
+// reports whether the session was accepted.
 func asReadOnly(client, server net.Conn) bool {
 	head := make([]byte, 4)
 	if _, err := io.ReadFull(client, head); err != nil || string(head) == "srvr" {
@@ -121,8 +122,8 @@ func TestReadOnlyServerIsUsedOnlyWithoutQuorum(t *testing.T) {
 	server := clustertest.Start(t, 1)
 	readOnly := startGate(t, server, asReadOnly)
 	_, err := ops.Dial(t.Context(), ops.Config{Servers: []string{readOnly}, ConnectTimeout: 2 * time.Second})
-	assert.ErrorIs(t, err, ops.ErrNoQuorum, "Dial")
-	assert.ErrorContains(t, err, "it is read-only", "Dial")
+	assert.ErrorIs(t, err, ops.ErrNoQuorum, "Dial error for a read-only server")
+	assert.ErrorContains(t, err, "it is read-only", "Dial error for a read-only server")
 	var hasQuorum atomic.Bool
 	other := startGate(t, server, func(net.Conn, net.Conn) bool { return hasQuorum.Load() })
 	var reported messages
@@ -132,12 +133,12 @@ func TestReadOnlyServerIsUsedOnlyWithoutQuorum(t *testing.T) {
 	defer c.Close()
 	_, _, err = c.Children(t.Context(), "/")
 	assert.NoError(t, err, "Children /")
-	assert.Equal(t, 1, reported.count("its data may be old"), "Children /")
+	assert.Equal(t, 1, reported.count("its data may be old"), "number of warnings about stale data")
 	hasQuorum.Store(true)
 	testwait.Until(t, "the session leaves the read-only server", func() bool { return errors.Is(c.Err(), ops.ErrSessionExpired) })
 	c, err = ops.Dial(t.Context(), cfg)
 	require.NoError(t, err, "Dial after the quorum has returned")
-	require.Equal(t, other, c.Server(), "Dial after the quorum has returned")
+	require.Equal(t, other, c.Server(), "Dial after the quorum has returned: connected server")
 	c.Close()
 }
 
@@ -146,16 +147,16 @@ func TestDialErrorMentionsDisabledLocalSessions(t *testing.T) {
 	t.Parallel()
 	addr := startGate(t, clustertest.Start(t, 1), func(client, _ net.Conn) bool {
 		if _, err := wire.ReadFrame(client, 1<<10, nil); err == nil {
-			client.Write(wire.Frame(&wire.ReplyHeader{Err: wire.CodeNotReadOnly})) // as Apache ZooKeeper 3.9.6 does
+			client.Write(wire.Frame(&wire.ReplyHeader{Err: wire.CodeNotReadOnly})) // Apache ZooKeeper 3.9.6 sends this reply in read-only mode if local sessions are disabled
 		}
 		return false
 	})
 	_, err := ops.Dial(t.Context(), ops.Config{Servers: []string{addr}, ReadOnly: true, ConnectTimeout: 2 * time.Second})
-	assert.ErrorIs(t, err, ops.ErrNoQuorum, "Dial")
-	assert.ErrorContains(t, err, "localSessionsEnabled", "Dial")
+	assert.ErrorIs(t, err, ops.ErrNoQuorum, "Dial error with local sessions disabled")
+	assert.ErrorContains(t, err, "localSessionsEnabled", "Dial error with local sessions disabled")
 }
 
-func TestNoServerCallbackReportsOutageAndRecovery(t *testing.T) {
+func TestCallbackIsNotifiedWhenServersBecomeUnavailableAndWhenTheyRecover(t *testing.T) {
 	t.Parallel()
 	var noQuorum atomic.Bool
 	addr := startGate(t, clustertest.Start(t, 1), func(client, server net.Conn) bool { return !noQuorum.Load() || asReadOnly(client, server) })

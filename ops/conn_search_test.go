@@ -38,7 +38,7 @@ func TestDialReachesHighLatencyServers(t *testing.T) {
 	for range 2 {
 		_, _, err := c.Children(t.Context(), "/")
 		require.NoError(t, err, "Children /")
-		assert.Equal(t, id, c.SessionID(), "Children /")
+		assert.Equal(t, id, c.SessionID(), "session ID after reconnecting")
 		c.Cut() // force the client to resume the session
 	}
 	_, _, err = c.Children(t.Context(), "/")
@@ -68,7 +68,7 @@ func TestDialTriesEveryAddressOfAHostName(t *testing.T) {
 	l, err := net.Listen("tcp", "127.0.0.2:"+port)
 	require.NoError(t, err)
 	done := make(chan struct{})
-	go func() { // exits when l is closed
+	go func() { // the goroutine exits when l is closed
 		defer close(done)
 		for {
 			c, err := l.Accept()
@@ -91,8 +91,8 @@ func TestDialTriesEveryAddressOfAHostName(t *testing.T) {
 func TestDialFailsImmediatelyForUnknownHost(t *testing.T) {
 	dnstest.Install(t, dnstest.Zone{})
 	_, err := ops.Dial(t.Context(), ops.Config{Servers: []string{"zookeper.test:2181"}, ConnectTimeout: time.Hour})
-	assert.ErrorIs(t, err, ops.ErrNoServer, "Dial")
-	assert.ErrorContains(t, err, "zookeper.test", "Dial")
+	assert.ErrorIs(t, err, ops.ErrNoServer, "Dial error for an unknown host")
+	assert.ErrorContains(t, err, "zookeper.test", "Dial error for an unknown host")
 }
 
 // With StartTimeout set, Dial keeps retrying a server that refuses connections.
@@ -120,7 +120,7 @@ func TestDialWaitsForStartingServer(t *testing.T) {
 	l, err = net.Listen("tcp", addr)
 	require.NoError(t, err)
 	defer l.Close()
-	go func() { // exits when l is closed
+	go func() { // the goroutine exits when l is closed
 		for {
 			client, err := l.Accept()
 			if err != nil {

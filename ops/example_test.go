@@ -35,7 +35,7 @@ func Example() {
 	// true
 }
 
-// If one operation fails, none is applied.
+// If one operation in a Multi transaction fails, none of the operations is applied.
 func ExampleConn_Multi() {
 	ctx := context.Background()
 	conn, stop := clustertest.Sandbox() // a real program would call ops.Dial
@@ -76,7 +76,7 @@ func ExampleConn_ExistsW() {
 	// Output: created /ready
 }
 
-// Update calls the function again if another client writes in between.
+// Update calls its callback again if another client changes the znode between Update's read and write.
 func ExampleConn_Update() {
 	ctx := context.Background()
 	conn, stop := clustertest.Sandbox() // a real program would call ops.Dial

@@ -16,8 +16,8 @@ type unwritable struct{ net.Conn }
 
 func (unwritable) Write([]byte) (int, error) { return 0, net.ErrClosed }
 
-// RecheckWatches immediately checks for watch events that an ACL has hidden. The check normally runs about once a
-// minute.
+// RecheckWatches immediately polls watched znodes for changes that the server did not report because the client
+// lacked READ permission. The client normally polls about once a minute.
 func RecheckWatches(c *Conn) { c.recheckWatches() }
 
 // ReconnectWithZxid makes c reconnect as if it had seen zxid.

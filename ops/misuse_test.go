@@ -45,10 +45,10 @@ func TestRelativePathsCannotEscapeChroot(t *testing.T) {
 	assert.Zero(t, stat.NumChildren, "znode outside the chroot: NumChildren")
 	made := must.Get(c.Multi(ctx, []ops.Op{ops.CreateOp("/", nil, ops.CreateOptions{Sequential: true})}))(t)
 	assert.Equal(t, "/0000000000", made[0].Path, "path of an unnamed sequential znode created by Multi")
-	assert.Equal(t, "/0000000001", must.Get(c.Create(ctx, "/", nil, ops.CreateOptions{Sequential: true}))(t), "Create /")
+	assert.Equal(t, "/0000000001", must.Get(c.Create(ctx, "/", nil, ops.CreateOptions{Sequential: true}))(t), "Create /: created path")
 }
 
-func TestDialChecksTheChroot(t *testing.T) {
+func TestDialRejectsMalformedChroot(t *testing.T) {
 	t.Parallel()
 	plain, ctx := dial(t, clustertest.Start(t, 1)), t.Context()
 	must.Get(plain.Create(ctx, "/a", nil, ops.CreateOptions{}))(t)
@@ -61,7 +61,7 @@ func TestDialChecksTheChroot(t *testing.T) {
 	}
 }
 
-func TestRemoveChecksVersionOnlyWhenSpecified(t *testing.T) {
+func TestRemoveRequiresMatchingVersionOnlyIfOneIsSpecified(t *testing.T) {
 	t.Parallel()
 	c, ctx := dial(t, clustertest.Start(t, 1)), t.Context()
 	must.Get(c.Create(ctx, "/a", nil, ops.CreateOptions{}))(t)
@@ -73,7 +73,7 @@ func TestRemoveChecksVersionOnlyWhenSpecified(t *testing.T) {
 	must.Get(c.Remove(ctx, "/a", ops.RemoveOptions{}))(t)
 }
 
-func TestTailStopsOnCancelOrClose(t *testing.T) {
+func TestPersistentWatchStopsDeliveringEventsAfterCancelOrClose(t *testing.T) {
 	t.Parallel()
 	c := dial(t, clustertest.Start(t, 1))
 	_, err := c.Tail(t.Context(), nil, false)
@@ -91,11 +91,11 @@ func TestTailStopsOnCancelOrClose(t *testing.T) {
 	created := must.Get(c.Stat(t.Context(), "/a"))(t).Czxid
 	for _, tail := range []*ops.Tail{cancelled, closed} {
 		notices, seen, err := tail.Take(waitCtx, 0)
-		assert.Nil(t, notices, "Take on a stopped Tail")
+		assert.Nil(t, notices, "Take on a stopped Tail: notices")
 		assert.Less(t, seen.Zxid, created, "Take on a stopped Tail: Zxid")
 		assert.ErrorIs(t, err, ops.ErrMissed, "Take on a stopped Tail")
 	}
 	notices, _, err := open.Take(waitCtx, 0)
 	assert.NoError(t, err, "Take on the Tail that is still open")
-	assert.Len(t, notices, 1, "Take on the Tail that is still open")
+	assert.Len(t, notices, 1, "Take on the Tail that is still open: notices")
 }

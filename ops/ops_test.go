@@ -32,7 +32,7 @@ func dial(t *testing.T, servers string) *ops.Conn {
 	return c
 }
 
-func TestBasicZnodeOperations(t *testing.T) {
+func TestZnodesCanBeCreatedReadUpdatedListedAndRemoved(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 3)
 	c, ctx := dial(t, servers), t.Context()
@@ -57,9 +57,9 @@ func TestBasicZnodeOperations(t *testing.T) {
 		assert.Equal(t, []string{"/a/b", "/a/b/deep", "/a/c"}, paths(ops.ListOptions{Long: long, Recursive: true}), "recursive List with Long=%t", long)
 	}
 	got := must.Get(c.Create(ctx, "/q/deep/n-", nil, ops.CreateOptions{Sequential: true, Parents: true}))(t)
-	assert.Equal(t, "/q/deep/n-0000000000", got, "Create /q/deep/n-")
+	assert.Equal(t, "/q/deep/n-0000000000", got, "Create /q/deep/n-: created path")
 	assert.Equal(t, "/q/0000000001", must.Get(c.Create(ctx, "/q/", nil, ops.CreateOptions{Sequential: true}))(t), "Create of an unnamed sequential znode")
-	assert.Equal(t, 4, must.Get(c.Remove(ctx, "/a", ops.RemoveOptions{Recursive: true}))(t), "Remove /a")
+	assert.Equal(t, 4, must.Get(c.Remove(ctx, "/a", ops.RemoveOptions{Recursive: true}))(t), "Remove /a: znodes deleted")
 	_, ok, err := c.Exists(ctx, "/a")
 	assert.NoError(t, err, "Exists /a after Remove")
 	assert.False(t, ok, "Exists /a after Remove")
@@ -103,12 +103,12 @@ func TestPathsAreRelativeToChroot(t *testing.T) {
 	_, err := c.Create(ctx, "/a", nil, ops.CreateOptions{})
 	assert.ErrorIs(t, err, ops.ErrNoNode, "Create in a missing chroot")
 	got := must.Get(c.Create(ctx, "/s-", []byte("x"), ops.CreateOptions{Parents: true, Sequential: true}))(t)
-	assert.Equal(t, "/s-0000000000", got, "Create /s-")
+	assert.Equal(t, "/s-0000000000", got, "Create /s-: created path")
 	d, _, err := plain.Get(ctx, "/root/of/it/s-0000000000")
 	assert.NoError(t, err, "Get /root/of/it/s-0000000000")
 	assert.Equal(t, "x", string(d), "Get /root/of/it/s-0000000000")
 	es := must.Get(c.List(ctx, []string{"/"}, ops.ListOptions{Recursive: true}))(t)
-	require.Len(t, es, 1, "List")
+	require.Len(t, es, 1, "entries listed in the chroot")
 	assert.Equal(t, "/s-0000000000", es[0].Path, "List: Path")
 	_, _, err = c.Get(ctx, "/none")
 	assert.EqualError(t, err, "get /none: no such znode", "Get /none")
@@ -136,8 +136,9 @@ func TestWatchesReportCreateDeleteAndClose(t *testing.T) {
 	assert.Error(t, e.Err, "event after Close")
 }
 
-// TestWatchImmediatelyAfterDial sets watches while go-zookeeper is still initializing its connection.
-func TestWatchImmediatelyAfterDial(t *testing.T) {
+// TestSettingAWatchSucceedsImmediatelyAfterDial sets watches while go-zookeeper is still initializing its
+// connection.
+func TestSettingAWatchSucceedsImmediatelyAfterDial(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
@@ -186,7 +187,7 @@ func TestWatchReportsChangeMadeWhileDisconnected(t *testing.T) {
 }
 
 func TestCloseDeletesEphemeralZnodes(t *testing.T) {
-	testkind.Timed(t) // Close waits only about a second for the reply
+	testkind.Timed(t) // timing-sensitive: Close waits only about a second for the server's reply
 	t.Parallel()
 	servers := clustertest.Start(t, 3)
 	a, b, ctx := dial(t, servers), dial(t, servers), t.Context()
@@ -205,7 +206,7 @@ func startFakeServer(t *testing.T, f func(net.Conn)) string {
 	t.Helper()
 	l := testport.Listen(t)
 	done := make(chan struct{})
-	go func() { // exits when l is closed
+	go func() { // the goroutine exits when l is closed
 		defer close(done)
 		for {
 			nc, err := l.Accept()
@@ -224,14 +225,14 @@ func startFakeServer(t *testing.T, f func(net.Conn)) string {
 }
 
 // Dial can time out at any moment, including between a connect request and its reply.
-func TestDialTimeoutDuringRetryReportsEarlierCause(t *testing.T) {
-	testkind.Timed(t) // Dial allows one second to diagnose a server
+func TestDialReportsPreviousFailureWhenItTimesOutDuringARetry(t *testing.T) {
+	testkind.Timed(t) // timing-sensitive: Dial spends at most one second finding out why a server failed
 	t.Parallel()
 	ctx, expire := context.WithCancel(t.Context())
 	defer expire()
 	var requests atomic.Int32
 	server := startFakeServer(t, func(nc net.Conn) {
-		b := make([]byte, 100) // unlike srvr and TLS, a connect request begins with 0
+		b := make([]byte, 100) // a connect request begins with a zero byte, unlike a srvr command or TLS handshake
 		if n, _ := nc.Read(b); n > 0 && b[0] == 0 && requests.Add(1) > 1 {
 			expire()
 			_, _ = io.Copy(io.Discard, nc)
@@ -242,8 +243,8 @@ func TestDialTimeoutDuringRetryReportsEarlierCause(t *testing.T) {
 	assert.GreaterOrEqual(t, requests.Load(), int32(2), "Dial after %d connect requests: requests", requests.Load())
 }
 
-func TestRestartingServerIsNotMistakenForConnectionLimit(t *testing.T) {
-	testkind.Timed(t) // Dial allows one second to diagnose a server
+func TestDialReportsNoQuorumRatherThanConnectionLimitForRestartingServer(t *testing.T) {
+	testkind.Timed(t) // timing-sensitive: Dial spends at most one second finding out why a server failed
 	t.Parallel()
 	ctx, expire := context.WithCancel(t.Context())
 	defer expire()
@@ -259,7 +260,7 @@ func TestRestartingServerIsNotMistakenForConnectionLimit(t *testing.T) {
 		}
 	})
 	_, err := ops.Dial(timedOut{ctx}, ops.Config{Servers: []string{server}, SessionTimeout: testwait.SessionTimeout, ConnectTimeout: testwait.Timeout})
-	assert.ErrorIs(t, err, ops.ErrNoQuorum, "Dial")
+	assert.ErrorIs(t, err, ops.ErrNoQuorum, "Dial error for a restarting server")
 }
 
 // timedOut is a context that reports cancellation as an expired deadline.
@@ -295,8 +296,8 @@ func TestDialErrorExplainsWhyServerIsUnusable(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			_, err := ops.Dial(t.Context(), ops.Config{Servers: k.servers})
-			assert.ErrorIs(t, err, k.want, "Dial")
-			assert.ErrorContains(t, err, k.text, "Dial")
+			assert.ErrorIs(t, err, k.want, "cause of the Dial error")
+			assert.ErrorContains(t, err, k.text, "message of the Dial error")
 		})
 	}
 	ctx, cancel := context.WithCancel(t.Context())
@@ -307,7 +308,7 @@ func TestDialErrorExplainsWhyServerIsUnusable(t *testing.T) {
 
 // If the connection is lost during a write, the client cannot know whether the write was applied. A read is always
 // safe to retry.
-func TestDisconnectRetriesReadsButNotWrites(t *testing.T) {
+func TestReadsAreRetriedAfterDisconnectButWritesAreNot(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
 	ctx := t.Context()
@@ -328,14 +329,14 @@ func TestDisconnectRetriesReadsButNotWrites(t *testing.T) {
 	assert.Equal(t, "0", string(d), "Get interrupted by a disconnect")
 }
 
-// Whether the request or the reply is lost, the session must end up with exactly one znode.
+// Whether the create request or its reply is lost, CreateProtected must leave the session with exactly one znode.
 func TestCreateProtectedCreatesOneZnodeDespiteDisconnect(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
 	ctx := t.Context()
 	other := dial(t, servers)
 	must.Get(other.Create(ctx, "/l", nil, ops.CreateOptions{}))(t)
-	must.Get(other.Create(ctx, "/l/_c_guid-lock-", nil, ops.CreateOptions{Ephemeral: true, Sequential: true}))(t) // same prefix, but owned by another session
+	must.Get(other.Create(ctx, "/l/_c_guid-lock-", nil, ops.CreateOptions{Ephemeral: true, Sequential: true}))(t) // a decoy znode with the same name prefix, owned by another session
 	must.Get(other.Create(ctx, "/l/_c_x", nil, ops.CreateOptions{}))(t)
 	proxy := wiretest.NewProxy(t, servers)
 	for name, cut := range map[string]func(wire.Op){"request": proxy.CutRequest, "reply": proxy.CutReply} {

@@ -26,7 +26,7 @@ func createWithACL(t *testing.T, r *ops.Recipe, path string, opts ops.CreateOpti
 	assert.Equal(t, want, got, "ACL of %s", path)
 }
 
-func TestRecipeZnodesInheritUpdatedACL(t *testing.T) {
+func TestNewRecipeZnodesInheritTheCurrentACLOfTheRecipeRoot(t *testing.T) {
 	t.Parallel()
 	c := clustertest.Dial(t, clustertest.Start(t, 1))
 	r := c.Recipe("/q").Beside("/q.done")
@@ -38,7 +38,7 @@ func TestRecipeZnodesInheritUpdatedACL(t *testing.T) {
 	createWithACL(t, r, "/quite-another", ops.CreateOptions{}, wire.WorldACL())
 }
 
-func TestUnauthenticatedLockSendsCreateBeforeACLReply(t *testing.T) {
+func TestUnauthenticatedClientCreatesLockZnodeWithoutWaitingToReadParentACL(t *testing.T) {
 	t.Parallel()
 	p := wiretest.NewProxy(t, clustertest.First(clustertest.Start(t, 1)))
 	c := clustertest.Dial(t, p.Addr)
@@ -58,7 +58,7 @@ func TestUnauthenticatedLockSendsCreateBeforeACLReply(t *testing.T) {
 	assert.Equal(t, loopbackACL, got, "ACL of the lock znode")
 }
 
-func TestRestrictedContainerUnderOpenParentIsMadePersistent(t *testing.T) {
+func TestContainerWithRestrictedACLIsCreatedAsPersistentIfParentIsWorldWritable(t *testing.T) {
 	t.Parallel()
 	p := wiretest.NewProxy(t, clustertest.First(clustertest.Start(t, 1)))
 	c, err := ops.Dial(t.Context(), ops.Config{Servers: []string{p.Addr}, SessionTimeout: testwait.SessionTimeout, ConnectTimeout: testwait.Timeout, DefaultACL: loopbackACL})
@@ -71,7 +71,7 @@ func TestRestrictedContainerUnderOpenParentIsMadePersistent(t *testing.T) {
 	assert.Equal(t, 1, p.Counts()[wire.OpCreateContainer], "containers created under a restricted parent")
 }
 
-func TestRecipeWarnsAboutUnreadableACL(t *testing.T) {
+func TestCreatingARecipeZnodeWarnsIfParentACLIsUnreadable(t *testing.T) {
 	t.Parallel()
 	server := clustertest.First(clustertest.Start(t, 1))
 	var warnings []string
@@ -82,7 +82,7 @@ func TestRecipeWarnsAboutUnreadableACL(t *testing.T) {
 	must.Get(c.Create(t.Context(), "/drop", nil, ops.CreateOptions{ACL: []wire.ACL{{Perms: wire.PermCreate | wire.PermDelete, Scheme: "world", ID: "anyone"}}}))(t)
 	createWithACL(t, c.Recipe("/drop"), "/drop/a", ops.CreateOptions{Ephemeral: true}, wire.WorldACL())
 	assert.Len(t, warnings, 1, "warnings from Create")
-	// The cleanup of a shared ensemble cannot list /drop, so delete it here.
+	// Delete /drop here, because the automatic test cleanup lacks the permission to list it.
 	_, err = c.Multi(t.Context(), []wire.MultiOp{ops.DeleteOp("/drop/a", ops.Any), ops.DeleteOp("/drop", ops.Any)})
-	assert.NoError(t, err, "Multi")
+	assert.NoError(t, err, "deleting /drop and its child")
 }

@@ -43,5 +43,5 @@ func TestDryRunRecordsWritesWithoutSendingThem(t *testing.T) {
 	assert.Equal(t, want, got, "writes recorded by the dry run")
 	_, err = c.Stat(t.Context(), "/old/child")
 	require.NoError(t, err, "server state after the dry run")
-	assert.Equal(t, before, c.Seen(), "server state after the dry run")
+	assert.Equal(t, before, c.Seen(), "last zxid after the dry run")
 }

@@ -14,7 +14,8 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// A transaction cannot check a lock on another ensemble, so FenceAt asks a callback before each write.
+// A transaction cannot check a lock znode on another ensemble, so FenceAt uses a callback to verify before each
+// write that the lock is still held.
 func TestFencedWriteFailsAfterLockOnAnotherEnsembleIsLost(t *testing.T) {
 	t.Parallel()
 	c := dial(t, clustertest.Start(t, 1))
@@ -44,7 +45,7 @@ func TestFencedWritesFailAfterLockIsDeleted(t *testing.T) {
 	ctx := ops.Fence(ops.Fence(t.Context(), lock), other)
 
 	p := must.Get(c.Create(ctx, "/a/deep/n-", []byte("one"), ops.CreateOptions{Parents: true, Sequential: true}))(t)
-	assert.Equal(t, "/a/deep/n-0000000000", p, "Create /a/deep/n-")
+	assert.Equal(t, "/a/deep/n-0000000000", p, "Create /a/deep/n-: created path")
 	s := must.Get(c.Set(ctx, "/a", []byte("two"), 0))(t)
 	assert.Equal(t, int32(1), s.Version, "fenced Set: Version")
 	assert.Equal(t, int32(3), s.DataLength, "fenced Set: DataLength")
@@ -52,10 +53,10 @@ func TestFencedWritesFailAfterLockIsDeleted(t *testing.T) {
 		return wire.MultiOp{Op: wire.OpCreate, Create: wire.CreateRequest{Path: path, ACL: wire.WorldACL()}}
 	}
 	r := must.Get(c.Multi(ctx, []wire.MultiOp{create("/m"), {Op: wire.OpSetData, Path: "/a", Version: 1}}))(t)
-	require.Len(t, r, 2, "fenced Multi")
+	require.Len(t, r, 2, "fenced Multi: results")
 	assert.Equal(t, "/m", r[0].Path, "fenced Multi: Path")
 	assert.Equal(t, int32(2), r[1].Stat.Version, "fenced Multi: Version")
-	// An error of the write itself is reported unchanged.
+	// While the lock is held, a failing write must return its usual error rather than ErrFenced.
 	_, exists := c.Create(ctx, "/a", nil, ops.CreateOptions{})
 	_, version := c.Set(ctx, "/a", nil, 9)
 	_, second := c.Multi(ctx, []wire.MultiOp{create("/never"), create("/m")})

@@ -21,10 +21,10 @@ func TestRetryRepeatsOnlyTransientErrors(t *testing.T) {
 		}
 	}
 	err := Retry(ctx, Transient, fails(ErrConnLost, ErrConnLost, nil))
-	assert.NoError(t, err, "Retry")
+	assert.NoError(t, err, "Retry error after two transient failures")
 	assert.Equal(t, 3, calls, "Retry: number of calls")
 	err = Retry(ctx, Transient, fails(ErrConnLost, final, nil))
-	assert.ErrorIs(t, err, final, "Retry")
+	assert.ErrorIs(t, err, final, "Retry error after a permanent failure")
 	assert.Equal(t, 2, calls, "Retry: number of calls")
 	err = Retry(ctx, Transient, fails(ErrOutcomeUnknown, nil))
 	assert.ErrorIs(t, err, ErrOutcomeUnknown, "Retry, a write of unknown outcome")

@@ -39,7 +39,7 @@ func failedEntries(codes ...wire.Code) faultproxy.Fate {
 	return faultproxy.Fate{Body: &r}
 }
 
-func TestErrorCodesAreHandledAlikeInRepliesAndMultiResults(t *testing.T) {
+func TestServerErrorCodeGivesSameResultForSingleAndMultiRequests(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	direct, ctx := dial(t, clustertest.Start(t, 1)), t.Context()
@@ -90,7 +90,7 @@ func TestErrorCodesAreHandledAlikeInRepliesAndMultiResults(t *testing.T) {
 			if k.write == nil {
 				want += 4
 			}
-			assert.Equal(t, want, must.Get(direct.Stat(ctx, "/a"))(t).Version, "Stat /a")
+			assert.Equal(t, want, must.Get(direct.Stat(ctx, "/a"))(t).Version, "Stat /a: Version")
 		})
 	}
 }
@@ -102,18 +102,18 @@ func TestRequestRetriesAreBounded(t *testing.T) {
 		p := faultproxy.New(t, server, faultFirstRequests(1000, wire.OpGetData, fate))
 		cfg := ops.Config{Servers: []string{p.Addr}, ConnectTimeout: testwait.Timeout, StartTimeout: testwait.Timeout, SessionTimeout: testwait.SessionTimeout}
 		if !fate.Cut {
-			cfg.ConnectTimeout = time.Second // also limits the retries of a throttled request
+			cfg.ConnectTimeout = time.Second // ConnectTimeout limits how long a throttled request is retried
 		}
 		c := must.Get(ops.Dial(t.Context(), cfg))(t)
 		_, _, err := c.Get(t.Context(), "/")
-		assert.ErrorIs(t, err, want, "Get")
+		assert.ErrorIs(t, err, want, "Get error after the retries are exhausted")
 		assert.True(t, ops.Transient(err), "Transient(%v)", err)
 		assert.LessOrEqual(t, int(p.Requests.Load()), 10, "requests sent by Get")
 		c.Close()
 	}
 }
 
-func TestWriteThatAlwaysDisconnectsEventuallyFailsPermanently(t *testing.T) {
+func TestWriteFailsPermanentlyIfEveryAttemptDropsTheConnection(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	direct := dial(t, clustertest.Start(t, 1))
@@ -132,7 +132,7 @@ func TestWriteThatAlwaysDisconnectsEventuallyFailsPermanently(t *testing.T) {
 	}
 }
 
-func TestDeleteSurelyResumesAfterDisconnect(t *testing.T) {
+func TestDeletingSeveralZnodesCompletesDespiteLostReply(t *testing.T) {
 	t.Parallel()
 	direct := dial(t, clustertest.Start(t, 1))
 	var writes atomic.Int32
@@ -146,7 +146,7 @@ func TestDeleteSurelyResumesAfterDisconnect(t *testing.T) {
 	assert.ErrorIs(t, err, ops.ErrNoNode, "Get /c, the last znode")
 }
 
-func TestCancelledContextSendsNothing(t *testing.T) {
+func TestNoRequestIsSentWhenContextIsAlreadyCancelled(t *testing.T) {
 	t.Parallel()
 	c, p := behindProxy(t, dial(t, clustertest.Start(t, 1)), faultproxy.Rules{})
 	ctx, cancel := context.WithCancel(t.Context())
@@ -159,7 +159,7 @@ func TestCancelledContextSendsNothing(t *testing.T) {
 	for i, err := range []error{create, multi, watch, remove, acls} {
 		assert.ErrorIs(t, err, context.Canceled, "call %d with a cancelled context", i)
 	}
-	must.Get(c.Stat(t.Context(), "/"))(t) // all earlier requests have arrived
+	must.Get(c.Stat(t.Context(), "/"))(t) // after this round trip, the proxy has counted any earlier requests
 	assert.Zero(t, p.Requests.Load()-1, "requests sent with a cancelled context")
 }
 
@@ -191,7 +191,7 @@ func TestWatchStopsOnCancelButSurvivesReconnect(t *testing.T) {
 
 // The first server replies only after the client has also contacted the second, which never replies.
 func TestSessionResumesOnFirstServerThatReplies(t *testing.T) {
-	testkind.Timed(t) // a delayed reply causes additional connect requests
+	testkind.Timed(t) // timing-sensitive: a delayed reply would cause extra connect requests
 	t.Parallel()
 	server := clustertest.Start(t, 1)
 	var resumed atomic.Int32
@@ -231,7 +231,7 @@ func TestCreateRejectsInvalidOptionCombinations(t *testing.T) {
 	}
 }
 
-func TestCreateInMultiUsesDataField(t *testing.T) {
+func TestCreateInMultiStoresTheValueFromTheOperationsDataField(t *testing.T) {
 	t.Parallel()
 	c, ctx := dial(t, clustertest.Start(t, 1)), t.Context()
 	op := wire.MultiOp{Op: wire.OpCreate, Create: wire.CreateRequest{Path: "/a", ACL: wire.WorldACL()}, Data: []byte("v")}

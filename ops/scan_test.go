@@ -103,12 +103,12 @@ func TestListReportsUnreadableZnodesAndContinues(t *testing.T) {
 		} else if err != nil {
 			t.Errorf("List(%v) returned %v, want nil or ops.Failures", k.paths, err)
 		}
-		assert.Equal(t, k.want, strings.Join(got, " "), "List(%v, %+v)", k.paths, k.opts)
-		assert.Equal(t, k.fails, text, "List(%v, %+v)", k.paths, k.opts)
+		assert.Equal(t, k.want, strings.Join(got, " "), "List(%v, %+v): paths", k.paths, k.opts)
+		assert.Equal(t, k.fails, text, "List(%v, %+v): failures", k.paths, k.opts)
 	}
 	top, err := c.Walk(ctx, "/app", ops.WalkOptions{})
-	require.NotNil(t, top, "Walk /app")
-	assert.Len(t, top.Flat(), 4, "Walk /app")
+	require.NotNil(t, top, "Walk /app: returned tree")
+	assert.Len(t, top.Flat(), 4, "Walk /app: descendants")
 	assert.ErrorIs(t, err, ops.ErrNoAuth, "Walk /app")
 	must.Get(c.SetACL(ctx, "/app/secret", wire.WorldACL(), ops.Any))(t)
 }

@@ -15,8 +15,8 @@ import (
 	"github.com/zooctl/zooctl/ops/wire/wiretest/faultproxy"
 )
 
-func TestFallbacksForServersWithoutNewerRequests(t *testing.T) {
-	testkind.Timed(t) // a delayed handshake causes additional connections
+func TestClientFallsBackToOlderRequestTypesWhenServerLacksNewerOnes(t *testing.T) {
+	testkind.Timed(t) // timing-sensitive: a delayed handshake would cause extra connections
 	t.Parallel()
 	direct, ctx := dial(t, clustertest.Start(t, 1)), t.Context()
 	paths := createZnodes(t, direct, "/t/a", 3, 1)
@@ -42,19 +42,19 @@ func TestFallbacksForServersWithoutNewerRequests(t *testing.T) {
 			assert.Equal(t, 3, must.Get(c.Count(ctx, "/t"))(t), "Count /t")
 			found := must.Get(c.ReadAll(ctx, []string{paths[0], "/none", paths[1]}, ops.Want{Data: true}))(t)
 			require.Len(t, found[0].Data, 1, "ReadAll: Data")
-			assert.ErrorIs(t, found[1].Err, ops.ErrNoNode, "ReadAll")
+			assert.ErrorIs(t, found[1].Err, ops.ErrNoNode, "ReadAll: error for the missing znode")
 			assert.Len(t, found[2].Data, 1, "ReadAll: Data")
 			assert.False(t, must.Get(c.Tail(ctx, paths, true))(t).Stays(), "whether Tail uses a persistent watch")
 			_, err := c.WhoAmI(ctx)
-			assert.ErrorIs(t, err, ops.ErrUnsupported, "WhoAmI")
-			assert.Equal(t, k.keeper, c.IsReserved("/keeper/config"), "IsReserved")
-			assert.False(t, c.IsReserved("/keepers"), "IsReserved")
+			assert.ErrorIs(t, err, ops.ErrUnsupported, "WhoAmI error on a server that does not support it")
+			assert.Equal(t, k.keeper, c.IsReserved("/keeper/config"), "whether /keeper/config is reserved")
+			assert.False(t, c.IsReserved("/keepers"), "whether /keepers is reserved")
 			assert.LessOrEqual(t, p.Connections.Load(), k.connections, "number of connections")
 		})
 	}
 }
 
-func TestReconnectWithDifferentSessionIDExpiresSession(t *testing.T) {
+func TestSessionExpiresIfServerReturnsDifferentSessionIDOnReconnect(t *testing.T) {
 	t.Parallel()
 	c, p := behindProxy(t, dial(t, clustertest.Start(t, 1)), faultproxy.Keeper(false))
 	p.Sever()
@@ -72,6 +72,6 @@ func TestLeaderlessClickHouseKeeperReportsNoQuorum(t *testing.T) {
 	}})
 	_, err := ops.Dial(t.Context(), ops.Config{Servers: []string{p.Addr}, ConnectTimeout: 2 * time.Second})
 	n := p.Connections.Load()
-	assert.ErrorIs(t, err, ops.ErrNoQuorum, "Dial")
-	assert.LessOrEqual(t, n, int32(20), "Dial")
+	assert.ErrorIs(t, err, ops.ErrNoQuorum, "Dial error for a Keeper without a leader")
+	assert.LessOrEqual(t, n, int32(20), "number of connections made by Dial")
 }

@@ -23,8 +23,8 @@ func TestReconfigRequiresCurrentConfigVersion(t *testing.T) {
 	defer c.Close()
 	text, err := c.Reconfig(t.Context(), "", "3", 0)
 	require.NoError(t, err, "Reconfig")
-	require.Contains(t, text, "server.2=", "Reconfig")
-	require.NotContains(t, text, "server.3=", "Reconfig")
+	require.Contains(t, text, "server.2=", "configuration after removing server 3")
+	require.NotContains(t, text, "server.3=", "configuration after removing server 3")
 	_, err = c.Reconfig(t.Context(), "", "2", 0)
 	assert.ErrorIs(t, err, ops.ErrBadVersion, "Reconfig with an outdated version")
 }

@@ -26,8 +26,8 @@ func TestSessionExpiresAfterEnsembleLosesData(t *testing.T) {
 	ops.ReconnectWithZxid(c, 1<<60)
 	testwait.Until(t, "the session ends", func() bool { return c.Err() != nil })
 	err := c.Err()
-	assert.ErrorIs(t, err, session.ErrDataLost, "Err")
-	assert.ErrorIs(t, err, ops.ErrSessionExpired, "Err")
+	assert.ErrorIs(t, err, session.ErrDataLost, "session error after the data loss")
+	assert.ErrorIs(t, err, ops.ErrSessionExpired, "session error after the data loss")
 	if got, want := time.Since(began), c.SessionTimeout(); got < want {
 		t.Errorf("the session ended after %v, want at least %v", got, want)
 	}
@@ -52,14 +52,14 @@ func TestOneLaggingServerDoesNotExpireSession(t *testing.T) {
 	defer c.Close()
 	down.Store(true)
 	ops.ReconnectWithZxid(c, 1<<60)
-	// The reports are at least five seconds apart, so three of them span two session timeouts.
+	// NoServer is called at most every five seconds, so waiting for three calls takes longer than two session timeouts.
 	testwait.Until(t, "three reports name each server's cause", func() bool { return reported.count(server+": it lacks") >= 3 || c.Err() != nil })
 	if err := c.Err(); err != nil {
 		t.Errorf("Err() = %v, want the session to keep waiting", err)
 	}
 }
 
-func TestRolledBackDistinguishesLossFromDeletion(t *testing.T) {
+func TestRollbackDetectionDistinguishesServerDataLossFromOrdinaryDeletion(t *testing.T) {
 	t.Parallel()
 	c := clustertest.Dial(t, clustertest.Start(t, 1))
 	for _, path := range []string{"/lost", "/deleted/parent/gate"} {

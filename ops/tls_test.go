@@ -6,7 +6,7 @@ import (
 	"github.com/stretchr/testify/assert"
 )
 
-func TestWildcardInACommonNameCoversOneLabel(t *testing.T) {
+func TestWildcardInCertificateCommonNameMatchesExactlyOneDNSLabel(t *testing.T) {
 	for pair, want := range map[[2]string]bool{
 		{"ZK1", "zk1"}: true, {"*.example.test", "ZK1.example.test"}: true, {"zk*.example.test", "zk1.example.test"}: true,
 		{"*.example.test", "a.b.example.test"}: false, {"*.example.test", "example.test"}: false, {"zk*.example.test", "db.example.test"}: false,

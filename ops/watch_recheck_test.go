@@ -11,7 +11,7 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-func TestEventsHiddenByAnACLAreDeliveredLater(t *testing.T) {
+func TestPollingDeliversWatchEventsThatServerWithheldForUnreadableZnodes(t *testing.T) {
 	t.Parallel()
 	c, ctx := clustertest.Dial(t, clustertest.Start(t, 1)), t.Context()
 	open := []wire.ACL{{Perms: wire.PermAll, Scheme: "world", ID: "anyone"}}

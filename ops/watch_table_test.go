@@ -10,7 +10,7 @@ import (
 
 // When a transaction is retried, the read pipelined after it registers its watcher again. A second event would
 // block the goroutine that reads from the connection.
-func TestWatcherOfRetriedReadGetsOneEvent(t *testing.T) {
+func TestWatchFiresOnlyOnceWhenTheReadThatSetItIsRetried(t *testing.T) {
 	t.Parallel()
 	var table watchTable
 	w := &watcher{ctx: t.Context(), path: "/a", fullPath: "/a", events: make(chan Event, 2)}

@@ -12,7 +12,7 @@ import (
 )
 
 // When more znodes change than a Tail can buffer, it must free the buffer and return ErrMissed.
-func TestTailReportsBufferOverflow(t *testing.T) {
+func TestPersistentWatchReportsMissedEventsWhenItsBufferOverflows(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	s := &zkTransport{c: &Conn{}}
@@ -29,14 +29,14 @@ func TestTailReportsBufferOverflow(t *testing.T) {
 	notify("/a/x")
 	notices, seen, err := w.Take(t.Context(), 0)
 	require.NoError(t, err, "Take")
-	require.Len(t, notices, 1, "Take")
-	assert.Equal(t, Notice{Path: "/a/x", Created: 2, Zxid: 7}, notices[0], "Take")
+	require.Len(t, notices, 1, "Take: notices")
+	assert.Equal(t, Notice{Path: "/a/x", Created: 2, Zxid: 7}, notices[0], "Take: first notice")
 	assert.Equal(t, int64(7), seen.Zxid, "Take: Zxid")
 	for i := range maxNotices + 1 {
 		notify(fmt.Sprintf("/a/%d", i))
 	}
 	_, _, err = w.Take(t.Context(), 0)
-	assert.ErrorIs(t, err, ErrMissed, "Take")
-	assert.Nil(t, w.notices, "Take")
-	assert.Empty(t, s.tails, "Take")
+	assert.ErrorIs(t, err, ErrMissed, "Take error after the buffer overflowed")
+	assert.Nil(t, w.notices, "buffered notices after the overflow")
+	assert.Empty(t, s.tails, "registered Tails after the overflow")
 }

@@ -22,7 +22,7 @@ import (
 	"github.com/zooctl/zooctl/ops/watch"
 )
 
-func TestZeroValueOptionsWorkOrAreRejected(t *testing.T) {
+func TestZeroValueOptionsSelectDefaultsOrReturnAnError(t *testing.T) {
 	t.Parallel()
 	c, ctx := dial(t, clustertest.Start(t, 1)), t.Context()
 	must.Get(c.Create(ctx, "/a/b", []byte("value"), ops.CreateOptions{Parents: true}))(t)
@@ -37,8 +37,8 @@ func TestZeroValueOptionsWorkOrAreRejected(t *testing.T) {
 	})
 	t.Run("watch", func(t *testing.T) {
 		_, err := watch.Open(ctx, again, watch.Options{})
-		assert.ErrorIs(t, err, ops.ErrBadPath, "Open")
-		assert.ErrorIs(t, watch.Wait(ctx, again, watch.WaitOptions{}), ops.ErrBadPath, "Wait")
+		assert.ErrorIs(t, err, ops.ErrBadPath, "Open error without paths")
+		assert.ErrorIs(t, watch.Wait(ctx, again, watch.WaitOptions{}), ops.ErrBadPath, "Wait error without paths")
 	})
 	t.Run("mirror", func(t *testing.T) {
 		w := must.Get(watch.Open(ctx, again, watch.Options{Paths: []string{"/a"}, Recursive: true, Values: true}))(t)

@@ -20,7 +20,7 @@ import (
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
 )
 
-// afterMulti is a trace writer that calls the function after each multi request.
+// afterMulti adapts a function to io.Writer. As a connection's Trace writer, it is called after each multi request.
 type afterMulti func()
 
 func (f afterMulti) Write(line []byte) (int, error) {
@@ -46,12 +46,12 @@ func TestInterruptedRemoveReturnsDeletedCount(t *testing.T) {
 	traced, err := ops.Dial(ctx, ops.Config{Servers: []string{servers}, ConnectTimeout: testwait.Timeout, SessionTimeout: testwait.SessionTimeout, Trace: afterMulti(func() { interrupt(reason) })})
 	require.NoError(t, err)
 	defer traced.Close()
-	// After the interruption, Remove waits only one second for pending replies. The rate limit keeps those transactions
-	// small.
+	// After the interruption, Remove waits only one second for pending replies. The rate limit keeps each delete
+	// transaction small enough to finish in that time.
 	n, err := traced.Remove(interrupted, "/big", ops.RemoveOptions{Recursive: true, Rate: 500})
 	assert.ErrorIs(t, err, reason, "Remove /big")
 	assert.NotZero(t, n, "Remove /big: znodes deleted")
-	assert.Less(t, n, total, "Remove /big")
+	assert.Less(t, n, total, "Remove /big: znodes deleted")
 	assert.Equal(t, total-n, must.Get(c.Count(ctx, "/big"))(t), "Count /big")
 }
 
@@ -67,12 +67,12 @@ func TestRemoveContinuesAfterPermissionErrors(t *testing.T) {
 	assert.Equal(t, 2, n, "Remove /a: znodes deleted")
 	var kept ops.Failures
 	require.ErrorAs(t, err, &kept, "Remove /a")
-	require.Len(t, kept, 1, "Remove /a")
+	require.Len(t, kept, 1, "Remove /a: znodes not deleted")
 	assert.Equal(t, "/a/kept/x", kept[0].Path, "Remove /a: Path")
-	assert.ErrorIs(t, kept[0], ops.ErrNoAuth, "Remove /a")
+	assert.ErrorIs(t, kept[0], ops.ErrNoAuth, "Remove /a: error for the znode that was kept")
 }
 
-func TestDeleteUnchangedKeepsNewData(t *testing.T) {
+func TestConditionalDeleteKeepsZnodeModifiedAfterItWasListed(t *testing.T) {
 	t.Parallel()
 	c, ctx := dial(t, clustertest.Start(t, 1)), t.Context()
 	for _, p := range []string{"/a", "/a/old", "/a/new"} {
@@ -83,10 +83,10 @@ func TestDeleteUnchangedKeepsNewData(t *testing.T) {
 	n, err := c.DeleteUnchanged(ctx, found, ops.RemoveOptions{})
 	assert.Equal(t, 1, n, "DeleteUnchanged: znodes deleted")
 	var kept ops.Failures
-	require.ErrorAs(t, err, &kept, "DeleteUnchanged")
-	require.Len(t, kept, 1, "DeleteUnchanged")
+	require.ErrorAs(t, err, &kept, "DeleteUnchanged: error type")
+	require.Len(t, kept, 1, "DeleteUnchanged: znodes not deleted")
 	assert.Equal(t, "/a/new", kept[0].Path, "DeleteUnchanged: Path")
-	assert.ErrorIs(t, kept[0], ops.ErrBadVersion, "DeleteUnchanged")
+	assert.ErrorIs(t, kept[0], ops.ErrBadVersion, "DeleteUnchanged: error for the znode that was kept")
 }
 
 // createWithChildren creates a znode with n children, and returns the children's paths.
@@ -107,7 +107,7 @@ func createWithChildren(t *testing.T, c *ops.Conn, path string, n int) []string 
 	return paths
 }
 
-func TestRemoveHandlesChildListLargerThanMaxBuffer(t *testing.T) {
+func TestRecursiveRemoveSucceedsWhenChildListExceedsMaxBuffer(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	c := dial(t, clustertest.Start(t, 1))
@@ -117,7 +117,7 @@ func TestRemoveHandlesChildListLargerThanMaxBuffer(t *testing.T) {
 	n, err := c.Remove(t.Context(), "/wide", ops.RemoveOptions{Recursive: true, Progress: (*progressRecorder)(&last)})
 	assert.NoError(t, err, "Remove /wide")
 	assert.Equal(t, children+1, n, "Remove /wide: znodes deleted")
-	assert.Equal(t, n, last, "Remove /wide")
+	assert.Equal(t, n, last, "Remove /wide: last progress count")
 }
 
 func TestRemoveContinuesAfterLostReply(t *testing.T) {
@@ -136,7 +136,7 @@ func TestRemoveContinuesAfterLostReply(t *testing.T) {
 }
 
 // A delete whose reply was lost must not be retried if another client has recreated the znode.
-func TestDeleteUnchangedRechecksAfterLostReply(t *testing.T) {
+func TestConditionalDeleteKeepsZnodeRecreatedAfterReplyWasLost(t *testing.T) {
 	t.Parallel()
 	servers, ctx := clustertest.Start(t, 1), t.Context()
 	other := dial(t, servers)
@@ -162,13 +162,14 @@ func TestDeleteUnchangedRechecksAfterLostReply(t *testing.T) {
 	err := <-done
 	assert.Equal(t, 2, n, "DeleteUnchanged: znodes deleted")
 	var kept ops.Failures
-	require.ErrorAs(t, err, &kept, "DeleteUnchanged")
-	require.Len(t, kept, 1, "DeleteUnchanged")
+	require.ErrorAs(t, err, &kept, "DeleteUnchanged: error type")
+	require.Len(t, kept, 1, "DeleteUnchanged: znodes not deleted")
 	assert.Equal(t, paths[1], kept[0].Path, "DeleteUnchanged: Path")
-	assert.ErrorIs(t, kept[0], ops.ErrBadVersion, "DeleteUnchanged")
+	assert.ErrorIs(t, kept[0], ops.ErrBadVersion, "DeleteUnchanged: error for the znode that was kept")
 }
 
-// afterRead is a trace writer that calls the function after each getChildren request.
+// afterRead adapts a function to io.Writer. As a connection's Trace writer, it is called after each getChildren
+// request.
 type afterRead func()
 
 func (f afterRead) Write(line []byte) (int, error) {
@@ -178,13 +179,13 @@ func (f afterRead) Write(line []byte) (int, error) {
 	return len(line), nil
 }
 
-func TestRemoveReportsRecreatedEphemeralZnodes(t *testing.T) {
+func TestRecursiveRemoveFailsIfAnotherClientKeepsCreatingEphemeralChildren(t *testing.T) {
 	t.Parallel()
 	servers, ctx := clustertest.Start(t, 1), t.Context()
 	owner := dial(t, servers)
 	must.Get(owner.Create(ctx, "/svc", nil, ops.CreateOptions{}))(t)
 	c, err := ops.Dial(ctx, ops.Config{Servers: []string{servers}, ConnectTimeout: testwait.Timeout, SessionTimeout: testwait.SessionTimeout, Trace: afterRead(func() {
-		_, _ = owner.Create(ctx, "/svc/alive-", nil, ops.CreateOptions{Ephemeral: true, Sequential: true}) // if this fails, so does the check of Remove below
+		_, _ = owner.Create(ctx, "/svc/alive-", nil, ops.CreateOptions{Ephemeral: true, Sequential: true}) // an error here would make the ErrRecreated assertion below fail
 	})})
 	require.NoError(t, err)
 	defer c.Close()

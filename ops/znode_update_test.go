@@ -15,7 +15,7 @@ func recreate(t *testing.T, c *ops.Conn, path, data string) ops.Stat {
 	t.Helper()
 	err := c.Delete(t.Context(), path, ops.Any)
 	if err != nil {
-		require.ErrorIs(t, err, ops.ErrNoNode, "Delete")
+		require.ErrorIs(t, err, ops.ErrNoNode, "error from deleting the old znode")
 	}
 	must.Get(c.Create(t.Context(), path, []byte(data), ops.CreateOptions{}))(t)
 	stat, err := c.Stat(t.Context(), path)
@@ -23,7 +23,7 @@ func recreate(t *testing.T, c *ops.Conn, path, data string) ops.Stat {
 	return stat
 }
 
-func TestUpdateReadsARecreatedZnodeAgain(t *testing.T) {
+func TestUpdateRetriesWithNewValueIfZnodeIsRecreatedConcurrently(t *testing.T) {
 	t.Parallel()
 	c := clustertest.Dial(t, clustertest.Start(t, 1))
 	recreate(t, c, "/updated", "old")
@@ -35,15 +35,15 @@ func TestUpdateReadsARecreatedZnodeAgain(t *testing.T) {
 	})
 	data, _, _ := c.Get(t.Context(), "/updated")
 	assert.NoError(t, err, "Update of a recreated znode")
-	assert.Equal(t, "new!", string(data), "Update of a recreated znode")
+	assert.Equal(t, "new!", string(data), "Update of a recreated znode: resulting value")
 }
 
-func TestDeleteUnchangedKeepsARecreatedZnode(t *testing.T) {
+func TestConditionalDeleteKeepsZnodeRecreatedAfterItWasRead(t *testing.T) {
 	t.Parallel()
 	c := clustertest.Dial(t, clustertest.Start(t, 1))
 	seen := recreate(t, c, "/replaced", "old")
 	recreate(t, c, "/replaced", "new")
 	n, err := c.DeleteUnchanged(t.Context(), []ops.Entry{{Path: "/replaced", Stat: &seen}}, ops.RemoveOptions{})
 	assert.Zero(t, n, "DeleteUnchanged: znodes deleted")
-	assert.ErrorIs(t, err, ops.ErrBadVersion, "DeleteUnchanged")
+	assert.ErrorIs(t, err, ops.ErrBadVersion, "DeleteUnchanged error for a recreated znode")
 }

@@ -13,21 +13,21 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// restrictions lists trees whose new ACL forbids another step of the same Apply call. The tests create /r and
-// /r/old first.
+// restrictions lists backups whose ACL for /r denies a permission that the import itself needs. The key names the
+// permission. The tests create /r and /r/old before importing.
 var restrictions = map[string][]string{
 	"write":  {"{path: /r, data: new, acl: ['world:anyone:cdra']}", "path: /r/old"},
 	"create": {"{path: /r, acl: ['world:anyone:drwa']}", "path: /r/new", "path: /r/old"},
 	"delete": {"{path: /r, acl: ['world:anyone:crwa']}"},
 }
 
-func TestApplySucceedsWhenNewACLForbidsItsOtherSteps(t *testing.T) {
+func TestImportSucceedsEvenIfTheImportedACLForbidsTheImportsOwnWrites(t *testing.T) {
 	for name, records := range restrictions {
 		t.Run(name, func(t *testing.T) {
 			_, c := startWithAuth(t, alice)
 			create(t, c, "/r", "")
 			create(t, c, "/r/old", "")
-			defer c.SetACL(t.Context(), "/r", wire.WorldACL(), ops.Any) // for the cleanup
+			defer c.SetACL(t.Context(), "/r", wire.WorldACL(), ops.Any) // restore the open ACL, so that the test cleanup can delete the znodes
 			tree := treeOf(t, records...)
 			must.Get(backup.Apply(t.Context(), c, tree, exact))(t)
 			assertMatchesTree(t, c, tree)
@@ -35,7 +35,7 @@ func TestApplySucceedsWhenNewACLForbidsItsOtherSteps(t *testing.T) {
 	}
 }
 
-func TestApplyThatWouldLockItselfOutChangesNothing(t *testing.T) {
+func TestImportChangesNothingIfNewACLWouldLockOutTheImporter(t *testing.T) {
 	for name, records := range restrictions {
 		t.Run(name, func(t *testing.T) {
 			servers, c := startWithAuth(t, alice)
@@ -49,7 +49,7 @@ func TestApplyThatWouldLockItselfOutChangesNothing(t *testing.T) {
 	}
 }
 
-func TestApplyWithoutACLsKeepsExistingACLs(t *testing.T) {
+func TestImportOfBackupWithoutACLsKeepsExistingACLs(t *testing.T) {
 	_, c := startWithAuth(t, alice)
 	create(t, c, "/r", "secret", c.Identities()...)
 	want := export(t, c, "/r", backup.ExportOptions{})
@@ -63,7 +63,7 @@ func TestApplyWithoutACLsKeepsExistingACLs(t *testing.T) {
 	}
 }
 
-func TestResumedApplyRemovesTemporaryACL(t *testing.T) {
+func TestResumedImportReplacesTemporaryACLWithFinalACL(t *testing.T) {
 	_, c := startWithAuth(t, alice)
 	final := []wire.ACL{{Perms: wire.PermRead, Scheme: "world", ID: "anyone"}}
 	create(t, c, "/r", "old", backup.Temporary(c.Identities(), final)...)

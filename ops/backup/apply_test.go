@@ -25,7 +25,7 @@ import (
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
 )
 
-// exact makes /r match the imported tree exactly.
+// exact holds the import options that overwrite and delete znodes until /r equals the imported tree.
 var exact = backup.ImportOptions{Path: "/r", Overwrite: true, Prune: true}
 
 // mutate changes, deletes and creates znodes below /r at random.
@@ -63,7 +63,7 @@ func assertMatchesTree(t *testing.T, c *ops.Conn, tree backup.Tree) {
 	}
 }
 
-func TestPlanAfterAnApplyIsEmpty(t *testing.T) {
+func TestNoDifferencesRemainAfterRestoringABackupOverAModifiedTree(t *testing.T) {
 	testkind.Slow(t)
 	seed := uint64(clustertest.EnvInt(t, "BACKUP_SEED", 1))
 	rng := rand.New(rand.NewPCG(seed, 1))
@@ -81,14 +81,14 @@ func TestPlanAfterAnApplyIsEmpty(t *testing.T) {
 			mutate(t, c, rng, 1)
 			n, err := backup.Apply(t.Context(), c, tree, exact)
 			require.NoError(t, err, "Apply, seed %d", seed)
-			require.NotZero(t, n[backup.Create]+n[backup.Change]+n[backup.Delete], "Apply, seed %d", seed)
+			require.NotZero(t, n[backup.Create]+n[backup.Change]+n[backup.Delete], "Apply, seed %d: znodes created, changed or deleted", seed)
 			assertMatchesTree(t, c, tree)
 		}
 	}
 }
 
-// Each attempt is aborted at its second write, as if the program had been killed.
-func TestRepeatedlyInterruptedApplyConverges(t *testing.T) {
+// The test cancels each import attempt at its second write, as if the program had been killed.
+func TestRepeatedlyInterruptedImportEventuallyRestoresTheWholeTree(t *testing.T) {
 	testkind.Slow(t)
 	rng := rand.New(rand.NewPCG(2, 0))
 	servers, c := startWithAuth(t, alice)
@@ -119,7 +119,7 @@ func applyUntilSecondWrite(t *testing.T, proxy *wiretest.Proxy, tree backup.Tree
 	ctx, kill := context.WithCancel(t.Context())
 	killed := make(chan struct{})
 	first, freeFirst := holdNextWrite(proxy)
-	go func() { // exits when ctx is cancelled
+	go func() { // the goroutine exits when ctx is cancelled
 		defer close(killed)
 		defer freeFirst()
 		select {
@@ -167,7 +167,7 @@ func holdNextWrite(proxy *wiretest.Proxy) (caught <-chan struct{}, free func()) 
 	})
 }
 
-func TestApplyPreservesConcurrentWrites(t *testing.T) {
+func TestImportReportsConflictInsteadOfOverwritingConcurrentWrites(t *testing.T) {
 	servers, c := startWithAuth(t, alice)
 	for _, path := range []string{"/r", "/r/a", "/r/b", "/r/c"} {
 		create(t, c, path, "wanted")
@@ -183,8 +183,8 @@ func TestApplyPreservesConcurrentWrites(t *testing.T) {
 	require.NoError(t, err)
 	must.Get(c.Set(ctx, "/r/b", []byte("theirs"), ops.Any))(t)
 	err = plan.Run(ctx)
-	assert.ErrorIs(t, err, backup.ErrConflict, "Run")
-	assert.ErrorContains(t, err, "/r/b", "Run")
+	assert.ErrorIs(t, err, backup.ErrConflict, "Run error after a concurrent write to /r/b")
+	assert.ErrorContains(t, err, "/r/b", "Run error after a concurrent write to /r/b")
 	for path, want := range map[string]string{"/r/b": "theirs", "/r/extra": "old"} {
 		data, _, err := c.Get(ctx, path)
 		assert.NoError(t, err, "Get, %s", path)
@@ -195,8 +195,8 @@ func TestApplyPreservesConcurrentWrites(t *testing.T) {
 	require.NoError(t, err)
 	must.Get(c.Set(ctx, "/r/extra", []byte("theirs"), ops.Any))(t)
 	err = plan.Run(ctx)
-	assert.ErrorIs(t, err, backup.ErrConflict, "Run")
-	assert.ErrorContains(t, err, "/r/extra", "Run")
+	assert.ErrorIs(t, err, backup.ErrConflict, "Run error after a concurrent write to a znode to be pruned")
+	assert.ErrorContains(t, err, "/r/extra", "Run error after a concurrent write to a znode to be pruned")
 	must.Get(backup.Apply(ctx, c, file, exact))(t)
 	assertMatchesTree(t, c, file)
 }
@@ -210,7 +210,7 @@ func TestPruneKeepsEphemeralZnodesAndTheirParents(t *testing.T) {
 	assert.Equal(t, []string{"holder"}, clustertest.Children(t, c, "/r/locks"), "children of /r/locks after pruning")
 }
 
-func TestConcurrentAppliesOfSameTreeSucceed(t *testing.T) {
+func TestConcurrentImportsOfTheSameBackupBothSucceed(t *testing.T) {
 	testkind.Slow(t)
 	rng := rand.New(rand.NewPCG(3, 0))
 	servers, c := startWithAuth(t, alice)
@@ -238,7 +238,7 @@ func TestConcurrentAppliesOfSameTreeSucceed(t *testing.T) {
 	}
 }
 
-func TestPlanRejectsDirectoryEditedAfterPlanning(t *testing.T) {
+func TestImportFailsIfSourceFileIsEditedAfterTheImportWasPlanned(t *testing.T) {
 	_, c := startWithAuth(t, alice)
 	dir := t.TempDir()
 	edit := func(text string) {
@@ -251,13 +251,13 @@ func TestPlanRejectsDirectoryEditedAfterPlanning(t *testing.T) {
 	plan, err := backup.NewPlan(t.Context(), c, backup.OpenFolder(f, "/r"), exact)
 	require.NoError(t, err)
 	edit("other")
-	assert.ErrorIs(t, plan.Run(t.Context()), backup.ErrEdited, "Run")
+	assert.ErrorIs(t, plan.Run(t.Context()), backup.ErrEdited, "Run error after the source file was edited")
 	_, exists, err := c.Exists(t.Context(), "/r/a")
 	assert.NoError(t, err, "Exists /r/a")
 	assert.False(t, exists, "Exists /r/a")
 }
 
-func TestLongPathsAndACLsFitIntoTransactions(t *testing.T) {
+func TestImportSucceedsForManyZnodesWithLongPathsOrLongACLs(t *testing.T) {
 	testkind.Slow(t)
 	acl := "'world:anyone:cdrwa'"
 	for i := range 30 {
@@ -275,7 +275,7 @@ func TestLongPathsAndACLsFitIntoTransactions(t *testing.T) {
 			}
 			n, err := backup.Apply(t.Context(), c, treeOf(t, records...), exact)
 			require.NoError(t, err, "Apply")
-			require.Equal(t, len(records), n[backup.Create], "Apply")
+			require.Equal(t, len(records), n[backup.Create], "Apply: znodes created")
 			assert.Equal(t, len(records)-1, must.Get(c.Count(t.Context(), "/r"))(t), "Count /r after Apply")
 		})
 	}
@@ -295,5 +295,5 @@ func TestParentIsNotCreatedTwiceAfterLostReply(t *testing.T) {
 	c := dial(t, proxy.Addr, alice)
 	proxy.CutReply(wire.OpCreate)
 	must.Get(backup.Apply(t.Context(), c, treeOf(t, "path: /r", "path: /r/a"), backup.ImportOptions{Path: "/parent/r"}))(t)
-	assert.Equal(t, 1, proxy.Peek()[wire.OpCreate], "number of create requests") // the tree itself is created with a multi request
+	assert.Equal(t, 1, proxy.Peek()[wire.OpCreate], "number of create requests") // only /parent needs a create request; the imported znodes are created in a multi request
 }

@@ -47,7 +47,7 @@ func startWithAuth(t *testing.T, who ops.Auth) (servers string, c *ops.Conn) {
 	servers = clustertest.Start(t, 1)
 	c = dial(t, servers, who)
 	t.Cleanup(func() {
-		ctx := context.Background() // the test's context is already cancelled
+		ctx := context.Background() // t.Context is already cancelled when cleanups run
 		names, _, err := c.Children(ctx, "/")
 		for _, name := range names {
 			if err == nil && name != "zookeeper" {
@@ -103,7 +103,7 @@ func randomTree(t *testing.T, c *ops.Conn, rng *rand.Rand, n int) {
 	lists := [][]wire.ACL{
 		nil, own, {{Perms: wire.PermRead, Scheme: "world", ID: "anyone"}, own[0]},
 		{own[0], {Perms: wire.PermRead | wire.PermWrite, Scheme: "ip", ID: "10.0.0.0/8"}},
-		{own[0], {Scheme: "world", ID: "anyone"}}, // without permissions
+		{own[0], {Scheme: "world", ID: "anyone"}}, // the world:anyone entry grants no permissions
 	}
 	paths := []string{"/r"}
 	create(t, c, "/r", "root")
@@ -134,7 +134,7 @@ func TestExportImportRoundTrip(t *testing.T) {
 				}
 				counts, err := backup.Import(t.Context(), c, bytes.NewReader(file), o)
 				require.NoError(t, err, "Import")
-				require.Equal(t, len(want), counts[backup.Create], "Import")
+				require.Equal(t, len(want), counts[backup.Create], "Import: znodes created")
 				if o.Path == "" {
 					o.Path = "/r"
 				}
@@ -145,7 +145,7 @@ func TestExportImportRoundTrip(t *testing.T) {
 				require.Equal(t, want, got, "znodes after Import, seed %d", seed)
 				counts, err = backup.Import(t.Context(), c, bytes.NewReader(file), o)
 				require.NoError(t, err, "second Import")
-				assert.Equal(t, len(want), counts[backup.Keep], "second Import")
+				assert.Equal(t, len(want), counts[backup.Keep], "second Import: znodes left unchanged")
 			}
 		})
 	}
@@ -163,17 +163,17 @@ func TestImportRequiresOverwriteToChangeExistingZnodes(t *testing.T) {
 	must.Get(c.SetACL(ctx, "/a/d", c.Identities(), ops.Any))(t)
 	before := c.Seen()
 	_, err := backup.Import(ctx, c, bytes.NewReader(file), backup.ImportOptions{})
-	assert.ErrorIs(t, err, ops.ErrNodeExists, "Import")
-	assert.EqualError(t, err, "/a/c and 1 more znode exist and differ from the file", "Import")
-	assert.Equal(t, before, c.Seen(), "Import")
+	assert.ErrorIs(t, err, ops.ErrNodeExists, "Import error without Overwrite")
+	assert.EqualError(t, err, "/a/c and 1 more znode exist and differ from the file", "Import error without Overwrite")
+	assert.Equal(t, before, c.Seen(), "last zxid after the rejected Import")
 	want := backup.Counts{backup.Keep: 2, backup.Create: 1, backup.Change: 2}
 	counts, err := backup.Import(ctx, c, bytes.NewReader(file), backup.ImportOptions{Overwrite: true, DryRun: true})
-	require.NoError(t, err, "Import")
-	assert.Equal(t, want, counts, "Import")
-	assert.Equal(t, before, c.Seen(), "Import")
+	require.NoError(t, err, "dry run of Import")
+	assert.Equal(t, want, counts, "action counts of the dry run")
+	assert.Equal(t, before, c.Seen(), "last zxid after the dry run")
 	counts, err = backup.Import(ctx, c, bytes.NewReader(file), backup.ImportOptions{Overwrite: true})
-	assert.NoError(t, err, "Import")
-	assert.Equal(t, want, counts, "Import")
+	assert.NoError(t, err, "Import with Overwrite")
+	assert.Equal(t, want, counts, "action counts of Import with Overwrite")
 	assert.Equal(t, string(file), string(export(t, c, "/a", backup.ExportOptions{Format: backup.Format{YAML: true}})), "export /a")
 }
 
@@ -255,12 +255,13 @@ func TestInterruptedImportResumesWithoutExposingSecrets(t *testing.T) {
 		interruptions++
 		tryToRead()
 	}
-	assert.GreaterOrEqual(t, interruptions, 2, "interruptions and denied reads that the test provoked")
-	assert.NotZero(t, denied, "interruptions and denied reads that the test provoked")
+	assert.GreaterOrEqual(t, interruptions, 2, "number of interrupted imports")
+	assert.NotZero(t, denied, "number of denied reads")
 	assert.Equal(t, want, nodes(t, export(t, c, "/s", backup.ExportOptions{})), "znodes after the resumed import")
 }
 
-// hookWriter calls once when the export writes its last znode, /s/b. By then, every znode has been read.
+// hookWriter is a buffer that runs a callback when the export writes its last znode, /s/b. By then, the export has
+// read every znode.
 type hookWriter struct {
 	bytes.Buffer
 
@@ -275,7 +276,7 @@ func (w *hookWriter) Write(p []byte) (int, error) {
 	return w.Buffer.Write(p)
 }
 
-func TestStableExportNoticesEveryChange(t *testing.T) {
+func TestExportIsMarkedStableOnlyIfSubtreeDidNotChangeDuringExport(t *testing.T) {
 	_, c := startWithAuth(t, alice)
 	for _, path := range []string{"/s", "/s/a", "/s/b"} {
 		create(t, c, path, "old")
@@ -289,18 +290,18 @@ func TestStableExportNoticesEveryChange(t *testing.T) {
 		"outside":  func() error { _, err := c.Create(ctx, "/other", nil, ops.CreateOptions{}); return err },
 	} {
 		w := &hookWriter{once: func() {
-			assert.NoError(t, change(), "change")
+			assert.NoError(t, change(), "changing a znode during the export")
 		}}
 		want := name == "nothing" || name == "outside"
 		s, err := backup.Export(ctx, c, "/s", w, backup.ExportOptions{Stable: true})
 		require.NoError(t, err, "Export /s, %s", name)
 		assert.Equal(t, want, s.Stable, "Export /s, %s: Stable", name)
-		assert.Equal(t, want, strings.Contains(w.String(), `"stable":true`), "Export /s, %s", name)
+		assert.Equal(t, want, strings.Contains(w.String(), `"stable":true`), "Export /s, %s: whether the file is marked stable", name)
 	}
 }
 
 // A server hides the hash of a digest from clients without ADMIN permission.
-func TestHiddenPasswordHashesAreNotImported(t *testing.T) {
+func TestImportRefusesToCreateACLsWhosePasswordHashWasRedactedByServer(t *testing.T) {
 	servers, c := startWithAuth(t, alice)
 	create(t, c, "/h", "")
 	create(t, c, "/h/a", "x", wire.ACL{Perms: wire.PermRead, Scheme: "world", ID: "anyone"}, c.Identities()[0])
@@ -308,14 +309,14 @@ func TestHiddenPasswordHashesAreNotImported(t *testing.T) {
 	s, err := backup.Export(t.Context(), dial(t, servers), "/h", &b, backup.ExportOptions{})
 	require.NoError(t, err, "Export without ADMIN permission")
 	require.Equal(t, 1, s.Hidden, "Export without ADMIN permission: Hidden")
-	require.Contains(t, b.String(), "digest:alice:x:cdrwa", "Export without ADMIN permission")
+	require.Contains(t, b.String(), "digest:alice:x:cdrwa", "Export without ADMIN permission: exported ACL")
 	counts, err := backup.Import(t.Context(), c, bytes.NewReader(b.Bytes()), backup.ImportOptions{})
 	require.NoError(t, err, "Import onto the existing znodes")
-	assert.Equal(t, 2, counts[backup.Keep], "Import onto the existing znodes")
+	assert.Equal(t, 2, counts[backup.Keep], "Import onto the existing znodes: znodes left unchanged")
 	o := backup.ImportOptions{Path: "/new"}
 	_, err = backup.Import(t.Context(), c, bytes.NewReader(b.Bytes()), o)
-	assert.ErrorIs(t, err, backup.ErrHidden, "Import")
-	assert.Len(t, clustertest.Children(t, c, "/"), 2, "Children /")
+	assert.ErrorIs(t, err, backup.ErrHidden, "Import error for a redacted password hash")
+	assert.Len(t, clustertest.Children(t, c, "/"), 2, "children of / after the rejected Import")
 	o.MapACL = func(acl []wire.ACL) []wire.ACL {
 		for i := range acl {
 			if acl[i].ID == "alice:x" {
@@ -331,14 +332,14 @@ func TestHiddenPasswordHashesAreNotImported(t *testing.T) {
 	assert.Equal(t, c.Identities()[0], acl[1], "ACL /new/a")
 }
 
-func TestUnauthenticatedImportRejectsInaccessibleParent(t *testing.T) {
+func TestUnauthenticatedImportFailsIfParentACLWouldPreventCreatingChildren(t *testing.T) {
 	servers, c := startWithAuth(t, alice)
 	create(t, c, "/l", "", c.Identities()...)
 	create(t, c, "/l/a", "")
 	file := export(t, c, "/l", backup.ExportOptions{})
 	_, err := backup.Import(t.Context(), dial(t, servers), bytes.NewReader(file), backup.ImportOptions{Path: "/new"})
-	assert.ErrorIs(t, err, backup.ErrLockedOut, "Import")
-	assert.ErrorContains(t, err, "/new:", "Import")
+	assert.ErrorIs(t, err, backup.ErrLockedOut, "Import error without credentials")
+	assert.ErrorContains(t, err, "/new:", "Import error without credentials")
 }
 
 func TestRootExportOmitsSystemZnodes(t *testing.T) {
@@ -356,18 +357,17 @@ func TestRootExportOmitsSystemZnodes(t *testing.T) {
 	assert.True(t, got[2].Ephemeral, "exported znodes, including ephemerals: Ephemeral")
 	counts, err := backup.Import(t.Context(), c, bytes.NewReader(file), backup.ImportOptions{Path: "/copy"})
 	assert.NoError(t, err, "Import")
-	assert.Equal(t, backup.Counts{backup.Create: 2, backup.Ephemeral: 1}, counts, "Import")
+	assert.Equal(t, backup.Counts{backup.Create: 2, backup.Ephemeral: 1}, counts, "Import: action counts")
 }
 
-// memory is an in-memory [backup.Memory].
+// memory implements [backup.Memory] with a map that stores a zxid for each imported tree.
 type memory map[string]int64
 
 func (m memory) Recall(tree string) int64      { return m[tree] }
 func (m memory) Store(tree string, zxid int64) { m[tree] = zxid }
 
-// After its last write, the importer may no longer read the znodes. A repeated import must still recognize that the
-// work is done.
-func TestRepeatedImportRecognizesUnreadableResult(t *testing.T) {
+// The imported ACLs deny read access to the importing user. Running the same import again must still succeed.
+func TestRepeatingAnImportSucceedsWhenImporterCannotReadTheImportedZnodes(t *testing.T) {
 	servers, c := startWithAuth(t, alice)
 	create(t, c, "/s", "", c.Identities()...)
 	create(t, c, "/s/a", "secret", c.Identities()...)
@@ -379,25 +379,25 @@ func TestRepeatedImportRecognizesUnreadableResult(t *testing.T) {
 	}
 	n, err := runImport()
 	require.NoError(t, err, "Import")
-	require.Equal(t, 2, n[backup.Create], "Import")
+	require.Equal(t, 2, n[backup.Create], "Import: znodes created")
 	if _, _, err := importer.Exists(t.Context(), "/s/a"); errors.Is(err, ops.ErrNoAuth) {
 		// This server hides the Stat of an unreadable znode, so the import cannot prove that the znode is unchanged.
 		n, err := runImport()
-		assert.NoError(t, err, "Import")
-		assert.Equal(t, backup.Counts{backup.Unread: 2}, n, "Import")
+		assert.NoError(t, err, "second Import")
+		assert.Equal(t, backup.Counts{backup.Unread: 2}, n, "action counts of the second Import")
 		overwrite := backup.ImportOptions{Memory: known, Overwrite: true}
 		_, err = backup.Import(t.Context(), importer, bytes.NewReader(file), overwrite)
 		assert.ErrorIs(t, err, ops.ErrNoAuth, "Import with Overwrite")
 		return
 	}
 	n, err = runImport()
-	require.NoError(t, err, "Import")
-	assert.Equal(t, 2, n[backup.Keep], "Import")
+	require.NoError(t, err, "second Import")
+	assert.Equal(t, 2, n[backup.Keep], "znodes left unchanged by the second Import")
 	must.Get(c.Set(t.Context(), "/s/a", []byte("SECRET"), ops.Any))(t)
 	n, err = runImport()
 	var unread ops.Failures
-	require.ErrorAs(t, err, &unread, "Import")
-	require.Len(t, unread, 1, "Import")
-	assert.Equal(t, "/s/a", unread[0].Path, "Import: Path")
-	assert.Equal(t, 1, n[backup.Keep], "Import")
+	require.ErrorAs(t, err, &unread, "Import error after an unreadable znode changed")
+	require.Len(t, unread, 1, "Import: failed znodes")
+	assert.Equal(t, "/s/a", unread[0].Path, "path of the failed znode")
+	assert.Equal(t, 1, n[backup.Keep], "Import: znodes left unchanged")
 }

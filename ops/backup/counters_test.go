@@ -27,7 +27,7 @@ func assertCounters(t *testing.T, c *ops.Conn, path string, want backup.Counters
 	assert.Equal(t, want, got, "counters of %s", path)
 }
 
-func TestCountersAreExactAfterLostReplies(t *testing.T) {
+func TestImportRestoresExactSequenceAndVersionNumbersDespiteLostReplies(t *testing.T) {
 	servers, c := startWithAuth(t, alice)
 	create(t, c, "/r", "") // simulate an interrupted import
 	proxy := wiretest.NewProxy(t, servers)
@@ -49,33 +49,33 @@ func TestImportInfersSequenceCounterFromChildNames(t *testing.T) {
 	assertCounters(t, c, "/r", backup.Counters{Sequence: 42})
 }
 
-func TestCountersAboveMaxAdvanceCauseErrorOrWarning(t *testing.T) {
+func TestImportFailsOrWarnsWhenASequenceNumberIsTooHighToRestore(t *testing.T) {
 	_, c := startWithAuth(t, alice)
 	tree := treeOf(t, "path: /r", "path: /r/idle\nsequence: 2000000000", "path: /r/q\nsequence: 51", "path: /r/q/n-0000000003")
 	var warnings []string
 	o := backup.ImportOptions{MaxAdvance: 49, OnMessage: func(s string) { warnings = append(warnings, s) }}
 	_, err := backup.Apply(t.Context(), c, tree, o)
-	require.ErrorIs(t, err, backup.ErrCounters, "Apply")
+	require.ErrorIs(t, err, backup.ErrCounters, "Apply error for a counter above MaxAdvance")
 	_, exists, err := c.Exists(t.Context(), "/r")
 	require.NoError(t, err, "Exists /r after the rejected Apply")
 	require.False(t, exists, "Exists /r after the rejected Apply")
 	o.MaxAdvance = 50
 	_, err = backup.Apply(t.Context(), c, tree, o)
 	require.NoError(t, err, "Apply")
-	require.Len(t, warnings, 1, "Apply")
-	require.Contains(t, warnings[0], "/r/idle:", "Apply")
+	require.Len(t, warnings, 1, "Apply: warnings")
+	require.Contains(t, warnings[0], "/r/idle:", "Apply: warnings")
 	assertCounters(t, c, "/r/q", backup.Counters{Sequence: 51})
 	assertCounters(t, c, "/r/idle", backup.Counters{})
 }
 
-func TestCounterThatCannotBeAdvancedIsAFailure(t *testing.T) {
+func TestImportFailsIfACLPreventsRestoringTheDataVersion(t *testing.T) {
 	servers, _ := startWithAuth(t, alice)
 	tree := treeOf(t, "path: /r\nversion: 3\nacl: ['world:anyone:r']")
 	_, err := backup.Apply(t.Context(), dial(t, servers), tree, backup.ImportOptions{})
-	assert.ErrorIs(t, err, ops.ErrNoAuth, "Apply")
+	assert.ErrorIs(t, err, ops.ErrNoAuth, "Apply error without WRITE permission")
 }
 
-func TestRecreatedZnodeIsNeitherOverwrittenNorMoved(t *testing.T) {
+func TestImportAndMoveReportConflictIfAnotherClientRecreatedTheZnode(t *testing.T) {
 	_, c := startWithAuth(t, alice)
 	ctx := t.Context()
 	create(t, c, "/r", "old")
@@ -92,7 +92,7 @@ func TestRecreatedZnodeIsNeitherOverwrittenNorMoved(t *testing.T) {
 	assert.ErrorIs(t, plan.Run(ctx), backup.ErrConflict, "overwriting a recreated znode")
 }
 
-func TestOnlyCountersThatClientsUseAreKept(t *testing.T) {
+func TestExportSavesSequenceAndVersionNumbersOnlyForZnodesUsedAsCounters(t *testing.T) {
 	value := []byte("v")
 	parent := ops.Stat{Version: 2, Cversion: 5, NumChildren: 1}
 	for path, test := range map[string]struct {
@@ -110,7 +110,7 @@ func TestOnlyCountersThatClientsUseAreKept(t *testing.T) {
 	}
 }
 
-func TestSkipCostlyCountersStillAdvancesCheapOnes(t *testing.T) {
+func TestImportRestoresSmallSequenceNumbersWhenToldToSkipLargeCounters(t *testing.T) {
 	c := clustertest.Dial(t, clustertest.Start(t, 1))
 	file := `{"format":"zooctl-export/1","root":"/app"}
 {"path":"/app"}
@@ -123,5 +123,5 @@ func TestSkipCostlyCountersStillAdvancesCheapOnes(t *testing.T) {
 	must.Get(backup.Import(t.Context(), c, strings.NewReader(file), backup.ImportOptions{MaxAdvance: 5, SkipCostlyCounters: true}))(t)
 	made, err := c.Create(t.Context(), "/app/q/item-", nil, ops.CreateOptions{Sequential: true})
 	assert.NoError(t, err, "Create /app/q/item-")
-	assert.Equal(t, "/app/q/item-0000000005", made, "Create /app/q/item-")
+	assert.Equal(t, "/app/q/item-0000000005", made, "Create /app/q/item-: created path")
 }

@@ -19,14 +19,14 @@ import (
 	"github.com/zooctl/zooctl/ops/backup"
 )
 
-// traceFunc is a trace writer that calls the function after each request.
+// traceFunc adapts a function to io.Writer. As a connection's Trace writer, it is called after each request.
 type traceFunc func(line string)
 
 func (f traceFunc) Write(line []byte) (int, error) { f(string(line)); return len(line), nil }
 
-// TestRoundTripWhileServersAreKilled kills all servers in the middle of an export, a deletion, an import and a
-// diff. BACKUP_ZNODES sets the size of the subtree.
-func TestRoundTripWhileServersAreKilled(t *testing.T) {
+// TestExportAndImportRestoreTheTreeDespiteServerCrashes kills all servers in the middle of an export, a deletion, an
+// import and a diff. BACKUP_ZNODES sets the size of the subtree.
+func TestExportAndImportRestoreTheTreeDespiteServerCrashes(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SlowOnApache(t)
 	zk, ctx := clustertest.New(t, clustertest.Size(3)), t.Context()

@@ -41,7 +41,7 @@ func TestReaderAcceptsExportsOfOtherTools(t *testing.T) {
 	for name, file := range map[string]string{"zk_shell": zkShell, "zoocreeper": zoocreeper, "zoocreeper, compressed": zipped.String()} {
 		got, err := read(file)
 		assert.NoError(t, err, "read, %s", name)
-		assert.Equal(t, want, got, "read, %s", name)
+		assert.Equal(t, want, got, "read, %s: znodes", name)
 	}
 	for _, cut := range []string{zkShell[:150], strings.TrimSuffix(zoocreeper, "}")} {
 		_, err := read(cut)

@@ -56,7 +56,7 @@ func TestReaderAcceptsCommentsAndWindowsLineEndings(t *testing.T) {
 	} {
 		all, err := read(file)
 		require.NoError(t, err, "read, %s", name)
-		require.Len(t, all, 2, "read, %s", name)
+		require.Len(t, all, 2, "read, %s: znodes", name)
 		assert.Equal(t, "two\nlines\n", string(all[1].Data), "read, %s: Data", name)
 		assert.Len(t, all[1].ACL, 1, "read, %s: ACL", name)
 	}

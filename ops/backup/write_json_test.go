@@ -12,10 +12,10 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// TestAppendNodeMatchesEncodingJSON compares the export's own JSON encoder with encoding/json.
-func TestAppendNodeMatchesEncodingJSON(t *testing.T) {
+// TestCustomZnodeEncoderProducesSameOutputAsEncodingJSON compares the export's own JSON encoder with encoding/json.
+func TestCustomZnodeEncoderProducesSameOutputAsEncodingJSON(t *testing.T) {
 	var all strings.Builder
-	for r := range rune(0x3000) { // with all control characters and U+2028
+	for r := range rune(0x3000) { // this range includes all control characters and U+2028
 		all.WriteRune(r)
 	}
 	digest := []wire.ACL{{Perms: wire.PermRead, Scheme: "digest", ID: `a"b:c`}, {Scheme: "ip", ID: "127.0.0.1"}}

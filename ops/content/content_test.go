@@ -60,7 +60,7 @@ func TestDecodeRejectsOversizedOutput(t *testing.T) {
 	}
 }
 
-func TestFieldsAreReadAndReplaced(t *testing.T) {
+func TestJSONFieldsCanBeReadAndReplacedByPath(t *testing.T) {
 	const data = `{ "a": {"b.c": [1, {"d": "x\ny"}]}, "n": 12345678901234567890, "*": true }`
 	for name, want := range map[string]string{
 		`.a."b.c"[1].d`: "x\ny", `.n`: "12345678901234567890", `."*"`: "true", `.a`: `{"b.c": [1, {"d": "x\ny"}]}`,

@@ -23,7 +23,7 @@ func TestAutoDecodeDistinguishesZlibFromSimilarText(t *testing.T) {
 			assert.True(t, bytes.Equal(got, want), "Decode %s returned %d bytes, want the original %d bytes", encoding, len(got), size)
 		}
 	}
-	for _, text := range []string{"x^2 + 1", "80", "x = 1"} { // each starts with a valid zlib header
+	for _, text := range []string{"x^2 + 1", "80", "x = 1"} { // each string happens to start with a valid zlib header
 		got, err := content.Decode([]byte(text), "auto")
 		assert.NoError(t, err, "Decode(%q)", text)
 		assert.Equal(t, text, string(got), "Decode(%q)", text)

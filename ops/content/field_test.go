@@ -7,7 +7,7 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-func TestNumericFieldNameCreatesObjectKey(t *testing.T) {
+func TestSettingANumericJSONFieldNameCreatesAnObjectKeyRatherThanAnArray(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct{ data, name, want string }{
 		{`{}`, `.ports."8080"`, `{"ports":{"8080":7}}`},
@@ -23,7 +23,7 @@ func TestNumericFieldNameCreatesObjectKey(t *testing.T) {
 		got, err := SetField([]byte(c.data), field, "7")
 		require.NoError(t, err, "SetField %s in %s", c.name, c.data)
 		back, _ := Field(got, field)
-		assert.Equal(t, c.want, string(got), "SetField %s in %s", c.name, c.data)
-		assert.Equal(t, "7", string(back), "SetField %s in %s", c.name, c.data)
+		assert.Equal(t, c.want, string(got), "SetField %s in %s: resulting JSON", c.name, c.data)
+		assert.Equal(t, "7", string(back), "SetField %s in %s: field value read back", c.name, c.data)
 	}
 }

@@ -56,7 +56,7 @@ func TestTypicalApplicationTreesCauseNoFindings(t *testing.T) {
 	}
 }
 
-func TestHintQuotesPathAndDoesNotSuggestDeletion(t *testing.T) {
+func TestAdviceForLeakedSequentialZnodesQuotesPathAndDoesNotSuggestDeletion(t *testing.T) {
 	servers := clustertest.Start(t, 1)
 	c := clustertest.Dial(t, servers)
 	create(t, c, "/a b", 0, ops.CreateOptions{})

@@ -77,7 +77,7 @@ func createMany(t *testing.T, c *ops.Conn, path string, n int, flags int32) {
 	}
 }
 
-func TestHealthyEnsembleHasNothingWorseThanInfo(t *testing.T) {
+func TestDoctorReportsNoWarningsForHealthyEnsemble(t *testing.T) {
 	servers := clustertest.Start(t, 3)
 	for range 3 {
 		c := clustertest.Dial(t, servers)
@@ -85,7 +85,8 @@ func TestHealthyEnsembleHasNothingWorseThanInfo(t *testing.T) {
 		create(t, c, "/tasks/qn-", 1000, ops.CreateOptions{Sequential: true})
 	}
 	r := examine(t, servers, Options{Deep: true})
-	// Embedded servers have no checksums, and Apache ZooKeeper has none for its first transactions.
+	// Only the replicas-differ rule may be skipped. It compares tree digests, which the embedded server never provides
+	// and Apache ZooKeeper omits for its first transactions.
 	for _, u := range r.Unchecked {
 		assert.Equal(t, []string{"replicas-differ"}, u.Rules, "unchecked rules")
 	}
@@ -94,7 +95,7 @@ func TestHealthyEnsembleHasNothingWorseThanInfo(t *testing.T) {
 	assertFinding(t, r, "open-acl", "/tasks")
 }
 
-func TestTreeRulesFire(t *testing.T) {
+func TestDoctorReportsOversizedZnodesLeakedZnodesAndStuckLocks(t *testing.T) {
 	servers := clustertest.Start(t, 1)
 	c := clustertest.Dial(t, servers)
 	create(t, c, "/large", 150_000, ops.CreateOptions{})
@@ -130,7 +131,7 @@ func TestTreeRulesFire(t *testing.T) {
 	assert.Empty(t, again.Findings, "findings that are not in the baseline")
 }
 
-func TestUnprotectedRecipeUnderRestrictedParentIsReportedOnce(t *testing.T) {
+func TestDoctorReportsEachWorldWritableRecipeUnderARestrictedParentOnce(t *testing.T) {
 	servers := clustertest.Start(t, 1)
 	c := clustertest.Dial(t, servers)
 	closed := ops.CreateOptions{ACL: []wire.ACL{{Perms: wire.PermAll, Scheme: "ip", ID: "127.0.0.0/8"}}}
@@ -151,8 +152,8 @@ func TestUnprotectedRecipeUnderRestrictedParentIsReportedOnce(t *testing.T) {
 	assert.Equal(t, []string{"/team/a/q", "/team/half", "/team/job.done"}, found, "paths with an open-recipe finding")
 }
 
-func TestClientRulesFire(t *testing.T) {
-	testkind.Timed(t) // the sessions have the minimum timeout
+func TestDoctorReportsShortSessionTimeoutsUnevenConnectionsAndExcessiveWatches(t *testing.T) {
+	testkind.Timed(t) // timing-sensitive: the sessions use the minimum session timeout
 	servers := clustertest.Start(t, 3)
 	one := clustertest.First(servers)
 	for i := range 102 {
@@ -174,7 +175,7 @@ func TestClientRulesFire(t *testing.T) {
 	assertFinding(t, r, "heavy-watcher", "*")
 }
 
-func TestServerRulesFire(t *testing.T) {
+func TestDoctorReportsFailedServersEvenVoterCountAndConfigDrift(t *testing.T) {
 	zk := clustertest.New(t, clustertest.Size(3))
 	zk.Kill("one")
 	var r *Report
@@ -193,14 +194,14 @@ func TestServerRulesFire(t *testing.T) {
 	assertFinding(t, r, "config-drift", "tickTime")
 }
 
-func TestLostPredictsEffectOfServerFailures(t *testing.T) {
-	testkind.Timed(t) // the session has the minimum timeout
+func TestFailureSimulationPredictsQuorumAndAffectedSessions(t *testing.T) {
+	testkind.Timed(t) // timing-sensitive: the session uses the minimum session timeout
 	servers := clustertest.Start(t, 3)
 	all := strings.Split(servers, ",")
 	clustertest.Dial(t, all[0], clustertest.Shortest)
 	s := Ask(t.Context(), health.Config{Ensemble: ops.Config{Servers: all, ConnectTimeout: testwait.Timeout}}, false)
 	l, err := s.Lost(all[0])
-	require.NoError(t, err, "losing one server") // the client is connected to this server
+	require.NoError(t, err, "losing one server") // the lost server is the one that the test's client is connected to
 	assert.True(t, l.Serves, "losing one server: Serves")
 	assert.Equal(t, 2, l.Left, "losing one server: Left")
 	assert.Zero(t, l.Spare, "losing one server: Spare")
@@ -212,7 +213,7 @@ func TestLostPredictsEffectOfServerFailures(t *testing.T) {
 	assert.True(t, l.Elects, "losing all servers: Elects")
 	assert.Zero(t, l.Left, "losing all servers: Left")
 	_, err = s.Lost("zk9")
-	assert.ErrorIs(t, err, ErrNoSuchServer, "Lost")
+	assert.ErrorIs(t, err, ErrNoSuchServer, "Lost error for an unknown server")
 }
 
 func TestExamineReportsUnreadableZnodes(t *testing.T) {
@@ -221,17 +222,17 @@ func TestExamineReportsUnreadableZnodes(t *testing.T) {
 	create(t, c, "/hidden/below", 0, ops.CreateOptions{})
 	create(t, c, "/seen", 200_000, ops.CreateOptions{})
 	must.Get(c.SetACL(t.Context(), "/hidden", []wire.ACL{{Perms: wire.PermWrite | wire.PermAdmin, Scheme: "world", ID: "anyone"}}, ops.Any))(t)
-	defer c.SetACL(t.Context(), "/hidden", wire.WorldACL(), ops.Any) // lets the cleanup of a shared ensemble delete it
+	defer c.SetACL(t.Context(), "/hidden", wire.WorldACL(), ops.Any) // restore the open ACL, so that the test cleanup can delete /hidden
 	none := newServers(&health.Sample{}, health.Verdict{})
 	r, err := Examine(context.Background(), c, none, Options{Root: "/"})
 	var failures ops.Failures
-	require.ErrorAs(t, err, &failures, "Examine")
-	require.Len(t, failures, 1, "Examine")
+	require.ErrorAs(t, err, &failures, "Examine error for an unreadable znode")
+	require.Len(t, failures, 1, "Examine: failed znodes")
 	require.Equal(t, "/hidden", failures[0].Path, "Examine: Path")
 	assertFinding(t, r, "large-znode", "/seen")
 }
 
-func TestSequenceCounterBehindChildNamesIsReported(t *testing.T) {
+func TestDoctorReportsSequenceCounterThatWouldReuseExistingChildNumbers(t *testing.T) {
 	servers := clustertest.Start(t, 1)
 	c := clustertest.Dial(t, servers)
 	create(t, c, "/healthy/n-", 0, ops.CreateOptions{Sequential: true})

@@ -17,9 +17,9 @@ import (
 	"github.com/zooctl/zooctl/ops/health"
 )
 
-// These conditions cannot be reproduced on one machine. The replies were recorded from Apache ZooKeeper 3.9.5, and
-// their numbers were then edited.
-func TestRulesFireOnRecordedReplies(t *testing.T) {
+// Problems such as clock skew and slow disks cannot be reproduced on one machine. The test uses replies recorded
+// from Apache ZooKeeper 3.9.5, with edited numbers.
+func TestDoctorReportsProblemsInRecordedServerMetrics(t *testing.T) {
 	now := time.Now()
 	client := func(session int64, late time.Duration) ops.Client {
 		return ops.Client{Address: "10.0.0.7:4000", Session: session, Since: now.Add(late), Timeout: time.Minute}
@@ -63,7 +63,7 @@ func TestRulesFireOnRecordedReplies(t *testing.T) {
 }
 
 // Apache ZooKeeper includes child watches in its watch count, but the wchp command does not list them.
-func TestWatchesOnChildrenCountAsUnchecked(t *testing.T) {
+func TestDoctorReportsThatItCannotInspectChildWatches(t *testing.T) {
 	for watches, want := range map[float64]bool{1: false, 111: true} {
 		servers := newServers(&health.Sample{Servers: []health.Server{
 			{Address: "zk1:2181", Role: health.Standalone, Metrics: health.Metrics{health.Watches: watches, health.AvgFsync: 1}},
@@ -96,7 +96,7 @@ func TestConfigDriftIgnoresEquivalentMemberAddresses(t *testing.T) {
 	}
 }
 
-func TestLostAcceptsEquivalentServerNames(t *testing.T) {
+func TestFailureSimulationAcceptsAlternativeNamesForAServer(t *testing.T) {
 	members := health.ParseMembers("server.1=127.0.0.1:1:2;3\nserver.2=zk2.example.com:1:2;3\nserver.3=zk3.example.com:1:2;3\n")
 	s := newServers(&health.Sample{Servers: []health.Server{
 		{Address: "127.0.0.1:3", ID: 1, Role: health.Leader, Members: members},
@@ -114,8 +114,9 @@ func TestLostAcceptsEquivalentServerNames(t *testing.T) {
 	}
 }
 
-// Every rule must be complete, and its ID must appear in a test of this package.
-func TestEveryRuleIsTested(t *testing.T) {
+// Every doctor rule must have a unique ID, a description, a threshold, a source and advice. Its ID must appear in a
+// test of this package.
+func TestEveryDoctorRuleHasADescriptionAndATest(t *testing.T) {
 	var tests strings.Builder
 	for _, file := range []string{"doctor_test.go", "recorded_test.go"} {
 		text, err := os.ReadFile(file)
@@ -128,7 +129,7 @@ func TestEveryRuleIsTested(t *testing.T) {
 		assert.Regexp(t, id, r.ID, "rule ID")
 		assert.NotContains(t, seen, r.ID, "rule IDs must be unique")
 		assert.NotEmpty(t, r.Looks, "rule %s: Looks", r.ID)
-		assert.NotEmpty(t, r.Threshold(), "rule %s", r.ID)
+		assert.NotEmpty(t, r.Threshold(), "rule %s: Threshold", r.ID)
 		assert.NotEmpty(t, r.Source, "rule %s: Source", r.ID)
 		assert.NotEmpty(t, r.Advice, "rule %s: Advice", r.ID)
 		seen[r.ID] = true
@@ -176,7 +177,7 @@ func FuzzReadAnswers(f *testing.F) {
 	f.Add(`{"digests":[{"zxid":128,"digest":32886762311}],"path_to_session_ids":{"/":[1]}}`)
 	f.Fuzz(func(_ *testing.T, text string) {
 		s := newServers(&health.Sample{}, health.Verdict{})
-		_ = s.readWatches("zk1", text) // neither may panic
+		_ = s.readWatches("zk1", text) // ignore errors: the test only checks that the parsers do not panic
 		_ = s.readDigests("zk1", text)
 	})
 }
@@ -189,7 +190,7 @@ func TestExpiringCertificateIsReported(t *testing.T) {
 	}
 	rule := Find("certificate-ends")
 	found := rule.checkEnsemble(newExamination(servers, Options{Now: now}), rule.limit)
-	require.Len(t, found, 2, "checkEnsemble")
-	assert.Contains(t, found[0].description, "has ended", "checkEnsemble")
-	assert.Equal(t, "soon", found[1].subject, "checkEnsemble")
+	require.Len(t, found, 2, "certificate findings")
+	assert.Contains(t, found[0].description, "has ended", "description of the expired certificate")
+	assert.Equal(t, "soon", found[1].subject, "subject of the second certificate finding")
 }

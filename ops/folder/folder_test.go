@@ -80,20 +80,20 @@ func TestExportDirectoryRoundTrip(t *testing.T) {
 		dir := filepath.Join(t.TempDir(), "f")
 		n, err := folder.Write(dir, "/x", iterate(want))
 		require.NoError(t, err, "Write /x")
-		require.Equal(t, len(want), n, "Write /x")
+		require.Equal(t, len(want), n, "Write /x: znodes written")
 		got, ignored, err := read(t, dir)
-		require.NoError(t, err, "read")
-		require.Empty(t, ignored, "read")
+		require.NoError(t, err, "reading the export directory")
+		require.Empty(t, ignored, "ignored files")
 		for i := range got {
 			if got[i].Data == nil { // nil and empty values are equivalent
 				got[i].Data = []byte{}
 			}
 		}
-		require.Equal(t, want, got, "read")
+		require.Equal(t, want, got, "znodes read from the export directory")
 	}
 }
 
-func TestReadHandlesManuallyCreatedDirectory(t *testing.T) {
+func TestReadConvertsManuallyCreatedFilesToZnodesAndSkipsDotFiles(t *testing.T) {
 	dir := t.TempDir()
 	for name, text := range map[string]string{
 		".git/HEAD": "x", ".gitignore": "x", ".env": "x", "sub/.swp": "x", "sub/%2Eenv": "1", "b": "2", "a/c": "3",
@@ -108,8 +108,8 @@ func TestReadHandlesManuallyCreatedDirectory(t *testing.T) {
 		text += fmt.Sprintf("%s=%s%v ", z.Path, z.Data, z.ACL)
 	}
 	require.NoError(t, err, "reading the directory")
-	assert.Equal(t, "=[] /a=[] /a/c=3[] /b=2[world:anyone:r] /empty=[] /sub=[] /sub/.env=1[] ", text, "reading the directory")
-	assert.Equal(t, "[.env sub/.swp]", fmt.Sprint(ignored), "reading the directory")
+	assert.Equal(t, "=[] /a=[] /a/c=3[] /b=2[world:anyone:r] /empty=[] /sub=[] /sub/.env=1[] ", text, "reading the directory: znodes")
+	assert.Equal(t, "[.env sub/.swp]", fmt.Sprint(ignored), "reading the directory: ignored files")
 }
 
 func TestWriteRejectsNonEmptyDirectory(t *testing.T) {
@@ -119,17 +119,17 @@ func TestWriteRejectsNonEmptyDirectory(t *testing.T) {
 	assert.ErrorIs(t, err, folder.ErrExists, "Write /")
 	text, err := os.ReadFile(filepath.Join(dir, "mine"))
 	assert.NoError(t, err, "ReadFile")
-	assert.Equal(t, "x", string(text), "ReadFile")
+	assert.Equal(t, "x", string(text), "content of the existing file after the rejected Write")
 }
 
 // The duplicate path makes Write fail after it has already created files.
-func TestFailedWriteLeavesNothing(t *testing.T) {
+func TestFailedExportToDirectoryLeavesNoFilesBehind(t *testing.T) {
 	dir := t.TempDir()
 	_, err := folder.Write(filepath.Join(dir, "f"), "/", iterate([]folder.Znode{{}, {Path: "/a"}, {Path: "/a"}}))
 	assert.ErrorIs(t, err, fs.ErrExist, "Write /")
 	left, err := os.ReadDir(dir)
 	assert.NoError(t, err, "ReadDir")
-	assert.Empty(t, left, "ReadDir")
+	assert.Empty(t, left, "files left after the failed Write")
 }
 
 func write(t *testing.T, name, text string) {

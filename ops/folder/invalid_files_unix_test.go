@@ -41,6 +41,6 @@ func TestReadRejectsFilesThatCannotBeZnodes(t *testing.T) {
 		write(t, filepath.Join(dir, "sub", "b"), "")
 		require.NoError(t, create(dir))
 		_, _, err := read(t, dir)
-		assert.EqualError(t, err, want, "read")
+		assert.EqualError(t, err, want, "error from reading a directory with an invalid file")
 	}
 }

@@ -13,7 +13,7 @@ import (
 	"github.com/zooctl/zooctl/ops/folder"
 )
 
-func TestSubdirectoryUsesMetadataOfEnclosingExport(t *testing.T) {
+func TestReadingASubdirectoryOfAnExportReturnsItsACLsAndMetadata(t *testing.T) {
 	testkind.Unix(t, "a symbolic link")
 	dir, long, restricted := filepath.Join(t.TempDir(), "conf"), "/"+strings.Repeat("x", 300), []string{"digest:ann:h:r"}
 	_, err := folder.Write(dir, "/app", iterate([]folder.Znode{
@@ -37,7 +37,7 @@ func TestSubdirectoryUsesMetadataOfEnclosingExport(t *testing.T) {
 	for _, name := range []string{filepath.Join(dir, "%2Edb"), link, "."} {
 		got, _, err := read(t, name)
 		assert.NoError(t, err, "read, %s", name)
-		assert.Equal(t, want, got, "read, %s", name)
+		assert.Equal(t, want, got, "read, %s: znodes", name)
 	}
 }
 
@@ -61,7 +61,7 @@ func TestUnfinishedExportAndItsSubdirectoriesAreRejected(t *testing.T) {
 	require.NoError(t, err)
 }
 
-func TestRefreshKeepsTheDirectoryAndItsDotFiles(t *testing.T) {
+func TestExportingAgainToTheSameDirectoryPreservesDotFiles(t *testing.T) {
 	dir := t.TempDir()
 	before, err := os.Stat(dir)
 	require.NoError(t, err)
@@ -78,12 +78,12 @@ func TestRefreshKeepsTheDirectoryAndItsDotFiles(t *testing.T) {
 	assert.Error(t, err, "Refresh with a duplicate path")
 	got, _, err := read(t, dir)
 	assert.NoError(t, err, "read after a failure")
-	assert.Equal(t, first, got, "read after a failure")
+	assert.Equal(t, first, got, "read after a failure: znodes")
 	_, err = folder.Refresh(dir, "/app", iterate(second))
 	require.NoError(t, err)
 	got, _, err = read(t, dir)
-	assert.NoError(t, err, "read")
-	assert.Equal(t, second, got, "read")
+	assert.NoError(t, err, "reading the export directory")
+	assert.Equal(t, second, got, "znodes read from the export directory")
 	for _, name := range []string{".git/HEAD", "a/.gitignore"} {
 		_, err := os.Stat(filepath.Join(dir, name))
 		require.NoError(t, err)
@@ -93,7 +93,7 @@ func TestRefreshKeepsTheDirectoryAndItsDotFiles(t *testing.T) {
 	assert.True(t, os.SameFile(before, after), "Refresh must keep the same directory")
 }
 
-func TestReadUsesMetadataOfNestedExport(t *testing.T) {
+func TestReadingADirectoryIncludesACLsOfAnExportNestedInIt(t *testing.T) {
 	dir, long, restricted := t.TempDir(), "/"+strings.Repeat("x", 300), []string{"digest:ann:h:r"}
 	_, err := folder.Write(filepath.Join(dir, "db"), "/app/db", iterate([]folder.Znode{
 		{ACL: restricted, Meta: folder.Meta{Sequence: 7}, Ignored: []string{"/app/db/lock*"}},
@@ -110,8 +110,8 @@ func TestReadUsesMetadataOfNestedExport(t *testing.T) {
 		{Path: "/db" + long, Data: []byte("2")},
 	}
 	got, _, err := read(t, dir)
-	assert.NoError(t, err, "read")
-	assert.Equal(t, want, got, "read")
+	assert.NoError(t, err, "reading the export directory")
+	assert.Equal(t, want, got, "znodes read from the export directory")
 	require.NoError(t, os.Rename(filepath.Join(dir, "db", "password"), filepath.Join(dir, "db", "secret")))
 	_, _, err = read(t, dir)
 	assert.ErrorContains(t, err, `db/.zooctl-acl: this file lists an ACL for the znode "/password", but the directory has no file`, "read after a rename")
@@ -122,7 +122,7 @@ func TestInterruptedFirstExportIsNotReadAsEmptyTree(t *testing.T) {
 	volume := filepath.Join(dir, "volume")
 	require.NoError(t, os.Mkdir(volume, 0o700))
 	_, err := folder.Write(volume, "/app", func(yield func(folder.Znode, error) bool) {
-		for _, name := range []string{volume, dir} { // a killed process would leave the directories in this state
+		for _, name := range []string{volume, dir} { // read while Write is in progress, to see what a killed export would leave behind
 			_, _, err := read(t, name)
 			assert.ErrorContains(t, err, "has not finished", "read, %s", name)
 		}
@@ -133,7 +133,7 @@ func TestInterruptedFirstExportIsNotReadAsEmptyTree(t *testing.T) {
 	require.NoError(t, err)
 }
 
-func TestRefreshReplacesMetadataOfNestedExport(t *testing.T) {
+func TestExportingAgainReplacesACLsOfAnExportInASubdirectory(t *testing.T) {
 	dir := t.TempDir()
 	_, err := folder.Write(dir, "/app", iterate([]folder.Znode{{}}))
 	require.NoError(t, err)
@@ -143,6 +143,6 @@ func TestRefreshReplacesMetadataOfNestedExport(t *testing.T) {
 	_, err = folder.Refresh(dir, "/app", iterate(want))
 	require.NoError(t, err)
 	got, _, err := read(t, dir)
-	assert.NoError(t, err, "read")
-	assert.Equal(t, want, got, "read")
+	assert.NoError(t, err, "reading the export directory")
+	assert.Equal(t, want, got, "znodes read from the export directory")
 }

@@ -31,7 +31,7 @@ func roundRobin(servers ...string) func(net.Conn) {
 		if err != nil {
 			return
 		}
-		go func() { // exits when either connection closes
+		go func() { // the goroutine exits when either connection closes
 			_, _ = io.Copy(to, c)
 			_ = to.Close()
 		}()
@@ -81,13 +81,13 @@ func TestServersBehindLoadBalancerAreDistinguished(t *testing.T) {
 	two := startMock(t, roundRobin(servers[:2]...))
 	s, v = newMonitor(t, false, two).Examine(t.Context())
 	assert.Equal(t, health.Unknown, v.Level, "two servers behind the load balancer, verdict %+v: Level", v)
-	assert.Equal(t, 1, s.Unasked(), "two servers behind the load balancer, verdict %+v", v)
+	assert.Equal(t, 1, s.Unasked(), "two servers behind the load balancer, verdict %+v: servers not queried", v)
 	s, v = newMonitor(t, true, two).Examine(t.Context())
 	p := s.Picture()
 	assert.Equal(t, health.Healthy, v.Level, "Examine with discovery, verdict %+v: Level", v)
 	require.Len(t, p.Servers, 3, "Examine with discovery, verdict %+v: Servers", v)
-	require.Len(t, s.Leaders(), 1, "Examine with discovery, verdict %+v", v)
-	assert.Empty(t, p.Gaps(), "Examine with discovery, verdict %+v", v)
+	require.Len(t, s.Leaders(), 1, "Examine with discovery, verdict %+v: leaders", v)
+	assert.Empty(t, p.Gaps(), "Examine with discovery, verdict %+v: gaps in the report", v)
 }
 
 func TestEachAddressOfAHostNameIsExamined(t *testing.T) {
@@ -107,13 +107,13 @@ func TestEachAddressOfAHostNameIsExamined(t *testing.T) {
 	s, v := m.Examine(t.Context())
 	p := s.Picture()
 	assert.Equal(t, health.Healthy, v.Level, "Examine returned %+v: Level", v)
-	require.Len(t, p.Serving(), 3, "Examine returned %+v", v)
-	assert.Len(t, s.Leaders(), 1, "Examine returned %+v", v)
+	require.Len(t, p.Serving(), 3, "Examine returned %+v: serving servers", v)
+	assert.Len(t, s.Leaders(), 1, "Examine returned %+v: leaders", v)
 }
 
 // With local sessions enabled, a leader can open sessions and reply to sync even though its followers hang. Only a
 // write reveals the problem.
-func TestServerThatCommitsNothingIsDown(t *testing.T) {
+func TestServerIsReportedDownIfItCannotCommitWrites(t *testing.T) {
 	proxy := wiretest.NewProxy(t, clustertest.First(clustertest.Start(t, 3)))
 	_, free := proxy.Catch(wire.OpMulti)
 	m := health.NewMonitor(health.Config{Ensemble: ops.Config{Servers: []string{proxy.Addr}, ConnectTimeout: time.Second}})
@@ -123,7 +123,7 @@ func TestServerThatCommitsNothingIsDown(t *testing.T) {
 	assert.Equal(t, health.Down, v.Level, "Examine returned %+v", v)
 }
 
-func TestReadOnlyServerHasNoQuorum(t *testing.T) {
+func TestReadOnlyServerIsReportedDownWithNoQuorumError(t *testing.T) {
 	readOnly := startMock(t, replyWith(map[string]string{"srvr": strings.Replace(srvr, "leader", "read-only", 1)}))
 	s, v := newMonitor(t, false, readOnly).Examine(t.Context())
 	err := s.Servers[0].Err

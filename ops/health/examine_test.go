@@ -26,7 +26,7 @@ func hang(c net.Conn) { _, _ = io.Copy(io.Discard, c) }
 
 func forward(c net.Conn, address string) {
 	if to, err := net.Dial("tcp", address); err == nil {
-		go func() { // exits when either connection closes
+		go func() { // the goroutine exits when either connection closes
 			_, _ = io.Copy(to, c)
 			_ = to.Close()
 		}()
@@ -34,9 +34,10 @@ func forward(c net.Conn, address string) {
 	}
 }
 
-// Examine takes a second sample when it sees two leaders. Here, a hung server uses up the timeout during the first
-// sample. The other servers then reply so late that Examine would see them only if it restarted the timeout.
-func TestSecondHealthSampleDoesNotRestartTimeout(t *testing.T) {
+// Examine queries all servers a second time when it sees two leaders. In this test, a hung server uses up the
+// timeout in the first round. In the second round, the other servers reply so late that Examine would get their
+// replies only if it restarted the timeout.
+func TestHealthCheckDoesNotRestartItsTimeoutWhenItQueriesServersAgain(t *testing.T) {
 	testkind.Timed(t)
 	testkind.Embedded(t, "it starts two ensembles")
 	t.Parallel()
@@ -101,7 +102,7 @@ func TestAwaitWaitsForSingleServerToBecomeHealthy(t *testing.T) {
 	_, v := m.Await(t.Context(), time.Second)
 	require.Equal(t, health.Down, v.Level, "Await while the server is unreachable returned %+v", v)
 	assert.Equal(t, gate, v.Troubles[0].Server, "server reported as down")
-	time.AfterFunc(timeout*3/2, func() { open.Store(true) }) // after the first sample has failed
+	time.AfterFunc(timeout*3/2, func() { open.Store(true) }) // make the server reachable only after the first health check has failed
 	_, v = m.Await(t.Context(), testwait.Timeout)
 	assert.Equal(t, health.Healthy, v.Level, "Await after the server became reachable returned %+v", v)
 }
@@ -116,6 +117,6 @@ func TestAwaitTimeoutIsNotReportedAsLostQuorum(t *testing.T) {
 	defer m.Close()
 	s, v := m.Await(t.Context(), 500*time.Millisecond)
 	assert.NotEqual(t, health.Healthy, v.Level, "Await: Level")
-	assert.NotErrorIs(t, s.Servers[0].Err, ops.ErrNoQuorum, "Await")
-	assert.NotContains(t, fmt.Sprint(v.Troubles), "quorum", "Await")
+	assert.NotErrorIs(t, s.Servers[0].Err, ops.ErrNoQuorum, "Await: server error")
+	assert.NotContains(t, fmt.Sprint(v.Troubles), "quorum", "Await: reported problems")
 }

@@ -27,7 +27,7 @@ func TestHealthyEnsembleReportsAllMetrics(t *testing.T) {
 	second := m.Sample(t.Context(), health.Detail{Clients: true})
 	v := health.Judge(second, first)
 	assert.Equal(t, health.Healthy, v.Level, "Judge returned %+v", v)
-	assert.Len(t, second.Leaders(), 1, "Leaders")
+	assert.Len(t, second.Leaders(), 1, "leaders in the second sample")
 	for i, s := range second.Servers {
 		assert.NoError(t, s.Err, "sample of %s", s.Address)
 		assert.Empty(t, s.Unseen, "sample of %s: Unseen", s.Address)
@@ -37,8 +37,8 @@ func TestHealthyEnsembleReportsAllMetrics(t *testing.T) {
 		assert.NotZero(t, s.Opened, "sample of %s: Opened", s.Address)
 		assert.NotZero(t, s.Synced, "sample of %s: Synced", s.Address)
 		assert.Equal(t, int64(i+1), s.ID, "configuration of %s: ID", s.Address)
-		assert.Equal(t, 3, s.Members.Voters(), "configuration of %s", s.Address)
-		assert.NotEmpty(t, s.Conf["tickTime"], "configuration of %s", s.Address)
+		assert.Equal(t, 3, s.Members.Voters(), "configuration of %s: number of voters", s.Address)
+		assert.NotEmpty(t, s.Conf["tickTime"], "configuration of %s: tickTime", s.Address)
 		for _, name := range []string{
 			health.Received, health.Connections, health.Outstanding, health.Znodes, health.AvgLatency, health.MaxLatency,
 			health.Watches, health.Ephemerals, health.DataSize, health.AvgFsync, health.MaxFsync,

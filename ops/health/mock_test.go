@@ -27,7 +27,7 @@ func startMock(t *testing.T, f func(net.Conn)) string {
 func serveMock(t *testing.T, l net.Listener, f func(net.Conn)) string {
 	t.Helper()
 	t.Cleanup(func() { _ = l.Close() })
-	go func() { // exits when l is closed
+	go func() { // the goroutine exits when l is closed
 		for {
 			c, err := l.Accept()
 			if err != nil {
@@ -77,7 +77,7 @@ func TestExamineExplainsWhyServerIsNotServing(t *testing.T) {
 		}, reason: "does not speak ZooKeeper's protocol"},
 		"it accepts only TLS": {serve: func(c net.Conn) {
 			if to, err := net.Dial("tcp", secure.Listener.Addr().String()); err == nil {
-				go func() { // exits when either connection closes
+				go func() { // the goroutine exits when either connection closes
 					_, _ = io.Copy(to, c)
 					_ = to.Close()
 				}()
@@ -108,7 +108,7 @@ func TestExamineExplainsWhyServerIsNotServing(t *testing.T) {
 }
 
 // A server that is known to hang must not delay later samples of the other servers.
-func TestGlanceWaitsOnceForAServerThatHangs(t *testing.T) {
+func TestHealthPollingDoesNotWaitAgainForAServerKnownToHang(t *testing.T) {
 	release := make(chan struct{})
 	hangs := startMock(t, func(net.Conn) { <-release })
 	m := health.NewMonitor(health.Config{Ensemble: ops.Config{Servers: []string{hangs, clustertest.Start(t, 1)}, ConnectTimeout: time.Hour}})
@@ -119,7 +119,7 @@ func TestGlanceWaitsOnceForAServerThatHangs(t *testing.T) {
 		first = m.Glance(t.Context(), health.Detail{}, 500*time.Millisecond)
 		return first.Servers[1].Err == nil
 	})
-	for range 3 { // each iteration would take an hour if Glance waited
+	for range 3 { // each iteration would take an hour if Glance waited for the hung server
 		s := m.Glance(t.Context(), health.Detail{}, time.Hour)
 		assert.ErrorIs(t, s.Servers[0].Err, health.ErrSilent, "Glance, the server that hangs")
 		rate, known := s.Servers[1].Rate(&first.Servers[1], health.Received)

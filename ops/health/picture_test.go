@@ -11,8 +11,8 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// TestVerdictForMultiHostEnsembles checks the verdict for synthetic samples of ensembles that span several hosts.
-func TestVerdictForMultiHostEnsembles(t *testing.T) {
+// The test uses synthetic server states, because the ensembles that it describes span several hosts.
+func TestEnsembleIsRatedHealthyDegradedDownOrUnknownFromMemberStates(t *testing.T) {
 	const static = "server.1=a:1:2\nserver.2=b:1:2\nserver.3=c:1:2\n"
 	three := ParseMembers(static)
 	up := func(address string, id int64, role Role, changes ...func(*Server)) Server {
@@ -74,12 +74,13 @@ func TestVerdictForMultiHostEnsembles(t *testing.T) {
 		p, v := s.Picture(), Judge(s, s)
 		text := fmt.Sprintf("%d servers; %v; %v", len(p.Servers), v.Troubles, p.Gaps())
 		assert.Equal(t, test.level, v.Level, "Judge, %s: Level", name)
-		assert.Contains(t, text, test.says, "Judge, %s", name)
+		assert.Contains(t, text, test.says, "Judge, %s: reported problems", name)
 	}
 }
 
-// After a restart with a changed zoo.cfg, the leader of Apache ZooKeeper 3.9 lists the members of its snapshot.
-func TestOutdatedLeaderConfigDoesNotHideFailedServer(t *testing.T) {
+// After a restart with a changed zoo.cfg, an Apache ZooKeeper 3.9 leader still reports the old member list stored in
+// its snapshot.
+func TestFailedServerIsReportedEvenIfLeaderHasOutdatedMemberList(t *testing.T) {
 	const (
 		bare   = "server.1=a:11:21\nserver.2=a:12:22\nserver.3=a:13:23\n"
 		ports  = "server.1=a:11:21;a:1\nserver.2=a:12:22;a:2\nserver.3=a:13:23;a:3\n"
@@ -88,7 +89,7 @@ func TestOutdatedLeaderConfigDoesNotHideFailedServer(t *testing.T) {
 	)
 	for name, c := range map[string]struct {
 		ofFollower, ofLeader string
-		addresses            [3]string // of the follower, the member that fails, and the leader
+		addresses            [3]string // client addresses of the follower, the failed server and the leader, in that order
 		level                Level
 		says                 string
 	}{
@@ -107,12 +108,12 @@ func TestOutdatedLeaderConfigDoesNotHideFailedServer(t *testing.T) {
 		p, v := s.Picture(), Judge(s, nil)
 		text := fmt.Sprint(v.Troubles, p.Gaps())
 		assert.Equal(t, c.level, v.Level, "Judge, %s: Level", name)
-		assert.Contains(t, text, c.says, "Judge, %s", name)
-		assert.Equal(t, c.level == Degraded, p.Census.Down[2], "Judge, %s", name)
+		assert.Contains(t, text, c.says, "Judge, %s: reported problems", name)
+		assert.Equal(t, c.level == Degraded, p.Census.Down[2], "Judge, %s: whether server 2 is down", name)
 	}
 }
 
 func TestServerIDAbove255IsRecoveredFromSessionID(t *testing.T) {
 	id := ParseMembers("server.300=a:1:2\nserver.301=b:1:2").serverIDOfSession(301 & 0xff << 56)
-	assert.Equal(t, int64(301), id, "serverIDOfSession")
+	assert.Equal(t, int64(301), id, "server ID derived from the session ID")
 }

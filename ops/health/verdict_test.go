@@ -10,8 +10,9 @@ import (
 	"github.com/zooctl/zooctl/ops/health"
 )
 
-// TestJudgeClassifiesEnsembleHealth uses synthetic samples for states that are hard to produce with real servers.
-func TestJudgeClassifiesEnsembleHealth(t *testing.T) {
+// TestHealthRatingDetectsSplitBrainLostQuorumAndUnsyncedFollowers uses synthetic samples for states that are hard to
+// produce with real servers.
+func TestHealthRatingDetectsSplitBrainLostQuorumAndUnsyncedFollowers(t *testing.T) {
 	three := health.ParseMembers("server.1=a:1:2;a:3\nserver.2=b:1:2;b:3\nserver.3=c:1:2;c:3\nversion=100000000")
 	leader := health.Server{Address: "a", Role: health.Leader, Members: three, Metrics: health.Metrics{health.SyncedFollowers: 2}}
 	behind := health.Server{Address: "a", Role: health.Leader, Members: three, Metrics: health.Metrics{health.SyncedFollowers: 1}}
@@ -44,9 +45,9 @@ func TestJudgeClassifiesEnsembleHealth(t *testing.T) {
 			text += x.What + "\n"
 		}
 		assert.Equal(t, c.level, v.Level, "Judge, %s: Level", name)
-		assert.Contains(t, text, c.says, "Judge, %s", name)
+		assert.Contains(t, text, c.says, "Judge, %s: reported problems", name)
 		if c.level == health.Healthy {
-			assert.Empty(t, text, "Judge, %s", name)
+			assert.Empty(t, text, "Judge, %s: reported problems", name)
 		}
 	}
 }

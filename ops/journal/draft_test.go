@@ -8,7 +8,7 @@ import (
 	"github.com/zooctl/zooctl/ops/journal"
 )
 
-func TestReplacedChangeDoesNotCountTowardsTheLimit(t *testing.T) {
+func TestRepeatedChangesToOneZnodeCountOnceTowardsJournalSizeLimit(t *testing.T) {
 	var d journal.Draft
 	old := &journal.State{Data: make([]byte, journal.MaxBytes/64)}
 	for range 65 {

@@ -23,9 +23,10 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// TestUndoWhileServersAreKilled undoes the deletion of one subtree and the modification of another while the leader
-// is killed repeatedly. In the last round, a concurrent write to one of the znodes must survive.
-func TestUndoWhileServersAreKilled(t *testing.T) {
+// TestUndoRestoresTheTreeWhileLeaderIsRepeatedlyKilled undoes the deletion of one subtree and the modification of
+// another while the leader is killed repeatedly. In the last round, a concurrent write to one of the znodes must
+// survive.
+func TestUndoRestoresTheTreeWhileLeaderIsRepeatedlyKilled(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SlowOnApache(t)
 	seed := uint64(clustertest.EnvInt(t, "UNDO_SEED", 1))
@@ -42,7 +43,7 @@ func TestUndoWhileServersAreKilled(t *testing.T) {
 		Trace: trace,
 	}))(t)
 	defer c.Close()
-	readable := []wire.ACL{{Perms: wire.PermRead, Scheme: "world", ID: "anyone"}} // forces the undo to use a temporary ACL
+	readable := []wire.ACL{{Perms: wire.PermRead, Scheme: "world", ID: "anyone"}} // Undo must use a temporary ACL to restore znodes with this read-only ACL
 	const znodes = 2000
 	creates := []wire.MultiOp{{Op: wire.OpCreate, Create: wire.CreateRequest{Path: "/t", ACL: wire.WorldACL()}}}
 	for _, parent := range []string{"/t/gone", "/t/set"} {
@@ -63,7 +64,7 @@ func TestUndoWhileServersAreKilled(t *testing.T) {
 		var d journal.Draft
 		require.NoError(t, d.AddRemoval(ctx, c, "/t/gone"))
 		var paths []string
-		for i := 0; i < znodes; i += 3 { // only the world-writable znodes
+		for i := 0; i < znodes; i += 3 { // every third znode is world-writable
 			paths = append(paths, fmt.Sprintf("/t/set/%04d", i))
 		}
 		for i, old := range must.Get(journal.Current(ctx, c, paths...))(t) {
@@ -89,7 +90,7 @@ func TestUndoWhileServersAreKilled(t *testing.T) {
 		onWrite.Store(&hold)
 		undone := make(chan error, 1)
 		go func() {
-			for { // retry, as a user would
+			for { // retry Undo after connection errors, as a user would
 				_, err := j.Undo(ctx, c, entry.ID, false)
 				if err == nil || (!errors.Is(err, ops.ErrOutcomeUnknown) && !ops.Transient(err)) {
 					undone <- err
@@ -140,7 +141,7 @@ func firstDifference(got, want string) string {
 	return fmt.Sprintf("%d lines, want %d", len(a), len(b))
 }
 
-// afterWrite is a trace writer that calls the function after each write request.
+// afterWrite adapts a function to io.Writer. As a connection's Trace writer, it is called after each write request.
 type afterWrite func()
 
 func (f afterWrite) Write(line []byte) (int, error) {
@@ -152,14 +153,15 @@ func (f afterWrite) Write(line []byte) (int, error) {
 	return len(line), nil
 }
 
-// TestInterruptedUndoContinues interrupts every attempt after its first write, until the undo completes.
-func TestInterruptedUndoContinues(t *testing.T) {
+// TestRepeatedlyInterruptedUndoEventuallyRestoresTheTree interrupts every attempt after its first write, until the
+// undo completes.
+func TestRepeatedlyInterruptedUndoEventuallyRestoresTheTree(t *testing.T) {
 	c, ctx, j := start(t), t.Context(), journal.New(t.TempDir())
 	must.Get(c.Create(ctx, "/t", nil, ops.CreateOptions{}))(t)
 	for _, path := range []string{"/t/a", "/t/a/b", "/t/c", "/t/d"} {
 		must.Get(c.Create(ctx, path, []byte(path), ops.CreateOptions{}))(t)
 	}
-	fixed := []wire.ACL{{Perms: wire.PermAll &^ wire.PermAdmin, Scheme: "world", ID: "anyone"}} // forces the undo to use a temporary ACL
+	fixed := []wire.ACL{{Perms: wire.PermAll &^ wire.PermAdmin, Scheme: "world", ID: "anyone"}} // this ACL lacks ADMIN permission, so Undo must use a temporary ACL while restoring
 	for _, path := range []string{"/t/a/b", "/t/a"} {
 		must.Get(c.SetACL(ctx, path, fixed, ops.Any))(t)
 	}

@@ -32,7 +32,7 @@ func start(t *testing.T) *ops.Conn {
 		Servers: strings.Split(servers, ","), SessionTimeout: testwait.SessionTimeout, Auth: []ops.Auth{{Scheme: "digest", Data: []byte("alice:secret")}}, ConnectTimeout: testwait.Timeout,
 	}))(t)
 	t.Cleanup(func() {
-		ctx := context.Background() // the test's context is already cancelled
+		ctx := context.Background() // t.Context is already cancelled when cleanups run
 		_, err := c.Remove(ctx, "/t", ops.RemoveOptions{Recursive: true})
 		if err != nil {
 			assert.ErrorIs(t, err, ops.ErrNoNode, "Remove /t")
@@ -86,7 +86,7 @@ func applyRandomChange(t *testing.T, c *ops.Conn, j journal.Journal, rng *rand.R
 		}
 		d.Add(journal.Change{Path: path, Old: old, New: &journal.State{Data: next.Data, ACL: next.ACL}})
 	}
-	if len(all) > 20 { // delete a subtree instead
+	if len(all) > 20 { // once the tree is large, discard the planned changes and delete a random subtree
 		do, d = nil, journal.Draft{}
 		path := all[rng.IntN(len(all))].Path
 		require.NoError(t, d.AddRemoval(ctx, c, path))
@@ -126,7 +126,7 @@ func TestUndoRestoresBytesAndACLs(t *testing.T) {
 	assert.Equal(t, last, export(t, c), "tree after undoing every undo, seed %d", seed)
 }
 
-func TestNothingIsUndoneIfAZnodeHasChangedSince(t *testing.T) {
+func TestUndoChangesNothingIfAZnodeWasModifiedAfterTheOriginalCommand(t *testing.T) {
 	c, j, ctx := start(t), journal.New(t.TempDir()), t.Context()
 	for _, path := range []string{"/t", "/t/gone", "/t/set"} {
 		must.Get(c.Create(ctx, path, []byte("old"), ops.CreateOptions{}))(t)
@@ -159,7 +159,7 @@ func TestNothingIsUndoneIfAZnodeHasChangedSince(t *testing.T) {
 		require.ErrorAs(t, err, &changed, "Undo, %s", other.path)
 		assert.Equal(t, other.path, changed.Path, "Undo, %s: Path", other.path)
 		assert.ErrorIs(t, err, ops.ErrBadVersion, "Undo, %s", other.path)
-		assert.Equal(t, before, c.Seen(), "Undo, %s", other.path)
+		assert.Equal(t, before, c.Seen(), "Undo, %s: last zxid", other.path)
 		require.NoError(t, other.back())
 	}
 
@@ -167,7 +167,7 @@ func TestNothingIsUndoneIfAZnodeHasChangedSince(t *testing.T) {
 	require.NoError(t, c.Delete(ctx, "/t/new", ops.Any))
 	steps, err := j.Undo(ctx, c, e.ID, false)
 	assert.NoError(t, err, "Undo")
-	assert.Len(t, steps, 2, "Undo")
+	assert.Len(t, steps, 2, "Undo: steps performed")
 }
 
 func TestJournalIsReadableOnlyByOwner(t *testing.T) {
@@ -189,7 +189,7 @@ func TestSaveRejectsChangeAboveSizeLimit(t *testing.T) {
 	require.NoError(t, d.Err(), "draft at the size limit")
 	d.Add(journal.Change{Path: "/a", Old: state})
 	_, err := journal.New(t.TempDir()).Save(journal.Entry{}, &d)
-	assert.ErrorIs(t, err, journal.ErrTooMuch, "Save")
+	assert.ErrorIs(t, err, journal.ErrTooMuch, "Save error above the size limit")
 }
 
 func TestUndoRestoresDataAndReadOnlyACL(t *testing.T) {

@@ -15,12 +15,13 @@ import (
 	"github.com/zooctl/zooctl/ops/wire/wiretest/faultproxy"
 )
 
-// If a lost reply were treated as a passed permission check, undoing a move would delete the only copy.
+// Before Undo deletes the destination of a move, it checks that it may recreate the source. Treating a lost reply to
+// that check as success would delete the only copy of the data.
 func TestUndoRepeatsThePermissionCheckAfterALostReply(t *testing.T) {
 	c, ctx, j := start(t), t.Context(), journal.New(t.TempDir())
 	must.Get(c.Create(ctx, "/t/closed/x", []byte("v"), ops.CreateOptions{Parents: true}))(t)
 	must.Get(c.SetACL(ctx, "/t/closed", []wire.ACL{{Perms: wire.PermAll &^ wire.PermCreate, Scheme: "world", ID: "anyone"}}, ops.Any))(t)
-	must.Get(c.Create(ctx, "/t/closed/x/child", nil, ops.CreateOptions{}))(t) // a subtree is restored after the deletions
+	must.Get(c.Create(ctx, "/t/closed/x/child", nil, ops.CreateOptions{}))(t) // with a child, x is a subtree, which Undo would restore only after deleting /t/moved
 	var d journal.Draft
 	require.NoError(t, d.AddRemoval(ctx, c, "/t/closed/x"))
 	d.Add(journal.Change{Path: "/t/moved", New: &journal.State{Data: []byte("v"), ACL: wire.WorldACL()}})
@@ -36,6 +37,6 @@ func TestUndoRepeatsThePermissionCheckAfterALostReply(t *testing.T) {
 	}})
 	_, err := j.Undo(ctx, clustertest.Dial(t, p.Addr), entry.ID, false)
 	assert.ErrorIs(t, err, ops.ErrNoAuth, "Undo")
-	assert.Equal(t, int32(2), checks.Load(), "Undo: checks")
+	assert.Equal(t, int32(2), checks.Load(), "number of permission checks sent by Undo")
 	assert.Equal(t, before, export(t, c), "tree after the rejected Undo")
 }

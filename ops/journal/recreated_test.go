@@ -14,7 +14,7 @@ import (
 
 // A client recreates a queue's parent during a recursive delete, which resets the parent's counters. Whether or
 // not the delete removes that parent again, the undo must restore the counters, so that no number is issued twice.
-func TestUndoRestoresCountersOfParentRecreatedDuringDelete(t *testing.T) {
+func TestUndoRestoresSequenceCounterOfParentThatWasRecreatedDuringDelete(t *testing.T) {
 	for name, deletedAgain := range map[string]bool{"parent survives": false, "parent is deleted again": true} {
 		t.Run(name, func(t *testing.T) {
 			c, ctx, j := start(t), t.Context(), journal.New(t.TempDir())

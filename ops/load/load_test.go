@@ -39,8 +39,8 @@ func dial(servers string) load.Dial {
 
 // A proxy counts the requests by type. The server's mntr counters are unsuitable, because they include session
 // requests and lag behind the replies.
-func TestLoadResultMatchesRequestsReceivedByServer(t *testing.T) {
-	testkind.Timed(t) // each run must send a request within its 300 ms
+func TestLoadTestReportsAsManyRequestsAsTheServerReceived(t *testing.T) {
+	testkind.Timed(t) // timing-sensitive: each load run must send a request within 300 ms
 	server := clustertest.Start(t, 1)
 	for _, test := range []struct {
 		mix, idle string
@@ -51,10 +51,10 @@ func TestLoadResultMatchesRequestsReceivedByServer(t *testing.T) {
 	} {
 		t.Run(test.mix, func(t *testing.T) {
 			idle := plan(t, test.idle)
-			idle.Rate, idle.Duration = 1, time.Nanosecond // a baseline run with the same setup and one request of another type
+			idle.Rate, idle.Duration = 1, time.Nanosecond // a one-request baseline run measures how many requests the setup alone sends
 			run := func(p load.Plan) (served int64, result *load.Result) {
 				proxy := wiretest.NewProxy(t, server)
-				next := server // the first session only creates and deletes the parent znode
+				next := server // the first session bypasses the proxy, because it only creates and deletes the parent znode
 				result, err := load.Run(t.Context(), func(context.Context) (*ops.Conn, error) {
 					c := clustertest.Dial(t, next)
 					next = proxy.Addr
@@ -82,9 +82,9 @@ func TestLoadResultMatchesRequestsReceivedByServer(t *testing.T) {
 	}
 }
 
-// This guards against coordinated omission: requests that were due while the server was paused must count as slow,
-// even though they could not be sent on time.
-func TestFixedRateLatencyIncludesServerPause(t *testing.T) {
+// The test guards against coordinated omission: requests that were due while the server was paused must count as
+// slow, even though they could not be sent on time.
+func TestLoadTestAtFixedRateIncludesServerPauseInReportedLatency(t *testing.T) {
 	testkind.Timed(t)
 	const pause = 600 * time.Millisecond
 	proxy := wiretest.NewProxy(t, clustertest.Start(t, 1))
@@ -114,7 +114,7 @@ func TestFixedRateLatencyIncludesServerPause(t *testing.T) {
 	assert.Equal(t, int64(p.Rate*p.Duration.Seconds()), all.Answered+all.Failed+all.Unsent, "sum of answered, failed and unsent requests")
 }
 
-// waitForLoad waits until a run has finished its setup and started to create znodes.
+// waitForLoad waits until the load generator has finished its setup and started to create znodes.
 func waitForLoad(t *testing.T, c *ops.Conn) {
 	t.Helper()
 	testwait.Until(t, "the run creates a znode", func() bool {
@@ -133,12 +133,12 @@ func TestLoadRunCleansUpWhenSessionsCloseSlowly(t *testing.T) {
 	next, distant := server, wiretest.Distant(t, server, 1100*time.Millisecond)
 	_, err := load.Run(t.Context(), func(context.Context) (*ops.Conn, error) {
 		c := clustertest.Dial(t, next)
-		next = distant // the first session deletes the parent znode, and the second owns its children
+		next = distant // slow down only the second session, which owns the ephemeral znodes
 		return c, nil
 	}, "/", p)
 	after := clustertest.Children(t, conn, "/")
 	assert.NoError(t, err, "cleanup after Run")
-	assert.Equal(t, before, after, "cleanup after Run")
+	assert.Equal(t, before, after, "children of / after Run")
 }
 
 func TestInterruptedRunDeletesItsZnodes(t *testing.T) {
@@ -146,7 +146,7 @@ func TestInterruptedRunDeletesItsZnodes(t *testing.T) {
 	conn := clustertest.Dial(t, servers)
 	before := clustertest.Children(t, conn, "/")
 	why := errors.New("interrupted")
-	for _, rate := range []float64{0, 0.001} { // at the low rate, every worker is waiting for its next request
+	for _, rate := range []float64{0, 0.001} { // the very low rate tests cancellation while all workers are idle between requests
 		ctx, cancel := context.WithCancelCause(t.Context())
 		p := plan(t, "create")
 		p.Duration, p.Rate = time.Hour, rate
@@ -164,7 +164,7 @@ func TestInterruptedRunDeletesItsZnodes(t *testing.T) {
 	}
 }
 
-func TestRunRejectsInvalidOrOversizedPlans(t *testing.T) {
+func TestLoadTestRejectsInvalidOrExcessiveParameters(t *testing.T) {
 	for _, change := range []func(*load.Plan){
 		func(p *load.Plan) { p.Znodes = 25001 },
 		func(p *load.Plan) { p.Sizes = []int{1 << 20}; p.Znodes = 1000 },

@@ -7,16 +7,16 @@ import (
 	"github.com/stretchr/testify/assert"
 )
 
-// A run can end after a worker has claimed a request but before it sends it. That counts as a missed request only
-// at a fixed rate.
-func TestRunWithoutARateMissesNoRequest(t *testing.T) {
+// A load test can end just before a worker sends its next request. The unsent request counts as missed only if the
+// load test runs at a fixed rate.
+func TestLoadTestCountsUnsentRequestsAsMissedOnlyAtAFixedRate(t *testing.T) {
 	for rate, want := range map[float64]bool{0: false, 100: true} {
 		r := run{plan: &Plan{Rate: rate}, end: time.Now()}
 		assert.Equal(t, want, r.missed(r.end.Add(-time.Millisecond)), "missed, rate %v", rate)
 	}
 }
 
-func TestTinyRateSchedulesNoSecondRequest(t *testing.T) {
+func TestLoadTestWithNearZeroRateDoesNotScheduleASecondRequest(t *testing.T) {
 	for _, rate := range []float64{1e-12, 5e-324} {
 		r := run{plan: &Plan{Rate: rate}, began: time.Now(), end: time.Now().Add(time.Hour)}
 		r.claimedRequests.Store(1)

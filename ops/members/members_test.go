@@ -10,12 +10,12 @@ import (
 	"github.com/zooctl/zooctl/ops/health"
 )
 
-func TestChangeNeedsAMajorityOfFutureVoters(t *testing.T) {
+func TestReconfigIsRejectedUnlessAMajorityOfTheNewVotersIsUp(t *testing.T) {
 	now := health.ParseMembers("server.1=a:1:2;3\nserver.2=b:1:2;3\nserver.3=c:1:2;3")
 	sample := health.Sample{Servers: []health.Server{
 		{Address: "a:3", ID: 1, Members: now}, {Address: "alias:3", ID: 1, Members: now}, {Address: "b:3", ID: 2, Members: now},
 		{Address: "c:3", Err: ops.ErrNoServer},
-		{Address: "z:3", ID: 3, Members: health.ParseMembers("server.3=z:1:2;3")}, // belongs to another ensemble
+		{Address: "z:3", ID: 3, Members: health.ParseMembers("server.3=z:1:2;3")}, // this server belongs to another ensemble
 	}}
 	for name, test := range map[string]struct {
 		add    []string

@@ -36,6 +36,6 @@ func TestZnodesThatDifferInCaseNeverShareAFile(t *testing.T) {
 	_, err := folder.Write(k.dir+"-copy", "/m", func(yield func(folder.Znode, error) bool) {
 		_ = yield(folder.Znode{}, nil) && yield(folder.Znode{Path: "/DB"}, nil) && yield(folder.Znode{Path: "/db"}, nil)
 	})
-	require.ErrorIs(t, err, folder.ErrSameFile, "Write")
-	assert.Regexp(t, "/m/db: .*/m/DB$", err.Error(), "Write")
+	require.ErrorIs(t, err, folder.ErrSameFile, "Write error for names that differ only in case")
+	assert.Regexp(t, "/m/db: .*/m/DB$", err.Error(), "Write error for names that differ only in case")
 }

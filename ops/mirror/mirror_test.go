@@ -46,8 +46,9 @@ func files(t *testing.T, dir string) map[string]string {
 	return all
 }
 
-// TestMirrorFollowsASubtree changes a subtree step by step, so that files turn into directories and back.
-func TestMirrorFollowsASubtree(t *testing.T) {
+// TestMirrorUpdatesFilesAsZnodesAreCreatedAndDeleted changes a subtree step by step, so that files turn into
+// directories and back.
+func TestMirrorUpdatesFilesAsZnodesAreCreatedAndDeleted(t *testing.T) {
 	servers := strings.Split(clustertest.Start(t, 3), ",")
 	ctx, cancel := context.WithTimeout(t.Context(), testwait.Timeout)
 	defer cancel()
@@ -108,6 +109,6 @@ func TestMirrorFollowsASubtree(t *testing.T) {
 		assert.ErrorIs(t, err, mirror.ErrForeign, "Open, %s in %s", top, dir)
 	}
 	_, err = os.Stat(bystander)
-	assert.NoError(t, err, "Stat")
+	assert.NoError(t, err, "the unrelated file must still exist")
 	assert.Equal(t, "[x]", fmt.Sprint(slices.Sorted(maps.Keys(files(t, dir)))), "files after the rejected Open calls")
 }

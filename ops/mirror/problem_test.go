@@ -145,7 +145,8 @@ func TestMirrorKeepsFilesOfUnreadableZnodes(t *testing.T) {
 	k.open(mirror.Options{}, "cert"+denied, "sub"+denied)
 	k.expect(all)
 
-	// The server sends no event for this deletion, so the first mirror has to detect it by polling.
+	// The server sends no event when an unreadable znode is deleted, so the mirror's watcher must detect the deletion by
+	// polling.
 	require.NoError(t, k.c.Delete(k.ctx, "/m/cert", ops.Any))
 	for _, ok := w.Get("/m/cert"); ok || w.IsDenied("/m/cert"); _, ok = w.Get("/m/cert") {
 		events, err := w.Next(k.ctx)
@@ -162,7 +163,7 @@ func TestMirrorKeepsFilesOfUnreadableZnodes(t *testing.T) {
 }
 
 // Older versions did not record which files they wrote. A mirror must still be able to reuse their directories.
-func TestMirrorAdoptsDirectoryWithoutManifest(t *testing.T) {
+func TestMirrorReusesDirectoryWrittenByOlderVersionWithoutAFileList(t *testing.T) {
 	k := start(t, "/m/a", "/m/b", "/m/sub", "/m/sub/c")
 	require.NoError(t, os.MkdirAll(filepath.Join(k.dir, "sub"), 0o700))
 	for name, text := range map[string]string{
@@ -181,18 +182,19 @@ func TestMirrorAdoptsDirectoryWithoutManifest(t *testing.T) {
 }
 
 // The znode name exceeds the 255-byte limit for file names. The other znodes must still be copied.
-func TestMirrorReportsOverlongName(t *testing.T) {
+func TestMirrorReportsZnodeNameThatIsTooLongForAFileName(t *testing.T) {
 	long := strings.Repeat("n", 256)
 	k := start(t, "/m/a", "/m/"+long, "/m/"+long+"/below", "/m/z")
 	_, m := k.open(mirror.Options{}, long+": "+syscall.ENAMETOOLONG.Error())
 	all := m.Problems()
-	require.Len(t, all, 1, "Problems")
-	assert.ErrorIs(t, all[0].Err, syscall.ENAMETOOLONG, "Problems")
+	require.Len(t, all, 1, "problems reported by the mirror")
+	assert.ErrorIs(t, all[0].Err, syscall.ENAMETOOLONG, "error reported for the long name")
 	k.expect(map[string]string{".value": "/m", "a": "/m/a", "z": "/m/z"})
 }
 
-// TestMirrorOfADeepTree mirrors a long chain of nested znodes, and then its deletion.
-func TestMirrorOfADeepTree(t *testing.T) {
+// TestMirrorCreatesAndDeletesFilesForDeeplyNestedZnodes mirrors a long chain of nested znodes, and then its
+// deletion.
+func TestMirrorCreatesAndDeletesFilesForDeeplyNestedZnodes(t *testing.T) {
 	testkind.Slow(t)
 	k := start(t)
 	depth := clustertest.EnvInt(t, "MIRROR_DEPTH", 300)
@@ -209,8 +211,9 @@ func TestMirrorOfADeepTree(t *testing.T) {
 	k.expect(map[string]string{".value": "/m"})
 }
 
-// An empty owner file means that a mirror was killed between creating that file and writing to it.
-func TestMirrorRecoversFromEmptyOwnerFile(t *testing.T) {
+// The marker file .zooctl-mirror records which znode a directory mirrors. The file is empty if the process was
+// killed between creating and writing it.
+func TestMirrorStartsInDirectoryWhereACrashLeftAnEmptyMarkerFile(t *testing.T) {
 	k := start(t, "/m/a")
 	require.NoError(t, os.Mkdir(k.dir, 0o700))
 	k.write(".zooctl-mirror", "")

@@ -66,10 +66,10 @@ func TestReaderNormalizesEncodingsAndLineEndings(t *testing.T) {
 }
 
 func TestReaderPreservesNonUTF8Bytes(t *testing.T) {
-	const name = "caf\xe9 \xff\xfe" // Latin-1
+	const name = "caf\xe9 \xff\xfe" // Latin-1 bytes that are not valid UTF-8
 	got, err := readLines(plaintext.NewReader(strings.NewReader(name + "\n\xff\n\xef\n")))
 	assert.NoError(t, err, "readLines")
-	assert.Equal(t, []string{name, "\xff", "\xef"}, got, "readLines")
+	assert.Equal(t, []string{name, "\xff", "\xef"}, got, "lines with non-UTF-8 bytes")
 }
 
 func TestReaderRejectsMalformedText(t *testing.T) {
@@ -93,9 +93,9 @@ func TestReaderRejectsMalformedText(t *testing.T) {
 	r := plaintext.NewReader(strings.NewReader("short\nlonger\n"))
 	r.MaxLine = 5
 	got, err := readLines(r)
-	assert.ErrorIs(t, err, plaintext.ErrTooLong, "readLines")
-	assert.Len(t, got, 1, "readLines")
-	assert.EqualError(t, err, "line 2 has more than 5 bytes", "readLines")
+	assert.ErrorIs(t, err, plaintext.ErrTooLong, "error for a line longer than MaxLine")
+	assert.Len(t, got, 1, "lines read before the long line")
+	assert.EqualError(t, err, "line 2 has more than 5 bytes", "error for a line longer than MaxLine")
 }
 
 // Detecting the encoding must not block on more input, even if the first line is very short.
@@ -105,9 +105,9 @@ func TestFirstLineIsReturnedWithoutWaitingForMore(t *testing.T) {
 	go func() { _, _ = out.Write([]byte("a\n")) }()
 	line, err := r.Line()
 	require.NoError(t, err, "Line")
-	assert.Equal(t, "a", string(line), "Line")
+	assert.Equal(t, "a", string(line), "first line")
 	assert.True(t, r.Waits(), "Waits after the first line")
 	_ = out.Close()
 	_, err = r.Line()
-	assert.ErrorIs(t, err, io.EOF, "Line")
+	assert.ErrorIs(t, err, io.EOF, "Line error after the input is closed")
 }

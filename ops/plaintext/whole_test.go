@@ -9,7 +9,7 @@ import (
 	"github.com/zooctl/zooctl/ops/plaintext"
 )
 
-func TestSecretIgnoresEncodingAndTrailingNewlines(t *testing.T) {
+func TestReadingASecretStripsByteOrderMarkAndTrailingNewlines(t *testing.T) {
 	for file, want := range map[string]string{
 		"a:b":                                 "a:b",
 		"a:b\r":                               "a:b",
@@ -25,7 +25,7 @@ func TestSecretIgnoresEncodingAndTrailingNewlines(t *testing.T) {
 	}
 }
 
-func TestNormalizeCleansTextButNotBinaryData(t *testing.T) {
+func TestNormalizeStripsBOMAndCarriageReturnsFromTextButNotFromBinaryData(t *testing.T) {
 	for file, want := range map[string]string{
 		"\ufeffcert\r\n\ufeffkey\r\n": "cert\nkey\n",
 		"\x30\x82\x02\r\n":            "\x30\x82\x02\r\n",

@@ -46,7 +46,7 @@ type written struct {
 type recorder struct {
 	t               *testing.T
 	servers         string
-	left            atomic.Int64 // changes to make
+	left            atomic.Int64 // number of changes that remain to be made
 	changesPerFault int64        // changes to make between two faults
 
 	mu      sync.Mutex
@@ -109,7 +109,7 @@ func (r *recorder) dial(ctx context.Context) (*ops.Conn, error) {
 
 // change updates or creates a znode, or occasionally deletes it.
 func (r *recorder) change(ctx context.Context, c *ops.Conn, p string, rng *rand.Rand) error {
-	if up := ops.Parent(p); up != "/t" && rng.IntN(300) == 0 { // this writer also owns the parent
+	if up := ops.Parent(p); up != "/t" && rng.IntN(300) == 0 { // deleting the parent is safe, because no other writer modifies it or its children
 		_, err := c.Remove(ctx, up, ops.RemoveOptions{Recursive: true})
 		if errors.Is(err, ops.ErrNoNode) {
 			return nil
@@ -126,10 +126,10 @@ func (r *recorder) change(ctx context.Context, c *ops.Conn, p string, rng *rand.
 	s, err := c.Set(ctx, p, []byte(strconv.Itoa(rng.Int())), ops.Any)
 	if errors.Is(err, ops.ErrNoNode) {
 		if _, err = c.Create(ctx, p, nil, ops.CreateOptions{}); errors.Is(err, ops.ErrNoNode) {
-			return r.change(ctx, c, ops.Parent(p), rng) // this writer also owns the parent
+			return r.change(ctx, c, ops.Parent(p), rng) // create the missing parent, which no other writer modifies
 		}
 		if err == nil || errors.Is(err, ops.ErrNodeExists) {
-			s, err = c.Stat(ctx, p) // no other writer can have changed it
+			s, err = c.Stat(ctx, p) // this Stat reflects our create, because each znode has a single writer
 		}
 	}
 	if err == nil {
@@ -208,7 +208,7 @@ func TestTailUnderChaos(t *testing.T) {
 	ctx, cancel := context.WithCancelCause(t.Context())
 	defer cancel(nil)
 	var wg, writers sync.WaitGroup
-	const parties = 10 // divides the number of parents, so that a parent and its children share a writer
+	const parties = 10 // the number of writers must divide the 20 parents, so that a parent and its children share a writer
 	for i := range parties {
 		writers.Go(func() {
 			if err := r.write(ctx, i, parties, rand.New(rand.NewPCG(seed, uint64(i)))); err != nil {
@@ -368,7 +368,7 @@ func findVersion(events []watch.Event, v version) (reported, marked bool) {
 		switch {
 		case at == v && (e.Kind == watch.Created || e.Kind == watch.Changed):
 			return true, false
-		case e.Stat.Czxid == 0, e.Kind == watch.Deleted: // such an event has an old Stat or none
+		case e.Stat.Czxid == 0, e.Kind == watch.Deleted: // the version cannot be compared, because the event's Stat is missing or predates the deletion
 			marked = marked || e.Coalesced
 		case at.before(v):
 			marked = false

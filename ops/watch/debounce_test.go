@@ -29,7 +29,7 @@ func TestMergeDropsSupersededEvents(t *testing.T) {
 	assert.Equal(t, want, got, "merged events")
 }
 
-func TestSettleDelaysEventsUntilChangesStop(t *testing.T) {
+func TestDebouncedWatchDelaysEventsUntilChangesStop(t *testing.T) {
 	t.Parallel()
 	server := clustertest.Start(t, 1)
 	c := clustertest.Dial(t, server)
@@ -53,7 +53,7 @@ func TestSettleDelaysEventsUntilChangesStop(t *testing.T) {
 	}
 }
 
-func TestFollowDeliversDebouncedEventsWhenItStops(t *testing.T) {
+func TestDebouncedWatchDeliversPendingEventsBeforeStopping(t *testing.T) {
 	t.Parallel()
 	server := clustertest.Start(t, 1)
 	c := clustertest.Dial(t, server)

@@ -101,7 +101,7 @@ func TestWatchReportsChangeMadeWhileUnreadable(t *testing.T) {
 }
 
 // The parent can no longer be listed, but its child is still readable and must not be reported as deleted.
-func TestWatchKeepsChildOfUnreadableParent(t *testing.T) {
+func TestWatchStillReportsChildChangesAfterParentBecomesUnreadable(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	servers := clustertest.Start(t, 3)
@@ -115,7 +115,7 @@ func TestWatchKeepsChildOfUnreadableParent(t *testing.T) {
 	_, before := s.waitFor(watch.Changed, "/app/sub/x")
 	assert.NotContains(t, before, "deleted /app/sub/x synthetic", "events before the change")
 	z, ok := s.Get("/app/sub/x")
-	assert.True(t, ok, "Get /app/sub/x")
+	assert.True(t, ok, "Get /app/sub/x: whether the znode is cached")
 	assert.Equal(t, "2", string(z.Data), "Get /app/sub/x: Data")
 	setPermissions(t, servers, "/app/sub", wire.PermAll)
 }

@@ -12,7 +12,7 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-func TestDiff(t *testing.T) {
+func TestDiffListsChangedJSONFieldsOrTextLines(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct{ before, after, want string }{
 		{"same", "same", ""},
@@ -35,7 +35,7 @@ func TestDiff(t *testing.T) {
 	}
 }
 
-func TestConditions(t *testing.T) {
+func TestFilterConditionsMatchEventsByTypePathValueAndStat(t *testing.T) {
 	t.Parallel()
 	e := Event{Kind: Changed, Path: "/a/b", Stat: ops.Stat{Version: 7, DataLength: 2, NumChildren: 3}, Data: []byte("ok")}
 	for text, want := range map[string]bool{
@@ -44,8 +44,8 @@ func TestConditions(t *testing.T) {
 	} {
 		c, err := ParseCondition(text)
 		assert.NoError(t, err, "ParseCondition, %s", text)
-		assert.Equal(t, want, c.Of(e), "ParseCondition, %s", text)
-		assert.Equal(t, text, c.String(), "ParseCondition, %s", text)
+		assert.Equal(t, want, c.Of(e), "ParseCondition, %s: whether the event matches", text)
+		assert.Equal(t, text, c.String(), "ParseCondition, %s: String", text)
 	}
 	for _, text := range []string{"", "value", "colour=red", "version>many", "value~(", "value!x"} {
 		_, err := ParseCondition(text)
@@ -70,6 +70,6 @@ func TestDiffOfLongValuesShowsOnlyChangedLines(t *testing.T) {
 			}
 			after = append(after, line...)
 		}
-		assert.Equal(t, want, len(Diff(before, after)), "Diff, %+v", c)
+		assert.Equal(t, want, len(Diff(before, after)), "Diff, %+v: number of changed lines", c)
 	}
 }

@@ -14,7 +14,8 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// A batch is read with several requests, so a subtree can be deleted between two of them.
+// The watcher reads changed znodes with several requests, so a subtree can be deleted after a child is read but
+// before its parent is read.
 func TestStaleReadDoesNotResurrectDeletedChild(t *testing.T) {
 	t.Parallel()
 	ctx, servers := t.Context(), clustertest.Start(t, 1)

@@ -17,8 +17,8 @@ import (
 	"github.com/zooctl/zooctl/ops/watch"
 )
 
-// The replacement ensemble has a lower zxid than the original. The watcher must not wait forever for it to catch
-// up.
+// The replacement ensemble has a lower zxid than the original. The watcher must not wait forever for the replacement
+// to reach the old zxid.
 func TestWatchRecoversWhenEnsembleIsReplaced(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
@@ -43,7 +43,8 @@ func TestWatchRecoversWhenEnsembleIsReplaced(t *testing.T) {
 	defer cancel()
 	current := servers[old]
 	w, err := watch.Open(ctx, func(ctx context.Context, seen int64) (*ops.Conn, error) {
-		// The short ConnectTimeout limits the waits for the old ensemble and for its zxid.
+		// A short ConnectTimeout makes Dial give up quickly on the dead ensemble, and on a server that is behind the last
+		// seen zxid.
 		cfg := ops.Config{Servers: strings.Split(current, ","), SessionTimeout: testwait.SessionTimeout, ConnectTimeout: time.Second, Seen: seen}
 		if seen == 0 {
 			cfg.StartTimeout = testwait.Timeout

@@ -38,15 +38,16 @@ func liveBytes() int64 {
 	return int64(m.HeapAlloc)
 }
 
-// A cached znode takes about 220 bytes and an event 272, so retaining the events would exceed the limit.
-func TestWatcherDoesNotRetainInitialEvents(t *testing.T) {
+// A cached znode takes about 220 bytes and an event takes 272. A watcher that kept its initial events would exceed
+// the test's limit of 400 bytes per znode.
+func TestWatcherDoesNotKeepInitialEventsInMemory(t *testing.T) {
 	testkind.Slow(t)
 	testkind.Embedded(t, "it measures the client")
 	testkind.SkipIfShort(t)
 	const znodes, least, most = 10_000, 100, 400
 	servers := clustertest.Start(t, 1)
 	createMany(t, dial(t, servers), znodes)
-	// The sessions stay open to the end of the test, so that their buffers do not count.
+	// Keep the sessions open until the test ends, so that their buffers are not measured as the watcher's memory.
 	connect := func(context.Context, int64) (*ops.Conn, error) { return dial(t, servers), nil }
 	for _, when := range []string{"before", "after"} {
 		w := must.Get(watch.Open(t.Context(), connect, watch.Options{Paths: []string{"/many"}, Recursive: true, Initial: true}))(t)

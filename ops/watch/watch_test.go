@@ -92,8 +92,9 @@ func (s *testWatcher) expect(want ...string) (events []watch.Event) {
 	return events
 }
 
-// The root is a special case, because its czxid is zero. The test also resumes the watch from a saved State.
-func TestWatchOfTheRoot(t *testing.T) {
+// The root znode is a special case, because its czxid is zero. The test covers both a live watch and one resumed
+// from a saved State.
+func TestWatchReportsChangesToTheRootZnode(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	servers := clustertest.Start(t, 3)
@@ -117,8 +118,9 @@ func TestWatchOfTheRoot(t *testing.T) {
 	}
 }
 
-// TestWatchFollowsASubtree starts watching before the subtree exists, and checks the event for each change.
-func TestWatchFollowsASubtree(t *testing.T) {
+// TestRecursiveWatchReportsEachCreateUpdateAndDelete starts watching before the subtree exists, and checks the event
+// for each change.
+func TestRecursiveWatchReportsEachCreateUpdateAndDelete(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 3)
 	c, ctx := dial(t, servers), t.Context()
@@ -169,7 +171,7 @@ func TestNonRecursiveWatchReportsDataAndChildList(t *testing.T) {
 	assert.Equal(t, []string{"new"}, e.Added, "event for the added child: Added")
 	assert.Nil(t, e.Removed, "event for the added child: Removed")
 	assert.Equal(t, int32(2), e.Stat.NumChildren, "event for the added child: NumChildren")
-	must.Get(c.Set(ctx, "/app/new", nil, ops.Any))(t) // not watched
+	must.Get(c.Set(ctx, "/app/new", nil, ops.Any))(t) // changing a child's value must not produce an event
 	require.NoError(t, c.Delete(ctx, "/app/old", ops.Any))
 	e = s.expect("children /app")[0]
 	assert.Equal(t, []string{"old"}, e.Removed, "event for the removed child: Removed")
@@ -180,7 +182,7 @@ func TestNonRecursiveWatchReportsDataAndChildList(t *testing.T) {
 
 // While no events are being read, the test updates one znode five times, and creates and deletes another. The
 // resulting events must be marked as coalesced.
-func TestCoalescedChangesAreMarked(t *testing.T) {
+func TestEventThatCombinesSeveralChangesIsMarkedAsCoalesced(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 3)
 	c, ctx := dial(t, servers), t.Context()
@@ -225,7 +227,7 @@ func TestWatchReportsRecreatedSubtreeInOrder(t *testing.T) {
 	assert.Equal(t, want, got, "order of events")
 	for _, p := range []string{"/app", "/app/a", "/app/a/b"} {
 		z, ok := s.Get(p)
-		assert.True(t, ok, "Get, %s", p)
+		assert.True(t, ok, "Get, %s: whether the znode is cached", p)
 		assert.Equal(t, int32(1), z.Stat.NumChildren, "Get, %s: NumChildren", p)
 	}
 }
@@ -288,7 +290,7 @@ func TestWatchReportsGapAndMissedChangesAfterReconnect(t *testing.T) {
 }
 
 // A read-only server, or one with local sessions, can accept a new session while it lags behind the leader.
-func TestNewWatchSessionAvoidsLaggingServers(t *testing.T) {
+func TestWatcherRequiresLastSeenZxidFromServerWhenOpeningNewSession(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
 	c, ctx := dial(t, servers), t.Context()
@@ -328,5 +330,5 @@ func TestWatchReportsUnreadableZnodeAfterReconnect(t *testing.T) {
 		return ops.Dial(ctx, ops.Config{Servers: strings.Split(servers, ","), ConnectTimeout: testwait.Timeout, SessionTimeout: testwait.SessionTimeout, Seen: seen})
 	}, watch.Options{Paths: []string{"/app/secret"}})
 	assert.ErrorIs(t, err, ops.ErrNoAuth, "Open with an unreadable root")
-	assert.NoError(t, c.Delete(ctx, "/app/secret", ops.Any), "Delete /app/secret") // the cleanup of a shared ensemble cannot list this znode
+	assert.NoError(t, c.Delete(ctx, "/app/secret", ops.Any), "Delete /app/secret") // delete the unreadable znode here, because the automatic test cleanup cannot list it
 }

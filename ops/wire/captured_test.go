@@ -20,8 +20,8 @@ type conversation struct {
 	asked    map[int32]wire.Op // pending requests by xid
 }
 
-// records returns the kind of a frame and the empty records to decode it into, header first. Events and ping
-// replies are recognized by their xid.
+// records returns a frame's type name and the empty header and body structs to decode the frame into. Watch events
+// and ping replies are recognized by their xid.
 func (c *conversation) records(toServer bool, frame []byte) (string, []record, error) {
 	if c.connects < 2 {
 		c.connects++
@@ -109,7 +109,7 @@ func response(op wire.Op) ([]record, error) {
 func TestCapturedFramesRoundTrip(t *testing.T) {
 	files, err := filepath.Glob("../../testdata/frames/*.txt")
 	require.NoError(t, err, "Glob")
-	require.Len(t, files, 2, "Glob")
+	require.Len(t, files, 2, "files with captured frames")
 	seen := make(map[string]int)
 	for _, file := range files {
 		text, err := os.ReadFile(file)
@@ -138,7 +138,7 @@ func TestCapturedFramesRoundTrip(t *testing.T) {
 				again = r.Append(again)
 			}
 			assert.NoError(t, d.Err(), "round trip of the %s frame at %s:%d", kind, file, i+1)
-			assert.Zero(t, d.Len(), "round trip of the %s frame at %s:%d", kind, file, i+1)
+			assert.Zero(t, d.Len(), "round trip of the %s frame at %s:%d: unread bytes", kind, file, i+1)
 			assert.Equal(t, string(frame), string(again), "round trip of the %s frame at %s:%d", kind, file, i+1)
 		}
 	}

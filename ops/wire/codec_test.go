@@ -69,15 +69,16 @@ func records() []record {
 	}
 }
 
-// TestRoundTrip checks that decoding an encoded record returns the same record and consumes all input.
-func TestRoundTrip(t *testing.T) {
+// TestProtocolRecordsAreUnchangedAfterEncodingAndDecoding checks that decoding an encoded record returns the same
+// record and consumes all input.
+func TestProtocolRecordsAreUnchangedAfterEncodingAndDecoding(t *testing.T) {
 	for _, r := range records() {
 		b := r.Append(nil)
 		got := reflect.New(reflect.TypeOf(r).Elem()).Interface().(record)
 		d := wire.NewDecoder(b)
 		got.Decode(&d)
 		assert.NoError(t, d.Err(), "decoding %T", r)
-		assert.Zero(t, d.Len(), "decoding %T", r)
+		assert.Zero(t, d.Len(), "decoding %T: unread bytes", r)
 		assert.Equal(t, r, got, "round trip of %T", r)
 		for n := range b { // a truncated record must fail to decode, unless its last field is optional
 			d := wire.NewDecoder(b[:n])
@@ -137,10 +138,10 @@ func TestReadFrame(t *testing.T) {
 	r := bytes.NewReader(in)
 	got, err := wire.ReadFrame(r, len(long), nil)
 	require.NoError(t, err, "ReadFrame")
-	require.Equal(t, string(long), string(got), "ReadFrame")
+	require.Equal(t, string(long), string(got), "content of the long frame")
 	got, err = wire.ReadFrame(r, 10, nil)
 	require.NoError(t, err, "ReadFrame")
-	require.Empty(t, got, "ReadFrame")
+	require.Empty(t, got, "content of the empty frame")
 	if _, err := wire.ReadFrame(r, 10, nil); err != io.EOF {
 		t.Fatalf("ReadFrame at the end of the input returned %v, want io.EOF", err)
 	}

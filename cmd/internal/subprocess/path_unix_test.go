@@ -25,7 +25,7 @@ func TestDirAddedToPATHContainsZooctlAndIsNotWorldWritable(t *testing.T) {
 		program := filepath.Join(own, c.program)
 		require.NoError(t, os.WriteFile(program, []byte(name), 0o700))
 		require.NoError(t, os.Chmod(own, c.mode))
-		for range 2 { // the second call finds the existing link
+		for range 2 { // the second iteration must reuse any link that the first one created
 			dir := dirWithZooctl(program, state)
 			found, _ := os.ReadFile(filepath.Join(dir, "zooctl"))
 			assert.Equal(t, name, string(found), "%s: dirWithZooctl returned %s", name, dir)

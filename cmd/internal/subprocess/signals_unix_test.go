@@ -14,12 +14,13 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
 )
 
-// The shell handles signals in a separate goroutine, which may not run until after the child has started.
+// zooctl's interactive shell handles signals in a separate goroutine. That goroutine may not process an early signal
+// until a child process has started.
 func TestSignalBeforeChildStartsIsHandledByParent(t *testing.T) {
 	for _, comesFirst := range []bool{true, false} {
 		s := &Signals{Suspended: new(atomic.Int32), Last: new(atomic.Int32)}
 		_, stop := s.Listen(t.Context())
-		s.Suspend() // as the interactive shell does
+		s.Suspend() // the interactive shell calls Suspend once before it starts any child process
 		if !comesFirst {
 			s.Suspend()
 		}

@@ -31,11 +31,11 @@ func TestDiffRejectsAmbiguousOrOversizedJSON(t *testing.T) {
 	assert.Empty(t, lines, "Diff of equivalent JSON")
 }
 
-// Both numbers round to the same float64.
+// The two IDs in this test round to the same float64, so Diff must not compare them as floats.
 func TestDiffDistinguishesLargeIntegers(t *testing.T) {
 	lines, ok := Diff([]byte(`{"id":9007199254740992}`), []byte(`{"id":9007199254740993}`))
 	require.True(t, ok, "Diff accepts both values")
-	assert.Equal(t, []string{"-.id 9007199254740992", "+.id 9007199254740993"}, lines, "Diff")
+	assert.Equal(t, []string{"-.id 9007199254740992", "+.id 9007199254740993"}, lines, "Diff: changed lines")
 }
 
 func FuzzEqualFieldsMeanEqualValues(f *testing.F) {

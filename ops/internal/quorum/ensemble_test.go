@@ -24,7 +24,7 @@ func quorum(groups string, voters ...int64) Quorum {
 	return q
 }
 
-func TestQuorumHolds(t *testing.T) {
+func TestQuorumRequiresAMajorityOfVotersOrOfWeightedGroups(t *testing.T) {
 	nine := quorum("group.1=1:2:3\ngroup.2=4:5:6\ngroup.3=7:8:9", 1, 2, 3, 4, 5, 6, 7, 8, 9)
 	heavy := quorum("group.1=1:2:3\nweight.1=3", 1, 2, 3)
 	for name, c := range map[string]struct {
@@ -46,8 +46,9 @@ func TestQuorumHolds(t *testing.T) {
 	}
 }
 
-// TestSpareMatchesBruteForce compares Spare with a brute-force search over all sets of failed servers.
-func TestSpareMatchesBruteForce(t *testing.T) {
+// TestNumberOfTolerableServerFailuresMatchesBruteForceSearch compares Spare with a brute-force search over all sets
+// of failed servers.
+func TestNumberOfTolerableServerFailuresMatchesBruteForceSearch(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 2)) //nolint:gosec // the same cases each time
 	for range 200 {
 		q := quorum("", 0, 1, 2, 3, 4, 5, 6)
@@ -70,13 +71,13 @@ func TestSpareMatchesBruteForce(t *testing.T) {
 	}
 }
 
-func TestCensusPredictsQuorumOnlyWhenCertain(t *testing.T) {
+func TestQuorumAfterServerLossIsPredictedOnlyIfEnoughServerStatesAreKnown(t *testing.T) {
 	three, five := quorum("", 1, 2, 3), quorum("", 1, 2, 3, 4, 5)
 	heavy := quorum("group.1=1:2:3\nweight.1=3", 1, 2, 3)
 	many := quorum("", 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15)
 	for name, c := range map[string]struct {
 		census Census
-		lost   Set // nil means that the leader is lost
+		lost   Set // the servers assumed to fail; nil means the leader
 		want   Answer
 	}{
 		"all are up":                      {Census{Quorum: three, Up: set(1, 2, 3)}, nil, Yes},
@@ -118,7 +119,7 @@ func TestComparePeersRecognizesEquivalentAddresses(t *testing.T) {
 	}
 }
 
-func TestClientAddress(t *testing.T) {
+func TestClientAddressIsDerivedFromServerConfigLine(t *testing.T) {
 	for _, c := range []struct {
 		peer, client string
 		secure       bool
@@ -145,6 +146,6 @@ func FuzzConfiguration(f *testing.F) {
 		assert.LessOrEqual(t, o.Left.Min, o.Left.Max, "Lose: Min")
 		assert.LessOrEqual(t, o.Left.Max, 3, "Lose: Max")
 		assert.NotEqual(t, Different, (Hosts{}).ComparePeers(address, address), "ComparePeers of %q with itself", address)
-		_ = ClientAddress(config, address, false) // it must not panic
+		_ = ClientAddress(config, address, false) // only check that ClientAddress does not panic
 	})
 }

@@ -42,7 +42,7 @@ func sendRuok(t *testing.T, linger time.Duration) (client, server net.Conn) {
 	return client, server
 }
 
-func TestRelayClosesHalfClosedConnectionToHungServer(t *testing.T) {
+func TestRelayDisconnectsFromHungServerAfterClientHalfCloses(t *testing.T) {
 	t.Parallel()
 	_, server := sendRuok(t, time.Millisecond)
 	got, err := io.ReadAll(server)

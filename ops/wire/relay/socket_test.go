@@ -52,6 +52,6 @@ func TestStreamFailsWhenEitherEndIsClosed(t *testing.T) {
 	assert.ErrorIs(t, <-read, net.ErrClosed, "Read from a closed connection")
 	n, err := streamOf(b).Write(make([]byte, 16<<20))
 	assert.Error(t, err, "Write to a closed peer")
-	assert.GreaterOrEqual(t, n, 0, "Write to a closed peer")
-	assert.NotEqual(t, 16<<20, n, "Write to a closed peer")
+	assert.GreaterOrEqual(t, n, 0, "Write to a closed peer: bytes written")
+	assert.NotEqual(t, 16<<20, n, "Write to a closed peer: bytes written")
 }

@@ -9,9 +9,9 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 )
 
-func TestOnlyArgumentsMangledByGitBashAreRejected(t *testing.T) {
+func TestCheckGitBashRejectsOnlyPathsThatGitBashConvertedToWindowsPaths(t *testing.T) {
 	t.Chdir(t.TempDir())
-	os.Mkdir("C:", 0o700) // simulates the drive on systems other than Windows
+	os.Mkdir("C:", 0o700) // simulate the C: drive on systems other than Windows
 	env := map[string]string{"MSYSTEM": "UCRT64", "MSYSTEM_PREFIX": "C:/msys64/ucrt64", "HOME": `C:\msys64\home\ann`, "XDG_CONFIG_HOME": t.TempDir()}
 	r := Reader{Getenv: func(name string) string { return env[name] }}
 	for _, c := range []struct {

@@ -49,7 +49,7 @@ func TestTranslateConvertsUnixFlags(t *testing.T) {
 	} {
 		got, err := translate(line)
 		assert.NoError(t, err, "translate, %s", line)
-		assert.Equal(t, want, got, "translate, %s", line)
+		assert.Equal(t, want, got, "translate, %s: translated arguments", line)
 	}
 }
 

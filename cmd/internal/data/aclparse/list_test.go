@@ -25,12 +25,12 @@ func TestFormattedACLListRoundTrip(t *testing.T) {
 	for _, separator := range []string{"\n", "\r\n", "\n\n  ", ",", ", ", " ", ";", "\n/a b\t"} {
 		got, warnings, err := readList(strings.Join(want, separator) + "\n")
 		assert.NoError(t, err, "ParseLists, separator %q", separator)
-		assert.Equal(t, want, got, "ParseLists, separator %q", separator)
-		assert.Empty(t, warnings, "ParseLists, separator %q", separator)
+		assert.Equal(t, want, got, "ParseLists, separator %q: parsed entries", separator)
+		assert.Empty(t, warnings, "ParseLists, separator %q: warnings", separator)
 	}
 }
 
-func TestNameWithASpaceIsNotSplit(t *testing.T) {
+func TestParseListsDoesNotSplitAnIdentityThatContainsASpace(t *testing.T) {
 	for _, entry := range []string{
 		"digest:" + ops.DigestID("ada lovelace", "secret") + ":r", "digest:" + ops.DigestID("web auth", "secret") + ":r",
 		"x509:CN=client auth:rw", "sasl:a b:r",
@@ -38,7 +38,7 @@ func TestNameWithASpaceIsNotSplit(t *testing.T) {
 		want := []string{"sasl:a:cdrwa", entry, "world:anyone:r"}
 		got, _, err := readList("sasl:a " + entry + "\nworld:anyone:r")
 		assert.NoError(t, err, "ParseLists, %s", entry)
-		assert.Equal(t, want, got, "ParseLists, %s", entry)
+		assert.Equal(t, want, got, "ParseLists, %s: parsed entries", entry)
 	}
 }
 
@@ -46,19 +46,19 @@ func TestAmbiguousIPv6EntryIsParsedWithWarning(t *testing.T) {
 	for _, entry := range []string{"ip:::1:a", "ip:fe80::1:cda"} {
 		got, warnings, err := readList(entry)
 		assert.NoError(t, err, "ParseLists, %s", entry)
-		assert.Equal(t, []string{entry}, got, "ParseLists, %s", entry)
-		assert.NotEmpty(t, warnings, "ParseLists, %s", entry)
+		assert.Equal(t, []string{entry}, got, "ParseLists, %s: parsed entries", entry)
+		assert.NotEmpty(t, warnings, "ParseLists, %s: warnings", entry)
 	}
 	_, warnings, err := readList("ip:::1:a:cdrwa")
 	assert.NoError(t, err, "ParseLists of the suggested form")
-	assert.Empty(t, warnings, "ParseLists of the suggested form")
+	assert.Empty(t, warnings, "ParseLists of the suggested form: warnings")
 }
 
 func TestMistypedEntryCausesErrorOrWarning(t *testing.T) {
 	for _, list := range []string{
 		"", "sasl:kafka:all", "sasl:kafka:RW", "sasl:kafka:rwx", "sasl:kafka:r,w", "sasl:kafka:r,", "x509:CN=a:read", "sasl:kafka:",
 		"world:anyone:", "digest:bob:x:r", "/a\tsasl:a:r\n/b\tsasl:b:r",
-		"digest:ann:" + strings.Repeat("A", 43) + "=:r", // may be a base64 password
+		"digest:ann:" + strings.Repeat("A", 43) + "=:r", // this value is ambiguous: it could be a SHA-256 hash or a base64 password
 		"digest:ann:" + strings.Repeat("0f", 32) + ":r",
 	} {
 		if got, _, err := readList(list); err == nil {
@@ -71,8 +71,8 @@ func TestMistypedEntryCausesErrorOrWarning(t *testing.T) {
 	} {
 		_, warnings, err := readList(list)
 		assert.NoError(t, err, "ParseLists(%q)", list)
-		assert.NotEmpty(t, warnings, "ParseLists(%q)", list)
-		assert.NotContains(t, warnings, "hunter2", "ParseLists(%q)", list)
+		assert.NotEmpty(t, warnings, "ParseLists(%q): warnings", list)
+		assert.NotContains(t, warnings, "hunter2", "ParseLists(%q): warnings", list)
 	}
 }
 
@@ -91,10 +91,10 @@ func FuzzNoNameSilentlyContainsAnEntry(f *testing.F) {
 	})
 }
 
-func TestStrayLineInAListIsAnInvalidEntry(t *testing.T) {
+func TestParseListsRejectsALineThatIsNotAnACLEntry(t *testing.T) {
 	t.Parallel()
 	_, err := ParseLists([]string{"world:anyone:r\nstray\n"}, nil, nil)
-	assert.ErrorIs(t, err, ErrInvalidEntry, "ParseLists")
+	assert.ErrorIs(t, err, ErrInvalidEntry, "ParseLists error for a stray line")
 }
 
 func TestValidCertificateNamesAreAcceptedSilently(t *testing.T) {
@@ -104,8 +104,8 @@ func TestValidCertificateNamesAreAcceptedSilently(t *testing.T) {
 			list := strings.Join(want, separator)
 			got, warnings, err := readList(list)
 			assert.NoError(t, err, "ParseLists, %s", list)
-			assert.Equal(t, want, got, "ParseLists, %s", list)
-			assert.Empty(t, warnings, "ParseLists, %s", list)
+			assert.Equal(t, want, got, "ParseLists, %s: parsed entries", list)
+			assert.Empty(t, warnings, "ParseLists, %s: warnings", list)
 		}
 	}
 }

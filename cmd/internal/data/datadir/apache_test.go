@@ -25,9 +25,9 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// TestApacheDoesWhatCheckSays starts a server on each damaged directory, and compares its behaviour with the
-// prediction of Check.
-func TestApacheDoesWhatCheckSays(t *testing.T) {
+// TestCheckPredictsWhetherZooKeeperStartsOrLosesDataWithDamagedFiles starts a server on each damaged directory, and
+// compares its behaviour with the prediction of Check.
+func TestCheckPredictsWhetherZooKeeperStartsOrLosesDataWithDamagedFiles(t *testing.T) {
 	testkind.SlowOnApache(t)
 	needServers(t)
 	for _, in := range damageCases() {
@@ -52,7 +52,7 @@ func TestApacheDoesWhatCheckSays(t *testing.T) {
 				return
 			}
 			require.NoError(t, err)
-			// The server counts the root twice.
+			// The server's node count is one higher than the report's, because the server counts the root znode twice.
 			assert.Contains(t, srvr, fmt.Sprintf("Node count: %d\n", report.Znodes+1), "the server's znode count must match the report")
 			assert.Equal(t, report.Has(Loss), dial(t, server).export() != want, "whether the findings %+v predict data loss", report.Findings)
 		})
@@ -70,13 +70,13 @@ func TestLoadSupportsServerSettingsThatChangeFileFormat(t *testing.T) {
 	}
 }
 
-func TestLargeRecordsNeedALargerBuffer(t *testing.T) {
+func TestSuggestedMaxBufferLetsZooKeeper39LoadLargeLogRecords(t *testing.T) {
 	testkind.SlowOnApache(t)
 	needServers(t)
 	testLargerBufferHint(t, "3.9")
 }
 
-func TestLargeRecordsNeedALargerBufferOnZooKeeper38(t *testing.T) {
+func TestSuggestedMaxBufferLetsZooKeeper38LoadLargeLogRecords(t *testing.T) {
 	testkind.SlowOnApache(t)
 	needServers(t)
 	testLargerBufferHint(t, "3.8")
@@ -215,7 +215,7 @@ func underLoad(t *testing.T, servers []*apachetest.Server, steps func(progress f
 		cancel()
 		writers.Wait()
 		for _, c := range conns {
-			_ = c.Sync(t.Context(), "/") // waits for a connection, which Close needs
+			_ = c.Sync(t.Context(), "/") // wait until the client is connected, so that Close can reach the server
 			_ = c.Close()
 		}
 	}()

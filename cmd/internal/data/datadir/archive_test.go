@@ -15,7 +15,7 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 )
 
-func TestArchiveLoadsLikeItsDirectory(t *testing.T) {
+func TestTarArchiveOfDataDirLoadsTheSameTreeAsTheDirectory(t *testing.T) {
 	for _, version := range []string{"3.6", "3.9"} {
 		dir := copySample(t, version)
 		runScript(t, dir, "tar -cf all.tar data* && tar -czf all.tgz data*")
@@ -62,8 +62,8 @@ func TestOpenRejectsInvalidDataDirArchives(t *testing.T) {
 		name := filepath.Join(dir, "bad")
 		require.NoError(t, os.WriteFile(name, c.content, 0o600))
 		_, err := Open(t.Context(), name)
-		assert.ErrorIs(t, err, ErrBadData, "Open")
-		assert.ErrorContains(t, err, c.reason, "Open")
+		assert.ErrorIs(t, err, ErrBadData, "Open error for an invalid archive")
+		assert.ErrorContains(t, err, c.reason, "Open error for an invalid archive")
 	}
 }
 
@@ -79,7 +79,7 @@ func FuzzArchive(f *testing.F) {
 		defer d.Close()
 		_, err = d.Check(t.Context())
 		if err != nil {
-			assert.ErrorIs(t, err, ErrBadData, "Check")
+			assert.ErrorIs(t, err, ErrBadData, "Check error for a fuzzed archive")
 		}
 	})
 }

@@ -17,9 +17,9 @@ import (
 // damageCase describes one way to damage the ZooKeeper 3.9 sample, and the most severe finding that should result.
 type damageCase struct {
 	name     string
-	severity Severity // "" for none
+	severity Severity // empty if Check should report no finding
 	problem  string
-	rejected bool // Load fails or marks the tree as wrong
+	rejected bool // whether Load should report that the tree is incomplete
 	do       func(v damagedDir)
 }
 
@@ -140,7 +140,7 @@ func TestCheckReportsEachKindOfDamage(t *testing.T) {
 	}
 }
 
-func TestChangesContinueAfterDamage(t *testing.T) {
+func TestListingTransactionsContinuesPastACorruptLogRecord(t *testing.T) {
 	dir := copySample(t, "3.9")
 	v := newDamagedDir(t, dir)
 	v.setLength(v.fromEnd(3), -5)
@@ -154,12 +154,13 @@ func TestChangesContinueAfterDamage(t *testing.T) {
 		zxids = append(zxids, c.Zxid)
 	}
 	last := v.tail[len(v.tail)-1].zxid
-	assert.Equal(t, []int64{last - 3, last - 1, last}, zxids, "zxids and damage offsets from Changes")
-	assert.Equal(t, []int64{v.fromEnd(3)}, offsets, "zxids and damage offsets from Changes")
+	assert.Equal(t, []int64{last - 3, last - 1, last}, zxids, "zxids listed by Changes")
+	assert.Equal(t, []int64{v.fromEnd(3)}, offsets, "offsets of the damaged records")
 }
 
-// The reader buffers a partially written record, which the test then completes, as a running server would.
-func TestRecordCompletedDuringReadIsNotReportedAsDamage(t *testing.T) {
+// The log reader buffers a partially written record. The test then writes the rest of the record, as a running
+// server would.
+func TestLogRecordIsNotReportedAsCorruptIfServerFinishesWritingItDuringTheRead(t *testing.T) {
 	dir := copySample(t, "3.9")
 	v := newDamagedDir(t, dir)
 	whole := readFile(t, v.log)

@@ -44,7 +44,7 @@ func writeLog(t *testing.T, steps string) *Dir {
 
 const smallTree = "a+/app a+/app/x a+/app/x/1 a+/app/y a+/app/y/1 "
 
-func TestBeforeDeleteLoadsTreeFromStartOfRecursiveDelete(t *testing.T) {
+func TestLoadCanReturnTheTreeAsItWasBeforeARecursiveDelete(t *testing.T) {
 	const depthFirst, breadthFirst = "b-/app/x/1 b-/app/x b-/app/y/1 b-/app/y b-/app ", "b-/app/x/1 b-/app/y/1 b-/app/x b-/app/y b-/app "
 	for name, c := range map[string]struct {
 		steps, root string
@@ -67,8 +67,8 @@ func TestBeforeDeleteLoadsTreeFromStartOfRecursiveDelete(t *testing.T) {
 		tree, err := writeLog(t, smallTree+c.steps).Load(t.Context(), c.root, Point{BeforeDelete: true})
 		require.NoError(t, err)
 		n := strings.Count(exported(t, tree), "path: ")
-		assert.Equal(t, c.znodes, n, "tree before the deletion, %s", name)
-		assert.Contains(t, strings.Join(tree.Notes, "\n"), c.note, "tree before the deletion, %s", name)
+		assert.Equal(t, c.znodes, n, "tree before the deletion, %s: number of znodes", name)
+		assert.Contains(t, strings.Join(tree.Notes, "\n"), c.note, "tree before the deletion, %s: notes", name)
 	}
 	_, err := writeLog(t, smallTree+depthFirst).Load(t.Context(), "/app", Point{})
 	var absent *NotFoundError
@@ -96,7 +96,7 @@ func TestRecursiveDeleteIsListedAsOneChange(t *testing.T) {
 	assert.Equal(t, []string{"8 delete /app 5", "9 delete /q/1", "14 create /app", "15 delete /app"}, got, "changes from foldDeletions")
 }
 
-func TestFullDeletionIncludesDeletesBeforeFilterStart(t *testing.T) {
+func TestRecursiveDeleteIsCountedInFullEvenIfItBeganBeforeTheRequestedZxid(t *testing.T) {
 	d := writeLog(t, smallTree+"b-/app/x/1 b-/app/x b-/app/y/1 b-/app/y b-/app")
 	l := d.List(t.Context(), Filter{Path: "/app", Since: Point{Zxid: 8}}, false)
 	for _, err := range l.Changes() {
@@ -108,7 +108,7 @@ func TestFullDeletionIncludesDeletesBeforeFilterStart(t *testing.T) {
 	assert.Equal(t, int64(5), whole.Before().Zxid, "FullDeletion: Zxid")
 }
 
-func TestDeletionNotFoundErrorShowsRangeOfRemainingLogs(t *testing.T) {
+func TestErrorShowsZxidRangeOfLogsWhenNoDeletionOfThePathIsFound(t *testing.T) {
 	dir := t.TempDir()
 	require.NoError(t, os.CopyFS(dir, os.DirFS(filepath.Join(samplesDir, "3.9", "data"))))
 	require.NoError(t, os.Remove(filepath.Join(dir, versionDir, "log.100000001")))

@@ -97,7 +97,7 @@ func TestTruncatedSnapshotNeverLoadsAsDifferentTree(t *testing.T) {
 		for size := f.Size - 1; size >= 0; size -= 7 {
 			require.NoError(t, os.Truncate(f.Path, size))
 			r, err := startReplay(t.Context(), snapshot{File: f}, subtreeMatcher("/"))
-			if err == nil { // trailers are optional
+			if err == nil { // a snapshot that lacks only its optional trailing sections must load the same tree
 				require.Equal(t, whole.digests, r.digests, "reading %s truncated to %d bytes", f.Path, size)
 			}
 			if err != nil {

@@ -67,7 +67,8 @@ func assertLoadFails(t *testing.T, d *Dir, at Point, text string) {
 	assert.ErrorContains(t, err, text, "Load at %v", at)
 }
 
-// records returns the transactions in logs. Callers must not use their steps field.
+// records returns the transactions in the given log files. The steps field of the returned transactions is not
+// valid.
 func records(t testing.TB, d *Dir, logs ...File) []txn {
 	t.Helper()
 	var all []txn
@@ -118,7 +119,7 @@ func TestLoadedTreesMatchExportsFromLiveServers(t *testing.T) {
 }
 
 // For every zxid, loading from a snapshot must give the same tree as replaying all logs from the start.
-func TestEverySnapshotLeadsToTheSameTrees(t *testing.T) {
+func TestLoadingFromASnapshotGivesTheSameTreeAsReplayingAllLogs(t *testing.T) {
 	testkind.Slow(t)
 	for _, s := range samples() {
 		d := open(t, filepath.Join(samplesDir, s.version))
@@ -172,7 +173,7 @@ func TestLoadRejectsZxidsAndTimesOutsideTheLogs(t *testing.T) {
 	assertLoadFails(t, d, Point{Time: first.Time.Add(-time.Hour)}, "before the oldest")
 	tree, err := d.Load(t.Context(), "/", Point{Zxid: 2 << 32})
 	require.NoError(t, err, "Load /, the zxid of an election")
-	assert.LessOrEqual(t, epochOf(tree.At.Zxid), int64(2), "Load /, the zxid of an election")
+	assert.LessOrEqual(t, epochOf(tree.At.Zxid), int64(2), "Load /, the zxid of an election: epoch")
 	late := assertTree(t, d, Point{Time: last.Time.Add(time.Hour)}, readFile(t, dir, "end.yaml"))
 	assert.Contains(t, strings.Join(late.Notes, "\n"), "no transaction after", "notes for a time after the last transaction")
 	_, err = d.Load(t.Context(), "/app/config", Point{})
@@ -224,7 +225,7 @@ func removeSnapshotsFrom(t *testing.T, d *Dir, zxid int64) {
 	}
 }
 
-func TestFilesReportedAsSpareCanBeDeleted(t *testing.T) {
+func TestDeletingFilesThatCheckReportsAsUnneededLosesNoData(t *testing.T) {
 	dir := copySample(t, "3.9")
 	report, err := open(t, dir).Check(t.Context())
 	require.NoError(t, err)
@@ -232,8 +233,8 @@ func TestFilesReportedAsSpareCanBeDeleted(t *testing.T) {
 		require.NoError(t, os.Remove(f.Path))
 	}
 	d := open(t, dir)
-	require.Len(t, d.snapshots, minRetainedSnapshots, "files left after deleting the spare ones")
-	require.NotEqual(t, report.Logs, len(d.logs), "files left after deleting the spare ones")
+	require.Len(t, d.snapshots, minRetainedSnapshots, "snapshots left after deleting the spare files")
+	require.NotEqual(t, report.Logs, len(d.logs), "number of logs left after deleting the spare files")
 	for range minRetainedSnapshots {
 		d := open(t, dir)
 		assertTree(t, d, Point{}, readFile(t, dir, "end.yaml"))
@@ -251,7 +252,7 @@ func changes(t *testing.T, d *Dir, f Filter) (ops []string, last Change) {
 	return ops, last
 }
 
-func TestChangesFiltersByPathSessionAndTime(t *testing.T) {
+func TestTransactionListCanBeFilteredByPathSessionAndTime(t *testing.T) {
 	for _, s := range samples() {
 		dir := filepath.Join(samplesDir, s.version)
 		d := open(t, dir)

@@ -22,7 +22,7 @@ type repairCase struct {
 	name     string
 	severity Severity
 	config   string // an extra line for zoo.cfg
-	script   string // runs in the server's directory
+	script   string // shell commands that damage the files; run in the server's directory
 	do       func(v damagedDir)
 }
 
@@ -66,7 +66,8 @@ func checkDir(t *testing.T, name string) *Report {
 	return report
 }
 
-// followCommand runs the command of a finding, which must be a known hint.
+// followCommand runs a repair command that Check suggested. The command must match one of the known suggestion
+// templates.
 func followCommand(t *testing.T, command string) {
 	t.Helper()
 	switch program, _, _ := strings.Cut(command, " "); {
@@ -117,7 +118,7 @@ func TestSuggestedRepairsLoseNoData(t *testing.T) {
 	}
 }
 
-func TestApacheHasAllDataAfterEachRemedy(t *testing.T) {
+func TestZooKeeperStartsWithAllDataAfterEachSuggestedRepair(t *testing.T) {
 	testkind.SlowOnApache(t)
 	needServers(t)
 	for _, version := range []string{"3.8", "3.9"} {
@@ -134,8 +135,8 @@ func TestApacheHasAllDataAfterEachRemedy(t *testing.T) {
 	}
 }
 
-// damageAndTruncate corrupts the second-to-last record and runs the suggested repair. It returns the export that
-// the repair promises to preserve.
+// damageAndTruncate corrupts the second-to-last log record and runs the repair that Check suggests. It returns an
+// export of the tree as it was just before the corrupted record.
 func damageAndTruncate(t *testing.T, dir string) string {
 	v := newDamagedDir(t, dir)
 	kept := Point{Zxid: v.tail[len(v.tail)-3].zxid}
@@ -151,7 +152,7 @@ func damageAndTruncate(t *testing.T, dir string) string {
 	return promised
 }
 
-func TestTruncatingLogLosesOnlyPredictedTransactions(t *testing.T) {
+func TestSuggestedLogTruncationKeepsAllTransactionsBeforeTheCorruptRecord(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "it's a $folder")
 	require.NoError(t, os.CopyFS(dir, os.DirFS(filepath.Join(samplesDir, "3.9", "data"))))
 	promised := damageAndTruncate(t, dir)
@@ -160,7 +161,7 @@ func TestTruncatingLogLosesOnlyPredictedTransactions(t *testing.T) {
 	assertTree(t, open(t, dir), Point{}, promised)
 }
 
-func TestApacheStartsAfterALogIsCut(t *testing.T) {
+func TestZooKeeperStartsAfterCorruptLogIsTruncatedAsSuggested(t *testing.T) {
 	testkind.SlowOnApache(t)
 	needServers(t)
 	for _, version := range []string{"3.8", "3.9"} {
@@ -172,7 +173,7 @@ func TestApacheStartsAfterALogIsCut(t *testing.T) {
 	}
 }
 
-func TestCheckTakesServerSettingsIntoAccount(t *testing.T) {
+func TestCheckReportsMismatchesBetweenDataDirAndServerConfiguration(t *testing.T) {
 	testkind.Slow(t)
 	const members = "server.1=a:1:2\nserver.2=b:1:2\n"
 	for name, c := range map[string]struct {
@@ -216,9 +217,9 @@ func TestCheckReportsFilesWithWrongOwner(t *testing.T) {
 	assert.Empty(t, checkDir(t, dir).Findings, "Check: Findings")
 }
 
-// This simulates a follower that missed the end of the first epoch, and then received a snapshot named after the
+// The test simulates a follower that missed the end of the first epoch, and then received a snapshot named after the
 // first zxid of the second epoch.
-func TestSnapshotOfANewLeaderShowsAGap(t *testing.T) {
+func TestMissingTransactionsAreReportedWhenFollowerCaughtUpFromLeaderSnapshot(t *testing.T) {
 	for _, script := range []string{"", "rm log.2* snapshot.20000001*"} {
 		dir := filepath.Join(copySample(t, "3.9"), "data", versionDir)
 		d := open(t, dir)
@@ -236,7 +237,7 @@ func TestSnapshotOfANewLeaderShowsAGap(t *testing.T) {
 	}
 }
 
-func TestMisplacedFilesAreFoundByTheirContentAndMovedBack(t *testing.T) {
+func TestSuggestedRepairMovesMisplacedLogsAndSnapshotsBack(t *testing.T) {
 	for _, m := range []repairCase{
 		{name: "a log that begins before the snapshot", severity: Loss, script: "cd data; mkdir old; mv version-2/log.200000012 old; mv version-2/log.200000020 old"},
 		{name: "the newest log", severity: Loss, script: "mv data/version-2/log.200000020 data"},
@@ -252,7 +253,7 @@ func TestMisplacedFilesAreFoundByTheirContentAndMovedBack(t *testing.T) {
 	}
 }
 
-func TestMisplacedLogIsDatedByContentNotName(t *testing.T) {
+func TestCheckReportsDataLossWhenMisplacedLogHasTransactionsNewerThanTheSnapshot(t *testing.T) {
 	dir := t.TempDir()
 	require.NoError(t, os.CopyFS(dir, os.DirFS(filepath.Join(samplesDir, "3.9", "data"))))
 	runScript(t, dir, "rm version-2/log.200000020; mv version-2/log.200000012 .")

@@ -24,7 +24,7 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-var update = flag.Bool("update", false, "let TestServersWriteSamples rewrite testdata/datadir")
+var update = flag.Bool("update", false, "let TestDataDirWrittenByEachZooKeeperVersionLoadsTheTreeThatWasServed rewrite testdata/datadir")
 
 const samplesDir = "../../../../testdata/datadir"
 
@@ -32,7 +32,7 @@ const samplesDir = "../../../../testdata/datadir"
 // before.zxid, just before some znodes were deleted, and end.yaml is the final state.
 type sample struct {
 	version     string
-	members     int // 0 is standalone; an ensemble has two epochs
+	members     int // number of ensemble members, or 0 for a standalone server
 	config, jvm []string
 }
 
@@ -48,9 +48,9 @@ func samples() []sample {
 	}
 }
 
-// TestServersWriteSamples generates and checks a sample with each ZooKeeper version. With -update, it replaces the
-// stored samples.
-func TestServersWriteSamples(t *testing.T) {
+// TestDataDirWrittenByEachZooKeeperVersionLoadsTheTreeThatWasServed generates and checks a sample with each
+// ZooKeeper version. With -update, it replaces the stored samples.
+func TestDataDirWrittenByEachZooKeeperVersionLoadsTheTreeThatWasServed(t *testing.T) {
 	testkind.SlowOnApache(t)
 	needServers(t)
 	for _, s := range samples() {
@@ -189,7 +189,7 @@ func (s sample) write(t *testing.T) string {
 	for n := range 25 {
 		writer.set("/app/counter", strconv.Itoa(100+n))
 	}
-	// Add records to the newest log that are in no snapshot.
+	// Create znodes until the newest transaction log has several records that no snapshot includes.
 	for n := 0; !endsWithTail(t, server); n++ {
 		writer.create(fmt.Sprint("/app/last", n), "end", ops.CreateOptions{})
 	}
@@ -204,7 +204,7 @@ func (s sample) write(t *testing.T) string {
 	return out
 }
 
-// firstRun writes each kind of transaction and znode.
+// firstRun fills a new server with sample data that covers each type of transaction and znode.
 func (s sample) firstRun(c client) {
 	t, plain := c.t, ops.CreateOptions{}
 	c.create("/app", "", plain)

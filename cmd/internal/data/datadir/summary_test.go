@@ -11,7 +11,7 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-func TestSummaryFindsBusiestSessionDespiteTrackingLimit(t *testing.T) {
+func TestSummaryFindsBusiestSessionWhenThereAreTooManySessionsToTrack(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	const brief, busy = maxSessionsCounted + 1000, 7
@@ -28,5 +28,5 @@ func TestSummaryFindsBusiestSessionDespiteTrackingLimit(t *testing.T) {
 	want := []PatternWrites{{"/tables/*/log/*", Writes{Total: brief, Creates: brief}}, {"/state", sets}}
 	assert.Equal(t, want, s.Patterns, "Summarize /: Patterns")
 	require.Len(t, s.Sessions, MaxSummarySessions, "Summarize /: Sessions")
-	assert.Equal(t, SessionWrites{busy, sets}, s.Sessions[0], "Summarize /")
+	assert.Equal(t, SessionWrites{busy, sets}, s.Sessions[0], "Summarize /: busiest session")
 }

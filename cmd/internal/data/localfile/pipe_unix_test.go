@@ -28,7 +28,7 @@ func TestWriteToNamedPipeStopsOnCancel(t *testing.T) {
 	end(signalled)
 	assert.ErrorIs(t, write(ctx), signalled, "write without a reader")
 
-	reader, err := os.OpenFile(name, os.O_RDWR, 0) // does not wait for a writer
+	reader, err := os.OpenFile(name, os.O_RDWR, 0) // with O_RDWR, opening the pipe does not block until there is a writer
 	require.NoError(t, err)
 	defer reader.Close()
 	ctx, end = context.WithCancelCause(t.Context())

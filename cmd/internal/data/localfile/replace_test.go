@@ -11,7 +11,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/report/failure"
 )
 
-func TestOnlyCompleteContentReplacesABackup(t *testing.T) {
+func TestReplaceBackupKeepsExistingFileIfNewBackupIsIncomplete(t *testing.T) {
 	name, broken := filepath.Join(t.TempDir(), "backup"), errors.New("broken")
 	for _, step := range []struct {
 		text           string
@@ -29,10 +29,10 @@ func TestOnlyCompleteContentReplacesABackup(t *testing.T) {
 			return step.complete, errors.Join(err, step.err)
 		})
 		text, _ := os.ReadFile(name)
-		assert.Equal(t, step.kept, kept, "ReplaceBackup with %q", step.text)
+		assert.Equal(t, step.kept, kept, "ReplaceBackup with %q: whether the old file was kept", step.text)
 		assert.ErrorIs(t, err, step.err, "ReplaceBackup with %q", step.text)
-		assert.Equal(t, step.want, string(text), "ReplaceBackup with %q", step.text)
+		assert.Equal(t, step.want, string(text), "ReplaceBackup with %q: file content", step.text)
 	}
 	_, err := ReplaceBackup(t.Context(), filepath.Join(name, "below"), func(*os.File) (bool, error) { return true, nil })
-	assert.ErrorIs(t, err, failure.ErrNotWritten, "ReplaceBackup")
+	assert.ErrorIs(t, err, failure.ErrNotWritten, "ReplaceBackup error for a path below a regular file")
 }

@@ -17,10 +17,10 @@ func TestParsePointAcceptsTimesDurationsAndZxids(t *testing.T) {
 		"23:30":                       "2026-12-24T22:30:00Z",
 		"2026-12-20":                  "2026-12-19T23:00:00Z",
 		"2026-12-25 12:00":            "2026-12-25T11:00:00Z",
-		"2026-12-25 12:00:01,500":     "2026-12-25T11:00:01.5Z", // as in the server's own log
+		"2026-12-25 12:00:01,500":     "2026-12-25T11:00:01.5Z", // the timestamp format of ZooKeeper's server log
 		"2026-12-25T12:00:00.123Z":    "2026-12-25T12:00:00.123Z",
 		"2026-12-25T12:00:00-05:00":   "2026-12-25T17:00:00Z",
-		"2026-12-25 12:00:01.500 CET": "2026-12-25T11:00:01.5Z", // as in zooctl's messages
+		"2026-12-25 12:00:01.500 CET": "2026-12-25T11:00:01.5Z", // the timestamp format of zooctl's messages
 		"2026-12-25 12:00:01.500 UTC": "2026-12-25T12:00:01.5Z",
 		"90m":                         "2026-12-25T10:30:00Z",
 		"2d":                          "2026-12-23T12:00:00Z",
@@ -37,7 +37,7 @@ func TestParsePointAcceptsTimesDurationsAndZxids(t *testing.T) {
 		assert.Equal(t, int64(0x100000007), p.Zxid, "parsePoint, %s: Zxid", typed)
 		assert.Equal(t, time.Time{}, p.Time, "parsePoint, %s: Time", typed)
 	}
-	// The last two are hexadecimal zxids as they appear in file names. They must not be mistaken for durations.
+	// The last two inputs are hexadecimal zxids without 0x, as in log file names. They must not be parsed as durations.
 	for _, typed := range []string{"", "0", "0x", "-1", "1.5", "25:00", "noon", "2026-12-25 12:00:01.500 PST", "0xffffffffffffffff", "0001-01-01T00:00Z", "20000002a", "10000001d"} {
 		if p, err := parsePoint(typed, now); err == nil {
 			t.Errorf("parsePoint(%q) = %v, want an error", typed, p)
@@ -45,8 +45,9 @@ func TestParsePointAcceptsTimesDurationsAndZxids(t *testing.T) {
 	}
 }
 
-// The command that reproduces a --chaos run is built from printed flag values, so they must parse back.
-func TestPointFlagRoundTrip(t *testing.T) {
+// zooctl builds the command line that reproduces a --chaos run from printed flag values, so Set must accept the
+// output of String.
+func TestPrintedTimeOrZxidFlagParsesBackToTheSameValue(t *testing.T) {
 	for _, typed := range []string{"12:00", "90m", "0x100000007"} {
 		var first, second Point
 		err := errors.Join(first.Set(typed), second.Set(first.String()))
@@ -56,7 +57,7 @@ func TestPointFlagRoundTrip(t *testing.T) {
 	}
 }
 
-func TestInvalidAtFlagErrorMentionsBeforeDelete(t *testing.T) {
+func TestErrorForInvalidPointInTimeSuggestsTheBeforeDeleteKeyword(t *testing.T) {
 	err := new(At).Set("yesterday")
 	require.Error(t, err, "Set(yesterday)")
 	assert.Regexp(t, "or before-delete$", err.Error(), "Set(yesterday)")

@@ -16,7 +16,7 @@ import (
 
 func TestMain(m *testing.M) { os.Exit(clustertest.Main(m)) }
 
-// fixture is a Gate connected to a server that contains /app/a and /app/b.
+// fixture holds the Gate under test and a connection to a server that contains /app/a and /app/b.
 type fixture struct {
 	*Gate
 
@@ -73,7 +73,7 @@ func (f *fixture) assertValue(path, value string) {
 
 var errDeclined = errors.New("no")
 
-func TestSafeguardsRejectCommandBeforeAnyWrite(t *testing.T) {
+func TestRemoveDeletesNothingIfEnsembleIsReadOnlyOrConfirmationIsMissing(t *testing.T) {
 	f := newFixture(t)
 	f.Ensemble.ReadOnly, f.Confirmed = true, true
 	assert.ErrorIs(t, f.removeApp(), ErrReadOnly, "Remove /app, read-only")
@@ -82,11 +82,11 @@ func TestSafeguardsRejectCommandBeforeAnyWrite(t *testing.T) {
 	f.answerWith(func() error { return errDeclined })
 	err := f.removeApp()
 	assert.ErrorIs(t, err, errDeclined, "Remove /app, declined")
-	assert.Equal(t, "rm deletes /app (3 znodes) from the protected context prod.", f.questions[0], "Remove /app, declined")
+	assert.Equal(t, "rm deletes /app (3 znodes) from the protected context prod.", f.questions[0], "Remove /app, declined: confirmation prompt")
 	f.assertValue("/app/a", "1")
 	entries, err := f.Journal.List()
-	assert.NoError(t, err, "List")
-	assert.Empty(t, entries, "List")
+	assert.NoError(t, err, "listing the journal")
+	assert.Empty(t, entries, "journal entries after the rejected commands")
 }
 
 func TestUndoRestoresZnodeCreatedDuringConfirmationPrompt(t *testing.T) {
@@ -102,7 +102,7 @@ func TestUndoRestoresZnodeCreatedDuringConfirmationPrompt(t *testing.T) {
 	assert.Len(t, f.questions, 1, "confirmation prompts")
 }
 
-func TestUnjournaledChangeBlocksUndoUnlessItFailed(t *testing.T) {
+func TestUndoIsRefusedAfterAnUnrecordedChangeUnlessThatChangeFailed(t *testing.T) {
 	f := newFixture(t)
 	require.NoError(t, f.removeApp())
 	mark, err := f.Unsaved()
@@ -114,7 +114,7 @@ func TestUnjournaledChangeBlocksUndoUnlessItFailed(t *testing.T) {
 	f.assertValue("/app/a", "1")
 }
 
-func TestPromptWarnsWhenJournalIsUnwritable(t *testing.T) {
+func TestConfirmationPromptWarnsWhenUndoJournalCannotBeWritten(t *testing.T) {
 	f := newFixture(t)
 	file := filepath.Join(t.TempDir(), "file")
 	require.NoError(t, os.WriteFile(file, nil, 0o600))
@@ -122,7 +122,7 @@ func TestPromptWarnsWhenJournalIsUnwritable(t *testing.T) {
 	f.answerWith(func() error { return errDeclined })
 	err := f.removeApp()
 	assert.ErrorIs(t, err, errDeclined, "Remove /app")
-	assert.Contains(t, f.questions[0], "This cannot be undone", "Remove /app")
+	assert.Contains(t, f.questions[0], "This cannot be undone", "Remove /app: confirmation prompt")
 }
 
 func TestPartialUndoCanBeCompletedLater(t *testing.T) {

@@ -34,7 +34,7 @@ func numbered(format string, n int) (paths []string) {
 	return paths
 }
 
-// word returns a name without digits.
+// word returns a two-letter znode name derived from i.
 func word(i int) string { return string([]byte{'g' + byte(i/20%20), 'g' + byte(i%20)}) }
 
 func named(format string, n int) (paths []string) {
@@ -67,7 +67,7 @@ func TestAggregatorGroupsPathsIntoPatterns(t *testing.T) {
 	assert.Len(t, counts(New(add), named("/%s", 32)...), 32, "patterns for 32 distinct names")
 }
 
-func TestRootIsNeverReplacedByWildcard(t *testing.T) {
+func TestGroupingPathsNeverReplacesTheRootPathWithAWildcard(t *testing.T) {
 	t.Parallel()
 	const root = "/q/job-0000000001"
 	got := counts(NewBelow(root, add), root, root+"/part-0000000002")
@@ -95,8 +95,8 @@ func TestPatternsDoNotDependOnInputOrder(t *testing.T) {
 	}
 }
 
-// narrowPath returns the ith path of a tree with 7 levels and 10 names per level, which is too narrow to be merged
-// into wildcards.
+// narrowPath returns the ith path of a tree with 7 levels and 10 names per level. Ten siblings are too few for the
+// aggregator to replace their names with a wildcard.
 func narrowPath(i int) string {
 	path := append(make([]byte, 0, 32), "/big"...)
 	for range 7 {
@@ -106,7 +106,7 @@ func narrowPath(i int) string {
 	return string(path)
 }
 
-func TestTenMillionPathsNeedLittleMemory(t *testing.T) {
+func TestAggregatingTenMillionPathsUsesAtMost20MiB(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	const total = 10_000_000
@@ -128,11 +128,11 @@ func TestTenMillionPathsNeedLittleMemory(t *testing.T) {
 	for _, n := range all {
 		sum += n
 	}
-	assert.Equal(t, total, sum, "path counts")
-	assert.Equal(t, 1, all["/app/config"], "path counts")
+	assert.Equal(t, total, sum, "sum of all path counts")
+	assert.Equal(t, 1, all["/app/config"], "count for /app/config")
 }
 
-func TestDeepRandomPathsStayWithinNodeLimit(t *testing.T) {
+func TestAggregatorSizeStaysBoundedForDeepRandomPaths(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	r := rand.New(rand.NewPCG(1, 0))

@@ -15,13 +15,13 @@ import (
 
 func TestMain(m *testing.M) { os.Exit(clustertest.Main(m)) }
 
-func TestCountWalksOnlySmallSubtrees(t *testing.T) {
+func TestCountExcludesNestedPlaceholderZnodesOnlyInSmallSubtrees(t *testing.T) {
 	t.Parallel()
 	conn := clustertest.Dial(t, clustertest.Start(t, 1))
 	for root, c := range map[string]struct {
 		names, want int
 	}{
-		"/large": {MaxScannedZnodes, MaxScannedZnodes + 2}, // without a scan, the nested placeholder znode is counted too
+		"/large": {MaxScannedZnodes, MaxScannedZnodes + 2}, // this subtree is too large to walk, so the count includes the placeholder znode under /large/a
 		"/small": {10, 11},
 	} {
 		txn := []ops.Op{}

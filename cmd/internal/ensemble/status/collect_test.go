@@ -132,13 +132,13 @@ func TestCollectDistinguishesRecipesFromOtherZnodes(t *testing.T) {
 			}
 			assert.Equal(t, ids.Replace(test.unread), strings.Join(unread, " "), "unreadable znodes in the report")
 			if unread != nil {
-				assert.NotEqual(t, status.VerdictOK, report.Verdict(), "unreadable znodes in the report")
+				assert.NotEqual(t, status.VerdictOK, report.Verdict(), "verdict with unreadable znodes")
 			}
 		})
 	}
 }
 
-func TestAgeLimitAppliesOnlyToPendingWork(t *testing.T) {
+func TestStatusReportsOldLocksAndQueuesAsUnhealthyButNotOldLeadersOrGroups(t *testing.T) {
 	t.Parallel()
 	c := connect(t)
 	createZnodes(t, c, "/", "~lock/lock-#0 ~leader/a-latch-#0 ~leader/b-latch-#1 ~group/a closed=2 closed/h-a open=1 open/h-a ~round/U1 "+
@@ -154,7 +154,7 @@ func TestAgeLimitAppliesOnlyToPendingWork(t *testing.T) {
 	}
 }
 
-func TestRunRecordsAreFoundDespiteUnreadableParent(t *testing.T) {
+func TestStatusFindsLastRunOfAJobWhenParentZnodeIsUnreadable(t *testing.T) {
 	t.Parallel()
 	c := connect(t)
 	createZnodes(t, c, "/locks", "job.done="+oldRun+" job.0123456789ab.done="+oldRun+" job2.done="+oldRun)
@@ -163,7 +163,7 @@ func TestRunRecordsAreFoundDespiteUnreadableParent(t *testing.T) {
 	assert.Equal(t, "job once done by:a", summarize(t, "/locks", collect(t, c, "/locks/job", 0).Jobs), "recipes with an unreadable parent")
 }
 
-func TestUnreadableRecipeIsNotReportedAsGone(t *testing.T) {
+func TestLockThatBecomesUnreadableIsReportedAsUnknownRatherThanDeleted(t *testing.T) {
 	t.Parallel()
 	c := connect(t)
 	createZnodes(t, c, "/t", "~a/l/lock-#0=a ~b/lock-#0=b ~c/lock-#0=c")
@@ -214,15 +214,15 @@ func TestStatusOfLongQueueNeedsFewRequests(t *testing.T) {
 	for _, root := range []string{"/", "/q/entries"} {
 		report, batched, singly := collectAndCountReads(t, c, root)
 		got := summarize(t, "", report.Jobs)
-		require.Equal(t, "q queue waiting backlog:100000 running:0 delayed:0", got, "Collect %s", root)
-		require.LessOrEqual(t, batched+singly, 40, "Collect %s", root)
+		require.Equal(t, "q queue waiting backlog:100000 running:0 delayed:0", got, "Collect %s: recipes found", root)
+		require.LessOrEqual(t, batched+singly, 40, "Collect %s: number of reads", root)
 		if oldest, _ := report.Jobs[0].Oldest.Get(); !oldest.Equal(first.Created()) {
 			t.Errorf("the oldest item was created at %v, want %v", oldest, first.Created())
 		}
 	}
 }
 
-func TestNonRecipeZnodesAreListedButNotRead(t *testing.T) {
+func TestStatusReadsOrdinaryZnodesInBatchesRatherThanOneByOne(t *testing.T) {
 	t.Parallel()
 	c := connect(t)
 	createZnodes(t, c, "/t", "a b")
@@ -234,7 +234,7 @@ func TestNonRecipeZnodesAreListedButNotRead(t *testing.T) {
 	assert.LessOrEqual(t, singly, 10, "Collect /t: individual reads")
 }
 
-func TestSimilarSubtreesAreSampled(t *testing.T) {
+func TestStatusInspectsOnlyASampleOfThousandsOfSimilarSubtrees(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	c := connect(t)
@@ -249,7 +249,7 @@ func TestSimilarSubtreesAreSampled(t *testing.T) {
 	assert.Equal(t, 601, len(collect(t, c, "/t", 0).Jobs), "number of groups")
 }
 
-func TestLockHandoverDuringReadIsNotReportedAsFree(t *testing.T) {
+func TestStatusReportsNewHolderWhenLockChangesOwnerWhileBeingRead(t *testing.T) {
 	t.Parallel()
 	c := connect(t)
 	createZnodes(t, c, "/l", "~lock-#0=first")
@@ -257,7 +257,7 @@ func TestLockHandoverDuringReadIsNotReportedAsFree(t *testing.T) {
 		if r.Op == wire.OpGetData && r.Path == "/l/lock-0000000000" {
 			next := ops.CreateOp("/l/lock-0000000001", []byte("next"), ops.CreateOptions{Ephemeral: true})
 			_, err := c.Multi(t.Context(), []wire.MultiOp{ops.DeleteOp(r.Path, ops.Any), next})
-			assert.NoError(t, err, "Multi")
+			assert.NoError(t, err, "transferring the lock to the next holder")
 		}
 		return faultproxy.Fate{}
 	}})

@@ -55,5 +55,5 @@ func TestJavaSettingsAreMergedWithExistingConfig(t *testing.T) {
 	want := ops.Config{TLS: &ops.TLS{Versions: versions, ServerName: "*"}, Auth: []ops.Auth{digest, {Scheme: "sasl", Data: []byte("ann:pw")}}}
 	err := a.ConfigureAsJava(&cfg)
 	assert.NoError(t, err, "ConfigureAsJava")
-	assert.Equal(t, want, cfg, "ConfigureAsJava")
+	assert.Equal(t, want, cfg, "ConfigureAsJava: resulting configuration")
 }

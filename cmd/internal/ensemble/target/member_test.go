@@ -10,8 +10,8 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/dnstest"
 )
 
-func TestOverlappingContextsUseStrictestSafeguardsAndLatestCredentials(t *testing.T) {
-	dnstest.Install(t, dnstest.Zone{}) // comparing ensembles may resolve their host names
+func TestStrictestReadOnlySettingAndLatestCredentialsApplyWhenConfigsShareServers(t *testing.T) {
+	dnstest.Install(t, dnstest.Zone{}) // use a fake DNS resolver, because comparing ensembles may look up host names
 	r := &Resolver{Getenv: func(string) string { return "" }, Kept: &Kept{}}
 	use := func(name string, readOnly bool, servers ...string) {
 		used, err := contextTarget(name, config.Context{Servers: servers, ReadOnly: readOnly, Auth: []string{"digest:env:" + name}})

@@ -40,8 +40,8 @@ func resolve(t *testing.T, r *Resolver) *Target {
 	return found
 }
 
-func TestChildInheritsSettingsOnlyForSameEnsemble(t *testing.T) {
-	dnstest.Install(t, dnstest.Zone{}) // comparing ensembles may resolve their host names
+func TestChildProcessInheritsConnectionSettingsOnlyForTheSameEnsemble(t *testing.T) {
+	dnstest.Install(t, dnstest.Zone{}) // use a fake DNS resolver, because comparing ensembles may look up host names
 	given := everySetting(t)
 	dir := t.TempDir()
 	t.Chdir(dir)
@@ -54,15 +54,16 @@ func TestChildInheritsSettingsOnlyForSameEnsemble(t *testing.T) {
 	for servers, want := range map[string]Settings{"": want, "b:1/app": want, "c:1": {}, "a:1,c:1": {}} {
 		child := resolverIn(env)
 		child.Named.Servers = servers
-		assert.Equal(t, want, resolve(t, child).settings, "resolve, -z %s", servers)
+		assert.Equal(t, want, resolve(t, child).settings, "resolve, -z %s: connection settings", servers)
 	}
 
-	// With nested locks on two ensembles, --fenced still needs the outer ensemble's settings to check the outer lock.
+	// A command can run inside two nested locks on different ensembles. To verify that the outer lock is still held, the
+	// command needs the connection settings of the outer ensemble.
 	inner := resolverIn(resolverIn(env).ChildEnvironment(&Target{Servers: []string{"c:1"}}))
-	assert.Empty(t, resolve(t, inner).settings.toLayer(), "resolve, the inner ensemble")
+	assert.Empty(t, resolve(t, inner).settings.toLayer(), "resolve, the inner ensemble: connection settings")
 	got, err := inner.LockTarget(t.Context(), lockenv.Ensemble{Servers: "a:1,b:1"}, resolve(t, inner))
 	require.NoError(t, err, "LockTarget, the outer lock")
-	assert.Equal(t, want, got.settings, "LockTarget, the outer lock")
+	assert.Equal(t, want, got.settings, "LockTarget, the outer lock: connection settings")
 }
 
 func TestSessionsWithDifferentSettingsAreNotShared(t *testing.T) {
