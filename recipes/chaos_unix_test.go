@@ -30,12 +30,12 @@ import (
 // incrementScript increments the number in a file. It is not atomic, so concurrent runs would lose an update.
 const incrementScript = `read n < "$1"; sleep 0.01; echo $((n + 1)) > "$1.$$" && mv "$1.$$" "$1"`
 
-// TestLockUnderFaults runs commands that increment a counter file under a lock while servers are killed, paused and
-// isolated. The counter must include every successful command. It may also include commands that lost the lock,
-// because they may have written before they were terminated.
+// TestLockPreventsLostUpdatesWhileServersFail runs commands that increment a counter file under a lock while servers
+// are killed, paused and isolated. The counter must include every successful command. It may also include commands
+// that lost the lock, because they may have written before they were terminated.
 //
 // LOCK_TURNS sets the number of commands, and LOCK_SEED sets the random seed.
-func TestLockUnderFaults(t *testing.T) {
+func TestLockPreventsLostUpdatesWhileServersFail(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SlowOnApache(t)
 	t.Parallel()
@@ -115,7 +115,7 @@ func injectServerFault(ctx context.Context, cluster *localcluster.Cluster, rando
 	_, err := f.do(ctx, targets)
 	lasts := time.Duration(random.IntN(2000)) * time.Millisecond
 	if random.IntN(5) == 0 {
-		lasts += 5 * time.Second // long enough for the holder to lose its lock
+		lasts += 5 * time.Second // make the fault last so long that the lock holder loses its lock
 	}
 	time.Sleep(lasts)
 	_, undone := f.undo(ctx, []string{"all"})

@@ -69,7 +69,8 @@ func ExamplePlace() {
 	// bob false
 }
 
-// Two clients get a permit, and a third one would have to wait.
+// This example requests three permits from a semaphore that has only two. The third request fails with ErrBusy,
+// because the Try option disables waiting.
 func ExampleAcquirePermit() {
 	ctx := context.Background()
 	conn, stop := clustertest.Sandbox() // a real program would call ops.Dial

@@ -16,7 +16,7 @@ import (
 	"github.com/zooctl/zooctl/recipes/runner"
 )
 
-func TestReleaseWorksWithCanceledContext(t *testing.T) {
+func TestReleaseFreesLockEvenIfContextIsCanceled(t *testing.T) {
 	t.Parallel()
 	c := dial(t, clustertest.Start(t, 1))
 	h := acquire(t, c, "/l")
@@ -41,7 +41,7 @@ func TestReleaseContinuesInBackgroundAfterTimeout(t *testing.T) {
 	next.awaitHeld(t)
 }
 
-func TestHeldContextIsCanceledOnReleaseOrLoss(t *testing.T) {
+func TestLockContextIsCanceledWhenLockIsReleasedOrLost(t *testing.T) {
 	t.Parallel()
 	c := dial(t, clustertest.Start(t, 1))
 	released, lost := acquire(t, c, "/released"), acquire(t, c, "/lost")
@@ -60,14 +60,14 @@ func TestHeldContextIsCanceledOnReleaseOrLoss(t *testing.T) {
 	}
 }
 
-func TestLocksHandleEmptyPathListAndZeroPermits(t *testing.T) {
+func TestLockRejectsEmptyPathListAndSemaphoreKeepsItsLimitIfGivenZero(t *testing.T) {
 	t.Parallel()
 	c, ctx := dial(t, clustertest.Start(t, 1)), t.Context()
 	_, err := recipes.AcquireAll(ctx, c, nil, recipes.LockOptions{})
 	assert.ErrorIs(t, err, ops.ErrBadPath, "AcquireAll without paths")
 	_, err = recipes.Enter(ctx, c, nil, recipes.LockOptions{})
 	assert.ErrorIs(t, err, ops.ErrBadPath, "Enter without paths")
-	for _, n := range []int{2, 0} { // 0 keeps the stored number of permits
+	for _, n := range []int{2, 0} { // passing 0 keeps the semaphore's current number of permits
 		h, err := recipes.AcquirePermit(ctx, c, "/s", n, recipes.LockOptions{Try: true})
 		require.NoError(t, err, "AcquirePermit with %v permits", n)
 		defer release(t, h)

@@ -18,9 +18,9 @@ import (
 	"github.com/zooctl/zooctl/recipes/runner"
 )
 
-// TestHolderWarnsAboutIncompatibleClients checks that the user gets a warning if another library's client arrives
-// while the command runs and would not recognize the holder's znode names.
-func TestHolderWarnsAboutIncompatibleClients(t *testing.T) {
+// TestLockHolderWarnsWhenIncompatibleClientLibraryUsesSamePath checks that the user gets a warning if another
+// library's client arrives while the command runs and would not recognize the holder's znode names.
+func TestLockHolderWarnsWhenIncompatibleClientLibraryUsesSamePath(t *testing.T) {
 	t.Parallel()
 	s := startEnsemble(t)
 	const kazoo, curator = "0123456789abcdef0123456789abcdef__lock__", "_c_5b7d64d4-4b5f-4a34-b2e6-3df5a2d0b1d6-lock-"

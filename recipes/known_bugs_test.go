@@ -23,9 +23,9 @@ import (
 
 // The tests in this file cover bugs that have occurred in other ZooKeeper lock implementations.
 
-// TestNewSessionDoesNotInheritLock checks that a process with a new session does not treat the lock znode of its
-// previous session as its own.
-func TestNewSessionDoesNotInheritLock(t *testing.T) {
+// TestNewSessionDoesNotInheritLockOfPreviousSession checks that a process with a new session does not treat the lock
+// znode of its previous session as its own.
+func TestNewSessionDoesNotInheritLockOfPreviousSession(t *testing.T) {
 	testkind.Timed(t)
 	t.Parallel()
 	s := startEnsemble(t)
@@ -66,8 +66,8 @@ func TestLostCreateReplyLeavesNoDuplicateZnodes(t *testing.T) {
 	}
 }
 
-// TestCancelAfterLostReplyLeavesNoZnode cancels Acquire while the reply to its create request is outstanding, and
-// then drops that reply.
+// TestCancelAfterLostReplyLeavesNoZnode cancels Acquire before the reply to its create request arrives, and then
+// drops that reply. Acquire must still delete the znodes that it created.
 func TestCancelAfterLostReplyLeavesNoZnode(t *testing.T) {
 	t.Parallel()
 	s := startEnsemble(t)
@@ -93,9 +93,9 @@ func TestCancelAfterLostReplyLeavesNoZnode(t *testing.T) {
 	assert.NoError(t, c.Err(), "the session must stay open")
 }
 
-// TestLostReplyRecoveryIgnoresUnrelatedZnode checks that a malformed sibling named "_c_x" does not confuse a client
-// that searches for its own znode after a lost reply.
-func TestLostReplyRecoveryIgnoresUnrelatedZnode(t *testing.T) {
+// TestAcquireIgnoresUnrelatedZnodeWhenRecoveringFromLostReply checks that a malformed sibling named "_c_x" does not
+// confuse a client that searches for its own znode after a lost reply.
+func TestAcquireIgnoresUnrelatedZnodeWhenRecoveringFromLostReply(t *testing.T) {
 	t.Parallel()
 	s := startEnsemble(t)
 	p := wiretest.NewProxy(t, firstServer(s))
@@ -190,9 +190,9 @@ func TestWaitersAreOrderedBySequenceNumber(t *testing.T) {
 	release(t, w.awaitHeld(t))
 }
 
-// TestAcquireSurvivesConcurrentParentDeletion repeatedly deletes the lock's parent znodes, as the servers do with
-// empty containers. Acquire must still succeed.
-func TestAcquireSurvivesConcurrentParentDeletion(t *testing.T) {
+// TestAcquireSucceedsWhileAnotherClientDeletesParentZnodes repeatedly deletes the lock's parent znodes, as the
+// servers do with empty containers. Acquire must still succeed.
+func TestAcquireSucceedsWhileAnotherClientDeletesParentZnodes(t *testing.T) {
 	t.Parallel()
 	s := startEnsemble(t)
 	c, other := dial(t, s), dial(t, s)
@@ -232,9 +232,9 @@ func TestSecondReleaseDoesNotAffectNextHolder(t *testing.T) {
 	release(t, next)
 }
 
-// TestExpiredSessionLeavesNoZnode expires the session while Acquire is waiting for a connection. Acquire must fail
-// instead of creating its znodes on a new session.
-func TestExpiredSessionLeavesNoZnode(t *testing.T) {
+// TestAcquireFailsAndLeavesNoZnodeIfSessionExpires expires the session while Acquire is waiting for a connection.
+// Acquire must fail instead of creating its znodes on a new session.
+func TestAcquireFailsAndLeavesNoZnodeIfSessionExpires(t *testing.T) {
 	t.Parallel()
 	s := startEnsemble(t)
 	observer := dial(t, s)

@@ -67,7 +67,7 @@ func closeSession(t *testing.T, server string, c *ops.Conn) {
 	if _, err := wire.ReadFrame(nc, 1<<10, nil); err != nil {
 		return // the client has resumed the session, or the session is already closed
 	}
-	_, _ = nc.Write(wire.Frame(&wire.RequestHeader{Xid: 1, Op: wire.OpCloseSession})) // may fail for the same reasons
+	_, _ = nc.Write(wire.Frame(&wire.RequestHeader{Xid: 1, Op: wire.OpCloseSession})) // the write may fail if the client has resumed the session or the session is closed
 	_, _ = io.Copy(io.Discard, nc)                                                    // wait until the server closes the connection
 }
 
@@ -82,13 +82,13 @@ func TestSessionExpiryIsReportedToHoldersAndWaiters(t *testing.T) {
 	assert.ErrorIs(t, w.err, ops.ErrSessionExpired, "the waiter's Acquire")
 	expireSession(t, firstServer(s), c)
 	assert.ErrorIs(t, awaitLoss(t, h), ops.ErrSessionExpired, "reason for the loss of the lock")
-	release(t, h) // succeeds although the znodes are already gone
+	release(t, h) // Release must succeed although the lock's znodes are already gone
 	release(t, acquire(t, dial(t, s), "/l"))
 }
 
-// TestDisconnectedHolderReportsLossBeforeDeadline checks that a holder that gets no replies reports the lock as
-// lost before its lease deadline, while its znode still exists.
-func TestDisconnectedHolderReportsLossBeforeDeadline(t *testing.T) {
+// TestDisconnectedClientReportsLostLockBeforeLeaseDeadline checks that a holder that gets no replies reports the
+// lock as lost before its lease deadline, while its znode still exists.
+func TestDisconnectedClientReportsLostLockBeforeLeaseDeadline(t *testing.T) {
 	testkind.Timed(t)
 	t.Parallel()
 	s := startEnsemble(t)
@@ -106,9 +106,9 @@ func TestDisconnectedHolderReportsLossBeforeDeadline(t *testing.T) {
 	assert.Empty(t, children(t, other, "/l"), "remaining znodes")
 }
 
-// TestWaiterSurvivesBriefDisconnection checks that a waiter still acquires the lock after a disconnection that is
-// shorter than the session timeout.
-func TestWaiterSurvivesBriefDisconnection(t *testing.T) {
+// TestWaiterAcquiresLockAfterBriefDisconnection checks that a waiter still acquires the lock after a disconnection
+// that is shorter than the session timeout.
+func TestWaiterAcquiresLockAfterBriefDisconnection(t *testing.T) {
 	t.Parallel()
 	s := startEnsemble(t)
 	k := wiretest.NewProxy(t, firstServer(s))

@@ -83,8 +83,9 @@ func increment(ctx context.Context, c *ops.Conn) error {
 
 var curatorLockName = regexp.MustCompile(`^/l/_c_[0-9a-f]{8}-[0-9a-f]{4}-4[0-9a-f]{3}-[89ab][0-9a-f]{3}-[0-9a-f]{12}-lock-[0-9]{10}$`)
 
-// TestHeldDescribesItsLockZnode checks the accessors of Held, and the name, owner and data of the lock znode.
-func TestHeldDescribesItsLockZnode(t *testing.T) {
+// TestAcquiredLockReportsItsPathZnodeAndFencingToken checks the accessors of Held, and the name, owner and data of
+// the lock znode.
+func TestAcquiredLockReportsItsPathZnodeAndFencingToken(t *testing.T) {
 	t.Parallel()
 	c := dial(t, startEnsemble(t))
 	h := acquire(t, c, "/l")
@@ -119,9 +120,9 @@ func TestHeldDescribesItsLockZnode(t *testing.T) {
 	release(t, h)
 }
 
-// TestWaitersKeepTheirOrder checks that waiters acquire the lock in sequence order. Each watches only its
+// TestWaitersAcquireLockInArrivalOrder checks that waiters acquire the lock in sequence order. Each watches only its
 // predecessor, so a release wakes a single waiter.
-func TestWaitersKeepTheirOrder(t *testing.T) {
+func TestWaitersAcquireLockInArrivalOrder(t *testing.T) {
 	t.Parallel()
 	const n = 10
 	s := startEnsemble(t)
@@ -163,9 +164,9 @@ func TestWaitersKeepTheirOrder(t *testing.T) {
 	}
 	release(t, before)
 	for i, l := range traces {
-		want := int32(2) // one listing when it joins the queue, and one when it reaches the front
+		want := int32(2) // each waiter lists the children once when it joins the queue and once when it reaches the front
 		if i == 4 {
-			want++ // and one more because its predecessor was canceled
+			want++ // this waiter lists the children once more, because its predecessor was canceled
 		}
 		if got := l.Load(); got != want {
 			t.Errorf("waiter %d has listed the queue %d times, want %d", i, got, want)

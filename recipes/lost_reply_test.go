@@ -26,7 +26,7 @@ func acquireWithDelay(t *testing.T, c *ops.Conn, paths ...string) *recipes.Held 
 	return h
 }
 
-func TestRetriedReleaseKeepsNextHoldersDelayMarkers(t *testing.T) {
+func TestRetriedReleaseDoesNotDeleteZnodesOfNextLockHolder(t *testing.T) {
 	t.Parallel()
 	s := clustertest.Start(t, 1)
 	proxy := wiretest.NewProxy(t, s)
@@ -54,7 +54,7 @@ func TestConcurrentTakePermitCallsWithSameIDShareOnePermit(t *testing.T) {
 	for i, id := range []string{"b", "c", "b"} {
 		own, done := clustertest.Dial(t, s), make(chan error, 1)
 		taken = append(taken, done)
-		go func() { // exits when the test's context is canceled
+		go func() { // this goroutine exits when the test's context is canceled
 			_, err := recipes.TakePermit(t.Context(), own, "/s", id, 0, recipes.LockOptions{Wait: testwait.Timeout})
 			done <- err
 		}()
@@ -69,7 +69,7 @@ func TestConcurrentTakePermitCallsWithSameIDShareOnePermit(t *testing.T) {
 
 // Once its sequence counter reaches 2147483647, Apache ZooKeeper gives that number to every new child, so the order
 // of the queue is unknown.
-func TestMaximumSequenceNumberIsRejected(t *testing.T) {
+func TestSortingLockWaitersFailsIfSequenceNumberIsMaxInt32(t *testing.T) {
 	t.Parallel()
 	_, err := recipes.InLine("/e", []string{"_c_ffffffff-ffff-4fff-bfff-ffffffffffff-latch-2147483647"})
 	assert.ErrorIs(t, err, recipes.ErrBadLock, "InLine")

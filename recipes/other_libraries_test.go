@@ -13,10 +13,10 @@ import (
 	"github.com/zooctl/zooctl/recipes"
 )
 
-// TestWaitsForDowngradedLock simulates how Curator 5.5 and later downgrade a write lock: they create a read znode
-// with the same sequence number and then delete the write znode. Only readers may acquire the lock while that read
-// znode exists.
-func TestWaitsForDowngradedLock(t *testing.T) {
+// TestOnlyReadersAcquireLockAfterCuratorDowngradesWriteLockToReadLock simulates how Curator 5.5 and later downgrade
+// a write lock: they create a read znode with the same sequence number and then delete the write znode. Only readers
+// may acquire the lock while that read znode exists.
+func TestOnlyReadersAcquireLockAfterCuratorDowngradesWriteLockToReadLock(t *testing.T) {
 	t.Parallel()
 	s := startEnsemble(t)
 	curator, observer := dial(t, s), dial(t, s)

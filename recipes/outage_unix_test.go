@@ -35,7 +35,7 @@ func runUnderLock(t *testing.T, servers, path string, timeout time.Duration, ter
 	r, w := io.Pipe()
 	u := &blockedCommand{end: end, done: make(chan struct{})}
 	c := dial(t, servers, timeout)
-	ctx := t.Context() // canceled before the cleanup functions run
+	ctx := t.Context() // this context is canceled before the t.Cleanup functions run
 	go func() {
 		defer close(u.done)
 		u.outcome, u.err = recipes.RunLocked(ctx, c, path, recipes.LockOptions{Terms: terms, OnMessage: func(line string) { t.Log(line) }},
@@ -65,9 +65,9 @@ func onAllServers(t *testing.T, f func(context.Context, []string) (localcluster.
 	require.NoError(t, err)
 }
 
-// TestRunLockedReportsOutcomeWhenAllServersDie checks that RunLocked returns the command's outcome even if no
-// server is available to release the lock or record the success.
-func TestRunLockedReportsOutcomeWhenAllServersDie(t *testing.T) {
+// TestRunLockedReturnsExitStatusOfCommandEvenIfAllServersDie checks that RunLocked returns the command's outcome
+// even if no server is available to release the lock or record the success.
+func TestRunLockedReturnsExitStatusOfCommandEvenIfAllServersDie(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SlowOnApache(t)
 	t.Parallel()
@@ -85,9 +85,9 @@ func TestRunLockedReportsOutcomeWhenAllServersDie(t *testing.T) {
 	assert.ErrorIs(t, once.err, ops.ErrOutcomeUnknown, "RunLocked that cannot record its success")
 }
 
-// TestSuccessIsRecordedAfterServersRestart checks that a once-per-period job that succeeds during an outage is
-// recorded when the servers return, and does not run again.
-func TestSuccessIsRecordedAfterServersRestart(t *testing.T) {
+// TestCommandThatSucceedsDuringOutageIsRecordedAsDoneAfterServersRestart checks that a once-per-period job that
+// succeeds during an outage is recorded when the servers return, and does not run again.
+func TestCommandThatSucceedsDuringOutageIsRecordedAsDoneAfterServersRestart(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	cluster, servers := clustertest.Cluster(t, 3)
@@ -102,9 +102,9 @@ func TestSuccessIsRecordedAfterServersRestart(t *testing.T) {
 	assert.ErrorIs(t, err, recipes.ErrDone, "second RunLocked in the same period")
 }
 
-// TestDisconnectedHolderReturnsBeforeSessionExpires checks that a disconnected holder returns once its command is
-// terminated, without waiting for its session to expire.
-func TestDisconnectedHolderReturnsBeforeSessionExpires(t *testing.T) {
+// TestRunLockedReturnsBeforeSessionExpiresIfServerIsUnreachable checks that a disconnected holder returns once its
+// command is terminated, without waiting for its session to expire.
+func TestRunLockedReturnsBeforeSessionExpiresIfServerIsUnreachable(t *testing.T) {
 	testkind.Timed(t)
 	t.Parallel()
 	s := startEnsemble(t)

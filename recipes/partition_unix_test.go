@@ -85,7 +85,7 @@ func TestLockStaysExclusiveDuringNetworkPartition(t *testing.T) {
 			require.NoError(t, err, "reading the command's PID")
 			require.NoError(t, bad, "parsing the command's PID")
 			gone := make(chan time.Time, 1)
-			go func() { // exits when the command has exited
+			go func() { // this goroutine polls until the command has exited
 				for !errors.Is(syscall.Kill(pid, 0), syscall.ESRCH) {
 					time.Sleep(5 * time.Millisecond)
 				}

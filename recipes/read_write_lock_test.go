@@ -75,7 +75,7 @@ func TestWriterExcludesAllOtherHolders(t *testing.T) {
 				} else if n := writers.Add(1); n != 1 {
 					t.Errorf("got %v concurrent writers, want 1", n)
 				}
-				time.Sleep(time.Millisecond) // hold the lock long enough for an overlap to show
+				time.Sleep(time.Millisecond) // hold the lock long enough to detect a conflicting holder
 				if r, w := readers.Load(), writers.Load(); r > 0 && w > 0 {
 					t.Errorf("%v readers and %v writers hold the lock together, want only one kind", r, w)
 				}

@@ -32,8 +32,8 @@ func assertRequests(t *testing.T, what string, p *wiretest.Proxy, want wiretest.
 	assert.Equal(t, want, got, "requests for %v", what)
 }
 
-// TestLockOperationsSendExpectedRequests checks exactly which requests each lock operation sends.
-func TestLockOperationsSendExpectedRequests(t *testing.T) {
+// TestAcquiringAndReleasingLockSendFixedNumberOfRequests checks exactly which requests each lock operation sends.
+func TestAcquiringAndReleasingLockSendFixedNumberOfRequests(t *testing.T) {
 	t.Parallel()
 	s := startEnsemble(t)
 	other := dial(t, s)
@@ -74,9 +74,9 @@ func TestLockOperationsSendExpectedRequests(t *testing.T) {
 	assertRequests(t, "the release of three locks", p, wiretest.Counts{wire.OpMulti: 1})
 }
 
-// TestMissingParentsAreContainers checks that a lock creates its missing parents as container znodes, which the
-// servers delete after the release.
-func TestMissingParentsAreContainers(t *testing.T) {
+// TestAcquireCreatesMissingParentsAsContainerZnodes checks that a lock creates its missing parents as container
+// znodes, which the servers delete after the release.
+func TestAcquireCreatesMissingParentsAsContainerZnodes(t *testing.T) {
 	t.Parallel()
 	s := startEnsemble(t)
 	p := wiretest.NewProxy(t, firstServer(s))
@@ -90,9 +90,9 @@ func TestMissingParentsAreContainers(t *testing.T) {
 	}
 }
 
-// TestLocksOnOldServers checks the fallback for servers before ZooKeeper 3.5, which reject transactions that
-// contain createContainer or create2.
-func TestLocksOnOldServers(t *testing.T) {
+// TestAcquireSucceedsOnServersThatLackContainerZnodes checks the fallback for servers before ZooKeeper 3.5, which
+// reject transactions that contain createContainer or create2.
+func TestAcquireSucceedsOnServersThatLackContainerZnodes(t *testing.T) {
 	t.Parallel()
 	s := startEnsemble(t)
 	p := wiretest.NewProxy(t, firstServer(s))

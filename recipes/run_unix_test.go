@@ -40,7 +40,7 @@ func runLocked(t *testing.T, c *ops.Conn, script string, cmd runner.Command) *lo
 	read, write := io.Pipe()
 	cmd.Argv, cmd.Stdout = []string{"sh", "-c", script}, write
 	r := &lockedScript{lines: bufio.NewReader(read), done: make(chan struct{})}
-	ctx := t.Context() // canceled before the cleanup functions run
+	ctx := t.Context() // this context is canceled before the t.Cleanup functions run
 	go func() {
 		r.outcome, r.err = recipes.RunLocked(ctx, c, "/l", recipes.LockOptions{}, cmd)
 		_ = write.Close()
@@ -90,7 +90,8 @@ func assertExitsBeforeRelease(t *testing.T, c *ops.Conn, pid int, act func()) {
 	}
 }
 
-// TestLockIsHeldWhileTheCommandRuns also checks the environment variables that describe the lock to the command.
+// TestLockIsHeldWhileTheCommandRuns checks that no other client can acquire the lock while the command runs, and
+// that the command receives the lock's path, znode and fencing token in environment variables.
 func TestLockIsHeldWhileTheCommandRuns(t *testing.T) {
 	t.Parallel()
 	s := startEnsemble(t)
@@ -133,9 +134,9 @@ func TestLockIsReleasedAfterProcessGroupExits(t *testing.T) {
 	assert.Equal(t, runner.Outcome{Code: 3}, r.wait(t), "outcome of the command")
 }
 
-// TestCommandIsKilledBeforeSessionExpires drops a holder's traffic for longer than its session timeout. The command
-// ignores SIGTERM, and must be killed before the servers can grant the lock to another client.
-func TestCommandIsKilledBeforeSessionExpires(t *testing.T) {
+// TestDisconnectedLockHolderKillsItsCommandBeforeSessionExpires drops a holder's traffic for longer than its session
+// timeout. The command ignores SIGTERM, and must be killed before the servers can grant the lock to another client.
+func TestDisconnectedLockHolderKillsItsCommandBeforeSessionExpires(t *testing.T) {
 	testkind.Timed(t)
 	t.Parallel()
 	s := startEnsemble(t)
@@ -165,9 +166,9 @@ func TestDeletingLockZnodeTerminatesCommand(t *testing.T) {
 	assert.ErrorIs(t, o.LostErr, lease.ErrDeleted, "reason for the loss of the lease")
 }
 
-// TestMissingCommandTakesNoLock checks that RunLocked does not request the lock for a nonexistent command, and does
-// not run a command if the lock is busy.
-func TestMissingCommandTakesNoLock(t *testing.T) {
+// TestRunLockedDoesNotAcquireLockIfCommandIsNotFound checks that RunLocked does not request the lock for a
+// nonexistent command, and does not run a command if the lock is busy.
+func TestRunLockedDoesNotAcquireLockIfCommandIsNotFound(t *testing.T) {
 	t.Parallel()
 	s := startEnsemble(t)
 	c := dial(t, s)
@@ -185,9 +186,9 @@ func TestMissingCommandTakesNoLock(t *testing.T) {
 	release(t, h)
 }
 
-// TestReleaseSurvivesLostReply drops the connection during the release. The znode must still be deleted, and Run
-// must return the command's outcome.
-func TestReleaseSurvivesLostReply(t *testing.T) {
+// TestLockIsReleasedEvenIfReplyToDeleteIsLost drops the connection during the release. The znode must still be
+// deleted, and Run must return the command's outcome.
+func TestLockIsReleasedEvenIfReplyToDeleteIsLost(t *testing.T) {
 	t.Parallel()
 	s := startEnsemble(t)
 	p := wiretest.NewProxy(t, firstServer(s))

@@ -68,9 +68,9 @@ func assertSemaphoreUnused(t *testing.T, c *ops.Conn) {
 
 var curatorLeaseName = regexp.MustCompile(`^/s/leases/_c_[0-9a-f]{8}-[0-9a-f]{4}-4[0-9a-f]{3}-[89ab][0-9a-f]{3}-[0-9a-f]{12}-lease-[0-9]{10}$`)
 
-// TestPermitsAreNeverExceeded checks that a semaphore never has more holders than permits, and that a released
-// permit goes to the first waiter.
-func TestPermitsAreNeverExceeded(t *testing.T) {
+// TestAcquirePermitWaitsWhileAllPermitsAreHeld checks that a semaphore never has more holders than permits, and that
+// a released permit goes to the first waiter.
+func TestAcquirePermitWaitsWhileAllPermitsAreHeld(t *testing.T) {
 	t.Parallel()
 	s := startEnsemble(t)
 	observer := dial(t, s)
@@ -78,7 +78,7 @@ func TestPermitsAreNeverExceeded(t *testing.T) {
 	assert.Regexp(t, curatorLeaseName, first.Node(), "Node")
 	assert.Equal(t, "/s", first.Path(), "Path")
 	assert.Greater(t, second.Fence(), first.Fence(), "fencing token of the second holder")
-	children(t, observer, "/s/leases") // syncs the observer's server
+	children(t, observer, "/s/leases") // called only to sync this client's server with the leader
 	before := must.Get(observer.Stat(t.Context(), "/s/leases"))(t)
 	assert.ErrorIs(t, tryPermit(t, observer, 2), recipes.ErrBusy, "request for a third permit")
 	after, err := observer.Stat(t.Context(), "/s/leases")
@@ -86,7 +86,7 @@ func TestPermitsAreNeverExceeded(t *testing.T) {
 	assert.Equal(t, before, after, "a failed non-blocking request must not write")
 	third := startPermitWaiter(t, dial(t, s), observer, 2, 1)
 	fourth := startPermitWaiter(t, dial(t, s), observer, 2, 2)
-	release(t, second) // any release must wake the first waiter, not only that of the oldest holder
+	release(t, second) // releasing any permit, not only the oldest one, must wake the first waiter
 	h := third.awaitHeld(t)
 	if !fourth.isWaiting() {
 		t.Errorf("the fourth AcquirePermit returned %v, want it to wait", fourth.err)
@@ -97,9 +97,9 @@ func TestPermitsAreNeverExceeded(t *testing.T) {
 	assertSemaphoreUnused(t, observer)
 }
 
-// TestSemaphoreRespectsCuratorClients checks that permits held by Curator clients count toward the limit, and that
-// a waiting Curator client keeps its place in the queue.
-func TestSemaphoreRespectsCuratorClients(t *testing.T) {
+// TestSemaphoreCountsPermitsHeldByCuratorClientsTowardItsLimit checks that permits held by Curator clients count
+// toward the limit, and that a waiting Curator client keeps its place in the queue.
+func TestSemaphoreCountsPermitsHeldByCuratorClientsTowardItsLimit(t *testing.T) {
 	t.Parallel()
 	s := startEnsemble(t)
 	c, curator := dial(t, s), dial(t, s)
@@ -117,9 +117,9 @@ func TestSemaphoreRespectsCuratorClients(t *testing.T) {
 	assertSemaphoreUnused(t, c)
 }
 
-// TestLatestRequestSetsNumberOfPermits checks that the most recent request sets the number of permits for all
-// clients, including those that are already waiting.
-func TestLatestRequestSetsNumberOfPermits(t *testing.T) {
+// TestSemaphoreUsesPermitLimitFromMostRecentAcquireCall checks that the most recent request sets the number of
+// permits for all clients, including those that are already waiting.
+func TestSemaphoreUsesPermitLimitFromMostRecentAcquireCall(t *testing.T) {
 	t.Parallel()
 	s := startEnsemble(t)
 	observer := dial(t, s)
@@ -170,9 +170,9 @@ func TestSemaphoreRejectsPathUsedByKazoo(t *testing.T) {
 	release(t, acquirePermit(t, c, 2))
 }
 
-// TestPermitOperationsSendExpectedRequests checks exactly which requests are needed to acquire and release a free
-// permit.
-func TestPermitOperationsSendExpectedRequests(t *testing.T) {
+// TestAcquiringAndReleasingPermitSendFixedNumberOfRequests checks exactly which requests are needed to acquire and
+// release a free permit.
+func TestAcquiringAndReleasingPermitSendFixedNumberOfRequests(t *testing.T) {
 	t.Parallel()
 	s := startEnsemble(t)
 	release(t, acquirePermit(t, dial(t, s), 2)) // creates the parent znodes
@@ -187,9 +187,9 @@ func TestPermitOperationsSendExpectedRequests(t *testing.T) {
 	release(t, keep)
 }
 
-// TestPermitsSurviveLostReplies drops the reply to each type of request while clients acquire, wait for and release
-// permits. No permit may be leaked or granted twice.
-func TestPermitsSurviveLostReplies(t *testing.T) {
+// TestSemaphoreNeitherLeaksNorDuplicatesPermitsWhenRepliesAreLost drops the reply to each type of request while
+// clients acquire, wait for and release permits. No permit may be leaked or granted twice.
+func TestSemaphoreNeitherLeaksNorDuplicatesPermitsWhenRepliesAreLost(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	s := startEnsemble(t)
@@ -226,9 +226,9 @@ func TestPermitsSurviveLostReplies(t *testing.T) {
 	}
 }
 
-// TestPermitsSurviveFaults lets six clients compete for two permits while their connections fail at random. There
-// must never be more than two holders, and every request must succeed.
-func TestPermitsSurviveFaults(t *testing.T) {
+// TestSemaphoreNeverExceedsItsLimitWhileConnectionsFail lets six clients compete for two permits while their
+// connections fail at random. There must never be more than two holders, and every request must succeed.
+func TestSemaphoreNeverExceedsItsLimitWhileConnectionsFail(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SlowOnApache(t)
 	t.Parallel()
@@ -240,7 +240,7 @@ func TestPermitsSurviveFaults(t *testing.T) {
 	var proxies []*wiretest.Proxy
 	ctx := t.Context()
 	var work, faults sync.WaitGroup
-	given := make(chan struct{}, contenders*rounds) // one fault per grant, so that clients make progress even on a slow machine
+	given := make(chan struct{}, contenders*rounds) // limits the test to one fault per acquired permit, so that clients make progress even on a slow machine
 	for range contenders {
 		p := wiretest.NewProxy(t, firstServer(s))
 		proxies = append(proxies, p)

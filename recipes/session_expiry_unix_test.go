@@ -23,13 +23,13 @@ import (
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
 )
 
-// TestSessionExpiryEstimateIsSafeWhenFollowerDies kills a follower just before it reports its active sessions to
-// the leader. The leader then measures their timeouts from the previous report, which is three seconds old with a
-// tick of six seconds. No client may consider its session valid after the leader has expired it.
+// TestClientNeverOverestimatesSessionLifetimeWhenFollowerDies kills a follower just before it reports its active
+// sessions to the leader. The leader then measures their timeouts from the previous report, which is three seconds
+// old with a tick of six seconds. No client may consider its session valid after the leader has expired it.
 //
 // The leader rounds expiry times up to a whole tick. The test uses many different session timeouts, so that some
 // sessions gain almost nothing from the rounding.
-func TestSessionExpiryEstimateIsSafeWhenFollowerDies(t *testing.T) {
+func TestClientNeverOverestimatesSessionLifetimeWhenFollowerDies(t *testing.T) {
 	testkind.SlowOnApache(t)
 	t.Parallel()
 	testkind.Apache(t, "embedded servers report every 250 ms")
@@ -77,7 +77,7 @@ func TestSessionExpiryEstimateIsSafeWhenFollowerDies(t *testing.T) {
 				select {
 				case <-killed:
 					return
-				case <-time.After(50 * time.Millisecond): // frequent enough that a write happens just before the kill
+				case <-time.After(50 * time.Millisecond): // write often, so that one write happens just before the follower is killed
 					_ = sessions[i].Confirm(t.Context(), nodes[i]) // fails once the follower is killed
 				}
 			}
@@ -103,8 +103,8 @@ func TestSessionExpiryEstimateIsSafeWhenFollowerDies(t *testing.T) {
 		}
 		return all
 	}
-	// Wait until just before the next report, when the leader's information is oldest. A busy machine may oversleep, in
-	// which case the loop waits for another report.
+	// Wait until just before the follower next reports its active sessions, when the leader's information is oldest. If
+	// a busy machine sleeps past that report, try again.
 	for missed := true; missed; {
 		before := expiryTimes()
 		testwait.Until(t, "the follower reports", func() bool { return expiryTimes() != before })

@@ -46,12 +46,11 @@ func (d *monitoredCommand) isStopped() bool {
 	return strings.HasPrefix(strings.TrimSpace(string(out)), "T")
 }
 
-// TestOnSuspendPolicyAppliesDuringOutage interrupts the connection for more than half of the session timeout.
-// Depending on OnSuspend, the command must keep running, be paused or be terminated. The first two must finish
-// normally if the connection returns before the lock is lost.
-//
-// On a busy machine the lock can be lost first. Such a run is inconclusive and is repeated.
-func TestOnSuspendPolicyAppliesDuringOutage(t *testing.T) {
+// TestCommandContinuesPausesOrTerminatesAsConfiguredDuringOutage interrupts the connection for more than half of the
+// session timeout. Depending on Command.OnSuspend, the command must keep running, be paused or be terminated. A
+// running or paused command must finish normally if the connection returns before the lock is lost. On a busy
+// machine the lock can be lost first, in which case the test tries again.
+func TestCommandContinuesPausesOrTerminatesAsConfiguredDuringOutage(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	s := startEnsemble(t)
@@ -76,7 +75,7 @@ func checkSuspendPolicies(t *testing.T, servers, path string) (conclusive bool) 
 			}
 		})
 		pid := t.TempDir() + "/pid"
-		go func() { // exits when the test's context is canceled
+		go func() { // this goroutine exits when the test's context is canceled
 			defer close(d.events)
 			d.outcome, d.err = recipes.RunLocked(t.Context(), c, path+"/"+strconv.Itoa(int(policy)), recipes.LockOptions{}, runner.Command{
 				Argv:      []string{"sh", "-c", `echo $$ > "$1.new"; mv "$1.new" "$1"; until test -e "$2"; do sleep 0.02; done; exit 3`, "sh", pid, end},

@@ -39,9 +39,9 @@ func runScript(t *testing.T, c *ops.Conn, terms recipes.Terms, script string) (m
 	return lines.String(), o, err
 }
 
-// TestCommandRunsOncePerPeriod checks that a successful command is skipped for the rest of its period, while a
-// failed command may run again.
-func TestCommandRunsOncePerPeriod(t *testing.T) {
+// TestSuccessfulCommandIsNotRunAgainWithinConfiguredPeriod checks that a successful command is skipped for the rest
+// of its period, while a failed command may run again.
+func TestSuccessfulCommandIsNotRunAgainWithinConfiguredPeriod(t *testing.T) {
 	t.Parallel()
 	s := startEnsemble(t)
 	daily := recipes.Terms{OncePer: 24 * time.Hour}
@@ -65,9 +65,10 @@ func TestCommandRunsOncePerPeriod(t *testing.T) {
 	assert.ErrorIs(t, err, recipes.ErrBadData, "RunLocked with an invalid success record")
 }
 
-// TestOncePerPeriodStartsAtFirstRequest checks that the OncePer period starts when the job was first requested,
-// even if the job ran or succeeded much later.
-func TestOncePerPeriodStartsAtFirstRequest(t *testing.T) {
+// TestMinimumIntervalBetweenRunsIsMeasuredFromWhenJobWasFirstRequested tests Terms.OncePer, which allows one
+// successful run per period. The period must start when the job was first requested, even if the job ran or
+// succeeded much later.
+func TestMinimumIntervalBetweenRunsIsMeasuredFromWhenJobWasFirstRequested(t *testing.T) {
 	t.Parallel()
 	c := dial(t, startEnsemble(t))
 	first := time.Now().Add(-100 * time.Hour)
@@ -91,9 +92,9 @@ func TestOncePerPeriodStartsAtFirstRequest(t *testing.T) {
 	}
 }
 
-// TestOnceSkipsCommandAfterFirstSuccess checks that with Terms.Once, a command runs until its first success and is
-// then skipped forever.
-func TestOnceSkipsCommandAfterFirstSuccess(t *testing.T) {
+// TestOnceOptionSkipsCommandAfterItsFirstSuccess checks that with Terms.Once, a command runs until its first success
+// and is then skipped forever.
+func TestOnceOptionSkipsCommandAfterItsFirstSuccess(t *testing.T) {
 	t.Parallel()
 	s := startEnsemble(t)
 	once := recipes.Terms{Once: true}
@@ -114,9 +115,9 @@ func TestOnceSkipsCommandAfterFirstSuccess(t *testing.T) {
 	assert.EqualError(t, err, "skipped: the job was done already by db1:7, at 2001-02-03T04:05:06Z", "RunLocked with a very old success record")
 }
 
-// TestLockDelayAppliesOnlyAfterLostLock checks that a new holder waits for Terms.Delay only if the previous holder
-// lost the lock instead of releasing it.
-func TestLockDelayAppliesOnlyAfterLostLock(t *testing.T) {
+// TestCommandIsDelayedOnlyIfPreviousHolderLostTheLock checks that a new holder waits for Terms.Delay only if the
+// previous holder lost the lock instead of releasing it.
+func TestCommandIsDelayedOnlyIfPreviousHolderLostTheLock(t *testing.T) {
 	t.Parallel()
 	s := startEnsemble(t)
 	terms := recipes.Terms{Delay: 10 * time.Millisecond}
@@ -144,7 +145,7 @@ func TestLockDelayAppliesOnlyAfterLostLock(t *testing.T) {
 	assert.NoError(t, err, "Exists")
 }
 
-func TestMaxHoldTerminatesLongCommand(t *testing.T) {
+func TestCommandIsTerminatedIfItHoldsLockLongerThanMaximumTime(t *testing.T) {
 	t.Parallel()
 	s := startEnsemble(t)
 	for hold := 50 * time.Millisecond; ; hold *= 4 {
@@ -159,7 +160,7 @@ func TestMaxHoldTerminatesLongCommand(t *testing.T) {
 	release(t, acquire(t, dial(t, s), "/j"))
 }
 
-func TestMinHoldKeepsLockAfterCommandExits(t *testing.T) {
+func TestLockStaysHeldForMinimumTimeEvenIfCommandExitsEarlier(t *testing.T) {
 	t.Parallel()
 	s := startEnsemble(t)
 	c := dial(t, s)
@@ -225,8 +226,8 @@ func TestCommandDoesNotStartIfLockIsLostDuringSetup(t *testing.T) {
 						}
 						return faultproxy.Fate{}
 					},
-					// The proxy runs one rule at a time, so this empty rule keeps the holder from reconnecting while its session is
-					// being closed.
+					// The proxy runs only one callback at a time. This no-op Connect callback therefore keeps the lock holder from
+					// reconnecting while the Request callback closes its session.
 					Connect: func(*wire.ConnectRequest) *wire.ConnectResponse { return nil },
 				})
 				holder.Store(dial(t, proxy.Addr))

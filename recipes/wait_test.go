@@ -143,7 +143,7 @@ func TestWaiterRejoinsQueueAfterItsZnodesAreDeleted(t *testing.T) {
 
 // A client that waits for several locks must recheck all of them afterwards, because its znode in one queue may
 // have been deleted while it waited in another.
-func TestMultiLockWaiterDetectsDeletedZnode(t *testing.T) {
+func TestWaitingForSeveralLocksFailsIfOneOfTheClientsZnodesIsDeleted(t *testing.T) {
 	t.Parallel()
 	for busy, free := range map[string]string{"/a": "/b", "/b": "/a"} {
 		t.Run("waiting for "+busy[1:], func(t *testing.T) {

@@ -24,15 +24,15 @@ func TestLockWaitsOnlyForRecognizedZnodeNames(t *testing.T) {
 	c, other := dial(t, s), dial(t, s)
 	queued := ops.CreateOptions{Ephemeral: true, Sequential: true}
 	for name, blocks := range map[string]bool{
-		"_c_5b7d64d4-4b5f-4a34-b2e6-3df5a2d0b1d6-lock-":    true, // Curator
+		"_c_5b7d64d4-4b5f-4a34-b2e6-3df5a2d0b1d6-lock-":    true, // the name format of Apache Curator
 		"_c_5b7d64d4-4b5f-4a34-b2e6-3df5a2d0b1d6-__READ__": true,
 		"_c_5b7d64d4-4b5f-4a34-b2e6-3df5a2d0b1d6-__WRIT__": true,
 		"_c_5b7d64d4-4b5f-4a34-b2e6-3df5a2d0b1d6-latch-":   true,
-		"0123456789abcdef0123456789abcdef__lock__":         true, // kazoo
+		"0123456789abcdef0123456789abcdef__lock__":         true, // the name format of the Python client kazoo
 		"0123456789abcdef0123456789abcdef__rlock__":        true,
-		"_c_0123456789abcdef0123456789abcdef-lock-":        true, // go-zookeeper
+		"_c_0123456789abcdef0123456789abcdef-lock-":        true, // the name format of the go-zookeeper client
 		"lock-":                  true,
-		"x-72057594037927936-":   true, // ZooKeeper's WriteLock
+		"x-72057594037927936-":   true, // the name format of ZooKeeper's WriteLock recipe
 		"0000000000-n_":          true,
 		"entry-":                 false,
 		"block-":                 false,
@@ -68,9 +68,9 @@ func TestLockWaitsOnlyForRecognizedZnodeNames(t *testing.T) {
 	}
 }
 
-// TestWaiterIgnoresLaterKazooClient checks that a waiter is not blocked by a kazoo client that joined the queue
-// after it.
-func TestWaiterIgnoresLaterKazooClient(t *testing.T) {
+// TestLockWaiterIsNotBlockedByKazooClientThatArrivedLater checks that a waiter is not blocked by a kazoo client that
+// joined the queue after it.
+func TestLockWaiterIsNotBlockedByKazooClientThatArrivedLater(t *testing.T) {
 	t.Parallel()
 	s := startEnsemble(t)
 	h := acquire(t, dial(t, s), "/l")
@@ -102,9 +102,9 @@ func TestAcquireRejectsOverflowedSequenceNumbers(t *testing.T) {
 	release(t, acquire(t, c, "/l"))
 }
 
-// TestAcquireRejectsUnusablePath checks that Acquire fails without waiting if the path is malformed, read-only or
-// ephemeral.
-func TestAcquireRejectsUnusablePath(t *testing.T) {
+// TestAcquireRejectsMalformedReadOnlyOrEphemeralPath checks that Acquire fails without waiting if the path is
+// malformed, read-only or ephemeral.
+func TestAcquireRejectsMalformedReadOnlyOrEphemeralPath(t *testing.T) {
 	t.Parallel()
 	c := dial(t, startEnsemble(t))
 	leaf := create(t, c, "/ephemeral", ops.CreateOptions{Ephemeral: true})

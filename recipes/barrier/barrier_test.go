@@ -23,7 +23,7 @@ import (
 )
 
 // barrierKinds lists the two barriers that wait for n participants: the cyclic barrier (Meeting) and the double
-// barrier (Member). enter returns a function that leaves the barrier.
+// barrier (Member). Each entry's enter function waits at the barrier and returns a function that leaves it.
 var barrierKinds = []struct {
 	name    string
 	watches int // number of watches that a waiting client sets
@@ -41,8 +41,8 @@ var barrierKinds = []struct {
 	}},
 }
 
-// forEachBarrierKind runs f as a subtest for each kind of barrier. The enter function starts a participant in the
-// background, which is canceled when the test finishes.
+// forEachBarrierKind runs f as a subtest for each kind of barrier. f can call enter to start a participant in the
+// background. All participants are canceled when the subtest finishes.
 func forEachBarrierKind(t *testing.T, f func(t *testing.T, servers, path string, enter func(c *ops.Conn, n int) *participant)) {
 	s := clustertest.Start(t, 3)
 	for _, k := range barrierKinds {
@@ -68,8 +68,7 @@ type participant struct {
 	leave   func(context.Context) error
 }
 
-// awaitPassed waits until the participant has passed the barrier. Every test finishes with a complete round, so a
-// participant that passed too early makes the others time out here.
+// awaitPassed waits until the participant has passed the barrier, and fails the test after an error or a timeout.
 func (e *participant) awaitPassed(t *testing.T) {
 	t.Helper()
 	require.NoError(t, <-e.done, "entering the barrier")
@@ -126,7 +125,7 @@ func TestConnectionLossDoesNotOpenBarrier(t *testing.T) {
 	})
 }
 
-func TestParticipantWithExpiredSessionIsNotCounted(t *testing.T) {
+func TestBarrierDoesNotCountParticipantWhoseSessionExpired(t *testing.T) {
 	t.Parallel()
 	forEachBarrierKind(t, func(t *testing.T, s, path string, enter func(*ops.Conn, int) *participant) {
 		other, lost := clustertest.Dial(t, s), clustertest.Dial(t, s)
@@ -206,8 +205,9 @@ func TestSlowParticipantPassesAfterOthersStartLeaving(t *testing.T) {
 	})
 }
 
-// An aborted round has left its ready znode and a member whose session is still alive. New participants must wait
-// until that member is gone.
+// The znode "ready" signals that a double barrier is open. In this test, an earlier use of the barrier has left that
+// znode behind, along with the znode of a crashed member. New participants must wait until the crashed member's
+// session is closed.
 func TestStaleReadyZnodeDoesNotOpenBarrier(t *testing.T) {
 	t.Parallel()
 	s := clustertest.Start(t, 3)
@@ -229,7 +229,7 @@ func TestStaleReadyZnodeDoesNotOpenBarrier(t *testing.T) {
 		return e
 	}
 	a := enter()
-	a.requireBlocked(t, s, 1) // a watches the crashed member's znode
+	a.requireBlocked(t, s, 1) // participant a watches the crashed member's znode
 	must.Close(t, crashed)
 	b := enter()
 	a.awaitPassed(t)
@@ -275,10 +275,10 @@ func TestBarrierRoundsStaySynchronizedAcrossDisconnects(t *testing.T) {
 	})
 }
 
-// A slow participant sees the previous round's ready znode. Before it lists the members, that znode is deleted and
-// another participant starts a new round. The slow participant must join the new round instead of waiting for it to
-// finish.
-func TestSlowParticipantJoinsNewlyStartedRound(t *testing.T) {
+// A slow client finds the double barrier still marked as open from its previous use. Before the slow client lists
+// the members, a second client resets the barrier and starts waiting. The slow client must join the second client
+// instead of waiting for it to leave.
+func TestEnterJoinsRoundThatStartsWhileItIsListingMembers(t *testing.T) {
 	t.Parallel()
 	s := clustertest.Start(t, 1)
 	proxy := wiretest.NewProxy(t, s)

@@ -23,8 +23,8 @@ func mustCreate(t *testing.T, c *ops.Conn, path, data string) {
 	require.NoError(t, err)
 }
 
-// completeRoundWithGap completes a one-participant round that skips a sequence number, and waits until the barrier
-// has no children.
+// completeRoundWithGap uses up one sequence number under path, and then passes a barrier of size 1 at that path. It
+// returns once the barrier znode has no children.
 func completeRoundWithGap(t *testing.T, servers, path string) {
 	t.Helper()
 	c, member := clustertest.Dial(t, servers), clustertest.Dial(t, servers)
@@ -35,13 +35,13 @@ func completeRoundWithGap(t *testing.T, servers, path string) {
 	awaitChildren(t, c, path, 0)
 }
 
-func TestSkippedSequenceNumbersAreRecordedOutsideBarrier(t *testing.T) {
+func TestBarrierRecordsSkippedSequenceNumbersInSiblingZnode(t *testing.T) {
 	t.Parallel()
 	s := clustertest.Start(t, 1)
 	c := clustertest.Dial(t, s)
 	mustCreate(t, c, "/job/b", "1 -1")
 	completeRoundWithGap(t, s, "/job/b")
-	awaitChildren(t, c, "/job", 2) // the barrier and its record of skipped sequence numbers
+	awaitChildren(t, c, "/job", 2) // the children are the barrier znode and a znode that lists skipped sequence numbers
 	require.NoError(t, barrier.Open(t.Context(), c, "/job/b"))
 	require.NoError(t, c.Delete(t.Context(), "/job", ops.Any))
 }
@@ -58,9 +58,10 @@ func TestBarrierNeedsNoCreatePermissionOnParent(t *testing.T) {
 	completeRoundWithGap(t, s, "/job/b")
 }
 
-// Members beyond the barrier's size normally withdraw and wait for the next round. An older zooctl release would
-// mistake that for a crash, so all members enter if one of them runs such a release.
-func TestExtraMembersEnterIfAnOlderReleaseIsPresent(t *testing.T) {
+// When more clients arrive than the barrier admits, the extra clients normally delete their znodes and try again
+// later. Older zooctl versions would mistake such a deletion for a crash, so all clients enter if any of them runs
+// an older version.
+func TestBarrierAdmitsMoreThanItsSizeIfAMemberRunsOlderZooctl(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	for name, op := range map[string]wire.Op{"old member arrives before the count": wire.OpGetData, "old member arrives after the count": wire.OpMulti} {
@@ -93,7 +94,7 @@ func TestExtraMembersEnterIfAnOlderReleaseIsPresent(t *testing.T) {
 	}
 }
 
-func TestCloseGateRejectsLockPathButAllowsItsParent(t *testing.T) {
+func TestClosingBarrierFailsAtPathOfLockButSucceedsAtItsParent(t *testing.T) {
 	t.Parallel()
 	c := clustertest.Dial(t, clustertest.Start(t, 1))
 	mustCreate(t, c, "/g/l/lock-0000000000", "")

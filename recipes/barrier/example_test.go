@@ -37,7 +37,8 @@ func ExampleMeeting() {
 	// reduce
 }
 
-// Hits with the same ID count once, so a job that runs twice cannot open the latch early.
+// Hit counts the latch down. Calls with the same ID count only once, so a job that runs twice cannot open the latch
+// early.
 func ExampleHit() {
 	ctx := context.Background()
 	conn, stop := clustertest.Sandbox() // a real program would call ops.Dial

@@ -39,7 +39,7 @@ func awaitWatches(t *testing.T, servers string, n int) {
 	testwait.Until(t, "the watches are set", func() bool { return clustertest.Watches(t, servers) == n })
 }
 
-func TestDataChangeDoesNotOpenGate(t *testing.T) {
+func TestChangingDataOfBarrierZnodeDoesNotUnblockWaiter(t *testing.T) {
 	t.Parallel()
 	s := clustertest.Start(t, 3)
 	c := clustertest.Dial(t, s)
@@ -61,8 +61,9 @@ func TestDataChangeDoesNotOpenGate(t *testing.T) {
 	assert.NoError(t, <-passed, "Pass after Open")
 }
 
-// The waiter passes even if it learns of the opening only after the gate was closed again.
-func TestWaiterPassesBrieflyOpenedGate(t *testing.T) {
+// A waiting client must pass the barrier even if the barrier is opened and closed again while the client is
+// disconnected.
+func TestWaiterPassesBarrierThatIsOpenedAndClosedAgain(t *testing.T) {
 	t.Parallel()
 	s := clustertest.Start(t, 3)
 	c := clustertest.Dial(t, s)

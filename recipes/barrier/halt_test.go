@@ -35,7 +35,8 @@ func runConcurrently(ctx context.Context, n int, f func(context.Context, int) er
 	return group.Wait()
 }
 
-// startRound opens a round at path and returns its members, sorted by znode name.
+// startRound makes halting+plain members enter the barrier at path, and returns them sorted by znode name. halting
+// is the number of members that set Options.Halt, and plain is the number that do not.
 func startRound(t *testing.T, c *ops.Conn, path string, halting, plain int) []runningMember {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), testwait.Timeout)
@@ -66,7 +67,7 @@ func finishRound(t *testing.T, all []runningMember) {
 	}
 }
 
-func TestHaltOnFailureRequestsPerMemberDoNotGrowWithSize(t *testing.T) {
+func TestRequestCountPerMemberDoesNotGrowWithBarrierSizeWhenWatchingForFailures(t *testing.T) {
 	t.Parallel()
 	var m meter.Meter
 	proxy := m.Proxy(testport.Listen(t), clustertest.First(clustertest.Start(t, 1)))
@@ -82,12 +83,12 @@ func TestHaltOnFailureRequestsPerMemberDoNotGrowWithSize(t *testing.T) {
 	}
 }
 
-func TestLargeRoundSucceedsWithMixedHaltOptions(t *testing.T) {
+func TestAllMembersPassBarrierWhenOnlySomeSetHaltOption(t *testing.T) {
 	t.Parallel()
 	finishRound(t, startRound(t, clustertest.Dial(t, clustertest.Start(t, 1)), "/b", 10, 10))
 }
 
-func TestLargeRoundHaltsWhenAnyMemberCrashes(t *testing.T) {
+func TestSurvivingMembersOfLargeBarrierGetErrHaltedWhenAnyMemberCrashes(t *testing.T) {
 	t.Parallel()
 	c := clustertest.Dial(t, clustertest.Start(t, 1))
 	for name, crashed := range map[string][2]int{"first": {0, 1}, "last": {11, 12}, "all-but-last": {0, 11}} {

@@ -14,7 +14,7 @@ import (
 	"github.com/zooctl/zooctl/recipes/barrier"
 )
 
-func TestLatchOpensAfterRequiredNumberOfHits(t *testing.T) {
+func TestLatchOpensAfterRequiredNumberOfClientsCountDown(t *testing.T) {
 	t.Parallel()
 	s := clustertest.Start(t, 3)
 	c := clustertest.Dial(t, s)
@@ -47,7 +47,7 @@ func TestLatchOpensAfterRequiredNumberOfHits(t *testing.T) {
 	}
 }
 
-func TestLatchOpensIfClientDiesAfterFinalHit(t *testing.T) {
+func TestLatchOpensEvenIfLastClientDiesRightAfterCountingDown(t *testing.T) {
 	t.Parallel()
 	c := clustertest.Dial(t, clustertest.Start(t, 1))
 	_, err := barrier.MakeLatch(t.Context(), c, "/latch", 1)

@@ -16,9 +16,9 @@ import (
 	"github.com/zooctl/zooctl/recipes/barrier"
 )
 
-// TestBarrierWaitersSendExpectedRequests checks exactly which requests a waiting participant sends for each kind of
-// barrier.
-func TestBarrierWaitersSendExpectedRequests(t *testing.T) {
+// TestWaitingAtBarrierSendsFixedNumberOfRequests checks exactly which requests a waiting participant sends for each
+// kind of barrier.
+func TestWaitingAtBarrierSendsFixedNumberOfRequests(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	s := clustertest.Start(t, 3)
@@ -41,7 +41,8 @@ func TestBarrierWaitersSendExpectedRequests(t *testing.T) {
 		assertRequests("the test", wiretest.Counts{wire.OpSync: 1})
 	}
 
-	// At a gate, the waiter reads once to set its watch, and sends nothing after the gate opens.
+	// A client that waits in Pass reads the barrier znode once to set a watch, and sends no request after the barrier
+	// opens.
 	require.NoError(t, barrier.Close(t.Context(), other, "/gate"))
 	passed := runAsync(t, func(ctx context.Context) error { return barrier.Pass(ctx, c, "/gate", false) })
 	awaitWatches(t, s, 1)

@@ -44,14 +44,15 @@ func TestParticipantThatMissedARoundWaitsForTheNext(t *testing.T) {
 	require.NoError(t, <-second)
 	require.NoError(t, <-third)
 	again := join(first, clustertest.Dial(t, s))
-	awaitChildren(t, observer, "/b", 3) // two znodes from the previous round, and the new one
+	awaitChildren(t, observer, "/b", 3) // two znodes belong to the clients that have passed, and one to the client that has rejoined
 	require.NoError(t, <-join(barrier.NewMeeting("/b", 2), observer))
 	require.NoError(t, <-again)
 }
 
-// Older zooctl releases open a round without recording which sequence numbers it skipped. A participant that
-// rejoins after losing its session must report an unknown outcome if it may have been skipped.
-func TestRejoinReportsUnknownOutcomeIfRoundMayHaveSkippedIt(t *testing.T) {
+// When an older zooctl version opens a barrier, it records only the highest sequence number that it admitted. A
+// participant whose session expired therefore cannot always tell whether it was counted. In that case, calling Join
+// on a new session must return ErrOutcomeUnknown.
+func TestRejoinReportsUnknownOutcomeIfBarrierMayHaveOpenedWithoutTheCaller(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	s := clustertest.Start(t, 1)
@@ -85,7 +86,7 @@ func TestRejoinReportsUnknownOutcomeIfRoundMayHaveSkippedIt(t *testing.T) {
 	}
 }
 
-func TestCanceledJoinReportsUnknownOutcomeIfRoundMayHaveSkippedIt(t *testing.T) {
+func TestCanceledJoinReportsUnknownOutcomeIfBarrierMayHaveOpenedWithoutTheCaller(t *testing.T) {
 	t.Parallel()
 	s := clustertest.Start(t, 1)
 	c, proxy := clustertest.Dial(t, s), wiretest.NewProxy(t, s)
@@ -107,7 +108,7 @@ func TestCanceledJoinReportsUnknownOutcomeIfRoundMayHaveSkippedIt(t *testing.T) 
 	assert.NoError(t, own.Err(), "the session must stay open")
 }
 
-func TestWaiterDetectsBarrierChangesAcrossSessions(t *testing.T) {
+func TestWaiterOnNewSessionDetectsThatBarrierWasOpenedOrDeleted(t *testing.T) {
 	t.Parallel()
 	s, ctx := clustertest.Start(t, 1), t.Context()
 	before, after := clustertest.Dial(t, s), clustertest.Dial(t, s)
@@ -173,7 +174,7 @@ func TestBarrierRejectsMismatchedSize(t *testing.T) {
 	})
 }
 
-func TestDoubleBarrierAdmitsSimultaneousArrivalsInGroups(t *testing.T) {
+func TestDoubleBarrierAdmitsNoMoreThanItsSizeWhenManyClientsArriveAtOnce(t *testing.T) {
 	t.Parallel()
 	s := clustertest.Start(t, 1)
 	observer := clustertest.Dial(t, s)
@@ -194,7 +195,7 @@ func TestDoubleBarrierAdmitsSimultaneousArrivalsInGroups(t *testing.T) {
 			inside++
 			most = max(most, inside)
 			mu.Unlock()
-			time.Sleep(100 * time.Millisecond) // stay inside long enough for an extra member to show
+			time.Sleep(100 * time.Millisecond) // stay in the barrier long enough to overlap with any member that was wrongly admitted
 			mu.Lock()
 			inside--
 			mu.Unlock()

@@ -32,7 +32,7 @@ func requireAdd(t *testing.T, k *counter.Counter, delta, want int64) {
 }
 
 // The stored bytes must match kazoo's Counter and Curator's SharedCount and DistributedAtomicLong.
-func TestFormatsMatchKazooAndCurator(t *testing.T) {
+func TestCounterStoresSameBytesAsKazooAndCurator(t *testing.T) {
 	t.Parallel()
 	c := clustertest.Dial(t, clustertest.Start(t, 1))
 	for _, f := range []struct {
@@ -89,7 +89,7 @@ func TestBinaryFormatsRejectDecimalText(t *testing.T) {
 	}
 }
 
-func TestCounterSurvivesZnodeVersionWraparound(t *testing.T) {
+func TestCounterLosesNoUpdateWhenZnodeVersionWrapsAround(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	s := clustertest.Start(t, 3)
@@ -111,7 +111,7 @@ func TestCounterSurvivesZnodeVersionWraparound(t *testing.T) {
 		assert.NoError(t, err, "Get")
 		assert.Equal(t, int64(adders*each), v, "final counter value")
 	})
-	t.Run("version is -1", func(t *testing.T) { // another client library can leave the znode at this version
+	t.Run("version is -1", func(t *testing.T) { // a write by another client library can leave the znode at version -1
 		k := counter.New(clustertest.Dial(t, startVersionOffsetProxy(t, clustertest.First(s), -1)), "/at", counter.Text)
 		v, err := k.Add(t.Context(), 1)
 		require.ErrorIs(t, err, counter.ErrRange, "Add at version -1 (result %v)", v)
@@ -162,7 +162,8 @@ func TestNextReturnsUniqueNumbersAndNeverOverwritesData(t *testing.T) {
 	assert.ErrorIs(t, err, counter.ErrFormat, "Next on a znode with data (result %v)", n)
 }
 
-// The final value must include every confirmed addition, and may include those whose outcome is unknown.
+// The counter's final value must include every Add call that succeeded. It may also include calls that returned
+// ErrOutcomeUnknown.
 func TestConnectionLossNeverDuplicatesAnAddition(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
@@ -214,13 +215,13 @@ func TestSetNeedsNoReadOrCreatePermission(t *testing.T) {
 		_, createErr := c.Create(ctx, path+"/lock-0000000000", nil, ops.CreateOptions{Parents: true})
 		_, aclErr := c.SetACL(ctx, path, []ops.ACL{acl}, ops.Any)
 		assert.NoError(t, errors.Join(parseErr, createErr, aclErr, counter.New(c, path, counter.Text).Set(ctx, 2)), "Set with the permissions %v", perms)
-		acl.Perms = wire.PermAll // allow reused servers to be cleaned up
+		acl.Perms = wire.PermAll // restore all permissions, so that the znode can be deleted before another test reuses the server
 		_, err := c.SetACL(ctx, path, []ops.ACL{acl}, ops.Any)
 		assert.NoError(t, err, "SetACL")
 	}
 }
 
-func TestAddCreatesNoChildUnderFormerParentZnode(t *testing.T) {
+func TestAddCreatesNoChildIfCounterZnodeOnceHadChildren(t *testing.T) {
 	t.Parallel()
 	c, ctx := clustertest.Dial(t, clustertest.Start(t, 1)), t.Context()
 	_, err := c.Create(ctx, "/d/x", nil, ops.CreateOptions{Parents: true})

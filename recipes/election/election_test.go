@@ -53,7 +53,7 @@ func startCandidate(t *testing.T, servers, id string, observer *ops.Conn) *candi
 	k := &candidate{dial(t, servers), make(chan *recipes.Held, 1)}
 	before := len(candidates(t, observer))
 	done := make(chan struct{})
-	ctx := t.Context() // canceled before the cleanup functions run
+	ctx := t.Context() // this context is canceled before the t.Cleanup functions run
 	go func() {
 		defer close(done)
 		h, err := recipes.Acquire(ctx, k.c, "/e", recipes.LockOptions{Kind: recipes.Latch, Data: []byte(id)})
@@ -97,10 +97,10 @@ func leaderID(t *testing.T, c *ops.Conn) string {
 	return l.ID
 }
 
-// TestLeaderSurvivesReconnects forces three candidates to reconnect by killing and pausing ZooKeeper servers. The
-// elected candidate and all candidate znodes must stay the same. The test then checks that leadership passes to the
-// next candidate after a release, a resignation and a session expiry.
-func TestLeaderSurvivesReconnects(t *testing.T) {
+// TestLeaderStaysTheSameWhenCandidatesReconnect forces three candidates to reconnect by killing and pausing
+// ZooKeeper servers. The elected candidate and all candidate znodes must stay the same. The test then checks that
+// leadership passes to the next candidate after a release, a resignation and a session expiry.
+func TestLeaderStaysTheSameWhenCandidatesReconnect(t *testing.T) {
 	t.Parallel()
 	cluster, servers := clustertest.Cluster(t, 3)
 	observer := dial(t, servers)
@@ -161,9 +161,9 @@ func TestLeaderSurvivesReconnects(t *testing.T) {
 	assert.Equal(t, "d", leaderID(t, observer), "leader after the session expiry")
 }
 
-// TestForcedResignDeletesOnlyUnresponsiveLeader checks that a forced Resign waits for a leader that acknowledges
-// the request, and deletes the znode of a leader that does not.
-func TestForcedResignDeletesOnlyUnresponsiveLeader(t *testing.T) {
+// TestForcedResignDeletesLeaderZnodeOnlyIfLeaderDoesNotRespond checks that a forced Resign waits for a leader that
+// acknowledges the request, and deletes the znode of a leader that does not.
+func TestForcedResignDeletesLeaderZnodeOnlyIfLeaderDoesNotRespond(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
@@ -237,9 +237,9 @@ func TestFollowReportsEachLeaderOnce(t *testing.T) {
 	expect("-")
 }
 
-// TestFollowLeaderSurvivesSessionExpiryAndOutage checks that Follow continues after a session expiry and a full
-// outage, and that it reports the outage only once.
-func TestFollowLeaderSurvivesSessionExpiryAndOutage(t *testing.T) {
+// TestWatchingLeaderContinuesAfterSessionExpiryAndOutage checks that Follow continues after a session expiry and a
+// full outage, and that it reports the outage only once.
+func TestWatchingLeaderContinuesAfterSessionExpiryAndOutage(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	cluster, servers := clustertest.Cluster(t, 1)
@@ -257,7 +257,7 @@ func TestFollowLeaderSurvivesSessionExpiryAndOutage(t *testing.T) {
 	messages := make(chan string, 100)
 	leaders := make(chan string, 100)
 	done := make(chan struct{})
-	ctx := t.Context() // canceled before the cleanup functions run
+	ctx := t.Context() // this context is canceled before the t.Cleanup functions run
 	go func() {
 		defer close(done)
 		for id, err := range leaderIDs(election.Follow(ctx, recordingDial, "/e", func(line string) { messages <- line })) {
@@ -353,7 +353,7 @@ func TestFollowNeverReportsStaleLeader(t *testing.T) {
 	}
 }
 
-func TestTermEndsWhenLeadershipIsLost(t *testing.T) {
+func TestTermContextIsCanceledWhenLeadershipIsLost(t *testing.T) {
 	for _, loss := range []string{"deleted", "expired"} {
 		t.Run(loss, func(t *testing.T) {
 			ensemble := clustertest.New(t)

@@ -24,7 +24,8 @@ func Example() {
 	term, endTerm := election.Term(held.Context(ctx), conn, held.Node())
 	defer endTerm()
 
-	// All of the leader's work uses term, which is canceled when it must stop leading.
+	// Use the context term for all work that only the leader may do. The context is canceled when this client must stop
+	// being the leader.
 	leader, err := election.Current(term, conn, "/scheduler")
 	if err != nil {
 		log.Fatal(err)

@@ -61,9 +61,9 @@ func ownerSession(t *testing.T, c *ops.Conn, id string) int64 {
 	return stat.EphemeralOwner
 }
 
-// TestRestartedMemberWaitsForItsOldZnode checks that a member that restarts after a crash joins once the znode of
-// its previous session is gone.
-func TestRestartedMemberWaitsForItsOldZnode(t *testing.T) {
+// TestRestartedMemberJoinsOnlyAfterItsOldZnodeIsDeleted checks that a member that restarts after a crash joins once
+// the znode of its previous session is gone.
+func TestRestartedMemberJoinsOnlyAfterItsOldZnodeIsDeleted(t *testing.T) {
 	t.Parallel()
 	s := clustertest.Start(t, 3)
 	other, crashed, c := clustertest.Dial(t, s), clustertest.Dial(t, s), clustertest.Dial(t, s)
@@ -83,8 +83,9 @@ func TestRestartedMemberWaitsForItsOldZnode(t *testing.T) {
 	assert.Zero(t, ownerSession(t, other, "a"), "owner of the znode after the member has left")
 }
 
-// TestDeletedMemberJoinsAgain checks that a member recreates its znode whenever another client deletes it.
-func TestDeletedMemberJoinsAgain(t *testing.T) {
+// TestMemberRejoinsGroupAfterItsZnodeIsDeleted checks that a member recreates its znode whenever another client
+// deletes it.
+func TestMemberRejoinsGroupAfterItsZnodeIsDeleted(t *testing.T) {
 	t.Parallel()
 	s := clustertest.Start(t, 3)
 	other, c := clustertest.Dial(t, s), clustertest.Dial(t, s)
@@ -138,9 +139,9 @@ func TestOnlyHealthyMembersAreInTheGroup(t *testing.T) {
 	}
 }
 
-// TestGroupChangesAreReportedAcrossSessions checks that Follow reports every membership change, even if its session
-// expires before each one.
-func TestGroupChangesAreReportedAcrossSessions(t *testing.T) {
+// TestFollowReportsEveryMembershipChangeDespiteSessionExpiry checks that Follow reports every membership change,
+// even if its session expires before each one.
+func TestFollowReportsEveryMembershipChangeDespiteSessionExpiry(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	s := clustertest.Start(t, 3)
@@ -183,7 +184,7 @@ func TestGroupChangesAreReportedAcrossSessions(t *testing.T) {
 	assert.Equal(t, want, got, "events from Follow")
 }
 
-func TestMemberHasDefaultIDAndHealthInterval(t *testing.T) {
+func TestMemberJoinsWithDefaultsIfIDAndHealthCheckIntervalAreUnset(t *testing.T) {
 	t.Parallel()
 	c := clustertest.Dial(t, clustertest.Start(t, 1))
 	s := startMember(t, c, &group.Member{Health: func(context.Context) error { return nil }})

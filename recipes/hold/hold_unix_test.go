@@ -20,9 +20,9 @@ import (
 
 func TestMain(m *testing.M) { os.Exit(clustertest.Main(m)) }
 
-// TestHoldFileReflectsLockState checks that the file written by Keep describes the lock, and that Check succeeds
-// only while the lock is held.
-func TestHoldFileReflectsLockState(t *testing.T) {
+// TestCheckOfLockStatusFileSucceedsOnlyWhileLockIsHeld checks that the file written by Keep describes the lock, and
+// that Check succeeds only while the lock is held.
+func TestCheckOfLockStatusFileSucceedsOnlyWhileLockIsHeld(t *testing.T) {
 	t.Setenv("TMPDIR", t.TempDir())
 	servers := clustertest.Start(t, 1)
 	held := must.Get(recipes.Acquire(t.Context(), clustertest.Dial(t, servers), "/l", recipes.LockOptions{}))(t)
@@ -47,9 +47,9 @@ func TestHoldFileReflectsLockState(t *testing.T) {
 	assert.ErrorIs(t, hold.Check(file), hold.ErrLost, "Check after Keep has returned")
 }
 
-// ZOOCTL_HOLD can name any file. An unrelated file must not count as a held lock, and Release must not signal a
-// process because of it.
-func TestCheckAndReleaseRejectUnrelatedFile(t *testing.T) {
+// The path of the lock's status file comes from the environment variable ZOOCTL_HOLD, so it can name any file. If
+// the file does not describe a lock, Check must fail, and Release must not send a signal to any process.
+func TestCheckAndReleaseRejectFileThatDoesNotDescribeALock(t *testing.T) {
 	for name, text := range map[string]string{"empty": "", "text": "hello", "number": "9223372036854775807\n", "json": `{"pid":1}`} {
 		file := filepath.Join(t.TempDir(), name)
 		require.NoError(t, os.WriteFile(file, []byte(text), 0o600))

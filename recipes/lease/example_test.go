@@ -11,7 +11,8 @@ import (
 	"github.com/zooctl/zooctl/recipes/lease"
 )
 
-// A lease tells its holder when to stop working.
+// This example keeps a lease on an ephemeral znode. When the znode is deleted, the Lost channel is closed to tell
+// the program to stop working.
 func ExampleKeep() {
 	ctx := context.Background()
 	conn, stop := clustertest.Sandbox() // a real program would call ops.Dial

@@ -21,8 +21,9 @@ import (
 
 func TestMain(m *testing.M) { os.Exit(clustertest.Main(m)) }
 
-// TestLeaseLossConditions checks which events cause the loss of a lease on real servers.
-func TestLeaseLossConditions(t *testing.T) {
+// TestActiveLeaseIsLostIfServerStopsRespondingOrZnodeIsDeleted checks on real servers that a lease is lost if its
+// heartbeats get no reply or one of its znodes is deleted. A lease on which Stop was called must not report a loss.
+func TestActiveLeaseIsLostIfServerStopsRespondingOrZnodeIsDeleted(t *testing.T) {
 	testkind.Timed(t)
 	t.Parallel()
 	servers := clustertest.Start(t, 3)

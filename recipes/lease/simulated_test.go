@@ -118,8 +118,8 @@ func (*simulatedSession) Lost() <-chan struct{}    { return nil }
 func (*simulatedSession) Err() error               { return nil }
 func (*simulatedSession) Cut()                     {}
 
-// start returns a lease on which Ready has succeeded. Depending on the seed, Ready is called after an outage, on a
-// lease that has been idle, or on a new lease.
+// start creates a lease and waits until its Ready method succeeds. The seed selects when Ready is called: after an
+// outage has begun, after the lease has been idle, or immediately.
 func (s *simulatedSession) start(t *testing.T, seed uint64) *Lease {
 	timeout := s.SessionTimeout()
 	time.Sleep(s.upTo(2 * timeout))
@@ -172,7 +172,7 @@ func TestLeaseIsNeverLostOnHealthyServers(t *testing.T) {
 	}
 }
 
-func TestDefaultLeaseSurvivesStallAndFailover(t *testing.T) {
+func TestLeaseWithDefaultTimeoutStaysValidDuringServerStallAndFailover(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	b := leasetime.Budget{Timeout: leasetime.DefaultTimeout}
@@ -230,7 +230,7 @@ func (expiredSession) Err() error                               { return ops.Err
 func (e expiredSession) Lost() <-chan struct{}                  { return e.lost }
 
 // Ready must return ErrSessionExpired, because callers retry on a new session only after that error.
-func TestReadyReportsExpiryDetectedByHeartbeat(t *testing.T) {
+func TestReadyReturnsErrSessionExpiredIfHeartbeatFindsSessionExpired(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		s := expiredSession{newSimulatedSession(t, 1, leasetime.Budget{Timeout: 4 * time.Second}), make(chan struct{})}
@@ -245,8 +245,8 @@ func TestReadyReportsExpiryDetectedByHeartbeat(t *testing.T) {
 	})
 }
 
-// lateSteadySession is a session whose Steady method becomes true between two heartbeats. That happens when a
-// client learns that the ensemble has no observers.
+// lateSteadySession is a simulated session whose Steady method returns false until the time in the field from. A
+// real session changes in this way when the client learns that the ensemble has no observers.
 type lateSteadySession struct {
 	*simulatedSession
 	from time.Duration
@@ -254,7 +254,7 @@ type lateSteadySession struct {
 
 func (s lateSteadySession) Steady() bool { return s.now() >= s.from && s.simulatedSession.Steady() }
 
-func TestOutageDuringFirstReadyDoesNotLoseLease(t *testing.T) {
+func TestLeaseCreatedDuringOutageEventuallyBecomesReady(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newSimulatedSession(t, 1, leasetime.Budget{Timeout: leasetime.DefaultTimeout})
 		s.startOutage(s.SessionTimeout(), false)
@@ -264,7 +264,7 @@ func TestOutageDuringFirstReadyDoesNotLoseLease(t *testing.T) {
 	})
 }
 
-// expiredSteadySession is an expired session that still reports a full safety margin.
+// expiredSteadySession is an expired session whose Steady method still returns true, as if the session were healthy.
 type expiredSteadySession struct{ expiredSession }
 
 func (expiredSteadySession) Steady() bool { return true }

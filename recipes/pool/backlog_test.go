@@ -32,7 +32,7 @@ func viewWithBacklog(n int) (*view, *workerState) {
 	return v, m
 }
 
-func TestDispatcherExaminesOnlyTasksThatMayRun(t *testing.T) {
+func TestDispatcherDoesNotScanEveryBlockedTaskToFindRunnableOnes(t *testing.T) {
 	t.Parallel()
 	v, _ := viewWithBacklog(1000)
 	var examined []string

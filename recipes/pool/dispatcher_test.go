@@ -16,7 +16,7 @@ import (
 
 // A dispatcher whose election znode is gone must not assign tasks. Its successor must then assign each remaining
 // task exactly once.
-func TestDeposedDispatcherCannotAssignTasks(t *testing.T) {
+func TestDispatcherCannotAssignTasksAfterLosingLeadership(t *testing.T) {
 	t.Parallel()
 	ctx := t.Context()
 	servers := strings.Split(clustertest.Start(t, 3), ",")

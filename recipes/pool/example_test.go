@@ -17,7 +17,8 @@ func Example() {
 	conn, stop := clustertest.Sandbox() // a real program would call ops.Dial
 	defer stop()
 
-	// Unlike Submit, SubmitMissing lets the program continue after a restart.
+	// SubmitMissing skips tasks that were already submitted, so the program can safely repeat this call after a
+	// restart.
 	_, err := pool.SubmitMissing(ctx, conn, "/jobs", []pool.Task{
 		{ID: "build", Payload: []byte("compile")},
 		{ID: "ship", Payload: []byte("upload"), After: []string{"build"}},

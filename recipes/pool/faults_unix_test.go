@@ -33,7 +33,7 @@ import (
 func kill(cmd *exec.Cmd) {
 	if cmd != nil {
 		_ = cmd.Process.Kill()
-		_ = cmd.Wait() // the error only reports the kill
+		_ = cmd.Wait() // ignore the error, which only says that the process was killed
 	}
 }
 
@@ -73,7 +73,7 @@ func TestAllTasksFinishAfterWorkerIsKilled(t *testing.T) {
 	servers, log := clustertest.Start(t, 3), filepath.Join(t.TempDir(), "log")
 	c := dial(t, servers)
 	ids := submit(t, c, make([]pool.Task, 1000)...)
-	// The victim never finishes a task, so it is certain to have one when it is killed.
+	// The worker named victim never finishes a task, so it is certain to be running one when the test kills it.
 	const victimTimeout = 8 * time.Second
 	granted := dial(t, servers, victimTimeout).SessionTimeout()
 	victim := workerProcess{Servers: servers, Name: "victim", Log: log, Took: time.Hour, Session: victimTimeout}.start(t)
@@ -95,7 +95,7 @@ func TestAllTasksFinishAfterWorkerIsKilled(t *testing.T) {
 		_, exists, events, err := c.ExistsW(t.Context(), path)
 		require.NoError(t, err, "ExistsW")
 		require.True(t, exists, "%v must exist", path)
-		go func() { // exits at the latest when the session is closed
+		go func() { // this goroutine exits when the znode is deleted or the session is closed
 			for exists && err == nil { // the dispatcher also updates this znode, which fires the watch without a deletion
 				<-events
 				_, exists, events, err = c.ExistsW(t.Context(), path)
@@ -137,7 +137,7 @@ func TestEveryTaskIsDoneWhileWorkersAndServersFail(t *testing.T) {
 	c := dial(t, servers)
 	list := make([]pool.Task, count)
 	for i := range list {
-		list[i].Tries = 1000 // each killed worker uses up an attempt of its task
+		list[i].Tries = 1000 // allow many attempts, because killing a worker counts as a failed attempt of its running task
 	}
 	var fleet [10]*exec.Cmd
 	started := 0
@@ -197,7 +197,8 @@ func TestEveryTaskIsDoneWhileWorkersAndServersFail(t *testing.T) {
 	assertAllDone(t, ids, results, log)
 }
 
-// dispatcherIndex returns the index of the worker that is the dispatcher, or other if it is unknown.
+// dispatcherIndex returns the index of the worker that was elected to assign tasks. If that worker is unknown, it
+// returns the argument other.
 func dispatcherIndex(ctx context.Context, c *ops.Conn, other int) int {
 	status, err := pool.Look(ctx, c, "/pool")
 	number, _, _ := strings.Cut(status.Leader, "-")

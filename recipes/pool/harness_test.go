@@ -50,7 +50,7 @@ func awaitResults(t testing.TB, c *ops.Conn) map[string]pool.Result {
 	return byID
 }
 
-// localWorker is a worker in this process.
+// localWorker is a pool worker that runs in a goroutine of the test process.
 type localWorker struct {
 	conn  *ops.Conn
 	drain chan struct{}

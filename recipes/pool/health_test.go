@@ -25,7 +25,7 @@ func numberedTasks(prefix string, n, tries int) []pool.Task {
 	return list
 }
 
-func TestBrokenPoolWorkerBacksOffWithoutExhaustingTaskAttempts(t *testing.T) {
+func TestWorkerThatAlwaysFailsDoesNotUseUpRetriesOfTasks(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
@@ -38,11 +38,11 @@ func TestBrokenPoolWorkerBacksOffWithoutExhaustingTaskAttempts(t *testing.T) {
 		return pool.Ending{Code: 1}
 	}})
 	startWorker(t, servers, pool.WorkerOptions{Name: "healthy", Do: func(context.Context, pool.Job) pool.Ending {
-		time.Sleep(20 * time.Millisecond) // makes the broken worker look less busy, so that it attracts tasks
+		time.Sleep(20 * time.Millisecond) // slow down the healthy worker, so that the broken worker looks less busy and is assigned tasks
 		return pool.Ending{}
 	}})
 	states := func() map[string]bool {
-		s, _ := pool.Look(t.Context(), c, "/pool") // fails until a worker has created the pool
+		s, _ := pool.Look(t.Context(), c, "/pool") // ignore the error, because Look fails until a worker has created the pool
 		failing := map[string]bool{}
 		for _, w := range s.Workers {
 			failing[w.Name] = w.Failing
@@ -70,7 +70,7 @@ func TestBrokenPoolWorkerBacksOffWithoutExhaustingTaskAttempts(t *testing.T) {
 	})
 }
 
-func TestWorkerFaultDoesNotCountAsAttempt(t *testing.T) {
+func TestErrorInWorkerItselfDoesNotCountTowardRetryLimitOfTask(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
 	c := dial(t, servers)

@@ -28,7 +28,7 @@ func TestSubmitReportsDuplicateIDAfterLostReply(t *testing.T) {
 	assert.ErrorIs(t, err, ops.ErrNodeExists, "Submit with a used ID (returned IDs %v)", ids)
 }
 
-func TestForgetSurvivesLostReplyAndKeepsNewerResult(t *testing.T) {
+func TestDeletingTaskResultSucceedsAfterLostReplyAndKeepsNewerResult(t *testing.T) {
 	t.Parallel()
 	proxy := wiretest.NewProxy(t, clustertest.Start(t, 1))
 	c, ctx := dial(t, proxy.Addr), t.Context()
@@ -73,7 +73,7 @@ func TestStalledWorkerRunsAResubmittedTaskWithItsNewPayload(t *testing.T) {
 	assert.Equal(t, "new", string(awaitResults(t, c)["job"].Output), "output of the resubmitted task")
 }
 
-func TestRetriedResultIsNotRecordedForResubmittedTask(t *testing.T) {
+func TestReconnectingWorkerDoesNotRecordOldResultForNewTaskWithSameID(t *testing.T) {
 	t.Parallel()
 	s, ctx := clustertest.Start(t, 1), t.Context()
 	c, proxy := dial(t, s), wiretest.NewProxy(t, s)
@@ -96,7 +96,7 @@ func TestRetriedResultIsNotRecordedForResubmittedTask(t *testing.T) {
 	assert.Equal(t, "new", string(awaitResults(t, c)["job"].Output), "output of the resubmitted task")
 }
 
-func TestTaskWithDeletedPayloadFailsAndCannotBeRevived(t *testing.T) {
+func TestTaskWithDeletedPayloadFailsAndCannotBeRequeued(t *testing.T) {
 	t.Parallel()
 	s, ctx := clustertest.Start(t, 1), t.Context()
 	c := dial(t, s)
@@ -111,7 +111,7 @@ func TestTaskWithDeletedPayloadFailsAndCannotBeRevived(t *testing.T) {
 	assert.ErrorIs(t, err, recipes.ErrBadData, "Revive of a task without a payload")
 }
 
-func TestSubmitAcceptsUnreadableDependency(t *testing.T) {
+func TestSubmitNeedsNoReadPermissionOnPrerequisiteTask(t *testing.T) {
 	t.Parallel()
 	c := dial(t, clustertest.Start(t, 1))
 	submit(t, c, pool.Task{ID: "secret"})

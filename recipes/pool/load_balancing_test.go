@@ -96,8 +96,8 @@ func receive(t testing.TB, from <-chan string, condition string) string {
 	}
 }
 
-// TestNewWorkerGetsTasksThatHaveNotStarted also checks that running tasks stay with their worker when a new
-// dispatcher is elected.
+// TestNewWorkerGetsTasksThatHaveNotStarted checks that a new worker takes over tasks that a busy worker has not
+// started. Running tasks must stay with their worker, even when the pool elects a new leader.
 func TestNewWorkerGetsTasksThatHaveNotStarted(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 3)
@@ -130,7 +130,8 @@ func TestNewWorkerGetsTasksThatHaveNotStarted(t *testing.T) {
 	assert.NoError(t, first.drainAndWait(t), "Work of the drained worker")
 }
 
-// The test also checks that the same process can immediately start another worker with the draining worker's name.
+// A worker that is shutting down gracefully must finish its running task and return its unstarted tasks to the
+// queue. In the meantime, the same process must be able to start another worker with the same name.
 func TestDrainedWorkerFinishesRunningTaskAndRequeuesTheRest(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 3)

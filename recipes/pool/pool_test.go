@@ -190,7 +190,7 @@ func TestCancelStopsRunningAndWaitingTasks(t *testing.T) {
 	}
 }
 
-func TestForgetSkipsAlreadyDeletedResults(t *testing.T) {
+func TestDeletingTaskResultsSucceedsIfSomeAreAlreadyDeleted(t *testing.T) {
 	t.Parallel()
 	c := dial(t, clustertest.Start(t, 1))
 	require.NoError(t, pool.Cancel(t.Context(), c, "/pool", submit(t, c, pool.Task{ID: "a"}, pool.Task{ID: "b"})))

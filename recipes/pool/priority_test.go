@@ -14,7 +14,7 @@ import (
 	"github.com/zooctl/zooctl/recipes/pool"
 )
 
-func TestUrgentTaskIsTheNextToStart(t *testing.T) {
+func TestHighPriorityTaskStartsBeforeTasksSubmittedEarlier(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	for _, c := range []struct {
@@ -40,7 +40,7 @@ func TestUrgentTaskIsTheNextToStart(t *testing.T) {
 				}})
 				receive(t, started, "the worker starts a task")
 			}
-			given := func() (counts []int, urgent bool) { // counts has the number of assigned tasks of each worker that lacks the urgent task
+			given := func() (counts []int, urgent bool) { // urgent reports whether the task "urgent" is assigned to a worker; counts lists how many tasks each other worker has
 				for _, worker := range clustertest.Children(t, conn, "/pool/given") {
 					if has := clustertest.Children(t, conn, "/pool/given/"+worker); slices.Contains(has, "urgent") {
 						urgent = true
@@ -72,7 +72,7 @@ func TestUrgentTaskIsTheNextToStart(t *testing.T) {
 	}
 }
 
-func TestUrgentTaskDoesNotBlockWorkersThatLackItsTag(t *testing.T) {
+func TestHighPriorityTaskDoesNotBlockWorkersThatCannotRunIt(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 3)
 	c := dial(t, servers)

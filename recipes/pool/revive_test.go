@@ -27,7 +27,7 @@ func failFirstRun() func(context.Context, pool.Job) pool.Ending {
 	}
 }
 
-func TestReviveAlsoRequeuesDependentTasks(t *testing.T) {
+func TestRequeuingFailedTaskRequeuesTasksThatDependOnIt(t *testing.T) {
 	t.Parallel()
 	e := clustertest.New(t)
 	c := e.Connect()
@@ -52,7 +52,7 @@ func TestReviveAlsoRequeuesDependentTasks(t *testing.T) {
 	}
 }
 
-func TestReviveWhileFailureIsPropagatingToDependents(t *testing.T) {
+func TestDependentTasksAllFinishIfFailedTaskIsRequeuedImmediately(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	e := clustertest.New(t)

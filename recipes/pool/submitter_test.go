@@ -10,7 +10,7 @@ import (
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 )
 
-func TestSubmitterWarnsOnceAboveEachLimit(t *testing.T) {
+func TestSubmitWarnsOnlyOnceAboutLargePayloadsOrTooManyTasks(t *testing.T) {
 	t.Parallel()
 	c := clustertest.Dial(t, clustertest.Start(t, 3))
 	var warnings []string

@@ -23,8 +23,8 @@ import (
 )
 
 // TestNoItemIsLostWhenConsumersAndServersFail kills and pauses consumers and servers while items are pushed and
-// processed. Every item must be started, and Done must not succeed twice for any item. Each fault may leave one
-// item per consumer unconfirmed. QUEUE_ITEMS sets the number of items.
+// processed. Every item must reach a consumer, and Item.Done must not succeed twice for any item. Each fault may
+// interrupt one Done call per consumer. The environment variable QUEUE_ITEMS sets the number of items.
 func TestNoItemIsLostWhenConsumersAndServersFail(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()

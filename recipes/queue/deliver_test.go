@@ -47,12 +47,13 @@ func TestDeliverDrainsLongQueueInOrder(t *testing.T) {
 	assert.Empty(t, children(t, c, "/q/entries"), "items left in the queue")
 }
 
-// Batching helps most when the server is slow, so only the time spent in the callback may reduce the batch size.
-func TestSlowServerDoesNotKeepBatchesSmall(t *testing.T) {
+// Deliver reduces its batch size if the callback is slow. It must not do so if the server is slow, because large
+// batches then save the most time.
+func TestDeliverIncreasesBatchSizeEvenIfServerIsSlow(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	server := clustertest.First(startEnsemble(t))
-	const n = 63 // six batches, each twice as large as the last
+	const n = 63 // 63 items fill six batches if the batch size starts at 1 and doubles each time
 	push(t, openQueue(t, dial(t, server), queue.Kazoo), queue.PushOptions{}, numberedItems(n)...)
 	var transactions atomic.Int32
 	proxy := faultproxy.New(t, server, faultproxy.Rules{Request: func(r faultproxy.Request) faultproxy.Fate {
@@ -93,7 +94,7 @@ func TestItemsThatWereNotDeliveredStayInTheQueue(t *testing.T) {
 
 // If the callback is slow, Deliver releases the rest of the batch for other consumers. The items must still arrive
 // in order.
-func TestSlowCallbackReleasesBatchAndKeepsOrder(t *testing.T) {
+func TestDeliverReturnsPrefetchedItemsToQueueIfCallbackIsSlow(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	c := dial(t, startEnsemble(t))
@@ -157,7 +158,7 @@ func TestBatchingConsumersNeverGetTheSameItem(t *testing.T) {
 	assert.Equal(t, numberedItems(600), all, "items delivered to all consumers")
 }
 
-func TestDeliverReportsFailureToDeadLetterCorruptItem(t *testing.T) {
+func TestDeliverFailsIfCorruptItemCannotBeMovedToDeadLetterQueue(t *testing.T) {
 	t.Parallel()
 	server := clustertest.First(startEnsemble(t))
 	c := dial(t, server)

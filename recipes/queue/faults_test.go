@@ -34,12 +34,12 @@ func TestConsumerSkipsItemCompletedByAnotherConsumer(t *testing.T) {
 	// item at random to avoid contention.
 	require.NoError(t, other.Sync(t.Context(), "/q"))
 	assert.Equal(t, "2", complete(t, claimNext(t, b)), "second item")
-	assert.Equal(t, "3", complete(t, claimNext(t, a)), "third item") // a's cached list still contains item 2
+	assert.Equal(t, "3", complete(t, claimNext(t, a)), "third item") // consumer a must skip item 2, which is still in its cached list
 	assertNothingToClaim(t, a)
 	assert.Empty(t, children(t, c, "/q/taken"), "remaining znodes")
 }
 
-func TestDoneFailsAfterSessionExpiry(t *testing.T) {
+func TestMarkingItemDoneFailsAfterSessionExpiry(t *testing.T) {
 	t.Parallel()
 	s := startEnsemble(t)
 	c, d := dial(t, s), dial(t, s)
@@ -269,7 +269,7 @@ func TestItemIsRequeuedIfSessionRecoversAfterCommandIsTerminated(t *testing.T) {
 	dialing := func(ctx context.Context) (*ops.Conn, error) {
 		return ops.Dial(ctx, ops.Config{Servers: []string{proxy.Addr}, SessionTimeout: 6 * time.Second, ConnectTimeout: testwait.Timeout})
 	}
-	var hold sync.Once // skips proxy.Hold if a stall of the machine has already terminated the command
+	var hold sync.Once // keeps the test from blocking replies if, on a slow machine, the command has already been terminated
 	cmd := runner.Command{
 		Argv:      []string{"sh", "-c", `test -e ` + log + `.again && exit; touch ` + log + `.again; echo begun x >> ` + log + `; exec sleep 1000`},
 		OnSuspend: runner.SuspendTerm, Grace: time.Millisecond,
@@ -283,7 +283,7 @@ func TestItemIsRequeuedIfSessionRecoversAfterCommandIsTerminated(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), testwait.Timeout)
 	defer cancel()
 	ended := make(chan error, 1)
-	go func() { // exits when ctx is canceled
+	go func() { // this goroutine exits when ctx is canceled
 		ended <- queue.Serve(ctx, dialing, queue.Place{Path: "/q"}, cmd, queue.WorkOptions{Drain: true, Tries: 100})
 	}()
 	testwait.Until(t, "the command runs", func() bool { return len(readLog(t, log)) == 1 })

@@ -12,13 +12,13 @@ import (
 	"github.com/zooctl/zooctl/recipes/internal/job"
 )
 
-func TestClearedItemDoesNotCountAsDoneByAnotherWorker(t *testing.T) {
+func TestItemRemovedByClearingQueueDoesNotCountAsDoneByAnotherWorker(t *testing.T) {
 	t.Parallel()
 	ctx := t.Context()
 	q := must.Get(Open(clustertest.Dial(t, clustertest.Start(t, 1)), Place{Path: "/q"}))(t)
 	must.Get(q.register(ctx, recipelayout.QueueWorkers))(t)
 	r := finalStateReader{q: q, failures: &failureLog{}}
-	for _, want := range []job.FinalState{job.Inconclusive, job.DoneElsewhere} { // the second item is pushed after Clear, so Clear cannot explain its deletion
+	for _, want := range []job.FinalState{job.Inconclusive, job.DoneElsewhere} { // Clear deletes the first item; the second item is pushed afterwards and completes normally
 		must.Get(q.Push(ctx, [][]byte{[]byte("x")}, PushOptions{}))(t)
 		item, err := q.NewConsumer().TryNext(ctx)
 		require.NoError(t, err, "TryNext")

@@ -54,7 +54,7 @@ func startWorkers(t *testing.T, servers string, tries int, scripts ...string) *a
 	return &backedOff
 }
 
-func TestBrokenQueueWorkerBacksOffWithoutCausingDeadLetters(t *testing.T) {
+func TestWorkerThatAlwaysFailsBacksOffWithoutDeadLetteringItems(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	servers := startEnsemble(t)
@@ -87,7 +87,7 @@ func TestFailingItemRotatesThroughWorkersUntilAttemptsRunOut(t *testing.T) {
 	assert.Equal(t, 2, strings.Count(string(got), "a"), "attempts by worker a in %q", got)
 }
 
-func TestBrokenOutputPipeDoesNotCountAsAttempt(t *testing.T) {
+func TestBrokenStdoutPipeDoesNotIncreaseAttemptCountOfItem(t *testing.T) {
 	t.Parallel()
 	q := openQueue(t, dial(t, startEnsemble(t)), queue.Kazoo)
 	push(t, q, queue.PushOptions{}, "x")

@@ -16,7 +16,7 @@ import (
 	"github.com/zooctl/zooctl/recipes/queue"
 )
 
-func TestDoneDoesNotDeleteNewItemWithSameName(t *testing.T) {
+func TestMarkingOldItemDoneDoesNotDeleteNewItemWithSameName(t *testing.T) {
 	t.Parallel()
 	c := clustertest.Dial(t, clustertest.Start(t, 1))
 	q := openQueue(t, c, queue.Kazoo)
@@ -29,7 +29,7 @@ func TestDoneDoesNotDeleteNewItemWithSameName(t *testing.T) {
 	assert.Equal(t, "new", complete(t, claimNext(t, q.NewConsumer())), "next item")
 }
 
-func TestRetryFailsAfterClaimIsDeleted(t *testing.T) {
+func TestRetryingItemFailsIfItsLockZnodeWasDeleted(t *testing.T) {
 	t.Parallel()
 	c := clustertest.Dial(t, clustertest.Start(t, 1))
 	q := openQueue(t, c, queue.Kazoo)
@@ -110,7 +110,7 @@ func TestDeliverDeletesRestOfBatchIfOneItemIsMissing(t *testing.T) {
 
 // A consumer loses its connection while it claims an item, and another consumer claims the item in the meantime.
 // After reconnecting, the first consumer must not mistake that claim for its own.
-func TestInterruptedClaimDoesNotTakeAnotherConsumersItem(t *testing.T) {
+func TestReconnectingConsumerDoesNotTakeItemClaimedByAnotherConsumer(t *testing.T) {
 	t.Parallel()
 	server := clustertest.First(clustertest.Start(t, 1))
 	q, proxy := openQueue(t, dial(t, server), queue.Kazoo), wiretest.NewProxy(t, server)

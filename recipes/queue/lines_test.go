@@ -30,7 +30,7 @@ func assertLineFlags(t *testing.T, k *queue.Consumer, want ...bool) {
 	}
 }
 
-func TestLineFlagSurvivesLostReply(t *testing.T) {
+func TestPushMarksItemsAsTextLinesEvenIfReplyIsLost(t *testing.T) {
 	t.Parallel()
 	p := wiretest.NewProxy(t, clustertest.First(startEnsemble(t)))
 	c := dial(t, p.Addr)
@@ -49,7 +49,7 @@ func TestLineFlagSurvivesLostReply(t *testing.T) {
 }
 
 // Older zooctl releases mark an item as a line of text by adding a redundant entry to its ACL.
-func TestIsLineRecognizesLegacyACLMarker(t *testing.T) {
+func TestItemIsRecognizedAsTextLineByACLEntryThatOlderVersionsAdd(t *testing.T) {
 	t.Parallel()
 	c := dial(t, startEnsemble(t))
 	q := openQueue(t, c, queue.Kazoo)
@@ -60,7 +60,7 @@ func TestIsLineRecognizesLegacyACLMarker(t *testing.T) {
 	assertLineFlags(t, q.NewConsumer(), false, true)
 }
 
-func TestLineMarkersOfDeletedQueueAreIgnored(t *testing.T) {
+func TestItemInRecreatedQueueDoesNotInheritMetadataOfOldItem(t *testing.T) {
 	t.Parallel()
 	c := dial(t, startEnsemble(t))
 	q := openQueue(t, c, queue.Plain)
@@ -72,7 +72,7 @@ func TestLineMarkersOfDeletedQueueAreIgnored(t *testing.T) {
 	assertLineFlags(t, q.NewConsumer(), false)
 }
 
-func TestLineMarkersAreCleanedUpWhenOtherClientsConsumeItems(t *testing.T) {
+func TestPushDeletesMetadataOfItemsThatOtherClientsConsumed(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	c := dial(t, startEnsemble(t))
@@ -87,7 +87,7 @@ func TestLineMarkersAreCleanedUpWhenOtherClientsConsumeItems(t *testing.T) {
 	}
 }
 
-func TestLinesGetLegacyACLMarkerOnlyInUnrestrictedQueues(t *testing.T) {
+func TestPushAddsACLEntryForOlderVersionsOnlyIfQueueHasOpenACL(t *testing.T) {
 	t.Parallel()
 	c := dial(t, startEnsemble(t))
 	q := openQueue(t, c, queue.Kazoo)

@@ -8,7 +8,7 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-func TestAnUnknownOutcomeIsNotHiddenByAnEarlierError(t *testing.T) {
+func TestForEachConcurrentlyReturnsErrOutcomeUnknownEvenIfAnotherCallFailedFirst(t *testing.T) {
 	// The last call starts only after one of the others has returned its error.
 	results := make([]error, maxInFlight+1)
 	for i := range results {

@@ -87,7 +87,7 @@ func (p *consumerProcess) kill() {
 	if !p.gone {
 		p.gone = true
 		_ = p.Process.Kill()
-		_ = p.Wait() // the error only reports the kill
+		_ = p.Wait() // ignore the error, which only says that the process was killed
 	}
 }
 
@@ -117,7 +117,7 @@ func readLog(t *testing.T, name string) eventCounts {
 	return r
 }
 
-func TestKilledConsumersItemIsRedelivered(t *testing.T) {
+func TestItemIsRedeliveredAfterItsConsumerIsKilled(t *testing.T) {
 	testkind.Unix(t, "the watchdog")
 	t.Parallel()
 	s := startEnsemble(t)

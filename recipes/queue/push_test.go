@@ -16,7 +16,8 @@ import (
 	"github.com/zooctl/zooctl/recipes/queue"
 )
 
-// pushAsCommand pushes items to /q on a new one-shot session, as 'zooctl queue push' does.
+// pushAsCommand opens a session, pushes items to /q and closes the session. Like 'zooctl queue push', it continues
+// on a new session if the first one expires.
 func pushAsCommand(t *testing.T, servers string, items [][]byte, o queue.PushOptions) (int, error) {
 	t.Helper()
 	c := clustertest.Dial(t, servers)
@@ -101,7 +102,7 @@ func TestPushThatLosesItsSessionAddsItsItemOnce(t *testing.T) {
 
 // If ZooKeeper uses local sessions without upgrading them, it rejects ephemeral znodes. A follower reports that as
 // an expired session, unless the request is a plain create. Push must work with both errors.
-func TestPushWorksOnALocalSession(t *testing.T) {
+func TestPushSucceedsIfServerRejectsEphemeralZnodes(t *testing.T) {
 	t.Parallel()
 	server := clustertest.First(clustertest.Start(t, 1))
 	c := clustertest.Dial(t, server)

@@ -23,7 +23,7 @@ func queueWithTokens(t *testing.T, names ...string) *Queue {
 	return q
 }
 
-func TestPushTokenExpiresOnlyIfNameAndServerTimestampAreOld(t *testing.T) {
+func TestIdempotencyTokenExpiresOnlyIfDateInItsNameAndServerTimestampAreOld(t *testing.T) {
 	t.Parallel()
 	old, recent := "ticket-2001-01-01-A", "ticket-"+utcDate(time.Now(), 0)+"-B"
 	q := queueWithTokens(t, "1000a", old, recent)
@@ -37,7 +37,7 @@ func TestPushTokenExpiresOnlyIfNameAndServerTimestampAreOld(t *testing.T) {
 	assert.NotContains(t, names, old, "tokens after removeOldTokens")
 }
 
-func TestMissingPushTokenIsInconclusiveIfAnotherClientMayHaveDeletedIt(t *testing.T) {
+func TestIdempotencyTokenLookupFailsIfAnotherClientMayHaveDeletedTheToken(t *testing.T) {
 	t.Parallel()
 	q := queueWithTokens(t, "1000a")
 	own := q.createToken(t.Context())

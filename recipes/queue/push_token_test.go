@@ -15,17 +15,17 @@ import (
 	"github.com/zooctl/zooctl/recipes/queue"
 )
 
-func TestLostPushHasUnknownOutcomeIfAnotherClientDeletesItsToken(t *testing.T) {
+func TestInterruptedPushReportsUnknownOutcomeIfItsIdempotencyTokenIsDeleted(t *testing.T) {
 	t.Parallel()
 	server := clustertest.First(clustertest.Start(t, 1))
 	c, proxy, one := clustertest.Dial(t, server), wiretest.NewProxy(t, server), [][]byte{[]byte("item")}
 	_, err := pushAsCommand(t, server, one, queue.PushOptions{}) // the first push to a queue uses no idempotency token
 	require.NoError(t, err)
 	q := openQueue(t, clustertest.Dial(t, proxy.Addr), queue.Kazoo)
-	caught, free := proxy.Catch(wire.OpMulti) // the transaction that creates the token
+	caught, free := proxy.Catch(wire.OpMulti) // pause the transaction that creates the idempotency token
 	defer free()
 	pushed := make(chan error, 1)
-	go func() { // exits when the test's context is canceled
+	go func() { // this goroutine exits when the test's context is canceled
 		_, err := q.Push(session.OneShot(session.OwnedByProgram(t.Context())), one, queue.PushOptions{})
 		pushed <- err
 	}()

@@ -31,7 +31,7 @@ func TestItemsAreOrderedByPriorityThenFIFO(t *testing.T) {
 	assertNothingToClaim(t, k)
 }
 
-func TestReleaseAndPostponeDoNotCountAsAttempts(t *testing.T) {
+func TestReleasingOrPostponingItemDoesNotIncreaseItsAttemptCount(t *testing.T) {
 	t.Parallel()
 	s := startEnsemble(t)
 	q := openQueue(t, dial(t, s), queue.Kazoo)
@@ -57,7 +57,7 @@ func TestReleaseAndPostponeDoNotCountAsAttempts(t *testing.T) {
 	assert.Equal(t, 5, i.Try, "attempt number after Postpone")
 }
 
-func TestDelayedItemIsTakenAfterItsDelay(t *testing.T) {
+func TestDelayedItemIsDeliveredOnlyAfterItsDelay(t *testing.T) {
 	t.Parallel()
 	c := dial(t, startEnsemble(t))
 	for _, l := range []queue.Layout{queue.Kazoo, queue.CuratorDelay} {
@@ -85,7 +85,7 @@ func TestManyItemsWithSameDelayAreAllDelivered(t *testing.T) {
 	assertNothingToClaim(t, k)
 }
 
-func TestDoneFailsIfClaimOrItemWasDeleted(t *testing.T) {
+func TestMarkingItemDoneFailsIfItemOrItsLockZnodeWasDeleted(t *testing.T) {
 	t.Parallel()
 	c := dial(t, startEnsemble(t))
 	q := openQueue(t, c, queue.Kazoo)
@@ -143,7 +143,7 @@ func TestExceedingItemOrQueueSizeLimitRequiresForce(t *testing.T) {
 	assert.Equal(t, len(big), len(claimNext(t, q.NewConsumer()).Data), "size of the oversized item")
 }
 
-func TestEveryQueueLayoutPreservesItemData(t *testing.T) {
+func TestItemDataRoundTripsInEveryQueueFormat(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	c := dial(t, startEnsemble(t))
@@ -169,7 +169,7 @@ func TestEveryQueueLayoutPreservesItemData(t *testing.T) {
 	}
 }
 
-func TestUnsupportedLayoutOptionsAreRejectedBeforeAnyWrite(t *testing.T) {
+func TestPushFailsWithoutWritingIfQueueFormatDoesNotSupportAnOption(t *testing.T) {
 	t.Parallel()
 	c := dial(t, startEnsemble(t))
 	for l, o := range map[queue.Layout]queue.PushOptions{
@@ -202,12 +202,12 @@ func TestCuratorMultiItemZnodeIsDeliveredAsSeparateItems(t *testing.T) {
 }
 
 // The queue's child listing exceeds ZooKeeper's default 1 MB packet limit, which breaks other client libraries.
-func TestQueueWorksWithListingOverOneMegabyte(t *testing.T) {
+func TestConsumerReceivesItemsEvenIfChildListExceedsOneMegabyte(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	c := dial(t, startEnsemble(t))
 	q := openQueue(t, c, queue.Kazoo)
-	const n = 40_000 // more than 1 MB of names
+	const n = 40_000 // the names of this many znodes add up to more than 1 MB
 	for range n / 8000 {
 		push(t, q, queue.PushOptions{Force: true}, make([]string, 8000)...)
 	}

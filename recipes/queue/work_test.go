@@ -28,7 +28,7 @@ func drainWithCommand(t *testing.T, q *queue.Queue, o queue.WorkOptions, argv ..
 	return string(b)
 }
 
-func TestLineFlagSurvivesDeadLetteringInEveryLayout(t *testing.T) {
+func TestItemRestoredFromDeadLetterQueueIsStillMarkedAsTextLine(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	c := dial(t, startEnsemble(t))
@@ -51,7 +51,7 @@ func TestLineFlagSurvivesDeadLetteringInEveryLayout(t *testing.T) {
 	}
 }
 
-func TestOnlyLineItemsGetTrailingNewlineOnStdin(t *testing.T) {
+func TestWorkerAppendsNewlineToStdinOnlyIfItemWasPushedAsTextLine(t *testing.T) {
 	t.Parallel()
 	q := openQueue(t, dial(t, startEnsemble(t)), queue.Kazoo)
 	push(t, q, queue.PushOptions{Lines: true}, "a line")
@@ -60,7 +60,7 @@ func TestOnlyLineItemsGetTrailingNewlineOnStdin(t *testing.T) {
 	assert.Equal(t, "read a line\n|a line|exact|exact|", got, "output of the commands")
 }
 
-func TestItemReplacesThePlaceholder(t *testing.T) {
+func TestWorkerReplacesPlaceholderInCommandArgumentsWithItemData(t *testing.T) {
 	t.Parallel()
 	q := openQueue(t, dial(t, startEnsemble(t)), queue.Kazoo)
 	push(t, q, queue.PushOptions{}, "a  b;$(exit)", "with a NUL \x00")

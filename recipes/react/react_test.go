@@ -31,8 +31,8 @@ func shellCommand(dir, text string) func([]watch.Event) runner.Command {
 	}
 }
 
-// batches yields one batch for each step, with a change event for that path. The step "until NAME" instead waits
-// until the file NAME exists in dir.
+// batches returns an iterator over batches of watch events. For each step that is a znode path, the iterator yields
+// one change event for that path. For a step of the form "until NAME", it waits until the file NAME exists in dir.
 func batches(t *testing.T, dir string, steps ...string) iter.Seq2[[]watch.Event, error] {
 	return func(yield func([]watch.Event, error) bool) {
 		for _, s := range steps {
@@ -61,9 +61,9 @@ func readLog(t *testing.T, dir string) string {
 	return strings.Join(strings.Fields(string(text)), " ")
 }
 
-// TestBusyPolicyHandlesChangesDuringCommand checks that changes that arrive while the command is running are
-// queued, are skipped or restart the command, depending on Options.Busy.
-func TestBusyPolicyHandlesChangesDuringCommand(t *testing.T) {
+// TestRunQueuesSkipsOrRestartsCommandIfZnodeChangesWhileCommandIsRunning checks that changes that arrive while the
+// command is running are queued, are skipped or restart the command, depending on Options.Busy.
+func TestRunQueuesSkipsOrRestartsCommandIfZnodeChangesWhileCommandIsRunning(t *testing.T) {
 	testkind.Unix(t, "sh")
 	t.Parallel()
 	for _, c := range []struct {
@@ -150,7 +150,7 @@ func TestReconnectWithoutChangesDoesNotRunCommand(t *testing.T) {
 	}
 }
 
-func TestFailedCommandWorksWithNilOnMessage(t *testing.T) {
+func TestRunReturnsExitCodeOfFailedCommandIfMessageCallbackIsNil(t *testing.T) {
 	testkind.Unix(t, "sh")
 	dir := t.TempDir()
 	code, err := react.Run(t.Context(), batches(t, dir, "/a"), react.Options{Command: shellCommand(dir, "exit 3")})

@@ -10,8 +10,9 @@ import (
 	"github.com/zooctl/zooctl/ops/watch"
 )
 
-// The first batch of a mirrored tree holds a 272-byte event for every znode, so unnecessary copies are expensive.
-func TestLargeBatchIsCopiedOnlyWhenMerged(t *testing.T) {
+// When a whole tree is mirrored to disk, the initial batch of watch events holds one 272-byte event per znode.
+// Copying that batch unnecessarily would waste a lot of memory.
+func TestLargeEventBatchIsCopiedOnlyWhenNewEventsAreMergedIntoIt(t *testing.T) {
 	first := make([]watch.Event, 10_000)
 	for i := range first {
 		first[i] = watch.Event{Kind: watch.Created, Path: fmt.Sprint("/", i)}

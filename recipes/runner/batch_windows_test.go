@@ -20,7 +20,7 @@ func TestBatchFileArgumentsAreEscaped(t *testing.T) {
 	}
 }
 
-func TestBatchFileArgumentsAreQuotedForAnyPathSpelling(t *testing.T) {
+func TestBatchFileArgumentsAreQuotedEvenIfPathHasForwardSlashOrTrailingDot(t *testing.T) {
 	for path, want := range map[string]string{`./a.cmd`: `".\a.cmd "x&y""`, `b\A.BAT.`: `"b\A.BAT. "x&y""`} {
 		cmd := &exec.Cmd{Path: path, Args: []string{path, "x&y"}, SysProcAttr: &syscall.SysProcAttr{}}
 		assert.NoError(t, quoteForCmd(cmd), "quoteForCmd(%q)", path)

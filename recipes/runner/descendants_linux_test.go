@@ -24,7 +24,7 @@ import (
 // SIGTERM.
 const detachedProcess = `(env -i setsid sh -c 'trap "echo term; sleep 0.3; echo clean; exit" TERM; echo $$; while :; do sleep 0.01; done' &); `
 
-func TestEveryDescendantGetsOneSIGTERMAndGracePeriod(t *testing.T) {
+func TestCancelingJobGivesDetachedProcessOneSIGTERMAndTimeToExit(t *testing.T) {
 	for name, noWatchdog := range map[string]bool{"with watchdog": false, "without watchdog": true} {
 		t.Run(name, func(t *testing.T) {
 			ctx, cancel := context.WithCancelCause(t.Context())
@@ -90,7 +90,7 @@ func output(t *testing.T, argv ...string) (string, runner.Outcome) {
 	return strings.TrimSpace(out.String()), o
 }
 
-func TestKilledIdleWatchdogIsReplaced(t *testing.T) {
+func TestRunStartsNewWatchdogProcessIfPreviousOneWasKilled(t *testing.T) {
 	first, _ := output(t, "sh", "-c", "echo $PPID")
 	require.NoError(t, exec.Command("sh", "-c", "kill -9 "+first).Run())
 	second, o := output(t, "sh", "-c", "echo $PPID")
@@ -98,8 +98,9 @@ func TestKilledIdleWatchdogIsReplaced(t *testing.T) {
 	assert.Equal(t, runner.Outcome{}, o, "outcome of the command")
 }
 
-// The watchdog re-executes this binary. To start quickly, it must take over before most packages are initialized.
-func TestWatchdogSkipsPackageInitialization(t *testing.T) {
+// The watchdog, a helper process that supervises commands, is started by re-executing the current binary. To start
+// quickly, its code must run before Go initializes most packages.
+func TestWatchdogProcessStartsWithoutInitializingUnneededGoPackages(t *testing.T) {
 	exe, err := os.Executable()
 	require.NoError(t, err, "Executable")
 	watchdog := exec.Command(exe)

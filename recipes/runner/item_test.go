@@ -11,7 +11,7 @@ import (
 	"github.com/zooctl/zooctl/recipes/runner"
 )
 
-func TestWithItemSetsEnvironmentStdinAndArguments(t *testing.T) {
+func TestWorkItemIsPassedToCommandInEnvironmentStdinAndArguments(t *testing.T) {
 	long := strings.Repeat("x", 128<<10)
 	fits := long[:len(long)-len("ZOOCTL_ITEM=")-1]
 	base := runner.Command{Argv: []string{"cp", "{}", "--to={}.old"}, Env: []string{"A=1", "ZOOCTL_ITEM=of the outer worker"}}
@@ -76,7 +76,7 @@ func TestCheckPlaceholderRejectsShellInjection(t *testing.T) {
 	}
 }
 
-func TestCheckPlaceholderWarnsAboutScriptAfterShellOptions(t *testing.T) {
+func TestPlaceholderInShellScriptCausesWarningIfExtraOptionsPrecedeTheScript(t *testing.T) {
 	t.Parallel()
 	for _, argv := range []string{
 		"sh -c -- rm|{}",

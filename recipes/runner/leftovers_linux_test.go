@@ -31,10 +31,10 @@ func TestDaemonSurvivesCommandThatStartedIt(t *testing.T) {
 	}
 }
 
-// TestSurvivorsPolicyControlsLeftoverProcesses runs a command that leaves behind a daemon and a process in its own
-// process group. For each Survivors policy, it checks which of them keep running and which are reported to the
-// user.
-func TestSurvivorsPolicyControlsLeftoverProcesses(t *testing.T) {
+// TestRunKillsReportsOrIgnoresLeftoverProcessesAsConfigured runs a command that leaves two processes behind: a
+// daemon, and a child in the command's process group. For each value of Command.Survivors, it checks which processes
+// keep running and which are reported to the user.
+func TestRunKillsReportsOrIgnoresLeftoverProcessesAsConfigured(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	type state struct{ daemonLives, otherLives, daemonNamed, warned bool }
@@ -69,9 +69,9 @@ func (k *runningCommand) pid() int {
 	return pid
 }
 
-// TestDaemonIsReportedEvenDuringExec checks that the message about surviving daemons includes one that is in the
-// middle of an exec call, as setsid often is when this command exits.
-func TestDaemonIsReportedEvenDuringExec(t *testing.T) {
+// TestRunReportsLeftoverDaemonEvenWhileDaemonIsCallingExec checks that the message about surviving daemons includes
+// one that is in the middle of an exec call, as setsid often is when this command exits.
+func TestRunReportsLeftoverDaemonEvenWhileDaemonIsCallingExec(t *testing.T) {
 	testkind.Slow(t)
 	for range 20 {
 		messages := ""

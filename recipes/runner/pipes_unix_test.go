@@ -33,7 +33,7 @@ func (w *stalledWriter) Write(b []byte) (int, error) {
 	return w.got.Write(b)
 }
 
-func TestSlowWriterGetsAllTheOutput(t *testing.T) {
+func TestRunDeliversAllOutputEvenIfStdoutWriterIsSlow(t *testing.T) {
 	t.Parallel()
 	w := &stalledWriter{file: filepath.Join(t.TempDir(), "stalled")}
 	argv := []string{"sh", "-c", `echo first; until [ -e "$0" ]; do sleep 0.01; done; echo last`, w.file}

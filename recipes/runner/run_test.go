@@ -225,9 +225,9 @@ func TestLeftoverProcessesInGroupAreTerminated(t *testing.T) {
 	}
 }
 
-// TestSignalsAreForwarded checks that signals sent to this process reach the command, and that Run restores the
-// caller's signal handling afterwards.
-func TestSignalsAreForwarded(t *testing.T) {
+// TestRunForwardsSignalsToCommand checks that signals sent to this process reach the command, and that Run restores
+// the caller's signal handling afterwards.
+func TestRunForwardsSignalsToCommand(t *testing.T) {
 	for name, s := range map[string]syscall.Signal{
 		"INT": syscall.SIGINT, "TERM": syscall.SIGTERM, "HUP": syscall.SIGHUP, "QUIT": syscall.SIGQUIT,
 		"USR1": syscall.SIGUSR1, "USR2": syscall.SIGUSR2, "WINCH": syscall.SIGWINCH,
@@ -251,9 +251,10 @@ func TestSignalsAreForwarded(t *testing.T) {
 	}
 }
 
-// A second signal kills the command, but not within a second of the first. That is because timeout(1) signals both
-// its child and its process group, so one request arrives twice.
-func TestRepeatedSignalKillsOnlyAfterASecond(t *testing.T) {
+// Repeating SIGTERM or SIGINT kills the command, unless the repeat arrives within one second of the first signal.
+// The exception is needed because timeout(1) signals both its child and its process group, so one signal arrives
+// twice.
+func TestRepeatedSignalKillsCommandOnlyAfterOneSecondHasPassed(t *testing.T) {
 	for name, s := range map[string]syscall.Signal{"TERM": syscall.SIGTERM, "INT": syscall.SIGINT} {
 		if signal.Ignored(s) {
 			continue
@@ -305,7 +306,7 @@ func TestScriptWithoutShebangRunsInShell(t *testing.T) {
 	}
 }
 
-func TestPathLookupMatchesShell(t *testing.T) {
+func TestRunFindsCommandIfPATHIsDotOrUnset(t *testing.T) {
 	t.Chdir(t.TempDir())
 	require.NoError(t, os.WriteFile("here", []byte("#!/bin/sh\nexit 7\n"), 0o700))
 	t.Setenv("PATH", ".")
@@ -367,7 +368,7 @@ func runnerProcess(t *testing.T, script string) *exec.Cmd {
 	return cmd
 }
 
-func TestBackgroundProcessMayFinishWritingOutput(t *testing.T) {
+func TestRunWaitsForBackgroundProcessToFinishWritingOutput(t *testing.T) {
 	t.Parallel()
 	k := start(t, t.Context(), `(sleep 1.5; echo written) & exit 3`, runner.Command{Grace: time.Hour}, nil)
 	k.expect("written")
@@ -386,7 +387,7 @@ func TestBlockedCallbacksDoNotDelayTermination(t *testing.T) {
 		OnMessage: func(line string) { _, _ = io.WriteString(write, line) },
 		Notify:    func(runner.Event) { _, _ = io.WriteString(write, "event") },
 	}, l)
-	t.Cleanup(func() { _ = full.Close() }) // runs before the cleanup that start registered
+	t.Cleanup(func() { _ = full.Close() }) // unblock the callbacks before another cleanup function waits for Run to return
 	k.expect("ready")
 	close(l.lost)
 	select {

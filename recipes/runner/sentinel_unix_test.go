@@ -18,7 +18,7 @@ import (
 
 // The sentinel is a helper process that detects signals sent to a whole process group. Without a terminal, as under
 // cron or systemd, it must stay out of the job's process group.
-func TestSentinelStaysOutOfJobGroupWithoutTerminal(t *testing.T) {
+func TestSignalMonitorRunsOutsideProcessGroupOfJobIfThereIsNoTerminal(t *testing.T) {
 	const awaitSentinel = `until pgrep -P $PPID -f 'read [w]itness' >/dev/null; do sleep 0.01; done; `
 	for name, script := range map[string]string{
 		"process group contains no sentinel": `pgrep -g 0 -f 'read [w]itness' || echo fine`,

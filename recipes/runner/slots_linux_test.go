@@ -26,9 +26,10 @@ import (
 	"github.com/zooctl/zooctl/recipes/runner/internal/watchdog"
 )
 
-// TestParallelJobsShareWatchdogButStayIsolated checks that a worker's parallel jobs share one watchdog process but
-// stay isolated from each other. Each job runs in a slot, which has its own subreaper process as the job's parent.
-func TestParallelJobsShareWatchdogButStayIsolated(t *testing.T) {
+// TestParallelJobsShareOneWatchdogProcessButCanBeTerminatedSeparately checks that one watchdog process supervises
+// all parallel jobs, and that terminating one job does not affect the others. Each job's parent is a separate
+// subreaper process, which adopts that job's orphans.
+func TestParallelJobsShareOneWatchdogProcessButCanBeTerminatedSeparately(t *testing.T) {
 	testkind.Slow(t)
 	servers := clustertest.Start(t, 1)
 	for name, test := range map[string]func(*testing.T, runner.Lease){
@@ -64,7 +65,7 @@ func testSlotUsesOneThread(t *testing.T, held runner.Lease) {
 		threads, err := os.ReadDir("/proc/" + subreaper + "/task")
 		assert.Len(t, threads, 1, "threads of the job's parent (error %v)", err)
 		pid, _ := strconv.Atoi(subreaper)
-		p, _ := watchdog.Inspect(pid) // the name must not match 'pkill -9 zooctl'
+		p, _ := watchdog.Inspect(pid) // the subreaper needs its own process name, so that 'pkill -9 zooctl' does not kill it
 		assert.Equal(t, "guard", p.Name, "process name of the job's parent")
 		watchdogs[parentOf(pid)] = true
 	}

@@ -10,9 +10,9 @@ import (
 	"github.com/zooctl/zooctl/shell/ptytest"
 )
 
-// TestCommandReadsFromTheTerminal checks that the command can read from the terminal. It gets the foreground
-// immediately if its stdout is the terminal, and otherwise on its first read. Afterwards, the caller must be able
-// to read again, and the terminal modes must be restored.
+// TestCommandReadsFromTheTerminal checks that the command can read from the terminal. The command becomes the
+// foreground process group at once if its stdout is the terminal, and otherwise on its first read. After the command
+// exits, the caller must be able to read again, and the terminal modes must be restored.
 func TestCommandReadsFromTheTerminal(t *testing.T) {
 	const script = `read a; stty -echo; echo "command: $a" >&2`
 	for name, c := range map[string]struct{ script, pipe string }{

@@ -18,7 +18,7 @@ import (
 
 // When the lease holder is killed, its shell script must get exactly one SIGTERM, and must get it before its
 // current child exits. Otherwise the script would go on to its next command.
-func TestScriptRunsNoFurtherCommandAfterHolderIsKilled(t *testing.T) {
+func TestScriptRunsNoFurtherCommandAfterLeaseHolderIsKilled(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	for round := range 5 {

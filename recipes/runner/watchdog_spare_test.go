@@ -40,7 +40,7 @@ func prepareWatchdog(state string) {
 	fmt.Println(pid)
 }
 
-func TestJobHasWatchdogEvenIfSpareIsStoppedOrKilled(t *testing.T) {
+func TestRunStartsNewWatchdogProcessIfPrestartedOneHasExited(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	for _, state := range []string{"used", "stopped", "killed"} {

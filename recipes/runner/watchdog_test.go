@@ -138,9 +138,9 @@ func (h *holder) assertExitBeforeRelease(t *testing.T, pids []int) {
 // PID.
 const startDaemon = `exec 3>&1; setsid sh -c 'echo $$ >&3; exec sleep 1000' & `
 
-// TestJobDoesNotOutliveLeaseOfStoppedHolder sends SIGSTOP to the lease holder. Its watchdog process must terminate
-// the job before the session expires.
-func TestJobDoesNotOutliveLeaseOfStoppedHolder(t *testing.T) {
+// TestJobIsTerminatedBeforeSessionExpiresIfLeaseHolderGetsSIGSTOP sends SIGSTOP to the lease holder. Its watchdog
+// process must terminate the job before the session expires.
+func TestJobIsTerminatedBeforeSessionExpiresIfLeaseHolderGetsSIGSTOP(t *testing.T) {
 	testkind.Timed(t)
 	t.Parallel()
 	h := startHolder(t, `echo $$; sleep 1000 & echo $!; wait`, envShortSession+"=1")
@@ -159,9 +159,9 @@ func TestJobDoesNotOutliveLeaseOfStoppedHolder(t *testing.T) {
 	assert.Equal(t, 79, h.ProcessState.ExitCode(), "exit code of the holder (Wait returned %v)", err)
 }
 
-// TestSIGTERMAlsoTerminatesDaemons checks that SIGTERM to the holder also terminates a process that has left the
-// command's process group.
-func TestSIGTERMAlsoTerminatesDaemons(t *testing.T) {
+// TestSIGTERMTerminatesCommandAndDaemonsThatItStarted checks that SIGTERM to the holder also terminates a process
+// that has left the command's process group.
+func TestSIGTERMTerminatesCommandAndDaemonsThatItStarted(t *testing.T) {
 	testkind.Linux(t, "elsewhere a job is only its process group")
 	t.Parallel()
 	h := startHolder(t, `echo $$; `+startDaemon+` wait`)
@@ -170,9 +170,9 @@ func TestSIGTERMAlsoTerminatesDaemons(t *testing.T) {
 	h.assertExitBeforeRelease(t, pids)
 }
 
-// TestKilledHolderLeavesNoProcessOrSession checks that after the holder gets SIGKILL, its watchdog terminates all
-// of the job's processes and then closes the session.
-func TestKilledHolderLeavesNoProcessOrSession(t *testing.T) {
+// TestKillingLeaseHolderTerminatesItsJobAndClosesItsSession checks that after the holder gets SIGKILL, its watchdog
+// terminates all of the job's processes and then closes the session.
+func TestKillingLeaseHolderTerminatesItsJobAndClosesItsSession(t *testing.T) {
 	t.Parallel()
 	for name, script := range map[string]string{
 		"process group": `echo $$; sleep 1000 & echo $!; wait`,

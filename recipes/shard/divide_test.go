@@ -24,7 +24,7 @@ func numberedNames(prefix string, n int) []string {
 
 // Every key must have an owner, no member may get much more than its fair share, and few keys may move when a
 // member leaves.
-func TestKeyAssignmentIsBalancedAndStable(t *testing.T) {
+func TestDivideSpreadsKeysEvenlyAndMovesFewWhenMemberLeaves(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	for _, size := range []struct{ keys, members int }{{1, 3}, {7, 3}, {12, 4}, {100, 7}, {1000, 10}} {
@@ -59,7 +59,7 @@ func TestKeyAssignmentIsBalancedAndStable(t *testing.T) {
 	assert.Empty(t, shard.Divide(numberedNames("k", 3), nil), "Divide without members")
 }
 
-func TestNoMemberIsWithoutKeysWhileAnotherHasTwo(t *testing.T) {
+func TestDivideGivesEveryMemberOneKeyBeforeGivingAnyMemberTwo(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	for keys := 1; keys <= 40; keys++ {

@@ -92,7 +92,7 @@ func TestKeysMoveWhenMembersJoinAndLeave(t *testing.T) {
 			amongOld = append(amongOld, key)
 		}
 	}
-	assert.LessOrEqual(t, len(amongOld), len(keys)/10, "keys moved between the existing members: %q", amongOld) // the per-member limit can force a few such moves
+	assert.LessOrEqual(t, len(amongOld), len(keys)/10, "keys moved between the existing members: %q", amongOld) // a few keys may move between existing members, because the number of keys per member is capped
 	leave()
 	l.awaitAssignment(keys, "a", "b")
 

@@ -24,7 +24,7 @@ func (lostLease) Deadline() time.Time     { return time.Time{} }
 func (l lostLease) Lost() <-chan struct{} { return l.lost }
 func (lostLease) Err() error              { return runner.ErrUnconfirmed }
 
-func TestAttemptVerdictReflectsHowCommandExited(t *testing.T) {
+func TestRunClassifiesJobResultByHowCommandExited(t *testing.T) {
 	t.Parallel()
 	lost := lostLease{make(chan struct{})}
 	close(lost.lost)
@@ -54,7 +54,7 @@ func TestAttemptVerdictReflectsHowCommandExited(t *testing.T) {
 	assert.Equal(t, job.Cancelled, r.Verdict, "verdict with a canceled context")
 }
 
-func TestAttemptIsDescribedInEnvironment(t *testing.T) {
+func TestCommandReceivesAttemptNumberAndLockDetailsInEnvironment(t *testing.T) {
 	t.Parallel()
 	var out strings.Builder
 	attempt := job.Attempt{

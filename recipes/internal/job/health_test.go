@@ -13,8 +13,9 @@ import (
 )
 
 func TestWorkerIsUnhealthyIfItsFailedJobsSucceedElsewhere(t *testing.T) {
-	// Each word is one attempt by this worker. "ok" succeeds, and the others fail. Their prefix gives the job's final
-	// state: done by another worker, dead, or still open.
+	// Each map key lists the jobs that the worker runs. The job "ok" succeeds, and all others fail. The name of a
+	// failed job says what happens to it later: another worker completes it (done), it fails permanently (dead), or it
+	// stays unfinished (open).
 	for attempts, want := range map[string][]bool{
 		"done1 done2 done3":             {true},
 		"done1 dead1 done2 open1 done3": {true},

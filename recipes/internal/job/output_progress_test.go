@@ -11,12 +11,12 @@ import (
 	"github.com/zooctl/zooctl/recipes/runner"
 )
 
-func TestPrefixedOutputHandlesCarriageReturns(t *testing.T) {
+func TestOutputPrefixIsRepeatedAfterCarriageReturnOnlyOnTerminal(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
 		name                 string
 		terminal, lineBuffer bool
-		writes               []string // the first byte selects the stream: a or b for stdout, A for a's stderr
+		writes               []string // the first byte of each string selects the stream: 'a' or 'b' for that job's stdout, 'A' for job a's stderr
 		running, atExit      string
 	}{
 		{name: "file", writes: []string{"a1\r", "bx\n", "a2\r"}, running: "b\tx\n", atExit: "a\t1\r2\r\n"},

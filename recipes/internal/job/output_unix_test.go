@@ -22,7 +22,7 @@ type writerFunc func([]byte) (int, error)
 
 func (f writerFunc) Write(b []byte) (int, error) { return f(b) }
 
-func TestOutputOfConsecutiveAttempts(t *testing.T) {
+func TestNewlineSeparatesOutputOfTwoJobsOnlyIfLineBufferedOrPrefixed(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
 		streams runner.Streams
@@ -67,7 +67,7 @@ func TestLongOutputIsNotKeptInMemory(t *testing.T) { // not parallel, because it
 	}
 }
 
-func TestOutputWriteErrorIsAWorkerFault(t *testing.T) {
+func TestFailureToWriteOutputIsBlamedOnWorkerInsteadOfJob(t *testing.T) {
 	t.Parallel()
 	cmd := shell(`echo result`)
 	cmd.Stdout = writerFunc(func([]byte) (int, error) { return 0, syscall.ENOSPC })
@@ -76,7 +76,7 @@ func TestOutputWriteErrorIsAWorkerFault(t *testing.T) {
 	assert.Error(t, r.Err, "error of the attempt")
 }
 
-func TestBlockedOutputDoesNotBlockCanceledAttempt(t *testing.T) {
+func TestCanceledJobReturnsEvenIfStdoutIsBlocked(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	ctx, cancel := context.WithCancel(t.Context())

@@ -81,7 +81,7 @@ func TestDoubleBarrierAdmitsNAtATime(t *testing.T) {
 							present = append(present, other)
 						}
 					})
-					members := 0 // ignore members without a znode, because their lease would have stopped their work
+					members := 0 // count only members that still have a znode, because a real member stops working when it loses its znode
 					for _, other := range present {
 						if hasZnode(other) {
 							members++

@@ -27,8 +27,8 @@ func withOptionalLock(ctx context.Context, c *ops.Conn, path string, f func() er
 	return errors.Join(f(), release(ctx, held))
 }
 
-// randomLockPath returns "", the counter's path or a path below it. A lock at either path creates the counter's
-// znode as a container, which the servers could delete.
+// randomLockPath returns "" (no lock), the counter's own path, or a child of that path. Taking a lock at the last
+// two creates the counter's znode as a container, which ZooKeeper may delete when it is empty.
 func randomLockPath(w *sim.World, path string) string {
 	return []string{"", path, path + "/lock"}[w.Rand.IntN(3)]
 }
@@ -43,7 +43,7 @@ func TestCounterAppliesEachAdditionOnce(t *testing.T) {
 				for j := range 3 {
 					await.Sleep(ctx, p.Duration(4*time.Second))
 					bit := int64(1) << (2 * (3*i + j))
-					_ = p.WithSession(ctx, func(c *ops.Conn) error { // the sum is checked below
+					_ = p.WithSession(ctx, func(c *ops.Conn) error { // ignore the error, because the test verifies the counter's final value
 						return withOptionalLock(ctx, c, lock, func() error {
 							_, err := counter.New(c, "/total", counter.Text).Add(ctx, bit)
 							w.WithCheckLock(func() {
@@ -75,7 +75,7 @@ func TestCounterNextNeverRepeatsANumber(t *testing.T) {
 			w.StartClient(fmt.Sprint("client", i), 0, func(ctx context.Context, p *sim.Process) {
 				for range 3 {
 					await.Sleep(ctx, p.Duration(6*time.Second))
-					_ = p.WithSession(ctx, func(c *ops.Conn) error { // a failure only skips a number
+					_ = p.WithSession(ctx, func(c *ops.Conn) error { // ignore the error, because a failed call can skip a number but cannot repeat one
 						return withOptionalLock(ctx, c, lock, func() error {
 							counting := ctx
 							if lock == "" {

@@ -19,8 +19,8 @@ import (
 	"github.com/zooctl/zooctl/recipes/shard"
 )
 
-// These tests limit the load that a process causes in a large fleet. They use the simulator because polling
-// takes minutes to observe. All durations are simulated.
+// The tests in this file check that a client sends few requests to ZooKeeper even when there are many clients or
+// znodes. They run on a simulated clock, because periodic polling takes minutes to observe.
 
 var unreadableACL = []wire.ACL{{Perms: wire.PermAll &^ wire.PermRead, Scheme: "world", ID: "anyone"}}
 
@@ -53,7 +53,7 @@ func watchDialer(p *sim.Process) watch.Dial {
 	return func(ctx context.Context, _ int64) (*ops.Conn, error) { return p.Dial(ctx) }
 }
 
-func TestFleetGroupWatcherLoadDependsOnlyOnChanges(t *testing.T) {
+func TestWatchingLargeGroupSendsFewReadsWhenIdleOrWhenMemberJoins(t *testing.T) {
 	sim.RunWithoutFaults(t, func(ctx context.Context, w *sim.World) {
 		createZnodes(ctx, w, nil, numberedNames("/g/host", 200)...)
 		p := w.StartService("watcher", 0, func(ctx context.Context, p *sim.Process) {
@@ -77,7 +77,7 @@ func TestFleetGroupWatcherLoadDependsOnlyOnChanges(t *testing.T) {
 	})
 }
 
-func TestFleetWatcherFindsACLHiddenChangesWithLimitedPolling(t *testing.T) {
+func TestWatcherDetectsChangesToUnreadableZnodesWithLimitedPolling(t *testing.T) {
 	sim.RunWithoutFaults(t, func(ctx context.Context, w *sim.World) {
 		createZnodes(ctx, w, nil, append(numberedNames("/t/n", 200), "/t/z/child")...)
 		var events []string
@@ -109,7 +109,8 @@ func TestFleetWatcherFindsACLHiddenChangesWithLimitedPolling(t *testing.T) {
 		w.Must(w.Operator.Delete(ctx, "/t/z/child", ops.Any))
 		expectAfter(time.Minute, "deleted /t/z/child")
 
-		// Polling the root must detect these changes, even though its number of children stays the same.
+		// Delete one unreadable child of /t and create another. The watcher must detect both changes by polling /t,
+		// although the number of children stays the same.
 		replaceACL(ctx, w, "/t/n0198", unreadableACL)
 		_, err := w.Operator.Multi(ctx, []ops.Op{ops.DeleteOp("/t/n0198", ops.Any), ops.CreateOp("/t/secret", nil, ops.CreateOptions{ACL: unreadableACL})})
 		w.Must(err)
@@ -128,7 +129,8 @@ func TestFleetWatcherFindsACLHiddenChangesWithLimitedPolling(t *testing.T) {
 	})
 }
 
-// startShardMember starts the first member of /s. It returns the member's znode data and a live count of its keys.
+// startShardMember starts the first member of the shard group /s. It returns the simulated process, the data of the
+// member's znode, and a counter of the keys that the member currently owns.
 func startShardMember(ctx context.Context, w *sim.World, keys ...string) (p *sim.Process, data []byte, owned *atomic.Int32) {
 	owned = new(atomic.Int32)
 	p = w.StartService("first", 0, func(ctx context.Context, p *sim.Process) {
@@ -151,7 +153,7 @@ func recreateAtomically(ctx context.Context, w *sim.World, path string, data []b
 	w.Must(err)
 }
 
-func TestFleetShardMemberReadsOnlyNewMembers(t *testing.T) {
+func TestShardMemberDoesNotRereadAllMembersWhenOneJoinsOrLeaves(t *testing.T) {
 	sim.RunWithoutFaults(t, func(ctx context.Context, w *sim.World) {
 		p, data, _ := startShardMember(ctx, w, "key")
 		createZnodes(ctx, w, data, numberedNames("/s/members/host", 200)...)
@@ -169,7 +171,7 @@ func TestFleetShardMemberReadsOnlyNewMembers(t *testing.T) {
 	})
 }
 
-func TestFleetShardMemberNoticesReusedNames(t *testing.T) {
+func TestShardKeysAreReassignedWhenMemberZnodeIsRecreatedWithDifferentData(t *testing.T) {
 	sim.RunWithoutFaults(t, func(ctx context.Context, w *sim.World) {
 		_, sameKeys, owned := startShardMember(ctx, w, "a", "b")
 		otherKeys := []byte(`{"keys":"other"}`)
@@ -188,7 +190,8 @@ func TestFleetShardMemberNoticesReusedNames(t *testing.T) {
 	})
 }
 
-// startConsumers starts n consumers of /q one after the other, and returns a live count of the started items.
+// startConsumers starts n consumers of the queue /q, one after the other. It returns the consumers and a counter of
+// the items that they have received.
 func startConsumers(ctx context.Context, w *sim.World, n int, jobTime time.Duration) (all []*sim.Process, started *atomic.Int32) {
 	started = new(atomic.Int32)
 	for _, name := range numberedNames("consumer", n) {
@@ -214,7 +217,7 @@ func pushItems(ctx context.Context, w *sim.World, items ...string) {
 	w.Must(newDeliveryLog(w).push(ctx, w.Operator, queue.PushOptions{}, items...))
 }
 
-func TestFleetQueueBypassesUnresponsiveConsumers(t *testing.T) {
+func TestQueueDeliversItemsToConsumersWaitingBehindUnresponsiveOnes(t *testing.T) {
 	for _, c := range []struct{ ahead, silent int }{{0, 1}, {0, 5}, {20, 2}} {
 		t.Run(fmt.Sprintf("%d unresponsive behind %d healthy", c.silent, c.ahead), func(t *testing.T) {
 			sim.RunWithoutFaults(t, func(ctx context.Context, w *sim.World) {
@@ -243,7 +246,7 @@ func TestFleetQueueBypassesUnresponsiveConsumers(t *testing.T) {
 
 // When a host freezes, many consecutive consumers in the wait queue stop responding. The consumers behind them get
 // no watch event, but must still pick up new items.
-func TestFleetQueueBypassesFrozenHost(t *testing.T) {
+func TestQueueDeliversItemsWhenManyWaitingConsumersStopResponding(t *testing.T) {
 	sim.RunWithoutFaults(t, func(ctx context.Context, w *sim.World) {
 		createZnodes(ctx, w, nil, "/q/entries", "/q/taken", "/q/idle")
 		for range 25 {
@@ -261,7 +264,7 @@ func TestFleetQueueBypassesFrozenHost(t *testing.T) {
 	})
 }
 
-func TestFleetQueuePushWakesFewConsumers(t *testing.T) {
+func TestQueuePushWakesOnlyAFewOfManyIdleConsumers(t *testing.T) {
 	sim.RunWithoutFaults(t, func(ctx context.Context, w *sim.World) {
 		createZnodes(ctx, w, nil, "/q/entries", "/q/taken")
 		all, _ := startConsumers(ctx, w, 60, time.Hour)
@@ -276,9 +279,9 @@ func TestFleetQueuePushWakesFewConsumers(t *testing.T) {
 	})
 }
 
-func TestFleetQueueIsNotListedForEachItem(t *testing.T) {
+func TestConsumersDoNotListWholeQueueForEachItem(t *testing.T) {
 	sim.RunWithoutFaults(t, func(ctx context.Context, w *sim.World) {
-		pushItems(ctx, w, numberedNames("item", 3000)...) // one listing is 72 kB
+		pushItems(ctx, w, numberedNames("item", 3000)...) // listing these 3000 znodes transfers 72 kB
 		all, started := startConsumers(ctx, w, 20, 15*time.Second)
 		takeBytes := func() (sum int) {
 			for _, p := range all {
@@ -293,12 +296,12 @@ func TestFleetQueueIsNotListedForEachItem(t *testing.T) {
 	})
 }
 
-func TestFleetQueueKeepsOrderWithACachedList(t *testing.T) {
+func TestConsumerReceivesItemsInOrderDespiteCachingQueueListing(t *testing.T) {
 	sim.RunWithoutFaults(t, func(ctx context.Context, w *sim.World) {
 		pushItems(ctx, w, numberedNames("item", 500)...)
 		q := openQueue(w, w.Operator)
 		slow, other := q.NewConsumer(), q.NewConsumer()
-		pause := 5 * time.Second // long enough for a cached list to expire
+		pause := 5 * time.Second // the consumer's cached list of items expires during this pause
 		take := func(k *queue.Consumer, want string) *queue.Item {
 			await.Sleep(ctx, pause)
 			item, err := k.TryNext(context.WithoutCancel(ctx))

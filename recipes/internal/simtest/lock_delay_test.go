@@ -21,7 +21,7 @@ func TestLockDelayAppliesAfterEveryLostLock(t *testing.T) {
 		for i := range w.Between(3, 5) {
 			w.StartClient(fmt.Sprint("client", i), w.Duration(3*time.Second), func(ctx context.Context, p *sim.Process) {
 				paths := randomLockPaths(p)
-				_ = p.RetryOnExpiry(ctx, func(c *ops.Conn) error { // an error does not violate the guarantee under test
+				_ = p.RetryOnExpiry(ctx, func(c *ops.Conn) error { // ignore the error, because injected faults may make this client fail
 					held, err := recipes.AcquireAll(ctx, c, paths, recipes.LockOptions{Terms: recipes.Terms{Delay: delay}})
 					if err != nil {
 						return err

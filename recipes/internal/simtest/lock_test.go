@@ -24,8 +24,8 @@ type holder struct {
 // holders are the processes that work under one lock or semaphore.
 type holders map[*holder]bool
 
-// conflicting returns the names of the holders that must not run at the same time as h. It ignores sessions that
-// were expired by force, because a lease cannot anticipate that.
+// conflicting returns the names of the other holders that must not hold the lock together with h. It skips sessions
+// that the simulator expired by force, because their clients had no chance to stop in time.
 func (all holders) conflicting(w *sim.World, h *holder) (names []string) {
 	for other := range all {
 		if other != h && !w.Expired(other.conn) && !w.Expired(h.conn) && (!other.shared || !h.shared) {
@@ -111,7 +111,7 @@ func TestLockIsExclusiveAndFencingTokensIncrease(t *testing.T) {
 								delete(working[path], h)
 							}
 						})
-						_ = release(ctx, held) // if this fails, closing the session deletes the znodes
+						_ = release(ctx, held) // if the release fails, closing the session deletes the ephemeral znodes
 						return nil
 					})
 					allowErrors(w, p, err, recipes.ErrBusy, recipes.ErrWaitTimeout, ops.ErrNoAuth, ops.ErrConnLost)
@@ -146,13 +146,13 @@ func TestElectionHasOneLeaderAndCurrentReportsIt(t *testing.T) {
 					workWhileHeld(term, held, 2*time.Second+p.Duration(5*time.Second))
 					end()
 					w.WithCheckLock(func() { delete(leaders, h) })
-					_ = release(ctx, held) // if this fails, closing the session deletes the znodes
+					_ = release(ctx, held) // if the release fails, closing the session deletes the ephemeral znodes
 					return nil
 				}))
 			})
 		}
 		w.StartClient("resigner", w.Duration(sim.FaultWindow), func(ctx context.Context, p *sim.Process) {
-			_ = p.WithSession(ctx, func(c *ops.Conn) error { // an error does not violate the guarantee under test
+			_ = p.WithSession(ctx, func(c *ops.Conn) error { // ignore the error, because injected faults may make this client fail
 				l, err := election.Current(ctx, c, "/e")
 				if err != nil || l == nil {
 					return err

@@ -26,7 +26,7 @@ func TestGroupMembersRejoinAfterFaults(t *testing.T) {
 			})
 		}
 		w.Schedule(w.Duration(sim.FaultWindow), func(ctx context.Context) {
-			_ = w.Operator.Delete(ctx, "/g/member0", ops.Any) // it may not have joined yet
+			_ = w.Operator.Delete(ctx, "/g/member0", ops.Any) // ignore the error, because member0 may not have joined yet
 		})
 		w.AwaitFaultsOver()
 		w.Eventually(func() string {

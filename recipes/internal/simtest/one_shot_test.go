@@ -14,8 +14,8 @@ import (
 	"github.com/zooctl/zooctl/recipes/queue"
 )
 
-// maybeOneShot randomly returns either ctx or a one-shot context. With a one-shot context, as short-lived zooctl
-// commands use, an operation continues on a new session if its session expires.
+// maybeOneShot randomly returns either ctx or oneShot(ctx). The latter makes an operation continue on a new session
+// if its session expires, as in short-lived zooctl commands.
 func maybeOneShot(ctx context.Context, p *sim.Process) context.Context {
 	if p.Chance(0.5) {
 		return ctx
@@ -86,7 +86,7 @@ func TestPushAcrossSessionExpiryReportsItsOutcomeCorrectly(t *testing.T) {
 					if p.Chance(0.3) {
 						o.ID = item
 					}
-					_ = p.WithSession(ctx, func(c *ops.Conn) error { return l.push(oneShot(ctx), c, o, item) }) // push records the error for awaitDelivery
+					_ = p.WithSession(ctx, func(c *ops.Conn) error { return l.push(oneShot(ctx), c, o, item) }) // l.push records the error, and l.awaitDelivery checks it later
 				}
 			})
 		}

@@ -125,7 +125,7 @@ func TestConcurrentSubmitDoesNotOverwritePoolSettings(t *testing.T) {
 		})
 		for i := range 2 {
 			w.StartClient(fmt.Sprint("submitter", i), w.Duration(10*time.Millisecond), func(ctx context.Context, p *sim.Process) {
-				_ = p.WithSession(ctx, func(c *ops.Conn) error { // only the settings matter
+				_ = p.WithSession(ctx, func(c *ops.Conn) error { // ignore the error, because the test checks only the pool's settings
 					_, err := pool.Submit(ctx, c, "/p", []pool.Task{{}})
 					return err
 				})

@@ -115,7 +115,7 @@ func TestQueueDeliversEveryItem(t *testing.T) {
 				for j := range 3 {
 					await.Sleep(ctx, p.Duration(4*time.Second))
 					o := queue.PushOptions{Lines: p.Chance(0.5), Delay: time.Duration(p.Rand.IntN(2)) * time.Second}
-					_ = p.WithSession(ctx, func(c *ops.Conn) error { return l.push(maybeOneShot(ctx, p), c, o, fmt.Sprintf("item%d.%d", i, j)) }) // push records the error for awaitDelivery
+					_ = p.WithSession(ctx, func(c *ops.Conn) error { return l.push(maybeOneShot(ctx, p), c, o, fmt.Sprintf("item%d.%d", i, j)) }) // l.push records the error, and l.awaitDelivery checks it later
 				}
 			})
 		}
@@ -136,7 +136,7 @@ func TestQueueKeepsOrderWithinOnePush(t *testing.T) {
 		l := newDeliveryLog(w)
 		w.StartClient("pusher", 0, func(ctx context.Context, p *sim.Process) {
 			o := queue.PushOptions{Lines: p.Chance(0.5), Delay: time.Duration(p.Rand.IntN(2)) * time.Second}
-			_ = p.WithSession(ctx, func(c *ops.Conn) error { return l.push(ctx, c, o, "a", "b", "c", "d") }) // push records the error for awaitDelivery
+			_ = p.WithSession(ctx, func(c *ops.Conn) error { return l.push(ctx, c, o, "a", "b", "c", "d") }) // l.push records the error, and l.awaitDelivery checks it later
 		})
 		w.Wait()
 		w.AwaitFaultsOver() // a consumer failure would change the order

@@ -34,7 +34,7 @@ func TestSemaphoreHasNoMoreHoldersThanPermits(t *testing.T) {
 					})
 					workWhileHeld(ctx, held, p.Duration(5*time.Second))
 					w.WithCheckLock(func() { delete(working, h) })
-					_ = release(ctx, held) // if this fails, closing the session deletes the znodes
+					_ = release(ctx, held) // if the release fails, closing the session deletes the ephemeral znodes
 					return nil
 				}))
 			})

@@ -19,14 +19,14 @@ import (
 const (
 	s     = time.Second
 	never = time.Duration(0)
-	boot  = 1000 * s // the job starts at this time
+	boot  = 1000 * s // the reading of the simulated clock when the job starts
 )
 
 // process is a simulated process. All its times are relative to the start of the job.
 type process struct {
 	name       string
 	daemon     bool
-	background bool          // ignores SIGINT
+	background bool          // whether the process ignores SIGINT, as a shell's background processes do
 	exitAt     time.Duration // when the process exits, or never if it runs until it is signaled
 	cleanup    time.Duration // time needed to exit after a signal; -1 ignores the signal, and 0 dies immediately
 
@@ -35,7 +35,8 @@ type process struct {
 	terms    []time.Duration
 }
 
-// event is a signal that the lease holder receives or, if signal is 0, a call to Terminate.
+// event is an input to the simulation at a given time. It delivers a signal to the job's supervisor or, if signal is
+// 0, calls Terminate.
 type event struct {
 	at     time.Duration
 	signal syscall.Signal
@@ -147,7 +148,7 @@ func (w *simulation) record(now time.Duration, what string) {
 	w.log = append(w.log, fmt.Sprintf("%v %s", now.Seconds(), what))
 }
 
-func TestShutdownSignalSequences(t *testing.T) {
+func TestShutdownSendsSignalsToJobProcessesInOrderAndOnSchedule(t *testing.T) {
 	const term, interrupt, hangup = syscall.SIGTERM, syscall.SIGINT, syscall.SIGHUP
 	script := func(others ...*process) []*process { return append([]*process{{name: "sh"}}, others...) }
 	finished := func(others ...*process) []*process { return append([]*process{{name: "sh", exitAt: s}}, others...) }
@@ -249,7 +250,7 @@ func randomSimulation(r *rand.Rand) *simulation {
 	return w
 }
 
-func TestShutdownInvariantsHoldForRandomJobs(t *testing.T) {
+func TestRandomJobsAreNeverKilledEarlyOrLeftRunningPastTheirLease(t *testing.T) {
 	testkind.Slow(t)
 	for seed := range uint64(20000) {
 		w := randomSimulation(rand.New(rand.NewPCG(seed, 0)))

@@ -11,7 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-func TestChildrenAndProcScanBothFindChild(t *testing.T) {
+func TestChildProcessIsFoundByDirectLookupAndByScanningProcfs(t *testing.T) {
 	child := exec.Command("sleep", "1000")
 	require.NoError(t, child.Start())
 	defer child.Wait()
@@ -25,7 +25,7 @@ func TestChildrenAndProcScanBothFindChild(t *testing.T) {
 	}
 }
 
-func TestJobInAnotherControlGroupIsNotPartOfTheUnit(t *testing.T) {
+func TestProcessInUnrelatedCgroupDoesNotCountAsPartOfSystemdUnit(t *testing.T) {
 	const unit = "1:cpu:/\n0::/system.slice/job.service\n"
 	for groups, want := range map[string]bool{
 		unit: true,

@@ -31,7 +31,7 @@ func startSleeper(t *testing.T, script string) int {
 	_, err = fmt.Fscan(out, &pid)
 	require.NoError(t, err, "Fscan")
 	if pid != sh.Process.Pid {
-		_ = sh.Wait() // the sleeper becomes an orphan
+		_ = sh.Wait() // once the shell has exited, its sleep process is an orphan
 	}
 	return pid
 }
