@@ -29,8 +29,9 @@ func clientKeys(t *testing.T, certs string) ([]*x509.Certificate, tls.Certificat
 	return roots, key
 }
 
-// TestClientsUseTLS checks mutual TLS authentication and host name verification.
-func TestClientsUseTLS(t *testing.T) {
+// TestDialOverTLSSucceedsOnlyWithValidCertificatesAndHostName checks mutual TLS authentication and host name
+// verification.
+func TestDialOverTLSSucceedsOnlyWithValidCertificatesAndHostName(t *testing.T) {
 	for _, engine := range engines() {
 		t.Run(engine, func(t *testing.T) {
 			certs := wiretest.Certificates(t)
@@ -76,9 +77,9 @@ func readStore(t *testing.T, dir, name string) keystore.Store {
 	return keystore.Store{Name: name, Data: data}
 }
 
-// TestSessionHandleClosesSessionOverTLS checks that a serialized session handle has the TLS settings that another
-// process needs to close the session.
-func TestSessionHandleClosesSessionOverTLS(t *testing.T) {
+// TestTLSSessionCanBeClosedFromItsSerializedHandle checks that a serialized session handle has the TLS settings that
+// another process needs to close the session.
+func TestTLSSessionCanBeClosedFromItsSerializedHandle(t *testing.T) {
 	for _, engine := range engines() {
 		t.Run(engine, func(t *testing.T) {
 			certs := wiretest.Certificates(t)
@@ -108,7 +109,7 @@ func TestClientsAuthenticateWithSASL(t *testing.T) {
 			jaas := filepath.Join(t.TempDir(), "jaas.conf")
 			text := "Server {\n org.apache.zookeeper.server.auth.DigestLoginModule required\n user_bob=\"b\\\"ö b\" user_eve=\"e\";\n};\n"
 			require.NoError(t, os.WriteFile(jaas, []byte(text), 0o600))
-			// In FIPS mode, the default of 3.9.6, a server offers no DIGEST-MD5.
+			// Disable FIPS mode, which ZooKeeper 3.9.6 enables by default, because that mode forbids DIGEST-MD5.
 			addr := startWithConfig(t, engine, []string{"-Djava.security.auth.login.config=" + jaas, "-Dzookeeper.fips-mode=false"},
 				"authProvider.1=org.apache.zookeeper.server.auth.SASLAuthenticationProvider")
 			dial := func(secret string) (*ops.Conn, error) {
@@ -139,7 +140,7 @@ func TestClientsAuthenticateWithSASL(t *testing.T) {
 	}
 }
 
-func TestTLSOptionRequiresEmbeddedEngine(t *testing.T) {
+func TestStartingApacheClusterWithTLSOptionFails(t *testing.T) {
 	_, _, err := localcluster.Temporary(t.Context(), localcluster.Spec{Size: 1, Engine: "apache", TLS: true})
 	require.ErrorIs(t, err, localcluster.ErrNotForEngine, "start Apache ZooKeeper with TLS")
 	assert.ErrorContains(t, err, "embedded engine", "start Apache ZooKeeper with TLS")

@@ -88,9 +88,9 @@ func requireValue(t *testing.T, ctx context.Context, c *ops.Conn, path, want str
 	require.Equal(t, want, string(b), "read %s from %s", path, c.Server())
 }
 
-// TestKillAllUnderWrites checks that no acknowledged write is lost when all servers are killed at once while clients
-// are writing.
-func TestKillAllUnderWrites(t *testing.T) {
+// TestKillAllUnderWritesLosesNoAcknowledgedWrite checks that no acknowledged write is lost when all servers are killed
+// at once while clients are writing.
+func TestKillAllUnderWritesLosesNoAcknowledgedWrite(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SlowOnApache(t)
 	for _, engine := range engines() {

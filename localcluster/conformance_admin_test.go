@@ -41,8 +41,8 @@ const comparedAdminCommands = "configuration connection_stat_reset connections d
 // apacheOnlyFields matches the lines of the golden file that the embedded server does not produce.
 var apacheOnlyFields = regexp.MustCompile(`\.(non_mtls\w+|fsync_\w+) |zabstate \.election_address|voting_view \.current_config\.\*\.election_addresses\[\] `)
 
-// embeddedOnlyField is an empty list that only the embedded server reports, because it has no separate election
-// address.
+// embeddedOnlyField is the one AdminServer response field that only zooctl's embedded server produces. Its list of
+// election addresses is empty, because that server has no election port.
 const embeddedOnlyField = "three voting_view .current_config.*.election_addresses []"
 
 // TestAdminResponsesMatchApache compares the JSON field names and types of AdminServer responses with a recording of
@@ -82,7 +82,7 @@ func TestAdminResponsesMatchApache(t *testing.T) {
 					}
 				}
 			}
-			// Session expiry times differ between runs.
+			// Leave session expiry times out of the comparison, because they differ between runs.
 			lines := slices.DeleteFunc(slices.Sorted(maps.Keys(got)), func(l string) bool { return strings.Contains(l, ".expiry_time_to_session_ids") })
 			if *updateAdmin && engine == "apache" {
 				require.NoError(t, os.WriteFile(adminGoldenFile, []byte(strings.Join(lines, "\n")+"\n"), 0o600))
@@ -102,9 +102,9 @@ func TestAdminResponsesMatchApache(t *testing.T) {
 	}
 }
 
-// TestAdminPermissions checks that taking or restoring a snapshot requires all permissions on the root znode, as in
-// Apache ZooKeeper 3.9.4.
-func TestAdminPermissions(t *testing.T) {
+// TestSnapshotAndRestoreRequireAllPermissionsOnRootZnode checks that taking or restoring a snapshot requires all
+// permissions on the root znode, as in Apache ZooKeeper 3.9.4.
+func TestSnapshotAndRestoreRequireAllPermissionsOnRootZnode(t *testing.T) {
 	everybody := func(p wire.Perm) wire.ACL { return wire.ACL{Perms: p, Scheme: "world", ID: "anyone"} }
 	ann := wire.ACL{Perms: wire.PermAll, Scheme: "digest", ID: "ann:URfV38pSC3M5KhO4C1ZqkqTTfP8="}
 	for _, engine := range engines() {
@@ -126,7 +126,8 @@ func TestAdminPermissions(t *testing.T) {
 				{[]wire.ACL{everybody(wire.PermRead), {Perms: wire.PermAll, Scheme: "ip", ID: "127.0.0.1"}, ann}, "ip,digest ann:hers"},
 				{[]wire.ACL{ann}, "digest ann:hers"},
 			} {
-				// This client sends no pings, so its session can expire during the HTTP requests below.
+				// Open a new session for each case. The test client sends no pings, so its session can expire during
+				// the HTTP requests below.
 				c := wiretest.Connect(t, clients[0], sessionMillis)
 				c.Must(wire.OpAuth, &wire.AuthRequest{Scheme: "digest", Auth: []byte("ann:hers")})
 				c.Must(wire.OpSetACL, &wire.SetACLRequest{Path: "/", ACL: x.root, Version: -1})

@@ -42,7 +42,7 @@ func assertFullMatch(t *testing.T, what, got, expr string) {
 	}
 }
 
-// keysOf returns the text before the separator in each line that contains it.
+// keysOf returns the keys of the key-value lines in text. It skips lines without the separator.
 func keysOf(text, separator string) []string {
 	var keys []string
 	for line := range strings.Lines(text) {
@@ -82,7 +82,7 @@ func conformFourLetterFormats(t *testing.T, s *conformanceCluster) {
 		"maxSessionTimeout", "clientPortListenBacklog", "serverId", "initLimit", "syncLimit", "electionAlg", "electionPort", "quorumPort", "peerType",
 		"server.1", "server.2", "server.3", "version",
 	}
-	if s.engine == "embedded" { // these settings do not apply to Raft
+	if s.engine == "embedded" { // the embedded server uses Raft, so it reports no ZAB settings
 		want = slices.DeleteFunc(want, func(k string) bool {
 			return slices.Contains([]string{"initLimit", "syncLimit", "electionAlg", "electionPort"}, k)
 		})
@@ -128,8 +128,8 @@ func conformConsCommand(t *testing.T, s *conformanceCluster) {
 // conformDumpCommand checks the sessions, ephemeral znodes, connections and watches that dump, wchp, wchc and wchs
 // report.
 func conformDumpCommand(t *testing.T, s *conformanceCluster) {
-	// Apache ZooKeeper's dump can miss a session that is being renewed. The leader renews a follower's sessions
-	// later, when the follower answers a ping, but renews its own sessions before it replies to a request.
+	// Connect to the leader, because Apache ZooKeeper's dump command can miss a session that is being renewed. The
+	// leader renews its own clients' sessions before it replies, but renews sessions on followers at a later time.
 	leader := slices.IndexFunc(s.servers, func(addr string) bool {
 		return strings.Contains(sendFourLetterWord(t, addr, "srvr"), "Mode: leader")
 	})
@@ -213,7 +213,7 @@ func conformMntrCommand(t *testing.T, s *conformanceCluster) {
 			last_client_response_size min_client_response_size max_client_response_size request_throttle_wait_count
 			avg_fsynctime cnt_fsynctime max_fsynctime min_fsynctime sum_fsynctime cnt_snapshottime cnt_election_time cnt_dbinittime
 			cnt_readlatency p50_readlatency p95_readlatency p99_readlatency p999_readlatency cnt_updatelatency p99_updatelatency`)
-		if runtime.GOOS != "windows" { // Apache ZooKeeper also omits these metrics on Windows
+		if runtime.GOOS != "windows" { // neither server implementation reports file descriptor counts on Windows
 			required = append(required, "open_file_descriptor_count", "max_file_descriptor_count")
 		}
 		if got["zk_server_state"] == "leader" {

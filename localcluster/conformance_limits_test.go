@@ -107,8 +107,8 @@ func (s *syncBuffer) String() string {
 	return s.b.String()
 }
 
-// TestConfiguredLimits checks that the server enforces the limits in zoo.cfg.
-func TestConfiguredLimits(t *testing.T) {
+// TestServerEnforcesConfiguredConnectionTimeoutAndFrameLimits checks that the server enforces the limits in zoo.cfg.
+func TestServerEnforcesConfiguredConnectionTimeoutAndFrameLimits(t *testing.T) {
 	for _, engine := range engines() {
 		t.Run(engine, func(t *testing.T) {
 			t.Run("connections per address", func(t *testing.T) { checkPerAddressConnectionLimit(t, engine) })
@@ -145,7 +145,7 @@ func rejectsConnection(t *testing.T, addr, from string) bool {
 func checkPerAddressConnectionLimit(t *testing.T, engine string) {
 	addr := startWithConfig(t, engine, nil, "maxClientCnxns=3")
 	var all []*wiretest.Client
-	// The readiness probe may still occupy a slot.
+	// Retry, because the connection that checked whether the server had started may still count toward maxClientCnxns.
 	testwait.Until(t, "three sessions are open", func() bool {
 		if len(all) < 3 {
 			if c, err := wiretest.Dial(t, addr); err == nil && c.Hello(wire.ConnectRequest{Timeout: sessionMillis, Password: make([]byte, 16)}) == nil {

@@ -19,9 +19,9 @@ import (
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
 )
 
-// TestConformanceReconfig checks that the embedded server and Apache ZooKeeper handle membership changes in the same
-// way.
-func TestConformanceReconfig(t *testing.T) {
+// TestReconfigResultsMatchApacheZooKeeper checks that the embedded server and Apache ZooKeeper handle membership
+// changes in the same way.
+func TestReconfigResultsMatchApacheZooKeeper(t *testing.T) {
 	for _, engine := range engines() {
 		t.Run(engine, func(t *testing.T) {
 			clients, members := startReconfigurable(t, engine, 3)

@@ -102,7 +102,7 @@ func conformMemory(t *testing.T, s *conformanceCluster) {
 	c := s.connect(t, 0)
 	root := s.createRoot(t, c)
 	c.Must(wire.OpSetData, &wire.SetDataRequest{Path: root, Data: make([]byte, 500_000), Version: -1})
-	for range 500 { // announce 500 MB in total
+	for range 500 { // each connection sends the length prefix of a 1 MB frame, but only three bytes of data
 		nc := must.Get(net.Dial("tcp", s.servers[0]))(t)
 		defer nc.Close()
 		must.Get(nc.Write([]byte{0, 0x0f, 0xff, 0xff, 1, 2, 3}))(t)
@@ -110,7 +110,7 @@ func conformMemory(t *testing.T, s *conformanceCluster) {
 	nonReader := s.connect(t, 0)
 	one := wire.Frame(&wire.RequestHeader{Xid: 1, Op: wire.OpGetData}, wiretest.Read(root))
 	_ = nonReader.Conn.SetWriteDeadline(time.Now().Add(2 * time.Second)) // writes block once the server applies backpressure
-	for range 10_000 {                                                   // request 5 GB in total
+	for range 10_000 {                                                   // the replies would total 5 GB
 		if _, err := nonReader.Conn.Write(one); err != nil {
 			break
 		}

@@ -85,8 +85,8 @@ func conformClose(t *testing.T, s *conformanceCluster) {
 	c, other := s.connect(t, 0), s.connect(t, 1)
 	path := s.createRoot(t, c)
 	made := c.Must(wire.OpCreate, wiretest.Create(path+"/e", "", wire.FlagEphemeral))
-	// Do not try OpCheck outside a multi here. Apache ZooKeeper would write it to its log and then fail to read that
-	// log.
+	// Use 500 as the unknown opcode. OpCheck outside a multi is unsuitable, because Apache ZooKeeper would write it to
+	// the transaction log and then fail to read that log.
 	bad := s.connect(t, 0)
 	r := bad.Call(wire.Op(500), nil)
 	assert.Equal(t, wire.CodeUnimplemented, r.Err, "reply to an unknown operation: Err")
@@ -115,7 +115,7 @@ func conformExpiry(t *testing.T, s *conformanceCluster) {
 	w := s.connect(t, 0)
 	path := s.createRoot(t, w)
 	c := wiretest.Connect(t, s.servers[2], 4000)
-	began := time.Now() // before the client's last request, so that a stall cannot shorten the measured time
+	began := time.Now() // start timing before the last request, which restarts the session timeout
 	c.Must(wire.OpCreate, wiretest.Create(path+"/e", "", wire.FlagEphemeral))
 	w.Must(wire.OpSync, &wire.PathRequest{Path: path})
 	w.Must(wire.OpExists, wiretest.ReadWatch(path+"/e"))
@@ -124,8 +124,8 @@ func conformExpiry(t *testing.T, s *conformanceCluster) {
 	assert.Equal(t, wire.EventNodeDeleted, e.Type, "watch event after the session expired: Type")
 	assert.Equal(t, path+"/e", e.Path, "watch event after the session expired: Path")
 	assert.GreaterOrEqual(t, time.Since(began), 3*time.Second, "lifetime of an idle session with a timeout of 4s")
-	// Apache ZooKeeper sends the deletion event before it closes the session's connections, so it may also close this
-	// new connection without a reply.
+	// Retry the handshake. Apache ZooKeeper sends the deletion event before it closes the expired session's
+	// connections, so it may close the new connection without a reply.
 	testwait.Until(t, "the server replies to a handshake for the expired session", func() bool {
 		back, err := wiretest.Dial(t, s.servers[0])
 		if err != nil || back.Hello(wire.ConnectRequest{Timeout: 4000, SessionID: c.Resp.SessionID, Password: c.Resp.Password}) != nil {

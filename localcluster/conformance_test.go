@@ -32,15 +32,15 @@ func (s *conformanceCluster) createRoot(t *testing.T, c *wiretest.Client) string
 	return path
 }
 
-// TestConformance checks that the embedded server and Apache ZooKeeper give the same replies.
-func TestConformance(t *testing.T) {
+// TestServerRepliesMatchApacheZooKeeper checks that the embedded server and Apache ZooKeeper give the same replies.
+func TestServerRepliesMatchApacheZooKeeper(t *testing.T) {
 	for _, engine := range engines() {
 		t.Run(engine, func(t *testing.T) {
 			ctx := useTempStateDir(t)
 			cluster, st := startCluster(t, ctx, localcluster.Spec{Name: "conform", Size: 3, Engine: engine})
 			s := &conformanceCluster{engine: engine, servers: st.Servers, cluster: cluster, ctx: ctx}
-			// This test runs first because it expects consecutive zxids. The other tests abandon sessions, and
-			// the expiry of a session takes a zxid.
+			// The stat subtest runs first because it expects consecutive zxids. The other subtests leave sessions to
+			// expire, and each expiry consumes a zxid.
 			t.Run("stat", func(t *testing.T) { conformStat(t, s) })
 			for name, test := range map[string]func(*testing.T, *conformanceCluster){
 				"handshake":           conformConnect,

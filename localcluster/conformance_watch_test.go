@@ -54,7 +54,7 @@ func conformWatches(t *testing.T, s *conformanceCluster) {
 	w.Must(wire.OpGetChildren, wiretest.ReadWatch(root+"/c"))
 	w.Must(wire.OpGetChildren, wiretest.ReadWatch(root))
 	c.Must(wire.OpDelete, &wire.DeleteRequest{Path: root + "/c", Version: -1})
-	expectEvent(wire.EventNodeDeleted, root+"/c") // both watches share one event
+	expectEvent(wire.EventNodeDeleted, root+"/c") // the data watch and the child watch produce a single event
 	expectEvent(wire.EventNodeChildrenChanged, root)
 
 	w.Must(wire.OpExists, wiretest.ReadWatch(root+"/b"))

@@ -44,7 +44,7 @@ func TestClusterWithLongSocketPathIsFoundAfterLogout(t *testing.T) {
 	assert.Empty(t, left, "leftover temporary files")
 
 	// Earlier releases put the socket in the runtime directory, where it must still be found.
-	runtime := must.Get(os.MkdirTemp("/tmp", "zr-"))(t) // short enough for a socket
+	runtime := must.Get(os.MkdirTemp("/tmp", "zr-"))(t) // use /tmp, because Unix socket paths must be short
 	defer os.RemoveAll(runtime)
 	t.Setenv("XDG_RUNTIME_DIR", runtime)
 	sum := sha256.Sum256([]byte(st.Dir))

@@ -54,7 +54,7 @@ func TestControlPortAuthenticatesBothSides(t *testing.T) {
 	<-checked
 }
 
-func TestRemoveLockedWaitsForReaderOfLockFile(t *testing.T) {
+func TestRemovingClusterDirectoryWaitsUntilLockFileIsClosed(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "cluster")
 	lock := must.Get(lockDir(dir))(t)
 	// Like a virus scanner, OpenInRoot opens the file in a mode that allows deletion.

@@ -25,9 +25,10 @@ import (
 // interval is the start and end time of a write request or a system call.
 type interval struct{ begin, end time.Time }
 
-// TestFsyncBeforeAck uses strace to check that a quorum of servers completes an fsync between each write request and
-// its reply. Killing servers cannot prove this, because the kernel keeps a killed process's unsynced writes.
-func TestFsyncBeforeAck(t *testing.T) {
+// TestWriteIsAcknowledgedOnlyAfterQuorumCallsFsync uses strace to check that a quorum of servers completes an fsync
+// between each write request and its reply. Killing servers cannot prove this, because the kernel keeps a killed
+// process's unsynced writes.
+func TestWriteIsAcknowledgedOnlyAfterQuorumCallsFsync(t *testing.T) {
 	testkind.Slow(t)
 	testkind.Embedded(t, "the test does not use the Apache engine")
 	strace := testkind.Program(t, "strace")
@@ -51,7 +52,7 @@ func TestFsyncBeforeAck(t *testing.T) {
 	var synced [][]interval
 	for i, c := range tracers {
 		_ = c.Process.Signal(os.Interrupt) // strace detaches and exits
-		_ = c.Wait()                       // reports the signal as an error
+		_ = c.Wait()                       // Wait reports the interrupt as an error
 		synced = append(synced, readFsyncCalls(t, filepath.Join(dir, strconv.Itoa(i+1))))
 	}
 	for _, w := range writes {
@@ -75,7 +76,7 @@ func attachStrace(t *testing.T, strace string, pid int, out string) *exec.Cmd {
 	c := exec.CommandContext(context.Background(), strace, "-f", "-ttt", "-T", "-e", "trace=fsync,fdatasync", "-o", out, "-p", strconv.Itoa(pid))
 	stderr := must.Get(c.StderrPipe())(t)
 	require.NoError(t, c.Start())
-	t.Cleanup(func() { _ = c.Process.Kill() }) // needed only if the test fails early
+	t.Cleanup(func() { _ = c.Process.Kill() }) // strace is still running only if the test failed early
 	messages := bufio.NewScanner(stderr)
 	for messages.Scan() {
 		if strings.Contains(messages.Text(), "attached") {

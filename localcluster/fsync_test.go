@@ -51,7 +51,7 @@ func TestTemporaryClusterUsesFsyncOnlyOnRequest(t *testing.T) {
 	}
 }
 
-func TestKillingServersWithoutFsyncLosesNoWrite(t *testing.T) {
+func TestKillingServersLosesNoWriteEvenIfFsyncIsDisabled(t *testing.T) {
 	testkind.SlowOnApache(t)
 	for _, engine := range engines() {
 		t.Run(engine, func(t *testing.T) { killAllUnderWrites(t, startTemporary, engine, 300, "") })

@@ -50,9 +50,9 @@ func assertWriteFails(t *testing.T, c *wiretest.Client, path, value string) {
 	}
 }
 
-// TestPartitionedLeader checks that an isolated leader acknowledges no writes, that the other servers elect a new
-// leader, and that all servers agree after the partition heals.
-func TestPartitionedLeader(t *testing.T) {
+// TestIsolatedLeaderAcknowledgesNoWritesAndIsReplaced checks that an isolated leader acknowledges no writes, that the
+// other servers elect a new leader, and that all servers agree after the partition heals.
+func TestIsolatedLeaderAcknowledgesNoWritesAndIsReplaced(t *testing.T) {
 	testkind.Embedded(t, "the test does not use the Apache engine")
 	for name, cut := range map[string]func(context.Context, *localcluster.Cluster) (localcluster.Status, error){
 		"both directions": func(ctx context.Context, c *localcluster.Cluster) (localcluster.Status, error) {
@@ -201,11 +201,11 @@ func TestServerAnswersHealthChecksWithoutLeader(t *testing.T) {
 
 var errNoAnswer = errors.New("no answer")
 
-func TestSessionExpiresWhileAServerIsIsolated(t *testing.T) {
+func TestForcedSessionExpirySucceedsWhileOneServerIsIsolated(t *testing.T) {
 	testkind.Embedded(t, "it cuts links and expires sessions")
 	ctx := useTempStateDir(t)
 	c, st := startCluster(t, ctx, localcluster.Spec{Name: "apart", Size: 3})
-	for _, isolated := range []int{0, 2} { // Expire contacts the servers in order, so try the first and the last
+	for _, isolated := range []int{0, 2} { // Expire contacts the servers in order, so isolate the first and then the last
 		member := dial(t, ctx, st.Servers[1])
 		require.NoError(t, dial(t, ctx, st.Servers[isolated]).Sync(ctx, "/")) // make sure that the server knows the session
 		must.Get(c.Isolate(ctx, []string{fmt.Sprint(isolated + 1)}, localcluster.CutOptions{}))(t)

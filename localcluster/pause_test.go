@@ -29,9 +29,9 @@ func leaderIndex(t *testing.T, st localcluster.Status) int {
 	return 0
 }
 
-// TestPausedLeader pauses the leader until the other servers have replaced it. After resuming, the old leader must
-// neither acknowledge a conflicting write nor return stale data.
-func TestPausedLeader(t *testing.T) {
+// TestPausedLeaderServesNoStaleDataAfterResuming pauses the leader until the other servers have replaced it. After
+// resuming, the old leader must neither acknowledge a conflicting write nor return stale data.
+func TestPausedLeaderServesNoStaleDataAfterResuming(t *testing.T) {
 	for _, engine := range engines() {
 		t.Run(engine, func(t *testing.T) {
 			ctx := useTempStateDir(t)

@@ -11,7 +11,8 @@ import (
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
 )
 
-// The readiness check must tolerate a lost reply, because an election closes connections with pending writes.
+// AwaitCommit tests whether a cluster is ready by creating a znode. It must retry if the reply is lost, because an
+// election closes connections that have pending writes.
 func TestReadinessCheckSurvivesALostReply(t *testing.T) {
 	proxy := wiretest.NewProxy(t, clustertest.Start(t, 1))
 	proxy.CutReply(wire.OpCreate)

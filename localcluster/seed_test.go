@@ -32,7 +32,7 @@ func seedPrivateZnode(ctx context.Context, servers []string) error {
 	return err
 }
 
-func TestSeededClusterIsReadableAtItsListenAddress(t *testing.T) {
+func TestClusterServesInitialDataAtCustomListenAddress(t *testing.T) {
 	if runtime.GOOS != "linux" {
 		t.Skip("needs a second loopback address")
 	}
@@ -64,7 +64,7 @@ func seedingMain() int {
 	return notKilled
 }
 
-func TestClusterIsRemovedIfSeedingProcessIsKilled(t *testing.T) {
+func TestClusterIsRemovedIfCreatorIsKilledWhileLoadingInitialData(t *testing.T) {
 	useTempStateDir(t)
 	owner := exec.Command(os.Args[0])
 	owner.Env = append(os.Environ(), "ZOOCTL_TEST_OWNER=seeding")
@@ -76,8 +76,9 @@ func TestClusterIsRemovedIfSeedingProcessIsKilled(t *testing.T) {
 	})
 }
 
-// A power failure while the initial data is loaded leaves server data without a cluster.json file.
-func TestUpDiscardsDataFromInterruptedSeeding(t *testing.T) {
+// The test deletes cluster.json to simulate a power failure while a new cluster loads its initial data. The next start
+// must discard the leftover data.
+func TestStartingClusterDiscardsPartlyLoadedInitialData(t *testing.T) {
 	ctx := useTempStateDir(t)
 	st, _, err := localcluster.Up(ctx, localcluster.Spec{Size: 1, Seed: seedPrivateZnode})
 	require.NoError(t, err)

@@ -13,8 +13,8 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/must"
 )
 
-// The race matters most on Windows, where a file cannot be opened while one of its hard links is being created or
-// deleted.
+// Servers that start at the same time race to create the shared secret file. The race is most likely to cause a failure
+// on Windows, where a file cannot be opened while one of its hard links is being created or deleted.
 func TestConcurrentServersShareOneSecret(t *testing.T) {
 	for range 40 {
 		t.Setenv("XDG_STATE_HOME", t.TempDir())

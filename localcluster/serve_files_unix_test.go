@@ -14,7 +14,7 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/must"
 )
 
-func TestSecretFileRejectsDanglingSymlink(t *testing.T) {
+func TestLoadingServerSecretFailsIfFileIsDanglingSymlink(t *testing.T) {
 	t.Setenv("XDG_STATE_HOME", t.TempDir())
 	clusters := must.Get(clustersDir())(t)
 	name := filepath.Join(filepath.Dir(clusters), "server.secret")

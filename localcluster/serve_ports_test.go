@@ -16,7 +16,8 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/testport"
 )
 
-// onPortWait is a server log that calls the function when the server starts to wait for a port.
+// onPortWait is a callback that acts as the server's log writer. It is called when the server logs that it is waiting
+// for a busy port.
 type onPortWait func()
 
 func (f onPortWait) Write(line []byte) (int, error) {
@@ -39,7 +40,7 @@ func serveOnce(ctx context.Context, t *testing.T, port int, log onPortWait) erro
 }
 
 // This test is not parallel, because a child process of another test could inherit its sockets.
-func TestServeWaitsOnlyForPortThatItHasJustClosed(t *testing.T) {
+func TestServeWaitsForBusyPortOnlyIfSameProcessRecentlyUsedIt(t *testing.T) {
 	port := must.Get(testport.Reserve())(t)
 	occupy := func() (release func()) {
 		l := must.Get(testport.ListenShared(t.Context(), address("127.0.0.1", port)))(t)

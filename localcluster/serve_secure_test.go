@@ -76,7 +76,7 @@ func handshake(t *testing.T, addr string, cfg *tls.Config) (tls.ConnectionState,
 	return conn.(*tls.Conn).ConnectionState(), err
 }
 
-func TestServeWithOnlySecurePort(t *testing.T) {
+func TestServerStatusUsesTLSIfServerHasOnlySecurePort(t *testing.T) {
 	addr := serveSecure(t, "ssl.clientAuth=need")
 	_, port, _ := net.SplitHostPort(addr)
 	o := secureOnly(t, port, "secureClientPortAddress=127.0.0.1", "ssl.clientAuth=need")

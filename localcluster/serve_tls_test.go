@@ -29,7 +29,7 @@ func TestSecurePortRequiresClientCertificate(t *testing.T) {
 		"authProvider.x509=org.apache.zookeeper.server.auth.X509AuthenticationProvider", "4lw.commands.whitelist=*")
 	hello := func(certs ...tls.Certificate) (*wiretest.Client, error) {
 		c := must.Get(wiretest.Dial(t, addr))(t)
-		c.Encrypt(&tls.Config{Certificates: certs, InsecureSkipVerify: true}) // the certificate names no host
+		c.Encrypt(&tls.Config{Certificates: certs, InsecureSkipVerify: true}) // the test certificate has no subject alternative name to verify
 		return c, c.Hello(wire.ConnectRequest{Timeout: sessionMillis})
 	}
 	_, err := hello()

@@ -49,7 +49,7 @@ func TestDisconnectKeepsSessionAndExpireClosesIt(t *testing.T) {
 	assert.ErrorIs(t, err, localcluster.ErrNoSession, "expire the session a second time")
 }
 
-func TestTickSetsMinimumSessionTimeout(t *testing.T) {
+func TestMinimumSessionTimeoutIsTwiceConfiguredTickTime(t *testing.T) {
 	for _, engine := range engines() {
 		t.Run(engine, func(t *testing.T) {
 			_, st := startCluster(t, useTempStateDir(t), localcluster.Spec{Name: "quick", Size: 1, Engine: engine, Tick: 50 * time.Millisecond})

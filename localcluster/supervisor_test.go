@@ -11,18 +11,18 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
 )
 
-// While the supervisor removes its cluster, its lock file check can notice the missing directory and request another
-// shutdown. That second call must return.
+// The supervisor process shuts down if its lock file disappears. Deleting a cluster removes that file, so a second
+// shutdown can start during the first. The second call must not block forever.
 func TestSecondSupervisorShutdownDoesNotDeadlock(t *testing.T) {
 	dir := t.TempDir()
 	lock := must.Get(lockDir(dir))(t)
 	s := &supervisor{operationSemaphore: make(chan struct{}, 1), shutdownDone: make(chan struct{}), lock: lock}
 	s.Dir = dir
-	require.NoError(t, s.shutdown(true)) // as called by Down
+	require.NoError(t, s.shutdown(true)) // simulate the shutdown that Cluster.Down requests
 	require.False(t, isCurrentLock(s.lock, s.Dir), "the lock file still exists after shutdown")
 	done := make(chan error, 1)
-	go func() { done <- s.shutdown(false) }() // as called by the lock file check
-	close(s.shutdownDone)                     // the reply to Down has been sent
+	go func() { done <- s.shutdown(false) }() // simulate the shutdown that the missing lock file triggers
+	close(s.shutdownDone)                     // signal that the first shutdown has finished
 	select {
 	case err := <-done:
 		assert.NoError(t, err)

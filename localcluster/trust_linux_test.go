@@ -14,9 +14,9 @@ import (
 	"github.com/zooctl/zooctl/localcluster"
 )
 
-// TestClientRejectsSupervisorOfAnotherUser replaces the supervisor's control socket with one on which another user
+// TestClientRejectsControlSocketOfAnotherUser replaces the supervisor's control socket with one on which another user
 // listens. The client must not trust that socket.
-func TestClientRejectsSupervisorOfAnotherUser(t *testing.T) {
+func TestClientRejectsControlSocketOfAnotherUser(t *testing.T) {
 	if os.Getuid() != 0 {
 		t.Skip("only root can listen as another user")
 	}

@@ -38,7 +38,7 @@ func TestUntrustedStateDirectoriesAreRejected(t *testing.T) {
 				state := t.TempDir()
 				t.Setenv("XDG_STATE_HOME", state)
 				require.NoError(t, os.MkdirAll(filepath.Join(state, "zooctl/clusters/mine"), 0o700))
-				// The invalid size keeps servers from starting. Up checks it after the directory.
+				// Use an invalid cluster size, so that no server starts. Up validates the directory before the size.
 				_, _, err := localcluster.Up(t.Context(), localcluster.Spec{Name: "mine", Size: 99})
 				require.ErrorIs(t, err, localcluster.ErrBadSpec, "Up in a trusted directory")
 				require.NoError(t, makeUntrusted(filepath.Join(state, level)))

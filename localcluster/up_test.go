@@ -27,8 +27,9 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// TestUpReportsPortInUse checks that the error names the port and that no cluster is left behind.
-func TestUpReportsPortInUse(t *testing.T) {
+// TestStartingClusterFailsIfPortIsInUse checks that the error from Up names the busy port, and that no cluster is left
+// behind.
+func TestStartingClusterFailsIfPortIsInUse(t *testing.T) {
 	for _, engine := range engines() {
 		t.Run(engine, func(t *testing.T) {
 			ctx := useTempStateDir(t)
@@ -72,8 +73,9 @@ func TestConcurrentClustersGetSeparateServers(t *testing.T) {
 	}
 }
 
-// TestFailedStart checks that the error includes the failed server's log output, and that no process keeps running.
-func TestFailedStart(t *testing.T) {
+// TestFailedClusterStartReportsServerLogAndLeavesNoProcess checks that the error includes the failed server's log
+// output, and that no process keeps running.
+func TestFailedClusterStartReportsServerLogAndLeavesNoProcess(t *testing.T) {
 	ctx := useTempStateDir(t)
 	c, st := startCluster(t, ctx, localcluster.Spec{Name: "broken", Size: 3})
 	require.NoError(t, c.Down(ctx, true))
@@ -93,9 +95,9 @@ func TestFailedStart(t *testing.T) {
 	assert.Empty(t, testproc.WithEnvironment(os.Getenv("XDG_STATE_HOME")), "processes left after a failed Up")
 }
 
-// TestCorruptState checks that an invalid state file causes an error that names the file, and that the cluster's data
-// is kept.
-func TestCorruptState(t *testing.T) {
+// TestStartingClusterWithCorruptStateFileFailsAndKeepsData checks that an invalid state file causes an error that names
+// the file, and that the cluster's data is kept.
+func TestStartingClusterWithCorruptStateFileFailsAndKeepsData(t *testing.T) {
 	ctx := useTempStateDir(t)
 	c, st := startCluster(t, ctx, localcluster.Spec{Name: "odd", Size: 1})
 	require.NoError(t, c.Down(ctx, true))
@@ -124,7 +126,7 @@ func TestKilledServerKeepsItsPortReserved(t *testing.T) {
 			must.Get(c.Kill(ctx, []string{"1"}))(t)
 			if l, err := net.Listen("tcp", st.Servers[0]); err == nil {
 				l.Close()
-				if runtime.GOOS != "darwin" { // see reservePort
+				if runtime.GOOS != "darwin" { // zooctl does not reserve the ports of stopped servers on macOS
 					t.Error("another program could listen on the port of a server that is down")
 				}
 			}
@@ -139,7 +141,7 @@ func TestKilledServerKeepsItsPortReserved(t *testing.T) {
 	}
 }
 
-func TestConcurrentUpStartsClusterOnce(t *testing.T) {
+func TestConcurrentCallsToUpStartClusterOnlyOnce(t *testing.T) {
 	testkind.Embedded(t, "the test does not use the Apache engine")
 	ctx := useTempStateDir(t)
 	var (
@@ -163,8 +165,9 @@ func TestConcurrentUpStartsClusterOnce(t *testing.T) {
 	assert.Equal(t, 1, started, "number of Up calls that started the cluster")
 }
 
-// TestCancelledUp checks that a cancelled Up fails. The test's cleanup checks that no process remains.
-func TestCancelledUp(t *testing.T) {
+// TestStartingClusterFailsIfContextIsCancelled checks that a cancelled Up fails. The test's cleanup checks that no
+// process remains.
+func TestStartingClusterFailsIfContextIsCancelled(t *testing.T) {
 	testkind.Embedded(t, "the test does not use the Apache engine")
 	ctx := useTempStateDir(t)
 	ctx, cancel := context.WithCancel(ctx)
@@ -173,7 +176,7 @@ func TestCancelledUp(t *testing.T) {
 	require.ErrorIs(t, err, context.Canceled, "Up with a cancelled context")
 }
 
-func TestInvalidSpecsAndServerNamesAreRejected(t *testing.T) {
+func TestInvalidClusterOptionsAndServerNamesAreRejected(t *testing.T) {
 	ctx := useTempStateDir(t)
 	for _, spec := range []localcluster.Spec{
 		{Name: "../evil"}, {Name: "a/b"}, {Name: strings.Repeat("x", 60)}, {Size: 10}, {Size: -1}, {Engine: "etcd"}, {Size: 3, Ports: []int{1}},
@@ -190,7 +193,7 @@ func TestInvalidSpecsAndServerNamesAreRejected(t *testing.T) {
 	assert.ErrorIs(t, err, localcluster.ErrBadSpec, "Stop with an invalid server name")
 }
 
-func TestUpFailsWithoutApacheDistribution(t *testing.T) {
+func TestStartingApacheClusterFailsIfZooKeeperIsNotInstalled(t *testing.T) {
 	ctx := useTempStateDir(t)
 	_, _, err := localcluster.Up(ctx, localcluster.Spec{Name: "java", Engine: "apache", Dist: t.TempDir()})
 	require.ErrorIs(t, err, localcluster.ErrNotHere, "Up with an empty distribution directory")
@@ -198,9 +201,9 @@ func TestUpFailsWithoutApacheDistribution(t *testing.T) {
 	assert.ErrorIs(t, err, localcluster.ErrNoCluster, "Open after a failed Up")
 }
 
-// TestDistributionPathIsRelativeToWorkingDirectory checks that restarting a cluster resolves Spec.Dist against the
-// caller's working directory.
-func TestDistributionPathIsRelativeToWorkingDirectory(t *testing.T) {
+// TestApacheInstallationPathIsResolvedAgainstWorkingDirectory checks that restarting a cluster resolves Spec.Dist
+// against the caller's working directory.
+func TestApacheInstallationPathIsResolvedAgainstWorkingDirectory(t *testing.T) {
 	ctx := useTempStateDir(t)
 	c, st := startCluster(t, ctx, localcluster.Spec{Name: "java", Size: 1})
 	require.NoError(t, c.Down(ctx, true))

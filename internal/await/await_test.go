@@ -8,8 +8,9 @@ import (
 	"github.com/stretchr/testify/assert"
 )
 
-// A timeout just after the last reply must not turn completed writes into a failure.
-func TestForEachSucceedsIfEveryCallSucceeded(t *testing.T) {
+// ForEach must succeed if every call has succeeded, even if the context was cancelled meanwhile. Otherwise a late
+// timeout would make completed writes look like failures.
+func TestForEachSucceedsIfContextIsCancelledDuringLastCall(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
 	err := ForEach(ctx, 1, func(context.Context, int) error {
@@ -19,7 +20,7 @@ func TestForEachSucceedsIfEveryCallSucceeded(t *testing.T) {
 	assert.NoError(t, err, "ForEach that is cancelled during its last call")
 }
 
-func TestForEachReportsSkippedCalls(t *testing.T) {
+func TestForEachSkipsCallsAndFailsIfContextIsAlreadyCancelled(t *testing.T) {
 	cause := errors.New("timed out")
 	ctx, cancel := context.WithCancelCause(t.Context())
 	cancel(cause)

@@ -25,7 +25,7 @@ func TestSameSeedGivesTheSameSchedule(t *testing.T) {
 	assert.NotEqual(t, rounds(8, 5, true), rounds(7, 5, true), "schedules with different seeds")
 }
 
-func TestMinorityFaultsPreserveQuorumAndLeases(t *testing.T) {
+func TestScheduledFaultsAreBriefAndAffectOnlyMinorityOfServers(t *testing.T) {
 	for size := MinSize; size <= 9; size++ {
 		status := localcluster.Status{Nodes: []localcluster.NodeStatus{{ID: 1, State: "leader"}}}
 		for id := 2; id <= size; id++ {
@@ -39,7 +39,7 @@ func TestMinorityFaultsPreserveQuorumAndLeases(t *testing.T) {
 			require.NotEmpty(t, f.Servers, "servers affected by %v", f)
 			require.Less(t, 2*len(f.Servers), size, "%v must affect only a minority", f)
 			require.False(t, unknown, "%v names a role that a cluster of %d does not have", f, size)
-			require.LessOrEqual(t, 3*f.Lasts, leasetime.MaxStall, "three times the duration of %v", f) // outages that follow each other closely add up
+			require.LessOrEqual(t, 3*f.Lasts, leasetime.MaxStall, "three times the duration of %v", f) // a client can experience consecutive faults as one long outage
 		}
 	}
 }
@@ -52,7 +52,7 @@ func TestPausedLeaderResumesWithoutWaitingForAnElection(t *testing.T) {
 	}
 }
 
-func TestScheduleUsesOnlySupportedFaults(t *testing.T) {
+func TestScheduleIsolatesServersOnlyIfPartitionsAreSupported(t *testing.T) {
 	for cuts, want := range map[bool]map[Kind]bool{true: {Kill: true, Pause: true, Isolate: true}, false: {Kill: true, Pause: true}} {
 		got := make(map[Kind]bool)
 		for _, r := range rounds(1, 3, cuts) {

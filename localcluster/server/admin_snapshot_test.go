@@ -24,9 +24,9 @@ import (
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
 )
 
-// TestSnapshotAndRestore checks that restoring a snapshot through a follower durably replaces the data on every server,
-// and that zxids keep increasing.
-func TestSnapshotAndRestore(t *testing.T) {
+// TestRestoringSnapshotReplacesDataOnEveryServer checks that restoring a snapshot through a follower durably replaces
+// the data on every server, and that zxids keep increasing.
+func TestRestoringSnapshotReplacesDataOnEveryServer(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	e := startAdmin(t, 3, defaultConfig)

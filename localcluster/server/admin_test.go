@@ -65,9 +65,10 @@ func httpRequest(t *testing.T, method, url, auth string, body []byte) (*http.Res
 	return res, string(b)
 }
 
-// TestAdminRequests checks that status codes and bodies match Apache ZooKeeper 3.9.4 exactly. The exception is a wrong
-// HTTP method, which returns 405 here but causes an internal error in Apache ZooKeeper.
-func TestAdminRequests(t *testing.T) {
+// TestAdminServerStatusCodesAndBodiesMatchApache checks that status codes and bodies match Apache ZooKeeper 3.9.4
+// exactly. The exception is a wrong HTTP method, which returns 405 here but causes an internal error in Apache
+// ZooKeeper.
+func TestAdminServerStatusCodesAndBodiesMatchApache(t *testing.T) {
 	t.Parallel()
 	e := startAdmin(t, 1, defaultConfig)
 	c := wiretest.Connect(t, e.clients[0], sessionMillis)
@@ -115,7 +116,7 @@ func TestAdminRequests(t *testing.T) {
 	const firstLinks = "<a href=\"/commands/configuration\">configuration</a>\n<br/>\n<a href=\"/commands/connection_stat_reset\">"
 	assert.Regexp(t, "^"+regexp.QuoteMeta(firstLinks), index, "command index")
 	assert.Equal(t, 28, strings.Count(index, "\n<br/>\n"), "number of commands in the index %q", index)
-	// These commands must report the client's connection, watch and ephemeral znode.
+	// The admin commands below must report the client's connection, watch and ephemeral znode.
 	c.Must(wire.OpCreate, wiretest.Create("/w", "", 1))
 	c.Must(wire.OpGetData, wiretest.ReadWatch("/w"))
 	sid := fmt.Sprint(c.Resp.SessionID)
@@ -156,15 +157,16 @@ func TestServerReportsItsConfiguration(t *testing.T) {
 	assert.NotEqual(t, data, log, "dirs must measure the two directories separately")
 	assert.NotZero(t, log, "logdir_size")
 	c := must.Get(wiretest.Dial(t, secure.Addr().String()))(t)
-	c.Encrypt(&tls.Config{InsecureSkipVerify: true}) // the certificate names no host
+	c.Encrypt(&tls.Config{InsecureSkipVerify: true}) // the test certificate has no subject alternative name to verify
 	require.NoError(t, c.Hello(wire.ConnectRequest{Timeout: sessionMillis}))
 	_, got = httpRequest(t, "GET", e.admins[0]+"/commands/connections", "", nil)
 	_, own, _ := strings.Cut(got, `"secure_connections" : [`)
 	assert.Contains(t, own, c.Conn.LocalAddr().String(), "secure_connections in %q", got)
 }
 
-// TestAdminWithoutLeader checks which admin commands still work without a leader, and the error that the others return.
-func TestAdminWithoutLeader(t *testing.T) {
+// TestOnlySomeAdminCommandsSucceedWhileThereIsNoLeader checks which admin commands still work without a leader, and the
+// error that the others return.
+func TestOnlySomeAdminCommandsSucceedWhileThereIsNoLeader(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	e := startAdmin(t, 3, defaultConfig)
@@ -179,9 +181,9 @@ func TestAdminWithoutLeader(t *testing.T) {
 	}
 }
 
-// TestAdminLimits checks that snapshots and restores are rate-limited and can be disabled, and that oversized requests
-// are rejected.
-func TestAdminLimits(t *testing.T) {
+// TestAdminServerRejectsTooFrequentDisabledAndOversizedRequests checks that snapshots and restores are rate-limited and
+// can be disabled, and that oversized requests are rejected.
+func TestAdminServerRejectsTooFrequentDisabledAndOversizedRequests(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	e := startAdmin(t, 1, func(cfg *server.Config) { cfg.AdminInterval = time.Hour })
@@ -213,7 +215,7 @@ func TestAdminLimits(t *testing.T) {
 	assert.Equal(t, http.StatusRequestHeaderFieldsTooLarge, res.StatusCode, "status of an oversized header")
 }
 
-func TestAdminAnswersAfterASlowUpload(t *testing.T) {
+func TestAdminServerRespondsEvenIfUploadExceedsWriteTimeout(t *testing.T) {
 	t.Parallel()
 	e := startAdmin(t, 1, defaultConfig)
 	wiretest.Connect(t, e.clients[0], sessionMillis)
@@ -227,8 +229,8 @@ func TestAdminAnswersAfterASlowUpload(t *testing.T) {
 	assert.Equal(t, http.StatusInternalServerError, res.StatusCode, "status after restoring an invalid snapshot")
 }
 
-// TestStopDoesNotWaitForAdminClients stops a server during a stalled snapshot download. It also checks that a restart
-// deletes leftover snapshot files.
+// TestStopDoesNotWaitForAdminClients checks that a server can stop during a stalled snapshot download, and that it
+// deletes temporary snapshot files when it restarts.
 func TestStopDoesNotWaitForAdminClients(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
@@ -250,9 +252,9 @@ func TestStopDoesNotWaitForAdminClients(t *testing.T) {
 	assert.Empty(t, left, "leftover temporary files")
 }
 
-// TestMetrics checks that the Prometheus endpoint has the metrics that Apache ZooKeeper's alert rules and Grafana
-// dashboard use, with the right types and values.
-func TestMetrics(t *testing.T) {
+// TestPrometheusEndpointExportsStandardZooKeeperMetrics checks that the Prometheus endpoint has the metrics that Apache
+// ZooKeeper's alert rules and Grafana dashboard use, with the right types and values.
+func TestPrometheusEndpointExportsStandardZooKeeperMetrics(t *testing.T) {
 	t.Parallel()
 	e := startAdmin(t, 3, defaultConfig)
 	c := wiretest.Connect(t, e.clients[0], sessionMillis)

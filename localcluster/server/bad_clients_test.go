@@ -18,9 +18,9 @@ import (
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
 )
 
-// TestUnknownOperation checks that the server replies with Unimplemented and closes the connection, as Apache ZooKeeper
-// does.
-func TestUnknownOperation(t *testing.T) {
+// TestUnknownOpcodeReturnsUnimplementedAndClosesConnection checks that the server replies with Unimplemented and closes
+// the connection, as Apache ZooKeeper does.
+func TestUnknownOpcodeReturnsUnimplementedAndClosesConnection(t *testing.T) {
 	t.Parallel()
 	e := startEnsemble(t, 1, tick)
 	for _, op := range []wire.Op{500, wire.OpCheck, wire.OpAttach, wire.OpCreateSession, wire.OpDeleteContainer} {
@@ -33,9 +33,9 @@ func TestUnknownOperation(t *testing.T) {
 	}
 }
 
-// TestMalformedRequest checks that an undecodable request body fails with MarshallingError and leaves the connection
-// open.
-func TestMalformedRequest(t *testing.T) {
+// TestMalformedRequestFailsWithoutClosingConnection checks that an undecodable request body fails with MarshallingError
+// and leaves the connection open.
+func TestMalformedRequestFailsWithoutClosingConnection(t *testing.T) {
 	t.Parallel()
 	e := startEnsemble(t, 1, tick)
 	c := wiretest.Connect(t, e.clients[0], sessionMillis)
@@ -48,7 +48,7 @@ func TestMalformedRequest(t *testing.T) {
 	c.Must(wire.OpExists, wiretest.Read("/"))
 }
 
-func TestInvalidBytesCloseOnlyTheirConnection(t *testing.T) {
+func TestServerDisconnectsOnlyTheClientThatSendsInvalidBytes(t *testing.T) {
 	t.Parallel()
 	e := startEnsemble(t, 1, tick)
 	good := wiretest.Connect(t, e.clients[0], sessionMillis)
@@ -80,9 +80,9 @@ type rawRecord []byte
 
 func (r rawRecord) Append(b []byte) []byte { return append(b, r...) }
 
-// TestFrameLengthAloneDoesNotAllocateBuffer opens 500 connections that each announce a 1 MiB frame but send only one
-// byte. The server must not allocate the announced size.
-func TestFrameLengthAloneDoesNotAllocateBuffer(t *testing.T) {
+// TestServerDoesNotAllocateWholeFrameBeforeItsDataArrives opens 500 connections that each announce a 1 MiB frame but
+// send only one byte. The server must not allocate the announced size.
+func TestServerDoesNotAllocateWholeFrameBeforeItsDataArrives(t *testing.T) {
 	e := startEnsemble(t, 1, tick)
 	wiretest.Connect(t, e.clients[0], sessionMillis)
 	before := heapInUse()
@@ -106,9 +106,10 @@ func heapInUse() uint64 {
 	return m.HeapInuse
 }
 
-// TestClientThatNeverReads checks that unread replies neither exhaust the server's memory nor block other clients.
-func TestClientThatNeverReads(t *testing.T) {
-	// Not parallel: it measures the heap of the whole process.
+// TestServerMemoryStaysBoundedIfClientNeverReadsReplies checks that unread replies neither exhaust the server's memory
+// nor block other clients.
+func TestServerMemoryStaysBoundedIfClientNeverReadsReplies(t *testing.T) {
+	// This test is not parallel, because it measures the heap of the whole process.
 	e := startEnsemble(t, 1, tick)
 	good := wiretest.Connect(t, e.clients[0], sessionMillis)
 	good.Must(wire.OpCreate, wiretest.Create("/big", strings.Repeat("x", 500_000), 0))
@@ -125,7 +126,7 @@ func TestClientThatNeverReads(t *testing.T) {
 	good.Must(wire.OpSetData, &wire.SetDataRequest{Path: "/big", Version: -1})
 }
 
-func TestFrameLimit(t *testing.T) {
+func TestServerClosesConnectionOnOversizedRequest(t *testing.T) {
 	t.Parallel()
 	e := startEnsemble(t, 1, tick)
 	c := wiretest.Connect(t, e.clients[0], sessionMillis)

@@ -18,7 +18,7 @@ func BenchmarkReads(b *testing.B) {
 		frames = append(frames, wire.Frame(&wire.RequestHeader{Xid: int32(i), Op: wire.OpGetData}, wiretest.Read("/a"))...)
 	}
 	for b.Loop() {
-		go func() { _, _ = c.Conn.Write(frames) }() // finishes before the last reply arrives
+		go func() { _, _ = c.Conn.Write(frames) }() // this goroutine's write finishes before the last reply arrives
 		for range many {
 			if _, err := c.Frame(); err != nil {
 				b.Fatal(err)

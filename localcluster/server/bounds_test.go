@@ -25,7 +25,7 @@ func TestDataDirMayContainGlobCharacters(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	for _, name := range []string{"zk [test]", "a*b?", "open[", `back\slash`} {
-		if runtime.GOOS == "windows" && strings.Contains(name, "*") { // not a valid directory name on Windows
+		if runtime.GOOS == "windows" && strings.Contains(name, "*") { // Windows does not allow "*" in a directory name
 			continue
 		}
 		dir := filepath.Join(t.TempDir(), name)
@@ -43,8 +43,8 @@ func TestDataDirMayContainGlobCharacters(t *testing.T) {
 	}
 }
 
-// The replies exceed the connection's buffer limit, so the server must apply backpressure. Each read must still see the
-// preceding write and not the following one.
+// The test pipelines reads whose replies exceed the connection's buffer limit, so the server must apply backpressure.
+// Each read must still see the preceding write and not the following one.
 func TestLargeReadsBetweenWritesAreAllAnsweredInOrder(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
@@ -74,7 +74,7 @@ func TestConnectionWithTooManyUnreadRepliesIsClosed(t *testing.T) {
 	e := startEnsemble(t, 1, 0)
 	other := wiretest.Connect(t, e.clients[0], sessionMillis)
 	other.Must(wire.OpCreate, wiretest.Create("/long", "", 0))
-	for i := range 10 { // long names make the server underestimate the replies and queue all the reads
+	for i := range 10 { // long child names make getChildren replies larger than the server estimates
 		other.Must(wire.OpCreate, wiretest.Create(fmt.Sprint("/long/", i, strings.Repeat("x", 100_000)), "", 0))
 	}
 	burst := wire.Frame(&wire.RequestHeader{Xid: 1, Op: wire.OpSetData}, &wire.SetDataRequest{Path: "/long", Version: -1})
@@ -82,7 +82,7 @@ func TestConnectionWithTooManyUnreadRepliesIsClosed(t *testing.T) {
 		burst = append(burst, wire.Frame(&wire.RequestHeader{Xid: 2 + i, Op: wire.OpGetChildren}, wiretest.Read("/long"))...)
 	}
 	greedy := wiretest.Connect(t, e.clients[0], sessionMillis)
-	for range rounds { // if the write finishes before the reads arrive, backpressure applies instead of the limit
+	for range rounds { // retry, because the replies pile up only if the reads arrive while setData is pending
 		must.Get(greedy.Conn.Write(burst))(t)
 		for range 1 + reads {
 			_, err := greedy.TryRecv()

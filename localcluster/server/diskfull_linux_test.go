@@ -11,7 +11,7 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// The test fills a small tmpfs in a private mount namespace.
+// To simulate a full disk, the test fills a small tmpfs in a private mount namespace.
 func TestFullDiskStopsTheServerAndLosesNothing(t *testing.T) {
 	if dir := os.Getenv(dirEnv); dir != "" {
 		mount := func(flags uintptr, size string) {

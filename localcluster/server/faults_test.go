@@ -89,9 +89,9 @@ func TestHandshakeCompletesAfterElection(t *testing.T) {
 	t.Error("no handshake survived any of five elections")
 }
 
-// TestIsolatedServer checks that an isolated leader disconnects its clients and rejects new ones, while the majority
-// keeps serving with all acknowledged writes.
-func TestIsolatedServer(t *testing.T) {
+// TestIsolatedLeaderDisconnectsClientsWhileMajorityKeepsServing checks that an isolated leader disconnects its clients
+// and rejects new ones, while the majority keeps serving with all acknowledged writes.
+func TestIsolatedLeaderDisconnectsClientsWhileMajorityKeepsServing(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	e := startEnsemble(t, 3, tick)

@@ -22,9 +22,9 @@ import (
 // allWords lists the four-letter commands of Apache ZooKeeper 3.9.
 const allWords = "conf cons crst dirs dump envi gtmk hash isro mntr ruok srst srvr stat stmk wchc wchp wchs"
 
-// TestFourLetterWordWhitelist checks which commands 4lw.commands.whitelist enables. The expected messages come from
-// Apache ZooKeeper 3.9.4.
-func TestFourLetterWordWhitelist(t *testing.T) {
+// TestServerRunsOnlyWhitelistedFourLetterWords checks which commands 4lw.commands.whitelist enables. The expected
+// messages come from Apache ZooKeeper 3.9.4.
+func TestServerRunsOnlyWhitelistedFourLetterWords(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	for name, c := range map[string]struct {
@@ -52,7 +52,7 @@ func TestFourLetterWordWhitelist(t *testing.T) {
 	}
 }
 
-func TestFourLetterWordsWithoutLeader(t *testing.T) {
+func TestMostFourLetterWordsReportNotServingIfThereIsNoLeader(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	e := startEnsemble(t, 3, tick)
@@ -77,7 +77,7 @@ func TestFourLetterWordsWithoutLeader(t *testing.T) {
 		got, err := wiretest.Word(e.clients[survivor], w)
 		assert.NoError(t, err, "send %s", w)
 		if w == "envi" {
-			got = got[:min(len(got), len(want))] // only the heading is fixed
+			got = got[:min(len(got), len(want))] // compare only the heading, because the rest depends on the machine
 		}
 		assert.Equal(t, want, got, "response to %s", w)
 	}
@@ -160,13 +160,13 @@ func TestMntrCountsElections(t *testing.T) {
 	assert.Greater(t, mntrValue(t, other, "looking_count"), looked, "looking_count after the second election")
 }
 
-func TestGoZookeeperParsesFourLetterWords(t *testing.T) {
+func TestGoZookeeperLibraryParsesRuokAndConsResponses(t *testing.T) {
 	t.Parallel()
 	e := startEnsemble(t, 1, tick)
 	c := wiretest.Connect(t, e.clients[0], sessionMillis)
 	c.Must(wire.OpCreate, wiretest.Create("/a", "x", 0))
 	assert.Equal(t, []bool{true}, zk.FLWRuok(e.clients, testwait.Timeout), "FLWRuok")
-	all, _ := zk.FLWCons(e.clients, testwait.Timeout) // reports a failure because its own connection has no session
+	all, _ := zk.FLWCons(e.clients, testwait.Timeout) // ignore the status: FLWCons fails on its own connection, which has no session
 	for _, s := range all {
 		require.Len(t, s.Clients, 1, "FLWCons: Clients")
 		assert.Equal(t, c.Resp.SessionID, s.Clients[0].SessionID, "FLWCons: SessionID")
@@ -175,7 +175,7 @@ func TestGoZookeeperParsesFourLetterWords(t *testing.T) {
 	}
 }
 
-func TestFourLetterWords(t *testing.T) {
+func TestEveryServerAnswersCommonFourLetterWords(t *testing.T) {
 	t.Parallel()
 	e := startEnsemble(t, 3, tick)
 	for _, addr := range e.clients {

@@ -11,7 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-func TestConcurrentRejectionsAreLoggedOncePerInterval(t *testing.T) {
+func TestRejectedConnectionsAreLoggedOncePerInterval(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var lines atomic.Int64
 		s := &Server{cfg: Config{OnMessage: func(string) { lines.Add(1) }}}

@@ -39,7 +39,8 @@ func TestGlobalOutstandingLimitBoundsPendingRequests(t *testing.T) {
 				all = append(all, wiretest.Connect(t, addr, sessionMillis))
 			}
 			most := 0
-			// In the control run, continue until a sample shows many pending requests.
+			// With the default limit, keep sending until mntr reports more pending requests than the low limit would
+			// allow.
 			for round, end := 0, time.Now().Add(testwait.Timeout); round < 20 || (bound == 0 && most <= limit+clients && time.Now().Before(end)); round++ {
 				for i, c := range all {
 					for n := range each {

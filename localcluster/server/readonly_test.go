@@ -35,9 +35,9 @@ func (e *ensemble) connectReadOnly(i int, timeout int32) *wiretest.Client {
 	return c
 }
 
-// TestReadOnlyMode checks that a server without a quorum serves reads but rejects writes and read-write clients. It
-// must disconnect its read-only clients when the quorum returns.
-func TestReadOnlyMode(t *testing.T) {
+// TestServerInReadOnlyModeServesReadsAndRejectsWrites checks that a server without a quorum serves reads but rejects
+// writes and read-write clients. It must disconnect its read-only clients when the quorum returns.
+func TestServerInReadOnlyModeServesReadsAndRejectsWrites(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	e := startAdmin(t, 3, func(cfg *server.Config) { cfg.ReadOnly = true })

@@ -24,7 +24,7 @@ func (e *ensemble) join() int {
 	e.t.Helper()
 	i := len(e.servers)
 	c, p := testport.Listen(e.t), testport.Listen(e.t)
-	e.t.Cleanup(e.stopAll) // stop the servers before these ports return to the pool
+	e.t.Cleanup(e.stopAll) // stop the servers before another test can reuse their ports
 	e.servers = append(e.servers, nil)
 	e.dirs = append(e.dirs, e.t.TempDir())
 	e.clients = append(e.clients, c.Addr().String())
@@ -57,9 +57,9 @@ func (e *ensemble) config(i int) (string, wire.Stat) {
 	return wiretest.Data(e.t, e.connect(i).Must(wire.OpGetData, wiretest.Read(tree.ConfigPath)))
 }
 
-// TestInitialConfigZnode checks that /zookeeper/config initially lists the members with version 0, and is empty on a
-// standalone server, as in Apache ZooKeeper.
-func TestInitialConfigZnode(t *testing.T) {
+// TestConfigZnodeInitiallyListsMembersWithVersionZero checks that /zookeeper/config initially lists the members with
+// version 0, and is empty on a standalone server, as in Apache ZooKeeper.
+func TestConfigZnodeInitiallyListsMembersWithVersionZero(t *testing.T) {
 	t.Parallel()
 	e := startEnsemble(t, 3, tick)
 	want := ""
@@ -223,9 +223,9 @@ func TestInvalidReconfigIsRejected(t *testing.T) {
 	assert.Equal(t, wire.CodeUnimplemented, r.Err, "reconfig on a standalone server")
 }
 
-// TestReconfigInProgress checks that a second reconfig is rejected while the first is pending, and that the first
-// client keeps its session.
-func TestReconfigInProgress(t *testing.T) {
+// TestSecondReconfigIsRejectedWhileFirstIsPending checks that a second reconfig is rejected while the first is pending,
+// and that the first client keeps its session.
+func TestSecondReconfigIsRejectedWhileFirstIsPending(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	e := startWith(t, 3, tick, allowReconfig)

@@ -27,9 +27,9 @@ func (e *ensemble) resume(i int, c *wiretest.Client) *wiretest.Client {
 	return resumed
 }
 
-// TestRollingRestart restarts each server in turn. Clients of the other servers must stay connected, even when the
-// leader restarts, and no session or ephemeral znode may be lost.
-func TestRollingRestart(t *testing.T) {
+// TestRollingRestartKeepsSessionsAndEphemeralZnodes restarts each server in turn. Clients of the other servers must
+// stay connected, even when the leader restarts, and no session or ephemeral znode may be lost.
+func TestRollingRestartKeepsSessionsAndEphemeralZnodes(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	e := startEnsemble(t, 3, 10*tick)
@@ -75,8 +75,9 @@ func TestRollingRestart(t *testing.T) {
 	}
 }
 
-// TestTransferLeader checks that a follower can request a leadership transfer, and that idle clients stay connected.
-func TestTransferLeader(t *testing.T) {
+// TestClientsStayConnectedDuringLeadershipTransfer checks that a follower can request a leadership transfer, and that
+// idle clients stay connected.
+func TestClientsStayConnectedDuringLeadershipTransfer(t *testing.T) {
 	t.Parallel()
 	e := startEnsemble(t, 3, tick)
 	var cs []*wiretest.Client
@@ -103,7 +104,7 @@ func TestNewServerCatchesUpFromSnapshot(t *testing.T) {
 	c := e.connect(0)
 	big := string(make([]byte, 64<<10))
 	c.Must(wire.OpCreate, wiretest.Create("/e", "", wire.FlagEphemeral))
-	for k := range 400 { // three times the size of the in-memory log
+	for k := range 400 { // write three times as much data as the in-memory Raft log holds
 		c.Must(wire.OpCreate, wiretest.Create(fmt.Sprintf("/n%03d", k), big, 0))
 	}
 	four := e.join()

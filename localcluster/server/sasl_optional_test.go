@@ -11,7 +11,7 @@ import (
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
 )
 
-func TestAFailedOptionalLoginLeavesAnAnonymousSession(t *testing.T) {
+func TestSessionStaysAnonymousAfterFailedLoginIfSASLIsOptional(t *testing.T) {
 	t.Parallel()
 	e := startWith(t, 1, time.Second, func(_ int, cfg *server.Config) {
 		cfg.SASLUsers = map[string]string{"ann": "secret"}

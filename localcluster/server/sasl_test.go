@@ -16,8 +16,8 @@ import (
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
 )
 
-// TestSASLSuperUser checks that only the users in Config.SASLSupers bypass ACLs.
-func TestSASLSuperUser(t *testing.T) {
+// TestOnlyConfiguredSASLSuperUsersBypassACLs checks that only the users in Config.SASLSupers bypass ACLs.
+func TestOnlyConfiguredSASLSuperUsersBypassACLs(t *testing.T) {
 	t.Parallel()
 	l := testport.Listen(t)
 	s := must.Get(Start(Config{

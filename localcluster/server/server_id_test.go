@@ -10,9 +10,9 @@ import (
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
 )
 
-// TestLargeServerIDs uses server IDs up to 254. IDs above 127 produce negative session IDs, whose ephemeral znodes must
-// not be mistaken for container or TTL znodes, even after a restart.
-func TestLargeServerIDs(t *testing.T) {
+// TestEphemeralOwnerIsPreservedWithServerIDsAbove127 uses server IDs up to 254. IDs above 127 produce negative session
+// IDs, whose ephemeral znodes must not be mistaken for container or TTL znodes, even after a restart.
+func TestEphemeralOwnerIsPreservedWithServerIDsAbove127(t *testing.T) {
 	t.Parallel()
 	for _, id := range []uint64{127, 128, server.MaxID} {
 		e := startWith(t, 1, tick, func(_ int, cfg *server.Config) { cfg.ID, cfg.Peers = id, []server.Peer{{ID: id}} })

@@ -17,8 +17,8 @@ import (
 
 const tick = 100 * time.Millisecond
 
-// TestReadYourWrites checks that a pipelined read sees the write that precedes it.
-func TestReadYourWrites(t *testing.T) {
+// TestPipelinedReadSeesPrecedingWrite checks that a pipelined read sees the write that precedes it.
+func TestPipelinedReadSeesPrecedingWrite(t *testing.T) {
 	t.Parallel()
 	e := startEnsemble(t, 3, tick)
 	for i, addr := range e.clients {
@@ -56,9 +56,9 @@ func TestNewConnectionSeesOlderWrites(t *testing.T) {
 	}
 }
 
-// TestReadRacingWithWriteReplyIsAnswered varies the delay between a write and a read, so that some reads arrive just as
-// the server replies to the write.
-func TestReadRacingWithWriteReplyIsAnswered(t *testing.T) {
+// TestServerAnswersReadThatArrivesWhileItRepliesToWrite varies the delay between a write and a read, so that some reads
+// arrive just as the server replies to the write.
+func TestServerAnswersReadThatArrivesWhileItRepliesToWrite(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	e := startEnsemble(t, 1, tick)
@@ -87,9 +87,9 @@ func TestReadRacingWithWriteReplyIsAnswered(t *testing.T) {
 	wg.Wait()
 }
 
-// TestEventZxid checks that a watch event carries the zxid of the write that caused it, or -1 if setWatches reports a
-// missed change.
-func TestEventZxid(t *testing.T) {
+// TestWatchEventCarriesZxidOfTriggeringWrite checks that a watch event carries the zxid of the write that caused it, or
+// -1 if setWatches reports a missed change.
+func TestWatchEventCarriesZxidOfTriggeringWrite(t *testing.T) {
 	t.Parallel()
 	e := startEnsemble(t, 3, tick)
 	w, c := wiretest.Connect(t, e.clients[0], sessionMillis), wiretest.Connect(t, e.clients[1], sessionMillis)
@@ -99,7 +99,7 @@ func TestEventZxid(t *testing.T) {
 	assert.Equal(t, wire.XidNotification, r.Xid, "header of the watch event: Xid")
 	assert.Equal(t, made.Zxid, r.Zxid, "header of the watch event: Zxid")
 	w.Send(wire.OpSetWatches, &wire.SetWatches{RelativeZxid: 0, Data: []string{"/a"}})
-	for range 2 { // the event and the reply
+	for range 2 { // read the watch event and the reply to setWatches
 		r := w.Recv()
 		if r.Xid == wire.XidNotification {
 			assert.Equal(t, int64(-1), r.Zxid, "zxid of a missed event")
@@ -107,7 +107,7 @@ func TestEventZxid(t *testing.T) {
 	}
 }
 
-func TestWatches(t *testing.T) {
+func TestWatchesFireOnceWhenZnodeIsCreatedOrDeleted(t *testing.T) {
 	t.Parallel()
 	e := startEnsemble(t, 1, tick)
 	w, c := wiretest.Connect(t, e.clients[0], sessionMillis), wiretest.Connect(t, e.clients[0], sessionMillis)
@@ -123,7 +123,7 @@ func TestWatches(t *testing.T) {
 	w.Must(wire.OpGetChildren, wiretest.ReadWatch("/a"))
 	c.Must(wire.OpDelete, &wire.DeleteRequest{Path: "/a", Version: -1})
 	assert.Equal(t, wire.WatcherEvent{Type: wire.EventNodeDeleted, State: 3, Path: "/a"}, w.Event(), "event after deleting /a")
-	w.Must(wire.OpPing, nil) // fails if the second watch sent its own event
+	w.Must(wire.OpPing, nil) // the ping fails if the deletion produced a second watch event
 }
 
 func TestWatchEventsRequireReadPermission(t *testing.T) {
@@ -137,8 +137,9 @@ func TestWatchEventsRequireReadPermission(t *testing.T) {
 	assert.Equal(t, "/public", watcher.Event().Path, "path of the first event that an anonymous client receives")
 }
 
-// TestSetWatches restores watches on another server. Events for missed changes must arrive before the reply.
-func TestSetWatches(t *testing.T) {
+// TestSetWatchesReportsMissedChangesAndRestoresOtherWatches restores watches on another server. Events for missed
+// changes must arrive before the reply.
+func TestSetWatchesReportsMissedChangesAndRestoresOtherWatches(t *testing.T) {
 	t.Parallel()
 	e := startEnsemble(t, 3, tick)
 	c := wiretest.Connect(t, e.clients[0], sessionMillis)
@@ -170,8 +171,9 @@ func TestSetWatches(t *testing.T) {
 	assert.Equal(t, "/never", got.Path, "event of the restored exists watch: Path")
 }
 
-// TestWithoutQuorum checks that a server without a quorum disconnects its clients and reports that it is not serving.
-func TestWithoutQuorum(t *testing.T) {
+// TestServerDisconnectsClientsWhenQuorumIsLost checks that a server without a quorum disconnects its clients and
+// reports that it is not serving.
+func TestServerDisconnectsClientsWhenQuorumIsLost(t *testing.T) {
 	t.Parallel()
 	e := startEnsemble(t, 3, tick)
 	c := wiretest.Connect(t, e.clients[0], sessionMillis)

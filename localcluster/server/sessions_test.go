@@ -25,7 +25,7 @@ func TestSessionTimeoutIsClamped(t *testing.T) {
 	}
 }
 
-func TestSessionMovesToAnotherServer(t *testing.T) {
+func TestSessionResumesOnAnotherServerOnlyWithCorrectPassword(t *testing.T) {
 	t.Parallel()
 	e := startEnsemble(t, 3, tick)
 	old := wiretest.Connect(t, e.clients[0], sessionMillis)
@@ -58,9 +58,9 @@ func TestClientWithNewerZxidIsRejected(t *testing.T) {
 	assert.Error(t, err, "handshake with a zxid that is ahead of the server")
 }
 
-// TestSilentSessionsExpire checks that an idle session expires on every server and loses its ephemeral znodes, while
-// pings keep another session alive.
-func TestSilentSessionsExpire(t *testing.T) {
+// TestSessionExpiresIfClientSendsNoPings checks that an idle session expires on every server and loses its ephemeral
+// znodes, while pings keep another session alive.
+func TestSessionExpiresIfClientSendsNoPings(t *testing.T) {
 	testkind.Timed(t)
 	t.Parallel()
 	const short = 3000 // session timeout in milliseconds; long enough for the setup
@@ -97,7 +97,7 @@ func TestPingToFollowerExtendsSessionOnLeader(t *testing.T) {
 	e := startEnsemble(t, 2, tick)
 	lead := e.leader()
 	c := e.connect(1 - lead)
-	e.connect(lead) // by now, the leader has applied the first session too
+	e.connect(lead) // opening a second session ensures that the leader knows the first
 	first := e.servers[lead].SessionDeadline(c.Resp.SessionID)
 	testwait.Until(t, "the leader extends the session's deadline", func() bool {
 		c.Must(wire.OpPing, nil)
@@ -113,13 +113,13 @@ func TestNewLeaderTracksExpiryOfExistingSessions(t *testing.T) {
 	old := e.leader()
 	id := e.connect(old).Resp.SessionID
 	for i := range e.servers {
-		e.connect(i) // each server applies the first session before the election
+		e.connect(i) // opening another session ensures that server i knows the first one
 	}
 	e.stop(old)
 	assert.NotZero(t, e.servers[e.leader()].SessionDeadline(id), "deadline of a session from the previous term")
 }
 
-func TestCloseSession(t *testing.T) {
+func TestCloseSessionDeletesEphemeralZnodesAndClosesConnection(t *testing.T) {
 	t.Parallel()
 	e := startEnsemble(t, 3, tick)
 	w := wiretest.Connect(t, e.clients[1], sessionMillis)

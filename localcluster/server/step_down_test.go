@@ -17,7 +17,7 @@ import (
 // closeHookListener calls a function after the server closes an accepted connection.
 type closeHookListener struct {
 	net.Listener
-	hook *atomic.Pointer[func()] // consumed by the next accepted connection
+	hook *atomic.Pointer[func()] // the callback for the next accepted connection only
 }
 
 func (l closeHookListener) Accept() (net.Conn, error) {
@@ -38,8 +38,8 @@ func (c closeHookConn) Close() error {
 	return c.Conn.Close()
 }
 
-// The hook pauses the server just after it disconnects the client, so that the client's next request always
-// arrives before the server has finished stepping down.
+// The test pauses an isolated leader just after it disconnects a client. The srvr command that follows therefore always
+// arrives before the leader has finished stepping down.
 func TestLeaderStopsServingBeforeItDisconnectsClients(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()

@@ -19,7 +19,7 @@ import (
 // sources holds fake files and environment variables. A key that starts with "$" is a variable.
 type sources map[string]string
 
-// settings collects everything that the loader derives from the sources.
+// settings holds the ZooKeeper client settings that a javaconf.Loader reads from files and environment variables.
 type settings struct {
 	javaconf.Connection
 	Secure   bool
@@ -28,7 +28,8 @@ type settings struct {
 	Warnings []string
 }
 
-// load loads the environment variables and each file whose name starts with "from".
+// load returns the client settings from the fake environment variables and from each fake file whose name starts with
+// "from".
 func (w sources) load() (s settings, err error) {
 	l := javaconf.Loader{
 		Getenv: func(name string) string { return w["$"+name] },
@@ -114,7 +115,7 @@ func TestZooKeeperAndKafkaTLSPropertiesAreEquivalent(t *testing.T) {
 	}
 }
 
-func TestLaterSourcesOverrideEarlierOnes(t *testing.T) {
+func TestLaterJVMVariablesAndFilesOverrideEarlierOnes(t *testing.T) {
 	w := sources{}
 	for _, name := range []string{"$JAVA_TOOL_OPTIONS", "$KAFKA_OPTS", "$CLIENT_JVMFLAGS", "$JVMFLAGS", "$_JAVA_OPTIONS", "from1", "from2"} {
 		w[name] = "-Dzookeeper.ssl.trustStore.location=" + name
@@ -122,13 +123,13 @@ func TestLaterSourcesOverrideEarlierOnes(t *testing.T) {
 	}
 }
 
-func TestStandardJavaTLSPropertiesAreFallback(t *testing.T) {
+func TestLoaderFallsBackToStandardJavaTLSProperties(t *testing.T) {
 	got := sources{"$JDK_JAVA_OPTIONS": `-Djavax.net.ssl.trustStore="my store" -Djavax.net.ssl.trustStorePassword=b -Djdk.tls.client.protocols=TLSv1.2`}.mustLoad(t)
 	want := (javaconf.TLS{Trust: javaconf.Store{File: "my store", Password: "b"}, Versions: "TLSv1.2"})
 	assert.Equal(t, want, got.TLS, "TLS settings")
 }
 
-func TestConnectionSettingsFromKafkaProperties(t *testing.T) {
+func TestLoaderReadsConnectionSettingsFromKafkaProperties(t *testing.T) {
 	got := sources{"from": zookeeperProperties("connect=a:1, b:2/kafka", "session.timeout.ms=18000", "connection.timeout.ms=500", "set.acl=true") +
 		"\njute.maxbuffer=0x400000\nbroker.id=1\nssl.keystore.location=k\nssl.keystore.password=hush"}.mustLoad(t)
 	want := javaconf.Connection{Servers: "a:1,b:2/kafka", SessionTimeout: 18 * time.Second, ConnectTimeout: time.Second / 2, MaxBuffer: 4 << 20, SetACL: true}
@@ -137,7 +138,7 @@ func TestConnectionSettingsFromKafkaProperties(t *testing.T) {
 	assert.Len(t, got.Warnings, 1, "settings from Kafka's properties: Warnings")
 }
 
-func TestScriptsAreReadWithoutAShell(t *testing.T) {
+func TestLoaderExpandsShellVariablesInJavaEnvScript(t *testing.T) {
 	const key = "-Dzookeeper.ssl.keyStore.password="
 	for script, want := range map[string]string{
 		"#!/bin/sh\nA=x # note\nJVMFLAGS=\"$JVMFLAGS " + key + "${A}y$A\"; export JVMFLAGS": "xyx",
@@ -151,7 +152,7 @@ func TestScriptsAreReadWithoutAShell(t *testing.T) {
 	}
 }
 
-func TestLogins(t *testing.T) {
+func TestLoaderReadsDigestAndKerberosLoginsFromJAASFiles(t *testing.T) {
 	ann := javaconf.Login{User: "ann", Password: "pw"}
 	for _, c := range []struct {
 		w    sources
@@ -197,7 +198,8 @@ func TestIgnoredSettingsProduceWarnings(t *testing.T) {
 	}
 }
 
-// TestUnsupportedSettingsAreRejected also checks that no error message reveals the password "hush".
+// TestUnsupportedSettingsAreRejected checks that each unsupported Java setting produces an error that names its source
+// and does not reveal the password "hush".
 func TestUnsupportedSettingsAreRejected(t *testing.T) {
 	login := clientSection(digest + "username=ann password=hush")
 	for want, w := range map[string]sources{
@@ -250,7 +252,7 @@ func TestUnsupportedSettingsAreRejected(t *testing.T) {
 	}
 }
 
-func TestExpansionsAreBounded(t *testing.T) {
+func TestLoaderRejectsOversizedVariableExpansionsAndFlagLists(t *testing.T) {
 	for _, w := range []sources{
 		{"from": "A=12345678\n" + strings.Repeat("A=$A$A\n", 100) + "JVMFLAGS=$A"},
 		{"from": "JVMFLAGS=-Da" + strings.Repeat(" -Da", 200_000)},

@@ -9,8 +9,8 @@ import (
 	"github.com/zooctl/zooctl/internal/auth/javaconf"
 )
 
-// TestProperties checks that files are parsed in the same way as by java.util.Properties.
-func TestProperties(t *testing.T) {
+// TestPropertiesFilesAreParsedAsInJava checks that files are parsed in the same way as by java.util.Properties.
+func TestPropertiesFilesAreParsedAsInJava(t *testing.T) {
 	type props = []javaconf.Property
 	for _, c := range []struct {
 		name, text string

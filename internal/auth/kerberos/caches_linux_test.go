@@ -28,7 +28,7 @@ func testCollection(t *testing.T, r *kdctest.Realm, name string) {
 	assertLogin(t, "a ticket for the server", as(""), "bob@ZOO.TEST for")
 }
 
-func TestKeyringCaches(t *testing.T) {
+func TestLoginReadsTicketsFromKernelKeyring(t *testing.T) {
 	r, _ := startRealm(t)
 	user := kdctest.Keyring(t)
 	persistent := fmt.Sprintf("KEYRING:persistent:%d:zooctl-test-%s", os.Getuid(), rand.Text())
@@ -39,7 +39,7 @@ func TestKeyringCaches(t *testing.T) {
 	testCollection(t, r, user)
 }
 
-func TestKCMCaches(t *testing.T) {
+func TestLoginReadsTicketsFromKCMDaemon(t *testing.T) {
 	r, _ := startRealm(t)
 	none := write(t, t.TempDir()+"/krb5.conf", "[libdefaults]\nkcm_socket = "+t.TempDir()+"/none\n")
 	got := prepareLogin(t, New(Settings{Config: none, Cache: "KCM:"}), localServer)

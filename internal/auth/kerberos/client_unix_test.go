@@ -70,7 +70,7 @@ func startRealm(t *testing.T) (*kdctest.Realm, Settings) {
 	return r, Settings{Config: r.Config, Keytab: r.Keytab("alice")}
 }
 
-func TestConfigurationsThatKinitAcceptsWork(t *testing.T) {
+func TestLoginAcceptsValidKrb5ConfAndRejectsInvalidOne(t *testing.T) {
 	r, s := startRealm(t)
 	dir := t.TempDir()
 	const defaults = "[libdefaults]\ndns_lookup_kdc = false\n"
@@ -112,7 +112,7 @@ func TestConfigurationsThatKinitAcceptsWork(t *testing.T) {
 	}
 }
 
-func TestKeytabs(t *testing.T) {
+func TestLoginSucceedsOnlyIfKeytabHasCurrentKeyOfPrincipal(t *testing.T) {
 	r, s := startRealm(t)
 	with := func(keytab, principal string) Settings {
 		return Settings{Config: r.Config, Keytab: keytab, Principal: principal}
@@ -124,7 +124,7 @@ func TestKeytabs(t *testing.T) {
 	assertLogin(t, "no preauthentication", with(r.Keytab("plain", "-requires_preauth"), ""), "plain@ZOO.TEST for")
 
 	stale := write(t, t.TempDir()+"/stale", read(t, s.Keytab))
-	r.Admin("ktadd", "-k", s.Keytab, "alice") // adds a newer key
+	r.Admin("ktadd", "-k", s.Keytab, "alice") // ktadd generates a new key and appends it to the keytab
 	assertLogin(t, "old and new key", s, aliceLogin)
 	assertLogin(t, "old key", with(stale, ""), "the keytab is out of date")
 
@@ -141,7 +141,7 @@ func TestKeytabs(t *testing.T) {
 	}
 }
 
-func TestCaches(t *testing.T) {
+func TestLoginReadsTicketsFromFileAndDirectoryCaches(t *testing.T) {
 	r, _ := startRealm(t)
 	dir := t.TempDir()
 	with := func(cache string) Settings { return Settings{Config: r.Config, Cache: cache} }
@@ -169,8 +169,9 @@ func TestCaches(t *testing.T) {
 	assert.Equal(t, aliceLogin, prepareLogin(t, byDefault, localServer), "login with default_ccache_name")
 }
 
-// TestExpiredCacheIsReportedAndReloaded also checks that a later kinit cannot change the client's identity.
-func TestExpiredCacheIsReportedAndReloaded(t *testing.T) {
+// TestLoginFailsWithExpiredTicketCacheAndSucceedsAfterRenewal checks that the client rereads an expired ticket cache,
+// but rejects the cache once it holds another user's tickets.
+func TestLoginFailsWithExpiredTicketCacheAndSucceedsAfterRenewal(t *testing.T) {
 	r, _ := startRealm(t)
 	file := r.Cache("alice")
 	found := must.Get(readCache(file))(t)
@@ -189,7 +190,7 @@ func TestExpiredCacheIsReportedAndReloaded(t *testing.T) {
 		"login after another user replaced the cache")
 }
 
-func TestServicePrincipals(t *testing.T) {
+func TestServicePrincipalIsDerivedFromSettingsAndServerHost(t *testing.T) {
 	r, s := startRealm(t)
 	r.Keytab("zk/localhost")
 	other := kdctest.StartNamed(t, "OTHER.TEST")
@@ -218,7 +219,7 @@ func TestServicePrincipals(t *testing.T) {
 		}
 		assert.Contains(t, prepareLogin(t, New(k.Settings), k.server), k.want, "login result (%s)", name)
 	}
-	names, _ := net.LookupAddr("127.0.0.1") // from /etc/hosts
+	names, _ := net.LookupAddr("127.0.0.1") // /etc/hosts answers this reverse lookup
 	if len(names) > 0 {
 		canonical := "zookeeper/" + normalizeHost(names[0])
 		r.Keytab(canonical)
@@ -265,7 +266,7 @@ func TestPrefetchedTicketsSurviveKDCOutage(t *testing.T) {
 func TestLoginRequiresMutualAuthentication(t *testing.T) {
 	_, s := startRealm(t)
 	for reply, want := range map[string]string{
-		"":                       "the server refused the ticket", // the reply of a server with allowSaslFailedClients
+		"":                       "the server refused the ticket", // a server with allowSaslFailedClients sends an empty reply
 		`realm="zk",nonce="abc"`: "has not proved that it is zookeeper/localhost@ZOO.TEST",
 	} {
 		login := must.Get(New(s).Prepare(t.Context(), localServer))(t)

@@ -56,7 +56,8 @@ func FuzzKeytab(f *testing.F) {
 	})
 }
 
-// FuzzReplies checks that a KDC or server reply made without the key is rejected and causes no panic.
+// FuzzReplies checks that the client rejects, without panicking, any KDC or server reply that is not protected by the
+// session key.
 func FuzzReplies(f *testing.F) {
 	sealed, _ := kindAPReply.encode(apReply{protocolVersion, int(kindAPReply), types.EncryptedData{EType: aes128, Cipher: []byte("short")}})
 	f.Add(append([]byte(apRepTokenPrefix), sealed...))

@@ -47,7 +47,7 @@ func TestOutdatedKeytabCausesOnlyOneFailedLogin(t *testing.T) {
 	}
 }
 
-func TestLoginIsRepeatedIfTheKDCRefusesItsTicket(t *testing.T) {
+func TestClientLogsInAgainIfKDCRejectsTicketGrantingTicket(t *testing.T) {
 	r, s := startRealm(t)
 	assertLogin(t, "first", s, aliceLogin)
 	r.Admin("cpw", "-randkey", "krbtgt/ZOO.TEST")
@@ -72,7 +72,7 @@ func TestCachedTicketIsUsedUntilServerRejectsIt(t *testing.T) {
 	}
 }
 
-func TestPrimaryKDCIsAskedAfterAReplica(t *testing.T) {
+func TestLoginRetriesOnPrimaryKDCIfReplicaRejectsKey(t *testing.T) {
 	r, s := startRealm(t)
 	replica := kdctest.Start(t)
 	replica.Keytab("alice") // the replica has a different key for alice
@@ -99,7 +99,7 @@ func loginOutcome(t *testing.T, k kdcClient, keytab string) string {
 	return tgt.Client.String()
 }
 
-func TestKDCIsFoundByEitherSRVRecord(t *testing.T) {
+func TestKDCIsDiscoveredThroughTCPOrUDPRecordInDNS(t *testing.T) {
 	r, s := startRealm(t)
 	addr := netip.MustParseAddrPort(r.Addr)
 	for _, published := range []string{"tcp", "udp"} {
@@ -131,7 +131,7 @@ func TestLostDatagramIsSentAgain(t *testing.T) {
 	assert.Equal(t, "reply", string(got), "reply after a lost datagram (error: %v)", err)
 }
 
-func TestReferralsLeadThroughSeveralRealms(t *testing.T) {
+func TestClientObtainsServiceTicketThroughCrossRealmReferrals(t *testing.T) {
 	r, s := startRealm(t)
 	middle, far := kdctest.StartNamed(t, "MIDDLE.TEST"), kdctest.StartNamed(t, "FAR.TEST")
 	for trust, realms := range map[string][]*kdctest.Realm{"krbtgt/MIDDLE.TEST@ZOO.TEST": {r, middle}, "krbtgt/FAR.TEST@MIDDLE.TEST": {middle, far}} {
@@ -172,7 +172,7 @@ func TestHostPlaceholderExpandsToLocalHostName(t *testing.T) {
 	assertLogin(t, "_HOST", s, own+"@ZOO.TEST for")
 }
 
-func TestClientKeytabIsUsedWithoutCache(t *testing.T) {
+func TestLoginUsesDefaultClientKeytabIfTicketCacheIsMissing(t *testing.T) {
 	r := kdctest.Start(t)
 	r.Keytab("zookeeper/localhost")
 	none := t.TempDir() + "/none"
@@ -186,7 +186,7 @@ func TestClientKeytabIsUsedWithoutCache(t *testing.T) {
 	assertLogin(t, "setting", Settings{Config: config + ":" + r.Config, Cache: none}, "bob@ZOO.TEST for")
 }
 
-func TestMacOSKinitHintFillsExpectedCache(t *testing.T) {
+func TestLoginSucceedsAfterRunningKinitCommandSuggestedForMacOS(t *testing.T) {
 	r, s := startRealm(t)
 	file := t.TempDir() + "/cache"
 	hint := strings.Fields(kinitCommand("darwin", file))
@@ -195,7 +195,7 @@ func TestMacOSKinitHintFillsExpectedCache(t *testing.T) {
 	assertLogin(t, "after following the hint", Settings{Config: r.Config, Cache: file}, aliceLogin)
 }
 
-func TestBadKeytabFallsBackToTheLastGoodOne(t *testing.T) {
+func TestLoginUsesLastValidKeytabIfKeytabFileBecomesInvalid(t *testing.T) {
 	r, s := startRealm(t)
 	stale := read(t, s.Keytab)
 	r.Admin("ktadd", "-k", s.Keytab+".new", "alice")
@@ -220,7 +220,7 @@ func TestBadKeytabFallsBackToTheLastGoodOne(t *testing.T) {
 	assert.Equal(t, 1, strings.Count(r.Log(), "PREAUTH_FAILED"), "number of failed logins")
 }
 
-func TestRejectedCachedTicketIsPermanentErrorWithoutKDC(t *testing.T) {
+func TestLoginIsRetriedOnlyOnceIfServerRejectsTicketWhileKDCIsDown(t *testing.T) {
 	r, _ := startRealm(t)
 	file := r.Cache("alice")
 	r.RunClient(file, "kvno", "zookeeper/localhost")

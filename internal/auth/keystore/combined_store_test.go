@@ -16,9 +16,10 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 )
 
-// Each store contains a key for "client", signed by "issuer". keytool created both.p12, which starts with a trusted
-// certificate for "localhost". openssl created chain.p12, and openssl -legacy created legacy.p12.
-func TestStoreWithKeyAndTrustedCertificates(t *testing.T) {
+// Each PKCS12 file in this test contains a key for "client", whose certificate is signed by "issuer". The file both.p12
+// was created with keytool and starts with a trusted certificate for "localhost". The files chain.p12 and legacy.p12
+// were created with openssl, the latter with -legacy.
+func TestKeyAndTrustedCertificatesAreReadFromOnePKCS12File(t *testing.T) {
 	for name, want := range map[string]string{
 		"both.p12":   "[localhost]",
 		"chain.p12":  "[issuer]",
@@ -36,7 +37,7 @@ func TestStoreWithKeyAndTrustedCertificates(t *testing.T) {
 	}
 }
 
-func TestHintConvertsLegacyStore(t *testing.T) {
+func TestSuggestedKeytoolCommandMakesLegacyStoreReadable(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	testkind.Program(t, "keytool")
@@ -60,7 +61,7 @@ func TestTrustStoreIgnoresEncryptedKey(t *testing.T) {
 	assert.NotEmpty(t, trusted, "trusted certificates")
 }
 
-func TestPasswordMayBeLatin1(t *testing.T) {
+func TestKeyStoreOpensWithPasswordInUTF8OrLatin1(t *testing.T) {
 	s := readStore(t, "umlaut.p12")
 	for _, s.Password = range []string{"pässword", "p\xe4ssword"} {
 		_, err := keystore.Key(s)

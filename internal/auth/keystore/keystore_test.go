@@ -28,9 +28,9 @@ func readStore(t *testing.T, name string) keystore.Store {
 	return keystore.Store{Name: name, Data: data, Password: password}
 }
 
-// TestTLSHandshakeWithEveryStoreFormat combines each key store format on the server with each trust store format on the
-// client.
-func TestTLSHandshakeWithEveryStoreFormat(t *testing.T) {
+// TestTLSHandshakeSucceedsWithEveryKeyStoreFormat combines each key store format on the server with each trust store
+// format on the client.
+func TestTLSHandshakeSucceedsWithEveryKeyStoreFormat(t *testing.T) {
 	for _, key := range []string{"server.jks", "server.pem", "server.p12"} {
 		for _, trust := range []string{"trust.jks", "cert.pem", "trust.p12"} {
 			cert := must.Get(keystore.Key(readStore(t, key)))(t)
@@ -92,7 +92,8 @@ func TestUnreadableStoresAreRejected(t *testing.T) {
 	assert.NoError(t, err, "read a JKS file that is declared as PKCS12")
 }
 
-// FuzzStores checks that no file causes a panic or an incomplete result.
+// FuzzStores checks that parsing an arbitrary key store never panics, and never succeeds without returning a
+// certificate or certificate pool.
 func FuzzStores(f *testing.F) {
 	for _, name := range []string{"server.p12", "trust.p12", "server.pem", "encrypted.pem", "server.jks", "both.p12"} {
 		data := must.Get(os.ReadFile(filepath.Join("testdata", name)))(f)

@@ -50,12 +50,12 @@ func TestCachedAddressesSurviveDNSFailures(t *testing.T) {
 	}
 }
 
-func TestLookupOutlivesItsCaller(t *testing.T) {
+func TestDNSLookupContinuesAfterCallerIsCancelled(t *testing.T) {
 	mu.Lock()
 	clear(entries)
 	mu.Unlock()
 	dnstest.Install(t, zone("127.0.0.1"))
-	// Hold back the query until the first call has returned.
+	// Block the DNS query until the first call to Resolve has returned.
 	release, dial := make(chan struct{}), net.DefaultResolver.Dial
 	net.DefaultResolver.Dial = func(ctx context.Context, network, address string) (net.Conn, error) {
 		<-release

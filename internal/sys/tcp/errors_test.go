@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-func TestUnixAndWindowsErrorsAreRecognized(t *testing.T) {
+func TestSocketErrorsAreClassifiedByUnixAndWindowsErrorCodes(t *testing.T) {
 	for errno, want := range map[syscall.Errno][3]bool{
 		syscall.ECONNREFUSED: {true, false, false},
 		10061:                {true, false, false},

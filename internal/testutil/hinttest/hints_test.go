@@ -19,7 +19,8 @@ import (
 
 var endsScript = regexp.MustCompile(`^(-- |(\[\S+\] +)*(skip|stop)\b)`)
 
-// followedInScript returns the hint steps (suggested commands) that a test script runs unconditionally.
+// followedInScript returns the NAME of each unconditional 'follow NAME' line in a test script. Such a line runs a
+// command that a zooctl message has suggested.
 func followedInScript(script string) (steps []string) {
 	for line := range strings.Lines(script) {
 		words := strings.Fields(line)
@@ -33,8 +34,8 @@ func followedInScript(script string) (steps []string) {
 	return steps
 }
 
-// countStepTests counts the tests for each hint step. A test is a 'follow STEP' line in a script, or a call to Follow
-// or Values.
+// countStepTests returns the number of tests for each step, which is one command that a message suggests. It counts the
+// 'follow STEP' lines in test scripts and the calls to hinttest.Follow and hinttest.Values.
 func countStepTests(t *testing.T, root string) map[string]int {
 	tests := map[string]int{}
 	count := func(step string) { tests[strings.TrimSuffix(step, ":1")]++ }
@@ -55,7 +56,7 @@ func countStepTests(t *testing.T, root string) map[string]int {
 	return tests
 }
 
-// untestedSteps returns the hint steps that have no test, and a summary for the log.
+// untestedSteps returns the names of the suggested commands that no test covers, and a summary for the test log.
 func untestedSteps(t *testing.T, root string) (missing []string, summary string) {
 	hints, tests := must.Get(parseHintsBelow(root))(t), countStepTests(t, root)
 	allSteps, allTests := 0, 0
@@ -72,7 +73,7 @@ func untestedSteps(t *testing.T, root string) (missing []string, summary string)
 	return missing, fmt.Sprintf("%d hints with %d steps; tests follow %d of the steps, %d times in all", len(hints), allSteps, allSteps-len(missing), allTests)
 }
 
-func TestEveryHintHasATest(t *testing.T) {
+func TestEveryCommandSuggestedInAMessageHasATest(t *testing.T) {
 	t.Parallel()
 	missing, summary := untestedSteps(t, must.Get(moduleRoot())(t))
 	for _, step := range missing {
@@ -103,7 +104,7 @@ var (
 	declaresFlag = regexp.MustCompile(`^(.*VarP?F?|(Bool|String|Int|Duration|StringArray)P?)$`)
 )
 
-// isHelp reports whether n contains help text, which may mention commands without being a hint.
+// isHelp reports whether the syntax node n contains help text. The search for suggested commands skips help text.
 func isHelp(n ast.Node) bool {
 	switch n := n.(type) {
 	case *ast.KeyValueExpr:
@@ -117,7 +118,8 @@ func isHelp(n ast.Node) bool {
 	return false
 }
 
-// exemptNodes returns the statements and declarations that have the comment "not advice: REASON".
+// exemptNodes returns the statements and declarations that the search for suggested commands must skip, because they
+// have the comment "not advice: REASON".
 func exemptNodes(f sourceFile) map[ast.Node]bool {
 	nodes := map[ast.Node]bool{}
 	for n, comments := range ast.NewCommentMap(f.positions, f.File, f.Comments) {
@@ -146,14 +148,14 @@ func undeclaredHints(t *testing.T, root string) (found []string) {
 	return found
 }
 
-func TestSuggestedCommandsAreDeclaredAsHints(t *testing.T) {
+func TestMessagesThatSuggestCommandsAreConstantsOfTypeHint(t *testing.T) {
 	t.Parallel()
 	for _, found := range undeclaredHints(t, must.Get(moduleRoot())(t)) {
 		t.Errorf("%s\n\tmake it a constant of the type hints.Hint; CONTRIBUTING.md says how", found)
 	}
 }
 
-func TestChecksDetectUntestedAndUndeclaredHints(t *testing.T) {
+func TestSourceScanFindsUntestedAndUndeclaredCommandSuggestions(t *testing.T) {
 	t.Parallel()
 	root := t.TempDir()
 	require.NoError(t, os.MkdirAll(filepath.Join(root, "testdata", "hints"), 0o700))
@@ -176,7 +178,7 @@ func TestChecksDetectUntestedAndUndeclaredHints(t *testing.T) {
 	assert.Len(t, undeclaredHints(t, root), 4, "undeclared hints")
 }
 
-func TestFindExtractsCommandOnlyFromMatchingHint(t *testing.T) {
+func TestFindExtractsSuggestedCommandOnlyIfOutputMatchesTemplate(t *testing.T) {
 	t.Parallel()
 	const hint = "`zooctl ls {path}` lists {what}, `zooctl cp {path} TO`"
 	printed := `hint: 'zooctl --context p ls "/it's"' lists all, 'zooctl --context p cp '/a'\''$' TO'`

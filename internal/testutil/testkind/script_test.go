@@ -19,7 +19,7 @@ func TestParseMarkers(t *testing.T) {
 	}
 }
 
-func TestMisspelledMarkerIsRejected(t *testing.T) {
+func TestMisspelledDirectiveInTestScriptIsRejected(t *testing.T) {
 	for _, line := range []string{"# teir: slow", "# tier: slwo", "#tier: slow", "# Tier: slow", "# tier slow", "# tier: slow (why)", "# servers: 2"} {
 		_, err := parseMarkers(line)
 		assert.ErrorContains(t, err, "unknown marker", "parseMarkers(%q)", line)

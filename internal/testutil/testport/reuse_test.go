@@ -6,6 +6,6 @@ import (
 	"github.com/stretchr/testify/assert"
 )
 
-func TestOwnTestsUseThePortPool(t *testing.T) {
+func TestInOwnModuleReturnsTrueInZooctlTests(t *testing.T) {
 	assert.True(t, inOwnModule(), "inOwnModule() in a test of zooctl")
 }

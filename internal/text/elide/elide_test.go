@@ -48,7 +48,7 @@ func FuzzName(f *testing.F) {
 	})
 }
 
-func TestPreview(t *testing.T) {
+func TestPreviewShortensDataToOnePrintableLine(t *testing.T) {
 	for data, want := range map[string]string{"": "", "abc\r\n": "abc", "a\nb": "a b", "日本語の": "日本語…", "\xff\x1b": "\uFFFD "} {
 		assert.Equal(t, want, Preview([]byte(data), 3), "Preview(%q)", data)
 	}

@@ -16,7 +16,7 @@ import (
 
 // Each ASCII character is tested without any other special character, which could force stronger quoting and
 // hide a bug.
-func TestShellReadsBackEveryWord(t *testing.T) {
+func TestShellParsesQuotedWordsBackToOriginalText(t *testing.T) {
 	words := []string{"", "''", "grün", "$HOME", "a\\\nb"}
 	for c := rune(1); c < 128; c++ {
 		words = append(words, string(c), "a"+string(c)+"b", string(c)+"b", "a"+string(c))
@@ -38,9 +38,9 @@ func TestShellReadsBackEveryWord(t *testing.T) {
 	}
 }
 
-// These characters stay special inside double quotes. Running sh -c cannot show that for "!", which only an
-// interactive shell expands.
-func TestInHintUsesSingleQuotesWhenDoubleQuotesAreUnsafe(t *testing.T) {
+// The shell interprets quotes, dollar signs, backticks, backslashes and "!" inside double quotes. The test compares
+// strings instead of running sh -c, because only an interactive shell expands "!".
+func TestSuggestedCommandUsesSingleQuotesIfDoubleQuotesAreUnsafe(t *testing.T) {
 	for _, c := range "\"$`\\!" {
 		word := "a" + string(c) + "b"
 		assert.Equal(t, "'"+word+"'", InHint(word), "InHint(%q)", word)

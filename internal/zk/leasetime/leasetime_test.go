@@ -7,9 +7,10 @@ import (
 	"github.com/stretchr/testify/assert"
 )
 
-// A ping reply does not prove that the leader has extended the session. The timeout therefore counts from the newest
-// request that the leader must have known about when it committed a write.
-func TestExpiryBoundAdvancesOnlyAfterQuorumAck(t *testing.T) {
+// A follower answers a ping before the leader has extended the session. The client therefore measures its session
+// timeout from the newest request that the leader is sure to have seen. Only a later committed write gives that
+// certainty.
+func TestEstimatedSessionExpiryAdvancesOnlyAfterWriteIsCommitted(t *testing.T) {
 	t.Parallel()
 	const timeout = 16 * time.Second
 	at := func(seconds float64) time.Duration { return time.Duration(seconds * float64(time.Second)) }

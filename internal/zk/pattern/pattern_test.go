@@ -13,7 +13,7 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 )
 
-func TestNameMatchingAgreesWithShell(t *testing.T) {
+func TestGlobMatchesSameNamesAsShell(t *testing.T) {
 	t.Parallel()
 	testkind.Unix(t, "sh")
 	elements := strings.Fields(`* * ? a k 1 ! - {a,k} \* \[ [!k] [a-k] [!a-k] []a] [!]] [a-] [-a] [[:digit:]] [![:alpha:]1] [a\]]`)
@@ -46,7 +46,7 @@ func TestMalformedPatternsAreRejected(t *testing.T) {
 	}
 }
 
-func TestPatternCoversSubtrees(t *testing.T) {
+func TestSubtreePatternMatchesZnodeAndItsDescendants(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct{ pattern, covered, others string }{
 		{"/", "/ /a", ""},
@@ -66,7 +66,7 @@ func TestPatternCoversSubtrees(t *testing.T) {
 	}
 }
 
-// FuzzCovers checks that a pattern covers whole subtrees.
+// FuzzCovers checks that a subtree pattern that matches a path also matches a child of that path.
 func FuzzCovers(f *testing.F) {
 	f.Add("/a/**/[!k]*", "/a/b/c")
 	f.Add(`/[[:digit:]\]-]?`, "/1a")

@@ -10,7 +10,7 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/must"
 )
 
-func TestRebasedPatternsCoverTheSameZnodes(t *testing.T) {
+func TestRebasedPatternMatchesSameZnodesUnderNewRoot(t *testing.T) {
 	for _, text := range []string{"/app/db/locks", "/app/*/locks", "/**/locks", "/app/**", "/app", "/app/web/locks", "/**/db/**/x"} {
 		before, _ := ParseSubtrees(text)
 		for _, to := range []string{"/", "/copy", "/c*[y"} {

@@ -7,7 +7,7 @@ import (
 	"github.com/stretchr/testify/assert"
 )
 
-func TestWarningSuggestsSeparateFlagsForPathList(t *testing.T) {
+func TestWarningSuggestsRepeatingFlagIfValueContainsSeveralPaths(t *testing.T) {
 	for text, isList := range map[string]bool{
 		"/app/a,/app/b": true, "/app/a /app/b": true, "/app/{a,b}": true, "/app/a|/app/b": true, "/app/a,b": false, "/app/{a}": false,
 	} {

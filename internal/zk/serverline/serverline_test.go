@@ -15,7 +15,7 @@ var valid = map[string]Server{
 	"[::1]:1:2;;[::]:4":       {Peers: []Peer{{"::1", 1, 2, false}}, Secure: &Address{"::", true, 4}},
 }
 
-func TestParse(t *testing.T) {
+func TestParseAcceptsValidServerLinesAndRejectsMalformedOnes(t *testing.T) {
 	for text, want := range valid {
 		got, err := Parse(text)
 		require.NoError(t, err, "Parse(%q)", text)

@@ -15,7 +15,8 @@ import (
 	"github.com/zooctl/zooctl/internal/zk/session"
 )
 
-// scriptedLoop is a session loop with predefined Dial results. It logs each state change and close.
+// scriptedLoop is a session.Loop whose Dial returns predefined results. It logs each state change and each closed
+// connection.
 type scriptedLoop struct {
 	session.Loop[*fakeConn]
 	dials int
@@ -72,7 +73,7 @@ func noServer(reason string) error {
 
 const lost = "the session was lost; continuing with a new one"
 
-func TestLoopResumesAfterOutageAndReportsEachCauseOnce(t *testing.T) {
+func TestSessionLoopReconnectsAfterOutageAndReportsEachErrorOnce(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newScriptedLoop(nil, noServer("refused"), noServer("refused"), noServer("bad certificate"), nil)
 		require.NoError(t, s.Run(t.Context(), expireFirst))
@@ -82,7 +83,7 @@ func TestLoopResumesAfterOutageAndReportsEachCauseOnce(t *testing.T) {
 	})
 }
 
-func TestLoopReturnsPermanentErrors(t *testing.T) {
+func TestSessionLoopReturnsPermanentErrorWithoutRetrying(t *testing.T) {
 	denied := errors.New("denied")
 	for name, c := range map[string]struct {
 		dials []error
@@ -101,7 +102,7 @@ func TestLoopReturnsPermanentErrors(t *testing.T) {
 	}
 }
 
-func TestLoopBacksOffAndReturnsContextCause(t *testing.T) {
+func TestSessionLoopRetriesWithBackoffUntilContextExpires(t *testing.T) {
 	for name, later := range map[string]error{"no server": session.ErrNoServer, "sessions that expire at once": nil} {
 		synctest.Test(t, func(t *testing.T) {
 			timeout := errors.New("timeout")
@@ -115,7 +116,7 @@ func TestLoopBacksOffAndReturnsContextCause(t *testing.T) {
 	}
 }
 
-func TestBorrowedSessionIsClosedOnlyIfLost(t *testing.T) {
+func TestSessionSuppliedByCallerIsClosedOnlyIfExpired(t *testing.T) {
 	for err, want := range map[error][]string{nil: {"connected"}, session.ErrExpired: {"end 7", "connected"}} {
 		s := newScriptedLoop(nil)
 		s.Borrow(&fakeConn{s: s, id: 7, err: err})

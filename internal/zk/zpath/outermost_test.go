@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-func TestOutermost(t *testing.T) {
+func TestOutermostRemovesNestedAndDuplicatePaths(t *testing.T) {
 	for paths, want := range map[string]string{
 		"":                   "",
 		"/b /a /b":           "/a /b",

@@ -7,7 +7,7 @@ import (
 	"github.com/stretchr/testify/assert"
 )
 
-func TestRepeatedStallsDoNotTriggerElection(t *testing.T) {
+func TestRepeatedProcessPausesDoNotExhaustElectionTimeout(t *testing.T) {
 	const tick = 20 * time.Millisecond
 	c := tickClock{last: time.Now(), sleepTicks: heartbeatTicks}
 	ticks, stalled := c.ticksElapsed(c.last.Add(heartbeatTicks*tick), tick)

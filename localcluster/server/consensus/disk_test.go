@@ -20,7 +20,7 @@ import (
 type failingDisk struct {
 	mu            sync.Mutex
 	bad, failed   bool
-	after, synced int // number of calls after the failure, and in total
+	after, synced int // after counts the fsync calls since the failure; synced counts all fsync calls
 }
 
 var errDisk = errors.New("input/output error")
@@ -57,7 +57,7 @@ func TestNodeStopsWhenTheDiskFails(t *testing.T) {
 	}
 	d.failNextSync()
 	for range 3 {
-		_ = g.nodes[0].Propose([]byte("lost")) // fails once the node has stopped
+		_ = g.nodes[0].Propose([]byte("lost")) // Propose fails once the node has stopped
 	}
 	select {
 	case <-g.nodes[0].Failed():

@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// SetSync replaces the fsync of the log. Call it before Start.
+// SetSync replaces the function that flushes the write-ahead log to disk. Call SetSync before Start.
 func (cfg *Config) SetSync(sync func(*os.File) error) { cfg.sync = sync }
 
 // SetClock replaces the clock that drives Raft ticks. Call it before Start.
@@ -24,7 +24,7 @@ func (n *Node) DroppedFrameFrom(peer uint64) bool {
 	return false
 }
 
-// LogBytes returns the size of the entries in memory.
+// LogBytes returns the total size of the Raft log entries that the node holds in memory.
 func (n *Node) LogBytes() int {
 	first, _ := n.log.FirstIndex() // a log in memory never fails
 	last, _ := n.log.LastIndex()
@@ -49,8 +49,8 @@ func (n *Node) HasSnapshotForAFollower() bool {
 	return n.log.followerSnapshot != nil
 }
 
-// LastHeard returns the tick of the last frame from a peer.
+// LastHeard returns the Raft tick at which the node last received a frame from peer.
 func (n *Node) LastHeard(peer uint64) int64 { return n.link(peer).lastFrameTick.Load() }
 
-// Ticks returns how many ticks have passed.
+// Ticks returns the number of Raft clock ticks since the node started.
 func (n *Node) Ticks() int64 { return n.ticks.Load() }

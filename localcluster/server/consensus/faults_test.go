@@ -41,9 +41,9 @@ func (g *group) leaderOf(nodes ...int) int {
 	return lead
 }
 
-// TestPartitionedLeader checks that an isolated leader steps down and is replaced. Applied entries must survive, and
-// proposals made during the isolation must be discarded.
-func TestPartitionedLeader(t *testing.T) {
+// TestIsolatedLeaderStepsDownAndItsProposalsAreDiscarded checks that an isolated leader steps down and is replaced.
+// Applied entries must survive, and proposals made during the isolation must be discarded.
+func TestIsolatedLeaderStepsDownAndItsProposalsAreDiscarded(t *testing.T) {
 	t.Parallel()
 	g := newGroup(t, 3, nil)
 	n := 0
@@ -71,9 +71,9 @@ func TestPartitionedLeader(t *testing.T) {
 	}
 }
 
-// TestPartitionedFollower checks that an isolated follower does not disrupt the leader, and catches up when the
-// partition heals.
-func TestPartitionedFollower(t *testing.T) {
+// TestIsolatedFollowerRejoinsWithoutCausingElection checks that an isolated follower does not disrupt the leader, and
+// catches up when the partition heals.
+func TestIsolatedFollowerRejoinsWithoutCausingElection(t *testing.T) {
 	t.Parallel()
 	// The test advances the clock by one tick per write, so a busy machine cannot cause an election. The clock also
 	// runs slowly on its own, because the leader needs a heartbeat to resend messages that were lost before a link was
@@ -108,8 +108,9 @@ func TestPartitionedFollower(t *testing.T) {
 	g.waitForEntries(len(g.machines[alone].applied()))
 }
 
-// TestOneWayPartition checks that a leader is replaced if it can only send or only receive.
-func TestOneWayPartition(t *testing.T) {
+// TestLeaderIsReplacedIfItCanOnlySendOrOnlyReceive checks that a leader is replaced if it can only send or only
+// receive.
+func TestLeaderIsReplacedIfItCanOnlySendOrOnlyReceive(t *testing.T) {
 	t.Parallel()
 	for name, fault := range map[string]consensus.Link{"cannot send": {Mute: true}, "cannot receive": {Deaf: true}} {
 		t.Run(name, func(t *testing.T) {
@@ -136,7 +137,7 @@ func TestOneWayPartition(t *testing.T) {
 func TestProposerIsNotifiedOfDroppedProposal(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
-	// The long tick prevents elections.
+	// Each subtest uses a 200 ms Raft tick, so that the brief link failure cannot cause an election.
 	for name, where := range map[string]int{"at the sender": 0, "at the receiver": 1} {
 		t.Run(name, func(t *testing.T) {
 			g := newGroup(t, 3, func(c *consensus.Config) { c.Tick = 200 * time.Millisecond })

@@ -256,8 +256,8 @@ func (g *group) leader() int {
 	return int(id) - 1
 }
 
-// put proposes s on node i and waits until it is applied there. A proposal is valid for one term, so
-// put repeats it if an entry of a later term is applied first.
+// put proposes s on node i and waits until that node has applied s. An election can discard the proposal, so put
+// proposes s again if the node applies an entry from a later term first.
 func (g *group) put(i int, s string) {
 	g.t.Helper()
 	for applied := false; !applied; {

@@ -47,7 +47,7 @@ func TestHandshakeRejectsWrongSecret(t *testing.T) {
 			nc, err := net.Dial("tcp", l.Addr().String())
 			if err == nil {
 				_, err = dialHandshake(nc, []byte("theirs"), identity{id: 2}, 1)
-				_ = nc.Close() // as link.dial does
+				_ = nc.Close() // a real node also closes the connection after a failed handshake
 			}
 			dialled <- err
 		}()

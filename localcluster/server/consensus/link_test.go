@@ -15,8 +15,9 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
 )
 
-// TestLinkKeepsOrder checks that frames arrive complete and in order, even if the socket accepts only partial writes.
-func TestLinkKeepsOrder(t *testing.T) {
+// TestPeerConnectionDeliversFramesInOrder checks that frames arrive complete and in order, even if the socket accepts
+// only partial writes.
+func TestPeerConnectionDeliversFramesInOrder(t *testing.T) {
 	t.Parallel()
 	listener := testport.Listen(t)
 	defer listener.Close()

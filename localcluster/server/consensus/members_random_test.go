@@ -29,9 +29,9 @@ type chaosGroup struct {
 	log    []string
 }
 
-// TestRandomMembershipChanges changes the membership while nodes are stopped, restarted and isolated. No applied entry
-// may be lost, and no term may have two leaders.
-func TestRandomMembershipChanges(t *testing.T) {
+// TestRandomMembershipChangesAndFaultsLoseNoEntries changes the membership while nodes are stopped, restarted and
+// isolated. No applied entry may be lost, and no term may have two leaders.
+func TestRandomMembershipChangesAndFaultsLoseNoEntries(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	seeds := []uint64{1, 2, 3}
@@ -118,8 +118,8 @@ func (c *chaosGroup) restartWithTarget(i int) {
 	c.setTarget(c.peersByID(c.target...))
 }
 
-// rejoin handles initial members that were removed before they received any entry. Like a real server, it discards
-// their data and restarts them as joining nodes.
+// rejoin finds initial members that were removed before they received any log entry. It discards their data and
+// restarts them as joining nodes, as a real server would.
 func (c *chaosGroup) rejoin() {
 	for i, n := range c.nodes {
 		if !errors.Is(n.Err(), consensus.ErrNotFirst) {

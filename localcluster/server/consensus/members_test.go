@@ -21,7 +21,7 @@ func (g *group) join() int {
 	g.t.Helper()
 	l := testport.Listen(g.t)
 	i := len(g.nodes)
-	g.t.Cleanup(func() { // stop the nodes before this port returns to the pool
+	g.t.Cleanup(func() { // stop the nodes before another test can reuse the listener's port
 		for i := range g.nodes {
 			g.stop(i)
 		}
@@ -70,7 +70,7 @@ func (g *group) setTarget(want []consensus.Peer) {
 	}
 }
 
-// leaderOfIDs is like leaderOf, but takes node IDs instead of indexes.
+// leaderOfIDs waits until the nodes with the given IDs agree on a leader, and returns the leader's index.
 func (g *group) leaderOfIDs(ids ...int) int {
 	g.t.Helper()
 	var indexes []int
@@ -121,9 +121,9 @@ func TestJoiningNodeReceivesSnapshotAndBecomesVoter(t *testing.T) {
 	g.waitForEntries(303)
 }
 
-// TestRemoveLeader checks that a removed leader transfers its leadership, keeps running without a vote, and can rejoin
-// with its data.
-func TestRemoveLeader(t *testing.T) {
+// TestRemovedLeaderBecomesFollowerAndCanRejoin checks that a removed leader transfers its leadership, keeps running
+// without a vote, and can rejoin with its data.
+func TestRemovedLeaderBecomesFollowerAndCanRejoin(t *testing.T) {
 	t.Parallel()
 	g := newGroup(t, 3, nil)
 	lead := g.leader()
@@ -182,7 +182,7 @@ func TestRemovedNodeRejoinsWithoutRestart(t *testing.T) {
 	g.waitForEntries(3)
 }
 
-func TestAllMembersAreReplacedAtOnce(t *testing.T) {
+func TestOneMembershipChangeCanReplaceAllMembers(t *testing.T) {
 	t.Parallel()
 	g := newGroup(t, 3, nil)
 	g.put(g.leader(), "before")
@@ -269,9 +269,9 @@ func TestMembershipChangeToleratesOneUnreachableVoter(t *testing.T) {
 	g.waitForEntries(1)
 }
 
-// TestMemberWithoutItsDataStops checks that a member stops with an error if it restarts with an empty data directory.
-// It can then be removed and added again.
-func TestMemberWithoutItsDataStops(t *testing.T) {
+// TestMemberStopsWithErrorIfRestartedWithoutItsData checks that a member stops with an error if it restarts with an
+// empty data directory. It can then be removed and added again.
+func TestMemberStopsWithErrorIfRestartedWithoutItsData(t *testing.T) {
 	t.Parallel()
 	g := newGroup(t, 3, nil)
 	lead := g.leader()

@@ -46,7 +46,7 @@ func TestProposalsKeepTheirOrder(t *testing.T) {
 	}
 }
 
-func TestSend(t *testing.T) {
+func TestSendDeliversMessageToPeerAndFailsForUnknownPeer(t *testing.T) {
 	t.Parallel()
 	g := newGroup(t, 3, nil)
 	g.leader()
@@ -61,9 +61,9 @@ func TestSend(t *testing.T) {
 	assert.Error(t, g.nodes[0].Send(9, nil), "Send to an unknown node")
 }
 
-// TestAppliedEntriesOutliveTheLeader checks that stopping the leader loses no applied entry, and that the other state
-// machines are notified.
-func TestAppliedEntriesOutliveTheLeader(t *testing.T) {
+// TestStoppingLeaderLosesNoAppliedEntry checks that stopping the leader loses no applied entry, and that the other
+// state machines are notified.
+func TestStoppingLeaderLosesNoAppliedEntry(t *testing.T) {
 	t.Parallel()
 	g := newGroup(t, 3, nil)
 	n := 0
@@ -113,8 +113,9 @@ func TestEntriesSurviveRestartOfAllNodes(t *testing.T) {
 	}
 }
 
-// TestLaggingFollower checks that a follower receives a snapshot if the leader no longer has the entries that it needs.
-func TestLaggingFollower(t *testing.T) {
+// TestLaggingFollowerCatchesUpFromSnapshot checks that a follower receives a snapshot if the leader no longer has the
+// entries that it needs.
+func TestLaggingFollowerCatchesUpFromSnapshot(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	g := newGroup(t, 3, func(c *consensus.Config) { c.KeepBytes = 1 << 10; c.SnapshotCount = 1000 })
@@ -135,9 +136,9 @@ func TestLaggingFollower(t *testing.T) {
 	g.waitForEntries(502)
 }
 
-// TestIdleLogShrinks checks that an idle node trims its in-memory log but keeps the newest entries for slightly lagging
-// followers.
-func TestIdleLogShrinks(t *testing.T) {
+// TestIdleNodeTrimsItsInMemoryLog checks that an idle node trims its in-memory log but keeps the newest entries for
+// slightly lagging followers.
+func TestIdleNodeTrimsItsInMemoryLog(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	g := newGroup(t, 3, nil)
@@ -154,7 +155,7 @@ func TestIdleLogShrinks(t *testing.T) {
 	g.waitForEntries(many + 1)
 }
 
-func TestSnapshotWritesAreProportionalToLogSize(t *testing.T) {
+func TestTotalSnapshotBytesAreProportionalToLogSize(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	const limit, size, count = 16 << 10, 4 << 10, 500
@@ -170,8 +171,8 @@ func TestSnapshotWritesAreProportionalToLogSize(t *testing.T) {
 	assert.LessOrEqual(t, w, 4*logged, "total snapshot bytes for a log of %d bytes", logged)
 }
 
-// A restarted follower may connect to the leader before the leader can connect back. The leader must send the snapshot
-// once it can.
+// A restarted follower may connect to the leader before the leader can connect back. The leader must send the pending
+// snapshot when its own connection succeeds.
 func TestSnapshotThatCouldNotBeSentIsSentLater(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
@@ -183,8 +184,8 @@ func TestSnapshotThatCouldNotBeSentIsSentLater(t *testing.T) {
 			items++
 		}
 	}
-	// The leader ignores a follower from an earlier term until it has connected to that follower, so start over after
-	// an election.
+	// Repeat the scenario if an election interrupts it. A new leader ignores a follower from an earlier term until it
+	// has connected to that follower.
 	for undisturbed := false; !undisturbed; {
 		lead := g.leader()
 		leader, late := g.nodes[lead], (lead+1)%3
@@ -208,9 +209,9 @@ func TestSnapshotThatCouldNotBeSentIsSentLater(t *testing.T) {
 	}
 }
 
-// TestDamagedSnapshot checks that a node falls back to the previous snapshot if the newest is corrupt, and fails to
-// start if all are corrupt.
-func TestDamagedSnapshot(t *testing.T) {
+// TestNodeLoadsPreviousSnapshotIfNewestIsCorrupt checks that a node falls back to the previous snapshot if the newest
+// is corrupt, and fails to start if all are corrupt.
+func TestNodeLoadsPreviousSnapshotIfNewestIsCorrupt(t *testing.T) {
 	t.Parallel()
 	g := newGroup(t, 1, func(c *consensus.Config) { c.SnapshotCount = 10 })
 	g.leader()
@@ -235,7 +236,7 @@ func TestDamagedSnapshot(t *testing.T) {
 	g.leader()
 	g.waitForEntries(put)
 	g.stop(0)
-	names = files() // the newest file is ignored if the log does not refer to it yet
+	names = files() // corrupt every snapshot, because the node does not always load the newest one
 	for _, name := range names {
 		corrupt(name)
 	}
@@ -399,8 +400,8 @@ func bench(b *testing.B, inFlight int) {
 	}
 }
 
-// The tick lasts an hour, so this test passes only if the leader sends the missing entries as soon as the follower
-// reconnects.
+// The Raft tick is set to one hour, so no heartbeat occurs. The test passes only if the leader sends the missing
+// entries as soon as the follower reconnects.
 func TestFollowerCatchesUpBeforeTheNextHeartbeat(t *testing.T) {
 	g := newGroup(t, 3, func(c *consensus.Config) { c.Tick = time.Hour })
 	lead := g.leader()

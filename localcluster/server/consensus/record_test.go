@@ -71,7 +71,7 @@ func TestReplayRebuildsRaftState(t *testing.T) {
 	}
 }
 
-func TestToStorageRejectsIncompleteLog(t *testing.T) {
+func TestLoadingRaftStorageFailsIfLogIsIncomplete(t *testing.T) {
 	t.Parallel()
 	conf := &pb.ConfState{Voters: []uint64{1}}
 	at := func(index uint64) snapshotMark { return snapshotMark{index: index, term: 2, conf: conf} }

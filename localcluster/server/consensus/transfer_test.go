@@ -13,8 +13,9 @@ import (
 	"github.com/zooctl/zooctl/localcluster/server/consensus"
 )
 
-// TestTransferLeaderToChosenNode checks that any node can request a transfer, and that no applied entry is lost.
-func TestTransferLeaderToChosenNode(t *testing.T) {
+// TestAnyNodeCanRequestLeadershipTransferToChosenNode checks that any node can request a transfer, and that no applied
+// entry is lost.
+func TestAnyNodeCanRequestLeadershipTransferToChosenNode(t *testing.T) {
 	t.Parallel()
 	g := newGroup(t, 3, withLongTick)
 	n := 0
@@ -32,8 +33,9 @@ func TestTransferLeaderToChosenNode(t *testing.T) {
 	g.waitForEntries(n + 1)
 }
 
-// TestTransferToUnavailableNodeFails checks that the leader stays in place if the chosen node is stopped or unknown.
-func TestTransferToUnavailableNodeFails(t *testing.T) {
+// TestLeadershipTransferToUnavailableNodeFails checks that the leader stays in place if the chosen node is stopped or
+// unknown.
+func TestLeadershipTransferToUnavailableNodeFails(t *testing.T) {
 	t.Parallel()
 	g := newGroup(t, 3, nil)
 	lead := g.leader()
@@ -48,7 +50,7 @@ func TestTransferToUnavailableNodeFails(t *testing.T) {
 
 // Joint consensus changes the voters with two log entries. A leader that applies the first entry during a leadership
 // transfer must still propose the second.
-func TestLeaderTransferDuringMembershipChange(t *testing.T) {
+func TestMembershipChangeCompletesDuringLeadershipTransfer(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	g := newGroup(t, 3, nil)

@@ -14,9 +14,9 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// TestBuckets checks that bucket indexes increase with the duration, and that a bucket's midpoint is within 1/16 of
-// each duration in it.
-func TestBuckets(t *testing.T) {
+// TestHistogramBucketsApproximateDurationsWithinOneSixteenth checks that bucket indexes increase with the duration, and
+// that a bucket's midpoint is within 1/16 of each duration in it.
+func TestHistogramBucketsApproximateDurationsWithinOneSixteenth(t *testing.T) {
 	last := -1
 	for n := int64(1); n > 0 && n < 1<<61; n += max(n/97, 1) {
 		b := bucketIndex(n)
@@ -31,8 +31,9 @@ func TestBuckets(t *testing.T) {
 	require.Less(t, bucketIndex(1<<63-1), numBuckets, "bucket of the longest duration")
 }
 
-// TestSummary compares a summary with statistics computed directly from the observed values.
-func TestSummary(t *testing.T) {
+// TestSummaryReportsCountSumAndQuantilesOfObservedValues compares a summary with statistics computed directly from the
+// observed values.
+func TestSummaryReportsCountSumAndQuantilesOfObservedValues(t *testing.T) {
 	seed := rand.Uint64()
 	t.Logf("seed %d", seed)
 	rnd := rand.New(rand.NewPCG(seed, 1))

@@ -11,7 +11,7 @@ import (
 	"github.com/zooctl/zooctl/localcluster/server/session"
 )
 
-func TestExpiry(t *testing.T) {
+func TestSessionExpiresAfterTimeoutSinceLastActivity(t *testing.T) {
 	c := session.NewClock()
 	t0 := time.Unix(1000, 0)
 	at := func(s int) time.Time { return t0.Add(time.Duration(s) * time.Second) }
@@ -45,9 +45,9 @@ func TestExpiry(t *testing.T) {
 	assert.Zero(t, c.Len(), "the clock must be empty after Reset: Len")
 }
 
-// TestClockMatchesReferenceModel applies random operations to a Clock and to a simple map of deadlines, and compares
-// the expired sessions.
-func TestClockMatchesReferenceModel(t *testing.T) {
+// TestClockExpiresSameSessionsAsReferenceModel applies random operations to a Clock and to a simple map of deadlines,
+// and compares the expired sessions.
+func TestClockExpiresSameSessionsAsReferenceModel(t *testing.T) {
 	seed := rand.Uint64()
 	t.Logf("seed %d", seed)
 	rnd := rand.New(rand.NewPCG(seed, 0))

@@ -45,7 +45,7 @@ func TestSocketReaderReadsUntilEOF(t *testing.T) {
 	assert.NoError(t, <-sent)
 }
 
-func TestReaderHonorsDeadline(t *testing.T) {
+func TestSocketReadFailsAfterDeadline(t *testing.T) {
 	_, b := pair(t)
 	require.NoError(t, b.SetReadDeadline(time.Now().Add(time.Millisecond)))
 	n, err := Reader(b).Read(make([]byte, 1))
@@ -64,7 +64,7 @@ func TestCloseInterruptsReader(t *testing.T) {
 	assert.ErrorIs(t, <-done, net.ErrClosed, "Read on a closed connection")
 }
 
-func TestTryWriterStopsWhenSocketBufferIsFull(t *testing.T) {
+func TestNonBlockingWriteStopsWhenSocketBufferIsFull(t *testing.T) {
 	a, b := pair(t)
 	try := TryWriter(a)
 	if try == nil {

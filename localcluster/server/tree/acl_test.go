@@ -33,7 +33,7 @@ func withACL(path string, flags int32, list ...wire.ACL) *wire.CreateRequest {
 func formatACL(r *tree.Tree, path string) string { return fmt.Sprint(r.ACL(r.Node(path))) }
 
 // An ACL is invalid if it is empty, has an unknown scheme, or has the scheme auth without a login.
-func TestACLValidation(t *testing.T) {
+func TestCreateStoresValidACLsAndRejectsInvalidOnes(t *testing.T) {
 	me := identities("ip", "10.0.0.7", "digest", "u:h", "digest", "v:k")
 	for i, c := range []struct {
 		who   []byte
@@ -105,7 +105,7 @@ func TestEachOperationRequiresItsPermission(t *testing.T) {
 			require.Equal(t, wire.CodeOK, r.Code, "setACL: Code")
 			require.Equal(t, int32(1), r.Stat.Aversion, "setACL: Aversion")
 			if with == c.perm && c.op == wire.OpSetACL {
-				d.write(wire.OpSetACL, setACL("/p", 7)) // rejected, because the client has no matching identity
+				d.write(wire.OpSetACL, setACL("/p", 7)) // this write fails, because the client is not authenticated
 			}
 			codeOf := func(r *tree.Result) wire.Code {
 				if len(r.Multi) > 0 && r.Multi[0].Op == wire.OpError {
@@ -159,7 +159,8 @@ func TestRedactedHidesDigestHashes(t *testing.T) {
 	assert.Equal(t, "u:secret=", kept[0].ID, "Redacted must not modify its argument")
 }
 
-// The server filters watch events by ACL, so a deletion must carry its ACL even if no other znode uses that ACL.
+// The server sends a watch event only to clients that may read the znode. A deletion event must therefore keep the
+// deleted znode's ACL, even if no other znode uses that ACL.
 func TestDeletionEventKeepsACLOfDeletedZnode(t *testing.T) {
 	d := newDriver(t, 1)
 	r := create("/a", 0)
@@ -174,7 +175,7 @@ func TestDeletionEventKeepsACLOfDeletedZnode(t *testing.T) {
 	assertInvariants(t, d)
 }
 
-func TestLongACLLosesOnlyItsDuplicates(t *testing.T) {
+func TestCreateRemovesOnlyDuplicateEntriesFromLongACL(t *testing.T) {
 	const n = 30_000
 	long := make([]wire.ACL, 0, 2*n)
 	for i := range 2 * n {

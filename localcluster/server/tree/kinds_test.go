@@ -16,7 +16,7 @@ func withTTL(path string, flags int32, ttl int64) *wire.CreateTTLRequest {
 	return &wire.CreateTTLRequest{CreateRequest: *create(path, flags), TTL: ttl}
 }
 
-func TestCreateValidatesFlagsAndTTL(t *testing.T) {
+func TestCreateRejectsInvalidFlagsAndTTL(t *testing.T) {
 	for i, c := range []struct {
 		op    wire.Op
 		r     wire.Record
@@ -54,9 +54,9 @@ func TestCreateValidatesFlagsAndTTL(t *testing.T) {
 	assert.Equal(t, wire.CodeOK, d.write(wire.OpCreate, create("/c/x", 0)).Code, "create a child of a container")
 }
 
-// TestCreateModesInMulti checks which combinations of create opcode and flags a multi accepts, and the opcode in each
-// result.
-func TestCreateModesInMulti(t *testing.T) {
+// TestMultiRejectsInvalidCombinationsOfCreateOpcodeAndFlags checks which combinations of create opcode and flags a
+// multi accepts, and the opcode in each result.
+func TestMultiRejectsInvalidCombinationsOfCreateOpcodeAndFlags(t *testing.T) {
 	for i, c := range []struct {
 		op    wire.Op
 		flags int32
@@ -139,9 +139,9 @@ func TestEmptyContainersAndExpiredTTLZnodesAreCollected(t *testing.T) {
 	assertInvariants(t, d)
 }
 
-// TestQuotaCountsASubtree checks that quota usage is counted as in Apache ZooKeeper, and that hard limits apply only if
-// enforcement is enabled.
-func TestQuotaCountsASubtree(t *testing.T) {
+// TestQuotaUsageCountsZnodesAndBytesInSubtree checks that quota usage is counted as in Apache ZooKeeper, and that hard
+// limits apply only if enforcement is enabled.
+func TestQuotaUsageCountsZnodesAndBytesInSubtree(t *testing.T) {
 	d := newDriver(t, 1)
 	d.write(wire.OpCreate, create("/q", 0))
 	d.write(wire.OpCreate, create("/q/a", 0))
@@ -198,7 +198,7 @@ func TestQuotaCountsASubtree(t *testing.T) {
 
 // As in Apache ZooKeeper, each operation in a multi is checked against the usage before the multi, so a multi can
 // exceed a hard limit.
-func TestQuotaInMultiUsesUsageBeforeTransaction(t *testing.T) {
+func TestMultiComparesQuotaWithUsageFromBeforeTransaction(t *testing.T) {
 	d := newDriver(t, 1)
 	for _, r := range []*wire.CreateRequest{
 		create("/q", 0), create("/zookeeper/quota/q", 0),

@@ -15,9 +15,9 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// TestChildrenKeepTheirOrder checks that children are listed in the same order on each call and after loading a
-// snapshot.
-func TestChildrenKeepTheirOrder(t *testing.T) {
+// TestChildrenAreListedInSameOrderAfterLoadingSnapshot checks that children are listed in the same order on each call
+// and after loading a snapshot.
+func TestChildrenAreListedInSameOrderAfterLoadingSnapshot(t *testing.T) {
 	seed := rand.Uint64()
 	t.Logf("seed %d", seed)
 	rnd := rand.New(rand.NewPCG(seed, 1))

@@ -12,9 +12,9 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// TestPendingReconfigInSnapshot checks that a pending reconfig finishes in the same way in the original tree and in one
-// loaded from a snapshot.
-func TestPendingReconfigInSnapshot(t *testing.T) {
+// TestPendingReconfigCompletesAfterLoadingSnapshot checks that a pending reconfig finishes in the same way in the
+// original tree and in one loaded from a snapshot.
+func TestPendingReconfigCompletesAfterLoadingSnapshot(t *testing.T) {
 	first := []tree.Member{{ID: 1, Addr: "h:1", Election: "h:2", Client: "h:3"}, {ID: 2, Addr: "i:1", Client: "i:3"}}
 	a := tree.New()
 	a.SetMembers(first)
@@ -49,9 +49,9 @@ func TestPendingReconfigInSnapshot(t *testing.T) {
 	}
 }
 
-// TestFailedReconfigIsAnsweredOnce checks that an aborted reconfig reports NewConfigNoQuorum to its client only once,
-// and does not block the next reconfig.
-func TestFailedReconfigIsAnsweredOnce(t *testing.T) {
+// TestAbortedReconfigSendsErrorToClientOnlyOnce checks that an aborted reconfig reports NewConfigNoQuorum to its client
+// only once, and does not block the next reconfig.
+func TestAbortedReconfigSendsErrorToClientOnlyOnce(t *testing.T) {
 	x := tree.New()
 	x.SetMembers([]tree.Member{{ID: 1, Addr: "h:1", Client: "h:3"}, {ID: 2, Addr: "i:1", Client: "i:3"}})
 	var res tree.Result

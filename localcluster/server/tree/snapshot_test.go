@@ -130,7 +130,7 @@ func TestApplyIsDeterministicAndSnapshotsAreConsistent(t *testing.T) {
 		later := dumpTree(t, a)
 		second := a.Snapshot() // two snapshots are now in progress
 		var one, two bytes.Buffer
-		// WriteTo yields only every few hundred znodes, so also modify the tree before it starts.
+		// WriteTo calls its callback only every few hundred znodes, so modify the tree before WriteTo starts as well.
 		step(rnd.IntN(30))
 		require.NoError(t, first.WriteTo(&one, func() { step(5) }))
 		require.NoError(t, second.WriteTo(&two, func() { step(5) }))
@@ -145,8 +145,8 @@ func TestApplyIsDeterministicAndSnapshotsAreConsistent(t *testing.T) {
 	assert.Equal(t, dumpTree(t, b), dumpTree(t, a), "trees after the same transactions")
 }
 
-// A snapshot must yield after a number of bytes as well as a number of znodes. Otherwise large znodes could block the
-// leader long enough to cause an election.
+// Writing a snapshot must pause for other work after a certain number of bytes, even if few znodes were written.
+// Otherwise large znodes could block the leader long enough to cause an election.
 func TestSnapshotYieldsBetweenLargeZnodes(t *testing.T) {
 	d := newDriver(t, 1)
 	for i := range 100 {
@@ -165,8 +165,8 @@ func TestSnapshotYieldsBetweenLargeZnodes(t *testing.T) {
 	assert.LessOrEqual(t, most, 1<<20, "bytes written between two yields")
 }
 
-// TestSnapshotIgnoresConcurrentWrites modifies a large tree while its snapshot is being written. It also checks that
-// Load detects corruption and truncation.
+// TestSnapshotIgnoresConcurrentWrites checks that a snapshot omits changes made while it is being written, and that
+// Load rejects a corrupt or truncated snapshot.
 func TestSnapshotIgnoresConcurrentWrites(t *testing.T) {
 	d := newDriver(t, 1)
 	for i := range 3000 {

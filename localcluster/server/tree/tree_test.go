@@ -113,7 +113,7 @@ func TestErrorCodesMatchApache(t *testing.T) {
 	}
 }
 
-// Compare-and-set depends on rejecting a version that was once current.
+// Compare-and-set is safe only if a write fails when it specifies an earlier version of the znode.
 func TestWritesRejectStaleVersion(t *testing.T) {
 	d := newDriver(t, 1)
 	d.write(wire.OpCreate, create("/a", 0))
@@ -135,9 +135,9 @@ type rawRecord string
 
 func (r rawRecord) Append(b []byte) []byte { return append(b, r...) }
 
-// TestSequentialNames checks that sequence numbers are not reused after a deletion. Creating or deleting a child must
-// update the parent's cversion and pzxid, but changing a child's data must not.
-func TestSequentialNames(t *testing.T) {
+// TestSequenceNumbersAreNotReusedAfterDeletion checks that sequence numbers are not reused after a deletion. Creating
+// or deleting a child must update the parent's cversion and pzxid, but changing a child's data must not.
+func TestSequenceNumbersAreNotReusedAfterDeletion(t *testing.T) {
 	d := newDriver(t, 1)
 	d.write(wire.OpCreate, create("/a", 0))
 	for i := range 3 {
@@ -164,7 +164,7 @@ func TestSequentialNames(t *testing.T) {
 	assert.Equal(t, "/a/0000000004", r.Path, "sequential path with an empty prefix")
 }
 
-func TestNullDataIsKept(t *testing.T) {
+func TestNullDataStaysDistinctFromEmptyData(t *testing.T) {
 	d := newDriver(t, 1)
 	d.write(wire.OpCreate, &wire.CreateRequest{Path: "/null", ACL: wire.WorldACL()})
 	d.write(wire.OpCreate, &wire.CreateRequest{Path: "/empty", Data: []byte{}, ACL: wire.WorldACL()})
@@ -172,9 +172,9 @@ func TestNullDataIsKept(t *testing.T) {
 	assert.NotNil(t, d.tree.Node("/empty").Data(), "empty data")
 }
 
-// A failed multi has no error in its header. The operations before the failed one report 0, and those after it
-// RuntimeInconsistency.
-func TestMulti(t *testing.T) {
+// A failed multi has no error in its reply header. The operations before the failed one report code 0, and the
+// operations after it report RuntimeInconsistency.
+func TestMultiAppliesAllOperationsOrNone(t *testing.T) {
 	d := newDriver(t, 1)
 	d.write(wire.OpCreate, create("/a", 0))
 	before := dumpTree(t, d.tree)
@@ -213,7 +213,7 @@ func TestMulti(t *testing.T) {
 	assert.Equal(t, wire.CodeMarshallingError, r.Code, "multi with an unknown operation")
 }
 
-func TestSessions(t *testing.T) {
+func TestTreeRejectsRequestsFromMovedOrExpiredSessions(t *testing.T) {
 	d := newDriver(t, 1, 2)
 	d.write(wire.OpCreate, create("/p", 0))
 	d.writeFrom(2, wire.OpCreate, create("/p/z", wire.FlagEphemeral))
@@ -247,7 +247,8 @@ func TestSessions(t *testing.T) {
 	assert.Equal(t, wire.CodeSessionExpired, r.Code, "sync on an expired session")
 }
 
-// A server repeats a session proposal that may have been lost. The duplicate must not reset the session's state.
+// A server resubmits a request to open or resume a session if Raft may have lost it. Applying the duplicate must not
+// reset the session's state.
 func TestOpeningOrResumingSessionIsIdempotent(t *testing.T) {
 	d := newDriver(t, 1)
 	rec := wire.SessionRecord{ID: 5, Timeout: 4000, Password: [16]byte{5}}
@@ -277,7 +278,7 @@ func formatChanges(r *tree.Result) string {
 	return fmt.Sprint(all)
 }
 
-func TestZxid(t *testing.T) {
+func TestZxidCounterRestartsInEachRaftTerm(t *testing.T) {
 	d := newDriver(t, 1)
 	assert.Equal(t, int64(1<<32|2), d.write(wire.OpCreate, create("/a", 0)).Zxid, "zxid of the second transaction in term 1")
 	d.term = 7

@@ -22,7 +22,7 @@ func fire(t *watch.Table[string], typ wire.EventType, path string) string {
 	return strings.Join(got, " ")
 }
 
-func TestFire(t *testing.T) {
+func TestFireNotifiesEachMatchingWatcherOnce(t *testing.T) {
 	for _, c := range []struct {
 		name string
 		typ  wire.EventType
@@ -59,7 +59,7 @@ func assertCounts[W comparable](t *testing.T, table *watch.Table[W], watchers, p
 	assert.Equal(t, watches, gotWatches, "number of watches")
 }
 
-func TestRemoveAndCounts(t *testing.T) {
+func TestRemovingWatcherDropsItsWatchesAndUpdatesCounts(t *testing.T) {
 	tb := watch.New[int]()
 	for w := range 10 {
 		tb.Add(watch.Data, watch.Once, "/a", w)
@@ -79,9 +79,9 @@ func TestRemoveAndCounts(t *testing.T) {
 	assertCounts(t, tb, 0, 0, 0)
 }
 
-// TestPersistentWatchFiresAgain checks that a persistent watch fires for every change, and that several watches of one
-// watcher share one event.
-func TestPersistentWatchFiresAgain(t *testing.T) {
+// TestPersistentWatchFiresForEveryChange checks that a persistent watch fires for every change, and that several
+// watches of one watcher share one event.
+func TestPersistentWatchFiresForEveryChange(t *testing.T) {
 	tb := watch.New[string]()
 	tb.Add(watch.Data, watch.Persistent, "/a", "p")
 	tb.Add(watch.Child, watch.Persistent, "/a", "p")
@@ -105,11 +105,12 @@ func TestNonRecursiveWatchesIgnoreDescendants(t *testing.T) {
 	tb := watch.New[string]()
 	tb.Add(watch.Data, watch.Once, "/a", "once")
 	tb.Add(watch.Data, watch.Persistent, "/a", "persistent")
-	tb.Add(watch.Data, watch.Recursive, "/a", "recursive") // makes Fire search the ancestors
+	tb.Add(watch.Data, watch.Recursive, "/a", "recursive") // Fire looks at ancestor paths only if a recursive watch exists
 	assert.Equal(t, "recursive:3:/a/b", fire(tb, wire.EventNodeDataChanged, "/a/b"), "events for a descendant")
 }
 
-// A recursive watch on /a reports a new /a/deep as NodeCreated on that path, and no NodeChildrenChanged.
+// When /a/b is created, a recursive watch on /a reports NodeCreated for /a/b. It does not report NodeChildrenChanged
+// for /a.
 func TestRecursiveWatchReportsDescendants(t *testing.T) {
 	tb := watch.New[string]()
 	tb.Add(watch.Data, watch.Recursive, "/a", "r")

@@ -31,8 +31,9 @@ func parse(text string, f files, flags ...zoocfg.Property) (*zoocfg.Config, []zo
 
 const minimalConfig = "dataDir=/d\nclientPort=2181\n"
 
-// TestDefaults checks that a minimal configuration gets the defaults of Apache ZooKeeper 3.9.
-func TestDefaults(t *testing.T) {
+// TestMinimalConfigGetsApacheZooKeeperDefaults checks that a minimal configuration gets the defaults of Apache
+// ZooKeeper 3.9.
+func TestMinimalConfigGetsApacheZooKeeperDefaults(t *testing.T) {
 	got, warnings, err := parse(minimalConfig, nil)
 	require.NoError(t, err, "parse a minimal configuration without warnings")
 	require.Empty(t, warnings, "parse a minimal configuration without warnings")
@@ -45,8 +46,9 @@ func TestDefaults(t *testing.T) {
 	assert.Equal(t, want, got, "default configuration")
 }
 
-// TestKeys checks the field that each supported key sets.
-func TestKeys(t *testing.T) {
+// TestEachSupportedKeySetsItsConfigField parses each supported zoo.cfg key and checks the value of the corresponding
+// Config field.
+func TestEachSupportedKeySetsItsConfigField(t *testing.T) {
 	for _, c := range []struct {
 		line string
 		show func(c *zoocfg.Config) any
@@ -105,8 +107,9 @@ func TestKeys(t *testing.T) {
 	}
 }
 
-// TestWarnings checks that an ignored or suspicious setting produces a warning with its line number and the reason.
-func TestWarnings(t *testing.T) {
+// TestParseWarnsAboutIgnoredOrSuspiciousSettings checks that an ignored or suspicious setting produces a warning with
+// its line number and the reason.
+func TestParseWarnsAboutIgnoredOrSuspiciousSettings(t *testing.T) {
 	for line, want := range map[string]string{
 		"autopurge.purgeInterval=1":      "zoo.cfg:3: autopurge.purgeInterval is ignored: this server always keeps the last two snapshots",
 		"jute.maxbuffer=5000":            "zoo.cfg:3: jute.maxbuffer is ignored, as Apache ZooKeeper ignores it in a file: -Djute.maxbuffer=5000 sets it",
@@ -196,8 +199,9 @@ func TestInvalidSettingsAreRejected(t *testing.T) {
 	}
 }
 
-// TestMembers parses server.N lines from zoo.cfg and from a dynamic configuration file.
-func TestMembers(t *testing.T) {
+// TestParseReadsServerLinesFromStaticAndDynamicFiles checks that server.N lines give the same members in zoo.cfg as in
+// a dynamic configuration file.
+func TestParseReadsServerLinesFromStaticAndDynamicFiles(t *testing.T) {
 	lines := "server.2=[::1]:2888:3888:observer;[::2]:2182\nserver.1=a:2888:3888:participant;2181\nserver.3=b:2888:3888|c:2889:3889\nserver.4=d:1:2"
 	want := []zoocfg.Member{
 		{ID: 1, Host: "a", Port: 2888, Election: 3888, Client: &zoocfg.Address{Port: 2181}},
@@ -226,8 +230,9 @@ func TestMembers(t *testing.T) {
 		"parse a static setting in the dynamic file: Error")
 }
 
-// TestSystemProperties checks that -D flags use the same names as in Apache ZooKeeper, and that zoo.cfg overrides them.
-func TestSystemProperties(t *testing.T) {
+// TestSystemPropertiesApplyUnlessZooCfgOverridesThem checks that -D flags use the same names as in Apache ZooKeeper,
+// and that zoo.cfg overrides them.
+func TestSystemPropertiesApplyUnlessZooCfgOverridesThem(t *testing.T) {
 	got, warnings, err := parse(minimalConfig+"snapCount=500", nil,
 		zoocfg.Property{Key: "zookeeper.snapCount", Value: "600"},
 		zoocfg.Property{Key: "zookeeper.extendedTypesEnabled", Value: "true"},
@@ -265,7 +270,7 @@ func TestSystemProperties(t *testing.T) {
 	assert.Error(t, err, "parse with jute.maxbuffer=0")
 }
 
-func TestSASLUsersFromJAASFile(t *testing.T) {
+func TestParseReadsSASLUsersFromJAASFile(t *testing.T) {
 	const jaas = `// a comment
 Client { com.example.Other required x=y; };
 /* another

@@ -21,7 +21,7 @@ import (
 
 const head = "head"
 
-// open opens the log in dir and returns its records, except for the head record of each segment.
+// open opens the write-ahead log in dir and returns its records, except for the header record that starts each segment.
 func open(t testing.TB, dir string, segment int64) (*wal.Log, []string, error) {
 	t.Helper()
 	var have []string
@@ -37,7 +37,7 @@ func open(t testing.TB, dir string, segment int64) (*wal.Log, []string, error) {
 	return l, have, err
 }
 
-// fill creates a log with n records of various lengths, tagged 1 to n, and returns the records.
+// fill creates a write-ahead log with n records of various lengths, numbered 1 to n, and returns the records.
 func fill(t testing.TB, dir string, segment int64, n int) []string {
 	t.Helper()
 	l, _, err := open(t, dir, segment)
@@ -70,7 +70,7 @@ func write(t testing.TB, file string, b []byte) {
 	require.NoError(t, os.WriteFile(file, b, 0o600))
 }
 
-func TestReopen(t *testing.T) {
+func TestReopenedLogReplaysAllRecords(t *testing.T) {
 	dir := t.TempDir()
 	want := fill(t, dir, 512, 100)
 	assert.GreaterOrEqual(t, len(segments(t, dir)), 10, "number of segments")
@@ -84,7 +84,7 @@ func TestReopen(t *testing.T) {
 	}
 }
 
-func TestRecordLargerThanSegment(t *testing.T) {
+func TestRecordLargerThanSegmentIsReadBackIntact(t *testing.T) {
 	dir := t.TempDir()
 	l, _, err := open(t, dir, 512)
 	require.NoError(t, err)
@@ -160,7 +160,7 @@ func TestCorruptionIsReportedWithFileAndOffset(t *testing.T) {
 			bad, ok := errors.AsType[*wal.DamagedError](err)
 			switch {
 			case err == nil && at >= end-8 && slices.Equal(have, want):
-				// padding is never read
+				// Open does not read the padding after a record, so corruption there is harmless.
 			case err == nil && isPadding(whole, at, want):
 			case !ok:
 				t.Fatalf("%s, corrupt byte %d of %d: got %d records and the error %v, want a DamagedError", filepath.Base(name), at, end, len(have), err)
@@ -220,7 +220,7 @@ func TestOpenIgnoresUnfinishedSegment(t *testing.T) {
 	assert.Equal(t, want, have, "records after reopening the log")
 }
 
-func TestDropBefore(t *testing.T) {
+func TestDropBeforeDeletesOldSegmentsAndKeepsNewerRecords(t *testing.T) {
 	dir := t.TempDir()
 	want := fill(t, dir, 512, 100)
 	l, _, err := open(t, dir, 512)
@@ -236,8 +236,9 @@ func TestDropBefore(t *testing.T) {
 	assert.Equal(t, 1, len(segments(t, dir)), "number of segments after dropping all records")
 }
 
-// TestDropBeforeKeepsRecordWithGivenTag tries every tag, so that some fall on the last record of a segment.
-func TestDropBeforeKeepsRecordWithGivenTag(t *testing.T) {
+// TestDropBeforeKeepsRecordAtCutoff uses each record in turn as the cutoff, so that some cutoffs fall on the last
+// record of a segment.
+func TestDropBeforeKeepsRecordAtCutoff(t *testing.T) {
 	dir := t.TempDir()
 	for i, record := range fill(t, dir, 256, 8) {
 		l, _, err := open(t, dir, 256)
@@ -251,7 +252,7 @@ func TestDropBeforeKeepsRecordWithGivenTag(t *testing.T) {
 	}
 }
 
-func TestNothingIsWrittenAfterAnError(t *testing.T) {
+func TestLogRejectsAppendsAfterOneAppendFails(t *testing.T) {
 	dir := t.TempDir()
 	want := fill(t, dir, 512, 4)
 	l, _, err := open(t, dir, 512)
