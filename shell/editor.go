@@ -200,7 +200,7 @@ func (e *editor) beforeDraw(doc prompt.Document) []prompt.Suggest {
 		if e.search != nil {
 			e.search.update(fromEditor(doc.Text))
 			columns, rows := e.menuArea(doc.Text)
-			e.menuRows = e.search.draw(columns, min(rows, e.compactMenuRows()))
+			e.menuRows = e.search.draw(columns, rows, e.compactMenuRows())
 			return nil
 		}
 		e.changes.record(doc)

@@ -81,15 +81,16 @@ func TestDownEntersTheMenu(t *testing.T) {
 	s.Expect("said [/app/other]")
 }
 
-func TestSearchDoesNotRunATruncatedMatch(t *testing.T) {
+func TestSearchRunsAMatchOnlyIfItFitsTheWindow(t *testing.T) {
 	t.Parallel()
-	wraps, overflows := "say wraps"+strings.Repeat("x", 200), "say overflows"+strings.Repeat("x", 3000)
+	wraps, overflows := "say wraps"+strings.Repeat("x", 1730)+"END", "say overflows"+strings.Repeat("x", 3000)
 	s := startWithHistory(t, wraps, overflows)
 	s.Send("\x12wraps")
-	s.Expect("…")
+	s.Expect("xEND")
 	s.Send("\r")
-	s.Expect("test> " + wraps)
-	s.Send("\x03\x12overflows")
+	s.Expect("said [wraps")
+	s.Expect("test> ")
+	s.Send("\x12overflows")
 	s.Expect("…")
 	s.Send("\r")
 	s.Expect("rows 16-38 of 38")

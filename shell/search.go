@@ -77,15 +77,27 @@ func (s *search) match() (line string, ok bool) {
 	return s.menu.entries[s.menu.selected].Text, true
 }
 
-// draw returns the list of matches for an area of the given size.
-func (s *search) draw(columns, rows int) []string {
-	s.menu.labelWidth = min(columns-cellPadding, maxLabelWidth)
-	line, _ := s.match()
-	s.shownInFull = rows > 0 && truncate(line, s.menu.labelWidth) == line
-	if s.menu.total == 0 && rows > 0 {
-		return []string{faintText + truncate(" no match", columns) + normalText}
+// draw returns up to pageSize matches for an area of the given size, which excludes the footer. The selected match is
+// wrapped if it fits. It takes the space of the other matches and the footer if necessary.
+func (s *search) draw(columns, rows, pageSize int) []string {
+	m := &s.menu
+	m.labelWidth = min(columns-cellPadding, maxLabelWidth)
+	rest, _ := s.match()
+	var wrapped []string
+	for rest != "" && len(wrapped) <= rows {
+		part := fittingPrefix(rest, m.labelWidth)
+		wrapped, rest = append(wrapped, reverseText+pad(part, m.labelWidth)+normalText), rest[len(part):]
 	}
-	return s.menu.draw(columns, rows, 0, false)
+	s.shownInFull = rest == ""
+	switch {
+	case m.total == 0 && rows > 0:
+		return []string{faintText + truncate(" no match", columns) + normalText}
+	case wrapped == nil || !s.shownInFull:
+		return m.draw(columns, min(rows, pageSize), 0, false)
+	}
+	list := m.draw(columns, min(rows+1-len(wrapped), pageSize), 0, false)
+	at := m.selected % m.pageSize()
+	return slices.Replace(list, at, min(at+1, len(list)), wrapped...)
 }
 
 // searchKeys returns the bindings for Ctrl-R and for the keys that end a search.
