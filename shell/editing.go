@@ -30,6 +30,7 @@ type editing struct {
 	justSelected bool   // the current key selected a menu entry
 	menuExpanded bool   // the user pressed Tab or entered the menu, which may then use the whole window
 	expandedFor  string // the line for which menuExpanded was set
+	tabInserted  bool   // the Tab that set menuExpanded also inserted a common prefix
 }
 
 // editingKeys returns the bindings for the synthetic editing keys in keys.go.

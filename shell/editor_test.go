@@ -84,7 +84,7 @@ func TestTabAcceptsAUniqueSuggestion(t *testing.T) {
 	s.expectExit(0)
 }
 
-// TestTabCompletesCommonPrefix also checks that further Tabs select the suggestions in order.
+// TestTabCompletesCommonPrefix also checks that the third and later Tabs select the suggestions in order.
 func TestTabCompletesCommonPrefix(t *testing.T) {
 	s := start(t, t.TempDir())
 	s.Send("say /a")
@@ -97,7 +97,7 @@ func TestTabCompletesCommonPrefix(t *testing.T) {
 	s.Send("\t")
 	s.Expect("say /app/o")
 	s.Expect("/app/other")
-	s.Send("\t\t\r")
+	s.Send("\t\t\t\r")
 	s.Expect("said [/app/other]")
 	s.quit()
 }

@@ -43,7 +43,7 @@ func (e *editor) moveSelection(b *prompt.Buffer, move func(*menu)) bool {
 	move(m)
 	b.DeleteBeforeCursor(utf8.RuneCountInString(line))
 	b.InsertText(m.line(), false, true)
-	e.menuExpanded, e.expandedFor = true, m.typed
+	e.menuExpanded, e.expandedFor, e.tabInserted = true, m.typed, false
 	e.justSelected = m.selected != noSelection
 	e.term.setSelection(e.justSelected, m.columns > 1)
 	return true

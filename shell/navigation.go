@@ -23,12 +23,22 @@ func (e *editor) moveVertically(b *prompt.Buffer, step int) {
 	case e.search != nil:
 		e.search.move(step)
 	case e.moveToRow(b, step):
-	case step > 0 && e.menu != nil && !e.isRecalled(b.Text()):
+	case step > 0 && e.downEntersMenu(b.Text()):
 		e.selectNext(b)
 	default:
 		e.recall(b, step)
 	}
 	e.term.unblockKeys(e.search != nil)
+}
+
+// downEntersMenu reports whether Down selects a suggestion. If the menu opened by itself on an empty word or in
+// multi-line input, a stray Down would add an operand that the user never asked for.
+func (e *editor) downEntersMenu(text string) bool {
+	if e.menu == nil || e.isRecalled(text) {
+		return false
+	}
+	_, word := splitPartial(e.menu.typed)
+	return e.menuExpanded || (word != "" && !strings.Contains(text, editorNewline))
 }
 
 // moveToRow moves the cursor to an adjacent row of multi-line input, and reports whether there is such a row. As in

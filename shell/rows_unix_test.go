@@ -54,3 +54,23 @@ func FuzzRowsCoverTheText(f *testing.F) {
 		assert.Equal(t, strings.ReplaceAll(text, editorNewline, ""), joined, "text of all rows")
 	})
 }
+
+func TestHabitualKeysSelectNoSuggestion(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct{ typed, keys, said string }{
+		"Down on the last row":        {pasteBegin + "tty\nsay /app/o" + pasteEnd, keyDown, "/app/o"},
+		"Down on an empty word":       {"say x ", keyDown, "x"},
+		"Tab after the common prefix": {"say /a", "\t\t", "/app/o"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := start(t, t.TempDir())
+			s.Send(c.typed)
+			s.Expect("/app/other")
+			s.Send(c.keys + "\r")
+			s.Expect("said [")
+			s.Until("the arguments", func() bool { return strings.Contains(s.Seen(), "]") })
+			got, _, _ := strings.Cut(s.Seen(), "]")
+			assert.Equal(t, c.said, got, "arguments")
+		})
+	}
+}

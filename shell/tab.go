@@ -10,8 +10,8 @@ import (
 )
 
 // handleFirstTab handles Tab when no suggestion is selected. For an ambiguous word, it inserts only the common prefix
-// of the suggestions, and a second Tab selects one. Otherwise a habitual double Tab after "rm a" would add an
-// unrelated operand. If the suggestions are still pending, it briefly delays further keys.
+// of the suggestions. It selects one only if the previous Tab inserted nothing. Otherwise a habitual double Tab after
+// "rm a" would pick an arbitrary operand. If the suggestions are still pending, it briefly delays further keys.
 func (e *editor) handleFirstTab(b *prompt.Buffer) {
 	defer e.term.unblockKeys(false)
 	e.menuClosed, e.pendingTabLine = false, ""
@@ -38,11 +38,11 @@ func (e *editor) handleFirstTab(b *prompt.Buffer) {
 	case e.completer.isPending(line):
 		e.pendingTabLine = line
 		e.term.delayKeys()
-	case e.menu != nil && rest == "" && (len(e.menu.entries) == 1 || e.menuExpanded):
+	case e.menu != nil && rest == "" && (len(e.menu.entries) == 1 || (e.menuExpanded && !e.tabInserted)):
 		e.selectNext(b)
 	default:
 		b.InsertText(rest, false, true)
-		e.menuExpanded, e.expandedFor = true, line+rest
+		e.menuExpanded, e.expandedFor, e.tabInserted = true, line+rest, rest != ""
 	}
 }
 

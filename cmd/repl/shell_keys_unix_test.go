@@ -27,6 +27,7 @@ const (
 var commonKeySequences = [][]string{
 	{"rm ol", "rm ol", "\t", "rm old-flag", "Z", "rm old-flag Z"},
 	{"rm ol", "rm ol", "\t", "rm old-flag", "\tZ", "rm old-flag Z"},
+	{"rm ol", "rm ol", "\t", "rm old-flag", down + "Z", "rm old-flag Z"},
 	{"rm ", "rm", "\tZ", "rm Z"},
 	{"rm co", "rm co", "\t", "rm config-", "Z", "rm config-Z"},
 	{"rm config-", "rm config-", "\tw", "rm config-w", "\t", "rm config-web"},
@@ -84,7 +85,7 @@ func TestCommonKeysWorkAsInBashAndFish(t *testing.T) {
 			}
 			for _, steps := range commonKeySequences {
 				for i := 0; i < len(steps); i += 2 {
-					if name == "zooctl" && steps[i][0] == '\t' {
+					if name == "zooctl" && (steps[i][0] == '\t' || strings.HasPrefix(steps[i], down)) {
 						awaitInput(w, steps[i-1], " B") // znodes load in the background, and then show their size
 					}
 					w.Send(steps[i])

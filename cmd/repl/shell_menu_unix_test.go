@@ -30,7 +30,7 @@ func TestMenuHasColumnsAndPages(t *testing.T) {
 	for _, step := range []struct {
 		keys     string
 		position int
-	}{{"\t", 1}, {down, 2}, {right, 24}, {pageDown, 178}, {left, 156}, {pageDown, 300}, {up, 299}, {pageUp, 145}, {pageUp + up + shiftTab, 300}} {
+	}{{"\t\t", 1}, {down, 2}, {right, 24}, {pageDown, 178}, {left, 156}, {pageDown, 300}, {up, 299}, {pageUp, 145}, {pageUp + up + shiftTab, 300}} {
 		w.Send(step.keys)
 		w.Shows(fmt.Sprintf("> get /big/node-%03d\n", step.position))
 		w.Shows(fmt.Sprintf(" %d of 300", step.position))
