@@ -71,8 +71,9 @@ func fittingPrefix(text string, columns int) string {
 
 // truncate shortens text to fit into columns, adding an ellipsis if anything was cut.
 func truncate(text string, columns int) string {
-	if prefix := fittingPrefix(text, columns); prefix == text || columns < 1 {
+	room := columns - displayWidth("…") // an ellipsis is two columns wide in East Asian locales
+	if prefix := fittingPrefix(text, columns); prefix == text || room < 0 {
 		return prefix
 	}
-	return fittingPrefix(text, columns-1) + "…"
+	return fittingPrefix(text, room) + "…"
 }

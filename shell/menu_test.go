@@ -4,6 +4,9 @@ package shell
 
 import (
 	"fmt"
+	"os"
+	"os/exec"
+	"strings"
 	"testing"
 
 	"github.com/c-bata/go-prompt"
@@ -30,5 +33,26 @@ func TestMenuKeepsItsColumnsWhenDescriptionsArrive(t *testing.T) {
 			return m.draw(80, 12, 0, false)
 		}
 		assert.Equal(t, draw(""), draw("0 B"), "menu after the descriptions arrive (truncated=%v)", truncated)
+	}
+}
+
+// An ellipsis is two columns wide in East Asian locales. The setting is read at startup, so the test runs in a child
+// process.
+func TestMenuFitsWithAWideEllipsis(t *testing.T) {
+	if os.Getenv("RUNEWIDTH_EASTASIAN") != "1" {
+		cmd := exec.Command(os.Args[0], "-test.run=^"+t.Name()+"$")
+		cmd.Env = append(os.Environ(), "RUNEWIDTH_EASTASIAN=1")
+		out, err := cmd.CombinedOutput()
+		assert.NoError(t, err, "output of the child process:\n%s", out)
+		return
+	}
+	long := strings.Repeat("x", 30)
+	unstyled := strings.NewReplacer(normalText, "", faintText, "")
+	for columns := 3; columns < 40; columns++ {
+		m := newMenu("get ", []prompt.Suggest{{Text: long + "a" + long, Description: long}, {Text: long + "b"}}, make([]Suggestion, 2))
+		m.arrange(columns, 2)
+		for _, row := range m.draw(columns, 2, 0, false) {
+			assert.LessOrEqual(t, displayWidth(unstyled.Replace(row)), columns, "width of the row %q", row)
+		}
 	}
 }

@@ -8,6 +8,9 @@ import (
 	"github.com/zooctl/zooctl/internal/text/palette"
 )
 
+// ellipsis replaces an omitted part. It is two columns wide in East Asian locales.
+const ellipsis = "…"
+
 // maxContext is the number of characters of a word that are kept on each side of a difference.
 const maxContext = 10
 
@@ -22,11 +25,11 @@ func Name(name palette.Text, siblings []string, columns int, width func(string) 
 	if width(name.Plain) <= columns {
 		return name
 	}
-	if columns < 1 {
+	if columns < width(ellipsis) {
 		return palette.Text{}
 	}
 	runes := []rune(name.Plain)
-	s := selection{runes: runes, kept: make([]bool, len(runes)), freeColumns: columns - 1, width: width}
+	s := selection{runes: runes, kept: make([]bool, len(runes)), freeColumns: columns - width(ellipsis), width: width}
 	offsets := make([]int, 0, len(runes)+1)
 	for offset := range name.Plain {
 		offsets = append(offsets, offset)
@@ -81,9 +84,9 @@ func (s *selection) keep(i int) bool {
 	cost := s.width(string(s.runes[i]))
 	switch before, after := s.isOmitted(i-1), s.isOmitted(i+1); {
 	case before && after: // splits an ellipsis in two
-		cost++
+		cost += s.width(ellipsis)
 	case !before && !after: // replaces an ellipsis
-		cost--
+		cost -= s.width(ellipsis)
 	}
 	if cost <= s.freeColumns {
 		s.kept[i], s.freeColumns = true, s.freeColumns-cost
@@ -120,7 +123,7 @@ func (s *selection) apply(name palette.Text, offsets []int) palette.Text {
 		if s.kept[from] {
 			parts = append(parts, name.Slice(offsets[from], offsets[to]))
 		} else {
-			parts = append(parts, palette.Text{Plain: "…"})
+			parts = append(parts, palette.Text{Plain: ellipsis})
 		}
 	}
 	return palette.Join(parts...)
