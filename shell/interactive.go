@@ -18,7 +18,6 @@ import (
 // The line editor requires a capable terminal, and Out must be os.Stdout.
 // Otherwise lines are read without an editor.
 func (s *Shell) Interactive(ctx context.Context) int {
-	s.interactive = true
 	s.history = openHistory(s.History, s.warnNoHistory)
 	term, ok := s.openEditorTerminal()
 	if !ok {

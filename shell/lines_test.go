@@ -99,3 +99,20 @@ func TestHistoryFileIsFilteredPrivateAndBounded(t *testing.T) {
 	assert.Equal(t, historySize, bytes.Count(must.Get(os.ReadFile(file))(t), []byte("\n")), "lines in the truncated file")
 	openHistory(filepath.Join(file, "no", "where"), nil).add("x") // an unusable path must not cause a panic
 }
+
+func TestLastLineSurvivesAChangeOfHistoryFile(t *testing.T) {
+	file := filepath.Join(t.TempDir(), "history-prod")
+	openHistory(file, nil).add("rm /old")
+	s := &Shell{history: openHistory("", nil)}
+	s.addToHistory("use prod")
+	s.KeepIn(file)
+	assert.Equal(t, []string{"rm /old", "use prod"}, s.history.withPrefix(""), "lines that Up recalls")
+}
+
+func TestMissingPathRejectsTheWholeLine(t *testing.T) {
+	s, ran := recordingShell(nil)
+	s.FindCommand = func([]string) ([]int, bool) { return []int{0}, true }
+	s.IsMissingPath = func([]string, string) bool { return true }
+	assert.Equal(t, 64, s.Eval(t.Context(), "rm /first ; rm /old;get /keep"), "exit code")
+	assert.Empty(t, *ran, "commands run")
+}

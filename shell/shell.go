@@ -64,6 +64,9 @@ type Shell struct {
 	// it with FindCommand to detect an operator typed without spaces. For example, "rm /old;get /keep" would
 	// delete /keep, so it is rejected if "/old;get" does not exist and "get" is a command. IsMissingPath may be nil.
 	IsMissingPath func(words []string, word string) bool
+	// ProbePath is like IsMissingPath, but it is called just before each command runs, so an earlier command of
+	// the line can create the path. An error is passed to Fail and stops the line. ProbePath may be nil.
+	ProbePath func(ctx context.Context, words []string, word string) (missing bool, err error)
 	// OnLine is called with each line before it runs. It may be nil.
 	OnLine func(line string)
 
@@ -88,7 +91,6 @@ type Shell struct {
 	Busy func() bool
 
 	lastStatus      int // the status of the last command
-	interactive     bool
 	history         *history
 	warnedNoHistory bool // the warning that the history cannot be saved was printed
 	backgroundOnce  sync.Once
@@ -155,8 +157,9 @@ func (s *Shell) parseAndCheck(line string) ([]command, int) {
 	if err == nil {
 		err = s.checkSupported(commands)
 	}
-	if err == nil && s.interactive {
-		err = s.checkUnspaced(line, commands...)
+	if err == nil && s.IsMissingPath != nil {
+		isMissing := func(words []string, word string) (bool, error) { return s.IsMissingPath(words, word), nil }
+		err = s.checkUnspaced(line, isMissing, commands...)
 	}
 	if err != nil {
 		return nil, s.reject(line, err)
@@ -179,8 +182,9 @@ func (s *Shell) runAll(ctx context.Context, line string, commands []command) (st
 		if (c.condition == "&&" && status != 0) || (c.condition == "||" && status == 0) {
 			continue
 		}
-		if !s.interactive { // a script is checked only now, because an earlier command may have created the path
-			if err := s.checkUnspaced(line, c); err != nil {
+		if s.ProbePath != nil {
+			isMissing := func(words []string, word string) (bool, error) { return s.ProbePath(ctx, words, word) }
+			if err := s.checkUnspaced(line, isMissing, c); err != nil {
 				return s.reject(line, err)
 			}
 		}
@@ -395,9 +399,14 @@ func (s *Shell) addToHistory(line string) {
 
 // KeepIn switches to another history file and loads it.
 func (s *Shell) KeepIn(file string) {
-	if file != s.History {
-		s.History, s.history = file, openHistory(file, s.warnNoHistory)
+	if file == s.History {
+		return
 	}
+	next := openHistory(file, s.warnNoHistory)
+	if s.history != nil {
+		next.latest = s.history.latest
+	}
+	s.History, s.history = file, next
 }
 
 // warnNoHistory reports, once, why the history cannot be saved.

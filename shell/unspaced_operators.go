@@ -14,13 +14,20 @@ const (
 
 // checkUnspaced rejects an operator typed without spaces inside a path. In "rm /old;get /keep", for example,
 // rm would also delete /keep. Values and existing paths may contain operator characters.
-func (s *Shell) checkUnspaced(line string, commands ...command) error {
-	if s.IsMissingPath == nil || s.FindCommand == nil {
+func (s *Shell) checkUnspaced(line string, isMissing func(words []string, word string) (bool, error), commands ...command) error {
+	if s.FindCommand == nil {
 		return nil
 	}
 	for _, c := range commands {
 		for i, t := range c.tokens {
-			if from, to, found := s.unspacedOperator(line, t, c.words[i+1:]); found && s.IsMissingPath(c.words, t.text) {
+			from, to, found := s.unspacedOperator(line, t, c.words[i+1:])
+			if !found {
+				continue
+			}
+			switch missing, err := isMissing(c.words, t.text); {
+			case err != nil:
+				return err
+			case missing:
 				apart := strings.TrimSpace(line[t.from:from] + " " + line[from:to] + " " + line[to:t.to])
 				return &SyntaxError{Column: from + 1, Reason: "without spaces, " + line[from:to] + " is part of the path", fix: apart + " or " + singleQuoted(t.text)}
 			}

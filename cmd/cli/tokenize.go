@@ -2,6 +2,7 @@ package cli
 
 import (
 	"context"
+	"fmt"
 	"io"
 	"iter"
 	"os"
@@ -12,6 +13,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/token"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/zkcompat"
+	"github.com/zooctl/zooctl/cmd/internal/report/exit"
 )
 
 // tokenize parses words as [App.Run] would, without running the command.
@@ -50,42 +52,65 @@ func argumentsOf(l token.Line) iter.Seq2[string, spec.Kind] {
 }
 
 // IsMissingPath reports whether word is a path argument of the command line words and no such znode or file
-// can be found. In a script, it considers only commands that delete znodes, because other commands may use such a
-// path on purpose.
+// can be found.
 func IsMissingPath(ctx context.Context, a *App, words []string, word string) bool {
+	ctx, cancel := context.WithTimeout(ctx, completionTimeout)
+	defer cancel()
+	l, kind, found := a.findPathArgument(words, word)
+	return found && a.runExists(ctx, l, word, kind, io.Discard) != 0
+}
+
+// DeletesMissingPath is like [IsMissingPath] for a script. It considers only commands that delete znodes, because
+// other commands may use such a path on purpose. If the path cannot be checked, it prints the reason and returns a
+// [Reported] error.
+func DeletesMissingPath(ctx context.Context, a *App, words []string, word string) (bool, error) {
+	l, kind, found := a.findPathArgument(words, word)
+	if !found || !deletesZnodes(l) {
+		return false, nil
+	}
+	var messages strings.Builder
+	status := a.runExists(ctx, l, word, kind, &messages)
+	if status == 0 || status == exit.No || status == exit.NotFound {
+		return status != 0, nil
+	}
+	fmt.Fprint(messageWriter{a.Err}, messages.String())
+	return false, Reported(status)
+}
+
+// findPathArgument returns the command in words that takes word as a path, and the kind of that argument.
+func (a *App) findPathArgument(words []string, word string) (token.Line, spec.Kind, bool) {
 	const maxBefore = 8 // how far to look for a wrapped command, as in "repeat 3 1s rm /a"
 	for start := range min(len(words), maxBefore) {
 		l, _ := a.tokenize(words[start:])
 		for arg, kind := range argumentsOf(l) {
 			if arg == word && kind != spec.Word {
-				return (a.atPrompt() || deletesZnodes(l)) && !a.exists(ctx, l, word, kind)
+				return l, kind, true
 			}
 		}
 		if l.Command.HasParent() && !spec.Has(l.Command, spec.ShellOnly) {
 			break
 		}
 	}
-	return false
+	return token.Line{}, spec.Word, false
 }
 
 func deletesZnodes(l token.Line) bool {
 	return spec.Has(l.Command, spec.Deletes) || slices.ContainsFunc(l.Tokens, func(t token.Token) bool { return t.Is("delete") })
 }
 
-// exists reports whether arg is an existing file, or a znode on the ensemble that l selects.
-func (a *App) exists(ctx context.Context, l token.Line, arg string, kind spec.Kind) bool {
+// runExists checks whether arg is an existing file, or a znode on the ensemble that l selects. It returns the exit
+// code of the exists command.
+func (a *App) runExists(ctx context.Context, l token.Line, arg string, kind spec.Kind, stderr io.Writer) int {
 	if file, marked := strings.CutPrefix(arg, "@"); !kind.IsZnode() && (marked || kind != spec.Location) {
-		if _, err := os.Lstat(a.LocalPath(file)); err == nil || kind == spec.File {
-			return err == nil
+		if _, err := os.Lstat(a.LocalPath(file)); err == nil {
+			return 0
+		}
+		if kind == spec.File {
+			return exit.No
 		}
 	}
 	global := token.LookupIn(l.Command.Root().PersistentFlags())
 	flags := slices.DeleteFunc(slices.Clone(l.Tokens), func(t token.Token) bool { return t.Kind != token.Flag || global(t.Name) == nil })
-	if a.atPrompt() { // a script must not be rejected because a server is slow
-		var cancel context.CancelFunc
-		ctx, cancel = context.WithTimeout(ctx, completionTimeout)
-		defer cancel()
-	}
-	silent := a.Nested(Streams{In: NoInput, Out: io.Discard, Err: io.Discard})
-	return silent.Run(ctx, slices.Concat([]string{"exists"}, token.Join(flags), []string{"--", arg})) == 0
+	probe := a.Nested(Streams{In: NoInput, Out: io.Discard, Err: stderr})
+	return probe.Run(ctx, slices.Concat([]string{"exists"}, token.Join(flags), []string{"--", arg}))
 }

@@ -154,7 +154,12 @@ func newCommandShell(ctx context.Context, a *cli.App) *shell.Shell {
 		return runWithAliases(ctx, line.Nested(this), words)
 	}
 	// The whole command tree is too slow to build on every key press, and most scripts never need it.
-	root := sync.OnceValue(func() *cobra.Command { return line.Command(nil).Root() })
+	root := sync.OnceValue(func() *cobra.Command {
+		root := line.Command(nil).Root()
+		root.Commands() // the first call sorts in place, so make it before highlighting and completion share the tree
+		return root
+	})
+	atPrompt := func() bool { return a.Shell.Interactive && a.Shell.Sources == 0 }
 	s = &shell.Shell{
 		In: a.In, Out: a.Out, Err: a.Err,
 		Prompt:     func() string { return prompt(a) },
@@ -174,7 +179,13 @@ func newCommandShell(ctx context.Context, a *cli.App) *shell.Shell {
 		},
 		FindCommand: func(words []string) ([]int, bool) { return findCommand(root(), a.Shell.Aliases, words) },
 		IsMissingPath: func(words []string, word string) bool {
-			return cli.IsMissingPath(ctx, line, expandAlias(line, words), word)
+			return atPrompt() && cli.IsMissingPath(ctx, line, expandAlias(line, words), word)
+		},
+		ProbePath: func(ctx context.Context, words []string, word string) (bool, error) {
+			if atPrompt() {
+				return false, nil
+			}
+			return cli.DeletesMissingPath(ctx, line, expandAlias(line, words), word)
 		},
 		Complete: func(ctx context.Context, words []string) []shell.Suggestion {
 			return complete(ctx, line, root(), words)

@@ -33,7 +33,9 @@ func TestUseChangesPromptAndHistory(t *testing.T) {
 	w.Shows("get /staged\n")
 	w.Send("use prod\r")
 	w.Shows("use prod\nprod />")
-	w.Send("\x1b[A\x1b[A\r") // recalls the second most recent command of this context
+	w.Send(up)
+	w.Shows("\nprod /> use prod")
+	w.Send(up + up + "\r") // recalls the second most recent command of this context
 	w.Shows("\nprod /> pwd\n/\nprod />")
 	w.Send("exit\r")
 	w.Ends()
