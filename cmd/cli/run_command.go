@@ -34,7 +34,7 @@ func (a *App) RunsCommand(cmd *cobra.Command, most int, run func(cmd *cobra.Comm
 				return UsageErrorf(cmd, "specify either -c or a command after --, not both")
 			}
 			if len(paths) > 1 { // as in 'lock run /l su app -c LINE', which would run LINE as the caller
-				return UsageErrorf(cmd, "zooctl read -c as its own flag and %[1]q as a second path, which -c does not allow; if %[1]q begins the command, put -- before it", paths[1])
+				return UsageErrorf(cmd, "-c was read as a flag of zooctl and %[1]q as a second path, which -c does not allow; if %[1]q begins the command, put -- before it", paths[1])
 			}
 			argv = []string{cmp.Or(a.Shell.Getenv("SHELL"), "/bin/sh"), "-c", line.Value.String()}
 		}

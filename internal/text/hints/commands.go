@@ -7,6 +7,7 @@ import (
 	"github.com/zooctl/zooctl/internal/text/shellquote"
 )
 
+// commandPrefix marks a command at the start of a hint or after a colon, so prose must not begin with it.
 const commandPrefix = "zooctl "
 
 // commandsWithoutEnsemble are the commands that need no ensemble, or take its name as an argument.

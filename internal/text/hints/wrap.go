@@ -26,7 +26,8 @@ func Wrap(message string, columns int, width func(string) int) string {
 // endOfWord returns the offset after the unbreakable text that begins at start, including the space that follows it.
 func endOfWord(text string, start int) int {
 	before, rest := text[:start], text[start:]
-	if strings.HasSuffix(before, ": type ") || (strings.HasSuffix(before, ": ") && strings.HasPrefix(rest, commandPrefix)) {
+	correctsSyntax := strings.HasSuffix(before, ": type ") && strings.Contains(before, "column ") // see shell.SyntaxError
+	if correctsSyntax || (strings.HasSuffix(before, ": ") && strings.HasPrefix(rest, commandPrefix)) {
 		return len(text) // a command without quotes extends to the end of the message
 	}
 	end := len(text) - len(strings.TrimPrefix(rest, "("))

@@ -17,6 +17,7 @@ func TestWrapKeepsWordsAndCommandsWhole(t *testing.T) {
 		`run 'zooctl rm -r "/my app" '/a $b'' ` + "\nafterwards",
 		"unknown command \n\"a b c\"",
 		"to repeat: zooctl cluster run -- make test",
+		"ambiguous: type /a \nfor the znode",
 		"column 3: type /old ; get or '/old;get'",
 	} {
 		message := strings.ReplaceAll(want, "\n", "")

@@ -78,7 +78,7 @@ type exportedVariable struct {
 func (r *Resolver) readInheritedSettings() (h inheritedSettings, err error) {
 	text := r.Getenv(envInherited)
 	if text != "" && json.Unmarshal([]byte(text), &h) != nil {
-		return inheritedSettings{}, &failure.UsageError{Reason: envInherited + " is damaged", Hint: "zooctl sets this variable for the commands that it runs: pass it on unchanged, or unset it"}
+		return inheritedSettings{}, &failure.UsageError{Reason: envInherited + " is damaged", Hint: "this variable is set for the commands that zooctl runs: pass it on unchanged, or unset it"}
 	}
 	return h, nil
 }

@@ -19,7 +19,7 @@ import (
 	"github.com/zooctl/zooctl/ops/backup"
 )
 
-const copyFromDisk hints.Hint = "zooctl can only read from it, as in `zooctl cp disk:{dir} TO`"
+const copyFromDisk hints.Hint = "you can only read from it, as in `zooctl cp disk:{dir} TO`"
 
 // KeepOrOverwrite is the hint for existing znodes that differ from the source of a copy.
 const KeepOrOverwrite hints.Hint = "use --keep-existing to create only the missing znodes, or --overwrite to also update the znodes that differ; add --dry-run to preview the changes"
