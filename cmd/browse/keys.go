@@ -25,7 +25,7 @@ func treeBindings() []binding {
 		{[]string{"q", "ctrl+c"}, "q", "quit", "quit the browser", (*page).quit},
 		{[]string{"?"}, "?", "help", "show this help", (*page).showHelp},
 		{[]string{"right", "l"}, "→←", "open", "expand the znode (→); collapse it or go to its parent (←)", (*page).expand},
-		{[]string{"enter"}, "⏎", "value", "show the whole name and value (also v), or expand an empty parent", (*page).openSelected},
+		{[]string{"enter"}, "⏎", "value", "show the full name and value (also v); expand a parent without a value", (*page).openSelected},
 		{[]string{"/"}, "/", "find", "search the whole tree for names", (*page).promptSearch},
 		{[]string{"n"}, "n N", "", "go to the next or previous match", func(p *page) { p.selectNextMatch(1) }},
 		{[]string{"f"}, "f", "filter", "filter the list of children as you type", (*page).promptFilter},

@@ -36,7 +36,7 @@ func (g *Gate) DeleteFound(patterns []string, filter *find.Filter, noPreserveRoo
 		return 0, cmp.Or(err, failures.OrNil())
 	}
 	c.alwaysConfirm = true
-	c.promptDescription = fmt.Sprintf("--delete deletes %d znodes from %s, found in %s", len(targets), g.Ensemble, listPaths(patterns, maxPromptPaths))
+	c.promptDescription = fmt.Sprintf("--delete deletes the matches in %s (%s) from %s", listPaths(patterns, maxPromptPaths), FormatZnodeCount(len(targets)), g.Ensemble)
 	c.write = func(ctx context.Context, conn *ops.Conn) (err error) {
 		bar := g.Progress("deleted", len(targets))
 		deleted, err = conn.DeleteUnchanged(ctx, targets, ops.RemoveOptions{Progress: bar})
