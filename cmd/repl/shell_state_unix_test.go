@@ -12,6 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
+	"github.com/zooctl/zooctl/cmd/screen/screentest"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
@@ -69,7 +70,10 @@ func TestReadOnlyContextGuardsItsServerUnderAnyName(t *testing.T) {
 func TestPromptShowsAFailedConnect(t *testing.T) {
 	t.Parallel()
 	server, down := clustertest.First(clustertest.Start(t, 1)), fmt.Sprint("127.0.0.1:", cmdtest.FreePorts(t, 1)[0])
-	w := shellOn(t, server)
+	cmd := shellCommand(t, server)
+	cmd.Env = append(cmd.Env, cmdtest.DefaultConnectTimeout)
+	w := screentest.Start(t, cmd, 80, 24)
+	w.Shows(" />")
 	w.Send("connect " + down + "\r")
 	w.Shows("(not connected) " + down + " />")
 	w.Send("connect " + server + "; create /back\r")
