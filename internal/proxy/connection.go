@@ -21,7 +21,7 @@ type connection struct {
 	id     int64
 
 	sessionID atomic.Int64
-	expiring  atomic.Bool // the proxy has sent closeSession on the client's behalf, to simulate expiry
+	muted     atomic.Bool // an expire or disconnect fault has taken effect, so watch events are dropped
 	closing   atomic.Bool // a fault is about to close the connection, so further requests are dropped
 
 	sawRequest      bool  // the client has sent a frame; written by Request, read by End
@@ -67,7 +67,7 @@ func (c *connection) Request(frame relay.Request) (relay.Fate, *pendingRequest) 
 		c.decodeErr = &relay.FrameError{Err: err}
 		return relay.Fate{Action: relay.Cut}, nil
 	}
-	request.Origin, request.Sent = c.origin(), frame.Size
+	request.Origin, request.Sent, request.FromFixture = c.origin(), frame.Size, c.proxy.cfg.behindFixture
 	pending := &pendingRequest{Request: request, startedAt: request.Time, tracksConfig: tracksConfig(request)}
 	c.proxy.cfg.removeChroot(request, requestedPath)
 	if c.mayCloseOnReply {
@@ -162,7 +162,7 @@ func (c *connection) Reply(frame *relay.Reply, pending *pendingRequest) relay.Ac
 }
 
 func (c *connection) handleNotification(frame *relay.Reply) relay.Action {
-	if c.expiring.Load() { // after a real expiry, a client never sees its ephemeral znodes being deleted
+	if c.muted.Load() {
 		return relay.Drop
 	}
 	if frame.Xid == wire.XidNotification {

@@ -8,17 +8,19 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// settleTime is how long a disconnect fault leaves the connection open after the reply. Requests are dropped
-// meanwhile. Without this pause, a race in the client would decide whether its next request fails or waits for
-// the new connection, and a failure would be hard to reproduce.
+// settleTime is how long a disconnect fault leaves the connection open after the reply. Requests and watch events
+// are dropped meanwhile. Without this pause, a race in the client would decide whether its next request fails or
+// waits for the new connection, and a failure would be hard to reproduce.
 const settleTime = 100 * time.Millisecond
 
 // disconnectAfterReply closes the connection once the current reply has been delivered. If the rule has a
 // duration, the proxy also refuses new connections for that long.
 func (c *connection) disconnectAfterReply(rule *fault.ActiveRule) {
 	p, session, outage := c.proxy, c.granted, rule.Rule.Time
+	c.muted.Store(true)
+	var over <-chan struct{}
 	if outage > 0 {
-		p.outages.Add(1)
+		over = p.beginOutage()
 	}
 	p.disconnects.Go(func() {
 		c.link.Sleep(time.Now().Add(settleTime))
@@ -29,26 +31,51 @@ func (c *connection) disconnectAfterReply(rule *fault.ActiveRule) {
 			ctx, cancel := context.WithCancel(rule.Context())
 			defer cancel()
 			defer context.AfterFunc(p.ctx, cancel)()
-			p.keepAlive(ctx, session, time.Now().Add(outage))
+			timer, stop := context.WithTimeout(ctx, outage)
+			defer stop()
+			context.AfterFunc(timer, p.outageElapsed)
+			p.keepAlive(ctx, session, over)
 			p.outages.Add(-1) // only now, or keepAlive could take the session away from the client's new connection
 		}
 	})
 }
 
-// keepAlive prevents a session from expiring until the given time or until ctx is done. It renews the session
+// beginOutage starts to refuse connections. Overlapping outages lock out each other's clients, so the returned
+// channel is closed only when outageElapsed has been called for all of them.
+func (p *Proxy) beginOutage() <-chan struct{} {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.outages.Add(1)
+	if p.outageTimers++; p.outageTimers == 1 {
+		p.outagesOver = make(chan struct{})
+	}
+	return p.outagesOver
+}
+
+func (p *Proxy) outageElapsed() {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.outageTimers--; p.outageTimers == 0 {
+		close(p.outagesOver)
+	}
+}
+
+// keepAlive prevents a session from expiring until over is closed or ctx is done. It renews the session
 // once more at the end, because a restarted ensemble gives each client a whole session timeout to reconnect.
-func (p *Proxy) keepAlive(ctx context.Context, session wire.ConnectResponse, until time.Time) {
+func (p *Proxy) keepAlive(ctx context.Context, session wire.ConnectResponse, over <-chan struct{}) {
 	interval := max(time.Duration(session.Timeout)*time.Millisecond/4, 10*time.Millisecond)
-	for server := 0; ctx.Err() == nil; {
+	for server, last := 0, false; ctx.Err() == nil; {
 		pause := interval
 		if session.Timeout > 0 && p.renew(ctx, p.cfg.Servers[server], session, max(interval, time.Second)) != nil {
 			server, pause = (server+1)%len(p.cfg.Servers), min(interval, retryInterval)
 		}
-		if !time.Now().Before(until) {
+		if last {
 			return
 		}
 		select {
-		case <-time.After(min(pause, time.Until(until))):
+		case <-time.After(pause):
+		case <-over:
+			last = true
 		case <-ctx.Done():
 		}
 	}

@@ -26,6 +26,16 @@ func TestDisconnectDeliversReplyAndKeepsSession(t *testing.T) {
 	assert.Equal(t, c.Resp.SessionID, must.Get(f.resume(c))(t).Resp.SessionID, "resumed session")
 }
 
+func TestDisconnectDeliversNoEventAfterTheReply(t *testing.T) {
+	t.Parallel()
+	f := newFixture(t, proxy.Config{}, "disconnect getChildren")
+	c := f.connect()
+	c.Must(wire.OpGetChildren, wiretest.ReadWatch(f.root))
+	f.direct.Must(wire.OpCreate, f.create("/a"))
+	frame, err := c.Frame()
+	assert.Error(t, err, "got the frame %q, want a closed connection", frame)
+}
+
 func TestOutageRefusesOnlyNewConnections(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t, proxy.Config{}, "disconnect 1h create")
@@ -41,14 +51,16 @@ func TestOutageRefusesOnlyNewConnections(t *testing.T) {
 func TestSessionSurvivesProxyOutageLongerThanItsTimeout(t *testing.T) {
 	testkind.Timed(t)
 	t.Parallel()
-	f := newFixture(t, proxy.Config{}, "disconnect 11s create")
-	c := wiretest.Connect(t, f.addr, 8000)
+	f := newFixture(t, proxy.Config{}, "disconnect 11s create /*/a", "disconnect 1ms create /*/b")
+	c, second := wiretest.Connect(t, f.addr, 8000), wiretest.Connect(t, f.addr, 8000)
 	c.Must(wire.OpCreate, wiretest.Create(f.root+"/a", "", wire.FlagEphemeral))
+	// The second client's own outage is short, but it cannot reconnect until the longer one is over.
+	second.Must(wire.OpCreate, wiretest.Create(f.root+"/b", "", wire.FlagEphemeral))
 	requireClosed(t, c)
 	testwait.Until(t, "the outage is over", func() bool {
 		time.Sleep(100 * time.Millisecond) // limits the number of connections
 		_, err := f.resume(c)
 		return err == nil
 	})
-	assert.True(t, f.exists("/a"), "whether the session's ephemeral znode exists")
+	assert.Equal(t, []string{"/a", "/b"}, f.existing("/a", "/b"), "remaining ephemeral znodes")
 }

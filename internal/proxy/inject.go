@@ -23,7 +23,7 @@ func (c *connection) injectOnRequest(frame *relay.Request, pending *pendingReque
 		// another client's session, and this connection already has the necessary rights.
 		c.deliverEarlierReplies(frame)
 		c.closing.Store(true)
-		c.expiring.Store(true)
+		c.muted.Store(true) // after a real expiry, a client never sees its ephemeral znodes being deleted
 		return relay.Fate{Instead: &relay.Substitute{Op: wire.OpCloseSession}}
 	case fault.Silence:
 		c.deliverEarlierReplies(frame)

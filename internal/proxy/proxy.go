@@ -37,6 +37,8 @@ type Config struct {
 	// Both are called from connection goroutines and must not block.
 	Observe func(traffic.Event)
 	Problem func(string)
+
+	behindFixture bool
 }
 
 // Proxy forwards client connections to an ensemble.
@@ -52,8 +54,10 @@ type Proxy struct {
 
 	advertisedAddrs []string // indexed by server; see advertisedAddresses
 
-	mu       sync.Mutex
-	silenced map[int64]silencePeriod // by session ID
+	mu           sync.Mutex
+	silenced     map[int64]silencePeriod // by session ID
+	outageTimers int                     // number of outages whose own duration has not elapsed
+	outagesOver  chan struct{}           // closed when outageTimers drops to 0
 }
 
 // Start starts a proxy that forwards the connections accepted by listeners[i] to cfg.Servers[i].
@@ -61,11 +65,12 @@ func Start(listeners []net.Listener, cfg Config) *Proxy {
 	return start(listeners, cfg, new(atomic.Int64))
 }
 
-// StartSibling starts a proxy for another ensemble, which shares the fault rules and the observer of p. It must
-// be closed separately.
+// StartSibling starts a proxy for a test fixture's ensemble, which shares the fault rules and the observer of p.
+// It must be closed separately.
 func (p *Proxy) StartSibling(listeners []net.Listener, servers []string, chroot string) *Proxy {
 	return start(listeners, Config{
 		Servers: servers, Chroot: chroot, KeepValues: p.cfg.KeepValues, Faults: p.cfg.Faults, Observe: p.cfg.Observe, Problem: p.cfg.Problem,
+		behindFixture: true,
 	}, p.lastConnectionID)
 }
 

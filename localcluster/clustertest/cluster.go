@@ -8,6 +8,7 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/zooctl/zooctl/internal/proxy/fixture"
 	"github.com/zooctl/zooctl/localcluster"
 	"github.com/zooctl/zooctl/ops"
 )
@@ -30,6 +31,7 @@ func specOfSize(n int) localcluster.Spec {
 // TestMain must call [Main].
 func Cluster(t testing.TB, n int) (cluster *localcluster.Cluster, servers string) {
 	t.Helper()
+	fixture.ReportNoProxy(t)
 	ctx, cancel := context.WithTimeout(context.Background(), Patience)
 	defer cancel()
 	cluster, status, err := localcluster.Temporary(ctx, specOfSize(n))
@@ -57,6 +59,7 @@ var idleEnsembles struct {
 // The ensemble returns to the pool when the test finishes.
 func borrowEnsemble(t testing.TB, n int) (servers string) {
 	t.Helper()
+	fixture.ReportNoProxy(t)
 	ctx, cancel := context.WithTimeout(context.Background(), Patience)
 	defer cancel()
 	idleEnsembles.mu.Lock()

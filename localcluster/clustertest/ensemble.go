@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/proxy/fixture"
 	"github.com/zooctl/zooctl/localcluster"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/reexec"
@@ -27,6 +28,7 @@ type Ensemble struct {
 	cluster    *localcluster.Cluster
 	servers    []string
 	tlsServers []string
+	hasProxy   *atomic.Bool // shared with the views that For returns
 
 	needsRepair atomic.Bool
 }
@@ -72,20 +74,24 @@ func New(t testing.TB, opts ...Option) *Ensemble {
 	if err != nil {
 		t.Fatal(err)
 	}
+	hasProxy := new(atomic.Bool)
 	t.Cleanup(func() {
+		if !hasProxy.Load() {
+			fixture.ReportNoProxy(t)
+		}
 		ctx, cancel := context.WithTimeout(context.Background(), Patience)
 		defer cancel()
 		if err := cluster.Down(ctx, false); err != nil {
 			t.Error(err)
 		}
 	})
-	return &Ensemble{t: t, cluster: cluster, servers: status.Servers, tlsServers: status.Secure}
+	return &Ensemble{t: t, cluster: cluster, servers: status.Servers, tlsServers: status.Secure, hasProxy: hasProxy}
 }
 
 // For returns a view of the ensemble for a subtest. Its methods fail t. When t finishes, the sessions and
 // proxies opened through the view are closed, and if it injected a server fault, all servers are repaired.
 func (e *Ensemble) For(t testing.TB) *Ensemble {
-	return &Ensemble{t: t, cluster: e.cluster, servers: e.servers, tlsServers: e.tlsServers}
+	return &Ensemble{t: t, cluster: e.cluster, servers: e.servers, tlsServers: e.tlsServers, hasProxy: e.hasProxy}
 }
 
 // Servers returns the addresses of the servers as a connection string: host:port,host:port.

@@ -27,6 +27,7 @@ type Proxy struct {
 func (e *Ensemble) Proxy() *Proxy {
 	t := e.t
 	t.Helper()
+	e.hasProxy.Store(true)
 	seed, err := fault.DefaultSeed(os.Getenv)
 	if err != nil {
 		t.Fatal(err)

@@ -60,6 +60,7 @@ type Request struct {
 	Sent, Received int    // bytes
 	Fault          string // text of the fault rule that was applied
 	Refused        bool   // rejected because the proxy is read-only
+	FromFixture    bool   // forwarded by the proxy of a test fixture
 }
 
 // Writes reports whether r is a write, or a multi that contains a write.
