@@ -19,7 +19,7 @@ import (
 // defaultRulePlaceholder is the value that --sweep gets when no rule is given. Help shows it as --sweep[=RULE].
 const defaultRulePlaceholder = "RULE"
 
-const sweepRuleHint = "for example: --sweep='lose-reply write /app/**', or --sweep=all"
+const sweepRuleHint = "repeat the flag for each fault, as in --sweep=expire --sweep='disconnect 2s write /app/**'; --sweep=all takes no operations or pattern"
 
 // allFaults is the value of --sweep that selects every kind of fault.
 const allFaults = "all"

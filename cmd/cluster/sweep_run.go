@@ -67,6 +67,9 @@ func runSweep(cmd *cobra.Command, a *cli.App, clusterSpec localcluster.Spec, fla
 	if plan.UsesFixtures && slices.ContainsFunc([]string{"size", "engine", "dist", "tick", "seed", "super", "fsync", "ports"}, cmd.Flags().Changed) {
 		a.Warn("warning: test fixtures start their own ensembles, which ignore flags such as -n, --engine, --tick and --seed; set the fixture's options instead")
 	}
+	for _, warning := range plan.Warnings {
+		a.Warn("warning: " + warning)
+	}
 	r.seedQuietly()
 	report, err := r.execute(ctx, s, plan)
 	if err := cmp.Or(context.Cause(ctx), err, a.Print(report.View())); err != nil { // prints even after an interruption

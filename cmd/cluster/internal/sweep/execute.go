@@ -45,7 +45,10 @@ func (s *Sweep) Run(ctx context.Context, plan *Plan, progress func(Progress)) (*
 				return err
 			}
 			if runs[i].failed() {
-				update(runs[i], func() { failed++ })
+				update(runs[i], func() {
+					failed++
+					runs[i].Reproduce = s.ReproCommand(runs[i].Fault, runs[i].usedFixtures)
+				})
 			}
 			if runs[i].Result == Failed {
 				rerun, _, err := s.runWithFault(ctx, &planned)
@@ -89,7 +92,7 @@ func (s *Sweep) runWithFault(ctx context.Context, planned *plannedRun) (*Run, *r
 		run.untested = new(run.Injection)
 	}
 	if outcome.failed() {
-		run.Outcome, run.Trace, run.Reproduce = outcome, recorded.traceTail(), s.ReproCommand(run.Fault, outcome.usedFixtures)
+		run.Outcome, run.Trace = outcome, recorded.traceTail()
 		if hit != nil { // a failure is worth reporting even if the fault hit another request
 			run.Result = Failed
 		}

@@ -58,8 +58,9 @@ func (s selection) selects(request *traffic.Request) bool {
 		return false
 	case step.Op == wire.OpCloseSession:
 		return s.rule.HasOperations()
-	case step.Op == wire.OpExists && step.InChroot && step.Path == "/" && !step.Watch:
-		// kazoo checks the chroot when it starts, and does not retry. Only the fixture causes this request.
+	case step.Op == wire.OpExists && request.FromFixture && step.Path == "/" && !step.Watch:
+		// The fixture causes this request. kazoo checks the fixture's chroot when it starts, and does not retry.
+		// The fixture's proxy also sends it in place of a request that a test's own error rule rejects.
 		return s.rule.Pattern() == "/"
 	default:
 		return !isSystemPath(step.Path) || isSystemPath(s.rule.Pattern())

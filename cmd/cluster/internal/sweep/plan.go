@@ -21,7 +21,8 @@ const (
 
 // Plan lists the runs of a sweep.
 type Plan struct {
-	UsesFixtures bool // the command sends requests through zooctl's test fixtures
+	UsesFixtures bool     // the command sends requests through zooctl's test fixtures
+	Warnings     []string // reasons why the results may be misleading
 
 	requests int           // number of requests that get at least one fault
 	runTime  time.Duration // duration of the baseline, including the start of its ensemble
@@ -46,17 +47,19 @@ func (p *Plan) String() string {
 // timeLeft estimates the duration of the remaining runs, given the durations of the finished runs by index. A run
 // is expected to last as long as its fault, plus the average time that runs have needed beyond their faults.
 func (p *Plan) timeLeft(finished map[int]time.Duration) time.Duration {
-	beyondFaults, faultsLeft := p.runTime, time.Duration(0)
+	beyondFaults, faultsLeft, longest := p.runTime, time.Duration(0), time.Duration(0)
 	for i, run := range p.runs {
 		if elapsed, ok := finished[i]; ok {
 			beyondFaults += max(0, elapsed-run.rule.Time)
 		} else {
 			faultsLeft += run.rule.Time
+			longest = max(longest, run.rule.Time)
 		}
 	}
 	left := len(p.runs) - len(finished)
-	total := faultsLeft + beyondFaults/time.Duration(len(finished)+1)*time.Duration(left)
-	return max((total / time.Duration(max(1, min(p.jobs, left)))).Round(time.Second), time.Second)
+	average := beyondFaults / time.Duration(len(finished)+1)
+	perJob := (faultsLeft + average*time.Duration(left)) / time.Duration(max(1, min(p.jobs, left)))
+	return max(perJob, longest+average, time.Second).Round(time.Second)
 }
 
 // newPlan plans one run for each fault and selected request of a baseline that took the given time. It returns an
@@ -101,6 +104,10 @@ func (s *Sweep) newPlan(baseline *recorder, elapsed time.Duration) (*Plan, error
 		}
 	case s.All:
 		slices.SortStableFunc(p.runs, func(a, b plannedRun) int { return cmp.Compare(a.rule.Time, b.rule.Time) })
+		if longest := p.runs[len(p.runs)-1].rule.Time; s.Timeout > 0 && s.Timeout <= longest {
+			p.Warnings = append(p.Warnings, fmt.Sprintf("--timeout is %v, but the longest fault lasts %v, so a correct client may be reported as hanging; "+
+				"omit --timeout, or shorten the client's session timeout", s.Timeout, longest))
+		}
 	}
 	return p, nil
 }

@@ -24,7 +24,7 @@ func planFor(t *testing.T, s *Sweep, requests ...traffic.Step) *Plan {
 	r := newRecorder(must.Get(s.selections())(t))
 	r.observe(&traffic.SessionChange{Timeout: 30 * time.Second})
 	for i, step := range slices.Backward(requests) { // the first request to arrive completes last
-		r.observe(&traffic.Request{Step: step, Latency: time.Duration(len(requests) - i)})
+		r.observe(&traffic.Request{Step: step, FromFixture: step.InChroot, Latency: time.Duration(len(requests) - i)})
 	}
 	return must.Get(s.newPlan(r, time.Second))(t)
 }
@@ -77,25 +77,6 @@ func TestPlannedRulesUseWildcardsForGeneratedNames(t *testing.T) {
 	}
 }
 
-func TestFaultOnAnotherRequestIsNotAHit(t *testing.T) {
-	run := planFor(t, sweepWithRule(t, "lose-reply"), create("/q/0000000001")).runs[0]
-	assert.True(t, run.is(&traffic.Request{Step: create("/q/0000000002")}), "another sequence number")
-	assert.False(t, run.is(&traffic.Request{Step: create("/q/config")}), "another name")
-	rejected := &traffic.Request{Step: create("/q/0000000001"), Answered: true}
-	rejected.Code = wire.CodeNoNode
-	assert.False(t, run.is(rejected), "a rejected write instead of an applied one")
-}
-
-func TestOnlyNamesThatKeepChangingCountAsRandom(t *testing.T) {
-	run := planFor(t, sweepWithRule(t, "expire"), create("/app/worker-17")).runs[0]
-	missed := newRecorder(nil)
-	missed.observe(&traffic.Request{Step: create("/app/worker-18")})
-	run.widen(missed)
-	assert.Equal(t, "expire create /app/worker-* at 1", run.rule.Text, "widened rule")
-	assert.True(t, run.is(&traffic.Request{Step: create("/app/worker-19")}), "a third name")
-	assert.False(t, run.is(&traffic.Request{Step: create("/app/worker-18")}), "the second name again")
-}
-
 func TestAllFaultsScaleWithSessionTimeoutAndRunShortestFirst(t *testing.T) {
 	s := sweepWithRule(t, "delay 20s")
 	s.All = true
@@ -117,6 +98,16 @@ func TestTimeLimitAllowsForTheFaultAndForSessionExpiry(t *testing.T) {
 	assert.True(t, r.hasEphemerals, "whether an ephemeral create inside a multi is noticed")
 }
 
+func TestPlanWarnsIfAFaultOutlastsTheTimeout(t *testing.T) {
+	warnings := func(timeout time.Duration) string {
+		return strings.Join(planFor(t, &Sweep{All: true, Timeout: timeout}, create("/a")).Warnings, "\n")
+	}
+	assert.Contains(t, warnings(30*time.Second), "--timeout is 30s, but the longest fault lasts 45s", "a shorter timeout")
+	assert.NotEmpty(t, warnings(45*time.Second), "warnings for an equal timeout")
+	assert.Empty(t, warnings(time.Hour), "warnings for a longer timeout")
+	assert.Empty(t, warnings(0), "warnings for the default timeout")
+}
+
 func TestEstimateLearnsFromFinishedRuns(t *testing.T) {
 	p := planFor(t, sweepWithRule(t, "delay 10s"), create("/a"), create("/b"), create("/c"))
 	p.runTime = time.Second
@@ -124,6 +115,8 @@ func TestEstimateLearnsFromFinishedRuns(t *testing.T) {
 	assert.Equal(t, 60*time.Second, p.timeLeft(map[int]time.Duration{0: 49 * time.Second}), "estimate after a slow run")
 	p.jobs = 8
 	assert.Equal(t, 11*time.Second, p.timeLeft(nil), "estimate for parallel runs")
+	p.runs[2].rule = p.runs[2].rule.Lasting(time.Minute)
+	assert.Equal(t, 61*time.Second, p.timeLeft(nil), "estimate for parallel runs with one long fault")
 }
 
 func TestTraceTailIncludesAnEarlyFault(t *testing.T) {

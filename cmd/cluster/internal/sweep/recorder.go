@@ -85,19 +85,6 @@ func (r *recorder) occurrence(rule *fault.Rule, request *traffic.Request) (n int
 	return n
 }
 
-// patterns returns the path patterns of all requests with the given operation.
-func (r *recorder) patterns(op wire.Op) map[string]bool {
-	patterns := make(map[string]bool)
-	for _, request := range r.requests {
-		for _, step := range append([]traffic.Step{request.Step}, request.Parts...) {
-			if step.Op == op {
-				patterns[patternFor(step.Path)] = true
-			}
-		}
-	}
-	return patterns
-}
-
 // traceTail returns the end of the trace, preceded by the faulted request if that is older.
 func (r *recorder) traceTail() (tail []string) {
 	lines := fixture.Lines(r.lastEvents)

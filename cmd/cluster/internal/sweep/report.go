@@ -122,6 +122,9 @@ func (r *Run) details() string {
 		text += "; a second run did not reproduce this"
 	}
 	text += "\n" + r.QuotedOutput()
+	if r.usedFixtures && r.Result == Failed {
+		text += "  the fixture's own trace shows this fault as coming from the server\n"
+	}
 	if len(r.Trace) > 0 {
 		text += "  the end of the trace:\n"
 	}

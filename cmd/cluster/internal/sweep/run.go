@@ -28,6 +28,7 @@ type Outcome struct {
 
 	elapsed, timeout time.Duration
 	usedFixtures     bool
+	unsweptTests     []string
 }
 
 func (o *Outcome) failed() bool { return o.TimedOut || o.ExitCode != 0 }
@@ -92,7 +93,7 @@ func (s *Sweep) runOnce(ctx context.Context, recorded *recorder, timeout time.Du
 	outcome := Outcome{ExitCode: code, TimedOut: errors.Is(err, errTimeLimit), elapsed: time.Since(began), timeout: timeout}
 	p.Close(drainTimeout)
 	host.Close()
-	outcome.Output, outcome.usedFixtures = output.String(), host.Used()
+	outcome.Output, outcome.usedFixtures, outcome.unsweptTests = output.String(), host.Used(), host.TestsWithoutProxy()
 	if err != nil && !outcome.TimedOut {
 		return Outcome{}, err
 	}

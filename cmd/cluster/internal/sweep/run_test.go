@@ -1,14 +1,19 @@
 package sweep
 
 import (
+	"context"
 	"errors"
+	"io"
 	"net"
+	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/assert"
 
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
 	"github.com/zooctl/zooctl/cmd/internal/report/outcome"
+	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testport"
 	"github.com/zooctl/zooctl/localcluster"
 )
@@ -23,4 +28,20 @@ func TestOnlyABusyPortIsReportedAsInUse(t *testing.T) {
 		assert.Equal(t, exit.Unavailable, code, "exit code for %v", err)
 		assert.Equal(t, wantInUse, errors.Is(err, localcluster.ErrPortInUse), "whether %v is ErrPortInUse", err)
 	}
+}
+
+func TestParallelRunsDoNotCallReproCommandConcurrently(t *testing.T) {
+	s := sweepWithRule(t, "expire")
+	s.Jobs = 2
+	s.StartEnsemble = func(context.Context) ([]string, func() error, error) { return nil, func() error { return nil }, nil }
+	s.RunCommand = func(context.Context, []string, []string, []string, io.Writer) (int, error) { return 1, nil }
+	var calls atomic.Int32
+	s.ReproCommand = func(rule string, _ bool) string {
+		defer calls.Add(-1)
+		assert.EqualValues(t, 1, calls.Add(1), "concurrent calls")
+		time.Sleep(50 * time.Millisecond) // gives the other run a chance to overlap
+		return rule
+	}
+	report := must.Get(s.Run(t.Context(), planFor(t, s, create("/a"), create("/b")), func(Progress) {}))(t)
+	assert.Equal(t, "expire create /b at 1", report.Runs[1].Reproduce, "reproduction command")
 }

@@ -118,7 +118,6 @@ func TestDelayAndSilenceFindWrongGuessesAfterATimeout(t *testing.T) {
 func sweepScenario(t *testing.T, rule string, run func(*scenario) bool) Result {
 	const timeout = int32(testwait.SessionTimeout / time.Millisecond)
 	s := sweepWithRule(t, rule)
-	s.ReproCommand = func(string, bool) string { return "" }
 	s.StartEnsemble = func(context.Context) ([]string, func() error, error) {
 		return []string{clustertest.Start(t, 1)}, func() error { return nil }, nil
 	}

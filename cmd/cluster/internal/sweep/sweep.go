@@ -7,6 +7,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"strings"
 	"time"
 
 	"github.com/zooctl/zooctl/cmd/internal/report/failure"
@@ -28,7 +29,7 @@ type Sweep struct {
 	// RunCommand runs the command and returns its exit code. If ctx is cancelled, it terminates the command and
 	// returns the cause.
 	RunCommand func(ctx context.Context, env, direct, proxied []string, output io.Writer) (code int, err error)
-	// ReproCommand returns a shell command that runs the command with one fault rule.
+	// ReproCommand returns a shell command that runs the command with one fault rule. Calls never overlap.
 	ReproCommand func(rule string, usesFixtures bool) string
 }
 
@@ -65,5 +66,8 @@ func (s *Sweep) Plan(ctx context.Context) (*Plan, error) {
 		return nil, err
 	}
 	plan.runTime, plan.UsesFixtures = time.Since(began), outcome.usedFixtures
+	if tests := outcome.unsweptTests; len(tests) > 0 {
+		plan.Warnings = append(plan.Warnings, "the sweep cannot inject faults into tests that do not use Ensemble.Proxy: "+strings.Join(tests, ", "))
+	}
 	return plan, nil
 }

@@ -2,7 +2,6 @@ package sweep
 
 import (
 	"cmp"
-	"maps"
 	"regexp"
 	"slices"
 	"strings"
@@ -24,18 +23,57 @@ type target struct {
 	selector *fault.Rule   // the sweep's rule, which has no frequency
 	rule     *fault.Rule   // fires only on this request
 
-	// stablePatterns is set by widen. It holds the path patterns of earlier runs, in which a new random name
-	// cannot occur.
-	stablePatterns map[string]bool
+	// These fields are set by widen.
+	renamed    map[operation]*fault.Rule // matches the other names of an operation whose path changes between runs
+	seenShapes map[operation]bool        // the shapes of earlier runs, in which a new random name cannot occur
+}
+
+// operation is the part of a step that usually stays the same between runs.
+type operation struct {
+	op      wire.Op
+	pattern string
+	watch   bool
+}
+
+func operationOf(step traffic.Step) operation {
+	return operation{step.Op, patternFor(step.Path), step.Watch}
+}
+
+// operations returns the distinct operations of requests, including those inside a multi, with one step for each.
+func operations(requests ...*traffic.Request) map[operation]traffic.Step {
+	all := make(map[operation]traffic.Step)
+	for _, request := range requests {
+		for _, step := range append([]traffic.Step{request.Step}, request.Parts...) {
+			all[operationOf(step)] = step
+		}
+	}
+	return all
+}
+
+// shape returns o without the digits in its path.
+func (o operation) shape() operation {
+	o.pattern = strings.Join(strings.FieldsFunc(o.pattern, unicode.IsDigit), "")
+	return o
 }
 
 func newTarget(baseline *recorder, request *traffic.Request, selector *fault.Rule) target {
 	t := target{baseline: baseline, request: request, step: selector.Match(request), selector: selector}
+	// Different multis often start with the same check, so a write identifies a multi better. An error rule keeps
+	// its first match, because that is the operation that fails.
+	for i, part := range request.Parts {
+		if traffic.IsWrite(part.Op) && selector.MatchesPart(request, i) && selector.Action != fault.Error {
+			t.step = &request.Parts[i]
+			break
+		}
+	}
 	t.setPattern(patternFor(t.step.Path))
 	return t
 }
 
 func (t *target) setPattern(text string) {
+	if t.selector.Pattern() == pattern.Escape(t.step.Path) { // the user has named this znode, so its name is not generated
+		text = t.selector.Pattern()
+	}
 	rule, err := t.selector.For(t.step.Op, text)
 	// A rule cannot name an unknown operation or an invalid path. In a multi, the narrower rule must still affect
 	// the same operations.
@@ -47,44 +85,75 @@ func (t *target) setPattern(text string) {
 
 // is reports whether hit, the request on which t.rule fired, is the intended request. hit may be nil.
 func (t *target) is(hit *traffic.Request) bool {
-	if hit == nil || hit.Op != t.request.Op {
+	if hit == nil || t.selector.Match(hit) == nil {
 		return false
 	}
-	if t.rule.Action == fault.LoseReply && hit.Writes() && isRejected(hit) && !isRejected(t.request) {
-		return false // retrying a rejected write is harmless, so this says nothing about a write that is applied
+	actsOnReply := slices.Contains([]fault.Action{fault.LoseReply, fault.Disconnect, fault.Delay}, t.rule.Action)
+	if actsOnReply && hit.Writes() && isRejected(hit) && !isRejected(t.request) {
+		return false // a rejected write changes nothing, so this says nothing about a write that is applied
 	}
-	step := t.rule.Match(hit)
-	got := patternFor(step.Path)
-	return step.Op == t.step.Op && (got == patternFor(t.step.Path) || (t.stablePatterns != nil && !t.stablePatterns[got]))
+	// Compare sets of operations, because the size and order of a batch may vary.
+	wanted, found, before := operations(t.request), make(map[operation]bool), operations(t.baseline.requests...)
+	for got, step := range operations(hit) {
+		_, expected := wanted[got]
+		_, existed := before[got]
+		if expected {
+			found[got] = true
+		}
+		for want, rule := range t.renamed {
+			// A number may change only once, as the time of day does. Any other name must keep changing, or it
+			// could come from another branch of the program.
+			generated := got.shape() == want.shape() || !t.seenShapes[got.shape()]
+			if !existed && generated && got.watch == want.watch && rule.Match(&traffic.Request{Step: step}) != nil {
+				found[want], expected = true, true
+			}
+		}
+		if !expected {
+			return false
+		}
+	}
+	return len(found) == len(wanted)
 }
 
 func isRejected(request *traffic.Request) bool {
 	return request.Answered && request.Code != wire.CodeOK
 }
 
-// widen allows for random names that patternFor does not recognize, such as process IDs. If a run lacks the
-// target's path but has a similar new path, the components in which the two differ become wildcards.
+// widen allows for random names that patternFor does not recognize, such as process IDs. If a run lacks one of the
+// target's paths but has a similar new path, the parts in which the two differ become wildcards.
 func (t *target) widen(missed *recorder) {
-	want, before, now := patternFor(t.step.Path), t.baseline.patterns(t.step.Op), missed.patterns(t.step.Op)
-	if now[want] {
-		return
+	if t.renamed == nil {
+		t.renamed, t.seenShapes = make(map[operation]*fault.Rule), make(map[operation]bool)
 	}
-	var best string
+	absent, added := operations(t.request), operations(missed.requests...)
+	for o := range added {
+		t.seenShapes[o.shape()] = true
+		delete(absent, o)
+	}
+	for o := range operations(t.baseline.requests...) {
+		t.seenShapes[o.shape()] = true
+		delete(added, o)
+	}
 	literals := func(text string) int { return len(text) - strings.Count(text, "*") }
-	for _, other := range slices.Sorted(maps.Keys(now)) {
-		if merged := mergePatterns(want, other); !before[other] && literals(merged) > literals(best) {
-			best = merged
+	for want := range absent {
+		var best string
+		for other := range added {
+			merged := mergePatterns(want.pattern, other.pattern)
+			if other.op == want.op && cmp.Or(literals(merged)-literals(best), cmp.Compare(merged, best)) > 0 {
+				best = merged
+			}
+		}
+		if rule, err := t.selector.For(want.op, best); best != "" && err == nil {
+			t.renamed[want] = rule
 		}
 	}
-	if best != "" {
-		maps.Copy(before, now)
-		t.stablePatterns = before
-		t.setPattern(best)
+	if rule := t.renamed[operationOf(*t.step)]; rule != nil {
+		t.setPattern(rule.Pattern())
 	}
 }
 
 // mergePatterns returns a pattern that matches the paths of both a and b, or "" if their depths differ. It keeps
-// a common prefix that ends in a separator, as in "worker-*".
+// the common words at both ends of a name, as in "worker-*-result".
 func mergePatterns(a, b string) string {
 	names, others := strings.Split(a, "/"), strings.Split(b, "/")
 	if len(names) != len(others) {
@@ -94,10 +163,17 @@ func mergePatterns(a, b string) string {
 		if name == others[i] {
 			continue
 		}
-		names[i] = "*"
-		if prefix := name[:strings.IndexAny(name, "-_")+1]; strings.HasPrefix(others[i], prefix) {
-			names[i] = prefix + "*"
+		const separators = "-_.:@"
+		other, prefix, suffix := others[i], "", ""
+		for j, r := range name {
+			if strings.ContainsRune(separators, r) && strings.HasPrefix(other, name[:j+1]) {
+				prefix = name[:j+1]
+			} else if strings.ContainsRune(separators, r) && strings.HasSuffix(other[len(prefix):], name[j:]) {
+				suffix = name[j:]
+				break
+			}
 		}
+		names[i] = prefix + "*" + suffix
 	}
 	return strings.Join(names, "/")
 }
