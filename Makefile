@@ -111,7 +111,7 @@ soak: soak-recipes ## run 'soak-recipes' and 'histories' for hours: SIM_SEEDS, H
 	HISTORY_SECONDS=$${HISTORY_SECONDS:-14400} HISTORY_SEED=$${HISTORY_SEED:-$$(date +%s)} HISTORY_KILLS=$${HISTORY_KILLS:-500} \
 		go test -count=1 -timeout 0 -v ./scripts/histories
 	WATCH_CHANGES=$${WATCH_CHANGES:-50000} go test -count=1 -timeout 0 -run TestTailUnderChaos ./ops/watch
-	go test -count=$${SOAK:-200} -timeout 0 -run 'TestKillAllUnderWrites|TestDataSurvives' ./localcluster
+	go test -count=$${SOAK:-200} -timeout 0 -run 'TestKillAllUnderWritesLosesNoAcknowledgedWrite|TestDataSurvives' ./localcluster
 
 fuzz: ## run every fuzz target for FUZZTIME (10s); 'test' runs their known inputs
 	scripts/ci/fuzz.sh
