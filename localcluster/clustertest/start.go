@@ -32,6 +32,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/proxy/fixture"
 	"github.com/zooctl/zooctl/internal/testutil/testport"
 	"github.com/zooctl/zooctl/localcluster"
 	"github.com/zooctl/zooctl/localcluster/server"
@@ -54,6 +55,7 @@ func Start(t testing.TB, n int) string {
 // configuration. The servers skip fsync unless configure clears NoSync.
 func Embedded(t testing.TB, n int, configure func(*server.Config)) string {
 	t.Helper()
+	fixture.ReportNoProxy(t)
 	secret := make([]byte, 32)
 	if _, err := rand.Read(secret); err != nil {
 		t.Fatal(err)
