@@ -71,7 +71,7 @@ func TestCancelledCompletionCausesNoRedraw(t *testing.T) {
 	c.suggest(document("slow"))
 	assert.True(t, c.isPending("slow"), "the request is pending")
 	<-began                  // a request that is cancelled before it starts would never run
-	c.suggest(document("#")) // a comment, for which there are no suggestions
+	c.suggest(document("#")) // typing a comment cancels the pending request without starting another
 	<-ended
 }
 
@@ -98,9 +98,9 @@ func TestOldSuggestionsStayUntilNewOnesArrive(t *testing.T) {
 	shows(document("a"), "a2")
 }
 
-// TestInvalidationBeforeRedrawIsNotLost invalidates a result before the editor has drawn it. The two wake-ups are
-// coalesced, so the completer must wake the editor again.
-func TestInvalidationBeforeRedrawIsNotLost(t *testing.T) {
+// The suggestions become stale before the editor has drawn them. The redraw requests for their arrival and their
+// invalidation are merged into one, so the completer must request another redraw.
+func TestSuggestionsAreReloadedIfInvalidatedBeforeBeingDrawn(t *testing.T) {
 	answers, woken := make(chan string, 1), make(chan struct{}, 1)
 	c := newCompleter(t.Context(), func(ctx context.Context, words []string) []Suggestion {
 		Later(ctx)
@@ -129,7 +129,7 @@ func TestInvalidationBeforeRedrawIsNotLost(t *testing.T) {
 	}
 }
 
-func TestMenuEntriesAreQuotedAndSanitized(t *testing.T) {
+func TestCompletionEntriesAreQuotedAndContainNoControlCharacters(t *testing.T) {
 	for _, k := range []struct {
 		raw, text string
 		want      []string
@@ -156,7 +156,8 @@ func TestMenuEntriesAreQuotedAndSanitized(t *testing.T) {
 	}
 }
 
-// FuzzComplete checks that a completed word parses as the suggestion, whichever quote was open.
+// FuzzComplete completes a partly typed word, which may contain an unclosed quote. Parsing the completed text must
+// yield exactly the suggested word.
 func FuzzComplete(f *testing.F) {
 	for _, raw := range []string{"", "'", `"`, `/a\ `, "$'", `/x/'a `, `--x="`} {
 		f.Add(raw, "a b")
@@ -187,9 +188,9 @@ func FuzzComplete(f *testing.F) {
 	})
 }
 
-// TestCompletedPathsParseCorrectly simulates completing random paths with special characters, one component at a
-// time. After each component, the line must parse as the intended path.
-func TestCompletedPathsParseCorrectly(t *testing.T) {
+// TestTabCompletedPathWithSpecialCharactersParsesAsOriginalPath simulates completing random paths with special
+// characters, one component at a time. After each component, the line must parse as the intended path.
+func TestTabCompletedPathWithSpecialCharactersParsesAsOriginalPath(t *testing.T) {
 	testkind.Slow(t)
 	parts := strings.Split(`a,1,2,ä,日, ,',",\,;,&,|,>,<,<<,#,!,$,$?,{,[,*,-,=,~,@`, ",")
 	random := rand.New(rand.NewPCG(1, 2))

@@ -20,7 +20,7 @@ func (s session) runSteps(steps [][2]string) {
 	}
 }
 
-func TestCutPasteAndHistoryKeys(t *testing.T) {
+func TestKeyboardShortcutsCutAndPasteTextAndRecallHistory(t *testing.T) {
 	t.Parallel()
 	const up, left = "\x1b[A", "\x1b[D"
 	start(t, t.TempDir()).runSteps([][2]string{
@@ -48,7 +48,7 @@ func TestTabInsideAWordDoesNotDuplicateText(t *testing.T) {
 	})
 }
 
-func TestPastedCharactersDoNotActAsKeys(t *testing.T) {
+func TestPastedControlCharactersAreInsertedLiterally(t *testing.T) {
 	t.Parallel()
 	paste := func(text string) string { return pasteBegin + text + pasteEnd }
 	s := start(t, t.TempDir())

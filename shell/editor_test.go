@@ -16,13 +16,13 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// touch creates an empty file, which the test shell treats as a signal.
+// touch creates an empty file in dir. The shell subprocess changes its behaviour when certain files exist there.
 func touch(t *testing.T, dir, name string) {
 	t.Helper()
 	require.NoError(t, os.WriteFile(filepath.Join(dir, name), nil, 0o600))
 }
 
-func TestGoPromptRecognizesSyntheticKeys(t *testing.T) {
+func TestGoPromptLibraryDecodesTheKeySequencesThatTheEditorInjects(t *testing.T) {
 	for key, want := range map[string]prompt.Key{redrawKey: prompt.Ignore, exitInputKey: prompt.F23, acceptKey: prompt.F24, firstTabKey: prompt.F21, acceptMatchKey: prompt.F22, cutComponentKey: prompt.F20} {
 		assert.Equal(t, want, prompt.GetKey([]byte(key)), "GetKey(%q)", key)
 	}
@@ -65,7 +65,7 @@ func TestEditorDoesNotChangeTheWindowTitle(t *testing.T) {
 	s.expectExit(0)
 }
 
-// TestTabAcceptsAUniqueSuggestion also checks that Tab appends a space, except after a directory.
+// If there is only one suggestion, Tab must insert it and append a space, unless the suggestion ends in a slash.
 func TestTabAcceptsAUniqueSuggestion(t *testing.T) {
 	s := start(t, t.TempDir())
 	for _, c := range []struct{ typed, shown, rest, said string }{
@@ -84,7 +84,8 @@ func TestTabAcceptsAUniqueSuggestion(t *testing.T) {
 	s.expectExit(0)
 }
 
-// TestTabCompletesCommonPrefix also checks that the third and later Tabs select the suggestions in order.
+// The first Tab must insert the prefix that all suggestions share. The third and later Tabs must select the suggestions
+// in order.
 func TestTabCompletesCommonPrefix(t *testing.T) {
 	s := start(t, t.TempDir())
 	s.Send("say /a")
@@ -153,7 +154,7 @@ func TestResizingLosesNoKeystrokes(t *testing.T) {
 	s.quit()
 }
 
-func TestLineThatFillsTheWindowRuns(t *testing.T) {
+func TestShellRunsCommandLongEnoughToFillTheWindow(t *testing.T) {
 	s := start(t, t.TempDir())
 	long := strings.Repeat("x", 1700)
 	s.Send("say " + long + "\r")
@@ -192,9 +193,9 @@ func TestClosingTheTerminalDuringACommandExits(t *testing.T) {
 	s.expectExit(129)
 }
 
-// TestDumbTerminalReadsLines checks that the shell works with TERM=dumb, and does not consume input that is meant for
-// a running command.
-func TestDumbTerminalReadsLines(t *testing.T) {
+// TestShellReadsAndRunsCommandsOnDumbTerminal checks that the shell works with TERM=dumb, and does not consume input
+// that is meant for a running command.
+func TestShellReadsAndRunsCommandsOnDumbTerminal(t *testing.T) {
 	dir := t.TempDir()
 	touch(t, dir, "dumb")
 	s := start(t, dir)

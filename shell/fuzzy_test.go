@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-func TestFuzzy(t *testing.T) {
+func TestFuzzyMatchesSubsequencesIgnoringCase(t *testing.T) {
 	names := []string{"broker", "Config", "consumer-offsets", "offsets", "ünï"}
 	for _, k := range []struct {
 		text string

@@ -44,7 +44,7 @@ func shellWithGetCommand() *Shell {
 	return &Shell{FindCommand: func(words []string) ([]int, bool) { return []int{0}, words[0] == "get" }}
 }
 
-func TestSyntaxHighlighting(t *testing.T) {
+func TestHighlightColoursCommandsFlagsQuotesAndOperators(t *testing.T) {
 	for _, want := range highlighted {
 		text, got := shellWithGetCommand().highlight(withoutMarks(want)), ""
 		for part := range text.Parts(0, len(text.Plain)) {

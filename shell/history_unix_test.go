@@ -15,9 +15,9 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/must"
 )
 
-// TestHistoryLeavesSpecialFilesAlone uses a named pipe in place of /dev/null. The shell must neither change its
-// permissions nor block on it.
-func TestHistoryLeavesSpecialFilesAlone(t *testing.T) {
+// Users may link the history file to a special file such as /dev/null, for which this test substitutes a named pipe.
+// The shell must neither change the pipe's permissions nor block on it.
+func TestHistoryDoesNotChmodOrBlockOnNamedPipe(t *testing.T) {
 	dir := t.TempDir()
 	device, file := filepath.Join(dir, "device"), filepath.Join(dir, "history")
 	require.NoError(t, syscall.Mkfifo(device, 0o666))
@@ -32,8 +32,9 @@ func TestHistoryLeavesSpecialFilesAlone(t *testing.T) {
 	assert.Equal(t, []string{"x"}, h.lines, "history in memory")
 }
 
-// TestHistoryFollowsSymlinks also checks that truncating a long history keeps the links.
-func TestHistoryFollowsSymlinks(t *testing.T) {
+// If the history file is a symlink, the shell must use the link's target. Truncating a long history must not replace
+// the symlink with a regular file.
+func TestHistoryFileIsReadAndWrittenThroughSymlinks(t *testing.T) {
 	dir := t.TempDir()
 	require.NoError(t, os.MkdirAll(filepath.Join(dir, "dotfiles"), 0o700))
 	file, link, target := filepath.Join(dir, "history"), filepath.Join(dir, "link"), filepath.Join(dir, "dotfiles", "history")

@@ -20,7 +20,7 @@ func startWithHistory(t *testing.T, lines ...string) session {
 	return start(t, dir)
 }
 
-func TestKeysEditTheLine(t *testing.T) {
+func TestEditingAndHistoryShortcutsProduceExpectedCommandLine(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct{ keys, said string }{
 		"Alt-B stops at a slash":              {"say /a/bc/d\x1bb\x1bbX\r", "/a/Xbc/d"},
@@ -63,14 +63,14 @@ func TestKeysEditTheLine(t *testing.T) {
 	}
 }
 
-func TestHistoryHintIsDimmed(t *testing.T) {
+func TestAutosuggestionFromHistoryIsDimmed(t *testing.T) {
 	t.Parallel()
 	s := startWithHistory(t, "say older line")
 	s.Send("say o")
 	s.Expect(faintText + "lder line")
 }
 
-func TestDownEntersTheMenu(t *testing.T) {
+func TestDownArrowSelectsEntriesInCompletionMenu(t *testing.T) {
 	t.Parallel()
 	s := start(t, t.TempDir())
 	s.Send("say /app/o")
@@ -81,7 +81,7 @@ func TestDownEntersTheMenu(t *testing.T) {
 	s.Expect("said [/app/other]")
 }
 
-func TestSearchRunsAMatchOnlyIfItFitsTheWindow(t *testing.T) {
+func TestHistorySearchRunsMatchedCommandOnlyIfItIsFullyVisible(t *testing.T) {
 	t.Parallel()
 	wraps, overflows := "say wraps"+strings.Repeat("x", 1730)+"END", "say overflows"+strings.Repeat("x", 3000)
 	s := startWithHistory(t, wraps, overflows)
@@ -99,7 +99,7 @@ func TestSearchRunsAMatchOnlyIfItFitsTheWindow(t *testing.T) {
 	assert.NotContains(t, s.Seen(), "said [overflows", "Enter must not run a match that was truncated")
 }
 
-func TestMultiLineCommandIsRecalled(t *testing.T) {
+func TestUpArrowRecallsMultiLineCommandAfterRestart(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
 	for _, keys := range []string{"read <<EOF\rone\rtwo\rEOF\r", "\x1b[A\r"} {

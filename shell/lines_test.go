@@ -40,7 +40,7 @@ func recordingShell(in io.Reader) (*Shell, *[]string) {
 	return s, &ran
 }
 
-func TestLines(t *testing.T) {
+func TestScriptRunsLineByLineUntilACommandFailsOrExits(t *testing.T) {
 	for _, k := range []struct {
 		in     string
 		ran    []string
@@ -82,7 +82,7 @@ func TestCancellationInterruptsReadingAScript(t *testing.T) {
 	assert.Same(t, why, reported, "reported error")
 }
 
-func TestHistoryFileIsFilteredPrivateAndBounded(t *testing.T) {
+func TestHistoryFileOmitsRepeatedLinesAndHasMode0600AndASizeLimit(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "dir", "history")
 	h := openHistory(file, nil)
 	for _, line := range []string{"a", "b", "b", "", " secret", "c"} {
@@ -100,7 +100,7 @@ func TestHistoryFileIsFilteredPrivateAndBounded(t *testing.T) {
 	openHistory(filepath.Join(file, "no", "where"), nil).add("x") // an unusable path must not cause a panic
 }
 
-func TestLastLineSurvivesAChangeOfHistoryFile(t *testing.T) {
+func TestLastCommandCanBeRecalledAfterSwitchingHistoryFiles(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "history-prod")
 	openHistory(file, nil).add("rm /old")
 	s := &Shell{history: openHistory("", nil)}
@@ -109,7 +109,7 @@ func TestLastLineSurvivesAChangeOfHistoryFile(t *testing.T) {
 	assert.Equal(t, []string{"rm /old", "use prod"}, s.history.withPrefix(""), "lines that Up recalls")
 }
 
-func TestMissingPathRejectsTheWholeLine(t *testing.T) {
+func TestEvalRunsNothingIfNonexistentPathContainsSemicolonAndCommand(t *testing.T) {
 	s, ran := recordingShell(nil)
 	s.FindCommand = func([]string) ([]int, bool) { return []int{0}, true }
 	s.IsMissingPath = func([]string, string) bool { return true }

@@ -13,8 +13,9 @@ import (
 	"github.com/stretchr/testify/assert"
 )
 
-// A truncated list reports its total in a hidden entry. Both kinds of list must keep their layout.
-func TestMenuKeepsItsColumnsWhenDescriptionsArrive(t *testing.T) {
+// Loading the descriptions of the suggestions must not change the menu's layout. The test covers a complete list of
+// suggestions and a truncated list, which stores its full length in a hidden entry.
+func TestCompletionMenuKeepsItsLayoutWhenDescriptionsLoad(t *testing.T) {
 	for _, truncated := range []bool{false, true} {
 		draw := func(description string) []string {
 			var entries []prompt.Suggest
@@ -36,9 +37,9 @@ func TestMenuKeepsItsColumnsWhenDescriptionsArrive(t *testing.T) {
 	}
 }
 
-// An ellipsis is two columns wide in East Asian locales. The setting is read at startup, so the test runs in a child
-// process.
-func TestMenuFitsWithAWideEllipsis(t *testing.T) {
+// An ellipsis is two columns wide in East Asian locales. RUNEWIDTH_EASTASIAN is read only at startup, so the test
+// reruns itself in a child process with that variable set.
+func TestCompletionMenuFitsWindowWhenEllipsisIsTwoColumnsWide(t *testing.T) {
 	if os.Getenv("RUNEWIDTH_EASTASIAN") != "1" {
 		cmd := exec.Command(os.Args[0], "-test.run=^"+t.Name()+"$")
 		cmd.Env = append(os.Environ(), "RUNEWIDTH_EASTASIAN=1")

@@ -37,7 +37,7 @@ func TestMain(m *testing.M) {
 // and completes a fixed list of paths. If dir contains the file "slow", completion blocks until the file "go" exists.
 func runTestShell(dir string) int {
 	if exists(dir, "dumb") {
-		_ = os.Setenv("TERM", "dumb") // it cannot fail
+		_ = os.Setenv("TERM", "dumb") // Setenv cannot fail with a valid name and value
 	}
 	tabTimeout = testwait.Timeout
 	left := false
@@ -86,7 +86,7 @@ func runTestShell(dir string) int {
 		_ = cmd.Run() // the exit code is returned below
 		return cmd.ProcessState.ExitCode()
 	}
-	s.Start = func(_ context.Context, words []string) int { // prints a line when each named file appears
+	s.Start = func(_ context.Context, words []string) int { // the fake background job prints a line when each named file appears
 		go func() {
 			for _, name := range words[1:] {
 				for !exists(dir, name) {
@@ -113,7 +113,8 @@ func runTestShell(dir string) int {
 		return all
 	}
 	status := s.Interactive(context.Background())
-	// The file proves that Interactive returned, so that a real program could have cleaned up.
+	// Write the result to the file "end", so that the test can tell that Interactive returned instead of exiting the
+	// process.
 	if err := os.WriteFile(filepath.Join(dir, "end"), fmt.Append(nil, status), 0o600); err != nil {
 		return 1
 	}
@@ -178,7 +179,7 @@ func TestCtrlDExitsOnlyOnAnEmptyLine(t *testing.T) {
 	s.quit()
 }
 
-// TestCtrlCClearsTheLine also checks that Ctrl-C stops a running command without exiting the shell.
+// Ctrl-C must discard a partly typed line and must interrupt a running command. In both cases the shell keeps running.
 func TestCtrlCClearsTheLine(t *testing.T) {
 	s := start(t, t.TempDir())
 	s.Send("say never")
@@ -223,9 +224,9 @@ func TestSlowCompletionDoesNotBlockTyping(t *testing.T) {
 	s.quit()
 }
 
-// TestBackgroundOutputAppearsAboveTheLine checks that background output preserves the line being edited, and is not
-// delayed while a command runs.
-func TestBackgroundOutputAppearsAboveTheLine(t *testing.T) {
+// TestBackgroundOutputAppearsAboveTheInputLine checks that background output preserves the line being edited, and is
+// not delayed while a command runs.
+func TestBackgroundOutputAppearsAboveTheInputLine(t *testing.T) {
 	dir := t.TempDir()
 	s := start(t, dir)
 	s.Send("tell one two three &\r")
@@ -265,9 +266,9 @@ func TestPastedLinesRunInOrder(t *testing.T) {
 	s.quit()
 }
 
-// TestTerminationSignalsAllowCleanup checks that Interactive returns after SIGTERM or SIGHUP, both at the prompt and
-// during a command.
-func TestTerminationSignalsAllowCleanup(t *testing.T) {
+// TestInteractiveShellReturnsToCallerOnSIGTERMOrSIGHUP checks that Interactive returns after SIGTERM or SIGHUP, both at
+// the prompt and during a command.
+func TestInteractiveShellReturnsToCallerOnSIGTERMOrSIGHUP(t *testing.T) {
 	for _, sig := range []syscall.Signal{syscall.SIGTERM, syscall.SIGHUP} {
 		for _, line := range []string{"say half a li", "sleep\r"} {
 			t.Run(sig.String()+" "+line, func(t *testing.T) {
@@ -305,7 +306,7 @@ func TestClosingTheTerminalAtThePromptExits(t *testing.T) {
 	s.expectExit(129)
 }
 
-func TestLineSurvivesAResize(t *testing.T) {
+func TestTypedTextIsKeptWhenWindowIsResized(t *testing.T) {
 	s := start(t, t.TempDir())
 	s.Send("say before")
 	s.Expect("before")
@@ -359,12 +360,13 @@ func TestHistorySearchUpdatesWithEachKey(t *testing.T) {
 	s.quit()
 }
 
-// secondPrompt matches the continuation prompt. The "m" ends a colour sequence, so "test> " does not match.
+// secondPrompt matches the continuation prompt "> ". It includes the final "m" of the preceding colour escape sequence,
+// so that it does not match the main prompt "test> ".
 const secondPrompt = "m> "
 
-// TestQuotesContinueOnTheNextLine checks that an open quote or here-document prompts for more lines, and that Ctrl-C
-// discards all of them.
-func TestQuotesContinueOnTheNextLine(t *testing.T) {
+// TestUnclosedQuotePromptsForAnotherLine checks that an open quote or here-document prompts for more lines, and that
+// Ctrl-C discards all of them.
+func TestUnclosedQuotePromptsForAnotherLine(t *testing.T) {
 	s := start(t, t.TempDir())
 	s.Send("say 'a\r")
 	s.Expect(secondPrompt)
@@ -387,7 +389,7 @@ func TestQuotesContinueOnTheNextLine(t *testing.T) {
 	s.quit()
 }
 
-func TestUpRecallsAnUnsavedLineUntilTheNextCommand(t *testing.T) {
+func TestUpArrowRecallsSecretCommandOnlyUntilNextCommandRuns(t *testing.T) {
 	dir := t.TempDir()
 	s := start(t, dir)
 	s.runSteps([][2]string{

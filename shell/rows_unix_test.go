@@ -9,14 +9,14 @@ import (
 	"github.com/stretchr/testify/assert"
 )
 
-func TestCursorMovesBetweenRows(t *testing.T) {
+func TestArrowKeysMoveCursorBetweenRowsOfMultiLineInput(t *testing.T) {
 	t.Parallel()
 	paste := func(text string) string { return pasteBegin + text + pasteEnd }
 	long := strings.Repeat("x", 80)
 	start(t, t.TempDir()).runSteps([][2]string{
 		{"say old", "said [old]"},
 		{paste("say '\n日本語\n\nabc'") + keyUp + keyUp + "X", "said [\r\n日本X語\r\n\r\nabc]"},
-		{strings.Repeat(keyUp, 5), "said [old]"}, // passes through the four rows of the previous command
+		{strings.Repeat(keyUp, 5), "said [old]"}, // Up moves through the previous command's four rows before it recalls "say old"
 		{paste("say 'a\nbb\nc'") + keyUp + keyUp + keyDown + keyHome + "<" + keyEnd + ">", "said [a\r\n<bb>\r\nc]"},
 		{paste("say '\n"+long+"y'") + keyUp + "X", "said [\r\nxxX" + long[2:] + "y]"},
 		{paste("say 'a\nb") + "\x17\tc'", "said [a\r\n\tc]"},
@@ -25,12 +25,12 @@ func TestCursorMovesBetweenRows(t *testing.T) {
 	})
 }
 
-func TestTabInAQuotedValueSurvivesAnUnbracketedPaste(t *testing.T) {
+func TestTabPastedInsideQuotesIsKeptWithoutBracketedPasteMode(t *testing.T) {
 	t.Parallel()
 	start(t, t.TempDir()).runSteps([][2]string{{"say /a 'x\t\ty'", "said [/a|x\t\ty]"}})
 }
 
-func TestJoinedEmojiIsDrawnInPartsButKeptIntact(t *testing.T) {
+func TestZeroWidthJoinerIsOmittedOnScreenButPassedToCommand(t *testing.T) {
 	t.Parallel()
 	s := start(t, t.TempDir())
 	s.Send("say 👩\u200d💻\r")
@@ -55,7 +55,7 @@ func FuzzRowsCoverTheText(f *testing.F) {
 	})
 }
 
-func TestHabitualKeysSelectNoSuggestion(t *testing.T) {
+func TestExtraTabOrDownArrowDoesNotAccidentallySelectACompletion(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct{ typed, keys, said string }{
 		"Down on the last row":        {pasteBegin + "tty\nsay /app/o" + pasteEnd, keyDown, "/app/o"},

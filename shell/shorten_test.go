@@ -10,8 +10,9 @@ import (
 	"github.com/stretchr/testify/assert"
 )
 
-// TestNarrowMenuOmitsTheTypedPrefix also checks that selecting a shortened entry inserts its full text.
-func TestNarrowMenuOmitsTheTypedPrefix(t *testing.T) {
+// If suggestions are too wide for the menu, their labels omit the prefix that the user has typed. Selecting a shortened
+// entry must still insert its full text.
+func TestCompletionMenuOmitsTypedPrefixInNarrowWindow(t *testing.T) {
 	for _, c := range []struct {
 		line string
 		room int

@@ -78,7 +78,7 @@ func FuzzSplit(f *testing.F) {
 	})
 }
 
-func TestKeyDecoderSplitsInput(t *testing.T) {
+func TestKeyDecoderSplitsInputIntoTextAndControlKeys(t *testing.T) {
 	for _, c := range []struct {
 		in   []string
 		want []string
@@ -126,8 +126,9 @@ func TestUnquotedValuesAreParsedLiterally(t *testing.T) {
 	}
 }
 
-// TestAmbiguousQuotingIsRejected checks that the error suggests a valid spelling for each possible meaning.
-func TestAmbiguousQuotingIsRejected(t *testing.T) {
+// If quotes or other special characters in a value could be either shell syntax or literal text, parse must fail. The
+// error must suggest a valid spelling for each meaning.
+func TestParseRejectsQuotesThatCouldBeEitherSyntaxOrLiteralText(t *testing.T) {
 	for value, form := range map[string]string{
 		`it's John's`:       `'it'\''s John'\''s' or 'its Johns'`,
 		`it's`:              `'it'\''s'`,
@@ -154,7 +155,7 @@ func TestAmbiguousQuotingIsRejected(t *testing.T) {
 	}
 }
 
-func TestUnambiguousQuotingWorksAsInBash(t *testing.T) {
+func TestParseRemovesQuotesAndBackslashEscapesLikeBash(t *testing.T) {
 	for line, want := range map[string]string{
 		`get /one/'x y'`: "/one/x y", `get /one/"x y"/z`: "/one/x y/z", `get "/x y"/z`: "/x y/z", `get /a\ b`: "/a b", `ls --output="json"`: "--output=json",
 		`ls -o'json'`: "-ojson", `say 'it'\''s'`: "it's", `say it\'s`: "it's", `say 'a'"b"`: "ab", `say {\"a\":1}`: `{"a":1}`, `say C:\\temp`: `C:\temp`,
@@ -185,9 +186,9 @@ func FuzzValue(f *testing.F) {
 	})
 }
 
-// TestRedirection checks how a line is divided between this shell and the system shell. In the expected results,
-// "from" introduces a command's input, and "to" the system command that reads its output.
-func TestRedirection(t *testing.T) {
+// Each case maps a command line to the commands that it must run. In the expected results, "from" introduces a
+// command's input, and "to" introduces the system command that reads its output.
+func TestEvalPassesPipesAndOutputRedirectionsToSystemShell(t *testing.T) {
 	for line, want := range map[string]string{
 		"get /a > file": "get|/a to cat > file", "ls / | wc -l": "ls|/ to wc -l", "get /a >> 'a b' 2>&1": "get|/a to cat >> 'a b' 2>&1",
 		"ls / | grep 'a; b' | wc -l; pwd": "ls|/ to grep 'a; b' | wc -l, pwd", "get /a | a\\$b && pwd": "get|/a to a\\$b, pwd",
@@ -237,9 +238,9 @@ func TestRedirection(t *testing.T) {
 	assert.Equal(t, "set /a '>' '$?'", Quote([]string{"set", "/a", ">", "$?"}), "quoted operators")
 }
 
-// TestPipelineExitCode checks that a pipeline returns the exit code of its last failed stage. A broken pipe is not a
-// failure.
-func TestPipelineExitCode(t *testing.T) {
+// TestPipelineReturnsExitCodeOfLastFailedStage checks that a pipeline returns the exit code of its last failed stage. A
+// broken pipe is not a failure.
+func TestPipelineReturnsExitCodeOfLastFailedStage(t *testing.T) {
 	for _, k := range []struct{ command, system, want int }{{0, 0, 0}, {66, 0, 66}, {66, 2, 2}, {0, 1, 1}, {exitBrokenPipe, 0, 0}} {
 		s := &Shell{
 			Redirect: func(context.Context, []string, io.Reader, io.Writer) int { return k.command },
@@ -249,8 +250,8 @@ func TestPipelineExitCode(t *testing.T) {
 	}
 }
 
-// TestOperatorsDecideWhichCommandsRun uses fake commands. A command whose name is a number exits with that code.
-func TestOperatorsDecideWhichCommandsRun(t *testing.T) {
+// The commands in this test are fakes. A command whose name is a number exits with that code, and all others succeed.
+func TestEvalRunsCommandListsInOrderAndShortCircuitsLogicalOperators(t *testing.T) {
 	for line, want := range map[string]string{
 		"a; b": "a b", "a ; b": "a b", "a;b": "a;b", "a\nb\n\nc": "a b c", "1; b": "1 b", "1 && b": "1", "a && b": "a b", "1 || b": "1 b", "a || b && c": "a c",
 		"a ;": "a", "a;": "a", "a # b; c": "a", "a & b": "&a b", "a &": "&a", "say '&'": "say", "; a": "", "a ; ; b": "", "a &&": "", "a; b > c": "", "&": "",
@@ -259,7 +260,7 @@ func TestOperatorsDecideWhichCommandsRun(t *testing.T) {
 		s := &Shell{Err: io.Discard}
 		s.Run = func(_ context.Context, words []string) int {
 			ran = append(ran, words[0])
-			status, _ := strconv.Atoi(words[0]) // other names give 0
+			status, _ := strconv.Atoi(words[0]) // a command with a non-numeric name exits with 0
 			return status
 		}
 		s.Start = func(_ context.Context, words []string) int {
@@ -271,7 +272,8 @@ func TestOperatorsDecideWhichCommandsRun(t *testing.T) {
 	}
 }
 
-// Completion skips the parser for literal words, so the parser must agree that they need no quoting.
+// Tab completion inserts a word without quotes if isLiteral accepts it, so the parser must read every such word
+// unchanged.
 func FuzzLiteralWordsNeedNoQuoting(f *testing.F) {
 	for _, word := range []string{"", "/app/node-01", "./_a.b", "host:2181", "größe", "--", "a\u00a0b", "\xff"} {
 		f.Add(word)

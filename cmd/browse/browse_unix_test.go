@@ -23,7 +23,8 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// browse starts zooctl browse in a terminal of the given size. settings is extra YAML for its context, "test".
+// browse starts 'zooctl browse' in a terminal of the given size. settings is extra YAML for the connection profile
+// ("context") in the configuration file.
 func browse(t *testing.T, columns, rows int, servers, settings string, args ...string) *screentest.Screen {
 	t.Helper()
 	return browseOn(t, "xterm-256color", columns, rows, servers, settings, args...)
@@ -36,7 +37,8 @@ func browseOn(t *testing.T, term string, columns, rows int, servers, settings st
 	return screentest.Start(t, cmd, columns, rows)
 }
 
-// environ returns an environment whose home directory has the context "test" and a fake editor.
+// environ returns environment variables that point to a new home directory. The directory contains a fake editor and a
+// configuration file that lists servers under the name "test".
 func environ(t *testing.T, term, servers, settings string) []string {
 	t.Helper()
 	home := t.TempDir()
@@ -56,9 +58,9 @@ func createZnodes(t *testing.T, conn *ops.Conn, values map[string]string) {
 	}
 }
 
-// TestBrowseGoldenScreens compares the screen with golden files at three sizes. The data includes wide characters and
-// terminal escape sequences.
-func TestBrowseGoldenScreens(t *testing.T) {
+// TestBrowseScreensMatchGoldenFiles compares the screen with golden files at three sizes. The data includes wide
+// characters and terminal escape sequences.
+func TestBrowseScreensMatchGoldenFiles(t *testing.T) {
 	servers := clustertest.Start(t, 1)
 	conn := clustertest.Dial(t, servers)
 	createZnodes(t, conn, map[string]string{
@@ -103,12 +105,12 @@ func TestBrowseShowsChangesByOtherClients(t *testing.T) {
 	s.Ends()
 }
 
-func TestBrowseDeletesUndoesEditsAndCopies(t *testing.T) {
+func TestBrowseCanDeleteRestoreEditAndCopyZnodes(t *testing.T) {
 	servers := clustertest.Start(t, 1)
 	conn := clustertest.Dial(t, servers)
 	createZnodes(t, conn, map[string]string{"/app/config/deep": "", "/text": "original"})
 	s := browse(t, 80, 24, servers, "", "/app")
-	s.Shows("▸ config") // the initial path is expanded
+	s.Shows("▸ config") // browse expands the znode given on the command line
 	s.Send("d")
 	s.Shows("rm deletes /app (3 znodes) from context test. Go on? [y/N]")
 	s.Send("n\r")
@@ -145,7 +147,7 @@ func assertValue(t *testing.T, conn *ops.Conn, path, want string) {
 	assert.Equal(t, want, string(data), "value of %s", path)
 }
 
-func TestEnterExpandsAParentWithoutAValue(t *testing.T) {
+func TestEnterKeyExpandsZnodeThatHasChildrenButNoValue(t *testing.T) {
 	servers := clustertest.Start(t, 1)
 	createZnodes(t, clustertest.Dial(t, servers), map[string]string{"/app/inner": ""})
 	s := browse(t, 80, 24, servers, "")
@@ -156,7 +158,7 @@ func TestEnterExpandsAParentWithoutAValue(t *testing.T) {
 	s.Shows("inner")
 }
 
-func TestAddAndCopyTakeRelativeNames(t *testing.T) {
+func TestBrowseAcceptsRelativePathsWhenCreatingAndCopyingZnodes(t *testing.T) {
 	servers := clustertest.Start(t, 1)
 	conn := clustertest.Dial(t, servers)
 	createZnodes(t, conn, map[string]string{"/app/config": "x"})
@@ -180,8 +182,9 @@ func TestBrowseDecodesURLEncodedNames(t *testing.T) {
 	s.Shows("?side=provider\nstored as /dubbo%3A")
 }
 
-// TestClipboardKeys checks that y copies the value unless it is too long, and that Y copies the path.
-func TestClipboardKeys(t *testing.T) {
+// TestBrowseCopiesValueOrPathToClipboard checks that y copies the value unless it is too long, and that Y copies the
+// path.
+func TestBrowseCopiesValueOrPathToClipboard(t *testing.T) {
 	servers := clustertest.Start(t, 1)
 	createZnodes(t, clustertest.Dial(t, servers), map[string]string{"/long": strings.Repeat("x", 70_001), "/text": "line 1\nline 2"})
 	s := browse(t, 80, 24, servers, "", "/text")
@@ -241,7 +244,7 @@ func TestBrowseSurvivesCtrlZWithoutJobControl(t *testing.T) {
 	s.Ends()
 }
 
-func TestBrowseHonoursProtectedAndReadOnlyContexts(t *testing.T) {
+func TestBrowseAsksBeforeWritingIfProtectedAndRefusesIfReadOnly(t *testing.T) {
 	servers := clustertest.Start(t, 1)
 	conn := clustertest.Dial(t, servers)
 	createZnodes(t, conn, map[string]string{"/text": "original"})
@@ -290,8 +293,9 @@ func TestSearchFindsZnodesInCollapsedSubtrees(t *testing.T) {
 	s.Ends()
 }
 
-// TestBrowseSmallWindows checks that browse works in three rows, and rejects a dumb terminal.
-func TestBrowseSmallWindows(t *testing.T) {
+// TestBrowseRunsInThreeRowWindowButRejectsDumbTerminal checks that browse works in three rows, and rejects a dumb
+// terminal.
+func TestBrowseRunsInThreeRowWindowButRejectsDumbTerminal(t *testing.T) {
 	servers := clustertest.Start(t, 1)
 	createZnodes(t, clustertest.Dial(t, servers), map[string]string{"/app": "", "/text": ""})
 	s := browse(t, 40, 3, servers, "", "/text")
@@ -313,9 +317,9 @@ func TestBrowseSmallWindows(t *testing.T) {
 	assert.Equal(t, 64, s.Ends(), "exit code")
 }
 
-// TestKeysNeverWaitForServers navigates 100,000 children while the server is paused. It also checks that browse
-// recovers when the server resumes, and that SIGTERM restores the terminal.
-func TestKeysNeverWaitForServers(t *testing.T) {
+// TestBrowseRespondsToKeysWhileServerIsPaused scrolls through 100,000 children while the server is paused. The browser
+// must recover when the server resumes, and must restore the terminal on SIGTERM.
+func TestBrowseRespondsToKeysWhileServerIsPaused(t *testing.T) {
 	testkind.Slow(t)
 	zk := clustertest.New(t, clustertest.Size(1))
 	conn := zk.Connect()

@@ -8,7 +8,7 @@ import (
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 )
 
-func TestLongSiblingsStayDistinguishable(t *testing.T) {
+func TestBrowseShowsTheDifferingPartsOfLongSiblingNames(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
 	createZnodes(t, clustertest.Dial(t, servers), map[string]string{

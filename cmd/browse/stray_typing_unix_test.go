@@ -21,8 +21,8 @@ import (
 // esc is an unambiguous encoding of the Esc key. A plain ESC byte followed by a letter would be read as Alt.
 const esc = "\x1b[27u"
 
-// english lists words that a user might type by mistake. Many contain a key that writes, followed by "y". No word
-// contains q, which quits, or starts with e, which opens the editor.
+// english lists words that a user might type into the browser by mistake. Many contain a shortcut such as d (delete),
+// followed by y (yes). No word contains q, which quits, or starts with e, which opens the editor.
 var english = strings.Fields(`body ready study lady dye dyes today address add and cache copy config cancel undo buy guy
 	delete credit sixth judy day hay y no okay find deploy value zookeeper jump READY what the`)
 
@@ -39,14 +39,14 @@ var habits = map[string][]string{
 	},
 }
 
-// views lists the keys that open each view from the tree.
+// views lists the key sequences that lead from the znode tree to each of the browser's screens and prompts.
 var views = []string{"", "\r", "\r/", "\r?", "?", "/", "f", "a", "aname\r", "aname\rvalue\r", "c", "cache\r", "the", "u", "d"}
 
 // deliberateWrite matches input that is indistinguishable from an intended write: a confirmed delete or undo, or a
 // new znode name that is not an English word.
 var deliberateWrite = regexp.MustCompile(`(?s)(^|[^a-zA-Z ]|[hjklgGnNy])[du]([^ -~]|\[[A-D]|\[\d~)*y([^ -~]|\[[A-D]|\[\d~)*\r|(a|c|\[2~).*(\x15|0|-N)`)
 
-func TestStrayTypingInBrowseWritesNothing(t *testing.T) {
+func TestAccidentalKeystrokesInBrowseChangeNoZnodes(t *testing.T) {
 	testkind.Slow(t)
 	servers := clustertest.Start(t, 1)
 	conn := clustertest.Dial(t, servers)
@@ -94,7 +94,7 @@ func TestStrayTypingInBrowseWritesNothing(t *testing.T) {
 	}
 }
 
-func TestYesFlagDoesNotConfirmStrayTyping(t *testing.T) {
+func TestAccidentalKeystrokesChangeNoZnodesEvenWithYesFlag(t *testing.T) {
 	servers := clustertest.Start(t, 1)
 	conn := clustertest.Dial(t, servers)
 	createZnodes(t, conn, map[string]string{"/app/config": `{"body":"needle"}`})
@@ -110,15 +110,15 @@ func TestYesFlagDoesNotConfirmStrayTyping(t *testing.T) {
 	s.Hides("undoable1")
 }
 
-// browseWithUndo opens /app/config and makes a change that the u key could undo. check fails the test if any znode
-// has changed since then.
+// browseWithUndo opens /app/config in the browser and edits a child znode, so that the undo key has a change to revert.
+// The returned function fails the test if any znode has changed since that edit.
 func browseWithUndo(t *testing.T, servers string, conn *ops.Conn, flags ...string) (s *screentest.Screen, check func(typed string)) {
 	s = browse(t, 80, 24, servers, "", append(flags, "/app/config")...)
 	s.Shows("needle")
 	s.Send("aundoable1\r\r")
 	s.Shows("│ /app/config/undoable1")
 	s.Hides("under way")
-	s.Send("e") // edit the znode, because creating it cannot be undone
+	s.Send("e") // edit the new znode, because undo can revert an edit but not a create
 	s.Shows("edited")
 	before, marks := statsOf(t, conn), 0
 	check = func(typed string) {
@@ -134,7 +134,8 @@ func showsConfirmation(screen string) bool {
 	return strings.Contains(screen, "Tab, then y") || strings.Contains(screen, "[y/N]")
 }
 
-// returnToTree waits until all keys are handled and no command runs, and selects /app/config.
+// returnToTree waits until the browser has processed all typed keys and finished any running command. It then selects
+// /app/config in the znode tree.
 func returnToTree(s *screentest.Screen, n int) {
 	mark := fmt.Sprintf("mark%d.", n)
 	var sent time.Time

@@ -22,7 +22,7 @@ func rowsOf(t *wrappedText, width int) (rows []string) {
 	return rows
 }
 
-func TestValuesWrapAtWordsWithTheirIndentation(t *testing.T) {
+func TestLongValuesWrapAtWordBoundariesAndStayIndented(t *testing.T) {
 	for value, want := range map[string]string{
 		"jumps over the lazy dog":              "jumps over the|lazy dog",
 		"sixteen columns! next\n\nend\n":       "sixteen columns!|next||end",

@@ -13,7 +13,7 @@ import (
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 )
 
-func TestSearchInAValue(t *testing.T) {
+func TestSearchingAZnodeValueScrollsToEachMatch(t *testing.T) {
 	servers := clustertest.Start(t, 1)
 	var value strings.Builder
 	for line := 1; line <= 900; line++ {

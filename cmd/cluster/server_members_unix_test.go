@@ -51,7 +51,7 @@ func (f *serverGroup) file(kind string, id int) string {
 }
 func (f *serverGroup) address(id int) string { return fmt.Sprint("127.0.0.1:", f.ports[id]) }
 
-// start starts the servers ids, with configuration files that list the given members.
+// start starts the servers with the given IDs. Each server's configuration file lists members as the ensemble.
 func (f *serverGroup) start(members []int, ids ...int) {
 	for _, id := range ids {
 		text := fmt.Sprintf("initLimit=10\nsyncLimit=5\nadmin.enableServer=false\ndataDir=%s\nclientPort=%d\nzooctl.secretFile=%s\n", f.file("data", id), f.ports[id], f.file("secret", 0))
@@ -177,7 +177,7 @@ func (f *serverGroup) prepareSingleServer() {
 	f.stop(1)
 }
 
-func TestSingleServerGrowsThroughReconfig(t *testing.T) {
+func TestReconfigAddsMembersToOneServerEnsemble(t *testing.T) {
 	f := newServerGroup(t)
 	f.prepareSingleServer()
 	f.start(three, 2, 1)
@@ -236,7 +236,7 @@ func TestConfigFileChangesAddressesButNotMembership(t *testing.T) {
 	f.requireZnode("kept", replaced...)
 }
 
-func TestLoggedReconfigCommandsReplaceAMember(t *testing.T) {
+func TestReconfigCommandsSuggestedInLogReplaceAMember(t *testing.T) {
 	f := newServerGroup(t)
 	f.extra = "reconfigEnabled=true\nskipACL=yes\n"
 	f.start(three, three...)

@@ -19,9 +19,9 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// TestServerEnsemble starts three servers whose configuration files name no shared secret. It checks that writes
-// are replicated, and that a killed server catches up after a restart.
-func TestServerEnsemble(t *testing.T) {
+// TestRestartedServerCatchesUpOnWrites starts three servers whose configuration files name no shared secret. It checks
+// that writes are replicated, and that a killed server catches up after a restart.
+func TestRestartedServerCatchesUpOnWrites(t *testing.T) {
 	t.Parallel()
 	home := t.TempDir()
 	ctx, cancel := context.WithTimeout(t.Context(), testwait.Timeout)

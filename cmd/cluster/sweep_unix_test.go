@@ -40,7 +40,7 @@ func TestInterruptedSweepPrintsItsResultsAndCleansUp(t *testing.T) {
 	assert.Empty(t, must.Get(os.ReadDir(filepath.Join(w.Home, ".local/state/zooctl/clusters")))(t), "remaining clusters")
 }
 
-func TestSweepProxyListensOnFixedPorts(t *testing.T) {
+func TestPortsFlagSetsPortOfFaultProxy(t *testing.T) {
 	testkind.Embedded(t, "it starts its own servers")
 	t.Parallel()
 	port, err := testport.Reserve()

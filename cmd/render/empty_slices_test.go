@@ -8,7 +8,7 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/must"
 )
 
-func TestAnEmptyListIsNeverNull(t *testing.T) {
+func TestNilSliceIsEncodedAsEmptyJSONArray(t *testing.T) {
 	t.Parallel()
 	type inner struct {
 		List []int `json:"list"`

@@ -41,7 +41,7 @@ func show(t *testing.T, p Printer, v View) string {
 	return b.String()
 }
 
-func TestFormats(t *testing.T) {
+func TestPrinterRendersTablesRecordsAndValuesAsTextJSONAndYAML(t *testing.T) {
 	a, b := row{"/a", 1, now.Add(-3 * time.Minute), Bytes([]byte("x\n"))}, row{"/b\x1b[2J", 123456, time.Time{}, Bytes([]byte{0xff})}
 	rec := Record{Value: a, Fields: []Field{{"path", a.Path}, {"czxid", Hex(31)}, {"age", Span(1234567 * time.Nanosecond)}}}
 	tree := Tree[string]{Root: "/", Label: func(s string) string { return s }, Children: func(s string) []string {
@@ -86,9 +86,9 @@ func TestFormats(t *testing.T) {
 	}
 }
 
-// TestBorderedTable checks that headings keep their case, cells are escaped but not wrapped, and numbers are right-
-// aligned.
-func TestBorderedTable(t *testing.T) {
+// TestBorderedTableEscapesCellsAndRightAlignsNumbers checks that headings keep their case, cells are escaped but not
+// wrapped, and numbers are right-aligned.
+func TestBorderedTableEscapesCellsAndRightAlignsNumbers(t *testing.T) {
 	long := "/a/" + strings.Repeat("long word ", 20)
 	got := show(t, Printer{Format: "table"}, table(row{Path: long, Size: 5}, row{Path: "/\x1b", Size: 12345678}))
 	for _, want := range []string{"│ dataSize │", long, `/\x1b `, "│      5 B │", "│  12.3 MB │"} {
@@ -102,7 +102,8 @@ func TestNumericColumnHeadingIsRightAligned(t *testing.T) {
 	assert.Equal(t, "PATH         N\n/a    123.5 kB\n", show(t, Printer{Terminal: true}, v), "printed table")
 }
 
-// TestColumnsStayAlignedAcrossBatches also checks that the heading is printed only once.
+// TestColumnsStayAlignedAcrossBatches prints more rows than the printer buffers at once. Later rows must keep the same
+// column widths, and the heading must appear only once.
 func TestColumnsStayAlignedAcrossBatches(t *testing.T) {
 	rows := make([]row, batchRows+1)
 	for i := range rows {
@@ -114,7 +115,7 @@ func TestColumnsStayAlignedAcrossBatches(t *testing.T) {
 	assert.Equal(t, "/a               500 B", lines[batchRows+1], "first row of the second batch")
 }
 
-func TestWriteErrorStopsAnEndlessTable(t *testing.T) {
+func TestTablePrintingStopsAfterWriteError(t *testing.T) {
 	made := 0
 	endless := Table[row]{Columns: table().Columns, Rows: func(yield func(row, error) bool) {
 		for made = 1; yield(row{Path: "/a"}, nil); made++ {
@@ -141,9 +142,9 @@ func (f *failingWriter) Write(b []byte) (int, error) {
 	return len(b), nil
 }
 
-// TestRowsBeforeAFailureAreShown also checks that the error is returned, and that partial JSON output cannot be
-// mistaken for a complete array.
-func TestRowsBeforeAFailureAreShown(t *testing.T) {
+// When the row iterator fails, Print must write the earlier rows and return the error. Partial JSON output must be
+// invalid, so that it cannot be mistaken for a complete array.
+func TestTablePrintsEarlierRowsWhenRowIteratorFails(t *testing.T) {
 	bad := errors.New("bad")
 	seq := iter.Seq2[row, error](func(yield func(row, error) bool) {
 		_ = yield(row{Path: "/a"}, nil) && yield(row{}, bad)
@@ -167,7 +168,7 @@ func TestOnlyKnownFormatsAreAccepted(t *testing.T) {
 	assert.Error(t, CheckFormat(""), "CheckFormat with an empty name")
 }
 
-func TestSizeAndTimeFormatting(t *testing.T) {
+func TestSizesAndTimesAreFormattedInHumanReadableUnits(t *testing.T) {
 	for n, want := range map[int64]string{0: "0 B", 999: "999 B", 1000: "1.0 kB", 999_950: "1.0 MB", 1 << 20: "1.0 MB", 1 << 60: "1152921.5 TB"} {
 		assert.Equal(t, want, formatSize(n), "formatSize(%d)", n)
 	}

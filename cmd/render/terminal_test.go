@@ -37,7 +37,7 @@ func encodedValues() map[string]string {
 		`{"isr":[1,"]",[]],"a":[[2]]}`:        "{\n  \"isr\": [1, \"]\", []],\n  \"a\": [\n    [2]\n  ]\n}",
 		deep:                                  deep,
 		"100%25":                              "100%25",
-		"hi":                                  "hi", // valid protobuf, too
+		"hi":                                  "hi", // shown as text, although these bytes are also valid protobuf
 		"PBUF":                                "PBUF",
 	}
 }
@@ -65,7 +65,7 @@ func FuzzReadable(f *testing.F) {
 
 func TestTablesFitTheWindow(t *testing.T) {
 	numbers := make([]int, batchRows+2)
-	numbers[batchRows] = 70 // a later batch needs more room
+	numbers[batchRows] = 70 // this long path arrives after the first rows have been printed
 	table := Table[int]{Rows: Rows(numbers), Columns: []Column[int]{
 		{Name: "path", Cell: func(n int) any { return "/begin" + strings.Repeat("語", n) + "end" }},
 	}}

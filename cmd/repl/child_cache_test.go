@@ -17,7 +17,7 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// fakeScreen counts its calls.
+// fakeScreen counts the calls to its Renew and Hide methods.
 type fakeScreen struct{ renewed, hidden atomic.Int32 }
 
 func (s *fakeScreen) Renew() { s.renewed.Add(1) }

@@ -81,7 +81,7 @@ func TestZkCliCommandsAreHighlightedAsValid(t *testing.T) {
 	}
 }
 
-func TestTheMenuColoursZnodesAsLsDoes(t *testing.T) {
+func TestCompletionMenuUsesSameZnodeColoursAsLs(t *testing.T) {
 	servers := clustertest.Start(t, 1)
 	conn := clustertest.Dial(t, servers)
 	cmdtest.Create(t, conn, "/app/parent/child", "/app/simple")
@@ -105,12 +105,12 @@ func TestTheMenuColoursZnodesAsLsDoes(t *testing.T) {
 	}
 }
 
-func TestBackgroundOutputWaitsForFullScreenPages(t *testing.T) {
+func TestBackgroundJobOutputIsHeldUntilFullScreenCommandExits(t *testing.T) {
 	servers := clustertest.Start(t, 1)
 	conn := clustertest.Dial(t, servers)
 	w := shellOn(t, servers)
 	for _, page := range []string{"browse", "top"} {
-		// The background job waits for the gate znode, prints a line, and then creates "done".
+		// The background job waits until /gates/PAGE exists, prints a line, and then creates /gates/PAGE/done.
 		w.Send("lock run /lock -- sh -c '" + os.Args[0] + " wait /gates/" + page + "; echo news of $0; " + os.Args[0] + " create /gates/$0/done' " + page + " &\r" + page + "\r")
 		w.Shows("q quit")
 		cmdtest.Create(t, conn, "/gates/"+page)

@@ -17,8 +17,9 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/must"
 )
 
-// TestDemoOnTerminal follows a new user who runs commands, completes paths, interrupts a job and exits.
-func TestDemoOnTerminal(t *testing.T) {
+// TestDemoRunsTypedCommandsAndExitsCleanly simulates a new user who runs commands, completes paths, interrupts a
+// command and exits.
+func TestDemoRunsTypedCommandsAndExitsCleanly(t *testing.T) {
 	t.Parallel()
 	w := cmdtest.StartOnTerminal(t, "demo")
 	w.Expect("servers are ready after")
@@ -27,9 +28,9 @@ func TestDemoOnTerminal(t *testing.T) {
 	w.Expect("/app/config\r\n")
 	w.Expect("demo /> ")
 	w.Send("get /ap")
-	w.Expect(" /app ") // the menu entry
+	w.Expect(" /app ") // wait for /app to appear in the completion menu
 	w.Send("\t")
-	w.Expect("get /app") // keys typed before a slow completion finishes would overtake it
+	w.Expect("get /app") // wait for the completion, or the next keys could be inserted before it
 	w.Send("/con")
 	w.Expect(" /app/config ")
 	w.Send("\t")
@@ -72,8 +73,8 @@ func TestDemoHasSampleDataAndLeavesNoStateFiles(t *testing.T) {
 	assert.Empty(t, must.Get(filepath.Glob(w.Home+"/.local/state/zooctl/*/*"))(t), "state files after the demo")
 }
 
-// TestDemoLeavesNothingBehind checks that no process or file remains, however the demo is terminated.
-func TestDemoLeavesNothingBehind(t *testing.T) {
+// TestDemoLeavesNoProcessesOrFilesAfterExit checks that no process or file remains, however the demo is terminated.
+func TestDemoLeavesNoProcessesOrFilesAfterExit(t *testing.T) {
 	t.Parallel()
 	for name, end := range map[string]struct {
 		how    func(w cmdtest.Window)

@@ -8,7 +8,7 @@ import (
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 )
 
-func TestEnsembleWithoutACommandOpensTheShell(t *testing.T) {
+func TestServersFlagWithoutSubcommandOpensInteractiveShell(t *testing.T) {
 	t.Parallel()
 	w := shellIn(t, t.TempDir(), "-z", clustertest.Start(t, 1), "--read-only")
 	w.Send("ls /; create /b\r")

@@ -12,9 +12,9 @@ import (
 	"github.com/zooctl/zooctl/shell/ptytest"
 )
 
-// TestCtrlCReachesOnlyTheForeground interrupts commands that read stdin, prompt or wait. Background jobs must keep
-// running, and the interrupted command must not consume any of the next line.
-func TestCtrlCReachesOnlyTheForeground(t *testing.T) {
+// TestCtrlCInterruptsForegroundCommandButNotBackgroundJobs interrupts commands that read stdin, prompt or wait.
+// Background jobs must keep running, and the interrupted command must not consume any of the next line.
+func TestCtrlCInterruptsForegroundCommandButNotBackgroundJobs(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	const reads = "(reads stdin without a prompt)"

@@ -28,9 +28,9 @@ func TestPromptShowsTheFirstServerAndChroot(t *testing.T) {
 	w.Ends()
 }
 
-// TestShellInAProtectedContext checks the red prompt, the znode descriptions in the menu, and that the context's
-// history file contains no secrets.
-func TestShellInAProtectedContext(t *testing.T) {
+// For an ensemble that is configured as protected, the prompt must be red and the completion menu must still describe
+// znodes. A command that contains a password must not be saved in the history file.
+func TestShellShowsRedPromptForProtectedEnsembleAndSavesNoSecrets(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
 	conn := clustertest.Dial(t, servers)

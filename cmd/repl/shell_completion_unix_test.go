@@ -48,9 +48,9 @@ func TestTabCompletesZkCliCommands(t *testing.T) {
 	}
 }
 
-// TestSuggestionsFollowOtherClients checks that the open menu is updated when another client creates or deletes a
-// znode.
-func TestSuggestionsFollowOtherClients(t *testing.T) {
+// TestCompletionMenuUpdatesWhenAnotherClientCreatesOrDeletesZnodes checks that the open menu is updated when another
+// client creates or deletes a znode.
+func TestCompletionMenuUpdatesWhenAnotherClientCreatesOrDeletesZnodes(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 3)
 	conn := clustertest.Dial(t, servers)
@@ -71,14 +71,15 @@ func TestSuggestionsFollowOtherClients(t *testing.T) {
 	w.Until("the child's description", func() bool { return described.MatchString(w.Text()) })
 	w.Send("/chi\t")
 	w.Shows("> get /app/other/child\n")
-	w.Send("x") // reveals the appended space
+	w.Send("x") // type a character to make the space that Tab appended visible
 	w.Shows("> get /app/other/child x\n")
 	w.Send("\x03exit\r")
 	w.Ends()
 }
 
-// TestCompletionWithFiftyThousandChildren checks the match count, narrowing by prefix, and fuzzy matching.
-func TestCompletionWithFiftyThousandChildren(t *testing.T) {
+// TestCompletionMenuCountsAndFiltersFiftyThousandChildren checks the match count, narrowing by prefix, and fuzzy
+// matching.
+func TestCompletionMenuCountsAndFiltersFiftyThousandChildren(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
@@ -111,8 +112,8 @@ func TestCompletionWithFiftyThousandChildren(t *testing.T) {
 	w.Ends()
 }
 
-// TestMenuOmitsALongParentPath also checks that selecting an entry inserts the full path.
-func TestMenuOmitsALongParentPath(t *testing.T) {
+// Although the completion menu omits a long parent path, selecting an entry must insert the full path.
+func TestCompletionMenuShowsOnlyChildNamesIfParentPathIsLong(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
 	const parent = "/applications/production/payment-service"
@@ -130,15 +131,15 @@ func TestMenuOmitsALongParentPath(t *testing.T) {
 	w.Ends()
 }
 
-// TestFlagsAndFilesAreSuggested checks that a command's own flags precede the global flags, and that file arguments
-// are completed.
-func TestFlagsAndFilesAreSuggested(t *testing.T) {
-	home, err := os.MkdirTemp("/tmp", "zs-") // t.TempDir is too long for the window
+// TestCompletionMenuSuggestsFlagsAndLocalFiles checks that a command's own flags precede the global flags, and that
+// file arguments are completed.
+func TestCompletionMenuSuggestsFlagsAndLocalFiles(t *testing.T) {
+	home, err := os.MkdirTemp("/tmp", "zs-") // a path from t.TempDir would not fit on one terminal row
 	require.NoError(t, err)
 	t.Cleanup(func() { _ = os.RemoveAll(home) })
 	cmdtest.WriteFile(t, filepath.Join(home, "lines", "first.txt"), "create /sourced\n")
 	w := shellIn(t, home, "-z", clustertest.Start(t, 1), "shell")
-	w.Send("mkdir -") // few flags, so that the menu also has a global one
+	w.Send("mkdir -") // mkdir has few flags, so the completion menu has room for a global flag
 	w.Shows(" --parents ")
 	w.Shows(" --auth ")
 	assert.Regexp(t, `(?s)--parents.*--auth`, w.Text(), "mkdir's own flags must come first")
@@ -152,7 +153,7 @@ func TestFlagsAndFilesAreSuggested(t *testing.T) {
 	w.Ends()
 }
 
-func TestCompletionAfterOperatorsAndOfJobs(t *testing.T) {
+func TestTabCompletesJobIDsAndArgumentsAfterPipesAndRedirections(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
 	cmdtest.Create(t, clustertest.Dial(t, servers), "/app/config")
@@ -166,7 +167,7 @@ func TestCompletionAfterOperatorsAndOfJobs(t *testing.T) {
 	w.Send("\x15find /app -maxd\t")
 	w.Shows("find /app -maxdepth")
 	w.Send("\x15mkdir -")
-	w.Shows(" -p, ") // in the row of --parents
+	w.Shows(" -p, ") // the menu shows the short flag -p next to --parents
 	w.Send("\x15wait /never &\r")
 	w.Shows("[1]")
 	w.Send("kill \t")
@@ -181,7 +182,7 @@ func TestLineWithWideCharactersWraps(t *testing.T) {
 	w.Shows("pwd\n")
 	prompt, _, _ := strings.Cut(w.Text(), "pwd")
 	w.Shows("pwd\n/\n" + strings.TrimSpace(prompt))                       // keys sent before the prompt would be echoed twice
-	text := strings.Repeat("x", 79-len(prompt)) + strings.Repeat("日", 40) // its last row is full
+	text := strings.Repeat("x", 79-len(prompt)) + strings.Repeat("日", 40) // 40 wide characters fill the second row exactly
 	w.Send(text)
 	w.Shows("x\n" + strings.Repeat("日", 40) + "\n")
 	w.Send("\x01ab")

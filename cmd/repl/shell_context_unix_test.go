@@ -14,8 +14,9 @@ import (
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 )
 
-// TestUseChangesPromptAndHistory switches between two contexts, once through an alias from shellrc.
-func TestUseChangesPromptAndHistory(t *testing.T) {
+// TestUseCommandSwitchesPromptAndHistoryFile switches between two connection profiles ("contexts"), each of which has
+// its own prompt and history file. The first switch uses an alias from the shell's startup file.
+func TestUseCommandSwitchesPromptAndHistoryFile(t *testing.T) {
 	t.Parallel()
 	server := clustertest.First(clustertest.Start(t, 1))
 	cmdtest.Create(t, clustertest.Dial(t, server), "/app/staged")
@@ -35,7 +36,7 @@ func TestUseChangesPromptAndHistory(t *testing.T) {
 	w.Shows("use prod\nprod />")
 	w.Send(up)
 	w.Shows("\nprod /> use prod")
-	w.Send(up + up + "\r") // recalls the second most recent command of this context
+	w.Send(up + up + "\r") // recalls pwd, the second most recent command in prod's history file
 	w.Shows("\nprod /> pwd\n/\nprod />")
 	w.Send("exit\r")
 	w.Ends()

@@ -14,7 +14,7 @@ import (
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 )
 
-func TestTallPasteScrollsAndIsStoredUnchanged(t *testing.T) {
+func TestPastedValueTallerThanWindowScrollsAndIsStoredUnchanged(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
 	var lines []string
@@ -38,7 +38,7 @@ func TestTallPasteScrollsAndIsStoredUnchanged(t *testing.T) {
 	assert.Equal(t, value, string(stored), "stored value")
 }
 
-func TestPromptKeepsOutputAndShortensADeepPath(t *testing.T) {
+func TestPromptShortensLongPathAndDoesNotOverwriteOutput(t *testing.T) {
 	t.Parallel()
 	server, deep := clustertest.First(clustertest.Start(t, 1)), strings.Repeat("/level", 20)+"/last"
 	cmdtest.Create(t, clustertest.Dial(t, server), deep)
@@ -48,7 +48,7 @@ func TestPromptKeepsOutputAndShortensADeepPath(t *testing.T) {
 	assert.Regexp(t, `\nunfinished\n\S+ /level\S{0,10}…\S{0,10}/last>\n`, w.Text(), "output and prompt")
 }
 
-func TestConfirmationNamesTenSubtrees(t *testing.T) {
+func TestRmConfirmationPromptListsAtMostTenPaths(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
 	cmdtest.Create(t, clustertest.Dial(t, servers), strings.Fields("/a /b /c /d /e /f /g /h /i /j /k /l")...)
@@ -69,7 +69,7 @@ func TestErrorsWrapAtSpacesOnATerminal(t *testing.T) {
 	w.Shows("x: no such\nznode\n")
 }
 
-func TestAliasesAndBuiltinsCompletePaths(t *testing.T) {
+func TestPathsAreSuggestedAfterAliasesAndBuiltinCommands(t *testing.T) {
 	t.Parallel()
 	w := shellOn(t, clustertest.Start(t, 1))
 	for _, command := range []string{"cat", "cd", "lock", "lock -w 5", "getAcl", "ll"} {

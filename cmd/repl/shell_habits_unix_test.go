@@ -13,7 +13,7 @@ import (
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 )
 
-func TestRelativeNamesAtThePromptAreZnodes(t *testing.T) {
+func TestShellResolvesRelativePathsAsZnodes(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
 	cmdtest.Create(t, clustertest.Dial(t, servers), "/w/n10/child", "/w/n9", "/w/old", "/w/x%3A%2F%2Fh")
@@ -33,7 +33,7 @@ func TestRelativeNamesAtThePromptAreZnodes(t *testing.T) {
 	w.Shows("version 0")
 }
 
-func TestCtrlZWorksAfterAPipe(t *testing.T) {
+func TestCtrlZSuspendsShellAfterAPipelineHasRun(t *testing.T) {
 	t.Parallel()
 	w := cmdtest.Bash(t, clustertest.Start(t, 1))
 	w.Send("TERM=xterm $zooctl shell\r")
@@ -48,7 +48,7 @@ func TestCtrlZWorksAfterAPipe(t *testing.T) {
 	w.Send("exit\r")
 }
 
-func TestInteractiveHelpUseAndHistoryCommands(t *testing.T) {
+func TestInteractiveShellPrintsHelpSwitchesChrootAndListsHistory(t *testing.T) {
 	t.Parallel()
 	server := clustertest.First(clustertest.Start(t, 1))
 	cmdtest.Create(t, clustertest.Dial(t, server), "/app/n10", "/app/n9")

@@ -28,7 +28,7 @@ func clearScreen(w *screentest.Screen) {
 	w.Until("an empty screen", func() bool { return !strings.Contains(strings.TrimSpace(w.Text()), "\n") })
 }
 
-func TestUnspacedOperatorIsRejectedBeforeAnythingRuns(t *testing.T) {
+func TestShellRejectsWholeLineIfNoSpaceSeparatesPathFromOperator(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
@@ -147,7 +147,7 @@ func TestAddauthSecretIsNotSavedInTheHistory(t *testing.T) {
 	assert.NotContains(t, string(must.Get(os.ReadFile(history))(t)), "s3cret", "history file")
 }
 
-func TestZkCliWatchesPrintAboveThePrompt(t *testing.T) {
+func TestWatchEventsFromZkCliCommandsArePrintedAboveThePrompt(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
 	conn := clustertest.Dial(t, servers)

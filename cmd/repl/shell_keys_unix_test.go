@@ -22,8 +22,8 @@ const (
 	ctrlA, ctrlE, ctrlU   = "\x01", "\x05", "\x15"
 )
 
-// commonKeySequences lists editing habits. Each entry alternates between keys and the line that they must produce.
-// A final Z reveals the cursor position. None of the lines is run.
+// commonKeySequences lists common ways to edit a command line. Each entry alternates between the keys to type and the
+// line that they must produce. Typing a final Z reveals the cursor position. None of the lines is run.
 var commonKeySequences = [][]string{
 	{"rm ol", "rm ol", "\t", "rm old-flag", "Z", "rm old-flag Z"},
 	{"rm ol", "rm ol", "\t", "rm old-flag", "\tZ", "rm old-flag Z"},
@@ -53,9 +53,9 @@ var commonKeySequences = [][]string{
 	{up + down + "Z", "Z"},
 }
 
-// TestCommonKeysWorkAsInBashAndFish types the same keys into all three shells. zooctl completes znodes, and the
-// other shells complete files with the same names.
-func TestCommonKeysWorkAsInBashAndFish(t *testing.T) {
+// TestEditingKeysProduceSameLineAsInBashAndFish types the same keys into bash, fish and the zooctl shell. zooctl
+// completes znodes, and the other shells complete files with the same names.
+func TestEditingKeysProduceSameLineAsInBashAndFish(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	t.Parallel()
@@ -86,7 +86,7 @@ func TestCommonKeysWorkAsInBashAndFish(t *testing.T) {
 			for _, steps := range commonKeySequences {
 				for i := 0; i < len(steps); i += 2 {
 					if name == "zooctl" && (steps[i][0] == '\t' || strings.HasPrefix(steps[i], down)) {
-						awaitInput(w, steps[i-1], " B") // znodes load in the background, and then show their size
+						awaitInput(w, steps[i-1], " B") // wait for a size in the menu, which shows that the znodes have loaded
 					}
 					w.Send(steps[i])
 					awaitInput(w, steps[i+1], "")
@@ -110,7 +110,7 @@ func awaitInput(w *screentest.Screen, line, menuText string) {
 	})
 }
 
-func TestDoubleTabAddsNoSecondOperand(t *testing.T) {
+func TestPressingTabAgainAfterCompletingAPathInsertsNothing(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
 	cmdtest.Create(t, clustertest.Dial(t, servers), "/api-key", "/old-flag")

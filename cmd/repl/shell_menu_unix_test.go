@@ -13,7 +13,7 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-func TestMenuHasColumnsAndPages(t *testing.T) {
+func TestArrowAndPageKeysMoveSelectionInCompletionMenu(t *testing.T) {
 	t.Parallel()
 	const pageUp, pageDown, shiftTab = "\x1b[5~", "\x1b[6~", "\x1b[Z"
 	servers := clustertest.Start(t, 1)
@@ -40,7 +40,7 @@ func TestMenuHasColumnsAndPages(t *testing.T) {
 	w.Hides("of 300")
 }
 
-func TestLongSelectionDoesNotCoverTheMenu(t *testing.T) {
+func TestCompletionMenuStaysVisibleWhenLongEntryIsSelected(t *testing.T) {
 	t.Parallel()
 	servers, long := clustertest.Start(t, 1), strings.Repeat("-x", 50)
 	cmdtest.Create(t, clustertest.Dial(t, servers), "/p/a"+long+long, "/p/b"+long+"-east"+long, "/p/b"+long+"-west"+long)
@@ -53,7 +53,7 @@ func TestLongSelectionDoesNotCoverTheMenu(t *testing.T) {
 	}
 }
 
-func TestMenuListsCommandsAndFlags(t *testing.T) {
+func TestCompletionMenuListsCommandsAndFlags(t *testing.T) {
 	t.Parallel()
 	w := shellOn(t, clustertest.Start(t, 1))
 	w.Send("\t")

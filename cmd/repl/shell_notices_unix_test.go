@@ -58,7 +58,8 @@ func TestSessionExpiryNoticeListsLostEphemerals(t *testing.T) {
 	w.Ends()
 }
 
-// TestShellReportsQuorumLossAndRecovery also checks that typing works while no server responds.
+// The shell must print a notice when the ensemble loses its quorum and when it recovers. The user must be able to keep
+// typing while no server responds.
 func TestShellReportsQuorumLossAndRecovery(t *testing.T) {
 	t.Parallel()
 	e := clustertest.New(t, clustertest.Size(3))
@@ -81,8 +82,8 @@ func TestShellReportsQuorumLossAndRecovery(t *testing.T) {
 	w.Ends()
 }
 
-// TestSuggestionsReloadAfterAReconnect covers a completion request that times out while its separate session is
-// reconnecting.
+// Tab completion uses its own ZooKeeper session. If a completion request times out while that session is reconnecting,
+// the suggestions must appear once the session has reconnected.
 func TestSuggestionsReloadAfterAReconnect(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()

@@ -18,7 +18,7 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-func TestConnectingByAddressKeepsContextSafeguardsAndCredentials(t *testing.T) {
+func TestConnectingByAddressKeepsWriteProtectionAndCredentials(t *testing.T) {
 	t.Parallel()
 	servers, home := clustertest.Start(t, 3), t.TempDir()
 	members, secret := strings.Split(servers, ","), filepath.Join(home, "secret")
@@ -29,7 +29,7 @@ func TestConnectingByAddressKeepsContextSafeguardsAndCredentials(t *testing.T) {
 	w.Send("connect " + members[0] + "; use " + members[1] + "; whoami; create /refused\r")
 	w.Shows("alice")
 	w.Shows("(read-only) " + members[1] + " />")
-	w.Send("use " + members[2] + "; create /allowed\r") // the context does not list this server
+	w.Send("use " + members[2] + "; create /allowed\r") // this server is writable, because the read-only context prod does not list it
 	w.Shows("\n/allowed\n" + members[2] + " />")
 	w.Send("context add careful -z " + servers + " --protected; use careful; connect " + members[2] + "; create /refused\r")
 	w.Shows("the protected " + members[2])
@@ -37,7 +37,7 @@ func TestConnectingByAddressKeepsContextSafeguardsAndCredentials(t *testing.T) {
 	assert.ErrorIs(t, err, ops.ErrNoNode, "/refused must not have been created")
 }
 
-func TestPromptDescribesTheCurrentEnsemble(t *testing.T) {
+func TestPromptShowsConnectionStateOfCurrentEnsembleOnly(t *testing.T) {
 	t.Parallel()
 	other, current := clustertest.New(t, clustertest.Size(1)), clustertest.First(clustertest.Start(t, 1))
 	w := shellOn(t, other.Servers())
@@ -52,7 +52,7 @@ func TestPromptDescribesTheCurrentEnsemble(t *testing.T) {
 	w.Shows("(not connected)")
 }
 
-func TestReadOnlyContextGuardsItsServerUnderAnyName(t *testing.T) {
+func TestServerStaysReadOnlyUnderAnotherHostname(t *testing.T) {
 	t.Parallel()
 	server, home := clustertest.First(clustertest.Start(t, 1)), t.TempDir()
 	alias, script := strings.Replace(server, "127.0.0.1", "localhost", 1), filepath.Join(home, "script")
@@ -60,14 +60,15 @@ func TestReadOnlyContextGuardsItsServerUnderAnyName(t *testing.T) {
 	w.Send(fmt.Sprintf("context add ro -z %[1]s --read-only; context add rw -z %[1]s; use ro; use rw; use %s\r", server, alias))
 	w.Shows("(read-only) " + alias + " />")
 
-	// A sourced script may write, but the safeguard returns with the prompt.
+	// A sourced script that connects by address may write to the server. The connection must become read-only again
+	// when the interactive prompt returns.
 	cmdtest.WriteFile(t, script, "connect "+server+"\ncreate /scripted\n")
 	w.Send("source " + script + "\r")
 	w.Shows("\n/scripted\n")
 	w.Shows("(read-only) " + server + " />")
 }
 
-func TestPromptShowsAFailedConnect(t *testing.T) {
+func TestPromptSaysNotConnectedAfterConnectFails(t *testing.T) {
 	t.Parallel()
 	server, down := clustertest.First(clustertest.Start(t, 1)), fmt.Sprint("127.0.0.1:", cmdtest.FreePorts(t, 1)[0])
 	cmd := shellCommand(t, server)
@@ -80,16 +81,16 @@ func TestPromptShowsAFailedConnect(t *testing.T) {
 	w.Shows("\n/back\n" + server + " />")
 }
 
-func TestCancelledLineIsMarked(t *testing.T) {
+func TestCtrlCPrintsCaretCAtEndOfCancelledLine(t *testing.T) {
 	t.Parallel()
 	w := shellOn(t, clustertest.Start(t, 1))
-	w.Send("rm /config\x01\x03") // the cursor is not at the end
+	w.Send("rm /config\x01\x03") // Ctrl-A moves the cursor to the start of the line before Ctrl-C cancels it
 	w.Shows("> rm /config^C\n")
 	w.Send("pwd\r")
 	w.Shows("> pwd\n/\n")
 }
 
-func TestLostEphemeralOfAnotherEnsembleIsReportedWithItsName(t *testing.T) {
+func TestSessionExpiryNoticeNamesEnsembleIfItIsNotTheCurrentOne(t *testing.T) {
 	t.Parallel()
 	testkind.Embedded(t, "Apache ZooKeeper cannot expire a session on request")
 	other, current := clustertest.New(t, clustertest.Size(1)), clustertest.Start(t, 1)

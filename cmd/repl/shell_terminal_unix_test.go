@@ -22,8 +22,9 @@ import (
 	"github.com/zooctl/zooctl/shell/ptytest"
 )
 
-// TestShellScreens compares the screen with golden files at three sizes. The menu includes wide characters.
-func TestShellScreens(t *testing.T) {
+// TestShellScreensMatchGoldenFiles compares the screen with golden files at three sizes. The menu includes wide
+// characters.
+func TestShellScreensMatchGoldenFiles(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
 	conn := clustertest.Dial(t, servers)
@@ -35,7 +36,7 @@ func TestShellScreens(t *testing.T) {
 	for name, size := range map[string][2]int{"80x24": {80, 24}, "200x50": {200, 50}, "40x10": {40, 10}} {
 		t.Run(name, func(t *testing.T) {
 			cmd := exec.Command(os.Args[0], "--context", "prod", "shell")
-			cmd.Env = append(cmdtest.Env(home), "XDG_STATE_HOME="+t.TempDir()) // a shared history would add a hint to the screen
+			cmd.Env = append(cmdtest.Env(home), "XDG_STATE_HOME="+t.TempDir()) // history from another subtest would appear as an autosuggestion
 			w := screentest.Start(t, cmd, size[0], size[1])
 			w.Shows("prod />")
 			w.Send("get /app/config\r")
@@ -50,8 +51,8 @@ func TestShellScreens(t *testing.T) {
 	}
 }
 
-// TestShellInATinyWindow checks a shell that starts with three rows, and one that is resized to three rows.
-func TestShellInATinyWindow(t *testing.T) {
+// The shell must run commands both if the window starts with three rows and if it shrinks to three rows later.
+func TestShellRunsCommandsInThreeRowWindow(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
 	w := ptytest.StartSized(t, shellCommand(t, servers), 3, 80)
@@ -76,8 +77,9 @@ func TestShellInATinyWindow(t *testing.T) {
 	s.Ends()
 }
 
-// TestShellWithoutAControllingTerminal runs the shell with stdin and stdout on a terminal, but without /dev/tty.
-func TestShellWithoutAControllingTerminal(t *testing.T) {
+// TestShellRunsCommandsWithoutAControllingTerminal runs the shell with stdin and stdout on a terminal, but without
+// /dev/tty.
+func TestShellRunsCommandsWithoutAControllingTerminal(t *testing.T) {
 	t.Parallel()
 	testkind.Linux(t, "the program setsid")
 	servers := clustertest.Start(t, 1)
@@ -93,8 +95,9 @@ func TestShellWithoutAControllingTerminal(t *testing.T) {
 	assert.Equal(t, 0, w.Ends(), "exit code")
 }
 
-// TestShellStopsEndlessOutput checks that Ctrl-C interrupts a built-in command, a system command and a pipeline.
-func TestShellStopsEndlessOutput(t *testing.T) {
+// TestCtrlCInterruptsCommandThatPrintsEndlessly checks that Ctrl-C interrupts a built-in command, a system command and
+// a pipeline.
+func TestCtrlCInterruptsCommandThatPrintsEndlessly(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	w := plainShell(t, clustertest.Start(t, 1))
@@ -160,8 +163,8 @@ func TestShellWarnsOnceAboutAnUnwritableHistory(t *testing.T) {
 	assert.Equal(t, 1, strings.Count(w.Text(), "cannot save the history"), "number of warnings")
 }
 
-// TestShellRestoresTheTerminalAfterASignal sends signals at the prompt and during commands. The Ends method checks
-// the terminal settings.
+// TestShellRestoresTheTerminalAfterASignal sends signals at the prompt and during commands. w.Ends fails the test if
+// the shell exits without restoring the terminal settings.
 func TestShellRestoresTheTerminalAfterASignal(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 1)

@@ -17,8 +17,8 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// TestShellFormatsValuesForTheTerminal checks coloured JSON, hex dumps and paging, and that redirected output keeps
-// the exact bytes.
+// On a terminal, the shell must colour JSON, show binary data as a hex dump, and send long values to the pager. Output
+// that is redirected to a file must keep the exact bytes.
 func TestShellFormatsValuesForTheTerminal(t *testing.T) {
 	servers := clustertest.Start(t, 1)
 	conn := clustertest.Dial(t, servers)

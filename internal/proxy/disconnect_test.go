@@ -14,7 +14,7 @@ import (
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
 )
 
-func TestDisconnectDeliversReplyAndKeepsSession(t *testing.T) {
+func TestDisconnectFaultClosesConnectionAfterReplyAndKeepsSession(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t, proxy.Config{}, "disconnect create /*/b")
 	c := f.connect()
@@ -26,7 +26,7 @@ func TestDisconnectDeliversReplyAndKeepsSession(t *testing.T) {
 	assert.Equal(t, c.Resp.SessionID, must.Get(f.resume(c))(t).Resp.SessionID, "resumed session")
 }
 
-func TestDisconnectDeliversNoEventAfterTheReply(t *testing.T) {
+func TestDisconnectFaultDeliversNoWatchEventAfterTheReply(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t, proxy.Config{}, "disconnect getChildren")
 	c := f.connect()
@@ -36,7 +36,7 @@ func TestDisconnectDeliversNoEventAfterTheReply(t *testing.T) {
 	assert.Error(t, err, "got the frame %q, want a closed connection", frame)
 }
 
-func TestOutageRefusesOnlyNewConnections(t *testing.T) {
+func TestInjectedOutageRefusesNewConnectionsButKeepsOtherClientsConnected(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t, proxy.Config{}, "disconnect 1h create")
 	c, bystander := f.connect(), f.connect()
@@ -54,11 +54,12 @@ func TestSessionSurvivesProxyOutageLongerThanItsTimeout(t *testing.T) {
 	f := newFixture(t, proxy.Config{}, "disconnect 11s create /*/a", "disconnect 1ms create /*/b")
 	c, second := wiretest.Connect(t, f.addr, 8000), wiretest.Connect(t, f.addr, 8000)
 	c.Must(wire.OpCreate, wiretest.Create(f.root+"/a", "", wire.FlagEphemeral))
-	// The second client's own outage is short, but it cannot reconnect until the longer one is over.
+	// Creating /b disconnects the second client for only 1ms, but that client cannot reconnect until the 11s outage
+	// caused by creating /a is over.
 	second.Must(wire.OpCreate, wiretest.Create(f.root+"/b", "", wire.FlagEphemeral))
 	requireClosed(t, c)
 	testwait.Until(t, "the outage is over", func() bool {
-		time.Sleep(100 * time.Millisecond) // limits the number of connections
+		time.Sleep(100 * time.Millisecond) // poll slowly, because each attempt opens a connection
 		_, err := f.resume(c)
 		return err == nil
 	})

@@ -82,7 +82,7 @@ func (f *fixture) dial() *wiretest.Client {
 	return must.Get(wiretest.Dial(f.t, f.addr))(f.t)
 }
 
-// resume tries to resume the session of the client old on a new connection.
+// resume opens a new connection and tries to resume the given client's session on it.
 func (f *fixture) resume(old *wiretest.Client) (*wiretest.Client, error) {
 	c := f.dial()
 	return c, c.Hello(wire.ConnectRequest{Timeout: sessionTimeout, SessionID: old.Resp.SessionID, Password: old.Resp.Password})

@@ -24,7 +24,7 @@ func (f *fixture) pipelineCreates(c *wiretest.Client, names ...string) {
 	must.Get(c.Conn.Write(frames))(f.t)
 }
 
-func TestLostRequestClosesConnectionAfterEarlierReplies(t *testing.T) {
+func TestProxyDeliversEarlierRepliesBeforeDroppingRequestAndDisconnecting(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t, proxy.Config{}, "lose-request create /*/b")
 	c := f.connect()
@@ -38,7 +38,7 @@ func TestLostRequestClosesConnectionAfterEarlierReplies(t *testing.T) {
 	assert.NotEmpty(t, r.Fault, "Fault in the trace")
 }
 
-func TestLostReplyAppliesWriteAndKeepsSession(t *testing.T) {
+func TestWriteIsAppliedAndSessionSurvivesWhenProxyDropsReply(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t, proxy.Config{}, "lose-reply create once")
 	c := f.connect()
@@ -54,7 +54,7 @@ func TestLostReplyAppliesWriteAndKeepsSession(t *testing.T) {
 	f.awaitState(traffic.Resumed)
 }
 
-func TestOneTimeRuleStaysActiveAfterRejectedWrite(t *testing.T) {
+func TestOneTimeFaultFiresAgainIfServerRejectedTheFirstWrite(t *testing.T) {
 	t.Parallel()
 	for _, op := range []wire.Op{wire.OpCreate, wire.OpMulti} {
 		f := newFixture(t, proxy.Config{}, "lose-reply create /*/dir/* once")
@@ -76,7 +76,7 @@ func TestOneTimeRuleStaysActiveAfterRejectedWrite(t *testing.T) {
 	}
 }
 
-func TestPipelinedRequestsContinueAfterDeliveredError(t *testing.T) {
+func TestProxyKeepsForwardingPipelinedRequestsAfterAnErrorReply(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t, proxy.Config{}, "lose-reply create /*/dir/* once", "delay 1ms create")
 	c := f.connect()
@@ -89,7 +89,7 @@ func TestPipelinedRequestsContinueAfterDeliveredError(t *testing.T) {
 	requireClosed(t, c) // the third reply is lost, although the delay rule matches it too
 }
 
-func TestLostReplyToConnect(t *testing.T) {
+func TestHandshakeFailsWhenProxyDropsConnectReplyAndRetrySucceeds(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t, proxy.Config{}, "lose-reply connect once")
 	assert.Error(t, f.dial().Hello(wire.ConnectRequest{Timeout: sessionTimeout}), "first connect")
@@ -124,7 +124,7 @@ func TestInjectedMultiErrorMatchesRealServerReply(t *testing.T) {
 	assert.Equal(t, []string{"NodeExists", traffic.RolledBack, "NodeExists", traffic.RolledBack}, got, "results in the trace")
 }
 
-func TestErrorFailsOnlyTheMatchingReadsOfAMultiRead(t *testing.T) {
+func TestInjectedErrorFailsOnlyTheMatchingReadsOfAMultiRead(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t, proxy.Config{}, "error NoAuth getData /*/a", "error Throttled multi")
 	f.direct.Must(wire.OpCreate, f.create("/a"))
@@ -154,7 +154,7 @@ func TestExpireFaultClosesSessionWithoutWatchEvents(t *testing.T) {
 	}
 }
 
-func TestDelayFaultAppliesWriteBeforeReplying(t *testing.T) {
+func TestDelayFaultForwardsWriteImmediatelyAndDelaysOnlyTheReply(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t, proxy.Config{}, "delay 1h create /*/b", "delay 30ms getData")
 	c := f.connect()
@@ -196,7 +196,7 @@ func TestSilenceFaultBlocksOneSessionAcrossReconnects(t *testing.T) {
 	assert.Empty(t, f.existing("/a"), "znodes created by the silenced session")
 }
 
-func TestBlockedWriteIsDeliveredAfterSilenceFault(t *testing.T) {
+func TestProxyForwardsHeldWriteWhenInjectedSilenceEnds(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t, proxy.Config{}, "silence 50ms create")
 	c := f.connect()

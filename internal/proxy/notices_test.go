@@ -8,7 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-func TestSlowTraceWarningIgnoresNoticeLimit(t *testing.T) {
+func TestSlowReaderWarningIsShownEvenAfterWarningLimitIsReached(t *testing.T) {
 	t.Parallel()
 	var shown []string
 	read := make(chan struct{})

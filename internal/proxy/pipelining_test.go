@@ -18,8 +18,8 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// If requests that are pipelined after a lost reply were forwarded, timing would decide how many of them reach
-// the server and the fault rules. A run could then not be reproduced.
+// Once the proxy decides to drop a reply, it must drop the requests that are pipelined behind that request. Otherwise,
+// timing would decide how many of them reach the server, and a failure could not be reproduced.
 func TestRequestsPipelinedAfterLostReplyAreDropped(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t, proxy.Config{}, "lose-reply create /*/b", "error NoAuth create /*/d")
@@ -36,7 +36,7 @@ func TestRequestsPipelinedAfterLostReplyAreDropped(t *testing.T) {
 // The test acts as the server, so that it can read requests without replying to them.
 func TestUnansweredRequestsCauseBackpressure(t *testing.T) {
 	t.Parallel()
-	const limit, sent = 32, 34 // requests of 1 MiB
+	const limit, sent = 32, 34 // both constants count requests of 1 MiB each
 	l := testport.Listen(t)
 	defer l.Close()
 	f := startProxy(t, l.Addr().String(), proxy.Config{})

@@ -173,7 +173,7 @@ func TestReadOnlyProxyRejectsWritesAndUnknownOperations(t *testing.T) {
 	c.Must(wire.OpCloseSession, nil)
 }
 
-func TestWatchedConfigListsOnlyProxyAddresses(t *testing.T) {
+func TestProxyHidesServerAddressesFromClientsThatWatchTheConfigZnode(t *testing.T) {
 	testkind.Embedded(t, "a standalone Apache server has an empty configuration")
 	t.Parallel()
 	server := clustertest.First(clustertest.New(t, clustertest.Size(3)).Servers())

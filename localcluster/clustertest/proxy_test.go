@@ -27,7 +27,7 @@ func (j *recordingTB) Error(args ...any) { j.errors += fmt.Sprintln(args...) }
 func (j *recordingTB) Log(args ...any)   { j.log += fmt.Sprintln(args...) }
 func (j *recordingTB) Failed() bool      { return j.errors != "" }
 
-func TestOnlyUnfiredRequiredRuleFailsTheTest(t *testing.T) {
+func TestFaultRuleThatNeverFiresFailsTheTestUnlessOptional(t *testing.T) {
 	recorded := &recordingTB{TB: t}
 	zk := clustertest.New(recorded)
 	proxy := zk.Proxy()
@@ -73,9 +73,9 @@ func TestCleanupRequestsDoNotTriggerFaultRules(t *testing.T) {
 	assert.Equal(t, 2, strings.Count(recorded.errors, "never fired"), "unfired rules in %q", recorded.errors)
 }
 
-// partialTB is a hand-written testing.TB that predates the Context method.
+// partialTB imitates a user's testing.TB implementation that has no Context method. Calling Context panics.
 type partialTB struct {
-	testing.TB // nil
+	testing.TB // left nil, so that methods that are not overridden panic
 
 	real *testing.T
 }
@@ -84,7 +84,7 @@ func (partialTB) Helper()            {}
 func (partialTB) Failed() bool       { return false }
 func (p partialTB) Cleanup(f func()) { p.real.Cleanup(f) }
 
-func TestOptionalFaultWorksWithoutTBContext(t *testing.T) {
+func TestFaultIsInjectedEvenIfTestingTBLacksContextMethod(t *testing.T) {
 	proxy := clustertest.New(t).Proxy()
 	proxy.For(partialTB{real: t}).OptionalFault("error NoAuth getData")
 	if _, _, err := proxy.Connect().Get(t.Context(), "/"); !errors.Is(err, ops.ErrNoAuth) {

@@ -35,7 +35,8 @@ var (
 	measurement = regexp.MustCompile(`0x[0-9a-f]+|[-0-9.▁-█ ]+`)
 )
 
-// stableContent lists the texts in a picture with their rows and colours. It omits what differs between runs.
+// stableContent returns the text elements of an SVG screenshot with their rows and colours. It omits values that differ
+// between runs, such as ages and measurements.
 func stableContent(file string, svg []byte) string {
 	volatile := measurement
 	if file == "demo.svg" {
@@ -50,7 +51,7 @@ func stableContent(file string, svg []byte) string {
 	return b.String()
 }
 
-func TestPicturesMatchTheRealScreens(t *testing.T) {
+func TestStoredScreenshotsMatchCurrentTerminalOutput(t *testing.T) {
 	testkind.SkipIfShort(t)
 	home := must.Get(os.MkdirTemp("", "picture-"))(t) // t.TempDir is too long for the supervisor's socket
 	defer os.RemoveAll(home)

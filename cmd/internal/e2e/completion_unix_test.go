@@ -29,8 +29,8 @@ type systemShell struct {
 	home string
 }
 
-// shells has the command that starts each shell without its configuration files, and the line that loads the
-// completion and defines "show".
+// shells maps each shell to a command that starts it without configuration files, and to a setup line that loads
+// zooctl's completion script and defines the helper function "show".
 var shells = map[string]struct {
 	start []string
 	setup string
@@ -129,7 +129,8 @@ func TestCompletionQuotesSpecialCharacters(t *testing.T) {
 						begun = znode[:i]
 					}
 					closing := ""
-					// zsh always leaves the quote open. fish does so only after certain punctuation.
+					// After completing a quoted word, zsh never adds the closing quote. fish omits the closing quote
+					// only if the word ends in certain punctuation.
 					if name == "zsh" || (name == "fish" && strings.ContainsAny(znode[len(znode)-1:], "=@:.,-")) {
 						closing = strings.TrimPrefix(opening, "$")
 					}
@@ -141,7 +142,7 @@ func TestCompletionQuotesSpecialCharacters(t *testing.T) {
 	}
 }
 
-func TestShellsCompleteVariablesFilesAndPrograms(t *testing.T) {
+func TestTabCompletionExpandsVariablesAndOffersFilesAndPrograms(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	t.Parallel()
@@ -161,7 +162,7 @@ func TestShellsCompleteVariablesFilesAndPrograms(t *testing.T) {
 	}
 }
 
-func TestTabDescendsIntoParentZnodesInEachShell(t *testing.T) {
+func TestTabCompletesNestedZnodePathsInBashZshAndFish(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	t.Parallel()

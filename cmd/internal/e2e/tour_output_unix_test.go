@@ -113,7 +113,7 @@ func TestEveryCommandPrintsValidOutput(t *testing.T) {
 
 // output runs c and returns its stdout. It interrupts a long-running command after its first output.
 func output(t *testing.T, s stop, c *exec.Cmd) []byte {
-	messages, _ := os.Create(filepath.Join(c.Dir, "stderr")) // a background lock holder would keep a pipe open
+	messages, _ := os.Create(filepath.Join(c.Dir, "stderr")) // use a file, because the background process of 'lock hold' would keep a pipe open
 	defer messages.Close()
 	c.Stderr = messages
 	pipe, _ := c.StdoutPipe()
@@ -153,7 +153,7 @@ func checkDocuments(t *testing.T, format string, out []byte, decode func(any) er
 }
 
 func checkFitsTheWindow(t *testing.T, s stop, c *exec.Cmd) {
-	// These commands print events or shell code, and leave wrapping to the terminal.
+	// The following commands print events or shell code, so their lines may be wider than the terminal.
 	whole := []string{"cluster logs", "cluster env", "lock hold", "plan", "apply", "diff", "admin"}
 	if s.endless || slices.Contains(whole, s.name) {
 		output(t, s, c)

@@ -19,9 +19,9 @@ import (
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 )
 
-// TestEveryCommandAcceptsWhatTabCompletes checks that every command accepts the trailing slash that Tab appends to a
+// TestEveryCommandAcceptsTabCompletedPath checks that every command accepts the trailing slash that Tab appends to a
 // znode with children.
-func TestEveryCommandAcceptsWhatTabCompletes(t *testing.T) {
+func TestEveryCommandAcceptsTabCompletedPath(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	t.Parallel()
@@ -47,7 +47,7 @@ func TestEveryCommandAcceptsWhatTabCompletes(t *testing.T) {
 		described := regexp.MustCompile(path + ` .* child`)
 		w.Until("the suggestion for "+s.name, func() bool { return described.MatchString(w.Text()) })
 		w.Send("\t")
-		w.Shows(before + " " + path + "/") // keys typed before a slow completion finishes would overtake it
+		w.Shows(before + " " + path + "/") // wait for the completion, or the next keys could be inserted before it
 		w.Send(" " + after + " ; !echo status=$?.\r")
 		ended := regexp.MustCompile(`status=\d+\.`)
 		if s.endless {

@@ -156,7 +156,7 @@ cluster partition 1,2 3
 cluster down tour
 `
 
-// omittedFromTour lists the commands that tour omits, grouped by reason.
+// omittedFromTour lists the commands that have no sample invocation in the tour constant. Each key is the reason.
 var omittedFromTour = map[string][]string{
 	"stdout belongs to what it runs":                {"shell", "demo", "source", "repeat", "time", "cluster run", "proxy", "pool worker", "pool shard"},
 	"it prints text in every format":                {"help", "completion", "browse", "cluster control"},
@@ -164,7 +164,7 @@ var omittedFromTour = map[string][]string{
 	"it needs servers with a zoo.cfg":               {"server", "server status", "server shim", "reconfig add", "reconfig rm"},
 }
 
-// stop is one parsed line of tour.
+// stop is one sample command invocation, parsed from a line of the tour constant.
 type stop struct {
 	command *cobra.Command
 	name    string

@@ -83,7 +83,7 @@ func TestErrorCodeAcceptsAlternativeSpellings(t *testing.T) {
 	}
 }
 
-func TestDisconnectHasAnOptionalDuration(t *testing.T) {
+func TestParseAcceptsDisconnectRuleWithOrWithoutDuration(t *testing.T) {
 	for text, want := range map[string]time.Duration{
 		"disconnect": 0, "disconnect 5%": 0, "disconnect create": 0, "disconnect at 2": 0, "disconnect /a": 0,
 		"disconnect 5": 5 * time.Second, "disconnect 1m create /a 5%": time.Minute,
@@ -144,7 +144,7 @@ func fired(t *testing.T, n int, seed uint64, texts ...string) (numbers []int) {
 	return numbers
 }
 
-func TestRuleFiresAtItsFrequency(t *testing.T) {
+func TestRuleFiresOnceOrOnNthOrEveryNthRequestAsSpecified(t *testing.T) {
 	for rules, want := range map[string][]int{
 		"expire":                       {1, 2, 3, 4, 5, 6},
 		"expire 100%":                  {1, 2, 3, 4, 5, 6},

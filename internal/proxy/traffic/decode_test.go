@@ -56,7 +56,7 @@ func (e exchange) decode(dec Decoder) (*Request, error) {
 	return r, err
 }
 
-func TestDecoderHandlesRecordedClientRequests(t *testing.T) {
+func TestDecoderParsesEveryRequestRecordedFromRealClients(t *testing.T) {
 	seen := map[wire.Op]bool{}
 	for _, e := range captured(t) {
 		r, err := e.decode(Decoder{})
@@ -144,7 +144,7 @@ func TestDecodingLongListsAllocatesLittle(t *testing.T) {
 	}
 }
 
-func TestShortMultiIsDecodedOnce(t *testing.T) {
+func TestDecodingSmallMultiMakesAtMostThreeAllocationsPerOperation(t *testing.T) {
 	const parts = 4
 	body := (&wire.MultiRequest{Ops: slices.Repeat([]wire.MultiOp{{Op: wire.OpDelete, Path: "/lock/a"}}, parts)}).Append(nil)
 	allocations := testing.AllocsPerRun(10, func() {

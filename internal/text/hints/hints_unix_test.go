@@ -17,7 +17,7 @@ func TestPlaceholdersAreFilledByName(t *testing.T) {
 	assert.Equal(t, want, hint.With("/a b", "/c"), "hint with its values")
 }
 
-func TestTargetFlagsAreAddedOnlyToCommandsThatNeedThem(t *testing.T) {
+func TestConnectionFlagsAreAddedOnlyToSuggestedCommandsThatNeedThem(t *testing.T) {
 	for text, want := range map[string]string{
 		"'zooctl health' or 'zooctl ls /'":      "'zooctl --context p health' or 'zooctl --context p ls /'",
 		"zooctl rm /a":                          "zooctl --context p rm /a",
@@ -28,7 +28,7 @@ func TestTargetFlagsAreAddedOnlyToCommandsThatNeedThem(t *testing.T) {
 	}
 }
 
-func TestCutCommandHandlesNestedQuotes(t *testing.T) {
+func TestCutCommandExtractsWholeCommandDespiteNestedQuotes(t *testing.T) {
 	const hint Hint = "`zooctl diff disk:{dir} {dir}`"
 	for _, dir := range []string{"plain", "it's here", `it's "$so" `, `'$'`} {
 		before, command, after := CutCommand("the server's " + hint.With(dir) + " shows it's so")

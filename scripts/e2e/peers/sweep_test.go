@@ -11,23 +11,24 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
 )
 
-// The sweep of kazoo's Counter is in docs/guides/fault-testing.md, which scripts/e2e/manual runs.
+// This file injects faults into the lock recipes of client libraries. kazoo's Counter recipe is covered by an example
+// in docs/guides/fault-testing.md, which the tests in scripts/e2e/manual run.
 
-func TestSweepFindsThatGoZookeeperLockStaysLocked(t *testing.T) {
+func TestFaultInjectionFindsThatGoZookeeperLeaksLockAfterLostReply(t *testing.T) {
 	testkind.Slow(t)
 	testkind.Embedded(t, "each run starts an ensemble")
 	const want = `FAILED getChildren2? /lock \(lose-reply getChildren2? /lock at 1\)\n(  .*\n)*.*the lock is still held`
 	expectSweep(t, 1, want, "--sweep", "--", buildGo(t, "checklock", "./gozk/checklock"))
 }
 
-func TestSweepFindsNothingInKazooLock(t *testing.T) {
+func TestFaultInjectionFindsNoBugInKazooLock(t *testing.T) {
 	testkind.Slow(t)
 	testkind.Tools(t)
 	testkind.Repeated(t)
 	expectSweep(t, 0, `\A\d+ runs: \d+ passed, 0 failed, 0 missed`, "--sweep", "--", "../../../.cache/venv/bin/python", "-B", "kazoo/check_lock.py")
 }
 
-func TestSweepOnApache(t *testing.T) {
+func TestFaultInjectionFindsLeakedLockOnApacheZooKeeper(t *testing.T) {
 	testkind.Slow(t)
 	testkind.Tools(t)
 	const want = `(?s)\AFAILED getChildren.*the lock is still held.*cluster run -n 1 --engine=apache -- .*1 run: 0 passed, 1 failed`

@@ -25,7 +25,7 @@ import (
 
 func TestMain(m *testing.M) { os.Exit(clustertest.Main(m)) }
 
-// controlClient is a client of the control protocol, like the pytest and JUnit plugins.
+// controlClient sends JSON requests to Serve and reads the replies, as the pytest and JUnit plugins do.
 type controlClient struct {
 	t       *testing.T
 	in      io.Writer
@@ -145,7 +145,7 @@ func TestEveryControlOperationIsDocumented(t *testing.T) {
 	}
 }
 
-func TestScopesAreIsolatedAndCleanedUp(t *testing.T) {
+func TestEachClientTestGetsItsOwnFaultRulesAndTemporaryChroot(t *testing.T) {
 	t.Parallel()
 	b := newControlClient(t)
 	up := b.call(0, `"op":"up","engine":%q`, clustertest.Engine())
@@ -190,9 +190,9 @@ func TestScopesAreIsolatedAndCleanedUp(t *testing.T) {
 	assert.ErrorIs(t, err, os.ErrNotExist, "stat the ensemble's directory after EOF")
 }
 
-// Removing a rule that never fired returns an error, but a test that expects an exception may swallow that error.
-// The final verdict must therefore report the rule again.
-func TestVerdictListsRemovedRulesThatNeverFired(t *testing.T) {
+// Removing a fault rule that never fired returns an error, but a user's test that expects an exception may swallow that
+// error. The "verdict" request at the end of the user's test must therefore report the rule again.
+func TestFaultRuleThatNeverFiredIsReportedEvenAfterRemoval(t *testing.T) {
 	testkind.Embedded(t, "no request reaches a server")
 	t.Parallel()
 	b := newControlClient(t)
@@ -212,7 +212,7 @@ func TestVerdictListsRemovedRulesThatNeverFired(t *testing.T) {
 	assert.Empty(t, b.call(0, `"op":"close","scope":1`).Unfired, "rules that close reports again")
 }
 
-func TestCloseRepairsServersAndExpiresSessions(t *testing.T) {
+func TestCloseRequestRestoresFailedServersAndExpiresLeftoverSessions(t *testing.T) {
 	testkind.Embedded(t, "it cuts links and expires sessions")
 	t.Parallel()
 	b := newControlClient(t)
@@ -238,7 +238,7 @@ func TestCloseRepairsServersAndExpiresSessions(t *testing.T) {
 	b.call(66, `"op":"expire","scope":2,"session":"%#x"`, leaked.SessionID())
 }
 
-func TestScopesDoNotLeakGoroutinesOrFileDescriptors(t *testing.T) {
+func TestRepeatedOpenAndCloseRequestsLeakNoGoroutinesOrFileDescriptors(t *testing.T) {
 	testkind.Embedded(t, "the servers do not matter")
 	b := newControlClient(t)
 	defer b.end()
@@ -250,7 +250,7 @@ func TestScopesDoNotLeakGoroutinesOrFileDescriptors(t *testing.T) {
 			b.dial(scope.Connect).Close()
 			b.call(0, `"op":"close","scope":%d`, scope.Scope)
 		}
-		if runtime.GOOS == "windows" { // under Wine, the count would be that of the wineserver process
+		if runtime.GOOS == "windows" { // skip file descriptors, because Wine would report those of its wineserver process
 			return runtime.NumGoroutine()
 		}
 		open, err := testproc.CountDescriptors()

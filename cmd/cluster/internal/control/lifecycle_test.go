@@ -26,7 +26,7 @@ func (b *controlClient) create(conn *ops.Conn, paths ...string) {
 	}
 }
 
-func TestCloseRevertsOnlyWritesThroughTheProxy(t *testing.T) {
+func TestCloseRequestRevertsOnlyWritesMadeThroughTheProxy(t *testing.T) {
 	t.Parallel()
 	b, ctx := newControlClient(t), t.Context()
 	defer b.end()
@@ -78,7 +78,7 @@ func TestCloseRevertsOnlyWritesThroughTheProxy(t *testing.T) {
 	wantChildren("/old", "overlapping", "unrestored")
 }
 
-func TestFinishStopsSilencesAndDelaysAndKeepsTheSession(t *testing.T) {
+func TestFinishRequestUnblocksWritesStalledByInjectedFaults(t *testing.T) {
 	t.Parallel()
 	b := newControlClient(t)
 	defer b.end()
@@ -108,7 +108,7 @@ func TestFinishStopsSilencesAndDelaysAndKeepsTheSession(t *testing.T) {
 	}
 }
 
-func TestFinishEndsAnOutage(t *testing.T) {
+func TestFinishRequestLetsClientReconnectAfterInjectedOutage(t *testing.T) {
 	t.Parallel()
 	b := newControlClient(t)
 	defer b.end()
@@ -122,7 +122,7 @@ func TestFinishEndsAnOutage(t *testing.T) {
 	assert.Equal(t, []string{"a"}, clustertest.Children(t, conn, "/"), "znodes after the outage")
 }
 
-func TestTeardownCanRestartAlreadyRepairedServers(t *testing.T) {
+func TestStartAndResumeRequestsSucceedIfServerIsAlreadyRunningAgain(t *testing.T) {
 	testkind.Embedded(t, "it restarts a server several times")
 	t.Parallel()
 	b := newControlClient(t)
@@ -141,7 +141,7 @@ func TestTeardownCanRestartAlreadyRepairedServers(t *testing.T) {
 	}
 }
 
-func TestReportShowsAnEarlyFaultAmongManyOthers(t *testing.T) {
+func TestReportStillListsEarlyInjectedFaultAfterManyLaterFaults(t *testing.T) {
 	testkind.Embedded(t, "the servers do not matter")
 	t.Parallel()
 	b := newControlClient(t)

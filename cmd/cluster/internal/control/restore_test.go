@@ -14,7 +14,7 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-func TestCloseKeepsLaterDirectWritesAndDeletions(t *testing.T) {
+func TestRevertingProxiedWritesKeepsLaterWritesThatBypassedTheProxy(t *testing.T) {
 	t.Parallel()
 	b, ctx := newControlClient(t), t.Context()
 	defer b.end()

@@ -26,7 +26,7 @@ func read(origin traffic.Origin, path string, digest int) *traffic.Request {
 	return &traffic.Request{Origin: origin, Step: traffic.Step{Op: wire.OpGetData, Path: path, Digest: uint64(digest)}, Sent: 10, Received: 30}
 }
 
-func TestGroupingPathsPreservesStatistics(t *testing.T) {
+func TestSummaryAggregatesCountsAndLatenciesOfSimilarPaths(t *testing.T) {
 	s := New()
 	for i := range 100 {
 		r := read(at(1, i), fmt.Sprintf("/tables/t%d/log/log-%010d", i%10, i), 0)
@@ -115,7 +115,7 @@ func TestSummaryDetectsThunderingHerds(t *testing.T) {
 	}
 }
 
-func TestMemoryDoesNotGrowWithPathsOrOperations(t *testing.T) {
+func TestSummaryUsesBoundedMemoryForManyDistinctPathsAndOpcodes(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	heap := func() int64 {

@@ -19,7 +19,8 @@ func sweepWithRule(t *testing.T, text string) *Sweep {
 	return &Sweep{Rules: []*fault.Rule{must.Get(fault.Parse(text))(t)}}
 }
 
-// planFor plans s for a command that sends the given requests in one second, with a session timeout of 30s.
+// planFor returns the faults that s would inject into a command that sends the given requests. The simulated command
+// runs for one second and has a session timeout of 30s.
 func planFor(t *testing.T, s *Sweep, requests ...traffic.Step) *Plan {
 	r := newRecorder(must.Get(s.selections())(t))
 	r.observe(&traffic.SessionChange{Timeout: 30 * time.Second})
@@ -38,7 +39,7 @@ func plannedRules(p *Plan) (texts []string) {
 
 func create(path string) traffic.Step { return traffic.Step{Op: wire.OpCreate, Path: path} }
 
-func TestPlanSkipsHousekeepingRequestsUnlessSelected(t *testing.T) {
+func TestFaultPlanSkipsSessionAndConfigRequestsUnlessARuleNamesThem(t *testing.T) {
 	requests := []traffic.Step{
 		{Op: wire.OpCreateSession},
 		{Op: wire.OpGetData, Path: "/zookeeper/config"},
@@ -59,7 +60,7 @@ func TestPlanSkipsHousekeepingRequestsUnlessSelected(t *testing.T) {
 	}
 }
 
-func TestPlannedRulesUseWildcardsForGeneratedNames(t *testing.T) {
+func TestPlannedFaultRulesReplaceSequenceNumbersAndUUIDsWithWildcards(t *testing.T) {
 	for path, want := range map[string]string{
 		"/":                 "expire create / at 1",
 		"/q/":               "expire create /q at 1",
@@ -77,7 +78,7 @@ func TestPlannedRulesUseWildcardsForGeneratedNames(t *testing.T) {
 	}
 }
 
-func TestAllFaultsScaleWithSessionTimeoutAndRunShortestFirst(t *testing.T) {
+func TestPlanDerivesFaultDurationsFromSessionTimeoutAndOrdersShortestFirst(t *testing.T) {
 	s := sweepWithRule(t, "delay 20s")
 	s.All = true
 	var want []string
@@ -87,7 +88,7 @@ func TestAllFaultsScaleWithSessionTimeoutAndRunShortestFirst(t *testing.T) {
 	assert.Equal(t, want, plannedRules(planFor(t, s, create("/a"))), "planned rules")
 }
 
-func TestTimeLimitAllowsForTheFaultAndForSessionExpiry(t *testing.T) {
+func TestRunTimeoutIncludesFaultDurationAndTimeForSessionExpiry(t *testing.T) {
 	s, step := sweepWithRule(t, "delay 1m"), create("/a")
 	assert.Equal(t, 195*time.Second, planFor(t, s, step).runs[0].timeout, "time limit without ephemeral znodes")
 	step.Mode = "ephemeral"
@@ -108,7 +109,7 @@ func TestPlanWarnsIfAFaultOutlastsTheTimeout(t *testing.T) {
 	assert.Empty(t, warnings(0), "warnings for the default timeout")
 }
 
-func TestEstimateLearnsFromFinishedRuns(t *testing.T) {
+func TestRemainingTimeEstimateUsesDurationsOfFinishedRuns(t *testing.T) {
 	p := planFor(t, sweepWithRule(t, "delay 10s"), create("/a"), create("/b"), create("/c"))
 	p.runTime = time.Second
 	assert.Equal(t, 33*time.Second, p.timeLeft(nil), "initial estimate")
@@ -119,7 +120,7 @@ func TestEstimateLearnsFromFinishedRuns(t *testing.T) {
 	assert.Equal(t, 61*time.Second, p.timeLeft(nil), "estimate for parallel runs with one long fault")
 }
 
-func TestTraceTailIncludesAnEarlyFault(t *testing.T) {
+func TestTruncatedTraceStillShowsTheRequestThatGotTheFault(t *testing.T) {
 	r := newRecorder(nil)
 	r.observe(&traffic.Request{Step: create("/a"), Fault: "expire"})
 	for range 2 * traceLines {

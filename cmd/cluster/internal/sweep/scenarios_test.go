@@ -20,7 +20,8 @@ import (
 
 func TestMain(m *testing.M) { os.Exit(clustertest.Main(m)) }
 
-// scenario is a program under test. It uses the bare protocol, so no client library hides its bug.
+// scenario holds the connections of a deliberately buggy ZooKeeper client. The client uses the wire protocol directly,
+// because a client library could hide the bug.
 type scenario struct {
 	t              *testing.T
 	proxy          string
@@ -47,9 +48,9 @@ func (s *scenario) exists(path string) bool {
 	return s.direct.Call(wire.OpExists, wiretest.Read(path)).Err == wire.CodeOK
 }
 
-// Each scenario has a typical bug, and returns false if the bug has broken its invariant. The sweep must find the bug
-// with one fault, and must not report it with another.
-func TestEachFaultFindsItsKindOfBug(t *testing.T) {
+// Each case is a client with a typical bug, and returns false if the bug was triggered. Injecting the fault foundBy
+// must trigger the bug, and injecting the fault harmless must not.
+func TestEachSampleClientBugIsExposedByOneFaultTypeButNotByAnother(t *testing.T) {
 	testkind.Embedded(t, "each run starts an ensemble")
 	member := wiretest.Create("/member", "", wire.FlagEphemeral)
 	for _, c := range []struct {
@@ -83,7 +84,7 @@ func TestEachFaultFindsItsKindOfBug(t *testing.T) {
 			s.direct.Must(wire.OpCreate, member)
 			s.client.Send(wire.OpPing, nil)
 			d := wire.NewDecoder(must.Get(s.client.Frame())(s.t))
-			return d.Int32() == wire.XidNotification // an event always precedes later replies
+			return d.Int32() == wire.XidNotification // if the watch is still set, its event arrives before the ping reply
 		}},
 		{"reconnects only once", "disconnect 1h create", "disconnect create", func(s *scenario) bool {
 			s.try(wire.OpCreate, member)
@@ -98,8 +99,8 @@ func TestEachFaultFindsItsKindOfBug(t *testing.T) {
 	}
 }
 
-// Both scenarios stop waiting for a reply, and then guess whether their write was applied.
-func TestDelayAndSilenceFindWrongGuessesAfterATimeout(t *testing.T) {
+// In both cases, the client gives up waiting for a reply and then guesses wrongly whether its write was applied.
+func TestStallingAWriteExposesClientsThatGuessItsOutcomeAfterATimeout(t *testing.T) {
 	testkind.Timed(t)
 	testkind.Embedded(t, "each run starts an ensemble")
 	t.Parallel()
@@ -114,7 +115,8 @@ func TestDelayAndSilenceFindWrongGuessesAfterATimeout(t *testing.T) {
 	}
 }
 
-// sweepScenario sweeps a scenario in which the rule matches one request, and returns the result of that run.
+// sweepScenario calls run with the fault that rule describes, and returns whether run passed or failed. The rule must
+// match exactly one request.
 func sweepScenario(t *testing.T, rule string, run func(*scenario) bool) Result {
 	const timeout = int32(testwait.SessionTimeout / time.Millisecond)
 	s := sweepWithRule(t, rule)

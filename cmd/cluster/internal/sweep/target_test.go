@@ -19,12 +19,13 @@ func multi(parts ...traffic.Step) *traffic.Request {
 
 func record(requests ...*traffic.Request) *recorder { return &recorder{requests: requests} }
 
-// targetFor returns the target for the first request of a baseline.
+// targetFor returns a target that identifies baseline[0] as the request to inject a fault into. baseline lists the
+// requests of a run without faults.
 func targetFor(t *testing.T, rule string, baseline ...*traffic.Request) *target {
 	return new(newTarget(record(baseline...), baseline[0], must.Get(fault.Parse(rule))(t)))
 }
 
-func TestFaultOnAnotherRequestIsNotAHit(t *testing.T) {
+func TestFaultTargetDoesNotMatchRequestWithDifferentNameOrResult(t *testing.T) {
 	rejected := createRequest("/q/0000000001")
 	rejected.Answered, rejected.Code = true, wire.CodeNoNode
 	for _, rule := range []string{"lose-reply", "disconnect", "delay 1s"} {
@@ -35,12 +36,12 @@ func TestFaultOnAnotherRequestIsNotAHit(t *testing.T) {
 	}
 }
 
-func TestPollDoesNotCountAsTheReadThatSetsAWatch(t *testing.T) {
+func TestFaultTargetDistinguishesReadsWithAndWithoutAWatch(t *testing.T) {
 	want := targetFor(t, "disconnect", &traffic.Request{Step: traffic.Step{Op: wire.OpExists, Path: "/a", Watch: true}})
 	assert.False(t, want.is(&traffic.Request{Step: traffic.Step{Op: wire.OpExists, Path: "/a"}}), "a read without a watch")
 }
 
-func TestMultiIsIdentifiedByAllOfItsOperations(t *testing.T) {
+func TestFaultTargetMatchesMultiOnlyIfItHasTheSameSetOfOperations(t *testing.T) {
 	check, job := traffic.Step{Op: wire.OpCheck, Path: "/leader"}, create("/jobs/j-")
 	want := targetFor(t, "lose-reply", multi(check, job, create("/by/17")))
 	assert.Equal(t, "lose-reply create /jobs/j- at 1", want.rule.Text, "planned rule")
@@ -52,13 +53,13 @@ func TestMultiIsIdentifiedByAllOfItsOperations(t *testing.T) {
 	assert.False(t, want.is(multi(check, job, create("/other/19"))), "another parent in the last operation")
 }
 
-func TestHitMustMatchTheUsersRule(t *testing.T) {
+func TestFaultTargetDoesNotMatchPathOutsideTheUsersPattern(t *testing.T) {
 	request := createRequest("/acct/1000000002")
 	assert.Equal(t, "expire create /acct/1000000002 at 1", targetFor(t, "expire /acct/1000000002", request).rule.Text, "planned rule")
 	assert.False(t, targetFor(t, "expire /acct/*2", request).is(createRequest("/acct/1000000001")), "a znode that the rule excludes")
 }
 
-func TestOnlyNamesThatKeepChangingCountAsRandom(t *testing.T) {
+func TestZnodeNameIsTreatedAsRandomOnlyIfItDiffersInEveryRun(t *testing.T) {
 	want := targetFor(t, "expire", createRequest("/app/worker-kq"))
 	want.widen(record(createRequest("/app/worker-xw")))
 	assert.Equal(t, "expire create /app/worker-* at 1", want.rule.Text, "widened rule")
@@ -66,14 +67,14 @@ func TestOnlyNamesThatKeepChangingCountAsRandom(t *testing.T) {
 	assert.False(t, want.is(createRequest("/app/worker-xw")), "the second name again")
 }
 
-func TestNumberInANameMayChangeOnlyOnce(t *testing.T) {
+func TestFaultTargetStillMatchesZnodeWhoseNumberChangedBetweenRuns(t *testing.T) {
 	want := targetFor(t, "expire", createRequest("/runs/1159"), createRequest("/runs/1"))
 	want.widen(record(createRequest("/runs/1200")))
 	assert.True(t, want.is(createRequest("/runs/1200")), "the second name again")
 	assert.False(t, want.is(createRequest("/runs/1")), "another znode of the baseline")
 }
 
-func TestWideningKeepsSimilarNamesApart(t *testing.T) {
+func TestWildcardForProcessIDDoesNotMatchZnodesWithADifferentSuffix(t *testing.T) {
 	want := targetFor(t, "expire", createRequest("/w/worker-123-result"), createRequest("/w/worker-123-heartbeat"))
 	want.widen(record(createRequest("/w/worker-124-heartbeat")))
 	assert.False(t, want.is(createRequest("/w/worker-125-heartbeat")), "a heartbeat after a run without a result")
