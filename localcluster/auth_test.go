@@ -77,9 +77,9 @@ func readStore(t *testing.T, dir, name string) keystore.Store {
 	return keystore.Store{Name: name, Data: data}
 }
 
-// TestTLSSessionCanBeClosedFromItsSerializedHandle checks that a serialized session handle has the TLS settings that
-// another process needs to close the session.
-func TestTLSSessionCanBeClosedFromItsSerializedHandle(t *testing.T) {
+// TestTLSSessionCanBeClosedUsingSerializedCredentialsAndTLSSettings checks that the serialized description of a session
+// includes the TLS settings that another process needs to close the session.
+func TestTLSSessionCanBeClosedUsingSerializedCredentialsAndTLSSettings(t *testing.T) {
 	for _, engine := range engines() {
 		t.Run(engine, func(t *testing.T) {
 			certs := wiretest.Certificates(t)

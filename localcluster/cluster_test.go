@@ -88,9 +88,9 @@ func requireValue(t *testing.T, ctx context.Context, c *ops.Conn, path, want str
 	require.Equal(t, want, string(b), "read %s from %s", path, c.Server())
 }
 
-// TestKillAllUnderWritesLosesNoAcknowledgedWrite checks that no acknowledged write is lost when all servers are killed
-// at once while clients are writing.
-func TestKillAllUnderWritesLosesNoAcknowledgedWrite(t *testing.T) {
+// TestKillAllUnderWritesLosesNoAcknowledgedWriteAfterServersRestart checks that no acknowledged write is lost when all
+// servers are killed at once while clients are writing.
+func TestKillAllUnderWritesLosesNoAcknowledgedWriteAfterServersRestart(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SlowOnApache(t)
 	for _, engine := range engines() {
@@ -156,8 +156,8 @@ func killAllUnderWrites(t *testing.T, start clusterStarter, engine string, write
 	t.Logf("all %d acknowledged writes survived", len(acked))
 }
 
-// TestServersExitWhenSupervisorIsKilled checks that killing the supervisor process also terminates its servers, and
-// that the cluster can then restart with its data.
+// TestServersExitWhenSupervisorIsKilled kills the parent process that manages the servers. The servers must exit, and
+// the cluster must be able to restart with its data.
 func TestServersExitWhenSupervisorIsKilled(t *testing.T) {
 	for _, engine := range engines() {
 		t.Run(engine, func(t *testing.T) {
@@ -183,9 +183,9 @@ func kill(t *testing.T, pid int) {
 	require.NoError(t, must.Get(os.FindProcess(pid))(t).Kill(), "kill process %d", pid)
 }
 
-// TestTemporaryClusterIsRemovedWhenOwnerIsKilled checks that no process or file remains when the process that owns a
-// temporary cluster is killed before it can clean up.
-func TestTemporaryClusterIsRemovedWhenOwnerIsKilled(t *testing.T) {
+// TestTemporaryClusterIsRemovedWhenProcessThatCreatedItIsKilled checks that no process or file remains when the process
+// that owns a temporary cluster is killed before it can clean up.
+func TestTemporaryClusterIsRemovedWhenProcessThatCreatedItIsKilled(t *testing.T) {
 	testkind.Embedded(t, "the test does not use the Apache engine")
 	useTempStateDir(t)
 	cmd := exec.Command(os.Args[0])
@@ -208,7 +208,7 @@ func TestTemporaryClusterIsRemovedWhenOwnerIsKilled(t *testing.T) {
 	testwait.Until(t, lines[0]+" is removed", func() bool { return !exists(lines[0]) })
 }
 
-func TestDownRemovesTemporaryCluster(t *testing.T) {
+func TestStoppingTemporaryClusterRemovesItsDirectory(t *testing.T) {
 	testkind.Embedded(t, "the test does not use the Apache engine")
 	ctx := useTempStateDir(t)
 	c, st, err := localcluster.Temporary(ctx, localcluster.Spec{Size: 1})

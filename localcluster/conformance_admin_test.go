@@ -41,8 +41,8 @@ const comparedAdminCommands = "configuration connection_stat_reset connections d
 // apacheOnlyFields matches the lines of the golden file that the embedded server does not produce.
 var apacheOnlyFields = regexp.MustCompile(`\.(non_mtls\w+|fsync_\w+) |zabstate \.election_address|voting_view \.current_config\.\*\.election_addresses\[\] `)
 
-// embeddedOnlyField is the one AdminServer response field that only zooctl's embedded server produces. Its list of
-// election addresses is empty, because that server has no election port.
+// embeddedOnlyField is the only AdminServer response field that zooctl's built-in server produces and Apache ZooKeeper
+// does not. The field is an empty list, because the built-in server has no election port.
 const embeddedOnlyField = "three voting_view .current_config.*.election_addresses []"
 
 // TestAdminResponsesMatchApache compares the JSON field names and types of AdminServer responses with a recording of

@@ -107,8 +107,7 @@ func (s *syncBuffer) String() string {
 	return s.b.String()
 }
 
-// TestServerEnforcesConfiguredConnectionTimeoutAndFrameLimits checks that the server enforces the limits in zoo.cfg.
-func TestServerEnforcesConfiguredConnectionTimeoutAndFrameLimits(t *testing.T) {
+func TestServerEnforcesLimitsOnConnectionCountSessionTimeoutAndFrameSize(t *testing.T) {
 	for _, engine := range engines() {
 		t.Run(engine, func(t *testing.T) {
 			t.Run("connections per address", func(t *testing.T) { checkPerAddressConnectionLimit(t, engine) })
@@ -214,9 +213,9 @@ func checkFrameLimit(t *testing.T, engine string, limit int) {
 	assert.Equal(t, wire.CodeNoNode, c.Call(wire.OpExists, wiretest.Read("/b")).Err, "exists after an oversized create")
 }
 
-// TestServeStoresLogInDataLogDir checks that the write-ahead log is stored in dataLogDir, and that a second server
-// cannot use that directory.
-func TestServeStoresLogInDataLogDir(t *testing.T) {
+// TestServerStoresTransactionLogInDataLogDir checks that the write-ahead log is stored in dataLogDir, and that a second
+// server cannot use that directory.
+func TestServerStoresTransactionLogInDataLogDir(t *testing.T) {
 	testkind.Slow(t)
 	dir := t.TempDir()
 	cfg := filepath.Join(dir, "zoo.cfg")

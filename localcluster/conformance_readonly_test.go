@@ -14,9 +14,9 @@ import (
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
 )
 
-// TestReadOnlyModeExemptsIsroFromWhitelist checks that enabling read-only mode also enables the isro ("is read-only")
-// command. Clients need that command to find a writable server.
-func TestReadOnlyModeExemptsIsroFromWhitelist(t *testing.T) {
+// TestEnablingReadOnlyModeAllowsIsroCommandEvenIfNotWhitelisted checks that enabling read-only mode also enables the
+// isro ("is read-only") command. Clients need that command to find a writable server.
+func TestEnablingReadOnlyModeAllowsIsroCommandEvenIfNotWhitelisted(t *testing.T) {
 	for _, engine := range engines() {
 		for flag, want := range map[string]string{"true": "rw", "false": "isro is not executed because it is not in the whitelist.\n"} {
 			t.Run(engine+" "+flag, func(t *testing.T) {

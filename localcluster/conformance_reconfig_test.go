@@ -86,8 +86,8 @@ func conformTakenPort(t *testing.T, engine string, clients, members []string) {
 	})
 }
 
-// conformRemovedServer checks that a removed server continues as a non-voting follower. Its clients can still read,
-// write, and add the server again.
+// conformRemovedServer checks that a server removed by a reconfig continues as a non-voting follower. Its clients can
+// read, write, and add the server back to the ensemble.
 func conformRemovedServer(t *testing.T, clients, members []string) {
 	out := 0
 	for i, addr := range clients {

@@ -43,7 +43,7 @@ func TestClusterWithLongSocketPathIsFoundAfterLogout(t *testing.T) {
 	left, _ := filepath.Glob(os.TempDir() + "/*")
 	assert.Empty(t, left, "leftover temporary files")
 
-	// Earlier releases put the socket in the runtime directory, where it must still be found.
+	// Earlier zooctl releases put the cluster's Unix socket in XDG_RUNTIME_DIR, so a socket there must be found.
 	runtime := must.Get(os.MkdirTemp("/tmp", "zr-"))(t) // use /tmp, because Unix socket paths must be short
 	defer os.RemoveAll(runtime)
 	t.Setenv("XDG_RUNTIME_DIR", runtime)

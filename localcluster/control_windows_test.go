@@ -15,7 +15,7 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/must"
 )
 
-func TestControlPortAuthenticatesBothSides(t *testing.T) {
+func TestClusterManagementConnectionRequiresMutualAuthentication(t *testing.T) {
 	dir := t.TempDir()
 	l := must.Get(listenControl(dir))(t)
 	defer l.Close()

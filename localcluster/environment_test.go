@@ -29,8 +29,8 @@ func TestServersDoNotInheritSecretsFromEnvironment(t *testing.T) {
 	assert.Empty(t, testproc.WithEnvironment(secret), "processes with the secret in their environment")
 }
 
-// An upgrade or the end of 'go run' deletes the executable that started the cluster. Its servers must still be able to
-// restart.
+// The executable that started a cluster can be deleted by an upgrade or when 'go run' exits. The cluster's servers must
+// be able to restart without that file.
 func TestServerRestartsAfterExecutableIsDeleted(t *testing.T) {
 	testkind.Linux(t, "running an executable that has been deleted")
 	ctx := useTempStateDir(t)

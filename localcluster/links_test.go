@@ -109,9 +109,9 @@ func TestMajorityKeepsServingDuringPartition(t *testing.T) {
 	requireValueOnAllServers(t, ctx, st, "/a", "of the majority")
 }
 
-// TestFollowerIsolationSurvivesRestart drops a follower's outgoing traffic while the follower is running, killed or
-// paused. The fault must persist across a restart and must not affect the leader.
-func TestFollowerIsolationSurvivesRestart(t *testing.T) {
+// TestIsolatedFollowerStaysIsolatedAfterRestart drops a follower's outgoing traffic while the follower is running,
+// killed or paused. The fault must persist across a restart and must not affect the leader.
+func TestIsolatedFollowerStaysIsolatedAfterRestart(t *testing.T) {
 	testkind.Embedded(t, "the test does not use the Apache engine")
 	ctx := useTempStateDir(t)
 	c, st := startCluster(t, ctx, localcluster.Spec{Name: "mute", Size: 3})
@@ -173,9 +173,9 @@ func TestInvalidPartitionsAreRejected(t *testing.T) {
 	}
 }
 
-// TestServerAnswersHealthChecksWithoutLeader checks that repeated election attempts do not interrupt the responses to
-// the ruok command.
-func TestServerAnswersHealthChecksWithoutLeader(t *testing.T) {
+// TestServerAnswersRuokWhileEnsembleHasNoLeader checks that repeated election attempts do not interrupt the responses
+// to the ruok command.
+func TestServerAnswersRuokWhileEnsembleHasNoLeader(t *testing.T) {
 	testkind.Slow(t)
 	testkind.Embedded(t, "the test does not use the Apache engine")
 	ctx := useTempStateDir(t)

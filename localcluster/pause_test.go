@@ -81,7 +81,7 @@ func TestPausedLeaderServesNoStaleDataAfterResuming(t *testing.T) {
 	}
 }
 
-// setAfterElection repeats an idempotent write until the servers have a leader and acknowledge it.
+// setAfterElection retries setting path to value until a leader has been elected and the write succeeds.
 func setAfterElection(t *testing.T, ctx context.Context, c *ops.Conn, path, value string) {
 	t.Helper()
 	testwait.Until(t, "a write to "+path+" succeeds", func() bool {
@@ -123,9 +123,9 @@ func TestPausedServersCanBeStoppedOrKilled(t *testing.T) {
 	assert.ErrorIs(t, err, localcluster.ErrNoCluster, "Open after deleting the cluster")
 }
 
-// TestDelayedWriteIsIgnoredAfterSessionMoves sends a write to a paused server and then resumes the session on another
-// server. The write must have no effect when the paused server finally reads it.
-func TestDelayedWriteIsIgnoredAfterSessionMoves(t *testing.T) {
+// TestWriteSentToPausedServerIsIgnoredAfterSessionMovesToAnotherServer sends a write to a paused server and then
+// resumes the session on another server. The write must have no effect when the paused server finally reads it.
+func TestWriteSentToPausedServerIsIgnoredAfterSessionMovesToAnotherServer(t *testing.T) {
 	for _, engine := range engines() {
 		t.Run(engine, func(t *testing.T) {
 			ctx := useTempStateDir(t)
@@ -145,7 +145,8 @@ func TestDelayedWriteIsIgnoredAfterSessionMoves(t *testing.T) {
 				want := "after " + strconv.Itoa(round)
 				again.Must(wire.OpSetData, &wire.SetDataRequest{Path: "/a", Data: []byte(want), Version: -1})
 				must.Get(c.Resume(ctx, []string{"all"}))(t)
-				// Move back to the first server, so that the next requests are processed after the delayed write.
+				// Resume the session on the server that was paused, so that the next requests are processed after the
+				// write that was sent to it during the pause.
 				first = must.Get(wiretest.Dial(t, st.Servers[slow]))(t)
 				err = first.Hello(wire.ConnectRequest{SessionID: again.Resp.SessionID, Password: again.Resp.Password})
 				require.NoError(t, err, "resume the session on the first server")

@@ -13,7 +13,7 @@ import (
 
 // AwaitCommit tests whether a cluster is ready by creating a znode. It must retry if the reply is lost, because an
 // election closes connections that have pending writes.
-func TestReadinessCheckSurvivesALostReply(t *testing.T) {
+func TestClusterReadinessProbeRetriesIfReplyIsLost(t *testing.T) {
 	proxy := wiretest.NewProxy(t, clustertest.Start(t, 1))
 	proxy.CutReply(wire.OpCreate)
 	proxy.CutReply(wire.OpCreate2)

@@ -78,7 +78,7 @@ func TestClusterIsRemovedIfCreatorIsKilledWhileLoadingInitialData(t *testing.T) 
 
 // The test deletes cluster.json to simulate a power failure while a new cluster loads its initial data. The next start
 // must discard the leftover data.
-func TestStartingClusterDiscardsPartlyLoadedInitialData(t *testing.T) {
+func TestClusterDiscardsPartlyLoadedInitialDataOnNextStart(t *testing.T) {
 	ctx := useTempStateDir(t)
 	st, _, err := localcluster.Up(ctx, localcluster.Spec{Size: 1, Seed: seedPrivateZnode})
 	require.NoError(t, err)

@@ -15,7 +15,7 @@ import (
 
 // Servers that start at the same time race to create the shared secret file. The race is most likely to cause a failure
 // on Windows, where a file cannot be opened while one of its hard links is being created or deleted.
-func TestConcurrentServersShareOneSecret(t *testing.T) {
+func TestServersStartedConcurrentlyReadSameSecretFromSharedFile(t *testing.T) {
 	for range 40 {
 		t.Setenv("XDG_STATE_HOME", t.TempDir())
 		secrets := make([]string, 8)

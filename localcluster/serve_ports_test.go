@@ -16,8 +16,8 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/testport"
 )
 
-// onPortWait is a callback that acts as the server's log writer. It is called when the server logs that it is waiting
-// for a busy port.
+// onPortWait is an io.Writer for the server's log. The function is called when the server logs that it is waiting for a
+// busy port.
 type onPortWait func()
 
 func (f onPortWait) Write(line []byte) (int, error) {

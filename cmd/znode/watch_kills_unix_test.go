@@ -23,9 +23,9 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// TestWatchAndMirrorDeliverLatestValuesAfterBeingKilledAndRestarted changes znodes while watch and mirror are killed
-// and restarted at random times. Their command records its input only if it runs to completion, so interrupted runs
-// must be repeated.
+// TestWatchAndMirrorDeliverLatestValuesAfterBeingKilledAndRestarted changes znodes while "zooctl watch" and "zooctl
+// mirror" are killed and restarted at random times. Both run a child process that records the changes only if it
+// finishes, so changes given to a killed child must be redelivered.
 func TestWatchAndMirrorDeliverLatestValuesAfterBeingKilledAndRestarted(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SkipIfShort(t)

@@ -14,7 +14,7 @@ import (
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
 )
 
-func TestDisconnectFaultClosesConnectionAfterReplyAndKeepsSession(t *testing.T) {
+func TestInjectedDisconnectClosesConnectionAfterReplyAndKeepsSession(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t, proxy.Config{}, "disconnect create /*/b")
 	c := f.connect()
@@ -26,7 +26,7 @@ func TestDisconnectFaultClosesConnectionAfterReplyAndKeepsSession(t *testing.T) 
 	assert.Equal(t, c.Resp.SessionID, must.Get(f.resume(c))(t).Resp.SessionID, "resumed session")
 }
 
-func TestDisconnectFaultDeliversNoWatchEventAfterTheReply(t *testing.T) {
+func TestProxyForwardsNoWatchEventBetweenReplyAndInjectedDisconnect(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t, proxy.Config{}, "disconnect getChildren")
 	c := f.connect()
@@ -48,14 +48,14 @@ func TestInjectedOutageRefusesNewConnectionsButKeepsOtherClientsConnected(t *tes
 	bystander.Must(wire.OpExists, wiretest.Read(f.root))
 }
 
-func TestSessionSurvivesProxyOutageLongerThanItsTimeout(t *testing.T) {
+func TestProxyKeepsSessionAliveDuringInjectedOutageLongerThanSessionTimeout(t *testing.T) {
 	testkind.Timed(t)
 	t.Parallel()
 	f := newFixture(t, proxy.Config{}, "disconnect 11s create /*/a", "disconnect 1ms create /*/b")
 	c, second := wiretest.Connect(t, f.addr, 8000), wiretest.Connect(t, f.addr, 8000)
 	c.Must(wire.OpCreate, wiretest.Create(f.root+"/a", "", wire.FlagEphemeral))
-	// Creating /b disconnects the second client for only 1ms, but that client cannot reconnect until the 11s outage
-	// caused by creating /a is over.
+	// The proxy is configured to disconnect a client for 11s when it creates /a, and for 1ms when it creates /b. The
+	// outages overlap, so neither client can reconnect until the 11s have passed.
 	second.Must(wire.OpCreate, wiretest.Create(f.root+"/b", "", wire.FlagEphemeral))
 	requireClosed(t, c)
 	testwait.Until(t, "the outage is over", func() bool {

@@ -54,7 +54,7 @@ func TestWriteIsAppliedAndSessionSurvivesWhenProxyDropsReply(t *testing.T) {
 	f.awaitState(traffic.Resumed)
 }
 
-func TestOneTimeFaultFiresAgainIfServerRejectedTheFirstWrite(t *testing.T) {
+func TestRuleToDropOneReplyStaysActiveUntilServerAcceptsAMatchingWrite(t *testing.T) {
 	t.Parallel()
 	for _, op := range []wire.Op{wire.OpCreate, wire.OpMulti} {
 		f := newFixture(t, proxy.Config{}, "lose-reply create /*/dir/* once")
@@ -135,7 +135,7 @@ func TestInjectedErrorFailsOnlyTheMatchingReadsOfAMultiRead(t *testing.T) {
 	assert.Equal(t, wire.CodeThrottled, r.Err, "an error that applies to the whole multi")
 }
 
-func TestExpireFaultClosesSessionWithoutWatchEvents(t *testing.T) {
+func TestInjectedSessionExpiryDisconnectsClientWithoutSendingWatchEvents(t *testing.T) {
 	t.Parallel()
 	for _, op := range []wire.Op{wire.OpCreate, wire.OpPing} {
 		f := newFixture(t, proxy.Config{}, "expire create /*/late", "expire ping")
@@ -154,7 +154,7 @@ func TestExpireFaultClosesSessionWithoutWatchEvents(t *testing.T) {
 	}
 }
 
-func TestDelayFaultForwardsWriteImmediatelyAndDelaysOnlyTheReply(t *testing.T) {
+func TestInjectedDelayPostponesReplyButNotTheWrite(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t, proxy.Config{}, "delay 1h create /*/b", "delay 30ms getData")
 	c := f.connect()
@@ -180,7 +180,7 @@ func requireNoFrameYet(t *testing.T, c *wiretest.Client) {
 	}
 }
 
-func TestSilenceFaultBlocksOneSessionAcrossReconnects(t *testing.T) {
+func TestProxyBlackholesOnlyAffectedSessionEvenAfterClientReconnects(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t, proxy.Config{}, "silence 1h create /*/a once")
 	c, other := f.connect(), f.connect()
@@ -196,7 +196,7 @@ func TestSilenceFaultBlocksOneSessionAcrossReconnects(t *testing.T) {
 	assert.Empty(t, f.existing("/a"), "znodes created by the silenced session")
 }
 
-func TestProxyForwardsHeldWriteWhenInjectedSilenceEnds(t *testing.T) {
+func TestProxyForwardsPendingWriteAfterSimulatedNetworkStallEnds(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t, proxy.Config{}, "silence 50ms create")
 	c := f.connect()

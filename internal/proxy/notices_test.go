@@ -8,7 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-func TestSlowReaderWarningIsShownEvenAfterWarningLimitIsReached(t *testing.T) {
+func TestWarningAboutSlowTraceOutputIsExemptFromLimitOnNumberOfWarnings(t *testing.T) {
 	t.Parallel()
 	var shown []string
 	read := make(chan struct{})

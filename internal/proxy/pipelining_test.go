@@ -18,7 +18,7 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// Once the proxy decides to drop a reply, it must drop the requests that are pipelined behind that request. Otherwise,
+// When the proxy drops the reply to a request, it must drop all later requests pipelined on that connection. Otherwise,
 // timing would decide how many of them reach the server, and a failure could not be reproduced.
 func TestRequestsPipelinedAfterLostReplyAreDropped(t *testing.T) {
 	t.Parallel()

@@ -105,7 +105,7 @@ func TestMalformedFrameClosesOnlyItsConnection(t *testing.T) {
 	}
 }
 
-func TestLastRequestIsTracedAfterClientDisconnects(t *testing.T) {
+func TestProxyLogsFinalRequestEvenIfClientHasDisconnected(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t, proxy.Config{})
 	c := f.connect()
@@ -199,7 +199,7 @@ func TestProxyClosesConnectionWhenServerIsDown(t *testing.T) {
 	assert.Regexp(t, "^"+regexp.QuoteMeta(l.Addr().String())+": ", f.awaitState(traffic.Disconnected).Reason, "reason for the disconnection")
 }
 
-func TestListenRejectsUpstreamServerAddress(t *testing.T) {
+func TestProxyRefusesToListenOnAddressOfUpstreamServer(t *testing.T) {
 	t.Parallel()
 	l := testport.Listen(t)
 	l.Close()

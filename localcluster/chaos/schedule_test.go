@@ -20,7 +20,7 @@ func rounds(seed uint64, size int, cuts bool) (all []Round) {
 	return all
 }
 
-func TestSameSeedGivesTheSameSchedule(t *testing.T) {
+func TestSameSeedProducesSameFaultSchedule(t *testing.T) {
 	assert.Equal(t, rounds(7, 5, true), rounds(7, 5, true), "schedules with the same seed")
 	assert.NotEqual(t, rounds(8, 5, true), rounds(7, 5, true), "schedules with different seeds")
 }
@@ -44,7 +44,7 @@ func TestScheduledFaultsAreBriefAndAffectOnlyMinorityOfServers(t *testing.T) {
 	}
 }
 
-func TestPausedLeaderResumesWithoutWaitingForAnElection(t *testing.T) {
+func TestFaultScheduleResumesPausedLeaderWithoutWaitingForElection(t *testing.T) {
 	for _, r := range rounds(1, 3, false) {
 		if r.Faults[0].Kind == Pause {
 			require.True(t, r.HealFirst, "HealFirst of %v", r.Faults[0])
@@ -62,7 +62,7 @@ func TestScheduleIsolatesServersOnlyIfPartitionsAreSupported(t *testing.T) {
 	}
 }
 
-func TestRolesAreUnknownWhileClusterIsUnhealthy(t *testing.T) {
+func TestLeaderAndFollowersAreNotIdentifiedWhileClusterIsUnhealthy(t *testing.T) {
 	for _, third := range []localcluster.NodeStatus{{State: "killed"}, {State: "paused"}, {State: "waiting"}, {State: "leader"}, {State: "follower", CutTo: []int{1}}} {
 		status := localcluster.Status{Nodes: []localcluster.NodeStatus{{ID: 1, State: "leader"}, {ID: 2, State: "follower"}, third}}
 		assert.Nil(t, rolesOf(status), "rolesOf with the server %+v", third)

@@ -14,7 +14,7 @@ import (
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
 )
 
-func TestFaultsInjectedBySubtestEndBeforeItsCleanupRuns(t *testing.T) {
+func TestInjectedFaultsAreRemovedBeforeCleanupFunctionsOfSubtestRun(t *testing.T) {
 	testkind.Embedded(t, "it restarts a server")
 	ensemble := clustertest.New(t)
 	proxy := ensemble.Proxy()
@@ -54,7 +54,7 @@ func TestFaultsInjectedBySubtestEndBeforeItsCleanupRuns(t *testing.T) {
 	})
 }
 
-func TestOptionsOverrideTheEnvironment(t *testing.T) {
+func TestExplicitEnsembleOptionsOverrideEnvironmentVariables(t *testing.T) {
 	testkind.Embedded(t, "it reads the embedded server's fsync counter")
 	t.Setenv("ZOOCTL_TEST_SIZE", "2")
 	for size, options := range map[int][]clustertest.Option{2: nil, 1: {clustertest.Size(1), clustertest.Fsync()}} {

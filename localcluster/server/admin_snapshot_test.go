@@ -101,9 +101,9 @@ func TestRestoringSnapshotReplacesDataOnEveryServer(t *testing.T) {
 	assert.Zero(t, n, "restore_error_count after a restart")
 }
 
-// TestAdminRestoreSurvivesElection isolates the leader while a follower handles a restore. The follower must send the
-// snapshot to the new leader, and each server must apply it only once.
-func TestAdminRestoreSurvivesElection(t *testing.T) {
+// TestRestoringSnapshotSucceedsDespiteLeaderChange isolates the leader while a follower handles a restore. The follower
+// must send the snapshot to the new leader, and each server must apply it only once.
+func TestRestoringSnapshotSucceedsDespiteLeaderChange(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	var restores atomic.Int32
@@ -158,7 +158,8 @@ func restoreAfter(t *testing.T, admin, snapshot string, accepted func()) string 
 	return string(answer)
 }
 
-// Downloaded snapshots omit session passwords, so another ensemble must reject every password for their sessions.
+// Downloaded snapshots omit session passwords. An ensemble that restores another ensemble's snapshot must therefore
+// reject every attempt to resume a session from the snapshot.
 func TestRestoredSessionFromAnotherEnsembleCannotBeResumed(t *testing.T) {
 	t.Parallel()
 	from, to := startAdmin(t, 1, defaultConfig), startAdmin(t, 1, defaultConfig)

@@ -164,8 +164,8 @@ func TestServerReportsItsConfiguration(t *testing.T) {
 	assert.Contains(t, own, c.Conn.LocalAddr().String(), "secure_connections in %q", got)
 }
 
-// TestOnlySomeAdminCommandsSucceedWhileThereIsNoLeader checks which admin commands still work without a leader, and the
-// error that the others return.
+// TestOnlySomeAdminCommandsSucceedWhileThereIsNoLeader checks which AdminServer commands succeed without a leader, and
+// which error the remaining commands return.
 func TestOnlySomeAdminCommandsSucceedWhileThereIsNoLeader(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
@@ -181,9 +181,9 @@ func TestOnlySomeAdminCommandsSucceedWhileThereIsNoLeader(t *testing.T) {
 	}
 }
 
-// TestAdminServerRejectsTooFrequentDisabledAndOversizedRequests checks that snapshots and restores are rate-limited and
-// can be disabled, and that oversized requests are rejected.
-func TestAdminServerRejectsTooFrequentDisabledAndOversizedRequests(t *testing.T) {
+// TestAdminServerRejectsRequestsThatAreTooFrequentOrTooLargeOrDisabled checks that snapshots and restores are
+// rate-limited and can be disabled, and that oversized requests are rejected.
+func TestAdminServerRejectsRequestsThatAreTooFrequentOrTooLargeOrDisabled(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	e := startAdmin(t, 1, func(cfg *server.Config) { cfg.AdminInterval = time.Hour })
@@ -229,9 +229,9 @@ func TestAdminServerRespondsEvenIfUploadExceedsWriteTimeout(t *testing.T) {
 	assert.Equal(t, http.StatusInternalServerError, res.StatusCode, "status after restoring an invalid snapshot")
 }
 
-// TestStopDoesNotWaitForAdminClients checks that a server can stop during a stalled snapshot download, and that it
-// deletes temporary snapshot files when it restarts.
-func TestStopDoesNotWaitForAdminClients(t *testing.T) {
+// TestServerShutdownDoesNotWaitForStalledSnapshotDownload checks that a server can stop during a stalled snapshot
+// download, and that it deletes temporary snapshot files when it restarts.
+func TestServerShutdownDoesNotWaitForStalledSnapshotDownload(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	e := startAdmin(t, 1, defaultConfig)

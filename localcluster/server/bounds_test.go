@@ -97,7 +97,7 @@ func TestConnectionWithTooManyUnreadRepliesIsClosed(t *testing.T) {
 	t.Errorf("the server buffered %d replies of 1 MB, want it to close the connection", reads)
 }
 
-func TestOneGarbageCollectionDeletesAllEmptyContainers(t *testing.T) {
+func TestAllEmptyContainerZnodesAreDeletedInOnePass(t *testing.T) {
 	t.Parallel()
 	const containers = 2500
 	e := startWith(t, 1, 0, func(_ int, cfg *server.Config) { cfg.ContainerInterval, cfg.NoSync = time.Hour, true })
@@ -118,7 +118,7 @@ func TestOneGarbageCollectionDeletesAllEmptyContainers(t *testing.T) {
 	assert.Zero(t, stat.NumChildren, "containers left after garbage collection")
 }
 
-func TestDeprecatedLogfReceivesMessages(t *testing.T) {
+func TestServerSendsLogMessagesToDeprecatedLogfCallback(t *testing.T) {
 	t.Parallel()
 	var lines atomic.Int32
 	e := startWith(t, 1, 0, func(_ int, cfg *server.Config) {

@@ -28,8 +28,8 @@ type settings struct {
 	Warnings []string
 }
 
-// load returns the client settings from the fake environment variables and from each fake file whose name starts with
-// "from".
+// load parses ZooKeeper client settings from the fake environment variables and files in w. Only files whose names
+// start with "from" are passed to the loader explicitly.
 func (w sources) load() (s settings, err error) {
 	l := javaconf.Loader{
 		Getenv: func(name string) string { return w["$"+name] },
@@ -115,7 +115,7 @@ func TestZooKeeperAndKafkaTLSPropertiesAreEquivalent(t *testing.T) {
 	}
 }
 
-func TestLaterJVMVariablesAndFilesOverrideEarlierOnes(t *testing.T) {
+func TestLaterEnvironmentVariablesAndFilesOverrideEarlierJavaSettings(t *testing.T) {
 	w := sources{}
 	for _, name := range []string{"$JAVA_TOOL_OPTIONS", "$KAFKA_OPTS", "$CLIENT_JVMFLAGS", "$JVMFLAGS", "$_JAVA_OPTIONS", "from1", "from2"} {
 		w[name] = "-Dzookeeper.ssl.trustStore.location=" + name

@@ -9,7 +9,6 @@ import (
 	"github.com/zooctl/zooctl/internal/auth/javaconf"
 )
 
-// TestPropertiesFilesAreParsedAsInJava checks that files are parsed in the same way as by java.util.Properties.
 func TestPropertiesFilesAreParsedAsInJava(t *testing.T) {
 	type props = []javaconf.Property
 	for _, c := range []struct {

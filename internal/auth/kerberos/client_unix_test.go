@@ -228,9 +228,9 @@ func TestServicePrincipalIsDerivedFromSettingsAndServerHost(t *testing.T) {
 	}
 }
 
-// TestPrefetchedTicketsSurviveKDCOutage checks that Renew fetches a ticket for every server, so that a client can fail
-// over to an unused server while the KDC is down.
-func TestPrefetchedTicketsSurviveKDCOutage(t *testing.T) {
+// TestPrefetchedServiceTicketsAllowLoginWhileKDCIsDown checks that Renew fetches a ticket for every server, so that a
+// client can fail over to an unused server while the KDC is down.
+func TestPrefetchedServiceTicketsAllowLoginWhileKDCIsDown(t *testing.T) {
 	r, s := startRealm(t)
 	r.Keytab("zookeeper/127.0.0.2")
 	second := Server{"127.0.0.2", "127.0.0.2"}

@@ -113,7 +113,7 @@ func TestKDCIsDiscoveredThroughTCPOrUDPRecordInDNS(t *testing.T) {
 	}
 }
 
-func TestLostDatagramIsSentAgain(t *testing.T) {
+func TestRequestToKDCIsResentIfUDPDatagramIsLost(t *testing.T) {
 	t.Parallel()
 	kdc := must.Get(net.ListenPacket("udp", "127.0.0.1:0"))(t)
 	var wg sync.WaitGroup
@@ -160,7 +160,7 @@ func TestShortHostNameIsQualifiedWithDomain(t *testing.T) {
 	assert.Equal(t, "a.test", got, "searchDomain")
 }
 
-func TestHostPlaceholderExpandsToLocalHostName(t *testing.T) {
+func TestHostPlaceholderInPrincipalExpandsToLocalHostName(t *testing.T) {
 	r, s := startRealm(t)
 	host, _ := os.Hostname()
 	own := "app/" + normalizeHost(host) + ".zoo.test"

@@ -53,7 +53,7 @@ func TestSuggestedKeytoolCommandMakesLegacyStoreReadable(t *testing.T) {
 	assert.Equal(t, "[issuer]", commonNames(trusted), "trusted certificates in the converted store (error: %v)", err)
 }
 
-func TestTrustStoreIgnoresEncryptedKey(t *testing.T) {
+func TestLoadingTrustedCertificatesSkipsEncryptedPrivateKeyInPEMFile(t *testing.T) {
 	s := readStore(t, "encrypted.pem")
 	s.Data = append(s.Data, readStore(t, "cert.pem").Data...)
 	trusted, err := keystore.Certificates(s)

@@ -125,7 +125,8 @@ func TestRuleMatchesOperationAndPath(t *testing.T) {
 	}
 }
 
-// fired passes n requests to an injector, and returns the positions of those on which the last rule fires.
+// fired parses texts as fault injection rules and applies the rules to n getData requests. It returns the 1-based
+// numbers of the requests that trigger the last rule.
 func fired(t *testing.T, n int, seed uint64, texts ...string) (numbers []int) {
 	var rules []*Rule
 	for _, text := range texts {

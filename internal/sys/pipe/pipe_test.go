@@ -26,7 +26,7 @@ func TestClosedReaderIsDetectedWithoutWriting(t *testing.T) {
 	assert.True(t, IsBroken(err), "IsBroken(%v)", err)
 }
 
-func TestAwaitDrainedWaitsForUnreadBytes(t *testing.T) {
+func TestWaitingForPipeToDrainBlocksWhileBytesAreUnread(t *testing.T) {
 	if runtime.GOOS == "windows" {
 		t.Skip("Windows does not report the number of unread bytes to a writer")
 	}

@@ -34,8 +34,8 @@ func followedInScript(script string) (steps []string) {
 	return steps
 }
 
-// countStepTests returns the number of tests for each step, which is one command that a message suggests. It counts the
-// 'follow STEP' lines in test scripts and the calls to hinttest.Follow and hinttest.Values.
+// countStepTests returns the number of tests for each command that zooctl's messages suggest to the user. Each 'follow
+// NAME' line in a test script, and each call to hinttest.Follow or hinttest.Values, counts as one test.
 func countStepTests(t *testing.T, root string) map[string]int {
 	tests := map[string]int{}
 	count := func(step string) { tests[strings.TrimSuffix(step, ":1")]++ }
@@ -56,7 +56,8 @@ func countStepTests(t *testing.T, root string) map[string]int {
 	return tests
 }
 
-// untestedSteps returns the names of the suggested commands that no test covers, and a summary for the test log.
+// untestedSteps returns the names of the commands that zooctl's messages suggest but no test covers, and a summary for
+// the test log.
 func untestedSteps(t *testing.T, root string) (missing []string, summary string) {
 	hints, tests := must.Get(parseHintsBelow(root))(t), countStepTests(t, root)
 	allSteps, allTests := 0, 0
@@ -82,8 +83,8 @@ func TestEveryCommandSuggestedInAMessageHasATest(t *testing.T) {
 	t.Log(summary)
 }
 
-// commandPattern returns a pattern that finds a suggested command in a message. It matches zooctl, a quoted subcommand,
-// or a quoted program with a flag.
+// commandPattern returns a regular expression that finds command lines in messages. It matches a zooctl invocation, a
+// quoted zooctl subcommand, or a quoted program name followed by a flag.
 func commandPattern(t *testing.T, root string) *regexp.Regexp {
 	var commands []string
 	require.NoError(t, forEachGoFile(root, isProductionCode, "Use:", func(f sourceFile) {
@@ -104,7 +105,7 @@ var (
 	declaresFlag = regexp.MustCompile(`^(.*VarP?F?|(Bool|String|Int|Duration|StringArray)P?)$`)
 )
 
-// isHelp reports whether the syntax node n contains help text. The search for suggested commands skips help text.
+// isHelp reports whether the syntax node n contains the help text of a CLI command.
 func isHelp(n ast.Node) bool {
 	switch n := n.(type) {
 	case *ast.KeyValueExpr:
@@ -118,8 +119,8 @@ func isHelp(n ast.Node) bool {
 	return false
 }
 
-// exemptNodes returns the statements and declarations that the search for suggested commands must skip, because they
-// have the comment "not advice: REASON".
+// exemptNodes returns the statements and declarations in f that have the comment "not advice: REASON". That comment
+// declares that a string mentions a command without suggesting that the user run it.
 func exemptNodes(f sourceFile) map[ast.Node]bool {
 	nodes := map[ast.Node]bool{}
 	for n, comments := range ast.NewCommentMap(f.positions, f.File, f.Comments) {
@@ -128,7 +129,8 @@ func exemptNodes(f sourceFile) map[ast.Node]bool {
 	return nodes
 }
 
-// undeclaredHints returns the strings that mention a command but are not hints.Hint constants.
+// undeclaredHints returns the string literals below root that mention a command line but are not declared as constants
+// of type hints.Hint.
 func undeclaredHints(t *testing.T, root string) (found []string) {
 	form := commandPattern(t, root)
 	isMessages := func(path string) bool { return isProductionCode(path) && !strings.HasPrefix(path, "cmd/help") }
@@ -155,7 +157,7 @@ func TestMessagesThatSuggestCommandsAreConstantsOfTypeHint(t *testing.T) {
 	}
 }
 
-func TestSourceScanFindsUntestedAndUndeclaredCommandSuggestions(t *testing.T) {
+func TestLinterFindsSuggestedCommandsThatLackTestOrNamedConstant(t *testing.T) {
 	t.Parallel()
 	root := t.TempDir()
 	require.NoError(t, os.MkdirAll(filepath.Join(root, "testdata", "hints"), 0o700))
@@ -178,7 +180,7 @@ func TestSourceScanFindsUntestedAndUndeclaredCommandSuggestions(t *testing.T) {
 	assert.Len(t, undeclaredHints(t, root), 4, "undeclared hints")
 }
 
-func TestFindExtractsSuggestedCommandOnlyIfOutputMatchesTemplate(t *testing.T) {
+func TestSuggestedCommandIsExtractedOnlyFromOutputThatMatchesMessageTemplate(t *testing.T) {
 	t.Parallel()
 	const hint = "`zooctl ls {path}` lists {what}, `zooctl cp {path} TO`"
 	printed := `hint: 'zooctl --context p ls "/it's"' lists all, 'zooctl --context p cp '/a'\''$' TO'`

@@ -7,7 +7,7 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-func TestParseMarkers(t *testing.T) {
+func TestDirectiveCommentsAreParsedFromHeaderOfTestScript(t *testing.T) {
 	for script, want := range map[string]Markers{
 		"# Servers can be stopped.\n-- file --\n# tier: slow\n": {Tier: "fast", Servers: 1},
 		"# tier: slow\n": {Tier: "slow", Servers: 1},

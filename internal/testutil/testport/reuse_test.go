@@ -6,6 +6,6 @@ import (
 	"github.com/stretchr/testify/assert"
 )
 
-func TestInOwnModuleReturnsTrueInZooctlTests(t *testing.T) {
+func TestPackageDetectsThatItRunsInsideZooctlGoModule(t *testing.T) {
 	assert.True(t, inOwnModule(), "inOwnModule() in a test of zooctl")
 }

@@ -11,7 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-func TestPlaceholdersAreFilledByName(t *testing.T) {
+func TestNamedPlaceholdersInMessageAreReplacedWithValues(t *testing.T) {
 	const hint Hint = "`zooctl mv {from} {to}/x` moves {from}; the server's `zooctl help mv` explains it"
 	want := `'zooctl mv "/a b" /c/x' moves /a b; the server's 'zooctl help mv' explains it`
 	assert.Equal(t, want, hint.With("/a b", "/c"), "hint with its values")
@@ -28,7 +28,7 @@ func TestConnectionFlagsAreAddedOnlyToSuggestedCommandsThatNeedThem(t *testing.T
 	}
 }
 
-func TestCutCommandExtractsWholeCommandDespiteNestedQuotes(t *testing.T) {
+func TestCommandWithNestedQuotesIsExtractedWholeFromMessage(t *testing.T) {
 	const hint Hint = "`zooctl diff disk:{dir} {dir}`"
 	for _, dir := range []string{"plain", "it's here", `it's "$so" `, `'$'`} {
 		before, command, after := CutCommand("the server's " + hint.With(dir) + " shows it's so")
@@ -36,7 +36,8 @@ func TestCutCommandExtractsWholeCommandDespiteNestedQuotes(t *testing.T) {
 	}
 }
 
-// FuzzShReadsTheValuesOfACommand runs a suggested command in sh and checks that each value arrives unchanged.
+// FuzzShReadsTheValuesOfACommand inserts arbitrary arguments into a command line that zooctl would suggest to the user,
+// and checks that sh parses each argument back unchanged.
 func FuzzShReadsTheValuesOfACommand(f *testing.F) {
 	for _, value := range []string{"", "/a b", `it's "so"`, "$HOME`id`\\", "~", "*", "{x}", "a;b#", "zooctl ls", "/a 'zooctl ls'"} {
 		f.Add(value)

@@ -10,7 +10,7 @@ import (
 	"github.com/zooctl/zooctl/internal/text/hints"
 )
 
-func TestWrapKeepsWordsAndCommandsWhole(t *testing.T) {
+func TestLineWrappingDoesNotSplitWordsOrSuggestedCommands(t *testing.T) {
 	for _, want := range []string{
 		"the server's reply \ndidn't arrive in \ntime",
 		"to delete it, run \n'rm -r /app' again",

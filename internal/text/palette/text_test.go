@@ -7,7 +7,7 @@ import (
 	"github.com/stretchr/testify/assert"
 )
 
-func TestSliceAndMapPreserveStyles(t *testing.T) {
+func TestStyledTextKeepsItsColorsWhenSlicedOrTransformed(t *testing.T) {
 	text := Join(Plain.Text("a\t"), Bold.Text("bcd"), Faint.Text(""), Good.Text("e\t"), Plain.Text("f"))
 	for want, got := range map[string]Text{
 		"a\t<1>bcd<0><32>e\t<0>f": text,

@@ -7,7 +7,7 @@ import (
 	"github.com/stretchr/testify/assert"
 )
 
-func TestLatePingReplyReducesExpiryMarginOnlyIfSessionTimeoutIsShort(t *testing.T) {
+func TestLatePingReplyPutsSessionAtRiskOfExpiryOnlyIfSessionTimeoutIsShort(t *testing.T) {
 	t.Parallel()
 	const late = 6 * time.Second
 	for timeout, want := range map[time.Duration]bool{DefaultTimeout: false, 10 * time.Minute: true} {

@@ -7,9 +7,8 @@ import (
 	"github.com/stretchr/testify/assert"
 )
 
-// A follower answers a ping before the leader has extended the session. The client therefore measures its session
-// timeout from the newest request that the leader is sure to have seen. Only a later committed write gives that
-// certainty.
+// A ping reply from a follower does not prove that the leader has extended the session. The client may therefore move
+// its estimate of the expiry time forward only after a later write has been committed.
 func TestEstimatedSessionExpiryAdvancesOnlyAfterWriteIsCommitted(t *testing.T) {
 	t.Parallel()
 	const timeout = 16 * time.Second
@@ -48,7 +47,7 @@ func TestEstimatedSessionExpiryAdvancesOnlyAfterWriteIsCommitted(t *testing.T) {
 	assert.Equal(t, k.followerBound, k.EarliestTimeoutStart(), "EarliestTimeoutStart without observers")
 }
 
-func TestDefaultTimeoutIsSmallestThatCoversWorstCaseDelays(t *testing.T) {
+func TestDefaultSessionTimeoutIsSmallestThatCoversWorstCaseDelays(t *testing.T) {
 	t.Parallel()
 	b := Budget{Timeout: time.Second}
 	for b.ReportDelay()+b.MaxHeartbeatGap()+MaxStall+FailoverTime+DefaultGracePeriod > b.UsableTime() {

@@ -11,7 +11,7 @@ import (
 	"github.com/zooctl/zooctl/internal/zk/recipelayout"
 )
 
-func TestHistoryDropsOldestRunsAboveCountOrSizeLimit(t *testing.T) {
+func TestHistoryOfCommandRunsDropsOldestEntriesAboveCountOrSizeLimit(t *testing.T) {
 	t.Parallel()
 	var h recipelayout.History
 	for _, fence := range []int64{1, 2, 3, 4, 3} {

@@ -15,8 +15,8 @@ import (
 	"github.com/zooctl/zooctl/internal/zk/session"
 )
 
-// scriptedLoop is a session.Loop whose Dial returns predefined results. It logs each state change and each closed
-// connection.
+// scriptedLoop is a reconnection loop whose connection attempts return predefined results. It logs each state change
+// and each closed connection.
 type scriptedLoop struct {
 	session.Loop[*fakeConn]
 	dials int
@@ -41,7 +41,8 @@ func (c *fakeConn) EndPrevious(_ context.Context, previous *fakeConn) error {
 	return nil
 }
 
-// newScriptedLoop returns a loop whose Dial returns the given errors in order and then repeats the last one.
+// newScriptedLoop returns a reconnection loop whose connection attempts return the given errors in order and then
+// repeat the last error.
 func newScriptedLoop(results ...error) *scriptedLoop {
 	s := &scriptedLoop{}
 	s.Dial = func(context.Context, func(error)) (*fakeConn, error) {
@@ -73,7 +74,7 @@ func noServer(reason string) error {
 
 const lost = "the session was lost; continuing with a new one"
 
-func TestSessionLoopReconnectsAfterOutageAndReportsEachErrorOnce(t *testing.T) {
+func TestClientReconnectsAfterOutageAndReportsEachErrorOnce(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newScriptedLoop(nil, noServer("refused"), noServer("refused"), noServer("bad certificate"), nil)
 		require.NoError(t, s.Run(t.Context(), expireFirst))
@@ -83,7 +84,7 @@ func TestSessionLoopReconnectsAfterOutageAndReportsEachErrorOnce(t *testing.T) {
 	})
 }
 
-func TestSessionLoopReturnsPermanentErrorWithoutRetrying(t *testing.T) {
+func TestPermanentErrorIsReturnedWithoutReconnecting(t *testing.T) {
 	denied := errors.New("denied")
 	for name, c := range map[string]struct {
 		dials []error
@@ -102,7 +103,7 @@ func TestSessionLoopReturnsPermanentErrorWithoutRetrying(t *testing.T) {
 	}
 }
 
-func TestSessionLoopRetriesWithBackoffUntilContextExpires(t *testing.T) {
+func TestReconnectionIsRetriedWithBackoffUntilContextExpires(t *testing.T) {
 	for name, later := range map[string]error{"no server": session.ErrNoServer, "sessions that expire at once": nil} {
 		synctest.Test(t, func(t *testing.T) {
 			timeout := errors.New("timeout")

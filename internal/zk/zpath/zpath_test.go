@@ -6,7 +6,7 @@ import (
 	"github.com/stretchr/testify/assert"
 )
 
-func TestPathsAreComparedByWholeComponents(t *testing.T) {
+func TestDescendantCheckComparesWholePathComponents(t *testing.T) {
 	for _, c := range []struct {
 		path, root    string
 		within, below bool

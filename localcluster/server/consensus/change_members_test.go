@@ -8,8 +8,8 @@ import (
 	"go.etcd.io/raft/v3/tracker"
 )
 
-// A new server reconnects after it has loaded its first snapshot. The time spent on that snapshot must not count toward
-// the timeout for reconnecting.
+// A server that joins the cluster reconnects to the leader after loading its first snapshot. The time spent on the
+// snapshot must not count toward the leader's timeout for that reconnection.
 func TestLeaderWaitsForNewVoterToReconnectAfterSlowSnapshot(t *testing.T) {
 	t.Parallel()
 	n, l := &Node{newVoters: map[uint64]*voterProgress{}}, &link{}

@@ -7,7 +7,7 @@ import (
 	"github.com/stretchr/testify/assert"
 )
 
-func TestRepeatedProcessPausesDoNotExhaustElectionTimeout(t *testing.T) {
+func TestRepeatedProcessPausesDoNotTriggerElectionTimeout(t *testing.T) {
 	const tick = 20 * time.Millisecond
 	c := tickClock{last: time.Now(), sleepTicks: heartbeatTicks}
 	ticks, stalled := c.ticksElapsed(c.last.Add(heartbeatTicks*tick), tick)

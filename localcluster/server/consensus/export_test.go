@@ -36,7 +36,8 @@ func (n *Node) LogBytes() int {
 	return size
 }
 
-// RemovedFollowers returns the number of removed servers that still receive the log.
+// RemovedFollowers returns the number of servers that were removed from the cluster but continue to receive the Raft
+// log.
 func (n *Node) RemovedFollowers() int {
 	m := n.members.Load()
 	return len(m.current) - len(toPeers(m.current))

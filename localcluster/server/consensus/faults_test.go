@@ -75,9 +75,8 @@ func TestIsolatedLeaderStepsDownAndItsProposalsAreDiscarded(t *testing.T) {
 // catches up when the partition heals.
 func TestIsolatedFollowerRejoinsWithoutCausingElection(t *testing.T) {
 	t.Parallel()
-	// The test advances the clock by one tick per write, so a busy machine cannot cause an election. The clock also
-	// runs slowly on its own, because the leader needs a heartbeat to resend messages that were lost before a link was
-	// up.
+	// The test advances a fake clock by one Raft tick per write, so a busy machine cannot cause an election. Between
+	// writes the clock advances slowly, because the leader resends lost messages only after a heartbeat.
 	var ticks atomic.Int64
 	began := time.Now()
 	g := newGroup(t, 3, func(c *consensus.Config) {
@@ -108,8 +107,6 @@ func TestIsolatedFollowerRejoinsWithoutCausingElection(t *testing.T) {
 	g.waitForEntries(len(g.machines[alone].applied()))
 }
 
-// TestLeaderIsReplacedIfItCanOnlySendOrOnlyReceive checks that a leader is replaced if it can only send or only
-// receive.
 func TestLeaderIsReplacedIfItCanOnlySendOrOnlyReceive(t *testing.T) {
 	t.Parallel()
 	for name, fault := range map[string]consensus.Link{"cannot send": {Mute: true}, "cannot receive": {Deaf: true}} {

@@ -112,7 +112,7 @@ func (c *chaosGroup) stoppedNodes() int {
 	return n
 }
 
-// restartWithTarget restarts node i and gives it the current target membership.
+// restartWithTarget restarts node i and tells it which members the cluster should have.
 func (c *chaosGroup) restartWithTarget(i int) {
 	c.restart(i)
 	c.setTarget(c.peersByID(c.target...))
@@ -151,8 +151,8 @@ func (c *chaosGroup) tryWrite(i int) {
 	}
 }
 
-// settle removes all faults, waits for the target membership, and checks that every member has all acknowledged
-// entries.
+// settle removes all injected faults, waits for the last requested membership change, and checks that every member has
+// all acknowledged log entries.
 func (c *chaosGroup) settle() {
 	for i, n := range c.nodes {
 		if n == nil {

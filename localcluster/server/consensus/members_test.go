@@ -61,7 +61,8 @@ func (g *group) changeMembers(ids ...int) {
 	g.setTarget(nil)
 }
 
-// setTarget sets the target membership on every state machine. A real server reads the target from the log.
+// setTarget tells every node's state machine which members the cluster should have. A real server reads that list from
+// the Raft log.
 func (g *group) setTarget(want []consensus.Peer) {
 	for _, l := range g.machines {
 		l.mu.Lock()
@@ -149,7 +150,7 @@ func TestRemovedLeaderBecomesFollowerAndCanRejoin(t *testing.T) {
 	g.waitForEntries(5)
 }
 
-func TestRemovedNodeWaitsToBeAddedAfterRestart(t *testing.T) {
+func TestRemovedNodeThatRestartsStaysOutOfClusterUntilAddedBack(t *testing.T) {
 	t.Parallel()
 	g := newGroup(t, 3, nil)
 	lead := g.leader()
