@@ -244,7 +244,7 @@ func TestBrowseSurvivesCtrlZWithoutJobControl(t *testing.T) {
 	s.Ends()
 }
 
-func TestBrowseAsksBeforeWritingIfProtectedAndRefusesIfReadOnly(t *testing.T) {
+func TestBrowseConfirmsWritesToProtectedEnsembleAndRejectsWritesInReadOnlyMode(t *testing.T) {
 	servers := clustertest.Start(t, 1)
 	conn := clustertest.Dial(t, servers)
 	createZnodes(t, conn, map[string]string{"/text": "original"})
@@ -293,8 +293,6 @@ func TestSearchFindsZnodesInCollapsedSubtrees(t *testing.T) {
 	s.Ends()
 }
 
-// TestBrowseRunsInThreeRowWindowButRejectsDumbTerminal checks that browse works in three rows, and rejects a dumb
-// terminal.
 func TestBrowseRunsInThreeRowWindowButRejectsDumbTerminal(t *testing.T) {
 	servers := clustertest.Start(t, 1)
 	createZnodes(t, clustertest.Dial(t, servers), map[string]string{"/app": "", "/text": ""})

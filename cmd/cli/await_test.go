@@ -11,8 +11,7 @@ import (
 	"github.com/zooctl/zooctl/recipes"
 )
 
-// TestTimeoutCauseReplacesCancellationErrorWithCauseOfContext checks that a cancellation error is replaced with the
-// context's cause, and that other errors are returned unchanged.
+// Errors other than a cancellation must be returned unchanged.
 func TestTimeoutCauseReplacesCancellationErrorWithCauseOfContext(t *testing.T) {
 	timeout := errors.New("the lock did not become free in time")
 	ctx, cancel := context.WithCancelCause(t.Context())

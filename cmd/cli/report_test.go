@@ -16,7 +16,7 @@ import (
 	"github.com/zooctl/zooctl/recipes/lease"
 )
 
-func TestEachPartOfAJoinedErrorIsShown(t *testing.T) {
+func TestReportPrintsEveryErrorCombinedByErrorsJoin(t *testing.T) {
 	full := errors.New("stdout is full")
 	lost := &ops.Error{Op: "queue", Path: "/q", Err: errtext.New(lease.ErrDeleted, "no claim")}
 	missing := &ops.Error{Op: "get", Path: "/a", Err: ops.ErrNoNode}

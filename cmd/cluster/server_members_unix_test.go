@@ -51,7 +51,7 @@ func (f *serverGroup) file(kind string, id int) string {
 }
 func (f *serverGroup) address(id int) string { return fmt.Sprint("127.0.0.1:", f.ports[id]) }
 
-// start starts the servers with the given IDs. Each server's configuration file lists members as the ensemble.
+// start starts the servers in ids. The members argument gives the server IDs to list in each configuration file.
 func (f *serverGroup) start(members []int, ids ...int) {
 	for _, id := range ids {
 		text := fmt.Sprintf("initLimit=10\nsyncLimit=5\nadmin.enableServer=false\ndataDir=%s\nclientPort=%d\nzooctl.secretFile=%s\n", f.file("data", id), f.ports[id], f.file("secret", 0))
@@ -208,7 +208,7 @@ func TestSingleServerExitsIfPeersFormedAnotherEnsemble(t *testing.T) {
 	f.awaitDataError(1)
 }
 
-func TestConfigFileChangesAddressesButNotMembership(t *testing.T) {
+func TestEditingConfigFileUpdatesServerAddressesButNotMembership(t *testing.T) {
 	testkind.Slow(t)
 	f := newServerGroup(t)
 	f.start(three, three...)
@@ -236,7 +236,7 @@ func TestConfigFileChangesAddressesButNotMembership(t *testing.T) {
 	f.requireZnode("kept", replaced...)
 }
 
-func TestReconfigCommandsSuggestedInLogReplaceAMember(t *testing.T) {
+func TestMemberCanBeReplacedByRunningReconfigCommandsFromServerLog(t *testing.T) {
 	f := newServerGroup(t)
 	f.extra = "reconfigEnabled=true\nskipACL=yes\n"
 	f.start(three, three...)
@@ -256,8 +256,8 @@ func TestReconfigCommandsSuggestedInLogReplaceAMember(t *testing.T) {
 	assert.NotContains(t, f.awaitLog(1, "serves clients"), "remain in effect", "log after the reconfiguration")
 }
 
-// Only servers 1 and 3 store the write, and server 3 then loses its data. If server 3 were allowed to vote,
-// server 2 would become the leader and the write would be lost.
+// The test makes a write that only servers 1 and 3 store, and then erases the data of server 3. If server 3 were
+// allowed to vote, server 2 would become the leader and the write would be lost.
 func TestWipedServerRejoinsWithoutLosingWrites(t *testing.T) {
 	testkind.Slow(t)
 	f := newServerGroup(t)
@@ -283,7 +283,7 @@ func TestWipedServerRejoinsWithoutLosingWrites(t *testing.T) {
 	f.requireZnode("after-a-restart", 3)
 }
 
-func TestLastServerWithDataLogsRecoveryCommand(t *testing.T) {
+func TestServerLogsHowToRecoverWhenAllItsPeersHaveLostTheirData(t *testing.T) {
 	testkind.Slow(t)
 	f := newServerGroup(t)
 	f.start(three, three...)
@@ -304,7 +304,7 @@ func TestLastServerWithDataLogsRecoveryCommand(t *testing.T) {
 
 // Two empty servers that cannot reach the third form a new ensemble. If one of them later contacts the original
 // ensemble, it must exit, so that the two transaction logs are never mixed.
-func TestMemberWithDataOfAnotherEnsembleStops(t *testing.T) {
+func TestServerExitsIfItsDataBelongsToAnotherEnsemble(t *testing.T) {
 	testkind.Slow(t)
 	f := newServerGroup(t)
 	f.start(three, three...)

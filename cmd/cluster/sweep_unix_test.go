@@ -20,8 +20,8 @@ import (
 func TestInterruptedSweepPrintsItsResultsAndCleansUp(t *testing.T) {
 	testkind.Embedded(t, "it starts its own servers")
 	t.Parallel()
-	// The first run fails. The second passes, slowly enough for the progress line to appear. The third ignores
-	// Ctrl-C and hangs.
+	// zooctl runs this script once per injected fault. The first such run fails. The second passes, slowly enough for
+	// zooctl to print its progress. The third ignores Ctrl-C and hangs.
 	const script = `trap '' INT
 		zooctl create /a || exit 1
 		zooctl create /slow || sleep 0.5

@@ -67,10 +67,9 @@ func TestProcessThatKeepsEphemeralZnodeAliveClosesInheritedFileDescriptors(t *te
 	assert.Equal(t, "done\n", runHoldScript(t, clustertest.Start(t, 1), script), "output of the script")
 }
 
-// TestLockOrZnodeHeldForScriptSurvivesSignalsAndKeepsNoPipeOpen checks that holding a resource keeps neither the
-// script's pipes nor its working directory open, and that signals sent to all background processes do not release the
-// resource.
-func TestLockOrZnodeHeldForScriptSurvivesSignalsAndKeepsNoPipeOpen(t *testing.T) {
+// The background process that holds a lock or ephemeral znode for a script must not keep the script's pipes or working
+// directory open. Signals sent to all background processes must not release the lock or delete the znode.
+func TestBackgroundLockOrZnodeHolderSurvivesSignalsAndClosesInheritedPipes(t *testing.T) {
 	testkind.Slow(t)
 	testkind.Linux(t, "flock(1) and /proc")
 	testkind.SkipIfShort(t)
@@ -98,7 +97,7 @@ func TestLockOrZnodeHeldForScriptSurvivesSignalsAndKeepsNoPipeOpen(t *testing.T)
 }
 
 // 'create -e' and 'group join' have no release command, so users terminate the background process instead.
-func TestEphemeralZnodeIsDeletedWhenItsBackgroundProcessIsTerminated(t *testing.T) {
+func TestEphemeralZnodeIsDeletedWhenProcessHoldingItsSessionIsTerminated(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	t.Parallel()
@@ -117,7 +116,7 @@ func TestEphemeralZnodeIsDeletedWhenItsBackgroundProcessIsTerminated(t *testing.
 
 // SIGTERM alone must not make the background process of 'lock hold' release its lock. Older versions of 'lock release'
 // send SIGTERM and then wait for a file lock, and that sequence must still release the lock.
-func TestLockHeldInBackgroundSurvivesSIGTERMAndCanStillBeReleased(t *testing.T) {
+func TestLockHoldIgnoresSIGTERMUnlessItIsPartOfLockRelease(t *testing.T) {
 	testkind.Slow(t)
 	testkind.Linux(t, "flock(1) and /proc")
 	testkind.SkipIfShort(t)
@@ -141,7 +140,7 @@ func TestLockHeldInBackgroundSurvivesSIGTERMAndCanStillBeReleased(t *testing.T) 
 	}
 }
 
-func TestGroupJoinStillFindsFilesByRelativePathAfterMovingToBackground(t *testing.T) {
+func TestGroupJoinResolvesRelativeFilePathsAfterMovingToBackground(t *testing.T) {
 	testkind.SkipIfShort(t)
 	t.Parallel()
 	got := runHoldScript(t, clustertest.Start(t, 3), `

@@ -238,8 +238,9 @@ func TestKilledWaiterDoesNotBlockNextClient(t *testing.T) {
 			waiter.Signal(syscall.SIGKILL)
 			holder.Signal(syscall.SIGTERM)
 			next.ExpectExit(0)
-			// Poll for the close request from the killed client's watchdog process. The request may arrive after the
-			// next client has finished, because a semaphore client takes a free permit without checking for waiters.
+			// When zooctl is killed, a separate watchdog process closes its session. Poll for that request, because the
+			// next client can finish before it arrives: a semaphore client takes a free permit without checking for
+			// waiters.
 			testwait.Until(t, "the watchdog has closed the session", func() bool { return proxy.Peek()[wire.OpCloseSession] > 0 })
 		})
 	}

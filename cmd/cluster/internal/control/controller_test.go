@@ -145,7 +145,7 @@ func TestEveryControlOperationIsDocumented(t *testing.T) {
 	}
 }
 
-func TestEachClientTestGetsItsOwnFaultRulesAndTemporaryChroot(t *testing.T) {
+func TestTestsSharingAnEnsembleGetSeparateChrootsAndInjectedFaults(t *testing.T) {
 	t.Parallel()
 	b := newControlClient(t)
 	up := b.call(0, `"op":"up","engine":%q`, clustertest.Engine())
@@ -190,9 +190,9 @@ func TestEachClientTestGetsItsOwnFaultRulesAndTemporaryChroot(t *testing.T) {
 	assert.ErrorIs(t, err, os.ErrNotExist, "stat the ensemble's directory after EOF")
 }
 
-// Removing a fault rule that never fired returns an error, but a user's test that expects an exception may swallow that
-// error. The "verdict" request at the end of the user's test must therefore report the rule again.
-func TestFaultRuleThatNeverFiredIsReportedEvenAfterRemoval(t *testing.T) {
+// Removing a fault injection rule that matched no request returns an error, but a user's test that expects an exception
+// may swallow that error. The unused rule must therefore be reported a second time when the user's test ends.
+func TestUnmatchedFaultInjectionRuleIsReportedEvenIfRuleWasRemoved(t *testing.T) {
 	testkind.Embedded(t, "no request reaches a server")
 	t.Parallel()
 	b := newControlClient(t)
@@ -212,7 +212,7 @@ func TestFaultRuleThatNeverFiredIsReportedEvenAfterRemoval(t *testing.T) {
 	assert.Empty(t, b.call(0, `"op":"close","scope":1`).Unfired, "rules that close reports again")
 }
 
-func TestCloseRequestRestoresFailedServersAndExpiresLeftoverSessions(t *testing.T) {
+func TestCleanupAfterATestRestoresFailedServersAndExpiresLeftoverSessions(t *testing.T) {
 	testkind.Embedded(t, "it cuts links and expires sessions")
 	t.Parallel()
 	b := newControlClient(t)

@@ -26,7 +26,7 @@ func (b *controlClient) create(conn *ops.Conn, paths ...string) {
 	}
 }
 
-func TestCloseRequestRevertsOnlyWritesMadeThroughTheProxy(t *testing.T) {
+func TestCleanupAfterATestRevertsOnlyWritesMadeThroughTheProxy(t *testing.T) {
 	t.Parallel()
 	b, ctx := newControlClient(t), t.Context()
 	defer b.end()
@@ -78,7 +78,7 @@ func TestCloseRequestRevertsOnlyWritesMadeThroughTheProxy(t *testing.T) {
 	wantChildren("/old", "overlapping", "unrestored")
 }
 
-func TestFinishRequestUnblocksWritesStalledByInjectedFaults(t *testing.T) {
+func TestFinishingATestUnblocksWritesStalledByInjectedFaults(t *testing.T) {
 	t.Parallel()
 	b := newControlClient(t)
 	defer b.end()
@@ -108,7 +108,7 @@ func TestFinishRequestUnblocksWritesStalledByInjectedFaults(t *testing.T) {
 	}
 }
 
-func TestFinishRequestLetsClientReconnectAfterInjectedOutage(t *testing.T) {
+func TestFinishingATestEndsSimulatedOutageSoClientCanReconnect(t *testing.T) {
 	t.Parallel()
 	b := newControlClient(t)
 	defer b.end()
@@ -122,7 +122,7 @@ func TestFinishRequestLetsClientReconnectAfterInjectedOutage(t *testing.T) {
 	assert.Equal(t, []string{"a"}, clustertest.Children(t, conn, "/"), "znodes after the outage")
 }
 
-func TestStartAndResumeRequestsSucceedIfServerIsAlreadyRunningAgain(t *testing.T) {
+func TestStartingOrResumingARunningServerSucceeds(t *testing.T) {
 	testkind.Embedded(t, "it restarts a server several times")
 	t.Parallel()
 	b := newControlClient(t)
@@ -141,7 +141,7 @@ func TestStartAndResumeRequestsSucceedIfServerIsAlreadyRunningAgain(t *testing.T
 	}
 }
 
-func TestReportStillListsEarlyInjectedFaultAfterManyLaterFaults(t *testing.T) {
+func TestReportListsEarlyInjectedFaultEvenAfterManyLaterFaults(t *testing.T) {
 	testkind.Embedded(t, "the servers do not matter")
 	t.Parallel()
 	b := newControlClient(t)

@@ -55,7 +55,7 @@ func TestSummaryAggregatesCountsAndLatenciesOfSimilarPaths(t *testing.T) {
 	assert.EqualValues(t, 1050, report.Total.Sent, "total bytes sent")
 }
 
-func TestNarrowTerminalStillShowsErrorColumn(t *testing.T) {
+func TestSummaryShowsErrorColumnEvenOnNarrowTerminal(t *testing.T) {
 	s := New()
 	r := read(at(1, 0), "/services/billing/config", 0)
 	r.Latency, r.Code = 4540*time.Microsecond, wire.CodeNoAuth

@@ -39,7 +39,7 @@ func plannedRules(p *Plan) (texts []string) {
 
 func create(path string) traffic.Step { return traffic.Step{Op: wire.OpCreate, Path: path} }
 
-func TestFaultPlanSkipsSessionAndConfigRequestsUnlessARuleNamesThem(t *testing.T) {
+func TestFaultInjectionSkipsSessionAndConfigRequestsByDefault(t *testing.T) {
 	requests := []traffic.Step{
 		{Op: wire.OpCreateSession},
 		{Op: wire.OpGetData, Path: "/zookeeper/config"},
@@ -99,7 +99,7 @@ func TestRunTimeoutIncludesFaultDurationAndTimeForSessionExpiry(t *testing.T) {
 	assert.True(t, r.hasEphemerals, "whether an ephemeral create inside a multi is noticed")
 }
 
-func TestPlanWarnsIfAFaultOutlastsTheTimeout(t *testing.T) {
+func TestFaultPlanWarnsIfInjectedFaultLastsLongerThanTimeout(t *testing.T) {
 	warnings := func(timeout time.Duration) string {
 		return strings.Join(planFor(t, &Sweep{All: true, Timeout: timeout}, create("/a")).Warnings, "\n")
 	}
@@ -120,7 +120,7 @@ func TestRemainingTimeEstimateUsesDurationsOfFinishedRuns(t *testing.T) {
 	assert.Equal(t, 61*time.Second, p.timeLeft(nil), "estimate for parallel runs with one long fault")
 }
 
-func TestTruncatedTraceStillShowsTheRequestThatGotTheFault(t *testing.T) {
+func TestTruncatedRequestTraceIncludesTheInjectedFault(t *testing.T) {
 	r := newRecorder(nil)
 	r.observe(&traffic.Request{Step: create("/a"), Fault: "expire"})
 	for range 2 * traceLines {
@@ -130,7 +130,7 @@ func TestTruncatedTraceStillShowsTheRequestThatGotTheFault(t *testing.T) {
 	assert.Contains(t, r.traceTail()[0], "fault: expire", "first trace line")
 }
 
-func TestOnlyTheEndOfLongOutputIsKept(t *testing.T) {
+func TestTailBufferKeepsOnlyTheEndOfLongOutput(t *testing.T) {
 	var b tailBuffer
 	end := strings.Repeat("x", maxOutputBytes)
 	for _, text := range []string{"start", end} {

@@ -48,9 +48,9 @@ func (s *scenario) exists(path string) bool {
 	return s.direct.Call(wire.OpExists, wiretest.Read(path)).Err == wire.CodeOK
 }
 
-// Each case is a client with a typical bug, and returns false if the bug was triggered. Injecting the fault foundBy
-// must trigger the bug, and injecting the fault harmless must not.
-func TestEachSampleClientBugIsExposedByOneFaultTypeButNotByAnother(t *testing.T) {
+// Each test case is a client with a typical bug, and returns false if the bug was triggered. The fault in the "foundBy"
+// field must trigger the bug, and the fault in the "harmless" field must not.
+func TestBuggySampleClientsFailUnderRelevantFaultAndPassUnderHarmlessFault(t *testing.T) {
 	testkind.Embedded(t, "each run starts an ensemble")
 	member := wiretest.Create("/member", "", wire.FlagEphemeral)
 	for _, c := range []struct {
@@ -99,7 +99,7 @@ func TestEachSampleClientBugIsExposedByOneFaultTypeButNotByAnother(t *testing.T)
 	}
 }
 
-// In both cases, the client gives up waiting for a reply and then guesses wrongly whether its write was applied.
+// Each test case is a client that stops waiting for a reply and then guesses wrongly whether its write was applied.
 func TestStallingAWriteExposesClientsThatGuessItsOutcomeAfterATimeout(t *testing.T) {
 	testkind.Timed(t)
 	testkind.Embedded(t, "each run starts an ensemble")

@@ -25,7 +25,7 @@ func targetFor(t *testing.T, rule string, baseline ...*traffic.Request) *target 
 	return new(newTarget(record(baseline...), baseline[0], must.Get(fault.Parse(rule))(t)))
 }
 
-func TestFaultTargetDoesNotMatchRequestWithDifferentNameOrResult(t *testing.T) {
+func TestFaultIsNotInjectedIfZnodeNameOrResultDiffersFromRecordedRequest(t *testing.T) {
 	rejected := createRequest("/q/0000000001")
 	rejected.Answered, rejected.Code = true, wire.CodeNoNode
 	for _, rule := range []string{"lose-reply", "disconnect", "delay 1s"} {
@@ -36,12 +36,12 @@ func TestFaultTargetDoesNotMatchRequestWithDifferentNameOrResult(t *testing.T) {
 	}
 }
 
-func TestFaultTargetDistinguishesReadsWithAndWithoutAWatch(t *testing.T) {
+func TestFaultInjectionDistinguishesReadsWithAndWithoutAWatch(t *testing.T) {
 	want := targetFor(t, "disconnect", &traffic.Request{Step: traffic.Step{Op: wire.OpExists, Path: "/a", Watch: true}})
 	assert.False(t, want.is(&traffic.Request{Step: traffic.Step{Op: wire.OpExists, Path: "/a"}}), "a read without a watch")
 }
 
-func TestFaultTargetMatchesMultiOnlyIfItHasTheSameSetOfOperations(t *testing.T) {
+func TestFaultIsInjectedIntoMultiOnlyIfItsOperationsMatchRecordedMulti(t *testing.T) {
 	check, job := traffic.Step{Op: wire.OpCheck, Path: "/leader"}, create("/jobs/j-")
 	want := targetFor(t, "lose-reply", multi(check, job, create("/by/17")))
 	assert.Equal(t, "lose-reply create /jobs/j- at 1", want.rule.Text, "planned rule")
@@ -53,7 +53,7 @@ func TestFaultTargetMatchesMultiOnlyIfItHasTheSameSetOfOperations(t *testing.T) 
 	assert.False(t, want.is(multi(check, job, create("/other/19"))), "another parent in the last operation")
 }
 
-func TestFaultTargetDoesNotMatchPathOutsideTheUsersPattern(t *testing.T) {
+func TestFaultIsNotInjectedIntoPathOutsideUserSpecifiedGlob(t *testing.T) {
 	request := createRequest("/acct/1000000002")
 	assert.Equal(t, "expire create /acct/1000000002 at 1", targetFor(t, "expire /acct/1000000002", request).rule.Text, "planned rule")
 	assert.False(t, targetFor(t, "expire /acct/*2", request).is(createRequest("/acct/1000000001")), "a znode that the rule excludes")
@@ -67,7 +67,7 @@ func TestZnodeNameIsTreatedAsRandomOnlyIfItDiffersInEveryRun(t *testing.T) {
 	assert.False(t, want.is(createRequest("/app/worker-xw")), "the second name again")
 }
 
-func TestFaultTargetStillMatchesZnodeWhoseNumberChangedBetweenRuns(t *testing.T) {
+func TestRequestIsRecognizedAcrossRunsEvenIfNumberInItsPathChanges(t *testing.T) {
 	want := targetFor(t, "expire", createRequest("/runs/1159"), createRequest("/runs/1"))
 	want.widen(record(createRequest("/runs/1200")))
 	assert.True(t, want.is(createRequest("/runs/1200")), "the second name again")

@@ -94,7 +94,7 @@ func TestIsConflictReturnsTrueOnlyIfAnotherClientHoldsLock(t *testing.T) {
 	}
 }
 
-func TestWaiterQueuesAgainAfterALostSession(t *testing.T) {
+func TestWaitingClientRejoinsLockQueueAfterLosingItsSession(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
 	held := holdLock(t, servers)

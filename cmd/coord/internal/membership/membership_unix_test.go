@@ -80,7 +80,7 @@ func TestGroupMemberRejoinsAfterConflictingZnodeIsDeleted(t *testing.T) {
 	assert.False(t, exists, "the member's znode should be deleted after its command exits")
 }
 
-func TestCommandIsStoppedIfMemberCannotJoin(t *testing.T) {
+func TestWrappedCommandIsStoppedIfJoiningGroupFails(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
 	must.Get(clustertest.Dial(t, servers).Multi(t.Context(), []ops.Op{ops.CreateOp("/g", nil, ops.CreateOptions{}), occupy}))(t)
