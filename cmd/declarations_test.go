@@ -18,8 +18,8 @@ import (
 
 const commandNameExpr = `(\b(cmd|c|sub|parent|Parent\(\))\.(Name\(\)|CommandPath\(\)|Use\b)|CommandName\([\w.]+\))`
 
-// forbiddenPatterns match source code that bypasses the command declarations or the shared helpers. Each entry has a
-// sample match, the preferred alternative, and the files that are exempt.
+// forbiddenPatterns lists regular expressions that zooctl's source code must not match. Each entry has an example of
+// the forbidden code, advice on what to write instead, and the exempt files.
 var forbiddenPatterns = []struct {
 	pattern, sample, instead string
 	allowed                  []string
@@ -32,7 +32,7 @@ var forbiddenPatterns = []struct {
 	{`Line\.Words`, `words := a.Line.Words`, "ask cobra, or token.LineOf", []string{"catalog.go", "cli/parse_line.go", "cli/complete.go", "cli/usage.go"}},
 }
 
-func TestSourceCodeDoesNotBranchOnCommandNamesOrBypassSharedHelpers(t *testing.T) {
+func TestSourceCodeContainsNoForbiddenPatterns(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	sources := map[string]string{}

@@ -16,8 +16,9 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
 )
 
-// TestDocs checks that the generated tables in the manual are up to date. 'make docs' regenerates them.
-func TestDocs(t *testing.T) {
+// TestDocsContainUpToDateGeneratedTables checks that the generated tables in the manual are up to date. 'make docs'
+// regenerates them.
+func TestDocsContainUpToDateGeneratedTables(t *testing.T) {
 	t.Parallel()
 	checkGenerated(t, "../docs/reference/commands.md", commandTable())
 	checkGenerated(t, "../docs/guides/zkcli.md", zkCliTable())

@@ -241,7 +241,7 @@ func (m dryRunModel) compare(line dryRunCase, afterRun func()) (text string, lis
 	return text, listed, changed
 }
 
-// listed converts the JSON output of a dry run to the format of changesBetween.
+// listed converts the JSON output of a dry run to strings such as "delete /one/a".
 func (m dryRunModel) listed(line dryRunCase, text, output string) (lines []string) {
 	type row struct{ Action, Path, File, Name, Error string }
 	var rows []row

@@ -35,7 +35,7 @@ var unsupportedOnMacOS = map[string]string{
 // commandStart matches the text that can precede a program name in a shell command line.
 const commandStart = "(^ *(\\$ )?|[;&|(`] *|do |then )"
 
-// These patterns extract shell commands from manual pages and from hints.
+// These patterns extract shell commands from manual pages and from the advice in error messages.
 var (
 	shellBlock = regexp.MustCompile("(?s)```(?:sh|bash)\n(.*?)```")
 	typedLine  = regexp.MustCompile(`(?m)^ *(\$ .*|\| bash \|.*)`)
@@ -44,8 +44,8 @@ var (
 	quoted     = regexp.MustCompile("`[^`]*`")
 )
 
-// TestExamplesArePortableToMacOS checks that the shell commands in the help, the hints, the manual and the example
-// scripts use only features that macOS provides.
+// This test checks that the shell commands in help pages, error messages, the manual and the example scripts use only
+// features that macOS provides.
 func TestExamplesArePortableToMacOS(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()

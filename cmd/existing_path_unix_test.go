@@ -143,7 +143,7 @@ func TestCommandsNeverDestroyExistingZnodeValueUnlessUndoCanRestoreIt(t *testing
 	})
 }
 
-func TestUndoAfterBarrierRunRestoresPreexistingZnodeNamedReady(t *testing.T) {
+func TestUndoRestoresUserZnodeWhoseNameCollidedWithABarrierZnode(t *testing.T) {
 	t.Parallel()
 	o := newOperator(t, clustertest.Start(t, 1))
 	o.create("/one/job/ready", "since Monday")

@@ -61,7 +61,7 @@ func TestHelpOverviewDescribesMainCommandsAndListsOthers(t *testing.T) {
 	}
 }
 
-func TestWrappingAnExamplePreservesItsArguments(t *testing.T) {
+func TestLineWrappingAHelpExampleDoesNotChangeItsArguments(t *testing.T) {
 	t.Parallel()
 	forEachCommand(Tree(), func(c *cobra.Command) {
 		for line := range strings.SplitSeq(c.Example, "\n") {
@@ -140,7 +140,7 @@ func TestHelpListsEveryFlagMentionedInDescription(t *testing.T) {
 	})
 }
 
-func TestHelpListsOnlyDeclaredExitCodes(t *testing.T) {
+func TestHelpListsOnlyExitCodesThatTheCommandDeclares(t *testing.T) {
 	t.Parallel()
 	forEachCommand(Tree(), func(c *cobra.Command) {
 		declared := spec.Of(c).ExitCodes

@@ -90,7 +90,7 @@ func TestReconfigSuggestsListingMembersIfItsOutcomeIsUnknown(t *testing.T) {
 	assert.Equal(t, 3, strings.Count(members, "participant"), "participants after the rejected change:\n%s", members)
 }
 
-func TestLockRunSuggestsRepairCommandIfItCannotSetACLOfItsZnode(t *testing.T) {
+func TestRepairCommandIsSuggestedIfACLOfLockZnodeCannotBeSet(t *testing.T) {
 	testkind.SkipIfShort(t)
 	t.Parallel()
 	servers := clustertest.Start(t, 1)

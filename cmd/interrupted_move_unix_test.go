@@ -23,7 +23,8 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// mover tests moving a subtree in several transactions while another client writes to the source.
+// A mover is a test fixture that runs mv on a subtree while another client writes to that subtree. The move takes
+// several transactions.
 type mover struct {
 	*operator
 
@@ -46,7 +47,8 @@ func newMover(o *operator, n int, to string) *mover {
 	return m
 }
 
-// write changes one source znode and creates another, unless the move has already deleted that part of the source.
+// write simulates another client that updates one znode and creates one znode in the subtree being moved. Znodes that
+// mv has already deleted are left alone.
 func (m *mover) write() {
 	m.writes++
 	value := fmt.Sprint("written ", m.writes)
@@ -74,7 +76,7 @@ func (m *mover) runWithHook(onTrace func(trace string, stop func())) (status int
 	return status, d.output.String()
 }
 
-// finish resumes the move with the command suggested in its output. If there is no suggestion, the interrupted move
+// finish resumes an interrupted mv by running the command that mv suggested in output. If mv suggested no command, mv
 // must not have written anything.
 func (m *mover) finish(output string) {
 	m.t.Helper()
@@ -196,7 +198,7 @@ func TestMoveToLocalDirectoryCanBeResumedAfterBeingKilledWhileWritingFiles(t *te
 	m.check("after a kill")
 }
 
-func TestMoveWarnsAndLosesNoDataIfStateCannotBeSaved(t *testing.T) {
+func TestMoveWarnsAndLosesNoDataIfItsProgressCannotBeSaved(t *testing.T) {
 	testkind.Embedded(t, "the result does not depend on the server implementation")
 	t.Parallel()
 	m := newMover(newOperator(t, clustertest.Start(t, 1)), 1, "@~/new/")

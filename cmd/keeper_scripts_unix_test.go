@@ -64,8 +64,6 @@ func TestKeeperScripts(t *testing.T) {
 	ensemble.Run(t, "cli", false, slices.DeleteFunc(scripts, func(file string) bool { return slices.Contains(exceptions, file) }))
 }
 
-// TestScriptsSpecificToClickHouseKeeperPassOnEmulatedServer runs the scripts for behaviour in which ClickHouse Keeper
-// differs from ZooKeeper.
 func TestScriptsSpecificToClickHouseKeeperPassOnEmulatedServer(t *testing.T) {
 	t.Parallel()
 	scripts := must.Get(filepath.Glob("testdata/keeper/*.txtar"))(t)

@@ -95,7 +95,7 @@ func productImports(t *testing.T) map[string][]string {
 	return imports
 }
 
-func TestLayers(t *testing.T) {
+func TestLayersImportOnlyAllowedPackages(t *testing.T) {
 	testkind.SkipIfShort(t)
 	t.Parallel()
 	importer := map[string]string{}

@@ -19,9 +19,9 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// liveModel extends model to resemble a tree in production. One parent znode has a restrictive ACL, and a simulated
-// application creates and deletes ephemeral znodes between a command's requests. Set LIVE_SEED and LIVE_ROUNDS to
-// vary or lengthen the run.
+// liveModel is a fixture for randomized tests on a tree that is in use. One parent znode has a restrictive ACL, and
+// another client creates and deletes ephemeral znodes between zooctl's requests. The environment variables LIVE_SEED
+// and LIVE_ROUNDS set the random seed and the number of iterations.
 type liveModel struct {
 	*model
 
@@ -82,7 +82,7 @@ func (m *liveModel) addEphemeral(parent string) {
 	}
 }
 
-// runLive runs a command line while the simulated application creates and deletes znodes.
+// runLive runs a command line while another client creates and deletes ephemeral znodes.
 func (m *liveModel) runLive(line string) (status int, output string) {
 	left := 4 // stop after four changes, because a command cannot save undo data for a tree that keeps changing
 	d := &dialog{answer: "y", onOutput: func(string) {
@@ -101,7 +101,8 @@ func (m *liveModel) runLive(line string) (status int, output string) {
 	return status, d.output.String()
 }
 
-// changedSince returns the paths that differ from before, ignoring ephemeral znodes that were created or deleted.
+// changedSince returns the paths of the znodes that have changed since the given snapshot was taken. It ignores the
+// creation and deletion of ephemeral znodes.
 func (m *liveModel) changedSince(before snapshot) []string {
 	now := m.snapshot()
 	return slices.DeleteFunc(now.differences(before), func(path string) bool {
@@ -160,9 +161,8 @@ func TestDryRunPredictsPermissionErrorsWhileAnotherClientChangesTree(t *testing.
 	})
 }
 
-// TestSequenceNumbersAreNotReusedAfterUndoingDeletionOfParent deletes a parent of sequential znodes. The application
-// then recreates the parent and uses some sequence numbers before the deletion is undone. No sequence number may be
-// issued twice.
+// This test deletes a parent of sequential znodes. Another client recreates the parent and adds sequential children,
+// and then the test undoes the deletion. No sequence number may be issued twice.
 func TestSequenceNumbersAreNotReusedAfterUndoingDeletionOfParent(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()

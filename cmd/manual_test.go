@@ -90,7 +90,7 @@ func TestManualUsesCommandsAndFlagsThatExist(t *testing.T) {
 	}
 }
 
-func TestFindUnknownNamesReportsMisspelledCommandsAndFlagsInMarkdown(t *testing.T) {
+func TestMisspelledCommandsAndFlagsAreDetectedInMarkdown(t *testing.T) {
 	t.Parallel()
 	for page, want := range map[string]int{
 		"zooctl stops the job. `zooctl -z zk1 lock run /l -w 5s -- ls --color`": 0,
@@ -114,7 +114,7 @@ var (
 	flagWord     = regexp.MustCompile(`^(?:--([a-z][a-z-]*)(?:=|$)|-([a-zA-Z])$)`)
 )
 
-// findUnknownNames reports the zooctl commands and flags that appear in a page's code but do not exist.
+// findUnknownNames returns the nonexistent zooctl commands and flags used in the code samples of a Markdown page.
 func findUnknownNames(page string) (mistakes []string) {
 	root := Tree()
 	for _, m := range markdownCode.FindAllStringSubmatch(page, -1) {

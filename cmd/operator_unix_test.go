@@ -24,9 +24,9 @@ import (
 	"github.com/zooctl/zooctl/shell/ptytest"
 )
 
-// operator simulates a zooctl user. It runs commands in the test process with a temporary home directory, which
-// defines four contexts. "one" and "two" are separate chroots on one ensemble. "protected" and "read-only" use the
-// same chroot as "one", but restrict writes.
+// operator simulates a zooctl user by running commands in the test process. The user has four connection profiles.
+// "one" and "two" are separate chroots on one ensemble. "protected" and "read-only" use the same chroot as "one", but
+// restrict writes.
 type operator struct {
 	t     *testing.T
 	home  string
@@ -59,7 +59,7 @@ func (o *operator) writeFile(name, text string) {
 	require.NoError(o.t, os.WriteFile(filepath.Join(o.home, name), []byte(text), 0o600))
 }
 
-// dialog supplies a command's input and records its output.
+// A dialog answers a command's confirmation prompts and records the command's output.
 type dialog struct {
 	answer     string // the answer to every confirmation prompt; if empty, the command runs non-interactively
 	atPrompt   bool   // whether to simulate zooctl's interactive shell
@@ -115,7 +115,7 @@ func (o *operator) run(line string, d *dialog) int {
 	return a.Run(o.t.Context(), words)
 }
 
-// env returns the environment variables for the operator's commands.
+// env returns the environment variables with which the test runs zooctl.
 func (o *operator) env() map[string]string {
 	env := inProcessEnv(o.home)
 	env["ZOOCTL_CONTEXT"] = "one"
@@ -198,8 +198,8 @@ func (c snapshot) differences(other snapshot) []string {
 	return slices.DeleteFunc(slices.Sorted(maps.Keys(both)), func(path string) bool { return c[path] == other[path] })
 }
 
-// requireTree fails the test unless the current znodes match want. The parameter after names the preceding step for the
-// failure message.
+// requireTree fails the test unless the current znodes match want. The string argument describes the preceding step and
+// appears in the failure message.
 func (o *operator) requireTree(want snapshot, after string) {
 	o.t.Helper()
 	got := o.snapshot()

@@ -52,7 +52,7 @@ var inputFiles = []string{
 	"--kerberos-cache", "--kerberos-config", "--tls-ca", "--tls-cert", "--tls-key",
 }
 
-func TestEveryFileArgumentIsListedAsInputOrOutput(t *testing.T) {
+func TestEveryFileArgumentAppearsInTheTestTableOfInputOrOutputFiles(t *testing.T) {
 	t.Parallel()
 	unused := slices.AppendSeq(slices.Clone(inputFiles), maps.Keys(outputFiles))
 	checkCommand := func(c *cobra.Command) {
@@ -99,7 +99,7 @@ func TestDashAsOutputFileMeansStdoutOrIsRejected(t *testing.T) {
 	}
 }
 
-func TestReusingStateFileForDifferentTreeCausesWarning(t *testing.T) {
+func TestResumingFromFileSavedForAnotherChrootPrintsWarning(t *testing.T) {
 	testkind.Embedded(t, "the result does not depend on the server implementation")
 	t.Parallel()
 	o := newOperator(t, clustertest.Start(t, 1))

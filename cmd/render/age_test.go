@@ -7,7 +7,7 @@ import (
 	"github.com/stretchr/testify/assert"
 )
 
-func TestAgeIsShortOnATerminalAndExactInAPipe(t *testing.T) {
+func TestElapsedTimeIsAbbreviatedOnATerminalAndExactInAPipe(t *testing.T) {
 	born := time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC)
 	for _, k := range []struct {
 		page textWriter

@@ -102,9 +102,9 @@ func TestNumericColumnHeadingIsRightAligned(t *testing.T) {
 	assert.Equal(t, "PATH         N\n/a    123.5 kB\n", show(t, Printer{Terminal: true}, v), "printed table")
 }
 
-// TestColumnsStayAlignedAcrossBatches prints more rows than the printer buffers at once. Later rows must keep the same
-// column widths, and the heading must appear only once.
-func TestColumnsStayAlignedAcrossBatches(t *testing.T) {
+// TestTableColumnsStayAlignedWhenThereAreTooManyRowsToBuffer prints more rows than the printer buffers at once. Later
+// rows must keep the same column widths, and the heading must appear only once.
+func TestTableColumnsStayAlignedWhenThereAreTooManyRowsToBuffer(t *testing.T) {
 	rows := make([]row, batchRows+1)
 	for i := range rows {
 		rows[i] = row{Path: "/a", Size: i}
@@ -160,7 +160,7 @@ func TestTablePrintsEarlierRowsWhenRowIteratorFails(t *testing.T) {
 	}
 }
 
-func TestOnlyKnownFormatsAreAccepted(t *testing.T) {
+func TestUnknownOutputFormatsAreRejected(t *testing.T) {
 	assert.ErrorIs(t, Printer{Out: io.Discard, Format: "xml"}.Print(table()), ErrFormat, "printing as XML")
 	for _, f := range Formats() {
 		assert.NoError(t, CheckFormat(f), "CheckFormat(%q)", f)

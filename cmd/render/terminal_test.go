@@ -42,7 +42,7 @@ func encodedValues() map[string]string {
 	}
 }
 
-func TestEncodedValuesAreDecodedOnlyForDisplay(t *testing.T) {
+func TestEncodedZnodeValuesAreDecodedForDisplayButPipedUnchanged(t *testing.T) {
 	for data, want := range encodedValues() {
 		if got := Readable([]byte(data)); got != want {
 			t.Errorf("%.40q is shown as %.200q, want %.200q", data, got, want)
@@ -86,7 +86,7 @@ func TestTablesFitTheWindow(t *testing.T) {
 	}
 }
 
-func TestShortenedPathsStayDistinct(t *testing.T) {
+func TestPathsShortenedToFitATableRemainDistinguishable(t *testing.T) {
 	regions := []string{"eu", "us", "asia"}
 	text := printed(t, Printer{Terminal: true, Width: 40}, Table[string]{Rows: Rows(regions), Columns: []Column[string]{
 		{Name: "path", Cell: func(region string) any { return "/brokers/topics/payments-" + region + "/partitions/0/state" }},

@@ -17,13 +17,13 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// fakeScreen counts the calls to its Renew and Hide methods.
+// fakeScreen is a stub for the shell's display that only counts method calls.
 type fakeScreen struct{ renewed, hidden atomic.Int32 }
 
 func (s *fakeScreen) Renew() { s.renewed.Add(1) }
 func (s *fakeScreen) Hide()  { s.hidden.Add(1) }
 
-func TestChildCacheRemovesItsWatchesWhenIdle(t *testing.T) {
+func TestCacheOfChildZnodeNamesRemovesItsWatchesWhenIdle(t *testing.T) {
 	servers := clustertest.New(t).Servers()
 	a := cli.New(nil, io.Discard, io.Discard, func(string) string { return "" }, nil)
 	a.Line.Ensemble.Servers = servers

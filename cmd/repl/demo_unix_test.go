@@ -73,7 +73,6 @@ func TestDemoHasSampleDataAndLeavesNoStateFiles(t *testing.T) {
 	assert.Empty(t, must.Get(filepath.Glob(w.Home+"/.local/state/zooctl/*/*"))(t), "state files after the demo")
 }
 
-// TestDemoLeavesNoProcessesOrFilesAfterExit checks that no process or file remains, however the demo is terminated.
 func TestDemoLeavesNoProcessesOrFilesAfterExit(t *testing.T) {
 	t.Parallel()
 	for name, end := range map[string]struct {

@@ -28,9 +28,9 @@ func TestPromptShowsTheFirstServerAndChroot(t *testing.T) {
 	w.Ends()
 }
 
-// For an ensemble that is configured as protected, the prompt must be red and the completion menu must still describe
-// znodes. A command that contains a password must not be saved in the history file.
-func TestShellShowsRedPromptForProtectedEnsembleAndSavesNoSecrets(t *testing.T) {
+// If the configuration marks an ensemble as write-protected, the prompt must be red and the completion menu must show
+// znode details as usual. A command that contains a password must not be saved in the history file.
+func TestWriteProtectedEnsembleGetsRedPromptAndHistoryOmitsPasswords(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
 	conn := clustertest.Dial(t, servers)

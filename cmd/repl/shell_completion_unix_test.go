@@ -48,8 +48,6 @@ func TestTabCompletesZkCliCommands(t *testing.T) {
 	}
 }
 
-// TestCompletionMenuUpdatesWhenAnotherClientCreatesOrDeletesZnodes checks that the open menu is updated when another
-// client creates or deletes a znode.
 func TestCompletionMenuUpdatesWhenAnotherClientCreatesOrDeletesZnodes(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 3)

@@ -14,9 +14,9 @@ import (
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 )
 
-// TestUseCommandSwitchesPromptAndHistoryFile switches between two connection profiles ("contexts"), each of which has
-// its own prompt and history file. The first switch uses an alias from the shell's startup file.
-func TestUseCommandSwitchesPromptAndHistoryFile(t *testing.T) {
+// TestSwitchingEnsembleChangesPromptAndHistoryFile switches between two connection profiles ("contexts"), each of which
+// has its own prompt and history file. The first switch uses an alias from the shell's startup file.
+func TestSwitchingEnsembleChangesPromptAndHistoryFile(t *testing.T) {
 	t.Parallel()
 	server := clustertest.First(clustertest.Start(t, 1))
 	cmdtest.Create(t, clustertest.Dial(t, server), "/app/staged")

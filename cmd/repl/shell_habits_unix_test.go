@@ -13,7 +13,7 @@ import (
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 )
 
-func TestShellResolvesRelativePathsAsZnodes(t *testing.T) {
+func TestShellResolvesPathsRelativeToCurrentZnode(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
 	cmdtest.Create(t, clustertest.Dial(t, servers), "/w/n10/child", "/w/n9", "/w/old", "/w/x%3A%2F%2Fh")
@@ -48,7 +48,7 @@ func TestCtrlZSuspendsShellAfterAPipelineHasRun(t *testing.T) {
 	w.Send("exit\r")
 }
 
-func TestInteractiveShellPrintsHelpSwitchesChrootAndListsHistory(t *testing.T) {
+func TestShellCanPrintHelpAndSwitchChrootAndListHistory(t *testing.T) {
 	t.Parallel()
 	server := clustertest.First(clustertest.Start(t, 1))
 	cmdtest.Create(t, clustertest.Dial(t, server), "/app/n10", "/app/n9")
@@ -71,7 +71,7 @@ func TestInteractiveShellPrintsHelpSwitchesChrootAndListsHistory(t *testing.T) {
 	})
 }
 
-func TestEmptyResultsAreExplainedOnATerminal(t *testing.T) {
+func TestShellPrintsAMessageWhenAListingIsEmpty(t *testing.T) {
 	t.Parallel()
 	server := clustertest.First(clustertest.Start(t, 1))
 	cmdtest.Create(t, clustertest.Dial(t, server), "/e", "/app/one")
@@ -94,7 +94,7 @@ func TestEmptyResultsAreExplainedOnATerminal(t *testing.T) {
 	assert.Equal(t, 1, strings.Count(w.Text(), "zooctl: "), "number of messages; only the failed command may print one")
 }
 
-func TestCtrlZSuspendsTheShellAndKeepsTheLine(t *testing.T) {
+func TestCtrlZSuspendsShellAndKeepsTypedText(t *testing.T) {
 	w := cmdtest.Bash(t, clustertest.Start(t, 1))
 	w.Send("TERM=xterm $zooctl shell\r")
 	w.Expect("/> ")

@@ -28,7 +28,7 @@ func clearScreen(w *screentest.Screen) {
 	w.Until("an empty screen", func() bool { return !strings.Contains(strings.TrimSpace(w.Text()), "\n") })
 }
 
-func TestShellRejectsWholeLineIfNoSpaceSeparatesPathFromOperator(t *testing.T) {
+func TestShellRunsNothingIfPathTouchesAnOperatorSuchAsSemicolon(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
@@ -56,8 +56,8 @@ func TestShellRejectsWholeLineIfNoSpaceSeparatesPathFromOperator(t *testing.T) {
 	w.Shows("\n/\n")
 }
 
-// TestTabEscapesSpecialZnodeNames completes names that would be mistaken for flags, files, contexts or operators
-// unless they were escaped.
+// Tab completion must escape znode names that the shell would otherwise parse as flags, local files, connection
+// profiles or operators.
 func TestTabEscapesSpecialZnodeNames(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SkipIfShort(t)

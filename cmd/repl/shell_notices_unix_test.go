@@ -84,7 +84,7 @@ func TestShellReportsQuorumLossAndRecovery(t *testing.T) {
 
 // Tab completion uses its own ZooKeeper session. If a completion request times out while that session is reconnecting,
 // the suggestions must appear once the session has reconnected.
-func TestSuggestionsReloadAfterAReconnect(t *testing.T) {
+func TestCompletionMenuAppearsOnceShellHasReconnected(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	testkind.Embedded(t, "the test partitions the servers")

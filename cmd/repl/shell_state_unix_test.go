@@ -18,7 +18,7 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-func TestConnectingByAddressKeepsWriteProtectionAndCredentials(t *testing.T) {
+func TestShellKeepsReadOnlyModeAndLoginWhenSwitchingServerInEnsemble(t *testing.T) {
 	t.Parallel()
 	servers, home := clustertest.Start(t, 3), t.TempDir()
 	members, secret := strings.Split(servers, ","), filepath.Join(home, "secret")
@@ -52,7 +52,7 @@ func TestPromptShowsConnectionStateOfCurrentEnsembleOnly(t *testing.T) {
 	w.Shows("(not connected)")
 }
 
-func TestServerStaysReadOnlyUnderAnotherHostname(t *testing.T) {
+func TestShellKeepsReadOnlySettingForAnotherHostnameOfSameServer(t *testing.T) {
 	t.Parallel()
 	server, home := clustertest.First(clustertest.Start(t, 1)), t.TempDir()
 	alias, script := strings.Replace(server, "127.0.0.1", "localhost", 1), filepath.Join(home, "script")
@@ -60,8 +60,8 @@ func TestServerStaysReadOnlyUnderAnotherHostname(t *testing.T) {
 	w.Send(fmt.Sprintf("context add ro -z %[1]s --read-only; context add rw -z %[1]s; use ro; use rw; use %s\r", server, alias))
 	w.Shows("(read-only) " + alias + " />")
 
-	// A sourced script that connects by address may write to the server. The connection must become read-only again
-	// when the interactive prompt returns.
+	// The shell's read-only setting does not apply to a sourced script that runs "connect HOST:PORT". The setting must
+	// apply once the script has finished.
 	cmdtest.WriteFile(t, script, "connect "+server+"\ncreate /scripted\n")
 	w.Send("source " + script + "\r")
 	w.Shows("\n/scripted\n")

@@ -22,8 +22,8 @@ import (
 	"github.com/zooctl/zooctl/shell/ptytest"
 )
 
-// TestShellScreensMatchGoldenFiles compares the screen with golden files at three sizes. The menu includes wide
-// characters.
+// This test compares the shell's screen with golden files at three terminal sizes. The completion menu on the screen
+// includes double-width characters.
 func TestShellScreensMatchGoldenFiles(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
@@ -163,8 +163,8 @@ func TestShellWarnsOnceAboutAnUnwritableHistory(t *testing.T) {
 	assert.Equal(t, 1, strings.Count(w.Text(), "cannot save the history"), "number of warnings")
 }
 
-// TestShellRestoresTheTerminalAfterASignal sends signals at the prompt and during commands. w.Ends fails the test if
-// the shell exits without restoring the terminal settings.
+// This test sends signals while the shell is at the prompt and while it runs a command. The shell must restore the
+// terminal settings before it exits.
 func TestShellRestoresTheTerminalAfterASignal(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 1)

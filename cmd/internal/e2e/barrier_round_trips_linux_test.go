@@ -34,8 +34,8 @@ func (fixture roundTripFixture) join(ctx context.Context, t *testing.T, path str
 	return func() error { return <-done }
 }
 
-// isOpening reports whether f contains the transaction that opens the barrier. Any multi request qualifies, because a
-// member joins the barrier with a plain create.
+// isOpening reports whether f contains the transaction that releases the clients waiting at a barrier. That transaction
+// is the only multi request, because clients join the barrier with a plain create.
 func isOpening(f roundTrip) bool { return slices.Contains(f.requests, wire.OpMulti) }
 
 func TestEnteringBarrierTakesAtMostSevenNetworkRoundTrips(t *testing.T) {
@@ -82,7 +82,7 @@ func TestLastBarrierMemberPassesIfAnotherClientOpensBarrierFirst(t *testing.T) {
 	res.checkExit(t, 0)
 }
 
-func TestLastBarrierMemberKeepsWaitingIfAnotherHasJustLeft(t *testing.T) {
+func TestBarrierStaysClosedIfOneMemberLeavesJustAsTheLastArrives(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	fixture := newRoundTripFixture(t)
@@ -110,7 +110,7 @@ func TestLastBarrierMemberKeepsWaitingIfAnotherHasJustLeft(t *testing.T) {
 	}
 }
 
-func TestEnteringBarrierSucceedsAfterLostReplyEvenIfNextRoundHasBegun(t *testing.T) {
+func TestEnteringBarrierSucceedsAfterLostReplyEvenIfBarrierIsAlreadyBeingReused(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	fixture := newRoundTripFixture(t)

@@ -22,8 +22,8 @@ import (
 	"github.com/zooctl/zooctl/shell/ptytest"
 )
 
-// systemShell is an interactive bash, zsh or fish with zooctl's completion loaded. Its command "show" writes its
-// arguments to the file "shown", one per line.
+// systemShell is an interactive bash, zsh or fish with zooctl's completion script loaded. The shell defines a function
+// named "show" that writes its arguments to a file, one per line.
 type systemShell struct {
 	*ptytest.Terminal
 	home string

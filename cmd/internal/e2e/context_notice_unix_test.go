@@ -23,15 +23,15 @@ import (
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 )
 
-// longRunningCommands lists the commands that can outlive a ZooKeeper session. Their sample command lines are in tour.
+// longRunningCommands lists the commands that can outlive a ZooKeeper session.
 var longRunningCommands = []string{
 	"wait", "watch", "mirror", "bench", "barrier wait", "barrier enter", "barrier run", "latch wait", "lock run", "lock hold",
 	"semaphore run", "semaphore take", "elect run", "elect resign", "elect watch", "group join", "group wait", "group watch",
 	"queue work", "pool wait", "pool drain",
 }
 
-// extraLongRunningLines holds further long-running command lines to test. A trailing "…" marks a command that runs
-// until it is interrupted.
+// extraLongRunningLines lists command lines to test in addition to the one sample that every command has. A trailing
+// "…" marks a command that runs until it is interrupted.
 const extraLongRunningLines = `
 apply app.yaml /from-file -y --watch …
 apply /app /from-znodes -y --watch …
@@ -45,7 +45,7 @@ pool shard /shards key -- echo started …
 reconfig rm 9
 `
 
-func TestLongRunningCommandsPrintCurrentContextOnce(t *testing.T) {
+func TestLongRunningCommandsPrintNameOfConnectionProfileOnce(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	t.Parallel()

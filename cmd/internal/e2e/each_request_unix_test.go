@@ -34,8 +34,8 @@ const (
 	givenPermits = "zooctl create -p /s/leases"
 )
 
-// taskDetails matches the pool data that varies between runs: a task's zxid and duration, the random part of a
-// worker's name, and the assignment znode that a worker leaves behind if it loses its session.
+// taskDetails matches the worker pool data that differs between test runs: task zxids, task durations, random suffixes
+// of worker names, and task assignments left behind after a session loss.
 var taskDetails = regexp.MustCompile(`/p/given/me.*\n|(since|took)\\":[\d.]+|\.[a-z2-7]{8}\b`)
 
 // faultCases lists the command lines into which the tests inject network faults. It includes every command that writes,
@@ -120,7 +120,7 @@ var faultCases = []faultCase{
 	{text: "sessions kill 0x1", status: exit.NotFound},
 }
 
-// commandsWithoutFaultCase returns the commands that can write but have no entry in faultCases that makes them write.
+// commandsWithoutFaultCase returns the commands whose writes are not tested by any entry in faultCases.
 func commandsWithoutFaultCase(c *cobra.Command) (missing []string) {
 	for _, sub := range c.Commands() {
 		missing = append(missing, commandsWithoutFaultCase(sub)...)
@@ -138,7 +138,7 @@ func commandsWithoutFaultCase(c *cobra.Command) (missing []string) {
 	return missing
 }
 
-// runsJob reports whether the command runs a job that must stop when the session is lost.
+// runsJob reports whether zooctl starts a child process that must stop if the session is lost.
 func (l faultCase) runsJob() bool { return strings.Contains(l.text+l.wrapper, "echo ran") }
 
 // fault describes a failure that the proxy injects into one request.
@@ -188,8 +188,8 @@ func TestCommandsRecoverOrReportFailureWhenAnySingleRequestFails(t *testing.T) {
 	_ = lines.Wait() // the subtests report their own failures
 }
 
-// sweep reruns a command once for each combination of write request and fault. To save time, each read request is
-// either throttled or lost, in alternation. Nightly runs try both faults on every read.
+// sweep runs a command many times, and injects one fault into one request each time. Every write is tested with every
+// fault. To save time, a read is either throttled or dropped; only the nightly tests try both.
 func (fx *faultFixture) sweep(t *testing.T, line faultCase) {
 	defer stopOrphans(t)
 	plain := faultproxy.New(t, fx.conn.Server(), faultproxy.Rules{})
@@ -277,8 +277,8 @@ func (s baseline) try(t *testing.T, n int, f fault) (write bool) {
 	if f.closesSession {
 		connections++ // the client connects once more to confirm that its old session is closed
 	}
-	// While a handshake is pending on a busy machine, the client dials again, at most twice per second. The fault
-	// did not cause those connections.
+	// On a busy machine, a slow handshake makes the client open up to two extra connections per second. Allow for those
+	// connections, which are unrelated to the injected fault.
 	connections += min(redials, int32(time.Since(began)/(500*time.Millisecond)))
 	injected := fmt.Sprintf("fault %q at request %d (%v %s)", f.name, hit.N, hit.Op, hit.Path)
 	if !mayDiffer {

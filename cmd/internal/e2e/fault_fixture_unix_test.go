@@ -52,12 +52,12 @@ type faultCase struct {
 	varies          *regexp.Regexp // matches the output and znode data that may differ between runs
 }
 
-// isPlain reports whether the case needs no setup and no special handling.
+// isPlain reports whether the test case runs a single short-lived command, with no setup, on any kind of server.
 func (l faultCase) isPlain() bool {
 	return l.given+l.before+l.background+l.wrapper == "" && !l.service && l.varies == nil && !l.notOnKeeper
 }
 
-// faultFixture runs commands through proxies, each in its own chroot.
+// faultFixture runs each command in a separate chroot, through a proxy that injects network faults.
 type faultFixture struct {
 	conn      *ops.Conn
 	trees     atomic.Int32
@@ -68,8 +68,8 @@ func newFaultFixture(t *testing.T) *faultFixture {
 	return &faultFixture{conn: clustertest.Dial(t, clustertest.Embedded(t, 1, func(*server.Config) {}))}
 }
 
-// stopOrphans stops the processes left behind by all of t's runs. Call it with defer, so that it runs before the
-// proxies release their ports.
+// stopOrphans terminates any processes that the test's commands left running. Call it with defer, so that it runs
+// before the test's proxies release their ports.
 func stopOrphans(t *testing.T) { cmdtest.StopOrphans(t, filepath.Dir(t.TempDir())) }
 
 // runResult holds a command's exit code and output, and the znodes that exist afterwards.
@@ -99,7 +99,8 @@ func (fx *faultFixture) runScript(t *testing.T, home, servers, script string) {
 	assert.NoError(t, err, "setup script %q: %s", script, out)
 }
 
-// newTree creates a chroot with the standard znodes and those of the given setup script, and returns its path.
+// newTree creates a chroot that contains /t, /t/a, /t/b and any znodes that the setup script creates. It returns the
+// path of the chroot.
 func (fx *faultFixture) newTree(t *testing.T, given string) (root string) {
 	root = fmt.Sprint("/", fx.trees.Add(1))
 	var txn []ops.Op

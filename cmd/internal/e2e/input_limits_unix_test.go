@@ -17,7 +17,7 @@ import (
 	"github.com/zooctl/zooctl/ops/wire/wiretest/faultproxy"
 )
 
-func TestOversizedInputIsRejected(t *testing.T) {
+func TestCommandsRejectOversizedStdinAndInputFiles(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	fixture := newFaultFixture(t)

@@ -202,8 +202,8 @@ func TestLoginFailsIfTicketIsRejectedWhileKDCHangs(t *testing.T) {
 		"--kerberos-service", "zookeeper/localhost", "--connect-timeout", "1h", "ls", "/")
 }
 
-// TestLockOfKilledProcessIsReleasedOnServerThatRequiresDigestAuth checks that the watchdog process can release the lock
-// of a killed zooctl on a server that requires authentication.
+// When zooctl is killed, a helper process closes zooctl's session to release the lock. The helper must be able to do so
+// on a server that requires authentication.
 func TestLockOfKilledProcessIsReleasedOnServerThatRequiresDigestAuth(t *testing.T) {
 	skipUnlessApache39(t)
 	t.Parallel()

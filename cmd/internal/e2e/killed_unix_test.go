@@ -18,9 +18,8 @@ import (
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
 )
 
-// TestSessionIsClosedEvenIfCommandIsKilledDuringItsFirstWrite checks that the watchdog process learns the session ID
-// before the first znode is created. Otherwise, a SIGKILL at that moment would block other clients until the session
-// expired.
+// zooctl starts a helper process that closes the session if zooctl is killed. The helper must learn the session ID
+// before the first znode is created, or that znode could block other clients until the session expires.
 func TestSessionIsClosedEvenIfCommandIsKilledDuringItsFirstWrite(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()

@@ -28,8 +28,8 @@ func changesZnodes(op wire.Op) bool {
 
 var queueEntryVersion = regexp.MustCompile(`(?m)^(/q/entries/\S+ ".*") \d+ `)
 
-// withoutReturnedClaims removes the versions of queue entries from a tree. A consumer that times out after it has
-// claimed an item returns the item, which increments the entry's version and changes nothing else.
+// withoutReturnedClaims removes the version numbers of queue items from a znode listing. A consumer that times out puts
+// its item back in the queue, which changes only the item's version.
 func withoutReturnedClaims(tree string) string {
 	return queueEntryVersion.ReplaceAllString(tree, "$1 ")
 }
@@ -62,8 +62,8 @@ func (fx *faultFixture) sweepLateReplies(t *testing.T, line faultCase) {
 			if r.N != n {
 				return faultproxy.Fate{}
 			}
-			// On a slow machine the timeout may already have expired, in which case a queue command writes only to
-			// clean up.
+			// On a slow machine, --timeout may have expired before this request. Any write that a queue command sends
+			// after the timeout only cleans up its earlier writes, so it is not counted.
 			mayBeCleanup := strings.HasPrefix(line.text, "queue") && time.Since(began) > timeout
 			write.Store(changesZnodes(r.Op) && !mayBeCleanup)
 			return faultproxy.Fate{Rewrite: func(body []byte) []byte {

@@ -71,9 +71,9 @@ func TestCommandsBackOffIfServerClosesEveryConnection(t *testing.T) {
 	}
 }
 
-// This emulated ClickHouse Keeper has no /keeper/api_version, so the client cannot detect it. The client loses its
-// session each time it tries an unsupported operation.
-func TestLockRunFallsBackToOlderRequestTypesIfServerDisconnectsOnNewerOnes(t *testing.T) {
+// The emulated ClickHouse Keeper has no /keeper/api_version znode, so the client mistakes the server for ZooKeeper.
+// Each unsupported request then costs the client its session.
+func TestLockingFallsBackToOlderOpcodesIfServerDisconnectsOnNewerOpcodes(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	t.Parallel()

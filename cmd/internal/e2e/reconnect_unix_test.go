@@ -129,7 +129,8 @@ func tlsServer(t *testing.T, dir string) (secure, plain string) {
 	return secure, plain
 }
 
-// startServices starts one of each long-running command, waits until all are working, and returns them by name.
+// startServices starts long-running zooctl commands, such as a lock holder and a queue worker. It waits until they are
+// ready, and returns the processes by name.
 func startServices(t *testing.T, servers, plain, dir string, flags ...string) map[string]*cmdtest.Process {
 	all := map[string]*cmdtest.Process{}
 	start := func(name, words string, script ...string) {
@@ -147,8 +148,8 @@ func startServices(t *testing.T, servers, plain, dir string, flags ...string) ma
 	start("queue", "queue work /q", "cat >> queue")
 	start("pool", "pool worker /p", "cat >> pool")
 	start("shard", "pool shard /s key", "touch shard; exec sleep 1000")
-	// On a stalled machine, the short-lived certificate can expire before a service first connects. That error is
-	// fatal, so the service must be restarted.
+	// On a slow machine, the short-lived certificate can expire before a zooctl process first connects. The process
+	// then exits, so the test restarts it.
 	awaitWithRestarts := func(_ testing.TB, what string, ok func() bool) {
 		t.Helper()
 		testwait.Until(t, what, func() bool {
@@ -171,7 +172,8 @@ func startServices(t *testing.T, servers, plain, dir string, flags ...string) ma
 	return all
 }
 
-// publishAndAwait writes value and waits until the watch, the mirror and both workers have processed it.
+// publishAndAwait writes value to a znode, a queue and a task pool. It then waits until the running watch, mirror,
+// queue worker and pool worker commands have each written value to a file.
 func publishAndAwait(t *testing.T, plain, dir, value string, await func(testing.TB, string, func() bool)) {
 	t.Helper()
 	for _, command := range []string{"set /k", "queue push /q", "pool submit /p"} {
@@ -185,7 +187,8 @@ func publishAndAwait(t *testing.T, plain, dir, value string, await func(testing.
 	}
 }
 
-// countTLSServices returns the number of services connected to the TLS port, identified by their session timeout.
+// countTLSServices returns the number of long-running zooctl commands that are connected to the TLS port. It recognizes
+// their connections by the ten-minute session timeout.
 func countTLSServices(t *testing.T, secure, dir string) int {
 	connections := cmdtest.Run(t, 0, strings.Replace(secure, "127.0.0.1", "localhost", 1), "--tls-ca", dir+"/ca.pem", "--tls-cert", dir+"/server.pem", "admin", "cons")
 	return strings.Count(connections, "to=600000")
@@ -253,8 +256,8 @@ func TestLongRunningCommandsReloadRenewedCertificates(t *testing.T) {
 		}
 	}
 
-	// The session timeout is ten minutes, so the ephemeral znodes disappear during the test only if each command, or
-	// its watchdog process, can still connect to close its session.
+	// The sessions last ten minutes, so the ephemeral znodes disappear in time only if the sessions are closed
+	// explicitly. Closing a session requires a working TLS connection.
 	ca.issue(t, client, 24*time.Hour)
 	all["holder"].Signal(syscall.SIGKILL)
 	all["member"].Signal(syscall.SIGTERM)

@@ -52,7 +52,8 @@ const (
 	lostClose         // the server receives all requests except the final closeSession, and the replies are dropped
 	lostReplies       // the server receives all requests, and the replies are dropped
 
-	// The remaining values simulate an operator who closes the session just before the round trip.
+	// The constants below simulate an administrator who closes the client's session just before the server receives the
+	// requests.
 	closedSilently // the client gets no reply
 	closedExpired  // the requests fail with "session expired"
 	closedMoved    // the requests fail with "session moved", as if the operator had used another server
@@ -112,8 +113,8 @@ func (r *roundTripProxy) stop() []roundTrip {
 	return slices.DeleteFunc(r.roundTrips, func(f roundTrip) bool { return f.timerDriven })
 }
 
-// record appends f to the recorded round trips. It returns the connection failure to simulate, whether r.lossAt matched
-// f, and the number of round trips so far.
+// record appends f to the recorded round trips. It returns the connection failure to simulate, whether f is the round
+// trip that the test chose to disrupt, and the number of round trips so far.
 func (r *roundTripProxy) record(f roundTrip) (l loss, hit bool, count int) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -168,8 +169,8 @@ func (r *roundTripProxy) relayConnection(client *net.TCPConn, pid int) {
 	}
 }
 
-// isCacheRefresh reports whether f only rereads an ACL or a queue entry. Recipes cache those for one second, so such
-// reads depend on timing and are not counted.
+// isCacheRefresh reports whether f is a single getACL or exists request that repeats one sent at least a second ago.
+// The client caches those replies for one second, so the number of repeats depends on timing.
 func isCacheRefresh(f roundTrip, lastSent map[wire.Op]time.Time) bool {
 	if len(f.requests) != 1 || (f.requests[0] != wire.OpGetACL && f.requests[0] != wire.OpExists) {
 		return false

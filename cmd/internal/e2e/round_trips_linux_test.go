@@ -31,8 +31,8 @@ type roundTripFixture struct {
 	conn   *ops.Conn
 }
 
-// startWithLongSessions starts an ensemble that allows ten-minute sessions, if the engine supports that. With the
-// default maximum of 40 s, a lock holder reconnects whenever a reply takes 5 s, which would add round trips.
+// startWithLongSessions starts an ensemble and, if the servers run in the test process, raises the maximum session
+// timeout to ten minutes. With the default of 40 s, a slow reply can make the client reconnect, which adds round trips.
 func startWithLongSessions(t *testing.T) (servers string) {
 	t.Helper()
 	if clustertest.Engine() != "embedded" {
@@ -72,14 +72,15 @@ func (r tripResult) checkReconnected(t *testing.T) {
 	assert.True(t, reconnected, "%q made the round trips %v, want a second connect among them", r.line, r.roundTrips)
 }
 
-// start starts a command and simulates the connection failure l when the command first tries to close its session.
+// start runs a command line in the background. When the command first sends closeSession, the proxy breaks the
+// connection in the way that the last argument specifies.
 func (fixture roundTripFixture) start(t *testing.T, line string, l loss) (wait func() tripResult) {
 	t.Helper()
 	return fixture.startWith(t, line, func(r *roundTripProxy) { r.loss = l })
 }
 
-// runLosingDeletion runs a command and simulates the connection failure l when the command first tries to delete a
-// znode.
+// runLosingDeletion runs a command line. When the command first tries to delete a znode, the proxy breaks the
+// connection in the way that the last argument specifies.
 func (fixture roundTripFixture) runLosingDeletion(t *testing.T, line string, l loss) tripResult {
 	t.Helper()
 	return fixture.startWith(t, line, func(r *roundTripProxy) { r.lossAt, r.loss = containsWrite(wire.OpDelete), l })()
@@ -212,7 +213,7 @@ func TestGetAndLsRetryTheirReadAfterConnectionLoss(t *testing.T) {
 	}
 }
 
-func TestCounterQueueAndPoolWritesAreAppliedOnceDespiteSessionLoss(t *testing.T) {
+func TestCounterUpdatesQueuePushesAndTaskSubmissionsApplyOnceDespiteSessionLoss(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	fixture := newRoundTripFixture(t)
@@ -265,7 +266,7 @@ func TestQueueItemGoesToNextConsumerIfFirstLosesSessionBeforeDeletingIt(t *testi
 	assert.Equal(t, "item", second.stdout, "output of the second queue pop")
 }
 
-func TestLockSemaphoreAndQueuePopFailIfSessionIsClosedBeforeTheirLastWrite(t *testing.T) {
+func TestLockAndSemaphoreAndQueueCommandsFailIfSessionIsClosedBeforeTheirLastWrite(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	fixture := newRoundTripFixture(t)
@@ -291,7 +292,7 @@ func TestLockSemaphoreAndQueuePopFailIfSessionIsClosedBeforeTheirLastWrite(t *te
 	}
 }
 
-func TestLockSemaphoreAndQueuePopFailIfAnotherClientDeletesTheirZnode(t *testing.T) {
+func TestLockAndSemaphoreAndQueueCommandsFailIfAnotherClientDeletesTheirZnode(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	fixture := newRoundTripFixture(t)
@@ -333,7 +334,8 @@ func TestQueuePushAddsItemOnceAndLeavesNoTemporaryZnodeAfterLostReply(t *testing
 	assert.Empty(t, tickets, "znodes left in /queue/pushing")
 }
 
-// The get command closes its session together with its read, so the search for a similar path needs a second session.
+// The get command sends closeSession without waiting for the reply to its read. If the znode is missing, get must open
+// a second session to search for a similar path.
 func TestGetOfMissingZnodeSuggestsSimilarPathAndLeavesNoSessionOpen(t *testing.T) {
 	testkind.SkipIfShort(t)
 	t.Parallel()
@@ -363,8 +365,8 @@ func TestQueueWorkerClaimsItemsForAllParallelJobsInOneRoundTrip(t *testing.T) {
 	t.Errorf("the worker made the round trips %v, want one that claims items", res.roundTrips)
 }
 
-// A worker sets a watch when it claims an item, so it need not reread the item to know that it is unchanged.
-func TestWorkerDoesNotRereadItemAfterShortJob(t *testing.T) {
+// A queue worker watches the item that it is processing, so the worker can detect changes without a second read.
+func TestQueueWorkerDoesNotRereadAnItemThatItProcessedQuickly(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	t.Parallel()
@@ -385,7 +387,7 @@ func TestWorkerDoesNotRereadItemAfterShortJob(t *testing.T) {
 
 // Claiming a queue item reads its value, which can be as large as --maxbuffer. Claiming too many items at once could
 // exhaust the server's heap.
-func TestQueueWorkerFetchesFewerItemsAtOnceIfMaxBufferIsLarger(t *testing.T) {
+func TestQueueWorkerFetchesFewerItemsAtOnceIfItemSizeLimitIsRaised(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	t.Parallel()

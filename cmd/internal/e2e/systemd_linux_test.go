@@ -57,7 +57,7 @@ func (u unit) await(text string) (all string) {
 	}
 }
 
-func TestServicesExtendSystemdTimeoutWhileServerIsDown(t *testing.T) {
+func TestDaemonsExtendSystemdTimeoutWhileServerIsDown(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
@@ -86,7 +86,7 @@ func TestServicePingsSystemdWatchdog(t *testing.T) {
 	}
 }
 
-func TestLockRunNotifiesSystemdOnlyIfItIsMainProcessOfUnit(t *testing.T) {
+func TestLockCommandNotifiesSystemdOnlyAsMainProcess(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	servers := clustertest.Start(t, 1)

@@ -16,9 +16,8 @@ import (
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
 )
 
-// TestCommandsConnectOverTLSOrExplainWhichSettingIsWrong checks that TLS can be configured with a context, flags or
-// environment variables, and that commands run under a lock inherit the settings. Each misconfiguration must produce a
-// clear error.
+// TLS can be configured with a connection profile, flags or environment variables, and a child process of 'lock run'
+// must inherit the settings. Each misconfiguration must produce a clear error.
 func TestCommandsConnectOverTLSOrExplainWhichSettingIsWrong(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()

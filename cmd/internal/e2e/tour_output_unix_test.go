@@ -30,7 +30,7 @@ import (
 	"github.com/zooctl/zooctl/shell/ptytest"
 )
 
-// tourRunner runs commands in its own home directory, against the local cluster "tour".
+// tourRunner runs the sample command lines against a local test cluster, with a separate home directory.
 type tourRunner struct{ home string }
 
 func newTourRunner(t *testing.T) tourRunner {

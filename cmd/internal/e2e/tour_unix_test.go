@@ -14,8 +14,8 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 )
 
-// tour has a sample invocation of every command. Later lines depend on earlier ones. A final … marks a command that
-// runs until it is interrupted.
+// The tour constant lists a sample command line for every zooctl command. Later lines depend on earlier ones. A final …
+// marks a command that runs until it is interrupted.
 const tour = `
 version
 cluster up tour -n 3 --ports PORTS
@@ -156,7 +156,7 @@ cluster partition 1,2 3
 cluster down tour
 `
 
-// omittedFromTour lists the commands that have no sample invocation in the tour constant. Each key is the reason.
+// omittedFromTour lists the commands that have no sample command line, keyed by the reason for the omission.
 var omittedFromTour = map[string][]string{
 	"stdout belongs to what it runs":                {"shell", "demo", "source", "repeat", "time", "cluster run", "proxy", "pool worker", "pool shard"},
 	"it prints text in every format":                {"help", "completion", "browse", "cluster control"},
@@ -164,7 +164,7 @@ var omittedFromTour = map[string][]string{
 	"it needs servers with a zoo.cfg":               {"server", "server status", "server shim", "reconfig add", "reconfig rm"},
 }
 
-// stop is one sample command invocation, parsed from a line of the tour constant.
+// A stop holds one parsed sample command line.
 type stop struct {
 	command *cobra.Command
 	name    string

@@ -24,9 +24,8 @@ import (
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 )
 
-// zeroWaitCases has an entry for each command with the --wait flag. The field prepare holds setup command lines. The
-// field blocks holds arguments with which the command would wait forever. The optional field returns holds arguments
-// with which it succeeds immediately.
+// zeroWaitCases has an entry for each command with the --wait flag. An entry consists of setup command lines, arguments
+// that make the command wait forever, and optionally arguments that make it succeed immediately.
 var zeroWaitCases = map[string]struct {
 	prepare         []string
 	blocks, returns string

@@ -14,8 +14,8 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
 )
 
-// zooctl's interactive shell handles signals in a separate goroutine. That goroutine may not process an early signal
-// until a child process has started.
+// The interactive shell handles signals in a goroutine. A signal that arrives before a child process starts must be
+// handled by the shell, even if the goroutine sees the signal only after the child has started.
 func TestSignalBeforeChildStartsIsHandledByParent(t *testing.T) {
 	for _, comesFirst := range []bool{true, false} {
 		s := &Signals{Suspended: new(atomic.Int32), Last: new(atomic.Int32)}

@@ -9,7 +9,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 )
 
-func TestCheckGitBashRejectsOnlyPathsThatGitBashConvertedToWindowsPaths(t *testing.T) {
+func TestPathsAreRejectedOnlyIfGitBashConvertedThemToWindowsPaths(t *testing.T) {
 	t.Chdir(t.TempDir())
 	os.Mkdir("C:", 0o700) // simulate the C: drive on systems other than Windows
 	env := map[string]string{"MSYSTEM": "UCRT64", "MSYSTEM_PREFIX": "C:/msys64/ucrt64", "HOME": `C:\msys64\home\ann`, "XDG_CONFIG_HOME": t.TempDir()}

@@ -26,7 +26,7 @@ func translate(line string) (string, error) {
 	return strings.Join(ours, " "), err
 }
 
-func TestTranslateConvertsUnixFlags(t *testing.T) {
+func TestFlagsOfUnixToolsAreTranslatedToZooctlFlags(t *testing.T) {
 	for line, want := range map[string]string{
 		"ls -lah /a":                          "-l --human-readable /a",
 		"ls /a -h":                            "/a -h",

@@ -26,7 +26,7 @@ func FuzzNoWordBecomesAHash(f *testing.F) {
 	})
 }
 
-func TestACLIdentityMapPrefersExactMatchAndCanSwapTwoIdentities(t *testing.T) {
+func TestRemappingACLIdentitiesPrefersExactMatchAndCanSwapTwoIdentities(t *testing.T) {
 	old := ops.DigestID("bob", "old")
 	long := "ann:" + strings.Repeat("A", 43) + "=" // SHA-256
 	var m Map
@@ -41,7 +41,7 @@ func TestACLIdentityMapPrefersExactMatchAndCanSwapTwoIdentities(t *testing.T) {
 	assert.Equal(t, "a "+long+" bobby:x b", strings.Join(got, " "), "identities after Apply")
 }
 
-func TestACLIdentityMapWarnsAboutMappingsThatHaveNoEffect(t *testing.T) {
+func TestRemappingACLIdentitiesWarnsAboutMappingsThatHaveNoEffect(t *testing.T) {
 	for texts, want := range map[string]string{
 		"world:anyone:cdrwa=auth:":               "without permissions",
 		"digest:bob:hunter2:r=auth:":             "without permissions",

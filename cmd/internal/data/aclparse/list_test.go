@@ -54,7 +54,7 @@ func TestAmbiguousIPv6EntryIsParsedWithWarning(t *testing.T) {
 	assert.Empty(t, warnings, "ParseLists of the suggested form: warnings")
 }
 
-func TestMistypedEntryCausesErrorOrWarning(t *testing.T) {
+func TestMistypedACLEntryCausesErrorOrWarning(t *testing.T) {
 	for _, list := range []string{
 		"", "sasl:kafka:all", "sasl:kafka:RW", "sasl:kafka:rwx", "sasl:kafka:r,w", "sasl:kafka:r,", "x509:CN=a:read", "sasl:kafka:",
 		"world:anyone:", "digest:bob:x:r", "/a\tsasl:a:r\n/b\tsasl:b:r",
@@ -97,7 +97,7 @@ func TestParseListsRejectsALineThatIsNotAnACLEntry(t *testing.T) {
 	assert.ErrorIs(t, err, ErrInvalidEntry, "ParseLists error for a stray line")
 }
 
-func TestValidCertificateNamesAreAcceptedSilently(t *testing.T) {
+func TestValidX509ACLEntriesAreParsedWithoutWarnings(t *testing.T) {
 	for _, entry := range []string{"x509:CN=system:node:a1:cdrwa", "x509:CN=system:node:a-1,O=system:nodes:r", "x509:CN=web auth:r"} {
 		for _, separator := range []string{",", " ", ";"} {
 			want := []string{entry, "world:anyone:cdrwa"}

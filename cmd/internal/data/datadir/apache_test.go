@@ -70,13 +70,13 @@ func TestLoadSupportsServerSettingsThatChangeFileFormat(t *testing.T) {
 	}
 }
 
-func TestSuggestedMaxBufferLetsZooKeeper39LoadLargeLogRecords(t *testing.T) {
+func TestZooKeeper39LoadsLargeLogRecordsWithSuggestedJuteMaxbuffer(t *testing.T) {
 	testkind.SlowOnApache(t)
 	needServers(t)
 	testLargerBufferHint(t, "3.9")
 }
 
-func TestSuggestedMaxBufferLetsZooKeeper38LoadLargeLogRecords(t *testing.T) {
+func TestZooKeeper38LoadsLargeLogRecordsWithSuggestedJuteMaxbuffer(t *testing.T) {
 	testkind.SlowOnApache(t)
 	needServers(t)
 	testLargerBufferHint(t, "3.8")
@@ -201,7 +201,8 @@ func checkWhileInUse(t *testing.T, s *apachetest.Server) {
 	}
 }
 
-// underLoad writes to all servers while steps runs. Calling progress waits for 3,000 more writes.
+// underLoad writes to all servers continuously until the callback returns. The callback receives a function that blocks
+// until 3,000 more writes have completed.
 func underLoad(t *testing.T, servers []*apachetest.Server, steps func(progress func())) {
 	var writes atomic.Int64
 	var writers sync.WaitGroup

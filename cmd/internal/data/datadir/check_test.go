@@ -14,7 +14,8 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 )
 
-// damageCase describes one way to damage the ZooKeeper 3.9 sample, and the most severe finding that should result.
+// damageCase describes one way to damage a ZooKeeper 3.9 data directory, and the most severe problem that Check should
+// report.
 type damageCase struct {
 	name     string
 	severity Severity // empty if Check should report no finding

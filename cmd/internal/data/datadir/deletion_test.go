@@ -96,7 +96,7 @@ func TestRecursiveDeleteIsListedAsOneChange(t *testing.T) {
 	assert.Equal(t, []string{"8 delete /app 5", "9 delete /q/1", "14 create /app", "15 delete /app"}, got, "changes from foldDeletions")
 }
 
-func TestRecursiveDeleteIsCountedInFullEvenIfItBeganBeforeTheRequestedZxid(t *testing.T) {
+func TestSizeOfRecursiveDeleteIncludesZnodesDeletedBeforeTheListedZxidRange(t *testing.T) {
 	d := writeLog(t, smallTree+"b-/app/x/1 b-/app/x b-/app/y/1 b-/app/y b-/app")
 	l := d.List(t.Context(), Filter{Path: "/app", Since: Point{Zxid: 8}}, false)
 	for _, err := range l.Changes() {

@@ -17,8 +17,8 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// readEverything runs every reader on a directory that contains one file. The only errors allowed are ErrBadData
-// and ErrNoNode.
+// readEverything writes content as the only file in a data directory, and passes the directory to each function that
+// parses snapshots or logs. Any error other than ErrBadData or ErrNoNode fails the test.
 func readEverything(t *testing.T, name string, content []byte) {
 	dir := t.TempDir()
 	require.NoError(t, os.WriteFile(filepath.Join(dir, name), content, 0o600))
@@ -73,7 +73,7 @@ func FuzzLog(f *testing.F) {
 	})
 }
 
-// withChecksums repairs the checksums and end marks of a log.
+// withChecksums returns a copy of a transaction log in which each record has a correct checksum and end-of-record byte.
 func withChecksums(log []byte) []byte {
 	log = bytes.Clone(log)
 	for rest := log[min(headerBytes, len(log)):]; len(rest) > recordHeadBytes; {

@@ -67,8 +67,8 @@ func assertLoadFails(t *testing.T, d *Dir, at Point, text string) {
 	assert.ErrorContains(t, err, text, "Load at %v", at)
 }
 
-// records returns the transactions in the given log files. The steps field of the returned transactions is not
-// valid.
+// records returns shallow copies of the transactions in the given log files. Callers must not use txn.steps, which is
+// valid only during iteration.
 func records(t testing.TB, d *Dir, logs ...File) []txn {
 	t.Helper()
 	var all []txn
@@ -133,7 +133,7 @@ func TestLoadingFromASnapshotGivesTheSameTreeAsReplayingAllLogs(t *testing.T) {
 	}
 }
 
-func TestOpenAcceptsDirectoriesAndConfigFile(t *testing.T) {
+func TestDataDirCanBeOpenedByDirectoryPathOrByZooCfgPath(t *testing.T) {
 	dir := copySample(t, "3.6")
 	config := filepath.Join(dir, "conf", "zoo.cfg")
 	require.NoError(t, os.Mkdir(filepath.Dir(config), 0o700))

@@ -17,7 +17,7 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 )
 
-// repairCase damages the ZooKeeper 3.9 sample in a way that a command suggested by Check can repair.
+// repairCase describes damage to a ZooKeeper 3.9 data directory for which Check suggests a repair command.
 type repairCase struct {
 	name     string
 	severity Severity
@@ -66,8 +66,8 @@ func checkDir(t *testing.T, name string) *Report {
 	return report
 }
 
-// followCommand runs a repair command that Check suggested. The command must match one of the known suggestion
-// templates.
+// followCommand runs a shell command that Check suggested as a repair. It fails the test if it does not recognize the
+// command.
 func followCommand(t *testing.T, command string) {
 	t.Helper()
 	switch program, _, _ := strings.Cut(command, " "); {
@@ -107,7 +107,7 @@ func (m repairCase) damageAndRepair(t *testing.T, dir string) {
 	assertTree(t, open(t, config), Point{}, readFile(t, dir, "end.yaml"))
 }
 
-func TestSuggestedRepairsLoseNoData(t *testing.T) {
+func TestSuggestedDataDirRepairsLoseNoData(t *testing.T) {
 	testkind.Slow(t)
 	for _, m := range repairCases() {
 		t.Run(m.name, func(t *testing.T) {
@@ -253,7 +253,7 @@ func TestSuggestedRepairMovesMisplacedLogsAndSnapshotsBack(t *testing.T) {
 	}
 }
 
-func TestCheckReportsDataLossWhenMisplacedLogHasTransactionsNewerThanTheSnapshot(t *testing.T) {
+func TestCheckReportsDataLossIfLogInWrongDirectoryIsNewerThanSnapshot(t *testing.T) {
 	dir := t.TempDir()
 	require.NoError(t, os.CopyFS(dir, os.DirFS(filepath.Join(samplesDir, "3.9", "data"))))
 	runScript(t, dir, "rm version-2/log.200000020; mv version-2/log.200000012 .")

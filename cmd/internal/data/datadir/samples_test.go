@@ -24,7 +24,7 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-var update = flag.Bool("update", false, "let TestDataDirWrittenByEachZooKeeperVersionLoadsTheTreeThatWasServed rewrite testdata/datadir")
+var update = flag.Bool("update", false, "let TestTreeLoadedFromDataDirMatchesServersTreeForEachZooKeeperVersion rewrite testdata/datadir")
 
 const samplesDir = "../../../../testdata/datadir"
 
@@ -48,9 +48,9 @@ func samples() []sample {
 	}
 }
 
-// TestDataDirWrittenByEachZooKeeperVersionLoadsTheTreeThatWasServed generates and checks a sample with each
-// ZooKeeper version. With -update, it replaces the stored samples.
-func TestDataDirWrittenByEachZooKeeperVersionLoadsTheTreeThatWasServed(t *testing.T) {
+// This test has each ZooKeeper version write a data directory, and then loads that directory. With -update, the
+// directories are saved in testdata.
+func TestTreeLoadedFromDataDirMatchesServersTreeForEachZooKeeperVersion(t *testing.T) {
 	testkind.SlowOnApache(t)
 	needServers(t)
 	for _, s := range samples() {
@@ -242,7 +242,7 @@ func (s sample) firstRun(c client) {
 	require.NoError(t, c.Close())
 }
 
-// endsWithTail reports whether the newest log has at least four creates that are in no snapshot.
+// endsWithTail reports whether the newest log has at least four create transactions that no snapshot includes.
 func endsWithTail(t *testing.T, s *apachetest.Server) bool {
 	d := open(t, filepath.Join(s.Dir, "zoo.cfg"))
 	creates := 0

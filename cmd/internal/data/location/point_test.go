@@ -9,7 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-func TestParsePointAcceptsTimesDurationsAndZxids(t *testing.T) {
+func TestPointInTimeCanBeATimestampADurationOrAZxid(t *testing.T) {
 	now := time.Date(2026, 12, 25, 13, 0, 0, 0, time.FixedZone("CET", 3600))
 	for typed, want := range map[string]string{
 		"12:00":                       "2026-12-25T11:00:00Z",
@@ -45,8 +45,8 @@ func TestParsePointAcceptsTimesDurationsAndZxids(t *testing.T) {
 	}
 }
 
-// zooctl builds the command line that reproduces a --chaos run from printed flag values, so Set must accept the
-// output of String.
+// To make a failure reproducible, zooctl prints a command line with the current flag values. The flag's Set method must
+// therefore accept the output of its String method.
 func TestPrintedTimeOrZxidFlagParsesBackToTheSameValue(t *testing.T) {
 	for _, typed := range []string{"12:00", "90m", "0x100000007"} {
 		var first, second Point
@@ -57,7 +57,7 @@ func TestPrintedTimeOrZxidFlagParsesBackToTheSameValue(t *testing.T) {
 	}
 }
 
-func TestErrorForInvalidPointInTimeSuggestsTheBeforeDeleteKeyword(t *testing.T) {
+func TestErrorForInvalidTimeFlagMentionsTheAcceptedKeyword(t *testing.T) {
 	err := new(At).Set("yesterday")
 	require.Error(t, err, "Set(yesterday)")
 	assert.Regexp(t, "or before-delete$", err.Error(), "Set(yesterday)")

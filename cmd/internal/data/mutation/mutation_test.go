@@ -16,7 +16,8 @@ import (
 
 func TestMain(m *testing.M) { os.Exit(clustertest.Main(m)) }
 
-// fixture holds the Gate under test and a connection to a server that contains /app/a and /app/b.
+// fixture holds a connection to a server that contains /app/a and /app/b. The embedded Gate is the code under test,
+// which asks for confirmation of writes and saves undo data.
 type fixture struct {
 	*Gate
 
@@ -102,7 +103,7 @@ func TestUndoRestoresZnodeCreatedDuringConfirmationPrompt(t *testing.T) {
 	assert.Len(t, f.questions, 1, "confirmation prompts")
 }
 
-func TestUndoIsRefusedAfterAnUnrecordedChangeUnlessThatChangeFailed(t *testing.T) {
+func TestUndoIsRefusedIfLatestWriteSavedNoUndoDataUnlessThatWriteFailed(t *testing.T) {
 	f := newFixture(t)
 	require.NoError(t, f.removeApp())
 	mark, err := f.Unsaved()

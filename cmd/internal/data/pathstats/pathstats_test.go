@@ -44,7 +44,7 @@ func named(format string, n int) (paths []string) {
 	return paths
 }
 
-func TestAggregatorGroupsPathsIntoPatterns(t *testing.T) {
+func TestAggregatorGroupsSimilarPathsIntoWildcardPatterns(t *testing.T) {
 	t.Parallel()
 	type want = map[string]int
 	for name, c := range map[string]struct {

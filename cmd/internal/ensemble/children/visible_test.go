@@ -15,7 +15,7 @@ import (
 
 func TestMain(m *testing.M) { os.Exit(clustertest.Main(m)) }
 
-func TestCountExcludesNestedPlaceholderZnodesOnlyInSmallSubtrees(t *testing.T) {
+func TestZnodeCountOmitsZooctlsOwnNestedZnodesUnlessSubtreeIsTooLargeToScan(t *testing.T) {
 	t.Parallel()
 	conn := clustertest.Dial(t, clustertest.Start(t, 1))
 	for root, c := range map[string]struct {

@@ -90,7 +90,7 @@ const (
 	poolTree = "p/tasks p/waiting p/given p/workers p/leader p/done p/dead"
 )
 
-func TestCollectDistinguishesRecipesFromOtherZnodes(t *testing.T) {
+func TestStatusDistinguishesLocksAndOtherRecipesFromOrdinaryZnodes(t *testing.T) {
 	t.Parallel()
 	c := connect(t)
 	for i, test := range []struct{ name, znodes, want, unread string }{
@@ -138,7 +138,7 @@ func TestCollectDistinguishesRecipesFromOtherZnodes(t *testing.T) {
 	}
 }
 
-func TestStatusReportsOldLocksAndQueuesAsUnhealthyButNotOldLeadersOrGroups(t *testing.T) {
+func TestStatusAppliesAgeLimitToLocksAndQueuesButNotToElectionsOrGroupMembership(t *testing.T) {
 	t.Parallel()
 	c := connect(t)
 	createZnodes(t, c, "/", "~lock/lock-#0 ~leader/a-latch-#0 ~leader/b-latch-#1 ~group/a closed=2 closed/h-a open=1 open/h-a ~round/U1 "+
@@ -154,7 +154,7 @@ func TestStatusReportsOldLocksAndQueuesAsUnhealthyButNotOldLeadersOrGroups(t *te
 	}
 }
 
-func TestStatusFindsLastRunOfAJobWhenParentZnodeIsUnreadable(t *testing.T) {
+func TestStatusShowsCompletedJobEvenIfParentOfItsLockIsUnreadable(t *testing.T) {
 	t.Parallel()
 	c := connect(t)
 	createZnodes(t, c, "/locks", "job.done="+oldRun+" job.0123456789ab.done="+oldRun+" job2.done="+oldRun)
@@ -222,7 +222,7 @@ func TestStatusOfLongQueueNeedsFewRequests(t *testing.T) {
 	}
 }
 
-func TestStatusReadsOrdinaryZnodesInBatchesRatherThanOneByOne(t *testing.T) {
+func TestStatusReadsNonRecipeZnodesInBatches(t *testing.T) {
 	t.Parallel()
 	c := connect(t)
 	createZnodes(t, c, "/t", "a b")

@@ -21,8 +21,8 @@ func TestSplitIdentities(t *testing.T) {
 	}
 }
 
-// FuzzSplitIdentities checks that splitting loses no text, and that CheckAuth rejects any part with an inline
-// secret.
+// FuzzSplitIdentities checks that splitting a comma-separated list of credentials loses no text, and that CheckAuth
+// rejects any credential that contains a literal password.
 func FuzzSplitIdentities(f *testing.F) {
 	for _, s := range []string{"digest:@/a,sasl:env:B", "digest:bob:pw,sasl:@x", ",", "a,:@", ""} {
 		f.Add(s)

@@ -6,7 +6,7 @@ import (
 	"github.com/stretchr/testify/assert"
 )
 
-func TestHoldsSecretDetectsCredentialsInCommandLines(t *testing.T) {
+func TestCredentialsAreDetectedInCommandLines(t *testing.T) {
 	for line, want := range map[string]bool{
 		"ls / --auth digest:bob:PW": true, "ls --auth=digest:bob:PW /": true, "ls / --auth 'digest:bob:P W'": true, `ls / --auth "digest:bob:PW`: true,
 		"addauth digest bob:PW": true, "ls /; addauth digest bob:PW": true, "ZOOCTL_AUTH=digest:bob:PW zooctl ls /": true, "!zkCli.sh addauth digest bob:PW": true,
@@ -23,7 +23,7 @@ func TestHoldsSecretDetectsCredentialsInCommandLines(t *testing.T) {
 	}
 }
 
-func TestHoldsSecretDetectsPasswordsInURLsAndValues(t *testing.T) {
+func TestPasswordsAreDetectedInURLsAndValues(t *testing.T) {
 	for line, want := range map[string]bool{
 		"use bob:PW@127.0.0.1:2181": true, "cluster up --super bob:PW": true, "get /a --auth digest bob:PW": true,
 		"set password PW": true, "set /app/password /PW": true, `set /app/db '{"password":"/PW"}'`: true,

@@ -13,7 +13,7 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-func TestJavaTLSAcceptsEveryPropertySyntax(t *testing.T) {
+func TestTLSSettingIsReadFromJavaPropertiesFileInEverySyntax(t *testing.T) {
 	const key = "zookeeper.client.secure"
 	utf16 := strings.Join(strings.Split(key+"=true", ""), "\x00") + "\x00"
 	for text, want := range map[string]string{
@@ -44,7 +44,7 @@ func TestJavaTLSAcceptsEveryPropertySyntax(t *testing.T) {
 	}
 }
 
-func TestJavaSettingsAreMergedWithExistingConfig(t *testing.T) {
+func TestSettingsFromJVMOptionsAreMergedIntoConnectionConfig(t *testing.T) {
 	jaas := filepath.Join(t.TempDir(), "jaas.conf")
 	require.NoError(t, os.WriteFile(jaas, []byte("Client { a.DigestLoginModule required username=ann password=pw; };"), 0o600))
 	env := map[string]string{"JAVA_TOOL_OPTIONS": "-Dzookeeper.ssl.hostnameVerification=false -Djava.security.auth.login.config='" + jaas + "'"}

@@ -10,7 +10,7 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/dnstest"
 )
 
-func TestStrictestReadOnlySettingAndLatestCredentialsApplyWhenConfigsShareServers(t *testing.T) {
+func TestServerInSeveralProfilesIsReadOnlyIfAnyProfileIsAndUsesLatestCredentials(t *testing.T) {
 	dnstest.Install(t, dnstest.Zone{}) // use a fake DNS resolver, because comparing ensembles may look up host names
 	r := &Resolver{Getenv: func(string) string { return "" }, Kept: &Kept{}}
 	use := func(name string, readOnly bool, servers ...string) {

@@ -23,7 +23,7 @@ func TestServerRejectionsHaveSpecificExitCodes(t *testing.T) {
 	}
 }
 
-func TestErrorHintsThatSuggestAFlagDeclareTheFlagName(t *testing.T) {
+func TestErrorHintsThatStartWithAFlagHaveTheirFlagFieldSet(t *testing.T) {
 	for _, o := range outcomes {
 		if strings.HasPrefix(o.hint.Text, "-") && o.hint.Flag == "" {
 			t.Errorf("%v: the hint %q needs a Flag", o.err, o.hint.Text)
@@ -31,7 +31,7 @@ func TestErrorHintsThatSuggestAFlagDeclareTheFlagName(t *testing.T) {
 	}
 }
 
-func TestRepeatedDisconnectDuringWriteSuggestsCheckingLogs(t *testing.T) {
+func TestErrorForRepeatedDisconnectsDuringWriteSuggestsCheckingLogs(t *testing.T) {
 	code, hint := Of(session.ErrWriteKeepsDisconnecting)
 	assert.Equal(t, exit.Unavailable, code, "exit code for ErrWriteKeepsDisconnecting")
 	assert.Contains(t, hint.TextFor(0, "/a"), "logs", "hint for ErrWriteKeepsDisconnecting")
