@@ -38,7 +38,8 @@ const adminGoldenFile = "../testdata/words/admin-3.9.txt"
 const comparedAdminCommands = "configuration connection_stat_reset connections dirs dump environment get_trace_mask hash initial_configuration is_read_only last_snapshot leader " +
 	"observers observer_connection_stat_reset ruok server_stats set_trace_mask?traceMask=306 stat_reset stats voting_view watch_summary watches watches_by_path zabstate nothing"
 
-// apacheOnlyFields matches the lines of the golden file that the embedded server does not produce.
+// apacheOnlyFields matches the recorded AdminServer response fields that Apache ZooKeeper produces and zooctl's
+// built-in server does not.
 var apacheOnlyFields = regexp.MustCompile(`\.(non_mtls\w+|fsync_\w+) |zabstate \.election_address|voting_view \.current_config\.\*\.election_addresses\[\] `)
 
 // embeddedOnlyField is the only AdminServer response field that zooctl's built-in server produces and Apache ZooKeeper

@@ -153,7 +153,8 @@ func conformNull(t *testing.T, s *conformanceCluster) {
 	}
 }
 
-// conformSync checks that sync echoes its path and makes writes through other servers visible.
+// conformSync checks that the reply to sync contains the requested path, and that a read after sync sees writes made
+// through other servers.
 func conformSync(t *testing.T, s *conformanceCluster) {
 	a, b := s.connect(t, 0), s.connect(t, 1)
 	root := s.createRoot(t, a)

@@ -73,9 +73,9 @@ func startWithTLS(t *testing.T, engine, key, trust string, lines ...string) (sec
 	return secure, plain
 }
 
-// TestClientAcceptsOnlyValuesBelowConfiguredMaxBuffer checks that values below the server's jute.maxbuffer can be
-// written and read, and that the client rejects larger values before sending them.
-func TestClientAcceptsOnlyValuesBelowConfiguredMaxBuffer(t *testing.T) {
+// TestClientRejectsValuesThatExceedJuteMaxbuffer checks that values below the server's jute.maxbuffer can be written
+// and read, and that the client rejects larger values before sending them.
+func TestClientRejectsValuesThatExceedJuteMaxbuffer(t *testing.T) {
 	for _, engine := range engines() {
 		for _, limit := range []int{20_000, 3_000_000} {
 			t.Run(fmt.Sprint(engine, limit), func(t *testing.T) {

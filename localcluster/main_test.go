@@ -43,8 +43,8 @@ func TestMain(m *testing.M) {
 	os.Exit(m.Run())
 }
 
-// ownerMain runs in a child process. It starts a temporary cluster, prints its directory and PIDs, and waits to be
-// killed.
+// ownerMain runs in a child process. It starts a temporary cluster, prints the cluster's directory and PIDs, and waits
+// to be killed.
 func ownerMain() int {
 	_, st, err := localcluster.Temporary(context.Background(), localcluster.Spec{Size: 3})
 	if err != nil {

@@ -11,8 +11,8 @@ import (
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
 )
 
-// AwaitCommit tests whether a cluster is ready by creating a znode. It must retry if the reply is lost, because an
-// election closes connections that have pending writes.
+// The readiness probe, AwaitCommit, creates a znode. The probe must retry if the reply is lost, because an election
+// closes connections that have pending writes.
 func TestClusterReadinessProbeRetriesIfReplyIsLost(t *testing.T) {
 	proxy := wiretest.NewProxy(t, clustertest.Start(t, 1))
 	proxy.CutReply(wire.OpCreate)

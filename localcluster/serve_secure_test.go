@@ -23,7 +23,7 @@ import (
 
 const testStores = "../internal/auth/keystore/testdata/"
 
-// secureOnly writes a zoo.cfg that has only a secure port.
+// secureOnly writes a zoo.cfg whose only client port is a TLS port.
 func secureOnly(t *testing.T, port string, lines ...string) localcluster.ServeOptions {
 	t.Helper()
 	testkind.Embedded(t, "the test runs a server in its own process")

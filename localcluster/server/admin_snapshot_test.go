@@ -83,7 +83,7 @@ func TestRestoringSnapshotReplacesDataOnEveryServer(t *testing.T) {
 		}
 	}
 	check()
-	// The snapshot contains the session, so its client can resume it.
+	// The restored snapshot contains the client's session, so the client can resume that session.
 	back, err := wiretest.Dial(t, e.clients[2])
 	if err == nil {
 		err = back.Hello(wire.ConnectRequest{SessionID: c.Resp.SessionID, Password: c.Resp.Password, Timeout: sessionMillis})

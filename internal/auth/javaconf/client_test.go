@@ -123,13 +123,13 @@ func TestLaterEnvironmentVariablesAndFilesOverrideEarlierJavaSettings(t *testing
 	}
 }
 
-func TestLoaderFallsBackToStandardJavaTLSProperties(t *testing.T) {
+func TestTLSSettingsFallBackToStandardJavaProperties(t *testing.T) {
 	got := sources{"$JDK_JAVA_OPTIONS": `-Djavax.net.ssl.trustStore="my store" -Djavax.net.ssl.trustStorePassword=b -Djdk.tls.client.protocols=TLSv1.2`}.mustLoad(t)
 	want := (javaconf.TLS{Trust: javaconf.Store{File: "my store", Password: "b"}, Versions: "TLSv1.2"})
 	assert.Equal(t, want, got.TLS, "TLS settings")
 }
 
-func TestLoaderReadsConnectionSettingsFromKafkaProperties(t *testing.T) {
+func TestConnectionSettingsAreReadFromKafkaProperties(t *testing.T) {
 	got := sources{"from": zookeeperProperties("connect=a:1, b:2/kafka", "session.timeout.ms=18000", "connection.timeout.ms=500", "set.acl=true") +
 		"\njute.maxbuffer=0x400000\nbroker.id=1\nssl.keystore.location=k\nssl.keystore.password=hush"}.mustLoad(t)
 	want := javaconf.Connection{Servers: "a:1,b:2/kafka", SessionTimeout: 18 * time.Second, ConnectTimeout: time.Second / 2, MaxBuffer: 4 << 20, SetACL: true}
@@ -152,7 +152,7 @@ func TestLoaderExpandsShellVariablesInJavaEnvScript(t *testing.T) {
 	}
 }
 
-func TestLoaderReadsDigestAndKerberosLoginsFromJAASFiles(t *testing.T) {
+func TestDigestAndKerberosLoginsAreReadFromJAASFiles(t *testing.T) {
 	ann := javaconf.Login{User: "ann", Password: "pw"}
 	for _, c := range []struct {
 		w    sources
@@ -185,7 +185,7 @@ func TestLoaderReadsDigestAndKerberosLoginsFromJAASFiles(t *testing.T) {
 	assert.False(t, *got, "Canonicalize with canonicalize.hostname=false")
 }
 
-func TestIgnoredSettingsProduceWarnings(t *testing.T) {
+func TestIgnoredJavaClientSettingsProduceWarnings(t *testing.T) {
 	for want, w := range map[string]sources{
 		"j: the JAAS file has no section Client, so":   {"$KAFKA_OPTS": jaasFlag + "j", "j": "KafkaClient { a.B required; };"},
 		"from:1: zookeeper.request.timeout: no effect": {"from": zookeeperProperties("request.timeout=1")},
@@ -198,9 +198,9 @@ func TestIgnoredSettingsProduceWarnings(t *testing.T) {
 	}
 }
 
-// TestUnsupportedSettingsAreRejected checks that each unsupported Java setting produces an error that names its source
-// and does not reveal the password "hush".
-func TestUnsupportedSettingsAreRejected(t *testing.T) {
+// TestUnsupportedJavaClientSettingsAreRejected checks that each unsupported Java setting produces an error that names
+// its source and does not reveal the password "hush".
+func TestUnsupportedJavaClientSettingsAreRejected(t *testing.T) {
 	login := clientSection(digest + "username=ann password=hush")
 	for want, w := range map[string]sources{
 		"from:1: zookeeper.client.secure: must be exactly true or false":    {"from": zookeeperProperties("client.secure=true # on")},

@@ -56,8 +56,9 @@ func TestTLSHandshakeSucceedsWithEveryKeyStoreFormat(t *testing.T) {
 	}
 }
 
-// TestUnreadableStoresAreRejected checks that each error gives the reason and does not reveal the password.
-func TestUnreadableStoresAreRejected(t *testing.T) {
+// TestUnreadableKeyStoresAreRejectedWithoutRevealingPassword checks that each error gives the reason and does not
+// reveal the password.
+func TestUnreadableKeyStoresAreRejectedWithoutRevealingPassword(t *testing.T) {
 	jks := readStore(t, "server.jks")
 	with := func(f func(s *keystore.Store)) keystore.Store {
 		s := jks

@@ -92,7 +92,7 @@ func TestParseAcceptsDisconnectRuleWithOrWithoutDuration(t *testing.T) {
 	}
 }
 
-func TestRuleMatchesOperationAndPath(t *testing.T) {
+func TestFaultInjectionRuleSelectsRequestsByOperationAndPath(t *testing.T) {
 	multi := request(wire.OpMulti, "", traffic.Step{Op: wire.OpCheck, Path: "/a"}, traffic.Step{Op: wire.OpCreate2, Path: "/b/c"})
 	for _, k := range []struct {
 		rule    string

@@ -15,7 +15,7 @@ const host = "zk.test"
 
 func zone(ip string) dnstest.Zone { return dnstest.Zone{Hosts: map[string][]string{host: {ip}}} }
 
-// lookUpAgain marks the cached answer as stale and waits for a new lookup.
+// lookUpAgain marks the cached DNS answer as stale and waits for a new DNS lookup.
 func lookUpAgain() Lookup {
 	mu.Lock()
 	e := entries[host]

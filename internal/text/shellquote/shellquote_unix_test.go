@@ -14,8 +14,8 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 )
 
-// Each ASCII character is tested without any other special character, which could force stronger quoting and
-// hide a bug.
+// Each ASCII character is tested separately, because a second special character in the same word could force stronger
+// quoting and hide a bug.
 func TestShellParsesQuotedWordsBackToOriginalText(t *testing.T) {
 	words := []string{"", "''", "grün", "$HOME", "a\\\nb"}
 	for c := rune(1); c < 128; c++ {

@@ -66,7 +66,8 @@ func TestSubtreePatternMatchesZnodeAndItsDescendants(t *testing.T) {
 	}
 }
 
-// FuzzCovers checks that a subtree pattern that matches a path also matches a child of that path.
+// FuzzCovers checks that if a glob that selects whole subtrees matches a path, then the glob matches a child of that
+// path.
 func FuzzCovers(f *testing.F) {
 	f.Add("/a/**/[!k]*", "/a/b/c")
 	f.Add(`/[[:digit:]\]-]?`, "/1a")

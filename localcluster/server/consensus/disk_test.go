@@ -15,8 +15,8 @@ import (
 	"github.com/zooctl/zooctl/localcluster/server/consensus"
 )
 
-// failingDisk fails one fsync on request. Later calls succeed, as they do when the kernel has dropped the pages that it
-// could not write.
+// failingDisk simulates a disk on which a test can make one fsync fail. Later fsync calls succeed, as they do when the
+// kernel has dropped the pages that it could not write.
 type failingDisk struct {
 	mu            sync.Mutex
 	bad, failed   bool

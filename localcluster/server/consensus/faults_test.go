@@ -129,9 +129,9 @@ func TestLeaderIsReplacedIfItCanOnlySendOrOnlyReceive(t *testing.T) {
 	}
 }
 
-// TestProposerIsNotifiedOfDroppedProposal checks that the state machine is notified when a brief link failure drops its
-// proposal, even though the leader and term are unchanged.
-func TestProposerIsNotifiedOfDroppedProposal(t *testing.T) {
+// TestStateMachineIsNotifiedIfLinkFailureDropsItsProposal checks that the state machine is notified when a brief link
+// failure drops its proposal, even though the leader and term are unchanged.
+func TestStateMachineIsNotifiedIfLinkFailureDropsItsProposal(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	// Each subtest uses a 200 ms Raft tick, so that the brief link failure cannot cause an election.

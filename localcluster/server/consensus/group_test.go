@@ -133,7 +133,7 @@ func (l *listMachine) applied() []string {
 	return slices.Clone(l.items)
 }
 
-// history records every status change in a group.
+// history records every status change of the nodes in a test Raft cluster.
 type history struct {
 	mu       sync.Mutex
 	statuses []consensus.Status

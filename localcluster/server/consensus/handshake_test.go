@@ -18,9 +18,9 @@ import (
 	"github.com/zooctl/zooctl/localcluster/server/socket"
 )
 
-// TestHandshakeRejectsWrongSecret checks that both sides fail the handshake, and that repeated attempts produce only
-// one log line.
-func TestHandshakeRejectsWrongSecret(t *testing.T) {
+// TestHandshakeBetweenServersFailsIfSharedSecretsDiffer checks that both sides fail the handshake, and that repeated
+// attempts produce only one log line.
+func TestHandshakeBetweenServersFailsIfSharedSecretsDiffer(t *testing.T) {
 	t.Parallel()
 	var mu sync.Mutex
 	var log []string

@@ -45,7 +45,8 @@ func (g *group) peersByID(ids ...int) []consensus.Peer {
 	return ps
 }
 
-// changeMembers requests a new membership and waits until all its running members have applied it.
+// changeMembers changes the cluster's members to the nodes with the given IDs, and waits until each of those nodes that
+// is running has applied the change.
 func (g *group) changeMembers(ids ...int) {
 	g.t.Helper()
 	want := g.peersByID(ids...)
