@@ -114,7 +114,7 @@ func TestPathsAreRelativeToChroot(t *testing.T) {
 	assert.EqualError(t, err, "get /none: no such znode", "Get /none")
 }
 
-func TestWatchesReportCreateDeleteAndClose(t *testing.T) {
+func TestWatchesFireOnZnodeCreationZnodeDeletionAndSessionClose(t *testing.T) {
 	t.Parallel()
 	c, ctx := dial(t, clustertest.Start(t, 3)), t.Context()
 	_, ok, created, err := c.ExistsW(ctx, "/w")
@@ -224,7 +224,7 @@ func startFakeServer(t *testing.T, f func(net.Conn)) string {
 	return l.Addr().String()
 }
 
-// Dial can time out at any moment, including between a connect request and its reply.
+// If Dial times out in the middle of a connection attempt, its error must say why the previous attempt failed.
 func TestDialReportsPreviousFailureWhenItTimesOutDuringARetry(t *testing.T) {
 	testkind.Timed(t) // timing-sensitive: Dial spends at most one second finding out why a server failed
 	t.Parallel()
@@ -380,7 +380,7 @@ func TestReadOnlySessionRejectsEveryKindOfWrite(t *testing.T) {
 	assert.Equal(t, before, must.Get(writer.Stat(ctx, "/a"))(t), "Stat /a after the rejected writes")
 }
 
-func TestReadOnlySessionRejectsCreateAndTraceOmitsValues(t *testing.T) {
+func TestReadOnlySessionRejectsCreateWithoutLoggingZnodeData(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
 	var b bytes.Buffer
@@ -397,7 +397,7 @@ func TestReadOnlySessionRejectsCreateAndTraceOmitsValues(t *testing.T) {
 
 // A reconnect does not prove that the session is alive. The server may be partitioned from the rest of the
 // ensemble, which can expire the session in the meantime.
-func TestReconnectDoesNotResetSessionExpiryClock(t *testing.T) {
+func TestReconnectingDoesNotPostponeEstimatedSessionExpiry(t *testing.T) {
 	t.Parallel()
 	c := dial(t, clustertest.Start(t, 3))
 	before, began := c.Elapsed(), ops.MonotonicNow()

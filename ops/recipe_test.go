@@ -38,7 +38,7 @@ func TestNewRecipeZnodesInheritTheCurrentACLOfTheRecipeRoot(t *testing.T) {
 	createWithACL(t, r, "/quite-another", ops.CreateOptions{}, wire.WorldACL())
 }
 
-func TestUnauthenticatedClientCreatesLockZnodeWithoutWaitingToReadParentACL(t *testing.T) {
+func TestUnauthenticatedClientPipelinesACLReadAndLockZnodeCreation(t *testing.T) {
 	t.Parallel()
 	p := wiretest.NewProxy(t, clustertest.First(clustertest.Start(t, 1)))
 	c := clustertest.Dial(t, p.Addr)
@@ -58,7 +58,7 @@ func TestUnauthenticatedClientCreatesLockZnodeWithoutWaitingToReadParentACL(t *t
 	assert.Equal(t, loopbackACL, got, "ACL of the lock znode")
 }
 
-func TestContainerWithRestrictedACLIsCreatedAsPersistentIfParentIsWorldWritable(t *testing.T) {
+func TestContainerWithRestrictedACLIsCreatedAsPersistentZnodeUnderWorldWritableParent(t *testing.T) {
 	t.Parallel()
 	p := wiretest.NewProxy(t, clustertest.First(clustertest.Start(t, 1)))
 	c, err := ops.Dial(t.Context(), ops.Config{Servers: []string{p.Addr}, SessionTimeout: testwait.SessionTimeout, ConnectTimeout: testwait.Timeout, DefaultACL: loopbackACL})

@@ -16,7 +16,7 @@ import (
 
 // A transaction cannot check a lock znode on another ensemble, so FenceAt uses a callback to verify before each
 // write that the lock is still held.
-func TestFencedWriteFailsAfterLockOnAnotherEnsembleIsLost(t *testing.T) {
+func TestWriteGuardedByLockOnAnotherEnsembleFailsAfterLockIsLost(t *testing.T) {
 	t.Parallel()
 	c := dial(t, clustertest.Start(t, 1))
 	must.Get(c.Create(t.Context(), "/a", nil, ops.CreateOptions{}))(t)
@@ -34,7 +34,7 @@ func TestFencedWriteFailsAfterLockOnAnotherEnsembleIsLost(t *testing.T) {
 
 // A fenced write is conditional on a lock znode. It behaves like a plain write while that znode exists, and changes
 // nothing after the znode is deleted.
-func TestFencedWritesFailAfterLockIsDeleted(t *testing.T) {
+func TestWritesGuardedByLockFailAfterLockZnodeIsDeleted(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 3)
 	root := dial(t, servers)
@@ -56,7 +56,8 @@ func TestFencedWritesFailAfterLockIsDeleted(t *testing.T) {
 	require.Len(t, r, 2, "fenced Multi: results")
 	assert.Equal(t, "/m", r[0].Path, "fenced Multi: Path")
 	assert.Equal(t, int32(2), r[1].Stat.Version, "fenced Multi: Version")
-	// While the lock is held, a failing write must return its usual error rather than ErrFenced.
+	// While the lock is held, a write that fails must return its usual error instead of ErrFenced, which means that
+	// the lock was lost.
 	_, exists := c.Create(ctx, "/a", nil, ops.CreateOptions{})
 	_, version := c.Set(ctx, "/a", nil, 9)
 	_, second := c.Multi(ctx, []wire.MultiOp{create("/never"), create("/m")})

@@ -8,7 +8,7 @@ import (
 	"github.com/stretchr/testify/assert"
 )
 
-func TestRetryRepeatsOnlyTransientErrors(t *testing.T) {
+func TestOnlyTransientErrorsAreRetried(t *testing.T) {
 	t.Parallel()
 	ctx, cancel := context.WithCancel(t.Context())
 	final := errors.New("final")

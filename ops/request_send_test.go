@@ -20,7 +20,7 @@ import (
 	"github.com/zooctl/zooctl/ops/wire/wiretest/faultproxy"
 )
 
-// faultFirstRequests returns proxy rules that apply fate to the first n requests of type op.
+// faultFirstRequests returns proxy rules that inject the given fault into the first n requests of type op.
 func faultFirstRequests(n int, op wire.Op, fate faultproxy.Fate) faultproxy.Rules {
 	return faultproxy.Rules{Request: func(r faultproxy.Request) faultproxy.Fate {
 		if r.Op != op || n == 0 {
@@ -231,7 +231,7 @@ func TestCreateRejectsInvalidOptionCombinations(t *testing.T) {
 	}
 }
 
-func TestCreateInMultiStoresTheValueFromTheOperationsDataField(t *testing.T) {
+func TestMultiCreatesZnodeWithGivenData(t *testing.T) {
 	t.Parallel()
 	c, ctx := dial(t, clustertest.Start(t, 1)), t.Context()
 	op := wire.MultiOp{Op: wire.OpCreate, Create: wire.CreateRequest{Path: "/a", ACL: wire.WorldACL()}, Data: []byte("v")}

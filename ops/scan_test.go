@@ -16,7 +16,7 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// The subtree has more znodes and more data than Scan can read ahead at once.
+// Scan prefetches a limited number of znodes and bytes. The subtree in this test exceeds both limits.
 func TestScanVisitsParentsFirst(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()

@@ -33,9 +33,9 @@ func TestParseServers(t *testing.T) {
 	}
 }
 
-// Users paste connection strings from other programs' settings. Two machines that share a lock may therefore spell
-// the same ensemble differently.
-func TestParseServersAcceptsAlternativeSyntax(t *testing.T) {
+// Users paste connection strings from the configuration of other programs, so the parser must accept the formats
+// that those programs use.
+func TestParseServersAcceptsURLSchemesSemicolonsAndRepeatedChroot(t *testing.T) {
 	t.Parallel()
 	for in, want := range map[string]string{
 		"a/prod,b/prod":                "[a:2181 b:2181]/prod",

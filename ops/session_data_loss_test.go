@@ -52,14 +52,15 @@ func TestOneLaggingServerDoesNotExpireSession(t *testing.T) {
 	defer c.Close()
 	down.Store(true)
 	ops.ReconnectWithZxid(c, 1<<60)
-	// NoServer is called at most every five seconds, so waiting for three calls takes longer than two session timeouts.
+	// The client reports at most every five seconds that no server is usable, so three reports take longer than two
+	// session timeouts.
 	testwait.Until(t, "three reports name each server's cause", func() bool { return reported.count(server+": it lacks") >= 3 || c.Err() != nil })
 	if err := c.Err(); err != nil {
 		t.Errorf("Err() = %v, want the session to keep waiting", err)
 	}
 }
 
-func TestRollbackDetectionDistinguishesServerDataLossFromOrdinaryDeletion(t *testing.T) {
+func TestClientDistinguishesServerDataLossFromOrdinaryDeletion(t *testing.T) {
 	t.Parallel()
 	c := clustertest.Dial(t, clustertest.Start(t, 1))
 	for _, path := range []string{"/lost", "/deleted/parent/gate"} {

@@ -8,8 +8,8 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// When a transaction is retried, the read pipelined after it registers its watcher again. A second event would
-// block the goroutine that reads from the connection.
+// Retrying a read that sets a watch registers the same watch twice in the client. The watch must get only one event,
+// because sending a second would block the goroutine that reads from the connection.
 func TestWatchFiresOnlyOnceWhenTheReadThatSetItIsRetried(t *testing.T) {
 	t.Parallel()
 	var table watchTable

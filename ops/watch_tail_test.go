@@ -11,7 +11,7 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// When more znodes change than a Tail can buffer, it must free the buffer and return ErrMissed.
+// When more znodes change than a persistent watch can buffer, the watch must free its buffer and return ErrMissed.
 func TestPersistentWatchReportsMissedEventsWhenItsBufferOverflows(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()

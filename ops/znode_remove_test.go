@@ -20,7 +20,8 @@ import (
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
 )
 
-// afterMulti adapts a function to io.Writer. As a connection's Trace writer, it is called after each multi request.
+// afterMulti is an io.Writer for a connection's request log. It calls the function whenever a multi request is
+// logged.
 type afterMulti func()
 
 func (f afterMulti) Write(line []byte) (int, error) {
@@ -30,7 +31,7 @@ func (f afterMulti) Write(line []byte) (int, error) {
 	return len(line), nil
 }
 
-func TestInterruptedRemoveReturnsDeletedCount(t *testing.T) {
+func TestInterruptedRemoveReturnsNumberOfDeletedZnodes(t *testing.T) {
 	testkind.Timed(t)
 	t.Parallel()
 	servers, ctx := clustertest.Start(t, 1), t.Context()
@@ -168,8 +169,8 @@ func TestConditionalDeleteKeepsZnodeRecreatedAfterReplyWasLost(t *testing.T) {
 	assert.ErrorIs(t, kept[0], ops.ErrBadVersion, "DeleteUnchanged: error for the znode that was kept")
 }
 
-// afterRead adapts a function to io.Writer. As a connection's Trace writer, it is called after each getChildren
-// request.
+// afterRead is an io.Writer for a connection's request log. It calls the function whenever a getChildren request is
+// logged.
 type afterRead func()
 
 func (f afterRead) Write(line []byte) (int, error) {
@@ -203,7 +204,7 @@ func TestRateLimitedRemoveUsesSmallTransactions(t *testing.T) {
 	assert.Equal(t, 4, proxy.Counts()[wire.OpMulti], "transactions needed to delete 31 znodes, 10 at a time")
 }
 
-// progressRecorder stores the latest progress count.
+// progressRecorder stores the number of deleted znodes that Remove last reported.
 type progressRecorder int
 
 func (s *progressRecorder) Set(done int) { *s = progressRecorder(done) }

@@ -63,9 +63,9 @@ func startApache(t *testing.T, wrapper []string, id int, client, peers string) {
 	t.Cleanup(func() { _ = cmd.Process.Kill(); _ = cmd.Wait() })
 }
 
-// startBehindRelays starts servers that communicate through TCP relays, which can drop their traffic. It is the
-// fallback for systems without network namespaces. The servers also learn each other's real addresses, so they take
-// longer to drop an isolated member.
+// startBehindRelays starts servers that communicate through TCP relays, so that a test can drop the traffic between
+// servers. It is the fallback for systems without network namespaces. Isolating a server takes longer this way,
+// because the servers learn each other's real addresses.
 func startBehindRelays(t *testing.T) partitionableEnsemble {
 	t.Helper()
 	const n = 3
@@ -119,7 +119,8 @@ func relay(t *testing.T, to string, silent func() bool) (port string) {
 	return relayTo(t, func() (net.Conn, error) { return net.Dial("tcp", "127.0.0.1:"+to) }, silent)
 }
 
-// relayTo is like relay, but calls dial to open each upstream connection.
+// relayTo starts a TCP relay and returns its port. The relay calls dial to open each upstream connection, and drops
+// all traffic while silent returns true.
 func relayTo(t *testing.T, dial func() (net.Conn, error), silent func() bool) (port string) {
 	t.Helper()
 	l := testport.Listen(t)

@@ -37,8 +37,8 @@ func ExampleAcquire() {
 	// Output: done
 }
 
-// A Place gives direct access to a lock's wait queue. This example joins the queue, counts the clients ahead of it,
-// and leaves without acquiring the lock.
+// This example joins the queue of clients waiting for a lock, counts the clients ahead, and leaves without acquiring
+// the lock. A Place represents one client's position in that queue.
 func ExamplePlace() {
 	ctx := context.Background()
 	conn, stop := clustertest.Sandbox() // a real program would call ops.Dial

@@ -39,7 +39,7 @@ func create(t *testing.T, c *ops.Conn, path string, opts ops.CreateOptions) stri
 	return p
 }
 
-// queuedNodes returns the first znode of each client in the queue at path.
+// queuedNodes returns one znode for each client that holds or waits for the lock at path.
 func queuedNodes(t *testing.T, c *ops.Conn, path string) []string {
 	t.Helper()
 	clients := must.Get(recipes.Contenders(t.Context(), c, path))(t)
@@ -96,7 +96,8 @@ func startWaiter(t *testing.T, c *ops.Conn, path string, n int) *waiter {
 	return startObservedWaiter(t, c, c, path, n)
 }
 
-// startObservedWaiter is like startWaiter, but reads the queue through the observer's session.
+// startObservedWaiter requests the lock at path on c in the background. It returns once the session observer sees n
+// clients holding or waiting for the lock.
 func startObservedWaiter(t *testing.T, c, observer *ops.Conn, path string, n int) *waiter {
 	t.Helper()
 	return startWaiterWith(t, c, observer, path, n, recipes.LockOptions{})

@@ -60,7 +60,7 @@ func TestLockContextIsCanceledWhenLockIsReleasedOrLost(t *testing.T) {
 	}
 }
 
-func TestLockRejectsEmptyPathListAndSemaphoreKeepsItsLimitIfGivenZero(t *testing.T) {
+func TestLockingNoPathsFailsAndPermitCountOfZeroLeavesSemaphoreUnchanged(t *testing.T) {
 	t.Parallel()
 	c, ctx := dial(t, clustertest.Start(t, 1)), t.Context()
 	_, err := recipes.AcquireAll(ctx, c, nil, recipes.LockOptions{})

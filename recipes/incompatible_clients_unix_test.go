@@ -18,8 +18,8 @@ import (
 	"github.com/zooctl/zooctl/recipes/runner"
 )
 
-// TestLockHolderWarnsWhenIncompatibleClientLibraryUsesSamePath checks that the user gets a warning if another
-// library's client arrives while the command runs and would not recognize the holder's znode names.
+// A client of another lock library may not recognize zooctl's lock znodes. If such a client requests the lock while
+// zooctl runs a command under it, the user must get a warning.
 func TestLockHolderWarnsWhenIncompatibleClientLibraryUsesSamePath(t *testing.T) {
 	t.Parallel()
 	s := startEnsemble(t)

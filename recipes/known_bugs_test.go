@@ -45,8 +45,8 @@ func TestNewSessionDoesNotInheritLockOfPreviousSession(t *testing.T) {
 	release(t, later)
 }
 
-// TestLostCreateReplyLeavesNoDuplicateZnodes drops the reply to the create request. After reconnecting, the client
-// must hold the lock with a single set of znodes.
+// This test drops the reply to the request that creates the lock znodes. After reconnecting, the client must hold
+// the lock and must not have created duplicates.
 func TestLostCreateReplyLeavesNoDuplicateZnodes(t *testing.T) {
 	t.Parallel()
 	s := startEnsemble(t)
@@ -66,9 +66,9 @@ func TestLostCreateReplyLeavesNoDuplicateZnodes(t *testing.T) {
 	}
 }
 
-// TestCancelAfterLostReplyLeavesNoZnode cancels Acquire before the reply to its create request arrives, and then
-// drops that reply. Acquire must still delete the znodes that it created.
-func TestCancelAfterLostReplyLeavesNoZnode(t *testing.T) {
+// TestCanceledAcquireLeavesNoZnodeIfCreateReplyIsLost cancels Acquire before the reply to its create request
+// arrives, and then drops that reply. Acquire must still delete the znodes that it created.
+func TestCanceledAcquireLeavesNoZnodeIfCreateReplyIsLost(t *testing.T) {
 	t.Parallel()
 	s := startEnsemble(t)
 	observer := dial(t, s)
@@ -215,9 +215,9 @@ func TestAcquireSucceedsWhileAnotherClientDeletesParentZnodes(t *testing.T) {
 	assert.NoError(t, c.Err(), "the session must stay open")
 }
 
-// TestSecondReleaseDoesNotAffectNextHolder checks that a lock is not reentrant, and that releasing it twice does
+// TestReleasingLockTwiceDoesNotAffectNextHolder checks that a lock is not reentrant, and that releasing it twice does
 // not release the next holder's lock.
-func TestSecondReleaseDoesNotAffectNextHolder(t *testing.T) {
+func TestReleasingLockTwiceDoesNotAffectNextHolder(t *testing.T) {
 	t.Parallel()
 	s := startEnsemble(t)
 	c, other := dial(t, s), dial(t, s)

@@ -71,7 +71,7 @@ func closeSession(t *testing.T, server string, c *ops.Conn) {
 	_, _ = io.Copy(io.Discard, nc)                                                    // wait until the server closes the connection
 }
 
-func TestSessionExpiryIsReportedToHoldersAndWaiters(t *testing.T) {
+func TestSessionExpiryIsReportedToLockHoldersAndWaiters(t *testing.T) {
 	t.Parallel()
 	s := startEnsemble(t)
 	c, d := dial(t, s), dial(t, s)
@@ -86,9 +86,9 @@ func TestSessionExpiryIsReportedToHoldersAndWaiters(t *testing.T) {
 	release(t, acquire(t, dial(t, s), "/l"))
 }
 
-// TestDisconnectedClientReportsLostLockBeforeLeaseDeadline checks that a holder that gets no replies reports the
-// lock as lost before its lease deadline, while its znode still exists.
-func TestDisconnectedClientReportsLostLockBeforeLeaseDeadline(t *testing.T) {
+// A lock holder that gets no replies must report the lock as lost before the servers can expire its session and
+// delete its znode.
+func TestDisconnectedHolderReportsLockAsLostBeforeSessionCanExpire(t *testing.T) {
 	testkind.Timed(t)
 	t.Parallel()
 	s := startEnsemble(t)

@@ -174,7 +174,7 @@ func TestWaitersAcquireLockInArrivalOrder(t *testing.T) {
 	}
 }
 
-// listingCounter is a trace writer that counts getChildren requests.
+// listingCounter is an io.Writer that counts the getChildren requests in a connection's request log.
 type listingCounter struct{ atomic.Int32 }
 
 func (l *listingCounter) Write(b []byte) (int, error) {

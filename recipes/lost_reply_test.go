@@ -44,7 +44,7 @@ func TestRetriedReleaseDoesNotDeleteZnodesOfNextLockHolder(t *testing.T) {
 	}
 }
 
-func TestConcurrentTakePermitCallsWithSameIDShareOnePermit(t *testing.T) {
+func TestConcurrentSemaphoreRequestsWithSameIDShareOnePermit(t *testing.T) {
 	t.Parallel()
 	s := clustertest.Start(t, 1)
 	c := clustertest.Dial(t, s)

@@ -21,7 +21,7 @@ import (
 	"github.com/zooctl/zooctl/recipes/runner"
 )
 
-// blockedCommand is a command that runs under a lock until end is closed, and then exits with code 0.
+// blockedCommand is a command that runs under a lock. It exits with code 0 when the test calls end.Close.
 type blockedCommand struct {
 	end     io.Closer
 	outcome runner.Outcome
@@ -85,8 +85,8 @@ func TestRunLockedReturnsExitStatusOfCommandEvenIfAllServersDie(t *testing.T) {
 	assert.ErrorIs(t, once.err, ops.ErrOutcomeUnknown, "RunLocked that cannot record its success")
 }
 
-// TestCommandThatSucceedsDuringOutageIsRecordedAsDoneAfterServersRestart checks that a once-per-period job that
-// succeeds during an outage is recorded when the servers return, and does not run again.
+// A command that may run only once in a given period succeeds while the servers are down. The success must be
+// recorded when the servers restart, so that the command does not run a second time.
 func TestCommandThatSucceedsDuringOutageIsRecordedAsDoneAfterServersRestart(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
@@ -102,8 +102,8 @@ func TestCommandThatSucceedsDuringOutageIsRecordedAsDoneAfterServersRestart(t *t
 	assert.ErrorIs(t, err, recipes.ErrDone, "second RunLocked in the same period")
 }
 
-// TestRunLockedReturnsBeforeSessionExpiresIfServerIsUnreachable checks that a disconnected holder returns once its
-// command is terminated, without waiting for its session to expire.
+// When a lock holder is disconnected, RunLocked terminates the command that runs under the lock. RunLocked must then
+// return without waiting for the session to expire.
 func TestRunLockedReturnsBeforeSessionExpiresIfServerIsUnreachable(t *testing.T) {
 	testkind.Timed(t)
 	t.Parallel()

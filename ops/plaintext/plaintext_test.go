@@ -99,7 +99,7 @@ func TestReaderRejectsMalformedText(t *testing.T) {
 }
 
 // Detecting the encoding must not block on more input, even if the first line is very short.
-func TestFirstLineIsReturnedWithoutWaitingForMore(t *testing.T) {
+func TestReaderReturnsFirstLineWithoutWaitingForMoreInput(t *testing.T) {
 	in, out := io.Pipe()
 	r := plaintext.NewReader(in)
 	go func() { _, _ = out.Write([]byte("a\n")) }()

@@ -35,7 +35,7 @@ func (v version) before(w version) bool {
 	return v.czxid < w.czxid || (v.czxid == w.czxid && v.n < w.n)
 }
 
-// written is a version together with the zxid of the write that produced it.
+// The written type pairs a znode version with the zxid of the write that produced the version.
 type written struct {
 	version
 
@@ -72,7 +72,8 @@ func (r *recorder) record(path string, s ops.Stat) {
 	}
 }
 
-// write makes random changes to this writer's share of the znodes until r.left reaches zero.
+// write makes random changes to the znodes assigned to one writer goroutine. It returns when the number of remaining
+// changes, r.left, reaches zero.
 func (r *recorder) write(ctx context.Context, first, writers int, rng *rand.Rand) error {
 	c, err := r.dial(ctx)
 	if err != nil {
@@ -107,7 +108,7 @@ func (r *recorder) dial(ctx context.Context) (*ops.Conn, error) {
 	return ops.Dial(ctx, ops.Config{Servers: strings.Split(r.servers, ","), SessionTimeout: testwait.SessionTimeout, ConnectTimeout: testwait.Timeout})
 }
 
-// change updates or creates a znode, or occasionally deletes it.
+// The change method creates, updates or occasionally deletes the znode at p.
 func (r *recorder) change(ctx context.Context, c *ops.Conn, p string, rng *rand.Rand) error {
 	if up := ops.Parent(p); up != "/t" && rng.IntN(300) == 0 { // deleting the parent is safe, because no other writer modifies it or its children
 		_, err := c.Remove(ctx, up, ops.RemoveOptions{Recursive: true})
@@ -183,11 +184,11 @@ func restoreCluster(ctx context.Context, cluster *localcluster.Cluster) error {
 	}
 }
 
-// TestTailUnderChaos modifies a thousand znodes while servers are killed, paused and partitioned, and while the
-// watcher reconnects and stalls. The watcher's cache must end up equal to the tree, and versions must be reported
-// in order. Every skipped version must be covered by a gap event or a coalesced event. WATCH_CHANGES sets the
-// number of changes, and WATCH_SEED the random seed.
-func TestTailUnderChaos(t *testing.T) {
+// This test modifies a thousand watched znodes while servers are killed, paused and partitioned, and while the
+// watcher reconnects and stalls. The watcher's cache must end up matching the servers, and znode versions must be
+// reported in order. A version may be skipped only if an event says that changes were missed or combined. The
+// environment variables WATCH_CHANGES and WATCH_SEED set the number of changes and the random seed.
+func TestTailUnderChaosAccountsForEveryChangeWhileServersFail(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SlowOnApache(t)
 	t.Parallel()
@@ -343,7 +344,8 @@ func (r *recorder) checkEvents(log []watch.Event, faults, moves int) {
 		all, len(log), synthetic, len(gaps), reported, skips, faults, moves)
 }
 
-// eventHistory formats all gap events and the events of a znode and its parent, for a failure message.
+// eventHistory formats events for a failure message. It includes the events for path and its parent, and every event
+// that warns of missed changes.
 func eventHistory(log []watch.Event, path string) string {
 	var lines strings.Builder
 	for i, e := range log {
@@ -354,14 +356,15 @@ func eventHistory(log []watch.Event, path string) string {
 	return lines.String()
 }
 
-// hasCoalescedChildEvent reports whether a parent has a coalesced child event at or after zxid. On servers without
-// persistent watches, that is the only trace of a short-lived child.
+// hasCoalescedChildEvent reports whether an event at or after zxid combines several changes to a list of children.
+// On servers without persistent watches, such an event is the only evidence of a child that was created and quickly
+// deleted.
 func hasCoalescedChildEvent(events []watch.Event, zxid int64) bool {
 	return slices.ContainsFunc(events, func(e watch.Event) bool { return e.Kind == watch.Children && e.Coalesced && e.Zxid >= zxid })
 }
 
-// findVersion searches a znode's events for v. It returns whether v was reported, and otherwise whether a coalesced
-// event covers it.
+// findVersion searches a znode's events for version v. The first result says whether an event reported v. If none
+// did, the second result says whether v is covered by an event that combines several changes.
 func findVersion(events []watch.Event, v version) (reported, marked bool) {
 	for _, e := range events {
 		at := version{e.Stat.Czxid, e.Stat.Version}

@@ -85,7 +85,7 @@ func TestWatchReportsSubtreeThatBecomesReadable(t *testing.T) {
 }
 
 // When a znode becomes readable again, the watcher must report its latest value.
-func TestWatchReportsChangeMadeWhileUnreadable(t *testing.T) {
+func TestWatchReportsChangeMadeWhileZnodeWasUnreadable(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	servers := clustertest.Start(t, 3)
@@ -100,8 +100,9 @@ func TestWatchReportsChangeMadeWhileUnreadable(t *testing.T) {
 	assert.Equal(t, "old", string(e.Before), "change event: Before")
 }
 
-// The parent can no longer be listed, but its child is still readable and must not be reported as deleted.
-func TestWatchStillReportsChildChangesAfterParentBecomesUnreadable(t *testing.T) {
+// After a znode loses READ permission, the watcher cannot list its children. A child that remains readable must not
+// be reported as deleted.
+func TestWatchReportsChildChangesAfterParentBecomesUnreadable(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	servers := clustertest.Start(t, 3)

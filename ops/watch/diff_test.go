@@ -35,7 +35,7 @@ func TestDiffListsChangedJSONFieldsOrTextLines(t *testing.T) {
 	}
 }
 
-func TestFilterConditionsMatchEventsByTypePathValueAndStat(t *testing.T) {
+func TestEventsCanBeFilteredByTypePathValueAndStat(t *testing.T) {
 	t.Parallel()
 	e := Event{Kind: Changed, Path: "/a/b", Stat: ops.Stat{Version: 7, DataLength: 2, NumChildren: 3}, Data: []byte("ok")}
 	for text, want := range map[string]bool{

@@ -16,7 +16,7 @@ import (
 
 // The watcher reads changed znodes with several requests, so a subtree can be deleted after a child is read but
 // before its parent is read.
-func TestStaleReadDoesNotResurrectDeletedChild(t *testing.T) {
+func TestStaleReadDoesNotAddDeletedChildBackToWatcherCache(t *testing.T) {
 	t.Parallel()
 	ctx, servers := t.Context(), clustertest.Start(t, 1)
 	c := clustertest.Dial(t, servers)

@@ -38,9 +38,9 @@ func liveBytes() int64 {
 	return int64(m.HeapAlloc)
 }
 
-// A cached znode takes about 220 bytes and an event takes 272. A watcher that kept its initial events would exceed
-// the test's limit of 400 bytes per znode.
-func TestWatcherDoesNotKeepInitialEventsInMemory(t *testing.T) {
+// At startup, the watcher emits an event for each existing znode. An event takes 272 bytes and a cached znode about
+// 220, so keeping the events would exceed the test's limit of 400 bytes per znode.
+func TestWatcherFreesEventsForPreexistingZnodesAfterDeliveringThem(t *testing.T) {
 	testkind.Slow(t)
 	testkind.Embedded(t, "it measures the client")
 	testkind.SkipIfShort(t)

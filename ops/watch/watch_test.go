@@ -65,7 +65,7 @@ func describe(e watch.Event) string {
 	return s
 }
 
-// expectAny waits for at least n events, ignoring child list events.
+// expectAny waits for at least n events, not counting events that report a change to a znode's list of children.
 func (s *testWatcher) expectAny(n int) (events []watch.Event) {
 	s.t.Helper()
 	for len(events) < n {
@@ -92,8 +92,8 @@ func (s *testWatcher) expect(want ...string) (events []watch.Event) {
 	return events
 }
 
-// The root znode is a special case, because its czxid is zero. The test covers both a live watch and one resumed
-// from a saved State.
+// The root znode is a special case, because its czxid is zero. The test covers a watcher that is running during the
+// change, and a watcher that resumes from saved state.
 func TestWatchReportsChangesToTheRootZnode(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
@@ -202,7 +202,7 @@ func TestEventThatCombinesSeveralChangesIsMarkedAsCoalesced(t *testing.T) {
 	assert.Equal(t, int32(5), events[len(events)-1].Stat.Version, "version in the coalesced event")
 }
 
-// TestWatchReportsRecreatedSubtreeInOrder deletes and recreates a subtree between two calls to Next.
+// This test deletes and recreates a subtree while no events are being read from the watcher.
 func TestWatchReportsRecreatedSubtreeInOrder(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 3)
@@ -246,9 +246,9 @@ func catchUp(t testing.TB, servers string) {
 	}
 }
 
-// TestWatchReportsGapAndMissedChangesAfterReconnect changes znodes after the watcher has lost its connection or its
-// session.
-func TestWatchReportsGapAndMissedChangesAfterReconnect(t *testing.T) {
+// TestWatchReportsInterruptionAndMissedChangesAfterReconnect changes znodes after the watcher has lost its
+// connection or its session.
+func TestWatchReportsInterruptionAndMissedChangesAfterReconnect(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 3)
 	c, ctx := dial(t, servers), t.Context()
@@ -289,8 +289,9 @@ func TestWatchReportsGapAndMissedChangesAfterReconnect(t *testing.T) {
 	}
 }
 
-// A read-only server, or one with local sessions, can accept a new session while it lags behind the leader.
-func TestWatcherRequiresLastSeenZxidFromServerWhenOpeningNewSession(t *testing.T) {
+// A server that is read-only or has local sessions enabled can accept a new session while lagging behind the leader.
+// The watcher must therefore ask for a server that has reached the zxid of the last reported event.
+func TestWatcherPassesLastSeenZxidToDialWhenOpeningNewSession(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
 	c, ctx := dial(t, servers), t.Context()

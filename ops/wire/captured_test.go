@@ -20,8 +20,8 @@ type conversation struct {
 	asked    map[int32]wire.Op // pending requests by xid
 }
 
-// records returns a frame's type name and the empty header and body structs to decode the frame into. Watch events
-// and ping replies are recognized by their xid.
+// The records method returns the name of a frame's message type, and empty structs for decoding its header and body.
+// Watch events and ping replies are recognized by their xid.
 func (c *conversation) records(toServer bool, frame []byte) (string, []record, error) {
 	if c.connects < 2 {
 		c.connects++

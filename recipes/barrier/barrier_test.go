@@ -142,7 +142,7 @@ func TestBarrierDoesNotCountParticipantWhoseSessionExpired(t *testing.T) {
 	})
 }
 
-func TestCanceledParticipantIsNotCounted(t *testing.T) {
+func TestBarrierDoesNotCountCanceledParticipant(t *testing.T) {
 	t.Parallel()
 	forEachBarrierKind(t, func(t *testing.T, s, path string, enter func(*ops.Conn, int) *participant) {
 		c := clustertest.Dial(t, s)
@@ -160,7 +160,7 @@ func TestCanceledParticipantIsNotCounted(t *testing.T) {
 	})
 }
 
-func TestExtraParticipantWaitsForNextRound(t *testing.T) {
+func TestParticipantArrivingAtFullBarrierWaitsForNextOpening(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	forEachBarrierKind(t, func(t *testing.T, s, path string, enter func(*ops.Conn, int) *participant) {
@@ -182,7 +182,7 @@ func TestExtraParticipantWaitsForNextRound(t *testing.T) {
 	})
 }
 
-func TestSlowParticipantPassesAfterOthersStartLeaving(t *testing.T) {
+func TestSlowParticipantPassesBarrierAfterOthersStartLeaving(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	forEachBarrierKind(t, func(t *testing.T, s, path string, enter func(*ops.Conn, int) *participant) {
@@ -208,7 +208,7 @@ func TestSlowParticipantPassesAfterOthersStartLeaving(t *testing.T) {
 // The znode "ready" signals that a double barrier is open. In this test, an earlier use of the barrier has left that
 // znode behind, along with the znode of a crashed member. New participants must wait until the crashed member's
 // session is closed.
-func TestStaleReadyZnodeDoesNotOpenBarrier(t *testing.T) {
+func TestDoubleBarrierIsNotOpenedByZnodeLeftFromEarlierUse(t *testing.T) {
 	t.Parallel()
 	s := clustertest.Start(t, 3)
 	c, crashed := clustertest.Dial(t, s), clustertest.Dial(t, s)
@@ -275,10 +275,9 @@ func TestBarrierRoundsStaySynchronizedAcrossDisconnects(t *testing.T) {
 	})
 }
 
-// A slow client finds the double barrier still marked as open from its previous use. Before the slow client lists
-// the members, a second client resets the barrier and starts waiting. The slow client must join the second client
-// instead of waiting for it to leave.
-func TestEnterJoinsRoundThatStartsWhileItIsListingMembers(t *testing.T) {
+// A double barrier was left open by its previous use. Client A sees the open barrier. Before A lists the members,
+// client B resets the barrier and starts waiting. A must enter together with B instead of waiting for B to leave.
+func TestClientEntersDoubleBarrierThatIsResetConcurrently(t *testing.T) {
 	t.Parallel()
 	s := clustertest.Start(t, 1)
 	proxy := wiretest.NewProxy(t, s)

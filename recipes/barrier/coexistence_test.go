@@ -23,8 +23,8 @@ func mustCreate(t *testing.T, c *ops.Conn, path, data string) {
 	require.NoError(t, err)
 }
 
-// completeRoundWithGap uses up one sequence number under path, and then passes a barrier of size 1 at that path. It
-// returns once the barrier znode has no children.
+// completeRoundWithGap creates a gap in the sequence numbers of path's children, and then passes a one-participant
+// barrier at path. It returns once the barrier znode has no children.
 func completeRoundWithGap(t *testing.T, servers, path string) {
 	t.Helper()
 	c, member := clustertest.Dial(t, servers), clustertest.Dial(t, servers)
@@ -35,7 +35,7 @@ func completeRoundWithGap(t *testing.T, servers, path string) {
 	awaitChildren(t, c, path, 0)
 }
 
-func TestBarrierRecordsSkippedSequenceNumbersInSiblingZnode(t *testing.T) {
+func TestBarrierDeletesItsAuxiliaryZnodeWhenOpenedManually(t *testing.T) {
 	t.Parallel()
 	s := clustertest.Start(t, 1)
 	c := clustertest.Dial(t, s)
@@ -61,7 +61,7 @@ func TestBarrierNeedsNoCreatePermissionOnParent(t *testing.T) {
 // When more clients arrive than the barrier admits, the extra clients normally delete their znodes and try again
 // later. Older zooctl versions would mistake such a deletion for a crash, so all clients enter if any of them runs
 // an older version.
-func TestBarrierAdmitsMoreThanItsSizeIfAMemberRunsOlderZooctl(t *testing.T) {
+func TestBarrierAdmitsExtraParticipantsIfOneRunsOlderZooctl(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	for name, op := range map[string]wire.Op{"old member arrives before the count": wire.OpGetData, "old member arrives after the count": wire.OpMulti} {
@@ -94,7 +94,7 @@ func TestBarrierAdmitsMoreThanItsSizeIfAMemberRunsOlderZooctl(t *testing.T) {
 	}
 }
 
-func TestClosingBarrierFailsAtPathOfLockButSucceedsAtItsParent(t *testing.T) {
+func TestBarrierCannotBeCreatedAtLockPathButCanBeCreatedAtParentOfLock(t *testing.T) {
 	t.Parallel()
 	c := clustertest.Dial(t, clustertest.Start(t, 1))
 	mustCreate(t, c, "/g/l/lock-0000000000", "")

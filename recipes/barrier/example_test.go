@@ -37,8 +37,8 @@ func ExampleMeeting() {
 	// reduce
 }
 
-// Hit counts the latch down. Calls with the same ID count only once, so a job that runs twice cannot open the latch
-// early.
+// Each call to Hit decrements a countdown latch. Calls with the same ID count only once, so a job that runs twice
+// cannot open the latch early.
 func ExampleHit() {
 	ctx := context.Background()
 	conn, stop := clustertest.Sandbox() // a real program would call ops.Dial

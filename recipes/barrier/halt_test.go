@@ -26,7 +26,8 @@ type runningMember struct {
 	stop  func()
 }
 
-// runConcurrently makes n calls of f with no limit on concurrency, because the members wait for each other.
+// runConcurrently makes n calls of f, all at once. Limiting the concurrency would deadlock calls that wait for each
+// other at a barrier.
 func runConcurrently(ctx context.Context, n int, f func(context.Context, int) error) error {
 	group, ctx := errgroup.WithContext(ctx)
 	for i := range n {
@@ -35,8 +36,8 @@ func runConcurrently(ctx context.Context, n int, f func(context.Context, int) er
 	return group.Wait()
 }
 
-// startRound makes halting+plain members enter the barrier at path, and returns them sorted by znode name. halting
-// is the number of members that set Options.Halt, and plain is the number that do not.
+// startRound makes members enter the barrier at path, and returns them sorted by znode name. The argument halting is
+// the number of members that watch for crashes of other members, and plain is the number that do not.
 func startRound(t *testing.T, c *ops.Conn, path string, halting, plain int) []runningMember {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), testwait.Timeout)
@@ -67,7 +68,7 @@ func finishRound(t *testing.T, all []runningMember) {
 	}
 }
 
-func TestRequestCountPerMemberDoesNotGrowWithBarrierSizeWhenWatchingForFailures(t *testing.T) {
+func TestWatchingForCrashedMembersCostsNoMoreRequestsPerMemberInLargerBarrier(t *testing.T) {
 	t.Parallel()
 	var m meter.Meter
 	proxy := m.Proxy(testport.Listen(t), clustertest.First(clustertest.Start(t, 1)))
@@ -83,7 +84,7 @@ func TestRequestCountPerMemberDoesNotGrowWithBarrierSizeWhenWatchingForFailures(
 	}
 }
 
-func TestAllMembersPassBarrierWhenOnlySomeSetHaltOption(t *testing.T) {
+func TestAllMembersPassBarrierWhenOnlySomeWatchForCrashedMembers(t *testing.T) {
 	t.Parallel()
 	finishRound(t, startRound(t, clustertest.Dial(t, clustertest.Start(t, 1)), "/b", 10, 10))
 }

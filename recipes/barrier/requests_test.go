@@ -32,7 +32,8 @@ func TestWaitingAtBarrierSendsFixedNumberOfRequests(t *testing.T) {
 		}
 	}
 
-	// Sync after creating the path. If c's server lagged behind, the participant would read the ACL twice.
+	// Sync after creating each znode, so that c's server knows about the znode. A lagging server would cause an extra
+	// getACL request, which would change the request counts.
 	create := func(path string, data []byte) {
 		t.Helper()
 		_, err := other.Create(t.Context(), path, data, ops.CreateOptions{})
@@ -50,8 +51,8 @@ func TestWaitingAtBarrierSendsFixedNumberOfRequests(t *testing.T) {
 	require.NoError(t, <-passed)
 	assertRequests("a process at a gate", wiretest.Counts{wire.OpSync: 1, wire.OpGetData: 1})
 
-	// At a cyclic barrier, the participant reads the parent and its ACL, creates its znode and verifies the ACL. It
-	// then reads both znodes, and rereads the parent when the barrier opens.
+	// A client that waits in Join reads the barrier znode and its ACL, creates a child znode, and verifies the ACL.
+	// The client then reads both znodes, and rereads the barrier znode when the barrier opens.
 	create("/meeting", []byte("2 -1"))
 	met := runAsync(t, func(ctx context.Context) error { return barrier.NewMeeting("/meeting", 2).Join(ctx, c) })
 	awaitWatches(t, s, 2)

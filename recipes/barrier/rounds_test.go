@@ -29,7 +29,7 @@ func expireSession(t *testing.T, c *ops.Conn) {
 	})
 }
 
-func TestParticipantThatMissedARoundWaitsForTheNext(t *testing.T) {
+func TestParticipantThatMissedBarrierOpeningWaitsForNextOpening(t *testing.T) {
 	t.Parallel()
 	s := clustertest.Start(t, 1)
 	join := func(m *barrier.Meeting, c *ops.Conn) <-chan error {
@@ -52,7 +52,7 @@ func TestParticipantThatMissedARoundWaitsForTheNext(t *testing.T) {
 // When an older zooctl version opens a barrier, it records only the highest sequence number that it admitted. A
 // participant whose session expired therefore cannot always tell whether it was counted. In that case, calling Join
 // on a new session must return ErrOutcomeUnknown.
-func TestRejoinReportsUnknownOutcomeIfBarrierMayHaveOpenedWithoutTheCaller(t *testing.T) {
+func TestRejoiningBarrierReturnsErrOutcomeUnknownIfClientMayNotHaveBeenCounted(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	s := clustertest.Start(t, 1)
@@ -86,7 +86,7 @@ func TestRejoinReportsUnknownOutcomeIfBarrierMayHaveOpenedWithoutTheCaller(t *te
 	}
 }
 
-func TestCanceledJoinReportsUnknownOutcomeIfBarrierMayHaveOpenedWithoutTheCaller(t *testing.T) {
+func TestCancelingWaitAsBarrierOpensReturnsErrOutcomeUnknown(t *testing.T) {
 	t.Parallel()
 	s := clustertest.Start(t, 1)
 	c, proxy := clustertest.Dial(t, s), wiretest.NewProxy(t, s)

@@ -134,7 +134,7 @@ func TestCounterLosesNoUpdateWhenZnodeVersionWrapsAround(t *testing.T) {
 	})
 }
 
-func TestNextReturnsUniqueNumbersAndNeverOverwritesData(t *testing.T) {
+func TestNextReturnsUniqueNumbersAndRejectsZnodeThatHoldsData(t *testing.T) {
 	t.Parallel()
 	s := clustertest.Start(t, 3)
 	var mu sync.Mutex
@@ -221,7 +221,7 @@ func TestSetNeedsNoReadOrCreatePermission(t *testing.T) {
 	}
 }
 
-func TestAddCreatesNoChildIfCounterZnodeOnceHadChildren(t *testing.T) {
+func TestCounterAtZnodeThatOnceHadChildrenCanBeDeletedNonRecursively(t *testing.T) {
 	t.Parallel()
 	c, ctx := clustertest.Dial(t, clustertest.Start(t, 1)), t.Context()
 	_, err := c.Create(ctx, "/d/x", nil, ops.CreateOptions{Parents: true})

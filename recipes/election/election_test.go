@@ -161,9 +161,9 @@ func TestLeaderStaysTheSameWhenCandidatesReconnect(t *testing.T) {
 	assert.Equal(t, "d", leaderID(t, observer), "leader after the session expiry")
 }
 
-// TestForcedResignDeletesLeaderZnodeOnlyIfLeaderDoesNotRespond checks that a forced Resign waits for a leader that
+// TestForcingLeaderToResignDeletesItsZnodeOnlyIfItDoesNotRespond checks that a forced Resign waits for a leader that
 // acknowledges the request, and deletes the znode of a leader that does not.
-func TestForcedResignDeletesLeaderZnodeOnlyIfLeaderDoesNotRespond(t *testing.T) {
+func TestForcingLeaderToResignDeletesItsZnodeOnlyIfItDoesNotRespond(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
@@ -214,7 +214,7 @@ func leaderIDs(leaders iter.Seq2[*election.Leader, error]) iter.Seq2[string, err
 	}
 }
 
-func TestFollowReportsEachLeaderOnce(t *testing.T) {
+func TestWatchingElectionReportsEachLeaderOnce(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	servers := clustertest.Start(t, 3)
@@ -237,9 +237,9 @@ func TestFollowReportsEachLeaderOnce(t *testing.T) {
 	expect("-")
 }
 
-// TestWatchingLeaderContinuesAfterSessionExpiryAndOutage checks that Follow continues after a session expiry and a
+// TestWatchingElectionContinuesAfterSessionExpiryAndOutage checks that Follow continues after a session expiry and a
 // full outage, and that it reports the outage only once.
-func TestWatchingLeaderContinuesAfterSessionExpiryAndOutage(t *testing.T) {
+func TestWatchingElectionContinuesAfterSessionExpiryAndOutage(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	cluster, servers := clustertest.Cluster(t, 1)
@@ -297,9 +297,9 @@ func TestWatchingLeaderContinuesAfterSessionExpiryAndOutage(t *testing.T) {
 	}
 }
 
-// TestFollowNeverReportsStaleLeader connects Follow to a server that lags behind because it was paused. Follow must
-// sync before its first read, so that it never reports a former leader.
-func TestFollowNeverReportsStaleLeader(t *testing.T) {
+// The client that watches the election connects to a server that lags behind because the server was paused. The
+// client must sync before its first read, or it could report a former leader.
+func TestWatchingElectionNeverReportsFormerLeader(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	const rounds = 5
@@ -353,7 +353,7 @@ func TestFollowNeverReportsStaleLeader(t *testing.T) {
 	}
 }
 
-func TestTermContextIsCanceledWhenLeadershipIsLost(t *testing.T) {
+func TestLeadersContextIsCanceledWhenLeadershipIsLost(t *testing.T) {
 	for _, loss := range []string{"deleted", "expired"} {
 		t.Run(loss, func(t *testing.T) {
 			ensemble := clustertest.New(t)

@@ -24,7 +24,7 @@ func Example() {
 	term, endTerm := election.Term(held.Context(ctx), conn, held.Node())
 	defer endTerm()
 
-	// Use the context term for all work that only the leader may do. The context is canceled when this client must stop
+	// Work that only the leader may do should use the context named term, which is canceled when this client must stop
 	// being the leader.
 	leader, err := election.Current(term, conn, "/scheduler")
 	if err != nil {

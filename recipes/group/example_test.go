@@ -10,7 +10,7 @@ import (
 	"github.com/zooctl/zooctl/recipes/group"
 )
 
-// A service announces its address, and a client finds it.
+// This example registers a service's address in a group, and then looks the address up as a client would.
 func Example() {
 	ctx := context.Background()
 	conn, stop := clustertest.Sandbox() // a real program would call ops.Dial

@@ -24,7 +24,8 @@ import (
 
 func TestMain(m *testing.M) { os.Exit(clustertest.Main(m)) }
 
-// runningMember is a Member.Stay call for the group /g. It runs until leave is called or the test finishes.
+// runningMember is a client that stays in the group /g in the background, until leave is called or the test
+// finishes.
 type runningMember struct {
 	joined chan *ops.Conn
 	done   chan error
@@ -98,8 +99,8 @@ func TestMemberRejoinsGroupAfterItsZnodeIsDeleted(t *testing.T) {
 	assert.Equal(t, c.SessionID(), ownerSession(t, other, "a"), "owner of the recreated znode")
 }
 
-// TestMemberCanRejoinAfterSessionExpiry checks that Stay fails and leaves no znode when its session expires, and
-// that the same ID can join on a new session.
+// When a member's session expires, the member must get an error and its znode must be deleted. The same member ID
+// must then be able to join on a new session.
 func TestMemberCanRejoinAfterSessionExpiry(t *testing.T) {
 	t.Parallel()
 	s := clustertest.Start(t, 3)
@@ -139,9 +140,8 @@ func TestOnlyHealthyMembersAreInTheGroup(t *testing.T) {
 	}
 }
 
-// TestFollowReportsEveryMembershipChangeDespiteSessionExpiry checks that Follow reports every membership change,
-// even if its session expires before each one.
-func TestFollowReportsEveryMembershipChangeDespiteSessionExpiry(t *testing.T) {
+// The session of the client that watches the group expires before each membership change.
+func TestWatchingGroupReportsEveryMembershipChangeDespiteSessionExpiry(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	s := clustertest.Start(t, 3)

@@ -20,8 +20,8 @@ import (
 
 func TestMain(m *testing.M) { os.Exit(clustertest.Main(m)) }
 
-// TestCheckOfLockStatusFileSucceedsOnlyWhileLockIsHeld checks that the file written by Keep describes the lock, and
-// that Check succeeds only while the lock is held.
+// Keep writes a status file that describes a held lock. Check reads that file, and must succeed only while the lock
+// is held.
 func TestCheckOfLockStatusFileSucceedsOnlyWhileLockIsHeld(t *testing.T) {
 	t.Setenv("TMPDIR", t.TempDir())
 	servers := clustertest.Start(t, 1)

@@ -19,9 +19,9 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// simulatedSession is a fake session that runs on synctest's clock and uses the real ExpiryTracker. It models the
-// worst case: a follower tells the leader about each request as late as possible, and an outage discards the
-// requests that were not reported yet.
+// simulatedSession is a fake session that runs on synctest's clock and estimates its expiry with the production
+// code. It models the worst case: a follower reports the session's activity to the leader as late as possible, and
+// activity that is unreported when an outage begins never reaches the leader.
 type simulatedSession struct {
 	tracker leasetime.ExpiryTracker
 	began   time.Time
@@ -118,8 +118,8 @@ func (*simulatedSession) Lost() <-chan struct{}    { return nil }
 func (*simulatedSession) Err() error               { return nil }
 func (*simulatedSession) Cut()                     {}
 
-// start creates a lease and waits until its Ready method succeeds. The seed selects when Ready is called: after an
-// outage has begun, after the lease has been idle, or immediately.
+// start creates a lease and waits until the lease is usable. The seed selects when the wait begins: during an
+// outage, after an idle period, or immediately.
 func (s *simulatedSession) start(t *testing.T, seed uint64) *Lease {
 	timeout := s.SessionTimeout()
 	time.Sleep(s.upTo(2 * timeout))
@@ -144,8 +144,8 @@ func (s *simulatedSession) start(t *testing.T, seed uint64) *Lease {
 	return l
 }
 
-// forEachSeed calls f for each random seed, with a lease that has just become ready. LEASE_ROUNDS multiplies the
-// number of seeds.
+// forEachSeed calls f once per random seed, with a new lease that is usable. The environment variable LEASE_ROUNDS
+// multiplies the number of seeds.
 func forEachSeed(t *testing.T, b leasetime.Budget, seeds uint64, f func(seed uint64, s *simulatedSession, l *Lease)) {
 	testkind.Embedded(t, "it needs no server")
 	for seed := range seeds * uint64(clustertest.EnvInt(t, "LEASE_ROUNDS", 1)) {
@@ -185,7 +185,7 @@ func TestLeaseWithDefaultTimeoutStaysValidDuringServerStallAndFailover(t *testin
 	})
 }
 
-func TestLeaseIsLostBeforeItsSessionCanExpire(t *testing.T) {
+func TestLeaseIsReportedLostBeforeServersCanExpireSession(t *testing.T) {
 	t.Parallel()
 	for _, b := range budgets {
 		forEachSeed(t, b, 12, func(seed uint64, s *simulatedSession, l *Lease) {
@@ -230,7 +230,7 @@ func (expiredSession) Err() error                               { return ops.Err
 func (e expiredSession) Lost() <-chan struct{}                  { return e.lost }
 
 // Ready must return ErrSessionExpired, because callers retry on a new session only after that error.
-func TestReadyReturnsErrSessionExpiredIfHeartbeatFindsSessionExpired(t *testing.T) {
+func TestWaitingForLeaseFailsIfHeartbeatFindsSessionExpired(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		s := expiredSession{newSimulatedSession(t, 1, leasetime.Budget{Timeout: 4 * time.Second}), make(chan struct{})}
@@ -245,8 +245,8 @@ func TestReadyReturnsErrSessionExpiredIfHeartbeatFindsSessionExpired(t *testing.
 	})
 }
 
-// lateSteadySession is a simulated session whose Steady method returns false until the time in the field from. A
-// real session changes in this way when the client learns that the ensemble has no observers.
+// lateSteadySession is a simulated session that does not report itself safe from expiry before a given time. A real
+// session behaves like this until the client learns that the ensemble has no observers.
 type lateSteadySession struct {
 	*simulatedSession
 	from time.Duration
@@ -254,7 +254,7 @@ type lateSteadySession struct {
 
 func (s lateSteadySession) Steady() bool { return s.now() >= s.from && s.simulatedSession.Steady() }
 
-func TestLeaseCreatedDuringOutageEventuallyBecomesReady(t *testing.T) {
+func TestLeaseCreatedDuringOutageEventuallyBecomesUsable(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newSimulatedSession(t, 1, leasetime.Budget{Timeout: leasetime.DefaultTimeout})
 		s.startOutage(s.SessionTimeout(), false)
@@ -264,12 +264,12 @@ func TestLeaseCreatedDuringOutageEventuallyBecomesReady(t *testing.T) {
 	})
 }
 
-// expiredSteadySession is an expired session whose Steady method still returns true, as if the session were healthy.
+// expiredSteadySession is a fake session that has expired but claims to be in no danger of expiring.
 type expiredSteadySession struct{ expiredSession }
 
 func (expiredSteadySession) Steady() bool { return true }
 
-func TestLeaseOfAnExpiredSessionIsNeverReady(t *testing.T) {
+func TestLeaseOnExpiredSessionNeverBecomesUsable(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		s := expiredSteadySession{expiredSession{newSimulatedSession(t, 1, leasetime.Budget{Timeout: leasetime.DefaultTimeout}), make(chan struct{})}}

@@ -9,9 +9,9 @@ import (
 	"github.com/stretchr/testify/assert"
 )
 
-// viewWithBacklog returns a dispatcher's view of a pool with one two-slot worker and 4n waiting tasks. Only the n
-// tasks with the lowest priority can run. The others need a missing tag, are delayed, or have an unfinished
-// dependency.
+// viewWithBacklog returns the scheduling state of a pool with 4n waiting tasks and one worker that can run two tasks
+// at once. Only the n tasks with the lowest priority can run. The others require a tag that the worker lacks, are
+// delayed, or depend on an unfinished task.
 func viewWithBacklog(n int) (*view, *workerState) {
 	v := newView(pool{})
 	m := &workerState{name: "w.1", profile: workerProfile{Slots: 2}, assigned: map[string]bool{}}
@@ -47,7 +47,7 @@ func TestDispatcherDoesNotScanEveryBlockedTaskToFindRunnableOnes(t *testing.T) {
 	assert.Equal(t, []string{"runnable1"}, sortedKeys(v.backlog.maybeFinished), "dependencies to check in the next round (only the assigned task can have finished)")
 }
 
-// BenchmarkRound measures the dispatcher's CPU cost of assigning one task, excluding server requests.
+// BenchmarkRound measures the CPU time needed to assign one task to a worker, excluding server requests.
 func BenchmarkRound(b *testing.B) {
 	for _, waiting := range []int{3000, 100_000} {
 		b.Run(fmt.Sprint(waiting), func(b *testing.B) {

@@ -14,8 +14,8 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// A dispatcher whose election znode is gone must not assign tasks. Its successor must then assign each remaining
-// task exactly once.
+// The dispatcher is the worker that is elected to assign tasks. It must stop assigning tasks once its election znode
+// is deleted. The next dispatcher must assign each remaining task exactly once.
 func TestDispatcherCannotAssignTasksAfterLosingLeadership(t *testing.T) {
 	t.Parallel()
 	ctx := t.Context()

@@ -11,7 +11,8 @@ import (
 	"github.com/zooctl/zooctl/recipes/pool"
 )
 
-// A worker runs two tasks, the second after the first, and a client collects their output.
+// This example submits two tasks, one of which depends on the other. A worker runs the tasks, and a client collects
+// their output.
 func Example() {
 	ctx := context.Background()
 	conn, stop := clustertest.Sandbox() // a real program would call ops.Dial

@@ -52,7 +52,7 @@ func countStarts(t testing.TB, log string) map[string]int {
 	return count
 }
 
-// assertAllDone checks that every task is done, and logs how many were started again.
+// assertAllDone checks that every task succeeded, and logs how many tasks were started more than once.
 func assertAllDone(t testing.TB, ids []string, results map[string]pool.Result, log string) {
 	t.Helper()
 	for _, id := range ids {
@@ -126,8 +126,9 @@ func awaitDeletion(t testing.TB, at <-chan time.Time) time.Time {
 	}
 }
 
-// TestEveryTaskIsDoneWhileWorkersAndServersFail kills, pauses and isolates workers, the dispatcher and servers
-// while ten workers run tasks. POOL_TASKS sets the number of tasks, and POOL_SEED sets the random seed.
+// This test runs tasks on ten workers while it kills, pauses and isolates workers and servers, including the worker
+// that assigns tasks. The environment variables POOL_TASKS and POOL_SEED set the number of tasks and the random
+// seed.
 func TestEveryTaskIsDoneWhileWorkersAndServersFail(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
@@ -197,8 +198,8 @@ func TestEveryTaskIsDoneWhileWorkersAndServersFail(t *testing.T) {
 	assertAllDone(t, ids, results, log)
 }
 
-// dispatcherIndex returns the index of the worker that was elected to assign tasks. If that worker is unknown, it
-// returns the argument other.
+// dispatcherIndex returns the index of the worker that was elected to assign tasks. The last argument is the
+// fallback result, used if that worker is unknown.
 func dispatcherIndex(ctx context.Context, c *ops.Conn, other int) int {
 	status, err := pool.Look(ctx, c, "/pool")
 	number, _, _ := strings.Cut(status.Leader, "-")

@@ -59,7 +59,7 @@ type localWorker struct {
 	err   error
 }
 
-// startWorker starts a worker on a new session. The worker runs until it is drained or the test finishes.
+// startWorker starts a worker on a new session. The worker runs until it is asked to stop or the test finishes.
 func startWorker(t testing.TB, servers string, opts pool.WorkerOptions) *localWorker {
 	t.Helper()
 	c := must.Get(connect(t.Context(), servers, testwait.SessionTimeout))(t)
@@ -119,7 +119,7 @@ func (p workerProcess) start(t testing.TB) *exec.Cmd {
 	return cmd
 }
 
-// workerMain runs tasks until the process is killed, with a new session whenever one is lost.
+// workerMain runs tasks until the process is killed. It opens a new session whenever its session is lost.
 func workerMain() int {
 	var p workerProcess
 	if err := json.Unmarshal([]byte(os.Getenv(envWorker)), &p); err != nil {

@@ -70,7 +70,7 @@ func TestWorkerThatAlwaysFailsDoesNotUseUpRetriesOfTasks(t *testing.T) {
 	})
 }
 
-func TestErrorInWorkerItselfDoesNotCountTowardRetryLimitOfTask(t *testing.T) {
+func TestWorkerMalfunctionDoesNotCountTowardTaskRetryLimit(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
 	c := dial(t, servers)

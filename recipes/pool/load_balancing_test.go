@@ -53,8 +53,8 @@ func (g *taskGate) startWorker(t testing.TB, servers, name string, slots int) *l
 	}})
 }
 
-// The test simulates tasks of equal length: in each round, it waits until every worker slot has started a task and
-// then lets them all finish.
+// To simulate tasks of equal length, the test repeatedly waits until every worker is fully busy and then lets all
+// running tasks finish.
 func TestTasksAreSpreadEvenlyAcrossWorkers(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
@@ -96,9 +96,9 @@ func receive(t testing.TB, from <-chan string, condition string) string {
 	}
 }
 
-// TestNewWorkerGetsTasksThatHaveNotStarted checks that a new worker takes over tasks that a busy worker has not
-// started. Running tasks must stay with their worker, even when the pool elects a new leader.
-func TestNewWorkerGetsTasksThatHaveNotStarted(t *testing.T) {
+// TestNewWorkerTakesOverUnstartedTasksFromBusyWorker checks that a new worker takes over tasks that a busy worker
+// has not started. Running tasks must stay with their worker, even when the pool elects a new leader.
+func TestNewWorkerTakesOverUnstartedTasksFromBusyWorker(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 3)
 	c := dial(t, servers)
@@ -132,7 +132,7 @@ func TestNewWorkerGetsTasksThatHaveNotStarted(t *testing.T) {
 
 // A worker that is shutting down gracefully must finish its running task and return its unstarted tasks to the
 // queue. In the meantime, the same process must be able to start another worker with the same name.
-func TestDrainedWorkerFinishesRunningTaskAndRequeuesTheRest(t *testing.T) {
+func TestGracefullyStoppedWorkerFinishesRunningTaskAndRequeuesUnstartedTasks(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 3)
 	c := dial(t, servers)

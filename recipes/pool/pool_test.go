@@ -17,7 +17,7 @@ import (
 	"github.com/zooctl/zooctl/recipes/pool"
 )
 
-func TestEveryTaskIsDoneOnce(t *testing.T) {
+func TestPoolCompletesEveryTaskOnce(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 3)
 	c := dial(t, servers)
@@ -94,8 +94,9 @@ func TestSubmitRejectsInvalidTasks(t *testing.T) {
 	}
 }
 
-// Exit code 65 fails a task permanently, 75 retries it without counting the attempt, and other failures use up an
-// attempt. A task whose dependency has failed permanently fails too, until Revive requeues both.
+// A task that exits with code 65 fails permanently. After code 75, the task is retried and the attempt does not
+// count toward the retry limit. Other failures count. A task whose dependency has failed permanently fails too,
+// until both are requeued.
 func TestExitCodeDeterminesWhetherTaskIsRetried(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 3)

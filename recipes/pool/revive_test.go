@@ -14,8 +14,8 @@ import (
 	"github.com/zooctl/zooctl/recipes/pool"
 )
 
-// failFirstRun returns a task handler that reports a permanent failure the first time it runs each task with a
-// payload. The handler is not safe for concurrent use.
+// failFirstRun returns a task handler. If a task has a payload, the handler reports a permanent failure on that
+// task's first run. The handler is not safe for concurrent use.
 func failFirstRun() func(context.Context, pool.Job) pool.Ending {
 	ran := make(map[string]bool)
 	return func(_ context.Context, j pool.Job) pool.Ending {

@@ -34,8 +34,8 @@ func TestSubmitWarnsOnlyOnceAboutLargePayloadsOrTooManyTasks(t *testing.T) {
 	}
 	s.warnOfLimits("/pool", 3, make([]Task, taskCountThreshold-3))
 	assert.Empty(t, warnings, "warnings with exactly the maximum number of tasks")
-	// Together with the three existing tasks, this batch exceeds the limit. Its first ID is a duplicate, so Submit
-	// warns but writes nothing.
+	// Together with the three existing tasks, this batch has enough tasks to trigger a warning. The first task reuses
+	// an existing ID, so Submit writes nothing.
 	many := make([]Task, taskCountThreshold-2)
 	many[0].ID = clustertest.Children(t, c, "/pool/tasks")[0]
 	for range 2 {

@@ -22,9 +22,9 @@ import (
 	"github.com/zooctl/zooctl/recipes/queue"
 )
 
-// TestNoItemIsLostWhenConsumersAndServersFail kills and pauses consumers and servers while items are pushed and
-// processed. Every item must reach a consumer, and Item.Done must not succeed twice for any item. Each fault may
-// interrupt one Done call per consumer. The environment variable QUEUE_ITEMS sets the number of items.
+// This test kills and pauses consumers and servers while items are pushed and processed. Every item must reach a
+// consumer, and no item may be acknowledged twice. Each fault may interrupt one acknowledgment per consumer. The
+// environment variable QUEUE_ITEMS sets the number of items.
 func TestNoItemIsLostWhenConsumersAndServersFail(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()

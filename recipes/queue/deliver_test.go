@@ -35,7 +35,7 @@ func deliver(t *testing.T, k *queue.Consumer, limit int, f func(item string) err
 
 func accept(string) error { return nil }
 
-func TestDeliverDrainsLongQueueInOrder(t *testing.T) {
+func TestConsumerReceivesAllItemsOfLongQueueInOrder(t *testing.T) {
 	t.Parallel()
 	c := dial(t, clustertest.Start(t, 1))
 	q := openQueue(t, c, queue.Kazoo)
@@ -49,7 +49,7 @@ func TestDeliverDrainsLongQueueInOrder(t *testing.T) {
 
 // Deliver reduces its batch size if the callback is slow. It must not do so if the server is slow, because large
 // batches then save the most time.
-func TestDeliverIncreasesBatchSizeEvenIfServerIsSlow(t *testing.T) {
+func TestConsumerIncreasesBatchSizeEvenIfServerIsSlow(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	server := clustertest.First(startEnsemble(t))
@@ -92,9 +92,9 @@ func TestItemsThatWereNotDeliveredStayInTheQueue(t *testing.T) {
 	assert.Equal(t, 1, i.Try, "next item: attempt number")
 }
 
-// If the callback is slow, Deliver releases the rest of the batch for other consumers. The items must still arrive
-// in order.
-func TestDeliverReturnsPrefetchedItemsToQueueIfCallbackIsSlow(t *testing.T) {
+// Deliver claims several items at a time. If its callback is slow, Deliver returns the unprocessed items to the
+// queue for other consumers. The order of the items must be preserved.
+func TestConsumerReturnsPrefetchedItemsToQueueIfCallbackIsSlow(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	c := dial(t, startEnsemble(t))

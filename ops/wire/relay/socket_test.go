@@ -26,7 +26,7 @@ func connectedPair(t *testing.T) (a, b net.Conn) {
 	return a, b
 }
 
-func TestStreamTransfersMoreThanSocketBuffer(t *testing.T) {
+func TestDataLargerThanSocketBufferIsTransferredCompletely(t *testing.T) {
 	a, b := connectedPair(t)
 	sent := make([]byte, 16<<20)
 	_, _ = rand.NewChaCha8([32]byte{}).Read(sent)
@@ -40,7 +40,7 @@ func TestStreamTransfersMoreThanSocketBuffer(t *testing.T) {
 	assert.True(t, bytes.Equal(got, sent), "the %d bytes received must equal the %d bytes sent", len(got), len(sent))
 }
 
-func TestStreamFailsWhenEitherEndIsClosed(t *testing.T) {
+func TestReadingClosedSocketAndWritingToClosedPeerFail(t *testing.T) {
 	testkind.Unix(t, "a write that fails halfway")
 	a, b := connectedPair(t)
 	read := make(chan error, 1)

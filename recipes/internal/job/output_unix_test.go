@@ -22,7 +22,7 @@ type writerFunc func([]byte) (int, error)
 
 func (f writerFunc) Write(b []byte) (int, error) { return f(b) }
 
-func TestNewlineSeparatesOutputOfTwoJobsOnlyIfLineBufferedOrPrefixed(t *testing.T) {
+func TestNewlineIsInsertedBetweenJobOutputsOnlyWithLineBufferOrPrefixOption(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
 		streams runner.Streams
@@ -67,7 +67,7 @@ func TestLongOutputIsNotKeptInMemory(t *testing.T) { // not parallel, because it
 	}
 }
 
-func TestFailureToWriteOutputIsBlamedOnWorkerInsteadOfJob(t *testing.T) {
+func TestFailureToWriteJobOutputIsReportedAsWorkerError(t *testing.T) {
 	t.Parallel()
 	cmd := shell(`echo result`)
 	cmd.Stdout = writerFunc(func([]byte) (int, error) { return 0, syscall.ENOSPC })

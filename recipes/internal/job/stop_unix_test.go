@@ -8,7 +8,7 @@ import (
 	"github.com/zooctl/zooctl/recipes/runner"
 )
 
-func TestSIGKILLDuringShutdownCountsAsFailure(t *testing.T) {
+func TestJobKilledBySIGKILLDuringWorkerShutdownCountsAsFailed(t *testing.T) {
 	t.Parallel()
 	stopping := make(chan struct{})
 	close(stopping)

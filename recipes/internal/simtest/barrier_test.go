@@ -117,7 +117,7 @@ func awaitIdle(ctx context.Context, p *sim.Process) {
 	}
 }
 
-func TestGateWaiterNeverMissesAnOpening(t *testing.T) {
+func TestWaitingClientPassesBarrierThatOpensOnlyBriefly(t *testing.T) {
 	testkind.Slow(t)
 	sim.Run(t, func(ctx context.Context, w *sim.World) {
 		w.Must(barrier.Close(ctx, w.Operator, "/gate"))
@@ -140,7 +140,7 @@ func TestGateWaiterNeverMissesAnOpening(t *testing.T) {
 	})
 }
 
-func TestLatchWaiterReturnsOnlyAfterAllHitsOrDeletion(t *testing.T) {
+func TestLatchBlocksUntilCountReachesZeroOrLatchIsDeleted(t *testing.T) {
 	testkind.Slow(t)
 	sim.Run(t, func(ctx context.Context, w *sim.World) {
 		n, begun, removed := w.Between(1, 3), 0, false

@@ -27,8 +27,8 @@ func withOptionalLock(ctx context.Context, c *ops.Conn, path string, f func() er
 	return errors.Join(f(), release(ctx, held))
 }
 
-// randomLockPath returns "" (no lock), the counter's own path, or a child of that path. Taking a lock at the last
-// two creates the counter's znode as a container, which ZooKeeper may delete when it is empty.
+// randomLockPath returns "" (no lock), the counter's path, or a child of that path. Locking the counter's path or
+// its child creates the counter's znode as a container, which ZooKeeper may delete once it has no children.
 func randomLockPath(w *sim.World, path string) string {
 	return []string{"", path, path + "/lock"}[w.Rand.IntN(3)]
 }

@@ -104,7 +104,8 @@ func TestWatcherDetectsChangesToUnreadableZnodesWithLimitedPolling(t *testing.T)
 		}
 		expectAfter(10 * time.Second)
 
-		// The watcher polls parent znodes first, so it finds this deletion quickly although /t/z sorts last.
+		// The watcher polls znodes that have children before other znodes. It therefore detects this deletion quickly,
+		// although /t/z is last in alphabetical order.
 		replaceACL(ctx, w, "/t/z/child", unreadableACL)
 		w.Must(w.Operator.Delete(ctx, "/t/z/child", ops.Any))
 		expectAfter(time.Minute, "deleted /t/z/child")
@@ -129,8 +130,8 @@ func TestWatcherDetectsChangesToUnreadableZnodesWithLimitedPolling(t *testing.T)
 	})
 }
 
-// startShardMember starts the first member of the shard group /s. It returns the simulated process, the data of the
-// member's znode, and a counter of the keys that the member currently owns.
+// startShardMember starts the first member of /s, a group whose members divide keys among themselves. It returns the
+// simulated process, the data of the member's znode, and a counter of the keys that the member owns.
 func startShardMember(ctx context.Context, w *sim.World, keys ...string) (p *sim.Process, data []byte, owned *atomic.Int32) {
 	owned = new(atomic.Int32)
 	p = w.StartService("first", 0, func(ctx context.Context, p *sim.Process) {
@@ -244,8 +245,8 @@ func TestQueueDeliversItemsToConsumersWaitingBehindUnresponsiveOnes(t *testing.T
 	}
 }
 
-// When a host freezes, many consecutive consumers in the wait queue stop responding. The consumers behind them get
-// no watch event, but must still pick up new items.
+// When a host freezes, many consumers that are next in line for an item stop responding. The consumers later in line
+// get no watch event, but must receive new items anyway.
 func TestQueueDeliversItemsWhenManyWaitingConsumersStopResponding(t *testing.T) {
 	sim.RunWithoutFaults(t, func(ctx context.Context, w *sim.World) {
 		createZnodes(ctx, w, nil, "/q/entries", "/q/taken", "/q/idle")
@@ -324,8 +325,8 @@ func TestConsumerReceivesItemsInOrderDespiteCachingQueueListing(t *testing.T) {
 		take(slow, "urgent")
 		w.Must(take(slow, "item0004").Done(ctx))
 
-		// A consumer must not mistake a manually deleted item for contention with another consumer, because it would then
-		// pick items out of order.
+		// Consumers take items out of order when they detect competition from other consumers. An item that is deleted
+		// by hand must not be mistaken for such competition.
 		w.Must(w.Operator.Delete(ctx, "/q/entries/entry-100-0000000050", ops.Any))
 		take(slow, "item0005")
 		pause = 0

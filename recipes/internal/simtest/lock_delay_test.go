@@ -13,7 +13,7 @@ import (
 	sim "github.com/zooctl/zooctl/recipes/internal/simtest"
 )
 
-func TestLockDelayAppliesAfterEveryLostLock(t *testing.T) {
+func TestNextHolderWaitsForConfiguredDelayAfterLockIsLost(t *testing.T) {
 	testkind.Slow(t)
 	const delay = time.Second
 	sim.Run(t, func(_ context.Context, w *sim.World) {

@@ -21,7 +21,7 @@ type holder struct {
 	shared bool
 }
 
-// holders are the processes that work under one lock or semaphore.
+// holders is the set of processes that hold one lock or the permits of one semaphore.
 type holders map[*holder]bool
 
 // conflicting returns the names of the other holders that must not hold the lock together with h. It skips sessions

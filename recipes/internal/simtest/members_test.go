@@ -38,7 +38,7 @@ func TestGroupMembersRejoinAfterFaults(t *testing.T) {
 	})
 }
 
-func TestShardOwnersAreUniqueAndUnaffectedByRejectedMember(t *testing.T) {
+func TestEachShardKeyHasOneOwnerEvenIfAnotherClientFailsToJoin(t *testing.T) {
 	testkind.Slow(t)
 	keys := []string{"a", "b", "c"}
 	sim.Run(t, func(ctx context.Context, w *sim.World) {

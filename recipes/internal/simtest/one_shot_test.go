@@ -14,8 +14,8 @@ import (
 	"github.com/zooctl/zooctl/recipes/queue"
 )
 
-// maybeOneShot randomly returns either ctx or oneShot(ctx). The latter makes an operation continue on a new session
-// if its session expires, as in short-lived zooctl commands.
+// maybeOneShot randomly returns either ctx or a derived context that makes an operation continue on a new session
+// after a session expiry. Short-lived zooctl commands use such a context.
 func maybeOneShot(ctx context.Context, p *sim.Process) context.Context {
 	if p.Chance(0.5) {
 		return ctx

@@ -182,7 +182,7 @@ func TestPoolKeepsWorkingAfterPayloadIsDeleted(t *testing.T) {
 	})
 }
 
-func TestPoolWaiterNeverMissesADeadTask(t *testing.T) {
+func TestWaitingForTaskReturnsResultOrErrorIfTaskIsCanceledAndDeleted(t *testing.T) {
 	testkind.Slow(t)
 	sim.Run(t, func(ctx context.Context, w *sim.World) {
 		submit(ctx, w, pool.Task{ID: "job"})

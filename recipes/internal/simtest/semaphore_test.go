@@ -42,7 +42,7 @@ func TestSemaphoreHasNoMoreHoldersThanPermits(t *testing.T) {
 	})
 }
 
-func TestSemaphoreKeepsTheLatestNumberOfPermits(t *testing.T) {
+func TestWaitingClientDoesNotUndoReductionOfSemaphoreLimit(t *testing.T) {
 	testkind.Slow(t)
 	sim.Run(t, func(ctx context.Context, w *sim.World) {
 		for _, id := range []string{"a", "b"} {
@@ -72,7 +72,7 @@ func TestSemaphoreKeepsTheLatestNumberOfPermits(t *testing.T) {
 	})
 }
 
-func TestPersistentPermitExistsExactlyIfTakePermitSucceeds(t *testing.T) {
+func TestClientHoldsSemaphorePermitIfAndOnlyIfTakePermitSucceeded(t *testing.T) {
 	testkind.Slow(t)
 	sim.Run(t, func(ctx context.Context, w *sim.World) {
 		permits, answers := w.Between(1, 3), map[string]error{}
