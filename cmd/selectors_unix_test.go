@@ -142,7 +142,7 @@ func TestIgnoreFlagExcludesZnodeByEitherItsSourceOrItsTargetPath(t *testing.T) {
 	o.mustRun("diff /app /tmp/app")
 }
 
-func TestApplyWithPruneRejectsIgnorePatternThatOmitsPathOfSubtree(t *testing.T) {
+func TestApplyWithPruneRejectsIgnorePatternThatIsRelativeToDestination(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	o := selectorFixture(t, clustertest.Start(t, 1))
@@ -161,7 +161,7 @@ func TestApplyWithPruneRejectsIgnorePatternThatOmitsPathOfSubtree(t *testing.T) 
 	o.expectExit(1, "exists /stage/extra", &dialog{})
 }
 
-func TestMapACLFlagReplacesWorldACLInImportCopyAndApply(t *testing.T) {
+func TestImportAndCopyAndApplyReplaceWorldACLWhenGivenMapACLFlag(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	o := selectorFixture(t, clustertest.Start(t, 1))

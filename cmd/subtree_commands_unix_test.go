@@ -79,7 +79,7 @@ func TestQuietFlagDoesNotHideWarningAboutLosingAdminPermission(t *testing.T) {
 	o.checkMentions("acl set /app world:anyone:r --quiet", "loses the permission a", true)
 }
 
-func TestUnmatchedIgnorePatternCausesWarningInScriptsOnlyIfLikelyAMistake(t *testing.T) {
+func TestNonInteractiveCommandWarnsAboutUnmatchedIgnorePatternOnlyIfItLooksMistyped(t *testing.T) {
 	t.Parallel()
 	o := selectorFixture(t, clustertest.Start(t, 1))
 	for _, line := range []string{"export /app ~/idle.yaml", "apply ~/app.yaml /stage", "apply ~/app.yaml --prune", "cp /app /copy --overwrite"} {

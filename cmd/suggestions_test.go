@@ -171,7 +171,7 @@ func TestErrorForValueStartingWithDashSuggestsDoubleDashAndOmitsValue(t *testing
 	}
 }
 
-func TestEveryCommandHasAnExampleForUsageErrors(t *testing.T) {
+func TestEveryCommandHasAnExampleToShowInUsageErrors(t *testing.T) {
 	t.Parallel()
 	forEachCommand(Tree(), func(c *cobra.Command) {
 		if !c.Hidden && guess.Example(c, "") == "" {

@@ -41,7 +41,7 @@ var checkedSynonyms = []struct{ flag, synonyms, commands string }{
 	{"--file", "--from-file", "create,pool submit,queue push,reconfig change"},
 }
 
-func TestFlagSynonymsAreAcceptedOnlyByListedCommands(t *testing.T) {
+func TestEachFlagAliasIsAcceptedOnlyByExpectedCommands(t *testing.T) {
 	t.Parallel()
 	root := Tree()
 	for _, row := range checkedSynonyms {

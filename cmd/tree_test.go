@@ -16,8 +16,8 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 )
 
-// TestTree checks that every command has well-formed help, annotations and a test script.
-func TestTree(t *testing.T) {
+// TestTreeOfCommandsHasHelpAndTests checks that every command has well-formed help, annotations and a test script.
+func TestTreeOfCommandsHasHelpAndTests(t *testing.T) {
 	t.Parallel()
 	seen := 0
 	forEachCommand(Tree(), func(c *cobra.Command) {

@@ -163,9 +163,9 @@ func (m *model) step() {
 	}
 }
 
-// writer returns a function that makes one random write as the second client. mayRecreate must be false if the write
-// happens between two requests, because a command that has already checked a znode's czxid cannot detect that the
-// znode was deleted and recreated.
+// writer returns a function that simulates another client by making one random write at or below path. mayRecreate
+// allows that write to delete and recreate the znode. Pass false if the write happens between two requests of the
+// command under test, which cannot detect a recreation after it has checked the znode's czxid.
 func (m *model) writer(path string, mayRecreate bool) func() {
 	path = "/one" + path
 	next := znodeState{data: m.value(), acl: fmt.Sprint(wire.WorldACL())}

@@ -60,10 +60,10 @@ func mutationFixture(t *testing.T, servers string) *operator {
 	return o
 }
 
-// TestWriteCommandsFailInReadOnlyModeAndAskForConfirmationIfProtected checks that each command that changes znodes is
+// TestCommandsThatWriteFailIfReadOnlyAndPromptIfConfirmationIsRequired checks that each command that changes znodes is
 // rejected in read-only mode, and asks for confirmation if the ensemble is configured as protected. Commands that write
 // through package mutation must support undo as well.
-func TestWriteCommandsFailInReadOnlyModeAndAskForConfirmationIfProtected(t *testing.T) {
+func TestCommandsThatWriteFailIfReadOnlyAndPromptIfConfirmationIsRequired(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
@@ -110,9 +110,9 @@ func checkWriteProtection(o *operator, line string, undoable bool) {
 	o.requireTree(before, "the undo of "+line)
 }
 
-// TestEveryZnodeCommandThatCallsWriteMethodsDeclaresWriteAccess searches the source for commands that write to
+// TestEveryCommandThatWritesZnodesIsSubjectToWriteProtection searches the source for commands that write to
 // ZooKeeper directly without declaring write access.
-func TestEveryZnodeCommandThatCallsWriteMethodsDeclaresWriteAccess(t *testing.T) {
+func TestEveryCommandThatWritesZnodesIsSubjectToWriteProtection(t *testing.T) {
 	t.Parallel()
 	writes := strings.Fields("Create Set SetUnchanged Update Delete DeleteUnchanged Remove Multi Commit SetACL SetQuota RemoveQuota " +
 		"Apply Import Change AtOnce DeleteSource Undo UndoWith")
@@ -164,7 +164,7 @@ func TestUndoRestoresDataWrittenDuringConfirmationPrompt(t *testing.T) {
 	}
 }
 
-func TestZnodeRecreatedDuringConfirmationPromptIsKept(t *testing.T) {
+func TestCommandFailsAndKeepsZnodeThatWasRecreatedDuringConfirmationPrompt(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
 	for _, line := range []string{"find /app --name a --delete", "mv /app /new", "mv /app two:/new", "apply ~/b.yaml /app --prune", "cp /app/b /app/a --overwrite"} {
@@ -177,7 +177,7 @@ func TestZnodeRecreatedDuringConfirmationPromptIsKept(t *testing.T) {
 	}
 }
 
-func TestChangingConstantlyUpdatedZnodeWarnsThatUndoIsImpossible(t *testing.T) {
+func TestCommandWarnsThatUndoIsImpossibleIfAnotherClientKeepsWritingZnode(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
@@ -198,7 +198,7 @@ func TestUndoRefusesToRestoreEphemeralZnode(t *testing.T) {
 	o.expectExit(65, "undo", &dialog{})
 }
 
-func TestApplyWatchAsksForConfirmationEvenWithoutChanges(t *testing.T) {
+func TestApplyInWatchModeAsksForConfirmationEvenIfZnodesAreUpToDate(t *testing.T) {
 	t.Parallel()
 	o := mutationFixture(t, clustertest.Start(t, 1))
 	o.expectExit(64, "apply ~/b.yaml --watch --context protected", &dialog{answer: "n"})

@@ -19,7 +19,7 @@ import (
 	"github.com/zooctl/zooctl/shell/ptytest"
 )
 
-func TestJobListingsShowInputAndHostOnTerminalButNotInPipedOutput(t *testing.T) {
+func TestJobListingsShowPayloadAndHostOnlyIfStdoutIsTerminal(t *testing.T) {
 	testkind.SkipIfShort(t)
 	t.Parallel()
 	servers, env := clustertest.Start(t, 1), cmdtest.Env(t.TempDir())

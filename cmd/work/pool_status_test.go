@@ -8,7 +8,7 @@ import (
 	"github.com/zooctl/zooctl/recipes/pool"
 )
 
-func TestRateMeterSkipsFailedReadsAndResetsWhenTaskCountDecreases(t *testing.T) {
+func TestTaskCompletionRateIgnoresFailedStatusReadsAndResetsWhenPoolIsRecreated(t *testing.T) {
 	var meter rateMeter
 	for second, c := range []struct {
 		name string

@@ -28,10 +28,10 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// TestZkCliCommandsProduceSameZnodesInZkCliModeAndInShell sends the commands in testdata/lines.txt to 'zooctl zkcli'
+// TestZkCliEmulationAndNativeShellProduceSameZnodes sends the commands in testdata/lines.txt to 'zooctl zkcli'
 // and 'zooctl shell', and compares the znodes after each command. On Apache ZooKeeper 3.9, the real zkCli.sh is
 // compared too.
-func TestZkCliCommandsProduceSameZnodesInZkCliModeAndInShell(t *testing.T) {
+func TestZkCliEmulationAndNativeShellProduceSameZnodes(t *testing.T) {
 	jars := os.Getenv("ZOOCTL_TEST_DIST")
 	if os.Getenv("ZOOCTL_TEST_ENGINE") == "apache" && jars == "" {
 		t.Skip("the installed ZooKeeper lacks some of the flags")
@@ -139,8 +139,8 @@ func newFixture(ctx context.Context, t *testing.T, jars string) *fixture {
 	return f
 }
 
-// state describes the znodes and the ensemble members. It also updates the variable VERSION to the current
-// configuration version.
+// state returns a text dump of the znodes and the ensemble members. It stores the version of /zookeeper/config in
+// f.values["VERSION"].
 func (f *fixture) state(ctx context.Context, t *testing.T) string {
 	var b strings.Builder
 	for v, err := range f.super.Scan(ctx, "/", ops.ScanOptions{Data: true, ACL: true}) {
@@ -167,10 +167,10 @@ type program struct {
 
 type effect struct{ line, answer, state string }
 
-// event matches a watch event in the output of any of the programs.
+// event matches a watch event as printed by zkCli.sh, 'zooctl zkcli' or 'zooctl shell'.
 var event = regexp.MustCompile(`(?:type:Node(?:Data)?(Created|Deleted|Changed|Children)\w* path:|(?:^|\t)(created|deleted|changed|children)\s)(/\S*)`)
 
-// run sends each command in testdata/lines.txt to p and returns the effects.
+// run starts the CLI p, sends it each command in testdata/lines.txt, and returns the observed result of each command.
 func (f *fixture) run(ctx context.Context, t *testing.T, p program) (all []effect) {
 	in, _ := p.cmd.StdinPipe()
 	out, _ := p.cmd.StdoutPipe()

@@ -16,7 +16,7 @@ import (
 
 func TestMain(m *testing.M) { os.Exit(clustertest.Main(m)) }
 
-func TestFeedReturnsInitialEventsWithoutApplyingThemASecondTime(t *testing.T) {
+func TestInitialWatchEventsAreReturnedButNotPassedToCallbackIfAlreadyApplied(t *testing.T) {
 	servers := clustertest.Start(t, 1)
 	conn := clustertest.Dial(t, servers)
 	create := func(path string) {

@@ -14,7 +14,7 @@ import (
 	"github.com/zooctl/zooctl/ops/backup"
 )
 
-func TestExportIsRetriedUntilTreeIsStable(t *testing.T) {
+func TestExportIsRetriedUntilSubtreeStopsChanging(t *testing.T) {
 	attempts := []string{"the first is long", "the second", "third", "never"}
 	for stableAt, want := range []string{attempts[0], attempts[1], attempts[2], attempts[2]} {
 		f, err := os.Create(filepath.Join(t.TempDir(), "export"))
