@@ -40,7 +40,7 @@ func liveBytes() int64 {
 
 // At startup, the watcher emits an event for each existing znode. An event takes 272 bytes and a cached znode about
 // 220, so keeping the events would exceed the test's limit of 400 bytes per znode.
-func TestWatcherFreesEventsForPreexistingZnodesAfterDeliveringThem(t *testing.T) {
+func TestWatcherDoesNotStoreAnEventForEachPreexistingZnode(t *testing.T) {
 	testkind.Slow(t)
 	testkind.Embedded(t, "it measures the client")
 	testkind.SkipIfShort(t)

@@ -68,7 +68,7 @@ func finishRound(t *testing.T, all []runningMember) {
 	}
 }
 
-func TestWatchingForCrashedMembersCostsNoMoreRequestsPerMemberInLargerBarrier(t *testing.T) {
+func TestWatchingForCrashedMembersNeedsRoughlyConstantNumberOfRequestsPerMember(t *testing.T) {
 	t.Parallel()
 	var m meter.Meter
 	proxy := m.Proxy(testport.Listen(t), clustertest.First(clustertest.Start(t, 1)))
